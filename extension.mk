@@ -5,7 +5,7 @@
 # Relies on src/core/CMakeLists.txt for the core library, which it links whole.
 
 EXTENSION = vecext
-EXTVERSION = 0.1.0
+EXTVERSION = 0.2.0
 MODULE_big = vecext
 
 PG_CONFIG ?= pg_config
@@ -15,11 +15,15 @@ CORE_LIB = $(BUILD)/core/libvecext_core.a
 SOURCES = $(sort $(wildcard src/pg/*.cpp src/types/*.cpp src/hnsw/*.cpp src/filter/*.cpp))
 OBJS = $(SOURCES:.cpp=.o)
 SQL_PARTS = $(sort $(wildcard sql/extension/*.sql))
-DATA_built = $(EXTENSION)--$(EXTVERSION).sql
-DATA = $(wildcard sql/upgrade/$(EXTENSION)--*--*.sql)
+# The folders FROM--TO, oldest first (sql/upgrade/README.md).
+UPGRADES := $(shell ls -dv sql/upgrade/*--*)
+upgrade_parts = $(foreach folder,$(1),$(sort $(wildcard $(folder)/*.sql)))
+UPGRADE_SCRIPTS = $(UPGRADES:sql/upgrade/%=$(EXTENSION)--%.sql)
+DATA_built = $(EXTENSION)--$(EXTVERSION).sql $(UPGRADE_SCRIPTS)
+DATA = $(wildcard sql/released/$(EXTENSION)--*.sql)
 # The extension vector, vecext under pgvector's name (docs/compatibility.md).
-ALIAS_SCRIPT = vector--0.8.6.sql
-EXTRA_CLEAN = $(OBJS:.o=.d) $(ALIAS_SCRIPT)
+ALIAS_SCRIPTS = vector--0.8.6.sql vector--0.8.6--latest.sql vector--latest--0.8.6.sql
+EXTRA_CLEAN = $(OBJS:.o=.d) $(ALIAS_SCRIPTS)
 
 REGRESS = $(sort $(patsubst sql/%.sql,%,$(wildcard sql/*.sql)))
 REGRESS_OPTS = --inputdir=. --outputdir=$(BUILD)/regress --load-extension=vecext
@@ -50,13 +54,18 @@ core $(CORE_LIB): $(shell find src/core include -type f)
 $(EXTENSION)--$(EXTVERSION).sql: $(SQL_PARTS)
 	cat $(SQL_PARTS) >$@
 
-ALIAS_PARTS = sql/alias/head.sql $(filter-out sql/extension/00_head.sql,$(SQL_PARTS))
-all: $(ALIAS_SCRIPT)
-$(ALIAS_SCRIPT): $(ALIAS_PARTS)
-	cat $(ALIAS_PARTS) >$@
+$(UPGRADE_SCRIPTS): $(EXTENSION)--%.sql: sql/upgrade/head.sql $(call upgrade_parts,$(UPGRADES))
+	cat $< $(call upgrade_parts,sql/upgrade/$*) >$@
+
+all: $(ALIAS_SCRIPTS)
+vector--0.8.6.sql: sql/alias/head.sql $(filter-out sql/extension/00_head.sql,$(SQL_PARTS))
+vector--0.8.6--latest.sql: sql/alias/upgrade_head.sql $(call upgrade_parts,$(UPGRADES))
+vector--latest--0.8.6.sql: sql/alias/upgrade_head.sql
+$(ALIAS_SCRIPTS):
+	cat $^ >$@
 
 .PHONY: install-alias uninstall-alias
-install-alias: install $(ALIAS_SCRIPT)
+install-alias: install $(ALIAS_SCRIPTS)
 	sql/alias/install.sh install '$(DESTDIR)$(datadir)/extension'
 uninstall-alias:
 	sql/alias/install.sh uninstall '$(DESTDIR)$(datadir)/extension'

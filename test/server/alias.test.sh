@@ -135,7 +135,8 @@ ok "and then vecext is welcome" within owned "CREATE EXTENSION vecext"
 install_alias=$repo/sql/alias/install.sh
 rm -rf "$tap_work/extension" && mkdir "$tap_work/extension"
 ok "it installs into a server without pgvector" "$install_alias" install "$tap_work/extension"
-is "$(ls "$tap_work/extension")" $'vector--0.8.6.sql\nvector.control' "a control file and a script"
+alias_files=$'vector--0.8.6--latest.sql\nvector--0.8.6.sql\nvector--latest--0.8.6.sql\nvector.control'
+is "$(LC_ALL=C ls "$tap_work/extension")" "$alias_files" "a control file and the scripts"
 ok "and again over itself" "$install_alias" install "$tap_work/extension"
 echo keep >"$tap_work/extension/vecext.control"
 ok "it uninstalls" "$install_alias" uninstall "$tap_work/extension"
@@ -153,8 +154,8 @@ echo "-- pgvector" >"$tap_work/extension/vector--0.7.4--0.8.0.sql"
 fails "nor beside an update script of pgvector's" "$install_alias" install "$tap_work/extension"
 rm "$tap_work/extension"/vector*
 ok "make install-alias does it" make -C "$repo" install-alias DESTDIR="$tap_work/root"
-is "$(find "$tap_work/root" -name 'vector*' -o -name 'vecext.so' | sed 's|.*/||' | sort)" \
-	$'vecext.so\nvector--0.8.6.sql\nvector.control' "with the library"
+is "$(find "$tap_work/root" -name 'vector*' -o -name 'vecext.so' | sed 's|.*/||' | LC_ALL=C sort)" \
+	$'vecext.so\n'"$alias_files" "with the library"
 
 # ---- beside pgvector ----
 

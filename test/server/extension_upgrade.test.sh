@@ -10,7 +10,7 @@ export LC_ALL=C
 version=$(sed -n "s/^default_version = '\(.*\)'/\1/p" "$repo/vecext.control")
 scripts=$("$STAGE_BIN/pg_config" --sharedir)/extension
 [ -e "$scripts/vecext.control" ] || bail_out "no extension in $STAGE_BIN"
-trap 'rm -f "$scripts"/vecext--0.0.* "$scripts"/vector--*latest*; for file in "$repo"/sql/released/*.sql; do rm -f "$scripts/$(basename "$file")"; done; tap_cleanup' EXIT
+trap 'rm -f "$scripts"/vecext--0.0.* "$scripts"/vector--released*; tap_cleanup' EXIT
 
 server_start main
 within() { PGDATABASE=$1 sql "${@:2}"; }
@@ -21,12 +21,14 @@ within fresh "CREATE EXTENSION vecext"
 definitions fresh >"$tap_work/fresh"
 at_least "$(grep -c . "$tap_work/fresh")" 500 "a new installation has many lines of definitions"
 
+nearest() { within "$1" "SET enable_seqscan = off; SELECT id FROM t ORDER BY v <-> (SELECT v FROM t WHERE id = 77) LIMIT 1"; }
 # update DATABASE VERSION: from an installation of that version, with data.
 update() {
 	sql "CREATE DATABASE $1"
 	within "$1" "CREATE EXTENSION vecext VERSION '$2'"
 	within "$1" "CREATE TABLE t (id int, v vector(32)); INSERT INTO t SELECT i, array_agg(sin(i * e)) FROM generate_series(1, 300) i, generate_series(1, 32) e GROUP BY i"
 	within "$1" "CREATE INDEX t_v ON t USING hnsw (v vector_l2_ops)"
+	is "$(nearest "$1")" 77 "$1: its index finds before the update"
 	within "$1" "ALTER EXTENSION vecext UPDATE"
 	definitions "$1" >"$tap_work/$1"
 }
@@ -35,17 +37,15 @@ changes() { diff "$tap_work/$1" "$tap_work/fresh" | sed -n 's/^[<>] //p' | head 
 # works DATABASE: tables and indexes of before.
 works() {
 	is "$(within "$1" "SELECT extversion FROM pg_extension WHERE extname = 'vecext'")" "$version" "$1: the version is the present one"
-	is "$(within "$1" "SET enable_seqscan = off; SELECT id FROM t ORDER BY v <-> (SELECT v FROM t WHERE id = 77) LIMIT 1")" 77 "$1: its index finds"
+	is "$(nearest "$1")" 77 "$1: its index finds"
 	is "$(within "$1" "SELECT count(*) FROM hnsw_check('t_v')")" 0 "$1: and is clean"
 }
 
 # ---- released versions ----
 
 for file in "$repo"/sql/released/vecext--*.sql; do
-	[ -e "$file" ] || { note "no version was released before $version"; break; }
 	old=$(basename "$file" .sql)
 	old=${old#vecext--}
-	cp "$file" "$scripts/"
 	name=from_${old//./_}
 	update "$name" "$old"
 	is "$(changes "$name")" "" "$old becomes what a new installation is"
@@ -75,22 +75,17 @@ fails "what has no script is refused" within none "ALTER EXTENSION vecext UPDATE
 
 # ---- the alias, whose version stays: by way of another one, as sql/upgrade/README.md says ----
 
-cat >"$scripts/vector--0.8.6--latest.sql" <<SQL
-DO \$change\$ BEGIN
-	IF to_regprocedure('hnsw_prewarm(regclass)') IS NULL THEN
-		$lost
-	END IF;
-END \$change\$;
-SQL
-echo "-- nothing" >"$scripts/vector--latest--0.8.6.sql"
-sql "CREATE DATABASE alias"
-within alias "CREATE EXTENSION vector; ALTER EXTENSION vector DROP FUNCTION hnsw_prewarm(regclass); DROP FUNCTION hnsw_prewarm"
-definitions alias >"$tap_work/alias"
-is "$(changes alias | cut -d: -f1 | uniq)" "function hnsw_prewarm(regclass)" "alias: an old database lacks a function"
-for was in "an old database" "a present one"; do
-	ok "alias: $was is updated" within alias "ALTER EXTENSION vector UPDATE TO 'latest'; ALTER EXTENSION vector UPDATE"
-	definitions alias >"$tap_work/alias"
-	is "$(changes alias)" "" "alias: it has what a new installation has"
-	is "$(within alias "SELECT extversion FROM pg_extension WHERE extname = 'vector'")" 0.8.6 "alias: and the version of before"
+echo "-- nothing" >"$scripts/vector--released--0.8.6.sql"
+for file in "$repo"/sql/released/vecext--*.sql; do
+	name=alias_$(basename "$file" .sql | tr -dc 0-9)
+	cp "$file" "$scripts/vector--released.sql"
+	sql "CREATE DATABASE $name"
+	within "$name" "CREATE EXTENSION vector VERSION released; ALTER EXTENSION vector UPDATE"
+	for was in "an old database" "a present one"; do
+		ok "$name: $was is updated" within "$name" "ALTER EXTENSION vector UPDATE TO 'latest'; ALTER EXTENSION vector UPDATE"
+		definitions "$name" >"$tap_work/$name"
+		is "$(changes "$name")" "" "$name: it has what a new installation has"
+		is "$(within "$name" "SELECT extversion FROM pg_extension WHERE extname = 'vector'")" 0.8.6 "$name: and the version of before"
+	done
 done
 done_testing

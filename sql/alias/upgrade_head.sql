@@ -1,0 +1,5 @@
+-- vecext as extension vector: an update by way of the version "latest"
+
+-- complain if script is sourced in psql, rather than via ALTER EXTENSION
+\echo Use "ALTER EXTENSION vector UPDATE" to load this file. \quit
+

@@ -1,0 +1,1 @@
+-- 80_payload.sql: what 0.2.0 changes in payload filters and their indexes.
