@@ -226,6 +226,7 @@ struct CollectionConfig {
 	std::optional<QuantizationConfig> quantization;
 	std::optional<StrictModeConfig> strict_mode;
 	Metadata metadata;
+	bool has_metadata = false; /* a request has set it, so it is shown even when empty */
 };
 
 /* PUT /collections/{c}/vectors/{name} */

@@ -23,6 +23,13 @@ struct PayloadIndexInfo {
 	uint64_t points = 0; /* with an indexable value */
 };
 
+/* What the requests on a collection's points have used since the start. */
+struct HardwareUsage {
+	uint64_t microseconds = 0;
+	uint64_t payload_bytes_read = 0, payload_bytes_written = 0;
+	uint64_t vector_bytes_read = 0, vector_bytes_written = 0;
+};
+
 struct CollectionInfo {
 	CollectionStatus status = CollectionStatus::kGreen;
 	std::optional<std::string> optimizer_error; /* unset: "ok" */
@@ -32,6 +39,7 @@ struct CollectionInfo {
 	std::map<std::string, PayloadIndexInfo> payload_schema;
 	uint64_t update_queue_length = 0;
 	uint64_t running_builds = 0, failed_builds = 0; /* of indexes of vectors */
+	HardwareUsage usage;
 };
 
 struct AliasDescription {

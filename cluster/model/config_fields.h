@@ -185,7 +185,7 @@ template <class A, Of<CollectionConfig> V> void describe(A &a, V &v)
 	a("sharding_method", v.sharding_method), a("on_disk_payload", v.on_disk_payload), a("payload", v.payload);
 	a("hnsw_config", v.hnsw), a("optimizer_config", v.optimizers), a("wal_config", v.wal);
 	a("quantization_config", v.quantization), a("strict_mode_config", v.strict_mode);
-	a.texts("metadata", v.metadata);
+	a.texts("metadata", v.metadata), a("has_metadata", v.has_metadata);
 }
 
 template <class A, Of<Stopwords> V> void describe(A &a, V &v)

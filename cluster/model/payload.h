@@ -2,8 +2,9 @@
  * payload.h: payloads and what is selected of them.
  *
  * A payload is JSON text that the codec has checked and that PostgreSQL's jsonb
- * keeps without loss (no U+0000, bounded exponents, floats in a form that stays
- * a float); it travels through the sidecar as text and is not parsed again.
+ * keeps without loss (bounded exponents, floats in a form that stays a float).
+ * It travels through the sidecar as text and is not parsed again. For U+0000 see
+ * postgres/nul_escape.h.
  */
 #pragma once
 

@@ -89,6 +89,7 @@ struct RecommendQuery {
 
 	std::vector<VectorInput> positive, negative;
 	Strategy strategy = kAverageVector;
+	bool skips_missing = false; /* the older calls leave out an example that lacks the vector */
 };
 
 struct ContextPair {
@@ -198,6 +199,7 @@ struct ScrollRequest {
 	VectorSelection with_vectors;
 	std::optional<OrderBy> order_by;
 	std::optional<ShardKeySelector> shard_key;
+	bool has_default_limit = false; /* the request names none, so strict mode has none to check */
 };
 
 struct ScrollResult {
@@ -217,6 +219,7 @@ struct FacetRequest {
 	std::optional<Filter> filter;
 	bool exact = false;
 	std::optional<ShardKeySelector> shard_key;
+	bool has_default_limit = false; /* the request names none, so strict mode has none to check */
 };
 
 struct FacetHit {
@@ -229,6 +232,7 @@ struct MatrixRequest {
 	uint64_t sample = 10, limit = 3;
 	std::string using_vector;
 	std::optional<ShardKeySelector> shard_key;
+	bool has_default_limit = false; /* the request names neither limit nor sample */
 };
 
 struct MatrixRow {

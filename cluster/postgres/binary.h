@@ -4,7 +4,8 @@
  * Parameters collects the values of one statement while its SQL is written: each
  * add function returns the placeholder, with its cast, that stands for the value
  * in the SQL. Arrays carry the type of their elements, so that the types of the
- * extension must be known by number: TypeOids.
+ * extension must be known by number: TypeOids. Texts and JSON are parts of payloads or
+ * paths into them, and are escaped as nul_escape.h says.
  */
 #pragma once
 
