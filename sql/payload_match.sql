@@ -15,7 +15,7 @@ SELECT c.condition, array_agg(id ORDER BY id) FILTER (WHERE passes(payload, cond
 FROM shops, (VALUES
 	(1, '{"key": "city", "match": {"value": "Berlin"}}'::jsonb),
 	(2, '{"key": "city", "match": {"any": ["Größenwahn", "Berlin"]}}'),
-	(3, '{"key": "city", "match": {"text": "ößen"}}'),
+	(3, '{"key": "city", "match": {"text": "größenwahn"}}'),
 	(4, '{"key": "city", "match": {"except": ["Berlin"]}}'),
 	(5, '{"key": "stars", "match": {"value": 4}}'),
 	(6, '{"key": "stars", "match": {"value": -7}}'),
@@ -51,12 +51,12 @@ SELECT count(*) AS numbers, count(*) FILTER (WHERE passes(jsonb_build_object('n'
 FROM (SELECT (((i * 7919) % 100003)::numeric * 10.0::numeric ^ ((i % 61) - 30) + (i % 3) / 7.0) AS n FROM generate_series(-500, 500) AS i) AS s;
 
 -- the schema says how texts are compared
-SELECT passes('{"t": "Vector databases"}', '{"key": "t", "match": {"text": "vector"}}') AS substring,
+SELECT passes('{"t": "Vector databases"}', '{"key": "t", "match": {"text": "vector"}}') AS words,
 	passes('{"t": "Vector databases"}', '{"key": "t", "match": {"text": "vector"}}', '{"t": "text"}') AS tokens,
 	passes('{"t": "Vector databases"}', '{"key": "t", "match": {"text": "vectors database"}}',
 		'{"t": {"type": "text", "stemmer": {"type": "snowball", "language": "english"}}}') AS stems;
 
--- stopwords of other languages are those of PostgreSQL's full-text search
+-- stopwords of other languages are built in
 SELECT s, passes('{"t": "Le chat de la maison"}', '{"key": "t", "match": {"phrase": "chat maison"}}', s) AS phrase,
 	passes('{"t": "Le chat de la maison"}', '{"key": "t", "match": {"text": "la"}}', s) AS word
 FROM (VALUES ('{"t": "text"}'::jsonb), ('{"t": {"type": "text", "stopwords": "french"}}'),

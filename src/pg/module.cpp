@@ -10,7 +10,6 @@ extern "C" {
 #include "utils/guc.h"
 }
 
-#include "filter/stopword_files.h"
 #include "filter/unread_distance.h"
 #include "filter/vector_path.h"
 #include "hnsw/merge_launcher.h"
@@ -27,7 +26,6 @@ void _PG_init(void)
 {
 	vecext::pg::define_settings();
 	vecext::pg::define_filtered_scan();
-	vecext::pg::define_stopword_files();
 	MarkGUCPrefixReserved("vecext");
 	vecext::pg::define_hnsw_options();
 	vecext::pg::define_merge_launcher();

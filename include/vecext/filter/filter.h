@@ -7,7 +7,7 @@
  * semantics are Qdrant's; docs/filters.md has them as tables.
  *
  * What full-text conditions mean depends on the field: on one that the field
- * schema calls a text field they compare tokens, on any other substrings. All texts
+ * schema calls a text field they compare its tokens, on any other words. All texts
  * of a text field make up one document, but for those within nested, where each
  * stands for itself.
  *
@@ -37,9 +37,7 @@ enum class TestKind : uint8_t {
 	kAnyInteger,    /* integers, sorted */
 	kExceptText,
 	kExceptInteger,
-	kSubstring,    /* text */
-	kAnySubstring, /* texts */
-	kAllTokens,    /* tokens */
+	kAllTokens, /* tokens */
 	kAnyToken,
 	kPhrase,
 	kPrefix, /* text */

@@ -5,15 +5,14 @@
  * limits of length (in characters). Splitting is `word` (anything that is neither
  * letter nor number separates), `whitespace`, `prefix` (words; a document has all
  * leading parts of a word from the least to the greatest length, a query only the
- * longest) or `multilingual` (word boundaries of Unicode with dictionaries, from
- * ICU, for scripts without spaces).
+ * longest, and keeps its stopwords) or `multilingual` (normalized words of any script,
+ * see text_multilingual.h).
  *
  * Functions that cut text may throw std::bad_alloc.
  */
 #pragma once
 
 #include <cstdint>
-#include <span>
 #include <string_view>
 
 #include "vecext/arena.h"
@@ -33,10 +32,21 @@ struct TextOptions {
 	const char *stemmer = nullptr;               /* Snowball algorithm, or null */
 	const std::string_view *stopwords = nullptr; /* sorted */
 	uint32_t n_stopwords = 0;
+
+	/* These two decide what matches, not what the tokens are. */
+	bool joins_texts = true;     /* the tokens of all strings of a field add up */
+	bool phrase_matching = true; /* false: no phrase is ever found */
 };
 
-/* Tokens of documents, or of a query. */
-enum class TextSide : uint8_t { kDocument, kQuery };
+/* For a field that is not declared as text: words in lower case, each string alone. */
+inline constexpr TextOptions kUndeclaredText = {.joins_texts = false};
+
+/* Whose tokens are wanted. They differ only with Tokenizer::kPrefix. */
+enum class TextSide : uint8_t {
+	kDocument,
+	kDocumentWords, /* of each word of a document only the longest token */
+	kQuery,
+};
 
 /* Called with each token; true stops. The token is valid during the call. */
 struct TokenVisitor {
@@ -44,27 +54,21 @@ struct TokenVisitor {
 	void *context;
 };
 
-/* Gives the stopwords of a language by its English name ("french"), in lower case,
- * for as long as the process lives; nothing when it has none. May throw
- * std::bad_alloc. */
-using StopwordSource = std::span<const std::string_view> (*)(std::string_view language);
-
-/* Where stopwords of languages other than English come from: set once, before any
- * text options are read. Without a source there are none. */
-void set_stopword_source(StopwordSource source) noexcept;
-
 /* The parameters of a text index: {"type": "text", "tokenizer": ..., ...}. Error
  * 22023 with the rule as its message and the parameter in DETAIL. */
 Result<const TextOptions *> read_text_options(const JsonValue &parameters, Arena arena);
 
+/* Whether both give the same tokens. */
 bool operator==(const TextOptions &a, const TextOptions &b);
+
+/* Whether a document has the tokens that index keys of version 1 were made of. */
+bool has_first_version_tokens(const TextOptions &options);
 
 /* True when the visitor stopped. */
 bool visit_tokens(const TextOptions &options, std::string_view text, TextSide side, TokenVisitor visitor);
 
-/* With Tokenizer::kPrefix a query has one token of a word. This visits those that a
- * document has: the leading parts of that token, shortest first, as views into it. True
- * when the visitor stopped. */
+/* With Tokenizer::kPrefix, visits all tokens for one of TextSide::kDocumentWords: its
+ * leading parts, shortest first, as views into it. True when the visitor stopped. */
 bool visit_prefixes(const TextOptions &options, std::string_view word, TokenVisitor visitor);
 
 /* A text to be found, cut into tokens. */
@@ -83,7 +87,7 @@ Result<TokenQuery> cut_phrase(const TextOptions &options, std::string_view text,
 
 /* A search for a query's tokens in a document of several texts: all of them (of a
  * set), one of them, or in order side by side (of a phrase). Tokens of the texts
- * add up, and a phrase may run on from one text to the next. A query without
+ * add up, but a phrase lies within one text. A query without
  * tokens is never found. */
 class TokenSearch {
 public:

@@ -219,8 +219,9 @@ private:
 		std::copy(tests, tests + compiled->n_tests, kept);
 		compiled->tests = kept;
 		compiled->joins_texts =
-			scope.nesting.size == 0 &&
-			std::any_of(kept, kept + compiled->n_tests, [](const Test &t) { return is_of_tokens(t.kind); });
+			scope.nesting.size == 0 && std::any_of(kept, kept + compiled->n_tests, [](const Test &t) {
+				return is_of_tokens(t.kind) && t.tokens->options->joins_texts;
+			});
 		return Status::ok();
 	}
 

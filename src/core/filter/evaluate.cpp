@@ -18,11 +18,6 @@ bool passes_text(const Test &test, std::string_view text)
 	switch (test.kind) {
 	case TestKind::kAnyText:
 		return std::binary_search(test.texts, test.texts + test.count, text);
-	case TestKind::kSubstring:
-		return text.find(test.text) != text.npos;
-	case TestKind::kAnySubstring:
-		return std::any_of(test.texts, test.texts + test.count,
-						   [text](std::string_view part) { return text.find(part) != text.npos; });
 	case TestKind::kAllTokens:
 	case TestKind::kAnyToken:
 	case TestKind::kPhrase:

@@ -384,6 +384,7 @@ private:
 		if (!is_of_tokens(test.kind) || !(*test.tokens->options == *index_.text))
 			return false;
 		lookup->exact &= test.kind != TestKind::kPhrase;
+		lookup->exact &= test.tokens->options->joins_texts || test.kind == TestKind::kAnyToken || test.tokens->size < 2;
 		lookup->needs_all = test.kind != TestKind::kAnyToken && test.tokens->size > 0;
 		for (uint32_t i = 0; i < test.tokens->size; i++) {
 			const std::string_view token = test.tokens->tokens[i];
@@ -525,7 +526,7 @@ int64_t geo_key(GeoPoint point) noexcept
 void add_tokens(const TextOptions &options, std::string_view text, Arena arena, ArenaVector<IndexKey> *keys)
 {
 	TokenKeys into = {options, arena, keys};
-	visit_tokens(options, text, TextSide::kQuery, {add_token, &into});
+	visit_tokens(options, text, TextSide::kDocumentWords, {add_token, &into});
 }
 
 Lookup plan_lookup(const FieldIndex &index, const Condition &condition, Arena arena)

@@ -4,8 +4,6 @@
  */
 #include <algorithm>
 
-#include "core/embed/words.h"
-#include "core/filter/letters.h"
 #include "core/filter/tests.h"
 
 namespace vecext::filter {
@@ -85,45 +83,12 @@ Status compile_list(const Place &place, TestKind of_texts, TestKind of_integers,
 	return texts ? compile_texts(place, arena, test) : compile_integers(place, arena, test);
 }
 
-/* The words of an unindexed text_any, cut at white space. */
-void split_words(std::string_view text, Arena arena, Test *test)
-{
-	ArenaVector<std::string_view> words;
-	words.init(arena, 4);
-	const char *word = nullptr;
-	while (!text.empty()) {
-		const char *at = text.data();
-		if (!is_space(take_character(text))) {
-			word = word ? word : at;
-		} else if (word) {
-			words.push_back({word, static_cast<size_t>(at - word)});
-			word = nullptr;
-		}
-	}
-	if (word)
-		words.push_back({word, static_cast<size_t>(text.data() - word)});
-	test->texts = words.begin();
-	test->count = words.size();
-}
-
-void compile_substring(std::string_view text, TestKind tokens_kind, Arena arena, Test *test)
-{
-	test->text = text;
-	test->kind = tokens_kind == TestKind::kAnyToken ? TestKind::kAnySubstring : TestKind::kSubstring;
-	if (test->kind == TestKind::kAnySubstring)
-		split_words(text, arena, test);
-}
-
 Status compile_text(const Place &place, TestKind kind, const TextOptions *options, Arena arena, Test *test)
 {
 	if (!is_string(place))
 		return place.refuse("A string is expected.");
-	if (!options) {
-		compile_substring(place.value().text(), kind, arena, test);
-		return Status::ok();
-	}
 	const auto cut = kind == TestKind::kPhrase ? cut_phrase : cut_token_set;
-	const Result<TokenQuery> query = cut(*options, place.value().text(), arena);
+	const Result<TokenQuery> query = cut(options ? *options : kUndeclaredText, place.value().text(), arena);
 	if (!query.is_ok())
 		return place.refuse(query.status().message());
 	test->kind = kind;

@@ -1,119 +1,24 @@
 /*
  * text.cpp: tokens of texts, see text.h.
  *
- * ICU's break iterator and case map and Snowball's stemmers are made once per
- * thread and kept: making one costs more than cutting a document.
+ * Snowball's stemmers are made once per thread and kept: making one costs more than
+ * cutting a document.
  */
 #include "vecext/filter/text.h"
 
 #include <algorithm>
 #include <cstring>
 #include <string>
-#include <unicode/ubrk.h>
-#include <unicode/ucasemap.h>
-#include <unicode/unorm2.h>
-#include <unicode/utext.h>
 
 #include <libstemmer.h>
 
 #include "core/embed/words.h"
 #include "core/filter/letters.h"
-#include "core/filter/stopwords.h"
+#include "core/filter/text_multilingual.h"
 
 namespace vecext::filter {
 
 namespace {
-
-bool is_ascii(std::string_view text)
-{
-	return std::all_of(text.begin(), text.end(), [](char c) { return static_cast<uint8_t>(c) < 0x80; });
-}
-
-void append_utf8(char32_t c, std::string *to)
-{
-	char bytes[4];
-	int32_t size = 0;
-	U8_APPEND_UNSAFE(reinterpret_cast<uint8_t *>(bytes), size, static_cast<UChar32>(c));
-	to->append(bytes, static_cast<size_t>(size));
-}
-
-/* Latin letters that do not decompose, and what stands for them. */
-constexpr struct {
-	char32_t letter;
-	std::string_view ascii;
-} kFoldings[] = {{0xc6, "AE"}, {0xd0, "D"},   {0xd8, "O"},   {0xde, "TH"}, {0xdf, "ss"}, {0xe6, "ae"},
-				 {0xf0, "d"},  {0xf8, "o"},   {0xfe, "th"},  {0x110, "D"}, {0x111, "d"}, {0x126, "H"},
-				 {0x127, "h"}, {0x131, "i"},  {0x138, "q"},  {0x141, "L"}, {0x142, "l"}, {0x14a, "N"},
-				 {0x14b, "n"}, {0x152, "OE"}, {0x153, "oe"}, {0x166, "T"}, {0x167, "t"}, {0x1e9e, "SS"}};
-
-/* The ASCII letters that a character decomposes into, its marks dropped; nothing
- * when there is more to it. */
-bool append_decomposed(char32_t c, std::string *to)
-{
-	UErrorCode error = U_ZERO_ERROR;
-	UChar parts[32];
-	const UNormalizer2 *nfkd = unorm2_getNFKDInstance(&error);
-	const int32_t count = unorm2_getDecomposition(nfkd, static_cast<UChar32>(c), parts, 32, &error);
-	if (U_FAILURE(error) || count < 0)
-		return false;
-	const size_t before = to->size();
-	for (int32_t i = 0; i < count; i++) {
-		if (parts[i] < 0x80)
-			to->push_back(static_cast<char>(parts[i]));
-		else if (u_charType(parts[i]) != U_NON_SPACING_MARK) {
-			to->resize(before);
-			return false;
-		}
-	}
-	return to->size() > before;
-}
-
-void fold_to_ascii(std::string *token)
-{
-	if (is_ascii(*token))
-		return;
-	std::string folded;
-	std::string_view rest = *token;
-	while (!rest.empty()) {
-		const char32_t c = take_character(rest);
-		const auto *known =
-			std::find_if(std::begin(kFoldings), std::end(kFoldings), [c](auto &f) { return f.letter == c; });
-		if (known != std::end(kFoldings))
-			folded.append(known->ascii);
-		else if (c < 0x80 || !append_decomposed(c, &folded))
-			append_utf8(c, &folded);
-	}
-	token->swap(folded);
-}
-
-const UCaseMap *case_map()
-{
-	static thread_local UCaseMap *map = nullptr;
-	UErrorCode error = U_ZERO_ERROR;
-	if (!map)
-		map = ucasemap_open("", 0, &error);
-	return U_SUCCESS(error) ? map : nullptr;
-}
-
-void to_lower(std::string *token)
-{
-	if (is_ascii(*token)) {
-		for (char &c : *token)
-			c = c >= 'A' && c <= 'Z' ? static_cast<char>(c + 32) : c;
-		return;
-	}
-	const UCaseMap *map = case_map();
-	if (!map)
-		return;
-	std::string lowered(token->size() * 3, '\0');
-	UErrorCode error = U_ZERO_ERROR;
-	const int32_t size = ucasemap_utf8ToLower(map, lowered.data(), static_cast<int32_t>(lowered.size()), token->data(),
-											  static_cast<int32_t>(token->size()), &error);
-	if (U_FAILURE(error))
-		return;
-	lowered.resize(static_cast<size_t>(size));
-	token->swap(lowered);
-}
 
 /* One stemmer per algorithm and thread; the names are pointers to constants. */
 sb_stemmer *stemmer_for(const char *algorithm)
@@ -189,17 +94,25 @@ public:
 			fold_to_ascii(&token_);
 		if (options_.lowercase)
 			to_lower(&token_);
-		if (std::binary_search(options_.stopwords, options_.stopwords + options_.n_stopwords, std::string_view(token_)))
+		if (is_stopword(token_))
 			return false;
 		if (options_.stemmer)
 			stem(options_.stemmer, &token_);
 		if (options_.tokenizer != Tokenizer::kPrefix)
 			return visit_token(token_);
 		const std::string_view longest = leading(token_, options_.max_length);
-		return side_ == TextSide::kQuery ? visit_token(longest) : visit_prefixes(options_, longest, visitor_);
+		return side_ == TextSide::kDocument ? visit_prefixes(options_, longest, visitor_) : visit_token(longest);
 	}
 
 private:
+	bool is_stopword(std::string_view token) const
+	{
+		/* Someone who has typed "the" may be on the way to "theory". */
+		if (options_.tokenizer == Tokenizer::kPrefix && side_ == TextSide::kQuery)
+			return false;
+		return std::binary_search(options_.stopwords, options_.stopwords + options_.n_stopwords, token);
+	}
+
 	bool visit_token(std::string_view token)
 	{
 		const size_t length = count_characters(token);
@@ -230,39 +143,9 @@ template <class Separates> bool split(std::string_view text, TokenPipeline *pipe
 	return word && pipeline->push({word, static_cast<size_t>(text.data() - word)});
 }
 
-UBreakIterator *word_boundaries()
+bool push_word(void *pipeline, std::string_view word)
 {
-	static thread_local UBreakIterator *iterator = nullptr;
-	UErrorCode error = U_ZERO_ERROR;
-	if (!iterator)
-		iterator = ubrk_open(UBRK_WORD, "", nullptr, 0, &error);
-	return U_SUCCESS(error) ? iterator : nullptr;
-}
-
-bool visit_segments(UBreakIterator *iterator, std::string_view text, TokenPipeline *pipeline)
-{
-	int32_t start = ubrk_first(iterator);
-	for (int32_t end = ubrk_next(iterator); end != UBRK_DONE; start = end, end = ubrk_next(iterator)) {
-		const int32_t rule = ubrk_getRuleStatus(iterator);
-		if (rule >= UBRK_WORD_NONE && rule < UBRK_WORD_NONE_LIMIT)
-			continue;
-		if (pipeline->push(text.substr(static_cast<size_t>(start), static_cast<size_t>(end - start))))
-			return true;
-	}
-	return false;
-}
-
-bool split_by_dictionary(std::string_view text, TokenPipeline *pipeline)
-{
-	UErrorCode error = U_ZERO_ERROR;
-	UText input = UTEXT_INITIALIZER;
-	UBreakIterator *iterator = word_boundaries();
-	if (!iterator || !utext_openUTF8(&input, text.data(), static_cast<int64_t>(text.size()), &error))
-		return false;
-	ubrk_setUText(iterator, &input, &error);
-	const bool stopped = U_SUCCESS(error) && visit_segments(iterator, text, pipeline);
-	utext_close(&input);
-	return stopped;
+	return static_cast<TokenPipeline *>(pipeline)->push(word);
 }
 
 struct TokenList {
@@ -279,11 +162,11 @@ bool collect(void *context, std::string_view token)
 	return list->tokens.size() > kMaxQueryTokens;
 }
 
-Result<TokenQuery> cut(const TextOptions &options, std::string_view text, Arena arena)
+Result<TokenQuery> cut(const TextOptions &options, std::string_view text, TextSide side, Arena arena)
 {
 	TokenList list = {arena, {}};
 	list.tokens.init(arena, 8);
-	if (visit_tokens(options, text, TextSide::kQuery, {collect, &list}))
+	if (visit_tokens(options, text, side, {collect, &list}))
 		return Status::error(ErrorKind::kInvalidParameter, "A text to be found has at most %u tokens.",
 							 kMaxQueryTokens);
 	return TokenQuery{&options, list.tokens.begin(), nullptr, list.tokens.size()};
@@ -314,7 +197,7 @@ bool visit_tokens(const TextOptions &options, std::string_view text, TextSide si
 	case Tokenizer::kWhitespace:
 		return split(text, &pipeline, is_space);
 	case Tokenizer::kMultilingual:
-		return split_by_dictionary(text, &pipeline);
+		return visit_multilingual_words(text, {push_word, &pipeline});
 	default:
 		return split(text, &pipeline, [](char32_t c) { return !is_alphanumeric(c); });
 	}
@@ -333,7 +216,7 @@ bool visit_prefixes(const TextOptions &options, std::string_view word, TokenVisi
 
 Result<TokenQuery> cut_token_set(const TextOptions &options, std::string_view text, Arena arena)
 {
-	const Result<TokenQuery> cut_query = cut(options, text, arena);
+	const Result<TokenQuery> cut_query = cut(options, text, TextSide::kQuery, arena);
 	if (!cut_query.is_ok())
 		return cut_query;
 	TokenQuery query = cut_query.value();
@@ -345,7 +228,8 @@ Result<TokenQuery> cut_token_set(const TextOptions &options, std::string_view te
 
 Result<TokenQuery> cut_phrase(const TextOptions &options, std::string_view text, Arena arena)
 {
-	const Result<TokenQuery> cut_query = cut(options, text, arena);
+	/* A phrase is cut like a document, where all prefixes of a word stand before the next word. */
+	const Result<TokenQuery> cut_query = cut(options, options.phrase_matching ? text : "", TextSide::kDocument, arena);
 	if (!cut_query.is_ok())
 		return cut_query;
 	TokenQuery query = cut_query.value();
@@ -379,6 +263,7 @@ bool TokenSearch::advance_phrase(void *context, std::string_view token)
 
 bool TokenSearch::add(std::string_view text)
 {
+	matched_ = 0;
 	const auto visit = kind_ == kPhrase ? advance_phrase : mark_found;
 	return query_.size && visit_tokens(*query_.options, text, TextSide::kDocument, {visit, this});
 }
@@ -389,6 +274,11 @@ bool operator==(const TextOptions &a, const TextOptions &b)
 	return a.tokenizer == b.tokenizer && a.lowercase == b.lowercase && a.ascii_folding == b.ascii_folding &&
 		   a.min_length == b.min_length && a.max_length == b.max_length && same_stemmer &&
 		   std::equal(a.stopwords, a.stopwords + a.n_stopwords, b.stopwords, b.stopwords + b.n_stopwords);
+}
+
+bool has_first_version_tokens(const TextOptions &options)
+{
+	return options.tokenizer != Tokenizer::kMultilingual && options.n_stopwords == 0 && !options.ascii_folding;
 }
 
 } /* namespace vecext::filter */

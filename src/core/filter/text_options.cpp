@@ -3,6 +3,7 @@
  */
 #include <algorithm>
 
+#include "core/filter/letters.h"
 #include "core/filter/stopwords.h"
 #include "vecext/filter/text.h"
 
@@ -106,23 +107,14 @@ private:
 		return Status::ok();
 	}
 
-	/* Words of a list are in lower case; folding comes before stopwords. */
 	Status add_language(const JsonValue &value)
 	{
-		const std::string_view language =
-			value.kind() == JsonKind::kString ? stopword_language(value.text()) : std::string_view();
-		if (language.empty())
+		std::string_view list = value.kind() == JsonKind::kString ? stopwords_of(value.text()) : std::string_view();
+		if (list.empty())
 			return refuse("stopwords", "there is no list of stopwords for a language of this name");
-		const auto words = stopwords_of(language);
-		for (std::string_view word : words)
-			if (options_.ascii_folding)
-				add_text(word);
-			else
-				words_.push_back(word);
-		if (words.empty())
-			return refuse("stopwords",
-						  "the server has no list of stopwords for this language; a file tsearch_data/LANGUAGE.stop "
-						  "among its shared files is one, or give the words as \"custom\"");
+		for (size_t end; (end = list.find_first_of(" \n")) != list.npos; list.remove_prefix(end + 1))
+			if (end > 0)
+				words_.push_back(list.substr(0, end));
 		return Status::ok();
 	}
 
@@ -130,27 +122,13 @@ private:
 	{
 		if (value.kind() != JsonKind::kString)
 			return refuse("stopwords", "\"custom\" is a list of strings");
-		add_text(value.text());
+		/* Stopwords are not folded: "thé" would then take "the" with it. */
+		std::string word(value.text());
+		if (options_.lowercase)
+			to_lower(&word);
+		char *copy = arena_.allocate<char>(word.size() + 1);
+		words_.push_back({copy, word.copy(copy, word.size())});
 		return Status::ok();
-	}
-
-	/* Words go through the stages that come before stopwords. */
-	void add_text(std::string_view text)
-	{
-		TextOptions early;
-		early.tokenizer = Tokenizer::kWhitespace;
-		early.lowercase = options_.lowercase;
-		early.ascii_folding = options_.ascii_folding;
-		visit_tokens(early, text, TextSide::kQuery, {keep, this});
-	}
-
-	static bool keep(void *context, std::string_view word)
-	{
-		auto *self = static_cast<StopwordReader *>(context);
-		char *copy = self->arena_.allocate<char>(word.size());
-		memcpy(copy, word.data(), word.size());
-		self->words_.push_back({copy, word.size()});
-		return false;
 	}
 
 	const TextOptions &options_;
@@ -161,7 +139,7 @@ private:
 /* Parameters that say where an index is kept, or what is true of any of ours. */
 bool is_without_effect(std::string_view name)
 {
-	constexpr std::string_view kNames[] = {"type", "on_disk", "memory", "enable_hnsw", "phrase_matching"};
+	constexpr std::string_view kNames[] = {"type", "on_disk", "memory", "enable_hnsw"};
 	return std::find(std::begin(kNames), std::end(kNames), name) != std::end(kNames);
 }
 
@@ -175,6 +153,11 @@ Status read_parameter(const JsonMember &member, TextOptions *options)
 		return read_flag(member.key, member.value, &options->lowercase);
 	if (member.key == "ascii_folding")
 		return read_flag(member.key, member.value, &options->ascii_folding);
+	if (member.key == "phrase_matching") {
+		/* Existing indexes may have any value here. */
+		options->phrase_matching = member.value.kind() != JsonKind::kBool || member.value.boolean();
+		return Status::ok();
+	}
 	if (member.key == "min_token_len")
 		return read_length(member.key, member.value, &options->min_length);
 	if (member.key == "max_token_len")

@@ -85,12 +85,8 @@ def found_in_document(kind, text, strings, least):
 
 def passes_text(kind, text, items, least, nested):
     strings = [item for item in items if isinstance(item, str)]
-    if least is None:
-        if kind == 'text_any':
-            return any(word in string for word in text.split() for string in strings)
-        return any(text in string for string in strings)
-    if nested:
-        return any(found_in_document(kind, text, [string], least) for string in strings)
+    if least is None or nested or kind == 'phrase':
+        return any(found_in_document(kind, text, [string], least or 0) for string in strings)
     return found_in_document(kind, text, strings, least)
 
 

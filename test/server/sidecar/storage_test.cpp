@@ -317,7 +317,7 @@ TEST_F(Storage, FiltersOfEveryKind)
 	EXPECT_EQ(sliced, 42u);
 	const auto inner = std::make_shared<model::Filter>(must({equals("k", int64_t(1)), equals("v", int64_t(2))}));
 	EXPECT_EQ(count(must({model::NestedCondition{"list", inner}})), 1u);
-	EXPECT_EQ(count(field("title", [](auto &c) { c.match = model::MatchText{model::MatchText::kText, "fast"}; })), 0u);
+	EXPECT_EQ(count(field("title", [](auto &c) { c.match = model::MatchText{model::MatchText::kText, "fast"}; })), 1u);
 	model::PayloadFieldSchema text = field_of(PayloadFieldType::kText);
 	text.has_params = true;
 	text.text.tokenizer = model::Tokenizer::kWord;
