@@ -30,7 +30,8 @@ REGRESS_OPTS = --inputdir=. --outputdir=$(BUILD)/regress --load-extension=vecext
 
 # INJECTION=yes: with the pause points of src/pg/injection.h, for tests.
 PG_CPPFLAGS = $(if $(INJECTION),-DVECEXT_INJECTION) -Isrc -Iinclude -isystem $(shell $(PG_CONFIG) --includedir-server)
-PG_CXXFLAGS = -std=c++20 -O2 -Wall -Wextra -Werror -Wno-register -Wno-unused-parameter -fvisibility=hidden -ffp-contract=off -MMD -MP -pthread
+OPTIMIZE ?= -O2
+PG_CXXFLAGS = -std=c++20 $(OPTIMIZE) -Wall -Wextra -Werror -Wno-register -Wno-unused-parameter -fvisibility=hidden -ffp-contract=off -MMD -MP -pthread
 # Symbols of static libraries stay hidden: see VECEXT_STEMMER in src/core.
 SHLIB_LINK = $(CORE_LIB) -l:libstemmer.a -licuuc -lstdc++ -lm -fopenmp -Wl,--exclude-libs,ALL
 
