@@ -1,6 +1,8 @@
 /*
- * settings.cpp: the setting vecext.simd, which shows and forces the instruction
- * set that the kernels use.
+ * settings.cpp: the settings that show and force the instruction sets of the kernels.
+ *
+ * The last bits of a float distance depend on the set, and the SQL functions are IMMUTABLE.
+ * So distances have a setting of their own, which ordinary users cannot change.
  */
 #include "pg/compat.h"
 
@@ -9,7 +11,7 @@ extern "C" {
 }
 
 #include "pg/settings.h"
-#include "vecext/kernels.h"
+#include "vecext/mixed_kernels.h"
 
 namespace vecext::pg {
 
@@ -18,6 +20,7 @@ namespace {
 constexpr int kAuto = -1;
 
 int simd_setting = kAuto;
+int distance_simd_setting = kAuto;
 
 const config_enum_entry simd_choices[] = {
 	{"auto", kAuto, false},
@@ -42,7 +45,12 @@ bool check_simd(int *value, void **, GucSource)
 
 void assign_simd(int value, void *)
 {
-	select_kernels(chosen_set(value));
+	select_mixed_kernels(chosen_set(value), chosen_set(distance_simd_setting));
+}
+
+void assign_distance_simd(int value, void *)
+{
+	select_mixed_kernels(chosen_set(simd_setting), chosen_set(value));
 }
 
 /* "auto" is shown as what it chose. */
@@ -51,11 +59,20 @@ const char *show_simd()
 	return kernels().name;
 }
 
+const char *show_distance_simd()
+{
+	return kernels_for(chosen_set(distance_simd_setting))->name;
+}
+
 } /* namespace */
 
 void define_settings()
 {
-	DefineCustomEnumVariable("vecext.simd", "Instruction set of the distance kernels.",
+	DefineCustomEnumVariable("vecext.distance_simd", "Instruction set of float distances.",
+							 "Their last bits depend on it. Servers that store or index distances need the same one.",
+							 &distance_simd_setting, kAuto, simd_choices, PGC_SUSET, 0, check_simd,
+							 assign_distance_simd, show_distance_simd);
+	DefineCustomEnumVariable("vecext.simd", "Instruction set of all kernels but float distances.",
 							 "\"auto\" takes the best one that the CPU has; the setting shows the one in use.",
 							 &simd_setting, kAuto, simd_choices, PGC_USERSET, 0, check_simd, assign_simd, show_simd);
 }

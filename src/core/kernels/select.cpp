@@ -7,6 +7,7 @@
  * and clang, which reads CPUID and XCR0.
  */
 #include "core/kernels/sets.h"
+#include "vecext/mixed_kernels.h"
 
 #include <atomic>
 #include <initializer_list>
@@ -46,6 +47,38 @@ bool cpu_runs_avx512() noexcept
 /* Null until the first call of kernels() or select_kernels(). */
 std::atomic<const Kernels *> in_use{nullptr};
 
+Kernels with_float_sums(Kernels table, const Kernels &sums) noexcept
+{
+	table.l2_squared_f32 = sums.l2_squared_f32;
+	table.inner_product_f32 = sums.inner_product_f32;
+	table.cosine_f32 = sums.cosine_f32;
+	table.l1_f32 = sums.l1_f32;
+	table.norm_squared_f32 = sums.norm_squared_f32;
+	table.l2_squared_f16 = sums.l2_squared_f16;
+	table.inner_product_f16 = sums.inner_product_f16;
+	table.cosine_f16 = sums.cosine_f16;
+	table.l1_f16 = sums.l1_f16;
+	table.norm_squared_f16 = sums.norm_squared_f16;
+	return table;
+}
+
+/* A table for each pair of sets that the CPU runs. */
+struct MixedTables {
+	static constexpr int kSets = static_cast<int>(InstructionSet::kAvx512) + 1;
+	Kernels of[kSets][kSets] = {};
+
+	MixedTables() noexcept
+	{
+		for (int i = 0; i < kSets; i++)
+			for (int j = 0; j < kSets; j++) {
+				const Kernels *table = kernels_for(static_cast<InstructionSet>(i));
+				const Kernels *sums = kernels_for(static_cast<InstructionSet>(j));
+				if (table != nullptr && sums != nullptr)
+					of[i][j] = with_float_sums(*table, *sums);
+			}
+	}
+};
+
 } /* namespace */
 
 const Kernels *kernels_for(InstructionSet set) noexcept
@@ -74,7 +107,7 @@ InstructionSet best_instruction_set() noexcept
 
 const Kernels &kernels() noexcept
 {
-	const Kernels *table = in_use.load(std::memory_order_relaxed);
+	const Kernels *table = in_use.load(std::memory_order_acquire);
 	if (table == nullptr) {
 		table = kernels_for(best_instruction_set());
 		in_use.store(table, std::memory_order_relaxed);
@@ -88,6 +121,17 @@ bool select_kernels(InstructionSet set) noexcept
 	if (table == nullptr)
 		return false;
 	in_use.store(table, std::memory_order_relaxed);
+	return true;
+}
+
+bool select_mixed_kernels(InstructionSet set, InstructionSet float_sums) noexcept
+{
+	if (set == float_sums)
+		return select_kernels(set);
+	if (kernels_for(set) == nullptr || kernels_for(float_sums) == nullptr)
+		return false;
+	static const MixedTables tables;
+	in_use.store(&tables.of[static_cast<int>(set)][static_cast<int>(float_sums)], std::memory_order_release);
 	return true;
 }
 
