@@ -50,6 +50,7 @@ inline bool find_visible(Relation table, Buffer buffer, ItemPointerData tid, Sna
 {
 	if (find_visible_to_all(table, BufferGetPage(buffer), tid, snapshot, row))
 		return true;
+	check_page_age(table, BufferGetPage(buffer), snapshot);
 	const bool found = heap_hot_search_buffer(&tid, table, buffer, snapshot, row, all_dead, true);
 	row->t_self = tid;
 	return found;

@@ -62,7 +62,10 @@ constexpr uint32 kMaxNonZero = 16000; /* of a sparsevec in an index */
 const OpclassTraits &opclass_traits(Relation index);
 
 /* Dimensions of the indexed column, from its type modifier. Raises an error when
- * the column has none, or more than the operator class allows. */
+ * the column has none. Works on an index whose definition is not complete yet. */
+uint32 column_dims(Relation index);
+
+/* The same; also raises an error when they are more than the operator class allows. */
 uint32 index_dims(Relation index);
 
 /* Whether the index was made under the name ivfflat. */

@@ -127,7 +127,7 @@ struct HeapCheck {
 	uint32 unindexed; /* kUnindexed bits that the metapage has, or that were reported */
 };
 
-/* Writers set the bit before their row is visible, and nobody clears it. */
+/* Writers set the bit before their row is visible, and it stays while the row is in the table. */
 void check_unindexed(HeapCheck *check, ItemPointer tid, uint32 kind)
 {
 	if (check->unindexed & kind)

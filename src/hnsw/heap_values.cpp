@@ -9,6 +9,8 @@ extern "C" {
 #include "executor/executor.h"
 }
 
+#include "pg/snapshot_age.h"
+
 namespace vecext::pg {
 
 HeapValues *open_heap_values(Relation heap, Relation index, Snapshot snapshot)
@@ -67,6 +69,8 @@ bool fetch_heap_value(HeapValues *values, const RowId &row, Datum *datum)
 	}
 	ExecClearTuple(values->slot);
 	table_index_fetch_reset(values->fetch);
+	if (!seen)
+		check_snapshot_age(values->heap, ItemPointerGetBlockNumber(&tid), values->snapshot);
 	return seen;
 }
 

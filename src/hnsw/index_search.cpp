@@ -21,6 +21,7 @@ extern "C" {
 }
 
 #include "pg/injection.h"
+#include "pg/snapshot_age.h"
 
 namespace vecext::pg {
 
@@ -359,6 +360,7 @@ uint64 returnable_now(const IndexSearch *search)
 
 void finish_batch(IndexSearch *search)
 {
+	check_snapshot_age(search->index, kMetaBlock, search->snapshot);
 	drop_duplicates(search);
 	search->returnable = returnable_now(search);
 	search->next_row = 0;
@@ -551,6 +553,14 @@ void search_more(IndexSearch *search)
 }
 
 /* ---- rows known to be dead ---- */
+
+/* Pages without WAL do not tell when they changed. The consistency check of WAL takes a mark
+ * for damage. And a mark would hide a row from an expired snapshot without an error. */
+bool may_mark_rows(Relation index)
+{
+	return RelationNeedsWAL(index) && !RecoveryInProgress() && !wal_consistency_checking[RM_GENERIC_ID] &&
+		   !snapshots_expire();
+}
 
 /* Whether a page is as the search may have read it. The same row id at the same place
  * does not tell: VACUUM may have removed it and a new row have come to both. Hints of
@@ -870,9 +880,7 @@ void search_everything(IndexSearch *search, const MetaPage &meta)
 
 void search_first(IndexSearch *search, Datum query, bool is_null, const ScanWants &wants)
 {
-	/* Pages of a relation without WAL do not tell when they changed. */
-	const bool pages_tell = RelationNeedsWAL(search->index) && !RecoveryInProgress();
-	search->begun = pages_tell ? GetXLogInsertRecPtr() : InvalidXLogRecPtr;
+	search->begun = may_mark_rows(search->index) ? GetXLogInsertRecPtr() : InvalidXLogRecPtr;
 	search->wants = wants;
 	const MetaPage meta = read_meta(search->index);
 	prepare_search(search, meta, query, is_null, wants.ef);

@@ -11,6 +11,7 @@
 extern "C" {
 #include "access/genam.h"
 #include "catalog/pg_type_d.h"
+#include "commands/defrem.h"
 #include "utils/lsyscache.h"
 }
 
@@ -49,6 +50,15 @@ HNSW_OPCLASS(hnsw_sparsevec_ip_traits, Metric::kInnerProduct, ElementType::kSpar
 HNSW_OPCLASS(hnsw_sparsevec_cosine_traits, Metric::kCosine, ElementType::kSparse, kMaxSparsevecDims, "sparsevec")
 HNSW_OPCLASS(hnsw_sparsevec_l1_traits, Metric::kL1, ElementType::kSparse, kMaxSparsevecDims, "sparsevec")
 
+/* Behind the names of pgvector's support functions, which dumps mention in GRANT and REVOKE. */
+VECEXT_FUNCTION(pgvector_type_support)
+{
+	ereport(ERROR,
+			(errcode(ERRCODE_FEATURE_NOT_SUPPORTED),
+			 errmsg("function %s cannot support an operator class of vecext", get_func_name(fcinfo->flinfo->fn_oid)),
+			 errhint("Use one of the functions hnsw_*_traits as support function 1.")));
+}
+
 const OpclassTraits &opclass_traits(Relation index)
 {
 	FmgrInfo *support = index_getprocinfo(index, 1, kTraitsProc);
@@ -63,21 +73,27 @@ bool orders_by_examples(Oid ordering_operator, Oid family)
 	return strategy == kExamplesStrategy;
 }
 
-uint32 index_dims(Relation index)
+uint32 column_dims(Relation index)
 {
 	const Form_pg_attribute attribute = TupleDescAttr(RelationGetDescr(index), 0);
-	const OpclassTraits &traits = opclass_traits(index);
-	const char *am_name = is_ivfflat(index) ? "ivfflat" : "hnsw";
 
 	/* varbit is binary-coercible to bit, so an operator class for bit takes it. */
 	if (attribute->atttypid == VARBITOID)
-		ereport(ERROR, (errcode(ERRCODE_FEATURE_NOT_SUPPORTED), errmsg("type not supported for %s index", am_name)));
+		ereport(ERROR, (errcode(ERRCODE_FEATURE_NOT_SUPPORTED),
+						errmsg("type not supported for %s index", get_am_name(index->rd_rel->relam))));
 	if (attribute->atttypmod < 1)
 		ereport(ERROR, (errcode(ERRCODE_INVALID_PARAMETER_VALUE), errmsg("column does not have dimensions")));
-	if (static_cast<uint32>(attribute->atttypmod) > traits.max_dims)
-		ereport(ERROR, (errcode(ERRCODE_PROGRAM_LIMIT_EXCEEDED),
-						errmsg("column cannot have more than %u dimensions for %s index", traits.max_dims, am_name)));
 	return attribute->atttypmod;
+}
+
+uint32 index_dims(Relation index)
+{
+	const uint32 dims = column_dims(index), most = opclass_traits(index).max_dims;
+	if (dims > most)
+		ereport(ERROR, (errcode(ERRCODE_PROGRAM_LIMIT_EXCEEDED),
+						errmsg("column cannot have more than %u dimensions for %s index", most,
+							   get_am_name(index->rd_rel->relam))));
+	return dims;
 }
 
 bool is_ivfflat(Relation index)

@@ -85,6 +85,7 @@ struct ScanWants {
 	uint32 ef; /* of the beam */
 	IterativeScan iteration;
 	bool everything; /* all rows, measured exactly, before the first is returned; not iterative */
+	uint32 rows = 0; /* how many are going to be read; 0: unknown */
 };
 
 /* What settings make a scan of `index` look at: hnsw.ef_search nodes, then as

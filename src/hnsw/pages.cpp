@@ -12,6 +12,7 @@ extern "C" {
 #include "utils/guc.h"
 }
 
+#include "hnsw/index_handle.h"
 #include "hnsw/options.h"
 
 namespace vecext::pg {
@@ -68,6 +69,32 @@ bool has_lz4()
 								false) != 0;
 	asked = true;
 	return has;
+}
+
+/* Whether scans may have marked rows of a page as dead. Without a cached handle the format
+ * is unknown, and the metapage must not be locked now. */
+bool may_have_marks(Relation index, Page page)
+{
+	const bool nodes = is_page_of_kind(page, PageKind::kNode);
+	if (!nodes && !is_page_of_kind(page, PageKind::kPending))
+		return false;
+	if (index->rd_amcache == nullptr)
+		return true;
+	const IndexFormat &format = static_cast<const IndexHandle *>(index->rd_amcache)->format;
+	const uint32 count = nodes ? format.slots_per_page[0] : pending_header(page)->count;
+	for (uint32 i = 0; i < count; i++)
+		if (nodes ? reinterpret_cast<const NodeHeader *>(page + record_offset(format, 0, i))->reserved != 0
+				  : pending_entry(page, format, i)->killed != 0)
+			return true;
+	return false;
+}
+
+/* A page that was never written may not be there when the record is replayed. Marks of dead
+ * rows are not logged, so a replayed page would fail the consistency check; they come from
+ * sessions that have the check off. */
+bool needs_image(Relation index, Page page)
+{
+	return PageIsNew(page) || (wal_consistency_checking[RM_GENERIC_ID] && may_have_marks(index, page));
 }
 
 } /* namespace */
@@ -187,9 +214,8 @@ void PageChange::finish()
 	START_CRIT_SECTION();
 	uint8 flags[MAX_GENERIC_XLOG_PAGES];
 	for (int i = 0; i < count_; i++) {
-		/* A page that was never written may not be there when the record is replayed. */
-		const bool unwritten = PageIsNew(BufferGetPage(pages_[i]->buffer));
-		flags[i] = unwritten ? REGBUF_STANDARD | REGBUF_FORCE_IMAGE : REGBUF_STANDARD;
+		const bool whole = needs_image(index_, BufferGetPage(pages_[i]->buffer));
+		flags[i] = whole ? REGBUF_STANDARD | REGBUF_FORCE_IMAGE : REGBUF_STANDARD;
 		pages_[i]->apply();
 		MarkBufferDirty(pages_[i]->buffer);
 	}
@@ -249,12 +275,14 @@ MetaPage read_meta(Relation index)
 
 void note_unindexed(Relation index, uint32 kind)
 {
-	if (read_meta(index).state.unindexed & kind)
+	const uint32 doubt = kind << kDoubtShift;
+	if ((read_meta(index).state.unindexed & (kind | doubt)) == kind)
 		return;
 	Buffer meta = ReadBuffer(index, kMetaBlock);
 	LockBuffer(meta, BUFFER_LOCK_EXCLUSIVE);
 	PageChange change(index, false);
-	meta_page(change.edit(meta))->state.unindexed |= kind;
+	uint32 &bits = meta_page(change.edit(meta))->state.unindexed;
+	bits = (bits | kind) & ~doubt;
 	change.finish();
 	UnlockReleaseBuffer(meta);
 }

@@ -133,6 +133,8 @@ struct NodeCodeState {
 /* Rows that an index leaves out: those without a distance, and those so long that
  * distances from them may overflow. */
 constexpr uint32 kUnindexedNull = 1, kUnindexedZeroNorm = 2, kUnindexedHuge = 4, kUnindexedKinds = 7;
+/* Beside a bit, shifted by this: VACUUM looks whether such rows are left (unindexed_marks.h). */
+constexpr int kDoubtShift = 16;
 
 struct MetaPage {
 	IndexFormat format;

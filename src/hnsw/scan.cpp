@@ -14,6 +14,7 @@ extern "C" {
 }
 
 #include "hnsw/index_search.h"
+#include "pg/snapshot_age.h"
 
 namespace vecext::pg {
 
@@ -75,6 +76,8 @@ bool hnsw_get_tuple(IndexScanDesc scan, ScanDirection direction)
 	Assert(ScanDirectionIsForward(direction));
 	if (scan->orderByData == nullptr || scan->numberOfOrderBys == 0)
 		elog(ERROR, "cannot scan hnsw index without order");
+	if (state->has_prior)
+		check_snapshot_age(scan->heapRelation, ItemPointerGetBlockNumber(&scan->xs_heaptid), scan->xs_snapshot);
 	if (state->searched && scan->kill_prior_tuple && state->has_prior)
 		kill_found_row(state->search, state->prior);
 	MemoryContext caller = MemoryContextSwitchTo(state->search->context);

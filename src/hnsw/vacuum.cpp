@@ -41,7 +41,9 @@ extern "C" {
 #include "hnsw/options.h"
 #include "hnsw/pending.h"
 #include "hnsw/value_pages.h"
+#include "hnsw/unindexed_marks.h"
 #include "pg/injection.h"
+#include "pg/snapshot_age.h"
 
 namespace vecext::pg {
 
@@ -519,6 +521,7 @@ IndexBulkDeleteResult *vacuum_graph(IndexVacuumInfo *info, IndexBulkDeleteResult
 	stats->num_index_tuples = 0;
 	stats->estimated_count = false;
 
+	mark_block_changed(index, kMetaBlock);
 	remove_rows(*vacuum);
 	if (vacuum->deleted_nodes + vacuum->deleted_uppers > 0) {
 		PAUSE_POINT("records marked");
@@ -552,6 +555,8 @@ IndexBulkDeleteResult *hnsw_vacuum_cleanup(IndexVacuumInfo *info, IndexBulkDelet
 	if (info->analyze_only)
 		return stats;
 	Relation index = info->index;
+	if (stats != nullptr) /* rows were removed */
+		clear_stale_marks(index, info->strategy);
 	const MetaPage meta = read_meta(index);
 	if (stats == nullptr && meta.state.deleted_count > 0)
 		stats = vacuum_graph(info, stats, nullptr, nullptr);

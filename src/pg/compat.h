@@ -120,6 +120,14 @@ inline bool walk_expression(Node *node, NodeTest test, void *context)
 	return expression_tree_walker(node, reinterpret_cast<bool (*)()>(reinterpret_cast<void (*)()>(test)), context);
 #endif
 }
+inline bool walk_query(Query *query, NodeTest test, void *context, int flags)
+{
+#if PG_VERSION_NUM >= 160000
+	return query_tree_walker(query, test, context, flags);
+#else
+	return query_tree_walker(query, reinterpret_cast<bool (*)()>(reinterpret_cast<void (*)()>(test)), context, flags);
+#endif
+}
 inline Node *change_expression(Node *node, NodeChange change, void *context)
 {
 #if PG_VERSION_NUM >= 160000
@@ -274,6 +282,14 @@ inline bool snapshots_expire()
 	return false;
 #else
 	return OldSnapshotThresholdActive();
+#endif
+}
+
+/* Raises "snapshot too old" if the snapshot has expired and a locked page has changed since. */
+inline void check_page_age(Relation relation, Page page, Snapshot snapshot)
+{
+#if PG_VERSION_NUM < 170000
+	TestForOldSnapshot(snapshot, relation, page);
 #endif
 }
 

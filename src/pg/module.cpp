@@ -12,6 +12,7 @@ extern "C" {
 
 #include "filter/unread_distance.h"
 #include "filter/vector_path.h"
+#include "hnsw/column_guard.h"
 #include "hnsw/merge_launcher.h"
 #include "hnsw/options.h"
 #include "pg/settings.h"
@@ -28,6 +29,7 @@ void _PG_init(void)
 	vecext::pg::define_filtered_scan();
 	MarkGUCPrefixReserved("vecext");
 	vecext::pg::define_hnsw_options();
+	vecext::pg::define_column_guard();
 	vecext::pg::define_merge_launcher();
 	vecext::pg::define_unread_distance();
 }

@@ -373,4 +373,33 @@ vacuum
 resume
 is "$(cat "$tap_work/stopped")" t "prewarming beside VACUUM and a merge"
 whole "after prewarming"
+
+# ---- VACUUM clears the marks of rows that the index leaves out ----
+
+# marks: IndexState::unindexed, from the metapage.
+marks() { sql "SELECT get_byte(get_raw_page('marked_v', 0), 148)"; }
+clean_up="VACUUM (INDEX_CLEANUP on) marked"
+sql "CREATE EXTENSION IF NOT EXISTS pageinspect"
+for indexed in "(v vector_cosine_ops)" "((v::halfvec(600)) halfvec_cosine_ops) WHERE id > 0"; do
+	zero="array_fill(0, ARRAY[600])"
+	sql "CREATE TABLE marked (id int, v vector(600));
+		INSERT INTO marked SELECT i, make_vector(i, 600) FROM generate_series(11, 40) i;
+		CREATE INDEX marked_v ON marked USING hnsw $indexed;
+		INSERT INTO marked VALUES (1, NULL), (2, $zero), (3, $zero)"
+	sql -c "DELETE FROM marked WHERE id = 3" "$clean_up"
+	is "$(marks)" 3 "$indexed: marks stay while their rows do"
+	sql "DELETE FROM marked WHERE id < 3"
+	stop_at "marks reviewed" "VACUUM" "$clean_up"
+	sql "INSERT INTO marked VALUES (4, $zero)"
+	resume
+	is "$(marks)" 2 "$indexed: a row that comes behind VACUUM keeps its mark, the other mark goes"
+	sql "DELETE FROM marked WHERE id = 4"
+	stop_at "marks reviewed" "VACUUM" "$clean_up"
+	sql "DELETE FROM marked WHERE id = 11"
+	crash
+	is "$(marks) $(sql "SELECT count(*) FROM hnsw_check('marked_v')")" "2 0" "$indexed: a mark in doubt survives a crash"
+	sql "$clean_up"
+	is "$(marks)" 0 "$indexed: the next VACUUM clears it"
+	sql "DROP TABLE marked"
+done
 done_testing

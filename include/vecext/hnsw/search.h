@@ -181,6 +181,13 @@ public:
 		slot->id = id;
 		return &slot->estimate;
 	}
+	/* Calls f(Candidate) for the nodes whose estimates are below a limit. */
+	template <class F> void for_each_below(float limit, F f) const
+	{
+		for (uint32_t i = 0; i <= mask_; i++)
+			if ((slots_[i].generation == generation_) & (slots_[i].estimate < limit))
+				f(Candidate{slots_[i].estimate, slots_[i].id});
+	}
 
 private:
 	struct Slot {
@@ -414,12 +421,34 @@ private:
 	ArenaVector<Candidate> heap_;
 };
 
+/* All that a coded search has learned, including what its beam had no room for (recheck.h). */
+struct SearchTrace {
+	struct Measurement {
+		float estimate, exact;
+	};
+	ArenaVector<Measurement> measured; /* the expanded nodes, in order */
+	ArenaVector<Candidate> estimates;  /* of their neighbours */
+
+	void add(Measurement node, float base, const float *partial, const uint32_t *ids, uint32_t count)
+	{
+		measured.push_back(node);
+		estimates.reserve(std::bit_ceil(estimates.size() + count));
+		Candidate *next = estimates.end();
+		for (uint32_t j = 0; j < count; j++) {
+			*next = {base + partial[j], ids[j]};
+			next += ids[j] != kNoNode;
+		}
+		estimates.resize(static_cast<uint32_t>(next - estimates.begin()));
+	}
+};
+
 /* The state of a search of one layer; reusable. */
 struct LayerSearch {
 	Beam beam;
 	VisitedSet visited;      /* plain layouts: scored nodes */
 	EstimateTable estimates; /* coded layouts */
 	DiscardedCandidates discarded;
+	SearchTrace *trace = nullptr; /* null: none is kept */
 	bool keep_discarded = false;
 	bool coded = false;
 	float *partial = nullptr; /* estimates of one record, kMaxSlots values */
@@ -431,6 +460,7 @@ struct LayerSearch {
 	void init(Arena arena, uint32_t ef, const NodeLayout &layout)
 	{
 		coded = layout.coded();
+		trace = nullptr;
 		beam.init(arena);
 		visited.init(arena, layout.coded() ? 0 : ef * 32);
 		estimates.init(arena, layout.coded() ? ef * 8 : 0);
@@ -453,6 +483,12 @@ struct LayerSearch {
 		if (coded)
 			estimates.set(best->id, EstimateTable::kExpanded);
 		return true;
+	}
+	/* Coded layouts only. */
+	bool was_expanded(uint32_t id) const
+	{
+		const float *known = estimates.find(id);
+		return known != nullptr && *known == EstimateTable::kExpanded;
 	}
 	/* A candidate that was not offered before. */
 	void offer(float distance, uint32_t id)
@@ -542,8 +578,9 @@ template <class Graph, class F> bool visit_scored(Graph &graph, uint32_t id, F f
 }
 
 template <class Graph, class Found>
-void expand_coded(Graph &graph, const SearchQuery &query, LayerSearch &search, uint32_t id, Found &found)
+void expand_coded(Graph &graph, const SearchQuery &query, LayerSearch &search, Candidate node, Found &found)
 {
+	const uint32_t id = node.id;
 	const bool inline_value = graph.layout().inline_value();
 	NodeHeader header;
 	float base = 0;
@@ -573,6 +610,8 @@ void expand_coded(Graph &graph, const SearchQuery &query, LayerSearch &search, u
 	 * estimate that would move a waiting node out of the beam is passed over. */
 	const float limit = search.keep_discarded ? std::numeric_limits<float>::infinity() : search.beam.threshold();
 	const float from = query.neighbour_base(base, count, search.partial);
+	if (search.trace != nullptr)
+		search.trace->add({node.distance, base}, from, search.partial, search.ids, count);
 	search.offer_estimates(search.keep_below(limit, from, count));
 }
 
@@ -654,7 +693,7 @@ void run_beam(Graph &graph, const SearchQuery &query, LayerSearch &search, Found
 		if (ahead || search.beam.peek(&next))
 			graph.prefetch(next.id);
 		if (graph.layout().coded())
-			detail::expand_coded(graph, query, search, current.id, found);
+			detail::expand_coded(graph, query, search, current, found);
 		else
 			detail::expand_plain(graph, query, search, current.id, found);
 		if (ahead)

@@ -1,0 +1,16 @@
+/*
+ * column_guard.h: refuses an hnsw index on a column that it could not be built on.
+ *
+ * A build checks the column. But when ALTER TABLE changes a column's type without rewriting
+ * the table, it defines the index anew and keeps its files. A column could lose its
+ * dimensions that way, and only REINDEX or the restore of a dump would fail.
+ */
+#pragma once
+
+namespace vecext::pg {
+
+/* Installs the hook. Called once, from _PG_init. Defining an index calls the handler of its
+ * access method first, so the library is always loaded in time. */
+void define_column_guard();
+
+} /* namespace vecext::pg */

@@ -1,0 +1,148 @@
+/*
+ * unindexed_marks.cpp: see unindexed_marks.h.
+ */
+#include "hnsw/unindexed_marks.h"
+
+extern "C" {
+#include "access/heapam.h"
+#include "catalog/index.h"
+#include "executor/executor.h"
+#include "storage/procarray.h"
+}
+
+#include "hnsw/indexed_value.h"
+#include "hnsw/pages.h"
+#include "pg/injection.h"
+
+namespace vecext::pg {
+
+namespace {
+
+struct TableReview {
+	Relation table;
+	IndexFormat format;
+	IndexInfo *info;
+	EState *estate;
+	ExprState *predicate;
+	TupleTableSlot *slot;
+	TransactionId horizon;
+	uint32 unmet; /* marks for which no row was met yet */
+};
+
+struct RowVersion {
+	HeapTuple tuple;
+	bool live;
+};
+
+/* All at once, under one lock: a HOT update moves a row within its page and tells no index. */
+int copy_rows(const TableReview &review, Buffer buffer, RowVersion *rows)
+{
+	Page page = BufferGetPage(buffer);
+	int count = 0;
+	const OffsetNumber last = PageGetMaxOffsetNumber(page);
+	for (OffsetNumber offset = FirstOffsetNumber; offset <= last; offset++) {
+		ItemId item = PageGetItemId(page, offset);
+		if (!ItemIdIsNormal(item))
+			continue;
+		HeapTupleData tuple;
+		tuple.t_data = reinterpret_cast<HeapTupleHeader>(PageGetItem(page, item));
+		tuple.t_len = ItemIdGetLength(item);
+		tuple.t_tableOid = RelationGetRelid(review.table);
+		ItemPointerSet(&tuple.t_self, BufferGetBlockNumber(buffer), offset);
+		const bool live = HeapTupleSatisfiesVacuum(&tuple, review.horizon, buffer) == HEAPTUPLE_LIVE;
+		rows[count++] = {heap_copytuple(&tuple), live};
+	}
+	return count;
+}
+
+/* The marks that a row may need. If it is not live, an expression may fail on it and its
+ * TOAST value may be gone; such a row keeps the marks until a later VACUUM. */
+uint32 marks_needed(const TableReview &review, const RowVersion &row)
+{
+	if (!row.live && (review.info->ii_Expressions != NIL || review.predicate != nullptr))
+		return kUnindexedKinds;
+	ExecStoreHeapTuple(row.tuple, review.slot, false);
+	if (!ExecQual(review.predicate, GetPerTupleExprContext(review.estate)))
+		return 0;
+	Datum values[INDEX_MAX_KEYS];
+	bool is_null[INDEX_MAX_KEYS];
+	FormIndexDatum(review.info, review.slot, review.estate, values, is_null);
+	if (is_null[0])
+		return kUnindexedNull;
+	if (review.unmet == kUnindexedNull)
+		return 0;
+	if (!row.live && VARATT_IS_EXTERNAL(DatumGetPointer(values[0])))
+		return kUnindexedZeroNorm | kUnindexedHuge;
+	return unindexed_kind(review.format, value_from_datum(review.format, values[0]));
+}
+
+void review_page(TableReview &review, BlockNumber block, BufferAccessStrategy strategy)
+{
+	MemoryContext caller = MemoryContextSwitchTo(GetPerTupleMemoryContext(review.estate));
+	RowVersion rows[MaxHeapTuplesPerPage];
+	const Buffer buffer = ReadBufferExtended(review.table, MAIN_FORKNUM, block, RBM_NORMAL, strategy);
+	LockBuffer(buffer, BUFFER_LOCK_SHARE);
+	const int count = copy_rows(review, buffer, rows);
+	UnlockReleaseBuffer(buffer);
+	for (int i = 0; i < count && review.unmet != 0; i++)
+		review.unmet &= ~marks_needed(review, rows[i]);
+	ExecClearTuple(review.slot);
+	MemoryContextSwitchTo(caller);
+	ResetPerTupleExprContext(review.estate);
+}
+
+uint32 marks_without_rows(Relation table, Relation index, uint32 marks, BufferAccessStrategy strategy)
+{
+	IndexInfo *info = BuildIndexInfo(index);
+	EState *estate = CreateExecutorState();
+	TableReview review = {
+		.table = table,
+		.format = read_meta(index).format,
+		.info = info,
+		.estate = estate,
+		.predicate = ExecPrepareQual(info->ii_Predicate, estate),
+		.slot = MakeSingleTupleTableSlot(RelationGetDescr(table), &TTSOpsHeapTuple),
+		.horizon = GetOldestNonRemovableTransactionId(table),
+		.unmet = marks,
+	};
+	GetPerTupleExprContext(estate)->ecxt_scantuple = review.slot;
+	/* From the end, where the rows are that still wait for their embeddings. */
+	for (BlockNumber end = RelationGetNumberOfBlocks(table); end > 0 && review.unmet != 0; end--) {
+		vacuum_delay();
+		review_page(review, end - 1, strategy);
+	}
+	ExecDropSingleTupleTableSlot(review.slot);
+	FreeExecutorState(estate);
+	return review.unmet;
+}
+
+template <class Change> void change_marks(Relation index, Change change)
+{
+	const Buffer meta = ReadBuffer(index, kMetaBlock);
+	LockBuffer(meta, BUFFER_LOCK_EXCLUSIVE);
+	PageChange page(index, false);
+	uint32 &bits = meta_page(page.edit(meta))->state.unindexed;
+	bits = change(bits);
+	page.finish();
+	UnlockReleaseBuffer(meta);
+}
+
+} /* namespace */
+
+void clear_stale_marks(Relation index, BufferAccessStrategy strategy)
+{
+	const uint32 marks = read_meta(index).state.unindexed & kUnindexedKinds;
+	/* A snapshot that has expired may still count on a row that is gone. */
+	if (marks == 0 || snapshots_expire())
+		return;
+	Relation table = table_open(index->rd_index->indrelid, AccessShareLock);
+	if (table->rd_tableam == GetHeapamTableAmRoutine()) {
+		change_marks(index, [marks](uint32 bits) { return bits | marks << kDoubtShift; });
+		const uint32 stale = marks_without_rows(table, index, marks, strategy);
+		PAUSE_POINT("marks reviewed");
+		change_marks(index, [stale](uint32 bits) { return bits & kUnindexedKinds & ~(stale & bits >> kDoubtShift); });
+	}
+	table_close(table, AccessShareLock);
+}
+
+} /* namespace vecext::pg */
