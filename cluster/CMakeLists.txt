@@ -47,7 +47,7 @@ add_subdirectory(${CMAKE_CURRENT_SOURCE_DIR}/../src/core core)
 
 add_layer(model model simdjson::simdjson)
 add_layer(postgres postgres model logging PkgConfig::PQ Threads::Threads)
-add_layer(shard shard postgres model simdjson::simdjson)
+add_layer(shard shard postgres model vecext_core simdjson::simdjson)
 add_layer(collection collection shard postgres model vecext_core)
 add_layer(dispatch dispatch collection model)
 add_layer(config config model yaml-cpp)

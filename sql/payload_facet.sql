@@ -4,10 +4,10 @@ INSERT INTO facets SELECT i, jsonb_build_object('city', 'c' || (i * i) % 97, 'n'
 	'tags', CASE i % 4 WHEN 0 THEN '[]' WHEN 1 THEN '["a", "a", "b"]' WHEN 2 THEN '["b", 3, null]' ELSE '"b"' END::jsonb,
 	'ref', CASE i % 2 WHEN 0 THEN md5((i % 5)::text) ELSE upper(md5((i % 5)::text)::uuid::text) END, 'own', md5((i % 5)::text)::uuid,
 	'list', jsonb_build_array(jsonb_build_object('k', i % 3), jsonb_build_object('k', 7))) FROM generate_series(1, 5000) AS i;
-INSERT INTO facets VALUES (6001, NULL), (6002, '{}'), (6003, '[]'), (6004, '{"n": 1.0, "open": "true", "city": ["ö", "\"quoted\"", ""]}');
+INSERT INTO facets VALUES (6001, NULL), (6002, '{}'), (6003, '[]'), (6004, '{"n": 1.5, "open": "true", "city": ["ö", "\"quoted\"", ""]}');
 
 SELECT payload_facet(payload, 'n', 'integer', 3) AS integers, payload_facet(payload, 'open', 'bool', 9) AS booleans,
-	payload_facet(payload, 'tags', 'keyword', 9) AS keywords, payload_facet(payload, 'f', 'integer', 2) AS floats_are_none FROM facets;
+	payload_facet(payload, 'tags', 'keyword', 9) AS keywords, payload_facet(payload, 'f', 'integer', 2) AS whole_floats FROM facets;
 SELECT payload_facet(payload, 'ref', 'uuid', 2) AS uuids, payload_facet(payload, 'list[].k', 'integer', NULL) AS all_values FROM facets;
 SELECT payload_facet(payload, 'city', 'keyword', 5) AS escaped FROM facets WHERE id > 6000;
 SELECT payload_facet(payload, 'city', 'keyword', 5) AS nothing FROM facets WHERE id > 9000;

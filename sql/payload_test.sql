@@ -57,7 +57,7 @@ INSERT INTO tests (path, test, value, condition, field_schema) VALUES
 	('text', 'text', '"word3 Common"', '{"key": "text", "match": {"text": "word3 Common"}}', NULL),
 	('tags', 'values_count', '{"gte": 2}', '{"key": "tags", "values_count": {"gte": 2}}', NULL),
 	('tags', 'is_empty', 'true', '{"is_empty": {"key": "tags"}}', NULL),
-	('tags', 'is_null', 'true', '{"is_null": {"key": "tags"}}', NULL),
+	('tags[]', 'is_null', 'true', '{"is_null": {"key": "tags[]"}}', NULL),
 	('list[].v', 'field_is_empty', 'false', '{"key": "list[].v", "is_empty": false}', NULL),
 	('tags', 'field_is_null', 'false', '{"key": "tags", "is_null": false}', NULL),
 	('list[].k', 'match_integer', '3', '{"key": "list[].k", "match": {"value": 3}}', NULL),

@@ -8,12 +8,15 @@
 #include <thread>
 
 #include "collection/config_change.h"
+#include "collection/storage_upgrade.h"
 #include "model/error.h"
 #include "model/stored_json.h"
+#include "postgres/nul_escape.h"
 #include "postgres/sql_error.h"
 #include "postgres/sql_text.h"
 #include "postgres/transaction.h"
 #include "shard/vector_sql.h"
+#include "vecext/filter/field_value.h"
 
 namespace vecext::collection {
 
@@ -25,9 +28,7 @@ using postgres::Result;
 
 namespace {
 
-constexpr int kFormat = 1;
-
-/* One script is one transaction. */
+/* One script is one transaction. It makes format 1, which upgrade_storage() takes on. */
 constexpr char kInstall[] = R"(
 SELECT pg_advisory_xact_lock(4242, 1);
 DO $$ BEGIN
@@ -173,7 +174,7 @@ std::string insert_vector_sql(uint64_t number, const StoredVector &vector)
 
 std::string set_config_sql(uint64_t number, const model::CollectionConfig &config)
 {
-	return "UPDATE qdrant_storage.collections SET config = " + quote_literal(model::to_stored_json(config)) +
+	return "UPDATE qdrant_storage.collections SET config = " + postgres::json_literal(model::to_stored_json(config)) +
 		   " WHERE number = " + number_text(number) + ";\n";
 }
 
@@ -209,7 +210,7 @@ std::string create_script(const StoredCollection &collection)
 	const std::string number = number_text(collection.number);
 	std::string sql = "INSERT INTO qdrant_storage.collections (number, name, config, view_name, last_column) VALUES (" +
 					  number + ", " + quote_literal(collection.name) + ", " +
-					  quote_literal(model::to_stored_json(collection.config)) + ", " +
+					  postgres::json_literal(model::to_stored_json(collection.config)) + ", " +
 					  quote_literal(postgres::bounded_name(collection.name)) + ", " +
 					  std::to_string(collection.vectors.size()) + ");\n";
 	for (const StoredVector &vector : collection.vectors)
@@ -256,15 +257,13 @@ shard::VectorColumn vector_column(const model::CollectionConfig &config, const S
 	return column;
 }
 
-std::string payload_index_sql(const std::string &table, const std::string &path, const shard::PayloadIndex &index)
+std::string payload_index_definition(const std::string &path, const model::PayloadFieldSchema &schema)
 {
-	constexpr const char *opclasses[] = {"keyword", "integer", "float", "geo", "text", "bool", "datetime", "uuid"};
-	std::string options = "path = " + quote_literal(path);
-	if (index.schema.type == model::PayloadFieldType::kText && index.schema.has_params)
-		options += ", parameters = " + quote_literal(model::to_stored_json(index.schema));
-	return "CREATE INDEX " + table + "_" + index.suffix + " ON " + shard::kStorageSchema + "." + table +
-		   " USING gin (payload payload_" + opclasses[static_cast<size_t>(index.schema.type)] + "_ops (" + options +
-		   "))";
+	std::string options = "path = " + postgres::path_literal(path);
+	if (schema.type == model::PayloadFieldType::kText && schema.has_params)
+		options += ", parameters = " + postgres::json_literal(model::to_stored_json(schema));
+	const std::string type = filter::name_of(shard::field_type(schema.type));
+	return "USING gin (payload payload_" + type + "_ops (" + options + "))";
 }
 
 Catalog::Catalog(std::shared_ptr<postgres::Pool> pool, std::string node_id)
@@ -326,12 +325,7 @@ void Catalog::install()
 {
 	pool_->run(kNoDeadline, [](Connection &connection) { return connection.command(kInstall); });
 	pool_->drop_idle();
-	const Result format = pool_->run(kNoDeadline, [](Connection &connection) {
-		return connection.command("SELECT version FROM qdrant_storage.format");
-	});
-	if (format.text(0, 0) != std::to_string(kFormat))
-		throw model::internal("the storage has format " + format.text(0, 0) + ", this program reads " +
-							  std::to_string(kFormat));
+	upgrade_storage(*pool_);
 }
 
 /* ---- collections ---- */
@@ -345,7 +339,8 @@ Catalog::Tables Catalog::read_tables()
 			connection.command("SELECT number, name, config FROM qdrant_storage.collections"),
 			connection.command("SELECT collection, name, column_name, index_definition FROM qdrant_storage.vectors "
 							   "ORDER BY substr(column_name, 2)::int"),
-			connection.command("SELECT collection, path, schema, index_suffix FROM qdrant_storage.payload_indexes"),
+			connection.command(
+				"SELECT collection, path, schema, index_suffix, key_version FROM qdrant_storage.payload_indexes"),
 			connection.command(
 				"SELECT collection, shard, operation, points FROM qdrant_storage.shards ORDER BY collection, shard")};
 		connection.command("COMMIT");
@@ -361,14 +356,15 @@ std::vector<StoredCollection> Catalog::load()
 		StoredCollection &collection = by_number[std::stoull(collections.text(row, 0))];
 		collection.number = std::stoull(collections.text(row, 0));
 		collection.name = collections.text(row, 1);
-		collection.config = model::collection_config_from(collections.text(row, 2));
+		collection.config = model::collection_config_from(postgres::unescape_json(collections.text(row, 2)));
 	}
 	for (int row = 0; row < vectors.rows(); row++)
 		by_number.at(std::stoull(vectors.text(row, 0)))
 			.vectors.push_back({vectors.text(row, 1), vectors.text(row, 2), vectors.text(row, 3)});
 	for (int row = 0; row < indexes.rows(); row++)
-		by_number.at(std::stoull(indexes.text(row, 0))).payload_indexes[indexes.text(row, 1)] = {
-			model::payload_field_schema_from(indexes.text(row, 2)), indexes.text(row, 3)};
+		by_number.at(std::stoull(indexes.text(row, 0))).payload_indexes[postgres::unescape_text(indexes.text(row, 1))] =
+			{model::payload_field_schema_from(postgres::unescape_json(indexes.text(row, 2))), indexes.text(row, 3),
+			 std::stoi(indexes.text(row, 4))};
 	for (int row = 0; row < shards.rows(); row++) {
 		const uint64_t number = std::stoull(shards.text(row, 0));
 		by_number.at(number).shards.push_back({number, static_cast<uint32_t>(std::stoul(shards.text(row, 1))),
@@ -500,16 +496,17 @@ std::string Catalog::next_index_suffix(uint64_t number)
 
 void Catalog::save_payload_index(uint64_t number, const std::string &path, const shard::PayloadIndex &index)
 {
-	run("INSERT INTO qdrant_storage.payload_indexes VALUES (" + number_text(number) + ", " + quote_literal(path) +
-		", " + quote_literal(model::to_stored_json(index.schema)) + ", " + quote_literal(index.suffix) +
+	run("INSERT INTO qdrant_storage.payload_indexes VALUES (" + number_text(number) + ", " +
+		postgres::path_literal(path) + ", " + postgres::json_literal(model::to_stored_json(index.schema)) + ", " +
+		quote_literal(index.suffix) + ", " + std::to_string(index.key_version) +
 		") ON CONFLICT (collection, path) DO UPDATE SET schema = excluded.schema, index_suffix = "
-		"excluded.index_suffix");
+		"excluded.index_suffix, key_version = excluded.key_version");
 }
 
 void Catalog::delete_payload_index(uint64_t number, const std::string &path)
 {
 	run("DELETE FROM qdrant_storage.payload_indexes WHERE collection = " + number_text(number) +
-		" AND path = " + quote_literal(path));
+		" AND path = " + postgres::path_literal(path));
 }
 
 /* ---- the node ---- */
@@ -526,7 +523,8 @@ std::optional<model::QuotaConfig> Catalog::load_quota()
 
 void Catalog::save_quota(const model::QuotaConfig &config)
 {
-	run("INSERT INTO qdrant_storage.settings VALUES ('quota', " + quote_literal(model::to_stored_json(config)) +
+	run("INSERT INTO qdrant_storage.settings VALUES ('quota', " +
+		postgres::json_literal(model::to_stored_json(config)) +
 		") ON CONFLICT (name) DO UPDATE SET value = excluded.value");
 }
 

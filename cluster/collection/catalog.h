@@ -44,7 +44,7 @@ public:
 	/* `node_id`: by which it is known as the database's owner. */
 	Catalog(std::shared_ptr<postgres::Pool> pool, std::string node_id);
 
-	/* Creates the extension and the catalog where they are missing. */
+	/* Creates the extension and the catalog where they are missing, and upgrades both. */
 	void install();
 
 	/* Throws kStorageLocked while sessions of another sidecar are in the database:
@@ -99,8 +99,8 @@ private:
 void require_ownership(postgres::Connection &connection, const std::string &node_id,
 					   postgres::Deadline deadline = postgres::kNoDeadline);
 
-/* SQL of a payload field's index on a shard's table (without its schema). */
-std::string payload_index_sql(const std::string &table, const std::string &path, const shard::PayloadIndex &index);
+/* What follows the table in CREATE INDEX for a payload field. */
+std::string payload_index_definition(const std::string &path, const model::PayloadFieldSchema &schema);
 
 /* The name of the vector's index on a shard's table. */
 std::string vector_index_name(const std::string &table, const StoredVector &vector);

@@ -127,6 +127,7 @@ private:
 	/* How many points have a value at an indexed path, when last counted. */
 	struct FieldCount {
 		uint64_t points = 0, operations = 0;
+		model::PayloadFieldType type = {};
 		std::chrono::steady_clock::time_point keep_until;
 	};
 	using StatePtr = std::shared_ptr<const State>;
@@ -159,11 +160,15 @@ private:
 	/* collection_index.cpp */
 	void submit_index_builds();
 	void build_vector_index(postgres::Connection &connection, const std::string &vector);
-	void replace_index(postgres::Connection &connection, const shard::LocalShard &shard, const StoredVector &vector,
+	void rebuild_payload_index(postgres::Connection &connection, const std::string &path);
+	bool has_outdated_index(const std::string &path) const;
+	/* With a turn for builds held. */
+	void replace_index(postgres::Connection &connection, const shard::LocalShard &shard, const std::string &name,
 					   const std::string &definition);
 	void drop_unfinished_index(postgres::Connection &connection, const std::string &index);
 	bool is_ending() const;
-	void run_task(postgres::Connection &connection, uint64_t number, const std::string &vector);
+	void submit_task(const std::string &name, const std::string &subject, IndexWorker::Job build);
+	void run_task(uint64_t number, const std::string &subject, const std::function<void()> &build);
 	void begin_task(uint64_t number);
 	void end_task(uint64_t number, std::optional<std::string> error);
 	uint64_t points_indexed_so_far();

@@ -1,7 +1,8 @@
 /*
  * collection_index.cpp: indexes of a collection: those of payload fields, which are
  * built at once, and those of vectors, which a changed configuration rebuilds in
- * the background while searches use the old one.
+ * the background while searches use the old one. Payload indexes with keys of an
+ * earlier version are rebuilt in the same way.
  */
 #include <spdlog/spdlog.h>
 
@@ -32,6 +33,23 @@ constexpr size_t kMaxCompletedTasks = 256;
 std::string in_storage(const std::string &name)
 {
 	return std::string(shard::kStorageSchema) + "." + name;
+}
+
+std::string payload_index_name(uint64_t collection, uint32_t shard, const shard::PayloadIndex &index)
+{
+	return shard::shard_table(collection, shard) + "_" + index.suffix;
+}
+
+/* Of an index while it is built to replace another. */
+std::string next_name(const std::string &index)
+{
+	return index + "_next";
+}
+
+/* Tasks of vectors go by the vector's name. */
+std::string payload_task_name(const shard::PayloadIndex &index)
+{
+	return "payload index " + index.suffix;
 }
 
 } /* namespace */
@@ -87,7 +105,8 @@ void Collection::build_payload_index(const std::string &path, const shard::Paylo
 {
 	try {
 		on_shards([&](shard::ShardReplicaSet &shard, size_t) {
-			shard.local().change_table(payload_index_sql(shard::shard_table(number_, shard.id()), path, index));
+			shard.local().change_table("CREATE INDEX " + payload_index_name(number_, shard.id(), index) + " ON " +
+									   shard.local().table() + " " + payload_index_definition(path, index.schema));
 		});
 	} catch (const model::Error &) {
 		try {
@@ -101,9 +120,42 @@ void Collection::build_payload_index(const std::string &path, const shard::Paylo
 void Collection::drop_payload_index(const shard::PayloadIndex &index)
 {
 	on_shards([&](shard::ShardReplicaSet &shard, size_t) {
-		const std::string name = shard::shard_table(number_, shard.id()) + "_" + index.suffix;
-		shard.local().change_table("DROP INDEX IF EXISTS " + in_storage(name));
+		const std::string name = in_storage(payload_index_name(number_, shard.id(), index));
+		shard.local().change_table("DROP INDEX IF EXISTS " + name + ", " + next_name(name));
 	});
+	const std::lock_guard lock(tasks_mutex_);
+	task_errors_.erase(payload_task_name(index));
+}
+
+bool Collection::has_outdated_index(const std::string &path) const
+{
+	const StatePtr now = state();
+	const auto found = now->stored.payload_indexes.find(path);
+	return !dropped_ && found != now->stored.payload_indexes.end() && found->second.key_version < shard::kKeyVersion;
+}
+
+/* The index may be deleted or replaced between two shards. The catalog is told last, so a
+ * crash makes the next start begin again. */
+void Collection::rebuild_payload_index(Connection &connection, const std::string &path)
+{
+	const StatePtr before = state();
+	for (const auto &shard : shards_.all()) {
+		const TableTurns::Turn turn = turns_.for_build();
+		if (!has_outdated_index(path))
+			return;
+		const shard::PayloadIndex &index = before->stored.payload_indexes.at(path);
+		replace_index(connection, shard->local(), payload_index_name(number_, shard->id(), index),
+					  payload_index_definition(path, index.schema));
+	}
+	const std::lock_guard lock(changing_);
+	adopt_catalog();
+	if (!has_outdated_index(path))
+		return;
+	StoredCollection changed = stored();
+	shard::PayloadIndex &index = changed.payload_indexes.at(path);
+	index.key_version = shard::kKeyVersion;
+	in_catalog([&] { context_.catalog->save_payload_index(number_, path, index); });
+	set_state(std::move(changed));
 }
 
 /* Counting reads the table: a count is kept for twenty times as long as it took, or
@@ -112,18 +164,20 @@ uint64_t Collection::points_with_value(const State &state, const std::string &pa
 {
 	using Clock = std::chrono::steady_clock;
 	const uint64_t operations = this->operations();
+	const model::PayloadFieldType type = state.schema.payload_indexes.at(path).schema.type;
 	const Clock::time_point start = Clock::now();
 	{
 		const std::lock_guard lock(counts_mutex_);
 		const auto known = counts_.find(path);
-		if (known != counts_.end() && (known->second.operations == operations || start < known->second.keep_until))
+		if (known != counts_.end() && known->second.type == type &&
+			(known->second.operations == operations || start < known->second.keep_until))
 			return known->second.points;
 	}
-	const model::Filter filter{{}, {}, {model::IsEmptyCondition{path}}, {}};
 	FieldCount count;
 	count.operations = operations;
+	count.type = type;
 	for (const auto &shard : shards_.all())
-		count.points += shard->local().count(state.schema, &filter, kNoDeadline);
+		count.points += shard->local().count_indexed(path, type, kNoDeadline);
 	constexpr int keep = 20;
 	constexpr auto short_count = std::chrono::milliseconds(20);
 	const Clock::duration took = Clock::now() - start;
@@ -133,42 +187,52 @@ uint64_t Collection::points_with_value(const State &state, const std::string &pa
 	return count.points;
 }
 
-/* ---- vectors ---- */
+/* ---- builds in the background ---- */
 
 void Collection::resume_index_builds()
 {
 	submit_index_builds();
 }
 
-/* A task for each vector whose index is not what the configuration asks for. */
+/* A task for each vector whose index is not what the configuration asks for, and for each
+ * payload index with old keys. */
 void Collection::submit_index_builds()
 {
 	const StatePtr now = state();
-	for (const StoredVector &vector : now->stored.vectors) {
-		if (vector.index == wanted_index(now->stored, vector))
-			continue;
-		uint64_t number;
-		{
-			const std::lock_guard lock(tasks_mutex_);
-			number = ++last_task_;
-			model::Optimization &task = tasks_.emplace_back();
-			task.number = number;
-			task.vector = vector.name;
-			task_errors_.erase(vector.name);
-		}
-		context_.worker->submit(this, [self = weak_from_this(), number, name = vector.name](Connection &connection) {
-			if (const auto collection = self.lock())
-				collection->run_task(connection, number, name);
-		});
-	}
+	for (const StoredVector &vector : now->stored.vectors)
+		if (vector.index != wanted_index(now->stored, vector))
+			submit_task(vector.name, "vector \"" + vector.name + "\"",
+						[this, name = vector.name](Connection &connection) { build_vector_index(connection, name); });
+	for (const auto &[path, index] : now->stored.payload_indexes)
+		if (index.key_version < shard::kKeyVersion)
+			submit_task(payload_task_name(index), "payload field \"" + path + "\"",
+						[this, field = path](Connection &connection) { rebuild_payload_index(connection, field); });
 }
 
-void Collection::run_task(Connection &connection, uint64_t number, const std::string &vector)
+/* `build` is called only while the collection lives. `subject` is for the log. */
+void Collection::submit_task(const std::string &name, const std::string &subject, IndexWorker::Job build)
+{
+	uint64_t number;
+	{
+		const std::lock_guard lock(tasks_mutex_);
+		number = ++last_task_;
+		model::Optimization &task = tasks_.emplace_back();
+		task.number = number;
+		task.vector = name;
+		task_errors_.erase(name);
+	}
+	context_.worker->submit(this, [self = weak_from_this(), number, subject, build](Connection &connection) {
+		if (const auto collection = self.lock())
+			collection->run_task(number, subject, [&] { build(connection); });
+	});
+}
+
+void Collection::run_task(uint64_t number, const std::string &subject, const std::function<void()> &build)
 {
 	begin_task(number);
 	std::optional<std::string> error;
 	try {
-		build_vector_index(connection, vector);
+		build();
 	} catch (const postgres::ConnectionLost &) {
 		throw; /* the worker runs the task again */
 	} catch (const std::exception &failure) {
@@ -177,10 +241,8 @@ void Collection::run_task(Connection &connection, uint64_t number, const std::st
 	if (is_ending())
 		error.reset();
 	if (error)
-		spdlog::error(
-			"collection {}: the index of vector \"{}\" could not be built; searches use what was there before: "
-			"{}",
-			name_, vector, *error);
+		spdlog::error("collection {}: the index of {} could not be built; searches use what was there before: {}",
+					  name_, subject, *error);
 	end_task(number, error);
 }
 
@@ -199,8 +261,11 @@ void Collection::build_vector_index(Connection &connection, const std::string &v
 		const std::string wanted = stored.name == vector ? wanted_index(now->stored, stored) : stored.index;
 		if (dropped_ || wanted == stored.index)
 			continue;
-		for (const auto &shard : shards_.all())
-			replace_index(connection, shard->local(), stored, wanted);
+		for (const auto &shard : shards_.all()) {
+			const TableTurns::Turn turn = turns_.for_build();
+			replace_index(connection, shard->local(),
+						  vector_index_name(shard::shard_table(number_, shard->id()), stored), wanted);
+		}
 		const std::lock_guard lock(changing_);
 		adopt_catalog();
 		StoredCollection changed = this->stored();
@@ -214,13 +279,12 @@ void Collection::build_vector_index(Connection &connection, const std::string &v
 }
 
 /* The new index takes the name of the old in one transaction. */
-void Collection::replace_index(Connection &connection, const shard::LocalShard &shard, const StoredVector &vector,
+void Collection::replace_index(Connection &connection, const shard::LocalShard &shard, const std::string &name,
 							   const std::string &definition)
 {
-	const TableTurns::Turn turn = turns_.for_build();
 	if (dropped_)
 		return;
-	const std::string name = vector_index_name(shard::shard_table(number_, shard.id()), vector), next = name + "_next";
+	const std::string next = next_name(name);
 	connection.command("DROP INDEX CONCURRENTLY IF EXISTS " + in_storage(next));
 	if (definition.empty()) {
 		connection.command("DROP INDEX CONCURRENTLY IF EXISTS " + in_storage(name));

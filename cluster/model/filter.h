@@ -2,7 +2,7 @@
  * filter.h: a filter as the APIs send it (behaviour: docs/filters.md).
  *
  * The codecs have checked paths, bounds and rings; shard/ renders the tree as
- * SQL. Full-text conditions mean tokens or substrings by the index of the field.
+ * SQL. What a condition means depends on the index of its field.
  */
 #pragma once
 
@@ -47,7 +47,10 @@ template <class T> struct Bounds {
 	std::optional<T> gt, gte, lt, lte;
 };
 
-using NumberRange = Bounds<double>;
+/* Integers stay integers, since a double rounds those beyond 2^53. */
+using NumberBound = std::variant<double, int64_t, uint64_t>;
+
+using NumberRange = Bounds<NumberBound>;
 using DatetimeRange = Bounds<std::string>; /* as sent; known to parse */
 using ValuesCount = Bounds<uint64_t>;
 

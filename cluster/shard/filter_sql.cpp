@@ -4,10 +4,12 @@
 #include "shard/filter_sql.h"
 
 #include <algorithm>
+#include <cmath>
 #include <type_traits>
 
 #include "model/stored_json.h"
-#include "postgres/sql_text.h"
+#include "postgres/nul_escape.h"
+#include "vecext/filter/field_value.h"
 
 namespace vecext::shard {
 
@@ -68,6 +70,15 @@ std::string json_of(uint64_t value)
 	return json_of(signed_count(value));
 }
 
+/* jsonb would read the float 1e18 as an integer, and those are compared without rounding. */
+std::string json_of(const model::NumberBound &bound)
+{
+	const auto *real = std::get_if<double>(&bound);
+	if (real && (std::fabs(*real) < 0x1p53 || std::fabs(*real) > 0x1p64))
+		return json_of(*real);
+	return std::visit([](auto number) { return std::to_string(number); }, bound);
+}
+
 std::string json_of(bool value)
 {
 	return value ? "true" : "false";
@@ -107,9 +118,13 @@ std::string json_of(const model::GeoBoundingBox &box)
 	return JsonObject().raw("top_left", json_of(box.top_left)).raw("bottom_right", json_of(box.bottom_right)).done();
 }
 
+/* The extension refuses a negative radius. Like one of 0, it contains no point. */
 std::string json_of(const model::GeoRadius &circle)
 {
-	return JsonObject().raw("center", json_of(circle.center)).raw("radius", json_of(circle.radius)).done();
+	return JsonObject()
+		.raw("center", json_of(circle.center))
+		.raw("radius", json_of(std::max(circle.radius, 0.0)))
+		.done();
 }
 
 std::string ring(const std::vector<model::GeoPoint> &points)
@@ -251,7 +266,9 @@ std::string nested_json(const model::NestedCondition &condition)
 	return JsonObject().raw("nested", inner).done();
 }
 
-/* The codecs refuse conditions on points within nested ones. */
+/* The objects of an array are no points: has_id, has_vector and slice hold for none. */
+constexpr char kNeverHolds[] = R"({"key":"_","match":{"any":[]}})";
+
 std::string condition_json(const model::Condition &condition)
 {
 	return std::visit(Overloaded{
@@ -260,7 +277,7 @@ std::string condition_json(const model::Condition &condition)
 						  [](const model::IsNullCondition &null) { return key_json("is_null", null.key); },
 						  [](const model::NestedCondition &nested) { return nested_json(nested); },
 						  [](const std::shared_ptr<const model::Filter> &filter) { return filter_json(*filter); },
-						  [](const auto &) { return std::string("{}"); },
+						  [](const auto &) { return std::string(kNeverHolds); },
 					  },
 					  condition);
 }
@@ -270,6 +287,16 @@ std::string condition_json(const model::Condition &condition)
 std::string element_path(const std::string &array, const std::string &path)
 {
 	return array + "[]." + path;
+}
+
+/* An index finds phrases only if it was made for them; in SQL that is the default. */
+std::string schema_json(model::PayloadFieldSchema index)
+{
+	if (index.type == model::PayloadFieldType::kText) {
+		index.has_params = true;
+		index.text.phrase_matching = index.text.phrase_matching.value_or(false);
+	}
+	return model::to_stored_json(index);
 }
 
 class Renderer {
@@ -330,33 +357,43 @@ private:
 		const model::PayloadFieldSchema *index = schema_.payload_index(field.key);
 		std::vector<std::string> tests;
 		for (const Test &test : tests_of(field, index))
-			tests.push_back(leaf(field.key, test.name, parameters_->add_jsonb(test.value), schema_of(field, index)));
+			tests.push_back(
+				leaf(field.key, test.name, parameters_->add_jsonb(test.value), schema_of(field.key, test.name)));
 		return tests.empty() ? "true" : join(tests, " OR ");
 	}
 
 	static std::string leaf(const std::string &path, const std::string &test, const std::string &value,
 							const std::string &schema = "")
 	{
-		std::string text = "payload_test(t.payload, " + postgres::quote_literal(path) + ", '" + test + "'";
+		std::string text = "payload_test(t.payload, " + postgres::path_literal(path) + ", '" + test + "'";
 		if (!value.empty())
 			text += ", " + value;
 		if (!schema.empty())
-			text += ", " + postgres::quote_literal(schema);
+			text += ", " + postgres::json_literal(schema);
 		return text + ")";
 	}
 
-	/* Of a full-text condition on a field with a text index: what tokens are. */
-	static std::string schema_of(const model::FieldCondition &field, const model::PayloadFieldSchema *index)
+	/* Tells the extension that the field has an index, which changes what tests mean. The
+	 * parameters are left out where they do not matter: they are read for each statement. */
+	std::string schema_of(const std::string &path, const std::string &test) const
 	{
-		const bool is_text = field.match && std::holds_alternative<model::MatchText>(*field.match) &&
-							 std::get<model::MatchText>(*field.match).kind != model::MatchText::kPrefix;
-		if (!is_text || !index || index->type != model::PayloadFieldType::kText)
+		const model::PayloadFieldSchema *index = schema_.payload_index(path);
+		if (!index)
 			return "";
-		return JsonObject().raw(field.key, model::to_stored_json(*index)).done();
+		const bool of_tokens = test == "text" || test == "text_any" || test == "phrase";
+		if (of_tokens || index->lookup.has_value() || index->range.has_value())
+			return JsonObject().raw(path, schema_json(*index)).done();
+		return JsonObject().raw(path, json_of(std::string(vecext::filter::name_of(field_type(index->type))))).done();
 	}
 
-	std::string render(const model::IsEmptyCondition &empty) { return leaf(empty.key, "is_empty", ""); }
-	std::string render(const model::IsNullCondition &null) { return leaf(null.key, "is_null", ""); }
+	std::string path_leaf(const std::string &path, const std::string &test) const
+	{
+		const std::string schema = schema_of(path, test);
+		return leaf(path, test, schema.empty() ? "" : "'true'", schema);
+	}
+
+	std::string render(const model::IsEmptyCondition &empty) { return path_leaf(empty.key, "is_empty"); }
+	std::string render(const model::IsNullCondition &null) { return path_leaf(null.key, "is_null"); }
 
 	std::string render(const model::HasIdCondition &has_id)
 	{
@@ -384,7 +421,7 @@ private:
 			const bool is_text = index.schema.type == model::PayloadFieldType::kText;
 			if (!below || !(is_text || demands(*nested.filter, nested.key, path)))
 				continue;
-			fields.raw(path, model::to_stored_json(index.schema));
+			fields.raw(path, schema_json(index.schema));
 			any = true;
 		}
 		return leaf(nested.key, "nested", parameters_->add_jsonb(filter_json(*nested.filter)),

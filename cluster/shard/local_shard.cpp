@@ -11,10 +11,11 @@
 #include <algorithm>
 #include <map>
 
-#include "postgres/sql_text.h"
+#include "postgres/nul_escape.h"
 #include "shard/filter_sql.h"
 #include "shard/point_columns.h"
 #include "shard/vector_sql.h"
+#include "vecext/filter/field_value.h"
 
 namespace vecext::shard {
 
@@ -76,12 +77,12 @@ struct OrderField {
 OrderField order_field(const ShardSchema &schema, const std::string &path)
 {
 	const auto *index = schema.payload_index(path);
-	const std::string arguments = "(t.payload, " + postgres::quote_literal(path) + ")";
+	const std::string arguments = "(t.payload, " + postgres::path_literal(path) + ")";
 	if (index && index->type == model::PayloadFieldType::kFloat)
-		return {"payload_floats" + arguments, false};
+		return {"payload_distinct_floats" + arguments, false};
 	if (index && index->type == model::PayloadFieldType::kDatetime)
-		return {"payload_datetimes" + arguments, true};
-	return {"payload_integers" + arguments, true};
+		return {"payload_distinct_datetimes" + arguments, true};
+	return {"payload_distinct_integers" + arguments, true};
 }
 
 struct StartSql {
@@ -143,7 +144,7 @@ std::string LocalShard::where(const Sieve &sieve, const ShardSchema &schema, Par
 		return where(filter, schema, parameters);
 	const auto &fill = std::get<GroupFill>(sieve);
 	const auto number = [](uint64_t n) { return std::to_string(std::min<uint64_t>(n, INT32_MAX)); };
-	return " WHERE payload_fills_group(t.payload, " + postgres::quote_literal(fill.path) + ", " + number(fill.groups) +
+	return " WHERE payload_fills_group(t.payload, " + postgres::path_literal(fill.path) + ", " + number(fill.groups) +
 		   ", " + number(fill.size) + ")" + limit_sql(fill.points);
 }
 
@@ -197,11 +198,19 @@ uint64_t LocalShard::count(const ShardSchema &schema, const model::Filter *filte
 	return static_cast<uint64_t>(pool_->execute(deadline, sql, parameters).integer(0, 0));
 }
 
+uint64_t LocalShard::count_indexed(const std::string &path, model::PayloadFieldType type, Deadline deadline)
+{
+	Parameters parameters(pool_->types());
+	const std::string sql = "SELECT count(*) FROM " + table_ + " AS t WHERE payload_has_value(t.payload, " +
+							postgres::path_literal(path) + ", '" + filter::name_of(field_type(type)) + "')";
+	return static_cast<uint64_t>(pool_->execute(deadline, sql, parameters).integer(0, 0));
+}
+
 std::vector<model::FacetHit> LocalShard::facet(const ShardSchema &schema, const FacetCount &facet, Deadline deadline)
 {
 	Parameters parameters(pool_->types());
 	const uint64_t limit = std::min<uint64_t>(facet.limit, INT32_MAX);
-	const std::string sql = "SELECT payload_facet(t.payload, " + postgres::quote_literal(facet.key) + ", '" +
+	const std::string sql = "SELECT payload_facet(t.payload, " + postgres::path_literal(facet.key) + ", '" +
 							facet.type + "', " + std::to_string(limit) + ")::text FROM " + table_ + " AS t" +
 							where(facet.filter, schema, &parameters);
 	const Result result = pool_->execute(deadline, sql, parameters);
@@ -209,7 +218,7 @@ std::vector<model::FacetHit> LocalShard::facet(const ShardSchema &schema, const 
 	if (result.is_null(0, 0))
 		return hits;
 	simdjson::dom::parser parser;
-	const simdjson::dom::array list = parser.parse(result.text(0, 0));
+	const simdjson::dom::array list = parser.parse(postgres::unescape_json(result.text(0, 0)));
 	for (const simdjson::dom::element hit : list)
 		hits.push_back(facet_hit(hit));
 	return hits;

@@ -51,6 +51,8 @@ public:
 	std::vector<model::Record> scroll(const ShardSchema &schema, const ScrollPage &page, postgres::Deadline deadline);
 	std::vector<model::Record> ordered(const ShardSchema &schema, const OrderedPage &page, postgres::Deadline deadline);
 	uint64_t count(const ShardSchema &schema, const model::Filter *filter, postgres::Deadline deadline);
+	/* Points with a value that an index of this type holds. */
+	uint64_t count_indexed(const std::string &path, model::PayloadFieldType type, postgres::Deadline deadline);
 	std::vector<model::FacetHit> facet(const ShardSchema &schema, const FacetCount &facet, postgres::Deadline deadline);
 	/* Best first, but for those that fill groups, where one may come late; a plain
 	 * nearest search scores in the terms of the distance. */

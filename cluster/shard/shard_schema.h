@@ -15,6 +15,10 @@
 #include "model/collection_config.h"
 #include "model/payload_index.h"
 
+namespace vecext::filter {
+enum class FieldType : uint8_t; /* vecext/filter/field_value.h */
+}
+
 namespace vecext::shard {
 
 struct VectorColumn {
@@ -25,9 +29,16 @@ struct VectorColumn {
 	model::HnswConfig hnsw; /* the collection's with the vector's own */
 };
 
+/* Of the keys that the extension writes into payload indexes (vecext/filter/field_index.h). */
+inline constexpr int kKeyVersion = 2;
+
+/* The core's name for a type. */
+filter::FieldType field_type(model::PayloadFieldType type);
+
 struct PayloadIndex {
 	model::PayloadFieldSchema schema;
-	std::string suffix; /* of the index's name, behind that of the table: "p3" */
+	std::string suffix;            /* of the index's name, behind that of the table: "p3" */
+	int key_version = kKeyVersion; /* of its oldest keys */
 };
 
 struct ShardSchema {
@@ -37,6 +48,7 @@ struct ShardSchema {
 
 	const VectorColumn *find(const std::string &name) const;
 	const VectorColumn &vector(const std::string &name) const; /* throws unknown_vector */
+	/* Of the field, however its path is spelled; null without an index. */
 	const model::PayloadFieldSchema *payload_index(const std::string &path) const;
 };
 

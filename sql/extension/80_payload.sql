@@ -34,9 +34,11 @@ COMMENT ON OPERATOR @~@ (jsonb, jsonb) IS 'what ~@ becomes where an index of a p
 
 -- Both are one function, so a row that an index condition @~@ has found needs no
 -- test by ~@. The planner takes that from the strategies of a B-tree family: what
--- is equal (3) is less or equal (2). The family has no class and serves no index.
+-- is less (1) is less or equal (2). To relate two different filters it would need
+-- strategy 3 or 4, so it proves nothing about them. The family has no class and
+-- serves no index.
 CREATE OPERATOR FAMILY payload_implication USING btree;
-ALTER OPERATOR FAMILY payload_implication USING btree ADD OPERATOR 3 @~@ (jsonb, jsonb), OPERATOR 2 ~@ (jsonb, jsonb);
+ALTER OPERATOR FAMILY payload_implication USING btree ADD OPERATOR 1 @~@ (jsonb, jsonb), OPERATOR 2 ~@ (jsonb, jsonb);
 
 -- single conditions with an open value: docs/filters.md
 

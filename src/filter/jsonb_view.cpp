@@ -58,17 +58,18 @@ StoredNumeric read_stored(const char *varlena)
 	return number;
 }
 
-/* An integer written without fraction that fits 64 bits. */
-bool to_integer(const StoredNumeric &stored, int64_t *integer)
+/* An integer written without fraction that fits 64 bits, signed or not. */
+void read_integer(const StoredNumeric &stored, JsonNumber *number)
 {
 	if (stored.scale != 0 || stored.weight > 4)
-		return false;
+		return;
 	__int128 value = 0;
 	for (int i = 0; i <= stored.weight; i++)
 		value = value * 10000 + (i < stored.n_digits ? stored.digit(i) : 0);
 	value = stored.negative ? -value : value;
-	*integer = static_cast<int64_t>(value);
-	return value == *integer;
+	number->integer = static_cast<int64_t>(value);
+	number->is_integer = value == number->integer;
+	number->is_unsigned = value > INT64_MAX && value <= UINT64_MAX;
 }
 
 constexpr double kPowersOfTen[] = {1e0,  1e1,  1e2,  1e3,  1e4,  1e5,  1e6,  1e7,  1e8,  1e9,  1e10, 1e11,
@@ -155,7 +156,7 @@ JsonNumber JsonbView::number() const
 {
 	const StoredNumeric stored = read_stored(data_);
 	JsonNumber number = {0, 0, false};
-	number.is_integer = to_integer(stored, &number.integer);
+	read_integer(stored, &number);
 	number.value = number.is_integer ? static_cast<double>(number.integer) : to_double(stored);
 	return number;
 }

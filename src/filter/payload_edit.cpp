@@ -1,8 +1,6 @@
 /*
  * payload_edit.cpp: SQL functions that change payloads and select from them, with
- * Qdrant's rules: payload_set, payload_delete, payload_include, payload_exclude,
- * and payload_integers, payload_floats, payload_datetimes, which list the values of
- * a field.
+ * Qdrant's rules: payload_set, payload_delete, payload_include, payload_exclude.
  *
  * Paths are parsed once per row; they are short. All memory is the function call's.
  */
@@ -20,8 +18,6 @@ extern "C" {
 #include "filter/payload_tree.h"
 #include "pg/arena.h"
 #include "pg/error.h"
-#include "vecext/filter/datetime.h"
-#include "vecext/filter/evaluate.h"
 #include "vecext/filter/path.h"
 
 using namespace vecext;
@@ -225,38 +221,6 @@ Datum selected(const Jsonb *payload, ArrayType *paths, bool exclude)
 	return JsonbPGetDatum(pg::to_jsonb(select(pg::to_tree(payload), selection, &place)));
 }
 
-/* ---- values of a field ---- */
-
-struct Values {
-	Datum *data;
-	int size = 0, capacity = 16;
-
-	Values() : data(static_cast<Datum *>(palloc(sizeof(Datum) * 16))) {}
-
-	void add(Datum value)
-	{
-		if (size == capacity)
-			data = static_cast<Datum *>(repalloc(data, sizeof(Datum) * static_cast<Size>(capacity *= 2)));
-		data[size++] = value;
-	}
-};
-
-template <class Visit> Values collect(const Jsonb *payload, const text *path, Visit &&visit)
-{
-	Values values;
-	filter::any_item(parse(path), pg::JsonbView(payload), [&](const pg::JsonbView &item) {
-		visit(item, &values);
-		return false;
-	});
-	return values;
-}
-
-/* Of a type with 8 bytes. */
-ArrayType *array_of(const Values &values, Oid type)
-{
-	return construct_array(values.data, values.size, type, 8, FLOAT8PASSBYVAL, TYPALIGN_DOUBLE);
-}
-
 } /* namespace */
 
 /* payload_set(payload, patch, path): strict but for path. */
@@ -289,33 +253,4 @@ VECEXT_FUNCTION(vecext_payload_include)
 VECEXT_FUNCTION(vecext_payload_exclude)
 {
 	return selected(PG_GETARG_JSONB_P(0), PG_GETARG_ARRAYTYPE_P(1), true);
-}
-
-VECEXT_FUNCTION(vecext_payload_integers)
-{
-	const Values values = collect(PG_GETARG_JSONB_P(0), PG_GETARG_TEXT_PP(1), [](const auto &item, Values *found) {
-		if (item.kind() == filter::JsonKind::kNumber && item.number().is_integer)
-			found->add(Int64GetDatum(item.number().integer));
-	});
-	PG_RETURN_ARRAYTYPE_P(array_of(values, INT8OID));
-}
-
-/* As microseconds since 1970. */
-VECEXT_FUNCTION(vecext_payload_datetimes)
-{
-	const Values values = collect(PG_GETARG_JSONB_P(0), PG_GETARG_TEXT_PP(1), [](const auto &item, Values *found) {
-		int64_t microseconds;
-		if (item.kind() == filter::JsonKind::kString && filter::read_datetime(item.text(), &microseconds))
-			found->add(Int64GetDatum(microseconds));
-	});
-	PG_RETURN_ARRAYTYPE_P(array_of(values, INT8OID));
-}
-
-VECEXT_FUNCTION(vecext_payload_floats)
-{
-	const Values values = collect(PG_GETARG_JSONB_P(0), PG_GETARG_TEXT_PP(1), [](const auto &item, Values *found) {
-		if (item.kind() == filter::JsonKind::kNumber)
-			found->add(Float8GetDatum(item.number().value));
-	});
-	PG_RETURN_ARRAYTYPE_P(array_of(values, FLOAT8OID));
 }

@@ -48,15 +48,12 @@ FacetState *new_state(FieldType type, uint32_t limit, MemoryContext context)
 
 FieldType read_type(const text *name)
 {
-	constexpr std::string_view kTypes[] = {"keyword", "integer", "bool", "uuid"};
-	constexpr FieldType kFieldTypes[] = {FieldType::kKeyword, FieldType::kInteger, FieldType::kBool, FieldType::kUuid};
-	const auto *found =
-		std::find(std::begin(kTypes), std::end(kTypes), std::string_view(VARDATA_ANY(name), VARSIZE_ANY_EXHDR(name)));
-	if (found == std::end(kTypes))
+	const auto type = filter::field_type_named(pg::view_of(name));
+	if (!type || !filter::has_facets(*type))
 		ereport(ERROR, errcode(ERRCODE_INVALID_PARAMETER_VALUE),
 				errmsg("invalid type of a facet: \"%s\"", text_to_cstring(name)),
 				errdetail("Values of type keyword, integer, bool and uuid can be counted."));
-	return kFieldTypes[found - kTypes];
+	return *type;
 }
 
 filter::PayloadPath read_path(const text *path, MemoryContext context)

@@ -17,8 +17,8 @@
  * a split moved to the right meanwhile is known by its place in the order.
  *
  * Where the index does not know all (inserts that wait in its pending list, cut
- * strings, integers that share a key, UUIDs in several spellings), and where row
- * security hides rows, the table is counted.
+ * strings, integers that share a key or are written as floats, UUIDs in several
+ * spellings), and where row security hides rows, the table is counted.
  */
 #include <algorithm>
 
@@ -181,8 +181,9 @@ private:
 		}
 		const auto *bytes = DatumGetByteaPP(datumCopy(key, false, -1));
 		value->bytes = {VARDATA_ANY(bytes), VARSIZE_ANY_EXHDR(bytes)};
-		const bool whole =
-			type_ == FieldType::kUuid ? filter::is_usual_uuid_key(value->bytes) : !filter::is_cut_key(value->bytes);
+		if (type_ == FieldType::kUuid)
+			value->bytes = filter::usual_uuid_of_key(value->bytes);
+		const bool whole = type_ == FieldType::kUuid ? !value->bytes.empty() : !filter::is_cut_key(value->bytes);
 		return whole ? filter::KeyOwner::kInteger : filter::KeyOwner::kSeveral;
 	}
 
@@ -294,8 +295,6 @@ private:
 	bool last_visible_ = false;
 };
 
-constexpr const char *kTypeNames[] = {"keyword", "integer", "float", "bool", "datetime", "uuid", "geo", "text"};
-
 /* A payload index, opened. */
 struct FacetIndex {
 	Relation index, table;
@@ -370,7 +369,7 @@ Datum count_table(const FacetIndex &opened, uint32_t limit, Oid function)
 	appendStringInfo(&query, "SELECT %s.payload_facet(%s, %s, '%s', %u) FROM ONLY %s",
 					 quote_identifier(get_namespace_name(get_func_namespace(function))),
 					 quote_identifier(get_attname(RelationGetRelid(opened.table), column, false)),
-					 quote_literal_cstr(opened.path), kTypeNames[static_cast<int>(opened.field.type)], limit,
+					 quote_literal_cstr(opened.path), filter::name_of(opened.field.type), limit,
 					 quote_qualified_identifier(get_namespace_name(RelationGetNamespace(opened.table)),
 												RelationGetRelationName(opened.table)));
 	SPI_connect();

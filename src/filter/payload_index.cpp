@@ -143,6 +143,7 @@ struct QueryKey {
 	LookupKey key;
 	bool needs_all;
 	bool exact;
+	bool takes_keyless;
 };
 
 filter::Lookup plan(const filter::FieldIndex &index, const filter::Condition &query)
@@ -171,12 +172,14 @@ Datum extract_query(FunctionCallInfo fcinfo, FieldType type)
 	}
 	if (lookup.size == 0)
 		PG_RETURN_POINTER(nullptr);
+	if (lookup.takes_keyless)
+		*mode = GIN_SEARCH_MODE_INCLUDE_EMPTY;
 	auto *datums = static_cast<Datum *>(palloc(sizeof(Datum) * lookup.size));
 	auto *keys = static_cast<QueryKey *>(palloc(sizeof(QueryKey) * lookup.size));
 	*partial = static_cast<bool *>(palloc(sizeof(bool) * lookup.size));
 	*extra = static_cast<Pointer *>(palloc(sizeof(Pointer) * lookup.size));
 	for (uint32_t i = 0; i < lookup.size; i++) {
-		keys[i] = {lookup.keys[i], lookup.needs_all, lookup.exact};
+		keys[i] = {lookup.keys[i], lookup.needs_all, lookup.exact && lookup.keys[i].exact, lookup.takes_keyless};
 		datums[i] = key_datum(type, lookup.keys[i].key);
 		(*partial)[i] = lookup.keys[i].kind != LookupKey::kEqual;
 		(*extra)[i] = reinterpret_cast<Pointer>(&keys[i]);
@@ -196,6 +199,22 @@ template <class T> int32 compare_range(const QueryKey &query, T low, T high, T k
 	if (key > high || (key == high && !query.key.high_belongs))
 		return 1;
 	return key == low && !query.key.low_belongs ? -1 : 0;
+}
+
+/* Whether a row with some of these keys passes. */
+GinTernaryValue judge_keys(const GinTernaryValue *found, const Pointer *extra, int32 n_keys)
+{
+	const bool needs_all = reinterpret_cast<const QueryKey *>(extra[0])->needs_all;
+	/* The answer that one key gives for all, and the one that changes nothing. */
+	const GinTernaryValue deciding = needs_all ? GIN_FALSE : GIN_TRUE, neutral = needs_all ? GIN_TRUE : GIN_FALSE;
+	GinTernaryValue result = neutral;
+	for (int32 i = 0; i < n_keys; i++) {
+		if (found[i] == GIN_MAYBE || (found[i] == GIN_TRUE && !reinterpret_cast<const QueryKey *>(extra[i])->exact))
+			result = GIN_MAYBE;
+		else if (found[i] == deciding)
+			return deciding;
+	}
+	return result;
 }
 
 } /* namespace */
@@ -262,18 +281,26 @@ PAYLOAD_FIELD(uuid, FieldType::kUuid)
 PAYLOAD_FIELD(geo, FieldType::kGeo)
 PAYLOAD_FIELD(text, FieldType::kText)
 
-/* Keys that begin with the query's. */
+/* Keys that begin with the query's, or all outdated ones. */
 VECEXT_FUNCTION(vecext_payload_compare_bytes)
 {
 	const bytea *prefix = PG_GETARG_BYTEA_PP(0), *key = PG_GETARG_BYTEA_PP(1);
 	const std::string_view text(VARDATA_ANY(key), VARSIZE_ANY_EXHDR(key));
+	if (query_key(fcinfo).key.kind == LookupKey::kOutdated)
+		PG_RETURN_INT32(filter::is_outdated_key(text) ? 0 : 1);
 	PG_RETURN_INT32(text.starts_with({VARDATA_ANY(prefix), VARSIZE_ANY_EXHDR(prefix)}) ? 0 : 1);
 }
 
 VECEXT_FUNCTION(vecext_payload_compare_integers)
 {
 	const QueryKey &query = query_key(fcinfo);
-	PG_RETURN_INT32(compare_range(query, query.key.key.integer, query.key.high.integer, PG_GETARG_INT64(1)));
+	const int64_t key = PG_GETARG_INT64(1);
+	const int32 order = compare_range(query, query.key.key.integer, query.key.high.integer, key);
+	int64_t integer;
+	if (order == 0 && query.key.kind == LookupKey::kWholeRange &&
+		filter::owner_of_key(key, &integer) == filter::KeyOwner::kFractions)
+		PG_RETURN_INT32(-1);
+	PG_RETURN_INT32(order);
 }
 
 VECEXT_FUNCTION(vecext_payload_compare_floats)
@@ -290,19 +317,16 @@ VECEXT_FUNCTION(vecext_payload_consistent)
 	const auto *extra = reinterpret_cast<const Pointer *>(PG_GETARG_POINTER(4));
 	if (n_keys == 0)
 		PG_RETURN_GIN_TERNARY_VALUE(GIN_MAYBE);
-	const auto *query = reinterpret_cast<const QueryKey *>(extra[0]);
-	/* The answer that one key gives for all, and what is left without it. */
-	const GinTernaryValue deciding = query->needs_all ? GIN_FALSE : GIN_TRUE;
-	GinTernaryValue result = query->needs_all ? GIN_TRUE : GIN_FALSE;
-	for (int32 i = 0; i < n_keys; i++) {
-		if (found[i] == deciding) {
-			result = deciding;
-			break;
-		}
-		if (found[i] == GIN_MAYBE)
-			result = GIN_MAYBE;
-	}
-	PG_RETURN_GIN_TERNARY_VALUE(result == GIN_TRUE && !query->exact ? GIN_MAYBE : result);
+	const auto *last = reinterpret_cast<const QueryKey *>(extra[n_keys - 1]);
+	if (last->key.kind != LookupKey::kOutdated)
+		PG_RETURN_GIN_TERNARY_VALUE(judge_keys(found, extra, n_keys));
+	/* For GIN_SEARCH_MODE_INCLUDE_EMPTY, GIN appends an entry of its own to `found`
+	 * (ginScanKeyAddHiddenEntry). Without reading it we could rule out no row that lacks
+	 * a rare token, and GIN would go through all rows of the frequent ones. */
+	const bool keyless = last->takes_keyless && found[n_keys] != GIN_FALSE;
+	if (keyless || found[n_keys - 1] != GIN_FALSE)
+		PG_RETURN_GIN_TERNARY_VALUE(GIN_MAYBE);
+	PG_RETURN_GIN_TERNARY_VALUE(judge_keys(found, extra, n_keys - 1));
 }
 
 /* Copies the path. Called without one, too, and so the place to refuse an index

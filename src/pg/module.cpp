@@ -10,6 +10,7 @@ extern "C" {
 #include "utils/guc.h"
 }
 
+#include "filter/payload_outdated.h"
 #include "filter/unread_distance.h"
 #include "filter/vector_path.h"
 #include "hnsw/column_guard.h"
@@ -32,4 +33,5 @@ void _PG_init(void)
 	vecext::pg::define_column_guard();
 	vecext::pg::define_merge_launcher();
 	vecext::pg::define_unread_distance();
+	vecext::pg::define_outdated_indexes();
 }

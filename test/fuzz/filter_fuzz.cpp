@@ -69,7 +69,11 @@ int LLVMFuzzerTestOneInput(const uint8_t *data, size_t size)
 		return 0;
 	const bool passes = evaluate(*condition, *payload);
 	require(passes == evaluate(*compile(*tree, {&field, 1}, arena), *payload), "compiling again changes nothing");
-	for (int type = 0; type <= static_cast<int>(FieldType::kText); type++)
+	for (int type = 0; type <= static_cast<int>(FieldType::kText); type++) {
 		check_index(static_cast<FieldType>(type), *condition, *payload, passes, arena);
+		const SchemaField typed = {field.path, static_cast<FieldType>(type), &options};
+		const Condition &of_type = *compile(*tree, {&typed, 1}, arena);
+		check_index(typed.type, of_type, *payload, evaluate(of_type, *payload), arena);
+	}
 	return 0;
 }

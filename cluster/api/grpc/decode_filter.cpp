@@ -21,7 +21,7 @@ using google::protobuf::Timestamp;
 
 /* How far the decoding has come; refuses what the extension would refuse. */
 struct Progress {
-	uint32_t depth = 0, conditions = 0, nested = 0;
+	uint32_t depth = 0, conditions = 0;
 };
 
 model::Filter decode_at(const pb::Filter &message, const Place &place, Progress &progress);
@@ -120,7 +120,7 @@ bool has_test(const model::FieldCondition &field)
 /* JSON, in which bounds travel on, has finite numbers only, and so have payloads: a
  * bound that all of these pass is left out, one that none passes (NaN, too) becomes
  * one beyond them. */
-model::NumberRange with_finite_bounds(model::NumberRange range)
+model::NumberRange with_finite_bounds(model::Bounds<double> range)
 {
 	constexpr double infinity = std::numeric_limits<double>::infinity();
 	const auto is_passed_by_none = [](std::optional<double> *bound, double passed_by_all) {
@@ -137,7 +137,7 @@ model::NumberRange with_finite_bounds(model::NumberRange range)
 		none |= is_passed_by_none(upper, infinity);
 	if (none)
 		range.gt = std::numeric_limits<double>::max();
-	return range;
+	return {range.gt, range.gte, range.lt, range.lte};
 }
 
 void decode_range(const pb::FieldCondition &message, const Place &place, model::FieldCondition &field)
@@ -206,29 +206,14 @@ model::NestedCondition decode_nested(const pb::NestedCondition &message, const P
 	nested.key = checked_path(message.key());
 	if (nested.key.size() > 2 && nested.key.ends_with("[]"))
 		nested.key.resize(nested.key.size() - 2);
-	progress.nested++;
 	nested.filter = std::make_shared<model::Filter>(decode_at(message.filter(), place.in("filter"), progress));
-	progress.nested--;
 	return nested;
-}
-
-/* Conditions on points, which the objects of an array are not. */
-void refuse_within_nested(const pb::Condition &condition, const Place &place)
-{
-	const std::pair<bool, const char *> kinds[] = {{condition.has_has_id(), "has_id"},
-												   {condition.has_has_vector(), "has_vector"},
-												   {condition.has_slice(), "slice"}};
-	for (const auto &[is_set, name] : kinds)
-		if (is_set)
-			place.malformed("`" + std::string(name) + "` is not allowed within `nested`");
 }
 
 model::Condition decode_one(const pb::Condition &condition, const Place &place, Progress &progress)
 {
 	if (++progress.conditions > FilterLimits::kConditions)
 		place.malformed("more than " + std::to_string(FilterLimits::kConditions) + " conditions in a filter");
-	if (progress.nested > 0)
-		refuse_within_nested(condition, place);
 	const Place here = place.in("condition_one_of");
 	switch (condition.condition_one_of_case()) {
 	case pb::Condition::kField:
@@ -306,7 +291,6 @@ model::GeoPoint decode_geo_point(const pb::GeoPoint &point, const Place &place)
 	return {place.in("lon").between(point.lon(), -180.0, 180.0), place.in("lat").between(point.lat(), -90.0, 90.0)};
 }
 
-/* Whole microseconds, as the core reads them. */
 std::string decode_timestamp(const Timestamp &time, const Place &place)
 {
 	constexpr int64_t first = -62135596800, last = 253402300799; /* the years 1 to 9999 */
@@ -317,9 +301,11 @@ std::string decode_timestamp(const Timestamp &time, const Place &place)
 	const time_t seconds = time.seconds();
 	tm parts{};
 	gmtime_r(&seconds, &parts);
+	const bool is_fine = time.nanos() % 1000 != 0;
 	char text[48];
-	snprintf(text, sizeof(text), "%04d-%02d-%02dT%02d:%02d:%02d.%06dZ", parts.tm_year + 1900, parts.tm_mon + 1,
-			 parts.tm_mday, parts.tm_hour, parts.tm_min, parts.tm_sec, time.nanos() / 1000);
+	snprintf(text, sizeof(text), "%04d-%02d-%02dT%02d:%02d:%02d.%0*dZ", parts.tm_year + 1900, parts.tm_mon + 1,
+			 parts.tm_mday, parts.tm_hour, parts.tm_min, parts.tm_sec, is_fine ? 9 : 6,
+			 is_fine ? time.nanos() : time.nanos() / 1000);
 	return text;
 }
 

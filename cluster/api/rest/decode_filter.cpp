@@ -19,7 +19,7 @@ using filter::FilterLimits;
 
 /* How far the decoding has come; refuses what the extension would refuse. */
 struct Progress {
-	uint32_t depth = 0, conditions = 0, nested = 0;
+	uint32_t depth = 0, conditions = 0;
 };
 
 model::Filter decode_at(const Node &node, Progress &progress);
@@ -95,6 +95,15 @@ std::string decode_datetime(const Node &node)
 	return std::string(text);
 }
 
+model::NumberBound decode_number_bound(const Node &node)
+{
+	if (node.value().is_int64())
+		return node.integer();
+	if (node.is_integer())
+		return node.unsigned_integer();
+	return node.number();
+}
+
 template <class T, class Decode> model::Bounds<T> decode_bounds(const Node &node, Decode decode)
 {
 	model::Bounds<T> bounds;
@@ -113,7 +122,7 @@ std::variant<model::NumberRange, model::DatetimeRange> decode_range(const Node &
 	});
 	if (dates)
 		return decode_bounds<std::string>(node, decode_datetime);
-	return decode_bounds<double>(node, [](const Node &bound) { return bound.number(); });
+	return decode_bounds<model::NumberBound>(node, decode_number_bound);
 }
 
 std::vector<model::GeoPoint> decode_ring(const Node &node)
@@ -125,9 +134,9 @@ std::vector<model::GeoPoint> decode_ring(const Node &node)
 	if (ring.size() > FilterLimits::kRingPoints)
 		node.malformed("more than " + std::to_string(FilterLimits::kRingPoints) + " points in a ring");
 	if (ring.size() < 4)
-		node.violation("polygon invalid, the size must be at least 4, got " + std::to_string(ring.size()));
-	else if (ring.front().lon != ring.back().lon || ring.front().lat != ring.back().lat)
-		node.violation("polygon invalid, the first and the last points should be the same to form a closed line");
+		node.malformed("polygon invalid, the size must be at least 4, got " + std::to_string(ring.size()));
+	if (ring.front().lon != ring.back().lon || ring.front().lat != ring.back().lat)
+		node.malformed("polygon invalid, the first and the last points should be the same to form a closed line");
 	return ring;
 }
 
@@ -190,18 +199,8 @@ model::NestedCondition decode_nested(const Node &node, Progress &progress)
 	nested.key = checked_key(node.required("key"));
 	if (nested.key.size() > 2 && nested.key.ends_with("[]"))
 		nested.key.resize(nested.key.size() - 2);
-	progress.nested++;
 	nested.filter = std::make_shared<model::Filter>(decode_at(node.required("filter"), progress));
-	progress.nested--;
 	return nested;
-}
-
-/* Conditions on points, which the objects of an array are not. */
-void refuse_within_nested(const Node &node)
-{
-	for (const char *name : {"has_id", "has_vector", "slice"})
-		if (node.has(name))
-			node.malformed("`" + std::string(name) + "` is not allowed within `nested`");
 }
 
 model::Condition decode_condition(const Node &node, Progress &progress)
@@ -210,8 +209,6 @@ model::Condition decode_condition(const Node &node, Progress &progress)
 		node.malformed("more than " + std::to_string(FilterLimits::kConditions) + " conditions in a filter");
 	if (node.has("key"))
 		return decode_field_condition(node);
-	if (progress.nested > 0)
-		refuse_within_nested(node);
 	if (const auto empty = node.field("is_empty"))
 		return model::IsEmptyCondition{checked_key(empty->required("key"))};
 	if (const auto null = node.field("is_null"))
@@ -277,12 +274,17 @@ void check_payload_path(const Node &node, std::string_view path)
 	MallocArena memory;
 	const auto parsed = filter::parse_path(path, memory.arena());
 	if (!parsed.is_ok())
-		node.malformed("`" + std::string(path) + "` is not a path: " + parsed.status().message());
+		node.malformed("Invalid json path: '" + std::string(path) + "': " + parsed.status().message());
 }
 
 model::GeoPoint decode_geo_point(const Node &node)
 {
-	return {node.required("lon").number_between(-180, 180), node.required("lat").number_between(-90, 90)};
+	const Node lon = node.required("lon"), lat = node.required("lat");
+	const model::GeoPoint point = {lon.number(), lat.number()};
+	if (!filter::is_on_earth({point.lon, point.lat}))
+		node.malformed("Wrong format of GeoPoint payload: expected `lat` = " + simdjson::to_string(lat.value()) +
+					   " within [-90;90] and `lon` = " + simdjson::to_string(lon.value()) + " within [-180;180]");
+	return point;
 }
 
 model::Filter decode_filter(const Node &node)

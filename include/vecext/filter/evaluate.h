@@ -18,50 +18,9 @@
 
 #include <algorithm>
 
-#include "vecext/filter/datetime.h"
 #include "vecext/filter/filter.h"
 
 namespace vecext::filter {
-
-/* Calls visit with each value that the steps find; true as soon as visit is. */
-template <class View, class Visit>
-bool any_value(const PathStep *step, const PathStep *end, const View &value, Visit &&visit)
-{
-	if (step == end)
-		return visit(value);
-	View next;
-	switch (step->kind) {
-	case PathStep::kKey:
-		return value.kind() == JsonKind::kObject && value.member(step->key, &next) &&
-			   any_value(step + 1, end, next, visit);
-	case PathStep::kIndex:
-		return value.kind() == JsonKind::kArray && value.element(step->index, &next) &&
-			   any_value(step + 1, end, next, visit);
-	case PathStep::kEach:
-		return value.kind() == JsonKind::kArray &&
-			   value.any_element([&](const View &element) { return any_value(step + 1, end, element, visit); });
-	}
-	return false;
-}
-
-/* The same, with the elements of a found array in its place. */
-template <class View, class Visit> bool any_item(const PayloadPath &path, const View &payload, Visit &&visit)
-{
-	return any_value(path.begin(), path.end(), payload, [&](const View &value) {
-		return value.kind() == JsonKind::kArray ? value.any_element(visit) : visit(value);
-	});
-}
-
-/* A value that is an object with lon and lat within their bounds. */
-template <class View> bool read_point(const View &value, GeoPoint *point)
-{
-	View lon, lat;
-	if (value.kind() != JsonKind::kObject || !value.member("lon", &lon) || !value.member("lat", &lat) ||
-		lon.kind() != JsonKind::kNumber || lat.kind() != JsonKind::kNumber)
-		return false;
-	*point = {lon.number().value, lat.number().value};
-	return is_on_earth(*point);
-}
 
 template <class View> bool is_integer_among(const Test &test, const View &value)
 {
@@ -83,10 +42,15 @@ template <class View> bool is_outside(const Test &test, const View &value)
 bool passes_text(const Test &test, std::string_view text);
 TokenSearch token_search(const Test &test);
 bool passes_point(const Test &test, GeoPoint point);
+bool passes_indexed(const Test &test, const FieldValue &value);
 
 /* Whether a value that is not the array of its field passes. */
 template <class View> bool passes(const Test &test, const View &value)
 {
+	if (test.indexed_as) {
+		FieldValue indexed;
+		return indexed_value(*test.indexed_as, value, &indexed) && passes_indexed(test, indexed);
+	}
 	switch (test.kind) {
 	case TestKind::kNever:
 		return false;
@@ -106,7 +70,7 @@ template <class View> bool passes(const Test &test, const View &value)
 	case TestKind::kExceptInteger:
 		return is_outside(test, value);
 	case TestKind::kNumberRange:
-		return value.kind() == JsonKind::kNumber && test.numbers->has(value.number().value);
+		return value.kind() == JsonKind::kNumber && test.numbers->has(value.number());
 	case TestKind::kGeoBox:
 	case TestKind::kGeoCircle:
 	case TestKind::kGeoPolygon: {
@@ -199,11 +163,14 @@ template <class View> bool evaluate(const Condition &condition, const View &payl
 		return any_or_missing(condition.path, payload, !condition.wanted,
 							  [&](const View &value) { return is_null_value(value) == condition.wanted; });
 	case ConditionKind::kPathEmpty:
-		return !any_value(condition.path.begin(), condition.path.end(), payload,
-						  [](const View &value) { return !is_empty_value(value); });
+		return any_value(condition.path.begin(), condition.path.end(), payload,
+						 [](const View &value) { return !is_empty_value(value); }) != condition.wanted;
 	case ConditionKind::kPathNull:
 		return any_value(condition.path.begin(), condition.path.end(), payload,
-						 [](const View &value) { return is_null_value(value); });
+						 [](const View &value) { return value.kind() == JsonKind::kNull; });
+	case ConditionKind::kHoldsNull:
+		return any_value(condition.path.begin(), condition.path.end(), payload, is_null_value<View>) ==
+			   condition.wanted;
 	case ConditionKind::kNested:
 		return any_value(condition.path.begin(), condition.path.end(), payload, [&](const View &value) {
 			return value.kind() == JsonKind::kObject && evaluate(*children, value);

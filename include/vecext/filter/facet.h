@@ -1,9 +1,9 @@
 /*
  * facet.h: how often each value of a field occurs in payloads.
  *
- * Fields are of type keyword, integer, bool or uuid; values of other types are
- * not counted, nor are floats on an integer field. A payload counts once for each
- * distinct value of its array. Counts live in the arena, strings as copies.
+ * Fields are of type keyword, integer, bool or uuid; their values are those of
+ * field_value.h. A payload counts once for each distinct value of its array. Counts
+ * live in the arena, strings as copies.
  */
 #pragma once
 
@@ -28,8 +28,8 @@ public:
 	template <class View> void add(const PayloadPath &path, const View &payload)
 	{
 		payload_++;
-		any_item(path, payload, [this](const View &value) {
-			add_value(value);
+		any_indexed_value(type_, path, payload, [this](const FieldValue &value) {
+			count(at(type_ == FieldType::kUuid ? bytes_of(value.uuid) : value.text, value.integer));
 			return false;
 		});
 	}
@@ -46,23 +46,6 @@ public:
 	ArenaVector<FacetValue> top(uint32_t limit, Arena arena) const;
 
 private:
-	template <class View> void add_value(const View &value)
-	{
-		unsigned char uuid[16];
-		const JsonKind kind = value.kind();
-		if (type_ == FieldType::kKeyword && kind == JsonKind::kString) {
-			count(at(value.text(), 0));
-		} else if (type_ == FieldType::kInteger && kind == JsonKind::kNumber) {
-			const JsonNumber number = value.number();
-			if (number.is_integer)
-				count(at({}, number.integer));
-		} else if (type_ == FieldType::kBool && kind == JsonKind::kBool) {
-			count(at({}, value.boolean()));
-		} else if (type_ == FieldType::kUuid && kind == JsonKind::kString && read_uuid(value.text(), uuid)) {
-			count(at({reinterpret_cast<const char *>(uuid), sizeof(uuid)}, 0));
-		}
-	}
-
 	void count(FacetValue *value) const
 	{
 		value->count += value->last_payload != payload_;

@@ -8,11 +8,18 @@
  *   integer   a number, so that integers, equal floats and fractions differ
  *   float     a number
  *   bool      0 or 1
- *   datetime  microseconds since 1970 of a string that is a datetime
- *   uuid      the 16 bytes of a UUID as PostgreSQL spells it; a string that spells one
- *             in another way, as it is
+ *   datetime  microseconds since 1970, and whether nanoseconds follow
+ *   uuid      the 16 bytes, and whether the string is spelled as PostgreSQL does
  *   geo       a point as its place on a Z-order curve with 26 bits a side
  *   text      the tokens of a string, long ones cut: with a hash, but for prefixes of words
+ *
+ * Keys tell more than indexed_value() does, because one index answers the tests of
+ * the payload as well as those of a typed field (filter.h).
+ *
+ * Keys carry their version, since an index has no other place that each build
+ * writes. Where version 2 differs (datetime, uuid, text), its keys lie apart from
+ * those of version 1. A lookup asks for both and has rows with old keys evaluated. So
+ * an index may hold any mixture, and rebuilding it only makes it faster.
  *
  * A lookup never misses a payload that passes the filter; whether it may find
  * others as well, which then have to be evaluated, it says.
@@ -39,20 +46,28 @@ struct IndexKey {
 
 /* A key to be looked up. */
 struct LookupKey {
-	enum Kind : uint8_t { kEqual, kPrefix, kRange };
+	enum Kind : uint8_t {
+		kEqual,
+		kPrefix,
+		kRange,
+		kWholeRange, /* a range of an integer index without the keys of fractions */
+		kOutdated,   /* all bytes that are is_outdated_key(); only as the last key of a lookup */
+	};
 
 	Kind kind;
 	IndexKey key;  /* of a range, its low end */
 	IndexKey high; /* of a range */
 	bool low_belongs, high_belongs;
+	bool exact; /* false: a payload found by this key has to be evaluated */
 };
 
 struct Lookup {
 	bool possible;  /* false: the index cannot narrow the filter down */
-	bool needs_all; /* a payload must have all keys, not one of them */
-	bool exact;     /* a payload with the keys passes the filter */
+	bool needs_all; /* a payload must have all keys (or an outdated one), not one of them */
+	bool exact;     /* a payload with exact keys passes the filter */
 	const LookupKey *keys;
 	uint32_t size;
+	bool takes_keyless = false; /* a payload without any key is outdated, too */
 };
 
 /* Longest string that is a key as it is. */
@@ -61,13 +76,18 @@ inline constexpr size_t kMaxKeyBytes = 256;
 /* A string as key. What is allocated lives in the arena. */
 std::string_view string_key(std::string_view text, Arena arena);
 
-bool read_uuid(std::string_view text, unsigned char bytes[16]) noexcept;
+/* Of a uuid or text index whose keys have version 2: whether a key is older. Such keys
+ * sort before the others. */
+bool is_outdated_key(std::string_view key) noexcept;
 
-/* The key of a string that is a UUID; empty for another. */
-std::string_view uuid_key(std::string_view text, Arena arena);
+/* The key of a UUID that a payload spells as `text`. */
+std::string_view uuid_key(const Uuid &uuid, std::string_view text, Arena arena);
 
-/* Whether a key is of a UUID's usual spelling, which others may have, too. */
-bool is_usual_uuid_key(std::string_view key) noexcept;
+/* The 16 bytes in a key of either version; empty for a UUID in an unusual spelling. */
+std::string_view usual_uuid_of_key(std::string_view key) noexcept;
+
+/* The key of a string that is a datetime. */
+int64_t datetime_key(std::string_view text) noexcept;
 
 /* Whether a key is of a string that was cut. */
 bool is_cut_key(std::string_view key) noexcept;
@@ -76,7 +96,7 @@ bool is_cut_key(std::string_view key) noexcept;
 int64_t integer_key(JsonNumber number) noexcept;
 
 /* Whose a key of an integer index is: the integer's alone, or of numbers that are no
- * integers, or of several. */
+ * integers; kSeveral where keys and values do not correspond one to one. */
 enum class KeyOwner : uint8_t { kInteger, kFractions, kSeveral };
 KeyOwner owner_of_key(int64_t key, int64_t *integer) noexcept;
 
@@ -87,53 +107,37 @@ Lookup plan_lookup(const FieldIndex &index, const Condition &condition, Arena ar
 
 void add_tokens(const TextOptions &options, std::string_view text, Arena arena, ArenaVector<IndexKey> *keys);
 
-/* The key of one value; nothing for a value that the index ignores. */
-template <class View>
-void add_keys(const FieldIndex &index, const View &value, Arena arena, ArenaVector<IndexKey> *keys)
+/* Gives the keys of a payload's tokens their version. */
+void mark_token_keys(const TextOptions &options, Arena arena, ArenaVector<IndexKey> *keys);
+
+/* The keys of one item; none for an item that the index ignores. */
+template <class View> void add_keys(const FieldIndex &index, const View &item, Arena arena, ArenaVector<IndexKey> *keys)
 {
-	const JsonKind kind = value.kind();
-	IndexKey key = {};
-	int64_t time;
-	GeoPoint point;
+	/* Fractions have keys, too: a range on a field without a type finds them. */
+	const FieldType held = index.type == FieldType::kInteger ? FieldType::kFloat : index.type;
+	FieldValue value;
+	if (!indexed_value(held, item, &value))
+		return;
 	switch (index.type) {
 	case FieldType::kKeyword:
-		key.bytes = kind == JsonKind::kString ? string_key(value.text(), arena) : std::string_view();
-		if (kind == JsonKind::kString)
-			keys->push_back(key);
-		return;
+		return keys->push_back({string_key(value.text, arena), 0, 0});
 	case FieldType::kInteger:
-		if (kind == JsonKind::kNumber)
-			keys->push_back({{}, integer_key(value.number()), 0});
-		return;
+		return keys->push_back({{}, integer_key(item.number()), 0});
 	case FieldType::kFloat:
-		if (kind == JsonKind::kNumber)
-			keys->push_back({{}, 0, value.number().value});
-		return;
 	case FieldType::kBool:
-		if (kind == JsonKind::kBool)
-			keys->push_back({{}, value.boolean(), 0});
-		return;
+		return keys->push_back({{}, value.integer, value.number});
 	case FieldType::kDatetime:
-		if (kind == JsonKind::kString && read_datetime(value.text(), &time))
-			keys->push_back({{}, time, 0});
-		return;
+		return keys->push_back({{}, datetime_key(item.text()), 0});
 	case FieldType::kUuid:
-		key.bytes = kind == JsonKind::kString ? uuid_key(value.text(), arena) : std::string_view();
-		if (!key.bytes.empty())
-			keys->push_back(key);
-		return;
+		return keys->push_back({uuid_key(value.uuid, item.text(), arena), 0, 0});
 	case FieldType::kGeo:
-		if (read_point(value, &point))
-			keys->push_back({{}, geo_key(point), 0});
-		return;
+		return keys->push_back({{}, geo_key(value.point), 0});
 	case FieldType::kText:
-		if (kind == JsonKind::kString)
-			add_tokens(*index.text, value.text(), arena, keys);
-		return;
+		return add_tokens(*index.text, value.text, arena, keys);
 	}
 }
 
-/* All keys of a payload, repeated ones included. */
+/* All keys of a payload, repeated ones included. `keys` begins empty. */
 template <class View>
 void collect_keys(const FieldIndex &index, const View &payload, Arena arena, ArenaVector<IndexKey> *keys)
 {
@@ -141,6 +145,8 @@ void collect_keys(const FieldIndex &index, const View &payload, Arena arena, Are
 		add_keys(index, value, arena, keys);
 		return false;
 	});
+	if (index.type == FieldType::kText)
+		mark_token_keys(*index.text, arena, keys);
 }
 
 } /* namespace vecext::filter */

@@ -11,6 +11,10 @@
  * of a text field make up one document, but for those within nested, where each
  * stands for itself.
  *
+ * Outside of nested, a test that an index of the field's type answers is about the
+ * values that such an index holds (field_value.h). Only the schema decides that,
+ * never an index that happens to exist.
+ *
  * Everything lives in the arena and is trivially destructible. Strings may be
  * views into the text that the filter was parsed from.
  */
@@ -20,9 +24,7 @@
 #include <string_view>
 
 #include "vecext/arena.h"
-#include "vecext/filter/geo.h"
-#include "vecext/filter/json.h"
-#include "vecext/filter/path.h"
+#include "vecext/filter/field_value.h"
 #include "vecext/filter/text.h"
 #include "vecext/status.h"
 
@@ -70,6 +72,8 @@ template <class T> struct Range {
 /* A test of one value that is not an array. */
 struct Test {
 	TestKind kind;
+	/* Set: the test is about indexed_value() of this type. Texts of kUuid are 16 bytes. */
+	std::optional<FieldType> indexed_as;
 	bool boolean;
 	uint32_t count; /* of texts, integers */
 	int64_t integer;
@@ -77,8 +81,8 @@ struct Test {
 	const std::string_view *texts;
 	const int64_t *integers;
 	const TokenQuery *tokens;
-	const Range<double> *numbers;
-	const Range<int64_t> *times; /* microseconds since 1970 */
+	const Range<JsonNumber> *numbers;
+	const Range<Instant> *times;
 	const GeoBox *box;
 	const GeoCircle *circle;
 	const GeoPolygon *polygon;
@@ -93,8 +97,9 @@ enum class ConditionKind : uint8_t {
 	kCount,      /* the number of values of some value at `path` lies in `count` */
 	kFieldEmpty, /* {key, is_empty: wanted} */
 	kFieldNull,  /* {key, is_null: wanted} */
-	kPathEmpty,  /* {is_empty: {key}} */
+	kPathEmpty,  /* whether all values at `path` are empty is `wanted` */
 	kPathNull,   /* {is_null: {key}} */
+	kHoldsNull,  /* whether a value at `path` is or contains a null is `wanted` */
 	kNested,     /* some object at `path` passes the one child */
 };
 
@@ -119,19 +124,20 @@ struct FilterLimits {
 	static constexpr uint32_t kRingPoints = 65536;   /* points of one ring */
 };
 
-enum class FieldType : uint8_t { kKeyword, kInteger, kFloat, kBool, kDatetime, kUuid, kGeo, kText };
-
-/* Types of fields: {"path": "text" | {"type": "text", ...}}. Only text fields
- * change what a filter means. */
+/* Types of fields: {"path": "text" | {"type": "text", ...}}. */
 struct SchemaField {
 	PayloadPath path;
 	FieldType type;
-	const TextOptions *text; /* kText */
+	const TextOptions *text;          /* kText */
+	bool lookup = true, range = true; /* kInteger: whether its index answers match, and range */
 };
 
 struct FieldSchema {
 	const SchemaField *fields = nullptr;
 	uint32_t size = 0;
+
+	/* Null for a field without a type. */
+	const SchemaField *find(const PayloadPath &path) const;
 
 	/* Of the text field at the path; null when it is none. */
 	const TextOptions *find_text(const PayloadPath &path) const;

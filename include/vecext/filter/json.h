@@ -12,6 +12,7 @@
  */
 #pragma once
 
+#include <compare>
 #include <cstdint>
 #include <string_view>
 
@@ -26,6 +27,16 @@ struct JsonNumber {
 	double value;    /* the number, rounded */
 	int64_t integer; /* its value when is_integer */
 	bool is_integer;
+	bool is_unsigned = false; /* an integer from 2^63 to 2^64 - 1; `integer` has its bits */
+
+	/* Two integers are compared exactly, any other two numbers as doubles. */
+	std::partial_ordering operator<=>(const JsonNumber &other) const
+	{
+		if (!(is_integer || is_unsigned) || !(other.is_integer || other.is_unsigned))
+			return value <=> other.value;
+		return is_unsigned == other.is_unsigned ? integer <=> other.integer : is_unsigned <=> other.is_unsigned;
+	}
+	bool operator==(const JsonNumber &other) const { return *this <=> other == 0; }
 };
 
 struct JsonMember;

@@ -62,11 +62,19 @@ public:
 		Condition compiled = {};
 		compiled.source = object.source();
 		Status status = leaf(place, scope, &compiled);
+		if (typed_field(scope, compiled.path))
+			apply_to_whole_field(&compiled);
 		conditions->push_back(compiled);
 		return status;
 	}
 
 private:
+	/* An index knows whole payloads, not the single objects that nested asks about. */
+	const SchemaField *typed_field(const Scope &scope, const PayloadPath &path) const
+	{
+		return scope.nesting.size == 0 ? schema_.find(path) : nullptr;
+	}
+
 	Status clause(const Place &place, const JsonMember &member, const Scope &scope, Conditions *all)
 	{
 		const Place clause = place.at(member);
@@ -198,6 +206,7 @@ private:
 		if (!key || value.size() != 1)
 			return inner.refuse("An object with a key is expected.");
 		compiled->kind = kind;
+		compiled->wanted = true;
 		return read_path(inner.at("key", *key), &compiled->path);
 	}
 
@@ -243,7 +252,10 @@ private:
 			return at.refuse("A test stands once in a field condition.");
 		Test *test = &tests[compiled->n_tests++];
 		*test = {};
-		return value_test(place, at, scope, compiled->path, test);
+		Status status = value_test(place, at, scope, compiled->path, test);
+		if (const SchemaField *typed = typed_field(scope, compiled->path); typed && status.is_ok())
+			apply_field_type(*typed, arena_, test);
+		return status;
 	}
 
 	Status field_flag(const Place &at, Condition *compiled)
@@ -300,19 +312,25 @@ private:
 	uint32_t n_conditions_ = 0;
 };
 
+bool is_switched_off(const JsonValue &parameters, std::string_view name)
+{
+	const JsonValue *flag = parameters.find(name);
+	return flag && flag->kind() == JsonKind::kBool && !flag->boolean();
+}
+
 Status read_field(const Place &place, Arena arena, ArenaVector<SchemaField> *fields)
 {
-	constexpr std::string_view kTypes[] = {"keyword", "integer", "float", "bool", "datetime", "uuid", "geo", "text"};
 	const JsonValue *type = place.kind() == JsonKind::kObject ? place.value().find("type") : &place.value();
 	const std::string_view name = type && type->kind() == JsonKind::kString ? type->text() : std::string_view();
-	const auto *known = std::find(std::begin(kTypes), std::end(kTypes), name);
-	if (known == std::end(kTypes))
+	const std::optional<FieldType> known = field_type_named(name);
+	if (!known)
 		return place.refuse("A field's type is keyword, integer, float, bool, datetime, uuid, geo or text, "
 							"or an object with such a \"type\".");
 	const Result<PayloadPath> path = parse_path(place.key(), arena);
 	if (!path.is_ok())
 		return place.refuse(path.status().message());
-	fields->push_back({path.value(), static_cast<FieldType>(known - kTypes), nullptr});
+	fields->push_back({path.value(), *known, nullptr, !is_switched_off(place.value(), "lookup"),
+					   !is_switched_off(place.value(), "range")});
 	if (name != "text")
 		return Status::ok();
 	const JsonValue none;
@@ -324,6 +342,13 @@ Status read_field(const Place &place, Arena arena, ArenaVector<SchemaField> *fie
 }
 
 } /* namespace */
+
+const SchemaField *FieldSchema::find(const PayloadPath &path) const
+{
+	const SchemaField *found =
+		std::find_if(fields, fields + size, [&](const SchemaField &field) { return field.path == path; });
+	return found == fields + size ? nullptr : found;
+}
 
 const TextOptions *FieldSchema::find_text(const PayloadPath &path) const
 {

@@ -68,31 +68,31 @@ bool take_date(std::string_view *text, int64_t *days)
 	return true;
 }
 
-bool take_fraction(std::string_view *text, int64_t *microseconds)
+bool take_fraction(std::string_view *text, int64_t *nanoseconds)
 {
 	size_t digits = 0;
-	int64_t weight = 100000;
+	int64_t weight = 100000000;
 	for (; digits < text->size() && (*text)[digits] >= '0' && (*text)[digits] <= '9'; digits++) {
-		*microseconds += weight * ((*text)[digits] - '0');
+		*nanoseconds += weight * ((*text)[digits] - '0');
 		weight /= 10;
 	}
 	text->remove_prefix(digits);
 	return digits > 0;
 }
 
-/* hh:mm[:ss[.fraction]]; a leap second counts as the second after it. */
-bool take_time(std::string_view *text, int64_t *microseconds)
+/* hh:mm:ss[.fraction], or hh:mm at the end of the text. A leap second counts as the second after it. */
+bool take_time(std::string_view *text, int64_t *nanoseconds)
 {
 	int hour, minute, second = 0;
 	if (!take_number(text, 2, &hour) || !take_char(text, ':') || !take_number(text, 2, &minute))
 		return false;
 	const bool with_seconds = take_char(text, ':');
-	if (with_seconds && !take_number(text, 2, &second))
+	if (with_seconds ? !take_number(text, 2, &second) : !text->empty())
 		return false;
 	if (hour > 23 || minute > 59 || second > 60)
 		return false;
-	*microseconds = ((hour * 60 + minute) * 60 + second) * INT64_C(1000000);
-	return !with_seconds || !take_char(text, '.') || take_fraction(text, microseconds);
+	*nanoseconds = ((hour * 60 + minute) * 60 + second) * INT64_C(1000000000);
+	return !with_seconds || !take_char(text, '.') || take_fraction(text, nanoseconds);
 }
 
 bool take_utc(std::string_view *text)
@@ -125,7 +125,7 @@ bool take_offset(std::string_view *text, int64_t *minutes)
 
 } /* namespace */
 
-bool read_datetime(std::string_view text, int64_t *microseconds) noexcept
+bool read_instant(std::string_view text, Instant *instant) noexcept
 {
 	int64_t days, time = 0, offset = 0;
 	if (!take_date(&text, &days))
@@ -136,7 +136,17 @@ bool read_datetime(std::string_view text, int64_t *microseconds) noexcept
 		if (!take_time(&text, &time) || !take_offset(&text, &offset) || !text.empty())
 			return false;
 	}
-	*microseconds = days * INT64_C(86400000000) + time - offset * INT64_C(60000000);
+	instant->microseconds = days * INT64_C(86400000000) + time / 1000 - offset * INT64_C(60000000);
+	instant->nanoseconds = static_cast<int32_t>(time % 1000);
+	return true;
+}
+
+bool read_datetime(std::string_view text, int64_t *microseconds) noexcept
+{
+	Instant instant;
+	if (!read_instant(text, &instant))
+		return false;
+	*microseconds = instant.microseconds;
 	return true;
 }
 

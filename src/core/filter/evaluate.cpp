@@ -14,7 +14,7 @@ TokenSearch token_search(const Test &test)
 
 bool passes_text(const Test &test, std::string_view text)
 {
-	int64_t time;
+	Instant time;
 	switch (test.kind) {
 	case TestKind::kAnyText:
 		return std::binary_search(test.texts, test.texts + test.count, text);
@@ -25,7 +25,7 @@ bool passes_text(const Test &test, std::string_view text)
 	case TestKind::kPrefix:
 		return text.starts_with(test.text);
 	case TestKind::kDatetimeRange:
-		return read_datetime(text, &time) && test.times->has(time);
+		return read_instant(text, &time) && test.times->has(time);
 	default:
 		return false;
 	}
@@ -40,6 +40,32 @@ bool passes_point(const Test &test, GeoPoint point)
 		return contains(*test.circle, point);
 	default:
 		return contains(*test.polygon, point);
+	}
+}
+
+bool passes_indexed(const Test &test, const FieldValue &value)
+{
+	const std::string_view text = test.indexed_as == FieldType::kUuid ? bytes_of(value.uuid) : value.text;
+	switch (test.kind) {
+	case TestKind::kEqualsText:
+		return text == test.text;
+	case TestKind::kAnyText:
+	case TestKind::kExceptText:
+		return std::binary_search(test.texts, test.texts + test.count, text) == (test.kind == TestKind::kAnyText);
+	case TestKind::kEqualsInteger:
+		return value.integer == test.integer;
+	case TestKind::kAnyInteger:
+	case TestKind::kExceptInteger:
+		return std::binary_search(test.integers, test.integers + test.count, value.integer) ==
+			   (test.kind == TestKind::kAnyInteger);
+	case TestKind::kNumberRange:
+		if (test.indexed_as == FieldType::kFloat)
+			return test.numbers->has({value.number, 0, false});
+		return test.numbers->has({static_cast<double>(value.integer), value.integer, true});
+	case TestKind::kDatetimeRange:
+		return test.times->has({value.integer, 0});
+	default:
+		return false;
 	}
 }
 

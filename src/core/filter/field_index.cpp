@@ -28,12 +28,35 @@ uint64_t hash_of(std::string_view text)
 	return hash;
 }
 
-int hex_digit(char c)
+/* Begins the keys of version 2 that are bytes. No text has the first byte. */
+constexpr std::string_view kVersionMark = "\xff\x02";
+
+std::string_view marked_key(std::string_view key, Arena arena, std::string_view tail = {})
 {
-	if (c >= '0' && c <= '9')
-		return c - '0';
-	const char lower = static_cast<char>(c | 32);
-	return lower >= 'a' && lower <= 'f' ? lower - 'a' + 10 : -1;
+	const size_t size = kVersionMark.size() + key.size() + tail.size();
+	char *marked = arena.allocate<char>(size), *at = marked;
+	for (const std::string_view part : {kVersionMark, key, tail})
+		at = std::copy(part.begin(), part.end(), at);
+	return {marked, size};
+}
+
+/* What follows the bytes of a UUID. Version 1 has the bytes alone for the usual spelling,
+ * and the string itself for any other. */
+constexpr std::string_view kUsualSpelling = "u", kOtherSpelling = "o";
+
+/* Lower case, with hyphens. */
+bool is_usual_spelling(std::string_view uuid)
+{
+	return uuid.size() == 36 && std::none_of(uuid.begin(), uuid.end(), [](char c) { return c >= 'A' && c <= 'F'; });
+}
+
+/* Datetimes lie within 2^58 microseconds of 1970. Version 1 has these as its keys, also
+ * for some strings that are no longer read as datetimes. */
+constexpr int64_t kFarthestTime = INT64_C(1) << 58, kKeyOf1970 = INT64_C(1) << 61;
+
+int64_t time_key(Instant time)
+{
+	return kKeyOf1970 + 2 * time.microseconds + (time.nanoseconds > 0);
 }
 
 /* The nearest 64-bit integer. */
@@ -107,12 +130,26 @@ public:
 	{
 		Lookup lookup = {false, false, true, nullptr, 0};
 		lookup.possible = add_condition(condition, &lookup);
+		if (lookup.possible && !keys_.empty())
+			add_outdated(&lookup);
 		lookup.keys = keys_.begin();
 		lookup.size = keys_.size();
 		return lookup;
 	}
 
 private:
+	/* Old keys do not tell which tokens a text has today, or where all spellings of a UUID are. */
+	void add_outdated(Lookup *lookup)
+	{
+		if (index_.type == FieldType::kText && !has_first_version_tokens(*index_.text)) {
+			for (LookupKey &key : keys_)
+				key.key.bytes = marked_key(key.key.bytes, arena_);
+			lookup->takes_keyless = true;
+		}
+		if (lookup->takes_keyless || wants_all_spellings_)
+			add_inexact(LookupKey::kOutdated)->key.bytes = "";
+	}
+
 	bool add_condition(const Condition &condition, Lookup *lookup)
 	{
 		if (condition.kind == ConditionKind::kField)
@@ -177,7 +214,7 @@ private:
 	{
 		switch (index_.type) {
 		case FieldType::kKeyword:
-			return add_strings(test, lookup);
+			return test.indexed_as != FieldType::kUuid && add_strings(test, lookup);
 		case FieldType::kInteger:
 			return add_integers(test, lookup);
 		case FieldType::kFloat:
@@ -200,7 +237,13 @@ private:
 
 	LookupKey *add(LookupKey::Kind kind)
 	{
-		keys_.push_back({kind, {}, {}, true, true});
+		keys_.push_back({kind, {}, {}, true, true, true});
+		return &keys_.back();
+	}
+
+	LookupKey *add_inexact(LookupKey::Kind kind)
+	{
+		add(kind)->exact = false;
 		return &keys_.back();
 	}
 
@@ -229,28 +272,43 @@ private:
 	bool add_integers(const Test &test, Lookup *lookup)
 	{
 		if (test.kind == TestKind::kEqualsInteger)
-			add_integer(test.integer, lookup);
+			add_integer(test, test.integer, lookup);
 		else if (test.kind == TestKind::kNumberRange)
-			add_integer_range(*test.numbers, lookup);
+			add_integer_range(test, lookup);
 		for (uint32_t i = 0; test.kind == TestKind::kAnyInteger && i < test.count; i++)
-			add_integer(test.integers[i], lookup);
+			add_integer(test, test.integers[i], lookup);
 		return test.kind == TestKind::kEqualsInteger || test.kind == TestKind::kNumberRange ||
 			   test.kind == TestKind::kAnyInteger;
 	}
 
-	void add_integer(int64_t integer, Lookup *lookup)
+	void add_integer(const Test &test, int64_t integer, Lookup *lookup)
 	{
 		add(LookupKey::kEqual)->key.integer = tagged_key(integer, kTagInteger);
+		if (test.indexed_as && has_own_keys(integer))
+			add(LookupKey::kEqual)->key.integer = tagged_key(integer, kTagWholeFloat);
 		lookup->exact &= has_own_keys(integer);
 	}
 
-	void add_integer_range(const Range<double> &range, Lookup *lookup)
+	void add_integer_range(const Test &test, Lookup *lookup)
 	{
-		LookupKey *key = add(LookupKey::kRange);
-		key->key.integer = range.has_low ? low_key(range.low, range.low_belongs) : INT64_MIN;
-		key->high.integer = range.has_high ? high_key(range.high, range.high_belongs) : INT64_MAX;
-		lookup->exact &= !range.has_low || (is_exact(range.low) && std::floor(range.low) == range.low);
-		lookup->exact &= !range.has_high || (is_exact(range.high) && std::floor(range.high) == range.high);
+		const Range<JsonNumber> &range = *test.numbers;
+		const bool whole = test.indexed_as == FieldType::kInteger;
+		const auto is_decided_by_keys = [&](double bound) {
+			return is_exact(bound) && (whole || std::floor(bound) == bound);
+		};
+		lookup->exact &= !range.has_low || is_decided_by_keys(range.low.value);
+		lookup->exact &= !range.has_high || is_decided_by_keys(range.high.value);
+		int64_t low = range.has_low ? low_key(range.low.value, range.low_belongs) : tagged_key(INT64_MIN, kTagInteger);
+		int64_t high =
+			range.has_high ? high_key(range.high.value, range.high_belongs) : tagged_key(INT64_MAX, kTagLast);
+		/* The outermost keys also stand for all numbers beyond 64 bits, which are no integers. */
+		if (whole && !range.has_low)
+			add_inexact(LookupKey::kEqual)->key.integer = low++;
+		if (whole && !range.has_high)
+			add_inexact(LookupKey::kEqual)->key.integer = high--;
+		LookupKey *key = add(whole ? LookupKey::kWholeRange : LookupKey::kRange);
+		key->key.integer = low;
+		key->high.integer = high;
 	}
 
 	/* Beyond 2^53 an integer is compared by the double next to it, which may be
@@ -280,12 +338,15 @@ private:
 	{
 		if (test.kind != TestKind::kNumberRange)
 			return false;
-		const Range<double> &range = *test.numbers;
+		const Range<JsonNumber> &range = *test.numbers;
 		LookupKey *key = add(LookupKey::kRange);
-		key->key.number = range.has_low ? range.low : -HUGE_VAL;
-		key->high.number = range.has_high ? range.high : HUGE_VAL;
-		key->low_belongs = !range.has_low || range.low_belongs;
-		key->high_belongs = !range.has_high || range.high_belongs;
+		/* Large integers on both sides of a bound may share its key. */
+		key->exact = test.indexed_as ? test.indexed_as == FieldType::kFloat
+									 : is_exact(range.low.value) && is_exact(range.high.value);
+		key->key.number = range.has_low ? range.low.value : -HUGE_VAL;
+		key->high.number = range.has_high ? range.high.value : HUGE_VAL;
+		key->low_belongs = !range.has_low || range.low_belongs || !key->exact;
+		key->high_belongs = !range.has_high || range.high_belongs || !key->exact;
 		return true;
 	}
 
@@ -293,31 +354,56 @@ private:
 	{
 		if (test.kind != TestKind::kDatetimeRange)
 			return false;
-		const Range<int64_t> &range = *test.times;
-		LookupKey *key = add(LookupKey::kRange);
-		key->key.integer = range.has_low ? range.low : INT64_MIN;
-		key->high.integer = range.has_high ? range.high : INT64_MAX;
-		key->low_belongs = !range.has_low || range.low_belongs;
-		key->high_belongs = !range.has_high || range.high_belongs;
-		return true;
-	}
+		const Range<Instant> &range = *test.times;
+		const Instant low = range.has_low ? range.low : Instant{-kFarthestTime, 0};
+		const Instant high = range.has_high ? range.high : Instant{kFarthestTime, 0};
+		LookupKey *old = add_inexact(LookupKey::kRange);
+		old->key.integer = low.microseconds;
+		old->high.integer = high.microseconds;
 
-	/* A string that is no UUID has no entry. */
-	bool add_uuid(std::string_view text)
-	{
-		const std::string_view key = uuid_key(text, arena_);
-		if (key.empty())
-			return false;
-		add(LookupKey::kEqual)->key.bytes = key;
+		LookupKey *key = add(LookupKey::kRange);
+		key->exact = low.nanoseconds == 0 && high.nanoseconds == 0;
+		key->low_belongs = range.low_belongs || !key->exact;
+		key->high_belongs = range.high_belongs || !key->exact;
+		/* For a typed field both keys of a microsecond equal the bound. */
+		key->key.integer = time_key(low) + (test.indexed_as && !range.low_belongs);
+		key->high.integer = time_key(high) + (test.indexed_as && range.high_belongs);
 		return true;
 	}
 
 	bool add_uuids(const Test &test)
 	{
+		const auto add_one = [&](std::string_view text) {
+			if (!test.indexed_as)
+				return add_spelled_uuid(text);
+			add_all_spellings(text);
+			return true;
+		};
 		if (test.kind == TestKind::kEqualsText)
-			return add_uuid(test.text);
-		return test.kind == TestKind::kAnyText && std::all_of(test.texts, test.texts + test.count,
-															  [this](std::string_view text) { return add_uuid(text); });
+			return add_one(test.text);
+		return test.kind == TestKind::kAnyText && std::all_of(test.texts, test.texts + test.count, add_one);
+	}
+
+	/* By its key of each version. A string that is no UUID has no entry. */
+	bool add_spelled_uuid(std::string_view text)
+	{
+		Uuid uuid;
+		if (!read_uuid(text, uuid.data()))
+			return false;
+		const std::string_view key = uuid_key(uuid, text, arena_), usual = usual_uuid_of_key(key);
+		(usual.empty() ? add_inexact(LookupKey::kEqual) : add(LookupKey::kEqual))->key.bytes = key;
+		add(LookupKey::kEqual)->key.bytes = usual.empty() ? text : usual;
+		return true;
+	}
+
+	void add_all_spellings(std::string_view bytes)
+	{
+		for (const std::string_view spelling : {kUsualSpelling, kOtherSpelling})
+			add(LookupKey::kEqual)->key.bytes = marked_key(bytes, arena_, spelling);
+		/* The old keys of the greatest UUIDs sort behind the mark. */
+		if (!is_outdated_key(bytes))
+			add(LookupKey::kEqual)->key.bytes = bytes;
+		wants_all_spellings_ = true;
 	}
 
 	bool add_region(const Test &test, Lookup *lookup)
@@ -398,6 +484,7 @@ private:
 	PayloadPath path_; /* of the index, below the nested conditions around */
 	Arena arena_;
 	ArenaVector<LookupKey> keys_;
+	bool wants_all_spellings_ = false; /* of some UUID */
 };
 
 struct TokenKeys {
@@ -448,58 +535,29 @@ bool is_cut_key(std::string_view key) noexcept
 	return key.size() == kCutKeyBytes + 1 + sizeof(uint64_t) && key[kCutKeyBytes] == kCutMark;
 }
 
-/* 32 hexadecimal digits, with hyphens as 8-4-4-4-12 or without, in braces or
- * behind "urn:uuid:" when with. */
-bool read_uuid(std::string_view text, unsigned char bytes[16]) noexcept
+bool is_outdated_key(std::string_view key) noexcept
 {
-	if (text.starts_with("urn:uuid:"))
-		text.remove_prefix(9);
-	else if (text.size() == 38 && text.starts_with('{') && text.ends_with('}'))
-		text = text.substr(1, 36);
-	const bool hyphens = text.size() == 36;
-	if (!hyphens && text.size() != 32)
-		return false;
-	size_t at = 0;
-	for (int i = 0; i < 16; i++) {
-		if (hyphens && (i == 4 || i == 6 || i == 8 || i == 10) && text[at++] != '-')
-			return false;
-		const int high = hex_digit(text[at]), low = hex_digit(text[at + 1]);
-		if (high < 0 || low < 0)
-			return false;
-		bytes[i] = static_cast<unsigned char>(high << 4 | low);
-		at += 2;
-	}
-	return true;
+	return key < kVersionMark;
 }
 
-namespace {
-
-constexpr size_t kUuidBytes = 16;
-
-/* Lower case, with hyphens. */
-bool is_usual_spelling(std::string_view uuid)
+std::string_view uuid_key(const Uuid &uuid, std::string_view text, Arena arena)
 {
-	return uuid.size() == 36 && std::none_of(uuid.begin(), uuid.end(), [](char c) { return c >= 'A' && c <= 'F'; });
+	return marked_key(bytes_of(uuid), arena, is_usual_spelling(text) ? kUsualSpelling : kOtherSpelling);
 }
 
-} /* namespace */
-
-/* No spelling is as short as the bytes. */
-std::string_view uuid_key(std::string_view text, Arena arena)
+std::string_view usual_uuid_of_key(std::string_view key) noexcept
 {
-	unsigned char bytes[kUuidBytes];
-	if (!read_uuid(text, bytes))
-		return {};
-	if (!is_usual_spelling(text))
-		return text;
-	char *key = arena.allocate<char>(kUuidBytes);
-	memcpy(key, bytes, kUuidBytes);
-	return {key, kUuidBytes};
+	if (key.size() == sizeof(Uuid))
+		return key;
+	const bool usual = key.starts_with(kVersionMark) && key.ends_with(kUsualSpelling);
+	return usual ? key.substr(kVersionMark.size(), sizeof(Uuid)) : std::string_view();
 }
 
-bool is_usual_uuid_key(std::string_view key) noexcept
+int64_t datetime_key(std::string_view text) noexcept
 {
-	return key.size() == kUuidBytes;
+	Instant time = {};
+	read_instant(text, &time);
+	return time_key(time);
 }
 
 int64_t integer_key(JsonNumber number) noexcept
@@ -512,7 +570,7 @@ int64_t integer_key(JsonNumber number) noexcept
 
 KeyOwner owner_of_key(int64_t key, int64_t *integer) noexcept
 {
-	if (key < -4 * kOwnKeys || key >= 4 * kOwnKeys)
+	if (key < -4 * kOwnKeys || key >= 4 * kOwnKeys || (key & 3) == kTagWholeFloat)
 		return KeyOwner::kSeveral;
 	*integer = key >> 2;
 	return (key & 3) == kTagInteger ? KeyOwner::kInteger : KeyOwner::kFractions;
@@ -527,6 +585,17 @@ void add_tokens(const TextOptions &options, std::string_view text, Arena arena, 
 {
 	TokenKeys into = {options, arena, keys};
 	visit_tokens(options, text, TextSide::kDocumentWords, {add_token, &into});
+}
+
+/* A payload without tokens gets a key that no token has, so that one without keys is known to be old. */
+void mark_token_keys(const TextOptions &options, Arena arena, ArenaVector<IndexKey> *keys)
+{
+	if (has_first_version_tokens(options))
+		return;
+	for (IndexKey &key : *keys)
+		key.bytes = marked_key(key.bytes, arena);
+	if (keys->empty())
+		keys->push_back({marked_key(kVersionMark, arena), 0, 0});
 }
 
 Lookup plan_lookup(const FieldIndex &index, const Condition &condition, Arena arena)

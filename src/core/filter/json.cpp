@@ -212,6 +212,9 @@ private:
 			number.value = static_cast<double>(number.integer);
 			return number;
 		}
+		uint64_t bits = 0;
+		number.is_unsigned = integer && std::from_chars(start, end, bits).ec == std::errc();
+		number.integer = static_cast<int64_t>(bits);
 		if (std::from_chars(start, end, number.value).ec == std::errc::result_out_of_range)
 			number.value = out_of_range(start, end);
 		return number;

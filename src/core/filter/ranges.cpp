@@ -48,19 +48,19 @@ template <class T, class Read> Status read_bounds(const Place &place, Read read,
 	return Status::ok();
 }
 
-Status read_number(const Place &place, double *value)
+Status read_number(const Place &place, JsonNumber *value)
 {
 	if (place.kind() != JsonKind::kNumber)
 		return place.refuse("The bounds of a range are all numbers or all datetimes.");
-	*value = place.value().number().value;
+	*value = place.value().number();
 	return Status::ok();
 }
 
-Status read_time(const Place &place, int64_t *value)
+Status read_time(const Place &place, Instant *value)
 {
 	if (!is_string(place))
 		return place.refuse("The bounds of a range are all numbers or all datetimes.");
-	if (!read_datetime(place.value().text(), value))
+	if (!read_instant(place.value().text(), value))
 		return place.refuse("A datetime is RFC 3339: 2024-05-17T12:30:00Z, 2024-05-17 12:30, or 2024-05-17.");
 	return Status::ok();
 }
@@ -95,12 +95,12 @@ Status compile_range(const Place &place, Arena arena, Test *test)
 	if (place.kind() != JsonKind::kObject)
 		return place.refuse("A range is an object with gt, gte, lt or lte.");
 	if (has_string_bound(place.value())) {
-		auto *times = new_range<int64_t>(arena);
+		auto *times = new_range<Instant>(arena);
 		test->kind = TestKind::kDatetimeRange;
 		test->times = times;
 		return read_bounds(place, read_time, times);
 	}
-	auto *numbers = new_range<double>(arena);
+	auto *numbers = new_range<JsonNumber>(arena);
 	test->kind = TestKind::kNumberRange;
 	test->numbers = numbers;
 	return read_bounds(place, read_number, numbers);

@@ -18,4 +18,10 @@ Status compile_geo_polygon(const Place &place, Arena arena, Test *test);
 /* values_count: bounds that are integers and not negative. */
 Status compile_count(const Place &place, Arena arena, const Range<int64_t> **range);
 
+/* Makes a compiled test one of the indexed values, if an index of the field answers it. */
+void apply_field_type(const SchemaField &field, Arena arena, Test *test);
+
+/* The same for is_empty and is_null, which an index of any type answers. */
+void apply_to_whole_field(Condition *condition);
+
 } /* namespace vecext::filter */

@@ -139,7 +139,7 @@ def sampled_matrix():
 def group_errors():
     groups = server.query_points_groups
     raises(404, "Collection nowhere not found", groups, NAME, group_by="doc", query=vector(), with_lookup="nowhere")
-    wrong_path = "Invalid json path: 'a..b'" if comparing.grpc_port else "`a..b` is not a path"
+    wrong_path = "Invalid json path: 'a..b'"
     raises(400, wrong_path, groups, NAME, group_by="a..b", query=vector())
     raises(422, "must be 1 or larger", groups, NAME, group_by="doc", query=vector(), group_size=0)
     raises(404, "No point with id 9999 found", groups, NAME, group_by="doc", query=9999)

@@ -17,18 +17,22 @@ from rendering import Rendering
 
 CITIES = ['Berlin', 'Paris', 'berlin', 'Łódź', '', 'New York', 'x' * 300 + 'a', 'x' * 300 + 'b']
 WORDS = ['alpha', 'Beta', 'gamma', 'a', 'delta-x', 'ÉCOLE', '42']
-TIMES = ['2021-03-04', '2021-03-04T05:06', '2021-03-04 05:06:07', '2021-03-04T05:06:07Z', '2021-03-04T05:06:07.5Z',
+TIMES = ['2021-03-04T05:06:07.0000005Z', '2021-03-04T05:06:07.0000007Z',
+         '2021-03-04', '2021-03-04T05:06', '2021-03-04 05:06:07', '2021-03-04T05:06:07Z', '2021-03-04T05:06:07.5Z',
          '2021-03-04T05:06:07.123456789+02:00', '2021-03-03T23:06:07-06:00', '1969-12-31T23:59:59.999999Z',
          '2021-03-04 07:06:07.123+0200', '2021-03-04 07:06:07 +02', '2021-3-4 5:06:07 UTC',
-         '2024-02-29', '2023-02-29', '2021-13-01', 'soon', '2021-03-04T25:00:00Z', '2021-03-04 05:06:07 +2']
-GOOD_TIMES = TIMES[:9]
+         '2024-02-29', '2023-02-29', '2021-13-01', 'soon', '2021-03-04T25:00:00Z', '2021-03-04 05:06:07 +2', '2021-03-04T05:06Z']
+GOOD_TIMES = TIMES[:11]
 UUIDS = ['550e8400-e29b-41d4-a716-446655440000', '550E8400-E29B-41D4-A716-446655440000',
          '550e8400e29b41d4a716446655440000', '6ba7b810-9dad-11d1-80b4-00c04fd430c8', 'no uuid']
 INTEGERS = [-3, -1, 0, 1, 2, 3, 7, 2**53, 2**53 + 1, 2**60, 2**60 - 1, -2**60 - 1, 2**62 + 1, 2**63 - 1, -2**63]
-FLOATS = [-1.5, -1.0, 0.5, 1.0, 1.5, 2.0, 2.25, 3.75, 7.0, 1e-7, 123456789.125]
+FLOATS = [-1.5, -1.0, 0.5, 1.0, 1.5, 2.0, 2.25, 3.75, 7.0, 1e-7, 123456789.125, 1e30, -1e30]
 SCHEMA = {'text': {'type': 'text', 'min_token_len': 2}, 'list[].t': {'type': 'text'}, 'list[].k': 'integer',
           'list[].c': 'keyword', 'city': 'keyword'}
 LEAST_TOKENS = {tuple(steps_of('text')): 2, tuple(steps_of('list[].t')): 0}
+# Every other filter has types for these fields, too; mostly those of their indexes.
+TYPES = {'n': ['integer', 'integer', 'float'], 'f': ['float', 'float', 'integer'], 'on': ['bool'], 'since': ['datetime'],
+         'ref': ['uuid', 'uuid', 'keyword'], 'at': ['geo']}
 UUID_FIELDS = {'ref'}
 
 rng = random.Random(int(sys.argv[1]))
@@ -56,7 +60,7 @@ def phrase():
 def one(kind):
     if maybe(0.08):
         return pick([None, True, 'x', 3, 2.5, {}, {'k': 1}, [], [[1]], '2021-03-04'])
-    return {'city': lambda: pick(CITIES), 'n': lambda: pick(INTEGERS + FLOATS), 'f': lambda: pick(FLOATS + [1, 2]),
+    return {'city': lambda: pick(CITIES), 'n': lambda: pick(INTEGERS + FLOATS), 'f': lambda: pick(FLOATS + [1, 2, 2**53, 2**53 + 1]),
             'on': lambda: maybe(0.5), 'since': lambda: pick(TIMES), 'ref': lambda: pick(UUIDS),
             'at': lambda: point(0.15), 'text': phrase, 'raw': phrase}[kind]()
 
@@ -206,10 +210,12 @@ def main():
     with open(directory + '/filters.tsv', 'w', encoding='utf-8') as out:
         for n in range(n_filters):
             made = filter_of(TOP, 0)
-            rendering = Rendering(SCHEMA, UUID_FIELDS)
+            schema = SCHEMA | {path: pick(types) for path, types in TYPES.items() if n % 2}
+            fields = LEAST_TOKENS | {tuple(steps_of(path)): name for path, name in schema.items() if isinstance(name, str)}
+            rendering = Rendering(schema, UUID_FIELDS)
             sql = rendering.filter(made)
-            ids = [str(i) for i, one_payload in enumerate(payloads) if passes(made, one_payload, LEAST_TOKENS)]
-            columns = [str(n), json.dumps(made), json.dumps(SCHEMA), sql, array(rendering.parameters), '{' + ','.join(ids) + '}']
+            ids = [str(i) for i, one_payload in enumerate(payloads) if passes(made, one_payload, fields)]
+            columns = [str(n), json.dumps(made), json.dumps(schema), sql, array(rendering.parameters), '{' + ','.join(ids) + '}']
             out.write('\t'.join(copied(column) for column in columns) + '\n')
 
 

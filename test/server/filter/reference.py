@@ -3,11 +3,14 @@
 # at the C++ evaluator, which filter_property.test.sh compares with it.
 #
 # Payloads and filters are JSON trees as Python reads them (int, float and bool are
-# different types). A schema maps paths of text fields to the least token length.
+# different types). A schema maps paths of text fields to the least token length,
+# and paths of other typed fields to the type's name.
 
 import datetime
 import math
+import operator
 import re
+import uuid
 
 EARTH_RADIUS = 6371008.8
 
@@ -103,34 +106,60 @@ def passes_match(match, items, least, nested):
     return passes_text(kind, wanted, items, least, nested)
 
 
-def microseconds(text):
+def nanoseconds(text):
     """Of a datetime since 1970, or None."""
     form = re.fullmatch(r'(\d{4})-(\d\d?)-(\d\d?)(?:[T ](\d\d?):(\d\d?)(?::(\d\d?)(?:\.(\d+))?)?(?: *(Z|UTC|[+-]\d\d(?::?\d\d)?))?)?', text)
     if not form:
         return None
     year, month, day, hour, minute, second, fraction, offset = form.groups()
+    if offset and second is None:
+        return None
     try:
         time = datetime.datetime(int(year), int(month), int(day), int(hour or 0), int(minute or 0), int(second or 0))
     except ValueError:
         return None
     total = (time - datetime.datetime(1970, 1, 1)) // datetime.timedelta(microseconds=1)
-    total += int(((fraction or '') + '000000')[:6])
     if offset and offset[0] in '+-':
         shift = (int(offset[1:3]) * 60 + int(offset[3:].lstrip(':') or 0)) * 60000000
         total += -shift if offset[0] == '+' else shift
-    return total
+    return total * 1000 + int((fraction or '').ljust(9, '0')[:9])
 
 
 def within(value, bounds, convert):
-    tests = {'gt': value.__gt__, 'gte': value.__ge__, 'lt': value.__lt__, 'lte': value.__le__}
-    return all(bound is None or tests[key](convert(bound)) for key, bound in bounds.items())
+    tests = {'gt': operator.gt, 'gte': operator.ge, 'lt': operator.lt, 'lte': operator.le}
+    return all(bound is None or tests[key](value, convert(bound)) for key, bound in bounds.items())
 
 
-def passes_range(bounds, items):
+def whole_numbers(items):
+    return [int(item) for item in items if is_number(item) and item == int(item) and is_integer(int(item))]
+
+
+def uuids_among(items):
+    return [uuid.UUID(item).hex for item in items if isinstance(item, str) and re.fullmatch('[0-9a-fA-F-]{32,36}', item)]
+
+
+def as_indexed(match, items, field_type):
+    """The match and the items as an index of the type sees them, if it answers the match."""
+    (kind, wanted), = match.items()
+    listed = wanted if isinstance(wanted, list) else [wanted]
+    if field_type == 'keyword' and all(isinstance(one, str) for one in listed):
+        return match, [item for item in items if isinstance(item, str)]
+    if field_type == 'integer' and all(map(is_integer, listed)):
+        return match, whole_numbers(items)
+    if field_type == 'uuid' and kind in ('value', 'any', 'except') and len(uuids_among(listed)) == len(listed):
+        return {'except' if kind == 'except' else 'any': uuids_among(listed)}, uuids_among(items)
+    return match, items
+
+
+def passes_range(bounds, items, field_type):
     if any(isinstance(bound, str) for bound in bounds.values()):
-        times = [microseconds(item) for item in items if isinstance(item, str)]
-        return any(time is not None and within(time, bounds, microseconds) for time in times)
-    return any(within(float(item), bounds, float) for item in items if is_number(item))
+        unit = 1000 if field_type == 'datetime' else 1
+        times = [nanoseconds(item) for item in items if isinstance(item, str)]
+        return any(time is not None and within(time // unit, bounds, lambda bound: nanoseconds(bound) // unit) for time in times)
+    if field_type == 'integer':
+        return any(within(item, bounds, lambda bound: bound) for item in whole_numbers(items))
+    numbers = [float(item) if field_type == 'float' else item for item in items if is_number(item)]
+    return any(within(number, bounds, float if isinstance(number, float) else lambda bound: bound) for number in numbers)
 
 
 def point_of(item):
@@ -190,18 +219,24 @@ def is_null(value):
 def passes_field(condition, payload, schema, nesting):
     steps = steps_of(condition['key'])
     values = values_at(steps, payload)
+    field_type = None if nesting else schema.get(tuple(steps))
     if condition.get('values_count') is not None:
         counts = [count_of(value) for value in values] or [0]
         return any(within(count, condition['values_count'], int) for count in counts)
     if condition.get('is_empty') is not None:
+        if field_type is not None:
+            return all(map(is_empty, values)) == condition['is_empty']
         return any(state == condition['is_empty'] for state in [is_empty(value) for value in values] or [True])
     if condition.get('is_null') is not None:
+        if field_type is not None:
+            return any(map(is_null, values)) == condition['is_null']
         return any(state == condition['is_null'] for state in [is_null(value) for value in values] or [False])
     items = items_at(steps, payload)
     least = schema.get(tuple(nesting + steps))
+    least = None if isinstance(least, str) else least
     tests = {key: test for key, test in condition.items() if key != 'key' and test is not None}
-    return any(passes_match(test, items, least, bool(nesting)) if key == 'match' else
-               passes_range(test, items) if key == 'range' else passes_geo(key, test, items)
+    return any(passes_match(*as_indexed(test, items, field_type), least, bool(nesting)) if key == 'match' else
+               passes_range(test, items, field_type) if key == 'range' else passes_geo(key, test, items)
                for key, test in tests.items())
 
 
@@ -221,7 +256,9 @@ def holds(condition, payload, schema, nesting):
     if 'is_empty' in condition:
         return all(is_empty(value) for value in values_at(steps_of(condition['is_empty']['key']), payload))
     if 'is_null' in condition:
-        return any(is_null(value) for value in values_at(steps_of(condition['is_null']['key']), payload))
+        steps = steps_of(condition['is_null']['key'])
+        typed = not nesting and tuple(steps) in schema
+        return any(is_null(value) if typed else value is None for value in values_at(steps, payload))
     return passes(condition, payload, schema, nesting)
 
 

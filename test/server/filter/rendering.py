@@ -28,6 +28,7 @@ class Rendering:
 
     def test(self, path, name, value, schema=None):
         self.parameters.append(json.dumps(value))
+        schema = schema or {known: field for known, field in self.schema.items() if steps_of(known) == steps_of(path)}
         end = ', ' + literal(json.dumps(schema)) if schema else ''
         return f"payload_test(payload, {literal(path)}, '{name}', ${len(self.parameters)}{end})"
 
@@ -40,8 +41,7 @@ class Rendering:
             return self.test(path, 'any_' + type_of(value, uuids), value)
         if kind == 'except':
             return self.test(path, 'except_' + type_of(value, False), value)
-        fields = {known: field for known, field in self.schema.items() if steps_of(known) == steps_of(path)}
-        return self.test(path, kind, value, fields)
+        return self.test(path, kind, value)
 
     def range(self, path, bounds):
         times = any(isinstance(bound, str) for bound in bounds.values())
@@ -67,7 +67,7 @@ class Rendering:
             return self.test(nested['key'], 'nested', nested['filter'], self.schema)
         for name in ('is_empty', 'is_null'):
             if name in condition:
-                return f"payload_test(payload, {literal(condition[name]['key'])}, '{name}')"
+                return self.test(condition[name]['key'], name, True)
         return self.filter(condition)
 
     def filter(self, filter_):

@@ -194,8 +194,8 @@ TEST(GrpcCodec, Ranges)
 {
 	const auto numbers = filter("must { field { key: 'a' range { gte: 1 lt: 2.5 } } }");
 	const auto &range = std::get<model::NumberRange>(*first_field(numbers).range);
-	EXPECT_EQ(range.gte, 1);
-	EXPECT_EQ(range.lt, 2.5);
+	EXPECT_EQ(range.gte, model::NumberBound(1.0));
+	EXPECT_EQ(range.lt, model::NumberBound(2.5));
 	EXPECT_FALSE(range.gt || range.lte);
 	const auto dates = filter("must { field { key: 'a' datetime_range { gt { seconds: 86399 nanos: 5000 } } } }");
 	EXPECT_EQ(std::get<model::DatetimeRange>(*first_field(dates).range).gt, "1970-01-01T23:59:59.000005Z");
@@ -595,12 +595,12 @@ TEST(GrpcCodec, RangesAreFinite)
 		return std::get<model::NumberRange>(*std::get<model::FieldCondition>(filter.must.at(0)).range);
 	};
 	constexpr double most = std::numeric_limits<double>::max();
-	EXPECT_EQ(range("gt: 1 lte: inf").gt, 1.0);
+	EXPECT_EQ(range("gt: 1 lte: inf").gt, model::NumberBound(1.0));
 	EXPECT_FALSE(range("gt: 1 lte: inf").lte.has_value());
 	EXPECT_FALSE(range("gte: -inf").gte.has_value());
 	EXPECT_FALSE(range("gte: -inf").gt.has_value()); /* all numbers */
 	for (const char *none : {"gt: inf", "gte: inf", "lt: -inf lte: 5", "lte: nan", "gt: nan", "gte: nan lt: 5"}) {
-		EXPECT_EQ(range(none).gt, most) << none;
+		EXPECT_EQ(range(none).gt, model::NumberBound(most)) << none;
 		EXPECT_FALSE(range(none).gte.has_value()) << none;
 	}
 	EXPECT_EQ(violation<pb::Filter>("must { field { key: 'g' geo_radius { center { lon: 1 lat: 1 } radius: nan } } }",
@@ -608,19 +608,17 @@ TEST(GrpcCodec, RangesAreFinite)
 			  "Validation error in body: [must[0].condition_one_of.geo_radius.radius: radius must be finite]");
 }
 
-TEST(GrpcCodec, NestedFiltersAreAboutNoPoints)
+TEST(GrpcCodec, NestedFiltersMayAskAboutPoints)
 {
-	const auto nested = [](const std::string &condition) {
-		return "must { nested { key: 'o' filter { should { filter { must_not { " + condition + " } } } } } }";
-	};
-	const std::string place =
-		"Format error in body: must[0].condition_one_of.filter.should[0].condition_one_of.must_not[0]: ";
-	for (const char *name : {"has_id", "has_vector", "slice"})
-		EXPECT_EQ(error<pb::Filter>(nested(std::string(name) + " {}"), decode_filter),
-				  place + "`" + name + "` is not allowed within `nested`");
-	const auto beside =
-		decoded(message<pb::Filter>(nested("field { key: 'a' is_null: true }") + " must { has_id {} }"), decode_filter);
-	EXPECT_EQ(beside.must.size(), 2u);
+	const auto nested = filter("must { nested { key: 'o' filter { must_not { has_id {} } must_not { has_vector {} } "
+							   "must_not { slice { total: 2 } } } } }");
+	EXPECT_EQ(std::get<model::NestedCondition>(nested.must.at(0)).filter->must_not.size(), 3u);
+}
+
+TEST(GrpcCodec, TimestampsKeepNanoseconds)
+{
+	const auto dates = filter("must { field { key: 'a' datetime_range { gt { nanos: 500 } } } }");
+	EXPECT_EQ(std::get<model::DatetimeRange>(*first_field(dates).range).gt, "1970-01-01T00:00:00.000000500Z");
 }
 
 TEST(GrpcCodec, RefusesWrongCollections)

@@ -88,17 +88,12 @@ TEST(RestCodec, CreatesCollectionsWithOneOrNamedVectors)
 	EXPECT_TRUE(decode_text("{}", decode_create_collection).vectors.empty());
 }
 
-TEST(RestCodec, NestedFiltersAreAboutNoPoints)
+TEST(RestCodec, NestedFiltersMayAskAboutPoints)
 {
-	for (const std::string condition :
-		 {R"({"has_id": [1]})", R"({"has_vector": ""})", R"({"slice": {"total": 2, "index": 1}})"})
-		expect_error(R"({"nested": {"key": "o", "filter": {"should": [{"must_not": )" + condition + "}]}}}",
-					 [](const Node &node) { return decode_condition(node); }, model::ErrorKind::kMalformed,
-					 "nested.filter.should[0].must_not: `");
-	const auto beside = decode_text(
-		R"({"must": [{"nested": {"key": "o", "filter": {"must": {"key": "a", "is_null": true}}}}, {"has_id": [1]}]})",
-		decode_filter);
-	EXPECT_EQ(beside.must.size(), 2u);
+	const auto filter = decode_text(R"({"must": {"nested": {"key": "o", "filter": {"must_not":
+		[{"has_id": [1]}, {"has_vector": ""}, {"slice": {"total": 2, "index": 1}}]}}}})",
+									decode_filter);
+	EXPECT_EQ(std::get<model::NestedCondition>(filter.must.at(0)).filter->must_not.size(), 3u);
 }
 
 TEST(RestCodec, RefusesNamesOfAliases)
@@ -175,7 +170,7 @@ TEST(RestCodec, RefusesWhatHasAnotherShape)
 	expect_error(R"({"points": [{"id": 1, "vector": [1e300]}]})", decode_upsert, Kind::kMalformed, "32-bit float");
 	expect_error(R"({"filter": {"musst": []}})", decode_count, Kind::kMalformed, "unknown field `musst`");
 	expect_error(R"({"filter": {"must": {"key": "a..b", "match": {"value": 1}}}})", decode_count, Kind::kMalformed,
-				 "is not a path");
+				 "Invalid json path");
 	expect_error(R"({"filter": {"must": {"key": "a", "match": {"any": ["x", 1]}}}})", decode_count, Kind::kMalformed,
 				 "AnyVariants");
 	expect_error(R"({"keys": ["a"]})", decode_delete_payload, Kind::kMalformed, "Either list of point ids or filter");

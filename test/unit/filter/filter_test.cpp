@@ -83,6 +83,11 @@ TEST(Filter, FullText)
 	run_table("filter_text.txt", 30);
 }
 
+TEST(Filter, TypedFields)
+{
+	run_table("filter_types.txt", 50);
+}
+
 TEST(Filter, Errors)
 {
 	run_table("filter_errors.txt", 40);

@@ -1,0 +1,96 @@
+/*
+ * storage_upgrade.cpp: see storage_upgrade.h.
+ */
+#include "collection/storage_upgrade.h"
+
+#include "model/error.h"
+#include "postgres/sql_error.h"
+
+namespace vecext::collection {
+
+using postgres::Connection;
+
+namespace {
+
+constexpr char kToFormat2[] = R"(
+ALTER TABLE qdrant_storage.payload_indexes ADD COLUMN IF NOT EXISTS key_version integer NOT NULL DEFAULT 1;
+-- The other types have the same keys in both versions.
+UPDATE qdrant_storage.payload_indexes SET key_version = 2
+	WHERE coalesce(schema ->> 'type', schema #>> '{}') NOT IN ('text', 'uuid', 'datetime');
+
+-- Escapes the noncharacters that format 2 reserves (postgres/nul_escape.h).
+DO $$
+DECLARE
+	stand_in text := convert_from('\xefb790', 'SQL_ASCII');
+	mark text := convert_from('\xefb791', 'SQL_ASCII');
+	marked_stand_in text := mark || convert_from('\xefb792', 'SQL_ASCII');
+	place record;
+BEGIN
+	-- An index has its path in its definition, so it is built again when that changes.
+	UPDATE qdrant_storage.payload_indexes SET key_version = 1 WHERE strpos(path, stand_in) > 0 OR strpos(path, mark) > 0;
+	FOR place IN SELECT format('c%s_s%s', collection, shard) AS relation, 'payload' AS name, 'jsonb' AS type FROM qdrant_storage.shards
+		UNION ALL VALUES ('collections', 'config', 'jsonb'), ('payload_indexes', 'schema', 'jsonb'), ('payload_indexes', 'path', 'text')
+	LOOP
+		EXECUTE format('UPDATE qdrant_storage.%I SET %2$I = replace(replace(%2$I::text, $2, $2 || $2), $1, $3)::%3$s'
+			' WHERE strpos(%2$I::text, $1) > 0 OR strpos(%2$I::text, $2) > 0', place.relation, place.name, place.type)
+			USING stand_in, mark, marked_stand_in;
+	END LOOP;
+END $$;
+)";
+
+/* The first leads from format 1 to 2. */
+constexpr const char *kMigrations[] = {kToFormat2};
+constexpr int kFormat = 1 + static_cast<int>(std::size(kMigrations));
+
+/* Asks for the newest function that we call: the alias `vector` has one version for all releases. */
+bool has_current_extension(Connection &connection)
+{
+	return connection.command("SELECT WHERE to_regprocedure('payload_has_value(jsonb, text, text)') IS NOT NULL")
+			   .rows() > 0;
+}
+
+void update_extension(Connection &connection)
+{
+	if (has_current_extension(connection))
+		return;
+	const bool is_alias = connection.command("SELECT FROM pg_extension WHERE extname = 'vecext'").rows() == 0;
+	const std::string update = is_alias ? "ALTER EXTENSION vector UPDATE TO 'latest'; ALTER EXTENSION vector UPDATE"
+										: "ALTER EXTENSION vecext UPDATE";
+	const std::string too_old = "the extension in the database is older than 0.2.0; install the new one and run \"" +
+								update + "\" as a superuser";
+	try {
+		connection.command(update);
+	} catch (const postgres::SqlError &error) {
+		throw model::internal(too_old + ": " + error.what());
+	}
+	if (!has_current_extension(connection))
+		throw model::internal(too_old);
+}
+
+int locked_format(Connection &connection)
+{
+	const int format = std::stoi(connection.command("SELECT version FROM qdrant_storage.format FOR UPDATE").text(0, 0));
+	if (format < 1 || format > kFormat)
+		throw model::internal("the storage has format " + std::to_string(format) + ", this program reads 1 to " +
+							  std::to_string(kFormat));
+	return format;
+}
+
+} /* namespace */
+
+/* Safe to repeat after a lost connection: the format says what has been done. */
+void upgrade_storage(postgres::Pool &pool)
+{
+	pool.run(postgres::kNoDeadline, [](Connection &connection) {
+		connection.command("BEGIN; SET LOCAL client_min_messages = warning");
+		int format = locked_format(connection);
+		update_extension(connection);
+		for (; format < kFormat; format++) {
+			connection.command(kMigrations[format - 1]);
+			connection.command("UPDATE qdrant_storage.format SET version = version + 1");
+		}
+		return connection.command("COMMIT");
+	});
+}
+
+} /* namespace vecext::collection */

@@ -1,0 +1,125 @@
+/*
+ * typed_tests.cpp: what a field's type changes in its conditions. They get the meaning
+ * that they have in Qdrant where the field has an index of this type. A test that such
+ * an index does not answer stays one of the payload, as it does there.
+ */
+#include <algorithm>
+
+#include "core/filter/tests.h"
+
+namespace vecext::filter {
+
+namespace {
+
+/* Replaces the test's range by one whose bounds went through `convert`. */
+template <class T, class Convert> void convert_bounds(const Range<T> **range, Arena arena, Convert convert)
+{
+	auto *converted = new (arena.allocate<Range<T>>(1)) Range<T>(**range);
+	converted->low = convert(converted->low);
+	converted->high = convert(converted->high);
+	*range = converted;
+}
+
+/* A whole bound becomes an integer, so that no stored integer is rounded to be compared. */
+JsonNumber as_integer_bound(JsonNumber bound)
+{
+	int64_t integer;
+	if (read_whole(bound, &integer))
+		return {bound.value, integer, true};
+	if (bound.value == 0x1p63 && !bound.is_unsigned)
+		return {bound.value, INT64_MIN, false, true};
+	return bound;
+}
+
+bool apply_integer(const SchemaField &field, Arena arena, Test *test)
+{
+	if (test->kind == TestKind::kNumberRange) {
+		if (field.range)
+			convert_bounds(&test->numbers, arena, as_integer_bound);
+		return field.range;
+	}
+	if (!field.lookup)
+		return false;
+	/* An empty list has no type of its own. */
+	if (test->kind == TestKind::kExceptText && test->count == 0)
+		test->kind = TestKind::kExceptInteger;
+	return test->kind == TestKind::kEqualsInteger || test->kind == TestKind::kAnyInteger ||
+		   test->kind == TestKind::kExceptInteger;
+}
+
+/* The bytes of each, sorted; null if one is no UUID. */
+const std::string_view *read_uuids(const std::string_view *texts, uint32_t count, Arena arena)
+{
+	auto *uuids = arena.allocate<Uuid>(count);
+	auto *views = arena.allocate<std::string_view>(count);
+	for (uint32_t i = 0; i < count; i++) {
+		if (!read_uuid(texts[i], uuids[i].data()))
+			return nullptr;
+		views[i] = bytes_of(uuids[i]);
+	}
+	std::sort(views, views + count);
+	return views;
+}
+
+bool apply_uuid(Arena arena, Test *test)
+{
+	if (test->kind == TestKind::kEqualsText) {
+		const std::string_view *uuid = read_uuids(&test->text, 1, arena);
+		if (uuid)
+			test->text = *uuid;
+		return uuid != nullptr;
+	}
+	if (test->kind != TestKind::kAnyText && test->kind != TestKind::kExceptText)
+		return false;
+	if (test->count == 0)
+		return true;
+	const std::string_view *uuids = read_uuids(test->texts, test->count, arena);
+	if (uuids)
+		test->texts = uuids;
+	return uuids != nullptr;
+}
+
+bool apply_datetime(Arena arena, Test *test)
+{
+	if (test->kind != TestKind::kDatetimeRange)
+		return false;
+	convert_bounds(&test->times, arena, [](Instant bound) { return Instant{bound.microseconds, 0}; });
+	return true;
+}
+
+/* False also where the test means the same either way. */
+bool apply(const SchemaField &field, Arena arena, Test *test)
+{
+	switch (field.type) {
+	case FieldType::kKeyword:
+		return test->kind == TestKind::kExceptText;
+	case FieldType::kInteger:
+		return apply_integer(field, arena, test);
+	case FieldType::kFloat:
+		return test->kind == TestKind::kNumberRange;
+	case FieldType::kDatetime:
+		return apply_datetime(arena, test);
+	case FieldType::kUuid:
+		return apply_uuid(arena, test);
+	default:
+		return false;
+	}
+}
+
+} /* namespace */
+
+void apply_field_type(const SchemaField &field, Arena arena, Test *test)
+{
+	if (apply(field, arena, test))
+		test->indexed_as = field.type;
+}
+
+void apply_to_whole_field(Condition *condition)
+{
+	if (condition->kind == ConditionKind::kFieldEmpty)
+		condition->kind = ConditionKind::kPathEmpty;
+	else if (condition->kind == ConditionKind::kFieldNull || condition->kind == ConditionKind::kPathNull)
+		condition->kind = ConditionKind::kHoldsNull;
+}
+
+} /* namespace vecext::filter */

@@ -1,0 +1,16 @@
+/*
+ * payload_outdated.h: keeps the planner from indexes that store results of version 0.1.0.
+ *
+ * Some payload functions have been corrected since. A partial index or an expression
+ * index that calls one may therefore lack rows. ALTER EXTENSION UPDATE rebuilds these
+ * indexes; until then they are maintained, but not read. Indexes of payload fields
+ * need none of this, because their keys have versions (vecext/filter/field_index.h).
+ */
+#pragma once
+
+namespace vecext::pg {
+
+/* Installs the planner's hook; once, when the library is loaded. */
+void define_outdated_indexes();
+
+} /* namespace vecext::pg */

@@ -1,0 +1,102 @@
+#!/usr/bin/env bash
+# released_storage.test.sh: what the released version stored opens whole and answers rightly.
+# That version is built from the git history, with CMAKE_FLAGS and JOBS if they are set. It
+# writes collections and, in a second database, a user's own tables and indexes.
+# shellcheck source=test/harness/tap.sh
+. "$(dirname "$0")/../harness/tap.sh"
+
+commit=00bc8a8
+[ "${VECEXT_TEST_SCALE:-1}" -gt 1 ] || skip_all "builds the released version: part of make check-long"
+git -C "$repo" cat-file -e "$commit^{commit}" 2>/dev/null || skip_all "the git history lacks $commit"
+
+released=$repo/build/released/$commit
+node=$tap_work/node
+port=$(free_port)
+export PYTHONPATH=$repo/test/e2e/python PYTHONDONTWRITEBYTECODE=1
+
+build() {
+	mkdir -p "$released" && git -C "$repo" archive "$commit" | tar -x -C "$released" &&
+		make -s -C "$released" all cluster && make -s -C "$repo" cluster
+}
+
+# With so few points the planner would read no index.
+start_node() {
+	"$harness/sidecar.sh" start "$node" "$port" VECEXT__POSTGRES__SHARED_BUFFERS_MB=64 \
+		VECEXT__POSTGRES__SETTINGS__{FSYNC,AUTOVACUUM,ENABLE_SEQSCAN,JIT}=off \
+		VECEXT__POSTGRES__SETTINGS__MAX_PREPARED_TRANSACTIONS=1 || bail_out "vecextd does not start"
+}
+
+# eventually COMMAND...
+eventually() {
+	for _ in $(seq 1200); do
+		! "$@" || return 0
+		sleep 0.1
+	done
+	bail_out "waited in vain for: $*"
+}
+
+has_ended() { ! ps -o stat= -p "$1" | grep -qv Z; }
+holds() { [ "$(sql "SELECT $1")" = t ]; }
+scenario() { python3 "$repo/test/e2e/indexed_values/indexed_values.py" "http://127.0.0.1:$port" "$1"; }
+
+# end_node SIGNAL: keeps the storage.
+end_node() {
+	local pid
+	pid=$("$harness/sidecar.sh" pid "$node")
+	kill "-$1" "$pid"
+	eventually has_ended "$pid"
+}
+
+# check_tables WHEN USES_PARTIAL_INDEX
+check_tables() {
+	local is_null="payload ~@ '{\"must\": {\"is_null\": {\"key\": \"z\"}}}'"
+	is "$(sql -d own "TABLE failed_tests" 2>&1)" "" "$1: payload indexes find the right rows"
+	is "$(sql -d own "SELECT samples, plan ~ 'docs_partial' FROM samples_found(\$\$$is_null\$\$)")" "1|$2" \
+		"$1: a partial index is read only when it is right"
+	is "$(sql -d own "SELECT payload_facet('docs_u', 9) = payload_facet(payload, 'u', 'uuid', 9) FROM docs")" t "$1: facets agree"
+	is "$(sql -d own "SELECT sum(graph_faults(name)) FROM layouts")" 0 "$1: hnsw indexes are whole"
+}
+
+build >"$tap_work/build.log" 2>&1 || { tail -n 40 "$tap_work/build.log"; bail_out "the build failed"; }
+"$harness/sidecar.sh" stop "$node"
+trap '"$harness/sidecar.sh" stop "$node"; tap_cleanup' EXIT
+PGHOST=$("$harness/sidecar.sh" socket "$node")
+export PGHOST PGPORT=5432 PGUSER=postgres PGDATABASE=postgres
+
+STAGE_BIN=$("$released/test/harness/stage.sh" "$released/build/pg") VECEXTD=$released/build/cluster/vecextd start_node
+ok "the released sidecar writes collections" scenario write
+sql "CREATE DATABASE own"
+ok "the released extension writes tables" psql -Xq -v ON_ERROR_STOP=1 -d own -f "$repo/test/server/released_storage/write.sql"
+at_least "$(sql -d own "SELECT count(*) FROM failed_tests")" 10 "its answers differ from today's"
+# A concurrent build waits for this transaction, which outlives restarts.
+sql "BEGIN; LOCK qdrant.behind_alias IN ROW EXCLUSIVE MODE; PREPARE TRANSACTION 'delay'"
+files="SELECT pg_relation_filenode('qdrant_storage.' || index_name) FROM qdrant_storage.collection_indexes"
+old_files=$(sql "SELECT ARRAY($files WHERE payload_field IN ('u', 'd', 't'))")
+n_indexes=$(sql "SELECT count(*) FROM qdrant_storage.collection_indexes")
+end_node TERM
+
+start_node
+eventually holds "bool_or(NOT is_valid) FROM qdrant_storage.collection_indexes"
+adopt during_rebuild scenario read
+ok "points are written during the rebuild" scenario write
+end_node KILL
+start_node
+adopt after_crash scenario read
+sql "ROLLBACK PREPARED 'delay'"
+ok "the rebuild ends" scenario wait
+adopt after_rebuild scenario read
+is "$(sql "SELECT ARRAY($files) && '$old_files'")" f "indexes with old keys were replaced"
+is "$(sql "SELECT min(key_version) FROM qdrant_storage.payload_indexes")" 2 "the catalog says so"
+is "$(sql "SELECT count(*), bool_and(is_valid) FROM qdrant_storage.collection_indexes")" "$n_indexes|t" "no unfinished index stays"
+
+is "$(sql -d own "SELECT extversion FROM pg_extension WHERE extname = 'vecext'")" 0.1.0 "the user's database is not updated yet"
+check_tables "new library" f
+ok "more rows" sql -d own "CALL write_more()"
+check_tables "old and new keys" f
+ok "VACUUM" sql -d own "VACUUM"
+check_tables "no pending rows" f
+ok "the extension is updated" sql -d own "ALTER EXTENSION vecext UPDATE"
+check_tables "updated" t
+ok "REINDEX" sql -d own "REINDEX TABLE docs"
+check_tables "rebuilt" t
+done_testing
