@@ -56,7 +56,7 @@ bool match_distance(PlannerInfo *root, IndexOptInfo *index, Expr *expression, Di
 		!is_same_for_rows(root, index->rel, query))
 		return false;
 	const bool examples = orders_by_examples(operator_id, index->opfamily[0]);
-	*form = {index, expression, query, examples, 1, 0};
+	*form = {index, expression, query, operator_id, examples, 1, 0};
 	return true;
 }
 

@@ -24,6 +24,7 @@ struct DistanceForm {
 	IndexOptInfo *index;
 	Expr *distance; /* column <op> query */
 	Expr *query;    /* the same for every row of the index's table */
+	Oid ordering;   /* the operator, with the column on its left */
 	bool examples;  /* the query is a vecquery */
 	double scale, offset;
 };

@@ -66,8 +66,8 @@ ExprState *filter_of(const FilteredSearch *search, const MemberPage &page)
 template <class Measure> void keep_exact(FilteredSearch *search, const ItemPointerData &tid, Measure measure)
 {
 	MemoryContext caller = MemoryContextSwitchTo(search->filter_context->ecxt_per_tuple_memory);
-	constexpr float kNone = std::numeric_limits<float>::infinity();
-	float distance = kNone;
+	constexpr double kNone = std::numeric_limits<double>::infinity();
+	double distance = kNone;
 	const DistanceRank rank = search->query_is_null ? rank_of_null(search) : measure(&distance);
 	if (rank == DistanceRank::kNumber)
 		search->counters.distances++;
@@ -82,7 +82,7 @@ void add_exact(FilteredSearch *search, ExprState *filter, TupleTableSlot *slot)
 {
 	if (search->quals != nullptr && !passes(search, filter, slot))
 		return;
-	keep_exact(search, slot->tts_tid, [&](float *distance) { return distance_of_row(search, slot, distance); });
+	keep_exact(search, slot->tts_tid, [&](double *distance) { return distance_of_row(search, slot, distance); });
 }
 
 /* A row of which nothing but the vector is looked at. */
@@ -90,7 +90,7 @@ void add_exact_tuple(FilteredSearch *search, HeapTuple tuple)
 {
 	search->counters.rows_checked++;
 	search->checked++;
-	keep_exact(search, tuple->t_self, [&](float *distance) {
+	keep_exact(search, tuple->t_self, [&](double *distance) {
 		NullableDatum value;
 		value.value = column_of_row(tuple, search->column, RelationGetDescr(search->heap), &value.isnull);
 		return distance_of_value(search, value, distance);

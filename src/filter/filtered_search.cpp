@@ -16,9 +16,11 @@ extern "C" {
 }
 
 #include "filter/index_scan.h"
+#include "filter/range_share.h"
 #include "filter/strategy_choice.h"
 #include "filter/strategy_run.h"
 #include "filter/unindexed_rows.h"
+#include "pg/snapshot_age.h"
 
 namespace vecext::pg {
 
@@ -30,18 +32,6 @@ namespace {
 double bounding_distance(const FilteredSearch *search)
 {
 	return (search->bound - search->spec.offset) / search->spec.scale;
-}
-
-/* A little more than the graph distance of an SQL distance: what rounding takes
- * away, since the filter is evaluated, too. */
-float graph_distance(Metric metric, double distance)
-{
-	constexpr double kSlack = 1e-5;
-	if (metric == Metric::kL2)
-		distance = distance < 0 ? -1 : distance * distance;
-	if (metric == Metric::kCosine)
-		distance = 2 * distance + kSlack;
-	return static_cast<float>(distance + kSlack * std::fabs(distance));
 }
 
 void set_range(FilteredSearch *search)
@@ -68,8 +58,8 @@ bool passes_none(const FilteredSearch *search)
 
 double records_per_visit(const NodeLayout &layout)
 {
-	constexpr double kFreshNeighbours = 0.5;
-	return layout.coded() ? 1 : std::max(1.0, layout.slots * kFreshNeighbours);
+	constexpr double kFreshNeighbours = 0.25; /* not met before, in a walk of 160 steps or more */
+	return layout.coded() ? 1 : std::max(2.0, layout.slots * kFreshNeighbours);
 }
 
 double value_bytes(const IndexHandle *handle)
@@ -82,7 +72,28 @@ void look_at_costs(FilteredSearch *search)
 {
 	const IndexHandle *handle = search->index->handle;
 	search->heap_pages = std::max<double>(RelationGetNumberOfBlocks(search->heap), 1);
-	search->costs = search_costs(value_bytes(handle), records_per_visit(handle->layouts[0]));
+	search->costs =
+		search_costs(value_bytes(handle), records_per_visit(handle->layouts[0]), search->estimates.operators);
+}
+
+/* The graph's distances are rounded otherwise than the operator's, and a query of zero norm has none. */
+void choose_measure(FilteredSearch *search)
+{
+	const bool exact_order = search->spec.all_rows || (search->odd_query == kUnindexedZeroNorm && search->inexact);
+	if (search->begun || !search->spec.ordered || !exact_order)
+		return;
+	search->by_operator = static_cast<FmgrInfo *>(MemoryContextAlloc(search->kept_context, sizeof(FmgrInfo)));
+	fmgr_info_cxt(search->spec.function, search->by_operator, search->kept_context);
+}
+
+/* The order of a batch's rows. Where none is asked for and the table was read, each page is read
+ * only once more. */
+auto comes_later(const FilteredSearch *search)
+{
+	const bool by_page = !search->spec.ordered && is_exact(search->strategy);
+	return [by_page](const FilteredRow &a, const FilteredRow &b) {
+		return by_page ? row_key(a.row) > row_key(b.row) : is_farther(a, b);
+	};
 }
 
 void run_strategies(FilteredSearch *search, const MetaPage &meta)
@@ -90,7 +101,7 @@ void run_strategies(FilteredSearch *search, const MetaPage &meta)
 	search->strategy = choose_strategy(search);
 	while (!run_strategy(search, meta))
 		search->strategy = next_strategy(search);
-	std::make_heap(search->rows.begin(), search->rows.end(), is_farther);
+	std::make_heap(search->rows.begin(), search->rows.end(), comes_later(search));
 }
 
 void search_batch(FilteredSearch *search)
@@ -105,6 +116,8 @@ void search_batch(FilteredSearch *search)
 	look_at_costs(search);
 	search->rows.init(context_arena(index->context), 64);
 	set_range(search);
+	choose_measure(search);
+	search->retries = 0;
 	search->matched_node_count = 0;
 	search->steer = false;
 	search->sample.nodes = search->sample.matches = 0;
@@ -115,6 +128,7 @@ void search_batch(FilteredSearch *search)
 	search->complete = passes_none(search);
 	if (!search->complete)
 		run_strategies(search, meta);
+	check_snapshot_age(index->index, kMetaBlock, search->snapshot);
 	search->left = search->complete ? search->rows.size() : search->sought;
 	search->counters.batches++;
 	ExecClearTuple(search->probe);
@@ -151,23 +165,20 @@ bool was_returned(const FilteredSearch *search, const ItemPointerData &tid)
 	return std::binary_search(first, first + search->returned_before, row_key(row_of(tid)));
 }
 
-void note_returned(FilteredSearch *search, const TupleTableSlot *slot, DistanceRank rank, float distance)
+void note_returned(FilteredSearch *search, const TupleTableSlot *slot, DistanceRank rank, double distance)
 {
 	search->returned.push_back(row_key(row_of(slot->tts_tid)));
-	if (rank == DistanceRank::kNumber)
-		search->last_distance = distance;
-	search->returned_rank = rank;
-	search->returned_distance = distance;
+	search->current = {distance, row_of(slot->tts_tid), rank};
 }
 
 /* The next row of the batch. A row that a later batch finds nearer than what was
  * returned already comes too late for the order, if there is one. */
 bool next_of_batch(FilteredSearch *search, TupleTableSlot *slot)
 {
-	const bool strict = search->spec.ordered && hnsw_iterative_scan != static_cast<int>(IterativeScan::kRelaxed);
+	const bool strict = keeps_strict_order(search);
 	while (search->left > 0 && !search->rows.empty()) {
 		CHECK_FOR_INTERRUPTS();
-		std::pop_heap(search->rows.begin(), search->rows.end(), is_farther);
+		std::pop_heap(search->rows.begin(), search->rows.end(), comes_later(search));
 		const FilteredRow row = search->rows.back();
 		search->rows.pop_back();
 		search->left--;
@@ -232,7 +243,9 @@ void restart_search(FilteredSearch *search, Datum query, bool is_null)
 	search->query_is_null = is_null;
 	search->returned.init(context_arena(search->kept_context), 64);
 	search->returned_before = 0;
-	search->last_distance = -std::numeric_limits<float>::infinity();
+	search->last_distance = -std::numeric_limits<double>::infinity();
+	search->by_operator = nullptr;
+	search->near_share = 0;
 }
 
 void set_bound(FilteredSearch *search, double bound, bool is_null)
@@ -266,20 +279,30 @@ bool next_filtered_row(FilteredSearch *search, TupleTableSlot *slot)
 	return true;
 }
 
+void hold_order(FilteredSearch *search)
+{
+	if (search->current.rank == DistanceRank::kNumber)
+		search->last_distance = search->current.distance;
+}
+
 /* The graph and the operators measure with the same kernels, the graph in float and,
  * for the Euclidean distance, before the root is taken. Its cosine has another form
  * than the operator's. Where rows are found by codes, those after the ones sought
  * have estimates; narrowed vectors are not the rows' own. */
 bool distance_of_returned(const FilteredSearch *search, double *distance)
 {
+	if (search->by_operator != nullptr) {
+		*distance = search->current.distance;
+		return search->current.rank == DistanceRank::kNumber;
+	}
 	const IndexHandle *handle = search->index->handle;
 	const bool dense = handle->element() == ElementType::kFloat32 || handle->element() == ElementType::kFloat16;
 	const Metric metric = handle->metric();
 	if (!dense || metric == Metric::kCosine || search->index->by_examples || handle->format.narrowed() ||
 		search->index->rescore != RescoreFrom::kNothing || search->query_is_null ||
-		search->returned_rank != DistanceRank::kNumber || !std::isfinite(search->returned_distance))
+		search->current.rank != DistanceRank::kNumber || !std::isfinite(search->current.distance))
 		return false;
-	const double measured = search->returned_distance;
+	const double measured = search->current.distance;
 	*distance = metric == Metric::kL2 ? std::sqrt(measured) : measured;
 	return true;
 }

@@ -31,6 +31,9 @@
  * A range is a bound on the distance that the filter has, too: a walk need not go
  * beyond it, and finds all rows there are when it comes to its end.
  *
+ * Where all rows are asked for, an exact strategy finds them and the SQL operator measures
+ * them, so that rows and order are those of a sort.
+ *
  * The parts share the struct FilteredSearch, and each calls only those below it:
  *
  *   filtered_search.cpp   batches, and the order in which their rows are returned
@@ -63,14 +66,15 @@ namespace vecext::pg {
 
 /* What the planner knew. */
 struct FilterEstimates {
-	double limit;   /* rows wanted, 0 when unknown */
-	double ahead;   /* of these, rows that are read beyond a LIMIT */
-	double read;    /* rows that are likely to be read of those wanted, 0 when unknown */
-	double rows;    /* of the table */
-	double nodes;   /* rows of the index: fewer where it is partial */
-	double reach;   /* of these, the rows within the range; all without one */
-	double matches; /* rows that pass the filter */
-	double members; /* of the bitmap; negative without one */
+	double limit;     /* rows wanted, 0 when unknown */
+	double ahead;     /* of these, rows that are read beyond a LIMIT */
+	double read;      /* rows that are likely to be read of those wanted, 0 when unknown */
+	double rows;      /* of the table */
+	double nodes;     /* rows of the index: fewer where it is partial */
+	double reach;     /* of these, the rows within the range; all without one */
+	double matches;   /* rows that pass the filter */
+	double members;   /* of the bitmap; negative without one */
+	double operators; /* what the filter costs for a row, in simple operators */
 };
 
 /* Where rows without a distance stand, and what else of the plan a search must
@@ -79,9 +83,13 @@ struct SearchSpec {
 	bool ordered;         /* else the order of the rows is nobody's concern */
 	bool nulls_first;     /* rows without a vector, before all others */
 	bool nan_first;       /* rows of zero norm, before those that have a distance */
-	uint32 unindexed;     /* kUnindexed bits: rows that only an exact strategy finds, and that may matter */
+	uint32 unindexed;     /* kUnindexed bits: rows that only an exact strategy finds, and that come first */
 	bool ranged;          /* there is a range */
 	double scale, offset; /* of the form that it bounds (distance_forms.h) */
+	bool all_rows;        /* no LIMIT ends the reading */
+	bool may_miss;        /* then: whether a range may be walked all the same (missed_rows.h) */
+	bool sorted_above;    /* a row that is found late may come out of order (late_rows.h) */
+	Oid function;         /* of the distance operator */
 };
 
 /* Order of rows by whether they have a distance, before that by distance. */
@@ -94,8 +102,8 @@ enum class DistanceRank : int8 {
 };
 
 struct FilteredRow {
-	float distance;
-	RowId row; /* the visible version itself, not its HOT chain */
+	double distance; /* of the graph, or of the operator (FilteredSearch::by_operator) */
+	RowId row;       /* the visible version itself, not its HOT chain */
 	DistanceRank rank;
 };
 
@@ -156,9 +164,9 @@ struct FilteredSearch {
 	bool bound_is_null;
 	ArenaVector<uint64> returned; /* addresses, sorted when a batch begins */
 	uint32 returned_before;       /* by earlier batches */
-	float last_distance;
-	DistanceRank returned_rank; /* of the last row, and its distance in the unit of the graph */
-	float returned_distance;
+	double last_distance;         /* nearer rows come too late for the order */
+	FilteredRow current;          /* given last */
+	FmgrInfo *by_operator;        /* measures rows where their order must be exact; else null */
 
 	/* One batch. Rows are a min-heap by distance. */
 	bool begun, complete; /* complete: the batch holds every matching row */
@@ -174,11 +182,15 @@ struct FilteredSearch {
 	float estimated_range; /* the same for estimates by nodes' codes, which err */
 	uint32 odd_query;      /* kUnindexed bit of a row like the query, 0: one that is indexed */
 	bool huge_rows;        /* the table may have rows of kUnindexedHuge */
+	bool nan_rows;         /* it may have rows of zero norm that pass the range */
 	bool inexact;          /* only an exact strategy finds all rows */
 	ArenaVector<FilteredRow> rows;
 	hnsw::FilteredLayerSearch layer;
 	double spent_limit;      /* of this walk, in the unit of costs */
 	double expected_share;   /* of the nodes it meets that match */
+	double near_share;       /* the same as a walk that was given up found it; 0: there was none */
+	uint32 retries;          /* of walks in this batch */
+	uint64 met;              /* nodes, by the last scan or walk */
 	uint64 checked;          /* heap rows in this walk */
 	bool walk_ended;         /* by itself */
 	uint32 matched_nodes[8]; /* some of those that walks of this batch met */
@@ -200,6 +212,9 @@ void forget_members(FilteredSearch *search);
 
 /* Puts the next row into `slot`; false at the end. */
 bool next_filtered_row(FilteredSearch *search, TupleTableSlot *slot);
+
+/* Says that the current row has left the node: no nearer one may follow it. */
+void hold_order(FilteredSearch *search);
 
 /* Adds to the counters what a search that goes on has done by now. */
 void count_stream(FilteredSearch *search);

@@ -15,8 +15,8 @@ namespace vecext::pg {
 
 namespace {
 
-/* The exact distance of the row in `slot`, which a search knew by its code. */
-bool measure(FilteredSearch *search, TupleTableSlot *slot, float *distance)
+/* The exact distance of the row in `slot`, which a search knew by its code or as the graph rounds it. */
+bool measure(FilteredSearch *search, TupleTableSlot *slot, double *distance)
 {
 	MemoryContext caller = MemoryContextSwitchTo(search->filter_context->ecxt_per_tuple_memory);
 	const bool measured = distance_of_row(search, slot, distance) == DistanceRank::kNumber;
@@ -29,14 +29,15 @@ bool measure(FilteredSearch *search, TupleTableSlot *slot, float *distance)
 
 /* Keeps a row if it passes. Rows too far to be among the results, or beyond the
  * range, are not looked at. */
-bool accept_row(FilteredSearch *search, const RowId &row, float distance)
+bool accept_row(FilteredSearch *search, const RowId &row, double distance)
 {
 	if (search->steer && !has_member(*search->members, row))
 		return false;
 	if (distance > search->layer.matching.threshold() || distance > search->estimated_range ||
 		!fetch_row(search, row, search->probe) || !passes_filter(search, search->probe))
 		return false;
-	if (search->index->rescore != RescoreFrom::kNothing && !measure(search, search->probe, &distance))
+	const bool measures = search->index->rescore != RescoreFrom::kNothing || search->by_operator != nullptr;
+	if (measures && !measure(search, search->probe, &distance))
 		return false;
 	search->rows.push_back({distance, row_of(search->probe->tts_tid), DistanceRank::kNumber});
 	return true;
@@ -239,6 +240,7 @@ bool walk_graph(FilteredSearch *search, double spent_limit)
 		search->walk_ended = true;
 		search_from_top(index, top, walk_from, search);
 	}
+	search->met = search->layer.counters.nodes_visited;
 	search->counters.nodes_visited += search->layer.counters.nodes_visited + index->layer.counters.nodes_visited;
 	search->counters.distances += search->layer.counters.exact_distances + index->layer.counters.exact_distances;
 	search->counters.codes += search->layer.counters.estimates + index->layer.counters.estimates;

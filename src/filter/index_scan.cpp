@@ -42,15 +42,6 @@ void accept_found(FilteredSearch *search, const FoundRow &found)
 		remember_match(search, found.node);
 }
 
-/* What a scan has come to that found no more rows. A beam expands all its nodes. Those
- * of dead rows give none, so that few rows do not mean that the graph has no more; and
- * of pending rows, dead or not, only the nearest are kept. */
-ScanEnd end_of_scan(const IndexSearch *index)
-{
-	const uint64 met = index->layer.counters.nodes_visited + index->pending_counters.entries;
-	return met < index->wants.ef ? ScanEnd::kExhausted : ScanEnd::kTooFew;
-}
-
 /* Rows that a scan gives beyond the width of its beam, which it does where dead ones
  * are among the nearest, may have nearer ones that it did not meet. With a filter the
  * beam must be several times as wide as there were rows up to the last that passed. */
@@ -75,11 +66,11 @@ ScanEnd take_rows(FilteredSearch *search)
 			return ScanEnd::kElsewhere;
 		const FoundRow *found = next_found(index);
 		if (found == nullptr)
-			return end_of_scan(index);
-		taken++;
+			return ScanEnd::kTooFew;
+		search->met = ++taken;
 		accept_found(search, *found);
 	}
-	return within_beam(search, taken) ? ScanEnd::kEnough : end_of_scan(index);
+	return within_beam(search, taken) ? ScanEnd::kEnough : ScanEnd::kTooFew;
 }
 
 } /* namespace */
@@ -98,7 +89,7 @@ ScanEnd scan_index(FilteredSearch *search)
 	begin_scan(search, IterativeScan::kOff);
 	const ScanEnd end = take_rows(search);
 	count_scan(search);
-	search->walk_ended = end == ScanEnd::kEnough || end == ScanEnd::kExhausted;
+	search->walk_ended = end == ScanEnd::kEnough;
 	return end;
 }
 
@@ -107,7 +98,8 @@ void begin_scan(FilteredSearch *search, IterativeScan iteration)
 	IndexSearch *index = search->index;
 	index->heap = search->heap;
 	index->snapshot = search->snapshot;
-	const ScanWants wants = {static_cast<uint32>(scan_ef(search)), iteration, false};
+	const ScanWants wants = {static_cast<uint32>(scan_ef(search)), iteration, false,
+							 search->streams ? 0 : search->sought};
 	search->counters.ef = wants.ef;
 	search_first(index, search->query, search->query_is_null, wants);
 }

@@ -19,7 +19,6 @@ bool begins_with_scan(const FilteredSearch *search);
 /* What became of a scan. */
 enum class ScanEnd {
 	kEnough,    /* as many rows passed as are sought, the nearest */
-	kExhausted, /* fewer, and the index has no more */
 	kTooFew,    /* there may be more, or nearer ones */
 	kElsewhere, /* so few passed that the matches must lie elsewhere */
 };

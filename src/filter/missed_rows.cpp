@@ -1,138 +1,340 @@
 /*
  * missed_rows.cpp: see missed_rows.h.
  *
- * A subquery is planned without being told where it stands. EXCEPT has the very query; the
- * conditions and joins of the query around have their subqueries, too, as long as these are
- * being planned, but as copies: so any of them on the same table counts.
+ * The effect of a miss is followed from the relation to the statement, one level at a time.
+ * Only constructs that are known to be harmless pass it on; any other makes it harmful. The
+ * outer levels are in the middle of their planning, so only their parse trees are read.
  */
+#include <algorithm>
+
 #include "filter/missed_rows.h"
 
 extern "C" {
+#include "optimizer/optimizer.h"
 #include "parser/parsetree.h"
 }
+
+#include "filter/query_level.h"
 
 namespace vecext::pg {
 
 namespace {
 
-/* ---- EXCEPT ---- */
+/* What a missed row does to a result, from harmless to harmful. */
+enum class Effect { kNone, kFewerRows, kOtherValues, kHarmful };
 
-/* Whether `query` is among those that EXCEPT takes away, or, where `taken` says that all of
- * them are, among those of `operation`. */
-bool is_excepted(const Query *around, const Query *query, const Node *operation, bool taken)
-{
-	if (operation == nullptr)
-		return false;
-	if (IsA(operation, RangeTblRef))
-		return taken &&
-			   rt_fetch(reinterpret_cast<const RangeTblRef *>(operation)->rtindex, around->rtable)->subquery == query;
-	const auto *both = reinterpret_cast<const SetOperationStmt *>(operation);
-	return is_excepted(around, query, both->larg, taken) ||
-		   is_excepted(around, query, both->rarg, taken || both->op == SETOP_EXCEPT);
-}
-
-/* ---- conditions ---- */
-
-struct TableUse {
-	Oid table;
-	bool negated;
+struct AffectedWith {
+	const char *name;
+	Effect effect;
 };
 
-/* Whether a query reads the table, itself or in its FROM. */
-bool reads_table(const Query *query, Oid table)
+/* Where a miss enters a level: by one of `relation`, `subquery` and `with`. */
+struct Miss {
+	Effect effect;
+	const Query *level;
+	Index relation;        /* of `level`, or 0 */
+	const Query *subquery; /* of an expression, or null */
+	List *with;            /* of AffectedWith. A name counts in all scopes. */
+};
+
+Effect effect_on_query(Query *query, Miss *miss);
+
+Effect harmful_if_any(Effect effect)
 {
-	check_stack_depth();
+	return effect == Effect::kNone ? effect : Effect::kHarmful;
+}
+
+/* For rows that a condition compares. */
+Effect harmful_if_other(Effect effect)
+{
+	return effect == Effect::kOtherValues ? Effect::kHarmful : effect;
+}
+
+/* For a value that is computed from rows. */
+Effect as_value(Effect effect)
+{
+	return effect == Effect::kFewerRows ? Effect::kOtherValues : effect;
+}
+
+/* Only a WITH query can be read at a deeper level. */
+Effect effect_on_subquery(Query *query, Miss *miss)
+{
+	return query != nullptr && miss->with != NIL ? effect_on_query(query, miss) : Effect::kNone;
+}
+
+/* ---- WITH ---- */
+
+Effect effect_on_with(const char *name, const Miss *miss)
+{
+	Effect effect = Effect::kNone;
 	ListCell *cell;
-	foreach (cell, query->rtable) {
-		const auto *entry = static_cast<const RangeTblEntry *>(lfirst(cell));
-		if (entry->relid == table || (entry->subquery != nullptr && reads_table(entry->subquery, table)))
-			return true;
+	foreach (cell, miss->with) {
+		const auto *with = static_cast<const AffectedWith *>(lfirst(cell));
+		if (strcmp(with->name, name) == 0)
+			effect = std::max(effect, with->effect);
 	}
-	return false;
+	return effect;
 }
 
-bool is_not(const Node *node)
+void note_with(const char *name, Effect effect, Miss *miss)
 {
-	return IsA(node, BoolExpr) && reinterpret_cast<const BoolExpr *>(node)->boolop == NOT_EXPR;
+	if (effect <= effect_on_with(name, miss))
+		return;
+	auto *with = static_cast<AffectedWith *>(palloc(sizeof(AffectedWith)));
+	*with = {name, effect};
+	miss->with = lappend(miss->with, with);
 }
 
-/* Whether an expression has a subquery on the table in NOT IN, NOT EXISTS, or <> ALL. */
-bool has_negated_use(Node *node, void *context)
+/* Notes the WITH queries that read affected ones. False if the miss harms one of them:
+ * one that writes runs even if nothing reads it. */
+bool spread_over_with(const Query *query, Miss *miss)
 {
+	int known;
+	do {
+		known = list_length(miss->with);
+		ListCell *cell;
+		foreach (cell, query->cteList) {
+			const auto *with = lfirst_node(CommonTableExpr, cell);
+			const Effect effect = effect_on_subquery(castNode(Query, with->ctequery), miss);
+			if (effect == Effect::kHarmful)
+				return false;
+			note_with(with->ctename, effect, miss);
+		}
+	} while (query->hasRecursive && list_length(miss->with) > known);
+	return true;
+}
+
+/* ---- expressions ---- */
+
+/* PostgreSQL plans a copy, which keeps the names of its first relation. */
+bool may_be_copy(const Query *planned, const Query *original)
+{
+	return original->rtable == NIL ||
+		   (planned->rtable != NIL && equal(rt_fetch(1, planned->rtable)->eref, rt_fetch(1, original->rtable)->eref));
+}
+
+Effect effect_on_sublink(const SubLink *link, Miss *miss)
+{
+	Query *query = castNode(Query, link->subselect);
+	if (miss->subquery != nullptr && may_be_copy(miss->subquery, query))
+		return miss->effect;
+	return effect_on_subquery(query, miss);
+}
+
+struct ValueWalk {
+	Miss *miss;
+	Effect effect;
+};
+
+bool add_sublinks(Node *node, void *context)
+{
+	auto *walk = static_cast<ValueWalk *>(context);
 	if (node == nullptr)
 		return false;
-	TableUse use = *static_cast<const TableUse *>(context);
 	if (IsA(node, SubLink)) {
-		const auto *link = reinterpret_cast<const SubLink *>(node);
-		if ((use.negated || link->subLinkType == ALL_SUBLINK) &&
-			reads_table(reinterpret_cast<const Query *>(link->subselect), use.table))
-			return true;
+		const SubLink *link = castNode(SubLink, node);
+		const Effect effect = effect_on_sublink(link, walk->miss);
+		walk->effect =
+			std::max(walk->effect, link->subLinkType == ALL_SUBLINK ? harmful_if_any(effect) : as_value(effect));
 	}
-	use.negated |= is_not(node);
-	return walk_expression(node, has_negated_use, &use);
+	ValueWalk inner = {walk->miss, Effect::kNone};
+	walk_expression(node, add_sublinks, &inner);
+	walk->effect = std::max(walk->effect, is_notclause(node) ? harmful_if_any(inner.effect) : inner.effect);
+	return false;
 }
 
-/* ---- joins ---- */
+Effect effect_on_value(Node *expression, Miss *miss)
+{
+	ValueWalk walk = {miss, Effect::kNone};
+	add_sublinks(expression, &walk);
+	return walk.effect;
+}
 
-/* Whether a join gives a row of its own where one of these relations has none. */
-bool is_missed_by_joins(const PlannerInfo *root, Relids relids)
+/* On the rows that pass. IN and EXISTS, under AND and OR alone, pass fewer. */
+Effect effect_on_condition(Node *condition, Miss *miss)
+{
+	check_stack_depth();
+	if (is_andclause(condition) || is_orclause(condition)) {
+		Effect effect = Effect::kNone;
+		ListCell *cell;
+		foreach (cell, castNode(BoolExpr, condition)->args)
+			effect = std::max(effect, effect_on_condition(static_cast<Node *>(lfirst(cell)), miss));
+		return effect;
+	}
+	if (condition != nullptr && IsA(condition, SubLink)) {
+		const SubLink *link = castNode(SubLink, condition);
+		if (link->subLinkType == ANY_SUBLINK || link->subLinkType == EXISTS_SUBLINK)
+			return std::max(harmful_if_other(effect_on_sublink(link, miss)),
+							harmful_if_any(effect_on_value(link->testexpr, miss)));
+	}
+	return harmful_if_any(effect_on_value(condition, miss));
+}
+
+/* Subqueries in HAVING, LIMIT, VALUES, policies and wherever else no rule is known. */
+Effect effect_on_other_clauses(const Query *query, Miss *miss)
+{
+	Query rest = *query;
+	rest.jointree = nullptr;
+	rest.targetList = NIL;
+	ValueWalk walk = {miss, Effect::kNone};
+	walk_query(&rest, add_sublinks, &walk, QTW_IGNORE_RC_SUBQUERIES | QTW_IGNORE_JOINALIASES);
+	return harmful_if_any(walk.effect);
+}
+
+/* ---- FROM ---- */
+
+/* Placeholders and the columns of joins may stand for any relation. */
+bool may_name(const Query *query, const List *variables, Index relation)
 {
 	ListCell *cell;
-	foreach (cell, root->join_info_list) {
-		const auto *join = static_cast<const SpecialJoinInfo *>(lfirst(cell));
-		const bool full = join->jointype == JOIN_FULL;
-		if ((full || join->jointype == JOIN_LEFT || join->jointype == JOIN_ANTI) &&
-			bms_overlap(relids, join->syn_righthand))
+	foreach (cell, variables) {
+		if (!IsA(lfirst(cell), Var))
 			return true;
-		if (full && bms_overlap(relids, join->syn_lefthand))
+		const auto named = static_cast<Index>(lfirst_node(Var, cell)->varno);
+		if (named == relation || rt_fetch(named, query->rtable)->rtekind == RTE_JOIN)
 			return true;
 	}
 	return false;
 }
 
-/* The same of a subquery on the table. LATERAL ones are run for each row: to read the table
- * each time would take too long. */
-bool has_subquery_missed_by_joins(const PlannerInfo *root, Oid table)
+/* Whether the values of a relation can decide which rows a query has. */
+bool is_tested(const Query *query, Index relation)
 {
+	List *variables = pull_vars_of_level(reinterpret_cast<Node *>(query->jointree), 0);
 	ListCell *cell;
-	foreach (cell, root->parse->rtable) {
-		const auto *entry = static_cast<const RangeTblEntry *>(lfirst(cell));
-		if (entry->subquery != nullptr && !entry->lateral && reads_table(entry->subquery, table) &&
-			is_missed_by_joins(root, bms_make_singleton(foreach_current_index(cell) + 1)))
+	foreach (cell, query->rtable) {
+		const auto *entry = lfirst_node(RangeTblEntry, cell);
+		if (entry->lateral && entry->rtekind != RTE_SUBQUERY)
 			return true;
+		if (entry->lateral)
+			variables = list_concat(variables, pull_vars_of_level(reinterpret_cast<Node *>(entry->subquery), 1));
 	}
-	return false;
+	return may_name(query, variables, relation);
 }
 
-/* ---- all of it ---- */
-
-/* Whether what is around a query takes rows away for those that it has of the table. */
-bool is_taken_away(const PlannerInfo *root, Oid table)
+Effect effect_on_relation(const Query *query, Index relation, Miss *miss)
 {
-	TableUse use = {table, false};
-	for (; root->parent_root != nullptr; root = root->parent_root) {
-		const Query *around = root->parent_root->parse;
-		if (is_excepted(around, root->parse, around->setOperations, false) ||
-			has_negated_use(reinterpret_cast<Node *>(around->jointree), &use) ||
-			has_negated_use(reinterpret_cast<Node *>(around->targetList), &use) ||
-			has_negated_use(around->havingQual, &use) || has_subquery_missed_by_joins(root->parent_root, table))
-			return true;
-	}
-	return false;
+	const RangeTblEntry *entry = rt_fetch(relation, query->rtable);
+	Effect effect = miss->effect;
+	if (query != miss->level || relation != miss->relation)
+		effect = entry->rtekind == RTE_CTE ? effect_on_with(entry->ctename, miss)
+										   : effect_on_subquery(entry->subquery, miss);
+	return effect == Effect::kOtherValues && is_tested(query, relation) ? Effect::kHarmful : effect;
+}
+
+Effect effect_on_rows(const Query *query, Node *node, Miss *miss);
+
+Effect effect_on_join(const Query *query, const JoinExpr *join, Miss *miss)
+{
+	const JoinType type = join->jointype;
+	const bool inner = type == JOIN_INNER || type == JOIN_SEMI;
+	const Effect left = effect_on_rows(query, join->larg, miss), right = effect_on_rows(query, join->rarg, miss);
+	const Effect condition = effect_on_condition(join->quals, miss);
+	return std::max({inner || type == JOIN_LEFT || type == JOIN_ANTI ? left : harmful_if_any(left),
+					 inner || type == JOIN_RIGHT ? right : harmful_if_any(right),
+					 inner ? condition : harmful_if_any(condition)});
+}
+
+Effect effect_on_set_operation(const Query *query, const SetOperationStmt *operation, Miss *miss)
+{
+	const Effect left = effect_on_rows(query, operation->larg, miss);
+	const Effect right = effect_on_rows(query, operation->rarg, miss);
+	if (operation->op == SETOP_UNION)
+		return std::max(left, right);
+	return harmful_if_other(std::max(left, operation->op == SETOP_EXCEPT ? harmful_if_any(right) : right));
+}
+
+/* Of a node of the join tree or of the tree of set operations. */
+Effect effect_on_rows(const Query *query, Node *node, Miss *miss)
+{
+	check_stack_depth();
+	if (node == nullptr)
+		return Effect::kNone;
+	if (IsA(node, RangeTblRef))
+		return effect_on_relation(query, castNode(RangeTblRef, node)->rtindex, miss);
+	if (IsA(node, JoinExpr))
+		return effect_on_join(query, castNode(JoinExpr, node), miss);
+	if (IsA(node, SetOperationStmt))
+		return effect_on_set_operation(query, castNode(SetOperationStmt, node), miss);
+	const FromExpr *from = castNode(FromExpr, node);
+	Effect effect = effect_on_condition(from->quals, miss);
+	ListCell *cell;
+	foreach (cell, from->fromlist)
+		effect = std::max(effect, effect_on_rows(query, static_cast<Node *>(lfirst(cell)), miss));
+	return effect;
+}
+
+/* ---- levels ---- */
+
+/* Whether a row of the result depends on which other rows there are. */
+bool relates_rows(const Query *query)
+{
+	const bool picks_by_order = query->sortClause != NIL && (has_limit(query) || query->limitOffset != nullptr);
+	return query->hasAggs || query->hasWindowFuncs || query->hasDistinctOn || picks_by_order;
+}
+
+Effect effect_on_query(Query *query, Miss *miss)
+{
+	CHECK_FOR_INTERRUPTS();
+	if (!spread_over_with(query, miss))
+		return Effect::kHarmful;
+	Effect effect = std::max({effect_on_rows(query, reinterpret_cast<Node *>(query->jointree), miss),
+							  effect_on_rows(query, query->setOperations, miss),
+							  effect_on_value(reinterpret_cast<Node *>(query->targetList), miss),
+							  effect_on_other_clauses(query, miss)});
+	if (relates_rows(query))
+		effect = as_value(effect);
+	if (query->commandType == CMD_MERGE)
+		return harmful_if_any(effect);
+	return query->havingQual != nullptr || query->commandType != CMD_SELECT ? harmful_if_other(effect) : effect;
+}
+
+/* How an effect on the result of `root` enters the level around it. */
+Miss miss_around(const PlannerInfo *root, Effect effect)
+{
+	const QueryPlace place = place_of(root);
+	const Query *subquery = place.kind == QueryPlace::Kind::kSubLink ? root->parse : nullptr;
+	Miss miss = {effect, root->parent_root->parse, place.relation, subquery, NIL};
+	if (place.kind == QueryPlace::Kind::kWith)
+		note_with(place.name, effect, &miss);
+	return miss;
+}
+
+/* The relation as the query names it, of which `rel` may be a partition. */
+Relids named_relation(const RelOptInfo *rel)
+{
+	return rel->top_parent_relids != nullptr ? rel->top_parent_relids : rel->relids;
 }
 
 } /* namespace */
 
-bool must_miss_no_row(PlannerInfo *root, const RelOptInfo *rel)
+bool is_missed_by_joins(const PlannerInfo *root, const RelOptInfo *rel)
 {
-	/* The relation as the query names it, of which this one may be a partition. */
-	const Relids named = rel->top_parent_relids != nullptr ? rel->top_parent_relids : rel->relids;
-	if (is_missed_by_joins(root, named))
-		return true;
-	Oid table = planner_rt_fetch(bms_singleton_member(named), root)->relid;
-	if (!OidIsValid(table)) /* named is a UNION ALL, which has it */
-		table = planner_rt_fetch(rel->relid, root)->relid;
-	return root->parse->limitCount == nullptr && is_taken_away(root, table);
+	const Relids relids = named_relation(rel);
+	ListCell *cell;
+	foreach (cell, root->join_info_list) {
+		const auto *join = static_cast<const SpecialJoinInfo *>(lfirst(cell));
+		if (join->jointype != JOIN_SEMI && bms_overlap(relids, join->syn_righthand))
+			return true;
+		if (join->jointype == JOIN_FULL && bms_overlap(relids, join->syn_lefthand))
+			return true;
+	}
+	return false;
+}
+
+bool may_miss_rows(const PlannerInfo *root, const RelOptInfo *rel)
+{
+	const auto relation = static_cast<Index>(bms_singleton_member(named_relation(rel)));
+	Miss miss = {Effect::kFewerRows, root->parse, relation, nullptr, NIL};
+	for (;; root = root->parent_root) {
+		/* No effect means that the place of the miss was not found. */
+		const Effect effect = effect_on_query(root->parse, &miss);
+		if (effect == Effect::kNone || effect == Effect::kHarmful)
+			return false;
+		if (root->parent_root == nullptr)
+			return true;
+		miss = miss_around(root, effect);
+	}
 }
 
 } /* namespace vecext::pg */

@@ -1,6 +1,9 @@
 /*
- * missed_rows.h: relations of which a row that a search misses would not only be missing
- * from the result, but show in it as a row too many. They are read, not searched.
+ * missed_rows.h: whether a statement can bear a row that a distance filter misses.
+ *
+ * It can if the miss only leaves rows out of the result, or changes a value that goes
+ * straight to the client, such as a count. It cannot if the miss could add a row, decide
+ * a condition, or change a value that is written.
  */
 #pragma once
 
@@ -8,9 +11,11 @@
 
 namespace vecext::pg {
 
-/* Whether a relation is one: an outer join gives a row of NULLs where it has none, NOT EXISTS
- * the row of the other side; or the query around takes rows away for those of this one, by
- * EXCEPT or NOT IN. A query with a LIMIT is no such: it asks for the nearest rows. */
-bool must_miss_no_row(PlannerInfo *root, const RelOptInfo *rel);
+/* Whether an outer join or an anti join of this level gives a row of its own where the
+ * relation has none. */
+bool is_missed_by_joins(const PlannerInfo *root, const RelOptInfo *rel);
+
+/* Whether the statement can bear a missed row of the relation. False when in doubt. */
+bool may_miss_rows(const PlannerInfo *root, const RelOptInfo *rel);
 
 } /* namespace vecext::pg */

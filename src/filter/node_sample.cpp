@@ -9,18 +9,6 @@ namespace vecext::pg {
 
 namespace {
 
-/* A level 0 node drawn from the pages of the index; its header. */
-bool draw_node(FilteredSearch *search, BlockNumber blocks, uint32 *id, NodeHeader *header)
-{
-	const IndexFormat &format = search->index->handle->format;
-	pg_prng_state *random = &search->sample.random;
-	const auto block = static_cast<BlockNumber>(pg_prng_uint64_range(random, 1, blocks - 1));
-	const auto slot = static_cast<uint32>(pg_prng_uint64_range(random, 0, format.slots_per_page[0] - 1));
-	*id = node_id(format, block, slot);
-	return search->index->graph.visit(*id, [header](hnsw::ConstNodeRecord record) { *header = record.header(); }) &&
-		   header->state == NodeState::kLive && header->level == 0;
-}
-
 bool node_matches(FilteredSearch *search, const NodeHeader &header)
 {
 	for (int i = 0; i < header.row_count; i++) {
@@ -33,6 +21,19 @@ bool node_matches(FilteredSearch *search, const NodeHeader &header)
 }
 
 } /* namespace */
+
+uint32 random_node(const IndexFormat &format, BlockNumber blocks, pg_prng_state *random)
+{
+	const auto block = static_cast<BlockNumber>(pg_prng_uint64_range(random, 1, blocks - 1));
+	const auto slot = static_cast<uint32>(pg_prng_uint64_range(random, 0, format.slots_per_page[0] - 1));
+	return node_id(format, block, slot);
+}
+
+bool read_node(IndexSearch *index, uint32 id, NodeHeader *header)
+{
+	return index->graph.visit(id, [header](hnsw::ConstNodeRecord record) { *header = record.header(); }) &&
+		   holds_rows(*header);
+}
 
 void draw_nodes(FilteredSearch *search, uint32 tries)
 {
@@ -47,10 +48,10 @@ bool draw_until_far_fewer(FilteredSearch *search, uint32 tries, double share)
 	const BlockNumber blocks = RelationGetNumberOfBlocks(index->index);
 	index->graph.init(index->index, index->handle, index->context);
 	for (uint32 i = 0; i < tries && blocks > 1 && sample.matches < lengthof(sample.matching) && !are_fewer(); i++) {
-		uint32 id;
+		const uint32 id = random_node(index->handle->format, blocks, &sample.random);
 		NodeHeader header;
 		CHECK_FOR_INTERRUPTS();
-		if (!draw_node(search, blocks, &id, &header))
+		if (!read_node(index, id, &header))
 			continue;
 		sample.nodes++;
 		if (node_matches(search, header))

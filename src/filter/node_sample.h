@@ -12,6 +12,17 @@
 
 namespace vecext::pg {
 
+inline bool holds_rows(const NodeHeader &header)
+{
+	return header.state == NodeState::kLive && header.level == 0 && header.row_count > 0;
+}
+
+/* A place where a node may be, in an index of at least two blocks. */
+uint32 random_node(const IndexFormat &format, BlockNumber blocks, pg_prng_state *random);
+
+/* False unless a node that holds rows is there. */
+bool read_node(IndexSearch *index, uint32 id, NodeHeader *header);
+
 /* Keeps a node that was met and matches, if there is room. */
 inline void remember_match(FilteredSearch *search, uint32 id)
 {

@@ -25,6 +25,11 @@ namespace vecext::pg {
 
 enum class Strategy { kGraph, kLazy, kSteered, kAmong, kExact, kTable };
 
+inline bool is_exact(Strategy strategy)
+{
+	return strategy == Strategy::kExact || strategy == Strategy::kTable;
+}
+
 /* vecext.filter_strategy: a Strategy of a search with a filter, or kChooseStrategy.
  * A search without the bitmap that its strategy needs chooses, too. */
 constexpr int kChooseStrategy = -1;
@@ -34,26 +39,30 @@ struct SearchCosts {
 	double record;     /* reading one record of the graph */
 	double visit;      /* a step of the walk: several records in a plain layout */
 	double fetch;      /* a heap row and the filter on it */
-	double page;       /* a heap page of a bitmap, among others */
+	double page;       /* a heap page of a bitmap or a scan, among others */
 	double row;        /* a row of such a page and the filter on it */
 	double distance;   /* a vector of a row at hand, TOAST included */
 	double bitmap_row; /* making and reading a bitmap, per row */
 	double table_row;  /* of a sequential scan, with the filter */
 };
 
-/* `value_bytes` of a vector; `records_per_visit` is 1 in coded layouts. */
-inline SearchCosts search_costs(double value_bytes, double records_per_visit)
+/* `value_bytes` of a vector; `records_per_visit` is 1 in coded layouts; the filter costs as much
+ * as `operators` simple ones. */
+inline SearchCosts search_costs(double value_bytes, double records_per_visit, double operators)
 {
-	constexpr double kRecord = 2600, kToastFrom = 2000, kToast = 3000;
+	constexpr double kCodedRecord = 2600, kPlainRecord = 500, kToastFrom = 2000, kToast = 3000, kOperator = 5;
+	const double filter = operators * kOperator, arithmetic = 50 + value_bytes * 0.1;
+	/* A plain record is only scored; of a coded one the codes of all neighbours are scanned. */
+	const double record = records_per_visit > 1 ? kPlainRecord + arithmetic : kCodedRecord;
 	return {
-		.record = kRecord,
-		.visit = kRecord * records_per_visit,
-		.fetch = 1500,
+		.record = record,
+		.visit = record * records_per_visit,
+		.fetch = 1500 + filter,
 		.page = 350,
-		.row = 200,
-		.distance = 50 + value_bytes * 0.1 + (value_bytes > kToastFrom ? kToast : 0),
+		.row = 200 + filter,
+		.distance = arithmetic + (value_bytes > kToastFrom ? kToast : 0),
 		.bitmap_row = 100,
-		.table_row = 200,
+		.table_row = 200 + filter,
 	};
 }
 
@@ -121,12 +130,18 @@ inline double steered_cost(const SearchCosts &costs, const Outlook &outlook)
 	return expected_visits(outlook, outlook.wanted) * (costs.visit + passing * costs.fetch);
 }
 
+/* Rows that an exact strategy measures: a bound needs the distance of those beyond it, too. */
+inline double measured_rows(const Outlook &outlook)
+{
+	return std::max(outlook.matches, share_of_matches(outlook) * outlook.nodes);
+}
+
 /* Members are taken to be anywhere in the table. */
 inline double exact_cost(const SearchCosts &costs, const Outlook &outlook)
 {
 	const double pages = outlook.pages * (1 - std::exp(-outlook.members / outlook.pages));
 	return pages * costs.page + outlook.members * costs.row +
-		   std::min(outlook.members, outlook.matches) * costs.distance;
+		   std::min(outlook.members, measured_rows(outlook)) * costs.distance;
 }
 inline double bitmap_cost(const SearchCosts &costs, const Outlook &outlook)
 {
@@ -134,7 +149,7 @@ inline double bitmap_cost(const SearchCosts &costs, const Outlook &outlook)
 }
 inline double table_cost(const SearchCosts &costs, const Outlook &outlook)
 {
-	return outlook.rows * costs.table_row + outlook.matches * costs.distance;
+	return outlook.pages * costs.page + outlook.rows * costs.table_row + measured_rows(outlook) * costs.distance;
 }
 
 /* Of a walk among the matches, that asks a bitmap or evaluates the filter on rows.

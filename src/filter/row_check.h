@@ -47,19 +47,32 @@ inline DistanceRank rank_of_null(const FilteredSearch *search)
 	return search->spec.nulls_first ? DistanceRank::kNullFirst : DistanceRank::kNull;
 }
 
+/* False when the distance is no number. */
+inline bool measure_value(FilteredSearch *search, Datum value, double *distance)
+{
+	if (search->by_operator != nullptr) {
+		*distance = DatumGetFloat8(FunctionCall2(search->by_operator, value, search->query));
+		return !std::isnan(*distance);
+	}
+	float of_graph = 0;
+	const bool measured = distance_of_datum(search->index, value, &of_graph);
+	*distance = of_graph;
+	return measured;
+}
+
 /* Whether a value of the indexed column has a distance, and which, measured in the
  * current context. */
-inline DistanceRank distance_of_value(FilteredSearch *search, NullableDatum value, float *distance)
+inline DistanceRank distance_of_value(FilteredSearch *search, NullableDatum value, double *distance)
 {
 	if (value.isnull)
 		return rank_of_null(search);
-	if (distance_of_datum(search->index, value.value, distance))
+	if (measure_value(search, value.value, distance))
 		return DistanceRank::kNumber;
 	return search->spec.nan_first ? DistanceRank::kNotANumberFirst : DistanceRank::kNotANumber;
 }
 
 /* The same of the row in `slot`. */
-inline DistanceRank distance_of_row(FilteredSearch *search, TupleTableSlot *slot, float *distance)
+inline DistanceRank distance_of_row(FilteredSearch *search, TupleTableSlot *slot, double *distance)
 {
 	NullableDatum value;
 	if (search->column != 0) {

@@ -4,12 +4,13 @@
 #include "filter/rows_wanted.h"
 
 extern "C" {
+#include "catalog/pg_opfamily.h"
 #include "optimizer/clauses.h"
 #include "optimizer/optimizer.h"
 #include "utils/fmgroids.h"
 }
 
-#include "hnsw/options.h"
+#include "filter/query_level.h"
 
 namespace vecext::pg {
 
@@ -25,10 +26,9 @@ bool hands_rows_on(const PlannerInfo *root)
 }
 
 /* Whether a part of LIMIT may be evaluated once more. */
-bool can_be_asked(PlannerInfo *root, Node *limit)
+bool can_be_asked(Node *limit)
 {
-	return limit == nullptr ||
-		   (!contain_volatile_functions(limit) && !contain_subplans(limit) && is_parallel_safe(root, limit));
+	return !contain_volatile_functions(limit) && !contain_subplans(limit);
 }
 
 /* Whether the frame of a window ends with the last row of all. */
@@ -65,12 +65,84 @@ bool has_function_of_all(Node *node, void *query)
 	return looks_at_last_row(static_cast<const Query *>(query), reinterpret_cast<const WindowFunc *>(node));
 }
 
+/* Whether rows in the order of the scan need no full sort to be in the order of `keys`. */
+bool follows_scan(const PlannerInfo *root, const List *keys)
+{
+	return keys == NIL || (root->query_pathkeys != NIL && linitial(keys) == linitial(root->query_pathkeys));
+}
+
+bool windows_follow_scan(PlannerInfo *root)
+{
+	ListCell *cell;
+	foreach (cell, root->parse->windowClause) {
+		const auto *window = lfirst_node(WindowClause, cell);
+		List *const clauses = list_concat_copy(window->partitionClause, window->orderClause);
+		if (!follows_scan(root, make_pathkeys_for_sortclauses(root, clauses, root->processed_tlist)))
+			return false;
+	}
+	return true;
+}
+
+/* Whether a level can return its first rows before its scans have ended. */
+bool streams_rows(PlannerInfo *root)
+{
+	const Query *query = root->parse;
+	if (query->hasAggs || query->groupingSets != NIL || query->setOperations != nullptr)
+		return false;
+	/* Without keys, these are done by hashing. */
+	if ((query->groupClause != NIL && root->group_pathkeys == NIL) ||
+		(query->distinctClause != NIL && root->distinct_pathkeys == NIL))
+		return false;
+	/* One window sets the order of the scan itself. */
+	const bool several_windows = list_length(query->windowClause) > 1;
+	return follows_scan(root, root->sort_pathkeys) && follows_scan(root, root->distinct_pathkeys) &&
+		   follows_scan(root, root->window_pathkeys) && (!several_windows || windows_follow_scan(root));
+}
+
+/* The query whose LIMIT ends the reading, or null. The executor has to learn whether the LIMIT
+ * is NULL, so it must be able to evaluate it. */
+const Query *limiting_query(PlannerInfo *root)
+{
+	for (; streams_rows(root); root = root->parent_root) {
+		if (has_limit(root->parse))
+			return can_be_asked(root->parse->limitCount) ? root->parse : nullptr;
+		/* PostgreSQL hands no fraction down through a join, an aggregate or a sort. */
+		if (place_of(root).kind != QueryPlace::Kind::kRelation || root->tuple_fraction <= 0 ||
+			root->parent_root->query_pathkeys != NIL)
+			break;
+	}
+	return nullptr;
+}
+
+bool is_rank(Node *expression)
+{
+	if (!IsA(expression, WindowFunc))
+		return false;
+	const Oid function = castNode(WindowFunc, expression)->winfnoid;
+	return function == F_ROW_NUMBER || function == F_RANK_ || function == F_DENSE_RANK_;
+}
+
 } /* namespace */
 
-bool asks_by_number(const PlannerInfo *root)
+bool reads_first_rows(PlannerInfo *root)
 {
-	const bool goes_on = hnsw_iterative_scan != static_cast<int>(IterativeScan::kOff);
-	return root->parse->limitCount != nullptr || (root->tuple_fraction > 0 && !goes_on);
+	return limiting_query(root) != nullptr;
+}
+
+void order_by_window_of_rank(PlannerInfo *root)
+{
+	const Query *query = root->parse;
+	if (list_length(query->windowClause) != 1 || root->sort_pathkeys == NIL || root->window_pathkeys == NIL ||
+		query->distinctClause != NIL || linitial_node(WindowClause, query->windowClause)->partitionClause != NIL)
+		return;
+	const auto *first = linitial_node(PathKey, root->sort_pathkeys);
+	auto *key = reinterpret_cast<Node *>(linitial_node(EquivalenceMember, first->pk_eclass->ec_members)->em_expr);
+	if (!is_rank(key) || !sorts_ascending(first) || first->pk_opfamily != INTEGER_BTREE_FAM_OID)
+		return;
+	/* Row numbers have no ties that further keys could decide. */
+	const bool has_ties = castNode(WindowFunc, key)->winfnoid != F_ROW_NUMBER;
+	const List *further = has_ties ? list_copy_tail(root->sort_pathkeys, 1) : NIL;
+	root->sort_pathkeys = list_concat_unique_ptr(list_copy(root->window_pathkeys), further);
 }
 
 double rows_wanted(const PlannerInfo *root)
@@ -95,25 +167,26 @@ double rows_ahead(const PlannerInfo *root)
 
 List *late_limit(PlannerInfo *root)
 {
-	const Query *query = root->parse;
-	if (root->limit_tuples > 0 || query->limitCount == nullptr || !hands_rows_on(root))
+	const Query *query = limiting_query(root);
+	if (query == nullptr)
+		return root->parse->limitCount != nullptr && !has_limit(root->parse) ? list_make1(root->parse->limitCount)
+																			 : NIL;
+	Node *const count = query->limitCount, *const offset = query->limitOffset;
+	if (IsA(count, Const) && (offset == nullptr || IsA(offset, Const)) && rows_wanted(root) > 0)
 		return NIL;
-	if (!can_be_asked(root, query->limitCount) || !can_be_asked(root, query->limitOffset))
-		return NIL;
-	return query->limitOffset == nullptr ? list_make1(query->limitCount)
-										 : list_make2(query->limitCount, query->limitOffset);
+	return offset != nullptr && can_be_asked(offset) ? list_make2(count, offset) : list_make1(count);
 }
 
-bool needs_all_rows(const PlannerInfo *root)
+bool aggregates_all_rows(const PlannerInfo *root)
 {
 	/* From PostgreSQL 16 on their rows may come in the order that an aggregate wants. */
-	if (root->parse->hasAggs)
+	if (root->parse->hasAggs || place_of(root).kind == QueryPlace::Kind::kMinMax)
 		return true;
 	for (; root != nullptr; root = root->parent_root) {
 		Query *query = root->parse;
 		if (query->hasWindowFuncs && has_function_of_all(reinterpret_cast<Node *>(query->targetList), query))
 			return true;
-		if (query->limitCount != nullptr)
+		if (has_limit(query))
 			return false; /* what is around it sees no more */
 	}
 	return false;

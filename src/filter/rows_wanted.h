@@ -1,6 +1,9 @@
 /*
- * rows_wanted.h: how many rows a query reads in an order: what its LIMIT, or one around
- * it, says. An estimate: a search that is asked for more goes on.
+ * rows_wanted.h: how many rows a query reads in its order.
+ *
+ * A search of the graph gives the first rows of an order, never all of them. The planner
+ * takes every path to give all. So a path through the graph is right only where a LIMIT
+ * ends the reading, and nothing between the scan and that LIMIT reads all its input.
  */
 #pragma once
 
@@ -8,9 +11,24 @@
 
 namespace vecext::pg {
 
-/* Whether rows are asked for by number: by a LIMIT of this level; or by one around it or
- * from a cursor, where an index scan would not go on by itself. */
-bool asks_by_number(const PlannerInfo *root);
+/* Whether a LIMIT, of this level or around it, ends the reading of rows in the order of
+ * query_pathkeys. A cursor is no such end: it may be read to its last row. */
+bool reads_first_rows(PlannerInfo *root);
+
+/* That LIMIT and its OFFSET, where they are known only when the plan is run (LIMIT $1 of a
+ * prepared statement), or the LIMIT ALL of this level; else empty. */
+List *late_limit(PlannerInfo *root);
+
+/* Whether an aggregate of this level, or a window function of this level or around it, looks
+ * at all rows before the first is returned, as array_agg(id ORDER BY v <-> q), count(*) OVER ()
+ * and percent_rank() do. Then no setting makes a search of the graph right. */
+bool aggregates_all_rows(const PlannerInfo *root);
+
+/* Tells the planner that ORDER BY row_number() OVER (ORDER BY x) is ORDER BY x, and the same
+ * of rank() and dense_rank(). Else it sorts all rows once more before the LIMIT. */
+void order_by_window_of_rank(PlannerInfo *root);
+
+/* The rest are estimates: a search that is asked for more rows goes on. */
 
 /* Rows that will be asked for, 0 when unknown. */
 double rows_wanted(const PlannerInfo *root);
@@ -22,15 +40,5 @@ double rows_read(const PlannerInfo *root);
 /* Among these, the rows read beyond those of the LIMIT: a sort by further keys, WITH
  * TIES and window functions look where equal distances end. */
 double rows_ahead(const PlannerInfo *root);
-
-/* LIMIT and OFFSET of a plan that is made before they are known (LIMIT $1 of a
- * prepared statement), if nothing stands between them and the rows of this level; else
- * empty. */
-List *late_limit(PlannerInfo *root);
-
-/* Whether an aggregate of this level, or a window function of this level or around it, looks
- * at all rows before the first is returned, as array_agg(id ORDER BY v <-> q), count(*) OVER ()
- * and percent_rank() do. Then none may be missing, and LIMIT saves nothing. */
-bool needs_all_rows(const PlannerInfo *root);
 
 } /* namespace vecext::pg */

@@ -13,6 +13,7 @@ extern "C" {
 }
 
 #include "filter/node_sample.h"
+#include "filter/range_share.h"
 
 namespace vecext::pg {
 
@@ -32,6 +33,33 @@ double expected_share(const FilteredSearch *search)
 double page_rows(const FilteredSearch *search)
 {
 	return search->estimates.rows / search->heap_pages;
+}
+
+Outlook outlook_of(const FilteredSearch *search)
+{
+	const FilterEstimates &estimates = search->estimates;
+	Outlook outlook = {estimates.rows,
+					   search->heap_pages,
+					   estimates.nodes,
+					   estimates.matches,
+					   estimates.members,
+					   static_cast<double>(search->wanted),
+					   static_cast<double>(search->ef),
+					   std::isinf(search->range) ? estimates.nodes : estimates.reach};
+	if (search->members == nullptr)
+		return outlook;
+	outlook.members = search->members->count(page_rows(search));
+	outlook.matches = outlook.members * std::clamp(estimates.matches / std::max(estimates.members, 1.0), 1e-9, 1.0);
+	return outlook;
+}
+
+/* For a walk that meets this share of matches, whatever their share of the table. */
+Outlook outlook_at(const FilteredSearch *search, double share)
+{
+	Outlook outlook = outlook_of(search);
+	outlook.matches = share * outlook.reach;
+	outlook.wanted = search->sought * found_per_sought(share);
+	return outlook;
 }
 
 void make_members(FilteredSearch *search)
@@ -104,6 +132,9 @@ void look_for_more_matches(FilteredSearch *search)
 		return;
 	draw_nodes(search, static_cast<uint32>(draws));
 	const NodeSample &sample = search->sample;
+	/* A few matches where hardly one was expected are worth a closer look. */
+	if (sample.matches < kNoChance && sample.matches > kManyMore * sample.nodes * expected_share(search))
+		draw_nodes(search, static_cast<uint32>(draws * kManyMore));
 	if (sample.matches >= kNoChance && sample.matches > kManyMore * sample.nodes * expected_share(search))
 		correct_estimates(search, static_cast<double>(sample.matches) / sample.nodes);
 }
@@ -125,7 +156,8 @@ constexpr double kPatience = 4, kLeastPatience = 1.5;
 double lazy_limit(const FilteredSearch *search, const Outlook &outlook)
 {
 	const double expected = lazy_cost(search->costs, outlook);
-	return std::min(kPatience * expected, std::max(kLeastPatience * expected, alternative_cost(search, outlook)));
+	return std::min(kPatience * expected,
+					std::max(kLeastPatience * expected, alternative_cost(search, outlook_of(search))));
 }
 
 /* Whether a walk among the matches should ask a bitmap. */
@@ -137,12 +169,84 @@ bool bitmap_pays(const FilteredSearch *search, const Outlook &outlook)
 		   cost_among(search->costs, outlook, search->costs.fetch);
 }
 
+double among_cost(const FilteredSearch *search, const Outlook &outlook)
+{
+	return cost_among(search->costs, outlook, bitmap_pays(search, outlook) ? 0 : search->costs.fetch);
+}
+
 /* Whether exact is sure to be worth it where a walk may not be. */
 bool exact_is_affordable(const FilteredSearch *search, const Outlook &outlook)
 {
 	constexpr double kAffordable = 2;
-	const double among = cost_among(search->costs, outlook, bitmap_pays(search, outlook) ? 0 : search->costs.fetch);
-	return alternative_cost(search, outlook) <= kAffordable * among;
+	return alternative_cost(search, outlook) <= kAffordable * among_cost(search, outlook);
+}
+
+/* The share of matches near the query, after a walk was given up; 0 if they lie elsewhere. Where
+ * the walk met too few to tell, nodes are drawn for a part of what reading all rows would cost. */
+double learn_near_share(FilteredSearch *search)
+{
+	constexpr double kTelling = 3, kPart = 0.1, kNoChance = 8;
+	const double found = search->rows.size(), met = std::max(static_cast<double>(search->met), found);
+	if (found >= kTelling)
+		return found / met;
+	const double draw = search->costs.record + search->costs.fetch;
+	draw_nodes(search, static_cast<uint32>(
+						   std::min<double>(alternative_cost(search, outlook_of(search)) * kPart / draw, kMostDraws)));
+	const NodeSample &sample = search->sample;
+	if (sample.matches + found < kTelling || met * sample.matches > (kNoChance + kTelling * found) * sample.nodes)
+		return 0;
+	return (found + sample.matches) / (met + sample.nodes);
+}
+
+/* Corrects the rows within the range after a walk was given up. They are at least as many as
+ * make the next walk longer. Returns the share of them that match. */
+double learn_reach(FilteredSearch *search)
+{
+	FilterEstimates &estimates = search->estimates;
+	const double share = std::min((search->rows.size() + 1.0) / (search->layer.within + 1.0), 1.0);
+	const double walked = static_cast<double>(search->met) * search->costs.record / search->costs.visit;
+	const double sampled = share_within(search->index, search->range) * estimates.nodes;
+	const double reach = std::min(std::max(sampled, 2 * walked), estimates.nodes);
+	estimates.matches *= reach / std::max(estimates.reach, 1.0);
+	estimates.reach = reach;
+	return share;
+}
+
+/* Whether the walk that was given up is still the cheapest way, with what it has learned. If so,
+ * sets its effort. */
+bool prepare_retry(FilteredSearch *search)
+{
+	constexpr uint32 kMostRetries = 3;
+	if (search->retries++ >= kMostRetries)
+		return false;
+	const double share = std::isinf(search->range) ? learn_near_share(search) : learn_reach(search);
+	if (share <= 0)
+		return false;
+	const Outlook near = outlook_at(search, share), whole = outlook_of(search);
+	const double cost = search->steer ? steered_cost(search->costs, near) : lazy_cost(search->costs, near);
+	if (cost >= alternative_cost(search, whole) || (!search->spec.ranged && cost >= among_cost(search, whole)))
+		return false;
+	search->near_share = share;
+	set_effort(search, search->sought);
+	return true;
+}
+
+/* Without a filter: whether so many rows are sought that reading all of them costs less. Up to the
+ * greatest hnsw.ef_search, the planner has compared the two. */
+bool reading_all_pays(const FilteredSearch *search)
+{
+	if (search->ef <= std::max<uint32>(kMaxEfSearch, search->probing.ef) || filter_strategy != kChooseStrategy)
+		return false;
+	const Outlook outlook = outlook_of(search);
+	return alternative_cost(search, outlook) < lazy_cost(search->costs, outlook);
+}
+
+/* Nodes looked at for each row sought. When rows are read beyond the first batch, one that is found
+ * late is lost to strict order, so later batches look farther ahead. */
+uint32 look_ahead(const FilteredSearch *search)
+{
+	constexpr uint32 kAhead = 4;
+	return search->begun && keeps_strict_order(search) ? kAhead : 1;
 }
 
 /* Whether matches were not met because there are far fewer than estimated, and so few
@@ -163,8 +267,7 @@ bool are_few(FilteredSearch *search)
  * in the same way. */
 bool was_exact(const FilteredSearch *search)
 {
-	return search->returned_before > 0 &&
-		   (search->strategy == Strategy::kExact || search->strategy == Strategy::kTable);
+	return search->returned_before > 0 && is_exact(search->strategy);
 }
 
 } /* namespace */
@@ -175,10 +278,11 @@ void set_effort(FilteredSearch *search, uint32 sought)
 	search->sought = sought;
 	search->wanted = sought;
 	if (filtered && sought < kMaxSought)
-		search->wanted = static_cast<uint32>(sought * found_per_sought(expected_share(search)));
+		search->wanted = static_cast<uint32>(
+			sought * found_per_sought(search->near_share > 0 ? search->near_share : expected_share(search)));
 	search->ef = std::max(search->probing.ef, filtered ? kFilterEf : 1);
 	if (sought < kMaxSought)
-		search->ef = std::max(search->ef, search->wanted);
+		search->ef = std::max({search->ef, search->wanted, sought * look_ahead(search)});
 }
 
 bool reads_on_demand(const FilteredSearch *search)
@@ -188,22 +292,16 @@ bool reads_on_demand(const FilteredSearch *search)
 		   estimates.read < estimates.limit;
 }
 
-Outlook outlook_of(const FilteredSearch *search)
+bool keeps_strict_order(const FilteredSearch *search)
 {
-	const FilterEstimates &estimates = search->estimates;
-	Outlook outlook = {estimates.rows,
-					   search->heap_pages,
-					   estimates.nodes,
-					   estimates.matches,
-					   estimates.members,
-					   static_cast<double>(search->wanted),
-					   static_cast<double>(search->ef),
-					   std::isinf(search->range) ? estimates.nodes : estimates.reach};
-	if (search->members == nullptr)
-		return outlook;
-	outlook.members = search->members->count(page_rows(search));
-	outlook.matches = outlook.members * std::clamp(estimates.matches / std::max(estimates.members, 1.0), 1e-9, 1.0);
-	return outlook;
+	return search->spec.ordered && !search->spec.sorted_above &&
+		   hnsw_iterative_scan != static_cast<int>(IterativeScan::kRelaxed);
+}
+
+Outlook outlook_of_walk(const FilteredSearch *search)
+{
+	const bool learned = search->near_share > 0 && search->strategy != Strategy::kAmong;
+	return learned ? outlook_at(search, search->near_share) : outlook_of(search);
 }
 
 bool is_forced(const FilteredSearch *search)
@@ -220,7 +318,7 @@ Strategy choose_strategy(FilteredSearch *search)
 	if (search->inexact)
 		return exact_strategy(search);
 	if (search->filter == nullptr)
-		return Strategy::kGraph;
+		return reading_all_pays(search) ? exact_strategy(search) : Strategy::kGraph;
 	if (is_forced(search))
 		return forced_strategy(search);
 	if (search->members == nullptr) {
@@ -232,15 +330,17 @@ Strategy choose_strategy(FilteredSearch *search)
 	return strategy_with_bitmap(search->costs, outlook_of(search));
 }
 
-double effort_limit(const FilteredSearch *search, const Outlook &outlook)
+double effort_limit(const FilteredSearch *search)
 {
+	const Outlook outlook = outlook_of_walk(search);
 	if (is_forced(search))
 		return std::numeric_limits<double>::infinity();
 	switch (search->strategy) {
 	case Strategy::kLazy:
 		return lazy_limit(search, outlook);
 	case Strategy::kSteered:
-		return std::min(kPatience * steered_cost(search->costs, outlook), exact_cost(search->costs, outlook));
+		return std::min(kPatience * steered_cost(search->costs, outlook),
+						exact_cost(search->costs, outlook_of(search)));
 	case Strategy::kAmong:
 		return alternative_cost(search, outlook);
 	default:
@@ -250,9 +350,12 @@ double effort_limit(const FilteredSearch *search, const Outlook &outlook)
 
 Strategy next_strategy(FilteredSearch *search)
 {
-	if (search->strategy == Strategy::kAmong || search->filter == nullptr || search->spec.ranged || search->walk_ended)
+	if (search->strategy == Strategy::kAmong || search->filter == nullptr || search->walk_ended)
 		return exact_strategy(search);
-	if (exact_is_affordable(search, outlook_of(search)) || (search->members == nullptr && are_few(search)))
+	if (prepare_retry(search))
+		return search->strategy;
+	if (search->spec.ranged || exact_is_affordable(search, outlook_of(search)) ||
+		(search->members == nullptr && are_few(search)))
 		return exact_strategy(search);
 	if (bitmap_pays(search, outlook_of(search)))
 		make_members(search);

@@ -22,8 +22,11 @@ void set_effort(FilteredSearch *search, uint32 sought);
 /* Whether reading is likely to end before all rows wanted are read. */
 bool reads_on_demand(const FilteredSearch *search);
 
-/* What is known by now. */
-Outlook outlook_of(const FilteredSearch *search);
+/* Whether a row is left out that is found after a farther one was returned. */
+bool keeps_strict_order(const FilteredSearch *search);
+
+/* What is known by now, with the share of matches that search->strategy will meet. */
+Outlook outlook_of_walk(const FilteredSearch *search);
 
 /* Whether vecext.filter_strategy says which strategy a search with a filter takes. */
 bool is_forced(const FilteredSearch *search);
@@ -32,9 +35,10 @@ bool is_forced(const FilteredSearch *search);
 Strategy choose_strategy(FilteredSearch *search);
 
 /* What a walk may cost, in the unit of SearchCosts; infinite: anything. */
-double effort_limit(const FilteredSearch *search, const Outlook &outlook);
+double effort_limit(const FilteredSearch *search);
 
-/* What to do instead of a walk that did not come to its end, or found too little. */
+/* What to do instead of a walk that did not come to its end, or found too little: the
+ * cheapest of walking again with what it learned, walking among the matches, and reading all. */
 Strategy next_strategy(FilteredSearch *search);
 
 } /* namespace vecext::pg */

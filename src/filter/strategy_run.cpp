@@ -16,21 +16,27 @@ namespace vecext::pg {
 
 namespace {
 
-/* A walk cannot find rows that the graph does not lead to, nor those without a
- * distance, which come last. Within a range there need not be more. */
-bool fell_short(const FilteredSearch *search)
+/* Whether a walk without a filter, which has run out of rows, has met all rows of the table. */
+bool met_all(const FilteredSearch *search)
 {
-	if (!std::isinf(search->range))
-		return false;
-	if (search->rows.size() < search->sought)
-		return search->filter != nullptr || read_meta(search->index->index).state.unindexed != 0;
-	return search->huge_rows && huge_rows_matter(search);
+	const IndexState state = read_meta(search->index->index).state;
+	return state.unindexed == 0 && search->layer.within >= state.node_count + state.deleted_count;
 }
 
-/* Whether a walk that ended by itself has met all rows there are. */
+/* Whether there are no more rows than a walk found that has run out of them. It cannot find rows that the
+ * graph does not lead to, nor those without a distance, which come last. A range may miss the former. */
 bool finds_all(const FilteredSearch *search)
 {
-	return search->filter == nullptr || !std::isinf(search->range);
+	if (!std::isinf(search->range))
+		return !search->nan_rows;
+	return search->filter == nullptr && met_all(search);
+}
+
+bool fell_short(const FilteredSearch *search)
+{
+	if (search->rows.size() < search->sought)
+		return !search->complete;
+	return std::isinf(search->range) && search->huge_rows && huge_rows_matter(search);
 }
 
 /* Without a filter, so many rows known by their codes are measured as make the first
@@ -49,7 +55,7 @@ bool walk_with_patience(FilteredSearch *search, const MetaPage &meta)
 	prepare_search(search->index, meta, search->query, search->query_is_null, kUpperEf);
 	widen_for_rescoring(search);
 	search->counters.ef = search->ef;
-	return walk_graph(search, effort_limit(search, outlook_of(search)));
+	return walk_graph(search, effort_limit(search));
 }
 
 /* Whether the search is to go on as rows are read. Rows too long for the index, which
@@ -71,8 +77,7 @@ bool search_graph(FilteredSearch *search, const MetaPage &meta)
 	const ScanEnd end = begins_with_scan(search) ? scan_index(search) : ScanEnd::kTooFew;
 	if (end == ScanEnd::kElsewhere || (end == ScanEnd::kTooFew && !walk_with_patience(search, meta)))
 		return false;
-	const uint32 most = end == ScanEnd::kTooFew ? search->wanted : search->sought;
-	search->complete = finds_all(search) && search->rows.size() < most;
+	search->complete = end == ScanEnd::kTooFew && search->rows.size() < search->wanted && finds_all(search);
 	return !fell_short(search);
 }
 
@@ -89,8 +94,7 @@ void search_exactly(FilteredSearch *search, const MetaPage &meta)
 
 bool run_strategy(FilteredSearch *search, const MetaPage &meta)
 {
-	const Outlook outlook = outlook_of(search);
-	search->expected_share = share_of_matches(outlook);
+	search->expected_share = share_of_matches(outlook_of_walk(search));
 	if (search->strategy == Strategy::kExact && !can_read_members(search))
 		search->strategy = Strategy::kTable;
 	search->counters.strategies |= uint64{1} << static_cast<int>(search->strategy);
@@ -103,7 +107,7 @@ bool run_strategy(FilteredSearch *search, const MetaPage &meta)
 		index_members(search->members);
 		MemoryContextSwitchTo(caller);
 	}
-	if (search->strategy != Strategy::kExact && search->strategy != Strategy::kTable)
+	if (!is_exact(search->strategy))
 		return search_graph(search, meta);
 	search_exactly(search, meta);
 	return true;

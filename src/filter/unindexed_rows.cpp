@@ -32,11 +32,17 @@ uint32 kind_of_query(const FilteredSearch *search, const IndexFormat &format)
 	return kind == 0 && float_norm_squared(format, value.value) > kMostNormSquaredOfQuery ? kUnindexedHuge : kind;
 }
 
-/* Whether all distances are NULL and the order is that of further keys, for which all rows
+/* Whether all distances are NULL or NaN and the order is that of further keys, for which all rows
  * are read. */
 bool further_keys_decide(const FilteredSearch *search)
 {
-	return search->query_is_null && search->estimates.ahead > 0;
+	return search->odd_query != 0 && search->estimates.ahead > 0;
+}
+
+/* Whether the statement asks for rows of which none may be missing. */
+bool needs_every_row(const SearchSpec &spec)
+{
+	return spec.all_rows && !(spec.ranged && spec.may_miss);
 }
 
 } /* namespace */
@@ -46,7 +52,9 @@ void look_for_unindexed(FilteredSearch *search, const MetaPage &meta)
 	const uint32 unindexed = meta.state.unindexed;
 	search->odd_query = kind_of_query(search, meta.format);
 	search->huge_rows = (unindexed & kUnindexedHuge) != 0;
-	search->inexact = search->probing.everything || further_keys_decide(search) ||
+	search->nan_rows = (unindexed & kUnindexedZeroNorm) != 0 && search->spec.ranged && search->spec.scale < 0;
+	search->inexact = search->probing.everything || needs_every_row(search->spec) ||
+					  (search->nan_rows && search->estimates.limit <= 0) || further_keys_decide(search) ||
 					  (unindexed & search->spec.unindexed) != 0 || search->odd_query == kUnindexedHuge ||
 					  (search->huge_rows && !grows_with_length(search, static_cast<Metric>(meta.format.metric)));
 }

@@ -10,7 +10,7 @@
 namespace vecext::pg {
 
 /* Sets inexact where a walk cannot give the right rows in the right order, and what that
- * comes from: odd_query and huge_rows. */
+ * comes from: odd_query, huge_rows and nan_rows. */
 void look_for_unindexed(FilteredSearch *search, const MetaPage &meta);
 
 /* Graph distance, Euclidean or taxicab, from a query that is not long itself, below which

@@ -1,7 +1,10 @@
 /*
- * vector_path.h: the planner's side of filtered search: a path for
- * ORDER BY column <op> query on a relation with an hnsw index, whatever its
- * quals, beside the plain index scan.
+ * vector_path.h: the planner hook, which decides where a statement may use an hnsw index.
+ *
+ * The graph may miss rows. So it may give the first rows of an order (rows_wanted.h), and
+ * the rows within a range where a miss does no harm (missed_rows.h). The hook adds paths of
+ * Vector Search for these goals (search_goal.h), and removes PostgreSQL's plain scans of the
+ * index, which end after hnsw.ef_search rows.
  */
 #pragma once
 

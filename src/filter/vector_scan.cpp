@@ -26,6 +26,7 @@ extern "C" {
 #include "utils/ruleutils.h"
 }
 
+#include "filter/volatile_quals.h"
 #include "hnsw/access_method.h"
 
 namespace vecext::pg {
@@ -37,11 +38,13 @@ struct VectorScanState {
 	VectorScanPlan plan;
 	ExprState *query;
 	ExprState *bound;         /* of the range; null: there is none */
+	ExprState *range_query;   /* null: the range has the query of the order */
 	List *limit;              /* LIMIT and OFFSET, as ExprStates; empty: the plan has the rows wanted */
 	ExprState *distance;      /* as the operator computes it; null: not projected */
 	TupleTableSlot *measured; /* the distance for the projection */
 	bool query_ready;
 	FilteredSearch search;
+	VolatileQuals volatiles;
 	uint64 rejected_reported; /* of counters.rows_rejected, to the instrumentation */
 };
 
@@ -57,30 +60,31 @@ const CustomScan *plan_of(const CustomScanState *node)
 
 /* ---- begin ---- */
 
-/* Where custom_private has the positions of quals to be tested: on rows that come from
- * the index, and on those of the bitmap. */
-constexpr int kOfIndex = 3, kOfBitmap = 4;
-
-List *quals_at(const CustomScan *plan, int place)
+List *quals_with(const VectorScanState *state, int test)
 {
 	List *quals = NIL;
-	ListCell *cell;
-	if (list_length(plan->custom_private) > place)
-		foreach (cell, static_cast<const List *>(list_nth(plan->custom_private, place)))
-			quals = lappend(quals, list_nth(plan->scan.plan.qual, lfirst_int(cell)));
+	ListCell *qual, *tests;
+	forboth(qual, plan_of(&state->css)->scan.plan.qual, tests, state->plan.tests)
+	{
+		if (lfirst_int(tests) & test)
+			quals = lappend(quals, lfirst(qual));
+	}
 	return quals;
 }
 
 /* Subplans must not be begun twice: each would hash its rows for itself. Then all quals
  * are tested wherever some are. */
-void init_quals(FilteredSearch *search, const CustomScan *plan, PlanState *state)
+void init_quals(VectorScanState *scan)
 {
-	List *const quals = plan->scan.plan.qual, *const of_index = quals_at(plan, kOfIndex);
+	FilteredSearch *search = &scan->search;
+	PlanState *state = &scan->css.ss.ps;
+	List *const quals = quals_with(scan, kTestOnTable), *const of_index = quals_with(scan, kTestOnIndex);
 	const bool have_subplans = contain_subplans(reinterpret_cast<Node *>(quals));
 	const bool all_of_index = have_subplans || list_length(of_index) == list_length(quals);
 	search->quals = ExecInitQual(quals, state);
 	search->filter = all_of_index ? search->quals : ExecInitQual(of_index, state);
-	search->rest = have_subplans ? search->quals : ExecInitQual(quals_at(plan, kOfBitmap), state);
+	search->rest = have_subplans ? search->quals : ExecInitQual(quals_with(scan, kTestOnBitmap), state);
+	scan->volatiles.quals = ExecInitQual(quals_with(scan, kTestOnce), state);
 }
 
 /* ExecInitCustomScan() prepares for virtual tuples; ours come from the table. */
@@ -92,7 +96,7 @@ void use_table_slot(VectorScanState *state, EState *estate)
 	ExecInitScanTupleSlot(estate, scan, RelationGetDescr(heap), table_slot_callbacks(heap));
 	scan->ps.subPlan = NIL; /* those of targets and quals are found again */
 	ExecAssignScanProjectionInfoWithVarno(scan, plan->scan.scanrelid);
-	init_quals(&state->search, plan, &scan->ps);
+	init_quals(state);
 	scan->ps.qual = nullptr; /* ExecScan() need not repeat it */
 }
 
@@ -149,17 +153,15 @@ void begin_scan(CustomScanState *node, EState *estate, int eflags)
 	use_table_slot(state, estate);
 	project_measured(state, estate);
 	state->query = ExecInitExpr(static_cast<Expr *>(linitial(plan->custom_exprs)), &node->ss.ps);
-	if (state->plan.spec.ranged)
-		state->bound = ExecInitExpr(static_cast<Expr *>(lthird(plan->custom_exprs)), &node->ss.ps);
-	const int fixed = state->plan.spec.ranged ? 3 : 2;
-	state->limit = ExecInitExprList(list_copy_tail(plan->custom_exprs, fixed), &node->ss.ps);
+	state->bound = ExecInitExpr(static_cast<Expr *>(lthird(plan->custom_exprs)), &node->ss.ps);
+	state->range_query = ExecInitExpr(static_cast<Expr *>(lfourth(plan->custom_exprs)), &node->ss.ps);
+	state->limit = ExecInitExprList(list_copy_tail(plan->custom_exprs, 4), &node->ss.ps);
 	if (plan->custom_plans != NIL) {
 		/* A bitmap cannot be read backwards. */
 		const int flags = eflags & ~(EXEC_FLAG_BACKWARD | EXEC_FLAG_MARK);
 		search->bitmap_source = ExecInitNode(static_cast<Plan *>(linitial(plan->custom_plans)), estate, flags);
 		node->custom_ps = list_make1(search->bitmap_source);
 	}
-	search->spec = state->plan.spec;
 	search->counters.members = -1;
 	if (eflags & EXEC_FLAG_EXPLAIN_ONLY)
 		return;
@@ -186,19 +188,37 @@ void take_limit(VectorScanState *state)
 {
 	double rows = 0;
 	ListCell *cell;
-	state->search.estimates.limit = state->plan.estimates.limit;
 	foreach (cell, state->limit) {
 		bool is_null;
 		const Datum part = ExecEvalExprSwitchContext(static_cast<ExprState *>(lfirst(cell)),
 													 state->css.ss.ps.ps_ExprContext, &is_null);
 		const bool is_count = foreach_current_index(cell) == 0;
-		if (is_null && is_count)
+		if (is_null && is_count) {
+			state->search.spec.all_rows = true;
+			state->search.estimates.limit = 0;
 			return;
+		}
 		rows += is_null ? 0 : static_cast<double>(std::max<int64>(DatumGetInt64(part), 0));
 	}
 	FilterEstimates *estimates = &state->search.estimates;
 	if (state->limit != NIL)
 		estimates->limit = std::max(rows, 1.0) + estimates->ahead;
+}
+
+/* A bound on the distance from another query is a filter like any other. */
+void take_range(VectorScanState *state)
+{
+	FilteredSearch *search = &state->search;
+	ExprContext *context = state->css.ss.ps.ps_ExprContext;
+	bool is_null;
+	const Datum bound = ExecEvalExprSwitchContext(state->bound, context, &is_null);
+	set_bound(search, is_null ? 0 : DatumGetFloat8(bound), is_null);
+	if (state->range_query == nullptr)
+		return;
+	const Datum query = ExecEvalExprSwitchContext(state->range_query, context, &is_null);
+	search->spec.ranged = !is_null && !search->query_is_null && datum_image_eq(query, search->query, false, -1);
+	if (!search->spec.ranged)
+		search->estimates.reach = search->estimates.nodes;
 }
 
 void take_query(VectorScanState *state)
@@ -215,11 +235,10 @@ void take_query(VectorScanState *state)
 	}
 	restart_search(search, query, is_null);
 	search->estimates = state->plan.estimates;
+	search->spec = state->plan.spec;
 	take_limit(state);
-	if (state->bound != nullptr) {
-		const Datum bound = ExecEvalExprSwitchContext(state->bound, context, &is_null);
-		set_bound(search, is_null ? 0 : DatumGetFloat8(bound), is_null);
-	}
+	if (state->bound != nullptr)
+		take_range(state);
 	state->query_ready = true;
 }
 
@@ -254,7 +273,7 @@ void provide_distance(VectorScanState *state, TupleTableSlot *slot)
 
 void report_rejected(VectorScanState *state)
 {
-	const uint64 rejected = state->search.counters.rows_rejected;
+	const uint64 rejected = state->search.counters.rows_rejected + state->volatiles.rejected;
 	InstrCountFiltered1(&state->css.ss, static_cast<double>(rejected - state->rejected_reported));
 	state->rejected_reported = rejected;
 }
@@ -265,11 +284,13 @@ TupleTableSlot *next_row(ScanState *node)
 	if (!state->query_ready)
 		take_query(state);
 	TupleTableSlot *slot = node->ss_ScanTupleSlot;
-	const bool found = next_filtered_row(&state->search, slot);
+	const bool found = state->volatiles.quals != nullptr ? next_passed_row(&state->volatiles, &state->search, slot)
+														 : next_filtered_row(&state->search, slot);
 	if (!state->plan.guarded)
 		report_rejected(state);
 	if (!found)
 		return ExecClearTuple(slot);
+	hold_order(&state->search);
 	provide_distance(state, slot);
 	return slot;
 }
@@ -282,7 +303,7 @@ bool recheck_row(ScanState *node, TupleTableSlot *slot)
 	context->ecxt_scantuple = slot;
 	if (state->distance != nullptr)
 		measure_row(state, slot);
-	return ExecQual(state->search.quals, context);
+	return ExecQual(state->search.quals, context) && ExecQual(state->volatiles.quals, context);
 }
 
 TupleTableSlot *exec_scan(CustomScanState *node)
@@ -451,43 +472,42 @@ List *encode_plan(const VectorScanPlan &plan)
 	const FilterEstimates &estimates = plan.estimates;
 	const SearchSpec &spec = plan.spec;
 	List *numbers = NIL;
-	for (const double number : {estimates.limit, estimates.ahead, estimates.read, estimates.rows, estimates.nodes,
-								estimates.reach, estimates.matches, estimates.members, spec.scale, spec.offset})
+	for (const double number :
+		 {estimates.limit, estimates.ahead, estimates.read, estimates.rows, estimates.nodes, estimates.reach,
+		  estimates.matches, estimates.members, estimates.operators, spec.scale, spec.offset})
 		numbers = lappend(numbers, make_number(number));
 	List *flags =
 		list_make5_int(spec.ordered, spec.nulls_first, spec.nan_first, spec.ranged, static_cast<int>(spec.unindexed));
-	flags = lappend_int(lappend_int(flags, plan.examples), plan.guarded);
-	return list_make3(list_make1_oid(plan.index), numbers, flags);
-}
-
-List *add_rest(List *custom_private, const List *quals, const List *rest)
-{
-	List *positions = NIL;
-	ListCell *cell;
-	foreach (cell, quals)
-		if (list_member(rest, lfirst(cell)))
-			positions = lappend_int(positions, foreach_current_index(cell));
-	return lappend(list_copy(custom_private), positions);
+	flags = list_concat(flags,
+						list_make5_int(plan.examples, plan.guarded, spec.all_rows, spec.may_miss, spec.sorted_above));
+	return list_make4(list_make2_oid(plan.index, spec.function), numbers, flags, plan.tests);
 }
 
 VectorScanPlan decode_plan(const List *custom_private)
 {
 	const auto *numbers = static_cast<const List *>(lsecond(custom_private));
 	const auto *flags = static_cast<const List *>(lthird(custom_private));
+	const auto *objects = static_cast<const List *>(linitial(custom_private));
 	VectorScanPlan plan;
-	plan.index = linitial_oid(static_cast<const List *>(linitial(custom_private)));
+	plan.index = linitial_oid(objects);
+	plan.tests = static_cast<List *>(lfourth(custom_private));
 	plan.examples = list_nth_int(flags, 5) != 0;
 	plan.guarded = list_nth_int(flags, 6) != 0;
-	plan.estimates = {number_at(numbers, 0), number_at(numbers, 1), number_at(numbers, 2), number_at(numbers, 3),
-					  number_at(numbers, 4), number_at(numbers, 5), number_at(numbers, 6), number_at(numbers, 7)};
+	plan.estimates = {number_at(numbers, 0), number_at(numbers, 1), number_at(numbers, 2),
+					  number_at(numbers, 3), number_at(numbers, 4), number_at(numbers, 5),
+					  number_at(numbers, 6), number_at(numbers, 7), number_at(numbers, 8)};
 	plan.spec = {
 		.ordered = list_nth_int(flags, 0) != 0,
 		.nulls_first = list_nth_int(flags, 1) != 0,
 		.nan_first = list_nth_int(flags, 2) != 0,
 		.unindexed = static_cast<uint32>(list_nth_int(flags, 4)),
 		.ranged = list_nth_int(flags, 3) != 0,
-		.scale = number_at(numbers, 8),
-		.offset = number_at(numbers, 9),
+		.scale = number_at(numbers, 9),
+		.offset = number_at(numbers, 10),
+		.all_rows = list_nth_int(flags, 7) != 0,
+		.may_miss = list_nth_int(flags, 8) != 0,
+		.sorted_above = list_nth_int(flags, 9) != 0,
+		.function = lsecond_oid(objects),
 	};
 	return plan;
 }

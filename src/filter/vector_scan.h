@@ -7,11 +7,10 @@
  *   plan.qual       the quals; the node evaluates them itself, before it knows
  *                   whether a row is among the nearest
  *   custom_plans    empty, or a plan that makes a bitmap of rows that may pass
- *   custom_exprs    the query; the distance (for EXPLAIN); the bound of the range, if
- *                   there is one; LIMIT and OFFSET where they are known only when
- *                   the plan is run
- *   custom_private  see VectorScanPlan; positions in plan.qual of the quals that not
- *                   all rows of the index pass; of those that the bitmap does not test
+ *   custom_exprs    the query; the distance (for EXPLAIN); the bound of the range, or
+ *                   null; the query of the range if it may be another, or null; LIMIT
+ *                   and OFFSET where they are known only when the plan is run
+ *   custom_private  see VectorScanPlan
  */
 #pragma once
 
@@ -26,18 +25,21 @@ extern "C" {
 
 namespace vecext::pg {
 
+/* Where a qual is tested: on rows that come from the table, the index or the bitmap; or only
+ * once, outside of the search (volatile_quals.h). */
+constexpr int kTestOnTable = 1, kTestOnIndex = 2, kTestOnBitmap = 4, kTestOnce = 8;
+
 struct VectorScanPlan {
 	Oid index;
 	bool examples; /* the query is a vecquery */
 	bool guarded;  /* rows are hidden from the query: nothing may tell where they lie */
 	FilterEstimates estimates;
 	SearchSpec spec;
+	List *tests; /* kTest bits for each of plan.qual */
 };
 
 /* To and from custom_private. */
 List *encode_plan(const VectorScanPlan &plan);
-/* Adds what of `quals` is among `rest`: the quals that the bitmap leaves. */
-List *add_rest(List *custom_private, const List *quals, const List *rest);
 VectorScanPlan decode_plan(const List *custom_private);
 
 extern const CustomScanMethods vector_scan_methods;

@@ -22,6 +22,8 @@
 #include <algorithm>
 #include <cmath>
 
+#include "hnsw/cost.h"
+
 #include "hnsw/access_method.h"
 
 extern "C" {
@@ -271,6 +273,11 @@ double examples_of(const IndexPath *path)
 }
 
 } /* namespace */
+
+Cost uncounted_distance_cost(PlannerInfo *root, const IndexOptInfo *index)
+{
+	return uncounted_row_cost(index, shape_of(root, index));
+}
 
 void hnsw_cost_estimate(PlannerInfo *root, IndexPath *path, double loop_count, Cost *startup_cost, Cost *total_cost,
 						Selectivity *selectivity, double *correlation, double *pages)

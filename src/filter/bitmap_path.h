@@ -1,0 +1,23 @@
+/*
+ * bitmap_path.h: where Vector Search gets its bitmap of matching rows from.
+ *
+ * The bitmap is the planner's own. PostgreSQL is asked once more for the paths over the
+ * relation's indexes, with plain index scans discouraged, and the cheapest BitmapHeapPath
+ * is taken. So any index serves that PostgreSQL can make a bitmap with, and PostgreSQL's
+ * rules apply on which quals may be tested before others (leakproof functions, security
+ * levels). Such a bitmap may leave conditions out: the node tests these on the rows, and
+ * all quals where the bitmap is not sure of them.
+ */
+#pragma once
+
+#include "pg/compat.h"
+
+namespace vecext::pg {
+
+/* PostgreSQL's own bitmap path for the relation's quals; null if none is of use. */
+BitmapHeapPath *bitmap_path(PlannerInfo *root, RelOptInfo *rel);
+
+/* Rows that the bitmap is expected to have; -1 for null. */
+double bitmap_rows(const RelOptInfo *rel, const BitmapHeapPath *bitmap);
+
+} /* namespace vecext::pg */
