@@ -1,0 +1,131 @@
+"""Random tables, indexes, statistics and settings, as SQL that always makes the same rows."""
+
+from dataclasses import dataclass
+
+from choices import Choices
+
+FLOAT_DISTANCES = [
+    ("l2", "<->", "l2_distance"),
+    ("cosine", "<=>", "cosine_distance"),
+    ("ip", "<#>", "-inner_product"),
+    ("l1", "<+>", "l1_distance"),
+]
+BIT_DISTANCES = [("hamming", "<~>", "hamming_distance"), ("jaccard", "<%>", "jaccard_distance")]
+
+# A graph with so few edges misses many rows. That shows wherever one is used that must not be.
+THIN = "m = 2, ef_construction = 4"
+LAYOUTS = ["", "quantization = none", "layout = compact", "layout = compact, exact = heap", "exact = float16"]
+
+SETTINGS = {
+    "random_page_cost": ["1.1", "0.1", "40"],
+    "seq_page_cost": ["20", "1000"],
+    "work_mem": ["'64kB'"],
+    "cpu_operator_cost": ["0.1"],
+    "cursor_tuple_fraction": ["0.001", "1"],
+    "enable_hashjoin": ["off"],
+    "enable_mergejoin": ["off"],
+    "enable_hashagg": ["off"],
+    "enable_bitmapscan": ["off"],
+    "enable_incremental_sort": ["off"],
+    "enable_partitionwise_join": ["on"],
+    "hnsw.ef_search": ["100", "1000"],
+    "hnsw.iterative_scan": ["strict_order", "relaxed_order"],
+    "vecext.filter_strategy": ["lazy", "lazy", "steered", "exact", "'table'"],
+}
+PARALLEL = [
+    "max_parallel_workers_per_gather = 1",
+    "parallel_setup_cost = 0",
+    "parallel_tuple_cost = 0",
+    "min_parallel_table_scan_size = 0",
+]
+
+
+@dataclass(frozen=True)
+class Tables:
+    """items (id, grp, tag, body, v), groups (grp, region), probes (id, v), and the function sample(n)."""
+
+    before: tuple[str, ...]
+    index: str
+    after: tuple[str, ...]
+    rows: int
+    type: str
+    dims: int
+    operator: str
+    function: str
+    thin: bool
+    tolerance: float  # by which the index's distances may differ from the operator's
+
+    def script(self, indexed: bool) -> list[str]:
+        return [*self.before, *([self.index] if indexed else []), *self.after]
+
+
+def sample_function(choices: Choices, type_name: str, dims: int) -> str:
+    """sample(0) is the vector of zeros."""
+    salt = choices.pick("data", range(1000))
+    noise = f"(hashint8extended(n * 1000 + j, {salt}) % 1000) / 1000.0"
+    centre = f"(hashint8extended(n % 12 * 1000 + j, {salt} + 1) % 1000) / 1000.0"
+    element = choices.pick("shape", [noise, f"{centre} + {noise}", f"round(2 * {noise})"])
+    vector = f"array_agg((sign(n) * ({element}))::real ORDER BY j)::vector"
+    value = f"binary_quantize({vector})" if type_name == "bit" else f"{vector}::{type_name}"
+    body = f"SELECT {value} FROM generate_series(1, {dims}) j"
+    return f"CREATE FUNCTION sample(n int) RETURNS {type_name} LANGUAGE sql IMMUTABLE STRICT AS '{body}'"
+
+
+def insertion(choices: Choices, first: int, last: int) -> str:
+    number = choices.pick("equal vectors", ["i", "i / 3 + 1"], plain=0.6)
+    number = choices.pick("nulls", [number, f"CASE WHEN i % 97 > 0 THEN {number} END"])
+    number = choices.pick("zeros", [number, f"CASE WHEN i % 211 > 0 THEN {number} ELSE 0 END"], plain=0.3)
+    body = choices.pick("width", ["''", "repeat(md5(i::text), 30)"])
+    columns = f"i, nullif(i % 24, 23), md5(i::text), {body}, sample({number})"
+    return f"INSERT INTO items SELECT {columns} FROM generate_series({first}, {last}) i"
+
+
+def definition(choices: Choices, column_type: str) -> list[str]:
+    table = f"CREATE TABLE items (id int PRIMARY KEY, grp int, tag text, body text, v {column_type})"
+    parts = [f"CREATE TABLE items_{i} PARTITION OF items FOR VALUES WITH (MODULUS 2, REMAINDER {i})" for i in (0, 1)]
+    return choices.pick("partitions", [[table], [f"{table} PARTITION BY HASH (id)", *parts]], plain=0.5)
+
+
+def history(choices: Choices, rows: int) -> list[str]:
+    """What happens after the index is built."""
+    steps = {
+        "index of groups": "CREATE INDEX ON items (grp)",
+        "early statistics": "ANALYZE items, groups, probes",
+        "inserts": insertion(choices, rows + 1, rows + rows // 10),
+        "updates": "UPDATE items SET tag = upper(tag) WHERE id % 7 = 0",
+        "deletes": "DELETE FROM items WHERE id % 5 = 4",
+        "vacuum": "VACUUM items",
+        "late statistics": "ANALYZE items, groups, probes",
+        "wrong statistics": "UPDATE pg_class SET reltuples = reltuples * 300 WHERE reltuples > 0"
+        " AND relname ~ '^items' AND relnamespace = current_schema::regnamespace",
+    }
+    return [step for name, step in steps.items() if choices.pick(name, [False, True])]
+
+
+def random_tables(choices: Choices) -> Tables:
+    type_name = choices.pick("type", ["vector", "halfvec", "sparsevec", "bit"], plain=0.4)
+    metric, operator, function = choices.pick("metric", BIT_DISTANCES if type_name == "bit" else FLOAT_DISTANCES)
+    rows, dims = choices.pick("size", [(30, 3), (500, 16), (2000, 3), (3000, 24), (5000, 16), (400, 520)])
+    dims = max(dims, 32) if type_name == "bit" else dims
+    thin = choices.pick("thin graph", [False, True])
+    layout = choices.pick("layout", LAYOUTS, plain=0.4) if type_name == "vector" and metric != "l1" else ""
+    options = ", ".join(filter(None, [THIN if thin else "m = 16", layout]))
+    before = (
+        sample_function(choices, type_name, dims),
+        *definition(choices, f"{type_name}({dims})"),
+        insertion(choices, 1, rows),
+        "CREATE TABLE groups AS SELECT grp, grp % 4 AS region FROM generate_series(0, 25) grp",
+        f"CREATE TABLE probes (id int, v {type_name}({dims}))",
+        "INSERT INTO probes VALUES (1, sample(3)), (2, sample(90001)), (3, sample(90002)), (4, NULL)",
+    )
+    index = f"CREATE INDEX ON items USING hnsw (v {type_name}_{metric}_ops) WITH ({options})"
+    tolerance = 2e-2 if "float16" in layout else 1e-5
+    after = tuple(history(choices, rows))
+    return Tables(before, index, after, rows, type_name, dims, operator, function, thin, tolerance)
+
+
+def random_settings(choices: Choices) -> list[str]:
+    """enable_seqscan and enable_sort stay on: a user who switches them off has chosen the index."""
+    chosen = {name: choices.pick(name, ["", *values], plain=0.6) for name, values in SETTINGS.items()}
+    parallel = choices.pick("parallel", [[], PARALLEL], plain=0.9)
+    return [f"{name} = {value}" for name, value in chosen.items() if value] + parallel

@@ -1,0 +1,12 @@
+#!/usr/bin/env bash
+# compare_postgres.test.sh: random statements give the same rows with an hnsw index as
+# without one (test/compare/postgres). SEED and COMPARE_SECONDS choose the run.
+. "$(dirname "$0")/../harness/tap.sh"
+. "$(dirname "$0")/../harness/clients.sh"
+
+python_client sql_python || skip_all "psycopg: $missing"
+server_start compare fsync=off
+export PYTHONDONTWRITEBYTECODE=1
+adopt statements "$client_dir/bin/python" "$repo/test/compare/postgres/compare.py" \
+	--seed "${SEED:-1}" --seconds "${COMPARE_SECONDS:-$(scaled 30)}"
+done_testing
