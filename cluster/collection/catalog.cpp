@@ -88,6 +88,11 @@ CREATE TABLE IF NOT EXISTS settings (
 CREATE TABLE IF NOT EXISTS owner (
 	node_id text NOT NULL -- one for each start of vecextd
 );
+CREATE TABLE IF NOT EXISTS commits ( -- of postgres/transaction.h
+	token bigint PRIMARY KEY,
+	begun timestamptz NOT NULL DEFAULT now()
+);
+CREATE INDEX IF NOT EXISTS commits_begun ON commits (begun);
 CREATE OR REPLACE VIEW collection_sizes AS
 	SELECT c.name, s.shard, s.points, s.operation, format('c%s_s%s', c.number, s.shard) AS table_name,
 		pg_table_size(r.oid) AS table_bytes, pg_indexes_size(r.oid) AS index_bytes
@@ -429,22 +434,16 @@ std::map<std::string, uint64_t> Catalog::load_aliases()
 	return aliases;
 }
 
-void Catalog::set_alias(const std::string &alias, uint64_t number)
+void Catalog::change_aliases(const std::map<std::string, std::optional<uint64_t>> &changes)
 {
-	run("INSERT INTO qdrant_storage.aliases VALUES (" + quote_literal(alias) + ", " + number_text(number) +
-		") ON CONFLICT (alias) DO UPDATE SET collection = excluded.collection");
-}
-
-void Catalog::delete_alias(const std::string &alias)
-{
-	run("DELETE FROM qdrant_storage.aliases WHERE alias = " + quote_literal(alias));
-}
-
-void Catalog::rename_alias(const std::string &old_alias, const std::string &new_alias)
-{
-	const std::string from = quote_literal(old_alias), to = quote_literal(new_alias);
-	run("DELETE FROM qdrant_storage.aliases WHERE alias = " + to + " AND " + to + " <> " + from +
-		"; UPDATE qdrant_storage.aliases SET alias = " + to + " WHERE alias = " + from);
+	std::string sql;
+	for (const auto &[alias, number] : changes) {
+		sql += "DELETE FROM qdrant_storage.aliases WHERE alias = " + quote_literal(alias) + ";\n";
+		if (number)
+			sql += "INSERT INTO qdrant_storage.aliases VALUES (" + quote_literal(alias) + ", " + number_text(*number) +
+				   ");\n";
+	}
+	run(sql);
 }
 
 /* ---- vectors ---- */

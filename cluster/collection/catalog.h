@@ -64,9 +64,8 @@ public:
 	void drop(const StoredCollection &collection);
 	void save_config(uint64_t number, const model::CollectionConfig &config);
 
-	void set_alias(const std::string &alias, uint64_t number);
-	void delete_alias(const std::string &alias);
-	void rename_alias(const std::string &old_alias, const std::string &new_alias);
+	/* Points each alias at the collection of that number, or deletes it. */
+	void change_aliases(const std::map<std::string, std::optional<uint64_t>> &changes);
 
 	/* The name of a new vector's column; the config comes with it. */
 	StoredVector add_vector(const StoredCollection &collection, const std::string &name);

@@ -52,8 +52,16 @@ void TableOfContent::open_collections()
 	}
 	const std::map<std::string, uint64_t> aliases = context_.catalog->load_aliases();
 	const std::unique_lock writing(mutex_);
+	aliases_.clear();
 	for (const auto &[alias, number] : aliases)
 		aliases_[alias] = names.at(number);
+}
+
+void TableOfContent::settle_doubts()
+{
+	if (in_doubt_)
+		open_collections();
+	in_doubt_ = false;
 }
 
 /* ---- collections ---- */
@@ -61,13 +69,10 @@ void TableOfContent::open_collections()
 bool TableOfContent::create(const std::string &name, const model::CreateCollection &request)
 {
 	const std::lock_guard lock(changing_);
-	if (in_doubt_)
-		open_collections();
-	in_doubt_ = false;
+	settle_doubts();
 	{
 		const std::shared_lock reading(mutex_);
-		if (collections_.contains(name))
-			throw model::Error(model::ErrorKind::kAlreadyExists, "Collection `" + name + "` already exists!");
+		refuse_collection_name(name);
 		const auto limit = context_.settings.max_collections;
 		if (limit && collections_.size() >= *limit)
 			throw model::bad_request("Can't create collection with name " + name +
@@ -138,53 +143,67 @@ std::shared_ptr<Collection> TableOfContent::get(const std::string &name) const
 
 /* ---- aliases ---- */
 
+/* Holding changing_ is enough to read both maps: nobody else changes them. */
 bool TableOfContent::update_aliases(const std::vector<model::AliasAction> &actions)
 {
 	const std::lock_guard lock(changing_);
-	for (const model::AliasAction &action : actions)
-		std::visit([this](const auto &kind) { act(kind); }, action);
+	settle_doubts();
+	Aliases aliases = aliases_;
+	try {
+		for (const model::AliasAction &action : actions)
+			std::visit([&](const auto &kind) { act(kind, &aliases); }, action);
+	} catch (const model::Error &) {
+		replace_aliases(std::move(aliases));
+		throw;
+	}
+	replace_aliases(std::move(aliases));
 	return true;
 }
 
-void TableOfContent::act(const model::CreateAlias &action)
+void TableOfContent::act(const model::CreateAlias &action, Aliases *aliases) const
 {
-	std::shared_ptr<Collection> collection;
-	{
-		const std::shared_lock reading(mutex_);
-		if (collections_.contains(action.alias))
-			throw model::Error(model::ErrorKind::kAlreadyExists, "Collection `" + action.alias + "` already exists!");
-		const auto found = collections_.find(action.collection);
-		if (found == collections_.end())
-			throw model::collection_not_found(action.collection);
-		collection = found->second;
-	}
-	context_.catalog->set_alias(action.alias, collection->number());
-	const std::unique_lock writing(mutex_);
-	aliases_[action.alias] = action.collection;
+	refuse_collection_name(action.alias);
+	if (!collections_.contains(action.collection))
+		throw model::collection_not_found(action.collection);
+	(*aliases)[action.alias] = action.collection;
 }
 
-void TableOfContent::act(const model::DeleteAlias &action)
+void TableOfContent::act(const model::DeleteAlias &action, Aliases *aliases) const
 {
-	context_.catalog->delete_alias(action.alias);
-	const std::unique_lock writing(mutex_);
-	aliases_.erase(action.alias);
+	aliases->erase(action.alias);
 }
 
-void TableOfContent::act(const model::RenameAlias &action)
+void TableOfContent::act(const model::RenameAlias &action, Aliases *aliases) const
 {
-	{
-		const std::shared_lock reading(mutex_);
-		if (!aliases_.contains(action.old_alias))
-			throw model::not_found("Alias " + action.old_alias + " does not exists!");
-		if (collections_.contains(action.new_alias))
-			throw model::Error(model::ErrorKind::kAlreadyExists,
-							   "Collection `" + action.new_alias + "` already exists!");
-	}
-	context_.catalog->rename_alias(action.old_alias, action.new_alias);
+	if (!aliases->contains(action.old_alias))
+		throw model::not_found("Alias " + action.old_alias + " does not exists!");
+	refuse_collection_name(action.new_alias);
+	const auto renamed = aliases->extract(action.old_alias);
+	(*aliases)[action.new_alias] = renamed.mapped();
+}
+
+void TableOfContent::refuse_collection_name(const std::string &name) const
+{
+	if (collections_.contains(name))
+		throw model::Error(model::ErrorKind::kAlreadyExists, "Collection `" + name + "` already exists!");
+}
+
+void TableOfContent::replace_aliases(Aliases aliases)
+{
+	std::map<std::string, std::optional<uint64_t>> changes;
+	for (const auto &[alias, collection] : aliases_)
+		if (!aliases.contains(alias))
+			changes[alias] = std::nullopt;
+	for (const auto &[alias, collection] : aliases)
+		if (const auto before = aliases_.find(alias); before == aliases_.end() || before->second != collection)
+			changes[alias] = collections_.at(collection)->number();
+	if (changes.empty())
+		return;
+	in_doubt_ = true;
+	context_.catalog->change_aliases(changes);
+	in_doubt_ = false;
 	const std::unique_lock writing(mutex_);
-	const std::string collection = aliases_.at(action.old_alias);
-	aliases_.erase(action.old_alias);
-	aliases_[action.new_alias] = collection;
+	aliases_.swap(aliases);
 }
 
 std::vector<model::AliasDescription> TableOfContent::aliases() const

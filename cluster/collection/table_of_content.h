@@ -32,7 +32,8 @@ public:
 	/* Of a collection or an alias; throws collection_not_found. */
 	std::shared_ptr<Collection> get(const std::string &name) const;
 
-	/* In order; what came before an error stays done. */
+	/* The actions take effect together, for readers and in the catalog. As with Qdrant, those
+	 * before an invalid one stay done. */
 	bool update_aliases(const std::vector<model::AliasAction> &actions);
 	std::vector<model::AliasDescription> aliases() const;
 
@@ -48,19 +49,26 @@ public:
 	void end_calls();
 
 private:
+	using Aliases = std::map<std::string, std::string>; /* to names of collections */
+
 	std::shared_ptr<Collection> find(const std::string &name) const; /* under mutex_ */
 	void open_collections();                                         /* of the catalog that are not open yet */
-	void act(const model::CreateAlias &action);
-	void act(const model::DeleteAlias &action);
-	void act(const model::RenameAlias &action);
+
+	/* With changing_ held. */
+	void settle_doubts();
+	void act(const model::CreateAlias &action, Aliases *aliases) const;
+	void act(const model::DeleteAlias &action, Aliases *aliases) const;
+	void act(const model::RenameAlias &action, Aliases *aliases) const;
+	void refuse_collection_name(const std::string &name) const;
+	void replace_aliases(Aliases aliases);
 
 	postgres::Heartbeat heartbeat_;
 	CollectionContext context_;
 	std::mutex changing_;   /* held while the list changes */
-	bool in_doubt_ = false; /* whether one that failed to be created is there; with changing_ held */
+	bool in_doubt_ = false; /* whether a change that failed was committed; with changing_ held */
 	mutable std::shared_mutex mutex_;
 	std::map<std::string, std::shared_ptr<Collection>> collections_;
-	std::map<std::string, std::string> aliases_; /* to names of collections */
+	Aliases aliases_;
 	/* Last, so that it ends first: a job that runs may hold a collection, which must not
 	 * go in the worker's own thread. */
 	std::unique_ptr<IndexWorker> worker_;

@@ -7,8 +7,11 @@
 
 #include <algorithm>
 #include <filesystem>
+#include <fstream>
+#include <sstream>
 
 #include "config/load.h"
+#include "config/typos.h"
 
 namespace vecext::config {
 
@@ -39,21 +42,62 @@ std::string key_of_variable(std::string_view name)
 	return key;
 }
 
+std::string read_file(const std::string &path)
+{
+	std::ifstream file(path, std::ios::binary);
+	if (!file || std::filesystem::is_directory(path))
+		throw ConfigError(path + ": the file cannot be read");
+	std::ostringstream text;
+	text << file.rdbuf();
+	return text.str();
+}
+
+void refuse_typo(const std::string &path, const std::optional<Typo> &typo)
+{
+	if (typo)
+		throw ConfigError(path + " line " + std::to_string(typo->line) + ": " + typo->problem);
+}
+
+/* Those that are not empty. */
+std::vector<YAML::Node> read_documents(const std::string &path)
+{
+	const std::string text = read_file(path);
+	refuse_typo(path, find_invisible_typo(text));
+	std::vector<YAML::Node> documents;
+	try {
+		for (const YAML::Node &document : YAML::LoadAll(text))
+			if (!document.IsNull())
+				documents.push_back(document);
+	} catch (const YAML::Exception &error) {
+		refuse_typo(path, find_spacing_typo(text));
+		throw ConfigError(place(path, error.mark) + ": " + error.msg);
+	}
+	return documents;
+}
+
+/* YAML reads {api_key:secret} as one name without a value. */
+std::string name_of(const YAML::Node &node, const std::string &section, const std::string &path)
+{
+	const std::string &name = node.Scalar();
+	if (name.find_first_of(":=") != name.npos)
+		throw ConfigError(place(path, node.Mark()) + ": " + child(section, std::string(leading_name(name))) +
+						  ": a colon and a space must follow the name");
+	return name;
+}
+
 } /* namespace */
 
 void Layers::add_file(const std::string &path)
 {
-	try {
-		const YAML::Node root = YAML::LoadFile(path);
-		if (!root.IsMap() && !root.IsNull())
-			throw ConfigError(path + ": the file must hold a map of settings");
-		if (root.IsMap())
-			merge("", root, path);
-	} catch (const YAML::BadFile &) {
-		throw ConfigError(path + ": the file cannot be read");
-	} catch (const YAML::Exception &error) {
-		throw ConfigError(place(path, error.mark) + ": " + error.msg);
-	}
+	const std::vector<YAML::Node> documents = read_documents(path);
+	if (documents.empty())
+		return;
+	if (!documents[0].IsMap())
+		throw ConfigError(path + ": the file must hold a map of settings");
+	if (documents.size() > 1)
+		throw ConfigError(place(path, documents[1].Mark()) +
+						  ": a second YAML document begins; check the indentation and remove any \"---\"");
+	merge("", documents[0], path);
 }
 
 bool Layers::add_file_if_present(const std::string &stem)
@@ -88,6 +132,8 @@ void Layers::set(const std::string &key, const std::string &text, const std::str
 
 const Value *Layers::find(const std::string &key)
 {
+	require_sections_above(key);
+	require_leaf(key);
 	const auto found = values_.find(key);
 	if (found == values_.end())
 		return nullptr;
@@ -95,10 +141,19 @@ const Value *Layers::find(const std::string &key)
 	return &found->second;
 }
 
+bool Layers::has_section(const std::string &key)
+{
+	const auto found = values_.find(key);
+	if (found != values_.end())
+		found->second.seen = true;
+	return !below(key).empty() || found != values_.end();
+}
+
 std::map<std::string, const Value *> Layers::below(const std::string &key)
 {
 	std::map<std::string, const Value *> leaves;
 	const std::string start = key + ".";
+	require_sections_above(start);
 	for (auto i = values_.lower_bound(start); i != values_.end() && i->first.starts_with(start); ++i) {
 		i->second.seen = true;
 		leaves[i->first.substr(start.size())] = &i->second;
@@ -109,31 +164,60 @@ std::map<std::string, const Value *> Layers::below(const std::string &key)
 void Layers::merge(const std::string &key, const YAML::Node &node, const std::string &path)
 {
 	if (node.IsMap()) {
+		given_.emplace(key, Value{Value::kMap, {}, place(path, node.Mark())});
 		for (const auto &member : node)
-			merge(child(key, member.first.Scalar()), member.second, path);
+			merge(child(key, name_of(member.first, key, path)), member.second, path);
 		return;
 	}
 	Value value{Value::kScalar, {}, place(path, node.Mark())};
+	value.is_of_file = true;
 	if (node.IsNull())
 		value.kind = Value::kNull;
 	else if (node.IsSequence())
 		value.kind = Value::kList;
 	else
 		value.text = node.Scalar();
+	if (value.is_unset() && node.Tag().size() > 1 && node.Tag().starts_with('!'))
+		throw ConfigError(value.source + ": " + key + ": a value that begins with \"!\" needs quotes");
 	put(key, std::move(value));
 }
 
 void Layers::put(const std::string &key, Value value)
 {
+	given_.emplace(key, value);
 	const std::string start = key + ".";
 	auto first = values_.lower_bound(start);
 	auto last = first;
 	while (last != values_.end() && last->first.starts_with(start))
 		++last;
+	if (first != last && value.is_unset() && key.find('.') == key.npos)
+		return; /* "service:" above lines that are commented out must not remove an API key */
 	values_.erase(first, last);
 	for (size_t dot = key.find('.'); dot != std::string::npos; dot = key.find('.', dot + 1))
 		values_.erase(key.substr(0, dot));
 	values_[key] = std::move(value);
+}
+
+/* The text is not shown: it may be "api_key:secret". */
+void Layers::require_sections_above(const std::string &key) const
+{
+	for (size_t dot = key.find('.'); dot != key.npos; dot = key.find('.', dot + 1))
+		for (auto [i, end] = given_.equal_range(key.substr(0, dot)); i != end; ++i) {
+			const auto &[section, value] = *i;
+			if (value.kind == Value::kList)
+				throw ConfigError(value.source + ": " + section + ": a list is not a map of settings");
+			if (value.kind == Value::kScalar && !value.is_unset())
+				throw ConfigError(
+					value.source + ": " + section +
+					": a text is not a map of settings; write \"name: value\" with a space after the colon");
+		}
+}
+
+void Layers::require_leaf(const std::string &key) const
+{
+	for (auto i = given_.lower_bound(key); i != given_.end() && i->first.starts_with(key); ++i)
+		if (i->first == key ? i->second.kind == Value::kMap : i->first[key.size()] == '.')
+			throw ConfigError(i->second.source + ": " + key + ": a map is not a single value");
 }
 
 } /* namespace vecext::config */

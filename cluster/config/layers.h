@@ -2,8 +2,11 @@
  * layers.h: configuration as a flat map from key ("service.http_port") to the
  * value of the last layer that names it, with where that stood.
  *
- * A map in a file becomes its leaves. A later layer that gives a scalar (or null)
- * where there was a map removes the map, and the other way round.
+ * A map in a file becomes its leaves. A later layer that gives null where there was a map
+ * removes the map, but an empty top-level section changes nothing.
+ *
+ * No layer may have a text where a section belongs, or a map where a value belongs. Such a
+ * mistake swallows settings, so it is an error even if a later layer covers it.
  */
 #pragma once
 
@@ -18,12 +21,16 @@ class Node;
 namespace vecext::config {
 
 struct Value {
-	enum Kind : uint8_t { kNull, kScalar, kList };
+	enum Kind : uint8_t { kNull, kScalar, kList, kMap };
 
 	Kind kind = kScalar;
 	std::string text;   /* of a scalar */
 	std::string source; /* "config/config.yaml line 12", "QDRANT__SERVICE__HTTP_PORT" */
 	bool seen = false;  /* somebody asked for it */
+	bool is_of_file = false;
+
+	/* Null, or how a variable says so. */
+	bool is_unset() const { return kind == kNull || (kind == kScalar && (text.empty() || text == "null")); }
 };
 
 class Layers {
@@ -39,8 +46,12 @@ public:
 
 	void set(const std::string &key, const std::string &text, const std::string &source);
 
-	/* Marks it as seen; nullptr where no layer has it. */
+	/* Marks it as seen; nullptr where no layer has it. This and the next two throw ConfigError
+	 * for a layer of the wrong shape. */
 	const Value *find(const std::string &key);
+
+	/* Whether the section is there, even as null; marked as seen. */
+	bool has_section(const std::string &key);
 
 	/* Leaves below the key, their names without it; marked as seen. */
 	std::map<std::string, const Value *> below(const std::string &key);
@@ -50,8 +61,11 @@ public:
 private:
 	void merge(const std::string &key, const YAML::Node &node, const std::string &path);
 	void put(const std::string &key, Value value);
+	void require_sections_above(const std::string &key) const;
+	void require_leaf(const std::string &key) const;
 
 	std::map<std::string, Value> values_;
+	std::multimap<std::string, Value> given_; /* by all layers, maps included */
 };
 
 } /* namespace vecext::config */

@@ -173,6 +173,11 @@ void read_strict_mode(const Reader &reader, Layers &layers, CollectionDefaults &
 	const std::string at = "storage.collection.strict_mode";
 	if (layers.below(at).empty())
 		return;
+	std::optional<bool> requires_tenant;
+	reader.read(at + ".require_tenant_filter", requires_tenant);
+	if (requires_tenant == true)
+		Reader::refuse(at + ".require_tenant_filter", *layers.find(at + ".require_tenant_filter"),
+					   "supported by this version of vecextd");
 	model::StrictModeConfig &out = strict_mode(collection);
 	reader.read(at + ".enabled", out.enabled);
 	reader.read(at + ".unindexed_filtering_retrieve", out.unindexed_filtering_retrieve);
@@ -270,11 +275,10 @@ void read_quantization(const Reader &reader, Layers &layers, std::optional<model
 	const std::string at = "storage.collection.quantization";
 	const std::pair<const char *, model::QuantizationConfig (*)(const Reader &, const std::string &)> kinds[] = {
 		{".scalar", read_scalar}, {".product", read_product}, {".binary", read_binary}, {".turbo", read_turbo}};
-	const Value *whole = layers.find(at);
-	if (whole && whole->kind != Value::kNull)
-		Reader::refuse(at, *whole, "null or a map of scalar, product, binary or turbo");
+	if (layers.values().contains(at) && layers.has_section(at))
+		return; /* null */
 	for (const auto &[kind, read_kind] : kinds)
-		if (layers.find(at + kind) || !layers.below(at + kind).empty())
+		if (layers.has_section(at + kind))
 			out = read_kind(reader, at + kind);
 }
 
@@ -372,6 +376,27 @@ Settings settings_of(Layers &layers)
 	return settings;
 }
 
+bool resembles_api_key(const std::string &key)
+{
+	std::string letters;
+	for (const unsigned char c : key)
+		if (std::isalpha(c))
+			letters.push_back(static_cast<char>(std::tolower(c)));
+	return letters.find("apikey") != letters.npos;
+}
+
+/* A warning is too little when a misspelled or misplaced key leaves the server open. Variables
+ * are not judged, since clients often share their environment with the server. */
+void refuse_lost_api_key(const Layers &layers, const ServiceSettings &service)
+{
+	if (!service.api_key.empty() || !service.alt_api_key.empty() || !service.read_only_api_key.empty())
+		return;
+	for (const auto &[key, value] : layers.values())
+		if (value.is_of_file && !value.seen && !value.is_unset() && !has_no_effect(key) && resembles_api_key(key))
+			throw ConfigError(value.source + ": unknown setting " + key +
+							  " would leave the server without a key; the setting is service.api_key");
+}
+
 void warn_of_ignored(const Layers &layers, std::vector<std::string> &warnings)
 {
 	for (const auto &[key, value] : layers.values())
@@ -416,6 +441,7 @@ Loaded load(const Flags &flags, const char *const *environment)
 	if (!flags.postgres_url.empty())
 		layers.set("postgres.url", flags.postgres_url, "--postgres-url");
 	loaded.settings = settings_of(layers);
+	refuse_lost_api_key(layers, loaded.settings.service);
 	warn_of_ignored(layers, loaded.warnings);
 	return loaded;
 }

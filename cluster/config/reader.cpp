@@ -86,11 +86,6 @@ uint64_t Reader::integer(const std::string &key, const Value &value, uint64_t lo
 	return *number;
 }
 
-bool Reader::is_unset(const Value &value)
-{
-	return value.kind == Value::kNull || (value.kind == Value::kScalar && (value.text.empty() || value.text == "null"));
-}
-
 bool Reader::same_word(const std::string &text, const char *word)
 {
 	return is_any(text, {word});
@@ -101,7 +96,7 @@ void Reader::refuse(const std::string &key, const Value &value, const std::strin
 	std::string found = value.kind == Value::kNull   ? "null"
 						: value.kind == Value::kList ? "a list"
 													 : "\"" + value.text + "\"";
-	if (is_secret(key))
+	if (is_secret(key) || is_secret(value.text)) /* a text may have swallowed the next line */
 		found = "the value";
 	throw ConfigError(value.source + ": " + key + ": " + found + " is not " + expected);
 }

@@ -42,7 +42,7 @@ public:
 		const Value *value = layers_.find(key);
 		if (!value)
 			return;
-		if (is_unset(*value)) {
+		if (value->is_unset()) {
 			out.reset();
 			return;
 		}
@@ -63,7 +63,7 @@ public:
 	bool read_word(const std::string &key, Type &out, std::initializer_list<std::pair<const char *, Type>> words) const
 	{
 		const Value *value = layers_.find(key);
-		if (!value || is_unset(*value))
+		if (!value || value->is_unset())
 			return false;
 		std::string expected;
 		for (const auto &[word, meaning] : words) {
@@ -82,7 +82,6 @@ public:
 	[[noreturn]] static void refuse(const std::string &key, const Value &value, const std::string &expected);
 
 private:
-	static bool is_unset(const Value &value);
 	static uint64_t integer(const std::string &key, const Value &value, uint64_t low, uint64_t high);
 
 	Layers &layers_;

@@ -3,39 +3,42 @@
  */
 #include "postgres/transaction.h"
 
+#include <random>
+
 #include "postgres/sql_error.h"
 
 namespace vecext::postgres {
 
 namespace {
 
-constexpr char kInFuture[] = "22023"; /* pg_xact_status() of a number that was not given out yet */
+constexpr char kForgetOldTokens[] =
+	"DELETE FROM qdrant_storage.commits WHERE token IN (SELECT token FROM qdrant_storage.commits"
+	" WHERE begun < now() - interval '7 days' FOR UPDATE SKIP LOCKED)";
 
-/* A server that has crashed says of what it had not committed that it was aborted. One that
- * has lost only the connection may still be at work. One that has forgotten the number, as
- * after a crash or on a standby that took over, has not committed it.
- *
- * What remains: such a server gives the number out again. When another transaction has got
- * it and committed before we ask, ours is taken for committed though it is lost. */
-bool was_committed(Connection &connection, const std::string &transaction)
+std::string new_token()
 {
-	try {
-		const std::string status = connection.command("SELECT pg_xact_status('" + transaction + "')").text(0, 0);
-		if (status == "in progress")
-			throw ConnectionLost("a transaction whose connection was lost goes on");
-		return status == "committed";
-	} catch (const SqlError &error) {
-		if (error.sqlstate() == kInFuture)
-			return false;
-		throw;
-	}
+	std::random_device random;
+	return std::to_string(std::uniform_int_distribution<int64_t>()(random));
 }
 
-void run_in_transaction(Connection &connection, const std::function<void(Connection &)> &work, std::string *transaction)
+/* False if an earlier attempt has committed it. The backend of that attempt may not have noticed
+ * the loss yet. The lock tells so at once, where the INSERT would wait for it without end. */
+bool claim(Connection &connection, const std::string &token)
 {
-	*transaction = connection.command("BEGIN; SELECT pg_current_xact_id()::text").text(0, 0);
+	if (connection.command("SELECT pg_try_advisory_xact_lock(" + token + ")").text(0, 0) != "t")
+		throw ConnectionLost("a transaction whose connection was lost goes on");
+	const std::string insert = "INSERT INTO qdrant_storage.commits VALUES (" + token + ")";
+	return connection.command(insert + " ON CONFLICT DO NOTHING RETURNING token").rows() == 1;
+}
+
+void run_in_transaction(Connection &connection, const std::function<void(Connection &)> &work, const std::string &token)
+{
+	connection.command("BEGIN ISOLATION LEVEL READ COMMITTED");
 	try {
-		work(connection);
+		if (claim(connection, token)) {
+			connection.command(kForgetOldTokens);
+			work(connection);
+		}
 		connection.command("COMMIT");
 	} catch (const ConnectionLost &) {
 		throw;
@@ -50,15 +53,16 @@ void run_in_transaction(Connection &connection, const std::function<void(Connect
 
 void run_once(Pool &pool, const std::function<void(Connection &)> &work)
 {
-	std::string transaction; /* that may have been committed */
+	const std::string token = new_token();
+	bool has_begun = false;
 	const auto attempt = [&](Connection &connection) {
-		if (transaction.empty() || !was_committed(connection, transaction))
-			run_in_transaction(connection, work, &transaction);
+		has_begun = true;
+		run_in_transaction(connection, work, token);
 	};
 	try {
 		pool.run(kNoDeadline, attempt);
 	} catch (const ConnectionLost &) {
-		if (transaction.empty())
+		if (!has_begun)
 			throw;
 		pool.run(kNoDeadline, attempt); /* with new patience: the first may have been over before the loss */
 	}

@@ -2,8 +2,10 @@
  * transaction.h: a transaction that is carried out once, even where its connection is lost.
  *
  * Pool::run repeats what a lost connection leaves in doubt, which a change of the schema
- * does not allow: it would fail at what it has made itself. So the transaction's number is
- * asked for first, and after a loss PostgreSQL is asked what became of it.
+ * does not allow: it would fail at what it has made itself. So the transaction writes a random
+ * token into the table qdrant_storage.commits, and a second attempt looks for it. The token
+ * survives exactly when the change does. A transaction's number would not do: after a crash
+ * or a failover, the server may give it to another transaction.
  */
 #pragma once
 

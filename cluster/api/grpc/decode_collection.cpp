@@ -3,6 +3,8 @@
  */
 #include "api/grpc/decode.h"
 #include "model/names.h"
+#include "api/grpc/newer_fields.h"
+#include "model/error.h"
 
 namespace vecext::api::grpc {
 
@@ -293,6 +295,9 @@ void decode_vector_limits(const pb::StrictModeConfig &message, const Place &plac
 
 model::StrictModeConfig decode_strict_mode(const pb::StrictModeConfig &message, const Place &place)
 {
+	constexpr int kRequireTenantFilter = 23;
+	if (sets_newer_field(message, kRequireTenantFilter))
+		throw model::unsupported("`require_tenant_filter` of strict mode");
 	model::StrictModeConfig strict;
 	TAKE(strict, message, enabled);
 	TAKE(strict, message, unindexed_filtering_retrieve);

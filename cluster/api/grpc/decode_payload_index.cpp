@@ -5,6 +5,8 @@
 
 #include "api/grpc/decode.h"
 #include "api/common/languages.h"
+#include "api/grpc/newer_fields.h"
+#include "model/error.h"
 
 namespace vecext::api::grpc {
 
@@ -12,6 +14,9 @@ namespace {
 
 using model::PayloadFieldSchema;
 using model::PayloadFieldType;
+
+/* The number of `nested` in the parameters of keyword, integer, float, geo, text, bool, datetime, uuid. */
+constexpr int kNestedField[] = {6, 7, 5, 4, 13, 4, 5, 5};
 
 std::string decode_language(const std::string &given, const Place &place)
 {
@@ -129,6 +134,8 @@ void take(const pb::TextIndexParams &params, const Place &place, PayloadFieldSch
 
 template <class Params> PayloadFieldSchema schema_of(PayloadFieldType type, const Params &params, const Place &place)
 {
+	if (sets_newer_field(params, kNestedField[static_cast<size_t>(type)]))
+		throw model::unsupported("`nested` of a payload index");
 	PayloadFieldSchema schema;
 	schema.type = type;
 	schema.has_params = true;

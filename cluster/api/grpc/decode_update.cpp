@@ -104,8 +104,8 @@ template <class Request> model::SetPayload set_payload(const Request &request, c
 
 template <class Request> model::OverwritePayload overwrite_payload(const Request &request, const Place &place)
 {
-	return {decode_payload(request.payload(), place.in("payload")), selection_of(request, place),
-			shard_key_of(request, place)};
+	model::SetPayload set = set_payload(request, place); /* its key must be a path, but has no effect */
+	return {std::move(set.payload), std::move(set.selection), std::move(set.shard_key)};
 }
 
 template <class Request> model::DeletePayload delete_payload(const Request &request, const Place &place)

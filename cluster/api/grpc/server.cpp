@@ -50,6 +50,9 @@ using SystemClock = std::chrono::system_clock;
 /* Calls that one connection may have at a time; its next ones wait at the client. */
 constexpr int kMaxStreams = 1024;
 
+/* Counted for a waiting call beside its message, so that small updates have a bound too. */
+constexpr uint64_t kCallBytes = 16 << 10;
+
 /* Of each thread, for the messages of the call it runs. */
 constexpr size_t kArenaBytes = 64 << 10;
 
@@ -142,6 +145,7 @@ struct PendingCall {
 	::grpc::ServerContext context;
 	::grpc::ByteBuffer request;
 	::grpc::ServerAsyncResponseWriter<::grpc::ByteBuffer> writer{&context};
+	uint64_t counted_bytes = 0; /* its part of the line of updates */
 	std::atomic<bool> gone = false;
 	std::atomic<size_t> events = kEnds; /* to come */
 	Tag arrived{this, Tag::kArrived}, sent{this, Tag::kSent}, ended{this, Tag::kEnded};
@@ -280,7 +284,8 @@ void set_up_library()
 class Server::Running {
 public:
 	Running(const ServerOptions &options, std::shared_ptr<const Router> router)
-		: router_(std::move(router)), drain_timeout_(options.drain_timeout), most_(options.threads - 1), updates_(most_)
+		: router_(std::move(router)), drain_timeout_(options.drain_timeout), most_(options.threads - 1),
+		  updates_(most_), max_waiting_bytes_(options.max_waiting_bytes)
 	{
 		set_up_library();
 		make_services();
@@ -379,13 +384,27 @@ private:
 	{
 		while (PendingCall *call = next_call()) {
 			do {
-				if (auth::is_change(router_->methods()[call->method].need))
+				if (is_update(*call))
 					update(call);
 				else
 					carry_out(call);
 			} while ((call = next_waiting()));
 		}
 	}
+
+	bool is_update(const PendingCall &call) const { return auth::is_change(router_->methods()[call.method].need); }
+
+	/* False when the line is full. An update counts from its arrival until it begins. */
+	bool joins_line(PendingCall &call)
+	{
+		if (waiting_bytes_ >= max_waiting_bytes_)
+			return false;
+		call.counted_bytes = call.request.Length() + kCallBytes;
+		waiting_bytes_ += call.counted_bytes;
+		return true;
+	}
+
+	void leave_line(const PendingCall &call) { waiting_bytes_ -= call.counted_bytes; }
 
 	/* Or leaves it to a thread whose own update ends. */
 	void update(PendingCall *call)
@@ -398,12 +417,15 @@ private:
 	void drop_updates_given_up()
 	{
 		const Reply late{GrpcCode::kDeadlineExceeded, "the update waited for others for too long", "", nullptr};
-		for (PendingCall *call : updates_.take_out([](const PendingCall &waiting) { return waiting.gone.load(); }))
+		for (PendingCall *call : updates_.take_out([](const PendingCall &waiting) { return waiting.gone.load(); })) {
+			leave_line(*call);
 			send(*call, late, {});
+		}
 	}
 
 	void carry_out(PendingCall *call)
 	{
+		leave_line(*call);
 		run(*call);
 		take_ends_there(kEnds);
 	}
@@ -432,7 +454,7 @@ private:
 		}
 	}
 
-	/* A call that never came has no more events. Null when too many run: then it waits. */
+	/* A call that never came has no more events. Null for one that waits or is refused. */
 	PendingCall *arrive(PendingCall *call, bool has_come)
 	{
 		if (!has_come) {
@@ -440,6 +462,11 @@ private:
 			return nullptr;
 		}
 		post(call->method);
+		if (is_update(*call) && !joins_line(*call)) {
+			call->request.Clear();
+			send(*call, {GrpcCode::kUnavailable, "Too many updates wait for others: try again later", "", nullptr}, {});
+			return nullptr;
+		}
 		return admit(call) ? call : nullptr;
 	}
 
@@ -569,6 +596,8 @@ private:
 	size_t running_calls_ = 0;
 	std::deque<PendingCall *> waiting_;
 	UpdateTurns<PendingCall> updates_;
+	const uint64_t max_waiting_bytes_;
+	std::atomic<uint64_t> waiting_bytes_ = 0; /* grows only under polling_ */
 };
 
 Server::Server(const ServerOptions &options, std::shared_ptr<const Router> router)

@@ -31,8 +31,9 @@ struct ServerOptions {
 	uint16_t port = 0;     /* 0: any free one */
 	unsigned threads = 16; /* at least 2 */
 	uint64_t max_message_bytes = 32ull << 20;
-	const TlsFiles *tls = nullptr;          /* copied; none: plain */
-	std::chrono::seconds drain_timeout{30}; /* for running calls at the end */
+	uint64_t max_waiting_bytes = 256ull << 20; /* of updates; with so many in line, more are UNAVAILABLE */
+	const TlsFiles *tls = nullptr;             /* copied; none: plain */
+	std::chrono::seconds drain_timeout{30};    /* for running calls at the end */
 };
 
 class Server {

@@ -3,6 +3,7 @@
  */
 #include "api/rest/decode.h"
 #include "model/names.h"
+#include "model/error.h"
 
 namespace vecext::api::rest {
 
@@ -244,6 +245,8 @@ std::optional<std::map<std::string, Limits>> optional_limits(const Node &object,
 
 model::StrictModeConfig decode_strict_mode(const Node &node)
 {
+	if (optional_bool(node, "require_tenant_filter") == true)
+		throw model::unsupported("`require_tenant_filter` of strict mode");
 	model::StrictModeConfig strict;
 	strict.enabled = optional_bool(node, "enabled");
 	strict.unindexed_filtering_retrieve = optional_bool(node, "unindexed_filtering_retrieve");

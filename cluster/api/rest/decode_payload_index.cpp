@@ -6,6 +6,7 @@
 
 #include "api/common/languages.h"
 #include "api/rest/decode.h"
+#include "model/error.h"
 
 namespace vecext::api::rest {
 
@@ -82,6 +83,8 @@ model::PayloadFieldSchema decode_schema(const Node &node)
 		return schema;
 	}
 	schema.type = decode_type(node.required("type"));
+	if (node.field("nested"))
+		throw model::unsupported("`nested` of a payload index");
 	schema.has_params = true;
 	schema.is_tenant = optional_bool(node, "is_tenant");
 	schema.is_principal = optional_bool(node, "is_principal");

@@ -150,7 +150,8 @@ model::SetPayload decode_set_payload(const Node &node)
 
 model::OverwritePayload decode_overwrite_payload(const Node &node)
 {
-	return {decode_payload(node.required("payload")), decode_selection(node), optional_shard_key(node)};
+	model::SetPayload set = decode_set_payload(node); /* its key must be a path, but has no effect */
+	return {std::move(set.payload), std::move(set.selection), std::move(set.shard_key)};
 }
 
 model::DeletePayload decode_delete_payload(const Node &node)

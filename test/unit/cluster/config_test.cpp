@@ -170,6 +170,53 @@ TEST_F(Config, BrokenYamlNamesTheLine)
 	EXPECT_EQ(error(), "config/config.yaml: the file must hold a map of settings");
 }
 
+TEST_F(Config, ATypoNeverLeavesTheServerOpen)
+{
+	const std::pair<const char *, const char *> cases[] = {
+		{"service:\n  api_key:tulip\n", "line 2: service: a text is not a map"},
+		{"service:\n  api_key=tulip\n", "line 2: service: a text is not a map"},
+		{"service:\n  - api_key: tulip\n", "line 2: service: a list is not a map"},
+		{"service:\n  api_key:tulip\n  host: a\n", "line 2: a space is missing after \"api_key:\""},
+		{"service:\n  host: a\n  api_key:tulip\n", "line 3: "},
+		{"service:\n  http_port: 1\n    api_key:tulip\n", "line 2: service.http_port: the value is not"},
+		{"service: {api_key:tulip}\n", "line 1: service.api_key: a colon and a space"},
+		{"service:\n  api_key: {tulip}\n", "line 2: service.api_key: a map is not"},
+		{"service:\n  api_key: !tulip\n", "line 2: service.api_key: a value that begins with"},
+		{"service:\napi_key: tulip\n", "line 2: unknown setting api_key would leave"},
+		{"service:\n  API-Key: tulip\n", "line 2: unknown setting service.API-Key would leave"},
+		{"log_level: INFO\n---\nservice:\n  api_key: tulip\n", "line 3: a second YAML document"},
+		{"service:\n  api_key:\u00A0tulip\n  host: a\n", "line 2: a no-break space (U+00A0) follows api_key"},
+		{"service:\n\u00A0 api_key: tulip\n", "line 2: a no-break space (U+00A0) is in the indentation"},
+		{"service:\n\thost: a\n\tapi_key: tulip\n", "line 2: a tab is in the indentation"},
+		{"# keys\rservice:\r  api_key: tulip\r", "line 1: the line ends in a carriage return"},
+		{"postgres:\n  url:tulip\n", "line 2: postgres: a text is not a map"},
+		{"storage:\n  quotas:\n    enabled:true\n", "line 3: storage.quotas: a text is not a map"},
+	};
+	for (const auto &[text, wanted] : cases) {
+		write("config/config.yaml", text);
+		const std::string found = error({"QDRANT__SERVICE__HOST=127.0.0.1"});
+		EXPECT_TRUE(found.starts_with(std::string("config/config.yaml ") + wanted)) << text << found;
+		EXPECT_EQ(found.find("tulip"), found.npos) << found;
+	}
+}
+
+TEST_F(Config, HarmlessSpellingsKeepTheKey)
+{
+	write("config/local.yaml", "service:\n  # host: a\n");
+	for (const char *text :
+		 {"\uFEFFservice:\r\n  api_key: a:b\r\n", "---\n# a\u00A0note\nservice:\n  api_key: a:b\n---\n",
+		  "{\n\t\"service\":{\"api_key\":\"a:b\"}\n}"}) {
+		write("config/config.yaml", text);
+		EXPECT_EQ(settings({"QDRANT__SERVICE="}).service.api_key, "a:b") << text;
+	}
+}
+
+TEST_F(Config, ATenantFilterCannotBeRequired)
+{
+	write("config/config.yaml", "storage: {collection: {strict_mode: {require_tenant_filter: true}}}\n");
+	EXPECT_NE(error().find("require_tenant_filter: \"true\" is not supported"), std::string::npos);
+}
+
 TEST_F(Config, ANamedFileMustExist)
 {
 	flags_.config_path = "absent.yaml";

@@ -325,6 +325,37 @@ TEST_F(GrpcServer, UpdatesLeaveAThreadToOthers)
 	EXPECT_EQ(gate_.waiting(), 6) << "the update that nobody waited for was not carried out";
 }
 
+TEST_F(GrpcServer, UpdatesThatFindTheLineFullAreRefused)
+{
+	ServerOptions options;
+	options.max_waiting_bytes = 1; /* room for one */
+	start(options);
+	pb::CreateCollection request;
+	request.set_collection_name("waits");
+	const std::string bytes = request.SerializeAsString();
+	std::atomic<int> done = 0, refused = 0;
+	const auto update = [&] {
+		::grpc::ClientContext context;
+		const auto status = send(context, "/qdrant.Collections/Create", bytes);
+		done += status.ok();
+		refused += status.error_code() == StatusCode::UNAVAILABLE;
+	};
+	std::vector<std::jthread> callers;
+	callers.emplace_back(update);
+	gate_.await_waiting(1);
+	for (int i = 0; i < 4; i++)
+		callers.emplace_back(update);
+	for (int i = 0; i < 3000 && refused < 3; i++)
+		std::this_thread::sleep_for(std::chrono::milliseconds(10));
+	::grpc::ClientContext reader;
+	EXPECT_TRUE(call(reader, "c").ok());
+	gate_.open();
+	callers.clear();
+	EXPECT_EQ(refused, 3);
+	update();
+	EXPECT_EQ(done, 3) << "the line has room again";
+}
+
 TEST_F(GrpcServer, RunningCallsEndBeforeTheServer)
 {
 	start();
