@@ -292,7 +292,7 @@ void Node::open_collections(const std::string &conninfo)
 void Node::start_http()
 {
 	const auto service = std::make_shared<const api::rest::Service>(
-		api::rest::Service{settings_, dispatcher_, requests_, random_uuid()});
+		api::rest::Service{settings_, dispatcher_, requests_, random_uuid(), cores(), pool_size(settings_)});
 	std::vector<api::rest::Route> routes = api::rest::service_routes(service);
 	for (const auto &more : {api::rest::collection_routes(dispatcher_, peer_id(settings_.storage.storage_path)),
 							 api::rest::point_routes(dispatcher_)})

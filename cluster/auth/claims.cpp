@@ -1,12 +1,12 @@
 /*
- * claims.cpp: the claims exp, access and value_exists. Others, aud among them, are
- * not looked at.
+ * claims.cpp: the claims exp, access and value_exists. sub and subject must be strings.
+ * Others, aud among them, are not looked at.
  */
 #include "auth/claims.h"
 
 #include <simdjson.h>
 
-#include <cmath>
+#include <algorithm>
 
 namespace vecext::auth {
 
@@ -50,11 +50,7 @@ element required(const object &from, std::string_view name)
 
 int64_t seconds(const element &value)
 {
-	if (!value.is_double())
-		return as<int64_t>(value);
-	const double number = as<double>(value);
-	demand(std::isfinite(number) && std::fabs(number) < 1e15);
-	return static_cast<int64_t>(number);
+	return static_cast<int64_t>(std::min<uint64_t>(as<uint64_t>(value), INT64_MAX));
 }
 
 CollectionAccess collection_access(std::string_view word)
@@ -101,6 +97,9 @@ ValueExists value_exists_of(const object &from)
 
 Claims claims_of(const object &from)
 {
+	for (const char *name : {"sub", "subject"})
+		if (const auto subject = member(from, name))
+			demand(subject->is_string());
 	Claims claims;
 	if (const auto expires = member(from, "exp"))
 		claims.expires = seconds(*expires);

@@ -26,6 +26,16 @@ std::vector<std::unique_ptr<shard::ShardReplicaSet>> make_shards(const std::shar
 	return shards;
 }
 
+std::vector<std::string> warnings_of(const model::CollectionConfig &config)
+{
+	std::vector<std::string> warnings;
+	for (const auto &[name, params] : config.vectors)
+		if (merged(config.hnsw, params.hnsw).inline_storage == true && !params.quantization && !config.quantization)
+			warnings.push_back("The `hnsw_config.inline_storage` option for vector '" + name +
+							   "' requires quantization to be enabled. This option will be ignored.");
+	return warnings;
+}
+
 StoredVector *find_vector(StoredCollection *stored, const std::string &name)
 {
 	for (StoredVector &vector : stored->vectors)
@@ -174,10 +184,12 @@ model::CollectionInfo Collection::summary(const State &state)
 {
 	model::CollectionInfo info;
 	info.config = state.stored.config;
+	info.warnings = warnings_of(info.config);
+	info.usage = usage_.total();
 	info.points_count = points();
 	info.segments_count = std::max<size_t>(1, shards_.all().size());
 	for (const shard::VectorColumn &vector : state.schema.vectors)
-		if (!reads(state, kNoDeadline).searches_exactly(vector))
+		if (reads(state, kNoDeadline).is_indexed(vector))
 			info.indexed_vectors_count += info.points_count;
 	const std::lock_guard lock(tasks_mutex_);
 	info.running_builds = static_cast<uint64_t>(
@@ -236,8 +248,12 @@ void Collection::report_if_slow(std::chrono::duration<double> took, const std::v
 	const StatePtr now = state();
 	for (const model::Filter *filter : filters)
 		collect_unindexed(*filter, now->schema, &fields);
-	for (auto &[path, types] : fields) /* others serve the same conditions */
-		std::erase(types, model::PayloadFieldType::kUuid);
+	for (auto &[path, types] : fields) {
+		std::erase(types, model::PayloadFieldType::kUuid); /* others serve the same conditions */
+		const model::PayloadFieldSchema *index = now->schema.payload_index(path);
+		if (index && index->type == model::PayloadFieldType::kKeyword)
+			std::erase(types, index->type); /* only strict mode asks for `prefix` */
+	}
 	std::erase_if(fields, [](const auto &field) { return field.second.empty(); });
 	if (!dropped_)
 		context_.issues->report(name_, fields);

@@ -28,6 +28,7 @@
 #include "model/query.h"
 #include "model/update.h"
 #include "shard/shard_holder.h"
+#include "collection/usage_meter.h"
 
 namespace vecext::collection {
 
@@ -74,6 +75,7 @@ public:
 	model::Optimizations optimizations();
 	model::StorageSizes storage_sizes();
 	std::vector<model::LocalShardInfo> local_shards();
+	UsageMeter &usage() { return usage_; }
 
 	/* Changes of the configuration. */
 	void update_config(const model::UpdateCollection &request);
@@ -151,6 +153,8 @@ private:
 
 	/* collection_update.cpp */
 	void check(const State &state, const model::UpdateOperation &operation);
+	void take_writes(const State &state, const std::vector<model::UpdateOperation> &operations,
+					 postgres::Deadline until);
 	CollectionSizes sizes_for(const model::StrictModeConfig &limits);
 	void prepare(const State &state, model::UpdateOperation *operation) const;
 	model::UpdateResult apply(const State &state, model::UpdateOperation operation, const model::UpdateParams &params);
@@ -220,6 +224,7 @@ private:
 	std::map<std::string, FieldCount> counts_; /* by path */
 
 	RateLimiter reads_, writes_;
+	UsageMeter usage_;
 };
 
 } /* namespace vecext::collection */

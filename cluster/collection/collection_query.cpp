@@ -11,6 +11,7 @@
 #include "collection/shard_key.h"
 #include "collection/strict_mode.h"
 #include "model/error.h"
+#include "collection/read_cost.h"
 
 namespace vecext::collection {
 
@@ -45,20 +46,6 @@ const char *facet_type(const shard::ShardSchema &schema, const std::string &path
 							 "schemas support Match conditions");
 }
 
-uint64_t read_cost(const std::optional<model::Filter> &filter)
-{
-	return 1 + count_conditions(filter);
-}
-
-/* Of a query or a prefetch, with those within. */
-template <class Level> uint64_t query_cost(const Level &level)
-{
-	uint64_t cost = read_cost(level.filter);
-	for (const model::Prefetch &prefetch : level.prefetch)
-		cost += query_cost(prefetch);
-	return cost;
-}
-
 } /* namespace */
 
 /* ---- points ---- */
@@ -70,7 +57,7 @@ std::vector<Record> Collection::retrieve(const model::RetrieveRequest &request, 
 		strict.check_timeout(params.timeout_seconds);
 		refuse_shard_key(request.shard_key, model::ErrorKind::kBadRequest);
 		if (strict.limits())
-			reads_.take("Read", strict.limits()->read_rate_limit, 1);
+			reads_.take("Read", strict.limits()->read_rate_limit, request.ids.size());
 		return reads(state, deadline(params)).retrieve(request.ids, {request.with_payload, request.with_vectors});
 	});
 }
@@ -100,7 +87,8 @@ model::ScrollResult Collection::scroll(const model::ScrollRequest &request, cons
 	return with_state([&](const State &state) {
 		const StrictMode strict(state.stored.config, state.schema);
 		strict.check_timeout(params.timeout_seconds);
-		strict.check_limit("limit", request.limit);
+		if (!request.has_default_limit)
+			strict.check_limit("limit", request.limit);
 		strict.check_retrieve_filter(request.filter);
 		refuse_shard_key(request.shard_key, model::ErrorKind::kBadRequest);
 		if (strict.limits())
@@ -160,7 +148,8 @@ std::vector<model::FacetHit> Collection::facet(const model::FacetRequest &reques
 	return with_state([&](const State &state) {
 		const StrictMode strict(state.stored.config, state.schema);
 		strict.check_timeout(params.timeout_seconds);
-		strict.check_limit("limit", request.limit);
+		if (!request.has_default_limit)
+			strict.check_limit("limit", request.limit);
 		strict.check_retrieve_filter(request.filter);
 		strict.check_exact(request.exact);
 		refuse_shard_key(request.shard_key, model::ErrorKind::kBadRequest);

@@ -35,14 +35,17 @@ model::Error waited_too_long(const model::UpdateParams &params)
 														"s, waiting for others or for a change of the collection");
 }
 
-uint64_t cost_of(const UpdateOperation &operation)
+/* The points that it names, or that its filter matches as `count` says. */
+template <class Count> uint64_t cost_of(const UpdateOperation &operation, const Count &count)
 {
 	return std::visit(
-		[](const auto &request) -> uint64_t {
+		[&](const auto &request) -> uint64_t {
 			if constexpr (requires { request.points; })
 				return request.points.size();
+			else if (request.selection.filter && !request.selection.has_ids)
+				return count(*request.selection.filter);
 			else
-				return std::max<size_t>(1, request.selection.ids.size());
+				return request.selection.ids.size();
 		},
 		operation);
 }
@@ -101,17 +104,16 @@ std::vector<model::UpdateResult> Collection::update(std::vector<UpdateOperation>
 	if (!columns)
 		throw waited_too_long(params);
 	const StatePtr now = state();
-	uint64_t cost = 0;
-	for (const UpdateOperation &operation : operations) {
+	for (const UpdateOperation &operation : operations)
 		check(*now, operation);
-		cost += cost_of(operation);
-	}
-	if (const auto *limits = StrictMode(now->stored.config, now->schema).limits())
-		writes_.take("Write", limits->write_rate_limit, cost);
+	take_writes(*now, operations, end_of_patience(params));
 	std::vector<model::UpdateResult> results;
 	for (UpdateOperation &operation : operations) {
 		prepare(*now, &operation); /* what went before a wrong one stays */
+		const Traffic written = traffic_of(operation);
+		const auto start = std::chrono::steady_clock::now();
 		results.push_back(apply(*now, std::move(operation), params));
+		usage_.add_write(written, start);
 	}
 	return results;
 }
@@ -130,6 +132,19 @@ void Collection::check(const State &state, const UpdateOperation &operation)
 	refuse_shard_key(shard_key_of(operation), model::ErrorKind::kWrongInput);
 	if (shards_.all().empty())
 		throw model::wrong_input("Shard key not specified");
+}
+
+void Collection::take_writes(const State &state, const std::vector<UpdateOperation> &operations,
+							 postgres::Deadline until)
+{
+	const model::StrictModeConfig *limits = StrictMode(state.stored.config, state.schema).limits();
+	if (!limits || !limits->write_rate_limit)
+		return;
+	const auto count = [&](const model::Filter &filter) { return count_matching(state, filter, until); };
+	uint64_t cost = 0;
+	for (const UpdateOperation &operation : operations)
+		cost += std::max<uint64_t>(1, cost_of(operation, count));
+	writes_.take("Write", limits->write_rate_limit, cost);
 }
 
 /* Bytes are asked for only where they have a limit. */

@@ -104,13 +104,16 @@ void change(model::CollectionConfig *config, const model::CollectionParamsDiff &
 	take(&config->on_disk_payload, diff.on_disk_payload), take(&config->payload, diff.payload);
 }
 
-void change(model::Metadata *metadata, const model::Metadata &diff)
+/* The first metadata are kept as given. Later ones are merged in, and a null removes its key. */
+void change(model::CollectionConfig *config, const model::Metadata &diff)
 {
+	const bool merges = config->has_metadata || !config->metadata.empty();
 	for (const auto &[key, value] : diff)
-		if (value == "null")
-			metadata->erase(key);
+		if (merges && value == "null")
+			config->metadata.erase(key);
 		else
-			(*metadata)[key] = value;
+			config->metadata[key] = value;
+	config->has_metadata = true;
 }
 
 } /* namespace */
@@ -156,7 +159,7 @@ model::CollectionConfig new_config(const model::CreateCollection &request, const
 		merge(&*config.strict_mode, *request.strict_mode);
 	}
 	if (request.metadata)
-		change(&config.metadata, *request.metadata);
+		change(&config, *request.metadata);
 	return config;
 }
 
@@ -186,7 +189,7 @@ model::CollectionConfig changed_config(model::CollectionConfig config, const mod
 		merge(&*config.strict_mode, *request.strict_mode);
 	}
 	if (request.metadata)
-		change(&config.metadata, *request.metadata);
+		change(&config, *request.metadata);
 	return config;
 }
 

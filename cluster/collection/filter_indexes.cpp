@@ -28,7 +28,7 @@ IndexUses wanted_by(const model::MatchValue &match)
 IndexUses wanted_by(const model::MatchText &match)
 {
 	if (match.kind == model::MatchText::kPrefix)
-		return kKeywordMatch;
+		return kKeywordPrefix;
 	return match.kind == model::MatchText::kPhrase ? kTextPhrase : kTextTokens;
 }
 
@@ -37,6 +37,8 @@ template <class List> IndexUses wanted_by(const List &match)
 {
 	if (!match.integers.empty())
 		return kIntegerMatch;
+	if (match.strings.empty())
+		return 0; /* an empty list has no type and nothing to look up */
 	const bool uuids = std::all_of(match.strings.begin(), match.strings.end(), is_uuid);
 	return kKeywordMatch | (uuids ? kUuidMatch : 0);
 }
@@ -62,7 +64,7 @@ IndexUses uses_of(const model::PayloadFieldSchema &index)
 {
 	switch (index.type) {
 	case PayloadFieldType::kKeyword:
-		return kKeywordMatch;
+		return kKeywordMatch | (index.prefix.value_or(false) ? kKeywordPrefix : 0);
 	case PayloadFieldType::kInteger:
 		return (index.lookup.value_or(true) ? kIntegerMatch : 0) | (index.range.value_or(true) ? kIntegerRange : 0);
 	case PayloadFieldType::kFloat:
@@ -90,7 +92,7 @@ std::vector<PayloadFieldType> types_with(IndexUses uses)
 		{kFloatRange, PayloadFieldType::kFloat},
 		{kGeoPlace, PayloadFieldType::kGeo},
 		{kIntegerMatch | kIntegerRange, PayloadFieldType::kInteger},
-		{kKeywordMatch, PayloadFieldType::kKeyword},
+		{kKeywordMatch | kKeywordPrefix, PayloadFieldType::kKeyword},
 		{kTextTokens | kTextPhrase, PayloadFieldType::kText},
 		{kUuidMatch, PayloadFieldType::kUuid},
 	};
@@ -141,7 +143,7 @@ public:
 	void operator()(const std::string &path, IndexUses uses) const
 	{
 		const model::PayloadFieldSchema *index = schema_.payload_index(path);
-		if (index && (uses_of(*index) & uses))
+		if (uses == 0 || (index && (uses_of(*index) & uses)))
 			return;
 		std::vector<PayloadFieldType> &types = (*fields_)[path];
 		for (const PayloadFieldType type : types_with(uses))

@@ -26,12 +26,14 @@ enum IndexUse : uint16_t {
 	kTextTokens = 1 << 7,
 	kTextPhrase = 1 << 8,
 	kUuidMatch = 1 << 9,
-	kAnyUse = (1 << 10) - 1,
+	kKeywordPrefix = 1 << 10,
+	kAnyUse = (1 << 11) - 1,
 };
 using IndexUses = uint16_t;
 
 /* Calls visit(path, uses) for every condition on a payload field, those of nested
- * filters by their whole path. An index that has one of the uses serves it. */
+ * filters by their whole path. An index that has one of the uses serves it; a condition
+ * without uses needs no index. */
 using FieldVisitor = std::function<void(const std::string &path, IndexUses uses)>;
 void visit_fields(const model::Filter &filter, const FieldVisitor &visit);
 

@@ -170,13 +170,22 @@ std::vector<ScoredPoint> ShardReads::search(const shard::VectorSearch &search) c
 
 bool ShardReads::searches_exactly(const shard::VectorColumn &vector) const
 {
+	return !is_indexed(vector) || kilobytes_per_shard(vector) < vector.hnsw.full_scan_threshold;
+}
+
+bool ShardReads::is_indexed(const shard::VectorColumn &vector) const
+{
+	const uint64_t threshold = schema_.indexing_threshold_kb;
+	return vector.has_index && threshold > 0 && kilobytes_per_shard(vector) >= threshold;
+}
+
+uint64_t ShardReads::kilobytes_per_shard(const shard::VectorColumn &vector) const
+{
 	uint64_t points = 0;
 	for (const auto &shard : shards_.all())
 		points += shard->local().points();
 	const uint64_t shards = std::max<size_t>(1, shards_.all().size());
-	const uint64_t kilobytes = points / shards * shard::bytes_of(vector.params) / 1024;
-	const uint64_t threshold = schema_.indexing_threshold_kb;
-	return !vector.has_index || threshold == 0 || kilobytes < threshold || kilobytes < vector.hnsw.full_scan_threshold;
+	return points / shards * shard::bytes_of(vector.params) / 1024;
 }
 
 } /* namespace vecext::collection */

@@ -49,7 +49,12 @@ public:
 	 * collections give exact results, and where there is no index. */
 	bool searches_exactly(const shard::VectorColumn &vector) const;
 
+	/* Whether its vectors count as indexed, which indexing_threshold alone decides. */
+	bool is_indexed(const shard::VectorColumn &vector) const;
+
 private:
+	uint64_t kilobytes_per_shard(const shard::VectorColumn &vector) const;
+
 	/* Calls work(shard, place in all()) for every shard, side by side. */
 	template <class Work> void on_shards(const Work &work) const;
 	template <class Read> auto lists_of(const Read &read) const;

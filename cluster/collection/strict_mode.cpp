@@ -114,14 +114,18 @@ std::string kind_of(const model::PayloadFieldSchema &index)
 	return name;
 }
 
-void refuse_unindexed(const UnindexedTypes &fields, const std::string &alternative)
+void refuse_unindexed(const UnindexedTypes &fields, const shard::ShardSchema &schema, const std::string &alternative)
 {
 	if (fields.empty())
 		return;
 	const auto &[path, types] = *fields.begin();
 	std::string names;
-	for (const PayloadFieldType type : types)
+	const model::PayloadFieldSchema *index = schema.payload_index(path);
+	for (const PayloadFieldType type : types) {
 		names.append(names.empty() ? "" : ", ").append(model::word_of(type));
+		if (type == PayloadFieldType::kKeyword && index && index->type == type)
+			names.append(" (with prefix: true)");
+	}
 	refuse("Index required but not found for \"" + path + "\" of one of the following types: [" + names + "]",
 		   "Create an index for this key or use a different " + alternative + ".");
 }
@@ -160,7 +164,7 @@ void StrictMode::check_limit(const char *name, uint64_t limit) const
 void StrictMode::check_batch(uint64_t searches) const
 {
 	if (limits_)
-		check_at_most("search_max_batchsize", searches, limits_->search_max_batchsize);
+		check_at_most("search batch size", searches, limits_->search_max_batchsize);
 }
 
 void StrictMode::check_retrieve_filter(const std::optional<model::Filter> &filter) const
@@ -180,7 +184,7 @@ void StrictMode::check_filter(const model::Filter &filter, const std::optional<b
 	if (allows_unindexed == false) {
 		UnindexedTypes fields;
 		collect_unindexed(filter, schema_, &fields);
-		refuse_unindexed(fields, "filter");
+		refuse_unindexed(fields, schema_, "filter");
 	}
 	const auto check = [](const char *what, uint64_t value, const std::optional<uint64_t> &limit, const char *advice) {
 		if (limit && value > *limit)
@@ -216,7 +220,7 @@ template <class Level> void StrictMode::check_level(const Level &level) const
 	if (formula && limits_->unindexed_filtering_retrieve == false) {
 		UnindexedTypes fields;
 		collect_unindexed(formula->formula, schema_, &fields);
-		refuse_unindexed(fields, "formula expression");
+		refuse_unindexed(fields, schema_, "formula expression");
 	}
 	for (const model::Prefetch &prefetch : level.prefetch)
 		check_level(prefetch);
@@ -268,7 +272,8 @@ void StrictMode::check_groups(const model::QueryGroupsRequest &request) const
 
 void StrictMode::check_matrix(const model::MatrixRequest &request) const
 {
-	check_limit("limit", saturating_product(request.limit, request.sample));
+	if (!request.has_default_limit)
+		check_limit("limit", saturating_product(request.limit, request.sample));
 	check_retrieve_filter(request.filter);
 }
 

@@ -35,6 +35,11 @@ template <class Request> Filters filters_of(const Request &request)
 	return filters;
 }
 
+Filters filters_of(const model::RetrieveRequest &)
+{
+	return {};
+}
+
 void add_filters(const model::QueryRequest &request, Filters *filters)
 {
 	add_filter(request.filter, filters);
@@ -56,7 +61,7 @@ Filters filters_of(const std::vector<model::QueryRequest> &requests)
 	return filters;
 }
 
-/* Reads, and reports a read that took long, one that timed out, too. */
+/* Reads, counts the usage, and reports a read that took long, one that timed out, too. */
 template <class Request, class Read> auto watched(Collection &collection, const Request &request, const Read &read)
 {
 	const auto start = std::chrono::steady_clock::now();
@@ -66,6 +71,7 @@ template <class Request, class Read> auto watched(Collection &collection, const 
 	};
 	try {
 		auto result = read();
+		collection.usage().add_read(collection::traffic_of(result), start);
 		report();
 		return result;
 	} catch (const model::Error &error) {
@@ -215,7 +221,8 @@ model::UpdateResult Dispatcher::delete_vector_name(const std::string &name, cons
 std::vector<model::Record> Dispatcher::retrieve(const std::string &name, const model::RetrieveRequest &request,
 												const model::ReadParams &params)
 {
-	return toc_->get(name)->retrieve(request, params);
+	const auto collection = toc_->get(name);
+	return watched(*collection, request, [&] { return collection->retrieve(request, params); });
 }
 
 model::ScrollResult Dispatcher::scroll(const std::string &name, const model::ScrollRequest &request,

@@ -7,6 +7,7 @@
 #include <cstring>
 
 #include "model/error.h"
+#include "postgres/nul_escape.h"
 
 namespace vecext::postgres {
 
@@ -103,7 +104,7 @@ std::string Parameters::add(std::string value, std::string_view type)
 
 std::string Parameters::add_text(std::string_view text)
 {
-	return add(std::string(text), "text");
+	return add(escape_text(text), "text");
 }
 
 std::string Parameters::add_integer(int64_t value)
@@ -123,7 +124,7 @@ std::string Parameters::add_number(double value)
 std::string Parameters::add_jsonb(std::string_view json)
 {
 	std::string bytes(1, kJsonbVersion);
-	return add(std::move(bytes.append(json)), "jsonb");
+	return add(std::move(bytes.append(escape_json(json))), "jsonb");
 }
 
 std::string Parameters::add_point_id(const model::PointId &id)
@@ -144,8 +145,9 @@ std::string Parameters::add_texts(std::span<const std::string> texts)
 {
 	std::string bytes = array_head(kTextOid, texts.size());
 	for (const std::string &text : texts) {
-		put<int32_t>(&bytes, static_cast<int32_t>(text.size()));
-		bytes.append(text);
+		const std::string stored = escape_text(text);
+		put<int32_t>(&bytes, static_cast<int32_t>(stored.size()));
+		bytes.append(stored);
 	}
 	return add(std::move(bytes), "text[]");
 }
@@ -179,9 +181,10 @@ std::string Parameters::add_jsonbs(std::span<const std::string *const> texts)
 			put_null(&bytes);
 			continue;
 		}
-		put<int32_t>(&bytes, static_cast<int32_t>(text->size() + 1));
+		const std::string stored = escape_json(*text);
+		put<int32_t>(&bytes, static_cast<int32_t>(stored.size() + 1));
 		bytes.push_back(kJsonbVersion);
-		bytes.append(*text);
+		bytes.append(stored);
 	}
 	return add(std::move(bytes), "jsonb[]");
 }

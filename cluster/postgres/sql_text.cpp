@@ -6,6 +6,7 @@
 #include <cstdio>
 
 #include "vecext/sip_hash.h"
+#include "model/error.h"
 
 namespace vecext::postgres {
 
@@ -15,6 +16,8 @@ constexpr size_t kMaxNameBytes = 63;
 
 std::string quoted(std::string_view text, char quote)
 {
+	if (text.find('\0') != text.npos) /* libpq would end the statement there */
+		throw model::wrong_input("the name `" + std::string(text) + "` contains the character U+0000");
 	std::string out(1, quote);
 	for (const char c : text) {
 		if (c == quote)

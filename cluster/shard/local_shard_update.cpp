@@ -31,13 +31,12 @@ namespace {
 constexpr size_t kChunk = 32;
 
 /* The points by ascending id, each once: which is what one statement can take.
- * `keep_first`: of equal ids the first counts, not the last. */
-template <class T> std::vector<const T *> unique_by_id(const std::vector<T> &points, bool keep_first)
+ * Of equal ids the last counts. */
+template <class T> std::vector<const T *> unique_by_id(const std::vector<T> &points)
 {
 	std::map<PointId, const T *> by_id;
 	for (const T &point : points)
-		if (!keep_first || !by_id.contains(point.id))
-			by_id[point.id] = &point;
+		by_id[point.id] = &point;
 	std::vector<const T *> unique;
 	for (const auto &[id, point] : by_id)
 		unique.push_back(point);
@@ -150,7 +149,7 @@ void LocalShard::apply(const ShardSchema &schema, const model::UpsertPoints &ups
 
 std::string LocalShard::upsert_sql(const ShardSchema &schema, const model::UpsertPoints &upsert, Parameters *parameters)
 {
-	const auto points = unique_by_id(upsert.points, upsert.mode == model::UpdateMode::kInsertOnly);
+	const auto points = unique_by_id(upsert.points);
 	std::vector<const std::string *> payloads;
 	for (const Point *point : points)
 		payloads.push_back(point->payload ? &*point->payload : nullptr);
@@ -242,7 +241,7 @@ void LocalShard::apply(const ShardSchema &schema, const model::UpdateVectors &re
 		model::NamedVectors &vectors = merged[place->second].vectors;
 		vectors.insert(vectors.begin(), point.vectors.begin(), point.vectors.end());
 	}
-	const auto points = unique_by_id(merged, false);
+	const auto points = unique_by_id(merged);
 
 	Parameters parameters(pool_->types());
 	std::string arrays = ids_sql(points, &parameters), names = "id", set = "version = ";
@@ -271,7 +270,7 @@ void LocalShard::apply(const ShardSchema &schema, const model::DeleteVectors &re
 {
 	const auto assignment = [&](Parameters *) {
 		std::string set;
-		for (const std::string &name : request.names)
+		for (const std::string &name : std::set(request.names.begin(), request.names.end()))
 			set += (set.empty() ? "" : ", ") + schema.vector(name).column + " = NULL";
 		return set;
 	};

@@ -6,6 +6,7 @@
 #include <algorithm>
 
 #include "shard/vector_sql.h"
+#include "postgres/nul_escape.h"
 
 namespace vecext::shard {
 
@@ -43,7 +44,7 @@ std::optional<model::Payload> PointColumns::payload(const postgres::Result &resu
 {
 	if (!has_payload_)
 		return std::nullopt;
-	return result.text(row, first);
+	return postgres::unescape_json(result.bytes(row, first));
 }
 
 std::optional<model::NamedVectors> PointColumns::vectors(const postgres::Result &result, int row, int first) const

@@ -5,7 +5,6 @@
 
 #include <algorithm>
 #include <cmath>
-#include <limits>
 
 #include "model/error.h"
 #include "shard/wide_sql.h"
@@ -58,16 +57,26 @@ const char *opclass_of(const VectorParams &params)
 	return "ip_ops";
 }
 
+/* A double holds the square of every float, so only a vector of zeros has no direction. */
 void normalize(model::DenseVector *vector)
 {
-	float squared = 0;
-	for (const float x : *vector)
+	double squared = 0;
+	for (const double x : *vector)
 		squared += x * x;
-	if (squared < std::numeric_limits<float>::epsilon() || std::abs(std::sqrt(squared) - 1) <= 1e-6f)
+	const double length = std::sqrt(squared);
+	if (length == 0 || std::abs(length - 1) <= 1e-6)
 		return;
-	const float length = std::sqrt(squared);
 	for (float &x : *vector)
-		x /= length;
+		x = static_cast<float>(x / length);
+}
+
+/* Qdrant takes larger numbers and stores infinity, which halfvec does not have. */
+void clamp_to_float16(model::DenseVector *vector)
+{
+	constexpr float kLargest = 65504;
+	for (float &x : *vector)
+		if (std::isfinite(x))
+			x = std::clamp(x, -kLargest, kLargest);
 }
 
 std::string dimensions(const VectorParams &params)
@@ -213,6 +222,8 @@ std::string from_column(const VectorParams &params, const std::string &column)
 std::string distance_sql(const VectorParams &params, const std::string &column, const VectorScorer &scorer,
 						 Evaluated evaluated, postgres::Parameters *parameters)
 {
+	if (const auto *context = std::get_if<Context>(&scorer); context && context->positive.empty())
+		return "(CASE WHEN " + column + " IS NOT NULL THEN 0::float8 END)"; /* a sum over no pairs */
 	if (is_wide(params))
 		return wide_distance_sql(params, column, scorer, parameters);
 	std::string query = std::visit(ScorerSql{parameters}, scorer);
@@ -252,6 +263,8 @@ model::DenseVector as_stored(const VectorParams &params, model::DenseVector vect
 			x = std::trunc(std::clamp(x, 0.0f, 255.0f));
 	} else if (params.distance == Distance::kCosine) {
 		normalize(&vector);
+	} else if (datatype_of(params) == Datatype::kFloat16 && !is_wide(params)) {
+		clamp_to_float16(&vector);
 	}
 	return vector;
 }

@@ -36,6 +36,8 @@ find_package(simdjson REQUIRED)
 file(GLOB VECEXT_REST_SOURCES CONFIGURE_DEPENDS ${cluster}/api/rest/decode*.cpp ${cluster}/model/*.cpp
      ${cluster}/collection/formula/*.cpp ${core}/ranking/decay.cpp)
 add_library(vecext_rest OBJECT ${VECEXT_REST_SOURCES} ${cluster}/api/rest/json_reader.cpp
+            ${cluster}/api/rest/json_syntax.cpp ${cluster}/postgres/nul_escape.cpp ${cluster}/postgres/sql_text.cpp
+            ${cluster}/config/typos.cpp
             ${cluster}/api/rest/json_writer.cpp ${cluster}/api/rest/url.cpp ${cluster}/api/common/json_text.cpp
             ${cluster}/api/common/languages.cpp ${cluster}/api/common/older_searches.cpp
             ${cluster}/api/common/vector_rules.cpp ${cluster}/api/common/violations.cpp)

@@ -22,4 +22,12 @@ bool sort_by_index(model::SparseVector &vector)
 	return std::adjacent_find(vector.indices.begin(), vector.indices.end()) == vector.indices.end();
 }
 
+bool are_empty(const model::NamedVectors &vectors)
+{
+	return std::all_of(vectors.begin(), vectors.end(), [](const auto &named) {
+		const auto *dense = std::get_if<model::DenseVector>(&named.second);
+		return dense && dense->empty();
+	});
+}
+
 } /* namespace vecext::api */

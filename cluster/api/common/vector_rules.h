@@ -15,4 +15,7 @@ inline constexpr size_t kMultiVectorLimit = 1048576;
 /* Brings the indices, as many as values, into ascending order; false when one stands twice. */
 bool sort_by_index(model::SparseVector &vector);
 
+/* True without vectors, or with empty dense ones only: an update of them would set nothing. */
+bool are_empty(const model::NamedVectors &vectors);
+
 } /* namespace vecext::api */

@@ -11,16 +11,9 @@ namespace vecext::api::grpc {
 
 namespace {
 
-void append_value(std::string &out, const pb::Value &value, const Place &place);
+void append_value(std::string &out, const pb::Value &value);
 
-void append_string(std::string &out, const std::string &text, const Place &place)
-{
-	if (text.find('\0') != std::string::npos)
-		place.malformed("the character U+0000 cannot be stored in a payload");
-	append_quoted(out, text);
-}
-
-void append_object(std::string &out, const PayloadMap &fields, const Place &place)
+void append_object(std::string &out, const PayloadMap &fields)
 {
 	out.push_back('{');
 	bool is_first = true;
@@ -28,26 +21,25 @@ void append_object(std::string &out, const PayloadMap &fields, const Place &plac
 		if (!is_first)
 			out.push_back(',');
 		is_first = false;
-		const Place here = place.in(key);
-		append_string(out, key, here);
+		append_quoted(out, key);
 		out.push_back(':');
-		append_value(out, value, here);
+		append_value(out, value);
 	}
 	out.push_back('}');
 }
 
-void append_list(std::string &out, const pb::ListValue &list, const Place &place)
+void append_list(std::string &out, const pb::ListValue &list)
 {
 	out.push_back('[');
 	for (int i = 0; i < list.values_size(); i++) {
 		if (i > 0)
 			out.push_back(',');
-		append_value(out, list.values(i), place.at(static_cast<size_t>(i)));
+		append_value(out, list.values(i));
 	}
 	out.push_back(']');
 }
 
-void append_value(std::string &out, const pb::Value &value, const Place &place)
+void append_value(std::string &out, const pb::Value &value)
 {
 	switch (value.kind_case()) {
 	case pb::Value::kDoubleValue:
@@ -59,16 +51,16 @@ void append_value(std::string &out, const pb::Value &value, const Place &place)
 		out.append(std::to_string(value.integer_value()));
 		return;
 	case pb::Value::kStringValue:
-		append_string(out, value.string_value(), place);
+		append_quoted(out, value.string_value());
 		return;
 	case pb::Value::kBoolValue:
 		out.append(value.bool_value() ? "true" : "false");
 		return;
 	case pb::Value::kStructValue:
-		append_object(out, value.struct_value().fields(), place);
+		append_object(out, value.struct_value().fields());
 		return;
 	case pb::Value::kListValue:
-		append_list(out, value.list_value(), place);
+		append_list(out, value.list_value());
 		return;
 	case pb::Value::kNullValue:
 	case pb::Value::KIND_NOT_SET:
@@ -78,17 +70,17 @@ void append_value(std::string &out, const pb::Value &value, const Place &place)
 
 } /* namespace */
 
-model::Payload decode_payload(const PayloadMap &payload, const Place &place)
+model::Payload decode_payload(const PayloadMap &payload, const Place &)
 {
 	std::string text;
-	append_object(text, payload, place);
+	append_object(text, payload);
 	return text;
 }
 
-model::JsonText decode_json(const pb::Value &value, const Place &place)
+model::JsonText decode_json(const pb::Value &value, const Place &)
 {
 	std::string text;
-	append_value(text, value, place);
+	append_value(text, value);
 	return text;
 }
 

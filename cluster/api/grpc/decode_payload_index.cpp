@@ -98,7 +98,8 @@ void take(const pb::IntegerIndexParams &params, const Place &place, PayloadField
 	if (params.has_is_principal())
 		schema.is_principal = params.is_principal();
 	if (schema.lookup == false && schema.range == false)
-		place.violation("the \"lookup\" and \"range\" capabilities can't be both disabled");
+		place.in("lookup").violation(
+			"Validation error: the 'lookup' and 'range' capabilities can't be both disabled [{}]");
 }
 
 template <class Params>

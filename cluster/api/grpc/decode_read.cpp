@@ -118,6 +118,7 @@ model::ScrollRequest decode_scroll(const pb::ScrollPoints &message, const Place 
 		request.offset = decode_point_id(message.offset(), place.in("offset"));
 	if (message.has_limit())
 		request.limit = place.in("limit").at_least(uint64_t(message.limit()), 1);
+	request.has_default_limit = !message.has_limit();
 	request.filter = filter_of(message, place);
 	decode_selections(message, place, request);
 	if (message.has_order_by())
@@ -142,6 +143,7 @@ model::FacetRequest decode_facet(const pb::FacetCounts &message, const Place &pl
 	request.key = required_path(message.key(), place.in("key"));
 	if (message.has_limit())
 		request.limit = place.in("limit").at_least(uint64_t(message.limit()), 1);
+	request.has_default_limit = !message.has_limit();
 	request.filter = filter_of(message, place);
 	request.exact = message.exact();
 	request.shard_key = shard_key_of(message, place);
@@ -156,6 +158,7 @@ model::MatrixRequest decode_matrix(const pb::SearchMatrixPoints &message, const 
 		request.sample = place.in("sample").at_least(uint64_t(message.sample()), 2);
 	if (message.has_limit())
 		request.limit = place.in("limit").at_least(uint64_t(message.limit()), 1);
+	request.has_default_limit = !message.has_limit() && !message.has_sample();
 	request.using_vector = message.using_();
 	request.shard_key = shard_key_of(message, place);
 	return request;

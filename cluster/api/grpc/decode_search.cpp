@@ -62,6 +62,7 @@ template <class Message> model::QueryRequest recommend(const Message &message, c
 	recommend.negative = examples(message.negative(), message.negative_vectors(), place.in("negative"));
 	recommend.strategy =
 		static_cast<model::RecommendQuery::Strategy>(place.in("strategy").between(uint64_t(message.strategy()), 0, 2));
+	recommend.skips_missing = true;
 	check_examples(recommend);
 	model::QueryRequest request;
 	request.query = std::move(recommend);

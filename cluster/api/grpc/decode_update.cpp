@@ -5,6 +5,7 @@
  */
 #include "api/grpc/decode_parts.h"
 #include "model/error.h"
+#include "api/common/vector_rules.h"
 
 namespace vecext::api::grpc {
 
@@ -70,6 +71,8 @@ template <class Request> model::UpdateVectors update_vectors(const Request &requ
 		demand(point.has_vectors(), "vectors is expected");
 		update.points.push_back(
 			{decode_point_id(point.id(), here.in("id")), decode_point_vectors(point.vectors(), here.in("vectors"))});
+		if (are_empty(update.points.back().vectors))
+			here.in("vectors").violation("must specify vectors to update for point");
 	}
 	if (update.points.empty())
 		place.in("points").violation("length must be 1 or larger");

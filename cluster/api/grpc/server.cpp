@@ -158,6 +158,14 @@ std::string_view metadata(const ::grpc::ServerContext &context, const char *name
 	return found == all.end() ? std::string_view() : std::string_view(found->second.data(), found->second.size());
 }
 
+/* A call with api-key is judged by it alone, even if it is empty. */
+Credentials credentials_of(const ::grpc::ServerContext &context)
+{
+	if (context.client_metadata().contains("api-key"))
+		return {metadata(context, "api-key"), {}};
+	return {{}, metadata(context, "authorization")};
+}
+
 SteadyClock::time_point deadline_of(const ::grpc::ServerContext &context)
 {
 	const SystemClock::time_point deadline = context.deadline();
@@ -557,8 +565,7 @@ private:
 	{
 		::grpc::ProtoBufferReader in(&call.request);
 		const model::CallerPatience patience{deadline_of(call.context), &call.gone};
-		const Credentials credentials{metadata(call.context, "api-key"), metadata(call.context, "authorization")};
-		return router_->handle(call.method, credentials, patience, in, arena);
+		return router_->handle(call.method, credentials_of(call.context), patience, in, arena);
 	}
 
 	/* The call may be gone when it returns. */

@@ -113,7 +113,10 @@ void refuse_pinned(const Node &node, const std::optional<model::Memory> &memory)
 model::VectorParams decode_vector_params(const Node &node)
 {
 	model::VectorParams params;
-	params.size = node.required("size").between(1, 65536);
+	const Node size = node.required("size");
+	if (size.unsigned_integer() == 0)
+		size.malformed("invalid value: integer `0`, expected a nonzero u64");
+	params.size = size.between(1, 65536);
 	params.distance =
 		static_cast<model::Distance>(node.required("distance").word({"Cosine", "Euclid", "Dot", "Manhattan"}));
 	if (const auto hnsw = node.field("hnsw_config"))

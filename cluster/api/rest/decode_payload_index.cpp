@@ -98,7 +98,8 @@ model::PayloadFieldSchema decode_schema(const Node &node)
 	if (schema.type == model::PayloadFieldType::kText)
 		schema.text = decode_text_params(node);
 	if (schema.type == model::PayloadFieldType::kInteger && schema.lookup == false && schema.range == false)
-		node.violation("the \"lookup\" and \"range\" capabilities can't be both disabled");
+		node.within("lookup").violation(
+			"Validation error: the 'lookup' and 'range' capabilities can't be both disabled [{}]");
 	return schema;
 }
 

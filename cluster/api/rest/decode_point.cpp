@@ -100,8 +100,6 @@ void append_object(const Node &node, std::string &out)
 	out.push_back('{');
 	bool first = true;
 	for (const auto &[key, value] : node.object()) {
-		if (key.find('\0') != std::string_view::npos)
-			node.malformed("the character U+0000 cannot be stored in a payload");
 		if (!first)
 			out.push_back(',');
 		first = false;
@@ -124,13 +122,6 @@ void append_array(const Node &node, std::string &out)
 	out.push_back(']');
 }
 
-void append_string(const Node &node, std::string &out)
-{
-	if (node.text().find('\0') != std::string_view::npos)
-		node.malformed("the character U+0000 cannot be stored in a payload");
-	append_quoted(out, node.text());
-}
-
 void append_value(const Node &node, std::string &out)
 {
 	switch (node.value().type()) {
@@ -141,7 +132,7 @@ void append_value(const Node &node, std::string &out)
 		append_array(node, out);
 		return;
 	case simdjson::dom::element_type::STRING:
-		append_string(node, out);
+		append_quoted(out, node.text());
 		return;
 	case simdjson::dom::element_type::INT64:
 		out.append(std::to_string(node.integer()));

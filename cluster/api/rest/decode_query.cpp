@@ -118,6 +118,8 @@ model::Query decode_keyed(const Node &node)
 	}
 	if (const auto feedback = node.field("relevance_feedback"))
 		return decode_feedback(*feedback);
+	if (node.has("context")) /* null is no pairs */
+		return model::ContextQuery();
 	node.malformed("data did not match any variant of untagged enum Query");
 }
 
@@ -290,10 +292,7 @@ model::QueryGroupsRequest decode_query_groups(const Node &node)
 void decode_grouping(const Node &node, model::QueryGroupsRequest &groups)
 {
 	const Node key = node.required("group_by");
-	if (key.text().empty())
-		key.violation("length must be 1 or larger");
-	else
-		check_payload_path(key, key.text());
+	check_payload_path(key, key.text());
 	groups.group_by = key.text();
 	if (const auto size = node.field("group_size"))
 		groups.group_size = size->at_least(1);

@@ -110,6 +110,7 @@ model::ScrollRequest decode_scroll(const Node &node)
 		request.offset = decode_point_id(*offset);
 	if (const auto limit = inner.field("limit"))
 		request.limit = limit->at_least(1);
+	request.has_default_limit = !inner.field("limit");
 	request.filter = optional_filter(inner);
 	if (const auto payload = inner.field("with_payload"))
 		request.with_payload = decode_with_payload(*payload);
@@ -140,6 +141,7 @@ model::FacetRequest decode_facet(const Node &node)
 	request.key = key.text();
 	if (const auto limit = inner.field("limit"))
 		request.limit = limit->at_least(1);
+	request.has_default_limit = !inner.field("limit");
 	request.filter = optional_filter(inner);
 	request.exact = optional_bool(inner, "exact").value_or(false);
 	request.shard_key = optional_shard_key(node);
@@ -155,6 +157,7 @@ model::MatrixRequest decode_matrix(const Node &node)
 		request.sample = sample->at_least(2);
 	if (const auto limit = inner.field("limit"))
 		request.limit = limit->at_least(1);
+	request.has_default_limit = !inner.field("limit") && !inner.field("sample");
 	request.using_vector = optional_text(inner, "using").value_or("");
 	request.shard_key = optional_shard_key(node);
 	return request;

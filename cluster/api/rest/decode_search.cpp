@@ -31,14 +31,19 @@ void decode_using(const Node &object, model::QueryRequest &request)
 	request.using_vector = field->is_object() ? field->required("name").text() : field->text();
 }
 
+/* A discovery has none. */
+void decode_threshold(const Node &node, model::QueryRequest &request)
+{
+	if (const auto threshold = node.field("score_threshold"))
+		request.score_threshold = threshold->number();
+}
+
 /* `paging`: the node itself, or its part with the limit. */
 void decode_rest(const Node &node, const Node &paging, model::QueryRequest &request)
 {
 	request.filter = optional_filter(node);
 	if (const auto params = node.field("params"))
 		request.params = decode_search_params(*params);
-	if (const auto threshold = node.field("score_threshold"))
-		request.score_threshold = threshold->number();
 	request.limit = paging.required("limit", "top").at_least(1);
 	if (const auto offset = node.field("offset"))
 		request.offset = offset->unsigned_integer();
@@ -57,6 +62,7 @@ model::RecommendQuery decode_examples(const Node &node)
 	if (const auto strategy = node.field("strategy"))
 		recommend.strategy = static_cast<model::RecommendQuery::Strategy>(
 			strategy->word({"average_vector", "best_score", "sum_scores"}));
+	recommend.skips_missing = true;
 	check_examples(recommend);
 	return recommend;
 }
@@ -80,6 +86,7 @@ model::QueryRequest search(const Node &node, const Node &paging)
 {
 	model::QueryRequest request;
 	decode_named_vector(node.required("vector"), request);
+	decode_threshold(node, request);
 	decode_rest(node, paging, request);
 	return request;
 }
@@ -90,6 +97,7 @@ model::QueryRequest recommend(const Node &node, const Node &paging)
 	request.query = decode_examples(node);
 	decode_using(node, request);
 	request.lookup_from = optional_lookup(node);
+	decode_threshold(node, request);
 	decode_rest(node, paging, request);
 	return request;
 }

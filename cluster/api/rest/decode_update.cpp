@@ -3,6 +3,7 @@
  */
 #include "api/rest/decode.h"
 #include "model/error.h"
+#include "api/common/vector_rules.h"
 
 namespace vecext::api::rest {
 
@@ -181,6 +182,8 @@ model::UpdateVectors decode_update_vectors(const Node &node)
 		const Node item = points.element(value, static_cast<int64_t>(update.points.size()));
 		update.points.push_back(
 			{decode_point_id(item.required("id")), decode_point_vectors(item.required("vector", "vectors"))});
+		if (are_empty(update.points.back().vectors))
+			item.within("vector").violation("must specify vectors to update for point");
 	}
 	if (update.points.empty())
 		points.violation("length must be 1 or larger");

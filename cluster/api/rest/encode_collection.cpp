@@ -27,6 +27,26 @@ public:
 			(*this)(name, *value);
 	}
 
+	/* Qdrant shows the default tokenizer, and leaves out empty lists and an empty hnsw_config. */
+	void operator()(std::string_view name, const std::optional<model::Tokenizer> &tokenizer)
+	{
+		(*this)(name, tokenizer.value_or(model::Tokenizer::kWord));
+	}
+
+	void operator()(std::string_view name, const std::vector<std::string> &list)
+	{
+		if (list.empty())
+			return;
+		out_.name(name);
+		write(list);
+	}
+
+	void operator()(std::string_view name, const std::optional<model::HnswConfigDiff> &hnsw)
+	{
+		if (hnsw && *hnsw != model::HnswConfigDiff())
+			(*this)(name, *hnsw);
+	}
+
 	template <class T> void nullable(std::string_view name, const std::optional<T> &value)
 	{
 		out_.name(name);
@@ -119,13 +139,13 @@ private:
 
 constexpr std::string_view kStatuses[] = {"green", "yellow", "grey", "red"};
 
-void write_metadata(JsonWriter &out, const model::Metadata &metadata)
+void write_metadata(JsonWriter &out, const model::CollectionConfig &config)
 {
-	if (metadata.empty())
+	if (config.metadata.empty() && !config.has_metadata)
 		return;
 	out.name("metadata");
 	out.begin_object();
-	for (const auto &[key, value] : metadata) {
+	for (const auto &[key, value] : config.metadata) {
 		out.name(key);
 		out.raw(value);
 	}
@@ -205,7 +225,7 @@ void write_collection_config(JsonWriter &out, const model::CollectionConfig &con
 	fields("wal_config", config.wal);
 	fields.nullable("quantization_config", config.quantization);
 	fields("strict_mode_config", config.strict_mode);
-	write_metadata(out, config.metadata);
+	write_metadata(out, config);
 	out.end_object();
 }
 

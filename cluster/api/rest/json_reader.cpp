@@ -6,6 +6,7 @@
 #include <cmath>
 
 #include "model/error.h"
+#include "api/rest/json_syntax.h"
 
 namespace vecext::api::rest {
 
@@ -58,11 +59,10 @@ Body::Body(const std::string &json)
 		throw model::internal("out of memory for a JSON parser");
 	const bool copy = json.capacity() - json.size() < simdjson::SIMDJSON_PADDING;
 	const auto error = parser.parse(json.data(), json.size(), copy).get(root_);
-	if (error == simdjson::EMPTY)
-		throw model::Error(model::ErrorKind::kMalformed,
-						   std::string(kFormatError) + "EOF while parsing a value at line 1 column 0");
 	if (error)
-		throw model::Error(model::ErrorKind::kMalformed, std::string(kFormatError) + simdjson::error_message(error));
+		throw model::Error(model::ErrorKind::kMalformed,
+						   kFormatError +
+							   find_syntax_error(json, kMaxJsonDepth).value_or(simdjson::error_message(error)));
 }
 
 Node Body::root()

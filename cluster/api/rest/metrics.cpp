@@ -130,6 +130,20 @@ MetricFamily by_vector(const char *name, const char *help, const char *label, co
 	return family;
 }
 
+Families hardware_families(const std::vector<CollectionFigures> &all)
+{
+	using Usage = model::HardwareUsage;
+	const auto family = [&](const std::string &name, const char *help, uint64_t Usage::*member) {
+		return by_id(counters("collection_hardware_metric_" + name, help), all,
+					 [member](const CollectionFigures &one) { return one.info.usage.*member; });
+	};
+	return {family("cpu", "microseconds spent on requests", &Usage::microseconds),
+			family("payload_io_read", "bytes of payloads returned", &Usage::payload_bytes_read),
+			family("payload_io_write", "bytes of payloads written", &Usage::payload_bytes_written),
+			family("vector_io_read", "bytes of vectors returned", &Usage::vector_bytes_read),
+			family("vector_io_write", "bytes of vectors written", &Usage::vector_bytes_written)};
+}
+
 Families collection_families(const std::vector<CollectionFigures> &all)
 {
 	using Figures = const CollectionFigures &;
@@ -153,13 +167,14 @@ Families collection_families(const std::vector<CollectionFigures> &all)
 		by_id(gauges("collection_update_queue_length", "updates that wait"), all,
 			  [](Figures one) { return one.info.update_queue_length; }),
 		by_id(gauges("collection_update_queue_deferred_points", "points that wait for their index"), all, zero),
-		by_id(gauges("collection_dead_replicas", "replicas that are dead"), all, zero),
+		gauge("collection_dead_replicas", "replicas that are dead, in all collections", 0),
 		by_id(gauges("collection_shard_transfer_incoming", "transfers of shards to this node"), all, zero),
 		by_id(gauges("collection_shard_transfer_outgoing", "transfers of shards from this node"), all, zero),
 		by_id(gauges("snapshot_creation_running", "snapshots that are made"), all, zero),
 		by_id(gauges("snapshot_recovery_running", "snapshots that are read back"), all, zero),
 		by_id(counters("snapshot_created_total", "snapshots since the start"), all, zero),
 	};
+	append(families, hardware_families(all));
 	if (!all.empty())
 		append(families, {gauge("collection_active_replicas_min", "least number of active replicas of a shard", 1),
 						  gauge("collection_active_replicas_max", "greatest number of active replicas of a shard", 1)});
@@ -207,12 +222,12 @@ std::vector<Reported> reported(const telemetry::RequestStatistics &requests, Api
 	return all;
 }
 
-/* Durations are told of successes only. */
+/* As with Qdrant, REST reports durations of successes only, gRPC of all calls. */
 template <class Value>
 MetricFamily duration_family(MetricFamily family, const std::vector<Reported> &requests, Value value)
 {
 	for (const Reported &request : requests)
-		if (request.kind.status == (request.kind.api() == Api::kRest ? 200 : 0))
+		if (request.kind.api() == Api::kGrpc || request.kind.status == 200)
 			add(family, value(request.durations), request.labels());
 	return family;
 }

@@ -46,8 +46,7 @@ Answer get_point(Dispatcher &dispatcher, const Call &call)
 	const std::string &text = call.path("id");
 	const auto id = model::parse_point_id(text);
 	if (!id)
-		throw model::Error(model::ErrorKind::kMalformed,
-						   "Deserialize error in path parameters: `" + text + "` is not a valid point ID");
+		throw model::wrong_input("Can not recognize \"" + text + "\" as point id");
 	model::RetrieveRequest request;
 	request.ids = {*id};
 	request.with_payload.kind = model::PayloadSelection::kAll;

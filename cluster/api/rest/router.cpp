@@ -143,6 +143,15 @@ std::string_view collection_in(const std::vector<std::pair<std::string_view, std
 	return "";
 }
 
+/* A request with the header api-key is judged by it alone, even if it is empty. */
+std::string_view authorization_of(const http::Request &request)
+{
+	for (const auto &[name, value] : request.headers)
+		if (name == "api-key")
+			return {};
+	return request.header("authorization");
+}
+
 } /* namespace */
 
 const std::string &Call::path(std::string_view name) const
@@ -205,8 +214,7 @@ http::Response Router::handle(const http::Request &request) const
 		const auth::Need need = match.route ? match.route->need : auth::Need::kAnyAccess;
 		auth::Access access = auth::Access::full();
 		if (need != auth::Need::kNothing) {
-			auto authentication =
-				authenticator_->authenticate(request.header("api-key"), request.header("authorization"));
+			auto authentication = authenticator_->authenticate(request.header("api-key"), authorization_of(request));
 			if (auto *refusal = std::get_if<auth::Refusal>(&authentication))
 				return plain_text(refusal->http_status, refusal->text);
 			access = std::get<auth::Access>(authentication);

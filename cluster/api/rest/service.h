@@ -20,6 +20,7 @@ struct Service {
 	std::shared_ptr<dispatch::Dispatcher> dispatcher;
 	std::shared_ptr<telemetry::RequestStatistics> requests; /* of all APIs */
 	std::string id;                                         /* of this run, a UUID */
+	unsigned cores = 1, connections = 1;                    /* that searches may use */
 	std::chrono::system_clock::time_point started = std::chrono::system_clock::now();
 };
 

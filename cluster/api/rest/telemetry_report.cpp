@@ -182,6 +182,10 @@ private:
 		for (const auto &[vector, params] : info.config.vectors)
 			out_.unsigned_integer(vector, shard.points_count);
 		out_.end_object();
+		out_.name("update_queue");
+		out_.begin_object();
+		out_.unsigned_integer("length", info.update_queue_length);
+		out_.end_object();
 		if (at_least(4)) {
 			out_.name("segments");
 			out_.begin_array();
@@ -236,6 +240,18 @@ private:
 		write_memory();
 		out_.name("hardware");
 		out_.raw(R"({"collection_data":{}})");
+		write_search_pool();
+	}
+
+	/* One search runs on each core. Slow ones make room for more, up to one on each connection. */
+	void write_search_pool()
+	{
+		out_.name("search_pool");
+		out_.begin_object();
+		out_.text("mode", service_.settings.postgres.url.empty() ? "high_cpu" : "high_io");
+		out_.unsigned_integer("high_cpu_threads", service_.cores);
+		out_.unsigned_integer("high_io_threads", service_.connections);
+		out_.end_object();
 	}
 
 	void write_quota()

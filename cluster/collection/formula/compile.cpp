@@ -259,9 +259,12 @@ private:
 	std::map<size_t, const filter::JsonValue *> score_defaults_;
 };
 
-Formula::Formula(const model::FormulaQuery &query)
+Formula::Formula(const model::FormulaQuery &query, const IndexTypes &index_types)
 {
 	FormulaCompiler(this, query);
+	if (index_types)
+		for (Variable &variable : variables_)
+			variable.index = index_types(std::string(variable.name));
 }
 
 Formula::~Formula() = default;

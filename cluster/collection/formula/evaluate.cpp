@@ -56,11 +56,17 @@ struct Found {
 	}
 };
 
-Found find_values(const filter::PayloadPath &path, const JsonValue &payload)
+Found find_values(const filter::PayloadPath &path, std::optional<filter::FieldType> index, const JsonValue &payload)
 {
 	Found found;
 	const auto add = [&](const JsonValue &value) { return found.add(value); };
-	if (path.steps[path.size - 1].kind == filter::PathStep::kEach)
+	const auto add_indexed = [&](const JsonValue &value) {
+		filter::FieldValue ignored;
+		return filter::indexed_value(*index, value, &ignored) && found.add(value);
+	};
+	if (index && index != filter::FieldType::kText)
+		filter::any_item(path, payload, add_indexed);
+	else if (path.steps[path.size - 1].kind == filter::PathStep::kEach)
 		filter::any_value(path.begin(), path.end(), payload, add);
 	else
 		filter::any_item(path, payload, add);
@@ -210,7 +216,7 @@ private:
 	/* The one value of a field, or the default. Several are as wrong as a null is. */
 	JsonValue find(const Variable &variable, const char *type) const
 	{
-		const Found found = input_.payload ? find_values(variable.path, *input_.payload) : Found();
+		const Found found = input_.payload ? find_values(variable.path, variable.index, *input_.payload) : Found();
 		if (found.count > 1)
 			return {};
 		if (found.count == 1)

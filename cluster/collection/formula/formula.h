@@ -14,6 +14,9 @@
  * | neg abs sqrt pow exp log10 ln | |
  * | lin_decay, exp_decay, gauss_decay | vecext/ranking/decay.h |
  *
+ * A field with an index has only the values that the index holds. A text index holds tokens,
+ * so it changes nothing.
+ *
  * An array of one value counts as that value; of several, as a value of the wrong
  * type. Arithmetic is that of doubles. What is not finite is an error, also where
  * it is a result that does not fit a float.
@@ -28,11 +31,13 @@
 #include <string>
 #include <string_view>
 #include <vector>
+#include <functional>
 
 #include "model/formula.h"
 #include "vecext/arena.h"
 #include "vecext/filter/json.h"
 #include "vecext/filter/path.h"
+#include "vecext/filter/field_value.h"
 
 namespace vecext::collection {
 
@@ -51,8 +56,11 @@ struct FormulaInput {
 
 class Formula {
 public:
+	/* The type of the payload index at a path, if there is one. */
+	using IndexTypes = std::function<std::optional<filter::FieldType>(const std::string &path)>;
+
 	/* Throws wrong_input for what is no formula, or beyond the limits. */
-	explicit Formula(const model::FormulaQuery &query);
+	explicit Formula(const model::FormulaQuery &query, const IndexTypes &index_types = {});
 	~Formula();
 	Formula(const Formula &) = delete;
 	Formula &operator=(const Formula &) = delete;
@@ -75,6 +83,7 @@ private:
 		std::string_view name; /* as sent */
 		filter::PayloadPath path;
 		const filter::JsonValue *otherwise = nullptr; /* the default */
+		std::optional<filter::FieldType> index;
 	};
 
 	MallocArena memory_;

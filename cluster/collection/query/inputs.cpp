@@ -111,8 +111,9 @@ QueryInputs::Place QueryInputs::place_of(const std::optional<model::LookupLocati
 template <class Level> void QueryInputs::collect(const Level &level, std::map<Place, std::vector<PointId>> *ids) const
 {
 	const std::vector<PointId> named = ids_in(level.query);
+	const Place place = place_of(level.lookup_from, level.using_vector); /* its collection must exist, ids or not */
 	if (!named.empty()) {
-		std::vector<PointId> &list = (*ids)[place_of(level.lookup_from, level.using_vector)];
+		std::vector<PointId> &list = (*ids)[place];
 		list.insert(list.end(), named.begin(), named.end());
 	}
 	for (const model::Prefetch &prefetch : level.prefetch)

@@ -146,13 +146,22 @@ private:
 		if (const auto *fusion = std::get_if<model::FusionQuery>(&*level.query))
 			return *fusion;
 		if (const auto *formula = std::get_if<model::FormulaQuery>(&*level.query))
-			return FormulaStep{std::make_shared<const Formula>(*formula)};
+			return formula_step(*formula);
 		const shard::VectorColumn &vector = schema_.vector(level.using_vector);
 		SearchStep search{&vector, scorer_of(*level.query, {inputs_, level.lookup_from, vector})};
 		if (const auto *nearest = std::get_if<model::NearestQuery>(&*level.query); nearest && nearest->mmr)
 			return MmrStep{std::move(search), nearest->mmr->diversity.value_or(kDefaultDiversity),
 						   nearest->mmr->candidates_limit.value_or(level.limit)};
 		return search;
+	}
+
+	FormulaStep formula_step(const model::FormulaQuery &query) const
+	{
+		const auto index_type = [this](const std::string &path) {
+			const model::PayloadFieldSchema *index = schema_.payload_index(path);
+			return index ? std::optional(shard::field_type(index->type)) : std::nullopt;
+		};
+		return {std::make_shared<const Formula>(query, index_type)};
 	}
 
 	const QueryInputs &inputs_;

@@ -29,15 +29,17 @@ DenseVector vector_of(const Examples &examples, const model::VectorInput &input)
 	return stored_form(examples, examples.inputs.vector(input, examples.lookup_from, examples.vector.name));
 }
 
-/* As they were given. Points without the vector are no examples. */
-std::vector<DenseVector> given(const Examples &examples, const std::vector<model::VectorInput> &inputs)
+/* One list of the query's examples, as they were given. */
+std::vector<DenseVector> given(const Examples &examples, const model::RecommendQuery &query,
+							   const std::vector<model::VectorInput> &inputs)
 {
 	std::vector<DenseVector> vectors;
-	for (const model::VectorInput &input : inputs)
-		if (auto vector = examples.inputs.find(input, examples.lookup_from, examples.vector.name)) {
-			check_dimension(examples, *vector);
-			vectors.push_back(std::move(*vector));
-		}
+	for (const model::VectorInput &input : inputs) {
+		if (query.skips_missing && !examples.inputs.find(input, examples.lookup_from, examples.vector.name))
+			continue;
+		vectors.push_back(examples.inputs.vector(input, examples.lookup_from, examples.vector.name));
+		check_dimension(examples, vectors.back());
+	}
 	return vectors;
 }
 
@@ -60,7 +62,8 @@ void add_pairs(const Examples &examples, const std::vector<model::ContextPair> &
 
 VectorScorer recommendation(const Examples &examples, const model::RecommendQuery &query)
 {
-	std::vector<DenseVector> positive = given(examples, query.positive), negative = given(examples, query.negative);
+	std::vector<DenseVector> positive = given(examples, query, query.positive);
+	std::vector<DenseVector> negative = given(examples, query, query.negative);
 	if (query.strategy == model::RecommendQuery::kAverageVector)
 		return stored_form(examples, average_target(positive, negative));
 	if (positive.empty() && negative.empty())

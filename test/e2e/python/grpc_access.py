@@ -10,6 +10,7 @@
 import base64
 import hashlib
 import hmac
+import http.client
 import json
 import os
 import shutil
@@ -109,6 +110,15 @@ def a_wrong_credential_is_refused():
     same(outcome("qdrant.Collections/List", ("api-key", token({"access": "m", "exp": int(time.time()) + 100})))[0], "OK")
 
 
+def an_empty_key_hides_a_good_token():
+    both = {"api-key": "", "authorization": "Bearer manager"}
+    call = secure_channel().unary_unary("/qdrant.Collections/List").future(b"", metadata=list(both.items()), timeout=20)
+    same(call.code().name, "UNAUTHENTICATED")
+    rest = http.client.HTTPSConnection("localhost", rest_port, context=ssl.create_default_context(cafile=authority))
+    rest.request("GET", "/collections", headers=both)
+    same(rest.getresponse().status, 401)
+
+
 def a_token_sees_and_reads_its_collections_only():
     client = connect("manager")
     for name in (NAME, "other"):
@@ -204,6 +214,7 @@ for function in (
     calls_ask_for_what_the_matrix_says,
     keys_are_as_good_as_tokens,
     a_wrong_credential_is_refused,
+    an_empty_key_hides_a_good_token,
     a_token_sees_and_reads_its_collections_only,
     health_and_reflection_need_no_key,
     a_new_certificate_is_taken,

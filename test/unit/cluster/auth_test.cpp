@@ -121,6 +121,8 @@ TEST(Token, ExpiresWithLeeway)
 	EXPECT_EQ(with_exp(-20), "full");
 	EXPECT_EQ(with_exp(-40), "403 ExpiredSignature");
 	EXPECT_EQ(outcome(a, token(R"({"exp":"soon"})")), kInvalid);
+	for (const char *claims : {R"({"exp":99999999999.5})", R"({"exp":-1})", R"({"sub":7})", R"({"subject":[]})"})
+		EXPECT_EQ(outcome(a, token(claims)), kInvalid) << claims;
 }
 
 TEST(Token, RefusesClaimsOfTheWrongForm)

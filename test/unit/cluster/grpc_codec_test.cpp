@@ -141,8 +141,6 @@ TEST(GrpcCodec, NumbersOfPayloadsKeepTheirKind)
 TEST(GrpcCodec, RefusesWhatAPayloadCannotHold)
 {
 	EXPECT_EQ(error<pb::Value>("double_value: inf", decode_json), "cannot convert to json number");
-	EXPECT_EQ(error<pb::Value>("struct_value { fields { key: 'a' value { string_value: '\\000' } } }", decode_json),
-			  "Format error in body: a: the character U+0000 cannot be stored in a payload");
 }
 
 TEST(GrpcCodec, PayloadsComeBack)

@@ -39,6 +39,30 @@ void expect_error(const std::string &json, Decode decode, model::ErrorKind kind,
 	EXPECT_NE(text.find(part), std::string::npos) << json << ": " << text;
 }
 
+TEST(RestCodec, NamesThePlaceOfASyntaxError)
+{
+	const std::pair<std::string, const char *> cases[] = {
+		{"{\"a\":\r\n [4, NaN]}", "expected value, found `NaN` at line 2 column 6"},
+		{"[-Infinity]", "expected value, found `-Infinity` at line 1 column 2"},
+		{"[1,\n2,\n]", "trailing comma at line 3 column 1"},
+		{"[1,,2]", "expected value at line 1 column 4"},
+		{"[1 2]", "expected `,` or `]` at line 1 column 4"},
+		{"{'a': 1}", "key must be a string at line 1 column 2"},
+		{"{\"a\" 1}", "expected `:` at line 1 column 6"},
+		{"{}\n{}", "trailing characters at line 2 column 1"},
+		{"[1e999]", "number `1e999` at line 1 column 2"},
+		{"[\"a\nb\"]", "control character in a string at line 1 column 4"},
+		{"[\"\\\"\", \"\\ud800\"]", "lone surrogate in the string at line 1 column 8"},
+		{"[\"caf\xe9\"]", "invalid UTF-8 in the string at line 1 column 2"},
+		{"[\"a", "EOF while parsing a string at line 1 column 3"},
+		{"", "EOF while parsing a value at line 1 column 0"},
+		{"\uFEFF{}", "byte order mark at line 1 column 1"},
+		{std::string(100'000, '['), "recursion limit exceeded at line 1 column 257"},
+	};
+	for (const auto &[json, wanted] : cases)
+		expect_error(json, decode_upsert, model::ErrorKind::kMalformed, wanted);
+}
+
 TEST(RestCodec, DiscoversWithAContextThatMayBeNull)
 {
 	const auto query = decode_text(R"({"query": {"discover": {"target": 1, "context": null}}})", decode_query_request);
@@ -175,8 +199,6 @@ TEST(RestCodec, RefusesWhatHasAnotherShape)
 				 "AnyVariants");
 	expect_error(R"({"keys": ["a"]})", decode_delete_payload, Kind::kMalformed, "Either list of point ids or filter");
 	expect_error(R"({"vector": ["a"]})", decode_delete_vectors, Kind::kBadRequest, "No filter or points provided");
-	expect_error(R"({"points": [{"id": 1, "vector": [1], "payload": {"a": "\u0000"}}]})", decode_upsert,
-				 Kind::kMalformed, "U+0000");
 }
 
 TEST(RestCodec, RefusesDeepNesting)
