@@ -345,6 +345,21 @@ void sort_found(ArenaVector<FoundRow> &rows)
 	pfree(found);
 }
 
+/* Puts at least the `count` nearest rows in order. Most rows that a search measures are never read. */
+void sort_nearest(IndexSearch *search, uint32 count)
+{
+	constexpr uint32 kRowsPerSorted = 4;
+	ArenaVector<FoundRow> &rows = search->rows;
+	if (search->wants.iteration == IterativeScan::kOff && count <= rows.size() / kRowsPerSorted) {
+		std::partial_sort(rows.begin(), rows.begin() + count, rows.end(),
+						  [](const FoundRow &a, const FoundRow &b) { return nearer(a, b); });
+		search->sorted = count;
+	} else {
+		sort_found(rows);
+		search->sorted = rows.size();
+	}
+}
+
 /* Rows that may be returned before the search goes on. It has not met all rows that are
  * nearer than the farthest of those it met. Strict order must leave them out once these
  * were returned, and soon leaves out most of what comes, so it looks farther ahead. */
@@ -368,14 +383,18 @@ void finish_batch(IndexSearch *search)
 		begin_rescoring(search);
 		return;
 	}
-	sort_found(search->rows);
 	if (search->wants.iteration == IterativeScan::kStrict)
 		drop_too_near(search);
+	sort_nearest(search, search->wants.rows > 0 ? search->wants.rows : search->wants.ef);
 }
 
 const FoundRow *next_sorted(IndexSearch *search)
 {
-	return search->next_row < search->rows.size() ? &search->rows[search->next_row++] : nullptr;
+	if (search->next_row >= search->rows.size())
+		return nullptr;
+	if (search->next_row == search->sorted)
+		sort_nearest(search, search->rows.size());
+	return &search->rows[search->next_row++];
 }
 
 void drop_returned(IndexSearch *search)
@@ -409,12 +428,41 @@ uint32 nodes_wanted(ScorerKind kind, uint32 ef)
 	pg_unreachable();
 }
 
+/* The ef whose recall in pgvector a scan is to reach. What a caller adds for a filter or for
+ * probes is generous already. */
+uint32 promised_ef(const ScanWants &wants)
+{
+	return Min(wants.ef, Max(static_cast<uint32>(hnsw_ef_search), wants.rows));
+}
+
+/* Nodes have fewer neighbours than in pgvector, so a step costs less and finds less. The
+ * factors here and in stretch_beam() are checked by the suite hnsw_recall. */
+uint32 nodes_for_vector(const IndexSearch *search)
+{
+	constexpr uint32 kNodesPerEf = 2;
+	return Max(search->wants.ef, promised_ef(search->wants) * kNodesPerEf);
+}
+
 /* Entries take room in the beam, which one of them has anyway. */
 uint32 beam_width(const IndexSearch *search, uint32 entries)
 {
-	const uint32 ef = search->wants.ef;
-	const uint32 nodes = search->examples == nullptr ? ef : nodes_wanted(search->examples->query.exact.scorer.kind, ef);
+	const uint32 nodes = search->examples == nullptr
+							 ? nodes_for_vector(search)
+							 : nodes_wanted(search->examples->query.exact.scorer.kind, search->wants.ef);
 	return nodes + entries - 1;
+}
+
+/* A plain index scan does not know the LIMIT, and makes sure of all ef rows. */
+void stretch_beam(IndexSearch *search)
+{
+	if (!search->layer.coded || search->examples != nullptr)
+		return;
+	/* The very best estimates are outliers, and say little about where the nearest rows end. */
+	constexpr uint32 kFewestRows = 10, kMostPerEf = 5;
+	constexpr float kErrors = 2;
+	const uint32 ef = promised_ef(search->wants);
+	const uint32 rows = search->wants.rows > 0 ? Max(search->wants.rows, kFewestRows) : ef;
+	search->layer.stretch = {.nearest = Min(rows, ef), .most = ef * kMostPerEf, .errors = kErrors};
 }
 
 bool search_layer_from(void *state, const uint32 *entries, uint32 count)
@@ -422,6 +470,7 @@ bool search_layer_from(void *state, const uint32 *entries, uint32 count)
 	auto *search = static_cast<IndexSearch *>(state);
 	bool arrived = false;
 	auto collect = collect_rows(search);
+	stretch_beam(search);
 	hnsw::search_layer(search->graph, search->query, search->layer, entries, count, beam_width(search, count),
 					   [&](uint32 id, const NodeHeader &header, float distance, const void *value) {
 						   arrived = true;
@@ -631,7 +680,7 @@ void reset_search(IndexSearch *search)
 	search->exhausted = search->pending_complete = false;
 	search->projection = nullptr;
 	search->examples = nullptr;
-	search->next_row = 0;
+	search->next_row = search->sorted = 0;
 	search->looked = search->returned = search->returnable = 0;
 	search->tuples_visited = 0;
 	search->last_distance = -std::numeric_limits<float>::infinity();
@@ -896,7 +945,7 @@ std::span<const FoundRow> found_ahead(const IndexSearch *search, uint32 most)
 {
 	if (search->rescore != RescoreFrom::kNothing || search->returned >= search->returnable)
 		return {};
-	const uint64 known = Min(search->rows.size() - search->next_row, search->returnable - search->returned);
+	const uint64 known = Min(search->sorted - search->next_row, search->returnable - search->returned);
 	return {search->rows.begin() + search->next_row, Min(known, most)};
 }
 

@@ -22,10 +22,6 @@
 #include "hnsw/page_graph.h"
 #include "hnsw/pending.h"
 
-namespace vecext::hnsw {
-class Recheck;
-}
-
 namespace vecext::pg {
 
 /* A row found, and where its index entry is (for kill_prior_tuple). */
@@ -92,9 +88,8 @@ struct IndexSearch {
 	bool exhausted;
 	bool pending_complete;
 	hnsw::LayerSearch layer;
-	hnsw::Recheck *recheck;     /* of the first beam; null: there is none, or it is over */
-	uint32 rechecked;           /* how many of the nearest nodes it has looked for */
-	ArenaVector<FoundRow> rows; /* sorted, unless they are rescored */
+	ArenaVector<FoundRow> rows; /* unless they are rescored */
+	uint32 sorted;              /* so many of them, the nearest, are in order */
 	uint32 next_row;
 	uint64 looked;               /* nodes that the beams had room for */
 	uint64 returned, returnable; /* rows; the latter before the search goes on */

@@ -33,6 +33,7 @@ extern "C" {
 #include "hnsw/access_method.h"
 #include "hnsw/indexed_value.h"
 #include "hnsw/options.h"
+#include "hnsw/scan.h"
 
 namespace vecext::pg {
 
@@ -189,6 +190,7 @@ int found_by_index(FetchedValue &fetched, const Query &query)
 	ScanKeyEntryInitialize(&key, SK_ORDER_BY, 1, kDistanceStrategy, run->index->rd_opcintype[0],
 						   run->index->rd_indcollation[0], run->distance_function, query.value);
 	IndexScanDesc scan = begin_index_scan(run->heap, run->index, run->snapshot, 0, 1);
+	expect_rows(scan, run->k);
 	index_rescan(scan, nullptr, 0, &key, 1);
 	int found = 0;
 	for (int i = 0; i < run->k && index_getnext_slot(scan, ForwardScanDirection, fetched.slot); i++) {

@@ -4,6 +4,8 @@
  * The first call of a (re)scan searches (index_search.h); rows come out in the
  * order of their exact distances. No lock and no pin is kept between calls.
  */
+#include "hnsw/scan.h"
+
 #include "hnsw/access_method.h"
 
 extern "C" {
@@ -25,6 +27,7 @@ struct HnswScan {
 	bool searched;
 	bool has_prior;
 	FoundRow prior;
+	uint32 expected_rows; /* 0: unknown */
 };
 
 HnswScan *state_of(IndexScanDesc scan)
@@ -41,7 +44,9 @@ void begin_search(IndexScanDesc scan, IndexSearch *search)
 	search->snapshot = scan->xs_snapshot;
 	const ScanKey key = scan->orderByData;
 	search->by_examples = key->sk_strategy == kExamplesStrategy;
-	search_first(search, key->sk_argument, (key->sk_flags & SK_ISNULL) != 0, scan_wants(scan->indexRelation));
+	ScanWants wants = scan_wants(scan->indexRelation);
+	wants.rows = state_of(scan)->expected_rows;
+	search_first(search, key->sk_argument, (key->sk_flags & SK_ISNULL) != 0, wants);
 }
 
 } /* namespace */
@@ -53,6 +58,11 @@ IndexScanDesc hnsw_begin_scan(Relation index, int nkeys, int norderbys)
 	state->search = create_search(index);
 	scan->opaque = state;
 	return scan;
+}
+
+void expect_rows(IndexScanDesc scan, uint32 rows)
+{
+	state_of(scan)->expected_rows = rows;
 }
 
 void hnsw_rescan(IndexScanDesc scan, ScanKey keys, int nkeys, ScanKey orderbys, int norderbys)

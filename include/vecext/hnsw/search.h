@@ -42,6 +42,7 @@
 
 #include <algorithm>
 #include <bit>
+#include <cmath>
 #include <cstdint>
 #include <limits>
 
@@ -181,13 +182,6 @@ public:
 		slot->id = id;
 		return &slot->estimate;
 	}
-	/* Calls f(Candidate) for the nodes whose estimates are below a limit. */
-	template <class F> void for_each_below(float limit, F f) const
-	{
-		for (uint32_t i = 0; i <= mask_; i++)
-			if ((slots_[i].generation == generation_) & (slots_[i].estimate < limit))
-				f(Candidate{slots_[i].estimate, slots_[i].id});
-	}
 
 private:
 	struct Slot {
@@ -240,20 +234,32 @@ public:
 		*this = {};
 		arena_ = arena;
 	}
-	void reset(uint32_t ef)
+	/* With `most` above ef, it holds up to that many, until cut() takes them away. */
+	void reset(uint32_t ef, uint32_t most = 0)
 	{
-		if (ef + 1 > allocated_) {
-			allocated_ = std::bit_ceil(ef + 1);
+		least_ = ef;
+		capacity_ = std::max(ef, most);
+		if (capacity_ + 1 > allocated_) {
+			allocated_ = std::bit_ceil(capacity_ + 1);
 			arena_.release(entries_);
 			entries_ = arena_.allocate<Candidate>(allocated_);
 		}
-		capacity_ = ef;
 		size_ = next_ = 0;
+		cut_at_ = std::numeric_limits<float>::infinity();
 	}
 	/* Distance from which on insert() refuses. */
-	float threshold() const
+	float threshold() const { return size_ < capacity_ ? cut_at_ : entries_[size_ - 1].distance; }
+	/* Beyond the first ef candidates, keeps only those within `margin` of the k-th, for
+	 * 1 <= k <= ef. Calls drop(Candidate) for each that goes while it waits. */
+	template <class Drop> void cut(uint32_t k, float margin, Drop drop)
 	{
-		return size_ < capacity_ ? std::numeric_limits<float>::infinity() : entries_[size_ - 1].distance;
+		if (!is_full())
+			return;
+		cut_at_ = std::max(entries_[least_ - 1].distance, entries_[k - 1].distance + margin);
+		while (size_ > least_ && entries_[size_ - 1].distance >= cut_at_)
+			if (entries_[--size_].id != kNoNode)
+				drop(entries_[size_]);
+		next_ = std::min(next_, size_);
 	}
 	/* Puts a candidate in its place. When another falls out at the end that waits,
 	 * stores it in *dropped and returns true. Requires distance < threshold(). */
@@ -312,6 +318,8 @@ public:
 	}
 	uint32_t size() const { return size_; }
 	uint32_t capacity() const { return capacity_; }
+	/* Whether it holds ef candidates. */
+	bool is_full() const { return size_ >= least_; }
 
 private:
 	/* Behind the last of the first `limit` entries that is not above `distance`. */
@@ -332,7 +340,8 @@ private:
 
 	Arena arena_{};
 	Candidate *entries_ = nullptr; /* id is kNoNode once taken */
-	uint32_t allocated_ = 0, capacity_ = 0, size_ = 0;
+	uint32_t allocated_ = 0, least_ = 0, capacity_ = 0, size_ = 0;
+	float cut_at_ = 0;
 	uint32_t next_ = 0; /* the first entry that may wait */
 };
 
@@ -421,24 +430,26 @@ private:
 	ArenaVector<Candidate> heap_;
 };
 
-/* All that a coded search has learned, including what its beam had no room for (recheck.h). */
-struct SearchTrace {
-	struct Measurement {
-		float estimate, exact;
-	};
-	ArenaVector<Measurement> measured; /* the expanded nodes, in order */
-	ArenaVector<Candidate> estimates;  /* of their neighbours */
+/* Lets the beam of a coded search stretch beyond ef where estimates are too coarse for it.
+ * A beam measures hardly more nodes than it holds, so a near node whose estimate is too high
+ * is lost. A stretched beam also holds all candidates within some errors of the k-th. The
+ * error is what the search itself observes, so it follows the codes, the data and the query. */
+struct BeamStretch {
+	uint32_t nearest = 0; /* k, at most ef; 0: the beam does not stretch */
+	uint32_t most = 0;    /* candidates */
+	float errors = 0;     /* the margin, in mean errors */
 
-	void add(Measurement node, float base, const float *partial, const uint32_t *ids, uint32_t count)
+	uint32_t observed = 0;
+	float mean_error = 0;
+
+	/* The first steps come from afar and err more than those that matter. */
+	void observe(float estimate, float exact)
 	{
-		measured.push_back(node);
-		estimates.reserve(std::bit_ceil(estimates.size() + count));
-		Candidate *next = estimates.end();
-		for (uint32_t j = 0; j < count; j++) {
-			*next = {base + partial[j], ids[j]};
-			next += ids[j] != kNoNode;
-		}
-		estimates.resize(static_cast<uint32_t>(next - estimates.begin()));
+		constexpr uint32_t kApproach = 5, kRemembered = 32;
+		if (++observed <= kApproach)
+			return;
+		const auto count = static_cast<float>(std::min(observed - kApproach, kRemembered));
+		mean_error += (std::fabs(exact - estimate) - mean_error) / count;
 	}
 };
 
@@ -448,7 +459,7 @@ struct LayerSearch {
 	VisitedSet visited;      /* plain layouts: scored nodes */
 	EstimateTable estimates; /* coded layouts */
 	DiscardedCandidates discarded;
-	SearchTrace *trace = nullptr; /* null: none is kept */
+	BeamStretch stretch; /* for the next search_layer(), which clears it */
 	bool keep_discarded = false;
 	bool coded = false;
 	float *partial = nullptr; /* estimates of one record, kMaxSlots values */
@@ -460,7 +471,7 @@ struct LayerSearch {
 	void init(Arena arena, uint32_t ef, const NodeLayout &layout)
 	{
 		coded = layout.coded();
-		trace = nullptr;
+		stretch = {};
 		beam.init(arena);
 		visited.init(arena, layout.coded() ? 0 : ef * 32);
 		estimates.init(arena, layout.coded() ? ef * 8 : 0);
@@ -470,7 +481,7 @@ struct LayerSearch {
 	}
 	void reset(uint32_t ef)
 	{
-		beam.reset(ef);
+		beam.reset(ef, stretch.most);
 		visited.reset();
 		estimates.reset();
 		discarded.clear();
@@ -484,11 +495,16 @@ struct LayerSearch {
 			estimates.set(best->id, EstimateTable::kExpanded);
 		return true;
 	}
-	/* Coded layouts only. */
-	bool was_expanded(uint32_t id) const
+	/* Fits a stretched beam to the error, after a node was measured. */
+	void fit_beam(float estimate, float exact)
 	{
-		const float *known = estimates.find(id);
-		return known != nullptr && *known == EstimateTable::kExpanded;
+		if (stretch.nearest == 0)
+			return;
+		stretch.observe(estimate, exact);
+		beam.cut(stretch.nearest, stretch.errors * stretch.mean_error, [this](const Candidate &dropped) {
+			if (keep_discarded)
+				discarded.push(dropped);
+		});
 	}
 	/* A candidate that was not offered before. */
 	void offer(float distance, uint32_t id)
@@ -610,9 +626,8 @@ void expand_coded(Graph &graph, const SearchQuery &query, LayerSearch &search, C
 	 * estimate that would move a waiting node out of the beam is passed over. */
 	const float limit = search.keep_discarded ? std::numeric_limits<float>::infinity() : search.beam.threshold();
 	const float from = query.neighbour_base(base, count, search.partial);
-	if (search.trace != nullptr)
-		search.trace->add({node.distance, base}, from, search.partial, search.ids, count);
 	search.offer_estimates(search.keep_below(limit, from, count));
+	search.fit_beam(node.distance, base);
 }
 
 /* A plain node that was met: its distance, for the caller and for the beam. */
@@ -688,8 +703,7 @@ void run_beam(Graph &graph, const SearchQuery &query, LayerSearch &search, Found
 	bool more = search.take(&current);
 	while (more) {
 		graph.poll();
-		const bool ahead =
-			search.beam.capacity() >= kAheadFrom && search.beam.size() == search.beam.capacity() && search.take(&next);
+		const bool ahead = search.beam.size() >= kAheadFrom && search.beam.is_full() && search.take(&next);
 		if (ahead || search.beam.peek(&next))
 			graph.prefetch(next.id);
 		if (graph.layout().coded())
@@ -716,6 +730,7 @@ void search_layer(Graph &graph, const SearchQuery &query, LayerSearch &search, c
 			detail::score_plain(graph, query, search, entries[i], found, query.entry_limit());
 	}
 	run_beam(graph, query, search, found);
+	search.stretch = {};
 }
 
 /* Goes on where search_layer or the last continue_layer stopped, with the best

@@ -1,0 +1,13 @@
+/*
+ * scan.h: what the extension can tell its own index scans, beyond PostgreSQL's interface.
+ */
+#pragma once
+
+#include "pg/compat.h"
+
+namespace vecext::pg {
+
+/* Makes a scan of an hnsw index search as Vector Search does for a LIMIT of `rows`. */
+void expect_rows(IndexScanDesc scan, uint32 rows);
+
+} /* namespace vecext::pg */
