@@ -69,7 +69,7 @@ std::vector<YAML::Node> read_documents(const std::string &path)
 			if (!document.IsNull())
 				documents.push_back(document);
 	} catch (const YAML::Exception &error) {
-		refuse_typo(path, find_spacing_typo(text));
+		refuse_typo(path, find_syntax_typo(text));
 		throw ConfigError(place(path, error.mark) + ": " + error.msg);
 	}
 	return documents;

@@ -44,9 +44,13 @@ Problem invisible_problem(std::string_view line)
 	return std::nullopt;
 }
 
-Problem spacing_problem(std::string_view line)
+Problem syntax_problem(std::string_view line)
 {
 	const std::string_view content = after(line, " \t");
+	if (content.starts_with("```"))
+		return "remove the Markdown code fence (```)";
+	if (content.starts_with("//"))
+		return "a comment begins with #, not with //";
 	const std::string name(leading_name(content));
 	if (name.empty())
 		return std::nullopt;
@@ -77,9 +81,9 @@ std::optional<Typo> find_invisible_typo(std::string_view text)
 	return find_typo(text, invisible_problem);
 }
 
-std::optional<Typo> find_spacing_typo(std::string_view text)
+std::optional<Typo> find_syntax_typo(std::string_view text)
 {
-	return find_typo(text, spacing_problem);
+	return find_typo(text, syntax_problem);
 }
 
 std::string_view leading_name(std::string_view text)

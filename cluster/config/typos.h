@@ -19,8 +19,9 @@ struct Typo {
  * a line that ends in CR alone, or an unusual space around the name of a setting. */
 std::optional<Typo> find_invisible_typo(std::string_view text);
 
-/* The likely cause of a parser's error: a tab as indentation, or no space after a colon. */
-std::optional<Typo> find_spacing_typo(std::string_view text);
+/* The likely cause of a parser's error: a tab as indentation, no space after a colon, or a
+ * line of another language. */
+std::optional<Typo> find_syntax_typo(std::string_view text);
 
 /* The letters, digits, "_", "-" and "." with which a text begins. */
 std::string_view leading_name(std::string_view text);

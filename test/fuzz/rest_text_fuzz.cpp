@@ -49,7 +49,7 @@ extern "C" int LLVMFuzzerTestOneInput(const uint8_t *data, size_t size)
 	const std::string text(data, data + size);
 	check_syntax("[" + text);
 	check_escape(text);
-	for (const auto &typo : {config::find_invisible_typo(text), config::find_spacing_typo(text)})
+	for (const auto &typo : {config::find_invisible_typo(text), config::find_syntax_typo(text)})
 		require(!typo || (typo->line >= 1 && typo->line <= size), "a typo is in a line of the text");
 	return 0;
 }

@@ -265,9 +265,7 @@ def examples_are_excluded():
     found = server.query_points(NAME, prefetch=[itself, everything], query=rrf, limit=POINTS).points
     same(len(found), POINTS - 3, "the collection itself by name is no other one")
     without_vector = models.RecommendQuery(recommend=models.RecommendInput(positive=[11, 10]))
-    found = server.query_points(NAME, query=without_vector, using="b", limit=3).points
-    alone = models.RecommendQuery(recommend=models.RecommendInput(positive=[11]))
-    same([p.id for p in found], [p.id for p in server.query_points(NAME, query=alone, using="b", limit=3).points])
+    raises(404, 'Vector with name \\"b\\" for point', server.query_points, NAME, query=without_vector, using="b")
     raises(404, 'Vector with name \\"b\\" for point', server.query_points, NAME, query=10, using="b")
     raises(404, "No point with id 999 found", server.query_points, NAME, prefetch=[inner, models.Prefetch(query=999, using="a")], query=rrf)
     missing = models.LookupLocation(collection="nowhere")

@@ -1,5 +1,5 @@
 /*
- * storage_recovery_test.cpp: what the catalog holds after a crash or a failed change.
+ * storage_recovery_test.cpp: what the catalog holds after a crash, an upgrade or a failed change.
  */
 #include <signal.h>
 
@@ -43,6 +43,24 @@ TEST_F(Recovery, ALostTransactionRunsAgainThoughAnotherGotItsNumber)
 	});
 	EXPECT_EQ(calls, 2);
 	EXPECT_EQ(error_of([] { command("DROP TABLE after_crash"); }), "");
+}
+
+/* Format 1 stored the noncharacters that now stand for U+0000 as they were given. */
+TEST_F(Recovery, TextsOfFormat1ReadBackUnchanged)
+{
+	const std::string path = "\"k\uFDD0\"", text = "\uFDD0\uFDD1\uFDD2", json = "{" + path + ": \"" + text + "\"}";
+	dispatcher_.create_collection("old", {});
+	dispatcher_.update("old", upsert({point(uint64_t(1), {})}), kWait);
+	command("UPDATE qdrant.old SET payload = '" + json + "'");
+	command("UPDATE qdrant_storage.collections SET config = jsonb_set(config, '{metadata}', '" + json + "')");
+	command("UPDATE qdrant_storage.format SET version = 1");
+	model::ScrollRequest request;
+	request.filter = must({equals(path, text)});
+	for (int start = 0; start < 2; start++) {
+		dispatch::Dispatcher upgraded = open_dispatcher();
+		EXPECT_EQ(upgraded.scroll("old", request, kRead).points.at(0).payload, json);
+		EXPECT_EQ(upgraded.collection_info("old").config.metadata.at("k\uFDD0"), '"' + text + '"');
+	}
 }
 
 TEST_F(Recovery, AFailedSwitchKeepsTheAlias)

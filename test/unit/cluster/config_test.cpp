@@ -189,6 +189,7 @@ TEST_F(Config, ATypoNeverLeavesTheServerOpen)
 		{"service:\n\u00A0 api_key: tulip\n", "line 2: a no-break space (U+00A0) is in the indentation"},
 		{"service:\n\thost: a\n\tapi_key: tulip\n", "line 2: a tab is in the indentation"},
 		{"# keys\rservice:\r  api_key: tulip\r", "line 1: the line ends in a carriage return"},
+		{"```yaml\nservice:\n  api_key: tulip\n```\n", "line 1: remove the Markdown code fence"},
 		{"postgres:\n  url:tulip\n", "line 2: postgres: a text is not a map"},
 		{"storage:\n  quotas:\n    enabled:true\n", "line 3: storage.quotas: a text is not a map"},
 	};

@@ -688,8 +688,8 @@ TEST(GrpcCodec, FieldSchemas)
 				  "field_name: 'a' field_type: FieldTypeInteger field_index_params { integer_index_params { lookup: "
 				  "false range: false } }",
 				  decode_field_schema),
-			  "Validation error in body: [field_index_params: the \"lookup\" and \"range\" capabilities can't be both "
-			  "disabled]");
+			  "Validation error in body: [field_index_params.lookup: Validation error: the 'lookup' and 'range' "
+			  "capabilities can't be both disabled [{}]]");
 }
 
 TEST(GrpcCodec, RefusesWrongFieldSchemas)

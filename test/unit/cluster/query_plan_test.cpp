@@ -218,6 +218,7 @@ TEST(QueryPlan, PushesFiltersDownAndExcludesExamples)
 	model::RecommendQuery recommend;
 	recommend.positive = {id(3), id(1)};
 	recommend.negative = {id(101)};
+	recommend.skips_missing = true;
 	model::Prefetch inner = prefetch(recommend), elsewhere = prefetch(nearest(id(9)));
 	inner.filter = must("inner");
 	elsewhere.lookup_from = model::LookupLocation{"other", {}, {}};
@@ -312,6 +313,8 @@ TEST(QueryScorer, AveragesExamples)
 {
 	model::RecommendQuery query;
 	query.positive = {vector({1, 2}), vector({3, 4}), id(100)};
+	EXPECT_THROW(scorer_of(query, model::Distance::kDot), model::Error) << "point 100 lacks the vector";
+	query.skips_missing = true;
 	EXPECT_EQ(std::get<DenseVector>(scorer_of(query, model::Distance::kDot)), (DenseVector{2, 3}));
 	query.negative = {vector({1, 1}), vector({1, 3})};
 	EXPECT_EQ(std::get<DenseVector>(scorer_of(query, model::Distance::kDot)), (DenseVector{3, 4}));
@@ -328,6 +331,7 @@ TEST(QueryScorer, KeepsExamplesInStoredForm)
 	model::RecommendQuery query;
 	query.strategy = model::RecommendQuery::kBestScore;
 	query.negative = {vector({3, 4}), id(100)};
+	query.skips_missing = true;
 	const auto best = std::get<shard::BestScore>(scorer_of(query, model::Distance::kCosine));
 	EXPECT_TRUE(best.positive.empty());
 	EXPECT_EQ(best.negative, (std::vector<DenseVector>{{0.6f, 0.8f}}));

@@ -132,9 +132,9 @@ TEST(RestCodec, RefusesNamesOfAliases)
 
 TEST(RestCodec, NamesEveryBoundThatIsViolated)
 {
-	expect_error(R"({"vectors": {"size": 0, "distance": "Dot"}, "hnsw_config": {"ef_construct": 3}})",
+	expect_error(R"({"vectors": {"size": 65537, "distance": "Dot"}, "hnsw_config": {"ef_construct": 3}})",
 				 decode_create_collection, model::ErrorKind::kValidation,
-				 "Validation error in JSON body: [vectors.size: value 0 invalid, must be from 1 to 65536; "
+				 "Validation error in JSON body: [vectors.size: value 65537 invalid, must be from 1 to 65536; "
 				 "hnsw_config.ef_construct: value 3 invalid, must be 4 or larger]");
 	expect_error(R"({"query": [1], "limit": 0})", decode_query_request, model::ErrorKind::kValidation,
 				 "[internal.limit: value 0 invalid, must be 1 or larger]");
