@@ -28,7 +28,7 @@ double scan_ef(const FilteredSearch *search)
 {
 	constexpr double kMargin = 2;
 	if (search->filter == nullptr)
-		return search->probing.ef;
+		return std::max<double>(search->probing.ef, std::min<double>(search->sought, kMostScanEf));
 	return std::max<double>({static_cast<double>(search->probing.ef), kScanEf, expected_reach(search) * kMargin});
 }
 
