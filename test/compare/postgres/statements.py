@@ -79,8 +79,10 @@ ALL_ROWS = [
     "SELECT id, 0 AS grp, 0::float8 AS d FROM unnest(ARRAY(SELECT id FROM items ORDER BY {d} {direction})) id",
     "SELECT s.* FROM (VALUES (NULL::int), (0)) n (n), LATERAL (" + SORTED + " LIMIT n) s",
     "SELECT i.id, p.id AS grp, {pair} AS d FROM probes p LEFT JOIN items i ON {near}",
-    "SELECT s.id, p.id AS grp, d FROM probes p"
-    " LEFT JOIN LATERAL (SELECT id, {pair} AS d FROM items i WHERE {near} OFFSET 0) s ON true",
+    (
+        "SELECT s.id, p.id AS grp, d FROM probes p"
+        " LEFT JOIN LATERAL (SELECT id, {pair} AS d FROM items i WHERE {near} OFFSET 0) s ON true"
+    ),
 ]
 WITHIN = [
     ROWS + " AND {within}",
@@ -91,8 +93,10 @@ WITHIN = [
     "SELECT i.id, p.id AS grp, {pair} AS d FROM probes p JOIN items i ON {near}",
     "SELECT i.id, p.id AS grp, {pair} AS d FROM probes p JOIN items i ON {near} AND i.grp > p.id WHERE i.grp < 5",
     "SELECT i.id, p.id AS grp, {pair} AS d FROM items p JOIN items i ON {near} AND i.id > p.id WHERE p.id < 4",
-    "SELECT i.id, g.grp, {pair} AS d FROM groups g LEFT JOIN probes p ON p.id = g.grp, items i"
-    " WHERE {near} AND g.grp < 6",
+    (
+        "SELECT i.id, g.grp, {pair} AS d FROM groups g LEFT JOIN probes p ON p.id = g.grp, items i"
+        " WHERE {near} AND g.grp < 6"
+    ),
     "SELECT id, 0 AS grp, 0::float8 AS d FROM probes p WHERE EXISTS (SELECT FROM items i WHERE {near})",
     "SELECT s.* FROM probes p, LATERAL (SELECT id, grp, {pair} AS d FROM items i WHERE {near} OFFSET 0) s",
 ]
@@ -110,8 +114,10 @@ NEAREST = [
     "SELECT id, grp, {d} AS d " + WINDOW + " ORDER BY row_number() OVER w {limit}",
     "SELECT id, grp, {d} AS d " + WINDOW + " ORDER BY dense_rank() OVER w, id {limit}",
     "SELECT DISTINCT id, grp, {d} AS d FROM items WHERE ({filter}) ORDER BY d {direction} {limit}",
-    "SELECT s.* FROM (SELECT * FROM probes WHERE id = 2) p LEFT JOIN LATERAL"
-    " (SELECT id, grp, {pair} AS d FROM items i WHERE ({filter}) ORDER BY d {direction} {limit}) s ON true",
+    (
+        "SELECT s.* FROM (SELECT * FROM probes WHERE id = 2) p LEFT JOIN LATERAL"
+        " (SELECT id, grp, {pair} AS d FROM items i WHERE ({filter}) ORDER BY d {direction} {limit}) s ON true"
+    ),
 ]
 
 # Queries around a query @. With fewer rows of @, these have fewer rows.
@@ -251,8 +257,10 @@ def steps_of(choices: Choices, tables: Tables, template: str, arguments: list[st
     cursor = [f"DECLARE c NO SCROLL CURSOR FOR {sql}", "FETCH ALL FROM c"]
     loops = [
         [
-            f"CREATE FUNCTION f() RETURNS SETOF record LANGUAGE plpgsql AS $$ DECLARE r record; {head}"
-            " LOOP RETURN NEXT r; END LOOP; END $$",
+            (
+                f"CREATE FUNCTION f() RETURNS SETOF record LANGUAGE plpgsql AS $$ DECLARE r record; {head}"
+                " LOOP RETURN NEXT r; END LOOP; END $$"
+            ),
             "SELECT * FROM f() AS (id int, grp int, d float8)",
         ]
         for head in (f"BEGIN FOR r IN {sql}", f"c CURSOR FOR {sql}; BEGIN FOR r IN c")
