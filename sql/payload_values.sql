@@ -18,6 +18,8 @@ SELECT payload_facet(payload, 'n', 'integer', 10), payload_facet('counted_n', 10
 SET enable_seqscan = off;
 SELECT array_agg(id) FROM counted WHERE payload_test(payload, 'n', 'match_integer', '5');
 SELECT array_agg(id) FROM counted WHERE payload_test(payload, 'n', 'match_integer', '5', '{"n": "integer"}');
+SELECT array_agg(id) FROM counted WHERE payload_test(payload, 'n', 'any_integer', '[1, 2, 3, 5, 9000]', '{"n": "integer"}');
+SELECT array_agg(id) FROM counted WHERE payload_test(payload, 'n', 'any_integer', '[3, 4, 6, 7]', '{"n": "integer"}');
 SELECT array_agg(id) FROM counted WHERE payload_test(payload, 'n', 'range', '{"gt": 1}');
 SELECT array_agg(id) FROM counted WHERE payload_test(payload, 'n', 'range', '{"gt": 1}', '{"n": "integer"}');
 

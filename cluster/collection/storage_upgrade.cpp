@@ -49,7 +49,9 @@ bool has_current_extension(Connection &connection)
 			   .rows() > 0;
 }
 
-void update_extension(Connection &connection)
+/* Our own server is updated when it starts (postgres/extension_update.h). Another one is
+ * updated only where we could not work otherwise. */
+void require_current_extension(Connection &connection)
 {
 	if (has_current_extension(connection))
 		return;
@@ -84,7 +86,7 @@ void upgrade_storage(postgres::Pool &pool)
 	pool.run(postgres::kNoDeadline, [](Connection &connection) {
 		connection.command("BEGIN; SET LOCAL client_min_messages = warning");
 		int format = locked_format(connection);
-		update_extension(connection);
+		require_current_extension(connection);
 		for (; format < kFormat; format++) {
 			connection.command(kMigrations[format - 1]);
 			connection.command("UPDATE qdrant_storage.format SET version = version + 1");

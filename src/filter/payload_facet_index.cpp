@@ -182,7 +182,7 @@ private:
 		const auto *bytes = DatumGetByteaPP(datumCopy(key, false, -1));
 		value->bytes = {VARDATA_ANY(bytes), VARSIZE_ANY_EXHDR(bytes)};
 		if (type_ == FieldType::kUuid)
-			value->bytes = filter::usual_uuid_of_key(value->bytes);
+			value->bytes = filter::uuid_of_key(value->bytes);
 		const bool whole = type_ == FieldType::kUuid ? !value->bytes.empty() : !filter::is_cut_key(value->bytes);
 		return whole ? filter::KeyOwner::kInteger : filter::KeyOwner::kSeveral;
 	}
@@ -334,6 +334,9 @@ FacetIndex open_index(Oid oid)
  * matter. */
 bool may_count_index(const FacetIndex &opened)
 {
+	/* Only a scan of the table would notice that our snapshot is too old. */
+	if (pg::snapshots_expire())
+		return false;
 	const Oid table = RelationGetRelid(opened.table);
 	if (pg_class_aclcheck(table, GetUserId(), ACL_SELECT) != ACLCHECK_OK ||
 		check_enable_rls(table, InvalidOid, false) == RLS_ENABLED)

@@ -181,7 +181,7 @@ Datum extract_query(FunctionCallInfo fcinfo, FieldType type)
 	for (uint32_t i = 0; i < lookup.size; i++) {
 		keys[i] = {lookup.keys[i], lookup.needs_all, lookup.exact && lookup.keys[i].exact, lookup.takes_keyless};
 		datums[i] = key_datum(type, lookup.keys[i].key);
-		(*partial)[i] = lookup.keys[i].kind != LookupKey::kEqual;
+		(*partial)[i] = lookup.keys[i].kind != LookupKey::kEqual && lookup.keys[i].kind != LookupKey::kCaution;
 		(*extra)[i] = reinterpret_cast<Pointer>(&keys[i]);
 	}
 	PG_RETURN_POINTER(datums);
@@ -296,9 +296,7 @@ VECEXT_FUNCTION(vecext_payload_compare_integers)
 	const QueryKey &query = query_key(fcinfo);
 	const int64_t key = PG_GETARG_INT64(1);
 	const int32 order = compare_range(query, query.key.key.integer, query.key.high.integer, key);
-	int64_t integer;
-	if (order == 0 && query.key.kind == LookupKey::kWholeRange &&
-		filter::owner_of_key(key, &integer) == filter::KeyOwner::kFractions)
+	if (order == 0 && query.key.kind == LookupKey::kWholeRange && !filter::is_in_whole_range(query.key, key))
 		PG_RETURN_INT32(-1);
 	PG_RETURN_INT32(order);
 }
@@ -318,6 +316,10 @@ VECEXT_FUNCTION(vecext_payload_consistent)
 	if (n_keys == 0)
 		PG_RETURN_GIN_TERNARY_VALUE(GIN_MAYBE);
 	const auto *last = reinterpret_cast<const QueryKey *>(extra[n_keys - 1]);
+	if (last->key.kind == LookupKey::kCaution) {
+		const GinTernaryValue result = judge_keys(found, extra, n_keys - 1);
+		PG_RETURN_GIN_TERNARY_VALUE(result == GIN_TRUE && found[n_keys - 1] != GIN_FALSE ? GIN_MAYBE : result);
+	}
 	if (last->key.kind != LookupKey::kOutdated)
 		PG_RETURN_GIN_TERNARY_VALUE(judge_keys(found, extra, n_keys));
 	/* For GIN_SEARCH_MODE_INCLUDE_EMPTY, GIN appends an entry of its own to `found`

@@ -9,7 +9,7 @@
  *   float     a number
  *   bool      0 or 1
  *   datetime  microseconds since 1970, and whether nanoseconds follow
- *   uuid      the 16 bytes, and whether the string is spelled as PostgreSQL does
+ *   uuid      the 16 bytes; one more key says that a spelling differs from PostgreSQL's
  *   geo       a point as its place on a Z-order curve with 26 bits a side
  *   text      the tokens of a string, long ones cut: with a hash, but for prefixes of words
  *
@@ -26,6 +26,7 @@
  */
 #pragma once
 
+#include <span>
 #include <string_view>
 
 #include "vecext/filter/evaluate.h"
@@ -50,15 +51,17 @@ struct LookupKey {
 		kEqual,
 		kPrefix,
 		kRange,
-		kWholeRange, /* a range of an integer index without the keys of fractions */
+		kWholeRange, /* the keys of a range that are is_in_whole_range() */
 		kOutdated,   /* all bytes that are is_outdated_key(); only as the last key of a lookup */
+		kCaution,    /* finds nothing, but a payload that has it must be evaluated; also only last */
 	};
 
 	Kind kind;
 	IndexKey key;  /* of a range, its low end */
 	IndexKey high; /* of a range */
 	bool low_belongs, high_belongs;
-	bool exact; /* false: a payload found by this key has to be evaluated */
+	bool exact;                             /* false: a payload found by this key has to be evaluated */
+	std::span<const int64_t> integers = {}; /* kWholeRange: if any, only these; sorted */
 };
 
 struct Lookup {
@@ -80,11 +83,11 @@ std::string_view string_key(std::string_view text, Arena arena);
  * sort before the others. */
 bool is_outdated_key(std::string_view key) noexcept;
 
-/* The key of a UUID that a payload spells as `text`. */
-std::string_view uuid_key(const Uuid &uuid, std::string_view text, Arena arena);
+/* The keys of a UUID that a payload spells as `text`. */
+void add_uuid_keys(const Uuid &uuid, std::string_view text, Arena arena, ArenaVector<IndexKey> *keys);
 
-/* The 16 bytes in a key of either version; empty for a UUID in an unusual spelling. */
-std::string_view usual_uuid_of_key(std::string_view key) noexcept;
+/* The 16 bytes in a key of either version; empty for a key that is about a spelling. */
+std::string_view uuid_of_key(std::string_view key) noexcept;
 
 /* The key of a string that is a datetime. */
 int64_t datetime_key(std::string_view text) noexcept;
@@ -99,6 +102,9 @@ int64_t integer_key(JsonNumber number) noexcept;
  * integers; kSeveral where keys and values do not correspond one to one. */
 enum class KeyOwner : uint8_t { kInteger, kFractions, kSeveral };
 KeyOwner owner_of_key(int64_t key, int64_t *integer) noexcept;
+
+/* Of a key between the ends of the range: whether it is of a whole number that is asked for. */
+bool is_in_whole_range(const LookupKey &range, int64_t key) noexcept;
 
 /* The place of a point on the curve. */
 int64_t geo_key(GeoPoint point) noexcept;
@@ -129,7 +135,7 @@ template <class View> void add_keys(const FieldIndex &index, const View &item, A
 	case FieldType::kDatetime:
 		return keys->push_back({{}, datetime_key(item.text()), 0});
 	case FieldType::kUuid:
-		return keys->push_back({uuid_key(value.uuid, item.text(), arena), 0, 0});
+		return add_uuid_keys(value.uuid, item.text(), arena, keys);
 	case FieldType::kGeo:
 		return keys->push_back({{}, geo_key(value.point), 0});
 	case FieldType::kText:

@@ -9,6 +9,7 @@
 
 #include <algorithm>
 #include <cmath>
+#include <functional>
 
 namespace vecext::filter {
 
@@ -31,18 +32,17 @@ uint64_t hash_of(std::string_view text)
 /* Begins the keys of version 2 that are bytes. No text has the first byte. */
 constexpr std::string_view kVersionMark = "\xff\x02";
 
-std::string_view marked_key(std::string_view key, Arena arena, std::string_view tail = {})
+std::string_view marked_key(std::string_view key, Arena arena)
 {
-	const size_t size = kVersionMark.size() + key.size() + tail.size();
-	char *marked = arena.allocate<char>(size), *at = marked;
-	for (const std::string_view part : {kVersionMark, key, tail})
-		at = std::copy(part.begin(), part.end(), at);
+	const size_t size = kVersionMark.size() + key.size();
+	char *marked = arena.allocate<char>(size);
+	std::copy(key.begin(), key.end(), std::copy(kVersionMark.begin(), kVersionMark.end(), marked));
 	return {marked, size};
 }
 
-/* What follows the bytes of a UUID. Version 1 has the bytes alone for the usual spelling,
- * and the string itself for any other. */
-constexpr std::string_view kUsualSpelling = "u", kOtherSpelling = "o";
+/* The key of all payloads with a UUID in an unusual spelling. Version 1 has the string
+ * itself as the only key of such a UUID, and the bare bytes for any other. */
+constexpr std::string_view kUnusualSpelling = kVersionMark;
 
 /* Lower case, with hyphens. */
 bool is_usual_spelling(std::string_view uuid)
@@ -131,7 +131,7 @@ public:
 		Lookup lookup = {false, false, true, nullptr, 0};
 		lookup.possible = add_condition(condition, &lookup);
 		if (lookup.possible && !keys_.empty())
-			add_outdated(&lookup);
+			add_last_key(&lookup);
 		lookup.keys = keys_.begin();
 		lookup.size = keys_.size();
 		return lookup;
@@ -139,15 +139,19 @@ public:
 
 private:
 	/* Old keys do not tell which tokens a text has today, or where all spellings of a UUID are. */
-	void add_outdated(Lookup *lookup)
+	void add_last_key(Lookup *lookup)
 	{
 		if (index_.type == FieldType::kText && !has_first_version_tokens(*index_.text)) {
 			for (LookupKey &key : keys_)
 				key.key.bytes = marked_key(key.key.bytes, arena_);
 			lookup->takes_keyless = true;
 		}
-		if (lookup->takes_keyless || wants_all_spellings_)
+		if (lookup->takes_keyless || wants_all_spellings_) {
 			add_inexact(LookupKey::kOutdated)->key.bytes = "";
+			lookup->exact &= !wants_one_spelling_;
+		} else if (wants_one_spelling_) {
+			add(LookupKey::kCaution)->key.bytes = kUnusualSpelling;
+		}
 	}
 
 	bool add_condition(const Condition &condition, Lookup *lookup)
@@ -275,10 +279,32 @@ private:
 			add_integer(test, test.integer, lookup);
 		else if (test.kind == TestKind::kNumberRange)
 			add_integer_range(test, lookup);
-		for (uint32_t i = 0; test.kind == TestKind::kAnyInteger && i < test.count; i++)
-			add_integer(test, test.integers[i], lookup);
+		else if (test.kind == TestKind::kAnyInteger)
+			add_integer_list(test, lookup);
 		return test.kind == TestKind::kEqualsInteger || test.kind == TestKind::kNumberRange ||
 			   test.kind == TestKind::kAnyInteger;
+	}
+
+	/* GIN looks at all keys of a lookup for each row, and a typed field has two for an
+	 * integer. Reading the few keys between integers that lie close together is cheaper. */
+	void add_integer_list(const Test &test, Lookup *lookup)
+	{
+		constexpr int64_t kWidestGap = 256, kShortestRun = 4;
+		const auto are_close = [](int64_t a, int64_t b) {
+			return has_own_keys(a) && has_own_keys(b) && b - a <= kWidestGap;
+		};
+		const int64_t *end = test.integers + test.count;
+		for (const int64_t *first = test.integers, *last; first < end; first = last + 1) {
+			last = std::min(std::adjacent_find(first, end, std::not_fn(are_close)), end - 1);
+			if (!test.indexed_as || last + 1 - first < kShortestRun) {
+				std::for_each(first, last + 1, [&](int64_t integer) { add_integer(test, integer, lookup); });
+				continue;
+			}
+			LookupKey *run = add(LookupKey::kWholeRange);
+			run->key.integer = tagged_key(*first, kTagInteger);
+			run->high.integer = tagged_key(*last, kTagWholeFloat);
+			run->integers = {first, last + 1};
+		}
 	}
 
 	void add_integer(const Test &test, int64_t integer, Lookup *lookup)
@@ -390,16 +416,17 @@ private:
 		Uuid uuid;
 		if (!read_uuid(text, uuid.data()))
 			return false;
-		const std::string_view key = uuid_key(uuid, text, arena_), usual = usual_uuid_of_key(key);
-		(usual.empty() ? add_inexact(LookupKey::kEqual) : add(LookupKey::kEqual))->key.bytes = key;
-		add(LookupKey::kEqual)->key.bytes = usual.empty() ? text : usual;
+		const std::string_view key = marked_key(bytes_of(uuid), arena_);
+		const bool usual = is_usual_spelling(text);
+		(usual ? add(LookupKey::kEqual) : add_inexact(LookupKey::kEqual))->key.bytes = key;
+		add(LookupKey::kEqual)->key.bytes = usual ? uuid_of_key(key) : text;
+		wants_one_spelling_ = true;
 		return true;
 	}
 
 	void add_all_spellings(std::string_view bytes)
 	{
-		for (const std::string_view spelling : {kUsualSpelling, kOtherSpelling})
-			add(LookupKey::kEqual)->key.bytes = marked_key(bytes, arena_, spelling);
+		add(LookupKey::kEqual)->key.bytes = marked_key(bytes, arena_);
 		/* The old keys of the greatest UUIDs sort behind the mark. */
 		if (!is_outdated_key(bytes))
 			add(LookupKey::kEqual)->key.bytes = bytes;
@@ -484,7 +511,7 @@ private:
 	PayloadPath path_; /* of the index, below the nested conditions around */
 	Arena arena_;
 	ArenaVector<LookupKey> keys_;
-	bool wants_all_spellings_ = false; /* of some UUID */
+	bool wants_all_spellings_ = false, wants_one_spelling_ = false; /* of some UUID */
 };
 
 struct TokenKeys {
@@ -540,17 +567,19 @@ bool is_outdated_key(std::string_view key) noexcept
 	return key < kVersionMark;
 }
 
-std::string_view uuid_key(const Uuid &uuid, std::string_view text, Arena arena)
+void add_uuid_keys(const Uuid &uuid, std::string_view text, Arena arena, ArenaVector<IndexKey> *keys)
 {
-	return marked_key(bytes_of(uuid), arena, is_usual_spelling(text) ? kUsualSpelling : kOtherSpelling);
+	keys->push_back({marked_key(bytes_of(uuid), arena), 0, 0});
+	if (!is_usual_spelling(text))
+		keys->push_back({kUnusualSpelling, 0, 0});
 }
 
-std::string_view usual_uuid_of_key(std::string_view key) noexcept
+/* No spelling is as short as the marked bytes. */
+std::string_view uuid_of_key(std::string_view key) noexcept
 {
-	if (key.size() == sizeof(Uuid))
-		return key;
-	const bool usual = key.starts_with(kVersionMark) && key.ends_with(kUsualSpelling);
-	return usual ? key.substr(kVersionMark.size(), sizeof(Uuid)) : std::string_view();
+	if (key.size() == kVersionMark.size() + sizeof(Uuid))
+		key.remove_prefix(kVersionMark.size());
+	return key.size() == sizeof(Uuid) ? key : std::string_view();
 }
 
 int64_t datetime_key(std::string_view text) noexcept
@@ -574,6 +603,13 @@ KeyOwner owner_of_key(int64_t key, int64_t *integer) noexcept
 		return KeyOwner::kSeveral;
 	*integer = key >> 2;
 	return (key & 3) == kTagInteger ? KeyOwner::kInteger : KeyOwner::kFractions;
+}
+
+bool is_in_whole_range(const LookupKey &range, int64_t key) noexcept
+{
+	int64_t ignored;
+	return owner_of_key(key, &ignored) != KeyOwner::kFractions &&
+		   (range.integers.empty() || std::binary_search(range.integers.begin(), range.integers.end(), key >> 2));
 }
 
 int64_t geo_key(GeoPoint point) noexcept

@@ -40,9 +40,6 @@ bool apply_integer(const SchemaField &field, Arena arena, Test *test)
 	}
 	if (!field.lookup)
 		return false;
-	/* An empty list has no type of its own. */
-	if (test->kind == TestKind::kExceptText && test->count == 0)
-		test->kind = TestKind::kExceptInteger;
 	return test->kind == TestKind::kEqualsInteger || test->kind == TestKind::kAnyInteger ||
 		   test->kind == TestKind::kExceptInteger;
 }

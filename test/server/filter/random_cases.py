@@ -117,7 +117,7 @@ def pool(kind):
 
 def some_of(kind):
     values = pool(kind) if kind not in ('on', 'at') else INTEGERS
-    return [pick(values) for _ in range(rng.randint(0, 4))]
+    return [pick(values) for _ in range(pick([0, 1, 2, 3, 4, 12]))]
 
 
 def match(kind):

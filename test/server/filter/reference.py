@@ -144,7 +144,7 @@ def as_indexed(match, items, field_type):
     listed = wanted if isinstance(wanted, list) else [wanted]
     if field_type == 'keyword' and all(isinstance(one, str) for one in listed):
         return match, [item for item in items if isinstance(item, str)]
-    if field_type == 'integer' and all(map(is_integer, listed)):
+    if field_type == 'integer' and listed and all(map(is_integer, listed)):
         return match, whole_numbers(items)
     if field_type == 'uuid' and kind in ('value', 'any', 'except') and len(uuids_among(listed)) == len(listed):
         return {'except' if kind == 'except' else 'any': uuids_among(listed)}, uuids_among(items)
