@@ -26,6 +26,15 @@ for f in "$share"/*; do
 done
 for f in "$share"/extension/*; do ln -sfn "$f" "$stage/$(rel "$share")/extension/$(basename "$f")"; done
 
+# conda's programs do not look relative to themselves. Their paths are padded with zeros
+# so that an installer can write others in their place, which this does in the copies.
+if [ "$("$stage/$(rel "$bindir")/pg_config" --sharedir)" = "$share" ]; then
+	for dir in "$share" "$pkglib"; do
+		DIR=$dir STAGE=$stage perl -0777 -pi -e '$room = "\0" x length $ENV{STAGE}; s/\Q$ENV{DIR}\E$room\0/$ENV{STAGE}$ENV{DIR}\0/g' \
+			"$stage/$(rel "$bindir")"/{postgres,pg_config}
+	done
+fi
+
 # A new file each time: a server may have the old library mapped.
 rm -f "$stage/$(rel "$pkglib")/vecext.so" "$stage/$(rel "$share")"/extension/vecext*
 install -m 755 "$repo/vecext.so" "$stage/$(rel "$pkglib")/vecext.so"
