@@ -10,6 +10,7 @@ INSERT INTO tickets SELECT i, unit(i), repeat(md5(i::text), 52) FROM generate_se
 CREATE INDEX tickets_v ON tickets USING hnsw (v vector_cosine_ops);
 CREATE TABLE faces AS SELECT id, unit(id, 600)::vector(600) AS v FROM generate_series(1, 2500) id;
 CREATE INDEX faces_v ON faces USING hnsw (v vector_ip_ops);
+CREATE INDEX ON faces (id);
 ANALYZE tickets, faces;
 CREATE FUNCTION run(statement text, OUT rows int, OUT buffers int, OUT rejected numeric) LANGUAGE plpgsql AS $$
 DECLARE plan jsonb;
@@ -64,6 +65,8 @@ SELECT compare(statement, 1.1), statement FROM unnest(ARRAY[
 	'SELECT id FROM tickets WHERE v <=> unit(5) < 1.1',
 	'SELECT id FROM tickets WHERE v <=> unit(5) < 1.1 ORDER BY id LIMIT 10',
 	'SELECT id FROM tickets WHERE v <=> (SELECT unit(5)) < 1.1 ORDER BY id LIMIT 10',
+	'SELECT id FROM faces WHERE v <#> unit(5, 600) < 0 LIMIT 5',
+	'SELECT id FROM faces JOIN generate_series(1, 10) id USING (id) WHERE v <#> unit(5, 600) < 0',
 	'EXECUTE oldest(unit(5), 1.1)']) statement;
 SELECT compare('EXECUTE within(unit(5), 1.1)', 2.5);
 

@@ -72,13 +72,17 @@ Cost exact_cost(Cost reading, double rows)
 	return reading + (kStartOperators + rows * kRowOperators) * cpu_operator_cost;
 }
 
-/* A scan computes the distance of a bound for every row, and PostgreSQL counts only a part of
- * that. This is the part, by which a walk is made comparable. */
-double counted_part(PlannerInfo *root, const SearchGoal &goal, const Path *path)
+/* Adds `cost` for each row that these paths test the condition on. */
+void charge_paths(const List *paths, const RestrictInfo *condition, Cost cost)
 {
-	const Cost counted = sequential_cost(root, path);
-	const Cost uncounted = std::max(path->parent->tuples, 0.0) * uncounted_distance_cost(root, goal.form.index);
-	return counted > 0 ? counted / (counted + uncounted) : 1;
+	ListCell *cell;
+	foreach (cell, paths) {
+		auto *path = static_cast<Path *>(lfirst(cell));
+		const bool tests = list_member_ptr(path->parent->baserestrictinfo, condition) ||
+						   (path->param_info != nullptr && list_member_ptr(path->param_info->ppi_clauses, condition));
+		if (tests)
+			path->total_cost += path->rows / DEFAULT_INEQ_SEL * cost;
+	}
 }
 
 /* Share of the rows that pass for which costs are compared: those wanted; all where a
@@ -95,10 +99,9 @@ void cost_search(PlannerInfo *root, Path *path, const SearchGoal &goal, const Bi
 {
 	const Path *plain = plain_scan(root, goal, path);
 	const double share = share_wanted(root, goal, path->rows);
-	const double factor = goal.ranged ? kDiscount * counted_part(root, goal, path) : kDiscount;
 	const double reach = goal.two_queries ? 1 : goal.reach;
-	path->startup_cost = plain->startup_cost * factor;
-	path->total_cost = path->startup_cost + (plain->total_cost - plain->startup_cost) * reach * factor;
+	path->startup_cost = plain->startup_cost * kDiscount;
+	path->total_cost = path->startup_cost + (plain->total_cost - plain->startup_cost) * reach * kDiscount;
 	if (goal.ranged && share <= 0)
 		path->startup_cost = path->total_cost;
 	if (share <= 0 || bitmap == nullptr)
@@ -130,6 +133,17 @@ double rows_of_path(const Path *path, const SearchGoal &goal)
 }
 
 } /* namespace */
+
+void count_cost_of_range(PlannerInfo *root, const SearchGoal &goal)
+{
+	RestrictInfo *condition = goal.condition;
+	const RelOptInfo *rel = goal.form.index->rel;
+	const Cost uncounted = uncounted_distance_cost(root, goal.form.index);
+	cost_qual_eval_node(&condition->eval_cost, reinterpret_cast<Node *>(condition->clause), root);
+	condition->eval_cost.per_tuple += uncounted;
+	charge_paths(rel->pathlist, condition, uncounted);
+	charge_paths(rel->partial_pathlist, condition, uncounted);
+}
 
 void cost_vector_path(PlannerInfo *root, Path *path, const SearchGoal &goal, const BitmapHeapPath *bitmap)
 {

@@ -195,6 +195,7 @@ void estimate_ranges(PlannerInfo *root, RelOptInfo *rel, const List *ranges, con
 	ListCell *cell;
 	foreach (cell, ranges) {
 		SearchGoal *goal = goal_at(cell);
+		count_cost_of_range(root, *goal);
 		if (ends_nearest(root, nearest, *goal))
 			set_share(goal, kTightShare);
 		else

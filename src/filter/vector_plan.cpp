@@ -114,7 +114,7 @@ FilterEstimates estimates_of(PlannerInfo *root, const SearchGoal &goal, const Bi
 	const RelOptInfo *rel = goal.form.index->rel;
 	const double nodes = index_rows(root, rel, goal.form.index);
 	QualCost filter;
-	cost_qual_eval(&filter, tested, root);
+	cost_qual_eval(&filter, extract_actual_clauses(tested, false), root);
 	return {
 		.limit = rows_of_goal(root, goal),
 		.ahead = rows_ahead(root),

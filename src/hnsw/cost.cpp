@@ -172,11 +172,11 @@ Cost pending_cost(const IndexShape &shape, Cost page)
 }
 
 /* The share of the rows that pass the filters which LIMIT leaves; 1 when there is
- * none. */
-double limit_fraction(const PlannerInfo *root, const IndexOptInfo *info)
+ * none, or when the scan stands for a range and gives no order. */
+double limit_fraction(const PlannerInfo *root, const IndexPath *path)
 {
-	const double rows = std::max(info->rel->rows, 1.0);
-	return root->limit_tuples > 0 ? std::min(root->limit_tuples / rows, 1.0) : 1;
+	const double rows = std::max(path->indexinfo->rel->rows, 1.0);
+	return root->limit_tuples > 0 && path->path.pathkeys != NIL ? std::min(root->limit_tuples / rows, 1.0) : 1;
 }
 
 /* Nodes that the first `rows` rows make a search visit. */
@@ -189,9 +189,8 @@ double visits_for(const IndexShape &shape, double rows)
  * the origin. The true number is 0 up to ef_search rows and rises then. The line
  * meets it at the number of rows that LIMIT needs, when no join makes that number
  * another one, else at the last row. */
-double later_visits(const PlannerInfo *root, const IndexOptInfo *info, const IndexShape &shape)
+double later_visits(const PlannerInfo *root, double fraction, const IndexShape &shape)
 {
-	const double fraction = limit_fraction(root, info);
 	const bool known = fraction < 1 && bms_membership(root->all_baserels) == BMS_SINGLETON;
 	const double shown = known ? fraction : 1;
 	return (visits_for(shape, shown * shape.rows) - visits_for(shape, 1)) / shown;
@@ -209,7 +208,8 @@ Cost page_cost(PlannerInfo *root, const IndexShape &shape, double random_page)
 	return random_page * (1 - kCachedShare * std::min(1.0, effective_cache_size / competing));
 }
 
-ScanCosts scan_costs(PlannerInfo *root, const IndexOptInfo *info, const IndexShape &shape, double loop_count)
+ScanCosts scan_costs(PlannerInfo *root, const IndexOptInfo *info, const IndexShape &shape, double fraction,
+					 double loop_count)
 {
 	double random_page, seq_page;
 	get_tablespace_page_costs(info->reltablespace, &random_page, &seq_page);
@@ -224,7 +224,7 @@ ScanCosts scan_costs(PlannerInfo *root, const IndexOptInfo *info, const IndexSha
 	costs.startup = cached_page_cost() + levels * kUpperVisits * visit_cpu_cost(shape) +
 					pending_cost(shape, page_cost(root, shape, seq_page)) + visits * visit_cpu_cost(shape) +
 					pages * page;
-	costs.run = later_visits(root, info, shape) * (visit_cpu_cost(shape) + page * (1 + shape.value_pages));
+	costs.run = later_visits(root, fraction, shape) * (visit_cpu_cost(shape) + page * (1 + shape.value_pages));
 	return costs;
 }
 
@@ -245,9 +245,8 @@ Cost uncounted_row_cost(const IndexOptInfo *info, const IndexShape &shape)
 /* The alternatives compute a distance for each row that passes the filters. The
  * share of `run` that counts here is the one that LIMIT leaves. Who wants all rows
  * is not searching: no favour then, also because the index lacks NULLs. */
-void take_off_uncounted(PlannerInfo *root, const IndexOptInfo *info, const IndexShape &shape, ScanCosts *costs)
+void take_off_uncounted(const IndexOptInfo *info, const IndexShape &shape, double fraction, ScanCosts *costs)
 {
-	const double fraction = limit_fraction(root, info);
 	if (fraction >= 1)
 		return;
 	const double rows = std::max(info->rel->rows, 1.0);
@@ -293,8 +292,9 @@ void hnsw_cost_estimate(PlannerInfo *root, IndexPath *path, double loop_count, C
 	const IndexOptInfo *info = path->indexinfo;
 	IndexShape shape = shape_of(root, info);
 	shape.examples = examples_of(path);
-	ScanCosts costs = scan_costs(root, info, shape, loop_count);
-	take_off_uncounted(root, info, shape, &costs);
+	const double fraction = limit_fraction(root, path);
+	ScanCosts costs = scan_costs(root, info, shape, fraction, loop_count);
+	take_off_uncounted(info, shape, fraction, &costs);
 	*startup_cost = costs.startup;
 	*total_cost = costs.startup + costs.run;
 	/* There are no index conditions; a partial index has fewer rows. */
