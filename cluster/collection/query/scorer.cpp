@@ -120,7 +120,7 @@ VectorScorer scorer_of(const model::Query &query, const Examples &examples)
 DenseVector average_target(const std::vector<DenseVector> &positive, const std::vector<DenseVector> &negative)
 {
 	if (positive.empty())
-		throw model::wrong_input("Validation failed: Positive vectors should not be empty with `average` strategy");
+		throw model::wrong_input("Positive vectors should not be empty with `average` strategy");
 	DenseVector target = mean(positive);
 	if (negative.empty())
 		return target;

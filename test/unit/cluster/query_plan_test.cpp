@@ -321,7 +321,7 @@ TEST(QueryScorer, AveragesExamples)
 	EXPECT_EQ(std::get<DenseVector>(scorer_of(query, model::Distance::kCosine)), (DenseVector{0.6f, 0.8f}));
 	query.positive = {id(100)};
 	EXPECT_EQ(error_of_request(request(query)),
-			  "Wrong input: Validation failed: Positive vectors should not be empty with `average` strategy");
+			  "Wrong input: Positive vectors should not be empty with `average` strategy");
 	query.positive = {vector({1, 2, 3})};
 	EXPECT_EQ(error_of_request(request(query)), "Wrong input: Vector dimension error: expected dim: 2, got 3");
 }
