@@ -37,6 +37,7 @@ SELECT run.*, statement FROM unnest(ARRAY[
 	'SELECT unnest(array_agg(id)) FROM (SELECT id FROM docs ORDER BY v <-> q()) s',
 	'SELECT id, rank() OVER (ORDER BY v <-> q()) FROM docs ORDER BY id LIMIT 5',
 	'SELECT id, rank() OVER (ORDER BY v <-> q()) FROM docs ORDER BY 2 DESC LIMIT 5',
+	'SELECT * FROM (SELECT id FROM docs ORDER BY v <-> q() OFFSET 0) s WHERE id = 7 LIMIT 1',
 	'SELECT min(v <-> q()) FROM docs',
 	'UPDATE docs SET grp = n FROM (SELECT id, row_number() OVER (ORDER BY v <-> q()) n FROM docs) r WHERE r.id = docs.id RETURNING n',
 	'DECLARE c CURSOR FOR SELECT id FROM docs ORDER BY v <-> q()',
@@ -55,6 +56,8 @@ ROLLBACK;
 SELECT run.*, statement FROM unnest(ARRAY[
 	'EXECUTE own(50)',
 	'EXECUTE around(50)',
+	'SELECT rank() OVER (ORDER BY d) FROM (SELECT v <-> q() AS d FROM docs ORDER BY d) s LIMIT 50',
+	'SELECT rank() OVER w FROM docs WINDOW w AS (ORDER BY v <-> q()), unused AS (PARTITION BY xmin) ORDER BY 1 LIMIT 50',
 	'SELECT id, row_number() OVER (ORDER BY v <-> q()) FROM docs ORDER BY 2 LIMIT 50',
 	'SELECT id, dense_rank() OVER (ORDER BY v <-> q()) FROM docs ORDER BY 2, id LIMIT 50',
 	'DECLARE c CURSOR FOR SELECT id FROM docs ORDER BY v <-> q() LIMIT 50',
@@ -73,6 +76,8 @@ CREATE VIEW near AS SELECT id, grp FROM docs WHERE v <-> q() < 1.2;
 SELECT count(*) FILTER (WHERE v <-> q() < 1.2) AS near FROM docs;
 SELECT by_graph, statement FROM unnest(ARRAY[
 	'SELECT count(*) FROM near',
+	'SELECT EXISTS (SELECT FROM docs WHERE v <-> q() < 0.01)',
+	'SELECT * FROM (SELECT grp, count(*) FROM near GROUP BY grp) n JOIN generate_series(1, 5) grp USING (grp)',
 	'SELECT (SELECT count(*) FROM near)',
 	'SELECT * FROM near ORDER BY grp LIMIT 5',
 	'WITH n AS MATERIALIZED (SELECT * FROM near) SELECT * FROM n LEFT JOIN docs USING (id)',
@@ -88,6 +93,7 @@ SELECT run.*, statement FROM unnest(ARRAY[
 	'SELECT FROM docs WHERE id > (SELECT count(*) FROM near)',
 	'SELECT n.id FROM generate_series(0, 9) g LEFT JOIN LATERAL (SELECT id FROM near WHERE grp = g OFFSET 0) n ON true',
 	'SELECT FROM generate_series(0, 9) g, LATERAL (SELECT count(*) FROM near WHERE grp = g) n WHERE count = 0',
+	'DELETE FROM docs WHERE id IN (SELECT id FROM (TABLE near ORDER BY grp, id) n LIMIT 100) RETURNING id',
 	'SELECT grp FROM near GROUP BY grp HAVING count(*) < 1000',
 	'UPDATE docs SET grp = (SELECT count(*) FROM near) WHERE id = 1 RETURNING id',
 	'MERGE INTO docs USING (SELECT id FROM near OFFSET 0) n ON n.id = docs.id WHEN MATCHED THEN DELETE']) statement, run(statement);
@@ -108,9 +114,24 @@ ALTER TABLE docs ENABLE ROW LEVEL SECURITY;
 CREATE POLICY even ON docs USING (is_even(id));
 SET ROLE all_rows_reader;
 SELECT * FROM run('SELECT id FROM docs WHERE 1 / (1 - id % 2) > 0 ORDER BY v <-> q() LIMIT 10');
+-- estimates tell nothing of vectors that a policy hides, or that the user may not read
+CREATE FUNCTION pg_temp.estimate(statement text) RETURNS text LANGUAGE plpgsql AS $$
+DECLARE plan jsonb;
+BEGIN
+	EXECUTE 'EXPLAIN (FORMAT JSON) ' || statement INTO plan;
+	RETURN plan #> '{0,Plan,Plan Rows}';
+END $$;
+SELECT count(DISTINCT pg_temp.estimate('SELECT FROM docs WHERE v <-> q() < ' || r)) FROM generate_series(0, 3) r;
+RESET ROLE;
+ALTER TABLE docs DISABLE ROW LEVEL SECURITY;
+REVOKE SELECT ON docs FROM all_rows_reader;
+CREATE VIEW half AS SELECT * FROM docs WHERE id <= 1500;
+GRANT SELECT ON half TO all_rows_reader;
+SET ROLE all_rows_reader;
+SELECT count(DISTINCT pg_temp.estimate('SELECT FROM half WHERE v <-> q() < ' || r)) FROM generate_series(0, 3) r;
 RESET ROLE;
 
-DROP VIEW near;
+DROP VIEW near, half;
 DROP TABLE docs, calls;
-DROP FUNCTION q, run, claim, is_even;
+DROP FUNCTION q, run, claim, is_even, pg_temp.estimate;
 DROP ROLE all_rows_reader;

@@ -14,6 +14,7 @@ extern "C" {
 #include "utils/lsyscache.h"
 }
 
+#include "filter/query_level.h"
 #include "hnsw/access_method.h"
 
 namespace vecext::pg {
@@ -24,7 +25,7 @@ namespace {
 bool is_same_for_rows(PlannerInfo *root, const RelOptInfo *rel, Expr *expression)
 {
 	auto *node = reinterpret_cast<Node *>(expression);
-	return !bms_is_member(static_cast<int>(rel->relid), pull_varnos(root, node)) && !contain_volatile_functions(node);
+	return !bms_is_member(static_cast<int>(rel->relid), pull_varnos(root, node)) && !is_volatile(root, expression);
 }
 
 /* The two sides of a binary operator. */

@@ -152,8 +152,9 @@ void first_batch(FilteredSearch *search)
 
 void next_batch(FilteredSearch *search)
 {
-	constexpr uint32 kGrowth = 4;
-	set_effort(search, std::min(search->sought, kMaxSought / kGrowth) * kGrowth);
+	/* A smaller search would cost little less, and miss more. */
+	constexpr uint32 kGrowth = 4, kLeast = 100;
+	set_effort(search, std::clamp(search->sought, kLeast / kGrowth, kMaxSought / kGrowth) * kGrowth);
 	search_batch(search);
 }
 

@@ -65,8 +65,9 @@ bool sorts_after_limit(const PlannerInfo *root)
 	const bool may_merge_by_key =
 		bms_membership(linitial_node(PathKey, root->sort_pathkeys)->pk_eclass->ec_relids) != BMS_SINGLETON;
 	/* Under FOR UPDATE, the current row of a cursor is the one that was locked last. */
+	const bool may_move_cursor = query->rowMarks != NIL && root->parent_root == nullptr;
 	return enable_sort && !may_merge_by_key && !query->hasWindowFuncs && !query->hasAggs && !query->hasTargetSRFs &&
-		   query->groupClause == NIL && query->distinctClause == NIL && query->rowMarks == NIL &&
+		   query->groupClause == NIL && query->distinctClause == NIL && !may_move_cursor &&
 		   query->limitOption != LIMIT_OPTION_WITH_TIES;
 }
 

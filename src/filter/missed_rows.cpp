@@ -10,6 +10,7 @@
 #include "filter/missed_rows.h"
 
 extern "C" {
+#include "optimizer/clauses.h"
 #include "optimizer/optimizer.h"
 #include "parser/parsetree.h"
 }
@@ -35,6 +36,7 @@ struct Miss {
 	Index relation;        /* of `level`, or 0 */
 	const Query *subquery; /* of an expression, or null */
 	List *with;            /* of AffectedWith. A name counts in all scopes. */
+	Bitmapset *steady;     /* columns of `relation` whose values do not change */
 };
 
 Effect effect_on_query(Query *query, Miss *miss);
@@ -184,21 +186,23 @@ Effect effect_on_other_clauses(const Query *query, Miss *miss)
 /* ---- FROM ---- */
 
 /* Placeholders and the columns of joins may stand for any relation. */
-bool may_name(const Query *query, const List *variables, Index relation)
+bool may_name(const Query *query, const List *variables, Index relation, const Bitmapset *steady)
 {
 	ListCell *cell;
 	foreach (cell, variables) {
 		if (!IsA(lfirst(cell), Var))
 			return true;
 		const auto named = static_cast<Index>(lfirst_node(Var, cell)->varno);
-		if (named == relation || rt_fetch(named, query->rtable)->rtekind == RTE_JOIN)
+		const int column = std::max<int>(lfirst_node(Var, cell)->varattno, 0);
+		if ((named == relation && !bms_is_member(column, steady)) ||
+			rt_fetch(named, query->rtable)->rtekind == RTE_JOIN)
 			return true;
 	}
 	return false;
 }
 
-/* Whether the values of a relation can decide which rows a query has. */
-bool is_tested(const Query *query, Index relation)
+/* Whether the values of a relation, but for its steady columns, can decide which rows a query has. */
+bool is_tested(const Query *query, Index relation, const Bitmapset *steady)
 {
 	List *variables = pull_vars_of_level(reinterpret_cast<Node *>(query->jointree), 0);
 	ListCell *cell;
@@ -209,7 +213,7 @@ bool is_tested(const Query *query, Index relation)
 		if (entry->lateral)
 			variables = list_concat(variables, pull_vars_of_level(reinterpret_cast<Node *>(entry->subquery), 1));
 	}
-	return may_name(query, variables, relation);
+	return may_name(query, variables, relation, steady);
 }
 
 Effect effect_on_relation(const Query *query, Index relation, Miss *miss)
@@ -219,7 +223,8 @@ Effect effect_on_relation(const Query *query, Index relation, Miss *miss)
 	if (query != miss->level || relation != miss->relation)
 		effect = entry->rtekind == RTE_CTE ? effect_on_with(entry->ctename, miss)
 										   : effect_on_subquery(entry->subquery, miss);
-	return effect == Effect::kOtherValues && is_tested(query, relation) ? Effect::kHarmful : effect;
+	const Bitmapset *steady = entry->inh ? nullptr : miss->steady;
+	return effect == Effect::kOtherValues && is_tested(query, relation, steady) ? Effect::kHarmful : effect;
 }
 
 Effect effect_on_rows(const Query *query, Node *node, Miss *miss);
@@ -266,11 +271,40 @@ Effect effect_on_rows(const Query *query, Node *node, Miss *miss)
 
 /* ---- levels ---- */
 
+/* Whether LIMIT or OFFSET picks rows by an order, which may be that of a subquery. */
+bool picks_by_order(const Query *query)
+{
+	bool ordered = query->sortClause != NIL;
+	ListCell *cell;
+	foreach (cell, query->rtable) {
+		const auto *entry = lfirst_node(RangeTblEntry, cell);
+		ordered |= entry->subquery != nullptr || entry->rtekind == RTE_CTE;
+	}
+	return ordered && (has_limit(query) || query->limitOffset != nullptr);
+}
+
 /* Whether a row of the result depends on which other rows there are. */
 bool relates_rows(const Query *query)
 {
-	const bool picks_by_order = query->sortClause != NIL && (has_limit(query) || query->limitOffset != nullptr);
-	return query->hasAggs || query->hasWindowFuncs || query->hasDistinctOn || picks_by_order;
+	return query->hasAggs || query->hasWindowFuncs || query->hasDistinctOn || picks_by_order(query);
+}
+
+/* The columns that only lose values when the query's input loses rows, such as the keys of groups. */
+Bitmapset *steady_columns(const Query *query)
+{
+	if (picks_by_order(query))
+		return nullptr;
+	Bitmapset *columns = nullptr;
+	ListCell *cell;
+	foreach (cell, query->targetList) {
+		const auto *entry = lfirst_node(TargetEntry, cell);
+		const bool picked = query->hasDistinctOn &&
+							get_sortgroupref_clause_noerr(entry->ressortgroupref, query->distinctClause) == nullptr;
+		auto *value = reinterpret_cast<Node *>(entry->expr);
+		if (!picked && !contain_agg_clause(value) && !contain_window_function(value))
+			columns = bms_add_member(columns, entry->resno);
+	}
+	return columns;
 }
 
 Effect effect_on_query(Query *query, Miss *miss)
@@ -289,12 +323,14 @@ Effect effect_on_query(Query *query, Miss *miss)
 	return query->havingQual != nullptr || query->commandType != CMD_SELECT ? harmful_if_other(effect) : effect;
 }
 
-/* How an effect on the result of `root` enters the level around it. */
-Miss miss_around(const PlannerInfo *root, Effect effect)
+/* How `effect`, which `inner` has on the result of `root`, enters the level around it. */
+Miss miss_around(const PlannerInfo *root, const Miss &inner, Effect effect)
 {
 	const QueryPlace place = place_of(root);
 	const Query *subquery = place.kind == QueryPlace::Kind::kSubLink ? root->parse : nullptr;
-	Miss miss = {effect, root->parent_root->parse, place.relation, subquery, NIL};
+	Miss miss = {effect, root->parent_root->parse, place.relation, subquery, NIL, nullptr};
+	if (place.relation != 0 && inner.relation != 0 && inner.effect == Effect::kFewerRows)
+		miss.steady = steady_columns(root->parse);
 	if (place.kind == QueryPlace::Kind::kWith)
 		note_with(place.name, effect, &miss);
 	return miss;
@@ -325,7 +361,7 @@ bool is_missed_by_joins(const PlannerInfo *root, const RelOptInfo *rel)
 bool may_miss_rows(const PlannerInfo *root, const RelOptInfo *rel)
 {
 	const auto relation = static_cast<Index>(bms_singleton_member(named_relation(rel)));
-	Miss miss = {Effect::kFewerRows, root->parse, relation, nullptr, NIL};
+	Miss miss = {Effect::kFewerRows, root->parse, relation, nullptr, NIL, nullptr};
 	for (;; root = root->parent_root) {
 		/* No effect means that the place of the miss was not found. */
 		const Effect effect = effect_on_query(root->parse, &miss);
@@ -333,7 +369,7 @@ bool may_miss_rows(const PlannerInfo *root, const RelOptInfo *rel)
 			return false;
 		if (root->parent_root == nullptr)
 			return true;
-		miss = miss_around(root, effect);
+		miss = miss_around(root, miss, effect);
 	}
 }
 

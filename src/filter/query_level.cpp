@@ -7,6 +7,10 @@
  */
 #include "filter/query_level.h"
 
+extern "C" {
+#include "optimizer/optimizer.h"
+}
+
 namespace vecext::pg {
 
 namespace {
@@ -17,6 +21,23 @@ bool awaits_planning(const RelOptInfo *rel)
 {
 	return rel != nullptr && rel->reloptkind == RELOPT_BASEREL && rel->rtekind == RTE_SUBQUERY &&
 		   rel->subroot == nullptr && rel->rows == 0 && rel->pathlist == NIL;
+}
+
+bool has_volatile_subplan(Node *node, void *context)
+{
+	if (node == nullptr)
+		return false;
+	if (IsA(node, Query))
+		return walk_query(castNode(Query, node), has_volatile_subplan, context, 0);
+	if (IsA(node, SubPlan)) {
+		const List *subroots = static_cast<const PlannerGlobal *>(context)->subroots;
+		const auto *root = list_nth_node(PlannerInfo, subroots, castNode(SubPlan, node)->plan_id - 1);
+		auto *query = reinterpret_cast<Node *>(root->parse);
+		if (contain_volatile_functions(query) || has_volatile_subplan(query, context) ||
+			has_volatile_subplan(reinterpret_cast<Node *>(root->init_plans), context))
+			return true;
+	}
+	return walk_expression(node, has_volatile_subplan, context);
 }
 
 } /* namespace */
@@ -42,6 +63,22 @@ bool has_limit(const Query *query)
 {
 	Node *count = query->limitCount;
 	return count != nullptr && !(IsA(count, Const) && castNode(Const, count)->constisnull);
+}
+
+/* Partitions have the policies of the table that is named. */
+bool hides_rows(const PlannerInfo *root)
+{
+	ListCell *cell;
+	foreach (cell, root->parse->rtable)
+		if (static_cast<const RangeTblEntry *>(lfirst(cell))->securityQuals != NIL)
+			return true;
+	return false;
+}
+
+bool is_volatile(const PlannerInfo *root, Expr *expression)
+{
+	auto *node = reinterpret_cast<Node *>(expression);
+	return contain_volatile_functions(node) || has_volatile_subplan(node, root->glob);
 }
 
 } /* namespace vecext::pg */

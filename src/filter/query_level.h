@@ -1,8 +1,5 @@
 /*
- * query_level.h: where a subquery that is being planned stands in the query around it.
- *
- * PostgreSQL does not tell a subquery that. It follows from how far the planning of the
- * outer level has come, so the answer holds only while the subquery is being planned.
+ * query_level.h: facts about the level of a query that is being planned.
  */
 #pragma once
 
@@ -23,9 +20,17 @@ struct QueryPlace {
 	const char *name; /* kWith */
 };
 
+/* Where a subquery stands in the query around it. That follows from how far the planning of the
+ * outer level has come, so the answer holds only while the subquery's paths are being made. */
 QueryPlace place_of(const PlannerInfo *root);
 
 /* Whether a query has a LIMIT other than ALL. A parameter may still turn out to be NULL. */
 bool has_limit(const Query *query);
+
+/* Whether row-level security keeps rows from the query. */
+bool hides_rows(const PlannerInfo *root);
+
+/* As contain_volatile_functions(), which does not look into subqueries that are planned already. */
+bool is_volatile(const PlannerInfo *root, Expr *expression);
 
 } /* namespace vecext::pg */

@@ -9,9 +9,12 @@
 extern "C" {
 #include "access/table.h"
 #include "optimizer/optimizer.h"
+#include "parser/parsetree.h"
+#include "utils/rls.h"
 }
 
 #include "filter/node_sample.h"
+#include "filter/query_level.h"
 
 namespace vecext::pg {
 
@@ -107,6 +110,18 @@ double sample_index(Oid index_id, const Const *query, double distance)
 	return share_of(sample);
 }
 
+/* An estimate tells of the vectors, and a plan is made before privileges are checked. A partition
+ * may be read through its parent. */
+bool may_read_all(PlannerInfo *root, Index relation)
+{
+	const RangeTblEntry *entry = planner_rt_fetch(relation, root);
+	if (entry->rtekind != RTE_RELATION || check_enable_rls(entry->relid, InvalidOid, true) == RLS_ENABLED)
+		return false;
+	const AppendRelInfo *child = root->append_rel_array != nullptr ? root->append_rel_array[relation] : nullptr;
+	return pg_class_aclcheck(entry->relid, GetUserId(), ACL_SELECT) == ACLCHECK_OK ||
+		   (child != nullptr && may_read_all(root, child->parent_relid));
+}
+
 } /* namespace */
 
 float graph_distance(Metric metric, double distance)
@@ -130,6 +145,8 @@ double share_within(IndexSearch *search, float range)
 
 double estimate_share(PlannerInfo *root, const DistanceRange &range)
 {
+	if (hides_rows(root) || !may_read_all(root, range.form.index->rel->relid))
+		return kUnknownShare;
 	Node *bound = estimate_expression_value(root, reinterpret_cast<Node *>(range.bound));
 	if (!IsA(bound, Const) || castNode(Const, bound)->constisnull)
 		return kUnknownShare;

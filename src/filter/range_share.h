@@ -22,7 +22,7 @@ float graph_distance(Metric metric, double distance);
 double share_within(IndexSearch *search, float range);
 
 /* For the planner. Rows of the table stand in for a query that is not known yet.
- * kUnknownShare also if the bound is not known yet. */
+ * kUnknownShare also if the bound is not known yet, or the user may not read all of the table. */
 double estimate_share(PlannerInfo *root, const DistanceRange &range);
 
 } /* namespace vecext::pg */

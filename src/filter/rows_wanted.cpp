@@ -7,6 +7,7 @@ extern "C" {
 #include "catalog/pg_opfamily.h"
 #include "optimizer/clauses.h"
 #include "optimizer/optimizer.h"
+#include "optimizer/tlist.h"
 #include "utils/fmgroids.h"
 }
 
@@ -71,13 +72,30 @@ bool follows_scan(const PlannerInfo *root, const List *keys)
 	return keys == NIL || (root->query_pathkeys != NIL && linitial(keys) == linitial(root->query_pathkeys));
 }
 
+/* The windows that a function of the result uses. */
+List *active_windows(const PlannerInfo *root)
+{
+	const List *windows = root->parse->windowClause;
+	if (windows == NIL)
+		return NIL;
+	const WindowFuncLists *functions =
+		find_window_functions(reinterpret_cast<Node *>(root->processed_tlist), list_length(windows));
+	List *active = NIL;
+	ListCell *cell;
+	foreach (cell, windows)
+		if (functions->windowFuncs[lfirst_node(WindowClause, cell)->winref] != NIL)
+			active = lappend(active, lfirst(cell));
+	return active;
+}
+
 bool windows_follow_scan(PlannerInfo *root)
 {
 	ListCell *cell;
-	foreach (cell, root->parse->windowClause) {
+	foreach (cell, active_windows(root)) {
 		const auto *window = lfirst_node(WindowClause, cell);
 		List *const clauses = list_concat_copy(window->partitionClause, window->orderClause);
-		if (!follows_scan(root, make_pathkeys_for_sortclauses(root, clauses, root->processed_tlist)))
+		if (!grouping_is_sortable(clauses) ||
+			!follows_scan(root, make_pathkeys_for_sortclauses(root, clauses, root->processed_tlist)))
 			return false;
 	}
 	return true;
@@ -93,10 +111,26 @@ bool streams_rows(PlannerInfo *root)
 	if ((query->groupClause != NIL && root->group_pathkeys == NIL) ||
 		(query->distinctClause != NIL && root->distinct_pathkeys == NIL))
 		return false;
-	/* One window sets the order of the scan itself. */
-	const bool several_windows = list_length(query->windowClause) > 1;
 	return follows_scan(root, root->sort_pathkeys) && follows_scan(root, root->distinct_pathkeys) &&
-		   follows_scan(root, root->window_pathkeys) && (!several_windows || windows_follow_scan(root));
+		   windows_follow_scan(root);
+}
+
+/* Whether the outer level takes each row of a subquery, in its order. Under a condition, a row that
+ * the search finds too late for the order could be the only one that passes. */
+bool is_read_as_it_comes(PlannerInfo *root)
+{
+	/* PostgreSQL hands no fraction down through a join, an aggregate or ORDER BY. */
+	const QueryPlace place = place_of(root);
+	if (place.kind != QueryPlace::Kind::kRelation || root->tuple_fraction <= 0)
+		return false;
+	PlannerInfo *outer = root->parent_root;
+	RelOptInfo *rel = outer->simple_rel_array[place.relation];
+	const bool is_arm = outer->simple_rte_array[place.relation]->inh;
+	if (rel->baserestrictinfo != NIL || (is_arm && outer->query_pathkeys != NIL))
+		return false;
+	return outer->query_pathkeys == NIL ||
+		   pathkeys_contained_in(outer->query_pathkeys,
+								 convert_subquery_pathkeys(outer, rel, root->sort_pathkeys, root->processed_tlist));
 }
 
 /* The query whose LIMIT ends the reading, or null. The executor has to learn whether the LIMIT
@@ -106,9 +140,7 @@ const Query *limiting_query(PlannerInfo *root)
 	for (; streams_rows(root); root = root->parent_root) {
 		if (has_limit(root->parse))
 			return can_be_asked(root->parse->limitCount) ? root->parse : nullptr;
-		/* PostgreSQL hands no fraction down through a join, an aggregate or a sort. */
-		if (place_of(root).kind != QueryPlace::Kind::kRelation || root->tuple_fraction <= 0 ||
-			root->parent_root->query_pathkeys != NIL)
+		if (!is_read_as_it_comes(root))
 			break;
 	}
 	return nullptr;
@@ -132,8 +164,9 @@ bool reads_first_rows(PlannerInfo *root)
 void order_by_window_of_rank(PlannerInfo *root)
 {
 	const Query *query = root->parse;
-	if (list_length(query->windowClause) != 1 || root->sort_pathkeys == NIL || root->window_pathkeys == NIL ||
-		query->distinctClause != NIL || linitial_node(WindowClause, query->windowClause)->partitionClause != NIL)
+	const List *windows = active_windows(root);
+	if (list_length(windows) != 1 || root->sort_pathkeys == NIL || root->window_pathkeys == NIL ||
+		query->distinctClause != NIL || linitial_node(WindowClause, windows)->partitionClause != NIL)
 		return;
 	const auto *first = linitial_node(PathKey, root->sort_pathkeys);
 	auto *key = reinterpret_cast<Node *>(linitial_node(EquivalenceMember, first->pk_eclass->ec_members)->em_expr);

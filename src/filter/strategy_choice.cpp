@@ -245,8 +245,10 @@ bool reading_all_pays(const FilteredSearch *search)
  * late is lost to strict order, so later batches look farther ahead. */
 uint32 look_ahead(const FilteredSearch *search)
 {
-	constexpr uint32 kAhead = 4;
-	return search->begun && keeps_strict_order(search) ? kAhead : 1;
+	constexpr uint32 kAheadStrict = 4, kAheadSorted = 2;
+	if (search->begun && keeps_strict_order(search))
+		return kAheadStrict;
+	return search->begun && search->spec.sorted_above ? kAheadSorted : 1;
 }
 
 /* Whether matches were not met because there are far fewer than estimated, and so few

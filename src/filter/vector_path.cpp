@@ -1,6 +1,8 @@
 /*
  * vector_path.cpp: see vector_path.h.
  */
+#include <algorithm>
+
 #include "filter/vector_path.h"
 
 #include "filter/vector_scan.h"
@@ -10,7 +12,7 @@ extern "C" {
 #include "optimizer/optimizer.h"
 #include "optimizer/pathnode.h"
 #include "optimizer/restrictinfo.h"
-#include "utils/selfuncs.h"
+#include "utils/plancache.h"
 }
 
 #include "filter/bitmap_path.h"
@@ -20,6 +22,7 @@ extern "C" {
 #include "filter/rows_wanted.h"
 #include "filter/vector_cost.h"
 #include "filter/vector_plan.h"
+#include "filter/volatile_quals.h"
 
 namespace vecext::pg {
 
@@ -120,15 +123,17 @@ bool can_take_outer_rows(const RelOptInfo *rel)
 	return !IS_OTHER_REL(rel) || !rel->consider_partitionwise_join;
 }
 
-/* The relation's own conditions, and those of joins that a nested loop can hand down. */
-List *searchable_conditions(const PlannerInfo *root, RelOptInfo *rel)
+/* The relation's own conditions, and those of joins that a nested loop can hand down. Such a
+ * loop would test a volatile condition again and again. */
+List *searchable_conditions(PlannerInfo *root, RelOptInfo *rel)
 {
 	List *conditions = list_copy(rel->baserestrictinfo);
+	if (rel->joininfo == NIL || !can_take_outer_rows(rel) || volatile_conditions(root, conditions) != NIL)
+		return conditions;
 	ListCell *cell;
 	foreach (cell, rel->joininfo) {
 		RestrictInfo *condition = lfirst_node(RestrictInfo, cell);
-		if (can_take_outer_rows(rel) && join_clause_is_movable_to(condition, rel) &&
-			!is_written(root, condition->clause_relids))
+		if (join_clause_is_movable_to(condition, rel) && !is_written(root, condition->clause_relids))
 			conditions = lappend(conditions, condition);
 	}
 	return conditions;
@@ -163,13 +168,26 @@ bool ends_nearest(const PlannerInfo *root, const List *orders, const SearchGoal 
 	return false;
 }
 
-/* Tells the planner the share of a bound, for what is planned above this relation. Where the share
- * is not known, PostgreSQL's guess stays, so that no plan is chosen that needs a tight bound. */
-void set_share(SearchGoal *goal, double share)
+/* The share of the rows that a bound keeps, or kUnknownShare to leave PostgreSQL's guess of a third.
+ * Without a sample a bound counts as tight: if it is not, the generic plan loses to the custom ones.
+ * That fails where generic plans are forced, and is not needed where the graph gives the order. */
+double share_of_range(PlannerInfo *root, const SearchGoal &goal, const List *nearest)
 {
-	goal->reach = share > 0 ? share : kTightShare;
-	if (share > 0)
-		goal->condition->norm_selec = goal->condition->outer_selec = share;
+	if (ends_nearest(root, nearest, goal))
+		return kTightShare;
+	const double share = estimate_share(root, goal.range);
+	return share > 0 || nearest != NIL || plan_cache_mode == PLAN_CACHE_MODE_FORCE_GENERIC_PLAN ? share : kTightShare;
+}
+
+/* A tight bound may keep no row at all. So under EXISTS or a LIMIT without an order, a scan cannot
+ * count on an early end. */
+void expect_no_early_end(const List *paths)
+{
+	ListCell *cell;
+	foreach (cell, paths) {
+		auto *path = static_cast<Path *>(lfirst(cell));
+		path->startup_cost = path->total_cost;
+	}
 }
 
 void estimate_rows_again(PlannerInfo *root, RelOptInfo *rel)
@@ -188,18 +206,20 @@ void estimate_rows_again(PlannerInfo *root, RelOptInfo *rel)
 	}
 }
 
-/* `nearest` are the goals of a search for the nearest rows, if the query is one. An estimate by
- * a sample would tell of rows that a policy hides. */
+/* `nearest` are the goals of a search for the nearest rows, if the query is one. */
 void estimate_ranges(PlannerInfo *root, RelOptInfo *rel, const List *ranges, const List *nearest)
 {
 	ListCell *cell;
 	foreach (cell, ranges) {
 		SearchGoal *goal = goal_at(cell);
 		count_cost_of_range(root, *goal);
-		if (ends_nearest(root, nearest, *goal))
-			set_share(goal, kTightShare);
-		else
-			set_share(goal, hides_rows(root) ? kUnknownShare : estimate_share(root, goal->range));
+		const double share = share_of_range(root, *goal, nearest);
+		goal->reach = std::max(share, kTightShare);
+		if (share > 0)
+			goal->condition->norm_selec = goal->condition->outer_selec = share;
+		if (share == kTightShare && root->query_pathkeys == NIL &&
+			list_member_ptr(rel->baserestrictinfo, goal->condition))
+			expect_no_early_end(rel->pathlist);
 	}
 	if (ranges != NIL)
 		estimate_rows_again(root, rel);
@@ -282,7 +302,7 @@ List *allowed_goals(PlannerInfo *root, RelOptInfo *rel, const List *indexes, con
 		SearchGoal *goal = goal_at(cell);
 		const Relids joined = bms_difference(goal->condition->clause_relids, rel->relids);
 		goal->may_miss = may_miss;
-		goal->all_rows = ordering != Ordering::kNearest || !bms_is_empty(joined);
+		goal->all_rows = (ordering != Ordering::kNearest && rows_wanted(root) <= 0) || !bms_is_empty(joined);
 		goal->outer = bms_is_empty(joined) ? rel->lateral_relids : bms_union(joined, rel->lateral_relids);
 		if (may_miss && !ends_nearest(root, nearest, *goal))
 			goals = lappend(goals, goal);

@@ -18,6 +18,7 @@ extern "C" {
 
 #include "filter/bitmap_path.h"
 #include "filter/late_rows.h"
+#include "filter/query_level.h"
 #include "filter/rows_wanted.h"
 #include "filter/vector_scan.h"
 #include "filter/volatile_quals.h"
@@ -240,16 +241,6 @@ bool is_ordered_vector_path(const Path *path)
 {
 	return IsA(path, CustomPath) && reinterpret_cast<const CustomPath *>(path)->methods == &path_methods &&
 		   path->pathkeys != NIL;
-}
-
-/* Partitions have the policies of the table that is named. */
-bool hides_rows(const PlannerInfo *root)
-{
-	ListCell *cell;
-	foreach (cell, root->parse->rtable)
-		if (static_cast<const RangeTblEntry *>(lfirst(cell))->securityQuals != NIL)
-			return true;
-	return false;
 }
 
 } /* namespace vecext::pg */

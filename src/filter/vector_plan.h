@@ -12,7 +12,4 @@ CustomPath *make_vector_path(PlannerInfo *root, const SearchGoal &goal, BitmapHe
 
 bool is_ordered_vector_path(const Path *path);
 
-/* Whether row-level security keeps rows from the query. */
-bool hides_rows(const PlannerInfo *root);
-
 } /* namespace vecext::pg */

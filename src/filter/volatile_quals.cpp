@@ -8,36 +8,13 @@
 
 extern "C" {
 #include "executor/executor.h"
-#include "optimizer/optimizer.h"
 }
+
+#include "filter/query_level.h"
 
 namespace vecext::pg {
 
 namespace {
-
-/* contain_volatile_functions() does not look into subqueries that are planned already. */
-bool has_volatile_subplan(Node *node, void *context)
-{
-	if (node == nullptr)
-		return false;
-	if (IsA(node, Query))
-		return walk_query(castNode(Query, node), has_volatile_subplan, context, 0);
-	if (IsA(node, SubPlan)) {
-		const List *subroots = static_cast<const PlannerGlobal *>(context)->subroots;
-		const auto *root = list_nth_node(PlannerInfo, subroots, castNode(SubPlan, node)->plan_id - 1);
-		auto *query = reinterpret_cast<Node *>(root->parse);
-		if (contain_volatile_functions(query) || has_volatile_subplan(query, context) ||
-			has_volatile_subplan(reinterpret_cast<Node *>(root->init_plans), context))
-			return true;
-	}
-	return walk_expression(node, has_volatile_subplan, context);
-}
-
-bool is_volatile(PlannerInfo *root, RestrictInfo *condition)
-{
-	return contain_volatile_functions(reinterpret_cast<Node *>(condition)) ||
-		   has_volatile_subplan(reinterpret_cast<Node *>(condition->clause), root->glob);
-}
 
 /* Rows to be collected before one is returned. */
 double rows_to_pass(const FilteredSearch *search)
@@ -70,7 +47,7 @@ List *volatile_conditions(PlannerInfo *root, const List *conditions)
 	ListCell *cell;
 	foreach (cell, conditions) {
 		RestrictInfo *condition = lfirst_node(RestrictInfo, cell);
-		if (!is_volatile(root, condition))
+		if (!is_volatile(root, condition->clause))
 			continue;
 		found = lappend(found, condition);
 		level = std::min(level, condition->security_level);

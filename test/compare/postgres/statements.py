@@ -68,6 +68,7 @@ ALL_IN_ORDER = [
 ]
 ALL_ROWS = [
     SORTED + " LIMIT 100000",
+    "SELECT * FROM (" + SORTED + ", id OFFSET 0) s WHERE id % 50 = 1 LIMIT {k}",
     "SELECT id, (rank() OVER w)::int AS grp, {d} AS d " + WINDOW + " ORDER BY id LIMIT {k}",
     "SELECT id, (rank() OVER w)::int AS grp, {d} AS d " + WINDOW + " ORDER BY 2 DESC, id LIMIT {k}",
     "SELECT id, (count(*) OVER ())::int AS grp, {d} AS d " + WINDOW + " ORDER BY d {direction}, id LIMIT {k}",
@@ -78,9 +79,10 @@ ALL_ROWS = [
     "SELECT 0 AS id, 0 AS grp, min({d}) AS d FROM items WHERE ({filter})",
     "SELECT id, 0 AS grp, 0::float8 AS d FROM unnest(ARRAY(SELECT id FROM items ORDER BY {d} {direction})) id",
     "SELECT s.* FROM (VALUES (NULL::int), (0)) n (n), LATERAL (" + SORTED + " LIMIT n) s",
-    "SELECT i.id, p.id AS grp, {pair} AS d FROM probes p LEFT JOIN items i ON {near}",
+    # coalesce() keeps the queries around from dropping the unmatched rows, which would make an inner join.
+    "SELECT coalesce(i.id, 0) AS id, p.id AS grp, {pair} AS d FROM probes p LEFT JOIN items i ON {near}",
     (
-        "SELECT s.id, p.id AS grp, d FROM probes p"
+        "SELECT coalesce(s.id, 0) AS id, p.id AS grp, d FROM probes p"
         " LEFT JOIN LATERAL (SELECT id, {pair} AS d FROM items i WHERE {near} OFFSET 0) s ON true"
     ),
 ]
@@ -136,6 +138,7 @@ MONOTONE = [
 ]
 # These have other values.
 DERIVED = [
+    "SELECT * FROM (SELECT * FROM (@) s ORDER BY id, grp, d) s LIMIT 20",
     "SELECT count(*)::int AS id, grp, max(d) AS d FROM (@) s GROUP BY grp",
     "SELECT DISTINCT ON (grp) * FROM (@) s ORDER BY grp, d, id",
     "SELECT (rank() OVER (ORDER BY id))::int AS id, grp, d FROM (@) s",
@@ -156,7 +159,7 @@ NEGATING = [
     ITEMS + ", (SELECT count(*) AS n FROM (@) s) c WHERE id > n",
     ITEMS + " EXCEPT SELECT id, grp, 0 FROM (@) s",
     "SELECT o.id, o.grp, d FROM items o LEFT JOIN (@) s USING (id) WHERE o.id < 200",
-    "SELECT id, grp, d FROM groups FULL JOIN (@) s USING (grp)",
+    "SELECT coalesce(id, 0) AS id, grp, d FROM groups FULL JOIN (@) s USING (grp)",
     "SELECT 0 AS id, grp, 0::float8 AS d FROM (@) s GROUP BY grp HAVING count(*) % 2 = 0",
 ]
 WRITES = [
