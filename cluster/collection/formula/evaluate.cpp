@@ -56,15 +56,21 @@ struct Found {
 	}
 };
 
-Found find_values(const filter::PayloadPath &path, std::optional<filter::FieldType> index, const JsonValue &payload)
+Found find_values(const filter::PayloadPath &path, std::optional<Formula::Index> index, const JsonValue &payload)
 {
 	Found found;
 	const auto add = [&](const JsonValue &value) { return found.add(value); };
+	filter::FieldValue last;
 	const auto add_indexed = [&](const JsonValue &value) {
-		filter::FieldValue ignored;
-		return filter::indexed_value(*index, value, &ignored) && found.add(value);
+		filter::FieldValue held;
+		if (!filter::indexed_value(index->type, value, &held))
+			return false;
+		if (index->holds_repeats_once && found.count && held.integer == last.integer && held.text == last.text)
+			return false;
+		last = held;
+		return found.add(value);
 	};
-	if (index && index != filter::FieldType::kText)
+	if (index && index->type != filter::FieldType::kText)
 		filter::any_item(path, payload, add_indexed);
 	else if (path.steps[path.size - 1].kind == filter::PathStep::kEach)
 		filter::any_value(path.begin(), path.end(), payload, add);

@@ -56,8 +56,13 @@ struct FormulaInput {
 
 class Formula {
 public:
-	/* The type of the payload index at a path, if there is one. */
-	using IndexTypes = std::function<std::optional<filter::FieldType>(const std::string &path)>;
+	struct Index {
+		filter::FieldType type;
+		bool holds_repeats_once; /* [3, 3] is one value */
+	};
+
+	/* The payload index at a path, if there is one. */
+	using IndexTypes = std::function<std::optional<Index>(const std::string &path)>;
 
 	/* Throws wrong_input for what is no formula, or beyond the limits. */
 	explicit Formula(const model::FormulaQuery &query, const IndexTypes &index_types = {});
@@ -83,7 +88,7 @@ private:
 		std::string_view name; /* as sent */
 		filter::PayloadPath path;
 		const filter::JsonValue *otherwise = nullptr; /* the default */
-		std::optional<filter::FieldType> index;
+		std::optional<Index> index;
 	};
 
 	MallocArena memory_;

@@ -157,9 +157,13 @@ private:
 
 	FormulaStep formula_step(const model::FormulaQuery &query) const
 	{
-		const auto index_type = [this](const std::string &path) {
+		const auto index_type = [this](const std::string &path) -> std::optional<Formula::Index> {
 			const model::PayloadFieldSchema *index = schema_.payload_index(path);
-			return index ? std::optional(shard::field_type(index->type)) : std::nullopt;
+			if (!index)
+				return std::nullopt;
+			const bool looks_up = index->type == model::PayloadFieldType::kKeyword ||
+								  (index->type == model::PayloadFieldType::kInteger && index->lookup.value_or(true));
+			return Formula::Index{shard::field_type(index->type), looks_up};
 		};
 		return {std::make_shared<const Formula>(query, index_type)};
 	}

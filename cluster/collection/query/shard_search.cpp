@@ -123,7 +123,8 @@ ScoredList search_shards(const ShardReads &reads, const Stage &stage)
 
 ScoredList search_among(const ShardReads &reads, const Stage &stage, std::vector<model::PointId> ids)
 {
-	if (ids.empty())
+	/* An order without its index is an error, whatever the prefetches have found. */
+	if (ids.empty() && !std::holds_alternative<model::OrderByQuery>(stage.step))
 		return {};
 	const model::Filter filter = only_ids(stage.filters, std::move(ids));
 	return std::visit(OnShards{reads, stage, &filter, true}, stage.step);

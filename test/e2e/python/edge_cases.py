@@ -180,6 +180,23 @@ def a_formula_sees_what_an_index_holds():
     same(scores(formula, prefetch=prefetch), {0: 7, 1: 7, 2: 7, 3: 3})
 
 
+def an_integer_index_holds_a_repeated_value_once():
+    create([{"p": [3, 3.0]}])
+    formula, prefetch = m.FormulaQuery(formula="p"), m.Prefetch(query=[1.0, 1.0])
+    client.create_payload_index(NAME, "p", "integer")
+    same(scores(formula, prefetch=prefetch), {0: 3})
+    client.create_payload_index(NAME, "p", "float")
+    raises(400, "Value is not a number", scores, formula, prefetch=prefetch)
+
+
+def an_order_needs_its_index_after_an_empty_prefetch():
+    create([{"p": 1}])
+    order, nothing = m.OrderByQuery(order_by="p"), m.Prefetch(query=[1.0, 1.0], filter=where("p", value=2))
+    raises(400, "No range index", scores, order, prefetch=nothing)
+    client.create_payload_index(NAME, "p", "integer")
+    same(scores(order, prefetch=nothing), {})
+
+
 def nul_is_a_character_like_others():
     texts = ["a", "a\0", "a\0\0b", "a\\u0000", "a\\\0", "a\ufdd0", "a\ufdd1", "a\ufdd1\ufdd2", "a\x01"]
     given, path = [{"k\0": text, "k\ufdd0": 1} for text in texts], '"k\0"'
@@ -228,6 +245,8 @@ for test in (
     requests_have_their_costs,
     the_indexing_threshold_decides_what_is_indexed,
     a_formula_sees_what_an_index_holds,
+    an_integer_index_holds_a_repeated_value_once,
+    an_order_needs_its_index_after_an_empty_prefetch,
     nul_is_a_character_like_others,
     nul_in_the_paths_of_updates,
 ):
