@@ -1,10 +1,9 @@
-"""Where a field has an index, answers are about the values that the index holds.
-
-usage: indexed_values.py URL write|read|wait
-
-`write` stores the collections, and may be repeated. `read` checks them and prints TAP.
-`wait` returns when no index is being built. Another release may have done the writing.
-"""
+# indexed_values.py: where a field has an index, answers are about the values that the index holds.
+#
+# usage: indexed_values.py URL write|read|wait
+#
+# `write` stores the collections, and may be repeated. `read` checks them and prints TAP.
+# `wait` returns when no index is being built. Another release may have done the writing.
 
 import json
 import sys
