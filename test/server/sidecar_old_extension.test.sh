@@ -1,0 +1,34 @@
+#!/usr/bin/env bash
+# sidecar_old_extension.test.sh: vecextd on an existing server whose extension is that of
+# 0.1.0, under either name. It updates the extension, or says who has to.
+# shellcheck source=test/harness/tap.sh
+. "$(dirname "$0")/../harness/tap.sh"
+
+make -s -C "$repo" cluster >"$tap_work/build.log" 2>&1 || { tail -n 40 "$tap_work/build.log"; bail_out "the sidecar does not build"; }
+server_start existing fsync=off
+scripts=$(sql "SELECT setting FROM pg_config WHERE name = 'SHAREDIR'")/extension
+trap 'rm -f "$scripts"/vector--old*; "$harness/sidecar.sh" stop "$tap_work/node"; tap_cleanup' EXIT
+
+# starts DATABASE ROLE
+starts() {
+	"$harness/sidecar.sh" start "$tap_work/node" "$(free_port)" "VECEXT__POSTGRES__URL=host=$PGHOST port=$PGPORT dbname=$1 user=$2" &&
+		"$harness/sidecar.sh" stop "$tap_work/node"
+}
+
+sql -c "CREATE ROLE sidecar LOGIN" -c "CREATE DATABASE named OWNER sidecar" "CREATE DATABASE aliased"
+sql -d named "CREATE SCHEMA ext AUTHORIZATION sidecar; CREATE EXTENSION vecext VERSION '0.1.0' SCHEMA ext"
+like "$(starts named sidecar 2>&1)" 'run "ALTER EXTENSION vecext UPDATE" as a superuser' "a role that may not update is told what to do"
+is "$(sql -d named "TABLE qdrant_storage.format")" 1 "and the storage keeps its format"
+ok "a superuser's sidecar starts" starts named postgres
+is "$(sql -d named "SELECT ext.payload_has_value('{}', 'a', 'geo'), version FROM qdrant_storage.format")" "f|2" "and upgrades both"
+ok "then the other role's starts, too" starts named sidecar
+sql -d named "UPDATE qdrant_storage.format SET version = 99"
+like "$(starts named sidecar 2>&1)" "the storage has format 99" "storage of a later release is refused"
+
+cp "$repo/sql/released/vecext--0.1.0.sql" "$scripts/vector--old.sql"
+echo "-- nothing" >"$scripts/vector--old--0.8.6.sql"
+sql -d aliased "CREATE EXTENSION vector VERSION 'old'; ALTER EXTENSION vector UPDATE"
+ok "it starts on the old alias" starts aliased postgres
+is "$(sql -d aliased "SELECT payload_has_value('{}', 'a', 'geo'), extversion FROM pg_extension WHERE extname = 'vector'")" "f|0.8.6" \
+	"which gets the new functions and keeps its version"
+done_testing
