@@ -23,7 +23,9 @@ def entries(crate: Path, language: str) -> list[str]:
 
 
 def main() -> None:
-    print("/* lists.inc: code, name and stopwords of each language. Public data, see NOTICE. Made by import_lists.py. */")
+    print(
+        "/* lists.inc: code, name and stopwords of each language. Public data, see NOTICE. Made by import_lists.py. */"
+    )
     for code, language in (pair.split(":") for pair in LANGUAGES.split()):
         # An entry with white space in it equals no token.
         words = sorted({entry for entry in entries(Path(sys.argv[1]), language) if entry.split() == [entry]})
