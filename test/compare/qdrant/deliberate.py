@@ -327,6 +327,12 @@ ENTRIES = [
         "Qdrant accepts `t` with an offset.",
     ),
     Entry(
+        "an empty `except_integers` over gRPC, with an index",
+        "is a list of integers",
+        "is a list of strings, as `[]` is over REST",
+        "Both APIs give the same answer.",
+    ),
+    Entry(
         "MMR with `offset`",
         "returns `limit` minus `offset` points",
         "returns `limit` points",
