@@ -1,0 +1,34 @@
+/*
+ * text_tokens_fuzz.cpp: every tokenizer takes any bytes, and a text with tokens is found
+ * in itself, by its words and as a phrase.
+ */
+#include "fuzz_target.h"
+#include "vecext/filter/text.h"
+
+using namespace vecext;
+using namespace vecext::filter;
+
+namespace {
+
+void require_found(const Result<TokenQuery> &cut, TokenSearch::Kind kind, std::string_view text)
+{
+	if (!cut.is_ok())
+		return;
+	const TokenQuery query = cut.value();
+	fuzz::require(TokenSearch(query, kind).add(text) == (query.size > 0), "a text is found in itself");
+}
+
+} /* namespace */
+
+int LLVMFuzzerTestOneInput(const uint8_t *data, size_t size)
+{
+	const std::string_view text(reinterpret_cast<const char *>(data), size);
+	for (Tokenizer tokenizer :
+		 {Tokenizer::kWord, Tokenizer::kWhitespace, Tokenizer::kPrefix, Tokenizer::kMultilingual}) {
+		const TextOptions options = {.tokenizer = tokenizer, .ascii_folding = size % 2 == 0};
+		MallocArena memory;
+		require_found(cut_token_set(options, text, memory.arena()), TokenSearch::kAll, text);
+		require_found(cut_phrase(options, text, memory.arena()), TokenSearch::kPhrase, text);
+	}
+	return 0;
+}
