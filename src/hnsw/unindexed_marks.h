@@ -15,6 +15,7 @@
 namespace vecext::pg {
 
 /* Reads the table until it has met a row for each mark; not at all if there is no mark.
+ * An index whose expression or predicate calls SQL or procedural functions keeps its marks.
  * The caller is VACUUM, so no second call runs on the index at the same time. */
 void clear_stale_marks(Relation index, BufferAccessStrategy strategy);
 

@@ -402,4 +402,14 @@ for indexed in "(v vector_cosine_ops)" "((v::halfvec(600)) halfvec_cosine_ops) W
 	is "$(marks)" 0 "$indexed: the next VACUUM clears it"
 	sql "DROP TABLE marked"
 done
+
+sql "CREATE TABLE marked (id int, v vector(3));
+	CREATE FUNCTION unit(v vector) RETURNS vector IMMUTABLE LANGUAGE plpgsql
+		AS 'BEGIN RETURN public.l2_normalize(v); EXCEPTION WHEN data_exception THEN RETURN NULL; END';
+	CREATE INDEX marked_v ON marked USING hnsw (v vector_cosine_ops);
+	CREATE INDEX ON marked USING hnsw ((unit(v)::vector(3)) vector_cosine_ops);
+	INSERT INTO marked VALUES (1, NULL), (2, '[1,2,3]'); DELETE FROM marked WHERE id = 1"
+ok "VACUUM calls no function of a user" sql -c "SET search_path = ''; SET min_parallel_index_scan_size = 0" \
+	"VACUUM (INDEX_CLEANUP on, PARALLEL 2) public.marked"
+is "$(marks)" 0 "a parallel VACUUM clears marks"
 done_testing
