@@ -4,11 +4,13 @@
 #include "hnsw/unindexed_marks.h"
 
 extern "C" {
+#include "access/detoast.h"
 #include "access/heapam.h"
 #include "catalog/index.h"
 #include "catalog/pg_language.h"
 #include "catalog/pg_proc.h"
 #include "executor/executor.h"
+#include "optimizer/optimizer.h"
 #include "storage/procarray.h"
 #include "utils/builtins.h"
 #include "utils/syscache.h"
@@ -29,6 +31,7 @@ struct TableReview {
 	EState *estate;
 	ExprState *predicate;
 	TupleTableSlot *slot;
+	Bitmapset *columns; /* that the index reads, numbered as by pull_varattnos() */
 	TransactionId horizon;
 	uint32 unmet; /* marks for which no row was met yet */
 };
@@ -38,34 +41,82 @@ struct RowVersion {
 	bool live;
 };
 
+/* The row version at a place of a locked page; false if there is none. */
+bool row_at(const TableReview &review, Buffer buffer, OffsetNumber offset, HeapTuple tuple)
+{
+	Page page = BufferGetPage(buffer);
+	if (offset > PageGetMaxOffsetNumber(page) || !ItemIdIsNormal(PageGetItemId(page, offset)))
+		return false;
+	ItemId item = PageGetItemId(page, offset);
+	tuple->t_data = reinterpret_cast<HeapTupleHeader>(PageGetItem(page, item));
+	tuple->t_len = ItemIdGetLength(item);
+	tuple->t_tableOid = RelationGetRelid(review.table);
+	ItemPointerSet(&tuple->t_self, BufferGetBlockNumber(buffer), offset);
+	return true;
+}
+
+bool is_live(const TableReview &review, Buffer buffer, HeapTuple tuple)
+{
+	return HeapTupleSatisfiesVacuum(tuple, review.horizon, buffer) == HEAPTUPLE_LIVE;
+}
+
 /* All at once, under one lock: a HOT update moves a row within its page and tells no index. */
 int copy_rows(const TableReview &review, Buffer buffer, RowVersion *rows)
 {
-	Page page = BufferGetPage(buffer);
+	const OffsetNumber last = PageGetMaxOffsetNumber(BufferGetPage(buffer));
 	int count = 0;
-	const OffsetNumber last = PageGetMaxOffsetNumber(page);
-	for (OffsetNumber offset = FirstOffsetNumber; offset <= last; offset++) {
-		ItemId item = PageGetItemId(page, offset);
-		if (!ItemIdIsNormal(item))
-			continue;
-		HeapTupleData tuple;
-		tuple.t_data = reinterpret_cast<HeapTupleHeader>(PageGetItem(page, item));
-		tuple.t_len = ItemIdGetLength(item);
-		tuple.t_tableOid = RelationGetRelid(review.table);
-		ItemPointerSet(&tuple.t_self, BufferGetBlockNumber(buffer), offset);
-		const bool live = HeapTupleSatisfiesVacuum(&tuple, review.horizon, buffer) == HEAPTUPLE_LIVE;
-		rows[count++] = {heap_copytuple(&tuple), live};
-	}
+	HeapTupleData tuple;
+	for (OffsetNumber offset = FirstOffsetNumber; offset <= last; offset++)
+		if (row_at(review, buffer, offset, &tuple))
+			rows[count++] = {heap_copytuple(&tuple), is_live(review, buffer, &tuple)};
 	return count;
+}
+
+/* Replaces a TOAST pointer by its value; false if the row is no longer live. VACUUM's snapshot
+ * keeps no value from being removed. The page's lock does, because it keeps the row from being
+ * deleted. heap_delete() reads a replica identity from TOAST under that lock, too. */
+bool fetch_value(const TableReview &review, Buffer buffer, HeapTuple copy, Datum *value)
+{
+	HeapTupleData now;
+	LockBuffer(buffer, BUFFER_LOCK_SHARE);
+	const bool live = row_at(review, buffer, ItemPointerGetOffsetNumber(&copy->t_self), &now) &&
+					  HeapTupleHeaderGetRawXmin(now.t_data) == HeapTupleHeaderGetRawXmin(copy->t_data) &&
+					  is_live(review, buffer, &now);
+	if (live)
+		*value = PointerGetDatum(detoast_external_attr(reinterpret_cast<varlena *>(DatumGetPointer(*value))));
+	LockBuffer(buffer, BUFFER_LOCK_UNLOCK);
+	return live;
+}
+
+/* The same for all values in the slot that the index reads. */
+bool fetch_values(const TableReview &review, Buffer buffer, const RowVersion &row)
+{
+	TupleTableSlot *slot = review.slot;
+	const auto reads = [&](int column) {
+		return bms_is_member(column - FirstLowInvalidHeapAttributeNumber, review.columns);
+	};
+	slot_getallattrs(slot);
+	for (int i = 0; i < slot->tts_nvalid; i++) {
+		const bool external = !slot->tts_isnull[i] && TupleDescAttr(slot->tts_tupleDescriptor, i)->attlen == -1 &&
+							  VARATT_IS_EXTERNAL(DatumGetPointer(slot->tts_values[i]));
+		if (!external || !(reads(i + 1) || reads(InvalidAttrNumber) /* the whole row */))
+			continue;
+		if (!row.live || !fetch_value(review, buffer, row.tuple, &slot->tts_values[i]))
+			return false;
+	}
+	return true;
 }
 
 /* The marks that a row may need. If it is not live, an expression may fail on it and its
  * TOAST value may be gone; such a row keeps the marks until a later VACUUM. */
-uint32 marks_needed(const TableReview &review, const RowVersion &row)
+uint32 marks_needed(const TableReview &review, Buffer buffer, const RowVersion &row)
 {
-	if (!row.live && (review.info->ii_Expressions != NIL || review.predicate != nullptr))
-		return kUnindexedKinds;
+	const bool computed = review.info->ii_Expressions != NIL || review.predicate != nullptr;
 	ExecStoreHeapTuple(row.tuple, review.slot, false);
+	if (computed && !(row.live && fetch_values(review, buffer, row)))
+		return kUnindexedKinds;
+	if (!computed && review.unmet != kUnindexedNull && !fetch_values(review, buffer, row))
+		return kUnindexedZeroNorm | kUnindexedHuge;
 	if (!ExecQual(review.predicate, GetPerTupleExprContext(review.estate)))
 		return 0;
 	Datum values[INDEX_MAX_KEYS];
@@ -73,11 +124,8 @@ uint32 marks_needed(const TableReview &review, const RowVersion &row)
 	FormIndexDatum(review.info, review.slot, review.estate, values, is_null);
 	if (is_null[0])
 		return kUnindexedNull;
-	if (review.unmet == kUnindexedNull)
-		return 0;
-	if (!row.live && VARATT_IS_EXTERNAL(DatumGetPointer(values[0])))
-		return kUnindexedZeroNorm | kUnindexedHuge;
-	return unindexed_kind(review.format, value_from_datum(review.format, values[0]));
+	return review.unmet == kUnindexedNull ? 0
+										  : unindexed_kind(review.format, value_from_datum(review.format, values[0]));
 }
 
 void review_page(TableReview &review, BlockNumber block, BufferAccessStrategy strategy)
@@ -87,16 +135,42 @@ void review_page(TableReview &review, BlockNumber block, BufferAccessStrategy st
 	const Buffer buffer = ReadBufferExtended(review.table, MAIN_FORKNUM, block, RBM_NORMAL, strategy);
 	LockBuffer(buffer, BUFFER_LOCK_SHARE);
 	const int count = copy_rows(review, buffer, rows);
-	UnlockReleaseBuffer(buffer);
+	LockBuffer(buffer, BUFFER_LOCK_UNLOCK);
+	PAUSE_POINT("rows copied");
 	for (int i = 0; i < count && review.unmet != 0; i++)
-		review.unmet &= ~marks_needed(review, rows[i]);
+		review.unmet &= ~marks_needed(review, buffer, rows[i]);
+	ReleaseBuffer(buffer);
 	ExecClearTuple(review.slot);
 	MemoryContextSwitchTo(caller);
 	ResetPerTupleExprContext(review.estate);
 }
 
+Bitmapset *columns_read(const IndexInfo *info)
+{
+	const AttrNumber key = info->ii_IndexAttrNumbers[0];
+	Bitmapset *columns =
+		key != InvalidAttrNumber ? bms_make_singleton(key - FirstLowInvalidHeapAttributeNumber) : nullptr;
+	pull_varattnos(reinterpret_cast<Node *>(info->ii_Expressions), 1, &columns);
+	pull_varattnos(reinterpret_cast<Node *>(info->ii_Predicate), 1, &columns);
+	return columns;
+}
+
+/* Beforehand, so that fetch_value() waits for no relation while it has a page locked. */
+void lock_toast(Relation table)
+{
+	if (!OidIsValid(table->rd_rel->reltoastrelid))
+		return;
+	Relation toast = table_open(table->rd_rel->reltoastrelid, AccessShareLock);
+	Relation *indexes;
+	int count;
+	toast_open_indexes(toast, AccessShareLock, &indexes, &count);
+	toast_close_indexes(indexes, count, NoLock);
+	table_close(toast, NoLock);
+}
+
 uint32 marks_without_rows(Relation table, Relation index, uint32 marks, BufferAccessStrategy strategy)
 {
+	lock_toast(table);
 	IndexInfo *info = BuildIndexInfo(index);
 	EState *estate = CreateExecutorState();
 	TableReview review = {
@@ -106,6 +180,7 @@ uint32 marks_without_rows(Relation table, Relation index, uint32 marks, BufferAc
 		.estate = estate,
 		.predicate = ExecPrepareQual(info->ii_Predicate, estate),
 		.slot = MakeSingleTupleTableSlot(RelationGetDescr(table), &TTSOpsHeapTuple),
+		.columns = columns_read(info),
 		.horizon = GetOldestNonRemovableTransactionId(table),
 		.unmet = marks,
 	};

@@ -400,6 +400,11 @@ for indexed in "(v vector_cosine_ops)" "((v::halfvec(600)) halfvec_cosine_ops) W
 	is "$(marks) $(sql "SELECT count(*) FROM hnsw_check('marked_v')")" "2 0" "$indexed: a mark in doubt survives a crash"
 	sql "$clean_up"
 	is "$(marks)" 0 "$indexed: the next VACUUM clears it"
+	sql "INSERT INTO marked VALUES (5, $zero); DELETE FROM marked WHERE id = 5"
+	stop_at "rows copied" "VACUUM whose TOAST values vanish" "$clean_up"
+	sql -c "DELETE FROM marked" "VACUUM $(sql "SELECT reltoastrelid::regclass FROM pg_class WHERE relname = 'marked'")"
+	resume
+	is "$(marks)" 2 "$indexed: a row that cannot be read any more keeps the mark"
 	sql "DROP TABLE marked"
 done
 
