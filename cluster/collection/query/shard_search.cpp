@@ -74,7 +74,12 @@ struct OnShards {
 
 	ScoredList operator()(const SearchStep &step) const
 	{
-		return searched(step, stage.limit, stage.offset, stage.selection);
+		if (!stage.score_threshold || std::holds_alternative<model::DenseVector>(step.scorer))
+			return searched(step, stage.limit, stage.offset, stage.selection);
+		/* These scores may run against the distance's direction, so a skipped point may end the list. */
+		ScoredList points = searched(step, wanted(), 0, stage.selection);
+		drop_first(&points, stage.offset);
+		return points;
 	}
 
 	ScoredList operator()(const MmrStep &step) const

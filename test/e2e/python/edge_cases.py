@@ -197,6 +197,15 @@ def an_order_needs_its_index_after_an_empty_prefetch():
     same(scores(order, prefetch=nothing), {})
 
 
+def a_threshold_cuts_before_the_offset():
+    create(vectors=m.VectorParams(size=2, distance="Euclid"))
+    store([0, 0], [2, 0])
+    query = m.RecommendQuery(recommend=m.RecommendInput(positive=[[0.0, 0.0]], strategy="sum_scores"))
+    same(scores(query, score_threshold=1, offset=1), {1: -4})
+    same(scores(query, score_threshold=-1), {})
+    same(scores(query, score_threshold=-1, offset=1), {})
+
+
 def nul_is_a_character_like_others():
     texts = ["a", "a\0", "a\0\0b", "a\\u0000", "a\\\0", "a\ufdd0", "a\ufdd1", "a\ufdd1\ufdd2", "a\x01"]
     given, path = [{"k\0": text, "k\ufdd0": 1} for text in texts], '"k\0"'
@@ -247,6 +256,7 @@ for test in (
     a_formula_sees_what_an_index_holds,
     an_integer_index_holds_a_repeated_value_once,
     an_order_needs_its_index_after_an_empty_prefetch,
+    a_threshold_cuts_before_the_offset,
     nul_is_a_character_like_others,
     nul_in_the_paths_of_updates,
 ):
