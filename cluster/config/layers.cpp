@@ -85,6 +85,15 @@ std::string name_of(const YAML::Node &node, const std::string &section, const st
 	return name;
 }
 
+/* Of a text in the place of a section. "tls: false" and a variable of one word lose nothing. */
+bool may_hold_setting(const Value &value)
+{
+	bool ignored;
+	if (!value.is_of_file)
+		return leading_name(value.text) != value.text;
+	return !value.is_unset() && !YAML::convert<bool>::decode(YAML::Node(value.text), ignored);
+}
+
 } /* namespace */
 
 void Layers::add_file(const std::string &path)
@@ -206,7 +215,7 @@ void Layers::require_sections_above(const std::string &key) const
 			const auto &[section, value] = *i;
 			if (value.kind == Value::kList)
 				throw ConfigError(value.source + ": " + section + ": a list is not a map of settings");
-			if (value.kind == Value::kScalar && !value.is_unset())
+			if (value.kind == Value::kScalar && may_hold_setting(value))
 				throw ConfigError(
 					value.source + ": " + section +
 					": a text is not a map of settings; write \"name: value\" with a space after the colon");

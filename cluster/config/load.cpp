@@ -382,7 +382,11 @@ bool resembles_api_key(const std::string &key)
 	for (const unsigned char c : key)
 		if (std::isalpha(c))
 			letters.push_back(static_cast<char>(std::tolower(c)));
-	return letters.find("apikey") != letters.npos;
+	/* At the top level, a longer name such as openai_api_key belongs to another program. */
+	const size_t at = letters.find("apikey");
+	const bool is_ours = at == 0 || key.find('.') != key.npos || letters.starts_with("serv") ||
+						 letters.starts_with("qdrant") || letters.starts_with("readonly") || letters.starts_with("alt");
+	return at != letters.npos && is_ours;
 }
 
 /* A warning is too little when a misspelled or misplaced key leaves the server open. Variables

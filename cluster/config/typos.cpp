@@ -31,6 +31,13 @@ std::string_view after(std::string_view text, std::string_view characters)
 	return text.substr(std::min(text.size(), text.find_first_not_of(characters)));
 }
 
+/* YAML reads "#secret" as a comment and "&secret" as an anchor, and the value as null. */
+bool is_swallowed(std::string_view value)
+{
+	const size_t end = std::min(value.size(), value.find_first_of(" \t\r"));
+	return end > 1 && (value[0] == '#' || value[0] == '&') && after(value.substr(end), " \t\r").empty();
+}
+
 Problem invisible_problem(std::string_view line)
 {
 	if (const size_t at = line.find('\r'); at != line.npos && !after(line.substr(at), "\r").empty())
@@ -38,6 +45,8 @@ Problem invisible_problem(std::string_view line)
 	line = after(line, " \t");
 	const std::string name(leading_name(line));
 	line = after(line.substr(name.size()), ": \t");
+	if (name.ends_with("api_key") && is_swallowed(line))
+		return name + ": a value that begins with \"" + line[0] + "\" needs quotes";
 	for (const auto &[character, description] : kInvisible)
 		if (line.starts_with(character))
 			return description + (name.empty() ? " is in the indentation" : " follows " + name) + "; use plain spaces";
@@ -62,11 +71,21 @@ Problem syntax_problem(std::string_view line)
 	return std::nullopt;
 }
 
+/* A text without its byte order mark. Of UTF-16 only ASCII is kept; other characters become "?". */
+std::string narrowed(std::string_view text)
+{
+	if (text.find('\0') == text.npos)
+		return std::string(text.substr(text.starts_with(kByteOrderMark) ? kByteOrderMark.size() : 0));
+	const size_t low = text.starts_with('\0') || text.starts_with("\xFE\xFF") ? 1 : 0;
+	std::string narrow;
+	for (size_t i = 0; i + 1 < text.size(); i += 2)
+		narrow += text[i + 1 - low] == '\0' && static_cast<unsigned char>(text[i + low]) < 0x80 ? text[i + low] : '?';
+	return narrow;
+}
+
 std::optional<Typo> find_typo(std::string_view text, Problem (*problem_of)(std::string_view line))
 {
-	std::string narrow(text.substr(text.starts_with(kByteOrderMark) ? kByteOrderMark.size() : 0));
-	std::erase(narrow, '\0'); /* makes ASCII in UTF-16 readable */
-	std::istringstream lines(narrow);
+	std::istringstream lines(narrowed(text));
 	size_t number = 1;
 	for (std::string line; std::getline(lines, line); number++)
 		if (Problem problem = problem_of(line))

@@ -16,7 +16,8 @@ struct Typo {
 };
 
 /* The first invisible character that changes the structure, even if the text still parses:
- * a line that ends in CR alone, or an unusual space around the name of a setting. */
+ * a line that ends in CR alone, or an unusual space around the name of a setting. Also an
+ * API key that is read as a comment or an anchor. */
 std::optional<Typo> find_invisible_typo(std::string_view text);
 
 /* The likely cause of a parser's error: a tab as indentation, no space after a colon, or a

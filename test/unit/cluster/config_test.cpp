@@ -182,6 +182,8 @@ TEST_F(Config, ATypoNeverLeavesTheServerOpen)
 		{"service: {api_key:tulip}\n", "line 1: service.api_key: a colon and a space"},
 		{"service:\n  api_key: {tulip}\n", "line 2: service.api_key: a map is not"},
 		{"service:\n  api_key: !tulip\n", "line 2: service.api_key: a value that begins with"},
+		{"service:\n  api_key: #tulip\n", "line 2: api_key: a value that begins with"},
+		{"service:\n  api_key: &tulip\n", "line 2: api_key: a value that begins with"},
 		{"service:\napi_key: tulip\n", "line 2: unknown setting api_key would leave"},
 		{"service:\n  API-Key: tulip\n", "line 2: unknown setting service.API-Key would leave"},
 		{"log_level: INFO\n---\nservice:\n  api_key: tulip\n", "line 3: a second YAML document"},
@@ -210,6 +212,15 @@ TEST_F(Config, HarmlessSpellingsKeepTheKey)
 		write("config/config.yaml", text);
 		EXPECT_EQ(settings({"QDRANT__SERVICE="}).service.api_key, "a:b") << text;
 	}
+}
+
+TEST_F(Config, SettingsThatLoseNothingDoNotEndTheStart)
+{
+	write("config/config.yaml", "tls: false\nopenai_api_key: k\nservice:\n  api_key: # none\n  host: a\n");
+	EXPECT_EQ(settings({"QDRANT__CLUSTER=prod"}).service.host, "a");
+	const std::u16string wide = u"\uFEFF# \u540D\u524D\nservice:\n  host: b\n";
+	write("config/config.yaml", std::string(reinterpret_cast<const char *>(wide.data()), 2 * wide.size()));
+	EXPECT_EQ(settings({}).service.host, "b");
 }
 
 TEST_F(Config, ATenantFilterCannotBeRequired)
