@@ -230,7 +230,9 @@ def random_query(choices: Choices, parts: dict[str, str]) -> Query:
     query = Query(template.format(**parts), promise)
     if promise is Promise.NEAREST:
         return replace(query, unlimited=template.format(**parts | {"limit": ""}), may_be_short="{within}" in template)
-    return query if template in DIRECT_WRITES or "FOR UPDATE" in template else nested(choices, query)
+    # A query around may leave a window function unused. What remains then asks for the nearest rows.
+    needs_window = template.endswith("ORDER BY d {direction}, id LIMIT {k}")
+    return query if needs_window or template in DIRECT_WRITES or "FOR UPDATE" in template else nested(choices, query)
 
 
 def arguments_of(choices: Choices, tables: Tables, value_of: Callable[[str], object]) -> list[str]:
