@@ -25,15 +25,24 @@ DECLARE
 	mark text := convert_from('\xefb791', 'SQL_ASCII');
 	marked_stand_in text := mark || convert_from('\xefb792', 'SQL_ASCII');
 	place record;
+	condition text;
+	has_any boolean;
 BEGIN
 	-- An index has its path in its definition, so it is built again when that changes.
 	UPDATE qdrant_storage.payload_indexes SET key_version = 1 WHERE strpos(path, stand_in) > 0 OR strpos(path, mark) > 0;
 	FOR place IN SELECT format('c%s_s%s', collection, shard) AS relation, 'payload' AS name, 'jsonb' AS type FROM qdrant_storage.shards
 		UNION ALL VALUES ('collections', 'config', 'jsonb'), ('payload_indexes', 'schema', 'jsonb'), ('payload_indexes', 'path', 'text')
 	LOOP
-		EXECUTE format('UPDATE qdrant_storage.%I SET %2$I = replace(replace(%2$I::text, $2, $2 || $2), $1, $3)::%3$s'
-			' WHERE strpos(%2$I::text, $1) > 0 OR strpos(%2$I::text, $2) > 0', place.relation, place.name, place.type)
-			USING stand_in, mark, marked_stand_in;
+		condition := format(' WHERE strpos(%1$I::text, $1) > 0 OR strpos(%1$I::text, $2) > 0', place.name);
+		-- The rollback releases the locks: those of all shards and their indexes may not fit the lock table.
+		BEGIN
+			EXECUTE format('SELECT EXISTS (SELECT FROM qdrant_storage.%I%s)', place.relation, condition) INTO has_any USING stand_in, mark;
+			RAISE raise_exception;
+		EXCEPTION WHEN raise_exception THEN
+		END;
+		CONTINUE WHEN NOT has_any;
+		EXECUTE format('UPDATE qdrant_storage.%I SET %2$I = replace(replace(%2$I::text, $2, $2 || $2), $1, $3)::%3$s',
+			place.relation, place.name, place.type) || condition USING stand_in, mark, marked_stand_in;
 	END LOOP;
 END $$;
 )";

@@ -25,7 +25,7 @@ namespace vecext::pg {
 namespace {
 
 /* The same as in sql/upgrade/0.1.0--0.2.0/80_payload.sql. */
-constexpr std::string_view kCorrected[] = {"payload_match", "payload_satisfies", "payload_test", "payload_datetimes"};
+constexpr std::string_view kCorrected[] = {"payload_match", "payload_satisfies", "payload_test"};
 
 get_relation_info_hook_type next_hook;
 

@@ -97,6 +97,8 @@ ok "VACUUM" sql -d own "VACUUM"
 check_tables "no pending rows" f
 ok "the extension is updated" sql -d own "ALTER EXTENSION vecext UPDATE"
 check_tables "updated" t
+is "$(sql -d own "SELECT count(*) FROM docs WHERE has_z(payload)")" \
+	"$(sql -d own "SELECT count(*) FILTER (WHERE has_z(payload)) FROM docs")" "an index on a user's function is rebuilt too"
 ok "REINDEX" sql -d own "REINDEX TABLE docs"
 check_tables "rebuilt" t
 done_testing

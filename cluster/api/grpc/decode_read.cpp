@@ -19,7 +19,7 @@ std::vector<std::string> decode_paths(const google::protobuf::RepeatedPtrField<s
 std::string checked_datetime(const std::string &text)
 {
 	int64_t ignored;
-	if (!filter::read_datetime(text, &ignored))
+	if (!filter::read_request_datetime(text, &ignored))
 		unconvertible("Malformed datetime: input contains invalid characters");
 	return text;
 }

@@ -90,7 +90,7 @@ std::string decode_datetime(const Node &node)
 {
 	int64_t ignored;
 	const std::string_view text = node.text();
-	if (!filter::read_datetime(text, &ignored))
+	if (!filter::read_request_datetime(text, &ignored))
 		node.malformed("`" + std::string(text) + "` is not a datetime");
 	return std::string(text);
 }

@@ -30,7 +30,7 @@ std::variant<int64_t, double, std::string> decode_start_from(const Node &node)
 {
 	if (node.is_string()) {
 		int64_t ignored;
-		if (!vecext::filter::read_datetime(node.text(), &ignored))
+		if (!vecext::filter::read_request_datetime(node.text(), &ignored))
 			node.malformed("`" + std::string(node.text()) + "` is neither a number nor a datetime");
 		return std::string(node.text());
 	}

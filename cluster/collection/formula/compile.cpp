@@ -116,7 +116,7 @@ public:
 	Node operator()(const model::DatetimeExpression &expression)
 	{
 		int64_t microseconds;
-		if (!filter::read_datetime(expression.datetime, &microseconds))
+		if (!filter::read_request_datetime(expression.datetime, &microseconds))
 			unparsable("date-time", expression.datetime, "input contains invalid characters");
 		return leaf(NodeKind::kConstant, 0, static_cast<double>(microseconds) / kMicroseconds);
 	}

@@ -17,12 +17,15 @@ struct Instant {
 };
 
 /* Reads RFC 3339, and what Qdrant takes beside it: a blank for the "T", numbers of one
- * digit, or a date only; no offset (UTC), and then perhaps no seconds; "UTC", and offsets
+ * digit, or a date only; no offset (UTC), no seconds; "UTC", and offsets
  * without colon, without minutes, or behind blanks. Digits beyond nanoseconds are cut
  * off. False for anything else. */
 bool read_instant(std::string_view text, Instant *instant) noexcept;
 
 /* The same, cut to whole microseconds. */
 bool read_datetime(std::string_view text, int64_t *microseconds) noexcept;
+
+/* The same for a request to Qdrant's API, which needs seconds before an offset. */
+bool read_request_datetime(std::string_view text, int64_t *microseconds) noexcept;
 
 } /* namespace vecext::filter */

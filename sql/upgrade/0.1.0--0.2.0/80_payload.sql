@@ -13,16 +13,31 @@ BEGIN
 	ALTER OPERATOR FAMILY payload_implication USING btree ADD OPERATOR 1 @~@ (jsonb, jsonb);
 
 	-- Partial indexes and expression indexes store results of functions that were corrected
-	-- (src/filter/payload_outdated.h).
+	-- (src/filter/payload_outdated.h). A user's function may call them; a body that is a string
+	-- has no dependencies, so its text is searched.
 	FOR outdated IN
+		WITH RECURSIVE corrected (class, object, name) AS (
+			SELECT tableoid, oid, oprname FROM pg_catalog.pg_operator
+			WHERE oid = ANY (ARRAY['~@(jsonb, jsonb)', '@~@(jsonb, jsonb)']::regoperator[]::oid[])
+			UNION
+			SELECT tableoid, oid, proname FROM pg_catalog.pg_proc
+			WHERE oid = ANY (ARRAY['payload_match(jsonb, jsonb, jsonb)', 'payload_satisfies(jsonb, jsonb)',
+				'payload_test(jsonb, text, text, jsonb, jsonb)']::regprocedure[]::oid[])
+			UNION
+			SELECT p.tableoid, p.oid, p.proname FROM corrected, pg_catalog.pg_proc p
+			WHERE p.oid >= 16384::oid AND p.probin IS NULL AND (
+				pg_catalog.strpos(pg_catalog.lower(p.prosrc), pg_catalog.lower(name::text)) > 0 OR
+				EXISTS (SELECT FROM pg_catalog.pg_depend WHERE (classid, objid, refclassid, refobjid) = (p.tableoid, p.oid, class, object))))
 		SELECT DISTINCT c.oid
-		FROM pg_catalog.pg_depend d JOIN pg_catalog.pg_class c ON d.classid = 'pg_class'::regclass::oid AND d.objid = c.oid
-		WHERE c.relkind = 'i' AND NOT pg_catalog.pg_is_other_temp_schema(c.relnamespace) AND (d.refclassid, d.refobjid) IN (
-			SELECT 'pg_operator'::regclass::oid, pg_catalog.unnest(ARRAY['~@(jsonb, jsonb)', '@~@(jsonb, jsonb)']::regoperator[]::oid[])
-			UNION ALL
-			SELECT 'pg_proc'::regclass::oid, pg_catalog.unnest(ARRAY['payload_match(jsonb, jsonb, jsonb)', 'payload_satisfies(jsonb, jsonb)',
-				'payload_test(jsonb, text, text, jsonb, jsonb)', 'payload_datetimes(jsonb, text)']::regprocedure[]::oid[]))
+		FROM corrected JOIN pg_catalog.pg_depend d ON (d.refclassid, d.refobjid) = (class, object)
+			JOIN pg_catalog.pg_class c ON (d.classid, d.objid) = (c.tableoid, c.oid)
+		WHERE c.relkind = 'i' AND NOT pg_catalog.pg_is_other_temp_schema(c.relnamespace)
 	LOOP
-		EXECUTE pg_catalog.format('REINDEX INDEX %s', outdated);
+		BEGIN
+			EXECUTE pg_catalog.format('REINDEX INDEX %s', outdated);
+		EXCEPTION WHEN syntax_error_or_access_rule_violation THEN
+			RAISE EXCEPTION 'could not rebuild index %: %', outdated, SQLERRM USING ERRCODE = SQLSTATE,
+				HINT = 'Set search_path on the functions that the index calls, or drop the index and create it again after the update.';
+		END;
 	END LOOP;
 END $$;

@@ -80,14 +80,14 @@ bool take_fraction(std::string_view *text, int64_t *nanoseconds)
 	return digits > 0;
 }
 
-/* hh:mm:ss[.fraction], or hh:mm at the end of the text. A leap second counts as the second after it. */
+/* hh:mm[:ss[.fraction]]. A leap second counts as the second after it. */
 bool take_time(std::string_view *text, int64_t *nanoseconds)
 {
 	int hour, minute, second = 0;
 	if (!take_number(text, 2, &hour) || !take_char(text, ':') || !take_number(text, 2, &minute))
 		return false;
 	const bool with_seconds = take_char(text, ':');
-	if (with_seconds ? !take_number(text, 2, &second) : !text->empty())
+	if (with_seconds && !take_number(text, 2, &second))
 		return false;
 	if (hour > 23 || minute > 59 || second > 60)
 		return false;
@@ -148,6 +148,13 @@ bool read_datetime(std::string_view text, int64_t *microseconds) noexcept
 		return false;
 	*microseconds = instant.microseconds;
 	return true;
+}
+
+bool read_request_datetime(std::string_view text, int64_t *microseconds) noexcept
+{
+	const size_t colon = text.find(':');
+	const size_t after_minutes = colon == text.npos ? colon : text.find_first_not_of("0123456789", colon + 1);
+	return (after_minutes == text.npos || text[after_minutes] == ':') && read_datetime(text, microseconds);
 }
 
 } /* namespace vecext::filter */

@@ -50,8 +50,7 @@ bool is_usual_spelling(std::string_view uuid)
 	return uuid.size() == 36 && std::none_of(uuid.begin(), uuid.end(), [](char c) { return c >= 'A' && c <= 'F'; });
 }
 
-/* Datetimes lie within 2^58 microseconds of 1970. Version 1 has these as its keys, also
- * for some strings that are no longer read as datetimes. */
+/* Datetimes lie within 2^58 microseconds of 1970. Version 1 has these as its keys. */
 constexpr int64_t kFarthestTime = INT64_C(1) << 58, kKeyOf1970 = INT64_C(1) << 61;
 
 int64_t time_key(Instant time)

@@ -175,6 +175,10 @@ def place_off_the_earth(difference: Difference) -> bool:
     return has_one and of_condition(lambda c: c.test.startswith("geo_") and c.index_type != "geo")(difference)
 
 
+def stored_time_without_seconds(difference: Difference) -> bool:
+    return "T12:30Z" in str(difference.points)
+
+
 def mmr_with_offset(difference: Difference) -> bool:
     operation, body = difference.step
     return operation == "query" and "offset" in body and "mmr" in body.get("query", {})
@@ -325,6 +329,13 @@ ENTRIES = [
         "does not take it for a datetime",
         "accepts it",
         "Qdrant accepts `t` with an offset.",
+    ),
+    Entry(
+        "a stored datetime with an offset and no seconds",
+        "does not take it for a datetime",
+        "accepts it",
+        "Java writes whole minutes that way, and stored points must keep matching.",
+        stored_time_without_seconds,
     ),
     Entry(
         "an empty `except_integers` over gRPC, with an index",

@@ -50,7 +50,7 @@ CONDITIONS = [
     ({"is_null": {"key": "k"}}, [4], []),
     ({"key": "u", "match": {"value": UUID.upper()}}, [1, 2, 3], [2]),
     ({"key": "u", "match": {"except": [UUID]}}, [], [2, 3, 4]),
-    ({"key": "d", "range": {"gt": NOON}}, [], [2]),
+    ({"key": "d", "range": {"gt": NOON}}, [3], [2, 3]),
     ({"key": "t", "match": {"text": "example"}}, [1, 2], [1, 2]),
     ({"key": "g", "geo_radius": {"center": {"lon": 20, "lat": 0}, "radius": -5}}, [], []),
     ({"key": "x[].a", "is_empty": True}, [2, 4], [1, 2, 4]),
@@ -129,7 +129,7 @@ def check_refusal(condition):
 
 def check_order():
     same(ids(scroll("indexed", order_by="n")), [1, 2, 4])
-    same(ids(scroll("indexed", order_by="d")), [1, 2])
+    same(ids(scroll("indexed", order_by="d")), [1, 2, 3])
 
 
 def check_facets():
@@ -139,7 +139,7 @@ def check_facets():
 
 def check_counts():
     counts = {path: index["points"] for path, index in call("GET", "indexed")["payload_schema"].items()}
-    same(counts, {"n": 3, "big": 3, "k": 1, "u": 3, "d": 2, "t": 3, "g": 1, "x[].a": 2, RESERVED_KEY: 4})
+    same(counts, {"n": 3, "big": 3, "k": 1, "u": 3, "d": 3, "t": 3, "g": 1, "x[].a": 2, RESERVED_KEY: 4})
 
 
 def read():

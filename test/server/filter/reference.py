@@ -112,8 +112,6 @@ def nanoseconds(text):
     if not form:
         return None
     year, month, day, hour, minute, second, fraction, offset = form.groups()
-    if offset and second is None:
-        return None
     try:
         time = datetime.datetime(int(year), int(month), int(day), int(hour or 0), int(minute or 0), int(second or 0))
     except ValueError:

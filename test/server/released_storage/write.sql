@@ -35,6 +35,9 @@ INSERT INTO fields VALUES ('n', '{"type": "integer"}'), ('u', '{"type": "uuid"}'
 	('s', '{"type": "text", "stopwords": "french", "ascii_folding": true}');
 
 -- Some rows come before the indexes; the others stay in their pending lists.
+CREATE FUNCTION lacks_z(p jsonb) RETURNS bool LANGUAGE sql IMMUTABLE RETURN p ~@ '{"must": {"is_null": {"key": "z"}}}';
+CREATE FUNCTION has_z(p jsonb) RETURNS bool LANGUAGE plpgsql IMMUTABLE AS 'BEGIN RETURN NOT public.lacks_z(p); END';
+CREATE INDEX docs_wrapped ON docs (id) WHERE has_z(payload);
 CALL write_more();
 SELECT format('CREATE INDEX ON %I USING hnsw (v vector_l2_ops) WITH (%s)', name, options) FROM layouts \gexec
 SELECT format('CREATE INDEX docs_%s ON docs USING gin (payload payload_%s_ops (path = %L%s))', path, schema ->> 'type', path,
@@ -51,8 +54,8 @@ INSERT INTO tests VALUES
 	('u', 'match_uuid', '"0A1B2C3D-0000-4000-8000-00000000ABCD"', false, 1),
 	('u', 'match_uuid', '"0a1b2c3d-0000-4000-8000-00000000abcd"', true, 3),
 	('u', 'any_uuid', '["FFFFFFFF000040008000000000000000"]', true, 1),
-	('d', 'datetime_range', '{"gt": "2024-05-17T12:00"}', false, 1),
-	('d', 'datetime_range', '{"gt": "2024-05-17T12:00"}', true, 0),
+	('d', 'datetime_range', '{"gt": "2024-05-17T12:00"}', false, 2),
+	('d', 'datetime_range', '{"gt": "2024-05-17T12:00"}', true, 1),
 	('d', 'datetime_range', '{"lte": "2024-05-17T12:00"}', true, 3),
 	('m', 'text', '"example"', true, 2), ('m', 'text', '"le cafe"', true, 1), ('m', 'text_any', '"com cafe"', true, 2),
 	('s', 'text', '"été"', true, 2), ('s', 'text', '"les maisons"', true, 1), ('w', 'text', '"fox"', true, 2);
