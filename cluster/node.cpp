@@ -41,7 +41,7 @@ constexpr std::chrono::seconds kDrainTime{30};
 /* That this process may use at a time. */
 unsigned cores()
 {
-	const size_t usable = postgres::usable_cores().size();
+	const size_t usable = turns::usable_cores().size();
 	const unsigned all = std::max(usable > 0 ? static_cast<unsigned>(usable) : std::thread::hardware_concurrency(), 1u);
 	return std::min(all, telemetry::processor_limit().value_or(all));
 }
@@ -276,7 +276,7 @@ void Node::open_collections(const std::string &conninfo)
 		settings_of_pool.update_niceness = kUpdateNiceness;
 		settings_of_pool.before_update = api::http::Server::step_out;
 		if (settings_.postgres.keep_to_cores)
-			settings_of_pool.cores = postgres::siblings_together(postgres::usable_cores());
+			settings_of_pool.cores = turns::siblings_together(turns::usable_cores());
 	}
 	pool_ = std::make_shared<postgres::Pool>(settings_of_pool);
 	if (postgres_)

@@ -152,7 +152,7 @@ void Collection::drop()
 {
 	dropped_ = true;
 	try {
-		const TableTurns::Turn turn = turns_.for_change([this] { context_.worker->cancel(this); });
+		const turns::TableTurns::Turn turn = turns_.for_change([this] { context_.worker->cancel(this); });
 		context_.catalog->drop(stored());
 	} catch (...) {
 		dropped_ = false;
@@ -300,7 +300,7 @@ model::UpdateResult Collection::create_vector_name(const std::string &vector, co
 		throw model::wrong_input("Vector `" + vector + "` already exists with another configuration");
 	}
 	stored.config.vectors[vector] = *dense;
-	const TableTurns::Turn turn = turns_.for_change();
+	const turns::TableTurns::Turn turn = turns_.for_change();
 	const std::unique_lock columns(columns_);
 	stored.vectors.push_back(in_catalog([&] { return context_.catalog->add_vector(stored, vector); }));
 	set_state(std::move(stored));
@@ -318,7 +318,7 @@ model::UpdateResult Collection::delete_vector_name(const std::string &vector, co
 		throw model::unknown_vector(vector);
 	const StoredVector dropped = *found;
 	stored.config.vectors.erase(vector);
-	const TableTurns::Turn turn = turns_.for_change();
+	const turns::TableTurns::Turn turn = turns_.for_change();
 	const std::unique_lock columns(columns_);
 	in_catalog([&] { context_.catalog->drop_vector(stored, dropped); });
 	std::erase_if(stored.vectors, [&](const StoredVector &other) { return other.name == vector; });

@@ -15,7 +15,7 @@
 #include <string>
 
 #include "collection/catalog.h"
-#include "collection/changes_first_mutex.h"
+#include "turns/changes_first_mutex.h"
 #include "collection/config_change.h"
 #include "collection/index_worker.h"
 #include "collection/issues.h"
@@ -23,7 +23,7 @@
 #include "collection/quota.h"
 #include "collection/rate_limiter.h"
 #include "collection/shard_reads.h"
-#include "collection/table_turns.h"
+#include "turns/table_turns.h"
 #include "model/collection_info.h"
 #include "model/query.h"
 #include "model/update.h"
@@ -210,9 +210,9 @@ private:
 	std::atomic<bool> dropped_ = false;
 	std::atomic<bool> in_doubt_ = false; /* whether state_ is what the catalog says */
 
-	TableTurns turns_;
-	std::mutex changing_;       /* held while the configuration changes */
-	ChangesFirstMutex columns_; /* shared by updates, exclusive to changes of columns */
+	turns::TableTurns turns_;
+	std::mutex changing_;              /* held while the configuration changes */
+	turns::ChangesFirstMutex columns_; /* shared by updates, exclusive to changes of columns */
 
 	std::mutex tasks_mutex_;
 	uint64_t last_task_ = 0;

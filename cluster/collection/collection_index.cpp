@@ -70,7 +70,7 @@ model::UpdateResult Collection::create_field_index(const std::string &path, cons
 		return changed(params);
 	if (found == stored.payload_indexes.end())
 		StrictMode(stored.config, before->schema).check_new_index(stored.payload_indexes.size());
-	const TableTurns::Turn turn = turns_.for_change();
+	const turns::TableTurns::Turn turn = turns_.for_change();
 	const shard::PayloadIndex index{schema, context_.catalog->next_index_suffix(number_)};
 	build_payload_index(path, index);
 	in_catalog([&] { context_.catalog->save_payload_index(number_, path, index); });
@@ -91,7 +91,7 @@ model::UpdateResult Collection::delete_field_index(const std::string &path, cons
 	const auto found = stored.payload_indexes.find(path);
 	if (found == stored.payload_indexes.end())
 		return changed(params);
-	const TableTurns::Turn turn = turns_.for_change();
+	const turns::TableTurns::Turn turn = turns_.for_change();
 	const shard::PayloadIndex index = found->second;
 	stored.payload_indexes.erase(found);
 	in_catalog([&] { context_.catalog->delete_payload_index(number_, path); });
@@ -140,7 +140,7 @@ void Collection::rebuild_payload_index(Connection &connection, const std::string
 {
 	const StatePtr before = state();
 	for (const auto &shard : shards_.all()) {
-		const TableTurns::Turn turn = turns_.for_build();
+		const turns::TableTurns::Turn turn = turns_.for_build();
 		if (!has_outdated_index(path))
 			return;
 		const shard::PayloadIndex &index = before->stored.payload_indexes.at(path);
@@ -262,7 +262,7 @@ void Collection::build_vector_index(Connection &connection, const std::string &v
 		if (dropped_ || wanted == stored.index)
 			continue;
 		for (const auto &shard : shards_.all()) {
-			const TableTurns::Turn turn = turns_.for_build();
+			const turns::TableTurns::Turn turn = turns_.for_build();
 			replace_index(connection, shard->local(),
 						  vector_index_name(shard::shard_table(number_, shard->id()), stored), wanted);
 		}

@@ -205,12 +205,12 @@ void Pool::forget(pid_t backend)
 }
 
 /* Until there is a connection to be had and, where there are seats, one of them. */
-std::optional<Seats::Seat> Pool::wait_for_place(std::unique_lock<std::mutex> &lock, Deadline deadline)
+std::optional<turns::Seats::Seat> Pool::wait_for_place(std::unique_lock<std::mutex> &lock, Deadline deadline)
 {
-	std::optional<Seats::Seat> seat;
+	std::optional<turns::Seats::Seat> seat;
 	if (line_.lets_pass(Clock::now()) && take_place(&seat))
 		return seat;
-	WaitingLine::Place place(&line_, Clock::now());
+	turns::WaitingLine::Place place(&line_, Clock::now());
 	while (!place.is_first() || !take_place(&seat)) {
 		refuse_at_end();
 		if (deadline.is_over())
@@ -223,7 +223,7 @@ std::optional<Seats::Seat> Pool::wait_for_place(std::unique_lock<std::mutex> &lo
 }
 
 /* Where there are no seats, or nobody is to take one, a connection is enough. */
-bool Pool::take_place(std::optional<Seats::Seat> *seat)
+bool Pool::take_place(std::optional<turns::Seats::Seat> *seat)
 {
 	if (taken_ >= settings_.size)
 		return false;
@@ -238,7 +238,7 @@ bool Pool::take_place(std::optional<Seats::Seat> *seat)
 }
 
 /* None when a new connection is to be made. */
-Pool::Member Pool::take_idle(const std::optional<Seats::Seat> &seat)
+Pool::Member Pool::take_idle(const std::optional<turns::Seats::Seat> &seat)
 {
 	while (!idle_.empty()) {
 		const auto nearest = nearest_idle(seat);
@@ -257,7 +257,7 @@ Pool::Member Pool::take_idle(const std::optional<Seats::Seat> &seat)
 
 /* The one that the calling thread used last, or whose backend keeps to the seat's core;
  * the end where such a one is yet to be made. */
-std::vector<Pool::Member>::iterator Pool::nearest_idle(const std::optional<Seats::Seat> &seat)
+std::vector<Pool::Member>::iterator Pool::nearest_idle(const std::optional<turns::Seats::Seat> &seat)
 {
 	const auto is_near = [&](const Member &member) {
 		return seat ? member.core == seats_.core_of(*seat) : member.connection.get() == last_used;
@@ -316,7 +316,7 @@ void Pool::give_back(Taken taken)
 		line_.call_first();
 	}
 	if (!taken.stood.empty())
-		Seats::stand_up(taken.stood);
+		turns::Seats::stand_up(taken.stood);
 }
 
 void Pool::pause_after_loss(const model::Error &error, Deadline give_up)

@@ -22,8 +22,8 @@
 
 #include "model/error.h"
 #include "postgres/connection.h"
-#include "postgres/seats.h"
-#include "postgres/waiting_line.h"
+#include "turns/seats.h"
+#include "turns/waiting_line.h"
 
 namespace vecext::postgres {
 
@@ -111,7 +111,7 @@ private:
 	/* A connection and, where there are seats, where its user sits. */
 	struct Taken {
 		Member member;
-		std::optional<Seats::Seat> seat;
+		std::optional<turns::Seats::Seat> seat;
 		std::vector<int> stood; /* the thread that sits, before; empty: it does not */
 	};
 
@@ -131,10 +131,10 @@ private:
 
 	Deadline until_patience_ends(Deadline deadline) const;
 	Taken acquire(Deadline deadline, Deadline give_up);
-	std::optional<Seats::Seat> wait_for_place(std::unique_lock<std::mutex> &lock, Deadline deadline);
-	bool take_place(std::optional<Seats::Seat> *seat);
-	Member take_idle(const std::optional<Seats::Seat> &seat);
-	std::vector<Member>::iterator nearest_idle(const std::optional<Seats::Seat> &seat);
+	std::optional<turns::Seats::Seat> wait_for_place(std::unique_lock<std::mutex> &lock, Deadline deadline);
+	bool take_place(std::optional<turns::Seats::Seat> *seat);
+	Member take_idle(const std::optional<turns::Seats::Seat> &seat);
+	std::vector<Member>::iterator nearest_idle(const std::optional<turns::Seats::Seat> &seat);
 	Member connect(Deadline give_up);
 	void sit(Taken *taken);
 	void lower_priorities();
@@ -147,9 +147,9 @@ private:
 	const int niceness_ = 0; /* of the backends */
 	std::unique_ptr<Pool> updates_;
 	std::mutex mutex_;
-	WaitingLine line_;
+	turns::WaitingLine line_;
 	std::vector<Member> idle_;
-	Seats seats_;
+	turns::Seats seats_;
 	std::set<pid_t> backends_; /* of all connections */
 	std::atomic<uint64_t> calls_{0};
 	size_t taken_ = 0;

@@ -96,7 +96,7 @@ void Precedence::move_aside()
 	const std::set<pid_t> updating = pool_->updates().backends();
 	for (const pid_t process : server > 0 ? children_of(server) : std::set<pid_t>())
 		if (!moved_.contains(process) && (updating.contains(process) || serves_no_session(process))) {
-			keep_on(process, aside_);
+			turns::keep_on(process, aside_);
 			moved_.insert(process);
 		}
 	std::erase_if(moved_, [](pid_t process) { return !title_of(process).starts_with("postgres: "); });
@@ -106,7 +106,7 @@ void Precedence::move_aside()
 void Precedence::let_back()
 {
 	for (const pid_t process : moved_)
-		keep_on(process, usable_cores());
+		turns::keep_on(process, turns::usable_cores());
 	moved_.clear();
 }
 
@@ -114,14 +114,14 @@ Precedence::StepAside::StepAside(const Precedence &precedence)
 {
 	if (!precedence.searches_go_on_)
 		return;
-	before_ = usable_cores();
-	keep_on(0, precedence.aside_);
+	before_ = turns::usable_cores();
+	turns::keep_on(0, precedence.aside_);
 }
 
 Precedence::StepAside::~StepAside()
 {
 	if (!before_.empty())
-		keep_on(0, before_);
+		turns::keep_on(0, before_);
 }
 
 } /* namespace vecext::postgres */

@@ -37,7 +37,7 @@
 #include <stdexcept>
 #include <thread>
 
-#include "api/common/update_turns.h"
+#include "turns/update_turns.h"
 #include "api/grpc/reflection.h"
 
 namespace vecext::api::grpc {
@@ -602,7 +602,7 @@ private:
 	const size_t most_;
 	size_t running_calls_ = 0;
 	std::deque<PendingCall *> waiting_;
-	UpdateTurns<PendingCall> updates_;
+	turns::UpdateTurns<PendingCall> updates_;
 	const uint64_t max_waiting_bytes_;
 	std::atomic<uint64_t> waiting_bytes_ = 0; /* grows only under polling_ */
 };

@@ -28,8 +28,8 @@
 #include <thread>
 #include <unordered_map>
 
-#include "api/common/update_turns.h"
-#include "api/http/gate.h"
+#include "turns/update_turns.h"
+#include "turns/gate.h"
 #include "api/http/session.h"
 #include "api/http/tls.h"
 
@@ -168,7 +168,7 @@ private:
 
 /* Where the calling thread works, if it is a server's worker. */
 struct Position {
-	Gate *gate = nullptr;
+	turns::Gate *gate = nullptr;
 	unsigned worker = 0;
 };
 thread_local Position position;
@@ -360,8 +360,8 @@ struct Server::Impl {
 	}
 
 	const ServerOptions options;
-	Gate gate;
-	UpdateTurns<Session> updates;
+	turns::Gate gate;
+	turns::UpdateTurns<Session> updates;
 	std::atomic<bool> draining{false}, ended{false};
 	std::atomic<uint64_t> waiting_bytes{0}; /* of updates that wait for their turn */
 	Descriptor epoll, end, change;

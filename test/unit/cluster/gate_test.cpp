@@ -2,14 +2,14 @@
  * gate_test.cpp: as many workers look for requests as the gate is wide; those whose
  * requests take long are replaced.
  */
-#include "api/http/gate.h"
+#include "turns/gate.h"
 
 #include <gtest/gtest.h>
 
 #include <future>
 #include <thread>
 
-namespace vecext::api::http {
+namespace vecext::turns {
 namespace {
 
 constexpr auto kShort = std::chrono::milliseconds(50), kEnough = std::chrono::milliseconds(20'000);
@@ -99,4 +99,4 @@ TEST(Gate, AllWaitingOnesLeaveWhenItIsClosed)
 }
 
 } /* namespace */
-} /* namespace vecext::api::http */
+} /* namespace vecext::turns */

@@ -12,12 +12,13 @@
 #include <thread>
 
 #include "postgres/precedence.h"
-#include "postgres/seats.h"
+#include "turns/seats.h"
 #include "postgres/sql_error.h"
 
-namespace vecext::postgres {
+namespace vecext::turns {
 namespace {
 
+using postgres::ConnectionLost, postgres::Connection, postgres::Pool, postgres::PoolSettings, postgres::Precedence;
 using std::chrono::hours, std::chrono::microseconds, std::chrono::milliseconds, std::chrono::seconds;
 
 const Seats::Time kStart = Seats::Time() + hours(1);
@@ -253,4 +254,4 @@ TEST(Precedence, TheServersProcessesStepAsideWhileSearchesGoOn)
 }
 
 } /* namespace */
-} /* namespace vecext::postgres */
+} /* namespace vecext::turns */

@@ -2,7 +2,7 @@
  * waiting_line_test.cpp: those who wait are served in order, and passed by for a while
  * at most.
  */
-#include "postgres/waiting_line.h"
+#include "turns/waiting_line.h"
 
 #include <gtest/gtest.h>
 
@@ -10,7 +10,7 @@
 #include <thread>
 #include <vector>
 
-namespace vecext::postgres {
+namespace vecext::turns {
 namespace {
 
 const WaitingLine::Time kStart = WaitingLine::Time() + std::chrono::hours(1);
@@ -60,4 +60,4 @@ TEST(WaitingLine, WhoLeavesCallsTheNext)
 }
 
 } /* namespace */
-} /* namespace vecext::postgres */
+} /* namespace vecext::turns */

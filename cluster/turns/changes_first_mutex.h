@@ -12,7 +12,7 @@
 #include <condition_variable>
 #include <mutex>
 
-namespace vecext::collection {
+namespace vecext::turns {
 
 class ChangesFirstMutex {
 public:
@@ -56,4 +56,4 @@ private:
 	bool is_alone_ = false;
 };
 
-} /* namespace vecext::collection */
+} /* namespace vecext::turns */

@@ -14,7 +14,7 @@
 #include <mutex>
 #include <vector>
 
-namespace vecext::api {
+namespace vecext::turns {
 
 template <class Request> class UpdateTurns {
 public:
@@ -63,4 +63,4 @@ private:
 	std::deque<Request *> line_;
 };
 
-} /* namespace vecext::api */
+} /* namespace vecext::turns */

@@ -21,9 +21,9 @@
 #include <string>
 #include <vector>
 
-#include "model/slow_turns.h"
+#include "turns/slow_turns.h"
 
-namespace vecext::postgres {
+namespace vecext::turns {
 
 /* The numbers of those that this process may run on. */
 std::vector<int> usable_cores();
@@ -99,7 +99,7 @@ private:
 	std::vector<Place> places_;
 	bool first_preferred_ = false;
 	unsigned turns_ = 0;
-	model::SlowTurns slow_;
+	SlowTurns slow_;
 };
 
-} /* namespace vecext::postgres */
+} /* namespace vecext::turns */

@@ -1,7 +1,7 @@
 /*
  * seats.cpp: see seats.h.
  */
-#include "postgres/seats.h"
+#include "turns/seats.h"
 
 #include <sched.h>
 
@@ -10,11 +10,11 @@
 #include <fstream>
 #include <utility>
 
-namespace vecext::postgres {
+namespace vecext::turns {
 
 namespace {
 
-constexpr auto kMostHeld = model::SlowTurns::kLong;
+constexpr auto kMostHeld = SlowTurns::kLong;
 
 /* Of the threads that run on the same physical core ("0,8" or "0-1" in Linux's list). */
 int first_sibling(int core, const std::string &folder)
@@ -146,4 +146,4 @@ std::vector<int> Seats::sit(const Seat &seat) const
 	return before;
 }
 
-} /* namespace vecext::postgres */
+} /* namespace vecext::turns */

@@ -1,7 +1,7 @@
 /*
  * slow_turns.h: when it no longer pays to take turns on the cores.
  *
- * Requests (api/http/gate.h) and statements (postgres/seats.h) take turns, as many at a
+ * Requests (turns/gate.h) and statements (turns/seats.h) take turns, as many at a
  * time as there are cores. One that takes longer than kLong makes room for another. Where
  * many do, which wait for a disk, say, all may go at once for a while.
  *
@@ -12,7 +12,7 @@
 #include <chrono>
 #include <cstdint>
 
-namespace vecext::model {
+namespace vecext::turns {
 
 class SlowTurns {
 public:
@@ -47,4 +47,4 @@ private:
 	Time until_{};
 };
 
-} /* namespace vecext::model */
+} /* namespace vecext::turns */

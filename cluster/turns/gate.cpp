@@ -2,7 +2,7 @@
  * gate.cpp: see gate.h. The timer runs only while there are requests, set by the first
  * one, so that a server without requests sleeps.
  */
-#include "api/http/gate.h"
+#include "turns/gate.h"
 
 #include <sys/timerfd.h>
 #include <unistd.h>
@@ -12,11 +12,11 @@
 #include <stdexcept>
 #include <string>
 
-namespace vecext::api::http {
+namespace vecext::turns {
 
 namespace {
 
-constexpr auto kSlow = model::SlowTurns::kLong;
+constexpr auto kSlow = SlowTurns::kLong;
 
 int64_t now()
 {
@@ -156,4 +156,4 @@ void Gate::set_timer(std::chrono::nanoseconds from_now) const
 	timerfd_settime(timer_, 0, &when, nullptr);
 }
 
-} /* namespace vecext::api::http */
+} /* namespace vecext::turns */

@@ -1,9 +1,9 @@
 /*
  * waiting_line.cpp: see waiting_line.h.
  */
-#include "postgres/waiting_line.h"
+#include "turns/waiting_line.h"
 
-namespace vecext::postgres {
+namespace vecext::turns {
 
 WaitingLine::Place::Place(WaitingLine *line, Time now)
 	: line_(line), since_(now), at_(line->places_.insert(line->places_.end(), this))
@@ -25,4 +25,4 @@ void WaitingLine::call_first()
 		places_.front()->called_.notify_one();
 }
 
-} /* namespace vecext::postgres */
+} /* namespace vecext::turns */

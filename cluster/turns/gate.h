@@ -17,9 +17,9 @@
 #include <mutex>
 #include <vector>
 
-#include "model/slow_turns.h"
+#include "turns/slow_turns.h"
 
-namespace vecext::api::http {
+namespace vecext::turns {
 
 class Gate {
 public:
@@ -64,10 +64,10 @@ private:
 	std::atomic<unsigned> counted_{0}; /* changed with mutex_ held */
 	std::atomic<unsigned> looking_{0}; /* for requests */
 	std::atomic<unsigned> begun_{0};   /* requests */
-	model::SlowTurns slow_;
+	SlowTurns slow_;
 	std::mutex watching_; /* held by the one of those outside who looks whether another is slow */
 	std::atomic<bool> is_set_{false}, closed_{false};
 	const int timer_;
 };
 
-} /* namespace vecext::api::http */
+} /* namespace vecext::turns */

@@ -15,7 +15,7 @@
 #include <mutex>
 #include <thread>
 
-namespace vecext::collection {
+namespace vecext::turns {
 
 class TableTurns {
 public:
@@ -51,4 +51,4 @@ private:
 	std::atomic<int> changes_waiting_ = 0;
 };
 
-} /* namespace vecext::collection */
+} /* namespace vecext::turns */
