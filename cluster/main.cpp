@@ -56,7 +56,7 @@ void refuse_unsupported(const config::Flags &flags, const config::Settings &sett
 {
 	for (const std::string &flag : flags.unsupported)
 		throw config::ConfigError(flag + " is not supported by this version of vecextd");
-	if (settings.cluster_enabled)
+	if (settings.cluster.enabled)
 		throw config::ConfigError("cluster.enabled: this version of vecextd runs as a single node only");
 }
 

@@ -171,20 +171,9 @@ model::QuotaUsage measured_usage(const std::string &storage_path)
 
 collection::NodeSettings node_settings(const config::StorageSettings &storage)
 {
-	const config::CollectionDefaults &from = storage.collection;
 	collection::NodeSettings settings;
-	settings.defaults = {from.hnsw,
-						 from.optimizers,
-						 from.wal,
-						 from.quantization,
-						 from.strict_mode,
-						 from.vectors_on_disk,
-						 from.vectors_memory,
-						 from.payload,
-						 from.on_disk_payload,
-						 from.shard_number,
-						 from.replication_factor,
-						 from.write_consistency_factor};
+	settings.defaults = storage.collection;
+	settings.peer_id = peer_id(storage.storage_path);
 	settings.search_timeout_seconds = storage.search_timeout_sec;
 	settings.max_collections = storage.max_collections;
 	settings.quota = storage.quotas;

@@ -17,6 +17,7 @@
 #include <string>
 #include <vector>
 
+#include "model/cluster_state.h"
 #include "model/collection_config.h"
 #include "model/payload_index.h"
 #include "model/quota.h"
@@ -36,7 +37,11 @@ struct StoredCollection {
 	model::CollectionConfig config;
 	std::vector<StoredVector> vectors;
 	std::map<std::string, shard::PayloadIndex> payload_indexes;
-	std::vector<shard::ShardState> shards;
+	std::vector<shard::ShardState> shards; /* those with a table here, as they were when loaded */
+	model::Placement placement;            /* of all shards; empty on a single node, which has them all */
+	model::RingVersion ring = model::RingVersion::kOriginal;
+	uint32_t last_column = 0, last_index = 0;
+	model::Revision revision = 0; /* of the metadata that the tables follow */
 };
 
 class Catalog {

@@ -36,13 +36,14 @@ class StrictMode;
 struct CollectionSizes;
 
 struct NodeSettings {
-	CollectionDefaults defaults;
+	model::CollectionDefaults defaults;
 	uint64_t search_timeout_seconds = 60;
 	std::optional<uint64_t> max_collections;
 	model::QuotaConfig quota; /* until the catalog has another */
 	Quota::Measure measure;   /* unset: nothing is known, no quota holds */
 	std::chrono::duration<double> slow_read{1.2};
 	std::string id; /* of the process, by which it is known as the database's owner */
+	model::PeerId peer_id = 0;
 };
 
 /* What collections share. */

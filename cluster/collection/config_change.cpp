@@ -125,7 +125,7 @@ model::HnswConfig merged(model::HnswConfig config, const std::optional<model::Hn
 	return config;
 }
 
-model::CollectionConfig new_config(const model::CreateCollection &request, const CollectionDefaults &defaults)
+model::CollectionConfig new_config(const model::CreateCollection &request, const model::CollectionDefaults &defaults)
 {
 	model::CollectionConfig config;
 	config.vectors = request.vectors;
@@ -135,7 +135,7 @@ model::CollectionConfig new_config(const model::CreateCollection &request, const
 			params.on_disk = defaults.vectors_on_disk;
 			params.memory = defaults.vectors_memory;
 		}
-	config.shard_number = request.shard_number.value_or(defaults.shard_number);
+	config.shard_number = request.shard_number.value_or(defaults.shard_number_per_node);
 	if (config.shard_number > model::kMaxShards)
 		throw model::wrong_input("shard_number " + std::to_string(config.shard_number) + " is larger than " +
 								 std::to_string(model::kMaxShards) + ", the most shards that a collection can have");

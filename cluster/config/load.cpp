@@ -161,14 +161,14 @@ void read_hnsw(const Reader &reader, model::HnswConfig &out)
 	read_memory(reader, at + "memory", out.memory);
 }
 
-model::StrictModeConfig &strict_mode(CollectionDefaults &collection)
+model::StrictModeConfig &strict_mode(model::CollectionDefaults &collection)
 {
 	if (!collection.strict_mode)
 		collection.strict_mode.emplace();
 	return *collection.strict_mode;
 }
 
-void read_strict_mode(const Reader &reader, Layers &layers, CollectionDefaults &collection)
+void read_strict_mode(const Reader &reader, Layers &layers, model::CollectionDefaults &collection)
 {
 	const std::string at = "storage.collection.strict_mode";
 	if (layers.below(at).empty())
@@ -282,7 +282,7 @@ void read_quantization(const Reader &reader, Layers &layers, std::optional<model
 			out = read_kind(reader, at + kind);
 }
 
-void read_collection(const Reader &reader, Layers &layers, CollectionDefaults &out)
+void read_collection(const Reader &reader, Layers &layers, model::CollectionDefaults &out)
 {
 	const std::string at = "storage.collection.";
 	reader.read("storage.on_disk_payload", out.on_disk_payload);
@@ -293,7 +293,7 @@ void read_collection(const Reader &reader, Layers &layers, CollectionDefaults &o
 	read_hnsw(reader, out.hnsw);
 	reader.read(at + "replication_factor", out.replication_factor, 1, UINT32_MAX);
 	reader.read(at + "write_consistency_factor", out.write_consistency_factor, 1, UINT32_MAX);
-	reader.read(at + "shard_number_per_node", out.shard_number, 1, model::kMaxShards);
+	reader.read(at + "shard_number_per_node", out.shard_number_per_node, 1, model::kMaxShards);
 	reader.read(at + "vectors.on_disk", out.vectors_on_disk);
 	out.vectors_memory = storage_memory(reader, at + "vectors.memory");
 	if (const auto memory = storage_memory(reader, "storage.payload.memory"))
@@ -372,7 +372,7 @@ Settings settings_of(Layers &layers)
 	read_service(reader, settings.service);
 	read_tls(reader, settings.tls);
 	read_postgres(reader, layers, settings.postgres);
-	reader.read("cluster.enabled", settings.cluster_enabled);
+	reader.read("cluster.enabled", settings.cluster.enabled);
 	return settings;
 }
 

@@ -34,26 +34,12 @@ struct LoggerSettings {
 	OnDisk on_disk;
 };
 
-/* What a collection gets whose creation does not say. */
-struct CollectionDefaults {
-	model::HnswConfig hnsw;
-	model::OptimizersConfig optimizers;
-	model::WalConfig wal;
-	bool on_disk_payload = true;
-	uint32_t shard_number = 1, replication_factor = 1, write_consistency_factor = 1;
-	std::optional<bool> vectors_on_disk;
-	std::optional<model::Memory> vectors_memory;
-	std::optional<model::PayloadStorageParams> payload;
-	std::optional<model::QuantizationConfig> quantization;
-	std::optional<model::StrictModeConfig> strict_mode;
-};
-
 struct StorageSettings {
 	std::string storage_path = "./storage";
 	std::optional<std::string> recovery_mode;
 	std::optional<uint64_t> max_collections;
 	uint64_t search_timeout_sec = 60;
-	CollectionDefaults collection;
+	model::CollectionDefaults collection;
 	model::QuotaConfig quotas; /* until PUT /quotas sets others */
 };
 
@@ -88,13 +74,26 @@ struct PostgresSettings {
 	std::map<std::string, std::string> settings;     /* further ones of the embedded server */
 };
 
+struct ClusterSettings {
+	bool enabled = false;
+	std::optional<uint64_t> peer_id; /* unset: the stored one, else a random one */
+	std::string uri, bootstrap;      /* "http://host:6335/"; "" when unset */
+	uint16_t p2p_port = 6335;
+	bool enable_tls = false;
+	bool enforce_internal_auth = true; /* peers must show service.api_key, where one is set */
+	uint32_t connection_pool_size = 2;
+	std::chrono::milliseconds tick_period{100}, grpc_timeout{60000}, connection_timeout{2000};
+	std::chrono::seconds bootstrap_timeout{15};
+	std::string etcd_bin; /* "": looked for */
+};
+
 struct Settings {
 	LoggerSettings logger;
 	StorageSettings storage;
 	ServiceSettings service;
 	TlsSettings tls;
 	PostgresSettings postgres;
-	bool cluster_enabled = false;
+	ClusterSettings cluster;
 };
 
 } /* namespace vecext::config */

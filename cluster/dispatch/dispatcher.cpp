@@ -95,22 +95,25 @@ std::optional<model::PointId> point_of(const model::GroupId &group)
 
 } /* namespace */
 
-Dispatcher::Dispatcher(std::shared_ptr<collection::TableOfContent> toc) : toc_(std::move(toc)) {}
+Dispatcher::Dispatcher(std::shared_ptr<collection::TableOfContent> toc, std::shared_ptr<Cluster> cluster)
+	: toc_(std::move(toc)), cluster_(std::move(cluster))
+{
+}
 
 /* ---- collections ---- */
 
-bool Dispatcher::create_collection(const std::string &name, const model::CreateCollection &request)
+bool Dispatcher::create_collection(const std::string &name, const model::CreateCollection &request, Timeout)
 {
 	return toc_->create(name, request);
 }
 
-bool Dispatcher::update_collection(const std::string &name, const model::UpdateCollection &request)
+bool Dispatcher::update_collection(const std::string &name, const model::UpdateCollection &request, Timeout)
 {
 	toc_->get(name)->update_config(request);
 	return true;
 }
 
-bool Dispatcher::delete_collection(const std::string &name)
+bool Dispatcher::delete_collection(const std::string &name, Timeout)
 {
 	return toc_->drop(name);
 }
@@ -155,7 +158,7 @@ std::string Dispatcher::resolve(const std::string &name)
 	return toc_->get(name)->name();
 }
 
-bool Dispatcher::update_aliases(const std::vector<model::AliasAction> &actions)
+bool Dispatcher::update_aliases(const std::vector<model::AliasAction> &actions, Timeout)
 {
 	return toc_->update_aliases(actions);
 }

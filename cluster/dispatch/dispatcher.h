@@ -6,8 +6,8 @@
  * have decoded the request and checked that the caller may make it; a caller who
  * sees some collections only says so by `visible` in listings.
  *
- * On one node everything goes straight to the TableOfContent; with a cluster,
- * changes of collections will go through consensus first.
+ * A single node applies a change of metadata at once. In a cluster it goes through
+ * consensus first (cluster.h).
  */
 #pragma once
 
@@ -17,6 +17,7 @@
 #include <utility>
 #include <vector>
 
+#include "model/cluster_status.h"
 #include "model/collection_config.h"
 #include "model/collection_info.h"
 #include "model/error.h"
@@ -32,18 +33,25 @@ class TableOfContent;
 
 namespace vecext::dispatch {
 
+class Cluster;
+
+/* Seconds that a change of metadata may wait for the cluster; 10 when unset. */
+using Timeout = std::optional<uint64_t>;
+
 class Dispatcher {
 public:
-	explicit Dispatcher(std::shared_ptr<collection::TableOfContent> toc);
+	/* `cluster` is null on a single node. */
+	explicit Dispatcher(std::shared_ptr<collection::TableOfContent> toc, std::shared_ptr<Cluster> cluster = nullptr);
 
 	/* Collections. The bool of each says whether something was changed. */
-	bool create_collection(const std::string &name, const model::CreateCollection &request);
-	bool update_collection(const std::string &name, const model::UpdateCollection &request);
-	bool delete_collection(const std::string &name);
+	bool create_collection(const std::string &name, const model::CreateCollection &request, Timeout timeout = {});
+	bool update_collection(const std::string &name, const model::UpdateCollection &request, Timeout timeout = {});
+	bool delete_collection(const std::string &name, Timeout timeout = {});
 	std::vector<std::string> list_collections();
 	bool collection_exists(const std::string &name);
 	model::CollectionInfo collection_info(const std::string &name);
-	/* Without payload_schema, whose counts read the table: asks PostgreSQL nothing. */
+	/* Without payload_schema, whose counts read the table: asks PostgreSQL nothing. This and
+	 * the next three tell of the local shards only. */
 	model::CollectionInfo collection_summary(const std::string &name);
 	model::Optimizations optimizations(const std::string &name);
 	model::StorageSizes storage_sizes(const std::string &name);
@@ -52,7 +60,7 @@ public:
 	/* Of a name or an alias, the collection; throws where there is neither. */
 	std::string resolve(const std::string &name);
 
-	bool update_aliases(const std::vector<model::AliasAction> &actions);
+	bool update_aliases(const std::vector<model::AliasAction> &actions, Timeout timeout = {});
 	std::vector<model::AliasDescription> list_aliases();
 	std::vector<model::AliasDescription> collection_aliases(const std::string &name);
 
@@ -100,6 +108,17 @@ public:
 	std::vector<model::UnindexedField> issues();
 	void clear_issues();
 
+	/* The cluster. On a single node the status is unset, no peer has a usage, and the calls
+	 * after these three throw kStandalone. */
+	std::optional<model::ClusterStatus> cluster_status();
+	model::CollectionClusterInfo collection_cluster_info(const std::string &name);
+	std::map<model::PeerId, model::PeerQuotaUsage> quota_usage_by_peer(); /* of those that answer */
+	void remove_peer(model::PeerId peer, bool force, Timeout timeout);
+	void recover_peer();
+	std::vector<std::string> metadata_keys();
+	std::optional<model::JsonText> metadata_value(const std::string &key);
+	void set_metadata_value(const std::string &key, std::optional<model::JsonText> value); /* unset deletes */
+
 	/* Whether every local shard can answer (readyz): as long as PostgreSQL does, and no
 	 * other sidecar has taken over the database. */
 	bool is_ready();
@@ -111,6 +130,7 @@ private:
 	std::function<std::shared_ptr<collection::Collection>(const std::string &)> finder() const;
 
 	std::shared_ptr<collection::TableOfContent> toc_;
+	std::shared_ptr<Cluster> cluster_;
 };
 
 } /* namespace vecext::dispatch */

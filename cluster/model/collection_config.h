@@ -229,6 +229,20 @@ struct CollectionConfig {
 	bool has_metadata = false; /* a request has set it, so it is shown even when empty */
 };
 
+/* What a node gives to collections that do not say otherwise. */
+struct CollectionDefaults {
+	HnswConfig hnsw;
+	OptimizersConfig optimizers;
+	WalConfig wal;
+	std::optional<QuantizationConfig> quantization;
+	std::optional<StrictModeConfig> strict_mode;
+	std::optional<bool> vectors_on_disk;
+	std::optional<Memory> vectors_memory;
+	std::optional<PayloadStorageParams> payload;
+	bool on_disk_payload = true;
+	uint32_t shard_number_per_node = 1, replication_factor = 1, write_consistency_factor = 1;
+};
+
 /* PUT /collections/{c}/vectors/{name} */
 using VectorNameConfig = std::variant<VectorParams, SparseVectorParams>;
 

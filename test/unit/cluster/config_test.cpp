@@ -260,7 +260,7 @@ TEST_F(Config, FeaturesThatAreMissingAreWarnedAbout)
 TEST_F(Config, PlacementOfVectorsAndPayloads)
 {
 	write("config/config.yaml", "storage: {payload: {memory: cold}, collection: {vectors: {memory: cached}}}\n");
-	const CollectionDefaults defaults = settings().storage.collection;
+	const model::CollectionDefaults defaults = settings().storage.collection;
 	EXPECT_EQ(defaults.payload->memory, model::Memory::kCold);
 	EXPECT_EQ(defaults.vectors_memory, model::Memory::kCached);
 	EXPECT_EQ(error({"QDRANT__STORAGE__PAYLOAD__MEMORY=pinned"}),

@@ -18,7 +18,8 @@
 namespace vecext::turns {
 namespace {
 
-using postgres::ConnectionLost, postgres::Connection, postgres::Pool, postgres::PoolSettings, postgres::Precedence;
+using postgres::ConnectionLost, postgres::kNoDeadline, postgres::Parameters, postgres::TypeOids, postgres::Pool,
+	postgres::PoolSettings, postgres::Precedence;
 using std::chrono::hours, std::chrono::microseconds, std::chrono::milliseconds, std::chrono::seconds;
 
 const Seats::Time kStart = Seats::Time() + hours(1);

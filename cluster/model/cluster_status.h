@@ -1,0 +1,48 @@
+/*
+ * cluster_status.h: what a peer tells operators about the cluster.
+ */
+#pragma once
+
+#include <chrono>
+
+#include "model/cluster_state.h"
+
+namespace vecext::model {
+
+enum class RaftRole : uint8_t { kFollower, kCandidate, kLeader };
+enum class ConsensusState : uint8_t { kWorking, kStopped, kStoppedWithError };
+
+/* Of a link since its last success. */
+struct SendFailures {
+	uint64_t count = 0;
+	std::string latest_error;
+	std::chrono::system_clock::time_point latest_time;
+};
+
+/* GET /cluster */
+struct ClusterStatus {
+	PeerId peer_id = 0;
+	std::map<PeerId, std::string> peers; /* their URIs */
+	uint64_t term = 0, commit = 0, pending_operations = 0;
+	std::optional<PeerId> leader;
+	RaftRole role = RaftRole::kCandidate;
+	bool is_voter = false;
+	ConsensusState state = ConsensusState::kWorking;   /* kStopped: this peer was removed */
+	std::chrono::system_clock::time_point last_update; /* with kWorking */
+	std::string error;                                 /* with kStoppedWithError */
+	std::map<std::string, SendFailures> send_failures; /* by URI */
+};
+
+/* GET /collections/{c}/cluster */
+struct CollectionClusterInfo {
+	PeerId peer_id = 0;
+	Placement shards;
+	std::map<ShardId, uint64_t> local_points; /* of the shards that have a table here */
+};
+
+struct PeerQuotaUsage {
+	QuotaUsage usage;
+	bool exceeded = false;
+};
+
+} /* namespace vecext::model */
