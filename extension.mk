@@ -12,7 +12,7 @@ PG_CONFIG ?= pg_config
 BUILD = build
 CORE_LIB = $(BUILD)/core/libvecext_core.a
 
-SOURCES = $(sort $(wildcard src/pg/*.cpp src/types/*.cpp src/hnsw/*.cpp src/filter/*.cpp))
+SOURCES = $(sort $(wildcard src/pg/*.cpp src/types/*.cpp src/payload/*.cpp src/hnsw/*.cpp src/hnsw/*/*.cpp src/search/*/*.cpp))
 OBJS = $(SOURCES:.cpp=.o)
 SQL_PARTS = $(sort $(wildcard sql/extension/*.sql))
 # The folders FROM--TO, oldest first (sql/upgrade/README.md).

@@ -1,6 +1,6 @@
 -- 60_hnsw.sql: the access method under its two names, and its operator classes.
 -- Each class has the distance operator and one support function, which tells the
--- index what the class means (src/hnsw/opclass.cpp). Those of dense vectors have a
+-- index what the class means (src/hnsw/pages/opclass.cpp). Those of dense vectors have a
 -- second operator, which orders by the score of several examples.
 
 CREATE FUNCTION hnswhandler(internal) RETURNS index_am_handler

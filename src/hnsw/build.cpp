@@ -27,13 +27,13 @@ extern "C" {
 #include <memory>
 #include <unistd.h>
 
-#include "hnsw/bulk_pages.h"
-#include "hnsw/bulk_values.h"
-#include "hnsw/index_handle.h"
-#include "hnsw/indexed_value.h"
-#include "hnsw/node_codes.h"
-#include "hnsw/options.h"
-#include "hnsw/value_pages.h"
+#include "hnsw/pages/bulk_pages.h"
+#include "hnsw/pages/bulk_values.h"
+#include "hnsw/pages/index_handle.h"
+#include "hnsw/pages/indexed_value.h"
+#include "hnsw/pages/node_codes.h"
+#include "hnsw/pages/options.h"
+#include "hnsw/pages/value_pages.h"
 #include "pg/error.h"
 #include "pg/injection.h"
 

@@ -35,8 +35,8 @@ extern "C" {
 #include "utils/spccache.h"
 }
 
-#include "hnsw/options.h"
-#include "hnsw/pending.h"
+#include "hnsw/pages/options.h"
+#include "hnsw/pages/pending.h"
 #include "types/vecquery.h"
 
 namespace vecext::pg {

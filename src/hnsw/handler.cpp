@@ -11,7 +11,7 @@ extern "C" {
 #include "commands/vacuum.h"
 }
 
-#include "hnsw/options.h"
+#include "hnsw/pages/options.h"
 
 namespace vecext::pg {
 

@@ -11,11 +11,11 @@ extern "C" {
 #include "utils/memutils.h"
 }
 
-#include "hnsw/graph_insert.h"
-#include "hnsw/merge.h"
+#include "hnsw/write/graph_insert.h"
+#include "hnsw/write/merge.h"
 #include "hnsw/merge_worker.h"
-#include "hnsw/options.h"
-#include "hnsw/pending.h"
+#include "hnsw/pages/options.h"
+#include "hnsw/pages/pending.h"
 
 namespace vecext::pg {
 

@@ -34,11 +34,11 @@ PGDLLEXPORT void vecext_merge_worker_main(Datum argument);
 }
 
 #include "hnsw/access_method.h"
-#include "hnsw/inspect.h"
-#include "hnsw/merge.h"
+#include "hnsw/pages/inspect.h"
+#include "hnsw/write/merge.h"
 #include "hnsw/merge_launcher.h"
-#include "hnsw/options.h"
-#include "hnsw/pending.h"
+#include "hnsw/pages/options.h"
+#include "hnsw/pages/pending.h"
 
 #include "vecext/quantizer.h"
 

@@ -15,7 +15,7 @@ extern "C" {
 #include "utils/snapmgr.h"
 }
 
-#include "hnsw/index_search.h"
+#include "hnsw/search/index_search.h"
 #include "pg/snapshot_age.h"
 
 namespace vecext::pg {

@@ -16,8 +16,8 @@ extern "C" {
 #include "utils/syscache.h"
 }
 
-#include "hnsw/indexed_value.h"
-#include "hnsw/pages.h"
+#include "hnsw/pages/indexed_value.h"
+#include "hnsw/pages/pages.h"
 #include "pg/injection.h"
 
 namespace vecext::pg {

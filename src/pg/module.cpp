@@ -10,12 +10,12 @@ extern "C" {
 #include "utils/guc.h"
 }
 
-#include "filter/payload_outdated.h"
-#include "filter/unread_distance.h"
-#include "filter/vector_path.h"
+#include "payload/payload_outdated.h"
+#include "search/plan/unread_distance.h"
+#include "search/plan/vector_path.h"
 #include "hnsw/column_guard.h"
 #include "hnsw/merge_launcher.h"
-#include "hnsw/options.h"
+#include "hnsw/pages/options.h"
 #include "pg/settings.h"
 
 extern "C" {

@@ -3,7 +3,7 @@
 # finds nothing in sound indexes, also beside writers and on a standby.
 #
 # Damage is done to copies of small indexes, byte by byte in their files while the
-# server is down. Offsets are those of src/hnsw/pages.h and
+# server is down. Offsets are those of src/hnsw/pages/pages.h and
 # include/vecext/hnsw/node_layout.h.
 . "$(dirname "$0")/../harness/tap.sh"
 

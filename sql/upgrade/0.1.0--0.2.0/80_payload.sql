@@ -13,7 +13,7 @@ BEGIN
 	ALTER OPERATOR FAMILY payload_implication USING btree ADD OPERATOR 1 @~@ (jsonb, jsonb);
 
 	-- Partial indexes and expression indexes store results of functions that were corrected
-	-- (src/filter/payload_outdated.h). A user's function may call them; a body that is a string
+	-- (src/payload/payload_outdated.h). A user's function may call them; a body that is a string
 	-- has no dependencies, so its text is searched.
 	FOR outdated IN
 		WITH RECURSIVE corrected (class, object, name) AS (

@@ -1,0 +1,206 @@
+/*
+ * page_graph.cpp: see page_graph.h.
+ */
+#include <algorithm>
+
+#include "hnsw/pages/page_graph.h"
+
+extern "C" {
+#include "storage/buf_internals.h"
+}
+
+#include "hnsw/pages/value_pages.h"
+
+namespace vecext::pg {
+
+void PageGraph::init(Relation index, const IndexHandle *handle, MemoryContext context)
+{
+	index_ = index;
+	handle_ = handle;
+	recent_ = recent_buffers(index);
+	context_ = context;
+	scratch_ = nullptr;
+	scratch_bytes_ = 0;
+	chunk_bytes_ = handle->element() == ElementType::kSparse ? 0 : handle->value_bytes(nullptr);
+	if (chunk_bytes_ > kMaxChunkBytes)
+		chunk_bytes_ = 0;
+}
+
+Buffer PageGraph::read(BlockNumber block)
+{
+	PAUSE_POINT("visit");
+	return pin_page(index_, recent_, block);
+}
+
+hnsw::ConstNodeRecord PageGraph::locate(const char *page, uint32 id) const
+{
+	const IndexFormat &format = handle_->format;
+	if (!is_node_page(const_cast<char *>(page)))
+		return {nullptr, nullptr};
+	const int level_class = vecext::pg::level_class(page_opaque(const_cast<char *>(page))->kind);
+	const uint32 slot = slot_of(format, id);
+	if (slot >= format.slots_per_page[level_class])
+		return {nullptr, nullptr};
+	const hnsw::ConstNodeRecord record = {reinterpret_cast<const uint8 *>(page) +
+											  record_offset(format, level_class, slot),
+										  &handle_->layouts[level_class]};
+	if (record.header().state == NodeState::kFree)
+		return {nullptr, nullptr};
+	return record;
+}
+
+const void *PageGraph::value_of_node(const char *page, BlockNumber block, const RowId &row) const
+{
+	if (!handle_->format.values_become_nodes())
+		return nullptr;
+	const hnsw::ConstNodeRecord record = locate(page, node_id(handle_->format, block, 0));
+	if (record.bytes == nullptr)
+		return nullptr;
+	const NodeHeader &header = record.header();
+	const bool has = std::find(header.rows, header.rows + header.row_count, row) != header.rows + header.row_count;
+	return has ? record.value() : nullptr;
+}
+
+bool PageGraph::copy_value_of_node(BlockNumber block, const RowId &row)
+{
+	if (!handle_->format.values_become_nodes() || block == InvalidBlockNumber)
+		return false;
+	const Buffer buffer = pin_page(index_, recent_, block);
+	LockBuffer(buffer, BUFFER_LOCK_SHARE);
+	const void *value = value_of_node(BufferGetPage(buffer), block, row);
+	if (value != nullptr)
+		memcpy(scratch_, value, handle_->format.value_bytes);
+	UnlockReleaseBuffer(buffer);
+	return value != nullptr;
+}
+
+const void *PageGraph::read_value(const ValueRef &ref, const RowId *row)
+{
+	PAUSE_POINT("value");
+	uint32 bytes;
+	if (scratch_ == nullptr) {
+		const uint32 fixed = handle_->element() == ElementType::kSparse ? 1024 : handle_->value_bytes(nullptr);
+		scratch_bytes_ = fixed;
+		scratch_ = static_cast<uint8 *>(MemoryContextAlloc(context_, fixed));
+	}
+	if (row != nullptr && copy_value_of_node(ref.block, *row))
+		return scratch_;
+	if (copy_value(index_, ref, row, scratch_, scratch_bytes_, &bytes))
+		return handle_->value_bytes(scratch_) == bytes ? scratch_ : nullptr;
+	if (handle_->element() != ElementType::kSparse)
+		return nullptr;
+	const uint32 needed = stored_value_bytes(index_, ref);
+	if (needed <= scratch_bytes_)
+		return nullptr;
+	pfree(scratch_);
+	scratch_ = nullptr;
+	scratch_ = static_cast<uint8 *>(MemoryContextAlloc(context_, needed));
+	scratch_bytes_ = needed;
+	return copy_value(index_, ref, row, scratch_, scratch_bytes_, &bytes) && handle_->value_bytes(scratch_) == bytes
+			   ? scratch_
+			   : nullptr;
+}
+
+const void *PageGraph::chunk_data(Page page, OffsetNumber item) const
+{
+	uint32 bytes;
+	const ValueChunk *chunk = chunk_at(page, item, &bytes);
+	return chunk != nullptr && chunk->total_bytes == chunk_bytes_ && bytes >= chunk_bytes_ ? chunk + 1 : nullptr;
+}
+
+namespace {
+
+constexpr Size kLine = 64;
+
+void prefetch_bytes(const char *from, Size bytes)
+{
+	const char *end = from + bytes;
+	for (from -= reinterpret_cast<uintptr_t>(from) % kLine; from < end; from += kLine)
+		__builtin_prefetch(from);
+}
+
+/* What pinning, locking and recognising a page touch. */
+void prefetch_page(Buffer buffer)
+{
+	const char *page = BufferGetPage(buffer);
+	__builtin_prefetch(GetBufferDescriptor(buffer - 1), 1);
+	__builtin_prefetch(page + BLCKSZ - sizeof(PageOpaque));
+}
+
+void touch_page(Buffer buffer)
+{
+	touch_descriptor(buffer);
+	touch(BufferGetPage(buffer) + BLCKSZ - sizeof(PageOpaque));
+}
+
+} /* namespace */
+
+/* Values of one size lie one before the other from the end of the page, if none of
+ * them was freed. */
+void PageGraph::prefetch_value(const NodeHeader &header)
+{
+	if (chunk_bytes_ == 0 || header.value_block == InvalidBlockNumber)
+		return;
+	const Buffer buffer = shared_buffer(header.value_block);
+	if (buffer == InvalidBuffer)
+		return;
+	const char *page = BufferGetPage(buffer);
+	const Size item = MAXALIGN(sizeof(ValueChunk) + chunk_bytes_), end = BLCKSZ - MAXALIGN(sizeof(PageOpaque));
+	prefetch_page(buffer);
+	__builtin_prefetch(page);
+	if (item * header.value_item <= end)
+		prefetch_bytes(page + end - item * header.value_item, item);
+}
+
+Buffer PageGraph::shared_buffer(BlockNumber block) const
+{
+	const Buffer expected = expected_buffer(recent_, block);
+	if (expected > 0)
+		return expected;
+	PrefetchBuffer(index_, MAIN_FORKNUM, block);
+	return InvalidBuffer;
+}
+
+namespace {
+
+const char *record_in(Buffer buffer, const IndexFormat &format, uint32 id)
+{
+	return BufferGetPage(buffer) + record_offset(format, 0, slot_of(format, id));
+}
+
+} /* namespace */
+
+void PageGraph::prefetch(uint32 id)
+{
+	constexpr Size kMost = 32 * kLine;
+	const NodeLayout &layout = handle_->layouts[0];
+	const Buffer buffer = shared_buffer(block_of(handle_->format, id));
+	if (buffer == InvalidBuffer)
+		return;
+	prefetch_page(buffer);
+	prefetch_bytes(record_in(buffer, handle_->format, id),
+				   layout.coded() ? Min(Size{layout.record_bytes}, kMost) : Size{layout.value_offset});
+}
+
+void PageGraph::prefetch_scored(const uint32 *ids, uint32 count)
+{
+	const NodeLayout &layout = handle_->layouts[0];
+	for (uint32 i = 0; i < count; i++) {
+		const Buffer buffer = shared_buffer(block_of(handle_->format, ids[i]));
+		if (buffer == InvalidBuffer)
+			continue;
+		const char *record = record_in(buffer, handle_->format, ids[i]);
+		touch_page(buffer);
+		touch(record);
+		prefetch_bytes(record, sizeof(NodeHeader));
+		prefetch_bytes(record + layout.value_offset, layout.value_bytes);
+	}
+}
+
+void PageGraph::fetch_together(uint32 *ids, uint32 count)
+{
+	std::sort(ids, ids + count);
+	prefetch_scored(ids, count);
+}
+
+} /* namespace vecext::pg */

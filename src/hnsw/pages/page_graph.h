@@ -1,0 +1,130 @@
+/*
+ * page_graph.h: the graph on pages, as include/vecext/hnsw/search.h wants one.
+ *
+ * A visit costs a page access, and the buffer manager, not arithmetic, is what a
+ * search pays for: so it goes directly to the buffer in which the backend met a block
+ * before (recent_buffers.h).
+ *
+ * Only share locks, one at a time, and no pin is kept between visits.
+ */
+#pragma once
+
+#include "hnsw/pages/index_handle.h"
+
+#include "pg/injection.h"
+#include "pg/recent_buffers.h"
+#include "vecext/hnsw/search.h"
+
+namespace vecext::pg {
+
+class PageGraph {
+public:
+	/* Scratch memory for values stored apart comes from `context`. */
+	void init(Relation index, const IndexHandle *handle, MemoryContext context);
+
+	const NodeLayout &layout() const { return handle_->layouts[0]; }
+	const IndexHandle &handle() const { return *handle_; }
+	Relation index() const { return index_; }
+
+	template <class F> bool visit(uint32 id, F f)
+	{
+		bool present = false;
+		visit_each(&id, 1, [&](uint32, hnsw::ConstNodeRecord record) {
+			present = true;
+			f(record);
+		});
+		return present;
+	}
+
+	/* Nodes of one page are visited together. */
+	template <class F> void visit_each(uint32 *ids, uint32 count, F f)
+	{
+		if (count > 1)
+			fetch_together(ids, count);
+		for (uint32 i = 0; i < count;) {
+			const BlockNumber block = block_of(handle_->format, ids[i]);
+			const Buffer buffer = read(block);
+			LockBuffer(buffer, BUFFER_LOCK_SHARE);
+			for (; i < count && block_of(handle_->format, ids[i]) == block; i++) {
+				const hnsw::ConstNodeRecord record = locate(BufferGetPage(buffer), ids[i]);
+				if (record.bytes != nullptr)
+					f(ids[i], record);
+			}
+			UnlockReleaseBuffer(buffer);
+		}
+	}
+
+	/* `f` gets the value where it lies on its page, under the page's lock, if it is
+	 * there in one piece. */
+	template <class F> bool visit_value(const ValueRef &ref, F f)
+	{
+		if (chunk_bytes_ != 0)
+			return visit_chunk(ref, f);
+		const void *value = read_value(ref, nullptr);
+		if (value == nullptr)
+			return false;
+		f(value);
+		return true;
+	}
+	template <class F> bool visit_value(const NodeHeader &header, F f)
+	{
+		return visit_value(ValueRef{header.value_block, header.value_item}, f);
+	}
+
+	/* Pins the page of a record. */
+	Buffer read(BlockNumber block);
+
+	/* Copies a value stored apart to scratch memory, valid until the next call;
+	 * null when it is gone or belongs to another row than `row` (if given). The value
+	 * of a pending row may be its node's by now. */
+	const void *read_value(const ValueRef &ref, const RowId *row);
+
+	/* The value of a pending row on its page, which is locked, once that has become its
+	 * node's; else null. */
+	const void *value_of_node(const char *page, BlockNumber block, const RowId &row) const;
+
+	/* For its expansion. */
+	void prefetch(uint32 id);
+	/* What scores nodes; the waits for it are one. */
+	void prefetch_scored(const uint32 *ids, uint32 count);
+	void prefetch_value(const NodeHeader &header);
+	void poll() { CHECK_FOR_INTERRUPTS(); }
+
+	/* The record of `id` on its locked page; bytes is null when there is none. */
+	hnsw::ConstNodeRecord locate(const char *page, uint32 id) const;
+
+private:
+	bool copy_value_of_node(BlockNumber block, const RowId &row);
+	/* Sorts the ids, so that those of a page follow each other, and prefetches what
+	 * scores them. */
+	void fetch_together(uint32 *ids, uint32 count);
+	/* In which shared buffer a block is expected; InvalidBuffer, and the block is
+	 * prefetched, where that is not known. */
+	Buffer shared_buffer(BlockNumber block) const;
+
+	template <class F> bool visit_chunk(const ValueRef &ref, F f)
+	{
+		PAUSE_POINT("value");
+		if (ref.block == InvalidBlockNumber)
+			return false;
+		const Buffer buffer = pin_page(index_, recent_, ref.block);
+		LockBuffer(buffer, BUFFER_LOCK_SHARE);
+		const void *value = chunk_data(BufferGetPage(buffer), ref.item);
+		if (value != nullptr)
+			f(value);
+		UnlockReleaseBuffer(buffer);
+		return value != nullptr;
+	}
+	/* The value at `item` of a locked page; null when there is none of this index. */
+	const void *chunk_data(Page page, OffsetNumber item) const;
+
+	Relation index_ = nullptr;
+	const IndexHandle *handle_ = nullptr;
+	RecentBuffers *recent_ = nullptr;
+	MemoryContext context_ = nullptr;
+	uint8 *scratch_ = nullptr;
+	uint32 scratch_bytes_ = 0;
+	uint32 chunk_bytes_ = 0; /* of a value, if each is one chunk; else 0 */
+};
+
+} /* namespace vecext::pg */

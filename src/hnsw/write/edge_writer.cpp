@@ -1,0 +1,353 @@
+/*
+ * edge_writer.cpp: see edge_writer.h. What a list is like is read first and changed
+ * afterwards, under another lock: there is one writer, so nothing comes between.
+ */
+#include "hnsw/write/edge_writer.h"
+
+#include "hnsw/pages/node_records.h"
+#include "pg/injection.h"
+
+#include "vecext/hnsw/select.h"
+
+namespace vecext::pg {
+
+void EdgeWriter::init(Relation index, const IndexHandle *handle, MemoryContext context)
+{
+	handle_ = handle;
+	const Quantizer *quantizer = handle->compact() ? hold_quantizer(index, read_meta(index), context) : nullptr;
+	search_.init(index, handle, quantizer, context);
+	const Arena arena = context_arena(context);
+	to_node_ = arena.allocate<float>(hnsw::LayerSearch::kMaxSlots);
+	to_new_ = arena.allocate<float>(hnsw::LayerSearch::kMaxSlots);
+	if (handle->compact())
+		neighbour_coder_.init(handle->format, quantizer, context);
+	if (!handle->coded())
+		return;
+	const uint32 padded = handle->space.padded;
+	neighbour_code_.init(arena, padded, handle->format.code_bits);
+	scratch_ = arena.allocate<float>(padded);
+	code_ = arena.allocate<uint64>(padded / 64 * handle->format.code_bits);
+}
+
+/* ---- edges to the point ---- */
+
+bool EdgeWriter::add_edges_to(uint32 id, const FoundNode *neighbours, uint32 count)
+{
+	bool any = false;
+	for (uint32 k = 0; k < count; k++) {
+		any = add_edge(neighbours[k], id) || any;
+		CHECK_FOR_INTERRUPTS();
+	}
+	return any;
+}
+
+bool EdgeWriter::add_edge(const FoundNode &from, uint32 to)
+{
+	const hnsw::ProjectedValue projected = search_.project(from);
+	bool present = false, taken = false;
+	if (is_full(from.id, to, &present) && choose_anew(from, projected, to, &taken))
+		return taken;
+	const int slot = present ? -1 : pick_slot(from, projected, to, &present);
+	return present || (slot >= 0 && replace_edge(from, projected, slot, to));
+}
+
+void EdgeWriter::link_somewhere(uint32 id, const FoundNode *near, uint32 count)
+{
+	for (uint32 k = 0; k < count; k++)
+		if (near[k].id == id)
+			return;
+	for (uint32 k = 0; k < count; k++)
+		if (use_free_slot(near[k], id))
+			return;
+	if (count > 0)
+		force_edge(near[0], id);
+}
+
+bool EdgeWriter::use_free_slot(const FoundNode &from, uint32 to)
+{
+	int slot = -1;
+	bool present = false;
+	graph().visit(from.id, [&](hnsw::ConstNodeRecord record) {
+		present = hnsw::find_edge(record, to) >= 0;
+		slot = hnsw::free_slot(record);
+	});
+	return present || (slot >= 0 && put_edge(from, search_.project(from), slot, to));
+}
+
+/* An edge in place of that to the farthest neighbour. */
+bool EdgeWriter::force_edge(const FoundNode &from, uint32 to)
+{
+	const int slot = farthest_slot(from);
+	return slot >= 0 && replace_edge(from, search_.project(from), slot, to);
+}
+
+/* Puts an edge to the point into a slot that may be taken. Should nothing else
+ * lead to the node that loses its edge, then the point does from now on: so it is
+ * reached over one node more than before; a crash between the two changes leaves an
+ * edge more, not a node without. By inner product always: long vectors push short
+ * ones out of all lists, and short ones that lead to each other are no way to any. */
+bool EdgeWriter::replace_edge(const FoundNode &from, const hnsw::ProjectedValue &projected, int slot, uint32 to)
+{
+	uint32 displaced = kNoNode;
+	graph().visit(from.id, [&](hnsw::ConstNodeRecord record) {
+		if (slot < record.header().slots_used)
+			displaced = record.ids()[slot];
+	});
+	const bool in_doubt = handle_->metric() == Metric::kInnerProduct;
+	if (displaced != kNoNode && (in_doubt || !is_led_back_to(displaced, from.id)))
+		lead_to(displaced, to);
+	return put_edge(from, projected, slot, to);
+}
+
+/* Whether one of the nodes that `id` leads to, but `beside`, leads back. Most do: a
+ * quick test for an edge from somewhere else. */
+bool EdgeWriter::is_led_back_to(uint32 id, uint32 beside)
+{
+	uint32 ids[hnsw::LayerSearch::kMaxSlots];
+	const uint32 count = search_.copy_ids(id, ids);
+	bool led = false;
+	for (uint32 j = 0; j < count && !led; j++)
+		if (ids[j] != kNoNode && ids[j] != beside)
+			graph().visit(ids[j], [&](hnsw::ConstNodeRecord record) { led = hnsw::find_edge(record, id) >= 0; });
+	return led;
+}
+
+/* ---- edges from the point ---- */
+
+void EdgeWriter::lead_to(uint32 id, uint32 from)
+{
+	FoundNode node;
+	NodeHeader header;
+	if (!search_.load_node(id, &node, &header) || header.state != NodeState::kLive)
+		return;
+	int slot = -1;
+	bool present = false;
+	graph().visit(from, [&](hnsw::ConstNodeRecord record) {
+		present = hnsw::find_edge(record, id) >= 0;
+		slot = hnsw::free_slot(record);
+	});
+	if (slot < 0)
+		slot = farthest_slot(search_.as_node(from, 0));
+	if (present || slot < 0)
+		return;
+	const float distance = search_.distance_to(node.value);
+	write_edge(from, slot, id, encode(search_.projected(), search_.project(node), distance, code_));
+}
+
+void EdgeWriter::replace_edges(uint32 id, const uint32 *lost, uint32 lost_count, const FoundNode *added,
+							   uint32 added_count)
+{
+	auto *factors = search_.memory().allocate<CodeFactors>(added_count + 1);
+	const uint32 words = handle_->coded() ? handle_->space.padded / 64 * handle_->format.code_bits : 0;
+	auto *codes = search_.memory().allocate<uint64>(words * (added_count + 1));
+	for (uint32 k = 0; k < added_count; k++)
+		factors[k] = encode(search_.projected(), search_.project(added[k]), added[k].distance, codes + k * words);
+	PAUSE_POINT("repair");
+	change_record(graph(), id, [&](const NodeRecord &record) {
+		for (uint32 i = 0; i < lost_count; i++) {
+			const int slot = hnsw::find_edge({record.bytes, record.layout}, lost[i]);
+			if (slot >= 0)
+				hnsw::clear_edge(record, slot);
+		}
+		for (uint32 k = 0; k < added_count; k++) {
+			const int slot = hnsw::free_slot({record.bytes, record.layout});
+			if (slot >= 0)
+				hnsw::set_edge(record, slot, added[k].id, factors[k], codes + k * words);
+		}
+	});
+}
+
+void EdgeWriter::set_edge(const NodeRecord &record, uint32 slot, const FoundNode &to)
+{
+	const CodeFactors factors = encode(search_.projected(), search_.project(to), to.distance, code_);
+	hnsw::set_edge(record, slot, to.id, factors, code_);
+}
+
+/* ---- full lists ---- */
+
+bool EdgeWriter::is_full(uint32 id, uint32 to, bool *present)
+{
+	bool full = false;
+	graph().visit(id, [&](hnsw::ConstNodeRecord record) {
+		*present = hnsw::find_edge(record, to) >= 0;
+		full = !*present && hnsw::free_slot(record) < 0;
+	});
+	return full;
+}
+
+/* Chooses a full list anew, from what it holds and the point, by the heuristic and
+ * by exact distances as a build does: it gets shorter and has room for later edges.
+ * Only those give way whose ends are reached otherwise. *taken: the point has an
+ * edge. False when the list is to change in another way: without codes, where it is
+ * exact anyway; when nothing gives way. */
+bool EdgeWriter::choose_anew(const FoundNode &from, const hnsw::ProjectedValue &projected, uint32 to, bool *taken)
+{
+	if (!handle_->coded())
+		return false;
+	FoundNode *nodes;
+	const uint32 count = load_list(from, to, &nodes);
+	auto *candidates = search_.memory().allocate<hnsw::Candidate>(count);
+	auto *kept = search_.memory().allocate<uint32>(count + 1);
+	for (uint32 i = 0; i < count; i++)
+		candidates[i] = {nodes[i].distance, nodes[i].id};
+	const uint32 kept_count = hnsw::select_neighbours(search_.distance(), from.value, candidates, count, count, kept,
+													  [&](uint32 i) { return nodes[i].value; });
+	uint32 dropped[hnsw::LayerSearch::kMaxSlots], dropped_count = 0;
+	*taken = true;
+	for (uint32 i = 0; i < count; i++) {
+		if (std::binary_search(kept, kept + kept_count, i))
+			continue;
+		if (nodes[i].id == to)
+			*taken = false;
+		else if (is_led_back_to(nodes[i].id, from.id))
+			dropped[dropped_count++] = nodes[i].id;
+	}
+	if (dropped_count == 0)
+		return !*taken;
+	rewrite_list(from, projected, dropped, dropped_count, *taken ? to : kNoNode);
+	return true;
+}
+
+/* The live neighbours of `from`, and the point as node `to`, nearest to `from`
+ * first. */
+uint32 EdgeWriter::load_list(const FoundNode &from, uint32 to, FoundNode **list)
+{
+	uint32 ids[hnsw::LayerSearch::kMaxSlots];
+	const uint32 count = search_.copy_ids(from.id, ids);
+	ArenaVector<FoundNode> nodes;
+	nodes.init(search_.memory(), count + 1);
+	nodes.push_back(search_.as_node(to, from.distance));
+	for (uint32 k = 0; k < count; k++) {
+		FoundNode node;
+		NodeHeader header;
+		if (ids[k] == kNoNode || !search_.load_node(ids[k], &node, &header) || header.state != NodeState::kLive)
+			continue;
+		node.distance = search_.distance()(from.value, node.value);
+		nodes.push_back(node);
+	}
+	std::sort(nodes.begin(), nodes.end(), nearer);
+	*list = nodes.begin();
+	return nodes.size();
+}
+
+/* The slot of `from` that an edge to the point takes, -1: none. *present: it is there
+ * already. */
+int EdgeWriter::pick_slot(const FoundNode &from, const hnsw::ProjectedValue &projected, uint32 to, bool *present)
+{
+	int slot = -1;
+	bool full = false;
+	uint32 ids[hnsw::LayerSearch::kMaxSlots], count = 0;
+	graph().visit(from.id, [&](hnsw::ConstNodeRecord record) {
+		*present = hnsw::find_edge(record, to) >= 0;
+		if (*present)
+			return;
+		slot = hnsw::free_slot(record);
+		full = slot < 0;
+		count = record.header().slots_used;
+		memcpy(ids, record.ids(), count * sizeof(uint32));
+		if (full && handle_->coded())
+			slot = pick_slot_coded(record, projected, from.distance);
+	});
+	if (!full || handle_->coded())
+		return slot;
+	return handle_->compact() ? pick_slot_by_codes(from, ids, count) : pick_slot_plain(from, ids, count);
+}
+
+int EdgeWriter::pick_slot_coded(const hnsw::ConstNodeRecord &record, const hnsw::ProjectedValue &projected,
+								float distance)
+{
+	const uint32 count = record.header().slots_used;
+	neighbour_code_.prepare(projected.projection);
+	hnsw::scan_neighbours(neighbour_code_, record, to_node_);
+	hnsw::scan_neighbours(search_.query().code, record, to_new_);
+	const float self = search_.distance()(projected.value, projected.value);
+	for (uint32 j = 0; j < count; j++) {
+		to_node_[j] += self;
+		to_new_[j] += distance;
+	}
+	return hnsw::choose_replacement(to_node_, to_new_, count, distance);
+}
+
+int EdgeWriter::pick_slot_plain(const FoundNode &from, const uint32 *ids, uint32 count)
+{
+	for (uint32 j = 0; j < count; j++) {
+		to_node_[j] = to_new_[j] = std::numeric_limits<float>::infinity();
+		search_.visit_exact(ids[j], [&](const NodeHeader &header, const void *value) {
+			to_node_[j] = search_.distance()(from.value, {value, header.norm});
+			to_new_[j] = search_.distance_to({value, header.norm});
+		});
+	}
+	return hnsw::choose_replacement(to_node_, to_new_, count, from.distance);
+}
+
+int EdgeWriter::pick_slot_by_codes(const FoundNode &from, const uint32 *ids, uint32 count)
+{
+	neighbour_coder_.prepare(from.value.data);
+	const hnsw::NodeEstimator to_node = neighbour_coder_.estimator();
+	for (uint32 j = 0; j < count; j++) {
+		to_node_[j] = to_new_[j] = std::numeric_limits<float>::infinity();
+		graph().visit(ids[j], [&](hnsw::ConstNodeRecord record) {
+			to_node_[j] = to_node(record.value());
+			to_new_[j] = search_.query().estimator(record.value());
+		});
+	}
+	return hnsw::choose_replacement(to_node_, to_new_, count, from.distance);
+}
+
+int EdgeWriter::farthest_slot(const FoundNode &from)
+{
+	uint32 ids[hnsw::LayerSearch::kMaxSlots];
+	const uint32 count = search_.copy_ids(from.id, ids);
+	int farthest = -1;
+	float distance = -std::numeric_limits<float>::infinity();
+	for (uint32 j = 0; j < count; j++)
+		if (ids[j] != kNoNode)
+			search_.visit_exact(ids[j], [&](const NodeHeader &header, const void *value) {
+				const float d = search_.distance()(from.value, {value, header.norm});
+				if (d > distance) {
+					distance = d;
+					farthest = j;
+				}
+			});
+	return farthest;
+}
+
+/* ---- writing ---- */
+
+/* `code` gets the code of an edge; coded layouts only. */
+CodeFactors EdgeWriter::encode(const hnsw::ProjectedValue &from, const hnsw::ProjectedValue &to, float distance,
+							   uint64 *code)
+{
+	if (!handle_->coded())
+		return {0, 0};
+	return hnsw::encode_edge(handle_->space, from, to, distance, scratch_, code);
+}
+
+bool EdgeWriter::put_edge(const FoundNode &from, const hnsw::ProjectedValue &projected, int slot, uint32 to)
+{
+	return write_edge(from.id, slot, to, encode(projected, search_.projected(), from.distance, code_));
+}
+
+/* Writes an edge whose code is in code_. */
+bool EdgeWriter::write_edge(uint32 from, int slot, uint32 to, const CodeFactors &factors)
+{
+	PAUSE_POINT("edge");
+	return change_record(graph(), from,
+						 [&](const NodeRecord &record) { hnsw::set_edge(record, slot, to, factors, code_); });
+}
+
+/* Clears edges of `from` and, unless `to` is kNoNode, adds one to the point. */
+void EdgeWriter::rewrite_list(const FoundNode &from, const hnsw::ProjectedValue &projected, const uint32 *dropped,
+							  uint32 dropped_count, uint32 to)
+{
+	PAUSE_POINT("edge");
+	const CodeFactors factors = encode(projected, search_.projected(), from.distance, code_);
+	change_record(graph(), from.id, [&](const NodeRecord &record) {
+		for (uint32 i = 0; i < dropped_count; i++)
+			hnsw::clear_edge(record, hnsw::find_edge({record.bytes, record.layout}, dropped[i]));
+		if (to != kNoNode)
+			hnsw::set_edge(record, hnsw::free_slot({record.bytes, record.layout}), to, factors, code_);
+	});
+}
+
+} /* namespace vecext::pg */

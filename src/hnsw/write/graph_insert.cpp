@@ -1,0 +1,224 @@
+/*
+ * graph_insert.cpp: see graph_insert.h. Neighbours are found and chosen in all levels,
+ * downwards, before anything is written.
+ */
+#include "hnsw/write/graph_insert.h"
+
+#include "hnsw/pages/value_pages.h"
+#include "pg/injection.h"
+
+namespace vecext::pg {
+
+namespace {
+
+/* What a search met in a level, nearest first; later with the neighbours chosen of it in
+ * front. */
+struct LevelNodes {
+	FoundNode *nodes;
+	uint32 met, chosen;
+};
+
+struct Insertion {
+	EdgeWriter &writer;
+	const RowId &row;
+	const IndexedValue &value;
+	const PendingSource &source;
+	IndexState state;
+	int level;                            /* highest that the row has as a node */
+	int linked;                           /* highest in which it has neighbours, -1: none */
+	LevelNodes near[hnsw::kMaxLevel + 1]; /* up to `linked` */
+
+	NeighbourSearch &search() const { return writer.search(); }
+	PageGraph &graph() const { return writer.graph(); }
+	const IndexHandle &handle() const { return writer.graph().handle(); }
+};
+
+void search_levels(Insertion &insertion)
+{
+	if (insertion.linked < 0)
+		return;
+	uint32 entry = insertion.search().descend(insertion.state.entry_point, insertion.linked);
+	for (int level = insertion.linked; level >= 0 && entry != kNoNode; level--) {
+		LevelNodes &near = insertion.near[level];
+		near.met = insertion.search().search_level(entry, &near.nodes);
+		if (level == 0)
+			break;
+		/* The nearest node leads down, even one that will get no edge. */
+		uint32 down = kNoNode;
+		const uint32 nearest = near.met ? near.nodes[0].id : entry;
+		insertion.graph().visit(nearest, [&](hnsw::ConstNodeRecord record) { down = record.header().down; });
+		entry = down;
+	}
+}
+
+/* Whether a node has the value of the row. Where only the table has exact values, an
+ * equal code is enough: rows are measured one by one in the end. */
+bool has_same_value(const Insertion &insertion, const FoundNode &node)
+{
+	const IndexedValue &value = insertion.value;
+	if (!insertion.handle().format.exact_in_heap())
+		return node.value_bytes == value.bytes && memcmp(node.value.data, value.value.data, value.bytes) == 0;
+	bool same = false;
+	insertion.graph().visit(node.id, [&](hnsw::ConstNodeRecord record) {
+		same = memcmp(record.value(), insertion.search().code(), record.layout->value_bytes) == 0;
+	});
+	return same;
+}
+
+bool join_equal_node(const Insertion &insertion)
+{
+	const LevelNodes &near = insertion.near[0];
+	/* Equal values are nearest to each other, except by inner product. */
+	const bool any = insertion.handle().metric() == Metric::kInnerProduct || insertion.handle().format.exact_in_heap();
+	for (uint32 i = 0; i < near.met && (any || near.nodes[i].distance <= near.nodes[0].distance); i++)
+		if (has_same_value(insertion, near.nodes[i]) &&
+			add_row(insertion.graph(), near.nodes[i].id, insertion.row, insertion.source))
+			return true;
+	return false;
+}
+
+void choose_neighbours(Insertion &insertion)
+{
+	for (int level = insertion.linked; level >= 0; level--) {
+		LevelNodes &near = insertion.near[level];
+		near.chosen = insertion.search().choose_neighbours(near.nodes, near.met, level, kNoNode);
+	}
+}
+
+/* Where the value of the new node lies, if apart from its record. */
+ValueRef place_value(const Insertion &insertion, const ValueRef &stored)
+{
+	if (!insertion.handle().format.values_apart())
+		return {InvalidBlockNumber, 0};
+	if (stored.block != InvalidBlockNumber)
+		return stored;
+	return write_value(insertion.graph().index(), false, insertion.row, insertion.value.value.data,
+					   insertion.value.bytes);
+}
+
+/* The record of the new node at a level, with its edges. */
+uint8 *make_record(const Insertion &insertion, int level, uint32 below, const ValueRef &apart)
+{
+	const NodeLayout &layout = insertion.handle().layouts[class_of_level(level)];
+	const IndexedValue &value = insertion.value;
+	auto *bytes = insertion.search().memory().allocate<uint8>(layout.record_bytes);
+	memset(bytes, 0, layout.record_bytes);
+	const NodeRecord record = {bytes, &layout};
+	NodeHeader &header = record.header();
+	header.state = NodeState::kLive;
+	header.level = level;
+	header.top_level = insertion.level;
+	header.down = below;
+	header.up = kNoNode;
+	header.norm = value.value.norm;
+	header.value_block = apart.block;
+	header.value_item = apart.item;
+	if (level == 0) {
+		header.row_count = 1;
+		header.rows[0] = insertion.row;
+	}
+	for (uint32 k = 0; k < insertion.near[level].chosen; k++)
+		insertion.writer.set_edge(record, k, insertion.near[level].nodes[k]);
+	if (layout.node_codes)
+		memcpy(record.value(), insertion.search().code(), layout.value_bytes);
+	else if (layout.inline_value())
+		memcpy(record.value(), value.value.data, value.bytes);
+	return bytes;
+}
+
+/* Writes the records and the edges to them; returns the highest record. */
+uint32 place_node(Insertion &insertion, const ValueRef &stored)
+{
+	const ValueRef apart = place_value(insertion, stored);
+	uint32 below = kNoNode;
+	for (int level = 0; level <= insertion.level; level++) {
+		const LevelNodes &near = insertion.near[level];
+		const uint8 *record = make_record(insertion, level, below, apart);
+		NodeSlot slot;
+		if (level > 0 || !take_value_page(insertion.graph(), stored, &slot))
+			slot = allocate_slot(insertion.graph(), class_of_level(level), insertion.state);
+		place_record(insertion.graph(), slot, &insertion.state, record, below,
+					 level == 0 ? insertion.source : kNoSource);
+		PAUSE_POINT(level == 0 ? "placed" : "placed above");
+		if (!insertion.writer.add_edges_to(slot.id, near.nodes, near.chosen))
+			insertion.writer.link_somewhere(slot.id, near.nodes, near.met);
+		below = slot.id;
+	}
+	return below;
+}
+
+void set_entry_point(Relation index, uint32 id, uint32 level)
+{
+	PAUSE_POINT("entry point");
+	Buffer meta = ReadBuffer(index, kMetaBlock);
+	LockBuffer(meta, BUFFER_LOCK_EXCLUSIVE);
+	PageChange change(index, false);
+	IndexState &state = meta_page(change.edit(meta))->state;
+	state.entry_point = id;
+	state.entry_level = level;
+	change.finish();
+	UnlockReleaseBuffer(meta);
+}
+
+/* The node becomes the entry point of a graph without one: a crash or cancel came
+ * after its record and before that. */
+void enter_at(PageGraph &graph, uint32 id)
+{
+	uint32 up = id, level = 0;
+	while (graph.visit(up, [&](hnsw::ConstNodeRecord record) {
+		id = up;
+		level = record.header().level;
+		up = record.header().up;
+	}) && up != kNoNode)
+		;
+	set_entry_point(graph.index(), id, level);
+}
+
+/* Searches level 0 for the point, from the entry point on. */
+uint32 search_ground(NeighbourSearch &search, FoundNode **found)
+{
+	const uint32 entry_point = read_meta(search.graph().index()).state.entry_point;
+	const uint32 entry = entry_point == kNoNode ? kNoNode : search.descend(entry_point, 0);
+	return entry == kNoNode ? 0 : search.search_level(entry, found);
+}
+
+} /* namespace */
+
+Inserted insert_row(EdgeWriter &writer, const RowId &row, const IndexedValue &value, const ValueRef &stored,
+					const PendingSource &source)
+{
+	writer.search().begin(value);
+	const IndexState state = read_meta(writer.graph().index()).state;
+	const int level = Min(hnsw::level_of_row(row, writer.graph().handle().format.m), hnsw::kMaxLevel);
+	const bool empty = state.entry_point == kNoNode;
+	const int linked = empty ? -1 : Min(level, static_cast<int>(state.entry_level));
+	Insertion insertion = {writer, row, value, source, state, level, linked, {}};
+	search_levels(insertion);
+	if (join_equal_node(insertion))
+		return Inserted::kIntoNode;
+	if (linked >= 0 && writer.search().is_among_deleted())
+		return Inserted::kNot;
+	choose_neighbours(insertion);
+	const uint32 highest = place_node(insertion, stored);
+	if (empty || level > static_cast<int>(state.entry_level))
+		set_entry_point(writer.graph().index(), highest, level);
+	return Inserted::kAsNode;
+}
+
+void relink(EdgeWriter &writer, uint32 id)
+{
+	NeighbourSearch &search = writer.search();
+	NodeHeader header;
+	if (!search.begin_at(id, &header) || header.state != NodeState::kLive)
+		return;
+	if (read_meta(writer.graph().index()).state.entry_point == kNoNode)
+		enter_at(writer.graph(), id);
+	FoundNode *neighbours;
+	const uint32 count = search.load_neighbours(id, &neighbours);
+	if (writer.add_edges_to(id, neighbours, count))
+		return;
+	const uint32 met = search_ground(search, &neighbours);
+	writer.link_somewhere(id, neighbours, met);
+}
+
+} /* namespace vecext::pg */

@@ -1,0 +1,321 @@
+/*
+ * graph_repair.cpp: see graph_repair.h. A record that lost most of its neighbours gets
+ * others as a new one does, by a search; one that lost a few gets some of what lies
+ * around the lost nodes.
+ */
+#include "hnsw/write/graph_repair.h"
+
+#include "vecext/hnsw/select.h"
+
+namespace vecext::pg {
+
+/* Searches start from the records of the highest live node. (A crash can have kept it
+ * lower than it says.) */
+void Remainder::init(PageGraph &graph, const IdSet *deleted_ids, uint32 highest)
+{
+	deleted = deleted_ids;
+	for (uint32 &start : starts)
+		start = kNoNode;
+	for (uint32 id = highest; id != kNoNode;) {
+		uint32 up = kNoNode;
+		graph.visit(id, [&](hnsw::ConstNodeRecord record) {
+			starts[record.header().level] = id;
+			up = record.header().up;
+		});
+		id = up;
+	}
+	const Arena arena = context_arena(CurrentMemoryContext);
+	heirs = arena.allocate<Heir>(kHeirs);
+	std::fill_n(heirs, kHeirs, Heir{kNoNode, kNoNode, 0});
+	marks.init(arena, 0);
+}
+
+bool Remainder::is_worn(const hnsw::ConstNodeRecord &record) const
+{
+	int balance = 0;
+	for (uint32 j = 0; j < record.header().slots_used; j++)
+		if (record.ids()[j] != kNoNode)
+			balance += deleted->contains(record.ids()[j]) ? 1 : -1;
+	return balance > 0;
+}
+
+namespace {
+
+/* The graph without deleted nodes, and without those that are worn and not yet
+ * repaired, but for one to start from. */
+class SoundGraph {
+public:
+	SoundGraph(PageGraph &graph, const Remainder &remainder, uint32 start)
+		: graph_(graph), remainder_(remainder), start_(start)
+	{
+	}
+	const NodeLayout &layout() const { return graph_.layout(); }
+	template <class F> bool visit(uint32 id, F f)
+	{
+		bool sound = false;
+		graph_.visit(id, [&](hnsw::ConstNodeRecord record) {
+			sound = record.header().state == NodeState::kLive && (id == start_ || !remainder_.is_worn(record));
+			if (sound)
+				f(record);
+		});
+		return sound;
+	}
+	template <class F> bool visit_value(const NodeHeader &header, F f) { return graph_.visit_value(header, f); }
+	void prefetch(uint32 id) { graph_.prefetch(id); }
+	void prefetch_value(const NodeHeader &header) { graph_.prefetch_value(header); }
+	void poll() { graph_.poll(); }
+
+private:
+	PageGraph &graph_;
+	const Remainder &remainder_;
+	uint32 start_;
+};
+
+/* A record under repair, which is the writer's point. Its neighbours are those it kept,
+ * then those added. */
+struct Repair {
+	EdgeWriter &writer;
+	Remainder &remainder;
+	uint32 id;
+	int level;
+	const uint32 *lost;
+	uint32 lost_count;
+	FoundNode *neighbours;
+	uint32 kept_count, count;
+
+	NeighbourSearch &search() const { return writer.search(); }
+	const IndexHandle &handle() const { return writer.graph().handle(); }
+	bool has(uint32 node) const
+	{
+		return node == id ||
+			   std::any_of(neighbours, neighbours + count, [&](const FoundNode &n) { return n.id == node; });
+	}
+};
+
+Repair begin_repair(EdgeWriter &writer, Remainder &remainder, uint32 id, int level, const uint32 *lost,
+					uint32 lost_count)
+{
+	FoundNode *kept;
+	const uint32 kept_count = writer.search().load_neighbours(id, &kept);
+	auto *neighbours = writer.search().memory().allocate<FoundNode>(2 * hnsw::LayerSearch::kMaxSlots);
+	std::copy(kept, kept + kept_count, neighbours);
+	return {writer, remainder, id, level, lost, lost_count, neighbours, kept_count, kept_count};
+}
+
+/* Writes edges to the added neighbours and from them. */
+void finish_repair(const Repair &repair, uint32 cleared)
+{
+	repair.writer.replace_edges(repair.id, repair.lost, cleared, repair.neighbours + repair.kept_count,
+								repair.count - repair.kept_count);
+	for (uint32 k = repair.kept_count; k < repair.count; k++)
+		repair.writer.add_edge(repair.neighbours[k], repair.id);
+}
+
+/* Adds those candidates, sorted by distance, that no neighbour shields (select.h),
+ * up to `limit` neighbours in all; then the nearest others while the record has fewer
+ * than half of what a new one may have. */
+void add_unshielded(Repair &repair, const FoundNode *found, uint32 count, uint32 limit)
+{
+	const hnsw::GraphDistance &distance = repair.search().distance();
+	const float own = hnsw::comparable(distance, repair.search().query().value);
+	const uint32 fewest = Min(limit, repair.search().neighbours_at_first(repair.level) / 2);
+	auto shielded = [&](const FoundNode &candidate) {
+		return std::any_of(repair.neighbours, repair.neighbours + repair.count, [&](const FoundNode &n) {
+			return distance(n.value, candidate.value) * hnsw::comparable(distance, n.value) < candidate.distance * own;
+		});
+	};
+	for (uint32 i = 0; i < count && repair.count < limit; i++)
+		if (!repair.has(found[i].id) && !shielded(found[i]))
+			repair.neighbours[repair.count++] = found[i];
+	for (uint32 i = 0; i < count && repair.count < fewest; i++)
+		if (!repair.has(found[i].id))
+			repair.neighbours[repair.count++] = found[i];
+}
+
+/* ---- most are lost ---- */
+
+/* To a record that lost most of its neighbours: others found by a search, as for a
+ * new one, among those that are sound. Where most of a graph is gone, nodes are so
+ * linked one after the other as a build does it; the first ones meet few that are
+ * near and get the long edges that later ones do not find. */
+void add_found(Repair &repair)
+{
+	const uint32 start = repair.remainder.starts[repair.level];
+	if (start == kNoNode)
+		return;
+	uint32 entries[hnsw::LayerSearch::kMaxSlots * 2 + 1] = {start};
+	for (uint32 k = 0; k < repair.count; k++)
+		entries[1 + k] = repair.neighbours[k].id;
+	SoundGraph sound(repair.writer.graph(), repair.remainder, start);
+	FoundNode *found;
+	const uint32 met = repair.search().search_part(sound, entries, 1 + repair.count, &found);
+	add_unshielded(repair, found, met, repair.search().neighbours_at_first(repair.level));
+}
+
+/* ---- a few are lost ---- */
+
+/* The neighbours of a lost node, with estimated distances to the point (exact
+ * ones would cost a visit each; plain layouts rank by nothing better than order). */
+void collect_around(Repair &repair, uint32 id, ArenaVector<hnsw::Candidate> *around)
+{
+	NeighbourSearch &search = repair.search();
+	float base = 0;
+	search.visit_exact(id, [&](const NodeHeader &header, const void *value) {
+		base = search.distance_to({value, header.norm});
+	});
+	repair.writer.graph().visit(id, [&](hnsw::ConstNodeRecord record) {
+		const float *more = repair.handle().coded() ? search.estimate_neighbours(record) : nullptr;
+		for (uint32 j = 0; j < record.header().slots_used; j++)
+			if (record.ids()[j] != kNoNode)
+				around->push_back({more != nullptr ? base + more[j] : base, record.ids()[j]});
+	});
+}
+
+/* To one that lost a few: the lost nodes' neighbours, which are ranked by estimates
+ * before the nearest are measured. */
+void add_from_around(Repair &repair)
+{
+	constexpr uint32 kCandidatesPerLost = 8, kMaxLostRead = 8;
+	NeighbourSearch &search = repair.search();
+	hnsw::VisitedSet &met = repair.remainder.marks;
+	const uint32 read = Min(repair.lost_count, kMaxLostRead);
+	const uint32 limit = Max(repair.kept_count + repair.lost_count, search.neighbours_at_first(repair.level) / 2);
+	if (repair.count >= limit)
+		return;
+	ArenaVector<hnsw::Candidate> around;
+	around.init(search.memory(), 64);
+	met.reset();
+	for (uint32 i = 0; i < repair.lost_count; i++)
+		met.insert(repair.lost[i]);
+	for (uint32 i = 0; i < read; i++)
+		collect_around(repair, repair.lost[i], &around);
+	std::sort(around.begin(), around.end(),
+			  [](const hnsw::Candidate &a, const hnsw::Candidate &b) { return a.distance < b.distance; });
+	ArenaVector<FoundNode> nodes;
+	nodes.init(search.memory(), 64);
+	for (uint32 i = 0; i < around.size() && nodes.size() < read * kCandidatesPerLost; i++) {
+		FoundNode node;
+		NodeHeader header;
+		if (!met.insert(around[i].id) || repair.has(around[i].id) || !search.load_node(around[i].id, &node, &header) ||
+			header.state != NodeState::kLive)
+			continue;
+		node.distance = search.distance_to(node.value);
+		nodes.push_back(node);
+	}
+	std::sort(nodes.begin(), nodes.end(), nearer);
+	add_unshielded(repair, nodes.begin(), nodes.size(), limit);
+}
+
+/* ---- heirs ---- */
+
+/* Of the live nodes that a deleted one leads to, the nearest to it. */
+Remainder::Heir find_heir(NeighbourSearch &search, uint32 deleted)
+{
+	Remainder::Heir heir = {deleted, kNoNode, std::numeric_limits<float>::infinity()};
+	FoundNode node;
+	NodeHeader header;
+	if (!search.load_node(deleted, &node, &header))
+		return heir;
+	uint32 ids[hnsw::LayerSearch::kMaxSlots];
+	const uint32 count = search.copy_ids(deleted, ids);
+	for (uint32 j = 0; j < count; j++)
+		if (ids[j] != kNoNode)
+			search.visit_exact(ids[j], [&](const NodeHeader &neighbour, const void *value) {
+				const float distance = search.distance()(node.value, {value, neighbour.norm});
+				if (neighbour.state == NodeState::kLive && distance < heir.distance)
+					heir = {deleted, ids[j], distance};
+			});
+	return heir;
+}
+
+/* The same, remembered. */
+const Remainder::Heir &heir_of(NeighbourSearch &search, Remainder &remainder, uint32 deleted)
+{
+	Remainder::Heir &heir = remainder.heirs[deleted % Remainder::kHeirs];
+	if (heir.of != deleted)
+		heir = find_heir(search, deleted);
+	return heir;
+}
+
+/* Whether an edge to a node is long beside the one that the node it is the heir of had
+ * to it. By inner product lengths say nothing. */
+bool leads_far(const Repair &repair, const FoundNode &node, const Remainder::Heir &heir)
+{
+	return repair.handle().metric() == Metric::kInnerProduct || heir.distance < node.distance / 2;
+}
+
+/* Notes a node and what it leads to as being near the record under repair. */
+void cover(Repair &repair, uint32 id)
+{
+	uint32 ids[hnsw::LayerSearch::kMaxSlots];
+	const uint32 count = repair.search().copy_ids(id, ids);
+	repair.remainder.marks.insert(id);
+	for (uint32 j = 0; j < count; j++)
+		repair.remainder.marks.insert(ids[j]);
+}
+
+bool touches_covered(const Repair &repair, uint32 id)
+{
+	uint32 ids[hnsw::LayerSearch::kMaxSlots];
+	const uint32 count = repair.search().copy_ids(id, ids);
+	const hnsw::VisitedSet &covered = repair.remainder.marks;
+	return covered.contains(id) ||
+		   std::any_of(ids, ids + count, [&](uint32 to) { return to != kNoNode && covered.contains(to); });
+}
+
+/* Passes edges that lead far on to the heirs of the lost nodes, except to those whose
+ * neighbourhood touches the record's: as if a lost node and its heir had become one. The
+ * heuristic would drop most of these edges, since among the neighbours there nearly
+ * always is one nearer to where they lead. But that one need not lead there, and in
+ * the end no node does. */
+void add_heirs(Repair &repair)
+{
+	repair.remainder.marks.reset();
+	repair.remainder.marks.insert(repair.id);
+	for (uint32 k = 0; k < repair.count; k++)
+		cover(repair, repair.neighbours[k].id);
+	for (uint32 i = 0; i < repair.lost_count; i++) {
+		const Remainder::Heir heir = heir_of(repair.search(), repair.remainder, repair.lost[i]);
+		FoundNode &added = repair.neighbours[repair.count];
+		NodeHeader header;
+		if (heir.id == kNoNode || touches_covered(repair, heir.id) ||
+			!repair.search().load_node(heir.id, &added, &header))
+			continue;
+		added.distance = repair.search().distance_to(added.value);
+		if (!leads_far(repair, added, heir))
+			continue;
+		repair.count++;
+		cover(repair, heir.id);
+	}
+}
+
+} /* namespace */
+
+void repair_record(EdgeWriter &writer, Remainder &remainder, uint32 id, const uint32 *lost, uint32 lost_count)
+{
+	NodeHeader header;
+	if (!writer.search().begin_at(id, &header))
+		return;
+	Repair repair = begin_repair(writer, remainder, id, header.level, lost, lost_count);
+	if (lost_count > repair.kept_count)
+		add_found(repair);
+	if (lost_count <= repair.kept_count || repair.count == 0) {
+		add_from_around(repair);
+		add_heirs(repair);
+	}
+	finish_repair(repair, lost_count);
+}
+
+void pass_on_edges(EdgeWriter &writer, Remainder &remainder, uint32 deleted, const uint32 *lost, uint32 lost_count)
+{
+	writer.search().forget();
+	NodeHeader header;
+	const uint32 id = heir_of(writer.search(), remainder, deleted).id;
+	if (id == kNoNode || !writer.search().begin_at(id, &header))
+		return;
+	Repair repair = begin_repair(writer, remainder, id, header.level, lost, lost_count);
+	add_heirs(repair);
+	finish_repair(repair, 0);
+}
+
+} /* namespace vecext::pg */

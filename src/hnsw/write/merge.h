@@ -1,0 +1,63 @@
+/*
+ * merge.h: moving rows from the pending segment into the graph.
+ *
+ * A merge works from the head of the chain, page by page, under kGraphLock. Each
+ * row is one insertion (graph_insert.h), noted in its entry as it goes, so that a
+ * crash or a cancel loses nothing and repeats nothing: the next merge goes on
+ * where this one stopped. A page whose entries are all in the graph leaves the
+ * chain in one WAL record; the values of its rows are freed with it.
+ *
+ * In a compact index that began empty rows stay pending until there are enough to
+ * learn nodes' codes from, whoever asks: codes of the first few rows would tell
+ * nothing of all that follow. Only where rows die as fast as they come are codes
+ * learned from what there is, at eight times as many entries.
+ */
+#pragma once
+
+#include "hnsw/pages/pages.h"
+
+extern "C" {
+#include "storage/lockdefs.h"
+#include "utils/timestamp.h"
+}
+
+namespace vecext::pg {
+
+/* Exclusive for VACUUM, for as long as it has the graph to itself: a page lock like
+ * kGraphLock (pages.h), taken before that. */
+constexpr BlockNumber kVacuumLock = 2;
+
+/* Whether VACUUM is at work on the index. That can take hours, and it merges pending
+ * rows itself: to be asked before one waits for kGraphLock, by all who need not. */
+bool vacuum_goes_on(Relation index);
+
+/* Whether rows stay pending although there are `pending` of them. */
+bool waits_for_codes(const MetaPage &meta, uint64 pending);
+
+/* Merges pending rows until none of those present at the call is left, about
+ * `max_rows` are done, or it is later than `until`. The caller holds no lock but one
+ * on the relation. Returns the number of rows moved. */
+uint64 merge_pending(Relation index, uint64 max_rows, TimestampTz until = DT_NOEND);
+
+/* The same for a caller that holds kGraphLock. */
+uint64 merge_pending_locked(Relation index, uint64 max_rows, TimestampTz until = DT_NOEND);
+
+/* The same for VACUUM while it repairs the graph: no edge leads to a deleted node, and rows
+ * that have hardly any others around them stay pending. */
+void merge_during_repair(Relation index);
+
+/* Takes kGraphLock after those who have it for a moment. False when VACUUM is at work. */
+bool lock_graph_unless_vacuum(Relation index);
+
+/* For who asks again and again instead of waiting for a lock; can be cancelled. */
+void nap(long milliseconds);
+
+/* Waits for kGraphLock, but first until no VACUUM is at work: PostgreSQL cancels an
+ * autovacuum that somebody waits for. */
+void lock_graph_after_vacuum(Relation index, LOCKMODE mode);
+
+/* Frees values that no entry refers to any more, page by page: a page left
+ * without values is freed as a whole. */
+void free_values(Relation index, ValueRef *refs, uint32 count);
+
+} /* namespace vecext::pg */

@@ -1,0 +1,163 @@
+/*
+ * neighbour_search.cpp: see neighbour_search.h. Search and selection are the core's
+ * (include/vecext/hnsw).
+ */
+#include "hnsw/write/neighbour_search.h"
+
+#include "vecext/hnsw/select.h"
+
+namespace vecext::pg {
+
+void NeighbourSearch::init(Relation index, const IndexHandle *handle, const Quantizer *quantizer, MemoryContext context)
+{
+	handle_ = handle;
+	work_ = AllocSetContextCreate(context, "hnsw neighbour search", ALLOCSET_DEFAULT_SIZES);
+	graph_.init(index, handle, context);
+	const Arena arena = context_arena(context);
+	candidates_ = hnsw::candidates_for(handle->layouts[0], handle->format.m, handle->format.ef_construction);
+	search_.init(arena, candidates_, handle->layouts[0]);
+	point_.query.distance = handle->distance();
+	if (handle->compact()) {
+		coder_.init(handle->format, quantizer, context);
+		own_code_ = arena.allocate<uint8>(handle->format.value_bytes);
+		decoded_ = arena.allocate<uint8>(sizeof(float) * handle->format.dims);
+	}
+	if (handle->coded())
+		point_.query.code.init(arena, handle->space.padded, handle->format.code_bits);
+}
+
+/* ---- the point ---- */
+
+void NeighbourSearch::begin(const IndexedValue &value)
+{
+	forget();
+	set_point(value);
+}
+
+bool NeighbourSearch::begin_at(uint32 id, NodeHeader *header)
+{
+	forget();
+	FoundNode node;
+	if (!load_node(id, &node, header))
+		return false;
+	set_point({node.value, node.value_bytes});
+	return true;
+}
+
+void NeighbourSearch::set_point(const IndexedValue &value)
+{
+	point_.query.value = value.value;
+	point_.bytes = value.bytes;
+	point_.projected = {value.value, nullptr, 0};
+	if (handle_->metric() == Metric::kInnerProduct)
+		point_.projected.norm_squared = -distance()(value.value, value.value);
+	if (handle_->compact()) {
+		coder_.prepare(value.value.data);
+		coder_.encode(value.value.data, own_code_);
+		point_.query.estimator = coder_.estimator();
+	}
+	if (!handle_->coded())
+		return;
+	handle_->space.project(value.value, point_.query.code.rotated);
+	point_.query.code.prepare(point_.query.code.rotated);
+	point_.projected.projection = point_.query.code.rotated;
+}
+
+/* ---- searches ---- */
+
+uint32 NeighbourSearch::search_level(uint32 entry, FoundNode **found)
+{
+	return search_from(graph_, &entry, 1, found);
+}
+
+/* Of nodes met by their codes, those nearest by these, with their exact values. */
+uint32 NeighbourSearch::load_nearest(ArenaVector<MetNode> &met, FoundNode **found)
+{
+	std::sort(met.begin(), met.end(), [](const MetNode &a, const MetNode &b) {
+		return a.estimate < b.estimate || (a.estimate == b.estimate && a.id < b.id);
+	});
+	ArenaVector<FoundNode> nodes;
+	nodes.init(memory(), candidates_);
+	for (uint32 i = 0; i < met.size() && nodes.size() < candidates_; i++) {
+		FoundNode node;
+		NodeHeader header;
+		if (!load_node(met[i].id, &node, &header) || !counts(header))
+			continue;
+		node.distance = distance_to(node.value);
+		nodes.push_back(node);
+	}
+	std::sort(nodes.begin(), nodes.end(), nearer);
+	*found = nodes.begin();
+	return nodes.size();
+}
+
+uint32 NeighbourSearch::neighbours_at_first(int level) const
+{
+	return hnsw::neighbours_at_first(handle_->layouts[class_of_level(level)], handle_->format.m);
+}
+
+uint32 NeighbourSearch::choose_neighbours(FoundNode *found, uint32 count, int level, uint32 skip)
+{
+	const uint32 limit = neighbours_at_first(level);
+	auto *nodes = memory().allocate<FoundNode>(count + 1);
+	auto *candidates = memory().allocate<hnsw::Candidate>(count + 1);
+	auto *kept = memory().allocate<uint32>(limit + 1);
+	uint32 n = 0, last = count;
+	for (uint32 i = 0; i < count; i++)
+		nodes[found[i].id != skip ? n++ : --last] = found[i];
+	for (uint32 i = 0; i < n; i++)
+		candidates[i] = {nodes[i].distance, nodes[i].id};
+	const uint32 total = hnsw::select_neighbours(distance(), point_.query.value, candidates, n, limit, kept,
+												 [&](uint32 i) { return nodes[i].value; });
+	uint32 chosen = 0, other = total;
+	for (uint32 i = 0; i < count; i++)
+		found[chosen < total && kept[chosen] == i ? chosen++ : other++] = nodes[i];
+	return total;
+}
+
+/* ---- single nodes ---- */
+
+bool NeighbourSearch::load_node(uint32 id, FoundNode *node, NodeHeader *header)
+{
+	bool present = false;
+	visit_exact(id, [&](const NodeHeader &h, const void *value) {
+		*header = h;
+		*node = copy_node(id, h, 0, value);
+		present = true;
+	});
+	return present;
+}
+
+uint32 NeighbourSearch::load_neighbours(uint32 id, FoundNode **found)
+{
+	uint32 ids[hnsw::LayerSearch::kMaxSlots];
+	const uint32 count = copy_ids(id, ids);
+	ArenaVector<FoundNode> nodes;
+	nodes.init(memory(), count + 1);
+	for (uint32 k = 0; k < count; k++) {
+		FoundNode neighbour;
+		NodeHeader header;
+		if (ids[k] == kNoNode || !load_node(ids[k], &neighbour, &header) || header.state != NodeState::kLive)
+			continue;
+		neighbour.distance = distance_to(neighbour.value);
+		nodes.push_back(neighbour);
+	}
+	std::sort(nodes.begin(), nodes.end(), nearer);
+	*found = nodes.begin();
+	return nodes.size();
+}
+
+hnsw::ProjectedValue NeighbourSearch::project(const FoundNode &node)
+{
+	hnsw::ProjectedValue projected = {node.value, nullptr, 0};
+	if (!handle_->coded())
+		return projected;
+	auto *projection = memory().allocate<float>(handle_->space.padded);
+	handle_->space.project(node.value, projection);
+	projected.projection = projection;
+	if (handle_->metric() == Metric::kInnerProduct)
+		projected.norm_squared = -distance()(node.value, node.value);
+	return projected;
+}
+
+} /* namespace vecext::pg */

@@ -1,0 +1,135 @@
+/*
+ * payload_values.cpp: SQL functions that list the values of a payload's field.
+ *
+ * Paths are parsed once per row; they are short. All memory is the function call's.
+ */
+#include <algorithm>
+
+#include "pg/compat.h"
+
+extern "C" {
+#include "catalog/pg_type.h"
+#include "utils/array.h"
+#include "utils/builtins.h"
+}
+
+#include "payload/compiled_filter.h"
+#include "payload/jsonb_view.h"
+#include "pg/arena.h"
+#include "pg/error.h"
+
+using namespace vecext;
+using filter::FieldType;
+using filter::FieldValue;
+
+namespace {
+
+/* The first two arguments of each function. */
+struct Field {
+	pg::JsonbView payload;
+	filter::PayloadPath path;
+};
+
+Field field_of(FunctionCallInfo fcinfo)
+{
+	const Arena arena = pg::context_arena(CurrentMemoryContext);
+	return {pg::JsonbView(PG_GETARG_JSONB_P(0)),
+			pg::value_or_raise(filter::parse_path(pg::view_of(PG_GETARG_TEXT_PP(1)), arena))};
+}
+
+FieldType read_type(const text *name)
+{
+	if (const auto type = filter::field_type_named(pg::view_of(name)))
+		return *type;
+	ereport(ERROR, errcode(ERRCODE_INVALID_PARAMETER_VALUE),
+			errmsg("invalid type of a payload field: \"%s\"", text_to_cstring(name)),
+			errdetail("A field's type is keyword, integer, float, bool, datetime, uuid, geo or text."));
+	pg_unreachable();
+}
+
+template <class T> ArenaVector<T> empty_list()
+{
+	ArenaVector<T> list;
+	list.init(pg::context_arena(CurrentMemoryContext), 4);
+	return list;
+}
+
+template <class T> ArenaVector<T> indexed_values(const Field &field, FieldType type, T FieldValue::*member)
+{
+	ArenaVector<T> values = empty_list<T>();
+	filter::any_indexed_value(type, field.path, field.payload, [&](const FieldValue &value) {
+		values.push_back(value.*member);
+		return false;
+	});
+	return values;
+}
+
+template <class T> ArenaVector<T> distinct(ArenaVector<T> values)
+{
+	std::sort(values.begin(), values.end());
+	values.resize(static_cast<uint32_t>(std::unique(values.begin(), values.end()) - values.begin()));
+	return values;
+}
+
+/* Of int64_t or double. */
+template <class T> Datum array_of(const ArenaVector<T> &values)
+{
+	constexpr bool kFloats = std::is_same_v<T, double>;
+	auto *datums = static_cast<Datum *>(palloc(sizeof(Datum) * values.size()));
+	for (uint32_t i = 0; i < values.size(); i++) {
+		if constexpr (kFloats)
+			datums[i] = Float8GetDatum(values[i]);
+		else
+			datums[i] = Int64GetDatum(values[i]);
+	}
+	return PointerGetDatum(construct_array(datums, static_cast<int>(values.size()), kFloats ? FLOAT8OID : INT8OID, 8,
+										   FLOAT8PASSBYVAL, TYPALIGN_DOUBLE));
+}
+
+} /* namespace */
+
+/* Only those written as integers, like a match on a field without a type. */
+VECEXT_FUNCTION(vecext_payload_integers)
+{
+	const Field field = field_of(fcinfo);
+	ArenaVector<int64_t> values = empty_list<int64_t>();
+	filter::any_item(field.path, field.payload, [&](const pg::JsonbView &item) {
+		if (item.kind() == filter::JsonKind::kNumber && item.number().is_integer)
+			values.push_back(item.number().integer);
+		return false;
+	});
+	return array_of(values);
+}
+
+VECEXT_FUNCTION(vecext_payload_floats)
+{
+	return array_of(indexed_values(field_of(fcinfo), FieldType::kFloat, &FieldValue::number));
+}
+
+VECEXT_FUNCTION(vecext_payload_datetimes)
+{
+	return array_of(indexed_values(field_of(fcinfo), FieldType::kDatetime, &FieldValue::integer));
+}
+
+VECEXT_FUNCTION(vecext_payload_distinct_integers)
+{
+	return array_of(distinct(indexed_values(field_of(fcinfo), FieldType::kInteger, &FieldValue::integer)));
+}
+
+VECEXT_FUNCTION(vecext_payload_distinct_floats)
+{
+	return array_of(distinct(indexed_values(field_of(fcinfo), FieldType::kFloat, &FieldValue::number)));
+}
+
+VECEXT_FUNCTION(vecext_payload_distinct_datetimes)
+{
+	return array_of(distinct(indexed_values(field_of(fcinfo), FieldType::kDatetime, &FieldValue::integer)));
+}
+
+/* payload_has_value(payload, path, type) */
+VECEXT_FUNCTION(vecext_payload_has_value)
+{
+	const Field field = field_of(fcinfo);
+	const FieldType type = read_type(PG_GETARG_TEXT_PP(2));
+	PG_RETURN_BOOL(filter::any_indexed_value(type, field.path, field.payload, [](const FieldValue &) { return true; }));
+}

@@ -1,0 +1,84 @@
+/*
+ * query_level.cpp: see query_level.h.
+ *
+ * subquery_planner() plans the WITH queries in their order, then the subqueries of
+ * expressions, and after listing the aggregates min() and max(). Only then does it make
+ * relations, and it plans the subqueries among them in the order of the range table.
+ */
+#include "search/plan/query_level.h"
+
+extern "C" {
+#include "optimizer/optimizer.h"
+}
+
+namespace vecext::pg {
+
+namespace {
+
+/* A planned subquery has a subroot, a planned UNION ALL has rows, and one that was proved
+ * empty has a path. */
+bool awaits_planning(const RelOptInfo *rel)
+{
+	return rel != nullptr && rel->reloptkind == RELOPT_BASEREL && rel->rtekind == RTE_SUBQUERY &&
+		   rel->subroot == nullptr && rel->rows == 0 && rel->pathlist == NIL;
+}
+
+bool has_volatile_subplan(Node *node, void *context)
+{
+	if (node == nullptr)
+		return false;
+	if (IsA(node, Query))
+		return walk_query(castNode(Query, node), has_volatile_subplan, context, 0);
+	if (IsA(node, SubPlan)) {
+		const List *subroots = static_cast<const PlannerGlobal *>(context)->subroots;
+		const auto *root = list_nth_node(PlannerInfo, subroots, castNode(SubPlan, node)->plan_id - 1);
+		auto *query = reinterpret_cast<Node *>(root->parse);
+		if (contain_volatile_functions(query) || has_volatile_subplan(query, context) ||
+			has_volatile_subplan(reinterpret_cast<Node *>(root->init_plans), context))
+			return true;
+	}
+	return walk_expression(node, has_volatile_subplan, context);
+}
+
+} /* namespace */
+
+QueryPlace place_of(const PlannerInfo *root)
+{
+	using Kind = QueryPlace::Kind;
+	const PlannerInfo *outer = root->parent_root;
+	if (outer == nullptr)
+		return {Kind::kStatement, 0, nullptr};
+	if (outer->agginfos != NIL && outer->simple_rel_array == nullptr)
+		return {Kind::kMinMax, 0, nullptr};
+	const int planned = list_length(outer->cte_plan_ids);
+	if (planned < list_length(outer->parse->cteList))
+		return {Kind::kWith, 0, list_nth_node(CommonTableExpr, outer->parse->cteList, planned)->ctename};
+	for (int i = 1; i < outer->simple_rel_array_size; i++)
+		if (awaits_planning(outer->simple_rel_array[i]))
+			return {Kind::kRelation, static_cast<Index>(i), nullptr};
+	return {Kind::kSubLink, 0, nullptr};
+}
+
+bool has_limit(const Query *query)
+{
+	Node *count = query->limitCount;
+	return count != nullptr && !(IsA(count, Const) && castNode(Const, count)->constisnull);
+}
+
+/* Partitions have the policies of the table that is named. */
+bool hides_rows(const PlannerInfo *root)
+{
+	ListCell *cell;
+	foreach (cell, root->parse->rtable)
+		if (static_cast<const RangeTblEntry *>(lfirst(cell))->securityQuals != NIL)
+			return true;
+	return false;
+}
+
+bool is_volatile(const PlannerInfo *root, Expr *expression)
+{
+	auto *node = reinterpret_cast<Node *>(expression);
+	return contain_volatile_functions(node) || has_volatile_subplan(node, root->glob);
+}
+
+} /* namespace vecext::pg */

@@ -1,0 +1,111 @@
+/*
+ * search_goal.cpp: see search_goal.h.
+ */
+#include "search/plan/search_goal.h"
+
+extern "C" {
+#include "utils/datum.h"
+}
+
+#include "search/plan/rows_wanted.h"
+#include "hnsw/access_method.h"
+
+namespace vecext::pg {
+
+namespace {
+
+/* Constants may differ in their type modifier alone. */
+bool is_same_query(Expr *a, Expr *b)
+{
+	if (!IsA(a, Const) || !IsA(b, Const))
+		return equal(a, b);
+	const Const *first = castNode(Const, a), *second = castNode(Const, b);
+	return !first->constisnull && !second->constisnull &&
+		   datum_image_eq(first->constvalue, second->constvalue, false, -1);
+}
+
+/* Prefers a bound that is known to have the query of the order. */
+void add_range_of_order(PlannerInfo *root, SearchGoal *goal)
+{
+	const DistanceForm &order = goal->form;
+	ListCell *cell;
+	foreach (cell, order.index->rel->baserestrictinfo) {
+		RestrictInfo *condition = lfirst_node(RestrictInfo, cell);
+		DistanceRange range;
+		if (!match_distance_range(root, order.index, condition->clause, &range))
+			continue;
+		const bool same = is_same_query(range.form.query, order.query);
+		if (!same && IsA(range.form.query, Const) && IsA(order.query, Const))
+			continue;
+		goal->ranged = true;
+		goal->range = range;
+		goal->condition = condition;
+		goal->two_queries = !same;
+		if (same)
+			return;
+	}
+}
+
+/* Without an order of ours the LIMIT may be another order's. */
+bool has_own_limit(const PlannerInfo *root, const SearchGoal &goal)
+{
+	return !goal.all_rows && (goal.ordered || root->query_pathkeys == NIL);
+}
+
+} /* namespace */
+
+bool is_hnsw(const IndexOptInfo *index)
+{
+	return reinterpret_cast<void *>(index->amcostestimate) == reinterpret_cast<void *>(hnsw_cost_estimate);
+}
+
+List *usable_indexes(const RelOptInfo *rel)
+{
+	List *indexes = NIL;
+	ListCell *cell;
+	foreach (cell, rel->indexlist) {
+		IndexOptInfo *index = lfirst_node(IndexOptInfo, cell);
+		if (is_hnsw(index) && !index->hypothetical && index->nkeycolumns == 1 &&
+			(index->indpred == NIL || index->predOK))
+			indexes = lappend(indexes, index);
+	}
+	return indexes;
+}
+
+bool match_order(PlannerInfo *root, IndexOptInfo *index, SearchGoal *goal)
+{
+	if (root->query_pathkeys == NIL)
+		return false;
+	const auto *key = static_cast<const PathKey *>(linitial(root->query_pathkeys));
+	if (key->pk_eclass->ec_has_volatile)
+		return false;
+	goal->nulls_first = key->pk_nulls_first;
+	goal->nan_first = !sorts_ascending(key);
+	goal->ordered = find_class_member(key->pk_eclass, index->rel, [&](Expr *expression) {
+		return match_distance_form(root, index, expression, &goal->form) &&
+			   (goal->form.scale > 0) == sorts_ascending(key);
+	});
+	if (goal->ordered && !goal->form.examples)
+		add_range_of_order(root, goal);
+	return goal->ordered;
+}
+
+bool match_range(PlannerInfo *root, IndexOptInfo *index, RestrictInfo *condition, SearchGoal *goal)
+{
+	goal->ranged = match_distance_range(root, index, condition->clause, &goal->range);
+	goal->form = goal->range.form;
+	goal->condition = condition;
+	return goal->ranged;
+}
+
+double rows_of_goal(const PlannerInfo *root, const SearchGoal &goal)
+{
+	return has_own_limit(root, goal) ? rows_wanted(root) : 0;
+}
+
+List *limit_of_goal(PlannerInfo *root, const SearchGoal &goal)
+{
+	return has_own_limit(root, goal) ? late_limit(root) : NIL;
+}
+
+} /* namespace vecext::pg */

@@ -1,0 +1,45 @@
+/*
+ * search_goal.h: what a query can ask of an hnsw index: rows in an order, rows within a
+ * range, or both. Whether a statement may be answered that way is decided in vector_path.cpp.
+ */
+#pragma once
+
+#include "search/plan/distance_forms.h"
+
+namespace vecext::pg {
+
+struct SearchGoal {
+	bool ordered, ranged;
+	DistanceForm form; /* of the order, else of the range */
+	bool nulls_first, nan_first;
+
+	DistanceRange range;
+	RestrictInfo *condition; /* that the range comes from */
+	bool two_queries;        /* only the executor can tell whether range and order have the same query */
+	double reach;            /* share of the index's rows that a walk may come to */
+
+	bool all_rows; /* no LIMIT ends the reading */
+	bool may_miss; /* the statement can bear a row that the range misses */
+	Relids outer;  /* relations whose current row the search needs */
+};
+
+bool is_hnsw(const IndexOptInfo *index);
+
+/* The hnsw indexes that can serve a scan of `rel`, as IndexOptInfo. */
+List *usable_indexes(const RelOptInfo *rel);
+
+/* ORDER BY a form of a distance that this index orders by, in the direction that makes
+ * distances ascend. With it the bound on that distance, if the relation has one. Fills the
+ * first two groups of members, but for `reach`. */
+bool match_order(PlannerInfo *root, IndexOptInfo *index, SearchGoal *goal);
+
+/* The same for a condition that bounds a distance of this index, without an order. */
+bool match_range(PlannerInfo *root, IndexOptInfo *index, RestrictInfo *condition, SearchGoal *goal);
+
+/* Rows that the search will be asked for, 0 when unknown. */
+double rows_of_goal(const PlannerInfo *root, const SearchGoal &goal);
+
+/* LIMIT and OFFSET, where only the executor can tell these rows. */
+List *limit_of_goal(PlannerInfo *root, const SearchGoal &goal);
+
+} /* namespace vecext::pg */

@@ -1,0 +1,157 @@
+/*
+ * vector_cost.cpp: see vector_cost.h.
+ */
+#include <algorithm>
+
+#include "search/plan/vector_cost.h"
+
+extern "C" {
+#include "optimizer/cost.h"
+#include "optimizer/optimizer.h"
+#include "optimizer/pathnode.h"
+#include "utils/selfuncs.h"
+}
+
+#include "hnsw/cost.h"
+
+namespace vecext::pg {
+
+namespace {
+
+/* The node's advantage over plans that cannot change their mind. Beyond the 1 %
+ * that the planner takes for equal. */
+constexpr double kDiscount = 0.98;
+/* What the exact strategy costs beyond reading the rows: preparing the search, and
+ * for each row a distance and its place in the heap. */
+constexpr double kStartOperators = 50, kRowOperators = 2;
+
+/* One that the planner has kept. */
+const Path *known_plain_scan(const RelOptInfo *rel, const DistanceForm &form)
+{
+	ListCell *cell;
+	foreach (cell, rel->pathlist) {
+		const auto *path = static_cast<const IndexPath *>(lfirst(cell));
+		if (IsA(path, IndexPath) && path->indexinfo == form.index && path->path.param_info == nullptr &&
+			list_length(path->indexorderbys) == 1 && equal(linitial(path->indexorderbys), form.distance))
+			return &path->path;
+	}
+	return nullptr;
+}
+
+/* How often a search runs for the rows of outer relations, as PostgreSQL counts it for index scans. */
+double loop_count(const PlannerInfo *root, Relids outer)
+{
+	double loops = 0;
+	for (int i = bms_next_member(outer, -1); i >= 0 && i < root->simple_rel_array_size; i = bms_next_member(outer, i))
+		if (const RelOptInfo *rel = root->simple_rel_array[i])
+			loops = loops > 0 ? std::min(loops, rel->rows) : rel->rows;
+	return std::max(loops, 1.0);
+}
+
+/* The plain scan of the index in this order. Of a range the planner did not know how
+ * many rows it has. */
+const Path *plain_scan(PlannerInfo *root, const SearchGoal &goal, const Path *path)
+{
+	const DistanceForm &form = goal.form;
+	const Path *known = goal.ranged ? nullptr : known_plain_scan(path->parent, form);
+	if (known != nullptr)
+		return known;
+	return &create_index_path(root, form.index, NIL, list_make1(form.distance), list_make1_int(0), path->pathkeys,
+							  ForwardScanDirection, false, goal.outer, loop_count(root, goal.outer), false)
+				->path;
+}
+
+Cost sequential_cost(PlannerInfo *root, const Path *path)
+{
+	const Path *scan = create_seqscan_path(root, path->parent, PATH_REQ_OUTER(path), 0);
+	return scan->total_cost - scan->startup_cost; /* which holds the penalty of enable_seqscan */
+}
+
+Cost exact_cost(Cost reading, double rows)
+{
+	return reading + (kStartOperators + rows * kRowOperators) * cpu_operator_cost;
+}
+
+/* Adds `cost` for each row that these paths test the condition on. */
+void charge_paths(const List *paths, const RestrictInfo *condition, Cost cost)
+{
+	ListCell *cell;
+	foreach (cell, paths) {
+		auto *path = static_cast<Path *>(lfirst(cell));
+		const bool tests = list_member_ptr(path->parent->baserestrictinfo, condition) ||
+						   (path->param_info != nullptr && list_member_ptr(path->param_info->ppi_clauses, condition));
+		if (tests)
+			path->total_cost += path->rows / DEFAULT_INEQ_SEL * cost;
+	}
+}
+
+/* Share of the rows that pass for which costs are compared: those wanted; all where a
+ * LIMIT is not known yet; 0 where there is none. */
+double share_wanted(PlannerInfo *root, const SearchGoal &goal, double rows)
+{
+	const double wanted = rows_of_goal(root, goal);
+	if (wanted > 0)
+		return std::min(wanted / std::max(rows, 1.0), 1.0);
+	return limit_of_goal(root, goal) != NIL ? 1 : 0;
+}
+
+void cost_search(PlannerInfo *root, Path *path, const SearchGoal &goal, const BitmapHeapPath *bitmap)
+{
+	const Path *plain = plain_scan(root, goal, path);
+	const double share = share_wanted(root, goal, path->rows);
+	const double reach = goal.two_queries ? 1 : goal.reach;
+	path->startup_cost = plain->startup_cost * kDiscount;
+	path->total_cost = path->startup_cost + (plain->total_cost - plain->startup_cost) * reach * kDiscount;
+	if (goal.ranged && share <= 0)
+		path->startup_cost = path->total_cost;
+	if (share <= 0 || bitmap == nullptr)
+		return;
+	/* The planner interpolates between startup and total by the share of rows. */
+	const Cost limited = path->startup_cost + (path->total_cost - path->startup_cost) * share;
+	const Cost exact = exact_cost(bitmap->path.total_cost, path->rows);
+	if (exact >= limited)
+		return;
+	path->startup_cost = std::min(path->startup_cost, exact);
+	path->total_cost = path->startup_cost + (exact - path->startup_cost) / share;
+}
+
+void cost_exact_order(PlannerInfo *root, Path *path, const BitmapHeapPath *bitmap)
+{
+	path->startup_cost =
+		exact_cost(bitmap != nullptr ? bitmap->path.total_cost : sequential_cost(root, path), path->rows);
+	path->total_cost = path->startup_cost + path->rows * cpu_tuple_cost;
+}
+
+/* PostgreSQL takes a join clause of a parameterized path to keep its default share. */
+double rows_of_path(const Path *path, const SearchGoal &goal)
+{
+	const ParamPathInfo *outer = path->param_info;
+	if (outer == nullptr)
+		return path->parent->rows;
+	const bool joins_by_range = list_member_ptr(outer->ppi_clauses, goal.condition);
+	return clamp_row_est(outer->ppi_rows * (joins_by_range ? goal.reach / DEFAULT_INEQ_SEL : 1));
+}
+
+} /* namespace */
+
+void count_cost_of_range(PlannerInfo *root, const SearchGoal &goal)
+{
+	RestrictInfo *condition = goal.condition;
+	const RelOptInfo *rel = goal.form.index->rel;
+	const Cost uncounted = uncounted_distance_cost(root, goal.form.index);
+	cost_qual_eval_node(&condition->eval_cost, reinterpret_cast<Node *>(condition->clause), root);
+	condition->eval_cost.per_tuple += uncounted;
+	charge_paths(rel->pathlist, condition, uncounted);
+	charge_paths(rel->partial_pathlist, condition, uncounted);
+}
+
+void cost_vector_path(PlannerInfo *root, Path *path, const SearchGoal &goal, const BitmapHeapPath *bitmap)
+{
+	path->rows = rows_of_path(path, goal);
+	if (goal.all_rows && !(goal.ranged && goal.may_miss))
+		cost_exact_order(root, path, bitmap);
+	else
+		cost_search(root, path, goal, bitmap);
+}
+
+} /* namespace vecext::pg */

@@ -1,0 +1,370 @@
+/*
+ * vector_path.cpp: see vector_path.h.
+ */
+#include <algorithm>
+
+#include "search/plan/vector_path.h"
+
+#include "search/run/vector_scan.h"
+
+extern "C" {
+#include "optimizer/cost.h"
+#include "optimizer/optimizer.h"
+#include "optimizer/pathnode.h"
+#include "optimizer/restrictinfo.h"
+#include "utils/plancache.h"
+}
+
+#include "search/plan/bitmap_path.h"
+#include "search/plan/late_rows.h"
+#include "search/plan/missed_rows.h"
+#include "search/run/range_share.h"
+#include "search/plan/rows_wanted.h"
+#include "search/plan/vector_cost.h"
+#include "search/plan/vector_plan.h"
+#include "search/run/volatile_quals.h"
+
+namespace vecext::pg {
+
+namespace {
+
+bool enable_filtered_scan = true;
+set_rel_pathlist_hook_type previous_hook;
+
+const config_enum_entry strategy_choices[] = {
+	{"auto", kChooseStrategy, false},
+	{"lazy", static_cast<int>(Strategy::kLazy), false},
+	{"steered", static_cast<int>(Strategy::kSteered), false},
+	{"among", static_cast<int>(Strategy::kAmong), false},
+	{"exact", static_cast<int>(Strategy::kExact), false},
+	{"table", static_cast<int>(Strategy::kTable), false},
+	{nullptr, 0, false},
+};
+
+/* ---- what applies ---- */
+
+bool is_plain_table(const RelOptInfo *rel, const RangeTblEntry *rte)
+{
+	if (rel->reloptkind != RELOPT_BASEREL && rel->reloptkind != RELOPT_OTHER_MEMBER_REL)
+		return false;
+	if (rte->rtekind != RTE_RELATION || rte->tablesample != nullptr || rte->inh)
+		return false;
+	return rte->relkind == RELKIND_RELATION || rte->relkind == RELKIND_MATVIEW;
+}
+
+/* UPDATE, DELETE and MERGE change all rows that their conditions name, not nearly all. */
+bool is_written(const PlannerInfo *root, Relids relids)
+{
+	return bms_overlap(relids, root->all_result_relids);
+}
+
+/* How the rows of a relation may be put in the order of a distance. */
+enum class Ordering {
+	kNearest, /* by the graph: only the first rows are read */
+	kForced,  /* by the graph: the user has switched the alternative off */
+	kExact,
+};
+
+Ordering ordering_of(PlannerInfo *root, const RelOptInfo *rel)
+{
+	const bool forced = !enable_seqscan || !enable_sort;
+	if (forced && !enable_filtered_scan)
+		return Ordering::kForced; /* as pgvector plans it */
+	if (is_missed_by_joins(root, rel) || aggregates_all_rows(root))
+		return Ordering::kExact;
+	if (reads_first_rows(root))
+		return Ordering::kNearest;
+	return forced ? Ordering::kForced : Ordering::kExact;
+}
+
+/* ---- goals ---- */
+
+List *append_goal(List *goals, const SearchGoal &goal)
+{
+	auto *copy = static_cast<SearchGoal *>(palloc(sizeof(SearchGoal)));
+	*copy = goal;
+	return lappend(goals, copy);
+}
+
+SearchGoal *goal_at(const ListCell *cell)
+{
+	return static_cast<SearchGoal *>(lfirst(cell));
+}
+
+/* Each index has a path of its own, or a plain scan of one would have no node to compete with. */
+List *order_goals(PlannerInfo *root, const List *indexes)
+{
+	List *goals = NIL;
+	ListCell *cell;
+	foreach (cell, indexes) {
+		SearchGoal goal = {};
+		if (match_order(root, lfirst_node(IndexOptInfo, cell), &goal))
+			goals = append_goal(goals, goal);
+	}
+	return goals;
+}
+
+List *range_goals(PlannerInfo *root, const List *indexes, const List *conditions)
+{
+	List *goals = NIL;
+	ListCell *condition, *index;
+	foreach (condition, conditions)
+		foreach (index, indexes) {
+			SearchGoal goal = {};
+			if (match_range(root, lfirst_node(IndexOptInfo, index), lfirst_node(RestrictInfo, condition), &goal))
+				goals = append_goal(goals, goal);
+		}
+	return goals;
+}
+
+/* A partitionwise join would have to translate a goal for the partitions of the outer side. */
+bool can_take_outer_rows(const RelOptInfo *rel)
+{
+	return !IS_OTHER_REL(rel) || !rel->consider_partitionwise_join;
+}
+
+/* The relation's own conditions, and those of joins that a nested loop can hand down. Such a
+ * loop would test a volatile condition again and again. */
+List *searchable_conditions(PlannerInfo *root, RelOptInfo *rel)
+{
+	List *conditions = list_copy(rel->baserestrictinfo);
+	if (rel->joininfo == NIL || !can_take_outer_rows(rel) || volatile_conditions(root, conditions) != NIL)
+		return conditions;
+	ListCell *cell;
+	foreach (cell, rel->joininfo) {
+		RestrictInfo *condition = lfirst_node(RestrictInfo, cell);
+		if (join_clause_is_movable_to(condition, rel) && !is_written(root, condition->clause_relids))
+			conditions = lappend(conditions, condition);
+	}
+	return conditions;
+}
+
+/* Whether the node adds anything to what PostgreSQL plans for this order. */
+bool is_worth_it(const PlannerInfo *root, const RelOptInfo *rel, const SearchGoal &goal, Ordering ordering)
+{
+	const bool part_is_read = root->tuple_fraction > 0;
+	if (ordering == Ordering::kNearest)
+		return true;
+	/* A cursor starts sooner than over a sort, and allows WHERE CURRENT OF. */
+	if (ordering == Ordering::kExact)
+		return part_is_read && root->parent_root == nullptr && root->parse->limitCount == nullptr &&
+			   !aggregates_all_rows(root);
+	/* A plain index scan ends where hnsw.ef_search tells it to, and cannot do other forms. */
+	const bool goes_on = hnsw_iterative_scan != static_cast<int>(IterativeScan::kOff);
+	return rel->baserestrictinfo != NIL || root->parse->limitCount != nullptr || (part_is_read && !goes_on) ||
+		   goal.form.scale != 1 || goal.form.offset != 0 || goal.nulls_first;
+}
+
+/* ---- rows within a range ---- */
+
+/* Whether the range only ends a search for the nearest rows. That is the best plan whatever
+ * the range keeps, so this common query is spared the sample. */
+bool ends_nearest(const PlannerInfo *root, const List *orders, const SearchGoal &range)
+{
+	ListCell *cell;
+	foreach (cell, orders)
+		if (goal_at(cell)->condition == range.condition && !goal_at(cell)->two_queries)
+			return bms_membership(root->all_baserels) == BMS_SINGLETON;
+	return false;
+}
+
+/* The share of the rows that a bound keeps, or kUnknownShare to leave PostgreSQL's guess of a third.
+ * Without a sample a bound counts as tight: if it is not, the generic plan loses to the custom ones.
+ * That fails where generic plans are forced, and is not needed where the graph gives the order. */
+double share_of_range(PlannerInfo *root, const SearchGoal &goal, const List *nearest)
+{
+	if (ends_nearest(root, nearest, goal))
+		return kTightShare;
+	const double share = estimate_share(root, goal.range);
+	return share > 0 || nearest != NIL || plan_cache_mode == PLAN_CACHE_MODE_FORCE_GENERIC_PLAN ? share : kTightShare;
+}
+
+/* A tight bound may keep no row at all. So under EXISTS or a LIMIT without an order, a scan cannot
+ * count on an early end. */
+void expect_no_early_end(const List *paths)
+{
+	ListCell *cell;
+	foreach (cell, paths) {
+		auto *path = static_cast<Path *>(lfirst(cell));
+		path->startup_cost = path->total_cost;
+	}
+}
+
+void estimate_rows_again(PlannerInfo *root, RelOptInfo *rel)
+{
+	const double guessed = rel->rows;
+	ListCell *cell;
+	set_baserel_size_estimates(root, rel);
+	foreach (cell, rel->pathlist) {
+		auto *path = static_cast<Path *>(lfirst(cell));
+		if (path->param_info == nullptr)
+			path->rows = clamp_row_est(path->rows * rel->rows / guessed);
+	}
+	foreach (cell, rel->partial_pathlist) {
+		auto *path = static_cast<Path *>(lfirst(cell));
+		path->rows = clamp_row_est(path->rows * rel->rows / guessed);
+	}
+}
+
+/* `nearest` are the goals of a search for the nearest rows, if the query is one. */
+void estimate_ranges(PlannerInfo *root, RelOptInfo *rel, const List *ranges, const List *nearest)
+{
+	ListCell *cell;
+	foreach (cell, ranges) {
+		SearchGoal *goal = goal_at(cell);
+		count_cost_of_range(root, *goal);
+		const double share = share_of_range(root, *goal, nearest);
+		goal->reach = std::max(share, kTightShare);
+		if (share > 0)
+			goal->condition->norm_selec = goal->condition->outer_selec = share;
+		if (share == kTightShare && root->query_pathkeys == NIL &&
+			list_member_ptr(rel->baserestrictinfo, goal->condition))
+			expect_no_early_end(rel->pathlist);
+	}
+	if (ranges != NIL)
+		estimate_rows_again(root, rel);
+}
+
+double reach_of_order(const SearchGoal &order, const List *ranges)
+{
+	if (order.two_queries && order.condition->norm_selec > 0)
+		return order.condition->norm_selec;
+	ListCell *cell;
+	foreach (cell, ranges)
+		if (goal_at(cell)->condition == order.condition)
+			return goal_at(cell)->reach;
+	return 1;
+}
+
+/* ---- paths ---- */
+
+bool is_plain_scan(const Path *path)
+{
+	return IsA(path, IndexPath) && is_hnsw(reinterpret_cast<const IndexPath *>(path)->indexinfo);
+}
+
+/* PostgreSQL's paths as they would be without hnsw indexes. */
+void add_other_paths(PlannerInfo *root, RelOptInfo *rel)
+{
+	List *const indexes = rel->indexlist;
+	rel->indexlist = NIL;
+	ListCell *cell;
+	foreach (cell, indexes)
+		if (!is_hnsw(lfirst_node(IndexOptInfo, cell)))
+			rel->indexlist = lappend(rel->indexlist, lfirst(cell));
+	add_path(rel, create_seqscan_path(root, rel, rel->lateral_relids, 0));
+	create_index_paths(root, rel);
+	create_tidscan_paths(root, rel);
+	rel->indexlist = indexes;
+}
+
+/* Paths are sorted by cost. A plain scan has pushed out better ones than are left only if no
+ * path that needs no join comes before it. */
+void remove_plain_scans(PlannerInfo *root, RelOptInfo *rel)
+{
+	bool has_other = false, pushed_out = false;
+	ListCell *cell;
+	foreach (cell, rel->pathlist) {
+		const auto *path = static_cast<const Path *>(lfirst(cell));
+		if (is_plain_scan(path)) {
+			pushed_out |= !has_other;
+			rel->pathlist = foreach_delete_current(rel->pathlist, cell);
+		} else {
+			has_other |= bms_equal(PATH_REQ_OUTER(path), rel->lateral_relids);
+		}
+	}
+	if (pushed_out)
+		add_other_paths(root, rel);
+}
+
+/* The goals that the statement allows, complete. */
+List *allowed_goals(PlannerInfo *root, RelOptInfo *rel, const List *indexes, const List *orders, Ordering ordering)
+{
+	List *ranges = range_goals(root, indexes, searchable_conditions(root, rel));
+	const bool may_miss = ranges != NIL && may_miss_rows(root, rel);
+	const List *nearest = ordering == Ordering::kNearest ? orders : NIL;
+	if (may_miss || nearest != NIL)
+		estimate_ranges(root, rel, ranges, nearest);
+	else
+		ranges = NIL;
+	List *goals = NIL;
+	ListCell *cell;
+	foreach (cell, orders) {
+		SearchGoal *goal = goal_at(cell);
+		goal->reach = reach_of_order(*goal, ranges);
+		goal->may_miss = may_miss;
+		goal->all_rows = ordering == Ordering::kExact || (ordering == Ordering::kForced && goal->ranged);
+		goal->outer = rel->lateral_relids;
+		if (is_worth_it(root, rel, *goal, ordering) || (goal->ranged && may_miss))
+			goals = lappend(goals, goal);
+	}
+	foreach (cell, ranges) {
+		SearchGoal *goal = goal_at(cell);
+		const Relids joined = bms_difference(goal->condition->clause_relids, rel->relids);
+		goal->may_miss = may_miss;
+		goal->all_rows = (ordering != Ordering::kNearest && rows_wanted(root) <= 0) || !bms_is_empty(joined);
+		goal->outer = bms_is_empty(joined) ? rel->lateral_relids : bms_union(joined, rel->lateral_relids);
+		if (may_miss && !ends_nearest(root, nearest, *goal))
+			goals = lappend(goals, goal);
+	}
+	return goals;
+}
+
+List *paths_of(PlannerInfo *root, RelOptInfo *rel, const List *goals)
+{
+	BitmapHeapPath *bitmap = goals != NIL ? bitmap_path(root, rel) : nullptr;
+	List *paths = NIL;
+	ListCell *cell;
+	foreach (cell, goals) {
+		CustomPath *custom = make_vector_path(root, *goal_at(cell), bitmap);
+		cost_vector_path(root, &custom->path, *goal_at(cell), bitmap);
+		paths = lappend(paths, custom);
+	}
+	return paths;
+}
+
+bool may_search(const PlannerInfo *root, const RelOptInfo *rel)
+{
+	return enable_filtered_scan && enable_indexscan && !is_written(root, rel->relids) &&
+		   !is_missed_by_joins(root, rel) && (rel->lateral_relids == nullptr || can_take_outer_rows(rel));
+}
+
+void add_paths(PlannerInfo *root, RelOptInfo *rel, Index rti, RangeTblEntry *rte)
+{
+	if (previous_hook != nullptr)
+		previous_hook(root, rel, rti, rte);
+	const List *indexes = is_plain_table(rel, rte) && !IS_DUMMY_REL(rel) ? usable_indexes(rel) : NIL;
+	if (indexes == NIL)
+		return;
+	const List *orders = order_goals(root, indexes);
+	if (orders != NIL && enable_filtered_scan)
+		order_by_window_of_rank(root);
+	const Ordering ordering = ordering_of(root, rel);
+	const List *goals = may_search(root, rel) ? allowed_goals(root, rel, indexes, orders, ordering) : NIL;
+	const List *paths = paths_of(root, rel, goals);
+	/* A plain scan may end with too few rows, so it stays only where the user has asked for it. */
+	const bool asked_for = !enable_filtered_scan || (ordering == Ordering::kForced && goals == NIL);
+	if (ordering == Ordering::kExact || !asked_for)
+		remove_plain_scans(root, rel);
+	ListCell *cell;
+	foreach (cell, paths)
+		add_path(rel, static_cast<Path *>(lfirst(cell)));
+}
+
+} /* namespace */
+
+void define_filtered_scan()
+{
+	DefineCustomBoolVariable("vecext.enable_filtered_scan", "Lets the planner use the node Vector Search.",
+							 "It finds as many rows as LIMIT asks for, whatever the filter.", &enable_filtered_scan,
+							 true, PGC_USERSET, GUC_EXPLAIN, nullptr, nullptr, nullptr);
+	DefineCustomEnumVariable("vecext.filter_strategy", "How the node Vector Search goes about a filter.",
+							 "\"auto\" chooses by cost; the others are for tests and measurements.", &filter_strategy,
+							 kChooseStrategy, strategy_choices, PGC_USERSET, 0, nullptr, nullptr, nullptr);
+	register_vector_scan();
+	define_late_rows();
+	previous_hook = set_rel_pathlist_hook;
+	set_rel_pathlist_hook = add_paths;
+}
+
+} /* namespace vecext::pg */

@@ -1,0 +1,246 @@
+/*
+ * vector_plan.cpp: see vector_plan.h.
+ */
+#include <algorithm>
+
+#include "search/plan/vector_plan.h"
+
+extern "C" {
+#include "access/table.h"
+#include "optimizer/clauses.h"
+#include "optimizer/cost.h"
+#include "optimizer/optimizer.h"
+#include "optimizer/pathnode.h"
+#include "optimizer/restrictinfo.h"
+#include "parser/parsetree.h"
+#include "utils/lsyscache.h"
+}
+
+#include "search/plan/bitmap_path.h"
+#include "search/plan/late_rows.h"
+#include "search/plan/query_level.h"
+#include "search/plan/rows_wanted.h"
+#include "search/run/vector_scan.h"
+#include "search/run/volatile_quals.h"
+
+namespace vecext::pg {
+
+namespace {
+
+/* ---- rows that the index has ---- */
+
+/* Whether a condition is that a row has a vector. */
+bool is_not_null_test(IndexOptInfo *index, const Expr *clause)
+{
+	if (!IsA(clause, NullTest))
+		return false;
+	const auto *test = reinterpret_cast<const NullTest *>(clause);
+	return test->nulltesttype == IS_NOT_NULL && match_index_to_operand(reinterpret_cast<Node *>(test->arg), 0, index);
+}
+
+/* Whether all rows of an index pass a condition, which then need not be tested on them:
+ * PostgreSQL leaves out of indrestrictinfo what the predicate of a partial one says. */
+bool is_true_of_index(IndexOptInfo *index, RestrictInfo *info)
+{
+	const bool implied =
+		list_member_ptr(index->rel->baserestrictinfo, info) && !list_member_ptr(index->indrestrictinfo, info);
+	return implied || is_not_null_test(index, info->clause);
+}
+
+/* Rows of an index. By the same statistics as the rows that pass a filter, so that the
+ * share of these is right where both are not. */
+double index_rows(PlannerInfo *root, const RelOptInfo *rel, const IndexOptInfo *index)
+{
+	const double rows = std::max(rel->tuples, 1.0);
+	if (index->indpred == NIL)
+		return rows;
+	const Selectivity share =
+		clauselist_selectivity(root, index->indpred, static_cast<int>(rel->relid), JOIN_INNER, nullptr);
+	return std::clamp(rows * share, 1.0, rows);
+}
+
+/* ---- rows that the index does not have ---- */
+
+bool is_not_null(const RangeTblEntry *rte, const IndexOptInfo *index)
+{
+	const auto column = static_cast<AttrNumber>(index->indexkeys[0]);
+	if (column <= 0)
+		return false;
+	Relation table = table_open(rte->relid, NoLock); /* the query has locked it */
+	const bool not_null = is_column_not_null(RelationGetDescr(table), column);
+	table_close(table, NoLock);
+	return not_null;
+}
+
+/* Whether the quals let rows without a vector pass, as far as that is obvious. */
+bool may_be_null(const RelOptInfo *rel, const RangeTblEntry *rte, const SearchGoal &goal)
+{
+	if (goal.ranged || is_not_null(rte, goal.form.index))
+		return false;
+	ListCell *cell;
+	foreach (cell, rel->baserestrictinfo)
+		if (is_not_null_test(goal.form.index, static_cast<const RestrictInfo *>(lfirst(cell))->clause))
+			return false;
+	return true;
+}
+
+/* Rows that an index may lack and that come before those of a walk. NaN, the cosine distance of a
+ * zero norm, is above all numbers: where distances descend in the form, it comes first and passes
+ * "form > bound". */
+uint32 unindexed_that_matter(const RelOptInfo *rel, const RangeTblEntry *rte, const SearchGoal &goal)
+{
+	const bool passes_range = !goal.ranged || goal.range.form.scale < 0;
+	uint32 kinds = 0;
+	if (goal.ordered && goal.nulls_first && may_be_null(rel, rte, goal))
+		kinds |= kUnindexedNull;
+	if (goal.ordered && goal.nan_first && passes_range)
+		kinds |= kUnindexedZeroNorm;
+	return kinds;
+}
+
+/* ---- the plan ---- */
+
+/* Rows that pass `tested`, the conditions of the search. A range keeps the share of its reach. */
+double matching_rows(PlannerInfo *root, const RelOptInfo *rel, const SearchGoal &goal, List *tested)
+{
+	if (!goal.ranged && goal.outer == nullptr && list_length(tested) == list_length(rel->baserestrictinfo))
+		return rel->rows;
+	List *const others = list_delete_ptr(list_copy(tested), goal.condition);
+	const Selectivity share = clauselist_selectivity(root, others, static_cast<int>(rel->relid), JOIN_INNER, nullptr);
+	return clamp_row_est(rel->tuples * share * goal.reach);
+}
+
+FilterEstimates estimates_of(PlannerInfo *root, const SearchGoal &goal, const BitmapHeapPath *bitmap, List *tested)
+{
+	const RelOptInfo *rel = goal.form.index->rel;
+	const double nodes = index_rows(root, rel, goal.form.index);
+	QualCost filter;
+	cost_qual_eval(&filter, extract_actual_clauses(tested, false), root);
+	return {
+		.limit = rows_of_goal(root, goal),
+		.ahead = rows_ahead(root),
+		.read = rows_read(root),
+		.rows = std::max(rel->tuples, 1.0),
+		.nodes = nodes,
+		.reach = nodes * goal.reach,
+		.matches = matching_rows(root, rel, goal, tested),
+		.members = bitmap_rows(rel, bitmap),
+		.operators = cpu_operator_cost > 0 ? filter.per_tuple / cpu_operator_cost : 0,
+	};
+}
+
+SearchSpec spec_of(PlannerInfo *root, const RelOptInfo *rel, const SearchGoal &goal)
+{
+	return {
+		.ordered = goal.ordered,
+		.nulls_first = goal.ordered && goal.nulls_first,
+		.nan_first = goal.ordered && goal.nan_first,
+		.unindexed = unindexed_that_matter(rel, planner_rt_fetch(rel->relid, root), goal),
+		.ranged = goal.ranged,
+		.scale = goal.ranged ? goal.range.form.scale : 1,
+		.offset = goal.ranged ? goal.range.form.offset : 0,
+		.all_rows = goal.all_rows,
+		.may_miss = goal.may_miss,
+		.sorted_above = sorts_after_limit(root),
+		.function = get_opcode(goal.form.ordering),
+	};
+}
+
+/* Constant quals put a node of their own above the bitmap scan; there is one above ours, too. */
+const Plan *bitmap_scan_of(const List *custom_plans)
+{
+	if (custom_plans == NIL)
+		return nullptr;
+	auto *plan = static_cast<const Plan *>(linitial(custom_plans));
+	while (plan != nullptr && !IsA(plan, BitmapHeapScan))
+		plan = outerPlan(plan);
+	if (plan == nullptr)
+		elog(ERROR, "no bitmap scan in the plan for a bitmap");
+	return plan;
+}
+
+/* For each qual of the plan, the kTest bits. The bitmap knows nothing of join clauses. */
+List *tests_of(IndexOptInfo *index, const List *clauses, const List *volatiles, const Plan *bitmap_scan)
+{
+	List *tests = NIL;
+	ListCell *cell;
+	foreach (cell, clauses) {
+		RestrictInfo *info = lfirst_node(RestrictInfo, cell);
+		if (info->pseudoconstant)
+			continue;
+		int test = kTestOnTable;
+		if (!is_true_of_index(index, info))
+			test |= kTestOnIndex;
+		if (bitmap_scan != nullptr &&
+			(list_member(bitmap_scan->qual, info->clause) || !list_member_ptr(index->rel->baserestrictinfo, info)))
+			test |= kTestOnBitmap;
+		tests = lappend_int(tests, list_member_ptr(volatiles, info) ? kTestOnce : test);
+	}
+	return tests;
+}
+
+/* As vector_scan.h lists them. */
+List *expressions_of(PlannerInfo *root, const SearchGoal &goal)
+{
+	List *const fixed = list_make4(goal.form.query, goal.form.distance, goal.ranged ? goal.range.bound : nullptr,
+								   goal.two_queries ? goal.range.form.query : nullptr);
+	return list_concat(fixed, limit_of_goal(root, goal));
+}
+
+Plan *plan_vector_scan(PlannerInfo *root, RelOptInfo *rel, CustomPath *path, List *tlist, List *clauses,
+					   List *custom_plans)
+{
+	const SearchGoal &goal = *static_cast<const SearchGoal *>(linitial(path->custom_private));
+	const Plan *bitmap_scan = bitmap_scan_of(custom_plans);
+	const BitmapHeapPath *bitmap = bitmap_scan != nullptr ? linitial_node(BitmapHeapPath, path->custom_paths) : nullptr;
+	const List *volatiles = volatile_conditions(root, clauses);
+	CustomScan *scan = makeNode(CustomScan);
+	scan->scan.plan.targetlist = tlist;
+	scan->scan.plan.qual = extract_actual_clauses(clauses, false);
+	scan->scan.scanrelid = rel->relid;
+	scan->flags = path->flags;
+	scan->methods = &vector_scan_methods;
+	scan->custom_exprs = lsecond_node(List, path->custom_private);
+	scan->custom_private = encode_plan({
+		.index = goal.form.index->indexoid,
+		.examples = goal.form.examples,
+		.guarded = hides_rows(root),
+		.estimates = estimates_of(root, goal, bitmap, list_difference_ptr(clauses, volatiles)),
+		.spec = spec_of(root, rel, goal),
+		.tests = tests_of(goal.form.index, clauses, volatiles, bitmap_scan),
+	});
+	if (bitmap_scan != nullptr)
+		scan->custom_plans = list_make1(outerPlan(bitmap_scan)); /* only what makes the bitmap */
+	return &scan->scan.plan;
+}
+
+const CustomPathMethods path_methods = {"Vector Search", plan_vector_scan, nullptr};
+
+} /* namespace */
+
+CustomPath *make_vector_path(PlannerInfo *root, const SearchGoal &goal, BitmapHeapPath *bitmap)
+{
+	RelOptInfo *rel = goal.form.index->rel;
+	List *const expressions = expressions_of(root, goal);
+	CustomPath *custom = makeNode(CustomPath);
+	custom->path.pathtype = T_CustomScan;
+	custom->path.parent = rel;
+	custom->path.pathtarget = rel->reltarget;
+	custom->path.param_info = get_baserel_parampathinfo(root, rel, goal.outer);
+	custom->path.parallel_safe =
+		rel->consider_parallel && is_parallel_safe(root, reinterpret_cast<Node *>(expressions));
+	custom->path.pathkeys = goal.ordered ? list_make1(linitial(root->query_pathkeys)) : NIL;
+	custom->flags = CUSTOMPATH_SUPPORT_PROJECTION;
+	custom->methods = &path_methods;
+	custom->custom_paths = bitmap != nullptr ? list_make1(bitmap) : NIL;
+	custom->custom_private = list_make2(const_cast<SearchGoal *>(&goal), expressions);
+	return custom;
+}
+
+bool is_ordered_vector_path(const Path *path)
+{
+	return IsA(path, CustomPath) && reinterpret_cast<const CustomPath *>(path)->methods == &path_methods &&
+		   path->pathkeys != NIL;
+}
+
+} /* namespace vecext::pg */

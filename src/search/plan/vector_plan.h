@@ -1,0 +1,15 @@
+/*
+ * vector_plan.h: makes the plan node Vector Search (vector_scan.h) of a goal.
+ */
+#pragma once
+
+#include "search/plan/search_goal.h"
+
+namespace vecext::pg {
+
+/* A path without rows and costs. The goal must live as long as the path; `bitmap` may be null. */
+CustomPath *make_vector_path(PlannerInfo *root, const SearchGoal &goal, BitmapHeapPath *bitmap);
+
+bool is_ordered_vector_path(const Path *path);
+
+} /* namespace vecext::pg */

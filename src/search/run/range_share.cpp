@@ -1,0 +1,159 @@
+/*
+ * range_share.cpp: see range_share.h.
+ */
+#include <algorithm>
+#include <cmath>
+
+#include "search/run/range_share.h"
+
+extern "C" {
+#include "access/table.h"
+#include "optimizer/optimizer.h"
+#include "parser/parsetree.h"
+#include "utils/rls.h"
+}
+
+#include "search/run/node_sample.h"
+#include "search/plan/query_level.h"
+
+namespace vecext::pg {
+
+namespace {
+
+/* A walk pays for about one row in twenty at most; so many nodes tell that apart from more. */
+constexpr uint32 kNodes = 64, kLeastNodes = 8, kEnoughWithin = 16;
+/* Many pages of an index hold values or upper levels, and no node. */
+constexpr uint32 kTriesPerNode = 8;
+constexpr uint32 kStandIns = 4;
+
+struct RangeSample {
+	IndexSearch *search;
+	float range;
+	BlockNumber blocks;
+	pg_prng_state random;
+	uint32 nodes, within;
+};
+
+RangeSample begin_sample(IndexSearch *search, float range)
+{
+	RangeSample sample = {search, range, RelationGetNumberOfBlocks(search->index), {}, 0, 0};
+	pg_prng_seed(&sample.random, 0);
+	return sample;
+}
+
+/* Measures `count` more nodes from the search's query. */
+void measure_nodes(RangeSample *sample, uint32 count)
+{
+	IndexSearch *search = sample->search;
+	if (current_entry_point(search) == kNoNode || sample->blocks < 2)
+		return;
+	const uint32 end = sample->nodes + count;
+	for (uint32 i = 0; i < count * kTriesPerNode && sample->nodes < end && sample->within < kEnoughWithin; i++) {
+		CHECK_FOR_INTERRUPTS();
+		const uint32 id = random_node(search->handle->format, sample->blocks, &sample->random);
+		hnsw::detail::visit_scored(search->graph, id, [&](const NodeHeader &header, const void *value) {
+			if (!holds_rows(header))
+				return;
+			sample->nodes++;
+			sample->within += search->query.score({value, header.norm}) <= sample->range;
+		});
+	}
+}
+
+double share_of(const RangeSample &sample)
+{
+	if (sample.nodes < kLeastNodes)
+		return kUnknownShare;
+	return std::max(static_cast<double>(sample.within) / sample.nodes, kTightShare);
+}
+
+void measure_from_rows(RangeSample *sample, const MetaPage &meta)
+{
+	IndexSearch *search = sample->search;
+	if (!ActiveSnapshotSet() || meta.state.entry_point == kNoNode)
+		return;
+	Relation table = table_open(search->index->rd_index->indrelid, NoLock); /* the query has locked it */
+	HeapValues *values = open_heap_values(table, search->index, GetActiveSnapshot());
+	hold_handle(search, meta);
+	search->graph.init(search->index, search->handle, search->context);
+	for (uint32 i = 0, used = 0; i < kStandIns * kTriesPerNode && used < kStandIns; i++) {
+		NodeHeader header;
+		Datum query;
+		if (!read_node(search, random_node(meta.format, sample->blocks, &sample->random), &header) ||
+			!fetch_heap_value(values, header.rows[0], &query))
+			continue;
+		prepare_search(search, meta, query, false, 1);
+		measure_nodes(sample, kNodes / kStandIns);
+		used++;
+	}
+	close_heap_values(values);
+	table_close(table, NoLock);
+}
+
+/* `query` is null where it is not known. */
+double sample_index(Oid index_id, const Const *query, double distance)
+{
+	Relation index = index_open(index_id, NoLock); /* the planner holds a lock */
+	IndexSearch *search = create_search(index);
+	MemoryContext caller = MemoryContextSwitchTo(search->context);
+	const MetaPage meta = read_meta(index);
+	RangeSample sample = begin_sample(search, graph_distance(static_cast<Metric>(meta.format.metric), distance));
+	if (query == nullptr) {
+		measure_from_rows(&sample, meta);
+	} else if (meta.state.entry_point != kNoNode) {
+		prepare_search(search, meta, query->constvalue, query->constisnull, 1);
+		measure_nodes(&sample, kNodes);
+	}
+	MemoryContextSwitchTo(caller);
+	destroy_search(search);
+	index_close(index, NoLock);
+	return share_of(sample);
+}
+
+/* An estimate tells of the vectors, and a plan is made before privileges are checked. A partition
+ * may be read through its parent. */
+bool may_read_all(PlannerInfo *root, Index relation)
+{
+	const RangeTblEntry *entry = planner_rt_fetch(relation, root);
+	if (entry->rtekind != RTE_RELATION || check_enable_rls(entry->relid, InvalidOid, true) == RLS_ENABLED)
+		return false;
+	const AppendRelInfo *child = root->append_rel_array != nullptr ? root->append_rel_array[relation] : nullptr;
+	return pg_class_aclcheck(entry->relid, GetUserId(), ACL_SELECT) == ACLCHECK_OK ||
+		   (child != nullptr && may_read_all(root, child->parent_relid));
+}
+
+} /* namespace */
+
+float graph_distance(Metric metric, double distance)
+{
+	constexpr double kSlack = 1e-5;
+	if (std::isinf(distance))
+		return static_cast<float>(distance);
+	if (metric == Metric::kL2)
+		distance = distance < 0 ? -1 : distance * distance;
+	if (metric == Metric::kCosine)
+		distance = 2 * distance + kSlack;
+	return static_cast<float>(distance + kSlack * std::fabs(distance));
+}
+
+double share_within(IndexSearch *search, float range)
+{
+	RangeSample sample = begin_sample(search, range);
+	measure_nodes(&sample, kNodes);
+	return share_of(sample);
+}
+
+double estimate_share(PlannerInfo *root, const DistanceRange &range)
+{
+	if (hides_rows(root) || !may_read_all(root, range.form.index->rel->relid))
+		return kUnknownShare;
+	Node *bound = estimate_expression_value(root, reinterpret_cast<Node *>(range.bound));
+	if (!IsA(bound, Const) || castNode(Const, bound)->constisnull)
+		return kUnknownShare;
+	const DistanceForm &form = range.form;
+	const double distance = (DatumGetFloat8(castNode(Const, bound)->constvalue) - form.offset) / form.scale;
+	/* A stable function is not called for the query: it may run an embedding model. */
+	return sample_index(form.index->indexoid, IsA(form.query, Const) ? castNode(Const, form.query) : nullptr, distance);
+}
+
+} /* namespace vecext::pg */

@@ -1,0 +1,54 @@
+/*
+ * vector_scan.h: the executor node "Vector Search": the rows of a table that pass
+ * the plan's quals, in the order of their distances to a query, as many as are
+ * asked for; or those of them within a range.
+ *
+ * The plan node:
+ *   plan.qual       the quals; the node evaluates them itself, before it knows
+ *                   whether a row is among the nearest
+ *   custom_plans    empty, or a plan that makes a bitmap of rows that may pass
+ *   custom_exprs    the query; the distance (for EXPLAIN); the bound of the range, or
+ *                   null; the query of the range if it may be another, or null; LIMIT
+ *                   and OFFSET where they are known only when the plan is run
+ *   custom_private  see VectorScanPlan
+ */
+#pragma once
+
+#include "pg/compat.h"
+
+extern "C" {
+#include "nodes/extensible.h"
+#include "nodes/plannodes.h"
+}
+
+#include "search/run/filtered_search.h"
+
+namespace vecext::pg {
+
+/* Where a qual is tested: on rows that come from the table, the index or the bitmap; or only
+ * once, outside of the search (volatile_quals.h). */
+constexpr int kTestOnTable = 1, kTestOnIndex = 2, kTestOnBitmap = 4, kTestOnce = 8;
+
+struct VectorScanPlan {
+	Oid index;
+	bool examples; /* the query is a vecquery */
+	bool guarded;  /* rows are hidden from the query: nothing may tell where they lie */
+	FilterEstimates estimates;
+	SearchSpec spec;
+	List *tests; /* kTest bits for each of plan.qual */
+};
+
+/* To and from custom_private. */
+List *encode_plan(const VectorScanPlan &plan);
+VectorScanPlan decode_plan(const List *custom_private);
+
+extern const CustomScanMethods vector_scan_methods;
+
+/* The distance that a plan node of this kind gives its rows in the order of; null where
+ * there is none, or the node is another. */
+Expr *order_of_vector_scan(const Plan *plan);
+
+/* Makes the node known to readers of serialized plans. Once, from _PG_init. */
+void register_vector_scan();
+
+} /* namespace vecext::pg */
