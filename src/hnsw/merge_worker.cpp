@@ -34,7 +34,7 @@ PGDLLEXPORT void vecext_merge_worker_main(Datum argument);
 }
 
 #include "hnsw/access_method.h"
-#include "hnsw/pages/inspect.h"
+#include "hnsw/inspect.h"
 #include "hnsw/write/merge.h"
 #include "hnsw/merge_launcher.h"
 #include "hnsw/pages/options.h"

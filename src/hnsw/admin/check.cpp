@@ -17,7 +17,7 @@ extern "C" {
 }
 
 #include "hnsw/access_method.h"
-#include "hnsw/pages/inspect.h"
+#include "hnsw/inspect.h"
 #include "hnsw/write/merge.h"
 
 namespace vecext::pg {

@@ -17,7 +17,7 @@
  */
 #pragma once
 
-#include "hnsw/pages/inspect.h"
+#include "hnsw/inspect.h"
 #include "hnsw/pages/node_codes.h"
 #include "hnsw/pages/page_graph.h"
 

@@ -1,7 +1,7 @@
 /*
  * prewarm.cpp: hnsw_prewarm(index), which reads an index into shared buffers.
  */
-#include "hnsw/pages/inspect.h"
+#include "hnsw/inspect.h"
 #include "pg/injection.h"
 
 namespace vecext::pg {

@@ -11,7 +11,7 @@
 #include <algorithm>
 #include <cmath>
 
-#include "hnsw/pages/inspect.h"
+#include "hnsw/inspect.h"
 
 extern "C" {
 #include "access/genam.h"

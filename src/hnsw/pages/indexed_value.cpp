@@ -3,7 +3,7 @@
  */
 #include "hnsw/pages/indexed_value.h"
 
-#include "hnsw/access_method.h"
+#include "hnsw/pages/opclass.h"
 #include "types/bit.h"
 #include "types/halfvec.h"
 #include "types/sparsevec.h"

@@ -6,7 +6,7 @@
  * OpclassTraits; everything else follows from that. So a new operator class is
  * one line here and one statement in sql/extension/60_hnsw.sql.
  */
-#include "hnsw/access_method.h"
+#include "hnsw/pages/opclass.h"
 
 extern "C" {
 #include "access/genam.h"

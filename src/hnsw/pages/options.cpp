@@ -17,7 +17,7 @@ extern "C" {
 #include "utils/guc.h"
 }
 
-#include "hnsw/access_method.h"
+#include "hnsw/pages/opclass.h"
 
 namespace vecext::pg {
 

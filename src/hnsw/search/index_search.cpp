@@ -13,7 +13,7 @@
 
 #include "hnsw/search/index_search.h"
 
-#include "hnsw/access_method.h"
+#include "hnsw/pages/opclass.h"
 
 extern "C" {
 #include "access/xlog.h"

@@ -18,11 +18,11 @@ extern "C" {
 #include "search/plan/bitmap_path.h"
 #include "search/plan/late_rows.h"
 #include "search/plan/missed_rows.h"
-#include "search/run/range_share.h"
+#include "search/plan/range_estimate.h"
 #include "search/plan/rows_wanted.h"
 #include "search/plan/vector_cost.h"
 #include "search/plan/vector_plan.h"
-#include "search/run/volatile_quals.h"
+#include "search/plan/volatile_conditions.h"
 
 namespace vecext::pg {
 

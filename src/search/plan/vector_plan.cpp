@@ -21,7 +21,7 @@ extern "C" {
 #include "search/plan/query_level.h"
 #include "search/plan/rows_wanted.h"
 #include "search/run/vector_scan.h"
-#include "search/run/volatile_quals.h"
+#include "search/plan/volatile_conditions.h"
 
 namespace vecext::pg {
 

@@ -8,13 +8,9 @@
 
 extern "C" {
 #include "access/table.h"
-#include "optimizer/optimizer.h"
-#include "parser/parsetree.h"
-#include "utils/rls.h"
 }
 
 #include "search/run/node_sample.h"
-#include "search/plan/query_level.h"
 
 namespace vecext::pg {
 
@@ -90,38 +86,6 @@ void measure_from_rows(RangeSample *sample, const MetaPage &meta)
 	table_close(table, NoLock);
 }
 
-/* `query` is null where it is not known. */
-double sample_index(Oid index_id, const Const *query, double distance)
-{
-	Relation index = index_open(index_id, NoLock); /* the planner holds a lock */
-	IndexSearch *search = create_search(index);
-	MemoryContext caller = MemoryContextSwitchTo(search->context);
-	const MetaPage meta = read_meta(index);
-	RangeSample sample = begin_sample(search, graph_distance(static_cast<Metric>(meta.format.metric), distance));
-	if (query == nullptr) {
-		measure_from_rows(&sample, meta);
-	} else if (meta.state.entry_point != kNoNode) {
-		prepare_search(search, meta, query->constvalue, query->constisnull, 1);
-		measure_nodes(&sample, kNodes);
-	}
-	MemoryContextSwitchTo(caller);
-	destroy_search(search);
-	index_close(index, NoLock);
-	return share_of(sample);
-}
-
-/* An estimate tells of the vectors, and a plan is made before privileges are checked. A partition
- * may be read through its parent. */
-bool may_read_all(PlannerInfo *root, Index relation)
-{
-	const RangeTblEntry *entry = planner_rt_fetch(relation, root);
-	if (entry->rtekind != RTE_RELATION || check_enable_rls(entry->relid, InvalidOid, true) == RLS_ENABLED)
-		return false;
-	const AppendRelInfo *child = root->append_rel_array != nullptr ? root->append_rel_array[relation] : nullptr;
-	return pg_class_aclcheck(entry->relid, GetUserId(), ACL_SELECT) == ACLCHECK_OK ||
-		   (child != nullptr && may_read_all(root, child->parent_relid));
-}
-
 } /* namespace */
 
 float graph_distance(Metric metric, double distance)
@@ -143,17 +107,23 @@ double share_within(IndexSearch *search, float range)
 	return share_of(sample);
 }
 
-double estimate_share(PlannerInfo *root, const DistanceRange &range)
+double sample_index(Oid index_id, const Const *query, double distance)
 {
-	if (hides_rows(root) || !may_read_all(root, range.form.index->rel->relid))
-		return kUnknownShare;
-	Node *bound = estimate_expression_value(root, reinterpret_cast<Node *>(range.bound));
-	if (!IsA(bound, Const) || castNode(Const, bound)->constisnull)
-		return kUnknownShare;
-	const DistanceForm &form = range.form;
-	const double distance = (DatumGetFloat8(castNode(Const, bound)->constvalue) - form.offset) / form.scale;
-	/* A stable function is not called for the query: it may run an embedding model. */
-	return sample_index(form.index->indexoid, IsA(form.query, Const) ? castNode(Const, form.query) : nullptr, distance);
+	Relation index = index_open(index_id, NoLock); /* the planner holds a lock */
+	IndexSearch *search = create_search(index);
+	MemoryContext caller = MemoryContextSwitchTo(search->context);
+	const MetaPage meta = read_meta(index);
+	RangeSample sample = begin_sample(search, graph_distance(static_cast<Metric>(meta.format.metric), distance));
+	if (query == nullptr) {
+		measure_from_rows(&sample, meta);
+	} else if (meta.state.entry_point != kNoNode) {
+		prepare_search(search, meta, query->constvalue, query->constisnull, 1);
+		measure_nodes(&sample, kNodes);
+	}
+	MemoryContextSwitchTo(caller);
+	destroy_search(search);
+	index_close(index, NoLock);
+	return share_of(sample);
 }
 
 } /* namespace vecext::pg */

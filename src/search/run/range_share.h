@@ -5,7 +5,6 @@
  */
 #pragma once
 
-#include "search/plan/distance_forms.h"
 #include "hnsw/search/index_search.h"
 
 namespace vecext::pg {
@@ -21,8 +20,8 @@ float graph_distance(Metric metric, double distance);
  * the graph has too few nodes. */
 double share_within(IndexSearch *search, float range);
 
-/* For the planner. Rows of the table stand in for a query that is not known yet.
- * kUnknownShare also if the bound is not known yet, or the user may not read all of the table. */
-double estimate_share(PlannerInfo *root, const DistanceRange &range);
+/* For the planner, which holds a lock on the index. `distance` is an SQL distance. `query` is
+ * null where it is not known. */
+double sample_index(Oid index_id, const Const *query, double distance);
 
 } /* namespace vecext::pg */

@@ -2,15 +2,12 @@
  * volatile_quals.cpp: see volatile_quals.h.
  */
 #include <algorithm>
-#include <limits>
 
 #include "search/run/volatile_quals.h"
 
 extern "C" {
 #include "executor/executor.h"
 }
-
-#include "search/plan/query_level.h"
 
 namespace vecext::pg {
 
@@ -39,26 +36,6 @@ void collect_passing(VolatileQuals *state, FilteredSearch *search, TupleTableSlo
 }
 
 } /* namespace */
-
-List *volatile_conditions(PlannerInfo *root, const List *conditions)
-{
-	List *found = NIL;
-	Index level = std::numeric_limits<Index>::max();
-	ListCell *cell;
-	foreach (cell, conditions) {
-		RestrictInfo *condition = lfirst_node(RestrictInfo, cell);
-		if (!is_volatile(root, condition->clause))
-			continue;
-		found = lappend(found, condition);
-		level = std::min(level, condition->security_level);
-	}
-	foreach (cell, conditions) {
-		RestrictInfo *condition = lfirst_node(RestrictInfo, cell);
-		if (condition->security_level > level && !condition->leakproof)
-			found = list_append_unique_ptr(found, condition);
-	}
-	return found;
-}
 
 bool next_passed_row(VolatileQuals *state, FilteredSearch *search, TupleTableSlot *slot)
 {

@@ -12,10 +12,6 @@
 
 namespace vecext::pg {
 
-/* For the planner: the RestrictInfos among `conditions` that a search must not test. These
- * are the volatile ones, and those that must not see a row before one of them has passed it. */
-List *volatile_conditions(PlannerInfo *root, const List *conditions);
-
 struct VolatileQuals {
 	ExprState *quals;                /* null: there are none */
 	uint64 rejected;                 /* rows, over all rescans */

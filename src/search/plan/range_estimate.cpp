@@ -1,0 +1,45 @@
+/*
+ * range_estimate.cpp: see range_estimate.h.
+ */
+#include "search/plan/range_estimate.h"
+
+extern "C" {
+#include "optimizer/optimizer.h"
+#include "parser/parsetree.h"
+#include "utils/rls.h"
+}
+
+#include "search/plan/query_level.h"
+
+namespace vecext::pg {
+
+namespace {
+
+/* An estimate tells of the vectors, and a plan is made before privileges are checked. A partition
+ * may be read through its parent. */
+bool may_read_all(PlannerInfo *root, Index relation)
+{
+	const RangeTblEntry *entry = planner_rt_fetch(relation, root);
+	if (entry->rtekind != RTE_RELATION || check_enable_rls(entry->relid, InvalidOid, true) == RLS_ENABLED)
+		return false;
+	const AppendRelInfo *child = root->append_rel_array != nullptr ? root->append_rel_array[relation] : nullptr;
+	return pg_class_aclcheck(entry->relid, GetUserId(), ACL_SELECT) == ACLCHECK_OK ||
+		   (child != nullptr && may_read_all(root, child->parent_relid));
+}
+
+} /* namespace */
+
+double estimate_share(PlannerInfo *root, const DistanceRange &range)
+{
+	if (hides_rows(root) || !may_read_all(root, range.form.index->rel->relid))
+		return kUnknownShare;
+	Node *bound = estimate_expression_value(root, reinterpret_cast<Node *>(range.bound));
+	if (!IsA(bound, Const) || castNode(Const, bound)->constisnull)
+		return kUnknownShare;
+	const DistanceForm &form = range.form;
+	const double distance = (DatumGetFloat8(castNode(Const, bound)->constvalue) - form.offset) / form.scale;
+	/* A stable function is not called for the query: it may run an embedding model. */
+	return sample_index(form.index->indexoid, IsA(form.query, Const) ? castNode(Const, form.query) : nullptr, distance);
+}
+
+} /* namespace vecext::pg */
