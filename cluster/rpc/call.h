@@ -1,0 +1,84 @@
+/*
+ * call.h: what both ends of a gRPC call deal with: deadlines, failures and streams.
+ */
+#pragma once
+
+#include <atomic>
+#include <chrono>
+#include <cstdint>
+#include <optional>
+#include <stdexcept>
+#include <string>
+
+namespace vecext::rpc {
+
+using Clock = std::chrono::steady_clock;
+
+/* A call ends at `time`, or soon after `*gone` becomes true. */
+struct Deadline {
+	constexpr Deadline() = default;
+	constexpr Deadline(Clock::time_point at, const std::atomic<bool> *flag = nullptr) : time(at), gone(flag) {}
+
+	bool is_over() const { return (gone && *gone) || Clock::now() >= time; }
+
+	Clock::time_point time = Clock::time_point::max();
+	const std::atomic<bool> *gone = nullptr; /* may be null; outlives the call */
+};
+
+/* gRPC's status codes, with their numbers. */
+enum class Code : uint8_t {
+	kOk,
+	kCancelled,
+	kUnknown,
+	kInvalidArgument,
+	kDeadlineExceeded,
+	kNotFound,
+	kAlreadyExists,
+	kPermissionDenied,
+	kResourceExhausted,
+	kFailedPrecondition,
+	kAborted,
+	kOutOfRange,
+	kUnimplemented,
+	kInternal,
+	kUnavailable,
+	kDataLoss,
+	kUnauthenticated,
+};
+
+/* A status other than OK, from the server or the transport. what() is its message. */
+class Failure : public std::runtime_error {
+public:
+	Failure(Code code, const std::string &text) : std::runtime_error(text), code_(code) {}
+
+	Code code() const { return code_; }
+
+private:
+	Code code_;
+};
+
+/* The request never left this process. After any other Failure the server may have it. */
+class NotSent : public Failure {
+public:
+	using Failure::Failure;
+};
+
+/* Messages in both directions. One thread may read while another writes. */
+class Stream {
+public:
+	virtual ~Stream() = default;
+
+	/* Waits for the next message. Nothing: the stream has ended, for whatever reason. */
+	virtual std::optional<std::string> read() = 0;
+
+	/* Waits while the other end takes no more. False: the stream has ended. */
+	virtual bool write(std::string message) = 0;
+
+	/* Tells the other end that all is written. At the server this also ends read(). */
+	virtual void finish() = 0;
+
+	/* Ends read() and write() at both ends. Any thread may call it. */
+	virtual void cancel() = 0;
+};
+
+} /* namespace vecext::rpc */
