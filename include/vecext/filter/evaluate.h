@@ -10,7 +10,7 @@
  *   bool member(key, View *) const;     of an object; false when it has none
  *   bool element(i, View *) const;      of an array
  *   bool any_element(visit) const;      of an array: true as soon as visit is
- * JsonValue is one, the jsonb adapter of src/filter another.
+ * JsonValue is one, the jsonb adapter of src/payload another.
  *
  * Nothing is allocated, except where text is cut into tokens (std::bad_alloc).
  */

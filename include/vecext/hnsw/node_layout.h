@@ -20,7 +20,7 @@
  * in place: slots never shift.
  *
  * Ids are opaque here. In memory they are array indexes, on pages they name
- * block and slot (src/hnsw/pages.h). Levels have separate id spaces: an id in a
+ * block and slot (src/hnsw/pages/pages.h). Levels have separate id spaces: an id in a
  * record of level l names a record of level l.
  */
 #pragma once
@@ -60,7 +60,7 @@ struct NodeHeader {
 	uint32_t down;        /* level > 0: this node's record one level below */
 	uint32_t up;          /* this node's record one level above, or kNoNode */
 	float norm;           /* kCosine: Euclidean norm of the value, else 0 */
-	uint32_t value_block; /* value stored apart: where (see src/hnsw/value_pages.h) */
+	uint32_t value_block; /* value stored apart: where (see src/hnsw/pages/value_pages.h) */
 	uint16_t value_item;
 	uint16_t reserved;
 	RowId rows[kMaxRowsPerNode]; /* level 0: heap rows that have this value */

@@ -7,6 +7,8 @@
 #include <cmath>
 #include <cstring>
 
+#include "vecext/quantizer_stored.h"
+
 namespace vecext {
 
 namespace {
@@ -86,17 +88,7 @@ Status check_head(const QuantizerState &state, size_t bytes)
 
 QuantizerOptions options_of(const QuantizerState &state) noexcept
 {
-	QuantizerOptions options;
-	options.kind = static_cast<QuantizerKind>(state.kind);
-	options.metric = static_cast<Metric>(state.metric);
-	options.dims = state.dims;
-	options.quantile = state.quantile;
-	options.binary_width = static_cast<BinaryWidth>(state.binary_width);
-	options.binary_query = static_cast<BinaryQuery>(state.binary_query);
-	options.compression = state.compression;
-	options.bits = state.bits;
-	options.seed = state.seed;
-	return options;
+	return load_options(state, static_cast<Metric>(state.metric), state.dims, state.seed);
 }
 
 void begin_state(const QuantizerOptions &options, QuantizerState &state) noexcept
@@ -105,16 +97,11 @@ void begin_state(const QuantizerOptions &options, QuantizerState &state) noexcep
 	memset(static_cast<void *>(&state), 0, bytes);
 	state.magic = kStateMagic;
 	state.version = kStateVersion;
-	state.kind = static_cast<uint8_t>(options.kind);
+	store_options(options, state);
 	state.metric = static_cast<uint8_t>(options.metric);
 	state.dims = options.dims;
-	state.binary_width = static_cast<uint8_t>(options.binary_width);
-	state.binary_query = static_cast<uint8_t>(options.binary_query);
-	state.compression = options.compression;
-	state.bits = options.bits;
 	state.seed = options.seed;
 	state.bytes = bytes;
-	state.quantile = options.quantile;
 }
 
 void seal_state(QuantizerState &state) noexcept

@@ -10,6 +10,7 @@ extern "C" {
 #include "hnsw/pages/index_handle.h"
 #include "hnsw/pages/value_pages.h"
 #include "pg/error.h"
+#include "vecext/quantizer_stored.h"
 
 namespace vecext::pg {
 
@@ -71,34 +72,26 @@ BinaryQuery query_of(BinaryQueryOption option)
 NodeCodeState choose_node_codes(const HnswOptions &options, Metric metric, uint32 dims)
 {
 	const QuantizerOptions defaults;
+	const QuantizerOptions chosen = {
+		.kind = kind_of(options.quantization, metric),
+		.metric = metric,
+		.dims = dims,
+		.quantile = options.quantile != 0 ? static_cast<float>(options.quantile) : defaults.quantile,
+		.binary_width = width_of(options.binary_encoding),
+		.binary_query = query_of(options.binary_query_encoding),
+		.compression = static_cast<uint8>(options.compression != 0 ? options.compression : defaults.compression),
+		.bits = static_cast<uint8>(options.code_bits > 0 ? options.code_bits : default_rabitq_bits(dims)),
+	};
+	raise_if_error(check_quantizer_options(chosen));
 	NodeCodeState codes = {};
-	codes.kind = static_cast<uint8>(kind_of(options.quantization, metric));
-	codes.bits = options.code_bits > 0 ? options.code_bits : default_rabitq_bits(dims);
-	codes.binary_width = static_cast<uint8>(width_of(options.binary_encoding));
-	codes.binary_query = static_cast<uint8>(query_of(options.binary_query_encoding));
-	codes.compression = options.compression != 0 ? options.compression : defaults.compression;
-	codes.quantile = options.quantile != 0 ? static_cast<float>(options.quantile) : defaults.quantile;
+	store_options(chosen, codes);
 	codes.model.block = InvalidBlockNumber;
-	IndexFormat format = {};
-	format.metric = static_cast<uint8>(metric);
-	format.dims = dims;
-	raise_if_error(check_quantizer_options(quantizer_options(format, codes)));
 	return codes;
 }
 
 QuantizerOptions quantizer_options(const IndexFormat &format, const NodeCodeState &codes)
 {
-	QuantizerOptions options;
-	options.kind = static_cast<QuantizerKind>(codes.kind);
-	options.metric = static_cast<Metric>(format.metric);
-	options.dims = format.dims;
-	options.quantile = codes.quantile;
-	options.binary_width = static_cast<BinaryWidth>(codes.binary_width);
-	options.binary_query = static_cast<BinaryQuery>(codes.binary_query);
-	options.compression = codes.compression;
-	options.bits = codes.bits;
-	options.seed = format.rotation_seed;
-	return options;
+	return load_options(codes, static_cast<Metric>(format.metric), format.dims, format.rotation_seed);
 }
 
 uint32 node_code_bytes(const IndexFormat &format, const NodeCodeState &codes)
