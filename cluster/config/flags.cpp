@@ -31,8 +31,15 @@ Flags parse_flags(int argc, char **argv, std::optional<int> &exit_status)
 	app.add_option("--config-path", flags.config_path, "Configuration file, read after all others");
 	app.add_option("--postgres-url", flags.postgres_url, "Connection string of a PostgreSQL to use instead of our own");
 	app.add_flag("--disable-telemetry", ignored, "Report nothing, as this server does anyway");
-	app.add_option("--uri", ignored_text, "Of a cluster: our own address")->envname("QDRANT_URI");
-	app.add_option("--bootstrap", ignored_text, "Of a cluster: address of a peer")->envname("QDRANT_BOOTSTRAP");
+	/* An empty --bootstrap, as from an unset shell variable, would found a second cluster. */
+	const auto not_empty = [](const std::string &text) {
+		return std::string(text.empty() ? "the address is empty" : "");
+	};
+	app.add_option("--uri", flags.uri,
+				   "Address at which other peers reach this one, as http://host:6335 (or QDRANT_URI)")
+		->check(not_empty);
+	app.add_option("--bootstrap", flags.bootstrap, "Address of a peer of the cluster to join (or QDRANT_BOOTSTRAP)")
+		->check(not_empty);
 	app.add_flag("--reinit", ignored, "Of a cluster: forget its state");
 	app.add_option("--snapshot", ignored_list, "Snapshots to recover collections from");
 	app.add_option("--storage-snapshot", ignored_text, "Snapshot to recover the whole storage from");
@@ -44,8 +51,7 @@ Flags parse_flags(int argc, char **argv, std::optional<int> &exit_status)
 		/* 2 for a wrong command line, as Qdrant has it. */
 		exit_status = app.exit(error) == 0 ? 0 : 2;
 	}
-	for (const char *flag :
-		 {"--uri", "--bootstrap", "--reinit", "--snapshot", "--storage-snapshot", "--force-snapshot", "--stacktrace"})
+	for (const char *flag : {"--reinit", "--snapshot", "--storage-snapshot", "--force-snapshot", "--stacktrace"})
 		note_if_given(app, flag, flags);
 	return flags;
 }

@@ -229,4 +229,13 @@ void Layers::require_leaf(const std::string &key) const
 			throw ConfigError(i->second.source + ": " + key + ": a map is not a single value");
 }
 
+std::optional<std::string> variable_of(const char *const *environment, const std::string &name)
+{
+	const std::string start = name + "=";
+	for (; *environment; environment++)
+		if (std::string_view(*environment).starts_with(start))
+			return *environment + start.size();
+	return std::nullopt;
+}
+
 } /* namespace vecext::config */

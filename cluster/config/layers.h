@@ -11,6 +11,7 @@
 #pragma once
 
 #include <map>
+#include <optional>
 #include <string>
 #include <string_view>
 
@@ -67,5 +68,8 @@ private:
 	std::map<std::string, Value> values_;
 	std::multimap<std::string, Value> given_; /* by all layers, maps included */
 };
+
+/* `environment` as environ(7). */
+std::optional<std::string> variable_of(const char *const *environment, const std::string &name);
 
 } /* namespace vecext::config */

@@ -8,6 +8,7 @@
 #include <cstdlib>
 #include <string_view>
 
+#include "config/cluster.h"
 #include "config/layers.h"
 #include "config/reader.h"
 
@@ -37,13 +38,13 @@ constexpr std::array kWithoutEffect{
 	"storage.handle_collection_load_errors",
 	"storage.mmap_advice",
 	"storage.hnsw_global_config.",
-	"service.enforce_internal_auth",
 	"service.static_content_dir",
 	"service.enable_static_content",
 	"service.hide_jwt_dashboard",
 	"service.hardware_reporting",
 	"service.enable_snapshot_url_recovery",
-	"cluster.",
+	"cluster.", /* this and the next on a single node; see cluster.cpp */
+	"service.enforce_internal_auth",
 	"audit.",
 	"inference",
 	"inference.",
@@ -372,7 +373,6 @@ Settings settings_of(Layers &layers)
 	read_service(reader, settings.service);
 	read_tls(reader, settings.tls);
 	read_postgres(reader, layers, settings.postgres);
-	reader.read("cluster.enabled", settings.cluster.enabled);
 	return settings;
 }
 
@@ -410,15 +410,6 @@ void warn_of_ignored(const Layers &layers, std::vector<std::string> &warnings)
 			warnings.push_back(value.source + ": unknown setting " + key + " is ignored");
 }
 
-std::string run_mode(const char *const *environment)
-{
-	constexpr std::string_view name = "RUN_MODE=";
-	for (; *environment; environment++)
-		if (std::string_view(*environment).starts_with(name))
-			return std::string(std::string_view(*environment).substr(name.size()));
-	return "development";
-}
-
 void add_files(Layers &layers, const Flags &flags, const std::string &mode, std::vector<std::string> &warnings)
 {
 	layers.add_file_if_present("config/config");
@@ -439,12 +430,13 @@ Loaded load(const Flags &flags, const char *const *environment)
 {
 	Layers layers;
 	Loaded loaded;
-	add_files(layers, flags, run_mode(environment), loaded.warnings);
+	add_files(layers, flags, variable_of(environment, "RUN_MODE").value_or("development"), loaded.warnings);
 	layers.add_environment("QDRANT", environment);
 	layers.add_environment("VECEXT", environment);
 	if (!flags.postgres_url.empty())
 		layers.set("postgres.url", flags.postgres_url, "--postgres-url");
 	loaded.settings = settings_of(layers);
+	read_cluster(layers, flags, environment, loaded);
 	refuse_lost_api_key(layers, loaded.settings.service);
 	warn_of_ignored(layers, loaded.warnings);
 	return loaded;

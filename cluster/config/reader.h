@@ -51,10 +51,11 @@ public:
 		out = read_value;
 	}
 
-	template <class Duration> void read_duration(const std::string &key, Duration &out) const
+	template <class Duration>
+	void read_duration(const std::string &key, Duration &out, uint64_t low = 0, uint64_t high = 1000000000) const
 	{
 		uint64_t count = static_cast<uint64_t>(out.count());
-		read(key, count, 0, 1000000000);
+		read(key, count, low, high);
 		out = Duration(count);
 	}
 

@@ -286,18 +286,104 @@ TEST_F(Config, FlagsGoBeforeAllElse)
 	EXPECT_EQ(settings({"VECEXT__POSTGRES__URL=postgresql://variable"}).postgres.url, "postgresql://flag");
 }
 
+TEST_F(Config, AddressesOfPeersHaveOneForm)
+{
+	for (const char *given : {"node_1", "Node_1:6335", "http://node_1", "HTTP://node_1:6335/", " node_1:6335/\r\n"}) {
+		flags_.uri = given;
+		EXPECT_EQ(settings().cluster.uri, "http://node_1:6335/") << given;
+	}
+	flags_.bootstrap = "http://[FD00:0:0::1]:7";
+	EXPECT_EQ(settings().cluster.bootstrap, "http://[fd00::1]:7/");
+	flags_.uri = "[::1]";
+	EXPECT_EQ(settings({"QDRANT__CLUSTER__P2P__PORT=9", "QDRANT__CLUSTER__P2P__ENABLE_TLS=true"}).cluster.uri,
+			  "https://[::1]:9/");
+}
+
+TEST_F(Config, WrongAddressesAreExplained)
+{
+	const std::pair<std::string, const char *> cases[] = {
+		{"grpc://a:1", "it must begin with http:// or https://"},
+		{"https://a:1", "https needs cluster.p2p.enable_tls"},
+		{"http://:1", "the host is missing"},
+		{"http://.svc:1", "a part of the host name is empty"},
+		{"http://$HOST:1", "a host name has only letters, digits, dots, hyphens and underscores"},
+		{std::string(255, 'a'), "the host name is too long"},
+		{"'http://a:1'", "remove the quotes"},
+		{"a:1,b:1", "give one address, without commas or spaces"},
+		{"a:1/cluster", "it must not have a path or a query"},
+		{"a:", "the port must be a number from 1 to 65535"},
+		{"a:0", "the port must be a number from 1 to 65535"},
+		{"a:65536", "the port must be a number from 1 to 65535"},
+		{"::1", "an IPv6 address needs brackets, as in http://[::1]:6335"},
+		{"[::1:1", "the closing bracket is missing"},
+		{"[a]:1", "the brackets must hold an IPv6 address"},
+		{"[::1]1", "a colon must separate host and port"},
+	};
+	for (const auto &[given, problem] : cases) {
+		flags_.bootstrap = given;
+		EXPECT_EQ(error(), "--bootstrap: \"" + given + "\" is not the address of a peer: " + problem);
+	}
+	flags_.bootstrap = "http://me:secret@a:1";
+	EXPECT_EQ(error(), "--bootstrap: the value is not the address of a peer: it must not have a user name or password");
+}
+
+TEST_F(Config, FlagsAskForAClusterButTheirVariablesDoNot)
+{
+	const Loaded single = loaded({"QDRANT_URI=https://client/path", "QDRANT__CLUSTER__P2P__PORT=unused"});
+	EXPECT_FALSE(single.settings.cluster.enabled);
+	EXPECT_EQ(single.warnings.back(), "QDRANT_URI is ignored without cluster.enabled: this is a single node");
+	EXPECT_EQ(settings({"QDRANT_URI=a", "QDRANT__CLUSTER__ENABLED=true"}).cluster.uri, "http://a:6335/");
+	flags_.uri = "flag";
+	const ClusterSettings cluster = settings({"QDRANT_URI=a", "QDRANT_BOOTSTRAP=b"}).cluster;
+	EXPECT_TRUE(cluster.enabled);
+	EXPECT_EQ(cluster.uri, "http://flag:6335/");
+	EXPECT_EQ(cluster.bootstrap, "http://b:6335/");
+	EXPECT_EQ(
+		error({"QDRANT__CLUSTER__ENABLED=false"}),
+		"QDRANT__CLUSTER__ENABLED: cluster.enabled is false, but --uri asks for a cluster; remove one of the two");
+}
+
+TEST_F(Config, ReadsTheKeysOfACluster)
+{
+	write("config/development.yaml",
+		  "cluster:\n  enabled: true\n  peer_id: 1\n  grpc_timeout_ms: 2\n"
+		  "  connection_timeout_ms: 3\n  etcd_bin: /e\n  resharding_enabled: false\n"
+		  "  p2p: {port: 4, connection_pool_size: 5, tls: true}\n"
+		  "  consensus: {tick_period_ms: 6, bootstrap_timeout_sec: 7, compact_wal_entries: 8}\n"
+		  "service: {enforce_internal_auth: false}\n");
+	const Loaded all = loaded({"QDRANT_URI=a:6333"});
+	const ClusterSettings &cluster = all.settings.cluster;
+	EXPECT_EQ(cluster.peer_id, 1u);
+	EXPECT_EQ(cluster.grpc_timeout.count(), 2);
+	EXPECT_EQ(cluster.connection_timeout.count(), 3);
+	EXPECT_EQ(cluster.p2p_port, 4);
+	EXPECT_EQ(cluster.connection_pool_size, 5u);
+	EXPECT_EQ(cluster.tick_period.count(), 6);
+	EXPECT_EQ(cluster.bootstrap_timeout.count(), 7);
+	EXPECT_EQ(cluster.etcd_bin, "/e");
+	EXPECT_FALSE(cluster.enforce_internal_auth);
+	EXPECT_EQ(all.warnings,
+			  (std::vector<std::string>{
+				  "config/development.yaml line 8: unknown setting cluster.p2p.tls is ignored",
+				  "QDRANT_URI: other peers will call http://a:6333/, but this peer listens on cluster.p2p.port 4"}));
+	EXPECT_EQ(error({"QDRANT__CLUSTER__P2P__PORT=6334"}), "cluster.p2p.port and service.grpc_port are both 6334");
+	EXPECT_EQ(error({"QDRANT__CLUSTER__PEER_ID=0"}),
+			  "QDRANT__CLUSTER__PEER_ID: cluster.peer_id: \"0\" is not an integer from 1 to 9007199254740991");
+}
+
 TEST(Flags, AreQdrants)
 {
 	std::optional<int> status;
 	std::vector<std::string> words{"vecextd",    "--config-path", "a.yaml", "--disable-telemetry", "-f",
-								   "--snapshot", "x:y",           "--uri",  "http://a:1"};
+								   "--snapshot", "x:y",           "--uri",  "http://a:1",          "--reinit"};
 	std::vector<char *> arguments;
 	for (std::string &word : words)
 		arguments.push_back(word.data());
 	const Flags flags = parse_flags(static_cast<int>(arguments.size()), arguments.data(), status);
 	EXPECT_FALSE(status.has_value());
 	EXPECT_EQ(flags.config_path, "a.yaml");
-	EXPECT_EQ(flags.unsupported, (std::vector<std::string>{"--uri", "--snapshot", "--force-snapshot"}));
+	EXPECT_EQ(flags.uri, "http://a:1");
+	EXPECT_EQ(flags.unsupported, (std::vector<std::string>{"--reinit", "--snapshot", "--force-snapshot"}));
 }
 
 } /* namespace */

@@ -1,0 +1,121 @@
+/*
+ * cluster.cpp: see cluster.h.
+ */
+#include "config/cluster.h"
+
+#include "config/reader.h"
+#include "model/peer_uri.h"
+
+namespace vecext::config {
+
+namespace {
+
+constexpr uint64_t kLargestPeerId = (uint64_t{1} << 53) - 1; /* readers of JSON round larger ones */
+constexpr uint64_t kLongestTickMs = 5000;                    /* an election takes 10 ticks, and etcd allows 50 s */
+
+/* They tune Qdrant's own Raft. */
+constexpr const char *kRaftKeys[] = {"cluster.consensus.compact_wal_entries",
+									 "cluster.consensus.max_message_queue_size",
+									 "cluster.consensus.message_timeout_ticks"};
+
+struct GivenAddress {
+	std::string source, text; /* the text is "" when none was given */
+};
+
+bool wants_cluster(Layers &layers, const Flags &flags)
+{
+	const bool has_flag = !flags.uri.empty() || !flags.bootstrap.empty();
+	bool enabled = has_flag;
+	Reader(layers).read("cluster.enabled", enabled);
+	if (has_flag && !enabled)
+		throw ConfigError(layers.find("cluster.enabled")->source + ": cluster.enabled is false, but " +
+						  (flags.uri.empty() ? "--bootstrap" : "--uri") + " asks for a cluster; remove one of the two");
+	return enabled;
+}
+
+void read_cluster_keys(const Reader &reader, ClusterSettings &out)
+{
+	reader.read("cluster.peer_id", out.peer_id, 1, kLargestPeerId);
+	reader.read("cluster.p2p.port", out.p2p_port, 1);
+	reader.read("cluster.p2p.enable_tls", out.enable_tls);
+	reader.read("cluster.p2p.connection_pool_size", out.connection_pool_size, 1, 1000);
+	reader.read_duration("cluster.consensus.tick_period_ms", out.tick_period, 1, kLongestTickMs);
+	reader.read_duration("cluster.consensus.bootstrap_timeout_sec", out.bootstrap_timeout, 1);
+	reader.read_duration("cluster.grpc_timeout_ms", out.grpc_timeout, 1);
+	reader.read_duration("cluster.connection_timeout_ms", out.connection_timeout, 1);
+	reader.read("cluster.etcd_bin", out.etcd_bin);
+	std::optional<bool> enforces;
+	reader.read("service.enforce_internal_auth", enforces);
+	out.enforce_internal_auth = enforces.value_or(out.enforce_internal_auth);
+}
+
+void warn_of_other_cluster_keys(Layers &layers, std::vector<std::string> &warnings)
+{
+	for (const char *key : kRaftKeys)
+		layers.find(key);
+	std::optional<bool> reshards;
+	Reader(layers).read("cluster.resharding_enabled", reshards);
+	if (reshards == true)
+		warnings.emplace_back("cluster.resharding_enabled is ignored: this version of vecextd lacks the feature");
+	for (const auto &[key, value] : layers.values())
+		if (key.starts_with("cluster.") && !value.seen && !value.is_unset())
+			warnings.push_back(value.source + ": unknown setting " + key + " is ignored");
+}
+
+void refuse_shared_port(uint16_t port, const ServiceSettings &service)
+{
+	const std::pair<const char *, std::optional<uint16_t>> others[] = {{"service.http_port", service.http_port},
+																	   {"service.grpc_port", service.grpc_port},
+																	   {"service.metrics_port", service.metrics_port}};
+	for (const auto &[key, other] : others)
+		if (other == port)
+			throw ConfigError(std::string("cluster.p2p.port and ") + key + " are both " + std::to_string(port));
+}
+
+std::string normal_uri(const GivenAddress &given, const ClusterSettings &cluster)
+{
+	if (given.text.empty())
+		return "";
+	try {
+		model::PeerUri uri = model::parse_peer_uri(given.text, cluster.p2p_port);
+		if (uri.is_https && !cluster.enable_tls)
+			throw std::invalid_argument("https needs cluster.p2p.enable_tls");
+		uri.is_https = cluster.enable_tls;
+		return uri.text();
+	} catch (const std::invalid_argument &problem) {
+		const bool may_have_password = given.text.find('@') != std::string::npos;
+		throw ConfigError(given.source + ": " + (may_have_password ? "the value" : '"' + given.text + '"') +
+						  " is not the address of a peer: " + problem.what());
+	}
+}
+
+} /* namespace */
+
+void read_cluster(Layers &layers, const Flags &flags, const char *const *environment, Loaded &loaded)
+{
+	const auto variable = [environment](const char *name) {
+		return GivenAddress{name, variable_of(environment, name).value_or("")};
+	};
+	const GivenAddress uri = flags.uri.empty() ? variable("QDRANT_URI") : GivenAddress{"--uri", flags.uri};
+	const GivenAddress bootstrap =
+		flags.bootstrap.empty() ? variable("QDRANT_BOOTSTRAP") : GivenAddress{"--bootstrap", flags.bootstrap};
+	ClusterSettings &cluster = loaded.settings.cluster;
+	cluster.enabled = wants_cluster(layers, flags);
+	if (!cluster.enabled) {
+		for (const GivenAddress &given : {uri, bootstrap})
+			if (!given.text.empty())
+				loaded.warnings.push_back(given.source + " is ignored without cluster.enabled: this is a single node");
+		return;
+	}
+	read_cluster_keys(Reader(layers), cluster);
+	warn_of_other_cluster_keys(layers, loaded.warnings);
+	refuse_shared_port(cluster.p2p_port, loaded.settings.service);
+	cluster.uri = normal_uri(uri, cluster);
+	cluster.bootstrap = normal_uri(bootstrap, cluster);
+	/* Only a warning, since a port may be forwarded. */
+	if (!cluster.uri.empty() && !cluster.uri.ends_with(':' + std::to_string(cluster.p2p_port) + '/'))
+		loaded.warnings.push_back(uri.source + ": other peers will call " + cluster.uri +
+								  ", but this peer listens on cluster.p2p.port " + std::to_string(cluster.p2p_port));
+}
+
+} /* namespace vecext::config */
