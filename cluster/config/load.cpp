@@ -9,14 +9,13 @@
 #include <string_view>
 
 #include "config/cluster.h"
+#include "config/field_reader.h"
 #include "config/layers.h"
 #include "config/reader.h"
 
 namespace vecext::config {
 
 namespace {
-
-constexpr uint64_t kUnbounded = std::numeric_limits<uint64_t>::max();
 
 /* Keys of Qdrant's that change nothing here: PostgreSQL does that work, it is how
  * Qdrant's own storage is laid out, or the feature is missing. Accepted silently; one ending in "." stands
@@ -96,7 +95,9 @@ bool is_missed(const std::string &key, const Value &value)
 
 void read_format(const Reader &reader, const std::string &key, LogFormat &format)
 {
-	reader.read_word(key, format, {{"text", LogFormat::kText}, {"json", LogFormat::kJson}});
+	constexpr std::string_view words[] = {"text", "json"};
+	if (const auto place = reader.word_place(key, words))
+		format = static_cast<LogFormat>(*place);
 }
 
 void read_logger(const Reader &reader, LoggerSettings &logger)
@@ -104,9 +105,9 @@ void read_logger(const Reader &reader, LoggerSettings &logger)
 	reader.read("log_level", logger.log_level);
 	reader.read("logger.log_level", logger.log_level);
 	read_format(reader, "logger.format", logger.format);
-	bool color = false;
-	if (reader.read_word("logger.color", color, {{"true", true}, {"false", false}, {"auto", false}}))
-		logger.color = color;
+	constexpr std::string_view colors[] = {"true", "false", "auto"};
+	if (const auto place = reader.word_place("logger.color", colors))
+		logger.color = *place == 0;
 	reader.read("logger.on_disk.enabled", logger.on_disk.enabled);
 	reader.read("logger.on_disk.log_file", logger.on_disk.log_file);
 	reader.read("logger.on_disk.log_level", logger.on_disk.log_level);
@@ -115,58 +116,12 @@ void read_logger(const Reader &reader, LoggerSettings &logger)
 		throw ConfigError("logger.on_disk.enabled needs logger.on_disk.log_file");
 }
 
-void read_memory(const Reader &reader, const std::string &key, std::optional<model::Memory> &memory)
-{
-	model::Memory word{};
-	if (reader.read_word(
-			key, word,
-			{{"cold", model::Memory::kCold}, {"cached", model::Memory::kCached}, {"pinned", model::Memory::kPinned}}))
-		memory = word;
-}
-
 /* Of vectors and payloads, which the API does not let be pinned either. */
 std::optional<model::Memory> storage_memory(const Reader &reader, const std::string &key)
 {
-	model::Memory word{};
-	if (reader.read_word(key, word, {{"cold", model::Memory::kCold}, {"cached", model::Memory::kCached}}))
-		return word;
+	if (const auto place = reader.word_place(key, model::kStorageMemoryWords))
+		return static_cast<model::Memory>(*place);
 	return std::nullopt;
-}
-
-void read_optimizers(const Reader &reader, model::OptimizersConfig &out)
-{
-	const std::string at = "storage.optimizers.";
-	reader.read(at + "deleted_threshold", out.deleted_threshold, 0.0, 1.0);
-	reader.read(at + "vacuum_min_vector_number", out.vacuum_min_vector_number, 100, kUnbounded);
-	reader.read(at + "default_segment_number", out.default_segment_number);
-	for (const std::string unit : {"", "_kb"}) { /* either spelling */
-		reader.read(at + "max_segment_size" + unit, out.max_segment_size);
-		reader.read(at + "memmap_threshold" + unit, out.memmap_threshold);
-		reader.read(at + "indexing_threshold" + unit, out.indexing_threshold);
-	}
-	reader.read(at + "flush_interval_sec", out.flush_interval_sec);
-	reader.read(at + "max_optimization_threads", out.max_optimization_threads);
-}
-
-void read_hnsw(const Reader &reader, model::HnswConfig &out)
-{
-	const std::string at = "storage.hnsw_index.";
-	reader.read(at + "m", out.m, 0, 10000);
-	reader.read(at + "ef_construct", out.ef_construct, 4, 10000);
-	for (const std::string unit : {"", "_kb"})
-		reader.read(at + "full_scan_threshold" + unit, out.full_scan_threshold);
-	reader.read(at + "max_indexing_threads", out.max_indexing_threads);
-	reader.read(at + "on_disk", out.on_disk);
-	reader.read(at + "payload_m", out.payload_m, 0, 10000);
-	reader.read(at + "inline_storage", out.inline_storage);
-	read_memory(reader, at + "memory", out.memory);
-}
-
-model::StrictModeConfig &strict_mode(model::CollectionDefaults &collection)
-{
-	if (!collection.strict_mode)
-		collection.strict_mode.emplace();
-	return *collection.strict_mode;
 }
 
 void read_strict_mode(const Reader &reader, Layers &layers, model::CollectionDefaults &collection)
@@ -179,127 +134,36 @@ void read_strict_mode(const Reader &reader, Layers &layers, model::CollectionDef
 	if (requires_tenant == true)
 		Reader::refuse(at + ".require_tenant_filter", *layers.find(at + ".require_tenant_filter"),
 					   "supported by this version of vecextd");
-	model::StrictModeConfig &out = strict_mode(collection);
-	reader.read(at + ".enabled", out.enabled);
-	reader.read(at + ".unindexed_filtering_retrieve", out.unindexed_filtering_retrieve);
-	reader.read(at + ".unindexed_filtering_update", out.unindexed_filtering_update);
-	reader.read(at + ".search_allow_exact", out.search_allow_exact);
-	reader.read(at + ".search_max_oversampling", out.search_max_oversampling, 0.0, 1e9);
-	struct Limit {
-		const char *name;
-		std::optional<uint64_t> &value;
-		uint64_t least; /* as the API has it */
-	};
-	const Limit limits[] = {
-		{".max_query_limit", out.max_query_limit, 1},
-		{".max_timeout", out.max_timeout, 1},
-		{".search_max_hnsw_ef", out.search_max_hnsw_ef, 0},
-		{".upsert_max_batchsize", out.upsert_max_batchsize, 0},
-		{".search_max_batchsize", out.search_max_batchsize, 0},
-		{".max_collection_vector_size_bytes", out.max_collection_vector_size_bytes, 0},
-		{".max_collection_payload_size_bytes", out.max_collection_payload_size_bytes, 0},
-		{".read_rate_limit", out.read_rate_limit, 1},
-		{".write_rate_limit", out.write_rate_limit, 1},
-		{".max_points_count", out.max_points_count, 1},
-		{".filter_max_conditions", out.filter_max_conditions, 0},
-		{".condition_max_size", out.condition_max_size, 0},
-		{".max_payload_index_count", out.max_payload_index_count, 0},
-	};
-	for (const Limit &limit : limits)
-		reader.read(at + limit.name, limit.value, limit.least, kUnbounded);
+	read_fields(layers, at, collection.strict_mode.emplace());
 }
 
-model::QuantizationConfig read_scalar(const Reader &reader, const std::string &at)
-{
-	model::ScalarQuantization out;
-	int int8 = 0;
-	reader.read_word(at + ".type", int8, {{"int8", 0}});
-	std::optional<double> quantile;
-	reader.read(at + ".quantile", quantile, 0.5, 1.0);
-	if (quantile)
-		out.quantile = static_cast<float>(*quantile);
-	reader.read(at + ".always_ram", out.always_ram);
-	read_memory(reader, at + ".memory", out.memory);
-	return out;
-}
-
-model::QuantizationConfig read_product(const Reader &reader, const std::string &at)
-{
-	model::ProductQuantization out;
-	reader.read_word<uint32_t>(at + ".compression", out.compression,
-							   {{"x4", 4}, {"x8", 8}, {"x16", 16}, {"x32", 32}, {"x64", 64}});
-	reader.read(at + ".always_ram", out.always_ram);
-	read_memory(reader, at + ".memory", out.memory);
-	return out;
-}
-
-model::QuantizationConfig read_binary(const Reader &reader, const std::string &at)
-{
-	using Binary = model::BinaryQuantization;
-	Binary out;
-	Binary::Encoding encoding{};
-	if (reader.read_word(at + ".encoding", encoding,
-						 {{"one_bit", Binary::kOneBit},
-						  {"two_bits", Binary::kTwoBits},
-						  {"one_and_half_bits", Binary::kOneAndHalfBits}}))
-		out.encoding = encoding;
-	Binary::QueryEncoding query{};
-	if (reader.read_word(at + ".query_encoding", query,
-						 {{"default", Binary::kDefault},
-						  {"binary", Binary::kBinary},
-						  {"scalar4bits", Binary::kScalar4Bits},
-						  {"scalar8bits", Binary::kScalar8Bits}}))
-		out.query_encoding = query;
-	reader.read(at + ".always_ram", out.always_ram);
-	read_memory(reader, at + ".memory", out.memory);
-	return out;
-}
-
-model::QuantizationConfig read_turbo(const Reader &reader, const std::string &at)
-{
-	using Turbo = model::TurboQuantization;
-	Turbo out;
-	Turbo::Bits bits{};
-	if (reader.read_word(at + ".bits", bits,
-						 {{"bits1", Turbo::kBits1},
-						  {"bits1_5", Turbo::kBits1_5},
-						  {"bits2", Turbo::kBits2},
-						  {"bits4", Turbo::kBits4}}))
-		out.bits = bits;
-	reader.read(at + ".always_ram", out.always_ram);
-	read_memory(reader, at + ".memory", out.memory);
-	return out;
-}
-
-void read_quantization(const Reader &reader, Layers &layers, std::optional<model::QuantizationConfig> &out)
+void read_quantization(Layers &layers, std::optional<model::QuantizationConfig> &out)
 {
 	const std::string at = "storage.collection.quantization";
-	const std::pair<const char *, model::QuantizationConfig (*)(const Reader &, const std::string &)> kinds[] = {
-		{".scalar", read_scalar}, {".product", read_product}, {".binary", read_binary}, {".turbo", read_turbo}};
 	if (layers.values().contains(at) && layers.has_section(at))
 		return; /* null */
-	for (const auto &[kind, read_kind] : kinds)
-		if (layers.has_section(at + kind))
-			out = read_kind(reader, at + kind);
+	FieldReader reader(layers, at);
+	describe(reader, out.emplace());
+	if (!reader.has_alternative())
+		out.reset();
 }
 
 void read_collection(const Reader &reader, Layers &layers, model::CollectionDefaults &out)
 {
 	const std::string at = "storage.collection.";
 	reader.read("storage.on_disk_payload", out.on_disk_payload);
-	reader.read("storage.wal.wal_capacity_mb", out.wal.wal_capacity_mb, 1, kUnbounded);
-	reader.read("storage.wal.wal_segments_ahead", out.wal.wal_segments_ahead);
-	reader.read("storage.wal.wal_retain_closed", out.wal.wal_retain_closed, 1, kUnbounded);
-	read_optimizers(reader, out.optimizers);
-	read_hnsw(reader, out.hnsw);
-	reader.read(at + "replication_factor", out.replication_factor, 1, UINT32_MAX);
-	reader.read(at + "write_consistency_factor", out.write_consistency_factor, 1, UINT32_MAX);
+	read_fields(layers, "storage.wal", out.wal);
+	read_fields(layers, "storage.optimizers", out.optimizers);
+	read_fields(layers, "storage.hnsw_index", out.hnsw);
+	const FieldReader read_field(layers, "storage.collection");
+	read_field(model::kReplicationFactorField, out.replication_factor);
+	read_field(model::kWriteConsistencyField, out.write_consistency_factor);
 	reader.read(at + "shard_number_per_node", out.shard_number_per_node, 1, model::kMaxShards);
 	reader.read(at + "vectors.on_disk", out.vectors_on_disk);
 	out.vectors_memory = storage_memory(reader, at + "vectors.memory");
 	if (const auto memory = storage_memory(reader, "storage.payload.memory"))
 		out.payload.emplace().memory = memory;
-	read_quantization(reader, layers, out.quantization);
+	read_quantization(layers, out.quantization);
 	read_strict_mode(reader, layers, out);
 }
 
@@ -309,10 +173,7 @@ void read_storage(const Reader &reader, Layers &layers, StorageSettings &out)
 	reader.read("storage.recovery_mode", out.recovery_mode);
 	reader.read("storage.max_collections", out.max_collections);
 	reader.read("storage.performance.search_timeout_sec", out.search_timeout_sec, 1, 86400);
-	reader.read("storage.quotas.enabled", out.quotas.enabled);
-	reader.read("storage.quotas.max_resident_memory_percent", out.quotas.max_resident_memory_percent, 1u, 100u);
-	reader.read("storage.quotas.max_disk_usage_percent", out.quotas.max_disk_usage_percent, 1u, 100u);
-	reader.read("storage.quotas.release_margin_percent", out.quotas.release_margin_percent, 0u, 100u);
+	read_fields(layers, "storage.quotas", out.quotas);
 	read_collection(reader, layers, out.collection);
 	if (out.storage_path.empty())
 		throw ConfigError("storage.storage_path is empty");

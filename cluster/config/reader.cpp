@@ -86,6 +86,21 @@ uint64_t Reader::integer(const std::string &key, const Value &value, uint64_t lo
 	return *number;
 }
 
+std::optional<size_t> Reader::word_place(const std::string &key, std::span<const std::string_view> words) const
+{
+	const Value *value = layers_.find(key);
+	if (!value || value->is_unset())
+		return std::nullopt;
+	std::string expected;
+	for (size_t place = 0; place < words.size(); place++) {
+		const std::string word(words[place]);
+		if (same_word(value->text, word.c_str()))
+			return place;
+		expected.append(place == 0 ? "one of " : ", ").append(word);
+	}
+	refuse(key, *value, expected);
+}
+
 bool Reader::same_word(const std::string &text, const char *word)
 {
 	return is_any(text, {word});

@@ -9,9 +9,9 @@
 
 #include <charconv>
 #include <cmath>
-#include <initializer_list>
 #include <limits>
 #include <optional>
+#include <span>
 #include <string>
 #include <utility>
 
@@ -59,23 +59,8 @@ public:
 		out = Duration(count);
 	}
 
-	/* One of the words; case does not matter. */
-	template <class Type>
-	bool read_word(const std::string &key, Type &out, std::initializer_list<std::pair<const char *, Type>> words) const
-	{
-		const Value *value = layers_.find(key);
-		if (!value || value->is_unset())
-			return false;
-		std::string expected;
-		for (const auto &[word, meaning] : words) {
-			if (same_word(value->text, word)) {
-				out = meaning;
-				return true;
-			}
-			expected += (expected.empty() ? "one of " : ", ") + std::string(word);
-		}
-		refuse(key, *value, expected);
-	}
+	/* The place of the value among the words; case does not matter. */
+	std::optional<size_t> word_place(const std::string &key, std::span<const std::string_view> words) const;
 
 	/* Case does not matter. */
 	static bool same_word(const std::string &text, const char *word);

@@ -2,6 +2,7 @@
  * decode_collection.cpp: configurations of collections.
  */
 #include "api/grpc/decode.h"
+#include "api/grpc/field_reader.h"
 #include "model/names.h"
 #include "api/grpc/newer_fields.h"
 #include "model/error.h"
@@ -10,127 +11,41 @@ namespace vecext::api::grpc {
 
 namespace {
 
-/* The enums of the wire have an unknown value 0 before those of the model. */
-template <class Enum> Enum behind_unknown(int value, int count, const Place &place)
-{
-	if (value < 1 || value > count)
-		place.malformed("unknown value " + std::to_string(value));
-	return static_cast<Enum>(value - 1);
-}
-
-template <class Enum> Enum same_number(int value, int count, const Place &place)
-{
-	if (value < 0 || value >= count)
-		place.malformed("unknown value " + std::to_string(value));
-	return static_cast<Enum>(value);
-}
-
-template <class Message> std::optional<model::Memory> memory_of(const Message &message, const Place &place)
-{
-	if (!message.has_memory())
-		return std::nullopt;
-	return behind_unknown<model::Memory>(message.memory(), 3, place.in("memory"));
-}
-
 /* Of vectors and payloads. */
 template <class Message> std::optional<model::Memory> storage_memory(const Message &message, const Place &place)
 {
-	const std::optional<model::Memory> memory = memory_of(message, place);
+	std::optional<model::Memory> memory;
+	FieldReader(message, place)("memory", memory);
 	if (memory == model::Memory::kPinned)
 		place.in("memory").violation("pinned placement is not allowed for this storage");
 	return memory;
 }
 
 /* Default (0) is a choice, too: none is named. */
-std::optional<model::Datatype> decode_datatype(pb::Datatype datatype, int count, const Place &place)
+std::optional<model::Datatype> decode_datatype(pb::Datatype datatype, size_t count, const Place &place)
 {
 	constexpr model::Datatype datatypes[] = {model::Datatype::kFloat32, model::Datatype::kUint8,
 											 model::Datatype::kFloat16, model::Datatype::kTurbo4};
 	if (datatype == pb::Default)
 		return std::nullopt;
-	return datatypes[behind_unknown<size_t>(datatype, count, place)];
+	return datatypes[word_place(datatype, 1, count, place)];
 }
 
-constexpr int kDenseDatatypes = 4, kSparseDatatypes = 3;
-
-/* `optional` fields into std::optional of the same name; T may convert. */
-#define TAKE(target, message, field)            \
-	do                                          \
-		if ((message).has_##field())            \
-			(target).field = (message).field(); \
-	while (false)
-
-model::HnswConfigDiff decode_hnsw(const pb::HnswConfigDiff &message, const Place &place)
-{
-	model::HnswConfigDiff hnsw;
-	TAKE(hnsw, message, m);
-	if (message.has_ef_construct())
-		hnsw.ef_construct = place.in("ef_construct").at_least(uint64_t(message.ef_construct()), 4);
-	TAKE(hnsw, message, full_scan_threshold);
-	TAKE(hnsw, message, max_indexing_threads);
-	TAKE(hnsw, message, on_disk);
-	TAKE(hnsw, message, payload_m);
-	TAKE(hnsw, message, inline_storage);
-	hnsw.memory = memory_of(message, place);
-	return hnsw;
-}
-
-model::ScalarQuantization decode_scalar(const pb::ScalarQuantization &message, const Place &place)
-{
-	model::ScalarQuantization scalar;
-	demand(message.type() == pb::Int8, "Unknown quantization type");
-	if (message.has_quantile())
-		scalar.quantile = static_cast<float>(place.in("quantile").between(double(message.quantile()), 0.5, 1.0));
-	TAKE(scalar, message, always_ram);
-	scalar.memory = memory_of(message, place);
-	return scalar;
-}
-
-model::ProductQuantization decode_product(const pb::ProductQuantization &message, const Place &place)
-{
-	model::ProductQuantization product;
-	product.compression = 4u << same_number<uint8_t>(message.compression(), 5, place.in("compression"));
-	TAKE(product, message, always_ram);
-	product.memory = memory_of(message, place);
-	return product;
-}
-
-model::BinaryQuantization decode_binary(const pb::BinaryQuantization &message, const Place &place)
-{
-	using Binary = model::BinaryQuantization;
-	Binary binary;
-	if (message.has_encoding())
-		binary.encoding = same_number<Binary::Encoding>(message.encoding(), 3, place.in("encoding"));
-	if (message.has_query_encoding())
-		binary.query_encoding =
-			same_number<Binary::QueryEncoding>(message.query_encoding().setting(), 4, place.in("query_encoding"));
-	TAKE(binary, message, always_ram);
-	binary.memory = memory_of(message, place);
-	return binary;
-}
-
-model::TurboQuantization decode_turbo(const pb::TurboQuantization &message, const Place &place)
-{
-	model::TurboQuantization turbo;
-	if (message.has_bits())
-		turbo.bits = same_number<model::TurboQuantization::Bits>(message.bits(), 4, place.in("bits"));
-	TAKE(turbo, message, always_ram);
-	turbo.memory = memory_of(message, place);
-	return turbo;
-}
+constexpr size_t kDenseDatatypes = std::size(model::Names<model::Datatype>::list);
+constexpr size_t kSparseDatatypes = model::kSparseDatatypeWords.size();
 
 /* Also of QuantizationConfigDiff. */
 template <class Message> model::QuantizationConfig decode_quantization(const Message &message, const Place &place)
 {
 	const Place here = place.in("quantization");
 	if (message.has_scalar())
-		return decode_scalar(message.scalar(), here);
+		return decode_fields<model::ScalarQuantization>(message.scalar(), here);
 	if (message.has_product())
-		return decode_product(message.product(), here);
+		return decode_fields<model::ProductQuantization>(message.product(), here);
 	if (message.has_binary())
-		return decode_binary(message.binary(), here);
+		return decode_fields<model::BinaryQuantization>(message.binary(), here);
 	if (message.has_turboquant())
-		return decode_turbo(message.turboquant(), here);
+		return decode_fields<model::TurboQuantization>(message.turboquant(), here);
 	unconvertible("Unable to convert quantization config");
 }
 
@@ -153,24 +68,24 @@ model::Distance decode_distance(int distance)
 template <class Message> model::VectorParams decode_dense_params(const Message &message, const Place &place)
 {
 	model::VectorParams params;
-	params.size = place.in("size").between(uint64_t(message.size()), 1, 65536);
+	FieldReader(message, place)(model::kVectorSizeField, params.size);
 	params.distance = decode_distance(message.distance());
 	if (message.has_datatype())
 		params.datatype = decode_datatype(message.datatype(), kDenseDatatypes, place.in("datatype"));
 	if (message.has_multivector_config())
-		params.multivector = same_number<model::MultiVectorComparator>(message.multivector_config().comparator(), 1,
+		params.multivector = decode_word<model::MultiVectorComparator>(message.multivector_config().comparator(),
 																	   place.in("multivector_config"));
 	return params;
 }
 
 model::VectorParams decode_vector_params(const pb::VectorParams &message, const Place &place)
 {
+	const FieldReader read(message, place);
 	model::VectorParams params = decode_dense_params(message, place);
-	if (message.has_hnsw_config())
-		params.hnsw = decode_hnsw(message.hnsw_config(), place.in("hnsw_config"));
+	read("hnsw_config", params.hnsw);
 	if (message.has_quantization_config())
 		params.quantization = decode_quantization(message.quantization_config(), place.in("quantization_config"));
-	TAKE(params, message, on_disk);
+	read("on_disk", params.on_disk);
 	params.memory = storage_memory(message, place);
 	return params;
 }
@@ -196,12 +111,12 @@ model::VectorsConfig decode_vectors(const pb::VectorsConfig &message, const Plac
 
 model::VectorParamsDiff decode_vector_diff(const pb::VectorParamsDiff &message, const Place &place)
 {
+	const FieldReader read(message, place);
 	model::VectorParamsDiff diff;
-	if (message.has_hnsw_config())
-		diff.hnsw = decode_hnsw(message.hnsw_config(), place.in("hnsw_config"));
+	read("hnsw_config", diff.hnsw);
 	if (message.has_quantization_config())
 		diff.quantization = decode_quantization_diff(message.quantization_config(), place.in("quantization_config"));
-	TAKE(diff, message, on_disk);
+	read("on_disk", diff.on_disk);
 	diff.memory = storage_memory(message, place);
 	return diff;
 }
@@ -211,15 +126,16 @@ model::SparseVectorParams decode_sparse_params(const pb::SparseVectorParams &mes
 	model::SparseVectorParams params;
 	if (message.has_index()) {
 		auto &index = params.index.emplace();
-		TAKE(index, message.index(), full_scan_threshold);
-		TAKE(index, message.index(), on_disk);
-		index.memory = memory_of(message.index(), place.in("index"));
+		const FieldReader read(message.index(), place.in("index"));
+		read("full_scan_threshold", index.full_scan_threshold);
+		read("on_disk", index.on_disk);
+		read("memory", index.memory);
 		if (message.index().has_datatype())
 			index.datatype =
 				decode_datatype(message.index().datatype(), kSparseDatatypes, place.in("index").in("datatype"));
 	}
 	if (message.has_modifier())
-		params.modifier = same_number<model::Modifier>(message.modifier(), 2, place.in("modifier"));
+		params.modifier = decode_word<model::Modifier>(message.modifier(), place.in("modifier"));
 	return params;
 }
 
@@ -231,100 +147,12 @@ model::SparseVectorsConfig decode_sparse_vectors(const pb::SparseVectorConfig &m
 	return vectors;
 }
 
-/* 0 threads of the older field are the server's choice. */
-std::optional<model::MaxOptimizationThreads> decode_threads(const pb::OptimizersConfigDiff &message)
-{
-	if (message.has_max_optimization_threads()) {
-		const pb::MaxOptimizationThreads &threads = message.max_optimization_threads();
-		if (threads.has_value())
-			return model::MaxOptimizationThreads{threads.value()};
-		return model::MaxOptimizationThreads();
-	}
-	if (message.has_deprecated_max_optimization_threads())
-		return model::MaxOptimizationThreads{message.deprecated_max_optimization_threads()};
-	return std::nullopt;
-}
-
-model::OptimizersConfigDiff decode_optimizers(const pb::OptimizersConfigDiff &message, const Place &place)
-{
-	model::OptimizersConfigDiff optimizers;
-	if (message.has_deleted_threshold())
-		optimizers.deleted_threshold = place.in("deleted_threshold").between(message.deleted_threshold(), 0.0, 1.0);
-	if (message.has_vacuum_min_vector_number())
-		optimizers.vacuum_min_vector_number =
-			place.in("vacuum_min_vector_number").at_least(uint64_t(message.vacuum_min_vector_number()), 100);
-	TAKE(optimizers, message, default_segment_number);
-	if (message.has_max_segment_size())
-		optimizers.max_segment_size = place.in("max_segment_size").at_least(uint64_t(message.max_segment_size()), 1);
-	TAKE(optimizers, message, memmap_threshold);
-	TAKE(optimizers, message, indexing_threshold);
-	TAKE(optimizers, message, flush_interval_sec);
-	TAKE(optimizers, message, prevent_unoptimized);
-	optimizers.max_optimization_threads = decode_threads(message);
-	return optimizers;
-}
-
-model::WalConfigDiff decode_wal(const pb::WalConfigDiff &message, const Place &place)
-{
-	model::WalConfigDiff wal;
-	if (message.has_wal_capacity_mb())
-		wal.wal_capacity_mb = place.in("wal_capacity_mb").at_least(uint64_t(message.wal_capacity_mb()), 1);
-	TAKE(wal, message, wal_segments_ahead);
-	if (message.has_wal_retain_closed())
-		wal.wal_retain_closed = place.in("wal_retain_closed").at_least(uint64_t(message.wal_retain_closed()), 1);
-	return wal;
-}
-
-void decode_vector_limits(const pb::StrictModeConfig &message, const Place &place, model::StrictModeConfig &strict)
-{
-	if (message.has_multivector_config()) {
-		auto &limits = strict.multivector_config.emplace();
-		for (const auto &[name, limit] : message.multivector_config().multivector_config()) {
-			TAKE(limits[name], limit, max_vectors);
-			place.in("multivector_config").at_least(limits[name].max_vectors.value_or(1), uint64_t(1));
-		}
-	}
-	if (message.has_sparse_config()) {
-		auto &limits = strict.sparse_config.emplace();
-		for (const auto &[name, limit] : message.sparse_config().sparse_config()) {
-			TAKE(limits[name], limit, max_length);
-			place.in("sparse_config").at_least(limits[name].max_length.value_or(1), uint64_t(1));
-		}
-	}
-}
-
 model::StrictModeConfig decode_strict_mode(const pb::StrictModeConfig &message, const Place &place)
 {
 	constexpr int kRequireTenantFilter = 23;
 	if (sets_newer_field(message, kRequireTenantFilter))
 		throw model::unsupported("`require_tenant_filter` of strict mode");
-	model::StrictModeConfig strict;
-	TAKE(strict, message, enabled);
-	TAKE(strict, message, unindexed_filtering_retrieve);
-	TAKE(strict, message, unindexed_filtering_update);
-	TAKE(strict, message, search_allow_exact);
-	TAKE(strict, message, search_max_hnsw_ef);
-	TAKE(strict, message, search_max_oversampling);
-	TAKE(strict, message, upsert_max_batchsize);
-	TAKE(strict, message, search_max_batchsize);
-	TAKE(strict, message, max_collection_vector_size_bytes);
-	TAKE(strict, message, max_collection_payload_size_bytes);
-	TAKE(strict, message, filter_max_conditions);
-	TAKE(strict, message, condition_max_size);
-	TAKE(strict, message, max_payload_index_count);
-	const auto positive = [&](bool is_set, uint64_t value, const char *name) -> std::optional<uint64_t> {
-		return is_set ? std::optional(place.in(name).at_least(value, uint64_t(1))) : std::nullopt;
-	};
-	strict.max_query_limit = positive(message.has_max_query_limit(), message.max_query_limit(), "max_query_limit");
-	strict.max_timeout = positive(message.has_max_timeout(), message.max_timeout(), "max_timeout");
-	strict.read_rate_limit = positive(message.has_read_rate_limit(), message.read_rate_limit(), "read_rate_limit");
-	strict.write_rate_limit = positive(message.has_write_rate_limit(), message.write_rate_limit(), "write_rate_limit");
-	strict.max_points_count = positive(message.has_max_points_count(), message.max_points_count(), "max_points_count");
-	if (message.has_max_resident_memory_percent())
-		strict.max_resident_memory_percent =
-			place.in("max_resident_memory_percent").between(uint64_t(message.max_resident_memory_percent()), 1, 100);
-	decode_vector_limits(message, place, strict);
-	return strict;
+	return decode_fields<model::StrictModeConfig>(message, place);
 }
 
 std::optional<model::Metadata> decode_metadata(const PayloadMap &map, const Place &place)
@@ -345,30 +173,24 @@ std::optional<model::PayloadStorageParams> payload_storage(const Message &messag
 	return model::PayloadStorageParams{storage_memory(message.payload(), place.in("payload"))};
 }
 
-std::optional<uint32_t> at_least_one(bool is_set, uint32_t value, const Place &place)
-{
-	return is_set ? std::optional(static_cast<uint32_t>(place.at_least(uint64_t(value), 1))) : std::nullopt;
-}
-
 /* Fields of the same names in two messages. */
 template <class Message, class Request>
 void decode_factors(const Message &message, const Place &place, Request &request)
 {
-	request.replication_factor =
-		at_least_one(message.has_replication_factor(), message.replication_factor(), place.in("replication_factor"));
-	request.write_consistency_factor =
-		at_least_one(message.has_write_consistency_factor(), message.write_consistency_factor(),
-					 place.in("write_consistency_factor"));
-	TAKE(request, message, on_disk_payload);
+	const FieldReader read(message, place);
+	read(model::kReplicationFactorField, request.replication_factor);
+	read(model::kWriteConsistencyField, request.write_consistency_factor);
+	read("on_disk_payload", request.on_disk_payload);
 	request.payload = payload_storage(message, place);
 }
 
 model::CollectionParamsDiff decode_params_diff(const pb::CollectionParamsDiff &message, const Place &place)
 {
+	const FieldReader read(message, place);
 	model::CollectionParamsDiff params;
 	decode_factors(message, place, params);
-	TAKE(params, message, read_fan_out_factor);
-	TAKE(params, message, read_fan_out_delay_ms);
+	read("read_fan_out_factor", params.read_fan_out_factor);
+	read("read_fan_out_delay_ms", params.read_fan_out_delay_ms);
 	return params;
 }
 
@@ -376,10 +198,9 @@ model::CollectionParamsDiff decode_params_diff(const pb::CollectionParamsDiff &m
 template <class Message, class Request>
 void decode_configs(const Message &message, const Place &place, Request &request)
 {
-	if (message.has_hnsw_config())
-		request.hnsw = decode_hnsw(message.hnsw_config(), place.in("hnsw_config"));
-	if (message.has_optimizers_config())
-		request.optimizers = decode_optimizers(message.optimizers_config(), place.in("optimizers_config"));
+	const FieldReader read(message, place);
+	read("hnsw_config", request.hnsw);
+	read("optimizers_config", request.optimizers);
 	if (message.has_sparse_vectors_config())
 		request.sparse_vectors =
 			decode_sparse_vectors(message.sparse_vectors_config(), place.in("sparse_vectors_config"));
@@ -410,18 +231,16 @@ model::AliasAction decode_alias_action(const pb::AliasOperations &operation, con
 
 model::CreateCollection decode_create_collection(const pb::CreateCollection &message, const Place &place)
 {
+	const FieldReader read(message, place);
 	model::CreateCollection request;
 	refuse(model::name_problem(message.collection_name(), model::kMaxCollectionName), place.in("collection_name"));
 	if (message.has_vectors_config())
 		request.vectors = decode_vectors(message.vectors_config(), place.in("vectors_config"));
-	request.shard_number = at_least_one(message.has_shard_number(), message.shard_number(), place.in("shard_number"));
-	if (message.has_sharding_method())
-		request.sharding_method =
-			same_number<model::ShardingMethod>(message.sharding_method(), 2, place.in("sharding_method"));
+	read(model::kShardNumberField, request.shard_number);
+	read("sharding_method", request.sharding_method);
 	decode_factors(message, place, request);
 	decode_configs(message, place, request);
-	if (message.has_wal_config())
-		request.wal = decode_wal(message.wal_config(), place.in("wal_config"));
+	read("wal_config", request.wal);
 	if (message.has_quantization_config())
 		request.quantization = decode_quantization(message.quantization_config(), place.in("quantization_config"));
 	return request;
@@ -454,7 +273,7 @@ model::VectorNameConfig decode_vector_name_config(const pb::CreateVectorNameRequ
 	const pb::SparseVectorCreationConfig &sparse = message.sparse_config();
 	model::SparseVectorParams params;
 	if (sparse.has_modifier())
-		params.modifier = same_number<model::Modifier>(sparse.modifier(), 2, place.in("sparse_config").in("modifier"));
+		params.modifier = decode_word<model::Modifier>(sparse.modifier(), place.in("sparse_config").in("modifier"));
 	if (sparse.has_datatype())
 		params.index.emplace().datatype =
 			decode_datatype(sparse.datatype(), kSparseDatatypes, place.in("sparse_config").in("datatype"));

@@ -243,7 +243,7 @@ double Node::number_between(double minimum, double maximum) const
 	return value;
 }
 
-size_t Node::word(std::initializer_list<std::string_view> words) const
+size_t Node::word_among(std::span<const std::string_view> words) const
 {
 	const std::string_view given = text();
 	size_t place = 0;

@@ -16,6 +16,7 @@
 #include <cstdint>
 #include <initializer_list>
 #include <optional>
+#include <span>
 #include <string>
 #include <string_view>
 
@@ -90,7 +91,8 @@ public:
 	[[noreturn]] void expected(std::string_view what) const;
 
 	/* One of the words; its place in the list. */
-	size_t word(std::initializer_list<std::string_view> words) const;
+	size_t word(std::initializer_list<std::string_view> words) const { return word_among(words); }
+	size_t word_among(std::span<const std::string_view> words) const;
 
 private:
 	Body *body_;

@@ -2,6 +2,7 @@
  * quota_routes.cpp: /quotas: how much of the node may be in use, and how much is.
  */
 #include "api/rest/encode.h"
+#include "api/rest/field_reader.h"
 #include "api/rest/handler.h"
 #include "api/rest/parameters.h"
 #include "api/rest/service_routes.h"
@@ -23,21 +24,15 @@ void write_percent(JsonWriter &out, std::string_view name, const Percent &percen
 		out.null();
 }
 
-Percent percent_between(const Node &object, std::string_view name, uint64_t least, Percent when_absent)
-{
-	if (!object.has(name))
-		return when_absent;
-	const auto field = object.field(name);
-	return field ? Percent(static_cast<uint8_t>(field->between(least, 100))) : std::nullopt;
-}
-
 model::QuotaConfig decode_quota(const Node &root)
 {
 	model::QuotaConfig config;
-	config.enabled = optional_bool(root, "enabled").value_or(false);
-	config.max_resident_memory_percent = percent_between(root, "max_resident_memory_percent", 1, std::nullopt);
-	config.max_disk_usage_percent = percent_between(root, "max_disk_usage_percent", 1, std::nullopt);
-	config.release_margin_percent = percent_between(root, "release_margin_percent", 0, config.release_margin_percent);
+	const auto read = [&root](const model::ConfigField &field, auto &member) {
+		if (root.has(field.name())) /* null clears the default */
+			member = {};
+		FieldReader{root}(field, member);
+	};
+	describe(read, config);
 	return config;
 }
 
