@@ -11,11 +11,11 @@
 
 #include <algorithm>
 #include <cstdio>
-#include <ctime>
 #include <mutex>
 #include <optional>
 
 #include "config/load.h"
+#include "model/iso_time.h"
 
 namespace vecext::logging {
 
@@ -74,26 +74,13 @@ void append(spdlog::memory_buf_t &out, std::string_view text)
 	out.append(text.data(), text.data() + text.size());
 }
 
-/* 2026-01-02T03:04:05.678901Z */
-void append_time(spdlog::memory_buf_t &out, spdlog::log_clock::time_point time)
-{
-	const auto micros = std::chrono::duration_cast<std::chrono::microseconds>(time.time_since_epoch()).count();
-	const time_t seconds = micros / 1000000;
-	tm parts{};
-	gmtime_r(&seconds, &parts);
-	char text[48];
-	const size_t length = strftime(text, sizeof(text), "%Y-%m-%dT%H:%M:%S", &parts);
-	snprintf(text + length, sizeof(text) - length, ".%06dZ", static_cast<int>(micros % 1000000));
-	append(out, text);
-}
-
 class TextFormat final : public spdlog::formatter {
 public:
 	explicit TextFormat(bool color) : color_(color) {}
 
 	void format(const spdlog::details::log_msg &message, spdlog::memory_buf_t &out) override
 	{
-		append_time(out, message.time);
+		append(out, model::iso_time(message.time));
 		append(out, color_ ? level_color(message.level) : "");
 		char level[8];
 		snprintf(level, sizeof(level), " %5s ", level_name(message.level));
@@ -116,7 +103,7 @@ public:
 	void format(const spdlog::details::log_msg &message, spdlog::memory_buf_t &out) override
 	{
 		append(out, "{\"timestamp\":\"");
-		append_time(out, message.time);
+		append(out, model::iso_time(message.time));
 		append(out, "\",\"level\":\"");
 		append(out, level_name(message.level));
 		append(out, "\",\"fields\":{\"message\":\"");

@@ -4,6 +4,7 @@
 #include <cstring>
 
 #include "api/grpc/decode.h"
+#include "api/grpc/field_reader.h"
 #include "api/common/languages.h"
 #include "api/grpc/newer_fields.h"
 #include "model/error.h"
@@ -68,11 +69,8 @@ template <class Params> void take_common(const Params &params, const Place &plac
 		schema.on_disk = params.on_disk();
 	if (params.has_enable_hnsw())
 		schema.enable_hnsw = params.enable_hnsw();
-	if (!params.has_memory())
-		return;
-	if (params.memory() < pb::Cold || params.memory() > pb::Pinned)
-		place.in("memory").malformed("unknown value " + std::to_string(params.memory()));
-	schema.memory = static_cast<model::Memory>(params.memory() - 1);
+	if (params.has_memory())
+		schema.memory = decode_word<model::Memory>(params.memory(), place.in("memory"));
 }
 
 void take(const pb::KeywordIndexParams &params, const Place &, PayloadFieldSchema &schema)

@@ -2,15 +2,11 @@
  * decode_query.cpp: the universal query.
  */
 #include "api/grpc/decode_parts.h"
+#include "model/query_limits.h"
 
 namespace vecext::api::grpc {
 
 namespace {
-
-/* Deepest nesting of prefetches. */
-constexpr int kMaxPrefetchDepth = 64;
-
-constexpr uint64_t kMostCandidates = 16384; /* of MMR */
 
 using Inputs = google::protobuf::RepeatedPtrField<pb::VectorInput>;
 
@@ -54,11 +50,11 @@ model::NearestQuery decode_nearest_with_mmr(const pb::NearestInputWithMmr &input
 		nearest.mmr->diversity = place.in("mmr").in("diversity").between(double(input.mmr().diversity()), 0.0, 1.0);
 	if (input.mmr().has_candidates_limit()) {
 		const uint64_t limit = input.mmr().candidates_limit();
-		if (limit > kMostCandidates)
+		if (limit > model::kMostCandidates)
 			place.in("mmr")
 				.in("candidates_limit")
-				.violation("value " + std::to_string(limit) + " invalid, must be " + std::to_string(kMostCandidates) +
-						   " or smaller");
+				.violation("value " + std::to_string(limit) + " invalid, must be " +
+						   std::to_string(model::kMostCandidates) + " or smaller");
 		nearest.mmr->candidates_limit = limit;
 	}
 	return nearest;
@@ -159,8 +155,8 @@ std::vector<model::Prefetch> decode_prefetches(const google::protobuf::RepeatedP
 											   const Place &place, int depth)
 {
 	std::vector<model::Prefetch> prefetches;
-	if (!list.empty() && depth == kMaxPrefetchDepth)
-		place.malformed("more than " + std::to_string(kMaxPrefetchDepth) + " prefetches within each other");
+	if (!list.empty() && depth == model::kMaxPrefetchDepth)
+		place.malformed("more than " + std::to_string(model::kMaxPrefetchDepth) + " prefetches within each other");
 	for (const pb::PrefetchQuery &message : list) {
 		const Place here = place.at(prefetches.size());
 		decode_common(message, here, depth + 1, prefetches.emplace_back());

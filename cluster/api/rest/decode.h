@@ -66,9 +66,18 @@ model::FacetRequest decode_facet(const Node &node);
 model::MatrixRequest decode_matrix(const Node &node);
 model::OrderBy decode_order_by(const Node &node);
 
+/* with_payload and with_vector; what the body leaves out stays as it is. */
+template <class Request> void decode_selections(const Node &node, Request &request)
+{
+	if (const auto payload = node.field("with_payload"))
+		request.with_payload = decode_with_payload(*payload);
+	if (const auto vectors = node.field("with_vector", "with_vectors"))
+		request.with_vectors = decode_with_vectors(*vectors);
+}
+
 /* decode_query.cpp */
 model::VectorInput decode_vector_input(const Node &node);
-std::vector<model::VectorInput> optional_inputs(const Node &object, std::string_view name);
+model::RecommendQuery decode_recommend_examples(const Node &node); /* with the strategy; there may be none */
 std::optional<model::LookupLocation> optional_lookup(const Node &object);
 model::QueryRequest decode_query_request(const Node &node);
 model::QueryGroupsRequest decode_query_groups(const Node &node);

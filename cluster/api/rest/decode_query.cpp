@@ -3,12 +3,11 @@
  */
 #include "api/rest/decode.h"
 #include "model/error.h"
+#include "model/query_limits.h"
 
 namespace vecext::api::rest {
 
 namespace {
-
-constexpr uint64_t kMostCandidates = 16384; /* of MMR */
 
 model::ContextPair decode_pair(const Node &node)
 {
@@ -35,9 +34,9 @@ model::NearestQuery decode_nearest(const Node &node)
 			setting.diversity = diversity->number_between(0, 1);
 		if (const auto candidates = mmr->field("candidates_limit")) {
 			const uint64_t limit = candidates->unsigned_integer();
-			if (limit > kMostCandidates)
+			if (limit > model::kMostCandidates)
 				candidates->violation("value " + std::to_string(limit) + " invalid, must be " +
-									  std::to_string(kMostCandidates) + " or smaller");
+									  std::to_string(model::kMostCandidates) + " or smaller");
 			setting.candidates_limit = limit;
 		}
 	}
@@ -46,12 +45,7 @@ model::NearestQuery decode_nearest(const Node &node)
 
 model::RecommendQuery decode_recommend_input(const Node &node)
 {
-	model::RecommendQuery recommend;
-	recommend.positive = optional_inputs(node, "positive");
-	recommend.negative = optional_inputs(node, "negative");
-	if (const auto strategy = node.field("strategy"))
-		recommend.strategy = static_cast<model::RecommendQuery::Strategy>(
-			strategy->word({"average_vector", "best_score", "sum_scores"}));
+	model::RecommendQuery recommend = decode_recommend_examples(node);
 	if (recommend.positive.empty() && recommend.negative.empty())
 		node.within("positives, negatives")
 			.violation("Validation error: At least one positive or negative vector/id must be provided [{}]");
@@ -185,12 +179,13 @@ std::vector<model::Prefetch> optional_prefetches(const Node &object)
 	return prefetches;
 }
 
-void decode_selections(const Node &node, model::QueryRequest &request)
+std::vector<model::VectorInput> optional_inputs(const Node &object, std::string_view name)
 {
-	if (const auto payload = node.field("with_payload"))
-		request.with_payload = decode_with_payload(*payload);
-	if (const auto vectors = node.field("with_vector", "with_vectors"))
-		request.with_vectors = decode_with_vectors(*vectors);
+	std::vector<model::VectorInput> inputs;
+	if (const auto list = object.field(name))
+		for (const auto value : list->array())
+			inputs.push_back(decode_vector_input(list->element(value, static_cast<int64_t>(inputs.size()))));
+	return inputs;
 }
 
 } /* namespace */
@@ -202,13 +197,15 @@ model::VectorInput decode_vector_input(const Node &node)
 	return decode_vector(node);
 }
 
-std::vector<model::VectorInput> optional_inputs(const Node &object, std::string_view name)
+model::RecommendQuery decode_recommend_examples(const Node &node)
 {
-	std::vector<model::VectorInput> inputs;
-	if (const auto list = object.field(name))
-		for (const auto value : list->array())
-			inputs.push_back(decode_vector_input(list->element(value, static_cast<int64_t>(inputs.size()))));
-	return inputs;
+	model::RecommendQuery recommend;
+	recommend.positive = optional_inputs(node, "positive");
+	recommend.negative = optional_inputs(node, "negative");
+	if (const auto strategy = node.field("strategy"))
+		recommend.strategy = static_cast<model::RecommendQuery::Strategy>(
+			strategy->word({"average_vector", "best_score", "sum_scores"}));
+	return recommend;
 }
 
 std::optional<model::LookupLocation> optional_lookup(const Node &object)

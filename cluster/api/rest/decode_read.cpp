@@ -94,10 +94,7 @@ model::RetrieveRequest decode_retrieve(const Node &node)
 	const Node inner = node.within("point_request");
 	model::RetrieveRequest request;
 	request.ids = decode_point_ids(inner.required("ids"));
-	if (const auto payload = inner.field("with_payload"))
-		request.with_payload = decode_with_payload(*payload);
-	if (const auto vectors = inner.field("with_vector", "with_vectors"))
-		request.with_vectors = decode_with_vectors(*vectors);
+	decode_selections(inner, request);
 	request.shard_key = optional_shard_key(node);
 	return request;
 }
@@ -112,10 +109,7 @@ model::ScrollRequest decode_scroll(const Node &node)
 		request.limit = limit->at_least(1);
 	request.has_default_limit = !inner.field("limit");
 	request.filter = optional_filter(inner);
-	if (const auto payload = inner.field("with_payload"))
-		request.with_payload = decode_with_payload(*payload);
-	if (const auto vectors = inner.field("with_vector", "with_vectors"))
-		request.with_vectors = decode_with_vectors(*vectors);
+	decode_selections(inner, request);
 	if (const auto order = inner.field("order_by"))
 		request.order_by = decode_order_by(*order);
 	request.shard_key = optional_shard_key(node);

@@ -47,21 +47,13 @@ void decode_rest(const Node &node, const Node &paging, model::QueryRequest &requ
 	request.limit = paging.required("limit", "top").at_least(1);
 	if (const auto offset = node.field("offset"))
 		request.offset = offset->unsigned_integer();
-	if (const auto payload = node.field("with_payload"))
-		request.with_payload = decode_with_payload(*payload);
-	if (const auto vectors = node.field("with_vector", "with_vectors"))
-		request.with_vectors = decode_with_vectors(*vectors);
+	decode_selections(node, request);
 	request.shard_key = optional_shard_key(node);
 }
 
 model::RecommendQuery decode_examples(const Node &node)
 {
-	model::RecommendQuery recommend;
-	recommend.positive = optional_inputs(node, "positive");
-	recommend.negative = optional_inputs(node, "negative");
-	if (const auto strategy = node.field("strategy"))
-		recommend.strategy = static_cast<model::RecommendQuery::Strategy>(
-			strategy->word({"average_vector", "best_score", "sum_scores"}));
+	model::RecommendQuery recommend = decode_recommend_examples(node);
 	recommend.skips_missing = true;
 	check_examples(recommend);
 	return recommend;

@@ -6,7 +6,7 @@
 #include <cstdio>
 
 #include "api/rest/encode.h"
-#include "api/rest/service.h"
+#include "model/iso_time.h"
 
 namespace vecext::api::rest {
 
@@ -129,9 +129,9 @@ private:
 		out_.name("progress");
 		out_.begin_object();
 		out_.text("name", optimization.vector);
-		out_.text("started_at", iso_time(*optimization.started));
+		out_.text("started_at", model::iso_time(*optimization.started));
 		if (optimization.finished) {
-			out_.text("finished_at", iso_time(*optimization.finished));
+			out_.text("finished_at", model::iso_time(*optimization.finished));
 			out_.name("duration_sec");
 			out_.number(std::chrono::duration<double>(*optimization.finished - *optimization.started).count());
 		}

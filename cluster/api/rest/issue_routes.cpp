@@ -6,6 +6,7 @@
 #include "api/rest/service_routes.h"
 #include "api/rest/url.h"
 #include "model/config_fields.h"
+#include "model/iso_time.h"
 
 namespace vecext::api::rest {
 
@@ -72,7 +73,7 @@ void write_issue(JsonWriter &out, const UnindexedField &field)
 			  "'");
 	out.name("solution");
 	write_solution(out, field);
-	write(out, "timestamp", iso_time(field.seen));
+	write(out, "timestamp", model::iso_time(field.seen));
 	write(out, "related_collection", field.collection);
 	out.end_object();
 }

@@ -27,9 +27,6 @@ struct Service {
 /* The names of the collections that the access shows. */
 std::vector<std::string> visible_collections(const Service &service, const auth::Access &access);
 
-/* "2026-01-02T03:04:05.678901Z" */
-std::string iso_time(std::chrono::system_clock::time_point time);
-
 /* The body of /metrics. `per_collection`: requests are counted for each collection. */
 std::string metrics_text(const Service &service, bool per_collection);
 

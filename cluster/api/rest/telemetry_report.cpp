@@ -2,7 +2,6 @@
  * telemetry_report.cpp: the result of /telemetry. It goes to who asks, nowhere else.
  */
 #include <algorithm>
-#include <ctime>
 #include <functional>
 #include <thread>
 
@@ -11,6 +10,7 @@
 #include "api/rest/service.h"
 #include "config/version.h"
 #include "model/error.h"
+#include "model/iso_time.h"
 #include "telemetry/process.h"
 
 namespace vecext::api::rest {
@@ -62,7 +62,7 @@ private:
 			write_system();
 			out_.boolean("jwt_rbac", service_.settings.service.jwt_rbac);
 		}
-		out_.text("startup", iso_time(service_.started));
+		out_.text("startup", model::iso_time(service_.started));
 		out_.end_object();
 	}
 
@@ -324,7 +324,7 @@ private:
 		out_.name("max_duration_micros");
 		out_.number(durations.most * kMicros);
 		out_.unsigned_integer("total_duration_micros", static_cast<uint64_t>(durations.total * kMicros));
-		out_.text("last_responded", iso_time(durations.last));
+		out_.text("last_responded", model::iso_time(durations.last));
 		out_.end_object();
 	}
 
@@ -354,18 +354,6 @@ std::vector<std::string> visible_collections(const Service &service, const auth:
 	std::vector<std::string> names = service.dispatcher->list_collections();
 	std::erase_if(names, [&](const std::string &name) { return !access.sees(name); });
 	return names;
-}
-
-std::string iso_time(std::chrono::system_clock::time_point time)
-{
-	const auto micros = std::chrono::duration_cast<std::chrono::microseconds>(time.time_since_epoch()).count();
-	const time_t seconds = micros / 1000000;
-	tm parts{};
-	gmtime_r(&seconds, &parts);
-	char text[48];
-	const size_t length = strftime(text, sizeof(text), "%Y-%m-%dT%H:%M:%S", &parts);
-	snprintf(text + length, sizeof(text) - length, ".%06dZ", static_cast<int>(micros % 1000000));
-	return text;
 }
 
 std::string telemetry_json(const Service &service, const auth::Access &access, const TelemetryOptions &options)
