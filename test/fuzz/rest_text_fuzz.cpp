@@ -1,6 +1,6 @@
 /*
  * rest_text_fuzz.cpp: the sidecar's scanners of text on any bytes: the place of a JSON error,
- * the escape of U+0000, and typos in a configuration.
+ * the escape of U+0000, addresses of peers, and typos in a configuration.
  */
 #include "api/common/json_text.h"
 #include "api/rest/json_reader.h"
@@ -8,6 +8,7 @@
 #include "config/typos.h"
 #include "fuzz_target.h"
 #include "model/error.h"
+#include "model/peer_uri.h"
 #include "postgres/nul_escape.h"
 
 using namespace vecext;
@@ -42,6 +43,17 @@ void check_escape(const std::string &text)
 	require(postgres::unescape_json(as_json(stored)) == as_json(text), "JSON comes back as it was");
 }
 
+void check_peer_uri(const std::string &text)
+{
+	std::string normal;
+	try {
+		normal = model::parse_peer_uri(text, 1).text();
+	} catch (const std::invalid_argument &) {
+		return;
+	}
+	require(model::parse_peer_uri(normal, 2).text() == normal, "a normal address stays as it is");
+}
+
 } /* namespace */
 
 extern "C" int LLVMFuzzerTestOneInput(const uint8_t *data, size_t size)
@@ -49,6 +61,7 @@ extern "C" int LLVMFuzzerTestOneInput(const uint8_t *data, size_t size)
 	const std::string text(data, data + size);
 	check_syntax("[" + text);
 	check_escape(text);
+	check_peer_uri(text);
 	for (const auto &typo : {config::find_invisible_typo(text), config::find_syntax_typo(text)})
 		require(!typo || (typo->line >= 1 && typo->line <= size), "a typo is in a line of the text");
 	return 0;
