@@ -3,15 +3,10 @@
  */
 #pragma once
 
-#include <chrono>
-#include <string>
+#include "rpc/tls_files.h"
 
 namespace vecext::api {
 
-struct TlsFiles {
-	std::string certificate, key;
-	std::string client_ca;                   /* "": clients need no certificate */
-	std::chrono::seconds reload_every{3600}; /* 0: never */
-};
+using TlsFiles = rpc::TlsFiles;
 
 } /* namespace vecext::api */

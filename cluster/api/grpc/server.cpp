@@ -1,5 +1,5 @@
 /*
- * server.cpp: the one file that knows gRPC's library.
+ * server.cpp: the one file of the API that knows gRPC's library.
  *
  * Every method of the Router always has one PendingCall posted. A call that arrives
  * fills it, another is posted in its place, and the call is carried out in the thread
@@ -15,8 +15,6 @@
 #include "api/grpc/server.h"
 
 #include <google/protobuf/stubs/logging.h>
-#include <grpc/grpc_security.h>
-#include <grpc/support/log.h>
 #include <grpcpp/ext/proto_server_reflection_plugin.h>
 #include <grpcpp/grpcpp.h>
 #include <grpcpp/impl/codegen/proto_utils.h>
@@ -29,16 +27,15 @@
 
 #include <condition_variable>
 #include <deque>
-#include <fstream>
 #include <map>
 #include <mutex>
-#include <optional>
-#include <sstream>
 #include <stdexcept>
 #include <thread>
 
-#include "turns/update_turns.h"
 #include "api/grpc/reflection.h"
+#include "rpc/credentials.h"
+#include "rpc/library.h"
+#include "turns/update_turns.h"
 
 namespace vecext::api::grpc {
 
@@ -183,93 +180,22 @@ bool serialize(const google::protobuf::Message &message, ::grpc::ByteBuffer *byt
 	return message.SerializeToZeroCopyStream(&writer);
 }
 
-std::string read_file(const std::string &path)
-{
-	std::ifstream file(path, std::ios::binary);
-	if (!file)
-		throw std::runtime_error("cannot read " + path);
-	std::ostringstream text;
-	text << file.rdbuf();
-	return text.str();
-}
-
-/* TLS whose files are read again as a connection comes, when those in use are old.
- * Files that cannot be used the library reports, and goes on with what it has. */
-class ReloadedCredentials : public ::grpc::ServerCredentials {
+/* rpc::Credentials as the ServerBuilder takes them. */
+class PortCredentials : public ::grpc::ServerCredentials {
 public:
-	explicit ReloadedCredentials(const TlsFiles &files) : files_(files)
-	{
-		const auto request = files.client_ca.empty() ? GRPC_SSL_DONT_REQUEST_CLIENT_CERTIFICATE
-													 : GRPC_SSL_REQUEST_AND_REQUIRE_CLIENT_CERTIFICATE_AND_VERIFY;
-		credentials_ = grpc_ssl_server_credentials_create_with_options(
-			grpc_ssl_server_credentials_create_options_using_config_fetcher(request, fetch, this));
-	}
-	~ReloadedCredentials() override { grpc_server_credentials_release(credentials_); }
+	explicit PortCredentials(const TlsFiles *files) : credentials_(files) {}
 
 	/* Keys and tokens are asked for by the Router. */
 	void SetAuthMetadataProcessor(const std::shared_ptr<::grpc::AuthMetadataProcessor> &) override {}
 
 private:
-	using Status = grpc_ssl_certificate_config_reload_status;
-
 	int AddPortToServer(const std::string &address, grpc_server *server) override
 	{
-		return grpc_server_add_http2_port(server, address.c_str(), credentials_);
+		return credentials_.listen(server, address);
 	}
 
-	static Status fetch(void *self, grpc_ssl_server_certificate_config **config)
-	{
-		try {
-			return static_cast<ReloadedCredentials *>(self)->read_again(config);
-		} catch (const std::exception &error) {
-			spdlog::warn("TLS certificate for gRPC: {}", error.what());
-			return GRPC_SSL_CERTIFICATE_CONFIG_RELOAD_FAIL;
-		}
-	}
-
-	Status read_again(grpc_ssl_server_certificate_config **config)
-	{
-		const std::lock_guard lock(mutex_);
-		const auto now = SteadyClock::now();
-		const bool never_again = files_.reload_every.count() == 0;
-		if (read_at_ && (never_again || now < *read_at_ + files_.reload_every))
-			return GRPC_SSL_CERTIFICATE_CONFIG_RELOAD_UNCHANGED;
-		read_at_ = now;
-		const std::string key = read_file(files_.key), chain = read_file(files_.certificate);
-		/* Must be something, also where no client is asked for a certificate. */
-		const std::string authority = files_.client_ca.empty() ? chain : read_file(files_.client_ca);
-		const grpc_ssl_pem_key_cert_pair pair{key.c_str(), chain.c_str()};
-		*config = grpc_ssl_server_certificate_config_create(authority.c_str(), &pair, 1);
-		return GRPC_SSL_CERTIFICATE_CONFIG_RELOAD_NEW;
-	}
-
-	const TlsFiles files_;
-	grpc_server_credentials *credentials_;
-	std::mutex mutex_;
-	std::optional<SteadyClock::time_point> read_at_;
+	rpc::Credentials credentials_;
 };
-
-std::shared_ptr<::grpc::ServerCredentials> credentials(const TlsFiles *files)
-{
-	if (!files)
-		return ::grpc::InsecureServerCredentials();
-	for (const std::string &path : {files->key, files->certificate, files->client_ca})
-		if (!path.empty())
-			read_file(path); /* names what cannot be read */
-	return std::make_shared<ReloadedCredentials>(*files);
-}
-
-std::string address(const ServerOptions &options)
-{
-	const bool is_ipv6 = options.host.find(':') != std::string::npos;
-	return (is_ipv6 ? "[" + options.host + "]" : options.host) + ":" + std::to_string(options.port);
-}
-
-void log_library_message(gpr_log_func_args *message)
-{
-	const auto level = message->severity == GPR_LOG_SEVERITY_ERROR ? spdlog::level::warn : spdlog::level::debug;
-	spdlog::log(level, "grpc: {}", message->message);
-}
 
 /* What is wrong with a message its caller is told. */
 void log_message_error(google::protobuf::LogLevel, const char *, int, const std::string &text)
@@ -281,7 +207,7 @@ void set_up_library()
 {
 	static std::once_flag once;
 	std::call_once(once, [] {
-		gpr_set_log_function(log_library_message);
+		rpc::set_up_library();
 		google::protobuf::SetLogHandler(log_message_error);
 		::grpc::reflection::InitProtoReflectionServerBuilderPlugin();
 	});
@@ -357,8 +283,9 @@ private:
 	void build(const ServerOptions &options)
 	{
 		::grpc::ServerBuilder builder;
-		credentials_ = credentials(options.tls);
-		builder.AddListeningPort(address(options), credentials_, &port_);
+		const std::string address = rpc::address_of(options.host, options.port);
+		credentials_ = std::make_shared<PortCredentials>(options.tls);
+		builder.AddListeningPort(address, credentials_, &port_);
 		builder.SetMaxReceiveMessageSize(static_cast<int>(std::min<uint64_t>(options.max_message_bytes, INT32_MAX)));
 		builder.SetMaxSendMessageSize(-1);
 		builder.AddChannelArgument(GRPC_ARG_ALLOW_REUSEPORT, 0);
@@ -373,7 +300,7 @@ private:
 		server_ = builder.BuildAndStart();
 		if (!server_ || port_ == 0) {
 			arrivals_->Shutdown();
-			throw std::runtime_error("cannot listen on " + address(options) + " for gRPC");
+			throw std::runtime_error("cannot listen on " + address + " for gRPC");
 		}
 	}
 

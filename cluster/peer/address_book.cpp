@@ -1,0 +1,100 @@
+/*
+ * address_book.cpp: the order of addresses, and the book's file.
+ */
+#include "peer/address_book.h"
+
+#include <cstdio>
+#include <filesystem>
+#include <fstream>
+#include <iterator>
+#include <tuple>
+
+#include "peer/messages.h"
+#include "rpc/descriptor.h"
+
+namespace vecext::peer {
+
+namespace {
+
+bool is_newer(const Address &a, const Address &b)
+{
+	return std::tie(a.member, a.removed, a.boot) > std::tie(b.member, b.removed, b.boot);
+}
+
+/* The directory may belong to another user, so we never write through a name that exists. */
+void write_new_file(const std::string &path, std::string_view text)
+{
+	::unlink(path.c_str());
+	const rpc::Descriptor file(
+		rpc::checked(::open(path.c_str(), O_WRONLY | O_CREAT | O_EXCL | O_CLOEXEC, 0644), "create", path));
+	while (!text.empty())
+		text.remove_prefix(rpc::checked(::write(file.get(), text.data(), text.size()), "write", path));
+	rpc::checked(::fsync(file.get()), "write", path);
+}
+
+} /* namespace */
+
+AddressBook::AddressBook(std::string directory) : directory_(std::move(directory)), path_(directory_ + "/peers")
+{
+	if (directory_.empty() || !std::filesystem::exists(path_))
+		return;
+	try {
+		std::ifstream file(path_, std::ios::binary);
+		if (!file)
+			throw std::system_error(errno, std::generic_category());
+		merge(decode_book({std::istreambuf_iterator<char>(file), {}}));
+	} catch (const std::runtime_error &error) {
+		throw std::runtime_error("cannot read the address book " + path_ + ": " + error.what());
+	}
+	saved_ = all();
+}
+
+bool AddressBook::merge(const std::vector<Address> &addresses)
+{
+	for (const Address &address : addresses)
+		if (!address.removed)
+			host_and_port(address.uri);
+	const std::lock_guard lock(mutex_);
+	bool has_changed = false;
+	for (const Address &address : addresses) {
+		const auto known = addresses_.find(address.peer);
+		if (known == addresses_.end() || is_newer(address, known->second)) {
+			addresses_[address.peer] = address;
+			has_changed = true;
+		}
+	}
+	return has_changed;
+}
+
+void AddressBook::save()
+{
+	const std::lock_guard lock(saving_);
+	std::vector<Address> addresses = all();
+	if (directory_.empty() || addresses == saved_)
+		return;
+	const rpc::Directory directory(directory_);
+	const std::string draft = path_ + ".new";
+	write_new_file(draft, encode_book(addresses));
+	rpc::checked(std::rename(draft.c_str(), path_.c_str()), "replace", path_);
+	rpc::checked(::fsync(directory.get()), "write", directory_);
+	saved_ = std::move(addresses);
+}
+
+std::optional<Address> AddressBook::find(PeerId peer) const
+{
+	const std::lock_guard lock(mutex_);
+	const auto found = addresses_.find(peer);
+	return found == addresses_.end() ? std::nullopt : std::optional(found->second);
+}
+
+std::vector<Address> AddressBook::all() const
+{
+	const std::lock_guard lock(mutex_);
+	std::vector<Address> addresses;
+	addresses.reserve(addresses_.size());
+	for (const auto &[peer, address] : addresses_)
+		addresses.push_back(address);
+	return addresses;
+}
+
+} /* namespace vecext::peer */

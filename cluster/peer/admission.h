@@ -1,0 +1,45 @@
+/*
+ * admission.h: how this peer introduces itself, and whose calls it accepts.
+ *
+ * The checks throw rpc::Failure: kAborted where a later call may succeed, else kUnauthenticated
+ * or kPermissionDenied. The caller reports their texts, so "it" in them means this peer.
+ * Safe to use from many threads.
+ */
+#pragma once
+
+#include "peer/address_book.h"
+#include "peer/messages.h"
+
+namespace vecext::peer {
+
+class Admission {
+public:
+	/* Both must outlive it. */
+	Admission(const NetworkOptions &options, const AddressBook &book);
+
+	void set_cluster_id(const std::string &id);
+	std::string cluster_id() const;
+	bool wants_key() const { return options_.enforce_internal_auth && !key_digests_.empty(); }
+
+	/* The header for a call. */
+	std::string introduce(std::optional<PeerId> intended_peer) const;
+
+	/* Checks the key, the level, the cluster and the intended peer. */
+	Introduction check(std::string_view header) const;
+
+	/* Refuses newcomers and removed peers. */
+	void check_member(const Introduction &caller) const;
+	static void check_not_newcomer(const Introduction &caller);
+
+private:
+	void check_key(const std::string &digest) const;
+	void check_levels(const Introduction &caller) const;
+
+	const NetworkOptions &options_;
+	const AddressBook &book_;
+	std::vector<std::string> key_digests_; /* the first is the one we show */
+	mutable std::mutex mutex_;
+	std::string cluster_id_;
+};
+
+} /* namespace vecext::peer */

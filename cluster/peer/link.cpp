@@ -1,0 +1,127 @@
+/*
+ * link.cpp: what a failed call says about its request.
+ */
+#include "peer/link.h"
+
+#include <spdlog/spdlog.h>
+
+#include "peer/messages.h"
+
+namespace vecext::peer {
+
+namespace {
+
+/* A peer sends these codes only instead of running a handler. */
+Delivery delivery_of(const rpc::Failure &failure)
+{
+	switch (failure.code()) {
+	case rpc::Code::kUnauthenticated:
+	case rpc::Code::kPermissionDenied:
+	case rpc::Code::kUnimplemented:
+		return Delivery::kRefused;
+	case rpc::Code::kAborted:
+		return Delivery::kNotSent;
+	default:
+		return dynamic_cast<const rpc::NotSent *>(&failure) ? Delivery::kNotSent : Delivery::kUnknown;
+	}
+}
+
+} /* namespace */
+
+std::string path_of(std::string_view method)
+{
+	return std::string("/vecext.peer.").append(method);
+}
+
+class Link::Call final : public rpc::Pending {
+public:
+	Call(std::shared_ptr<const Link> link, PendingCall call, Deadline deadline)
+		: link_(std::move(link)), call_(std::move(call)), deadline_(deadline)
+	{
+	}
+
+	std::string await() override
+	{
+		try {
+			return decode_outcome(call_->await());
+		} catch (const model::Error &) {
+			throw;
+		} catch (const rpc::Failure &failure) {
+			throw link_->explain(failure, deadline_);
+		} catch (const std::runtime_error &malformed) {
+			throw link_->explain({rpc::Code::kInternal, malformed.what()}, deadline_);
+		}
+	}
+
+private:
+	const std::shared_ptr<const Link> link_;
+	const PendingCall call_;
+	const Deadline deadline_;
+};
+
+Link::Link(const NetworkOptions &options, std::string uri, std::optional<PeerId> peer)
+	: uri_(std::move(uri)), peer_(peer), default_timeout_(options.grpc_timeout),
+	  client_({.address = host_and_port(uri_),
+			   .tls = options.tls,
+			   .connections = options.connection_pool_size,
+			   .connect_timeout = options.connection_timeout,
+			   .silence_timeout = options.silence_timeout})
+{
+}
+
+std::string Link::name() const
+{
+	return (peer_ ? "Peer " + std::to_string(*peer_) : "The peer") + " at " + uri_;
+}
+
+PendingCall Link::start(std::string_view method, std::string_view header, std::string request, Deadline deadline)
+{
+	if (deadline.time == rpc::Clock::time_point::max())
+		deadline.time = rpc::Clock::now() + default_timeout_;
+	return std::make_unique<Call>(shared_from_this(),
+								  client_.start(path_of(method), std::move(request), deadline, header), deadline);
+}
+
+std::unique_ptr<rpc::Stream> Link::open(std::string_view method, std::string_view header, Deadline deadline) const
+{
+	return client_.open(path_of(method), deadline, header);
+}
+
+TransportError Link::explain(const rpc::Failure &failure, Deadline deadline) const
+{
+	using model::ErrorKind;
+	const Delivery delivery = delivery_of(failure);
+	if (failure.code() == rpc::Code::kUnimplemented)
+		return {ErrorKind::kInternal, uri_ + " is not the cluster.p2p.port of a vecext peer", delivery};
+	if (delivery == Delivery::kRefused)
+		return {ErrorKind::kInternal, name() + " refused the call: " + failure.what(), delivery};
+	if (failure.code() == rpc::Code::kDeadlineExceeded || deadline.is_over())
+		return {ErrorKind::kTimeout, name() + " did not answer in time", delivery};
+	const char *what = delivery == Delivery::kNotSent ? " is unavailable: " : " did not answer: ";
+	return {ErrorKind::kInternal, name() + what + failure.what(), delivery};
+}
+
+void Link::note_success()
+{
+	const std::lock_guard lock(mutex_);
+	if (failures_.count > 0)
+		spdlog::info("{} is reachable", name());
+	failures_ = {};
+}
+
+void Link::note_failure(const std::string &text)
+{
+	const std::lock_guard lock(mutex_);
+	/* One failure is normal while a peer joins or restarts. */
+	if (failures_.count == 1 || (failures_.count > 1 && text != failures_.latest_error))
+		spdlog::warn("{}", text);
+	failures_ = {failures_.count + 1, text, std::chrono::system_clock::now()};
+}
+
+model::SendFailures Link::failures() const
+{
+	const std::lock_guard lock(mutex_);
+	return failures_;
+}
+
+} /* namespace vecext::peer */

@@ -1,0 +1,156 @@
+/*
+ * messages.cpp: the one file that knows peer.proto.
+ */
+#include "peer/messages.h"
+
+#include <google/protobuf/text_format.h>
+
+#include <cstring>
+
+#include "peer.pb.h"
+
+namespace vecext::peer {
+
+namespace {
+
+constexpr uint32_t kBookFormat = 1;
+
+/* The last byte of an outcome. There it comes off without a copy. */
+constexpr char kAnswerMark = 'A', kErrorMark = 'E';
+
+template <class Message> Message parse(std::string_view bytes)
+{
+	Message message;
+	if (bytes.size() > INT32_MAX || !message.ParseFromArray(bytes.data(), static_cast<int>(bytes.size())))
+		throw std::runtime_error("malformed " + message.GetTypeName());
+	return message;
+}
+
+template <class Message> Message with_entries(const std::vector<Address> &addresses)
+{
+	Message message;
+	for (const Address &address : addresses) {
+		Entry *entry = message.add_address();
+		entry->set_peer(address.peer);
+		entry->set_member(address.member);
+		entry->set_boot(address.boot);
+		entry->set_uri(address.uri);
+		entry->set_removed(address.removed);
+	}
+	return message;
+}
+
+template <class Message> std::vector<Address> entries_of(const Message &message)
+{
+	std::vector<Address> addresses;
+	for (const Entry &entry : message.address())
+		addresses.push_back({entry.peer(), entry.member(), entry.boot(), entry.uri(), entry.removed()});
+	return addresses;
+}
+
+/* A newer peer may know more kinds. */
+model::Error error_of(const HandlerError &message)
+{
+	const bool is_known = message.kind() <= static_cast<uint32_t>(model::ErrorKind::kUnsupported);
+	model::Error error(is_known ? static_cast<model::ErrorKind>(message.kind()) : model::ErrorKind::kInternal,
+					   message.text());
+	if (message.has_retry_after_seconds())
+		error.retry_after_seconds = message.retry_after_seconds();
+	return error;
+}
+
+} /* namespace */
+
+std::string encode_introduction(const Introduction &introduction)
+{
+	Header header;
+	header.set_key_digest(introduction.key_digest);
+	header.set_cluster(introduction.cluster);
+	header.set_version(introduction.version);
+	header.set_peer(introduction.peer);
+	header.set_member(introduction.member);
+	if (introduction.intended_peer)
+		header.set_intended_peer(*introduction.intended_peer);
+	header.set_lowest_level(introduction.levels.lowest);
+	header.set_highest_level(introduction.levels.highest);
+	return header.SerializeAsString();
+}
+
+Introduction decode_introduction(std::string_view bytes)
+{
+	const auto header = parse<Header>(bytes);
+	return {.key_digest = header.key_digest(),
+			.cluster = header.cluster(),
+			.version = header.version(),
+			.peer = header.peer(),
+			.member = header.member(),
+			.intended_peer = header.has_intended_peer() ? std::optional(header.intended_peer()) : std::nullopt,
+			.levels = {header.lowest_level(), header.highest_level()}};
+}
+
+std::string encode_hello(const Hello &hello)
+{
+	auto greeting = with_entries<Greeting>(hello.addresses);
+	greeting.set_peer(hello.peer);
+	return greeting.SerializeAsString();
+}
+
+Hello decode_hello(std::string_view bytes)
+{
+	const auto greeting = parse<Greeting>(bytes);
+	return {greeting.peer(), entries_of(greeting)};
+}
+
+std::string encode_book(const std::vector<Address> &addresses)
+{
+	auto book = with_entries<Book>(addresses);
+	book.set_format(kBookFormat);
+	std::string text;
+	google::protobuf::TextFormat::PrintToString(book, &text);
+	return text;
+}
+
+std::vector<Address> decode_book(const std::string &text)
+{
+	Book book;
+	if (!google::protobuf::TextFormat::ParseFromString(text, &book) || book.format() == 0)
+		throw std::runtime_error("the file is damaged");
+	if (book.format() != kBookFormat)
+		throw std::runtime_error("format " + std::to_string(book.format()) + " needs a newer version of vecextd");
+	return entries_of(book);
+}
+
+std::string bare_text(const std::exception &error)
+{
+	const auto *ours = dynamic_cast<const model::Error *>(&error);
+	return error.what() + (ours ? std::strlen(model::Error(ours->kind(), "").what()) : 0);
+}
+
+std::string encode_answer(std::string answer)
+{
+	answer.push_back(kAnswerMark);
+	return answer;
+}
+
+std::string encode_error(const model::Error &error)
+{
+	HandlerError message;
+	message.set_kind(static_cast<uint32_t>(error.kind()));
+	message.set_text(bare_text(error));
+	if (error.retry_after_seconds)
+		message.set_retry_after_seconds(*error.retry_after_seconds);
+	return message.SerializeAsString() + kErrorMark;
+}
+
+std::string decode_outcome(std::string bytes)
+{
+	const bool is_answer = bytes.ends_with(kAnswerMark);
+	if (!is_answer && !bytes.ends_with(kErrorMark))
+		throw std::runtime_error("malformed answer");
+	bytes.pop_back();
+	if (!is_answer)
+		throw error_of(parse<HandlerError>(bytes));
+	return bytes;
+}
+
+} /* namespace vecext::peer */

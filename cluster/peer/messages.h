@@ -1,0 +1,43 @@
+/*
+ * messages.h: the transport's own messages as values and as bytes.
+ *
+ * The decoders throw std::runtime_error for bytes that they cannot read.
+ */
+#pragma once
+
+#include "peer/network.h"
+
+namespace vecext::peer {
+
+/* What a caller says about itself with every call. */
+struct Introduction {
+	std::string key_digest, cluster, version;
+	PeerId peer = 0;
+	uint64_t member = 0;
+	std::optional<PeerId> intended_peer;
+	Levels levels;
+};
+std::string encode_introduction(const Introduction &introduction);
+Introduction decode_introduction(std::string_view bytes);
+
+struct Hello {
+	PeerId peer = 0;
+	std::vector<Address> addresses;
+};
+std::string encode_hello(const Hello &hello);
+Hello decode_hello(std::string_view bytes);
+
+std::string encode_book(const std::vector<Address> &addresses);
+std::vector<Address> decode_book(const std::string &text);
+
+/* what(), without the prefix that a model::Error has for its kind. */
+std::string bare_text(const std::exception &error);
+
+/* The outcome of a handler. An error travels as a message, because a status would limit its text. */
+std::string encode_answer(std::string answer);
+std::string encode_error(const model::Error &error);
+
+/* Returns the answer, or throws the model::Error. */
+std::string decode_outcome(std::string bytes);
+
+} /* namespace vecext::peer */
