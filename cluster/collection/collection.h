@@ -22,6 +22,7 @@
 #include "collection/query/inputs.h"
 #include "collection/quota.h"
 #include "collection/rate_limiter.h"
+#include "collection/read_admission.h"
 #include "collection/shard_reads.h"
 #include "turns/table_turns.h"
 #include "model/collection_info.h"
@@ -30,10 +31,11 @@
 #include "shard/shard_holder.h"
 #include "collection/usage_meter.h"
 
-namespace vecext::collection {
+namespace vecext::peer {
+class Network;
+}
 
-class StrictMode;
-struct CollectionSizes;
+namespace vecext::collection {
 
 struct NodeSettings {
 	model::CollectionDefaults defaults;
@@ -53,6 +55,7 @@ struct CollectionContext {
 	IndexWorker *worker = nullptr; /* of the TableOfContent, which ends it before the collections */
 	std::shared_ptr<Quota> quota;
 	std::shared_ptr<Issues> issues;
+	std::shared_ptr<peer::Network> network; /* null on a single node */
 	NodeSettings settings;
 };
 
@@ -71,7 +74,9 @@ public:
 	/* Drops its tables. From then on, and meanwhile, calls throw collection_not_found. */
 	void drop();
 
-	model::CollectionInfo info();
+	model::CollectionInfo info(); /* of all shards, wherever they are */
+
+	/* Of the shards on this node. These never call a peer. */
 	model::CollectionInfo summary(); /* without payload_schema; asks PostgreSQL nothing */
 	model::Optimizations optimizations();
 	model::StorageSizes storage_sizes();
@@ -122,24 +127,32 @@ public:
 	/* By ascending id. */
 	std::vector<model::MatrixRow> search_matrix(const model::MatrixRequest &request, const model::ReadParams &params);
 
+	/* Calls of another peer to a shard on this node. That peer has applied strict mode and rate
+	 * limits, and has prepared the request for the columns `known`. A vector that has been deleted
+	 * since then is unknown_vector, even if its name is in use again. These never call a peer. */
+	template <class Result> struct Served {
+		Result result;
+		uint64_t points = 0; /* of the shard, afterwards */
+	};
+	Served<shard::ReadAnswer> serve_read(model::ShardId id, const shard::Columns &known,
+										 const shard::ReadRequest &request, postgres::Deadline deadline);
+	Served<shard::UpdateOutcome> serve_update(model::ShardId id, const shard::Columns &known,
+											  const model::UpdateOperation &operation, postgres::Deadline begin_until);
+
 private:
 	struct State {
 		StoredCollection stored;
 		shard::ShardSchema schema;
-	};
-	/* How many points have a value at an indexed path, when last counted. */
-	struct FieldCount {
-		uint64_t points = 0, operations = 0;
-		model::PayloadFieldType type = {};
-		std::chrono::steady_clock::time_point keep_until;
+		shard::ShardHolder shards;
 	};
 	using StatePtr = std::shared_ptr<const State>;
 
-	static StatePtr make_state(StoredCollection stored);
+	StatePtr make_state(StoredCollection stored, const State *before) const; /* `before` may be null */
 	StatePtr state() const;
 	void set_state(StoredCollection stored);
 	void require_alive() const;
 	model::CollectionInfo summary(const State &state);
+	void describe_builds(model::CollectionInfo *info); /* status, error and counts of this node's builds */
 
 	/* Calls `change`, with changing_ held. Where it throws, as when PostgreSQL was away for
 	 * too long, it may have been committed all the same: the catalog is asked before the
@@ -153,12 +166,13 @@ private:
 	model::UpdateResult changed(const model::UpdateParams &params) const;
 
 	/* collection_update.cpp */
-	void check(const State &state, const model::UpdateOperation &operation);
+	void check(const State &state, const model::UpdateOperation &operation, postgres::Deadline until);
 	void take_writes(const State &state, const std::vector<model::UpdateOperation> &operations,
 					 postgres::Deadline until);
-	CollectionSizes sizes_for(const model::StrictModeConfig &limits);
 	void prepare(const State &state, model::UpdateOperation *operation) const;
 	model::UpdateResult apply(const State &state, model::UpdateOperation operation, const model::UpdateParams &params);
+	std::vector<shard::UpdateOutcome> update_shards(const State &state, model::UpdateOperation operation,
+													const model::UpdateParams &params);
 	void build_payload_index(const std::string &path, const shard::PayloadIndex &index);
 	void drop_payload_index(const shard::PayloadIndex &index);
 
@@ -177,26 +191,23 @@ private:
 	void begin_task(uint64_t number);
 	void end_task(uint64_t number, std::optional<std::string> error);
 	uint64_t points_indexed_so_far();
-	uint64_t points_with_value(const State &state, const std::string &path);
 
 	/* collection_query.cpp */
-	uint64_t count_matching(const State &state, const model::Filter &filter, postgres::Deadline until);
-	void take_reads(const StrictMode &strict, const std::vector<model::QueryRequest> &requests);
+	ShardReads admit(const State &state, ClientRead read, const model::ReadParams &params);
 	queries::PointLookup lookup(const CollectionFinder &find, postgres::Deadline until);
 
 	ShardReads reads(const State &state, postgres::Deadline deadline) const
 	{
-		return ShardReads(shards_, state.schema, deadline);
+		return ShardReads(state.shards, state.schema, deadline);
 	}
 
-	uint64_t points() const;
-	uint64_t operations() const; /* of all shards */
+	uint64_t points() const; /* on this node */
 	uint64_t timeout_seconds(const model::ReadParams &params) const;
 	postgres::Deadline deadline(const model::ReadParams &params) const;
 	model::Error timed_out(const std::string &operation, const model::ReadParams &params) const;
 
-	/* Calls work(shard, place in all()) for every shard, side by side. */
-	template <class Work> void on_shards(const Work &work);
+	/* Calls work(shard) for every local shard, side by side. */
+	template <class Work> void on_local_shards(const Work &work);
 
 	/* With the state as it is; again when the tables changed meanwhile. */
 	template <class Work> auto with_state(const Work &work);
@@ -204,7 +215,6 @@ private:
 	const CollectionContext context_;
 	const uint64_t number_;
 	const std::string name_;
-	shard::ShardHolder shards_;
 
 	mutable std::mutex state_mutex_;
 	StatePtr state_;
@@ -213,16 +223,13 @@ private:
 
 	turns::TableTurns turns_;
 	std::mutex changing_;              /* held while the configuration changes */
-	turns::ChangesFirstMutex columns_; /* shared by updates, exclusive to changes of columns */
+	turns::ChangesFirstMutex columns_; /* shared by local statements of updates, exclusive to changes of columns */
 
 	std::mutex tasks_mutex_;
 	uint64_t last_task_ = 0;
 	std::vector<model::Optimization> tasks_;    /* that wait or run, in their order */
 	std::deque<model::Optimization> completed_; /* the last first */
 	std::map<std::string, std::string> task_errors_;
-
-	std::mutex counts_mutex_;
-	std::map<std::string, FieldCount> counts_; /* by path */
 
 	RateLimiter reads_, writes_;
 	UsageMeter usage_;

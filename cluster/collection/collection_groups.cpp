@@ -7,10 +7,7 @@
 #include "collection/collection.h"
 #include "collection/collection_template.h"
 #include "collection/grouping/group_search.h"
-#include "collection/parallel.h"
 #include "collection/query/execute.h"
-#include "collection/shard_key.h"
-#include "collection/strict_mode.h"
 #include "model/error.h"
 #include "shard/vector_sql.h"
 
@@ -145,13 +142,8 @@ std::vector<model::PointGroup> Collection::query_groups(const model::QueryGroups
 														const CollectionFinder &find, const model::ReadParams &params)
 {
 	return with_state([&](const State &state) {
-		const StrictMode strict(state.stored.config, state.schema);
-		strict.check_timeout(params.timeout_seconds);
-		strict.check_groups(request);
-		take_reads(strict, {request.query});
-		const postgres::Deadline until = deadline(params);
-		const ShardReads reads = this->reads(state, until);
-		const queries::QueryInputs inputs({request.query}, lookup(find, until));
+		const ShardReads reads = admit(state, &request, params);
+		const queries::QueryInputs inputs({request.query}, lookup(find, reads.deadline()));
 		const auto plain_query = [&](const QueryRequest &plain, const shard::Sieve &sieve) {
 			queries::Plan plan = queries::plan_queries({plain}, inputs, state.schema);
 			plan.stages[plan.roots.front()].sieve = sieve;
@@ -168,20 +160,14 @@ std::vector<model::MatrixRow> Collection::search_matrix(const model::MatrixReque
 														const model::ReadParams &params)
 {
 	return with_state([&](const State &state) {
-		const StrictMode strict(state.stored.config, state.schema);
-		strict.check_timeout(params.timeout_seconds);
-		strict.check_matrix(request);
-		refuse_shard_key(request.shard_key, model::ErrorKind::kBadRequest);
+		const ShardReads reads = admit(state, &request, params);
 		state.schema.vector(request.using_vector); /* throws for what is none */
-		const QueryRequest sample = sample_of(request);
-		take_reads(strict, {sample});
-		const ShardReads reads = this->reads(state, deadline(params));
 		const auto run = [&](const std::vector<QueryRequest> &requests) {
 			const queries::QueryInputs inputs(requests, {});
 			return queries::execute(queries::plan_queries(requests, inputs, state.schema), reads,
 									context_.pool->size());
 		};
-		std::vector<ScoredPoint> points = std::move(run({sample}).front());
+		std::vector<ScoredPoint> points = std::move(run({sample_of(request)}).front());
 		std::vector<model::MatrixRow> rows;
 		if (points.size() < 2)
 			return rows;

@@ -104,9 +104,9 @@ model::UpdateResult Collection::delete_field_index(const std::string &path, cons
 void Collection::build_payload_index(const std::string &path, const shard::PayloadIndex &index)
 {
 	try {
-		on_shards([&](shard::ShardReplicaSet &shard, size_t) {
-			shard.local().change_table("CREATE INDEX " + payload_index_name(number_, shard.id(), index) + " ON " +
-									   shard.local().table() + " " + payload_index_definition(path, index.schema));
+		on_local_shards([&](shard::LocalShard &shard) {
+			shard.change_table("CREATE INDEX " + payload_index_name(number_, shard.id(), index) + " ON " +
+							   shard.table() + " " + payload_index_definition(path, index.schema));
 		});
 	} catch (const model::Error &) {
 		try {
@@ -119,9 +119,9 @@ void Collection::build_payload_index(const std::string &path, const shard::Paylo
 
 void Collection::drop_payload_index(const shard::PayloadIndex &index)
 {
-	on_shards([&](shard::ShardReplicaSet &shard, size_t) {
+	on_local_shards([&](shard::LocalShard &shard) {
 		const std::string name = in_storage(payload_index_name(number_, shard.id(), index));
-		shard.local().change_table("DROP INDEX IF EXISTS " + name + ", " + next_name(name));
+		shard.change_table("DROP INDEX IF EXISTS " + name + ", " + next_name(name));
 	});
 	const std::lock_guard lock(tasks_mutex_);
 	task_errors_.erase(payload_task_name(index));
@@ -139,12 +139,12 @@ bool Collection::has_outdated_index(const std::string &path) const
 void Collection::rebuild_payload_index(Connection &connection, const std::string &path)
 {
 	const StatePtr before = state();
-	for (const auto &shard : shards_.all()) {
+	for (const auto &shard : before->shards.local()) {
 		const turns::TableTurns::Turn turn = turns_.for_build();
 		if (!has_outdated_index(path))
 			return;
 		const shard::PayloadIndex &index = before->stored.payload_indexes.at(path);
-		replace_index(connection, shard->local(), payload_index_name(number_, shard->id(), index),
+		replace_index(connection, *shard, payload_index_name(number_, shard->id(), index),
 					  payload_index_definition(path, index.schema));
 	}
 	const std::lock_guard lock(changing_);
@@ -156,35 +156,6 @@ void Collection::rebuild_payload_index(Connection &connection, const std::string
 	index.key_version = shard::kKeyVersion;
 	in_catalog([&] { context_.catalog->save_payload_index(number_, path, index); });
 	set_state(std::move(changed));
-}
-
-/* Counting reads the table: a count is kept for twenty times as long as it took, or
- * until the next operation if that is later. */
-uint64_t Collection::points_with_value(const State &state, const std::string &path)
-{
-	using Clock = std::chrono::steady_clock;
-	const uint64_t operations = this->operations();
-	const model::PayloadFieldType type = state.schema.payload_indexes.at(path).schema.type;
-	const Clock::time_point start = Clock::now();
-	{
-		const std::lock_guard lock(counts_mutex_);
-		const auto known = counts_.find(path);
-		if (known != counts_.end() && known->second.type == type &&
-			(known->second.operations == operations || start < known->second.keep_until))
-			return known->second.points;
-	}
-	FieldCount count;
-	count.operations = operations;
-	count.type = type;
-	for (const auto &shard : shards_.all())
-		count.points += shard->local().count_indexed(path, type, kNoDeadline);
-	constexpr int keep = 20;
-	constexpr auto short_count = std::chrono::milliseconds(20);
-	const Clock::duration took = Clock::now() - start;
-	count.keep_until = Clock::now() + (took < short_count ? Clock::duration::zero() : keep * took);
-	const std::lock_guard lock(counts_mutex_);
-	counts_[path] = count;
-	return count.points;
 }
 
 /* ---- builds in the background ---- */
@@ -261,10 +232,10 @@ void Collection::build_vector_index(Connection &connection, const std::string &v
 		const std::string wanted = stored.name == vector ? wanted_index(now->stored, stored) : stored.index;
 		if (dropped_ || wanted == stored.index)
 			continue;
-		for (const auto &shard : shards_.all()) {
+		for (const auto &shard : now->shards.local()) {
 			const turns::TableTurns::Turn turn = turns_.for_build();
-			replace_index(connection, shard->local(),
-						  vector_index_name(shard::shard_table(number_, shard->id()), stored), wanted);
+			replace_index(connection, *shard, vector_index_name(shard::shard_table(number_, shard->id()), stored),
+						  wanted);
 		}
 		const std::lock_guard lock(changing_);
 		adopt_catalog();
@@ -338,6 +309,20 @@ void Collection::end_task(uint64_t number, std::optional<std::string> error)
 	tasks_.erase(task);
 	if (completed_.size() > kMaxCompletedTasks)
 		completed_.pop_back();
+}
+
+void Collection::describe_builds(model::CollectionInfo *info)
+{
+	const std::lock_guard lock(tasks_mutex_);
+	info->running_builds = static_cast<uint64_t>(
+		std::count_if(tasks_.begin(), tasks_.end(), [](const auto &task) { return task.started.has_value(); }));
+	if (!tasks_.empty())
+		info->status = model::CollectionStatus::kYellow;
+	info->failed_builds = task_errors_.size();
+	for (const auto &[vector, error] : task_errors_) {
+		info->status = model::CollectionStatus::kRed;
+		info->optimizer_error = error;
+	}
 }
 
 model::Optimizations Collection::optimizations()

@@ -10,10 +10,11 @@
 
 namespace vecext::collection {
 
-template <class Work> void Collection::on_shards(const Work &work)
+template <class Work> void Collection::on_local_shards(const Work &work)
 {
-	const auto &all = shards_.all();
-	run_parallel(all.size(), all.size(), [&](size_t i) { work(*all[i], i); });
+	const StatePtr now = state();
+	const auto &all = now->shards.local();
+	run_parallel(all.size(), all.size(), [&](size_t i) { work(*all[i]); });
 }
 
 template <class Change> auto Collection::in_catalog(const Change &change)

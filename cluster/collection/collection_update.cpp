@@ -1,13 +1,18 @@
 /*
  * collection_update.cpp: updates of points: checked, brought into stored form, and
  * carried out on their shards.
+ *
+ * columns_ is held only around local statements. If it were held while a peer is awaited, two
+ * peers that forward updates to each other while both adopt a new column would deadlock.
  */
 #include <shared_mutex>
 
 #include "collection/collection.h"
 #include "collection/collection_template.h"
+#include "collection/shard_calls.h"
 #include "collection/shard_key.h"
 #include "collection/strict_mode.h"
+#include "collection/update_checks.h"
 #include "model/error.h"
 #include "shard/vector_sql.h"
 
@@ -43,7 +48,7 @@ template <class Count> uint64_t cost_of(const UpdateOperation &operation, const 
 			if constexpr (requires { request.points; })
 				return request.points.size();
 			else if (request.selection.filter && !request.selection.has_ids)
-				return count(*request.selection.filter);
+				return count(request.selection.filter);
 			else
 				return request.selection.ids.size();
 		},
@@ -60,14 +65,6 @@ bool is_empty(const UpdateOperation &operation)
 				return request.selection.ids.empty() && !request.selection.filter;
 		},
 		operation);
-}
-
-bool adds_data(const UpdateOperation &operation)
-{
-	return std::holds_alternative<model::UpsertPoints>(operation) ||
-		   std::holds_alternative<model::UpdateVectors>(operation) ||
-		   std::holds_alternative<model::SetPayload>(operation) ||
-		   std::holds_alternative<model::OverwritePayload>(operation);
 }
 
 std::optional<model::ShardKeySelector> shard_key_of(const UpdateOperation &operation)
@@ -93,6 +90,53 @@ void prepare_vectors(const shard::ShardSchema &schema, model::NamedVectors *vect
 		vector = dense_vector(schema.vector(name), std::move(vector));
 }
 
+/* The shards are asked only for what has a limit. */
+CollectionSizes sizes_for(const model::StrictModeConfig &limits, const ShardReads &reads)
+{
+	shard::StatusRead read;
+	read.with_bytes = limits.max_collection_vector_size_bytes || limits.max_collection_payload_size_bytes;
+	if (!read.with_bytes && !limits.max_points_count)
+		return {};
+	const shard::ShardStatus status = reads.status(read);
+	CollectionSizes sizes{0, 0, status.points};
+	for (const shard::VectorColumn &vector : reads.schema().vectors)
+		sizes.vector_bytes += status.points * shard::stored_bytes_of(vector.params);
+	sizes.payload_bytes = status.table_bytes - std::min(sizes.vector_bytes, status.table_bytes);
+	return sizes;
+}
+
+struct RoutedUpdate {
+	std::vector<std::pair<std::shared_ptr<shard::Shard>, UpdateOperation>> local, remote;
+};
+
+RoutedUpdate route_update(const shard::ShardHolder &shards, UpdateOperation operation, const std::string &collection)
+{
+	RoutedUpdate routed;
+	for (auto &[id, part] : shards.split(std::move(operation))) {
+		const std::shared_ptr<shard::Shard> owner = shards.find(id);
+		if (!owner)
+			throw model::internal("Shard " + std::to_string(id) + " of collection `" + collection +
+								  "` has no replica, because its peer was removed. The operation was not applied");
+		(owner->is_local() ? routed.local : routed.remote).emplace_back(owner, std::move(part));
+	}
+	return routed;
+}
+
+/* A missing point is an error only for a client that waits. */
+uint64_t last_operation(const std::vector<shard::UpdateOutcome> &outcomes, const model::UpdateParams &params)
+{
+	uint64_t last = 0;
+	for (const shard::UpdateOutcome &outcome : outcomes) {
+		if (!outcome.operation)
+			throw waited_too_long(params);
+		last = std::max(last, *outcome.operation);
+	}
+	for (const shard::UpdateOutcome &outcome : outcomes)
+		if (outcome.missing && params.wait)
+			throw model::point_not_found(model::to_string(*outcome.missing));
+	return last;
+}
+
 } /* namespace */
 
 std::vector<model::UpdateResult> Collection::update(std::vector<UpdateOperation> operations,
@@ -100,12 +144,9 @@ std::vector<model::UpdateResult> Collection::update(std::vector<UpdateOperation>
 {
 	require_alive();
 	settle_doubts();
-	const std::shared_lock columns(columns_, end_of_patience(params));
-	if (!columns)
-		throw waited_too_long(params);
 	const StatePtr now = state();
 	for (const UpdateOperation &operation : operations)
-		check(*now, operation);
+		check(*now, operation, end_of_patience(params));
 	take_writes(*now, operations, end_of_patience(params));
 	std::vector<model::UpdateResult> results;
 	for (UpdateOperation &operation : operations) {
@@ -118,19 +159,19 @@ std::vector<model::UpdateResult> Collection::update(std::vector<UpdateOperation>
 	return results;
 }
 
-void Collection::check(const State &state, const UpdateOperation &operation)
+void Collection::check(const State &state, const UpdateOperation &operation, postgres::Deadline until)
 {
-	if (adds_data(operation))
+	if (adds_data(operation) && !state.shards.local().empty()) /* other peers check their own */
 		context_.quota->check_growth();
 	const StrictMode strict(state.stored.config, state.schema);
 	strict.check_update(operation);
 	if (strict.limits() && adds_data(operation)) {
 		if (strict.limits()->max_resident_memory_percent)
 			strict.check_memory(context_.quota->usage().resident_memory_percent);
-		strict.check_sizes(operation, sizes_for(*strict.limits()));
+		strict.check_sizes(operation, sizes_for(*strict.limits(), reads(state, until)));
 	}
 	refuse_shard_key(shard_key_of(operation), model::ErrorKind::kWrongInput);
-	if (shards_.all().empty())
+	if (state.shards.ring().shards().empty())
 		throw model::wrong_input("Shard key not specified");
 }
 
@@ -140,24 +181,13 @@ void Collection::take_writes(const State &state, const std::vector<UpdateOperati
 	const model::StrictModeConfig *limits = StrictMode(state.stored.config, state.schema).limits();
 	if (!limits || !limits->write_rate_limit)
 		return;
-	const auto count = [&](const model::Filter &filter) { return count_matching(state, filter, until); };
+	const auto count = [&](const std::optional<model::Filter> &filter) {
+		return with_state([&](const State &now) { return reads(now, until).count(borrowed(filter)); });
+	};
 	uint64_t cost = 0;
 	for (const UpdateOperation &operation : operations)
 		cost += std::max<uint64_t>(1, cost_of(operation, count));
 	writes_.take("Write", limits->write_rate_limit, cost);
-}
-
-/* Bytes are asked for only where they have a limit. */
-CollectionSizes Collection::sizes_for(const model::StrictModeConfig &limits)
-{
-	CollectionSizes sizes{0, 0, points()};
-	if (!limits.max_collection_vector_size_bytes && !limits.max_collection_payload_size_bytes)
-		return sizes;
-	const model::StorageSizes stored = storage_sizes();
-	for (const auto &[name, bytes] : stored.vector_bytes)
-		sizes.vector_bytes += bytes;
-	sizes.payload_bytes = stored.payload_bytes;
-	return sizes;
 }
 
 /* Brings vectors into their stored form; refuses those that have none, and changes of nothing. */
@@ -177,38 +207,54 @@ void Collection::prepare(const State &state, UpdateOperation *operation) const
 	}
 }
 
-/* Durable when it returns, so that `acknowledged` is true; an error of an operation
- * that is not waited for stays here. */
+/* Durable when it returns, so that `acknowledged` is true. */
 model::UpdateResult Collection::apply(const State &state, UpdateOperation operation, const model::UpdateParams &params)
 {
 	const auto until = end_of_patience(params);
-	const std::map<size_t, UpdateOperation> parts = shards_.split(std::move(operation));
-	std::vector<const std::pair<const size_t, UpdateOperation> *> list;
-	for (const auto &part : parts)
-		list.push_back(&part);
-	std::atomic<uint64_t> number = 0;
-	try {
-		run_parallel(list.size(), list.size(), [&](size_t i) {
-			const std::optional<uint64_t> done =
-				shards_.all()[list[i]->first]->update(state.schema, list[i]->second, until);
-			if (!done)
-				throw waited_too_long(params);
-			uint64_t known = number;
-			while (known < *done && !number.compare_exchange_weak(known, *done)) {
-			}
-		});
-	} catch (const model::Error &error) {
-		require_alive();
-		if (params.wait || error.kind() != model::ErrorKind::kNotFound)
-			throw;
-	}
 	model::UpdateResult result;
-	result.operation_id = number;
+	try {
+		result.operation_id = last_operation(update_shards(state, std::move(operation), params), params);
+	} catch (const model::Error &) {
+		require_alive();
+		throw;
+	}
 	if (!params.wait)
 		result.status = model::UpdateStatus::kAcknowledged;
 	else if (std::chrono::steady_clock::now() > until)
 		result.status = model::UpdateStatus::kWaitTimeout;
 	return result;
+}
+
+/* Every peer is awaited, even after an error. Otherwise the client's next update could overtake this one. */
+std::vector<shard::UpdateOutcome> Collection::update_shards(const State &state, UpdateOperation operation,
+															const model::UpdateParams &params)
+{
+	const auto until = end_of_patience(params);
+	const RoutedUpdate routed = route_update(state.shards, std::move(operation), name_);
+	ShardCalls<shard::UpdateOutcome> calls;
+	const auto update_local = [&] {
+		const std::shared_lock columns(columns_, until);
+		if (!columns)
+			throw waited_too_long(params);
+		const StatePtr now = this->state();
+		if (now.get() != &state)
+			for (const auto &[shard, part] : routed.local)
+				check_prepared(now->schema, state.schema.columns(), part);
+		for (const auto &[shard, part] : routed.local)
+			calls.add(*shard, shard->update(now->schema, part, until));
+		calls.run_local();
+	};
+	try {
+		for (const auto &[shard, part] : routed.remote)
+			calls.add(*shard, shard->update(state.schema, part, until));
+		if (!routed.local.empty())
+			update_local();
+	} catch (const model::Error &) {
+		calls.await_all();
+		throw;
+	}
+	calls.await_all();
+	return calls.results();
 }
 
 } /* namespace vecext::collection */

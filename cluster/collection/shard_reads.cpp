@@ -4,10 +4,12 @@
 #include "collection/shard_reads.h"
 
 #include <algorithm>
+#include <map>
+#include <numeric>
 #include <tuple>
 
 #include "collection/page.h"
-#include "collection/parallel.h"
+#include "collection/shard_calls.h"
 #include "model/error.h"
 #include "shard/vector_sql.h"
 
@@ -37,7 +39,7 @@ std::vector<T> merged_lists(std::vector<std::vector<T>> lists, uint64_t limit, B
 	return all;
 }
 
-auto score_order(bool descending)
+auto merge_order(bool descending)
 {
 	return [descending](const ScoredPoint &a, const ScoredPoint &b) {
 		if (a.score != b.score)
@@ -46,7 +48,7 @@ auto score_order(bool descending)
 	};
 }
 
-void check_range_index(const shard::ShardSchema &schema, const std::string &path)
+model::PayloadFieldType order_type(const shard::ShardSchema &schema, const std::string &path)
 {
 	const model::PayloadFieldSchema *index = schema.payload_index(path);
 	const bool serves =
@@ -58,38 +60,73 @@ void check_range_index(const shard::ShardSchema &schema, const std::string &path
 			"`. Please create one to use `order_by`. Check "
 			"https://qdrant.tech/documentation/concepts/indexing/#payload-index to see which payload "
 			"schemas support Range conditions");
+	return index->type;
+}
+
+model::PayloadFieldType facet_type(const shard::ShardSchema &schema, const std::string &path)
+{
+	using enum model::PayloadFieldType;
+	const model::PayloadFieldSchema *index = schema.payload_index(path);
+	if (index && (index->type == kKeyword || index->type == kUuid || index->type == kBool ||
+				  (index->type == kInteger && index->lookup.value_or(true))))
+		return index->type;
+	throw model::wrong_input("No appropriate index for faceting: `" + path +
+							 "`. Please create one to facet on this field. Check "
+							 "https://qdrant.tech/documentation/concepts/indexing/#payload-index to see which payload "
+							 "schemas support Match conditions");
+}
+
+uint64_t vector_kilobytes(const shard::VectorColumn &vector, uint64_t points)
+{
+	return points * shard::bytes_of(vector.params) / 1024;
 }
 
 } /* namespace */
 
-template <class Work> void ShardReads::on_shards(const Work &work) const
+shard::SharedFilter borrowed(const std::optional<model::Filter> &filter)
 {
-	const auto &all = shards_.all();
-	run_parallel(all.size(), all.size(), [&](size_t i) { work(*all[i], i); });
+	return {shard::SharedFilter(), filter ? &*filter : nullptr};
 }
 
-/* What `read` gives for a replica of each shard. */
-template <class Read> auto ShardReads::lists_of(const Read &read) const
+template <class Read> std::vector<typename Read::Answer> ShardReads::ask_all(Read read, size_t width) const
 {
-	std::vector<decltype(read(shards_.all()[0]->local()))> lists(shards_.all().size());
-	on_shards([&](shard::ShardReplicaSet &shard, size_t i) { lists[i] = shard.read(read); });
-	return lists;
+	const shard::ReadRequest request(std::move(read));
+	ShardCalls<shard::ReadAnswer> calls;
+	for (const auto &[id, shard] : shards_.all())
+		calls.add(*shard, shard->read(schema_, request, deadline_));
+	calls.run_local(width);
+	std::vector<typename Read::Answer> answers;
+	for (shard::ReadAnswer &answer : calls.results())
+		answers.push_back(std::get<typename Read::Answer>(std::move(answer)));
+	return answers;
+}
+
+template <class Read>
+typename Read::Answer ShardReads::ask_owners(const std::vector<PointId> &ids, const Read &read) const
+{
+	std::map<model::ShardId, shard::ReadRequest> requests;
+	ShardCalls<shard::ReadAnswer> calls;
+	for (auto &[id, part] : shards_.split(ids))
+		if (const auto owner = shards_.find(id)) {
+			shard::ReadRequest &request = requests.emplace(id, read).first->second;
+			std::get<Read>(request).ids = std::move(part);
+			calls.add(*owner, owner->read(schema_, request, deadline_));
+		}
+	calls.run_local();
+	typename Read::Answer all;
+	for (shard::ReadAnswer &answer : calls.results()) {
+		auto &list = std::get<typename Read::Answer>(answer);
+		all.insert(all.end(), std::make_move_iterator(list.begin()), std::make_move_iterator(list.end()));
+	}
+	return all;
 }
 
 std::vector<Record> ShardReads::retrieve(const std::vector<PointId> &ids, const shard::Selection &selection) const
 {
-	const auto parts = shards_.split(ids);
-	std::vector<std::vector<Record>> found(shards_.all().size());
-	on_shards([&](shard::ShardReplicaSet &shard, size_t i) {
-		if (const auto part = parts.find(i); part != parts.end())
-			found[i] = shard.read([&](shard::LocalShard &replica) {
-				return replica.retrieve(schema_, part->second, selection, deadline_);
-			});
-	});
+	std::vector<Record> found = ask_owners(ids, shard::Retrieval{{}, selection});
 	std::map<PointId, Record *> by_id;
-	for (std::vector<Record> &list : found)
-		for (Record &record : list)
-			by_id[record.id] = &record;
+	for (Record &record : found)
+		by_id[record.id] = &record;
 	std::vector<Record> ordered;
 	for (const PointId &id : ids)
 		if (const auto record = by_id.find(id); record != by_id.end()) {
@@ -101,42 +138,28 @@ std::vector<Record> ShardReads::retrieve(const std::vector<PointId> &ids, const 
 
 std::vector<shard::PointFacts> ShardReads::facts(const shard::FactsRead &read) const
 {
-	const auto parts = shards_.split(read.ids);
-	std::vector<std::vector<shard::PointFacts>> lists(shards_.all().size());
-	on_shards([&](shard::ShardReplicaSet &shard, size_t i) {
-		const auto part = parts.find(i);
-		if (part == parts.end())
-			return;
-		const shard::FactsRead own{part->second, read.payload_paths, read.conditions};
-		lists[i] = shard.read([&](shard::LocalShard &replica) { return replica.facts(schema_, own, deadline_); });
-	});
-	std::vector<shard::PointFacts> all;
-	for (auto &list : lists)
-		std::move(list.begin(), list.end(), std::back_inserter(all));
-	return all;
+	return ask_owners(read.ids, shard::FactsRead{{}, read.payload_paths, read.conditions});
 }
 
 std::vector<Record> ShardReads::scroll(const shard::ScrollPage &page) const
 {
-	return merged_lists(lists_of([&](shard::LocalShard &replica) { return replica.scroll(schema_, page, deadline_); }),
-						page.limit, [](const Record &a, const Record &b) { return a.id < b.id; });
+	return merged_lists(ask_all(page), page.limit, [](const Record &a, const Record &b) { return a.id < b.id; });
 }
 
-std::vector<Record> ShardReads::ordered(const shard::OrderedPage &page) const
+std::vector<Record> ShardReads::ordered(shard::OrderedPage page) const
 {
-	check_range_index(schema_, page.order_by.key);
+	page.type = order_type(schema_, page.order_by.key);
 	const bool ascending = page.order_by.direction == model::OrderDirection::kAscending;
-	return merged_lists(lists_of([&](shard::LocalShard &replica) { return replica.ordered(schema_, page, deadline_); }),
-						page.limit, [ascending](const Record &a, const Record &b) {
-							const auto left = std::tie(a.order_value, a.id), right = std::tie(b.order_value, b.id);
-							return ascending ? left < right : right < left;
-						});
+	return merged_lists(ask_all(page), page.limit, [ascending](const Record &a, const Record &b) {
+		const auto left = std::tie(a.order_value, a.id), right = std::tie(b.order_value, b.id);
+		return ascending ? left < right : right < left;
+	});
 }
 
 /* Of each shard as many as are wanted of all, dealt out in turn. */
 std::vector<Record> ShardReads::sample(const shard::Sample &sample) const
 {
-	auto lists = lists_of([&](shard::LocalShard &replica) { return replica.sample(schema_, sample, deadline_); });
+	auto lists = ask_all(sample);
 	std::vector<Record> taken;
 	for (size_t turn = 0, empty = 0; taken.size() < sample.limit && empty < lists.size(); turn++) {
 		std::vector<Record> &list = lists[turn % lists.size()];
@@ -149,43 +172,89 @@ std::vector<Record> ShardReads::sample(const shard::Sample &sample) const
 	return taken;
 }
 
-std::vector<ScoredPoint> ShardReads::search(const shard::VectorSearch &search) const
+std::vector<ScoredPoint> ShardReads::search(shard::VectorSearch search) const
 {
-	shard::VectorSearch of_shard = search;
-	const bool is_single = are_of_one_shard();
-	if (!is_single) {
-		of_shard.limit = saturating_sum(search.limit, search.offset);
-		of_shard.offset = 0;
-	}
-	const auto before = score_order(shard::is_descending(search.vector->params, search.scorer));
-	std::vector<ScoredPoint> points =
-		merged_lists(lists_of([&](shard::LocalShard &replica) { return replica.search(schema_, of_shard, deadline_); }),
-					 of_shard.limit, before);
-	if (std::holds_alternative<shard::GroupFill>(search.sieve))
+	const uint64_t skipped_here = are_of_one_shard() ? 0 : std::exchange(search.offset, 0);
+	search.limit = saturating_sum(search.limit, skipped_here);
+	const uint64_t limit = search.limit;
+	const bool fills_groups = std::holds_alternative<shard::GroupFill>(search.sieve);
+	const auto before = merge_order(shard::is_descending(schema_.vector(search.vector).params, search.scorer));
+	std::vector<ScoredPoint> points = merged_lists(ask_all(std::move(search)), limit, before);
+	if (fills_groups)
 		std::stable_sort(points.begin(), points.end(), before); /* some come late */
-	if (!is_single)
-		drop_first(&points, search.offset);
+	drop_first(&points, skipped_here);
 	return points;
+}
+
+uint64_t ShardReads::count(const shard::SharedFilter &filter) const
+{
+	if (!filter)
+		return status({}).points;
+	const std::vector<uint64_t> counts = ask_all(shard::PointCount{filter});
+	return std::accumulate(counts.begin(), counts.end(), uint64_t(0));
+}
+
+std::vector<model::FacetHit> ShardReads::facet(const model::FacetRequest &request) const
+{
+	const uint64_t approximate = std::max<uint64_t>(saturating_product(request.limit, 4), 128);
+	const uint64_t limit = are_of_one_shard() ? request.limit : request.exact ? UINT64_MAX : approximate;
+	const shard::FacetCount facet{request.key, facet_type(schema_, request.key), limit, borrowed(request.filter)};
+	std::map<decltype(model::FacetHit::value), uint64_t> counts;
+	for (const auto &list : ask_all(facet))
+		for (const model::FacetHit &hit : list)
+			counts[hit.value] += hit.count;
+	std::vector<model::FacetHit> hits;
+	for (const auto &[value, count] : counts)
+		hits.push_back({value, count});
+	std::stable_sort(hits.begin(), hits.end(), [](const auto &a, const auto &b) { return a.count > b.count; });
+	if (hits.size() > request.limit)
+		hits.resize(request.limit);
+	return hits;
+}
+
+/* Local shards mostly answer from memory, which is not worth a thread. */
+shard::ShardStatus ShardReads::status(const shard::StatusRead &read) const
+{
+	shard::ShardStatus sum;
+	sum.field_points.resize(read.fields.size());
+	for (const shard::ShardStatus &status : ask_all(read, 1)) {
+		sum.points += status.points;
+		sum.table_bytes += status.table_bytes;
+		for (size_t i = 0; i < read.fields.size(); i++)
+			sum.field_points[i] += status.field_points.at(i);
+		sum.is_building |= status.is_building;
+		if (!sum.build_error)
+			sum.build_error = status.build_error;
+	}
+	return sum;
 }
 
 bool ShardReads::searches_exactly(const shard::VectorColumn &vector) const
 {
-	return !is_indexed(vector) || kilobytes_per_shard(vector) < vector.hnsw.full_scan_threshold;
+	if (!vector.has_index || shards_.all().empty())
+		return true;
+	const uint64_t points = recent_points() / shards_.all().size();
+	return !counts_as_indexed(schema_, vector, points) ||
+		   vector_kilobytes(vector, points) < vector.hnsw.full_scan_threshold;
 }
 
-bool ShardReads::is_indexed(const shard::VectorColumn &vector) const
+/* Every answer of a peer carries its count, so only a search after a pause has to ask. */
+uint64_t ShardReads::recent_points() const
 {
-	const uint64_t threshold = schema_.indexing_threshold_kb;
-	return vector.has_index && threshold > 0 && kilobytes_per_shard(vector) >= threshold;
+	uint64_t sum = 0;
+	for (const auto &[id, shard] : shards_.all()) {
+		const std::optional<uint64_t> points = shard->recent_points();
+		if (!points)
+			return status({}).points;
+		sum += *points;
+	}
+	return sum;
 }
 
-uint64_t ShardReads::kilobytes_per_shard(const shard::VectorColumn &vector) const
+bool counts_as_indexed(const shard::ShardSchema &schema, const shard::VectorColumn &vector, uint64_t points_per_shard)
 {
-	uint64_t points = 0;
-	for (const auto &shard : shards_.all())
-		points += shard->local().points();
-	const uint64_t shards = std::max<size_t>(1, shards_.all().size());
-	return points / shards * shard::bytes_of(vector.params) / 1024;
+	const uint64_t threshold = schema.indexing_threshold_kb;
+	return vector.has_index && threshold > 0 && vector_kilobytes(vector, points_per_shard) >= threshold;
 }
 
 } /* namespace vecext::collection */

@@ -4,7 +4,7 @@
  * the order that one shard gives.
  *
  * It lives as long as one request: it refers to the shards and to a schema, and all
- * its reads end by one deadline.
+ * its reads end by one deadline. A shard that has lost its last replica reads as empty.
  */
 #pragma once
 
@@ -13,6 +13,9 @@
 #include "shard/shard_holder.h"
 
 namespace vecext::collection {
+
+/* A filter for reads that end before it does. Nothing is copied. */
+shard::SharedFilter borrowed(const std::optional<model::Filter> &filter);
 
 class ShardReads {
 public:
@@ -34,14 +37,22 @@ public:
 
 	std::vector<model::Record> scroll(const shard::ScrollPage &page) const;
 
-	/* Throws wrong_input for a field without an index that knows ranges. */
-	std::vector<model::Record> ordered(const shard::OrderedPage &page) const;
+	/* The type is that of the field's index. Throws wrong_input unless the index knows ranges. */
+	std::vector<model::Record> ordered(shard::OrderedPage page) const;
 
 	std::vector<model::Record> sample(const shard::Sample &sample) const;
 
 	/* Best first, equal scores by id in the direction of the scores. Groups are filled
 	 * from one shard only. */
-	std::vector<model::ScoredPoint> search(const shard::VectorSearch &search) const;
+	std::vector<model::ScoredPoint> search(shard::VectorSearch search) const;
+
+	uint64_t count(const shard::SharedFilter &filter) const;
+
+	/* The most frequent values first. Throws wrong_input for a field without a suitable index. */
+	std::vector<model::FacetHit> facet(const model::FacetRequest &request) const;
+
+	/* Sums over the shards. */
+	shard::ShardStatus status(const shard::StatusRead &read) const;
 
 	bool are_of_one_shard() const { return shards_.all().size() == 1; }
 
@@ -49,19 +60,21 @@ public:
 	 * collections give exact results, and where there is no index. */
 	bool searches_exactly(const shard::VectorColumn &vector) const;
 
-	/* Whether its vectors count as indexed, which indexing_threshold alone decides. */
-	bool is_indexed(const shard::VectorColumn &vector) const;
-
 private:
-	uint64_t kilobytes_per_shard(const shard::VectorColumn &vector) const;
+	uint64_t recent_points() const;
 
-	/* Calls work(shard, place in all()) for every shard, side by side. */
-	template <class Work> void on_shards(const Work &work) const;
-	template <class Read> auto lists_of(const Read &read) const;
+	/* The answers by ascending shard id. At most `width` local shards work at a time. */
+	template <class Read> std::vector<typename Read::Answer> ask_all(Read read, size_t width = SIZE_MAX) const;
+	/* Sends each shard `read` with its part of the ids, and joins the answers. */
+	template <class Read>
+	typename Read::Answer ask_owners(const std::vector<model::PointId> &ids, const Read &read) const;
 
 	const shard::ShardHolder &shards_;
 	const shard::ShardSchema &schema_;
 	postgres::Deadline deadline_;
 };
+
+/* Whether the vectors count as indexed, which indexing_threshold alone decides. */
+bool counts_as_indexed(const shard::ShardSchema &schema, const shard::VectorColumn &vector, uint64_t points_per_shard);
 
 } /* namespace vecext::collection */

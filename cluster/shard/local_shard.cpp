@@ -49,9 +49,9 @@ std::vector<model::Record> read_records(const Result &result, const PointColumns
 
 /* An exact search must not match the order of an index, and has a fixed order of
  * equal scores. */
-std::string exact_order(const VectorSearch &search, const std::string &distance)
+std::string exact_order(const VectorColumn &vector, const VectorSearch &search, const std::string &distance)
 {
-	const bool descending = is_descending(search.vector->params, search.scorer);
+	const bool descending = is_descending(vector.params, search.scorer);
 	return " ORDER BY coalesce(nullif(" + distance + ", 'NaN'), 1) + 0, t.id" + (descending ? " DESC" : "");
 }
 
@@ -74,13 +74,12 @@ struct OrderField {
 	bool is_integer;
 };
 
-OrderField order_field(const ShardSchema &schema, const std::string &path)
+OrderField order_field(model::PayloadFieldType type, const std::string &path)
 {
-	const auto *index = schema.payload_index(path);
 	const std::string arguments = "(t.payload, " + postgres::path_literal(path) + ")";
-	if (index && index->type == model::PayloadFieldType::kFloat)
+	if (type == model::PayloadFieldType::kFloat)
 		return {"payload_distinct_floats" + arguments, false};
-	if (index && index->type == model::PayloadFieldType::kDatetime)
+	if (type == model::PayloadFieldType::kDatetime)
 		return {"payload_distinct_datetimes" + arguments, true};
 	return {"payload_distinct_integers" + arguments, true};
 }
@@ -148,36 +147,42 @@ std::string LocalShard::where(const Sieve &sieve, const ShardSchema &schema, Par
 		   ", " + number(fill.size) + ")" + limit_sql(fill.points);
 }
 
-std::vector<model::Record> LocalShard::retrieve(const ShardSchema &schema, const std::vector<model::PointId> &ids,
-												const Selection &selection, Deadline deadline)
+Pending<ReadAnswer> LocalShard::read(const ShardSchema &schema, const ReadRequest &request, Deadline deadline)
+{
+	return [this, &schema, &request, deadline] {
+		return std::visit([&](const auto &kind) -> ReadAnswer { return answer(schema, kind, deadline); }, request);
+	};
+}
+
+std::vector<model::Record> LocalShard::answer(const ShardSchema &schema, const Retrieval &read, Deadline deadline)
 {
 	Parameters parameters(pool_->types());
-	const PointColumns columns(schema, selection.payload, selection.vectors, &parameters);
+	const PointColumns columns(schema, read.selection.payload, read.selection.vectors, &parameters);
 	const std::string sql = "SELECT t.id" + columns.sql() + " FROM " + table_ + " AS t WHERE t.id = ANY (" +
-							parameters.add_point_ids(ids) + ")";
+							parameters.add_point_ids(read.ids) + ")";
 	return read_records(pool_->execute(deadline, sql, parameters), columns);
 }
 
-std::vector<model::Record> LocalShard::scroll(const ShardSchema &schema, const ScrollPage &page, Deadline deadline)
+std::vector<model::Record> LocalShard::answer(const ShardSchema &schema, const ScrollPage &page, Deadline deadline)
 {
 	Parameters parameters(pool_->types());
 	const PointColumns columns(schema, page.selection.payload, page.selection.vectors, &parameters);
 	std::string sql =
-		"SELECT t.id" + columns.sql() + " FROM " + table_ + " AS t" + where(page.filter, schema, &parameters);
+		"SELECT t.id" + columns.sql() + " FROM " + table_ + " AS t" + where(page.filter.get(), schema, &parameters);
 	if (page.from)
 		sql += " AND t.id >= " + parameters.add_point_id(*page.from);
 	sql += " ORDER BY t.id" + limit_sql(page.limit);
 	return read_records(pool_->execute(deadline, sql, parameters), columns);
 }
 
-std::vector<model::Record> LocalShard::ordered(const ShardSchema &schema, const OrderedPage &page, Deadline deadline)
+std::vector<model::Record> LocalShard::answer(const ShardSchema &schema, const OrderedPage &page, Deadline deadline)
 {
-	const OrderField field = order_field(schema, page.order_by.key);
+	const OrderField field = order_field(page.type, page.order_by.key);
 	const bool ascending = page.order_by.direction == model::OrderDirection::kAscending;
 	Parameters parameters(pool_->types());
 	const PointColumns columns(schema, page.selection.payload, page.selection.vectors, &parameters);
 	std::string sql = "SELECT t.id" + columns.sql() + ", o.value FROM " + table_ + " AS t, unnest(" + field.values +
-					  ") AS o (value)" + where(page.filter, schema, &parameters);
+					  ") AS o (value)" + where(page.filter.get(), schema, &parameters);
 	if (page.order_by.start_from)
 		sql += std::string(" AND o.value ") + (ascending ? ">= " : "<= ") +
 			   std::visit(StartSql{&parameters}, *page.order_by.start_from);
@@ -191,28 +196,63 @@ std::vector<model::Record> LocalShard::ordered(const ShardSchema &schema, const 
 	return records;
 }
 
-uint64_t LocalShard::count(const ShardSchema &schema, const model::Filter *filter, Deadline deadline)
+uint64_t LocalShard::answer(const ShardSchema &schema, const PointCount &count, Deadline deadline)
 {
 	Parameters parameters(pool_->types());
-	const std::string sql = "SELECT count(*) FROM " + table_ + " AS t" + where(filter, schema, &parameters);
+	const std::string sql = "SELECT count(*) FROM " + table_ + " AS t" + where(count.filter.get(), schema, &parameters);
 	return static_cast<uint64_t>(pool_->execute(deadline, sql, parameters).integer(0, 0));
 }
 
-uint64_t LocalShard::count_indexed(const std::string &path, model::PayloadFieldType type, Deadline deadline)
+ShardStatus LocalShard::answer(const ShardSchema &, const StatusRead &read, Deadline deadline)
 {
-	Parameters parameters(pool_->types());
+	ShardStatus status;
+	status.points = points_;
+	if (read.with_bytes)
+		status.table_bytes =
+			select_number("SELECT coalesce(pg_table_size(to_regclass('" + table_ + "')), 0)::bigint", deadline);
+	for (const IndexedField &field : read.fields)
+		status.field_points.push_back(points_with_value(field, deadline));
+	return status;
+}
+
+/* Counting reads the table: a count is kept for twenty times as long as it took, or
+ * until the next operation if that is later. */
+uint64_t LocalShard::points_with_value(const IndexedField &field, Deadline deadline)
+{
+	using Clock = std::chrono::steady_clock;
+	const uint64_t operation = operation_;
+	const Time start = Clock::now();
+	{
+		const std::lock_guard lock(counts_mutex_);
+		const auto known = counts_.find(field.path);
+		if (known != counts_.end() && known->second.type == field.type &&
+			(known->second.operation == operation || start < known->second.keep_until))
+			return known->second.points;
+	}
 	const std::string sql = "SELECT count(*) FROM " + table_ + " AS t WHERE payload_has_value(t.payload, " +
-							postgres::path_literal(path) + ", '" + filter::name_of(field_type(type)) + "')";
-	return static_cast<uint64_t>(pool_->execute(deadline, sql, parameters).integer(0, 0));
+							postgres::path_literal(field.path) + ", '" + filter::name_of(field_type(field.type)) + "')";
+	const uint64_t points = select_number(sql, deadline);
+	constexpr int keep = 20;
+	constexpr auto short_count = std::chrono::milliseconds(20);
+	const Clock::duration took = Clock::now() - start;
+	const std::lock_guard lock(counts_mutex_);
+	counts_[field.path] = {points, operation, field.type, took < short_count ? start : Clock::now() + keep * took};
+	return points;
 }
 
-std::vector<model::FacetHit> LocalShard::facet(const ShardSchema &schema, const FacetCount &facet, Deadline deadline)
+uint64_t LocalShard::select_number(const std::string &sql, Deadline deadline)
+{
+	const Parameters none(pool_->types());
+	return static_cast<uint64_t>(pool_->execute(deadline, sql, none).integer(0, 0));
+}
+
+std::vector<model::FacetHit> LocalShard::answer(const ShardSchema &schema, const FacetCount &facet, Deadline deadline)
 {
 	Parameters parameters(pool_->types());
 	const uint64_t limit = std::min<uint64_t>(facet.limit, INT32_MAX);
 	const std::string sql = "SELECT payload_facet(t.payload, " + postgres::path_literal(facet.key) + ", '" +
-							facet.type + "', " + std::to_string(limit) + ")::text FROM " + table_ + " AS t" +
-							where(facet.filter, schema, &parameters);
+							filter::name_of(field_type(facet.type)) + "', " + std::to_string(limit) + ")::text FROM " +
+							table_ + " AS t" + where(facet.filter.get(), schema, &parameters);
 	const Result result = pool_->execute(deadline, sql, parameters);
 	std::vector<model::FacetHit> hits;
 	if (result.is_null(0, 0))
@@ -224,19 +264,19 @@ std::vector<model::FacetHit> LocalShard::facet(const ShardSchema &schema, const 
 	return hits;
 }
 
-std::vector<model::ScoredPoint> LocalShard::search(const ShardSchema &schema, const VectorSearch &search,
+std::vector<model::ScoredPoint> LocalShard::answer(const ShardSchema &schema, const VectorSearch &search,
 												   Deadline deadline)
 {
-	const VectorColumn &vector = *search.vector;
+	const VectorColumn &vector = schema.vector(search.vector);
 	Parameters parameters(pool_->types());
 	const std::string column = "t." + vector.column;
 	const auto evaluated = search.exact ? Evaluated::kOnce : Evaluated::kInPlace;
 	const std::string distance = distance_sql(vector.params, column, search.scorer, evaluated, &parameters);
 	const PointColumns columns(schema, search.selection.payload, search.selection.vectors, &parameters);
-	std::string nearest = " FROM " + table_ + " AS t" + where(search.filter, schema, &parameters);
+	std::string nearest = " FROM " + table_ + " AS t" + where(search.filter.get(), schema, &parameters);
 	if (search.exact)
 		nearest += " AND " + column + " IS NOT NULL";
-	nearest += search.exact ? exact_order(search, distance) : " ORDER BY " + distance;
+	nearest += search.exact ? exact_order(vector, search, distance) : " ORDER BY " + distance;
 	nearest += limit_sql(search.limit, search.offset);
 	std::string sql = "SELECT t.id, t.version, ";
 	if (!std::holds_alternative<std::monostate>(search.sieve)) /* a scan of a subquery keeps its order */
@@ -263,13 +303,13 @@ std::vector<model::ScoredPoint> LocalShard::search(const ShardSchema &schema, co
 	return points;
 }
 
-std::vector<PointFacts> LocalShard::facts(const ShardSchema &schema, const FactsRead &read, Deadline deadline)
+std::vector<PointFacts> LocalShard::answer(const ShardSchema &schema, const FactsRead &read, Deadline deadline)
 {
 	Parameters parameters(pool_->types());
 	const auto kind = read.payload_paths.empty() ? model::PayloadSelection::kNone : model::PayloadSelection::kInclude;
 	const PointColumns columns(schema, {kind, read.payload_paths}, {}, &parameters);
 	std::string sql = "SELECT t.id" + columns.sql();
-	for (const model::Condition *condition : read.conditions)
+	for (const auto &condition : read.conditions)
 		sql += ", " + filter_sql({{*condition}, {}, {}, {}}, schema, &parameters);
 	sql += " FROM " + table_ + " AS t WHERE t.id = ANY (" + parameters.add_point_ids(read.ids) + ")";
 	const Result result = pool_->execute(deadline, sql, parameters);
@@ -285,12 +325,13 @@ std::vector<PointFacts> LocalShard::facts(const ShardSchema &schema, const Facts
 	return facts;
 }
 
-std::vector<model::Record> LocalShard::sample(const ShardSchema &schema, const Sample &sample, Deadline deadline)
+std::vector<model::Record> LocalShard::answer(const ShardSchema &schema, const Sample &sample, Deadline deadline)
 {
 	Parameters parameters(pool_->types());
 	const PointColumns columns(schema, sample.selection.payload, sample.selection.vectors, &parameters);
 	const std::string sql = "SELECT t.id" + columns.sql() + " FROM " + table_ + " AS t" +
-							where(sample.filter, schema, &parameters) + " ORDER BY random()" + limit_sql(sample.limit);
+							where(sample.filter.get(), schema, &parameters) + " ORDER BY random()" +
+							limit_sql(sample.limit);
 	return read_records(pool_->execute(deadline, sql, parameters), columns);
 }
 

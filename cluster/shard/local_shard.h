@@ -12,6 +12,7 @@
 #include <atomic>
 #include <chrono>
 #include <functional>
+#include <map>
 #include <memory>
 #include <mutex>
 #include <optional>
@@ -20,7 +21,7 @@
 #include "model/collection_info.h"
 #include "model/update.h"
 #include "postgres/pool.h"
-#include "shard/read_request.h"
+#include "shard/shard.h"
 
 namespace vecext::shard {
 
@@ -36,57 +37,66 @@ struct ShardState {
 
 std::string shard_table(uint64_t collection, uint32_t shard); /* "c17_s0" */
 
-class LocalShard {
+class LocalShard final : public Shard {
 public:
 	LocalShard(std::shared_ptr<postgres::Pool> pool, const ShardState &state);
 
 	const std::string &table() const { return table_; } /* with its schema */
-	uint32_t id() const { return state_.shard; }
 	uint64_t points() const { return points_; }
 	uint64_t operations() const { return operation_; } /* the number of the last */
 
-	/* Reads. Null filters mean none. */
-	std::vector<model::Record> retrieve(const ShardSchema &schema, const std::vector<model::PointId> &ids,
-										const Selection &selection, postgres::Deadline deadline);
-	std::vector<model::Record> scroll(const ShardSchema &schema, const ScrollPage &page, postgres::Deadline deadline);
-	std::vector<model::Record> ordered(const ShardSchema &schema, const OrderedPage &page, postgres::Deadline deadline);
-	uint64_t count(const ShardSchema &schema, const model::Filter *filter, postgres::Deadline deadline);
-	/* Points with a value that an index of this type holds. */
-	uint64_t count_indexed(const std::string &path, model::PayloadFieldType type, postgres::Deadline deadline);
-	std::vector<model::FacetHit> facet(const ShardSchema &schema, const FacetCount &facet, postgres::Deadline deadline);
-	/* Best first, but for those that fill groups, where one may come late; a plain
-	 * nearest search scores in the terms of the distance. */
-	std::vector<model::ScoredPoint> search(const ShardSchema &schema, const VectorSearch &search,
-										   postgres::Deadline deadline);
-	/* In any order; points that are not there are left out. */
-	std::vector<PointFacts> facts(const ShardSchema &schema, const FactsRead &read, postgres::Deadline deadline);
-	std::vector<model::Record> sample(const ShardSchema &schema, const Sample &sample, postgres::Deadline deadline);
-
-	/* Carries out the operation and returns its number; none where those before it did
-	 * not end until then, and nothing is done. Throws point_not_found after the part that
-	 * Qdrant applies. Vectors are as_stored(). */
-	std::optional<uint64_t> update(const ShardSchema &schema, const model::UpdateOperation &operation,
-								   std::chrono::steady_clock::time_point begin_until);
+	model::ShardId id() const override { return state_.shard; }
+	bool is_local() const override { return true; }
+	std::optional<uint64_t> recent_points() const override { return points(); }
+	Pending<ReadAnswer> read(const ShardSchema &schema, const ReadRequest &request,
+							 postgres::Deadline deadline) override;
+	Pending<UpdateOutcome> update(const ShardSchema &schema, const model::UpdateOperation &operation,
+								  Time begin_until) override;
 
 	/* Runs DDL while no update goes on. */
 	void change_table(const std::string &sql);
 
 private:
-	void apply(const ShardSchema &schema, const model::UpsertPoints &upsert);
-	void apply(const ShardSchema &schema, const model::DeletePoints &request);
-	void apply(const ShardSchema &schema, const model::SetPayload &request);
-	void apply(const ShardSchema &schema, const model::OverwritePayload &request);
-	void apply(const ShardSchema &schema, const model::DeletePayload &request);
-	void apply(const ShardSchema &schema, const model::ClearPayload &request);
-	void apply(const ShardSchema &schema, const model::UpdateVectors &request);
-	void apply(const ShardSchema &schema, const model::DeleteVectors &request);
+	/* How many points had a value at an indexed path when they were last counted. */
+	struct FieldCount {
+		uint64_t points = 0, operation = 0;
+		model::PayloadFieldType type = {};
+		Time keep_until;
+	};
+
+	std::vector<model::Record> answer(const ShardSchema &schema, const Retrieval &read, postgres::Deadline deadline);
+	std::vector<model::Record> answer(const ShardSchema &schema, const ScrollPage &page, postgres::Deadline deadline);
+	std::vector<model::Record> answer(const ShardSchema &schema, const OrderedPage &page, postgres::Deadline deadline);
+	std::vector<model::Record> answer(const ShardSchema &schema, const Sample &sample, postgres::Deadline deadline);
+	std::vector<model::ScoredPoint> answer(const ShardSchema &schema, const VectorSearch &search,
+										   postgres::Deadline deadline);
+	std::vector<PointFacts> answer(const ShardSchema &schema, const FactsRead &read, postgres::Deadline deadline);
+	std::vector<model::FacetHit> answer(const ShardSchema &schema, const FacetCount &facet,
+										postgres::Deadline deadline);
+	uint64_t answer(const ShardSchema &schema, const PointCount &count, postgres::Deadline deadline);
+	ShardStatus answer(const ShardSchema &schema, const StatusRead &read, postgres::Deadline deadline);
+	uint64_t points_with_value(const IndexedField &field, postgres::Deadline deadline);
+	uint64_t select_number(const std::string &sql, postgres::Deadline deadline);
+
+	using Missing = std::optional<model::PointId>; /* as in UpdateOutcome */
+	Missing apply(const ShardSchema &schema, const model::UpsertPoints &upsert);
+	Missing apply(const ShardSchema &schema, const model::DeletePoints &request);
+	Missing apply(const ShardSchema &schema, const model::SetPayload &request);
+	Missing apply(const ShardSchema &schema, const model::OverwritePayload &request);
+	Missing apply(const ShardSchema &schema, const model::DeletePayload &request);
+	Missing apply(const ShardSchema &schema, const model::ClearPayload &request);
+	Missing apply(const ShardSchema &schema, const model::UpdateVectors &request);
+	Missing apply(const ShardSchema &schema, const model::DeleteVectors &request);
 
 	std::string upsert_sql(const ShardSchema &schema, const model::UpsertPoints &upsert,
 						   postgres::Parameters *parameters);
 	/* `assignment` writes the SET list. Ids go before the filter. */
 	using Assignment = std::function<std::string(postgres::Parameters *)>;
-	void update_selected(const ShardSchema &schema, const model::PointSelection &selection,
-						 const Assignment &assignment);
+	Missing update_selected(const ShardSchema &schema, const model::PointSelection &selection,
+							const Assignment &assignment);
+	/* Also changes the points that match `also`, unless it is null. */
+	Missing update_ids(const ShardSchema &schema, std::vector<model::PointId> ids, const model::Filter *also,
+					   const Assignment &assignment);
 	void update_where(const std::function<std::string(postgres::Parameters *)> &condition,
 					  const Assignment &assignment);
 
@@ -105,6 +115,9 @@ private:
 	std::timed_mutex writing_;
 	std::atomic<uint64_t> operation_; /* changed under writing_ */
 	std::atomic<uint64_t> points_;
+
+	std::mutex counts_mutex_;
+	std::map<std::string, FieldCount> counts_; /* by path */
 };
 
 } /* namespace vecext::shard */

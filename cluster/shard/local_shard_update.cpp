@@ -105,16 +105,17 @@ std::string unnest_sql(const std::string &arrays, const std::string &names)
 
 } /* namespace */
 
-std::optional<uint64_t> LocalShard::update(const ShardSchema &schema, const model::UpdateOperation &operation,
-										   std::chrono::steady_clock::time_point begin_until)
+Pending<UpdateOutcome> LocalShard::update(const ShardSchema &schema, const model::UpdateOperation &operation,
+										  Time begin_until)
 {
-	pool_->expect_update();
-	const std::unique_lock lock(writing_, begin_until);
-	if (!lock)
-		return std::nullopt;
-	const uint64_t number = next_operation();
-	std::visit([&](const auto &request) { apply(schema, request); }, operation);
-	return number;
+	return [this, &schema, &operation, begin_until]() -> UpdateOutcome {
+		pool_->expect_update();
+		const std::unique_lock lock(writing_, begin_until);
+		if (!lock)
+			return {};
+		const Missing missing = std::visit([&](const auto &request) { return apply(schema, request); }, operation);
+		return {operations(), missing};
+	};
 }
 
 void LocalShard::change_table(const std::string &sql)
@@ -140,11 +141,12 @@ void LocalShard::record(const std::string &change, Parameters *parameters)
 
 /* ---- points ---- */
 
-void LocalShard::apply(const ShardSchema &schema, const model::UpsertPoints &upsert)
+LocalShard::Missing LocalShard::apply(const ShardSchema &schema, const model::UpsertPoints &upsert)
 {
 	Parameters parameters(pool_->types());
 	const std::string sql = upsert_sql(schema, upsert, &parameters);
 	record(sql, &parameters);
+	return std::nullopt;
 }
 
 std::string LocalShard::upsert_sql(const ShardSchema &schema, const model::UpsertPoints &upsert, Parameters *parameters)
@@ -182,7 +184,7 @@ std::string LocalShard::upsert_sql(const ShardSchema &schema, const model::Upser
 		   " RETURNING (t.xmax = 0)::int AS added";
 }
 
-void LocalShard::apply(const ShardSchema &schema, const model::DeletePoints &request)
+LocalShard::Missing LocalShard::apply(const ShardSchema &schema, const model::DeletePoints &request)
 {
 	Parameters parameters(pool_->types());
 	const model::PointSelection &selection = request.selection;
@@ -190,39 +192,41 @@ void LocalShard::apply(const ShardSchema &schema, const model::DeletePoints &req
 									  ? filter_sql(*selection.filter, schema, &parameters)
 									  : "t.id = ANY (" + parameters.add_point_ids(selection.ids) + ")";
 	record("DELETE FROM " + table_ + " AS t WHERE " + condition + " RETURNING -1 AS added", &parameters);
+	return std::nullopt;
 }
 
 /* ---- payloads ---- */
 
-void LocalShard::apply(const ShardSchema &schema, const model::SetPayload &request)
+LocalShard::Missing LocalShard::apply(const ShardSchema &schema, const model::SetPayload &request)
 {
-	update_selected(schema, request.selection, [&](Parameters *parameters) {
+	return update_selected(schema, request.selection, [&](Parameters *parameters) {
 		std::string sql = "payload = payload_set(t.payload, " + parameters->add_jsonb(request.payload);
 		return (request.key ? sql + ", " + parameters->add_text(*request.key) : sql) + ")";
 	});
 }
 
-void LocalShard::apply(const ShardSchema &schema, const model::OverwritePayload &request)
+LocalShard::Missing LocalShard::apply(const ShardSchema &schema, const model::OverwritePayload &request)
 {
-	update_selected(schema, request.selection,
-					[&](Parameters *parameters) { return "payload = " + parameters->add_jsonb(request.payload); });
+	return update_selected(schema, request.selection, [&](Parameters *parameters) {
+		return "payload = " + parameters->add_jsonb(request.payload);
+	});
 }
 
-void LocalShard::apply(const ShardSchema &schema, const model::DeletePayload &request)
+LocalShard::Missing LocalShard::apply(const ShardSchema &schema, const model::DeletePayload &request)
 {
-	update_selected(schema, request.selection, [&](Parameters *parameters) {
+	return update_selected(schema, request.selection, [&](Parameters *parameters) {
 		return "payload = payload_delete(t.payload, " + parameters->add_texts(request.keys) + ")";
 	});
 }
 
-void LocalShard::apply(const ShardSchema &schema, const model::ClearPayload &request)
+LocalShard::Missing LocalShard::apply(const ShardSchema &schema, const model::ClearPayload &request)
 {
-	update_selected(schema, request.selection, [](Parameters *) { return std::string("payload = '{}'"); });
+	return update_selected(schema, request.selection, [](Parameters *) { return std::string("payload = '{}'"); });
 }
 
 /* ---- vectors ---- */
 
-void LocalShard::apply(const ShardSchema &schema, const model::UpdateVectors &request)
+LocalShard::Missing LocalShard::apply(const ShardSchema &schema, const model::UpdateVectors &request)
 {
 	std::vector<PointId> ids;
 	for (const auto &point : request.points)
@@ -262,11 +266,10 @@ void LocalShard::apply(const ShardSchema &schema, const model::UpdateVectors &re
 	if (request.update_filter)
 		sql += " AND " + filter_sql(*request.update_filter, schema, &parameters);
 	record(sql + " RETURNING 0 AS added", &parameters);
-	if (missing)
-		throw model::point_not_found(model::to_string(*missing));
+	return missing;
 }
 
-void LocalShard::apply(const ShardSchema &schema, const model::DeleteVectors &request)
+LocalShard::Missing LocalShard::apply(const ShardSchema &schema, const model::DeleteVectors &request)
 {
 	const auto assignment = [&](Parameters *) {
 		std::string set;
@@ -275,31 +278,33 @@ void LocalShard::apply(const ShardSchema &schema, const model::DeleteVectors &re
 		return set;
 	};
 	const model::PointSelection &selection = request.selection;
-	if (selection.filter && selection.has_ids) {
-		model::PointSelection by_filter;
-		by_filter.filter = selection.filter;
-		update_selected(schema, by_filter, assignment);
-	}
-	update_selected(schema, selection, assignment);
+	if (selection.filter && selection.has_ids)
+		return update_ids(schema, selection.ids, &*selection.filter, assignment);
+	return update_selected(schema, selection, assignment);
 }
 
 /* ---- points by ids or filter ---- */
 
-void LocalShard::update_selected(const ShardSchema &schema, const model::PointSelection &selection,
-								 const Assignment &assignment)
+LocalShard::Missing LocalShard::update_selected(const ShardSchema &schema, const model::PointSelection &selection,
+												const Assignment &assignment)
 {
-	if (selection.filter && !selection.has_ids) {
-		update_where([&](Parameters *parameters) { return filter_sql(*selection.filter, schema, parameters); },
-					 assignment);
-		return;
-	}
-	std::optional<PointId> missing;
-	std::vector<PointId> ids = selection.ids;
+	if (!selection.filter || selection.has_ids)
+		return update_ids(schema, selection.ids, nullptr, assignment);
+	update_where([&](Parameters *parameters) { return filter_sql(*selection.filter, schema, parameters); }, assignment);
+	return std::nullopt;
+}
+
+LocalShard::Missing LocalShard::update_ids(const ShardSchema &schema, std::vector<PointId> ids,
+										   const model::Filter *also, const Assignment &assignment)
+{
+	Missing missing;
 	ids.resize(reached(ids, &missing));
-	update_where([&](Parameters *parameters) { return "t.id = ANY (" + parameters->add_point_ids(ids) + ")"; },
-				 assignment);
-	if (missing)
-		throw model::point_not_found(model::to_string(*missing));
+	const auto condition = [&](Parameters *parameters) {
+		const std::string by_id = "t.id = ANY (" + parameters->add_point_ids(ids) + ")";
+		return also ? by_id + " OR " + filter_sql(*also, schema, parameters) : by_id;
+	};
+	update_where(condition, assignment);
+	return missing;
 }
 
 void LocalShard::update_where(const std::function<std::string(Parameters *)> &condition, const Assignment &assignment)

@@ -1,38 +1,58 @@
 /*
  * read_request.h: reads of one shard. Names and bounds have been checked, ids of
  * queries have become vectors; a shard knows nothing of other shards.
+ *
+ * Requests and answers are plain values, so they can travel to a peer. Each request names
+ * the type of its answer.
  */
 #pragma once
 
+#include <memory>
 #include <optional>
 #include <string>
 #include <variant>
 #include <vector>
 
+#include "model/payload_index.h"
 #include "model/query.h"
-#include "shard/shard_schema.h"
 #include "shard/vector_scorer.h"
 
 namespace vecext::shard {
+
+/* Null means no filter. Filters can be large, so the reads of a request share them. */
+using SharedFilter = std::shared_ptr<const model::Filter>;
 
 struct Selection {
 	model::PayloadSelection payload;
 	model::VectorSelection vectors;
 };
 
+/* In any order; points that are not there are left out. */
+struct Retrieval {
+	using Answer = std::vector<model::Record>;
+
+	std::vector<model::PointId> ids;
+	Selection selection;
+};
+
 struct ScrollPage {
+	using Answer = std::vector<model::Record>;
+
 	std::optional<model::PointId> from; /* inclusive */
 	uint64_t limit = 0;
-	const model::Filter *filter = nullptr; /* may be null */
+	SharedFilter filter;
 	Selection selection;
 };
 
 /* Points in the order of a payload field, once for each value. */
 struct OrderedPage {
+	using Answer = std::vector<model::Record>;
+
 	model::OrderBy order_by;
 	uint64_t limit = 0;
-	const model::Filter *filter = nullptr;
+	SharedFilter filter;
 	Selection selection;
+	model::PayloadFieldType type = model::PayloadFieldType::kInteger; /* or float, or datetime */
 };
 
 /* Points in order of distance that fill groups, until these are full: of the first
@@ -48,10 +68,14 @@ struct GroupFill {
  * those that fill groups. */
 using Sieve = std::variant<std::monostate, model::Filter, GroupFill>;
 
+/* Best first, except that points which fill groups may come late. A plain nearest search
+ * scores in the terms of the distance. */
 struct VectorSearch {
-	const VectorColumn *vector = nullptr;
+	using Answer = std::vector<model::ScoredPoint>;
+
+	std::string vector; /* its name */
 	VectorScorer scorer;
-	const model::Filter *filter = nullptr;
+	SharedFilter filter;
 	uint64_t limit = 0, offset = 0;
 	uint64_t ef = 0;
 	std::optional<bool> rescore;        /* of an index's codes */
@@ -62,16 +86,11 @@ struct VectorSearch {
 };
 
 struct Sample {
-	uint64_t limit = 0;
-	const model::Filter *filter = nullptr;
-	Selection selection;
-};
+	using Answer = std::vector<model::Record>;
 
-/* What a formula needs to know of points. */
-struct FactsRead {
-	std::vector<model::PointId> ids;
-	std::vector<std::string> payload_paths; /* none: no payload */
-	std::vector<const model::Condition *> conditions;
+	uint64_t limit = 0;
+	SharedFilter filter;
+	Selection selection;
 };
 
 struct PointFacts {
@@ -80,11 +99,56 @@ struct PointFacts {
 	std::vector<bool> conditions; /* whether each holds */
 };
 
-struct FacetCount {
-	std::string key;
-	std::string type; /* of payload_facet() */
-	uint64_t limit = 0;
-	const model::Filter *filter = nullptr;
+/* What a formula needs to know of points. In any order; missing points are left out. */
+struct FactsRead {
+	using Answer = std::vector<PointFacts>;
+
+	std::vector<model::PointId> ids;
+	std::vector<std::string> payload_paths; /* none: no payload */
+	std::vector<std::shared_ptr<const model::Condition>> conditions;
 };
+
+struct FacetCount {
+	using Answer = std::vector<model::FacetHit>;
+
+	std::string key;
+	model::PayloadFieldType type = model::PayloadFieldType::kKeyword; /* or integer, uuid, bool */
+	uint64_t limit = 0;
+	SharedFilter filter;
+};
+
+struct PointCount {
+	using Answer = uint64_t;
+
+	SharedFilter filter;
+};
+
+struct IndexedField {
+	std::string path;
+	model::PayloadFieldType type = model::PayloadFieldType::kKeyword;
+};
+
+struct ShardStatus {
+	uint64_t points = 0;
+	uint64_t table_bytes = 0;           /* without indexes */
+	std::vector<uint64_t> field_points; /* for each field, the points with a value that its index holds */
+	/* Of the collection's index builds on the peer. Only remote shards report them. */
+	bool is_building = false;
+	std::optional<std::string> build_error;
+};
+
+/* Without fields and bytes, it asks PostgreSQL nothing. */
+struct StatusRead {
+	using Answer = ShardStatus;
+
+	std::vector<IndexedField> fields;
+	bool with_bytes = false;
+};
+
+using ReadRequest = std::variant<Retrieval, ScrollPage, OrderedPage, VectorSearch, Sample, FactsRead, FacetCount,
+								 PointCount, StatusRead>;
+
+using ReadAnswer = std::variant<std::vector<model::Record>, std::vector<model::ScoredPoint>, std::vector<PointFacts>,
+								std::vector<model::FacetHit>, uint64_t, ShardStatus>;
 
 } /* namespace vecext::shard */

@@ -1,9 +1,8 @@
 /*
- * shard_holder.h: the shards of a collection, and which of them a point lies in.
+ * shard_holder.h: the shards of a collection, and the part of a request that each one gets.
  *
- * Ids are spread by a ring of hashes with 100 places for each shard, so that most
- * points stay where they are when shards are added (consistent hashing, Karger et
- * al., 1997).
+ * A holder never changes. A new state of the collection has a new holder, which shares the
+ * shards that stay, with their locks and counters.
  */
 #pragma once
 
@@ -11,29 +10,37 @@
 #include <memory>
 #include <vector>
 
-#include "model/update.h"
-#include "shard/replica_set.h"
+#include "shard/hash_ring.h"
+#include "shard/shard.h"
 
 namespace vecext::shard {
 
+class LocalShard;
+
 class ShardHolder {
 public:
-	explicit ShardHolder(std::vector<std::unique_ptr<ShardReplicaSet>> shards);
+	using Shards = std::map<model::ShardId, std::shared_ptr<Shard>>;
+	using LocalShards = std::vector<std::shared_ptr<LocalShard>>;
 
-	const std::vector<std::unique_ptr<ShardReplicaSet>> &all() const { return shards_; }
+	ShardHolder(HashRing ring, Shards shards, LocalShards local);
 
-	/* Index into all(). There must be a shard. */
-	size_t shard_of(const model::PointId &id) const;
+	const HashRing &ring() const { return ring_; }
 
-	/* The parts of an operation, by index into all(). A selection by filter goes to
-	 * every shard, ids and points to their own. */
-	std::map<size_t, model::UpdateOperation> split(model::UpdateOperation operation) const;
+	/* A shard that has lost its last replica is on the ring, but not among these. */
+	const Shards &all() const { return shards_; }
+	std::shared_ptr<Shard> find(model::ShardId id) const; /* null if it is not in all() */
 
-	std::map<size_t, std::vector<model::PointId>> split(const std::vector<model::PointId> &ids) const;
+	/* The shards that have a table on this node. */
+	const LocalShards &local() const { return local_; }
+
+	/* A selection by filter goes to every shard of the ring; ids and points go to their own. */
+	std::map<model::ShardId, model::UpdateOperation> split(model::UpdateOperation operation) const;
+	std::map<model::ShardId, std::vector<model::PointId>> split(const std::vector<model::PointId> &ids) const;
 
 private:
-	std::vector<std::unique_ptr<ShardReplicaSet>> shards_;
-	std::map<uint64_t, size_t> ring_;
+	HashRing ring_;
+	Shards shards_;
+	LocalShards local_;
 };
 
 } /* namespace vecext::shard */

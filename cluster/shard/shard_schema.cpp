@@ -3,6 +3,8 @@
  */
 #include "shard/shard_schema.h"
 
+#include <algorithm>
+
 #include "model/error.h"
 #include "vecext/filter/field_value.h"
 
@@ -30,6 +32,24 @@ filter::FieldType field_type(model::PayloadFieldType type)
 	using enum filter::FieldType;
 	constexpr filter::FieldType types[] = {kKeyword, kInteger, kFloat, kGeo, kText, kBool, kDatetime, kUuid};
 	return types[static_cast<size_t>(type)];
+}
+
+Columns ShardSchema::columns() const
+{
+	Columns all;
+	all.reserve(vectors.size());
+	for (const VectorColumn &vector : vectors)
+		all.push_back(vector.column);
+	return all;
+}
+
+ShardSchema ShardSchema::restricted_to(const Columns &known) const
+{
+	ShardSchema restricted = *this;
+	std::erase_if(restricted.vectors, [&](const VectorColumn &vector) {
+		return std::find(known.begin(), known.end(), vector.column) == known.end();
+	});
+	return restricted;
 }
 
 const VectorColumn *ShardSchema::find(const std::string &name) const

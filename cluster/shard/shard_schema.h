@@ -12,6 +12,7 @@
 #include <string>
 #include <vector>
 
+#include "model/cluster_state.h"
 #include "model/collection_config.h"
 #include "model/payload_index.h"
 
@@ -41,10 +42,19 @@ struct PayloadIndex {
 	int key_version = kKeyVersion; /* of its oldest keys */
 };
 
+/* Names of columns: "v1". They are never reused, so they tell a vector from an earlier one
+ * of the same name. */
+using Columns = std::vector<std::string>;
+
 struct ShardSchema {
 	std::vector<VectorColumn> vectors;
 	std::map<std::string, PayloadIndex> payload_indexes; /* by path */
 	uint64_t indexing_threshold_kb = 0;                  /* 0: indexes are not searched */
+	model::Revision revision = 0;                        /* which a peer must have adopted to serve our calls */
+
+	Columns columns() const;
+	/* Without the vectors that are newer than a request which was prepared for `known`. */
+	ShardSchema restricted_to(const Columns &known) const;
 
 	const VectorColumn *find(const std::string &name) const;
 	const VectorColumn &vector(const std::string &name) const; /* throws unknown_vector */

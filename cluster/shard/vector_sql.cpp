@@ -300,4 +300,9 @@ uint64_t bytes_of(const VectorParams &params)
 	return params.size * 4;
 }
 
+uint64_t stored_bytes_of(const VectorParams &params)
+{
+	return bytes_of(params) + 8;
+}
+
 } /* namespace vecext::shard */

@@ -59,5 +59,6 @@ std::optional<std::string> index_sql(const VectorColumn &vector,
 									 const std::optional<model::QuantizationConfig> &quantization);
 
 uint64_t bytes_of(const model::VectorParams &params);
+uint64_t stored_bytes_of(const model::VectorParams &params); /* with the header of its value */
 
 } /* namespace vecext::shard */

@@ -95,7 +95,6 @@ void check_request(const QueryRequest &request)
 	if (depth > kMaxPrefetchDepth)
 		throw invalid("prefetches depth " + std::to_string(depth) + " exceeds max depth " +
 					  std::to_string(kMaxPrefetchDepth));
-	refuse_shard_key(request.shard_key, model::ErrorKind::kBadRequest);
 	check_level(request);
 }
 

@@ -22,6 +22,7 @@
 #include "collection/query/inputs.h"
 #include "model/query.h"
 #include "shard/read_request.h"
+#include "shard/shard_schema.h"
 
 namespace vecext::collection::queries {
 

@@ -40,8 +40,7 @@ shard::FactsRead facts_read(const Formula &formula, const Candidates &candidates
 	for (const auto &[id, candidate] : candidates)
 		read.ids.push_back(id);
 	read.payload_paths = formula.payload_paths();
-	for (const auto &condition : formula.conditions())
-		read.conditions.push_back(condition.get());
+	read.conditions = formula.conditions();
 	return read;
 }
 

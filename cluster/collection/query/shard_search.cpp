@@ -52,7 +52,7 @@ uint64_t points_sought(const Stage &stage, uint64_t wanted)
 struct OnShards {
 	const ShardReads &reads;
 	const Stage &stage;
-	const model::Filter *filter;
+	shard::SharedFilter filter;
 	bool among_candidates;
 
 	uint64_t wanted() const { return saturating_sum(stage.limit, stage.offset); }
@@ -97,7 +97,7 @@ struct OnShards {
 						const shard::Selection &selection) const
 	{
 		shard::VectorSearch search;
-		search.vector = step.vector;
+		search.vector = step.vector->name;
 		search.scorer = step.scorer;
 		search.filter = filter;
 		search.limit = limit;
@@ -111,7 +111,7 @@ struct OnShards {
 		}
 		search.selection = selection;
 		search.sieve = stage.sieve;
-		ScoredList points = reads.search(search);
+		ScoredList points = reads.search(std::move(search));
 		if (stage.score_threshold)
 			cut_at_threshold(&points, *stage.score_threshold, shard::higher_is_better(step.vector->params.distance));
 		return points;
@@ -122,8 +122,7 @@ struct OnShards {
 
 ScoredList search_shards(const ShardReads &reads, const Stage &stage)
 {
-	const std::shared_ptr<const model::Filter> filter = merged(stage.filters);
-	return std::visit(OnShards{reads, stage, filter.get(), false}, stage.step);
+	return std::visit(OnShards{reads, stage, merged(stage.filters), false}, stage.step);
 }
 
 ScoredList search_among(const ShardReads &reads, const Stage &stage, std::vector<model::PointId> ids)
@@ -131,8 +130,8 @@ ScoredList search_among(const ShardReads &reads, const Stage &stage, std::vector
 	/* An order without its index is an error, whatever the prefetches have found. */
 	if (ids.empty() && !std::holds_alternative<model::OrderByQuery>(stage.step))
 		return {};
-	const model::Filter filter = only_ids(stage.filters, std::move(ids));
-	return std::visit(OnShards{reads, stage, &filter, true}, stage.step);
+	const auto filter = std::make_shared<const model::Filter>(only_ids(stage.filters, std::move(ids)));
+	return std::visit(OnShards{reads, stage, filter, true}, stage.step);
 }
 
 } /* namespace vecext::collection::queries */

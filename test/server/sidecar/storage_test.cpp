@@ -158,6 +158,23 @@ TEST_F(Storage, ScoresOfEveryDistance)
 			  "Wrong input: Vector dimension error: expected dim: 2, got 1");
 }
 
+TEST_F(Storage, DeletingVectorsByIdsAndFilterIsOneOperation)
+{
+	create_items();
+	fill(6);
+	const model::DeleteVectors both{{{uint64_t(1), uint64_t(2)}, must({equals("even", true)}), true}, {""}, {}};
+	EXPECT_EQ(dispatcher_.update("items", both, kWait).operation_id, 2u);
+	EXPECT_EQ(numbers(search(nearest(vector({0, 0}), "", 10))), (std::vector<uint64_t>{3, 5}));
+	const std::string changed = "SELECT count(*) || ' rows, ' || count(DISTINCT xmin::text) || ' commit, version ' || "
+								"max(version) FROM qdrant_storage.c";
+	open_pool()->run(postgres::kNoDeadline, [&](postgres::Connection &connection) {
+		const std::string number = connection.command("SELECT collection FROM qdrant_storage.shards").text(0, 0);
+		EXPECT_EQ(connection.command(changed + number + "_s0 WHERE v1 IS NULL").text(0, 0),
+				  "4 rows, 1 commit, version 2");
+	});
+	EXPECT_EQ(dispatcher_.update("items", model::ClearPayload{ids({uint64_t(1)}), {}}, kWait).operation_id, 3u);
+}
+
 TEST_F(Storage, VectorsBeyondWhatAnIndexHolds)
 {
 	create("items", {{"", dense(40000, Distance::kEuclid)}, {"c", dense(20000, Distance::kCosine)}});

@@ -11,6 +11,7 @@
 #include "collection/query/mmr.h"
 #include "collection/query/plan.h"
 #include "collection/query/scorer.h"
+#include "collection/read_admission.h"
 #include "model/error.h"
 #include "shard/vector_sql.h"
 
@@ -163,10 +164,15 @@ TEST(QueryPlan, ChecksEachLevel)
 TEST(QueryPlan, RefusesShardKeys)
 {
 	QueryRequest keyed = request(nearest(vector({1, 2})));
+	const auto admit = [&] {
+		const std::vector<QueryRequest> batch{keyed};
+		RateLimiter limiter;
+		admit_read(&batch, {}, StrictMode({}, schema_of()), &limiter);
+	};
 	keyed.shard_key.emplace();
-	EXPECT_EQ(error_of_request(keyed), ""); /* of no key: all shards */
+	EXPECT_EQ(error_of(admit), ""); /* of no key: all shards */
 	keyed.shard_key->keys = {uint64_t(7), std::string("b")};
-	EXPECT_EQ(error_of_request(keyed), "Bad request: Shard key 7 not found");
+	EXPECT_EQ(error_of(admit), "Bad request: Shard key 7 not found");
 	model::Prefetch elsewhere = prefetch(nearest(id(1)));
 	elsewhere.lookup_from = {"there", {}, model::ShardKeySelector{{std::string("a")}, {}}};
 	EXPECT_EQ(error_of_request(request(model::FusionQuery{}, {elsewhere})), "Bad request: Shard key \"a\" not found");

@@ -192,22 +192,45 @@ TEST(StoredJson, FieldSchemasComeBack)
 	EXPECT_EQ(model::payload_field_schema_from(model::to_stored_json(text)), text);
 }
 
+/* The shards, of four, of 20 consecutive numbers and of the UUIDs whose bytes are all 0, all 1, ... all 9. */
+std::string shards_on_ring(model::RingVersion version, uint64_t first)
+{
+	const shard::HashRing ring(version, {0, 1, 2, 3});
+	std::string shards;
+	for (uint64_t id = first; id < first + 20; id++)
+		shards += std::to_string(ring.shard_of(id));
+	shards += ' ';
+	for (unsigned char byte = 0; byte < 10; byte++) {
+		model::Uuid id{};
+		id.bytes.fill(byte);
+		shards += std::to_string(ring.shard_of(id));
+	}
+	return shards;
+}
+
+TEST(HashRing, PlacesPointsAsQdrantDoes)
+{
+	EXPECT_EQ(shards_on_ring(model::RingVersion::kQdrant, 0), "23232022311230320110 2010132113");
+}
+
+/* The numbers below 100 hash exactly as the places of shard 0 do. */
+TEST(HashRing, KeepsThePlacesOfTheFirstRelease)
+{
+	EXPECT_EQ(shards_on_ring(model::RingVersion::kOriginal, 95), "00000201323333323232 1331211101");
+}
+
 TEST(ShardHolder, SpreadsPointsEvenly)
 {
-	std::vector<std::unique_ptr<shard::ShardReplicaSet>> shards;
-	for (uint32_t i = 0; i < 4; i++)
-		shards.push_back(std::make_unique<shard::ShardReplicaSet>(
-			std::make_unique<shard::LocalShard>(nullptr, shard::ShardState{1, i, 0, 0})));
-	const shard::ShardHolder holder(std::move(shards));
+	const shard::ShardHolder holder(shard::HashRing(model::RingVersion::kQdrant, {0, 1, 5, 9}), {}, {});
 	model::UpsertPoints upsert;
 	for (uint64_t i = 0; i < 4000; i++)
 		upsert.points.push_back({i, {}, {}});
 	const auto parts = holder.split(model::UpdateOperation(upsert));
 	ASSERT_EQ(parts.size(), 4u);
-	for (const auto &[place, part] : parts) {
+	for (const auto &[id, part] : parts) {
 		EXPECT_GT(std::get<model::UpsertPoints>(part).points.size(), 600u);
 		for (const model::Point &point : std::get<model::UpsertPoints>(part).points)
-			ASSERT_EQ(holder.shard_of(point.id), place);
+			ASSERT_EQ(holder.ring().shard_of(point.id), id);
 	}
 	model::DeletePoints request;
 	request.selection.filter.emplace();

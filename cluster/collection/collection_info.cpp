@@ -1,0 +1,149 @@
+/*
+ * collection_info.cpp: what a collection reports about itself: counts, sizes, status and slow
+ * reads. Only info() asks other peers, so that metrics and telemetry work while one is down.
+ */
+#include <algorithm>
+
+#include "collection/collection.h"
+#include "collection/collection_template.h"
+#include "collection/config_change.h"
+#include "collection/filter_indexes.h"
+#include "shard/local_shard.h"
+#include "shard/vector_sql.h"
+
+namespace vecext::collection {
+
+namespace {
+
+std::vector<std::string> warnings_of(const model::CollectionConfig &config)
+{
+	std::vector<std::string> warnings;
+	for (const auto &[name, params] : config.vectors)
+		if (merged(config.hnsw, params.hnsw).inline_storage == true && !params.quantization && !config.quantization)
+			warnings.push_back("The `hnsw_config.inline_storage` option for vector '" + name +
+							   "' requires quantization to be enabled. This option will be ignored.");
+	return warnings;
+}
+
+void describe_points(const shard::ShardSchema &schema, uint64_t points, size_t shards, model::CollectionInfo *info)
+{
+	info->points_count = points;
+	info->segments_count = std::max<size_t>(1, shards);
+	info->indexed_vectors_count = 0;
+	for (const shard::VectorColumn &vector : schema.vectors)
+		if (counts_as_indexed(schema, vector, points / info->segments_count))
+			info->indexed_vectors_count += points;
+}
+
+/* The worst status of any peer counts. */
+void add_remote_builds(const shard::ShardStatus &status, model::CollectionInfo *info)
+{
+	if (!info->optimizer_error)
+		info->optimizer_error = status.build_error;
+	if (info->optimizer_error)
+		info->status = model::CollectionStatus::kRed;
+	else if (status.is_building)
+		info->status = model::CollectionStatus::kYellow;
+}
+
+} /* namespace */
+
+model::CollectionInfo Collection::info()
+{
+	return with_state([this](const State &state) {
+		model::CollectionInfo info = summary(state);
+		shard::StatusRead read;
+		for (const auto &[path, index] : state.schema.payload_indexes)
+			read.fields.push_back({path, index.schema.type});
+		const shard::ShardStatus status = reads(state, postgres::kNoDeadline).status(read);
+		describe_points(state.schema, status.points, state.shards.all().size(), &info);
+		add_remote_builds(status, &info);
+		size_t field = 0;
+		for (const auto &[path, index] : state.schema.payload_indexes)
+			info.payload_schema[path] = {index.schema, status.field_points[field++]};
+		return info;
+	});
+}
+
+model::CollectionInfo Collection::summary()
+{
+	require_alive();
+	return summary(*state());
+}
+
+model::CollectionInfo Collection::summary(const State &state)
+{
+	model::CollectionInfo info;
+	info.config = state.stored.config;
+	info.warnings = warnings_of(info.config);
+	info.usage = usage_.total();
+	describe_points(state.schema, points(), state.shards.local().size(), &info);
+	describe_builds(&info);
+	return info;
+}
+
+uint64_t Collection::points() const
+{
+	uint64_t points = 0;
+	const StatePtr now = state();
+	for (const auto &shard : now->shards.local())
+		points += shard->points();
+	return points;
+}
+
+std::vector<model::LocalShardInfo> Collection::local_shards()
+{
+	require_alive();
+	std::vector<model::LocalShardInfo> all;
+	const StatePtr now = state();
+	for (const auto &shard : now->shards.local())
+		all.push_back({shard->id(), shard->points()});
+	return all;
+}
+
+model::StorageSizes Collection::storage_sizes()
+{
+	const auto size = [&](const std::string &function, const std::string &relation) {
+		postgres::Parameters none(context_.pool->types());
+		const std::string sql = "SELECT coalesce(" + function + "(to_regclass('" + relation + "')), 0)::bigint";
+		return static_cast<uint64_t>(context_.pool->execute(postgres::kNoDeadline, sql, none).integer(0, 0));
+	};
+	return with_state([&](const State &state) {
+		model::StorageSizes sizes;
+		uint64_t vectors = 0;
+		for (const shard::VectorColumn &vector : state.schema.vectors)
+			vectors += sizes.vector_bytes[vector.name] = points() * shard::stored_bytes_of(vector.params);
+		for (const auto &shard : state.shards.local()) {
+			const std::string &table = shard->table();
+			sizes.payload_bytes += size("pg_table_size", table);
+			sizes.id_index_bytes += size("pg_relation_size", table + "_pkey");
+			for (const StoredVector &vector : state.stored.vectors)
+				sizes.vector_index_bytes[vector.name] += size("pg_relation_size", vector_index_name(table, vector));
+			for (const auto &[path, index] : state.stored.payload_indexes)
+				sizes.payload_index_bytes[path] += size("pg_relation_size", table + "_" + index.suffix);
+		}
+		sizes.payload_bytes -= std::min(vectors, sizes.payload_bytes);
+		return sizes;
+	});
+}
+
+void Collection::report_if_slow(std::chrono::duration<double> took, const std::vector<const model::Filter *> &filters)
+{
+	if (took <= context_.settings.slow_read)
+		return;
+	UnindexedTypes fields;
+	const StatePtr now = state();
+	for (const model::Filter *filter : filters)
+		collect_unindexed(*filter, now->schema, &fields);
+	for (auto &[path, types] : fields) {
+		std::erase(types, model::PayloadFieldType::kUuid); /* others serve the same conditions */
+		const model::PayloadFieldSchema *index = now->schema.payload_index(path);
+		if (index && index->type == model::PayloadFieldType::kKeyword)
+			std::erase(types, index->type); /* only strict mode asks for `prefix` */
+	}
+	std::erase_if(fields, [](const auto &field) { return field.second.empty(); });
+	if (!dropped_)
+		context_.issues->report(name_, fields);
+}
+
+} /* namespace vecext::collection */

@@ -1,0 +1,46 @@
+/*
+ * update_checks.cpp: see update_checks.h.
+ */
+#include "collection/update_checks.h"
+
+#include "model/error.h"
+
+namespace vecext::collection {
+
+namespace {
+
+template <class Points> void check_prepared_points(const shard::ShardSchema &schema, const Points &points)
+{
+	for (const auto &point : points)
+		for (const auto &[name, vector] : point.vectors) {
+			const uint64_t expected = schema.vector(name).params.size;
+			const uint64_t found = std::get<model::DenseVector>(vector).size();
+			if (found != expected)
+				throw model::wrong_dimension(expected, found);
+		}
+}
+
+} /* namespace */
+
+bool adds_data(const model::UpdateOperation &operation)
+{
+	return std::holds_alternative<model::UpsertPoints>(operation) ||
+		   std::holds_alternative<model::UpdateVectors>(operation) ||
+		   std::holds_alternative<model::SetPayload>(operation) ||
+		   std::holds_alternative<model::OverwritePayload>(operation);
+}
+
+void check_prepared(const shard::ShardSchema &schema, const shard::Columns &known,
+					const model::UpdateOperation &operation)
+{
+	const shard::ShardSchema common = schema.restricted_to(known);
+	if (const auto *upsert = std::get_if<model::UpsertPoints>(&operation))
+		check_prepared_points(common, upsert->points);
+	else if (const auto *vectors = std::get_if<model::UpdateVectors>(&operation))
+		check_prepared_points(common, vectors->points);
+	else if (const auto *deleted = std::get_if<model::DeleteVectors>(&operation))
+		for (const std::string &name : deleted->names)
+			common.vector(name);
+}
+
+} /* namespace vecext::collection */
