@@ -16,7 +16,7 @@
 #include <optional>
 #include <string>
 
-#include "postgres/child.h"
+#include "process/child.h"
 #include "postgres/installation.h"
 
 namespace vecext::postgres {

@@ -13,7 +13,7 @@
 #include <stdexcept>
 #include <vector>
 
-#include "postgres/child.h"
+#include "process/child.h"
 
 namespace vecext::postgres {
 

@@ -2,7 +2,7 @@
  * child.cpp: fork and exec. Between the two only what is safe after a fork of a
  * process with threads: system calls on memory prepared before.
  */
-#include "postgres/child.h"
+#include "process/child.h"
 
 #include <fcntl.h>
 #include <grp.h>
