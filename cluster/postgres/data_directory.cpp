@@ -166,7 +166,7 @@ std::string DataDirectory::version_in(const std::string &directory)
 }
 
 DataDirectory::DataDirectory(const std::string &directory, const Installation &installation,
-							 const std::optional<User> &user)
+							 const std::optional<process::User> &user)
 	: user_(user)
 {
 	std::error_code error;
@@ -194,12 +194,13 @@ void DataDirectory::make(const Installation &installation, const std::string &di
 	/* A name of our own: an initdb of a killed process may still be tidying up. */
 	const std::string fresh = data_ + kUnfinished + std::to_string(getpid());
 	std::error_code error;
-	const Outcome outcome = run({{installation.bin_dir + "/initdb", "--pgdata=" + fresh, "--username=postgres",
-								  "--auth=trust", "--encoding=UTF8", "--locale=C.UTF-8", "--data-checksums"},
-								 directory,
-								 user_});
+	const process::Outcome outcome =
+		process::run({{installation.bin_dir + "/initdb", "--pgdata=" + fresh, "--username=postgres", "--auth=trust",
+					   "--encoding=UTF8", "--locale=C.UTF-8", "--data-checksums"},
+					  directory,
+					  user_});
 	if (outcome.status != 0)
-		fail("initdb ended with " + describe_status(outcome.status) + ":\n" + outcome.output);
+		fail("initdb ended with " + process::describe_status(outcome.status) + ":\n" + outcome.output);
 	fs::rename(fresh, data_, error);
 	if (error)
 		fail(data_ + ": " + error.message());

@@ -34,7 +34,8 @@ public:
 	static std::string version_in(const std::string &directory);
 
 	/* Makes what is missing, initdb included. Throws std::runtime_error. */
-	DataDirectory(const std::string &directory, const Installation &installation, const std::optional<User> &user);
+	DataDirectory(const std::string &directory, const Installation &installation,
+				  const std::optional<process::User> &user);
 
 	/* Removes the directory of the socket, unless a server still has one in it. */
 	~DataDirectory();
@@ -61,7 +62,7 @@ private:
 	void own(const std::string &path) const;
 
 	std::string data_, socket_;
-	std::optional<User> user_;
+	std::optional<process::User> user_;
 };
 
 } /* namespace vecext::postgres */

@@ -67,15 +67,6 @@ spdlog::level::level_enum log_line(std::string_view line, spdlog::level::level_e
 	return level;
 }
 
-std::optional<User> user_for(const std::string &wanted)
-{
-	if (geteuid() != 0)
-		return std::nullopt;
-	if (!wanted.empty())
-		return find_user(wanted);
-	return find_user(user_exists("postgres") ? "postgres" : "nobody");
-}
-
 std::string quoted_value(const std::string &value)
 {
 	std::string out = "'";
@@ -109,7 +100,7 @@ EmbeddedServer::~EmbeddedServer()
 std::string EmbeddedServer::start()
 {
 	installation_ = find_installation(options_.bin_dir, DataDirectory::version_in(options_.directory));
-	user_ = user_for(options_.user);
+	user_ = process::unprivileged_user(options_.user, "PostgreSQL");
 	files_ = std::make_unique<DataDirectory>(options_.directory, *installation_, user_);
 	files_->await_former_server();
 	files_->write_settings(options_.settings);
@@ -182,7 +173,7 @@ void EmbeddedServer::watch()
 /* From fork to the end of the server; whether it got ready in between. */
 bool EmbeddedServer::run_once()
 {
-	Child child;
+	process::Child child;
 	{
 		/* Under the lock, so that stop() finds either no server or its pid. */
 		const std::lock_guard lock(mutex_);
@@ -190,11 +181,12 @@ bool EmbeddedServer::run_once()
 		if (stopping_)
 			return false;
 		try {
-			child = spawn({{installation_->bin_dir + "/postgres", "-D", files_->data(), "-c", "listen_addresses=", "-c",
-							"port=5432", "-c", "unix_socket_directories=" + files_->socket(), "-c",
-							"unix_socket_permissions=0700"},
-						   files_->data(),
-						   user_});
+			child =
+				process::spawn({{installation_->bin_dir + "/postgres", "-D", files_->data(), "-c",
+								 "listen_addresses=", "-c", "port=5432", "-c",
+								 "unix_socket_directories=" + files_->socket(), "-c", "unix_socket_permissions=0700"},
+								files_->data(),
+								user_});
 		} catch (const std::exception &error) {
 			last_log_ = error.what();
 			spdlog::error("PostgreSQL: {}", error.what());
@@ -230,7 +222,7 @@ void EmbeddedServer::await_end(Watch &watch)
 		}
 	}
 	if (watch.status != 0)
-		spdlog::warn("PostgreSQL ended with {}", describe_status(watch.status));
+		spdlog::warn("PostgreSQL ended with {}", process::describe_status(watch.status));
 }
 
 /* The end of the log is the end of all the server's processes, too: only then

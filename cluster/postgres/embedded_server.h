@@ -67,7 +67,7 @@ private:
 	Options options_;
 	std::string conninfo_;
 	std::optional<Installation> installation_;
-	std::optional<User> user_;
+	std::optional<process::User> user_;
 	std::unique_ptr<DataDirectory> files_;
 
 	mutable std::mutex mutex_;

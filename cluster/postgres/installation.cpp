@@ -48,7 +48,7 @@ std::string directory_of_pg_config()
 	for (const std::string &directory : directories_of_path()) {
 		const std::string program = directory + "/pg_config";
 		if (access(program.c_str(), X_OK) == 0)
-			return first_line(run({{program, "--bindir"}, "/", {}}).output);
+			return first_line(process::run({{program, "--bindir"}, "/", {}}).output);
 	}
 	return {};
 }
@@ -74,7 +74,7 @@ std::vector<std::string> packaged_directories()
 /* "postgres (PostgreSQL) 15.4 (Debian ...)" gives "15". */
 std::string major_version(const std::string &bin_dir)
 {
-	const std::string text = run({{bin_dir + "/postgres", "--version"}, "/", {}}).output;
+	const std::string text = process::run({{bin_dir + "/postgres", "--version"}, "/", {}}).output;
 	const size_t digits = text.find_first_of("0123456789");
 	if (digits == std::string::npos)
 		throw std::runtime_error(bin_dir + "/postgres does not tell its version: " + first_line(text));
@@ -107,7 +107,7 @@ bool has_vecext(const Installation &installation)
 	const std::string program = installation.bin_dir + "/pg_config";
 	if (access(program.c_str(), X_OK) != 0)
 		return false;
-	const std::string share = first_line(run({{program, "--sharedir"}, "/", {}}).output);
+	const std::string share = first_line(process::run({{program, "--sharedir"}, "/", {}}).output);
 	return access((share + "/extension/vecext.control").c_str(), R_OK) == 0;
 }
 

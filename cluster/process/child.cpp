@@ -18,7 +18,7 @@
 #include <stdexcept>
 #include <system_error>
 
-namespace vecext::postgres {
+namespace vecext::process {
 
 namespace {
 
@@ -84,27 +84,30 @@ void take_user(const User &user, int report)
 
 /* After the change of user, which clears the signal; and for the case that the
  * parent went before it was set. */
-void die_with(pid_t parent)
+void die_with(pid_t parent, int death_signal)
 {
-	prctl(PR_SET_PDEATHSIG, SIGQUIT);
+	prctl(PR_SET_PDEATHSIG, death_signal);
 	if (getppid() != parent)
 		_exit(0);
 }
 
-[[noreturn]] void become(const ChildSpec &spec, char *const *arguments, int output, int report, pid_t parent)
+[[noreturn]] void become(const ChildSpec &spec, char *const *arguments, char *const *environment, int output,
+						 int report, pid_t parent)
 {
 	setsid();
 	reset_signals();
 	if (spec.user)
 		take_user(*spec.user, report);
-	die_with(parent);
+	die_with(parent, spec.death_signal);
 	if (chdir(spec.directory.c_str()) != 0)
 		give_up(report, Failure::kDirectory);
 	const int nothing = open("/dev/null", O_RDONLY);
 	dup2(nothing, STDIN_FILENO);
 	dup2(output, STDOUT_FILENO);
 	dup2(output, STDERR_FILENO);
-	execv(arguments[0], arguments);
+	/* Libraries open some sockets without O_CLOEXEC; a child that kept one would keep its connection open. */
+	close_range(STDERR_FILENO + 1, ~0U, CLOSE_RANGE_CLOEXEC);
+	execve(arguments[0], arguments, environment);
 	give_up(report, Failure::kProgram);
 }
 
@@ -138,18 +141,14 @@ void await_exec(const ChildSpec &spec, pid_t pid, int report)
 	throw std::runtime_error(explain(spec, failure));
 }
 
-} /* namespace */
-
-bool user_exists(const std::string &name)
+/* Servers start side by side, so getpwnam() with its static result will not do. */
+std::optional<User> find_user(const std::string &name)
 {
-	return getpwnam(name.c_str()) != nullptr;
-}
-
-User find_user(const std::string &name)
-{
-	const passwd *entry = getpwnam(name.c_str());
+	passwd storage{}, *entry = nullptr;
+	std::vector<char> texts(65536);
+	getpwnam_r(name.c_str(), &storage, texts.data(), texts.size(), &entry);
 	if (!entry)
-		throw std::runtime_error("there is no user " + name + " to run PostgreSQL as; set postgres.user");
+		return std::nullopt;
 	User user{name, entry->pw_uid, entry->pw_gid, std::vector<gid_t>(64)};
 	int count = static_cast<int>(user.groups.size());
 	if (getgrouplist(name.c_str(), entry->pw_gid, user.groups.data(), &count) < 0) {
@@ -160,12 +159,33 @@ User find_user(const std::string &name)
 	return user;
 }
 
+std::vector<char *> pointers_to(const std::vector<std::string> &texts)
+{
+	std::vector<char *> pointers;
+	pointers.reserve(texts.size() + 1);
+	for (const std::string &text : texts)
+		pointers.push_back(const_cast<char *>(text.c_str()));
+	pointers.push_back(nullptr);
+	return pointers;
+}
+
+} /* namespace */
+
+std::optional<User> unprivileged_user(const std::string &wanted, const std::string &server)
+{
+	if (geteuid() != 0)
+		return std::nullopt;
+	const std::string name = !wanted.empty() ? wanted : find_user("postgres") ? "postgres" : "nobody";
+	std::optional<User> user = find_user(name);
+	if (!user)
+		throw std::runtime_error("there is no user " + name + " to run " + server + " as; set postgres.user");
+	return user;
+}
+
 Child spawn(const ChildSpec &spec)
 {
-	std::vector<char *> arguments;
-	for (const std::string &argument : spec.arguments)
-		arguments.push_back(const_cast<char *>(argument.c_str()));
-	arguments.push_back(nullptr);
+	const std::vector<char *> arguments = pointers_to(spec.arguments);
+	const std::vector<char *> environment = spec.environment ? pointers_to(*spec.environment) : std::vector<char *>();
 
 	Pipe output, report;
 	const pid_t parent = getpid();
@@ -173,7 +193,8 @@ Child spawn(const ChildSpec &spec)
 	if (pid < 0)
 		throw std::system_error(errno, std::generic_category(), "fork");
 	if (pid == 0)
-		become(spec, arguments.data(), output.write, report.write, parent);
+		become(spec, arguments.data(), spec.environment ? environment.data() : environ, output.write, report.write,
+			   parent);
 	Pipe::close_end(report.write);
 	await_exec(spec, pid, report.read);
 	const Child child{pid, output.read};
@@ -206,4 +227,4 @@ std::string describe_status(int status)
 	return "exit status " + std::to_string(WEXITSTATUS(status));
 }
 
-} /* namespace vecext::postgres */
+} /* namespace vecext::process */

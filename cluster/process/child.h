@@ -8,11 +8,12 @@
 
 #include <sys/types.h>
 
+#include <csignal>
 #include <optional>
 #include <string>
 #include <vector>
 
-namespace vecext::postgres {
+namespace vecext::process {
 
 /* Whom a child runs as, looked up before the fork. */
 struct User {
@@ -22,14 +23,17 @@ struct User {
 	std::vector<gid_t> groups;
 };
 
-/* Throws std::runtime_error for an unknown name. */
-User find_user(const std::string &name);
-bool user_exists(const std::string &name);
+/* Whom a server runs as when we are root: `wanted`, or for "" postgres, else nobody. Unset when we
+ * are not root. Throws std::runtime_error, naming `server`, for an unknown user. */
+std::optional<User> unprivileged_user(const std::string &wanted, const std::string &server);
 
 struct ChildSpec {
 	std::vector<std::string> arguments; /* the program first, with its path */
 	std::string directory;              /* to start in */
 	std::optional<User> user;           /* unset: ours */
+
+	int death_signal = SIGQUIT;
+	std::optional<std::vector<std::string>> environment{}; /* "NAME=value"; unset: ours */
 };
 
 struct Child {
@@ -37,7 +41,7 @@ struct Child {
 	int output = -1; /* read end of stdout and stderr; the caller closes it */
 };
 
-/* The child gets SIGQUIT when the calling thread ends, so that thread must live as
+/* The child gets its death signal when the calling thread ends, so that thread must live as
  * long as the child shall. Throws std::runtime_error naming what went wrong, also
  * when the child cannot take its user, enter the directory or run the program. */
 Child spawn(const ChildSpec &spec);
@@ -53,4 +57,4 @@ Outcome run(const ChildSpec &spec);
 /* "exit status 1", "signal 9". */
 std::string describe_status(int status);
 
-} /* namespace vecext::postgres */
+} /* namespace vecext::process */
