@@ -21,7 +21,7 @@ public:
 	static bool has_data(const std::string &directory);
 
 	/* Registers its methods with `network`, which must outlive it. Throws std::runtime_error if
-	 * etcd is not installed or the options do not fit the directory. */
+	 * etcd is not installed or the directory cannot be made. */
 	EtcdStore(Options options, peer::Network &network);
 	~EtcdStore() override; /* stops */
 

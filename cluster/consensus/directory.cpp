@@ -1,0 +1,135 @@
+/*
+ * directory.cpp: see directory.h.
+ */
+#include "consensus/directory.h"
+
+#include <fcntl.h>
+#include <simdjson.h>
+#include <sys/stat.h>
+#include <unistd.h>
+
+#include <filesystem>
+#include <fstream>
+#include <system_error>
+
+#include "model/stored_json.h"
+
+namespace vecext::consensus {
+
+namespace {
+
+namespace fs = std::filesystem;
+
+constexpr char kIdentityFile[] = "identity";
+constexpr uint64_t kDirectoryFormat = 1;
+
+void check_call(bool succeeded, const std::string &path)
+{
+	if (!succeeded)
+		throw std::system_error(errno, std::generic_category(), path);
+}
+
+class OpenFile {
+public:
+	OpenFile(std::string path, int flags) : path_(std::move(path)), file_(open(path_.c_str(), flags | O_CLOEXEC, 0600))
+	{
+		check_call(file_ >= 0, path_);
+	}
+	~OpenFile() { close(file_); }
+	OpenFile(const OpenFile &) = delete;
+	OpenFile &operator=(const OpenFile &) = delete;
+
+	void write_durably(std::string_view bytes) const
+	{
+		while (!bytes.empty()) {
+			const ssize_t written = write(file_, bytes.data(), bytes.size());
+			check_call(written >= 0 || errno == EINTR, path_);
+			bytes.remove_prefix(written > 0 ? static_cast<size_t>(written) : 0);
+		}
+		sync();
+	}
+
+	void sync() const { check_call(fsync(file_) == 0, path_); }
+
+private:
+	std::string path_;
+	int file_;
+};
+
+} /* namespace */
+
+bool Directory::has_identity(const std::string &path)
+{
+	return fs::exists(fs::path(path) / kIdentityFile);
+}
+
+Directory::Directory(const std::string &path, std::optional<process::User> user)
+	: path_(fs::weakly_canonical(fs::absolute(path))), user_(std::move(user))
+{
+	if (fs::create_directories(path_))
+		OpenFile(path_of(".."), O_DIRECTORY).sync();
+	check_call(chmod(path_.c_str(), 0700) == 0, path_);
+	if (user_)
+		check_call(lchown(path_.c_str(), user_->uid, user_->gid) == 0, path_);
+}
+
+std::optional<Identity> Directory::identity() const
+{
+	if (!has(kIdentityFile))
+		return std::nullopt;
+	try {
+		simdjson::dom::parser parser;
+		const simdjson::dom::element json = parser.parse(read(kIdentityFile));
+		if (const uint64_t format = json["format"].get_uint64(); format != kDirectoryFormat)
+			throw std::runtime_error(path_ + " has format " + std::to_string(format) +
+									 ", but this version of vecextd reads format " + std::to_string(kDirectoryFormat));
+		const std::string_view cluster = json["cluster"].get_string();
+		return Identity{std::string(cluster), json["peer"].get_uint64(), json["member"].get_uint64()};
+	} catch (const simdjson::simdjson_error &error) {
+		throw std::runtime_error(path_of(kIdentityFile) + " is damaged: " + error.what());
+	}
+}
+
+void Directory::set_identity(const Identity &identity) const
+{
+	std::string json = "{\"format\":" + std::to_string(kDirectoryFormat) + ",\"cluster\":";
+	model::append_json_string(&json, identity.cluster);
+	json += ",\"peer\":" + std::to_string(identity.peer) + ",\"member\":" + std::to_string(identity.member) + "}\n";
+	replace(kIdentityFile, json);
+}
+
+bool Directory::has(const std::string &name) const
+{
+	return fs::exists(path_of(name));
+}
+
+std::string Directory::read(const std::string &name) const
+{
+	const std::string path = path_of(name);
+	std::string bytes(fs::file_size(path), '\0');
+	std::ifstream file(path, std::ios::binary);
+	check_call(file.read(bytes.data(), static_cast<std::streamsize>(bytes.size())).good(), path);
+	return bytes;
+}
+
+void Directory::remove(const std::string &name) const
+{
+	fs::remove_all(path_of(name));
+}
+
+/* We may be root in a directory of etcd's user, so no write follows a link. */
+void Directory::replace(const std::string &name, std::string_view bytes) const
+{
+	const std::string fresh = path_of(name + ".new");
+	fs::remove(fresh);
+	OpenFile(fresh, O_WRONLY | O_CREAT | O_EXCL).write_durably(bytes);
+	fs::rename(fresh, path_of(name));
+	OpenFile(path_, O_DIRECTORY).sync();
+}
+
+void Directory::append(const std::string &name, std::string_view bytes) const
+{
+	OpenFile(path_of(name), O_WRONLY | O_APPEND | O_NOFOLLOW).write_durably(bytes);
+}
+
+} /* namespace vecext::consensus */

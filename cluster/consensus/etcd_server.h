@@ -1,0 +1,62 @@
+/*
+ * etcd_server.h: this peer's etcd process: started, restarted when it ends, and killed with us.
+ *
+ * It listens on two Unix sockets in its working directory and has no TCP port. One thread runs
+ * it from start() to stop(), because the death signal follows the thread that forked.
+ */
+#pragma once
+
+#include <condition_variable>
+#include <mutex>
+#include <thread>
+
+#include "consensus/directory.h"
+#include "consensus/options.h"
+
+namespace vecext::consensus {
+
+class EtcdServer {
+public:
+	/* The names of all members, for an etcd that has no log yet; none for a new cluster. It is
+	 * called before each run. */
+	using Members = std::function<std::vector<std::string>()>;
+
+	struct Failures {
+		unsigned count = 0; /* of short runs in a row; 0 once a run has lasted */
+		std::string last{};
+	};
+
+	/* Throws std::runtime_error if etcd is not installed. */
+	EtcdServer(const Options &options, const Directory &directory);
+	~EtcdServer(); /* stops */
+
+	/* Does not wait. It may follow stop(). */
+	void start(const std::string &member, Members members);
+	void stop();
+
+	Failures failures() const;
+
+	/* Whether the member has a Raft log. One that lost its log must never vote again. */
+	bool has_log() const;
+	void discard_data() const; /* while it is stopped */
+
+private:
+	void supervise(const std::string &member, const Members &members);
+	std::string run_once(const std::string &member, const std::vector<std::string> &members);
+	process::ChildSpec child_spec(const std::string &member, const std::vector<std::string> &members) const;
+
+	const Directory &directory_;
+	const std::string program_;
+	const std::chrono::milliseconds tick_;
+
+	std::mutex control_; /* held by start() and stop() */
+	mutable std::mutex mutex_;
+	std::condition_variable stop_wanted_;
+	bool stopping_ = false;
+	pid_t pid_ = -1; /* while it has not been waited for */
+	std::chrono::steady_clock::time_point began_;
+	Failures failures_;
+	std::thread supervisor_;
+};
+
+} /* namespace vecext::consensus */

@@ -1,0 +1,263 @@
+/*
+ * etcd_store.cpp: the life of a store, and its two background threads.
+ *
+ * The observer asks etcd for its status and audits the mirror. The worker does what may wait for
+ * a majority: it keeps this peer's key current and carries out the leader's duties.
+ */
+#include "consensus/etcd_store.h"
+
+#include <spdlog/spdlog.h>
+
+#include "consensus/join.h"
+#include "consensus/leader_duties.h"
+#include "consensus/startup.h"
+
+namespace vecext::consensus {
+
+using namespace std::chrono_literals;
+
+namespace {
+
+constexpr auto kIdlePause = 250ms;
+constexpr auto kAuditPeriod = 10s;
+constexpr auto kHandOverTime = 600ms;
+constexpr auto kReloadTime = 10s;
+
+model::Error peer_was_removed()
+{
+	return commit_failed("This peer was removed from the cluster");
+}
+
+} /* namespace */
+
+class EtcdStore::Parts : public Context {
+public:
+	using Context::Context;
+
+	void start(const LocalCatalog &local);
+	void stop();
+
+	void check_membership() const;
+	void remove_peer(model::PeerId peer, bool force, const Timeout &timeout);
+
+private:
+	template <class Step> void keep_doing(Step step);
+	void observe();
+	void work();
+	void update_own_key();
+
+	std::mutex life_; /* held by start() and stop() */
+	std::thread observer_, worker_;
+};
+
+void EtcdStore::Parts::start(const LocalCatalog &local)
+{
+	const std::lock_guard life(life_);
+	if (!waits.stopped())
+		enter_cluster(*this, local);
+	if (waits.stopped())
+		throw std::runtime_error("stopped while consensus was starting");
+	if (mirror.has_loaded())
+		monitor.refresh();
+	observer_ = std::thread([this] { observe(); });
+	worker_ = std::thread([this] { work(); });
+}
+
+void EtcdStore::Parts::stop()
+{
+	try {
+		if (!waits.stopped() && monitor.view().etcd.leads())
+			hand_over_leadership(*this, kHandOverTime);
+	} catch (const std::exception &error) {
+		spdlog::debug("the leadership was not handed over: {}", error.what());
+	}
+	waits.stop();
+	const std::lock_guard life(life_);
+	for (std::thread *thread : {&observer_, &worker_})
+		if (thread->joinable())
+			thread->join();
+	mirror.stop();
+	server.stop();
+}
+
+/* Calls `step` after each change of the state and now and then; soon again if it returns true or throws. */
+template <class Step> void EtcdStore::Parts::keep_doing(Step step)
+{
+	do {
+		const model::Revision seen = mirror.state()->revision;
+		try {
+			if (!step())
+				mirror.await(seen + 1, from_now(kIdlePause));
+		} catch (const std::exception &error) {
+			spdlog::debug("consensus tries again: {}", error.what());
+		}
+	} while (!network.was_removed() && waits.sleep());
+}
+
+void EtcdStore::Parts::observe()
+{
+	Time next_audit = from_now(kAuditPeriod);
+	keep_doing([&] {
+		if (monitor.refresh().answers && Clock::now() >= next_audit) {
+			next_audit = from_now(kAuditPeriod);
+			mirror.audit();
+		}
+		return false;
+	});
+	if (!network.was_removed())
+		return;
+	spdlog::warn("this peer was removed from the cluster and only serves reads of its own shards; to join again, start "
+				 "it with an empty storage");
+	waits.stop();
+	server.stop();
+}
+
+void EtcdStore::Parts::work()
+{
+	LeaderDuties duties(*this);
+	keep_doing([&] {
+		const RaftView view = monitor.view();
+		if (!view.leader)
+			return false;
+		update_own_key();
+		return view.etcd.leads() && duties.step(view.etcd);
+	});
+}
+
+void EtcdStore::Parts::update_own_key()
+{
+	const peer::Address own = own_address(network);
+	const auto is_outdated = [&](const model::ClusterState &state) {
+		return is_full_member(state, own.peer) && state.peers.at(own.peer).boot < own.boot;
+	};
+	const auto update = [&](model::ClusterState *state) {
+		if (!is_outdated(*state))
+			return;
+		model::PeerMetadata &peer = state->peers[own.peer];
+		peer.uri = own.uri;
+		peer.boot = own.boot;
+		peer.version = options.version;
+		peer.level = network.options().levels.highest;
+	};
+	if (is_outdated(*mirror.state()))
+		proposer.change(update, Timeout(3s));
+}
+
+void EtcdStore::Parts::check_membership() const
+{
+	if (network.was_removed() || !is_full_member(*mirror.state(), options.peer_id))
+		throw peer_was_removed();
+}
+
+/* Only marks the peer; the leader does the rest. */
+void EtcdStore::Parts::remove_peer(model::PeerId peer, bool force, const Timeout &timeout)
+{
+	const StatePtr before = proposer.fresh_state(timeout);
+	if (!before->peers.contains(peer))
+		return;
+	const peer::Address member = parse_member(before->peers.at(peer).member);
+	PeerSet others = full_members(*before);
+	others.erase(peer);
+	const PeerSet running =
+		monitor.probe(others, std::min<Clock::duration>(2s, (timeout.end - Clock::now()) / 2)).running;
+	proposer.change([&](model::ClusterState *state) { begin_removal(state, peer, force, running); }, timeout);
+	if (!waits.until(timeout.end, [&] { return is_retired(*mirror.state(), member); }))
+		throw proposer.expired(timeout);
+}
+
+bool EtcdStore::has_data(const std::string &directory)
+{
+	return Directory::has_identity(directory);
+}
+
+EtcdStore::EtcdStore(Options options, peer::Network &network)
+	: parts_(std::make_unique<Parts>(std::move(options), network))
+{
+	serve_joins(*parts_);
+}
+
+EtcdStore::~EtcdStore()
+{
+	stop();
+}
+
+void EtcdStore::start(const LocalCatalog &local)
+{
+	parts_->start(local);
+}
+
+void EtcdStore::stop()
+{
+	parts_->stop();
+}
+
+StatePtr EtcdStore::state() const
+{
+	return parts_->publisher.state();
+}
+
+void EtcdStore::watch(std::function<void(const StatePtr &)> listener)
+{
+	parts_->publisher.watch(std::move(listener));
+}
+
+model::Revision EtcdStore::change(const Edit &edit, std::chrono::seconds timeout)
+{
+	parts_->check_membership();
+	const model::Revision revision = parts_->proposer.change(edit, Timeout(timeout));
+	if (state()->revision < revision)
+		throw peer_was_removed();
+	return revision;
+}
+
+model::ClusterStatus EtcdStore::status() const
+{
+	const RaftView view = parts_->monitor.view();
+	const StatePtr known = state();
+	model::ClusterStatus status;
+	status.peer_id = parts_->options.peer_id;
+	status.term = view.etcd.term;
+	status.commit = view.etcd.commit;
+	status.last_update = view.last_answer;
+	status.peers[status.peer_id] = own_address(parts_->network).uri;
+	if (parts_->network.was_removed()) {
+		status.state = model::ConsensusState::kStopped;
+		status.role = model::RaftRole::kFollower;
+		return status;
+	}
+	/* Whoever waits until a peer is listed expects it to get shards, so learners are left out. */
+	for (const auto &[id, peer] : known->peers)
+		if (peer.joined)
+			status.peers.emplace(id, peer.uri);
+	status.leader = view.leader;
+	if (view.leader)
+		status.role = view.etcd.leads() ? model::RaftRole::kLeader : model::RaftRole::kFollower;
+	status.is_voter = is_full_member(*known, status.peer_id);
+	status.error = view.answers ? parts_->mirror.failure() : parts_->server.failures().last;
+	if (!status.error.empty())
+		status.state = model::ConsensusState::kStoppedWithError;
+	status.send_failures = parts_->network.send_failures();
+	return status;
+}
+
+model::Revision EtcdStore::remove_peer(model::PeerId peer, bool force, std::chrono::seconds timeout)
+{
+	parts_->check_membership();
+	try {
+		parts_->remove_peer(peer, force, Timeout(timeout));
+	} catch (const model::Error &) {
+		/* A peer that removes itself loses its etcd, and hears of its success from the others. */
+		if (peer != parts_->options.peer_id || !parts_->network.was_removed())
+			throw;
+	}
+	return state()->revision;
+}
+
+void EtcdStore::reload()
+{
+	parts_->check_membership();
+	if (const Timeout timeout(kReloadTime); !parts_->mirror.reload(timeout.end))
+		throw parts_->proposer.expired(timeout);
+}
+
+} /* namespace vecext::consensus */

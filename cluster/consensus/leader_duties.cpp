@@ -1,0 +1,126 @@
+/*
+ * leader_duties.cpp: see leader_duties.h.
+ */
+#include "consensus/leader_duties.h"
+
+#include <spdlog/spdlog.h>
+
+#include <algorithm>
+#include <utility>
+
+namespace vecext::consensus {
+
+using namespace std::chrono_literals;
+
+namespace {
+
+constexpr auto kDutyTime = 3s;
+constexpr auto kSilentLearnerTime = 10s; /* other newcomers wait behind it */
+
+constexpr uint64_t kCompactAboveBytes = 256 << 20;
+constexpr model::Revision kMostKeptRevisions = 50000, kLeastKeptRevisions = 16;
+constexpr auto kCompactionPause = 2s;
+
+const Member *member_named(const std::vector<Member> &members, const std::string &name)
+{
+	const auto found = std::ranges::find(members, name, &Member::name);
+	return found == members.end() ? nullptr : &*found;
+}
+
+bool is_in_transition(const model::ClusterState &state)
+{
+	return full_members(state).size() < state.peers.size();
+}
+
+} /* namespace */
+
+void hand_over_leadership(Context &context, Clock::duration time)
+{
+	const Time end = from_now(time);
+	const StatePtr state = context.mirror.state();
+	const PeerSet heirs = context.monitor.probe(full_members(*state), time / 2).following;
+	for (const Member &member : context.etcd.members(end))
+		if (heirs.contains(parse_member(member.name).peer) && !member.is_learner)
+			return context.etcd.move_leader(member.id, end);
+}
+
+bool LeaderDuties::step(const EtcdStatus &status)
+{
+	if (std::exchange(term_, status.term) != status.term)
+		learner_ = {};
+	compact(status);
+	if (status.commit == settled_commit_ && !is_in_transition(*context_.mirror.state()))
+		return false;
+
+	/* The linearizable read also brings the member list up to date. */
+	const StatePtr state = context_.proposer.fresh_state(Timeout(kDutyTime));
+	const std::vector<Member> members = context_.etcd.members(from_now(kDutyTime));
+	/* A former leader may have added a learner after its join was given up. */
+	for (const Member &member : members)
+		if (is_retired(*state, parse_member(member.name)))
+			context_.etcd.remove(member.id, from_now(kDutyTime));
+	for (const auto &[id, peer] : state->peers)
+		if (peer.leaving)
+			advance_removal(id, peer, member_named(members, peer.member));
+	for (const auto &[id, peer] : state->peers)
+		if (!peer.leaving && !peer.joined)
+			advance_join(id, peer, member_named(members, peer.member));
+	settled_commit_ = status.commit;
+	return is_in_transition(*state);
+}
+
+void LeaderDuties::advance_join(model::PeerId id, const model::PeerMetadata &peer, const Member *member)
+{
+	if (!member)
+		return context_.etcd.add_learner(peer.member, from_now(kDutyTime));
+	if (!member->is_learner)
+		return change_peer(id, peer, [&](model::ClusterState *state) { state->peers[id].joined = true; });
+
+	if (learner_.name != peer.member)
+		learner_ = {peer.member, Clock::now(), Clock::now()};
+	/* A learner can catch up over its own connections, so only a call proves that its URI is right. */
+	const bool answers = context_.monitor.probe({id}, kDutyTime).running.contains(id);
+	if (answers)
+		learner_.last_answer = Clock::now();
+	if (Clock::now() > std::min(learner_.first_seen + kLongestJoin, learner_.last_answer + kSilentLearnerTime)) {
+		spdlog::warn("peer {} at {} {}; its join is given up", id, peer.uri,
+					 answers ? "does not catch up" : "does not answer");
+		change_peer(id, peer, [&](model::ClusterState *state) { state->peers[id].leaving = true; });
+	} else if (answers && member->has_started)
+		context_.etcd.promote(member->id, from_now(kDutyTime));
+}
+
+/* The member goes before the key, because its tunnel closes with the key and its vote may be needed. */
+void LeaderDuties::advance_removal(model::PeerId id, const model::PeerMetadata &peer, const Member *member)
+{
+	if (id == context_.options.peer_id)
+		return hand_over_leadership(context_, kDutyTime);
+	if (member)
+		context_.etcd.remove(member->id, from_now(kDutyTime));
+	change_peer(id, peer, [&](model::ClusterState *state) { continue_removal(state, id); });
+}
+
+/* Does nothing if the peer has changed since the step was chosen. */
+void LeaderDuties::change_peer(model::PeerId id, const model::PeerMetadata &seen, const Store::Edit &edit)
+{
+	const auto guarded = [&](model::ClusterState *state) {
+		if (const auto found = state->peers.find(id); found != state->peers.end() && found->second == seen)
+			edit(state);
+	};
+	context_.proposer.change(guarded, Timeout(kDutyTime));
+}
+
+/* Each round drops at least half of the history: 50,000 large values would not fit etcd's quota. */
+void LeaderDuties::compact(const EtcdStatus &status)
+{
+	const model::Revision newest = context_.mirror.state()->revision;
+	const model::Revision kept = std::min((newest - compacted_) / 2, kMostKeptRevisions);
+	if (status.used_bytes < kCompactAboveBytes || kept < kLeastKeptRevisions || Clock::now() < next_compaction_)
+		return;
+	next_compaction_ = from_now(kCompactionPause);
+	compacted_ = newest - kept; /* also if the call fails because a former leader went further */
+	context_.etcd.compact(compacted_, from_now(kDutyTime));
+	spdlog::info("etcd uses {} MB; its history before revision {} is dropped", status.used_bytes >> 20, compacted_);
+}
+
+} /* namespace vecext::consensus */

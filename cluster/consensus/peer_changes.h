@@ -1,0 +1,51 @@
+/*
+ * peer_changes.h: the rules of joining and leaving, as edits of a state. No I/O.
+ *
+ *   absent -> admitted (a learner) -> joined (a voter) -> leaving -> absent
+ */
+#pragma once
+
+#include <set>
+
+#include "model/cluster_state.h"
+#include "peer/address.h"
+
+namespace vecext::consensus {
+
+using PeerSet = std::set<model::PeerId>;
+
+inline constexpr size_t kMaxPeers = 7;
+
+struct Newcomer {
+	model::PeerId id = 0;
+	std::string uri{}, version{};
+	uint32_t level = 1;
+};
+
+/* The peer and the number in a member's name; zeros for a name that is not ours. */
+peer::Address parse_member(const std::string &name);
+
+/* Whether this member once belonged to the cluster and never will again. Numbers are given once,
+ * so even a stale state is right when it says yes. */
+bool is_retired(const model::ClusterState &state, const peer::Address &member);
+
+/* Joined and not leaving. */
+bool is_full_member(const model::ClusterState &state, model::PeerId peer);
+PeerSet full_members(const model::ClusterState &state);
+
+/* The peers that have the newcomer's id or URI. */
+PeerSet predecessors(const model::ClusterState &state, const Newcomer &newcomer);
+
+/* Returns the newcomer's member number, or 0 if it has to wait for another join or a removal.
+ * Begins the removal of its predecessors. Throws model::Error if one of them has shards or is
+ * `running`, or if the cluster is full. */
+uint64_t admit(model::ClusterState *state, const Newcomer &newcomer, const PeerSet &running);
+
+/* Marks the peer as leaving. Throws kBadRequest if it has shards without `force`, or if the
+ * `running` peers would be no majority of those that stay. */
+void begin_removal(model::ClusterState *state, model::PeerId peer, bool force, const PeerSet &running);
+
+/* Drops as many replicas of a leaving peer as fit a transaction, and the peer with the last one. */
+void continue_removal(model::ClusterState *state, model::PeerId peer);
+
+} /* namespace vecext::consensus */

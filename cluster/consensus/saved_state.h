@@ -1,0 +1,37 @@
+/*
+ * saved_state.h: a copy of etcd's keys on this peer's disk.
+ *
+ * An etcd that starts without a majority answers no client, and a removed one does not run at
+ * all. Such a peer serves reads with this copy. A state is saved before anybody sees it, so
+ * the copy is never older than the tables.
+ *
+ * The file is a series of records. The first has all keys, and each later one has changes:
+ *
+ *   0: length n, little endian | 8: SHA-256 of the body | 40: the body, a SavedRecord of n bytes
+ */
+#pragma once
+
+#include "consensus/directory.h"
+#include "consensus/entries.h"
+
+namespace vecext::consensus {
+
+/* Ignores a last record that a crash has cut short. Unset if the bytes are damaged. */
+std::optional<Snapshot> parse_saved_state(std::string_view bytes);
+
+class SavedState {
+public:
+	explicit SavedState(const Directory &directory) : directory_(directory) {}
+
+	bool exists() const;
+	std::optional<Snapshot> load() const; /* unset: missing or damaged */
+
+	/* `before` is the result of the last call, if that succeeded. Throws std::runtime_error. */
+	void save(const Snapshot &before, const Entries &changes, model::Revision revision);
+
+private:
+	const Directory &directory_;
+	size_t room_ = 0; /* bytes that may be appended before the file is rewritten */
+};
+
+} /* namespace vecext::consensus */

@@ -1,0 +1,18 @@
+/*
+ * startup.h: the ways into a cluster: founding it, joining it and returning to it. README.md has
+ * the table of starts. A process that is killed at any point can be started again.
+ */
+#pragma once
+
+#include "consensus/context.h"
+
+namespace vecext::consensus {
+
+/* Starts etcd and the mirror, unless the peer was removed, and returns once the publisher has a
+ * state that fits the local catalog. Throws as EtcdStore::start() does. */
+void enter_cluster(Context &context, const LocalCatalog &local);
+
+/* This peer's entry in the address book; empty if it has none. */
+peer::Address own_address(const peer::Network &network);
+
+} /* namespace vecext::consensus */

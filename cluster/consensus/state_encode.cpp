@@ -1,0 +1,200 @@
+/*
+ * state_encode.cpp: difference() of state_codec.h.
+ */
+#include <simdjson.h>
+
+#include <algorithm>
+
+#include "consensus/state_codec.h"
+#include "consensus/state_keys.h"
+#include "model/error.h"
+#include "model/stored_json.h"
+
+namespace vecext::consensus {
+
+namespace {
+
+using model::ClusterState;
+using model::CollectionMetadata;
+
+std::string json_string(std::string_view text)
+{
+	std::string out;
+	model::append_json_string(&out, text);
+	return out;
+}
+
+class JsonObject {
+public:
+	JsonObject &json(std::string_view name, const std::string &value)
+	{
+		members_ += (members_.empty() ? "" : ",") + json_string(name) + ":" + value;
+		return *this;
+	}
+	JsonObject &text(std::string_view name, std::string_view value) { return json(name, json_string(value)); }
+	JsonObject &number(std::string_view name, uint64_t value) { return json(name, std::to_string(value)); }
+	JsonObject &flag(std::string_view name, bool value) { return json(name, value ? "true" : "false"); }
+	std::string str() const { return "{" + members_ + "}"; }
+
+private:
+	std::string members_;
+};
+
+template <class Items, class Print> std::string json_array(const Items &items, Print print)
+{
+	std::string out;
+	for (const auto &item : items)
+		out += (out.empty() ? "" : ",") + print(item);
+	return "[" + out + "]";
+}
+
+/* JSON's strings hold UTF-8 only; other bytes become an array of numbers. */
+std::string json_bytes(const std::string &bytes)
+{
+	if (simdjson::validate_utf8(bytes))
+		return json_string(bytes);
+	return json_array(bytes, [](char byte) { return std::to_string(static_cast<unsigned char>(byte)); });
+}
+
+std::string peer_json(const model::PeerMetadata &peer)
+{
+	JsonObject out;
+	out.text("uri", peer.uri).number("boot", peer.boot).text("member", peer.member).text("version", peer.version);
+	return out.number("level", peer.level).flag("joined", peer.joined).flag("leaving", peer.leaving).str();
+}
+
+std::string shard_json(const model::ShardPlacement &shard)
+{
+	JsonObject replicas;
+	for (const auto &[peer, state] : shard.replicas)
+		replicas.text(std::to_string(peer), name_of(state));
+	return JsonObject()
+		.json("replicas", replicas.str())
+		.number("leader", shard.leader)
+		.number("epoch", shard.epoch)
+		.str();
+}
+
+std::string vector_json(const model::VectorMetadata &vector)
+{
+	return JsonObject().text("name", vector.name).text("column", vector.column).str();
+}
+
+std::string collection_json(const CollectionMetadata &collection)
+{
+	JsonObject fields, metadata, out;
+	for (const auto &[path, field] : collection.fields)
+		fields.json(path, JsonObject().json("schema", to_stored_json(field.schema)).text("suffix", field.suffix).str());
+	/* The user's JSON goes into strings, where no parser rounds its numbers or limits its depth. */
+	model::CollectionConfig config = collection.config;
+	for (const auto &[key, text] : config.metadata)
+		metadata.text(key, text);
+	config.metadata.clear();
+
+	out.json("name", json_bytes(collection.name))
+		.json("config", to_stored_json(config))
+		.json("metadata", metadata.str());
+	out.json("vectors", json_array(collection.vectors, vector_json)).json("fields", fields.str());
+	out.number("last_column", collection.last_column).number("last_index", collection.last_index);
+	std::string json = out.number("ring", static_cast<uint64_t>(collection.ring)).str();
+	if (!simdjson::validate_utf8(json))
+		throw model::wrong_input("Collection `" + collection.name +
+								 "` has a vector, field or setting that is not UTF-8");
+	return json;
+}
+
+/* Calls visit(key, before, after) for each key whose value differs. An absent value is null. */
+template <class Map, class Visit> void each_difference(const Map &from, const Map &to, Visit visit)
+{
+	const typename Map::mapped_type *const absent = nullptr;
+	for (const auto &[key, value] : from)
+		if (!to.contains(key))
+			visit(key, &value, absent);
+	for (const auto &[key, value] : to) {
+		const auto before = from.find(key);
+		if (before == from.end())
+			visit(key, absent, &value);
+		else if (before->second != value)
+			visit(key, &before->second, &value);
+	}
+}
+
+template <class T, class Print> Entry entry_for(const T *value, Print print)
+{
+	return value ? Entry{print(*value)} : Entry{.deleted = true};
+}
+
+std::map<uint64_t, const CollectionMetadata *> numbered_collections(const ClusterState &state)
+{
+	std::map<uint64_t, const CollectionMetadata *> all;
+	for (const auto &[name, collection] : state.collections)
+		if (collection->name != name || !all.emplace(collection->number, collection.get()).second)
+			throw model::internal("collection `" + name + "` has the name or the number of another");
+	return all;
+}
+
+using NameTarget = std::pair<std::string_view, uint64_t>; /* "collection" or "alias", and the number */
+
+std::map<std::string_view, NameTarget> name_targets(const ClusterState &state)
+{
+	std::map<std::string_view, NameTarget> all;
+	for (const auto &[name, collection] : state.collections)
+		all[name] = {"collection", collection->number};
+	for (const auto &[alias, name] : state.aliases) {
+		const auto target = state.collections.find(name);
+		if (target == state.collections.end() || all.contains(alias))
+			throw model::internal("alias `" + alias + "` has no collection, or the name of one");
+		all[alias] = {"alias", target->second->number};
+	}
+	return all;
+}
+
+std::string name_json(const NameTarget &target)
+{
+	return JsonObject().number(target.first, target.second).str();
+}
+
+void write_collection(uint64_t number, const CollectionMetadata *from, const CollectionMetadata *to, Entries *out)
+{
+	const model::Placement none;
+	const std::string prefix = kShardsPrefix + std::to_string(number) + "/";
+	bool lost_shard = false;
+	each_difference(from ? from->shards : none, to ? to->shards : none, [&](model::ShardId id, auto *, auto *shard) {
+		(*out)[prefix + std::to_string(id)] = entry_for(shard, shard_json);
+		lost_shard = lost_shard || !shard;
+	});
+	/* A deleted key keeps no revision, so the collection's own key must show that change. */
+	Entry entry = entry_for(to, collection_json);
+	if (lost_shard || entry != entry_for(from, collection_json))
+		(*out)[kCollectionsPrefix + std::to_string(number)] = std::move(entry);
+}
+
+} /* namespace */
+
+Entries difference(const ClusterState &from, const ClusterState &to)
+{
+	Entries out;
+	if (from.id != to.id)
+		out[kClusterKey] = {JsonObject().text("id", to.id).number("format", kStateFormat).str()};
+	if (from.next_collection != to.next_collection || from.next_member != to.next_member)
+		out[kNextKey] = {JsonObject().number("collection", to.next_collection).number("member", to.next_member).str()};
+	if (from.quota != to.quota)
+		out[kQuotaKey] = to.quota ? Entry{to_stored_json(*to.quota)} : Entry{.deleted = true};
+	each_difference(from.peers, to.peers, [&](model::PeerId id, auto *, auto *peer) {
+		out[kPeersPrefix + std::to_string(id)] = entry_for(peer, peer_json);
+	});
+	each_difference(from.metadata, to.metadata, [&](const std::string &key, auto *before, auto *after) {
+		if (!before || !after || **before != **after)
+			out[kMetadataPrefix + key] = entry_for(after, [](const auto &text) { return *text; });
+	});
+	each_difference(name_targets(from), name_targets(to), [&](std::string_view name, auto *, auto *target) {
+		out[kNamesPrefix + std::string(name)] = entry_for(target, name_json);
+	});
+	each_difference(numbered_collections(from), numbered_collections(to),
+					[&](uint64_t number, auto *before, auto *after) {
+						write_collection(number, before ? *before : nullptr, after ? *after : nullptr, &out);
+					});
+	return out;
+}
+
+} /* namespace vecext::consensus */
