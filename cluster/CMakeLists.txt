@@ -70,6 +70,9 @@ add_layer(consensus consensus peer rpc process model logging simdjson::simdjson)
 add_layer(wire wire model)
 add_layer(postgres postgres process turns model logging PkgConfig::PQ Threads::Threads)
 add_layer(shard shard peer wire postgres model vecext_core simdjson::simdjson)
+# It encodes the messages of the layer wire.
+target_include_directories(shard SYSTEM PRIVATE ${CMAKE_CURRENT_BINARY_DIR}/grpc_messages)
+target_link_libraries(shard PRIVATE protobuf::libprotobuf)
 add_layer(collection collection shard postgres model vecext_core)
 add_layer(dispatch dispatch consensus peer collection model)
 add_layer(config config model yaml-cpp)
@@ -98,7 +101,7 @@ target_include_directories(grpc_messages SYSTEM PUBLIC ${generated_dir})
 target_link_libraries(grpc_messages PUBLIC protobuf::libprotobuf)
 
 # The whole archive: descriptions of services are asked for by name only.
-add_layer(api_grpc api/grpc api_common $<LINK_LIBRARY:WHOLE_ARCHIVE,grpc_messages> dispatch auth config telemetry model vecext_core simdjson::simdjson
+add_layer(api_grpc api/grpc api_common rpc $<LINK_LIBRARY:WHOLE_ARCHIVE,grpc_messages> dispatch auth config telemetry model vecext_core simdjson::simdjson
 	spdlog::spdlog PkgConfig::GRPC ${GRPC_REFLECTION} Threads::Threads)
 # Fields that Qdrant calls deprecated are still read.
 target_compile_options(api_grpc PRIVATE -Wno-deprecated-declarations)
