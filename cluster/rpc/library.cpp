@@ -3,6 +3,7 @@
  */
 #include "rpc/library.h"
 
+#include <absl/synchronization/mutex.h>
 #include <grpc/grpc.h>
 #include <grpc/support/log.h>
 #include <spdlog/spdlog.h>
@@ -42,6 +43,8 @@ void set_up_library()
 {
 	static std::once_flag once;
 	std::call_once(once, [] {
+		/* Debian builds Abseil with this debugging aid on. It takes about a quarter of a call's CPU time. */
+		absl::SetMutexDeadlockDetectionMode(absl::OnDeadlockCycle::kIgnore);
 		gpr_set_log_function(log_library_message);
 		grpc_init();
 	});
