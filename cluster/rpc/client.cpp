@@ -170,6 +170,7 @@ private:
 		all.push_back(argument(GRPC_ARG_USE_LOCAL_SUBCHANNEL_POOL, 1));
 		/* Despite its name, this is the time that one attempt may take. */
 		all.push_back(argument(GRPC_ARG_MIN_RECONNECT_BACKOFF_MS, options_.connect_timeout.count()));
+		/* By default, a name server that is silent would block the channel for two minutes. */
 		all.push_back(argument(GRPC_ARG_DNS_ARES_QUERY_TIMEOUT_MS, 5 * options_.connect_timeout.count()));
 		if (!options_.socket_path.empty()) /* Go's server refuses a path as authority */
 			all.push_back(text_argument(GRPC_ARG_DEFAULT_AUTHORITY, "localhost"));

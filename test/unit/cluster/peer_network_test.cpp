@@ -340,8 +340,7 @@ TEST_F(PeerNetwork, ParsesUris)
 {
 	EXPECT_EQ(host_and_port("http://node-1.svc:6335/"), "node-1.svc:6335");
 	EXPECT_EQ(host_and_port("http://[::1]:6335"), "[::1]:6335");
-	EXPECT_EQ(host_and_port("https://[::1]/"), "[::1]:443");
-	for (const char *bad : {"", "a:1", "unix:///a", "http://", "http://a:", "http://a:0", "http://a:65536",
+	for (const char *bad : {"", "http://a/", "unix:///a", "http://", "http://a:", "http://a:0", "http://a:65536",
 							"http://::1:2", "http://[", "http://[a]:1", "http://u@a:1", "http://a:1?b"})
 		EXPECT_THROW(host_and_port(bad), model::Error) << bad;
 }
