@@ -9,6 +9,7 @@
 #include "collection/query/scorer.h"
 #include "collection/shard_key.h"
 #include "model/error.h"
+#include "model/query_limits.h"
 
 namespace vecext::collection::queries {
 
@@ -92,9 +93,9 @@ template <class Level> void check_level(const Level &level)
 void check_request(const QueryRequest &request)
 {
 	const size_t depth = prefetch_depth(request.prefetch);
-	if (depth > kMaxPrefetchDepth)
+	if (depth > model::kMaxPrefetchDepth)
 		throw invalid("prefetches depth " + std::to_string(depth) + " exceeds max depth " +
-					  std::to_string(kMaxPrefetchDepth));
+					  std::to_string(model::kMaxPrefetchDepth));
 	check_level(request);
 }
 

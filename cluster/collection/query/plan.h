@@ -68,9 +68,6 @@ struct Plan {
 	std::vector<size_t> roots; /* of each request */
 };
 
-/* Deepest nesting of prefetches. */
-inline constexpr size_t kMaxPrefetchDepth = 64;
-
 /* Of a call: its requests and all their prefetches. */
 inline constexpr size_t kMaxStages = 16'384;
 

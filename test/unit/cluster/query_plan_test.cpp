@@ -166,8 +166,8 @@ TEST(QueryPlan, RefusesShardKeys)
 	QueryRequest keyed = request(nearest(vector({1, 2})));
 	const auto admit = [&] {
 		const std::vector<QueryRequest> batch{keyed};
-		RateLimiter limiter;
-		admit_read(&batch, {}, StrictMode({}, schema_of()), &limiter);
+		collection::RateLimiter limiter;
+		collection::admit_read(&batch, {}, collection::StrictMode({}, schema_of()), &limiter);
 	};
 	keyed.shard_key.emplace();
 	EXPECT_EQ(error_of(admit), ""); /* of no key: all shards */
