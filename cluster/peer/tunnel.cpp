@@ -110,7 +110,7 @@ public:
 	{
 		const std::jthread outward([this] { copy_to_stream(); });
 		/* Reading goes on after a failed send, or the far end might never finish its write. */
-		while (const std::optional<std::string> bytes = stream_.read())
+		for (auto bytes = stream_.read(); bytes.has_value(); bytes = stream_.read())
 			if (!send_all(socket_, *bytes))
 				::shutdown(socket_, SHUT_RDWR);
 		::shutdown(socket_, SHUT_RDWR);
@@ -225,7 +225,9 @@ void Tunnel::stop()
 	{
 		const std::lock_guard lock(mutex_);
 		stopped_ = true;
-		listen_on({});
+		for (const auto &[name, listener] : listeners_)
+			listener->close();
+		listeners_.clear();
 		for (const Connection *connection : connections_)
 			connection->cut();
 	}
