@@ -1,0 +1,107 @@
+#!/usr/bin/env bash
+# run.sh: `make cluster-demo`. Starts three peers on this machine, each with its own PostgreSQL,
+# spreads a collection over them, and searches it through each. It may be run again, and
+# beside the quickstart. It drops nothing.
+#
+# usage: run.sh          all of it
+#        run.sh stop     part of `make stop`
+#
+#   VECEXT_STORAGE         the files go to its folder cluster-demo (./storage)
+#   VECEXT_CLUSTER_PORTS   three REST ports ("6343 6353 6363"); a peer takes the next two as well
+#   VECEXTD, STAGE_BIN     a sidecar and a PostgreSQL with vecext to use instead of building them
+set -euo pipefail
+cd "$(dirname "$0")/../.."
+. test/harness/place.sh
+. docs/quickstart/progress.sh
+. docs/cluster-demo/peers.sh
+storage=${VECEXT_STORAGE:-$PWD/storage}/cluster-demo
+
+step() { printf '\n== %s\n' "$*"; }
+
+# call PEER METHOD PATH: sends standard input and prints the answer.
+call() {
+	local answer
+	answer=$(curl -sS --noproxy '*' --fail-with-body -m 120 -X "$2" "$(url_of "$1")$3" \
+		-H 'Content-Type: application/json' --data-binary @-) || fail "$2 $3: $answer"
+	echo "$answer"
+}
+
+# sql PEER [psql's arguments]
+sql() { psql -Xq -v ON_ERROR_STOP=1 -P pager=off -P footer=off -h "$(socket_of "$1")" -p 5432 -U postgres -d postgres "${@:2}"; }
+
+show_sql() {
+	echo "peer $1=# $2"
+	sql "$1" -c "$2"
+}
+
+build() {
+	[ -n "${VECEXTD:-}" ] || compile build/cluster.log cluster
+	VECEXTD=$(realpath "${VECEXTD:-build/cluster/vecextd}")
+	[ -z "${STAGE_BIN:-}" ] || return 0
+	compile build/build.log all
+	STAGE_BIN=$(test/harness/stage.sh "$where/postgresql")
+}
+
+load() {
+	local batch
+	if [[ $(call 1 GET /collections/catalog/exists </dev/null) != *'"exists":true'* ]]; then
+		call 1 PUT '/collections/catalog?timeout=60' >/dev/null <<<'{"vectors": {"size": 384, "distance": "Cosine"}, "shard_number": 3}'
+	fi
+	sql 1 -At -f docs/cluster-demo/points.sql | while IFS= read -r batch; do
+		call 1 PUT '/collections/catalog/points?wait=true' <<<"$batch" >/dev/null
+	done
+	call 3 POST /collections/catalog/points/count <<<'{}' | sed 's/.*"count":\([0-9]*\).*/Peer 3 counts \1 points./'
+}
+
+# search PEER TEXT
+search() {
+	local vector answer
+	vector=$(sql "$1" -At -v text="$2" <<<"SELECT to_json(hash_embed(:'text', 384)::real[])")
+	echo "POST $(url_of "$1")/collections/catalog/points/query: \"$2\""
+	answer=$(call "$1" POST /collections/catalog/points/query <<<"{\"query\": $vector, \"limit\": 3, \"with_payload\": true}")
+	sql "$1" -v answer="$answer" <<<"SELECT payload->>'name' AS name, payload->>'description' AS description, score
+		FROM json_to_recordset(:'answer'::json->'result'->'points') AS hit (payload json, score numeric(4, 3))"
+}
+
+if [ "${1:-}" = stop ]; then
+	[ -d "$storage" ] || exit 0
+	where=$(place "$storage")
+	stop_peers
+	exit
+fi
+[ $# = 0 ] || fail "usage: run.sh [stop]"
+read_ports
+where=$(place "$storage")
+
+step "1 of 5: build the sidecar and the extension (minutes the first time; logs in build/)"
+build
+
+step "2 of 5: start three peers in ${where#"$PWD"/}"
+stop_peers
+start_peers
+
+step "3 of 5: create a collection with three shards, and load PostgreSQL's function descriptions through peer 1"
+load
+
+step "4 of 5: search through each peer"
+for peer in 1 2 3; do
+	search $peer 'remove spaces from both ends'
+done
+
+step "5 of 5: look at the cluster from psql"
+show_sql 1 'SELECT * FROM qdrant_cluster.peers'
+show_sql 1 'SELECT * FROM qdrant_cluster.replicas'
+for peer in 1 2 3; do
+	show_sql $peer 'SELECT count(*) AS local_points FROM qdrant_local.catalog'
+done
+
+cat <<END
+The three peers keep running. To go on:
+
+    curl $(url_of 1)/cluster
+    curl $(url_of 2)/collections/catalog/cluster
+    curl $(url_of 3)/collections/catalog/points/query -d '{"query": 885, "limit": 3, "with_payload": true}'
+    psql -h $(printf %q "$(socket_of 1)") -U postgres -c 'SELECT id, payload FROM qdrant_local.catalog LIMIT 3'
+
+Stop them with: make stop      (make cluster-demo starts them again; their files: $where)
+END
