@@ -1,7 +1,8 @@
 /*
  * main.cpp: vecextd. Reads the settings, runs a node until SIGTERM or SIGINT.
  *
- * Exit status: 0 after a signal, 1 when it cannot start, 2 for a wrong command line.
+ * Exit status: 0 after a signal, 1 when it cannot start, 2 for a wrong command line,
+ * 101 when the cluster refuses it as a peer.
  */
 #include <malloc.h>
 #include <signal.h>
@@ -17,6 +18,7 @@
 
 #include "config/load.h"
 #include "config/version.h"
+#include "consensus/options.h"
 #include "logging/log.h"
 #include "node.h"
 
@@ -52,12 +54,10 @@ sigset_t ending_signals()
 	return signals;
 }
 
-void refuse_unsupported(const config::Flags &flags, const config::Settings &settings)
+void refuse_unsupported(const config::Flags &flags)
 {
 	for (const std::string &flag : flags.unsupported)
 		throw config::ConfigError(flag + " is not supported by this version of vecextd");
-	if (settings.cluster.enabled)
-		throw config::ConfigError("cluster.enabled: this version of vecextd runs as a single node only");
 }
 
 void warn_of_ignored(const config::Loaded &loaded)
@@ -133,7 +133,7 @@ int run(int argc, char **argv)
 	const config::Loaded loaded = config::load(flags, environ);
 	logging::set_up(loaded.settings.logger);
 	warn_of_ignored(loaded);
-	refuse_unsupported(flags, loaded.settings);
+	refuse_unsupported(flags);
 	serve(loaded.settings, signals);
 	return 0;
 }
@@ -147,6 +147,6 @@ int main(int argc, char **argv)
 		return vecext::run(argc, argv);
 	} catch (const std::exception &error) {
 		std::cerr << "vecextd: " << error.what() << std::endl;
-		return 1;
+		return dynamic_cast<const vecext::consensus::JoinRefused *>(&error) ? 101 : 1;
 	}
 }

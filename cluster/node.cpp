@@ -3,13 +3,16 @@
  */
 #include "node.h"
 
+#include <fcntl.h>
 #include <simdjson.h>
 #include <spdlog/spdlog.h>
+#include <unistd.h>
 
 #include <algorithm>
 #include <condition_variable>
 #include <filesystem>
 #include <fstream>
+#include <future>
 #include <mutex>
 #include <random>
 #include <thread>
@@ -19,6 +22,10 @@
 #include "api/rest/point_routes.h"
 #include "api/rest/service_routes.h"
 #include "collection/table_of_content.h"
+#include "consensus/etcd_store.h"
+#include "config/version.h"
+#include "dispatch/cluster.h"
+#include "peer/network.h"
 #include "postgres/extension_update.h"
 #include "telemetry/process.h"
 
@@ -64,15 +71,40 @@ std::mt19937_64 &random_source()
 	return source;
 }
 
-/* Kept beside the data. Below 2^53, so that readers of JSON do not round it. */
-uint64_t peer_id(const std::string &storage_path)
+std::string consensus_directory(const Settings &settings)
 {
-	const std::string path = storage_path + "/.peer_id";
+	return settings.storage.storage_path + "/consensus";
+}
+
+void flush_to_disk(const std::string &path)
+{
+	const int file = open(path.c_str(), O_RDONLY | O_CLOEXEC);
+	const int error = file < 0 || fsync(file) != 0 ? errno : 0;
+	if (file >= 0)
+		close(file);
+	if (error != 0)
+		throw std::system_error(error, std::generic_category(), "cannot write " + path);
+}
+
+/* Kept beside the data. A random one is below 2^53, so that readers of JSON do not round it. */
+uint64_t own_peer_id(const Settings &settings)
+{
+	const std::string path = settings.storage.storage_path + "/.peer_id";
+	const std::optional<uint64_t> wanted = settings.cluster.enabled ? settings.cluster.peer_id : std::nullopt;
 	uint64_t id = 0;
-	if (std::ifstream(path) >> id)
-		return id;
-	id = random_source()() >> 11;
+	if (std::ifstream(path) >> id) {
+		if (wanted.value_or(id) == id)
+			return id;
+		if (consensus::EtcdStore::has_data(consensus_directory(settings)))
+			throw std::runtime_error("cluster.peer_id differs from " + std::to_string(id) +
+									 ", the id that this storage has in its cluster");
+	}
+	id = wanted.value_or(random_source()() >> 11);
 	std::ofstream(path) << id << '\n';
+	if (settings.cluster.enabled) {
+		flush_to_disk(path);
+		flush_to_disk(settings.storage.storage_path);
+	}
 	return id;
 }
 
@@ -173,7 +205,6 @@ collection::NodeSettings node_settings(const config::StorageSettings &storage)
 {
 	collection::NodeSettings settings;
 	settings.defaults = storage.collection;
-	settings.peer_id = peer_id(storage.storage_path);
 	settings.search_timeout_seconds = storage.search_timeout_sec;
 	settings.max_collections = storage.max_collections;
 	settings.quota = storage.quotas;
@@ -187,16 +218,90 @@ api::TlsFiles tls_files(const Settings &settings)
 	return {settings.tls.cert, settings.tls.key, verify ? settings.tls.ca_cert : std::string(), settings.tls.cert_ttl};
 }
 
+peer::NetworkOptions network_options(const Settings &settings, model::PeerId self)
+{
+	const config::ClusterSettings &cluster = settings.cluster;
+	peer::NetworkOptions options{.peer_id = self,
+								 .host = settings.service.host,
+								 .port = cluster.p2p_port,
+								 .directory = consensus_directory(settings),
+								 .bootstrap = cluster.bootstrap,
+								 .api_key = settings.service.api_key,
+								 .alt_api_key = settings.service.alt_api_key,
+								 .enforce_internal_auth = cluster.enforce_internal_auth,
+								 .version = std::string(config::kVersion),
+								 .connection_pool_size = cluster.connection_pool_size,
+								 .threads = 2 * worker_threads(settings),
+								 .grpc_timeout = cluster.grpc_timeout,
+								 .connection_timeout = cluster.connection_timeout,
+								 .drain_timeout = kDrainTime};
+	if (cluster.enable_tls)
+		options.tls = {settings.tls.cert, settings.tls.key, settings.tls.ca_cert, settings.tls.cert_ttl};
+	return options;
+}
+
+consensus::Options consensus_options(const Settings &settings, model::PeerId self)
+{
+	const config::ClusterSettings &cluster = settings.cluster;
+	return {.directory = consensus_directory(settings),
+			.peer_id = self,
+			.uri = cluster.uri,
+			.bootstrap = cluster.bootstrap,
+			.p2p_port = cluster.p2p_port,
+			.user = settings.postgres.user,
+			.etcd_bin = cluster.etcd_bin,
+			.version = std::string(config::kVersion),
+			.tick = cluster.tick_period,
+			.bootstrap_timeout = cluster.bootstrap_timeout};
+}
+
 } /* namespace */
 
 Node::Node(const Settings &settings)
-	: settings_(settings), lock_(settings.storage.storage_path),
+	: settings_(settings), lock_(settings.storage.storage_path), peer_id_(own_peer_id(settings)),
 	  requests_(std::make_shared<telemetry::RequestStatistics>())
 {
+	try {
+		if (settings.cluster.enabled)
+			start_as_peer();
+		else
+			start_alone();
+		start_apis();
+	} catch (...) {
+		stop();
+		throw;
+	}
+}
+
+void Node::start_alone()
+{
+	if (consensus::EtcdStore::has_data(consensus_directory(settings_)))
+		throw std::runtime_error("the storage " + settings_.storage.storage_path + collection::kBelongsToCluster);
 	open_collections(start_postgres());
+}
+
+/* The port opens before etcd starts, which needs its tunnels. PostgreSQL starts beside etcd. */
+void Node::start_as_peer()
+{
+	network_ = std::make_shared<peer::Network>(network_options(settings_, peer_id_));
+	store_ = std::make_unique<consensus::EtcdStore>(consensus_options(settings_, peer_id_), *network_);
+	network_->start();
+	const std::shared_future<void> opening =
+		std::async(std::launch::async, [this] { open_collections(start_postgres()); });
+	store_->start([&] {
+		opening.get();
+		return dispatch::stored_state(*toc_);
+	});
+	opening.get();
+	cluster_ = std::make_shared<dispatch::Cluster>(*toc_, *store_, *network_);
+}
+
+void Node::start_apis()
+{
+	const config::ServiceSettings &service = settings_.service;
+	dispatcher_ = std::make_shared<dispatch::Dispatcher>(toc_, cluster_);
 	authenticator_ = std::make_shared<auth::Authenticator>(
-		auth::Keys{settings.service.api_key, settings.service.alt_api_key, settings.service.read_only_api_key,
-				   settings.service.jwt_rbac},
+		auth::Keys{service.api_key, service.alt_api_key, service.read_only_api_key, service.jwt_rbac},
 		[dispatcher = dispatcher_](const auth::ValueExists &claim) { return point_exists(*dispatcher, claim); });
 	start_http();
 	if (settings_.service.grpc_port)
@@ -223,14 +328,26 @@ void Node::stop_apis()
 	std::jthread grpc([this] { grpc_.reset(); });
 	http_.reset();
 	grpc.join();
+	if (network_)
+		network_->drain();
 }
 
 void Node::stop()
 {
 	stop_apis();
+	if (store_)
+		store_->stop();
+	if (network_)
+		network_->stop();
+	if (cluster_)
+		toc_->end_calls(); /* an adoption may be waiting for a lock */
 	precedence_.reset();
 	dispatcher_.reset();
 	authenticator_.reset();
+	cluster_.reset();
+	toc_.reset();
+	store_.reset();
+	network_.reset();
 	pool_.reset();
 	if (postgres_)
 		postgres_->stop();
@@ -274,8 +391,8 @@ void Node::open_collections(const std::string &conninfo)
 	collection::NodeSettings settings = node_settings(settings_.storage);
 	settings.slow_read = std::chrono::duration<double>(settings_.service.slow_query_secs);
 	settings.id = random_uuid();
-	dispatcher_ = std::make_shared<dispatch::Dispatcher>(
-		std::make_shared<collection::TableOfContent>(pool_, std::move(settings)));
+	settings.peer_id = peer_id_;
+	toc_ = std::make_shared<collection::TableOfContent>(pool_, std::move(settings), network_);
 }
 
 void Node::start_http()
@@ -283,8 +400,7 @@ void Node::start_http()
 	const auto service = std::make_shared<const api::rest::Service>(
 		api::rest::Service{settings_, dispatcher_, requests_, random_uuid(), cores(), pool_size(settings_)});
 	std::vector<api::rest::Route> routes = api::rest::service_routes(service);
-	for (const auto &more : {api::rest::collection_routes(dispatcher_, peer_id(settings_.storage.storage_path)),
-							 api::rest::point_routes(dispatcher_)})
+	for (const auto &more : {api::rest::collection_routes(dispatcher_, peer_id_), api::rest::point_routes(dispatcher_)})
 		routes.insert(routes.end(), more.begin(), more.end());
 	if (settings_.storage.recovery_mode)
 		api::rest::restrict_to_recovery(routes, *settings_.storage.recovery_mode);
@@ -308,8 +424,8 @@ void Node::start_http()
 void Node::start_grpc()
 {
 	std::vector<api::grpc::Method> methods = api::grpc::service_methods();
-	for (const auto &more : {api::grpc::collection_methods(dispatcher_, peer_id(settings_.storage.storage_path)),
-							 api::grpc::point_methods(dispatcher_)})
+	for (const auto &more :
+		 {api::grpc::collection_methods(dispatcher_, peer_id_), api::grpc::point_methods(dispatcher_)})
 		methods.insert(methods.end(), more.begin(), more.end());
 	if (settings_.storage.recovery_mode)
 		api::grpc::restrict_to_recovery(methods, *settings_.storage.recovery_mode);

@@ -18,6 +18,13 @@
 
 namespace vecext {
 
+namespace consensus {
+class EtcdStore;
+}
+namespace peer {
+class Network;
+}
+
 class Node {
 public:
 	/* Returns when requests are served. Throws std::exception saying what is in the
@@ -32,6 +39,9 @@ public:
 	void stop();
 
 private:
+	void start_alone();
+	void start_as_peer();
+	void start_apis();
 	std::string start_postgres();
 	void open_collections(const std::string &conninfo);
 	void start_http();
@@ -41,9 +51,14 @@ private:
 
 	const config::Settings &settings_;
 	postgres::StorageLock lock_;
+	const model::PeerId peer_id_;
 	std::unique_ptr<postgres::EmbeddedServer> postgres_;
 	std::unique_ptr<postgres::Precedence> precedence_; /* of searches; with our own server only */
 	std::shared_ptr<postgres::Pool> pool_;
+	std::shared_ptr<collection::TableOfContent> toc_;
+	std::shared_ptr<peer::Network> network_; /* these three are null on a single node */
+	std::unique_ptr<consensus::EtcdStore> store_;
+	std::shared_ptr<dispatch::Cluster> cluster_;
 	std::shared_ptr<dispatch::Dispatcher> dispatcher_;
 	std::shared_ptr<const auth::Authenticator> authenticator_;
 	std::shared_ptr<telemetry::RequestStatistics> requests_;

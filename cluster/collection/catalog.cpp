@@ -4,10 +4,9 @@
 #include "collection/catalog.h"
 
 #include <chrono>
-#include <set>
 #include <thread>
 
-#include "collection/config_change.h"
+#include "collection/catalog_script.h"
 #include "collection/storage_upgrade.h"
 #include "model/error.h"
 #include "model/stored_json.h"
@@ -15,14 +14,11 @@
 #include "postgres/sql_error.h"
 #include "postgres/sql_text.h"
 #include "postgres/transaction.h"
-#include "shard/vector_sql.h"
-#include "vecext/filter/field_value.h"
 
 namespace vecext::collection {
 
 using postgres::Connection;
 using postgres::kNoDeadline;
-using postgres::quote_identifier;
 using postgres::quote_literal;
 using postgres::Result;
 
@@ -113,83 +109,6 @@ std::string number_text(uint64_t number)
 	return std::to_string(number);
 }
 
-/* ---- tables and views ---- */
-
-std::string full_table(uint64_t number, uint32_t shard)
-{
-	return std::string(shard::kStorageSchema) + "." + shard::shard_table(number, shard);
-}
-
-std::string create_table_sql(const StoredCollection &collection, uint32_t shard)
-{
-	std::string sql = "CREATE TABLE " + full_table(collection.number, shard) +
-					  " (id point_id PRIMARY KEY, version bigint NOT NULL, payload jsonb NOT NULL DEFAULT '{}'";
-	for (const StoredVector &vector : collection.vectors)
-		sql += ", " + vector.column + " " + shard::column_type(collection.config.vectors.at(vector.name));
-	return sql + ") WITH (fillfactor = 90);\n";
-}
-
-std::string create_vector_index_sql(uint64_t number, uint32_t shard, const StoredVector &vector)
-{
-	if (vector.index.empty())
-		return "";
-	return "CREATE INDEX " + vector_index_name(shard::shard_table(number, shard), vector) + " ON " +
-		   full_table(number, shard) + " " + vector.index + ";\n";
-}
-
-std::string view_name(const std::string &collection)
-{
-	return quote_identifier(postgres::bounded_name(collection));
-}
-
-/* The default vector is shown as "vector"; no name may hide another column. */
-std::string view_column(const std::string &vector, std::set<std::string> *taken)
-{
-	std::string name = postgres::bounded_name(vector.empty() ? "vector" : vector);
-	while (!taken->insert(name).second)
-		name = postgres::bounded_name("vector " + name);
-	return quote_identifier(name);
-}
-
-std::string create_view_sql(const StoredCollection &collection)
-{
-	std::set<std::string> taken = {"id", "version", "payload"};
-	std::string columns = "id, version, payload";
-	for (const StoredVector &vector : collection.vectors)
-		columns += ", " + vector.column + " AS " + view_column(vector.name, &taken);
-	std::string sql;
-	for (const shard::ShardState &shard : collection.shards)
-		sql += (sql.empty() ? "" : " UNION ALL ") +
-			   ("SELECT " + columns + " FROM " + full_table(collection.number, shard.shard));
-	if (sql.empty())
-		return "";
-	return "CREATE VIEW qdrant." + view_name(collection.name) + " AS " + sql + ";\n";
-}
-
-std::string drop_view_sql(const StoredCollection &collection)
-{
-	return "DROP VIEW IF EXISTS qdrant." + view_name(collection.name) + ";\n";
-}
-
-std::string insert_vector_sql(uint64_t number, const StoredVector &vector)
-{
-	return "INSERT INTO qdrant_storage.vectors VALUES (" + number_text(number) + ", " + quote_literal(vector.name) +
-		   ", " + quote_literal(vector.column) + ", " + quote_literal(vector.index) + ");\n";
-}
-
-std::string set_config_sql(uint64_t number, const model::CollectionConfig &config)
-{
-	return "UPDATE qdrant_storage.collections SET config = " + postgres::json_literal(model::to_stored_json(config)) +
-		   " WHERE number = " + number_text(number) + ";\n";
-}
-
-StoredVector new_vector(const model::CollectionConfig &config, const std::string &name, size_t column)
-{
-	StoredVector vector{name, "v" + std::to_string(column), ""};
-	vector.index = shard::index_sql(vector_column(config, vector), config.quantization).value_or("");
-	return vector;
-}
-
 /* ---- who uses the database ---- */
 
 /* A session of one, if there is any: its PID, name and database. Poolers may append to a
@@ -208,72 +127,38 @@ model::Error in_use(const Result &others)
 															  "\" (session with PID " + others.text(0, 0) + ")");
 }
 
-/* ---- scripts ---- */
+/* ---- rows ---- */
 
-std::string create_script(const StoredCollection &collection)
+model::ReplicaState replica_state_from(std::string_view name)
 {
-	const std::string number = number_text(collection.number);
-	std::string sql = "INSERT INTO qdrant_storage.collections (number, name, config, view_name, last_column) VALUES (" +
-					  number + ", " + quote_literal(collection.name) + ", " +
-					  postgres::json_literal(model::to_stored_json(collection.config)) + ", " +
-					  quote_literal(postgres::bounded_name(collection.name)) + ", " +
-					  std::to_string(collection.vectors.size()) + ");\n";
-	for (const StoredVector &vector : collection.vectors)
-		sql += insert_vector_sql(collection.number, vector);
-	for (const shard::ShardState &shard : collection.shards) {
-		sql += "INSERT INTO qdrant_storage.shards VALUES (" + number + ", " + std::to_string(shard.shard) + ");\n";
-		sql += create_table_sql(collection, shard.shard);
-		for (const StoredVector &vector : collection.vectors)
-			sql += create_vector_index_sql(collection.number, shard.shard, vector);
-	}
-	return sql + create_view_sql(collection);
+	for (size_t i = 0; i < std::size(model::kReplicaStateNames); i++)
+		if (model::kReplicaStateNames[i] == name)
+			return static_cast<model::ReplicaState>(i);
+	throw model::internal("the catalog has an unknown replica state: " + std::string(name));
 }
 
-std::string add_vector_script(const StoredCollection &collection, const StoredVector &vector)
+void read_placement(const Result &rows, std::map<uint64_t, StoredCollection> *by_number)
 {
-	StoredCollection extended = collection;
-	extended.vectors.push_back(vector);
-	std::string sql =
-		set_config_sql(collection.number, collection.config) + insert_vector_sql(collection.number, vector);
-	const std::string type = shard::column_type(collection.config.vectors.at(vector.name));
-	for (const shard::ShardState &shard : collection.shards) {
-		sql += "ALTER TABLE " + full_table(collection.number, shard.shard) + " ADD COLUMN " + vector.column + " " +
-			   type + ";\n";
-		sql += create_vector_index_sql(collection.number, shard.shard, vector);
+	for (int row = 0; row < rows.rows(); row++) {
+		model::ShardPlacement &shard =
+			by_number->at(std::stoull(rows.text(row, 0))).placement[std::stoul(rows.text(row, 1))];
+		shard.leader = std::stoull(rows.text(row, 2));
+		shard.epoch = std::stoull(rows.text(row, 3));
+		if (!rows.is_null(row, 4))
+			shard.replicas[std::stoull(rows.text(row, 4))] = replica_state_from(rows.bytes(row, 5));
 	}
-	return sql + drop_view_sql(extended) + create_view_sql(extended);
 }
 
 } /* namespace */
 
-std::string vector_index_name(const std::string &table, const StoredVector &vector)
-{
-	return table + "_" + vector.column;
-}
-
-shard::VectorColumn vector_column(const model::CollectionConfig &config, const StoredVector &vector)
-{
-	shard::VectorColumn column;
-	column.name = vector.name;
-	column.column = vector.column;
-	column.params = config.vectors.at(vector.name);
-	column.hnsw = merged(config.hnsw, column.params.hnsw);
-	column.has_index = !vector.index.empty();
-	return column;
-}
-
-std::string payload_index_definition(const std::string &path, const model::PayloadFieldSchema &schema)
-{
-	std::string options = "path = " + postgres::path_literal(path);
-	if (schema.type == model::PayloadFieldType::kText && schema.has_params)
-		options += ", parameters = " + postgres::json_literal(model::to_stored_json(schema));
-	const std::string type = filter::name_of(shard::field_type(schema.type));
-	return "USING gin (payload payload_" + type + "_ops (" + options + "))";
-}
-
 Catalog::Catalog(std::shared_ptr<postgres::Pool> pool, std::string node_id)
 	: pool_(std::move(pool)), node_id_(std::move(node_id))
 {
+}
+
+Result Catalog::read(const std::string &sql)
+{
+	return pool_->run(kNoDeadline, [&](Connection &connection) { return connection.command(sql); });
 }
 
 void Catalog::change(const Work &work)
@@ -341,13 +226,16 @@ Catalog::Tables Catalog::read_tables()
 	return pool_->run(kNoDeadline, [](Connection &connection) {
 		connection.command("BEGIN ISOLATION LEVEL REPEATABLE READ READ ONLY");
 		Tables tables{
-			connection.command("SELECT number, name, config FROM qdrant_storage.collections"),
+			connection.command(
+				"SELECT number, name, config, ring, last_column, last_index, revision FROM qdrant_storage.collections"),
 			connection.command("SELECT collection, name, column_name, index_definition FROM qdrant_storage.vectors "
 							   "ORDER BY substr(column_name, 2)::int"),
 			connection.command(
 				"SELECT collection, path, schema, index_suffix, key_version FROM qdrant_storage.payload_indexes"),
 			connection.command(
-				"SELECT collection, shard, operation, points FROM qdrant_storage.shards ORDER BY collection, shard")};
+				"SELECT collection, shard, operation, points FROM qdrant_storage.shards ORDER BY collection, shard"),
+			connection.command("SELECT collection, shard, leader, epoch, peer, state FROM qdrant_storage.placement "
+							   "LEFT JOIN qdrant_storage.replicas USING (collection, shard)")};
 		connection.command("COMMIT");
 		return tables;
 	});
@@ -356,13 +244,18 @@ Catalog::Tables Catalog::read_tables()
 std::vector<StoredCollection> Catalog::load()
 {
 	std::map<uint64_t, StoredCollection> by_number;
-	const auto [collections, vectors, indexes, shards] = read_tables();
+	const auto [collections, vectors, indexes, shards, placement] = read_tables();
 	for (int row = 0; row < collections.rows(); row++) {
 		StoredCollection &collection = by_number[std::stoull(collections.text(row, 0))];
 		collection.number = std::stoull(collections.text(row, 0));
 		collection.name = collections.text(row, 1);
 		collection.config = model::collection_config_from(postgres::unescape_json(collections.text(row, 2)));
+		collection.ring = static_cast<model::RingVersion>(std::stoi(collections.text(row, 3)));
+		collection.last_column = std::stoul(collections.text(row, 4));
+		collection.last_index = std::stoul(collections.text(row, 5));
+		collection.revision = std::stoull(collections.text(row, 6));
 	}
+	read_placement(placement, &by_number);
 	for (int row = 0; row < vectors.rows(); row++)
 		by_number.at(std::stoull(vectors.text(row, 0)))
 			.vectors.push_back({vectors.text(row, 1), vectors.text(row, 2), vectors.text(row, 3)});
@@ -389,45 +282,40 @@ std::optional<StoredCollection> Catalog::load(uint64_t number)
 	return std::nullopt;
 }
 
-StoredCollection Catalog::create(const std::string &name, const model::CollectionConfig &config)
+uint64_t Catalog::next_number()
 {
-	StoredCollection collection;
-	collection.name = name;
-	collection.config = config;
-	for (const auto &[vector, params] : config.vectors)
-		collection.vectors.push_back(new_vector(config, vector, collection.vectors.size() + 1));
-	change([&](Connection &connection) {
-		const Result number = connection.command("SELECT nextval('qdrant_storage.collection_numbers')");
-		collection.number = std::stoull(number.text(0, 0));
-		collection.shards.clear();
-		const bool is_custom = config.sharding_method == model::ShardingMethod::kCustom;
-		for (uint32_t shard = 0; !is_custom && shard < config.shard_number; shard++)
-			collection.shards.push_back({collection.number, shard, 0, 0});
-		connection.command(create_script(collection));
-	});
-	return collection;
+	return std::stoull(
+		read("SELECT greatest(last_value + is_called::int, (SELECT max(number) + 1 FROM qdrant_storage.collections))"
+			 " FROM qdrant_storage.collection_numbers")
+			.text(0, 0));
+}
+
+void Catalog::create(const StoredCollection &collection)
+{
+	run(create_script(collection));
+}
+
+void Catalog::alter(const StoredCollection &before, const StoredCollection &after)
+{
+	run(alter_script(before, after));
 }
 
 void Catalog::drop(const StoredCollection &collection)
 {
-	std::string sql = drop_view_sql(collection);
-	for (const shard::ShardState &shard : collection.shards)
-		sql += "DROP TABLE IF EXISTS " + full_table(collection.number, shard.shard) + ";\n";
-	run(sql + "DELETE FROM qdrant_storage.collections WHERE number = " + number_text(collection.number));
+	run(drop_script(collection));
 }
 
-void Catalog::save_config(uint64_t number, const model::CollectionConfig &config)
+void Catalog::check_payload_index(const std::string &path, const model::PayloadFieldSchema &schema)
 {
-	run(set_config_sql(number, config));
+	run("SAVEPOINT trial; CREATE TABLE qdrant_storage.trial (payload jsonb); CREATE INDEX ON qdrant_storage.trial " +
+		payload_index_definition(path, schema) + "; ROLLBACK TO trial");
 }
 
 /* ---- aliases ---- */
 
 std::map<std::string, uint64_t> Catalog::load_aliases()
 {
-	const Result rows = pool_->run(kNoDeadline, [](Connection &connection) {
-		return connection.command("SELECT alias, collection FROM qdrant_storage.aliases");
-	});
+	const Result rows = read("SELECT alias, collection FROM qdrant_storage.aliases");
 	std::map<std::string, uint64_t> aliases;
 	for (int row = 0; row < rows.rows(); row++)
 		aliases[rows.text(row, 0)] = std::stoull(rows.text(row, 1));
@@ -446,75 +334,11 @@ void Catalog::change_aliases(const std::map<std::string, std::optional<uint64_t>
 	run(sql);
 }
 
-/* ---- vectors ---- */
-
-StoredVector Catalog::add_vector(const StoredCollection &collection, const std::string &name)
-{
-	StoredVector vector;
-	change([&](Connection &connection) {
-		const Result column =
-			connection.command("UPDATE qdrant_storage.collections SET last_column = last_column + 1 WHERE number = " +
-							   number_text(collection.number) + " RETURNING last_column");
-		vector = new_vector(collection.config, name, std::stoul(column.text(0, 0)));
-		connection.command(add_vector_script(collection, vector));
-	});
-	return vector;
-}
-
-void Catalog::drop_vector(const StoredCollection &collection, const StoredVector &vector)
-{
-	StoredCollection rest = collection;
-	std::erase_if(rest.vectors, [&](const StoredVector &other) { return other.name == vector.name; });
-	std::string sql = drop_view_sql(collection) + set_config_sql(collection.number, collection.config);
-	for (const shard::ShardState &shard : collection.shards)
-		sql += "ALTER TABLE " + full_table(collection.number, shard.shard) + " DROP COLUMN " + vector.column + ";\n";
-	sql += "DELETE FROM qdrant_storage.vectors WHERE collection = " + number_text(collection.number) +
-		   " AND name = " + quote_literal(vector.name) + ";\n";
-	run(sql + create_view_sql(rest));
-}
-
-void Catalog::save_vector_index(uint64_t number, const StoredVector &vector)
-{
-	run("UPDATE qdrant_storage.vectors SET index_definition = " + quote_literal(vector.index) +
-		" WHERE collection = " + number_text(number) + " AND name = " + quote_literal(vector.name));
-}
-
-/* ---- payload indexes ---- */
-
-std::string Catalog::next_index_suffix(uint64_t number)
-{
-	std::string suffix;
-	change([&](Connection &connection) {
-		const Result index = connection.command(
-			"UPDATE qdrant_storage.collections SET last_index = last_index + 1 WHERE number = " + number_text(number) +
-			" RETURNING last_index");
-		suffix = "p" + index.text(0, 0);
-	});
-	return suffix;
-}
-
-void Catalog::save_payload_index(uint64_t number, const std::string &path, const shard::PayloadIndex &index)
-{
-	run("INSERT INTO qdrant_storage.payload_indexes VALUES (" + number_text(number) + ", " +
-		postgres::path_literal(path) + ", " + postgres::json_literal(model::to_stored_json(index.schema)) + ", " +
-		quote_literal(index.suffix) + ", " + std::to_string(index.key_version) +
-		") ON CONFLICT (collection, path) DO UPDATE SET schema = excluded.schema, index_suffix = "
-		"excluded.index_suffix, key_version = excluded.key_version");
-}
-
-void Catalog::delete_payload_index(uint64_t number, const std::string &path)
-{
-	run("DELETE FROM qdrant_storage.payload_indexes WHERE collection = " + number_text(number) +
-		" AND path = " + postgres::path_literal(path));
-}
-
 /* ---- the node ---- */
 
 std::optional<model::QuotaConfig> Catalog::load_quota()
 {
-	const Result rows = pool_->run(kNoDeadline, [](Connection &connection) {
-		return connection.command("SELECT value FROM qdrant_storage.settings WHERE name = 'quota'");
-	});
+	const Result rows = read("SELECT value FROM qdrant_storage.settings WHERE name = 'quota'");
 	if (rows.rows() == 0)
 		return std::nullopt;
 	return model::quota_config_from(rows.text(0, 0));

@@ -17,31 +17,16 @@
 #include <string>
 #include <vector>
 
-#include "model/cluster_state.h"
-#include "model/collection_config.h"
-#include "model/payload_index.h"
-#include "model/quota.h"
+#include "collection/stored_collection.h"
 #include "postgres/pool.h"
-#include "shard/local_shard.h"
 
 namespace vecext::collection {
 
-struct StoredVector {
-	std::string name, column;
-	std::string index; /* as index_sql() wrote the index that is there; "" for none */
-};
-
-struct StoredCollection {
-	uint64_t number = 0;
-	std::string name;
-	model::CollectionConfig config;
-	std::vector<StoredVector> vectors;
-	std::map<std::string, shard::PayloadIndex> payload_indexes;
-	std::vector<shard::ShardState> shards; /* those with a table here, as they were when loaded */
-	model::Placement placement;            /* of all shards; empty on a single node, which has them all */
-	model::RingVersion ring = model::RingVersion::kOriginal;
-	uint32_t last_column = 0, last_index = 0;
-	model::Revision revision = 0; /* of the metadata that the tables follow */
+/* The cluster that a catalog belongs to. */
+struct ClusterIdentity {
+	std::string cluster_id;
+	model::PeerId peer = 0;
+	model::Revision revision = 0; /* of the peers, aliases and quota that are stored */
 };
 
 class Catalog {
@@ -64,22 +49,24 @@ public:
 	std::optional<StoredCollection> load(uint64_t number);
 	std::map<std::string, uint64_t> load_aliases(); /* to numbers of collections */
 
-	/* Tables, indexes and view of a new collection. */
-	StoredCollection create(const std::string &name, const model::CollectionConfig &config);
+	uint64_t next_number(); /* no collection has had it yet */
+
+	/* Rows, tables, indexes and views, as catalog_script.h describes. */
+	void create(const StoredCollection &collection);
+	void alter(const StoredCollection &before, const StoredCollection &after);
 	void drop(const StoredCollection &collection);
-	void save_config(uint64_t number, const model::CollectionConfig &config);
+
+	/* Throws what building this index would throw for an empty table. Changes nothing. */
+	void check_payload_index(const std::string &path, const model::PayloadFieldSchema &schema);
 
 	/* Points each alias at the collection of that number, or deletes it. */
 	void change_aliases(const std::map<std::string, std::optional<uint64_t>> &changes);
 
-	/* The name of a new vector's column; the config comes with it. */
-	StoredVector add_vector(const StoredCollection &collection, const std::string &name);
-	void drop_vector(const StoredCollection &collection, const StoredVector &vector);
-	void save_vector_index(uint64_t number, const StoredVector &vector);
-
-	std::string next_index_suffix(uint64_t number);
-	void save_payload_index(uint64_t number, const std::string &path, const shard::PayloadIndex &index);
-	void delete_payload_index(uint64_t number, const std::string &path);
+	/* Unset on a single node. */
+	std::optional<ClusterIdentity> load_identity();
+	/* Stores the identity and creates the schemas that only a peer has. */
+	void enter_cluster(const ClusterIdentity &identity);
+	void save_peers(const model::ClusterState &state); /* and the state's revision */
 
 	/* The node's quota; unset until one is saved. */
 	std::optional<model::QuotaConfig> load_quota();
@@ -87,9 +74,11 @@ public:
 
 private:
 	struct Tables {
-		postgres::Result collections, vectors, payload_indexes, shards;
+		postgres::Result collections, vectors, payload_indexes, shards, placement;
 	};
 	Tables read_tables();
+
+	postgres::Result read(const std::string &sql);
 
 	using Work = std::function<void(postgres::Connection &)>;
 	void change(const Work &work);
@@ -99,16 +88,20 @@ private:
 	std::string node_id_;
 };
 
+/* A change that throws may have been committed all the same, as when PostgreSQL was away for too
+ * long. This sets `in_doubt` then, so that its owner reads the catalog before it goes on. */
+template <class Change> void doubting(std::atomic<bool> *in_doubt, const Change &change)
+{
+	try {
+		change();
+	} catch (...) {
+		*in_doubt = true;
+		throw;
+	}
+}
+
 /* Throws kStorageLocked when the database is another node's. */
 void require_ownership(postgres::Connection &connection, const std::string &node_id,
 					   postgres::Deadline deadline = postgres::kNoDeadline);
-
-/* What follows the table in CREATE INDEX for a payload field. */
-std::string payload_index_definition(const std::string &path, const model::PayloadFieldSchema &schema);
-
-/* The name of the vector's index on a shard's table. */
-std::string vector_index_name(const std::string &table, const StoredVector &vector);
-
-shard::VectorColumn vector_column(const model::CollectionConfig &config, const StoredVector &vector);
 
 } /* namespace vecext::collection */

@@ -5,26 +5,13 @@
 
 #include <algorithm>
 
-#include "collection/collection_template.h"
+#include "collection/catalog_script.h"
 #include "collection/open_shards.h"
 #include "model/error.h"
-#include "shard/vector_sql.h"
 
 namespace vecext::collection {
 
 using postgres::Deadline;
-
-namespace {
-
-StoredVector *find_vector(StoredCollection *stored, const std::string &name)
-{
-	for (StoredVector &vector : stored->vectors)
-		if (vector.name == name)
-			return &vector;
-	return nullptr;
-}
-
-} /* namespace */
 
 Collection::Collection(CollectionContext context, StoredCollection stored)
 	: context_(std::move(context)), number_(stored.number), name_(stored.name),
@@ -43,7 +30,9 @@ Collection::StatePtr Collection::make_state(StoredCollection stored, const State
 	schema.indexing_threshold_kb = stored.config.optimizers.indexing_threshold.value_or(0);
 	schema.revision = stored.revision;
 	shard::ShardHolder shards = open_shards(context_, stored, before ? &before->shards : nullptr);
-	return std::make_shared<const State>(State{std::move(stored), std::move(schema), std::move(shards)});
+	auto metadata = std::make_shared<const model::CollectionMetadata>(metadata_of(stored));
+	return std::make_shared<const State>(
+		State{std::move(metadata), std::move(stored), std::move(schema), std::move(shards)});
 }
 
 Collection::StatePtr Collection::state() const
@@ -76,18 +65,24 @@ void Collection::adopt_catalog()
 	std::optional<StoredCollection> stored = context_.catalog->load(number_);
 	if (!stored)
 		throw model::collection_not_found(name_);
+	const StatePtr before = state();
 	set_state(*std::move(stored));
 	in_doubt_ = false;
+	update_builds(before->stored);
 }
 
-StoredCollection Collection::stored() const
+std::shared_ptr<const model::CollectionMetadata> Collection::metadata() const
 {
-	return state()->stored;
+	return state()->metadata;
 }
 
-model::CollectionConfig Collection::config() const
+uint64_t Collection::operation_id() const
 {
-	return state()->stored.config;
+	uint64_t last = 0;
+	const StatePtr now = state();
+	for (const auto &shard : now->shards.local())
+		last = std::max(last, shard->operations());
+	return last;
 }
 
 void Collection::require_alive() const
@@ -114,86 +109,85 @@ model::Error Collection::timed_out(const std::string &operation, const model::Re
 														std::to_string(timeout_seconds(params)) + "s");
 }
 
+/* ---- changes ---- */
+
+bool Collection::edit(const CollectionEdit &edit, const ChangeRules &rules)
+{
+	const std::lock_guard lock(changing_);
+	require_alive();
+	adopt_catalog();
+	model::CollectionMetadata wanted = *metadata();
+	if (!apply_edit(edit, rules, &wanted))
+		return false;
+	follow(wanted);
+	return true;
+}
+
+void Collection::adopt(const model::CollectionMetadata &wanted)
+{
+	const std::lock_guard lock(changing_);
+	adopt_catalog();
+	if (wanted.revision > metadata()->revision)
+		follow(wanted);
+}
+
+void Collection::follow(const model::CollectionMetadata &wanted)
+{
+	const StatePtr before = state();
+	StoredCollection next = changed_collection(before->stored, wanted);
+	std::vector<std::string> new_fields;
+	for (const auto &[path, index] : next.payload_indexes)
+		if (!find_payload_index(before->stored, index.suffix))
+			new_fields.push_back(path);
+	if (context_.network || new_fields.empty())
+		store(std::move(next));
+	else
+		store_with_index(std::move(next), new_fields.front()); /* an edit adds one at most */
+	for (const std::string &path : new_fields)
+		context_.issues->resolve(name_, path);
+}
+
+/* One transaction. While it changes the tables, no build and no update runs. */
+void Collection::store(StoredCollection next)
+{
+	const StatePtr before = state();
+	turns::TableTurns::Turn turn;
+	std::unique_lock columns(columns_, std::defer_lock);
+	if (alters_tables(before->stored, next)) {
+		turn = turn_for_change();
+		columns.lock();
+	}
+	require_alive();
+	doubting(&in_doubt_, [&] { context_.catalog->alter(before->stored, next); });
+	set_state(std::move(next));
+	update_builds(before->stored);
+}
+
+/* A peer cannot let a build finish first: other peers' requests wait for this change. */
+turns::TableTurns::Turn Collection::turn_for_change()
+{
+	if (!context_.network)
+		return turns_.for_change();
+	return turns_.for_change([this] {
+		build_interrupted_ = true;
+		context_.worker->cancel(this);
+	});
+}
+
 void Collection::drop()
 {
 	dropped_ = true;
 	try {
 		const turns::TableTurns::Turn turn = turns_.for_change([this] { context_.worker->cancel(this); });
-		context_.catalog->drop(stored());
+		context_.catalog->drop(state()->stored);
 	} catch (...) {
-		dropped_ = false;
-		submit_index_builds();
+		if (!context_.network) {
+			dropped_ = false;
+			update_builds({});
+		}
 		throw;
 	}
 	context_.issues->forget(name_);
-}
-
-/* ---- configuration ---- */
-
-model::UpdateResult Collection::changed(const model::UpdateParams &params) const
-{
-	uint64_t last = 0;
-	const StatePtr now = state();
-	for (const auto &shard : now->shards.local())
-		last = std::max(last, shard->operations());
-	return {last, params.wait ? model::UpdateStatus::kCompleted : model::UpdateStatus::kAcknowledged};
-}
-
-void Collection::update_config(const model::UpdateCollection &request)
-{
-	const std::lock_guard lock(changing_);
-	require_alive();
-	adopt_catalog();
-	StoredCollection stored = this->stored();
-	stored.config = changed_config(stored.config, request);
-	in_catalog([&] { context_.catalog->save_config(number_, stored.config); });
-	set_state(std::move(stored));
-	submit_index_builds();
-}
-
-model::UpdateResult Collection::create_vector_name(const std::string &vector, const model::VectorNameConfig &config,
-												   const model::UpdateParams &params)
-{
-	const auto *dense = std::get_if<model::VectorParams>(&config);
-	if (!dense)
-		throw model::unsupported("A sparse vector");
-	if (dense->multivector)
-		throw model::unsupported("A multivector");
-	context_.quota->check_growth();
-	const std::lock_guard lock(changing_);
-	require_alive();
-	adopt_catalog();
-	StoredCollection stored = this->stored();
-	if (const auto found = stored.config.vectors.find(vector); found != stored.config.vectors.end()) {
-		if (found->second == *dense)
-			return changed(params);
-		throw model::wrong_input("Vector `" + vector + "` already exists with another configuration");
-	}
-	stored.config.vectors[vector] = *dense;
-	const turns::TableTurns::Turn turn = turns_.for_change();
-	const std::unique_lock columns(columns_);
-	stored.vectors.push_back(in_catalog([&] { return context_.catalog->add_vector(stored, vector); }));
-	set_state(std::move(stored));
-	return changed(params);
-}
-
-model::UpdateResult Collection::delete_vector_name(const std::string &vector, const model::UpdateParams &params)
-{
-	const std::lock_guard lock(changing_);
-	require_alive();
-	adopt_catalog();
-	StoredCollection stored = this->stored();
-	const StoredVector *found = find_vector(&stored, vector);
-	if (!found)
-		throw model::unknown_vector(vector);
-	const StoredVector dropped = *found;
-	stored.config.vectors.erase(vector);
-	const turns::TableTurns::Turn turn = turns_.for_change();
-	const std::unique_lock columns(columns_);
-	in_catalog([&] { context_.catalog->drop_vector(stored, dropped); });
-	std::erase_if(stored.vectors, [&](const StoredVector &other) { return other.name == vector; });
-	set_state(std::move(stored));
-	return changed(params);
 }
 
 } /* namespace vecext::collection */

@@ -9,27 +9,28 @@
  */
 #pragma once
 
-#include <deque>
 #include <memory>
 #include <mutex>
 #include <string>
 
 #include "collection/catalog.h"
-#include "turns/changes_first_mutex.h"
 #include "collection/config_change.h"
+#include "collection/index_builds.h"
 #include "collection/index_worker.h"
 #include "collection/issues.h"
+#include "collection/metadata_change.h"
 #include "collection/query/inputs.h"
 #include "collection/quota.h"
 #include "collection/rate_limiter.h"
 #include "collection/read_admission.h"
 #include "collection/shard_reads.h"
-#include "turns/table_turns.h"
+#include "collection/usage_meter.h"
 #include "model/collection_info.h"
 #include "model/query.h"
 #include "model/update.h"
 #include "shard/shard_holder.h"
-#include "collection/usage_meter.h"
+#include "turns/changes_first_mutex.h"
+#include "turns/table_turns.h"
 
 namespace vecext::peer {
 class Network;
@@ -65,14 +66,25 @@ public:
 
 	uint64_t number() const { return number_; }
 	const std::string &name() const { return name_; }
-	StoredCollection stored() const; /* as it is now */
-	model::CollectionConfig config() const;
+	std::shared_ptr<const model::CollectionMetadata> metadata() const; /* that the tables follow */
+	uint64_t operation_id() const;                                     /* the highest of the local shards */
 
-	/* Rebuilds what a restart interrupted. Called once, when it is shared. */
+	/* On a single node: applies the edit, with its payload index. False if nothing had to change. */
+	bool edit(const CollectionEdit &edit, const ChangeRules &rules);
+
+	/* On a peer: makes the tables follow newer metadata. Indexes are built in the background. */
+	void adopt(const model::CollectionMetadata &wanted);
+
+	/* Starts the builds that a restart interrupted or that failed. */
 	void resume_index_builds();
 
-	/* Drops its tables. From then on, and meanwhile, calls throw collection_not_found. */
+	/* Whether the field's index is still to be built here. Throws the error of a failed build. */
+	bool lacks_field_index(const std::string &path) const;
+
+	/* Drops its tables. From then on, and meanwhile, calls throw collection_not_found. If that
+	 * fails, a single node serves it again, but a peer does not. */
 	void drop();
+	bool is_dropped() const { return dropped_; }
 
 	model::CollectionInfo info(); /* of all shards, wherever they are */
 
@@ -82,15 +94,6 @@ public:
 	model::StorageSizes storage_sizes();
 	std::vector<model::LocalShardInfo> local_shards();
 	UsageMeter &usage() { return usage_; }
-
-	/* Changes of the configuration. */
-	void update_config(const model::UpdateCollection &request);
-	model::UpdateResult create_field_index(const std::string &path, const model::PayloadFieldSchema &schema,
-										   const model::UpdateParams &params);
-	model::UpdateResult delete_field_index(const std::string &path, const model::UpdateParams &params);
-	model::UpdateResult create_vector_name(const std::string &vector, const model::VectorNameConfig &config,
-										   const model::UpdateParams &params);
-	model::UpdateResult delete_vector_name(const std::string &vector, const model::UpdateParams &params);
 
 	/* Updates: all are checked before the first is carried out. */
 	std::vector<model::UpdateResult> update(std::vector<model::UpdateOperation> operations,
@@ -141,6 +144,7 @@ public:
 
 private:
 	struct State {
+		std::shared_ptr<const model::CollectionMetadata> metadata;
 		StoredCollection stored;
 		shard::ShardSchema schema;
 		shard::ShardHolder shards;
@@ -152,18 +156,14 @@ private:
 	void set_state(StoredCollection stored);
 	void require_alive() const;
 	model::CollectionInfo summary(const State &state);
-	void describe_builds(model::CollectionInfo *info); /* status, error and counts of this node's builds */
-
-	/* Calls `change`, with changing_ held. Where it throws, as when PostgreSQL was away for
-	 * too long, it may have been committed all the same: the catalog is asked before the
-	 * next call works with the state. */
-	template <class Change> auto in_catalog(const Change &change);
+	void describe_builds(model::CollectionInfo *info) const { builds_.describe(info); }
 	void settle_doubts();
-	void adopt_catalog(); /* with changing_ held */
 
-	/* The result of a change of the configuration, which has the number of the last
-	 * operation on points. */
-	model::UpdateResult changed(const model::UpdateParams &params) const;
+	/* With changing_ held. */
+	void adopt_catalog();
+	void follow(const model::CollectionMetadata &wanted);
+	void store(StoredCollection next);
+	turns::TableTurns::Turn turn_for_change();
 
 	/* collection_update.cpp */
 	void check(const State &state, const model::UpdateOperation &operation, postgres::Deadline until);
@@ -173,23 +173,19 @@ private:
 	model::UpdateResult apply(const State &state, model::UpdateOperation operation, const model::UpdateParams &params);
 	std::vector<shard::UpdateOutcome> update_shards(const State &state, model::UpdateOperation operation,
 													const model::UpdateParams &params);
-	void build_payload_index(const std::string &path, const shard::PayloadIndex &index);
-	void drop_payload_index(const shard::PayloadIndex &index);
 
 	/* collection_index.cpp */
-	void submit_index_builds();
-	void build_vector_index(postgres::Connection &connection, const std::string &vector);
-	void rebuild_payload_index(postgres::Connection &connection, const std::string &path);
-	bool has_outdated_index(const std::string &path) const;
+	void store_with_index(StoredCollection next, const std::string &path); /* with changing_ held */
+	void update_builds(const StoredCollection &before);
+	void submit_build(const std::string &suffix, const MissingIndex &index);
+	void run_build(postgres::Connection &connection, uint64_t number, const std::string &suffix,
+				   const std::string &subject);
+	void build_index(postgres::Connection &connection, const std::string &suffix);
 	/* With a turn for builds held. */
 	void replace_index(postgres::Connection &connection, const shard::LocalShard &shard, const std::string &name,
 					   const std::string &definition);
 	void drop_unfinished_index(postgres::Connection &connection, const std::string &index);
 	bool is_ending() const;
-	void submit_task(const std::string &name, const std::string &subject, IndexWorker::Job build);
-	void run_task(uint64_t number, const std::string &subject, const std::function<void()> &build);
-	void begin_task(uint64_t number);
-	void end_task(uint64_t number, std::optional<std::string> error);
 	uint64_t points_indexed_so_far();
 
 	/* collection_query.cpp */
@@ -225,11 +221,8 @@ private:
 	std::mutex changing_;              /* held while the configuration changes */
 	turns::ChangesFirstMutex columns_; /* shared by local statements of updates, exclusive to changes of columns */
 
-	std::mutex tasks_mutex_;
-	uint64_t last_task_ = 0;
-	std::vector<model::Optimization> tasks_;    /* that wait or run, in their order */
-	std::deque<model::Optimization> completed_; /* the last first */
-	std::map<std::string, std::string> task_errors_;
+	IndexBuilds builds_;
+	std::atomic<bool> build_interrupted_ = false; /* by a change, so the build begins again */
 
 	RateLimiter reads_, writes_;
 	UsageMeter usage_;

@@ -17,16 +17,6 @@ template <class Work> void Collection::on_local_shards(const Work &work)
 	run_parallel(all.size(), all.size(), [&](size_t i) { work(*all[i]); });
 }
 
-template <class Change> auto Collection::in_catalog(const Change &change)
-{
-	try {
-		return change();
-	} catch (...) {
-		in_doubt_ = true;
-		throw;
-	}
-}
-
 template <class Work> auto Collection::with_state(const Work &work)
 {
 	require_alive();

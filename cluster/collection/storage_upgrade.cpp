@@ -47,8 +47,35 @@ BEGIN
 END $$;
 )";
 
+/* Peer ids are unsigned 64-bit numbers. The three tables stay empty on a single node. */
+constexpr char kToFormat3[] = R"(
+ALTER TABLE qdrant_storage.collections ADD COLUMN IF NOT EXISTS ring integer NOT NULL DEFAULT 1 CHECK (ring IN (1, 2)),
+	ADD COLUMN IF NOT EXISTS revision bigint NOT NULL DEFAULT 0;
+CREATE TABLE IF NOT EXISTS qdrant_storage.peers (
+	peer numeric(20) PRIMARY KEY,
+	uri text NOT NULL,
+	state text NOT NULL,
+	version text NOT NULL
+);
+CREATE TABLE IF NOT EXISTS qdrant_storage.placement (
+	collection bigint NOT NULL REFERENCES qdrant_storage.collections ON DELETE CASCADE,
+	shard integer NOT NULL,
+	leader numeric(20) NOT NULL,
+	epoch bigint NOT NULL,
+	PRIMARY KEY (collection, shard)
+);
+CREATE TABLE IF NOT EXISTS qdrant_storage.replicas (
+	collection bigint NOT NULL,
+	shard integer NOT NULL,
+	peer numeric(20) NOT NULL,
+	state text NOT NULL,
+	PRIMARY KEY (collection, shard, peer),
+	FOREIGN KEY (collection, shard) REFERENCES qdrant_storage.placement ON DELETE CASCADE
+);
+)";
+
 /* The first leads from format 1 to 2. */
-constexpr const char *kMigrations[] = {kToFormat2};
+constexpr const char *kMigrations[] = {kToFormat2, kToFormat3};
 constexpr int kFormat = 1 + static_cast<int>(std::size(kMigrations));
 
 /* Asks for the newest function that we call: the alias `vector` has one version for all releases. */

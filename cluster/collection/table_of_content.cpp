@@ -3,24 +3,13 @@
  */
 #include "collection/table_of_content.h"
 
+#include "collection/placement.h"
 #include "model/error.h"
 
 namespace vecext::collection {
 
-namespace {
-
-void check_supported(const model::CreateCollection &request)
-{
-	if (!request.sparse_vectors.empty())
-		throw model::unsupported("A sparse vector");
-	for (const auto &[name, params] : request.vectors)
-		if (params.multivector)
-			throw model::unsupported("A multivector");
-}
-
-} /* namespace */
-
-TableOfContent::TableOfContent(std::shared_ptr<postgres::Pool> pool, NodeSettings settings)
+TableOfContent::TableOfContent(std::shared_ptr<postgres::Pool> pool, NodeSettings settings,
+							   std::shared_ptr<peer::Network> network)
 	: heartbeat_(pool->conninfo(), [id = settings.id](postgres::Connection &connection, postgres::Deadline deadline) {
 		  require_ownership(connection, id, deadline);
 	  })
@@ -28,7 +17,10 @@ TableOfContent::TableOfContent(std::shared_ptr<postgres::Pool> pool, NodeSetting
 	context_.catalog = std::make_shared<Catalog>(pool, settings.id);
 	context_.catalog->refuse_other_sidecars();
 	context_.catalog->install();
+	if (!network && context_.catalog->load_identity())
+		throw model::wrong_input(std::string("the database") + kBelongsToCluster);
 	context_.catalog->take_ownership();
+	context_.network = std::move(network);
 	worker_ = std::make_unique<IndexWorker>(pool->conninfo());
 	context_.worker = worker_.get();
 	context_.pool = std::move(pool);
@@ -36,6 +28,7 @@ TableOfContent::TableOfContent(std::shared_ptr<postgres::Pool> pool, NodeSetting
 	context_.quota = std::make_shared<Quota>(context_.catalog->load_quota().value_or(settings.quota), settings.measure);
 	context_.settings = std::move(settings);
 	open_collections();
+	wanted_aliases_ = aliases_;
 }
 
 void TableOfContent::open_collections()
@@ -51,7 +44,9 @@ void TableOfContent::open_collections()
 		collection->resume_index_builds();
 	}
 	const std::map<std::string, uint64_t> aliases = context_.catalog->load_aliases();
+	const uint64_t next_number = context_.catalog->next_number();
 	const std::unique_lock writing(mutex_);
+	next_number_ = next_number;
 	aliases_.clear();
 	for (const auto &[alias, number] : aliases)
 		aliases_[alias] = names.at(number);
@@ -59,56 +54,145 @@ void TableOfContent::open_collections()
 
 void TableOfContent::settle_doubts()
 {
-	if (in_doubt_)
-		open_collections();
-	in_doubt_ = false;
+	const std::lock_guard lock(changing_);
+	if (in_doubt_.exchange(false))
+		doubting(&in_doubt_, [this] { open_collections(); });
 }
 
-/* ---- collections ---- */
+/* ---- changes ---- */
 
-bool TableOfContent::create(const std::string &name, const model::CreateCollection &request)
+ChangeRules TableOfContent::rules() const
 {
-	const std::lock_guard lock(changing_);
+	return {.defaults = context_.settings.defaults,
+			.max_collections = context_.settings.max_collections,
+			.check_growth = [quota = context_.quota] { quota->check_growth(); },
+			.in_cluster = context_.network != nullptr,
+			.unreachable = {}};
+}
+
+model::ClusterState TableOfContent::state() const
+{
+	const std::shared_lock reading(mutex_);
+	model::ClusterState state;
+	for (const auto &[name, collection] : collections_)
+		state.collections.emplace_hint(state.collections.end(), name, collection->metadata());
+	state.aliases = aliases_;
+	state.next_collection = next_number_;
+	return state;
+}
+
+ChangeOutcome TableOfContent::apply(const MetadataChange &change)
+{
+	/* An edit may build an index for minutes, so it waits only for edits of the same collection. */
+	if (const auto *request = std::get_if<EditCollection>(&change)) {
+		const std::shared_ptr<Collection> collection = get(request->name);
+		const bool changed = collection->edit(request->edit, rules());
+		if (retries_index_builds(change))
+			collection->resume_index_builds();
+		return {.changed = changed, .collection = collection->name()};
+	}
+	const std::lock_guard lock(ordering_);
 	settle_doubts();
-	{
-		const std::shared_lock reading(mutex_);
-		refuse_collection_name(name);
-		const auto limit = context_.settings.max_collections;
-		if (limit && collections_.size() >= *limit)
-			throw model::bad_request("Can't create collection with name " + name +
-									 ". Max collections limit reached: " + std::to_string(*limit));
-		if (aliases_.contains(name))
-			throw model::wrong_input("Can't create collection with name " + name +
-									 ". Alias with the same name already exists");
-	}
-	check_supported(request);
-	context_.quota->check_growth();
-	const model::CollectionConfig config = new_config(request, context_.settings.defaults);
-	in_doubt_ = true;
-	StoredCollection stored = context_.catalog->create(name, config);
-	in_doubt_ = false;
-	const auto collection = std::make_shared<Collection>(context_, std::move(stored));
-	const std::unique_lock writing(mutex_);
-	collections_[name] = collection;
-	return true;
+	model::ClusterState wanted = state();
+	ChangeOutcome outcome = apply_change(change, rules(), &wanted);
+	if (outcome.collection.empty())
+		adopt_shared(wanted);
+	else
+		adopt_collection(outcome.collection, wanted);
+	return outcome;
 }
 
-bool TableOfContent::drop(const std::string &name)
+void TableOfContent::adopt_collection(const std::string &name, const model::ClusterState &wanted)
 {
-	const std::lock_guard lock(changing_);
-	std::shared_ptr<Collection> collection;
-	{
-		const std::shared_lock reading(mutex_);
-		const auto found = collections_.find(name);
-		if (found == collections_.end())
-			return false;
-		collection = found->second;
+	settle_doubts();
+	const auto found = wanted.collections.find(name);
+	const model::CollectionMetadata *metadata = found == wanted.collections.end() ? nullptr : found->second.get();
+	const std::shared_ptr<Collection> collection = opened(name);
+	if (collection && metadata && collection->number() == metadata->number) {
+		collection->adopt(*metadata);
+	} else {
+		if (collection)
+			drop(*collection);
+		if (metadata)
+			create(*metadata);
 	}
-	collection->drop();
+	if (context_.network) {
+		const std::lock_guard lock(changing_);
+		link_aliases(); /* those that came before their collection */
+	}
+}
+
+void TableOfContent::adopt_shared(const model::ClusterState &wanted)
+{
+	settle_doubts();
+	const std::lock_guard lock(changing_);
+	wanted_aliases_ = wanted.aliases;
+	link_aliases();
+	/* A peer comes here with every change, and setting a quota again ends its release margin. */
+	if (wanted.quota && (!context_.network || *wanted.quota != context_.quota->config())) {
+		context_.catalog->save_quota(*wanted.quota);
+		context_.quota->set_config(*wanted.quota);
+	}
+	if (context_.network)
+		context_.catalog->save_peers(wanted);
+}
+
+void TableOfContent::create(const model::CollectionMetadata &wanted)
+{
+	/* Empty tables would pass for the lost ones. */
+	if (has_replica(wanted.shards, peer_id(), model::ReplicaState::kActive))
+		throw model::internal("the database of peer " + std::to_string(peer_id()) +
+							  " has lost its shards of collection `" + wanted.name +
+							  "`. Restore the database, delete the collection, or remove the peer with force=true");
+	StoredCollection stored = new_collection(wanted, peer_id());
+	doubting(&in_doubt_, [&] { context_.catalog->create(stored); });
+	const auto collection = std::make_shared<Collection>(context_, std::move(stored));
+	const std::lock_guard lock(changing_);
 	const std::unique_lock writing(mutex_);
-	collections_.erase(name);
-	std::erase_if(aliases_, [&](const auto &alias) { return alias.second == name; });
-	return true;
+	collections_.try_emplace(wanted.name, collection); /* settle_doubts() may have opened it */
+	next_number_ = std::max(next_number_, wanted.number + 1);
+}
+
+void TableOfContent::drop(Collection &collection)
+{
+	collection.drop();
+	const std::lock_guard lock(changing_);
+	const std::unique_lock writing(mutex_);
+	collections_.erase(collection.name());
+	std::erase_if(aliases_, [&](const auto &alias) { return alias.second == collection.name(); });
+}
+
+/* An alias keeps its old target until the new one is here. */
+void TableOfContent::link_aliases()
+{
+	std::map<std::string, std::optional<uint64_t>> changes;
+	for (const auto &[alias, name] : aliases_)
+		if (!wanted_aliases_.contains(alias))
+			changes[alias] = std::nullopt;
+	for (const auto &[alias, name] : wanted_aliases_) {
+		const auto before = aliases_.find(alias);
+		if (before != aliases_.end() && before->second == name)
+			continue;
+		if (const auto target = opened(name); target && is_listed(*target))
+			changes[alias] = target->number();
+	}
+	if (changes.empty())
+		return;
+	doubting(&in_doubt_, [&] { context_.catalog->change_aliases(changes); });
+	const std::unique_lock writing(mutex_);
+	for (const auto &[alias, number] : changes)
+		if (number)
+			aliases_[alias] = wanted_aliases_.at(alias);
+		else
+			aliases_.erase(alias);
+}
+
+/* ---- lookups ---- */
+
+/* In a cluster a drop is final, however long its tables take to go. */
+bool TableOfContent::is_listed(const Collection &collection) const
+{
+	return !context_.network || !collection.is_dropped();
 }
 
 std::vector<std::string> TableOfContent::names() const
@@ -116,94 +200,42 @@ std::vector<std::string> TableOfContent::names() const
 	const std::shared_lock reading(mutex_);
 	std::vector<std::string> names;
 	for (const auto &[name, collection] : collections_)
-		names.push_back(name);
+		if (is_listed(*collection))
+			names.push_back(name);
 	return names;
 }
 
+std::shared_ptr<Collection> TableOfContent::opened(const std::string &name) const
+{
+	const std::shared_lock reading(mutex_);
+	const auto found = collections_.find(name);
+	return found == collections_.end() ? nullptr : found->second;
+}
+
+/* While a peer catches up, a new collection may have the name of an old alias. */
 std::shared_ptr<Collection> TableOfContent::find(const std::string &name) const
 {
+	const std::shared_lock reading(mutex_);
+	const auto listed = [this](const std::string &key) {
+		const auto found = collections_.find(key);
+		return found != collections_.end() && is_listed(*found->second) ? found->second : nullptr;
+	};
+	if (auto collection = listed(name))
+		return collection;
 	const auto alias = aliases_.find(name);
-	const auto found = collections_.find(alias == aliases_.end() ? name : alias->second);
-	return found == collections_.end() ? nullptr : found->second;
+	return alias == aliases_.end() ? nullptr : listed(alias->second);
 }
 
 bool TableOfContent::exists(const std::string &name) const
 {
-	const std::shared_lock reading(mutex_);
 	return find(name) != nullptr;
 }
 
 std::shared_ptr<Collection> TableOfContent::get(const std::string &name) const
 {
-	const std::shared_lock reading(mutex_);
 	if (auto collection = find(name))
 		return collection;
 	throw model::collection_not_found(name);
-}
-
-/* ---- aliases ---- */
-
-/* Holding changing_ is enough to read both maps: nobody else changes them. */
-bool TableOfContent::update_aliases(const std::vector<model::AliasAction> &actions)
-{
-	const std::lock_guard lock(changing_);
-	settle_doubts();
-	Aliases aliases = aliases_;
-	try {
-		for (const model::AliasAction &action : actions)
-			std::visit([&](const auto &kind) { act(kind, &aliases); }, action);
-	} catch (const model::Error &) {
-		replace_aliases(std::move(aliases));
-		throw;
-	}
-	replace_aliases(std::move(aliases));
-	return true;
-}
-
-void TableOfContent::act(const model::CreateAlias &action, Aliases *aliases) const
-{
-	refuse_collection_name(action.alias);
-	if (!collections_.contains(action.collection))
-		throw model::collection_not_found(action.collection);
-	(*aliases)[action.alias] = action.collection;
-}
-
-void TableOfContent::act(const model::DeleteAlias &action, Aliases *aliases) const
-{
-	aliases->erase(action.alias);
-}
-
-void TableOfContent::act(const model::RenameAlias &action, Aliases *aliases) const
-{
-	if (!aliases->contains(action.old_alias))
-		throw model::not_found("Alias " + action.old_alias + " does not exists!");
-	refuse_collection_name(action.new_alias);
-	const auto renamed = aliases->extract(action.old_alias);
-	(*aliases)[action.new_alias] = renamed.mapped();
-}
-
-void TableOfContent::refuse_collection_name(const std::string &name) const
-{
-	if (collections_.contains(name))
-		throw model::Error(model::ErrorKind::kAlreadyExists, "Collection `" + name + "` already exists!");
-}
-
-void TableOfContent::replace_aliases(Aliases aliases)
-{
-	std::map<std::string, std::optional<uint64_t>> changes;
-	for (const auto &[alias, collection] : aliases_)
-		if (!aliases.contains(alias))
-			changes[alias] = std::nullopt;
-	for (const auto &[alias, collection] : aliases)
-		if (const auto before = aliases_.find(alias); before == aliases_.end() || before->second != collection)
-			changes[alias] = collections_.at(collection)->number();
-	if (changes.empty())
-		return;
-	in_doubt_ = true;
-	context_.catalog->change_aliases(changes);
-	in_doubt_ = false;
-	const std::unique_lock writing(mutex_);
-	aliases_.swap(aliases);
 }
 
 std::vector<model::AliasDescription> TableOfContent::aliases() const
@@ -216,13 +248,6 @@ std::vector<model::AliasDescription> TableOfContent::aliases() const
 }
 
 /* ---- the node ---- */
-
-void TableOfContent::set_quota(const model::QuotaConfig &config)
-{
-	const std::lock_guard lock(changing_);
-	context_.catalog->save_quota(config);
-	context_.quota->set_config(config);
-}
 
 void TableOfContent::end_calls()
 {

@@ -18,13 +18,31 @@
 
 namespace vecext::collection {
 
+/* Why a peer's storage does not open as a single node. */
+inline constexpr char kBelongsToCluster[] =
+	" belongs to a peer of a cluster and may hold only a part of each collection. "
+	"Set cluster.enabled, or copy the collections to a new single node with vecext-migrate";
+
 class TableOfContent {
 public:
-	/* Throws model::Error where PostgreSQL cannot be reached or prepared. */
-	TableOfContent(std::shared_ptr<postgres::Pool> pool, NodeSettings settings);
+	/* `network` is null on a single node. Throws model::Error where PostgreSQL cannot be reached
+	 * or prepared. */
+	TableOfContent(std::shared_ptr<postgres::Pool> pool, NodeSettings settings,
+				   std::shared_ptr<peer::Network> network = nullptr);
 
-	bool create(const std::string &name, const model::CreateCollection &request);
-	bool drop(const std::string &name); /* false when there is none; not by an alias */
+	/* On a single node: applies the change, durably. */
+	ChangeOutcome apply(const MetadataChange &change);
+
+	/* Make one part equal to `wanted`: the collection of this name, which may be absent there, or
+	 * the peers, aliases and quota. Different parts may be adopted side by side. */
+	void adopt_collection(const std::string &name, const model::ClusterState &wanted);
+	void adopt_shared(const model::ClusterState &wanted);
+
+	/* Collections, aliases and the next number, as they are here. */
+	model::ClusterState state() const;
+	ChangeRules rules() const;
+	model::PeerId peer_id() const { return context_.settings.peer_id; }
+	Catalog &catalog() const { return *context_.catalog; }
 
 	std::vector<std::string> names() const;
 	bool exists(const std::string &name) const; /* aliases count */
@@ -32,14 +50,12 @@ public:
 	/* Of a collection or an alias; throws collection_not_found. */
 	std::shared_ptr<Collection> get(const std::string &name) const;
 
-	/* The actions take effect together, for readers and in the catalog. As with Qdrant, those
-	 * before an invalid one stay done. */
-	bool update_aliases(const std::vector<model::AliasAction> &actions);
+	std::shared_ptr<Collection> find(const std::string &name) const; /* null instead */
+
 	std::vector<model::AliasDescription> aliases() const;
 
 	const std::shared_ptr<Issues> &issues() const { return context_.issues; }
 	const std::shared_ptr<Quota> &quota() const { return context_.quota; }
-	void set_quota(const model::QuotaConfig &config); /* durable when it returns */
 
 	/* Whether PostgreSQL answers and the database is still ours; asked once a second at most. */
 	bool is_ready() { return heartbeat_.is_there(); }
@@ -51,24 +67,26 @@ public:
 private:
 	using Aliases = std::map<std::string, std::string>; /* to names of collections */
 
-	std::shared_ptr<Collection> find(const std::string &name) const; /* under mutex_ */
-	void open_collections();                                         /* of the catalog that are not open yet */
+	bool is_listed(const Collection &collection) const;
+	std::shared_ptr<Collection> opened(const std::string &name) const; /* listed or not; no alias */
+	void create(const model::CollectionMetadata &wanted);
+	void drop(Collection &collection);
+	void settle_doubts();
 
 	/* With changing_ held. */
-	void settle_doubts();
-	void act(const model::CreateAlias &action, Aliases *aliases) const;
-	void act(const model::DeleteAlias &action, Aliases *aliases) const;
-	void act(const model::RenameAlias &action, Aliases *aliases) const;
-	void refuse_collection_name(const std::string &name) const;
-	void replace_aliases(Aliases aliases);
+	void open_collections(); /* of the catalog that are not open yet */
+	void link_aliases();
 
 	postgres::Heartbeat heartbeat_;
 	CollectionContext context_;
-	std::mutex changing_;   /* held while the list changes */
-	bool in_doubt_ = false; /* whether a change that failed was committed; with changing_ held */
+	std::mutex ordering_;                /* held by apply() from reading the list until it has changed */
+	std::mutex changing_;                /* held while the maps change, and enough to read them */
+	std::atomic<bool> in_doubt_ = false; /* whether a change that failed was committed */
+	Aliases wanted_aliases_;             /* some may wait for their collection; under changing_ */
 	mutable std::shared_mutex mutex_;
 	std::map<std::string, std::shared_ptr<Collection>> collections_;
 	Aliases aliases_;
+	uint64_t next_number_ = 1;
 	/* Last, so that it ends first: a job that runs may hold a collection, which must not
 	 * go in the worker's own thread. */
 	std::unique_ptr<IndexWorker> worker_;

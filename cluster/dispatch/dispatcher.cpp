@@ -1,9 +1,10 @@
 /*
- * dispatcher.cpp: see dispatcher.h. On one node every call goes straight on.
+ * dispatcher.cpp: see dispatcher.h. Reads and updates; dispatcher_metadata.cpp has the changes.
  */
 #include "dispatch/dispatcher.h"
 
 #include "collection/table_of_content.h"
+#include "dispatch/cluster.h"
 
 namespace vecext::dispatch {
 
@@ -102,22 +103,6 @@ Dispatcher::Dispatcher(std::shared_ptr<collection::TableOfContent> toc, std::sha
 
 /* ---- collections ---- */
 
-bool Dispatcher::create_collection(const std::string &name, const model::CreateCollection &request, Timeout)
-{
-	return toc_->create(name, request);
-}
-
-bool Dispatcher::update_collection(const std::string &name, const model::UpdateCollection &request, Timeout)
-{
-	toc_->get(name)->update_config(request);
-	return true;
-}
-
-bool Dispatcher::delete_collection(const std::string &name, Timeout)
-{
-	return toc_->drop(name);
-}
-
 std::vector<std::string> Dispatcher::list_collections()
 {
 	return toc_->names();
@@ -158,11 +143,6 @@ std::string Dispatcher::resolve(const std::string &name)
 	return toc_->get(name)->name();
 }
 
-bool Dispatcher::update_aliases(const std::vector<model::AliasAction> &actions, Timeout)
-{
-	return toc_->update_aliases(actions);
-}
-
 std::vector<model::AliasDescription> Dispatcher::list_aliases()
 {
 	return toc_->aliases();
@@ -183,40 +163,16 @@ model::UpdateResult Dispatcher::update(const std::string &name, model::UpdateOpe
 {
 	std::vector<model::UpdateOperation> operations;
 	operations.push_back(std::move(operation));
-	return toc_->get(name)->update(std::move(operations), params).front();
+	return update_batch(name, std::move(operations), params).front();
 }
 
 std::vector<model::UpdateResult> Dispatcher::update_batch(const std::string &name,
 														  std::vector<model::UpdateOperation> operations,
 														  const model::UpdateParams &params)
 {
+	if (cluster_)
+		cluster_->require_membership();
 	return toc_->get(name)->update(std::move(operations), params);
-}
-
-model::UpdateResult Dispatcher::create_field_index(const std::string &name, const std::string &field,
-												   const model::PayloadFieldSchema &schema,
-												   const model::UpdateParams &params)
-{
-	return toc_->get(name)->create_field_index(field, schema, params);
-}
-
-model::UpdateResult Dispatcher::delete_field_index(const std::string &name, const std::string &field,
-												   const model::UpdateParams &params)
-{
-	return toc_->get(name)->delete_field_index(field, params);
-}
-
-model::UpdateResult Dispatcher::create_vector_name(const std::string &name, const std::string &vector,
-												   const model::VectorNameConfig &config,
-												   const model::UpdateParams &params)
-{
-	return toc_->get(name)->create_vector_name(vector, config, params);
-}
-
-model::UpdateResult Dispatcher::delete_vector_name(const std::string &name, const std::string &vector,
-												   const model::UpdateParams &params)
-{
-	return toc_->get(name)->delete_vector_name(vector, params);
 }
 
 /* ---- reads ---- */
@@ -316,11 +272,6 @@ model::QuotaConfig Dispatcher::quota_config()
 	return toc_->quota()->config();
 }
 
-void Dispatcher::set_quota_config(const model::QuotaConfig &config)
-{
-	toc_->set_quota(config);
-}
-
 model::QuotaUsage Dispatcher::quota_usage()
 {
 	return toc_->quota()->usage();
@@ -343,7 +294,7 @@ void Dispatcher::clear_issues()
 
 bool Dispatcher::is_ready()
 {
-	return toc_->is_ready();
+	return toc_->is_ready() && (!cluster_ || cluster_->has_caught_up());
 }
 
 void Dispatcher::end_calls()

@@ -1,0 +1,155 @@
+/*
+ * adoption.cpp: see adoption.h.
+ */
+#include "collection/adoption.h"
+
+#include <spdlog/spdlog.h>
+
+#include <algorithm>
+
+namespace vecext::collection {
+
+using model::Revision;
+
+namespace {
+
+/* Each may hold a connection while it waits for a lock; the default pool has at least eight. */
+constexpr int kAdoptionThreads = 4;
+constexpr std::chrono::milliseconds kFirstAdoptionPause{100}, kLongestAdoptionPause{2000};
+
+template <class Work> std::optional<model::Error> error_from(const Work &work)
+{
+	try {
+		work();
+		return std::nullopt;
+	} catch (const model::Error &error) {
+		return error;
+	} catch (const std::exception &error) {
+		return model::internal(error.what());
+	}
+}
+
+} /* namespace */
+
+Adoption::Adoption(StatePtr stored, Adopt adopt) : adopt_(std::move(adopt)), state_(std::move(stored))
+{
+	for (int i = 0; i < kAdoptionThreads; i++)
+		threads_.emplace_back([this] { work(); });
+}
+
+Adoption::~Adoption()
+{
+	const std::lock_guard lock(mutex_);
+	stopping_ = true;
+	changed_.notify_all();
+}
+
+/* After a crash, etcd can be behind the tables until it has a majority again. Following such a
+ * state would drop the newest collections and columns. */
+void Adoption::see(const StatePtr &state)
+{
+	const std::lock_guard lock(mutex_);
+	if (state->revision < state_->revision)
+		return;
+	for (const auto &[name, collection] : state_->collections)
+		if (!state->collections.contains(name))
+			schedule(name, state->revision);
+	for (const auto &[name, collection] : state->collections)
+		if (const auto old = state_->collections.find(name);
+			old == state_->collections.end() || old->second != collection)
+			schedule(name, state->revision);
+	schedule(kShared, state->revision);
+	state_ = state;
+	seen_ = state->revision;
+	changed_.notify_all();
+}
+
+void Adoption::schedule(const std::string &name, Revision revision)
+{
+	Job &job = jobs_.try_emplace(name, Job{.done = seen_}).first->second;
+	job.wanted = revision;
+	job.not_before = {};
+}
+
+void Adoption::work()
+{
+	std::unique_lock lock(mutex_);
+	for (auto job = wait_for_job(lock); job != jobs_.end(); job = wait_for_job(lock)) {
+		job->second.is_running = true;
+		const StatePtr state = state_;
+		lock.unlock();
+		const std::optional<model::Error> error = error_from([&] { adopt_(job->first, *state); });
+		lock.lock();
+		finish(job, state->revision, error);
+		changed_.notify_all();
+	}
+}
+
+Adoption::Jobs::iterator Adoption::wait_for_job(std::unique_lock<std::mutex> &lock)
+{
+	while (!stopping_) {
+		const Clock::time_point now = Clock::now();
+		Clock::time_point next = now + std::chrono::hours(1);
+		for (auto job = jobs_.begin(); job != jobs_.end(); ++job) {
+			if (job->second.is_running)
+				continue;
+			if (job->second.not_before <= now)
+				return job;
+			next = std::min(next, job->second.not_before);
+		}
+		changed_.wait_until(lock, next);
+	}
+	return jobs_.end();
+}
+
+void Adoption::finish(Jobs::iterator place, Revision revision, const std::optional<model::Error> &error)
+{
+	auto &[name, job] = *place;
+	if (!error) {
+		job = {.done = revision, .wanted = job.wanted};
+		if (job.done >= job.wanted)
+			jobs_.erase(place);
+		return;
+	}
+	job.is_running = false;
+	job.pause = std::clamp<Clock::duration>(2 * job.pause, kFirstAdoptionPause, kLongestAdoptionPause);
+	job.not_before = Clock::now() + job.pause;
+	if (error->kind() == model::ErrorKind::kUnavailable || error->kind() == model::ErrorKind::kTimeout)
+		return;
+	if (!job.failure)
+		spdlog::error("this peer cannot apply the cluster's change of {}, and keeps trying: {}",
+					  name == kShared ? "peers, aliases or quota" : "collection " + name, error->what());
+	job.failure = error;
+	job.failed = revision;
+}
+
+bool Adoption::await(const std::string &name, Revision revision, Clock::time_point until)
+{
+	std::unique_lock lock(mutex_);
+	return changed_.wait_until(lock, until, [&] {
+		const auto found = jobs_.find(name);
+		if (found == jobs_.end() || found->second.done >= revision)
+			return seen_ >= revision;
+		const Job &job = found->second;
+		if (job.failure && job.failed >= std::max(revision, job.wanted))
+			throw model::Error(*job.failure);
+		return false;
+	});
+}
+
+bool Adoption::await_all(Revision revision, Clock::time_point until)
+{
+	const auto is_done = [&](const auto &job) { return job.second.done >= revision; };
+	const auto has_ended = [&](const auto &job) { return is_done(job) || job.second.failure; };
+	std::unique_lock lock(mutex_);
+	changed_.wait_until(lock, until, [&] { return std::all_of(jobs_.begin(), jobs_.end(), has_ended); });
+	return state_->revision >= revision && std::all_of(jobs_.begin(), jobs_.end(), is_done);
+}
+
+size_t Adoption::pending_jobs()
+{
+	const std::lock_guard lock(mutex_);
+	return jobs_.size();
+}
+
+} /* namespace vecext::collection */

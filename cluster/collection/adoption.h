@@ -1,0 +1,75 @@
+/*
+ * adoption.h: makes a peer's tables follow the cluster's state.
+ *
+ * It asks what must be here, never what happened. So a restart, a long absence and a lost event
+ * are the same case. Each collection name is a job of its own, and a failed job is repeated: a
+ * table that somebody has locked in psql delays no other collection.
+ *
+ * All calls may come from any thread.
+ */
+#pragma once
+
+#include <condition_variable>
+#include <functional>
+#include <mutex>
+#include <thread>
+
+#include "model/cluster_state.h"
+#include "model/error.h"
+
+namespace vecext::collection {
+
+class Adoption {
+public:
+	using Clock = std::chrono::steady_clock;
+	using StatePtr = std::shared_ptr<const model::ClusterState>;
+
+	/* The name of the job for peers, aliases and quota. No collection has it. */
+	static constexpr char kShared[] = "";
+
+	/* Does one job. It runs in several threads, but once at a time for a name. Errors of the kinds
+	 * kUnavailable and kTimeout count as delays, all others as failures. */
+	using Adopt = std::function<void(const std::string &name, const model::ClusterState &)>;
+
+	/* `stored` is what the catalog has. States older than its revision are ignored. */
+	Adoption(StatePtr stored, Adopt adopt);
+	~Adoption(); /* waits for the jobs that run */
+
+	void see(const StatePtr &state); /* never waits for a job */
+
+	/* Whether the job reached the revision in time. Throws its failure. */
+	bool await(const std::string &name, model::Revision revision, Clock::time_point until);
+	/* The same for all jobs, but a failure ends the wait with false. */
+	bool await_all(model::Revision revision, Clock::time_point until);
+
+	size_t pending_jobs();
+
+private:
+	struct Job {
+		model::Revision done = 0;   /* the tables are right up to this revision */
+		model::Revision wanted = 0; /* of the last change */
+		bool is_running = false;
+		std::optional<model::Error> failure{};
+		model::Revision failed = 0; /* the revision that `failure` is of */
+		Clock::duration pause{};
+		Clock::time_point not_before{};
+	};
+	using Jobs = std::map<std::string, Job>;
+
+	void work();
+	/* With mutex_ held. */
+	void schedule(const std::string &name, model::Revision revision);
+	Jobs::iterator wait_for_job(std::unique_lock<std::mutex> &lock); /* end() when stopping */
+	void finish(Jobs::iterator job, model::Revision revision, const std::optional<model::Error> &error);
+
+	const Adopt adopt_;
+	std::mutex mutex_;
+	std::condition_variable changed_;
+	StatePtr state_;
+	model::Revision seen_ = 0; /* state_'s, once it is one from see() */
+	Jobs jobs_;
+	bool stopping_ = false;
+	std::vector<std::jthread> threads_; /* last: they use the other members */
+};
+
+} /* namespace vecext::collection */

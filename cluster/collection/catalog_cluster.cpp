@@ -1,0 +1,84 @@
+/*
+ * catalog_cluster.cpp: the part of the catalog that only a peer has: its identity, the list of
+ * peers, and the views of the cluster for psql.
+ */
+#include <fmt/core.h>
+
+#include "collection/catalog.h"
+#include "postgres/sql_text.h"
+
+namespace vecext::collection {
+
+using postgres::quote_literal;
+
+namespace {
+
+constexpr char kClusterViews[] = R"(
+CREATE SCHEMA qdrant_local;
+COMMENT ON SCHEMA qdrant_local IS 'The part of each collection that this peer stores';
+CREATE SCHEMA qdrant_cluster;
+COMMENT ON SCHEMA qdrant_cluster IS 'The cluster as this peer knows it';
+
+CREATE VIEW qdrant_cluster.peers AS
+	SELECT p.peer AS peer_id, p.uri, p.state, p.version, p.peer = (s.value ->> 'peer')::numeric AS is_local
+	FROM qdrant_storage.peers p JOIN qdrant_storage.settings s ON s.name = 'cluster';
+CREATE VIEW qdrant_cluster.replicas AS
+	SELECT c.name AS collection, r.shard AS shard_id, r.peer AS peer_id, p.uri, r.state, p.is_local, s.points
+	FROM qdrant_storage.replicas r JOIN qdrant_storage.collections c ON c.number = r.collection
+		LEFT JOIN qdrant_cluster.peers p ON p.peer_id = r.peer
+		LEFT JOIN qdrant_storage.shards s ON (s.collection, s.shard) = (r.collection, r.shard) AND p.is_local;
+CREATE VIEW qdrant_cluster.shards AS
+	SELECT c.name AS collection, p.shard AS shard_id, CASE WHEN r.replicas > 0 THEN p.leader END AS leader, p.epoch,
+		r.replicas, r.active_replicas, s.shard IS NOT NULL AS is_local
+	FROM qdrant_storage.placement p JOIN qdrant_storage.collections c ON c.number = p.collection
+		LEFT JOIN qdrant_storage.shards s USING (collection, shard),
+		LATERAL (SELECT count(*) AS replicas, count(*) FILTER (WHERE state = 'Active') AS active_replicas
+			FROM qdrant_storage.replicas r WHERE (r.collection, r.shard) = (p.collection, p.shard)) r;
+
+-- The body of a view in schema qdrant where this peer lacks shards.
+CREATE FUNCTION qdrant_cluster.refuse_part(view_name text, here integer, total integer) RETURNS SETOF record
+LANGUAGE plpgsql AS $$
+BEGIN
+	RAISE object_not_in_prerequisite_state USING
+		MESSAGE = format('this peer has only %s of the %s shards of collection "%s"', here, total, view_name),
+		HINT = format('Read qdrant_local.%I for this peer''s part, or use the API for all points. '
+			'qdrant_cluster.replicas shows where the shards are.', view_name);
+END $$;
+)";
+
+const char *membership_of(const model::PeerMetadata &peer)
+{
+	if (peer.leaving)
+		return "Leaving";
+	return peer.joined ? "Member" : "Joining";
+}
+
+} /* namespace */
+
+std::optional<ClusterIdentity> Catalog::load_identity()
+{
+	const postgres::Result rows = read("SELECT value ->> 'id', value ->> 'peer', value ->> 'revision'"
+									   " FROM qdrant_storage.settings WHERE name = 'cluster'");
+	if (rows.rows() == 0)
+		return std::nullopt;
+	return ClusterIdentity{rows.text(0, 0), std::stoull(rows.text(0, 1)), std::stoull(rows.text(0, 2))};
+}
+
+void Catalog::enter_cluster(const ClusterIdentity &identity)
+{
+	run(kClusterViews + fmt::format("INSERT INTO qdrant_storage.settings VALUES ('cluster',"
+									" jsonb_build_object('id', {}, 'peer', {}, 'revision', {}))",
+									quote_literal(identity.cluster_id), identity.peer, identity.revision));
+}
+
+void Catalog::save_peers(const model::ClusterState &state)
+{
+	std::string sql = "DELETE FROM qdrant_storage.peers;\n";
+	for (const auto &[id, peer] : state.peers)
+		sql += fmt::format("INSERT INTO qdrant_storage.peers VALUES ({}, {}, '{}', {});\n", id, quote_literal(peer.uri),
+						   membership_of(peer), quote_literal(peer.version));
+	run(sql + fmt::format("UPDATE qdrant_storage.settings SET value['revision'] = '{}' WHERE name = 'cluster'",
+						  state.revision));
+}
+
+} /* namespace vecext::collection */

@@ -1,0 +1,251 @@
+/*
+ * metadata_change.cpp: see metadata_change.h.
+ *
+ * A cluster commits a change before any PostgreSQL has seen it. So these checks also refuse
+ * what PostgreSQL could not store.
+ */
+#include "collection/metadata_change.h"
+
+#include <algorithm>
+
+#include "collection/config_change.h"
+#include "collection/placement.h"
+#include "collection/strict_mode.h"
+#include "postgres/sql_text.h"
+
+namespace vecext::collection {
+
+using model::ClusterState;
+using model::CollectionMetadata;
+
+namespace {
+
+void require_storable(const std::string &name)
+{
+	postgres::quote_literal(name); /* throws for U+0000 */
+}
+
+void require_single_replica(uint32_t factor, const ChangeRules &rules)
+{
+	if (rules.in_cluster && factor > 1)
+		throw model::unsupported("In a cluster, `replication_factor` " + std::to_string(factor) + " (more than 1)");
+}
+
+void require_supported(const std::string &vector, const model::VectorParams &params)
+{
+	if (params.multivector)
+		throw model::unsupported("A multivector");
+	require_storable(vector);
+}
+
+void give_column(const std::string &vector, CollectionMetadata *collection)
+{
+	collection->vectors.push_back({vector, "v" + std::to_string(++collection->last_column)});
+}
+
+void require_no_collection(const ClusterState &state, const std::string &name)
+{
+	if (state.collections.contains(name))
+		throw model::Error(model::ErrorKind::kAlreadyExists, "Collection `" + name + "` already exists!");
+}
+
+struct CollectionEditor {
+	const ChangeRules &rules;
+	CollectionMetadata &collection;
+
+	bool operator()(const model::UpdateCollection &request) const
+	{
+		model::CollectionConfig config = changed_config(collection.config, request);
+		/* A collection that began on a single node may have a higher factor already. */
+		if (config.replication_factor != collection.config.replication_factor)
+			require_single_replica(config.replication_factor, rules);
+		collection.config = std::move(config);
+		return true;
+	}
+
+	bool operator()(const CreateFieldIndex &request) const
+	{
+		rules.check_growth();
+		const auto found = collection.fields.find(request.path);
+		if (found == collection.fields.end())
+			StrictMode(collection.config, shard::ShardSchema()).check_new_index(collection.fields.size());
+		else if (found->second.schema == request.schema)
+			return false;
+		collection.fields[request.path] = {request.schema, "p" + std::to_string(++collection.last_index)};
+		return true;
+	}
+
+	bool operator()(const DeleteFieldIndex &request) const { return collection.fields.erase(request.path) > 0; }
+
+	bool operator()(const CreateVectorName &request) const
+	{
+		const auto *dense = std::get_if<model::VectorParams>(&request.config);
+		if (!dense)
+			throw model::unsupported("A sparse vector");
+		require_supported(request.vector, *dense);
+		rules.check_growth();
+		const auto [place, is_new] = collection.config.vectors.emplace(request.vector, *dense);
+		if (is_new)
+			give_column(request.vector, &collection);
+		else if (place->second != *dense)
+			throw model::wrong_input("Vector `" + request.vector + "` already exists with another configuration");
+		return is_new;
+	}
+
+	bool operator()(const DeleteVectorName &request) const
+	{
+		if (collection.config.vectors.erase(request.vector) == 0)
+			throw model::unknown_vector(request.vector);
+		std::erase_if(collection.vectors, [&](const auto &vector) { return vector.name == request.vector; });
+		return true;
+	}
+};
+
+struct AliasEditor {
+	ClusterState &state;
+
+	void operator()(const model::CreateAlias &action) const
+	{
+		require_storable(action.alias);
+		require_no_collection(state, action.alias);
+		if (!state.collections.contains(action.collection))
+			throw model::collection_not_found(action.collection);
+		state.aliases[action.alias] = action.collection;
+	}
+
+	void operator()(const model::DeleteAlias &action) const { state.aliases.erase(action.alias); }
+
+	void operator()(const model::RenameAlias &action) const
+	{
+		if (!state.aliases.contains(action.old_alias))
+			throw model::not_found("Alias " + action.old_alias + " does not exists!");
+		require_storable(action.new_alias);
+		require_no_collection(state, action.new_alias);
+		const auto renamed = state.aliases.extract(action.old_alias);
+		state.aliases[action.new_alias] = renamed.mapped();
+	}
+};
+
+void check_new_collection(const AddCollection &change, const ChangeRules &rules, const ClusterState &state)
+{
+	const std::string refusal = "Can't create collection with name " + change.name;
+	require_no_collection(state, change.name);
+	if (rules.max_collections && state.collections.size() >= *rules.max_collections)
+		throw model::bad_request(refusal +
+								 ". Max collections limit reached: " + std::to_string(*rules.max_collections));
+	if (state.aliases.contains(change.name))
+		throw model::wrong_input(refusal + ". Alias with the same name already exists");
+	if (!change.request.sparse_vectors.empty())
+		throw model::unsupported("A sparse vector");
+	for (const auto &[name, params] : change.request.vectors)
+		require_supported(name, params);
+	require_storable(change.name);
+	rules.check_growth();
+}
+
+struct StateEditor {
+	const ChangeRules &rules;
+	ClusterState &state;
+
+	ChangeOutcome operator()(const AddCollection &change) const
+	{
+		check_new_collection(change, rules, state);
+		CollectionMetadata collection;
+		collection.name = change.name;
+		model::CollectionConfig &config = collection.config = new_config(change.request, rules.defaults);
+		require_single_replica(config.replication_factor, rules);
+		for (const auto &[vector, params] : config.vectors)
+			give_column(vector, &collection);
+		if (rules.in_cluster) {
+			const std::vector<model::PeerId> peers = peers_for_shards(state, rules.unreachable);
+			if (!change.request.shard_number)
+				config.shard_number = std::min<size_t>(config.shard_number * peers.size(), model::kMaxShards);
+			collection.shards = place_shards(initial_shard_count(config), peers);
+		}
+		collection.number = state.next_collection++;
+		return put(std::move(collection));
+	}
+
+	ChangeOutcome operator()(const EditCollection &change) const
+	{
+		const auto alias = state.aliases.find(change.name);
+		const auto found = state.collections.find(alias == state.aliases.end() ? change.name : alias->second);
+		if (found == state.collections.end())
+			throw model::collection_not_found(change.name);
+		CollectionMetadata collection = *found->second;
+		if (!apply_edit(change.edit, rules, &collection))
+			return {.changed = false, .collection = collection.name};
+		return put(std::move(collection));
+	}
+
+	ChangeOutcome operator()(const DropCollection &change) const
+	{
+		std::erase_if(state.aliases, [&](const auto &alias) { return alias.second == change.name; });
+		return {.changed = state.collections.erase(change.name) > 0, .collection = change.name};
+	}
+
+	ChangeOutcome operator()(const ChangeAliases &change) const
+	{
+		try {
+			for (const model::AliasAction &action : change.actions)
+				std::visit(AliasEditor{state}, action);
+		} catch (const model::Error &error) {
+			return {.error = error};
+		}
+		return {};
+	}
+
+	ChangeOutcome operator()(const SetQuota &change) const
+	{
+		state.quota = change.config;
+		return {};
+	}
+
+	ChangeOutcome operator()(const SetMetadataKey &change) const
+	{
+		if (!change.value)
+			return {.changed = state.metadata.erase(change.key) > 0};
+		state.metadata[change.key] = std::make_shared<const model::JsonText>(*change.value);
+		return {};
+	}
+
+	ChangeOutcome operator()(const ActivateReplicas &change) const
+	{
+		const auto found = state.collections.find(change.name);
+		if (found == state.collections.end() || found->second->number != change.number)
+			return {.changed = false};
+		CollectionMetadata collection = *found->second;
+		for (auto &[id, shard] : collection.shards)
+			if (const auto replica = shard.replicas.find(change.peer); replica != shard.replicas.end())
+				replica->second = model::ReplicaState::kActive;
+		return put(std::move(collection));
+	}
+
+	ChangeOutcome put(CollectionMetadata collection) const
+	{
+		const std::string name = collection.name;
+		state.collections[name] = std::make_shared<const CollectionMetadata>(std::move(collection));
+		return {.collection = name};
+	}
+};
+
+} /* namespace */
+
+ChangeOutcome apply_change(const MetadataChange &change, const ChangeRules &rules, ClusterState *state)
+{
+	return std::visit(StateEditor{rules, *state}, change);
+}
+
+bool apply_edit(const CollectionEdit &edit, const ChangeRules &rules, CollectionMetadata *collection)
+{
+	return std::visit(CollectionEditor{rules, *collection}, edit);
+}
+
+bool retries_index_builds(const MetadataChange &change)
+{
+	const auto *request = std::get_if<EditCollection>(&change);
+	return request && (std::holds_alternative<model::UpdateCollection>(request->edit) ||
+					   std::holds_alternative<CreateFieldIndex>(request->edit));
+}
+
+} /* namespace vecext::collection */

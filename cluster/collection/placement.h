@@ -1,0 +1,31 @@
+/*
+ * placement.h: which peers get the shards of a new collection. All functions are pure.
+ */
+#pragma once
+
+#include <set>
+
+#include "model/cluster_state.h"
+
+namespace vecext::collection {
+
+/* A collection with custom sharding begins without shards. */
+uint32_t initial_shard_count(const model::CollectionConfig &config);
+
+/* The peers that may get shards, best first: reachable ones, then those with the fewest
+ * replicas. Throws kInternal when there is none. */
+std::vector<model::PeerId> peers_for_shards(const model::ClusterState &state,
+											const std::set<model::PeerId> &unreachable);
+
+/* Gives the peers one initializing replica each, in turn. */
+model::Placement place_shards(uint32_t count, const std::vector<model::PeerId> &peers);
+
+/* The collection's placement. A single node stores none: there every shard is active on `self`. */
+model::Placement placement_of(const model::CollectionMetadata &collection, model::PeerId self);
+
+bool has_replica(const model::Placement &shards, model::PeerId peer, model::ReplicaState state);
+
+/* False once the peer's removal has begun. */
+bool is_member(const model::ClusterState &state, model::PeerId peer);
+
+} /* namespace vecext::collection */

@@ -1,0 +1,144 @@
+/*
+ * stored_collection.cpp: see stored_collection.h.
+ */
+#include "collection/stored_collection.h"
+
+#include "collection/config_change.h"
+#include "collection/placement.h"
+#include "model/stored_json.h"
+#include "postgres/nul_escape.h"
+#include "shard/vector_sql.h"
+#include "vecext/filter/field_value.h"
+
+namespace vecext::collection {
+
+namespace {
+
+std::string wanted_index(const model::CollectionConfig &config, const StoredVector &vector)
+{
+	return shard::index_sql(vector_column(config, vector), config.quantization).value_or("");
+}
+
+} /* namespace */
+
+model::CollectionMetadata metadata_of(const StoredCollection &stored)
+{
+	model::CollectionMetadata metadata{.number = stored.number,
+									   .name = stored.name,
+									   .config = stored.config,
+									   .vectors = {},
+									   .fields = {},
+									   .last_column = stored.last_column,
+									   .last_index = stored.last_index,
+									   .ring = stored.ring,
+									   .shards = stored.placement,
+									   .revision = stored.revision};
+	for (const StoredVector &vector : stored.vectors)
+		metadata.vectors.push_back({vector.name, vector.column});
+	for (const auto &[path, index] : stored.payload_indexes)
+		metadata.fields[path] = {index.schema, index.suffix};
+	return metadata;
+}
+
+StoredCollection new_collection(const model::CollectionMetadata &wanted, model::PeerId self)
+{
+	StoredCollection stored = changed_collection({}, wanted);
+	for (auto &[path, index] : stored.payload_indexes)
+		index.key_version = shard::kKeyVersion;
+	for (const auto &[id, shard] : placement_of(wanted, self))
+		if (shard.replicas.contains(self))
+			stored.shards.push_back({.collection = wanted.number, .shard = id});
+	return stored;
+}
+
+StoredCollection changed_collection(const StoredCollection &before, const model::CollectionMetadata &wanted)
+{
+	StoredCollection after{.number = wanted.number,
+						   .name = wanted.name,
+						   .config = wanted.config,
+						   .vectors = {},
+						   .payload_indexes = {},
+						   .shards = before.shards,
+						   .placement = wanted.shards,
+						   .ring = wanted.ring,
+						   .last_column = wanted.last_column,
+						   .last_index = wanted.last_index,
+						   .revision = wanted.revision};
+	for (const auto &[name, column] : wanted.vectors) {
+		StoredVector vector{name, column, ""};
+		const StoredVector *existing = find_column(before, column);
+		vector.index = existing ? existing->index : wanted_index(wanted.config, vector);
+		after.vectors.push_back(std::move(vector));
+	}
+	for (const auto &[path, field] : wanted.fields) {
+		const shard::PayloadIndex *existing = find_payload_index(before, field.suffix);
+		after.payload_indexes[path] = {field.schema, field.suffix, existing ? existing->key_version : kNotBuilt};
+	}
+	return after;
+}
+
+const StoredVector *find_column(const StoredCollection &stored, const std::string &column)
+{
+	for (const StoredVector &vector : stored.vectors)
+		if (vector.column == column)
+			return &vector;
+	return nullptr;
+}
+
+const shard::PayloadIndex *find_payload_index(const StoredCollection &stored, const std::string &suffix)
+{
+	for (const auto &[path, index] : stored.payload_indexes)
+		if (index.suffix == suffix)
+			return &index;
+	return nullptr;
+}
+
+std::map<std::string, MissingIndex> missing_indexes(const StoredCollection &stored)
+{
+	std::map<std::string, MissingIndex> missing;
+	for (const StoredVector &vector : stored.vectors)
+		if (const std::string wanted = wanted_index(stored.config, vector); vector.index != wanted)
+			missing[vector.column] = {vector.name, "vector \"" + vector.name + "\"", wanted};
+	for (const auto &[path, index] : stored.payload_indexes)
+		if (index.key_version < shard::kKeyVersion)
+			missing[index.suffix] = {"payload index " + index.suffix, "payload field \"" + path + "\"",
+									 payload_index_definition(path, index.schema)};
+	return missing;
+}
+
+void mark_as_built(const std::string &suffix, const MissingIndex &index, StoredCollection *stored)
+{
+	for (StoredVector &vector : stored->vectors)
+		if (vector.column == suffix)
+			vector.index = index.definition;
+	for (auto &[path, field] : stored->payload_indexes)
+		if (field.suffix == suffix)
+			field.key_version = shard::kKeyVersion;
+}
+
+std::string vector_index_name(const std::string &table, const StoredVector &vector)
+{
+	return table + "_" + vector.column;
+}
+
+shard::VectorColumn vector_column(const model::CollectionConfig &config, const StoredVector &vector)
+{
+	shard::VectorColumn column;
+	column.name = vector.name;
+	column.column = vector.column;
+	column.params = config.vectors.at(vector.name);
+	column.hnsw = merged(config.hnsw, column.params.hnsw);
+	column.has_index = !vector.index.empty();
+	return column;
+}
+
+std::string payload_index_definition(const std::string &path, const model::PayloadFieldSchema &schema)
+{
+	std::string options = "path = " + postgres::path_literal(path);
+	if (schema.type == model::PayloadFieldType::kText && schema.has_params)
+		options += ", parameters = " + postgres::json_literal(model::to_stored_json(schema));
+	const std::string type = filter::name_of(shard::field_type(schema.type));
+	return "USING gin (payload payload_" + type + "_ops (" + options + "))";
+}
+
+} /* namespace vecext::collection */

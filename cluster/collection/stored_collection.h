@@ -1,0 +1,65 @@
+/*
+ * stored_collection.h: a collection as this node stores it: its metadata, the shards that have
+ * a table here, and the indexes that are built. All functions are pure.
+ */
+#pragma once
+
+#include "model/cluster_state.h"
+#include "shard/local_shard.h"
+
+namespace vecext::collection {
+
+/* The key version of a payload index that has no keys yet. */
+inline constexpr int kNotBuilt = 0;
+
+struct StoredVector {
+	std::string name, column;
+	std::string index; /* as index_sql() wrote the index that is there; "" for none */
+};
+
+struct StoredCollection {
+	uint64_t number = 0;
+	std::string name;
+	model::CollectionConfig config;
+	std::vector<StoredVector> vectors;
+	std::map<std::string, shard::PayloadIndex> payload_indexes;
+	std::vector<shard::ShardState> shards; /* those with a table here, as they were when loaded */
+	model::Placement placement;            /* of all shards; empty on a single node, which has them all */
+	model::RingVersion ring = model::RingVersion::kOriginal;
+	uint32_t last_column = 0, last_index = 0;
+	model::Revision revision = 0; /* of the metadata that the tables follow */
+};
+
+model::CollectionMetadata metadata_of(const StoredCollection &stored);
+
+/* What `self` stores of a new collection. Its tables are empty, so all indexes are built. */
+StoredCollection new_collection(const model::CollectionMetadata &wanted, model::PeerId self);
+
+/* `before` with the wanted metadata. Existing indexes stay as they are built, a new vector has
+ * its index, and a new payload index is kNotBuilt. */
+StoredCollection changed_collection(const StoredCollection &before, const model::CollectionMetadata &wanted);
+
+/* Null when it has no such column or suffix. */
+const StoredVector *find_column(const StoredCollection &stored, const std::string &column);
+const shard::PayloadIndex *find_payload_index(const StoredCollection &stored, const std::string &suffix);
+
+/* An index that is not built as the metadata asks. */
+struct MissingIndex {
+	std::string task;       /* its name in GET .../optimizations */
+	std::string subject;    /* for the log */
+	std::string definition; /* what follows the table in CREATE INDEX; "" for no index */
+};
+
+/* By what follows the table's name in the index's name: "v1", "p3". */
+std::map<std::string, MissingIndex> missing_indexes(const StoredCollection &stored);
+void mark_as_built(const std::string &suffix, const MissingIndex &index, StoredCollection *stored);
+
+/* What follows the table in CREATE INDEX for a payload field. */
+std::string payload_index_definition(const std::string &path, const model::PayloadFieldSchema &schema);
+
+/* The name of the vector's index on a shard's table. */
+std::string vector_index_name(const std::string &table, const StoredVector &vector);
+
+shard::VectorColumn vector_column(const model::CollectionConfig &config, const StoredVector &vector);
+
+} /* namespace vecext::collection */

@@ -1,0 +1,250 @@
+/*
+ * cluster.cpp: see cluster.h.
+ */
+#include "dispatch/cluster.h"
+
+#include <spdlog/spdlog.h>
+
+#include "collection/placement.h"
+#include "collection/table_of_content.h"
+#include "peer/network.h"
+#include "progress.pb.h"
+
+namespace vecext::dispatch {
+
+using collection::MetadataChange;
+using model::ClusterState;
+using model::PeerId;
+
+namespace {
+
+constexpr std::chrono::seconds kWaitForUsage{2};
+
+template <class Edit> const Edit *edit_of(const MetadataChange &change)
+{
+	const auto *request = std::get_if<collection::EditCollection>(&change);
+	return request ? std::get_if<Edit>(&request->edit) : nullptr;
+}
+
+template <class Message> Message answer_of(rpc::Pending &call)
+{
+	Message message;
+	if (!message.ParseFromString(call.await()))
+		throw model::internal("a peer sent a malformed " + message.GetTypeName());
+	return message;
+}
+
+progress::Goal goal_of(const std::string &name, model::Revision revision)
+{
+	progress::Goal goal;
+	goal.set_collection(name);
+	goal.set_revision(revision);
+	return goal;
+}
+
+model::PeerQuotaUsage usage_from(const progress::QuotaUsage &message)
+{
+	model::PeerQuotaUsage peer{{}, message.exceeded()};
+	if (message.has_resident_memory_percent())
+		peer.usage.resident_memory_percent = message.resident_memory_percent();
+	if (message.has_disk_usage_percent())
+		peer.usage.disk_usage_percent = message.disk_usage_percent();
+	return peer;
+}
+
+/* Removes what `change` added to make `result`, but nothing that has taken its name since. */
+void undo(const MetadataChange &change, const model::CollectionMetadata &result, ClusterState *state)
+{
+	const auto found = state->collections.find(result.name);
+	if (found == state->collections.end() || found->second->number != result.number)
+		return;
+	if (std::holds_alternative<collection::AddCollection>(change)) {
+		collection::apply_change(collection::DropCollection{result.name}, {}, state);
+		return;
+	}
+	const model::VectorMetadata &added = result.vectors.back();
+	const auto &vectors = found->second->vectors;
+	if (std::any_of(vectors.begin(), vectors.end(), [&](const auto &vector) { return vector.column == added.column; }))
+		collection::apply_change(collection::EditCollection{result.name, collection::DeleteVectorName{added.name}}, {},
+								 state);
+}
+
+} /* namespace */
+
+Cluster::Cluster(collection::TableOfContent &toc, consensus::Store &store, peer::Network &network)
+	: toc_(toc), store_(store), network_(network), local_(toc, store, network)
+{
+}
+
+/* ---- changes ---- */
+
+collection::ChangeOutcome Cluster::apply(const MetadataChange &change, std::chrono::seconds timeout)
+{
+	const Clock::time_point until = Clock::now() + timeout;
+	require_membership();
+	if (const auto *index = edit_of<collection::CreateFieldIndex>(change))
+		toc_.catalog().check_payload_index(index->path, index->schema);
+	const bool adds =
+		std::holds_alternative<collection::AddCollection>(change) || edit_of<collection::CreateVectorName>(change);
+	collection::ChangeOutcome outcome;
+	std::shared_ptr<const model::CollectionMetadata> grown;
+	const auto edit = [&, own_rules = rules()](ClusterState *state) {
+		outcome = collection::apply_change(change, own_rules, state);
+		grown = adds && outcome.changed ? state->collections.at(outcome.collection) : nullptr;
+	};
+	const model::Revision revision = store_.change(edit, timeout);
+	try {
+		if (await_change(change, outcome.collection, revision, until))
+			return outcome;
+	} catch (const model::Error &) {
+		if (grown)
+			take_back(change, *grown, timeout);
+		throw;
+	}
+	throw model::Error(
+		model::ErrorKind::kTimeout,
+		fmt::format("the change is committed, but this peer has not applied it within {} seconds; it keeps trying",
+					timeout.count()));
+}
+
+collection::ChangeRules Cluster::rules() const
+{
+	collection::ChangeRules result = toc_.rules();
+	const model::ClusterStatus now = store_.status();
+	for (const auto &[peer, uri] : now.peers)
+		if (now.send_failures.contains(uri))
+			result.unreachable.insert(peer);
+	return result;
+}
+
+void Cluster::take_back(const MetadataChange &change, const model::CollectionMetadata &result,
+						std::chrono::seconds timeout)
+{
+	try {
+		const model::Revision revision =
+			store_.change([&](ClusterState *state) { undo(change, result, state); }, timeout);
+		await_peers(members(), goal_of(result.name, revision), Clock::now() + timeout);
+	} catch (const model::Error &error) {
+		spdlog::warn("collection {}: taking back a refused change failed: {}", result.name, error.what());
+	}
+}
+
+void Cluster::remove_peer(PeerId peer, bool force, std::chrono::seconds timeout)
+{
+	const Clock::time_point until = Clock::now() + timeout;
+	progress::Goal goal = goal_of(collection::Adoption::kShared, store_.remove_peer(peer, force, timeout));
+	goal.set_all_collections(true);
+	if (!is_removed() && peer != toc_.peer_id())
+		await_peers(members(), goal, until);
+}
+
+/* ---- waiting for the peers ---- */
+
+bool Cluster::await_change(const MetadataChange &change, const std::string &name, model::Revision revision,
+						   Clock::time_point until)
+{
+	progress::Goal goal = goal_of(name, revision);
+	goal.set_retry_builds(collection::retries_index_builds(change));
+	goal.set_active_replicas(std::holds_alternative<collection::AddCollection>(change));
+	const Round round = await_peers(members(), goal, until);
+	if (goal.active_replicas()) /* each has activated its own; now all learn of the others' */
+		await_peers(round.reached, goal_of(name, round.revision), until);
+	return round.reached.contains(toc_.peer_id());
+}
+
+bool Cluster::await_field_index(const std::string &name, const std::string &path, Clock::time_point until)
+{
+	progress::Goal goal = goal_of(name, toc_.get(name)->metadata()->revision);
+	goal.set_field(path);
+	return await_peers(members(), goal, until).waiting.empty();
+}
+
+Cluster::Round Cluster::await_peers(std::set<PeerId> peers, const progress::Goal &goal, Clock::time_point until)
+{
+	Round round{std::move(peers)};
+	do
+		ask_peers(goal, until, &round);
+	while (!round.waiting.empty() && Clock::now() < until);
+	for (const PeerId peer : round.waiting)
+		spdlog::warn("peer {} has not applied revision {} in time", peer, goal.revision());
+	return round;
+}
+
+/* Hears all peers before it throws the failure of one, so that the others have the change by then. */
+void Cluster::ask_peers(const progress::Goal &goal, Clock::time_point until, Round *round)
+{
+	std::map<PeerId, peer::PendingCall> calls;
+	for (const PeerId peer : round->waiting)
+		calls[peer] = peer == toc_.peer_id()
+						  ? nullptr
+						  : network_.start_call(peer, kAppliedMethod, goal.SerializeAsString(), until);
+	std::exception_ptr failure;
+	for (const auto &[peer, call] : calls) {
+		try {
+			const progress::Progress answer = call ? answer_of<progress::Progress>(*call) : local_.await(goal);
+			if (!answer.reached())
+				continue;
+			round->reached.insert(peer);
+			round->revision = std::max(round->revision, answer.revision());
+		} catch (const peer::TransportError &error) {
+			if (error.kind() == model::ErrorKind::kTimeout)
+				continue;
+			spdlog::warn("peer {} will apply revision {} when it is back: {}", peer, goal.revision(), error.what());
+		} catch (const model::Error &) {
+			failure = std::current_exception();
+		}
+		round->waiting.erase(peer);
+	}
+	if (failure)
+		std::rethrow_exception(failure);
+}
+
+/* ---- the peers ---- */
+
+std::set<PeerId> Cluster::members() const
+{
+	const consensus::StatePtr state = store_.state();
+	std::set<PeerId> peers = {toc_.peer_id()};
+	for (const auto &[id, peer] : state->peers)
+		if (peer.joined && !peer.leaving)
+			peers.insert(id);
+	return peers;
+}
+
+bool Cluster::is_removed() const
+{
+	return !collection::is_member(*store_.state(), toc_.peer_id()) ||
+		   store_.status().state == model::ConsensusState::kStopped;
+}
+
+void Cluster::require_membership() const
+{
+	if (is_removed())
+		throw model::internal(fmt::format("peer {} was removed from the cluster and takes no changes", toc_.peer_id()));
+}
+
+model::ClusterStatus Cluster::status()
+{
+	model::ClusterStatus now = store_.status();
+	now.pending_operations = local_.pending_changes();
+	return now;
+}
+
+std::map<PeerId, model::PeerQuotaUsage> Cluster::quota_usage()
+{
+	std::map<PeerId, peer::PendingCall> calls;
+	for (const PeerId peer : members())
+		if (peer != toc_.peer_id())
+			calls[peer] = network_.start_call(peer, kQuotaUsageMethod, "", Clock::now() + kWaitForUsage);
+	std::map<PeerId, model::PeerQuotaUsage> usage = {{toc_.peer_id(), usage_from(local_.quota_usage())}};
+	for (const auto &[peer, call] : calls) {
+		try {
+			usage.emplace(peer, usage_from(answer_of<progress::QuotaUsage>(*call)));
+		} catch (const peer::TransportError &error) {
+			spdlog::debug("peer {} did not tell its usage: {}", peer, error.what());
+		}
+	}
+	return usage;
+}
+
+} /* namespace vecext::dispatch */

@@ -1,0 +1,60 @@
+/*
+ * cluster.h: requests that concern all peers. A change of metadata is committed by consensus, and
+ * then the call waits until every peer has applied it. A peer that is down or late is left out;
+ * it catches up by itself.
+ *
+ * All calls may come from any thread and throw model::Error.
+ */
+#pragma once
+
+#include "collection/metadata_change.h"
+#include "dispatch/local_peer.h"
+
+namespace vecext::dispatch {
+
+class Cluster {
+public:
+	using Clock = std::chrono::steady_clock;
+
+	/* As LocalPeer's. */
+	Cluster(collection::TableOfContent &toc, consensus::Store &store, peer::Network &network);
+
+	/* If a peer's PostgreSQL refuses a new collection or vector, the change is taken back. */
+	collection::ChangeOutcome apply(const collection::MetadataChange &change, std::chrono::seconds timeout);
+
+	/* Whether all peers that answer built the index in time. Throws the error of a failed build. */
+	bool await_field_index(const std::string &name, const std::string &path, Clock::time_point until);
+
+	void remove_peer(model::PeerId peer, bool force, std::chrono::seconds timeout);
+
+	model::ClusterStatus status();
+	std::map<model::PeerId, model::PeerQuotaUsage> quota_usage(); /* of the peers that answer */
+	bool has_caught_up() { return local_.has_caught_up(); }
+	void require_membership() const; /* throws on a removed peer */
+	consensus::Store &store() const { return store_; }
+
+private:
+	struct Round {
+		std::set<model::PeerId> waiting;
+		std::set<model::PeerId> reached{};
+		model::Revision revision = 0; /* the newest that one of them knows */
+	};
+
+	bool is_removed() const;
+	std::set<model::PeerId> members() const;
+	collection::ChangeRules rules() const;
+	/* False if this peer itself is late. Throws what a peer failed with. */
+	bool await_change(const collection::MetadataChange &change, const std::string &name, model::Revision revision,
+					  Clock::time_point until);
+	Round await_peers(std::set<model::PeerId> peers, const progress::Goal &goal, Clock::time_point until);
+	void ask_peers(const progress::Goal &goal, Clock::time_point until, Round *round);
+	void take_back(const collection::MetadataChange &change, const model::CollectionMetadata &result,
+				   std::chrono::seconds timeout);
+
+	collection::TableOfContent &toc_;
+	consensus::Store &store_;
+	peer::Network &network_;
+	LocalPeer local_;
+};
+
+} /* namespace vecext::dispatch */

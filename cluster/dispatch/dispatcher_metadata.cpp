@@ -1,0 +1,163 @@
+/*
+ * dispatcher_metadata.cpp: the Dispatcher's changes of metadata, and its calls about the cluster.
+ */
+#include "collection/placement.h"
+#include "collection/table_of_content.h"
+#include "dispatch/cluster.h"
+#include "dispatch/dispatcher.h"
+
+namespace vecext::dispatch {
+
+using collection::TableOfContent;
+
+namespace {
+
+constexpr uint64_t kConsensusSeconds = 10;
+
+std::chrono::seconds bounded(Timeout timeout, uint64_t unless_given = kConsensusSeconds)
+{
+	return std::chrono::seconds(std::min<uint64_t>(timeout.value_or(unless_given), 1'000'000));
+}
+
+Cluster &required(const std::shared_ptr<Cluster> &cluster)
+{
+	if (!cluster)
+		throw model::Error(model::ErrorKind::kStandalone, "Qdrant is running in standalone mode");
+	return *cluster;
+}
+
+/* Every change of metadata passes here. */
+collection::ChangeOutcome submit(TableOfContent &toc, Cluster *cluster, const collection::MetadataChange &change,
+								 Timeout timeout)
+{
+	collection::ChangeOutcome outcome = cluster ? cluster->apply(change, bounded(timeout)) : toc.apply(change);
+	if (outcome.error)
+		throw model::Error(*outcome.error);
+	return outcome;
+}
+
+/* An edit that clients see as an update. It has the number of the last operation on local points. */
+model::UpdateResult submit_edit(TableOfContent &toc, Cluster *cluster, const collection::EditCollection &change,
+								const model::UpdateParams &params)
+{
+	const auto until = Cluster::Clock::now() + bounded(params.timeout_seconds, model::kDefaultUpdateTimeout);
+	const std::string name = submit(toc, cluster, change, params.timeout_seconds).collection;
+	const uint64_t operation = toc.get(name)->operation_id();
+	if (!params.wait)
+		return {operation, model::UpdateStatus::kAcknowledged};
+	const auto *index = std::get_if<collection::CreateFieldIndex>(&change.edit);
+	const bool is_late = cluster && index && !cluster->await_field_index(name, index->path, until);
+	return {operation, is_late ? model::UpdateStatus::kWaitTimeout : model::UpdateStatus::kCompleted};
+}
+
+} /* namespace */
+
+/* ---- changes ---- */
+
+bool Dispatcher::create_collection(const std::string &name, const model::CreateCollection &request, Timeout timeout)
+{
+	return submit(*toc_, cluster_.get(), collection::AddCollection{name, request}, timeout).changed;
+}
+
+bool Dispatcher::update_collection(const std::string &name, const model::UpdateCollection &request, Timeout timeout)
+{
+	return submit(*toc_, cluster_.get(), collection::EditCollection{name, request}, timeout).changed;
+}
+
+bool Dispatcher::delete_collection(const std::string &name, Timeout timeout)
+{
+	return submit(*toc_, cluster_.get(), collection::DropCollection{name}, timeout).changed;
+}
+
+bool Dispatcher::update_aliases(const std::vector<model::AliasAction> &actions, Timeout timeout)
+{
+	return submit(*toc_, cluster_.get(), collection::ChangeAliases{actions}, timeout).changed;
+}
+
+model::UpdateResult Dispatcher::create_field_index(const std::string &name, const std::string &field,
+												   const model::PayloadFieldSchema &schema,
+												   const model::UpdateParams &params)
+{
+	return submit_edit(*toc_, cluster_.get(), {name, collection::CreateFieldIndex{field, schema}}, params);
+}
+
+model::UpdateResult Dispatcher::delete_field_index(const std::string &name, const std::string &field,
+												   const model::UpdateParams &params)
+{
+	return submit_edit(*toc_, cluster_.get(), {name, collection::DeleteFieldIndex{field}}, params);
+}
+
+model::UpdateResult Dispatcher::create_vector_name(const std::string &name, const std::string &vector,
+												   const model::VectorNameConfig &config,
+												   const model::UpdateParams &params)
+{
+	return submit_edit(*toc_, cluster_.get(), {name, collection::CreateVectorName{vector, config}}, params);
+}
+
+model::UpdateResult Dispatcher::delete_vector_name(const std::string &name, const std::string &vector,
+												   const model::UpdateParams &params)
+{
+	return submit_edit(*toc_, cluster_.get(), {name, collection::DeleteVectorName{vector}}, params);
+}
+
+void Dispatcher::set_quota_config(const model::QuotaConfig &config)
+{
+	submit(*toc_, cluster_.get(), collection::SetQuota{config}, {});
+}
+
+void Dispatcher::set_metadata_value(const std::string &key, std::optional<model::JsonText> value)
+{
+	submit(*toc_, &required(cluster_), collection::SetMetadataKey{key, std::move(value)}, {});
+}
+
+/* ---- the cluster ---- */
+
+std::optional<model::ClusterStatus> Dispatcher::cluster_status()
+{
+	return cluster_ ? std::optional(cluster_->status()) : std::nullopt;
+}
+
+model::CollectionClusterInfo Dispatcher::collection_cluster_info(const std::string &name)
+{
+	const auto found = toc_->get(name);
+	model::CollectionClusterInfo info{
+		toc_->peer_id(), collection::placement_of(*found->metadata(), toc_->peer_id()), {}};
+	for (const model::LocalShardInfo &shard : found->local_shards())
+		info.local_points[shard.shard_id] = shard.points_count;
+	return info;
+}
+
+std::map<model::PeerId, model::PeerQuotaUsage> Dispatcher::quota_usage_by_peer()
+{
+	if (!cluster_)
+		return {};
+	return cluster_->quota_usage();
+}
+
+void Dispatcher::remove_peer(model::PeerId peer, bool force, Timeout timeout)
+{
+	required(cluster_).remove_peer(peer, force, bounded(timeout));
+}
+
+void Dispatcher::recover_peer()
+{
+	required(cluster_).store().reload();
+}
+
+std::vector<std::string> Dispatcher::metadata_keys()
+{
+	const consensus::StatePtr state = required(cluster_).store().state();
+	std::vector<std::string> keys;
+	for (const auto &[key, value] : state->metadata)
+		keys.push_back(key);
+	return keys;
+}
+
+std::optional<model::JsonText> Dispatcher::metadata_value(const std::string &key)
+{
+	const consensus::StatePtr state = required(cluster_).store().state();
+	const auto found = state->metadata.find(key);
+	return found == state->metadata.end() ? std::nullopt : std::optional(*found->second);
+}
+
+} /* namespace vecext::dispatch */

@@ -1,0 +1,73 @@
+/*
+ * local_peer.h: this peer's duties in a cluster. It makes its tables follow the cluster's state,
+ * activates its new replicas, and answers other peers.
+ *
+ * All calls may come from any thread.
+ */
+#pragma once
+
+#include <atomic>
+
+#include "collection/adoption.h"
+#include "consensus/store.h"
+
+namespace vecext::collection {
+class Collection;
+class TableOfContent;
+}
+
+namespace vecext::peer {
+class Network;
+}
+
+namespace vecext::dispatch {
+
+namespace progress {
+class Goal;
+class Progress;
+class QuotaUsage;
+}
+
+inline constexpr char kAppliedMethod[] = "Peers/Applied";
+inline constexpr char kQuotaUsageMethod[] = "Peers/QuotaUsage";
+
+/* The catalog as a state of the cluster. A single node's has no id, and all shards on this peer. */
+model::ClusterState stored_state(const collection::TableOfContent &toc);
+
+class LocalPeer {
+public:
+	using Clock = std::chrono::steady_clock;
+
+	/* Waits a while for the tables to catch up. Throws std::runtime_error if the database is not
+	 * this peer's. The arguments outlive it; stop the store and the network before it ends. */
+	LocalPeer(collection::TableOfContent &toc, consensus::Store &store, peer::Network &network);
+	~LocalPeer();
+
+	/* The answers of progress.proto. */
+	progress::Progress await(const progress::Goal &goal);
+	progress::QuotaUsage quota_usage();
+
+	bool has_caught_up(); /* with the state at its start */
+	size_t pending_changes() { return adoption_.pending_jobs(); }
+
+private:
+	void serve(peer::Network &network);
+	void adopt(const std::string &name, const model::ClusterState &state);
+	void activate_replicas(const std::stop_token &stop);
+	bool is_built(const progress::Goal &goal);
+	std::shared_ptr<collection::Collection> collection_at(uint64_t number, const std::string &name,
+														  model::Revision revision, Clock::time_point until);
+
+	collection::TableOfContent &toc_;
+	consensus::Store &store_;
+	const model::Revision revision_at_start_;
+
+	std::mutex mutex_;
+	std::condition_variable_any has_tables_;
+	std::map<uint64_t, std::string> to_activate_; /* collections, by number */
+
+	collection::Adoption adoption_; /* these two run threads that use the other members */
+	std::jthread activator_;
+};
+
+} /* namespace vecext::dispatch */
