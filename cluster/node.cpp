@@ -400,7 +400,7 @@ void Node::start_http()
 	const auto service = std::make_shared<const api::rest::Service>(
 		api::rest::Service{settings_, dispatcher_, requests_, random_uuid(), cores(), pool_size(settings_)});
 	std::vector<api::rest::Route> routes = api::rest::service_routes(service);
-	for (const auto &more : {api::rest::collection_routes(dispatcher_, peer_id_), api::rest::point_routes(dispatcher_)})
+	for (const auto &more : {api::rest::collection_routes(dispatcher_), api::rest::point_routes(dispatcher_)})
 		routes.insert(routes.end(), more.begin(), more.end());
 	if (settings_.storage.recovery_mode)
 		api::rest::restrict_to_recovery(routes, *settings_.storage.recovery_mode);
@@ -424,8 +424,7 @@ void Node::start_http()
 void Node::start_grpc()
 {
 	std::vector<api::grpc::Method> methods = api::grpc::service_methods();
-	for (const auto &more :
-		 {api::grpc::collection_methods(dispatcher_, peer_id_), api::grpc::point_methods(dispatcher_)})
+	for (const auto &more : {api::grpc::collection_methods(dispatcher_), api::grpc::point_methods(dispatcher_)})
 		methods.insert(methods.end(), more.begin(), more.end());
 	if (settings_.storage.recovery_mode)
 		api::grpc::restrict_to_recovery(methods, *settings_.storage.recovery_mode);

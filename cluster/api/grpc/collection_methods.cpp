@@ -2,6 +2,7 @@
  * collection_methods.cpp: collections and aliases.
  */
 #include "api/common/alias_access.h"
+#include "api/common/cluster_answers.h"
 #include "api/grpc/decode.h"
 #include "api/grpc/encode.h"
 #include "api/grpc/methods.h"
@@ -15,19 +16,27 @@ namespace {
 using auth::Need;
 using dispatch::Dispatcher;
 
-/* Calls that a single node has nothing to do for. */
-struct Standalone {
+/* A feature of clusters that this version lacks. */
+struct Planned {
+	std::shared_ptr<Dispatcher> dispatcher;
+	const char *feature;
+
 	template <class Request, class Response>
 	[[noreturn]] void operator()(const Call &, const Request &, Response &) const
 	{
-		throw model::Error(model::ErrorKind::kStandalone, "Qdrant is running in standalone mode");
+		throw dispatcher->cluster_status() ? model::unsupported(feature) : standalone_error();
 	}
 };
 
-/* Nothing is waited for here: it only has to make sense. */
-template <class Request> void check_timeout(const Request &request)
+template <class Request> dispatch::Timeout change_timeout(const Request &request)
 {
-	decoded(request, decode_timeout<Request>);
+	return decoded(request, decode_timeout<Request>);
+}
+
+/* A creation, unlike other changes, accepts 0. It means the default. */
+dispatch::Timeout change_timeout(const pb::CreateCollection &request)
+{
+	return request.timeout() == 0 ? dispatch::Timeout() : request.timeout();
 }
 
 void list(Dispatcher &dispatcher, const Call &call, const pb::ListCollectionsRequest &,
@@ -50,23 +59,33 @@ void answer_aliases(const Call &call, const std::vector<model::AliasDescription>
 	}
 }
 
-void cluster_info(Dispatcher &dispatcher, uint64_t peer_id, const pb::CollectionClusterInfoRequest &request,
+template <class Replica> Replica &described(Replica *out, model::ShardId shard, model::ReplicaState state)
+{
+	constexpr pb::ReplicaState states[] = {pb::Active, pb::Initializing};
+	static_assert(std::size(states) == std::size(model::kReplicaStateNames));
+	out->set_shard_id(shard);
+	out->set_state(states[static_cast<size_t>(state)]);
+	return *out;
+}
+
+void cluster_info(Dispatcher &dispatcher, const pb::CollectionClusterInfoRequest &request,
 				  pb::CollectionClusterInfoResponse &response)
 {
-	const auto shards = dispatcher.local_shards(request.collection_name());
-	response.set_peer_id(peer_id);
-	response.set_shard_count(shards.size());
-	for (const model::LocalShardInfo &shard : shards) {
-		pb::LocalShardInfo *out = response.add_local_shards();
-		out->set_shard_id(shard.shard_id);
-		out->set_points_count(shard.points_count);
-		out->set_state(pb::Active);
-	}
+	const model::CollectionClusterInfo info = dispatcher.collection_cluster_info(request.collection_name());
+	response.set_peer_id(info.peer_id);
+	response.set_shard_count(info.shards.size());
+	for (const auto &[shard, placement] : info.shards)
+		for (const auto &[peer, state] : placement.replicas) {
+			if (peer == info.peer_id)
+				described(response.add_local_shards(), shard, state).set_points_count(local_points_of(info, shard));
+			else
+				described(response.add_remote_shards(), shard, state).set_peer_id(peer);
+		}
 }
 
 } /* namespace */
 
-std::vector<Method> collection_methods(std::shared_ptr<Dispatcher> dispatcher, uint64_t peer_id)
+std::vector<Method> collection_methods(std::shared_ptr<Dispatcher> dispatcher)
 {
 	const auto &d = dispatcher;
 	return {
@@ -81,27 +100,27 @@ std::vector<Method> collection_methods(std::shared_ptr<Dispatcher> dispatcher, u
 		unary<pb::CreateCollection, pb::CollectionOperationResponse>(
 			"/qdrant.Collections/Create", Need::kManage,
 			[d](const Call &, const auto &request, auto &response) {
-				response.set_result(
-					d->create_collection(request.collection_name(), decoded(request, decode_create_collection)));
+				response.set_result(d->create_collection(
+					request.collection_name(), decoded(request, decode_create_collection), change_timeout(request)));
 			}),
 		unary<pb::UpdateCollection, pb::CollectionOperationResponse>(
 			"/qdrant.Collections/Update", Need::kManage,
 			[d](const Call &, const pb::UpdateCollection &request, auto &response) {
-				check_timeout(request);
-				response.set_result(
-					d->update_collection(request.collection_name(), decoded(request, decode_update_collection)));
+				const dispatch::Timeout timeout = change_timeout(request);
+				response.set_result(d->update_collection(request.collection_name(),
+														 decoded(request, decode_update_collection), timeout));
 			}),
 		unary<pb::DeleteCollection, pb::CollectionOperationResponse>(
 			"/qdrant.Collections/Delete", Need::kManage,
 			[d](const Call &, const pb::DeleteCollection &request, auto &response) {
-				check_timeout(request);
-				response.set_result(d->delete_collection(request.collection_name()));
+				const dispatch::Timeout timeout = change_timeout(request);
+				response.set_result(d->delete_collection(request.collection_name(), timeout));
 			}),
 		unary<pb::ChangeAliases, pb::CollectionOperationResponse>(
 			"/qdrant.Collections/UpdateAliases", Need::kManage,
 			[d](const Call &, const pb::ChangeAliases &request, auto &response) {
-				check_timeout(request);
-				response.set_result(d->update_aliases(decoded(request, decode_alias_actions)));
+				const dispatch::Timeout timeout = change_timeout(request);
+				response.set_result(d->update_aliases(decoded(request, decode_alias_actions), timeout));
 			}),
 		unary<pb::ListCollectionAliasesRequest, pb::ListAliasesResponse>(
 			"/qdrant.Collections/ListCollectionAliases", Need::kRead,
@@ -113,20 +132,18 @@ std::vector<Method> collection_methods(std::shared_ptr<Dispatcher> dispatcher, u
 			[d](const Call &call, const auto &, auto &response) { answer_aliases(call, d->list_aliases(), response); }),
 		unary<pb::CollectionClusterInfoRequest, pb::CollectionClusterInfoResponse>(
 			"/qdrant.Collections/CollectionClusterInfo", Need::kRead,
-			[d, peer_id](const Call &, const auto &request, auto &response) {
-				cluster_info(*d, peer_id, request, response);
-			}),
+			[d](const Call &, const auto &request, auto &response) { cluster_info(*d, request, response); }),
 		unary<pb::CollectionExistsRequest, pb::CollectionExistsResponse>(
 			"/qdrant.Collections/CollectionExists", Need::kRead,
 			[d](const Call &, const auto &request, auto &response) {
 				response.mutable_result()->set_exists(d->collection_exists(request.collection_name()));
 			}),
 		unary<pb::UpdateCollectionClusterSetupRequest, pb::UpdateCollectionClusterSetupResponse>(
-			"/qdrant.Collections/UpdateCollectionClusterSetup", Need::kManage, Standalone()),
+			"/qdrant.Collections/UpdateCollectionClusterSetup", Need::kManage, Planned{d, kShardChanges}),
 		unary<pb::CreateShardKeyRequest, pb::CreateShardKeyResponse>("/qdrant.Collections/CreateShardKey",
-																	 Need::kManage, Standalone()),
+																	 Need::kManage, Planned{d, kShardKeys}),
 		unary<pb::DeleteShardKeyRequest, pb::DeleteShardKeyResponse>("/qdrant.Collections/DeleteShardKey",
-																	 Need::kManage, Standalone()),
+																	 Need::kManage, Planned{d, kShardKeys}),
 		unary<pb::ListShardKeysRequest, pb::ListShardKeysResponse>(
 			"/qdrant.Collections/ListShardKeys", Need::kRead,
 			[d](const Call &, const auto &request, auto &) { d->resolve(request.collection_name()); }),

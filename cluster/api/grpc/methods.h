@@ -13,8 +13,8 @@
 
 namespace vecext::api::grpc {
 
-/* qdrant.Collections. `peer_id` is this node's. */
-std::vector<Method> collection_methods(std::shared_ptr<dispatch::Dispatcher> dispatcher, uint64_t peer_id);
+/* qdrant.Collections */
+std::vector<Method> collection_methods(std::shared_ptr<dispatch::Dispatcher> dispatcher);
 
 /* qdrant.Points */
 std::vector<Method> point_methods(std::shared_ptr<dispatch::Dispatcher> dispatcher);

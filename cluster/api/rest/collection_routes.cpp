@@ -8,6 +8,7 @@
 #include "api/common/alias_access.h"
 #include "api/rest/decode.h"
 #include "api/rest/encode.h"
+#include "api/rest/encode_cluster.h"
 #include "api/rest/handler.h"
 #include "api/rest/parameters.h"
 #include "model/error.h"
@@ -79,34 +80,10 @@ Answer info(Dispatcher &dispatcher, const Call &call)
 	return result(out);
 }
 
-Answer cluster_info(Dispatcher &dispatcher, const Call &call, uint64_t peer_id)
+Answer cluster_info(Dispatcher &dispatcher, const Call &call)
 {
-	const auto shards = dispatcher.local_shards(collection_of(call));
 	JsonWriter out;
-	out.begin_object();
-	out.name("peer_id");
-	out.unsigned_integer(peer_id);
-	out.name("shard_count");
-	out.unsigned_integer(shards.size());
-	out.name("local_shards");
-	out.begin_array();
-	for (const model::LocalShardInfo &shard : shards) {
-		out.begin_object();
-		out.name("shard_id");
-		out.unsigned_integer(shard.shard_id);
-		out.name("points_count");
-		out.unsigned_integer(shard.points_count);
-		out.name("state");
-		out.text("Active");
-		out.end_object();
-	}
-	out.end_array();
-	for (const std::string_view list : {"remote_shards", "shard_transfers"}) {
-		out.name(list);
-		out.begin_array();
-		out.end_array();
-	}
-	out.end_object();
+	write_collection_cluster_info(out, dispatcher.collection_cluster_info(collection_of(call)));
 	return result(out);
 }
 
@@ -234,9 +211,9 @@ const std::string &new_name(const Call &call, std::string_view parameter, size_t
 
 Answer create_collection(Dispatcher &dispatcher, const Call &call)
 {
-	query_integer(call, "timeout", 1);
+	const dispatch::Timeout timeout = query_integer(call, "timeout", 1);
 	const std::string &name = new_name(call, "collection_name", model::kMaxCollectionName);
-	return flag(dispatcher.create_collection(name, decoded(call, decode_create_collection)));
+	return flag(dispatcher.create_collection(name, decoded(call, decode_create_collection), timeout));
 }
 
 Answer create_vector_name(Dispatcher &dispatcher, const Call &call)
@@ -250,11 +227,6 @@ Answer delete_vector_name(Dispatcher &dispatcher, const Call &call)
 {
 	return update_result(
 		dispatcher.delete_vector_name(collection_of(call), call.path("vector_name"), update_params(call)));
-}
-
-[[noreturn]] Answer standalone(const Call &)
-{
-	throw model::Error(model::ErrorKind::kStandalone, "Qdrant is running in standalone mode");
 }
 
 /* Updates are applied when they are acknowledged: there is nothing to drop. */
@@ -273,7 +245,7 @@ Answer list_shard_keys(Dispatcher &dispatcher, const Call &call)
 
 } /* namespace */
 
-std::vector<Route> collection_routes(std::shared_ptr<Dispatcher> dispatcher, uint64_t peer_id)
+std::vector<Route> collection_routes(std::shared_ptr<Dispatcher> dispatcher)
 {
 	/* Binds the dispatcher to a handler. */
 	const auto with = [dispatcher](auto handler) {
@@ -282,20 +254,20 @@ std::vector<Route> collection_routes(std::shared_ptr<Dispatcher> dispatcher, uin
 	return {
 		{Method::kGet, "/collections", Need::kAnyAccess, with(list_collections)},
 		{Method::kPost, "/collections/aliases", Need::kManage, with([](Dispatcher &d, const Call &call) {
-			 query_integer(call, "timeout", 1);
-			 return flag(d.update_aliases(decoded(call, decode_alias_actions)));
+			 const dispatch::Timeout timeout = query_integer(call, "timeout", 1);
+			 return flag(d.update_aliases(decoded(call, decode_alias_actions), timeout));
 		 })},
 		{Method::kGet, "/aliases", Need::kAnyAccess,
 		 with([](Dispatcher &d, const Call &call) { return aliases_answer(call, d.list_aliases()); })},
 		{Method::kGet, "/collections/{collection_name}", Need::kRead, with(info)},
 		{Method::kPut, "/collections/{collection_name}", Need::kManage, with(create_collection)},
 		{Method::kPatch, "/collections/{collection_name}", Need::kManage, with([](Dispatcher &d, const Call &call) {
-			 query_integer(call, "timeout", 1);
-			 return flag(d.update_collection(collection_of(call), decoded(call, decode_update_collection)));
+			 const dispatch::Timeout timeout = query_integer(call, "timeout", 1);
+			 return flag(d.update_collection(collection_of(call), decoded(call, decode_update_collection), timeout));
 		 })},
 		{Method::kDelete, "/collections/{collection_name}", Need::kManage, with([](Dispatcher &d, const Call &call) {
-			 query_integer(call, "timeout", 1);
-			 return flag(d.delete_collection(collection_of(call)));
+			 const dispatch::Timeout timeout = query_integer(call, "timeout", 1);
+			 return flag(d.delete_collection(collection_of(call), timeout));
 		 })},
 		{Method::kGet, "/collections/{collection_name}/exists", Need::kRead, with(exists)},
 		{Method::kGet, "/collections/{collection_name}/aliases", Need::kRead, with([](Dispatcher &d, const Call &call) {
@@ -310,12 +282,8 @@ std::vector<Route> collection_routes(std::shared_ptr<Dispatcher> dispatcher, uin
 		{Method::kPut, "/collections/{collection_name}/vectors/{vector_name}", Need::kWrite, with(create_vector_name)},
 		{Method::kDelete, "/collections/{collection_name}/vectors/{vector_name}", Need::kWrite,
 		 with(delete_vector_name)},
-		{Method::kGet, "/collections/{collection_name}/cluster", Need::kRead,
-		 [dispatcher, peer_id](const Call &call) { return cluster_info(*dispatcher, call, peer_id); }},
-		{Method::kPost, "/collections/{collection_name}/cluster", Need::kManage, standalone},
+		{Method::kGet, "/collections/{collection_name}/cluster", Need::kRead, with(cluster_info)},
 		{Method::kGet, "/collections/{collection_name}/shards", Need::kRead, with(list_shard_keys)},
-		{Method::kPut, "/collections/{collection_name}/shards", Need::kManage, standalone},
-		{Method::kPost, "/collections/{collection_name}/shards/delete", Need::kManage, standalone},
 	};
 }
 

@@ -11,7 +11,6 @@
 
 namespace vecext::api::rest {
 
-/* `peer_id` is this node's, shown by .../cluster. */
-std::vector<Route> collection_routes(std::shared_ptr<dispatch::Dispatcher> dispatcher, uint64_t peer_id);
+std::vector<Route> collection_routes(std::shared_ptr<dispatch::Dispatcher> dispatcher);
 
 } /* namespace vecext::api::rest */

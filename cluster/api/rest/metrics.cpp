@@ -2,9 +2,12 @@
  * metrics.cpp: the families of /metrics, with Qdrant's names.
  *
  * How many points have which named vector would take a count of the whole table;
- * collection_vectors says the collection's points for each.
+ * collection_vectors says the collection's points for each. A peer counts the points of
+ * its own shards and asks no other peer, so sums over all peers are right.
  */
 #include <prometheus/collectable.h>
+
+#include <algorithm>
 
 #include "api/rest/service.h"
 #include "config/version.h"
@@ -32,6 +35,7 @@ using telemetry::RequestKind;
 struct CollectionFigures {
 	std::string name;
 	model::CollectionInfo info; /* without payload_schema */
+	model::Placement shards;
 };
 
 std::vector<CollectionFigures> collection_figures(dispatch::Dispatcher &dispatcher)
@@ -39,7 +43,7 @@ std::vector<CollectionFigures> collection_figures(dispatch::Dispatcher &dispatch
 	std::vector<CollectionFigures> all;
 	for (const std::string &name : dispatcher.list_collections()) {
 		try {
-			all.push_back({name, dispatcher.collection_summary(name)});
+			all.push_back({name, dispatcher.collection_summary(name), dispatcher.collection_cluster_info(name).shards});
 		} catch (const model::Error &error) {
 			if (error.kind() != model::ErrorKind::kNotFound) /* dropped meanwhile */
 				throw;
@@ -62,7 +66,28 @@ Families app_families(const config::Settings &settings)
 	return {
 		info,
 		gauge("app_status_recovery_mode", "whether recovery mode is on", settings.storage.recovery_mode.has_value()),
-		gauge("cluster_enabled", "whether this is a node of a cluster", 0)};
+		gauge("cluster_enabled", "whether this is a node of a cluster", settings.cluster.enabled)};
+}
+
+Families cluster_families(const model::ClusterStatus &status)
+{
+	const bool is_working = status.state == model::ConsensusState::kWorking;
+	MetricFamily commit = counters("cluster_commit", "index of the last committed change that this peer knows");
+	add(commit, static_cast<double>(status.commit), {{"peer_id", std::to_string(status.peer_id)}});
+	MetricFamily state = gauges("cluster_working_state", "whether this peer takes part in consensus");
+	add(state, is_working, {{"state", "working"}});
+	add(state, !is_working, {{"state", "stopped"}});
+	MetricFamily updated = counters("cluster_last_update_timestamp_seconds", "when consensus last answered");
+	if (is_working)
+		add(updated, static_cast<double>(std::chrono::system_clock::to_time_t(status.last_update)));
+	return {
+		gauge("cluster_peers_total", "peers of the cluster", status.peers.size()),
+		counter("cluster_term", "current term of Raft", status.term),
+		commit,
+		gauge("cluster_pending_operations_total", "changes that this peer has yet to apply", status.pending_operations),
+		gauge("cluster_voter", "whether this peer votes", status.is_voter),
+		updated,
+		state};
 }
 
 Families storage_families(const Service &service)
@@ -144,6 +169,20 @@ Families hardware_families(const std::vector<CollectionFigures> &all)
 			family("vector_io_write", "bytes of vectors written", &Usage::vector_bytes_written)};
 }
 
+Families replica_families(const std::vector<CollectionFigures> &all)
+{
+	const auto is_active = [](const auto &replica) { return replica.second == model::ReplicaState::kActive; };
+	std::vector<uint64_t> active;
+	for (const CollectionFigures &one : all)
+		for (const auto &[id, shard] : one.shards)
+			active.push_back(static_cast<uint64_t>(std::ranges::count_if(shard.replicas, is_active)));
+	if (active.empty())
+		return {};
+	const auto [least, most] = std::ranges::minmax(active);
+	return {gauge("collection_active_replicas_min", "least number of active replicas of a shard", least),
+			gauge("collection_active_replicas_max", "greatest number of active replicas of a shard", most)};
+}
+
 Families collection_families(const std::vector<CollectionFigures> &all)
 {
 	using Figures = const CollectionFigures &;
@@ -175,9 +214,7 @@ Families collection_families(const std::vector<CollectionFigures> &all)
 		by_id(counters("snapshot_created_total", "snapshots since the start"), all, zero),
 	};
 	append(families, hardware_families(all));
-	if (!all.empty())
-		append(families, {gauge("collection_active_replicas_min", "least number of active replicas of a shard", 1),
-						  gauge("collection_active_replicas_max", "greatest number of active replicas of a shard", 1)});
+	append(families, replica_families(all));
 	return families;
 }
 
@@ -259,6 +296,8 @@ public:
 	Families Collect() const override
 	{
 		Families families = app_families(service_.settings);
+		if (const auto status = service_.dispatcher->cluster_status())
+			append(families, cluster_families(*status));
 		append(families, storage_families(service_));
 		append(families, collection_families(collection_figures(*service_.dispatcher)));
 		append(families, request_families("rest", reported(*service_.requests, Api::kRest, per_collection_)));

@@ -36,6 +36,28 @@ model::QuotaConfig decode_quota(const Node &root)
 	return config;
 }
 
+void write_quota_usage(JsonWriter &out, const model::QuotaUsage &usage)
+{
+	write_percent(out, "resident_memory_percent", usage.resident_memory_percent);
+	write_percent(out, "disk_usage_percent", usage.disk_usage_percent);
+}
+
+void write_usage_by_peer(JsonWriter &out, const std::map<model::PeerId, model::PeerQuotaUsage> &peers)
+{
+	if (peers.empty())
+		return;
+	out.name("peers");
+	out.begin_object();
+	for (const auto &[id, peer] : peers) {
+		out.name(std::to_string(id));
+		out.begin_object();
+		out.boolean("exceeded", peer.exceeded);
+		write_quota_usage(out, peer.usage);
+		out.end_object();
+	}
+	out.end_object();
+}
+
 Answer quotas(dispatch::Dispatcher &dispatcher)
 {
 	const model::QuotaUsage usage = dispatcher.quota_usage();
@@ -45,9 +67,9 @@ Answer quotas(dispatch::Dispatcher &dispatcher)
 	write_quota_config(out, dispatcher.quota_config());
 	out.name("usage");
 	out.begin_object();
-	write_percent(out, "resident_memory_percent", usage.resident_memory_percent);
-	write_percent(out, "disk_usage_percent", usage.disk_usage_percent);
+	write_quota_usage(out, usage);
 	out.end_object();
+	write_usage_by_peer(out, dispatcher.quota_usage_by_peer());
 	out.end_object();
 	return result(out);
 }

@@ -1,5 +1,5 @@
 /*
- * service_routes.cpp: version, health, metrics, telemetry, logger, cluster.
+ * service_routes.cpp: version, health, metrics, telemetry, logger.
  */
 #include "api/rest/service_routes.h"
 
@@ -55,11 +55,6 @@ Answer telemetry(const Service &service, const Call &call)
 	options.anonymize = query_flag(call, "anonymize", false);
 	query_integer(call, "timeout", 1);
 	return json(telemetry_json(service, call.access, options));
-}
-
-Answer cluster_status(const Call &)
-{
-	return json(R"({"status":"disabled"})");
 }
 
 const char *format_name(config::LogFormat format)
@@ -161,12 +156,11 @@ std::vector<Route> service_routes(std::shared_ptr<const Service> service)
 		{Method::kGet, "/readyz", Need::kNothing, [service](const Call &) { return readiness(*service); }},
 		{Method::kGet, "/telemetry", Need::kAnyAccess,
 		 [service](const Call &call) { return telemetry(*service, call); }},
-		{Method::kGet, "/cluster", Need::kGlobalRead, cluster_status},
 		{Method::kGet, "/logger", Need::kGlobalRead, logger_config},
 		{Method::kPost, "/logger", Need::kManage, change_logger},
 	};
-	for (const std::vector<Route> &more :
-		 {metrics_routes(service), quota_routes(service), issue_routes(service), unsupported_routes()})
+	for (const std::vector<Route> &more : {metrics_routes(service), quota_routes(service), issue_routes(service),
+										   cluster_routes(service), unsupported_routes(service->settings.cluster)})
 		routes.insert(routes.end(), more.begin(), more.end());
 	return routes;
 }

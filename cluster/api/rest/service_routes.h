@@ -13,12 +13,13 @@ std::vector<Route> service_routes(std::shared_ptr<const Service> service);
 /* /metrics alone, for metrics_port. */
 std::vector<Route> metrics_routes(std::shared_ptr<const Service> service);
 
-std::vector<Route> quota_routes(std::shared_ptr<const Service> service); /* /quotas */
-std::vector<Route> issue_routes(std::shared_ptr<const Service> service); /* /issues */
+std::vector<Route> quota_routes(std::shared_ptr<const Service> service);          /* /quotas */
+std::vector<Route> issue_routes(std::shared_ptr<const Service> service);          /* /issues */
+std::vector<Route> cluster_routes(const std::shared_ptr<const Service> &service); /* /cluster */
 
-/* Snapshots, audit log, debugging: each answers that it is not supported,
- * or, where it is about a cluster, that there is none. */
-std::vector<Route> unsupported_routes();
+/* Snapshots, audit log, debugging, changes of shards: each answers that it is not supported.
+ * A single node answers those about a cluster that there is none. */
+std::vector<Route> unsupported_routes(const config::ClusterSettings &cluster);
 
 /* With recovery_mode set: collections are listed and can be deleted, all else about
  * them fails with the text. */

@@ -6,6 +6,7 @@
 #include <thread>
 
 #include "api/rest/encode.h"
+#include "api/rest/encode_cluster.h"
 #include "api/rest/json_writer.h"
 #include "api/rest/service.h"
 #include "config/version.h"
@@ -31,8 +32,7 @@ public:
 		write_app();
 		write_collections();
 		if (access_.global() != auth::GlobalAccess::kNone) {
-			out_.name("cluster");
-			out_.raw(R"({"enabled":false})");
+			write_cluster();
 			write_requests();
 			write_quota();
 			if (at_least(1))
@@ -115,7 +115,9 @@ private:
 		std::vector<model::LocalShardInfo> shards;
 		model::StorageSizes sizes;
 		try {
-			info = service_.dispatcher->collection_info(name);
+			/* A peer reports its own shards, so that it can answer while others are down. */
+			info = service_.settings.cluster.enabled ? service_.dispatcher->collection_summary(name)
+													 : service_.dispatcher->collection_info(name);
 			if (at_least(3))
 				shards = service_.dispatcher->local_shards(name);
 			if (at_least(4))
@@ -232,6 +234,31 @@ private:
 			out_.name(none);
 			out_.raw("[]");
 		}
+		out_.end_object();
+	}
+
+	void write_cluster()
+	{
+		const std::optional<model::ClusterStatus> status = service_.dispatcher->cluster_status();
+		out_.name("cluster");
+		out_.begin_object();
+		out_.boolean("enabled", status.has_value());
+		if (status && at_least(1))
+			write_peer_status(*status);
+		if (status && at_least(2) && !options_.anonymize)
+			write_peers(out_, *status);
+		out_.end_object();
+	}
+
+	void write_peer_status(const model::ClusterStatus &status)
+	{
+		out_.name("status");
+		out_.begin_object();
+		out_.unsigned_integer("number_of_peers", status.peers.size());
+		write_raft_state(out_, status);
+		if (!options_.anonymize)
+			out_.unsigned_integer("peer_id", status.peer_id);
+		write_consensus_state(out_, status);
 		out_.end_object();
 	}
 

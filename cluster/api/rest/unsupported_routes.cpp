@@ -2,6 +2,7 @@
  * unsupported_routes.cpp: routes that Qdrant has and this version refuses. One table,
  * so that callers learn what is missing and what access it would take.
  */
+#include "api/common/cluster_answers.h"
 #include "api/rest/service_routes.h"
 #include "model/error.h"
 
@@ -12,23 +13,30 @@ namespace {
 using auth::Need;
 using http::Method;
 
-enum class Why : uint8_t { kSnapshots, kStandalone, kAudit, kDebugging, kShards };
+enum class Why : uint8_t { kSnapshots, kAudit, kDebugging, kShards, kTransfers, kCustomSharding, kClusterTelemetry };
 
-[[noreturn]] Answer refuse(Why why)
+model::Error refusal_for(Why why, const config::ClusterSettings &cluster)
 {
+	const auto of_peer = [&](const char *feature) {
+		return cluster.enabled ? model::unsupported(feature) : standalone_error();
+	};
 	switch (why) {
 	case Why::kSnapshots:
-		throw model::unsupported("The snapshot API");
+		return model::unsupported("The snapshot API");
 	case Why::kAudit:
-		throw model::unsupported("The audit log");
+		return model::unsupported("The audit log");
 	case Why::kDebugging:
-		throw model::unsupported("The debugging API");
+		return model::unsupported("The debugging API");
 	case Why::kShards:
-		throw model::unsupported("The API of single shards");
-	case Why::kStandalone:
+		return model::unsupported("The API of single shards");
+	case Why::kTransfers:
+		return of_peer(kShardChanges);
+	case Why::kCustomSharding:
+		return of_peer(kShardKeys);
+	case Why::kClusterTelemetry:
 		break;
 	}
-	throw model::Error(model::ErrorKind::kStandalone, "Qdrant is running in standalone mode");
+	return of_peer("Telemetry of the whole cluster");
 }
 
 struct Refused {
@@ -72,13 +80,10 @@ constexpr Refused kRefused[] = {
 	{Method::kPost, "/collections/{collection_name}/shards/{shard_id}/points/count", Need::kRead, Why::kShards},
 	{Method::kPost, "/collections/{collection_name}/shards/{shard_id}/points/scroll", Need::kRead, Why::kShards},
 	{Method::kPost, "/collections/{collection_name}/shards/{shard_id}/cleanup", Need::kManage, Why::kShards},
-	{Method::kPost, "/cluster/recover", Need::kManage, Why::kStandalone},
-	{Method::kDelete, "/cluster/peer/{peer_id}", Need::kManage, Why::kStandalone},
-	{Method::kGet, "/cluster/telemetry", Need::kAnyAccess, Why::kStandalone},
-	{Method::kGet, "/cluster/metadata/keys", Need::kGlobalRead, Why::kStandalone},
-	{Method::kGet, "/cluster/metadata/keys/{key}", Need::kGlobalRead, Why::kStandalone},
-	{Method::kPut, "/cluster/metadata/keys/{key}", Need::kManage, Why::kStandalone},
-	{Method::kDelete, "/cluster/metadata/keys/{key}", Need::kManage, Why::kStandalone},
+	{Method::kPost, "/collections/{collection_name}/cluster", Need::kManage, Why::kTransfers},
+	{Method::kPut, "/collections/{collection_name}/shards", Need::kManage, Why::kCustomSharding},
+	{Method::kPost, "/collections/{collection_name}/shards/delete", Need::kManage, Why::kCustomSharding},
+	{Method::kGet, "/cluster/telemetry", Need::kAnyAccess, Why::kClusterTelemetry},
 	{Method::kPost, "/audit/logs", Need::kManage, Why::kAudit},
 	{Method::kGet, "/stacktrace", Need::kManage, Why::kDebugging},
 	{Method::kGet, "/debugger", Need::kManage, Why::kDebugging},
@@ -88,12 +93,12 @@ constexpr Refused kRefused[] = {
 
 } /* namespace */
 
-std::vector<Route> unsupported_routes()
+std::vector<Route> unsupported_routes(const config::ClusterSettings &cluster)
 {
 	std::vector<Route> routes;
 	for (const Refused &refused : kRefused)
 		routes.push_back({refused.method, refused.pattern, refused.need,
-						  [why = refused.why](const Call &) -> Answer { refuse(why); }});
+						  [error = refusal_for(refused.why, cluster)](const Call &) -> Answer { throw error; }});
 	return routes;
 }
 

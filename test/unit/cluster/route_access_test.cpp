@@ -100,7 +100,7 @@ TEST(RouteAccess, IsAsTheMatrixSays)
 	const config::Settings settings;
 	const auto service = std::make_shared<const Service>(Service{settings, nullptr, nullptr, ""});
 	std::vector<Route> routes = service_routes(service);
-	for (const auto &more : {collection_routes(nullptr, 1), point_routes(nullptr)})
+	for (const auto &more : {collection_routes(nullptr), point_routes(nullptr)})
 		routes.insert(routes.end(), more.begin(), more.end());
 
 	const std::pair<const char *, Access> tokens[] = {

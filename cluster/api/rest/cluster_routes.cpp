@@ -1,0 +1,141 @@
+/*
+ * cluster_routes.cpp: /cluster: peers and metadata keys.
+ *
+ * A single node tells its status, and answers the others with 405 whatever they ask.
+ */
+#include <charconv>
+
+#include "api/common/cluster_answers.h"
+#include "api/rest/decode.h"
+#include "api/rest/encode_cluster.h"
+#include "api/rest/handler.h"
+#include "api/rest/parameters.h"
+#include "api/rest/service_routes.h"
+#include "api/rest/url.h"
+
+namespace vecext::api::rest {
+
+namespace {
+
+using auth::Need;
+using dispatch::Dispatcher;
+using http::Method;
+
+/* In bytes. Every peer keeps all keys and values in memory. */
+constexpr size_t kLongestMetadataKey = 1024, kLargestMetadataValue = 1 << 20;
+
+Answer cluster_status(Dispatcher &dispatcher)
+{
+	const std::optional<model::ClusterStatus> status = dispatcher.cluster_status();
+	if (!status)
+		return {Answer::kResult, R"({"status":"disabled"})"};
+	JsonWriter out;
+	write_cluster_status(out, *status);
+	return result(out);
+}
+
+model::PeerId peer_in_path(const Call &call)
+{
+	const std::string &text = call.path("peer_id");
+	model::PeerId peer = 0;
+	const auto [end, error] = std::from_chars(text.data(), text.data() + text.size(), peer);
+	if (error != std::errc() || end != text.data() + text.size())
+		throw model::Error(model::ErrorKind::kMalformed,
+						   "Deserialize error in path parameters: peer_id: invalid value `" + encode_percent(text) +
+							   "`, expected an unsigned integer");
+	return peer;
+}
+
+Answer remove_peer(Dispatcher &dispatcher, const Call &call)
+{
+	const model::PeerId peer = peer_in_path(call);
+	const bool force = query_flag(call, "force", false);
+	dispatcher.remove_peer(peer, force, query_integer(call, "timeout", 1));
+	return {Answer::kResult, "true"};
+}
+
+Answer recover_peer(Dispatcher &dispatcher, const Call &)
+{
+	dispatcher.recover_peer();
+	return {Answer::kResult, "true"};
+}
+
+const std::string &metadata_key(const Call &call)
+{
+	const auto invalid = [](const std::string &problem) {
+		return model::Error(model::ErrorKind::kValidation,
+							"Validation error in path parameters: [key: " + problem + "]");
+	};
+	const std::string &key = call.path("key");
+	if (key.size() > kLongestMetadataKey)
+		throw invalid("name of " + std::to_string(key.size()) + " bytes invalid, must be at most " +
+					  std::to_string(kLongestMetadataKey));
+	if (!simdjson::validate_utf8(key))
+		throw invalid("value " + encode_percent(key) + " invalid, must be UTF-8");
+	return key;
+}
+
+Answer list_metadata_keys(Dispatcher &dispatcher, const Call &)
+{
+	JsonWriter out;
+	out.begin_array();
+	for (const std::string &key : dispatcher.metadata_keys())
+		out.text(key);
+	out.end_array();
+	return result(out);
+}
+
+Answer get_metadata_key(Dispatcher &dispatcher, const Call &call)
+{
+	return {Answer::kResult, dispatcher.metadata_value(metadata_key(call)).value_or("null")};
+}
+
+/* `wait` is accepted: the change holds when the answer is sent. */
+Answer change_metadata_key(Dispatcher &dispatcher, const Call &call, std::optional<model::JsonText> value)
+{
+	query_flag(call, "wait", false);
+	dispatcher.set_metadata_value(metadata_key(call), std::move(value));
+	return {Answer::kResult, "true"};
+}
+
+Answer delete_metadata_key(Dispatcher &dispatcher, const Call &call)
+{
+	return change_metadata_key(dispatcher, call, std::nullopt);
+}
+
+/* An absent key reads as null, so null deletes. */
+Answer put_metadata_key(Dispatcher &dispatcher, const Call &call)
+{
+	model::JsonText value = decoded(call, json_text);
+	if (value == "null")
+		return delete_metadata_key(dispatcher, call);
+	if (value.size() > kLargestMetadataValue)
+		throw model::wrong_input("A metadata value may have at most " + std::to_string(kLargestMetadataValue) +
+								 " bytes, but this one has " + std::to_string(value.size()));
+	return change_metadata_key(dispatcher, call, std::move(value));
+}
+
+} /* namespace */
+
+std::vector<Route> cluster_routes(const std::shared_ptr<const Service> &service)
+{
+	const auto of_peer = [&service](Answer (*handler)(Dispatcher &, const Call &)) {
+		return [service, handler](const Call &call) {
+			if (!service->settings.cluster.enabled)
+				throw standalone_error();
+			return handler(*service->dispatcher, call);
+		};
+	};
+	return {
+		{Method::kGet, "/cluster", Need::kGlobalRead,
+		 [service](const Call &) { return cluster_status(*service->dispatcher); }},
+		{Method::kPost, "/cluster/recover", Need::kManage, of_peer(recover_peer)},
+		{Method::kDelete, "/cluster/peer/{peer_id}", Need::kManage, of_peer(remove_peer)},
+		{Method::kGet, "/cluster/metadata/keys", Need::kGlobalRead, of_peer(list_metadata_keys)},
+		{Method::kGet, "/cluster/metadata/keys/{key}", Need::kGlobalRead, of_peer(get_metadata_key)},
+		{Method::kPut, "/cluster/metadata/keys/{key}", Need::kManage, of_peer(put_metadata_key)},
+		{Method::kDelete, "/cluster/metadata/keys/{key}", Need::kManage, of_peer(delete_metadata_key)},
+	};
+}
+
+} /* namespace vecext::api::rest */

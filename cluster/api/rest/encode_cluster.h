@@ -1,0 +1,19 @@
+/*
+ * encode_cluster.h: the state of a cluster as JSON.
+ */
+#pragma once
+
+#include "api/rest/json_writer.h"
+#include "model/cluster_status.h"
+
+namespace vecext::api::rest {
+
+void write_cluster_status(JsonWriter &out, const model::ClusterStatus &status);
+void write_collection_cluster_info(JsonWriter &out, const model::CollectionClusterInfo &info);
+
+/* Members of an open object, which /telemetry shows too. */
+void write_peers(JsonWriter &out, const model::ClusterStatus &status);
+void write_raft_state(JsonWriter &out, const model::ClusterStatus &status); /* without the leader */
+void write_consensus_state(JsonWriter &out, const model::ClusterStatus &status);
+
+} /* namespace vecext::api::rest */
