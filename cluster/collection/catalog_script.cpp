@@ -145,9 +145,10 @@ std::string create_local_view_sql(const StoredCollection &collection)
 
 std::string drop_views_sql(const StoredCollection &collection)
 {
-	const std::string name = view_name(collection);
-	return "DROP VIEW IF EXISTS qdrant." + name + (collection.placement.empty() ? "" : ", qdrant_local." + name) +
-		   ";\n";
+	std::string sql = "DROP VIEW IF EXISTS qdrant." + view_name(collection) + ";\n";
+	if (!collection.placement.empty())
+		sql += "DROP VIEW IF EXISTS qdrant_local." + view_name(collection) + ";\n";
+	return sql;
 }
 
 /* ---- rows of the catalog ---- */
