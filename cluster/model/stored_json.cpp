@@ -8,6 +8,8 @@
 #include <simdjson.h>
 
 #include <charconv>
+#include <cmath>
+#include <limits>
 
 #include "model/config_fields.h"
 #include "model/error.h"
@@ -86,7 +88,7 @@ public:
 		else if constexpr (std::is_integral_v<T>)
 			out += std::to_string(value);
 		else if constexpr (std::is_floating_point_v<T>)
-			append_json_number(&out, value);
+			write_real(value);
 		else if constexpr (std::is_same_v<T, std::string>)
 			append_json_string(&out, value);
 		else {
@@ -117,6 +119,16 @@ public:
 	std::string out;
 
 private:
+	/* The parser takes digits alone for an integer, which has 64 bits and no negative zero. jsonb
+	 * would turn an exponent into such digits, but it keeps ".0". */
+	void write_real(double value)
+	{
+		if (std::abs(value) < 0x1p63)
+			return append_json_number(&out, value == 0 ? 0 : value);
+		char text[std::numeric_limits<double>::max_exponent10 + 8];
+		out.append(text, std::to_chars(text, text + sizeof(text), value, std::chars_format::fixed, 1).ptr);
+	}
+
 	void separate()
 	{
 		if (!out.empty() && out.back() != '{' && out.back() != '[')
@@ -212,7 +224,7 @@ private:
 		else if constexpr (std::is_integral_v<T>)
 			value = static_cast<T>(uint64_t(from.get_uint64()));
 		else if constexpr (std::is_floating_point_v<T>)
-			value = static_cast<T>(double(from.get_double()));
+			value = read_real<T>(from.get_double());
 		else if constexpr (std::is_same_v<T, std::string>)
 			value = std::string_view(from.get_string());
 		else {
@@ -234,6 +246,13 @@ private:
 		const simdjson::dom::array items = from.get_array();
 		for (const element item : items)
 			read(item, list.emplace_back());
+	}
+
+	template <class T> static T read_real(double value)
+	{
+		if (std::abs(value) > std::numeric_limits<T>::max())
+			throw simdjson::simdjson_error(simdjson::NUMBER_OUT_OF_RANGE);
+		return static_cast<T>(value);
 	}
 
 	template <class E> static E read_enum(std::string_view name)
