@@ -14,8 +14,21 @@ namespace vecext::consensus {
 struct Context {
 	Context(Options given, peer::Network &peers) : options(std::move(given)), network(peers) {}
 
+	/* This peer's entry in the address book; empty if it has none. */
+	peer::Address own_address() const
+	{
+		for (const peer::Address &address : network.addresses())
+			if (address.peer == options.peer_id)
+				return address;
+		return {};
+	}
+
+	/* Also if another storage has since joined with this peer's id. */
+	bool was_removed() const { return network.was_removed() || own_address().member > member; }
+
 	const Options options;
 	peer::Network &network;
+	std::atomic<uint64_t> member{0}; /* the number in our identity */
 	Waits waits;
 	const Directory directory{options.directory, process::unprivileged_user(options.user, "etcd")};
 	EtcdServer server{options, directory};

@@ -91,7 +91,7 @@ template <class Step> void EtcdStore::Parts::keep_doing(Step step)
 		} catch (const std::exception &error) {
 			spdlog::debug("consensus tries again: {}", error.what());
 		}
-	} while (!network.was_removed() && waits.sleep());
+	} while (!was_removed() && waits.sleep());
 }
 
 void EtcdStore::Parts::observe()
@@ -104,7 +104,7 @@ void EtcdStore::Parts::observe()
 		}
 		return false;
 	});
-	if (!network.was_removed())
+	if (!was_removed())
 		return;
 	spdlog::warn("this peer was removed from the cluster and only serves reads of its own shards; to join again, start "
 				 "it with an empty storage");
@@ -126,7 +126,7 @@ void EtcdStore::Parts::work()
 
 void EtcdStore::Parts::update_own_key()
 {
-	const peer::Address own = own_address(network);
+	const peer::Address own = own_address();
 	const auto is_outdated = [&](const model::ClusterState &state) {
 		return is_full_member(state, own.peer) && state.peers.at(own.peer).boot < own.boot;
 	};
@@ -145,7 +145,7 @@ void EtcdStore::Parts::update_own_key()
 
 void EtcdStore::Parts::check_membership() const
 {
-	if (network.was_removed() || !is_full_member(*mirror.state(), options.peer_id))
+	if (was_removed() || !is_full_member(*mirror.state(), options.peer_id))
 		throw peer_was_removed();
 }
 
@@ -155,13 +155,13 @@ void EtcdStore::Parts::remove_peer(model::PeerId peer, bool force, const Timeout
 	const StatePtr before = proposer.fresh_state(timeout);
 	if (!before->peers.contains(peer))
 		return;
-	const peer::Address member = parse_member(before->peers.at(peer).member);
+	const peer::Address leaving = parse_member(before->peers.at(peer).member);
 	PeerSet others = full_members(*before);
 	others.erase(peer);
 	const PeerSet running =
 		monitor.probe(others, std::min<Clock::duration>(2s, (timeout.end - Clock::now()) / 2)).running;
 	proposer.change([&](model::ClusterState *state) { begin_removal(state, peer, force, running); }, timeout);
-	if (!waits.until(timeout.end, [&] { return is_retired(*mirror.state(), member); }))
+	if (!waits.until(timeout.end, [&] { return is_retired(*mirror.state(), leaving); }))
 		throw proposer.expired(timeout);
 }
 
@@ -219,8 +219,8 @@ model::ClusterStatus EtcdStore::status() const
 	status.term = view.etcd.term;
 	status.commit = view.etcd.commit;
 	status.last_update = view.last_answer;
-	status.peers[status.peer_id] = own_address(parts_->network).uri;
-	if (parts_->network.was_removed()) {
+	status.peers[status.peer_id] = parts_->own_address().uri;
+	if (parts_->was_removed()) {
 		status.state = model::ConsensusState::kStopped;
 		status.role = model::RaftRole::kFollower;
 		return status;
@@ -247,7 +247,7 @@ model::Revision EtcdStore::remove_peer(model::PeerId peer, bool force, std::chro
 		parts_->remove_peer(peer, force, Timeout(timeout));
 	} catch (const model::Error &) {
 		/* A peer that removes itself loses its etcd, and hears of its success from the others. */
-		if (peer != parts_->options.peer_id || !parts_->network.was_removed())
+		if (peer != parts_->options.peer_id || !parts_->was_removed())
 			throw;
 	}
 	return state()->revision;

@@ -17,14 +17,14 @@ namespace vecext::consensus {
 namespace {
 
 constexpr char kStateFile[] = "state";
-constexpr size_t kRecordHead = sizeof(uint64_t) + SHA256_DIGEST_LENGTH;
+constexpr size_t kRecordHead = 2 * sizeof(uint64_t) + SHA256_DIGEST_LENGTH;
 constexpr size_t kLeastRoom = 1 << 20;
 
 std::string record_head(std::string_view body)
 {
 	unsigned char head[kRecordHead];
-	const uint64_t length = htole64(body.size());
-	memcpy(head, &length, sizeof(length));
+	const uint64_t length[] = {htole64(body.size()), ~htole64(body.size())};
+	memcpy(head, length, sizeof(length));
 	SHA256(reinterpret_cast<const unsigned char *>(body.data()), body.size(), head + sizeof(length));
 	return {reinterpret_cast<const char *>(head), sizeof(head)};
 }
@@ -52,10 +52,12 @@ std::optional<Snapshot> parse_saved_state(std::string_view bytes)
 {
 	Snapshot snapshot;
 	while (bytes.size() >= kRecordHead) {
-		uint64_t length = 0;
-		memcpy(&length, bytes.data(), sizeof(length));
-		const std::string body(bytes.substr(kRecordHead, le64toh(length)));
-		if (body.size() < le64toh(length))
+		uint64_t length[2];
+		memcpy(length, bytes.data(), sizeof(length));
+		if (length[0] != ~length[1])
+			return std::nullopt;
+		const std::string body(bytes.substr(kRecordHead, le64toh(length[0])));
+		if (body.size() < le64toh(length[0]))
 			break;
 		message::SavedRecord record;
 		if (!bytes.starts_with(record_head(body)) || !record.ParseFromString(body))

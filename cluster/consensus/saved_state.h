@@ -7,7 +7,9 @@
  *
  * The file is a series of records. The first has all keys, and each later one has changes:
  *
- *   0: length n, little endian | 8: SHA-256 of the body | 40: the body, a SavedRecord of n bytes
+ *   0: length n, little endian | 8: ~n | 16: SHA-256 of the body | 48: a SavedRecord of n bytes
+ *
+ * The inverted length tells a damaged length from a record that a crash has cut short.
  */
 #pragma once
 

@@ -56,6 +56,7 @@ private:
 	void resume_join(const Identity &identity);
 	void return_to(const Identity &identity);
 
+	void become(const Identity &identity);
 	void start_etcd(const Identity &identity);
 	void announce(const Identity &identity);
 	bool await_state();
@@ -79,6 +80,7 @@ private:
 void Startup::run()
 {
 	const std::optional<Identity> identity = context_.directory.identity();
+	context_.member = identity ? identity->member : 0;
 	if (!identity && context_.saved.exists())
 		throw std::runtime_error(context_.directory.path() + " has lost its file `identity`; " + kJoinAnew);
 	if (!identity)
@@ -115,7 +117,7 @@ void Startup::found()
 		pause_or_fail(end, "etcd to start");
 	context_.proposer.write_first_state(state, Timeout(kLongestStart));
 
-	context_.directory.set_identity(identity);
+	become(identity);
 	announce(identity);
 	await_state();
 	spdlog::info("peer {} founded cluster {} with {} collections", identity.peer, identity.cluster,
@@ -132,11 +134,11 @@ void Startup::join()
 						  "vecext-migrate");
 	context_.server.discard_data();
 	const Admission admission = ask_to_join(context_);
-	context_.directory.set_identity(admission.identity);
+	become(admission.identity);
 	context_.publisher.expect_cluster(admission.identity.cluster);
 	context_.network.learn(admission.addresses);
 	context_.network.set_cluster_id(admission.identity.cluster);
-	const std::string uri = own_address(context_.network).uri;
+	const std::string uri = context_.own_address().uri;
 	start_etcd(admission.identity);
 	if (!await_state())
 		throw std::runtime_error(
@@ -148,7 +150,7 @@ void Startup::join()
 void Startup::resume_join(const Identity &identity)
 {
 	check_catalog_id(identity);
-	if (context_.server.has_log() && !context_.network.was_removed()) {
+	if (context_.server.has_log() && !context_.was_removed()) {
 		announce(identity);
 		start_etcd(identity);
 		if (await_state())
@@ -169,10 +171,10 @@ void Startup::return_to(const Identity &identity)
 		context_.publisher.restore(context_.mirror.state());
 	} else
 		spdlog::warn("the saved state in {} is damaged, so this start needs a majority", context_.directory.path());
-	if (!context_.network.was_removed() && !context_.server.has_log())
+	if (!context_.was_removed() && !context_.server.has_log())
 		throw std::runtime_error(context_.directory.path() + " has lost etcd's data; " + kJoinAnew);
 	announce(identity);
-	if (!context_.network.was_removed()) {
+	if (!context_.was_removed()) {
 		start_etcd(identity);
 		context_.mirror.start();
 	}
@@ -180,6 +182,12 @@ void Startup::return_to(const Identity &identity)
 	if (!await_state())
 		throw std::runtime_error("this peer was removed from its cluster, and its saved state is damaged");
 	await_newest_state();
+}
+
+void Startup::become(const Identity &identity)
+{
+	context_.directory.set_identity(identity);
+	context_.member = identity.member;
 }
 
 /* Only a storage without an identity may begin a new etcd cluster. */
@@ -196,7 +204,7 @@ void Startup::start_etcd(const Identity &identity)
 
 void Startup::announce(const Identity &identity)
 {
-	const peer::Address last = own_address(context_.network);
+	const peer::Address last = context_.own_address();
 	const std::string &uri = options_.uri.empty() ? last.uri : options_.uri;
 	if (uri.empty())
 		throw std::runtime_error("this peer does not know its address; start it with --uri");
@@ -213,7 +221,7 @@ void Startup::announce(const Identity &identity)
 bool Startup::await_state()
 {
 	for (const Time end = from_now(kLongestStart); !has_state();) {
-		if (context_.network.was_removed())
+		if (context_.was_removed())
 			return false;
 		context_.mirror.start();
 		pause_or_fail(end, "a majority of the cluster's peers");
@@ -225,17 +233,20 @@ void Startup::await_newest_state()
 {
 	const auto wait_for = [&](Clock::duration time) {
 		for (const Time end = from_now(time); Clock::now() < end && context_.waits.sleep();)
-			if (context_.mirror.has_loaded() || context_.network.was_removed())
+			if (context_.mirror.has_loaded() || context_.was_removed())
 				return true;
 		return false;
 	};
 	if (wait_for(kElectionWait))
 		return;
 	const bool healthy = context_.server.failures().count == 0 && context_.mirror.failure().empty();
-	const PeerSet members = full_members(*context_.mirror.state());
+	PeerSet members; /* the book knows of joins and removals that the saved state has missed */
+	for (const peer::Address &address : context_.network.addresses())
+		if (!address.removed)
+			members.insert(address.peer);
 	if (healthy && 2 * context_.monitor.probe(members, 1s).running.size() > members.size() && wait_for(kCatchUpWait))
 		return;
-	spdlog::warn("no majority of the cluster answers; this peer starts with its saved state of revision {}",
+	spdlog::warn("etcd has no majority or does not run; this peer starts with its saved state of revision {}",
 				 context_.publisher.state()->revision);
 }
 
@@ -309,14 +320,6 @@ bool Startup::has_bootstrap() const
 void enter_cluster(Context &context, const LocalCatalog &local)
 {
 	Startup(context, local).run();
-}
-
-peer::Address own_address(const peer::Network &network)
-{
-	for (const peer::Address &address : network.addresses())
-		if (address.peer == network.options().peer_id)
-			return address;
-	return {};
 }
 
 } /* namespace vecext::consensus */

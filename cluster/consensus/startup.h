@@ -12,7 +12,4 @@ namespace vecext::consensus {
  * state that fits the local catalog. Throws as EtcdStore::start() does. */
 void enter_cluster(Context &context, const LocalCatalog &local);
 
-/* This peer's entry in the address book; empty if it has none. */
-peer::Address own_address(const peer::Network &network);
-
 } /* namespace vecext::consensus */
