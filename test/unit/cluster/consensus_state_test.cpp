@@ -1,0 +1,350 @@
+/*
+ * consensus_state_test.cpp: the parts of consensus that need no etcd: the codec, the rules of
+ * membership and the saved state.
+ */
+#include <gtest/gtest.h>
+
+#include <filesystem>
+#include <functional>
+#include <random>
+
+#include "consensus/peer_changes.h"
+#include "consensus/saved_state.h"
+#include "consensus/state_codec.h"
+#include "model/error.h"
+#include "model/stored_json.h"
+
+namespace vecext::consensus {
+
+namespace {
+
+using model::ClusterState;
+using model::CollectionMetadata;
+using model::ReplicaState;
+
+CollectionMetadata &add_collection(ClusterState *state, const std::string &name, model::PeerId peer, uint32_t shards)
+{
+	const auto collection = std::make_shared<CollectionMetadata>();
+	collection->number = state->next_collection++;
+	collection->name = name;
+	for (model::ShardId id = 0; id < shards; id++)
+		collection->shards[id] = {{{peer, ReplicaState::kActive}}, peer, 1};
+	state->collections[name] = collection;
+	return *collection;
+}
+
+CollectionMetadata &edit_collection(ClusterState *state, const std::string &name)
+{
+	const auto copy = std::make_shared<CollectionMetadata>(*state->collections.at(name));
+	state->collections[name] = copy;
+	return *copy;
+}
+
+void expect_refusal(const std::function<void()> &work, const std::string &part)
+{
+	try {
+		work();
+		ADD_FAILURE() << "no error with: " << part;
+	} catch (const model::Error &error) {
+		EXPECT_NE(std::string(error.what()).find(part), std::string::npos) << error.what();
+	}
+}
+
+/* Equality that does not rely on the codec. Revisions are left out. */
+bool same_collection(const CollectionMetadata &a, const CollectionMetadata &b)
+{
+	const auto plain = [](const CollectionMetadata &c) {
+		return std::tuple(c.number, c.name, to_stored_json(c.config), c.last_column, c.last_index, c.ring, c.shards);
+	};
+	const auto vector = [](const model::VectorMetadata &v) { return std::tie(v.name, v.column); };
+	const auto field = [](const auto &f) { return std::tie(f.first, f.second.schema, f.second.suffix); };
+	return plain(a) == plain(b) && std::ranges::equal(a.vectors, b.vectors, {}, vector, vector) &&
+		   std::ranges::equal(a.fields, b.fields, {}, field, field);
+}
+
+bool same_state(const ClusterState &a, const ClusterState &b)
+{
+	const auto plain = [](const ClusterState &s) {
+		return std::tie(s.id, s.next_collection, s.next_member, s.peers, s.aliases, s.quota);
+	};
+	const auto value = [](const auto &item) { return std::tie(item.first, *item.second); };
+	const auto same = [](const auto &x, const auto &y) {
+		return x.first == y.first && same_collection(*x.second, *y.second);
+	};
+	return plain(a) == plain(b) && std::ranges::equal(a.metadata, b.metadata, {}, value, value) &&
+		   std::ranges::equal(a.collections, b.collections, same);
+}
+
+class RandomEdits {
+public:
+	explicit RandomEdits(uint64_t seed) : random_(seed) {}
+
+	ClusterState after(ClusterState state)
+	{
+		for (uint32_t edits = 1 + below(4); edits > 0; edits--)
+			below(3) == 0 ? edit_cluster(&state) : edit_name(&state, bytes());
+		return state;
+	}
+
+private:
+	uint32_t below(size_t end) { return static_cast<uint32_t>(random_() % end); }
+	std::string one_of(const std::vector<std::string> &texts) { return texts[below(texts.size())]; }
+	std::string text() { return one_of({"", "a", "a/1", "\"\\\n", std::string("a\0b", 3), "größe"}); }
+	std::string bytes() { return below(6) == 0 ? "\xff\xc0" : text(); }
+	std::string json()
+	{
+		return one_of({"1.0", "{ \"b\":1, \"a\":2 }", "123456789012345678901234567890", "\"\\u00e4\""});
+	}
+
+	void edit_cluster(ClusterState *state)
+	{
+		state->peers.erase(below(3));
+		state->peers[below(3)] = {text(), random_(), text(), text(), below(9), below(2) == 0, below(2) == 0};
+		state->next_member += below(2);
+		state->metadata.erase(bytes());
+		state->metadata[bytes()] = std::make_shared<const std::string>(json());
+		state->quota.reset();
+		if (below(2) == 0)
+			state->quota.emplace().max_disk_usage_percent = 1 + below(100);
+	}
+
+	void edit_name(ClusterState *state, const std::string &name)
+	{
+		const uint32_t choice = below(6);
+		state->aliases.erase(name);
+		if (choice == 0) {
+			state->collections.erase(name);
+			std::erase_if(state->aliases, [&](const auto &alias) { return alias.second == name; });
+		} else if (choice == 1)
+			add_collection(state, name, random_(), below(12)); /* perhaps in place of one with aliases */
+		else if (state->collections.contains(name))
+			edit(&edit_collection(state, name));
+		else if (const std::string target = bytes(); state->collections.contains(target))
+			state->aliases[name] = target;
+	}
+
+	void edit(CollectionMetadata *collection)
+	{
+		const uint32_t choice = below(4);
+		if (choice == 0)
+			collection->shards.erase(below(12));
+		else if (choice == 1)
+			collection->shards[below(12)] = {{{random_(), ReplicaState::kInitializing}}, random_(), random_()};
+		else if (choice == 2) {
+			collection->vectors.push_back({text(), "v" + std::to_string(++collection->last_column)});
+			collection->config.vectors[text()].size = 1 + below(99);
+			collection->config.metadata[text()] = json();
+			collection->config.optimizers.deleted_threshold = static_cast<double>(random_()) * below(20) / 7;
+		} else {
+			model::FieldMetadata &field = collection->fields[text()];
+			field.schema.has_params = below(2) == 0;
+			field.suffix = "p" + std::to_string(++collection->last_index);
+			collection->ring = static_cast<model::RingVersion>(1 + below(2));
+		}
+	}
+
+	std::mt19937_64 random_;
+};
+
+/* Does what etcd does, and returns the events. */
+Entries commit_to(Snapshot *keys, Entries writes)
+{
+	for (auto &[key, entry] : writes)
+		entry.revision = keys->revision + 1;
+	keys->advance(writes, keys->revision + 1);
+	return writes;
+}
+
+void expect_shared_unless_changed(const ClusterState &before, const ClusterState &after)
+{
+	for (const auto &[name, collection] : after.collections) {
+		const auto old = before.collections.find(name);
+		if (old != before.collections.end() && same_collection(*old->second, *collection))
+			EXPECT_EQ(collection, old->second);
+		else
+			EXPECT_EQ(collection->revision, after.revision);
+	}
+}
+
+void expect_same_with_revisions(const ClusterState &a, const ClusterState &b)
+{
+	ASSERT_TRUE(same_state(a, b));
+	for (const auto &[name, collection] : a.collections)
+		EXPECT_EQ(collection->revision, b.collections.at(name)->revision);
+}
+
+TEST(StateCodec, FollowingLoadingAndReloadingGiveTheEditedState)
+{
+	for (uint64_t seed = 0; seed < 30; seed++) {
+		SCOPED_TRACE("seed " + std::to_string(seed));
+		RandomEdits edits(seed);
+		Snapshot keys, late_keys;
+		ClusterState state, late;
+		for (int step = 1; step <= 60; step++) {
+			const ClusterState edited = edits.after(state);
+			const Entries events = commit_to(&keys, difference(state, edited));
+			const ClusterState next = with_changes(state, events, keys.revision);
+			ASSERT_TRUE(same_state(next, edited)) << "step " << step;
+			expect_shared_unless_changed(state, next);
+			state = next;
+			if (step % 6 != 0)
+				continue;
+			EXPECT_EQ(keys.entries.size(), difference({}, state).size()) << "a key is left over";
+			expect_same_with_revisions(with_changes({}, keys.entries, keys.revision), state);
+			late = with_changes(late, late_keys.changes_to(keys), keys.revision);
+			late_keys = keys;
+			expect_same_with_revisions(late, state);
+		}
+	}
+}
+
+TEST(StateCodec, WritesOnlyWhatChanged)
+{
+	ClusterState before;
+	add_collection(&before, "c", 7, 3);
+	ClusterState after = before;
+	edit_collection(&after, "c").revision = 99;
+	EXPECT_TRUE(difference(before, after).empty());
+
+	edit_collection(&after, "c").shards[2].epoch = 4;
+	after.aliases["a/b"] = "c";
+	after.id = "x";
+	const Entries wanted{{"/v1/cluster", {R"({"id":"x","format":1})"}},
+						 {"/v1/names/a/b", {R"({"alias":1})"}},
+						 {"/v1/shards/1/2", {R"({"replicas":{"7":"Active"},"leader":7,"epoch":4})"}}};
+	EXPECT_EQ(difference(before, after), wanted);
+}
+
+TEST(StateCodec, NamesTheKeyThatItCannotRead)
+{
+	const auto refuses = [](const std::string &key, const std::string &value, const std::string &why) {
+		expect_refusal([&] { with_changes({}, {{key, {value}}}, 1); }, key + " cannot be read: " + why);
+	};
+	refuses("/v1/cluster", R"({"id":"x","format":2})", "it has format 2");
+	refuses("/v1/peers/07", "{}", "`07` is not a number");
+	refuses("/v1/shards/1/0", "{}", "its collection does not exist");
+	refuses("/v1/names/a", R"({"alias":1})", "the alias has no collection");
+	refuses("/v1/collections/1", "{", "");
+	EXPECT_EQ(with_changes({}, {{"/v1/later", {"?"}}, {"/v1/cluster", {R"({"id":"x","format":1,"more":1})"}}}, 1).id,
+			  "x");
+}
+
+TEST(StateCodec, RefusesAStateThatItCannotStore)
+{
+	ClusterState state;
+	add_collection(&state, "c", 1, 1).fields["\xff"] = {};
+	expect_refusal([&] { difference({}, state); }, "not UTF-8");
+	state.aliases["a"] = "gone";
+	expect_refusal([&] { difference({}, state); }, "alias `a` has no collection");
+}
+
+Newcomer newcomer_at(model::PeerId id, uint64_t port)
+{
+	return {id, "http://host:" + std::to_string(port) + "/"};
+}
+
+ClusterState cluster_of(model::PeerId peers)
+{
+	ClusterState state;
+	for (model::PeerId id = 1; id <= peers; id++) {
+		admit(&state, newcomer_at(id, id), {});
+		state.peers.at(id).joined = true;
+	}
+	return state;
+}
+
+TEST(PeerChanges, AdmitsOneAtATimeAndSevenAtMost)
+{
+	ClusterState state = cluster_of(6);
+	EXPECT_EQ(admit(&state, newcomer_at(70, 7), {}), 7u);
+	EXPECT_EQ(admit(&state, newcomer_at(80, 8), {}), 0u);
+	state.peers.at(70).joined = true;
+	expect_refusal([&] { admit(&state, newcomer_at(80, 8), {}); }, "A cluster of more than 7 peers is not supported");
+}
+
+TEST(PeerChanges, ReplacesOnlyASilentPeerWithoutShards)
+{
+	ClusterState state = cluster_of(3);
+	add_collection(&state, "c", 2, 1);
+	expect_refusal([&] { admit(&state, newcomer_at(9, 2), {}); }, "belongs to peer 2, which has shards");
+	expect_refusal([&] { admit(&state, newcomer_at(2, 9), {}); }, "Peer id 2 belongs to the peer at http://host:2/");
+	expect_refusal([&] { admit(&state, newcomer_at(9, 3), {3}); }, "belongs to peer 3, which is running");
+
+	EXPECT_EQ(admit(&state, newcomer_at(3, 3), {}), 0u);
+	EXPECT_TRUE(state.peers.at(3).leaving);
+	EXPECT_FALSE(is_retired(state, parse_member("p3-3")));
+	continue_removal(&state, 3);
+	EXPECT_FALSE(is_retired(state, parse_member("p3-4"))) << "a stale state must not retire a later member";
+	EXPECT_EQ(admit(&state, newcomer_at(3, 3), {}), 4u);
+	EXPECT_TRUE(is_retired(state, parse_member("p3-3")));
+}
+
+TEST(PeerChanges, RemovalLeavesAMajority)
+{
+	ClusterState state = cluster_of(3);
+	expect_refusal([&] { begin_removal(&state, 2, true, {1, 2}); }, "no majority: peer 3 does not answer");
+	begin_removal(&state, 3, false, {1, 2});
+	begin_removal(&state, 2, false, {1, 2});
+	expect_refusal([&] { begin_removal(&state, 1, true, {1, 2}); }, "it is the last peer");
+}
+
+TEST(PeerChanges, ForcedRemovalDropsReplicasInPieces)
+{
+	ClusterState state = cluster_of(2);
+	add_collection(&state, "c", 2, 4500).shards[0].replicas[1] = ReplicaState::kActive;
+	expect_refusal([&] { begin_removal(&state, 2, false, {1}); }, "Cannot remove peer 2 as there are shards on it");
+	begin_removal(&state, 2, true, {1});
+	for (const size_t keys : {2000, 2000, 501}) {
+		const ClusterState before = state;
+		continue_removal(&state, 2);
+		EXPECT_EQ(difference(before, state).size(), keys);
+	}
+	EXPECT_FALSE(state.peers.contains(2));
+	EXPECT_EQ(state.collections["c"]->shards.at(0), (model::ShardPlacement{{{1, ReplicaState::kActive}}, 1, 2}));
+}
+
+class SavedStateFile : public testing::Test {
+protected:
+	void TearDown() override { std::filesystem::remove_all(directory.path()); }
+
+	void save(const Entries &writes)
+	{
+		const Snapshot before = keys;
+		saved.save(before, commit_to(&keys, writes), before.revision + 1);
+	}
+
+	const Directory directory{testing::TempDir() + "vecext-saved-" + std::to_string(getpid()), std::nullopt};
+	SavedState saved{directory};
+	Snapshot keys;
+};
+
+TEST_F(SavedStateFile, NeverYieldsHalfARecord)
+{
+	save({{"a", {"1"}}, {"b", {"2"}}});
+	const Entries first = keys.entries;
+	const size_t first_end = directory.read("state").size();
+	save({{"a", {.deleted = true}}, {"c", {"3"}}});
+	EXPECT_EQ(saved.load().value_or(Snapshot{}).entries, keys.entries);
+
+	const std::string bytes = directory.read("state");
+	for (size_t at = 0; at < bytes.size(); at++) {
+		EXPECT_EQ(parse_saved_state(bytes.substr(0, at)).value_or(Snapshot{}).entries,
+				  at < first_end ? Entries{} : first);
+		std::string damaged = bytes;
+		damaged[at] ^= 0x40;
+		EXPECT_FALSE(parse_saved_state(damaged)) << "byte " << at;
+	}
+}
+
+TEST_F(SavedStateFile, DoesNotGrowWithTheHistory)
+{
+	save({{"kept", {"1"}}});
+	for (char letter = 'a'; letter <= 'z'; letter++)
+		save({{"large", {std::string(200000, letter)}}});
+	EXPECT_LT(directory.read("state").size(), 1300000u);
+	EXPECT_TRUE(saved.load().value_or(Snapshot{}).entries == keys.entries);
+}
+
+} /* namespace */
+
+} /* namespace vecext::consensus */
