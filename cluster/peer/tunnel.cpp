@@ -110,10 +110,13 @@ public:
 	{
 		const std::jthread outward([this] { copy_to_stream(); });
 		/* Reading goes on after a failed send, or the far end might never finish its write. */
-		for (auto bytes = stream_.read(); bytes.has_value(); bytes = stream_.read())
-			if (!send_all(socket_, *bytes))
+		for (;;) {
+			const std::optional<std::string> bytes = stream_.read();
+			if (!bytes || !send_all(socket_, *bytes))
 				::shutdown(socket_, SHUT_RDWR);
-		::shutdown(socket_, SHUT_RDWR);
+			if (!bytes)
+				return;
+		}
 	}
 
 	void cut() const
