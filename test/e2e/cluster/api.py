@@ -1,0 +1,314 @@
+# api.py: the cluster's routes on three peers, first with all of them, then with one dead, then
+# without a majority. Every REST answer is also checked against test/e2e/schema.
+#
+# Nothing waits between a change and the look at it: it must hold when the call returns.
+
+import json
+import time
+from concurrent.futures import ThreadPoolExecutor
+from urllib.parse import quote
+
+import schema
+import tap
+from grpc_call import grpc_call
+from peers import Cluster, Peer, wait_for_agreement, wait_until
+from tap import same
+
+VECTORS = {"vectors": {"size": 2, "distance": "Dot"}}
+POINTS = {"points": [{"id": i, "vector": [i, 1], "payload": {"n": i}} for i in range(60)]}
+KEYS = "/cluster/metadata/keys"
+NOT_FOUND, UNIMPLEMENTED, INTERNAL = 5, 12, 13
+PLANNED = [
+    ("POST", "/collections/c/cluster", "transfers"),
+    ("PUT", "/collections/c/shards", "shard keys"),
+    ("POST", "/collections/c/shards/delete", "shard keys"),
+    ("GET", "/cluster/telemetry", "Telemetry of the whole cluster"),
+]
+CHANGES = [("POST", "/cluster/recover"), ("DELETE", "/cluster/peer/5"), ("PUT", f"{KEYS}/k"), ("DELETE", f"{KEYS}/k")]
+
+
+def with_schema_check(request):
+    def checked(peer, method, path, *arguments, **keywords):
+        answer = request(peer, method, path, *arguments, **keywords)
+        if isinstance(answer.body, dict):
+            route = schema.route_of(method, path)
+            same(schema.response_problems(route, answer.status, "application/json", json.dumps(answer.body)), [], path)
+        return answer
+
+    return checked
+
+
+def refused(answer, status, part):
+    assert answer.status == status and part in answer.error, f"{answer}, wanted {status} {part!r}"
+
+
+def all_see(peers, path, wanted, part=lambda result: result):
+    for peer in peers:
+        same(part(peer.get(path)), wanted, f"{peer}> {path}")
+
+
+def metrics(peer):
+    lines = (line.rpartition(" ") for line in peer.get("/metrics").splitlines() if not line.startswith("#"))
+    return {name: float(value) for name, _, value in lines}
+
+
+def single_node(node):
+    same(node.get("/cluster"), {"status": "disabled"})
+    for method, path, *_ in [*PLANNED, *CHANGES, ("GET", KEYS), ("GET", f"{KEYS}/k")]:
+        refused(node.request(method, path), 405, "standalone mode")
+    same(
+        grpc_call(node, "CreateShardKey", 'collection_name: "c"'),
+        (UNIMPLEMENTED, "Qdrant is running in standalone mode"),
+    )
+    same(node.put("/collections/c", VECTORS | {"replication_factor": 2}), True)
+    same(node.get("/collections/c/cluster")["local_shards"], [{"shard_id": 0, "points_count": 0, "state": "Active"}])
+    same(set(node.get("/quotas")), {"config", "usage"})
+    same(node.get("/telemetry?details_level=2")["cluster"], {"enabled": False})
+    same({name: value for name, value in metrics(node).items() if name.startswith("cluster")}, {"cluster_enabled": 0})
+    same(node.etcd_pid(), None)
+    node.stop()
+
+
+def status(*peers):
+    views = {peer.id: peer.get("/cluster") for peer in peers}
+    for peer, view in views.items():
+        same(view["status"], "enabled")
+        assert view["raft_info"]["leader"] in views, view
+        same(view["raft_info"]["role"], "Leader" if view["raft_info"]["leader"] == peer else "Follower")
+        same(view["consensus_thread_status"]["consensus_thread_status"], "working")
+    all_see(peers, "/readyz", "all shards are ready")
+
+
+def placement(*peers):
+    same(peers[1].put("/collections/c", VECTORS), True)
+    peers[2].put("/collections/c/points?wait=true", POINTS)
+    infos = {peer.id: peer.get("/collections/c/cluster") for peer in peers}
+    owners = {shard["shard_id"]: peer for peer, info in infos.items() for shard in info["local_shards"]}
+    same(sorted(owners.values()), sorted(infos), "one shard on each peer")
+    same(sum(info["local_shards"][0]["points_count"] for info in infos.values()), 60)
+    for peer, info in infos.items():
+        remote = [{"shard_id": s, "peer_id": owners[s], "state": "Active"} for s in range(3) if owners[s] != peer]
+        same((info["peer_id"], info["shard_count"], info["remote_shards"]), (peer, 3, remote))
+    all_see(peers, "/collections/c", 60, lambda info: info["points_count"])
+    refused(peers[0].request("GET", "/collections/none/cluster"), 404, "Collection `none` doesn't exist!")
+
+
+def over_grpc(a, b, c):
+    info = b.get("/collections/c/cluster")
+    wanted = f"peer_id: {b.id} shard_count: 3"
+    for kind in ("local_shards", "remote_shards"):
+        for shard in info[kind]:  # protobuf leaves out 0 and Active
+            fields = " ".join(f"{name}: {value}" for name, value in shard.items() if value not in (0, "Active"))
+            wanted += f" {kind} {{ {fields} }}"
+    same(grpc_call(b, "CollectionClusterInfo", 'collection_name: "c"'), (0, wanted))
+    same(grpc_call(b, "CollectionClusterInfo", 'collection_name: "none"')[0], NOT_FOUND)
+    same(grpc_call(a, "Create", 'collection_name: "g" timeout: 0'), (0, "result: true"))
+    all_see((b, c), "/collections/g/exists", {"exists": True})
+    same(grpc_call(c, "Delete", f'collection_name: "g" timeout: {2**64 - 1}'), (0, "result: true"))
+    all_see((a, b), "/collections/g/exists", {"exists": False})
+
+
+def monitoring(*peers):
+    wait_for_agreement(peers)
+    for peer in peers:
+        raft, found = peer.get("/cluster")["raft_info"], metrics(peer)
+        wanted = {
+            "cluster_enabled": 1,
+            "cluster_peers_total": 3,
+            "cluster_term": raft["term"],
+            f'cluster_commit{{peer_id="{peer.id}"}}': raft["commit"],
+            "cluster_pending_operations_total": 0,
+            "cluster_voter": 1,
+            'cluster_working_state{state="working"}': 1,
+            'cluster_working_state{state="stopped"}': 0,
+            "collection_active_replicas_min": 1,
+        }
+        same({name: found[name] for name in wanted}, wanted)
+        assert abs(found["cluster_last_update_timestamp_seconds"] - time.time()) < 120, found
+        report = peer.get("/telemetry?details_level=10")["cluster"]
+        same((report["status"]["peer_id"], report["peers"]), (peer.id, peer.get("/cluster")["peers"]))
+        assert str(peer.id) not in json.dumps(peer.get("/telemetry?details_level=10&anonymize=true"))
+    same(sum(metrics(peer)['collection_points{id="c"}'] for peer in peers), 60)
+
+
+def configuration(a, b, c):
+    c.patch(
+        "/collections/c", {"hnsw_config": {"m": 20}, "strict_mode_config": {"enabled": True, "max_query_limit": 70}}
+    )
+    all_see((a, b), "/collections/c", 20, lambda info: info["config"]["hnsw_config"]["m"])
+    refused(a.request("POST", "/collections/c/points/scroll", {"limit": 71}), 400, "71 > 70")
+
+
+def aliases(a, b, c):
+    a.post("/collections/aliases", {"actions": [{"create_alias": {"collection_name": "c", "alias_name": "x"}}]})
+    b.post("/collections/aliases", {"actions": [{"rename_alias": {"old_alias_name": "x", "new_alias_name": "y"}}]})
+    all_see((c, a), "/aliases", {"aliases": [{"alias_name": "y", "collection_name": "c"}]})
+    same(c.get("/collections/y/cluster"), c.get("/collections/c/cluster"))
+    c.post("/collections/aliases", {"actions": [{"delete_alias": {"alias_name": "y"}}]})
+    all_see((a, b), "/aliases", {"aliases": []})
+
+
+def payload_indexes(a, b, c):
+    b.put("/collections/c/index?wait=true", {"field_name": "n", "field_schema": "integer"})
+    all_see((a, c), "/collections/c", {"n": {"data_type": "integer", "points": 60}}, lambda i: i["payload_schema"])
+    c.delete("/collections/c/index/n?wait=true")
+    all_see((a, b), "/collections/c", {}, lambda info: info["payload_schema"])
+
+
+def vector_names(a, b, c):
+    query = {"query": [1], "using": "extra", "limit": 60}
+    a.put("/collections/c/vectors/extra", {"dense": {"size": 1, "distance": "Dot"}})
+    b.put(
+        "/collections/c/points/vectors?wait=true", {"points": [{"id": i, "vector": {"extra": [-i]}} for i in range(30)]}
+    )
+    same([hit["id"] for hit in c.post("/collections/c/points/query", query)["points"]], list(range(30)))
+    c.delete("/collections/c/vectors/extra")
+    for peer in (a, b):
+        refused(peer.request("POST", "/collections/c/points/query", query), 400, "extra")
+
+
+def metadata_keys(a, b, c):
+    values = {"owner": "ops", "a/b 'ü\"\0": {"n": [2**64 - 1, 1.5, None, "\0"]}, "large": "x" * (2**20 - 2)}
+    for key, value in values.items():
+        same(a.put(f"{KEYS}/{quote(key, safe='')}?wait=true", value), True)
+        all_see((b, c), f"{KEYS}/{quote(key, safe='')}", value)
+    refused(a.request("PUT", f"{KEYS}/k", "x" * 2**20), 400, "at most 1048576 bytes")
+    refused(a.request("PUT", f"{KEYS}/k", b"ops"), 400, "Format error in JSON body")
+    refused(a.request("PUT", f"{KEYS}/%FF", 1), 422, "%FF invalid, must be UTF-8")
+    refused(a.request("PUT", f"{KEYS}/{'k' * 1025}", 1), 422, "at most 1024")
+    same(b.post("/cluster/recover"), True)
+    all_see((b, c), KEYS, sorted(values))
+    b.delete(f"{KEYS}/large")
+    c.put(f"{KEYS}/owner", b"null")
+    all_see((a, b), KEYS, sorted(values)[:1])
+    same((a.get(f"{KEYS}/owner"), a.delete(f"{KEYS}/owner")), (None, True))
+
+
+def quotas(*peers):
+    config = {
+        "enabled": False,
+        "max_resident_memory_percent": 99,
+        "max_disk_usage_percent": 98,
+        "release_margin_percent": 3,
+    }
+    peers[2].put("/quotas", config)
+    all_see(peers, "/quotas", config, lambda result: result["config"])
+    all_see(peers, "/quotas", {str(peer.id) for peer in peers}, lambda result: set(result["peers"]))
+
+
+def concurrent_creation(*peers):
+    def create(size):
+        return peers[size % 3].request("PUT", "/collections/race", {"vectors": {"size": size, "distance": "Dot"}})
+
+    with ThreadPoolExecutor(6) as pool:
+        statuses = [answer.status for answer in pool.map(create, range(1, 7))]
+    same(sorted(statuses), [200] + [409] * 5)
+    all_see(peers, "/collections/race", statuses.index(200) + 1, lambda i: i["config"]["params"]["vectors"]["size"])
+    same([peer.delete("/collections/race") for peer in peers], [True, False, False])
+
+
+def missing_features(a, b, c):
+    refused(a.request("PUT", "/collections/two", VECTORS | {"replication_factor": 2}), 400, "replication_factor")
+    refused(b.request("PATCH", "/collections/c", {"params": {"replication_factor": 2}}), 400, "replication_factor")
+    same(c.get("/collections"), {"collections": [{"name": "c"}]})
+    for method, path, feature in PLANNED:
+        refused(a.request(method, path, {}), 400, feature)
+    for method in ("UpdateCollectionClusterSetup", "CreateShardKey", "DeleteShardKey"):
+        code, text = grpc_call(a, method, 'collection_name: "c"')
+        assert code == UNIMPLEMENTED and "shard keys" in text, text
+
+
+def access(*peers):
+    for peer in peers:
+        for path in ("/cluster", KEYS, "/collections/c/cluster"):
+            same(peer.request("GET", path, headers={}).status, 401, path)
+            same(peer.request("GET", path, headers={"api-key": "reader"}).status, 200, path)
+        for method, path in CHANGES:
+            same(peer.request(method, path, 1, {"api-key": "reader"}).status, 403, path)
+
+
+def dead_peer(a, b, c):
+    c.kill()
+    wait_until(lambda: c.uri in a.get("/cluster")["message_send_failures"], "failures of the link")
+    assert a.request("POST", "/collections/c/points/count", {}).status == 500
+    same(metrics(a)["cluster_peers_total"], 3)
+    same(a.get("/telemetry?details_level=10")["cluster"]["status"]["number_of_peers"], 3)
+    same(set(a.get("/quotas")["peers"]), {str(a.id), str(b.id)})
+    same(len(a.get("/collections/c/cluster")["remote_shards"]), 2)
+
+
+def creation_beside_dead_peer(a, b, c):
+    for size in range(5, 1, -1):
+        b.delete("/collections/c")
+        a.put("/collections/c", {"vectors": {"size": size, "distance": "Dot"}})
+        same(b.get("/collections/c/exists"), {"exists": True})
+    c.start()
+    wait_for_agreement((a, b, c))
+    same(c.post("/collections/c/points/count", {}), {"count": 0})
+    c.put("/collections/c/points?wait=true", POINTS)
+    all_see((a, b, c), "/collections/c", 60, lambda info: info["points_count"])
+    wait_until(lambda: not a.get("/cluster")["message_send_failures"], "the link to recover")
+
+
+def removal(a, b, c):
+    a.put("/collections/spread", VECTORS)
+    same(a.delete("/cluster/peer/5"), True)
+    refused(a.request("DELETE", "/cluster/peer/third"), 400, "`third`")
+    refused(a.request("DELETE", f"/cluster/peer/{c.id}"), 400, f"Cannot remove peer {c.id} as there are shards on it")
+    same(a.delete(f"/cluster/peer/{c.id}?force=true&timeout=60"), True)
+    wait_for_agreement((a, b))
+    info = a.get("/collections/spread/cluster")
+    same((info["shard_count"], [shard["peer_id"] for shard in info["remote_shards"]]), (3, [b.id]))
+    same(metrics(a)["collection_active_replicas_min"], 0)
+    stopped = {"consensus_thread_status": "stopped"}
+    wait_until(lambda: c.get("/cluster")["consensus_thread_status"] == stopped, "the removed peer to say so")
+    same(metrics(c)['cluster_working_state{state="stopped"}'], 1)
+
+
+def no_majority(a, b, _):
+    b.kill()
+    text = "Waiting for consensus operation commit failed. Timeout set at: 1 seconds"
+    alias = {"actions": [{"create_alias": {"collection_name": "c", "alias_name": "x"}}]}
+    changes = [
+        ("PUT", "n", VECTORS),
+        ("PATCH", "c", {"hnsw_config": {"m": 9}}),
+        ("DELETE", "c", None),
+        ("POST", "aliases", alias),
+    ]
+    for method, name, body in changes:
+        refused(a.request(method, f"/collections/{name}?timeout=1", body), 500, text)
+    same(grpc_call(a, "Create", 'collection_name: "n" timeout: 1'), (INTERNAL, f"Service internal error: {text}"))
+    same(a.get("/collections/c/exists"), {"exists": True})
+    same(a.get("/readyz"), "all shards are ready")
+
+
+def main():
+    Peer.request = with_schema_check(Peer.request)
+    with Cluster({"service.api_key": "writer", "service.read_only_api_key": "reader"}) as cluster:
+        cluster.case("a single node says that it has no cluster", single_node, cluster.single().start())
+        peers = cluster.start(3)
+        for name, function in (
+            ("GET /cluster tells the roles", status),
+            ("a collection gets one shard on each peer", placement),
+            ("gRPC shows and changes the same cluster", over_grpc),
+            ("metrics and telemetry agree with GET /cluster", monitoring),
+            ("a changed configuration holds on all peers", configuration),
+            ("aliases are shared", aliases),
+            ("payload indexes are shared", payload_indexes),
+            ("vector names are shared", vector_names),
+            ("metadata keys are shared and bounded", metadata_keys),
+            ("quotas are shared and show each peer's usage", quotas),
+            ("one of six concurrent creations wins", concurrent_creation),
+            ("missing features are refused by name", missing_features),
+            ("a read-only key changes nothing", access),
+            ("monitoring works beside a dead peer", dead_peer),
+            ("a returning peer adopts the last of several re-creations", creation_beside_dead_peer),
+            ("a peer with shards is removed only by force", removal),
+            ("without a majority, changes end at their timeout", no_majority),
+        ):
+            cluster.case(name, function, *peers)
+    tap.finish()
+
+
+if __name__ == "__main__":
+    main()

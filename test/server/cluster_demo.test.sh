@@ -1,0 +1,38 @@
+#!/usr/bin/env bash
+# cluster_demo.test.sh: `make cluster-demo` shows what it promises, twice in a row. The
+# commands that it prints work, a reader's data stays, and `make stop` ends the peers.
+. "$(dirname "$0")/../harness/tap.sh"
+
+demo=$repo/docs/cluster-demo/run.sh
+VECEXT_STORAGE=$(mktemp -d /var/tmp/vecext-demo-XXXXXX)
+chmod 755 "$VECEXT_STORAGE"
+VECEXT_CLUSTER_PORTS=$(for _ in 1 2 3 4 5 6; do free_port; done | sort -u | head -n 3 | xargs)
+export VECEXT_STORAGE VECEXT_CLUSTER_PORTS VECEXT__POSTGRES__SETTINGS__FSYNC=off
+trap '"$demo" stop; rm -rf "$VECEXT_STORAGE"' EXIT
+url=http://127.0.0.1:${VECEXT_CLUSTER_PORTS%% *}
+
+# The first row of each table whose heading matches.
+first_rows() { awk -v heading="$1" '$0 ~ heading { row = NR + 3 } NR == row { print $1 }' <<<"$output"; }
+processes() { find /proc/[0-9]*/cwd -maxdepth 0 -lname "$VECEXT_STORAGE/*" 2>/dev/null | wc -l; }
+
+output=$("$demo" 2>&1) || { diag "$output"; bail_out "the demo fails"; }
+is "$(first_rows '^POST' | xargs)" "btrim btrim btrim" "each peer finds the function that trims both ends"
+points=$(sed -n 's/^Peer 3 counts \([0-9]*\) points.$/\1/p' <<<"$output")
+at_least "$points" 1500 "the functions are loaded"
+is "$(first_rows 'AS local_points' | awk '$1 > 0 { peers++; sum += $1 } END { print peers, sum }')" "3 $points" \
+	"psql shows a part on each peer"
+is "$(grep -cw Active <<<"$output")" 3 "psql shows three active replicas"
+is "$(grep '^    curl' <<<"$output" | bash 2>/dev/null | grep -o '"status":"ok"' | wc -l)" 3 "the printed curl lines work"
+like "$(grep '^    psql' <<<"$output" | bash 2>&1)" '\(3 rows\)' "the printed psql line works"
+
+like "$(VECEXT_STORAGE=$VECEXT_STORAGE/other "$demo" 2>&1)" "Port ${url##*:} is in use" "a port in use is named"
+like "$(VECEXT_CLUSTER_PORTS=1,2,3 "$demo" 2>&1)" 'must be three ports' "a wrong list of ports is refused"
+
+ok "a reader adds a point" curl -sf -X PUT "$url/collections/catalog/points?wait=true" -d '{"points": [{"id": 0, "vector": {}}]}'
+output=$("$demo" 2>&1)
+like "$? $output" "^0 .*counts $((points + 1)) points" "a second run succeeds and keeps it"
+
+at_least "$(processes)" 9 "the peers keep running"
+ok "make stop succeeds" make -s -C "$repo" stop
+is "$(processes)" 0 "no process is left"
+done_testing
