@@ -3,6 +3,8 @@
  */
 #pragma once
 
+#include <shared_mutex>
+
 #include "collection/collection.h"
 #include "collection/parallel.h"
 #include "model/error.h"
@@ -19,19 +21,22 @@ template <class Work> void Collection::on_local_shards(const Work &work)
 
 template <class Work> auto Collection::with_state(const Work &work)
 {
-	require_alive();
-	settle_doubts();
-	const StatePtr before = state();
-	try {
-		return work(*before);
-	} catch (const postgres::SqlError &error) {
-		const bool changed =
-			error.sqlstate() == postgres::kUndefinedTable || error.sqlstate() == postgres::kUndefinedColumn;
+	for (;;) {
 		require_alive();
-		if (!changed || state() == before)
-			throw;
+		settle_doubts();
+		const StatePtr before = state();
+		try {
+			return work(*before);
+		} catch (const postgres::SqlError &error) {
+			require_alive();
+			if (error.sqlstate() != postgres::kUndefinedTable && error.sqlstate() != postgres::kUndefinedColumn)
+				throw;
+			/* A change is committed a moment before its state is set. */
+			const std::shared_lock settled(columns_, deadline({}).time);
+			if (state() == before)
+				throw;
+		}
 	}
-	return work(*state());
 }
 
 } /* namespace vecext::collection */

@@ -1,0 +1,109 @@
+/*
+ * metadata_change_test.cpp: changes of metadata and the places of new shards, without a server.
+ */
+#include "collection/metadata_change.h"
+
+#include <gtest/gtest.h>
+
+#include "collection/placement.h"
+
+namespace vecext::collection {
+namespace {
+
+class MetadataChanges : public testing::Test {
+protected:
+	MetadataChanges()
+	{
+		rules_.in_cluster = true;
+		for (const model::PeerId peer : {1, 2, 3})
+			state_.peers[peer].joined = true;
+	}
+
+	ChangeOutcome change(const MetadataChange &value) { return apply_change(value, rules_, &state_); }
+	const model::CollectionMetadata &named(const std::string &name) { return *state_.collections.at(name); }
+
+	/* Returns the peer of each shard, as digits. */
+	std::string add(const std::string &name, std::optional<uint32_t> shards = {})
+	{
+		model::CreateCollection request;
+		request.shard_number = shards;
+		change(AddCollection{name, request});
+		std::string peers;
+		for (const auto &[id, shard] : named(name).shards)
+			peers += std::to_string(shard.leader);
+		return peers;
+	}
+
+	ChangeRules rules_;
+	model::ClusterState state_;
+};
+
+TEST_F(MetadataChanges, ShardsGoToThePeersWithTheFewest)
+{
+	EXPECT_EQ(add("default"), "123");
+	EXPECT_EQ(add("four", 4), "1231");
+	EXPECT_EQ(add("one", 1), "2");
+	rules_.unreachable = {3};
+	EXPECT_EQ(add("two", 2), "12");
+	state_.peers[1].leaving = true;
+	state_.peers[4].joined = false;
+	rules_.defaults.shard_number_per_node = 2;
+	EXPECT_EQ(add("members"), "2323");
+	rules_.defaults.shard_number_per_node = 200;
+	EXPECT_EQ(add("most").size(), model::kMaxShards);
+}
+
+TEST_F(MetadataChanges, NumbersColumnsAndSuffixesAreNeverReused)
+{
+	add("c");
+	change(DropCollection{"c"});
+	add("c");
+	for (const CollectionEdit &edit :
+		 std::vector<CollectionEdit>{CreateVectorName{"v", {}}, DeleteVectorName{"v"}, CreateVectorName{"v", {}},
+									 CreateFieldIndex{"f", {}}, DeleteFieldIndex{"f"}, CreateFieldIndex{"f", {}}})
+		EXPECT_TRUE(change(EditCollection{"c", edit}).changed);
+	EXPECT_FALSE(change(EditCollection{"c", CreateFieldIndex{"f", {}}}).changed);
+	EXPECT_EQ(named("c").number, 2u);
+	EXPECT_EQ(named("c").vectors.at(0).column, "v2");
+	EXPECT_EQ(named("c").fields.at("f").suffix, "p2");
+}
+
+TEST_F(MetadataChanges, ALateActivationMissesANewCollectionOfTheSameName)
+{
+	add("c");
+	change(DropCollection{"c"});
+	add("c");
+	change(ActivateReplicas{1, "c", 1});
+	change(ActivateReplicas{2, "c", 2});
+	EXPECT_FALSE(has_replica(named("c").shards, 1, model::ReplicaState::kActive));
+	EXPECT_TRUE(has_replica(named("c").shards, 2, model::ReplicaState::kActive));
+}
+
+TEST_F(MetadataChanges, NamesThatNoPeerCouldStoreAreRefused)
+{
+	const std::string nul("a\0b", 3);
+	add("c");
+	const auto before = state_.collections;
+	EXPECT_THROW(add(nul), model::Error);
+	EXPECT_THROW(change(EditCollection{"c", CreateVectorName{nul, {}}}), model::Error);
+	EXPECT_TRUE(change(ChangeAliases{{model::CreateAlias{"c", "good"}, model::CreateAlias{"c", nul}}}).error);
+	EXPECT_EQ(state_.collections, before);
+	EXPECT_EQ(state_.aliases, (std::map<std::string, std::string>{{"good", "c"}}));
+}
+
+TEST_F(MetadataChanges, OnlyASingleNodeTakesAReplicationFactor)
+{
+	rules_.defaults.replication_factor = 2;
+	EXPECT_THROW(add("c"), model::Error);
+	rules_.in_cluster = false;
+	add("c");
+	rules_.in_cluster = true;
+	model::UpdateCollection patch;
+	change(EditCollection{"c", patch});
+	patch.params.emplace().replication_factor = 3;
+	EXPECT_THROW(change(EditCollection{"c", patch}), model::Error);
+	EXPECT_EQ(named("c").config.replication_factor, 2u);
+}
+
+} /* namespace */
+} /* namespace vecext::collection */
