@@ -124,16 +124,6 @@ void create_meta(Relation index, const IndexFormat &format, const NodeCodeState 
 	UnlockReleaseBuffer(buffer);
 }
 
-/* Changes the metapage of an index under construction. */
-template <class F> void update_meta(Relation index, F f)
-{
-	Buffer buffer = ReadBuffer(index, kMetaBlock);
-	LockBuffer(buffer, BUFFER_LOCK_EXCLUSIVE);
-	f(*meta_page(BufferGetPage(buffer)));
-	MarkBufferDirty(buffer);
-	UnlockReleaseBuffer(buffer);
-}
-
 /* ---- building in memory ---- */
 
 void delete_builder(void *context)
@@ -341,17 +331,10 @@ void train_model(Build *build, const uint32 *order, uint32 count)
 void fix_codes(Build *build, const uint32 *order, uint32 count)
 {
 	const IndexFormat &format = build->format;
-	const float *mean = build->builder->centre();
-	ValueRef centre = {InvalidBlockNumber, 0};
-	if (mean != nullptr)
-		centre = write_value(build->index, true, RowId{0, 0, 0}, mean, sizeof(float) * format.dims);
+	const ValueRef centre = write_centre(build->index, true, build->builder->centre(), format.dims);
 	if (format.compact)
 		train_model(build, order, count);
-	update_meta(build->index, [&](MetaPage &meta) {
-		meta.state.centre = centre;
-		meta.state.centre_version = mean != nullptr || format.compact ? 1 : 0;
-		meta.codes = build->codes;
-	});
+	publish_codes(build->index, true, centre, build->codes);
 	if (format.compact)
 		build->model = hold_quantizer(build->index, read_meta(build->index), build->context);
 }
@@ -456,7 +439,17 @@ void write_run(const RecordRun &run, BulkPages *pages)
 {
 	const Build *build = run.build;
 	const int threads = build_threads();
-	WriteTeam team = {&run, pages, nullptr, 0, 0, 0, 0, 0, nullptr};
+	WriteTeam team = {
+		.run = &run,
+		.pages = pages,
+		.coders = nullptr,
+		.half = 0,
+		.first = 0,
+		.count = 0,
+		.next = 0,
+		.filled = 0,
+		.error = nullptr,
+	};
 	team.coders = static_cast<NodeCoder *>(palloc0(sizeof(NodeCoder) * threads));
 	for (int i = 0; i < threads; i++)
 		(new (&team.coders[i]) NodeCoder)->init(build->format, build->model, build->context);
@@ -506,7 +499,7 @@ void write_graph(Build *build)
 	write_run(uppers, &pages);
 	pages.finish();
 
-	update_meta(build->index, [&](MetaPage &meta) {
+	change_meta(build->index, true, [&](MetaPage &meta) {
 		IndexState &state = meta.state;
 		state.entry_level = builder.top_level();
 		state.entry_point = translated(build, builder.top_level(), builder.entry_point());
@@ -664,7 +657,7 @@ IndexBuildResult *hnsw_build(Relation heap, Relation index, IndexInfo *index_inf
 	link_loaded(build);
 	write_graph(build);
 	close_files(build);
-	update_meta(index, [&](MetaPage &meta) { meta.state.unindexed = build->unindexed; });
+	change_meta(index, true, [&](MetaPage &meta) { meta.state.unindexed = build->unindexed; });
 	if (RelationNeedsWAL(index))
 		log_pages(build);
 	const double index_rows = build->rows;

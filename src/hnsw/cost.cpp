@@ -43,8 +43,6 @@ namespace vecext::pg {
 
 namespace {
 
-/* In a plain layout the share of a node's neighbours that were not met before. */
-constexpr double kFreshNeighbours = 0.5;
 /* Nodes visited in each upper level: the beam there is 4 wide (search.h). */
 constexpr double kUpperVisits = 5;
 /* Visiting a record on a cached page, in simple operators (measured: 50 ns, where
@@ -86,7 +84,20 @@ struct IndexShape {
 IndexShape imagined_shape(double rows, double pages)
 {
 	const auto ef = static_cast<double>(hnsw_ef_search);
-	return {rows, pages, 0, 0, 128, 512, 0, 2.0 * kDefaultM, kDefaultM, ef, 1, true};
+	return {
+		.rows = rows,
+		.pages = pages,
+		.pending_rows = 0,
+		.pending_pages = 0,
+		.dims = 128,
+		.value_bytes = 512,
+		.value_pages = 0,
+		.neighbours = 2.0 * kDefaultM,
+		.m = kDefaultM,
+		.ef = ef,
+		.examples = 1,
+		.coded = true,
+	};
 }
 
 double value_bytes(PlannerInfo *root, const IndexOptInfo *info, const IndexFormat &format)
@@ -160,7 +171,7 @@ Cost visit_cpu_cost(const IndexShape &shape)
 
 double visits_per_row(const IndexShape &shape)
 {
-	return shape.coded ? 1 : std::max(1.0, shape.neighbours * kFreshNeighbours);
+	return shape.coded ? 1 : std::max(1.0, shape.neighbours * kFreshInScan);
 }
 
 Cost pending_cost(const IndexShape &shape, Cost page)

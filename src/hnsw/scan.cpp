@@ -39,11 +39,11 @@ void begin_search(IndexScanDesc scan, IndexSearch *search)
 {
 	pgstat_count_index_scan(scan->indexRelation);
 	count_index_search(scan);
-	search->ignore_killed = scan->ignore_killed_tuples;
-	search->heap = scan->heapRelation;
-	search->snapshot = scan->xs_snapshot;
+	search->reader.ignore_killed = scan->ignore_killed_tuples;
+	search->table.heap = scan->heapRelation;
+	search->table.snapshot = scan->xs_snapshot;
 	const ScanKey key = scan->orderByData;
-	search->by_examples = key->sk_strategy == kExamplesStrategy;
+	search->reader.by_examples = key->sk_strategy == kExamplesStrategy;
 	ScanWants wants = scan_wants(scan->indexRelation);
 	wants.rows = state_of(scan)->expected_rows;
 	search_first(search, key->sk_argument, (key->sk_flags & SK_ISNULL) != 0, wants);
@@ -90,7 +90,7 @@ bool hnsw_get_tuple(IndexScanDesc scan, ScanDirection direction)
 		check_snapshot_age(scan->heapRelation, ItemPointerGetBlockNumber(&scan->xs_heaptid), scan->xs_snapshot);
 	if (state->searched && scan->kill_prior_tuple && state->has_prior)
 		kill_found_row(state->search, state->prior);
-	MemoryContext caller = MemoryContextSwitchTo(state->search->context);
+	MemoryContext caller = MemoryContextSwitchTo(state->search->reader.context);
 	if (!state->searched)
 		begin_search(scan, state->search);
 	state->searched = true;
@@ -100,7 +100,7 @@ bool hnsw_get_tuple(IndexScanDesc scan, ScanDirection direction)
 	if (row == nullptr)
 		return false;
 	state->prior = *row;
-	state->search->last_distance = row->distance;
+	state->search->progress.last_distance = row->distance;
 	scan->xs_heaptid = tid_of(row->row);
 	scan->xs_recheck = false;
 	scan->xs_recheckorderby = false;

@@ -229,13 +229,10 @@ bool runs_user_code(Relation index)
 
 template <class Change> void change_marks(Relation index, Change change)
 {
-	const Buffer meta = ReadBuffer(index, kMetaBlock);
-	LockBuffer(meta, BUFFER_LOCK_EXCLUSIVE);
-	PageChange page(index, false);
-	uint32 &bits = meta_page(page.edit(meta))->state.unindexed;
-	bits = change(bits);
-	page.finish();
-	UnlockReleaseBuffer(meta);
+	change_meta(index, false, [&](MetaPage &meta) {
+		uint32 &bits = meta.state.unindexed;
+		bits = change(bits);
+	});
 }
 
 } /* namespace */

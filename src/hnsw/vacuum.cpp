@@ -209,8 +209,7 @@ void remove_from_pending_page(Vacuum &vacuum, Buffer buffer)
 uint32 mark_upper_record(Vacuum &vacuum, uint32 id, uint32 below)
 {
 	uint32 up = kNoNode;
-	Buffer buffer = ReadBuffer(vacuum.index, block_of(vacuum.handle->format, id));
-	LockBuffer(buffer, BUFFER_LOCK_EXCLUSIVE);
+	Buffer buffer = lock_for_change(vacuum.index, block_of(vacuum.handle->format, id));
 	const hnsw::ConstNodeRecord present = vacuum.writer.graph().locate(BufferGetPage(buffer), id);
 	if (present.bytes != nullptr && present.header().level > 0 && present.header().down == below) {
 		up = present.header().up;
@@ -268,12 +267,7 @@ void set_deleted_count(Relation index, uint64 count)
 {
 	if (read_meta(index).state.deleted_count == count)
 		return;
-	Buffer meta = ReadBuffer(index, kMetaBlock);
-	LockBuffer(meta, BUFFER_LOCK_EXCLUSIVE);
-	PageChange change(index, false);
-	meta_page(change.edit(meta))->state.deleted_count = count;
-	change.finish();
-	UnlockReleaseBuffer(meta);
+	change_meta(index, false, [&](MetaPage &meta) { meta.state.deleted_count = count; });
 }
 
 /* Should this VACUUM not come to its end, the next one has to go over the graph, whether or
@@ -391,19 +385,16 @@ void repair_page(Vacuum &vacuum, BlockNumber block, Damaged *damaged)
 
 void move_entry_point(Vacuum &vacuum)
 {
-	Buffer meta = ReadBuffer(vacuum.index, kMetaBlock);
-	LockBuffer(meta, BUFFER_LOCK_EXCLUSIVE);
-	PageChange change(vacuum.index, false);
-	IndexState &state = meta_page(change.edit(meta))->state;
-	if (state.entry_point == kNoNode || state.entry_level < vacuum.best_level ||
-		vacuum.deleted.contains(state.entry_point)) {
-		state.entry_point = vacuum.best_entry;
-		state.entry_level = vacuum.best_entry == kNoNode ? 0 : vacuum.best_level;
-	}
-	state.node_count = vacuum.live_nodes;
-	state.deleted_count = vacuum.deleted_nodes;
-	change.finish();
-	UnlockReleaseBuffer(meta);
+	change_meta(vacuum.index, false, [&](MetaPage &meta) {
+		IndexState &state = meta.state;
+		if (state.entry_point == kNoNode || state.entry_level < vacuum.best_level ||
+			vacuum.deleted.contains(state.entry_point)) {
+			state.entry_point = vacuum.best_entry;
+			state.entry_level = vacuum.best_entry == kNoNode ? 0 : vacuum.best_level;
+		}
+		state.node_count = vacuum.live_nodes;
+		state.deleted_count = vacuum.deleted_nodes;
+	});
 }
 
 void repair_graph(Vacuum &vacuum)
@@ -427,8 +418,7 @@ uint32 free_records(Vacuum &vacuum, Buffer buffer, BlockNumber block, ValueRef *
 	const IndexFormat &format = vacuum.handle->format;
 	const int level_class = vecext::pg::level_class(page_opaque(BufferGetPage(buffer))->kind);
 	uint32 value_count = 0, freed = 0;
-	Buffer meta = ReadBuffer(vacuum.index, kMetaBlock);
-	LockBuffer(meta, BUFFER_LOCK_EXCLUSIVE);
+	Buffer meta = lock_for_change(vacuum.index, kMetaBlock);
 	LockBuffer(buffer, BUFFER_LOCK_EXCLUSIVE);
 	PageChange change(vacuum.index, false);
 	Page page = change.edit(buffer);

@@ -19,6 +19,9 @@ extern "C" {
 
 namespace vecext::pg {
 
+/* The step in which the memory of a page is prefetched. */
+constexpr Size kCacheLine = 64;
+
 /* Direct-mapped. */
 struct RecentBuffers {
 	struct Entry {

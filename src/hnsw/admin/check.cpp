@@ -18,7 +18,7 @@ extern "C" {
 
 #include "hnsw/access_method.h"
 #include "hnsw/inspect.h"
-#include "hnsw/write/merge.h"
+#include "hnsw/pages/locks.h"
 
 namespace vecext::pg {
 

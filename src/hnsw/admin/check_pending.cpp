@@ -29,7 +29,14 @@ struct ChainWalk {
 
 ChainWalk start_walk(const IndexState &state)
 {
-	return {state.pending_head, state.pending_head_number, state.pending_head, true, 0, state.pending_head_number};
+	return {
+		.head = state.pending_head,
+		.head_number = state.pending_head_number,
+		.block = state.pending_head,
+		.first = true,
+		.sequence = 0,
+		.number = state.pending_head_number,
+	};
 }
 
 /* Starts again at the head when a merge has cut the walk off: true. What it has seen

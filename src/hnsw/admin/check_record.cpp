@@ -14,7 +14,8 @@ extern "C" {
 #include "common/pg_prng.h"
 }
 
-#include "hnsw/access_method.h"
+#include "hnsw/pages/indexed_value.h"
+#include "hnsw/pages/opclass.h"
 
 #include "vecext/hnsw/build.h"
 
@@ -255,9 +256,8 @@ const char *float_fault(const float *values, uint32 count)
 
 const char *half_fault(const uint16 *values, uint32 count)
 {
-	constexpr uint16 kExponent = 0x7c00;
 	for (uint32 i = 0; i < count; i++)
-		if ((values[i] & kExponent) == kExponent)
+		if (!is_finite_half(values[i]))
 			return "has an element that is not finite";
 	return nullptr;
 }

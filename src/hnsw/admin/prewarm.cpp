@@ -8,9 +8,6 @@ namespace vecext::pg {
 
 namespace {
 
-/* Blocks that are asked for before they are read. */
-constexpr BlockNumber kReadAhead = 64;
-
 bool read_block(Relation index, BlockNumber block)
 {
 	PAUSE_POINT("prewarm");

@@ -74,9 +74,8 @@ IndexedValue value_narrowed(const IndexFormat &format, Datum datum)
 		wide = normalised(wide, format.dims);
 	auto *halves = static_cast<uint16_t *>(palloc(sizeof(uint16_t) * format.dims));
 	kernels().f32_to_f16(wide, halves, format.dims);
-	constexpr uint16_t kExponent = 0x7c00;
 	for (uint32 i = 0; i < format.dims; i++)
-		if ((halves[i] & kExponent) == kExponent)
+		if (!is_finite_half(halves[i]))
 			ereport(ERROR, (errcode(ERRCODE_NUMERIC_VALUE_OUT_OF_RANGE),
 							errmsg("\"%g\" is out of range for an hnsw index with exact = float16", wide[i]),
 							errhint("Use exact = float32 for elements beyond 65504.")));

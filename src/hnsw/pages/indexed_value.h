@@ -29,4 +29,10 @@ uint32 unindexed_kind(const IndexFormat &format, const IndexedValue &value);
 /* The squared norm of a value of floats; of others, which are bounded, 0. */
 float float_norm_squared(const IndexFormat &format, const hnsw::Value &value);
 
+inline bool is_finite_half(uint16 bits)
+{
+	constexpr uint16 kExponent = 0x7c00;
+	return (bits & kExponent) != kExponent;
+}
+
 } /* namespace vecext::pg */

@@ -159,13 +159,15 @@ HeldModel *read_model(Relation index, const MetaPage &meta, MemoryContext parent
 							   RelationGetRelationName(index), meta.codes.model.block, meta.codes.model.item),
 						errhint("Please REINDEX it.")));
 	raise_if_error(model->quantizer.init(context_arena(context), state, size));
-	*model = {RelationGetRelid(index),
-			  relation_file_number(index),
-			  meta.state.centre_version,
-			  context,
-			  model->quantizer,
-			  0,
-			  0};
+	*model = {
+		.relid = RelationGetRelid(index),
+		.file = relation_file_number(index),
+		.version = meta.state.centre_version,
+		.context = context,
+		.quantizer = model->quantizer,
+		.holders = 0,
+		.used = 0,
+	};
 	return model;
 }
 
@@ -232,6 +234,23 @@ void train_model(const QuantizerOptions &options, const float *rows, uint32 coun
 }
 
 } /* namespace */
+
+ValueRef write_centre(Relation index, bool building, const float *mean, uint32 dims)
+{
+	if (mean == nullptr)
+		return {InvalidBlockNumber, 0};
+	return write_value(index, building, RowId{0, 0, 0}, mean, sizeof(float) * dims);
+}
+
+void publish_codes(Relation index, bool building, const ValueRef &centre, const NodeCodeState &codes)
+{
+	change_meta(index, building, [&](MetaPage &meta) {
+		meta.state.centre = centre;
+		meta.state.centre_version = centre.block != InvalidBlockNumber || meta.format.compact ? 1 : 0;
+		if (meta.format.compact)
+			meta.codes = codes;
+	});
+}
 
 ValueRef write_model(Relation index, bool building, const IndexFormat &format, const NodeCodeState &codes,
 					 const float *rows, uint32 count, int threads, uint32 *model_bytes)

@@ -36,9 +36,16 @@ const Quantizer *hold_quantizer(Relation index, const MetaPage &meta, MemoryCont
 void forget_models(Relation index);
 
 /* Trains a model on count x dims floats and writes it to value pages; sets
- * *model_bytes. The caller puts the reference into the metapage. */
+ * *model_bytes. The caller hands the reference to publish_codes(). */
 ValueRef write_model(Relation index, bool building, const IndexFormat &format, const NodeCodeState &codes,
 					 const float *rows, uint32 count, int threads, uint32 *model_bytes);
+
+/* Writes the centre that codes of edges and pending rows are relative to. `mean` is null in an
+ * index without such codes; the reference is then invalid. */
+ValueRef write_centre(Relation index, bool building, const float *mean, uint32 dims);
+
+/* Makes the centre and the model known to readers, before the first node is written. */
+void publish_codes(Relation index, bool building, const ValueRef &centre, const NodeCodeState &codes);
 
 /* A value in full precision: `value` itself, or converted to `wide` (dims
  * floats). */

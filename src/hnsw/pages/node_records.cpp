@@ -16,6 +16,53 @@ uint32 id_at(const PageGraph &graph, BlockNumber block, uint32 slot)
 	return node_id(graph.handle().format, block, slot);
 }
 
+/* The pages that change together with a new record's, as far as they are needed. */
+struct PagesBeside {
+	Buffer meta = InvalidBuffer, pending = InvalidBuffer, lower = InvalidBuffer;
+};
+
+/* Locks these, and then the slot's page. */
+PagesBeside lock_for_record(const PageGraph &graph, const NodeSlot &slot, uint32 below, const PendingSource &source)
+{
+	const IndexFormat &format = graph.handle().format;
+	PagesBeside beside;
+	const bool changes_free_list = slot.fresh_page != slot.last_slot;
+	if (changes_free_list)
+		beside.meta = lock_for_change(graph.index(), kMetaBlock);
+	if (source.block != InvalidBlockNumber)
+		beside.pending = lock_for_change(graph.index(), source.block);
+	if (below != kNoNode && block_of(format, below) != BufferGetBlockNumber(slot.buffer))
+		beside.lower = lock_for_change(graph.index(), block_of(format, below));
+	if (!slot.fresh_page || slot.value_page)
+		LockBuffer(slot.buffer, BUFFER_LOCK_EXCLUSIVE);
+	return beside;
+}
+
+void fill_slot(Page page, const IndexFormat &format, const NodeSlot &slot, const uint8 *record)
+{
+	if (slot.fresh_page)
+		init_page(page, slot.level_class ? PageKind::kUpper : PageKind::kNode);
+	NodeHeader *header = header_at(page, format, slot.level_class, slot.slot);
+	const uint16 version = header->version;
+	memcpy(static_cast<void *>(header), record, format.record_bytes[slot.level_class]);
+	header->version = version + 1;
+	page_opaque(page)->slots_used++;
+	cover_slots(page, format, slot.level_class, slot.slot + 1);
+}
+
+/* A fresh page with room joins the list of pages with free slots; one that became full leaves it. */
+void update_free_list(BlockNumber *head, PageOpaque *opaque, const NodeSlot &slot)
+{
+	if (slot.fresh_page) {
+		opaque->next = *head;
+		*head = BufferGetBlockNumber(slot.buffer);
+	} else {
+		*head = opaque->next;
+		opaque->next = InvalidBlockNumber;
+	}
+	opaque->in_free_list = slot.fresh_page;
+}
+
 } /* namespace */
 
 NodeSlot allocate_slot(const PageGraph &graph, int level_class, const IndexState &state)
@@ -63,7 +110,15 @@ bool take_value_page(const PageGraph &graph, const ValueRef &stored, NodeSlot *s
 	const bool lone = holds_lone_value(BufferGetPage(buffer), graph.handle().lone_value_offset());
 	LockBuffer(buffer, BUFFER_LOCK_UNLOCK);
 	if (lone)
-		*slot = {buffer, true, true, true, 0, id_at(graph, stored.block, 0), 0};
+		*slot = {
+			.buffer = buffer,
+			.fresh_page = true,
+			.value_page = true,
+			.last_slot = true,
+			.slot = 0,
+			.id = id_at(graph, stored.block, 0),
+			.level_class = 0,
+		};
 	else
 		ReleaseBuffer(buffer);
 	return lone;
@@ -72,73 +127,30 @@ bool take_value_page(const PageGraph &graph, const ValueRef &stored, NodeSlot *s
 void place_record(const PageGraph &graph, const NodeSlot &slot, IndexState *state, const uint8 *record, uint32 below,
 				  const PendingSource &source)
 {
-	Relation index = graph.index();
 	const IndexFormat &format = graph.handle().format;
-	const int cls = slot.level_class;
-	const BlockNumber block = BufferGetBlockNumber(slot.buffer);
-	Buffer meta = InvalidBuffer, pending = InvalidBuffer, lower = InvalidBuffer;
-
-	const bool joins_list = slot.fresh_page && !slot.last_slot;
-	const bool leaves_list = !slot.fresh_page && slot.last_slot;
-	if (joins_list || leaves_list) {
-		meta = ReadBuffer(index, kMetaBlock);
-		LockBuffer(meta, BUFFER_LOCK_EXCLUSIVE);
-	}
-	if (source.block != InvalidBlockNumber) {
-		pending = ReadBuffer(index, source.block);
-		LockBuffer(pending, BUFFER_LOCK_EXCLUSIVE);
-	}
-	const bool below_elsewhere = below != kNoNode && block_of(format, below) != block;
-	if (below_elsewhere) {
-		lower = ReadBuffer(index, block_of(format, below));
-		LockBuffer(lower, BUFFER_LOCK_EXCLUSIVE);
-	}
-	if (!slot.fresh_page || slot.value_page)
-		LockBuffer(slot.buffer, BUFFER_LOCK_EXCLUSIVE);
-
-	PageChange change(index, false);
+	const PagesBeside beside = lock_for_record(graph, slot, below, source);
+	PageChange change(graph.index(), false);
 	Page page = change.edit(slot.buffer);
-	if (slot.fresh_page)
-		init_page(page, cls ? PageKind::kUpper : PageKind::kNode);
-	PageOpaque *opaque = page_opaque(page);
-	uint8 *target = reinterpret_cast<uint8 *>(page) + record_offset(format, cls, slot.slot);
-	const uint16 version = reinterpret_cast<NodeHeader *>(target)->version;
-	memcpy(target, record, format.record_bytes[cls]);
-	reinterpret_cast<NodeHeader *>(target)->version = version + 1;
-	opaque->slots_used++;
-	cover_slots(page, format, cls, slot.slot + 1);
-	if (joins_list || leaves_list) {
-		IndexState &new_state = meta_page(change.edit(meta))->state;
-		if (joins_list) {
-			opaque->next = new_state.free_nodes[cls];
-			new_state.free_nodes[cls] = block;
-		} else {
-			new_state.free_nodes[cls] = opaque->next;
-			opaque->next = InvalidBlockNumber;
-		}
-		opaque->in_free_list = joins_list;
-		state->free_nodes[cls] = new_state.free_nodes[cls];
+	fill_slot(page, format, slot, record);
+	if (BufferIsValid(beside.meta)) {
+		BlockNumber &head = meta_page(change.edit(beside.meta))->state.free_nodes[slot.level_class];
+		update_free_list(&head, page_opaque(page), slot);
+		state->free_nodes[slot.level_class] = head;
 	}
-	if (BufferIsValid(pending)) {
-		PendingEntry *entry = pending_entry(change.edit(pending), format, source.entry);
+	if (BufferIsValid(beside.pending)) {
+		PendingEntry *entry = pending_entry(change.edit(beside.pending), format, source.entry);
 		entry->state = PendingState::kWritten;
 		entry->node = slot.id;
 		entry->value_taken = format.values_apart() || slot.value_page;
 	}
 	if (below != kNoNode) {
-		Page lower_page = below_elsewhere ? change.edit(lower) : page;
-		const int lower_class = level_class(page_opaque(lower_page)->kind);
-		header_at(lower_page, format, lower_class, slot_of(format, below))->up = slot.id;
+		Page lower = BufferIsValid(beside.lower) ? change.edit(beside.lower) : page;
+		header_at(lower, format, level_class(page_opaque(lower)->kind), slot_of(format, below))->up = slot.id;
 	}
 	change.finish();
-
-	UnlockReleaseBuffer(slot.buffer);
-	if (BufferIsValid(lower))
-		UnlockReleaseBuffer(lower);
-	if (BufferIsValid(pending))
-		UnlockReleaseBuffer(pending);
-	if (BufferIsValid(meta))
-		UnlockReleaseBuffer(meta);
+	for (const Buffer buffer : {slot.buffer, beside.lower, beside.pending, beside.meta})
+		if (BufferIsValid(buffer))
+			UnlockReleaseBuffer(buffer);
 }
 
 bool add_row(const PageGraph &graph, uint32 id, const RowId &row, const PendingSource &source)
@@ -146,11 +158,9 @@ bool add_row(const PageGraph &graph, uint32 id, const RowId &row, const PendingS
 	const IndexFormat &format = graph.handle().format;
 	Buffer pending = InvalidBuffer;
 	if (source.block != InvalidBlockNumber) {
-		pending = ReadBuffer(graph.index(), source.block);
-		LockBuffer(pending, BUFFER_LOCK_EXCLUSIVE);
+		pending = lock_for_change(graph.index(), source.block);
 	}
-	Buffer buffer = ReadBuffer(graph.index(), block_of(format, id));
-	LockBuffer(buffer, BUFFER_LOCK_EXCLUSIVE);
+	Buffer buffer = lock_for_change(graph.index(), block_of(format, id));
 	const hnsw::ConstNodeRecord present = graph.locate(BufferGetPage(buffer), id);
 	const NodeHeader *old = present.bytes ? &present.header() : nullptr;
 	bool known = false;

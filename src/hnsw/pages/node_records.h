@@ -3,7 +3,7 @@
  * those that are there.
  *
  * For the one writer of the graph, who holds kGraphLock. Each change is one WAL record.
- * Pages are locked in the order of README.md, section 2.
+ * Pages are locked in the order of locks.h.
  */
 #pragma once
 
@@ -62,8 +62,7 @@ inline NodeRecord record_in(Page image, Buffer buffer, const hnsw::ConstNodeReco
 /* Calls f(record) to change a record; false when there is none. */
 template <class F> bool change_record(const PageGraph &graph, uint32 id, F f)
 {
-	Buffer buffer = ReadBuffer(graph.index(), block_of(graph.handle().format, id));
-	LockBuffer(buffer, BUFFER_LOCK_EXCLUSIVE);
+	Buffer buffer = lock_for_change(graph.index(), block_of(graph.handle().format, id));
 	const hnsw::ConstNodeRecord present = graph.locate(BufferGetPage(buffer), id);
 	if (present.bytes != nullptr) {
 		PageChange change(graph.index(), false);

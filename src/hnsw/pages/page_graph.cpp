@@ -110,12 +110,10 @@ const void *PageGraph::chunk_data(Page page, OffsetNumber item) const
 
 namespace {
 
-constexpr Size kLine = 64;
-
 void prefetch_bytes(const char *from, Size bytes)
 {
 	const char *end = from + bytes;
-	for (from -= reinterpret_cast<uintptr_t>(from) % kLine; from < end; from += kLine)
+	for (from -= reinterpret_cast<uintptr_t>(from) % kCacheLine; from < end; from += kCacheLine)
 		__builtin_prefetch(from);
 }
 
@@ -172,7 +170,7 @@ const char *record_in(Buffer buffer, const IndexFormat &format, uint32 id)
 
 void PageGraph::prefetch(uint32 id)
 {
-	constexpr Size kMost = 32 * kLine;
+	constexpr Size kMost = 32 * kCacheLine;
 	const NodeLayout &layout = handle_->layouts[0];
 	const Buffer buffer = shared_buffer(block_of(handle_->format, id));
 	if (buffer == InvalidBuffer)

@@ -278,13 +278,10 @@ void note_unindexed(Relation index, uint32 kind)
 	const uint32 doubt = kind << kDoubtShift;
 	if ((read_meta(index).state.unindexed & (kind | doubt)) == kind)
 		return;
-	Buffer meta = ReadBuffer(index, kMetaBlock);
-	LockBuffer(meta, BUFFER_LOCK_EXCLUSIVE);
-	PageChange change(index, false);
-	uint32 &bits = meta_page(change.edit(meta))->state.unindexed;
-	bits = (bits | kind) & ~doubt;
-	change.finish();
-	UnlockReleaseBuffer(meta);
+	change_meta(index, false, [&](MetaPage &meta) {
+		uint32 &bits = meta.state.unindexed;
+		bits = (bits | kind) & ~doubt;
+	});
 }
 
 /* A crash of the machine can leave a map that knows pages which the file lost. */

@@ -13,7 +13,7 @@
  *
  * A node id is block << slot_bits | slot, for both kinds of node page; slot_bits
  * is the same for both. src/hnsw/README.md draws the pages and argues
- * concurrency; the lock order is there too.
+ * concurrency; locks.h has the order of locks.
  */
 #pragma once
 
@@ -27,6 +27,7 @@ extern "C" {
 #include "utils/rel.h"
 }
 
+#include "hnsw/pages/locks.h"
 #include "vecext/hnsw/node_layout.h"
 
 namespace vecext::pg {
@@ -43,9 +44,8 @@ constexpr uint32 kMetaMagic = 0x56454e57; /* "VENW" */
 constexpr uint32 kFormatVersion = 1;
 constexpr uint16 kPageId = 0xe4d5; /* last bytes of every page, for pg_filedump and the like */
 
-/* Heavyweight page locks of the index (LockPage), not buffer locks. */
-constexpr BlockNumber kGraphLock = 0;  /* exclusive: the one writer of the graph */
-constexpr BlockNumber kWorkerLock = 1; /* exclusive: the one background merge worker */
+/* Blocks that a pass over the whole index asks for before it reads them. */
+constexpr BlockNumber kReadAhead = 64;
 
 enum class PageKind : uint16 { kMeta = 1, kNode = 2, kUpper = 3, kValue = 4, kPending = 5, kFree = 6 };
 
@@ -89,7 +89,7 @@ struct IndexFormat {
 	uint16 slots_per_page[2]; /* node pages, upper pages */
 	uint16 slot_bits;
 	uint8 compact;          /* 1: the value in a record is the node's code */
-	uint8 exact;            /* ExactFlags */
+	uint8 exact;            /* kExactNarrowed, kExactInHeap */
 	uint32 value_bytes;     /* inside a record; 0: stored apart */
 	uint32 record_bytes[2]; /* as make_node_layout() computed them; checked at open */
 	uint32 pending_entry_bytes;
@@ -319,6 +319,16 @@ private:
 /* Copies of the metapage's two parts. read_meta() raises an error when the page
  * is not an hnsw metapage of a format that this library reads. */
 MetaPage read_meta(Relation index);
+
+/* Calls edit(MetaPage &) under the exclusive lock, as one PageChange of the metapage alone. */
+template <class Edit> void change_meta(Relation index, bool building, Edit edit)
+{
+	const Buffer buffer = lock_for_change(index, kMetaBlock);
+	PageChange change(index, building);
+	edit(*meta_page(change.edit(buffer)));
+	change.finish();
+	UnlockReleaseBuffer(buffer);
+}
 
 /* Notes in the metapage that the table has rows of a kind that is not indexed. */
 void note_unindexed(Relation index, uint32 kind);

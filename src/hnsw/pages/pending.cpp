@@ -41,8 +41,7 @@ Buffer lock_tail(Relation index, BlockNumber block)
 	for (;;) {
 		if (block == InvalidBlockNumber)
 			return InvalidBuffer;
-		Buffer buffer = ReadBuffer(index, block);
-		LockBuffer(buffer, BUFFER_LOCK_EXCLUSIVE);
+		Buffer buffer = lock_for_change(index, block);
 		Page page = BufferGetPage(buffer);
 		if (!is_page_of_kind(page, PageKind::kPending)) {
 			/* Merged and freed since the metapage was read. */
@@ -60,15 +59,13 @@ Buffer lock_tail(Relation index, BlockNumber block)
  * old tail, then the new page. */
 void extend_chain(Relation index, const IndexHandle *handle)
 {
-	Buffer meta_buffer = ReadBuffer(index, kMetaBlock);
-	LockBuffer(meta_buffer, BUFFER_LOCK_EXCLUSIVE);
+	Buffer meta_buffer = lock_for_change(index, kMetaBlock);
 	const IndexState &state = meta_page(BufferGetPage(meta_buffer))->state;
 	uint64 sequence = 1, first_number = state.pending_head_number;
 	BlockNumber value_tail = InvalidBlockNumber;
 	Buffer tail = InvalidBuffer;
 	if (state.pending_tail != InvalidBlockNumber) {
-		tail = ReadBuffer(index, state.pending_tail);
-		LockBuffer(tail, BUFFER_LOCK_EXCLUSIVE);
+		tail = lock_for_change(index, state.pending_tail);
 		const PendingPageHeader *header = pending_header(BufferGetPage(tail));
 		if (header->count < pending_capacity(handle->format) && header->centre_version == state.centre_version) {
 			/* Someone else extended the chain meanwhile. */
@@ -93,7 +90,14 @@ void extend_chain(Relation index, const IndexHandle *handle)
 	Page page = change.edit(fresh);
 	init_page(page, PageKind::kPending);
 	PendingPageHeader *header = pending_header(page);
-	*header = {sequence, first_number, 0, new_state.centre_version, value_tail, 0};
+	*header = {
+		.sequence = sequence,
+		.first_number = first_number,
+		.count = 0,
+		.centre_version = new_state.centre_version,
+		.value_tail = value_tail,
+		.reserved = 0,
+	};
 	change.finish();
 
 	UnlockReleaseBuffer(fresh);
@@ -122,18 +126,20 @@ uint64 append_to(Relation index, const IndexHandle *handle, Buffer tail, const R
 	const ValueRef ref = put_first_chunk(writer, change.edit(writer.place.buffer));
 	PendingPageHeader *header = pending_header(page);
 	PendingEntry *entry = pending_entry(page, handle->format, header->count);
-	*entry = {row,
-			  PendingState::kPending,
-			  0,
-			  ref.block,
-			  ref.item,
-			  0,
-			  value.value.norm,
-			  kNoNode,
-			  code.code.error,
-			  code.code.factors.add,
-			  code.code.factors.scale,
-			  0};
+	*entry = {
+		.row = row,
+		.state = PendingState::kPending,
+		.killed = 0,
+		.value_block = ref.block,
+		.value_item = ref.item,
+		.reserved = 0,
+		.norm = value.value.norm,
+		.node = kNoNode,
+		.error = code.code.error,
+		.add = code.code.factors.add,
+		.scale = code.code.factors.scale,
+		.value_taken = 0,
+	};
 	if (handle->has_space())
 		memcpy(pending_code(entry), code.words, code_bytes(handle->space.padded, handle->space.bits));
 	header->count++;
@@ -192,7 +198,7 @@ namespace {
 
 /* How many standard deviations an estimate is trusted to. A miss costs one result
  * out of place, not one lost: the row is found again once merged. */
-constexpr float kErrorDeviations = 2.5f;
+constexpr float kPendingCodeDeviations = 2.5f;
 
 bool less_distance(float a, float b)
 {
@@ -292,7 +298,7 @@ void collect_page(PendingScan &scan, Page page, BlockNumber block)
 		float lower = -std::numeric_limits<float>::infinity();
 		if (use_codes) {
 			const float estimate = scan.base + scan.estimates[i];
-			const float width = kErrorDeviations * entry->error * scan.projection_norm;
+			const float width = kPendingCodeDeviations * entry->error * scan.projection_norm;
 			lower = estimate - width;
 			if (scan.prune && lower > scan.upper_bounds.bound())
 				continue;

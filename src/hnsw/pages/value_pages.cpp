@@ -120,8 +120,17 @@ ValueRef put_chunk(Relation index, Page page, BlockNumber block, const ValueChun
 ValueWriter begin_value(Relation index, bool building, const RowId &row, const void *data, uint32 bytes,
 						BlockNumber hint)
 {
-	ValueWriter writer = {index, building, row, static_cast<const uint8 *>(data), bytes, {InvalidBlockNumber, 0},
-						  0,     {},       0};
+	ValueWriter writer = {
+		.index = index,
+		.building = building,
+		.row = row,
+		.data = static_cast<const uint8 *>(data),
+		.bytes = bytes,
+		.next = {InvalidBlockNumber, 0},
+		.first_bytes = 0,
+		.place = {},
+		.lone_offset = 0,
+	};
 	const LaterChunks later =
 		write_later_chunks(row, writer.data, bytes, [&](const ValueChunk &head, const uint8 *part, uint32 size) {
 			return write_later_chunk(index, building, head, part, size);
@@ -253,8 +262,7 @@ void free_value(Relation index, const ValueRef &ref)
 {
 	ValueRef at = ref;
 	while (at.block != InvalidBlockNumber) {
-		Buffer buffer = ReadBuffer(index, at.block);
-		LockBuffer(buffer, BUFFER_LOCK_EXCLUSIVE);
+		Buffer buffer = lock_for_change(index, at.block);
 		uint32 bytes;
 		const ValueChunk *chunk = chunk_at(BufferGetPage(buffer), at.item, &bytes);
 		if (chunk == nullptr) {

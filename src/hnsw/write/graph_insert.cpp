@@ -150,14 +150,11 @@ uint32 place_node(Insertion &insertion, const ValueRef &stored)
 void set_entry_point(Relation index, uint32 id, uint32 level)
 {
 	PAUSE_POINT("entry point");
-	Buffer meta = ReadBuffer(index, kMetaBlock);
-	LockBuffer(meta, BUFFER_LOCK_EXCLUSIVE);
-	PageChange change(index, false);
-	IndexState &state = meta_page(change.edit(meta))->state;
-	state.entry_point = id;
-	state.entry_level = level;
-	change.finish();
-	UnlockReleaseBuffer(meta);
+	change_meta(index, false, [&](MetaPage &meta) {
+		IndexState &state = meta.state;
+		state.entry_point = id;
+		state.entry_level = level;
+	});
 }
 
 /* The node becomes the entry point of a graph without one: a crash or cancel came

@@ -99,7 +99,17 @@ Repair begin_repair(EdgeWriter &writer, Remainder &remainder, uint32 id, int lev
 	const uint32 kept_count = writer.search().load_neighbours(id, &kept);
 	auto *neighbours = writer.search().memory().allocate<FoundNode>(2 * hnsw::LayerSearch::kMaxSlots);
 	std::copy(kept, kept + kept_count, neighbours);
-	return {writer, remainder, id, level, lost, lost_count, neighbours, kept_count, kept_count};
+	return {
+		.writer = writer,
+		.remainder = remainder,
+		.id = id,
+		.level = level,
+		.lost = lost,
+		.lost_count = lost_count,
+		.neighbours = neighbours,
+		.kept_count = kept_count,
+		.count = kept_count,
+	};
 }
 
 /* Writes edges to the added neighbours and from them. */

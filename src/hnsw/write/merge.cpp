@@ -7,8 +7,6 @@
 
 extern "C" {
 #include "miscadmin.h"
-#include "pgstat.h"
-#include "storage/latch.h"
 #include "storage/lmgr.h"
 #include "utils/memutils.h"
 }
@@ -24,7 +22,7 @@ namespace vecext::pg {
 namespace {
 
 /* Rows whose mean becomes the centre, when the first merge starts a graph. */
-constexpr uint32 kCentreSample = 10000;
+constexpr uint32 kPendingRowsForCentre = 10000;
 
 /* Entries that are not waited beyond, in units of kFewestRowsToLearnFrom: of rows that
  * die as fast as they come there may never be enough, and scans read all entries. */
@@ -127,8 +125,7 @@ bool is_waiting(const PendingEntry &entry)
  * on scans find them through the graph only. */
 void mark_merged(Merge &merge, BlockNumber block, uint32 count)
 {
-	Buffer buffer = ReadBuffer(merge.index, block);
-	LockBuffer(buffer, BUFFER_LOCK_EXCLUSIVE);
+	Buffer buffer = lock_for_change(merge.index, block);
 	PageChange change(merge.index, false);
 	Page page = change.edit(buffer);
 	for (uint32 i = 0; i < count; i++) {
@@ -155,10 +152,8 @@ uint32 unreferenced_values(const PendingCopy &copy, ValueRef *refs)
  * when rows were appended to it meanwhile. */
 bool drop_page(Merge &merge, BlockNumber block, uint32 count)
 {
-	Buffer meta = ReadBuffer(merge.index, kMetaBlock);
-	LockBuffer(meta, BUFFER_LOCK_EXCLUSIVE);
-	Buffer buffer = ReadBuffer(merge.index, block);
-	LockBuffer(buffer, BUFFER_LOCK_EXCLUSIVE);
+	Buffer meta = lock_for_change(merge.index, kMetaBlock);
+	Buffer buffer = lock_for_change(merge.index, block);
 	Page old = BufferGetPage(buffer);
 	const bool is_tail = page_opaque(old)->next == InvalidBlockNumber;
 	const bool drained = pending_header(old)->count == count;
@@ -229,12 +224,7 @@ void add_counts(Relation index, uint64 nodes)
 {
 	if (nodes == 0)
 		return;
-	Buffer meta = ReadBuffer(index, kMetaBlock);
-	LockBuffer(meta, BUFFER_LOCK_EXCLUSIVE);
-	PageChange change(index, false);
-	meta_page(change.edit(meta))->state.node_count += nodes;
-	change.finish();
-	UnlockReleaseBuffer(meta);
+	change_meta(index, false, [&](MetaPage &meta) { meta.state.node_count += nodes; });
 }
 
 /* ---- what codes are relative to ---- */
@@ -259,7 +249,7 @@ void add_to_sample(PendingSample &sample, const void *value, float norm)
 	const uint32 place = sample.choice.next();
 	if (place < sample.capacity)
 		memcpy(sample.rows + Size{place} * dims, wide, sizeof(float) * dims);
-	if (sample.summed == kCentreSample)
+	if (sample.summed == kPendingRowsForCentre)
 		return;
 	const double scale = sample.handle->metric() == Metric::kCosine ? 1.0 / norm : 1.0;
 	for (uint32 d = 0; d < dims; d++)
@@ -284,17 +274,18 @@ PendingSample sample_pending(Relation index, const MetaPage &meta, const IndexHa
 {
 	const uint32 dims = meta.format.dims;
 	const uint32 capacity = handle->compact() ? quantizer_training_rows(quantizer_options(meta.format, meta.codes)) : 0;
-	const uint64 enough = Max(capacity, kCentreSample);
+	const uint64 enough = Max(capacity, kPendingRowsForCentre);
 	const uint64 rows = Min(pending_rows(index, meta.state, meta.format), capacity);
 	PendingSample sample = {
-		handle,
-		static_cast<uint32>(rows),
-		static_cast<float *>(MemoryContextAllocHuge(CurrentMemoryContext, sizeof(float) * dims * (rows + 1))),
-		static_cast<double *>(palloc0(sizeof(double) * dims)),
-		0,
-		ReservoirSample(static_cast<uint32>(rows), meta.format.rotation_seed),
-		palloc(handle->value_bytes(nullptr)),
-		static_cast<float *>(palloc(sizeof(float) * dims))};
+		.handle = handle,
+		.capacity = static_cast<uint32>(rows),
+		.rows = static_cast<float *>(MemoryContextAllocHuge(CurrentMemoryContext, sizeof(float) * dims * (rows + 1))),
+		.sum = static_cast<double *>(palloc0(sizeof(double) * dims)),
+		.summed = 0,
+		.choice = ReservoirSample(static_cast<uint32>(rows), meta.format.rotation_seed),
+		.value = palloc(handle->value_bytes(nullptr)),
+		.wide = static_cast<float *>(palloc(sizeof(float) * dims)),
+	};
 	PendingCopy copy;
 	copy.entries = static_cast<PendingEntry *>(palloc(sizeof(PendingEntry) * pending_capacity(meta.format)));
 	for (BlockNumber block = meta.state.pending_head; block != InvalidBlockNumber && sample.choice.seen() < enough;
@@ -307,13 +298,13 @@ PendingSample sample_pending(Relation index, const MetaPage &meta, const IndexHa
 	return sample;
 }
 
-ValueRef write_centre(Relation index, const PendingSample &sample)
+const float *mean_of(const PendingSample &sample)
 {
 	const uint32 dims = sample.handle->format.dims;
 	auto *centre = static_cast<float *>(palloc(sizeof(float) * dims));
 	for (uint32 d = 0; d < dims; d++)
 		centre[d] = static_cast<float>(sample.sum[d] / static_cast<double>(sample.summed));
-	return write_value(index, false, RowId{0, 0, 0}, centre, sizeof(float) * dims);
+	return centre;
 }
 
 /* Of the rows left, that is: the chain has entries of rows that died, too. */
@@ -327,30 +318,20 @@ bool has_enough_rows(const PendingSample &sample, uint64 pending)
  * becomes the centre that codes are relative to, and nodes' codes are learned from
  * them. Cancelled before its end, what it wrote is lost space. False when rows have to
  * wait; of rows that died there is nothing to learn, and nothing to wait for. */
-bool fix_codes(Relation index, const MetaPage &meta, const IndexHandle *handle)
+bool learn_codes(Relation index, const MetaPage &meta, const IndexHandle *handle)
 {
 	const PendingSample sample = sample_pending(index, meta, handle);
 	if (sample.summed == 0)
 		return true;
 	if (!has_enough_rows(sample, pending_rows(index, meta.state, meta.format)))
 		return false;
-	ValueRef centre = {InvalidBlockNumber, 0};
+	const ValueRef centre =
+		write_centre(index, false, handle->has_space() ? mean_of(sample) : nullptr, meta.format.dims);
 	NodeCodeState codes = meta.codes;
-	if (handle->has_space())
-		centre = write_centre(index, sample);
 	if (handle->compact())
 		codes.model =
 			write_model(index, false, meta.format, codes, sample.rows, sample.choice.filled(), 1, &codes.model_bytes);
-	Buffer buffer = ReadBuffer(index, kMetaBlock);
-	LockBuffer(buffer, BUFFER_LOCK_EXCLUSIVE);
-	PageChange change(index, false);
-	MetaPage *changed = meta_page(change.edit(buffer));
-	changed->state.centre = centre;
-	changed->state.centre_version = 1;
-	if (handle->compact())
-		changed->codes = codes;
-	change.finish();
-	UnlockReleaseBuffer(buffer);
+	publish_codes(index, false, centre, codes);
 	return true;
 }
 
@@ -370,7 +351,7 @@ uint64 merge_in_context(Relation index, const MergeLimits &limits, MemoryContext
 		return 0;
 	const bool has_codes = meta.format.pending_bits != 0 || meta.format.compact != 0;
 	if (has_codes && meta.state.centre_version == 0 && meta.state.entry_point == kNoNode) {
-		if (!fix_codes(index, meta, copy_handle(cached_handle(index, meta), context)))
+		if (!learn_codes(index, meta, copy_handle(cached_handle(index, meta), context)))
 			return 0;
 		meta = read_meta(index);
 		PAUSE_POINT("codes");
@@ -412,14 +393,6 @@ uint64 merge_within(Relation index, const MergeLimits &limits)
 
 } /* namespace */
 
-bool vacuum_goes_on(Relation index)
-{
-	if (!ConditionalLockPage(index, kVacuumLock, ShareLock))
-		return true;
-	UnlockPage(index, kVacuumLock, ShareLock);
-	return false;
-}
-
 bool waits_for_codes(const MetaPage &meta, uint64 pending)
 {
 	return meta.format.compact != 0 && meta.state.centre_version == 0 && pending < kFewestRowsToLearnFrom;
@@ -433,31 +406,6 @@ uint64 merge_pending_locked(Relation index, uint64 max_rows, TimestampTz until)
 void merge_during_repair(Relation index)
 {
 	merge_within(index, {PG_UINT64_MAX, DT_NOEND, true});
-}
-
-bool lock_graph_unless_vacuum(Relation index)
-{
-	if (ConditionalLockPage(index, kGraphLock, ExclusiveLock))
-		return true;
-	if (vacuum_goes_on(index))
-		return false;
-	LockPage(index, kGraphLock, ExclusiveLock);
-	return true;
-}
-
-void nap(long milliseconds)
-{
-	(void)WaitLatch(MyLatch, WL_LATCH_SET | WL_TIMEOUT | WL_EXIT_ON_PM_DEATH, milliseconds, PG_WAIT_EXTENSION);
-	ResetLatch(MyLatch);
-	CHECK_FOR_INTERRUPTS();
-}
-
-void lock_graph_after_vacuum(Relation index, LOCKMODE mode)
-{
-	constexpr long kNapMilliseconds = 20;
-	while (vacuum_goes_on(index))
-		nap(kNapMilliseconds);
-	LockPage(index, kGraphLock, mode);
 }
 
 uint64 merge_pending(Relation index, uint64 max_rows, TimestampTz until)
@@ -476,8 +424,7 @@ namespace {
  * those of the second ones. */
 void free_first_chunks(Relation index, BlockNumber block, ValueRef *refs, uint32 count)
 {
-	Buffer buffer = ReadBuffer(index, block);
-	LockBuffer(buffer, BUFFER_LOCK_EXCLUSIVE);
+	Buffer buffer = lock_for_change(index, block);
 	PageChange change(index, false);
 	Page page = change.edit(buffer);
 	for (uint32 i = 0; i < count; i++) {

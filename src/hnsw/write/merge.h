@@ -17,19 +17,10 @@
 #include "hnsw/pages/pages.h"
 
 extern "C" {
-#include "storage/lockdefs.h"
 #include "utils/timestamp.h"
 }
 
 namespace vecext::pg {
-
-/* Exclusive for VACUUM, for as long as it has the graph to itself: a page lock like
- * kGraphLock (pages.h), taken before that. */
-constexpr BlockNumber kVacuumLock = 2;
-
-/* Whether VACUUM is at work on the index. That can take hours, and it merges pending
- * rows itself: to be asked before one waits for kGraphLock, by all who need not. */
-bool vacuum_goes_on(Relation index);
 
 /* Whether rows stay pending although there are `pending` of them. */
 bool waits_for_codes(const MetaPage &meta, uint64 pending);
@@ -45,16 +36,6 @@ uint64 merge_pending_locked(Relation index, uint64 max_rows, TimestampTz until =
 /* The same for VACUUM while it repairs the graph: no edge leads to a deleted node, and rows
  * that have hardly any others around them stay pending. */
 void merge_during_repair(Relation index);
-
-/* Takes kGraphLock after those who have it for a moment. False when VACUUM is at work. */
-bool lock_graph_unless_vacuum(Relation index);
-
-/* For who asks again and again instead of waiting for a lock; can be cancelled. */
-void nap(long milliseconds);
-
-/* Waits for kGraphLock, but first until no VACUUM is at work: PostgreSQL cancels an
- * autovacuum that somebody waits for. */
-void lock_graph_after_vacuum(Relation index, LOCKMODE mode);
 
 /* Frees values that no entry refers to any more, page by page: a page left
  * without values is freed as a whole. */

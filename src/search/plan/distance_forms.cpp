@@ -57,7 +57,15 @@ bool match_distance(PlannerInfo *root, IndexOptInfo *index, Expr *expression, Di
 		!is_same_for_rows(root, index->rel, query))
 		return false;
 	const bool examples = orders_by_examples(operator_id, index->opfamily[0]);
-	*form = {index, expression, query, operator_id, examples, 1, 0};
+	*form = {
+		.index = index,
+		.distance = expression,
+		.query = query,
+		.ordering = operator_id,
+		.examples = examples,
+		.scale = 1,
+		.offset = 0,
+	};
 	return true;
 }
 

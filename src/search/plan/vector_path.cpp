@@ -5,6 +5,7 @@
 
 #include "search/plan/vector_path.h"
 
+#include "search/run/situation.h"
 #include "search/run/vector_scan.h"
 
 extern "C" {

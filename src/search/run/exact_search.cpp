@@ -24,168 +24,189 @@ namespace {
 /* ---- the nearest rows ---- */
 
 /* Rows are collected until there are twice as many as are kept. */
-void begin_rows(FilteredSearch *search)
-{
-	const Size room = Size{1024} * work_mem / (2 * sizeof(FilteredRow));
-	search->sought = static_cast<uint32>(std::clamp<Size>(room, search->sought, kMaxSought));
-	search->complete = true;
-}
+struct NearestRows {
+	ArenaVector<FilteredRow> &rows;
+	uint32 kept;
+	bool complete; /* none was dropped */
+};
 
-void drop_farthest(FilteredSearch *search)
+void drop_farthest(NearestRows &nearest)
 {
-	FilteredRow *first = search->rows.begin();
-	std::nth_element(first, first + search->sought, search->rows.end(),
+	FilteredRow *first = nearest.rows.begin();
+	std::nth_element(first, first + nearest.kept, nearest.rows.end(),
 					 [](const FilteredRow &a, const FilteredRow &b) { return is_farther(b, a); });
-	search->rows.resize(search->sought);
-	search->complete = false;
+	nearest.rows.resize(nearest.kept);
+	nearest.complete = false;
 }
 
-void add_row(FilteredSearch *search, const FilteredRow &row)
+void add_row(NearestRows &nearest, const FilteredRow &row)
 {
-	search->rows.push_back(row);
-	if (search->sought < kMaxSought && search->rows.size() >= 2 * search->sought)
-		drop_farthest(search);
+	nearest.rows.push_back(row);
+	if (nearest.kept < kMaxSought && nearest.rows.size() >= 2 * nearest.kept)
+		drop_farthest(nearest);
 }
 
 /* Rows added since others were dropped may be farther than those. */
-void end_rows(FilteredSearch *search)
+void end_rows(NearestRows &nearest)
 {
-	if (!search->complete && search->rows.size() > search->sought)
-		drop_farthest(search);
+	if (!nearest.complete && nearest.rows.size() > nearest.kept)
+		drop_farthest(nearest);
 }
 
 /* ---- reading them ---- */
 
+struct ExactSearch {
+	const SearchPlan &plan;
+	const ScanQuery &query;
+	const MemberRows *members;
+	FilteredCounters &counters;
+	NearestRows nearest;
+};
+
 /* What is to be tested on rows of a page of the bitmap. */
-ExprState *filter_of(const FilteredSearch *search, const MemberPage &page)
+ExprState *filter_of(const SearchPlan &plan, const MemberPage &page)
 {
-	return page.lossy || page.recheck ? search->quals : search->rest;
+	return page.lossy || page.recheck ? plan.quals : plan.rest;
 }
 
 /* Keeps a row that passes, whose distance `measure` gives. From NULL all are NULL. */
-template <class Measure> void keep_exact(FilteredSearch *search, const ItemPointerData &tid, Measure measure)
+template <class Measure> void keep_exact(ExactSearch &exact, const ItemPointerData &tid, Measure measure)
 {
-	MemoryContext caller = MemoryContextSwitchTo(search->filter_context->ecxt_per_tuple_memory);
+	MemoryContext caller = MemoryContextSwitchTo(exact.plan.filter_context->ecxt_per_tuple_memory);
 	constexpr double kNone = std::numeric_limits<double>::infinity();
 	double distance = kNone;
-	const DistanceRank rank = search->query_is_null ? rank_of_null(search) : measure(&distance);
+	const DistanceRank rank = exact.query.is_null ? rank_of_null(exact.query) : measure(&distance);
 	if (rank == DistanceRank::kNumber)
-		search->counters.distances++;
+		exact.counters.distances++;
 	else
 		distance = kNone;
 	MemoryContextSwitchTo(caller);
-	ResetExprContext(search->filter_context);
-	add_row(search, {distance, row_of(tid), rank});
+	ResetExprContext(exact.plan.filter_context);
+	add_row(exact.nearest, {distance, row_of(tid), rank});
 }
 
-void add_exact(FilteredSearch *search, ExprState *filter, TupleTableSlot *slot)
+void add_exact(ExactSearch &exact, ExprState *filter, TupleTableSlot *slot)
 {
-	if (search->quals != nullptr && !passes(search, filter, slot))
+	if (exact.plan.quals != nullptr && !passes(exact.plan, exact.counters, filter, slot))
 		return;
-	keep_exact(search, slot->tts_tid, [&](double *distance) { return distance_of_row(search, slot, distance); });
+	keep_exact(exact, slot->tts_tid,
+			   [&](double *distance) { return distance_of_row(exact.plan, exact.query, slot, distance); });
 }
 
 /* A row of which nothing but the vector is looked at. */
-void add_exact_tuple(FilteredSearch *search, HeapTuple tuple)
+void add_exact_tuple(ExactSearch &exact, HeapTuple tuple)
 {
-	search->counters.rows_checked++;
-	search->checked++;
-	keep_exact(search, tuple->t_self, [&](double *distance) {
+	exact.counters.rows_checked++;
+	keep_exact(exact, tuple->t_self, [&](double *distance) {
 		NullableDatum value;
-		value.value = column_of_row(tuple, search->column, RelationGetDescr(search->heap), &value.isnull);
-		return distance_of_value(search, value, distance);
+		value.value = column_of_row(tuple, exact.plan.column, RelationGetDescr(exact.plan.heap), &value.isnull);
+		return distance_of_value(exact.plan, exact.query, value, distance);
 	});
 }
 
-void add_exact_page(FilteredSearch *search, const MemberPage &page)
+void add_exact_page(ExactSearch &exact, const MemberPage &page)
 {
 	for (uint32 i = 0; i < page.count; i++) {
 		const RowId row = {static_cast<uint16>(page.block >> 16), static_cast<uint16>(page.block & 0xffff),
-						   search->members->offsets[page.first + i]};
-		if (fetch_row(search, row, search->probe))
-			add_exact(search, filter_of(search, page), search->probe);
+						   exact.members->offsets[page.first + i]};
+		if (fetch_row(exact.plan, row, exact.plan.probe))
+			add_exact(exact, filter_of(exact.plan, page), exact.plan.probe);
 	}
 }
 
-void add_exact_range(FilteredSearch *search, TableScanDesc scan)
+void add_exact_range(ExactSearch &exact, TableScanDesc scan)
 {
-	while (table_scan_getnextslot_tidrange(scan, ForwardScanDirection, search->probe)) {
+	while (table_scan_getnextslot_tidrange(scan, ForwardScanDirection, exact.plan.probe)) {
 		CHECK_FOR_INTERRUPTS();
-		add_exact(search, search->quals, search->probe);
+		add_exact(exact, exact.plan.quals, exact.plan.probe);
 	}
 }
 
-void add_exact_lossy_page(FilteredSearch *search, TableScanDesc *scan, BlockNumber block)
+void add_exact_lossy_page(ExactSearch &exact, TableScanDesc *scan, BlockNumber block)
 {
 	ItemPointerData first, last;
 	ItemPointerSet(&first, block, FirstOffsetNumber);
 	ItemPointerSet(&last, block, MaxHeapTuplesPerPage);
 	if (*scan == nullptr) {
 		/* Such a scan takes no predicate locks by itself. */
-		PredicateLockRelation(search->heap, search->snapshot);
-		*scan = table_beginscan_tidrange(search->heap, search->snapshot, &first, &last);
+		PredicateLockRelation(exact.plan.heap, exact.plan.snapshot);
+		*scan = table_beginscan_tidrange(exact.plan.heap, exact.plan.snapshot, &first, &last);
 	} else {
 		table_rescan_tidrange(*scan, &first, &last);
 	}
-	add_exact_range(search, *scan);
+	add_exact_range(exact, *scan);
 }
 
-void add_exact_heap_page(FilteredSearch *search, MemberScan *scan, uint32 position)
+void add_exact_heap_page(ExactSearch &exact, MemberScan *scan, uint32 position)
 {
-	ExprState *filter = filter_of(search, search->members->pages[position]);
-	const bool vector_alone = filter == nullptr && search->column != 0;
+	ExprState *filter = filter_of(exact.plan, exact.members->pages[position]);
+	const bool vector_alone = filter == nullptr && exact.plan.column != 0;
 	const int count = load_member_page(scan, position);
 	for (int i = 0; i < count; i++) {
 		if (vector_alone) {
-			add_exact_tuple(search, &scan->rows[i]);
+			add_exact_tuple(exact, &scan->rows[i]);
 			continue;
 		}
-		ExecStoreBufferHeapTuple(&scan->rows[i], search->probe, scan->buffer);
-		add_exact(search, filter, search->probe);
+		ExecStoreBufferHeapTuple(&scan->rows[i], exact.plan.probe, scan->buffer);
+		add_exact(exact, filter, exact.plan.probe);
 	}
 }
 
-} /* namespace */
-
-bool can_read_members(const FilteredSearch *search)
+void search_members(ExactSearch &exact)
 {
-	return search->members->lossy_pages == 0 || search->heap->rd_tableam->scan_set_tidrange != nullptr;
-}
-
-void search_members(FilteredSearch *search)
-{
-	const auto &pages = search->members->pages;
-	begin_rows(search);
+	const auto &pages = exact.members->pages;
 	MemberScan *scan = nullptr;
 	TableScanDesc lossy_scan = nullptr;
-	if (can_scan_members(search->heap))
-		scan = begin_member_scan(search->heap, search->snapshot, search->members);
+	if (can_scan_members(exact.plan.heap))
+		scan = begin_member_scan(exact.plan.heap, exact.plan.snapshot, exact.members);
 	for (uint32 i = 0; i < pages.size(); i++) {
 		CHECK_FOR_INTERRUPTS();
 		if (scan != nullptr)
-			add_exact_heap_page(search, scan, i);
+			add_exact_heap_page(exact, scan, i);
 		if (pages[i].lossy)
-			add_exact_lossy_page(search, &lossy_scan, pages[i].block);
+			add_exact_lossy_page(exact, &lossy_scan, pages[i].block);
 		else if (scan == nullptr)
-			add_exact_page(search, pages[i]);
+			add_exact_page(exact, pages[i]);
 	}
 	if (scan != nullptr)
 		end_member_scan(scan);
 	if (lossy_scan != nullptr)
 		table_endscan(lossy_scan);
-	end_rows(search);
 }
 
-void search_table(FilteredSearch *search)
+void search_table(ExactSearch &exact)
 {
-	begin_rows(search);
-	TableScanDesc scan = table_beginscan(search->heap, search->snapshot, 0, nullptr);
-	while (table_scan_getnextslot(scan, ForwardScanDirection, search->probe)) {
+	TableScanDesc scan = table_beginscan(exact.plan.heap, exact.plan.snapshot, 0, nullptr);
+	while (table_scan_getnextslot(scan, ForwardScanDirection, exact.plan.probe)) {
 		CHECK_FOR_INTERRUPTS();
-		add_exact(search, search->quals, search->probe);
+		add_exact(exact, exact.plan.quals, exact.plan.probe);
 	}
 	table_endscan(scan);
-	end_rows(search);
+}
+
+} /* namespace */
+
+bool can_read_members(Relation heap, const MemberRows &members)
+{
+	return members.lossy_pages == 0 || heap->rd_tableam->scan_set_tidrange != nullptr;
+}
+
+uint32 rows_to_keep(uint32 sought)
+{
+	const Size room = Size{1024} * work_mem / (2 * sizeof(FilteredRow));
+	return static_cast<uint32>(std::clamp<Size>(room, sought, kMaxSought));
+}
+
+bool search_exactly(const SearchPlan &plan, const ScanQuery &query, const MemberRows *members, uint32 kept,
+					ArenaVector<FilteredRow> &rows, FilteredCounters &counters)
+{
+	ExactSearch exact = {plan, query, members, counters, {.rows = rows, .kept = kept, .complete = true}};
+	if (members != nullptr)
+		search_members(exact);
+	else
+		search_table(exact);
+	end_rows(exact.nearest);
+	return exact.nearest.complete;
 }
 
 } /* namespace vecext::pg */

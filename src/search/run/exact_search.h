@@ -3,27 +3,25 @@
  * a bitmap (kExact) or of the table (kTable). They alone find rows that the index leaves
  * out, and those without a distance, which get a rank instead.
  *
- * The nearest rows are left in search->rows, in no order, and `complete` says whether they
- * are all. They are as many as are sought, which is raised to what work_mem has room for:
- * the next batch reads everything anew.
- *
  * Called with the index search's context current, after prepare_distances(). An error may
  * jump over a search: scans hold nothing but what belongs to the resource owner.
  */
 #pragma once
 
-#include "search/run/filtered_search.h"
+#include "search/run/search_state.h"
 
 namespace vecext::pg {
 
 /* Whether rows can be read that a bitmap knows only the page of. Table access methods
  * need not have such scans. */
-bool can_read_members(const FilteredSearch *search);
+bool can_read_members(Relation heap, const MemberRows &members);
 
-/* The rows of search->members, if can_read_members(). */
-void search_members(FilteredSearch *search);
+/* The rows sought, raised to what work_mem has room for: the next batch reads everything anew. */
+uint32 rows_to_keep(uint32 sought);
 
-/* The rows of the table. */
-void search_table(FilteredSearch *search);
+/* Reads the rows of `members`, or of the table if that is null. Leaves at least the `kept` nearest
+ * that pass in `rows`, in no order. Returns whether these are all that pass. */
+bool search_exactly(const SearchPlan &plan, const ScanQuery &query, const MemberRows *members, uint32 kept,
+					ArenaVector<FilteredRow> &rows, FilteredCounters &counters);
 
 } /* namespace vecext::pg */

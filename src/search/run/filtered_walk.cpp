@@ -8,94 +8,110 @@
 
 #include "search/run/filtered_walk.h"
 
+#include "hnsw/search/descent.h"
 #include "search/run/node_sample.h"
 #include "search/run/row_check.h"
+#include "vecext/hnsw/filtered_search.h"
 
 namespace vecext::pg {
 
 namespace {
 
+/* One walk; the callbacks of the core's search and of the pending segment get it. */
+struct Walk {
+	const SearchPlan &plan;
+	const ScanQuery &query;
+	const Choice &choice;
+	Batch &batch;
+	FilteredCounters &counters;
+
+	double spent_limit = 0;    /* in the unit of SearchCosts */
+	float estimated_range = 0; /* the range for estimates by nodes' codes, which err */
+	uint64 checked_before = 0; /* counters.rows_checked when it began */
+	bool ended = true;         /* by itself */
+	hnsw::FilteredLayerSearch layer = {};
+};
+
 /* The exact distance of the row in `slot`, which a search knew by its code or as the graph rounds it. */
-bool measure(FilteredSearch *search, TupleTableSlot *slot, double *distance)
+bool measure(const SearchPlan &plan, const ScanQuery &query, FilteredCounters &counters, TupleTableSlot *slot,
+			 double *distance)
 {
-	MemoryContext caller = MemoryContextSwitchTo(search->filter_context->ecxt_per_tuple_memory);
-	const bool measured = distance_of_row(search, slot, distance) == DistanceRank::kNumber;
+	MemoryContext caller = MemoryContextSwitchTo(plan.filter_context->ecxt_per_tuple_memory);
+	const bool measured = distance_of_row(plan, query, slot, distance) == DistanceRank::kNumber;
 	MemoryContextSwitchTo(caller);
-	ResetExprContext(search->filter_context);
-	search->counters.distances++;
-	search->counters.rescored++;
+	ResetExprContext(plan.filter_context);
+	counters.distances++;
+	counters.rescored++;
 	return measured;
 }
 
 /* Keeps a row if it passes. Rows too far to be among the results, or beyond the
  * range, are not looked at. */
-bool accept_row(FilteredSearch *search, const RowId &row, double distance)
+bool accept_row(Walk &walk, const RowId &row, double distance)
 {
-	if (search->steer && !has_member(*search->members, row))
+	if (!may_be_member(walk.batch, row))
 		return false;
-	if (distance > search->layer.matching.threshold() || distance > search->estimated_range ||
-		!fetch_row(search, row, search->probe) || !passes_filter(search, search->probe))
+	if (distance > walk.layer.matching.threshold() || distance > walk.estimated_range ||
+		!fetch_row(walk.plan, row, walk.plan.probe) || !passes_filter(walk.plan, walk.counters, walk.plan.probe))
 		return false;
-	const bool measures = search->index->rescore != RescoreFrom::kNothing || search->by_operator != nullptr;
-	if (measures && !measure(search, search->probe, &distance))
+	const bool measures = walk.plan.index->query.rescore != RescoreFrom::kNothing || walk.query.by_operator != nullptr;
+	if (measures && !measure(walk.plan, walk.query, walk.counters, walk.plan.probe, &distance))
 		return false;
-	search->rows.push_back({distance, row_of(search->probe->tts_tid), DistanceRank::kNumber});
+	walk.batch.rows.push_back({distance, row_of(walk.plan.probe->tts_tid), DistanceRank::kNumber});
 	return true;
 }
 
-uint32 accept_node(FilteredSearch *search, const NodeHeader &header, float distance)
+uint32 accept_node(Walk &walk, const NodeHeader &header, float distance)
 {
 	if (header.state != NodeState::kLive || header.level != 0)
 		return 0;
-	const ArenaVector<uint64> &pending = search->index->pending_keys;
+	const ArenaVector<uint64> &pending = walk.plan.index->found.pending_keys;
 	uint32 matches = 0;
 	for (int i = 0; i < header.row_count; i++) {
-		if (search->index->ignore_killed && row_killed(header, i))
+		if (walk.plan.index->reader.ignore_killed && row_killed(header, i))
 			continue;
 		if (!pending.empty() && std::binary_search(pending.begin(), pending.end(), row_key(header.rows[i])))
 			continue;
-		matches += accept_row(search, header.rows[i], distance);
+		matches += accept_row(walk, header.rows[i], distance);
 	}
 	return matches;
 }
 
 /* Tells of rows that nodes are about to be accepted for: of the first of each, mostly
  * its only one. */
-void announce_nodes(const FilteredSearch *search, const hnsw::MetNode *nodes, uint32 count)
+void announce_nodes(const Walk &walk, const hnsw::MetNode *nodes, uint32 count)
 {
 	static_assert(hnsw::FilteredLayerSearch::kTogether <= kMostAnnounced);
 	RowId rows[kMostAnnounced];
 	uint32 announced = 0;
 	for (const hnsw::MetNode &node : std::span(nodes, count)) {
-		const bool looked_at = node.distance <= std::min(search->layer.matching.threshold(), search->estimated_range) &&
-							   node.header.row_count > 0 &&
-							   (!search->steer || has_member(*search->members, node.header.rows[0]));
+		const bool looked_at = node.distance <= std::min(walk.layer.matching.threshold(), walk.estimated_range) &&
+							   node.header.row_count > 0 && may_be_member(walk.batch, node.header.rows[0]);
 		if (looked_at)
 			rows[announced++] = node.header.rows[0];
 	}
-	announce_rows(search->reader, rows, announced);
+	announce_rows(walk.plan.reader, rows, announced);
 }
 
 bool consider_pending(void *state, const RowId &row)
 {
-	auto *search = static_cast<FilteredSearch *>(state);
-	return !search->steer || has_member(*search->members, row);
+	Walk &walk = *static_cast<Walk *>(state);
+	return may_be_member(walk.batch, row);
 }
 
 bool accept_pending(void *state, const RowId &row, float distance)
 {
-	auto *search = static_cast<FilteredSearch *>(state);
-	search->index->pending_keys.push_back(row_key(row));
-	if (!accept_row(search, row, distance))
+	Walk &walk = *static_cast<Walk *>(state);
+	walk.plan.index->found.pending_keys.push_back(row_key(row));
+	if (!accept_row(walk, row, distance))
 		return false;
-	search->layer.matching.offer(distance);
+	walk.layer.matching.offer(distance);
 	return true;
 }
 
 /* A merge beside the scan can make it deliver a pending row twice. */
-void drop_repeated_rows(FilteredSearch *search)
+void drop_repeated_rows(ArenaVector<FilteredRow> &rows)
 {
-	ArenaVector<FilteredRow> &rows = search->rows;
 	std::sort(rows.begin(), rows.end(),
 			  [](const FilteredRow &a, const FilteredRow &b) { return row_key(a.row) < row_key(b.row); });
 	FilteredRow *end = std::unique(rows.begin(), rows.end(),
@@ -103,149 +119,152 @@ void drop_repeated_rows(FilteredSearch *search)
 	rows.resize(static_cast<uint32>(end - rows.begin()));
 }
 
-void walk_pending(FilteredSearch *search, const IndexState &state)
+void walk_pending(Walk &walk, const IndexState &state)
 {
-	IndexSearch *index = search->index;
+	IndexSearch *index = walk.plan.index;
 	ArenaVector<PendingResult> results;
-	results.init(context_arena(index->context), 64);
-	const PendingFilter filter = {consider_pending, accept_pending, search};
+	results.init(context_arena(index->reader.context), 64);
+	const PendingFilter filter = {consider_pending, accept_pending, &walk};
 	index->pending_counters = {};
-	const PendingEffort effort = std::isinf(search->range) ? PendingEffort::kBest : PendingEffort::kAll;
-	const PendingWants wants = {effort, search->wanted, true, index->ignore_killed};
-	PendingScan *pending =
-		collect_pending(index->graph, state, index->query, index->projection, wants, &index->pending_counters);
+	const PendingEffort effort = std::isinf(walk.batch.coverage.range) ? PendingEffort::kBest : PendingEffort::kAll;
+	const PendingWants wants = {effort, walk.choice.wanted, true, index->reader.ignore_killed};
+	PendingScan *pending = collect_pending(index->reader.graph, state, index->query.core, index->query.projection,
+										   wants, &index->pending_counters);
 	score_pending(pending, nullptr, 0, &results, &filter); /* before the graph: it has those that are merged */
-	std::sort(index->pending_keys.begin(), index->pending_keys.end());
-	drop_repeated_rows(search);
-	search->counters.pending_rows += index->pending_counters.entries;
-	search->counters.distances += index->pending_counters.exact_distances;
+	std::sort(index->found.pending_keys.begin(), index->found.pending_keys.end());
+	drop_repeated_rows(walk.batch.rows);
+	walk.counters.pending_rows += index->pending_counters.entries;
+	walk.counters.distances += index->pending_counters.exact_distances;
 }
 
-auto acceptor(FilteredSearch *search)
+auto acceptor(Walk &walk)
 {
-	return [search](uint32 id, const NodeHeader &header, float distance) {
-		const uint32 matches = accept_node(search, header, distance);
+	return [&walk](uint32 id, const NodeHeader &header, float distance) {
+		const uint32 matches = accept_node(walk, header, distance);
 		if (matches > 0)
-			remember_match(search, id);
+			remember_match(walk.batch.sample, id);
 		return matches;
 	};
 }
 
-void enter(FilteredSearch *search, uint32 id)
+void enter(Walk &walk, uint32 id)
 {
-	hnsw::enter_filtered(search->index->graph, search->index->query, search->layer, id, acceptor(search));
+	hnsw::enter_filtered(walk.plan.index->reader.graph, walk.plan.index->query.core, walk.layer, id, acceptor(walk));
 }
 
 /* Starts from matches all over the graph. */
-void enter_matches(FilteredSearch *search)
+void enter_matches(Walk &walk)
 {
-	for (uint32 i = 0; i < search->matched_node_count; i++)
-		enter(search, search->matched_nodes[i]);
-	draw_nodes(search, kMostDraws);
-	for (uint32 i = 0; i < search->sample.matches; i++)
-		enter(search, search->sample.matching[i]);
+	for (uint32 i = 0; i < walk.batch.sample.met_count; i++)
+		enter(walk, walk.batch.sample.met[i]);
+	draw_nodes(walk.plan, walk.batch, walk.counters, kMostDraws, 0);
+	for (uint32 i = 0; i < walk.batch.sample.drawn.matches; i++)
+		enter(walk, walk.batch.sample.matching[i]);
 }
 
-bool is_unlucky(const FilteredSearch *search)
+bool is_unlucky(const Walk &walk)
 {
-	if (std::isinf(search->spent_limit) || search->strategy == Strategy::kAmong || search->spec.ranged)
+	if (std::isinf(walk.spent_limit) || walk.choice.strategy == Strategy::kAmong || walk.query.spec.ranged)
 		return false;
-	return too_few_match(search, static_cast<double>(search->layer.counters.nodes_visited));
+	return too_few_match(walk.choice, walk.batch, static_cast<double>(walk.layer.counters.nodes_visited));
 }
 
-bool may_go_on(const FilteredSearch *search)
+bool may_go_on(const Walk &walk)
 {
-	return !is_unlucky(search) && static_cast<double>(search->layer.counters.nodes_visited) * search->costs.record +
-										  static_cast<double>(search->checked) * search->costs.fetch <
-									  search->spent_limit;
+	const SearchCosts &costs = walk.batch.situation.costs;
+	const auto records = static_cast<double>(walk.layer.counters.nodes_visited);
+	const auto rows = static_cast<double>(walk.counters.rows_checked - walk.checked_before);
+	return !is_unlucky(walk) && records * costs.record + rows * costs.fetch < walk.spent_limit;
 }
 
-void run_walk(FilteredSearch *search)
+void run_walk(Walk &walk)
 {
-	IndexSearch *index = search->index;
-	auto announce = [search](const hnsw::MetNode *nodes, uint32 count) { announce_nodes(search, nodes, count); };
-	search->walk_ended = hnsw::run_filtered(index->graph, index->query, search->layer, acceptor(search), announce,
-											[search] { return may_go_on(search); });
+	IndexSearch *index = walk.plan.index;
+	auto announce = [&walk](const hnsw::MetNode *nodes, uint32 count) { announce_nodes(walk, nodes, count); };
+	walk.ended = hnsw::run_filtered(index->reader.graph, index->query.core, walk.layer, acceptor(walk), announce,
+									[&walk] { return may_go_on(walk); });
 }
 
 bool walk_from(void *state, const uint32 *entries, uint32 count)
 {
-	auto *search = static_cast<FilteredSearch *>(state);
+	Walk &walk = *static_cast<Walk *>(state);
 	for (uint32 i = 0; i < count; i++)
-		enter(search, entries[i]);
-	run_walk(search);
-	const hnsw::SearchCounters &counters = search->layer.counters;
-	return !search->walk_ended || counters.exact_distances + counters.estimates > 0;
+		enter(walk, entries[i]);
+	run_walk(walk);
+	const hnsw::SearchCounters &counters = walk.layer.counters;
+	return !walk.ended || counters.exact_distances + counters.estimates > 0;
 }
 
 /* What rounding to halves may add to a distance. */
 float rounding_slack(const IndexSearch *index, float range)
 {
-	const auto *query = static_cast<const uint16 *>(index->query.value.data);
-	const bool cosine = index->handle->metric() == Metric::kCosine;
-	const float squared = cosine ? 1 : kernels().norm_squared_f16(query, index->handle->format.dims);
+	const auto *query = static_cast<const uint16 *>(index->query.core.value.data);
+	const bool cosine = index->reader.handle->metric() == Metric::kCosine;
+	const float squared = cosine ? 1 : kernels().norm_squared_f16(query, index->reader.handle->format.dims);
 	return (squared + std::fabs(range)) / 512;
 }
 
 /* Estimates of rows within the range, and distances of rounded vectors, may lie as
  * far beyond it as their errors reach; those of one node's code stand for all. */
-float range_of_estimates(FilteredSearch *search)
+float range_of_estimates(const SearchPlan &plan, const Batch &batch)
 {
-	IndexSearch *index = search->index;
-	const uint32 top = current_entry_point(index);
+	IndexSearch *index = plan.index;
+	const uint32 top = current_entry_point(index->reader, index->query);
 	float slack = 0;
-	if (index->handle->format.narrowed() && !std::isinf(search->range))
-		slack += rounding_slack(index, search->range);
-	if (index->handle->compact() && !std::isinf(search->range) && top != kNoNode)
-		index->graph.visit(top, [&](hnsw::ConstNodeRecord record) {
-			slack += kErrorDeviations * index->coder.error(record.value(), search->range);
+	if (index->reader.handle->format.narrowed() && !std::isinf(batch.coverage.range))
+		slack += rounding_slack(index, batch.coverage.range);
+	if (index->reader.handle->compact() && !std::isinf(batch.coverage.range) && top != kNoNode)
+		index->reader.graph.visit(top, [&](hnsw::ConstNodeRecord record) {
+			slack += kNodeCodeDeviations * index->query.coder.error(record.value(), batch.coverage.range);
 		});
-	return search->range + slack;
+	return batch.coverage.range + slack;
 }
 
 /* Of a walk among the matches. */
-hnsw::WalkThrough way_among(const FilteredSearch *search)
+hnsw::WalkThrough way_among(const Batch &batch)
 {
-	return matches_are_dense(search->expected_share) ? hnsw::WalkThrough::kMatchesAndFarther
-													 : hnsw::WalkThrough::kMatchesAndNext;
+	return matches_are_dense(batch.expected_share) ? hnsw::WalkThrough::kMatchesAndFarther
+												   : hnsw::WalkThrough::kMatchesAndNext;
 }
 
-void begin_walk(FilteredSearch *search)
+void begin_walk(Walk &walk)
 {
-	IndexSearch *index = search->index;
-	const bool among = search->strategy == Strategy::kAmong;
-	search->rows.clear();
-	index->pending_keys.clear();
-	search->checked = 0;
-	search->estimated_range = range_of_estimates(search);
-	search->layer.init(context_arena(index->context), index->handle->layouts[0], search->ef,
-					   among ? static_cast<uint32>(effort_among(search->wanted, search->ef, search->expected_share))
-							 : search->wanted,
-					   search->estimated_range, among ? way_among(search) : hnsw::WalkThrough::kAllNodes);
-	walk_pending(search, read_meta(index->index).state);
+	IndexSearch *index = walk.plan.index;
+	const bool among = walk.choice.strategy == Strategy::kAmong;
+	walk.batch.rows.clear();
+	index->found.pending_keys.clear();
+	walk.checked_before = walk.counters.rows_checked;
+	walk.estimated_range = range_of_estimates(walk.plan, walk.batch);
+	walk.layer.init(
+		context_arena(index->reader.context), index->reader.handle->layouts[0], walk.choice.ef,
+		among ? static_cast<uint32>(effort_among(walk.choice.wanted, walk.choice.ef, walk.batch.expected_share))
+			  : walk.choice.wanted,
+		walk.estimated_range, among ? way_among(walk.batch) : hnsw::WalkThrough::kAllNodes);
+	walk_pending(walk, read_meta(index->reader.index).state);
 }
 
 } /* namespace */
 
-bool walk_graph(FilteredSearch *search, double spent_limit)
+Attempt walk_graph(const SearchPlan &plan, const ScanQuery &query, const Choice &choice, Batch &batch,
+				   FilteredCounters &counters)
 {
-	IndexSearch *index = search->index;
-	begin_walk(search);
-	search->spent_limit = spent_limit;
-	const uint32 top = current_entry_point(index);
-	if (search->strategy == Strategy::kAmong) {
-		enter_matches(search);
-		run_walk(search);
+	IndexSearch *index = plan.index;
+	Walk walk = {plan, query, choice, batch, counters};
+	walk.spent_limit = effort_limit(batch.situation, choice);
+	begin_walk(walk);
+	const uint32 top = current_entry_point(index->reader, index->query);
+	if (choice.strategy == Strategy::kAmong) {
+		enter_matches(walk);
+		run_walk(walk);
 	} else {
-		search->walk_ended = true;
-		search_from_top(index, top, walk_from, search);
+		search_from_top(index->reader, index->query, index->layer, top, walk_from, &walk);
 	}
-	search->met = search->layer.counters.nodes_visited;
-	search->counters.nodes_visited += search->layer.counters.nodes_visited + index->layer.counters.nodes_visited;
-	search->counters.distances += search->layer.counters.exact_distances + index->layer.counters.exact_distances;
-	search->counters.codes += search->layer.counters.estimates + index->layer.counters.estimates;
+	const hnsw::SearchCounters &walked = walk.layer.counters, &descended = index->layer.counters;
+	counters.nodes_visited += walked.nodes_visited + descended.nodes_visited;
+	counters.distances += walked.exact_distances + descended.exact_distances;
+	counters.codes += walked.estimates + descended.estimates;
 	index->layer.counters = {};
-	return search->walk_ended;
+	return {.ended = walk.ended, .found = batch.rows.size(), .met = walked.nodes_visited, .within = walk.layer.within};
 }
 
 } /* namespace vecext::pg */

@@ -18,116 +18,117 @@ namespace {
 constexpr double kScanEf = 100, kMostScanEf = 1000;
 
 /* Nodes that are likely to be looked at until enough rows pass. */
-double expected_reach(const FilteredSearch *search)
+double expected_reach(const Choice &choice, const Batch &batch)
 {
-	return search->wanted / std::clamp(search->expected_share, 1e-9, 1.0);
+	return choice.wanted / std::clamp(batch.expected_share, 1e-9, 1.0);
 }
 
 /* Wider than that, so that those up to there are found. */
-double scan_ef(const FilteredSearch *search)
+double scan_ef(const Choice &choice, const Batch &batch)
 {
 	constexpr double kMargin = 2;
-	if (search->filter == nullptr)
-		return std::max<double>(search->probing.ef, std::min<double>(search->sought, kMostScanEf));
-	return std::max<double>({static_cast<double>(search->probing.ef), kScanEf, expected_reach(search) * kMargin});
+	if (!batch.situation.filtered)
+		return std::max<double>(batch.situation.least_ef, std::min<double>(choice.sought, kMostScanEf));
+	return std::max<double>(
+		{static_cast<double>(batch.situation.least_ef), kScanEf, expected_reach(choice, batch) * kMargin});
 }
 
 /* Keeps a row that an index scan found, if it is there and passes. */
-void accept_found(FilteredSearch *search, const FoundRow &found)
+void accept_found(const SearchPlan &plan, Batch &batch, FilteredCounters &counters, const FoundRow &found)
 {
-	if (!fetch_found(search, found, search->probe) || !passes_filter(search, search->probe))
+	if (!fetch_found(plan, found, plan.probe) || !passes_filter(plan, counters, plan.probe))
 		return;
-	search->rows.push_back({found.distance, row_of(search->probe->tts_tid), DistanceRank::kNumber});
+	batch.rows.push_back({found.distance, row_of(plan.probe->tts_tid), DistanceRank::kNumber});
 	if (found.node != kNoNode)
-		remember_match(search, found.node);
+		remember_match(batch.sample, found.node);
 }
 
 /* Rows that a scan gives beyond the width of its beam, which it does where dead ones
  * are among the nearest, may have nearer ones that it did not meet. With a filter the
  * beam must be several times as wide as there were rows up to the last that passed. */
-bool within_beam(const FilteredSearch *search, uint64 taken)
+bool within_beam(const SearchPlan &plan, const Choice &choice, uint64 taken)
 {
-	const uint64 ef = search->index->wants.ef;
-	taken += search->index->rescoring.gone; /* dead ones that the search itself left out */
-	return search->filter == nullptr ? taken <= ef : taken * search->wanted <= ef * search->sought;
+	const uint64 ef = plan.index->progress.wants.ef;
+	taken += plan.index->rescoring.gone; /* dead ones that the search itself left out */
+	return plan.filter == nullptr ? taken <= ef : taken * choice.wanted <= ef * choice.sought;
 }
 
 /* Rows in the order of their distances, until `sought` have passed. */
-ScanEnd take_rows(FilteredSearch *search)
+ScanEnd take_rows(const SearchPlan &plan, const Choice &choice, Batch &batch, FilteredCounters &counters, uint64 *met)
 {
-	IndexSearch *index = search->index;
-	const bool watched = search->filter != nullptr && !is_forced(search);
+	IndexSearch *index = plan.index;
+	const bool watched = plan.filter != nullptr && !is_forced(batch.situation);
 	uint64 taken = 0;
-	while (search->rows.size() < search->sought) {
+	while (batch.rows.size() < choice.sought) {
 		CHECK_FOR_INTERRUPTS();
 		if (taken % kMostAnnounced == 0)
-			announce_found(search);
-		if (watched && too_few_match(search, static_cast<double>(taken)))
+			announce_found(plan);
+		if (watched && too_few_match(choice, batch, static_cast<double>(taken)))
 			return ScanEnd::kElsewhere;
 		const FoundRow *found = next_found(index);
 		if (found == nullptr)
 			return ScanEnd::kTooFew;
-		search->met = ++taken;
-		accept_found(search, *found);
+		*met = ++taken;
+		accept_found(plan, batch, counters, *found);
 	}
-	return within_beam(search, taken) ? ScanEnd::kEnough : ScanEnd::kTooFew;
+	return within_beam(plan, choice, taken) ? ScanEnd::kEnough : ScanEnd::kTooFew;
 }
 
 } /* namespace */
 
-bool begins_with_scan(const FilteredSearch *search)
+bool begins_with_scan(const Choice &choice, const Batch &batch)
 {
-	if (search->returned_before > 0)
+	if (batch.situation.rows_returned)
 		return false;
-	if (search->strategy == Strategy::kGraph)
-		return search->sought <= scan_ef(search);
-	return search->strategy == Strategy::kLazy && !search->spec.ranged && scan_ef(search) <= kMostScanEf;
+	if (choice.strategy == Strategy::kGraph)
+		return choice.sought <= scan_ef(choice, batch);
+	return choice.strategy == Strategy::kLazy && !batch.situation.ranged && scan_ef(choice, batch) <= kMostScanEf;
 }
 
-ScanEnd scan_index(FilteredSearch *search)
+ScanEnd scan_index(const SearchPlan &plan, const ScanQuery &query, const Choice &choice, Batch &batch,
+				   FilteredCounters &counters, uint64 *met)
 {
-	begin_scan(search, IterativeScan::kOff);
-	const ScanEnd end = take_rows(search);
-	count_scan(search);
-	search->walk_ended = end == ScanEnd::kEnough;
+	begin_index_scan(plan, query, choice, batch, counters, IterativeScan::kOff);
+	const ScanEnd end = take_rows(plan, choice, batch, counters, met);
+	count_scan(plan, counters);
 	return end;
 }
 
-void begin_scan(FilteredSearch *search, IterativeScan iteration)
+void begin_index_scan(const SearchPlan &plan, const ScanQuery &query, const Choice &choice, const Batch &batch,
+					  FilteredCounters &counters, IterativeScan iteration)
 {
-	IndexSearch *index = search->index;
-	index->heap = search->heap;
-	index->snapshot = search->snapshot;
-	const ScanWants wants = {static_cast<uint32>(scan_ef(search)), iteration, false,
-							 search->streams ? 0 : search->sought};
-	search->counters.ef = wants.ef;
-	search_first(index, search->query, search->query_is_null, wants);
+	IndexSearch *index = plan.index;
+	index->table.heap = plan.heap;
+	index->table.snapshot = plan.snapshot;
+	const ScanWants wants = {static_cast<uint32>(scan_ef(choice, batch)), iteration, false,
+							 batch.streams ? 0 : choice.sought};
+	counters.ef = wants.ef;
+	search_first(index, query.value, query.is_null, wants);
 }
 
-bool fetch_found(FilteredSearch *search, const FoundRow &found, TupleTableSlot *slot)
+bool fetch_found(const SearchPlan &plan, const FoundRow &found, TupleTableSlot *slot)
 {
 	bool all_dead;
-	if (read_row(search->reader, found.row, search->snapshot, slot, &all_dead))
+	if (read_row(plan.reader, found.row, plan.snapshot, slot, &all_dead))
 		return true;
-	if (all_dead && search->index->ignore_killed)
-		kill_found_row(search->index, found);
+	if (all_dead && plan.index->reader.ignore_killed)
+		kill_found_row(plan.index, found);
 	return false;
 }
 
-uint32 announce_found(FilteredSearch *search)
+uint32 announce_found(const SearchPlan &plan)
 {
 	RowId rows[kMostAnnounced];
 	uint32 count = 0;
-	for (const FoundRow &found : found_ahead(search->index, kMostAnnounced))
+	for (const FoundRow &found : found_ahead(plan.index, kMostAnnounced))
 		rows[count++] = found.row;
-	announce_rows(search->reader, rows, count);
+	announce_rows(plan.reader, rows, count);
 	return count;
 }
 
-void count_scan(FilteredSearch *search)
+void count_scan(const SearchPlan &plan, FilteredCounters &counters)
 {
-	IndexSearch *index = search->index;
-	FilteredCounters &counters = search->counters;
+	IndexSearch *index = plan.index;
 	counters.nodes_visited += index->layer.counters.nodes_visited;
 	counters.distances += index->layer.counters.exact_distances + index->pending_counters.exact_distances;
 	counters.codes += index->layer.counters.estimates;

@@ -3,18 +3,18 @@
  * evaluated on each until enough have passed. It looks at nodes in better order than a
  * walk that knows of the filter, and is right where enough of the nearest rows pass.
  *
- * Without a filter a scan can go on as the executor reads (FilteredSearch::streams);
+ * Without a filter a scan can go on as the executor reads (Batch::streams);
  * then the caller takes its rows by next_found(). Called with the index search's
  * context current.
  */
 #pragma once
 
-#include "search/run/filtered_search.h"
+#include "search/run/search_state.h"
 
 namespace vecext::pg {
 
 /* Whether to begin with an index scan: where what it finds will do. */
-bool begins_with_scan(const FilteredSearch *search);
+bool begins_with_scan(const Choice &choice, const Batch &batch);
 
 /* What became of a scan. */
 enum class ScanEnd {
@@ -23,19 +23,21 @@ enum class ScanEnd {
 	kElsewhere, /* so few passed that the matches must lie elsewhere */
 };
 
-/* Leaves the rows that pass in search->rows. */
-ScanEnd scan_index(FilteredSearch *search);
+/* Leaves the rows that pass in batch.rows. *met counts the rows that it looked at. */
+ScanEnd scan_index(const SearchPlan &plan, const ScanQuery &query, const Choice &choice, Batch &batch,
+				   FilteredCounters &counters, uint64 *met);
 
 /* Sets the query and finds the first rows, which the caller is to take and to fetch. */
-void begin_scan(FilteredSearch *search, IterativeScan iteration);
+void begin_index_scan(const SearchPlan &plan, const ScanQuery &query, const Choice &choice, const Batch &batch,
+					  FilteredCounters &counters, IterativeScan iteration);
 
 /* Puts a row that an index scan found into `slot`; false if it is not visible. */
-bool fetch_found(FilteredSearch *search, const FoundRow &found, TupleTableSlot *slot);
+bool fetch_found(const SearchPlan &plan, const FoundRow &found, TupleTableSlot *slot);
 
 /* Tells of the rows that come next; how many. */
-uint32 announce_found(FilteredSearch *search);
+uint32 announce_found(const SearchPlan &plan);
 
 /* Moves what the scan has counted to the counters of the search. */
-void count_scan(FilteredSearch *search);
+void count_scan(const SearchPlan &plan, FilteredCounters &counters);
 
 } /* namespace vecext::pg */

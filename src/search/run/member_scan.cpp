@@ -15,7 +15,6 @@ namespace vecext::pg {
 
 namespace {
 
-constexpr Size kLine = 64;
 /* Of a row; what follows comes by itself, or is not wanted. */
 constexpr Size kMostBytes = 1024;
 
@@ -64,7 +63,8 @@ template <class F> void for_each_row(const MemberScan *scan, Group group, F f)
 void touch_lines(const char *row, Size bytes)
 {
 	const char *end = row + std::min(bytes, kMostBytes);
-	for (const char *line = row - reinterpret_cast<uintptr_t>(row) % kLine + kLine; line < end; line += kLine)
+	for (const char *line = row - reinterpret_cast<uintptr_t>(row) % kCacheLine + kCacheLine; line < end;
+		 line += kCacheLine)
 		touch(line);
 }
 

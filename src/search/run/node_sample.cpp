@@ -9,12 +9,12 @@ namespace vecext::pg {
 
 namespace {
 
-bool node_matches(FilteredSearch *search, const NodeHeader &header)
+bool node_matches(const SearchPlan &plan, const Batch &batch, FilteredCounters &counters, const NodeHeader &header)
 {
 	for (int i = 0; i < header.row_count; i++) {
-		if (search->steer && !has_member(*search->members, header.rows[i]))
+		if (!may_be_member(batch, header.rows[i]))
 			continue;
-		if (fetch_row(search, header.rows[i], search->probe) && passes_filter(search, search->probe))
+		if (fetch_row(plan, header.rows[i], plan.probe) && passes_filter(plan, counters, plan.probe))
 			return true;
 	}
 	return false;
@@ -29,35 +29,30 @@ uint32 random_node(const IndexFormat &format, BlockNumber blocks, pg_prng_state 
 	return node_id(format, block, slot);
 }
 
-bool read_node(IndexSearch *index, uint32 id, NodeHeader *header)
+bool read_node(PageGraph &graph, uint32 id, NodeHeader *header)
 {
-	return index->graph.visit(id, [header](hnsw::ConstNodeRecord record) { *header = record.header(); }) &&
+	return graph.visit(id, [header](hnsw::ConstNodeRecord record) { *header = record.header(); }) &&
 		   holds_rows(*header);
 }
 
-void draw_nodes(FilteredSearch *search, uint32 tries)
+void draw_nodes(const SearchPlan &plan, Batch &batch, FilteredCounters &counters, uint32 tries, double share)
 {
-	draw_until_far_fewer(search, tries, 0); /* where none should match there are never fewer */
-}
-
-bool draw_until_far_fewer(FilteredSearch *search, uint32 tries, double share)
-{
-	IndexSearch *index = search->index;
-	NodeSample &sample = search->sample;
-	const auto are_fewer = [&] { return are_far_fewer(sample.matches, sample.nodes * share); };
-	const BlockNumber blocks = RelationGetNumberOfBlocks(index->index);
-	index->graph.init(index->index, index->handle, index->context);
-	for (uint32 i = 0; i < tries && blocks > 1 && sample.matches < lengthof(sample.matching) && !are_fewer(); i++) {
-		const uint32 id = random_node(index->handle->format, blocks, &sample.random);
+	IndexReader &reader = plan.index->reader;
+	NodeSample &sample = batch.sample;
+	SampleCounts &drawn = sample.drawn;
+	const auto are_fewer = [&] { return are_far_fewer(drawn.matches, drawn.nodes * share); };
+	const BlockNumber blocks = RelationGetNumberOfBlocks(reader.index);
+	reader.graph.init(reader.index, reader.handle, reader.context);
+	for (uint32 i = 0; i < tries && blocks > 1 && drawn.matches < kSampleMatches && !are_fewer(); i++) {
+		const uint32 id = random_node(reader.handle->format, blocks, &sample.random);
 		NodeHeader header;
 		CHECK_FOR_INTERRUPTS();
-		if (!read_node(index, id, &header))
+		if (!read_node(reader.graph, id, &header))
 			continue;
-		sample.nodes++;
-		if (node_matches(search, header))
-			sample.matching[sample.matches++] = id;
+		drawn.nodes++;
+		if (node_matches(plan, batch, counters, header))
+			sample.matching[drawn.matches++] = id;
 	}
-	return are_fewer();
 }
 
 } /* namespace vecext::pg */

@@ -1,14 +1,14 @@
 /*
- * node_sample.h: nodes of the graph that match: some that a batch met (matched_nodes
- * of FilteredSearch), and some drawn at random (its sample). A walk among the matches
+ * node_sample.h: nodes of the graph that match: some that a batch met, and some drawn
+ * at random. A walk among the matches
  * begins at them; the share of matches among those drawn is held against estimates.
  *
  * To draw is to read a record and the heap rows of its node. Called with the index
- * search's context current, after hold_handle(); steer says whether the bitmap is asked.
+ * search's context current, after hold_handle().
  */
 #pragma once
 
-#include "search/run/filtered_search.h"
+#include "search/run/search_state.h"
 
 namespace vecext::pg {
 
@@ -21,24 +21,17 @@ inline bool holds_rows(const NodeHeader &header)
 uint32 random_node(const IndexFormat &format, BlockNumber blocks, pg_prng_state *random);
 
 /* False unless a node that holds rows is there. */
-bool read_node(IndexSearch *index, uint32 id, NodeHeader *header);
+bool read_node(PageGraph &graph, uint32 id, NodeHeader *header);
 
 /* Keeps a node that was met and matches, if there is room. */
-inline void remember_match(FilteredSearch *search, uint32 id)
+inline void remember_match(NodeSample &sample, uint32 id)
 {
-	if (search->matched_node_count < lengthof(search->matched_nodes))
-		search->matched_nodes[search->matched_node_count++] = id;
+	if (sample.met_count < lengthof(sample.met))
+		sample.met[sample.met_count++] = id;
 }
 
-/* Tries to draw a match to start from. */
-constexpr uint32 kMostDraws = 4096;
-
-/* Draws more nodes until there are as many matches as a sample keeps, or `tries` are
- * over. */
-void draw_nodes(FilteredSearch *search, uint32 tries);
-
-/* The same, but ends as soon as far fewer of the nodes drawn match than `share` of them
- * should; whether that is so. */
-bool draw_until_far_fewer(FilteredSearch *search, uint32 tries, double share);
+/* Adds to batch.sample until it has as many matches as it keeps, `tries` are over, or far fewer
+ * match than `share` of the nodes. With a share of 0 there are never fewer. */
+void draw_nodes(const SearchPlan &plan, Batch &batch, FilteredCounters &counters, uint32 tries, double share);
 
 } /* namespace vecext::pg */

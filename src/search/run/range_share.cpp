@@ -32,7 +32,7 @@ struct RangeSample {
 
 RangeSample begin_sample(IndexSearch *search, float range)
 {
-	RangeSample sample = {search, range, RelationGetNumberOfBlocks(search->index), {}, 0, 0};
+	RangeSample sample = {search, range, RelationGetNumberOfBlocks(search->reader.index), {}, 0, 0};
 	pg_prng_seed(&sample.random, 0);
 	return sample;
 }
@@ -41,17 +41,17 @@ RangeSample begin_sample(IndexSearch *search, float range)
 void measure_nodes(RangeSample *sample, uint32 count)
 {
 	IndexSearch *search = sample->search;
-	if (current_entry_point(search) == kNoNode || sample->blocks < 2)
+	if (current_entry_point(search->reader, search->query) == kNoNode || sample->blocks < 2)
 		return;
 	const uint32 end = sample->nodes + count;
 	for (uint32 i = 0; i < count * kTriesPerNode && sample->nodes < end && sample->within < kEnoughWithin; i++) {
 		CHECK_FOR_INTERRUPTS();
-		const uint32 id = random_node(search->handle->format, sample->blocks, &sample->random);
-		hnsw::detail::visit_scored(search->graph, id, [&](const NodeHeader &header, const void *value) {
+		const uint32 id = random_node(search->reader.handle->format, sample->blocks, &sample->random);
+		hnsw::detail::visit_scored(search->reader.graph, id, [&](const NodeHeader &header, const void *value) {
 			if (!holds_rows(header))
 				return;
 			sample->nodes++;
-			sample->within += search->query.score({value, header.norm}) <= sample->range;
+			sample->within += search->query.core.score({value, header.norm}) <= sample->range;
 		});
 	}
 }
@@ -68,14 +68,14 @@ void measure_from_rows(RangeSample *sample, const MetaPage &meta)
 	IndexSearch *search = sample->search;
 	if (!ActiveSnapshotSet() || meta.state.entry_point == kNoNode)
 		return;
-	Relation table = table_open(search->index->rd_index->indrelid, NoLock); /* the query has locked it */
-	HeapValues *values = open_heap_values(table, search->index, GetActiveSnapshot());
-	hold_handle(search, meta);
-	search->graph.init(search->index, search->handle, search->context);
+	Relation table = table_open(search->reader.index->rd_index->indrelid, NoLock); /* the query has locked it */
+	HeapValues *values = open_heap_values(table, search->reader.index, GetActiveSnapshot());
+	hold_handle(search->reader, meta);
+	search->reader.graph.init(search->reader.index, search->reader.handle, search->reader.context);
 	for (uint32 i = 0, used = 0; i < kStandIns * kTriesPerNode && used < kStandIns; i++) {
 		NodeHeader header;
 		Datum query;
-		if (!read_node(search, random_node(meta.format, sample->blocks, &sample->random), &header) ||
+		if (!read_node(search->reader.graph, random_node(meta.format, sample->blocks, &sample->random), &header) ||
 			!fetch_heap_value(values, header.rows[0], &query))
 			continue;
 		prepare_search(search, meta, query, false, 1);
@@ -111,7 +111,7 @@ double sample_index(Oid index_id, const Const *query, double distance)
 {
 	Relation index = index_open(index_id, NoLock); /* the planner holds a lock */
 	IndexSearch *search = create_search(index);
-	MemoryContext caller = MemoryContextSwitchTo(search->context);
+	MemoryContext caller = MemoryContextSwitchTo(search->reader.context);
 	const MetaPage meta = read_meta(index);
 	RangeSample sample = begin_sample(search, graph_distance(static_cast<Metric>(meta.format.metric), distance));
 	if (query == nullptr) {

@@ -33,7 +33,6 @@ inline bool is_exact(Strategy strategy)
 /* vecext.filter_strategy: a Strategy of a search with a filter, or kChooseStrategy.
  * A search without the bitmap that its strategy needs chooses, too. */
 constexpr int kChooseStrategy = -1;
-extern int filter_strategy;
 
 struct SearchCosts {
 	double record;     /* reading one record of the graph */

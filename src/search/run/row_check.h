@@ -8,7 +8,7 @@
  */
 #pragma once
 
-#include "search/run/filtered_search.h"
+#include "search/run/search_state.h"
 
 extern "C" {
 #include "executor/executor.h"
@@ -17,79 +17,86 @@ extern "C" {
 namespace vecext::pg {
 
 /* Puts the version of a row that the snapshot sees into `slot`; false when there is none. */
-inline bool fetch_row(FilteredSearch *search, const RowId &row, TupleTableSlot *slot)
+inline bool fetch_row(const SearchPlan &plan, const RowId &row, TupleTableSlot *slot)
 {
 	bool all_dead;
-	return read_row(search->reader, row, search->snapshot, slot, &all_dead);
+	return read_row(plan.reader, row, plan.snapshot, slot, &all_dead);
 }
 
-/* `filter` is one of the search's: quals, filter or rest. */
-inline bool passes(FilteredSearch *search, ExprState *filter, TupleTableSlot *slot)
+/* `filter` is one of the plan's: quals, filter or rest. */
+inline bool passes(const SearchPlan &plan, FilteredCounters &counters, ExprState *filter, TupleTableSlot *slot)
 {
-	search->counters.rows_checked++;
-	search->checked++;
+	counters.rows_checked++;
 	if (filter == nullptr)
 		return true;
-	search->filter_context->ecxt_scantuple = slot;
-	const bool passed = ExecQual(filter, search->filter_context);
-	ResetExprContext(search->filter_context);
-	search->counters.rows_rejected += !passed;
+	plan.filter_context->ecxt_scantuple = slot;
+	const bool passed = ExecQual(filter, plan.filter_context);
+	ResetExprContext(plan.filter_context);
+	counters.rows_rejected += !passed;
 	return passed;
 }
 
-inline bool passes_filter(FilteredSearch *search, TupleTableSlot *slot)
+inline bool passes_filter(const SearchPlan &plan, FilteredCounters &counters, TupleTableSlot *slot)
 {
-	return passes(search, search->filter, slot);
+	return passes(plan, counters, plan.filter, slot);
 }
 
-inline DistanceRank rank_of_null(const FilteredSearch *search)
+/* False when the bitmap that steers the batch rules a row out. */
+inline bool may_be_member(const Batch &batch, const RowId &row)
 {
-	return search->spec.nulls_first ? DistanceRank::kNullFirst : DistanceRank::kNull;
+	return batch.steering == nullptr || has_member(*batch.steering, row);
+}
+
+inline DistanceRank rank_of_null(const ScanQuery &query)
+{
+	return query.spec.nulls_first ? DistanceRank::kNullFirst : DistanceRank::kNull;
 }
 
 /* False when the distance is no number. */
-inline bool measure_value(FilteredSearch *search, Datum value, double *distance)
+inline bool measure_value(const SearchPlan &plan, const ScanQuery &query, Datum value, double *distance)
 {
-	if (search->by_operator != nullptr) {
-		*distance = DatumGetFloat8(FunctionCall2(search->by_operator, value, search->query));
+	if (query.by_operator != nullptr) {
+		*distance = DatumGetFloat8(FunctionCall2(query.by_operator, value, query.value));
 		return !std::isnan(*distance);
 	}
 	float of_graph = 0;
-	const bool measured = distance_of_datum(search->index, value, &of_graph);
+	const bool measured = distance_of_datum(plan.index->table, plan.index->query, value, &of_graph);
 	*distance = of_graph;
 	return measured;
 }
 
 /* Whether a value of the indexed column has a distance, and which, measured in the
  * current context. */
-inline DistanceRank distance_of_value(FilteredSearch *search, NullableDatum value, double *distance)
+inline DistanceRank distance_of_value(const SearchPlan &plan, const ScanQuery &query, NullableDatum value,
+									  double *distance)
 {
 	if (value.isnull)
-		return rank_of_null(search);
-	if (measure_value(search, value.value, distance))
+		return rank_of_null(query);
+	if (measure_value(plan, query, value.value, distance))
 		return DistanceRank::kNumber;
-	return search->spec.nan_first ? DistanceRank::kNotANumberFirst : DistanceRank::kNotANumber;
+	return query.spec.nan_first ? DistanceRank::kNotANumberFirst : DistanceRank::kNotANumber;
 }
 
 /* The same of the row in `slot`. */
-inline DistanceRank distance_of_row(FilteredSearch *search, TupleTableSlot *slot, double *distance)
+inline DistanceRank distance_of_row(const SearchPlan &plan, const ScanQuery &query, TupleTableSlot *slot,
+									double *distance)
 {
 	NullableDatum value;
-	if (search->column != 0) {
-		value.value = slot_getattr(slot, search->column, &value.isnull);
+	if (plan.column != 0) {
+		value.value = slot_getattr(slot, plan.column, &value.isnull);
 	} else {
-		search->filter_context->ecxt_scantuple = slot;
-		value.value = ExecEvalExpr(search->expression, search->filter_context, &value.isnull);
+		plan.filter_context->ecxt_scantuple = slot;
+		value.value = ExecEvalExpr(plan.expression, plan.filter_context, &value.isnull);
 	}
-	return distance_of_value(search, value, distance);
+	return distance_of_value(plan, query, value, distance);
 }
 
 /* Whether far fewer of `nodes` met in order of distance match than matches are there:
  * they must lie elsewhere, or there are not as many. What comes instead can cost a
  * hundred times as much. */
-inline bool too_few_match(const FilteredSearch *search, double nodes)
+inline bool too_few_match(const Choice &choice, const Batch &batch, double nodes)
 {
-	return search->rows.size() < search->wanted && are_far_fewer(search->rows.size(), nodes * search->expected_share);
+	return batch.rows.size() < choice.wanted && are_far_fewer(batch.rows.size(), nodes * batch.expected_share);
 }
 
 } /* namespace vecext::pg */

@@ -44,9 +44,9 @@ bool read_heap_row(RowReader *reader, ItemPointerData tid, Snapshot snapshot, Tu
 /* What a condition on a row reads: mostly its head and the columns that follow. */
 void touch_row(const char *row, Size bytes)
 {
-	constexpr Size kLine = 64, kMostBytes = 128;
+	constexpr Size kMostBytes = 128;
 	touch(row);
-	for (Size at = kLine; at < std::min(bytes, kMostBytes); at += kLine)
+	for (Size at = kCacheLine; at < std::min(bytes, kMostBytes); at += kCacheLine)
 		__builtin_prefetch(row + at);
 }
 

@@ -7,192 +7,182 @@
 
 #include "search/run/strategy_choice.h"
 
-extern "C" {
-#include "executor/executor.h"
-#include "nodes/tidbitmap.h"
-}
-
-#include "search/run/node_sample.h"
-#include "search/run/range_share.h"
-
 namespace vecext::pg {
-
-int filter_strategy = kChooseStrategy;
 
 namespace {
 
 /* Nodes looked at under a filter at least. */
-constexpr uint32 kFilterEf = 160;
+constexpr uint32_t kFilterEf = 160;
 
 /* Of the nodes met, those that match. */
-double expected_share(const FilteredSearch *search)
+double expected_share(const Choice &choice)
 {
-	return search->estimates.matches / std::max(search->estimates.reach, 1.0);
+	return choice.estimates.matches / std::max(choice.estimates.reach, 1.0);
 }
 
-double page_rows(const FilteredSearch *search)
+/* Sets the rows sought, and by them the rows wanted and ef. */
+void set_effort(const Situation &situation, Choice &choice, uint32_t sought)
 {
-	return search->estimates.rows / search->heap_pages;
+	const bool filtered = situation.filtered;
+	choice.sought = sought;
+	choice.wanted = sought;
+	if (filtered && sought < kMaxSought)
+		choice.wanted = static_cast<uint32_t>(
+			sought * found_per_sought(choice.near_share > 0 ? choice.near_share : expected_share(choice)));
+	choice.ef = std::max(situation.least_ef, filtered ? kFilterEf : 1);
+	if (sought < kMaxSought)
+		choice.ef = std::max({choice.ef, choice.wanted, sought * situation.look_ahead});
 }
 
-Outlook outlook_of(const FilteredSearch *search)
+Outlook outlook_of(const Situation &situation, const Choice &choice)
 {
-	const FilterEstimates &estimates = search->estimates;
-	Outlook outlook = {estimates.rows,
-					   search->heap_pages,
-					   estimates.nodes,
-					   estimates.matches,
-					   estimates.members,
-					   static_cast<double>(search->wanted),
-					   static_cast<double>(search->ef),
-					   std::isinf(search->range) ? estimates.nodes : estimates.reach};
-	if (search->members == nullptr)
+	const FilterEstimates &estimates = choice.estimates;
+	Outlook outlook = {
+		.rows = estimates.rows,
+		.pages = situation.pages,
+		.nodes = estimates.nodes,
+		.matches = estimates.matches,
+		.members = estimates.members,
+		.wanted = static_cast<double>(choice.wanted),
+		.ef = static_cast<double>(choice.ef),
+		.reach = situation.range_ends_walk ? estimates.reach : estimates.nodes,
+	};
+	if (!choice.has_members())
 		return outlook;
-	outlook.members = search->members->count(page_rows(search));
+	outlook.members = choice.members;
 	outlook.matches = outlook.members * std::clamp(estimates.matches / std::max(estimates.members, 1.0), 1e-9, 1.0);
 	return outlook;
 }
 
 /* For a walk that meets this share of matches, whatever their share of the table. */
-Outlook outlook_at(const FilteredSearch *search, double share)
+Outlook outlook_at(const Situation &situation, const Choice &choice, double share)
 {
-	Outlook outlook = outlook_of(search);
+	Outlook outlook = outlook_of(situation, choice);
 	outlook.matches = share * outlook.reach;
-	outlook.wanted = search->sought * found_per_sought(share);
+	outlook.wanted = choice.sought * found_per_sought(share);
 	return outlook;
 }
 
-void make_members(FilteredSearch *search)
+void make_members(Choice &choice, Probes &probes)
 {
-	if (search->members != nullptr)
-		return;
-	/* As the executor runs its nodes: what a scan keeps for its next run must last. */
-	MemoryContext caller = MemoryContextSwitchTo(search->bitmap_source->state->es_query_cxt);
-	Node *result = MultiExecProcNode(search->bitmap_source);
-	if (result == nullptr || !IsA(result, TIDBitmap))
-		elog(ERROR, "unrecognized result from subplan");
-	auto *bitmap = reinterpret_cast<TIDBitmap *>(result);
-	MemoryContextSwitchTo(search->member_context);
-	search->members = collect_members(bitmap);
-	tbm_free(bitmap);
-	MemoryContextSwitchTo(caller);
-	search->counters.members = search->members->count(page_rows(search));
+	if (!choice.has_members())
+		choice.members = probes.make_bitmap();
 }
 
-Strategy forced_strategy(FilteredSearch *search)
+Strategy forced_strategy(const Situation &situation, Choice &choice, Probes &probes)
 {
-	const auto strategy = static_cast<Strategy>(filter_strategy);
+	const auto strategy = static_cast<Strategy>(situation.forced);
 	const bool uses_bitmap = strategy != Strategy::kLazy && strategy != Strategy::kTable;
-	if (uses_bitmap && search->bitmap_source != nullptr)
-		make_members(search);
+	if (uses_bitmap && situation.has_bitmap)
+		make_members(choice, probes);
 	/* What is within a range lies near the query. */
-	return strategy == Strategy::kAmong && search->spec.ranged ? Strategy::kLazy : strategy;
+	return strategy == Strategy::kAmong && situation.ranged ? Strategy::kLazy : strategy;
 }
 
 /* The one that finds all rows, in the index or not. */
-Strategy exact_strategy(FilteredSearch *search)
+Strategy exact_strategy(const Situation &situation, Choice &choice, Probes &probes)
 {
-	if (search->bitmap_source == nullptr)
+	if (!situation.has_bitmap)
 		return Strategy::kTable;
-	make_members(search);
+	make_members(choice, probes);
 	return Strategy::kExact;
 }
 
 /* Of the strategy that needs no luck. */
-double alternative_cost(const FilteredSearch *search, const Outlook &outlook)
+double alternative_cost(const Situation &situation, const Choice &choice, const Outlook &outlook)
 {
 	if (outlook.members < 0)
-		return table_cost(search->costs, outlook);
-	const double bitmap = search->members == nullptr ? bitmap_cost(search->costs, outlook) : 0;
-	return bitmap + exact_cost(search->costs, outlook);
+		return table_cost(situation.costs, outlook);
+	const double bitmap = !choice.has_members() ? bitmap_cost(situation.costs, outlook) : 0;
+	return bitmap + exact_cost(situation.costs, outlook);
 }
 
 /* Goes by the share of matches that a sample has. Where the estimate of all conditions
  * was wrong, that of those with an index was so by as much. */
-void correct_estimates(FilteredSearch *search, double share)
+void correct_estimates(const Situation &situation, Choice &choice, double share)
 {
-	FilterEstimates &estimates = search->estimates;
+	FilterEstimates &estimates = choice.estimates;
 	const double matches = std::max(share * estimates.nodes, 1.0), factor = matches / std::max(estimates.matches, 1.0);
 	estimates.matches = matches;
 	if (estimates.members >= 0)
 		estimates.members = std::max(matches, std::min(estimates.members * factor, estimates.rows));
-	set_effort(search, search->sought);
+	set_effort(situation, choice, choice.sought);
 }
 
 /* Whether there are not many more matches than estimated, since all are about to be
  * gone over: a generic plan goes by the average value of a column, and a query for the
  * most frequent one. Nodes are drawn for a small part of what is expected to be spent. */
-void look_for_more_matches(FilteredSearch *search)
+void look_for_more_matches(const Situation &situation, Choice &choice, Probes &probes)
 {
 	constexpr double kPart = 0.03, kLeastDraws = 10, kDraws = 64, kManyMore = 4;
-	constexpr uint32 kNoChance = 4;
-	const double draw = search->costs.record + search->costs.fetch;
-	const double draws = std::min(alternative_cost(search, outlook_of(search)) * kPart / draw, kDraws);
-	if (search->spec.ranged || draws < kLeastDraws)
+	constexpr uint32_t kNoChance = 4;
+	const double draw = situation.costs.record + situation.costs.fetch;
+	const double draws =
+		std::min(alternative_cost(situation, choice, outlook_of(situation, choice)) * kPart / draw, kDraws);
+	if (situation.ranged || draws < kLeastDraws)
 		return;
-	draw_nodes(search, static_cast<uint32>(draws));
-	const NodeSample &sample = search->sample;
+	SampleCounts sample = probes.draw(static_cast<uint32_t>(draws), 0);
 	/* A few matches where hardly one was expected are worth a closer look. */
-	if (sample.matches < kNoChance && sample.matches > kManyMore * sample.nodes * expected_share(search))
-		draw_nodes(search, static_cast<uint32>(draws * kManyMore));
-	if (sample.matches >= kNoChance && sample.matches > kManyMore * sample.nodes * expected_share(search))
-		correct_estimates(search, static_cast<double>(sample.matches) / sample.nodes);
+	if (sample.matches < kNoChance && sample.matches > kManyMore * sample.nodes * expected_share(choice))
+		sample = probes.draw(static_cast<uint32_t>(draws * kManyMore), 0);
+	if (sample.matches >= kNoChance && sample.matches > kManyMore * sample.nodes * expected_share(choice))
+		correct_estimates(situation, choice, static_cast<double>(sample.matches) / sample.nodes);
 }
 
 /* What estimates alone say. */
-Strategy estimated_strategy(FilteredSearch *search)
+Strategy estimated_strategy(const Situation &situation, Choice &choice, Probes &probes)
 {
-	const Strategy first = first_strategy(search->costs, outlook_of(search));
+	const Strategy first = first_strategy(situation.costs, outlook_of(situation, choice));
 	if (first == Strategy::kLazy)
 		return first;
-	look_for_more_matches(search);
-	return first_strategy(search->costs, outlook_of(search));
+	look_for_more_matches(situation, choice, probes);
+	return first_strategy(situation.costs, outlook_of(situation, choice));
 }
 
 /* A walk may cost several times what was expected. */
 constexpr double kPatience = 4, kLeastPatience = 1.5;
 
 /* But not more than what the alternative would have cost. */
-double lazy_limit(const FilteredSearch *search, const Outlook &outlook)
+double lazy_limit(const Situation &situation, const Choice &choice, const Outlook &outlook)
 {
-	const double expected = lazy_cost(search->costs, outlook);
-	return std::min(kPatience * expected,
-					std::max(kLeastPatience * expected, alternative_cost(search, outlook_of(search))));
+	const double expected = lazy_cost(situation.costs, outlook);
+	return std::min(kPatience * expected, std::max(kLeastPatience * expected,
+												   alternative_cost(situation, choice, outlook_of(situation, choice))));
 }
 
 /* Whether a walk among the matches should ask a bitmap. */
-bool bitmap_pays(const FilteredSearch *search, const Outlook &outlook)
+bool bitmap_pays(const Situation &situation, const Choice &choice, const Outlook &outlook)
 {
-	if (search->bitmap_source == nullptr || search->members != nullptr)
-		return search->members != nullptr;
-	return bitmap_cost(search->costs, outlook) + cost_among(search->costs, outlook, 0) <
-		   cost_among(search->costs, outlook, search->costs.fetch);
+	if (!situation.has_bitmap || choice.has_members())
+		return choice.has_members();
+	return bitmap_cost(situation.costs, outlook) + cost_among(situation.costs, outlook, 0) <
+		   cost_among(situation.costs, outlook, situation.costs.fetch);
 }
 
-double among_cost(const FilteredSearch *search, const Outlook &outlook)
+double among_cost(const Situation &situation, const Choice &choice, const Outlook &outlook)
 {
-	return cost_among(search->costs, outlook, bitmap_pays(search, outlook) ? 0 : search->costs.fetch);
+	return cost_among(situation.costs, outlook, bitmap_pays(situation, choice, outlook) ? 0 : situation.costs.fetch);
 }
 
 /* Whether exact is sure to be worth it where a walk may not be. */
-bool exact_is_affordable(const FilteredSearch *search, const Outlook &outlook)
+bool exact_is_affordable(const Situation &situation, const Choice &choice, const Outlook &outlook)
 {
 	constexpr double kAffordable = 2;
-	return alternative_cost(search, outlook) <= kAffordable * among_cost(search, outlook);
+	return alternative_cost(situation, choice, outlook) <= kAffordable * among_cost(situation, choice, outlook);
 }
 
 /* The share of matches near the query, after a walk was given up; 0 if they lie elsewhere. Where
  * the walk met too few to tell, nodes are drawn for a part of what reading all rows would cost. */
-double learn_near_share(FilteredSearch *search)
+double learn_near_share(const Situation &situation, const Choice &choice, const Attempt &attempt, Probes &probes)
 {
 	constexpr double kTelling = 3, kPart = 0.1, kNoChance = 8;
-	const double found = search->rows.size(), met = std::max(static_cast<double>(search->met), found);
+	const double found = attempt.found, met = std::max(static_cast<double>(attempt.met), found);
 	if (found >= kTelling)
 		return found / met;
-	const double draw = search->costs.record + search->costs.fetch;
-	draw_nodes(search, static_cast<uint32>(
-						   std::min<double>(alternative_cost(search, outlook_of(search)) * kPart / draw, kMostDraws)));
-	const NodeSample &sample = search->sample;
+	const double draw = situation.costs.record + situation.costs.fetch;
+	const double draws =
+		std::min<double>(alternative_cost(situation, choice, outlook_of(situation, choice)) * kPart / draw, kMostDraws);
+	const SampleCounts sample = probes.draw(static_cast<uint32_t>(draws), 0);
 	if (sample.matches + found < kTelling || met * sample.matches > (kNoChance + kTelling * found) * sample.nodes)
 		return 0;
 	return (found + sample.matches) / (met + sample.nodes);
@@ -200,12 +190,12 @@ double learn_near_share(FilteredSearch *search)
 
 /* Corrects the rows within the range after a walk was given up. They are at least as many as
  * make the next walk longer. Returns the share of them that match. */
-double learn_reach(FilteredSearch *search)
+double learn_reach(const Situation &situation, Choice &choice, const Attempt &attempt, Probes &probes)
 {
-	FilterEstimates &estimates = search->estimates;
-	const double share = std::min((search->rows.size() + 1.0) / (search->layer.within + 1.0), 1.0);
-	const double walked = static_cast<double>(search->met) * search->costs.record / search->costs.visit;
-	const double sampled = share_within(search->index, search->range) * estimates.nodes;
+	FilterEstimates &estimates = choice.estimates;
+	const double share = std::min((attempt.found + 1.0) / (attempt.within + 1.0), 1.0);
+	const double walked = static_cast<double>(attempt.met) * situation.costs.record / situation.costs.visit;
+	const double sampled = probes.share_in_range() * estimates.nodes;
 	const double reach = std::min(std::max(sampled, 2 * walked), estimates.nodes);
 	estimates.matches *= reach / std::max(estimates.reach, 1.0);
 	estimates.reach = reach;
@@ -214,154 +204,141 @@ double learn_reach(FilteredSearch *search)
 
 /* Whether the walk that was given up is still the cheapest way, with what it has learned. If so,
  * sets its effort. */
-bool prepare_retry(FilteredSearch *search)
+bool prepare_retry(const Situation &situation, Choice &choice, const Attempt &attempt, Probes &probes)
 {
-	constexpr uint32 kMostRetries = 3;
-	if (search->retries++ >= kMostRetries)
+	constexpr uint32_t kMostRetries = 3;
+	if (choice.retries++ >= kMostRetries)
 		return false;
-	const double share = std::isinf(search->range) ? learn_near_share(search) : learn_reach(search);
+	const double share = situation.range_ends_walk ? learn_reach(situation, choice, attempt, probes)
+												   : learn_near_share(situation, choice, attempt, probes);
 	if (share <= 0)
 		return false;
-	const Outlook near = outlook_at(search, share), whole = outlook_of(search);
-	const double cost = search->steer ? steered_cost(search->costs, near) : lazy_cost(search->costs, near);
-	if (cost >= alternative_cost(search, whole) || (!search->spec.ranged && cost >= among_cost(search, whole)))
+	const Outlook near = outlook_at(situation, choice, share), whole = outlook_of(situation, choice);
+	const double cost =
+		choice.strategy == Strategy::kSteered ? steered_cost(situation.costs, near) : lazy_cost(situation.costs, near);
+	if (cost >= alternative_cost(situation, choice, whole) ||
+		(!situation.ranged && cost >= among_cost(situation, choice, whole)))
 		return false;
-	search->near_share = share;
-	set_effort(search, search->sought);
+	choice.near_share = share;
+	set_effort(situation, choice, choice.sought);
 	return true;
 }
 
 /* Without a filter: whether so many rows are sought that reading all of them costs less. Up to the
  * greatest hnsw.ef_search, the planner has compared the two. */
-bool reading_all_pays(const FilteredSearch *search)
+bool reading_all_pays(const Situation &situation, const Choice &choice)
 {
-	if (search->ef <= std::max<uint32>(kMaxEfSearch, search->probing.ef) || filter_strategy != kChooseStrategy)
+	if (choice.ef <= situation.planned_ef || situation.forced != kChooseStrategy)
 		return false;
-	const Outlook outlook = outlook_of(search);
-	return alternative_cost(search, outlook) < lazy_cost(search->costs, outlook);
-}
-
-/* Nodes looked at for each row sought. When rows are read beyond the first batch, one that is found
- * late is lost to strict order, so later batches look farther ahead. */
-uint32 look_ahead(const FilteredSearch *search)
-{
-	constexpr uint32 kAheadStrict = 4, kAheadSorted = 2;
-	if (search->begun && keeps_strict_order(search))
-		return kAheadStrict;
-	return search->begun && search->spec.sorted_above ? kAheadSorted : 1;
+	const Outlook outlook = outlook_of(situation, choice);
+	return alternative_cost(situation, choice, outlook) < lazy_cost(situation.costs, outlook);
 }
 
 /* Whether matches were not met because there are far fewer than estimated, and so few
  * that all are to be gone over: it takes less, or they are too thin to walk among. */
-bool are_few(FilteredSearch *search)
+bool are_few(const Situation &situation, Choice &choice, Probes &probes)
 {
-	const NodeSample &sample = search->sample;
 	do {
-		if (!draw_until_far_fewer(search, kMostDraws, expected_share(search)))
-			return sample.matches < lengthof(sample.matching);
-		correct_estimates(search, (sample.matches + 1.0) / sample.nodes);
-	} while (!exact_is_affordable(search, outlook_of(search)) &&
-			 first_strategy(search->costs, outlook_of(search)) == Strategy::kLazy);
+		const double share = expected_share(choice);
+		const SampleCounts sample = probes.draw(kMostDraws, share);
+		if (!are_far_fewer(sample.matches, sample.nodes * share))
+			return sample.matches < kSampleMatches;
+		correct_estimates(situation, choice, (sample.matches + 1.0) / sample.nodes);
+	} while (!exact_is_affordable(situation, choice, outlook_of(situation, choice)) &&
+			 first_strategy(situation.costs, outlook_of(situation, choice)) == Strategy::kLazy);
 	return true;
 }
 
 /* Whether the last batch gave the nearest of all rows. What is left of them is to be found
  * in the same way. */
-bool was_exact(const FilteredSearch *search)
+bool was_exact(const Situation &situation, const Choice &choice)
 {
-	return search->returned_before > 0 && is_exact(search->strategy);
+	return situation.rows_returned && is_exact(choice.strategy);
+}
+
+Strategy opening_strategy(const Situation &situation, Choice &choice, Probes &probes)
+{
+	if (was_exact(situation, choice))
+		return choice.strategy;
+	if (situation.exact_only)
+		return exact_strategy(situation, choice, probes);
+	if (!situation.filtered)
+		return reading_all_pays(situation, choice) ? exact_strategy(situation, choice, probes) : Strategy::kGraph;
+	if (is_forced(situation))
+		return forced_strategy(situation, choice, probes);
+	if (!choice.has_members()) {
+		const Strategy first = estimated_strategy(situation, choice, probes);
+		if (first != Strategy::kExact)
+			return first;
+		make_members(choice, probes);
+	}
+	return strategy_with_bitmap(situation.costs, outlook_of(situation, choice));
+}
+
+Strategy next_strategy(const Situation &situation, Choice &choice, const Attempt &attempt, Probes &probes)
+{
+	if (choice.strategy == Strategy::kAmong || !situation.filtered || attempt.ended)
+		return exact_strategy(situation, choice, probes);
+	if (prepare_retry(situation, choice, attempt, probes))
+		return choice.strategy;
+	if (situation.ranged || exact_is_affordable(situation, choice, outlook_of(situation, choice)) ||
+		(!choice.has_members() && are_few(situation, choice, probes)))
+		return exact_strategy(situation, choice, probes);
+	if (bitmap_pays(situation, choice, outlook_of(situation, choice)))
+		make_members(choice, probes);
+	return Strategy::kAmong;
 }
 
 } /* namespace */
 
-void set_effort(FilteredSearch *search, uint32 sought)
+Outlook outlook_of_walk(const Situation &situation, const Choice &choice)
 {
-	const bool filtered = search->filter != nullptr;
-	search->sought = sought;
-	search->wanted = sought;
-	if (filtered && sought < kMaxSought)
-		search->wanted = static_cast<uint32>(
-			sought * found_per_sought(search->near_share > 0 ? search->near_share : expected_share(search)));
-	search->ef = std::max(search->probing.ef, filtered ? kFilterEf : 1);
-	if (sought < kMaxSought)
-		search->ef = std::max({search->ef, search->wanted, sought * look_ahead(search)});
+	const bool learned = choice.near_share > 0 && choice.strategy != Strategy::kAmong;
+	return learned ? outlook_at(situation, choice, choice.near_share) : outlook_of(situation, choice);
 }
 
-bool reads_on_demand(const FilteredSearch *search)
+bool is_forced(const Situation &situation)
 {
-	const FilterEstimates &estimates = search->estimates;
-	return hnsw_iterative_scan != static_cast<int>(IterativeScan::kOff) && estimates.read > 0 &&
-		   estimates.read < estimates.limit;
-}
-
-bool keeps_strict_order(const FilteredSearch *search)
-{
-	return search->spec.ordered && !search->spec.sorted_above &&
-		   hnsw_iterative_scan != static_cast<int>(IterativeScan::kRelaxed);
-}
-
-Outlook outlook_of_walk(const FilteredSearch *search)
-{
-	const bool learned = search->near_share > 0 && search->strategy != Strategy::kAmong;
-	return learned ? outlook_at(search, search->near_share) : outlook_of(search);
-}
-
-bool is_forced(const FilteredSearch *search)
-{
-	const auto strategy = static_cast<Strategy>(filter_strategy);
+	const auto strategy = static_cast<Strategy>(situation.forced);
 	const bool needs_bitmap = strategy == Strategy::kSteered || strategy == Strategy::kExact;
-	return filter_strategy != kChooseStrategy && (!needs_bitmap || search->bitmap_source != nullptr);
+	return situation.forced != kChooseStrategy && (!needs_bitmap || situation.has_bitmap);
 }
 
-Strategy choose_strategy(FilteredSearch *search)
+Choice choose_effort(const Situation &situation, Choice choice, uint32_t sought)
 {
-	if (was_exact(search))
-		return search->strategy;
-	if (search->inexact)
-		return exact_strategy(search);
-	if (search->filter == nullptr)
-		return reading_all_pays(search) ? exact_strategy(search) : Strategy::kGraph;
-	if (is_forced(search))
-		return forced_strategy(search);
-	if (search->members == nullptr) {
-		const Strategy first = estimated_strategy(search);
-		if (first != Strategy::kExact)
-			return first;
-		make_members(search);
-	}
-	return strategy_with_bitmap(search->costs, outlook_of(search));
+	set_effort(situation, choice, sought);
+	return choice;
 }
 
-double effort_limit(const FilteredSearch *search)
+Choice choose_strategy(const Situation &situation, Choice choice, Probes &probes)
 {
-	const Outlook outlook = outlook_of_walk(search);
-	if (is_forced(search))
+	choice.retries = 0;
+	choice.strategy = opening_strategy(situation, choice, probes);
+	return choice;
+}
+
+double effort_limit(const Situation &situation, const Choice &choice)
+{
+	const Outlook outlook = outlook_of_walk(situation, choice);
+	if (is_forced(situation))
 		return std::numeric_limits<double>::infinity();
-	switch (search->strategy) {
+	switch (choice.strategy) {
 	case Strategy::kLazy:
-		return lazy_limit(search, outlook);
+		return lazy_limit(situation, choice, outlook);
 	case Strategy::kSteered:
-		return std::min(kPatience * steered_cost(search->costs, outlook),
-						exact_cost(search->costs, outlook_of(search)));
+		return std::min(kPatience * steered_cost(situation.costs, outlook),
+						exact_cost(situation.costs, outlook_of(situation, choice)));
 	case Strategy::kAmong:
-		return alternative_cost(search, outlook);
+		return alternative_cost(situation, choice, outlook);
 	default:
 		return std::numeric_limits<double>::infinity();
 	}
 }
 
-Strategy next_strategy(FilteredSearch *search)
+Choice choose_again(const Situation &situation, Choice choice, const Attempt &attempt, Probes &probes)
 {
-	if (search->strategy == Strategy::kAmong || search->filter == nullptr || search->walk_ended)
-		return exact_strategy(search);
-	if (prepare_retry(search))
-		return search->strategy;
-	if (search->spec.ranged || exact_is_affordable(search, outlook_of(search)) ||
-		(search->members == nullptr && are_few(search)))
-		return exact_strategy(search);
-	if (bitmap_pays(search, outlook_of(search)))
-		make_members(search);
-	return Strategy::kAmong;
+	choice.strategy = next_strategy(situation, choice, attempt, probes);
+	return choice;
 }
 
 } /* namespace vecext::pg */

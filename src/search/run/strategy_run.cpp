@@ -9,7 +9,7 @@
 #include "search/run/exact_search.h"
 #include "search/run/filtered_walk.h"
 #include "search/run/index_scan.h"
-#include "search/run/strategy_choice.h"
+#include "search/run/situation.h"
 #include "search/run/unindexed_rows.h"
 
 namespace vecext::pg {
@@ -17,100 +17,86 @@ namespace vecext::pg {
 namespace {
 
 /* Whether a walk without a filter, which has run out of rows, has met all rows of the table. */
-bool met_all(const FilteredSearch *search)
+bool met_all(const SearchPlan &plan, const Attempt &walk)
 {
-	const IndexState state = read_meta(search->index->index).state;
-	return state.unindexed == 0 && search->layer.within >= state.node_count + state.deleted_count;
+	const IndexState state = read_meta(plan.index->reader.index).state;
+	return state.unindexed == 0 && walk.within >= state.node_count + state.deleted_count;
 }
 
 /* Whether there are no more rows than a walk found that has run out of them. It cannot find rows that the
  * graph does not lead to, nor those without a distance, which come last. A range may miss the former. */
-bool finds_all(const FilteredSearch *search)
+bool finds_all(const SearchPlan &plan, const Batch &batch, const Attempt &walk)
 {
-	if (!std::isinf(search->range))
-		return !search->nan_rows;
-	return search->filter == nullptr && met_all(search);
+	if (!std::isinf(batch.coverage.range))
+		return !batch.coverage.nan_rows;
+	return plan.filter == nullptr && met_all(plan, walk);
 }
 
-bool fell_short(const FilteredSearch *search)
+bool fell_short(const SearchPlan &plan, const Choice &choice, const Batch &batch)
 {
-	if (search->rows.size() < search->sought)
-		return !search->complete;
-	return std::isinf(search->range) && search->huge_rows && huge_rows_matter(search);
+	if (batch.rows.size() < choice.sought)
+		return !batch.complete;
+	return std::isinf(batch.coverage.range) && batch.coverage.huge_rows && huge_rows_matter(plan, choice, batch);
 }
 
 /* Without a filter, so many rows known by their codes are measured as make the first
  * `sought` right; with one there are more anyway. */
-void widen_for_rescoring(FilteredSearch *search)
+void widen_for_rescoring(const SearchPlan &plan, Choice &choice)
 {
-	if (search->filter != nullptr || search->index->rescore == RescoreFrom::kNothing)
+	if (plan.filter != nullptr || plan.index->query.rescore == RescoreFrom::kNothing)
 		return;
-	search->wanted = static_cast<uint32>(std::min<double>(search->sought * hnsw_oversampling, kMaxSought));
-	search->ef = std::max(search->ef, search->wanted);
-}
-
-bool walk_with_patience(FilteredSearch *search, const MetaPage &meta)
-{
-	constexpr uint32 kUpperEf = 16;
-	prepare_search(search->index, meta, search->query, search->query_is_null, kUpperEf);
-	widen_for_rescoring(search);
-	search->counters.ef = search->ef;
-	return walk_graph(search, effort_limit(search));
+	choice.wanted = static_cast<uint32>(std::min<double>(choice.sought * hnsw_oversampling, kMaxSought));
+	choice.ef = std::max(choice.ef, choice.wanted);
 }
 
 /* Whether the search is to go on as rows are read. Rows too long for the index, which
  * are the farthest, are found by none that does. */
-bool is_stream(const FilteredSearch *search)
+bool is_stream(const ScanQuery &query, const Choice &choice, const Batch &batch)
 {
-	return !search->begun && search->strategy == Strategy::kGraph && reads_on_demand(search) && !search->huge_rows;
-}
-
-/* Through the graph. False when another strategy must take over. */
-bool search_graph(FilteredSearch *search, const MetaPage &meta)
-{
-	search->streams = is_stream(search);
-	if (search->streams) {
-		search->announced = 0;
-		begin_scan(search, static_cast<IterativeScan>(hnsw_iterative_scan));
-		return true;
-	}
-	const ScanEnd end = begins_with_scan(search) ? scan_index(search) : ScanEnd::kTooFew;
-	if (end == ScanEnd::kElsewhere || (end == ScanEnd::kTooFew && !walk_with_patience(search, meta)))
-		return false;
-	search->complete = end == ScanEnd::kTooFew && search->rows.size() < search->wanted && finds_all(search);
-	return !fell_short(search);
-}
-
-void search_exactly(FilteredSearch *search, const MetaPage &meta)
-{
-	prepare_distances(search->index, meta, search->query, search->query_is_null);
-	if (search->strategy == Strategy::kExact)
-		search_members(search);
-	else
-		search_table(search);
+	return !query.begun && choice.strategy == Strategy::kGraph && reads_on_demand(query) && !batch.coverage.huge_rows;
 }
 
 } /* namespace */
 
-bool run_strategy(FilteredSearch *search, const MetaPage &meta)
+void begin_strategy(const SearchPlan &plan, const PlanBitmap &bitmap, Choice &choice, Batch &batch)
 {
-	search->expected_share = share_of_matches(outlook_of_walk(search));
-	if (search->strategy == Strategy::kExact && !can_read_members(search))
-		search->strategy = Strategy::kTable;
-	search->counters.strategies |= uint64{1} << static_cast<int>(search->strategy);
-	search->counters.last = search->strategy;
-	search->rows.clear();
-	search->steer =
-		search->strategy == Strategy::kSteered || (search->strategy == Strategy::kAmong && search->members != nullptr);
-	if (search->steer) {
-		MemoryContext caller = MemoryContextSwitchTo(search->member_context);
-		index_members(search->members);
+	if (choice.strategy == Strategy::kExact && !can_read_members(plan.heap, *bitmap.members))
+		choice.strategy = Strategy::kTable;
+	batch.expected_share = share_of_matches(outlook_of_walk(batch.situation, choice));
+	batch.rows.clear();
+	const bool steers = choice.strategy == Strategy::kSteered || choice.strategy == Strategy::kAmong;
+	batch.steering = steers ? bitmap.members : nullptr;
+	if (batch.steering != nullptr) {
+		MemoryContext caller = MemoryContextSwitchTo(bitmap.context);
+		index_members(bitmap.members);
 		MemoryContextSwitchTo(caller);
 	}
-	if (!is_exact(search->strategy))
-		return search_graph(search, meta);
-	search_exactly(search, meta);
-	return true;
+}
+
+bool search_graph(const SearchPlan &plan, const ScanQuery &query, const MetaPage &meta, Choice &choice, Batch &batch,
+				  FilteredCounters &counters, Attempt *attempt)
+{
+	constexpr uint32 kUpperEf = 16;
+	batch.streams = is_stream(query, choice, batch);
+	if (batch.streams) {
+		begin_index_scan(plan, query, choice, batch, counters, static_cast<IterativeScan>(hnsw_iterative_scan));
+		return true;
+	}
+	uint64 met = 0;
+	const ScanEnd end =
+		begins_with_scan(choice, batch) ? scan_index(plan, query, choice, batch, counters, &met) : ScanEnd::kTooFew;
+	if (end == ScanEnd::kTooFew) {
+		prepare_search(plan.index, meta, query.value, query.is_null, kUpperEf);
+		widen_for_rescoring(plan, choice);
+		counters.ef = choice.ef;
+		*attempt = walk_graph(plan, query, choice, batch, counters);
+	} else {
+		*attempt = {.ended = end == ScanEnd::kEnough, .found = batch.rows.size(), .met = met, .within = 0};
+	}
+	if (!attempt->ended)
+		return false;
+	batch.complete = end == ScanEnd::kTooFew && batch.rows.size() < choice.wanted && finds_all(plan, batch, *attempt);
+	return !fell_short(plan, choice, batch);
 }
 
 } /* namespace vecext::pg */

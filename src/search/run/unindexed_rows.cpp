@@ -6,6 +6,7 @@
 #include "search/run/unindexed_rows.h"
 
 #include "hnsw/pages/indexed_value.h"
+#include "search/run/range_share.h"
 
 namespace vecext::pg {
 
@@ -15,28 +16,28 @@ namespace {
 constexpr float kMostNormSquaredOfQuery = kMostNormSquared / 16;
 
 /* Whether long rows come last. By examples they may come first. */
-bool grows_with_length(const FilteredSearch *search, Metric metric)
+bool grows_with_length(const SearchPlan &plan, Metric metric)
 {
-	return !search->index->by_examples && (metric == Metric::kL2 || metric == Metric::kL1);
+	return !plan.index->reader.by_examples && (metric == Metric::kL2 || metric == Metric::kL1);
 }
 
 /* What a query is that is unlike what is in the index: a kUnindexed bit, or 0. */
-uint32 kind_of_query(const FilteredSearch *search, const IndexFormat &format)
+uint32 kind_of_query(const SearchPlan &plan, const ScanQuery &query, const IndexFormat &format)
 {
-	if (search->query_is_null)
+	if (query.is_null)
 		return kUnindexedNull;
-	if (search->index->by_examples)
+	if (plan.index->reader.by_examples)
 		return 0; /* any row has a score by any of them */
-	const IndexedValue value = value_from_datum(format, search->query);
+	const IndexedValue value = value_from_datum(format, query.value);
 	const uint32 kind = unindexed_kind(format, value);
 	return kind == 0 && float_norm_squared(format, value.value) > kMostNormSquaredOfQuery ? kUnindexedHuge : kind;
 }
 
 /* Whether all distances are NULL or NaN and the order is that of further keys, for which all rows
  * are read. */
-bool further_keys_decide(const FilteredSearch *search)
+bool further_keys_decide(const Coverage &coverage, const ScanQuery &query)
 {
-	return search->odd_query != 0 && search->estimates.ahead > 0;
+	return coverage.odd_query != 0 && query.estimates.ahead > 0;
 }
 
 /* Whether the statement asks for rows of which none may be missing. */
@@ -45,32 +46,63 @@ bool needs_every_row(const SearchSpec &spec)
 	return spec.all_rows && !(spec.ranged && spec.may_miss);
 }
 
-} /* namespace */
-
-void look_for_unindexed(FilteredSearch *search, const MetaPage &meta)
+void look_for_unindexed(Coverage &coverage, const SearchPlan &plan, const ScanQuery &query, const MetaPage &meta)
 {
 	const uint32 unindexed = meta.state.unindexed;
-	search->odd_query = kind_of_query(search, meta.format);
-	search->huge_rows = (unindexed & kUnindexedHuge) != 0;
-	search->nan_rows = (unindexed & kUnindexedZeroNorm) != 0 && search->spec.ranged && search->spec.scale < 0;
-	search->inexact = search->probing.everything || needs_every_row(search->spec) ||
-					  (search->nan_rows && search->estimates.limit <= 0) || further_keys_decide(search) ||
-					  (unindexed & search->spec.unindexed) != 0 || search->odd_query == kUnindexedHuge ||
-					  (search->huge_rows && !grows_with_length(search, static_cast<Metric>(meta.format.metric)));
+	coverage.odd_query = kind_of_query(plan, query, meta.format);
+	coverage.huge_rows = (unindexed & kUnindexedHuge) != 0;
+	coverage.nan_rows = (unindexed & kUnindexedZeroNorm) != 0 && query.spec.ranged && query.spec.scale < 0;
+	coverage.exact_only = query.probing.everything || needs_every_row(query.spec) ||
+						  (coverage.nan_rows && query.estimates.limit <= 0) || further_keys_decide(coverage, query) ||
+						  (unindexed & query.spec.unindexed) != 0 || coverage.odd_query == kUnindexedHuge ||
+						  (coverage.huge_rows && !grows_with_length(plan, static_cast<Metric>(meta.format.metric)));
 }
 
+/* Graph distance, Euclidean or taxicab, from a query that is not long itself, below which
+ * there are no rows too long for the index: three quarters of the least norm of theirs, or
+ * a little less. */
 float no_huge_rows_below(Metric metric)
 {
 	return metric == Metric::kL2 ? kMostNormSquared / 2 : std::sqrt(kMostNormSquared) / 2;
 }
 
-bool huge_rows_matter(const FilteredSearch *search)
+/* The distance that the bound of the range stands for, as SQL has it. */
+double bounding_distance(const ScanQuery &query)
 {
-	const float bound = no_huge_rows_below(search->index->handle->metric());
+	return (query.bound - query.spec.offset) / query.spec.scale;
+}
+
+void set_range(Coverage &coverage, const SearchPlan &plan, const ScanQuery &query)
+{
+	coverage.range = std::numeric_limits<float>::infinity();
+	if (!query.spec.ranged)
+		return;
+	/* Comparisons with NaN, which PostgreSQL sorts above all numbers. */
+	if (std::isnan(query.bound) || coverage.odd_query != 0)
+		coverage.exact_only = true;
+	else
+		coverage.range = graph_distance(plan.index->reader.handle->metric(), bounding_distance(query));
+	if (coverage.huge_rows && !(coverage.range < no_huge_rows_below(plan.index->reader.handle->metric())))
+		coverage.exact_only = true;
+}
+
+} /* namespace */
+
+Coverage coverage_of(const SearchPlan &plan, const ScanQuery &query, const MetaPage &meta)
+{
+	Coverage coverage = {};
+	look_for_unindexed(coverage, plan, query, meta);
+	set_range(coverage, plan, query);
+	return coverage;
+}
+
+bool huge_rows_matter(const SearchPlan &plan, const Choice &choice, const Batch &batch)
+{
+	const float bound = no_huge_rows_below(plan.index->reader.handle->metric());
 	uint32 nearer = 0;
-	for (const FilteredRow &row : search->rows)
+	for (const FilteredRow &row : batch.rows)
 		nearer += row.distance < bound;
-	return nearer < search->sought;
+	return nearer < choice.sought;
 }
 
 } /* namespace vecext::pg */

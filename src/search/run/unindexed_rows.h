@@ -5,21 +5,16 @@
  */
 #pragma once
 
-#include "search/run/filtered_search.h"
+#include "search/run/search_state.h"
 
 namespace vecext::pg {
 
-/* Sets inexact where a walk cannot give the right rows in the right order, and what that
- * comes from: odd_query, huge_rows and nan_rows. */
-void look_for_unindexed(FilteredSearch *search, const MetaPage &meta);
-
-/* Graph distance, Euclidean or taxicab, from a query that is not long itself, below which
- * there are no rows too long for the index: three quarters of the least norm of theirs, or
- * a little less. */
-float no_huge_rows_below(Metric metric);
+/* Whether a walk can give the right rows in the right order, and how far it must go. After
+ * hold_handle(). */
+Coverage coverage_of(const SearchPlan &plan, const ScanQuery &query, const MetaPage &meta);
 
 /* With rows that are too long for the index, which then are the farthest: whether
  * one of them could be among the first. */
-bool huge_rows_matter(const FilteredSearch *search);
+bool huge_rows_matter(const SearchPlan &plan, const Choice &choice, const Batch &batch);
 
 } /* namespace vecext::pg */

@@ -81,9 +81,9 @@ void init_quals(VectorScanState *scan)
 	List *const quals = quals_with(scan, kTestOnTable), *const of_index = quals_with(scan, kTestOnIndex);
 	const bool have_subplans = contain_subplans(reinterpret_cast<Node *>(quals));
 	const bool all_of_index = have_subplans || list_length(of_index) == list_length(quals);
-	search->quals = ExecInitQual(quals, state);
-	search->filter = all_of_index ? search->quals : ExecInitQual(of_index, state);
-	search->rest = have_subplans ? search->quals : ExecInitQual(quals_with(scan, kTestOnBitmap), state);
+	search->plan.quals = ExecInitQual(quals, state);
+	search->plan.filter = all_of_index ? search->plan.quals : ExecInitQual(of_index, state);
+	search->plan.rest = have_subplans ? search->plan.quals : ExecInitQual(quals_with(scan, kTestOnBitmap), state);
 	scan->volatiles.quals = ExecInitQual(quals_with(scan, kTestOnce), state);
 }
 
@@ -137,11 +137,11 @@ void project_measured(VectorScanState *state, EState *estate)
 												   &scan->ps, RelationGetDescr(scan->ss_currentRelation));
 }
 
-void init_indexed_value(FilteredSearch *search, Relation index, EState *estate)
+void init_indexed_value(SearchPlan &plan, Relation index, EState *estate)
 {
-	search->column = index->rd_index->indkey.values[0];
-	if (search->column == 0)
-		search->expression = ExecPrepareExpr(static_cast<Expr *>(linitial(RelationGetIndexExpressions(index))), estate);
+	plan.column = index->rd_index->indkey.values[0];
+	if (plan.column == 0)
+		plan.expression = ExecPrepareExpr(static_cast<Expr *>(linitial(RelationGetIndexExpressions(index))), estate);
 }
 
 void begin_scan(CustomScanState *node, EState *estate, int eflags)
@@ -159,25 +159,25 @@ void begin_scan(CustomScanState *node, EState *estate, int eflags)
 	if (plan->custom_plans != NIL) {
 		/* A bitmap cannot be read backwards. */
 		const int flags = eflags & ~(EXEC_FLAG_BACKWARD | EXEC_FLAG_MARK);
-		search->bitmap_source = ExecInitNode(static_cast<Plan *>(linitial(plan->custom_plans)), estate, flags);
-		node->custom_ps = list_make1(search->bitmap_source);
+		search->bitmap.source = ExecInitNode(static_cast<Plan *>(linitial(plan->custom_plans)), estate, flags);
+		node->custom_ps = list_make1(search->bitmap.source);
 	}
 	search->counters.members = -1;
 	if (eflags & EXEC_FLAG_EXPLAIN_ONLY)
 		return;
 	const LOCKMODE lock = exec_rt_fetch(plan->scan.scanrelid, estate)->rellockmode;
-	search->heap = node->ss.ss_currentRelation;
-	search->snapshot = estate->es_snapshot;
-	search->index = create_search(index_open(state->plan.index, lock));
-	search->index->by_examples = state->plan.examples;
-	search->reader = begin_row_reader(search->heap);
-	search->probe = table_slot_create(search->heap, &estate->es_tupleTable);
-	search->filter_context = CreateExprContext(estate);
-	search->member_context =
+	search->plan.heap = node->ss.ss_currentRelation;
+	search->plan.snapshot = estate->es_snapshot;
+	search->plan.index = create_search(index_open(state->plan.index, lock));
+	search->plan.index->reader.by_examples = state->plan.examples;
+	search->plan.reader = begin_row_reader(search->plan.heap);
+	search->plan.probe = table_slot_create(search->plan.heap, &estate->es_tupleTable);
+	search->plan.filter_context = CreateExprContext(estate);
+	search->bitmap.context =
 		AllocSetContextCreate(CurrentMemoryContext, "vector search bitmap", ALLOCSET_DEFAULT_SIZES);
-	search->kept_context = AllocSetContextCreate(CurrentMemoryContext, "vector search", ALLOCSET_DEFAULT_SIZES);
-	init_indexed_value(search, search->index->index, estate);
-	if (!IsMVCCSnapshot(search->snapshot))
+	search->query_context = AllocSetContextCreate(CurrentMemoryContext, "vector search", ALLOCSET_DEFAULT_SIZES);
+	init_indexed_value(search->plan, search->plan.index->reader.index, estate);
+	if (!IsMVCCSnapshot(search->plan.snapshot))
 		elog(ERROR, "non-MVCC snapshots are not supported with hnsw");
 }
 
@@ -194,13 +194,13 @@ void take_limit(VectorScanState *state)
 													 state->css.ss.ps.ps_ExprContext, &is_null);
 		const bool is_count = foreach_current_index(cell) == 0;
 		if (is_null && is_count) {
-			state->search.spec.all_rows = true;
-			state->search.estimates.limit = 0;
+			state->search.query.spec.all_rows = true;
+			state->search.query.estimates.limit = 0;
 			return;
 		}
 		rows += is_null ? 0 : static_cast<double>(std::max<int64>(DatumGetInt64(part), 0));
 	}
-	FilterEstimates *estimates = &state->search.estimates;
+	FilterEstimates *estimates = &state->search.query.estimates;
 	if (state->limit != NIL)
 		estimates->limit = std::max(rows, 1.0) + estimates->ahead;
 }
@@ -212,30 +212,33 @@ void take_range(VectorScanState *state)
 	ExprContext *context = state->css.ss.ps.ps_ExprContext;
 	bool is_null;
 	const Datum bound = ExecEvalExprSwitchContext(state->bound, context, &is_null);
-	set_bound(search, is_null ? 0 : DatumGetFloat8(bound), is_null);
+	search->query.bound = is_null ? 0 : DatumGetFloat8(bound);
+	search->query.bound_is_null = is_null;
 	if (state->range_query == nullptr)
 		return;
 	const Datum query = ExecEvalExprSwitchContext(state->range_query, context, &is_null);
-	search->spec.ranged = !is_null && !search->query_is_null && datum_image_eq(query, search->query, false, -1);
-	if (!search->spec.ranged)
-		search->estimates.reach = search->estimates.nodes;
+	search->query.spec.ranged =
+		!is_null && !search->query.is_null && datum_image_eq(query, search->query.value, false, -1);
+	if (!search->query.spec.ranged)
+		search->query.estimates.reach = search->query.estimates.nodes;
 }
 
 void take_query(VectorScanState *state)
 {
 	FilteredSearch *search = &state->search;
-	forget_query(search);
+	restart_search(search);
 	ExprContext *context = state->css.ss.ps.ps_ExprContext;
 	bool is_null;
 	Datum query = ExecEvalExprSwitchContext(state->query, context, &is_null);
 	if (!is_null) {
-		MemoryContext caller = MemoryContextSwitchTo(search->kept_context);
+		MemoryContext caller = MemoryContextSwitchTo(search->query_context);
 		query = PointerGetDatum(PG_DETOAST_DATUM_COPY(query));
 		MemoryContextSwitchTo(caller);
 	}
-	restart_search(search, query, is_null);
-	search->estimates = state->plan.estimates;
-	search->spec = state->plan.spec;
+	search->query.value = query;
+	search->query.is_null = is_null;
+	search->query.estimates = state->plan.estimates;
+	search->query.spec = state->plan.spec;
 	take_limit(state);
 	if (state->bound != nullptr)
 		take_range(state);
@@ -265,7 +268,7 @@ void provide_distance(VectorScanState *state, TupleTableSlot *slot)
 	double distance;
 	if (state->distance == nullptr)
 		return;
-	if (distance_of_returned(&state->search, &distance))
+	if (distance_of_returned(state->search.plan, state->search.query, state->search.returned, &distance))
 		store_measured(state, false, Float8GetDatum(distance));
 	else
 		measure_row(state, slot);
@@ -290,7 +293,7 @@ TupleTableSlot *next_row(ScanState *node)
 		report_rejected(state);
 	if (!found)
 		return ExecClearTuple(slot);
-	hold_order(&state->search);
+	hold_order(state->search.returned);
 	provide_distance(state, slot);
 	return slot;
 }
@@ -303,7 +306,7 @@ bool recheck_row(ScanState *node, TupleTableSlot *slot)
 	context->ecxt_scantuple = slot;
 	if (state->distance != nullptr)
 		measure_row(state, slot);
-	return ExecQual(state->search.quals, context) && ExecQual(state->volatiles.quals, context);
+	return ExecQual(state->search.plan.quals, context) && ExecQual(state->volatiles.quals, context);
 }
 
 TupleTableSlot *exec_scan(CustomScanState *node)
@@ -314,27 +317,28 @@ TupleTableSlot *exec_scan(CustomScanState *node)
 void end_scan(CustomScanState *node)
 {
 	FilteredSearch *search = &state_of(node)->search;
-	if (search->bitmap_source != nullptr)
-		ExecEndNode(search->bitmap_source);
-	if (search->index == nullptr)
+	if (search->bitmap.source != nullptr)
+		ExecEndNode(search->bitmap.source);
+	if (search->plan.index == nullptr)
 		return;
-	end_row_reader(search->reader);
-	index_close(search->index->index, NoLock);
-	destroy_search(search->index);
+	end_row_reader(search->plan.reader);
+	index_close(search->plan.index->reader.index, NoLock);
+	destroy_search(search->plan.index);
 }
 
 void rescan(CustomScanState *node)
 {
 	VectorScanState *state = state_of(node);
-	PlanState *source = state->search.bitmap_source;
+	PlanState *source = state->search.bitmap.source;
 	if (source != nullptr && node->ss.ps.chgParam != nullptr)
 		UpdateChangedParamSet(source, node->ss.ps.chgParam);
 	if (source != nullptr && source->chgParam != nullptr) {
 		ExecReScan(source);
-		forget_members(&state->search);
+		state->search.bitmap.members = nullptr;
+		MemoryContextReset(state->search.bitmap.context);
 	}
-	reset_row_reader(state->search.reader);
-	ExecClearTuple(state->search.probe);
+	reset_row_reader(state->search.plan.reader);
+	ExecClearTuple(state->search.plan.probe);
 	ExecScanReScan(&node->ss);
 	state->query_ready = false;
 }
@@ -381,7 +385,7 @@ void explain_effort(const FilteredSearch &search, ExplainState *es)
 	explain_count("Distances Computed", static_cast<double>(counters.distances), es);
 	if (counters.rescored > 0)
 		explain_count("Rows Rescored", static_cast<double>(counters.rescored), es);
-	if (search.quals != nullptr) {
+	if (search.plan.quals != nullptr) {
 		explain_count("Rows Checked", static_cast<double>(counters.rows_checked), es);
 		explain_count("Rows Matched", static_cast<double>(counters.rows_checked - counters.rows_rejected), es);
 	}
@@ -403,7 +407,7 @@ void explain_scan(CustomScanState *node, List *ancestors, ExplainState *es)
 	VectorScanState *state = state_of(node);
 	ExplainPropertyText("Index", get_rel_name(state->plan.index), es);
 	explain_order(node, ancestors, es);
-	if (state->search.quals != nullptr && es->costs)
+	if (state->search.plan.quals != nullptr && es->costs)
 		explain_count("Estimated Matches", state->plan.estimates.matches, es);
 	if (es->analyze && state->search.counters.searches > 0) {
 		count_stream(&state->search);
@@ -493,9 +497,17 @@ VectorScanPlan decode_plan(const List *custom_private)
 	plan.tests = static_cast<List *>(lfourth(custom_private));
 	plan.examples = list_nth_int(flags, 5) != 0;
 	plan.guarded = list_nth_int(flags, 6) != 0;
-	plan.estimates = {number_at(numbers, 0), number_at(numbers, 1), number_at(numbers, 2),
-					  number_at(numbers, 3), number_at(numbers, 4), number_at(numbers, 5),
-					  number_at(numbers, 6), number_at(numbers, 7), number_at(numbers, 8)};
+	plan.estimates = {
+		.limit = number_at(numbers, 0),
+		.ahead = number_at(numbers, 1),
+		.read = number_at(numbers, 2),
+		.rows = number_at(numbers, 3),
+		.nodes = number_at(numbers, 4),
+		.reach = number_at(numbers, 5),
+		.matches = number_at(numbers, 6),
+		.members = number_at(numbers, 7),
+		.operators = number_at(numbers, 8),
+	};
 	plan.spec = {
 		.ordered = list_nth_int(flags, 0) != 0,
 		.nulls_first = list_nth_int(flags, 1) != 0,

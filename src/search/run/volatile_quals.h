@@ -15,7 +15,7 @@ namespace vecext::pg {
 struct VolatileQuals {
 	ExprState *quals;                /* null: there are none */
 	uint64 rejected;                 /* rows, over all rescans */
-	ArenaVector<FilteredRow> passed; /* not returned yet, the nearest last; in the search's kept_context */
+	ArenaVector<FilteredRow> passed; /* not returned yet, the nearest last; in the search's query_context */
 };
 
 /* As next_filtered_row(), for rows that pass these quals too. */

@@ -1,0 +1,46 @@
+/*
+ * locks.cpp: see locks.h.
+ */
+#include "hnsw/pages/locks.h"
+
+extern "C" {
+#include "pgstat.h"
+#include "storage/latch.h"
+}
+
+namespace vecext::pg {
+
+bool vacuum_goes_on(Relation index)
+{
+	if (!ConditionalLockPage(index, kVacuumLock, ShareLock))
+		return true;
+	UnlockPage(index, kVacuumLock, ShareLock);
+	return false;
+}
+
+bool lock_graph_unless_vacuum(Relation index)
+{
+	if (ConditionalLockPage(index, kGraphLock, ExclusiveLock))
+		return true;
+	if (vacuum_goes_on(index))
+		return false;
+	LockPage(index, kGraphLock, ExclusiveLock);
+	return true;
+}
+
+void lock_graph_after_vacuum(Relation index, LOCKMODE mode)
+{
+	constexpr long kNapMilliseconds = 20;
+	while (vacuum_goes_on(index))
+		nap(kNapMilliseconds);
+	LockPage(index, kGraphLock, mode);
+}
+
+void nap(long milliseconds)
+{
+	(void)WaitLatch(MyLatch, WL_LATCH_SET | WL_TIMEOUT | WL_EXIT_ON_PM_DEATH, milliseconds, PG_WAIT_EXTENSION);
+	ResetLatch(MyLatch);
+	CHECK_FOR_INTERRUPTS();
+}
+
+} /* namespace vecext::pg */

@@ -1,0 +1,78 @@
+/*
+ * dead_rows.cpp: see dead_rows.h.
+ */
+#include "hnsw/search/dead_rows.h"
+
+extern "C" {
+#include "access/xlog.h"
+}
+
+#include "pg/snapshot_age.h"
+
+namespace vecext::pg {
+
+namespace {
+
+/* Pages without WAL do not tell when they changed. The consistency check of WAL takes a mark
+ * for damage. And a mark would hide a row from an expired snapshot without an error. */
+bool may_mark_rows(Relation index)
+{
+	return RelationNeedsWAL(index) && !RecoveryInProgress() && !wal_consistency_checking[RM_GENERIC_ID] &&
+		   !snapshots_expire();
+}
+
+/* Whether a page is as the search may have read it. The same row id at the same place
+ * does not tell: VACUUM may have removed it and a new row have come to both. Hints of
+ * others may give the page a new LSN under the same share lock. */
+bool is_unchanged(Buffer buffer, XLogRecPtr begun)
+{
+	return begun != InvalidXLogRecPtr && BufferGetLSNAtomic(buffer) <= begun;
+}
+
+void kill_node_row(const IndexReader &reader, const FoundRow &row, XLogRecPtr begun)
+{
+	Buffer buffer = ReadBuffer(reader.index, block_of(reader.handle->format, row.node));
+	LockBuffer(buffer, BUFFER_LOCK_SHARE);
+	const hnsw::ConstNodeRecord record = reader.graph.locate(BufferGetPage(buffer), row.node);
+	if (record.bytes != nullptr && is_unchanged(buffer, begun)) {
+		auto &header = const_cast<NodeHeader &>(record.header());
+		if (row.entry < header.row_count && header.rows[row.entry] == row.row && !row_killed(header, row.entry)) {
+			header.reserved |= 1u << row.entry;
+			MarkBufferDirtyHint(buffer, true);
+		}
+	}
+	UnlockReleaseBuffer(buffer);
+}
+
+void kill_pending_row(const IndexReader &reader, const FoundRow &row, XLogRecPtr begun)
+{
+	Buffer buffer = ReadBuffer(reader.index, row.block);
+	LockBuffer(buffer, BUFFER_LOCK_SHARE);
+	Page page = BufferGetPage(buffer);
+	if (is_page_of_kind(page, PageKind::kPending) && row.entry < pending_header(page)->count &&
+		is_unchanged(buffer, begun)) {
+		PendingEntry *entry = pending_entry(page, reader.handle->format, row.entry);
+		if (entry->row == row.row && !entry->killed) {
+			entry->killed = 1;
+			MarkBufferDirtyHint(buffer, true);
+		}
+	}
+	UnlockReleaseBuffer(buffer);
+}
+
+} /* namespace */
+
+XLogRecPtr position_for_marks(Relation index)
+{
+	return may_mark_rows(index) ? GetXLogInsertRecPtr() : InvalidXLogRecPtr;
+}
+
+void kill_row(const IndexReader &reader, const FoundRow &row, XLogRecPtr begun)
+{
+	if (row.node == kNoNode)
+		kill_pending_row(reader, row, begun);
+	else
+		kill_node_row(reader, row, begun);
+}
+
+} /* namespace vecext::pg */

@@ -1,0 +1,62 @@
+/*
+ * descent.cpp: see descent.h.
+ */
+#include <algorithm>
+
+#include "hnsw/search/descent.h"
+
+namespace vecext::pg {
+
+namespace {
+
+void add_entry(uint32 entry, uint32 *entries, uint32 *count)
+{
+	if (entry != kNoNode && std::find(entries, entries + *count, entry) == entries + *count)
+		entries[(*count)++] = entry;
+}
+
+/* Of the search for the neighbourhood of an example. */
+constexpr uint32 kSettleBeam = 8;
+
+/* The ends of all ways down. Scores have more than one valley, and near each
+ * example that attracts there may be one. */
+uint32 descend_all(IndexReader &reader, const PreparedQuery &query, hnsw::LayerSearch &layer, uint32 top,
+				   uint32 *entries)
+{
+	uint32 count = 0;
+	add_entry(hnsw::descend(reader.graph, query.core, layer, top, 0), entries, &count);
+	if (query.examples == nullptr)
+		return count;
+	const hnsw::Examples &examples = query.examples->query.exact;
+	for (uint32 i = 0; i < examples.count(); i++)
+		if (examples.attracts(i)) {
+			const hnsw::SearchQuery single = single_query(*query.examples, i);
+			const uint32 entry = hnsw::descend(reader.graph, single, layer, top, 0);
+			if (entry != kNoNode)
+				add_entry(hnsw::settle(reader.graph, single, layer, entry, kSettleBeam), entries, &count);
+		}
+	return count;
+}
+
+} /* namespace */
+
+void search_from_top(IndexReader &reader, const PreparedQuery &query, hnsw::LayerSearch &layer, uint32 top,
+					 TryEntries try_entries, void *state)
+{
+	constexpr int kAttempts = 100;
+	uint32 entries[kMaxExamples + 1];
+	for (int attempt = 0; attempt < kAttempts; attempt++) {
+		if (attempt > 0)
+			top = read_meta(reader.index).state.entry_point;
+		if (top == kNoNode)
+			return;
+		const uint32 count = descend_all(reader, query, layer, top, entries);
+		if (count > 0 && try_entries(state, entries, count))
+			return;
+	}
+	ereport(ERROR, (errcode(ERRCODE_INDEX_CORRUPTED),
+					errmsg("no way from the entry point into hnsw index \"%s\"", RelationGetRelationName(reader.index)),
+					errhint("Please run hnsw_check() on it, or REINDEX it.")));
+}
+
+} /* namespace vecext::pg */

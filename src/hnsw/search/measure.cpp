@@ -1,0 +1,105 @@
+/*
+ * measure.cpp: see measure.h.
+ */
+#include <algorithm>
+#include <cmath>
+#include <limits>
+
+#include "hnsw/search/measure.h"
+
+namespace vecext::pg {
+
+namespace {
+
+/* What a squared length is at least, if its root is off by at most `by`. */
+float squared_less(float squared, float by)
+{
+	const float least = std::sqrt(std::max(squared, 0.0f)) - by;
+	return least > 0 ? least * least : 0;
+}
+
+/* Where the distance of two vectors at least is, from that of both rounded to halves.
+ * Rounding moves an element by 2^-11 of itself or, near zero, by 2^-25; a tenth more
+ * is for what the arithmetic loses. */
+float bound_of_rounded(const IndexReader &reader, const PreparedQuery &query, float distance, const void *value)
+{
+	constexpr float kUnit = 1.1f * 0x1p-11f, kLeast = 0x1p-24f;
+	const IndexFormat &format = reader.handle->format;
+	const float least = kLeast * std::sqrt(static_cast<float>(format.dims)), length = query.norm;
+	switch (static_cast<Metric>(format.metric)) {
+	case Metric::kCosine: /* of vectors made to have the length 1 */
+		return squared_less(distance, 2 * kUnit + least);
+	case Metric::kL2:
+		return squared_less(distance, kUnit * (2 * length + std::sqrt(std::max(distance, 0.0f))) + least);
+	case Metric::kInnerProduct: {
+		const float norm = hnsw::value_norm(kernels(), ElementType::kFloat16, format.dims, value);
+		return distance - 2 * kUnit * length * norm - least * (length + norm);
+	}
+	default:
+		return -std::numeric_limits<float>::infinity();
+	}
+}
+
+ToastValues *toast_values(TableValues &table)
+{
+	if (table.toast == nullptr) {
+		MemoryContext caller = MemoryContextSwitchTo(table.context);
+		table.toast = open_toast_values();
+		MemoryContextSwitchTo(caller);
+	}
+	return table.toast;
+}
+
+bool exact_from_table(const IndexReader &reader, TableValues &table, const PreparedQuery &query, const FoundRow &row,
+					  float *distance)
+{
+	if (table.values == nullptr) {
+		MemoryContext caller = MemoryContextSwitchTo(table.context);
+		table.values = open_heap_values(table.heap, reader.index, table.snapshot);
+		MemoryContextSwitchTo(caller);
+	}
+	Datum datum;
+	if (!fetch_heap_value(table.values, row.row, &datum))
+		return false;
+	MemoryContext caller = MemoryContextSwitchTo(heap_value_context(table.values));
+	const bool measured = distance_of_datum(table, query, datum, distance);
+	MemoryContextSwitchTo(caller);
+	return measured;
+}
+
+} /* namespace */
+
+float distance_bound(const IndexReader &reader, const PreparedQuery &query, float distance, const void *value)
+{
+	if (query.examples != nullptr && reader.handle->compact())
+		return example_bound(query.examples, value, kNodeCodeDeviations);
+	if (query.examples != nullptr)
+		return -std::numeric_limits<float>::infinity();
+	if (!reader.handle->compact())
+		return bound_of_rounded(reader, query, distance, value);
+	return distance - kNodeCodeDeviations * query.coder.error(value, distance);
+}
+
+bool distance_of_datum(TableValues &table, const PreparedQuery &query, Datum value, float *distance)
+{
+	const Datum plain = detoasted(toast_values(table), value);
+	const hnsw::Value exact = value_from_datum(query.heap_format, plain).value;
+	if (query.examples != nullptr) {
+		*distance = query.examples->heap(exact);
+		return static_cast<Metric>(query.heap_format.metric) != Metric::kCosine || exact.norm > 0;
+	}
+	*distance = query.heap_distance(query.heap_value, exact);
+	return !std::isnan(*distance);
+}
+
+bool exact_distance(IndexReader &reader, TableValues &table, const PreparedQuery &query, const FoundRow &row,
+					float *distance)
+{
+	if (query.rescore == RescoreFrom::kTable)
+		return exact_from_table(reader, table, query, row, distance);
+	return reader.graph.visit_value(row.value, [&](const void *value) {
+		*distance = query.core.exact({value, row.norm});
+	});
+}
+
+} /* namespace vecext::pg */

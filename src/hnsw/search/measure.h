@@ -1,0 +1,38 @@
+/*
+ * measure.h: exact distances of rows that a search knows only by a code or a rounded value,
+ * and lower bounds of these distances.
+ */
+#pragma once
+
+#include "hnsw/pages/heap_values.h"
+#include "hnsw/search/found_rows.h"
+
+namespace vecext::pg {
+
+/* How many standard deviations an estimate by a node's code is trusted to. With 3 recall
+ * stays as it is, but rows at nearly equal distances change places. */
+constexpr float kNodeCodeDeviations = 4;
+
+/* What reads values of the table; kept over queries. The caller sets heap and snapshot. */
+struct TableValues {
+	Relation heap;
+	Snapshot snapshot;
+	HeapValues *values;    /* opened at first use */
+	ToastValues *toast;    /* likewise; for rows whose values the caller has */
+	MemoryContext context; /* of both */
+};
+
+/* Where the exact distance of a node hardly lies below. `value` is what its record
+ * has: a code, or the value itself if that was rounded. */
+float distance_bound(const IndexReader &reader, const PreparedQuery &query, float distance, const void *value);
+
+/* The distance of a value of the table: as SQL has it if rescore is kTable, else
+ * rounded as the index's values are, for distances to be comparable. False when the
+ * value has no distance. */
+bool distance_of_datum(TableValues &table, const PreparedQuery &query, Datum value, float *distance);
+
+/* False when the row, or its value, is gone. */
+bool exact_distance(IndexReader &reader, TableValues &table, const PreparedQuery &query, const FoundRow &row,
+					float *distance);
+
+} /* namespace vecext::pg */

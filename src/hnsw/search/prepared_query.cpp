@@ -1,0 +1,141 @@
+/*
+ * prepared_query.cpp: see prepared_query.h.
+ */
+#include "hnsw/search/prepared_query.h"
+
+#include "hnsw/pages/indexed_value.h"
+
+namespace vecext::pg {
+
+namespace {
+
+/* The query of those that have no distance to anything. */
+hnsw::Value any_value(const IndexFormat &format)
+{
+	const auto element = static_cast<ElementType>(format.element);
+	if (element == ElementType::kSparse) {
+		auto *sparse = static_cast<int32 *>(palloc0(3 * sizeof(int32)));
+		const float one = 1;
+		sparse[0] = 1;
+		memcpy(&sparse[2], &one, sizeof one);
+		return {sparse, 1};
+	}
+	const Size bytes = hnsw::value_size(element, format.dims, nullptr);
+	auto *value = static_cast<char *>(palloc0(bytes));
+	const float one = 1;
+	const uint16 half_one = 0x3c00;
+	if (element == ElementType::kFloat32)
+		memcpy(value, &one, sizeof one);
+	else if (element == ElementType::kFloat16)
+		memcpy(value, &half_one, sizeof half_one);
+	return {value, 1};
+}
+
+RescoreFrom rescore_from(const IndexReader &reader)
+{
+	const IndexHandle *handle = reader.handle;
+	const auto rescore = static_cast<Rescore>(hnsw_rescore);
+	const bool rounded = handle->format.narrowed() && rescore == Rescore::kOn;
+	if (rescore == Rescore::kOff || !(handle->compact() || rounded))
+		return RescoreFrom::kNothing;
+	return rounded || handle->format.exact_in_heap() ? RescoreFrom::kTable : RescoreFrom::kIndex;
+}
+
+/* The query as the table's values are. They are rounded like those in the index
+ * where no distance is to be more exact than the index's. */
+void prepare_heap_query(const IndexReader &reader, PreparedQuery &query, Datum datum, bool has_distance)
+{
+	query.heap_format = reader.handle->format;
+	query.heap_value = query.core.value;
+	query.heap_distance = query.core.distance;
+	if (query.rescore != RescoreFrom::kTable || !query.heap_format.narrowed() || !has_distance)
+		return;
+	query.norm = hnsw::value_norm(kernels(), ElementType::kFloat16, query.heap_format.dims, query.core.value.data);
+	query.heap_format.exact &= ~kExactNarrowed;
+	query.heap_format.element = static_cast<uint8>(ElementType::kFloat32);
+	query.heap_value = value_from_datum(query.heap_format, datum).value;
+	query.heap_distance.init(reader.handle->metric(), ElementType::kFloat32, query.heap_format.dims, kernels());
+}
+
+void prepare_codes(const IndexReader &reader, PreparedQuery &query, const MetaPage &meta)
+{
+	const Quantizer *quantizer = hold_quantizer(reader.index, meta, reader.context);
+	if (query.examples != nullptr) {
+		if (quantizer != nullptr)
+			prepare_example_codes(query.examples, reader.handle, quantizer);
+		return;
+	}
+	query.coder.init(reader.handle->format, quantizer, reader.context);
+	if (quantizer == nullptr)
+		return; /* then the graph is empty: see current_entry_point() */
+	query.coder.prepare(query.core.value.data);
+	query.core.estimator = query.coder.estimator();
+}
+
+/* The query's place in the space of codes. */
+void project_query(const IndexReader &reader, PreparedQuery &query)
+{
+	const IndexHandle *handle = reader.handle;
+	if (!handle->has_space())
+		return;
+	query.core.code.init(context_arena(reader.context), handle->space.padded, handle->format.pending_bits);
+	query.projection = query.core.code.rotated;
+	handle->space.project(query.core.value, query.projection);
+	query.core.code.prepare(query.projection);
+}
+
+void prepare_vector(const IndexReader &reader, PreparedQuery &query, Datum datum, bool is_null)
+{
+	const IndexHandle *handle = reader.handle;
+	query.core.value = is_null ? any_value(handle->format) : value_from_datum(handle->format, datum).value;
+	const bool has_distance = !is_null && !(handle->metric() == Metric::kCosine && !(query.core.value.norm > 0));
+	if (!has_distance)
+		query.core.value = any_value(handle->format);
+	prepare_heap_query(reader, query, datum, has_distance);
+}
+
+void prepare_examples(const IndexReader &reader, PreparedQuery &query, Datum datum)
+{
+	const bool exact_table = query.rescore == RescoreFrom::kTable && reader.handle->format.narrowed();
+	query.examples = make_example_search(reader.handle, datum, exact_table);
+	query.core.examples = &query.examples->query;
+	query.heap_format = reader.handle->format;
+	if (exact_table) {
+		query.heap_format.exact &= ~kExactNarrowed;
+		query.heap_format.element = static_cast<uint8>(ElementType::kFloat32);
+	}
+}
+
+} /* namespace */
+
+void prepare_distances(IndexReader &reader, PreparedQuery &query, const MetaPage &meta, Datum datum, bool is_null)
+{
+	hold_handle(reader, meta);
+	query.core.distance = reader.handle->distance();
+	query.rescore = rescore_from(reader);
+	query.core.estimator = {};
+	query.core.examples = nullptr;
+	query.examples = nullptr;
+	if (reader.by_examples && !is_null)
+		prepare_examples(reader, query, datum);
+	else
+		prepare_vector(reader, query, datum, is_null);
+}
+
+void prepare_estimates(const IndexReader &reader, PreparedQuery &query, const MetaPage &meta)
+{
+	if (query.examples == nullptr)
+		project_query(reader, query);
+	if (reader.handle->compact())
+		prepare_codes(reader, query, meta);
+}
+
+uint32 current_entry_point(const IndexReader &reader, PreparedQuery &query)
+{
+	const MetaPage meta = read_meta(reader.index);
+	if (meta.state.entry_point != kNoNode && reader.handle->compact() && !query.core.by_codes())
+		prepare_codes(reader, query, meta);
+	return meta.state.entry_point;
+}
+
+} /* namespace vecext::pg */

@@ -1,0 +1,31 @@
+/*
+ * rescoring.h: returns rows in the order of their exact distances while measuring as few of
+ * them as possible.
+ */
+#pragma once
+
+#include "hnsw/search/measure.h"
+
+namespace vecext::pg {
+
+/* Rows whose distances are made exact one by one, as the caller asks for rows: the
+ * nearest by their bounds first, until no bound of those waiting lies below what
+ * is ready. Both are min-heaps. */
+struct Rescoring {
+	ArenaVector<FoundRow> waiting; /* by bound */
+	ArenaVector<FoundRow> ready;   /* by distance, which is exact */
+	FoundRow next;                 /* returned last */
+	uint64 rescored;
+	uint64 gone; /* of the rescored: not there for the snapshot, or without a value */
+};
+
+/* Hands what a search found over to be made exact. Pending rows have exact
+ * distances, unless the table has more exact ones. */
+void begin_rescoring(Rescoring &rescoring, FoundRows &found, const IndexReader &reader, const PreparedQuery &query);
+
+/* The next row of those that were found; null when there is none. One that turns out to
+ * be nearer than what was returned comes too late for the order. */
+const FoundRow *next_rescored(Rescoring &rescoring, IndexReader &reader, TableValues &table, const PreparedQuery &query,
+							  const ScanProgress &progress);
+
+} /* namespace vecext::pg */

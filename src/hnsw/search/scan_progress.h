@@ -1,0 +1,47 @@
+/*
+ * scan_progress.h: how far the search of one query has come, how wide its beam is, and
+ * whether it may go on.
+ */
+#pragma once
+
+#include <limits>
+
+#include "hnsw/search/prepared_query.h"
+
+namespace vecext::pg {
+
+/* Nodes looked at for each row that is returned in strict order, once a search has to go on. */
+constexpr uint32 kAheadStrict = 4;
+
+struct ScanProgress {
+	ScanWants wants;
+	XLogRecPtr begun;            /* see position_for_marks() */
+	bool exhausted;              /* no way leads on in the graph */
+	bool pending_complete;       /* all pending rows were found */
+	uint64 looked;               /* nodes that the beams had room for */
+	uint64 returned, returnable; /* rows; the latter before the search goes on */
+	uint64 tuples_visited;
+	/* Of the row returned last; the caller's to set. */
+	float last_distance = -std::numeric_limits<float>::infinity();
+};
+
+/* The ef of the first batch. Entries take room in the beam, which one of them has anyway. */
+uint32 beam_width(const PreparedQuery &query, const ScanProgress &progress, uint32 entries);
+
+/* Sets layer.stretch. A plain index scan does not know the LIMIT, and makes sure of all ef rows. */
+void stretch_beam(hnsw::LayerSearch &layer, const PreparedQuery &query, const ScanProgress &progress);
+
+/* Rows that may be returned before the search goes on. It has not met all rows that are
+ * nearer than the farthest of those it met. Strict order must leave them out once these
+ * were returned, and soon leaves out most of what comes, so it looks farther ahead. */
+uint64 returnable_now(const ScanProgress &progress);
+
+/* Whether the settings allow another batch. */
+bool may_continue(const IndexReader &reader, const ScanProgress &progress);
+
+/* The value of `looked` at which the next batch ends.
+ * Batches grow with what was looked at: else a scan, which puts all rows that wait in
+ * order for each, would take time by the square of what is read. */
+uint64 end_of_next(const ScanProgress &progress);
+
+} /* namespace vecext::pg */

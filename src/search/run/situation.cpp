@@ -1,0 +1,73 @@
+/*
+ * situation.cpp: see situation.h.
+ */
+#include <algorithm>
+#include <cmath>
+
+#include "search/run/situation.h"
+
+#include "hnsw/cost.h"
+
+namespace vecext::pg {
+
+int filter_strategy = kChooseStrategy;
+
+namespace {
+
+double records_per_visit(const NodeLayout &layout)
+{
+	return layout.coded() ? 1 : std::max(2.0, layout.slots * kFreshInWalk);
+}
+
+double value_bytes(const IndexHandle *handle)
+{
+	constexpr double kSparseBytes = 1000;
+	return handle->element() == ElementType::kSparse ? kSparseBytes : handle->value_bytes(nullptr);
+}
+
+/* Nodes looked at for each row sought. When rows are read beyond the first batch, one that is found
+ * late is lost to strict order, so later batches look farther ahead. */
+uint32 look_ahead(const ScanQuery &query)
+{
+	constexpr uint32 kAheadSorted = 2;
+	if (query.begun && keeps_strict_order(query))
+		return kAheadStrict;
+	return query.begun && query.spec.sorted_above ? kAheadSorted : 1;
+}
+
+} /* namespace */
+
+Situation situation_of(const SearchPlan &plan, const ScanQuery &query, const Coverage &coverage,
+					   const PlanBitmap &bitmap, const ReturnedRows &returned)
+{
+	const IndexHandle *handle = plan.index->reader.handle;
+	return {
+		.costs = search_costs(value_bytes(handle), records_per_visit(handle->layouts[0]), query.estimates.operators),
+		.pages = std::max<double>(RelationGetNumberOfBlocks(plan.heap), 1),
+		.filtered = plan.filter != nullptr,
+		.has_bitmap = bitmap.source != nullptr,
+		.ranged = query.spec.ranged,
+		.range_ends_walk = !std::isinf(coverage.range),
+		.exact_only = coverage.exact_only,
+		.rows_returned = returned.before > 0,
+		.forced = filter_strategy,
+		.least_ef = query.probing.ef,
+		.planned_ef = std::max<uint32>(kMaxEfSearch, query.probing.ef),
+		.look_ahead = look_ahead(query),
+	};
+}
+
+bool reads_on_demand(const ScanQuery &query)
+{
+	const FilterEstimates &estimates = query.estimates;
+	return hnsw_iterative_scan != static_cast<int>(IterativeScan::kOff) && estimates.read > 0 &&
+		   estimates.read < estimates.limit;
+}
+
+bool keeps_strict_order(const ScanQuery &query)
+{
+	return query.spec.ordered && !query.spec.sorted_above &&
+		   hnsw_iterative_scan != static_cast<int>(IterativeScan::kRelaxed);
+}
+
+} /* namespace vecext::pg */

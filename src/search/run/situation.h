@@ -1,0 +1,23 @@
+/*
+ * situation.h: what the plan, the settings and the table mean for the choice of a strategy.
+ */
+#pragma once
+
+#include "search/run/search_state.h"
+
+namespace vecext::pg {
+
+/* vecext.filter_strategy: see kChooseStrategy. */
+extern int filter_strategy;
+
+/* After hold_handle(). */
+Situation situation_of(const SearchPlan &plan, const ScanQuery &query, const Coverage &coverage,
+					   const PlanBitmap &bitmap, const ReturnedRows &returned);
+
+/* Whether reading is likely to end before all rows wanted are read. */
+bool reads_on_demand(const ScanQuery &query);
+
+/* Whether a row is left out that is found after a farther one was returned. */
+bool keeps_strict_order(const ScanQuery &query);
+
+} /* namespace vecext::pg */
