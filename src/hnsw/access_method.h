@@ -17,7 +17,7 @@ extern "C" {
 
 #include "hnsw/pages/opclass.h"
 
-namespace vecext::pg {
+namespace vecext::hnsw {
 
 /* build.cpp */
 IndexBuildResult *hnsw_build(Relation heap, Relation index, IndexInfo *index_info);
@@ -53,4 +53,4 @@ constexpr int64 kPhaseWrite = 5;  /* writing the graph: blocks of the index */
 constexpr int64 kPhaseLog = 6;    /* writing WAL: blocks of the index */
 char *hnsw_build_phase_name(int64 phase);
 
-} /* namespace vecext::pg */
+} /* namespace vecext::hnsw */

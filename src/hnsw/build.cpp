@@ -40,7 +40,7 @@ extern "C" {
 #include "vecext/hnsw/build.h"
 #include "vecext/threads.h"
 
-namespace vecext::pg {
+namespace vecext::hnsw {
 
 namespace {
 
@@ -52,7 +52,7 @@ struct Build {
 	NodeLayout layouts[2];
 	MemoryContext context;
 	MemoryContext row_context;
-	hnsw::GraphBuilder *builder;
+	GraphBuilder *builder;
 	std::atomic<uint64_t> linked; /* rows */
 	ErrorData *error;             /* that an interrupt raised while the builder was at work */
 	List *files;                  /* that the builder has parts of the graph in */
@@ -64,14 +64,14 @@ struct Build {
 	BlockNumber unlogged_end;     /* blocks below are logged at the end; 0: all */
 	/* Where levels begin on pages. */
 	BlockNumber first_node_block, first_upper_block;
-	uint32 *new_ids;                          /* of level 0, by id in memory */
-	uint32 level_starts[hnsw::kMaxLevel + 2]; /* upper records before a level's */
+	uint32 *new_ids;                    /* of level 0, by id in memory */
+	uint32 level_starts[kMaxLevel + 2]; /* upper records before a level's */
 };
 
 /* ---- progress ---- */
 
 /* Begins a phase that counts up to `total` of what `total_param` says. */
-void begin_phase(int64 phase, int total_param, double total)
+void begin_build_phase(int64 phase, int total_param, double total)
 {
 	const int done_param =
 		total_param == PROGRESS_CREATEIDX_TUPLES_TOTAL ? PROGRESS_CREATEIDX_TUPLES_DONE : PROGRESS_SCAN_BLOCKS_DONE;
@@ -117,7 +117,7 @@ IndexFormat format_for(Relation index, NodeCodeState *codes)
 
 void create_meta(Relation index, const IndexFormat &format, const NodeCodeState &codes, ForkNumber fork)
 {
-	Buffer buffer = extend_index(index, fork);
+	Buffer buffer = pg::extend_index(index, fork);
 	Assert(BufferGetBlockNumber(buffer) == kMetaBlock);
 	fill_meta(BufferGetPage(buffer), format, codes);
 	MarkBufferDirty(buffer);
@@ -175,10 +175,11 @@ void raise_if_failed(const Build *build, const Status &status)
 	if (build->error != nullptr)
 		ReThrowError(build->error);
 	if (status.kind() == ErrorKind::kOutOfMemory)
-		raise(Status(status).hint("Lower maintenance_work_mem: what is beyond it goes to temporary files."));
+		pg::raise(Status(status).hint("Lower maintenance_work_mem: what is beyond it goes to temporary files."));
 	if (status.kind() == ErrorKind::kDiskFull)
-		raise(Status(status).hint("Set temp_tablespaces to where there is more room, or raise maintenance_work_mem."));
-	raise_if_error(status);
+		pg::raise(
+			Status(status).hint("Set temp_tablespaces to where there is more room, or raise maintenance_work_mem."));
+	pg::raise_if_error(status);
 }
 
 int build_threads()
@@ -189,7 +190,7 @@ int build_threads()
 
 void start_builder(Build *build)
 {
-	hnsw::BuildOptions options = {};
+	BuildOptions options = {};
 	options.metric = static_cast<Metric>(build->format.metric);
 	options.element = static_cast<ElementType>(build->format.element);
 	options.dims = build->format.dims;
@@ -199,12 +200,11 @@ void start_builder(Build *build)
 	 * a build several times as fast. */
 	const bool compact = build->format.compact != 0;
 	options.code_bits = compact ? build->format.pending_bits : build->format.code_bits;
-	options.value_bytes =
-		compact ? hnsw::value_size(options.element, options.dims, nullptr) : build->format.value_bytes;
+	options.value_bytes = compact ? value_size(options.element, options.dims, nullptr) : build->format.value_bytes;
 	options.seed = build->format.rotation_seed;
 	options.threads = build_threads();
 	options.memory_limit = static_cast<size_t>(maintenance_work_mem) * 1024;
-	build->builder = new (std::nothrow) hnsw::GraphBuilder();
+	build->builder = new (std::nothrow) GraphBuilder();
 	if (build->builder == nullptr)
 		ereport(ERROR, (errcode(ERRCODE_OUT_OF_MEMORY), errmsg("out of memory")));
 	/* Its memory is malloc's: an error that leaves the build must free it too. */
@@ -218,7 +218,7 @@ void start_builder(Build *build)
 
 void link_loaded(Build *build)
 {
-	begin_phase(kPhaseGraph, PROGRESS_CREATEIDX_TUPLES_TOTAL, build->rows);
+	begin_build_phase(kPhaseGraph, PROGRESS_CREATEIDX_TUPLES_TOTAL, build->rows);
 	raise_if_failed(build, build->builder->link_pending(interrupts_of(build), &build->linked));
 	report_tuples(build->rows);
 }
@@ -272,15 +272,15 @@ void copy_record(const Build *build, int level, uint32 id, uint8 *to, NodeCoder 
  * memory, of all levels. */
 void write_values(Build *build, const uint32 *order, uint32 count, BulkPages *pages)
 {
-	begin_phase(kPhaseValues, PROGRESS_CREATEIDX_TUPLES_TOTAL, build->rows);
+	begin_build_phase(kPhaseValues, PROGRESS_CREATEIDX_TUPLES_TOTAL, build->rows);
 	BulkValues values(build->index, pages);
 	double done = 0;
 	for (uint32 k = 0; k < count; k++) {
 		NodeRecord record = build->builder->record(0, order[k]);
 		done += record.header().row_count;
-		const hnsw::Value value = build->builder->value(order[k]);
+		const Value value = build->builder->value(order[k]);
 		const uint32 bytes =
-			hnsw::value_size(static_cast<ElementType>(build->format.element), build->format.dims, value.data);
+			value_size(static_cast<ElementType>(build->format.element), build->format.dims, value.data);
 		const ValueRef ref = values.add(record.header().rows[0], value.data, bytes);
 		for (int level = 0;; level++) {
 			record.header().value_block = ref.block;
@@ -298,12 +298,12 @@ void write_values(Build *build, const uint32 *order, uint32 count, BulkPages *pa
 void number_upper_levels(Build *build)
 {
 	uint32 total = 0;
-	for (int level = 1; level <= hnsw::kMaxLevel; level++) {
+	for (int level = 1; level <= kMaxLevel; level++) {
 		build->level_starts[level] = total;
 		if (level <= build->builder->top_level())
 			total += build->builder->upper_count(level);
 	}
-	build->level_starts[hnsw::kMaxLevel + 1] = total;
+	build->level_starts[kMaxLevel + 1] = total;
 }
 
 /* ---- codes ---- */
@@ -469,7 +469,7 @@ void write_run(const RecordRun &run, BulkPages *pages)
 void write_graph(Build *build)
 {
 	const IndexFormat &format = build->format;
-	hnsw::GraphBuilder &builder = *build->builder;
+	GraphBuilder &builder = *build->builder;
 	if (builder.top_level() < 0)
 		return;
 	const uint32 count = builder.node_count();
@@ -489,12 +489,12 @@ void write_graph(Build *build)
 	for (uint32 k = 0; k < count; k++)
 		build->new_ids[order[k]] = paged_id(format, build->first_node_block, 0, k);
 	number_upper_levels(build);
-	const uint32 upper_pages = pages_for(format, 1, build->level_starts[hnsw::kMaxLevel + 1]);
+	const uint32 upper_pages = pages_for(format, 1, build->level_starts[kMaxLevel + 1]);
 	check_ids_reach(build->index, format, build->first_upper_block + upper_pages - 1);
-	begin_phase(kPhaseWrite, PROGRESS_SCAN_BLOCKS_TOTAL, pages_for(format, 0, count) + upper_pages);
+	begin_build_phase(kPhaseWrite, PROGRESS_SCAN_BLOCKS_TOTAL, pages_for(format, 0, count) + upper_pages);
 
 	const RecordRun nodes = {build, 0, count, build->first_node_block, order};
-	const RecordRun uppers = {build, 1, build->level_starts[hnsw::kMaxLevel + 1], build->first_upper_block, nullptr};
+	const RecordRun uppers = {build, 1, build->level_starts[kMaxLevel + 1], build->first_upper_block, nullptr};
 	write_run(nodes, &pages);
 	write_run(uppers, &pages);
 	pages.finish();
@@ -622,7 +622,7 @@ void log_pages(const Build *build)
 	constexpr BlockNumber kBlocksAtOnce = 1024;
 	Relation index = build->index;
 	const BlockNumber blocks = build->unlogged_end != 0 ? build->unlogged_end : RelationGetNumberOfBlocks(index);
-	begin_phase(kPhaseLog, PROGRESS_SCAN_BLOCKS_TOTAL, blocks);
+	begin_build_phase(kPhaseLog, PROGRESS_SCAN_BLOCKS_TOTAL, blocks);
 	for (BlockNumber begin = 0; begin < blocks; begin += kBlocksAtOnce) {
 		const BlockNumber end = Min(begin + kBlocksAtOnce, blocks);
 		log_newpage_range(index, MAIN_FORKNUM, begin, end, true);
@@ -674,7 +674,7 @@ void hnsw_build_empty(Relation index)
 {
 	NodeCodeState codes;
 	const IndexFormat format = format_for(index, &codes);
-	Buffer buffer = extend_index(index, INIT_FORKNUM);
+	Buffer buffer = pg::extend_index(index, INIT_FORKNUM);
 	START_CRIT_SECTION();
 	fill_meta(BufferGetPage(buffer), format, codes);
 	MarkBufferDirty(buffer);
@@ -683,4 +683,4 @@ void hnsw_build_empty(Relation index)
 	UnlockReleaseBuffer(buffer);
 }
 
-} /* namespace vecext::pg */
+} /* namespace vecext::hnsw */

@@ -9,7 +9,7 @@ extern "C" {
 #include "catalog/objectaccess.h"
 }
 
-namespace vecext::pg {
+namespace vecext::hnsw {
 
 namespace {
 
@@ -43,4 +43,4 @@ void define_column_guard()
 	object_access_hook = on_object_access;
 }
 
-} /* namespace vecext::pg */
+} /* namespace vecext::hnsw */

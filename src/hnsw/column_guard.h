@@ -7,10 +7,10 @@
  */
 #pragma once
 
-namespace vecext::pg {
+namespace vecext::hnsw {
 
 /* Installs the hook. Called once, from _PG_init. Defining an index calls the handler of its
  * access method first, so the library is always loaded in time. */
 void define_column_guard();
 
-} /* namespace vecext::pg */
+} /* namespace vecext::hnsw */

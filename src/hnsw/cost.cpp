@@ -39,7 +39,7 @@ extern "C" {
 #include "hnsw/pages/pending.h"
 #include "types/vecquery.h"
 
-namespace vecext::pg {
+namespace vecext::hnsw {
 
 namespace {
 
@@ -297,7 +297,7 @@ void hnsw_cost_estimate(PlannerInfo *root, IndexPath *path, double loop_count, C
 		*startup_cost = *total_cost = kNeverCost;
 		*selectivity = 0;
 		*pages = 0;
-		disable_index_path(path);
+		pg::disable_index_path(path);
 		return;
 	}
 	const IndexOptInfo *info = path->indexinfo;
@@ -313,4 +313,4 @@ void hnsw_cost_estimate(PlannerInfo *root, IndexPath *path, double loop_count, C
 	*pages = costs.pages;
 }
 
-} /* namespace vecext::pg */
+} /* namespace vecext::hnsw */

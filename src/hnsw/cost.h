@@ -5,7 +5,7 @@
 
 #include "pg/compat.h"
 
-namespace vecext::pg {
+namespace vecext::hnsw {
 
 /* In a plain layout, the share of a node's neighbours that were not met before. It falls as a
  * search goes on: a walk under a filter has 160 steps or more. */
@@ -15,4 +15,4 @@ constexpr double kFreshInScan = 0.5, kFreshInWalk = 0.25;
  * arithmetic, and reading the vector from TOAST. */
 Cost uncounted_distance_cost(PlannerInfo *root, const IndexOptInfo *index);
 
-} /* namespace vecext::pg */
+} /* namespace vecext::hnsw */

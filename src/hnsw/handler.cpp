@@ -13,7 +13,7 @@ extern "C" {
 
 #include "hnsw/pages/options.h"
 
-namespace vecext::pg {
+namespace vecext::hnsw {
 
 char *hnsw_build_phase_name(int64 phase)
 {
@@ -82,14 +82,14 @@ IndexAmRoutine *make_routine(amoptions_function parse_options)
 
 } /* namespace */
 
-} /* namespace vecext::pg */
+} /* namespace vecext::hnsw */
 
 VECEXT_FUNCTION(hnswhandler)
 {
-	PG_RETURN_POINTER(vecext::pg::make_routine(vecext::pg::hnsw_parse_options));
+	PG_RETURN_POINTER(vecext::hnsw::make_routine(vecext::hnsw::hnsw_parse_options));
 }
 
 VECEXT_FUNCTION(ivfflathandler)
 {
-	PG_RETURN_POINTER(vecext::pg::make_routine(vecext::pg::ivfflat_parse_options));
+	PG_RETURN_POINTER(vecext::hnsw::make_routine(vecext::hnsw::ivfflat_parse_options));
 }

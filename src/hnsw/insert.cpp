@@ -17,7 +17,7 @@ extern "C" {
 #include "hnsw/pages/options.h"
 #include "hnsw/pages/pending.h"
 
-namespace vecext::pg {
+namespace vecext::hnsw {
 
 namespace {
 
@@ -133,4 +133,4 @@ bool hnsw_insert(Relation index, Datum *values, bool *isnull, ItemPointer heap_t
 	return false;
 }
 
-} /* namespace vecext::pg */
+} /* namespace vecext::hnsw */

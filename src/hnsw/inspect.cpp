@@ -15,7 +15,7 @@ extern "C" {
 
 #include "hnsw/access_method.h"
 
-namespace vecext::pg {
+namespace vecext::hnsw {
 
 void check_hnsw_index(Relation relation)
 {
@@ -39,7 +39,7 @@ namespace {
 
 void check_permission(Oid index)
 {
-	if (!object_ownercheck_relation(index) && !has_privs_of_role(GetUserId(), ROLE_PG_READ_ALL_STATS))
+	if (!pg::object_ownercheck_relation(index) && !has_privs_of_role(GetUserId(), ROLE_PG_READ_ALL_STATS))
 		aclcheck_error(ACLCHECK_NOT_OWNER, OBJECT_INDEX, get_rel_name(index));
 }
 
@@ -63,7 +63,7 @@ InspectedIndex open_inspected(Oid index_oid, LOCKMODE lock)
 	SetUserIdAndSecContext(inspected.heap->rd_rel->relowner,
 						   inspected.security_context | SECURITY_RESTRICTED_OPERATION);
 	inspected.settings_level = NewGUCNestLevel();
-	restrict_search_path();
+	pg::restrict_search_path();
 	return inspected;
 }
 
@@ -83,4 +83,4 @@ void copy_page(Relation index, BlockNumber block, BufferAccessStrategy strategy,
 	UnlockReleaseBuffer(buffer);
 }
 
-} /* namespace vecext::pg */
+} /* namespace vecext::hnsw */

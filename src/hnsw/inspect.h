@@ -11,7 +11,7 @@
 
 #include "hnsw/pages/index_handle.h"
 
-namespace vecext::pg {
+namespace vecext::hnsw {
 
 struct InspectedIndex {
 	Relation heap;
@@ -35,4 +35,4 @@ void close_inspected(const InspectedIndex &inspected);
 /* Reads a page into `copy` (BLCKSZ bytes, aligned) under a share lock. */
 void copy_page(Relation index, BlockNumber block, BufferAccessStrategy strategy, char *copy);
 
-} /* namespace vecext::pg */
+} /* namespace vecext::hnsw */

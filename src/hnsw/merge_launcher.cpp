@@ -20,7 +20,7 @@ PGDLLEXPORT void vecext_merge_launcher_main(Datum argument);
 
 #include "hnsw/merge_worker.h"
 
-namespace vecext::pg {
+namespace vecext::hnsw {
 
 namespace {
 
@@ -204,11 +204,11 @@ Oid take_merge_request(Oid database)
 	return index;
 }
 
-} /* namespace vecext::pg */
+} /* namespace vecext::hnsw */
 
 void vecext_merge_launcher_main(Datum)
 {
-	using namespace vecext::pg;
+	using namespace vecext::hnsw;
 	pqsignal(SIGTERM, die);
 	BackgroundWorkerUnblockSignals();
 	on_shmem_exit(forget_launcher, 0);

@@ -42,7 +42,7 @@ PGDLLEXPORT void vecext_merge_worker_main(Datum argument);
 
 #include "vecext/quantizer.h"
 
-namespace vecext::pg {
+namespace vecext::hnsw {
 
 namespace {
 
@@ -213,11 +213,11 @@ void ask_for_merge(Relation index)
 		start_worker({MyDatabaseId, RelationGetRelid(index)}, 0, nullptr);
 }
 
-} /* namespace vecext::pg */
+} /* namespace vecext::hnsw */
 
 void vecext_merge_worker_main(Datum)
 {
-	using namespace vecext::pg;
+	using namespace vecext::hnsw;
 	WorkerOrder order;
 	memcpy(&order, MyBgworkerEntry->bgw_extra, sizeof order);
 	pqsignal(SIGTERM, die);
@@ -248,7 +248,7 @@ void vecext_merge_worker_main(Datum)
  * its graph, returns how many. */
 VECEXT_FUNCTION(hnsw_merge)
 {
-	using namespace vecext::pg;
+	using namespace vecext::hnsw;
 	const Oid relid = PG_GETARG_OID(0);
 	if (RecoveryInProgress())
 		ereport(ERROR, (errcode(ERRCODE_OBJECT_NOT_IN_PREREQUISITE_STATE), errmsg("recovery is in progress"),
@@ -257,7 +257,7 @@ VECEXT_FUNCTION(hnsw_merge)
 	if (index == nullptr)
 		ereport(ERROR, (errcode(ERRCODE_UNDEFINED_TABLE), errmsg("there is no relation with OID %u", relid)));
 	check_hnsw_index(index);
-	if (!object_ownercheck_relation(relid))
+	if (!vecext::pg::object_ownercheck_relation(relid))
 		aclcheck_error(ACLCHECK_NOT_OWNER, OBJECT_INDEX, RelationGetRelationName(index));
 	uint64 total = 0, merged;
 	do {

@@ -19,7 +19,7 @@ extern "C" {
 #include "utils/rel.h"
 }
 
-namespace vecext::pg {
+namespace vecext::hnsw {
 
 /* Asks for a merge; returns at once, whether or not somebody will do it. */
 void ask_for_merge(Relation index);
@@ -28,4 +28,4 @@ void ask_for_merge(Relation index);
  * null when there is no room for one. `notify` is told when it starts and ends. */
 BackgroundWorkerHandle *start_database_worker(Oid database, Oid index, pid_t notify);
 
-} /* namespace vecext::pg */
+} /* namespace vecext::hnsw */

@@ -18,7 +18,7 @@ extern "C" {
 #include "hnsw/search/index_search.h"
 #include "pg/snapshot_age.h"
 
-namespace vecext::pg {
+namespace vecext::hnsw {
 
 namespace {
 
@@ -38,7 +38,7 @@ HnswScan *state_of(IndexScanDesc scan)
 void begin_search(IndexScanDesc scan, IndexSearch *search)
 {
 	pgstat_count_index_scan(scan->indexRelation);
-	count_index_search(scan);
+	pg::count_index_search(scan);
 	search->reader.ignore_killed = scan->ignore_killed_tuples;
 	search->table.heap = scan->heapRelation;
 	search->table.snapshot = scan->xs_snapshot;
@@ -87,7 +87,7 @@ bool hnsw_get_tuple(IndexScanDesc scan, ScanDirection direction)
 	if (scan->orderByData == nullptr || scan->numberOfOrderBys == 0)
 		elog(ERROR, "cannot scan hnsw index without order");
 	if (state->has_prior)
-		check_snapshot_age(scan->heapRelation, ItemPointerGetBlockNumber(&scan->xs_heaptid), scan->xs_snapshot);
+		pg::check_snapshot_age(scan->heapRelation, ItemPointerGetBlockNumber(&scan->xs_heaptid), scan->xs_snapshot);
 	if (state->searched && scan->kill_prior_tuple && state->has_prior)
 		kill_found_row(state->search, state->prior);
 	MemoryContext caller = MemoryContextSwitchTo(state->search->reader.context);
@@ -115,4 +115,4 @@ void hnsw_end_scan(IndexScanDesc scan)
 	scan->opaque = nullptr;
 }
 
-} /* namespace vecext::pg */
+} /* namespace vecext::hnsw */

@@ -5,9 +5,9 @@
 
 #include "pg/compat.h"
 
-namespace vecext::pg {
+namespace vecext::hnsw {
 
 /* Makes a scan of an hnsw index search as Vector Search does for a LIMIT of `rows`. */
 void expect_rows(IndexScanDesc scan, uint32 rows);
 
-} /* namespace vecext::pg */
+} /* namespace vecext::hnsw */

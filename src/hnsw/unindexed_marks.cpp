@@ -20,7 +20,7 @@ extern "C" {
 #include "hnsw/pages/pages.h"
 #include "pg/injection.h"
 
-namespace vecext::pg {
+namespace vecext::hnsw {
 
 namespace {
 
@@ -187,7 +187,7 @@ uint32 marks_without_rows(Relation table, Relation index, uint32 marks, BufferAc
 	GetPerTupleExprContext(estate)->ecxt_scantuple = review.slot;
 	/* From the end, where the rows are that still wait for their embeddings. */
 	for (BlockNumber end = RelationGetNumberOfBlocks(table); end > 0 && review.unmet != 0; end--) {
-		vacuum_delay();
+		pg::vacuum_delay();
 		review_page(review, end - 1, strategy);
 	}
 	ExecDropSingleTupleTableSlot(review.slot);
@@ -211,7 +211,7 @@ bool calls_unsafe_function(Node *node, void *)
 {
 	return node != nullptr &&
 		   (IsA(node, CoerceToDomain) || check_functions_in_node(node, is_unsafe_function, nullptr) ||
-			walk_expression(node, calls_unsafe_function, nullptr));
+			pg::walk_expression(node, calls_unsafe_function, nullptr));
 }
 
 /* A user's function may fail in a parallel worker or under autovacuum's empty search_path, and
@@ -241,7 +241,7 @@ void clear_stale_marks(Relation index, BufferAccessStrategy strategy)
 {
 	const uint32 marks = read_meta(index).state.unindexed & kUnindexedKinds;
 	/* A snapshot that has expired may still count on a row that is gone. */
-	if (marks == 0 || snapshots_expire())
+	if (marks == 0 || pg::snapshots_expire())
 		return;
 	Relation table = table_open(index->rd_index->indrelid, AccessShareLock);
 	if (table->rd_tableam == GetHeapamTableAmRoutine() && !runs_user_code(index)) {
@@ -253,4 +253,4 @@ void clear_stale_marks(Relation index, BufferAccessStrategy strategy)
 	table_close(table, AccessShareLock);
 }
 
-} /* namespace vecext::pg */
+} /* namespace vecext::hnsw */

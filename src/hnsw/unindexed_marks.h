@@ -12,11 +12,11 @@
 
 #include "pg/compat.h"
 
-namespace vecext::pg {
+namespace vecext::hnsw {
 
 /* Reads the table until it has met a row for each mark; not at all if there is no mark.
  * An index whose expression or predicate calls SQL or procedural functions keeps its marks.
  * The caller is VACUUM, so no second call runs on the index at the same time. */
 void clear_stale_marks(Relation index, BufferAccessStrategy strategy);
 
-} /* namespace vecext::pg */
+} /* namespace vecext::hnsw */

@@ -45,7 +45,7 @@ extern "C" {
 #include "pg/injection.h"
 #include "pg/snapshot_age.h"
 
-namespace vecext::pg {
+namespace vecext::hnsw {
 
 namespace {
 
@@ -89,7 +89,7 @@ void end_phases()
 
 Buffer read_page(Vacuum &vacuum, BlockNumber block)
 {
-	vacuum_delay();
+	pg::vacuum_delay();
 	pgstat_progress_update_param(PROGRESS_SCAN_BLOCKS_DONE, block);
 	return ReadBufferExtended(vacuum.index, MAIN_FORKNUM, block, RBM_NORMAL, vacuum.info->strategy);
 }
@@ -210,7 +210,7 @@ uint32 mark_upper_record(Vacuum &vacuum, uint32 id, uint32 below)
 {
 	uint32 up = kNoNode;
 	Buffer buffer = lock_for_change(vacuum.index, block_of(vacuum.handle->format, id));
-	const hnsw::ConstNodeRecord present = vacuum.writer.graph().locate(BufferGetPage(buffer), id);
+	const ConstNodeRecord present = vacuum.writer.graph().locate(BufferGetPage(buffer), id);
 	if (present.bytes != nullptr && present.header().level > 0 && present.header().down == below) {
 		up = present.header().up;
 		vacuum.deleted.add(id);
@@ -312,11 +312,11 @@ struct Damaged {
 	uint32 id;
 	bool deleted;
 	uint32 lost_count;
-	uint32 lost[hnsw::LayerSearch::kMaxSlots];
+	uint32 lost[LayerSearch::kMaxSlots];
 };
 
 /* Notes which deleted records one leads to; true when there are any. */
-bool examine_record(Vacuum &vacuum, const hnsw::ConstNodeRecord &record, uint32 id, Damaged *damaged)
+bool examine_record(Vacuum &vacuum, const ConstNodeRecord &record, uint32 id, Damaged *damaged)
 {
 	const NodeHeader &header = record.header();
 	damaged->deleted = vacuum.deleted.contains(id);
@@ -363,10 +363,10 @@ void repair_page(Vacuum &vacuum, BlockNumber block, Damaged *damaged)
 	Page page = BufferGetPage(buffer);
 	uint32 count = 0;
 	if (is_node_page(page)) {
-		const int level_class = vecext::pg::level_class(page_opaque(page)->kind);
+		const int level_class = hnsw::level_class(page_opaque(page)->kind);
 		for (uint32 slot = 0; slot < format.slots_per_page[level_class]; slot++) {
 			const uint32 id = node_id(format, block, slot);
-			const hnsw::ConstNodeRecord record = vacuum.writer.graph().locate(page, id);
+			const ConstNodeRecord record = vacuum.writer.graph().locate(page, id);
 			if (record.bytes != nullptr && examine_record(vacuum, record, id, &damaged[count]))
 				count++;
 		}
@@ -416,7 +416,7 @@ void repair_graph(Vacuum &vacuum)
 uint32 free_records(Vacuum &vacuum, Buffer buffer, BlockNumber block, ValueRef *values)
 {
 	const IndexFormat &format = vacuum.handle->format;
-	const int level_class = vecext::pg::level_class(page_opaque(BufferGetPage(buffer))->kind);
+	const int level_class = hnsw::level_class(page_opaque(BufferGetPage(buffer))->kind);
 	uint32 value_count = 0, freed = 0;
 	Buffer meta = lock_for_change(vacuum.index, kMetaBlock);
 	LockBuffer(buffer, BUFFER_LOCK_EXCLUSIVE);
@@ -457,7 +457,7 @@ bool has_deleted(Vacuum &vacuum, Page page, BlockNumber block)
 	const IndexFormat &format = vacuum.handle->format;
 	if (!is_node_page(page))
 		return false;
-	const int level_class = vecext::pg::level_class(page_opaque(page)->kind);
+	const int level_class = hnsw::level_class(page_opaque(page)->kind);
 	for (uint32 slot = 0; slot < format.slots_per_page[level_class]; slot++)
 		if (header_at(page, format, level_class, slot)->state != NodeState::kFree &&
 			vacuum.deleted.contains(node_id(format, block, slot)))
@@ -511,7 +511,7 @@ IndexBulkDeleteResult *vacuum_graph(IndexVacuumInfo *info, IndexBulkDeleteResult
 	stats->num_index_tuples = 0;
 	stats->estimated_count = false;
 
-	mark_block_changed(index, kMetaBlock);
+	pg::mark_block_changed(index, kMetaBlock);
 	remove_rows(*vacuum);
 	if (vacuum->deleted_nodes + vacuum->deleted_uppers > 0) {
 		PAUSE_POINT("records marked");
@@ -565,4 +565,4 @@ IndexBulkDeleteResult *hnsw_vacuum_cleanup(IndexVacuumInfo *info, IndexBulkDelet
 	return stats;
 }
 
-} /* namespace vecext::pg */
+} /* namespace vecext::hnsw */

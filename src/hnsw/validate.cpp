@@ -22,7 +22,7 @@ extern "C" {
 #include "utils/syscache.h"
 }
 
-namespace vecext::pg {
+namespace vecext::hnsw {
 
 namespace {
 
@@ -105,4 +105,4 @@ bool hnsw_validate(Oid opclass)
 	return valid;
 }
 
-} /* namespace vecext::pg */
+} /* namespace vecext::hnsw */

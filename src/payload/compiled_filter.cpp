@@ -12,7 +12,7 @@ extern "C" {
 
 #include "pg/error.h"
 
-namespace vecext::pg {
+namespace vecext::payload {
 
 namespace {
 
@@ -39,8 +39,8 @@ const filter::JsonValue *json_of(const Jsonb *jsonb, MemoryContext context)
 {
 	const std::string_view text = text_of(jsonb, context);
 	const filter::JsonValue *value = nullptr;
-	raise_if_error(guarded([&] {
-		const auto parsed = filter::parse_json(text, throwing_arena(context));
+	pg::raise_if_error(pg::guarded([&] {
+		const auto parsed = filter::parse_json(text, pg::throwing_arena(context));
 		value = parsed.is_ok() ? parsed.value() : nullptr;
 		return parsed.is_ok() ? Status::ok() : parsed.status();
 	}));
@@ -62,7 +62,8 @@ static const filter::Condition *compile_or_raise(const filter::JsonValue &filter
 												 MemoryContext context)
 {
 	const filter::Condition *condition = nullptr;
-	raise_if_error(guarded([&] { return compile_trees(filter, schema, throwing_arena(context), &condition); }));
+	pg::raise_if_error(
+		pg::guarded([&] { return compile_trees(filter, schema, pg::throwing_arena(context), &condition); }));
 	return condition;
 }
 
@@ -122,8 +123,8 @@ const filter::Condition *compile_test(const PayloadTest &test, MemoryContext con
 	const filter::Leaf leaf = leaf_of(test, context);
 	const filter::JsonValue *schema = test.schema ? json_of(test.schema, context) : nullptr;
 	const filter::Condition *condition = nullptr;
-	raise_if_error(guarded([&] {
-		const Arena arena = throwing_arena(context);
+	pg::raise_if_error(pg::guarded([&] {
+		const Arena arena = pg::throwing_arena(context);
 		const auto fields = filter::read_field_schema(schema, arena);
 		if (!fields.is_ok())
 			return fields.status();
@@ -167,4 +168,4 @@ Jsonb *query_of_test(const PayloadTest &test)
 	return JsonbValueToJsonb(pushJsonbValue(&state, WJB_END_ARRAY, nullptr));
 }
 
-} /* namespace vecext::pg */
+} /* namespace vecext::payload */

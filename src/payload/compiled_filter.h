@@ -14,7 +14,7 @@ extern "C" {
 
 #include "vecext/filter/leaf.h"
 
-namespace vecext::pg {
+namespace vecext::payload {
 
 /* Raises an error unless the database is in UTF-8. */
 void require_utf8();
@@ -50,4 +50,4 @@ inline std::string_view view_of(const text *value)
 	return {VARDATA_ANY(value), VARSIZE_ANY_EXHDR(value)};
 }
 
-} /* namespace vecext::pg */
+} /* namespace vecext::payload */

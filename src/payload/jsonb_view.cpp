@@ -7,7 +7,7 @@
 
 #include "payload/jsonb_view.h"
 
-namespace vecext::pg {
+namespace vecext::payload {
 
 using filter::JsonKind;
 using filter::JsonNumber;
@@ -202,4 +202,4 @@ bool JsonbView::member(std::string_view key, JsonbView *value) const
 	return false;
 }
 
-} /* namespace vecext::pg */
+} /* namespace vecext::payload */

@@ -21,7 +21,7 @@ extern "C" {
 
 #include "vecext/filter/json.h"
 
-namespace vecext::pg {
+namespace vecext::payload {
 
 class JsonbView {
 public:
@@ -69,4 +69,4 @@ private:
 	const char *data_ = nullptr; /* string bytes, the Numeric, or the JsonbContainer */
 };
 
-} /* namespace vecext::pg */
+} /* namespace vecext::payload */

@@ -14,7 +14,7 @@ extern "C" {
 #include "utils/syscache.h"
 }
 
-namespace vecext::pg {
+namespace vecext::payload {
 
 Oid operator_named(const char *name, Oid function)
 {
@@ -39,4 +39,4 @@ const char *opfamily_name(Oid opfamily)
 	return name;
 }
 
-} /* namespace vecext::pg */
+} /* namespace vecext::payload */

@@ -7,7 +7,7 @@
 
 #include "pg/compat.h"
 
-namespace vecext::pg {
+namespace vecext::payload {
 
 inline constexpr const char *kSatisfies = "~@";
 inline constexpr const char *kIndexed = "@~@"; /* of the operator families */
@@ -20,4 +20,4 @@ Oid function_named(const char *name, const Oid *arguments, int n_arguments, Oid 
 
 const char *opfamily_name(Oid opfamily);
 
-} /* namespace vecext::pg */
+} /* namespace vecext::payload */

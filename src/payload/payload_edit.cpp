@@ -23,7 +23,7 @@ extern "C" {
 using namespace vecext;
 using filter::PathStep;
 using filter::PayloadPath;
-using pg::PayloadNode;
+using payload::PayloadNode;
 
 namespace {
 
@@ -64,27 +64,27 @@ PayloadPath rest_of(const PayloadPath &path)
 /* Both have their members in the order of a jsonb, and so has the result. */
 void merge(PayloadNode *object, const PayloadNode &patch)
 {
-	PayloadNode merged = pg::empty_node(PayloadNode::kObject);
-	const pg::PayloadMember *old = object->members, *end = old + object->size;
+	PayloadNode merged = payload::empty_node(PayloadNode::kObject);
+	const payload::PayloadMember *old = object->members, *end = old + object->size;
 	for (int i = 0; i < patch.size; i++) {
 		CHECK_FOR_INTERRUPTS();
-		const pg::PayloadMember &member = patch.members[i];
-		for (; old < end && pg::comes_before(old->key, member.key); old++)
-			pg::append_member(&merged, *old);
+		const payload::PayloadMember &member = patch.members[i];
+		for (; old < end && payload::comes_before(old->key, member.key); old++)
+			payload::append_member(&merged, *old);
 		if (old < end && old->key == member.key)
 			old++;
-		if (!pg::is_null(member.value))
-			pg::append_member(&merged, member);
+		if (!payload::is_null(member.value))
+			payload::append_member(&merged, member);
 	}
 	for (; old < end; old++)
-		pg::append_member(&merged, *old);
+		payload::append_member(&merged, *old);
 	*object = merged;
 }
 
 void become(PayloadNode *node, PayloadNode::Kind kind)
 {
 	if (node->kind != kind)
-		*node = pg::empty_node(kind);
+		*node = payload::empty_node(kind);
 }
 
 void set_at(PayloadNode *node, const PayloadPath &path, const PayloadNode &patch)
@@ -99,7 +99,7 @@ void set_at(PayloadNode *node, const PayloadPath &path, const PayloadNode &patch
 	const PathStep &step = path.steps[0];
 	if (step.kind == PathStep::kKey) {
 		become(node, PayloadNode::kObject);
-		set_at(pg::ensure_member(node, step.key), rest_of(path), patch);
+		set_at(payload::ensure_member(node, step.key), rest_of(path), patch);
 		return;
 	}
 	become(node, PayloadNode::kArray);
@@ -123,9 +123,9 @@ void delete_at(PayloadNode *node, const PayloadPath &path)
 	}
 	if (node->kind != PayloadNode::kObject || step.kind != PathStep::kKey)
 		return;
-	PayloadNode *member = pg::find_member(node, step.key);
+	PayloadNode *member = payload::find_member(node, step.key);
 	if (path.size == 1)
-		pg::remove_member(node, step.key);
+		payload::remove_member(node, step.key);
 	else if (member)
 		delete_at(member, rest_of(path));
 }
@@ -196,19 +196,19 @@ PayloadNode select(const PayloadNode &node, const Selection &selection, Place *p
 	check_stack_depth();
 	if (node.kind == PayloadNode::kScalar || place->size > filter::kMaxPathSteps)
 		return node;
-	PayloadNode kept = pg::empty_node(node.kind);
+	PayloadNode kept = payload::empty_node(node.kind);
 	PathStep *step = &place->steps[place->size++];
 	for (int i = 0; i < node.size; i++) {
 		CHECK_FOR_INTERRUPTS();
 		if (node.kind == PayloadNode::kArray) {
 			*step = {PathStep::kEach, 0, {}};
 			if (selection.keeps(*place))
-				pg::append_item(&kept, select(node.items[i], selection, place));
+				payload::append_item(&kept, select(node.items[i], selection, place));
 			continue;
 		}
 		*step = {PathStep::kKey, 0, node.members[i].key};
 		if (selection.keeps(*place))
-			pg::append_member(&kept, {node.members[i].key, select(node.members[i].value, selection, place)});
+			payload::append_member(&kept, {node.members[i].key, select(node.members[i].value, selection, place)});
 	}
 	place->size--;
 	return kept;
@@ -218,7 +218,7 @@ Datum selected(const Jsonb *payload, ArrayType *paths, bool exclude)
 {
 	Place place;
 	const Selection selection = {parse_array(paths), exclude};
-	return JsonbPGetDatum(pg::to_jsonb(select(pg::to_tree(payload), selection, &place)));
+	return JsonbPGetDatum(payload::to_jsonb(select(payload::to_tree(payload), selection, &place)));
 }
 
 } /* namespace */
@@ -228,21 +228,21 @@ VECEXT_FUNCTION(vecext_payload_set)
 {
 	if (PG_ARGISNULL(0) || PG_ARGISNULL(1))
 		PG_RETURN_NULL();
-	const PayloadNode patch = pg::to_tree(PG_GETARG_JSONB_P(1));
+	const PayloadNode patch = payload::to_tree(PG_GETARG_JSONB_P(1));
 	if (patch.kind != PayloadNode::kObject)
 		ereport(ERROR, (errcode(ERRCODE_INVALID_PARAMETER_VALUE), errmsg("a payload must be an object")));
-	PayloadNode payload = pg::to_tree(PG_GETARG_JSONB_P(0));
+	PayloadNode payload = payload::to_tree(PG_GETARG_JSONB_P(0));
 	set_at(&payload, PG_ARGISNULL(2) ? PayloadPath() : parse(PG_GETARG_TEXT_PP(2)), patch);
-	PG_RETURN_JSONB_P(pg::to_jsonb(payload));
+	PG_RETURN_JSONB_P(payload::to_jsonb(payload));
 }
 
 VECEXT_FUNCTION(vecext_payload_delete)
 {
-	PayloadNode payload = pg::to_tree(PG_GETARG_JSONB_P(0));
+	PayloadNode payload = payload::to_tree(PG_GETARG_JSONB_P(0));
 	const Paths paths = parse_array(PG_GETARG_ARRAYTYPE_P(1));
 	for (int i = 0; i < paths.size; i++)
 		delete_at(&payload, paths.paths[i]);
-	PG_RETURN_JSONB_P(pg::to_jsonb(payload));
+	PG_RETURN_JSONB_P(payload::to_jsonb(payload));
 }
 
 VECEXT_FUNCTION(vecext_payload_include)

@@ -46,9 +46,9 @@ FacetState *new_state(FieldType type, uint32_t limit, MemoryContext context)
 	return state;
 }
 
-FieldType read_type(const text *name)
+FieldType read_facet_type(const text *name)
 {
-	const auto type = filter::field_type_named(pg::view_of(name));
+	const auto type = filter::field_type_named(payload::view_of(name));
 	if (!type || !filter::has_facets(*type))
 		ereport(ERROR, errcode(ERRCODE_INVALID_PARAMETER_VALUE),
 				errmsg("invalid type of a facet: \"%s\"", text_to_cstring(name)),
@@ -85,10 +85,10 @@ uint32_t read_limit(FunctionCallInfo fcinfo, int argument)
 /* From the arguments of the first row. */
 FacetState *first_state(FunctionCallInfo fcinfo, MemoryContext context)
 {
-	pg::require_utf8();
+	payload::require_utf8();
 	if (PG_ARGISNULL(2) || PG_ARGISNULL(3))
 		ereport(ERROR, errcode(ERRCODE_NULL_VALUE_NOT_ALLOWED), errmsg("path and type of a facet must not be null"));
-	FacetState *state = new_state(read_type(PG_GETARG_TEXT_PP(3)), read_limit(fcinfo, 4), context);
+	FacetState *state = new_state(read_facet_type(PG_GETARG_TEXT_PP(3)), read_limit(fcinfo, 4), context);
 	state->path = read_path(PG_GETARG_TEXT_PP(2), context);
 	return state;
 }
@@ -138,11 +138,11 @@ void add_all(const filter::FacetCounts &from, FacetState *state)
 
 } /* namespace */
 
-Datum pg::facet_jsonb(const filter::FacetCounts &counts, uint32_t limit)
+Datum payload::facet_jsonb(const filter::FacetCounts &counts, uint32_t limit)
 {
 	ArenaVector<FacetValue> top;
-	raise_if_error(guarded([&] {
-		top = counts.top(limit, throwing_arena(CurrentMemoryContext));
+	pg::raise_if_error(pg::guarded([&] {
+		top = counts.top(limit, pg::throwing_arena(CurrentMemoryContext));
 		return Status::ok();
 	}));
 	StringInfoData json;
@@ -166,7 +166,7 @@ VECEXT_FUNCTION(vecext_payload_facet_add)
 		PG_RETURN_POINTER(state);
 	const Jsonb *payload = PG_GETARG_JSONB_P(1);
 	pg::raise_if_error(pg::guarded([&] {
-		state->counts.add(state->path, pg::JsonbView(payload));
+		state->counts.add(state->path, payload::JsonbView(payload));
 		return Status::ok();
 	}));
 	PG_FREE_IF_COPY(const_cast<Jsonb *>(payload), 1);
@@ -232,5 +232,5 @@ VECEXT_FUNCTION(vecext_payload_facet_result)
 	const FacetState *state = state_argument(fcinfo, 0);
 	if (!state)
 		PG_RETURN_DATUM(DirectFunctionCall1(jsonb_in, CStringGetDatum("[]")));
-	PG_RETURN_DATUM(pg::facet_jsonb(state->counts, state->limit));
+	PG_RETURN_DATUM(payload::facet_jsonb(state->counts, state->limit));
 }

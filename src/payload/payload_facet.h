@@ -7,9 +7,9 @@
 
 #include "vecext/filter/facet.h"
 
-namespace vecext::pg {
+namespace vecext::payload {
 
 /* [{"value": ..., "count": ...}, ...] of the most frequent values, as jsonb. */
 Datum facet_jsonb(const filter::FacetCounts &counts, uint32_t limit);
 
-} /* namespace vecext::pg */
+} /* namespace vecext::payload */

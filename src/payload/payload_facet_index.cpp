@@ -314,9 +314,9 @@ FacetIndex open_index(Oid oid)
 	FacetIndex opened = {index, table, {}, nullptr};
 	bytea **options = RelationGetIndexAttOptions(index, true);
 	const Form_pg_index form = index->rd_index;
-	const bool payload = index->rd_rel->relam == GIN_AM_OID && form->indnkeyatts == 1 && form->indkey.values[0] > 0 &&
-						 options &&
-						 pg::field_of_index(pg::opfamily_name(index->rd_opfamily[0]), options[0], &opened.field);
+	const bool payload =
+		index->rd_rel->relam == GIN_AM_OID && form->indnkeyatts == 1 && form->indkey.values[0] > 0 && options &&
+		payload::field_of_index(payload::opfamily_name(index->rd_opfamily[0]), options[0], &opened.field);
 	if (!payload || !filter::has_facets(opened.field.type))
 		ereport(ERROR, errcode(ERRCODE_WRONG_OBJECT_TYPE),
 				errmsg("\"%s\" is not an index of a field whose values can be counted", RelationGetRelationName(index)),
@@ -325,7 +325,7 @@ FacetIndex open_index(Oid oid)
 	if (RelationGetIndexPredicate(index) != NIL || !form->indisvalid)
 		ereport(ERROR, errcode(ERRCODE_OBJECT_NOT_IN_PREREQUISITE_STATE),
 				errmsg("index \"%s\" does not have all rows", RelationGetRelationName(index)));
-	opened.path = pg::path_of_index(options[0]);
+	opened.path = payload::path_of_index(options[0]);
 	return opened;
 }
 
@@ -400,7 +400,7 @@ VECEXT_FUNCTION(vecext_payload_facet_index)
 	filter::FacetCounts counts;
 	Datum result;
 	if (may_count_index(opened) && count_index(opened, &counts))
-		result = pg::facet_jsonb(counts, static_cast<uint32_t>(limit));
+		result = payload::facet_jsonb(counts, static_cast<uint32_t>(limit));
 	else
 		result = count_table(opened, static_cast<uint32_t>(limit), fcinfo->flinfo->fn_oid);
 	index_close(opened.index, AccessShareLock);

@@ -37,7 +37,7 @@ uint32 read_count(int32 count, const char *name)
 }
 
 /* Of a copy, since the steps of a path point into its text. */
-filter::PayloadPath read_path(const text *path, Arena arena)
+filter::PayloadPath read_group_path(const text *path, Arena arena)
 {
 	const size_t length = VARSIZE_ANY_EXHDR(path);
 	char *copy = arena.allocate<char>(length + 1);
@@ -45,11 +45,11 @@ filter::PayloadPath read_path(const text *path, Arena arena)
 	return pg::value_or_raise(filter::parse_path({copy, length}, arena));
 }
 
-FillState *first_state(FunctionCallInfo fcinfo)
+FillState *first_group_state(FunctionCallInfo fcinfo)
 {
 	const Arena arena = pg::context_arena(fcinfo->flinfo->fn_mcxt);
 	FillState *state = arena.allocate<FillState>(1);
-	state->path = read_path(PG_GETARG_TEXT_PP(1), arena);
+	state->path = read_group_path(PG_GETARG_TEXT_PP(1), arena);
 	state->slots.init(read_count(PG_GETARG_INT32(2), "groups"), read_count(PG_GETARG_INT32(3), "group_size"), arena);
 	fcinfo->flinfo->fn_extra = state;
 	return state;
@@ -61,9 +61,9 @@ VECEXT_FUNCTION(vecext_payload_fills_group)
 {
 	auto *state = static_cast<FillState *>(fcinfo->flinfo->fn_extra);
 	if (state == nullptr)
-		state = first_state(fcinfo);
+		state = first_group_state(fcinfo);
 	const Jsonb *payload = PG_GETARG_JSONB_P(0);
-	const bool fills = state->slots.take(state->path, pg::JsonbView(payload));
+	const bool fills = state->slots.take(state->path, payload::JsonbView(payload));
 	PG_FREE_IF_COPY(const_cast<Jsonb *>(payload), 0);
 	PG_RETURN_BOOL(fills);
 }

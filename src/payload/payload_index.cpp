@@ -126,7 +126,7 @@ Datum extract_value(FunctionCallInfo fcinfo, FieldType type)
 	pg::raise_if_error(pg::guarded([&] {
 		const Arena arena = pg::throwing_arena(CurrentMemoryContext);
 		keys.init(arena, 0);
-		filter::collect_keys(index, pg::JsonbView(payload), arena, &keys);
+		filter::collect_keys(index, payload::JsonbView(payload), arena, &keys);
 		return Status::ok();
 	}));
 	*n_keys = static_cast<int32>(keys.size());
@@ -162,7 +162,7 @@ Datum extract_query(FunctionCallInfo fcinfo, FieldType type)
 	auto *partial = reinterpret_cast<bool **>(PG_GETARG_POINTER(3));
 	auto *extra = reinterpret_cast<Pointer **>(PG_GETARG_POINTER(4));
 	auto *mode = reinterpret_cast<int32 *>(PG_GETARG_POINTER(6));
-	const filter::Condition *query = pg::compile_query(PG_GETARG_JSONB_P(0), CurrentMemoryContext);
+	const filter::Condition *query = payload::compile_query(PG_GETARG_JSONB_P(0), CurrentMemoryContext);
 	const filter::Lookup lookup = plan(field_of_call(fcinfo, type), *query);
 	*n_keys = static_cast<int32>(lookup.size);
 	if (!lookup.possible) {
@@ -219,13 +219,13 @@ GinTernaryValue judge_keys(const GinTernaryValue *found, const Pointer *extra, i
 
 } /* namespace */
 
-const char *pg::path_of_index(bytea *options)
+const char *payload::path_of_index(bytea *options)
 {
 	const auto *fields = reinterpret_cast<const FieldOptions *>(options);
 	return option_text(fields, fields->path);
 }
 
-bool pg::field_of_index(const char *opfamily, bytea *options, filter::FieldIndex *index)
+bool payload::field_of_index(const char *opfamily, bytea *options, filter::FieldIndex *index)
 {
 	constexpr std::string_view kFamilies[] = {"payload_keyword_ops", "payload_integer_ops",  "payload_float_ops",
 											  "payload_bool_ops",    "payload_datetime_ops", "payload_uuid_ops",
@@ -238,21 +238,21 @@ bool pg::field_of_index(const char *opfamily, bytea *options, filter::FieldIndex
 	return true;
 }
 
-bool pg::narrows_down(const char *opfamily, bytea *options, const filter::Condition &query)
+bool payload::narrows_down(const char *opfamily, bytea *options, const filter::Condition &query)
 {
 	filter::FieldIndex index = {};
 	return field_of_index(opfamily, options, &index) && plan(index, query).possible;
 }
 
-bool pg::serves_test(const char *opfamily, bytea *options, const PayloadTest &test)
+bool payload::serves_test(const char *opfamily, bytea *options, const PayloadTest &test)
 {
 	filter::FieldIndex index = {};
 	if (!field_of_index(opfamily, options, &index))
 		return false;
 	const filter::JsonValue *schema = test.schema ? json_of(test.schema, CurrentMemoryContext) : nullptr;
 	bool serves = false;
-	raise_if_error(guarded([&] {
-		const Arena arena = throwing_arena(CurrentMemoryContext);
+	pg::raise_if_error(pg::guarded([&] {
+		const Arena arena = pg::throwing_arena(CurrentMemoryContext);
 		const auto fields = filter::read_field_schema(schema, arena);
 		const auto answer =
 			fields.is_ok() ? filter::serves_leaf(index, test.path, test.test, fields.value(), arena) : fields.status();

@@ -6,7 +6,7 @@
 #include "payload/compiled_filter.h"
 #include "vecext/filter/leaf.h"
 
-namespace vecext::pg {
+namespace vecext::payload {
 
 /* The field of an index by its operator family (payload_*_ops) and the options of its
  * operator class, of which it keeps views; false for an index of another kind. */
@@ -22,4 +22,4 @@ bool narrows_down(const char *opfamily, bytea *options, const filter::Condition 
 /* The same for a test whatever its value (which is ignored). */
 bool serves_test(const char *opfamily, bytea *options, const PayloadTest &test);
 
-} /* namespace vecext::pg */
+} /* namespace vecext::payload */

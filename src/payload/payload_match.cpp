@@ -54,23 +54,23 @@ const text *text_of(const struct varlena *value)
 
 const filter::Condition *compile_match(const Source &source, MemoryContext context)
 {
-	return pg::compile_filter(jsonb_of(source.arguments[0]), jsonb_of(source.arguments[1]), context);
+	return payload::compile_filter(jsonb_of(source.arguments[0]), jsonb_of(source.arguments[1]), context);
 }
 
 const filter::Condition *compile_query(const Source &source, MemoryContext context)
 {
-	return pg::compile_query(jsonb_of(source.arguments[0]), context);
+	return payload::compile_query(jsonb_of(source.arguments[0]), context);
 }
 
-pg::PayloadTest test_of(const Source &source)
+payload::PayloadTest test_of(const Source &source)
 {
-	return {pg::view_of(text_of(source.arguments[0])), pg::view_of(text_of(source.arguments[1])),
+	return {payload::view_of(text_of(source.arguments[0])), payload::view_of(text_of(source.arguments[1])),
 			jsonb_of(source.arguments[2]), jsonb_of(source.arguments[3])};
 }
 
 const filter::Condition *compile_test(const Source &source, MemoryContext context)
 {
-	return pg::compile_test(test_of(source), context);
+	return payload::compile_test(test_of(source), context);
 }
 
 bool same_bytes(const struct varlena *a, const struct varlena *b)
@@ -144,7 +144,7 @@ bool matches(const filter::Condition &condition, const Jsonb *payload)
 {
 	bool result = false;
 	pg::raise_if_error(pg::guarded([&] {
-		result = filter::evaluate(condition, pg::JsonbView(payload));
+		result = filter::evaluate(condition, payload::JsonbView(payload));
 		return Status::ok();
 	}));
 	return result;
@@ -197,7 +197,7 @@ VECEXT_FUNCTION(vecext_payload_test_query)
 	if (!cached->query || !same_source(cached->source, source)) {
 		cached->query = nullptr;
 		const MemoryContext before = MemoryContextSwitchTo(begin_cache(cached, fcinfo->flinfo->fn_mcxt));
-		Jsonb *query = pg::query_of_test(test_of(source));
+		Jsonb *query = payload::query_of_test(test_of(source));
 		MemoryContextSwitchTo(before);
 		keep_source(cached, source);
 		cached->query = query;

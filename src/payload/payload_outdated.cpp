@@ -20,7 +20,7 @@ extern "C" {
 #include "utils/syscache.h"
 }
 
-namespace vecext::pg {
+namespace vecext::payload {
 
 namespace {
 
@@ -47,8 +47,8 @@ bool is_corrected(Oid function, void *)
 
 bool calls_corrected(Node *node, void *context)
 {
-	return node &&
-		   (check_functions_in_node(node, is_corrected, context) || walk_expression(node, calls_corrected, context));
+	return node && (check_functions_in_node(node, is_corrected, context) ||
+					pg::walk_expression(node, calls_corrected, context));
 }
 
 void hide_outdated_indexes(PlannerInfo *root, Oid table, bool inherited, RelOptInfo *rel)
@@ -72,4 +72,4 @@ void define_outdated_indexes()
 	get_relation_info_hook = hide_outdated_indexes;
 }
 
-} /* namespace vecext::pg */
+} /* namespace vecext::payload */

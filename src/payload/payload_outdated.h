@@ -8,9 +8,9 @@
  */
 #pragma once
 
-namespace vecext::pg {
+namespace vecext::payload {
 
 /* Installs the planner's hook; once, when the library is loaded. */
 void define_outdated_indexes();
 
-} /* namespace vecext::pg */
+} /* namespace vecext::payload */

@@ -14,7 +14,7 @@ extern "C" {
 #include "payload/payload_catalog.h"
 #include "payload/payload_index.h"
 
-namespace vecext::pg {
+namespace vecext::payload {
 
 namespace {
 
@@ -84,4 +84,4 @@ bool serves_query(const IndexOptInfo *index, int column, const KnownQuery &query
 						   : serves_test(family, options[column], query.test);
 }
 
-} /* namespace vecext::pg */
+} /* namespace vecext::payload */

@@ -7,7 +7,7 @@
 
 #include "payload/compiled_filter.h"
 
-namespace vecext::pg {
+namespace vecext::payload {
 
 struct KnownQuery {
 	const filter::Condition *condition; /* of a constant, else null */
@@ -26,4 +26,4 @@ Node *query_of_call(PlannerInfo *root, List *arguments, Oid function);
 /* Whether a column of an index narrows the query down, whatever a value is. */
 bool serves_query(const IndexOptInfo *index, int column, const KnownQuery &query);
 
-} /* namespace vecext::pg */
+} /* namespace vecext::payload */

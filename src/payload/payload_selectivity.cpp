@@ -31,7 +31,7 @@ extern "C" {
 #include "pg/error.h"
 #include "vecext/filter/evaluate.h"
 
-namespace vecext::pg {
+namespace vecext::payload {
 
 namespace {
 
@@ -122,7 +122,7 @@ bool passes(const Condition &condition, Datum value)
 {
 	const Jsonb *jsonb = DatumGetJsonbP(value);
 	bool result = false;
-	raise_if_error(guarded([&] {
+	pg::raise_if_error(pg::guarded([&] {
 		result = filter::evaluate(condition, JsonbView(jsonb));
 		return Status::ok();
 	}));
@@ -258,7 +258,7 @@ Selectivity estimate_query(PlannerInfo *root, Node *payload, Node *operand, Oid 
 	return estimate;
 }
 
-} /* namespace vecext::pg */
+} /* namespace vecext::payload */
 
 /* (root, operator, arguments, varRelid) */
 VECEXT_FUNCTION(vecext_payload_selectivity)
@@ -266,7 +266,7 @@ VECEXT_FUNCTION(vecext_payload_selectivity)
 	auto *root = reinterpret_cast<PlannerInfo *>(PG_GETARG_POINTER(0));
 	const Oid op = PG_GETARG_OID(1);
 	auto *args = reinterpret_cast<List *>(PG_GETARG_POINTER(2));
-	PG_RETURN_FLOAT8(vecext::pg::estimate_query(root, static_cast<Node *>(linitial(args)),
-												static_cast<Node *>(lsecond(args)), get_opcode(op),
-												PG_GETARG_INT32(3)));
+	PG_RETURN_FLOAT8(vecext::payload::estimate_query(root, static_cast<Node *>(linitial(args)),
+													 static_cast<Node *>(lsecond(args)), get_opcode(op),
+													 PG_GETARG_INT32(3)));
 }

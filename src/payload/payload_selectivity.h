@@ -5,10 +5,10 @@
 
 #include "payload/payload_query.h"
 
-namespace vecext::pg {
+namespace vecext::payload {
 
 /* Of `payload ~@ operand`; `function` is the operator's, for the check whether the
  * user may see the statistics. */
 Selectivity estimate_query(PlannerInfo *root, Node *payload, Node *operand, Oid function, int varRelid);
 
-} /* namespace vecext::pg */
+} /* namespace vecext::payload */

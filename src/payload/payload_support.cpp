@@ -152,14 +152,14 @@ bool is_constant(const Node *node)
 /* A constant query as AND, OR and NOT of its conditions; null to leave it. */
 Node *take_apart(const SupportRequestSimplify *request, Oid op, Node *payload, const Const *query)
 {
-	if (!is_indexed(request->root, payload, pg::operator_named(pg::kIndexed, request->fcall->funcid)))
+	if (!is_indexed(request->root, payload, payload::operator_named(payload::kIndexed, request->fcall->funcid)))
 		return nullptr;
 	const Jsonb *jsonb = DatumGetJsonbP(query->constvalue);
-	const Condition *condition = pg::compile_query(jsonb, CurrentMemoryContext);
+	const Condition *condition = payload::compile_query(jsonb, CurrentMemoryContext);
 	const int leaves = Decomposition::count_leaves(*condition);
 	if (!Decomposition::is_inner(*condition) || leaves > kMaxDecomposed)
 		return nullptr;
-	const filter::JsonValue *tree = pg::json_of(jsonb, CurrentMemoryContext);
+	const filter::JsonValue *tree = payload::json_of(jsonb, CurrentMemoryContext);
 	const bool pair = tree->kind() == filter::JsonKind::kArray;
 	const char *schema = pair ? pnstrdup(tree->item(1).source().data(), tree->item(1).source().size()) : nullptr;
 	return reinterpret_cast<Node *>(Decomposition{op, payload, schema}.decompose(*condition));
@@ -199,16 +199,16 @@ bool is_payload_test(const List *args)
 Node *simplify_test(const SupportRequestSimplify *request, Oid op, Node *payload)
 {
 	const FuncExpr *call = request->fcall;
-	if (!is_indexed(request->root, payload, pg::operator_named(pg::kIndexed, call->funcid)))
+	if (!is_indexed(request->root, payload, payload::operator_named(payload::kIndexed, call->funcid)))
 		return nullptr;
-	Node *query = pg::query_of_call(request->root, call->args, call->funcid);
+	Node *query = payload::query_of_call(request->root, call->args, call->funcid);
 	return query ? reinterpret_cast<Node *>(satisfies(op, payload, query)) : nullptr;
 }
 
 Node *simplify(const SupportRequestSimplify *request)
 {
 	const FuncExpr *call = request->fcall;
-	const Oid op = pg::operator_named(pg::kSatisfies, call->funcid);
+	const Oid op = payload::operator_named(payload::kSatisfies, call->funcid);
 	if (!OidIsValid(op))
 		return nullptr;
 	auto *payload = static_cast<Node *>(linitial(call->args));
@@ -227,15 +227,15 @@ Node *simplify(const SupportRequestSimplify *request)
  * rechecks by itself, so the condition loses nothing. */
 List *index_condition(SupportRequestIndexCondition *request)
 {
-	const Oid op = pg::operator_named(pg::kIndexed, request->funcid);
+	const Oid op = payload::operator_named(payload::kIndexed, request->funcid);
 	List *args = IsA(request->node, OpExpr) ? reinterpret_cast<OpExpr *>(request->node)->args
 											: reinterpret_cast<FuncExpr *>(request->node)->args;
 	if (request->indexarg != 0 || list_length(args) != 2 || !OidIsValid(op) || !op_in_opfamily(op, request->opfamily))
 		return NIL;
 	auto *operand = static_cast<Node *>(lsecond(args));
-	pg::KnownQuery query;
-	if (!is_pseudo_constant_for_index(request->root, operand, request->index) || !pg::read_query(operand, &query) ||
-		!pg::serves_query(request->index, request->indexcol, query))
+	payload::KnownQuery query;
+	if (!is_pseudo_constant_for_index(request->root, operand, request->index) ||
+		!payload::read_query(operand, &query) || !payload::serves_query(request->index, request->indexcol, query))
 		return NIL;
 	request->lossy = false;
 	return list_make1(satisfies(op, static_cast<Node *>(linitial(args)), operand));
@@ -246,12 +246,12 @@ Selectivity selectivity(const SupportRequestSelectivity *request)
 {
 	Node *query = nullptr;
 	if (!request->is_join)
-		query = is_payload_test(request->args) ? pg::query_of_call(request->root, request->args, request->funcid)
+		query = is_payload_test(request->args) ? payload::query_of_call(request->root, request->args, request->funcid)
 											   : static_cast<Node *>(lsecond(request->args));
 	if (!query)
 		return kUnknownFilter;
-	return pg::estimate_query(request->root, static_cast<Node *>(linitial(request->args)), query, request->funcid,
-							  request->varRelid);
+	return payload::estimate_query(request->root, static_cast<Node *>(linitial(request->args)), query, request->funcid,
+								   request->varRelid);
 }
 
 } /* namespace */

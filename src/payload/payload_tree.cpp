@@ -3,7 +3,7 @@
  */
 #include "payload/payload_tree.h"
 
-namespace vecext::pg {
+namespace vecext::payload {
 
 namespace {
 
@@ -162,4 +162,4 @@ void append_item(PayloadNode *array, const PayloadNode &item)
 	array->items[array->size++] = item;
 }
 
-} /* namespace vecext::pg */
+} /* namespace vecext::payload */

@@ -15,7 +15,7 @@ extern "C" {
 #include "utils/jsonb.h"
 }
 
-namespace vecext::pg {
+namespace vecext::payload {
 
 struct PayloadMember;
 
@@ -56,4 +56,4 @@ bool comes_before(std::string_view a, std::string_view b);
 
 void append_item(PayloadNode *array, const PayloadNode &item);
 
-} /* namespace vecext::pg */
+} /* namespace vecext::payload */

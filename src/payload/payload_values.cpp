@@ -26,20 +26,20 @@ namespace {
 
 /* The first two arguments of each function. */
 struct Field {
-	pg::JsonbView payload;
+	payload::JsonbView payload;
 	filter::PayloadPath path;
 };
 
 Field field_of(FunctionCallInfo fcinfo)
 {
 	const Arena arena = pg::context_arena(CurrentMemoryContext);
-	return {pg::JsonbView(PG_GETARG_JSONB_P(0)),
-			pg::value_or_raise(filter::parse_path(pg::view_of(PG_GETARG_TEXT_PP(1)), arena))};
+	return {payload::JsonbView(PG_GETARG_JSONB_P(0)),
+			pg::value_or_raise(filter::parse_path(payload::view_of(PG_GETARG_TEXT_PP(1)), arena))};
 }
 
 FieldType read_type(const text *name)
 {
-	if (const auto type = filter::field_type_named(pg::view_of(name)))
+	if (const auto type = filter::field_type_named(payload::view_of(name)))
 		return *type;
 	ereport(ERROR, errcode(ERRCODE_INVALID_PARAMETER_VALUE),
 			errmsg("invalid type of a payload field: \"%s\"", text_to_cstring(name)),
@@ -93,7 +93,7 @@ VECEXT_FUNCTION(vecext_payload_integers)
 {
 	const Field field = field_of(fcinfo);
 	ArenaVector<int64_t> values = empty_list<int64_t>();
-	filter::any_item(field.path, field.payload, [&](const pg::JsonbView &item) {
+	filter::any_item(field.path, field.payload, [&](const payload::JsonbView &item) {
 		if (item.kind() == filter::JsonKind::kNumber && item.number().is_integer)
 			values.push_back(item.number().integer);
 		return false;

@@ -27,11 +27,11 @@ PGDLLEXPORT void _PG_init(void);
 void _PG_init(void)
 {
 	vecext::pg::define_settings();
-	vecext::pg::define_filtered_scan();
+	vecext::search::define_filtered_scan();
 	MarkGUCPrefixReserved("vecext");
-	vecext::pg::define_hnsw_options();
-	vecext::pg::define_column_guard();
-	vecext::pg::define_merge_launcher();
-	vecext::pg::define_unread_distance();
-	vecext::pg::define_outdated_indexes();
+	vecext::hnsw::define_hnsw_options();
+	vecext::hnsw::define_column_guard();
+	vecext::hnsw::define_merge_launcher();
+	vecext::search::define_unread_distance();
+	vecext::payload::define_outdated_indexes();
 }

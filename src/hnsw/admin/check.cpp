@@ -20,7 +20,7 @@ extern "C" {
 #include "hnsw/inspect.h"
 #include "hnsw/pages/locks.h"
 
-namespace vecext::pg {
+namespace vecext::hnsw {
 
 namespace {
 
@@ -40,7 +40,7 @@ BitSet BitSet::make(uint64 size)
 			size};
 }
 
-uint64 hash_value(const void *data, uint32 bytes)
+uint64 value_fingerprint(const void *data, uint32 bytes)
 {
 	return hash_bytes_extended(static_cast<const unsigned char *>(data), static_cast<int>(bytes), 0) | 1;
 }
@@ -93,7 +93,7 @@ template <class Part> bool looks_sound(CheckRun &run, Part part)
 
 void init_run(CheckRun *run, const InspectedIndex &inspected, CheckMode mode, bool with_heap)
 {
-	const Arena arena = context_arena(CurrentMemoryContext);
+	const Arena arena = pg::context_arena(CurrentMemoryContext);
 	run->context = CurrentMemoryContext;
 	run->heap = inspected.heap;
 	run->index = inspected.index;
@@ -110,7 +110,7 @@ void init_run(CheckRun *run, const InspectedIndex &inspected, CheckMode mode, bo
 		run->node_code = arena.allocate<uint8>(run->handle->format.value_bytes);
 	if (!run->handle->coded())
 		return;
-	const hnsw::CodeSpace &space = run->handle->space;
+	const CodeSpace &space = run->handle->space;
 	run->projections[0] = arena.allocate<float>(space.padded);
 	run->projections[1] = arena.allocate<float>(space.padded);
 	run->scratch = arena.allocate<float>(space.padded);
@@ -169,7 +169,7 @@ void confirm(CheckRun &run, const ArenaVector<BlockNumber> &suspects)
 void check_pages(CheckRun &run)
 {
 	ArenaVector<BlockNumber> suspects;
-	suspects.init(context_arena(CurrentMemoryContext), 16);
+	suspects.init(pg::context_arena(CurrentMemoryContext), 16);
 	bool sound = looks_sound(run, [&] { check_chain(run); });
 	collect_facts(run);
 	follow_centre(run);
@@ -216,11 +216,11 @@ void put_findings(const CheckRun &run, ReturnSetInfo *result)
 
 } /* namespace */
 
-} /* namespace vecext::pg */
+} /* namespace vecext::hnsw */
 
 VECEXT_FUNCTION(hnsw_check)
 {
-	using namespace vecext::pg;
+	using namespace vecext::hnsw;
 	const Oid index = PG_GETARG_OID(0);
 	const bool exclusive = PG_GETARG_BOOL(1), with_heap = PG_GETARG_BOOL(2);
 	InitMaterializedSRF(fcinfo, 0);

@@ -21,7 +21,7 @@
 #include "hnsw/pages/node_codes.h"
 #include "hnsw/pages/page_graph.h"
 
-namespace vecext::pg {
+namespace vecext::hnsw {
 
 enum class Severity { kError, kWarning };
 
@@ -124,7 +124,7 @@ void report(CheckRun &run, Severity severity, BlockNumber block, int slot, const
  * merge, perhaps beside this check, sets what codes are relative to. */
 void follow_centre(CheckRun &run);
 /* A fingerprint of a value's bytes, never 0. */
-uint64 hash_value(const void *data, uint32 bytes);
+uint64 value_fingerprint(const void *data, uint32 bytes);
 
 /* check_pages.cpp: page headers, free lists */
 void check_block(CheckRun &run, BlockNumber block);
@@ -156,4 +156,4 @@ void report_unused_chunks(CheckRun &run);
  * the index was read. */
 void check_rows(CheckRun &run, Snapshot snapshot);
 
-} /* namespace vecext::pg */
+} /* namespace vecext::hnsw */

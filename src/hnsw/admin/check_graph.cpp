@@ -4,28 +4,28 @@
  */
 #include "hnsw/admin/check.h"
 
-namespace vecext::pg {
+namespace vecext::hnsw {
 
 namespace {
 
 /* Of a node's value, or of its code when only the table has the value. */
-uint64 fingerprint(CheckRun &run, const hnsw::ConstNodeRecord &record)
+uint64 fingerprint(CheckRun &run, const ConstNodeRecord &record)
 {
 	const NodeHeader &header = record.header();
 	if (run.handle->compact() && run.handle->format.exact_in_heap())
-		return hash_value(record.value(), record.layout->value_bytes);
+		return value_fingerprint(record.value(), record.layout->value_bytes);
 	const void *value = record.layout->inline_value() && !run.handle->compact()
 							? record.value()
 							: run.graph.read_value({header.value_block, header.value_item}, nullptr);
-	return value ? hash_value(value, run.handle->value_bytes(value)) : 0;
+	return value ? value_fingerprint(value, run.handle->value_bytes(value)) : 0;
 }
 
 /* The rows of a node, with a fingerprint of its value. */
-void note_rows(CheckRun &run, const hnsw::ConstNodeRecord &record, uint32 id)
+void note_rows(CheckRun &run, const ConstNodeRecord &record, uint32 id)
 {
 	const NodeHeader &header = record.header();
 	const uint64 hash = fingerprint(run, record);
-	for (int i = 0; i < header.row_count && i < static_cast<int>(hnsw::kMaxRowsPerNode); i++)
+	for (int i = 0; i < header.row_count && i < static_cast<int>(kMaxRowsPerNode); i++)
 		run.rows.push_back({row_key(header.rows[i]), hash, id, 0, RowSource::kGraph, false, row_killed(header, i)});
 }
 
@@ -35,7 +35,7 @@ void collect_page(CheckRun &run, const char *page, BlockNumber block)
 	const int cls = level_class(page_opaque(const_cast<char *>(page))->kind);
 	for (uint32 slot = 0; slot < format.slots_per_page[cls]; slot++) {
 		const auto *bytes = reinterpret_cast<const uint8 *>(page) + record_offset(format, cls, slot);
-		const hnsw::ConstNodeRecord record = {bytes, &run.handle->layouts[cls]};
+		const ConstNodeRecord record = {bytes, &run.handle->layouts[cls]};
 		const NodeHeader &header = record.header();
 		const uint32 id = node_id(format, block, slot);
 		run.facts[id] = NodeFact(header.state, header.level);
@@ -129,7 +129,7 @@ BitSet reached_nodes(CheckRun &run)
 {
 	BitSet reached = BitSet::make(run.fact_count);
 	ArenaVector<uint32> queue; /* each node enters once */
-	queue.init(context_arena(CurrentMemoryContext), 1024);
+	queue.init(pg::context_arena(CurrentMemoryContext), 1024);
 	auto meet = [&](uint32 id) {
 		if (reached.insert(id)) /* later pages are not in question */
 			queue.push_back(id);
@@ -139,7 +139,7 @@ BitSet reached_nodes(CheckRun &run)
 		CHECK_FOR_INTERRUPTS();
 		if (!run.facts[queue[next]].exists())
 			continue;
-		run.graph.visit(queue[next], [&](hnsw::ConstNodeRecord record) {
+		run.graph.visit(queue[next], [&](ConstNodeRecord record) {
 			const NodeHeader &header = record.header();
 			for (uint32 j = 0; j < Min(header.slots_used, record.layout->slots); j++)
 				meet(record.ids()[j]);
@@ -194,4 +194,4 @@ void check_reachability(CheckRun &run)
 		   unreached.nodes, run.live_nodes, unreached.upper_records);
 }
 
-} /* namespace vecext::pg */
+} /* namespace vecext::hnsw */

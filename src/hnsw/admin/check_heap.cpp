@@ -26,7 +26,7 @@ extern "C" {
 
 #include "hnsw/pages/indexed_value.h"
 
-namespace vecext::pg {
+namespace vecext::hnsw {
 
 namespace {
 
@@ -50,7 +50,7 @@ BlockNumber place_block(const CheckRun &run, const IndexedRow &row)
 bool graph_still_has(CheckRun &run, const IndexedRow &row)
 {
 	bool found = false;
-	run.graph.visit(row.place, [&](hnsw::ConstNodeRecord record) {
+	run.graph.visit(row.place, [&](ConstNodeRecord record) {
 		const NodeHeader &header = record.header();
 		for (int i = 0; i < header.row_count && header.state == NodeState::kLive; i++)
 			found = found || row_key(header.rows[i]) == row.key;
@@ -158,9 +158,9 @@ bool has_value(CheckRun &run, const IndexedRow &row, const IndexedValue &value)
 	if (row.value_hash == 0)
 		return true;
 	if (row.source == RowSource::kPending || !run.coder.ready() || !run.handle->format.exact_in_heap())
-		return row.value_hash == hash_value(value.value.data, value.bytes);
+		return row.value_hash == value_fingerprint(value.value.data, value.bytes);
 	run.coder.encode(value.value.data, run.node_code);
-	return row.value_hash == hash_value(run.node_code, run.handle->format.value_bytes);
+	return row.value_hash == value_fingerprint(run.node_code, run.handle->format.value_bytes);
 }
 
 void check_heap_row(CheckRun &run, ItemPointer tid, const IndexedValue &value)
@@ -228,4 +228,4 @@ void check_rows(CheckRun &run, Snapshot snapshot)
 	}
 }
 
-} /* namespace vecext::pg */
+} /* namespace vecext::hnsw */

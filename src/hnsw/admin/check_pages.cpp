@@ -4,7 +4,7 @@
  */
 #include "hnsw/admin/check.h"
 
-namespace vecext::pg {
+namespace vecext::hnsw {
 
 namespace {
 
@@ -110,4 +110,4 @@ void check_free_list(CheckRun &run, uint32 cls)
 	pfree(met.words);
 }
 
-} /* namespace vecext::pg */
+} /* namespace vecext::hnsw */

@@ -14,7 +14,7 @@
 
 #include "pg/injection.h"
 
-namespace vecext::pg {
+namespace vecext::hnsw {
 
 namespace {
 
@@ -58,7 +58,7 @@ bool is_waiting(const PendingEntry &entry)
 
 void note_row(CheckRun &run, BlockNumber block, uint32 i, const PendingEntry &entry, const void *value)
 {
-	const uint64 hash = value ? hash_value(value, run.handle->value_bytes(value)) : 0;
+	const uint64 hash = value ? value_fingerprint(value, run.handle->value_bytes(value)) : 0;
 	run.rows.push_back(
 		{row_key(entry.row), hash, block, static_cast<uint16>(i), RowSource::kPending, false, entry.killed != 0});
 }
@@ -181,4 +181,4 @@ void check_pending_chain(CheckRun &run)
 	}
 }
 
-} /* namespace vecext::pg */
+} /* namespace vecext::hnsw */

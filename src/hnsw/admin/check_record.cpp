@@ -19,7 +19,7 @@ extern "C" {
 
 #include "vecext/hnsw/build.h"
 
-namespace vecext::pg {
+namespace vecext::hnsw {
 
 namespace {
 
@@ -35,7 +35,7 @@ struct RecordCheck {
 	BlockNumber block;
 	uint32 slot;
 	uint32 id;
-	hnsw::ConstNodeRecord record;
+	ConstNodeRecord record;
 	const NodeHeader &header;
 
 	bool live() const { return header.state == NodeState::kLive; }
@@ -56,8 +56,8 @@ pg_attribute_printf(2, 3) void fault(const RecordCheck &check, const char *forma
 void check_rows_of(const RecordCheck &check)
 {
 	const NodeHeader &header = check.header;
-	if (header.row_count > hnsw::kMaxRowsPerNode) {
-		fault(check, "node has %d rows, more than %u", header.row_count, hnsw::kMaxRowsPerNode);
+	if (header.row_count > kMaxRowsPerNode) {
+		fault(check, "node has %d rows, more than %u", header.row_count, kMaxRowsPerNode);
 		return;
 	}
 	if (check.live() && header.row_count == 0)
@@ -80,7 +80,7 @@ bool check_header(const RecordCheck &check, bool upper_page)
 		fault(check, "node has the unknown state %d", static_cast<int>(header.state));
 		return false;
 	}
-	if ((header.level > 0) != upper_page || header.level > hnsw::kMaxLevel) {
+	if ((header.level > 0) != upper_page || header.level > kMaxLevel) {
 		fault(check, "node of level %d is on a page of %s", header.level, upper_page ? "upper levels" : "level 0");
 		return false;
 	}
@@ -108,7 +108,7 @@ void check_link(const RecordCheck &check, const char *name, uint32 id, int level
 		fault(check, "%s link leads to block %u slot %u, which is no record of level %d", name, block, slot, level);
 		return;
 	}
-	check.run.graph.visit(id, [&](hnsw::ConstNodeRecord other) {
+	check.run.graph.visit(id, [&](ConstNodeRecord other) {
 		if (other.header().*back != check.id)
 			fault(check, "%s link leads to block %u slot %u, which does not lead back", name, block, slot);
 		else if (other.layout->inline_value() && check.run.handle->element() != ElementType::kSparse &&
@@ -187,7 +187,7 @@ bool about_equal(float a, float b, float magnitude)
 	return std::fabs(a - b) <= kFactorTolerance * (std::fabs(a) + std::fabs(b) + magnitude) + 1e-6f;
 }
 
-hnsw::ProjectedValue project(const CheckRun &run, const hnsw::Value &value, float *projection)
+ProjectedValue project(const CheckRun &run, const Value &value, float *projection)
 {
 	run.handle->space.project(value, projection);
 	const bool inner_product = run.handle->metric() == Metric::kInnerProduct;
@@ -195,14 +195,14 @@ hnsw::ProjectedValue project(const CheckRun &run, const hnsw::Value &value, floa
 }
 
 /* Encodes the edge anew and compares. */
-void compare_code(const RecordCheck &check, uint32 j, const hnsw::Value &from_value, const hnsw::Value &to_value)
+void compare_code(const RecordCheck &check, uint32 j, const Value &from_value, const Value &to_value)
 {
 	CheckRun &run = check.run;
-	const hnsw::CodeSpace &space = run.handle->space;
-	const hnsw::ProjectedValue from = project(run, from_value, run.projections[0]);
-	const hnsw::ProjectedValue to = project(run, to_value, run.projections[1]);
+	const CodeSpace &space = run.handle->space;
+	const ProjectedValue from = project(run, from_value, run.projections[0]);
+	const ProjectedValue to = project(run, to_value, run.projections[1]);
 	const float distance = run.handle->distance()(from_value, to_value);
-	const CodeFactors expected = hnsw::encode_edge(space, from, to, distance, run.scratch, run.code);
+	const CodeFactors expected = encode_edge(space, from, to, distance, run.scratch, run.code);
 	const float add = check.record.add()[j], scale = check.record.scale()[j];
 	if (!about_equal(add, expected.add, std::fabs(distance)) || !about_equal(scale, expected.scale, 0)) {
 		fault(check, "neighbour %u has factors %g and %g instead of %g and %g", j, add, scale, expected.add,
@@ -220,7 +220,7 @@ void compare_code(const RecordCheck &check, uint32 j, const hnsw::Value &from_va
 
 /* One edge of each record, another one each time: all of them would cost more
  * than building the index did. */
-void check_some_code(const RecordCheck &check, const hnsw::Value &value)
+void check_some_code(const RecordCheck &check, const Value &value)
 {
 	const uint32 used = check.header.slots_used;
 	if (!check.record.layout->coded() || used == 0)
@@ -230,14 +230,14 @@ void check_some_code(const RecordCheck &check, const hnsw::Value &value)
 	if (id == kNoNode || !std::isfinite(check.record.add()[j]) || !fact_of(check.run, id).holds_node())
 		return;
 	void *copy = nullptr; /* reading the neighbour may overwrite a value read before */
-	hnsw::Value own = value;
+	Value own = value;
 	if (!check.record.layout->inline_value()) {
 		const uint32 bytes = check.run.handle->value_bytes(value.data);
 		copy = palloc(bytes);
 		memcpy(copy, value.data, bytes);
 		own.data = copy;
 	}
-	hnsw::detail::visit_scored(check.run.graph, id, [&](const NodeHeader &header, const void *data) {
+	detail::visit_scored(check.run.graph, id, [&](const NodeHeader &header, const void *data) {
 		compare_code(check, j, own, {data, header.norm});
 	});
 	if (copy != nullptr)
@@ -301,7 +301,7 @@ void check_norm(const RecordCheck &check, const void *data)
 	const IndexHandle &handle = *check.run.handle;
 	if (handle.metric() != Metric::kCosine)
 		return;
-	const float norm = hnsw::value_norm(kernels(), handle.element(), handle.format.dims, data);
+	const float norm = value_norm(kernels(), handle.element(), handle.format.dims, data);
 	if (!(std::fabs(norm - check.header.norm) <= kNormTolerance * norm))
 		fault(check, "node has norm %g instead of %g", check.header.norm, norm);
 }
@@ -351,7 +351,7 @@ void check_record(CheckRun &run, char *page, BlockNumber block, uint32 slot)
 	const bool upper = page_opaque(page)->kind == PageKind::kUpper;
 	const IndexFormat &format = run.handle->format;
 	const auto *bytes = reinterpret_cast<const uint8 *>(page) + record_offset(format, upper, slot);
-	const hnsw::ConstNodeRecord record = {bytes, &run.handle->layouts[upper]};
+	const ConstNodeRecord record = {bytes, &run.handle->layouts[upper]};
 	const RecordCheck check = {run, block, slot, node_id(format, block, slot), record, record.header()};
 	if (record.header().state == NodeState::kFree || !check_header(check, upper))
 		return;
@@ -362,4 +362,4 @@ void check_record(CheckRun &run, char *page, BlockNumber block, uint32 slot)
 	check_value(check);
 }
 
-} /* namespace vecext::pg */
+} /* namespace vecext::hnsw */

@@ -10,7 +10,7 @@
 
 #include "hnsw/pages/value_pages.h"
 
-namespace vecext::pg {
+namespace vecext::hnsw {
 
 void note_value(CheckRun &run, const ValueRef &ref)
 {
@@ -65,4 +65,4 @@ void report_unused_chunks(CheckRun &run)
 			   UINT64_FORMAT " chunks of values are not in use: their space is lost until REINDEX", run.unused_chunks);
 }
 
-} /* namespace vecext::pg */
+} /* namespace vecext::hnsw */

@@ -10,7 +10,7 @@ extern "C" {
 #include "hnsw/pages/heap_values.h"
 #include "pg/error.h"
 
-namespace vecext::pg {
+namespace vecext::hnsw {
 
 namespace {
 
@@ -42,7 +42,7 @@ void DriftSample::init(const IndexHandle *handle, MemoryContext context)
 {
 	if (!handle->compact())
 		return;
-	const Arena arena = context_arena(context);
+	const Arena arena = pg::context_arena(context);
 	handle_ = handle;
 	context_ = context;
 	choice_ = ReservoirSample(kNodes, handle->format.rotation_seed);
@@ -50,7 +50,7 @@ void DriftSample::init(const IndexHandle *handle, MemoryContext context)
 	codes_ = arena.allocate<uint8>(Size{kNodes} * handle->format.value_bytes);
 }
 
-void DriftSample::add(const hnsw::ConstNodeRecord &record)
+void DriftSample::add(const ConstNodeRecord &record)
 {
 	if (handle_ == nullptr)
 		return;
@@ -68,7 +68,7 @@ bool DriftSample::measure(Relation heap, Relation index, Snapshot snapshot, Quan
 	if (quantizer == nullptr)
 		return false;
 	const uint32 dims = handle_->format.dims, bytes = handle_->format.value_bytes;
-	const Arena arena = context_arena(context_);
+	const Arena arena = pg::context_arena(context_);
 	auto *rows = arena.allocate<float>(Size{kNodes} * dims);
 	ExactValues exact = {handle_, {}, nullptr, arena.allocate<float>(dims)};
 	exact.graph.init(index, handle_, context_);
@@ -86,9 +86,9 @@ bool DriftSample::measure(Relation heap, Relation index, Snapshot snapshot, Quan
 	}
 	if (exact.heap != nullptr)
 		close_heap_values(exact.heap);
-	raise_if_error(measure_drift(*quantizer, rows, codes_, bytes, count, drift));
+	pg::raise_if_error(measure_drift(*quantizer, rows, codes_, bytes, count, drift));
 	*trained_rows = quantizer->trained_rows();
 	return true;
 }
 
-} /* namespace vecext::pg */
+} /* namespace vecext::hnsw */

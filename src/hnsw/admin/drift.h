@@ -15,7 +15,7 @@ extern "C" {
 
 #include "vecext/quantizer_drift.h"
 
-namespace vecext::pg {
+namespace vecext::hnsw {
 
 /* Nodes as a walk over the pages meets them. */
 class DriftSample {
@@ -23,7 +23,7 @@ public:
 	/* Does nothing for indexes that are not compact. */
 	void init(const IndexHandle *handle, MemoryContext context);
 	/* A live node of level 0. */
-	void add(const hnsw::ConstNodeRecord &record);
+	void add(const ConstNodeRecord &record);
 
 	/* False when the index has no codes. */
 	bool measure(Relation heap, Relation index, Snapshot snapshot, QuantizerDrift *drift, uint32 *trained_rows);
@@ -38,4 +38,4 @@ private:
 	uint8 *codes_ = nullptr;
 };
 
-} /* namespace vecext::pg */
+} /* namespace vecext::hnsw */

@@ -4,7 +4,7 @@
 #include "hnsw/inspect.h"
 #include "pg/injection.h"
 
-namespace vecext::pg {
+namespace vecext::hnsw {
 
 namespace {
 
@@ -39,11 +39,11 @@ int64 prewarm(Relation index)
 
 } /* namespace */
 
-} /* namespace vecext::pg */
+} /* namespace vecext::hnsw */
 
 VECEXT_FUNCTION(hnsw_prewarm)
 {
-	using namespace vecext::pg;
+	using namespace vecext::hnsw;
 	const InspectedIndex inspected = open_inspected(PG_GETARG_OID(0), AccessShareLock);
 	const int64 blocks = prewarm(inspected.index);
 	close_inspected(inspected);

@@ -35,7 +35,7 @@ extern "C" {
 #include "hnsw/pages/options.h"
 #include "hnsw/scan.h"
 
-namespace vecext::pg {
+namespace vecext::hnsw {
 
 namespace {
 
@@ -189,7 +189,7 @@ int found_by_index(FetchedValue &fetched, const Query &query)
 	ScanKeyData key;
 	ScanKeyEntryInitialize(&key, SK_ORDER_BY, 1, kDistanceStrategy, run->index->rd_opcintype[0],
 						   run->index->rd_indcollation[0], run->distance_function, query.value);
-	IndexScanDesc scan = begin_index_scan(run->heap, run->index, run->snapshot, 0, 1);
+	IndexScanDesc scan = pg::begin_index_scan(run->heap, run->index, run->snapshot, 0, 1);
 	expect_rows(scan, run->k);
 	index_rescan(scan, nullptr, 0, &key, 1);
 	int found = 0;
@@ -264,11 +264,11 @@ void check_range(const char *name, int value, int largest)
 
 } /* namespace */
 
-} /* namespace vecext::pg */
+} /* namespace vecext::hnsw */
 
 VECEXT_FUNCTION(hnsw_recall)
 {
-	using namespace vecext::pg;
+	using namespace vecext::hnsw;
 	if (PG_ARGISNULL(0) || PG_ARGISNULL(1) || PG_ARGISNULL(2))
 		PG_RETURN_NULL();
 	const int sample = PG_GETARG_INT32(1), k = PG_GETARG_INT32(2);

@@ -15,7 +15,7 @@ extern "C" {
 #include "hnsw/admin/drift.h"
 #include "hnsw/pages/pending.h"
 
-namespace vecext::pg {
+namespace vecext::hnsw {
 
 namespace {
 
@@ -32,7 +32,7 @@ void count_nodes(const IndexHandle &handle, const char *page, IndexStats *stats)
 	const int cls = level_class(page_opaque(const_cast<char *>(page))->kind);
 	for (uint32 slot = 0; slot < handle.format.slots_per_page[cls]; slot++) {
 		const auto *bytes = reinterpret_cast<const uint8 *>(page) + record_offset(handle.format, cls, slot);
-		const hnsw::ConstNodeRecord record = {bytes, &handle.layouts[cls]};
+		const ConstNodeRecord record = {bytes, &handle.layouts[cls]};
 		const NodeHeader &header = record.header();
 		if (header.state == NodeState::kFree)
 			continue;
@@ -211,11 +211,11 @@ Datum stats_of(const InspectedIndex &inspected, TupleDesc descriptor)
 
 } /* namespace */
 
-} /* namespace vecext::pg */
+} /* namespace vecext::hnsw */
 
 VECEXT_FUNCTION(hnsw_stats)
 {
-	using namespace vecext::pg;
+	using namespace vecext::hnsw;
 	TupleDesc descriptor;
 	if (get_call_result_type(fcinfo, nullptr, &descriptor) != TYPEFUNC_COMPOSITE)
 		elog(ERROR, "return type must be a row type");
@@ -228,7 +228,7 @@ VECEXT_FUNCTION(hnsw_stats)
 /* hnsw_pending_rows(regclass) returns bigint: as two pages tell, dead rows included. */
 VECEXT_FUNCTION(hnsw_pending_rows)
 {
-	using namespace vecext::pg;
+	using namespace vecext::hnsw;
 	const InspectedIndex inspected = open_inspected(PG_GETARG_OID(0), AccessShareLock);
 	const MetaPage meta = read_meta(inspected.index);
 	const uint64 pending = pending_rows(inspected.index, meta.state, meta.format);

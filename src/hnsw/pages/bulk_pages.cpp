@@ -13,7 +13,7 @@ extern "C" {
 
 #include "hnsw/pages/pages.h"
 
-namespace vecext::pg {
+namespace vecext::hnsw {
 
 namespace {
 
@@ -26,7 +26,7 @@ void log_compressed(Relation index, int count, BlockNumber *blocks, char **pages
 	PG_TRY();
 	{
 		wal_compression = compression;
-		log_new_pages(index, count, blocks, pages);
+		pg::log_new_pages(index, count, blocks, pages);
 	}
 	PG_FINALLY();
 	{
@@ -100,4 +100,4 @@ void BulkPages::finish()
 		smgrimmedsync(RelationGetSmgr(index_), MAIN_FORKNUM);
 }
 
-} /* namespace vecext::pg */
+} /* namespace vecext::hnsw */

@@ -3,7 +3,7 @@
 
 #include "hnsw/pages/value_pages.h"
 
-namespace vecext::pg {
+namespace vecext::hnsw {
 
 ValueRef BulkValues::add(const RowId &row, const void *data, uint32 bytes)
 {
@@ -42,4 +42,4 @@ void BulkValues::finish()
 	begun_ = roomy_ = 0;
 }
 
-} /* namespace vecext::pg */
+} /* namespace vecext::hnsw */

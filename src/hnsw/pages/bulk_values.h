@@ -7,7 +7,7 @@
 #include "hnsw/pages/bulk_pages.h"
 #include "hnsw/pages/pages.h"
 
-namespace vecext::pg {
+namespace vecext::hnsw {
 
 class BulkValues {
 public:
@@ -27,4 +27,4 @@ private:
 	uint32 roomy_ = 0; /* the one of these with the most room, but for the last */
 };
 
-} /* namespace vecext::pg */
+} /* namespace vecext::hnsw */

@@ -11,7 +11,7 @@ extern "C" {
 
 #include "pg/snapshot_age.h"
 
-namespace vecext::pg {
+namespace vecext::hnsw {
 
 HeapValues *open_heap_values(Relation heap, Relation index, Snapshot snapshot)
 {
@@ -70,8 +70,8 @@ bool fetch_heap_value(HeapValues *values, const RowId &row, Datum *datum)
 	ExecClearTuple(values->slot);
 	table_index_fetch_reset(values->fetch);
 	if (!seen)
-		check_snapshot_age(values->heap, ItemPointerGetBlockNumber(&tid), values->snapshot);
+		pg::check_snapshot_age(values->heap, ItemPointerGetBlockNumber(&tid), values->snapshot);
 	return seen;
 }
 
-} /* namespace vecext::pg */
+} /* namespace vecext::hnsw */

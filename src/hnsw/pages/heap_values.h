@@ -16,7 +16,7 @@ extern "C" {
 #include "utils/snapshot.h"
 }
 
-namespace vecext::pg {
+namespace vecext::hnsw {
 
 struct HeapValues {
 	Relation heap;
@@ -39,4 +39,4 @@ bool fetch_heap_value(HeapValues *values, const RowId &row, Datum *datum);
 /* Memory for what is made of such a value. */
 MemoryContext heap_value_context(HeapValues *values);
 
-} /* namespace vecext::pg */
+} /* namespace vecext::hnsw */

@@ -10,7 +10,7 @@ extern "C" {
 #include "utils/memutils.h"
 }
 
-namespace vecext::pg {
+namespace vecext::hnsw {
 
 struct IdSet {
 	uint8 *bits;
@@ -30,4 +30,4 @@ struct IdSet {
 	bool contains(uint32 id) const { return id < ids && bits[id / 8] >> id % 8 & 1; }
 };
 
-} /* namespace vecext::pg */
+} /* namespace vecext::hnsw */

@@ -11,7 +11,7 @@ extern "C" {
 #include "hnsw/pages/options.h"
 #include "hnsw/pages/value_pages.h"
 
-namespace vecext::pg {
+namespace vecext::hnsw {
 
 namespace {
 
@@ -40,8 +40,8 @@ bool has_estimator(Metric metric, ElementType element)
 NodeLayout layout_for(const FormatRequest &request, int code_bits, bool inline_value, bool upper)
 {
 	const uint32 neighbours = upper ? request.options.m : 2 * request.options.m;
-	return hnsw::make_node_layout(request.metric, request.element, request.dims, code_bits, neighbours,
-								  inline_value ? request.value_bytes : 0);
+	return make_node_layout(request.metric, request.element, request.dims, code_bits, neighbours,
+							inline_value ? request.value_bytes : 0);
 }
 
 bool fits_page(const FormatRequest &request, int code_bits, bool inline_value)
@@ -226,10 +226,10 @@ void layouts_of(const IndexFormat &format, NodeLayout layouts[2])
 		 * nodes have as many slots as they are built with. */
 		const uint32 wanted = upper ? format.m : 2u * format.m;
 		const uint32 neighbours = format.compact && format.pending_bits ? TYPEALIGN(kBlockSlots, wanted) : wanted;
-		layouts[upper] = format.compact
-							 ? hnsw::make_compact_layout(metric, element, format.dims, neighbours, format.value_bytes)
-							 : hnsw::make_node_layout(metric, element, format.dims, format.code_bits, neighbours,
-													  format.value_bytes);
+		layouts[upper] =
+			format.compact
+				? make_compact_layout(metric, element, format.dims, neighbours, format.value_bytes)
+				: make_node_layout(metric, element, format.dims, format.code_bits, neighbours, format.value_bytes);
 	}
 }
 
@@ -237,7 +237,7 @@ IndexFormat choose_format(const HnswOptions &options, Metric metric, ElementType
 						  NodeCodeState *codes)
 {
 	const ElementType element = exact_element(options, column);
-	const uint32 bytes = element == ElementType::kSparse ? 0 : hnsw::value_size(element, dims, nullptr);
+	const uint32 bytes = element == ElementType::kSparse ? 0 : value_size(element, dims, nullptr);
 	const FormatRequest request = {options, metric, element, dims, bytes};
 	const LayoutOption layout = resolve_layout(request);
 	check_operator_class(request, layout);
@@ -358,4 +358,4 @@ const IndexHandle *copy_handle(const IndexHandle *handle, MemoryContext context)
 	return copy;
 }
 
-} /* namespace vecext::pg */
+} /* namespace vecext::hnsw */

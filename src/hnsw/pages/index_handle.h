@@ -14,27 +14,27 @@
 
 #include "vecext/hnsw/distance.h"
 
-namespace vecext::pg {
+namespace vecext::hnsw {
 
 struct IndexHandle {
 	Size chunk_bytes; /* of the whole cache chunk */
 	IndexFormat format;
 	NodeLayout layouts[2]; /* level 0, above */
 	uint32 centre_version;
-	hnsw::CodeSpace space; /* if has_space(); points into the chunk */
+	CodeSpace space; /* if has_space(); points into the chunk */
 
 	bool coded() const { return format.code_bits != 0; }        /* edges have codes */
 	bool has_space() const { return format.pending_bits != 0; } /* they or pending rows have */
 	bool compact() const { return format.compact != 0; }        /* nodes have codes of their own */
 	Metric metric() const { return static_cast<Metric>(format.metric); }
 	ElementType element() const { return static_cast<ElementType>(format.element); }
-	hnsw::GraphDistance distance() const
+	GraphDistance distance() const
 	{
-		hnsw::GraphDistance distance;
+		GraphDistance distance;
 		distance.init(metric(), element(), format.dims, kernels());
 		return distance;
 	}
-	uint32 value_bytes(const void *data) const { return hnsw::value_size(element(), format.dims, data); }
+	uint32 value_bytes(const void *data) const { return value_size(element(), format.dims, data); }
 	/* Where the value of a node that fills a page begins there. */
 	Size lone_value_offset() const { return kPageContent + layouts[0].value_offset; }
 };
@@ -57,4 +57,4 @@ void layouts_of(const IndexFormat &format, NodeLayout layouts[2]);
 /* Bits per dimension of edges' codes, the largest with bits x dims near 256. */
 int preferred_code_bits(uint32 dims);
 
-} /* namespace vecext::pg */
+} /* namespace vecext::hnsw */

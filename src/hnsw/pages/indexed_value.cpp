@@ -9,7 +9,7 @@
 #include "types/sparsevec.h"
 #include "types/vector.h"
 
-namespace vecext::pg {
+namespace vecext::hnsw {
 
 namespace {
 
@@ -57,7 +57,7 @@ template <class Element> IndexedValue value_from_dense(const IndexFormat &format
  * What cannot be normalised is refused as too large for them, or has no distance. */
 const float *normalised(const float *values, uint32 dims)
 {
-	const float norm = hnsw::value_norm(kernels(), ElementType::kFloat32, dims, values);
+	const float norm = value_norm(kernels(), ElementType::kFloat32, dims, values);
 	if (!(norm > 0) || !(norm * norm <= kMostNormSquared))
 		return values;
 	auto *scaled = static_cast<float *>(palloc(sizeof(float) * dims));
@@ -103,16 +103,16 @@ IndexedValue value_from_datum(const IndexFormat &format, Datum datum)
 		break;
 	}
 	if (static_cast<Metric>(format.metric) == Metric::kCosine)
-		value.value.norm = hnsw::value_norm(kernels(), element, format.dims, value.value.data);
+		value.value.norm = value_norm(kernels(), element, format.dims, value.value.data);
 	return value;
 }
 
-float float_norm_squared(const IndexFormat &format, const hnsw::Value &value)
+float float_norm_squared(const IndexFormat &format, const Value &value)
 {
 	const auto element = static_cast<ElementType>(format.element);
 	if (element != ElementType::kFloat32 && element != ElementType::kSparse)
 		return 0;
-	const float norm = hnsw::value_norm(kernels(), element, format.dims, value.data);
+	const float norm = value_norm(kernels(), element, format.dims, value.data);
 	return norm * norm;
 }
 
@@ -123,4 +123,4 @@ uint32 unindexed_kind(const IndexFormat &format, const IndexedValue &value)
 	return float_norm_squared(format, value.value) > kMostNormSquared ? kUnindexedHuge : 0;
 }
 
-} /* namespace vecext::pg */
+} /* namespace vecext::hnsw */

@@ -6,10 +6,10 @@
 
 #include "hnsw/pages/index_handle.h"
 
-namespace vecext::pg {
+namespace vecext::hnsw {
 
 struct IndexedValue {
-	hnsw::Value value;
+	Value value;
 	uint32 bytes;
 };
 
@@ -27,7 +27,7 @@ constexpr float kMostNormSquared = 0x1p125f;
 uint32 unindexed_kind(const IndexFormat &format, const IndexedValue &value);
 
 /* The squared norm of a value of floats; of others, which are bounded, 0. */
-float float_norm_squared(const IndexFormat &format, const hnsw::Value &value);
+float float_norm_squared(const IndexFormat &format, const Value &value);
 
 inline bool is_finite_half(uint16 bits)
 {
@@ -35,4 +35,4 @@ inline bool is_finite_half(uint16 bits)
 	return (bits & kExponent) != kExponent;
 }
 
-} /* namespace vecext::pg */
+} /* namespace vecext::hnsw */

@@ -8,7 +8,7 @@ extern "C" {
 #include "storage/latch.h"
 }
 
-namespace vecext::pg {
+namespace vecext::hnsw {
 
 bool vacuum_goes_on(Relation index)
 {
@@ -43,4 +43,4 @@ void nap(long milliseconds)
 	CHECK_FOR_INTERRUPTS();
 }
 
-} /* namespace vecext::pg */
+} /* namespace vecext::hnsw */

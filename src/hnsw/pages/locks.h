@@ -25,7 +25,7 @@
 
 #include "pg/compat.h"
 
-namespace vecext::pg {
+namespace vecext::hnsw {
 
 constexpr BlockNumber kGraphLock = 0, kWorkerLock = 1, kVacuumLock = 2;
 
@@ -51,4 +51,4 @@ inline Buffer lock_for_change(Relation index, BlockNumber block)
 	return buffer;
 }
 
-} /* namespace vecext::pg */
+} /* namespace vecext::hnsw */

@@ -12,7 +12,7 @@ extern "C" {
 #include "pg/error.h"
 #include "vecext/quantizer_stored.h"
 
-namespace vecext::pg {
+namespace vecext::hnsw {
 
 /* ---- options ---- */
 
@@ -82,7 +82,7 @@ NodeCodeState choose_node_codes(const HnswOptions &options, Metric metric, uint3
 		.compression = static_cast<uint8>(options.compression != 0 ? options.compression : defaults.compression),
 		.bits = static_cast<uint8>(options.code_bits > 0 ? options.code_bits : default_rabitq_bits(dims)),
 	};
-	raise_if_error(check_quantizer_options(chosen));
+	pg::raise_if_error(check_quantizer_options(chosen));
 	NodeCodeState codes = {};
 	store_options(chosen, codes);
 	codes.model.block = InvalidBlockNumber;
@@ -106,7 +106,7 @@ namespace {
 /* A model in this backend, in a context of its own. */
 struct HeldModel {
 	Oid relid;
-	RelFileNumber file;
+	Oid file; /* relation_file_number() */
 	uint32 version;
 	MemoryContext context; /* null: the place is free */
 	Quantizer quantizer;
@@ -126,8 +126,8 @@ void release_model(void *model)
 HeldModel *known_model(Relation index, uint32 version)
 {
 	for (HeldModel *model : models)
-		if (model != nullptr && model->relid == RelationGetRelid(index) && model->file == relation_file_number(index) &&
-			model->version == version)
+		if (model != nullptr && model->relid == RelationGetRelid(index) &&
+			model->file == pg::relation_file_number(index) && model->version == version)
 			return model;
 	return nullptr;
 }
@@ -158,10 +158,10 @@ HeldModel *read_model(Relation index, const MetaPage &meta, MemoryContext parent
 						errmsg("the codes' model of hnsw index \"%s\" is missing at block %u item %u",
 							   RelationGetRelationName(index), meta.codes.model.block, meta.codes.model.item),
 						errhint("Please REINDEX it.")));
-	raise_if_error(model->quantizer.init(context_arena(context), state, size));
+	pg::raise_if_error(model->quantizer.init(pg::context_arena(context), state, size));
 	*model = {
 		.relid = RelationGetRelid(index),
-		.file = relation_file_number(index),
+		.file = pg::relation_file_number(index),
 		.version = meta.state.centre_version,
 		.context = context,
 		.quantizer = model->quantizer,
@@ -228,7 +228,7 @@ void train_model(const QuantizerOptions &options, const float *rows, uint32 coun
 		if (status.is_ok())
 			return;
 		if (status.kind() != ErrorKind::kCancelled)
-			raise(status);
+			pg::raise(status);
 		CHECK_FOR_INTERRUPTS();
 	}
 }
@@ -272,7 +272,7 @@ void NodeCoder::init(const IndexFormat &format, const Quantizer *quantizer, Memo
 	quantizer_ = quantizer;
 	if (quantizer == nullptr)
 		return;
-	const Arena arena = context_arena(context);
+	const Arena arena = pg::context_arena(context);
 	query_.init(arena, *quantizer);
 	wide_ = arena.allocate<float>(format.dims);
 	scratch_ = arena.allocate<float>(Max(quantizer->scratch_floats, decode_scratch_floats(*quantizer)) + 1);
@@ -294,7 +294,7 @@ float NodeCoder::decode(const void *code, void *value)
 		memcpy(value, wide_, sizeof(float) * format_->dims);
 	if (static_cast<Metric>(format_->metric) != Metric::kCosine)
 		return 0;
-	return hnsw::value_norm(kernels(), element, format_->dims, value);
+	return value_norm(kernels(), element, format_->dims, value);
 }
 
 void NodeCoder::prepare(const void *value)
@@ -302,4 +302,4 @@ void NodeCoder::prepare(const void *value)
 	query_.prepare(widened(*format_, value, wide_));
 }
 
-} /* namespace vecext::pg */
+} /* namespace vecext::hnsw */

@@ -16,7 +16,7 @@
 #include "vecext/hnsw/search.h"
 #include "vecext/quantizer.h"
 
-namespace vecext::pg {
+namespace vecext::hnsw {
 
 /* What the options ask for; refuses what does not go with the metric. */
 NodeCodeState choose_node_codes(const HnswOptions &options, Metric metric, uint32 dims);
@@ -71,7 +71,7 @@ public:
 	float decode(const void *code, void *value);
 
 	void prepare(const void *value);
-	hnsw::NodeEstimator estimator() const { return {estimate, &query_}; }
+	NodeEstimator estimator() const { return {estimate, &query_}; }
 	float error(const void *code, float estimate) const
 	{
 		return query_.error(static_cast<const uint8 *>(code), estimate);
@@ -90,4 +90,4 @@ private:
 	float *scratch_ = nullptr;
 };
 
-} /* namespace vecext::pg */
+} /* namespace vecext::hnsw */

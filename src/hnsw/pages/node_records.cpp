@@ -6,7 +6,7 @@
 
 #include "hnsw/pages/value_pages.h"
 
-namespace vecext::pg {
+namespace vecext::hnsw {
 
 namespace {
 
@@ -80,7 +80,7 @@ NodeSlot allocate_slot(const PageGraph &graph, int level_class, const IndexState
 		result.buffer = ReadBuffer(graph.index(), head);
 		LockBuffer(result.buffer, BUFFER_LOCK_SHARE);
 		Page page = BufferGetPage(result.buffer);
-		if (!is_node_page(page) || vecext::pg::level_class(page_opaque(page)->kind) != level_class)
+		if (!is_node_page(page) || hnsw::level_class(page_opaque(page)->kind) != level_class)
 			ereport(ERROR, (errcode(ERRCODE_INDEX_CORRUPTED),
 							errmsg("free list of hnsw index \"%s\" leads to block %u, which is no node page",
 								   RelationGetRelationName(graph.index()), head),
@@ -161,13 +161,12 @@ bool add_row(const PageGraph &graph, uint32 id, const RowId &row, const PendingS
 		pending = lock_for_change(graph.index(), source.block);
 	}
 	Buffer buffer = lock_for_change(graph.index(), block_of(format, id));
-	const hnsw::ConstNodeRecord present = graph.locate(BufferGetPage(buffer), id);
+	const ConstNodeRecord present = graph.locate(BufferGetPage(buffer), id);
 	const NodeHeader *old = present.bytes ? &present.header() : nullptr;
 	bool known = false;
 	for (int i = 0; old != nullptr && i < old->row_count; i++)
 		known = known || old->rows[i] == row;
-	const bool fits =
-		old != nullptr && old->state == NodeState::kLive && (known || old->row_count < hnsw::kMaxRowsPerNode);
+	const bool fits = old != nullptr && old->state == NodeState::kLive && (known || old->row_count < kMaxRowsPerNode);
 	if (fits) {
 		PageChange change(graph.index(), false);
 		if (!known) {
@@ -188,4 +187,4 @@ bool add_row(const PageGraph &graph, uint32 id, const RowId &row, const PendingS
 	return fits;
 }
 
-} /* namespace vecext::pg */
+} /* namespace vecext::hnsw */

@@ -9,7 +9,7 @@
 
 #include "hnsw/pages/page_graph.h"
 
-namespace vecext::pg {
+namespace vecext::hnsw {
 
 /* The pending entry that a row comes from; block InvalidBlockNumber: none. */
 struct PendingSource {
@@ -53,7 +53,7 @@ inline NodeHeader *header_at(Page page, const IndexFormat &format, int level_cla
 }
 
 /* The record in an image of the buffer's page. */
-inline NodeRecord record_in(Page image, Buffer buffer, const hnsw::ConstNodeRecord &record)
+inline NodeRecord record_in(Page image, Buffer buffer, const ConstNodeRecord &record)
 {
 	const Size offset = record.bytes - reinterpret_cast<const uint8 *>(BufferGetPage(buffer));
 	return {reinterpret_cast<uint8 *>(image) + offset, record.layout};
@@ -63,7 +63,7 @@ inline NodeRecord record_in(Page image, Buffer buffer, const hnsw::ConstNodeReco
 template <class F> bool change_record(const PageGraph &graph, uint32 id, F f)
 {
 	Buffer buffer = lock_for_change(graph.index(), block_of(graph.handle().format, id));
-	const hnsw::ConstNodeRecord present = graph.locate(BufferGetPage(buffer), id);
+	const ConstNodeRecord present = graph.locate(BufferGetPage(buffer), id);
 	if (present.bytes != nullptr) {
 		PageChange change(graph.index(), false);
 		f(record_in(change.edit(buffer), buffer, present));
@@ -73,4 +73,4 @@ template <class F> bool change_record(const PageGraph &graph, uint32 id, F f)
 	return present.bytes != nullptr;
 }
 
-} /* namespace vecext::pg */
+} /* namespace vecext::hnsw */

@@ -17,7 +17,7 @@ extern "C" {
 
 #include "hnsw/pages/options.h"
 
-namespace vecext::pg {
+namespace vecext::hnsw {
 
 namespace {
 
@@ -101,4 +101,4 @@ bool is_ivfflat(Relation index)
 	return index->rd_indam->amoptions == ivfflat_parse_options;
 }
 
-} /* namespace vecext::pg */
+} /* namespace vecext::hnsw */

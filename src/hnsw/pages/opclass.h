@@ -7,7 +7,7 @@
 #include "pg/compat.h"
 #include "vecext/metric.h"
 
-namespace vecext::pg {
+namespace vecext::hnsw {
 
 /* What an operator class says about an index: the answer of its support function
  * number 1, a pointer to a constant (opclass.cpp). */
@@ -35,4 +35,4 @@ uint32 index_dims(Relation index);
 /* Whether the index was made under the name ivfflat. */
 bool is_ivfflat(Relation index);
 
-} /* namespace vecext::pg */
+} /* namespace vecext::hnsw */

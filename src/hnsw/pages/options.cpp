@@ -19,7 +19,7 @@ extern "C" {
 
 #include "hnsw/pages/opclass.h"
 
-namespace vecext::pg {
+namespace vecext::hnsw {
 
 int hnsw_ef_search = kDefaultEfSearch;
 int hnsw_iterative_scan = static_cast<int>(IterativeScan::kOff);
@@ -416,4 +416,4 @@ ScanWants scan_wants(Relation index)
 	return wants;
 }
 
-} /* namespace vecext::pg */
+} /* namespace vecext::hnsw */

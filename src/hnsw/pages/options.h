@@ -10,7 +10,7 @@ extern "C" {
 #include "utils/rel.h"
 }
 
-namespace vecext::pg {
+namespace vecext::hnsw {
 
 constexpr int kDefaultM = 16, kMinM = 2, kMaxM = 100;
 constexpr int kDefaultEfConstruction = 64, kMinEfConstruction = 4, kMaxEfConstruction = 1000;
@@ -102,4 +102,4 @@ void define_hnsw_options();
 bytea *hnsw_parse_options(Datum reloptions, bool validate);
 bytea *ivfflat_parse_options(Datum reloptions, bool validate);
 
-} /* namespace vecext::pg */
+} /* namespace vecext::hnsw */

@@ -11,13 +11,13 @@ extern "C" {
 
 #include "hnsw/pages/value_pages.h"
 
-namespace vecext::pg {
+namespace vecext::hnsw {
 
 void PageGraph::init(Relation index, const IndexHandle *handle, MemoryContext context)
 {
 	index_ = index;
 	handle_ = handle;
-	recent_ = recent_buffers(index);
+	recent_ = pg::recent_buffers(index);
 	context_ = context;
 	scratch_ = nullptr;
 	scratch_bytes_ = 0;
@@ -29,21 +29,20 @@ void PageGraph::init(Relation index, const IndexHandle *handle, MemoryContext co
 Buffer PageGraph::read(BlockNumber block)
 {
 	PAUSE_POINT("visit");
-	return pin_page(index_, recent_, block);
+	return pg::pin_page(index_, recent_, block);
 }
 
-hnsw::ConstNodeRecord PageGraph::locate(const char *page, uint32 id) const
+ConstNodeRecord PageGraph::locate(const char *page, uint32 id) const
 {
 	const IndexFormat &format = handle_->format;
 	if (!is_node_page(const_cast<char *>(page)))
 		return {nullptr, nullptr};
-	const int level_class = vecext::pg::level_class(page_opaque(const_cast<char *>(page))->kind);
+	const int level_class = hnsw::level_class(page_opaque(const_cast<char *>(page))->kind);
 	const uint32 slot = slot_of(format, id);
 	if (slot >= format.slots_per_page[level_class])
 		return {nullptr, nullptr};
-	const hnsw::ConstNodeRecord record = {reinterpret_cast<const uint8 *>(page) +
-											  record_offset(format, level_class, slot),
-										  &handle_->layouts[level_class]};
+	const ConstNodeRecord record = {reinterpret_cast<const uint8 *>(page) + record_offset(format, level_class, slot),
+									&handle_->layouts[level_class]};
 	if (record.header().state == NodeState::kFree)
 		return {nullptr, nullptr};
 	return record;
@@ -53,7 +52,7 @@ const void *PageGraph::value_of_node(const char *page, BlockNumber block, const 
 {
 	if (!handle_->format.values_become_nodes())
 		return nullptr;
-	const hnsw::ConstNodeRecord record = locate(page, node_id(handle_->format, block, 0));
+	const ConstNodeRecord record = locate(page, node_id(handle_->format, block, 0));
 	if (record.bytes == nullptr)
 		return nullptr;
 	const NodeHeader &header = record.header();
@@ -65,7 +64,7 @@ bool PageGraph::copy_value_of_node(BlockNumber block, const RowId &row)
 {
 	if (!handle_->format.values_become_nodes() || block == InvalidBlockNumber)
 		return false;
-	const Buffer buffer = pin_page(index_, recent_, block);
+	const Buffer buffer = pg::pin_page(index_, recent_, block);
 	LockBuffer(buffer, BUFFER_LOCK_SHARE);
 	const void *value = value_of_node(BufferGetPage(buffer), block, row);
 	if (value != nullptr)
@@ -113,7 +112,7 @@ namespace {
 void prefetch_bytes(const char *from, Size bytes)
 {
 	const char *end = from + bytes;
-	for (from -= reinterpret_cast<uintptr_t>(from) % kCacheLine; from < end; from += kCacheLine)
+	for (from -= reinterpret_cast<uintptr_t>(from) % pg::kCacheLine; from < end; from += pg::kCacheLine)
 		__builtin_prefetch(from);
 }
 
@@ -127,8 +126,8 @@ void prefetch_page(Buffer buffer)
 
 void touch_page(Buffer buffer)
 {
-	touch_descriptor(buffer);
-	touch(BufferGetPage(buffer) + BLCKSZ - sizeof(PageOpaque));
+	pg::touch_descriptor(buffer);
+	pg::touch(BufferGetPage(buffer) + BLCKSZ - sizeof(PageOpaque));
 }
 
 } /* namespace */
@@ -152,7 +151,7 @@ void PageGraph::prefetch_value(const NodeHeader &header)
 
 Buffer PageGraph::shared_buffer(BlockNumber block) const
 {
-	const Buffer expected = expected_buffer(recent_, block);
+	const Buffer expected = pg::expected_buffer(recent_, block);
 	if (expected > 0)
 		return expected;
 	PrefetchBuffer(index_, MAIN_FORKNUM, block);
@@ -170,7 +169,7 @@ const char *record_in(Buffer buffer, const IndexFormat &format, uint32 id)
 
 void PageGraph::prefetch(uint32 id)
 {
-	constexpr Size kMost = 32 * kCacheLine;
+	constexpr Size kMost = 32 * pg::kCacheLine;
 	const NodeLayout &layout = handle_->layouts[0];
 	const Buffer buffer = shared_buffer(block_of(handle_->format, id));
 	if (buffer == InvalidBuffer)
@@ -189,7 +188,7 @@ void PageGraph::prefetch_scored(const uint32 *ids, uint32 count)
 			continue;
 		const char *record = record_in(buffer, handle_->format, ids[i]);
 		touch_page(buffer);
-		touch(record);
+		pg::touch(record);
 		prefetch_bytes(record, sizeof(NodeHeader));
 		prefetch_bytes(record + layout.value_offset, layout.value_bytes);
 	}
@@ -201,4 +200,4 @@ void PageGraph::fetch_together(uint32 *ids, uint32 count)
 	prefetch_scored(ids, count);
 }
 
-} /* namespace vecext::pg */
+} /* namespace vecext::hnsw */

@@ -15,7 +15,7 @@
 #include "pg/recent_buffers.h"
 #include "vecext/hnsw/search.h"
 
-namespace vecext::pg {
+namespace vecext::hnsw {
 
 class PageGraph {
 public:
@@ -29,7 +29,7 @@ public:
 	template <class F> bool visit(uint32 id, F f)
 	{
 		bool present = false;
-		visit_each(&id, 1, [&](uint32, hnsw::ConstNodeRecord record) {
+		visit_each(&id, 1, [&](uint32, ConstNodeRecord record) {
 			present = true;
 			f(record);
 		});
@@ -46,7 +46,7 @@ public:
 			const Buffer buffer = read(block);
 			LockBuffer(buffer, BUFFER_LOCK_SHARE);
 			for (; i < count && block_of(handle_->format, ids[i]) == block; i++) {
-				const hnsw::ConstNodeRecord record = locate(BufferGetPage(buffer), ids[i]);
+				const ConstNodeRecord record = locate(BufferGetPage(buffer), ids[i]);
 				if (record.bytes != nullptr)
 					f(ids[i], record);
 			}
@@ -91,7 +91,7 @@ public:
 	void poll() { CHECK_FOR_INTERRUPTS(); }
 
 	/* The record of `id` on its locked page; bytes is null when there is none. */
-	hnsw::ConstNodeRecord locate(const char *page, uint32 id) const;
+	ConstNodeRecord locate(const char *page, uint32 id) const;
 
 private:
 	bool copy_value_of_node(BlockNumber block, const RowId &row);
@@ -107,7 +107,7 @@ private:
 		PAUSE_POINT("value");
 		if (ref.block == InvalidBlockNumber)
 			return false;
-		const Buffer buffer = pin_page(index_, recent_, ref.block);
+		const Buffer buffer = pg::pin_page(index_, recent_, ref.block);
 		LockBuffer(buffer, BUFFER_LOCK_SHARE);
 		const void *value = chunk_data(BufferGetPage(buffer), ref.item);
 		if (value != nullptr)
@@ -120,11 +120,11 @@ private:
 
 	Relation index_ = nullptr;
 	const IndexHandle *handle_ = nullptr;
-	RecentBuffers *recent_ = nullptr;
+	pg::RecentBuffers *recent_ = nullptr;
 	MemoryContext context_ = nullptr;
 	uint8 *scratch_ = nullptr;
 	uint32 scratch_bytes_ = 0;
 	uint32 chunk_bytes_ = 0; /* of a value, if each is one chunk; else 0 */
 };
 
-} /* namespace vecext::pg */
+} /* namespace vecext::hnsw */

@@ -15,7 +15,7 @@ extern "C" {
 #include "hnsw/pages/index_handle.h"
 #include "hnsw/pages/options.h"
 
-namespace vecext::pg {
+namespace vecext::hnsw {
 
 void init_page(Page page, PageKind kind)
 {
@@ -313,7 +313,7 @@ Buffer new_buffer(Relation index)
 
 Buffer extend_by_page(Relation index, bool building)
 {
-	Buffer buffer = extend_index(index);
+	Buffer buffer = pg::extend_index(index);
 	if (building)
 		return buffer;
 	START_CRIT_SECTION();
@@ -339,4 +339,4 @@ void record_free_page(Relation index, BlockNumber block)
 	FreeSpaceMapVacuumRange(index, block, block + 1);
 }
 
-} /* namespace vecext::pg */
+} /* namespace vecext::hnsw */

@@ -30,14 +30,7 @@ extern "C" {
 #include "hnsw/pages/locks.h"
 #include "vecext/hnsw/node_layout.h"
 
-namespace vecext::pg {
-
-using hnsw::kNoNode;
-using hnsw::NodeHeader;
-using hnsw::NodeLayout;
-using hnsw::NodeRecord;
-using hnsw::NodeState;
-using hnsw::RowId;
+namespace vecext::hnsw {
 
 constexpr BlockNumber kMetaBlock = 0;
 constexpr uint32 kMetaMagic = 0x56454e57; /* "VENW" */
@@ -352,4 +345,4 @@ void check_ids_reach(Relation index, const IndexFormat &format, BlockNumber bloc
 /* Notes in the free space map that a page is of kind free. */
 void record_free_page(Relation index, BlockNumber block);
 
-} /* namespace vecext::pg */
+} /* namespace vecext::hnsw */

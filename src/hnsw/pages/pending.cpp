@@ -12,26 +12,26 @@
 
 #include "vecext/hnsw/centre_code.h"
 
-namespace vecext::pg {
+namespace vecext::hnsw {
 
 namespace {
 
 /* ---- append ---- */
 
 struct PendingCode {
-	hnsw::CentreCode code;
+	CentreCode code;
 	uint64 *words;
 };
 
-PendingCode encode_pending(const IndexHandle *handle, const hnsw::Value &value)
+PendingCode encode_pending(const IndexHandle *handle, const Value &value)
 {
-	const hnsw::CodeSpace &space = handle->space;
+	const CodeSpace &space = handle->space;
 	auto *projection = static_cast<float *>(palloc(sizeof(float) * space.padded));
 	auto *wide = static_cast<float *>(palloc(sizeof(float) * space.dims));
 	PendingCode result;
 	result.words = static_cast<uint64 *>(palloc(code_bytes(space.padded, space.bits)));
 	space.project(value, projection);
-	result.code = hnsw::encode_from_centre(space, kernels(), value, projection, wide, result.words);
+	result.code = encode_from_centre(space, kernels(), value, projection, wide, result.words);
 	return result;
 }
 
@@ -255,7 +255,7 @@ struct PendingSink {
 
 struct PendingScan {
 	PageGraph &graph;
-	const hnsw::SearchQuery &query;
+	const SearchQuery &query;
 	float base = 0;            /* distance from the query to the centre */
 	float projection_norm = 0; /* |q'| */
 	bool ignore_killed = false;
@@ -482,11 +482,11 @@ void collect_candidates(PendingScan &scan, const IndexState &state)
 
 } /* namespace */
 
-PendingScan *collect_pending(PageGraph &graph, const IndexState &state, const hnsw::SearchQuery &query,
+PendingScan *collect_pending(PageGraph &graph, const IndexState &state, const SearchQuery &query,
 							 const float *projection, const PendingWants &wants, PendingScanCounters *counters)
 {
 	const IndexHandle &handle = graph.handle();
-	const Arena arena = context_arena(CurrentMemoryContext);
+	const Arena arena = pg::context_arena(CurrentMemoryContext);
 	auto *scan = new (arena.allocate<PendingScan>(1)) PendingScan{graph, query};
 	scan->ignore_killed = wants.ignore_killed;
 	scan->wanted = wants.best;
@@ -507,8 +507,8 @@ PendingScan *collect_pending(PageGraph &graph, const IndexState &state, const hn
 		scan->estimates = arena.allocate<float>(pending_capacity(handle.format));
 		scan->upper_bounds.init(arena, wants.best);
 		scan->projection_norm = std::sqrt(kernels().norm_squared_f32(projection, handle.space.padded));
-		scan->base = hnsw::distance_to_centre(handle.space, kernels(), query.value, projection,
-											  arena.allocate<float>(handle.space.dims));
+		scan->base = distance_to_centre(handle.space, kernels(), query.value, projection,
+										arena.allocate<float>(handle.space.dims));
 	}
 	collect_candidates(*scan, state);
 	return scan;
@@ -518,7 +518,7 @@ bool score_pending(PendingScan *scan, const float *rivals, uint32 rival_count, A
 				   const PendingFilter *filter)
 {
 	PendingSink sink = {results, filter, {}, scan->only_best, true};
-	sink.best.init(context_arena(CurrentMemoryContext), scan->wanted);
+	sink.best.init(pg::context_arena(CurrentMemoryContext), scan->wanted);
 	for (uint32 i = 0; i < rival_count; i++)
 		sink.best.add(rivals[i]);
 	for (const PendingResult &scored : scan->scored)
@@ -531,4 +531,4 @@ bool score_pending(PendingScan *scan, const float *rivals, uint32 rival_count, A
 	return sink.complete;
 }
 
-} /* namespace vecext::pg */
+} /* namespace vecext::hnsw */

@@ -20,7 +20,7 @@
 #include "hnsw/pages/indexed_value.h"
 #include "hnsw/pages/page_graph.h"
 
-namespace vecext::pg {
+namespace vecext::hnsw {
 
 /* Appends a row. Returns the number of rows now pending. */
 uint64 append_pending(Relation index, const IndexHandle *handle, const RowId &row, const IndexedValue &value);
@@ -67,7 +67,7 @@ struct PendingWants {
  * space (null in plain indexes, and for queries of several vectors, which score
  * every row exactly). Lies in the current context. */
 struct PendingScan;
-PendingScan *collect_pending(PageGraph &graph, const IndexState &state, const hnsw::SearchQuery &query,
+PendingScan *collect_pending(PageGraph &graph, const IndexState &state, const SearchQuery &query,
 							 const float *projection, const PendingWants &wants, PendingScanCounters *counters);
 
 /* Adds the rows read (that pass the filter, unless it is null) with their exact
@@ -77,4 +77,4 @@ PendingScan *collect_pending(PageGraph &graph, const IndexState &state, const hn
 bool score_pending(PendingScan *scan, const float *rivals, uint32 rival_count, ArenaVector<PendingResult> *results,
 				   const PendingFilter *filter = nullptr);
 
-} /* namespace vecext::pg */
+} /* namespace vecext::hnsw */

@@ -12,7 +12,7 @@ extern "C" {
 #include "utils/memutils.h"
 }
 
-namespace vecext::pg {
+namespace vecext::hnsw {
 
 namespace {
 
@@ -24,9 +24,9 @@ void open_relation(ToastValues *values, Oid relid)
 	MemoryContext caller = MemoryContextSwitchTo(values->context);
 	values->toast = table_open(relid, AccessShareLock);
 	const int valid = toast_open_indexes(values->toast, AccessShareLock, &values->indexes, &values->index_count);
-	fill_toast_snapshot(&values->snapshot);
+	pg::fill_toast_snapshot(&values->snapshot);
 	values->slot = table_slot_create(values->toast, nullptr);
-	values->scan = begin_index_scan(values->toast, values->indexes[valid], &values->snapshot, 1, 0);
+	values->scan = pg::begin_index_scan(values->toast, values->indexes[valid], &values->snapshot, 1, 0);
 	MemoryContextSwitchTo(caller);
 }
 
@@ -112,4 +112,4 @@ Datum detoasted(ToastValues *values, Datum datum)
 	return PointerGetDatum(PG_DETOAST_DATUM(datum));
 }
 
-} /* namespace vecext::pg */
+} /* namespace vecext::hnsw */

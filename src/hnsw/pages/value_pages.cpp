@@ -7,7 +7,7 @@ extern "C" {
 #include "storage/freespace.h"
 }
 
-namespace vecext::pg {
+namespace vecext::hnsw {
 
 namespace {
 
@@ -289,4 +289,4 @@ void free_value(Relation index, const ValueRef &ref)
 	}
 }
 
-} /* namespace vecext::pg */
+} /* namespace vecext::hnsw */

@@ -16,7 +16,7 @@
 
 #include "hnsw/pages/pages.h"
 
-namespace vecext::pg {
+namespace vecext::hnsw {
 
 /* What of `remaining` bytes of a value its next chunk has. That cannot be read from the
  * chunk's item, which is padded. */
@@ -102,4 +102,4 @@ const ValueChunk *chunk_at(Page page, OffsetNumber item, uint32 *bytes);
 /* Whether a page holds one value at `offset` and nothing else. */
 bool holds_lone_value(Page page, Size offset);
 
-} /* namespace vecext::pg */
+} /* namespace vecext::hnsw */

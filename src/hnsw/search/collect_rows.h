@@ -6,7 +6,7 @@
 
 #include "hnsw/search/measure.h"
 
-namespace vecext::pg {
+namespace vecext::hnsw {
 
 inline float bound_of(const IndexReader &reader, const PreparedQuery &query, const ScanProgress &progress,
 					  float distance, const void *value)
@@ -52,4 +52,4 @@ inline auto collect_rows(const IndexReader &reader, const PreparedQuery &query, 
 	};
 }
 
-} /* namespace vecext::pg */
+} /* namespace vecext::hnsw */

@@ -9,7 +9,7 @@ extern "C" {
 
 #include "pg/snapshot_age.h"
 
-namespace vecext::pg {
+namespace vecext::hnsw {
 
 namespace {
 
@@ -18,7 +18,7 @@ namespace {
 bool may_mark_rows(Relation index)
 {
 	return RelationNeedsWAL(index) && !RecoveryInProgress() && !wal_consistency_checking[RM_GENERIC_ID] &&
-		   !snapshots_expire();
+		   !pg::snapshots_expire();
 }
 
 /* Whether a page is as the search may have read it. The same row id at the same place
@@ -33,7 +33,7 @@ void kill_node_row(const IndexReader &reader, const FoundRow &row, XLogRecPtr be
 {
 	Buffer buffer = ReadBuffer(reader.index, block_of(reader.handle->format, row.node));
 	LockBuffer(buffer, BUFFER_LOCK_SHARE);
-	const hnsw::ConstNodeRecord record = reader.graph.locate(BufferGetPage(buffer), row.node);
+	const ConstNodeRecord record = reader.graph.locate(BufferGetPage(buffer), row.node);
 	if (record.bytes != nullptr && is_unchanged(buffer, begun)) {
 		auto &header = const_cast<NodeHeader &>(record.header());
 		if (row.entry < header.row_count && header.rows[row.entry] == row.row && !row_killed(header, row.entry)) {
@@ -75,4 +75,4 @@ void kill_row(const IndexReader &reader, const FoundRow &row, XLogRecPtr begun)
 		kill_node_row(reader, row, begun);
 }
 
-} /* namespace vecext::pg */
+} /* namespace vecext::hnsw */

@@ -6,7 +6,7 @@
 
 #include "hnsw/search/found_rows.h"
 
-namespace vecext::pg {
+namespace vecext::hnsw {
 
 /* To be taken before a search reads anything. Invalid where no row may be marked. */
 XLogRecPtr position_for_marks(Relation index);
@@ -14,4 +14,4 @@ XLogRecPtr position_for_marks(Relation index);
 /* Marks the row unless its page has changed since `begun`. */
 void kill_row(const IndexReader &reader, const FoundRow &row, XLogRecPtr begun);
 
-} /* namespace vecext::pg */
+} /* namespace vecext::hnsw */

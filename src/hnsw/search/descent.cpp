@@ -5,7 +5,7 @@
 
 #include "hnsw/search/descent.h"
 
-namespace vecext::pg {
+namespace vecext::hnsw {
 
 namespace {
 
@@ -20,27 +20,26 @@ constexpr uint32 kSettleBeam = 8;
 
 /* The ends of all ways down. Scores have more than one valley, and near each
  * example that attracts there may be one. */
-uint32 descend_all(IndexReader &reader, const PreparedQuery &query, hnsw::LayerSearch &layer, uint32 top,
-				   uint32 *entries)
+uint32 descend_all(IndexReader &reader, const PreparedQuery &query, LayerSearch &layer, uint32 top, uint32 *entries)
 {
 	uint32 count = 0;
-	add_entry(hnsw::descend(reader.graph, query.core, layer, top, 0), entries, &count);
+	add_entry(descend(reader.graph, query.core, layer, top, 0), entries, &count);
 	if (query.examples == nullptr)
 		return count;
-	const hnsw::Examples &examples = query.examples->query.exact;
+	const Examples &examples = query.examples->query.exact;
 	for (uint32 i = 0; i < examples.count(); i++)
 		if (examples.attracts(i)) {
-			const hnsw::SearchQuery single = single_query(*query.examples, i);
-			const uint32 entry = hnsw::descend(reader.graph, single, layer, top, 0);
+			const SearchQuery single = single_query(*query.examples, i);
+			const uint32 entry = descend(reader.graph, single, layer, top, 0);
 			if (entry != kNoNode)
-				add_entry(hnsw::settle(reader.graph, single, layer, entry, kSettleBeam), entries, &count);
+				add_entry(settle(reader.graph, single, layer, entry, kSettleBeam), entries, &count);
 		}
 	return count;
 }
 
 } /* namespace */
 
-void search_from_top(IndexReader &reader, const PreparedQuery &query, hnsw::LayerSearch &layer, uint32 top,
+void search_from_top(IndexReader &reader, const PreparedQuery &query, LayerSearch &layer, uint32 top,
 					 TryEntries try_entries, void *state)
 {
 	constexpr int kAttempts = 100;
@@ -59,4 +58,4 @@ void search_from_top(IndexReader &reader, const PreparedQuery &query, hnsw::Laye
 					errhint("Please run hnsw_check() on it, or REINDEX it.")));
 }
 
-} /* namespace vecext::pg */
+} /* namespace vecext::hnsw */

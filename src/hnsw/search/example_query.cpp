@@ -9,15 +9,15 @@
 #include "types/vecquery.h"
 #include "types/vector.h"
 
-namespace vecext::pg {
+namespace vecext::hnsw {
 
 namespace {
 
 /* Examples rounded as the index rounds values of its column. */
-hnsw::Examples narrowed(const IndexHandle *handle, const types::VecQuery *query, const hnsw::Examples &wide)
+Examples narrowed(const IndexHandle *handle, const types::VecQuery *query, const Examples &wide)
 {
-	hnsw::Examples examples = wide;
-	auto *values = static_cast<hnsw::Value *>(palloc(sizeof(hnsw::Value) * wide.count()));
+	Examples examples = wide;
+	auto *values = static_cast<Value *>(palloc(sizeof(Value) * wide.count()));
 	types::Vector *vector = types::new_vector(query->dim);
 	for (uint32 i = 0; i < wide.count(); i++) {
 		memcpy(vector->x, wide.values[i].data, sizeof(float) * query->dim);
@@ -31,9 +31,9 @@ hnsw::Examples narrowed(const IndexHandle *handle, const types::VecQuery *query,
 }
 
 /* What codes of edges and of pending rows are scanned with. */
-const CodeQuery *code_queries(const IndexHandle *handle, const hnsw::Examples &examples)
+const CodeQuery *code_queries(const IndexHandle *handle, const Examples &examples)
 {
-	const Arena arena = context_arena(CurrentMemoryContext);
+	const Arena arena = pg::context_arena(CurrentMemoryContext);
 	auto *queries = arena.allocate<CodeQuery>(examples.count());
 	for (uint32 i = 0; i < examples.count(); i++) {
 		queries[i].init(arena, handle->space.padded, handle->format.pending_bits);
@@ -45,7 +45,7 @@ const CodeQuery *code_queries(const IndexHandle *handle, const hnsw::Examples &e
 
 /* How far the two vectors of each pair lie apart in the space of codes, in the unit
  * of similarities. */
-float *pair_spreads(const IndexHandle *handle, const hnsw::ExampleQuery &query)
+float *pair_spreads(const IndexHandle *handle, const ExampleQuery &query)
 {
 	const Scorer &scorer = query.exact.scorer;
 	if (scorer.kind != ScorerKind::kDiscover)
@@ -68,7 +68,7 @@ ExampleSearch *make_example_search(const IndexHandle *handle, Datum vecquery, bo
 	const bool halves = handle->element() == ElementType::kFloat16 && !rounded;
 	types::check_query_dimensions(halves ? kHalfvecTypeName : kVectorTypeName, static_cast<int>(handle->format.dims),
 								  query);
-	const hnsw::Examples given =
+	const Examples given =
 		types::make_examples(query, handle->metric(), halves ? ElementType::kFloat16 : ElementType::kFloat32);
 	auto *search = static_cast<ExampleSearch *>(palloc0(sizeof(ExampleSearch)));
 	search->query.exact = rounded ? narrowed(handle, query, given) : given;
@@ -79,8 +79,8 @@ ExampleSearch *make_example_search(const IndexHandle *handle, Datum vecquery, bo
 	if (handle->has_space())
 		search->query.codes = code_queries(handle, search->query.exact);
 	if (handle->coded()) {
-		search->query.stride = hnsw::LayerSearch::kMaxSlots;
-		search->query.make_terms(context_arena(CurrentMemoryContext));
+		search->query.stride = LayerSearch::kMaxSlots;
+		search->query.make_terms(pg::context_arena(CurrentMemoryContext));
 		search->query.errors = static_cast<float *>(palloc(sizeof(float) * search->query.stride));
 		search->query.spreads = pair_spreads(handle, search->query);
 	}
@@ -89,10 +89,10 @@ ExampleSearch *make_example_search(const IndexHandle *handle, Datum vecquery, bo
 
 void prepare_example_codes(ExampleSearch *search, const IndexHandle *handle, const Quantizer *quantizer)
 {
-	const hnsw::Examples &examples = search->query.exact;
-	const Arena arena = context_arena(CurrentMemoryContext);
+	const Examples &examples = search->query.exact;
+	const Arena arena = pg::context_arena(CurrentMemoryContext);
 	search->coders = arena.allocate<NodeCoder>(examples.count());
-	auto *estimators = arena.allocate<hnsw::NodeEstimator>(examples.count());
+	auto *estimators = arena.allocate<NodeEstimator>(examples.count());
 	for (uint32 i = 0; i < examples.count(); i++) {
 		NodeCoder *coder = new (&search->coders[i]) NodeCoder();
 		coder->init(handle->format, quantizer, CurrentMemoryContext);
@@ -102,9 +102,9 @@ void prepare_example_codes(ExampleSearch *search, const IndexHandle *handle, con
 	search->query.estimators = estimators;
 }
 
-hnsw::SearchQuery single_query(const ExampleSearch &search, uint32 i)
+SearchQuery single_query(const ExampleSearch &search, uint32 i)
 {
-	hnsw::SearchQuery single = {};
+	SearchQuery single = {};
 	single.value = search.query.exact.values[i];
 	single.distance = search.query.exact.distance;
 	if (search.query.codes != nullptr)
@@ -121,4 +121,4 @@ float example_bound(ExampleSearch *search, const void *code, float deviations)
 	return search->query.lower_bound(search->errors);
 }
 
-} /* namespace vecext::pg */
+} /* namespace vecext::hnsw */

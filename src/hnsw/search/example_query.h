@@ -9,14 +9,14 @@
 
 #include "vecext/hnsw/search.h"
 
-namespace vecext::pg {
+namespace vecext::hnsw {
 
 /* Lies in the context that it was made in. */
 struct ExampleSearch {
-	hnsw::ExampleQuery query;
-	hnsw::Examples heap; /* as values of the table are measured */
-	NodeCoder *coders;   /* compact indexes: one for each example */
-	float *errors;       /* scratch, likewise */
+	ExampleQuery query;
+	Examples heap;     /* as values of the table are measured */
+	NodeCoder *coders; /* compact indexes: one for each example */
+	float *errors;     /* scratch, likewise */
 };
 
 /* Takes a vecquery apart; `exact_table`: values of the table are measured as they
@@ -27,10 +27,10 @@ ExampleSearch *make_example_search(const IndexHandle *handle, Datum vecquery, bo
 void prepare_example_codes(ExampleSearch *search, const IndexHandle *handle, const Quantizer *quantizer);
 
 /* Example `i` as a query of its own. */
-hnsw::SearchQuery single_query(const ExampleSearch &search, uint32 i);
+SearchQuery single_query(const ExampleSearch &search, uint32 i);
 
 /* The graph distance below which that of a node hardly is whose code was scored
  * last; each estimate is trusted to so many standard deviations. */
 float example_bound(ExampleSearch *search, const void *code, float deviations);
 
-} /* namespace vecext::pg */
+} /* namespace vecext::hnsw */

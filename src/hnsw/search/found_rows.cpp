@@ -3,7 +3,7 @@
  */
 #include "hnsw/search/found_rows.h"
 
-namespace vecext::pg {
+namespace vecext::hnsw {
 
 namespace {
 
@@ -38,7 +38,7 @@ bool add_pending(FoundRows &found, const PendingScanCounters &pending_counters, 
 {
 	if (pending_counters.entries == 0)
 		return true;
-	const Arena arena = context_arena(CurrentMemoryContext);
+	const Arena arena = pg::context_arena(CurrentMemoryContext);
 	ArenaVector<float> rivals;
 	rivals.init(arena, found.rows.size());
 	for (const FoundRow &row : found.rows)
@@ -74,7 +74,7 @@ bool add_pending(FoundRows &found, const PendingScanCounters &pending_counters, 
 ArenaVector<uint64> known_rows(const FoundRows &found)
 {
 	ArenaVector<uint64> known;
-	known.init(context_arena(CurrentMemoryContext), found.met.size() + found.pending_keys.size());
+	known.init(pg::context_arena(CurrentMemoryContext), found.met.size() + found.pending_keys.size());
 	for (const uint64 key : found.met)
 		known.push_back(key);
 	for (const uint64 key : found.pending_keys)
@@ -136,4 +136,4 @@ void sort_nearest(FoundRows &found, const ScanProgress &progress, uint32 count)
 	}
 }
 
-} /* namespace vecext::pg */
+} /* namespace vecext::hnsw */

@@ -9,7 +9,7 @@
 #include "hnsw/pages/pending.h"
 #include "hnsw/search/scan_progress.h"
 
-namespace vecext::pg {
+namespace vecext::hnsw {
 
 /* A row found, and where its index entry is (for kill_prior_tuple). */
 struct FoundRow {
@@ -77,4 +77,4 @@ inline const FoundRow *next_sorted(FoundRows &found, const ScanProgress &progres
 	return &found.rows[found.next_row++];
 }
 
-} /* namespace vecext::pg */
+} /* namespace vecext::hnsw */

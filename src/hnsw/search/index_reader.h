@@ -9,7 +9,7 @@ extern "C" {
 #include "utils/memutils.h"
 }
 
-namespace vecext::pg {
+namespace vecext::hnsw {
 
 struct IndexReader {
 	Relation index;
@@ -30,4 +30,4 @@ inline void hold_handle(IndexReader &reader, const MetaPage &meta)
 	reader.handle = copy_handle(cached_handle(reader.index, meta), reader.handle_context);
 }
 
-} /* namespace vecext::pg */
+} /* namespace vecext::hnsw */

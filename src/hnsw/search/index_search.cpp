@@ -16,7 +16,7 @@
 #include "pg/injection.h"
 #include "pg/snapshot_age.h"
 
-namespace vecext::pg {
+namespace vecext::hnsw {
 
 namespace {
 
@@ -45,13 +45,18 @@ bool search_layer_from(void *state, const uint32 *entries, uint32 count)
 	bool arrived = false;
 	auto collect = collect_rows(search->reader, search->query, search->progress, search->found);
 	stretch_beam(search->layer, search->query, search->progress);
-	hnsw::search_layer(search->reader.graph, search->query.core, search->layer, entries, count,
-					   beam_width(search->query, search->progress, count),
-					   [&](uint32 id, const NodeHeader &header, float distance, const void *value) {
-						   arrived = true;
-						   collect(id, header, distance, value);
-					   });
+	search_layer(search->reader.graph, search->query.core, search->layer, entries, count,
+				 beam_width(search->query, search->progress, count),
+				 [&](uint32 id, const NodeHeader &header, float distance, const void *value) {
+					 arrived = true;
+					 collect(id, header, distance, value);
+				 });
 	return arrived;
+}
+
+void search_beam(IndexSearch *search, uint32 top)
+{
+	search_from_top(search->reader, search->query, search->layer, top, search_layer_from, search);
 }
 
 /* The best pending rows, and a beam in the graph. */
@@ -63,14 +68,11 @@ void search_best(IndexSearch *search, const MetaPage &meta)
 	/* Pending rows may have moved into the graph since the metapage was read, even
 	 * into an empty one. */
 	const bool stale = search->pending_counters.entries > 0 || meta.state.entry_point == kNoNode;
-	search_from_top(search->reader, search->query, search->layer,
-					stale ? current_entry_point(search->reader, search->query) : meta.state.entry_point,
-					search_layer_from, search);
+	search_beam(search, stale ? current_entry_point(search->reader, search->query) : meta.state.entry_point);
 	/* The graph's rows first: next to them few pending ones need to be looked at. */
 	if (!add_pending(search->found, search->pending_counters, pending, {})) {
 		drop_graph_rows(search->found);
-		search_from_top(search->reader, search->query, search->layer,
-						current_entry_point(search->reader, search->query), search_layer_from, search);
+		search_beam(search, current_entry_point(search->reader, search->query));
 	}
 }
 
@@ -85,38 +87,38 @@ void search_everything(IndexSearch *search, const MetaPage &meta)
 
 void finish_batch(IndexSearch *search)
 {
-	check_snapshot_age(search->reader.index, kMetaBlock, search->table.snapshot);
+	ScanProgress &progress = search->progress;
+	pg::check_snapshot_age(search->reader.index, kMetaBlock, search->table.snapshot);
 	drop_duplicates(search->found);
-	search->progress.returnable = returnable_now(search->progress);
+	progress.returnable = returnable_now(progress);
 	search->found.next_row = 0;
 	if (search->query.rescore != RescoreFrom::kNothing) {
 		begin_rescoring(search->rescoring, search->found, search->reader, search->query);
 		return;
 	}
-	if (search->progress.wants.iteration == IterativeScan::kStrict)
-		drop_too_near(search->found, search->progress);
-	sort_nearest(search->found, search->progress,
-				 search->progress.wants.rows > 0 ? search->progress.wants.rows : search->progress.wants.ef);
+	if (progress.wants.iteration == IterativeScan::kStrict)
+		drop_too_near(search->found, progress);
+	sort_nearest(search->found, progress, progress.wants.rows > 0 ? progress.wants.rows : progress.wants.ef);
 }
 
 void search_more(IndexSearch *search)
 {
+	ScanProgress &progress = search->progress;
 	/* Up to ef rows may be returned of the pending ones that are known. */
-	if (search->progress.returned >= search->progress.wants.ef)
+	if (progress.returned >= progress.wants.ef)
 		complete_pending(search);
 	drop_returned(search->found);
-	const uint64 end = end_of_next(search->progress);
-	while (!search->progress.exhausted && search->progress.looked < end) {
-		const uint32 ef = search->progress.wants.ef;
-		search->progress.exhausted =
-			!hnsw::continue_layer(search->reader.graph, search->query.core, search->layer, ef,
-								  collect_rows(search->reader, search->query, search->progress, search->found));
-		search->progress.looked += ef;
+	const uint64 end = end_of_next(progress);
+	while (!progress.exhausted && progress.looked < end) {
+		const uint32 ef = progress.wants.ef;
+		progress.exhausted = !continue_layer(search->reader.graph, search->query.core, search->layer, ef,
+											 collect_rows(search->reader, search->query, progress, search->found));
+		progress.looked += ef;
 	}
-	if (search->progress.exhausted) {
+	if (progress.exhausted) {
 		complete_pending(search);
-		if (sweep_pays(search->reader, search->progress))
-			sweep(search->reader, search->query, search->layer, search->progress, search->found);
+		if (sweep_pays(search->reader, progress))
+			sweep(search->reader, search->query, search->layer, progress, search->found);
 	}
 	finish_batch(search);
 }
@@ -161,7 +163,7 @@ void reset_search(IndexSearch *search)
 void prepare_search(IndexSearch *search, const MetaPage &meta, Datum datum, bool is_null, uint32 ef)
 {
 	prepare_distances(search->reader, search->query, meta, datum, is_null);
-	const Arena arena = context_arena(search->reader.context);
+	const Arena arena = pg::context_arena(search->reader.context);
 	search->reader.graph.init(search->reader.index, search->reader.handle, search->reader.context);
 	search->layer.init(arena, ef, search->reader.handle->layouts[0]);
 	search->found.rows.init(arena, 64);
@@ -197,21 +199,21 @@ std::span<const FoundRow> found_ahead(const IndexSearch *search, uint32 most)
 
 const FoundRow *next_found(IndexSearch *search)
 {
+	ScanProgress &progress = search->progress;
 	for (;;) {
 		const FoundRow *next = nullptr;
-		if (search->progress.returned < search->progress.returnable)
-			next =
-				search->query.rescore != RescoreFrom::kNothing
-					? next_rescored(search->rescoring, search->reader, search->table, search->query, search->progress)
-					: next_sorted(search->found, search->progress);
+		if (progress.returned < progress.returnable)
+			next = search->query.rescore != RescoreFrom::kNothing
+					   ? next_rescored(search->rescoring, search->reader, search->table, search->query, progress)
+					   : next_sorted(search->found, progress);
 		if (next != nullptr) {
-			search->progress.returned++;
+			progress.returned++;
 			return next;
 		}
-		if (may_continue(search->reader, search->progress))
+		if (may_continue(search->reader, progress))
 			search_more(search);
-		else if (search->progress.returnable != PG_UINT64_MAX)
-			search->progress.returnable = PG_UINT64_MAX;
+		else if (progress.returnable != PG_UINT64_MAX)
+			progress.returnable = PG_UINT64_MAX;
 		else
 			return nullptr;
 	}
@@ -222,4 +224,4 @@ void kill_found_row(IndexSearch *search, const FoundRow &row)
 	kill_row(search->reader, row, search->progress.begun);
 }
 
-} /* namespace vecext::pg */
+} /* namespace vecext::hnsw */

@@ -17,7 +17,7 @@
 
 #include "hnsw/search/rescoring.h"
 
-namespace vecext::pg {
+namespace vecext::hnsw {
 
 struct IndexSearch {
 	/* Kept over queries. */
@@ -27,7 +27,7 @@ struct IndexSearch {
 	/* Of one query. */
 	PreparedQuery query;
 	ScanProgress progress;
-	hnsw::LayerSearch layer;
+	LayerSearch layer;
 	FoundRows found;
 	Rescoring rescoring;
 	PendingScanCounters pending_counters;
@@ -60,4 +60,4 @@ const FoundRow *next_found(IndexSearch *search);
 /* Notes on its page that a row is dead to everyone (dead_rows.h). */
 void kill_found_row(IndexSearch *search, const FoundRow &row);
 
-} /* namespace vecext::pg */
+} /* namespace vecext::hnsw */

@@ -7,7 +7,7 @@
 
 #include "hnsw/search/measure.h"
 
-namespace vecext::pg {
+namespace vecext::hnsw {
 
 namespace {
 
@@ -32,7 +32,7 @@ float bound_of_rounded(const IndexReader &reader, const PreparedQuery &query, fl
 	case Metric::kL2:
 		return squared_less(distance, kUnit * (2 * length + std::sqrt(std::max(distance, 0.0f))) + least);
 	case Metric::kInnerProduct: {
-		const float norm = hnsw::value_norm(kernels(), ElementType::kFloat16, format.dims, value);
+		const float norm = value_norm(kernels(), ElementType::kFloat16, format.dims, value);
 		return distance - 2 * kUnit * length * norm - least * (length + norm);
 	}
 	default:
@@ -83,7 +83,7 @@ float distance_bound(const IndexReader &reader, const PreparedQuery &query, floa
 bool distance_of_datum(TableValues &table, const PreparedQuery &query, Datum value, float *distance)
 {
 	const Datum plain = detoasted(toast_values(table), value);
-	const hnsw::Value exact = value_from_datum(query.heap_format, plain).value;
+	const Value exact = value_from_datum(query.heap_format, plain).value;
 	if (query.examples != nullptr) {
 		*distance = query.examples->heap(exact);
 		return static_cast<Metric>(query.heap_format.metric) != Metric::kCosine || exact.norm > 0;
@@ -102,4 +102,4 @@ bool exact_distance(IndexReader &reader, TableValues &table, const PreparedQuery
 	});
 }
 
-} /* namespace vecext::pg */
+} /* namespace vecext::hnsw */

@@ -7,7 +7,7 @@
 #include "hnsw/pages/heap_values.h"
 #include "hnsw/search/found_rows.h"
 
-namespace vecext::pg {
+namespace vecext::hnsw {
 
 /* How many standard deviations an estimate by a node's code is trusted to. With 3 recall
  * stays as it is, but rows at nearly equal distances change places. */
@@ -35,4 +35,4 @@ bool distance_of_datum(TableValues &table, const PreparedQuery &query, Datum val
 bool exact_distance(IndexReader &reader, TableValues &table, const PreparedQuery &query, const FoundRow &row,
 					float *distance);
 
-} /* namespace vecext::pg */
+} /* namespace vecext::hnsw */

@@ -5,12 +5,12 @@
 
 #include "hnsw/pages/indexed_value.h"
 
-namespace vecext::pg {
+namespace vecext::hnsw {
 
 namespace {
 
 /* The query of those that have no distance to anything. */
-hnsw::Value any_value(const IndexFormat &format)
+Value any_value(const IndexFormat &format)
 {
 	const auto element = static_cast<ElementType>(format.element);
 	if (element == ElementType::kSparse) {
@@ -20,7 +20,7 @@ hnsw::Value any_value(const IndexFormat &format)
 		memcpy(&sparse[2], &one, sizeof one);
 		return {sparse, 1};
 	}
-	const Size bytes = hnsw::value_size(element, format.dims, nullptr);
+	const Size bytes = value_size(element, format.dims, nullptr);
 	auto *value = static_cast<char *>(palloc0(bytes));
 	const float one = 1;
 	const uint16 half_one = 0x3c00;
@@ -50,7 +50,7 @@ void prepare_heap_query(const IndexReader &reader, PreparedQuery &query, Datum d
 	query.heap_distance = query.core.distance;
 	if (query.rescore != RescoreFrom::kTable || !query.heap_format.narrowed() || !has_distance)
 		return;
-	query.norm = hnsw::value_norm(kernels(), ElementType::kFloat16, query.heap_format.dims, query.core.value.data);
+	query.norm = value_norm(kernels(), ElementType::kFloat16, query.heap_format.dims, query.core.value.data);
 	query.heap_format.exact &= ~kExactNarrowed;
 	query.heap_format.element = static_cast<uint8>(ElementType::kFloat32);
 	query.heap_value = value_from_datum(query.heap_format, datum).value;
@@ -78,7 +78,7 @@ void project_query(const IndexReader &reader, PreparedQuery &query)
 	const IndexHandle *handle = reader.handle;
 	if (!handle->has_space())
 		return;
-	query.core.code.init(context_arena(reader.context), handle->space.padded, handle->format.pending_bits);
+	query.core.code.init(pg::context_arena(reader.context), handle->space.padded, handle->format.pending_bits);
 	query.projection = query.core.code.rotated;
 	handle->space.project(query.core.value, query.projection);
 	query.core.code.prepare(query.projection);
@@ -138,4 +138,4 @@ uint32 current_entry_point(const IndexReader &reader, PreparedQuery &query)
 	return meta.state.entry_point;
 }
 
-} /* namespace vecext::pg */
+} /* namespace vecext::hnsw */

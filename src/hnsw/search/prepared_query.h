@@ -7,7 +7,7 @@
 #include "hnsw/search/example_query.h"
 #include "hnsw/search/index_reader.h"
 
-namespace vecext::pg {
+namespace vecext::hnsw {
 
 /* Where rows found get their exact distances from. */
 enum class RescoreFrom {
@@ -17,7 +17,7 @@ enum class RescoreFrom {
 };
 
 struct PreparedQuery {
-	hnsw::SearchQuery core;  /* what the core's searches take */
+	SearchQuery core;        /* what the core's searches take */
 	float *projection;       /* the query in the code space; null when the index has none */
 	NodeCoder coder;         /* compact indexes */
 	ExampleSearch *examples; /* the query, if it is a vecquery; else null */
@@ -26,8 +26,8 @@ struct PreparedQuery {
 
 	/* How values of the table are measured. */
 	IndexFormat heap_format;
-	hnsw::Value heap_value;
-	hnsw::GraphDistance heap_distance;
+	Value heap_value;
+	GraphDistance heap_distance;
 };
 
 /* Sets the query for distance_of_datum() alone. */
@@ -42,4 +42,4 @@ void prepare_estimates(const IndexReader &reader, PreparedQuery &query, const Me
  * search was prepared with a metapage that had one. */
 uint32 current_entry_point(const IndexReader &reader, PreparedQuery &query);
 
-} /* namespace vecext::pg */
+} /* namespace vecext::hnsw */

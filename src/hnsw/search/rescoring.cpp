@@ -6,7 +6,7 @@
 
 #include "hnsw/search/rescoring.h"
 
-namespace vecext::pg {
+namespace vecext::hnsw {
 
 namespace {
 
@@ -87,4 +87,4 @@ const FoundRow *next_rescored(Rescoring &rescoring, IndexReader &reader, TableVa
 	}
 }
 
-} /* namespace vecext::pg */
+} /* namespace vecext::hnsw */

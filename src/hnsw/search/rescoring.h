@@ -6,7 +6,7 @@
 
 #include "hnsw/search/measure.h"
 
-namespace vecext::pg {
+namespace vecext::hnsw {
 
 /* Rows whose distances are made exact one by one, as the caller asks for rows: the
  * nearest by their bounds first, until no bound of those waiting lies below what
@@ -28,4 +28,4 @@ void begin_rescoring(Rescoring &rescoring, FoundRows &found, const IndexReader &
 const FoundRow *next_rescored(Rescoring &rescoring, IndexReader &reader, TableValues &table, const PreparedQuery &query,
 							  const ScanProgress &progress);
 
-} /* namespace vecext::pg */
+} /* namespace vecext::hnsw */

@@ -5,7 +5,7 @@
 
 #include "hnsw/pages/opclass.h"
 
-namespace vecext::pg {
+namespace vecext::hnsw {
 
 namespace {
 
@@ -56,7 +56,7 @@ uint32 beam_width(const PreparedQuery &query, const ScanProgress &progress, uint
 	return nodes + entries - 1;
 }
 
-void stretch_beam(hnsw::LayerSearch &layer, const PreparedQuery &query, const ScanProgress &progress)
+void stretch_beam(LayerSearch &layer, const PreparedQuery &query, const ScanProgress &progress)
 {
 	if (!layer.coded || query.examples != nullptr)
 		return;
@@ -96,4 +96,4 @@ uint64 end_of_next(const ScanProgress &progress)
 	return progress.looked + Max(uint64{progress.wants.ef}, progress.looked / kGrowth);
 }
 
-} /* namespace vecext::pg */
+} /* namespace vecext::hnsw */

@@ -8,7 +8,7 @@
 
 #include "hnsw/search/prepared_query.h"
 
-namespace vecext::pg {
+namespace vecext::hnsw {
 
 /* Nodes looked at for each row that is returned in strict order, once a search has to go on. */
 constexpr uint32 kAheadStrict = 4;
@@ -29,7 +29,7 @@ struct ScanProgress {
 uint32 beam_width(const PreparedQuery &query, const ScanProgress &progress, uint32 entries);
 
 /* Sets layer.stretch. A plain index scan does not know the LIMIT, and makes sure of all ef rows. */
-void stretch_beam(hnsw::LayerSearch &layer, const PreparedQuery &query, const ScanProgress &progress);
+void stretch_beam(LayerSearch &layer, const PreparedQuery &query, const ScanProgress &progress);
 
 /* Rows that may be returned before the search goes on. It has not met all rows that are
  * nearer than the farthest of those it met. Strict order must leave them out once these
@@ -44,4 +44,4 @@ bool may_continue(const IndexReader &reader, const ScanProgress &progress);
  * order for each, would take time by the square of what is read. */
 uint64 end_of_next(const ScanProgress &progress);
 
-} /* namespace vecext::pg */
+} /* namespace vecext::hnsw */

@@ -5,7 +5,7 @@
 
 #include "hnsw/search/collect_rows.h"
 
-namespace vecext::pg {
+namespace vecext::hnsw {
 
 namespace {
 
@@ -19,7 +19,7 @@ uint32 nodes_with_news(const IndexReader &reader, Buffer buffer, const ArenaVect
 	uint32 count = 0;
 	for (uint32 slot = 0; slot < format.slots_per_page[0]; slot++) {
 		const uint32 id = node_id(format, BufferGetBlockNumber(buffer), slot);
-		const hnsw::ConstNodeRecord record = reader.graph.locate(page, id);
+		const ConstNodeRecord record = reader.graph.locate(page, id);
 		if (record.bytes == nullptr || record.header().state != NodeState::kLive)
 			continue;
 		for (int i = 0; i < record.header().row_count; i++)
@@ -33,8 +33,7 @@ uint32 nodes_with_news(const IndexReader &reader, Buffer buffer, const ArenaVect
 
 } /* namespace */
 
-void sweep(IndexReader &reader, PreparedQuery &query, hnsw::LayerSearch &layer, ScanProgress &progress,
-		   FoundRows &found)
+void sweep(IndexReader &reader, PreparedQuery &query, LayerSearch &layer, ScanProgress &progress, FoundRows &found)
 {
 	if (current_entry_point(reader, query) == kNoNode)
 		return;
@@ -50,8 +49,8 @@ void sweep(IndexReader &reader, PreparedQuery &query, hnsw::LayerSearch &layer, 
 		LockBuffer(buffer, BUFFER_LOCK_SHARE);
 		const uint32 count = nodes_with_news(reader, buffer, known, ids);
 		LockBuffer(buffer, BUFFER_LOCK_UNLOCK);
-		hnsw::score_nodes(reader.graph, query.core, layer.counters, ids, count,
-						  collect_rows(reader, query, progress, found, known));
+		score_nodes(reader.graph, query.core, layer.counters, ids, count,
+					collect_rows(reader, query, progress, found, known));
 		ReleaseBuffer(buffer);
 	}
 	FreeAccessStrategy(strategy);
@@ -63,4 +62,4 @@ bool sweep_pays(const IndexReader &reader, const ScanProgress &progress)
 	return RelationGetNumberOfBlocks(reader.index) <= kPagesPerNode * progress.tuples_visited;
 }
 
-} /* namespace vecext::pg */
+} /* namespace vecext::hnsw */

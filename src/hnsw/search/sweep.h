@@ -5,14 +5,13 @@
 
 #include "hnsw/search/found_rows.h"
 
-namespace vecext::pg {
+namespace vecext::hnsw {
 
 /* Looks at every node, in the order of pages. Rows that came to the graph behind the
  * search are found by this, and those of nodes that no way leads to. */
-void sweep(IndexReader &reader, PreparedQuery &query, hnsw::LayerSearch &layer, ScanProgress &progress,
-		   FoundRows &found);
+void sweep(IndexReader &reader, PreparedQuery &query, LayerSearch &layer, ScanProgress &progress, FoundRows &found);
 
 /* Whether to sweep when no way leads on. Not through an index that is mostly empty. */
 bool sweep_pays(const IndexReader &reader, const ScanProgress &progress);
 
-} /* namespace vecext::pg */
+} /* namespace vecext::hnsw */

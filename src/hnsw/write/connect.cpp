@@ -8,7 +8,7 @@
 
 #include "hnsw/pages/id_set.h"
 
-namespace vecext::pg {
+namespace vecext::hnsw {
 
 namespace {
 
@@ -16,11 +16,11 @@ struct Connection {
 	EdgeWriter &writer;
 	BlockNumber blocks;
 	BufferAccessStrategy strategy;
-	uint32 starts[hnsw::kMaxLevel + 1]; /* the entry point's records by level, or kNoNode */
-	IdSet reached;                      /* records that a way leads to from `starts` */
-	ArenaVector<uint32> queue;          /* reached, their neighbours perhaps not */
-	IdSet returns;                      /* nodes with a way to starts[0] */
-	ArenaVector<uint32> astray;         /* nodes not known to have one */
+	uint32 starts[kMaxLevel + 1]; /* the entry point's records by level, or kNoNode */
+	IdSet reached;                /* records that a way leads to from `starts` */
+	ArenaVector<uint32> queue;    /* reached, their neighbours perhaps not */
+	IdSet returns;                /* nodes with a way to starts[0] */
+	ArenaVector<uint32> astray;   /* nodes not known to have one */
 
 	const IndexFormat &format() const { return writer.graph().handle().format; }
 };
@@ -28,7 +28,7 @@ struct Connection {
 /* Calls f(record, id) for the live records of a page, under its lock. */
 template <class F> void visit_live_records(Connection &connection, BlockNumber block, F f)
 {
-	vacuum_delay();
+	pg::vacuum_delay();
 	const IndexFormat &format = connection.format();
 	Buffer buffer =
 		ReadBufferExtended(connection.writer.graph().index(), MAIN_FORKNUM, block, RBM_NORMAL, connection.strategy);
@@ -37,7 +37,7 @@ template <class F> void visit_live_records(Connection &connection, BlockNumber b
 	if (is_node_page(page))
 		for (uint32 slot = 0; slot < format.slots_per_page[level_class(page_opaque(page)->kind)]; slot++) {
 			const uint32 id = node_id(format, block, slot);
-			const hnsw::ConstNodeRecord record = connection.writer.graph().locate(page, id);
+			const ConstNodeRecord record = connection.writer.graph().locate(page, id);
 			if (record.bytes != nullptr && record.header().state == NodeState::kLive)
 				f(record, id);
 		}
@@ -57,7 +57,7 @@ void reach(Connection &connection, uint32 id)
 void reach_all_from_queue(Connection &connection)
 {
 	for (uint32 next = 0; next < connection.queue.size(); next++) {
-		connection.writer.graph().visit(connection.queue[next], [&](hnsw::ConstNodeRecord record) {
+		connection.writer.graph().visit(connection.queue[next], [&](ConstNodeRecord record) {
 			for (uint32 j = 0; j < record.header().slots_used; j++)
 				reach(connection, record.ids()[j]);
 		});
@@ -73,7 +73,7 @@ void reach_starts(Connection &connection)
 	uint32 id = read_meta(connection.writer.graph().index()).state.entry_point;
 	while (id != kNoNode) {
 		uint32 down = kNoNode;
-		const bool present = connection.writer.graph().visit(id, [&](hnsw::ConstNodeRecord record) {
+		const bool present = connection.writer.graph().visit(id, [&](ConstNodeRecord record) {
 			connection.starts[record.header().level] = id;
 			down = record.header().down;
 		});
@@ -108,7 +108,7 @@ void adopt_unreached_of(Connection &connection, BlockNumber block)
 {
 	LevelRecord unreached[BLCKSZ / sizeof(NodeHeader)];
 	uint32 count = 0;
-	visit_live_records(connection, block, [&](const hnsw::ConstNodeRecord &record, uint32 id) {
+	visit_live_records(connection, block, [&](const ConstNodeRecord &record, uint32 id) {
 		if (!connection.reached.contains(id))
 			unreached[count++] = {id, record.header().level};
 	});
@@ -124,7 +124,7 @@ void adopt_unreached_of(Connection &connection, BlockNumber block)
 
 /* ---- backward ---- */
 
-bool leads_back(Connection &connection, const hnsw::ConstNodeRecord &record)
+bool leads_back(Connection &connection, const ConstNodeRecord &record)
 {
 	for (uint32 j = 0; j < record.header().slots_used; j++)
 		if (connection.returns.contains(record.ids()[j]))
@@ -135,7 +135,7 @@ bool leads_back(Connection &connection, const hnsw::ConstNodeRecord &record)
 /* The first round: page by page. */
 void look_back_from(Connection &connection, BlockNumber block)
 {
-	visit_live_records(connection, block, [&](const hnsw::ConstNodeRecord &record, uint32 id) {
+	visit_live_records(connection, block, [&](const ConstNodeRecord &record, uint32 id) {
 		if (record.header().level > 0 || connection.returns.contains(id))
 			return;
 		if (leads_back(connection, record))
@@ -155,8 +155,8 @@ void look_back_again(Connection &connection)
 			const uint32 id = connection.astray[i];
 			bool back = connection.returns.contains(id);
 			if (!back)
-				connection.writer.graph().visit(
-					id, [&](hnsw::ConstNodeRecord record) { back = leads_back(connection, record); });
+				connection.writer.graph().visit(id,
+												[&](ConstNodeRecord record) { back = leads_back(connection, record); });
 			if (back)
 				connection.returns.add(id);
 			else
@@ -207,8 +207,8 @@ void connect_graph(EdgeWriter &writer, BlockNumber blocks, BufferAccessStrategy 
 	const Size ids = Size{blocks} << connection.format().slot_bits;
 	connection.reached.init(ids);
 	connection.returns.init(ids);
-	connection.queue.init(context_arena(CurrentMemoryContext), 1024);
-	connection.astray.init(context_arena(CurrentMemoryContext), 1024);
+	connection.queue.init(pg::context_arena(CurrentMemoryContext), 1024);
+	connection.astray.init(pg::context_arena(CurrentMemoryContext), 1024);
 	reach_starts(connection);
 	reach_all_from_queue(connection);
 	for (BlockNumber block = kMetaBlock + 1; block < blocks; block++)
@@ -217,4 +217,4 @@ void connect_graph(EdgeWriter &writer, BlockNumber blocks, BufferAccessStrategy 
 		lead_back_all(connection);
 }
 
-} /* namespace vecext::pg */
+} /* namespace vecext::hnsw */

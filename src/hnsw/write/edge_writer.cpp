@@ -9,16 +9,16 @@
 
 #include "vecext/hnsw/select.h"
 
-namespace vecext::pg {
+namespace vecext::hnsw {
 
 void EdgeWriter::init(Relation index, const IndexHandle *handle, MemoryContext context)
 {
 	handle_ = handle;
 	const Quantizer *quantizer = handle->compact() ? hold_quantizer(index, read_meta(index), context) : nullptr;
 	search_.init(index, handle, quantizer, context);
-	const Arena arena = context_arena(context);
-	to_node_ = arena.allocate<float>(hnsw::LayerSearch::kMaxSlots);
-	to_new_ = arena.allocate<float>(hnsw::LayerSearch::kMaxSlots);
+	const Arena arena = pg::context_arena(context);
+	to_node_ = arena.allocate<float>(LayerSearch::kMaxSlots);
+	to_new_ = arena.allocate<float>(LayerSearch::kMaxSlots);
 	if (handle->compact())
 		neighbour_coder_.init(handle->format, quantizer, context);
 	if (!handle->coded())
@@ -43,7 +43,7 @@ bool EdgeWriter::add_edges_to(uint32 id, const FoundNode *neighbours, uint32 cou
 
 bool EdgeWriter::add_edge(const FoundNode &from, uint32 to)
 {
-	const hnsw::ProjectedValue projected = search_.project(from);
+	const ProjectedValue projected = search_.project(from);
 	bool present = false, taken = false;
 	if (is_full(from.id, to, &present) && choose_anew(from, projected, to, &taken))
 		return taken;
@@ -67,9 +67,9 @@ bool EdgeWriter::use_free_slot(const FoundNode &from, uint32 to)
 {
 	int slot = -1;
 	bool present = false;
-	graph().visit(from.id, [&](hnsw::ConstNodeRecord record) {
-		present = hnsw::find_edge(record, to) >= 0;
-		slot = hnsw::free_slot(record);
+	graph().visit(from.id, [&](ConstNodeRecord record) {
+		present = find_edge(record, to) >= 0;
+		slot = free_slot(record);
 	});
 	return present || (slot >= 0 && put_edge(from, search_.project(from), slot, to));
 }
@@ -86,10 +86,10 @@ bool EdgeWriter::force_edge(const FoundNode &from, uint32 to)
  * reached over one node more than before; a crash between the two changes leaves an
  * edge more, not a node without. By inner product always: long vectors push short
  * ones out of all lists, and short ones that lead to each other are no way to any. */
-bool EdgeWriter::replace_edge(const FoundNode &from, const hnsw::ProjectedValue &projected, int slot, uint32 to)
+bool EdgeWriter::replace_edge(const FoundNode &from, const ProjectedValue &projected, int slot, uint32 to)
 {
 	uint32 displaced = kNoNode;
-	graph().visit(from.id, [&](hnsw::ConstNodeRecord record) {
+	graph().visit(from.id, [&](ConstNodeRecord record) {
 		if (slot < record.header().slots_used)
 			displaced = record.ids()[slot];
 	});
@@ -103,12 +103,12 @@ bool EdgeWriter::replace_edge(const FoundNode &from, const hnsw::ProjectedValue 
  * quick test for an edge from somewhere else. */
 bool EdgeWriter::is_led_back_to(uint32 id, uint32 beside)
 {
-	uint32 ids[hnsw::LayerSearch::kMaxSlots];
+	uint32 ids[LayerSearch::kMaxSlots];
 	const uint32 count = search_.copy_ids(id, ids);
 	bool led = false;
 	for (uint32 j = 0; j < count && !led; j++)
 		if (ids[j] != kNoNode && ids[j] != beside)
-			graph().visit(ids[j], [&](hnsw::ConstNodeRecord record) { led = hnsw::find_edge(record, id) >= 0; });
+			graph().visit(ids[j], [&](ConstNodeRecord record) { led = find_edge(record, id) >= 0; });
 	return led;
 }
 
@@ -122,9 +122,9 @@ void EdgeWriter::lead_to(uint32 id, uint32 from)
 		return;
 	int slot = -1;
 	bool present = false;
-	graph().visit(from, [&](hnsw::ConstNodeRecord record) {
-		present = hnsw::find_edge(record, id) >= 0;
-		slot = hnsw::free_slot(record);
+	graph().visit(from, [&](ConstNodeRecord record) {
+		present = find_edge(record, id) >= 0;
+		slot = free_slot(record);
 	});
 	if (slot < 0)
 		slot = farthest_slot(search_.as_node(from, 0));
@@ -145,12 +145,12 @@ void EdgeWriter::replace_edges(uint32 id, const uint32 *lost, uint32 lost_count,
 	PAUSE_POINT("repair");
 	change_record(graph(), id, [&](const NodeRecord &record) {
 		for (uint32 i = 0; i < lost_count; i++) {
-			const int slot = hnsw::find_edge({record.bytes, record.layout}, lost[i]);
+			const int slot = find_edge({record.bytes, record.layout}, lost[i]);
 			if (slot >= 0)
-				hnsw::clear_edge(record, slot);
+				clear_edge(record, slot);
 		}
 		for (uint32 k = 0; k < added_count; k++) {
-			const int slot = hnsw::free_slot({record.bytes, record.layout});
+			const int slot = free_slot({record.bytes, record.layout});
 			if (slot >= 0)
 				hnsw::set_edge(record, slot, added[k].id, factors[k], codes + k * words);
 		}
@@ -168,9 +168,9 @@ void EdgeWriter::set_edge(const NodeRecord &record, uint32 slot, const FoundNode
 bool EdgeWriter::is_full(uint32 id, uint32 to, bool *present)
 {
 	bool full = false;
-	graph().visit(id, [&](hnsw::ConstNodeRecord record) {
-		*present = hnsw::find_edge(record, to) >= 0;
-		full = !*present && hnsw::free_slot(record) < 0;
+	graph().visit(id, [&](ConstNodeRecord record) {
+		*present = find_edge(record, to) >= 0;
+		full = !*present && free_slot(record) < 0;
 	});
 	return full;
 }
@@ -180,19 +180,19 @@ bool EdgeWriter::is_full(uint32 id, uint32 to, bool *present)
  * Only those give way whose ends are reached otherwise. *taken: the point has an
  * edge. False when the list is to change in another way: without codes, where it is
  * exact anyway; when nothing gives way. */
-bool EdgeWriter::choose_anew(const FoundNode &from, const hnsw::ProjectedValue &projected, uint32 to, bool *taken)
+bool EdgeWriter::choose_anew(const FoundNode &from, const ProjectedValue &projected, uint32 to, bool *taken)
 {
 	if (!handle_->coded())
 		return false;
 	FoundNode *nodes;
 	const uint32 count = load_list(from, to, &nodes);
-	auto *candidates = search_.memory().allocate<hnsw::Candidate>(count);
+	auto *candidates = search_.memory().allocate<Candidate>(count);
 	auto *kept = search_.memory().allocate<uint32>(count + 1);
 	for (uint32 i = 0; i < count; i++)
 		candidates[i] = {nodes[i].distance, nodes[i].id};
-	const uint32 kept_count = hnsw::select_neighbours(search_.distance(), from.value, candidates, count, count, kept,
-													  [&](uint32 i) { return nodes[i].value; });
-	uint32 dropped[hnsw::LayerSearch::kMaxSlots], dropped_count = 0;
+	const uint32 kept_count = select_neighbours(search_.distance(), from.value, candidates, count, count, kept,
+												[&](uint32 i) { return nodes[i].value; });
+	uint32 dropped[LayerSearch::kMaxSlots], dropped_count = 0;
 	*taken = true;
 	for (uint32 i = 0; i < count; i++) {
 		if (std::binary_search(kept, kept + kept_count, i))
@@ -212,7 +212,7 @@ bool EdgeWriter::choose_anew(const FoundNode &from, const hnsw::ProjectedValue &
  * first. */
 uint32 EdgeWriter::load_list(const FoundNode &from, uint32 to, FoundNode **list)
 {
-	uint32 ids[hnsw::LayerSearch::kMaxSlots];
+	uint32 ids[LayerSearch::kMaxSlots];
 	const uint32 count = search_.copy_ids(from.id, ids);
 	ArenaVector<FoundNode> nodes;
 	nodes.init(search_.memory(), count + 1);
@@ -232,16 +232,16 @@ uint32 EdgeWriter::load_list(const FoundNode &from, uint32 to, FoundNode **list)
 
 /* The slot of `from` that an edge to the point takes, -1: none. *present: it is there
  * already. */
-int EdgeWriter::pick_slot(const FoundNode &from, const hnsw::ProjectedValue &projected, uint32 to, bool *present)
+int EdgeWriter::pick_slot(const FoundNode &from, const ProjectedValue &projected, uint32 to, bool *present)
 {
 	int slot = -1;
 	bool full = false;
-	uint32 ids[hnsw::LayerSearch::kMaxSlots], count = 0;
-	graph().visit(from.id, [&](hnsw::ConstNodeRecord record) {
-		*present = hnsw::find_edge(record, to) >= 0;
+	uint32 ids[LayerSearch::kMaxSlots], count = 0;
+	graph().visit(from.id, [&](ConstNodeRecord record) {
+		*present = find_edge(record, to) >= 0;
 		if (*present)
 			return;
-		slot = hnsw::free_slot(record);
+		slot = free_slot(record);
 		full = slot < 0;
 		count = record.header().slots_used;
 		memcpy(ids, record.ids(), count * sizeof(uint32));
@@ -253,19 +253,18 @@ int EdgeWriter::pick_slot(const FoundNode &from, const hnsw::ProjectedValue &pro
 	return handle_->compact() ? pick_slot_by_codes(from, ids, count) : pick_slot_plain(from, ids, count);
 }
 
-int EdgeWriter::pick_slot_coded(const hnsw::ConstNodeRecord &record, const hnsw::ProjectedValue &projected,
-								float distance)
+int EdgeWriter::pick_slot_coded(const ConstNodeRecord &record, const ProjectedValue &projected, float distance)
 {
 	const uint32 count = record.header().slots_used;
 	neighbour_code_.prepare(projected.projection);
-	hnsw::scan_neighbours(neighbour_code_, record, to_node_);
-	hnsw::scan_neighbours(search_.query().code, record, to_new_);
+	scan_neighbours(neighbour_code_, record, to_node_);
+	scan_neighbours(search_.query().code, record, to_new_);
 	const float self = search_.distance()(projected.value, projected.value);
 	for (uint32 j = 0; j < count; j++) {
 		to_node_[j] += self;
 		to_new_[j] += distance;
 	}
-	return hnsw::choose_replacement(to_node_, to_new_, count, distance);
+	return choose_replacement(to_node_, to_new_, count, distance);
 }
 
 int EdgeWriter::pick_slot_plain(const FoundNode &from, const uint32 *ids, uint32 count)
@@ -277,26 +276,26 @@ int EdgeWriter::pick_slot_plain(const FoundNode &from, const uint32 *ids, uint32
 			to_new_[j] = search_.distance_to({value, header.norm});
 		});
 	}
-	return hnsw::choose_replacement(to_node_, to_new_, count, from.distance);
+	return choose_replacement(to_node_, to_new_, count, from.distance);
 }
 
 int EdgeWriter::pick_slot_by_codes(const FoundNode &from, const uint32 *ids, uint32 count)
 {
 	neighbour_coder_.prepare(from.value.data);
-	const hnsw::NodeEstimator to_node = neighbour_coder_.estimator();
+	const NodeEstimator to_node = neighbour_coder_.estimator();
 	for (uint32 j = 0; j < count; j++) {
 		to_node_[j] = to_new_[j] = std::numeric_limits<float>::infinity();
-		graph().visit(ids[j], [&](hnsw::ConstNodeRecord record) {
+		graph().visit(ids[j], [&](ConstNodeRecord record) {
 			to_node_[j] = to_node(record.value());
 			to_new_[j] = search_.query().estimator(record.value());
 		});
 	}
-	return hnsw::choose_replacement(to_node_, to_new_, count, from.distance);
+	return choose_replacement(to_node_, to_new_, count, from.distance);
 }
 
 int EdgeWriter::farthest_slot(const FoundNode &from)
 {
-	uint32 ids[hnsw::LayerSearch::kMaxSlots];
+	uint32 ids[LayerSearch::kMaxSlots];
 	const uint32 count = search_.copy_ids(from.id, ids);
 	int farthest = -1;
 	float distance = -std::numeric_limits<float>::infinity();
@@ -315,15 +314,14 @@ int EdgeWriter::farthest_slot(const FoundNode &from)
 /* ---- writing ---- */
 
 /* `code` gets the code of an edge; coded layouts only. */
-CodeFactors EdgeWriter::encode(const hnsw::ProjectedValue &from, const hnsw::ProjectedValue &to, float distance,
-							   uint64 *code)
+CodeFactors EdgeWriter::encode(const ProjectedValue &from, const ProjectedValue &to, float distance, uint64 *code)
 {
 	if (!handle_->coded())
 		return {0, 0};
-	return hnsw::encode_edge(handle_->space, from, to, distance, scratch_, code);
+	return encode_edge(handle_->space, from, to, distance, scratch_, code);
 }
 
-bool EdgeWriter::put_edge(const FoundNode &from, const hnsw::ProjectedValue &projected, int slot, uint32 to)
+bool EdgeWriter::put_edge(const FoundNode &from, const ProjectedValue &projected, int slot, uint32 to)
 {
 	return write_edge(from.id, slot, to, encode(projected, search_.projected(), from.distance, code_));
 }
@@ -337,17 +335,17 @@ bool EdgeWriter::write_edge(uint32 from, int slot, uint32 to, const CodeFactors 
 }
 
 /* Clears edges of `from` and, unless `to` is kNoNode, adds one to the point. */
-void EdgeWriter::rewrite_list(const FoundNode &from, const hnsw::ProjectedValue &projected, const uint32 *dropped,
+void EdgeWriter::rewrite_list(const FoundNode &from, const ProjectedValue &projected, const uint32 *dropped,
 							  uint32 dropped_count, uint32 to)
 {
 	PAUSE_POINT("edge");
 	const CodeFactors factors = encode(projected, search_.projected(), from.distance, code_);
 	change_record(graph(), from.id, [&](const NodeRecord &record) {
 		for (uint32 i = 0; i < dropped_count; i++)
-			hnsw::clear_edge(record, hnsw::find_edge({record.bytes, record.layout}, dropped[i]));
+			clear_edge(record, find_edge({record.bytes, record.layout}, dropped[i]));
 		if (to != kNoNode)
-			hnsw::set_edge(record, hnsw::free_slot({record.bytes, record.layout}), to, factors, code_);
+			hnsw::set_edge(record, free_slot({record.bytes, record.layout}), to, factors, code_);
 	});
 }
 
-} /* namespace vecext::pg */
+} /* namespace vecext::hnsw */

@@ -14,7 +14,7 @@
 
 #include "hnsw/write/neighbour_search.h"
 
-namespace vecext::pg {
+namespace vecext::hnsw {
 
 class EdgeWriter {
 public:
@@ -54,23 +54,23 @@ public:
 private:
 	bool use_free_slot(const FoundNode &from, uint32 to);
 	bool force_edge(const FoundNode &from, uint32 to);
-	bool replace_edge(const FoundNode &from, const hnsw::ProjectedValue &projected, int slot, uint32 to);
+	bool replace_edge(const FoundNode &from, const ProjectedValue &projected, int slot, uint32 to);
 	bool is_led_back_to(uint32 id, uint32 beside);
 
 	bool is_full(uint32 id, uint32 to, bool *present);
-	bool choose_anew(const FoundNode &from, const hnsw::ProjectedValue &projected, uint32 to, bool *taken);
+	bool choose_anew(const FoundNode &from, const ProjectedValue &projected, uint32 to, bool *taken);
 	uint32 load_list(const FoundNode &from, uint32 to, FoundNode **list);
 
 	int farthest_slot(const FoundNode &from);
-	int pick_slot(const FoundNode &from, const hnsw::ProjectedValue &projected, uint32 to, bool *present);
-	int pick_slot_coded(const hnsw::ConstNodeRecord &record, const hnsw::ProjectedValue &projected, float distance);
+	int pick_slot(const FoundNode &from, const ProjectedValue &projected, uint32 to, bool *present);
+	int pick_slot_coded(const ConstNodeRecord &record, const ProjectedValue &projected, float distance);
 	int pick_slot_plain(const FoundNode &from, const uint32 *ids, uint32 count);
 	int pick_slot_by_codes(const FoundNode &from, const uint32 *ids, uint32 count);
 
-	CodeFactors encode(const hnsw::ProjectedValue &from, const hnsw::ProjectedValue &to, float distance, uint64 *code);
-	bool put_edge(const FoundNode &from, const hnsw::ProjectedValue &projected, int slot, uint32 to);
+	CodeFactors encode(const ProjectedValue &from, const ProjectedValue &to, float distance, uint64 *code);
+	bool put_edge(const FoundNode &from, const ProjectedValue &projected, int slot, uint32 to);
 	bool write_edge(uint32 from, int slot, uint32 to, const CodeFactors &factors);
-	void rewrite_list(const FoundNode &from, const hnsw::ProjectedValue &projected, const uint32 *dropped,
+	void rewrite_list(const FoundNode &from, const ProjectedValue &projected, const uint32 *dropped,
 					  uint32 dropped_count, uint32 to);
 
 	const IndexHandle *handle_;
@@ -82,4 +82,4 @@ private:
 	uint64 *code_;              /* of the edge to be written */
 };
 
-} /* namespace vecext::pg */
+} /* namespace vecext::hnsw */

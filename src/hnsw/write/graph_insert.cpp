@@ -7,7 +7,7 @@
 #include "hnsw/pages/value_pages.h"
 #include "pg/injection.h"
 
-namespace vecext::pg {
+namespace vecext::hnsw {
 
 namespace {
 
@@ -24,9 +24,9 @@ struct Insertion {
 	const IndexedValue &value;
 	const PendingSource &source;
 	IndexState state;
-	int level;                            /* highest that the row has as a node */
-	int linked;                           /* highest in which it has neighbours, -1: none */
-	LevelNodes near[hnsw::kMaxLevel + 1]; /* up to `linked` */
+	int level;                      /* highest that the row has as a node */
+	int linked;                     /* highest in which it has neighbours, -1: none */
+	LevelNodes near[kMaxLevel + 1]; /* up to `linked` */
 
 	NeighbourSearch &search() const { return writer.search(); }
 	PageGraph &graph() const { return writer.graph(); }
@@ -46,7 +46,7 @@ void search_levels(Insertion &insertion)
 		/* The nearest node leads down, even one that will get no edge. */
 		uint32 down = kNoNode;
 		const uint32 nearest = near.met ? near.nodes[0].id : entry;
-		insertion.graph().visit(nearest, [&](hnsw::ConstNodeRecord record) { down = record.header().down; });
+		insertion.graph().visit(nearest, [&](ConstNodeRecord record) { down = record.header().down; });
 		entry = down;
 	}
 }
@@ -59,7 +59,7 @@ bool has_same_value(const Insertion &insertion, const FoundNode &node)
 	if (!insertion.handle().format.exact_in_heap())
 		return node.value_bytes == value.bytes && memcmp(node.value.data, value.value.data, value.bytes) == 0;
 	bool same = false;
-	insertion.graph().visit(node.id, [&](hnsw::ConstNodeRecord record) {
+	insertion.graph().visit(node.id, [&](ConstNodeRecord record) {
 		same = memcmp(record.value(), insertion.search().code(), record.layout->value_bytes) == 0;
 	});
 	return same;
@@ -162,7 +162,7 @@ void set_entry_point(Relation index, uint32 id, uint32 level)
 void enter_at(PageGraph &graph, uint32 id)
 {
 	uint32 up = id, level = 0;
-	while (graph.visit(up, [&](hnsw::ConstNodeRecord record) {
+	while (graph.visit(up, [&](ConstNodeRecord record) {
 		id = up;
 		level = record.header().level;
 		up = record.header().up;
@@ -186,7 +186,7 @@ Inserted insert_row(EdgeWriter &writer, const RowId &row, const IndexedValue &va
 {
 	writer.search().begin(value);
 	const IndexState state = read_meta(writer.graph().index()).state;
-	const int level = Min(hnsw::level_of_row(row, writer.graph().handle().format.m), hnsw::kMaxLevel);
+	const int level = Min(level_of_row(row, writer.graph().handle().format.m), kMaxLevel);
 	const bool empty = state.entry_point == kNoNode;
 	const int linked = empty ? -1 : Min(level, static_cast<int>(state.entry_level));
 	Insertion insertion = {writer, row, value, source, state, level, linked, {}};
@@ -218,4 +218,4 @@ void relink(EdgeWriter &writer, uint32 id)
 	writer.link_somewhere(id, neighbours, met);
 }
 
-} /* namespace vecext::pg */
+} /* namespace vecext::hnsw */

@@ -20,7 +20,7 @@
 #include "hnsw/write/edge_writer.h"
 #include "hnsw/pages/node_records.h"
 
-namespace vecext::pg {
+namespace vecext::hnsw {
 
 enum class Inserted {
 	kAsNode,
@@ -36,4 +36,4 @@ Inserted insert_row(EdgeWriter &writer, const RowId &row, const IndexedValue &va
 /* Makes sure that searches find a node at level 0 that a crash left alone. */
 void relink(EdgeWriter &writer, uint32 id);
 
-} /* namespace vecext::pg */
+} /* namespace vecext::hnsw */

@@ -7,7 +7,7 @@
 
 #include "vecext/hnsw/select.h"
 
-namespace vecext::pg {
+namespace vecext::hnsw {
 
 /* Searches start from the records of the highest live node. (A crash can have kept it
  * lower than it says.) */
@@ -18,19 +18,19 @@ void Remainder::init(PageGraph &graph, const IdSet *deleted_ids, uint32 highest)
 		start = kNoNode;
 	for (uint32 id = highest; id != kNoNode;) {
 		uint32 up = kNoNode;
-		graph.visit(id, [&](hnsw::ConstNodeRecord record) {
+		graph.visit(id, [&](ConstNodeRecord record) {
 			starts[record.header().level] = id;
 			up = record.header().up;
 		});
 		id = up;
 	}
-	const Arena arena = context_arena(CurrentMemoryContext);
+	const Arena arena = pg::context_arena(CurrentMemoryContext);
 	heirs = arena.allocate<Heir>(kHeirs);
 	std::fill_n(heirs, kHeirs, Heir{kNoNode, kNoNode, 0});
 	marks.init(arena, 0);
 }
 
-bool Remainder::is_worn(const hnsw::ConstNodeRecord &record) const
+bool Remainder::is_worn(const ConstNodeRecord &record) const
 {
 	int balance = 0;
 	for (uint32 j = 0; j < record.header().slots_used; j++)
@@ -53,7 +53,7 @@ public:
 	template <class F> bool visit(uint32 id, F f)
 	{
 		bool sound = false;
-		graph_.visit(id, [&](hnsw::ConstNodeRecord record) {
+		graph_.visit(id, [&](ConstNodeRecord record) {
 			sound = record.header().state == NodeState::kLive && (id == start_ || !remainder_.is_worn(record));
 			if (sound)
 				f(record);
@@ -97,7 +97,7 @@ Repair begin_repair(EdgeWriter &writer, Remainder &remainder, uint32 id, int lev
 {
 	FoundNode *kept;
 	const uint32 kept_count = writer.search().load_neighbours(id, &kept);
-	auto *neighbours = writer.search().memory().allocate<FoundNode>(2 * hnsw::LayerSearch::kMaxSlots);
+	auto *neighbours = writer.search().memory().allocate<FoundNode>(2 * LayerSearch::kMaxSlots);
 	std::copy(kept, kept + kept_count, neighbours);
 	return {
 		.writer = writer,
@@ -126,12 +126,12 @@ void finish_repair(const Repair &repair, uint32 cleared)
  * than half of what a new one may have. */
 void add_unshielded(Repair &repair, const FoundNode *found, uint32 count, uint32 limit)
 {
-	const hnsw::GraphDistance &distance = repair.search().distance();
-	const float own = hnsw::comparable(distance, repair.search().query().value);
+	const GraphDistance &distance = repair.search().distance();
+	const float own = comparable(distance, repair.search().query().value);
 	const uint32 fewest = Min(limit, repair.search().neighbours_at_first(repair.level) / 2);
 	auto shielded = [&](const FoundNode &candidate) {
 		return std::any_of(repair.neighbours, repair.neighbours + repair.count, [&](const FoundNode &n) {
-			return distance(n.value, candidate.value) * hnsw::comparable(distance, n.value) < candidate.distance * own;
+			return distance(n.value, candidate.value) * comparable(distance, n.value) < candidate.distance * own;
 		});
 	};
 	for (uint32 i = 0; i < count && repair.count < limit; i++)
@@ -153,7 +153,7 @@ void add_found(Repair &repair)
 	const uint32 start = repair.remainder.starts[repair.level];
 	if (start == kNoNode)
 		return;
-	uint32 entries[hnsw::LayerSearch::kMaxSlots * 2 + 1] = {start};
+	uint32 entries[LayerSearch::kMaxSlots * 2 + 1] = {start};
 	for (uint32 k = 0; k < repair.count; k++)
 		entries[1 + k] = repair.neighbours[k].id;
 	SoundGraph sound(repair.writer.graph(), repair.remainder, start);
@@ -166,14 +166,14 @@ void add_found(Repair &repair)
 
 /* The neighbours of a lost node, with estimated distances to the point (exact
  * ones would cost a visit each; plain layouts rank by nothing better than order). */
-void collect_around(Repair &repair, uint32 id, ArenaVector<hnsw::Candidate> *around)
+void collect_around(Repair &repair, uint32 id, ArenaVector<Candidate> *around)
 {
 	NeighbourSearch &search = repair.search();
 	float base = 0;
 	search.visit_exact(id, [&](const NodeHeader &header, const void *value) {
 		base = search.distance_to({value, header.norm});
 	});
-	repair.writer.graph().visit(id, [&](hnsw::ConstNodeRecord record) {
+	repair.writer.graph().visit(id, [&](ConstNodeRecord record) {
 		const float *more = repair.handle().coded() ? search.estimate_neighbours(record) : nullptr;
 		for (uint32 j = 0; j < record.header().slots_used; j++)
 			if (record.ids()[j] != kNoNode)
@@ -187,12 +187,12 @@ void add_from_around(Repair &repair)
 {
 	constexpr uint32 kCandidatesPerLost = 8, kMaxLostRead = 8;
 	NeighbourSearch &search = repair.search();
-	hnsw::VisitedSet &met = repair.remainder.marks;
+	VisitedSet &met = repair.remainder.marks;
 	const uint32 read = Min(repair.lost_count, kMaxLostRead);
 	const uint32 limit = Max(repair.kept_count + repair.lost_count, search.neighbours_at_first(repair.level) / 2);
 	if (repair.count >= limit)
 		return;
-	ArenaVector<hnsw::Candidate> around;
+	ArenaVector<Candidate> around;
 	around.init(search.memory(), 64);
 	met.reset();
 	for (uint32 i = 0; i < repair.lost_count; i++)
@@ -200,7 +200,7 @@ void add_from_around(Repair &repair)
 	for (uint32 i = 0; i < read; i++)
 		collect_around(repair, repair.lost[i], &around);
 	std::sort(around.begin(), around.end(),
-			  [](const hnsw::Candidate &a, const hnsw::Candidate &b) { return a.distance < b.distance; });
+			  [](const Candidate &a, const Candidate &b) { return a.distance < b.distance; });
 	ArenaVector<FoundNode> nodes;
 	nodes.init(search.memory(), 64);
 	for (uint32 i = 0; i < around.size() && nodes.size() < read * kCandidatesPerLost; i++) {
@@ -226,7 +226,7 @@ Remainder::Heir find_heir(NeighbourSearch &search, uint32 deleted)
 	NodeHeader header;
 	if (!search.load_node(deleted, &node, &header))
 		return heir;
-	uint32 ids[hnsw::LayerSearch::kMaxSlots];
+	uint32 ids[LayerSearch::kMaxSlots];
 	const uint32 count = search.copy_ids(deleted, ids);
 	for (uint32 j = 0; j < count; j++)
 		if (ids[j] != kNoNode)
@@ -257,7 +257,7 @@ bool leads_far(const Repair &repair, const FoundNode &node, const Remainder::Hei
 /* Notes a node and what it leads to as being near the record under repair. */
 void cover(Repair &repair, uint32 id)
 {
-	uint32 ids[hnsw::LayerSearch::kMaxSlots];
+	uint32 ids[LayerSearch::kMaxSlots];
 	const uint32 count = repair.search().copy_ids(id, ids);
 	repair.remainder.marks.insert(id);
 	for (uint32 j = 0; j < count; j++)
@@ -266,9 +266,9 @@ void cover(Repair &repair, uint32 id)
 
 bool touches_covered(const Repair &repair, uint32 id)
 {
-	uint32 ids[hnsw::LayerSearch::kMaxSlots];
+	uint32 ids[LayerSearch::kMaxSlots];
 	const uint32 count = repair.search().copy_ids(id, ids);
-	const hnsw::VisitedSet &covered = repair.remainder.marks;
+	const VisitedSet &covered = repair.remainder.marks;
 	return covered.contains(id) ||
 		   std::any_of(ids, ids + count, [&](uint32 to) { return to != kNoNode && covered.contains(to); });
 }
@@ -328,4 +328,4 @@ void pass_on_edges(EdgeWriter &writer, Remainder &remainder, uint32 deleted, con
 	finish_repair(repair, 0);
 }
 
-} /* namespace vecext::pg */
+} /* namespace vecext::hnsw */

@@ -10,12 +10,12 @@
 #include "hnsw/write/edge_writer.h"
 #include "hnsw/pages/id_set.h"
 
-namespace vecext::pg {
+namespace vecext::hnsw {
 
 /* What deletions leave of the graph while it is repaired. */
 struct Remainder {
-	const IdSet *deleted;               /* of all levels */
-	uint32 starts[hnsw::kMaxLevel + 1]; /* by level: a live record to search from, or kNoNode */
+	const IdSet *deleted;         /* of all levels */
+	uint32 starts[kMaxLevel + 1]; /* by level: a live record to search from, or kNoNode */
 
 	/* Of deleted nodes met before: the nearest live node that they lead to, or kNoNode. */
 	struct Heir {
@@ -25,14 +25,14 @@ struct Remainder {
 	static constexpr uint32 kHeirs = 1 << 16;
 	Heir *heirs; /* kHeirs of them, each in the place that its `of` gives */
 
-	hnsw::VisitedSet marks; /* scratch for one repair */
+	VisitedSet marks; /* scratch for one repair */
 
 	/* `highest`: a live node that rises above all others, from whose records searches
 	 * start. Memory from the current context. */
 	void init(PageGraph &graph, const IdSet *deleted_ids, uint32 highest);
 
 	/* Whether a record has more edges to deleted nodes than to others. */
-	bool is_worn(const hnsw::ConstNodeRecord &record) const;
+	bool is_worn(const ConstNodeRecord &record) const;
 };
 
 /* Gives a record at any level new neighbours in place of edges that are
@@ -43,4 +43,4 @@ void repair_record(EdgeWriter &writer, Remainder &remainder, uint32 id, const ui
  * the live node nearest to it gets edges to those nearest to them. */
 void pass_on_edges(EdgeWriter &writer, Remainder &remainder, uint32 deleted, const uint32 *lost, uint32 lost_count);
 
-} /* namespace vecext::pg */
+} /* namespace vecext::hnsw */

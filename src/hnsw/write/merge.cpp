@@ -17,7 +17,7 @@ extern "C" {
 #include "hnsw/pages/value_pages.h"
 #include "pg/injection.h"
 
-namespace vecext::pg {
+namespace vecext::hnsw {
 
 namespace {
 
@@ -463,4 +463,4 @@ void free_values(Relation index, ValueRef *refs, uint32 count)
 		free_value(index, refs[i]);
 }
 
-} /* namespace vecext::pg */
+} /* namespace vecext::hnsw */

@@ -20,7 +20,7 @@ extern "C" {
 #include "utils/timestamp.h"
 }
 
-namespace vecext::pg {
+namespace vecext::hnsw {
 
 /* Whether rows stay pending although there are `pending` of them. */
 bool waits_for_codes(const MetaPage &meta, uint64 pending);
@@ -41,4 +41,4 @@ void merge_during_repair(Relation index);
  * without values is freed as a whole. */
 void free_values(Relation index, ValueRef *refs, uint32 count);
 
-} /* namespace vecext::pg */
+} /* namespace vecext::hnsw */

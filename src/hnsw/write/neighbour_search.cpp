@@ -6,15 +6,15 @@
 
 #include "vecext/hnsw/select.h"
 
-namespace vecext::pg {
+namespace vecext::hnsw {
 
 void NeighbourSearch::init(Relation index, const IndexHandle *handle, const Quantizer *quantizer, MemoryContext context)
 {
 	handle_ = handle;
 	work_ = AllocSetContextCreate(context, "hnsw neighbour search", ALLOCSET_DEFAULT_SIZES);
 	graph_.init(index, handle, context);
-	const Arena arena = context_arena(context);
-	candidates_ = hnsw::candidates_for(handle->layouts[0], handle->format.m, handle->format.ef_construction);
+	const Arena arena = pg::context_arena(context);
+	candidates_ = candidates_for(handle->layouts[0], handle->format.m, handle->format.ef_construction);
 	search_.init(arena, candidates_, handle->layouts[0]);
 	point_.query.distance = handle->distance();
 	if (handle->compact()) {
@@ -100,15 +100,15 @@ uint32 NeighbourSearch::choose_neighbours(FoundNode *found, uint32 count, int le
 {
 	const uint32 limit = neighbours_at_first(level);
 	auto *nodes = memory().allocate<FoundNode>(count + 1);
-	auto *candidates = memory().allocate<hnsw::Candidate>(count + 1);
+	auto *candidates = memory().allocate<Candidate>(count + 1);
 	auto *kept = memory().allocate<uint32>(limit + 1);
 	uint32 n = 0, last = count;
 	for (uint32 i = 0; i < count; i++)
 		nodes[found[i].id != skip ? n++ : --last] = found[i];
 	for (uint32 i = 0; i < n; i++)
 		candidates[i] = {nodes[i].distance, nodes[i].id};
-	const uint32 total = hnsw::select_neighbours(distance(), point_.query.value, candidates, n, limit, kept,
-												 [&](uint32 i) { return nodes[i].value; });
+	const uint32 total = select_neighbours(distance(), point_.query.value, candidates, n, limit, kept,
+										   [&](uint32 i) { return nodes[i].value; });
 	uint32 chosen = 0, other = total;
 	for (uint32 i = 0; i < count; i++)
 		found[chosen < total && kept[chosen] == i ? chosen++ : other++] = nodes[i];
@@ -130,7 +130,7 @@ bool NeighbourSearch::load_node(uint32 id, FoundNode *node, NodeHeader *header)
 
 uint32 NeighbourSearch::load_neighbours(uint32 id, FoundNode **found)
 {
-	uint32 ids[hnsw::LayerSearch::kMaxSlots];
+	uint32 ids[LayerSearch::kMaxSlots];
 	const uint32 count = copy_ids(id, ids);
 	ArenaVector<FoundNode> nodes;
 	nodes.init(memory(), count + 1);
@@ -147,9 +147,9 @@ uint32 NeighbourSearch::load_neighbours(uint32 id, FoundNode **found)
 	return nodes.size();
 }
 
-hnsw::ProjectedValue NeighbourSearch::project(const FoundNode &node)
+ProjectedValue NeighbourSearch::project(const FoundNode &node)
 {
-	hnsw::ProjectedValue projected = {node.value, nullptr, 0};
+	ProjectedValue projected = {node.value, nullptr, 0};
 	if (!handle_->coded())
 		return projected;
 	auto *projection = memory().allocate<float>(handle_->space.padded);
@@ -160,4 +160,4 @@ hnsw::ProjectedValue NeighbourSearch::project(const FoundNode &node)
 	return projected;
 }
 
-} /* namespace vecext::pg */
+} /* namespace vecext::hnsw */

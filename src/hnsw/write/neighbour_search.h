@@ -20,14 +20,14 @@
 
 #include "vecext/hnsw/build.h"
 
-namespace vecext::pg {
+namespace vecext::hnsw {
 
 /* A node met by a search, with a copy of its exact value. */
 struct FoundNode {
 	float distance;
 	uint32 id;
 	uint8 row_count;
-	hnsw::Value value;
+	Value value;
 	uint32 value_bytes;
 };
 
@@ -56,16 +56,16 @@ public:
 	void forget() { MemoryContextReset(work_); }
 
 	/* For what is needed until then. What is found lies there, too. */
-	Arena memory() const { return context_arena(work_); }
+	Arena memory() const { return pg::context_arena(work_); }
 
-	const hnsw::SearchQuery &query() const { return point_.query; }
-	const hnsw::ProjectedValue &projected() const { return point_.projected; }
+	const SearchQuery &query() const { return point_.query; }
+	const ProjectedValue &projected() const { return point_.projected; }
 	const uint8 *code() const { return own_code_; } /* compact: the point's */
 	/* The point as node `id`, at a distance from another one. */
 	FoundNode as_node(uint32 id, float distance) const { return {distance, id, 0, point_.query.value, point_.bytes}; }
 
-	const hnsw::GraphDistance &distance() const { return point_.query.distance; }
-	float distance_to(const hnsw::Value &value) const { return distance()(point_.query.value, value); }
+	const GraphDistance &distance() const { return point_.query.distance; }
+	float distance_to(const Value &value) const { return distance()(point_.query.value, value); }
 
 	/* The record at `level` from which to search it, coming from `entry`; or kNoNode. */
 	uint32 descend(uint32 entry, int level) { return hnsw::descend(graph_, point_.query, search_, entry, level); }
@@ -95,7 +95,7 @@ public:
 	uint32 copy_ids(uint32 id, uint32 *ids)
 	{
 		uint32 count = 0;
-		graph_.visit(id, [&](hnsw::ConstNodeRecord record) {
+		graph_.visit(id, [&](ConstNodeRecord record) {
 			count = record.header().slots_used;
 			memcpy(ids, record.ids(), count * sizeof(uint32));
 		});
@@ -120,13 +120,13 @@ public:
 	template <class F> bool visit_exact(uint32 id, F f);
 
 	/* A node's value as one end of an edge. */
-	hnsw::ProjectedValue project(const FoundNode &node);
+	ProjectedValue project(const FoundNode &node);
 
 	/* Coded layouts: what the codes in a record add to the distance between its node and
 	 * the point for each neighbour. Valid until the next search or call. */
-	const float *estimate_neighbours(const hnsw::ConstNodeRecord &record)
+	const float *estimate_neighbours(const ConstNodeRecord &record)
 	{
-		hnsw::scan_neighbours(point_.query.code, record, search_.partial);
+		scan_neighbours(point_.query.code, record, search_.partial);
 		return search_.partial;
 	}
 
@@ -134,8 +134,8 @@ public:
 
 private:
 	struct Point {
-		hnsw::SearchQuery query; /* with the code of the value */
-		hnsw::ProjectedValue projected;
+		SearchQuery query; /* with the code of the value */
+		ProjectedValue projected;
 		uint32 bytes;
 	};
 	/* Compact indexes: a node met by its code, its exact value not read yet. */
@@ -161,7 +161,7 @@ private:
 	MemoryContext work_; /* reset for each point */
 	uint32 candidates_;  /* that a search holds */
 	PageGraph graph_;
-	hnsw::LayerSearch search_;
+	LayerSearch search_;
 	Point point_;
 	NodeCoder coder_; /* compact: of the point */
 	uint8 *own_code_; /* of the point */
@@ -173,9 +173,9 @@ private:
 template <class F> bool NeighbourSearch::visit_exact(uint32 id, F f)
 {
 	if (!handle_->compact())
-		return hnsw::detail::visit_scored(graph_, id, f);
+		return detail::visit_scored(graph_, id, f);
 	NodeHeader header;
-	if (!graph_.visit(id, [&](hnsw::ConstNodeRecord record) {
+	if (!graph_.visit(id, [&](ConstNodeRecord record) {
 			header = record.header();
 			if (handle_->format.exact_in_heap())
 				header.norm = coder_.decode(record.value(), decoded_);
@@ -202,9 +202,9 @@ void NeighbourSearch::collect_nodes(Graph &graph, const uint32 *entries, uint32 
 		f(id, header, distance, value);
 		met_++;
 	};
-	hnsw::search_layer(graph, point_.query, search_, entries, count, ef, found);
+	search_layer(graph, point_.query, search_, entries, count, ef, found);
 	/* Nodes that the graph passes over may have taken places in the beam. */
-	while (search_.keep_discarded && met_ < ef && hnsw::continue_layer(graph, point_.query, search_, ef, found)) {
+	while (search_.keep_discarded && met_ < ef && continue_layer(graph, point_.query, search_, ef, found)) {
 	}
 }
 
@@ -230,4 +230,4 @@ uint32 NeighbourSearch::search_from(Graph &graph, const uint32 *entries, uint32 
 	return Min(nodes.size(), ef);
 }
 
-} /* namespace vecext::pg */
+} /* namespace vecext::hnsw */

@@ -9,7 +9,7 @@ extern "C" {
 #include "optimizer/cost.h"
 }
 
-namespace vecext::pg {
+namespace vecext::search {
 
 namespace {
 
@@ -50,7 +50,7 @@ List *bitmap_indexes(const RelOptInfo *rel)
 
 bool has_parameter(Node *node, void *context)
 {
-	return node != nullptr && (IsA(node, Param) || walk_expression(node, has_parameter, context));
+	return node != nullptr && (IsA(node, Param) || pg::walk_expression(node, has_parameter, context));
 }
 
 /* Whether the rows that pass were estimated for the values asked for, not for average
@@ -114,4 +114,4 @@ double bitmap_rows(const RelOptInfo *rel, const BitmapHeapPath *bitmap)
 	return std::max(selectivity * rel->tuples, 1.0);
 }
 
-} /* namespace vecext::pg */
+} /* namespace vecext::search */

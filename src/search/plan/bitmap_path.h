@@ -12,7 +12,7 @@
 
 #include "pg/compat.h"
 
-namespace vecext::pg {
+namespace vecext::search {
 
 /* PostgreSQL's own bitmap path for the relation's quals; null if none is of use. */
 BitmapHeapPath *bitmap_path(PlannerInfo *root, RelOptInfo *rel);
@@ -20,4 +20,4 @@ BitmapHeapPath *bitmap_path(PlannerInfo *root, RelOptInfo *rel);
 /* Rows that the bitmap is expected to have; -1 for null. */
 double bitmap_rows(const RelOptInfo *rel, const BitmapHeapPath *bitmap);
 
-} /* namespace vecext::pg */
+} /* namespace vecext::search */

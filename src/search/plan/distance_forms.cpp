@@ -17,7 +17,7 @@ extern "C" {
 #include "search/plan/query_level.h"
 #include "hnsw/access_method.h"
 
-namespace vecext::pg {
+namespace vecext::search {
 
 namespace {
 
@@ -56,7 +56,7 @@ bool match_distance(PlannerInfo *root, IndexOptInfo *index, Expr *expression, Di
 		!OidIsValid(get_op_opfamily_sortfamily(operator_id, index->opfamily[0])) ||
 		!is_same_for_rows(root, index->rel, query))
 		return false;
-	const bool examples = orders_by_examples(operator_id, index->opfamily[0]);
+	const bool examples = hnsw::orders_by_examples(operator_id, index->opfamily[0]);
 	*form = {
 		.index = index,
 		.distance = expression,
@@ -189,4 +189,4 @@ bool match_distance_range(PlannerInfo *root, IndexOptInfo *index, Expr *conditio
 		   is_same_for_rows(root, index->rel, right);
 }
 
-} /* namespace vecext::pg */
+} /* namespace vecext::search */

@@ -18,7 +18,7 @@ extern "C" {
 #include "nodes/primnodes.h"
 }
 
-namespace vecext::pg {
+namespace vecext::search {
 
 struct DistanceForm {
 	IndexOptInfo *index;
@@ -43,4 +43,4 @@ struct DistanceRange {
 
 bool match_distance_range(PlannerInfo *root, IndexOptInfo *index, Expr *condition, DistanceRange *range);
 
-} /* namespace vecext::pg */
+} /* namespace vecext::search */

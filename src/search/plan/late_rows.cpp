@@ -12,7 +12,7 @@ extern "C" {
 #include "search/plan/query_level.h"
 #include "search/plan/vector_plan.h"
 
-namespace vecext::pg {
+namespace vecext::search {
 
 namespace {
 
@@ -77,4 +77,4 @@ void define_late_rows()
 	create_upper_paths_hook = add_sorts;
 }
 
-} /* namespace vecext::pg */
+} /* namespace vecext::search */

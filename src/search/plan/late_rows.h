@@ -10,7 +10,7 @@
 
 #include "pg/compat.h"
 
-namespace vecext::pg {
+namespace vecext::search {
 
 /* Whether this level sorts again after its LIMIT if a search gives its order. Nothing but
  * joins may stand between the two, since other nodes rely on the order. */
@@ -19,4 +19,4 @@ bool sorts_after_limit(const PlannerInfo *root);
 /* Sets the planner hook that adds the sort. Once, at load. */
 void define_late_rows();
 
-} /* namespace vecext::pg */
+} /* namespace vecext::search */

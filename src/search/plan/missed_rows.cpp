@@ -17,7 +17,7 @@ extern "C" {
 
 #include "search/plan/query_level.h"
 
-namespace vecext::pg {
+namespace vecext::search {
 
 namespace {
 
@@ -140,7 +140,7 @@ bool add_sublinks(Node *node, void *context)
 			std::max(walk->effect, link->subLinkType == ALL_SUBLINK ? harmful_if_any(effect) : as_value(effect));
 	}
 	ValueWalk inner = {walk->miss, Effect::kNone};
-	walk_expression(node, add_sublinks, &inner);
+	pg::walk_expression(node, add_sublinks, &inner);
 	walk->effect = std::max(walk->effect, is_notclause(node) ? harmful_if_any(inner.effect) : inner.effect);
 	return false;
 }
@@ -179,7 +179,7 @@ Effect effect_on_other_clauses(const Query *query, Miss *miss)
 	rest.jointree = nullptr;
 	rest.targetList = NIL;
 	ValueWalk walk = {miss, Effect::kNone};
-	walk_query(&rest, add_sublinks, &walk, QTW_IGNORE_RC_SUBQUERIES | QTW_IGNORE_JOINALIASES);
+	pg::walk_query(&rest, add_sublinks, &walk, QTW_IGNORE_RC_SUBQUERIES | QTW_IGNORE_JOINALIASES);
 	return harmful_if_any(walk.effect);
 }
 
@@ -373,4 +373,4 @@ bool may_miss_rows(const PlannerInfo *root, const RelOptInfo *rel)
 	}
 }
 
-} /* namespace vecext::pg */
+} /* namespace vecext::search */

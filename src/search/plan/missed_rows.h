@@ -9,7 +9,7 @@
 
 #include "pg/compat.h"
 
-namespace vecext::pg {
+namespace vecext::search {
 
 /* Whether an outer join or an anti join of this level gives a row of its own where the
  * relation has none. */
@@ -18,4 +18,4 @@ bool is_missed_by_joins(const PlannerInfo *root, const RelOptInfo *rel);
 /* Whether the statement can bear a missed row of the relation. False when in doubt. */
 bool may_miss_rows(const PlannerInfo *root, const RelOptInfo *rel);
 
-} /* namespace vecext::pg */
+} /* namespace vecext::search */

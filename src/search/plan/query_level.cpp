@@ -11,7 +11,7 @@ extern "C" {
 #include "optimizer/optimizer.h"
 }
 
-namespace vecext::pg {
+namespace vecext::search {
 
 namespace {
 
@@ -28,7 +28,7 @@ bool has_volatile_subplan(Node *node, void *context)
 	if (node == nullptr)
 		return false;
 	if (IsA(node, Query))
-		return walk_query(castNode(Query, node), has_volatile_subplan, context, 0);
+		return pg::walk_query(castNode(Query, node), has_volatile_subplan, context, 0);
 	if (IsA(node, SubPlan)) {
 		const List *subroots = static_cast<const PlannerGlobal *>(context)->subroots;
 		const auto *root = list_nth_node(PlannerInfo, subroots, castNode(SubPlan, node)->plan_id - 1);
@@ -37,7 +37,7 @@ bool has_volatile_subplan(Node *node, void *context)
 			has_volatile_subplan(reinterpret_cast<Node *>(root->init_plans), context))
 			return true;
 	}
-	return walk_expression(node, has_volatile_subplan, context);
+	return pg::walk_expression(node, has_volatile_subplan, context);
 }
 
 } /* namespace */
@@ -81,4 +81,4 @@ bool is_volatile(const PlannerInfo *root, Expr *expression)
 	return contain_volatile_functions(node) || has_volatile_subplan(node, root->glob);
 }
 
-} /* namespace vecext::pg */
+} /* namespace vecext::search */

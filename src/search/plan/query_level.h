@@ -5,7 +5,7 @@
 
 #include "pg/compat.h"
 
-namespace vecext::pg {
+namespace vecext::search {
 
 struct QueryPlace {
 	enum class Kind {
@@ -33,4 +33,4 @@ bool hides_rows(const PlannerInfo *root);
 /* As contain_volatile_functions(), which does not look into subqueries that are planned already. */
 bool is_volatile(const PlannerInfo *root, Expr *expression);
 
-} /* namespace vecext::pg */
+} /* namespace vecext::search */

@@ -11,7 +11,7 @@ extern "C" {
 
 #include "search/plan/query_level.h"
 
-namespace vecext::pg {
+namespace vecext::search {
 
 namespace {
 
@@ -42,4 +42,4 @@ double estimate_share(PlannerInfo *root, const DistanceRange &range)
 	return sample_index(form.index->indexoid, IsA(form.query, Const) ? castNode(Const, form.query) : nullptr, distance);
 }
 
-} /* namespace vecext::pg */
+} /* namespace vecext::search */

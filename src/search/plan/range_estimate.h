@@ -7,10 +7,10 @@
 #include "search/plan/distance_forms.h"
 #include "search/run/range_share.h"
 
-namespace vecext::pg {
+namespace vecext::search {
 
 /* Rows of the table stand in for a query that is not known yet.
  * kUnknownShare also if the bound is not known yet, or the user may not read all of the table. */
 double estimate_share(PlannerInfo *root, const DistanceRange &range);
 
-} /* namespace vecext::pg */
+} /* namespace vecext::search */

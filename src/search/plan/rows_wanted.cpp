@@ -13,7 +13,7 @@ extern "C" {
 
 #include "search/plan/query_level.h"
 
-namespace vecext::pg {
+namespace vecext::search {
 
 namespace {
 
@@ -62,7 +62,7 @@ bool looks_at_last_row(const Query *query, const WindowFunc *function)
 bool has_function_of_all(Node *node, void *query)
 {
 	if (node == nullptr || !IsA(node, WindowFunc))
-		return node != nullptr && walk_expression(node, has_function_of_all, query);
+		return node != nullptr && pg::walk_expression(node, has_function_of_all, query);
 	return looks_at_last_row(static_cast<const Query *>(query), reinterpret_cast<const WindowFunc *>(node));
 }
 
@@ -170,7 +170,7 @@ void order_by_window_of_rank(PlannerInfo *root)
 		return;
 	const auto *first = linitial_node(PathKey, root->sort_pathkeys);
 	auto *key = reinterpret_cast<Node *>(linitial_node(EquivalenceMember, first->pk_eclass->ec_members)->em_expr);
-	if (!is_rank(key) || !sorts_ascending(first) || first->pk_opfamily != INTEGER_BTREE_FAM_OID)
+	if (!is_rank(key) || !pg::sorts_ascending(first) || first->pk_opfamily != INTEGER_BTREE_FAM_OID)
 		return;
 	/* Row numbers have no ties that further keys could decide. */
 	const bool has_ties = castNode(WindowFunc, key)->winfnoid != F_ROW_NUMBER;
@@ -225,4 +225,4 @@ bool aggregates_all_rows(const PlannerInfo *root)
 	return false;
 }
 
-} /* namespace vecext::pg */
+} /* namespace vecext::search */

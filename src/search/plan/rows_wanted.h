@@ -9,7 +9,7 @@
 
 #include "pg/compat.h"
 
-namespace vecext::pg {
+namespace vecext::search {
 
 /* Whether a LIMIT, of this level or around it, ends the reading of rows in the order of
  * query_pathkeys. A cursor is no such end: it may be read to its last row. */
@@ -41,4 +41,4 @@ double rows_read(const PlannerInfo *root);
  * TIES and window functions look where equal distances end. */
 double rows_ahead(const PlannerInfo *root);
 
-} /* namespace vecext::pg */
+} /* namespace vecext::search */

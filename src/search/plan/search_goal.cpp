@@ -10,7 +10,7 @@ extern "C" {
 #include "search/plan/rows_wanted.h"
 #include "hnsw/access_method.h"
 
-namespace vecext::pg {
+namespace vecext::search {
 
 namespace {
 
@@ -56,7 +56,7 @@ bool has_own_limit(const PlannerInfo *root, const SearchGoal &goal)
 
 bool is_hnsw(const IndexOptInfo *index)
 {
-	return reinterpret_cast<void *>(index->amcostestimate) == reinterpret_cast<void *>(hnsw_cost_estimate);
+	return reinterpret_cast<void *>(index->amcostestimate) == reinterpret_cast<void *>(hnsw::hnsw_cost_estimate);
 }
 
 List *usable_indexes(const RelOptInfo *rel)
@@ -80,10 +80,10 @@ bool match_order(PlannerInfo *root, IndexOptInfo *index, SearchGoal *goal)
 	if (key->pk_eclass->ec_has_volatile)
 		return false;
 	goal->nulls_first = key->pk_nulls_first;
-	goal->nan_first = !sorts_ascending(key);
-	goal->ordered = find_class_member(key->pk_eclass, index->rel, [&](Expr *expression) {
+	goal->nan_first = !pg::sorts_ascending(key);
+	goal->ordered = pg::find_class_member(key->pk_eclass, index->rel, [&](Expr *expression) {
 		return match_distance_form(root, index, expression, &goal->form) &&
-			   (goal->form.scale > 0) == sorts_ascending(key);
+			   (goal->form.scale > 0) == pg::sorts_ascending(key);
 	});
 	if (goal->ordered && !goal->form.examples)
 		add_range_of_order(root, goal);
@@ -108,4 +108,4 @@ List *limit_of_goal(PlannerInfo *root, const SearchGoal &goal)
 	return has_own_limit(root, goal) ? late_limit(root) : NIL;
 }
 
-} /* namespace vecext::pg */
+} /* namespace vecext::search */

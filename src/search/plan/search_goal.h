@@ -6,7 +6,7 @@
 
 #include "search/plan/distance_forms.h"
 
-namespace vecext::pg {
+namespace vecext::search {
 
 struct SearchGoal {
 	bool ordered, ranged;
@@ -42,4 +42,4 @@ double rows_of_goal(const PlannerInfo *root, const SearchGoal &goal);
 /* LIMIT and OFFSET, where only the executor can tell these rows. */
 List *limit_of_goal(PlannerInfo *root, const SearchGoal &goal);
 
-} /* namespace vecext::pg */
+} /* namespace vecext::search */

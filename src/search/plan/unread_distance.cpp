@@ -22,14 +22,14 @@ extern "C" {
 
 #include "hnsw/access_method.h"
 
-namespace vecext::pg {
+namespace vecext::search {
 
 namespace {
 
 planner_hook_type previous_hook;
 
 /* False for one that does not exist, as those that extensions only imagine. */
-bool is_hnsw(Oid index)
+bool is_hnsw_index(Oid index)
 {
 	HeapTuple tuple = SearchSysCache1(RELOID, ObjectIdGetDatum(index));
 	if (!HeapTupleIsValid(tuple))
@@ -37,7 +37,7 @@ bool is_hnsw(Oid index)
 	const Oid access_method = reinterpret_cast<Form_pg_class>(GETSTRUCT(tuple))->relam;
 	ReleaseSysCache(tuple);
 	const IndexAmRoutine *routine = GetIndexAmRoutineByAmId(access_method, true);
-	return routine != nullptr && routine->ambuild == hnsw_build;
+	return routine != nullptr && routine->ambuild == hnsw::hnsw_build;
 }
 
 /* The distance that a scan of ours gives its rows in the order of; null of others. */
@@ -46,7 +46,7 @@ Expr *order_of(const Plan *plan)
 	if (!IsA(plan, IndexScan))
 		return order_of_vector_scan(plan);
 	const auto *scan = reinterpret_cast<const IndexScan *>(plan);
-	return scan->indexorderbyorig != NIL && is_hnsw(scan->indexid)
+	return scan->indexorderbyorig != NIL && is_hnsw_index(scan->indexid)
 			   ? static_cast<Expr *>(linitial(scan->indexorderbyorig))
 			   : nullptr;
 }
@@ -65,7 +65,7 @@ bool has_part(Node *expression, void *part)
 {
 	if (expression == nullptr)
 		return false;
-	return equal(expression, part) || walk_expression(expression, has_part, part);
+	return equal(expression, part) || pg::walk_expression(expression, has_part, part);
 }
 
 /* `end` gives the rows of a query. */
@@ -140,4 +140,4 @@ void define_unread_distance()
 	planner_hook = plan_statement;
 }
 
-} /* namespace vecext::pg */
+} /* namespace vecext::search */

@@ -7,9 +7,9 @@
  */
 #pragma once
 
-namespace vecext::pg {
+namespace vecext::search {
 
 /* Sets a planner hook. Once, from _PG_init. */
 void define_unread_distance();
 
-} /* namespace vecext::pg */
+} /* namespace vecext::search */

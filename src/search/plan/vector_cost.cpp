@@ -14,7 +14,7 @@ extern "C" {
 
 #include "hnsw/cost.h"
 
-namespace vecext::pg {
+namespace vecext::search {
 
 namespace {
 
@@ -138,7 +138,7 @@ void count_cost_of_range(PlannerInfo *root, const SearchGoal &goal)
 {
 	RestrictInfo *condition = goal.condition;
 	const RelOptInfo *rel = goal.form.index->rel;
-	const Cost uncounted = uncounted_distance_cost(root, goal.form.index);
+	const Cost uncounted = hnsw::uncounted_distance_cost(root, goal.form.index);
 	cost_qual_eval_node(&condition->eval_cost, reinterpret_cast<Node *>(condition->clause), root);
 	condition->eval_cost.per_tuple += uncounted;
 	charge_paths(rel->pathlist, condition, uncounted);
@@ -154,4 +154,4 @@ void cost_vector_path(PlannerInfo *root, Path *path, const SearchGoal &goal, con
 		cost_search(root, path, goal, bitmap);
 }
 
-} /* namespace vecext::pg */
+} /* namespace vecext::search */

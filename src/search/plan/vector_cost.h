@@ -8,7 +8,7 @@
 
 #include "search/plan/search_goal.h"
 
-namespace vecext::pg {
+namespace vecext::search {
 
 /* PostgreSQL takes the distance of a bound to be cheap, even where the vector lies in TOAST. Adds
  * the rest to the condition and to the relation's paths, whose rows must still be PostgreSQL's guess. */
@@ -17,4 +17,4 @@ void count_cost_of_range(PlannerInfo *root, const SearchGoal &goal);
 /* Sets rows and costs. `bitmap` may be null. */
 void cost_vector_path(PlannerInfo *root, Path *path, const SearchGoal &goal, const BitmapHeapPath *bitmap);
 
-} /* namespace vecext::pg */
+} /* namespace vecext::search */

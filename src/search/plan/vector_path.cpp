@@ -25,7 +25,7 @@ extern "C" {
 #include "search/plan/vector_plan.h"
 #include "search/plan/volatile_conditions.h"
 
-namespace vecext::pg {
+namespace vecext::search {
 
 namespace {
 
@@ -151,7 +151,7 @@ bool is_worth_it(const PlannerInfo *root, const RelOptInfo *rel, const SearchGoa
 		return part_is_read && root->parent_root == nullptr && root->parse->limitCount == nullptr &&
 			   !aggregates_all_rows(root);
 	/* A plain index scan ends where hnsw.ef_search tells it to, and cannot do other forms. */
-	const bool goes_on = hnsw_iterative_scan != static_cast<int>(IterativeScan::kOff);
+	const bool goes_on = hnsw::hnsw_iterative_scan != static_cast<int>(hnsw::IterativeScan::kOff);
 	return rel->baserestrictinfo != NIL || root->parse->limitCount != nullptr || (part_is_read && !goes_on) ||
 		   goal.form.scale != 1 || goal.form.offset != 0 || goal.nulls_first;
 }
@@ -368,4 +368,4 @@ void define_filtered_scan()
 	set_rel_pathlist_hook = add_paths;
 }
 
-} /* namespace vecext::pg */
+} /* namespace vecext::search */

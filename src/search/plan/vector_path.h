@@ -8,10 +8,10 @@
  */
 #pragma once
 
-namespace vecext::pg {
+namespace vecext::search {
 
 /* Defines vecext.enable_filtered_scan, sets the planner hook, registers the
  * executor node. Once, from _PG_init. */
 void define_filtered_scan();
 
-} /* namespace vecext::pg */
+} /* namespace vecext::search */

@@ -23,7 +23,7 @@ extern "C" {
 #include "search/run/vector_scan.h"
 #include "search/plan/volatile_conditions.h"
 
-namespace vecext::pg {
+namespace vecext::search {
 
 namespace {
 
@@ -67,7 +67,7 @@ bool is_not_null(const RangeTblEntry *rte, const IndexOptInfo *index)
 	if (column <= 0)
 		return false;
 	Relation table = table_open(rte->relid, NoLock); /* the query has locked it */
-	const bool not_null = is_column_not_null(RelationGetDescr(table), column);
+	const bool not_null = pg::is_column_not_null(RelationGetDescr(table), column);
 	table_close(table, NoLock);
 	return not_null;
 }
@@ -92,9 +92,9 @@ uint32 unindexed_that_matter(const RelOptInfo *rel, const RangeTblEntry *rte, co
 	const bool passes_range = !goal.ranged || goal.range.form.scale < 0;
 	uint32 kinds = 0;
 	if (goal.ordered && goal.nulls_first && may_be_null(rel, rte, goal))
-		kinds |= kUnindexedNull;
+		kinds |= hnsw::kUnindexedNull;
 	if (goal.ordered && goal.nan_first && passes_range)
-		kinds |= kUnindexedZeroNorm;
+		kinds |= hnsw::kUnindexedZeroNorm;
 	return kinds;
 }
 
@@ -243,4 +243,4 @@ bool is_ordered_vector_path(const Path *path)
 		   path->pathkeys != NIL;
 }
 
-} /* namespace vecext::pg */
+} /* namespace vecext::search */

@@ -8,7 +8,7 @@
 
 #include "search/plan/query_level.h"
 
-namespace vecext::pg {
+namespace vecext::search {
 
 List *volatile_conditions(PlannerInfo *root, const List *conditions)
 {
@@ -30,4 +30,4 @@ List *volatile_conditions(PlannerInfo *root, const List *conditions)
 	return found;
 }
 
-} /* namespace vecext::pg */
+} /* namespace vecext::search */

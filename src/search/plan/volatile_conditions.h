@@ -6,10 +6,10 @@
 
 #include "pg/compat.h"
 
-namespace vecext::pg {
+namespace vecext::search {
 
 /* The RestrictInfos among `conditions` that a search must not test. These
  * are the volatile ones, and those that must not see a row before one of them has passed it. */
 List *volatile_conditions(PlannerInfo *root, const List *conditions);
 
-} /* namespace vecext::pg */
+} /* namespace vecext::search */

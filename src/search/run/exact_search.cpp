@@ -17,7 +17,7 @@ extern "C" {
 #include "search/run/row_check.h"
 #include "search/run/strategy_choice.h"
 
-namespace vecext::pg {
+namespace vecext::search {
 
 namespace {
 
@@ -82,7 +82,7 @@ template <class Measure> void keep_exact(ExactSearch &exact, const ItemPointerDa
 		distance = kNone;
 	MemoryContextSwitchTo(caller);
 	ResetExprContext(exact.plan.filter_context);
-	add_row(exact.nearest, {distance, row_of(tid), rank});
+	add_row(exact.nearest, {distance, hnsw::row_of(tid), rank});
 }
 
 void add_exact(ExactSearch &exact, ExprState *filter, TupleTableSlot *slot)
@@ -99,7 +99,7 @@ void add_exact_tuple(ExactSearch &exact, HeapTuple tuple)
 	exact.counters.rows_checked++;
 	keep_exact(exact, tuple->t_self, [&](double *distance) {
 		NullableDatum value;
-		value.value = column_of_row(tuple, exact.plan.column, RelationGetDescr(exact.plan.heap), &value.isnull);
+		value.value = pg::column_of_row(tuple, exact.plan.column, RelationGetDescr(exact.plan.heap), &value.isnull);
 		return distance_of_value(exact.plan, exact.query, value, distance);
 	});
 }
@@ -107,8 +107,8 @@ void add_exact_tuple(ExactSearch &exact, HeapTuple tuple)
 void add_exact_page(ExactSearch &exact, const MemberPage &page)
 {
 	for (uint32 i = 0; i < page.count; i++) {
-		const RowId row = {static_cast<uint16>(page.block >> 16), static_cast<uint16>(page.block & 0xffff),
-						   exact.members->offsets[page.first + i]};
+		const hnsw::RowId row = {static_cast<uint16>(page.block >> 16), static_cast<uint16>(page.block & 0xffff),
+								 exact.members->offsets[page.first + i]};
 		if (fetch_row(exact.plan, row, exact.plan.probe))
 			add_exact(exact, filter_of(exact.plan, page), exact.plan.probe);
 	}
@@ -209,4 +209,4 @@ bool search_exactly(const SearchPlan &plan, const ScanQuery &query, const Member
 	return exact.nearest.complete;
 }
 
-} /* namespace vecext::pg */
+} /* namespace vecext::search */

@@ -10,7 +10,7 @@
 
 #include "search/run/search_state.h"
 
-namespace vecext::pg {
+namespace vecext::search {
 
 /* Whether rows can be read that a bitmap knows only the page of. Table access methods
  * need not have such scans. */
@@ -24,4 +24,4 @@ uint32 rows_to_keep(uint32 sought);
 bool search_exactly(const SearchPlan &plan, const ScanQuery &query, const MemberRows *members, uint32 kept,
 					ArenaVector<FilteredRow> &rows, FilteredCounters &counters);
 
-} /* namespace vecext::pg */
+} /* namespace vecext::search */

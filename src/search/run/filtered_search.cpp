@@ -22,7 +22,7 @@ extern "C" {
 #include "search/run/unindexed_rows.h"
 #include "pg/snapshot_age.h"
 
-namespace vecext::pg {
+namespace vecext::search {
 
 namespace {
 
@@ -37,7 +37,8 @@ bool passes_none(const ScanQuery &query)
 /* The graph's distances are rounded otherwise than the operator's, and a query of zero norm has none. */
 void choose_measure(ScanQuery &query, const Coverage &coverage, MemoryContext context)
 {
-	const bool exact_order = query.spec.all_rows || (coverage.odd_query == kUnindexedZeroNorm && coverage.exact_only);
+	const bool exact_order =
+		query.spec.all_rows || (coverage.odd_query == hnsw::kUnindexedZeroNorm && coverage.exact_only);
 	if (query.begun || !query.spec.ordered || !exact_order)
 		return;
 	query.by_operator = static_cast<FmgrInfo *>(MemoryContextAlloc(context, sizeof(FmgrInfo)));
@@ -50,12 +51,12 @@ auto comes_later(const ScanQuery &query, const Choice &choice)
 {
 	const bool by_page = !query.spec.ordered && is_exact(choice.strategy);
 	return [by_page](const FilteredRow &a, const FilteredRow &b) {
-		return by_page ? row_key(a.row) > row_key(b.row) : is_farther(a, b);
+		return by_page ? hnsw::row_key(a.row) > hnsw::row_key(b.row) : is_farther(a, b);
 	};
 }
 
 /* False when another strategy must take over. */
-bool run_strategy(FilteredSearch *search, const MetaPage &meta, Attempt *attempt)
+bool run_strategy(FilteredSearch *search, const hnsw::MetaPage &meta, Attempt *attempt)
 {
 	const SearchPlan &plan = search->plan;
 	const ScanQuery &query = search->query;
@@ -65,14 +66,14 @@ bool run_strategy(FilteredSearch *search, const MetaPage &meta, Attempt *attempt
 	search->counters.strategies |= uint64{1} << static_cast<int>(choice.strategy);
 	if (!is_exact(choice.strategy))
 		return search_graph(plan, query, meta, choice, batch, search->counters, attempt);
-	prepare_distances(plan.index->reader, plan.index->query, meta, query.value, query.is_null);
+	hnsw::prepare_distances(plan.index->reader, plan.index->query, meta, query.value, query.is_null);
 	choice.sought = rows_to_keep(choice.sought);
 	const MemberRows *members = choice.strategy == Strategy::kExact ? search->bitmap.members : nullptr;
 	batch.complete = search_exactly(plan, query, members, choice.sought, batch.rows, search->counters);
 	return true;
 }
 
-void run_strategies(FilteredSearch *search, const MetaPage &meta)
+void run_strategies(FilteredSearch *search, const hnsw::MetaPage &meta)
 {
 	Choice &choice = search->choice;
 	Batch &batch = search->batch;
@@ -86,7 +87,7 @@ void run_strategies(FilteredSearch *search, const MetaPage &meta)
 	std::make_heap(batch.rows.begin(), batch.rows.end(), comes_later(search->query, choice));
 }
 
-void begin_batch(FilteredSearch *search, const MetaPage &meta, uint32 sought)
+void begin_batch(FilteredSearch *search, const hnsw::MetaPage &meta, uint32 sought)
 {
 	ReturnedRows &returned = search->returned;
 	std::sort(returned.keys.begin(), returned.keys.end());
@@ -95,7 +96,7 @@ void begin_batch(FilteredSearch *search, const MetaPage &meta, uint32 sought)
 	batch = {};
 	batch.coverage = coverage_of(search->plan, search->query, meta);
 	batch.situation = situation_of(search->plan, search->query, batch.coverage, search->bitmap, returned);
-	batch.rows.init(context_arena(CurrentMemoryContext), 64);
+	batch.rows.init(pg::context_arena(CurrentMemoryContext), 64);
 	pg_prng_seed(&batch.sample.random, search->counters.searches); /* the same in every run */
 	choose_measure(search->query, batch.coverage, search->query_context);
 	search->choice = choose_effort(batch.situation, search->choice, sought);
@@ -105,18 +106,18 @@ void begin_batch(FilteredSearch *search, const MetaPage &meta, uint32 sought)
 void search_batch(FilteredSearch *search, uint32 sought)
 {
 	const SearchPlan &plan = search->plan;
-	IndexReader &reader = plan.index->reader;
-	reset_search(plan.index);
+	hnsw::IndexReader &reader = plan.index->reader;
+	hnsw::reset_search(plan.index);
 	reader.ignore_killed = !TransactionStartedDuringRecovery();
 	MemoryContext caller = MemoryContextSwitchTo(reader.context);
-	const MetaPage meta = read_meta(reader.index);
-	hold_handle(reader, meta);
+	const hnsw::MetaPage meta = hnsw::read_meta(reader.index);
+	hnsw::hold_handle(reader, meta);
 	begin_batch(search, meta, sought);
 	Batch &batch = search->batch;
 	batch.complete = passes_none(search->query);
 	if (!batch.complete)
 		run_strategies(search, meta);
-	check_snapshot_age(reader.index, kMetaBlock, plan.snapshot);
+	pg::check_snapshot_age(reader.index, hnsw::kMetaBlock, plan.snapshot);
 	batch.left = batch.complete ? batch.rows.size() : search->choice.sought;
 	search->counters.batches++;
 	ExecClearTuple(plan.probe);
@@ -126,17 +127,17 @@ void search_batch(FilteredSearch *search, uint32 sought)
 
 uint32 sought_at_first(const ScanQuery &query)
 {
-	const double unknown = query.spec.ranged ? kMaxSought : hnsw_ef_search;
+	const double unknown = query.spec.ranged ? kMaxSought : hnsw::hnsw_ef_search;
 	double limit = query.estimates.limit > 0 ? query.estimates.limit : unknown;
 	if (reads_on_demand(query))
-		limit = std::min(limit, std::max<double>(query.estimates.read, hnsw_ef_search));
+		limit = std::min(limit, std::max<double>(query.estimates.read, hnsw::hnsw_ef_search));
 	return static_cast<uint32>(std::clamp<double>(limit, 1, kMaxSought));
 }
 
 void first_batch(FilteredSearch *search)
 {
 	Relation index = search->plan.index->reader.index;
-	search->query.probing = scan_wants(index);
+	search->query.probing = hnsw::scan_wants(index);
 	search->choice = {.estimates = search->query.estimates};
 	pgstat_count_index_scan(index);
 	PredicateLockRelation(index, search->plan.snapshot);
@@ -156,13 +157,13 @@ void next_batch(FilteredSearch *search)
 bool was_returned(const ReturnedRows &returned, const ItemPointerData &tid)
 {
 	const uint64 *first = returned.keys.begin();
-	return std::binary_search(first, first + returned.before, row_key(row_of(tid)));
+	return std::binary_search(first, first + returned.before, hnsw::row_key(hnsw::row_of(tid)));
 }
 
 void note_returned(ReturnedRows &returned, const TupleTableSlot *slot, DistanceRank rank, double distance)
 {
-	returned.keys.push_back(row_key(row_of(slot->tts_tid)));
-	returned.current = {distance, row_of(slot->tts_tid), rank};
+	returned.keys.push_back(hnsw::row_key(hnsw::row_of(slot->tts_tid)));
+	returned.current = {distance, hnsw::row_of(slot->tts_tid), rank};
 }
 
 /* The next row of the batch. A row that a later batch finds nearer than what was
@@ -190,14 +191,14 @@ bool next_of_batch(const SearchPlan &plan, const ScanQuery &query, const Choice 
 /* The next row of a search that goes on. */
 bool next_of_stream(const SearchPlan &plan, Batch &batch, ReturnedRows &returned, TupleTableSlot *slot)
 {
-	IndexSearch *index = plan.index;
+	hnsw::IndexSearch *index = plan.index;
 	MemoryContext caller = MemoryContextSwitchTo(index->reader.context);
-	const FoundRow *found;
+	const hnsw::FoundRow *found;
 	do {
 		CHECK_FOR_INTERRUPTS();
 		if (batch.announced == 0)
 			batch.announced = announce_found(plan);
-		found = next_found(index);
+		found = hnsw::next_found(index);
 		batch.announced -= batch.announced > 0;
 	} while (found != nullptr && !fetch_found(plan, *found, slot));
 	MemoryContextSwitchTo(caller);
@@ -228,10 +229,10 @@ void restart_search(FilteredSearch *search)
 {
 	MemoryContextReset(search->query_context);
 	end_stream(search);
-	reset_search(search->plan.index);
+	hnsw::reset_search(search->plan.index);
 	search->query = {};
 	search->returned = {};
-	search->returned.keys.init(context_arena(search->query_context), 64);
+	search->returned.keys.init(pg::context_arena(search->query_context), 64);
 }
 
 bool next_filtered_row(FilteredSearch *search, TupleTableSlot *slot)
@@ -270,11 +271,11 @@ bool distance_of_returned(const SearchPlan &plan, const ScanQuery &query, const 
 		*distance = returned.current.distance;
 		return returned.current.rank == DistanceRank::kNumber;
 	}
-	const IndexHandle *handle = plan.index->reader.handle;
+	const hnsw::IndexHandle *handle = plan.index->reader.handle;
 	const bool dense = handle->element() == ElementType::kFloat32 || handle->element() == ElementType::kFloat16;
 	const Metric metric = handle->metric();
 	if (!dense || metric == Metric::kCosine || plan.index->reader.by_examples || handle->format.narrowed() ||
-		plan.index->query.rescore != RescoreFrom::kNothing || query.is_null ||
+		plan.index->query.rescore != hnsw::RescoreFrom::kNothing || query.is_null ||
 		returned.current.rank != DistanceRank::kNumber || !std::isfinite(returned.current.distance))
 		return false;
 	const double measured = returned.current.distance;
@@ -301,4 +302,4 @@ const char *strategy_name(Strategy strategy)
 	pg_unreachable();
 }
 
-} /* namespace vecext::pg */
+} /* namespace vecext::search */

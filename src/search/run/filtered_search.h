@@ -40,7 +40,7 @@
 
 #include "search/run/search_state.h"
 
-namespace vecext::pg {
+namespace vecext::search {
 
 struct FilteredSearch {
 	SearchPlan plan;
@@ -74,4 +74,4 @@ bool distance_of_returned(const SearchPlan &plan, const ScanQuery &query, const 
 /* Name of a strategy in EXPLAIN. */
 const char *strategy_name(Strategy strategy);
 
-} /* namespace vecext::pg */
+} /* namespace vecext::search */

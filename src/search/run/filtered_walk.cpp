@@ -13,7 +13,7 @@
 #include "search/run/row_check.h"
 #include "vecext/hnsw/filtered_search.h"
 
-namespace vecext::pg {
+namespace vecext::search {
 
 namespace {
 
@@ -47,30 +47,31 @@ bool measure(const SearchPlan &plan, const ScanQuery &query, FilteredCounters &c
 
 /* Keeps a row if it passes. Rows too far to be among the results, or beyond the
  * range, are not looked at. */
-bool accept_row(Walk &walk, const RowId &row, double distance)
+bool accept_row(Walk &walk, const hnsw::RowId &row, double distance)
 {
 	if (!may_be_member(walk.batch, row))
 		return false;
 	if (distance > walk.layer.matching.threshold() || distance > walk.estimated_range ||
 		!fetch_row(walk.plan, row, walk.plan.probe) || !passes_filter(walk.plan, walk.counters, walk.plan.probe))
 		return false;
-	const bool measures = walk.plan.index->query.rescore != RescoreFrom::kNothing || walk.query.by_operator != nullptr;
+	const bool measures =
+		walk.plan.index->query.rescore != hnsw::RescoreFrom::kNothing || walk.query.by_operator != nullptr;
 	if (measures && !measure(walk.plan, walk.query, walk.counters, walk.plan.probe, &distance))
 		return false;
-	walk.batch.rows.push_back({distance, row_of(walk.plan.probe->tts_tid), DistanceRank::kNumber});
+	walk.batch.rows.push_back({distance, hnsw::row_of(walk.plan.probe->tts_tid), DistanceRank::kNumber});
 	return true;
 }
 
-uint32 accept_node(Walk &walk, const NodeHeader &header, float distance)
+uint32 accept_node(Walk &walk, const hnsw::NodeHeader &header, float distance)
 {
-	if (header.state != NodeState::kLive || header.level != 0)
+	if (header.state != hnsw::NodeState::kLive || header.level != 0)
 		return 0;
 	const ArenaVector<uint64> &pending = walk.plan.index->found.pending_keys;
 	uint32 matches = 0;
 	for (int i = 0; i < header.row_count; i++) {
-		if (walk.plan.index->reader.ignore_killed && row_killed(header, i))
+		if (walk.plan.index->reader.ignore_killed && hnsw::row_killed(header, i))
 			continue;
-		if (!pending.empty() && std::binary_search(pending.begin(), pending.end(), row_key(header.rows[i])))
+		if (!pending.empty() && std::binary_search(pending.begin(), pending.end(), hnsw::row_key(header.rows[i])))
 			continue;
 		matches += accept_row(walk, header.rows[i], distance);
 	}
@@ -82,7 +83,7 @@ uint32 accept_node(Walk &walk, const NodeHeader &header, float distance)
 void announce_nodes(const Walk &walk, const hnsw::MetNode *nodes, uint32 count)
 {
 	static_assert(hnsw::FilteredLayerSearch::kTogether <= kMostAnnounced);
-	RowId rows[kMostAnnounced];
+	hnsw::RowId rows[kMostAnnounced];
 	uint32 announced = 0;
 	for (const hnsw::MetNode &node : std::span(nodes, count)) {
 		const bool looked_at = node.distance <= std::min(walk.layer.matching.threshold(), walk.estimated_range) &&
@@ -93,16 +94,16 @@ void announce_nodes(const Walk &walk, const hnsw::MetNode *nodes, uint32 count)
 	announce_rows(walk.plan.reader, rows, announced);
 }
 
-bool consider_pending(void *state, const RowId &row)
+bool consider_pending(void *state, const hnsw::RowId &row)
 {
 	Walk &walk = *static_cast<Walk *>(state);
 	return may_be_member(walk.batch, row);
 }
 
-bool accept_pending(void *state, const RowId &row, float distance)
+bool accept_pending(void *state, const hnsw::RowId &row, float distance)
 {
 	Walk &walk = *static_cast<Walk *>(state);
-	walk.plan.index->found.pending_keys.push_back(row_key(row));
+	walk.plan.index->found.pending_keys.push_back(hnsw::row_key(row));
 	if (!accept_row(walk, row, distance))
 		return false;
 	walk.layer.matching.offer(distance);
@@ -113,24 +114,25 @@ bool accept_pending(void *state, const RowId &row, float distance)
 void drop_repeated_rows(ArenaVector<FilteredRow> &rows)
 {
 	std::sort(rows.begin(), rows.end(),
-			  [](const FilteredRow &a, const FilteredRow &b) { return row_key(a.row) < row_key(b.row); });
+			  [](const FilteredRow &a, const FilteredRow &b) { return hnsw::row_key(a.row) < hnsw::row_key(b.row); });
 	FilteredRow *end = std::unique(rows.begin(), rows.end(),
 								   [](const FilteredRow &a, const FilteredRow &b) { return a.row == b.row; });
 	rows.resize(static_cast<uint32>(end - rows.begin()));
 }
 
-void walk_pending(Walk &walk, const IndexState &state)
+void walk_pending(Walk &walk, const hnsw::IndexState &state)
 {
-	IndexSearch *index = walk.plan.index;
-	ArenaVector<PendingResult> results;
-	results.init(context_arena(index->reader.context), 64);
-	const PendingFilter filter = {consider_pending, accept_pending, &walk};
+	hnsw::IndexSearch *index = walk.plan.index;
+	ArenaVector<hnsw::PendingResult> results;
+	results.init(pg::context_arena(index->reader.context), 64);
+	const hnsw::PendingFilter filter = {consider_pending, accept_pending, &walk};
 	index->pending_counters = {};
-	const PendingEffort effort = std::isinf(walk.batch.coverage.range) ? PendingEffort::kBest : PendingEffort::kAll;
-	const PendingWants wants = {effort, walk.choice.wanted, true, index->reader.ignore_killed};
-	PendingScan *pending = collect_pending(index->reader.graph, state, index->query.core, index->query.projection,
-										   wants, &index->pending_counters);
-	score_pending(pending, nullptr, 0, &results, &filter); /* before the graph: it has those that are merged */
+	const hnsw::PendingEffort effort =
+		std::isinf(walk.batch.coverage.range) ? hnsw::PendingEffort::kBest : hnsw::PendingEffort::kAll;
+	const hnsw::PendingWants wants = {effort, walk.choice.wanted, true, index->reader.ignore_killed};
+	hnsw::PendingScan *pending = hnsw::collect_pending(index->reader.graph, state, index->query.core,
+													   index->query.projection, wants, &index->pending_counters);
+	hnsw::score_pending(pending, nullptr, 0, &results, &filter); /* before the graph: it has those that are merged */
 	std::sort(index->found.pending_keys.begin(), index->found.pending_keys.end());
 	drop_repeated_rows(walk.batch.rows);
 	walk.counters.pending_rows += index->pending_counters.entries;
@@ -139,7 +141,7 @@ void walk_pending(Walk &walk, const IndexState &state)
 
 auto acceptor(Walk &walk)
 {
-	return [&walk](uint32 id, const NodeHeader &header, float distance) {
+	return [&walk](uint32 id, const hnsw::NodeHeader &header, float distance) {
 		const uint32 matches = accept_node(walk, header, distance);
 		if (matches > 0)
 			remember_match(walk.batch.sample, id);
@@ -179,7 +181,7 @@ bool may_go_on(const Walk &walk)
 
 void run_walk(Walk &walk)
 {
-	IndexSearch *index = walk.plan.index;
+	hnsw::IndexSearch *index = walk.plan.index;
 	auto announce = [&walk](const hnsw::MetNode *nodes, uint32 count) { announce_nodes(walk, nodes, count); };
 	walk.ended = hnsw::run_filtered(index->reader.graph, index->query.core, walk.layer, acceptor(walk), announce,
 									[&walk] { return may_go_on(walk); });
@@ -196,7 +198,7 @@ bool walk_from(void *state, const uint32 *entries, uint32 count)
 }
 
 /* What rounding to halves may add to a distance. */
-float rounding_slack(const IndexSearch *index, float range)
+float rounding_slack(const hnsw::IndexSearch *index, float range)
 {
 	const auto *query = static_cast<const uint16 *>(index->query.core.value.data);
 	const bool cosine = index->reader.handle->metric() == Metric::kCosine;
@@ -208,14 +210,14 @@ float rounding_slack(const IndexSearch *index, float range)
  * far beyond it as their errors reach; those of one node's code stand for all. */
 float range_of_estimates(const SearchPlan &plan, const Batch &batch)
 {
-	IndexSearch *index = plan.index;
-	const uint32 top = current_entry_point(index->reader, index->query);
+	hnsw::IndexSearch *index = plan.index;
+	const uint32 top = hnsw::current_entry_point(index->reader, index->query);
 	float slack = 0;
 	if (index->reader.handle->format.narrowed() && !std::isinf(batch.coverage.range))
 		slack += rounding_slack(index, batch.coverage.range);
-	if (index->reader.handle->compact() && !std::isinf(batch.coverage.range) && top != kNoNode)
+	if (index->reader.handle->compact() && !std::isinf(batch.coverage.range) && top != hnsw::kNoNode)
 		index->reader.graph.visit(top, [&](hnsw::ConstNodeRecord record) {
-			slack += kNodeCodeDeviations * index->query.coder.error(record.value(), batch.coverage.range);
+			slack += hnsw::kNodeCodeDeviations * index->query.coder.error(record.value(), batch.coverage.range);
 		});
 	return batch.coverage.range + slack;
 }
@@ -229,18 +231,18 @@ hnsw::WalkThrough way_among(const Batch &batch)
 
 void begin_walk(Walk &walk)
 {
-	IndexSearch *index = walk.plan.index;
+	hnsw::IndexSearch *index = walk.plan.index;
 	const bool among = walk.choice.strategy == Strategy::kAmong;
 	walk.batch.rows.clear();
 	index->found.pending_keys.clear();
 	walk.checked_before = walk.counters.rows_checked;
 	walk.estimated_range = range_of_estimates(walk.plan, walk.batch);
 	walk.layer.init(
-		context_arena(index->reader.context), index->reader.handle->layouts[0], walk.choice.ef,
+		pg::context_arena(index->reader.context), index->reader.handle->layouts[0], walk.choice.ef,
 		among ? static_cast<uint32>(effort_among(walk.choice.wanted, walk.choice.ef, walk.batch.expected_share))
 			  : walk.choice.wanted,
 		walk.estimated_range, among ? way_among(walk.batch) : hnsw::WalkThrough::kAllNodes);
-	walk_pending(walk, read_meta(index->reader.index).state);
+	walk_pending(walk, hnsw::read_meta(index->reader.index).state);
 }
 
 } /* namespace */
@@ -248,16 +250,16 @@ void begin_walk(Walk &walk)
 Attempt walk_graph(const SearchPlan &plan, const ScanQuery &query, const Choice &choice, Batch &batch,
 				   FilteredCounters &counters)
 {
-	IndexSearch *index = plan.index;
+	hnsw::IndexSearch *index = plan.index;
 	Walk walk = {plan, query, choice, batch, counters};
 	walk.spent_limit = effort_limit(batch.situation, choice);
 	begin_walk(walk);
-	const uint32 top = current_entry_point(index->reader, index->query);
+	const uint32 top = hnsw::current_entry_point(index->reader, index->query);
 	if (choice.strategy == Strategy::kAmong) {
 		enter_matches(walk);
 		run_walk(walk);
 	} else {
-		search_from_top(index->reader, index->query, index->layer, top, walk_from, &walk);
+		hnsw::search_from_top(index->reader, index->query, index->layer, top, walk_from, &walk);
 	}
 	const hnsw::SearchCounters &walked = walk.layer.counters, &descended = index->layer.counters;
 	counters.nodes_visited += walked.nodes_visited + descended.nodes_visited;
@@ -267,4 +269,4 @@ Attempt walk_graph(const SearchPlan &plan, const ScanQuery &query, const Choice 
 	return {.ended = walk.ended, .found = batch.rows.size(), .met = walked.nodes_visited, .within = walk.layer.within};
 }
 
-} /* namespace vecext::pg */
+} /* namespace vecext::search */

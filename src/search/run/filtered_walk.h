@@ -9,11 +9,11 @@
 
 #include "search/run/search_state.h"
 
-namespace vecext::pg {
+namespace vecext::search {
 
 /* Leaves the rows found in batch.rows, in no order. A walk is given up when it would cost more than
  * effort_limit(), or meets far fewer matches than expected. An infinite limit bounds neither. */
 Attempt walk_graph(const SearchPlan &plan, const ScanQuery &query, const Choice &choice, Batch &batch,
 				   FilteredCounters &counters);
 
-} /* namespace vecext::pg */
+} /* namespace vecext::search */

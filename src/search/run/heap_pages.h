@@ -13,7 +13,7 @@ extern "C" {
 #include "storage/bufpage.h"
 }
 
-namespace vecext::pg {
+namespace vecext::search {
 
 /* The bytes of a row on a page that is pinned, or only expected to be there; null
  * where they are not such. The page may change meanwhile. */
@@ -29,8 +29,8 @@ inline const char *row_bytes(const char *page, OffsetNumber offset, Size *bytes)
 inline bool find_visible_to_all(Relation table, Page page, const ItemPointerData &tid, Snapshot snapshot, HeapTuple row)
 {
 	const OffsetNumber offset = ItemPointerGetOffsetNumber(&tid);
-	if (!PageIsAllVisible(page) || snapshot->takenDuringRecovery || IsolationIsSerializable() || snapshots_expire() ||
-		offset > PageGetMaxOffsetNumber(page))
+	if (!PageIsAllVisible(page) || snapshot->takenDuringRecovery || IsolationIsSerializable() ||
+		pg::snapshots_expire() || offset > PageGetMaxOffsetNumber(page))
 		return false;
 	ItemId item = PageGetItemId(page, offset);
 	if (!ItemIdIsNormal(item))
@@ -50,10 +50,10 @@ inline bool find_visible(Relation table, Buffer buffer, ItemPointerData tid, Sna
 {
 	if (find_visible_to_all(table, BufferGetPage(buffer), tid, snapshot, row))
 		return true;
-	check_page_age(table, BufferGetPage(buffer), snapshot);
+	pg::check_page_age(table, BufferGetPage(buffer), snapshot);
 	const bool found = heap_hot_search_buffer(&tid, table, buffer, snapshot, row, all_dead, true);
 	row->t_self = tid;
 	return found;
 }
 
-} /* namespace vecext::pg */
+} /* namespace vecext::search */

@@ -9,7 +9,7 @@
 #include "search/run/row_check.h"
 #include "search/run/strategy_choice.h"
 
-namespace vecext::pg {
+namespace vecext::search {
 
 namespace {
 
@@ -34,12 +34,12 @@ double scan_ef(const Choice &choice, const Batch &batch)
 }
 
 /* Keeps a row that an index scan found, if it is there and passes. */
-void accept_found(const SearchPlan &plan, Batch &batch, FilteredCounters &counters, const FoundRow &found)
+void accept_found(const SearchPlan &plan, Batch &batch, FilteredCounters &counters, const hnsw::FoundRow &found)
 {
 	if (!fetch_found(plan, found, plan.probe) || !passes_filter(plan, counters, plan.probe))
 		return;
-	batch.rows.push_back({found.distance, row_of(plan.probe->tts_tid), DistanceRank::kNumber});
-	if (found.node != kNoNode)
+	batch.rows.push_back({found.distance, hnsw::row_of(plan.probe->tts_tid), DistanceRank::kNumber});
+	if (found.node != hnsw::kNoNode)
 		remember_match(batch.sample, found.node);
 }
 
@@ -56,7 +56,7 @@ bool within_beam(const SearchPlan &plan, const Choice &choice, uint64 taken)
 /* Rows in the order of their distances, until `sought` have passed. */
 ScanEnd take_rows(const SearchPlan &plan, const Choice &choice, Batch &batch, FilteredCounters &counters, uint64 *met)
 {
-	IndexSearch *index = plan.index;
+	hnsw::IndexSearch *index = plan.index;
 	const bool watched = plan.filter != nullptr && !is_forced(batch.situation);
 	uint64 taken = 0;
 	while (batch.rows.size() < choice.sought) {
@@ -65,7 +65,7 @@ ScanEnd take_rows(const SearchPlan &plan, const Choice &choice, Batch &batch, Fi
 			announce_found(plan);
 		if (watched && too_few_match(choice, batch, static_cast<double>(taken)))
 			return ScanEnd::kElsewhere;
-		const FoundRow *found = next_found(index);
+		const hnsw::FoundRow *found = hnsw::next_found(index);
 		if (found == nullptr)
 			return ScanEnd::kTooFew;
 		*met = ++taken;
@@ -88,39 +88,39 @@ bool begins_with_scan(const Choice &choice, const Batch &batch)
 ScanEnd scan_index(const SearchPlan &plan, const ScanQuery &query, const Choice &choice, Batch &batch,
 				   FilteredCounters &counters, uint64 *met)
 {
-	begin_index_scan(plan, query, choice, batch, counters, IterativeScan::kOff);
+	start_index_scan(plan, query, choice, batch, counters, hnsw::IterativeScan::kOff);
 	const ScanEnd end = take_rows(plan, choice, batch, counters, met);
 	count_scan(plan, counters);
 	return end;
 }
 
-void begin_index_scan(const SearchPlan &plan, const ScanQuery &query, const Choice &choice, const Batch &batch,
-					  FilteredCounters &counters, IterativeScan iteration)
+void start_index_scan(const SearchPlan &plan, const ScanQuery &query, const Choice &choice, const Batch &batch,
+					  FilteredCounters &counters, hnsw::IterativeScan iteration)
 {
-	IndexSearch *index = plan.index;
+	hnsw::IndexSearch *index = plan.index;
 	index->table.heap = plan.heap;
 	index->table.snapshot = plan.snapshot;
-	const ScanWants wants = {static_cast<uint32>(scan_ef(choice, batch)), iteration, false,
-							 batch.streams ? 0 : choice.sought};
+	const hnsw::ScanWants wants = {static_cast<uint32>(scan_ef(choice, batch)), iteration, false,
+								   batch.streams ? 0 : choice.sought};
 	counters.ef = wants.ef;
-	search_first(index, query.value, query.is_null, wants);
+	hnsw::search_first(index, query.value, query.is_null, wants);
 }
 
-bool fetch_found(const SearchPlan &plan, const FoundRow &found, TupleTableSlot *slot)
+bool fetch_found(const SearchPlan &plan, const hnsw::FoundRow &found, TupleTableSlot *slot)
 {
 	bool all_dead;
 	if (read_row(plan.reader, found.row, plan.snapshot, slot, &all_dead))
 		return true;
 	if (all_dead && plan.index->reader.ignore_killed)
-		kill_found_row(plan.index, found);
+		hnsw::kill_found_row(plan.index, found);
 	return false;
 }
 
 uint32 announce_found(const SearchPlan &plan)
 {
-	RowId rows[kMostAnnounced];
+	hnsw::RowId rows[kMostAnnounced];
 	uint32 count = 0;
-	for (const FoundRow &found : found_ahead(plan.index, kMostAnnounced))
+	for (const hnsw::FoundRow &found : hnsw::found_ahead(plan.index, kMostAnnounced))
 		rows[count++] = found.row;
 	announce_rows(plan.reader, rows, count);
 	return count;
@@ -128,7 +128,7 @@ uint32 announce_found(const SearchPlan &plan)
 
 void count_scan(const SearchPlan &plan, FilteredCounters &counters)
 {
-	IndexSearch *index = plan.index;
+	hnsw::IndexSearch *index = plan.index;
 	counters.nodes_visited += index->layer.counters.nodes_visited;
 	counters.distances += index->layer.counters.exact_distances + index->pending_counters.exact_distances;
 	counters.codes += index->layer.counters.estimates;
@@ -139,4 +139,4 @@ void count_scan(const SearchPlan &plan, FilteredCounters &counters)
 	index->rescoring.rescored = 0;
 }
 
-} /* namespace vecext::pg */
+} /* namespace vecext::search */

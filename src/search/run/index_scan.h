@@ -11,7 +11,7 @@
 
 #include "search/run/search_state.h"
 
-namespace vecext::pg {
+namespace vecext::search {
 
 /* Whether to begin with an index scan: where what it finds will do. */
 bool begins_with_scan(const Choice &choice, const Batch &batch);
@@ -28,11 +28,11 @@ ScanEnd scan_index(const SearchPlan &plan, const ScanQuery &query, const Choice 
 				   FilteredCounters &counters, uint64 *met);
 
 /* Sets the query and finds the first rows, which the caller is to take and to fetch. */
-void begin_index_scan(const SearchPlan &plan, const ScanQuery &query, const Choice &choice, const Batch &batch,
-					  FilteredCounters &counters, IterativeScan iteration);
+void start_index_scan(const SearchPlan &plan, const ScanQuery &query, const Choice &choice, const Batch &batch,
+					  FilteredCounters &counters, hnsw::IterativeScan iteration);
 
 /* Puts a row that an index scan found into `slot`; false if it is not visible. */
-bool fetch_found(const SearchPlan &plan, const FoundRow &found, TupleTableSlot *slot);
+bool fetch_found(const SearchPlan &plan, const hnsw::FoundRow &found, TupleTableSlot *slot);
 
 /* Tells of the rows that come next; how many. */
 uint32 announce_found(const SearchPlan &plan);
@@ -40,4 +40,4 @@ uint32 announce_found(const SearchPlan &plan);
 /* Moves what the scan has counted to the counters of the search. */
 void count_scan(const SearchPlan &plan, FilteredCounters &counters);
 
-} /* namespace vecext::pg */
+} /* namespace vecext::search */

@@ -7,7 +7,7 @@
 
 #include "pg/arena.h"
 
-namespace vecext::pg {
+namespace vecext::search {
 
 namespace {
 
@@ -28,18 +28,19 @@ const MemberPage *find_page(const MemberRows &members, BlockNumber block)
 MemberRows *collect_members(TIDBitmap *bitmap)
 {
 	auto *members = static_cast<MemberRows *>(palloc0(sizeof(MemberRows)));
-	const Arena arena = context_arena(CurrentMemoryContext);
+	const Arena arena = pg::context_arena(CurrentMemoryContext);
 	members->pages.init(arena, 64);
 	members->offsets.init(arena, 256);
-	for_each_bitmap_page(bitmap, [members](BlockNumber block, const OffsetNumber *offsets, int count, bool recheck) {
-		CHECK_FOR_INTERRUPTS();
-		const bool lossy = count < 0;
-		members->pages.push_back(
-			{block, members->offsets.size(), static_cast<uint16>(lossy ? 0 : count), lossy, recheck});
-		members->lossy_pages += lossy;
-		for (int i = 0; i < count; i++)
-			members->offsets.push_back(offsets[i]);
-	});
+	pg::for_each_bitmap_page(bitmap,
+							 [members](BlockNumber block, const OffsetNumber *offsets, int count, bool recheck) {
+								 CHECK_FOR_INTERRUPTS();
+								 const bool lossy = count < 0;
+								 members->pages.push_back({block, members->offsets.size(),
+														   static_cast<uint16>(lossy ? 0 : count), lossy, recheck});
+								 members->lossy_pages += lossy;
+								 for (int i = 0; i < count; i++)
+									 members->offsets.push_back(offsets[i]);
+							 });
 	return members;
 }
 
@@ -68,4 +69,4 @@ bool has_member(const MemberRows &members, const hnsw::RowId &row)
 	return std::binary_search(first, first + page->count, row.offset);
 }
 
-} /* namespace vecext::pg */
+} /* namespace vecext::search */

@@ -17,7 +17,7 @@ extern "C" {
 #include "vecext/arena.h"
 #include "vecext/hnsw/node_layout.h"
 
-namespace vecext::pg {
+namespace vecext::search {
 
 struct MemberPage {
 	BlockNumber block;
@@ -46,4 +46,4 @@ void index_members(MemberRows *members);
 
 bool has_member(const MemberRows &members, const hnsw::RowId &row);
 
-} /* namespace vecext::pg */
+} /* namespace vecext::search */

@@ -11,7 +11,7 @@ extern "C" {
 #include "access/tableam.h"
 }
 
-namespace vecext::pg {
+namespace vecext::search {
 
 namespace {
 
@@ -26,8 +26,9 @@ void ask_ahead(MemberScan *scan, uint32 position)
 	const uint32 end = std::min(position + kAhead, pages.size());
 	for (; scan->asked < end; scan->asked++) {
 		const MemberPage &page = pages[scan->asked];
-		if (!page.lossy && !BufferIsValid(expected_buffer(scan->recent, page.block)))
-			expect_page(scan->recent, page.block, PrefetchBuffer(scan->heap, MAIN_FORKNUM, page.block).recent_buffer);
+		if (!page.lossy && !BufferIsValid(pg::expected_buffer(scan->recent, page.block)))
+			pg::expect_page(scan->recent, page.block,
+							PrefetchBuffer(scan->heap, MAIN_FORKNUM, page.block).recent_buffer);
 	}
 }
 
@@ -40,7 +41,7 @@ template <class F> void for_each_expected(const MemberScan *scan, Group group, F
 {
 	for (uint32 i = group.first; i < group.end; i++) {
 		const MemberPage &page = scan->members->pages[i];
-		const Buffer buffer = page.lossy ? InvalidBuffer : expected_buffer(scan->recent, page.block);
+		const Buffer buffer = page.lossy ? InvalidBuffer : pg::expected_buffer(scan->recent, page.block);
 		if (buffer > 0)
 			f(page, buffer);
 	}
@@ -63,18 +64,18 @@ template <class F> void for_each_row(const MemberScan *scan, Group group, F f)
 void touch_lines(const char *row, Size bytes)
 {
 	const char *end = row + std::min(bytes, kMostBytes);
-	for (const char *line = row - reinterpret_cast<uintptr_t>(row) % kCacheLine + kCacheLine; line < end;
-		 line += kCacheLine)
-		touch(line);
+	for (const char *line = row - reinterpret_cast<uintptr_t>(row) % pg::kCacheLine + pg::kCacheLine; line < end;
+		 line += pg::kCacheLine)
+		pg::touch(line);
 }
 
 void touch_rows(const MemberScan *scan, Group group)
 {
 	for_each_expected(scan, group, [](const MemberPage &, Buffer buffer) {
-		touch_descriptor(buffer);
-		touch(BufferGetPage(buffer));
+		pg::touch_descriptor(buffer);
+		pg::touch(BufferGetPage(buffer));
 	});
-	for_each_row(scan, group, [](const char *row, Size) { touch(row); });
+	for_each_row(scan, group, [](const char *row, Size) { pg::touch(row); });
 	for_each_row(scan, group, touch_lines);
 }
 
@@ -131,7 +132,7 @@ MemberScan *begin_member_scan(Relation heap, Snapshot snapshot, const MemberRows
 	scan->heap = heap;
 	scan->snapshot = snapshot;
 	scan->members = members;
-	scan->recent = recent_buffers(heap);
+	scan->recent = pg::recent_buffers(heap);
 	return scan;
 }
 
@@ -142,7 +143,7 @@ int load_member_page(MemberScan *scan, uint32 position)
 	release(scan);
 	if (page.lossy)
 		return 0;
-	scan->buffer = pin_page(scan->heap, scan->recent, page.block);
+	scan->buffer = pg::pin_page(scan->heap, scan->recent, page.block);
 	heap_page_prune_opt(scan->heap, scan->buffer);
 	LockBuffer(scan->buffer, BUFFER_LOCK_SHARE);
 	const int count = collect_visible(scan, page, scan->buffer);
@@ -156,4 +157,4 @@ void end_member_scan(MemberScan *scan)
 	pfree(scan);
 }
 
-} /* namespace vecext::pg */
+} /* namespace vecext::search */

@@ -23,7 +23,7 @@ extern "C" {
 #include "access/heapam.h"
 }
 
-namespace vecext::pg {
+namespace vecext::search {
 
 struct MemberScan {
 	/* Pages whose memory is asked for together, and their rows: these should fit into
@@ -33,7 +33,7 @@ struct MemberScan {
 	Relation heap;
 	Snapshot snapshot;
 	const MemberRows *members;
-	RecentBuffers *recent;
+	pg::RecentBuffers *recent;
 	uint32 asked;         /* pages of the set, by position, up to which there was a look for them */
 	uint32 announced;     /* the same of asking for memory */
 	uint32 announce_from; /* where the last group began: there the next is asked for */
@@ -54,4 +54,4 @@ int load_member_page(MemberScan *scan, uint32 position);
 
 void end_member_scan(MemberScan *scan);
 
-} /* namespace vecext::pg */
+} /* namespace vecext::search */

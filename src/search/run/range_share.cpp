@@ -12,7 +12,7 @@ extern "C" {
 
 #include "search/run/node_sample.h"
 
-namespace vecext::pg {
+namespace vecext::search {
 
 namespace {
 
@@ -23,14 +23,14 @@ constexpr uint32 kTriesPerNode = 8;
 constexpr uint32 kStandIns = 4;
 
 struct RangeSample {
-	IndexSearch *search;
+	hnsw::IndexSearch *search;
 	float range;
 	BlockNumber blocks;
 	pg_prng_state random;
 	uint32 nodes, within;
 };
 
-RangeSample begin_sample(IndexSearch *search, float range)
+RangeSample begin_sample(hnsw::IndexSearch *search, float range)
 {
 	RangeSample sample = {search, range, RelationGetNumberOfBlocks(search->reader.index), {}, 0, 0};
 	pg_prng_seed(&sample.random, 0);
@@ -40,14 +40,14 @@ RangeSample begin_sample(IndexSearch *search, float range)
 /* Measures `count` more nodes from the search's query. */
 void measure_nodes(RangeSample *sample, uint32 count)
 {
-	IndexSearch *search = sample->search;
-	if (current_entry_point(search->reader, search->query) == kNoNode || sample->blocks < 2)
+	hnsw::IndexSearch *search = sample->search;
+	if (hnsw::current_entry_point(search->reader, search->query) == hnsw::kNoNode || sample->blocks < 2)
 		return;
 	const uint32 end = sample->nodes + count;
 	for (uint32 i = 0; i < count * kTriesPerNode && sample->nodes < end && sample->within < kEnoughWithin; i++) {
 		CHECK_FOR_INTERRUPTS();
 		const uint32 id = random_node(search->reader.handle->format, sample->blocks, &sample->random);
-		hnsw::detail::visit_scored(search->reader.graph, id, [&](const NodeHeader &header, const void *value) {
+		hnsw::detail::visit_scored(search->reader.graph, id, [&](const hnsw::NodeHeader &header, const void *value) {
 			if (!holds_rows(header))
 				return;
 			sample->nodes++;
@@ -63,26 +63,26 @@ double share_of(const RangeSample &sample)
 	return std::max(static_cast<double>(sample.within) / sample.nodes, kTightShare);
 }
 
-void measure_from_rows(RangeSample *sample, const MetaPage &meta)
+void measure_from_rows(RangeSample *sample, const hnsw::MetaPage &meta)
 {
-	IndexSearch *search = sample->search;
-	if (!ActiveSnapshotSet() || meta.state.entry_point == kNoNode)
+	hnsw::IndexSearch *search = sample->search;
+	if (!ActiveSnapshotSet() || meta.state.entry_point == hnsw::kNoNode)
 		return;
 	Relation table = table_open(search->reader.index->rd_index->indrelid, NoLock); /* the query has locked it */
-	HeapValues *values = open_heap_values(table, search->reader.index, GetActiveSnapshot());
-	hold_handle(search->reader, meta);
+	hnsw::HeapValues *values = hnsw::open_heap_values(table, search->reader.index, GetActiveSnapshot());
+	hnsw::hold_handle(search->reader, meta);
 	search->reader.graph.init(search->reader.index, search->reader.handle, search->reader.context);
 	for (uint32 i = 0, used = 0; i < kStandIns * kTriesPerNode && used < kStandIns; i++) {
-		NodeHeader header;
+		hnsw::NodeHeader header;
 		Datum query;
 		if (!read_node(search->reader.graph, random_node(meta.format, sample->blocks, &sample->random), &header) ||
-			!fetch_heap_value(values, header.rows[0], &query))
+			!hnsw::fetch_heap_value(values, header.rows[0], &query))
 			continue;
-		prepare_search(search, meta, query, false, 1);
+		hnsw::prepare_search(search, meta, query, false, 1);
 		measure_nodes(sample, kNodes / kStandIns);
 		used++;
 	}
-	close_heap_values(values);
+	hnsw::close_heap_values(values);
 	table_close(table, NoLock);
 }
 
@@ -100,7 +100,7 @@ float graph_distance(Metric metric, double distance)
 	return static_cast<float>(distance + kSlack * std::fabs(distance));
 }
 
-double share_within(IndexSearch *search, float range)
+double share_within(hnsw::IndexSearch *search, float range)
 {
 	RangeSample sample = begin_sample(search, range);
 	measure_nodes(&sample, kNodes);
@@ -110,20 +110,20 @@ double share_within(IndexSearch *search, float range)
 double sample_index(Oid index_id, const Const *query, double distance)
 {
 	Relation index = index_open(index_id, NoLock); /* the planner holds a lock */
-	IndexSearch *search = create_search(index);
+	hnsw::IndexSearch *search = hnsw::create_search(index);
 	MemoryContext caller = MemoryContextSwitchTo(search->reader.context);
-	const MetaPage meta = read_meta(index);
+	const hnsw::MetaPage meta = hnsw::read_meta(index);
 	RangeSample sample = begin_sample(search, graph_distance(static_cast<Metric>(meta.format.metric), distance));
 	if (query == nullptr) {
 		measure_from_rows(&sample, meta);
-	} else if (meta.state.entry_point != kNoNode) {
-		prepare_search(search, meta, query->constvalue, query->constisnull, 1);
+	} else if (meta.state.entry_point != hnsw::kNoNode) {
+		hnsw::prepare_search(search, meta, query->constvalue, query->constisnull, 1);
 		measure_nodes(&sample, kNodes);
 	}
 	MemoryContextSwitchTo(caller);
-	destroy_search(search);
+	hnsw::destroy_search(search);
 	index_close(index, NoLock);
 	return share_of(sample);
 }
 
-} /* namespace vecext::pg */
+} /* namespace vecext::search */

@@ -7,7 +7,7 @@
 
 #include "hnsw/search/index_search.h"
 
-namespace vecext::pg {
+namespace vecext::search {
 
 /* The share of a range that no node of the sample lies in: what PostgreSQL takes for BETWEEN. */
 constexpr double kTightShare = 0.005;
@@ -18,10 +18,10 @@ float graph_distance(Metric metric, double distance);
 
 /* For the executor, after prepare_search(). `range` is a graph distance. kUnknownShare if
  * the graph has too few nodes. */
-double share_within(IndexSearch *search, float range);
+double share_within(hnsw::IndexSearch *search, float range);
 
 /* For the planner, which holds a lock on the index. `distance` is an SQL distance. `query` is
  * null where it is not known. */
 double sample_index(Oid index_id, const Const *query, double distance);
 
-} /* namespace vecext::pg */
+} /* namespace vecext::search */

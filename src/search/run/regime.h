@@ -21,7 +21,7 @@
 #include <cmath>
 #include <cstdint>
 
-namespace vecext::pg {
+namespace vecext::search {
 
 enum class Strategy { kGraph, kLazy, kSteered, kAmong, kExact, kTable };
 
@@ -186,4 +186,4 @@ inline bool are_far_fewer(double matches, double expected)
 	return expected >= kLeastExpected && matches < expected * kUnlucky;
 }
 
-} /* namespace vecext::pg */
+} /* namespace vecext::search */

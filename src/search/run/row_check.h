@@ -14,10 +14,10 @@ extern "C" {
 #include "executor/executor.h"
 }
 
-namespace vecext::pg {
+namespace vecext::search {
 
 /* Puts the version of a row that the snapshot sees into `slot`; false when there is none. */
-inline bool fetch_row(const SearchPlan &plan, const RowId &row, TupleTableSlot *slot)
+inline bool fetch_row(const SearchPlan &plan, const hnsw::RowId &row, TupleTableSlot *slot)
 {
 	bool all_dead;
 	return read_row(plan.reader, row, plan.snapshot, slot, &all_dead);
@@ -42,7 +42,7 @@ inline bool passes_filter(const SearchPlan &plan, FilteredCounters &counters, Tu
 }
 
 /* False when the bitmap that steers the batch rules a row out. */
-inline bool may_be_member(const Batch &batch, const RowId &row)
+inline bool may_be_member(const Batch &batch, const hnsw::RowId &row)
 {
 	return batch.steering == nullptr || has_member(*batch.steering, row);
 }
@@ -60,7 +60,7 @@ inline bool measure_value(const SearchPlan &plan, const ScanQuery &query, Datum 
 		return !std::isnan(*distance);
 	}
 	float of_graph = 0;
-	const bool measured = distance_of_datum(plan.index->table, plan.index->query, value, &of_graph);
+	const bool measured = hnsw::distance_of_datum(plan.index->table, plan.index->query, value, &of_graph);
 	*distance = of_graph;
 	return measured;
 }
@@ -99,4 +99,4 @@ inline bool too_few_match(const Choice &choice, const Batch &batch, double nodes
 	return batch.rows.size() < choice.wanted && are_far_fewer(batch.rows.size(), nodes * batch.expected_share);
 }
 
-} /* namespace vecext::pg */
+} /* namespace vecext::search */

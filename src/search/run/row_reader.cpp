@@ -7,13 +7,13 @@
 
 #include "search/run/heap_pages.h"
 
-namespace vecext::pg {
+namespace vecext::search {
 
 namespace {
 
-BlockNumber block_of(const RowId &row)
+BlockNumber block_of(const hnsw::RowId &row)
 {
-	const ItemPointerData tid = tid_of(row);
+	const ItemPointerData tid = hnsw::tid_of(row);
 	return ItemPointerGetBlockNumber(&tid);
 }
 
@@ -22,7 +22,7 @@ void turn_to_page(RowReader *reader, BlockNumber block)
 	if (BufferIsValid(reader->buffer) && reader->block == block)
 		return;
 	reset_row_reader(reader);
-	reader->buffer = pin_page(reader->table, reader->recent, block);
+	reader->buffer = pg::pin_page(reader->table, reader->recent, block);
 	reader->block = block;
 	heap_page_prune_opt(reader->table, reader->buffer);
 }
@@ -45,8 +45,8 @@ bool read_heap_row(RowReader *reader, ItemPointerData tid, Snapshot snapshot, Tu
 void touch_row(const char *row, Size bytes)
 {
 	constexpr Size kMostBytes = 128;
-	touch(row);
-	for (Size at = kCacheLine; at < std::min(bytes, kMostBytes); at += kCacheLine)
+	pg::touch(row);
+	for (Size at = pg::kCacheLine; at < std::min(bytes, kMostBytes); at += pg::kCacheLine)
 		__builtin_prefetch(row + at);
 }
 
@@ -57,7 +57,7 @@ RowReader *begin_row_reader(Relation table)
 	auto *reader = static_cast<RowReader *>(palloc0(sizeof(RowReader)));
 	reader->table = table;
 	if (table->rd_tableam == GetHeapamTableAmRoutine())
-		reader->recent = recent_buffers(table);
+		reader->recent = pg::recent_buffers(table);
 	else
 		reader->fetch = table_index_fetch_begin(table);
 	return reader;
@@ -80,9 +80,9 @@ void reset_row_reader(RowReader *reader)
 		table_index_fetch_reset(reader->fetch);
 }
 
-bool read_row(RowReader *reader, const RowId &row, Snapshot snapshot, TupleTableSlot *slot, bool *all_dead)
+bool read_row(RowReader *reader, const hnsw::RowId &row, Snapshot snapshot, TupleTableSlot *slot, bool *all_dead)
 {
-	ItemPointerData tid = tid_of(row);
+	ItemPointerData tid = hnsw::tid_of(row);
 	*all_dead = false;
 	if (reader->fetch == nullptr)
 		return read_heap_row(reader, tid, snapshot, slot, all_dead);
@@ -91,20 +91,20 @@ bool read_row(RowReader *reader, const RowId &row, Snapshot snapshot, TupleTable
 }
 
 /* Most are the head of their chain, too. */
-bool read_version(RowReader *reader, const RowId &row, Snapshot snapshot, TupleTableSlot *slot)
+bool read_version(RowReader *reader, const hnsw::RowId &row, Snapshot snapshot, TupleTableSlot *slot)
 {
-	ItemPointerData tid = tid_of(row);
+	ItemPointerData tid = hnsw::tid_of(row);
 	bool all_dead;
 	return (reader->fetch == nullptr && read_heap_row(reader, tid, snapshot, slot, &all_dead)) ||
 		   table_tuple_fetch_row_version(reader->table, &tid, snapshot, slot);
 }
 
-void announce_rows(RowReader *reader, const RowId *rows, uint32 count)
+void announce_rows(RowReader *reader, const hnsw::RowId *rows, uint32 count)
 {
 	const char *pages[kMostAnnounced];
 	for (uint32 i = 0; i < count; i++) {
-		const Buffer buffer = expected_buffer(reader->recent, block_of(rows[i]));
-		touch_descriptor(buffer);
+		const Buffer buffer = pg::expected_buffer(reader->recent, block_of(rows[i]));
+		pg::touch_descriptor(buffer);
 		pages[i] = buffer > 0 ? static_cast<const char *>(BufferGetPage(buffer)) : nullptr;
 	}
 	Size bytes[kMostAnnounced];
@@ -116,4 +116,4 @@ void announce_rows(RowReader *reader, const RowId *rows, uint32 count)
 			touch_row(pages[i], bytes[i]);
 }
 
-} /* namespace vecext::pg */
+} /* namespace vecext::search */

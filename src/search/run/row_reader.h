@@ -16,12 +16,12 @@ extern "C" {
 #include "access/tableam.h"
 }
 
-namespace vecext::pg {
+namespace vecext::search {
 
 struct RowReader {
 	Relation table;
 	IndexFetchTableData *fetch; /* null: the heap access method */
-	RecentBuffers *recent;
+	pg::RecentBuffers *recent;
 	Buffer buffer; /* of `block`, pinned; or invalid */
 	BlockNumber block;
 };
@@ -40,13 +40,13 @@ void reset_row_reader(RowReader *reader);
 /* Puts the version of a row that the snapshot sees into `slot`, which is one of the
  * table's own kind. False when there is none; *all_dead then says whether the row is
  * dead to everyone. */
-bool read_row(RowReader *reader, const RowId &row, Snapshot snapshot, TupleTableSlot *slot, bool *all_dead);
+bool read_row(RowReader *reader, const hnsw::RowId &row, Snapshot snapshot, TupleTableSlot *slot, bool *all_dead);
 
 /* The same of a row that is itself a version which the snapshot sees, not the head of
  * its chain of versions. */
-bool read_version(RowReader *reader, const RowId &row, Snapshot snapshot, TupleTableSlot *slot);
+bool read_version(RowReader *reader, const hnsw::RowId &row, Snapshot snapshot, TupleTableSlot *slot);
 
 /* Tells of `count` rows, at most kMostAnnounced, that will be read. */
-void announce_rows(RowReader *reader, const RowId *rows, uint32 count);
+void announce_rows(RowReader *reader, const hnsw::RowId *rows, uint32 count);
 
-} /* namespace vecext::pg */
+} /* namespace vecext::search */

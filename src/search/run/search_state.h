@@ -23,7 +23,7 @@ extern "C" {
 #include "nodes/execnodes.h"
 }
 
-namespace vecext::pg {
+namespace vecext::search {
 
 /* Where rows without a distance stand, and what else of the plan a search must
  * know. */
@@ -51,7 +51,7 @@ enum class DistanceRank : int8 {
 
 struct FilteredRow {
 	double distance; /* of the graph, or of the operator (ScanQuery::by_operator) */
-	RowId row;       /* the visible version itself, not its HOT chain */
+	hnsw::RowId row; /* the visible version itself, not its HOT chain */
 	DistanceRank rank;
 };
 
@@ -62,12 +62,12 @@ inline bool is_farther(const FilteredRow &a, const FilteredRow &b)
 		return a.rank > b.rank;
 	if (a.distance != b.distance)
 		return a.distance > b.distance;
-	return row_key(a.row) > row_key(b.row);
+	return hnsw::row_key(a.row) > hnsw::row_key(b.row);
 }
 
 /* What the plan node reads and tests rows with. */
 struct SearchPlan {
-	IndexSearch *index;
+	hnsw::IndexSearch *index;
 	Relation heap;
 	Snapshot snapshot;
 	RowReader *reader;
@@ -108,9 +108,9 @@ struct ScanQuery {
 	FilterEstimates estimates;
 
 	/* Set by the first batch. */
-	ScanWants probing;     /* what settings make any scan of the index look at */
-	FmgrInfo *by_operator; /* measures rows where their order must be exact; else null */
-	bool begun;            /* that batch has been searched */
+	hnsw::ScanWants probing; /* what settings make any scan of the index look at */
+	FmgrInfo *by_operator;   /* measures rows where their order must be exact; else null */
+	bool begun;              /* that batch has been searched */
 };
 
 struct ReturnedRows {
@@ -156,4 +156,4 @@ struct Batch {
 	uint32 announced;              /* then: rows that will come and were announced */
 };
 
-} /* namespace vecext::pg */
+} /* namespace vecext::search */

@@ -8,18 +8,18 @@
 
 #include "hnsw/cost.h"
 
-namespace vecext::pg {
+namespace vecext::search {
 
 int filter_strategy = kChooseStrategy;
 
 namespace {
 
-double records_per_visit(const NodeLayout &layout)
+double records_per_visit(const hnsw::NodeLayout &layout)
 {
-	return layout.coded() ? 1 : std::max(2.0, layout.slots * kFreshInWalk);
+	return layout.coded() ? 1 : std::max(2.0, layout.slots * hnsw::kFreshInWalk);
 }
 
-double value_bytes(const IndexHandle *handle)
+double value_bytes(const hnsw::IndexHandle *handle)
 {
 	constexpr double kSparseBytes = 1000;
 	return handle->element() == ElementType::kSparse ? kSparseBytes : handle->value_bytes(nullptr);
@@ -31,7 +31,7 @@ uint32 look_ahead(const ScanQuery &query)
 {
 	constexpr uint32 kAheadSorted = 2;
 	if (query.begun && keeps_strict_order(query))
-		return kAheadStrict;
+		return hnsw::kAheadStrict;
 	return query.begun && query.spec.sorted_above ? kAheadSorted : 1;
 }
 
@@ -40,7 +40,7 @@ uint32 look_ahead(const ScanQuery &query)
 Situation situation_of(const SearchPlan &plan, const ScanQuery &query, const Coverage &coverage,
 					   const PlanBitmap &bitmap, const ReturnedRows &returned)
 {
-	const IndexHandle *handle = plan.index->reader.handle;
+	const hnsw::IndexHandle *handle = plan.index->reader.handle;
 	return {
 		.costs = search_costs(value_bytes(handle), records_per_visit(handle->layouts[0]), query.estimates.operators),
 		.pages = std::max<double>(RelationGetNumberOfBlocks(plan.heap), 1),
@@ -52,7 +52,7 @@ Situation situation_of(const SearchPlan &plan, const ScanQuery &query, const Cov
 		.rows_returned = returned.before > 0,
 		.forced = filter_strategy,
 		.least_ef = query.probing.ef,
-		.planned_ef = std::max<uint32>(kMaxEfSearch, query.probing.ef),
+		.planned_ef = std::max<uint32>(hnsw::kMaxEfSearch, query.probing.ef),
 		.look_ahead = look_ahead(query),
 	};
 }
@@ -60,14 +60,14 @@ Situation situation_of(const SearchPlan &plan, const ScanQuery &query, const Cov
 bool reads_on_demand(const ScanQuery &query)
 {
 	const FilterEstimates &estimates = query.estimates;
-	return hnsw_iterative_scan != static_cast<int>(IterativeScan::kOff) && estimates.read > 0 &&
+	return hnsw::hnsw_iterative_scan != static_cast<int>(hnsw::IterativeScan::kOff) && estimates.read > 0 &&
 		   estimates.read < estimates.limit;
 }
 
 bool keeps_strict_order(const ScanQuery &query)
 {
 	return query.spec.ordered && !query.spec.sorted_above &&
-		   hnsw_iterative_scan != static_cast<int>(IterativeScan::kRelaxed);
+		   hnsw::hnsw_iterative_scan != static_cast<int>(hnsw::IterativeScan::kRelaxed);
 }
 
-} /* namespace vecext::pg */
+} /* namespace vecext::search */

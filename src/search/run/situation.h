@@ -5,7 +5,7 @@
 
 #include "search/run/search_state.h"
 
-namespace vecext::pg {
+namespace vecext::search {
 
 /* vecext.filter_strategy: see kChooseStrategy. */
 extern int filter_strategy;
@@ -20,4 +20,4 @@ bool reads_on_demand(const ScanQuery &query);
 /* Whether a row is left out that is found after a farther one was returned. */
 bool keeps_strict_order(const ScanQuery &query);
 
-} /* namespace vecext::pg */
+} /* namespace vecext::search */

@@ -7,7 +7,7 @@
 
 #include "search/run/strategy_choice.h"
 
-namespace vecext::pg {
+namespace vecext::search {
 
 namespace {
 
@@ -341,4 +341,4 @@ Choice choose_again(const Situation &situation, Choice choice, const Attempt &at
 	return choice;
 }
 
-} /* namespace vecext::pg */
+} /* namespace vecext::search */

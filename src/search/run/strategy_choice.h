@@ -12,7 +12,7 @@
 
 #include "search/run/regime.h"
 
-namespace vecext::pg {
+namespace vecext::search {
 
 /* Rows that a batch seeks at most. */
 constexpr uint32_t kMaxSought = 1u << 28;
@@ -110,4 +110,4 @@ double effort_limit(const Situation &situation, const Choice &choice);
 /* Whether Situation::forced says which strategy a search with a filter takes. */
 bool is_forced(const Situation &situation);
 
-} /* namespace vecext::pg */
+} /* namespace vecext::search */

@@ -12,14 +12,14 @@
 #include "search/run/situation.h"
 #include "search/run/unindexed_rows.h"
 
-namespace vecext::pg {
+namespace vecext::search {
 
 namespace {
 
 /* Whether a walk without a filter, which has run out of rows, has met all rows of the table. */
 bool met_all(const SearchPlan &plan, const Attempt &walk)
 {
-	const IndexState state = read_meta(plan.index->reader.index).state;
+	const hnsw::IndexState state = hnsw::read_meta(plan.index->reader.index).state;
 	return state.unindexed == 0 && walk.within >= state.node_count + state.deleted_count;
 }
 
@@ -43,9 +43,9 @@ bool fell_short(const SearchPlan &plan, const Choice &choice, const Batch &batch
  * `sought` right; with one there are more anyway. */
 void widen_for_rescoring(const SearchPlan &plan, Choice &choice)
 {
-	if (plan.filter != nullptr || plan.index->query.rescore == RescoreFrom::kNothing)
+	if (plan.filter != nullptr || plan.index->query.rescore == hnsw::RescoreFrom::kNothing)
 		return;
-	choice.wanted = static_cast<uint32>(std::min<double>(choice.sought * hnsw_oversampling, kMaxSought));
+	choice.wanted = static_cast<uint32>(std::min<double>(choice.sought * hnsw::hnsw_oversampling, kMaxSought));
 	choice.ef = std::max(choice.ef, choice.wanted);
 }
 
@@ -73,20 +73,21 @@ void begin_strategy(const SearchPlan &plan, const PlanBitmap &bitmap, Choice &ch
 	}
 }
 
-bool search_graph(const SearchPlan &plan, const ScanQuery &query, const MetaPage &meta, Choice &choice, Batch &batch,
-				  FilteredCounters &counters, Attempt *attempt)
+bool search_graph(const SearchPlan &plan, const ScanQuery &query, const hnsw::MetaPage &meta, Choice &choice,
+				  Batch &batch, FilteredCounters &counters, Attempt *attempt)
 {
 	constexpr uint32 kUpperEf = 16;
 	batch.streams = is_stream(query, choice, batch);
 	if (batch.streams) {
-		begin_index_scan(plan, query, choice, batch, counters, static_cast<IterativeScan>(hnsw_iterative_scan));
+		start_index_scan(plan, query, choice, batch, counters,
+						 static_cast<hnsw::IterativeScan>(hnsw::hnsw_iterative_scan));
 		return true;
 	}
 	uint64 met = 0;
 	const ScanEnd end =
 		begins_with_scan(choice, batch) ? scan_index(plan, query, choice, batch, counters, &met) : ScanEnd::kTooFew;
 	if (end == ScanEnd::kTooFew) {
-		prepare_search(plan.index, meta, query.value, query.is_null, kUpperEf);
+		hnsw::prepare_search(plan.index, meta, query.value, query.is_null, kUpperEf);
 		widen_for_rescoring(plan, choice);
 		counters.ef = choice.ef;
 		*attempt = walk_graph(plan, query, choice, batch, counters);
@@ -99,4 +100,4 @@ bool search_graph(const SearchPlan &plan, const ScanQuery &query, const MetaPage
 	return !fell_short(plan, choice, batch);
 }
 
-} /* namespace vecext::pg */
+} /* namespace vecext::search */

@@ -10,7 +10,7 @@ extern "C" {
 #include "search/run/node_sample.h"
 #include "search/run/range_share.h"
 
-namespace vecext::pg {
+namespace vecext::search {
 
 double TableProbes::make_bitmap()
 {
@@ -39,4 +39,4 @@ double TableProbes::share_in_range()
 	return share_within(plan_.index, batch_.coverage.range);
 }
 
-} /* namespace vecext::pg */
+} /* namespace vecext::search */

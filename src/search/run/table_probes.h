@@ -6,7 +6,7 @@
 
 #include "search/run/search_state.h"
 
-namespace vecext::pg {
+namespace vecext::search {
 
 class TableProbes final : public Probes {
 public:
@@ -33,4 +33,4 @@ private:
 };
 static_assert(std::is_trivially_destructible_v<TableProbes>, "errors jump over it");
 
-} /* namespace vecext::pg */
+} /* namespace vecext::search */

@@ -8,12 +8,12 @@
 #include "hnsw/pages/indexed_value.h"
 #include "search/run/range_share.h"
 
-namespace vecext::pg {
+namespace vecext::search {
 
 namespace {
 
 /* Of queries that are short beside the rows that are too long for an index. */
-constexpr float kMostNormSquaredOfQuery = kMostNormSquared / 16;
+constexpr float kMostNormSquaredOfQuery = hnsw::kMostNormSquared / 16;
 
 /* Whether long rows come last. By examples they may come first. */
 bool grows_with_length(const SearchPlan &plan, Metric metric)
@@ -22,15 +22,16 @@ bool grows_with_length(const SearchPlan &plan, Metric metric)
 }
 
 /* What a query is that is unlike what is in the index: a kUnindexed bit, or 0. */
-uint32 kind_of_query(const SearchPlan &plan, const ScanQuery &query, const IndexFormat &format)
+uint32 kind_of_query(const SearchPlan &plan, const ScanQuery &query, const hnsw::IndexFormat &format)
 {
 	if (query.is_null)
-		return kUnindexedNull;
+		return hnsw::kUnindexedNull;
 	if (plan.index->reader.by_examples)
 		return 0; /* any row has a score by any of them */
-	const IndexedValue value = value_from_datum(format, query.value);
-	const uint32 kind = unindexed_kind(format, value);
-	return kind == 0 && float_norm_squared(format, value.value) > kMostNormSquaredOfQuery ? kUnindexedHuge : kind;
+	const hnsw::IndexedValue value = hnsw::value_from_datum(format, query.value);
+	const uint32 kind = hnsw::unindexed_kind(format, value);
+	return kind == 0 && hnsw::float_norm_squared(format, value.value) > kMostNormSquaredOfQuery ? hnsw::kUnindexedHuge
+																								: kind;
 }
 
 /* Whether all distances are NULL or NaN and the order is that of further keys, for which all rows
@@ -46,15 +47,15 @@ bool needs_every_row(const SearchSpec &spec)
 	return spec.all_rows && !(spec.ranged && spec.may_miss);
 }
 
-void look_for_unindexed(Coverage &coverage, const SearchPlan &plan, const ScanQuery &query, const MetaPage &meta)
+void look_for_unindexed(Coverage &coverage, const SearchPlan &plan, const ScanQuery &query, const hnsw::MetaPage &meta)
 {
 	const uint32 unindexed = meta.state.unindexed;
 	coverage.odd_query = kind_of_query(plan, query, meta.format);
-	coverage.huge_rows = (unindexed & kUnindexedHuge) != 0;
-	coverage.nan_rows = (unindexed & kUnindexedZeroNorm) != 0 && query.spec.ranged && query.spec.scale < 0;
+	coverage.huge_rows = (unindexed & hnsw::kUnindexedHuge) != 0;
+	coverage.nan_rows = (unindexed & hnsw::kUnindexedZeroNorm) != 0 && query.spec.ranged && query.spec.scale < 0;
 	coverage.exact_only = query.probing.everything || needs_every_row(query.spec) ||
 						  (coverage.nan_rows && query.estimates.limit <= 0) || further_keys_decide(coverage, query) ||
-						  (unindexed & query.spec.unindexed) != 0 || coverage.odd_query == kUnindexedHuge ||
+						  (unindexed & query.spec.unindexed) != 0 || coverage.odd_query == hnsw::kUnindexedHuge ||
 						  (coverage.huge_rows && !grows_with_length(plan, static_cast<Metric>(meta.format.metric)));
 }
 
@@ -63,7 +64,7 @@ void look_for_unindexed(Coverage &coverage, const SearchPlan &plan, const ScanQu
  * a little less. */
 float no_huge_rows_below(Metric metric)
 {
-	return metric == Metric::kL2 ? kMostNormSquared / 2 : std::sqrt(kMostNormSquared) / 2;
+	return metric == Metric::kL2 ? hnsw::kMostNormSquared / 2 : std::sqrt(hnsw::kMostNormSquared) / 2;
 }
 
 /* The distance that the bound of the range stands for, as SQL has it. */
@@ -88,7 +89,7 @@ void set_range(Coverage &coverage, const SearchPlan &plan, const ScanQuery &quer
 
 } /* namespace */
 
-Coverage coverage_of(const SearchPlan &plan, const ScanQuery &query, const MetaPage &meta)
+Coverage coverage_of(const SearchPlan &plan, const ScanQuery &query, const hnsw::MetaPage &meta)
 {
 	Coverage coverage = {};
 	look_for_unindexed(coverage, plan, query, meta);
@@ -105,4 +106,4 @@ bool huge_rows_matter(const SearchPlan &plan, const Choice &choice, const Batch 
 	return nearer < choice.sought;
 }
 
-} /* namespace vecext::pg */
+} /* namespace vecext::search */

@@ -7,14 +7,14 @@
 
 #include "search/run/search_state.h"
 
-namespace vecext::pg {
+namespace vecext::search {
 
 /* Whether a walk can give the right rows in the right order, and how far it must go. After
  * hold_handle(). */
-Coverage coverage_of(const SearchPlan &plan, const ScanQuery &query, const MetaPage &meta);
+Coverage coverage_of(const SearchPlan &plan, const ScanQuery &query, const hnsw::MetaPage &meta);
 
 /* With rows that are too long for the index, which then are the farthest: whether
  * one of them could be among the first. */
 bool huge_rows_matter(const SearchPlan &plan, const Choice &choice, const Batch &batch);
 
-} /* namespace vecext::pg */
+} /* namespace vecext::search */

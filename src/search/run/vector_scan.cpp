@@ -29,7 +29,7 @@ extern "C" {
 #include "search/run/volatile_quals.h"
 #include "hnsw/access_method.h"
 
-namespace vecext::pg {
+namespace vecext::search {
 
 namespace {
 
@@ -112,7 +112,7 @@ Node *use_measured(Node *node, void *context)
 	if (node == nullptr)
 		return nullptr;
 	if (!equal(node, use->distance))
-		return change_expression(node, use_measured, context);
+		return pg::change_expression(node, use_measured, context);
 	use->found = true;
 	return reinterpret_cast<Node *>(makeVar(OUTER_VAR, 1, FLOAT8OID, -1, InvalidOid, 0));
 }
@@ -125,7 +125,7 @@ void project_measured(VectorScanState *state, EState *estate)
 	if (scan->ps.ps_ProjInfo == nullptr || exprType(reinterpret_cast<Node *>(use.distance)) != FLOAT8OID)
 		return;
 	auto *targets = reinterpret_cast<List *>(
-		change_expression(reinterpret_cast<Node *>(plan->scan.plan.targetlist), use_measured, &use));
+		pg::change_expression(reinterpret_cast<Node *>(plan->scan.plan.targetlist), use_measured, &use));
 	if (!use.found)
 		return;
 	TupleDesc row = CreateTemplateTupleDesc(1);
@@ -168,7 +168,7 @@ void begin_scan(CustomScanState *node, EState *estate, int eflags)
 	const LOCKMODE lock = exec_rt_fetch(plan->scan.scanrelid, estate)->rellockmode;
 	search->plan.heap = node->ss.ss_currentRelation;
 	search->plan.snapshot = estate->es_snapshot;
-	search->plan.index = create_search(index_open(state->plan.index, lock));
+	search->plan.index = hnsw::create_search(index_open(state->plan.index, lock));
 	search->plan.index->reader.by_examples = state->plan.examples;
 	search->plan.reader = begin_row_reader(search->plan.heap);
 	search->plan.probe = table_slot_create(search->plan.heap, &estate->es_tupleTable);
@@ -323,7 +323,7 @@ void end_scan(CustomScanState *node)
 		return;
 	end_row_reader(search->plan.reader);
 	index_close(search->plan.index->reader.index, NoLock);
-	destroy_search(search->plan.index);
+	hnsw::destroy_search(search->plan.index);
 }
 
 void rescan(CustomScanState *node)
@@ -524,4 +524,4 @@ VectorScanPlan decode_plan(const List *custom_private)
 	return plan;
 }
 
-} /* namespace vecext::pg */
+} /* namespace vecext::search */

@@ -23,7 +23,7 @@ extern "C" {
 
 #include "search/run/filtered_search.h"
 
-namespace vecext::pg {
+namespace vecext::search {
 
 /* Where a qual is tested: on rows that come from the table, the index or the bitmap; or only
  * once, outside of the search (volatile_quals.h). */
@@ -51,4 +51,4 @@ Expr *order_of_vector_scan(const Plan *plan);
 /* Makes the node known to readers of serialized plans. Once, from _PG_init. */
 void register_vector_scan();
 
-} /* namespace vecext::pg */
+} /* namespace vecext::search */

@@ -9,7 +9,7 @@ extern "C" {
 #include "executor/executor.h"
 }
 
-namespace vecext::pg {
+namespace vecext::search {
 
 namespace {
 
@@ -40,7 +40,7 @@ void collect_passing(VolatileQuals *state, FilteredSearch *search, TupleTableSlo
 bool next_passed_row(VolatileQuals *state, FilteredSearch *search, TupleTableSlot *slot)
 {
 	if (!search->query.begun)
-		state->passed.init(context_arena(search->query_context), 0);
+		state->passed.init(pg::context_arena(search->query_context), 0);
 	if (state->passed.empty())
 		collect_passing(state, search, slot);
 	if (state->passed.empty())
@@ -52,4 +52,4 @@ bool next_passed_row(VolatileQuals *state, FilteredSearch *search, TupleTableSlo
 	return true;
 }
 
-} /* namespace vecext::pg */
+} /* namespace vecext::search */

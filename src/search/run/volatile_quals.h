@@ -10,7 +10,7 @@
 
 #include "search/run/filtered_search.h"
 
-namespace vecext::pg {
+namespace vecext::search {
 
 struct VolatileQuals {
 	ExprState *quals;                /* null: there are none */
@@ -21,4 +21,4 @@ struct VolatileQuals {
 /* As next_filtered_row(), for rows that pass these quals too. */
 bool next_passed_row(VolatileQuals *state, FilteredSearch *search, TupleTableSlot *slot);
 
-} /* namespace vecext::pg */
+} /* namespace vecext::search */
