@@ -64,8 +64,11 @@ float score_of(const Formula &formula, const Candidate &candidate, const shard::
 ScoredList rescored(const Formula &formula, const std::vector<ScoredList> &lists, const ShardReads &reads)
 {
 	const Candidates candidates = candidates_of(lists);
+	std::vector<shard::PointFacts> found = reads.facts(facts_read(formula, candidates));
+	/* An error tells of the first point that fails, which must not depend on PostgreSQL's plan. */
+	std::sort(found.begin(), found.end(), [](const auto &a, const auto &b) { return a.id < b.id; });
 	ScoredList points;
-	for (const shard::PointFacts &facts : reads.facts(facts_read(formula, candidates))) {
+	for (const shard::PointFacts &facts : found) {
 		const Candidate &candidate = candidates.at(facts.id);
 		model::ScoredPoint &point = points.emplace_back();
 		point.id = facts.id;

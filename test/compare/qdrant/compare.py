@@ -12,10 +12,10 @@ from deliberate import explain
 from edge_peer import EdgePeer
 from grpc_peer import GrpcPeer
 from pair import Difference, Pair
-from peer import READS, Inexpressible, Step
+from peer import READS, ROUTES, Inexpressible, Step
 from random_steps import RandomSteps
 from reduction import Reduction
-from rest_peer import ROUTES, RestPeer
+from rest_peer import RestPeer
 
 
 def main() -> int:

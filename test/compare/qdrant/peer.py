@@ -5,11 +5,31 @@ from typing import Any, Literal, NamedTuple, Protocol
 
 Json = Any
 
+ROUTES = {
+    "create": ("PUT", ""),
+    "create_index": ("PUT", "/index"),
+    "delete_index": ("DELETE", "/index/"),
+    "upsert": ("PUT", "/points"),
+    "delete": ("POST", "/points/delete"),
+    "set_payload": ("POST", "/points/payload"),
+    "overwrite_payload": ("PUT", "/points/payload"),
+    "delete_payload": ("POST", "/points/payload/delete"),
+    "clear_payload": ("POST", "/points/payload/clear"),
+    "update_vectors": ("PUT", "/points/vectors"),
+    "delete_vectors": ("POST", "/points/vectors/delete"),
+    "scroll": ("POST", "/points/scroll"),
+    "count": ("POST", "/points/count"),
+    "retrieve": ("POST", "/points"),
+    "facet": ("POST", "/facet"),
+    "query": ("POST", "/points/query"),
+    "groups": ("POST", "/points/query/groups"),
+}
+
 READS = {"scroll", "count", "retrieve", "facet", "query", "groups"}
 
 
 class Step(NamedTuple):
-    """A request to a collection. rest_peer.ROUTES lists the operations."""
+    """A request to a collection. ROUTES lists the operations."""
 
     operation: str
     body: Json

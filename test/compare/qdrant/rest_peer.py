@@ -3,27 +3,7 @@ import uuid
 from urllib.parse import quote
 
 import httpx
-from peer import READS, Answer, Step
-
-ROUTES = {
-    "create": ("PUT", ""),
-    "create_index": ("PUT", "/index"),
-    "delete_index": ("DELETE", "/index/"),
-    "upsert": ("PUT", "/points"),
-    "delete": ("POST", "/points/delete"),
-    "set_payload": ("POST", "/points/payload"),
-    "overwrite_payload": ("PUT", "/points/payload"),
-    "delete_payload": ("POST", "/points/payload/delete"),
-    "clear_payload": ("POST", "/points/payload/clear"),
-    "update_vectors": ("PUT", "/points/vectors"),
-    "delete_vectors": ("POST", "/points/vectors/delete"),
-    "scroll": ("POST", "/points/scroll"),
-    "count": ("POST", "/points/count"),
-    "retrieve": ("POST", "/points"),
-    "facet": ("POST", "/facet"),
-    "query": ("POST", "/points/query"),
-    "groups": ("POST", "/points/query/groups"),
-}
+from peer import READS, ROUTES, Answer, Step
 
 
 class RestPeer:
