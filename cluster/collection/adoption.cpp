@@ -88,16 +88,16 @@ void Adoption::work()
 Adoption::Jobs::iterator Adoption::wait_for_job(std::unique_lock<std::mutex> &lock)
 {
 	while (!stopping_) {
-		const Clock::time_point now = Clock::now();
-		Clock::time_point next = now + std::chrono::hours(1);
-		for (auto job = jobs_.begin(); job != jobs_.end(); ++job) {
-			if (job->second.is_running)
-				continue;
-			if (job->second.not_before <= now)
-				return job;
-			next = std::min(next, job->second.not_before);
-		}
-		changed_.wait_until(lock, next);
+		auto first = jobs_.end(); /* new jobs go before repeated ones */
+		for (auto job = jobs_.begin(); job != jobs_.end(); ++job)
+			if (!job->second.is_running && (first == jobs_.end() || job->second.not_before < first->second.not_before))
+				first = job;
+		if (first == jobs_.end())
+			changed_.wait(lock);
+		else if (const Clock::time_point due = first->second.not_before; due > Clock::now())
+			changed_.wait_until(lock, due);
+		else
+			return first;
 	}
 	return jobs_.end();
 }
@@ -112,13 +112,15 @@ void Adoption::finish(Jobs::iterator place, Revision revision, const std::option
 		return;
 	}
 	job.is_running = false;
+	const bool is_delay =
+		error->kind() == model::ErrorKind::kUnavailable || error->kind() == model::ErrorKind::kTimeout;
+	if (!stopping_ && (job.pause.count() == 0 || (!is_delay && !job.failure)))
+		spdlog::warn("this peer cannot apply the cluster's change of {}, and keeps trying: {}",
+					 name == kShared ? "peers, aliases or quota" : "collection " + name, error->what());
 	job.pause = std::clamp<Clock::duration>(2 * job.pause, kFirstAdoptionPause, kLongestAdoptionPause);
 	job.not_before = Clock::now() + job.pause;
-	if (error->kind() == model::ErrorKind::kUnavailable || error->kind() == model::ErrorKind::kTimeout)
+	if (is_delay)
 		return;
-	if (!job.failure)
-		spdlog::error("this peer cannot apply the cluster's change of {}, and keeps trying: {}",
-					  name == kShared ? "peers, aliases or quota" : "collection " + name, error->what());
 	job.failure = error;
 	job.failed = revision;
 }
@@ -137,13 +139,28 @@ bool Adoption::await(const std::string &name, Revision revision, Clock::time_poi
 	});
 }
 
+bool Adoption::await_attempt(const std::string &name, Revision revision, Clock::time_point until)
+{
+	std::unique_lock lock(mutex_);
+	return changed_.wait_until(lock, until, [&] {
+		const auto job = jobs_.find(name);
+		return seen_ >= revision && (job == jobs_.end() || job->second.has_attempted(revision));
+	});
+}
+
 bool Adoption::await_all(Revision revision, Clock::time_point until)
 {
-	const auto is_done = [&](const auto &job) { return job.second.done >= revision; };
-	const auto has_ended = [&](const auto &job) { return is_done(job) || job.second.failure; };
+	const auto has_attempted = [&](const auto &job) { return job.second.has_attempted(revision); };
 	std::unique_lock lock(mutex_);
-	changed_.wait_until(lock, until, [&] { return std::all_of(jobs_.begin(), jobs_.end(), has_ended); });
-	return state_->revision >= revision && std::all_of(jobs_.begin(), jobs_.end(), is_done);
+	return changed_.wait_until(lock, until, [&] { return std::all_of(jobs_.begin(), jobs_.end(), has_attempted); }) &&
+		   state_->revision >= revision;
+}
+
+bool Adoption::is_done(const std::string &name, Revision revision)
+{
+	const std::lock_guard lock(mutex_);
+	const auto job = jobs_.find(name);
+	return (job == jobs_.end() ? seen_ : job->second.done) >= revision;
 }
 
 size_t Adoption::pending_jobs()

@@ -3,7 +3,7 @@
  *
  * It asks what must be here, never what happened. So a restart, a long absence and a lost event
  * are the same case. Each collection name is a job of its own, and a failed job is repeated: a
- * table that somebody has locked in psql delays no other collection.
+ * table that somebody has locked in psql stops no other collection.
  *
  * All calls may come from any thread.
  */
@@ -39,9 +39,11 @@ public:
 
 	/* Whether the job reached the revision in time. Throws its failure. */
 	bool await(const std::string &name, model::Revision revision, Clock::time_point until);
-	/* The same for all jobs, but a failure ends the wait with false. */
+	/* Whether the job, or every job, reached the revision in time or is blocked by an error. */
+	bool await_attempt(const std::string &name, model::Revision revision, Clock::time_point until);
 	bool await_all(model::Revision revision, Clock::time_point until);
 
+	bool is_done(const std::string &name, model::Revision revision);
 	size_t pending_jobs();
 
 private:
@@ -51,8 +53,10 @@ private:
 		bool is_running = false;
 		std::optional<model::Error> failure{};
 		model::Revision failed = 0; /* the revision that `failure` is of */
-		Clock::duration pause{};
+		Clock::duration pause{};    /* above 0 while the last attempt ended with an error */
 		Clock::time_point not_before{};
+
+		bool has_attempted(model::Revision revision) const { return done >= revision || pause.count() > 0; }
 	};
 	using Jobs = std::map<std::string, Job>;
 

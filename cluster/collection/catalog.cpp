@@ -171,7 +171,7 @@ void Catalog::change(const Work &work)
 
 void Catalog::run(const std::string &script)
 {
-	change([&](Connection &connection) { connection.command(script); });
+	change([&](Connection &connection) { connection.command(lock_limit_ + script); });
 }
 
 void Catalog::refuse_other_sidecars()

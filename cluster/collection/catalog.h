@@ -22,6 +22,9 @@
 
 namespace vecext::collection {
 
+/* Longer than the default deadlock_timeout, after which autovacuum gives way. */
+inline constexpr char kPeerLockLimit[] = "SET LOCAL lock_timeout = '1500ms';\n";
+
 /* The cluster that a catalog belongs to. */
 struct ClusterIdentity {
 	std::string cluster_id;
@@ -45,6 +48,9 @@ public:
 	/* After install(). From now on every new session of the pool is checked. */
 	void take_ownership();
 
+	/* Before any change. A peer repeats a change, so it need not queue reads behind a long wait for a lock. */
+	void limit_lock_waits() { lock_limit_ = kPeerLockLimit; }
+
 	std::vector<StoredCollection> load();
 	std::optional<StoredCollection> load(uint64_t number);
 	std::map<std::string, uint64_t> load_aliases(); /* to numbers of collections */
@@ -58,6 +64,9 @@ public:
 
 	/* Throws what building this index would throw for an empty table. Changes nothing. */
 	void check_payload_index(const std::string &path, const model::PayloadFieldSchema &schema);
+
+	/* On a peer: describes a user's object that keeps the collection's views from being dropped. */
+	std::optional<std::string> dependent_object(const std::string &name);
 
 	/* Points each alias at the collection of that number, or deletes it. */
 	void change_aliases(const std::map<std::string, std::optional<uint64_t>> &changes);
@@ -86,6 +95,7 @@ private:
 
 	std::shared_ptr<postgres::Pool> pool_;
 	std::string node_id_;
+	std::string lock_limit_;
 };
 
 /* A change that throws may have been committed all the same, as when PostgreSQL was away for too

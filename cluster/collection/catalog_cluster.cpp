@@ -71,6 +71,20 @@ void Catalog::enter_cluster(const ClusterIdentity &identity)
 									quote_literal(identity.cluster_id), identity.peer, identity.revision));
 }
 
+/* A view depends on others through its rule, and before PostgreSQL 16 also on itself. */
+std::optional<std::string> Catalog::dependent_object(const std::string &name)
+{
+	const postgres::Result rows = read(R"(
+		SELECT coalesce('view ' || r.ev_class::regclass, pg_describe_object(d.classid, d.objid, d.objsubid))
+		FROM pg_class v JOIN pg_depend d ON d.deptype = 'n'
+				AND (d.refclassid, d.refobjid) IN (('pg_class'::regclass, v.oid), ('pg_type'::regclass, v.reltype))
+			LEFT JOIN pg_rewrite r ON d.classid = 'pg_rewrite'::regclass AND r.oid = d.objid
+		WHERE v.relnamespace IN ('qdrant'::regnamespace, 'qdrant_local'::regnamespace)
+			AND r.ev_class IS DISTINCT FROM v.oid AND v.relname = )" +
+									   quote_literal(postgres::bounded_name(name)));
+	return rows.rows() == 0 ? std::nullopt : std::optional(rows.text(0, 0));
+}
+
 void Catalog::save_peers(const model::ClusterState &state)
 {
 	std::string sql = "DELETE FROM qdrant_storage.peers;\n";

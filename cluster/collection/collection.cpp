@@ -13,6 +13,13 @@ namespace vecext::collection {
 
 using postgres::Deadline;
 
+namespace {
+
+/* A peer indexes so many in a moment. In the background it would wait for unrelated builds and snapshots. */
+constexpr uint64_t kFewPoints = 1000;
+
+} /* namespace */
+
 Collection::Collection(CollectionContext context, StoredCollection stored)
 	: context_(std::move(context)), number_(stored.number), name_(stored.name),
 	  state_(make_state(std::move(stored), nullptr))
@@ -139,10 +146,10 @@ void Collection::follow(const model::CollectionMetadata &wanted)
 	for (const auto &[path, index] : next.payload_indexes)
 		if (!find_payload_index(before->stored, index.suffix))
 			new_fields.push_back(path);
-	if (context_.network || new_fields.empty())
-		store(std::move(next));
-	else
-		store_with_index(std::move(next), new_fields.front()); /* an edit adds one at most */
+	if (!context_.network || (points() <= kFewPoints && !alters_tables(before->stored, next)))
+		for (const std::string &path : new_fields)
+			build_at_once(path, &next.payload_indexes.at(path));
+	store(std::move(next));
 	for (const std::string &path : new_fields)
 		context_.issues->resolve(name_, path);
 }

@@ -72,7 +72,7 @@ public:
 	/* On a single node: applies the edit, with its payload index. False if nothing had to change. */
 	bool edit(const CollectionEdit &edit, const ChangeRules &rules);
 
-	/* On a peer: makes the tables follow newer metadata. Indexes are built in the background. */
+	/* On a peer: makes the tables follow newer metadata. Large indexes are built in the background. */
 	void adopt(const model::CollectionMetadata &wanted);
 
 	/* Starts the builds that a restart interrupted or that failed. */
@@ -175,7 +175,7 @@ private:
 													const model::UpdateParams &params);
 
 	/* collection_index.cpp */
-	void store_with_index(StoredCollection next, const std::string &path); /* with changing_ held */
+	void build_at_once(const std::string &path, shard::PayloadIndex *index); /* with changing_ held */
 	void update_builds(const StoredCollection &before);
 	void submit_build(const std::string &suffix, const MissingIndex &index);
 	void run_build(postgres::Connection &connection, uint64_t number, const std::string &suffix,

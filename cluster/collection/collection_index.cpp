@@ -1,8 +1,9 @@
 /*
  * collection_index.cpp: builds of a collection's indexes on the local shards.
  *
- * A single node builds a new payload index at once, while the shard's updates wait. All other
- * builds run in the background, beside updates, while searches use what was there before.
+ * A new payload index is built at once, while the shard's updates wait, on a single node and on a
+ * peer with few points. All other builds run in the background, beside updates, while searches use
+ * what was there before.
  */
 #include <spdlog/spdlog.h>
 
@@ -35,30 +36,30 @@ std::string index_name(uint64_t collection, const shard::LocalShard &shard, cons
 /* ---- at once ---- */
 
 /* On all shards or, if that can be had, on none. The catalog is told last. An index that a crash
- * leaves behind has the name of the next one, which replaces it. */
-void Collection::store_with_index(StoredCollection next, const std::string &path)
+ * leaves behind has the name of the next one, which replaces it. Where a peer fails, it leaves the
+ * index to the background. */
+void Collection::build_at_once(const std::string &path, shard::PayloadIndex *index)
 {
-	shard::PayloadIndex &index = next.payload_indexes.at(path);
+	const std::string limit = context_.network ? kPeerLockLimit : "";
 	const auto drop = [&](shard::LocalShard &shard) {
-		shard.change_table("DROP INDEX IF EXISTS " + in_storage(index_name(number_, shard, index.suffix)));
+		shard.change_table(limit + "DROP INDEX IF EXISTS " + in_storage(index_name(number_, shard, index->suffix)));
 	};
-	turns::TableTurns::Turn turn = turn_for_change();
+	const turns::TableTurns::Turn turn = turn_for_change();
 	try {
 		on_local_shards([&](shard::LocalShard &shard) {
 			drop(shard);
-			shard.change_table("CREATE INDEX " + index_name(number_, shard, index.suffix) + " ON " + shard.table() +
-							   " " + payload_index_definition(path, index.schema));
+			shard.change_table(limit + "CREATE INDEX " + index_name(number_, shard, index->suffix) + " ON " +
+							   shard.table() + " " + payload_index_definition(path, index->schema));
 		});
+		index->key_version = shard::kKeyVersion;
 	} catch (const model::Error &) {
 		try {
 			on_local_shards(drop);
 		} catch (const model::Error &) { /* the first says more */
 		}
-		throw;
+		if (!context_.network)
+			throw;
 	}
-	turn.unlock();
-	index.key_version = shard::kKeyVersion;
-	store(std::move(next));
 }
 
 /* ---- in the background ---- */

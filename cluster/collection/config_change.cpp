@@ -3,6 +3,8 @@
  */
 #include "collection/config_change.h"
 
+#include <cmath>
+
 #include "model/error.h"
 
 namespace vecext::collection {
@@ -55,6 +57,9 @@ void merge(model::WalConfig *config, const model::WalConfigDiff &diff)
 
 void merge(model::StrictModeConfig *config, const model::StrictModeConfig &diff)
 {
+	if (const double limit = diff.search_max_oversampling.value_or(0); !std::isfinite(limit)) /* JSON cannot store it */
+		throw model::wrong_input("strict_mode_config.search_max_oversampling must be finite, not " +
+								 std::to_string(limit));
 	take(&config->enabled, diff.enabled);
 	take(&config->unindexed_filtering_retrieve, diff.unindexed_filtering_retrieve);
 	take(&config->unindexed_filtering_update, diff.unindexed_filtering_update);

@@ -11,6 +11,7 @@
 #include "collection/config_change.h"
 #include "collection/placement.h"
 #include "collection/strict_mode.h"
+#include "postgres/nul_escape.h"
 #include "postgres/sql_text.h"
 
 namespace vecext::collection {
@@ -20,9 +21,16 @@ using model::CollectionMetadata;
 
 namespace {
 
-void require_storable(const std::string &name)
+/* Names are keys of B-trees in the catalog. A single node leaves longer ones to PostgreSQL, which
+ * takes them if they compress well. */
+constexpr size_t kMaxStoredNameBytes = 2048;
+
+void require_storable(const std::string &name, const ChangeRules &rules)
 {
 	postgres::quote_literal(name); /* throws for U+0000 */
+	if (rules.in_cluster && name.size() > kMaxStoredNameBytes)
+		throw model::wrong_input("the name `" + postgres::bounded_name(name) + "` has " + std::to_string(name.size()) +
+								 " bytes; the limit in a cluster is " + std::to_string(kMaxStoredNameBytes));
 }
 
 void require_single_replica(uint32_t factor, const ChangeRules &rules)
@@ -31,11 +39,11 @@ void require_single_replica(uint32_t factor, const ChangeRules &rules)
 		throw model::unsupported("In a cluster, `replication_factor` " + std::to_string(factor) + " (more than 1)");
 }
 
-void require_supported(const std::string &vector, const model::VectorParams &params)
+void require_supported(const std::string &vector, const model::VectorParams &params, const ChangeRules &rules)
 {
 	if (params.multivector)
 		throw model::unsupported("A multivector");
-	require_storable(vector);
+	require_storable(vector, rules);
 }
 
 void give_column(const std::string &vector, CollectionMetadata *collection)
@@ -66,6 +74,7 @@ struct CollectionEditor {
 	bool operator()(const CreateFieldIndex &request) const
 	{
 		rules.check_growth();
+		require_storable(postgres::escape_text(request.path), rules);
 		const auto found = collection.fields.find(request.path);
 		if (found == collection.fields.end())
 			StrictMode(collection.config, shard::ShardSchema()).check_new_index(collection.fields.size());
@@ -82,7 +91,7 @@ struct CollectionEditor {
 		const auto *dense = std::get_if<model::VectorParams>(&request.config);
 		if (!dense)
 			throw model::unsupported("A sparse vector");
-		require_supported(request.vector, *dense);
+		require_supported(request.vector, *dense, rules);
 		rules.check_growth();
 		const auto [place, is_new] = collection.config.vectors.emplace(request.vector, *dense);
 		if (is_new)
@@ -102,11 +111,12 @@ struct CollectionEditor {
 };
 
 struct AliasEditor {
+	const ChangeRules &rules;
 	ClusterState &state;
 
 	void operator()(const model::CreateAlias &action) const
 	{
-		require_storable(action.alias);
+		require_storable(action.alias, rules);
 		require_no_collection(state, action.alias);
 		if (!state.collections.contains(action.collection))
 			throw model::collection_not_found(action.collection);
@@ -119,7 +129,7 @@ struct AliasEditor {
 	{
 		if (!state.aliases.contains(action.old_alias))
 			throw model::not_found("Alias " + action.old_alias + " does not exists!");
-		require_storable(action.new_alias);
+		require_storable(action.new_alias, rules);
 		require_no_collection(state, action.new_alias);
 		const auto renamed = state.aliases.extract(action.old_alias);
 		state.aliases[action.new_alias] = renamed.mapped();
@@ -138,8 +148,8 @@ void check_new_collection(const AddCollection &change, const ChangeRules &rules,
 	if (!change.request.sparse_vectors.empty())
 		throw model::unsupported("A sparse vector");
 	for (const auto &[name, params] : change.request.vectors)
-		require_supported(name, params);
-	require_storable(change.name);
+		require_supported(name, params, rules);
+	require_storable(change.name, rules);
 	rules.check_growth();
 }
 
@@ -188,7 +198,7 @@ struct StateEditor {
 	{
 		try {
 			for (const model::AliasAction &action : change.actions)
-				std::visit(AliasEditor{state}, action);
+				std::visit(AliasEditor{rules, state}, action);
 		} catch (const model::Error &error) {
 			return {.error = error};
 		}

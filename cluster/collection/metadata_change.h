@@ -89,6 +89,7 @@ struct ChangeOutcome {
 	bool changed = true;
 	std::string collection{};            /* the one that it concerns; "" for none */
 	std::optional<model::Error> error{}; /* to be thrown after the new state is stored */
+	bool is_late = false;                /* a running peer has not applied it in time */
 };
 
 /* Both throw model::Error with Qdrant's words and then leave their last argument unchanged. */

@@ -20,6 +20,8 @@ TableOfContent::TableOfContent(std::shared_ptr<postgres::Pool> pool, NodeSetting
 	if (!network && context_.catalog->load_identity())
 		throw model::wrong_input(std::string("the database") + kBelongsToCluster);
 	context_.catalog->take_ownership();
+	if (network)
+		context_.catalog->limit_lock_waits();
 	context_.network = std::move(network);
 	worker_ = std::make_unique<IndexWorker>(pool->conninfo());
 	context_.worker = worker_.get();
@@ -28,7 +30,8 @@ TableOfContent::TableOfContent(std::shared_ptr<postgres::Pool> pool, NodeSetting
 	context_.quota = std::make_shared<Quota>(context_.catalog->load_quota().value_or(settings.quota), settings.measure);
 	context_.settings = std::move(settings);
 	open_collections();
-	wanted_aliases_ = aliases_;
+	for (const auto &[alias, name] : aliases_)
+		wanted_aliases_[alias] = opened(name)->metadata();
 }
 
 void TableOfContent::open_collections()
@@ -126,7 +129,12 @@ void TableOfContent::adopt_shared(const model::ClusterState &wanted)
 {
 	settle_doubts();
 	const std::lock_guard lock(changing_);
-	wanted_aliases_ = wanted.aliases;
+	{
+		const std::unique_lock writing(mutex_);
+		wanted_aliases_.clear();
+		for (const auto &[alias, name] : wanted.aliases)
+			wanted_aliases_[alias] = wanted.collections.at(name);
+	}
 	link_aliases();
 	/* A peer comes here with every change, and setting a quota again ends its release margin. */
 	if (wanted.quota && (!context_.network || *wanted.quota != context_.quota->config())) {
@@ -162,37 +170,36 @@ void TableOfContent::drop(Collection &collection)
 	std::erase_if(aliases_, [&](const auto &alias) { return alias.second == collection.name(); });
 }
 
-/* An alias keeps its old target until the new one is here. */
+/* Stores the aliases whose collections are here. */
 void TableOfContent::link_aliases()
 {
+	Aliases linked;
 	std::map<std::string, std::optional<uint64_t>> changes;
-	for (const auto &[alias, name] : aliases_)
-		if (!wanted_aliases_.contains(alias))
-			changes[alias] = std::nullopt;
-	for (const auto &[alias, name] : wanted_aliases_) {
-		const auto before = aliases_.find(alias);
-		if (before != aliases_.end() && before->second == name)
+	for (const auto &[alias, target] : wanted_aliases_) {
+		const auto collection = listed(target->name);
+		if (!collection || collection->number() != target->number)
 			continue;
-		if (const auto target = opened(name); target && is_listed(*target))
-			changes[alias] = target->number();
+		linked[alias] = target->name;
+		if (const auto before = aliases_.find(alias); before == aliases_.end() || before->second != target->name)
+			changes[alias] = target->number;
 	}
+	for (const auto &[alias, name] : aliases_)
+		if (!linked.contains(alias))
+			changes[alias] = std::nullopt;
 	if (changes.empty())
 		return;
 	doubting(&in_doubt_, [&] { context_.catalog->change_aliases(changes); });
 	const std::unique_lock writing(mutex_);
-	for (const auto &[alias, number] : changes)
-		if (number)
-			aliases_[alias] = wanted_aliases_.at(alias);
-		else
-			aliases_.erase(alias);
+	aliases_.swap(linked);
 }
 
 /* ---- lookups ---- */
 
 /* In a cluster a drop is final, however long its tables take to go. */
-bool TableOfContent::is_listed(const Collection &collection) const
+std::shared_ptr<Collection> TableOfContent::listed(const std::string &name) const
 {
-	return !context_.network || !collection.is_dropped();
+	const auto found = collections_.find(name);
+	return found == collections_.end() || (context_.network && found->second->is_dropped()) ? nullptr : found->second;
 }
 
 std::vector<std::string> TableOfContent::names() const
@@ -200,7 +207,7 @@ std::vector<std::string> TableOfContent::names() const
 	const std::shared_lock reading(mutex_);
 	std::vector<std::string> names;
 	for (const auto &[name, collection] : collections_)
-		if (is_listed(*collection))
+		if (listed(name))
 			names.push_back(name);
 	return names;
 }
@@ -216,12 +223,14 @@ std::shared_ptr<Collection> TableOfContent::opened(const std::string &name) cons
 std::shared_ptr<Collection> TableOfContent::find(const std::string &name) const
 {
 	const std::shared_lock reading(mutex_);
-	const auto listed = [this](const std::string &key) {
-		const auto found = collections_.find(key);
-		return found != collections_.end() && is_listed(*found->second) ? found->second : nullptr;
-	};
 	if (auto collection = listed(name))
 		return collection;
+	/* A peer follows the cluster's aliases before it has stored them, or updates would go to the old target. */
+	if (context_.network) {
+		const auto alias = wanted_aliases_.find(name);
+		const auto target = alias == wanted_aliases_.end() ? nullptr : listed(alias->second->name);
+		return target && target->number() == alias->second->number ? target : nullptr;
+	}
 	const auto alias = aliases_.find(name);
 	return alias == aliases_.end() ? nullptr : listed(alias->second);
 }
@@ -235,6 +244,10 @@ std::shared_ptr<Collection> TableOfContent::get(const std::string &name) const
 {
 	if (auto collection = find(name))
 		return collection;
+	const std::shared_lock reading(mutex_);
+	if (context_.network && wanted_aliases_.contains(name))
+		throw model::Error(model::ErrorKind::kUnavailable,
+						   "this peer does not have the collection of alias `" + name + "` yet");
 	throw model::collection_not_found(name);
 }
 

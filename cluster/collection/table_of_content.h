@@ -67,7 +67,7 @@ public:
 private:
 	using Aliases = std::map<std::string, std::string>; /* to names of collections */
 
-	bool is_listed(const Collection &collection) const;
+	std::shared_ptr<Collection> listed(const std::string &name) const; /* under mutex_ or changing_ */
 	std::shared_ptr<Collection> opened(const std::string &name) const; /* listed or not; no alias */
 	void create(const model::CollectionMetadata &wanted);
 	void drop(Collection &collection);
@@ -82,10 +82,11 @@ private:
 	std::mutex ordering_;                /* held by apply() from reading the list until it has changed */
 	std::mutex changing_;                /* held while the maps change, and enough to read them */
 	std::atomic<bool> in_doubt_ = false; /* whether a change that failed was committed */
-	Aliases wanted_aliases_;             /* some may wait for their collection; under changing_ */
 	mutable std::shared_mutex mutex_;
 	std::map<std::string, std::shared_ptr<Collection>> collections_;
 	Aliases aliases_;
+	/* On a peer, an alias may have to wait for its collection. */
+	std::map<std::string, std::shared_ptr<const model::CollectionMetadata>> wanted_aliases_;
 	uint64_t next_number_ = 1;
 	/* Last, so that it ends first: a job that runs may hold a collection, which must not
 	 * go in the worker's own thread. */

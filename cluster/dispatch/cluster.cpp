@@ -18,7 +18,7 @@ using model::PeerId;
 
 namespace {
 
-constexpr std::chrono::seconds kWaitForUsage{2};
+constexpr std::chrono::seconds kWaitForAnswer{2};
 
 template <class Edit> const Edit *edit_of(const MetadataChange &change)
 {
@@ -80,10 +80,9 @@ Cluster::Cluster(collection::TableOfContent &toc, consensus::Store &store, peer:
 
 collection::ChangeOutcome Cluster::apply(const MetadataChange &change, std::chrono::seconds timeout)
 {
-	const Clock::time_point until = Clock::now() + timeout;
 	require_membership();
-	if (const auto *index = edit_of<collection::CreateFieldIndex>(change))
-		toc_.catalog().check_payload_index(index->path, index->schema);
+	check_beforehand(change);
+	const Clock::time_point until = Clock::now() + timeout;
 	const bool adds =
 		std::holds_alternative<collection::AddCollection>(change) || edit_of<collection::CreateVectorName>(change);
 	collection::ChangeOutcome outcome;
@@ -94,17 +93,50 @@ collection::ChangeOutcome Cluster::apply(const MetadataChange &change, std::chro
 	};
 	const model::Revision revision = store_.change(edit, timeout);
 	try {
-		if (await_change(change, outcome.collection, revision, until))
+		const Round round = await_change(change, outcome.collection, revision, until);
+		outcome.is_late = !round.waiting.empty();
+		if (round.reached.contains(toc_.peer_id()))
 			return outcome;
-	} catch (const model::Error &) {
-		if (grown)
-			take_back(change, *grown, timeout);
+	} catch (const model::Error &error) {
+		if (!grown)
+			throw model::internal(std::string("the change is committed, but a peer cannot apply it yet: ") +
+								  error.what());
+		take_back(change, *grown, timeout);
 		throw;
 	}
 	throw model::Error(
 		model::ErrorKind::kTimeout,
 		fmt::format("the change is committed, but this peer has not applied it within {} seconds; it keeps trying",
 					timeout.count()));
+}
+
+/* What a change drops cannot be taken back, so the likely refusals are looked for first. */
+void Cluster::check_beforehand(const MetadataChange &change)
+{
+	if (const auto *index = edit_of<collection::CreateFieldIndex>(change)) {
+		toc_.catalog().check_payload_index(index->path, index->schema);
+	} else if (const auto *drop = std::get_if<collection::DropCollection>(&change)) {
+		if (store_.state()->collections.contains(drop->name))
+			refuse_if_depended_on(drop->name);
+	} else if (edit_of<collection::DeleteVectorName>(change)) {
+		if (const auto found = toc_.find(std::get<collection::EditCollection>(change).name))
+			refuse_if_depended_on(found->name());
+	}
+}
+
+void Cluster::refuse_if_depended_on(const std::string &name)
+{
+	for (const auto &[peer, call] : start_calls(members(), kDependentsMethod, name, Clock::now() + kWaitForAnswer)) {
+		std::string object;
+		try {
+			object = call ? call->await() : local_.dependent_object(name);
+		} catch (const model::Error &error) {
+			spdlog::debug("peer {} did not tell what depends on collection {}: {}", peer, name, error.what());
+		}
+		if (!object.empty())
+			throw model::bad_request(fmt::format(
+				"{} in the database of peer {} depends on collection `{}`. Drop it first", object, peer, name));
+	}
 }
 
 collection::ChangeRules Cluster::rules() const
@@ -140,16 +172,18 @@ void Cluster::remove_peer(PeerId peer, bool force, std::chrono::seconds timeout)
 
 /* ---- waiting for the peers ---- */
 
-bool Cluster::await_change(const MetadataChange &change, const std::string &name, model::Revision revision,
-						   Clock::time_point until)
+Cluster::Round Cluster::await_change(const MetadataChange &change, const std::string &name, model::Revision revision,
+									 Clock::time_point until)
 {
 	progress::Goal goal = goal_of(name, revision);
 	goal.set_retry_builds(collection::retries_index_builds(change));
 	goal.set_active_replicas(std::holds_alternative<collection::AddCollection>(change));
-	const Round round = await_peers(members(), goal, until);
+	Round round = await_peers(members(), goal, until);
 	if (goal.active_replicas()) /* each has activated its own; now all learn of the others' */
 		await_peers(round.reached, goal_of(name, round.revision), until);
-	return round.reached.contains(toc_.peer_id());
+	if (std::holds_alternative<collection::DropCollection>(change)) /* its aliases went with it */
+		await_peers(round.reached, goal_of(collection::Adoption::kShared, revision), until);
+	return round;
 }
 
 bool Cluster::await_field_index(const std::string &name, const std::string &path, Clock::time_point until)
@@ -173,13 +207,8 @@ Cluster::Round Cluster::await_peers(std::set<PeerId> peers, const progress::Goal
 /* Hears all peers before it throws the failure of one, so that the others have the change by then. */
 void Cluster::ask_peers(const progress::Goal &goal, Clock::time_point until, Round *round)
 {
-	std::map<PeerId, peer::PendingCall> calls;
-	for (const PeerId peer : round->waiting)
-		calls[peer] = peer == toc_.peer_id()
-						  ? nullptr
-						  : network_.start_call(peer, kAppliedMethod, goal.SerializeAsString(), until);
 	std::exception_ptr failure;
-	for (const auto &[peer, call] : calls) {
+	for (const auto &[peer, call] : start_calls(round->waiting, kAppliedMethod, goal.SerializeAsString(), until)) {
 		try {
 			const progress::Progress answer = call ? answer_of<progress::Progress>(*call) : local_.await(goal);
 			if (!answer.reached())
@@ -190,7 +219,8 @@ void Cluster::ask_peers(const progress::Goal &goal, Clock::time_point until, Rou
 			if (error.kind() == model::ErrorKind::kTimeout)
 				continue;
 			spdlog::warn("peer {} will apply revision {} when it is back: {}", peer, goal.revision(), error.what());
-		} catch (const model::Error &) {
+		} catch (const model::Error &error) {
+			spdlog::warn("peer {} cannot apply revision {}: {}", peer, goal.revision(), error.what());
 			failure = std::current_exception();
 		}
 		round->waiting.erase(peer);
@@ -200,6 +230,15 @@ void Cluster::ask_peers(const progress::Goal &goal, Clock::time_point until, Rou
 }
 
 /* ---- the peers ---- */
+
+Cluster::Calls Cluster::start_calls(const std::set<PeerId> &peers, const char *method, const std::string &request,
+									Clock::time_point until)
+{
+	Calls calls;
+	for (const PeerId peer : peers)
+		calls[peer] = peer == toc_.peer_id() ? nullptr : network_.start_call(peer, method, request, until);
+	return calls;
+}
 
 std::set<PeerId> Cluster::members() const
 {
@@ -232,14 +271,10 @@ model::ClusterStatus Cluster::status()
 
 std::map<PeerId, model::PeerQuotaUsage> Cluster::quota_usage()
 {
-	std::map<PeerId, peer::PendingCall> calls;
-	for (const PeerId peer : members())
-		if (peer != toc_.peer_id())
-			calls[peer] = network_.start_call(peer, kQuotaUsageMethod, "", Clock::now() + kWaitForUsage);
-	std::map<PeerId, model::PeerQuotaUsage> usage = {{toc_.peer_id(), usage_from(local_.quota_usage())}};
-	for (const auto &[peer, call] : calls) {
+	std::map<PeerId, model::PeerQuotaUsage> usage;
+	for (const auto &[peer, call] : start_calls(members(), kQuotaUsageMethod, "", Clock::now() + kWaitForAnswer)) {
 		try {
-			usage.emplace(peer, usage_from(answer_of<progress::QuotaUsage>(*call)));
+			usage.emplace(peer, usage_from(call ? answer_of<progress::QuotaUsage>(*call) : local_.quota_usage()));
 		} catch (const peer::TransportError &error) {
 			spdlog::debug("peer {} did not tell its usage: {}", peer, error.what());
 		}

@@ -9,6 +9,7 @@
 
 #include "collection/metadata_change.h"
 #include "dispatch/local_peer.h"
+#include "rpc/client.h"
 
 namespace vecext::dispatch {
 
@@ -40,14 +41,21 @@ private:
 		model::Revision revision = 0; /* the newest that one of them knows */
 	};
 
+	using Calls = std::map<model::PeerId, std::unique_ptr<rpc::Pending>>; /* null for this peer */
+	Calls start_calls(const std::set<model::PeerId> &peers, const char *method, const std::string &request,
+					  Clock::time_point until);
+
 	bool is_removed() const;
 	std::set<model::PeerId> members() const;
 	collection::ChangeRules rules() const;
-	/* False if this peer itself is late. Throws what a peer failed with. */
-	bool await_change(const collection::MetadataChange &change, const std::string &name, model::Revision revision,
-					  Clock::time_point until);
+	void check_beforehand(const collection::MetadataChange &change);
+	void refuse_if_depended_on(const std::string &name);
+	/* These three throw what a peer failed with. */
+	Round await_change(const collection::MetadataChange &change, const std::string &name, model::Revision revision,
+					   Clock::time_point until);
 	Round await_peers(std::set<model::PeerId> peers, const progress::Goal &goal, Clock::time_point until);
 	void ask_peers(const progress::Goal &goal, Clock::time_point until, Round *round);
+
 	void take_back(const collection::MetadataChange &change, const model::CollectionMetadata &result,
 				   std::chrono::seconds timeout);
 

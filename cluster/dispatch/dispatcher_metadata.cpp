@@ -41,12 +41,13 @@ model::UpdateResult submit_edit(TableOfContent &toc, Cluster *cluster, const col
 								const model::UpdateParams &params)
 {
 	const auto until = Cluster::Clock::now() + bounded(params.timeout_seconds, model::kDefaultUpdateTimeout);
-	const std::string name = submit(toc, cluster, change, params.timeout_seconds).collection;
+	const collection::ChangeOutcome outcome = submit(toc, cluster, change, params.timeout_seconds);
+	const std::string &name = outcome.collection;
 	const uint64_t operation = toc.get(name)->operation_id();
 	if (!params.wait)
 		return {operation, model::UpdateStatus::kAcknowledged};
 	const auto *index = std::get_if<collection::CreateFieldIndex>(&change.edit);
-	const bool is_late = cluster && index && !cluster->await_field_index(name, index->path, until);
+	const bool is_late = cluster && index ? !cluster->await_field_index(name, index->path, until) : outcome.is_late;
 	return {operation, is_late ? model::UpdateStatus::kWaitTimeout : model::UpdateStatus::kCompleted};
 }
 

@@ -137,7 +137,7 @@ void LocalPeer::activate_replicas(const std::stop_token &stop)
 
 void LocalPeer::serve(peer::Network &network)
 {
-	network.serve(kAppliedMethod, peer::Pool::kPeers, [this](std::string_view request, const peer::Caller &) {
+	network.serve(kAppliedMethod, peer::Pool::kQuick, [this](std::string_view request, const peer::Caller &) {
 		progress::Goal goal;
 		if (!goal.ParseFromArray(request.data(), static_cast<int>(request.size())))
 			throw model::internal(std::string("a peer sent a malformed request for ") + kAppliedMethod);
@@ -145,6 +145,8 @@ void LocalPeer::serve(peer::Network &network)
 	});
 	network.serve(kQuotaUsageMethod, peer::Pool::kQuick,
 				  [this](std::string_view, const peer::Caller &) { return quota_usage().SerializeAsString(); });
+	network.serve(kDependentsMethod, peer::Pool::kStorage,
+				  [this](std::string_view name, const peer::Caller &) { return dependent_object(std::string(name)); });
 	serve_shards(network,
 				 [this](uint64_t number, const std::string &name, model::Revision revision,
 						postgres::Deadline deadline) { return collection_at(number, name, revision, deadline.time); });
@@ -156,14 +158,22 @@ std::shared_ptr<collection::Collection> LocalPeer::collection_at(uint64_t number
 	auto found = toc_.find(name);
 	if (found && found->number() == number && found->metadata()->revision >= revision)
 		return found;
-	if (!adoption_.await(name, revision, std::min(until, Clock::now() + kWaitForTables)))
-		throw model::Error(
-			model::ErrorKind::kUnavailable,
-			fmt::format("peer {} has not applied the last change of collection `{}` yet", toc_.peer_id(), name));
+	/* While a change is blocked, the old tables serve on. The call names the columns that it may use. */
+	const bool has_attempted = adoption_.await_attempt(name, revision, std::min(until, Clock::now() + kWaitForTables));
+	const bool is_current = adoption_.is_done(name, revision);
 	found = toc_.find(name);
-	if (!found || found->number() != number)
+	if ((has_attempted || is_current) && found && found->number() == number)
+		return found;
+	if (is_current)
 		throw model::collection_not_found(name);
-	return found;
+	throw model::Error(
+		model::ErrorKind::kUnavailable,
+		fmt::format("peer {} has not applied the last change of collection `{}` yet", toc_.peer_id(), name));
+}
+
+std::string LocalPeer::dependent_object(const std::string &name)
+{
+	return toc_.catalog().dependent_object(name).value_or("");
 }
 
 progress::Progress LocalPeer::await(const progress::Goal &goal)

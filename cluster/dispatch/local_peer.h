@@ -6,8 +6,6 @@
  */
 #pragma once
 
-#include <atomic>
-
 #include "collection/adoption.h"
 #include "consensus/store.h"
 
@@ -29,6 +27,7 @@ class QuotaUsage;
 }
 
 inline constexpr char kAppliedMethod[] = "Peers/Applied";
+inline constexpr char kDependentsMethod[] = "Peers/Dependents";
 inline constexpr char kQuotaUsageMethod[] = "Peers/QuotaUsage";
 
 /* The catalog as a state of the cluster. A single node's has no id, and all shards on this peer. */
@@ -46,6 +45,9 @@ public:
 	/* The answers of progress.proto. */
 	progress::Progress await(const progress::Goal &goal);
 	progress::QuotaUsage quota_usage();
+
+	/* Peers/Dependents: what keeps this peer from dropping the collection's views; "" for nothing. */
+	std::string dependent_object(const std::string &name);
 
 	bool has_caught_up(); /* with the state at its start */
 	size_t pending_changes() { return adoption_.pending_jobs(); }

@@ -45,6 +45,10 @@ def index(field, schema="integer"):
     return {"field_name": field, "field_schema": schema}
 
 
+def switch_alias(peer, name):
+    peer.post("/collections/aliases", {"actions": [{"create_alias": {"collection_name": name, "alias_name": "live"}}]})
+
+
 def wait_for_equal_catalogs(peers):
     wait_for_agreement(peers)
     wait_until(lambda: len({peer.psql(SCHEMA) for peer in peers}) == 1, "equal catalogs")
@@ -67,7 +71,7 @@ def single_node_becomes_first_peer(a, b, c):
     create(a.start(), "old")
     a.patch("/collections/old", {"params": {"replication_factor": 2}})
     a.put("/collections/old/index?wait=true", index("n"))
-    a.post("/collections/aliases", {"actions": [{"create_alias": {"collection_name": "old", "alias_name": "live"}}]})
+    switch_alias(a, "old")
     a.put("/quotas", {"enabled": False, "max_disk_usage_percent": 99})
     a.psql("CREATE VIEW mine AS SELECT id FROM qdrant.old")
     files = "SELECT relname, relfilenode FROM pg_class WHERE relname LIKE 'c1_s%' ORDER BY 1"
@@ -114,6 +118,10 @@ def refused_changes_leave_nothing(a, b, c):
     b.psql("CREATE TABLE qdrant.taken ()")
     assert "already exists" in c.request("PUT", "/collections/taken", {"vectors": DOT}).error
     assert "depend on it" in c.request("PUT", "/collections/old/vectors/w", {"dense": DOT}).error
+    for path in ("/collections/old", "/collections/live/vectors/v"):
+        assert f"view mine in the database of peer {a.id}" in c.request("DELETE", path).error
+    long_path = random.Random(0).randbytes(3000).hex()
+    assert "6000 bytes" in c.request("PUT", "/collections/old/index", index(long_path)).error
     wait_for_equal_catalogs([a, b, c])
     for peer in (a, b, c):
         assert not exists(peer, "taken")
@@ -123,17 +131,27 @@ def refused_changes_leave_nothing(a, b, c):
 def a_lock_delays_no_other_collection(a, b, c):
     create(a, "locked")
     with open_transaction(b, "TABLE qdrant_local.locked"):
-        a.request("DELETE", "/collections/locked?timeout=2")
+        answer = a.put("/collections/locked/vectors/w?wait=true&timeout=3", {"dense": DOT})
+        tap.same(answer["status"], "wait_timeout", "a change that one peer cannot apply")
+        tap.same(count(c, "locked", filter={"must": {"has_vector": "v"}}), 60, "points of the old tables")
+        a.request("DELETE", "/collections/locked?timeout=1")
         wait_until(lambda: not exists(b, "locked"), "the drop")
         create(b, "free")
         tap.same(count(c, "free"), 60, "points")
         assert b.get("/cluster")["raft_info"]["pending_operations"] > 0
+        a.request("PUT", "/collections/locked?timeout=1", {"vectors": {"v": DOT}})
+        wait_until(lambda: exists(a, "locked"), "the new collection")
+        switch_alias(b, "locked")
+        tap.same(b.request("PUT", "/collections/live/points", points([777])).status, 503, "an update by the alias")
     wait_for_equal_catalogs([a, b, c])
+    tap.same([count(b, "old"), count(b, "live")], [90, 0], "points")
 
 
 def an_index_build_delays_no_change(a, b, c):
     create(a, "built")
+    a.put("/collections/built/points", {"points": [{"id": 100 + i, "vector": {}} for i in range(4000)]})
     with open_transaction(b, "SELECT"):  # CREATE INDEX CONCURRENTLY waits for its snapshot
+        tap.same(a.put("/collections/free/index?wait=true", index("n"))["status"], "completed", "a small index")
         a.put("/collections/built/index", index("n"))
         tap.same(a.put("/collections/built/index?wait=true&timeout=2", index("n"))["status"], "wait_timeout", "index")
         tap.same(c.get("/collections/built")["status"], "yellow", "status")
@@ -150,13 +168,13 @@ def an_absent_peer_catches_up(a, b, c):
     c.kill()
     a.delete("/collections/free")
     a.put("/collections/free", {"vectors": {"v": DOT}})
-    a.post("/collections/aliases", {"actions": [{"create_alias": {"collection_name": "free", "alias_name": "live"}}]})
+    switch_alias(a, "free")
     a.delete("/collections/built/vectors/v")
     a.put("/collections/built/vectors/v", {"dense": DOT | {"size": 5}})
     a.put("/collections/built/index?wait=true", index("n", "float"))
     wait_for_equal_catalogs([a, b, c.start()])
     tap.same(count(c, "live"), 0, "points of the new collection")
-    tap.same([count(c, "built"), count(c, "built", filter={"must": {"has_vector": "v"}})], [90, 0], "points")
+    tap.same([count(c, "built"), count(c, "built", filter={"must": {"has_vector": "v"}})], [4090, 0], "points")
     wait_until(lambda: a.psql("SELECT DISTINCT state FROM qdrant_cluster.replicas") == "Active", "active replicas")
 
 

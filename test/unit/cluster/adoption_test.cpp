@@ -66,7 +66,8 @@ TEST_F(Adopting, AFailedJobIsReportedAndRepeatedAndStopsNoOther)
 	EXPECT_THROW(adoption.await("refused", 1, soon()), model::Error);
 	EXPECT_TRUE(adoption.await("other", 2, soon()));
 	EXPECT_FALSE(adoption.await("other", 3, Adoption::Clock::now()));
-	EXPECT_FALSE(adoption.await_all(2, soon()));
+	EXPECT_TRUE(adoption.await_attempt("refused", 1, soon()));
+	EXPECT_TRUE(adoption.await_all(2, soon()));
 	refuses_ = false;
 	for (const auto until = soon(); adoption.pending_jobs() > 0 && Adoption::Clock::now() < until;)
 		std::this_thread::sleep_for(std::chrono::milliseconds(5));
