@@ -29,6 +29,7 @@ runs docs/operations.md 4
 operation() { sed -n "/^$1/,/$2\$/p" "$repo/docs/operations.md"; }
 is "$(operation 'SELECT c.oid::regclass AS index' ';' | psql -XAtqd operations | cut -d '|' -f 1,2 | sort)" $'items_hnsw|0\nitems_ivfflat|0' "all indexes that can be asked are shown at a glance"
 runs docs/settings.md 7
+runs docs/troubleshooting.md 1
 
 # preload FIRST: what the server preloads after that statement and a restart.
 preload() {
