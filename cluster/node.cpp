@@ -3,10 +3,8 @@
  */
 #include "node.h"
 
-#include <fcntl.h>
 #include <simdjson.h>
 #include <spdlog/spdlog.h>
-#include <unistd.h>
 
 #include <algorithm>
 #include <condition_variable>
@@ -76,35 +74,22 @@ std::string consensus_directory(const Settings &settings)
 	return settings.storage.storage_path + "/consensus";
 }
 
-void flush_to_disk(const std::string &path)
-{
-	const int file = open(path.c_str(), O_RDONLY | O_CLOEXEC);
-	const int error = file < 0 || fsync(file) != 0 ? errno : 0;
-	if (file >= 0)
-		close(file);
-	if (error != 0)
-		throw std::system_error(error, std::generic_category(), "cannot write " + path);
-}
-
 /* Kept beside the data. A random one is below 2^53, so that readers of JSON do not round it. */
 uint64_t own_peer_id(const Settings &settings)
 {
 	const std::string path = settings.storage.storage_path + "/.peer_id";
-	const std::optional<uint64_t> wanted = settings.cluster.enabled ? settings.cluster.peer_id : std::nullopt;
-	uint64_t id = 0;
-	if (std::ifstream(path) >> id) {
-		if (wanted.value_or(id) == id)
-			return id;
-		if (consensus::EtcdStore::has_data(consensus_directory(settings)))
-			throw std::runtime_error("cluster.peer_id differs from " + std::to_string(id) +
-									 ", the id that this storage has in its cluster");
+	const uint64_t wanted = settings.cluster.enabled ? settings.cluster.peer_id.value_or(0) : 0;
+	if (const auto stored = consensus::EtcdStore::stored_peer_id(consensus_directory(settings))) {
+		if (wanted != 0 && wanted != *stored)
+			throw std::runtime_error(fmt::format(
+				"cluster.peer_id {} differs from {}, the id that this storage has in its cluster", wanted, *stored));
+		return *stored;
 	}
-	id = wanted.value_or(random_source()() >> 11);
+	uint64_t id = wanted;
+	if (id != 0 || std::ifstream(path) >> id)
+		return id;
+	id = random_source()() >> 11;
 	std::ofstream(path) << id << '\n';
-	if (settings.cluster.enabled) {
-		flush_to_disk(path);
-		flush_to_disk(settings.storage.storage_path);
-	}
 	return id;
 }
 
@@ -218,6 +203,24 @@ api::TlsFiles tls_files(const Settings &settings)
 	return {settings.tls.cert, settings.tls.key, verify ? settings.tls.ca_cert : std::string(), settings.tls.cert_ttl};
 }
 
+/* Founding or joining cannot be undone, and a second peer that joins and then ends takes the majority
+ * with it. So a taken port or a bad certificate must stop the start before that. */
+void try_api_ports(const Settings &settings)
+{
+	const config::ServiceSettings &service = settings.service;
+	const api::TlsFiles tls = tls_files(settings);
+	const auto not_ready = [](const api::http::Request &) {
+		api::http::Response response;
+		response.status = 503;
+		return response;
+	};
+	api::http::Server trial({.threads = 1});
+	for (const std::optional<uint16_t> port :
+		 {std::optional(service.http_port), service.grpc_port, service.metrics_port})
+		if (port)
+			trial.listen({service.host, *port, not_ready, service.enable_tls ? &tls : nullptr});
+}
+
 peer::NetworkOptions network_options(const Settings &settings, model::PeerId self)
 {
 	const config::ClusterSettings &cluster = settings.cluster;
@@ -286,6 +289,8 @@ void Node::start_as_peer()
 	network_ = std::make_shared<peer::Network>(network_options(settings_, peer_id_));
 	store_ = std::make_unique<consensus::EtcdStore>(consensus_options(settings_, peer_id_), *network_);
 	network_->start();
+	if (!consensus::EtcdStore::has_data(consensus_directory(settings_)))
+		try_api_ports(settings_);
 	const std::shared_future<void> opening =
 		std::async(std::launch::async, [this] { open_collections(start_postgres()); });
 	store_->start([&] {

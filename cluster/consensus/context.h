@@ -23,8 +23,24 @@ struct Context {
 		return {};
 	}
 
-	/* Also if another storage has since joined with this peer's id. */
-	bool was_removed() const { return network.was_removed() || own_address().member > member; }
+	/* Also if another storage has since taken this peer's place. */
+	bool was_removed() const { return network.was_removed() || own_address().member > member || was_superseded(); }
+
+	/* Whether a copy of this storage has announced itself after us. */
+	bool was_superseded() const
+	{
+		const std::lock_guard lock(announcing_);
+		const peer::Address own = own_address();
+		return own.member == announced_.member && !own.removed && own != announced_;
+	}
+
+	/* Throws as Network::learn() does. */
+	void announce(const peer::Address &own)
+	{
+		const std::lock_guard lock(announcing_);
+		announced_ = own;
+		network.learn({own});
+	}
 
 	const Options options;
 	peer::Network &network;
@@ -37,7 +53,11 @@ struct Context {
 	Publisher publisher{network, saved};
 	Mirror mirror{etcd, waits, std::bind_front(&Publisher::take, &publisher)};
 	Proposer proposer{options.peer_id, etcd, mirror, waits};
-	Monitor monitor{etcd, network, waits};
+	Monitor monitor{etcd, mirror, network, waits};
+
+private:
+	mutable std::mutex announcing_;
+	peer::Address announced_;
 };
 
 } /* namespace vecext::consensus */

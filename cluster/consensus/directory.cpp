@@ -29,6 +29,14 @@ void check_call(bool succeeded, const std::string &path)
 		throw std::system_error(errno, std::generic_category(), path);
 }
 
+std::string content_of(const std::string &path)
+{
+	std::string bytes(fs::file_size(path), '\0');
+	std::ifstream file(path, std::ios::binary);
+	check_call(file.read(bytes.data(), static_cast<std::streamsize>(bytes.size())).good(), path);
+	return bytes;
+}
+
 class OpenFile {
 public:
 	OpenFile(std::string path, int flags) : path_(std::move(path)), file_(open(path_.c_str(), flags | O_CLOEXEC, 0600))
@@ -73,20 +81,21 @@ Directory::Directory(const std::string &path, std::optional<process::User> user)
 		check_call(lchown(path_.c_str(), user_->uid, user_->gid) == 0, path_);
 }
 
-std::optional<Identity> Directory::identity() const
+std::optional<Identity> Directory::identity_in(const std::string &path)
 {
-	if (!has(kIdentityFile))
+	const std::string file = path + "/" + kIdentityFile;
+	if (!fs::exists(file))
 		return std::nullopt;
 	try {
 		simdjson::dom::parser parser;
-		const simdjson::dom::element json = parser.parse(read(kIdentityFile));
+		const simdjson::dom::element json = parser.parse(content_of(file));
 		if (const uint64_t format = json["format"].get_uint64(); format != kDirectoryFormat)
-			throw std::runtime_error(path_ + " has format " + std::to_string(format) +
+			throw std::runtime_error(path + " has format " + std::to_string(format) +
 									 ", but this version of vecextd reads format " + std::to_string(kDirectoryFormat));
 		const std::string_view cluster = json["cluster"].get_string();
 		return Identity{std::string(cluster), json["peer"].get_uint64(), json["member"].get_uint64()};
 	} catch (const simdjson::simdjson_error &error) {
-		throw std::runtime_error(path_of(kIdentityFile) + " is damaged: " + error.what());
+		throw std::runtime_error(file + " is damaged: " + error.what());
 	}
 }
 
@@ -105,11 +114,7 @@ bool Directory::has(const std::string &name) const
 
 std::string Directory::read(const std::string &name) const
 {
-	const std::string path = path_of(name);
-	std::string bytes(fs::file_size(path), '\0');
-	std::ifstream file(path, std::ios::binary);
-	check_call(file.read(bytes.data(), static_cast<std::streamsize>(bytes.size())).good(), path);
-	return bytes;
+	return content_of(path_of(name));
 }
 
 void Directory::remove(const std::string &name) const

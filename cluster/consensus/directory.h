@@ -24,6 +24,7 @@ struct Identity {
 class Directory {
 public:
 	static bool has_identity(const std::string &path);
+	static std::optional<Identity> identity_in(const std::string &path);
 
 	/* Creates it if need be, for `user` alone. */
 	Directory(const std::string &path, std::optional<process::User> user);
@@ -32,7 +33,7 @@ public:
 	std::string path_of(const std::string &name) const { return path_ + "/" + name; }
 	const std::optional<process::User> &user() const { return user_; }
 
-	std::optional<Identity> identity() const;
+	std::optional<Identity> identity() const { return identity_in(path_); }
 	void set_identity(const Identity &identity) const;
 
 	bool has(const std::string &name) const;

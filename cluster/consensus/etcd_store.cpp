@@ -8,8 +8,11 @@
 
 #include <spdlog/spdlog.h>
 
+#include <tuple>
+
 #include "consensus/join.h"
 #include "consensus/leader_duties.h"
+#include "consensus/roll_call.h"
 #include "consensus/startup.h"
 
 namespace vecext::consensus {
@@ -21,6 +24,7 @@ namespace {
 constexpr auto kIdlePause = 250ms;
 constexpr auto kAuditPeriod = 10s;
 constexpr auto kHandOverTime = 600ms;
+constexpr auto kLongestSilence = 5s;
 constexpr auto kReloadTime = 10s;
 
 model::Error peer_was_removed()
@@ -45,6 +49,7 @@ private:
 	void observe();
 	void work();
 	void update_own_key();
+	PeerSet working_among(const PeerSet &peers, Clock::duration time);
 
 	std::mutex life_; /* held by start() and stop() */
 	std::thread observer_, worker_;
@@ -106,8 +111,14 @@ void EtcdStore::Parts::observe()
 	});
 	if (!was_removed())
 		return;
-	spdlog::warn("this peer was removed from the cluster and only serves reads of its own shards; to join again, start "
-				 "it with an empty storage");
+	if (was_superseded())
+		spdlog::error("a copy of this peer's storage was started at {}; this process takes no more changes; restart it "
+					  "only if that copy has stopped",
+					  own_address().uri);
+	else
+		spdlog::warn(
+			"this peer was removed from the cluster and only serves reads of its own shards; to join again, start "
+			"it with an empty storage");
 	waits.stop();
 	server.stop();
 }
@@ -119,7 +130,8 @@ void EtcdStore::Parts::work()
 		const RaftView view = monitor.view();
 		if (!view.leader)
 			return false;
-		update_own_key();
+		if (mirror.failure().empty())
+			update_own_key();
 		return view.etcd.leads() && duties.step(view.etcd);
 	});
 }
@@ -128,7 +140,10 @@ void EtcdStore::Parts::update_own_key()
 {
 	const peer::Address own = own_address();
 	const auto is_outdated = [&](const model::ClusterState &state) {
-		return is_full_member(state, own.peer) && state.peers.at(own.peer).boot < own.boot;
+		if (!is_full_member(state, own.peer))
+			return false;
+		const model::PeerMetadata &known = state.peers.at(own.peer);
+		return std::tie(known.boot, known.uri) < std::tie(own.boot, own.uri);
 	};
 	const auto update = [&](model::ClusterState *state) {
 		if (!is_outdated(*state))
@@ -149,6 +164,18 @@ void EtcdStore::Parts::check_membership() const
 		throw peer_was_removed();
 }
 
+/* With this peer. A running peer whose etcd is down has no vote. After an election, a peer needs a
+ * moment to notice the leader. */
+PeerSet EtcdStore::Parts::working_among(const PeerSet &peers, Clock::duration time)
+{
+	for (const Time end = from_now(time);;) {
+		Probe probe = monitor.probe(peers, time);
+		probe.following.insert(options.peer_id);
+		if (probe.following == probe.running || Clock::now() >= end || !waits.sleep(kIdlePause))
+			return probe.following;
+	}
+}
+
 /* Only marks the peer; the leader does the rest. */
 void EtcdStore::Parts::remove_peer(model::PeerId peer, bool force, const Timeout &timeout)
 {
@@ -158,8 +185,7 @@ void EtcdStore::Parts::remove_peer(model::PeerId peer, bool force, const Timeout
 	const peer::Address leaving = parse_member(before->peers.at(peer).member);
 	PeerSet others = full_members(*before);
 	others.erase(peer);
-	const PeerSet running =
-		monitor.probe(others, std::min<Clock::duration>(2s, (timeout.end - Clock::now()) / 2)).running;
+	const PeerSet running = working_among(others, std::min<Clock::duration>(2s, (timeout.end - Clock::now()) / 2));
 	proposer.change([&](model::ClusterState *state) { begin_removal(state, peer, force, running); }, timeout);
 	if (!waits.until(timeout.end, [&] { return is_retired(*mirror.state(), leaving); }))
 		throw proposer.expired(timeout);
@@ -170,10 +196,17 @@ bool EtcdStore::has_data(const std::string &directory)
 	return Directory::has_identity(directory);
 }
 
+std::optional<model::PeerId> EtcdStore::stored_peer_id(const std::string &directory)
+{
+	const std::optional<Identity> identity = Directory::identity_in(directory);
+	return identity ? std::optional(identity->peer) : std::nullopt;
+}
+
 EtcdStore::EtcdStore(Options options, peer::Network &network)
 	: parts_(std::make_unique<Parts>(std::move(options), network))
 {
 	serve_joins(*parts_);
+	serve_roll_calls(*parts_);
 }
 
 EtcdStore::~EtcdStore()
@@ -234,6 +267,9 @@ model::ClusterStatus EtcdStore::status() const
 		status.role = view.etcd.leads() ? model::RaftRole::kLeader : model::RaftRole::kFollower;
 	status.is_voter = is_full_member(*known, status.peer_id);
 	status.error = view.answers ? parts_->mirror.failure() : parts_->server.failures().last;
+	if (status.error.empty() && !view.answers && parts_->mirror.has_loaded() &&
+		std::chrono::system_clock::now() - view.last_answer > kLongestSilence)
+		status.error = fmt::format("etcd has not answered for more than {} s", kLongestSilence.count());
 	if (!status.error.empty())
 		status.state = model::ConsensusState::kStoppedWithError;
 	status.send_failures = parts_->network.send_failures();

@@ -20,6 +20,9 @@ public:
 	/* Whether the storage with this Options::directory is, or was, a peer of a cluster. */
 	static bool has_data(const std::string &directory);
 
+	/* The id that this storage has in its cluster. Throws std::runtime_error if its file is damaged. */
+	static std::optional<model::PeerId> stored_peer_id(const std::string &directory);
+
 	/* Registers its methods with `network`, which must outlive it. Throws std::runtime_error if
 	 * etcd is not installed or the directory cannot be made. */
 	EtcdStore(Options options, peer::Network &network);

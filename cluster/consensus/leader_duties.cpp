@@ -48,6 +48,11 @@ bool LeaderDuties::step(const EtcdStatus &status)
 {
 	if (std::exchange(term_, status.term) != status.term)
 		learner_ = {};
+	/* With a full disk etcd can go on in its preallocated log, but the duties need the mirror. */
+	if (!context_.mirror.failure().empty()) {
+		hand_over_leadership(context_, kDutyTime);
+		return false;
+	}
 	compact(status);
 	if (status.commit == settled_commit_ && !is_in_transition(*context_.mirror.state()))
 		return false;

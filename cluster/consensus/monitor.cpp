@@ -26,12 +26,12 @@ std::optional<model::PeerId> peer_of_member(const std::vector<Member> &members, 
 
 } /* namespace */
 
-Monitor::Monitor(const EtcdClient &etcd, peer::Network &network, const Waits &waits)
+Monitor::Monitor(const EtcdClient &etcd, const Mirror &mirror, peer::Network &network, const Waits &waits)
 	: etcd_(etcd), network_(network), waits_(waits)
 {
-	network.serve(kProbeMethod, peer::Pool::kQuick, [this](std::string_view, const peer::Caller &) {
+	network.serve(kProbeMethod, peer::Pool::kQuick, [this, &mirror](std::string_view, const peer::Caller &) {
 		message::ProbeResponse response;
-		response.set_knows_leader(view().leader.has_value());
+		response.set_follows(view().leader.has_value() && mirror.failure().empty());
 		return response.SerializeAsString();
 	});
 }
@@ -76,7 +76,7 @@ Probe Monitor::probe(const PeerSet &peers, Clock::duration time) const
 	for (auto &[peer, call] : calls) {
 		try {
 			message::ProbeResponse response;
-			if (response.ParseFromString(call.get()) && response.knows_leader())
+			if (response.ParseFromString(call.get()) && response.follows())
 				result.following.insert(peer);
 			result.running.insert(peer);
 		} catch (const model::Error &error) {

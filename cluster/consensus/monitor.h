@@ -3,7 +3,7 @@
  */
 #pragma once
 
-#include "consensus/etcd_client.h"
+#include "consensus/mirror.h"
 #include "consensus/peer_changes.h"
 #include "peer/network.h"
 
@@ -18,13 +18,13 @@ struct RaftView {
 
 struct Probe {
 	PeerSet running{};
-	PeerSet following{}; /* the other peers whose etcd knows a leader */
+	PeerSet following{}; /* the other peers whose etcd knows a leader and whose mirror works */
 };
 
 class Monitor {
 public:
 	/* Registers the method that probe() calls. */
-	Monitor(const EtcdClient &etcd, peer::Network &network, const Waits &waits);
+	Monitor(const EtcdClient &etcd, const Mirror &mirror, peer::Network &network, const Waits &waits);
 
 	RaftView refresh(); /* asks etcd; does not throw */
 	RaftView view() const;

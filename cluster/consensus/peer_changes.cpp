@@ -129,7 +129,7 @@ void begin_removal(model::ClusterState *state, model::PeerId peer, bool force, c
 	std::erase_if(silent, [&](model::PeerId id) { return running.contains(id); });
 	if (2 * silent.size() >= staying.size())
 		throw model::bad_request(cannot + "the others would have no majority: peer " + std::to_string(*silent.begin()) +
-								 " does not answer");
+								 " does not answer or takes no part in consensus");
 	found->second.leaving = true;
 }
 

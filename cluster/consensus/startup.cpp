@@ -9,6 +9,7 @@
 
 #include "consensus/join.h"
 #include "consensus/leader_duties.h"
+#include "consensus/roll_call.h"
 
 namespace vecext::consensus {
 
@@ -64,6 +65,7 @@ private:
 	void pause_or_fail(Time end, const std::string &awaited);
 
 	const model::ClusterState &local();
+	void check_address_is_free() const;
 	void check_catalog_is_free();
 	void check_catalog_id(const Identity &identity);
 	void check_catalog_fits(const model::ClusterState &state);
@@ -117,8 +119,11 @@ void Startup::found()
 		pause_or_fail(end, "etcd to start");
 	context_.proposer.write_first_state(state, Timeout(kLongestStart));
 
+	check_address_is_free();
 	become(identity);
-	announce(identity);
+	context_.publisher.expect_cluster(identity.cluster);
+	context_.announce({identity.peer, identity.member, 1, options_.uri});
+	context_.network.set_cluster_id(identity.cluster);
 	await_state();
 	spdlog::info("peer {} founded cluster {} with {} collections", identity.peer, identity.cluster,
 				 state.collections.size());
@@ -137,6 +142,7 @@ void Startup::join()
 	become(admission.identity);
 	context_.publisher.expect_cluster(admission.identity.cluster);
 	context_.network.learn(admission.addresses);
+	context_.announce(context_.own_address());
 	context_.network.set_cluster_id(admission.identity.cluster);
 	const std::string uri = context_.own_address().uri;
 	start_etcd(admission.identity);
@@ -160,6 +166,8 @@ void Startup::resume_join(const Identity &identity)
 	if (!has_bootstrap())
 		throw std::runtime_error("this peer has not finished joining cluster " + identity.cluster +
 								 "; start it with --bootstrap");
+	/* Another cluster must refuse us, or our book would spread this one's members there. */
+	context_.network.set_cluster_id(identity.cluster);
 	join();
 }
 
@@ -209,8 +217,15 @@ void Startup::announce(const Identity &identity)
 	if (uri.empty())
 		throw std::runtime_error("this peer does not know its address; start it with --uri");
 	context_.publisher.expect_cluster(identity.cluster);
+	peer::Address own{identity.peer, identity.member, last.boot, uri};
+	if (context_.saved.exists() && !context_.was_removed())
+		own.boot = call_the_roll(context_, identity.cluster, own);
+	if (own.boot > last.boot)
+		spdlog::warn("this storage is an older copy, and its shards lack the updates since it was made; if etcd keeps "
+					 "failing, restart the cluster's leader");
+	own.boot = std::max<uint64_t>(own.boot, 1) + 1; /* a crash may have kept the first boot out of the book */
 	try {
-		context_.network.learn({{identity.peer, identity.member, last.boot + 1, uri}});
+		context_.announce(own);
 	} catch (const std::runtime_error &error) {
 		spdlog::warn("{}", error.what()); /* a peer with a full disk still serves reads */
 	}
@@ -267,6 +282,17 @@ const model::ClusterState &Startup::local()
 	if (!local_)
 		local_ = std::make_shared<const model::ClusterState>(read_local_());
 	return *local_;
+}
+
+/* A first peer that has lost its storage gets its usual command line, and would serve an empty
+ * cluster beside the real one. The others' etcds have been calling it ten times a second. */
+void Startup::check_address_is_free() const
+{
+	if (const std::optional<model::PeerId> expected = context_.network.expected_peer())
+		throw JoinRefused(
+			fmt::format("a running cluster expects its peer {} at {}, but this storage is not that peer's; join that "
+						"cluster with --bootstrap, or stop it before you start a new one here",
+						*expected, options_.uri));
 }
 
 void Startup::check_catalog_is_free()

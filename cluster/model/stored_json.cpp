@@ -7,6 +7,7 @@
 
 #include <simdjson.h>
 
+#include <algorithm>
 #include <charconv>
 #include <cmath>
 #include <limits>
@@ -273,12 +274,41 @@ template <class T> std::string written(T value)
 	return writer.out;
 }
 
+template <class Integer> bool is_integer_beyond(std::string_view token)
+{
+	Integer value = 0;
+	const auto parsed = std::from_chars(token.data(), token.data() + token.size(), value);
+	return parsed.ec == std::errc::result_out_of_range && parsed.ptr == token.data() + token.size();
+}
+
+/* Version 0.1.0 wrote 1e30, which jsonb returns as an integer that is too long for the parser. This
+ * appends ".0" to every such integer. */
+std::string with_long_integers_as_reals(std::string_view json)
+{
+	std::string result;
+	for (bool in_string = false; !json.empty();) {
+		size_t length = json[0] == '\\' ? 2 : 1;
+		if (json[0] == '"')
+			in_string = !in_string;
+		else if (!in_string)
+			length = std::max(length, json.find_first_not_of("0123456789+-.eE"));
+		const std::string_view token = json.substr(0, length);
+		result += token;
+		if (token[0] == '-' ? is_integer_beyond<int64_t>(token) : is_integer_beyond<uint64_t>(token))
+			result += ".0";
+		json.remove_prefix(token.size());
+	}
+	return result;
+}
+
 template <class T> T read_whole(std::string_view json)
 {
 	T value;
 	try {
 		simdjson::dom::parser parser;
-		const element root = parser.parse(json.data(), json.size());
+		element root;
+		if (parser.parse(json.data(), json.size()).get(root) != simdjson::SUCCESS)
+			root = parser.parse(with_long_integers_as_reals(json)).value();
 		Reader reader(root);
 		describe(reader, value);
 	} catch (const simdjson::simdjson_error &error) {

@@ -11,7 +11,7 @@ namespace vecext::peer {
 
 using PeerId = uint64_t;
 
-/* Of two addresses of a peer, the one with the higher (member, removed, boot) is the newer.
+/* Of two addresses of a peer, the one with the higher (member, removed, boot, uri) is the newer.
  * So nothing undoes a removal except a new join. */
 struct Address {
 	PeerId peer = 0;

@@ -18,7 +18,7 @@ namespace {
 
 bool is_newer(const Address &a, const Address &b)
 {
-	return std::tie(a.member, a.removed, a.boot) > std::tie(b.member, b.removed, b.boot);
+	return std::tie(a.member, a.removed, a.boot, a.uri) > std::tie(b.member, b.removed, b.boot, b.uri);
 }
 
 /* The directory may belong to another user, so we never write through a name that exists. */

@@ -53,6 +53,12 @@ std::string Admission::cluster_id() const
 	return cluster_id_;
 }
 
+std::optional<PeerId> Admission::expected_peer() const
+{
+	const std::lock_guard lock(mutex_);
+	return expected_peer_;
+}
+
 std::string Admission::introduce(std::optional<PeerId> intended_peer) const
 {
 	const std::optional<Address> own = book_.find(options_.peer_id);
@@ -65,7 +71,7 @@ std::string Admission::introduce(std::optional<PeerId> intended_peer) const
 								.levels = options_.levels});
 }
 
-Introduction Admission::check(std::string_view header) const
+Introduction Admission::check(std::string_view header)
 {
 	if (header.empty())
 		throw rpc::Failure(rpc::Code::kUnauthenticated,
@@ -74,6 +80,10 @@ Introduction Admission::check(std::string_view header) const
 	check_key(caller.key_digest); /* first, since the other refusals tell about this peer */
 	check_levels(caller);
 	const std::string cluster = cluster_id();
+	if (cluster.empty() && caller.intended_peer) {
+		const std::lock_guard lock(mutex_);
+		expected_peer_ = caller.intended_peer;
+	}
 	if (cluster.empty())
 		throw rpc::Failure(rpc::Code::kAborted, "it has not joined a cluster yet");
 	if (!caller.cluster.empty() && caller.cluster != cluster)

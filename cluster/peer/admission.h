@@ -21,11 +21,13 @@ public:
 	std::string cluster_id() const;
 	bool wants_key() const { return options_.enforce_internal_auth && !key_digests_.empty(); }
 
+	std::optional<PeerId> expected_peer() const; /* as in Network */
+
 	/* The header for a call. */
 	std::string introduce(std::optional<PeerId> intended_peer) const;
 
 	/* Checks the key, the level, the cluster and the intended peer. */
-	Introduction check(std::string_view header) const;
+	Introduction check(std::string_view header);
 
 	/* Refuses newcomers and removed peers. */
 	void check_member(const Introduction &caller) const;
@@ -40,6 +42,7 @@ private:
 	std::vector<std::string> key_digests_; /* the first is the one we show */
 	mutable std::mutex mutex_;
 	std::string cluster_id_;
+	std::optional<PeerId> expected_peer_;
 };
 
 } /* namespace vecext::peer */

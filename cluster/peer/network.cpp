@@ -158,13 +158,14 @@ private:
 
 	std::string own_hello() const { return encode_hello({options.peer_id, book.all()}); }
 
-	/* About this peer, others can only tell us that its membership has ended. */
+	/* About this peer, others can only tell us that its membership has ended, or that a copy of its
+	 * storage has started. */
 	void hear(const std::vector<Address> &theirs)
 	{
 		const std::optional<Address> own = book.find(options.peer_id);
 		std::vector<Address> news;
 		for (const Address &address : theirs) {
-			if (address.peer != options.peer_id)
+			if (address.peer != options.peer_id || (own && address.member == own->member && !address.removed))
 				news.push_back(address);
 			else if (own && (address.member > own->member || (address.member == own->member && address.removed)))
 				news.emplace_back(*own).removed = true;
@@ -248,6 +249,11 @@ void Network::set_cluster_id(const std::string &id)
 {
 	parts_->admission.set_cluster_id(id);
 	parts_->greet_all();
+}
+
+std::optional<PeerId> Network::expected_peer() const
+{
+	return parts_->admission.expected_peer();
 }
 
 std::string Network::call(PeerId peer, std::string_view method, std::string request, Deadline deadline)

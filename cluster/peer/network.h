@@ -51,7 +51,7 @@ struct NetworkOptions {
 /* What a method waits for. A handler may call only methods of an earlier pool; otherwise two
  * busy peers could wait for each other for ever. */
 enum class Pool : uint8_t {
-	kQuick,   /* nothing slow */
+	kQuick,   /* this peer, for two seconds at most */
 	kStorage, /* this peer's PostgreSQL */
 	kPeers,   /* other peers or consensus */
 };
@@ -119,6 +119,9 @@ public:
 
 	/* Until it has one, this peer is a newcomer and serves nobody. */
 	void set_cluster_id(const std::string &id);
+
+	/* Whom the members of a cluster tried to reach here while this peer was a newcomer. */
+	std::optional<PeerId> expected_peer() const;
 
 	/* Throws the handler's model::Error, or a TransportError. */
 	std::string call(PeerId peer, std::string_view method, std::string request, Deadline deadline = {});

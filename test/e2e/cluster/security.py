@@ -91,7 +91,8 @@ def notices_a_frozen_peer(a, b):
 
 def refuses_another_cluster(a, b, stranger):
     b.kill()
-    stranger.settings, stranger.bootstrap, stranger.p2p_port = dict(a.settings), None, b.p2p_port
+    stranger.settings, stranger.bootstrap = dict(a.settings), None
+    stranger.start().stop().p2p_port = b.p2p_port
     stranger.start()
     assert "another cluster" in count(a).error
     wait_until(lambda: "another cluster" in failure(a, b.uri), "a send failure")

@@ -253,6 +253,18 @@ ClusterState cluster_of(model::PeerId peers)
 	return state;
 }
 
+TEST(StoredJson, ReadsHugeRealsThatJsonbTurnedIntoIntegers)
+{
+	const model::CollectionConfig config = model::collection_config_from(R"({
+		"metadata": {"k": ["\"1000000000000000000000000000000\\", 18446744073709551615, true]},
+		"unknown": [-1000000000000000000000000000000, 1000000000000000000000000000000.5],
+		"strict_mode_config": {"search_max_oversampling": 1000000000000000000000000000000}})");
+	EXPECT_EQ(config.strict_mode.value_or(model::StrictModeConfig{}).search_max_oversampling, 1e30);
+	EXPECT_EQ(config.metadata.at("k"), R"(["\"1000000000000000000000000000000\\",18446744073709551615,true])");
+	for (const char *damaged : {"", "{\"k\\", "{\"k\": 1", R"({"shard_number": 18446744073709551616})"})
+		EXPECT_THROW(model::collection_config_from(damaged), model::Error) << damaged;
+}
+
 TEST(PeerChanges, AdmitsOneAtATimeAndSevenAtMost)
 {
 	ClusterState state = cluster_of(6);

@@ -207,6 +207,17 @@ TEST_F(RealEtcd, AStorageWhoseIdWasTakenOverCountsAsRemoved)
 	EXPECT_EQ(a->store->status().peers.at(3), successor->options.uri);
 }
 
+TEST_F(RealEtcd, AnUnfinishedJoinDoesNotGoOnInAnotherCluster)
+{
+	const auto a = start(1), stranger = start(9);
+	start(2, {}, a.get()).reset();
+	for (const char *name : {"/state", "/data"})
+		fs::remove_all(directory_of(2) + name);
+	EXPECT_EQ(EtcdStore::stored_peer_id(directory_of(2)), 2u);
+	expect_failure<JoinRefused>([&] { start(2, {}, stranger.get()); }, "another cluster");
+	EXPECT_EQ(stranger->network.addresses().size(), 1u);
+}
+
 TEST_F(RealEtcd, SaysWhyEtcdDoesNotRun)
 {
 	options.tick = 60s;

@@ -1,0 +1,102 @@
+/*
+ * roll_call.cpp: see roll_call.h.
+ */
+#include "consensus/roll_call.h"
+
+#include <spdlog/spdlog.h>
+
+#include <algorithm>
+#include <future>
+
+#include "consensus.pb.h"
+
+namespace vecext::consensus {
+
+namespace {
+
+constexpr char kRollCallMethod[] = "Peers/RollCall";
+constexpr std::chrono::seconds kRollCallTime{2};
+
+using Roll = std::map<std::string, message::RollCallResponse>; /* by URI */
+
+std::string answer_roll_call(const Context &context, std::string_view, const peer::Caller &caller)
+{
+	message::RollCallResponse response;
+	if (!context.was_removed())
+		response.set_cluster_id(context.mirror.state()->id);
+	response.set_peer(context.options.peer_id);
+	for (const peer::Address &address : context.network.addresses()) {
+		if (address.peer == caller.peer) {
+			response.set_your_member(address.member);
+			response.set_your_boot(address.boot);
+			response.set_your_uri(address.uri);
+		}
+	}
+	return response.SerializeAsString();
+}
+
+/* Asks all at once, and keeps the answers of the members of `cluster`. */
+Roll ask_who_runs(Context &context, const std::string &cluster, const std::set<std::string> &uris)
+{
+	std::map<std::string, std::future<std::string>> calls;
+	for (const std::string &uri : uris)
+		calls[uri] = std::async(std::launch::async, [&context, &uri] {
+			return context.network.call_uri(uri, kRollCallMethod, "", context.waits.deadline(from_now(kRollCallTime)));
+		});
+	Roll roll;
+	for (auto &[uri, call] : calls) {
+		try {
+			message::RollCallResponse answer;
+			if (answer.ParseFromString(call.get()) && answer.cluster_id() == cluster)
+				roll[uri] = std::move(answer);
+		} catch (const model::Error &error) {
+			spdlog::trace("no answer to the roll call: {}", error.what());
+		}
+	}
+	return roll;
+}
+
+Roll ask_everywhere(Context &context, const std::string &cluster, const std::string &own_uri)
+{
+	std::set<std::string> known{own_uri}, more;
+	if (!context.options.bootstrap.empty())
+		known.insert(context.options.bootstrap);
+	for (const peer::Address &address : context.network.addresses())
+		if (!address.removed)
+			known.insert(address.uri);
+	Roll roll = ask_who_runs(context, cluster, known);
+	/* The other copy may run at an address that this storage has never heard of. */
+	for (const auto &[uri, answer] : roll)
+		if (!answer.your_uri().empty() && !known.contains(answer.your_uri()))
+			more.insert(answer.your_uri());
+	roll.merge(ask_who_runs(context, cluster, more));
+	return roll;
+}
+
+} /* namespace */
+
+uint64_t call_the_roll(Context &context, const std::string &cluster, const peer::Address &own)
+{
+	uint64_t boot = own.boot;
+	for (const auto &[uri, answer] : ask_everywhere(context, cluster, own.uri)) {
+		if (answer.your_member() != own.member)
+			continue;
+		if (answer.peer() == own.peer)
+			throw JoinRefused(fmt::format("peer {} is already running at {}, and this storage is a copy of its "
+										  "storage; a new peer needs an empty storage",
+										  own.peer, uri));
+		if (uri == own.uri)
+			throw JoinRefused(
+				fmt::format("URI {} belongs to peer {}, which is running; check --uri", uri, answer.peer()));
+		boot = std::max(boot, answer.your_boot());
+	}
+	return boot;
+}
+
+void serve_roll_calls(Context &context)
+{
+	context.network.serve(kRollCallMethod, peer::Pool::kQuick, std::bind_front(answer_roll_call, std::cref(context)),
+						  peer::Audience::kNewcomersToo);
+}
+
+} /* namespace vecext::consensus */
