@@ -16,7 +16,7 @@ UPSERT = "/collections/c/points?wait=true"
 def is_refused(peer, text, status=101):
     before = len(peer.log())
     peer.launch()
-    wait_until(lambda: not peer.is_running or "is ready" in peer.log()[before:], "the end of the start")
+    wait_until(lambda: not peer.is_running or "is ready (API" in peer.log()[before:], "the end of the start")
     if peer.is_running:
         peer.kill()
     tap.same(peer.wait_exit(), status)
