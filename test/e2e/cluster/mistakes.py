@@ -16,7 +16,7 @@ UPSERT = "/collections/c/points?wait=true"
 def is_refused(peer, text, status=101):
     before = len(peer.log())
     peer.launch()
-    wait_until(lambda: not peer.is_running or "is ready (API" in peer.log()[before:], "the end of the start")
+    wait_until(lambda: not peer.is_running or "REST API listens" in peer.log()[before:], "the end of the start")
     if peer.is_running:
         peer.kill()
     tap.same(peer.wait_exit(), status)
@@ -37,6 +37,18 @@ def wiped_first_peer(a, b, c, spare):
     assert not (spare.storage / "consensus/identity").exists()
     spare.move()
     a.start()
+
+
+def newcomer_with_a_taken_port(a, b, c, spare):
+    spare.bootstrap, spare.http_port = a, a.http_port
+    is_refused(spare, "cannot listen on", 1)
+    assert not (spare.storage / "consensus/identity").exists()
+    spare.move()
+
+
+def storage_moved_without_hidden_files(a, b, c, spare):
+    (c.stop().storage / ".peer_id").unlink()
+    c.start()
 
 
 def address_of_another_peer(a, b, c, spare):
@@ -98,6 +110,8 @@ def does_no_harm(mistake, peers, spare):
 
 CASES = {
     "a wiped first peer founds no second cluster": wiped_first_peer,
+    "a newcomer whose REST port is taken ends before it joins": newcomer_with_a_taken_port,
+    "a peer keeps its id without the file .peer_id": storage_moved_without_hidden_files,
     "a peer cannot return under the URI of a running one": address_of_another_peer,
     "a copy of a running peer's storage is refused, also after that peer has moved": copy_beside_its_original,
     "a peer stands down when its copy has started unseen": copy_beside_its_frozen_original,
