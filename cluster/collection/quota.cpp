@@ -22,7 +22,7 @@ struct Resource {
 constexpr Resource kMemory = {"Resident memory", "memory", "memory", "max_resident_memory_percent"};
 constexpr Resource kDisk = {"Disk", "capacity", "disk", "max_disk_usage_percent"};
 
-[[noreturn]] void refuse(const Resource &resource, const Percent &used, const Percent &maximum)
+[[noreturn]] void refuse_over_quota(const Resource &resource, const Percent &used, const Percent &maximum)
 {
 	throw model::Error(model::ErrorKind::kInsufficientStorage,
 					   std::string(resource.usage) + " usage is at " + std::to_string(*used) + "% of total " +
@@ -84,9 +84,9 @@ void Quota::check_growth()
 	const std::lock_guard lock(mutex_);
 	refresh();
 	if (exceeded_.resident_memory)
-		refuse(kMemory, usage_.resident_memory_percent, config_.max_resident_memory_percent);
+		refuse_over_quota(kMemory, usage_.resident_memory_percent, config_.max_resident_memory_percent);
 	if (exceeded_.disk_usage)
-		refuse(kDisk, usage_.disk_usage_percent, config_.max_disk_usage_percent);
+		refuse_over_quota(kDisk, usage_.disk_usage_percent, config_.max_disk_usage_percent);
 }
 
 void Quota::refresh()

@@ -7,7 +7,7 @@ namespace vecext::collection {
 
 namespace {
 
-std::string text_of(const model::ShardKey &key)
+std::string shard_key_text(const model::ShardKey &key)
 {
 	const auto *name = std::get_if<std::string>(&key);
 	return name ? '"' + *name + '"' : std::to_string(std::get<uint64_t>(key));
@@ -18,7 +18,7 @@ std::string text_of(const model::ShardKey &key)
 void refuse_shard_key(const std::optional<model::ShardKeySelector> &selector, model::ErrorKind kind)
 {
 	if (selector && !selector->keys.empty())
-		throw model::Error(kind, "Shard key " + text_of(selector->keys.front()) + " not found");
+		throw model::Error(kind, "Shard key " + shard_key_text(selector->keys.front()) + " not found");
 }
 
 } /* namespace vecext::collection */

@@ -37,7 +37,7 @@ constexpr std::chrono::seconds kFormerServerTime{30};
 	throw std::runtime_error("embedded PostgreSQL: " + text);
 }
 
-std::string quoted(const std::string &value)
+std::string quoted_setting(const std::string &value)
 {
 	std::string out = "'";
 	for (const char c : value) {
@@ -241,7 +241,7 @@ void DataDirectory::write_settings(const ServerSettings &settings) const
 	file << "# Written by vecextd at each start. Use postgres.settings of its configuration,\n"
 			"# or ALTER SYSTEM, which goes before this file.\n";
 	for (const auto &[name, value] : all_settings(settings))
-		file << name << " = " << quoted(value) << '\n';
+		file << name << " = " << quoted_setting(value) << '\n';
 	file.close();
 	if (!file || rename((path + ".new").c_str(), path.c_str()) != 0)
 		fail(path + " cannot be written");

@@ -17,7 +17,7 @@ namespace vecext::postgres {
 
 namespace {
 
-[[noreturn]] void fail(const std::string &path, const std::string &why)
+[[noreturn]] void fail_to_lock(const std::string &path, const std::string &why)
 {
 	throw std::runtime_error("storage.storage_path: " + path + ": " + why);
 }
@@ -37,18 +37,18 @@ StorageLock::StorageLock(const std::string &directory)
 	std::error_code error;
 	std::filesystem::create_directories(directory, error);
 	if (error)
-		fail(directory, error.message());
+		fail_to_lock(directory, error.message());
 	const std::string path = directory + "/.lock";
 	file_ = open(path.c_str(), O_RDWR | O_CREAT | O_CLOEXEC, 0644);
 	if (file_ < 0)
-		fail(path, strerror(errno));
+		fail_to_lock(path, strerror(errno));
 	if (flock(file_, LOCK_EX | LOCK_NB) != 0) {
 		close(file_);
-		fail(directory, "is in use by " + holder(path));
+		fail_to_lock(directory, "is in use by " + holder(path));
 	}
 	const std::string pid = std::to_string(getpid()) + "\n";
 	if (ftruncate(file_, 0) != 0 || write(file_, pid.data(), pid.size()) != static_cast<ssize_t>(pid.size()))
-		fail(path, strerror(errno));
+		fail_to_lock(path, strerror(errno));
 }
 
 StorageLock::~StorageLock()

@@ -11,7 +11,7 @@ using google::protobuf::RepeatedPtrField;
 using Operator = model::OperatorExpression;
 
 /* Deepest nesting of expressions. */
-constexpr int kMaxDepth = 256;
+constexpr int kMaxFormulaDepth = 256;
 
 model::Expression decode_expression(const pb::Expression &message, const Place &place, int depth);
 
@@ -62,7 +62,7 @@ model::DecayExpression decode_decay(model::DecayExpression::Kind kind, const pb:
 	return decay;
 }
 
-model::GeoDistanceExpression decode_distance(const pb::GeoDistance &message, const Place &place)
+model::GeoDistanceExpression decode_geo_distance(const pb::GeoDistance &message, const Place &place)
 {
 	return {decode_geo_point(message.origin(), place.in("origin")), checked_path(message.to())};
 }
@@ -70,8 +70,8 @@ model::GeoDistanceExpression decode_distance(const pb::GeoDistance &message, con
 model::Expression decode_expression(const pb::Expression &message, const Place &place, int depth)
 {
 	using Decay = model::DecayExpression;
-	if (++depth > kMaxDepth)
-		place.malformed("more than " + std::to_string(kMaxDepth) + " expressions within each other");
+	if (++depth > kMaxFormulaDepth)
+		place.malformed("more than " + std::to_string(kMaxFormulaDepth) + " expressions within each other");
 	switch (message.variant_case()) {
 	case pb::Expression::kConstant:
 		return {message.constant()};
@@ -81,7 +81,7 @@ model::Expression decode_expression(const pb::Expression &message, const Place &
 		return {model::ConditionExpression{
 			std::make_shared<const model::Condition>(decode_condition(message.condition(), place.in("condition")))}};
 	case pb::Expression::kGeoDistance:
-		return {decode_distance(message.geo_distance(), place.in("geo_distance"))};
+		return {decode_geo_distance(message.geo_distance(), place.in("geo_distance"))};
 	case pb::Expression::kDatetime:
 		return {model::DatetimeExpression{message.datetime()}};
 	case pb::Expression::kDatetimeKey:

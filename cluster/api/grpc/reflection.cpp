@@ -14,12 +14,12 @@ namespace vecext::api::grpc {
 
 namespace {
 
-namespace pb = ::grpc::reflection::v1;
+namespace v1 = ::grpc::reflection::v1;
 using google::protobuf::DescriptorPool;
 using google::protobuf::FileDescriptor;
 
 void add_with_imports(const FileDescriptor &file, std::set<const FileDescriptor *> *known,
-					  pb::FileDescriptorResponse *out)
+					  v1::FileDescriptorResponse *out)
 {
 	if (!known->insert(&file).second)
 		return;
@@ -30,16 +30,16 @@ void add_with_imports(const FileDescriptor &file, std::set<const FileDescriptor 
 		add_with_imports(*file.dependency(i), known, out);
 }
 
-void refuse(GrpcCode code, const std::string &text, pb::ServerReflectionResponse *out)
+void answer_error(GrpcCode code, const std::string &text, v1::ServerReflectionResponse *out)
 {
 	out->mutable_error_response()->set_error_code(static_cast<int>(code));
 	out->mutable_error_response()->set_error_message(text);
 }
 
-void describe(const FileDescriptor *file, const std::string &name, pb::ServerReflectionResponse *out)
+void describe(const FileDescriptor *file, const std::string &name, v1::ServerReflectionResponse *out)
 {
 	if (!file) {
-		refuse(GrpcCode::kNotFound, "not found: " + name, out);
+		answer_error(GrpcCode::kNotFound, "not found: " + name, out);
 		return;
 	}
 	std::set<const FileDescriptor *> known;
@@ -47,40 +47,40 @@ void describe(const FileDescriptor *file, const std::string &name, pb::ServerRef
 }
 
 /* The definitions are proto3: no message has extensions. */
-void list_extensions(const std::string &type, pb::ServerReflectionResponse *out)
+void list_extensions(const std::string &type, v1::ServerReflectionResponse *out)
 {
 	if (DescriptorPool::generated_pool()->FindMessageTypeByName(type))
 		out->mutable_all_extension_numbers_response()->set_base_type_name(type);
 	else
-		refuse(GrpcCode::kNotFound, "not found: " + type, out);
+		answer_error(GrpcCode::kNotFound, "not found: " + type, out);
 }
 
 } /* namespace */
 
-void answer_reflection(const std::vector<std::string> &services, const pb::ServerReflectionRequest &request,
-					   pb::ServerReflectionResponse *out)
+void answer_reflection(const std::vector<std::string> &services, const v1::ServerReflectionRequest &request,
+					   v1::ServerReflectionResponse *out)
 {
 	const DescriptorPool &pool = *DescriptorPool::generated_pool();
 	out->set_valid_host(request.host());
 	*out->mutable_original_request() = request;
 	switch (request.message_request_case()) {
-	case pb::ServerReflectionRequest::kListServices:
+	case v1::ServerReflectionRequest::kListServices:
 		for (const std::string &name : services)
 			out->mutable_list_services_response()->add_service()->set_name(name);
 		return;
-	case pb::ServerReflectionRequest::kFileByFilename:
+	case v1::ServerReflectionRequest::kFileByFilename:
 		return describe(pool.FindFileByName(request.file_by_filename()), request.file_by_filename(), out);
-	case pb::ServerReflectionRequest::kFileContainingSymbol:
+	case v1::ServerReflectionRequest::kFileContainingSymbol:
 		return describe(pool.FindFileContainingSymbol(request.file_containing_symbol()),
 						request.file_containing_symbol(), out);
-	case pb::ServerReflectionRequest::kFileContainingExtension:
+	case v1::ServerReflectionRequest::kFileContainingExtension:
 		return describe(nullptr, "an extension of " + request.file_containing_extension().containing_type(), out);
-	case pb::ServerReflectionRequest::kAllExtensionNumbersOfType:
+	case v1::ServerReflectionRequest::kAllExtensionNumbersOfType:
 		return list_extensions(request.all_extension_numbers_of_type(), out);
-	case pb::ServerReflectionRequest::MESSAGE_REQUEST_NOT_SET:
+	case v1::ServerReflectionRequest::MESSAGE_REQUEST_NOT_SET:
 		break;
 	}
-	refuse(GrpcCode::kInvalidArgument, "nothing is asked for", out);
+	answer_error(GrpcCode::kInvalidArgument, "nothing is asked for", out);
 }
 
 } /* namespace vecext::api::grpc */

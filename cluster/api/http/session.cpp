@@ -20,7 +20,7 @@ namespace vecext::api::http {
 namespace {
 
 constexpr size_t kReadBytes = 64 * 1024;
-constexpr size_t kBodyPadding = 64;     /* simdjson reads that far behind a text */
+constexpr size_t kPlainPadding = 64;    /* simdjson reads that far behind a text */
 constexpr size_t kTogether = 16 * 1024; /* a smaller body is sent with its header */
 constexpr uint64_t kMostAwaited = 512 * 1024;
 constexpr size_t kLingerBytes = 64 << 20;
@@ -50,7 +50,7 @@ std::optional<Response> decode_body(Request &request, uint64_t limit)
 	case Inflate::kTooLarge:
 		return too_large(std::nullopt, limit);
 	}
-	plain.reserve(plain.size() + kBodyPadding);
+	plain.reserve(plain.size() + kPlainPadding);
 	request.body = std::move(plain);
 	return std::nullopt;
 }

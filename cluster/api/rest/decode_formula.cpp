@@ -55,8 +55,8 @@ OperatorExpression decode_list(OperatorExpression::Kind kind, const Node &node)
 	return expression;
 }
 
-OperatorExpression decode_pair(OperatorExpression::Kind kind, const Node &node, std::string_view first,
-							   std::string_view second)
+OperatorExpression decode_two_operands(OperatorExpression::Kind kind, const Node &node, std::string_view first,
+									   std::string_view second)
 {
 	OperatorExpression expression{kind, {}, {}};
 	expression.operands.push_back(decode_expression(node.required(first)));
@@ -85,12 +85,12 @@ std::optional<Expression> decode_operator(const Node &node)
 		if (const auto operand = node.field(key))
 			return Expression{OperatorExpression{kind, {decode_expression(*operand)}, {}}};
 	if (const auto div = node.field("div")) {
-		OperatorExpression expression = decode_pair(OperatorExpression::kDiv, *div, "left", "right");
+		OperatorExpression expression = decode_two_operands(OperatorExpression::kDiv, *div, "left", "right");
 		expression.by_zero_default = optional_float(*div, "by_zero_default");
 		return Expression{expression};
 	}
 	if (const auto pow = node.field("pow"))
-		return Expression{decode_pair(OperatorExpression::kPow, *pow, "base", "exponent")};
+		return Expression{decode_two_operands(OperatorExpression::kPow, *pow, "base", "exponent")};
 	for (const auto &[key, kind] : kDecays)
 		if (const auto decay = node.field(key))
 			return Expression{decode_decay(kind, *decay)};

@@ -16,7 +16,7 @@ using auth::Need;
 using http::Method;
 using model::UnindexedField;
 
-void write(JsonWriter &out, std::string_view name, std::string_view value)
+void write_text_member(JsonWriter &out, std::string_view name, std::string_view value)
 {
 	out.name(name);
 	out.text(value);
@@ -26,23 +26,23 @@ void write(JsonWriter &out, std::string_view name, std::string_view value)
 void write_action(JsonWriter &out, const UnindexedField &field, std::string_view type)
 {
 	out.begin_object();
-	write(out, "message",
-		  "Create an index on field '" + field.field + "' of schema \"" + std::string(type) + "\" in collection '" +
-			  field.collection +
-			  "'. Check the documentation for more details: "
-			  "https://qdrant.tech/documentation/concepts/indexing/#payload-index");
+	write_text_member(out, "message",
+					  "Create an index on field '" + field.field + "' of schema \"" + std::string(type) +
+						  "\" in collection '" + field.collection +
+						  "'. Check the documentation for more details: "
+						  "https://qdrant.tech/documentation/concepts/indexing/#payload-index");
 	out.name("action");
 	out.begin_object();
-	write(out, "method", "PUT");
-	write(out, "uri", "/collections/" + encode_percent(field.collection) + "/index");
+	write_text_member(out, "method", "PUT");
+	write_text_member(out, "uri", "/collections/" + encode_percent(field.collection) + "/index");
 	out.name("headers");
 	out.begin_object();
-	write(out, "content-type", "application/json");
+	write_text_member(out, "content-type", "application/json");
 	out.end_object();
 	out.name("body");
 	out.begin_object();
-	write(out, "field_name", field.field);
-	write(out, "field_schema", type);
+	write_text_member(out, "field_name", field.field);
+	write_text_member(out, "field_schema", type);
 	out.end_object();
 	out.end_object();
 	out.end_object();
@@ -67,14 +67,14 @@ void write_solution(JsonWriter &out, const UnindexedField &field)
 void write_issue(JsonWriter &out, const UnindexedField &field)
 {
 	out.begin_object();
-	write(out, "id", "UNINDEXED_FIELD/" + field.collection + "/" + field.field);
-	write(out, "description",
-		  "Unindexed field '" + field.field + "' might be slowing queries down in collection '" + field.collection +
-			  "'");
+	write_text_member(out, "id", "UNINDEXED_FIELD/" + field.collection + "/" + field.field);
+	write_text_member(out, "description",
+					  "Unindexed field '" + field.field + "' might be slowing queries down in collection '" +
+						  field.collection + "'");
 	out.name("solution");
 	write_solution(out, field);
-	write(out, "timestamp", model::iso_time(field.seen));
-	write(out, "related_collection", field.collection);
+	write_text_member(out, "timestamp", model::iso_time(field.seen));
+	write_text_member(out, "related_collection", field.collection);
 	out.end_object();
 }
 

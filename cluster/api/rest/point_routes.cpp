@@ -112,7 +112,7 @@ void write_hits(JsonWriter &out, const std::vector<model::ScoredPoint> &points, 
 	out.end_object();
 }
 
-template <class Decode> auto search(Decode decode, Shape shape)
+template <class Decode> auto search_route(Decode decode, Shape shape)
 {
 	return [decode, shape](Dispatcher &dispatcher, const Call &call) {
 		const model::QueryRequest request = decoded(call, decode);
@@ -188,22 +188,24 @@ std::vector<Route> point_routes(std::shared_ptr<Dispatcher> dispatcher)
 		read(Method::kPost, "/collections/{collection_name}/points/count", count),
 		read(Method::kPost, "/collections/{collection_name}/facet", facet),
 		read(Method::kPost, "/collections/{collection_name}/points/query",
-			 search(decode_query_request, Shape::kPoints)),
+			 search_route(decode_query_request, Shape::kPoints)),
 		read(Method::kPost, "/collections/{collection_name}/points/query/batch",
 			 search_batch(decode_query_request, Shape::kPoints)),
 		read(Method::kPost, "/collections/{collection_name}/points/query/groups", groups(decode_query_groups)),
-		read(Method::kPost, "/collections/{collection_name}/points/search", search(decode_search, Shape::kList)),
+		read(Method::kPost, "/collections/{collection_name}/points/search", search_route(decode_search, Shape::kList)),
 		read(Method::kPost, "/collections/{collection_name}/points/search/batch",
 			 search_batch(decode_search, Shape::kList)),
 		read(Method::kPost, "/collections/{collection_name}/points/search/groups", groups(decode_search_groups)),
 		read(Method::kPost, "/collections/{collection_name}/points/search/matrix/pairs", matrix(write_matrix_pairs)),
 		read(Method::kPost, "/collections/{collection_name}/points/search/matrix/offsets",
 			 matrix(write_matrix_offsets)),
-		read(Method::kPost, "/collections/{collection_name}/points/recommend", search(decode_recommend, Shape::kList)),
+		read(Method::kPost, "/collections/{collection_name}/points/recommend",
+			 search_route(decode_recommend, Shape::kList)),
 		read(Method::kPost, "/collections/{collection_name}/points/recommend/batch",
 			 search_batch(decode_recommend, Shape::kList)),
 		read(Method::kPost, "/collections/{collection_name}/points/recommend/groups", groups(decode_recommend_groups)),
-		read(Method::kPost, "/collections/{collection_name}/points/discover", search(decode_discover, Shape::kList)),
+		read(Method::kPost, "/collections/{collection_name}/points/discover",
+			 search_route(decode_discover, Shape::kList)),
 		read(Method::kPost, "/collections/{collection_name}/points/discover/batch",
 			 search_batch(decode_discover, Shape::kList)),
 		read(Method::kGet, "/collections/{collection_name}/points/{id}", get_point),

@@ -21,7 +21,7 @@ namespace {
 constexpr double kDefaultDiversity = 0.5;
 
 /* Texts of Qdrant's own validation of what it is about to carry out. */
-model::Error invalid(const std::string &text)
+model::Error invalid_query(const std::string &text)
 {
 	return model::wrong_input("Validation failed: " + text);
 }
@@ -49,8 +49,8 @@ void check_number_of_stages(const std::vector<QueryRequest> &requests)
 	for (const QueryRequest &request : requests)
 		count += count_stages(request);
 	if (count > kMaxStages)
-		throw invalid(std::to_string(count) + " queries and prefetches in one call exceed the maximum of " +
-					  std::to_string(kMaxStages));
+		throw invalid_query(std::to_string(count) + " queries and prefetches in one call exceed the maximum of " +
+							std::to_string(kMaxStages));
 }
 
 template <class Kind> bool is(const std::optional<model::Query> &query)
@@ -61,8 +61,8 @@ template <class Kind> bool is(const std::optional<model::Query> &query)
 void check_fusion(const model::FusionQuery &fusion, size_t prefetches)
 {
 	if (!fusion.weights.empty() && fusion.weights.size() != prefetches)
-		throw invalid("Number of weights in RRF should match number of pre-fetches: got " +
-					  std::to_string(fusion.weights.size()) + ", expected " + std::to_string(prefetches));
+		throw invalid_query("Number of weights in RRF should match number of pre-fetches: got " +
+							std::to_string(fusion.weights.size()) + ", expected " + std::to_string(prefetches));
 }
 
 /* A request or a prefetch. */
@@ -79,9 +79,9 @@ template <class Level> void check_level(const Level &level)
 	if (is<model::FusionQuery>(level.query) && !level.using_vector.empty())
 		throw model::bad_request("Fusion queries cannot be combined with the 'using' field.");
 	if (is<model::FusionQuery>(level.query) && level.prefetch.empty())
-		throw invalid("cannot apply Fusion without prefetches");
+		throw invalid_query("cannot apply Fusion without prefetches");
 	if (is<model::FormulaQuery>(level.query) && level.prefetch.empty())
-		throw invalid("cannot apply Formula without prefetches");
+		throw invalid_query("cannot apply Formula without prefetches");
 	if (is<model::FusionQuery>(level.query))
 		check_fusion(std::get<model::FusionQuery>(*level.query), level.prefetch.size());
 	if (level.lookup_from)
@@ -94,8 +94,8 @@ void check_request(const QueryRequest &request)
 {
 	const size_t depth = prefetch_depth(request.prefetch);
 	if (depth > model::kMaxPrefetchDepth)
-		throw invalid("prefetches depth " + std::to_string(depth) + " exceeds max depth " +
-					  std::to_string(model::kMaxPrefetchDepth));
+		throw invalid_query("prefetches depth " + std::to_string(depth) + " exceeds max depth " +
+							std::to_string(model::kMaxPrefetchDepth));
 	check_level(request);
 }
 
