@@ -6,16 +6,17 @@
 .DEFAULT_GOAL := help
 
 BUILD = build
-JOBS ?= $(shell nproc)
+export JOBS ?= $(shell nproc)
 EXTENSION_MAKE = $(MAKE) -f extension.mk
 # An empty list of suites means all of them; see test/harness/run_all.
 SUITES ?=
 
-# Where ccache is installed, as `make deps` does, what one build compiled serves the
-# others (the core is part of five) and other clones: paths are relative to the clone.
+# Where ccache is installed, clones share what they compile: paths are relative to the
+# clone. Its depend mode saves a run of the preprocessor for each file that it lacks.
 export CMAKE_CXX_COMPILER_LAUNCHER = $(shell { [ -z "$$HOME" ] || [ -w "$$HOME" ]; } && command -v ccache)
 export CCACHE_BASEDIR = $(CURDIR)
 export CCACHE_NOHASHDIR = 1
+export CCACHE_DEPEND = 1
 
 .PHONY: help
 help: ## List the commands
@@ -46,24 +47,32 @@ uninstall-alias:
 
 .PHONY: cluster install-cluster
 cluster: ## Build the sidecar, build/cluster/vecextd
-	@cmake -S cluster -B $(BUILD)/cluster $(CMAKE_FLAGS) >/dev/null
-	@cmake --build $(BUILD)/cluster -j $(JOBS)
+	@cmake/build.sh cluster $(BUILD)/cluster all $(CMAKE_FLAGS)
 install-cluster: cluster ## Install the sidecar below PREFIX (/usr/local)
 	@cmake --install $(BUILD)/cluster --prefix $(or $(PREFIX),/usr/local)
 
 .PHONY: deb
-deb: all cluster ## Build Debian packages of the extension and the sidecar, build/deb/*.deb
-	@.ci/deps.sh packages-deb.txt
+deb: ## Build Debian packages of the extension and the sidecar, build/deb/*.deb
+	@.ci/deps.sh packages-build.txt packages-deb.txt
+	@$(MAKE) --no-print-directory -j $(JOBS) all
+	@$(MAKE) --no-print-directory cluster
 	@cluster/packaging/build.sh
 
 .PHONY: quickstart
-quickstart: deps ## Build, start PostgreSQL and sidecar in ./storage, load data and search it
+quickstart: ## Build, start PostgreSQL and sidecar in ./storage, load data and search it
+	@.ci/deps.sh packages-build.txt
 	@docs/quickstart/run.sh
+
+.PHONY: cluster-demo
+cluster-demo: ## Build, start three peers in ./storage/cluster-demo, load data and search it
+	@.ci/deps.sh packages-build.txt packages-cluster.txt
+	@docs/cluster-demo/run.sh
 
 .PHONY: start stop
 start: ## Start the quickstart's servers again
 	@docs/quickstart/run.sh start
-stop: ## Stop the quickstart's servers
+stop: ## Stop the servers of the quickstart and the cluster demo
+	@docs/cluster-demo/run.sh stop
 	@docs/quickstart/sidecar.sh stop "$$(test/harness/server.sh where "$${VECEXT_STORAGE:-storage}")"
 	@test/harness/server.sh stop "$${VECEXT_STORAGE:-storage}"
 
@@ -75,8 +84,7 @@ check-long: deps ## The same, with soaks and fuzzers at full length
 
 .PHONY: unit
 unit: ## Build and run the core's unit tests
-	cmake -S test/unit -B $(BUILD)/unit $(CMAKE_FLAGS) >/dev/null
-	cmake --build $(BUILD)/unit -j $(JOBS)
+	cmake/build.sh test/unit $(BUILD)/unit all $(CMAKE_FLAGS)
 	ctest --test-dir $(BUILD)/unit --output-on-failure
 
 .PHONY: installcheck
@@ -97,7 +105,7 @@ format: ## Format the C++ sources in place
 lint: ## Run the checks of test/lint
 	@test/harness/run_all lint
 tidy: ## Run clang-tidy over the core (slow; not part of check)
-	cmake -S test/unit -B $(BUILD)/tidy -DCMAKE_EXPORT_COMPILE_COMMANDS=ON >/dev/null
+	cmake -S src/core -B $(BUILD)/tidy -DVECEXT_UNITY=OFF -DCMAKE_EXPORT_COMPILE_COMMANDS=ON >/dev/null
 	run-clang-tidy-16 -quiet -p $(BUILD)/tidy -j $(JOBS) -extra-arg=-Wno-unknown-warning-option 'src/core/'
 
 .PHONY: clean

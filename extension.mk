@@ -13,7 +13,14 @@ BUILD = build
 CORE_LIB = $(BUILD)/core/libvecext_core.a
 
 SOURCES = $(sort $(wildcard src/pg/*.cpp src/types/*.cpp src/payload/*.cpp src/hnsw/*.cpp src/hnsw/*/*.cpp src/search/*/*.cpp))
-OBJS = $(SOURCES:.cpp=.o)
+# Most sources are compiled in groups (cmake/unity.py), unless UNITY=no is given or Python is
+# missing. Graph walks stay apart, so that other code cannot change what is inlined in them.
+UNITY ?= yes
+APART = $(filter src/hnsw/search/% src/hnsw/write/% src/search/run/filtered_walk.cpp,$(SOURCES))
+ifeq ($(UNITY),yes)
+UNITS := $(shell command -v python3 >/dev/null && cmake/unity.py $(BUILD)/extension/unit $(filter-out $(APART),$(SOURCES)))
+endif
+OBJS = $(patsubst %.cpp,%.o,$(if $(UNITS),$(UNITS) $(APART),$(SOURCES)))
 SQL_PARTS = $(sort $(wildcard sql/extension/*.sql))
 # The folders FROM--TO, oldest first (sql/upgrade/README.md).
 UPGRADES := $(shell ls -dv sql/upgrade/*--*)
@@ -23,15 +30,16 @@ DATA_built = $(EXTENSION)--$(EXTVERSION).sql $(UPGRADE_SCRIPTS)
 DATA = $(wildcard sql/released/$(EXTENSION)--*.sql)
 # The extension vector, vecext under pgvector's name (docs/compatibility.md).
 ALIAS_SCRIPTS = vector--0.8.6.sql vector--0.8.6--latest.sql vector--latest--0.8.6.sql
-EXTRA_CLEAN = $(OBJS:.o=.d) $(ALIAS_SCRIPTS)
+EXTRA_CLEAN = $(SOURCES:.cpp=.o) $(SOURCES:.cpp=.d) $(BUILD)/extension $(ALIAS_SCRIPTS)
 
 REGRESS = $(sort $(patsubst sql/%.sql,%,$(wildcard sql/*.sql)))
 REGRESS_OPTS = --inputdir=. --outputdir=$(BUILD)/regress --load-extension=vecext
 
 # INJECTION=yes: with the pause points of src/pg/injection.h, for tests.
 PG_CPPFLAGS = $(if $(INJECTION),-DVECEXT_INJECTION) -Isrc -Iinclude -isystem $(shell $(PG_CONFIG) --includedir-server)
-OPTIMIZE ?= -O2
-PG_CXXFLAGS = -std=c++20 $(OPTIMIZE) -Wall -Wextra -Werror -Wno-register -Wno-unused-parameter -fvisibility=hidden -ffp-contract=off -MMD -MP -pthread
+# -g1 is enough for backtraces and compiles faster than PostgreSQL's -g.
+OPTIMIZE ?= -O2 -g1
+PG_CXXFLAGS = -std=c++20 $(OPTIMIZE) -Wall -Wextra -Werror -Wno-register -Wno-unused-parameter -fvisibility=hidden -ffp-contract=off -MD -MP -pthread
 # Symbols of static libraries stay hidden: see VECEXT_STEMMER in src/core.
 SHLIB_LINK = $(CORE_LIB) -l:libstemmer.a -licuuc -lstdc++ -lm -fopenmp -Wl,--exclude-libs,ALL
 
@@ -43,14 +51,18 @@ PGXS := $(shell $(PG_CONFIG) --pgxs)
 include $(PGXS)
 CXX := $(CMAKE_CXX_COMPILER_LAUNCHER) $(CXX)
 
+# GCC takes an included source for a header, where unnamed namespaces would be a mistake. It
+# also reports initialized variables as maybe uninitialized, depending on the grouping.
+# UNITY=no keeps both warnings.
+$(BUILD)/extension/%.o: override CXXFLAGS += $(if $(findstring clang,$(CXX)),,-Wno-subobject-linkage -Wno-maybe-uninitialized)
+
 -include $(OBJS:.o=.d)
 
 $(shlib): $(CORE_LIB)
 
 .PHONY: core
 core $(CORE_LIB): $(shell find src/core include -type f)
-	cmake -S src/core -B $(BUILD)/core $(CMAKE_FLAGS) >/dev/null
-	cmake --build $(BUILD)/core -j $(shell nproc)
+	cmake/build.sh src/core $(BUILD)/core all $(CMAKE_FLAGS)
 
 $(EXTENSION)--$(EXTVERSION).sql: $(SQL_PARTS)
 	cat $(SQL_PARTS) >$@
@@ -70,6 +82,11 @@ install-alias: install $(ALIAS_SCRIPTS)
 	sql/alias/install.sh install '$(DESTDIR)$(datadir)/extension'
 uninstall-alias:
 	sql/alias/install.sh uninstall '$(DESTDIR)$(datadir)/extension'
+
+# For the quickstart's progress bar.
+.PHONY: count-objects
+count-objects:
+	@echo $(words $(OBJS))
 
 installcheck: | $(BUILD)/regress
 $(BUILD)/regress:

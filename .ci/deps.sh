@@ -1,19 +1,22 @@
 #!/bin/sh
-# deps.sh: installs the Debian packages of a list (packages.txt, or one beside it that
-# is named) that are missing, as root or through sudo. Does nothing, and asks for
-# nothing, when all are there. Where PostgreSQL comes new, Debian's package would make a
-# server and start it on port 5432; here it does not.
+# deps.sh: installs missing Debian packages, as root or through sudo. It asks for nothing
+# when all are there. New PostgreSQL and etcd packages would each start a server; here
+# they do not.
+#
+# usage: deps.sh [LIST...]     files beside this one; by default all that `make check` needs
 set -eu
 here=$(cd "$(dirname "$0")" && pwd)
-list=$here/${1:-packages.txt}
+cd "$here"
+[ $# != 0 ] || set -- packages-build.txt packages-cluster.txt packages.txt
+packages=$(grep -hv '^#' "$@")
 
 if ! command -v dpkg-query >/dev/null; then
-	echo "deps: not a Debian system; install the equivalents of .ci/$(basename "$list") yourself" >&2
+	echo "deps: not a Debian system; install the equivalents of these lists in .ci yourself: $*" >&2
 	exit 0
 fi
 
 missing=
-for package in $(grep -v '^#' "$list"); do
+for package in $packages; do
 	state=$(dpkg-query -W -f '${db:Status-Status}' "$package" 2>/dev/null || true)
 	[ "$state" = installed ] || missing="$missing $package"
 done
@@ -34,8 +37,16 @@ fi
 
 # apt's output is shown only when something goes wrong: it is long.
 log=$(mktemp)
-no_server=
-trap 'rm -f "$log"; [ -z "$no_server" ] || $as_root rm -f "$no_server"' EXIT
+no_server= no_etcd=
+clean_up() {
+	rm -f "$log"
+	[ -z "$no_server" ] || $as_root rm -f "$no_server"
+	if [ -n "$no_etcd" ]; then
+		$as_root systemctl -q unmask --runtime etcd.service
+		$as_root systemctl -q disable etcd.service || true # it is absent if apt failed
+	fi
+}
+trap clean_up EXIT
 trap 'exit 130' HUP INT TERM
 apt() {
 	$as_root env DEBIAN_FRONTEND=noninteractive apt-get -q -y -o Dpkg::Use-Pty=0 "$@" >>"$log" 2>&1 ||
@@ -48,6 +59,11 @@ if ! ls /usr/lib/postgresql/*/bin/postgres >/dev/null 2>&1; then
 	no_server=/etc/postgresql-common/createcluster.d/vecext-deps.conf
 	$as_root mkdir -p "${no_server%/*}"
 	echo 'create_main_cluster = false' | $as_root tee "$no_server" >/dev/null
+fi
+# vecextd runs its own etcd. An etcd service that the machine already has is left alone.
+if [ "${missing#*etcd-server}" != "$missing" ] && [ -d /run/systemd/system ] && ! systemctl cat etcd.service >/dev/null 2>&1; then
+	$as_root systemctl -q mask --runtime etcd.service
+	no_etcd=yes
 fi
 # shellcheck disable=SC2086 # a list of words
 apt install --no-install-recommends $missing

@@ -9,14 +9,15 @@ set(CMAKE_CXX_EXTENSIONS OFF)
 if(NOT CMAKE_BUILD_TYPE)
 	set(CMAKE_BUILD_TYPE RelWithDebInfo)
 endif()
-set(CMAKE_CXX_FLAGS_RELWITHDEBINFO "-O2 -g1 -DNDEBUG") # enough for backtraces
+# Backtraces name functions. Line numbers (-DCMAKE_CXX_FLAGS=-g1) take a sixth longer to compile.
+set(CMAKE_CXX_FLAGS_RELWITHDEBINFO "-O2 -DNDEBUG")
 add_compile_options(-Wall -Wextra -Werror)
 # -DVECEXT_SANITIZE=address,undefined instruments the sidecar and the core. What it adds
 # makes g++ call values of Boost's uninitialized that are not (its manual says so of
 # -fsanitize); the plain build asks for that warning.
 set(VECEXT_SANITIZE "" CACHE STRING "Sanitizers for -fsanitize=, separated by commas; empty for none")
 if(VECEXT_SANITIZE)
-	add_compile_options(-fsanitize=${VECEXT_SANITIZE} -fno-omit-frame-pointer -O1 -Wno-maybe-uninitialized)
+	add_compile_options(-fsanitize=${VECEXT_SANITIZE} -fno-omit-frame-pointer -O1 -g1 -Wno-maybe-uninitialized)
 	add_link_options(-fsanitize=${VECEXT_SANITIZE})
 endif()
 
@@ -34,27 +35,33 @@ pkg_check_modules(GRPC REQUIRED IMPORTED_TARGET grpc++)
 find_library(GRPC_REFLECTION grpc++_reflection REQUIRED)
 pkg_check_modules(PROMETHEUS REQUIRED IMPORTED_TARGET prometheus-cpp-core)
 
+set(cmake_dir ${CMAKE_CURRENT_SOURCE_DIR}/../cmake)
+include(${cmake_dir}/unity.cmake)
+include(${cmake_dir}/messages.cmake)
+
+if(CMAKE_BUILD_TYPE STREQUAL "RelWithDebInfo" AND fmt_VERSION_MAJOR EQUAL 9)
+	add_library(fmt_once STATIC ${cmake_dir}/fmt_once.cpp)
+	target_compile_options(fmt_once INTERFACE "SHELL:-include \"${cmake_dir}/fmt_once.h\"")
+	target_link_libraries(fmt_once PUBLIC fmt::fmt)
+	target_link_libraries(spdlog::spdlog INTERFACE fmt_once)
+endif()
+
+# Lowers the optimization of targets that no search or update spends its time in.
+function(compile_cheaply level)
+	foreach(target ${ARGN})
+		target_compile_options(${target} PRIVATE $<$<CONFIG:RelWithDebInfo>:${level}>)
+	endforeach()
+endfunction()
+
 # A layer: its sources are its folder's, its headers are named from here.
 function(add_layer name folder)
 	file(GLOB_RECURSE sources CONFIGURE_DEPENDS ${CMAKE_CURRENT_SOURCE_DIR}/${folder}/*.cpp)
-	list(FILTER sources EXCLUDE REGEX "/main\\.cpp$")
-	if(NOT sources)
-		add_library(${name} INTERFACE)
-		return()
-	endif()
-	add_library(${name} STATIC ${sources})
-	# Messages in the layer's own folder: x.proto is included as "x.pb.h".
+	add_library(${name} STATIC)
+	unity_sources(${name} ${name} ${sources})
 	file(GLOB protos CONFIGURE_DEPENDS ${CMAKE_CURRENT_SOURCE_DIR}/${folder}/*.proto)
-	set(out ${CMAKE_CURRENT_BINARY_DIR}/grpc_messages)
-	foreach(proto ${protos})
-		get_filename_component(stem ${proto} NAME_WE)
-		add_custom_command(OUTPUT ${out}/${stem}.pb.cc ${out}/${stem}.pb.h DEPENDS ${proto}
-			COMMAND protobuf::protoc --proto_path=${CMAKE_CURRENT_SOURCE_DIR}/${folder} --cpp_out=${out} ${proto})
-		target_sources(${name} PRIVATE ${out}/${stem}.pb.cc)
-		set_source_files_properties(${out}/${stem}.pb.cc PROPERTIES COMPILE_OPTIONS "-w;-g0")
-		target_include_directories(${name} SYSTEM PRIVATE ${out})
-		target_link_libraries(${name} PRIVATE protobuf::libprotobuf)
-	endforeach()
+	if(protos)
+		target_messages(${name} ${protos})
+	endif()
 	target_include_directories(${name} PUBLIC ${CMAKE_CURRENT_SOURCE_DIR} ${CMAKE_CURRENT_SOURCE_DIR}/../include)
 	target_link_libraries(${name} PUBLIC ${ARGN})
 endfunction()
@@ -66,13 +73,10 @@ add_layer(turns turns Threads::Threads)
 add_layer(process process logging Threads::Threads)
 add_layer(rpc rpc turns model logging PkgConfig::GRPC OpenSSL::Crypto Threads::Threads)
 add_layer(peer peer rpc model logging OpenSSL::Crypto)
-add_layer(consensus consensus peer rpc process model logging simdjson::simdjson)
+add_layer(consensus consensus peer rpc process model logging simdjson::simdjson OpenSSL::Crypto)
 add_layer(wire wire model)
 add_layer(postgres postgres process turns model logging PkgConfig::PQ Threads::Threads)
 add_layer(shard shard peer wire postgres model vecext_core simdjson::simdjson)
-# It encodes the messages of the layer wire.
-target_include_directories(shard SYSTEM PRIVATE ${CMAKE_CURRENT_BINARY_DIR}/grpc_messages)
-target_link_libraries(shard PRIVATE protobuf::libprotobuf)
 add_layer(collection collection shard postgres model vecext_core)
 add_layer(dispatch dispatch consensus peer collection model)
 add_layer(config config model yaml-cpp)
@@ -83,22 +87,9 @@ add_layer(http api/http turns spdlog::spdlog OpenSSL::SSL OpenSSL::Crypto ZLIB::
 add_layer(api_common api/common auth model)
 add_layer(api_rest api/rest api_common dispatch http auth config logging telemetry model vecext_core simdjson::simdjson)
 
-# The messages of the gRPC API. Generated code is not held to our warnings; what copies
-# vectors is in the library, and more than -O1 takes minutes.
-set(proto_dir ${CMAKE_CURRENT_SOURCE_DIR}/api/grpc/proto)
-set(generated_dir ${CMAKE_CURRENT_BINARY_DIR}/grpc_messages)
-file(MAKE_DIRECTORY ${generated_dir})
-file(GLOB protos CONFIGURE_DEPENDS ${proto_dir}/*.proto)
-foreach(proto ${protos})
-	get_filename_component(stem ${proto} NAME_WE)
-	list(APPEND generated ${generated_dir}/${stem}.pb.cc ${generated_dir}/${stem}.pb.h)
-endforeach()
-add_custom_command(OUTPUT ${generated} DEPENDS ${protos}
-	COMMAND protobuf::protoc --proto_path=${proto_dir} --cpp_out=${generated_dir} ${protos})
-add_library(grpc_messages STATIC ${generated})
-target_compile_options(grpc_messages PRIVATE -w -O1 -g0)
-target_include_directories(grpc_messages SYSTEM PUBLIC ${generated_dir})
-target_link_libraries(grpc_messages PUBLIC protobuf::libprotobuf)
+file(GLOB protos CONFIGURE_DEPENDS ${CMAKE_CURRENT_SOURCE_DIR}/api/grpc/proto/*.proto)
+add_library(grpc_messages STATIC)
+target_messages(grpc_messages ${protos})
 
 # The whole archive: descriptions of services are asked for by name only.
 add_layer(api_grpc api/grpc api_common rpc $<LINK_LIBRARY:WHOLE_ARCHIVE,grpc_messages> dispatch auth config telemetry model vecext_core simdjson::simdjson
@@ -106,25 +97,33 @@ add_layer(api_grpc api/grpc api_common rpc $<LINK_LIBRARY:WHOLE_ARCHIVE,grpc_mes
 # Fields that Qdrant calls deprecated are still read.
 target_compile_options(api_grpc PRIVATE -Wno-deprecated-declarations)
 
-add_executable(vecextd main.cpp node.cpp)
+compile_cheaply(-O0 config)
+compile_cheaply(-O1 consensus process)
+
+file(GLOB main_sources CONFIGURE_DEPENDS ${CMAKE_CURRENT_SOURCE_DIR}/*.cpp)
+add_executable(vecextd)
+unity_sources(vecextd vecextd ${main_sources})
 target_link_libraries(vecextd PRIVATE api_rest api_grpc)
 install(TARGETS vecextd RUNTIME)
 install(PROGRAMS migrate/vecext-migrate TYPE BIN)
 
-find_package(GTest)
+find_package(GTest QUIET)
 if(GTest_FOUND)
 	# Unit tests of all layers: test/unit/cluster.
 	include(GoogleTest)
 	enable_testing()
 	set(tests ${CMAKE_CURRENT_SOURCE_DIR}/../test/unit/cluster)
 	file(GLOB test_sources CONFIGURE_DEPENDS ${tests}/*_test.cpp)
-	add_executable(cluster_unit EXCLUDE_FROM_ALL ${test_sources})
+	add_executable(cluster_unit EXCLUDE_FROM_ALL)
+	unity_sources(cluster_unit cluster_unit ${test_sources})
 	target_compile_definitions(cluster_unit PRIVATE VECEXT_TEST_DATA="${tests}/data")
 	target_link_libraries(cluster_unit PRIVATE api_rest api_grpc dispatch GTest::gtest_main)
 	gtest_discover_tests(cluster_unit DISCOVERY_TIMEOUT 60)
 
 	# The storage against a real PostgreSQL: test/server/sidecar_storage.test.sh.
 	file(GLOB storage_sources CONFIGURE_DEPENDS ${CMAKE_CURRENT_SOURCE_DIR}/../test/server/sidecar/*.cpp)
-	add_executable(cluster_storage EXCLUDE_FROM_ALL ${storage_sources})
+	add_executable(cluster_storage EXCLUDE_FROM_ALL)
+	unity_sources(cluster_storage cluster_storage ${storage_sources})
 	target_link_libraries(cluster_storage PRIVATE dispatch simdjson::simdjson GTest::gtest_main)
+	compile_cheaply(-O0 cluster_unit cluster_storage)
 endif()

@@ -4,26 +4,28 @@
 
 FROM debian:12-slim AS build
 WORKDIR /source
-COPY .ci/deps.sh .ci/packages.txt .ci/packages-deb.txt .ci/
-RUN .ci/deps.sh && .ci/deps.sh packages-deb.txt && rm -rf /var/lib/apt/lists/*
+COPY .ci/deps.sh .ci/packages-build.txt .ci/packages-deb.txt .ci/
+RUN .ci/deps.sh packages-build.txt packages-deb.txt && rm -rf /var/lib/apt/lists/*
 COPY . .
 RUN make deb
 
 FROM debian:12-slim
 COPY --from=build /source/build/deb/*.deb /packages/
-# Without a server of its own: vecextd makes one below its storage.
+# Without a server of its own: vecextd makes one below its storage. etcd comes last, so that
+# its user does not take the id that vecextd's files have in existing volumes.
 RUN apt-get update \
 	&& apt-get install -y --no-install-recommends postgresql-common \
 	&& echo 'create_main_cluster = false' >>/etc/postgresql-common/createcluster.conf \
 	&& rm -f /packages/*-alias_*.deb \
 	&& apt-get install -y --no-install-recommends /packages/*.deb \
+	&& apt-get install -y --no-install-recommends etcd-server \
 	&& rm -rf /var/lib/apt/lists/* /packages \
 	&& install -d -o vecextd -g vecextd -m 750 /var/lib/vecextd/storage
 USER vecextd
 WORKDIR /var/lib/vecextd
 ENV QDRANT__SERVICE__HOST=0.0.0.0
 VOLUME /var/lib/vecextd/storage
-EXPOSE 6333 6334
+EXPOSE 6333 6334 6335
 STOPSIGNAL SIGTERM
 HEALTHCHECK --interval=10s --timeout=5s --start-period=60s \
 	CMD ["python3", "-c", "import urllib.request; urllib.request.urlopen('http://127.0.0.1:6333/readyz', timeout=4)"]

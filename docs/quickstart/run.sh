@@ -15,7 +15,6 @@ port=${VECEXT_PORT:-6333}
 url=http://127.0.0.1:$port
 . docs/quickstart/progress.sh
 
-sources() { find "$@" -name '*.cpp'; }
 step() { printf '\n== %s\n' "$*"; }
 run_psql() { psql -Xq -v ON_ERROR_STOP=1 -P pager=off -P footer=off "$@"; }
 
@@ -60,8 +59,7 @@ if [ "${1:-}" = start ]; then
 fi
 
 step "1 of 6: build the extension (build.log in build/)"
-mkdir -p build
-compile build/build.log "$(sources src | wc -l)" make --no-print-directory -j "$(nproc)" all
+compile build/build.log all
 
 step "2 of 6: start PostgreSQL in ${storage#"$PWD"/} (on a Unix socket; no other server is touched)"
 start_postgresql
@@ -74,9 +72,10 @@ run_psql -d demo -1 -f docs/quickstart/load.sql
 
 step "4 of 6: search"
 run_psql -d demo -f docs/quickstart/search.sql
+printf '\nSQL works now. Try it in another terminal: psql -h %s -U postgres demo\n' "$PGHOST"
 
 step "5 of 6: build the sidecar, which serves Qdrant's API (minutes at the first time; build/cluster.log)"
-compile build/cluster.log "$(sources cluster src/core | wc -l)" make --no-print-directory cluster
+compile build/cluster.log cluster
 start_vecextd
 
 step "6 of 6: load and search the same through the API"

@@ -1,4 +1,4 @@
-# The core library: no PostgreSQL, no HTTP, no I/O. The extension, the unit
+# The core library, which knows neither PostgreSQL nor HTTP. The extension, the unit
 # tests, the benchmarks and the sidecar all link this one static library.
 #
 # A file named avx2.cpp or avx512.cpp, or ending in _avx2.cpp or _avx512.cpp, is
@@ -20,11 +20,30 @@ set(CMAKE_CXX_FLAGS_RELWITHDEBINFO "-O3 -g1")
 
 set(VECEXT_SANITIZE "" CACHE STRING "Sanitizers for -fsanitize=, separated by commas; empty for none")
 
-find_package(OpenMP REQUIRED COMPONENTS CXX)
-find_package(ICU REQUIRED COMPONENTS uc)
+find_package(OpenMP REQUIRED COMPONENTS CXX GLOBAL)
+find_package(ICU REQUIRED COMPONENTS uc GLOBAL)
 # Static, and hidden by what links it (extension.mk): PostgreSQL's own Snowball
 # dictionary exports functions of the same names, which work on its memory.
 find_library(VECEXT_STEMMER libstemmer.a REQUIRED)
+
+get_filename_component(repo ${CMAKE_CURRENT_SOURCE_DIR}/../.. ABSOLUTE)
+set(libraries OpenMP::OpenMP_CXX ${VECEXT_STEMMER} ICU::uc)
+
+# Builds below ./build with the default compiler and flags share the extension's copy in
+# build/core. Any other build compiles its own.
+get_filename_component(builds ${CMAKE_BINARY_DIR} DIRECTORY)
+if(NOT PROJECT_IS_TOP_LEVEL AND builds STREQUAL "${repo}/build" AND CMAKE_BUILD_TYPE STREQUAL "RelWithDebInfo"
+   AND CMAKE_CXX_COMPILER MATCHES "/c\\+\\+$" AND NOT CMAKE_CXX_FLAGS AND NOT VECEXT_SANITIZE)
+  set(archive ${builds}/core/libvecext_core.a)
+  add_custom_target(vecext_shared_core COMMAND ${repo}/cmake/build.sh ${CMAKE_CURRENT_SOURCE_DIR} ${builds}/core
+                    BYPRODUCTS ${archive} VERBATIM)
+  add_library(vecext_core STATIC IMPORTED GLOBAL)
+  add_dependencies(vecext_core vecext_shared_core)
+  set_target_properties(vecext_core PROPERTIES IMPORTED_LOCATION ${archive} SYSTEM OFF)
+  target_include_directories(vecext_core INTERFACE ${repo}/include)
+  target_link_libraries(vecext_core INTERFACE ${libraries})
+  return()
+endif()
 
 file(GLOB VECEXT_CORE_SOURCES CONFIGURE_DEPENDS ${CMAKE_CURRENT_SOURCE_DIR}/*.cpp ${CMAKE_CURRENT_SOURCE_DIR}/*/*.cpp)
 set(VECEXT_AVX2_SOURCES ${VECEXT_CORE_SOURCES})
@@ -48,11 +67,18 @@ else()
   list(REMOVE_ITEM VECEXT_CORE_SOURCES ${VECEXT_AVX2_SOURCES} ${VECEXT_AVX512_SOURCES})
 endif()
 
-add_library(vecext_core STATIC ${VECEXT_CORE_SOURCES})
+# Kernels have flags and macros of their own. The graph's linker stays apart as well, so that
+# other code cannot change what is inlined in its loops.
+set(apart ${VECEXT_CORE_SOURCES})
+list(FILTER apart INCLUDE REGEX "[/_](avx2|avx512|portable|link)\\.cpp$")
+list(REMOVE_ITEM VECEXT_CORE_SOURCES ${apart})
+include(${repo}/cmake/unity.cmake)
+add_library(vecext_core STATIC ${apart})
+unity_sources(vecext_core core ${VECEXT_CORE_SOURCES})
 target_include_directories(vecext_core PUBLIC ${CMAKE_CURRENT_SOURCE_DIR}/../../include PRIVATE ${CMAKE_CURRENT_SOURCE_DIR}/..)
 target_compile_options(vecext_core PRIVATE -Wall -Wextra -Werror -fvisibility=hidden -ffp-contract=off)
 set_target_properties(vecext_core PROPERTIES POSITION_INDEPENDENT_CODE ON)
-target_link_libraries(vecext_core PUBLIC OpenMP::OpenMP_CXX ${VECEXT_STEMMER} ICU::uc)
+target_link_libraries(vecext_core PUBLIC ${libraries})
 
 if(VECEXT_SANITIZE)
   target_compile_options(vecext_core PUBLIC -fsanitize=${VECEXT_SANITIZE} -fno-sanitize-recover=all -fno-omit-frame-pointer)

@@ -14,9 +14,11 @@ set(CMAKE_CXX_EXTENSIONS OFF)
 if(NOT CMAKE_CXX_COMPILER_ID MATCHES "Clang")
   message(FATAL_ERROR "fuzzing needs clang: -DCMAKE_CXX_COMPILER=clang++-16")
 endif()
-add_compile_options(-O1 -g -Wall -Wextra -Werror -fno-omit-frame-pointer -ffp-contract=off
+add_compile_options(-O1 -g1 -Wall -Wextra -Werror -fno-omit-frame-pointer -ffp-contract=off
                     -fsanitize=fuzzer-no-link,address,undefined,float-cast-overflow -fno-sanitize-recover=all)
 add_link_options(-fsanitize=fuzzer,address,undefined)
+
+include(${CMAKE_CURRENT_SOURCE_DIR}/../../cmake/messages.cmake)
 
 set(core ${CMAKE_CURRENT_SOURCE_DIR}/../../src/core)
 file(GLOB VECEXT_PARSER_SOURCES CONFIGURE_DEPENDS ${core}/text/*.cpp ${core}/embed/*.cpp ${core}/filter/*.cpp
@@ -24,9 +26,13 @@ file(GLOB VECEXT_PARSER_SOURCES CONFIGURE_DEPENDS ${core}/text/*.cpp ${core}/emb
 # portable_kernels.cpp stands in for these.
 list(FILTER VECEXT_PARSER_SOURCES EXCLUDE REGEX "_avx(2|512)\\.cpp$|/(code|level)_kernels\\.cpp$")
 find_package(ICU REQUIRED COMPONENTS uc)
-add_library(vecext_parsers OBJECT ${VECEXT_PARSER_SOURCES} ${core}/status.cpp ${core}/arena.cpp ${core}/dense.cpp
-            ${core}/sparse_limits.cpp ${core}/sparse_binary.cpp ${core}/kernels/portable.cpp portable_kernels.cpp
-            one_thread.cpp)
+# Kernels have macros of their own, so they are compiled apart.
+set(kernels ${VECEXT_PARSER_SOURCES})
+list(FILTER kernels INCLUDE REGEX "_portable\\.cpp$")
+list(REMOVE_ITEM VECEXT_PARSER_SOURCES ${kernels})
+add_library(vecext_parsers OBJECT ${kernels} ${core}/kernels/portable.cpp portable_kernels.cpp one_thread.cpp)
+unity_sources(vecext_parsers parsers ${VECEXT_PARSER_SOURCES} ${core}/status.cpp ${core}/arena.cpp ${core}/dense.cpp
+              ${core}/sparse_limits.cpp ${core}/sparse_binary.cpp)
 target_link_libraries(vecext_parsers PUBLIC libstemmer.a ICU::uc)
 target_include_directories(vecext_parsers PUBLIC ${core}/../../include ${core}/..)
 
@@ -35,7 +41,8 @@ set(cluster ${CMAKE_CURRENT_SOURCE_DIR}/../../cluster)
 find_package(simdjson REQUIRED)
 file(GLOB VECEXT_REST_SOURCES CONFIGURE_DEPENDS ${cluster}/api/rest/decode*.cpp ${cluster}/model/*.cpp
      ${cluster}/collection/formula/*.cpp ${core}/ranking/decay.cpp)
-add_library(vecext_rest OBJECT ${VECEXT_REST_SOURCES} ${cluster}/api/rest/json_reader.cpp
+add_library(vecext_rest OBJECT)
+unity_sources(vecext_rest rest ${VECEXT_REST_SOURCES} ${cluster}/api/rest/json_reader.cpp
             ${cluster}/api/rest/json_syntax.cpp ${cluster}/postgres/nul_escape.cpp ${cluster}/postgres/sql_text.cpp
             ${cluster}/config/typos.cpp
             ${cluster}/api/rest/json_writer.cpp ${cluster}/api/rest/url.cpp ${cluster}/api/common/json_text.cpp
@@ -47,35 +54,38 @@ target_link_libraries(vecext_rest PUBLIC vecext_parsers simdjson::simdjson)
 # And what reads its messages. Those are compiled as they are: they are not what is tried.
 find_package(Protobuf REQUIRED)
 set(proto_dir ${cluster}/api/grpc/proto)
-set(messages_dir ${CMAKE_CURRENT_BINARY_DIR}/grpc_messages)
-file(MAKE_DIRECTORY ${messages_dir})
 foreach(stem collections json_with_int points qdrant_common)
   list(APPEND protos ${proto_dir}/${stem}.proto)
-  list(APPEND messages ${messages_dir}/${stem}.pb.cc ${messages_dir}/${stem}.pb.h)
 endforeach()
-add_custom_command(OUTPUT ${messages} DEPENDS ${protos}
-                   COMMAND protobuf::protoc --proto_path=${proto_dir} --cpp_out=${messages_dir} ${protos})
-add_library(grpc_messages STATIC ${messages})
-set_target_properties(grpc_messages PROPERTIES COMPILE_OPTIONS "-O1;-w")
-target_include_directories(grpc_messages SYSTEM PUBLIC ${messages_dir})
-target_link_libraries(grpc_messages PUBLIC protobuf::libprotobuf)
+add_library(grpc_messages STATIC)
+target_messages(grpc_messages ${protos})
+add_library(wire_messages STATIC)
+target_messages(wire_messages ${cluster}/wire/shards.proto)
+set_target_properties(grpc_messages wire_messages PROPERTIES COMPILE_OPTIONS "")
 file(GLOB VECEXT_GRPC_SOURCES CONFIGURE_DEPENDS ${cluster}/api/grpc/decode*.cpp)
-add_library(vecext_grpc OBJECT ${VECEXT_GRPC_SOURCES} ${cluster}/api/grpc/encode_payload.cpp
+add_library(vecext_grpc OBJECT)
+unity_sources(vecext_grpc grpc ${VECEXT_GRPC_SOURCES} ${cluster}/api/grpc/encode_payload.cpp
             ${cluster}/api/grpc/method.cpp ${cluster}/api/grpc/place.cpp)
 target_compile_options(vecext_grpc PUBLIC -Wno-deprecated-declarations)
 target_link_libraries(vecext_grpc PUBLIC vecext_rest grpc_messages)
 
-# Seeds: messages as text, each in a file named by its type, to bytes.
-file(GLOB texts CONFIGURE_DEPENDS ${CMAKE_CURRENT_SOURCE_DIR}/corpus/grpc_body/*.txtpb)
-file(MAKE_DIRECTORY ${CMAKE_CURRENT_BINARY_DIR}/seeds/grpc_body)
-foreach(text ${texts})
-  get_filename_component(type ${text} NAME_WE)
-  set(seed ${CMAKE_CURRENT_BINARY_DIR}/seeds/grpc_body/${type})
-  add_custom_command(OUTPUT ${seed} DEPENDS ${text} ${protos}
-                     COMMAND protobuf::protoc --proto_path=${proto_dir} --encode=qdrant.${type} ${protos} <${text} >${seed})
-  list(APPEND seeds ${seed})
-endforeach()
-add_custom_target(grpc_body_seeds ALL DEPENDS ${seeds})
+# Encodes a fuzzer's seeds, which are messages as text in files TYPE.txtpb or TYPE.NAME.txtpb.
+function(add_seeds name package folder)
+  file(GLOB texts CONFIGURE_DEPENDS ${CMAKE_CURRENT_SOURCE_DIR}/corpus/${name}/*.txtpb)
+  file(MAKE_DIRECTORY ${CMAKE_CURRENT_BINARY_DIR}/seeds/${name})
+  foreach(text ${texts})
+    get_filename_component(type ${text} NAME_WE)
+    get_filename_component(stem ${text} NAME_WLE)
+    set(seed ${CMAKE_CURRENT_BINARY_DIR}/seeds/${name}/${stem})
+    add_custom_command(OUTPUT ${seed} DEPENDS ${text} ${ARGN}
+                       COMMAND protobuf::protoc --proto_path=${folder} --encode=${package}.${type} ${ARGN} <${text} >${seed})
+    list(APPEND seeds ${seed})
+  endforeach()
+  add_custom_target(${name}_seeds ALL DEPENDS ${seeds})
+endfunction()
+
+add_seeds(grpc_body qdrant ${proto_dir} ${protos})
+add_seeds(shard_wire vecext.wire.pb ${cluster}/wire ${cluster}/wire/shards.proto)
 
 file(GLOB VECEXT_FUZZ_SOURCES CONFIGURE_DEPENDS ${CMAKE_CURRENT_SOURCE_DIR}/*_fuzz.cpp)
 foreach(source ${VECEXT_FUZZ_SOURCES})
@@ -86,5 +96,12 @@ foreach(source ${VECEXT_FUZZ_SOURCES})
     target_link_libraries(${target} PRIVATE vecext_rest)
   elseif(target MATCHES "^grpc_")
     target_link_libraries(${target} PRIVATE vecext_rest vecext_grpc)
+  elseif(target STREQUAL "shard_wire_fuzz")
+    file(GLOB codecs CONFIGURE_DEPENDS ${cluster}/wire/*.cpp ${cluster}/shard/*_wire.cpp)
+    unity_sources(${target} wire ${codecs})
+    target_link_libraries(${target} PRIVATE vecext_rest wire_messages)
+  elseif(target STREQUAL "cluster_state_fuzz")
+    unity_sources(${target} state ${cluster}/consensus/state_encode.cpp ${cluster}/consensus/state_decode.cpp)
+    target_link_libraries(${target} PRIVATE vecext_rest)
   endif()
 endforeach()

@@ -13,7 +13,8 @@ seconds=${FUZZ_SECONDS:-5}
 compiler=${FUZZ_CXX:-clang++-16}
 command -v "$compiler" >/dev/null || { echo "1..0 # SKIP no $compiler"; exit 0; }
 
-{ cmake -S test/fuzz -B $build -DCMAKE_CXX_COMPILER="$compiler" && cmake --build $build -j "$(nproc)"; } >$build.log 2>&1 ||
+mkdir -p $build
+cmake/build.sh test/fuzz $build all -DCMAKE_CXX_COMPILER="$compiler" >$build.log 2>&1 ||
 	{ tail -n 40 $build.log; echo "Bail out! the fuzzers do not build"; exit 1; }
 mkdir -p $build/crashes
 

@@ -14,13 +14,14 @@ mkdir -p "$copy/build/core" "$copy/test"
 [ ! -d "$copy/src" ] || (cd "$copy" && find src include -type f -name '*.[ch]*') | while read -r file; do
 	[ -e "$file" ] || rm -f "$copy/$file"
 done
-cp -au include src sql Makefile extension.mk vecext.control "$copy/"
+cp -au cmake include src sql Makefile extension.mk vecext.control "$copy/"
 cp -au vecext--*.sql vector--*.sql "$copy/"
 cp -au test/harness "$copy/test/"
 cp -au build/core/libvecext_core.a "$copy/build/core/"
+[ ! -d build/extension ] || cp -au build/extension "$copy/build/"
 # cp took the objects of the release along: those with points must be made anew,
 # unless this did so before.
-for dependencies in $(grep -rl --include='*.d' 'pg/injection.h' src); do
+for dependencies in $(grep -rls --include='*.d' 'pg/injection.h' src build/extension); do
 	object=${dependencies%.d}.o
 	! cmp -s "$object" "$copy/$object" || rm -f "$copy/$object"
 done

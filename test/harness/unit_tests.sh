@@ -6,8 +6,7 @@ set -euo pipefail
 cd "$(dirname "$0")/../.."
 build=$1
 shift
-cmake -S "${UNIT_SOURCE:-test/unit}" -B "$build" "$@"
-cmake --build "$build" --target "${UNIT_TARGET:-all}" -j "$(nproc)"
+cmake/build.sh "${UNIT_SOURCE:-test/unit}" "$build" "${UNIT_TARGET:-all}" "$@"
 ctest --test-dir "$build" --parallel "$(nproc)" --output-on-failure --timeout 900 | awk '
 	{ print "# " $0 }
 	/^ *[0-9]+\/[0-9]+ +Test +#/ {

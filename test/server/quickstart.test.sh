@@ -24,6 +24,7 @@ is "$(curl -s "http://127.0.0.1:$VECEXT_PORT/collections/catalog" | grep -o '"st
 is "$(grep -o '"name": *"[a-z]*trim[a-z]*"' <<<"$output" | head -n 1 | grep -c .)" 1 "the API's search finds a function that trims"
 line=$(sed -n 's/^ *\(psql -h .* demo\)$/\1/p' <<<"$output")
 is "$($line -XAtc "SELECT count(*) > 3500 FROM catalog_docs")" t "the printed psql line works"
+ok "and is printed before the sidecar is built" grep -qF "$line" <<<"${output%%== 5 of 6*}"
 
 # What README invites the reader to make, and what may hang on the quickstart's own.
 catalog() { curl -sf "http://127.0.0.1:$VECEXT_PORT/collections/catalog/points$1" -H 'Content-Type: application/json' "${@:2}"; }

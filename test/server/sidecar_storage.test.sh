@@ -6,7 +6,7 @@
 
 build=$repo/build/cluster
 log=$tap_work/build.log
-cmake -S "$repo/cluster" -B "$build" >"$log" 2>&1 && cmake --build "$build" -j2 --target cluster_storage >>"$log" 2>&1 ||
+"$repo/cmake/build.sh" "$repo/cluster" "$build" cluster_storage >"$log" 2>&1 ||
 	{ diag "$(tail -20 "$log")"; bail_out "the sidecar's storage does not build"; }
 
 server_start storage fsync=off max_worker_processes=16 shared_preload_libraries=vecext

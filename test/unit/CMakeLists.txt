@@ -27,7 +27,9 @@ set(VECEXT_BENCH ${CMAKE_CURRENT_SOURCE_DIR}/../../bench)
 list(APPEND VECEXT_UNIT_SOURCES ${VECEXT_BENCH}/data/mixture.cpp ${VECEXT_BENCH}/data/exact_search.cpp
      ${VECEXT_BENCH}/data/files.cpp ${VECEXT_BENCH}/data/hdf5_file.cpp ${VECEXT_BENCH}/report/search_curve.cpp
      ${VECEXT_BENCH}/report/records.cpp ${VECEXT_BENCH}/report/clocks.cpp)
-add_executable(vecext_unit ${VECEXT_UNIT_SOURCES})
+include(${CMAKE_CURRENT_SOURCE_DIR}/../../cmake/unity.cmake)
+add_executable(vecext_unit)
+unity_sources(vecext_unit unit ${VECEXT_UNIT_SOURCES})
 target_include_directories(vecext_unit PRIVATE ${CMAKE_CURRENT_SOURCE_DIR} ${CMAKE_CURRENT_SOURCE_DIR}/../../src ${VECEXT_BENCH})
 target_compile_options(vecext_unit PRIVATE -O1 -g1 -Wall -Wextra -Werror -ffp-contract=off)
 target_compile_definitions(vecext_unit PRIVATE VECEXT_TEST_DATA="${CMAKE_CURRENT_SOURCE_DIR}/data")
@@ -36,6 +38,5 @@ gtest_discover_tests(vecext_unit DISCOVERY_TIMEOUT 60)
 
 if(NOT VECEXT_SANITIZE)
   # Sanitizers add symbols of their own to every object file.
-  add_test(NAME kernel_objects COMMAND ${CMAKE_CURRENT_SOURCE_DIR}/kernel_objects.sh $<TARGET_OBJECTS:vecext_core>
-           COMMAND_EXPAND_LISTS)
+  add_test(NAME kernel_objects COMMAND ${CMAKE_CURRENT_SOURCE_DIR}/kernel_objects.sh $<TARGET_FILE:vecext_core>)
 endif()

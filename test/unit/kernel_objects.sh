@@ -1,5 +1,5 @@
 #!/bin/sh
-# kernel_objects.sh OBJECT...: no code for AVX can run on a CPU without it.
+# kernel_objects.sh ARCHIVE: no code for AVX can run on a CPU without it.
 #
 # Object files compiled for an instruction set (avx2.cpp.o, *_avx512.cpp.o) may
 # define nothing weak, since the linker would be free to use their copy of a
@@ -32,7 +32,17 @@ check_baseline() {
 $wide"
 }
 
-for object in "$@"; do
+archive=$(realpath "$1")
+members=$(mktemp -d)
+trap 'rm -rf "$members"' EXIT
+cd "$members"
+# Sources of different folders may have one name: the Nth such member goes to folder N.
+ar t "$archive" | awk '{ print ++seen[$0], $0 }' | while read -r number member; do
+	mkdir -p "$number"
+	ar xN --output="$number" "$number" "$archive" "$member"
+done
+
+for object in */*; do
 	case $object in
 	*[/_]avx2.cpp.o | *[/_]avx512.cpp.o) check_set "$object" ;;
 	*) check_baseline "$object" ;;
