@@ -14,6 +14,7 @@ like "$run" 'apt-get install' "the stage installs packages"
 ok "as it says" within sh -c "$run"
 fails "no server of its own comes with them" test -e "$root/etc/postgresql/15/main"
 fails "packages and lists are gone" test -e "$root/packages"
+ok "etcd is there for a cluster" within etcd --version
 user=$(stage USER)
 is "$(within stat -c '%U %a' "$(stage WORKDIR)/storage")" "$user 750" "the volume belongs to the user"
 

@@ -1,0 +1,112 @@
+# The peers. Pod 0 founds the cluster, because its --bootstrap is its own --uri.
+{{- $scheme := ternary "http" "https" (empty .Values.peerTlsSecret) }}
+{{- $domain := printf "%s-peers.%s.svc" .Release.Name .Release.Namespace }}
+{{- $probe := ternary "HTTPS" "HTTP" (dig "service" "enable_tls" false .Values.config) }}
+apiVersion: apps/v1
+kind: StatefulSet
+metadata:
+  name: {{ .Release.Name }}
+  labels: {{- include "vecext.labels" . | nindent 4 }}
+spec:
+  replicas: {{ .Values.peers }}
+  serviceName: {{ .Release.Name }}-peers
+  # After a full stop the peers need each other for a majority.
+  podManagementPolicy: Parallel
+  selector:
+    matchLabels: {{- include "vecext.labels" . | nindent 6 }}
+  template:
+    metadata:
+      labels: {{- include "vecext.labels" . | nindent 8 }}
+      annotations:
+        checksum/config: {{ toYaml .Values.config | sha256sum | quote }}
+    spec:
+      automountServiceAccountToken: false
+      enableServiceLinks: false
+      terminationGracePeriodSeconds: 120
+      securityContext:
+        fsGroup: 2000
+        # Otherwise each mount makes the data group-writable, which PostgreSQL refuses.
+        fsGroupChangePolicy: OnRootMismatch
+        seccompProfile: {type: RuntimeDefault}
+      imagePullSecrets: {{ toJson .Values.image.pullSecrets }}
+      nodeSelector: {{ toJson .Values.nodeSelector }}
+      tolerations: {{ toJson .Values.tolerations }}
+      topologySpreadConstraints:
+        - maxSkew: 1
+          topologyKey: kubernetes.io/hostname
+          whenUnsatisfiable: ScheduleAnyway
+          labelSelector:
+            matchLabels: {{- include "vecext.labels" . | nindent 14 }}
+      containers:
+        - name: vecextd
+          image: "{{ .Values.image.repository }}:{{ .Values.image.tag | default .Chart.AppVersion }}"
+          imagePullPolicy: {{ .Values.image.pullPolicy }}
+          args:
+            - --uri={{ $scheme }}://$(POD_NAME).{{ $domain }}:6335
+            - --bootstrap={{ $scheme }}://{{ .Release.Name }}-0.{{ $domain }}:6335
+          env:
+            - name: POD_NAME
+              valueFrom:
+                fieldRef: {fieldPath: metadata.name}
+            - {name: QDRANT__CLUSTER__ENABLED, value: "true"}
+            # Below the volume's root, which belongs to the user root.
+            - {name: QDRANT__STORAGE__STORAGE_PATH, value: /var/lib/vecextd/storage/peer}
+            {{- with .Values.apiKeySecret }}
+            - name: QDRANT__SERVICE__API_KEY
+              valueFrom:
+                secretKeyRef: {name: {{ quote . }}, key: api-key}
+            {{- end }}
+            {{- if .Values.peerTlsSecret }}
+            - {name: QDRANT__CLUSTER__P2P__ENABLE_TLS, value: "true"}
+            - {name: QDRANT__TLS__CERT, value: /etc/vecextd-tls/tls.crt}
+            - {name: QDRANT__TLS__KEY, value: /etc/vecextd-tls/tls.key}
+            - {name: QDRANT__TLS__CA_CERT, value: /etc/vecextd-tls/ca.crt}
+            {{- end }}
+          ports:
+            - {name: http, containerPort: 6333}
+            - {name: grpc, containerPort: 6334}
+            - {name: p2p, containerPort: 6335}
+          # Crash recovery runs before the port opens. It gets an hour.
+          startupProbe:
+            httpGet: {path: /livez, port: http, scheme: {{ $probe }}}
+            periodSeconds: 2
+            failureThreshold: 1800
+          livenessProbe:
+            httpGet: {path: /livez, port: http, scheme: {{ $probe }}}
+            timeoutSeconds: 5
+            failureThreshold: 6
+          readinessProbe:
+            httpGet: {path: /readyz, port: http, scheme: {{ $probe }}}
+            periodSeconds: 5
+            timeoutSeconds: 5
+          resources: {{ toJson .Values.resources }}
+          securityContext:
+            allowPrivilegeEscalation: false
+            capabilities: {drop: [ALL]}
+          volumeMounts:
+            - {name: storage, mountPath: /var/lib/vecextd/storage}
+            - {name: config, mountPath: /etc/vecextd, readOnly: true}
+            - {name: shm, mountPath: /dev/shm}
+            {{- if .Values.peerTlsSecret }}
+            - {name: tls, mountPath: /etc/vecextd-tls, readOnly: true}
+            {{- end }}
+      volumes:
+        - name: config
+          configMap: {name: {{ .Release.Name }}}
+        - name: shm
+          emptyDir: {medium: Memory, sizeLimit: 256Mi}
+        {{- with .Values.peerTlsSecret }}
+        - name: tls
+          secret: {secretName: {{ quote . }}}
+        {{- end }}
+  volumeClaimTemplates:
+    - metadata:
+        name: storage
+      spec:
+        accessModes: [ReadWriteOnce]
+        {{- with .Values.storage.className }}
+        storageClassName: {{ quote . }}
+        {{- end }}
+        resources:
+          requests:
+            storage: {{ .Values.storage.size }}
