@@ -8,7 +8,7 @@ cases=0 status=0
 
 # files SUFFIX INTERPRETER: the files of a language, known by suffix or by first line.
 files() {
-	find .ci bench cluster docs sql src test -type f ! -name '*.[od]' ! -name '*.pyc' -exec awk -v suffix="[.]$1\$" \
+	find .ci bench cluster cmake docs sql src test -type f ! -name '*.[od]' ! -name '*.pyc' -exec awk -v suffix="[.]$1\$" \
 		-v head="^#!.*[ /]($2)\$" 'FILENAME ~ suffix || $0 ~ head { print FILENAME } { nextfile }' {} + |
 		grep -vxFf test/lint/exempt.txt | sort
 }
@@ -51,12 +51,33 @@ lint_python() {
 		--follow-imports=silent --cache-dir=build/mypy
 }
 
-# Without the static analyzer, which takes several times as long. Older headers stay out.
-# The sidecar's gRPC files need the headers that `make cluster` generates.
+# Prints unity files of the C++ sources, part by part. clang-tidy spends most of its time in
+# system headers, and so reads them once for many sources. A fuzzer has its own entry point.
+tidy_units() {
+	local sources part parts=0
+	sources=$(files cpp none)
+	grep -E '(_fuzz|main)\.cpp$' <<<"$sources"
+	for part in src/core 'src/(?!core)' cluster test/unit/cluster 'test/unit/(?!cluster)' 'test/(?!unit)' bench cmake; do
+		parts=$((parts + 1))
+		grep -P "^$part" <<<"$sources" | grep -vE '(_fuzz|main)\.cpp$' | xargs -r cmake/unity.py "$1/$parts" ||
+			[ "${PIPESTATUS[2]}" = 0 ] || return 1
+	done
+}
+
+# Without the static analyzer, which takes several times as long. A header is checked with
+# the sources that include it.
 lint_cpp() {
-	check clang-tidy "$(files cpp none | grep -E '^(src|cluster)/')" -P "$(nproc)" -I '{}' \
-		clang-tidy-16 --quiet --checks='-clang-analyzer-*' --header-filter='^$' '{}' -- -std=c++20 -w -D_GNU_SOURCE \
-		-Isrc -Iinclude -Icluster -isystem build/cluster/grpc_messages -DSPDLOG_FMT_EXTERNAL -DSPDLOG_COMPILED_LIB \
+	local work=build/linters-cpp proto units checked
+	mkdir -p "$work/messages"
+	while read -r proto; do
+		protoc --proto_path="${proto%/*}" --cpp_out="$work/messages" "$proto"
+	done < <(find cluster -name '*.proto')
+	units=$(tidy_units "$work") || { echo "Bail out! cmake/unity.py failed" && exit 1; }
+	checked=$(files '(cpp|h)' none | paste -sd '|')
+	check clang-tidy "$units" -P "${JOBS:-$(nproc)}" -I '{}' \
+		clang-tidy-16 --quiet --checks='-clang-analyzer-*' --header-filter="(^|/)($checked)\$" '{}' -- -std=c++20 -w \
+		-D_GNU_SOURCE -DSPDLOG_FMT_EXTERNAL -DSPDLOG_COMPILED_LIB -DVECEXT_TEST_DATA='"data"' \
+		-Isrc -Iinclude -Icluster -Ibench -Itest/unit -isystem "$work/messages" \
 		-isystem "$(pg_config --includedir)" -isystem "$(pg_config --includedir-server)"
 }
 
