@@ -21,13 +21,13 @@ for options in "pending_limit = 20" "pending_limit = 0"; do
 	hnsw_table 1000 "$options"
 	sql "DROP INDEX items_v"
 	load_begin "$seconds" 3 insert@6 update@3 touch@3 delete@5 abort@1
-	sleep 0.5
+	load_connected 3
 	ok "$options: CREATE INDEX CONCURRENTLY beside writers" sql "CREATE INDEX CONCURRENTLY items_v ON items USING hnsw (v $opclass) WITH ($options)"
 	load_end "$options: no writer has an error"
 	built "$options, created concurrently"
 	load_begin "$seconds" 3 insert@6 update@3 touch@3 delete@5 abort@1
 	load_begin "$seconds" 1 search@3 iterate@1
-	sleep 0.5
+	load_connected 4
 	ok "$options: REINDEX CONCURRENTLY beside writers and searches" sql "REINDEX INDEX CONCURRENTLY items_v"
 	load_end "$options: no client has an error"
 	built "$options, rebuilt concurrently"

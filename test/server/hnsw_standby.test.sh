@@ -49,7 +49,7 @@ burst() {
 		SELECT hnsw_merge('items_v')" >/dev/null
 	use standby
 	load_begin 2 3 search_standby@2 iterate@1
-	sleep 0.7
+	load_connected 3
 	sql "SELECT pg_wal_replay_resume()" >/dev/null
 	load_end "$1: searches while replay catches up"
 	wait_for_replay primary standby

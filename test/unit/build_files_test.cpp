@@ -162,6 +162,7 @@ TEST(BuildFiles, UpperLevelsMoveToo)
 {
 	BuildOptions options = options_for(Metric::kL2, ElementType::kFloat32, 256, 1);
 	options.m = 2;
+	options.ef_construction = 8; /* recall is not tested here, and a wide beam is slow on 15 levels */
 	options.memory_limit = 11 << 20;
 	const Values values = clustered_values(ElementType::kFloat32, 256, 30000, 1);
 	GraphBuilder builder;

@@ -97,6 +97,14 @@ load_begin() {
 	load_pids+=($!)
 }
 
+# load_connected CLIENTS: waits until so many clients have begun their work, or the load is over.
+load_connected() {
+	while kill -0 "${load_pids[-1]}" 2>/dev/null; do
+		[ "$(sql "SELECT count(*) >= $1 FROM pg_stat_activity WHERE application_name = 'pgbench' AND query <> ''")" != t ] || return 0
+		sleep 0.05
+	done
+}
+
 # load_join: waits for all that were begun. More may begin before load_end, which reports
 # on all of them.
 joined_failed=0 joined_errors="" joined_transactions=0
