@@ -17,7 +17,8 @@ namespace vecext::consensus {
 namespace {
 
 namespace fs = std::filesystem;
-using namespace std::chrono_literals;
+using std::chrono_literals::operator""ms;
+using std::chrono_literals::operator""s;
 using model::ClusterState;
 
 constexpr auto kStorePatience = 120s;

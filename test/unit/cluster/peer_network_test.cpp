@@ -21,7 +21,8 @@
 namespace vecext::peer {
 namespace {
 
-using namespace std::chrono_literals;
+using std::chrono_literals::operator""ms;
+using std::chrono_literals::operator""s;
 namespace fs = std::filesystem;
 using model::ErrorKind;
 using rpc::Clock;

@@ -17,7 +17,9 @@
 namespace vecext::shard {
 namespace {
 
-using namespace std::literals;
+using std::literals::operator""ms;
+using std::literals::operator""s;
+using std::literals::operator""sv;
 
 /* Calls `use` with all members of a struct. */
 template <class Struct, class Use> void with_members(Struct &value, const Use &use)
