@@ -29,6 +29,10 @@ list(APPEND VECEXT_UNIT_SOURCES ${VECEXT_BENCH}/data/mixture.cpp ${VECEXT_BENCH}
      ${VECEXT_BENCH}/report/records.cpp ${VECEXT_BENCH}/report/clocks.cpp)
 include(${CMAKE_CURRENT_SOURCE_DIR}/../../cmake/unity.cmake)
 add_executable(vecext_unit)
+# The using-directives of other tests would make "detail" ambiguous in the ranking headers.
+file(GLOB ranking_tests ${CMAKE_CURRENT_SOURCE_DIR}/ranking/*_test.cpp)
+list(REMOVE_ITEM VECEXT_UNIT_SOURCES ${ranking_tests})
+unity_sources(vecext_unit ranking ${ranking_tests})
 unity_sources(vecext_unit unit ${VECEXT_UNIT_SOURCES})
 target_include_directories(vecext_unit PRIVATE ${CMAKE_CURRENT_SOURCE_DIR} ${CMAKE_CURRENT_SOURCE_DIR}/../../src ${VECEXT_BENCH})
 target_compile_options(vecext_unit PRIVATE -O1 -g1 -Wall -Wextra -Werror -ffp-contract=off)

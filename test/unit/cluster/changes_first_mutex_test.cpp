@@ -10,7 +10,7 @@
 #include <thread>
 #include <vector>
 
-namespace vecext::collection {
+namespace vecext::turns {
 namespace {
 
 using std::chrono::milliseconds;
@@ -57,4 +57,4 @@ TEST(ChangesFirstMutex, SharersWaitWhileAChangeDoes)
 }
 
 } /* namespace */
-} /* namespace vecext::collection */
+} /* namespace vecext::turns */
