@@ -104,7 +104,8 @@ Adoption::Jobs::iterator Adoption::wait_for_job(std::unique_lock<std::mutex> &lo
 
 void Adoption::finish(Jobs::iterator place, Revision revision, const std::optional<model::Error> &error)
 {
-	auto &[name, job] = *place;
+	const std::string &name = place->first;
+	Job &job = place->second;
 	if (!error) {
 		job = {.done = revision, .wanted = job.wanted};
 		if (job.done >= job.wanted)

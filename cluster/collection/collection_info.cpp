@@ -15,11 +15,16 @@ namespace vecext::collection {
 
 namespace {
 
+bool ignores_inline_storage(const model::CollectionConfig &config, const model::VectorParams &params)
+{
+	return merged(config.hnsw, params.hnsw).inline_storage == true && !params.quantization && !config.quantization;
+}
+
 std::vector<std::string> warnings_of(const model::CollectionConfig &config)
 {
 	std::vector<std::string> warnings;
 	for (const auto &[name, params] : config.vectors)
-		if (merged(config.hnsw, params.hnsw).inline_storage == true && !params.quantization && !config.quantization)
+		if (ignores_inline_storage(config, params))
 			warnings.push_back("The `hnsw_config.inline_storage` option for vector '" + name +
 							   "' requires quantization to be enabled. This option will be ignored.");
 	return warnings;

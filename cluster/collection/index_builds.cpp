@@ -85,8 +85,8 @@ model::Optimizations IndexBuilds::list() const
 {
 	const std::lock_guard lock(mutex_);
 	model::Optimizations all;
-	for (const auto &[number, build] : unfinished_)
-		(build.shown.started ? all.running : all.queued).push_back(build.shown);
+	for (const auto &build : unfinished_)
+		(build.second.shown.started ? all.running : all.queued).push_back(build.second.shown);
 	all.completed.assign(completed_.begin(), completed_.end());
 	return all;
 }

@@ -147,8 +147,8 @@ void check_new_collection(const AddCollection &change, const ChangeRules &rules,
 		throw model::wrong_input(refusal + ". Alias with the same name already exists");
 	if (!change.request.sparse_vectors.empty())
 		throw model::unsupported("A sparse vector");
-	for (const auto &[name, params] : change.request.vectors)
-		require_supported(name, params, rules);
+	for (const auto &vector : change.request.vectors)
+		require_supported(vector.first, vector.second, rules);
 	require_storable(change.name, rules);
 	rules.check_growth();
 }
@@ -164,8 +164,8 @@ struct StateEditor {
 		collection.name = change.name;
 		model::CollectionConfig &config = collection.config = new_config(change.request, rules.defaults);
 		require_single_replica(config.replication_factor, rules);
-		for (const auto &[vector, params] : config.vectors)
-			give_column(vector, &collection);
+		for (const auto &vector : config.vectors)
+			give_column(vector.first, &collection);
 		if (rules.in_cluster) {
 			const std::vector<model::PeerId> peers = peers_for_shards(state, rules.unreachable);
 			if (!change.request.shard_number)

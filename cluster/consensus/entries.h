@@ -23,7 +23,7 @@ struct Snapshot {
 	Entries entries{}; /* none is deleted */
 	model::Revision revision = 0;
 
-	void advance(Entries changes, model::Revision to)
+	void advance(Entries &&changes, model::Revision to)
 	{
 		for (auto &[key, entry] : changes) {
 			if (entry.deleted)

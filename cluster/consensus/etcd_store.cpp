@@ -259,9 +259,9 @@ model::ClusterStatus EtcdStore::status() const
 		return status;
 	}
 	/* Whoever waits until a peer is listed expects it to get shards, so learners are left out. */
-	for (const auto &[id, peer] : known->peers)
-		if (peer.joined)
-			status.peers.emplace(id, peer.uri);
+	for (const auto &peer : known->peers)
+		if (peer.second.joined)
+			status.peers.emplace(peer.first, peer.second.uri);
 	status.leader = view.leader;
 	if (view.leader)
 		status.role = view.etcd.leads() ? model::RaftRole::kLeader : model::RaftRole::kFollower;

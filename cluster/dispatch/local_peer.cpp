@@ -35,7 +35,9 @@ void claim_database(const TableOfContent &toc, const ClusterState &state)
 		return;
 	}
 	const ClusterState stored = stored_state(toc);
-	for (const auto &[name, mine] : stored.collections) {
+	for (const auto &entry : stored.collections) {
+		const std::string &name = entry.first;
+		const auto &mine = entry.second;
 		const auto found = state.collections.find(name);
 		if (found == state.collections.end() || found->second->number != mine->number ||
 			found->second->shards != mine->shards)
@@ -61,7 +63,8 @@ ClusterState stored_state(const TableOfContent &toc)
 		state.id = identity->cluster_id;
 		state.revision = identity->revision;
 	}
-	for (auto &[name, metadata] : state.collections) {
+	for (auto &entry : state.collections) {
+		auto &metadata = entry.second;
 		const auto placed = std::make_shared<model::CollectionMetadata>(*metadata);
 		placed->shards = collection::placement_of(*metadata, toc.peer_id());
 		state.revision = std::max(state.revision, placed->revision);

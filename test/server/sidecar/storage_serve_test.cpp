@@ -69,7 +69,8 @@ TEST_F(ServedShard, DoesNotTakeANewVectorForTheOldOne)
 	EXPECT_EQ(error_of([&] { read(search); }), unknown);
 	const auto found =
 		std::get<shard::Retrieval::Answer>(read(shard::Retrieval{{id_}, {{}, {model::VectorSelection::kAll, {}}}}));
-	EXPECT_EQ(found.at(0).vectors.value().size(), 1u);
+	const auto &vectors = found.at(0).vectors;
+	EXPECT_EQ(vectors ? vectors->size() : 0, 1u);
 }
 
 TEST_F(ServedShard, AnUpsertReplacesVectorsThatTheCallerDoesNotKnow)

@@ -151,7 +151,7 @@ Entries commit_to(Snapshot *keys, Entries writes)
 {
 	for (auto &[key, entry] : writes)
 		entry.revision = keys->revision + 1;
-	keys->advance(writes, keys->revision + 1);
+	keys->advance(Entries(writes), keys->revision + 1);
 	return writes;
 }
 

@@ -29,8 +29,8 @@ protected:
 		request.shard_number = shards;
 		change(AddCollection{name, request});
 		std::string peers;
-		for (const auto &[id, shard] : named(name).shards)
-			peers += std::to_string(shard.leader);
+		for (const auto &shard : named(name).shards)
+			peers += std::to_string(shard.second.leader);
 		return peers;
 	}
 
