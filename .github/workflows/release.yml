@@ -20,7 +20,7 @@ jobs:
     runs-on: ubuntu-24.04
     timeout-minutes: 90
     env:
-      REGISTRY: ghcr.io
+      REGISTRY: ${{ vars.REGISTRY }} # optional: the host of GitHub's container registry
     steps:
       - uses: actions/checkout@v4
         with:
@@ -36,7 +36,7 @@ jobs:
             { echo "::error::vecext.control does not have version $version"; exit 1; }
           {
             echo "VERSION=$version"
-            echo "IMAGE=$REGISTRY/${GITHUB_REPOSITORY,,}/vecextd"
+            echo "IMAGE=${REGISTRY:+$REGISTRY/}${GITHUB_REPOSITORY,,}/vecextd"
             echo "CHARTS=$REGISTRY/${GITHUB_REPOSITORY,,}/charts"
           } >>"$GITHUB_ENV"
 
@@ -47,6 +47,7 @@ jobs:
             --label "org.opencontainers.image.source=$GITHUB_SERVER_URL/$GITHUB_REPOSITORY" .
           mkdir -p build/release
           docker run --rm -w /source/build/deb packages sh -c 'tar -c ./*.deb' | tar -x -C build/release
+          docker save "$IMAGE:$VERSION" | gzip >"build/release/vecextd-image-$VERSION.tgz"
 
       - name: Try the image
         run: |
@@ -68,6 +69,7 @@ jobs:
           cosign sign-blob --yes --bundle SHA256SUMS.bundle SHA256SUMS
 
       - name: Push and sign the image and the chart
+        if: env.REGISTRY != ''
         env:
           TOKEN: ${{ github.token }}
         run: |
