@@ -215,7 +215,7 @@ ENTRIES = [
     ),
     Entry(
         "a range of datetimes on an index of numbers, or the reverse",
-        "takes datetimes for microseconds",
+        "treats datetimes as microseconds",
         "compares values of the range's type",
         "A number is not a datetime.",
         range_of_other_type,
@@ -321,18 +321,18 @@ ENTRIES = [
     Entry(
         "a datetime with stray or missing blanks, or a signed year",
         "accepts some",
-        "does not take it for a datetime",
+        "does not read it as a datetime",
         "RFC 3339 has no such forms.",
     ),
     Entry(
         "a datetime with a lower-case `t` and no offset",
-        "does not take it for a datetime",
+        "does not read it as a datetime",
         "accepts it",
         "Qdrant accepts `t` with an offset.",
     ),
     Entry(
         "a stored datetime with an offset and no seconds",
-        "does not take it for a datetime",
+        "does not read it as a datetime",
         "accepts it",
         "Java writes whole minutes that way, and stored points must keep matching.",
         stored_time_without_seconds,
@@ -408,13 +408,13 @@ ENTRIES = [
     Entry(
         "`multilingual` on Chinese, Japanese or Thai",
         "has its own dictionaries, and unifies variants of Chinese characters",
-        "cuts some words elsewhere, and keeps variants apart",
+        "splits some words differently, and keeps variants apart",
         "The dictionaries are ICU's.",
     ),
     Entry(
         "`multilingual` on no-break spaces, Persian letters, or digits between two scripts",
         "joins words at the spaces; the others depend on the text around them",
-        "cuts at all white space, and gives a word the same token everywhere",
+        "splits at all white space, and gives a word the same token everywhere",
         "A query must find the word that it spells.",
     ),
     Entry(
