@@ -72,6 +72,17 @@ CREATE TABLE IF NOT EXISTS qdrant_storage.replicas (
 	PRIMARY KEY (collection, shard, peer),
 	FOREIGN KEY (collection, shard) REFERENCES qdrant_storage.placement ON DELETE CASCADE
 );
+
+-- A superuser may run the upgrade for the role that usually runs the sidecar.
+DO $$
+DECLARE
+	catalog_owner regrole := (SELECT relowner FROM pg_class WHERE oid = 'qdrant_storage.collections'::regclass);
+	new_table text;
+BEGIN
+	FOREACH new_table IN ARRAY ARRAY['peers', 'placement', 'replicas'] LOOP
+		EXECUTE format('ALTER TABLE qdrant_storage.%I OWNER TO %s', new_table, catalog_owner);
+	END LOOP;
+END $$;
 )";
 
 /* The first leads from format 1 to 2. */
