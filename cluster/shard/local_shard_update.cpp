@@ -14,8 +14,7 @@
 #include "postgres/transaction.h"
 #include "shard/filter_sql.h"
 #include "shard/local_shard.h"
-#include "shard/vector_sql.h"
-#include "shard/wide_sql.h"
+#include "shard/vector_rows.h"
 
 namespace vecext::shard {
 
@@ -43,58 +42,12 @@ template <class T> std::vector<const T *> unique_by_id(const std::vector<T> &poi
 	return unique;
 }
 
-std::span<const float> vector_of(const model::NamedVectors &vectors, const std::string &name)
-{
-	for (const auto &[key, vector] : vectors)
-		if (key == name)
-			return std::get<model::DenseVector>(vector);
-	return {};
-}
-
 template <class T> std::string ids_sql(const std::vector<const T *> &points, Parameters *parameters)
 {
 	std::vector<PointId> ids;
 	for (const T *point : points)
 		ids.push_back(point->id);
 	return parameters->add_point_ids(ids);
-}
-
-/* One vector of each point, as a set of rows to be unnested beside the ids. */
-struct VectorRows {
-	std::string array; /* an argument of unnest(), "" for a wide vector */
-	std::string value; /* the column's value in terms of u */
-};
-
-VectorRows narrow_rows(const VectorColumn &vector, const std::vector<std::span<const float>> &rows,
-					   Parameters *parameters)
-{
-	return {parameters->add_vectors(rows), to_column(vector.params, "u." + vector.column)};
-}
-
-/* The pieces of all rows lie in one array, of which each row takes its slice. */
-VectorRows wide_rows(const VectorColumn &vector, const std::vector<std::span<const float>> &rows,
-					 Parameters *parameters)
-{
-	std::vector<std::span<const float>> all;
-	for (const auto &row : rows)
-		for (size_t piece = 0; piece < pieces_of(vector.params); piece++) {
-			const size_t at = piece * kPieceDimensions;
-			all.push_back(row.empty() ? row : row.subspan(at, std::min(kPieceDimensions, row.size() - at)));
-		}
-	const std::string array = "(" + parameters->add_vectors(all) + ")";
-	const std::string n = std::to_string(pieces_of(vector.params));
-	const std::string first = "(u.row - 1) * " + n + " + 1";
-	return {"", "CASE WHEN " + array + "[" + first + "] IS NOT NULL THEN " + array + "[" + first + " : u.row * " + n +
-					"] END"};
-}
-
-template <class T>
-VectorRows vector_rows(const VectorColumn &vector, const std::vector<const T *> &points, Parameters *parameters)
-{
-	std::vector<std::span<const float>> rows;
-	for (const T *point : points)
-		rows.push_back(vector_of(point->vectors, vector.name));
-	return is_wide(vector.params) ? wide_rows(vector, rows, parameters) : narrow_rows(vector, rows, parameters);
 }
 
 /* The FROM item u (id, ..., row): `arrays` beside the ids, named `names`. */
@@ -251,7 +204,7 @@ LocalShard::Missing LocalShard::apply(const ShardSchema &schema, const model::Up
 	std::string arrays = ids_sql(points, &parameters), names = "id", set = "version = ";
 	set += parameters.add_integer(static_cast<int64_t>(next_operation()));
 	for (const VectorColumn &vector : schema.vectors) {
-		const auto names_it = [&](const auto *point) { return !vector_of(point->vectors, vector.name).empty(); };
+		const auto names_it = [&](const auto *point) { return find_vector(point->vectors, vector.name) != nullptr; };
 		if (std::none_of(points.begin(), points.end(), names_it))
 			continue;
 		const VectorRows rows = vector_rows(vector, points, &parameters);
