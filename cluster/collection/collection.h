@@ -36,6 +36,11 @@ namespace vecext::peer {
 class Network;
 }
 
+namespace vecext::shard {
+class LocalReplicas;
+class ReplicaStorage;
+}
+
 namespace vecext::collection {
 
 struct NodeSettings {
@@ -56,7 +61,8 @@ struct CollectionContext {
 	IndexWorker *worker = nullptr; /* of the TableOfContent, which ends it before the collections */
 	std::shared_ptr<Quota> quota;
 	std::shared_ptr<Issues> issues;
-	std::shared_ptr<peer::Network> network; /* null on a single node */
+	std::shared_ptr<peer::Network> network;         /* null on a single node */
+	std::shared_ptr<shard::LocalReplicas> replicas; /* null on a single node */
 	NodeSettings settings;
 };
 
@@ -141,6 +147,9 @@ public:
 										 const shard::ReadRequest &request, postgres::Deadline deadline);
 	Served<shard::UpdateOutcome> serve_update(model::ShardId id, const shard::Columns &known,
 											  const model::UpdateOperation &operation, postgres::Deadline begin_until);
+
+	/* On a peer, once for each local shard. Asks PostgreSQL nothing. Null if the shard has no table here. */
+	std::shared_ptr<shard::ReplicaStorage> replica_storage(model::ShardId id);
 
 private:
 	struct State {

@@ -9,7 +9,7 @@
 namespace vecext::collection {
 
 TableOfContent::TableOfContent(std::shared_ptr<postgres::Pool> pool, NodeSettings settings,
-							   std::shared_ptr<peer::Network> network)
+							   std::shared_ptr<peer::Network> network, std::shared_ptr<shard::LocalReplicas> replicas)
 	: heartbeat_(pool->conninfo(), [id = settings.id](postgres::Connection &connection, postgres::Deadline deadline) {
 		  require_ownership(connection, id, deadline);
 	  })
@@ -23,6 +23,7 @@ TableOfContent::TableOfContent(std::shared_ptr<postgres::Pool> pool, NodeSetting
 	if (network)
 		context_.catalog->limit_lock_waits();
 	context_.network = std::move(network);
+	context_.replicas = std::move(replicas);
 	worker_ = std::make_unique<IndexWorker>(pool->conninfo());
 	context_.worker = worker_.get();
 	context_.pool = std::move(pool);

@@ -28,7 +28,8 @@ public:
 	/* `network` is null on a single node. Throws model::Error where PostgreSQL cannot be reached
 	 * or prepared. */
 	TableOfContent(std::shared_ptr<postgres::Pool> pool, NodeSettings settings,
-				   std::shared_ptr<peer::Network> network = nullptr);
+				   std::shared_ptr<peer::Network> network = nullptr,
+				   std::shared_ptr<shard::LocalReplicas> replicas = nullptr);
 
 	/* On a single node: applies the change, durably. */
 	ChangeOutcome apply(const MetadataChange &change);

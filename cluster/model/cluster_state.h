@@ -12,6 +12,7 @@
 #include <map>
 #include <memory>
 #include <optional>
+#include <set>
 #include <string>
 #include <string_view>
 #include <vector>
@@ -26,9 +27,15 @@ using PeerId = uint64_t;
 using ShardId = uint32_t;
 using Revision = uint64_t; /* of the consensus store; it grows with every change */
 
-/* A replica is initializing until its peer has made the table. */
-enum class ReplicaState : uint8_t { kActive, kInitializing };
-inline constexpr std::string_view kReplicaStateNames[] = {"Active", "Initializing"};
+/* Only active replicas are read or lead. */
+enum class ReplicaState : uint8_t {
+	kActive,       /* in sync: it has every acknowledged update */
+	kInitializing, /* its peer has not made the table yet; updates wait for it */
+	kDead,         /* it has missed an update */
+	kRecovery,     /* the leader repairs it */
+	kPartial,      /* it is nearly repaired; updates wait for it */
+};
+inline constexpr std::string_view kReplicaStateNames[] = {"Active", "Initializing", "Dead", "Recovery", "Partial"};
 
 constexpr std::string_view name_of(ReplicaState state)
 {
@@ -42,6 +49,7 @@ struct ShardPlacement {
 	std::map<PeerId, ReplicaState> replicas; /* empty after its only peer was removed by force */
 	PeerId leader = 0;                       /* takes the updates; meaningless without replicas */
 	uint64_t epoch = 1;                      /* grows when the leader changes */
+	std::set<PeerId> full_copies{};          /* recovering replicas that get all rows, not just a difference */
 	bool operator==(const ShardPlacement &) const = default;
 };
 

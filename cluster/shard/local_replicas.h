@@ -1,0 +1,72 @@
+/*
+ * local_replicas.h: this peer's replicas, as the requests of clients see them.
+ * replication/replication.h implements it.
+ *
+ * All calls may come from any thread. The caller holds no lock, connection or seat, since update()
+ * and read_confirmed() wait for other peers.
+ */
+#pragma once
+
+#include <array>
+#include <functional>
+
+#include "model/error.h"
+#include "model/update.h"
+#include "postgres/connection.h"
+#include "shard/shard_schema.h"
+#include "shard/update_outcome.h"
+
+namespace vecext::shard {
+
+struct ShardAddress {
+	uint64_t collection = 0; /* its number */
+	std::string name;        /* of the collection */
+	model::ShardId shard = 0;
+};
+
+/* Random. A request that is repeated within kRepeatWindow is applied once. */
+using RequestId = std::array<uint8_t, 16>;
+inline constexpr std::chrono::seconds kRepeatWindow{60};
+
+struct UpdateRequest {
+	RequestId id;
+	const Columns &known; /* that the operation was prepared for */
+	const model::UpdateOperation &operation;
+};
+
+struct LeaderCall {
+	uint64_t epoch = 0;     /* that the caller knows; a replica that is behind waits a moment for it */
+	bool take_over = false; /* the caller cannot reach that epoch's leader */
+	postgres::Deadline deadline;
+};
+
+/* The replica does not lead, or no longer. Read the placement again, and repeat the request. */
+class NotLeader : public model::Error {
+public:
+	NotLeader(const std::string &why, bool has_begun) : Error(model::ErrorKind::kUnavailable, why), began(has_begun) {}
+
+	bool began; /* the update may have been applied */
+};
+
+class LocalReplicas {
+public:
+	virtual ~LocalReplicas() = default;
+
+	/* The newest that this peer knows, which can be ahead of its tables. Null if the collection is
+	 * deleted or this peer was removed. Never waits. */
+	virtual std::shared_ptr<const model::ShardPlacement> placement(const ShardAddress &shard) const = 0;
+
+	/* Whether this peer has the replica, knows it as in sync, and is not repairing it. Never waits. */
+	virtual bool is_readable(const ShardAddress &shard) const = 0;
+
+	/* Returns when every in-sync replica has committed the update. The outcome has no number if the
+	 * update did not begin before the deadline. Throws NotLeader; all other errors are final. */
+	virtual UpdateOutcome update(const ShardAddress &shard, const LeaderCall &call, const UpdateRequest &request) = 0;
+
+	/* A linearizable read. Calls `read`, which reads the local table. Returns when every in-sync
+	 * replica has all that it saw, and has confirmed that this one leads. Throws as update() does. */
+	virtual void read_confirmed(const ShardAddress &shard, const LeaderCall &call,
+								const std::function<void()> &read) = 0;
+};
+
+} /* namespace vecext::shard */

@@ -1,0 +1,37 @@
+/*
+ * replica_storage.h: a local shard as a replica: what followers need, and the leader's statement.
+ *
+ * The rules of replica/storage.h hold for all calls. Collection::replica_storage() makes one.
+ */
+#pragma once
+
+#include "replica/storage.h"
+#include "shard/local_replicas.h"
+
+namespace vecext::shard {
+
+struct Leadership {
+	replica::Epoch epoch = 0;
+	uint64_t acknowledged = 0;  /* the journal keeps at least the operations after it */
+	bool has_followers = false; /* if not, changes get no body and requests are not split */
+};
+
+struct Executed {
+	UpdateOutcome outcome{};                 /* without a number if it did not begin in time */
+	std::optional<replica::Change> change{}; /* unset if this call committed nothing */
+	bool is_last = true;                     /* of the request's operations */
+};
+
+class ReplicaStorage : public replica::Storage {
+public:
+	/* Commits the request's next operation. A request that selects more than 10,000 points by a
+	 * filter has several, in the order of ids. What the journal has of the request is not done
+	 * again, whichever leader did it. */
+	virtual Executed execute(const UpdateRequest &request, const Leadership &leadership,
+							 postgres::Deadline begin_until) = 0;
+
+	/* Whether the disk and the quota allow a repair. Any thread may ask at any time. */
+	virtual bool has_room() = 0;
+};
+
+} /* namespace vecext::shard */
