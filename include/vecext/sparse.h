@@ -27,14 +27,21 @@
 namespace vecext {
 
 /* Sum over the union of both index sets of (a[i] - b[i])^2. */
-float sparse_l2_squared(const int32_t *ia, const float *va, size_t na, const int32_t *ib, const float *vb,
+float sparse_l2_squared(const uint32_t *ia, const float *va, size_t na, const uint32_t *ib, const float *vb,
 						size_t nb) noexcept;
 
 /* Sum over the intersection of both index sets of a[i] * b[i]. */
-float sparse_inner_product(const int32_t *ia, const float *va, size_t na, const int32_t *ib, const float *vb,
+float sparse_inner_product(const uint32_t *ia, const float *va, size_t na, const uint32_t *ib, const float *vb,
 						   size_t nb) noexcept;
 
 /* Sum over the union of both index sets of |a[i] - b[i]|. */
-float sparse_l1(const int32_t *ia, const float *va, size_t na, const int32_t *ib, const float *vb, size_t nb) noexcept;
+float sparse_l1(const uint32_t *ia, const float *va, size_t na, const uint32_t *ib, const float *vb,
+				size_t nb) noexcept;
+
+/* Whether the index sets intersect. */
+bool sparse_overlap(const uint32_t *ia, size_t na, const uint32_t *ib, size_t nb) noexcept;
+
+/* Adds 1 to counts[i] for each ia[i] that is also in `ib`. */
+void sparse_count_common(const uint32_t *ia, size_t na, const uint32_t *ib, size_t nb, uint64_t *counts) noexcept;
 
 } /* namespace vecext */

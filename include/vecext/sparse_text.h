@@ -27,12 +27,12 @@
 namespace vecext {
 
 struct SparseElement {
-	int32_t index; /* from 0; not yet checked against the dimensions */
+	int64_t index; /* from 0; not yet checked against the dimensions */
 	float value;   /* finite, not zero */
 };
 
 struct SparseText {
-	int32_t dimensions; /* within the limits */
+	int64_t dimensions; /* within the limits */
 	size_t count;       /* elements written */
 };
 
@@ -45,7 +45,7 @@ Result<SparseText> parse_sparse_text(const char *text, SparseElement *elements, 
 
 /* Sorts `elements` (in place) and writes them to `indices` and `values`, each
  * with room for `count`. 22000 for an index that is out of bounds or repeated. */
-Status arrange_sparse_elements(SparseElement *elements, size_t count, int32_t dimensions, int32_t *indices,
+Status arrange_sparse_elements(SparseElement *elements, size_t count, int64_t dimensions, uint32_t *indices,
 							   float *values) noexcept;
 
 } /* namespace vecext */

@@ -24,25 +24,26 @@ int32_t read_int32(const uint8_t *bytes) noexcept
 
 Result<SparseBinaryHeader> parse_sparse_binary_header(const uint8_t *bytes) noexcept
 {
-	const SparseBinaryHeader header = {.dimensions = read_int32(bytes), .count = read_int32(bytes + 4)};
-	const int32_t unused = read_int32(bytes + 8);
+	const int32_t dimensions = read_int32(bytes), unused = read_int32(bytes + 8);
+	const bool wide = dimensions == 0 && unused == 1;
+	const SparseBinaryHeader header = {wide ? kWideSparseDimensions : dimensions, read_int32(bytes + 4)};
 
 	Status status = check_sparse_dimensions(header.dimensions);
 	if (status.is_ok())
 		status = check_sparse_element_count(header.count, header.dimensions);
-	if (status.is_ok() && unused != 0)
+	if (status.is_ok() && !wide && unused != 0)
 		status = Status::error(ErrorKind::kDataException, "expected unused to be 0, not %d", unused);
 	if (!status.is_ok())
 		return status;
 	return header;
 }
 
-Status parse_sparse_binary_elements(const uint8_t *bytes, const SparseBinaryHeader &header, int32_t *indices,
+Status parse_sparse_binary_elements(const uint8_t *bytes, const SparseBinaryHeader &header, uint32_t *indices,
 									float *values) noexcept
 {
 	const size_t count = static_cast<size_t>(header.count);
 	for (size_t i = 0; i < count; i++)
-		indices[i] = read_int32(bytes + i * sizeof(int32_t));
+		indices[i] = big_endian(bytes + i * sizeof(int32_t));
 	bytes += count * sizeof(int32_t);
 	for (size_t i = 0; i < count; i++)
 		values[i] = std::bit_cast<float>(big_endian(bytes + i * sizeof(float)));

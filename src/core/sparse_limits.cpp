@@ -10,10 +10,10 @@ namespace vecext {
 
 namespace {
 
-Status index_error(int32_t previous, int32_t index, int32_t dimensions) noexcept
+Status index_error(int64_t previous, int64_t index, int64_t dimensions) noexcept
 {
-	if (index < 0 || index >= dimensions)
-		return Status::error(ErrorKind::kDataException, "sparsevec index out of bounds");
+	if (index >= dimensions)
+		return check_sparse_index(index, dimensions);
 	if (index < previous)
 		return Status::error(ErrorKind::kDataException, "sparsevec indices must be in ascending order");
 	return Status::error(ErrorKind::kDataException, "sparsevec indices must not contain duplicates");
@@ -25,13 +25,13 @@ Status check_sparse_dimensions(int64_t dimensions) noexcept
 {
 	if (dimensions < 1)
 		return Status::error(ErrorKind::kDataException, "sparsevec must have at least 1 dimension");
-	if (dimensions > kMaxSparseDimensions)
+	if (dimensions > kMaxSparseDimensions && dimensions != kWideSparseDimensions)
 		return Status::error(ErrorKind::kLimitExceeded, "sparsevec cannot have more than %d dimensions",
 							 kMaxSparseDimensions);
 	return Status::ok();
 }
 
-Status check_sparse_element_count(int64_t count, int32_t dimensions) noexcept
+Status check_sparse_element_count(int64_t count, int64_t dimensions) noexcept
 {
 	if (count < 0)
 		return Status::error(ErrorKind::kDataException, "sparsevec cannot have negative number of elements");
@@ -43,9 +43,16 @@ Status check_sparse_element_count(int64_t count, int32_t dimensions) noexcept
 	return Status::ok();
 }
 
-Status check_sparse_indices(const int32_t *indices, size_t count, int32_t dimensions) noexcept
+Status check_sparse_index(int64_t index, int64_t dimensions) noexcept
 {
-	int32_t previous = -1;
+	if (index < 0 || index >= dimensions)
+		return Status::error(ErrorKind::kDataException, "sparsevec index out of bounds");
+	return Status::ok();
+}
+
+Status check_sparse_indices(const uint32_t *indices, size_t count, int64_t dimensions) noexcept
+{
+	int64_t previous = -1;
 	for (size_t i = 0; i < count; i++) {
 		if (indices[i] <= previous || indices[i] >= dimensions)
 			return index_error(previous, indices[i], dimensions);

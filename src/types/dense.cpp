@@ -22,16 +22,17 @@ namespace {
 
 } /* namespace */
 
-void check_expected_dimensions(int32 expected, int32 dimensions)
+void check_expected_dimensions(int32 expected, int64 dimensions)
 {
 	if (unlikely(expected != -1 && expected != dimensions))
-		ereport(ERROR,
-				(errcode(ERRCODE_DATA_EXCEPTION), errmsg("expected %d dimensions, not %d", expected, dimensions)));
+		ereport(ERROR, (errcode(ERRCODE_DATA_EXCEPTION),
+						errmsg("expected %d dimensions, not %lld", expected, static_cast<long long>(dimensions))));
 }
 
-void raise_different_dimensions(const char *type_name, int a, int b)
+void raise_different_dimensions(const char *type_name, int64 a, int64 b)
 {
-	ereport(ERROR, (errcode(ERRCODE_DATA_EXCEPTION), errmsg("different %s dimensions %d and %d", type_name, a, b)));
+	ereport(ERROR, (errcode(ERRCODE_DATA_EXCEPTION), errmsg("different %s dimensions %lld and %lld", type_name,
+															static_cast<long long>(a), static_cast<long long>(b))));
 	pg_unreachable();
 }
 

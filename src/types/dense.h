@@ -106,9 +106,9 @@ template <class Element> void check_dimensions(int64 dimensions)
 }
 
 /* Raises 22000 when a type modifier (or -1) asks for other dimensions. */
-void check_expected_dimensions(int32 expected, int32 dimensions);
+void check_expected_dimensions(int32 expected, int64 dimensions);
 
-[[noreturn]] void raise_different_dimensions(const char *type_name, int a, int b);
+[[noreturn]] void raise_different_dimensions(const char *type_name, int64 a, int64 b);
 
 template <class Element> void check_same_dimensions(const DenseVector<Element> *a, const DenseVector<Element> *b)
 {

@@ -26,12 +26,12 @@ extern "C" {
 
 namespace vecext::types {
 
-SparseVector *make_sparse_vector(int32 dim, int32 nnz)
+SparseVector *make_sparse_vector(int64 dimensions, int32 nnz)
 {
 	const Size size = sparse_vector_size(nnz);
 	SparseVector *vector = static_cast<SparseVector *>(palloc0(size));
 	SET_VARSIZE(vector, size);
-	vector->dim = dim;
+	vector->dim = dimensions == kWideSparseDimensions ? 0 : static_cast<int32>(dimensions);
 	vector->nnz = nnz;
 	return vector;
 }
@@ -39,7 +39,7 @@ SparseVector *make_sparse_vector(int32 dim, int32 nnz)
 void check_same_dimensions(const SparseVector *a, const SparseVector *b)
 {
 	if (unlikely(a->dim != b->dim))
-		raise_different_dimensions(kSparseTypeName, a->dim, b->dim);
+		raise_different_dimensions(kSparseTypeName, dimensions_of(a), dimensions_of(b));
 }
 
 double l2_squared_distance(const SparseVector *a, const SparseVector *b)
@@ -79,15 +79,82 @@ int compare(const SparseVector *a, const SparseVector *b)
 		i++;
 
 	/* The first position where they differ, unless one vector ends before it. */
-	const int32 next_a = i < a->nnz ? a->indices[i] : PG_INT32_MAX;
-	const int32 next_b = i < b->nnz ? b->indices[i] : PG_INT32_MAX;
-	const int32 position = Min(next_a, next_b);
-	if (position < Min(a->dim, b->dim)) {
+	const int64 next_a = i < a->nnz ? a->indices[i] : PG_INT64_MAX;
+	const int64 next_b = i < b->nnz ? b->indices[i] : PG_INT64_MAX;
+	const int64 position = Min(next_a, next_b);
+	if (position < Min(dimensions_of(a), dimensions_of(b))) {
 		const float a_value = next_a == position ? a_values[i] : 0;
 		const float b_value = next_b == position ? b_values[i] : 0;
 		return a_value < b_value ? -1 : 1;
 	}
-	return (a->dim > b->dim) - (a->dim < b->dim);
+	return (dimensions_of(a) > dimensions_of(b)) - (dimensions_of(a) < dimensions_of(b));
+}
+
+SparseVector *sparse_from_text(const char *text, int32 typmod)
+{
+	const size_t capacity = pg::value_or_raise(sparse_text_capacity(text));
+	SparseElement *elements = static_cast<SparseElement *>(palloc(capacity * sizeof(SparseElement)));
+	const Result<SparseText> result = parse_sparse_text(text, elements, capacity);
+	if (!result.is_ok())
+		raise_text_error(result.status(), text);
+	const SparseText &parsed = result.value();
+	check_expected_dimensions(typmod, parsed.dimensions);
+
+	SparseVector *vector = make_sparse_vector(parsed.dimensions, static_cast<int32>(parsed.count));
+	pg::raise_if_error(
+		arrange_sparse_elements(elements, parsed.count, parsed.dimensions, vector->indices, values_of(vector)));
+	pfree(elements);
+	return vector;
+}
+
+SparseVector *receive_sparse(StringInfo message, int32 typmod)
+{
+	const char *head = pq_getmsgbytes(message, kSparseBinaryHeaderBytes);
+	const SparseBinaryHeader header =
+		pg::value_or_raise(parse_sparse_binary_header(reinterpret_cast<const uint8_t *>(head)));
+	check_expected_dimensions(typmod, header.dimensions);
+
+	/* Before memory for the elements is taken, they must be there. */
+	const char *body = pq_getmsgbytes(message, header.count * kSparseBinaryElementBytes);
+	SparseVector *vector = make_sparse_vector(header.dimensions, header.count);
+	pg::raise_if_error(parse_sparse_binary_elements(reinterpret_cast<const uint8_t *>(body), header, vector->indices,
+													values_of(vector)));
+	return vector;
+}
+
+char *sparse_to_text(const SparseVector *vector)
+{
+	/* "index:value," of at most 11 + 1 + 15 + 1 bytes each, and "{}/dim" */
+	constexpr Size kLongestElement = 13 + FLOAT_SHORTEST_DECIMAL_LEN;
+	constexpr Size kLongestFrame = 16;
+	const float *values = values_of(vector);
+	char *text = static_cast<char *>(palloc(vector->nnz * kLongestElement + kLongestFrame));
+	char *end = text;
+
+	*end++ = '{';
+	for (int32 i = 0; i < vector->nnz; i++) {
+		if (i > 0)
+			*end++ = ',';
+		end += pg_lltoa(int64{vector->indices[i]} + 1, end);
+		*end++ = ':';
+		end += float_to_shortest_decimal_bufn(values[i], end);
+	}
+	*end++ = '}';
+	*end++ = '/';
+	pg_lltoa(dimensions_of(vector), end);
+	return text;
+}
+
+void send_sparse(StringInfo message, const SparseVector *vector)
+{
+	const float *values = values_of(vector);
+	pq_sendint32(message, vector->dim);
+	pq_sendint32(message, vector->nnz);
+	pq_sendint32(message, dimensions_of(vector) >> 32);
+	for (int32 i = 0; i < vector->nnz; i++)
+		pq_sendint32(message, vector->indices[i]);
+	for (int32 i = 0; i < vector->nnz; i++)
+		pq_sendfloat4(message, values[i]);
 }
 
 namespace {
@@ -107,61 +174,6 @@ int compare_arguments(FunctionCallInfo fcinfo)
 	PG_FREE_IF_COPY(const_cast<SparseVector *>(a), 0);
 	PG_FREE_IF_COPY(const_cast<SparseVector *>(b), 1);
 	return order;
-}
-
-SparseVector *parse_text(const char *text, int32 typmod)
-{
-	const size_t capacity = pg::value_or_raise(sparse_text_capacity(text));
-	SparseElement *elements = static_cast<SparseElement *>(palloc(capacity * sizeof(SparseElement)));
-	const Result<SparseText> result = parse_sparse_text(text, elements, capacity);
-	if (!result.is_ok())
-		raise_text_error(result.status(), text);
-	const SparseText &parsed = result.value();
-	check_expected_dimensions(typmod, parsed.dimensions);
-
-	SparseVector *vector = make_sparse_vector(parsed.dimensions, static_cast<int32>(parsed.count));
-	pg::raise_if_error(
-		arrange_sparse_elements(elements, parsed.count, parsed.dimensions, vector->indices, values_of(vector)));
-	pfree(elements);
-	return vector;
-}
-
-SparseVector *parse_binary(StringInfo message, int32 typmod)
-{
-	const char *head = pq_getmsgbytes(message, kSparseBinaryHeaderBytes);
-	const SparseBinaryHeader header =
-		pg::value_or_raise(parse_sparse_binary_header(reinterpret_cast<const uint8_t *>(head)));
-	check_expected_dimensions(typmod, header.dimensions);
-
-	/* Before memory for the elements is taken, they must be there. */
-	const char *body = pq_getmsgbytes(message, header.count * kSparseBinaryElementBytes);
-	SparseVector *vector = make_sparse_vector(header.dimensions, header.count);
-	pg::raise_if_error(parse_sparse_binary_elements(reinterpret_cast<const uint8_t *>(body), header, vector->indices,
-													values_of(vector)));
-	return vector;
-}
-
-char *format_text(const SparseVector *vector)
-{
-	/* "index:value," of at most 11 + 1 + 15 + 1 bytes each, and "{}/dim" */
-	constexpr Size kLongestElement = 13 + FLOAT_SHORTEST_DECIMAL_LEN;
-	constexpr Size kLongestFrame = 16;
-	const float *values = values_of(vector);
-	char *text = static_cast<char *>(palloc(vector->nnz * kLongestElement + kLongestFrame));
-	char *end = text;
-
-	*end++ = '{';
-	for (int32 i = 0; i < vector->nnz; i++) {
-		if (i > 0)
-			*end++ = ',';
-		end += pg_ltoa(vector->indices[i] + 1, end);
-		*end++ = ':';
-		end += float_to_shortest_decimal_bufn(values[i], end);
-	}
-	*end++ = '}';
-	*end++ = '/';
-	pg_ltoa(vector->dim, end);
-	return text;
 }
 
 double l2_norm(const SparseVector *vector)
@@ -185,7 +197,7 @@ SparseVector *l2_normalize(const SparseVector *vector)
 	for (int32 i = 0; i < vector->nnz; i++)
 		kept += normalized(i) != 0;
 
-	SparseVector *result = make_sparse_vector(vector->dim, kept);
+	SparseVector *result = make_sparse_vector(dimensions_of(vector), kept);
 	float *result_values = values_of(result);
 	for (int32 i = 0, j = 0; i < vector->nnz; i++) {
 		if (normalized(i) == 0)
@@ -216,33 +228,24 @@ using namespace vecext::types;
 
 VECEXT_FUNCTION(vecext_sparsevec_in)
 {
-	PG_RETURN_POINTER(parse_text(PG_GETARG_CSTRING(0), PG_GETARG_INT32(2)));
+	PG_RETURN_POINTER(sparse_from_text(PG_GETARG_CSTRING(0), PG_GETARG_INT32(2)));
 }
 
 VECEXT_FUNCTION(vecext_sparsevec_out)
 {
-	PG_RETURN_CSTRING(format_text(argument(fcinfo, 0)));
+	PG_RETURN_CSTRING(sparse_to_text(argument(fcinfo, 0)));
 }
 
 VECEXT_FUNCTION(vecext_sparsevec_recv)
 {
-	PG_RETURN_POINTER(parse_binary(reinterpret_cast<StringInfo>(PG_GETARG_POINTER(0)), PG_GETARG_INT32(2)));
+	PG_RETURN_POINTER(receive_sparse(reinterpret_cast<StringInfo>(PG_GETARG_POINTER(0)), PG_GETARG_INT32(2)));
 }
 
 VECEXT_FUNCTION(vecext_sparsevec_send)
 {
-	const SparseVector *vector = argument(fcinfo, 0);
-	const float *values = values_of(vector);
-
 	StringInfoData message;
 	pq_begintypsend(&message);
-	pq_sendint32(&message, vector->dim);
-	pq_sendint32(&message, vector->nnz);
-	pq_sendint32(&message, vector->unused);
-	for (int32 i = 0; i < vector->nnz; i++)
-		pq_sendint32(&message, vector->indices[i]);
-	for (int32 i = 0; i < vector->nnz; i++)
-		pq_sendfloat4(&message, values[i]);
+	send_sparse(&message, argument(fcinfo, 0));
 	PG_RETURN_BYTEA_P(pq_endtypsend(&message));
 }
 
@@ -255,7 +258,7 @@ VECEXT_FUNCTION(vecext_sparsevec_typmod_in)
 VECEXT_FUNCTION(vecext_sparsevec)
 {
 	const SparseVector *vector = argument(fcinfo, 0);
-	check_expected_dimensions(PG_GETARG_INT32(1), vector->dim);
+	check_expected_dimensions(PG_GETARG_INT32(1), dimensions_of(vector));
 	PG_RETURN_POINTER(vector);
 }
 
@@ -299,6 +302,13 @@ VECEXT_FUNCTION(vecext_sparsevec_l1_distance)
 	const SparseVector *a = argument(fcinfo, 0), *b = argument(fcinfo, 1);
 	check_same_dimensions(a, b);
 	PG_RETURN_FLOAT8(l1_distance(a, b));
+}
+
+VECEXT_FUNCTION(vecext_sparsevec_overlaps)
+{
+	const SparseVector *a = argument(fcinfo, 0), *b = argument(fcinfo, 1);
+	check_same_dimensions(a, b);
+	PG_RETURN_BOOL(sparse_overlap(a->indices, a->nnz, b->indices, b->nnz));
 }
 
 VECEXT_FUNCTION(vecext_sparsevec_l2_norm)

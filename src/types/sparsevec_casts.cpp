@@ -62,7 +62,7 @@ template <class Element> SparseVector *sparse_from_dense(const DenseVector<Eleme
 
 template <class Element> DenseVector<Element> *dense_from_sparse(const SparseVector *vector, int32 typmod)
 {
-	check_dimensions<Element>(vector->dim);
+	check_dimensions<Element>(dimensions_of(vector));
 	check_expected_dimensions(typmod, vector->dim);
 
 	Element values[kMaxDenseDimensions];

@@ -22,7 +22,7 @@ int LLVMFuzzerTestOneInput(const uint8_t *data, size_t size)
 	if (size - kSparseBinaryHeaderBytes < static_cast<size_t>(count) * kSparseBinaryElementBytes)
 		return 0;
 
-	std::vector<int32_t> indices(static_cast<size_t>(count));
+	std::vector<uint32_t> indices(static_cast<size_t>(count));
 	std::vector<float> values(indices.size());
 	const Status status =
 		parse_sparse_binary_elements(data + kSparseBinaryHeaderBytes, header.value(), indices.data(), values.data());

@@ -26,7 +26,7 @@ int LLVMFuzzerTestOneInput(const uint8_t *data, size_t size)
 	require(check_sparse_dimensions(dimensions).is_ok(), "dimensions are within the limits");
 	require(count <= elements.size(), "there are no more elements than room");
 
-	std::vector<int32_t> indices(count);
+	std::vector<uint32_t> indices(count);
 	std::vector<float> values(count);
 	const Status arranged = arrange_sparse_elements(elements.data(), count, dimensions, indices.data(), values.data());
 	if (!arranged.is_ok()) {

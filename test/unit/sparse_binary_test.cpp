@@ -42,21 +42,21 @@ Result<SparseBinaryHeader> read_header(const Message &message)
 
 struct Outcome {
 	Status status;
-	std::vector<int32_t> indices;
+	std::vector<uint32_t> indices;
 	std::vector<float> values;
 };
 
-Outcome read_elements(int32_t dimensions, const std::vector<int32_t> &indices, const std::vector<float> &values)
+Outcome read_elements(int64_t dimensions, const std::vector<uint32_t> &indices, const std::vector<float> &values)
 {
 	Message message;
-	for (int32_t index : indices)
-		append(message, static_cast<uint32_t>(index));
+	for (uint32_t index : indices)
+		append(message, index);
 	for (float value : values)
 		append(message, std::bit_cast<uint32_t>(value));
 
 	const size_t count = indices.size();
 	GuardedArray<uint8_t> guarded(message, Guard::kAtEnd);
-	GuardedArray<int32_t> to_indices(std::vector<int32_t>(count), Guard::kAtEnd);
+	GuardedArray<uint32_t> to_indices(std::vector<uint32_t>(count), Guard::kAtEnd);
 	GuardedArray<float> to_values(std::vector<float>(count), Guard::kAtEnd);
 	const SparseBinaryHeader head = {dimensions, static_cast<int32_t>(count)};
 	const Status status = parse_sparse_binary_elements(guarded.data(), head, to_indices.data(), to_values.data());
@@ -71,7 +71,7 @@ void expect_header_error(const Message &message, ErrorKind kind, const char *tex
 	EXPECT_STREQ(result.status().message(), text);
 }
 
-void expect_elements_error(const std::vector<int32_t> &indices, const std::vector<float> &values, const char *text)
+void expect_elements_error(const std::vector<uint32_t> &indices, const std::vector<float> &values, const char *text)
 {
 	const Outcome outcome = read_elements(5, indices, values);
 	EXPECT_EQ(outcome.status.kind(), ErrorKind::kDataException) << text;
@@ -104,7 +104,7 @@ TEST(SparseBinary, ChecksHeader)
 
 TEST(SparseBinary, ReadsElements)
 {
-	const std::vector<int32_t> indices = {0, 2, 4};
+	const std::vector<uint32_t> indices = {0, 2, 4};
 	const std::vector<float> values = {1.5f, -2.0f, 1e-45f};
 	const Outcome outcome = read_elements(5, indices, values);
 	EXPECT_TRUE(outcome.status.is_ok());
@@ -145,7 +145,7 @@ TEST(SparseBinary, SurvivesRandomMessages)
 		for (uint8_t &byte : body)
 			byte = static_cast<uint8_t>(engine());
 		GuardedArray<uint8_t> guarded(body, Guard::kAtEnd);
-		GuardedArray<int32_t> indices(std::vector<int32_t>(count), Guard::kAtEnd);
+		GuardedArray<uint32_t> indices(std::vector<uint32_t>(count), Guard::kAtEnd);
 		GuardedArray<float> values(std::vector<float>(count), Guard::kAtEnd);
 		const Status status = parse_sparse_binary_elements(guarded.data(), head.value(), indices.data(), values.data());
 		EXPECT_TRUE(status.is_ok() || status.kind() == ErrorKind::kDataException);

@@ -23,7 +23,7 @@ constexpr float kInfinity = std::numeric_limits<float>::infinity();
 constexpr float kNan = std::numeric_limits<float>::quiet_NaN();
 
 struct Sparse {
-	std::vector<int32_t> indices;
+	std::vector<uint32_t> indices;
 	std::vector<float> values;
 };
 
@@ -33,7 +33,7 @@ struct Distances {
 
 Distances distances(const Sparse &a, const Sparse &b)
 {
-	GuardedArray<int32_t> ia(a.indices, Guard::kAtEnd), ib(b.indices, Guard::kAtEnd);
+	GuardedArray<uint32_t> ia(a.indices, Guard::kAtEnd), ib(b.indices, Guard::kAtEnd);
 	GuardedArray<float> va(a.values, Guard::kAtEnd), vb(b.values, Guard::kAtEnd);
 	const size_t na = a.indices.size(), nb = b.indices.size();
 	return {sparse_l2_squared(ia.data(), va.data(), na, ib.data(), vb.data(), nb),
@@ -103,7 +103,7 @@ TEST(Sparse, IsSymmetricBitForBit)
 
 TEST(Sparse, TakesNullForNoElements)
 {
-	const int32_t index = 5;
+	const uint32_t index = 5;
 	const float three = 3;
 	EXPECT_EQ(sparse_l2_squared(nullptr, nullptr, 0, nullptr, nullptr, 0), 0);
 	EXPECT_EQ(sparse_l2_squared(&index, &three, 1, nullptr, nullptr, 0), 9);
@@ -113,7 +113,7 @@ TEST(Sparse, TakesNullForNoElements)
 
 TEST(Sparse, KeepsTheLargestIndexApart)
 {
-	constexpr int32_t kLast = std::numeric_limits<int32_t>::max();
+	constexpr uint32_t kLast = std::numeric_limits<uint32_t>::max();
 	const Sparse a{{0, kLast}, {1, 2}}, b{{kLast - 1, kLast}, {4, 8}};
 	const Distances got = distances(a, b);
 	EXPECT_EQ(got.l2_squared, 1 + 16 + 36);

@@ -20,11 +20,11 @@ using namespace vecext;
 
 namespace {
 
-using Elements = std::vector<std::pair<int32_t, float>>;
+using Elements = std::vector<std::pair<int64_t, float>>;
 
 struct Outcome {
 	Status status;
-	int32_t dimensions = 0;
+	int64_t dimensions = 0;
 	Elements elements = {}; /* indices from 0 */
 };
 
@@ -43,7 +43,7 @@ Outcome read(const std::string &text)
 		return {parsed.status()};
 
 	const size_t count = parsed.value().count;
-	GuardedArray<int32_t> indices{std::vector<int32_t>(count), Guard::kAtEnd};
+	GuardedArray<uint32_t> indices{std::vector<uint32_t>(count), Guard::kAtEnd};
 	GuardedArray<float> values{std::vector<float>(count), Guard::kAtEnd};
 	outcome.status =
 		arrange_sparse_elements(elements.data(), count, parsed.value().dimensions, indices.data(), values.data());
@@ -53,7 +53,7 @@ Outcome read(const std::string &text)
 	return outcome;
 }
 
-void expect_vector(const std::string &text, int32_t dimensions, const Elements &elements)
+void expect_vector(const std::string &text, int64_t dimensions, const Elements &elements)
 {
 	const Outcome outcome = read(text);
 	EXPECT_TRUE(outcome.status.is_ok()) << text << ": " << outcome.status.message();
@@ -212,7 +212,7 @@ TEST(SparseText, SurvivesMutations)
 		if (!outcome.status.is_ok())
 			continue;
 		accepted++;
-		int32_t previous = -1;
+		int64_t previous = -1;
 		for (const auto &[index, value] : outcome.elements) {
 			ASSERT_TRUE(index > previous && index < outcome.dimensions && std::isfinite(value) && value != 0)
 				<< mutated;

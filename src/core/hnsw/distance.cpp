@@ -17,13 +17,13 @@ namespace {
 /* A kSparse value taken apart. Values are at least 4-byte aligned. */
 struct SparseView {
 	size_t count;
-	const int32_t *indexes;
+	const uint32_t *indexes;
 	const float *values;
 };
 
 SparseView sparse_view(const void *data)
 {
-	const auto *words = static_cast<const int32_t *>(data);
+	const auto *words = static_cast<const uint32_t *>(data);
 	const auto count = static_cast<size_t>(words[0]);
 	return {count, words + 1, reinterpret_cast<const float *>(words + 1 + count)};
 }

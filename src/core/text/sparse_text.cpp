@@ -9,6 +9,7 @@
 #include <algorithm>
 #include <cmath>
 #include <cstring>
+#include <utility>
 
 #include "core/text/cursor.h"
 #include "core/text/float_token.h"
@@ -33,9 +34,8 @@ bool is_digit(char c) noexcept
 	return c >= '0' && c <= '9';
 }
 
-/* A decimal integer, cut to [-INT32_MAX, INT32_MAX]: whatever is cut is out of
- * every limit, and one may still be subtracted. */
-bool read_integer(Cursor *cursor, int32_t *value) noexcept
+/* A decimal integer, cut at a magnitude that is beyond every limit. */
+bool read_integer(Cursor *cursor, int64_t *value) noexcept
 {
 	skip_space(cursor);
 	const char *digit = cursor->at;
@@ -47,8 +47,8 @@ bool read_integer(Cursor *cursor, int32_t *value) noexcept
 
 	int64_t magnitude = 0;
 	for (; is_digit(*digit); digit++)
-		magnitude = std::min<int64_t>(magnitude * 10 + (*digit - '0'), INT32_MAX);
-	*value = static_cast<int32_t>(negative ? -magnitude : magnitude);
+		magnitude = std::min<int64_t>(magnitude * 10 + (*digit - '0'), kWideSparseDimensions + 1);
+	*value = negative ? -magnitude : magnitude;
 	cursor->at = digit;
 	return true;
 }
@@ -70,7 +70,7 @@ bool read_value(Cursor *cursor, float *value, Status *status) noexcept
 
 bool read_element(Cursor *cursor, SparseElement *element, Status *status) noexcept
 {
-	int32_t number;
+	int64_t number;
 	if (!read_integer(cursor, &number) || !read_char(cursor, ':')) {
 		*status = syntax_error();
 		return false;
@@ -100,7 +100,7 @@ Status read_elements(Cursor *cursor, SparseElement *elements, size_t capacity, s
 }
 
 /* The dimensions from behind the elements to the end of the text. */
-Status read_dimensions(Cursor *cursor, int32_t *dimensions) noexcept
+Status read_dimensions(Cursor *cursor, int64_t *dimensions) noexcept
 {
 	if (!read_char(cursor, '/'))
 		return syntax_error().detail("Unexpected end of input.");
@@ -144,13 +144,17 @@ Result<SparseText> parse_sparse_text(const char *text, SparseElement *elements, 
 	return parsed;
 }
 
-Status arrange_sparse_elements(SparseElement *elements, size_t count, int32_t dimensions, int32_t *indices,
+Status arrange_sparse_elements(SparseElement *elements, size_t count, int64_t dimensions, uint32_t *indices,
 							   float *values) noexcept
 {
 	if (!std::is_sorted(elements, elements + count, is_before))
 		std::sort(elements, elements + count, is_before);
 	for (size_t i = 0; i < count; i++) {
-		indices[i] = elements[i].index;
+		if (!std::in_range<uint32_t>(elements[i].index)) {
+			const Status earlier = check_sparse_indices(indices, i, dimensions);
+			return earlier.is_ok() ? check_sparse_index(elements[i].index, dimensions) : earlier;
+		}
+		indices[i] = static_cast<uint32_t>(elements[i].index);
 		values[i] = elements[i].value;
 	}
 	return check_sparse_indices(indices, count, dimensions);
