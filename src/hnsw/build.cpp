@@ -27,7 +27,7 @@ extern "C" {
 #include <memory>
 #include <unistd.h>
 
-#include "hnsw/pages/bulk_pages.h"
+#include "pages/bulk_pages.h"
 #include "hnsw/pages/bulk_values.h"
 #include "hnsw/pages/index_handle.h"
 #include "hnsw/pages/indexed_value.h"

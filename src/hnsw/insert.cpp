@@ -13,7 +13,7 @@ extern "C" {
 
 #include "hnsw/write/graph_insert.h"
 #include "hnsw/write/merge.h"
-#include "hnsw/merge_worker.h"
+#include "pages/merge_worker.h"
 #include "hnsw/pages/options.h"
 #include "hnsw/pages/pending.h"
 

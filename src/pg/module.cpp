@@ -14,7 +14,7 @@ extern "C" {
 #include "search/plan/unread_distance.h"
 #include "search/plan/vector_path.h"
 #include "hnsw/column_guard.h"
-#include "hnsw/merge_launcher.h"
+#include "pages/merge_launcher.h"
 #include "hnsw/pages/options.h"
 #include "pg/settings.h"
 

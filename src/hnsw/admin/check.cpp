@@ -17,7 +17,7 @@ extern "C" {
 }
 
 #include "hnsw/access_method.h"
-#include "hnsw/inspect.h"
+#include "pages/inspect.h"
 #include "hnsw/pages/locks.h"
 
 namespace vecext::hnsw {

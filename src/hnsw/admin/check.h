@@ -17,7 +17,7 @@
  */
 #pragma once
 
-#include "hnsw/inspect.h"
+#include "pages/inspect.h"
 #include "hnsw/pages/node_codes.h"
 #include "hnsw/pages/page_graph.h"
 

@@ -7,7 +7,7 @@ extern "C" {
 #include "utils/memutils.h"
 }
 
-#include "hnsw/pages/heap_values.h"
+#include "pages/heap_values.h"
 #include "pg/error.h"
 
 namespace vecext::hnsw {

@@ -1,7 +1,7 @@
 /*
  * prewarm.cpp: hnsw_prewarm(index), which reads an index into shared buffers.
  */
-#include "hnsw/inspect.h"
+#include "pages/inspect.h"
 #include "pg/injection.h"
 
 namespace vecext::hnsw {

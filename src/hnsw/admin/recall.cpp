@@ -11,7 +11,7 @@
 #include <algorithm>
 #include <cmath>
 
-#include "hnsw/inspect.h"
+#include "pages/inspect.h"
 
 extern "C" {
 #include "access/genam.h"

@@ -2,7 +2,7 @@
  * stats.cpp: hnsw_stats(index), one row about an index, which visits every page; and
  * hnsw_pending_rows(index), for whoever asks often.
  */
-#include "hnsw/inspect.h"
+#include "pages/inspect.h"
 
 extern "C" {
 #include "funcapi.h"

@@ -4,7 +4,7 @@
  */
 #pragma once
 
-#include "hnsw/pages/bulk_pages.h"
+#include "pages/bulk_pages.h"
 #include "hnsw/pages/pages.h"
 
 namespace vecext::hnsw {

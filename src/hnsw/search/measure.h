@@ -4,7 +4,7 @@
  */
 #pragma once
 
-#include "hnsw/pages/heap_values.h"
+#include "pages/heap_values.h"
 #include "hnsw/search/found_rows.h"
 
 namespace vecext::hnsw {

@@ -1,7 +1,7 @@
 /*
  * toast_values.cpp: see toast_values.h.
  */
-#include "hnsw/pages/toast_values.h"
+#include "pages/toast_values.h"
 
 extern "C" {
 #include "access/detoast.h"

@@ -1,5 +1,5 @@
 /* bulk_pages.cpp: logging, writing and syncing pages of an index under construction. */
-#include "hnsw/pages/bulk_pages.h"
+#include "pages/bulk_pages.h"
 
 extern "C" {
 #include "access/xlog.h"

@@ -9,7 +9,7 @@
 #pragma once
 
 #include "hnsw/pages/indexed_value.h"
-#include "hnsw/pages/toast_values.h"
+#include "pages/toast_values.h"
 
 extern "C" {
 #include "nodes/execnodes.h"

@@ -1,7 +1,7 @@
 /*
  * heap_values.cpp: see heap_values.h.
  */
-#include "hnsw/pages/heap_values.h"
+#include "pages/heap_values.h"
 
 extern "C" {
 #include "access/tableam.h"

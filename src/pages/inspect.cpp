@@ -1,7 +1,7 @@
 /*
  * inspect.cpp: see inspect.h.
  */
-#include "hnsw/inspect.h"
+#include "pages/inspect.h"
 
 extern "C" {
 #include "access/relation.h"

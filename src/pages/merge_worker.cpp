@@ -1,7 +1,7 @@
 /*
  * merge_worker.cpp: the background worker, and hnsw_merge(), the same by hand.
  */
-#include "hnsw/merge_worker.h"
+#include "pages/merge_worker.h"
 
 #include <sys/resource.h>
 
@@ -34,9 +34,9 @@ PGDLLEXPORT void vecext_merge_worker_main(Datum argument);
 }
 
 #include "hnsw/access_method.h"
-#include "hnsw/inspect.h"
+#include "pages/inspect.h"
 #include "hnsw/write/merge.h"
-#include "hnsw/merge_launcher.h"
+#include "pages/merge_launcher.h"
 #include "hnsw/pages/options.h"
 #include "hnsw/pages/pending.h"
 

@@ -1,7 +1,7 @@
 /*
  * merge_launcher.cpp: see merge_launcher.h.
  */
-#include "hnsw/merge_launcher.h"
+#include "pages/merge_launcher.h"
 
 extern "C" {
 #include "pgstat.h"
@@ -18,7 +18,7 @@ extern "C" {
 PGDLLEXPORT void vecext_merge_launcher_main(Datum argument);
 }
 
-#include "hnsw/merge_worker.h"
+#include "pages/merge_worker.h"
 
 namespace vecext::hnsw {
 
