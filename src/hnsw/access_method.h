@@ -1,8 +1,8 @@
 /*
  * access_method.h: the functions that make up the index access method, as
  * PostgreSQL calls them (amapi.h). Each is defined in the file of its duty:
- * build.cpp, insert.cpp, scan.cpp, vacuum.cpp, cost.cpp, options.cpp,
- * validate.cpp; handler.cpp gathers them.
+ * build.cpp, insert.cpp, scan.cpp, vacuum.cpp, cost.cpp, options.cpp;
+ * handler.cpp gathers them.
  */
 #pragma once
 
@@ -16,6 +16,7 @@ extern "C" {
 }
 
 #include "hnsw/pages/opclass.h"
+#include "pages/index_method.h"
 
 namespace vecext::hnsw {
 
@@ -42,8 +43,8 @@ IndexBulkDeleteResult *hnsw_vacuum_cleanup(IndexVacuumInfo *info, IndexBulkDelet
 void hnsw_cost_estimate(PlannerInfo *root, IndexPath *path, double loop_count, Cost *startup_cost, Cost *total_cost,
 						Selectivity *selectivity, double *correlation, double *pages);
 
-/* validate.cpp */
-bool hnsw_validate(Oid opclass);
+/* merge_calls.cpp */
+extern const pages::IndexMethod kMethod;
 
 /* Phases of pg_stat_progress_create_index (beside PostgreSQL's "initializing"). */
 constexpr int64 kPhaseLoad = 2;   /* reading the table: blocks of it */

@@ -270,7 +270,7 @@ void copy_record(const Build *build, int level, uint32 id, uint8 *to, NodeCoder 
 
 /* Values that are stored apart, in page order; refs go into the records in
  * memory, of all levels. */
-void write_values(Build *build, const uint32 *order, uint32 count, BulkPages *pages)
+void write_values(Build *build, const uint32 *order, uint32 count, pages::BulkPages *pages)
 {
 	begin_build_phase(kPhaseValues, PROGRESS_CREATEIDX_TUPLES_TOTAL, build->rows);
 	BulkValues values(build->index, pages);
@@ -397,7 +397,7 @@ void fill_page(const RecordRun &run, uint32 number, Page page, NodeCoder &coder)
  * other. */
 struct WriteTeam {
 	const RecordRun *run;
-	BulkPages *pages;
+	pages::BulkPages *pages;
 	NodeCoder *coders; /* one each */
 	int half;          /* to be filled */
 	uint32 first, count;
@@ -407,7 +407,7 @@ struct WriteTeam {
 };
 
 /* An error must not leave while other threads are at work. */
-ErrorData *append_or_catch(BulkPages *pages, int half, uint32 count) noexcept
+ErrorData *append_or_catch(pages::BulkPages *pages, int half, uint32 count) noexcept
 {
 	MemoryContext context = CurrentMemoryContext;
 	ErrorData *volatile error = nullptr;
@@ -435,7 +435,7 @@ void write_and_fill(void *context, int member) noexcept
 		fill_page(*team->run, team->first + i, team->pages->page(team->half, i), team->coders[member]);
 }
 
-void write_run(const RecordRun &run, BulkPages *pages)
+void write_run(const RecordRun &run, pages::BulkPages *pages)
 {
 	const Build *build = run.build;
 	const int threads = build_threads();
@@ -454,7 +454,7 @@ void write_run(const RecordRun &run, BulkPages *pages)
 	for (int i = 0; i < threads; i++)
 		(new (&team.coders[i]) NodeCoder)->init(build->format, build->model, build->context);
 	for (const uint32 end = run.pages(); team.first < end || team.filled > 0; team.half = 1 - team.half) {
-		team.count = Min(end - team.first, BulkPages::kPagesAtOnce);
+		team.count = Min(end - team.first, pages::BulkPages::kPagesAtOnce);
 		team.next = 0;
 		run_on_threads(threads, write_and_fill, &team);
 		if (team.error != nullptr)
@@ -477,7 +477,7 @@ void write_graph(Build *build)
 	raise_if_failed(build, builder.page_order(interrupts_of(build), order));
 	fix_codes(build, order, count);
 
-	BulkPages pages;
+	pages::BulkPages pages;
 	build->unlogged_end = RelationGetNumberOfBlocks(build->index);
 	pages.init(build->index, RelationNeedsWAL(build->index));
 	if (format.values_apart())

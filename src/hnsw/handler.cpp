@@ -12,6 +12,7 @@ extern "C" {
 }
 
 #include "hnsw/pages/options.h"
+#include "pages/validate.h"
 
 namespace vecext::hnsw {
 
@@ -50,6 +51,11 @@ bool answer_property(Oid, int column, IndexAMProperty property, const char *, bo
 		return false;
 	*result = true;
 	return true;
+}
+
+bool hnsw_validate(Oid opclass)
+{
+	return pages::validate_opclass(opclass, kMethod, kExamplesStrategy);
 }
 
 IndexAmRoutine *make_routine(amoptions_function parse_options)

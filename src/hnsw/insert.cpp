@@ -36,7 +36,7 @@ uint64 count_pending(Relation index)
  * waits among the pending ones, not its transaction. */
 void insert_into_graph(Relation index, const MetaPage &meta, const RowId &row, const IndexedValue &value)
 {
-	if (!lock_graph_unless_vacuum(index)) {
+	if (!pages::lock_writer_unless_vacuum(index)) {
 		append_pending(index, cached_handle(index, meta), row, value);
 		return;
 	}
@@ -46,7 +46,7 @@ void insert_into_graph(Relation index, const MetaPage &meta, const RowId &row, c
 	if (count_pending(index) > 0) {
 		UnlockPage(index, kGraphLock, ExclusiveLock);
 		append_pending(index, cached_handle(index, meta), row, value);
-		ask_for_merge(index);
+		pages::ask_for_merge(index);
 		return;
 	}
 	const IndexHandle *handle = copy_handle(cached_handle(index, read_meta(index)), CurrentMemoryContext);
@@ -62,13 +62,6 @@ void insert_into_graph(Relation index, const MetaPage &meta, const RowId &row, c
 bool is_early(const MetaPage &meta, uint64 pending)
 {
 	return waits_for_codes(meta, pending) || (waits_for_codes(meta, 0) && pending % (kFewestRowsToLearnFrom / 4) != 0);
-}
-
-/* Whether no worker could open the index: it is a temporary one, or this transaction has
- * locked it, as it does when it makes the index or empties the table. */
-bool is_ours_alone(Relation index)
-{
-	return RelationUsesLocalBuffers(index) || CheckRelationLockedByMe(index, AccessExclusiveLock, false);
 }
 
 /* Until fewer rows are pending than our own made it, or it is our turn to merge some. Who
@@ -92,7 +85,7 @@ void merge_when_due(Relation index, const MetaPage &meta, uint64 pending, uint64
 {
 	if (pending < limit || is_early(meta, pending))
 		return;
-	if (limit == 0 || is_ours_alone(index)) {
+	if (limit == 0 || pages::is_ours_alone(index)) {
 		merge_pending(index, PG_UINT64_MAX);
 		return;
 	}
@@ -101,7 +94,7 @@ void merge_when_due(Relation index, const MetaPage &meta, uint64 pending, uint64
 	/* Ask at the limit, and again now and then should nobody have come. */
 	const uint64 step = Max(limit / 4, UINT64CONST(1));
 	if ((pending - limit) % step == 0 || waits_for_codes(meta, 0))
-		ask_for_merge(index);
+		pages::ask_for_merge(index);
 }
 
 } /* namespace */

@@ -11,9 +11,9 @@ extern "C" {
 #include "utils/rel.h"
 }
 
-#include "hnsw/pages/pages.h"
+#include "pages/page_change.h"
 
-namespace vecext::hnsw {
+namespace vecext::pages {
 
 namespace {
 
@@ -100,4 +100,4 @@ void BulkPages::finish()
 		smgrimmedsync(RelationGetSmgr(index_), MAIN_FORKNUM);
 }
 
-} /* namespace vecext::hnsw */
+} /* namespace vecext::pages */

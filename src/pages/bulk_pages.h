@@ -16,7 +16,7 @@ extern "C" {
 #include "access/xlogdefs.h"
 }
 
-namespace vecext::hnsw {
+namespace vecext::pages {
 
 class BulkPages {
 public:
@@ -48,4 +48,4 @@ private:
 	char *pages_;
 };
 
-} /* namespace vecext::hnsw */
+} /* namespace vecext::pages */

@@ -11,7 +11,7 @@ extern "C" {
 
 #include "pg/snapshot_age.h"
 
-namespace vecext::hnsw {
+namespace vecext::pages {
 
 HeapValues *open_heap_values(Relation heap, Relation index, Snapshot snapshot)
 {
@@ -51,9 +51,8 @@ Datum detached(HeapValues *values, Datum column)
 
 } /* namespace */
 
-bool fetch_heap_value(HeapValues *values, const RowId &row, Datum *datum)
+bool fetch_heap_value(HeapValues *values, ItemPointerData tid, Datum *datum)
 {
-	ItemPointerData tid = tid_of(row);
 	bool call_again = false, all_dead = false, seen = false;
 	ResetPerTupleExprContext(values->estate);
 	if (table_index_fetch_tuple(values->fetch, &tid, values->snapshot, values->slot, &call_again, &all_dead)) {
@@ -74,4 +73,4 @@ bool fetch_heap_value(HeapValues *values, const RowId &row, Datum *datum)
 	return seen;
 }
 
-} /* namespace vecext::hnsw */
+} /* namespace vecext::pages */

@@ -8,7 +8,6 @@
  */
 #pragma once
 
-#include "hnsw/pages/indexed_value.h"
 #include "pages/toast_values.h"
 
 extern "C" {
@@ -16,7 +15,7 @@ extern "C" {
 #include "utils/snapshot.h"
 }
 
-namespace vecext::hnsw {
+namespace vecext::pages {
 
 struct HeapValues {
 	Relation heap;
@@ -34,9 +33,9 @@ void close_heap_values(HeapValues *values);
 
 /* The indexed value of a row, detoasted, in memory that the next call resets. False
  * when the snapshot sees no version of the row, or its value is NULL. */
-bool fetch_heap_value(HeapValues *values, const RowId &row, Datum *datum);
+bool fetch_heap_value(HeapValues *values, ItemPointerData tid, Datum *datum);
 
 /* Memory for what is made of such a value. */
 MemoryContext heap_value_context(HeapValues *values);
 
-} /* namespace vecext::hnsw */
+} /* namespace vecext::pages */

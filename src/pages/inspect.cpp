@@ -6,6 +6,7 @@
 extern "C" {
 #include "access/relation.h"
 #include "access/table.h"
+#include "access/xlog.h"
 #include "catalog/index.h"
 #include "catalog/pg_authid_d.h"
 #include "utils/acl.h"
@@ -13,19 +14,19 @@ extern "C" {
 #include "utils/lsyscache.h"
 }
 
-#include "hnsw/access_method.h"
+namespace vecext::pages {
 
-namespace vecext::hnsw {
+namespace {
 
-void check_hnsw_index(Relation relation)
+void check_index(Relation relation, const IndexMethod &method)
 {
 	if (relation->rd_rel->relkind == RELKIND_PARTITIONED_INDEX)
 		ereport(ERROR, (errcode(ERRCODE_WRONG_OBJECT_TYPE),
 						errmsg("\"%s\" is a partitioned index", RelationGetRelationName(relation)),
 						errhint("Name the index of a partition instead.")));
-	if (relation->rd_rel->relkind != RELKIND_INDEX || relation->rd_indam->ambuild != hnsw_build)
+	if (!is_index_of(relation, method))
 		ereport(ERROR, (errcode(ERRCODE_WRONG_OBJECT_TYPE),
-						errmsg("\"%s\" is not an hnsw index", RelationGetRelationName(relation))));
+						errmsg("\"%s\" is not an %s index", RelationGetRelationName(relation), method.name)));
 	if (RELATION_IS_OTHER_TEMP(relation))
 		ereport(ERROR,
 				(errcode(ERRCODE_FEATURE_NOT_SUPPORTED), errmsg("cannot access temporary indexes of other sessions")));
@@ -35,8 +36,6 @@ void check_hnsw_index(Relation relation)
 						errhint("Its CREATE INDEX CONCURRENTLY did not come to an end: REINDEX or drop it.")));
 }
 
-namespace {
-
 void check_permission(Oid index)
 {
 	if (!pg::object_ownercheck_relation(index) && !has_privs_of_role(GetUserId(), ROLE_PG_READ_ALL_STATS))
@@ -45,7 +44,7 @@ void check_permission(Oid index)
 
 } /* namespace */
 
-InspectedIndex open_inspected(Oid index_oid, LOCKMODE lock)
+InspectedIndex open_inspected(Oid index_oid, LOCKMODE lock, const IndexMethod &method)
 {
 	InspectedIndex inspected = {};
 	inspected.lock = lock;
@@ -54,7 +53,7 @@ InspectedIndex open_inspected(Oid index_oid, LOCKMODE lock)
 	const Oid heap_oid = IndexGetRelation(index_oid, true);
 	inspected.heap = OidIsValid(heap_oid) ? table_open(heap_oid, lock) : nullptr;
 	inspected.index = relation_open(index_oid, lock);
-	check_hnsw_index(inspected.index);
+	check_index(inspected.index, method);
 	if (inspected.heap == nullptr || heap_oid != IndexGetRelation(index_oid, false))
 		ereport(ERROR, (errcode(ERRCODE_UNDEFINED_TABLE), errmsg("could not open parent table of index \"%s\"",
 																 RelationGetRelationName(inspected.index))));
@@ -75,6 +74,34 @@ void close_inspected(const InspectedIndex &inspected)
 	table_close(inspected.heap, NoLock);
 }
 
+Relation open_to_merge(Oid relid, const IndexMethod &method)
+{
+	if (RecoveryInProgress())
+		ereport(ERROR, (errcode(ERRCODE_OBJECT_NOT_IN_PREREQUISITE_STATE), errmsg("recovery is in progress"),
+						errhint("Pending rows cannot be merged on a standby.")));
+	Relation index = try_relation_open(relid, RowExclusiveLock);
+	if (index == nullptr)
+		ereport(ERROR, (errcode(ERRCODE_UNDEFINED_TABLE), errmsg("there is no relation with OID %u", relid)));
+	check_index(index, method);
+	if (!pg::object_ownercheck_relation(relid))
+		aclcheck_error(ACLCHECK_NOT_OWNER, OBJECT_INDEX, RelationGetRelationName(index));
+	return index;
+}
+
+bool line_pointer_in_use(Relation heap, const ItemPointerData &tid)
+{
+	const BlockNumber block = ItemPointerGetBlockNumber(&tid);
+	if (block >= RelationGetNumberOfBlocks(heap))
+		return false;
+	Buffer buffer = ReadBuffer(heap, block);
+	LockBuffer(buffer, BUFFER_LOCK_SHARE);
+	Page page = BufferGetPage(buffer);
+	const bool used = !PageIsNew(page) && tid.ip_posid >= FirstOffsetNumber &&
+					  tid.ip_posid <= PageGetMaxOffsetNumber(page) && ItemIdIsUsed(PageGetItemId(page, tid.ip_posid));
+	UnlockReleaseBuffer(buffer);
+	return used;
+}
+
 void copy_page(Relation index, BlockNumber block, BufferAccessStrategy strategy, char *copy)
 {
 	Buffer buffer = ReadBufferExtended(index, MAIN_FORKNUM, block, RBM_NORMAL, strategy);
@@ -83,4 +110,4 @@ void copy_page(Relation index, BlockNumber block, BufferAccessStrategy strategy,
 	UnlockReleaseBuffer(buffer);
 }
 
-} /* namespace vecext::hnsw */
+} /* namespace vecext::pages */

@@ -1,6 +1,6 @@
 /*
- * inspect.h: opening an index for the functions that look into it (hnsw_check,
- * hnsw_stats, hnsw_prewarm, hnsw_recall).
+ * inspect.h: opening an index for the functions that look into it, such as
+ * hnsw_check and inverted_stats.
  *
  * They may be called by the owner of the index and by members of
  * pg_read_all_stats. Expressions and predicates of an index run as the table's
@@ -9,9 +9,9 @@
  */
 #pragma once
 
-#include "hnsw/pages/index_handle.h"
+#include "pages/index_method.h"
 
-namespace vecext::hnsw {
+namespace vecext::pages {
 
 struct InspectedIndex {
 	Relation heap;
@@ -23,16 +23,19 @@ struct InspectedIndex {
 	int settings_level;
 };
 
-/* Raises an error unless `relation` is an hnsw index that can be looked into. */
-void check_hnsw_index(Relation relation);
-
 /* Locks table and index and checks kind, ownership and validity. */
-InspectedIndex open_inspected(Oid index, LOCKMODE lock);
+InspectedIndex open_inspected(Oid index, LOCKMODE lock, const IndexMethod &method);
 
 /* Restores the user and closes; the locks stay until the transaction ends. */
 void close_inspected(const InspectedIndex &inspected);
 
+/* Opens an index with RowExclusiveLock for a merge by hand. Only its owner may do that. */
+Relation open_to_merge(Oid relid, const IndexMethod &method);
+
+/* Whether there may be a row at `tid` of a heap. */
+bool line_pointer_in_use(Relation heap, const ItemPointerData &tid);
+
 /* Reads a page into `copy` (BLCKSZ bytes, aligned) under a share lock. */
 void copy_page(Relation index, BlockNumber block, BufferAccessStrategy strategy, char *copy);
 
-} /* namespace vecext::hnsw */
+} /* namespace vecext::pages */

@@ -20,7 +20,7 @@ PGDLLEXPORT void vecext_merge_launcher_main(Datum argument);
 
 #include "pages/merge_worker.h"
 
-namespace vecext::hnsw {
+namespace vecext::pages {
 
 namespace {
 
@@ -204,11 +204,11 @@ Oid take_merge_request(Oid database)
 	return index;
 }
 
-} /* namespace vecext::hnsw */
+} /* namespace vecext::pages */
 
 void vecext_merge_launcher_main(Datum)
 {
-	using namespace vecext::hnsw;
+	using namespace vecext::pages;
 	pqsignal(SIGTERM, die);
 	BackgroundWorkerUnblockSignals();
 	on_shmem_exit(forget_launcher, 0);

@@ -15,7 +15,7 @@
 
 #include "pg/compat.h"
 
-namespace vecext::hnsw {
+namespace vecext::pages {
 
 /* In _PG_init: registers the launcher and its shared memory when preloading. */
 void define_merge_launcher();
@@ -30,4 +30,4 @@ void request_merge_from_launcher(Oid database, Oid index);
  * there is none left. */
 Oid take_merge_request(Oid database);
 
-} /* namespace vecext::hnsw */
+} /* namespace vecext::pages */

@@ -1,5 +1,5 @@
 /*
- * merge_worker.cpp: the background worker, and hnsw_merge(), the same by hand.
+ * merge_worker.cpp: see merge_worker.h.
  */
 #include "pages/merge_worker.h"
 
@@ -33,28 +33,15 @@ extern "C" {
 PGDLLEXPORT void vecext_merge_worker_main(Datum argument);
 }
 
-#include "hnsw/access_method.h"
-#include "pages/inspect.h"
-#include "hnsw/write/merge.h"
+#include "pages/locks.h"
 #include "pages/merge_launcher.h"
-#include "hnsw/pages/options.h"
-#include "hnsw/pages/pending.h"
 
-#include "vecext/quantizer.h"
-
-namespace vecext::hnsw {
+namespace vecext::pages {
 
 namespace {
 
-/* A worker's transaction: whoever wants to alter or drop the index waits no longer, and
- * with it all who wait behind that one for the table. */
-constexpr int kMillisecondsPerTransaction = 200;
-
 /* How long the one worker of a database stays with an index while others wait. */
 constexpr int kMillisecondsPerTurn = 1000;
-
-/* What hnsw_merge() merges before it lets others to the graph. */
-constexpr uint64 kRowsAtOnce = 2000;
 
 /* A worker's, so that searches and inserts go first: a tenth of the share of others. */
 constexpr int kNiceness = 10;
@@ -66,10 +53,16 @@ struct WorkerOrder {
 };
 static_assert(sizeof(WorkerOrder) <= BGW_EXTRALEN);
 
-bool is_hnsw_index(Relation index)
+const IndexMethod *methods[2];
+size_t method_count;
+
+/* Null unless the relation is an index of ours. */
+const IndexMethod *method_of(Relation relation)
 {
-	return index->rd_rel->relkind == RELKIND_INDEX && index->rd_indam != nullptr &&
-		   index->rd_indam->aminsert == hnsw_insert;
+	for (size_t i = 0; i < method_count; i++)
+		if (is_index_of(relation, *methods[i]))
+			return methods[i];
+	return nullptr;
 }
 
 /* Opens an index to merge, without waiting behind DDL; null when it is gone or
@@ -83,36 +76,13 @@ Relation open_for_merge(Oid relid)
 		UnlockRelationOid(relid, RowExclusiveLock);
 		return nullptr;
 	}
-	if (is_hnsw_index(index) && index->rd_index->indisready && index->rd_index->indislive)
+	if (method_of(index) != nullptr && index->rd_index->indisready && index->rd_index->indislive)
 		return index;
 	relation_close(index, RowExclusiveLock);
 	return nullptr;
 }
 
-/* Says why rows are pending still. */
-void report_waiting(Relation index)
-{
-	const MetaPage meta = read_meta(index);
-	const uint64 pending = pending_rows(index, meta.state, meta.format);
-	if (pending > 0 && meta.format.compact != 0 && meta.state.centre_version == 0)
-		ereport(NOTICE, (errmsg("rows of hnsw index \"%s\" stay pending", RelationGetRelationName(index)),
-						 errdetail("Nodes' codes are learned from %u rows; of %llu pending entries fewer are left.",
-								   kFewestRowsToLearnFrom, static_cast<unsigned long long>(pending))));
-}
-
-/* Whether somebody waits for the sessions of this database to end, to drop, rename or
- * copy it. PostgreSQL asks only autovacuum to, and gives up after five seconds. */
-bool database_is_claimed()
-{
-	LOCKTAG tag;
-	SET_LOCKTAG_OBJECT(tag, InvalidOid, DatabaseRelationId, MyDatabaseId, 0);
-	if (LockAcquire(&tag, RowExclusiveLock, false, true) == LOCKACQUIRE_NOT_AVAIL)
-		return true;
-	LockRelease(&tag, RowExclusiveLock, false);
-	return false;
-}
-
-/* Ends the worker if so. Its rows stay pending until an insertion asks again. */
+/* Ends the worker if its database is claimed. Its rows stay pending until an insertion asks again. */
 void leave_claimed_database()
 {
 	SetCurrentStatementStartTimestamp();
@@ -121,22 +91,6 @@ void leave_claimed_database()
 	CommitTransactionCommand();
 	if (claimed)
 		proc_exit(0);
-}
-
-/* True when there is more to do. */
-bool merge_for_a_while(Relation index)
-{
-	if (!lock_graph_unless_vacuum(index))
-		return false;
-	pgstat_report_activity(STATE_RUNNING, "merging pending rows of an hnsw index");
-	/* That of the catalogs, left from opening the index, would hold back VACUUM. */
-	InvalidateCatalogSnapshot();
-	const TimestampTz until = TimestampTzPlusMilliseconds(GetCurrentTimestamp(), kMillisecondsPerTransaction);
-	const uint64 merged = merge_pending_locked(index, PG_UINT64_MAX, until);
-	UnlockPage(index, kGraphLock, ExclusiveLock);
-	const MetaPage meta = read_meta(index);
-	const int limit = option_pending_limit(index, meta.format.pending_bits != 0);
-	return merged > 0 && pending_rows(index, meta.state, meta.format) >= static_cast<uint64>(Max(limit / 2, 1));
 }
 
 /* One transaction of work. False when there is no more for this index. */
@@ -149,7 +103,7 @@ bool merge_some(Oid relid)
 	Relation index = open_for_merge(relid);
 	if (index != nullptr) {
 		if (ConditionalLockPage(index, kWorkerLock, ExclusiveLock)) {
-			more = merge_for_a_while(index);
+			more = method_of(index)->merge_in_background(index);
 			UnlockPage(index, kWorkerLock, ExclusiveLock);
 		}
 		relation_close(index, RowExclusiveLock);
@@ -193,10 +147,31 @@ bool start_worker(const WorkerOrder &order, pid_t notify, BackgroundWorkerHandle
 
 } /* namespace */
 
+void register_merges(const IndexMethod &method)
+{
+	Assert(method_count < lengthof(methods));
+	methods[method_count++] = &method;
+}
+
 BackgroundWorkerHandle *start_database_worker(Oid database, Oid index, pid_t notify)
 {
 	BackgroundWorkerHandle *handle = nullptr;
 	return start_worker({database, index}, notify, &handle) ? handle : nullptr;
+}
+
+bool database_is_claimed()
+{
+	LOCKTAG tag;
+	SET_LOCKTAG_OBJECT(tag, InvalidOid, DatabaseRelationId, MyDatabaseId, 0);
+	if (LockAcquire(&tag, RowExclusiveLock, false, true) == LOCKACQUIRE_NOT_AVAIL)
+		return true;
+	LockRelease(&tag, RowExclusiveLock, false);
+	return false;
+}
+
+bool is_ours_alone(Relation index)
+{
+	return RelationUsesLocalBuffers(index) || CheckRelationLockedByMe(index, AccessExclusiveLock, false);
 }
 
 void ask_for_merge(Relation index)
@@ -213,11 +188,11 @@ void ask_for_merge(Relation index)
 		start_worker({MyDatabaseId, RelationGetRelid(index)}, 0, nullptr);
 }
 
-} /* namespace vecext::hnsw */
+} /* namespace vecext::pages */
 
 void vecext_merge_worker_main(Datum)
 {
-	using namespace vecext::hnsw;
+	using namespace vecext::pages;
 	WorkerOrder order;
 	memcpy(&order, MyBgworkerEntry->bgw_extra, sizeof order);
 	pqsignal(SIGTERM, die);
@@ -242,30 +217,4 @@ void vecext_merge_worker_main(Datum)
 			request_merge_from_launcher(order.database, index);
 	}
 	proc_exit(0);
-}
-
-/* hnsw_merge(regclass) returns bigint: moves all pending rows of an index into
- * its graph, returns how many. */
-VECEXT_FUNCTION(hnsw_merge)
-{
-	using namespace vecext::hnsw;
-	const Oid relid = PG_GETARG_OID(0);
-	if (RecoveryInProgress())
-		ereport(ERROR, (errcode(ERRCODE_OBJECT_NOT_IN_PREREQUISITE_STATE), errmsg("recovery is in progress"),
-						errhint("Pending rows cannot be merged on a standby.")));
-	Relation index = try_relation_open(relid, RowExclusiveLock);
-	if (index == nullptr)
-		ereport(ERROR, (errcode(ERRCODE_UNDEFINED_TABLE), errmsg("there is no relation with OID %u", relid)));
-	check_hnsw_index(index);
-	if (!vecext::pg::object_ownercheck_relation(relid))
-		aclcheck_error(ACLCHECK_NOT_OWNER, OBJECT_INDEX, RelationGetRelationName(index));
-	uint64 total = 0, merged;
-	do {
-		merged = merge_pending(index, kRowsAtOnce);
-		total += merged;
-		CHECK_FOR_INTERRUPTS();
-	} while (merged == kRowsAtOnce);
-	report_waiting(index);
-	relation_close(index, RowExclusiveLock);
-	PG_RETURN_INT64(total);
 }

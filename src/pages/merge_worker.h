@@ -8,7 +8,7 @@
  * the limit, and end. They leave an index to VACUUM, and a database to whoever waits
  * for it to have no sessions. At most one works on an index (kWorkerLock). None is started
  * in recovery, for temporary tables, or when max_worker_processes leaves no room:
- * then VACUUM, hnsw_merge() or, far beyond the limit, inserters do the work.
+ * then VACUUM, a merge by hand or, far beyond the limit, inserters do the work.
  */
 #pragma once
 
@@ -19,7 +19,20 @@ extern "C" {
 #include "utils/rel.h"
 }
 
-namespace vecext::hnsw {
+#include "pages/index_method.h"
+
+namespace vecext::pages {
+
+/* In _PG_init: lets workers serve the indexes of an access method. */
+void register_merges(const IndexMethod &method);
+
+/* Whether somebody waits for the sessions of this database to end, to drop, rename or
+ * copy it. PostgreSQL asks only autovacuum to, and gives up after five seconds. */
+bool database_is_claimed();
+
+/* Whether no worker could open the index: it is a temporary one, or this transaction has
+ * locked it, as it does when it makes the index or empties the table. */
+bool is_ours_alone(Relation index);
 
 /* Asks for a merge; returns at once, whether or not somebody will do it. */
 void ask_for_merge(Relation index);
@@ -28,4 +41,4 @@ void ask_for_merge(Relation index);
  * null when there is no room for one. `notify` is told when it starts and ends. */
 BackgroundWorkerHandle *start_database_worker(Oid database, Oid index, pid_t notify);
 
-} /* namespace vecext::hnsw */
+} /* namespace vecext::pages */

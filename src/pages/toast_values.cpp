@@ -12,7 +12,7 @@ extern "C" {
 #include "utils/memutils.h"
 }
 
-namespace vecext::hnsw {
+namespace vecext::pages {
 
 namespace {
 
@@ -112,4 +112,4 @@ Datum detoasted(ToastValues *values, Datum datum)
 	return PointerGetDatum(PG_DETOAST_DATUM(datum));
 }
 
-} /* namespace vecext::hnsw */
+} /* namespace vecext::pages */

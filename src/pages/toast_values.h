@@ -20,7 +20,7 @@ extern "C" {
 #include "utils/snapshot.h"
 }
 
-namespace vecext::hnsw {
+namespace vecext::pages {
 
 struct ToastValues {
 	MemoryContext context; /* of the scan */
@@ -40,4 +40,4 @@ void close_toast_values(ToastValues *values);
  * current memory context. */
 Datum detoasted(ToastValues *values, Datum datum);
 
-} /* namespace vecext::hnsw */
+} /* namespace vecext::pages */

@@ -1,13 +1,7 @@
 /*
- * validate.cpp: checks the catalog entries of an operator class, for amvalidate().
- *
- * A sound operator family has, for the class's type, one ordering operator with
- * strategy 1 that returns a sortable type (distance, float8), and the support
- * function described in opclass.cpp. It may have another with strategy 2, which
- * takes a vecquery. Faults are reported as INFO, as PostgreSQL's own access methods
- * do.
+ * validate.cpp: see validate.h.
  */
-#include "hnsw/access_method.h"
+#include "pages/validate.h"
 
 extern "C" {
 #include "access/amvalidate.h"
@@ -22,23 +16,31 @@ extern "C" {
 #include "utils/syscache.h"
 }
 
-namespace vecext::hnsw {
+namespace vecext::pages {
 
 namespace {
 
-bool report(const char *opclass, const char *what, const char *object)
+constexpr int kDistanceStrategy = 1, kTraitsProc = 1;
+
+struct CheckedClass {
+	const char *name;
+	const char *method;
+	int last_strategy;
+};
+
+bool report(const CheckedClass &opclass, const char *what, const char *object)
 {
-	ereport(INFO,
-			(errcode(ERRCODE_INVALID_OBJECT_DEFINITION),
-			 errmsg("operator family of class \"%s\" of access method hnsw contains %s %s", opclass, object, what)));
+	ereport(INFO, (errcode(ERRCODE_INVALID_OBJECT_DEFINITION),
+				   errmsg("operator family of class \"%s\" of access method %s contains %s %s", opclass.name,
+						  opclass.method, object, what)));
 	return false;
 }
 
-bool check_operator(const Form_pg_amop entry, const char *opclass)
+bool check_operator(const Form_pg_amop entry, const CheckedClass &opclass)
 {
 	const char *name = format_operator(entry->amopopr);
 	const Oid result = get_op_rettype(entry->amopopr);
-	if (entry->amopstrategy != kDistanceStrategy && entry->amopstrategy != kExamplesStrategy)
+	if (entry->amopstrategy < kDistanceStrategy || entry->amopstrategy > opclass.last_strategy)
 		return report(opclass, "with invalid strategy number", name);
 	if (entry->amoppurpose != AMOP_ORDER)
 		return report(opclass, "that is not an ordering operator", name);
@@ -49,7 +51,7 @@ bool check_operator(const Form_pg_amop entry, const char *opclass)
 	return true;
 }
 
-bool check_support(const Form_pg_amproc entry, const char *opclass)
+bool check_support(const Form_pg_amproc entry, const CheckedClass &opclass)
 {
 	const char *name = format_procedure(entry->amproc);
 	if (entry->amprocnum != kTraitsProc)
@@ -59,7 +61,7 @@ bool check_support(const Form_pg_amproc entry, const char *opclass)
 	return true;
 }
 
-bool check_completeness(CatCList *operators, CatCList *functions, Oid type, const char *opclass)
+bool check_completeness(CatCList *operators, CatCList *functions, Oid type, const CheckedClass &opclass)
 {
 	ListCell *cell;
 	foreach (cell, identify_opfamily_groups(operators, functions)) {
@@ -70,12 +72,12 @@ bool check_completeness(CatCList *operators, CatCList *functions, Oid type, cons
 			return true;
 	}
 	ereport(INFO, (errcode(ERRCODE_INVALID_OBJECT_DEFINITION),
-				   errmsg("operator class \"%s\" of access method hnsw is missing its operator or its support function",
-						  opclass)));
+				   errmsg("operator class \"%s\" of access method %s is missing its operator or its support function",
+						  opclass.name, opclass.method)));
 	return false;
 }
 
-bool check_family(Oid family, Oid type, const char *opclass)
+bool check_family(Oid family, Oid type, const CheckedClass &opclass)
 {
 	CatCList *operators = SearchSysCacheList1(AMOPSTRATEGY, ObjectIdGetDatum(family));
 	CatCList *functions = SearchSysCacheList1(AMPROCNUM, ObjectIdGetDatum(family));
@@ -94,15 +96,16 @@ bool check_family(Oid family, Oid type, const char *opclass)
 
 } /* namespace */
 
-bool hnsw_validate(Oid opclass)
+bool validate_opclass(Oid opclass, const IndexMethod &method, int last_strategy)
 {
 	HeapTuple tuple = SearchSysCache1(CLAOID, ObjectIdGetDatum(opclass));
 	if (!HeapTupleIsValid(tuple))
 		elog(ERROR, "cache lookup failed for operator class %u", opclass);
 	const auto *form = reinterpret_cast<Form_pg_opclass>(GETSTRUCT(tuple));
-	const bool valid = check_family(form->opcfamily, form->opcintype, NameStr(form->opcname));
+	const bool valid =
+		check_family(form->opcfamily, form->opcintype, {NameStr(form->opcname), method.name, last_strategy});
 	ReleaseSysCache(tuple);
 	return valid;
 }
 
-} /* namespace vecext::hnsw */
+} /* namespace vecext::pages */

@@ -13,9 +13,11 @@ extern "C" {
 #include "payload/payload_outdated.h"
 #include "search/plan/unread_distance.h"
 #include "search/plan/vector_path.h"
+#include "hnsw/access_method.h"
 #include "hnsw/column_guard.h"
-#include "pages/merge_launcher.h"
 #include "hnsw/pages/options.h"
+#include "pages/merge_launcher.h"
+#include "pages/merge_worker.h"
 #include "pg/settings.h"
 
 extern "C" {
@@ -31,7 +33,8 @@ void _PG_init(void)
 	MarkGUCPrefixReserved("vecext");
 	vecext::hnsw::define_hnsw_options();
 	vecext::hnsw::define_column_guard();
-	vecext::hnsw::define_merge_launcher();
+	vecext::pages::register_merges(vecext::hnsw::kMethod);
+	vecext::pages::define_merge_launcher();
 	vecext::search::define_unread_distance();
 	vecext::payload::define_outdated_indexes();
 }

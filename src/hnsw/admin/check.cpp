@@ -91,7 +91,7 @@ template <class Part> bool looks_sound(CheckRun &run, Part part)
 	return false;
 }
 
-void init_run(CheckRun *run, const InspectedIndex &inspected, CheckMode mode, bool with_heap)
+void init_run(CheckRun *run, const pages::InspectedIndex &inspected, CheckMode mode, bool with_heap)
 {
 	const Arena arena = pg::context_arena(CurrentMemoryContext);
 	run->context = CurrentMemoryContext;
@@ -154,7 +154,7 @@ void confirm(CheckRun &run, const ArenaVector<BlockNumber> &suspects)
 	if (standby)
 		pg_usleep(kStandbyPatienceUs);
 	else
-		lock_graph_after_vacuum(run.index, ShareLock);
+		pages::lock_writer_after_vacuum(run.index, ShareLock);
 	run.look = Look::kConfirm;
 	follow_centre(run);
 	check_chain(run);
@@ -226,7 +226,7 @@ VECEXT_FUNCTION(hnsw_check)
 	InitMaterializedSRF(fcinfo, 0);
 	MemoryContext context = AllocSetContextCreate(CurrentMemoryContext, "hnsw check", ALLOCSET_DEFAULT_SIZES);
 	MemoryContext old = MemoryContextSwitchTo(context);
-	const InspectedIndex inspected = open_inspected(index, exclusive ? ShareLock : AccessShareLock);
+	const auto inspected = vecext::pages::open_inspected(index, exclusive ? ShareLock : AccessShareLock, kMethod);
 	auto *run = new (palloc(sizeof(CheckRun))) CheckRun{};
 	init_run(run, inspected, exclusive ? CheckMode::kExclusive : CheckMode::kBesideWriters, with_heap);
 	run_check(*run);

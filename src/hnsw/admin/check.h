@@ -17,6 +17,7 @@
  */
 #pragma once
 
+#include "hnsw/pages/index_handle.h"
 #include "pages/inspect.h"
 #include "hnsw/pages/node_codes.h"
 #include "hnsw/pages/page_graph.h"

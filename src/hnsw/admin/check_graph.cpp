@@ -58,7 +58,7 @@ NodeFact read_fact(CheckRun &run, uint32 id)
 	const BlockNumber block = block_of(format, id);
 	if (block >= RelationGetNumberOfBlocks(run.index))
 		return NodeFact();
-	copy_page(run.index, block, nullptr, page);
+	pages::copy_page(run.index, block, nullptr, page);
 	if (!is_node_page(page))
 		return NodeFact();
 	const int cls = level_class(page_opaque(page)->kind);
@@ -80,7 +80,7 @@ void collect_facts(CheckRun &run)
 		MemoryContextAllocExtended(CurrentMemoryContext, run.fact_count, MCXT_ALLOC_HUGE | MCXT_ALLOC_ZERO));
 	for (BlockNumber block = 0; block < run.blocks; block++) {
 		CHECK_FOR_INTERRUPTS();
-		copy_page(run.index, block, run.strategy, page);
+		pages::copy_page(run.index, block, run.strategy, page);
 		if (is_node_page(page))
 			collect_page(run, page, block);
 	}

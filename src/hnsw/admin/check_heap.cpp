@@ -61,7 +61,7 @@ bool graph_still_has(CheckRun &run, const IndexedRow &row)
 bool chain_still_has(CheckRun &run, const IndexedRow &row)
 {
 	alignas(MAXIMUM_ALIGNOF) char page[BLCKSZ];
-	copy_page(run.index, row.place, nullptr, page);
+	pages::copy_page(run.index, row.place, nullptr, page);
 	if (!is_page_of_kind(page, PageKind::kPending) || pending_header(page)->count <= row.entry)
 		return false;
 	const PendingEntry *entry = pending_entry(page, run.handle->format, row.entry);
@@ -92,28 +92,14 @@ void check_duplicates(CheckRun &run)
 	}
 }
 
-/* Whether there may be a row at `tid`. */
-bool line_pointer_in_use(Relation heap, const ItemPointerData &tid)
-{
-	const BlockNumber block = ItemPointerGetBlockNumber(&tid);
-	if (block >= RelationGetNumberOfBlocks(heap))
-		return false;
-	Buffer buffer = ReadBuffer(heap, block);
-	LockBuffer(buffer, BUFFER_LOCK_SHARE);
-	Page page = BufferGetPage(buffer);
-	const bool used = !PageIsNew(page) && tid.ip_posid >= FirstOffsetNumber &&
-					  tid.ip_posid <= PageGetMaxOffsetNumber(page) && ItemIdIsUsed(PageGetItemId(page, tid.ip_posid));
-	UnlockReleaseBuffer(buffer);
-	return used;
-}
-
 /* Of the rows that the table scan did not see: dead or not yet visible ones are
  * all right, freed ones are not. */
 void check_unseen(CheckRun &run, const IndexedRow &row)
 {
 	const ItemPointerData tid = tid_of_key(row.key);
 	/* Free, still in the index after that, and still free: the index is behind. */
-	if (line_pointer_in_use(run.heap, tid) || !index_still_has(run, row) || line_pointer_in_use(run.heap, tid))
+	if (pages::line_pointer_in_use(run.heap, tid) || !index_still_has(run, row) ||
+		pages::line_pointer_in_use(run.heap, tid))
 		return;
 	report(run, Severity::kError, place_block(run, row), place_slot(run, row),
 		   "row (%u,%u) does not exist in the table", ItemPointerGetBlockNumber(&tid), tid.ip_posid);

@@ -58,7 +58,7 @@ void check_node_page(CheckRun &run, char *page, BlockNumber block)
 void check_block(CheckRun &run, BlockNumber block)
 {
 	alignas(MAXIMUM_ALIGNOF) char page[BLCKSZ];
-	copy_page(run.index, block, run.strategy, page);
+	pages::copy_page(run.index, block, run.strategy, page);
 	if (is_unwritten(page) || !check_geometry(run, page, block))
 		return;
 	switch (page_opaque(page)->kind) {
@@ -92,7 +92,7 @@ void check_free_list(CheckRun &run, uint32 cls)
 			report(run, Severity::kError, block, -1, "free list leads beyond the end of the index");
 			break;
 		}
-		copy_page(run.index, block, nullptr, page);
+		pages::copy_page(run.index, block, nullptr, page);
 		const PageOpaque *opaque = page_opaque(page);
 		if (!is_page_of_kind(page, kind) || opaque->in_free_list == 0) {
 			report(run, Severity::kError, block, -1, "free list leads to a page that is not in it");

@@ -134,7 +134,7 @@ bool advance(CheckRun &run, char *page, ChainWalk *walk)
 		const BlockNumber tail = read_meta(run.index).state.pending_tail;
 		if (tail == walk->block)
 			return false;
-		copy_page(run.index, walk->block, nullptr, page); /* extended meanwhile? */
+		pages::copy_page(run.index, walk->block, nullptr, page); /* extended meanwhile? */
 		const bool same = is_expected(page, *walk);
 		if (!same && restart(run, walk))
 			return true;
@@ -161,7 +161,7 @@ void check_pending_chain(CheckRun &run)
 		CHECK_FOR_INTERRUPTS();
 		PAUSE_POINT("chain page");
 		if (walk.block < RelationGetNumberOfBlocks(run.index))
-			copy_page(run.index, walk.block, nullptr, page);
+			pages::copy_page(run.index, walk.block, nullptr, page);
 		else
 			memset(page, 0, BLCKSZ);
 		if (!is_expected(page, walk)) {

@@ -22,7 +22,7 @@ void note_value(CheckRun &run, const ValueRef &ref)
 	constexpr int kMaxChunks = 1000;
 	for (int i = 0; i < kMaxChunks && at.block < run.blocks; i++) {
 		uint32 bytes;
-		copy_page(run.index, at.block, nullptr, page);
+		pages::copy_page(run.index, at.block, nullptr, page);
 		const ValueChunk *chunk = chunk_at(page, at.item, &bytes);
 		if (chunk == nullptr)
 			return; /* whoever needs the value reports that */

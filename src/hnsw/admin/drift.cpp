@@ -7,6 +7,7 @@ extern "C" {
 #include "utils/memutils.h"
 }
 
+#include "hnsw/pages/indexed_value.h"
 #include "pages/heap_values.h"
 #include "pg/error.h"
 
@@ -18,7 +19,7 @@ namespace {
 struct ExactValues {
 	const IndexHandle *handle;
 	PageGraph graph;
-	HeapValues *heap; /* null: the index has them */
+	pages::HeapValues *heap; /* null: the index has them */
 	float *wide;
 
 	/* Null when the value is gone, or not visible. */
@@ -30,7 +31,7 @@ struct ExactValues {
 			return value ? widened(format, value, wide) : nullptr;
 		}
 		Datum datum;
-		if (!fetch_heap_value(heap, header.rows[0], &datum))
+		if (!pages::fetch_heap_value(heap, tid_of(header.rows[0]), &datum))
 			return nullptr;
 		return widened(format, value_from_datum(format, datum).value.data, wide);
 	}
@@ -73,7 +74,7 @@ bool DriftSample::measure(Relation heap, Relation index, Snapshot snapshot, Quan
 	ExactValues exact = {handle_, {}, nullptr, arena.allocate<float>(dims)};
 	exact.graph.init(index, handle_, context_);
 	if (handle_->format.exact_in_heap())
-		exact.heap = open_heap_values(heap, index, snapshot);
+		exact.heap = pages::open_heap_values(heap, index, snapshot);
 	uint32 count = 0;
 	for (uint32 i = 0; i < choice_.filled(); i++) {
 		CHECK_FOR_INTERRUPTS();
@@ -85,7 +86,7 @@ bool DriftSample::measure(Relation heap, Relation index, Snapshot snapshot, Quan
 		count++;
 	}
 	if (exact.heap != nullptr)
-		close_heap_values(exact.heap);
+		pages::close_heap_values(exact.heap);
 	pg::raise_if_error(measure_drift(*quantizer, rows, codes_, bytes, count, drift));
 	*trained_rows = quantizer->trained_rows();
 	return true;

@@ -1,6 +1,8 @@
 /*
  * prewarm.cpp: hnsw_prewarm(index), which reads an index into shared buffers.
  */
+#include "hnsw/access_method.h"
+#include "hnsw/pages/index_handle.h"
 #include "pages/inspect.h"
 #include "pg/injection.h"
 
@@ -44,7 +46,7 @@ int64 prewarm(Relation index)
 VECEXT_FUNCTION(hnsw_prewarm)
 {
 	using namespace vecext::hnsw;
-	const InspectedIndex inspected = open_inspected(PG_GETARG_OID(0), AccessShareLock);
+	const auto inspected = vecext::pages::open_inspected(PG_GETARG_OID(0), AccessShareLock, kMethod);
 	const int64 blocks = prewarm(inspected.index);
 	close_inspected(inspected);
 	PG_RETURN_INT64(blocks);

@@ -11,6 +11,7 @@
 #include <algorithm>
 #include <cmath>
 
+#include "hnsw/pages/index_handle.h"
 #include "pages/inspect.h"
 
 extern "C" {
@@ -214,7 +215,7 @@ double average_recall(RecallRun *run)
 	return wanted > 0 ? static_cast<double>(found) / static_cast<double>(wanted) : get_float8_nan();
 }
 
-double measure_recall(const InspectedIndex &inspected, int sample, int k)
+double measure_recall(const pages::InspectedIndex &inspected, int sample, int k)
 {
 	auto *run = new (palloc(sizeof(RecallRun))) RecallRun{};
 	run->heap = inspected.heap;
@@ -274,7 +275,7 @@ VECEXT_FUNCTION(hnsw_recall)
 	const int sample = PG_GETARG_INT32(1), k = PG_GETARG_INT32(2);
 	check_range("sample", sample, kMaxSample);
 	check_range("k", k, kMaxK);
-	const InspectedIndex inspected = open_inspected(PG_GETARG_OID(0), AccessShareLock);
+	const auto inspected = vecext::pages::open_inspected(PG_GETARG_OID(0), AccessShareLock, kMethod);
 	if (!PG_ARGISNULL(3))
 		set_for_call("hnsw.ef_search", psprintf("%d", PG_GETARG_INT32(3)));
 	widen_to(k);

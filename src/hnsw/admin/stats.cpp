@@ -2,6 +2,7 @@
  * stats.cpp: hnsw_stats(index), one row about an index, which visits every page; and
  * hnsw_pending_rows(index), for whoever asks often.
  */
+#include "hnsw/pages/index_handle.h"
 #include "pages/inspect.h"
 
 extern "C" {
@@ -82,7 +83,7 @@ IndexStats count_pages(Relation index, const IndexHandle &handle, BlockNumber bl
 	BufferAccessStrategy strategy = GetAccessStrategy(BAS_BULKREAD);
 	for (BlockNumber block = 0; block < blocks; block++) {
 		CHECK_FOR_INTERRUPTS();
-		copy_page(index, block, strategy, page);
+		pages::copy_page(index, block, strategy, page);
 		count_page(handle, page, &stats);
 	}
 	return stats;
@@ -179,7 +180,7 @@ void put_counts(StatsRow *row, const IndexStats &stats, const IndexState &state,
 	row->number(stats.pages[static_cast<int>(PageKind::kFree)] + stats.pages[0]);
 }
 
-void put_drift(StatsRow *row, IndexStats &stats, const InspectedIndex &inspected)
+void put_drift(StatsRow *row, IndexStats &stats, const pages::InspectedIndex &inspected)
 {
 	QuantizerDrift drift;
 	uint32 trained_rows;
@@ -195,7 +196,7 @@ void put_drift(StatsRow *row, IndexStats &stats, const InspectedIndex &inspected
 	row->real(drift.displacement);
 }
 
-Datum stats_of(const InspectedIndex &inspected, TupleDesc descriptor)
+Datum stats_of(const pages::InspectedIndex &inspected, TupleDesc descriptor)
 {
 	const MetaPage meta = read_meta(inspected.index);
 	const IndexHandle *handle = copy_handle(cached_handle(inspected.index, meta), CurrentMemoryContext);
@@ -219,7 +220,7 @@ VECEXT_FUNCTION(hnsw_stats)
 	TupleDesc descriptor;
 	if (get_call_result_type(fcinfo, nullptr, &descriptor) != TYPEFUNC_COMPOSITE)
 		elog(ERROR, "return type must be a row type");
-	const InspectedIndex inspected = open_inspected(PG_GETARG_OID(0), AccessShareLock);
+	const auto inspected = vecext::pages::open_inspected(PG_GETARG_OID(0), AccessShareLock, kMethod);
 	const Datum result = stats_of(inspected, descriptor);
 	close_inspected(inspected);
 	PG_RETURN_DATUM(result);
@@ -229,7 +230,7 @@ VECEXT_FUNCTION(hnsw_stats)
 VECEXT_FUNCTION(hnsw_pending_rows)
 {
 	using namespace vecext::hnsw;
-	const InspectedIndex inspected = open_inspected(PG_GETARG_OID(0), AccessShareLock);
+	const auto inspected = vecext::pages::open_inspected(PG_GETARG_OID(0), AccessShareLock, kMethod);
 	const MetaPage meta = read_meta(inspected.index);
 	const uint64 pending = pending_rows(inspected.index, meta.state, meta.format);
 	close_inspected(inspected);

@@ -28,7 +28,7 @@ uint32 BulkValues::page_with(Size room)
 		return begun_ - 1;
 	if (begun_ > 0 && room_on(roomy_) >= room)
 		return roomy_;
-	if (begun_ == BulkPages::kPagesAtOnce)
+	if (begun_ == pages::BulkPages::kPagesAtOnce)
 		finish();
 	else if (begun_ > 0 && room_on(begun_ - 1) > room_on(roomy_))
 		roomy_ = begun_ - 1;

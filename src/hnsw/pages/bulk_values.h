@@ -12,7 +12,7 @@ namespace vecext::hnsw {
 class BulkValues {
 public:
 	/* Until finish() nobody else may append to `pages`. */
-	BulkValues(Relation index, BulkPages *pages) : index_(index), pages_(pages) {}
+	BulkValues(Relation index, pages::BulkPages *pages) : index_(index), pages_(pages) {}
 	ValueRef add(const RowId &row, const void *data, uint32 bytes);
 	void finish();
 
@@ -22,7 +22,7 @@ private:
 	Size room_on(uint32 page) const { return PageGetExactFreeSpace(pages_->page(0, page)); }
 
 	Relation index_;
-	BulkPages *pages_;
+	pages::BulkPages *pages_;
 	uint32 begun_ = 0; /* pages of the first half */
 	uint32 roomy_ = 0; /* the one of these with the most room, but for the last */
 };

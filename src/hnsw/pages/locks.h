@@ -23,32 +23,13 @@
  */
 #pragma once
 
-#include "pg/compat.h"
+#include "pages/locks.h"
 
 namespace vecext::hnsw {
 
-constexpr BlockNumber kGraphLock = 0, kWorkerLock = 1, kVacuumLock = 2;
-
-/* Whether VACUUM is at work on the index. That can take hours, and it merges pending
- * rows itself: to be asked before one waits for kGraphLock, by all who need not. */
-bool vacuum_goes_on(Relation index);
-
-/* Takes kGraphLock after those who have it for a moment. False when VACUUM is at work. */
-bool lock_graph_unless_vacuum(Relation index);
-
-/* Waits for kGraphLock, but first until no VACUUM is at work: PostgreSQL cancels an
- * autovacuum that somebody waits for. */
-void lock_graph_after_vacuum(Relation index, LOCKMODE mode);
-
-/* For who asks again and again instead of waiting for a lock; can be cancelled. */
-void nap(long milliseconds);
-
-/* Pins a page and locks it exclusively. */
-inline Buffer lock_for_change(Relation index, BlockNumber block)
-{
-	const Buffer buffer = ReadBuffer(index, block);
-	LockBuffer(buffer, BUFFER_LOCK_EXCLUSIVE);
-	return buffer;
-}
+constexpr BlockNumber kGraphLock = pages::kWriterLock;
+using pages::kVacuumLock;
+using pages::nap;
+using pages::vacuum_goes_on;
 
 } /* namespace vecext::hnsw */

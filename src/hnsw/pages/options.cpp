@@ -18,6 +18,7 @@ extern "C" {
 }
 
 #include "hnsw/pages/opclass.h"
+#include "pages/page_change.h"
 
 namespace vecext::hnsw {
 
@@ -27,7 +28,6 @@ int hnsw_max_scan_tuples = kDefaultMaxScanTuples;
 double hnsw_scan_mem_multiplier = 1;
 int hnsw_rescore = static_cast<int>(Rescore::kAuto);
 double hnsw_oversampling = 1;
-bool hnsw_compress_wal = true;
 
 namespace {
 
@@ -181,8 +181,8 @@ void define_hnsw_settings()
 		"hnsw.oversampling", "Sets how many candidates found by codes are measured exactly for each row returned",
 		nullptr, &hnsw_oversampling, 1, 1, 100, PGC_USERSET, GUC_EXPLAIN, nullptr, nullptr, nullptr);
 	DefineCustomBoolVariable("hnsw.compress_wal", "Compresses full-page images of index pages in WAL",
-							 "With LZ4, where the server has it and wal_compression is off.", &hnsw_compress_wal, true,
-							 PGC_SUSET, 0, nullptr, nullptr, nullptr);
+							 "With LZ4, where the server has it and wal_compression is off.", &pages::compress_wal,
+							 true, PGC_SUSET, 0, nullptr, nullptr, nullptr);
 	MarkGUCPrefixReserved("hnsw");
 }
 

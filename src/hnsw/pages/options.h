@@ -76,10 +76,6 @@ enum class Rescore : int { kAuto, kOn, kOff };
 extern int hnsw_rescore; /* Rescore */
 extern double hnsw_oversampling;
 
-/* Whether full-page images of index pages are compressed though the server's others
- * are not: a third of a node page is slots that are not in use. */
-extern bool hnsw_compress_wal;
-
 /* How far a scan looks. */
 struct ScanWants {
 	uint32 ef; /* of the beam */

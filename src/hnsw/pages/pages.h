@@ -28,9 +28,15 @@ extern "C" {
 }
 
 #include "hnsw/pages/locks.h"
+#include "pages/free_space.h"
+#include "pages/page_change.h"
 #include "vecext/hnsw/node_layout.h"
 
 namespace vecext::hnsw {
+
+using pages::lock_for_change;
+using pages::mapped_page;
+using pages::record_free_page;
 
 constexpr BlockNumber kMetaBlock = 0;
 constexpr uint32 kMetaMagic = 0x56454e57; /* "VENW" */
@@ -276,37 +282,12 @@ void init_page(Page page, PageKind kind);
  * used and are zero, which images of the page leave out. */
 void cover_slots(Page page, const IndexFormat &format, int level_class, uint32 end);
 
-/* How full-page images of an index are to be compressed (values of wal_compression): as
- * the server is set to, else at little cost (hnsw_compress_wal). Not to be called in a
- * critical section for the first time. */
-int image_compression();
+/* Whether scans may have marked rows of a page as dead. */
+bool may_have_marks(Relation index, Page page);
 
-/* One WAL-logged change of up to four pages: edit() each, change the returned
- * images, finish(). While an index is built nothing is logged and the images are
- * the pages themselves; the build logs them at its end. An error before
- * finish() leaves the pages as they were, except during a build.
- *
- * What is written is a record of generic WAL, whose redo applies it, but made in
- * less time and space: pages are compared by words, not bytes; what was not in use
- * (between pd_lower and pd_upper) counts as zero, which redo makes it, so that only
- * what is not zero is logged when it comes into use; and full-page images are
- * compressed. */
-class PageChange {
+class PageChange : public pages::PageChange {
 public:
-	PageChange(Relation index, bool building) : index_(index), building_(building), count_(0) {}
-	/* `buffer` must be exclusively locked and stays so. */
-	Page edit(Buffer buffer);
-	void finish();
-
-private:
-	struct EditedPage;
-	bool compare();
-	void log(const uint8 *flags) const;
-
-	Relation index_;
-	bool building_;
-	int count_;
-	EditedPage *pages_[MAX_GENERIC_XLOG_PAGES];
+	PageChange(Relation index, bool building) : pages::PageChange(index, building, may_have_marks) {}
 };
 
 /* Copies of the metapage's two parts. read_meta() raises an error when the page
@@ -335,14 +316,7 @@ Buffer new_buffer(Relation index);
  * into use is logged like any other. */
 Buffer extend_by_page(Relation index, bool building);
 
-/* A page that has `room` bytes as far as the free space map knows, which only the
- * page itself can tell for sure; InvalidBlockNumber if none. */
-BlockNumber mapped_page(Relation index, Size room);
-
 /* Raises an error when node_id() has too few bits for the nodes of a block. */
 void check_ids_reach(Relation index, const IndexFormat &format, BlockNumber block);
-
-/* Notes in the free space map that a page is of kind free. */
-void record_free_page(Relation index, BlockNumber block);
 
 } /* namespace vecext::hnsw */

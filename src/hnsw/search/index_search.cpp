@@ -139,9 +139,9 @@ IndexSearch *create_search(Relation index)
 void destroy_search(IndexSearch *search)
 {
 	if (search->table.values != nullptr)
-		close_heap_values(search->table.values);
+		pages::close_heap_values(search->table.values);
 	if (search->table.toast != nullptr)
-		close_toast_values(search->table.toast);
+		pages::close_toast_values(search->table.toast);
 	MemoryContextDelete(search->table.context);
 	MemoryContextDelete(search->reader.context);
 	MemoryContextDelete(search->reader.handle_context);

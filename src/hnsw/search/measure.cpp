@@ -40,11 +40,11 @@ float bound_of_rounded(const IndexReader &reader, const PreparedQuery &query, fl
 	}
 }
 
-ToastValues *toast_values(TableValues &table)
+pages::ToastValues *toast_values(TableValues &table)
 {
 	if (table.toast == nullptr) {
 		MemoryContext caller = MemoryContextSwitchTo(table.context);
-		table.toast = open_toast_values();
+		table.toast = pages::open_toast_values();
 		MemoryContextSwitchTo(caller);
 	}
 	return table.toast;
@@ -55,11 +55,11 @@ bool exact_from_table(const IndexReader &reader, TableValues &table, const Prepa
 {
 	if (table.values == nullptr) {
 		MemoryContext caller = MemoryContextSwitchTo(table.context);
-		table.values = open_heap_values(table.heap, reader.index, table.snapshot);
+		table.values = pages::open_heap_values(table.heap, reader.index, table.snapshot);
 		MemoryContextSwitchTo(caller);
 	}
 	Datum datum;
-	if (!fetch_heap_value(table.values, row.row, &datum))
+	if (!pages::fetch_heap_value(table.values, tid_of(row.row), &datum))
 		return false;
 	MemoryContext caller = MemoryContextSwitchTo(heap_value_context(table.values));
 	const bool measured = distance_of_datum(table, query, datum, distance);

@@ -4,6 +4,7 @@
  */
 #pragma once
 
+#include "hnsw/pages/indexed_value.h"
 #include "pages/heap_values.h"
 #include "hnsw/search/found_rows.h"
 
@@ -17,9 +18,9 @@ constexpr float kNodeCodeDeviations = 4;
 struct TableValues {
 	Relation heap;
 	Snapshot snapshot;
-	HeapValues *values;    /* opened at first use */
-	ToastValues *toast;    /* likewise; for rows whose values the caller has */
-	MemoryContext context; /* of both */
+	pages::HeapValues *values; /* opened at first use */
+	pages::ToastValues *toast; /* likewise; for rows whose values the caller has */
+	MemoryContext context;     /* of both */
 };
 
 /* Where the exact distance of a node hardly lies below. `value` is what its record

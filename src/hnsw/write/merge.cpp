@@ -410,7 +410,7 @@ void merge_during_repair(Relation index)
 
 uint64 merge_pending(Relation index, uint64 max_rows, TimestampTz until)
 {
-	lock_graph_after_vacuum(index, ExclusiveLock);
+	pages::lock_writer_after_vacuum(index, ExclusiveLock);
 	const uint64 merged = merge_pending_locked(index, max_rows, until);
 	UnlockPage(index, kGraphLock, ExclusiveLock);
 	return merged;

@@ -69,20 +69,20 @@ void measure_from_rows(RangeSample *sample, const hnsw::MetaPage &meta)
 	if (!ActiveSnapshotSet() || meta.state.entry_point == hnsw::kNoNode)
 		return;
 	Relation table = table_open(search->reader.index->rd_index->indrelid, NoLock); /* the query has locked it */
-	hnsw::HeapValues *values = hnsw::open_heap_values(table, search->reader.index, GetActiveSnapshot());
+	pages::HeapValues *values = pages::open_heap_values(table, search->reader.index, GetActiveSnapshot());
 	hnsw::hold_handle(search->reader, meta);
 	search->reader.graph.init(search->reader.index, search->reader.handle, search->reader.context);
 	for (uint32 i = 0, used = 0; i < kStandIns * kTriesPerNode && used < kStandIns; i++) {
 		hnsw::NodeHeader header;
 		Datum query;
 		if (!read_node(search->reader.graph, random_node(meta.format, sample->blocks, &sample->random), &header) ||
-			!hnsw::fetch_heap_value(values, header.rows[0], &query))
+			!pages::fetch_heap_value(values, hnsw::tid_of(header.rows[0]), &query))
 			continue;
 		hnsw::prepare_search(search, meta, query, false, 1);
 		measure_nodes(sample, kNodes / kStandIns);
 		used++;
 	}
-	hnsw::close_heap_values(values);
+	pages::close_heap_values(values);
 	table_close(table, NoLock);
 }
 

@@ -1,14 +1,14 @@
 /*
  * locks.cpp: see locks.h.
  */
-#include "hnsw/pages/locks.h"
+#include "pages/locks.h"
 
 extern "C" {
 #include "pgstat.h"
 #include "storage/latch.h"
 }
 
-namespace vecext::hnsw {
+namespace vecext::pages {
 
 bool vacuum_goes_on(Relation index)
 {
@@ -18,22 +18,22 @@ bool vacuum_goes_on(Relation index)
 	return false;
 }
 
-bool lock_graph_unless_vacuum(Relation index)
+bool lock_writer_unless_vacuum(Relation index)
 {
-	if (ConditionalLockPage(index, kGraphLock, ExclusiveLock))
+	if (ConditionalLockPage(index, kWriterLock, ExclusiveLock))
 		return true;
 	if (vacuum_goes_on(index))
 		return false;
-	LockPage(index, kGraphLock, ExclusiveLock);
+	LockPage(index, kWriterLock, ExclusiveLock);
 	return true;
 }
 
-void lock_graph_after_vacuum(Relation index, LOCKMODE mode)
+void lock_writer_after_vacuum(Relation index, LOCKMODE mode)
 {
 	constexpr long kNapMilliseconds = 20;
 	while (vacuum_goes_on(index))
 		nap(kNapMilliseconds);
-	LockPage(index, kGraphLock, mode);
+	LockPage(index, kWriterLock, mode);
 }
 
 void nap(long milliseconds)
@@ -43,4 +43,4 @@ void nap(long milliseconds)
 	CHECK_FOR_INTERRUPTS();
 }
 
-} /* namespace vecext::hnsw */
+} /* namespace vecext::pages */

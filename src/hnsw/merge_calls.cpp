@@ -1,0 +1,76 @@
+/*
+ * merge_calls.cpp: merges by the background worker, and by hand with hnsw_merge().
+ */
+#include "hnsw/access_method.h"
+
+extern "C" {
+#include "access/relation.h"
+#include "pgstat.h"
+}
+
+#include "hnsw/pages/options.h"
+#include "hnsw/pages/pending.h"
+#include "hnsw/write/merge.h"
+#include "pages/inspect.h"
+#include "vecext/quantizer.h"
+
+namespace vecext::hnsw {
+
+namespace {
+
+/* A worker's transaction: whoever wants to alter or drop the index waits no longer, and
+ * with it all who wait behind that one for the table. */
+constexpr int kMillisecondsPerTransaction = 200;
+
+/* What hnsw_merge() merges before it lets others to the graph. */
+constexpr uint64 kRowsAtOnce = 2000;
+
+/* Says why rows are pending still. */
+void report_waiting(Relation index)
+{
+	const MetaPage meta = read_meta(index);
+	const uint64 pending = pending_rows(index, meta.state, meta.format);
+	if (pending > 0 && meta.format.compact != 0 && meta.state.centre_version == 0)
+		ereport(NOTICE, (errmsg("rows of hnsw index \"%s\" stay pending", RelationGetRelationName(index)),
+						 errdetail("Nodes' codes are learned from %u rows; of %llu pending entries fewer are left.",
+								   kFewestRowsToLearnFrom, static_cast<unsigned long long>(pending))));
+}
+
+/* True when there is more to do. */
+bool merge_for_a_while(Relation index)
+{
+	if (!pages::lock_writer_unless_vacuum(index))
+		return false;
+	pgstat_report_activity(STATE_RUNNING, "merging pending rows of an hnsw index");
+	/* That of the catalogs, left from opening the index, would hold back VACUUM. */
+	InvalidateCatalogSnapshot();
+	const TimestampTz until = TimestampTzPlusMilliseconds(GetCurrentTimestamp(), kMillisecondsPerTransaction);
+	const uint64 merged = merge_pending_locked(index, PG_UINT64_MAX, until);
+	UnlockPage(index, kGraphLock, ExclusiveLock);
+	const MetaPage meta = read_meta(index);
+	const int limit = option_pending_limit(index, meta.format.pending_bits != 0);
+	return merged > 0 && pending_rows(index, meta.state, meta.format) >= static_cast<uint64>(Max(limit / 2, 1));
+}
+
+} /* namespace */
+
+const pages::IndexMethod kMethod = {"hnsw", hnsw_build, merge_for_a_while};
+
+} /* namespace vecext::hnsw */
+
+/* hnsw_merge(regclass) returns bigint: moves all pending rows of an index into
+ * its graph, returns how many. */
+VECEXT_FUNCTION(hnsw_merge)
+{
+	using namespace vecext::hnsw;
+	Relation index = vecext::pages::open_to_merge(PG_GETARG_OID(0), kMethod);
+	uint64 total = 0, merged;
+	do {
+		merged = merge_pending(index, kRowsAtOnce);
+		total += merged;
+		CHECK_FOR_INTERRUPTS();
+	} while (merged == kRowsAtOnce);
+	report_waiting(index);
+	relation_close(index, RowExclusiveLock);
+	PG_RETURN_INT64(total);
+}

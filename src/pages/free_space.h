@@ -1,0 +1,17 @@
+/*
+ * free_space.h: the free space map of an index. It is not logged, so it only gives hints.
+ */
+#pragma once
+
+#include "pg/compat.h"
+
+namespace vecext::pages {
+
+/* A page that has `room` bytes as far as the free space map knows, which only the
+ * page itself can tell for sure; InvalidBlockNumber if none. */
+BlockNumber mapped_page(Relation index, Size room);
+
+/* Notes that a whole page is free. */
+void record_free_page(Relation index, BlockNumber block);
+
+} /* namespace vecext::pages */
