@@ -40,10 +40,14 @@ public:
 	{
 	}
 
+	bool wait_until(rpc::Clock::time_point time) override { return call_->wait_until(time); }
+
 	std::string await() override
 	{
 		try {
-			return decode_outcome(call_->await());
+			std::string outcome = call_->await();
+			link_->heard_ = rpc::Clock::now();
+			return decode_outcome(std::move(outcome));
 		} catch (const model::Error &) {
 			throw;
 		} catch (const rpc::Failure &failure) {
@@ -116,6 +120,11 @@ void Link::note_failure(const std::string &text)
 	if (failures_.count == 1 || (failures_.count > 1 && text != failures_.latest_error))
 		spdlog::warn("{}", text);
 	failures_ = {failures_.count + 1, text, std::chrono::system_clock::now()};
+}
+
+std::chrono::milliseconds Link::silence() const
+{
+	return std::chrono::duration_cast<std::chrono::milliseconds>(rpc::Clock::now() - heard_.load());
 }
 
 model::SendFailures Link::failures() const

@@ -34,6 +34,8 @@ public:
 	void note_failure(const std::string &text);
 	model::SendFailures failures() const;
 
+	std::chrono::milliseconds silence() const; /* since the last answer */
+
 	std::atomic<bool> retired = false; /* its peer has moved or left, or the network stops */
 
 private:
@@ -45,6 +47,7 @@ private:
 	const std::optional<PeerId> peer_;
 	const std::chrono::milliseconds default_timeout_;
 	const rpc::Client client_;
+	mutable std::atomic<rpc::Clock::time_point> heard_ = rpc::Clock::now();
 	mutable std::mutex mutex_;
 	model::SendFailures failures_;
 };

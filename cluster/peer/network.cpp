@@ -17,14 +17,16 @@ namespace {
 
 constexpr std::string_view kHello = "Peers/Hello", kRaft = "Peers/Raft";
 
-/* Greetings and the tunnel have their own pools after the three of Pool, so neither load nor
+/* Greetings and the tunnel have their own pools after the four of Pool, so neither load nor
  * drain() holds them up. */
-constexpr size_t kHandlerPools = 3, kHelloPool = 3, kRaftPool = 4;
+constexpr size_t kHandlerPools = 4, kHelloPool = 4, kRaftPool = 5;
 constexpr unsigned kHelloThreads = 4, kRaftStreams = 512;
 
 class Unaddressed final : public rpc::Pending {
 public:
 	explicit Unaddressed(PeerId peer) : peer_(peer) {}
+
+	bool wait_until(rpc::Clock::time_point) override { return true; }
 
 	std::string await() override
 	{
@@ -207,11 +209,12 @@ void Network::start()
 	const NetworkOptions &own = options();
 	if (own.tls && own.tls->client_ca.empty())
 		throw std::runtime_error("TLS between peers needs tls.ca_cert");
-	const rpc::ServerOptions server{.host = own.host,
-									.port = own.port,
-									.tls = own.tls,
-									.pools = {own.threads, own.threads, own.threads, kHelloThreads, kRaftStreams},
-									.silence_timeout = own.silence_timeout};
+	const rpc::ServerOptions server{
+		.host = own.host,
+		.port = own.port,
+		.tls = own.tls,
+		.pools = {own.threads, own.threads, own.threads, own.threads, kHelloThreads, kRaftStreams},
+		.silence_timeout = own.silence_timeout};
 	parts_->learn({}); /* opens the tunnel's sockets for the stored book */
 	const std::lock_guard lock(parts_->server_mutex);
 	parts_->server =
@@ -297,6 +300,14 @@ bool Network::was_removed() const
 {
 	const std::optional<Address> own = parts_->book.find(options().peer_id);
 	return own && own->removed;
+}
+
+std::chrono::milliseconds Network::silence(PeerId peer) const
+{
+	if (peer == options().peer_id)
+		return {};
+	const std::shared_ptr<Link> link = parts_->links.find(peer);
+	return link ? link->silence() : std::chrono::hours(24);
 }
 
 std::map<std::string, model::SendFailures> Network::send_failures() const

@@ -23,7 +23,7 @@ using Deadline = rpc::Deadline;
 
 /* The levels of the peer protocol that a version speaks. Two peers need one in common. */
 struct Levels {
-	uint32_t lowest = 1, highest = 1;
+	uint32_t lowest = 2, highest = 2;
 };
 
 struct NetworkOptions {
@@ -51,9 +51,10 @@ struct NetworkOptions {
 /* What a method waits for. A handler may call only methods of an earlier pool; otherwise two
  * busy peers could wait for each other for ever. */
 enum class Pool : uint8_t {
-	kQuick,   /* this peer, for two seconds at most */
-	kStorage, /* this peer's PostgreSQL */
-	kPeers,   /* other peers or consensus */
+	kQuick,       /* this peer, for two seconds at most */
+	kReplication, /* this peer's PostgreSQL, on behalf of a shard's leader */
+	kStorage,     /* this peer's PostgreSQL */
+	kPeers,       /* other peers or consensus */
 };
 
 /* Who may call a method. Everyone needs the key and the certificate. */
@@ -126,7 +127,7 @@ public:
 	/* Throws the handler's model::Error, or a TransportError. */
 	std::string call(PeerId peer, std::string_view method, std::string request, Deadline deadline = {});
 
-	/* Neither waits nor uses a thread. If a connection must be made first, await() sends the request. */
+	/* Neither waits nor uses a thread. If a connection must be made first, waiting sends the request. */
 	PendingCall start_call(PeerId peer, std::string_view method, std::string request, Deadline deadline = {});
 
 	/* Calls whichever peer listens there. */
@@ -145,6 +146,10 @@ public:
 
 	/* Whether the book says so of this peer. A peer that was away hears it with its first greeting. */
 	bool was_removed() const;
+
+	/* The time since the peer last answered a greeting or a call, or since its address became known.
+	 * It reaches ping_period for a healthy peer. A day for a peer without an address. */
+	std::chrono::milliseconds silence(PeerId peer) const;
 
 	std::map<std::string, model::SendFailures> send_failures() const; /* by URI */
 

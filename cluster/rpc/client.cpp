@@ -9,8 +9,10 @@
 #include "rpc/client.h"
 
 #include <algorithm>
+#include <deque>
 #include <filesystem>
 #include <mutex>
+#include <utility>
 
 #include "rpc/batch.h"
 #include "rpc/credentials.h"
@@ -57,12 +59,15 @@ struct Outgoing {
 			.start();
 	}
 
-	void wait(const std::atomic<bool> *gone)
+	bool wait_until(Clock::time_point time, const std::atomic<bool> *gone)
 	{
-		while (gone && !whole.wait_until(Clock::now() + kGlance))
-			if (*gone)
+		while (!whole.wait_until(gone ? std::min(time, Clock::now() + kGlance) : time)) {
+			if (gone && *gone)
 				end.cancel();
-		whole.wait();
+			if (Clock::now() >= time)
+				return false;
+		}
+		return true;
 	}
 
 	const std::shared_ptr<Channel> channel;
@@ -118,31 +123,64 @@ public:
 		return slots_[slot];
 	}
 
-	/* Throws NotSent. */
-	std::shared_ptr<Channel> connected(size_t slot, Deadline deadline)
+	/* One caller's wait for a connection. */
+	struct Dial {
+		size_t slot = 0;
+		Clock::time_point begun = Clock::now();
+		std::unique_ptr<Outgoing> probe{};
+	};
+
+	/* Null if it is still connecting at `time`. Throws NotSent. */
+	std::shared_ptr<Channel> connected(Dial *dial, Deadline deadline, Clock::time_point time)
 	{
-		refuse_if_over(deadline);
-		const auto begun = Clock::now();
 		for (;;) {
-			std::shared_ptr<Channel> channel = at(slot);
-			if (channel->is_ready())
-				return channel;
-			Outgoing probe(channel, kProbe, std::min(deadline.time, begun + options_.connect_timeout));
-			probe.send({}, {});
-			probe.wait(deadline.gone);
 			refuse_if_over(deadline);
-			if (channel->is_ready())
-				return channel;
-			if (probe.whole.code() == Code::kDeadlineExceeded)
+			if (!dial->probe) {
+				std::shared_ptr<Channel> channel = at(dial->slot);
+				if (channel->is_ready())
+					return channel;
+				const auto until = std::min(deadline.time, dial->begun + options_.connect_timeout);
+				dial->probe = std::make_unique<Outgoing>(std::move(channel), kProbe, until);
+				dial->probe->send({}, {});
+			}
+			if (!dial->probe->wait_until(time, deadline.gone))
+				return nullptr;
+			const std::unique_ptr<Outgoing> probe = std::exchange(dial->probe, nullptr);
+			refuse_if_over(deadline);
+			if (probe->channel->is_ready())
+				return probe->channel;
+			if (probe->whole.code() == Code::kDeadlineExceeded)
 				throw NotSent(Code::kUnavailable,
 							  "no connection within " + std::to_string(options_.connect_timeout.count()) + " ms");
 			/* An attempt that began before this call may have just missed the server's return. */
-			if (channel->made >= begun)
-				throw NotSent(Code::kUnavailable, probe.whole.text());
+			if (probe->channel->made >= dial->begun)
+				throw NotSent(Code::kUnavailable, probe->whole.text());
 		}
 	}
 
+	/* gRPC cannot end a call while its socket is full, as it is towards a frozen server. Such a call
+	 * is kept, so that its caller can turn elsewhere. */
+	void abandon(std::unique_ptr<Outgoing> call)
+	{
+		call->end.cancel();
+		const std::lock_guard lock(abandoned_mutex_);
+		abandoned_.push_back(std::move(call));
+		free_abandoned();
+	}
+
+	void tidy()
+	{
+		if (const std::unique_lock lock(abandoned_mutex_, std::try_to_lock); lock)
+			free_abandoned();
+	}
+
 private:
+	void free_abandoned()
+	{
+		while (!abandoned_.empty() && abandoned_.front()->whole.is_done())
+			abandoned_.pop_front();
+	}
+
 	std::shared_ptr<Channel> make()
 	{
 		if (!credentials_)
@@ -182,6 +220,8 @@ private:
 	std::mutex mutex_;
 	std::unique_ptr<Credentials> credentials_;
 	std::vector<std::shared_ptr<Channel>> slots_;
+	std::mutex abandoned_mutex_;
+	std::deque<std::unique_ptr<Outgoing>> abandoned_;
 };
 
 class Client::Request final : public Pending {
@@ -191,6 +231,13 @@ public:
 		: channels_(std::move(channels)), slot_(channels_->next_slot()), method_(method), header_(header),
 		  bytes_(std::move(bytes)), deadline_(deadline)
 	{
+		channels_->tidy();
+	}
+
+	~Request() override
+	{
+		if (call_)
+			channels_->abandon(std::move(call_));
 	}
 
 	void send_if_connected()
@@ -199,16 +246,23 @@ public:
 			if (auto channel = channels_->at(slot_); channel->is_ready() && !deadline_.is_over())
 				send(std::move(channel));
 		} catch (const NotSent &) {
-			/* await() tries again and reports it. */
+			/* wait_until() tries again and reports it. */
 		}
+	}
+
+	bool wait_until(Clock::time_point time) override
+	{
+		if (!call_ && !not_sent_)
+			connect_and_send(time);
+		return not_sent_ || (call_ && call_->wait_until(time, deadline_.gone));
 	}
 
 	std::string await() override
 	{
-		if (!call_)
-			send(channels_->connected(slot_, deadline_));
+		wait_until(Clock::time_point::max());
+		if (not_sent_)
+			std::rethrow_exception(not_sent_);
 		const std::unique_ptr<Outgoing> call = std::move(call_);
-		call->wait(deadline_.gone);
 		if (call->whole.code() != Code::kOk)
 			throw Failure(call->whole.code(), call->whole.text());
 		std::optional<std::string> answer = call->whole.message();
@@ -218,6 +272,18 @@ public:
 	}
 
 private:
+	void connect_and_send(Clock::time_point time)
+	{
+		if (!dial_.probe)
+			dial_ = {slot_};
+		try {
+			if (auto channel = channels_->connected(&dial_, deadline_, time))
+				send(std::move(channel));
+		} catch (const NotSent &) {
+			not_sent_ = std::current_exception();
+		}
+	}
+
 	void send(std::shared_ptr<Channel> channel)
 	{
 		if (bytes_.size() > kMaxMessageBytes)
@@ -231,7 +297,9 @@ private:
 	const std::string method_, header_;
 	std::string bytes_;
 	const Deadline deadline_;
+	Channels::Dial dial_;
 	std::unique_ptr<Outgoing> call_;
+	std::exception_ptr not_sent_;
 };
 
 Client::Client(ClientOptions options) : channels_(std::make_shared<Channels>(std::move(options))) {}
@@ -251,7 +319,9 @@ std::unique_ptr<Pending> Client::start(std::string_view method, std::string requ
 
 std::unique_ptr<Stream> Client::open(std::string_view method, Deadline deadline, std::string_view header) const
 {
-	return std::make_unique<ClientStream>(channels_->connected(channels_->next_slot(), deadline), method, header);
+	Channels::Dial dial{channels_->next_slot()};
+	return std::make_unique<ClientStream>(channels_->connected(&dial, deadline, Clock::time_point::max()), method,
+										  header);
 }
 
 } /* namespace vecext::rpc */

@@ -27,10 +27,14 @@ struct ClientOptions {
 	std::chrono::milliseconds silence_timeout{0};
 };
 
-/* A call under way. Destroying it cancels the call. */
+/* A call under way. Destroying it cancels the call and does not wait. For one thread at a time. */
 class Pending {
 public:
 	virtual ~Pending() = default;
+
+	/* Whether the call has ended by then, so that await() will not block. Does not throw its failure.
+	 * A time in the past just looks. */
+	virtual bool wait_until(Clock::time_point time) = 0;
 
 	/* The answer; call it once. Throws Failure or NotSent. */
 	virtual std::string await() = 0;
@@ -46,7 +50,7 @@ public:
 	std::string call(std::string_view method, std::string request, Deadline deadline,
 					 std::string_view header = {}) const;
 
-	/* Never waits. Without a connection it begins to make one, and await() sends the request. */
+	/* Never waits. Without a connection it begins to make one, and waiting for the call sends the request. */
 	std::unique_ptr<Pending> start(std::string_view method, std::string request, Deadline deadline,
 								   std::string_view header = {}) const;
 
