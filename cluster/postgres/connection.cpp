@@ -93,18 +93,32 @@ void Connection::prepare_session(Deadline deadline)
 
 Result Connection::execute(const std::string &sql, const Parameters &parameters, Deadline deadline)
 {
+	begin_pipeline(deadline);
+	send(sql, parameters);
+	return receive_pipeline();
+}
+
+Result Connection::execute_all(std::span<const Statement> statements, Deadline deadline)
+{
+	begin_pipeline(deadline);
+	make_room(0);
+	for (const Statement &statement : statements)
+		send(statement.sql, statement.parameters);
+	return receive_pipeline();
+}
+
+void Connection::begin_pipeline(Deadline deadline)
+{
 	deadline_ = deadline;
 	cancelled_ = false;
-	queued_ = preparing_ = 0;
+	queued_ = 0;
+	preparing_.clear();
+	has_statement_ = false;
 	if (!PQenterPipelineMode(connection_.get()))
 		lost();
 	for (const std::string &command : waiting_commands_)
 		queue_command(command);
 	waiting_commands_.clear();
-	send(sql, parameters);
-	if (!PQpipelineSync(connection_.get()))
-		lost();
-	return receive_pipeline();
 }
 
 void Connection::set(const std::string &setting, const std::string &value)
@@ -139,17 +153,23 @@ const std::string &Connection::prepared_name(const std::string &sql)
 		statements_.splice(statements_.begin(), statements_, found->second);
 		return found->second->name;
 	}
-	while (statements_.size() == kMaxStatements || statement_bytes_ + sql.size() > kMaxStatementBytes) {
-		queue_command("DEALLOCATE " + statements_.back().name);
-		drop_statement(std::prev(statements_.end()));
-	}
+	if (!has_statement_) /* whose failure would skip the DEALLOCATE */
+		make_room(sql.size());
 	statements_.push_front({sql, "s" + std::to_string(next_statement_++)});
 	by_sql_.emplace(statements_.front().sql, statements_.begin());
 	statement_bytes_ += sql.size();
 	if (!PQsendPrepare(connection_.get(), statements_.front().name.c_str(), sql.c_str(), 0, nullptr))
 		lost();
-	preparing_ = ++queued_;
+	preparing_[++queued_] = statements_.begin();
 	return statements_.front().name;
+}
+
+void Connection::make_room(size_t bytes)
+{
+	while (statements_.size() >= kMaxStatements || statement_bytes_ + bytes > kMaxStatementBytes) {
+		queue_command("DEALLOCATE " + statements_.back().name);
+		drop_statement(std::prev(statements_.end()));
+	}
 }
 
 void Connection::drop_statement(std::list<Prepared>::iterator statement)
@@ -176,6 +196,7 @@ void Connection::send(const std::string &sql, const Parameters &parameters)
 												   lengths.data(), formats.data(), 1);
 	if (!is_sent)
 		lost();
+	has_statement_ = true;
 	queued_++;
 }
 
@@ -183,6 +204,8 @@ void Connection::send(const std::string &sql, const Parameters &parameters)
  * failure is thrown. */
 Result Connection::receive_pipeline()
 {
+	if (!PQpipelineSync(connection_.get()))
+		lost();
 	flush();
 	Result last(nullptr), failure(nullptr);
 	for (size_t command = 1; command <= queued_; command++) {
@@ -190,20 +213,36 @@ Result Connection::receive_pipeline()
 			Result result = next_result();
 			if (!result.get())
 				break;
-			if (command == preparing_ && PQresultStatus(result.get()) != PGRES_COMMAND_OK)
-				drop_statement(statements_.begin());
+			if (const auto prepared = preparing_.extract(command);
+				prepared && PQresultStatus(result.get()) != PGRES_COMMAND_OK)
+				drop_statement(prepared.mapped());
 			if (is_failure(result.get()) && !failure.get())
 				failure = std::move(result);
 			else
 				last = std::move(result);
 		}
 	}
-	next_result(); /* of the sync */
-	PQexitPipelineMode(connection_.get());
+	if (Result commit = receive_sync(); !failure.get())
+		failure = std::move(commit);
 	if (!failure.get())
 		return last;
 	settings_.clear(); /* rolled back */
 	throw_error(failure.get());
+}
+
+/* The transaction commits at the sync. Returns the commit's failure, if any. Versions of libpq
+ * differ in what follows such a failure, so the connection is closed then. */
+Result Connection::receive_sync()
+{
+	Result result = next_result();
+	if (!result.get())
+		lost();
+	if (is_failure(result.get())) {
+		connection_.reset();
+		return result;
+	}
+	PQexitPipelineMode(connection_.get());
+	return Result(nullptr);
 }
 
 Result Connection::command(const std::string &sql, Deadline deadline)

@@ -19,6 +19,7 @@
 #include <list>
 #include <map>
 #include <memory>
+#include <span>
 #include <string>
 #include <string_view>
 #include <unordered_map>
@@ -63,6 +64,11 @@ private:
 	std::unique_ptr<PGresult, void (*)(PGresult *)> result_;
 };
 
+struct Statement {
+	Parameters parameters{TypeOids()};
+	std::string sql{};
+};
+
 class Connection {
 public:
 	/* Throws ConnectionLost. Once `ending`, if given, is set, by any thread, calls that
@@ -73,6 +79,9 @@ public:
 	Connection &operator=(const Connection &) = delete;
 
 	Result execute(const std::string &sql, const Parameters &parameters, Deadline deadline);
+
+	/* One transaction in one round trip. Returns the last statement's result. */
+	Result execute_all(std::span<const Statement> statements, Deadline deadline);
 
 	/* Statements that cannot be prepared or run in a transaction; several may be
 	 * separated by semicolons. Results are in text. */
@@ -102,11 +111,14 @@ private:
 
 	void open(const std::string &conninfo, Deadline deadline);
 	void prepare_session(Deadline deadline);
+	void begin_pipeline(Deadline deadline);
+	void make_room(size_t bytes);
 	void queue_command(const std::string &sql);
 	const std::string &prepared_name(const std::string &sql);
 	void drop_statement(std::list<Prepared>::iterator statement);
 	void send(const std::string &sql, const Parameters &parameters);
 	Result receive_pipeline();
+	Result receive_sync();
 	Result receive_command();
 	bool wait_for(short events, Deadline deadline);
 	void flush();
@@ -128,8 +140,9 @@ private:
 	/* Of the call that is going on. */
 	Deadline deadline_ = kNoDeadline;
 	bool cancelled_ = false;
-	size_t queued_ = 0;    /* commands of the pipeline */
-	size_t preparing_ = 0; /* which of them, from 1, prepares the statement; 0: none */
+	size_t queued_ = 0;                                         /* commands of the pipeline */
+	std::map<size_t, std::list<Prepared>::iterator> preparing_; /* by their commands, from 1 */
+	bool has_statement_ = false;
 };
 
 } /* namespace vecext::postgres */
