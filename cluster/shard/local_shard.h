@@ -6,12 +6,12 @@
  * so one transaction that also records the operation's number and the number of
  * points in qdrant_storage.shards: what is acknowledged is durable and numbered. An
  * update whose connection is lost is repeated under the same number.
+ * In a cluster, journaled_shard.h writes the table instead.
  */
 #pragma once
 
 #include <atomic>
 #include <chrono>
-#include <functional>
 #include <map>
 #include <memory>
 #include <mutex>
@@ -56,6 +56,9 @@ public:
 	/* Runs DDL while no update goes on. */
 	void change_table(const std::string &sql);
 
+	/* After journaled_shard.h has written the table. */
+	void set_counters(uint64_t operation, uint64_t points);
+
 private:
 	/* How many points had a value at an indexed path when they were last counted. */
 	struct FieldCount {
@@ -78,34 +81,6 @@ private:
 	uint64_t points_with_value(const IndexedField &field, postgres::Deadline deadline);
 	uint64_t select_number(const std::string &sql, postgres::Deadline deadline);
 
-	using Missing = std::optional<model::PointId>; /* as in UpdateOutcome */
-	Missing apply(const ShardSchema &schema, const model::UpsertPoints &upsert);
-	Missing apply(const ShardSchema &schema, const model::DeletePoints &request);
-	Missing apply(const ShardSchema &schema, const model::SetPayload &request);
-	Missing apply(const ShardSchema &schema, const model::OverwritePayload &request);
-	Missing apply(const ShardSchema &schema, const model::DeletePayload &request);
-	Missing apply(const ShardSchema &schema, const model::ClearPayload &request);
-	Missing apply(const ShardSchema &schema, const model::UpdateVectors &request);
-	Missing apply(const ShardSchema &schema, const model::DeleteVectors &request);
-
-	std::string upsert_sql(const ShardSchema &schema, const model::UpsertPoints &upsert,
-						   postgres::Parameters *parameters);
-	/* `assignment` writes the SET list. Ids go before the filter. */
-	using Assignment = std::function<std::string(postgres::Parameters *)>;
-	Missing update_selected(const ShardSchema &schema, const model::PointSelection &selection,
-							const Assignment &assignment);
-	/* Also changes the points that match `also`, unless it is null. */
-	Missing update_ids(const ShardSchema &schema, std::vector<model::PointId> ids, const model::Filter *also,
-					   const Assignment &assignment);
-	void update_where(const std::function<std::string(postgres::Parameters *)> &condition,
-					  const Assignment &assignment);
-
-	/* Of ids in this order, how many a chunk-wise update reaches; `missing` is the
-	 * first that is not there. */
-	size_t reached(const std::vector<model::PointId> &ids, std::optional<model::PointId> *missing);
-	void record(const std::string &change, postgres::Parameters *parameters);
-
-	uint64_t next_operation() const { return operation_ + 1; }
 	std::string where(const model::Filter *filter, const ShardSchema &schema, postgres::Parameters *parameters) const;
 	std::string where(const Sieve &sieve, const ShardSchema &schema, postgres::Parameters *parameters) const;
 
@@ -113,7 +88,7 @@ private:
 	ShardState state_;
 	std::string table_;
 	std::timed_mutex writing_;
-	std::atomic<uint64_t> operation_; /* changed under writing_ */
+	std::atomic<uint64_t> operation_;
 	std::atomic<uint64_t> points_;
 
 	std::mutex counts_mutex_;

@@ -1,0 +1,44 @@
+/*
+ * update_statement.h: an update of points as one INSERT, UPDATE or DELETE.
+ *
+ * The caller embeds the statement in one that also records the operation. No other update of
+ * the shard may run in between.
+ */
+#pragma once
+
+#include <optional>
+#include <string>
+
+#include "model/update.h"
+#include "postgres/pool.h"
+#include "shard/shard_schema.h"
+
+namespace vecext::shard {
+
+struct UpdateTarget {
+	postgres::Pool &pool;
+	const std::string &table;
+	const ShardSchema &schema;
+	uint64_t version = 0; /* of the changed points */
+
+	/* Of the points that a filter selects: */
+	std::optional<model::PointId> from{}; /* lower ids are done */
+	bool in_parts = false;                /* take only the first 10,000, or fewer with large payloads */
+};
+
+struct UpdateStatement {
+	enum class Effect : uint8_t { kRows, kPayloads, kVectors, kDeletion };
+
+	postgres::Parameters parameters;
+	/* On the table as t. It ends in "RETURNING ... AS added": how many points each row adds. */
+	std::string sql{};
+	Effect effect = Effect::kRows;
+	Columns vectors{};                       /* that it writes */
+	std::optional<model::PointId> missing{}; /* as in UpdateOutcome */
+	std::optional<model::PointId> resume{};  /* `from` of the next part, if there is one */
+};
+
+/* Reads the table if points must exist, or to choose a part. */
+UpdateStatement update_statement(const UpdateTarget &target, const model::UpdateOperation &operation);
+
+} /* namespace vecext::shard */
