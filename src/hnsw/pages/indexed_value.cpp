@@ -13,18 +13,17 @@ namespace vecext::hnsw {
 
 namespace {
 
-void check_dims(const IndexFormat &format, const char *type_name, uint32 dims)
+void check_dims(const IndexFormat &format, const char *type_name, int64 dims)
 {
 	if (unlikely(dims != format.dims))
-		ereport(ERROR, (errcode(ERRCODE_DATA_EXCEPTION),
-						errmsg("different %s dimensions %u and %u", type_name, format.dims, dims)));
+		types::raise_different_dimensions(type_name, format.dims, dims);
 }
 
 /* int32 count, int32 index[count], float value[count] */
 IndexedValue value_from_sparse(const IndexFormat &format, Datum datum)
 {
 	const types::SparseVector *vector = types::sparse_vector_from(datum);
-	check_dims(format, "sparsevec", vector->dim);
+	check_dims(format, "sparsevec", types::dimensions_of(vector));
 	if (static_cast<uint32>(vector->nnz) > kMaxNonZero)
 		ereport(ERROR, (errcode(ERRCODE_PROGRAM_LIMIT_EXCEEDED),
 						errmsg("sparsevec cannot have more than %u non-zero elements for hnsw index", kMaxNonZero)));
