@@ -1,0 +1,62 @@
+/*
+ * pending.h: reads the rows that are in no segment yet.
+ */
+#pragma once
+
+#include "inverted/pages/pages.h"
+
+namespace vecext::inverted {
+
+struct PendingRow {
+	postings::RowEntry entry;    /* may be removed, killed, NULL or empty */
+	postings::VectorView vector; /* as the table has it; valid until the next row is read */
+	PendingPlace place;
+};
+
+/* Reads at least the rows that were pending when `meta` was copied. It works on copies of the
+ * pages and keeps no pin. An error may jump over it. */
+class PendingReader {
+public:
+	/* Takes 128 kB from the current memory context if it meets a row of several pieces. */
+	PendingReader(Relation index, const MetaPage &meta);
+
+	/* False at the end and after a failure: see status(). */
+	bool next(PendingRow *row);
+	/* postings::is_missing_page() holds if a page was reused. */
+	const Status &status() const { return status_; }
+	/* Behind the row that was read last. */
+	const PendingPlace &position() const { return at_; }
+
+private:
+	bool load_page();
+	const PendingPiece *next_piece();
+	bool assemble(const PendingPiece &piece, postings::VectorView *vector);
+
+	Relation index_;
+	MemoryContext context_;
+	uint64 blocks_;
+	PendingPlace at_, tail_;
+	Status status_;
+	uint32 *keys_ = nullptr; /* of a row of several pieces */
+	float *values_ = nullptr;
+	uint32 assembled_ = 0;
+	PGAlignedBlock page_;
+};
+
+/* What waits for a merge. */
+struct Backlog {
+	uint64 rows;  /* dead ones included */
+	uint64 pages; /* without the last */
+
+	/* To be compared with pending_limit. Long vectors count once for each page that they fill. */
+	uint64 size() const { return Max(rows, pages); }
+};
+
+/* Reads two pages. */
+Backlog read_backlog(Relation index);
+
+/* For a caller who has locked the metapage: locks the last pending page. */
+Buffer lock_tail(Relation index, const MetaPage &meta, int mode);
+Backlog backlog_of(const MetaPage &meta, Page tail);
+
+} /* namespace vecext::inverted */
