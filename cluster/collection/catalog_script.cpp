@@ -37,7 +37,7 @@ std::vector<std::string> local_tables(const StoredCollection &collection)
 
 std::string sql_type(const StoredCollection &collection, const StoredVector &vector)
 {
-	return shard::column_type(collection.config.vectors.at(vector.name));
+	return shard::column_type(vector_column(collection.config, vector));
 }
 
 std::string create_index_sql(const std::string &table, const std::string &suffix, const std::string &definition)

@@ -45,7 +45,7 @@ queries::PointVectors Collection::stored_vectors(const std::string &vector, cons
 			if (i >= found.size() || found[i].id != ids[i])
 				throw model::point_not_found(model::to_string(ids[i]));
 			if (!found[i].vectors->empty())
-				vectors[ids[i]] = std::get<model::DenseVector>(std::move(found[i].vectors->front().second));
+				vectors[ids[i]] = std::move(found[i].vectors->front().second);
 		}
 		return vectors;
 	});

@@ -100,6 +100,17 @@ void change(model::VectorParams *params, const model::VectorParamsDiff &diff)
 	take(&params->on_disk, diff.on_disk), take(&params->memory, diff.memory);
 }
 
+void change(model::SparseVectorParams *params, const model::SparseVectorParams &diff)
+{
+	take(&params->modifier, diff.modifier);
+	if (!diff.index)
+		return;
+	model::SparseIndexParams index = params->index.value_or(model::SparseIndexParams());
+	take(&index.full_scan_threshold, diff.index->full_scan_threshold), take(&index.datatype, diff.index->datatype);
+	take(&index.on_disk, diff.index->on_disk), take(&index.memory, diff.index->memory);
+	params->index = index;
+}
+
 void change(model::CollectionConfig *config, const model::CollectionParamsDiff &diff)
 {
 	take(&config->replication_factor, diff.replication_factor);
@@ -180,7 +191,7 @@ model::CollectionConfig changed_config(model::CollectionConfig config, const mod
 		const auto found = config.sparse_vectors.find(name);
 		if (found == config.sparse_vectors.end())
 			throw model::unknown_vector(name);
-		take(&found->second.index, params.index), take(&found->second.modifier, params.modifier);
+		change(&found->second, params);
 	}
 	if (request.optimizers)
 		merge(&config.optimizers, *request.optimizers);

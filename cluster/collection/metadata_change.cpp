@@ -46,6 +46,20 @@ void require_supported(const std::string &vector, const model::VectorParams &par
 	require_storable(vector, rules);
 }
 
+void require_supported(const std::string &vector, const model::SparseVectorParams &, const ChangeRules &rules)
+{
+	if (vector.empty())
+		throw model::wrong_input("Sparse vector name cannot be empty");
+	require_storable(vector, rules);
+}
+
+/* Dense and sparse vectors share their names. */
+template <class Vectors> void require_free_name(const std::string &vector, const Vectors &of_other_kind)
+{
+	if (of_other_kind.contains(vector))
+		throw model::wrong_input("Dense and sparse vector names must be unique, but `" + vector + "` names both");
+}
+
 void give_column(const std::string &vector, CollectionMetadata *collection)
 {
 	collection->vectors.push_back({vector, "v" + std::to_string(++collection->last_column)});
@@ -88,22 +102,32 @@ struct CollectionEditor {
 
 	bool operator()(const CreateVectorName &request) const
 	{
-		const auto *dense = std::get_if<model::VectorParams>(&request.config);
-		if (!dense)
-			throw model::unsupported("A sparse vector");
-		require_supported(request.vector, *dense, rules);
+		if (const auto *dense = std::get_if<model::VectorParams>(&request.config)) {
+			require_free_name(request.vector, collection.config.sparse_vectors);
+			return add_vector(request.vector, *dense, &collection.config.vectors);
+		}
+		require_free_name(request.vector, collection.config.vectors);
+		return add_vector(request.vector, std::get<model::SparseVectorParams>(request.config),
+						  &collection.config.sparse_vectors);
+	}
+
+	template <class Params>
+	bool add_vector(const std::string &name, const Params &params, std::map<std::string, Params> *vectors) const
+	{
+		require_supported(name, params, rules);
 		rules.check_growth();
-		const auto [place, is_new] = collection.config.vectors.emplace(request.vector, *dense);
+		const auto [place, is_new] = vectors->emplace(name, params);
 		if (is_new)
-			give_column(request.vector, &collection);
-		else if (place->second != *dense)
-			throw model::wrong_input("Vector `" + request.vector + "` already exists with another configuration");
+			give_column(name, &collection);
+		else if (place->second != params)
+			throw model::wrong_input("Vector `" + name + "` already exists with another configuration");
 		return is_new;
 	}
 
 	bool operator()(const DeleteVectorName &request) const
 	{
-		if (collection.config.vectors.erase(request.vector) == 0)
+		if (collection.config.vectors.erase(request.vector) + collection.config.sparse_vectors.erase(request.vector) ==
+			0)
 			throw model::unknown_vector(request.vector);
 		std::erase_if(collection.vectors, [&](const auto &vector) { return vector.name == request.vector; });
 		return true;
@@ -145,8 +169,10 @@ void check_new_collection(const AddCollection &change, const ChangeRules &rules,
 								 ". Max collections limit reached: " + std::to_string(*rules.max_collections));
 	if (state.aliases.contains(change.name))
 		throw model::wrong_input(refusal + ". Alias with the same name already exists");
-	if (!change.request.sparse_vectors.empty())
-		throw model::unsupported("A sparse vector");
+	for (const auto &vector : change.request.sparse_vectors) {
+		require_supported(vector.first, vector.second, rules);
+		require_free_name(vector.first, change.request.vectors);
+	}
 	for (const auto &vector : change.request.vectors)
 		require_supported(vector.first, vector.second, rules);
 	require_storable(change.name, rules);
@@ -165,6 +191,8 @@ struct StateEditor {
 		model::CollectionConfig &config = collection.config = new_config(change.request, rules.defaults);
 		require_single_replica(config.replication_factor, rules);
 		for (const auto &vector : config.vectors)
+			give_column(vector.first, &collection);
+		for (const auto &vector : config.sparse_vectors)
 			give_column(vector.first, &collection);
 		if (rules.in_cluster) {
 			const std::vector<model::PeerId> peers = peers_for_shards(state, rules.unreachable);

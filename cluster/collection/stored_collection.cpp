@@ -126,7 +126,12 @@ shard::VectorColumn vector_column(const model::CollectionConfig &config, const S
 	shard::VectorColumn column;
 	column.name = vector.name;
 	column.column = vector.column;
-	column.params = config.vectors.at(vector.name);
+	if (const auto sparse = config.sparse_vectors.find(vector.name); sparse != config.sparse_vectors.end()) {
+		column.sparse = sparse->second;
+		column.params.distance = model::Distance::kDot;
+	} else {
+		column.params = config.vectors.at(vector.name);
+	}
 	column.hnsw = merged(config.hnsw, column.params.hnsw);
 	column.has_index = !vector.index.empty();
 	return column;

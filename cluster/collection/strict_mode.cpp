@@ -130,6 +130,23 @@ void refuse_unindexed(const UnindexedTypes &fields, const shard::ShardSchema &sc
 		   "Create an index for this key or use a different " + alternative + ".");
 }
 
+void check_sparse_lengths(const model::StrictModeConfig &limits, const model::NamedVectors &vectors)
+{
+	if (!limits.sparse_config)
+		return;
+	const auto &by_name = *limits.sparse_config;
+	for (const auto &named : vectors) {
+		const auto *sparse = std::get_if<model::SparseVector>(&named.second);
+		const auto limit = by_name.find(named.first);
+		if (!sparse || limit == by_name.end())
+			continue;
+		const uint64_t length = sparse->indices.size(), most = limit->second.max_length.value_or(UINT64_MAX);
+		if (length > most)
+			throw model::bad_request("Sparse vector '" + named.first + "' has a limit of " + text_of(most) +
+									 " indices, but " + text_of(length) + " were provided!");
+	}
+}
+
 } /* namespace */
 
 uint64_t count_conditions(const model::Filter &filter)
@@ -230,7 +247,7 @@ template <class Level> void StrictMode::check_level(const Level &level) const
 void StrictMode::check_search_without_index(const std::string &name, const std::optional<model::Filter> &filter) const
 {
 	const shard::VectorColumn *vector = schema_.find(name);
-	if (!vector || vector->hnsw.m != 0 || limits_->search_allow_exact != false)
+	if (!vector || vector->sparse || vector->hnsw.m != 0 || limits_->search_allow_exact != false)
 		return;
 	const std::string request = "Request is forbidden" + (name.empty() ? "" : " on '" + name + "'") + " because ";
 	if (!names_tenant(filter))
@@ -284,6 +301,8 @@ void StrictMode::check_params(const model::SearchParams &params) const
 	if (params.hnsw_ef)
 		check_at_most("hnsw_ef", *params.hnsw_ef, limits_->search_max_hnsw_ef);
 	check_exact(params.exact);
+	if (params.idf)
+		check_retrieve_filter(params.idf->corpus);
 }
 
 void StrictMode::check_update(const model::UpdateOperation &operation) const
@@ -293,8 +312,12 @@ void StrictMode::check_update(const model::UpdateOperation &operation) const
 	/* An update_filter looks at the points that are named, which takes no index. */
 	if (const auto *upsert = std::get_if<model::UpsertPoints>(&operation)) {
 		check_at_most<uint64_t>("upsert limit", upsert->points.size(), limits_->upsert_max_batchsize);
+		for (const model::Point &point : upsert->points)
+			check_sparse_lengths(*limits_, point.vectors);
 	} else if (const auto *vectors = std::get_if<model::UpdateVectors>(&operation)) {
 		check_at_most<uint64_t>("update limit", vectors->points.size(), limits_->upsert_max_batchsize);
+		for (const auto &point : vectors->points)
+			check_sparse_lengths(*limits_, point.vectors);
 	} else {
 		std::visit(
 			[this](const auto &request) {

@@ -3,7 +3,7 @@
  */
 #include "collection/update_checks.h"
 
-#include "model/error.h"
+#include "shard/vector_sql.h"
 
 namespace vecext::collection {
 
@@ -12,12 +12,8 @@ namespace {
 template <class Points> void check_prepared_points(const shard::ShardSchema &schema, const Points &points)
 {
 	for (const auto &point : points)
-		for (const auto &[name, vector] : point.vectors) {
-			const uint64_t expected = schema.vector(name).params.size;
-			const uint64_t found = std::get<model::DenseVector>(vector).size();
-			if (found != expected)
-				throw model::wrong_dimension(expected, found);
-		}
+		for (const auto &[name, vector] : point.vectors)
+			shard::check_fits(schema.vector(name), vector);
 }
 
 } /* namespace */

@@ -23,6 +23,8 @@ struct Traffic {
 		for (const auto &[name, vector] : vectors)
 			if (const auto *dense = std::get_if<model::DenseVector>(&vector))
 				vector_bytes += dense->size() * sizeof(float);
+			else if (const auto *sparse = std::get_if<model::SparseVector>(&vector))
+				vector_bytes += sparse->indices.size() * (sizeof(uint32_t) + sizeof(float));
 	}
 
 	void add(const model::UpdateOperation &operation)

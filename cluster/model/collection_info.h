@@ -7,6 +7,7 @@
 #include <cstdint>
 #include <map>
 #include <optional>
+#include <set>
 #include <string>
 #include <variant>
 #include <vector>
@@ -86,6 +87,7 @@ struct Optimizations {
 struct StorageSizes {
 	std::map<std::string, uint64_t> vector_bytes, vector_index_bytes, payload_index_bytes;
 	uint64_t payload_bytes = 0, id_index_bytes = 0;
+	std::set<std::string> sparse_vectors; /* which of the vectors are sparse */
 };
 
 } /* namespace vecext::model */

@@ -15,6 +15,7 @@ namespace {
 
 constexpr uint32_t kTextOid = 25, kFloat8Oid = 701, kJsonbOid = 3802;
 constexpr char kJsonbVersion = 1;
+constexpr size_t kSparseHeadBytes = 12;
 
 template <class T> void put(std::string *out, T value)
 {
@@ -60,6 +61,21 @@ void put_vector(std::string *out, std::span<const float> vector)
 	put<uint16_t>(out, static_cast<uint16_t>(vector.size()));
 	put<uint16_t>(out, 0);
 	put_floats(out, vector);
+}
+
+size_t sparsevec_bytes(size_t elements)
+{
+	return kSparseHeadBytes + elements * (sizeof(uint32_t) + sizeof(float));
+}
+
+void put_sparse_vector(std::string *out, const model::SparseVector &vector)
+{
+	put<uint32_t>(out, 0);
+	put<uint32_t>(out, static_cast<uint32_t>(vector.indices.size()));
+	put<uint32_t>(out, 1); /* with the first word: 2^32 dimensions */
+	for (const uint32_t index : vector.indices)
+		put<uint32_t>(out, index);
+	put_floats(out, vector.values);
 }
 
 void put_point_id(std::string *out, const model::PointId &id)
@@ -141,6 +157,13 @@ std::string Parameters::add_vector(std::span<const float> vector)
 	return add(std::move(bytes), "vector");
 }
 
+std::string Parameters::add_sparse_vector(const model::SparseVector &vector)
+{
+	std::string bytes;
+	put_sparse_vector(&bytes, vector);
+	return add(std::move(bytes), "sparsevec");
+}
+
 std::string Parameters::add_texts(std::span<const std::string> texts)
 {
 	std::string bytes = array_head(kTextOid, texts.size());
@@ -207,6 +230,20 @@ std::string Parameters::add_vectors(std::span<const std::span<const float>> vect
 	return add(std::move(bytes), "vector[]");
 }
 
+std::string Parameters::add_sparse_vectors(std::span<const model::SparseVector *const> vectors)
+{
+	std::string bytes = array_head(types_.sparsevec, vectors.size());
+	for (const model::SparseVector *vector : vectors) {
+		if (!vector) {
+			put_null(&bytes);
+			continue;
+		}
+		put<int32_t>(&bytes, static_cast<int32_t>(sparsevec_bytes(vector->indices.size())));
+		put_sparse_vector(&bytes, *vector);
+	}
+	return add(std::move(bytes), "sparsevec[]");
+}
+
 int64_t read_int64(std::string_view bytes)
 {
 	return get<int64_t>(bytes, 0);
@@ -235,6 +272,20 @@ std::vector<float> read_vector(std::string_view bytes)
 	if (bytes.size() > 4)
 		get_floats(bytes.substr(4), &values);
 	return values;
+}
+
+model::SparseVector read_sparse_vector(std::string_view bytes)
+{
+	const size_t elements = get<uint32_t>(bytes, 4);
+	if (bytes.size() != sparsevec_bytes(elements))
+		throw model::internal("a value of PostgreSQL is not a sparsevec");
+	model::SparseVector vector;
+	vector.indices.reserve(elements);
+	vector.values.reserve(elements);
+	for (size_t i = 0; i < elements; i++)
+		vector.indices.push_back(get<uint32_t>(bytes, kSparseHeadBytes + 4 * i));
+	get_floats(bytes.substr(kSparseHeadBytes + 4 * elements), &vector.values);
+	return vector;
 }
 
 std::vector<float> read_vector_pieces(std::string_view bytes)

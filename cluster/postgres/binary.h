@@ -23,7 +23,7 @@ namespace vecext::postgres {
 
 /* Of the extension's types in one database. */
 struct TypeOids {
-	uint32_t point_id = 0, vector = 0;
+	uint32_t point_id = 0, vector = 0, sparsevec = 0;
 };
 
 inline constexpr size_t kPointIdBytes = 17;
@@ -32,18 +32,24 @@ class Parameters {
 public:
 	explicit Parameters(TypeOids types) : types_(types) {}
 
+	/* A value that is already in binary form. Nothing is escaped. */
+	std::string add(std::string value, std::string_view type);
+
 	std::string add_text(std::string_view text);
 	std::string add_integer(int64_t value);
 	std::string add_number(double value);
 	std::string add_jsonb(std::string_view json);
 	std::string add_point_id(const model::PointId &id);
 	std::string add_vector(std::span<const float> vector);
+	/* As a sparsevec of 2^32 dimensions. No value may be 0. */
+	std::string add_sparse_vector(const model::SparseVector &vector);
 
 	std::string add_texts(std::span<const std::string> texts);
 	std::string add_numbers(std::span<const double> numbers);
 	std::string add_point_ids(std::span<const model::PointId> ids);
 	/* A null pointer is NULL. */
 	std::string add_jsonbs(std::span<const std::string *const> texts);
+	std::string add_sparse_vectors(std::span<const model::SparseVector *const> vectors);
 	/* An empty vector is NULL. */
 	std::string add_vectors(std::span<const std::span<const float>> vectors);
 
@@ -51,8 +57,6 @@ public:
 	const std::string &value(size_t i) const { return values_[i]; }
 
 private:
-	std::string add(std::string value, std::string_view type);
-
 	TypeOids types_;
 	std::vector<std::string> values_;
 };
@@ -62,6 +66,7 @@ int64_t read_int64(std::string_view bytes);
 double read_float8(std::string_view bytes);
 model::PointId read_point_id(std::string_view bytes);
 std::vector<float> read_vector(std::string_view bytes);
+model::SparseVector read_sparse_vector(std::string_view bytes);
 /* Of a vector[]: its elements, one behind the other. */
 std::vector<float> read_vector_pieces(std::string_view bytes);
 

@@ -14,6 +14,7 @@
 #include "postgres/nul_escape.h"
 #include "shard/filter_sql.h"
 #include "shard/point_columns.h"
+#include "shard/sparse_sql.h"
 #include "shard/vector_sql.h"
 #include "vecext/filter/field_value.h"
 
@@ -53,6 +54,16 @@ std::string exact_order(const VectorColumn &vector, const VectorSearch &search, 
 {
 	const bool descending = is_descending(vector.params, search.scorer);
 	return " ORDER BY coalesce(nullif(" + distance + ", 'NaN'), 1) + 0, t.id" + (descending ? " DESC" : "");
+}
+
+SearchSql dense_search_sql(const VectorColumn &vector, const VectorSearch &search, Parameters *parameters)
+{
+	const std::string column = "t." + vector.column;
+	const auto evaluated = search.exact ? Evaluated::kOnce : Evaluated::kInPlace;
+	const std::string distance = distance_sql(vector.params, column, search.scorer, evaluated, parameters);
+	if (search.exact)
+		return {distance, " AND " + column + " IS NOT NULL", exact_order(vector, search, distance)};
+	return {distance, "", " ORDER BY " + distance};
 }
 
 /* Sent only where the connection's last search had others. Groups are full after a
@@ -203,13 +214,16 @@ uint64_t LocalShard::answer(const ShardSchema &schema, const PointCount &count, 
 	return static_cast<uint64_t>(pool_->execute(deadline, sql, parameters).integer(0, 0));
 }
 
-ShardStatus LocalShard::answer(const ShardSchema &, const StatusRead &read, Deadline deadline)
+ShardStatus LocalShard::answer(const ShardSchema &schema, const StatusRead &read, Deadline deadline)
 {
 	ShardStatus status;
 	status.points = points_;
 	if (read.with_bytes)
 		status.table_bytes =
 			select_number("SELECT coalesce(pg_table_size(to_regclass('" + table_ + "')), 0)::bigint", deadline);
+	for (const VectorColumn &vector : schema.vectors)
+		if (read.with_bytes && vector.sparse)
+			status.sparse_bytes += sparse_column_bytes(*pool_, table_, vector, status.points, deadline);
 	for (const IndexedField &field : read.fields)
 		status.field_points.push_back(points_with_value(field, deadline));
 	return status;
@@ -269,15 +283,12 @@ std::vector<model::ScoredPoint> LocalShard::answer(const ShardSchema &schema, co
 {
 	const VectorColumn &vector = schema.vector(search.vector);
 	Parameters parameters(pool_->types());
-	const std::string column = "t." + vector.column;
-	const auto evaluated = search.exact ? Evaluated::kOnce : Evaluated::kInPlace;
-	const std::string distance = distance_sql(vector.params, column, search.scorer, evaluated, &parameters);
+	const SearchSql parts = vector.sparse ? sparse_search_sql(schema, table_, search, &parameters)
+										  : dense_search_sql(vector, search, &parameters);
+	const std::string &distance = parts.distance;
 	const PointColumns columns(schema, search.selection.payload, search.selection.vectors, &parameters);
 	std::string nearest = " FROM " + table_ + " AS t" + where(search.filter.get(), schema, &parameters);
-	if (search.exact)
-		nearest += " AND " + column + " IS NOT NULL";
-	nearest += search.exact ? exact_order(vector, search, distance) : " ORDER BY " + distance;
-	nearest += limit_sql(search.limit, search.offset);
+	nearest += parts.condition + parts.order + limit_sql(search.limit, search.offset);
 	std::string sql = "SELECT t.id, t.version, ";
 	if (!std::holds_alternative<std::monostate>(search.sieve)) /* a scan of a subquery keeps its order */
 		sql += "t.distance" + columns.sql() + " FROM (SELECT t.*, " + distance + " AS distance" + nearest + ") AS t" +
@@ -286,7 +297,7 @@ std::vector<model::ScoredPoint> LocalShard::answer(const ShardSchema &schema, co
 		sql += distance + columns.sql() + nearest;
 
 	const Result result = pool_->run(deadline, [&](postgres::Connection &connection) {
-		if (!search.exact)
+		if (!search.exact && !vector.sparse)
 			set_search_parameters(search, &connection);
 		return connection.execute(sql, parameters, deadline);
 	});

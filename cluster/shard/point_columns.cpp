@@ -13,6 +13,17 @@ namespace vecext::shard {
 using model::PayloadSelection;
 using model::VectorSelection;
 
+namespace {
+
+model::Vector read_column(const VectorColumn &vector, std::string_view bytes)
+{
+	if (vector.sparse)
+		return postgres::read_sparse_vector(bytes);
+	return is_wide(vector.params) ? postgres::read_vector_pieces(bytes) : postgres::read_vector(bytes);
+}
+
+} /* namespace */
+
 PointColumns::PointColumns(const ShardSchema &schema, const PayloadSelection &payload, const VectorSelection &vectors,
 						   postgres::Parameters *parameters)
 {
@@ -54,11 +65,8 @@ std::optional<model::NamedVectors> PointColumns::vectors(const postgres::Result 
 	model::NamedVectors vectors;
 	int column = first + (has_payload_ ? 1 : 0);
 	for (const VectorColumn *vector : vectors_) {
-		if (!result.is_null(row, column)) {
-			const std::string_view bytes = result.bytes(row, column);
-			vectors.emplace_back(vector->name, is_wide(vector->params) ? postgres::read_vector_pieces(bytes)
-																	   : postgres::read_vector(bytes));
-		}
+		if (!result.is_null(row, column))
+			vectors.emplace_back(vector->name, read_column(*vector, result.bytes(row, column)));
 		column++;
 	}
 	return vectors;

@@ -59,21 +59,20 @@ IndexedField decode_indexed_field(const pb::Field &message)
 	return {message.path(), wire::decode_enum(kFieldTypes, message.type(), "field type")};
 }
 
-void encode_examples(const std::vector<model::DenseVector> &vectors, wire::Repeated<pb::Vector> *field)
+void encode_examples(const std::vector<model::Vector> &vectors, wire::Repeated<pb::Vector> *field)
 {
-	for (const model::DenseVector &vector : vectors)
-		wire::encode_list(vector, field->Add()->mutable_values());
+	wire::encode_each(vectors, field, wire::encode_vector);
 }
 
-std::vector<model::DenseVector> decode_examples(const wire::Repeated<pb::Vector> &field)
+std::vector<model::Vector> decode_examples(const wire::Repeated<pb::Vector> &field)
 {
-	return wire::decode_each(field, [](const pb::Vector &vector) { return wire::decode_list(vector.values()); });
+	return wire::decode_each(field, wire::decode_vector);
 }
 
 struct ScorerEncoder {
 	pb::Scorer *message;
 
-	void operator()(const model::DenseVector &target) const { wire::encode_list(target, message->mutable_target()); }
+	void operator()(const model::Vector &target) const { wire::encode_vector(target, message->mutable_target()); }
 
 	void operator()(const Feedback &feedback) const
 	{
@@ -100,7 +99,7 @@ VectorScorer decode_scorer(const pb::Scorer &message)
 	if ((has_pairs && message.positive_size() != message.negative_size()) ||
 		message.examples_size() != message.scores_size())
 		throw wire::malformed("the lists of a scorer differ in length");
-	model::DenseVector target = wire::decode_list(message.target());
+	model::Vector target = wire::decode_vector(message.target());
 	auto positive = decode_examples(message.positive()), negative = decode_examples(message.negative());
 	switch (message.kind()) {
 	case pb::Scorer::NEAREST:
@@ -164,6 +163,8 @@ void encode_details(const VectorSearch &search, pb::Read *read)
 		message->set_oversampling(*search.oversampling);
 	message->set_exact(search.exact);
 	encode_sieve(search.sieve, message);
+	if (search.idf_corpus)
+		wire::encode_filter(*search.idf_corpus, message->mutable_idf_corpus());
 }
 
 void decode_details(const pb::Read &read, VectorSearch *search)
@@ -179,6 +180,8 @@ void decode_details(const pb::Read &read, VectorSearch *search)
 		search->oversampling = message.oversampling();
 	search->exact = message.exact();
 	search->sieve = decode_sieve(message);
+	if (message.has_idf_corpus())
+		search->idf_corpus = std::make_shared<const model::Filter>(wire::decode_filter(message.idf_corpus()));
 }
 
 void encode_details(const ScrollPage &page, pb::Read *message)

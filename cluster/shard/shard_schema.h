@@ -9,6 +9,7 @@
 
 #include <cstdint>
 #include <map>
+#include <optional>
 #include <string>
 #include <vector>
 
@@ -23,11 +24,14 @@ enum class FieldType : uint8_t; /* vecext/filter/field_value.h */
 namespace vecext::shard {
 
 struct VectorColumn {
-	std::string name;   /* "" for the default vector */
-	std::string column; /* "v1" */
-	model::VectorParams params;
+	std::string name;           /* "" for the default vector */
+	std::string column;         /* "v1" */
+	model::VectorParams params; /* a sparse vector has size 0 and the distance kDot */
 	bool has_index = false;
 	model::HnswConfig hnsw; /* the collection's with the vector's own */
+	std::optional<model::SparseVectorParams> sparse;
+
+	bool uses_idf() const { return sparse && sparse->modifier == model::Modifier::kIdf; }
 };
 
 /* Of the keys that the extension writes into payload indexes (vecext/filter/field_index.h). */

@@ -38,6 +38,16 @@ VectorRows wide_rows(const VectorColumn &vector, const std::vector<std::span<con
 					"] END"};
 }
 
+VectorRows sparse_rows(const VectorColumn &vector, const std::vector<const model::Vector *> &rows,
+					   Parameters *parameters)
+{
+	std::vector<const model::SparseVector *> sparse;
+	sparse.reserve(rows.size());
+	for (const model::Vector *row : rows)
+		sparse.push_back(row ? &std::get<model::SparseVector>(*row) : nullptr);
+	return {parameters->add_sparse_vectors(sparse), "u." + vector.column};
+}
+
 } /* namespace */
 
 const model::Vector *find_vector(const model::NamedVectors &vectors, const std::string &name)
@@ -51,6 +61,8 @@ const model::Vector *find_vector(const model::NamedVectors &vectors, const std::
 VectorRows column_rows(const VectorColumn &vector, const std::vector<const model::Vector *> &rows,
 					   Parameters *parameters)
 {
+	if (vector.sparse)
+		return sparse_rows(vector, rows, parameters);
 	std::vector<std::span<const float>> dense(rows.size());
 	for (size_t i = 0; i < rows.size(); i++)
 		if (rows[i] != nullptr)

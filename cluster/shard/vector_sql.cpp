@@ -7,6 +7,8 @@
 #include <cmath>
 
 #include "model/error.h"
+#include "shard/scorer_sql.h"
+#include "shard/sparse_sql.h"
 #include "shard/wide_sql.h"
 
 namespace vecext::shard {
@@ -139,49 +141,23 @@ struct QuantizationOptions {
 	}
 };
 
-/* Scorers of several vectors as calls of vecquery's constructors. */
-struct ScorerSql {
+struct DenseOperands {
+	static constexpr char kConstructorPrefix[] = "vecquery_";
+
 	postgres::Parameters *parameters;
 
-	std::string list(const std::vector<model::DenseVector> &vectors) const
+	std::string one(const model::Vector &vector) const
 	{
-		return parameters->add_vectors(std::vector<std::span<const float>>(vectors.begin(), vectors.end()));
+		return parameters->add_vector(std::get<model::DenseVector>(vector));
 	}
 
-	std::string operator()(const model::DenseVector &vector) const { return parameters->add_vector(vector); }
-
-	std::string operator()(const BestScore &query) const
+	std::string list(const std::vector<model::Vector> &vectors) const
 	{
-		const std::string positive = list(query.positive);
-		return "vecquery_best_score(" + positive + ", " + list(query.negative) + ")";
-	}
-
-	std::string operator()(const SumScores &query) const
-	{
-		const std::string positive = list(query.positive);
-		return "vecquery_sum_scores(" + positive + ", " + list(query.negative) + ")";
-	}
-
-	std::string operator()(const Discovery &query) const
-	{
-		const std::string target = parameters->add_vector(query.target), positive = list(query.positive);
-		return "vecquery_discover(" + target + ", " + positive + ", " + list(query.negative) + ")";
-	}
-
-	std::string operator()(const Context &query) const
-	{
-		const std::string positive = list(query.positive);
-		return "vecquery_context(" + positive + ", " + list(query.negative) + ")";
-	}
-
-	std::string operator()(const Feedback &query) const
-	{
-		std::string sql = "vecquery_feedback(" + parameters->add_vector(query.target);
-		sql += ", " + list(query.examples);
-		sql += ", " + parameters->add_numbers(query.scores);
-		for (const double coefficient : {query.a, query.b, query.c})
-			sql += ", " + parameters->add_number(coefficient);
-		return sql + ")";
+		std::vector<std::span<const float>> rows;
+		rows.reserve(vectors.size());
+		for (const model::Vector &vector : vectors)
+			rows.emplace_back(std::get<model::DenseVector>(vector));
+		return parameters->add_vectors(rows);
 	}
 };
 
@@ -202,8 +178,11 @@ size_t pieces_of(const VectorParams &params)
 	return (params.size + kPieceDimensions - 1) / kPieceDimensions;
 }
 
-std::string column_type(const VectorParams &params)
+std::string column_type(const VectorColumn &vector)
 {
+	if (vector.sparse)
+		return "sparsevec";
+	const VectorParams &params = vector.params;
 	if (is_wide(params))
 		return "vector[]";
 	return (is_half(params) ? "halfvec" : "vector") + dimensions(params);
@@ -226,8 +205,8 @@ std::string distance_sql(const VectorParams &params, const std::string &column, 
 		return "(CASE WHEN " + column + " IS NOT NULL THEN 0::float8 END)"; /* a sum over no pairs */
 	if (is_wide(params))
 		return wide_distance_sql(params, column, scorer, parameters);
-	std::string query = std::visit(ScorerSql{parameters}, scorer);
-	if (std::holds_alternative<model::DenseVector>(scorer))
+	std::string query = std::visit(ScorerSql<DenseOperands>{{parameters}, parameters}, scorer);
+	if (std::holds_alternative<model::Vector>(scorer))
 		query = to_column(params, query);
 	else if (evaluated == Evaluated::kOnce)
 		query = "(SELECT " + query + ")";
@@ -241,12 +220,12 @@ bool higher_is_better(Distance distance)
 
 bool is_descending(const VectorParams &params, const VectorScorer &scorer)
 {
-	return !std::holds_alternative<model::DenseVector>(scorer) || higher_is_better(params.distance);
+	return !std::holds_alternative<model::Vector>(scorer) || higher_is_better(params.distance);
 }
 
 float score_of(const VectorParams &params, const VectorScorer &scorer, double distance)
 {
-	if (!std::holds_alternative<model::DenseVector>(scorer))
+	if (!std::holds_alternative<model::Vector>(scorer))
 		return std::isnan(distance) ? 0 : static_cast<float>(0 - distance);
 	if (is_cosine_of_integers(params))
 		return std::isnan(distance) ? 0 : static_cast<float>(1 - distance);
@@ -269,9 +248,32 @@ model::DenseVector as_stored(const VectorParams &params, model::DenseVector vect
 	return vector;
 }
 
+void check_fits(const VectorColumn &column, const model::Vector &vector)
+{
+	if (std::holds_alternative<model::InferenceInput>(vector))
+		throw model::unsupported("Inference");
+	if (std::holds_alternative<model::MultiVector>(vector))
+		throw model::unsupported("A multivector");
+	if (std::holds_alternative<model::SparseVector>(vector) != column.sparse.has_value())
+		throw model::wrong_input("Conversion between sparse and regular vectors failed: vector `" + column.name +
+								 "` is " + (column.sparse ? "sparse" : "dense"));
+	if (const auto *dense = std::get_if<model::DenseVector>(&vector); dense && dense->size() != column.params.size)
+		throw model::wrong_dimension(column.params.size, dense->size());
+}
+
+model::Vector as_stored(const VectorColumn &column, model::Vector vector)
+{
+	check_fits(column, vector);
+	if (column.sparse)
+		return as_sparsevec(column.name, std::get<model::SparseVector>(std::move(vector)));
+	return as_stored(column.params, std::get<model::DenseVector>(std::move(vector)));
+}
+
 std::optional<std::string> index_sql(const VectorColumn &vector,
 									 const std::optional<model::QuantizationConfig> &quantization)
 {
+	if (vector.sparse)
+		return "USING inverted (" + vector.column + " sparsevec_ip_ops)";
 	if (vector.hnsw.m == 0 || is_wide(vector.params))
 		return std::nullopt;
 	const uint64_t m = std::clamp<uint64_t>(vector.hnsw.m, 2, 100);

@@ -1,5 +1,6 @@
 /*
- * vector_sql.h: dense vectors as columns: their SQL types, distances and indexes.
+ * vector_sql.h: vectors as columns: their SQL types, distances and indexes. Functions that
+ * take a VectorColumn also serve sparse vectors (sparse_sql.h). Dense vectors are stored so:
  *
  * | datatype         | column, up to 16,000 dimensions | beyond |
  * | float32          | vector(n)                       | vector[] |
@@ -23,7 +24,7 @@
 
 namespace vecext::shard {
 
-std::string column_type(const model::VectorParams &params);
+std::string column_type(const VectorColumn &vector);
 
 bool is_wide(const model::VectorParams &params);     /* a vector[] */
 size_t pieces_of(const model::VectorParams &params); /* of a vector[] */
@@ -50,7 +51,12 @@ bool higher_is_better(model::Distance distance);
 /* Whether the best score is the highest: always, where several vectors make it. */
 bool is_descending(const model::VectorParams &params, const VectorScorer &scorer);
 
-/* As stored: normalized, truncated to bytes. */
+/* Throws unless the vector has the column's kind and size. */
+void check_fits(const VectorColumn &column, const model::Vector &vector);
+
+/* As stored: normalized, truncated to bytes, or without the zeros of a sparse vector. Throws
+ * for a vector that does not fit. */
+model::Vector as_stored(const VectorColumn &column, model::Vector vector);
 model::DenseVector as_stored(const model::VectorParams &params, model::DenseVector vector);
 
 /* What CREATE INDEX ... ON table takes; none where m is 0 or no index can hold the

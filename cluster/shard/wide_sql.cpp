@@ -14,8 +14,8 @@ namespace vecext::shard {
 
 namespace {
 
-using model::DenseVector;
 using model::Distance;
+using model::Vector;
 using model::VectorParams;
 
 /* The raw one, over the pieces a and b of two vectors. */
@@ -53,7 +53,7 @@ public:
 	/* Each once, however often it stands in the score. */
 	const std::string &similarities() const { return similarities_; }
 
-	std::string operator()(const DenseVector &vector) { return similarity(vector); }
+	std::string operator()(const Vector &vector) { return similarity(vector); }
 
 	std::string operator()(const BestScore &query)
 	{
@@ -65,9 +65,9 @@ public:
 	std::string operator()(const SumScores &query)
 	{
 		std::string sum = "0";
-		for (const DenseVector &vector : query.positive)
+		for (const Vector &vector : query.positive)
 			sum += " + " + similarity(vector);
-		for (const DenseVector &vector : query.negative)
+		for (const Vector &vector : query.negative)
 			sum += " - " + similarity(vector);
 		return sum;
 	}
@@ -99,8 +99,9 @@ public:
 	}
 
 private:
-	std::string similarity(const DenseVector &vector)
+	std::string similarity(const Vector &example)
 	{
+		const auto &vector = std::get<model::DenseVector>(example);
 		std::vector<std::span<const float>> pieces;
 		for (size_t at = 0; at < vector.size(); at += kPieceDimensions)
 			pieces.emplace_back(vector.data() + at, std::min(kPieceDimensions, vector.size() - at));
@@ -111,16 +112,16 @@ private:
 		return name;
 	}
 
-	std::string gap(const DenseVector &positive, const DenseVector &negative)
+	std::string gap(const Vector &positive, const Vector &negative)
 	{
 		const std::string better = similarity(positive);
 		return better + " - " + similarity(negative);
 	}
 
-	std::string greatest(const std::vector<DenseVector> &vectors)
+	std::string greatest(const std::vector<Vector> &vectors)
 	{
 		std::string list;
-		for (const DenseVector &vector : vectors)
+		for (const Vector &vector : vectors)
 			list += (list.empty() ? "" : ", ") + similarity(vector);
 		return list.empty() ? "NULL::float8" : "greatest(" + list + ")";
 	}
@@ -156,7 +157,7 @@ std::string wide_distance_sql(const VectorParams &params, const std::string &col
 {
 	ScoreSql score(params, column, parameters);
 	const std::string value = std::visit(score, scorer);
-	const bool is_plain = std::holds_alternative<DenseVector>(scorer);
+	const bool is_plain = std::holds_alternative<Vector>(scorer);
 	/* OFFSET 0: else PostgreSQL computes each as often as it is named. */
 	return "(SELECT " + (is_plain ? distance_of(params, value) : "-(" + value + ")") + " FROM (SELECT " +
 		   score.similarities() + " OFFSET 0) AS similarities WHERE " + column + " IS NOT NULL)";

@@ -117,19 +117,38 @@ std::vector<model::PointId> decode_ids(std::string_view bytes)
 	return ids;
 }
 
+void encode_vector(const model::Vector &vector, pb::Vector *message)
+{
+	const auto *sparse = std::get_if<model::SparseVector>(&vector);
+	encode_list(sparse ? sparse->values : std::get<model::DenseVector>(vector), message->mutable_values());
+	if (sparse) {
+		message->set_is_sparse(true);
+		encode_list(sparse->indices, message->mutable_indices());
+	}
+}
+
+model::Vector decode_vector(const pb::Vector &message)
+{
+	if (!message.is_sparse())
+		return decode_list(message.values());
+	if (message.indices_size() != message.values_size())
+		throw malformed("the lists of a sparse vector differ in length");
+	return model::SparseVector{decode_list(message.indices()), decode_list(message.values())};
+}
+
 void encode_vectors(const model::NamedVectors &vectors, pb::Point *message)
 {
 	for (const auto &[name, vector] : vectors) {
 		pb::Vector *added = message->add_vectors();
 		added->set_name(name);
-		encode_list(std::get<model::DenseVector>(vector), added->mutable_values());
+		encode_vector(vector, added);
 	}
 }
 
 model::NamedVectors decode_vectors(const pb::Point &message)
 {
 	return decode_each(message.vectors(), [](const pb::Vector &vector) {
-		return model::NamedVectors::value_type(vector.name(), decode_list(vector.values()));
+		return model::NamedVectors::value_type(vector.name(), decode_vector(vector));
 	});
 }
 

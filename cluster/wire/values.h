@@ -34,7 +34,9 @@ model::PointId decode_id(std::string_view bytes);
 std::string encode_ids(const std::vector<model::PointId> &ids);
 std::vector<model::PointId> decode_ids(std::string_view bytes);
 
-/* The vectors must be dense. */
+/* The vectors must be dense or sparse. */
+void encode_vector(const model::Vector &vector, pb::Vector *message);
+model::Vector decode_vector(const pb::Vector &message);
 void encode_vectors(const model::NamedVectors &vectors, pb::Point *message);
 model::NamedVectors decode_vectors(const pb::Point &message);
 

@@ -4,6 +4,7 @@
 #include "api/rest/collection_routes.h"
 
 #include <algorithm>
+#include <functional>
 
 #include "api/common/alias_access.h"
 #include "api/rest/decode.h"
@@ -138,18 +139,13 @@ uint64_t sum(const std::map<std::string, uint64_t> &sizes)
 	return total;
 }
 
-/* PostgreSQL decides what it caches, so that only bytes on disk are known. */
-Answer memory(Dispatcher &dispatcher, const Call &call)
+template <class IsListed>
+void write_vector_sizes(JsonWriter &out, const model::StorageSizes &sizes, const IsListed &is_listed)
 {
-	const model::StorageSizes sizes = dispatcher.storage_sizes(collection_of(call));
-	JsonWriter out;
-	out.begin_object();
-	out.name("total");
-	write_bytes(out, sum(sizes.vector_bytes) + sum(sizes.vector_index_bytes) + sum(sizes.payload_index_bytes) +
-						 sizes.payload_bytes + sizes.id_index_bytes);
-	out.name("vectors");
 	out.begin_array();
 	for (const auto &[name, bytes] : sizes.vector_bytes) {
+		if (!is_listed(name))
+			continue;
 		const auto index = sizes.vector_index_bytes.find(name);
 		out.begin_object();
 		out.name("name");
@@ -161,9 +157,22 @@ Answer memory(Dispatcher &dispatcher, const Call &call)
 		out.end_object();
 	}
 	out.end_array();
+}
+
+/* PostgreSQL decides what it caches, so that only bytes on disk are known. */
+Answer memory(Dispatcher &dispatcher, const Call &call)
+{
+	const model::StorageSizes sizes = dispatcher.storage_sizes(collection_of(call));
+	const auto is_sparse = [&](const std::string &name) { return sizes.sparse_vectors.contains(name); };
+	JsonWriter out;
+	out.begin_object();
+	out.name("total");
+	write_bytes(out, sum(sizes.vector_bytes) + sum(sizes.vector_index_bytes) + sum(sizes.payload_index_bytes) +
+						 sizes.payload_bytes + sizes.id_index_bytes);
+	out.name("vectors");
+	write_vector_sizes(out, sizes, std::not_fn(is_sparse));
 	out.name("sparse_vectors");
-	out.begin_array();
-	out.end_array();
+	write_vector_sizes(out, sizes, is_sparse);
 	out.name("payload");
 	write_bytes(out, sizes.payload_bytes);
 	out.name("payload_index");

@@ -178,6 +178,24 @@ void write_warnings(JsonWriter &out, const std::vector<std::string> &warnings)
 	out.end_array();
 }
 
+void write_sparse_segment_config(JsonWriter &out, const model::SparseVectorsConfig &vectors)
+{
+	FieldWriter fields(out);
+	out.name("sparse_vector_data");
+	out.begin_object();
+	for (const auto &vector : vectors) {
+		out.name(vector.first);
+		out.begin_object();
+		out.name("index");
+		out.begin_object();
+		fields.constant("index_type", "Mmap");
+		out.end_object();
+		fields("modifier", vector.second.modifier);
+		out.end_object();
+	}
+	out.end_object();
+}
+
 } /* namespace */
 
 void write_optimizer_status(JsonWriter &out, const std::optional<std::string> &error)
@@ -261,6 +279,8 @@ void write_segment_config(JsonWriter &out, const model::CollectionConfig &config
 		out.end_object();
 	}
 	out.end_object();
+	if (!config.sparse_vectors.empty())
+		write_sparse_segment_config(out, config.sparse_vectors);
 	out.name("payload_storage_type");
 	out.begin_object();
 	fields.constant("type", "mmap");

@@ -74,17 +74,6 @@ void make_unique(std::vector<PointId> *ids)
 	ids->erase(std::unique(ids->begin(), ids->end()), ids->end());
 }
 
-model::DenseVector dense(const model::Vector &vector)
-{
-	if (const auto *dense = std::get_if<model::DenseVector>(&vector))
-		return *dense;
-	if (std::holds_alternative<model::InferenceInput>(vector))
-		throw model::unsupported("Inference");
-	if (std::holds_alternative<model::SparseVector>(vector))
-		throw model::unsupported("Searching sparse vectors");
-	throw model::unsupported("Searching multivectors");
-}
-
 } /* namespace */
 
 QueryInputs::QueryInputs(const std::vector<model::QueryRequest> &requests, const PointLookup &lookup)
@@ -132,21 +121,20 @@ std::vector<PointId> QueryInputs::referenced_ids(const model::QueryRequest &requ
 	return own;
 }
 
-std::optional<model::DenseVector> QueryInputs::find(const VectorInput &input,
-													const std::optional<model::LookupLocation> &lookup_from,
-													const std::string &using_vector) const
+std::optional<model::Vector> QueryInputs::find(const VectorInput &input,
+											   const std::optional<model::LookupLocation> &lookup_from,
+											   const std::string &using_vector) const
 {
 	const auto *id = std::get_if<PointId>(&input);
 	if (!id)
-		return dense(std::get<model::Vector>(input));
+		return std::get<model::Vector>(input);
 	const PointVectors &vectors = vectors_.at(place_of(lookup_from, using_vector));
 	const auto found = vectors.find(*id);
 	return found == vectors.end() ? std::nullopt : std::optional(found->second);
 }
 
-model::DenseVector QueryInputs::vector(const VectorInput &input,
-									   const std::optional<model::LookupLocation> &lookup_from,
-									   const std::string &using_vector) const
+model::Vector QueryInputs::vector(const VectorInput &input, const std::optional<model::LookupLocation> &lookup_from,
+								  const std::string &using_vector) const
 {
 	if (auto found = find(input, lookup_from, using_vector))
 		return std::move(*found);

@@ -17,7 +17,7 @@
 namespace vecext::collection::queries {
 
 /* Vectors of stored points; points without the vector are not in it. */
-using PointVectors = std::map<model::PointId, model::DenseVector>;
+using PointVectors = std::map<model::PointId, model::Vector>;
 
 struct PointLookup {
 	/* `collection`: as lookup_from names it, null for the searched one. Throws
@@ -37,15 +37,14 @@ public:
 	/* Of the searched collection, in this request or its prefetches. */
 	std::vector<model::PointId> referenced_ids(const model::QueryRequest &request) const;
 
-	/* Nothing for a point without the vector. Throws unsupported for what is no
-	 * dense vector. */
-	std::optional<model::DenseVector> find(const model::VectorInput &input,
-										   const std::optional<model::LookupLocation> &lookup_from,
-										   const std::string &using_vector) const;
+	/* Nothing for a point without the vector. */
+	std::optional<model::Vector> find(const model::VectorInput &input,
+									  const std::optional<model::LookupLocation> &lookup_from,
+									  const std::string &using_vector) const;
 
 	/* As find(), but a point without the vector is not_found. */
-	model::DenseVector vector(const model::VectorInput &input, const std::optional<model::LookupLocation> &lookup_from,
-							  const std::string &using_vector) const;
+	model::Vector vector(const model::VectorInput &input, const std::optional<model::LookupLocation> &lookup_from,
+						 const std::string &using_vector) const;
 
 private:
 	/* Of the collection ("" for the searched one) and its vector. */

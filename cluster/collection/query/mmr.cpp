@@ -8,6 +8,7 @@
 #include "model/error.h"
 #include "vecext/kernels.h"
 #include "vecext/ranking/mmr.h"
+#include "vecext/sparse.h"
 
 namespace vecext::collection::queries {
 
@@ -17,7 +18,7 @@ using model::Distance;
 namespace {
 
 /* Of two stored vectors; those of a cosine distance have length 1, but for uint8. */
-float raw_similarity(Distance distance, const DenseVector &a, const DenseVector &b)
+float dense_similarity(Distance distance, const DenseVector &a, const DenseVector &b)
 {
 	const Kernels &kernel = kernels();
 	switch (distance) {
@@ -33,6 +34,15 @@ float raw_similarity(Distance distance, const DenseVector &a, const DenseVector 
 	const CosineTerms terms = kernel.cosine_f32(a.data(), b.data(), a.size());
 	const float lengths = std::sqrt(terms.norm_a) * std::sqrt(terms.norm_b);
 	return lengths > 0 ? terms.dot / lengths : 0;
+}
+
+float raw_similarity(Distance distance, const model::Vector &left, const model::Vector &right)
+{
+	if (const auto *dense = std::get_if<DenseVector>(&left))
+		return dense_similarity(distance, *dense, std::get<DenseVector>(right));
+	const auto &a = std::get<model::SparseVector>(left), &b = std::get<model::SparseVector>(right);
+	return sparse_inner_product(a.indices.data(), a.values.data(), a.indices.size(), b.indices.data(), b.values.data(),
+								b.indices.size());
 }
 
 /* Looks at the clock now and then. */
@@ -59,10 +69,8 @@ private:
 ScoredList chosen_by_mmr(const MmrStep &mmr, ScoredList candidates, uint64_t n, postgres::Deadline deadline)
 {
 	const Distance distance = mmr.search.vector->params.distance;
-	const auto &query = std::get<DenseVector>(mmr.search.scorer);
-	const auto vector = [&](uint32_t i) -> const DenseVector & {
-		return std::get<DenseVector>(candidates[i].vectors->front().second);
-	};
+	const auto &query = std::get<model::Vector>(mmr.search.scorer);
+	const auto vector = [&](uint32_t i) -> const model::Vector & { return candidates[i].vectors->front().second; };
 	std::vector<MmrCandidate> waiting;
 	for (uint32_t i = 0; i < candidates.size(); i++)
 		waiting.push_back({i, raw_similarity(distance, query, vector(i)), 0});

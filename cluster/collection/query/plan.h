@@ -36,7 +36,7 @@ struct SearchStep {
 
 /* A nearest search for candidates, of which diverse ones are chosen. */
 struct MmrStep {
-	SearchStep search; /* its scorer is a DenseVector */
+	SearchStep search; /* its scorer is one vector */
 	double diversity;
 	uint64_t candidates_limit;
 };

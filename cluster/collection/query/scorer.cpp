@@ -3,49 +3,44 @@
  */
 #include "collection/query/scorer.h"
 
+#include "collection/query/average.h"
 #include "model/error.h"
 #include "shard/vector_sql.h"
 
 namespace vecext::collection::queries {
 
-using model::DenseVector;
+using model::Vector;
 using shard::VectorScorer;
 
 namespace {
 
-void check_dimension(const Examples &examples, const DenseVector &vector)
+Vector stored_form(const Examples &examples, Vector vector)
 {
-	if (vector.size() != examples.vector.params.size)
-		throw model::wrong_dimension(examples.vector.params.size, vector.size());
+	return shard::as_stored(examples.vector, std::move(vector));
 }
 
-DenseVector stored_form(const Examples &examples, DenseVector vector)
-{
-	return shard::as_stored(examples.vector.params, std::move(vector));
-}
-
-DenseVector vector_of(const Examples &examples, const model::VectorInput &input)
+Vector vector_of(const Examples &examples, const model::VectorInput &input)
 {
 	return stored_form(examples, examples.inputs.vector(input, examples.lookup_from, examples.vector.name));
 }
 
 /* One list of the query's examples, as they were given. */
-std::vector<DenseVector> given(const Examples &examples, const model::RecommendQuery &query,
-							   const std::vector<model::VectorInput> &inputs)
+std::vector<Vector> given(const Examples &examples, const model::RecommendQuery &query,
+						  const std::vector<model::VectorInput> &inputs)
 {
-	std::vector<DenseVector> vectors;
+	std::vector<Vector> vectors;
 	for (const model::VectorInput &input : inputs) {
 		if (query.skips_missing && !examples.inputs.find(input, examples.lookup_from, examples.vector.name))
 			continue;
 		vectors.push_back(examples.inputs.vector(input, examples.lookup_from, examples.vector.name));
-		check_dimension(examples, vectors.back());
+		shard::check_fits(examples.vector, vectors.back());
 	}
 	return vectors;
 }
 
-std::vector<DenseVector> in_stored_form(const Examples &examples, std::vector<DenseVector> vectors)
+std::vector<Vector> in_stored_form(const Examples &examples, std::vector<Vector> vectors)
 {
-	for (DenseVector &vector : vectors)
+	for (Vector &vector : vectors)
 		vector = stored_form(examples, std::move(vector));
 	return vectors;
 }
@@ -62,8 +57,8 @@ void add_pairs(const Examples &examples, const std::vector<model::ContextPair> &
 
 VectorScorer recommendation(const Examples &examples, const model::RecommendQuery &query)
 {
-	std::vector<DenseVector> positive = given(examples, query, query.positive);
-	std::vector<DenseVector> negative = given(examples, query, query.negative);
+	std::vector<Vector> positive = given(examples, query, query.positive);
+	std::vector<Vector> negative = given(examples, query, query.negative);
 	if (query.strategy == model::RecommendQuery::kAverageVector)
 		return stored_form(examples, average_target(positive, negative));
 	if (positive.empty() && negative.empty())
@@ -85,17 +80,6 @@ shard::Feedback feedback(const Examples &examples, const model::RelevanceFeedbac
 	return scorer;
 }
 
-DenseVector mean(const std::vector<DenseVector> &vectors)
-{
-	DenseVector mean(vectors[0].size());
-	for (const DenseVector &vector : vectors)
-		for (size_t i = 0; i < mean.size(); i++)
-			mean[i] += vector[i];
-	for (float &x : mean)
-		x /= static_cast<float>(vectors.size());
-	return mean;
-}
-
 } /* namespace */
 
 VectorScorer scorer_of(const model::Query &query, const Examples &examples)
@@ -115,19 +99,6 @@ VectorScorer scorer_of(const model::Query &query, const Examples &examples)
 		return scorer;
 	}
 	return feedback(examples, std::get<model::RelevanceFeedbackQuery>(query));
-}
-
-DenseVector average_target(const std::vector<DenseVector> &positive, const std::vector<DenseVector> &negative)
-{
-	if (positive.empty())
-		throw model::wrong_input("Positive vectors should not be empty with `average` strategy");
-	DenseVector target = mean(positive);
-	if (negative.empty())
-		return target;
-	const DenseVector away = mean(negative);
-	for (size_t i = 0; i < target.size(); i++)
-		target[i] += target[i] - away[i];
-	return target;
 }
 
 } /* namespace vecext::collection::queries */

@@ -20,9 +20,4 @@ struct Examples {
  * wrong_dimension, not_found, wrong_input. */
 shard::VectorScorer scorer_of(const model::Query &query, const Examples &examples);
 
-/* The target of recommend's average_vector: the mean of the positive examples, moved
- * away from that of the negative ones. Throws wrong_input without positive ones. */
-model::DenseVector average_target(const std::vector<model::DenseVector> &positive,
-								  const std::vector<model::DenseVector> &negative);
-
 } /* namespace vecext::collection::queries */

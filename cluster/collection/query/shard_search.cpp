@@ -74,7 +74,7 @@ struct OnShards {
 
 	ScoredList operator()(const SearchStep &step) const
 	{
-		if (!stage.score_threshold || std::holds_alternative<model::DenseVector>(step.scorer))
+		if (!stage.score_threshold || std::holds_alternative<model::Vector>(step.scorer))
 			return searched(step, stage.limit, stage.offset, stage.selection);
 		/* These scores may run against the distance's direction, so a skipped point may end the list. */
 		ScoredList points = searched(step, wanted(), 0, stage.selection);
@@ -111,6 +111,8 @@ struct OnShards {
 		}
 		search.selection = selection;
 		search.sieve = stage.sieve;
+		if (const auto &idf = stage.params.idf)
+			search.idf_corpus = borrowed(idf->corpus);
 		ScoredList points = reads.search(std::move(search));
 		if (stage.score_threshold)
 			cut_at_threshold(&points, *stage.score_threshold, shard::higher_is_better(step.vector->params.distance));

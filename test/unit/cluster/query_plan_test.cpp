@@ -107,7 +107,7 @@ struct Lookups {
 						if (number >= 200)
 							throw model::point_not_found(model::to_string(id));
 						if (number < 100)
-							vectors[id] = {static_cast<float>(number), 0};
+							vectors[id] = DenseVector{static_cast<float>(number), 0};
 					}
 					return vectors;
 				},
@@ -303,7 +303,7 @@ TEST(QueryInputs, AreReadOnceForEachPlace)
 	EXPECT_EQ(error_of_request(request(nearest(id(200)))), "Not found: No point with id 200 found");
 	EXPECT_EQ(error_of_request(request(nearest(id(100)))), "Not found: Vector with name \"\" for point not found");
 	EXPECT_EQ(error_of_request(request(nearest(model::Vector(model::SparseVector{})))),
-			  "Wrong input: Searching sparse vectors is not supported by this version of vecext");
+			  "Wrong input: Conversion between sparse and regular vectors failed: vector `` is dense");
 }
 
 shard::VectorScorer scorer_of(const model::Query &query, model::Distance distance)
@@ -315,16 +315,30 @@ shard::VectorScorer scorer_of(const model::Query &query, model::Distance distanc
 	return collection::queries::scorer_of(query, {inputs, requests[0].lookup_from, schema.vectors[0]});
 }
 
+DenseVector target_of(const shard::VectorScorer &scorer)
+{
+	return std::get<DenseVector>(std::get<model::Vector>(scorer));
+}
+
+std::vector<DenseVector> dense_examples(const std::vector<model::Vector> &examples)
+{
+	std::vector<DenseVector> dense;
+	dense.reserve(examples.size());
+	for (const model::Vector &example : examples)
+		dense.push_back(std::get<DenseVector>(example));
+	return dense;
+}
+
 TEST(QueryScorer, AveragesExamples)
 {
 	model::RecommendQuery query;
 	query.positive = {vector({1, 2}), vector({3, 4}), id(100)};
 	EXPECT_THROW(scorer_of(query, model::Distance::kDot), model::Error) << "point 100 lacks the vector";
 	query.skips_missing = true;
-	EXPECT_EQ(std::get<DenseVector>(scorer_of(query, model::Distance::kDot)), (DenseVector{2, 3}));
+	EXPECT_EQ(target_of(scorer_of(query, model::Distance::kDot)), (DenseVector{2, 3}));
 	query.negative = {vector({1, 1}), vector({1, 3})};
-	EXPECT_EQ(std::get<DenseVector>(scorer_of(query, model::Distance::kDot)), (DenseVector{3, 4}));
-	EXPECT_EQ(std::get<DenseVector>(scorer_of(query, model::Distance::kCosine)), (DenseVector{0.6f, 0.8f}));
+	EXPECT_EQ(target_of(scorer_of(query, model::Distance::kDot)), (DenseVector{3, 4}));
+	EXPECT_EQ(target_of(scorer_of(query, model::Distance::kCosine)), (DenseVector{0.6f, 0.8f}));
 	query.positive = {id(100)};
 	EXPECT_EQ(error_of_request(request(query)),
 			  "Wrong input: Positive vectors should not be empty with `average` strategy");
@@ -340,14 +354,14 @@ TEST(QueryScorer, KeepsExamplesInStoredForm)
 	query.skips_missing = true;
 	const auto best = std::get<shard::BestScore>(scorer_of(query, model::Distance::kCosine));
 	EXPECT_TRUE(best.positive.empty());
-	EXPECT_EQ(best.negative, (std::vector<DenseVector>{{0.6f, 0.8f}}));
+	EXPECT_EQ(dense_examples(best.negative), (std::vector<DenseVector>{{0.6f, 0.8f}}));
 	query.negative = {id(100)};
 	EXPECT_EQ(error_of_request(request(query)),
 			  "Bad request: At least one positive or negative vector ID required with this strategy");
 	const model::DiscoverQuery discover{vector({1, 0}), {{id(3), vector({0, 2})}}};
 	const auto pairs = std::get<shard::Discovery>(scorer_of(discover, model::Distance::kDot));
-	EXPECT_EQ(pairs.positive, (std::vector<DenseVector>{{3, 0}}));
-	EXPECT_EQ(pairs.negative, (std::vector<DenseVector>{{0, 2}}));
+	EXPECT_EQ(dense_examples(pairs.positive), (std::vector<DenseVector>{{3, 0}}));
+	EXPECT_EQ(dense_examples(pairs.negative), (std::vector<DenseVector>{{0, 2}}));
 }
 
 TEST(QueryScorer, BecomesSql)
@@ -358,9 +372,9 @@ TEST(QueryScorer, BecomesSql)
 		return shard::distance_sql(params, "c", scorer, evaluated, &parameters);
 	};
 	EXPECT_EQ(sql(DenseVector{1, 2}, shard::Evaluated::kOnce), "(c <#> $1::vector)");
-	EXPECT_EQ(sql(shard::BestScore{{{1, 2}}, {}}, shard::Evaluated::kInPlace),
+	EXPECT_EQ(sql(shard::BestScore{{DenseVector{1, 2}}, {}}, shard::Evaluated::kInPlace),
 			  "(c <#> vecquery_best_score($2::vector[], $3::vector[]))");
-	EXPECT_EQ(sql(shard::Feedback{{1, 2}, {{3, 4}}, {0.5}, 1, 2, 3}, shard::Evaluated::kOnce),
+	EXPECT_EQ(sql(shard::Feedback{DenseVector{1, 2}, {DenseVector{3, 4}}, {0.5}, 1, 2, 3}, shard::Evaluated::kOnce),
 			  "(c <#> (SELECT vecquery_feedback($4::vector, $5::vector[], $6::float8[], $7::float8, $8::float8, "
 			  "$9::float8)))");
 	EXPECT_EQ(shard::score_of(params, shard::SumScores{}, -1.5), 1.5f);

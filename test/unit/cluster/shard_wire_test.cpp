@@ -24,9 +24,9 @@ using std::literals::operator""sv;
 /* Calls `use` with all members of a struct. */
 template <class Struct, class Use> void with_members(Struct &value, const Use &use)
 {
-	if constexpr (requires { Struct{{}, {}, {}, {}, {}, {}, {}, {}, {}, {}, {}}; }) {
-		auto &[a, b, c, d, e, f, g, h, i, j, k] = value;
-		use(a, b, c, d, e, f, g, h, i, j, k);
+	if constexpr (requires { Struct{{}, {}, {}, {}, {}, {}, {}, {}, {}, {}, {}, {}}; }) {
+		auto &[a, b, c, d, e, f, g, h, i, j, k, l] = value;
+		use(a, b, c, d, e, f, g, h, i, j, k, l);
 	} else if constexpr (requires { Struct{{}, {}, {}, {}, {}, {}, {}, {}, {}}; }) {
 		auto &[a, b, c, d, e, f, g, h, i] = value;
 		use(a, b, c, d, e, f, g, h, i);
@@ -96,7 +96,6 @@ private:
 
 	void fill(bool &flag) { flag = below(2) == 0; }
 	void fill(std::monostate &) {}
-	void fill(model::Vector &vector) { vector = any<model::DenseVector>(); }
 	void fill(std::optional<model::ShardKey> &) {} /* shards know nothing of keys */
 	void fill(std::optional<model::ShardKeySelector> &) {}
 	void fill(model::MatchText::Kind &kind) { kind = static_cast<model::MatchText::Kind>(below(4)); }
@@ -110,6 +109,13 @@ private:
 	{
 		text = one_of({""s, "a\0b"s, "é\xff"s, "2016-12-31T23:59:60.0000005+02"s,
 					   R"({"n": 18446744073709551615, "f": 5.0, "s": "\u0000"})"s});
+	}
+
+	void fill(model::Vector &vector)
+	{
+		auto sparse = any<model::SparseVector>();
+		sparse.indices.resize(sparse.values.size());
+		vector = any<bool>() ? model::Vector(sparse) : model::Vector(sparse.values);
 	}
 
 	void fill(model::Uuid &id)
@@ -255,9 +261,12 @@ TEST(ShardWire, RefusesWhatNoEncoderWrites)
 	EXPECT_EQ(wire_problem([] { decode_update_reply("\x1a\x02\x01\x01"); }), "an id is cut off");
 	EXPECT_EQ(wire_problem([] { decode_read_reply("", StatusRead{{IndexedField()}}); }), "0 fields instead of 1");
 	VectorSearch search;
-	search.scorer = Context{{{1, 2}}, {}};
+	search.scorer = Context{{model::DenseVector{1, 2}}, {}};
 	EXPECT_EQ(wire_problem([&] { decode_read_call(encode_read_call({}, search)); }),
 			  "the lists of a scorer differ in length");
+	search.scorer = model::SparseVector{{1, 2}, {3}};
+	EXPECT_EQ(wire_problem([&] { decode_read_call(encode_read_call({}, search)); }),
+			  "the lists of a sparse vector differ in length");
 }
 
 } /* namespace */

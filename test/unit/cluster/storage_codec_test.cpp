@@ -154,7 +154,7 @@ TEST(VectorSql, IndexesFollowTheConfiguration)
 	EXPECT_EQ(*shard::index_sql(vector, {}), "USING hnsw (v1 halfvec_l1_ops) WITH (m = 100, ef_construction = 200)");
 	vector.params.size = 16001;
 	EXPECT_FALSE(shard::index_sql(vector, {}));
-	EXPECT_EQ(shard::column_type(vector.params), "vector[]");
+	EXPECT_EQ(shard::column_type(vector), "vector[]");
 }
 
 TEST(StoredJson, ConfigurationsComeBack)

@@ -1,0 +1,119 @@
+/*
+ * sparse_sql.cpp: see sparse_sql.h.
+ */
+#include "shard/sparse_sql.h"
+
+#include <algorithm>
+#include <cmath>
+
+#include "model/error.h"
+#include "shard/filter_sql.h"
+#include "shard/scorer_sql.h"
+#include "vecext/sparse_limits.h"
+
+namespace vecext::shard {
+
+namespace {
+
+constexpr double kSampledPoints = 2000;
+
+/* Writes the vectors of a query, weighted by their IDF if the column has that modifier. */
+struct SparseOperands {
+	static constexpr char kConstructorPrefix[] = "vecquery_sparse_";
+
+	const VectorColumn &vector;
+	const std::string &table;
+	std::string corpus; /* a condition on t; "" for all points */
+	postgres::Parameters *parameters;
+
+	std::string one(const model::Vector &query) const
+	{
+		return weighted(parameters->add_sparse_vector(std::get<model::SparseVector>(query)));
+	}
+
+	std::string list(const std::vector<model::Vector> &queries) const
+	{
+		std::vector<const model::SparseVector *> rows;
+		rows.reserve(queries.size());
+		for (const model::Vector &query : queries)
+			rows.push_back(&std::get<model::SparseVector>(query));
+		std::string array = parameters->add_sparse_vectors(rows);
+		if (!vector.uses_idf())
+			return array;
+		return "ARRAY(SELECT " + weighted("e.query") + " FROM unnest(" + array +
+			   ") WITH ORDINALITY AS e (query, place) ORDER BY e.place)";
+	}
+
+	std::string weighted(const std::string &query) const
+	{
+		if (!vector.uses_idf())
+			return query;
+		if (corpus.empty())
+			return "(SELECT sparsevec_idf(" + query + ", '" + table + "_" + vector.column + "'))";
+		/* An aggregate over no rows never sees the query, so we add a row that does not count. */
+		return "(SELECT sparsevec_corpus_idf(c.value, " + query + ") FROM (SELECT t." + vector.column + " FROM " +
+			   table + " AS t WHERE " + corpus + " UNION ALL SELECT NULL) AS c (value))";
+	}
+};
+
+/* Scores of sparse vectors are often equal. The id keeps pages and replicas consistent. */
+SearchSql ranked_by(const std::string &distance, const std::string &condition)
+{
+	return {distance, " AND " + condition, " ORDER BY " + distance + ", t.id DESC"};
+}
+
+} /* namespace */
+
+model::SparseVector as_sparsevec(const std::string &name, model::SparseVector vector)
+{
+	size_t kept = 0;
+	for (size_t i = 0; i < vector.indices.size(); i++) {
+		if (!std::isfinite(vector.values[i]))
+			throw model::wrong_input("Sparse vector `" + name + "` has the value " + std::to_string(vector.values[i]) +
+									 " at index " + std::to_string(vector.indices[i]) + "; values must be finite");
+		if (vector.values[i] == 0)
+			continue;
+		vector.indices[kept] = vector.indices[i];
+		vector.values[kept++] = vector.values[i];
+	}
+	if (kept > kMaxSparseElements)
+		throw model::wrong_input("Sparse vector `" + name + "` has " + std::to_string(kept) +
+								 " non-zero values; the limit is " + std::to_string(kMaxSparseElements));
+	vector.indices.resize(kept);
+	vector.values.resize(kept);
+	return vector;
+}
+
+SearchSql sparse_search_sql(const ShardSchema &schema, const std::string &table, const VectorSearch &search,
+							postgres::Parameters *parameters)
+{
+	const VectorColumn &vector = schema.vector(search.vector);
+	const std::string column = "t." + vector.column;
+	if (const auto *context = std::get_if<Context>(&search.scorer); context && context->positive.empty())
+		return ranked_by("0::float8", column + " IS NOT NULL"); /* a sum over no pairs */
+	SparseOperands operands{vector, table, "", parameters};
+	if (search.idf_corpus && vector.uses_idf())
+		operands.corpus = filter_sql(*search.idf_corpus, schema, parameters);
+	if (const auto *nearest = std::get_if<model::Vector>(&search.scorer)) {
+		const std::string query = parameters->add_sparse_vector(std::get<model::SparseVector>(*nearest));
+		const std::string distance = "(" + column + " <#> " + operands.weighted(query) + ")";
+		/* The index cannot give the order of a sum. */
+		return ranked_by(search.exact ? distance + " + 0" : distance, column + " && " + query);
+	}
+	const std::string query = std::visit(ScorerSql<SparseOperands>{operands, parameters}, search.scorer);
+	return ranked_by("(" + column + " <#> (SELECT " + query + "))", column + " IS NOT NULL");
+}
+
+uint64_t sparse_column_bytes(postgres::Pool &pool, const std::string &table, const VectorColumn &vector,
+							 uint64_t points, postgres::Deadline deadline)
+{
+	const auto rows = static_cast<double>(points);
+	postgres::Parameters parameters(pool.types());
+	const std::string percent = parameters.add_number(100 * kSampledPoints / std::max(rows, kSampledPoints));
+	const std::string sql = "SELECT coalesce(avg(coalesce(pg_column_size(" + vector.column +
+							"), 0)), 0)::float8 FROM " + table + " TABLESAMPLE SYSTEM (" + percent + ") REPEATABLE (0)";
+	return static_cast<uint64_t>(
+		std::llround(rows * postgres::read_float8(pool.execute(deadline, sql, parameters).bytes(0, 0))));
+}
+
+} /* namespace vecext::shard */
