@@ -237,6 +237,7 @@ peer::NetworkOptions network_options(const Settings &settings, model::PeerId sel
 								 .threads = 2 * worker_threads(settings),
 								 .grpc_timeout = cluster.grpc_timeout,
 								 .connection_timeout = cluster.connection_timeout,
+								 .silence_timeout = cluster.replica_timeout,
 								 .drain_timeout = kDrainTime};
 	if (cluster.enable_tls)
 		options.tls = {settings.tls.cert, settings.tls.key, settings.tls.ca_cert, settings.tls.cert_ttl};

@@ -12,6 +12,7 @@ namespace {
 
 constexpr uint64_t kLargestPeerId = (uint64_t{1} << 53) - 1; /* readers of JSON round larger ones */
 constexpr uint64_t kLongestTickMs = 5000;                    /* an election takes 10 ticks, and etcd allows 50 s */
+constexpr uint64_t kShortestReplicaTimeoutMs = 2000;         /* peers greet each other once a second */
 
 /* They tune Qdrant's own Raft. */
 constexpr const char *kRaftKeys[] = {"cluster.consensus.compact_wal_entries",
@@ -43,6 +44,7 @@ void read_cluster_keys(const Reader &reader, ClusterSettings &out)
 	reader.read_duration("cluster.consensus.bootstrap_timeout_sec", out.bootstrap_timeout, 1);
 	reader.read_duration("cluster.grpc_timeout_ms", out.grpc_timeout, 1);
 	reader.read_duration("cluster.connection_timeout_ms", out.connection_timeout, 1);
+	reader.read_duration("cluster.replica_timeout_ms", out.replica_timeout, kShortestReplicaTimeoutMs);
 	reader.read("cluster.etcd_bin", out.etcd_bin);
 	std::optional<bool> enforces;
 	reader.read("service.enforce_internal_auth", enforces);

@@ -83,6 +83,7 @@ struct ClusterSettings {
 	bool enforce_internal_auth = true; /* peers must show service.api_key, where one is set */
 	uint32_t connection_pool_size = 2;
 	std::chrono::milliseconds tick_period{100}, grpc_timeout{60000}, connection_timeout{2000};
+	std::chrono::milliseconds replica_timeout{5000}; /* a silent peer delays an update so long at most */
 	std::chrono::seconds bootstrap_timeout{15};
 	std::string etcd_bin; /* "": looked for */
 };

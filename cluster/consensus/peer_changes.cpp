@@ -45,6 +45,7 @@ void check_replaceable(const model::ClusterState &state, model::PeerId id, const
 void drop_replica(model::ShardPlacement *shard, model::PeerId peer)
 {
 	shard->replicas.erase(peer);
+	shard->full_copies.erase(peer);
 	if (shard->leader != peer)
 		return;
 	shard->leader = shard->replicas.empty() ? 0 : shard->replicas.begin()->first;

@@ -43,13 +43,17 @@ std::string text_from(element json)
 	return std::string(std::string_view(json.get_string()));
 }
 
+simdjson::dom::array items_of(element json)
+{
+	return json.get_array();
+}
+
 std::string bytes_from(element json)
 {
 	if (json.is_string())
 		return text_from(json);
 	std::string bytes;
-	const simdjson::dom::array numbers = json.get_array();
-	for (const element byte : numbers)
+	for (const element byte : items_of(json))
 		bytes.push_back(static_cast<char>(number_from<uint8_t>(byte)));
 	return bytes;
 }
@@ -96,6 +100,9 @@ model::ShardPlacement shard_from(element json)
 	model::ShardPlacement shard{{}, number_from(json["leader"]), number_from(json["epoch"])};
 	for (const auto replica : members_of(json["replicas"]))
 		shard.replicas[decimal_from<model::PeerId>(replica.key)] = replica_state_from(text_from(replica.value));
+	if (element copies; json["full_copies"].get(copies) == simdjson::SUCCESS)
+		for (const element peer : items_of(copies))
+			shard.full_copies.insert(number_from(peer));
 	return shard;
 }
 

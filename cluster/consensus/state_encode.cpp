@@ -68,11 +68,14 @@ std::string shard_json(const model::ShardPlacement &shard)
 	JsonObject replicas;
 	for (const auto &[peer, state] : shard.replicas)
 		replicas.text(std::to_string(peer), name_of(state));
-	return JsonObject()
-		.json("replicas", replicas.str())
-		.number("leader", shard.leader)
-		.number("epoch", shard.epoch)
-		.str();
+	JsonObject json;
+	json.json("replicas", replicas.str()).number("leader", shard.leader).number("epoch", shard.epoch);
+	std::string copies;
+	for (const model::PeerId peer : shard.full_copies)
+		copies += (copies.empty() ? "" : ",") + std::to_string(peer);
+	if (!copies.empty())
+		json.json("full_copies", "[" + copies + "]");
+	return json.str();
 }
 
 std::string vector_json(const model::VectorMetadata &vector)
