@@ -22,6 +22,7 @@ import subprocess
 import sys
 import tempfile
 import time
+from concurrent.futures import ThreadPoolExecutor
 from pathlib import Path
 from typing import Any, NamedTuple
 
@@ -96,12 +97,14 @@ class Peer:
     by_variables  True: QDRANT_URI and QDRANT_BOOTSTRAP instead of flags
     tells_uri     False: no --uri
     program       another vecextd
+    launcher      a command that executes the program, such as nsenter
     """
 
     def __init__(self, cluster, name, settings, bootstrap):
         self.cluster, self.name, self.settings, self.bootstrap = cluster, name, settings, bootstrap
         self.clustered, self.by_variables, self.tells_uri = True, False, True
         self.program = os.path.abspath(os.environ.get("VECEXTD", REPO / "build/cluster/vecextd"))
+        self.host, self.launcher = HOST, []
         self.directory = cluster.directory / name
         self.directory.mkdir()
         self.storage = self.directory / "storage"
@@ -117,11 +120,11 @@ class Peer:
     @property
     def uri(self):
         """Its address among peers, as GET /cluster shows it."""
-        return f"{'https' if self.settings.get('cluster.p2p.enable_tls') else 'http'}://{HOST}:{self.p2p_port}/"
+        return f"{'https' if self.settings.get('cluster.p2p.enable_tls') else 'http'}://{self.host}:{self.p2p_port}/"
 
     @property
     def url(self):
-        return f"{'https' if self.settings.get('service.enable_tls') else 'http'}://{HOST}:{self.http_port}"
+        return f"{'https' if self.settings.get('service.enable_tls') else 'http'}://{self.host}:{self.http_port}"
 
     @property
     def is_running(self):
@@ -133,7 +136,7 @@ class Peer:
     def launch(self, *flags):
         """Starts the process without waiting for it."""
         assert not self.is_running, f"{self} is running"
-        command, environment = [self.program, *flags], self._environment()
+        command, environment = [*self.launcher, self.program, *flags], self._environment()
         for name, value in self._addresses().items():
             if self.by_variables:
                 environment[f"QDRANT_{name.upper()}"] = value
@@ -184,13 +187,23 @@ class Peer:
         return self
 
     def _end(self, number):
-        children = self._children()
+        children, family = self._children(), process_tree(self.process.pid)
         self.process.send_signal(number)
-        for pid in children:
-            with contextlib.suppress(ProcessLookupError):
-                os.kill(pid, signal.SIGCONT)  # a test may have paused it
+        send_signal(family, signal.SIGCONT)  # a test may have paused them
         self.wait_exit()
         wait_until(lambda: not any(map(_describe, children)), f"the end of {children} of {self}")
+
+    def freeze(self, pid=None):
+        """SIGSTOP of one of its processes and all below that one. By default, of the whole peer."""
+        frozen = set()
+        while running := set(process_tree(pid or self.process.pid)) - frozen:
+            send_signal(running, signal.SIGSTOP)
+            frozen |= running
+        return self
+
+    def thaw(self):
+        send_signal(process_tree(self.process.pid), signal.SIGCONT)
+        return self
 
     def restart(self):
         return self.stop().start()
@@ -217,8 +230,7 @@ class Peer:
         return next((pid for pid, name in self._children().items() if name == program), None)
 
     def _children(self):
-        processes = {int(pid): _describe(pid) for pid in os.listdir("/proc") if pid.isdigit()}
-        return {pid: found[0] for pid, found in processes.items() if found and found[1] == self.process.pid}
+        return {pid: name for pid, (name, parent) in _processes().items() if parent == self.process.pid}
 
     def log(self):
         """Of all its starts."""
@@ -226,10 +238,10 @@ class Peer:
 
     def connect(self, seconds=PATIENCE):
         if not self.settings.get("service.enable_tls"):
-            return http.client.HTTPConnection(HOST, self.http_port, timeout=seconds)
+            return http.client.HTTPConnection(self.host, self.http_port, timeout=seconds)
         context = ssl.create_default_context(cafile=self.settings["tls.ca_cert"])
         context.load_cert_chain(self.settings["tls.cert"], self.settings["tls.key"])
-        return http.client.HTTPSConnection(HOST, self.http_port, timeout=seconds, context=context)
+        return http.client.HTTPSConnection(self.host, self.http_port, timeout=seconds, context=context)
 
     def request(self, method, path, body=None, headers=None, seconds=PATIENCE):
         """Returns any Answer. Bytes are sent as they are. Without `headers`, the API key is sent."""
@@ -280,6 +292,25 @@ class Peer:
         return subprocess.run(command, check=False, capture_output=True, text=True, timeout=PATIENCE)
 
 
+def send_signal(pids, number):
+    for pid in pids:
+        with contextlib.suppress(ProcessLookupError):
+            os.kill(pid, number)
+
+
+def process_tree(root):
+    """A process and its descendants."""
+    processes, tree, level = _processes(), [], [root]
+    while level:
+        tree += level
+        level = [pid for pid, (_, parent) in processes.items() if parent in level]
+    return tree
+
+
+def _processes():
+    return {int(pid): found for pid in os.listdir("/proc") if pid.isdigit() and (found := _describe(pid))}
+
+
 def _describe(pid):
     """The name and parent of a living process, or None."""
     try:
@@ -293,11 +324,11 @@ def _describe(pid):
 class Cluster:
     """Owns processes, ports and files until its `with` block ends. `settings` apply to every peer."""
 
-    def __init__(self, settings=None, tls=False):
+    def __init__(self, settings=None, tls=False, parent="/var/tmp"):
         os.umask(0o022)
         signal.signal(signal.SIGTERM, lambda *_: sys.exit("terminated"))
         # PostgreSQL's user must reach the files, and the paths of Unix sockets must be short.
-        self.directory = Path(tempfile.mkdtemp(prefix="vecext-cluster-", dir="/var/tmp"))
+        self.directory = Path(tempfile.mkdtemp(prefix="vecext-cluster-", dir=parent))
         self.directory.chmod(0o755)
         self.peers = []
         self._held = contextlib.ExitStack()
@@ -356,12 +387,26 @@ class Cluster:
                 self.print_logs()
                 raise
 
-        tap.case(name, run)
+        return tap.case(name, run)
 
     def print_logs(self, lines=15):
         for peer in self.peers:
             for line in peer.log().splitlines()[-lines:]:
                 print(f"# {peer}: {line}", flush=True)
+
+
+@contextlib.contextmanager
+def open_transaction(peer, statement):
+    """A psql session that has run the statement and keeps its locks and its snapshot."""
+    sleeper = "FROM pg_stat_activity WHERE wait_event = 'PgSleep'"
+    with ThreadPoolExecutor() as pool:
+        pool.submit(peer.psql_error, f"{statement}; SELECT pg_sleep(1000)")
+        wait_until(lambda: peer.psql(f"SELECT pid {sleeper}"), "the transaction")
+        try:
+            yield
+        finally:
+            if peer.is_running:
+                peer.psql(f"SELECT pg_terminate_backend(pid) {sleeper}")
 
 
 def wait_for_agreement(peers):

@@ -13,5 +13,5 @@ if [ -z "${VECEXTD:-}" ] && ! output=$(make -s -C "$repo" cluster 2>&1); then
 	exit 1
 fi
 STAGE_BIN=${STAGE_BIN:-$("$repo/test/harness/stage.sh" "$repo/build/pg")}
-export STAGE_BIN PYTHONPATH=$repo/test/e2e/python:$repo/test/e2e/schema PYTHONDONTWRITEBYTECODE=1
+export STAGE_BIN PYTHONPATH=$repo/test/e2e/cluster:$repo/test/e2e/python:$repo/test/e2e/schema PYTHONDONTWRITEBYTECODE=1
 exec python3 "$repo/test/e2e/cluster/$1" "${@:2}"

@@ -8,10 +8,9 @@ import random
 import shutil
 import signal
 import threading
-from concurrent.futures import ThreadPoolExecutor
 
 import tap
-from peers import Cluster, wait_for_agreement, wait_until
+from peers import Cluster, open_transaction, wait_for_agreement, wait_until
 
 DOT = {"size": 2, "distance": "Dot"}
 ROUNDS = int(os.environ.get("VECEXT_TEST_SCALE", "1"))
@@ -52,19 +51,6 @@ def switch_alias(peer, name):
 def wait_for_equal_catalogs(peers):
     wait_for_agreement(peers)
     wait_until(lambda: len({peer.psql(SCHEMA) for peer in peers}) == 1, "equal catalogs")
-
-
-@contextlib.contextmanager
-def open_transaction(peer, statement):
-    """A psql session that has run the statement and keeps its locks and its snapshot."""
-    sleeper = "FROM pg_stat_activity WHERE wait_event = 'PgSleep'"
-    with ThreadPoolExecutor() as pool:
-        pool.submit(peer.psql_error, f"{statement}; SELECT pg_sleep(1000)")
-        wait_until(lambda: peer.psql(f"SELECT pid {sleeper}"), "the transaction")
-        try:
-            yield
-        finally:
-            peer.psql(f"SELECT pg_terminate_backend(pid) {sleeper}")
 
 
 def single_node_becomes_first_peer(a, b, c):

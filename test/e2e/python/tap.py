@@ -9,17 +9,26 @@ _failed = 0
 
 
 def case(name, function, *arguments):
+    """Returns whether the case passed."""
     global _count, _failed
     _count += 1
     try:
         function(*arguments)
         print(f"ok {_count} - {name}", flush=True)
+        return True
     except Exception:  # any failure of a case is reported and the next one runs
         _failed += 1
         print(f"not ok {_count} - {name}")
         for line in traceback.format_exc().splitlines():
             print(f"# {line}")
         sys.stdout.flush()
+        return False
+
+
+def skip(name, reason):
+    global _count
+    _count += 1
+    print(f"ok {_count} - {name} # SKIP {reason}", flush=True)
 
 
 def finish():

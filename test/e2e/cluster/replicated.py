@@ -1,0 +1,137 @@
+# replicated.py: a collection with replicas, as etcd and the peers' tables show it.
+
+import base64
+import collections
+import contextlib
+import http.client
+import itertools
+import json
+import socket
+
+import tap
+from peers import wait_until
+
+INDEXED = {"optimizers_config": {"indexing_threshold": 1}, "hnsw_config": {"full_scan_threshold": 10}}
+SHORT_JOURNAL = {"wal_config": {"wal_capacity_mb": 1}}
+
+
+def read_etcd(peer, prefix, revision=0):
+    """A linearizable read. Returns the values by the rest of their keys, and the newest revision."""
+    first = f"/v1/{prefix}".encode()
+    request = {"key": base64.b64encode(first).decode(), "range_end": base64.b64encode(first + b"\xff").decode()}
+    with contextlib.closing(http.client.HTTPConnection("localhost")) as connection:
+        connection.sock = socket.socket(socket.AF_UNIX)
+        connection.sock.settimeout(3)
+        connection.sock.connect(str(peer.storage / "consensus/client:1"))
+        connection.request("POST", "/v3/kv/range", json.dumps(request | {"revision": revision}))
+        response = connection.getresponse()
+        assert response.status == 200, f"etcd of {peer}: {response.read()}"
+        answer = json.load(response)
+    pairs = [(base64.b64decode(pair["key"]), base64.b64decode(pair["value"])) for pair in answer.get("kvs", [])]
+    return {key[len(first) :].decode(): json.loads(value) for key, value in pairs}, int(answer["header"]["revision"])
+
+
+class Replicated:
+    """Creates the collection. By default it has one shard, with an indexed replica on every peer."""
+
+    def __init__(self, peers, name, **config):
+        self.peers, self.name, self.path = list(peers), name, f"/collections/{name}"
+        vectors = {"v": {"size": 2, "distance": "Euclid"}}
+        defaults = {"vectors": vectors, "shard_number": 1, "replication_factor": len(peers)} | INDEXED
+        peers[0].put(f"{self.path}?timeout=60", defaults | config)
+        self.wait_until_active()
+        names, self._first_revision = self._read("names/")
+        self.number = names[name]["collection"]
+
+    def __repr__(self):
+        return self.name
+
+    def drop(self):
+        wait_until(lambda: self.peers[0].request("DELETE", self.path).status == 200, f"the deletion of {self}")
+
+    def table(self, shard=0):
+        return f"qdrant_storage.c{self.number}_s{shard}"
+
+    def _read(self, prefix, revision=0, avoid=None):
+        peers = itertools.cycle(peer for peer in self.peers if peer is not avoid)
+        return wait_until(lambda: read_etcd(next(peers), prefix, revision), "an answer of etcd")
+
+    def _placements(self, revision=0, avoid=None):
+        return self._read(f"shards/{self.number}/", revision, avoid)[0]
+
+    def _holders(self, placement):
+        return [peer for peer in self.peers if str(peer.id) in placement["replicas"]]
+
+    def roles(self):
+        """The leader of shard 0, and then its followers."""
+        placement = self._placements()["0"]
+        return sorted(self._holders(placement), key=lambda peer: peer.id != placement["leader"])
+
+    def state(self, peer):
+        """Of the peer's replica of shard 0, as the others know it."""
+        return self._placements(avoid=peer)["0"]["replicas"].get(str(peer.id))
+
+    def events(self):
+        """Counts takeovers, evictions and full copies since the creation, from etcd's past revisions."""
+        revisions = range(self._first_revision, self._read("cluster")[1] + 1)
+        counts = collections.Counter()
+        for earlier, later in itertools.pairwise(map(self._placements, revisions)):
+            for shard, new in later.items():
+                old = earlier[shard]
+                counts["takeovers"] += new["leader"] != old["leader"]
+                counts["evictions"] += len(_in_sync(old) - _in_sync(new))
+                counts["full copies"] += len(set(new.get("full_copies", [])) - set(old.get("full_copies", [])))
+                if new["leader"] != old["leader"]:
+                    assert new["epoch"] > old["epoch"], f"two leaders in one epoch: {old}, then {new}"
+                    assert str(new["leader"]) in _in_sync(old), f"a leader that was not in sync: {old}, then {new}"
+        return counts
+
+    def wait_until_active(self):
+        def all_active():
+            for peer in self.peers:
+                view = peer.get(f"{self.path}/cluster")
+                states = {replica["state"] for replica in view["local_shards"] + view["remote_shards"]}
+                assert states == {"Active"}, f"{peer} sees {view}"
+            return True
+
+        wait_until(all_active, f"active replicas of {self}")
+
+    def wait_until_equal(self):
+        """All replicas become active, with equal rows and correct counts of points."""
+
+        def equal():
+            # After a crash, only a request makes the replicas agree on unacknowledged updates.
+            self.peers[0].post(f"{self.path}/points/count?consistency=all&timeout=10", {})
+            for shard, placement in self._placements().items():
+                tap.same(set(placement["replicas"].values()), {"Active"}, f"states of shard {shard}")
+                sums = {peer: self._checksum(peer, shard) for peer in self._holders(placement)}
+                assert len(set(sums.values())) == 1, f"the replicas of shard {shard} differ: {sums}"
+            return True
+
+        wait_until(equal, f"equal replicas of {self}")
+        self.wait_until_active()
+
+    def _checksum(self, peer, shard):
+        counted, rows, checksum = peer.psql(f"""
+            SELECT (SELECT points FROM qdrant_storage.shards WHERE collection = {self.number} AND shard = {shard}),
+                count(*), md5(string_agg(md5(to_jsonb(t)::text), '' ORDER BY id))
+            FROM {self.table(shard)} t""").split("|")
+        tap.same(counted, rows, f"the count of points in the catalog of {peer}")
+        return rows, checksum
+
+    def check_indexes(self):
+        for shard, placement in self._placements().items():
+            for peer in self._holders(placement):
+                self._check_index(peer, shard)
+
+    def _check_index(self, peer, shard):
+        indexes = f"""
+            SELECT indexrelid::regclass FROM pg_index JOIN pg_class c ON c.oid = indexrelid
+            JOIN pg_am a ON a.oid = relam
+            WHERE amname = 'hnsw' AND indisvalid AND indrelid = '{self.table(shard)}'::regclass"""
+        for index in wait_until(lambda: peer.psql(indexes), f"an index of {self.table(shard)} on {peer}").split():
+            tap.same(peer.psql(f"SELECT * FROM hnsw_check('{index}')"), "", f"findings in {index} on {peer}")
+
+
+def _in_sync(placement):
+    return {peer for peer, state in placement["replicas"].items() if state == "Active"}
