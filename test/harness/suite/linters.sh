@@ -1,7 +1,7 @@
 #!/usr/bin/env bash
 # linters.sh: suite "linters", standard linters on all files but those of test/lint/exempt.txt.
 #
-# usage: linters.sh [shell] [python] [cpp]     all three by default
+# usage: linters.sh [shell] [python] [go] [cpp]     all by default
 set -uo pipefail
 cd "$(dirname "$0")/../../.." || exit 1
 cases=0 status=0
@@ -51,6 +51,17 @@ lint_python() {
 		--follow-imports=silent --cache-dir=build/mypy
 }
 
+# The Go client's scenario needs a newer Go than Debian 12 has, so only the checker is vetted.
+lint_go() {
+	local module=test/e2e/history/checker
+	if ! (cd "$module" && go mod download); then
+		echo "ok $((++cases)) - gofmt and go vet # SKIP go is not installed, or the proxy of Go modules cannot be reached"
+		return
+	fi
+	check gofmt "$(files go none)" sh -c '! gofmt -d "$@" 2>&1 | grep .' gofmt
+	check "go vet" "$module" -I '{}' env -C '{}' go vet .
+}
+
 # Prints unity files of the C++ sources, part by part. clang-tidy spends most of its time in
 # system headers, and so reads them once for many sources. A fuzzer has its own entry point.
 tidy_units() {
@@ -81,11 +92,12 @@ lint_cpp() {
 		-isystem "$(pg_config --includedir)" -isystem "$(pg_config --includedir-server)"
 }
 
-[ $# != 0 ] || set -- shell python cpp
+[ $# != 0 ] || set -- shell python go cpp
 for language in "$@"; do
 	case $language in
 	shell) lint_shell ;;
 	python) lint_python ;;
+	go) lint_go ;;
 	cpp) lint_cpp ;;
 	*) echo "Bail out! no linter for $language" && exit 2 ;;
 	esac
