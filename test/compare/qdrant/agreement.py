@@ -55,7 +55,9 @@ def same_point(a: Json, b: Json) -> bool:
     return u.keys() == v.keys() and all(same_vector(u[key], v[key], FLOAT16 if key == "b" else FLOAT32) for key in u)
 
 
-def same_vector(a: list[float], b: list[float], tolerance: float) -> bool:
+def same_vector(a: Json, b: Json, tolerance: float) -> bool:
+    if isinstance(a, dict):
+        return a["indices"] == b["indices"] and same_vector(a["values"], b["values"], tolerance)
     return len(a) == len(b) and all(near(x, y, tolerance) for x, y in zip(a, b, strict=True))
 
 

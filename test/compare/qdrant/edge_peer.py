@@ -76,10 +76,10 @@ def update(operation: str, body: Json) -> Any:
         case "create_index":
             return make.create_field_index(body["field_name"], to_edge.field_schema(body["field_schema"]))
         case "upsert":
-            new = [edge.Point(point["id"], point["vector"], point.get("payload")) for point in body["points"]]
+            new = [edge.Point(point["id"], to_edge.vectors(point), point.get("payload")) for point in body["points"]]
             return make.upsert_points(new, given.get("update_filter"), given.get("update_mode"))
         case "update_vectors":
-            new = [edge.PointVectors(point["id"], point["vector"]) for point in body["points"]]
+            new = [edge.PointVectors(point["id"], to_edge.vectors(point)) for point in body["points"]]
             return make.update_vectors(new, given.get("update_filter"))
     name = "delete_points" if operation == "delete" else operation
     arguments = [body[member] for member in ("payload", "key", "keys", "vector") if member in body]
@@ -94,4 +94,8 @@ def points(found: list[Any]) -> list[Json]:
 
 
 def plain(value: Any) -> Json:
+    if isinstance(value, edge.SparseVector):
+        return {"indices": value.indices, "values": value.values}
+    if isinstance(value, dict):
+        return {key: plain(item) for key, item in value.items()}
     return str(value) if isinstance(value, UUID) else value

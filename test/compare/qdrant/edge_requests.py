@@ -36,7 +36,11 @@ def only_member(body: Json) -> tuple[str, Json]:
 def config(body: Json) -> Any:
     converters = {"distance": constant(edge.Distance), "datatype": constant(edge.VectorStorageDatatype)}
     vectors = {name: edge.EdgeVectorParams(**members(given, **converters)) for name, given in body["vectors"].items()}
-    return edge.EdgeConfig(vectors, max_search_threads=1)
+    sparse = {
+        name: edge.EdgeSparseVectorParams(**members(given, modifier=constant(edge.Modifier)))
+        for name, given in body.get("sparse_vectors", {}).items()
+    }
+    return edge.EdgeConfig(vectors, sparse, max_search_threads=1)
 
 
 def field_schema(schema: Json) -> Any:
@@ -133,6 +137,7 @@ def stage(body: Json) -> dict[str, Any]:
         query=lambda given: query(given, body.get("using")),
         prefetch=each(lambda given: edge.Prefetch(**stage(given))),
         filter=filter_of,
+        params=lambda given: edge.SearchParams(idf=edge.IdfParams(filter_of(given["idf"]["corpus"]))),
         with_payload=with_payload,
     )
     arguments.pop("using", None)
@@ -175,7 +180,13 @@ def vector_query(body: Json, using: str | None) -> Any:
     raise Inexpressible
 
 
-def vector(body: Json) -> Json:
+def vectors(point: Json) -> dict[str, Any]:
+    return {name: vector(given) for name, given in point["vector"].items()}
+
+
+def vector(body: Json) -> Any:
+    if isinstance(body, dict):
+        return edge.SparseVector(body["indices"], body["values"])
     if not isinstance(body, list):
         raise Inexpressible  # Only a server looks up the vector of an id.
     return body

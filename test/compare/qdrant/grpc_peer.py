@@ -7,12 +7,13 @@ from peer import READS, Answer, Inexpressible, Json, Step, objects_in
 from qdrant_client import QdrantClient, models
 from rest_peer import RestPeer
 
+CONFIG = {"vectors": "vectors_config", "sparse_vectors": "sparse_vectors_config"}
 SELECTOR = {"points": "points_selector", "filter": "points_selector"}
 QUERY = {"filter": "query_filter", "params": "search_params", "with_vector": "with_vectors"}
 
 # Of each operation: the model of its body, the client's method, and the members that the method names differently.
 CALLS: dict[str, tuple[Any, str, dict[str, str]]] = {
-    "create": (models.CreateCollection, "create_collection", {"vectors": "vectors_config"}),
+    "create": (models.CreateCollection, "create_collection", CONFIG),
     "create_index": (models.CreateFieldIndex, "create_payload_index", {}),
     "upsert": (models.PointsList, "upsert", {}),
     "delete": (None, "delete", SELECTOR),

@@ -61,13 +61,15 @@ def load(url, count):
         "vectors": {"text": {"size": 4, "distance": "Euclid", "hnsw_config": {"m": 8}},
                     "image": {"size": 3, "distance": "Dot", "datatype": "uint8"},
                     "half": {"size": 3, "distance": "Manhattan", "datatype": "float16"}},
+        "sparse_vectors": {"words": {"modifier": "idf", "index": {"datatype": "float16"}}},
         "hnsw_config": {"ef_construct": 50}, "quantization_config": {"scalar": {"type": "int8", "quantile": 0.99}},
         "optimizers_config": {"indexing_threshold": 500},
         "strict_mode_config": {"enabled": True, "max_query_limit": 7, "upsert_max_batchsize": 20}})
     for first in range(0, 60, 20):
         points = [{"id": f"{number:08x}-0000-4000-8000-{number:012x}", "vector": {
             name: vector for place, (name, vector) in enumerate(
-                {"text": values(number, 4), "image": [number, 255 - number, 7], "half": values(number, 3)}.items())
+                {"text": values(number, 4), "image": [number, 255 - number, 7], "half": values(number, 3),
+                 "words": {"indices": [number, 2 ** 32 - 1], "values": [0.5, -2]}}.items())
             if (number + place) % 4}} for number in range(first, first + 20)]
         call("PUT", collection(url, "named") + "/points?wait=true", {"points": points})
     call("PUT", collection(url, NAMES[2]), {"vectors": {}})
