@@ -9,6 +9,7 @@
 #include "collection/config_change.h"
 #include "collection/filter_indexes.h"
 #include "shard/local_shard.h"
+#include "shard/sparse_sql.h"
 #include "shard/vector_sql.h"
 
 namespace vecext::collection {
@@ -38,6 +39,17 @@ void describe_points(const shard::ShardSchema &schema, uint64_t points, size_t s
 	for (const shard::VectorColumn &vector : schema.vectors)
 		if (counts_as_indexed(schema, vector, points / info->segments_count))
 			info->indexed_vectors_count += points;
+}
+
+uint64_t local_vector_bytes(postgres::Pool &pool, const shard::ShardHolder &shards, const shard::VectorColumn &vector)
+{
+	uint64_t bytes = 0;
+	for (const auto &shard : shards.local())
+		if (vector.sparse)
+			bytes += shard::sparse_column_bytes(pool, shard->table(), vector, shard->points(), postgres::kNoDeadline);
+		else
+			bytes += shard->points() * shard::stored_bytes_of(vector.params);
+	return bytes;
 }
 
 /* The worst status of any peer counts. */
@@ -116,8 +128,11 @@ model::StorageSizes Collection::storage_sizes()
 	return with_state([&](const State &state) {
 		model::StorageSizes sizes;
 		uint64_t vectors = 0;
-		for (const shard::VectorColumn &vector : state.schema.vectors)
-			vectors += sizes.vector_bytes[vector.name] = points() * shard::stored_bytes_of(vector.params);
+		for (const shard::VectorColumn &vector : state.schema.vectors) {
+			vectors += sizes.vector_bytes[vector.name] = local_vector_bytes(*context_.pool, state.shards, vector);
+			if (vector.sparse)
+				sizes.sparse_vectors.insert(vector.name);
+		}
 		for (const auto &shard : state.shards.local()) {
 			const std::string &table = shard->table();
 			sizes.payload_bytes += size("pg_table_size", table);

@@ -72,22 +72,10 @@ std::optional<model::ShardKeySelector> shard_key_of(const UpdateOperation &opera
 	return std::visit([](const auto &request) { return request.shard_key; }, operation);
 }
 
-model::DenseVector dense_vector(const shard::VectorColumn &column, model::Vector &&vector)
-{
-	if (auto *dense = std::get_if<model::DenseVector>(&vector))
-		return shard::as_stored(column.params, std::move(*dense));
-	if (std::holds_alternative<model::InferenceInput>(vector))
-		throw model::unsupported("Inference");
-	if (std::holds_alternative<model::SparseVector>(vector))
-		throw model::wrong_input("Conversion between sparse and regular vectors failed: vector `" + column.name +
-								 "` is dense");
-	throw model::unsupported("A multivector");
-}
-
 void prepare_vectors(const shard::ShardSchema &schema, model::NamedVectors *vectors)
 {
 	for (auto &[name, vector] : *vectors)
-		vector = dense_vector(schema.vector(name), std::move(vector));
+		vector = shard::as_stored(schema.vector(name), std::move(vector));
 }
 
 /* The shards are asked only for what has a limit. */
@@ -98,9 +86,10 @@ CollectionSizes sizes_for(const model::StrictModeConfig &limits, const ShardRead
 	if (!read.with_bytes && !limits.max_points_count)
 		return {};
 	const shard::ShardStatus status = reads.status(read);
-	CollectionSizes sizes{0, 0, status.points};
+	CollectionSizes sizes{status.sparse_bytes, 0, status.points};
 	for (const shard::VectorColumn &vector : reads.schema().vectors)
-		sizes.vector_bytes += status.points * shard::stored_bytes_of(vector.params);
+		if (!vector.sparse)
+			sizes.vector_bytes += status.points * shard::stored_bytes_of(vector.params);
 	sizes.payload_bytes = status.table_bytes - std::min(sizes.vector_bytes, status.table_bytes);
 	return sizes;
 }

@@ -220,6 +220,7 @@ shard::ShardStatus ShardReads::status(const shard::StatusRead &read) const
 	for (const shard::ShardStatus &status : ask_all(read, 1)) {
 		sum.points += status.points;
 		sum.table_bytes += status.table_bytes;
+		sum.sparse_bytes += status.sparse_bytes;
 		for (size_t i = 0; i < read.fields.size(); i++)
 			sum.field_points[i] += status.field_points.at(i);
 		sum.is_building |= status.is_building;
@@ -233,6 +234,8 @@ bool ShardReads::searches_exactly(const shard::VectorColumn &vector) const
 {
 	if (!vector.has_index || shards_.all().empty())
 		return true;
+	if (vector.sparse) /* its index is exact, so it serves at any size */
+		return false;
 	const uint64_t points = recent_points() / shards_.all().size();
 	return !counts_as_indexed(schema_, vector, points) ||
 		   vector_kilobytes(vector, points) < vector.hnsw.full_scan_threshold;
@@ -253,6 +256,8 @@ uint64_t ShardReads::recent_points() const
 
 bool counts_as_indexed(const shard::ShardSchema &schema, const shard::VectorColumn &vector, uint64_t points_per_shard)
 {
+	if (vector.sparse)
+		return true;
 	const uint64_t threshold = schema.indexing_threshold_kb;
 	return vector.has_index && threshold > 0 && vector_kilobytes(vector, points_per_shard) >= threshold;
 }

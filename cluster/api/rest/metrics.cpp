@@ -9,6 +9,7 @@
 
 #include <algorithm>
 
+#include "api/common/vector_names.h"
 #include "api/rest/service.h"
 #include "config/version.h"
 #include "model/error.h"
@@ -150,7 +151,7 @@ MetricFamily by_vector(const char *name, const char *help, const char *label, co
 {
 	MetricFamily family = gauges(name, help);
 	for (const CollectionFigures &one : all)
-		for (const auto &[vector, params] : one.info.config.vectors)
+		for (const std::string &vector : vector_names(one.info.config))
 			add(family, static_cast<double>(value(one)), {{label, one.name}, {"vector", vector}});
 	return family;
 }

@@ -5,6 +5,7 @@
 #include <functional>
 #include <thread>
 
+#include "api/common/vector_names.h"
 #include "api/rest/encode.h"
 #include "api/rest/encode_cluster.h"
 #include "api/rest/json_writer.h"
@@ -137,7 +138,7 @@ private:
 			if (at_least(3))
 				write_shards(shards, info, sizes);
 		} else {
-			out_.unsigned_integer("vectors", info.points_count * info.config.vectors.size());
+			out_.unsigned_integer("vectors", info.points_count * vector_names(info.config).size());
 			out_.name("optimizers_status");
 			write_optimizer_status(out_, info.optimizer_error);
 			out_.name("params");
@@ -178,10 +179,10 @@ private:
 		out_.text("variant_name", "local shard");
 		out_.unsigned_integer("total_optimized_points", shard.points_count);
 		out_.unsigned_integer("num_points", shard.points_count);
-		out_.unsigned_integer("num_vectors", shard.points_count * info.config.vectors.size());
+		out_.unsigned_integer("num_vectors", shard.points_count * vector_names(info.config).size());
 		out_.name("num_vectors_by_name");
 		out_.begin_object();
-		for (const auto &[vector, params] : info.config.vectors)
+		for (const std::string &vector : vector_names(info.config))
 			out_.unsigned_integer(vector, shard.points_count);
 		out_.end_object();
 		out_.name("update_queue");
@@ -214,7 +215,7 @@ private:
 		out_.begin_object();
 		out_.text("uuid", segment_uuid(shard.shard_id));
 		out_.text("segment_type", info.indexed_vectors_count > 0 ? "indexed" : "plain");
-		out_.unsigned_integer("num_vectors", shard.points_count * info.config.vectors.size());
+		out_.unsigned_integer("num_vectors", shard.points_count * vector_names(info.config).size());
 		out_.unsigned_integer("num_points", shard.points_count);
 		out_.unsigned_integer("num_indexed_vectors", part_of(info.indexed_vectors_count));
 		out_.unsigned_integer("num_deleted_vectors", 0);
