@@ -11,7 +11,7 @@ import random
 import socket
 import statistics
 import time
-from collections.abc import Sequence
+from collections.abc import Iterable, Sequence
 from pathlib import Path
 
 from peers import HOST, Cluster, Peer, wait_for_agreement, wait_until
@@ -50,7 +50,7 @@ def make_requests() -> tuple[list[bytes], list[bytes]]:
     return upserts, [request("POST", "points/query", {"query": vector(), "limit": 10}) for _ in range(QUERIES)]
 
 
-def time_requests(node: Peer, requests: Sequence[bytes]) -> list[float]:
+def time_requests(node: Peer, requests: Iterable[bytes]) -> list[float]:
     """Seconds for each. http.client would add as much time as a search takes."""
     seconds = []
     with socket.create_connection((HOST, node.http_port)) as connection, connection.makefile("rb") as answers:
