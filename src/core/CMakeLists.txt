@@ -25,9 +25,10 @@ find_package(ICU REQUIRED COMPONENTS uc GLOBAL)
 # Static, and hidden by what links it (extension.mk): PostgreSQL's own Snowball
 # dictionary exports functions of the same names, which work on its memory.
 find_library(VECEXT_STEMMER libstemmer.a REQUIRED)
+find_library(VECEXT_MURMURHASH libmurmurhash.a REQUIRED)
 
 get_filename_component(repo ${CMAKE_CURRENT_SOURCE_DIR}/../.. ABSOLUTE)
-set(libraries OpenMP::OpenMP_CXX ${VECEXT_STEMMER} ICU::uc)
+set(libraries OpenMP::OpenMP_CXX ${VECEXT_STEMMER} ${VECEXT_MURMURHASH} ICU::uc)
 
 # Builds below ./build with the default compiler and flags share the extension's copy in
 # build/core. Any other build compiles its own.
@@ -63,6 +64,7 @@ if(CMAKE_SYSTEM_PROCESSOR MATCHES "^(x86_64|AMD64|amd64)$")
   endif()
   set_source_files_properties(${VECEXT_AVX2_SOURCES} PROPERTIES COMPILE_OPTIONS "${VECEXT_AVX2_FLAGS}")
   set_source_files_properties(${VECEXT_AVX512_SOURCES} PROPERTIES COMPILE_OPTIONS "${VECEXT_AVX512_FLAGS}")
+  set_property(SOURCE ${CMAKE_CURRENT_SOURCE_DIR}/postings/scores_avx512.cpp APPEND PROPERTY COMPILE_OPTIONS -mavx512vbmi2)
 else()
   list(REMOVE_ITEM VECEXT_CORE_SOURCES ${VECEXT_AVX2_SOURCES} ${VECEXT_AVX512_SOURCES})
 endif()
@@ -72,9 +74,14 @@ endif()
 set(apart ${VECEXT_CORE_SOURCES})
 list(FILTER apart INCLUDE REGEX "[/_](avx2|avx512|portable|link)\\.cpp$")
 list(REMOVE_ITEM VECEXT_CORE_SOURCES ${apart})
+# The postings share few headers with the rest, so they form a group of their own.
+set(postings ${VECEXT_CORE_SOURCES})
+list(FILTER postings INCLUDE REGEX "/core/postings/[^/]*$")
+list(REMOVE_ITEM VECEXT_CORE_SOURCES ${postings})
 include(${repo}/cmake/unity.cmake)
 add_library(vecext_core STATIC ${apart})
 unity_sources(vecext_core core ${VECEXT_CORE_SOURCES})
+unity_sources(vecext_core postings ${postings})
 target_include_directories(vecext_core PUBLIC ${CMAKE_CURRENT_SOURCE_DIR}/../../include PRIVATE ${CMAKE_CURRENT_SOURCE_DIR}/..)
 target_compile_options(vecext_core PRIVATE -Wall -Wextra -Werror -fvisibility=hidden -ffp-contract=off)
 set_target_properties(vecext_core PROPERTIES POSITION_INDEPENDENT_CODE ON)

@@ -16,14 +16,15 @@ namespace vecext::postings {
 /* Makes one segment. Drop the arena afterwards. */
 class Builder {
 public:
-	/* Memory grows on demand: 12 bytes for an element, and up to 100 for a distinct key. */
+	/* Memory grows on demand: 12 bytes for an element, and up to 100 for a distinct key.
+	 * write() takes another 250 kB that the limit does not count. */
 	static Builder *create(Arena arena, Similarity similarity, size_t memory_limit);
 
 	/* Takes the vector as the table has it, also for cosine. It may be empty. */
 	virtual void add(Row row, VectorView vector) = 0;
 	virtual void add_null(Row row) = 0;
 	virtual uint32_t documents() const = 0;
-	/* If so, add nothing more. The limit includes what write() needs. An empty builder is never full. */
+	/* If so, add nothing more. An empty builder is never full. */
 	virtual bool is_full() const = 0;
 	/* A segment without documents has no pages. */
 	virtual Segment write(PageWriter &writer, uint64_t number) = 0;
@@ -37,11 +38,12 @@ struct MergeInput {
 	Segment segment;
 };
 
-/* A merge takes this much memory for each input, and 2 bits for each document. */
+/* A merge takes this much memory for each input, 2 bits for each document and list, and 250 kB. */
 inline constexpr size_t kMergeBytesPerInput = 36 * 1024;
 
-/* Writes the live documents of the inputs, in order, as one segment. Rows may be killed meanwhile,
- * but not removed. More than kMaxDocuments give ErrorKind::kLimitExceeded. */
+/* Writes the documents of the inputs, in order, as one segment. It drops removed rows. It keeps killed
+ * ones, because a standby may still see them. No row may be removed meanwhile.
+ * More than kMaxDocuments give ErrorKind::kLimitExceeded. */
 Result<Segment> merge_segments(Arena arena, std::span<const MergeInput> inputs, PageWriter &writer, uint64_t number);
 
 } /* namespace vecext::postings */

@@ -2,7 +2,7 @@
  * row_map.h: the pages that lead from documents to table rows.
  *
  * Document d has slot d % kRowsPerPage of page d / kRowsPerPage. The caller marks dead rows in
- * place, under its own lock. Searches and merges skip them.
+ * place, under its own lock. Searches skip them.
  */
 #pragma once
 

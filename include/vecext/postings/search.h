@@ -70,6 +70,8 @@ public:
 
 	/* How many postings one pass reads. */
 	virtual uint64_t postings() const = 0;
+	/* False if no document with elements can have a distance of NaN. */
+	virtual bool may_be_nan() const = 0;
 	/* Call it before next(). Calling it again rewinds the stream. */
 	virtual void start(const SearchOptions &options) = 0;
 	/* False at the end and after a failure: see status(). */

@@ -49,7 +49,7 @@ struct Segment {
 	Block row_map;    /* kNoBlock without documents */
 	uint16_t longest; /* no document has more elements */
 	uint8_t dictionary_height;
-	uint8_t row_map_height;
+	uint8_t has_extreme_norms; /* 1 if a norm may overflow or underflow in the cosine operator */
 };
 static_assert(sizeof(Segment) == 64);
 
