@@ -17,6 +17,22 @@ namespace {
 
 constexpr double kSampledPoints = 2000;
 
+using SparseQueries = std::vector<const model::SparseVector *>;
+
+/* A vector that is not empty and shares no index with the queries. */
+model::SparseVector disjoint_from(const SparseQueries &queries)
+{
+	std::vector<uint32_t> used;
+	for (const model::SparseVector *query : queries)
+		used.insert(used.end(), query->indices.begin(), query->indices.end());
+	std::sort(used.begin(), used.end());
+	uint32_t unused = 0;
+	for (const uint32_t index : used)
+		if (index == unused)
+			unused++;
+	return {{unused}, {1}};
+}
+
 /* Writes the vectors of a query, weighted by their IDF if the column has that modifier. */
 struct SparseOperands {
 	static constexpr char kConstructorPrefix[] = "vecquery_sparse_";
@@ -28,31 +44,41 @@ struct SparseOperands {
 
 	std::string one(const model::Vector &query) const
 	{
-		return weighted(parameters->add_sparse_vector(std::get<model::SparseVector>(query)));
+		const auto &sparse = std::get<model::SparseVector>(query);
+		return weighted(parameters->add_sparse_vector(sparse), {&sparse});
 	}
 
 	std::string list(const std::vector<model::Vector> &queries) const
 	{
-		std::vector<const model::SparseVector *> rows;
+		SparseQueries rows;
 		rows.reserve(queries.size());
 		for (const model::Vector &query : queries)
 			rows.push_back(&std::get<model::SparseVector>(query));
 		std::string array = parameters->add_sparse_vectors(rows);
 		if (!vector.uses_idf())
 			return array;
-		return "ARRAY(SELECT " + weighted("e.query") + " FROM unnest(" + array +
+		return "ARRAY(SELECT " + weighted("e.query", rows) + " FROM unnest(" + array +
 			   ") WITH ORDINALITY AS e (query, place) ORDER BY e.place)";
 	}
 
-	std::string weighted(const std::string &query) const
+	/* `query` is SQL for one of the `values`. */
+	std::string weighted(const std::string &query, const SparseQueries &values) const
 	{
 		if (!vector.uses_idf())
 			return query;
 		if (corpus.empty())
 			return "(SELECT sparsevec_idf(" + query + ", '" + table + "_" + vector.column + "'))";
-		/* An aggregate over no rows never sees the query, so we add a row that does not count. */
-		return "(SELECT sparsevec_corpus_idf(c.value, " + query + ") FROM (SELECT t." + vector.column + " FROM " +
-			   table + " AS t WHERE " + corpus + " UNION ALL SELECT NULL) AS c (value))";
+		return "(SELECT sparsevec_corpus_idf(c.value, " + query + ") FROM (" + corpus_rows(values) + ") AS c (value))";
+	}
+
+	/* Qdrant counts the empty vectors of a corpus. The aggregate skips them, so they get a stand-in.
+	 * The last row does not count; it shows the query to the aggregate when the corpus is empty. */
+	std::string corpus_rows(const SparseQueries &queries) const
+	{
+		const std::string column = "t." + vector.column,
+						  stand_in = parameters->add_sparse_vector(disjoint_from(queries));
+		return "SELECT CASE " + column + " WHEN '{}/4294967296'::sparsevec THEN " + stand_in + " ELSE " + column +
+			   " END FROM " + table + " AS t WHERE " + corpus + " UNION ALL SELECT NULL";
 	}
 };
 
@@ -95,8 +121,9 @@ SearchSql sparse_search_sql(const ShardSchema &schema, const std::string &table,
 	if (search.idf_corpus && vector.uses_idf())
 		operands.corpus = filter_sql(*search.idf_corpus, schema, parameters);
 	if (const auto *nearest = std::get_if<model::Vector>(&search.scorer)) {
-		const std::string query = parameters->add_sparse_vector(std::get<model::SparseVector>(*nearest));
-		const std::string distance = "(" + column + " <#> " + operands.weighted(query) + ")";
+		const auto &sparse = std::get<model::SparseVector>(*nearest);
+		const std::string query = parameters->add_sparse_vector(sparse);
+		const std::string distance = "(" + column + " <#> " + operands.weighted(query, {&sparse}) + ")";
 		/* The index cannot give the order of a sum. */
 		return ranked_by(search.exact ? distance + " + 0" : distance, column + " && " + query);
 	}

@@ -149,8 +149,8 @@ private:
 			return formula_step(*formula);
 		const shard::VectorColumn &vector = schema_.vector(level.using_vector);
 		if (level.params && level.params->idf && vector.sparse && !vector.uses_idf())
-			throw model::wrong_input("The search parameter `idf` needs the `idf` modifier, which vector `" +
-									 vector.name + "` does not have");
+			throw invalid_query("search param `idf` requires a sparse vector with the `idf` modifier, which vector \"" +
+								vector.name + "\" is not");
 		SearchStep search{&vector, scorer_of(*level.query, {inputs_, level.lookup_from, vector})};
 		if (const auto *nearest = std::get_if<model::NearestQuery>(&*level.query); nearest && nearest->mmr)
 			return MmrStep{std::move(search), nearest->mmr->diversity.value_or(kDefaultDiversity),

@@ -13,7 +13,7 @@ from edge_peer import EdgePeer
 from grpc_peer import GrpcPeer
 from pair import Difference, Pair
 from peer import READS, ROUTES, Inexpressible, Step
-from random_sparse_steps import random_case
+from random_sparse_steps import random_steps
 from reduction import Reduction
 from rest_peer import RestPeer
 
@@ -30,7 +30,7 @@ def main() -> int:
         transport, pair = pairs[case % len(pairs)]
         counts.update(["cases", f"cases over {transport}"])
         try:
-            if difference := run_case(pair, random_case(options.seed, case), counts):
+            if difference := run_case(pair, random_steps(options.seed, case), counts):
                 counts["differences"] += 1
                 print(f"Difference over {transport} with --seed {options.seed} --first-case {case} --cases 1")
                 show(Reduction(pair, difference, is_unexplained).of_everything())

@@ -429,6 +429,36 @@ ENTRIES = [
         "folds some of them differently",
         "Folding follows Unicode's decompositions and names.",
     ),
+    Entry(
+        "the value 0 in a sparse vector",
+        "stores it and counts it for IDF",
+        "drops the element",
+        "`sparsevec` holds no zeros.",
+    ),
+    Entry(
+        "a sparse vector with more than 16,000 non-zero values",
+        "accepts it",
+        "400",
+        "That is the limit of `sparsevec`.",
+    ),
+    Entry(
+        "a sparse search where shared indices add up to 0",
+        "returns the point only in some plans",
+        "returns it",
+        "A filter must not add results.",
+    ),
+    Entry(
+        "IDF after points were deleted",
+        "still counts them",
+        "counts them only in a shard with more than 2,000 index entries, until a merge",
+        "A few deleted points would distort a small collection.",
+    ),
+    Entry(
+        "the search parameter `idf` with a dense vector",
+        "400",
+        "ignores it",
+        "Version 0.1.0 accepted it.",
+    ),
 ]
 
 if __name__ == "__main__":

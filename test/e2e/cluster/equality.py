@@ -14,7 +14,7 @@ from peers import REPO, Cluster, wait_until
 
 sys.path.append(str(REPO / "test/compare/qdrant"))
 from peer import READS, ROUTES
-from random_steps import RandomSteps
+from random_sparse_steps import random_steps
 
 SEED = os.environ.get("SEED", "1")
 RANDOM_CASES = 8 * int(os.environ.get("VECEXT_TEST_SCALE", "1"))
@@ -85,7 +85,7 @@ def filled(sides, name, count=300, **config):
 
 
 def random_case(sides, number, seen):
-    create, *steps = RandomSteps(f"{SEED}/{number}").case()
+    create, *steps = random_steps(SEED, number)
     twins = Twins(*sides, f"random{number}", create.body | {"shard_number": [4, 1, 3, 2][number % 4]})
     for operation, body in steps:
         method, path = ROUTES[operation]
@@ -219,6 +219,21 @@ def vector_names(sides):
         twins.read("/points/query", query, 400)
 
 
+def sparse_vectors(sides):
+    limits = {"enabled": True, "max_collection_vector_size_bytes": 5000}
+    twins = Twins(*sides, "sparse", {"sparse_vectors": {"s": {"modifier": "idf"}}, "strict_mode_config": limits})
+    points = [p | {"vector": {"s": {"indices": [p["id"] % 5, 2**32 - 1], "values": [1, -0.5]}}} for p in items(200)]
+    twins.upsert(points)
+    corpus = {"corpus": {"must": [{"key": "g", "match": {"value": 1}}]}}
+    queries = (3, {"recommend": {"positive": [1], "negative": [2], "strategy": "best_score"}})
+    for query, idf in itertools.product(queries, ("global", corpus)):
+        body = {"query": query, "using": "s", "params": {"idf": idf}, "with_vector": True}
+        tap.same(len(twins.read("/points/query", body | {"offset": 5})["points"]), 10)
+        twins.read("/points/query/groups", body | {"group_by": "g"})
+    for _ in twins.peers:
+        twins.upsert(points[:1], 400)
+
+
 def strict_limits(sides):
     """No peer reaches a limit with its own shards."""
     points = [point | {"payload": {"text": "x" * 1000}} for point in items(600)]
@@ -270,6 +285,7 @@ def main():
         cluster.case("64-bit bounds, NUL, -0.0, overflowing scores and the deepest filter", extreme_values, sides)
         cluster.case("messages beyond gRPC's default limit", large_messages, sides)
         cluster.case("a vector that is deleted and created with another size", vector_names, sides)
+        cluster.case("sparse vectors: IDF, ties, and their size in strict mode", sparse_vectors, sides)
         cluster.case("strict mode limits the size of the whole collection", strict_limits, sides)
         cluster.case("a peer without shards searches the index too", searches_of_an_index, sides)
         seen = Counter()

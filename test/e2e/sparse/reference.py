@@ -7,8 +7,6 @@ def dot(a, b):
 
 
 def with_idf(query, corpus):
-    corpus = [vector for vector in corpus if vector]
-
     def idf(index):
         df = sum(index in vector for vector in corpus)
         return math.log(1 + (len(corpus) - df + 0.5) / (df + 0.5))

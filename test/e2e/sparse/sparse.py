@@ -28,7 +28,8 @@ def random_vector(length):
 # Enough points for several segments of the index. Some vectors are empty, and some points have none.
 POINTS = 4000
 DOCS = {id_: random_vector(id_ % 9) for id_ in range(POINTS) if id_ % 50}
-QUERY = random_vector(4) | {LAST: 1.5}
+NOT_EMPTY = {id_: vector for id_, vector in DOCS.items() if vector}  # what the IDF counts without a corpus
+QUERY = random_vector(4) | {0: 0.5, LAST: 1.5}
 
 
 def sparse(vector):
@@ -94,7 +95,7 @@ def load(client):
 
 
 def nearest_searches(client):
-    for using, query in (("plain", QUERY), ("idf", with_idf(QUERY, DOCS.values()))):
+    for using, query in (("plain", QUERY), ("idf", with_idf(QUERY, NOT_EMPTY.values()))):
         scores = nearest(query, DOCS)
         expect(search(client, QUERY, using), scores)
         expect(search(client, QUERY, using, offset=25), scores, offset=25)
@@ -137,7 +138,7 @@ def queries_by_examples(client):
         (models.ContextQuery(context=[]), lambda t, g, b: 0),
         (models.RelevanceFeedbackQuery(relevance_feedback=feedback), lambda t, g, b: 2 * t + 0.75 * (g - b)),
     ]
-    for using, corpus, params in (("plain", None, None), ("idf", DOCS, None), ("idf", docs_of(2), by_corpus(2))):
+    for using, corpus, params in (("plain", None, None), ("idf", NOT_EMPTY, None), ("idf", docs_of(2), by_corpus(2))):
         t, g, b = (with_idf(example, corpus.values()) if corpus else example for example in examples)
         options = {"query_filter": in_group(3), "search_params": params, "limit": POINTS}
         for query, formula in formulas:
@@ -153,7 +154,7 @@ def prefetches_and_batches(client):
     prefetches = [models.Prefetch(query=sparse(query), using="plain", limit=30) for query in queries]
     fused = sum((Counter({id_: 1 / (2 + place) for place, id_ in enumerate(ids)}) for ids in lists), Counter())
     expect(search(client, models.FusionQuery(fusion="rrf"), None, prefetch=prefetches), fused)
-    rescored = nearest(with_idf(QUERY, DOCS.values()), {id_: DOCS[id_] for id_ in lists[1]})
+    rescored = nearest(with_idf(QUERY, NOT_EMPTY.values()), {id_: DOCS[id_] for id_ in lists[1]})
     expect(search(client, QUERY, "idf", prefetch=prefetches[1:], limit=30), rescored, 30)
     batch = [models.QueryRequest(query=sparse(query), using="plain", limit=30) for query in queries]
     tap.same([[hit.id for hit in answer.points] for answer in client.query_batch_points("docs", batch)], lists)
@@ -195,7 +196,7 @@ def updates(client):
     client.delete_vectors("small", ["idf"], [2])
     client.delete("small", [3])
     client.upsert("small", [point(4, None)])
-    left = changes | {5: {1: 1}}
+    left = {0: changes[0], 5: {1: 1}}
     expect(search(client, {1: 1, LAST: 1}, "idf", "small"), nearest(with_idf({1: 1, LAST: 1}, left.values()), left))
     tap.same(scores_in_small(client, {1: 1}), [(5, 1), (2, 1), (1, 1), (0, 1)])
     tap.same(client.retrieve("small", [0], with_vectors=True)[0].vector["idf"], sparse({1: 3, LAST: 2}))
@@ -242,7 +243,7 @@ def bad_input(client):
         tap.raises(status, text, scores_in_small, client, vector, name)
     tap.same(client.count("small").count, 2)
     tap.raises(404, "for point not found", scores_in_small, client, 1)
-    tap.raises(400, "needs the `idf` modifier", search, client, QUERY, search_params=by_corpus(1))
+    tap.raises(400, "with the `idf` modifier", search, client, QUERY, search_params=by_corpus(1))
     for name, text in (("", "cannot be empty"), ("dense", "`dense` names both")):
         tap.raises(400, text, client.create_collection, "wrong", dense, {name: NAMES["plain"]})
 
