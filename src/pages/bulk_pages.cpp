@@ -76,6 +76,15 @@ void BulkPages::append(int half, uint32 count)
 	}
 }
 
+void BulkPages::replace(BlockNumber block, Page image)
+{
+	Assert(block >= first_ && block < next_);
+	if (logged_)
+		log_compressed(index_, 1, &block, &image);
+	PageSetChecksumInplace(image, block);
+	smgrwrite(RelationGetSmgr(index_), MAIN_FORKNUM, block, image, true);
+}
+
 /* A write that the checkpointer hears of, once for every file that was written:
  * of the page that is there. */
 void BulkPages::request_sync()

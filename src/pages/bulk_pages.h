@@ -32,6 +32,8 @@ public:
 
 	/* Writes the first `count` pages of a half as the next blocks of the index. */
 	void append(int half, uint32 count);
+	/* Writes a block again that was appended before. `image` is one of page(). */
+	void replace(BlockNumber block, Page image);
 	/* The block that the next page written will be. */
 	BlockNumber next() const { return next_; }
 

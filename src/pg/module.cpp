@@ -16,6 +16,8 @@ extern "C" {
 #include "hnsw/access_method.h"
 #include "hnsw/column_guard.h"
 #include "hnsw/pages/options.h"
+#include "inverted/access_method.h"
+#include "inverted/pages/options.h"
 #include "pages/merge_launcher.h"
 #include "pages/merge_worker.h"
 #include "pg/settings.h"
@@ -33,6 +35,8 @@ void _PG_init(void)
 	MarkGUCPrefixReserved("vecext");
 	vecext::hnsw::define_hnsw_options();
 	vecext::hnsw::define_column_guard();
+	vecext::inverted::define_inverted_options();
+	vecext::pages::register_merges(vecext::inverted::kMethod);
 	vecext::pages::register_merges(vecext::hnsw::kMethod);
 	vecext::pages::define_merge_launcher();
 	vecext::search::define_unread_distance();

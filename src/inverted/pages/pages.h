@@ -91,7 +91,7 @@ struct MetaPage {
 	PendingPlace head;           /* the first row that is in no segment */
 	PendingPlace tail;           /* the first piece of the last page */
 	PendingPlace retired_head;   /* `head` before the last merge, until the pages between them are freed */
-	SegmentList segments;        /* in ascending order of size when last merged */
+	SegmentList segments;        /* in the order in which they were finished */
 	SegmentList retired;         /* replaced by the last merge; kept for the scans that are under way */
 };
 static_assert(sizeof(MetaPage) == 4224);

@@ -26,6 +26,8 @@ public:
 	const Status &status() const { return status_; }
 	/* Behind the row that was read last. */
 	const PendingPlace &position() const { return at_; }
+	/* At the end: the number of rows ever appended, as the last page has it. */
+	uint64 rows_appended() { return content_of<PendingHeader>(page_.data)->rows; }
 
 private:
 	bool load_page();

@@ -1,0 +1,182 @@
+/*
+ * inventory.cpp: see inventory.h.
+ */
+#include <cmath>
+
+#include "inverted/admin/inventory.h"
+
+extern "C" {
+#include "access/xlog.h"
+#include "common/hashfn.h"
+}
+
+#include "inverted/pages/options.h"
+#include "inverted/pages/pending.h"
+#include "inverted/pages/segment_reader.h"
+#include "pages/locks.h"
+#include "pg/arena.h"
+
+namespace vecext::inverted {
+
+namespace {
+
+uint64 hash_of_vector(const postings::VectorView &vector)
+{
+	const int bytes = vector.count * sizeof(uint32);
+	const uint64 seed = hash_bytes_extended(reinterpret_cast<const unsigned char *>(vector.keys), bytes, 0);
+	return hash_bytes_extended(reinterpret_cast<const unsigned char *>(vector.values), bytes, seed);
+}
+
+bool is_well_formed(const PendingRow &row)
+{
+	const postings::VectorView &vector = row.vector;
+	for (uint32 i = 0; i < vector.count; i++)
+		if (!std::isfinite(vector.values[i]) || vector.values[i] == 0 ||
+			(i > 0 && vector.keys[i - 1] >= vector.keys[i]))
+			return false;
+	return row.entry.is_null() + row.entry.is_empty() + (vector.count > 0) == 1;
+}
+
+/* One attempt, which allocates in the current memory context. */
+struct IndexWalk {
+	Relation index;
+	InventoryScope scope;
+	Inventory &found;
+	bool was_overtaken = false;
+
+	void run()
+	{
+		check_metapage();
+		check_pending_rows();
+		SegmentReader reader(index, found.meta, GetAccessStrategy(BAS_BULKREAD));
+		/* The newest first, because merges replace them soonest. */
+		for (uint64 i = found.meta.segments.count; i > 0 && !was_overtaken; i--)
+			check_segment(reader, found.meta.segments.entries[i - 1]);
+	}
+
+	void check_metapage()
+	{
+		MetaPage &meta = found.meta;
+		if (meta.similarity != opclass_similarity(index))
+			found.report(kMetaBlock, -1, "the index was made for another operator class");
+		const BlockNumber blocks = RelationGetNumberOfBlocks(index);
+		if (meta.blocks > blocks) {
+			found.report(kMetaBlock, -1, "the file has %u blocks instead of " UINT64_FORMAT, blocks, meta.blocks);
+			meta.blocks = blocks;
+		}
+		for (const Segment &segment : meta.segments.all())
+			if (segment.number == 0 || segment.number >= meta.next_number ||
+				meta.segments.find(segment.number) != &segment || meta.retired.find(segment.number) != nullptr)
+				found.report(kMetaBlock, -1, "the segment number " UINT64_FORMAT " is not unique",
+							 uint64{segment.number});
+	}
+
+	void check_pending_rows()
+	{
+		PendingReader reader(index, found.meta);
+		uint64 rows = found.meta.merged_rows;
+		for (PendingRow row; reader.next(&row); rows++) {
+			if (!is_well_formed(row))
+				found.report(row.place.block, row.place.offset, "a pending row is no valid vector");
+			list({row.entry, nullptr, hash_of_vector(row.vector), row.place.block,
+				  static_cast<uint16>(row.place.offset), false});
+		}
+		const PendingPlace &end = reader.position();
+		if (!reader.status().is_ok())
+			fail(end.block, reader.status(), end.number < read_meta(index).head.number);
+		else if (rows != reader.rows_appended())
+			found.report(end.block, -1, "the count of pending rows is wrong");
+	}
+
+	void check_segment(SegmentReader &reader, const Segment &segment)
+	{
+		const auto digest = postings::verify_segment(pg::context_arena(found.context), reader, segment);
+		uint32 removed = 0;
+		const auto list_page = [&](const RowMapPage &page) {
+			for (uint32 slot = 0; slot < page.count; slot++) {
+				const postings::RowEntry entry = postings::read_row(page.content, slot);
+				removed += entry.is_removed();
+				list({entry, digest.value(), page.first_document + slot, page.block, static_cast<uint16>(slot), false});
+			}
+		};
+		const Status status = digest.is_ok() ? visit_row_map(reader, segment, list_page) : digest.status();
+		/* VACUUM may have removed more rows meanwhile. */
+		const MetaPage now = read_meta(index);
+		const Segment *current = now.segments.find(segment.number);
+		if (!status.is_ok())
+			fail(postings::is_missing_page(status) ? reader.last_block() : InvalidBlockNumber, status,
+				 current == nullptr);
+		else if (removed < segment.dead || (current != nullptr && removed > current->dead))
+			found.report(kMetaBlock, -1, "segment " UINT64_FORMAT " has %u dead rows instead of %u",
+						 uint64{segment.number}, removed, segment.dead);
+	}
+
+	void list(const ListedRow &row)
+	{
+		if (scope == InventoryScope::kFaultsAndRows && !row.entry.is_removed())
+			found.rows.push_back(row);
+	}
+
+	void fail(BlockNumber block, const Status &status, bool is_replaced)
+	{
+		was_overtaken = is_replaced;
+		found.is_complete = false;
+		found.report(block, -1, "%s", status.message());
+	}
+};
+
+/* Null if a merge took pages away. */
+Inventory *try_inventory(Relation index, InventoryScope scope)
+{
+	MemoryContext context = AllocSetContextCreate(CurrentMemoryContext, "inverted check", ALLOCSET_DEFAULT_SIZES);
+	MemoryContext caller = MemoryContextSwitchTo(context);
+	auto *found = new (palloc(sizeof(Inventory))) Inventory{context, read_meta(index), {}, {}, true};
+	found->rows.init(pg::context_arena(context), 0);
+	found->faults.init(pg::context_arena(context), 0);
+	IndexWalk walk = {index, scope, *found};
+	walk.run();
+	MemoryContextSwitchTo(caller);
+	if (!walk.was_overtaken)
+		return found;
+	MemoryContextDelete(context);
+	return nullptr;
+}
+
+} /* namespace */
+
+void Inventory::report(BlockNumber block, int slot, const char *format, ...)
+{
+	constexpr uint32 kMostFaults = 10000;
+	if (faults.size() == kMostFaults)
+		return;
+	char message[256];
+	va_list arguments;
+	va_start(arguments, format);
+	vsnprintf(message, sizeof message, format, arguments);
+	va_end(arguments);
+	faults.push_back({block, slot, MemoryContextStrdup(context, message)});
+}
+
+bool Inventory::has_value(const ListedRow &row, const IndexedValue &value) const
+{
+	if (row.entry.is_null() != value.is_null() || dimensions_with(meta.dimensions, value) != meta.dimensions)
+		return false;
+	return row.digest != nullptr ? row.digest->matches(row.identity, meta.similarity, value.vector)
+								 : row.identity == hash_of_vector(value.vector);
+}
+
+Inventory *take_inventory(Relation index, InventoryScope scope)
+{
+	constexpr uint64 kAttemptsWithoutLock = 3;
+	for (uint64 attempt = 0; attempt < kAttemptsWithoutLock || RecoveryInProgress(); attempt++)
+		if (Inventory *found = try_inventory(index, scope))
+			return found;
+	pages::lock_writer_after_vacuum(index, ShareLock);
+	Inventory *found = try_inventory(index, scope);
+	UnlockPage(index, pages::kWriterLock, ShareLock);
+	if (found == nullptr)
+		elog(ERROR, "index \"%s\" was merged in spite of its lock", RelationGetRelationName(index));
+	return found;
+}
+
+} /* namespace vecext::inverted */

@@ -1,0 +1,54 @@
+/*
+ * handler.cpp: tells PostgreSQL what the access method inverted can do.
+ */
+#include "inverted/access_method.h"
+
+#include "inverted/pages/options.h"
+#include "pages/validate.h"
+
+namespace vecext::inverted {
+
+const pages::IndexMethod kMethod = {"inverted", inverted_build, merge_in_background};
+
+namespace {
+
+/* The one property that PostgreSQL does not derive from the flags below. */
+bool inverted_property(Oid, int column, IndexAMProperty property, const char *, bool *result, bool *)
+{
+	if (property != AMPROP_DISTANCE_ORDERABLE || column == 0)
+		return false;
+	*result = true;
+	return true;
+}
+
+bool inverted_validate(Oid opclass)
+{
+	return pages::validate_opclass(opclass, kMethod, kDistanceStrategy);
+}
+
+} /* namespace */
+
+} /* namespace vecext::inverted */
+
+VECEXT_FUNCTION(invertedhandler)
+{
+	using namespace vecext::inverted;
+	IndexAmRoutine *routine = makeNode(IndexAmRoutine); /* all that is not set is off */
+
+	routine->amsupport = kSimilarityProc;
+	routine->amcanorderbyop = true;
+	routine->amoptionalkey = true;
+	routine->amusemaintenanceworkmem = true; /* VACUUM merges pending rows */
+	routine->amparallelvacuumoptions = VACUUM_OPTION_PARALLEL_BULKDEL | VACUUM_OPTION_PARALLEL_CLEANUP;
+
+	routine->ambuild = inverted_build;
+	routine->ambuildempty = inverted_build_empty;
+	routine->ambuildphasename = inverted_build_phase_name;
+	routine->aminsert = inverted_insert;
+	routine->ambulkdelete = inverted_bulk_delete;
+	routine->amvacuumcleanup = inverted_vacuum_cleanup;
+	routine->amoptions = inverted_parse_options;
+	routine->amproperty = inverted_property;
+	routine->amvalidate = inverted_validate;
+	PG_RETURN_POINTER(routine);
+}

@@ -1,0 +1,79 @@
+/*
+ * insert.cpp: aminsert. It appends a row to the pending chain, and sees to it that somebody merges.
+ */
+#include "inverted/access_method.h"
+
+extern "C" {
+#include "utils/memutils.h"
+}
+
+#include "inverted/pages/options.h"
+#include "inverted/write/append.h"
+#include "inverted/write/merge.h"
+#include "pages/locks.h"
+#include "pages/merge_worker.h"
+
+namespace vecext::inverted {
+
+namespace {
+
+/* Searches read every pending row. From so many times the limit on, insertions wait for merges. */
+constexpr uint64 kBacklogCapFactor = 8;
+/* A compaction can take long. Insertions leave it to the worker or VACUUM up to so many segments. */
+constexpr uint64 kNeglectedSegments = kMaxSegments / 2;
+
+void merge_and_unlock(Relation index)
+{
+	flush_pending(index);
+	if (pages::is_ours_alone(index) || read_meta(index).segments.count >= kNeglectedSegments)
+		compact_segments(index, CompactionGoal::kBalance);
+	UnlockPage(index, pages::kWriterLock, ExclusiveLock);
+	if (choose_for_compaction(read_meta(index).segments, CompactionGoal::kBalance).count > 0)
+		pages::ask_for_merge(index);
+}
+
+/* Returns when a flush has ended, our own or another's, or when VACUUM has the index. Waiting for
+ * the lock itself could run into lock_timeout, or cancel an autovacuum. */
+void wait_for_flush(Relation index, uint64 cap)
+{
+	constexpr long kRetryMilliseconds = 5;
+	const uint64 merged = read_meta(index).merged_rows;
+	while (!ConditionalLockPage(index, pages::kWriterLock, ExclusiveLock)) {
+		if (pages::vacuum_goes_on(index))
+			return;
+		pages::nap(kRetryMilliseconds);
+		if (read_meta(index).merged_rows != merged || read_backlog(index).size() < cap)
+			return;
+	}
+	merge_and_unlock(index);
+}
+
+void limit_backlog(Relation index, uint64 before, uint64 after)
+{
+	const uint64 limit = option_pending_limit(index);
+	if (after < limit)
+		return;
+	const uint64 cap = pages::is_ours_alone(index) ? limit : limit * kBacklogCapFactor;
+	/* Ask at the limit, and again now and then in case nobody has come. */
+	const uint64 step = Max(limit / 2, uint64{1});
+	if (after >= cap)
+		wait_for_flush(index, Max(cap, uint64{1}));
+	else if (before < limit || before / step != after / step)
+		pages::ask_for_merge(index);
+}
+
+} /* namespace */
+
+bool inverted_insert(Relation index, Datum *values, bool *isnull, ItemPointer heap_tid, Relation, IndexUniqueCheck,
+					 bool, IndexInfo *)
+{
+	MemoryContext context = AllocSetContextCreate(CurrentMemoryContext, "inverted insert", ALLOCSET_DEFAULT_SIZES);
+	MemoryContext caller = MemoryContextSwitchTo(context);
+	const BacklogChange backlog = append_row(index, storable_row(*heap_tid), indexed_value(values[0], isnull[0]));
+	limit_backlog(index, backlog.before.size(), backlog.after.size());
+	MemoryContextSwitchTo(caller);
+	MemoryContextDelete(context);
+	return false;
+}
+
+} /* namespace vecext::inverted */

@@ -1,0 +1,90 @@
+/*
+ * merge_calls.cpp: merges by the background worker, and by hand with inverted_merge().
+ */
+#include "inverted/access_method.h"
+
+extern "C" {
+#include "access/relation.h"
+#include "pgstat.h"
+#include "storage/ipc.h"
+#include "storage/pmsignal.h"
+}
+
+#include "inverted/pages/options.h"
+#include "inverted/pages/pending.h"
+#include "inverted/write/merge.h"
+#include "pages/inspect.h"
+#include "pages/locks.h"
+#include "pages/merge_worker.h"
+
+namespace vecext::inverted {
+
+namespace {
+
+/* LockHasWaitersRelation() cannot tell this for a lock that was taken by the fast path. */
+bool somebody_waits_for(Relation index)
+{
+	LOCKTAG tag;
+	SET_LOCKTAG_RELATION(tag, MyDatabaseId, RelationGetRelid(index));
+	LockData *all = GetLockStatusData();
+	bool waits = false;
+	for (const LockInstanceData &lock : std::span(all->locks, all->nelements))
+		waits = waits || (DoLockModesConflict(lock.waitLockMode, RowExclusiveLock) &&
+						  memcmp(&lock.locktag, &tag, sizeof tag) == 0);
+	pfree(all->locks);
+	pfree(all);
+	return waits;
+}
+
+/* A compaction cannot be split into short transactions. So the worker gives it up for a DROP,
+ * TRUNCATE or REINDEX, behind which all users of the table would wait. */
+void give_way(Relation index)
+{
+	constexpr int kMillisecondsBetweenLooks = 200;
+	static TimestampTz last_look;
+	const TimestampTz now = GetCurrentTimestamp();
+	if (!TimestampDifferenceExceeds(last_look, now, kMillisecondsBetweenLooks))
+		return;
+	last_look = now;
+	if (!PostmasterIsAlive())
+		proc_exit(1);
+	if (pages::database_is_claimed() || somebody_waits_for(index))
+		proc_exit(0);
+}
+
+bool is_flush_due(Relation index)
+{
+	const Backlog backlog = read_backlog(index);
+	return backlog.rows > 0 && backlog.size() >= option_pending_limit(index) / 2;
+}
+
+} /* namespace */
+
+bool merge_in_background(Relation index)
+{
+	if (!pages::lock_writer_unless_vacuum(index))
+		return false;
+	pgstat_report_activity(STATE_RUNNING, "merging pending rows of an inverted index");
+	if (is_flush_due(index))
+		flush_pending(index);
+	/* The snapshot that is left from opening the index would hold back VACUUM. */
+	InvalidateCatalogSnapshot();
+	compact_segments(index, CompactionGoal::kBalance, give_way);
+	UnlockPage(index, pages::kWriterLock, ExclusiveLock);
+	return is_flush_due(index);
+}
+
+} /* namespace vecext::inverted */
+
+VECEXT_FUNCTION(inverted_merge)
+{
+	using namespace vecext;
+	using inverted::CompactionGoal;
+	Relation index = pages::open_to_merge(PG_GETARG_OID(0), inverted::kMethod);
+	pages::lock_writer_after_vacuum(index, ExclusiveLock);
+	const uint64 rows = inverted::flush_pending(index);
+	inverted::compact_segments(index, PG_GETARG_BOOL(1) ? CompactionGoal::kOneSegment : CompactionGoal::kBalance);
+	UnlockPage(index, pages::kWriterLock, ExclusiveLock);
+	relation_close(index, RowExclusiveLock);
+	PG_RETURN_INT64(rows);
+}

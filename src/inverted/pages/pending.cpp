@@ -1,0 +1,125 @@
+/*
+ * pending.cpp: see pending.h.
+ */
+#include "inverted/pages/pending.h"
+
+#include "pages/inspect.h"
+#include "pg/injection.h"
+#include "vecext/sparse_limits.h"
+
+namespace vecext::inverted {
+
+namespace {
+
+Status check_pending_page(Page page, const PendingPlace &place)
+{
+	if (!has_stamp(page, kPendingPage, place.number))
+		return Status::error(ErrorKind::kCancelled, "block %u is not the expected pending page", place.block);
+	const Size size = content_size(page);
+	if (size > postings::kPageBytes || place.offset < sizeof(PendingHeader) || place.offset > size ||
+		(size | place.offset) % sizeof(uint32) != 0)
+		return Status::error(ErrorKind::kCorruption, "pending block %u has a wrong length", place.block);
+	return Status::ok();
+}
+
+} /* namespace */
+
+PendingReader::PendingReader(Relation index, const MetaPage &meta)
+	: index_(index), context_(CurrentMemoryContext), blocks_(meta.blocks), at_(meta.head), tail_(meta.tail)
+{
+	load_page();
+}
+
+bool PendingReader::next(PendingRow *row)
+{
+	while (const PendingPiece *piece = next_piece()) {
+		row->place = at_;
+		at_.offset += piece->bytes();
+		if (assemble(*piece, &row->vector)) {
+			row->entry = postings::read_row(piece->row, 0);
+			return true;
+		}
+	}
+	return false;
+}
+
+bool PendingReader::load_page()
+{
+	PAUSE_POINT("inverted_pending");
+	CHECK_FOR_INTERRUPTS();
+	if (at_.block >= blocks_ || (at_.number == tail_.number && at_.block != tail_.block)) {
+		status_ = Status::error(ErrorKind::kCorruption, "the pending chain leads astray to block %u", at_.block);
+		return false;
+	}
+	pages::copy_page(index_, at_.block, nullptr, page_.data);
+	status_ = check_pending_page(page_.data, at_);
+	return status_.is_ok();
+}
+
+const PendingPiece *PendingReader::next_piece()
+{
+	if (!status_.is_ok())
+		return nullptr;
+	while (at_.offset == content_size(page_.data)) {
+		if (at_.number == tail_.number)
+			return nullptr;
+		at_ = {at_.number + 1, stamp_of(page_.data)->next, sizeof(PendingHeader)};
+		if (!load_page())
+			return nullptr;
+	}
+	const auto *piece = content_of<PendingPiece>(page_.data, at_.offset);
+	if (at_.offset + piece->bytes() <= content_size(page_.data) && piece->total <= kMaxSparseElements &&
+		piece->first + piece->count <= piece->total && (piece->first == 0 || piece->first == assembled_))
+		return piece;
+	status_ =
+		Status::error(ErrorKind::kCorruption, "pending block %u has a malformed row at byte %u", at_.block, at_.offset);
+	return nullptr;
+}
+
+/* True when the piece completes a row. A failed insertion can leave the first pieces of a row
+ * behind; the next row then replaces them. */
+bool PendingReader::assemble(const PendingPiece &piece, postings::VectorView *vector)
+{
+	const auto *keys = reinterpret_cast<const uint32 *>(&piece + 1);
+	const auto *values = reinterpret_cast<const float *>(keys + piece.count);
+	if (piece.count == piece.total) {
+		*vector = {keys, values, piece.count};
+		assembled_ = 0;
+		return true;
+	}
+	if (keys_ == nullptr) {
+		keys_ = static_cast<uint32 *>(MemoryContextAlloc(context_, kMaxSparseElements * sizeof(uint32)));
+		values_ = static_cast<float *>(MemoryContextAlloc(context_, kMaxSparseElements * sizeof(float)));
+	}
+	memcpy(keys_ + piece.first, keys, piece.count * sizeof(uint32));
+	memcpy(values_ + piece.first, values, piece.count * sizeof(float));
+	assembled_ = piece.first + piece.count;
+	*vector = {keys_, values_, assembled_};
+	return assembled_ == piece.total;
+}
+
+Backlog read_backlog(Relation index)
+{
+	const Buffer buffer = lock_meta(index, BUFFER_LOCK_SHARE);
+	const MetaPage &meta = *content_of<MetaPage>(BufferGetPage(buffer));
+	const Buffer tail = lock_tail(index, meta, BUFFER_LOCK_SHARE);
+	const Backlog backlog = backlog_of(meta, BufferGetPage(tail));
+	UnlockReleaseBuffer(tail);
+	UnlockReleaseBuffer(buffer);
+	return backlog;
+}
+
+Buffer lock_tail(Relation index, const MetaPage &meta, int mode)
+{
+	const Buffer buffer = ReadBuffer(index, meta.tail.block);
+	LockBuffer(buffer, mode);
+	raise_if_damaged(index, check_pending_page(BufferGetPage(buffer), meta.tail));
+	return buffer;
+}
+
+Backlog backlog_of(const MetaPage &meta, Page tail)
+{
+	return {content_of<PendingHeader>(tail)->rows - meta.merged_rows, meta.tail.number - meta.head.number};
+}
+
+} /* namespace vecext::inverted */

@@ -1,0 +1,158 @@
+/*
+ * vacuum.cpp: ambulkdelete and amvacuumcleanup.
+ *
+ * Removing a row clears its offset in a row map or on a pending page. Its postings stay until a merge
+ * leaves them out. kWriterLock keeps rows from moving meanwhile, so the callback meets each row once.
+ * CREATE INDEX CONCURRENTLY relies on that too.
+ */
+#include "inverted/access_method.h"
+
+extern "C" {
+#include "storage/freespace.h"
+}
+
+#include "inverted/pages/pending.h"
+#include "inverted/pages/segment_reader.h"
+#include "inverted/write/free_pages.h"
+#include "inverted/write/merge.h"
+#include "pages/locks.h"
+#include "pg/injection.h"
+#include "pg/snapshot_age.h"
+
+namespace vecext::inverted {
+
+namespace {
+
+class RowRemover {
+public:
+	RowRemover(Relation index, IndexBulkDeleteResult *stats, IndexBulkDeleteCallback callback, void *state)
+		: index_(index), stats_(stats), callback_(callback), state_(state)
+	{
+	}
+
+	void clean_pending(const MetaPage &meta)
+	{
+		PendingReader reader(index_, meta);
+		BlockNumber block = meta.head.block;
+		for (PendingRow row; reader.next(&row); block = row.place.block) {
+			if (row.place.block != block)
+				finish_page(block, nullptr);
+			judge(row.entry, row.place.offset);
+		}
+		raise_if_damaged(index_, reader.status());
+		finish_page(block, nullptr);
+	}
+
+	void clean_segment(SegmentReader &reader, const Segment &segment)
+	{
+		const Status status = visit_row_map(reader, segment, [&](const RowMapPage &page) {
+			for (uint32 slot = 0; slot < page.count; slot++)
+				judge(postings::read_row(page.content, slot), slot * postings::RowEntry::kBytes);
+			finish_page(page.block, &segment);
+		});
+		raise_if_damaged(index_, status);
+	}
+
+private:
+	void judge(postings::RowEntry entry, uint16 offset)
+	{
+		if (entry.is_removed())
+			return;
+		ItemPointerData tid = tid_of(entry.row());
+		if (callback_(&tid, state_))
+			dead_[dead_count_++] = offset;
+	}
+
+	/* `segment` is null for a pending page. */
+	void finish_page(BlockNumber block, const Segment *segment)
+	{
+		if (dead_count_ > 0)
+			remove_dead(block, segment);
+		stats_->tuples_removed += dead_count_;
+		dead_count_ = 0;
+		PAUSE_POINT("inverted_vacuum");
+		pg::vacuum_delay();
+	}
+
+	/* One record changes the rows and their count, so that a crash cannot part them. */
+	void remove_dead(BlockNumber block, const Segment *segment)
+	{
+		const Buffer meta_buffer = lock_meta(index_, BUFFER_LOCK_EXCLUSIVE);
+		const Buffer buffer = pages::lock_for_change(index_, block);
+		PageChange change(index_);
+		if (segment != nullptr) {
+			SegmentList &list = content_of<MetaPage>(change.edit(meta_buffer))->segments;
+			list.entries[list.find(segment->number) - list.entries].dead += dead_count_;
+		}
+		Page page = change.edit(buffer);
+		for (uint32 i = 0; i < dead_count_; i++)
+			postings::remove_row(content_of(page, dead_[i]), 0);
+		change.finish();
+		UnlockReleaseBuffer(buffer);
+		UnlockReleaseBuffer(meta_buffer);
+	}
+
+	Relation index_;
+	IndexBulkDeleteResult *stats_;
+	IndexBulkDeleteCallback callback_;
+	void *state_;
+	uint16 dead_[postings::kRowsPerPage] = {}; /* offsets on the current page */
+	uint32 dead_count_ = 0;
+};
+
+IndexBulkDeleteResult *begin_vacuum_pass(Relation index, IndexBulkDeleteResult *stats)
+{
+	LockPage(index, pages::kVacuumLock, ExclusiveLock);
+	LockPage(index, pages::kWriterLock, ExclusiveLock);
+	return stats != nullptr ? stats : static_cast<IndexBulkDeleteResult *>(palloc0(sizeof *stats));
+}
+
+void end_vacuum_pass(Relation index, IndexBulkDeleteResult *stats)
+{
+	const MetaPage meta = read_meta(index);
+	stats->num_pages = RelationGetNumberOfBlocks(index);
+	stats->num_index_tuples = read_backlog(index).rows;
+	for (const Segment &segment : meta.segments.all())
+		stats->num_index_tuples += live_rows(segment);
+	UnlockPage(index, pages::kWriterLock, ExclusiveLock);
+	UnlockPage(index, pages::kVacuumLock, ExclusiveLock);
+}
+
+} /* namespace */
+
+IndexBulkDeleteResult *inverted_bulk_delete(IndexVacuumInfo *info, IndexBulkDeleteResult *stats,
+											IndexBulkDeleteCallback callback, void *callback_state)
+{
+	Relation index = info->index;
+	stats = begin_vacuum_pass(index, stats);
+	pg::mark_block_changed(index, kMetaBlock);
+	const MetaPage meta = read_meta(index);
+	RowRemover remover(index, stats, callback, callback_state);
+	remover.clean_pending(meta);
+	SegmentReader reader(index, meta, info->strategy);
+	for (const Segment &segment : meta.segments.all())
+		remover.clean_segment(reader, segment);
+	end_vacuum_pass(index, stats);
+	return stats;
+}
+
+IndexBulkDeleteResult *inverted_vacuum_cleanup(IndexVacuumInfo *info, IndexBulkDeleteResult *stats)
+{
+	if (info->analyze_only)
+		return stats;
+	Relation index = info->index;
+	stats = begin_vacuum_pass(index, stats);
+	free_retired_pages(index);
+	recover_pages(index);
+	FreeSpaceMapVacuum(index); /* a crash may have lost changes of its upper levels */
+	flush_pending(index);
+	compact_segments(index, CompactionGoal::kBalance);
+	const PageCounts counts = count_pages(index);
+	stats->pages_newly_deleted = counts.retired;
+	stats->pages_deleted = counts.retired + counts.free;
+	stats->pages_free = counts.free;
+	end_vacuum_pass(index, stats);
+	return stats;
+}
+
+} /* namespace vecext::inverted */

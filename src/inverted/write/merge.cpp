@@ -1,0 +1,228 @@
+/*
+ * merge.cpp: see merge.h.
+ */
+#include "inverted/write/merge.h"
+
+#include "inverted/pages/options.h"
+#include "inverted/pages/pending.h"
+#include "inverted/pages/segment_reader.h"
+#include "inverted/write/free_pages.h"
+#include "inverted/write/scratch_pages.h"
+#include "pg/arena.h"
+#include "pg/injection.h"
+#include "vecext/postings/build.h"
+
+namespace vecext::inverted {
+
+namespace {
+
+uint64 flush_beside(Relation index, const SegmentList &claimed);
+
+/* Writes one new segment through shared buffers. */
+class SegmentWriter : public postings::PageWriter {
+public:
+	/* The number is logged before any page that has it, so a crash cannot hand it out again. */
+	SegmentWriter(Relation index, MergeKind kind) : index_(index), kind_(kind)
+	{
+		free_retired_pages(index);
+		change_meta(index, [&](MetaPage &meta) { number_ = meta.writing[kind] = meta.next_number++; });
+	}
+
+	uint64 number() const { return number_; }
+
+	postings::Block allocate() override
+	{
+		const Buffer buffer = take_page(index_, read_meta(index_), number_);
+		const BlockNumber block = BufferGetBlockNumber(buffer);
+		UnlockReleaseBuffer(buffer);
+		blocks_ = Max(blocks_, uint64{block} + 1);
+		return block;
+	}
+
+	void write(postings::Block block, PageKind kind, const uint8_t *content, size_t size) override
+	{
+		PGAlignedBlock page;
+		init_page(page.data, kind, number_);
+		append_content(page.data, content, size);
+		const Buffer buffer = pages::lock_for_change(index_, block);
+		overwrite_page(index_, buffer, page.data);
+		UnlockReleaseBuffer(buffer);
+		PAUSE_POINT("inverted_write");
+		check_interrupts();
+	}
+
+	void check_interrupts() override { pg::vacuum_delay(); }
+
+	/* Merges `inputs` of the index, and after them `extra` if there is one. */
+	Segment merge(const SegmentList &inputs, const postings::MergeInput *extra)
+	{
+		SegmentReader reader(index_, read_meta(index_));
+		postings::MergeInput all[kMaxSegments + 1];
+		size_t count = 0;
+		/* The largest is usually the oldest, so rows stay roughly in the table's order. */
+		for (size_t i = inputs.count; i > 0; i--)
+			all[count++] = {&reader, inputs.entries[i - 1]};
+		if (extra != nullptr)
+			all[count++] = *extra;
+		const Result<Segment> merged =
+			postings::merge_segments(pg::context_arena(CurrentMemoryContext), {all, count}, *this, number_);
+		if (!merged.is_ok())
+			raise_if_damaged(index_, merged.status());
+		return merged.value();
+	}
+
+	/* Replaces `inputs` by `segment`, and calls edit(MetaPage &) in the same WAL record. */
+	template <class Edit> void publish(const Segment &segment, const SegmentList &inputs, Edit edit)
+	{
+		free_retired_pages(index_); /* those of a flush that ran meanwhile */
+		PAUSE_POINT("inverted_publish");
+		change_meta(index_, [&](MetaPage &meta) {
+			SegmentList kept = {};
+			for (const Segment &old : meta.segments.all())
+				if (inputs.find(old.number) == nullptr)
+					kept.entries[kept.count++] = old;
+			Assert(kept.count < kMaxSegments);
+			if (segment.documents > 0)
+				kept.entries[kept.count++] = segment;
+			meta.segments = kept;
+			meta.retired = inputs;
+			meta.writing[kind_] = 0;
+			meta.blocks = Max(meta.blocks, blocks_);
+			edit(meta);
+		});
+	}
+
+protected:
+	Relation index_;
+
+private:
+	MergeKind kind_;
+	uint64 number_ = 0;
+	uint64 blocks_ = 0;
+};
+
+/* Interrupts itself for flushes. Otherwise searches would slow down, and insertions would stall,
+ * for as long as a large merge takes. */
+class CompactionWriter final : public SegmentWriter {
+public:
+	CompactionWriter(Relation index, const SegmentList &inputs, void (*on_progress)(Relation))
+		: SegmentWriter(index, kCompaction), inputs_(inputs), on_progress_(on_progress)
+	{
+	}
+
+	void write(postings::Block block, PageKind kind, const uint8_t *content, size_t size) override
+	{
+		SegmentWriter::write(block, kind, content, size);
+		if (++written_ % kPagesBetweenFlushes != 0)
+			return;
+		if (on_progress_ != nullptr)
+			on_progress_(index_);
+		if (read_backlog(index_).size() >= option_pending_limit(index_))
+			flush_beside(index_, inputs_);
+	}
+
+private:
+	static constexpr uint64 kPagesBetweenFlushes = 256;
+
+	const SegmentList &inputs_;
+	void (*on_progress_)(Relation);
+	uint64 written_ = 0;
+};
+
+template <class Work> void in_merge_context(Work work)
+{
+	MemoryContext context = AllocSetContextCreate(CurrentMemoryContext, "inverted merge", ALLOCSET_DEFAULT_SIZES);
+	MemoryContext caller = MemoryContextSwitchTo(context);
+	work();
+	MemoryContextSwitchTo(caller);
+	MemoryContextDelete(context);
+}
+
+/* Returns the number of rows read. Killed rows stay, because a standby may still see them. */
+uint64 fill_builder(postings::Builder &builder, PendingReader &reader)
+{
+	uint64 rows = 0;
+	for (PendingRow row; !builder.is_full() && reader.next(&row); rows++) {
+		if (row.entry.is_removed())
+			continue;
+		if (row.entry.is_null())
+			builder.add_null(row.entry.row());
+		else
+			builder.add(row.entry.row(), row.vector);
+	}
+	return rows;
+}
+
+Segment write_flush(SegmentWriter &writer, postings::Builder &builder, const SegmentList &inputs, Size memory)
+{
+	if (inputs.count == 0)
+		return builder.write(writer, writer.number());
+	ScratchPages scratch(memory);
+	const postings::MergeInput fresh = {&scratch, builder.write(scratch, 0)};
+	const Segment segment = writer.merge(inputs, &fresh);
+	scratch.close();
+	return segment;
+}
+
+struct Flushed {
+	uint64 read = 0, moved = 0;
+};
+
+/* Flushes as many rows as maintenance_work_mem holds. */
+void flush_once(Relation index, const SegmentList &claimed, Flushed *total)
+{
+	const Size quarter = static_cast<Size>(maintenance_work_mem) * 1024 / 4;
+	const MetaPage before = read_meta(index);
+	postings::Builder &builder =
+		*postings::Builder::create(pg::context_arena(CurrentMemoryContext), before.similarity, 3 * quarter);
+	PendingReader reader(index, before);
+	const uint64 rows = fill_builder(builder, reader);
+	raise_if_damaged(index, reader.status());
+	if (rows == 0)
+		raise_if_damaged(index, Status::error(ErrorKind::kCorruption, "the count of pending rows is wrong"));
+	total->read += rows;
+	total->moved += builder.documents();
+
+	const SegmentList inputs = choose_for_flush(before.segments, claimed, builder.documents());
+	SegmentWriter writer(index, kFlush);
+	writer.publish(write_flush(writer, builder, inputs, quarter), inputs, [&](MetaPage &meta) {
+		meta.head = reader.position();
+		meta.merged_rows += rows;
+	});
+}
+
+uint64 flush_beside(Relation index, const SegmentList &claimed)
+{
+	const uint64 rows = read_backlog(index).rows;
+	Flushed total;
+	while (total.read < rows)
+		in_merge_context([&] { flush_once(index, claimed, &total); });
+	return total.moved;
+}
+
+} /* namespace */
+
+uint64 flush_pending(Relation index)
+{
+	return flush_beside(index, {});
+}
+
+/* Steady insertions could keep the goal out of reach, so the rounds are counted. */
+void compact_segments(Relation index, CompactionGoal goal, void (*on_progress)(Relation))
+{
+	if (read_meta(index).writing[kCompaction] != 0)
+		recover_pages(index);
+	for (uint32 round = 0; round < kMaxSegments; round++) {
+		const SegmentList segments = read_meta(index).segments, inputs = choose_for_compaction(segments, goal);
+		if (inputs.count == 0)
+			return;
+		in_merge_context([&] {
+			CompactionWriter writer(index, inputs, on_progress);
+			writer.publish(writer.merge(inputs, nullptr), inputs, [](MetaPage &) {});
+		});
+		if (inputs.count == segments.count)
+			goal = CompactionGoal::kBalance;
+	}
+}
+
+} /* namespace vecext::inverted */

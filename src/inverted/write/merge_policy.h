@@ -1,0 +1,22 @@
+/*
+ * merge_policy.h: chooses the segments that are merged.
+ *
+ * A segment joins a merge if it has at most twice as many live rows as the merge has so far. At
+ * rest, each segment is therefore more than twice as large as the next smaller one.
+ */
+#pragma once
+
+#include "inverted/pages/pages.h"
+
+namespace vecext::inverted {
+
+/* The small segments that join `rows` pending rows. Those in `claimed` are left alone. If every
+ * slot is in use, it returns at least one segment, however large. */
+SegmentList choose_for_flush(const SegmentList &segments, const SegmentList &claimed, uint64 rows);
+
+enum class CompactionGoal { kBalance, kOneSegment };
+
+/* Empty if the goal is reached. It never takes all kMaxSegments, so a flush can always make room. */
+SegmentList choose_for_compaction(const SegmentList &segments, CompactionGoal goal);
+
+} /* namespace vecext::inverted */

@@ -1,0 +1,43 @@
+/*
+ * scratch_pages.h: holds segments that exist only to be merged.
+ *
+ * The first pages stay in memory, and the rest go to a temporary file. An error may jump over it.
+ */
+#pragma once
+
+#include "inverted/pages/pages.h"
+
+extern "C" {
+#include "storage/buffile.h"
+}
+
+namespace vecext::inverted {
+
+class ScratchPages final : public postings::PageReader, public postings::PageWriter {
+public:
+	/* Allocates in the current memory context, which must outlive it. */
+	explicit ScratchPages(Size memory_limit);
+	/* Deletes the file. */
+	void close();
+
+	postings::Block allocate() override;
+	void write(postings::Block block, PageKind kind, const uint8_t *content, size_t size) override;
+	void check_interrupts() override;
+
+	const uint8_t *read(uint64_t segment, postings::Block block, PageKind kind) override;
+	void release() override {}
+
+private:
+	void seek(uint32 place);
+
+	MemoryContext context_;
+	Size most_in_memory_;
+	/* For each block, how many were written before it. A file cannot be written out of order. */
+	ArenaVector<uint32> places_;
+	uint32 written_ = 0;
+	ArenaVector<uint8 *> in_memory_;
+	BufFile *file_ = nullptr;
+	PGAlignedBlock page_ = {};
+};
+
+} /* namespace vecext::inverted */
