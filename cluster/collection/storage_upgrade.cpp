@@ -85,8 +85,50 @@ BEGIN
 END $$;
 )";
 
+/* What replicas need (shard/README.md). A single node uses none of it. Format 4 also allows
+ * sparse vectors, which an older sidecar could not read. */
+constexpr char kToFormat4[] = R"(
+ALTER TABLE qdrant_storage.shards ADD COLUMN IF NOT EXISTS epoch bigint NOT NULL DEFAULT 0,
+	ADD COLUMN IF NOT EXISTS promised bigint NOT NULL DEFAULT 0,
+	ADD COLUMN IF NOT EXISTS writes bigint NOT NULL DEFAULT 0,
+	ADD COLUMN IF NOT EXISTS base_epoch bigint NOT NULL DEFAULT 0,
+	ADD COLUMN IF NOT EXISTS base_operation bigint,
+	ADD COLUMN IF NOT EXISTS copy_from point_id;
+CREATE TABLE IF NOT EXISTS qdrant_storage.journal (
+	collection bigint NOT NULL,
+	shard integer NOT NULL,
+	operation bigint NOT NULL,
+	epoch bigint NOT NULL,
+	request uuid NOT NULL,
+	written timestamptz NOT NULL,
+	weight bigint NOT NULL,
+	ids point_id[] NOT NULL,
+	missing point_id,
+	resume point_id,
+	PRIMARY KEY (collection, shard, operation),
+	FOREIGN KEY (collection, shard) REFERENCES qdrant_storage.shards ON DELETE CASCADE
+);
+CREATE INDEX IF NOT EXISTS journal_request ON qdrant_storage.journal (request);
+CREATE TABLE IF NOT EXISTS qdrant_storage.backlog (
+	collection bigint NOT NULL,
+	shard integer NOT NULL,
+	id point_id NOT NULL,
+	PRIMARY KEY (collection, shard, id),
+	FOREIGN KEY (collection, shard) REFERENCES qdrant_storage.shards ON DELETE CASCADE
+);
+-- Lets a statement abort its transaction without a round trip.
+CREATE OR REPLACE FUNCTION qdrant_storage.fail(code text, reason text) RETURNS boolean LANGUAGE plpgsql
+	AS 'BEGIN RAISE USING ERRCODE = code, MESSAGE = reason; END';
+
+DO $$ BEGIN
+	EXECUTE format('ALTER TABLE qdrant_storage.journal OWNER TO %1$s; ALTER TABLE qdrant_storage.backlog OWNER TO %1$s;'
+		' ALTER FUNCTION qdrant_storage.fail OWNER TO %1$s',
+		(SELECT relowner::regrole FROM pg_class WHERE oid = 'qdrant_storage.collections'::regclass));
+END $$;
+)";
+
 /* The first leads from format 1 to 2. */
-constexpr const char *kMigrations[] = {kToFormat2, kToFormat3};
+constexpr const char *kMigrations[] = {kToFormat2, kToFormat3, kToFormat4};
 constexpr int kFormat = 1 + static_cast<int>(std::size(kMigrations));
 
 /* Asks for the newest function that we call: the alias `vector` has one version for all releases. */
