@@ -42,7 +42,7 @@ PG_CPPFLAGS = $(if $(INJECTION),-DVECEXT_INJECTION) -Isrc -Iinclude -isystem $(s
 OPTIMIZE ?= -O2 -g1
 PG_CXXFLAGS = -std=c++20 $(OPTIMIZE) -Wall -Wextra -Werror -Wno-register -Wno-unused-parameter -fvisibility=hidden -ffp-contract=off -MD -MP -pthread
 # Symbols of static libraries stay hidden: see VECEXT_STEMMER in src/core.
-SHLIB_LINK = $(CORE_LIB) -l:libstemmer.a -licuuc -lstdc++ -lm -fopenmp -Wl,--exclude-libs,ALL
+SHLIB_LINK = $(CORE_LIB) -l:libstemmer.a -l:libmurmurhash.a -licuuc -lstdc++ -lm -fopenmp -Wl,--exclude-libs,ALL
 
 # The kernels are dispatched at run time, so inlining them into JIT-compiled
 # expressions could only pin one instruction set: no bitcode is built.

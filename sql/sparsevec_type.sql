@@ -251,7 +251,7 @@ FROM stored AS a, stored AS b ORDER BY 1, 2;
 SELECT count(*) FROM stored AS a JOIN stored AS b ON a.v = b.v;
 DROP TABLE stored CASCADE;
 
--- every function is immutable, strict and parallel safe
+-- only these functions are not immutable, strict and parallel safe
 SELECT proname, provolatile, proisstrict, proparallel FROM pg_proc
 WHERE 'sparsevec'::regtype = ANY (proargtypes::oid[] || prorettype)
-  AND (provolatile, proisstrict, proparallel) IS DISTINCT FROM ('i', true, 's');
+  AND (provolatile, proisstrict, proparallel) IS DISTINCT FROM ('i', true, 's') ORDER BY proname;

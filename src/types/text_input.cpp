@@ -1,5 +1,9 @@
-/* text_input.cpp: errors of the text parsers. */
+/* text_input.cpp: see text_input.h. */
 #include "types/text_input.h"
+
+extern "C" {
+#include "mb/pg_wchar.h"
+}
 
 #include "pg/error.h"
 
@@ -12,6 +16,17 @@ void raise_text_error(const Status &status, const char *text)
 	ereport(ERROR, (errcode(pg::sqlstate_of(status.kind())), errmsg("%s: \"%s\"", status.message(), text),
 					status.detail_text()[0] ? errdetail("%s", status.detail_text()) : 0));
 	pg_unreachable();
+}
+
+std::string_view utf8_of(std::string_view value)
+{
+	const char *converted = pg_server_to_any(value.data(), static_cast<int>(value.size()), PG_UTF8);
+	return converted == value.data() ? value : converted;
+}
+
+std::string_view utf8_of(const text *value)
+{
+	return utf8_of({VARDATA_ANY(value), VARSIZE_ANY_EXHDR(value)});
 }
 
 } /* namespace vecext::types */

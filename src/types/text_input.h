@@ -1,7 +1,9 @@
 /*
- * text_input.h: errors of the text parsers, completed with the text.
+ * text_input.h: what the readers of text share.
  */
 #pragma once
+
+#include <string_view>
 
 #include "pg/compat.h"
 
@@ -12,5 +14,9 @@ namespace vecext::types {
 /* Raises `status` of a parser that read `text`. To a syntax error (22P02) the
  * whole text is added: invalid input syntax for type vector: "text". */
 [[noreturn]] void raise_text_error(const Status &status, const char *text);
+
+/* A text in UTF-8, whatever the database's encoding is. Raises an error if it has no such form. */
+std::string_view utf8_of(std::string_view value);
+std::string_view utf8_of(const text *value);
 
 } /* namespace vecext::types */

@@ -4,6 +4,8 @@
  */
 #include "types/vecquery.h"
 
+#include <algorithm>
+
 #include "types/array_cast.h"
 #include "types/vector.h"
 
@@ -11,23 +13,42 @@ namespace vecext::types {
 
 namespace {
 
-uint32 example_count(const VecQueryParts &parts)
+const char *example_type_name(bool sparse)
 {
-	return parts.target.count + parts.positives.count + parts.negatives.count;
+	return sparse ? kSparseTypeName : kVectorTypeName;
 }
 
-/* The dimensions that all vectors have. */
-int common_dim(const VecQueryParts &parts)
+void check_fits(const ExampleList &list, bool sparse, int64 dim)
 {
-	int dim = 0;
-	for (const ExampleList *list : {&parts.target, &parts.positives, &parts.negatives}) {
+	if (list.count == 0)
+		return;
+	if (list.sparse != sparse)
+		ereport(ERROR, (errcode(ERRCODE_DATA_EXCEPTION), errmsg("vecquery cannot mix vector and sparsevec examples")));
+	if (list.dim != dim)
+		raise_different_dimensions(example_type_name(sparse), list.dim, dim);
+}
+
+void add_example(ExampleList *list, bool sparse, int64 dim, const void *data, Size bytes)
+{
+	check_fits(*list, sparse, dim);
+	if (list->count++ == 0)
+		initStringInfo(&list->bytes);
+	list->sparse = sparse;
+	list->dim = dim;
+	appendBinaryStringInfo(&list->bytes, static_cast<const char *>(data), static_cast<int>(bytes));
+}
+
+/* A list with the type and the dimensions that all vectors have. */
+const ExampleList &common_shape(const VecQueryParts &parts)
+{
+	const ExampleList *shape = &parts.target;
+	for (const ExampleList *list : {&parts.positives, &parts.negatives}) {
 		if (list->count == 0)
 			continue;
-		if (dim != 0 && list->dim != dim)
-			raise_different_dimensions(kVectorTypeName, dim, list->dim);
-		dim = list->dim;
+		check_fits(*shape, list->sparse, list->dim);
+		shape = list;
 	}
-	return dim;
+	return *shape;
 }
 
 void check_feedback(const VecQueryParts &parts)
@@ -41,37 +62,56 @@ void check_feedback(const VecQueryParts &parts)
 	pfree(weights);
 }
 
-void check_parts(const VecQueryParts &parts, int dim)
+void check_parts(const VecQueryParts &parts, const ExampleList &shape)
 {
 	const Scorer scorer = {parts.kind, parts.positives.count, parts.negatives.count, nullptr};
 	pg::raise_if_error(scorer.check());
 	if (parts.kind == ScorerKind::kFeedback)
 		check_feedback(parts);
-	check_dimensions<float>(dim);
+	if (shape.sparse)
+		return;
+	check_dimensions<float>(shape.dim);
 	for (const ExampleList *list : {&parts.target, &parts.positives, &parts.negatives})
-		pg::raise_if_error(check_finite(kVectorTypeName, list->elements, Size{list->count} * dim));
+		pg::raise_if_error(
+			check_finite(kVectorTypeName, reinterpret_cast<const float *>(list->bytes.data), list->count * shape.dim));
 }
 
-float *append(float *to, const ExampleList &list)
+char *append(char *to, const ExampleList &list)
 {
-	const Size elements = Size{list.count} * list.dim;
-	if (elements > 0)
-		memcpy(to, list.elements, elements * sizeof(float));
-	return to + elements;
+	return std::copy_n(list.bytes.data, list.bytes.len, to);
+}
+
+[[noreturn]] void raise_other_examples(const char *type_name, const VecQuery *query)
+{
+	ereport(ERROR, (errcode(ERRCODE_DATA_EXCEPTION), errmsg("cannot compare %s with a vecquery of %s examples",
+															type_name, example_type_name(query->sparse))));
+	pg_unreachable();
 }
 
 } /* namespace */
 
+void ExampleList::add(const float *elements, int dimensions)
+{
+	add_example(this, false, dimensions, elements, sizeof(float) * dimensions);
+}
+
+void ExampleList::add(const SparseVector *vector)
+{
+	add_example(this, true, dimensions_of(vector), vector, VARSIZE(vector));
+}
+
 VecQuery *make_vecquery(const VecQueryParts &parts)
 {
-	const int dim = common_dim(parts);
-	check_parts(parts, dim);
+	const ExampleList &shape = common_shape(parts);
+	check_parts(parts, shape);
 	const Size numbers = parts.kind == ScorerKind::kFeedback ? 3 + parts.score_count : 0;
-	const Size size = sizeof(VecQuery) + numbers * sizeof(double) + Size{example_count(parts)} * dim * sizeof(float);
+	const Size head = sizeof(VecQuery) + numbers * sizeof(double);
+	const Size size = head + parts.target.bytes.len + parts.positives.bytes.len + parts.negatives.bytes.len;
 	auto *query = static_cast<VecQuery *>(palloc0(size));
 	SET_VARSIZE(query, size);
 	query->kind = static_cast<uint8>(parts.kind);
-	query->dim = static_cast<int16>(dim);
+	query->sparse = shape.sparse;
+	query->dim = static_cast<int16>(shape.sparse ? 0 : shape.dim);
 	query->positives = static_cast<int32>(parts.positives.count);
 	query->negatives = static_cast<int32>(parts.negatives.count);
 	if (numbers > 0) {
@@ -81,22 +121,43 @@ VecQuery *make_vecquery(const VecQueryParts &parts)
 		feedback[2] = parts.coefficients.c;
 		memcpy(feedback + 3, parts.scores, parts.score_count * sizeof(double));
 	}
-	auto *elements = const_cast<float *>(example_elements(query));
+	char *elements = reinterpret_cast<char *>(query) + head;
 	append(append(append(elements, parts.target), parts.positives), parts.negatives);
 	return query;
 }
 
 void check_query_dimensions(const char *type_name, int dim, const VecQuery *query)
 {
+	if (unlikely(query->sparse))
+		raise_other_examples(type_name, query);
 	if (unlikely(dim != query->dim))
 		raise_different_dimensions(type_name, dim, query->dim);
 }
 
+void check_query_dimensions(const SparseVector *vector, const VecQuery *query)
+{
+	if (unlikely(!query->sparse))
+		raise_other_examples(kSparseTypeName, query);
+	check_same_dimensions(vector, ExampleCursor(query).next_sparse());
+}
+
+const void *sparse_graph_value(const SparseVector *vector)
+{
+	const Size elements = VARSIZE(vector) - offsetof(SparseVector, indices);
+	auto *words = static_cast<int32 *>(palloc(sizeof(int32) + elements));
+	words[0] = vector->nnz;
+	memcpy(words + 1, vector->indices, elements);
+	return words;
+}
+
 namespace {
 
-/* An example in the element type of what it is compared with. */
-const void *converted(const float *elements, int dim, ElementType element)
+/* The next example, in the element type of what it is compared with. */
+const void *converted(ExampleCursor &cursor, int dim, ElementType element)
 {
+	if (element == ElementType::kSparse)
+		return sparse_graph_value(cursor.next_sparse());
+	const float *elements = cursor.next_dense();
 	if (element == ElementType::kFloat32)
 		return elements;
 	auto *halves = static_cast<uint16_t *>(palloc(sizeof(uint16_t) * dim));
@@ -132,8 +193,9 @@ hnsw::Examples make_examples(const VecQuery *query, Metric metric, ElementType e
 	examples.distance.init(metric, element, dim, kernels());
 	const uint32 count = examples.count();
 	auto *values = static_cast<hnsw::Value *>(palloc(sizeof(hnsw::Value) * count));
+	ExampleCursor cursor(query);
 	for (uint32 i = 0; i < count; i++) {
-		values[i] = {converted(example_elements(query) + Size{i} * dim, query->dim, element), 0};
+		values[i] = {converted(cursor, query->dim, element), 0};
 		if (metric == Metric::kCosine)
 			values[i].norm = usable_norm(hnsw::value_norm(kernels(), element, dim, values[i].data));
 	}
@@ -154,31 +216,29 @@ void check_count(int count)
 						errmsg("vecquery cannot have more than %u examples", kMaxExamples)));
 }
 
-ExampleList vectors_of(FunctionCallInfo fcinfo, int argument)
+/* Adds an argument of the constructor's vector type. */
+using AddDatum = void (*)(ExampleList *list, Datum datum);
+
+void add_dense_datum(ExampleList *list, Datum datum)
+{
+	const Vector *vector = vector_from(datum);
+	list->add(vector->x, vector->dim);
+}
+
+void add_sparse_datum(ExampleList *list, Datum datum)
+{
+	list->add(sparse_vector_from(datum));
+}
+
+ExampleList vectors_of(FunctionCallInfo fcinfo, int argument, AddDatum add)
 {
 	int count;
 	const Datum *elements = checked_array_elements(PG_GETARG_ARRAYTYPE_P(argument), &count);
 	check_count(count);
 	ExampleList list;
-	float *to = nullptr;
-	for (int i = 0; i < count; i++) {
-		const Vector *vector = vector_from(elements[i]);
-		if (i == 0) {
-			list.dim = vector->dim;
-			list.elements = to = static_cast<float *>(palloc(sizeof(float) * Size(count) * list.dim));
-		}
-		if (vector->dim != list.dim)
-			raise_different_dimensions(kVectorTypeName, list.dim, vector->dim);
-		memcpy(to + Size(i) * list.dim, vector->x, sizeof(float) * list.dim);
-	}
-	list.count = static_cast<uint32>(count);
+	for (int i = 0; i < count; i++)
+		add(&list, elements[i]);
 	return list;
-}
-
-ExampleList vector_of(FunctionCallInfo fcinfo, int argument)
-{
-	const Vector *vector = dense_argument<float>(fcinfo, argument);
-	return {vector->x, 1, vector->dim};
 }
 
 /* A float8[]; float8 may or may not be passed by value. */
@@ -194,18 +254,22 @@ const double *numbers_of(FunctionCallInfo fcinfo, int argument, uint32 *count)
 	return numbers;
 }
 
-Datum vecquery_of(const VecQueryParts &parts)
-{
-	return PointerGetDatum(make_vecquery(parts));
-}
-
-Datum recommend(FunctionCallInfo fcinfo, ScorerKind kind)
+/* The arguments are the target if the kind has one, the positives, and the rest. */
+VecQuery *vecquery_of_arguments(FunctionCallInfo fcinfo, ScorerKind kind, AddDatum add)
 {
 	VecQueryParts parts = {};
 	parts.kind = kind;
-	parts.positives = vectors_of(fcinfo, 0);
-	parts.negatives = vectors_of(fcinfo, 1);
-	return vecquery_of(parts);
+	int argument = 0;
+	if (Scorer{kind, 0, 0, nullptr}.has_target())
+		add(&parts.target, PG_GETARG_DATUM(argument++));
+	parts.positives = vectors_of(fcinfo, argument++, add);
+	if (kind == ScorerKind::kFeedback) {
+		parts.scores = numbers_of(fcinfo, argument, &parts.score_count);
+		parts.coefficients = {PG_GETARG_FLOAT8(3), PG_GETARG_FLOAT8(4), PG_GETARG_FLOAT8(5)};
+	} else {
+		parts.negatives = vectors_of(fcinfo, argument, add);
+	}
+	return make_vecquery(parts);
 }
 
 } /* namespace */
@@ -215,38 +279,19 @@ Datum recommend(FunctionCallInfo fcinfo, ScorerKind kind)
 using namespace vecext;
 using namespace vecext::types;
 
-VECEXT_FUNCTION(vecext_vecquery_best_score)
-{
-	return recommend(fcinfo, ScorerKind::kBestScore);
-}
+#define VECQUERY_CONSTRUCTOR(name, kind, add)                        \
+	VECEXT_FUNCTION(name)                                            \
+	{                                                                \
+		PG_RETURN_POINTER(vecquery_of_arguments(fcinfo, kind, add)); \
+	}
 
-VECEXT_FUNCTION(vecext_vecquery_sum_scores)
-{
-	return recommend(fcinfo, ScorerKind::kSumScores);
-}
-
-VECEXT_FUNCTION(vecext_vecquery_discover)
-{
-	VecQueryParts parts = {};
-	parts.kind = ScorerKind::kDiscover;
-	parts.target = vector_of(fcinfo, 0);
-	parts.positives = vectors_of(fcinfo, 1);
-	parts.negatives = vectors_of(fcinfo, 2);
-	return vecquery_of(parts);
-}
-
-VECEXT_FUNCTION(vecext_vecquery_context)
-{
-	return recommend(fcinfo, ScorerKind::kContext);
-}
-
-VECEXT_FUNCTION(vecext_vecquery_feedback)
-{
-	VecQueryParts parts = {};
-	parts.kind = ScorerKind::kFeedback;
-	parts.target = vector_of(fcinfo, 0);
-	parts.positives = vectors_of(fcinfo, 1);
-	parts.scores = numbers_of(fcinfo, 2, &parts.score_count);
-	parts.coefficients = {PG_GETARG_FLOAT8(3), PG_GETARG_FLOAT8(4), PG_GETARG_FLOAT8(5)};
-	return vecquery_of(parts);
-}
+VECQUERY_CONSTRUCTOR(vecext_vecquery_best_score, ScorerKind::kBestScore, add_dense_datum)
+VECQUERY_CONSTRUCTOR(vecext_vecquery_sum_scores, ScorerKind::kSumScores, add_dense_datum)
+VECQUERY_CONSTRUCTOR(vecext_vecquery_discover, ScorerKind::kDiscover, add_dense_datum)
+VECQUERY_CONSTRUCTOR(vecext_vecquery_context, ScorerKind::kContext, add_dense_datum)
+VECQUERY_CONSTRUCTOR(vecext_vecquery_feedback, ScorerKind::kFeedback, add_dense_datum)
+VECQUERY_CONSTRUCTOR(vecext_vecquery_sparse_best_score, ScorerKind::kBestScore, add_sparse_datum)
+VECQUERY_CONSTRUCTOR(vecext_vecquery_sparse_sum_scores, ScorerKind::kSumScores, add_sparse_datum)
+VECQUERY_CONSTRUCTOR(vecext_vecquery_sparse_discover, ScorerKind::kDiscover, add_sparse_datum)
+VECQUERY_CONSTRUCTOR(vecext_vecquery_sparse_context, ScorerKind::kContext, add_sparse_datum)
+VECQUERY_CONSTRUCTOR(vecext_vecquery_sparse_feedback, ScorerKind::kFeedback, add_sparse_datum)

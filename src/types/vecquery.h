@@ -6,8 +6,8 @@
  *
  *     0  int32   varlena header
  *     4  uint8   kind         ScorerKind
- *     5  uint8   unused       0
- *     6  int16   dim          1 .. 16,000
+ *     5  uint8   sparse       0, or 1 if the examples are sparsevec
+ *     6  int16   dim          1 .. 16,000; 0 if sparse
  *     8  int32   positives    kFeedback: examples
  *    12  int32   negatives
  *    16  float8  a, b, c, score[positives]    kFeedback only
@@ -15,15 +15,20 @@
  *        float4  positive[positives][dim]
  *        float4  negative[negatives][dim]
  *
+ * Sparse examples are whole sparsevec datums of equal dimensions, in the same order.
+ *
  * All numbers are finite, the counts what Scorer::check() allows. Text is that of
  * vecquery_text.cpp. Examples are floats; where they meet a halfvec they are rounded
  * to halves, as a vector is that is compared with a halfvec.
  */
 #pragma once
 
+#include <utility>
+
 #include "pg/compat.h"
 
 #include "types/dense.h"
+#include "types/sparsevec.h"
 #include "vecext/hnsw/examples.h"
 #include "vecext/ranking/scorer.h"
 
@@ -32,7 +37,7 @@ namespace vecext::types {
 struct VecQuery {
 	int32 vl_len_; /* varlena header: read and set with VARSIZE and SET_VARSIZE only */
 	uint8 kind;
-	uint8 unused;
+	uint8 sparse;
 	int16 dim;
 	int32 positives;
 	int32 negatives;
@@ -59,11 +64,26 @@ inline uint32 feedback_number_count(const VecQuery *query)
 																		 : 0;
 }
 
-/* The vectors, one after another, in the scorer's order. */
-inline const float *example_elements(const VecQuery *query)
-{
-	return reinterpret_cast<const float *>(feedback_numbers(query) + feedback_number_count(query));
-}
+/* Reads the examples one after another, in the scorer's order. */
+class ExampleCursor {
+public:
+	explicit ExampleCursor(const VecQuery *query)
+		: at_(reinterpret_cast<const char *>(feedback_numbers(query) + feedback_number_count(query))), dim_(query->dim)
+	{
+	}
+
+	const float *next_dense() { return take<float>(sizeof(float) * dim_); }
+	const SparseVector *next_sparse() { return take<SparseVector>(VARSIZE(at_)); }
+
+private:
+	template <class T> const T *take(Size bytes)
+	{
+		return reinterpret_cast<const T *>(std::exchange(at_, at_ + bytes));
+	}
+
+	const char *at_;
+	int dim_;
+};
 
 /* The value of `datum`, detoasted: in place when it is plain already, else a copy
  * in the current memory context. */
@@ -74,9 +94,14 @@ inline const VecQuery *vecquery_from(Datum datum)
 
 /* Vectors of one kind of example, or none. */
 struct ExampleList {
-	const float *elements = nullptr; /* count x dim */
+	StringInfoData bytes = {}; /* as in the datum */
 	uint32 count = 0;
-	int dim = 0; /* 0 without vectors */
+	bool sparse = false;
+	int64 dim = 0; /* 0 without vectors */
+
+	/* Both raise 22000 unless the vector has the type and the dimensions of those before it. */
+	void add(const float *elements, int dimensions);
+	void add(const SparseVector *vector);
 };
 
 /* What a value is made of, from whatever source. */
@@ -97,5 +122,9 @@ hnsw::Examples make_examples(const VecQuery *query, Metric metric, ElementType e
 
 /* Raises 22000 unless a value of `dim` dimensions can be compared with the query. */
 void check_query_dimensions(const char *type_name, int dim, const VecQuery *query);
+void check_query_dimensions(const SparseVector *vector, const VecQuery *query);
+
+/* A copy of the vector as hnsw::Examples compares it. */
+const void *sparse_graph_value(const SparseVector *vector);
 
 } /* namespace vecext::types */

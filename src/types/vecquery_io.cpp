@@ -9,6 +9,7 @@
  *     discover(target: [1,0]; positive: [1,2]; negative: [3,4])
  *     context(positive: [1,2]; negative: [3,4])
  *     feedback(target: [1,0]; examples: [1,2] [3,4]; scores: 0.9 0.1; a: 1; b: 1; c: 0.5)
+ *     best_score(positive: {1:2,7:1}/9 {3:1}/9)
  *
  * White space may stand around every token. Parts may come in any order, each once;
  * a part without values may be left out. Output is read back as the same value.
@@ -19,6 +20,9 @@
  *     feedback only: float8 a, b, c, float8 score[positives],
  *     float4 target[dim] (discover, feedback), positive[positives][dim],
  *     negative[negatives][dim]
+ *
+ * With sparse examples the second byte is 1, dim is 0, and each vector is the binary
+ * message of a sparsevec.
  */
 #include "pg/compat.h"
 
@@ -78,9 +82,9 @@ struct TextReader {
 	ScorerKind kind;
 	uint32 seen; /* bits of parts */
 	struct {
-		StringInfoData values; /* floats, or doubles */
-		uint32 count;
-		int dim;
+		ExampleList vectors;
+		StringInfoData values; /* doubles */
+		uint32 count;          /* of either */
 	} parts[kParts];
 	float *elements; /* of one vector */
 };
@@ -159,10 +163,8 @@ void check_room(const TextReader &reader, int part)
 						errmsg("vecquery cannot have more than %u examples", kMaxExamples)));
 }
 
-void take_vector(TextReader &reader, int part)
+void take_dense(TextReader &reader, ExampleList *to)
 {
-	auto &to = reader.parts[part];
-	check_room(reader, part);
 	const char *end = strchr(reader.at, ']');
 	if (next_char(reader) != '[' || end == nullptr)
 		raise_syntax(reader,
@@ -171,13 +173,27 @@ void take_vector(TextReader &reader, int part)
 	const Result<int> dim = parse_vector(vector, reader.elements);
 	if (!dim.is_ok())
 		raise_text_error(dim.status(), vector);
-	if (to.count > 0 && dim.value() != to.dim)
-		raise_different_dimensions(kVectorTypeName, to.dim, dim.value());
-	to.dim = dim.value();
-	to.count++;
-	appendBinaryStringInfo(&to.values, reinterpret_cast<const char *>(reader.elements),
-						   dim.value() * static_cast<int>(sizeof(float)));
+	to->add(reader.elements, dim.value());
 	reader.at = end + 1;
+}
+
+/* A sparse vector reaches to the next one, or to the end of the part. */
+void take_sparse(TextReader &reader, ExampleList *to)
+{
+	const size_t length = 1 + strcspn(reader.at + 1, "{[;)");
+	to->add(sparse_from_text(pnstrdup(reader.at, length), -1));
+	reader.at += length;
+}
+
+void take_vector(TextReader &reader, int part)
+{
+	auto &to = reader.parts[part];
+	check_room(reader, part);
+	if (next_char(reader) == '{')
+		take_sparse(reader, &to.vectors);
+	else
+		take_dense(reader, &to.vectors);
+	to.count++;
 }
 
 void take_number(TextReader &reader, int part)
@@ -229,8 +245,7 @@ double only_number(TextReader &reader, int part)
 
 ExampleList list_of(const TextReader &reader, int part)
 {
-	const auto &from = reader.parts[part];
-	return {reinterpret_cast<const float *>(from.values.data), from.count, from.dim};
+	return reader.parts[part].vectors;
 }
 
 VecQueryParts parts_read(TextReader &reader)
@@ -287,16 +302,17 @@ void put_name(StringInfo to, int part)
 	appendStringInfo(to, "%s:", kPartNames[part]);
 }
 
-/* Returns what follows the vectors written. */
-const float *put_vectors(StringInfo to, int part, const float *elements, int count, int dim)
+void put_vectors(StringInfo to, int part, const VecQuery *query, ExampleCursor &cursor, int count)
 {
 	if (count > 0)
 		put_name(to, part);
 	for (int i = 0; i < count; i++) {
 		appendStringInfoChar(to, ' ');
-		put_vector(to, elements + Size(i) * dim, dim);
+		if (query->sparse)
+			appendStringInfoString(to, sparse_to_text(cursor.next_sparse()));
+		else
+			put_vector(to, cursor.next_dense(), query->dim);
 	}
-	return elements + Size(count) * dim;
 }
 
 void put_numbers(StringInfo to, int part, const double *numbers, int count)
@@ -314,10 +330,10 @@ char *text_of(const VecQuery *query)
 	StringInfoData text;
 	initStringInfo(&text);
 	appendStringInfo(&text, "%s(", scorer_name(scorer.kind));
-	const float *elements = example_elements(query);
-	elements = put_vectors(&text, kTarget, elements, scorer.has_target(), query->dim);
-	elements = put_vectors(&text, feedback ? kExamples : kPositive, elements, query->positives, query->dim);
-	put_vectors(&text, kNegative, elements, query->negatives, query->dim);
+	ExampleCursor cursor(query);
+	put_vectors(&text, kTarget, query, cursor, scorer.has_target());
+	put_vectors(&text, feedback ? kExamples : kPositive, query, cursor, query->positives);
+	put_vectors(&text, kNegative, query, cursor, query->negatives);
 	if (feedback) {
 		const double *numbers = feedback_numbers(query);
 		put_numbers(&text, kScores, numbers + 3, query->positives);
@@ -344,31 +360,45 @@ uint32 receive_count(StringInfo message)
 ScorerKind receive_kind(StringInfo message)
 {
 	const int kind = pq_getmsgbyte(message);
-	const int unused = pq_getmsgbyte(message);
-	if (unused != 0)
-		ereport(ERROR, (errcode(ERRCODE_DATA_EXCEPTION), errmsg("expected unused to be 0, not %d", unused)));
 	if (scorer_name(static_cast<ScorerKind>(kind)) == nullptr)
 		ereport(ERROR, (errcode(ERRCODE_INVALID_BINARY_REPRESENTATION), errmsg("unknown kind of vecquery: %d", kind)));
 	return static_cast<ScorerKind>(kind);
 }
 
+/* The dimensions of dense examples, or 0 for sparse ones. */
+int receive_dim(StringInfo message)
+{
+	const int sparse = pq_getmsgbyte(message);
+	const auto dim = static_cast<int16>(pq_getmsgint(message, sizeof(int16)));
+	if (sparse == 1 && dim == 0)
+		return 0;
+	if (sparse != 0)
+		ereport(ERROR, (errcode(ERRCODE_DATA_EXCEPTION), errmsg("expected unused to be 0, not %d", sparse)));
+	check_dimensions<float>(dim);
+	return dim;
+}
+
 ExampleList receive_vectors(StringInfo message, uint32 count, int dim)
 {
-	const Size elements = Size{count} * dim;
-	if (elements * sizeof(float) > static_cast<Size>(message->len - message->cursor))
-		ereport(ERROR, (errcode(ERRCODE_PROTOCOL_VIOLATION), errmsg("insufficient data left in message")));
-	auto *to = static_cast<float *>(palloc(elements * sizeof(float)));
-	for (Size i = 0; i < elements; i++)
-		to[i] = pq_getmsgfloat4(message);
-	return {to, count, dim};
+	ExampleList list;
+	auto *elements = static_cast<float *>(palloc(sizeof(float) * dim));
+	while (list.count < count) {
+		if (dim == 0) {
+			list.add(receive_sparse(message, -1));
+			continue;
+		}
+		for (int i = 0; i < dim; i++)
+			elements[i] = pq_getmsgfloat4(message);
+		list.add(elements, dim);
+	}
+	return list;
 }
 
 VecQuery *vecquery_from_message(StringInfo message)
 {
 	VecQueryParts parts = {};
 	parts.kind = receive_kind(message);
-	const auto dim = static_cast<int16>(pq_getmsgint(message, sizeof(int16)));
-	check_dimensions<float>(dim);
+	const int dim = receive_dim(message);
 	const uint32 positives = receive_count(message);
 	const uint32 negatives = receive_count(message);
 	if (parts.kind == ScorerKind::kFeedback) {
@@ -386,20 +416,30 @@ VecQuery *vecquery_from_message(StringInfo message)
 	return make_vecquery(parts);
 }
 
+void send_elements(StringInfo message, const float *elements, int dim)
+{
+	for (int i = 0; i < dim; i++)
+		pq_sendfloat4(message, elements[i]);
+}
+
 bytea *message_of(const VecQuery *query)
 {
 	StringInfoData message;
 	pq_begintypsend(&message);
 	pq_sendbyte(&message, query->kind);
-	pq_sendbyte(&message, query->unused);
+	pq_sendbyte(&message, query->sparse);
 	pq_sendint16(&message, static_cast<uint16>(query->dim));
 	pq_sendint32(&message, static_cast<uint32>(query->positives));
 	pq_sendint32(&message, static_cast<uint32>(query->negatives));
 	for (uint32 i = 0; i < feedback_number_count(query); i++)
 		pq_sendfloat8(&message, feedback_numbers(query)[i]);
-	const Size elements = Size{scorer_of(query).examples()} * query->dim;
-	for (Size i = 0; i < elements; i++)
-		pq_sendfloat4(&message, example_elements(query)[i]);
+	ExampleCursor cursor(query);
+	for (uint32 i = 0; i < scorer_of(query).examples(); i++) {
+		if (query->sparse)
+			send_sparse(&message, cursor.next_sparse());
+		else
+			send_elements(&message, cursor.next_dense(), query->dim);
+	}
 	return pq_endtypsend(&message);
 }
 

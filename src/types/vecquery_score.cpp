@@ -64,6 +64,18 @@ const hnsw::Examples &examples_for(FunctionCallInfo fcinfo, const VecQuery *quer
 	return kept->examples;
 }
 
+double negative_score_of(FunctionCallInfo fcinfo, const VecQuery *query, Metric metric, ElementType element,
+						 const void *data)
+{
+	hnsw::Value value = {data, 0};
+	if (metric == Metric::kCosine) {
+		value.norm = hnsw::value_norm(kernels(), element, static_cast<uint32>(query->dim), data);
+		if (!(value.norm > 0))
+			return get_float8_nan();
+	}
+	return static_cast<double>(examples_for(fcinfo, query, metric, element)(value));
+}
+
 /* Minus the score of the first argument by the second. */
 template <class Element> double negative_score(FunctionCallInfo fcinfo, Metric metric)
 {
@@ -71,13 +83,15 @@ template <class Element> double negative_score(FunctionCallInfo fcinfo, Metric m
 	const auto *vector = dense_argument<Element>(fcinfo, 0);
 	const VecQuery *query = vecquery_from(PG_GETARG_DATUM(1));
 	check_query_dimensions(ElementTraits<Element>::kTypeName, vector->dim, query);
-	hnsw::Value value = {vector->x, 0};
-	if (metric == Metric::kCosine) {
-		value.norm = hnsw::value_norm(kernels(), kElement, static_cast<uint32>(vector->dim), vector->x);
-		if (!(value.norm > 0))
-			return get_float8_nan();
-	}
-	return static_cast<double>(examples_for(fcinfo, query, metric, kElement)(value));
+	return negative_score_of(fcinfo, query, metric, kElement, vector->x);
+}
+
+template <> double negative_score<SparseVector>(FunctionCallInfo fcinfo, Metric metric)
+{
+	const SparseVector *vector = sparse_vector_from(PG_GETARG_DATUM(0));
+	const VecQuery *query = vecquery_from(PG_GETARG_DATUM(1));
+	check_query_dimensions(vector, query);
+	return negative_score_of(fcinfo, query, metric, ElementType::kSparse, sparse_graph_value(vector));
 }
 
 } /* namespace */
@@ -101,6 +115,10 @@ VECQUERY_OPERATOR(vecext_halfvec_vecquery_l2, uint16_t, Metric::kL2)
 VECQUERY_OPERATOR(vecext_halfvec_vecquery_ip, uint16_t, Metric::kInnerProduct)
 VECQUERY_OPERATOR(vecext_halfvec_vecquery_cosine, uint16_t, Metric::kCosine)
 VECQUERY_OPERATOR(vecext_halfvec_vecquery_l1, uint16_t, Metric::kL1)
+VECQUERY_OPERATOR(vecext_sparsevec_vecquery_l2, SparseVector, Metric::kL2)
+VECQUERY_OPERATOR(vecext_sparsevec_vecquery_ip, SparseVector, Metric::kInnerProduct)
+VECQUERY_OPERATOR(vecext_sparsevec_vecquery_cosine, SparseVector, Metric::kCosine)
+VECQUERY_OPERATOR(vecext_sparsevec_vecquery_l1, SparseVector, Metric::kL1)
 
 VECEXT_FUNCTION(vecext_vecquery_score)
 {
@@ -110,4 +128,9 @@ VECEXT_FUNCTION(vecext_vecquery_score)
 VECEXT_FUNCTION(vecext_vecquery_score_halfvec)
 {
 	PG_RETURN_FLOAT8(0 - negative_score<uint16_t>(fcinfo, metric_argument(PG_GETARG_DATUM(2))));
+}
+
+VECEXT_FUNCTION(vecext_vecquery_score_sparsevec)
+{
+	PG_RETURN_FLOAT8(0 - negative_score<SparseVector>(fcinfo, metric_argument(PG_GETARG_DATUM(2))));
 }

@@ -16,7 +16,7 @@ run_in_tree() { in_tree "STAGE_BIN=$stage $1"; }
 
 test_in_postgresql() { # VERSION SUITE
 	local version=$1 release=$2 suite
-	debian_start "$release" make g++ cmake libxsimd-dev libicu-dev libstemmer-dev python3 procps \
+	debian_start "$release" make g++ cmake libxsimd-dev libicu-dev libstemmer-dev libmurmurhash-dev python3 procps \
 		"postgresql-$version" "postgresql-server-dev-$version" "postgresql-$version-pgtap"
 	like "$(within pg_config --version)" "^PostgreSQL $version\\." "the system has PostgreSQL $version"
 

@@ -62,4 +62,14 @@ is "$(receive "00000005 0000")" "08P01: insufficient data left in message" "a he
 is "$(receive "00000005 00000001 00000000 00000001")" "08P01: insufficient data left in message" "elements cut short"
 is "$(receive "3b9aca00 00003e80 00000000")" "08P01: insufficient data left in message" "a count without its elements"
 is "$(receive "00000005 00000000 00000000 00")" "22P03: incorrect binary data format" "bytes left over"
+
+wide="00000000 00000002 00000001 80000000 ffffffff $one $two" wide_text="{2147483649:1,4294967296:2}/4294967296"
+is "$(sql "SELECT encode(sparsevec_send('$wide_text'), 'hex')")" "${wide// /}" "2^32 dimensions have their high word in the third field"
+is "$(receive "$wide")" "$wide_text" "and unsigned indices"
+is "$(receive "$wide" "sparsevec(4)")" "22000: expected 4 dimensions, not 4294967296" "they fit no declared dimension"
+
+query="01 01 0000 00000001 00000001 $wide 00000000 00000000 00000001" query_text="best_score(positive: $wide_text; negative: {}/4294967296)"
+is "$(sql "SELECT encode(vecquery_send('$query_text'), 'hex')")" "${query// /}" "a vecquery sends its sparse examples"
+is "$(receive "$query" "vecquery USING NULL")" "$query_text" "and receives them"
+is "$(receive "${query% *}" vecquery)" "08P01: insufficient data left in message" "unless one is cut short"
 done_testing

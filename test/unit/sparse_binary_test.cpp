@@ -88,6 +88,17 @@ TEST(SparseBinary, ReadsHeader)
 	EXPECT_TRUE(read_header(header(1, 1)).is_ok());
 }
 
+TEST(SparseBinary, ReadsWideVectors)
+{
+	const Result<SparseBinaryHeader> result = read_header(header(0, 2, 1));
+	ASSERT_TRUE(result.is_ok());
+	EXPECT_EQ(result.value().dimensions, kWideSparseDimensions);
+	EXPECT_FALSE(read_header(header(0, 2, 2)).is_ok());
+	EXPECT_FALSE(read_header(header(5, 2, 1)).is_ok());
+	EXPECT_TRUE(read_elements(kWideSparseDimensions, {0, UINT32_MAX}, {1, 2}).status.is_ok());
+	EXPECT_FALSE(read_elements(kWideSparseDimensions, {UINT32_MAX, 0}, {1, 2}).status.is_ok());
+}
+
 TEST(SparseBinary, ChecksHeader)
 {
 	const char *too_few = "sparsevec must have at least 1 dimension";
@@ -117,7 +128,7 @@ TEST(SparseBinary, ChecksElements)
 {
 	constexpr float kInfinity = std::numeric_limits<float>::infinity();
 	constexpr float kNan = std::numeric_limits<float>::quiet_NaN();
-	expect_elements_error({-1}, {1}, "sparsevec index out of bounds");
+	expect_elements_error({UINT32_MAX}, {1}, "sparsevec index out of bounds");
 	expect_elements_error({5}, {1}, "sparsevec index out of bounds");
 	expect_elements_error({2, 1}, {1, 1}, "sparsevec indices must be in ascending order");
 	expect_elements_error({2, 2}, {1, 1}, "sparsevec indices must not contain duplicates");

@@ -10,6 +10,7 @@
 
 #include <gtest/gtest.h>
 
+#include <algorithm>
 #include <cmath>
 #include <limits>
 #include <random>
@@ -99,6 +100,44 @@ TEST(Sparse, IsSymmetricBitForBit)
 	EXPECT_EQ(forth.l2_squared, back.l2_squared);
 	EXPECT_EQ(forth.inner_product, back.inner_product);
 	EXPECT_EQ(forth.l1, back.l1);
+}
+
+/* Indices on both sides of 2^31, and values whose sum depends on its order. */
+Sparse random_wide_sparse(std::mt19937 &engine)
+{
+	const double root = std::uniform_real_distribution()(engine);
+	Sparse vector = random_sparse(100, root * root, engine);
+	for (uint32_t &index : vector.indices)
+		index = UINT32_MAX - (99 - index) * 43'000'000;
+	for (float &each : vector.values)
+		each *= std::normal_distribution<float>()(engine);
+	return vector;
+}
+
+TEST(Sparse, IntersectsLikeAPlainSearch)
+{
+	std::mt19937 engine(3);
+	for (int round = 0; round < 1000; round++) {
+		const Sparse a = random_wide_sparse(engine), b = random_wide_sparse(engine);
+		const size_t na = a.indices.size(), nb = b.indices.size();
+		std::vector<uint64_t> common(na), counted(na);
+		float product = 0;
+		for (size_t i = 0; i < na; i++) {
+			const size_t j = std::ranges::find(b.indices, a.indices[i]) - b.indices.begin();
+			common[i] = j < nb;
+			product += j < nb ? a.values[i] * b.values[j] : 0;
+		}
+		ASSERT_EQ(distances(a, b).inner_product, product);
+		ASSERT_EQ(sparse_overlap(a.indices.data(), na, b.indices.data(), nb), std::ranges::count(common, 1u) > 0);
+		sparse_count_common(a.indices.data(), na, b.indices.data(), nb, counted.data());
+		ASSERT_EQ(counted, common);
+	}
+}
+
+TEST(Sparse, RepeatedIndicesStayWithinABlock)
+{
+	const Sparse repeated{std::vector<uint32_t>(16, 7), std::vector<float>(16, 2)};
+	EXPECT_EQ(distances({{7}, {3}}, repeated).inner_product, 6);
 }
 
 TEST(Sparse, TakesNullForNoElements)

@@ -1,11 +1,12 @@
 /*
  * text_options.cpp: reads the parameters of a text index.
  */
+#include "core/filter/text_options.h"
+
 #include <algorithm>
 
 #include "core/filter/letters.h"
 #include "core/filter/stopwords.h"
-#include "vecext/filter/text.h"
 
 namespace vecext::filter {
 
@@ -143,7 +144,9 @@ bool is_without_effect(std::string_view name)
 	return std::find(std::begin(kNames), std::end(kNames), name) != std::end(kNames);
 }
 
-Status read_parameter(const JsonMember &member, TextOptions *options)
+} /* namespace */
+
+Status read_text_parameter(const JsonMember &member, TextOptions *options)
 {
 	if (member.value.kind() == JsonKind::kNull || is_without_effect(member.key) || member.key == "stopwords")
 		return Status::ok();
@@ -167,23 +170,28 @@ Status read_parameter(const JsonMember &member, TextOptions *options)
 	return refuse(member.key, "a text index has no such parameter");
 }
 
-} /* namespace */
+Status read_stopwords(const JsonValue &value, Arena arena, TextOptions *options)
+{
+	StopwordReader reader(*options, arena);
+	Status status = reader.read(value);
+	if (status.is_ok())
+		reader.store(options);
+	return status;
+}
 
 Result<const TextOptions *> read_text_options(const JsonValue &parameters, Arena arena)
 {
 	auto *options = new (arena.allocate<TextOptions>(1)) TextOptions();
 	for (const JsonMember *m = parameters.begin_members(); m < parameters.end_members(); m++) {
-		Status status = read_parameter(*m, options);
+		Status status = read_text_parameter(*m, options);
 		if (!status.is_ok())
 			return status;
 	}
 	const JsonValue *stopwords = parameters.find("stopwords");
 	if (stopwords && stopwords->kind() != JsonKind::kNull) {
-		StopwordReader reader(*options, arena);
-		Status status = reader.read(*stopwords);
+		Status status = read_stopwords(*stopwords, arena, options);
 		if (!status.is_ok())
 			return status;
-		reader.store(options);
 	}
 	return static_cast<const TextOptions *>(options);
 }
