@@ -22,7 +22,7 @@ include(${CMAKE_CURRENT_SOURCE_DIR}/../../cmake/messages.cmake)
 
 set(core ${CMAKE_CURRENT_SOURCE_DIR}/../../src/core)
 file(GLOB VECEXT_PARSER_SOURCES CONFIGURE_DEPENDS ${core}/text/*.cpp ${core}/embed/*.cpp ${core}/filter/*.cpp
-     ${core}/quantizer/*.cpp ${core}/rabitq/*.cpp)
+     ${core}/bm25/*.cpp ${core}/quantizer/*.cpp ${core}/rabitq/*.cpp)
 # portable_kernels.cpp stands in for these.
 list(FILTER VECEXT_PARSER_SOURCES EXCLUDE REGEX "_avx(2|512)\\.cpp$|/(code|level)_kernels\\.cpp$")
 find_package(ICU REQUIRED COMPONENTS uc)
@@ -33,7 +33,7 @@ list(REMOVE_ITEM VECEXT_PARSER_SOURCES ${kernels})
 add_library(vecext_parsers OBJECT ${kernels} ${core}/kernels/portable.cpp portable_kernels.cpp one_thread.cpp)
 unity_sources(vecext_parsers parsers ${VECEXT_PARSER_SOURCES} ${core}/status.cpp ${core}/arena.cpp ${core}/dense.cpp
               ${core}/sparse_limits.cpp ${core}/sparse_binary.cpp)
-target_link_libraries(vecext_parsers PUBLIC libstemmer.a ICU::uc)
+target_link_libraries(vecext_parsers PUBLIC libstemmer.a libmurmurhash.a ICU::uc)
 target_include_directories(vecext_parsers PUBLIC ${core}/../../include ${core}/..)
 
 # Of the sidecar, what reads the bodies of requests, and formulas.
@@ -46,7 +46,7 @@ unity_sources(vecext_rest rest ${VECEXT_REST_SOURCES} ${cluster}/api/rest/json_r
             ${cluster}/api/rest/json_syntax.cpp ${cluster}/postgres/nul_escape.cpp ${cluster}/postgres/sql_text.cpp
             ${cluster}/config/typos.cpp
             ${cluster}/api/rest/json_writer.cpp ${cluster}/api/rest/url.cpp ${cluster}/api/common/json_text.cpp
-            ${cluster}/api/common/languages.cpp ${cluster}/api/common/older_searches.cpp
+            ${cluster}/api/common/inference.cpp ${cluster}/api/common/languages.cpp ${cluster}/api/common/older_searches.cpp
             ${cluster}/api/common/vector_rules.cpp ${cluster}/api/common/violations.cpp)
 target_include_directories(vecext_rest PUBLIC ${cluster})
 target_link_libraries(vecext_rest PUBLIC vecext_parsers simdjson::simdjson)

@@ -1,6 +1,7 @@
 /*
  * decode_point.cpp: ids and vectors.
  */
+#include "api/common/inference.h"
 #include "api/grpc/decode.h"
 #include "api/common/vector_rules.h"
 
@@ -179,11 +180,11 @@ model::VectorInput decode_vector_input(const pb::VectorInput &input, const Place
 	case pb::VectorInput::kMultiDense:
 		return decode_multi(input.multi_dense(), place.in("multi_dense"));
 	case pb::VectorInput::kDocument:
-		return decode_document(input.document(), place.in("document"));
+		return infer_for_query(decode_document(input.document(), place.in("document")));
 	case pb::VectorInput::kImage:
-		return decode_image(input.image(), place.in("image"));
+		return infer_for_query(decode_image(input.image(), place.in("image")));
 	case pb::VectorInput::kObject:
-		return decode_object(input.object(), place.in("object"));
+		return infer_for_query(decode_object(input.object(), place.in("object")));
 	case pb::VectorInput::VARIANT_NOT_SET:
 		break;
 	}
@@ -195,11 +196,11 @@ model::NamedVectors decode_point_vectors(const pb::Vectors &vectors, const Place
 	model::NamedVectors named;
 	switch (vectors.vectors_options_case()) {
 	case pb::Vectors::kVector:
-		named.emplace_back("", decode_vector(vectors.vector(), place.in("vector")));
+		named.emplace_back("", infer_for_point(decode_vector(vectors.vector(), place.in("vector"))));
 		break;
 	case pb::Vectors::kVectors:
 		for (const auto &[name, vector] : vectors.vectors().vectors())
-			named.emplace_back(name, decode_vector(vector, place.in(name)));
+			named.emplace_back(name, infer_for_point(decode_vector(vector, place.in(name))));
 		break;
 	case pb::Vectors::VECTORS_OPTIONS_NOT_SET:
 		unconvertible("No Vector Provided");

@@ -1,6 +1,7 @@
 /*
  * decode_search.cpp: the older search, recommend and discover calls, as queries.
  */
+#include "api/common/inference.h"
 #include "api/common/older_searches.h"
 #include "api/grpc/decode_parts.h"
 
@@ -51,7 +52,7 @@ std::vector<model::VectorInput> examples(const google::protobuf::RepeatedPtrFiel
 	for (const pb::PointId &id : ids)
 		inputs.emplace_back(decode_point_id(id, place.at(inputs.size())));
 	for (const pb::Vector &vector : vectors)
-		inputs.emplace_back(decode_vector(vector, place.at(inputs.size())));
+		inputs.emplace_back(infer_for_query(decode_vector(vector, place.at(inputs.size()))));
 	return inputs;
 }
 
@@ -77,7 +78,7 @@ model::VectorInput decode_example(const pb::VectorExample &example, const Place 
 	case pb::VectorExample::kId:
 		return decode_point_id(example.id(), place.in("id"));
 	case pb::VectorExample::kVector:
-		return decode_vector(example.vector(), place.in("vector"));
+		return infer_for_query(decode_vector(example.vector(), place.in("vector")));
 	case pb::VectorExample::EXAMPLE_NOT_SET:
 		break;
 	}

@@ -4,6 +4,7 @@
 #include <cmath>
 #include <limits>
 
+#include "api/common/inference.h"
 #include "api/rest/decode.h"
 #include "api/rest/json_writer.h"
 #include "api/common/vector_rules.h"
@@ -206,11 +207,11 @@ model::NamedVectors decode_point_vectors(const Node &node)
 {
 	model::NamedVectors vectors;
 	if (!node.is_object() || decode_inference(node)) {
-		vectors.emplace_back("", decode_vector(node));
+		vectors.emplace_back("", infer_for_point(decode_vector(node)));
 		return vectors;
 	}
 	for (const auto &[name, value] : node.object())
-		vectors.emplace_back(name, decode_vector(node.member(value, name)));
+		vectors.emplace_back(name, infer_for_point(decode_vector(node.member(value, name))));
 	return vectors;
 }
 

@@ -1,6 +1,7 @@
 /*
  * decode_query.cpp: the universal query.
  */
+#include "api/common/inference.h"
 #include "api/rest/decode.h"
 #include "model/error.h"
 #include "model/query_limits.h"
@@ -194,7 +195,7 @@ model::VectorInput decode_vector_input(const Node &node)
 {
 	if (node.is_integer() || node.is_string())
 		return decode_point_id(node);
-	return decode_vector(node);
+	return infer_for_query(decode_vector(node));
 }
 
 model::RecommendQuery decode_recommend_examples(const Node &node)

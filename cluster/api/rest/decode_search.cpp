@@ -5,6 +5,7 @@
  * Errors name a field by where Qdrant's structs have it: each call's in a struct of
  * its own, those of groups in one more.
  */
+#include "api/common/inference.h"
 #include "api/common/older_searches.h"
 #include "api/rest/decode.h"
 
@@ -19,7 +20,7 @@ void decode_named_vector(const Node &node, model::QueryRequest &request)
 		return;
 	}
 	request.using_vector = node.required("name").text();
-	request.query = model::NearestQuery{decode_vector(node.required("vector")), std::nullopt};
+	request.query = model::NearestQuery{infer_for_query(decode_vector(node.required("vector"))), std::nullopt};
 }
 
 /* A name, or an object {"name": ...} as older clients send it. */

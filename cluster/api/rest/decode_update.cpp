@@ -1,6 +1,7 @@
 /*
  * decode_update.cpp: operations on points.
  */
+#include "api/common/inference.h"
 #include "api/rest/decode.h"
 #include "model/error.h"
 #include "api/common/vector_rules.h"
@@ -60,7 +61,7 @@ void take_vectors(const Node &node, std::string_view name, std::vector<model::Po
 			return;
 		const Node item = node.element(value, static_cast<int64_t>(i));
 		if (!item.is_null())
-			points[i].vectors.emplace_back(name, decode_vector(item));
+			points[i].vectors.emplace_back(name, infer_for_point(decode_vector(item)));
 		i++;
 	}
 }
