@@ -18,6 +18,8 @@ run() { adopt "$1" "$python" "$repo/test/e2e/python/$1.py" "$url" "${@:2}"; }
 run scenario
 run async_scenario
 run scenario "$grpc_port"
+run hybrid
+run hybrid "$grpc_port"
 run edge_cases
 run edge_cases "$grpc_port"
 run raw_requests "$grpc_port"

@@ -323,6 +323,7 @@ func main() {
 	run("batches", batches)
 	run("named vectors and uuids", namedVectors)
 	run("payload indexes and facets", payloadIndexes)
+	run("sparse vectors and hybrid search", hybrid)
 	run("aliases", aliases)
 	run("errors", errors)
 	run("keys", keys)

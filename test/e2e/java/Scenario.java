@@ -92,6 +92,7 @@ public final class Scenario {
 		tap.run("batches", scenario::batches);
 		tap.run("named vectors and uuids", scenario::namesAndUuids);
 		tap.run("payload indexes and facets", scenario::payloadIndexes);
+		tap.run("sparse vectors and hybrid search", () -> Hybrid.run(scenario.client));
 		tap.run("aliases", scenario::aliases);
 		tap.run("errors", scenario::errors);
 		tap.run("keys", scenario::keys);

@@ -161,6 +161,19 @@ await run('payload indexes and facets', async () => {
 	same((await client.getCollection(NAME)).payload_schema, {})
 })
 
+await run('sparse vectors and hybrid search', async () => {
+	const LAST = 2 ** 32 - 1
+	const bm25 = (text) => ({ text, model: 'Qdrant/bm25', options: { avg_len: 3 } })
+	const point = (text, id) => ({ id, vector: { dense: [id, 1], words: bm25(text), terms: { indices: [LAST, id], values: [id + 1, 1] } } })
+	await fresh(NAME, { vectors: { dense: { size: 2, distance: 'Euclid' } }, sparse_vectors: { words: { modifier: 'idf' }, terms: {} } })
+	await client.upsert(NAME, { wait: true, points: ['A red fox', 'Foxes hunt foxes', 'Blue sky'].map(point) })
+
+	const [best] = (await client.query(NAME, { query: { indices: [LAST], values: [2] }, using: 'terms', with_vector: true })).points
+	same([best.score, best.vector.terms], [6, { indices: [2, LAST], values: [1, 3] }])
+	const prefetch = [{ query: bm25('fox'), using: 'words' }, { query: [2, 1], using: 'dense', limit: 2 }]
+	same(ids((await client.query(NAME, { prefetch, query: { fusion: 'rrf' } })).points), [1, 2, 0])
+})
+
 await run('aliases', async () => {
 	await filled(3)
 	await client.updateCollectionAliases({ actions: [{ create_alias: { collection_name: NAME, alias_name: 'js other' } }] })

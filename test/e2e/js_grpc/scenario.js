@@ -239,6 +239,29 @@ await run('payload indexes and facets', async () => {
 	same(Object.keys((await info()).payloadSchema), [])
 })
 
+await run('sparse vectors and hybrid search', async () => {
+	const LAST = 2 ** 32 - 1, IDF = 1, RRF = 0
+	const bm25 = (text) => ({ case: 'document', value: { text, model: 'Qdrant/bm25', options: fields({ avg_len: 3 }) } })
+	const sparse = (indices, values) => ({ case: 'sparse', value: { indices, values } })
+	const near = (variant) => ({ variant: { case: 'nearest', value: { variant } } })
+	const point = (text, i) => {
+		const vectors = { dense: dense([i, 1]), words: { vector: bm25(text) }, terms: { vector: sparse([LAST, i], [i + 1, 1]) } }
+		return { id: number(i), vectors: { vectorsOptions: { case: 'vectors', value: { vectors } } } }
+	}
+	await collections.delete({ collectionName })
+	await collections.create({
+		collectionName,
+		vectorsConfig: { config: { case: 'paramsMap', value: { map: { dense: params(2, EUCLID) } } } },
+		sparseVectorsConfig: { map: { words: { modifier: IDF }, terms: {} } },
+	})
+	await api.upsert({ collectionName, wait: true, points: ['A red fox', 'Foxes hunt foxes', 'Blue sky'].map(point) })
+
+	const [best] = await query({ query: near(sparse([LAST], [2])), using: 'terms', withVectors: enable })
+	same([best.score, best.vectors.vectorsOptions.value.vectors.terms.vector.value.indices], [6, [2, LAST]])
+	const prefetch = [{ query: near(bm25('fox')), using: 'words' }, { query: nearest([2, 1]), using: 'dense', limit: 2n }]
+	same(ids(await query({ prefetch, query: { variant: { case: 'fusion', value: RRF } } })), [1, 2, 0])
+})
+
 await run('aliases', async () => {
 	await filled(3)
 	const aliasName = 'js gRPC other'

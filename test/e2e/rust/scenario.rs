@@ -2,6 +2,7 @@
 //!
 //! usage: scenario HOST GRPC_PORT KEY READER_KEY
 
+mod hybrid;
 mod tap;
 
 use std::collections::HashMap;
@@ -358,6 +359,7 @@ async fn main() {
     tap.run("batches", batches()).await;
     tap.run("named vectors and uuids", named_vectors()).await;
     tap.run("payload indexes and facets", payload_indexes()).await;
+    tap.run("sparse vectors and hybrid search", hybrid::search()).await;
     tap.run("aliases", aliases()).await;
     tap.run("errors", errors()).await;
     tap.run("keys", keys()).await;
