@@ -4,6 +4,7 @@
 #include "inverted/access_method.h"
 
 #include "inverted/pages/options.h"
+#include "inverted/search/scan.h"
 #include "pages/validate.h"
 
 namespace vecext::inverted {
@@ -50,5 +51,6 @@ VECEXT_FUNCTION(invertedhandler)
 	routine->amoptions = inverted_parse_options;
 	routine->amproperty = inverted_property;
 	routine->amvalidate = inverted_validate;
+	set_scan_callbacks(routine);
 	PG_RETURN_POINTER(routine);
 }

@@ -12,6 +12,8 @@ extern "C" {
 #include "optimizer/optimizer.h"
 #include "utils/fmgroids.h"
 #include "utils/lsyscache.h"
+
+PGDLLEXPORT Datum vecext_sparsevec_overlaps(PG_FUNCTION_ARGS);
 }
 
 #include "search/plan/query_level.h"
@@ -65,6 +67,7 @@ bool match_distance(PlannerInfo *root, IndexOptInfo *index, Expr *expression, Di
 		.examples = examples,
 		.scale = 1,
 		.offset = 0,
+		.steps = 0,
 	};
 	return true;
 }
@@ -155,16 +158,19 @@ bool bounds_from_above(Oid comparison, double scale)
 bool match_distance_form(PlannerInfo *root, IndexOptInfo *index, Expr *expression, DistanceForm *form)
 {
 	double scale = 1, offset = 0;
+	int steps = 0;
 	Step step;
 	while (match_unary_minus(expression, &step) || match_arithmetic(expression, &step)) {
 		offset += scale * step.offset;
 		scale *= step.scale;
 		expression = step.operand;
+		steps++;
 	}
 	if (!std::isnormal(scale) || !std::isfinite(offset) || !match_distance(root, index, expression, form))
 		return false;
 	form->scale = scale;
 	form->offset = offset;
+	form->steps = steps;
 	return true;
 }
 
@@ -185,8 +191,25 @@ bool match_distance_range(PlannerInfo *root, IndexOptInfo *index, Expr *conditio
 			return false;
 	}
 	range->bound = right;
+	range->strict = comparison == F_FLOAT8LT || comparison == F_FLOAT8GT;
 	return !range->form.examples && bounds_from_above(comparison, range->form.scale) &&
 		   is_same_for_rows(root, index->rel, right);
+}
+
+Expr *match_overlap(PlannerInfo *root, IndexOptInfo *index, Expr *condition)
+{
+	const OpExpr *op;
+	Expr *column, *operand;
+	if (!take_apart(condition, &op, &column, &operand))
+		return nullptr;
+	if (!match_index_to_operand(reinterpret_cast<Node *>(column), 0, index))
+		std::swap(column, operand);
+	if (!match_index_to_operand(reinterpret_cast<Node *>(column), 0, index) ||
+		!is_same_for_rows(root, index->rel, operand))
+		return nullptr;
+	FmgrInfo function;
+	fmgr_info(get_opcode(op->opno), &function);
+	return function.fn_addr == vecext_sparsevec_overlaps ? operand : nullptr;
 }
 
 } /* namespace vecext::search */

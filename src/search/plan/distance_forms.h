@@ -1,5 +1,5 @@
 /*
- * distance_forms.h: expressions of a query that an hnsw index can answer: the
+ * distance_forms.h: expressions of a query that a vector index can answer: the
  * distance column <op> query itself, and what people make of it with constants:
  * 1 - (v <=> q), -(v <#> q), (v <#> q) * -1.
  *
@@ -27,10 +27,10 @@ struct DistanceForm {
 	Oid ordering;   /* the operator, with the column on its left */
 	bool examples;  /* the query is a vecquery */
 	double scale, offset;
+	int steps; /* operations of arithmetic on the distance */
 };
 
-/* Whether `expression` is a form of a distance that `index`, an hnsw index, orders
- * by. */
+/* Whether `expression` is a form of a distance that `index` orders by. */
 bool match_distance_form(PlannerInfo *root, IndexOptInfo *index, Expr *expression, DistanceForm *form);
 
 /* A condition that bounds a distance from above: form < bound where the scale is
@@ -39,8 +39,12 @@ bool match_distance_form(PlannerInfo *root, IndexOptInfo *index, Expr *expressio
 struct DistanceRange {
 	DistanceForm form;
 	Expr *bound; /* float8; the same for every row of the index's table */
+	bool strict; /* without "or equal" */
 };
 
 bool match_distance_range(PlannerInfo *root, IndexOptInfo *index, Expr *condition, DistanceRange *range);
+
+/* The operand of the condition column && operand, if it is the same for every row; else null. */
+Expr *match_overlap(PlannerInfo *root, IndexOptInfo *index, Expr *condition);
 
 } /* namespace vecext::search */

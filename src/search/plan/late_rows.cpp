@@ -25,7 +25,7 @@ bool has_ordered_search(const PlannerInfo *root)
 		const List *paths = rel != nullptr ? rel->pathlist : NIL;
 		ListCell *cell;
 		foreach (cell, paths)
-			if (is_ordered_vector_path(static_cast<const Path *>(lfirst(cell))))
+			if (is_ordered_graph_path(static_cast<const Path *>(lfirst(cell))))
 				return true;
 	}
 	return false;

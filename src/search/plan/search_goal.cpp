@@ -9,6 +9,7 @@ extern "C" {
 
 #include "search/plan/rows_wanted.h"
 #include "hnsw/access_method.h"
+#include "inverted/search/cost.h"
 
 namespace vecext::search {
 
@@ -24,6 +25,12 @@ bool is_same_query(Expr *a, Expr *b)
 		   datum_image_eq(first->constvalue, second->constvalue, false, -1);
 }
 
+/* An inverted index must miss no row. After several operations, rounding can have moved a bound anywhere. */
+bool match_usable_range(PlannerInfo *root, IndexOptInfo *index, Expr *condition, DistanceRange *range)
+{
+	return match_distance_range(root, index, condition, range) && (range->form.steps <= 1 || !is_inverted(index));
+}
+
 /* Prefers a bound that is known to have the query of the order. */
 void add_range_of_order(PlannerInfo *root, SearchGoal *goal)
 {
@@ -32,7 +39,7 @@ void add_range_of_order(PlannerInfo *root, SearchGoal *goal)
 	foreach (cell, order.index->rel->baserestrictinfo) {
 		RestrictInfo *condition = lfirst_node(RestrictInfo, cell);
 		DistanceRange range;
-		if (!match_distance_range(root, order.index, condition->clause, &range))
+		if (!match_usable_range(root, order.index, condition->clause, &range))
 			continue;
 		const bool same = is_same_query(range.form.query, order.query);
 		if (!same && IsA(range.form.query, Const) && IsA(order.query, Const))
@@ -59,13 +66,19 @@ bool is_hnsw(const IndexOptInfo *index)
 	return reinterpret_cast<void *>(index->amcostestimate) == reinterpret_cast<void *>(hnsw::hnsw_cost_estimate);
 }
 
-List *usable_indexes(const RelOptInfo *rel)
+bool is_inverted(const IndexOptInfo *index)
+{
+	return reinterpret_cast<void *>(index->amcostestimate) ==
+		   reinterpret_cast<void *>(inverted::inverted_cost_estimate);
+}
+
+List *usable_indexes(const RelOptInfo *rel, bool (*is_of_kind)(const IndexOptInfo *))
 {
 	List *indexes = NIL;
 	ListCell *cell;
 	foreach (cell, rel->indexlist) {
 		IndexOptInfo *index = lfirst_node(IndexOptInfo, cell);
-		if (is_hnsw(index) && !index->hypothetical && index->nkeycolumns == 1 &&
+		if (is_of_kind(index) && !index->hypothetical && index->nkeycolumns == 1 &&
 			(index->indpred == NIL || index->predOK))
 			indexes = lappend(indexes, index);
 	}
@@ -92,10 +105,23 @@ bool match_order(PlannerInfo *root, IndexOptInfo *index, SearchGoal *goal)
 
 bool match_range(PlannerInfo *root, IndexOptInfo *index, RestrictInfo *condition, SearchGoal *goal)
 {
-	goal->ranged = match_distance_range(root, index, condition->clause, &goal->range);
+	goal->ranged = match_usable_range(root, index, condition->clause, &goal->range);
 	goal->form = goal->range.form;
 	goal->condition = condition;
 	return goal->ranged;
+}
+
+void add_overlap(PlannerInfo *root, SearchGoal *goal)
+{
+	ListCell *cell;
+	foreach (cell, goal->form.index->rel->baserestrictinfo) {
+		RestrictInfo *condition = lfirst_node(RestrictInfo, cell);
+		Expr *operand = match_overlap(root, goal->form.index, condition->clause);
+		if (operand != nullptr && (goal->overlap == nullptr || is_same_query(operand, goal->form.query))) {
+			goal->overlap = condition;
+			goal->overlap_operand = operand;
+		}
+	}
 }
 
 double rows_of_goal(const PlannerInfo *root, const SearchGoal &goal)

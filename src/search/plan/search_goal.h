@@ -1,5 +1,5 @@
 /*
- * search_goal.h: what a query can ask of an hnsw index: rows in an order, rows within a
+ * search_goal.h: what a query can ask of a vector index: rows in an order, rows within a
  * range, or both. Whether a statement may be answered that way is decided in vector_path.cpp.
  */
 #pragma once
@@ -21,12 +21,17 @@ struct SearchGoal {
 	bool all_rows; /* no LIMIT ends the reading */
 	bool may_miss; /* the statement can bear a row that the range misses */
 	Relids outer;  /* relations whose current row the search needs */
+
+	/* Of an inverted index: the condition column && operand, or null. */
+	RestrictInfo *overlap;
+	Expr *overlap_operand;
 };
 
 bool is_hnsw(const IndexOptInfo *index);
+bool is_inverted(const IndexOptInfo *index);
 
-/* The hnsw indexes that can serve a scan of `rel`, as IndexOptInfo. */
-List *usable_indexes(const RelOptInfo *rel);
+/* The indexes of one kind that can serve a scan of `rel`, as IndexOptInfo. */
+List *usable_indexes(const RelOptInfo *rel, bool (*is_of_kind)(const IndexOptInfo *));
 
 /* ORDER BY a form of a distance that this index orders by, in the direction that makes
  * distances ascend. With it the bound on that distance, if the relation has one. Fills the
@@ -35,6 +40,9 @@ bool match_order(PlannerInfo *root, IndexOptInfo *index, SearchGoal *goal);
 
 /* The same for a condition that bounds a distance of this index, without an order. */
 bool match_range(PlannerInfo *root, IndexOptInfo *index, RestrictInfo *condition, SearchGoal *goal);
+
+/* Sets `overlap` and its operand, if the relation has such a condition. */
+void add_overlap(PlannerInfo *root, SearchGoal *goal);
 
 /* Rows that the search will be asked for, 0 when unknown. */
 double rows_of_goal(const PlannerInfo *root, const SearchGoal &goal);

@@ -330,13 +330,8 @@ bool may_search(const PlannerInfo *root, const RelOptInfo *rel)
 		   !is_missed_by_joins(root, rel) && (rel->lateral_relids == nullptr || can_take_outer_rows(rel));
 }
 
-void add_paths(PlannerInfo *root, RelOptInfo *rel, Index rti, RangeTblEntry *rte)
+void add_graph_paths(PlannerInfo *root, RelOptInfo *rel, const List *indexes)
 {
-	if (previous_hook != nullptr)
-		previous_hook(root, rel, rti, rte);
-	const List *indexes = is_plain_table(rel, rte) && !IS_DUMMY_REL(rel) ? usable_indexes(rel) : NIL;
-	if (indexes == NIL)
-		return;
 	const List *orders = order_goals(root, indexes);
 	if (orders != NIL && enable_filtered_scan)
 		order_by_window_of_rank(root);
@@ -350,6 +345,45 @@ void add_paths(PlannerInfo *root, RelOptInfo *rel, Index rti, RangeTblEntry *rte
 	ListCell *cell;
 	foreach (cell, paths)
 		add_path(rel, static_cast<Path *>(lfirst(cell)));
+}
+
+/* A bound counts as tight. If it is not, the search costs little more than measuring every row. */
+List *postings_goals(PlannerInfo *root, RelOptInfo *rel, const List *indexes)
+{
+	List *goals = order_goals(root, indexes);
+	if (goals != NIL)
+		order_by_window_of_rank(root);
+	goals = list_concat(goals, range_goals(root, indexes, searchable_conditions(root, rel)));
+	ListCell *cell;
+	foreach (cell, goals) {
+		SearchGoal *goal = goal_at(cell);
+		const Relids joined = goal->ordered ? nullptr : bms_difference(goal->condition->clause_relids, rel->relids);
+		goal->outer = bms_is_empty(joined) ? rel->lateral_relids : bms_union(joined, rel->lateral_relids);
+		goal->reach = goal->ranged ? kTightShare : 1;
+		add_overlap(root, goal);
+	}
+	return goals;
+}
+
+void add_postings_paths(PlannerInfo *root, RelOptInfo *rel, const List *indexes)
+{
+	if (!enable_filtered_scan || !enable_indexscan || (rel->lateral_relids != nullptr && !can_take_outer_rows(rel)))
+		return;
+	ListCell *cell;
+	foreach (cell, paths_of(root, rel, postings_goals(root, rel, indexes)))
+		add_path(rel, static_cast<Path *>(lfirst(cell)));
+}
+
+void add_paths(PlannerInfo *root, RelOptInfo *rel, Index rti, RangeTblEntry *rte)
+{
+	if (previous_hook != nullptr)
+		previous_hook(root, rel, rti, rte);
+	if (!is_plain_table(rel, rte) || IS_DUMMY_REL(rel))
+		return;
+	if (const List *indexes = usable_indexes(rel, is_hnsw))
+		add_graph_paths(root, rel, indexes);
+	if (const List *indexes = usable_indexes(rel, is_inverted))
+		add_postings_paths(root, rel, indexes);
 }
 
 } /* namespace */

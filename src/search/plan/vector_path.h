@@ -1,10 +1,12 @@
 /*
- * vector_path.h: the planner hook, which decides where a statement may use an hnsw index.
+ * vector_path.h: the planner hook, which decides where a statement may use a vector index.
  *
  * The graph may miss rows. So it may give the first rows of an order (rows_wanted.h), and
  * the rows within a range where a miss does no harm (missed_rows.h). The hook adds paths of
  * Vector Search for these goals (search_goal.h), and removes PostgreSQL's plain scans of the
  * index, which end after hnsw.ef_search rows.
+ *
+ * An inverted index misses no row, so costs alone decide where it is used.
  */
 #pragma once
 

@@ -44,7 +44,7 @@ bool is_true_of_index(IndexOptInfo *index, RestrictInfo *info)
 {
 	const bool implied =
 		list_member_ptr(index->rel->baserestrictinfo, info) && !list_member_ptr(index->indrestrictinfo, info);
-	return implied || is_not_null_test(index, info->clause);
+	return implied || (is_hnsw(index) && is_not_null_test(index, info->clause));
 }
 
 /* Rows of an index. By the same statistics as the rows that pass a filter, so that the
@@ -110,6 +110,14 @@ double matching_rows(PlannerInfo *root, const RelOptInfo *rel, const SearchGoal 
 	return clamp_row_est(rel->tuples * share * goal.reach);
 }
 
+/* The same over an inverted index. Its nearest rows pass the range and &&, so only the other conditions count. */
+double matching_candidates(PlannerInfo *root, const RelOptInfo *rel, const SearchGoal &goal, List *tested)
+{
+	List *const others = list_delete_ptr(list_delete_ptr(list_copy(tested), goal.condition), goal.overlap);
+	return clamp_row_est(rel->tuples *
+						 clauselist_selectivity(root, others, static_cast<int>(rel->relid), JOIN_INNER, nullptr));
+}
+
 FilterEstimates estimates_of(PlannerInfo *root, const SearchGoal &goal, const BitmapHeapPath *bitmap, List *tested)
 {
 	const RelOptInfo *rel = goal.form.index->rel;
@@ -123,7 +131,8 @@ FilterEstimates estimates_of(PlannerInfo *root, const SearchGoal &goal, const Bi
 		.rows = std::max(rel->tuples, 1.0),
 		.nodes = nodes,
 		.reach = nodes * goal.reach,
-		.matches = matching_rows(root, rel, goal, tested),
+		.matches = is_inverted(goal.form.index) ? matching_candidates(root, rel, goal, tested)
+												: matching_rows(root, rel, goal, tested),
 		.members = bitmap_rows(rel, bitmap),
 		.operators = cpu_operator_cost > 0 ? filter.per_tuple / cpu_operator_cost : 0,
 	};
@@ -137,6 +146,7 @@ SearchSpec spec_of(PlannerInfo *root, const RelOptInfo *rel, const SearchGoal &g
 		.nan_first = goal.ordered && goal.nan_first,
 		.unindexed = unindexed_that_matter(rel, planner_rt_fetch(rel->relid, root), goal),
 		.ranged = goal.ranged,
+		.strict = goal.ranged && goal.range.strict,
 		.scale = goal.ranged ? goal.range.form.scale : 1,
 		.offset = goal.ranged ? goal.range.form.offset : 0,
 		.all_rows = goal.all_rows,
@@ -160,8 +170,9 @@ const Plan *bitmap_scan_of(const List *custom_plans)
 }
 
 /* For each qual of the plan, the kTest bits. The bitmap knows nothing of join clauses. */
-List *tests_of(IndexOptInfo *index, const List *clauses, const List *volatiles, const Plan *bitmap_scan)
+List *tests_of(const SearchGoal &goal, const List *clauses, const List *volatiles, const Plan *bitmap_scan)
 {
+	IndexOptInfo *index = goal.form.index;
 	List *tests = NIL;
 	ListCell *cell;
 	foreach (cell, clauses) {
@@ -169,7 +180,7 @@ List *tests_of(IndexOptInfo *index, const List *clauses, const List *volatiles, 
 		if (info->pseudoconstant)
 			continue;
 		int test = kTestOnTable;
-		if (!is_true_of_index(index, info))
+		if (!is_true_of_index(index, info) && info != goal.overlap)
 			test |= kTestOnIndex;
 		if (bitmap_scan != nullptr &&
 			(list_member(bitmap_scan->qual, info->clause) || !list_member_ptr(index->rel->baserestrictinfo, info)))
@@ -182,8 +193,8 @@ List *tests_of(IndexOptInfo *index, const List *clauses, const List *volatiles, 
 /* As vector_scan.h lists them. */
 List *expressions_of(PlannerInfo *root, const SearchGoal &goal)
 {
-	List *const fixed = list_make4(goal.form.query, goal.form.distance, goal.ranged ? goal.range.bound : nullptr,
-								   goal.two_queries ? goal.range.form.query : nullptr);
+	List *const fixed = list_make5(goal.form.query, goal.form.distance, goal.ranged ? goal.range.bound : nullptr,
+								   goal.two_queries ? goal.range.form.query : nullptr, goal.overlap_operand);
 	return list_concat(fixed, limit_of_goal(root, goal));
 }
 
@@ -203,11 +214,13 @@ Plan *plan_vector_scan(PlannerInfo *root, RelOptInfo *rel, CustomPath *path, Lis
 	scan->custom_exprs = lsecond_node(List, path->custom_private);
 	scan->custom_private = encode_plan({
 		.index = goal.form.index->indexoid,
+		.inverted = is_inverted(goal.form.index),
 		.examples = goal.form.examples,
 		.guarded = hides_rows(root),
+		.pages = std::max<double>(rel->pages, 1),
 		.estimates = estimates_of(root, goal, bitmap, list_difference_ptr(clauses, volatiles)),
 		.spec = spec_of(root, rel, goal),
-		.tests = tests_of(goal.form.index, clauses, volatiles, bitmap_scan),
+		.tests = tests_of(goal, clauses, volatiles, bitmap_scan),
 	});
 	if (bitmap_scan != nullptr)
 		scan->custom_plans = list_make1(outerPlan(bitmap_scan)); /* only what makes the bitmap */
@@ -237,10 +250,11 @@ CustomPath *make_vector_path(PlannerInfo *root, const SearchGoal &goal, BitmapHe
 	return custom;
 }
 
-bool is_ordered_vector_path(const Path *path)
+bool is_ordered_graph_path(const Path *path)
 {
-	return IsA(path, CustomPath) && reinterpret_cast<const CustomPath *>(path)->methods == &path_methods &&
-		   path->pathkeys != NIL;
+	const auto *custom = reinterpret_cast<const CustomPath *>(path);
+	return IsA(path, CustomPath) && custom->methods == &path_methods && path->pathkeys != NIL &&
+		   is_hnsw(static_cast<const SearchGoal *>(linitial(custom->custom_private))->form.index);
 }
 
 } /* namespace vecext::search */

@@ -10,6 +10,6 @@ namespace vecext::search {
 /* A path without rows and costs. The goal must live as long as the path; `bitmap` may be null. */
 CustomPath *make_vector_path(PlannerInfo *root, const SearchGoal &goal, BitmapHeapPath *bitmap);
 
-bool is_ordered_vector_path(const Path *path);
+bool is_ordered_graph_path(const Path *path);
 
 } /* namespace vecext::search */

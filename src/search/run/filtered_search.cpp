@@ -16,6 +16,7 @@ extern "C" {
 
 #include "search/run/exact_search.h"
 #include "search/run/index_scan.h"
+#include "search/run/returned_rows.h"
 #include "search/run/situation.h"
 #include "search/run/strategy_run.h"
 #include "search/run/table_probes.h"
@@ -25,12 +26,6 @@ extern "C" {
 namespace vecext::search {
 
 namespace {
-
-/* No row passes a comparison with NULL. */
-bool passes_none(const ScanQuery &query)
-{
-	return query.spec.ranged && (query.bound_is_null || query.is_null);
-}
 
 /* ---- batches ---- */
 
@@ -90,8 +85,7 @@ void run_strategies(FilteredSearch *search, const hnsw::MetaPage &meta)
 void begin_batch(FilteredSearch *search, const hnsw::MetaPage &meta, uint32 sought)
 {
 	ReturnedRows &returned = search->returned;
-	std::sort(returned.keys.begin(), returned.keys.end());
-	returned.before = returned.keys.size();
+	sort_returned(returned);
 	Batch &batch = search->batch;
 	batch = {};
 	batch.coverage = coverage_of(search->plan, search->query, meta);
@@ -154,18 +148,6 @@ void next_batch(FilteredSearch *search)
 
 /* ---- rows returned ---- */
 
-bool was_returned(const ReturnedRows &returned, const ItemPointerData &tid)
-{
-	const uint64 *first = returned.keys.begin();
-	return std::binary_search(first, first + returned.before, hnsw::row_key(hnsw::row_of(tid)));
-}
-
-void note_returned(ReturnedRows &returned, const TupleTableSlot *slot, DistanceRank rank, double distance)
-{
-	returned.keys.push_back(hnsw::row_key(hnsw::row_of(slot->tts_tid)));
-	returned.current = {distance, hnsw::row_of(slot->tts_tid), rank};
-}
-
 /* The next row of the batch. A row that a later batch finds nearer than what was
  * returned already comes too late for the order, if there is one. */
 bool next_of_batch(const SearchPlan &plan, const ScanQuery &query, const Choice &choice, Batch &batch,
@@ -227,12 +209,8 @@ void count_stream(FilteredSearch *search)
 
 void restart_search(FilteredSearch *search)
 {
-	MemoryContextReset(search->query_context);
 	end_stream(search);
 	hnsw::reset_search(search->plan.index);
-	search->query = {};
-	search->returned = {};
-	search->returned.keys.init(pg::context_arena(search->query_context), 64);
 }
 
 bool next_filtered_row(FilteredSearch *search, TupleTableSlot *slot)
@@ -252,12 +230,6 @@ bool next_filtered_row(FilteredSearch *search, TupleTableSlot *slot)
 		next_batch(search);
 	}
 	return true;
-}
-
-void hold_order(ReturnedRows &returned)
-{
-	if (returned.current.rank == DistanceRank::kNumber)
-		returned.last_distance = returned.current.distance;
 }
 
 /* The graph and the operators measure with the same kernels, the graph in float and,

@@ -1,5 +1,5 @@
 /*
- * filtered_search.h: the search behind a vector scan (vector_scan.h): the nearest
+ * filtered_search.h: a vector scan's search of an hnsw index: the nearest
  * rows that pass a filter, in order, however few they are.
  *
  * A search finds a batch of `wanted` matching rows and sorts them by their exact
@@ -38,30 +38,15 @@
  */
 #pragma once
 
-#include "search/run/search_state.h"
+#include "search/run/search_method.h"
 
 namespace vecext::search {
 
-struct FilteredSearch {
-	SearchPlan plan;
-	FilteredCounters counters;
-	PlanBitmap bitmap;
-	MemoryContext query_context; /* of query and returned */
-	ScanQuery query;
-	ReturnedRows returned;
-	Choice choice;
-	Batch batch;
-};
-
-/* Forgets the query and its rows. The caller then fills in search->query, with its value in
- * query_context. */
+/* Forgets what the index search knows of the query. */
 void restart_search(FilteredSearch *search);
 
 /* Puts the next row into `slot`; false at the end. */
 bool next_filtered_row(FilteredSearch *search, TupleTableSlot *slot);
-
-/* Says that the current row has left the node: no nearer one may follow it. */
-void hold_order(ReturnedRows &returned);
 
 /* Adds to the counters what a search that goes on has done by now. */
 void count_stream(FilteredSearch *search);

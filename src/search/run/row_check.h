@@ -77,9 +77,8 @@ inline DistanceRank distance_of_value(const SearchPlan &plan, const ScanQuery &q
 	return query.spec.nan_first ? DistanceRank::kNotANumberFirst : DistanceRank::kNotANumber;
 }
 
-/* The same of the row in `slot`. */
-inline DistanceRank distance_of_row(const SearchPlan &plan, const ScanQuery &query, TupleTableSlot *slot,
-									double *distance)
+/* The indexed column or expression of the row in `slot`. */
+inline NullableDatum value_of_row(const SearchPlan &plan, TupleTableSlot *slot)
 {
 	NullableDatum value;
 	if (plan.column != 0) {
@@ -88,7 +87,13 @@ inline DistanceRank distance_of_row(const SearchPlan &plan, const ScanQuery &que
 		plan.filter_context->ecxt_scantuple = slot;
 		value.value = ExecEvalExpr(plan.expression, plan.filter_context, &value.isnull);
 	}
-	return distance_of_value(plan, query, value, distance);
+	return value;
+}
+
+inline DistanceRank distance_of_row(const SearchPlan &plan, const ScanQuery &query, TupleTableSlot *slot,
+									double *distance)
+{
+	return distance_of_value(plan, query, value_of_row(plan, slot), distance);
 }
 
 /* Whether far fewer of `nodes` met in order of distance match than matches are there:

@@ -33,6 +33,7 @@ struct SearchSpec {
 	bool nan_first;       /* rows of zero norm, before those that have a distance */
 	uint32 unindexed;     /* kUnindexed bits: rows that only an exact strategy finds, and that come first */
 	bool ranged;          /* there is a range */
+	bool strict;          /* its bound itself does not pass */
 	double scale, offset; /* of the form that it bounds (distance_forms.h) */
 	bool all_rows;        /* no LIMIT ends the reading */
 	bool may_miss;        /* then: whether a range may be walked all the same (missed_rows.h) */
@@ -67,8 +68,10 @@ inline bool is_farther(const FilteredRow &a, const FilteredRow &b)
 
 /* What the plan node reads and tests rows with. */
 struct SearchPlan {
-	hnsw::IndexSearch *index;
+	hnsw::IndexSearch *index; /* null over an inverted index */
+	bool examples, guarded;   /* see VectorScanPlan */
 	Relation heap;
+	double pages; /* of the table, as the planner saw it; at least 1 */
 	Snapshot snapshot;
 	RowReader *reader;
 	TupleTableSlot *probe; /* a row whose filter is evaluated */
@@ -104,6 +107,8 @@ struct ScanQuery {
 	bool is_null;
 	double bound; /* of the range, in the unit of its form */
 	bool bound_is_null;
+	bool has_overlap; /* the filter has column && overlap */
+	NullableDatum overlap;
 	SearchSpec spec;
 	FilterEstimates estimates;
 
@@ -112,6 +117,12 @@ struct ScanQuery {
 	FmgrInfo *by_operator;   /* measures rows where their order must be exact; else null */
 	bool begun;              /* that batch has been searched */
 };
+
+/* No row passes a comparison with NULL. */
+inline bool passes_none(const ScanQuery &query)
+{
+	return (query.spec.ranged && (query.bound_is_null || query.is_null)) || (query.has_overlap && query.overlap.isnull);
+}
 
 struct ReturnedRows {
 	ArenaVector<uint64> keys; /* addresses, sorted when a batch begins */

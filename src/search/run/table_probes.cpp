@@ -12,18 +12,23 @@ extern "C" {
 
 namespace vecext::search {
 
-double TableProbes::make_bitmap()
+void fill_bitmap(PlanBitmap &bitmap)
 {
 	/* As the executor runs its nodes: what a scan keeps for its next run must last. */
-	MemoryContext caller = MemoryContextSwitchTo(bitmap_.source->state->es_query_cxt);
-	Node *result = MultiExecProcNode(bitmap_.source);
+	MemoryContext caller = MemoryContextSwitchTo(bitmap.source->state->es_query_cxt);
+	Node *result = MultiExecProcNode(bitmap.source);
 	if (result == nullptr || !IsA(result, TIDBitmap))
 		elog(ERROR, "unrecognized result from subplan");
 	auto *rows = reinterpret_cast<TIDBitmap *>(result);
-	MemoryContextSwitchTo(bitmap_.context);
-	bitmap_.members = collect_members(rows);
+	MemoryContextSwitchTo(bitmap.context);
+	bitmap.members = collect_members(rows);
 	tbm_free(rows);
 	MemoryContextSwitchTo(caller);
+}
+
+double TableProbes::make_bitmap()
+{
+	fill_bitmap(bitmap_);
 	counters_.members = members();
 	return counters_.members;
 }

@@ -8,6 +8,9 @@
 
 namespace vecext::search {
 
+/* Runs the plan below the node and sets bitmap.members. It needs no index search. */
+void fill_bitmap(PlanBitmap &bitmap);
+
 class TableProbes final : public Probes {
 public:
 	/* `page_rows` is the usual number of rows on a page of the table. */
@@ -19,7 +22,6 @@ public:
 	/* Rows of the bitmap, which an earlier query may have made; negative: it is not made. */
 	double members() const { return bitmap_.members != nullptr ? bitmap_.members->count(page_rows_) : -1; }
 
-	/* Runs the plan below the node. */
 	double make_bitmap() override;
 	SampleCounts draw(uint32 tries, double share) override;
 	double share_in_range() override;

@@ -1,5 +1,5 @@
 /*
- * vector_scan.cpp: see vector_scan.h. The search itself is filtered_search.h's.
+ * vector_scan.cpp: see vector_scan.h. The search itself is behind search_method.h.
  *
  * Quals run in the order that the planner gave them (order_qual_clauses(), by
  * security level first), so that a leaky one sees no row that a security barrier
@@ -26,8 +26,10 @@ extern "C" {
 #include "utils/ruleutils.h"
 }
 
+#include "pg/arena.h"
+#include "search/run/explain_lines.h"
+#include "search/run/returned_rows.h"
 #include "search/run/volatile_quals.h"
-#include "hnsw/access_method.h"
 
 namespace vecext::search {
 
@@ -36,9 +38,11 @@ namespace {
 struct VectorScanState {
 	CustomScanState css; /* first */
 	VectorScanPlan plan;
+	Relation index; /* null under EXPLAIN without ANALYZE */
 	ExprState *query;
 	ExprState *bound;         /* of the range; null: there is none */
 	ExprState *range_query;   /* null: the range has the query of the order */
+	ExprState *overlap;       /* the operand of &&, or null */
 	List *limit;              /* LIMIT and OFFSET, as ExprStates; empty: the plan has the rows wanted */
 	ExprState *distance;      /* as the operator computes it; null: not projected */
 	TupleTableSlot *measured; /* the distance for the projection */
@@ -155,7 +159,8 @@ void begin_scan(CustomScanState *node, EState *estate, int eflags)
 	state->query = ExecInitExpr(static_cast<Expr *>(linitial(plan->custom_exprs)), &node->ss.ps);
 	state->bound = ExecInitExpr(static_cast<Expr *>(lthird(plan->custom_exprs)), &node->ss.ps);
 	state->range_query = ExecInitExpr(static_cast<Expr *>(lfourth(plan->custom_exprs)), &node->ss.ps);
-	state->limit = ExecInitExprList(list_copy_tail(plan->custom_exprs, 4), &node->ss.ps);
+	state->overlap = ExecInitExpr(static_cast<Expr *>(list_nth(plan->custom_exprs, 4)), &node->ss.ps);
+	state->limit = ExecInitExprList(list_copy_tail(plan->custom_exprs, 5), &node->ss.ps);
 	if (plan->custom_plans != NIL) {
 		/* A bitmap cannot be read backwards. */
 		const int flags = eflags & ~(EXEC_FLAG_BACKWARD | EXEC_FLAG_MARK);
@@ -168,17 +173,19 @@ void begin_scan(CustomScanState *node, EState *estate, int eflags)
 	const LOCKMODE lock = exec_rt_fetch(plan->scan.scanrelid, estate)->rellockmode;
 	search->plan.heap = node->ss.ss_currentRelation;
 	search->plan.snapshot = estate->es_snapshot;
-	search->plan.index = hnsw::create_search(index_open(state->plan.index, lock));
-	search->plan.index->reader.by_examples = state->plan.examples;
+	search->plan.pages = state->plan.pages;
+	search->plan.examples = state->plan.examples;
+	search->plan.guarded = state->plan.guarded;
 	search->plan.reader = begin_row_reader(search->plan.heap);
 	search->plan.probe = table_slot_create(search->plan.heap, &estate->es_tupleTable);
 	search->plan.filter_context = CreateExprContext(estate);
 	search->bitmap.context =
 		AllocSetContextCreate(CurrentMemoryContext, "vector search bitmap", ALLOCSET_DEFAULT_SIZES);
 	search->query_context = AllocSetContextCreate(CurrentMemoryContext, "vector search", ALLOCSET_DEFAULT_SIZES);
-	init_indexed_value(search->plan, search->plan.index->reader.index, estate);
-	if (!IsMVCCSnapshot(search->plan.snapshot))
-		elog(ERROR, "non-MVCC snapshots are not supported with hnsw");
+	state->index = index_open(state->plan.index, lock);
+	init_indexed_value(search->plan, state->index, estate);
+	search->method = state->plan.inverted ? &kPostingsMethod : &kGraphMethod;
+	search->method->begin(search, state->index);
 }
 
 /* ---- rows ---- */
@@ -223,20 +230,38 @@ void take_range(VectorScanState *state)
 		search->query.estimates.reach = search->query.estimates.nodes;
 }
 
+/* Detoasted, in the context of the query. */
+NullableDatum evaluate_vector(VectorScanState *state, ExprState *expression)
+{
+	NullableDatum vector;
+	vector.value = ExecEvalExprSwitchContext(expression, state->css.ss.ps.ps_ExprContext, &vector.isnull);
+	if (!vector.isnull) {
+		MemoryContext caller = MemoryContextSwitchTo(state->search.query_context);
+		vector.value = PointerGetDatum(PG_DETOAST_DATUM_COPY(vector.value));
+		MemoryContextSwitchTo(caller);
+	}
+	return vector;
+}
+
+void forget_query(FilteredSearch *search)
+{
+	search->method->forget_query(search);
+	MemoryContextReset(search->query_context);
+	search->query = {};
+	search->returned = {};
+	search->returned.keys.init(pg::context_arena(search->query_context), 64);
+}
+
 void take_query(VectorScanState *state)
 {
 	FilteredSearch *search = &state->search;
-	restart_search(search);
-	ExprContext *context = state->css.ss.ps.ps_ExprContext;
-	bool is_null;
-	Datum query = ExecEvalExprSwitchContext(state->query, context, &is_null);
-	if (!is_null) {
-		MemoryContext caller = MemoryContextSwitchTo(search->query_context);
-		query = PointerGetDatum(PG_DETOAST_DATUM_COPY(query));
-		MemoryContextSwitchTo(caller);
-	}
-	search->query.value = query;
-	search->query.is_null = is_null;
+	forget_query(search);
+	const NullableDatum query = evaluate_vector(state, state->query);
+	search->query.value = query.value;
+	search->query.is_null = query.isnull;
+	search->query.has_overlap = state->overlap != nullptr;
+	if (search->query.has_overlap)
+		search->query.overlap = evaluate_vector(state, state->overlap);
 	search->query.estimates = state->plan.estimates;
 	search->query.spec = state->plan.spec;
 	take_limit(state);
@@ -268,7 +293,7 @@ void provide_distance(VectorScanState *state, TupleTableSlot *slot)
 	double distance;
 	if (state->distance == nullptr)
 		return;
-	if (distance_of_returned(state->search.plan, state->search.query, state->search.returned, &distance))
+	if (state->search.method->distance(state->search, &distance))
 		store_measured(state, false, Float8GetDatum(distance));
 	else
 		measure_row(state, slot);
@@ -288,7 +313,7 @@ TupleTableSlot *next_row(ScanState *node)
 		take_query(state);
 	TupleTableSlot *slot = node->ss_ScanTupleSlot;
 	const bool found = state->volatiles.quals != nullptr ? next_passed_row(&state->volatiles, &state->search, slot)
-														 : next_filtered_row(&state->search, slot);
+														 : state->search.method->next_row(&state->search, slot);
 	if (!state->plan.guarded)
 		report_rejected(state);
 	if (!found)
@@ -319,11 +344,11 @@ void end_scan(CustomScanState *node)
 	FilteredSearch *search = &state_of(node)->search;
 	if (search->bitmap.source != nullptr)
 		ExecEndNode(search->bitmap.source);
-	if (search->plan.index == nullptr)
+	if (search->method == nullptr)
 		return;
 	end_row_reader(search->plan.reader);
-	index_close(search->plan.index->reader.index, NoLock);
-	hnsw::destroy_search(search->plan.index);
+	search->method->end(search);
+	index_close(state_of(node)->index, NoLock);
 }
 
 void rescan(CustomScanState *node)
@@ -358,50 +383,6 @@ void explain_order(CustomScanState *node, List *ancestors, ExplainState *es)
 		ExplainPropertyText("Range Of", text, es);
 }
 
-const char *strategies_used(uint64 strategies)
-{
-	StringInfoData text;
-	initStringInfo(&text);
-	for (int i = 0; i <= static_cast<int>(Strategy::kTable); i++)
-		if (strategies >> i & 1)
-			appendStringInfo(&text, "%s%s", text.len > 0 ? "; " : "", strategy_name(static_cast<Strategy>(i)));
-	return text.data;
-}
-
-void explain_count(const char *label, double count, ExplainState *es)
-{
-	ExplainPropertyFloat(label, nullptr, count, 0, es);
-}
-
-/* What was looked at on the way to the rows that passed. */
-void explain_effort(const FilteredSearch &search, ExplainState *es)
-{
-	const FilteredCounters &counters = search.counters;
-	if (counters.members >= 0)
-		explain_count("Rows in Bitmap", counters.members, es);
-	explain_count("Nodes Visited", static_cast<double>(counters.nodes_visited), es);
-	if (counters.codes > 0)
-		explain_count("Codes Scored", static_cast<double>(counters.codes), es);
-	explain_count("Distances Computed", static_cast<double>(counters.distances), es);
-	if (counters.rescored > 0)
-		explain_count("Rows Rescored", static_cast<double>(counters.rescored), es);
-	if (search.plan.quals != nullptr) {
-		explain_count("Rows Checked", static_cast<double>(counters.rows_checked), es);
-		explain_count("Rows Matched", static_cast<double>(counters.rows_checked - counters.rows_rejected), es);
-	}
-	explain_count("Pending Rows Scanned", static_cast<double>(counters.pending_rows), es);
-}
-
-void explain_run(const VectorScanState *state, ExplainState *es)
-{
-	const FilteredCounters &counters = state->search.counters;
-	ExplainPropertyText("Strategy", strategies_used(counters.strategies), es);
-	explain_count("ef", counters.ef, es);
-	if (!state->plan.guarded)
-		explain_effort(state->search, es);
-	explain_count("Searches", static_cast<double>(counters.batches), es);
-}
-
 void explain_scan(CustomScanState *node, List *ancestors, ExplainState *es)
 {
 	VectorScanState *state = state_of(node);
@@ -409,10 +390,8 @@ void explain_scan(CustomScanState *node, List *ancestors, ExplainState *es)
 	explain_order(node, ancestors, es);
 	if (state->search.plan.quals != nullptr && es->costs)
 		explain_count("Estimated Matches", state->plan.estimates.matches, es);
-	if (es->analyze && state->search.counters.searches > 0) {
-		count_stream(&state->search);
-		explain_run(state, es);
-	}
+	if (es->analyze && state->search.counters.searches > 0)
+		state->search.method->explain(&state->search, es);
 }
 
 const CustomExecMethods exec_methods = {
@@ -478,12 +457,13 @@ List *encode_plan(const VectorScanPlan &plan)
 	List *numbers = NIL;
 	for (const double number :
 		 {estimates.limit, estimates.ahead, estimates.read, estimates.rows, estimates.nodes, estimates.reach,
-		  estimates.matches, estimates.members, estimates.operators, spec.scale, spec.offset})
+		  estimates.matches, estimates.members, estimates.operators, spec.scale, spec.offset, plan.pages})
 		numbers = lappend(numbers, make_number(number));
 	List *flags =
 		list_make5_int(spec.ordered, spec.nulls_first, spec.nan_first, spec.ranged, static_cast<int>(spec.unindexed));
 	flags = list_concat(flags,
 						list_make5_int(plan.examples, plan.guarded, spec.all_rows, spec.may_miss, spec.sorted_above));
+	flags = lappend_int(lappend_int(flags, plan.inverted), spec.strict);
 	return list_make4(list_make2_oid(plan.index, spec.function), numbers, flags, plan.tests);
 }
 
@@ -497,6 +477,8 @@ VectorScanPlan decode_plan(const List *custom_private)
 	plan.tests = static_cast<List *>(lfourth(custom_private));
 	plan.examples = list_nth_int(flags, 5) != 0;
 	plan.guarded = list_nth_int(flags, 6) != 0;
+	plan.inverted = list_nth_int(flags, 10) != 0;
+	plan.pages = number_at(numbers, 11);
 	plan.estimates = {
 		.limit = number_at(numbers, 0),
 		.ahead = number_at(numbers, 1),
@@ -514,6 +496,7 @@ VectorScanPlan decode_plan(const List *custom_private)
 		.nan_first = list_nth_int(flags, 2) != 0,
 		.unindexed = static_cast<uint32>(list_nth_int(flags, 4)),
 		.ranged = list_nth_int(flags, 3) != 0,
+		.strict = list_nth_int(flags, 11) != 0,
 		.scale = number_at(numbers, 9),
 		.offset = number_at(numbers, 10),
 		.all_rows = list_nth_int(flags, 7) != 0,

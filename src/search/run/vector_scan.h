@@ -8,8 +8,9 @@
  *                   whether a row is among the nearest
  *   custom_plans    empty, or a plan that makes a bitmap of rows that may pass
  *   custom_exprs    the query; the distance (for EXPLAIN); the bound of the range, or
- *                   null; the query of the range if it may be another, or null; LIMIT
- *                   and OFFSET where they are known only when the plan is run
+ *                   null; the query of the range if it may be another, or null; the
+ *                   operand of &&, or null; LIMIT and OFFSET where they are known
+ *                   only when the plan is run
  *   custom_private  see VectorScanPlan
  */
 #pragma once
@@ -21,7 +22,7 @@ extern "C" {
 #include "nodes/plannodes.h"
 }
 
-#include "search/run/filtered_search.h"
+#include "search/run/search_method.h"
 
 namespace vecext::search {
 
@@ -31,8 +32,10 @@ constexpr int kTestOnTable = 1, kTestOnIndex = 2, kTestOnBitmap = 4, kTestOnce =
 
 struct VectorScanPlan {
 	Oid index;
+	bool inverted; /* else it is an hnsw index */
 	bool examples; /* the query is a vecquery */
 	bool guarded;  /* rows are hidden from the query: nothing may tell where they lie */
+	double pages;  /* of the table */
 	FilterEstimates estimates;
 	SearchSpec spec;
 	List *tests; /* kTest bits for each of plan.qual */

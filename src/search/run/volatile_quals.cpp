@@ -25,7 +25,7 @@ double rows_to_pass(const ScanQuery &query)
 void collect_passing(VolatileQuals *state, FilteredSearch *search, TupleTableSlot *slot)
 {
 	const double wanted = rows_to_pass(search->query);
-	while (state->passed.size() < wanted && next_filtered_row(search, slot)) {
+	while (state->passed.size() < wanted && search->method->next_row(search, slot)) {
 		search->plan.filter_context->ecxt_scantuple = slot;
 		if (ExecQualAndReset(state->quals, search->plan.filter_context))
 			state->passed.push_back(search->returned.current);

@@ -8,7 +8,7 @@
  */
 #pragma once
 
-#include "search/run/filtered_search.h"
+#include "search/run/search_method.h"
 
 namespace vecext::search {
 
@@ -18,7 +18,7 @@ struct VolatileQuals {
 	ArenaVector<FilteredRow> passed; /* not returned yet, the nearest last; in the search's query_context */
 };
 
-/* As next_filtered_row(), for rows that pass these quals too. */
+/* As SearchMethod::next_row, for rows that pass these quals too. */
 bool next_passed_row(VolatileQuals *state, FilteredSearch *search, TupleTableSlot *slot);
 
 } /* namespace vecext::search */

@@ -1,0 +1,216 @@
+/*
+ * candidates.cpp: see candidates.h.
+ */
+#include <algorithm>
+#include <new>
+
+#include "inverted/search/candidates.h"
+
+extern "C" {
+#include "access/xact.h"
+}
+
+#include "inverted/pages/hints.h"
+#include "inverted/search/retry.h"
+#include "pg/arena.h"
+#include "pg/snapshot_age.h"
+
+namespace vecext::inverted {
+
+namespace {
+
+static_assert(std::is_trivially_destructible_v<CandidateStream>);
+
+uint64 sortable_row(postings::Row row)
+{
+	return uint64{row.block} << 16 | row.offset;
+}
+
+constexpr auto kHasGreaterBound = [](const Candidate &a, const Candidate &b) { return b.bound < a.bound; };
+
+} /* namespace */
+
+void kill_candidate(Relation index, const Candidate &candidate)
+{
+	if (TransactionStartedDuringRecovery())
+		return;
+	if (candidate.is_pending)
+		kill_pending_row(index, {candidate.number, candidate.block, candidate.position});
+	else
+		kill_segment_row(index, candidate.number, candidate.block, candidate.position);
+}
+
+CandidateStream *CandidateStream::open(Relation index, Snapshot snapshot, const IndexedValue &query)
+{
+	/* VACUUM may give a candidate's place to a new row, which other snapshots could see. */
+	if (!IsMVCCSnapshot(snapshot))
+		elog(ERROR, "non-MVCC snapshots are not supported with inverted");
+	auto *stream = new (palloc(sizeof(CandidateStream))) CandidateStream(index, snapshot, query);
+	retry_after_merges(index, stream->meta_, stream->open_segments(), [stream] { return stream->open_segments(); });
+	return stream;
+}
+
+/* The snapshot sees no row that comes later, so has_bounds_ outlasts restarts. */
+CandidateStream::CandidateStream(Relation index, Snapshot snapshot, const IndexedValue &query)
+	: index_(index), snapshot_(snapshot), query_(query), terms_(query.vector), meta_(read_meta(index)),
+	  has_bounds_(query.is_null() || meta_.dimensions == kNoDimensions || meta_.dimensions == query.dimensions)
+{
+	context_ = AllocSetContextCreate(CurrentMemoryContext, "inverted search", ALLOCSET_DEFAULT_SIZES);
+	taken_.init(pg::context_arena(CurrentMemoryContext), 64);
+}
+
+Status CandidateStream::open_segments()
+{
+	counters_ = counters();
+	MemoryContextReset(context_);
+	const Arena arena = pg::context_arena(context_);
+	auto *reader = new (arena.allocate<SegmentReader>(1)) SegmentReader(index_, meta_);
+	pending_.init(arena, 0);
+	search_ = postings::Search::open(arena, *reader, meta_.segments.all(), meta_.similarity, query_.vector);
+	return search_->status();
+}
+
+void CandidateStream::start(const postings::SearchOptions &options)
+{
+	options_ = options;
+	options_.include_killed = TransactionStartedDuringRecovery();
+	options_.memory_limit = std::max(options.memory_limit, Size{1024} * work_mem);
+	taken_.clear();
+	taken_before_ = 0;
+	recover(start_sources());
+}
+
+Status CandidateStream::start_sources()
+{
+	postings::SearchOptions options = options_;
+	if (taken_before_ > 0) {
+		/* Batches keep growing, or a cursor beside merges would take quadratic time. */
+		options.wanted = std::max<uint64>(options.wanted, taken_before_);
+		options.accept = [](void *self, postings::Row row) {
+			return static_cast<CandidateStream *>(self)->accepts(row);
+		};
+		options.context = this;
+	}
+	search_->start(options);
+	state_ = Document::kUnread;
+	return score_pending();
+}
+
+bool CandidateStream::accepts(postings::Row row) const
+{
+	return (options_.accept == nullptr || options_.accept(options_.context, row)) &&
+		   !std::binary_search(taken_.begin(), taken_.begin() + taken_before_, sortable_row(row));
+}
+
+Status CandidateStream::score_pending()
+{
+	pending_.clear();
+	pending_null_ = pending_nan_ = false;
+	MemoryContext caller = MemoryContextSwitchTo(context_);
+	PendingReader reader(index_, meta_);
+	for (PendingRow row = {}; reader.next(&row); counters_.pending_rows++) {
+		CHECK_FOR_INTERRUPTS();
+		if ((options_.include_killed ? !row.entry.is_removed() : row.entry.is_live()) && accepts(row.entry.row()))
+			add_pending(row);
+	}
+	MemoryContextSwitchTo(caller);
+	std::make_heap(pending_.begin(), pending_.end(), kHasGreaterBound);
+	return reader.status();
+}
+
+void CandidateStream::add_pending(const PendingRow &row)
+{
+	const bool is_null = row.entry.is_null() || query_.is_null();
+	const Comparison comparison = is_null ? Comparison{} : compare(row.vector);
+	if (options_.only_common && !comparison.overlaps)
+		return;
+	pending_null_ |= is_null;
+	pending_nan_ |= std::isnan(comparison.distance);
+	const bool is_exact = is_null || has_bounds_;
+	const Distance bound = is_exact ? Distance{comparison.distance, is_null} : kLeastDistance;
+	if (options_.max_distance == kInfinity || !(Distance{options_.max_distance} < bound))
+		pending_.push_back(
+			{bound, row.entry.row(), is_exact, true, row.place.number, row.place.block, row.place.offset});
+}
+
+const Status &CandidateStream::read_document()
+{
+	postings::Candidate found = {};
+	if (!search_->next(&found)) {
+		state_ = Document::kEnd;
+		return search_->status();
+	}
+	const bool is_null = found.overlap == postings::Overlap::kNull || query_.is_null();
+	const Distance bound = is_null || has_bounds_ ? Distance{found.bound, is_null} : kLeastDistance;
+	document_ = {bound, found.row, is_null, false, found.segment, found.map_block, found.map_slot};
+	state_ = Document::kReady;
+	return search_->status();
+}
+
+void CandidateStream::recover(const Status &status)
+{
+	if (likely(status.is_ok()))
+		return;
+	std::sort(taken_.begin(), taken_.end());
+	taken_before_ = taken_.size();
+	retry_after_merges(index_, meta_, status, [this] {
+		Status step = open_segments();
+		if (step.is_ok())
+			step = start_sources();
+		return step.is_ok() ? read_document() : step;
+	});
+}
+
+bool CandidateStream::pending_is_next() const
+{
+	return !pending_.empty() && (state_ == Document::kEnd || !(document_.bound < pending_[0].bound));
+}
+
+const Candidate *CandidateStream::peek()
+{
+	if (state_ == Document::kUnread)
+		recover(read_document());
+	pg::check_snapshot_age(index_, kMetaBlock, snapshot_);
+	if (pending_is_next())
+		return pending_.begin();
+	return state_ == Document::kReady ? &document_ : nullptr;
+}
+
+Candidate CandidateStream::take()
+{
+	Assert(state_ != Document::kUnread);
+	Candidate candidate = document_;
+	if (pending_is_next()) {
+		std::pop_heap(pending_.begin(), pending_.end(), kHasGreaterBound);
+		candidate = pending_.back();
+		pending_.pop_back();
+	} else {
+		state_ = Document::kUnread;
+	}
+	taken_.push_back(sortable_row(candidate.row));
+	return candidate;
+}
+
+bool CandidateStream::may_have_null() const
+{
+	const auto has_nulls = [](const Segment &segment) { return segment.nulls > 0; };
+	return pending_null_ || (!options_.only_common && std::ranges::any_of(meta_.segments.all(), has_nulls));
+}
+
+bool CandidateStream::may_have_nan() const
+{
+	const auto has_empties = [](const Segment &segment) { return segment.empties > 0; };
+	const bool empties_count = meta_.similarity == postings::Similarity::kCosine && !options_.only_common;
+	return pending_nan_ || search_->may_be_nan() ||
+		   (empties_count && std::ranges::any_of(meta_.segments.all(), has_empties));
+}
+
+StreamCounters CandidateStream::counters() const
+{
+	StreamCounters sums = counters_;
+	if (search_ != nullptr)
+		sums.postings += search_->counters().passes * search_->postings();
+	return sums;
+}
+
+} /* namespace vecext::inverted */

@@ -1,0 +1,99 @@
+/*
+ * candidates.h: the rows of an inverted index, ordered by a lower bound of their distance to a query.
+ *
+ * The stream merges the pending rows, whose distances are exact, with the documents of the segments.
+ * It returns each row once and does not look at the table. nearest_rows.h makes the exact order of it.
+ *
+ * It holds no lock and no pin between calls, so merges may replace what it reads. It then starts
+ * again from the new metapage and skips the rows that it has returned. That takes 8 bytes for each.
+ */
+#pragma once
+
+#include "inverted/pages/pending.h"
+#include "inverted/pages/segment_reader.h"
+#include "inverted/search/distance.h"
+#include "inverted/search/query_terms.h"
+#include "vecext/postings/search.h"
+
+namespace vecext::inverted {
+
+struct Candidate {
+	Distance bound;
+	postings::Row row; /* the head of a HOT chain */
+	bool is_exact;     /* the bound is the distance */
+	bool is_pending;
+	/* Where the entry lies: on a pending page, or in the row map of a segment. */
+	uint64 number;
+	BlockNumber block;
+	uint32 position;
+};
+
+/* Tells later scans that the row is dead to everyone. */
+void kill_candidate(Relation index, const Candidate &candidate);
+
+struct StreamCounters {
+	uint64 postings, pending_rows;
+};
+
+/* An error may jump over it. */
+class CandidateStream {
+public:
+	/* Looks up the query's terms. The stream lives in the current memory context. The query must
+	 * live as long, and may be NULL. Raises an error unless the snapshot is an MVCC one. */
+	static CandidateStream *open(Relation index, Snapshot snapshot, const IndexedValue &query);
+
+	/* False if rows may have other dimensions than the query. All bounds are then the least. */
+	bool has_bounds() const { return has_bounds_; }
+	/* How many postings one pass reads. */
+	uint64 postings() const { return search_->postings(); }
+
+	/* Scores the pending rows. Calling it again rewinds the stream. The stream sets
+	 * include_killed and memory_limit itself. */
+	void start(const postings::SearchOptions &options);
+	/* After start(): whether a row may have such a distance, whatever max_distance is. */
+	bool may_have_null() const;
+	bool may_have_nan() const;
+
+	/* The next candidate, or null at the end. It stays the next until take(). */
+	const Candidate *peek();
+	Candidate take();
+
+	/* The query must not be NULL, and the vector must have its dimensions. */
+	Comparison compare(postings::VectorView vector) const { return terms_.compare(vector, meta_.similarity); }
+	postings::Similarity similarity() const { return meta_.similarity; }
+	StreamCounters counters() const;
+
+private:
+	CandidateStream(Relation index, Snapshot snapshot, const IndexedValue &query);
+
+	Status open_segments();
+	Status start_sources();
+	Status score_pending();
+	void add_pending(const PendingRow &row);
+	const Status &read_document();
+	void recover(const Status &status);
+	bool accepts(postings::Row row) const;
+	bool pending_is_next() const;
+
+	Relation index_;
+	Snapshot snapshot_;
+	IndexedValue query_;
+	QueryTerms terms_;
+	MetaPage meta_;
+	bool has_bounds_;
+	postings::SearchOptions options_;
+	StreamCounters counters_ = {}; /* without the passes of search_ */
+
+	ArenaVector<uint64> taken_;
+	uint32 taken_before_ = 0; /* the last restart; these are sorted */
+
+	/* The rest belongs to one copy of the metapage, and lies in context_. */
+	MemoryContext context_;
+	postings::Search *search_ = nullptr;
+	ArenaVector<Candidate> pending_; /* a heap */
+	bool pending_null_ = false, pending_nan_ = false;
+	enum class Document { kUnread, kReady, kEnd } state_ = Document::kUnread;
+	Candidate document_ = {};
+};
+
+} /* namespace vecext::inverted */

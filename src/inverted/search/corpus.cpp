@@ -1,0 +1,130 @@
+/*
+ * corpus.cpp: see corpus.h.
+ */
+#include "inverted/search/corpus.h"
+
+extern "C" {
+#include "access/amapi.h"
+#include "access/sysattr.h"
+#include "access/table.h"
+#include "access/xlog.h"
+#include "catalog/index.h"
+#include "catalog/pg_inherits.h"
+#include "optimizer/optimizer.h"
+#include "storage/predicate.h"
+#include "utils/lsyscache.h"
+#include "utils/rls.h"
+}
+
+#include "inverted/search/cost.h"
+#include "inverted/search/frequencies.h"
+
+namespace vecext::inverted {
+
+namespace {
+
+struct CorpusPart {
+	Relation heap, index;
+};
+
+[[noreturn]] void raise_not_inverted(Oid relation)
+{
+	const char *name = get_rel_name(relation);
+	if (name == nullptr)
+		ereport(ERROR, (errcode(ERRCODE_UNDEFINED_TABLE), errmsg("there is no relation with OID %u", relation)));
+	ereport(ERROR, (errcode(ERRCODE_WRONG_OBJECT_TYPE), errmsg("\"%s\" is not an inverted index", name)));
+}
+
+void check_countable(Relation index)
+{
+	if (index->rd_indam->amcostestimate != inverted_cost_estimate)
+		raise_not_inverted(RelationGetRelid(index));
+	if (RELATION_IS_OTHER_TEMP(index))
+		ereport(ERROR,
+				(errcode(ERRCODE_FEATURE_NOT_SUPPORTED), errmsg("cannot access temporary indexes of other sessions")));
+	if (!RelationIsPermanent(index) && RecoveryInProgress())
+		ereport(ERROR, (errcode(ERRCODE_FEATURE_NOT_SUPPORTED),
+						errmsg("cannot access unlogged index \"%s\" during recovery", RelationGetRelationName(index))));
+	if (!index->rd_index->indisvalid)
+		ereport(ERROR, (errcode(ERRCODE_OBJECT_NOT_IN_PREREQUISITE_STATE),
+						errmsg("index \"%s\" is not valid", RelationGetRelationName(index))));
+}
+
+/* The table is locked first, as everywhere. */
+CorpusPart open_corpus_part(Oid index)
+{
+	const Oid table = IndexGetRelation(index, true);
+	if (!OidIsValid(table))
+		raise_not_inverted(index);
+	const CorpusPart part = {table_open(table, AccessShareLock), index_open(index, AccessShareLock)};
+	check_countable(part.index);
+	return part;
+}
+
+/* Offset by FirstLowInvalidHeapAttributeNumber. */
+Bitmapset *columns_read_by(Relation index)
+{
+	Bitmapset *columns = nullptr;
+	if (const AttrNumber column = index->rd_index->indkey.values[0]; column != 0)
+		columns = bms_make_singleton(column - FirstLowInvalidHeapAttributeNumber);
+	pull_varattnos(reinterpret_cast<Node *>(RelationGetIndexExpressions(index)), 1, &columns);
+	pull_varattnos(reinterpret_cast<Node *>(RelationGetIndexPredicate(index)), 1, &columns);
+	return columns;
+}
+
+bool may_select_indexed(const CorpusPart &part)
+{
+	const Oid table = RelationGetRelid(part.heap);
+	if (pg_class_aclcheck(table, GetUserId(), ACL_SELECT) == ACLCHECK_OK)
+		return true;
+	const Bitmapset *columns = columns_read_by(part.index);
+	for (int i = bms_next_member(columns, -1); i >= 0; i = bms_next_member(columns, i)) {
+		const auto column = static_cast<AttrNumber>(i + FirstLowInvalidHeapAttributeNumber);
+		const AclResult result = column == InvalidAttrNumber
+									 ? pg_attribute_aclcheck_all(table, GetUserId(), ACL_SELECT, ACLMASK_ALL)
+									 : pg_attribute_aclcheck(table, column, GetUserId(), ACL_SELECT);
+		if (result != ACLCHECK_OK)
+			return false;
+	}
+	return columns != nullptr;
+}
+
+void check_may_count(const CorpusPart &part)
+{
+	if (!may_select_indexed(part))
+		aclcheck_error(ACLCHECK_NO_PRIV, OBJECT_TABLE, RelationGetRelationName(part.heap));
+	if (check_enable_rls(RelationGetRelid(part.heap), InvalidOid, true) == RLS_ENABLED)
+		ereport(ERROR, (errcode(ERRCODE_INSUFFICIENT_PRIVILEGE),
+						errmsg("index \"%s\" counts rows that row-level security may hide",
+							   RelationGetRelationName(part.index)),
+						errhint("Use the aggregate sparsevec_corpus_idf instead.")));
+}
+
+/* Privileges on a partitioned table cover its partitions. */
+uint64 count_and_close(const CorpusPart &part, Snapshot snapshot, postings::VectorView query, uint64 *frequencies)
+{
+	check_stack_depth();
+	uint64 documents = 0;
+	if (part.index->rd_rel->relkind == RELKIND_PARTITIONED_INDEX) {
+		ListCell *cell;
+		foreach (cell, find_inheritance_children(RelationGetRelid(part.index), NoLock))
+			documents += count_and_close(open_corpus_part(lfirst_oid(cell)), snapshot, query, frequencies);
+	} else {
+		PredicateLockRelation(part.index, snapshot);
+		documents = add_frequencies(part.heap, part.index, snapshot, query, frequencies);
+	}
+	index_close(part.index, NoLock);
+	table_close(part.heap, NoLock);
+	return documents;
+}
+
+} /* namespace */
+
+uint64 add_corpus_frequencies(Oid index, Snapshot snapshot, postings::VectorView query, uint64 *frequencies)
+{
+	const CorpusPart part = open_corpus_part(index);
+	check_may_count(part);
+	return count_and_close(part, snapshot, query, frequencies);
+}
+
+} /* namespace vecext::inverted */

@@ -1,0 +1,92 @@
+/*
+ * cost.cpp: see cost.h.
+ *
+ * Before its first row, a scan scores the pending rows and reads all postings of the query's terms.
+ * A term is taken to be as likely in a query as in a document. It then has squares / postings documents.
+ *
+ * PostgreSQL charges a sort one operator for each distance, though that may take a microsecond.
+ * To compare like with like, an operator here also stands for the work of one distance.
+ */
+#include <algorithm>
+
+#include "inverted/search/cost.h"
+
+#include "inverted/pages/indexed_value.h"
+#include "inverted/pages/pending.h"
+
+extern "C" {
+#include "optimizer/cost.h"
+#include "optimizer/optimizer.h"
+}
+
+namespace vecext::inverted {
+
+namespace {
+
+constexpr double kPostingsPerOperator = 50, kPostingsPerPage = 2900;
+constexpr double kOperatorsToOpen = 50;
+/* For each row that is read: its place in two heaps, its distance and its share of further passes. */
+constexpr double kOperatorsPerRow = 20;
+/* Finite, because cost_index() subtracts one cost from the other. */
+constexpr Cost kProhibitiveCost = 1e300;
+
+struct PassSize {
+	double postings, lookups, pending_rows;
+};
+
+/* Negative if the query is not known yet. Vector Search may have it on either side. */
+double elements_of_query(const IndexPath *path)
+{
+	ListCell *cell;
+	foreach (cell, linitial_node(OpExpr, path->indexorderbys)->args)
+		if (IsA(lfirst(cell), Const)) {
+			const Const *query = lfirst_node(Const, cell);
+			return indexed_value(query->constvalue, query->constisnull).vector.count;
+		}
+	return -1;
+}
+
+PassSize size_of_pass(const IndexPath *path)
+{
+	const IndexOptInfo *info = path->indexinfo;
+	if (info->hypothetical)
+		return {info->tuples, 1, 0};
+	Relation index = index_open(info->indexoid, NoLock); /* the planner holds a lock */
+	const MetaPage meta = read_meta(index);
+	PassSize size = {0, 0, static_cast<double>(read_backlog(index).rows)};
+	index_close(index, NoLock);
+	const double elements = elements_of_query(path);
+	for (const Segment &segment : meta.segments.all()) {
+		if (segment.postings == 0)
+			continue;
+		const auto all = static_cast<double>(segment.postings);
+		const double terms = elements >= 0 ? elements : std::max(all / segment.documents / 4, 1.0);
+		size.postings += std::min(terms * segment.squares / all, all);
+		size.lookups += terms;
+	}
+	return size;
+}
+
+} /* namespace */
+
+void inverted_cost_estimate(PlannerInfo *root, IndexPath *path, double, Cost *startup_cost, Cost *total_cost,
+							Selectivity *selectivity, double *correlation, double *pages)
+{
+	const IndexOptInfo *info = path->indexinfo;
+	*correlation = *pages = 0;
+	*selectivity = clauselist_selectivity(root, info->indpred, static_cast<int>(info->rel->relid), JOIN_INNER, nullptr);
+	/* PostgreSQL also offers scans without an order, and scans that a second distance orders further. */
+	if (list_length(path->indexorderbys) != 1) {
+		*startup_cost = *total_cost = kProhibitiveCost;
+		pg::disable_index_path(path);
+		return;
+	}
+	const PassSize pass = size_of_pass(path);
+	*pages = 2 * pass.lookups + pass.postings / kPostingsPerPage;
+	const double uncached = 1 - std::min(effective_cache_size / std::max<double>(info->pages, 1), 1.0);
+	const double operators = kOperatorsToOpen + *pages + pass.postings / kPostingsPerOperator + pass.pending_rows;
+	*startup_cost = operators * cpu_operator_cost + *pages * uncached * random_page_cost;
+	*total_cost = *startup_cost + info->tuples * kOperatorsPerRow * cpu_operator_cost;
+}
+
+} /* namespace vecext::inverted */

@@ -1,0 +1,65 @@
+/*
+ * graph_method.cpp: connects the plan node to the search of an hnsw index (filtered_search.h).
+ */
+#include "search/run/explain_lines.h"
+#include "search/run/filtered_search.h"
+
+namespace vecext::search {
+
+namespace {
+
+void begin_graph(FilteredSearch *search, Relation index)
+{
+	if (!IsMVCCSnapshot(search->plan.snapshot))
+		elog(ERROR, "non-MVCC snapshots are not supported with hnsw");
+	search->plan.index = hnsw::create_search(index);
+	search->plan.index->reader.by_examples = search->plan.examples;
+}
+
+void end_graph(FilteredSearch *search)
+{
+	hnsw::destroy_search(search->plan.index);
+}
+
+bool distance_from_graph(const FilteredSearch &search, double *distance)
+{
+	return distance_of_returned(search.plan, search.query, search.returned, distance);
+}
+
+/* What was looked at on the way to the rows that passed. */
+void explain_graph_effort(const FilteredSearch &search, ExplainState *es)
+{
+	const FilteredCounters &counters = search.counters;
+	explain_bitmap(counters, es);
+	explain_count("Nodes Visited", counters.nodes_visited, es);
+	if (counters.codes > 0)
+		explain_count("Codes Scored", counters.codes, es);
+	explain_count("Distances Computed", counters.distances, es);
+	if (counters.rescored > 0)
+		explain_count("Rows Rescored", counters.rescored, es);
+	explain_checked_rows(search, es);
+	explain_count("Pending Rows Scanned", counters.pending_rows, es);
+}
+
+void explain_graph(FilteredSearch *search, ExplainState *es)
+{
+	count_stream(search);
+	explain_strategies(search->counters, strategy_name, es);
+	explain_count("ef", search->counters.ef, es);
+	if (!search->plan.guarded)
+		explain_graph_effort(*search, es);
+	explain_count("Searches", search->counters.batches, es);
+}
+
+} /* namespace */
+
+const SearchMethod kGraphMethod = {
+	.begin = begin_graph,
+	.end = end_graph,
+	.forget_query = restart_search,
+	.next_row = next_filtered_row,
+	.distance = distance_from_graph,
+	.explain = explain_graph,
+};
+
+} /* namespace vecext::search */

@@ -1,0 +1,33 @@
+/*
+ * postings_rows.h: turns the candidates of an inverted index into visible rows that pass the filter,
+ * in the order of their distances.
+ */
+#pragma once
+
+#include "inverted/search/nearest_rows.h"
+#include "pages/toast_values.h"
+#include "search/run/postings_scope.h"
+#include "search/run/search_method.h"
+
+namespace vecext::search {
+
+struct PostingsRows {
+	Relation index;
+	pages::ToastValues *toast;
+
+	/* Of one query, in its context. */
+	inverted::CandidateStream *stream; /* null until a row is asked for */
+	PostingsScope scope;
+
+	/* Of one strategy. */
+	inverted::NearestRows nearest;
+	uint32 group;      /* candidates that are read together, at most kMostAnnounced */
+	double give_up_at; /* a value of FilteredCounters::rows_rejected */
+};
+
+enum class Step { kRow, kEnd, kGivenUp };
+
+/* After the stream was started. */
+Step next_posted_row(FilteredSearch *search, PostingsRows &rows, FilteredRow *row);
+
+} /* namespace vecext::search */
