@@ -15,7 +15,8 @@ namespace {
 
 constexpr char kClusterViews[] = R"(
 CREATE SCHEMA qdrant_local;
-COMMENT ON SCHEMA qdrant_local IS 'The part of each collection that this peer stores';
+COMMENT ON SCHEMA qdrant_local IS
+	'The replicas that this peer stores. Other peers may have the same points. Only Active replicas are up to date';
 CREATE SCHEMA qdrant_cluster;
 COMMENT ON SCHEMA qdrant_cluster IS 'The cluster as this peer knows it';
 

@@ -7,7 +7,11 @@
 
 #include "collection/catalog_script.h"
 #include "collection/open_shards.h"
+#include "collection/placement.h"
 #include "model/error.h"
+#include "postgres/impatience.h"
+#include "postgres/sql_error.h"
+#include "shard/routing/replica_set.h"
 
 namespace vecext::collection {
 
@@ -61,8 +65,16 @@ void Collection::settle_doubts()
 	if (!in_doubt_)
 		return;
 	const std::unique_lock lock(changing_, std::try_to_lock);
-	if (lock)
+	if (!lock)
+		return;
+	if (!context_.network)
+		return adopt_catalog();
+	try {
+		const postgres::Impatience impatience;
 		adopt_catalog();
+	} catch (const postgres::ConnectionLost &) {
+		/* Other replicas can serve the request, and adoption tries again. */
+	}
 }
 
 void Collection::adopt_catalog()
@@ -81,6 +93,15 @@ void Collection::adopt_catalog()
 std::shared_ptr<const model::CollectionMetadata> Collection::metadata() const
 {
 	return state()->metadata;
+}
+
+model::Placement Collection::placement() const
+{
+	const StatePtr now = state();
+	model::Placement shards = placement_of(*now->metadata, context_.settings.peer_id);
+	for (const auto &[id, set] : now->shards.all())
+		shards[id] = *set->replicas().placement();
+	return shards;
 }
 
 uint64_t Collection::operation_id() const

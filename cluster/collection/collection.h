@@ -29,6 +29,7 @@
 #include "model/query.h"
 #include "model/update.h"
 #include "shard/shard_holder.h"
+#include "shard/update_outcome.h"
 #include "turns/changes_first_mutex.h"
 #include "turns/table_turns.h"
 
@@ -39,6 +40,8 @@ class Network;
 namespace vecext::shard {
 class LocalReplicas;
 class ReplicaStorage;
+struct ReadCall;
+struct UpdateCall;
 }
 
 namespace vecext::collection {
@@ -73,6 +76,7 @@ public:
 	uint64_t number() const { return number_; }
 	const std::string &name() const { return name_; }
 	std::shared_ptr<const model::CollectionMetadata> metadata() const; /* that the tables follow */
+	model::Placement placement() const;                                /* the newest that this node knows */
 	uint64_t operation_id() const;                                     /* the highest of the local shards */
 
 	/* On a single node: applies the edit, with its payload index. False if nothing had to change. */
@@ -117,7 +121,7 @@ public:
 
 	/* Vectors of points by their ids. Throws point_not_found and unknown_vector. */
 	queries::PointVectors stored_vectors(const std::string &vector, const std::vector<model::PointId> &ids,
-										 postgres::Deadline deadline);
+										 const shard::ReadOptions &options);
 
 	/* After a read: where it was slow, unindexed fields of its filters become issues. */
 	void report_if_slow(std::chrono::duration<double> took, const std::vector<const model::Filter *> &filters);
@@ -137,16 +141,15 @@ public:
 	std::vector<model::MatrixRow> search_matrix(const model::MatrixRequest &request, const model::ReadParams &params);
 
 	/* Calls of another peer to a shard on this node. That peer has applied strict mode and rate
-	 * limits, and has prepared the request for the columns `known`. A vector that has been deleted
-	 * since then is unknown_vector, even if its name is in use again. These never call a peer. */
+	 * limits, and has prepared the request for the columns that it names. A vector deleted
+	 * since then is unknown_vector, even if its name is in use again. Only a leader calls peers. */
+	enum class ServedAs : uint8_t { kAnyReplica, kLeader };
 	template <class Result> struct Served {
 		Result result;
 		uint64_t points = 0; /* of the shard, afterwards */
 	};
-	Served<shard::ReadAnswer> serve_read(model::ShardId id, const shard::Columns &known,
-										 const shard::ReadRequest &request, postgres::Deadline deadline);
-	Served<shard::UpdateOutcome> serve_update(model::ShardId id, const shard::Columns &known,
-											  const model::UpdateOperation &operation, postgres::Deadline begin_until);
+	Served<shard::ReadAnswer> serve_read(const shard::ReadCall &call, ServedAs role, postgres::Deadline deadline);
+	Served<shard::UpdateOutcome> serve_update(const shard::UpdateCall &call, postgres::Deadline begin_until);
 
 	/* On a peer, once for each local shard. Asks PostgreSQL nothing. Null if the shard has no table here. */
 	std::shared_ptr<shard::ReplicaStorage> replica_storage(model::ShardId id);
@@ -180,7 +183,7 @@ private:
 					 postgres::Deadline until);
 	void prepare(const State &state, model::UpdateOperation *operation) const;
 	model::UpdateResult apply(const State &state, model::UpdateOperation operation, const model::UpdateParams &params);
-	std::vector<shard::UpdateOutcome> update_shards(const State &state, model::UpdateOperation operation,
+	std::vector<shard::UpdateOutcome> update_tables(const State &state, model::UpdateOperation operation,
 													const model::UpdateParams &params);
 
 	/* collection_index.cpp */
@@ -199,11 +202,11 @@ private:
 
 	/* collection_query.cpp */
 	ShardReads admit(const State &state, ClientRead read, const model::ReadParams &params);
-	queries::PointLookup lookup(const CollectionFinder &find, postgres::Deadline until);
+	queries::PointLookup lookup(const CollectionFinder &find, const shard::ReadOptions &options);
 
-	ShardReads reads(const State &state, postgres::Deadline deadline) const
+	ShardReads reads(const State &state, const shard::ReadOptions &options) const
 	{
-		return ShardReads(state.shards, state.schema, deadline);
+		return ShardReads(state.shards, state.schema, options);
 	}
 
 	uint64_t points() const; /* on this node */

@@ -143,7 +143,7 @@ std::vector<model::PointGroup> Collection::query_groups(const model::QueryGroups
 {
 	return with_state([&](const State &state) {
 		const ShardReads reads = admit(state, &request, params);
-		const queries::QueryInputs inputs({request.query}, lookup(find, reads.deadline()));
+		const queries::QueryInputs inputs({request.query}, lookup(find, reads.options()));
 		const auto plain_query = [&](const QueryRequest &plain, const shard::Sieve &sieve) {
 			queries::Plan plan = queries::plan_queries({plain}, inputs, state.schema);
 			plan.stages[plan.roots.front()].sieve = sieve;

@@ -72,7 +72,7 @@ model::CollectionInfo Collection::info()
 		shard::StatusRead read;
 		for (const auto &[path, index] : state.schema.payload_indexes)
 			read.fields.push_back({path, index.schema.type});
-		const shard::ShardStatus status = reads(state, postgres::kNoDeadline).status(read);
+		const shard::ShardStatus status = reads(state, {}).status(read);
 		describe_points(state.schema, status.points, state.shards.all().size(), &info);
 		add_remote_builds(status, &info);
 		size_t field = 0;

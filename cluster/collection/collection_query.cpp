@@ -16,12 +16,11 @@ namespace vecext::collection {
 using model::QueryRequest;
 using model::Record;
 using model::ScoredPoint;
-using postgres::Deadline;
 
 ShardReads Collection::admit(const State &state, ClientRead read, const model::ReadParams &params)
 {
 	admit_read(read, params, StrictMode(state.stored.config, state.schema), &reads_);
-	return reads(state, deadline(params));
+	return reads(state, {deadline(params), params.consistency.value_or(model::ReadConsistency()), params.affinity});
 }
 
 /* ---- points ---- */
@@ -34,12 +33,12 @@ std::vector<Record> Collection::retrieve(const model::RetrieveRequest &request, 
 }
 
 queries::PointVectors Collection::stored_vectors(const std::string &vector, const std::vector<model::PointId> &ids,
-												 Deadline deadline)
+												 const shard::ReadOptions &options)
 {
 	return with_state([&](const State &state) {
 		shard::Selection selection;
 		selection.vectors = {model::VectorSelection::kNamed, {vector}};
-		std::vector<Record> found = reads(state, deadline).retrieve(ids, selection);
+		std::vector<Record> found = reads(state, options).retrieve(ids, selection);
 		queries::PointVectors vectors;
 		for (size_t i = 0; i < ids.size(); i++) {
 			if (i >= found.size() || found[i].id != ids[i])
@@ -87,7 +86,7 @@ uint64_t Collection::count(const model::CountRequest &request, const model::Read
 bool Collection::has_point(const model::Filter &filter)
 {
 	const auto shared = std::make_shared<const model::Filter>(filter);
-	return with_state([&](const State &state) { return reads(state, deadline({})).count(shared) > 0; });
+	return with_state([&](const State &state) { return reads(state, {deadline({})}).count(shared) > 0; });
 }
 
 std::vector<model::FacetHit> Collection::facet(const model::FacetRequest &request, const model::ReadParams &params)
@@ -103,7 +102,7 @@ std::vector<std::vector<ScoredPoint>> Collection::query(const std::vector<QueryR
 	return with_state([&](const State &state) {
 		const ShardReads reads = admit(state, &requests, params);
 		try {
-			const queries::QueryInputs inputs(requests, lookup(find, reads.deadline()));
+			const queries::QueryInputs inputs(requests, lookup(find, reads.options()));
 			const queries::Plan plan = queries::plan_queries(requests, inputs, state.schema);
 			return queries::execute(plan, reads, context_.pool->size());
 		} catch (const model::Error &error) {
@@ -114,13 +113,13 @@ std::vector<std::vector<ScoredPoint>> Collection::query(const std::vector<QueryR
 	});
 }
 
-queries::PointLookup Collection::lookup(const CollectionFinder &find, Deadline until)
+queries::PointLookup Collection::lookup(const CollectionFinder &find, const shard::ReadOptions &options)
 {
 	queries::PointLookup lookup;
 	lookup.is_searched = [this, &find](const std::string &name) { return find(name).get() == this; };
-	lookup.read = [this, &find, until](const std::string *name, const std::string &vector,
-									   const std::vector<model::PointId> &ids) {
-		return name ? find(*name)->stored_vectors(vector, ids, until) : stored_vectors(vector, ids, until);
+	lookup.read = [this, &find, options](const std::string *name, const std::string &vector,
+										 const std::vector<model::PointId> &ids) {
+		return name ? find(*name)->stored_vectors(vector, ids, options) : stored_vectors(vector, ids, options);
 	};
 	return lookup;
 }

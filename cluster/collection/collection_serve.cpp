@@ -1,64 +1,78 @@
 /*
- * collection_serve.cpp: reads and updates of a local shard for the peer that a client called.
+ * collection_serve.cpp: reads and updates of a local replica for the peer that a client called.
  */
-#include <shared_mutex>
-
 #include "collection/collection.h"
 #include "collection/collection_template.h"
-#include "collection/update_checks.h"
 #include "model/error.h"
 #include "shard/local_shard.h"
+#include "shard/routing/replica_set.h"
+#include "collection/update_checks.h"
 
 namespace vecext::collection {
 
 namespace {
 
-shard::LocalShard &served_shard(const shard::ShardHolder &shards, model::ShardId id, const std::string &collection)
+const shard::Replicas &served_replicas(const shard::ShardHolder &shards, const shard::Target &target)
 {
-	auto *local = dynamic_cast<shard::LocalShard *>(shards.find(id).get());
-	if (!local)
-		throw model::Error(model::ErrorKind::kUnavailable, "Shard " + std::to_string(id) + " of collection `" +
-															   collection + "` is not on the peer that was asked");
-	return *local;
+	const auto set = shards.find(target.shard);
+	if (!set || !set->replicas().table)
+		throw model::Error(model::ErrorKind::kUnavailable, "Shard " + std::to_string(target.shard) +
+															   " of collection `" + target.name +
+															   "` is not on the peer that was asked");
+	return set->replicas();
+}
+
+shard::LeaderCall leader_call(const shard::Target &target, postgres::Deadline deadline)
+{
+	return {target.asking.epoch, target.asking.take_over, deadline};
 }
 
 } /* namespace */
 
-Collection::Served<shard::ReadAnswer> Collection::serve_read(model::ShardId id, const shard::Columns &known,
-															 const shard::ReadRequest &request,
+Collection::Served<shard::ReadAnswer> Collection::serve_read(const shard::ReadCall &call, ServedAs role,
 															 postgres::Deadline deadline)
 {
+	const shard::Target &target = call.target;
 	return with_state([&](const State &state) {
-		shard::LocalShard &local = served_shard(state.shards, id, name_);
-		const auto read = [&](const shard::ShardSchema &schema) { return local.read(schema, request, deadline)(); };
-		shard::ReadAnswer answer =
-			state.schema.columns() == known ? read(state.schema) : read(state.schema.restricted_to(known));
+		const shard::Replicas &replicas = served_replicas(state.shards, target);
+		const auto read = [&](const shard::ShardSchema &schema) {
+			return role == ServedAs::kLeader
+					   ? replicas.read_as_leader(schema, call.request, leader_call(target, deadline))
+					   : replicas.read_here(schema, call.request, target.asking.patience, deadline);
+		};
+		shard::ReadAnswer answer = state.schema.columns() == target.columns
+									   ? read(state.schema)
+									   : read(state.schema.restricted_to(target.columns));
 		if (auto *status = std::get_if<shard::ShardStatus>(&answer)) {
 			const model::CollectionInfo info = summary(state);
 			status->is_building = info.status == model::CollectionStatus::kYellow;
 			status->build_error = info.optimizer_error;
 		}
-		return Served<shard::ReadAnswer>{std::move(answer), local.points()};
+		return Served<shard::ReadAnswer>{std::move(answer), replicas.table->points()};
 	});
 }
 
-Collection::Served<shard::UpdateOutcome> Collection::serve_update(model::ShardId id, const shard::Columns &known,
-																  const model::UpdateOperation &operation,
+Collection::Served<shard::UpdateOutcome> Collection::serve_update(const shard::UpdateCall &call,
 																  postgres::Deadline begin_until)
 {
 	require_alive();
 	settle_doubts();
-	if (adds_data(operation))
-		context_.quota->check_growth();
-	const std::shared_lock columns(columns_, begin_until.time);
 	const StatePtr now = state();
-	shard::LocalShard &local = served_shard(now->shards, id, name_);
-	const bool is_abandoned = begin_until.gone && *begin_until.gone;
-	if (!columns || is_abandoned)
-		return {{}, local.points()};
-	check_prepared(now->schema, known, operation);
+	const shard::Replicas &replicas = served_replicas(now->shards, call.target);
 	try {
-		return {local.update(now->schema, operation, begin_until.time)(), local.points()};
+		if (!replicas.own) {
+			if (adds_data(call.operation))
+				context_.quota->check_growth();
+			const std::shared_lock columns(columns_, begin_until.time);
+			if (!columns)
+				return {{}, replicas.table->points()};
+			const StatePtr locked = state();
+			check_prepared(locked->schema, call.target.columns, call.operation);
+			return {replicas.table->update(locked->schema, call.operation, begin_until.time), replicas.table->points()};
+		}
+		const shard::UpdateRequest request{call.id, call.target.columns, call.operation};
+		return {replicas.own->update(replicas.address, leader_call(call.target, begin_until), request),
+				replicas.table->points()};
 	} catch (const model::Error &) {
 		require_alive();
 		throw;

@@ -14,6 +14,8 @@
 #include "collection/strict_mode.h"
 #include "collection/update_checks.h"
 #include "model/error.h"
+#include "shard/local_shard.h"
+#include "shard/routing/replica_set.h"
 #include "shard/vector_sql.h"
 
 namespace vecext::collection {
@@ -94,21 +96,24 @@ CollectionSizes sizes_for(const model::StrictModeConfig &limits, const ShardRead
 	return sizes;
 }
 
-struct RoutedUpdate {
-	std::vector<std::pair<std::shared_ptr<shard::Shard>, UpdateOperation>> local, remote;
-};
-
-RoutedUpdate route_update(const shard::ShardHolder &shards, UpdateOperation operation, const std::string &collection)
+/* Each shard has a thread, so that those of a failed peer find new leaders at the same time. All are
+ * awaited, even after an error. Otherwise the client's next update could overtake this one. */
+std::vector<shard::UpdateOutcome> update_replicas(const shard::ShardHolder &shards, const shard::ShardSchema &schema,
+												  UpdateOperation operation, const model::UpdateParams &params,
+												  const std::string &collection)
 {
-	RoutedUpdate routed;
-	for (auto &[id, part] : shards.split(std::move(operation))) {
-		const std::shared_ptr<shard::Shard> owner = shards.find(id);
-		if (!owner)
-			throw model::internal("Shard " + std::to_string(id) + " of collection `" + collection +
+	const auto until = end_of_patience(params);
+	const auto parts = shards.split(std::move(operation));
+	ShardCalls<shard::UpdateOutcome> calls;
+	for (const auto &part : parts) {
+		const auto set = shards.find(part.first);
+		if (!set)
+			throw model::internal("Shard " + std::to_string(part.first) + " of collection `" + collection +
 								  "` has no replica, because its peer was removed. The operation was not applied");
-		(owner->is_local() ? routed.local : routed.remote).emplace_back(owner, std::move(part));
+		set->check_update(params.ordering);
+		calls.add_work([set, &schema, &part, until] { return set->update(schema, part.second, until); });
 	}
-	return routed;
+	return calls.results();
 }
 
 /* A missing point is an error only for a client that waits. */
@@ -150,14 +155,14 @@ std::vector<model::UpdateResult> Collection::update(std::vector<UpdateOperation>
 
 void Collection::check(const State &state, const UpdateOperation &operation, postgres::Deadline until)
 {
-	if (adds_data(operation) && !state.shards.local().empty()) /* other peers check their own */
+	if (adds_data(operation) && !context_.network) /* in a cluster, each replica checks its own peer's */
 		context_.quota->check_growth();
 	const StrictMode strict(state.stored.config, state.schema);
 	strict.check_update(operation);
 	if (strict.limits() && adds_data(operation)) {
 		if (strict.limits()->max_resident_memory_percent)
 			strict.check_memory(context_.quota->usage().resident_memory_percent);
-		strict.check_sizes(operation, sizes_for(*strict.limits(), reads(state, until)));
+		strict.check_sizes(operation, sizes_for(*strict.limits(), reads(state, {until})));
 	}
 	refuse_shard_key(shard_key_of(operation), model::ErrorKind::kWrongInput);
 	if (state.shards.ring().shards().empty())
@@ -171,7 +176,7 @@ void Collection::take_writes(const State &state, const std::vector<UpdateOperati
 	if (!limits || !limits->write_rate_limit)
 		return;
 	const auto count = [&](const std::optional<model::Filter> &filter) {
-		return with_state([&](const State &now) { return reads(now, until).count(borrowed(filter)); });
+		return with_state([&](const State &now) { return reads(now, {until}).count(borrowed(filter)); });
 	};
 	uint64_t cost = 0;
 	for (const UpdateOperation &operation : operations)
@@ -202,7 +207,11 @@ model::UpdateResult Collection::apply(const State &state, UpdateOperation operat
 	const auto until = end_of_patience(params);
 	model::UpdateResult result;
 	try {
-		result.operation_id = last_operation(update_shards(state, std::move(operation), params), params);
+		context_.pool->expect_update();
+		const auto outcomes = context_.network
+								  ? update_replicas(state.shards, state.schema, std::move(operation), params, name_)
+								  : update_tables(state, std::move(operation), params);
+		result.operation_id = last_operation(outcomes, params);
 	} catch (const model::Error &) {
 		require_alive();
 		throw;
@@ -214,35 +223,23 @@ model::UpdateResult Collection::apply(const State &state, UpdateOperation operat
 	return result;
 }
 
-/* Every peer is awaited, even after an error. Otherwise the client's next update could overtake this one. */
-std::vector<shard::UpdateOutcome> Collection::update_shards(const State &state, UpdateOperation operation,
+/* On a single node. */
+std::vector<shard::UpdateOutcome> Collection::update_tables(const State &state, UpdateOperation operation,
 															const model::UpdateParams &params)
 {
 	const auto until = end_of_patience(params);
-	const RoutedUpdate routed = route_update(state.shards, std::move(operation), name_);
+	const auto parts = state.shards.split(std::move(operation));
+	const std::shared_lock columns(columns_, until);
+	if (!columns)
+		throw waited_too_long(params);
+	const StatePtr now = this->state();
 	ShardCalls<shard::UpdateOutcome> calls;
-	const auto update_local = [&] {
-		const std::shared_lock columns(columns_, until);
-		if (!columns)
-			throw waited_too_long(params);
-		const StatePtr now = this->state();
+	for (const auto &part : parts) {
 		if (now.get() != &state)
-			for (const auto &[shard, part] : routed.local)
-				check_prepared(now->schema, state.schema.columns(), part);
-		for (const auto &[shard, part] : routed.local)
-			calls.add(*shard, shard->update(now->schema, part, until));
-		calls.run_local();
-	};
-	try {
-		for (const auto &[shard, part] : routed.remote)
-			calls.add(*shard, shard->update(state.schema, part, until));
-		if (!routed.local.empty())
-			update_local();
-	} catch (const model::Error &) {
-		calls.await_all();
-		throw;
+			check_prepared(now->schema, state.schema.columns(), part.second);
+		const auto table = now->shards.find_local(part.first);
+		calls.add_work([table, &now, &part, until] { return table->update(now->schema, part.second, until); });
 	}
-	calls.await_all();
 	return calls.results();
 }
 

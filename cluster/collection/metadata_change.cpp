@@ -33,12 +33,6 @@ void require_storable(const std::string &name, const ChangeRules &rules)
 								 " bytes; the limit in a cluster is " + std::to_string(kMaxStoredNameBytes));
 }
 
-void require_single_replica(uint32_t factor, const ChangeRules &rules)
-{
-	if (rules.in_cluster && factor > 1)
-		throw model::unsupported("In a cluster, `replication_factor` " + std::to_string(factor) + " (more than 1)");
-}
-
 void require_supported(const std::string &vector, const model::VectorParams &params, const ChangeRules &rules)
 {
 	if (params.multivector)
@@ -77,11 +71,7 @@ struct CollectionEditor {
 
 	bool operator()(const model::UpdateCollection &request) const
 	{
-		model::CollectionConfig config = changed_config(collection.config, request);
-		/* A collection that began on a single node may have a higher factor already. */
-		if (config.replication_factor != collection.config.replication_factor)
-			require_single_replica(config.replication_factor, rules);
-		collection.config = std::move(config);
+		collection.config = changed_config(collection.config, request);
 		return true;
 	}
 
@@ -189,7 +179,6 @@ struct StateEditor {
 		CollectionMetadata collection;
 		collection.name = change.name;
 		model::CollectionConfig &config = collection.config = new_config(change.request, rules.defaults);
-		require_single_replica(config.replication_factor, rules);
 		for (const auto &vector : config.vectors)
 			give_column(vector.first, &collection);
 		for (const auto &vector : config.sparse_vectors)
@@ -198,7 +187,8 @@ struct StateEditor {
 			const std::vector<model::PeerId> peers = peers_for_shards(state, rules.unreachable);
 			if (!change.request.shard_number)
 				config.shard_number = std::min<size_t>(config.shard_number * peers.size(), model::kMaxShards);
-			collection.shards = place_shards(initial_shard_count(config), peers);
+			collection.shards =
+				place_shards(initial_shard_count(config), config.replication_factor, peers, rules.unreachable);
 		}
 		collection.number = state.next_collection++;
 		return put(std::move(collection));
@@ -254,7 +244,8 @@ struct StateEditor {
 			return {.changed = false};
 		CollectionMetadata collection = *found->second;
 		for (auto &[id, shard] : collection.shards)
-			if (const auto replica = shard.replicas.find(change.peer); replica != shard.replicas.end())
+			if (const auto replica = shard.replicas.find(change.peer);
+				replica != shard.replicas.end() && replica->second == model::ReplicaState::kInitializing)
 				replica->second = model::ReplicaState::kActive;
 		return put(std::move(collection));
 	}

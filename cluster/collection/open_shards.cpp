@@ -4,46 +4,39 @@
 #include "collection/open_shards.h"
 
 #include "collection/collection.h"
+#include "collection/placement.h"
 #include "shard/local_shard.h"
-#include "shard/remote_shard.h"
+#include "shard/routing/replica_set.h"
 
 namespace vecext::collection {
 
 namespace {
 
-using LocalShards = shard::ShardHolder::LocalShards;
+constexpr uint64_t kLongestFanOutDelayMs = 1'000'000'000;
 
-std::shared_ptr<shard::LocalShard> find_local_shard(const LocalShards &shards, model::ShardId id)
+shard::ShardHolder::LocalShards open_local_shards(const CollectionContext &context, const StoredCollection &stored,
+												  const shard::ShardHolder *before)
 {
-	for (const auto &shard : shards)
-		if (shard->id() == id)
-			return shard;
-	return nullptr;
-}
-
-LocalShards open_local_shards(const CollectionContext &context, const StoredCollection &stored,
-							  const shard::ShardHolder *before)
-{
-	LocalShards shards;
+	shard::ShardHolder::LocalShards shards;
 	for (const shard::ShardState &state : stored.shards) {
-		const auto known = before ? find_local_shard(before->local(), state.shard) : nullptr;
+		const auto known = before ? before->find_local(state.shard) : nullptr;
 		shards.push_back(known ? known : std::make_shared<shard::LocalShard>(context.pool, state));
 	}
 	return shards;
 }
 
-std::shared_ptr<shard::Shard> open_remote_shard(const CollectionContext &context, shard::RemotePlace place,
-												const shard::ShardHolder *before)
+void connect_replicas(const CollectionContext &context, const model::CollectionConfig &config,
+					  const shard::ShardHolder *before, shard::Replicas *replicas)
 {
-	auto known = before ? std::dynamic_pointer_cast<shard::RemoteShard>(before->find(place.shard)) : nullptr;
-	if (known && known->place().peer == place.peer)
-		return known;
-	if (!context.network)
-		throw model::internal("Collection `" + place.name + "` has a shard on peer " + std::to_string(place.peer) +
-							  ", but this node is not in a cluster");
+	replicas->network = context.network;
+	replicas->own = context.replicas;
+	replicas->fan_out = {
+		config.read_fan_out_factor.value_or(0),
+		std::chrono::milliseconds(std::min(config.read_fan_out_delay_ms.value_or(0), kLongestFanOutDelayMs))};
+	const auto known = before ? before->find(replicas->address.shard) : nullptr;
+	replicas->seen = known ? known->replicas().seen : std::make_shared<shard::Observations>();
 	/* A worker that waits for a peer needs no core, so it makes room as it does for an update. */
-	return std::make_shared<shard::RemoteShard>(context.network, std::move(place),
-												[pool = context.pool] { pool->expect_update(); });
+	replicas->before_wait = [pool = context.pool] { pool->expect_update(); };
 }
 
 } /* namespace */
@@ -51,22 +44,25 @@ std::shared_ptr<shard::Shard> open_remote_shard(const CollectionContext &context
 shard::ShardHolder open_shards(const CollectionContext &context, const StoredCollection &stored,
 							   const shard::ShardHolder *before)
 {
-	LocalShards local = open_local_shards(context, stored, before);
+	const model::PeerId self = context.settings.peer_id;
+	shard::ShardHolder::LocalShards local = open_local_shards(context, stored, before);
+	std::map<model::ShardId, std::shared_ptr<shard::LocalShard>> tables;
+	for (const auto &table : local)
+		tables[table->id()] = table;
 	std::vector<model::ShardId> ids;
 	shard::ShardHolder::Shards shards;
-	if (stored.placement.empty())
-		for (const auto &shard : local) {
-			ids.push_back(shard->id());
-			shards[shard->id()] = shard;
-		}
-	for (const auto &[id, place] : stored.placement) {
+	for (const auto &[id, place] : placement_of(metadata_of(stored), self)) {
 		ids.push_back(id);
 		if (place.replicas.empty())
 			continue;
-		if (place.leader == context.settings.peer_id)
-			shards[id] = find_local_shard(local, id);
-		if (!shards[id]) /* also our own without a table, so that calls fail instead of finding nothing */
-			shards[id] = open_remote_shard(context, {place.leader, stored.number, stored.name, id}, before);
+		shard::Replicas replicas{
+			{stored.number, stored.name, id}, self, tables[id], std::make_shared<const model::ShardPlacement>(place)};
+		if (context.network)
+			connect_replicas(context, stored.config, before, &replicas);
+		else if (!replicas.table)
+			throw model::internal(replicas.name() + " is on peer " + std::to_string(place.leader) +
+								  ", but this node is not in a cluster");
+		shards[id] = std::make_shared<const shard::ReplicaSet>(std::move(replicas));
 	}
 	return {shard::HashRing(stored.ring, std::move(ids)), std::move(shards), std::move(local)};
 }

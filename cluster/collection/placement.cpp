@@ -4,6 +4,7 @@
 #include "collection/placement.h"
 
 #include <algorithm>
+#include <tuple>
 
 #include "model/error.h"
 
@@ -24,22 +25,34 @@ std::vector<PeerId> peers_for_shards(const model::ClusterState &state, const std
 			peers.push_back(id);
 	if (peers.empty())
 		throw model::internal("the cluster has no peer that can take a shard");
-	std::map<PeerId, size_t> replicas;
+	std::map<PeerId, size_t> replicas, led;
 	for (const auto &[name, collection] : state.collections)
 		for (const auto &[id, shard] : collection->shards)
-			for (const auto &replica : shard.replicas)
+			for (const auto &replica : shard.replicas) {
 				replicas[replica.first]++;
-	const auto rank = [&](PeerId peer) { return std::pair(unreachable.contains(peer), replicas[peer]); };
+				led[replica.first] += replica.first == shard.leader;
+			}
+	const auto rank = [&](PeerId peer) { return std::tuple(unreachable.contains(peer), replicas[peer], led[peer]); };
 	std::stable_sort(peers.begin(), peers.end(), [&](PeerId a, PeerId b) { return rank(a) < rank(b); });
 	return peers;
 }
 
-model::Placement place_shards(uint32_t count, const std::vector<PeerId> &peers)
+model::Placement place_shards(uint32_t count, uint32_t factor, const std::vector<PeerId> &peers,
+							  const std::set<PeerId> &unreachable)
 {
+	const size_t copies = std::min<size_t>(factor, peers.size());
+	std::map<PeerId, size_t> led;
+	const auto rank = [&](PeerId peer) { return std::pair(unreachable.contains(peer), led[peer]); };
 	model::Placement shards;
 	for (model::ShardId id = 0; id < count; id++) {
-		const PeerId peer = peers[id % peers.size()];
-		shards[id] = {.replicas = {{peer, model::ReplicaState::kInitializing}}, .leader = peer};
+		model::ShardPlacement &shard = shards[id];
+		for (size_t copy = 0; copy < copies; copy++) {
+			const PeerId peer = peers[(id * copies + copy) % peers.size()];
+			shard.replicas[peer] = model::ReplicaState::kInitializing;
+			if (copy == 0 || rank(peer) < rank(shard.leader))
+				shard.leader = peer;
+		}
+		led[shard.leader]++;
 	}
 	return shards;
 }

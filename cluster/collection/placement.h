@@ -13,12 +13,14 @@ namespace vecext::collection {
 uint32_t initial_shard_count(const model::CollectionConfig &config);
 
 /* The peers that may get shards, best first: reachable ones, then those with the fewest
- * replicas. Throws kInternal when there is none. */
+ * replicas, then those that lead the fewest. Throws kInternal when there is none. */
 std::vector<model::PeerId> peers_for_shards(const model::ClusterState &state,
 											const std::set<model::PeerId> &unreachable);
 
-/* Gives the peers one initializing replica each, in turn. */
-model::Placement place_shards(uint32_t count, const std::vector<model::PeerId> &peers);
+/* Deals initializing replicas to the peers in turn, `factor` for each shard but at most one for each
+ * peer. Of a shard's reachable peers, the one that leads the fewest so far leads it. */
+model::Placement place_shards(uint32_t count, uint32_t factor, const std::vector<model::PeerId> &peers,
+							  const std::set<model::PeerId> &unreachable);
 
 /* The collection's placement. A single node stores none: there every shard is active on `self`. */
 model::Placement placement_of(const model::CollectionMetadata &collection, model::PeerId self);

@@ -1,48 +1,37 @@
 /*
  * shard_calls.h: the calls that one request makes to several shards.
  *
- * Remote calls are under way once they are added, and take no thread. The local ones run
- * meanwhile, and then the peers' answers are awaited. If several calls fail, the error is
- * that of the lowest shard id, so it does not depend on timing or on where shards are.
+ * Calls that are under way on other peers take no thread. The others run meanwhile, and then the
+ * peers' answers are awaited. If several calls fail, the error is that of the one added first, so
+ * it does not depend on timing or on where shards are.
  */
 #pragma once
 
-#include <algorithm>
 #include <cstdint>
 #include <exception>
+#include <functional>
 #include <utility>
 #include <vector>
 
 #include "collection/parallel.h"
-#include "shard/shard.h"
 
 namespace vecext::collection {
 
 template <class Result> class ShardCalls {
 public:
-	void add(const shard::Shard &shard, shard::Pending<Result> pending)
+	void add_work(std::function<Result()> work)
 	{
-		calls_.push_back({shard.id(), shard.is_local(), std::move(pending), {}, nullptr});
+		to_run_.push_back(calls_.size());
+		add_under_way(std::move(work));
 	}
 
-	/* At most `width` at a time. Errors are kept for results(). */
-	void run_local(size_t width = SIZE_MAX)
-	{
-		const auto end = std::partition(calls_.begin(), calls_.end(), [](const Call &call) { return call.is_local; });
-		run_parallel(static_cast<size_t>(end - calls_.begin()), width, [this](size_t i) { calls_[i].finish(); });
-	}
+	void add_under_way(std::function<Result()> await) { calls_.push_back({std::move(await), {}, nullptr}); }
 
-	/* Waits for every call, even if one has failed. Errors are kept for results(). */
-	void await_all()
+	/* In the order of adding. Runs all work to its end, at most `width` at a time. Then throws the
+	 * first error without waiting for later calls. */
+	std::vector<Result> results(size_t width = SIZE_MAX)
 	{
-		for (Call &call : calls_)
-			call.finish();
-	}
-
-	/* By ascending shard id. Throws the first error without waiting for later calls. */
-	std::vector<Result> results()
-	{
-		std::sort(calls_.begin(), calls_.end(), [](const Call &a, const Call &b) { return a.id < b.id; });
+		run_parallel(to_run_.size(), width, [this](size_t i) { calls_[to_run_[i]].finish(); });
 		std::vector<Result> all;
 		all.reserve(calls_.size());
 		for (Call &call : calls_) {
@@ -56,9 +45,7 @@ public:
 
 private:
 	struct Call {
-		model::ShardId id;
-		bool is_local;
-		shard::Pending<Result> pending; /* empty once it has finished */
+		std::function<Result()> pending; /* empty once it has finished */
 		Result result;
 		std::exception_ptr error;
 
@@ -74,6 +61,7 @@ private:
 	};
 
 	std::vector<Call> calls_;
+	std::vector<size_t> to_run_;
 };
 
 } /* namespace vecext::collection */

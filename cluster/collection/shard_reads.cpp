@@ -11,6 +11,7 @@
 #include "collection/page.h"
 #include "collection/shard_calls.h"
 #include "model/error.h"
+#include "shard/routing/replica_set.h"
 #include "shard/vector_sql.h"
 
 namespace vecext::collection {
@@ -81,6 +82,14 @@ uint64_t vector_kilobytes(const shard::VectorColumn &vector, uint64_t points)
 	return points * shard::bytes_of(vector.params) / 1024;
 }
 
+void add_read(shard::PendingRead read, ShardCalls<shard::ReadAnswer> *calls)
+{
+	if (read.is_under_way)
+		calls->add_under_way(std::move(read.finish));
+	else
+		calls->add_work(std::move(read.finish));
+}
+
 } /* namespace */
 
 shard::SharedFilter borrowed(const std::optional<model::Filter> &filter)
@@ -93,10 +102,9 @@ template <class Read> std::vector<typename Read::Answer> ShardReads::ask_all(Rea
 	const shard::ReadRequest request(std::move(read));
 	ShardCalls<shard::ReadAnswer> calls;
 	for (const auto &[id, shard] : shards_.all())
-		calls.add(*shard, shard->read(schema_, request, deadline_));
-	calls.run_local(width);
+		add_read(shard->read(schema_, request, options_), &calls);
 	std::vector<typename Read::Answer> answers;
-	for (shard::ReadAnswer &answer : calls.results())
+	for (shard::ReadAnswer &answer : calls.results(width))
 		answers.push_back(std::get<typename Read::Answer>(std::move(answer)));
 	return answers;
 }
@@ -110,9 +118,8 @@ typename Read::Answer ShardReads::ask_owners(const std::vector<PointId> &ids, co
 		if (const auto owner = shards_.find(id)) {
 			shard::ReadRequest &request = requests.emplace(id, read).first->second;
 			std::get<Read>(request).ids = std::move(part);
-			calls.add(*owner, owner->read(schema_, request, deadline_));
+			add_read(owner->read(schema_, request, options_), &calls);
 		}
-	calls.run_local();
 	typename Read::Answer all;
 	for (shard::ReadAnswer &answer : calls.results()) {
 		auto &list = std::get<typename Read::Answer>(answer);
@@ -217,7 +224,7 @@ shard::ShardStatus ShardReads::status(const shard::StatusRead &read) const
 {
 	shard::ShardStatus sum;
 	sum.field_points.resize(read.fields.size());
-	for (const shard::ShardStatus &status : ask_all(read, 1)) {
+	for (const shard::ShardStatus &status : ask_all(read, options_.trusts_one_replica() ? 1 : SIZE_MAX)) {
 		sum.points += status.points;
 		sum.table_bytes += status.table_bytes;
 		sum.sparse_bytes += status.sparse_bytes;
@@ -248,7 +255,7 @@ uint64_t ShardReads::recent_points() const
 	for (const auto &[id, shard] : shards_.all()) {
 		const std::optional<uint64_t> points = shard->recent_points();
 		if (!points)
-			return status({}).points;
+			return ShardReads(shards_, schema_, {options_.deadline}).status({}).points;
 		sum += *points;
 	}
 	return sum;

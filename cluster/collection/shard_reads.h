@@ -10,7 +10,10 @@
 
 #include <vector>
 
+#include "shard/read_request.h"
+#include "shard/routing/read_options.h"
 #include "shard/shard_holder.h"
+#include "shard/shard_schema.h"
 
 namespace vecext::collection {
 
@@ -19,13 +22,14 @@ shard::SharedFilter borrowed(const std::optional<model::Filter> &filter);
 
 class ShardReads {
 public:
-	ShardReads(const shard::ShardHolder &shards, const shard::ShardSchema &schema, postgres::Deadline deadline)
-		: shards_(shards), schema_(schema), deadline_(deadline)
+	ShardReads(const shard::ShardHolder &shards, const shard::ShardSchema &schema, const shard::ReadOptions &options)
+		: shards_(shards), schema_(schema), options_(options)
 	{
 	}
 
 	const shard::ShardSchema &schema() const { return schema_; }
-	postgres::Deadline deadline() const { return deadline_; }
+	const shard::ReadOptions &options() const { return options_; }
+	postgres::Deadline deadline() const { return options_.deadline; }
 
 	/* In the order of the ids; those that are not there are left out, and so are
 	 * second mentions. */
@@ -71,7 +75,7 @@ private:
 
 	const shard::ShardHolder &shards_;
 	const shard::ShardSchema &schema_;
-	postgres::Deadline deadline_;
+	shard::ReadOptions options_;
 };
 
 /* Whether the vectors count as indexed, which indexing_threshold alone decides. */

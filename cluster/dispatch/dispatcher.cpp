@@ -133,11 +133,6 @@ model::StorageSizes Dispatcher::storage_sizes(const std::string &name)
 	return toc_->get(name)->storage_sizes();
 }
 
-std::vector<model::LocalShardInfo> Dispatcher::local_shards(const std::string &name)
-{
-	return toc_->get(name)->local_shards();
-}
-
 std::string Dispatcher::resolve(const std::string &name)
 {
 	return toc_->get(name)->name();

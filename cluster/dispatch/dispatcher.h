@@ -51,11 +51,10 @@ public:
 	bool collection_exists(const std::string &name);
 	model::CollectionInfo collection_info(const std::string &name);
 	/* Without payload_schema, whose counts read the table: asks PostgreSQL nothing. This and
-	 * the next three tell of the local shards only. */
+	 * the next two tell of the local shards only. */
 	model::CollectionInfo collection_summary(const std::string &name);
 	model::Optimizations optimizations(const std::string &name);
 	model::StorageSizes storage_sizes(const std::string &name);
-	std::vector<model::LocalShardInfo> local_shards(const std::string &name);
 
 	/* Of a name or an alias, the collection; throws where there is neither. */
 	std::string resolve(const std::string &name);

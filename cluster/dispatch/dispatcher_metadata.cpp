@@ -1,7 +1,6 @@
 /*
  * dispatcher_metadata.cpp: the Dispatcher's changes of metadata, and its calls about the cluster.
  */
-#include "collection/placement.h"
 #include "collection/table_of_content.h"
 #include "dispatch/cluster.h"
 #include "dispatch/dispatcher.h"
@@ -121,8 +120,7 @@ std::optional<model::ClusterStatus> Dispatcher::cluster_status()
 model::CollectionClusterInfo Dispatcher::collection_cluster_info(const std::string &name)
 {
 	const auto found = toc_->get(name);
-	model::CollectionClusterInfo info{
-		toc_->peer_id(), collection::placement_of(*found->metadata(), toc_->peer_id()), {}};
+	model::CollectionClusterInfo info{toc_->peer_id(), found->placement(), {}};
 	for (const model::LocalShardInfo &shard : found->local_shards())
 		info.local_points[shard.shard_id] = shard.points_count;
 	return info;

@@ -11,30 +11,44 @@ namespace vecext::dispatch {
 
 namespace {
 
-std::string serve_shard_read(const CollectionAt &find, std::string_view bytes, const peer::Caller &caller)
+using ServedAs = collection::Collection::ServedAs;
+
+std::string serve_shard_read(const CollectionAt &find, ServedAs role, std::string_view bytes,
+							 const peer::Caller &caller)
 {
-	const auto [target, request] = shard::decode_read_call(bytes);
+	const shard::ReadCall call = shard::decode_read_call(bytes);
 	const postgres::Deadline deadline(caller.deadline.time, caller.deadline.gone);
-	const auto collection = find(target.collection, target.name, target.revision, deadline);
-	const auto served = collection->serve_read(target.shard, target.columns, request, deadline);
-	return shard::encode_read_reply(served.result, served.points);
+	const auto collection = find(call.target.collection, call.target.name, call.target.revision, deadline);
+	try {
+		const auto served = collection->serve_read(call, role, deadline);
+		return shard::encode_read_reply(served.result, served.points);
+	} catch (const shard::NotLeader &refusal) {
+		return shard::encode_not_leader(refusal);
+	}
 }
 
 std::string serve_shard_update(const CollectionAt &find, std::string_view bytes, const peer::Caller &caller)
 {
-	const auto [target, operation, grace] = shard::decode_update_call(bytes);
-	const postgres::Deadline begin_until(caller.deadline.time - grace, caller.deadline.gone);
-	const auto collection = find(target.collection, target.name, target.revision, begin_until);
-	const auto served = collection->serve_update(target.shard, target.columns, operation, begin_until);
-	return shard::encode_update_reply(served.result, served.points);
+	const shard::UpdateCall call = shard::decode_update_call(bytes);
+	const postgres::Deadline begin_until(caller.deadline.time - call.grace, caller.deadline.gone);
+	const auto collection = find(call.target.collection, call.target.name, call.target.revision, begin_until);
+	try {
+		const auto served = collection->serve_update(call, begin_until);
+		return shard::encode_update_reply(served.result, served.points);
+	} catch (const shard::NotLeader &refusal) {
+		return shard::encode_not_leader(refusal);
+	}
 }
 
 } /* namespace */
 
 void serve_shards(peer::Network &network, CollectionAt find)
 {
-	network.serve(shard::kReadMethod, peer::Pool::kStorage, std::bind_front(serve_shard_read, find));
-	network.serve(shard::kUpdateMethod, peer::Pool::kPeers, std::bind_front(serve_shard_update, std::move(find)));
+	using peer::Pool;
+	network.serve(shard::kReadMethod, Pool::kStorage, std::bind_front(serve_shard_read, find, ServedAs::kAnyReplica));
+	network.serve(shard::kReadConfirmedMethod, Pool::kPeers,
+				  std::bind_front(serve_shard_read, find, ServedAs::kLeader));
+	network.serve(shard::kUpdateMethod, Pool::kPeers, std::bind_front(serve_shard_update, std::move(find)));
 }
 
 } /* namespace vecext::dispatch */

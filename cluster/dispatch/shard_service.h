@@ -1,10 +1,9 @@
 /*
- * shard_service.h: serves this peer's shards to the others (shard/remote_shard.h).
+ * shard_service.h: serves this peer's replicas to the others (shard/routing/replica_set.h).
  *
- * A handler waits only for this peer's adoption of metadata and for its PostgreSQL. It never
- * calls a peer and takes no worker of the public APIs, so peers cannot wait for each other in
- * a circle. Reads and updates have separate threads: updates that queue behind an index build
- * do not hold up searches.
+ * A plain read waits only for this peer's adoption of metadata and for its PostgreSQL. Calls to a
+ * leader also wait for its followers, so they have other threads. No handler forwards a request or
+ * takes a worker of the public APIs, so peers cannot wait for each other in a circle.
  */
 #pragma once
 

@@ -36,6 +36,7 @@ struct ReadParams {
 	std::optional<ReadConsistency> consistency;
 	std::optional<uint64_t> timeout_seconds; /* the node's search_timeout_sec when unset */
 	CallerPatience patience;
+	std::string affinity{}; /* reads with the same token go to the same replicas; "" for none */
 };
 
 struct QuantizationSearchParams {

@@ -10,6 +10,7 @@
 #include <cstdio>
 #include <thread>
 
+#include "postgres/impatience.h"
 #include "postgres/sql_error.h"
 
 namespace vecext::postgres {
@@ -50,7 +51,7 @@ bool lower_priority(pid_t backend, int niceness)
 
 bool ends_within_pause(Deadline deadline)
 {
-	return deadline.is_over() || Clock::now() + kRetryPause >= deadline.time;
+	return Impatience::holds() || deadline.is_over() || Clock::now() + kRetryPause >= deadline.time;
 }
 
 } /* namespace */

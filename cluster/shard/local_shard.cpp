@@ -158,11 +158,9 @@ std::string LocalShard::where(const Sieve &sieve, const ShardSchema &schema, Par
 		   ", " + number(fill.size) + ")" + limit_sql(fill.points);
 }
 
-Pending<ReadAnswer> LocalShard::read(const ShardSchema &schema, const ReadRequest &request, Deadline deadline)
+ReadAnswer LocalShard::read(const ShardSchema &schema, const ReadRequest &request, Deadline deadline)
 {
-	return [this, &schema, &request, deadline] {
-		return std::visit([&](const auto &kind) -> ReadAnswer { return answer(schema, kind, deadline); }, request);
-	};
+	return std::visit([&](const auto &kind) -> ReadAnswer { return answer(schema, kind, deadline); }, request);
 }
 
 std::vector<model::Record> LocalShard::answer(const ShardSchema &schema, const Retrieval &read, Deadline deadline)

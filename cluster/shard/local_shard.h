@@ -21,7 +21,9 @@
 #include "model/collection_info.h"
 #include "model/update.h"
 #include "postgres/pool.h"
-#include "shard/shard.h"
+#include "shard/read_request.h"
+#include "shard/shard_schema.h"
+#include "shard/update_outcome.h"
 
 namespace vecext::shard {
 
@@ -37,21 +39,23 @@ struct ShardState {
 
 std::string shard_table(uint64_t collection, uint32_t shard); /* "c17_s0" */
 
-class LocalShard final : public Shard {
+class LocalShard {
 public:
+	using Time = std::chrono::steady_clock::time_point;
+
 	LocalShard(std::shared_ptr<postgres::Pool> pool, const ShardState &state);
 
 	const std::string &table() const { return table_; } /* with its schema */
 	uint64_t points() const { return points_; }
 	uint64_t operations() const { return operation_; } /* the number of the last */
+	model::ShardId id() const { return state_.shard; }
 
-	model::ShardId id() const override { return state_.shard; }
-	bool is_local() const override { return true; }
-	std::optional<uint64_t> recent_points() const override { return points(); }
-	Pending<ReadAnswer> read(const ShardSchema &schema, const ReadRequest &request,
-							 postgres::Deadline deadline) override;
-	Pending<UpdateOutcome> update(const ShardSchema &schema, const model::UpdateOperation &operation,
-								  Time begin_until) override;
+	/* The result holds the request's Answer type. */
+	ReadAnswer read(const ShardSchema &schema, const ReadRequest &request, postgres::Deadline deadline);
+
+	/* On a single node. The operation gets one number and one commit, unless earlier ones last
+	 * beyond `begin_until`. Vectors are as_stored(). */
+	UpdateOutcome update(const ShardSchema &schema, const model::UpdateOperation &operation, Time begin_until);
 
 	/* Runs DDL while no update goes on. */
 	void change_table(const std::string &sql);

@@ -13,27 +13,23 @@
 
 namespace vecext::shard {
 
-Pending<UpdateOutcome> LocalShard::update(const ShardSchema &schema, const model::UpdateOperation &operation,
-										  Time begin_until)
+UpdateOutcome LocalShard::update(const ShardSchema &schema, const model::UpdateOperation &operation, Time begin_until)
 {
-	return [this, &schema, &operation, begin_until]() -> UpdateOutcome {
-		pool_->expect_update();
-		const std::unique_lock lock(writing_, begin_until);
-		if (!lock)
-			return {};
-		const uint64_t number = operation_ + 1;
-		UpdateStatement change = update_statement({*pool_, table_, schema, number}, operation);
-		const std::string sql =
-			"WITH changed AS (" + change.sql + ") UPDATE " + kStorageSchema +
-			".shards SET operation = " + change.parameters.add_integer(static_cast<int64_t>(number)) +
-			", points = points + (SELECT coalesce(sum(added), 0) FROM changed) WHERE collection = " +
-			std::to_string(state_.collection) + " AND shard = " + std::to_string(state_.shard) + " RETURNING points";
-		const postgres::Result result = pool_->updates().execute(postgres::kNoDeadline, sql, change.parameters);
-		if (result.rows() != 1)
-			throw model::internal("the shard is not in the catalog");
-		set_counters(number, static_cast<uint64_t>(result.integer(0, 0)));
-		return {number, change.missing};
-	};
+	const std::unique_lock lock(writing_, begin_until);
+	if (!lock)
+		return {};
+	const uint64_t number = operation_ + 1;
+	UpdateStatement change = update_statement({*pool_, table_, schema, number}, operation);
+	const std::string sql = "WITH changed AS (" + change.sql + ") UPDATE " + kStorageSchema +
+							".shards SET operation = " + change.parameters.add_integer(static_cast<int64_t>(number)) +
+							", points = points + (SELECT coalesce(sum(added), 0) FROM changed) WHERE collection = " +
+							std::to_string(state_.collection) + " AND shard = " + std::to_string(state_.shard) +
+							" RETURNING points";
+	const postgres::Result result = pool_->updates().execute(postgres::kNoDeadline, sql, change.parameters);
+	if (result.rows() != 1)
+		throw model::internal("the shard is not in the catalog");
+	set_counters(number, static_cast<uint64_t>(result.integer(0, 0)));
+	return {number, change.missing};
 }
 
 void LocalShard::change_table(const std::string &sql)

@@ -5,6 +5,8 @@
 
 #include <utility>
 
+#include "shard/local_shard.h"
+
 namespace vecext::shard {
 
 namespace {
@@ -40,7 +42,15 @@ ShardHolder::ShardHolder(HashRing ring, Shards shards, LocalShards local)
 {
 }
 
-std::shared_ptr<Shard> ShardHolder::find(model::ShardId id) const
+std::shared_ptr<LocalShard> ShardHolder::find_local(model::ShardId id) const
+{
+	for (const auto &shard : local_)
+		if (shard->id() == id)
+			return shard;
+	return nullptr;
+}
+
+std::shared_ptr<const ReplicaSet> ShardHolder::find(model::ShardId id) const
 {
 	const auto found = shards_.find(id);
 	return found == shards_.end() ? nullptr : found->second;

@@ -3,6 +3,9 @@
  */
 #include "shard/shard_wire.h"
 
+#include <algorithm>
+#include <cstring>
+
 #include "shard/read_wire.h"
 #include "wire/operation.h"
 
@@ -19,12 +22,37 @@ void encode_target(const Target &target, pb::Target *message)
 	message->set_shard(target.shard);
 	message->set_revision(target.revision);
 	wire::encode_list(target.columns, message->mutable_columns());
+	message->set_epoch(target.asking.epoch);
+	message->set_take_over(target.asking.take_over);
+	message->set_can_fail_over(target.asking.patience == Patience::kFailOver);
 }
 
 Target decode_target(const pb::Target &message)
 {
-	return {message.collection(), message.name(), message.shard(), message.revision(),
-			wire::decode_list(message.columns())};
+	const Asking asking{message.epoch(), message.take_over(),
+						message.can_fail_over() ? Patience::kFailOver : Patience::kWait};
+	return {message.collection(),
+			message.name(),
+			message.shard(),
+			message.revision(),
+			wire::decode_list(message.columns()),
+			asking};
+}
+
+RequestId decode_request_id(const std::string &bytes)
+{
+	RequestId id{};
+	if (bytes.size() != id.size())
+		throw wire::malformed("a request id of " + std::to_string(bytes.size()) + " bytes");
+	std::copy(bytes.begin(), bytes.end(), id.begin());
+	return id;
+}
+
+template <class Message> void parse_reply(std::string_view bytes, Message *message)
+{
+	wire::parse(bytes, message);
+	if (message->has_not_leader())
+		throw NotLeader(message->not_leader().why(), message->not_leader().began());
 }
 
 /* A Record, a ScoredPoint or PointFacts. */
@@ -174,16 +202,17 @@ std::string encode_read_reply(const ReadAnswer &answer, uint64_t points)
 Reply<ReadAnswer> decode_read_reply(std::string_view bytes, const ReadRequest &request)
 {
 	pb::ReadReply message;
-	wire::parse(bytes, &message);
+	parse_reply(bytes, &message);
 	return {std::visit(AnswerDecoder{message}, request), message.shard_points()};
 }
 
-std::string encode_update_call(const Target &target, const model::UpdateOperation &operation,
+std::string encode_update_call(const Target &target, const RequestId &id, const model::UpdateOperation &operation,
 							   std::chrono::milliseconds grace)
 {
 	pb::UpdateCall message;
 	encode_target(target, message.mutable_target());
 	wire::encode_operation(operation, message.mutable_operation());
+	message.set_request_id(id.data(), id.size());
 	message.set_grace_ms(static_cast<uint32_t>(grace.count()));
 	return wire::serialize(message);
 }
@@ -192,7 +221,8 @@ UpdateCall decode_update_call(std::string_view bytes)
 {
 	pb::UpdateCall message;
 	wire::parse(bytes, &message);
-	return {decode_target(message.target()), wire::decode_operation(message.operation()),
+	model::UpdateOperation operation = wire::decode_operation(message.operation());
+	return {decode_target(message.target()), decode_request_id(message.request_id()), std::move(operation),
 			std::chrono::milliseconds(message.grace_ms())};
 }
 
@@ -210,7 +240,7 @@ std::string encode_update_reply(const UpdateOutcome &outcome, uint64_t points)
 Reply<UpdateOutcome> decode_update_reply(std::string_view bytes)
 {
 	pb::UpdateReply message;
-	wire::parse(bytes, &message);
+	parse_reply(bytes, &message);
 	Reply<UpdateOutcome> reply;
 	reply.points = message.shard_points();
 	if (message.has_operation())
@@ -218,6 +248,15 @@ Reply<UpdateOutcome> decode_update_reply(std::string_view bytes)
 	if (message.has_missing_id())
 		reply.result.missing = wire::decode_id(message.missing_id());
 	return reply;
+}
+
+std::string encode_not_leader(const NotLeader &refusal)
+{
+	const size_t prefix = std::strlen(NotLeader("", false).what());
+	pb::UpdateReply message;
+	message.mutable_not_leader()->set_why(refusal.what() + prefix);
+	message.mutable_not_leader()->set_began(refusal.began);
+	return wire::serialize(message);
 }
 
 } /* namespace vecext::shard */

@@ -9,6 +9,7 @@
 #include <string_view>
 
 #include "model/update.h"
+#include "shard/local_replicas.h"
 #include "shard/read_request.h"
 #include "shard/shard_schema.h"
 #include "shard/update_outcome.h"
@@ -16,6 +17,16 @@
 namespace vecext::shard {
 
 inline constexpr std::string_view kReadMethod = "Shards/Read", kUpdateMethod = "Shards/Update";
+inline constexpr std::string_view kReadConfirmedMethod = "Shards/ReadConfirmed";
+
+/* What a read does at a replica that is not ready, as while its PostgreSQL restarts. */
+enum class Patience : uint8_t { kWait, kFailOver };
+
+struct Asking {
+	uint64_t epoch = 0; /* this and the next as in LeaderCall */
+	bool take_over = false;
+	Patience patience = Patience::kWait;
+};
 
 struct Target {
 	uint64_t collection = 0; /* its number */
@@ -23,6 +34,7 @@ struct Target {
 	model::ShardId shard = 0;
 	model::Revision revision = 0; /* of the caller's schema */
 	Columns columns;              /* of the same */
+	Asking asking{};
 };
 
 struct ReadCall {
@@ -32,6 +44,7 @@ struct ReadCall {
 
 struct UpdateCall {
 	Target target;
+	RequestId id;
 	model::UpdateOperation operation;
 	std::chrono::milliseconds grace; /* it must begin so long before the call's deadline */
 };
@@ -47,11 +60,14 @@ ReadCall decode_read_call(std::string_view bytes);
 std::string encode_read_reply(const ReadAnswer &answer, uint64_t points);
 Reply<ReadAnswer> decode_read_reply(std::string_view bytes, const ReadRequest &request);
 
-std::string encode_update_call(const Target &target, const model::UpdateOperation &operation,
+std::string encode_update_call(const Target &target, const RequestId &id, const model::UpdateOperation &operation,
 							   std::chrono::milliseconds grace);
 UpdateCall decode_update_call(std::string_view bytes);
 
 std::string encode_update_reply(const UpdateOutcome &outcome, uint64_t points);
 Reply<UpdateOutcome> decode_update_reply(std::string_view bytes);
+
+/* A reply to either kind of call. Their decoders throw it again. */
+std::string encode_not_leader(const NotLeader &refusal);
 
 } /* namespace vecext::shard */

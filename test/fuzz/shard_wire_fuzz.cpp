@@ -17,6 +17,8 @@ template <class Recode> void check(std::string_view input, const Recode &recode)
 	std::string canonical;
 	try {
 		canonical = recode(input);
+	} catch (const NotLeader &) {
+		return;
 	} catch (const model::Error &error) {
 		fuzz::require(error.kind() == model::ErrorKind::kInternal, "a peer's mistake is not the client's");
 		return;
@@ -35,7 +37,7 @@ extern "C" int LLVMFuzzerTestOneInput(const uint8_t *data, size_t size)
 	});
 	check(input, [](std::string_view bytes) {
 		const UpdateCall call = decode_update_call(bytes);
-		return encode_update_call(call.target, call.operation, call.grace);
+		return encode_update_call(call.target, call.id, call.operation, call.grace);
 	});
 	check(input, [](std::string_view bytes) {
 		const Reply<UpdateOutcome> reply = decode_update_reply(bytes);

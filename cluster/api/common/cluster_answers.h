@@ -24,4 +24,22 @@ inline uint64_t local_points_of(const model::CollectionClusterInfo &info, model:
 	return found == info.local_points.end() ? 0 : found->second;
 }
 
+struct Transfer {
+	model::ShardId shard;
+	model::PeerId from, to;
+	std::string_view method;
+};
+
+/* Operators see a repair as Qdrant shows one: as a transfer that keeps its source. */
+inline std::vector<Transfer> transfers_of(const model::Placement &shards)
+{
+	std::vector<Transfer> transfers;
+	for (const auto &[id, shard] : shards)
+		for (const auto &[peer, state] : shard.replicas)
+			if (state == model::ReplicaState::kRecovery || state == model::ReplicaState::kPartial)
+				transfers.push_back(
+					{id, shard.leader, peer, shard.full_copies.contains(peer) ? "stream_records" : "wal_delta"});
+	return transfers;
+}
+
 } /* namespace vecext::api */

@@ -61,7 +61,7 @@ void answer_aliases(const Call &call, const std::vector<model::AliasDescription>
 
 template <class Replica> Replica &described(Replica *out, model::ShardId shard, model::ReplicaState state)
 {
-	constexpr pb::ReplicaState states[] = {pb::Active, pb::Initializing};
+	constexpr pb::ReplicaState states[] = {pb::Active, pb::Initializing, pb::Dead, pb::Recovery, pb::Partial};
 	static_assert(std::size(states) == std::size(model::kReplicaStateNames));
 	out->set_shard_id(shard);
 	out->set_state(states[static_cast<size_t>(state)]);
@@ -81,6 +81,13 @@ void cluster_info(Dispatcher &dispatcher, const pb::CollectionClusterInfoRequest
 			else
 				described(response.add_remote_shards(), shard, state).set_peer_id(peer);
 		}
+	for (const Transfer &transfer : transfers_of(info.shards)) {
+		pb::ShardTransferInfo *out = response.add_shard_transfers();
+		out->set_shard_id(transfer.shard);
+		out->set_from(transfer.from);
+		out->set_to(transfer.to);
+		out->set_sync(true);
+	}
 }
 
 } /* namespace */

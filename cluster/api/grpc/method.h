@@ -27,6 +27,7 @@ struct Call {
 	model::CallerPatience patience;
 	std::chrono::steady_clock::time_point start;
 	std::string &collection; /* written here: what the request names, if anything */
+	std::string_view affinity{};
 };
 
 struct Method {

@@ -77,6 +77,7 @@ template <class Request> model::ReadParams read_params(const Call &call, const R
 {
 	model::ReadParams params;
 	params.patience = call.patience;
+	params.affinity = call.affinity;
 	params.timeout_seconds = decoded(request, decode_timeout<Request>);
 	if (request.has_read_consistency())
 		params.consistency = decoded(request.read_consistency(), decode_consistency);

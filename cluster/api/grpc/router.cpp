@@ -38,14 +38,14 @@ Router::Router(std::vector<Method> methods, std::shared_ptr<const auth::Authenti
 {
 }
 
-Reply Router::handle(size_t method, const Credentials &credentials, const model::CallerPatience &patience,
+Reply Router::handle(size_t method, const Metadata &metadata, const model::CallerPatience &patience,
 					 google::protobuf::io::ZeroCopyInputStream &in, google::protobuf::Arena &arena) const
 {
 	const auto start = Clock::now();
 	Reply reply;
 	std::string collection;
 	try {
-		reply = answer(methods_[method], credentials, patience, in, arena, collection);
+		reply = answer(methods_[method], metadata, patience, in, arena, collection);
 	} catch (const model::Error &error) {
 		reply = failure(error, patience);
 	} catch (const std::exception &error) {
@@ -64,21 +64,21 @@ void Router::record(const Method &method, GrpcCode code, const std::string &coll
 	spdlog::debug("gRPC {} {} {:.6f}", method.name, status, std::chrono::duration<double>(duration).count());
 }
 
-Reply Router::answer(const Method &method, const Credentials &credentials, const model::CallerPatience &patience,
+Reply Router::answer(const Method &method, const Metadata &metadata, const model::CallerPatience &patience,
 					 google::protobuf::io::ZeroCopyInputStream &in, google::protobuf::Arena &arena,
 					 std::string &collection) const
 {
 	const auto start = Clock::now();
 	auth::Access access = auth::Access::full();
 	if (method.need != auth::Need::kNothing) {
-		auto authentication = authenticator_->authenticate(credentials.api_key, credentials.authorization);
+		auto authentication = authenticator_->authenticate(metadata.api_key, metadata.authorization);
 		if (const auto *refused = std::get_if<auth::Refusal>(&authentication))
 			return refusal(*refused);
 		access = std::get<auth::Access>(authentication);
 	}
 	if (start >= patience.until)
 		throw model::Error(model::ErrorKind::kTimeout, "the deadline passed while the call waited");
-	return {GrpcCode::kOk, "", "", method.handle({access, patience, start, collection}, in, arena)};
+	return {GrpcCode::kOk, "", "", method.handle({access, patience, start, collection, metadata.affinity}, in, arena)};
 }
 
 } /* namespace vecext::api::grpc */

@@ -18,8 +18,8 @@
 namespace vecext::api::grpc {
 
 /* Values of the call's metadata, "" when absent. */
-struct Credentials {
-	std::string_view api_key, authorization;
+struct Metadata {
+	std::string_view api_key, authorization, affinity;
 };
 
 struct Reply {
@@ -37,12 +37,12 @@ public:
 	const std::vector<Method> &methods() const { return methods_; }
 
 	/* Never throws. `method` is a place in methods(). */
-	Reply handle(size_t method, const Credentials &credentials, const model::CallerPatience &patience,
+	Reply handle(size_t method, const Metadata &metadata, const model::CallerPatience &patience,
 				 google::protobuf::io::ZeroCopyInputStream &in, google::protobuf::Arena &arena) const;
 
 private:
 	/* Writes the collection that the request names, if it names one. */
-	Reply answer(const Method &method, const Credentials &credentials, const model::CallerPatience &patience,
+	Reply answer(const Method &method, const Metadata &metadata, const model::CallerPatience &patience,
 				 google::protobuf::io::ZeroCopyInputStream &in, google::protobuf::Arena &arena,
 				 std::string &collection) const;
 	void record(const Method &method, GrpcCode code, const std::string &collection,

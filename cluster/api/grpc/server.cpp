@@ -156,11 +156,12 @@ std::string_view metadata(const ::grpc::ServerContext &context, const char *name
 }
 
 /* A call with api-key is judged by it alone, even if it is empty. */
-Credentials credentials_of(const ::grpc::ServerContext &context)
+Metadata metadata_of(const ::grpc::ServerContext &context)
 {
+	const std::string_view affinity = metadata(context, "x-qdrant-route-affinity");
 	if (context.client_metadata().contains("api-key"))
-		return {metadata(context, "api-key"), {}};
-	return {{}, metadata(context, "authorization")};
+		return {metadata(context, "api-key"), {}, affinity};
+	return {{}, metadata(context, "authorization"), affinity};
 }
 
 SteadyClock::time_point deadline_of(const ::grpc::ServerContext &context)
@@ -492,7 +493,7 @@ private:
 	{
 		::grpc::ProtoBufferReader in(&call.request);
 		const model::CallerPatience patience{deadline_of(call.context), &call.gone};
-		return router_->handle(call.method, credentials_of(call.context), patience, in, arena);
+		return router_->handle(call.method, metadata_of(call.context), patience, in, arena);
 	}
 
 	/* The call may be gone when it returns. */

@@ -82,8 +82,23 @@ void write_collection_cluster_info(JsonWriter &out, const model::CollectionClust
 		out.end_array();
 	}
 	out.name("shard_transfers");
-	out.raw("[]");
+	write_transfers(out, info.shards);
 	out.end_object();
+}
+
+void write_transfers(JsonWriter &out, const model::Placement &shards)
+{
+	out.begin_array();
+	for (const Transfer &transfer : transfers_of(shards)) {
+		out.begin_object();
+		out.unsigned_integer("shard_id", transfer.shard);
+		out.unsigned_integer("from", transfer.from);
+		out.unsigned_integer("to", transfer.to);
+		out.boolean("sync", true);
+		out.text("method", transfer.method);
+		out.end_object();
+	}
+	out.end_array();
 }
 
 void write_peers(JsonWriter &out, const model::ClusterStatus &status)

@@ -10,6 +10,7 @@ namespace vecext::api::rest {
 
 void write_cluster_status(JsonWriter &out, const model::ClusterStatus &status);
 void write_collection_cluster_info(JsonWriter &out, const model::CollectionClusterInfo &info);
+void write_transfers(JsonWriter &out, const model::Placement &shards);
 
 /* Members of an open object, which /telemetry shows too. */
 void write_peers(JsonWriter &out, const model::ClusterStatus &status);

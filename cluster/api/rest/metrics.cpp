@@ -3,13 +3,15 @@
  *
  * How many points have which named vector would take a count of the whole table;
  * collection_vectors says the collection's points for each. A peer counts the points of
- * its own shards and asks no other peer, so sums over all peers are right.
+ * its own replicas and asks no other peer. collection_leader_points is ours: its sum over
+ * all peers counts each point once.
  */
 #include <prometheus/collectable.h>
 
 #include <algorithm>
 
 #include "api/common/vector_names.h"
+#include "api/common/cluster_answers.h"
 #include "api/rest/service.h"
 #include "config/version.h"
 #include "model/error.h"
@@ -36,7 +38,7 @@ using telemetry::RequestKind;
 struct CollectionFigures {
 	std::string name;
 	model::CollectionInfo info; /* without payload_schema */
-	model::Placement shards;
+	model::CollectionClusterInfo cluster;
 };
 
 std::vector<CollectionFigures> collection_figures(dispatch::Dispatcher &dispatcher)
@@ -44,7 +46,7 @@ std::vector<CollectionFigures> collection_figures(dispatch::Dispatcher &dispatch
 	std::vector<CollectionFigures> all;
 	for (const std::string &name : dispatcher.list_collections()) {
 		try {
-			all.push_back({name, dispatcher.collection_summary(name), dispatcher.collection_cluster_info(name).shards});
+			all.push_back({name, dispatcher.collection_summary(name), dispatcher.collection_cluster_info(name)});
 		} catch (const model::Error &error) {
 			if (error.kind() != model::ErrorKind::kNotFound) /* dropped meanwhile */
 				throw;
@@ -175,13 +177,48 @@ Families replica_families(const std::vector<CollectionFigures> &all)
 	const auto is_active = [](const auto &replica) { return replica.second == model::ReplicaState::kActive; };
 	std::vector<uint64_t> active;
 	for (const CollectionFigures &one : all)
-		for (const auto &[id, shard] : one.shards)
+		for (const auto &[id, shard] : one.cluster.shards)
 			active.push_back(static_cast<uint64_t>(std::ranges::count_if(shard.replicas, is_active)));
 	if (active.empty())
 		return {};
 	const auto [least, most] = std::ranges::minmax(active);
 	return {gauge("collection_active_replicas_min", "least number of active replicas of a shard", least),
 			gauge("collection_active_replicas_max", "greatest number of active replicas of a shard", most)};
+}
+
+uint64_t inactive_replicas(const std::vector<CollectionFigures> &all)
+{
+	uint64_t count = 0;
+	for (const CollectionFigures &one : all)
+		for (const auto &[id, shard] : one.cluster.shards)
+			for (const auto &[peer, state] : shard.replicas)
+				count += state != model::ReplicaState::kActive && state != model::ReplicaState::kInitializing;
+	return count;
+}
+
+/* Counts the transfers that have this peer at the given end. */
+auto own_transfers(model::PeerId Transfer::*end)
+{
+	return [end](const CollectionFigures &one) {
+		return std::ranges::count(transfers_of(one.cluster.shards), one.cluster.peer_id, end);
+	};
+}
+
+Families leader_families(const std::vector<CollectionFigures> &all)
+{
+	MetricFamily shards = gauges("collection_leader_shards", "shards that this peer leads");
+	MetricFamily points = gauges("collection_leader_points", "points in the shards that this peer leads");
+	for (const CollectionFigures &one : all) {
+		uint64_t led = 0, in_them = 0;
+		for (const auto &[id, shard] : one.cluster.shards)
+			if (shard.leader == one.cluster.peer_id) {
+				led++;
+				in_them += local_points_of(one.cluster, id);
+			}
+		add(shards, static_cast<double>(led), {{"id", one.name}});
+		add(points, static_cast<double>(in_them), {{"id", one.name}});
+	}
+	return {shards, points};
 }
 
 Families collection_families(const std::vector<CollectionFigures> &all)
@@ -207,9 +244,12 @@ Families collection_families(const std::vector<CollectionFigures> &all)
 		by_id(gauges("collection_update_queue_length", "updates that wait"), all,
 			  [](Figures one) { return one.info.update_queue_length; }),
 		by_id(gauges("collection_update_queue_deferred_points", "points that wait for their index"), all, zero),
-		gauge("collection_dead_replicas", "replicas that are dead, in all collections", 0),
-		by_id(gauges("collection_shard_transfer_incoming", "transfers of shards to this node"), all, zero),
-		by_id(gauges("collection_shard_transfer_outgoing", "transfers of shards from this node"), all, zero),
+		gauge("collection_dead_replicas", "replicas that are dead or under repair, in all collections",
+			  inactive_replicas(all)),
+		by_id(gauges("collection_shard_transfer_incoming", "transfers of shards to this node"), all,
+			  own_transfers(&Transfer::to)),
+		by_id(gauges("collection_shard_transfer_outgoing", "transfers of shards from this node"), all,
+			  own_transfers(&Transfer::from)),
 		by_id(gauges("snapshot_creation_running", "snapshots that are made"), all, zero),
 		by_id(gauges("snapshot_recovery_running", "snapshots that are read back"), all, zero),
 		by_id(counters("snapshot_created_total", "snapshots since the start"), all, zero),
@@ -300,7 +340,10 @@ public:
 		if (const auto status = service_.dispatcher->cluster_status())
 			append(families, cluster_families(*status));
 		append(families, storage_families(service_));
-		append(families, collection_families(collection_figures(*service_.dispatcher)));
+		const std::vector<CollectionFigures> collections = collection_figures(*service_.dispatcher);
+		append(families, collection_families(collections));
+		if (service_.settings.cluster.enabled)
+			append(families, leader_families(collections));
 		append(families, request_families("rest", reported(*service_.requests, Api::kRest, per_collection_)));
 		append(families, request_families("grpc", reported(*service_.requests, Api::kGrpc, per_collection_)));
 		append(families, quota_families(service_.dispatcher->quota_exceeded()));

@@ -94,6 +94,7 @@ model::UpdateParams update_params(const Call &call)
 model::ReadParams read_params(const Call &call)
 {
 	model::ReadParams params;
+	params.affinity = call.request.header("x-qdrant-route-affinity");
 	if (const std::string *consistency = call.query("consistency"))
 		params.consistency = parse_consistency(*consistency);
 	params.timeout_seconds = query_integer(call, "timeout", 0);

@@ -113,14 +113,14 @@ private:
 	void write_collection(const std::string &name)
 	{
 		model::CollectionInfo info;
-		std::vector<model::LocalShardInfo> shards;
+		model::CollectionClusterInfo cluster;
 		model::StorageSizes sizes;
 		try {
 			/* A peer reports its own shards, so that it can answer while others are down. */
 			info = service_.settings.cluster.enabled ? service_.dispatcher->collection_summary(name)
 													 : service_.dispatcher->collection_info(name);
 			if (at_least(3))
-				shards = service_.dispatcher->local_shards(name);
+				cluster = service_.dispatcher->collection_cluster_info(name);
 			if (at_least(4))
 				sizes = service_.dispatcher->storage_sizes(name);
 		} catch (const model::Error &error) {
@@ -136,7 +136,7 @@ private:
 			out_.name("config");
 			write_collection_config(out_, info.config);
 			if (at_least(3))
-				write_shards(shards, info, sizes);
+				write_shards(cluster, info, sizes);
 		} else {
 			out_.unsigned_integer("vectors", info.points_count * vector_names(info.config).size());
 			out_.name("optimizers_status");
@@ -147,29 +147,51 @@ private:
 		out_.end_object();
 	}
 
-	void write_shards(const std::vector<model::LocalShardInfo> &shards, const model::CollectionInfo &info,
+	void write_shards(const model::CollectionClusterInfo &cluster, const model::CollectionInfo &info,
 					  const model::StorageSizes &sizes)
 	{
 		out_.name("shards");
 		out_.begin_array();
-		for (const model::LocalShardInfo &shard : shards) {
+		for (const auto &[id, placement] : cluster.shards) {
 			out_.begin_object();
-			out_.unsigned_integer("id", shard.shard_id);
+			out_.unsigned_integer("id", id);
 			out_.name("key");
 			out_.null();
 			out_.name("local");
-			write_local_shard(shard, info, sizes);
-			out_.name("remote");
-			out_.raw("[]");
-			out_.name("replicate_states");
-			out_.raw("{}");
+			if (const auto local = cluster.local_points.find(id); local != cluster.local_points.end())
+				write_local_shard({id, local->second}, info, sizes);
+			else
+				out_.null();
+			write_replicas(id, names_peers() ? placement : model::ShardPlacement(), cluster.peer_id);
 			out_.end_object();
 		}
 		out_.end_array();
-		for (const char *none : {"transfers", "resharding"}) {
-			out_.name(none);
-			out_.raw("[]");
+		out_.name("transfers");
+		write_transfers(out_, names_peers() ? cluster.shards : model::Placement());
+		out_.name("resharding");
+		out_.raw("[]");
+	}
+
+	bool names_peers() const { return service_.settings.cluster.enabled && !options_.anonymize; }
+
+	void write_replicas(model::ShardId shard, const model::ShardPlacement &placement, model::PeerId self)
+	{
+		out_.name("remote");
+		out_.begin_array();
+		for (const auto &[peer, state] : placement.replicas) {
+			if (peer == self)
+				continue;
+			out_.begin_object();
+			out_.unsigned_integer("shard_id", shard);
+			out_.unsigned_integer("peer_id", peer);
+			out_.end_object();
 		}
+		out_.end_array();
+		out_.name("replicate_states");
+		out_.begin_object();
+		for (const auto &[peer, state] : placement.replicas)
+			out_.text(std::to_string(peer), model::name_of(state));
+		out_.end_object();
 	}
 
 	void write_local_shard(const model::LocalShardInfo &shard, const model::CollectionInfo &info,

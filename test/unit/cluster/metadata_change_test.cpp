@@ -5,6 +5,8 @@
 
 #include <gtest/gtest.h>
 
+#include <algorithm>
+
 #include "collection/placement.h"
 
 namespace vecext::collection {
@@ -91,18 +93,55 @@ TEST_F(MetadataChanges, NamesThatNoPeerCouldStoreAreRefused)
 	EXPECT_EQ(state_.aliases, (std::map<std::string, std::string>{{"good", "c"}}));
 }
 
-TEST_F(MetadataChanges, OnlyASingleNodeTakesAReplicationFactor)
+TEST_F(MetadataChanges, AReplicationFactorIsKeptButOnlyANewCollectionFillsIt)
 {
-	rules_.defaults.replication_factor = 2;
-	EXPECT_THROW(add("c"), model::Error);
-	rules_.in_cluster = false;
-	add("c");
-	rules_.in_cluster = true;
+	rules_.defaults.replication_factor = 5;
+	add("wide");
+	EXPECT_EQ(named("wide").config.replication_factor, 5u);
+	EXPECT_EQ(named("wide").shards.at(0).replicas.size(), 3u);
+	const model::Placement before = named("wide").shards;
 	model::UpdateCollection patch;
-	change(EditCollection{"c", patch});
-	patch.params.emplace().replication_factor = 3;
-	EXPECT_THROW(change(EditCollection{"c", patch}), model::Error);
-	EXPECT_EQ(named("c").config.replication_factor, 2u);
+	patch.params.emplace().replication_factor = 2;
+	change(EditCollection{"wide", patch});
+	EXPECT_EQ(named("wide").config.replication_factor, 2u);
+	EXPECT_EQ(named("wide").shards, before);
+}
+
+TEST_F(MetadataChanges, ReachablePeersTakeTurnsToLead)
+{
+	rules_.defaults.replication_factor = 3;
+	EXPECT_EQ(add("a", 1), "1");
+	EXPECT_EQ(add("b", 1), "2");
+	EXPECT_EQ(add("c", 1), "3");
+	rules_.unreachable = {1};
+	EXPECT_EQ(add("d", 4), "2323");
+}
+
+TEST_F(MetadataChanges, ALateActivationLeavesADeadReplicaDead)
+{
+	add("c", 1);
+	const auto evicted = std::make_shared<model::CollectionMetadata>(named("c"));
+	evicted->shards.at(0).replicas.at(1) = model::ReplicaState::kDead;
+	state_.collections["c"] = evicted;
+	change(ActivateReplicas{1, "c", 1});
+	EXPECT_TRUE(has_replica(named("c").shards, 1, model::ReplicaState::kDead));
+}
+
+TEST(ShardPlacing, SpreadsReplicasAndLeadersEvenly)
+{
+	for (std::vector<model::PeerId> peers{0}; peers.size() <= 7; peers.push_back(peers.size()))
+		for (uint32_t factor = 1; factor <= peers.size(); factor++) {
+			std::vector<int> held(peers.size()), led(peers.size());
+			for (const auto &[id, shard] : place_shards(20, factor, peers, {})) {
+				ASSERT_EQ(shard.replicas.size(), factor);
+				ASSERT_TRUE(shard.replicas.contains(shard.leader));
+				led[shard.leader]++;
+				for (const auto &replica : shard.replicas)
+					held[replica.first]++;
+				ASSERT_LE(std::ranges::max(held) - std::ranges::min(held), 1);
+				ASSERT_LE(std::ranges::max(led) - std::ranges::min(led), 1);
+			}
+		}
 }
 
 } /* namespace */

@@ -103,6 +103,7 @@ private:
 	void fill(model::VectorSelection::Kind &kind) { kind = static_cast<model::VectorSelection::Kind>(below(3)); }
 	void fill(model::PayloadFieldType &type) { type = static_cast<model::PayloadFieldType>(below(8)); }
 	void fill(model::OrderDirection &direction) { direction = static_cast<model::OrderDirection>(below(2)); }
+	void fill(Patience &patience) { patience = static_cast<Patience>(below(2)); }
 	void fill(model::UpdateMode &mode) { mode = static_cast<model::UpdateMode>(below(3)); }
 
 	void fill(std::string &text)
@@ -221,7 +222,9 @@ TEST(ShardWire, KeepsEveryMemberOfUpdates)
 	for (int i = 0; i < 1000; i++) {
 		const auto target = values.any<Target>();
 		const auto operation = values.any<model::UpdateOperation>();
-		const UpdateCall call = decode_update_call(encode_update_call(target, operation, 1234ms));
+		const RequestId id{0, 255, static_cast<uint8_t>(i)};
+		const UpdateCall call = decode_update_call(encode_update_call(target, id, operation, 1234ms));
+		ASSERT_EQ(call.id, id);
 		ASSERT_EQ(spelled(call.target) + spelled(call.operation), spelled(target) + spelled(operation));
 		ASSERT_EQ(call.grace.count(), 1234);
 		const auto reply = values.any<Reply<UpdateOutcome>>();

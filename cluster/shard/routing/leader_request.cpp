@@ -1,0 +1,193 @@
+/*
+ * leader_request.cpp: see leader_request.h.
+ *
+ * A round asks the leader, and then its possible successors. A new epoch ends the round.
+ * Rounds go on until the deadline, as long as any replica answers.
+ */
+#include "shard/routing/leader_request.h"
+
+#include <algorithm>
+#include <thread>
+
+#include "peer/network.h"
+
+namespace vecext::shard {
+
+namespace {
+
+using model::ErrorKind;
+using model::PeerId;
+using std::chrono::milliseconds;
+
+constexpr milliseconds kBetweenConnects{40}, kFirstRoundPause{5}, kLongestRoundPause{200}, kLookAtEpoch{5};
+/* A peer that has just returned has been silent, and so have all others if this one was frozen. */
+constexpr milliseconds kTimeToBreakSilence{300};
+
+class LeaderPursuit {
+public:
+	LeaderPursuit(const Replicas &replicas, const LeaderRequest &request, postgres::Deadline deadline)
+		: replicas_(replicas), request_(request), deadline_(deadline)
+	{
+	}
+
+	void run()
+	{
+		for (milliseconds rest = kFirstRoundPause;; rest = std::min(2 * rest, kLongestRoundPause)) {
+			const Outcome outcome = round();
+			if (outcome == kDone)
+				return;
+			if (outcome == kUnreachable && !has_moved() && !deadline_.is_over())
+				throw failure(ErrorKind::kInternal);
+			pause(rest);
+			if (deadline_.is_over())
+				throw failure(ErrorKind::kTimeout);
+			if (!replicas_.own || !replicas_.own->placement(replicas_.address)) /* deleted, or this peer was removed */
+				throw failure(ErrorKind::kInternal);
+		}
+	}
+
+private:
+	using Clock = std::chrono::steady_clock;
+
+	enum Outcome : uint8_t { kDone, kAskAgain, kUnreachable };
+
+	Outcome round()
+	{
+		placement_ = replicas_.placement();
+		successors_ = replicas_in(*placement_, model::ReplicaState::kActive);
+		std::erase(successors_, placement_->leader);
+		failures_.clear();
+		was_refused_ = false;
+		Outcome outcome = ask_leader();
+		/* After a refusal the others are asked too: this peer may not hear of new leaders, as when its disk is full. */
+		is_leader_lost_ = outcome == kUnreachable;
+		while (outcome != kDone && !successors_.empty() && !has_moved() && !deadline_.is_over()) {
+			const PeerId successor = successors_.back();
+			successors_.pop_back();
+			outcome = ask(successor);
+		}
+		return outcome == kUnreachable && was_refused_ ? kAskAgain : outcome;
+	}
+
+	/* One broken connection is no reason to depose a leader. */
+	Outcome ask_leader()
+	{
+		const Outcome outcome = ask(placement_->leader);
+		if (outcome != kUnreachable || placement_->replicas.size() == 1 || is_silent(placement_->leader))
+			return outcome;
+		pause(kBetweenConnects);
+		return has_moved() || deadline_.is_over() ? kAskAgain : ask(placement_->leader);
+	}
+
+	Outcome ask(PeerId peer)
+	{
+		asked_at_ = Clock::now();
+		const LeaderCall call{placement_->epoch, peer != placement_->leader && is_leader_lost_, deadline_};
+		try {
+			return peer == replicas_.self && replicas_.own ? conclude(peer, request_.run_here(call))
+														   : ask_remote(peer, call);
+		} catch (const NotLeader &refusal) {
+			failures_[peer] = refusal.what();
+			was_refused_ = true;
+			if (refusal.began)
+				note_doubt();
+			return kAskAgain;
+		} catch (const peer::TransportError &error) {
+			failures_[peer] = error.what();
+			if (error.delivery() == peer::Delivery::kUnknown)
+				note_doubt();
+			return kUnreachable;
+		} catch (const model::Error &error) {
+			if (!is_in_doubt_)
+				throw;
+			failures_[peer] = error.what();
+			throw failure(error.kind());
+		}
+	}
+
+	Outcome ask_remote(PeerId peer, const LeaderCall &call)
+	{
+		const std::string_view method = request_.kind == LeaderRequest::kUpdate ? kUpdateMethod : kReadConfirmedMethod;
+		const peer::PendingCall pending =
+			replicas_.network->start_call(peer, method, request_.encode({call.epoch, call.take_over}),
+										  {deadline_.time + request_.grace, deadline_.gone});
+		while (!pending->wait_until(Clock::now() + 4 * kLookAtEpoch)) {
+			const PlacementPtr now = replicas_.placement();
+			const bool is_deposed = now->epoch > call.epoch && now->leader != peer;
+			const bool has_choice = was_refused_ || !successors_.empty();
+			const bool is_lost = has_choice && Clock::now() - asked_at_ >= kTimeToBreakSilence && is_silent(peer);
+			if (!is_deposed && !is_lost)
+				continue;
+			note_doubt();
+			failures_[peer] = "Peer " + std::to_string(peer) + (is_deposed ? " does not lead any more" : " is silent");
+			return is_deposed ? kAskAgain : kUnreachable;
+		}
+		return conclude(peer, request_.take_reply(pending->await()));
+	}
+
+	/* "It did not begin" would be untrue if an earlier attempt did. */
+	Outcome conclude(PeerId peer, bool has_begun)
+	{
+		if (has_begun || !is_in_doubt_)
+			return kDone;
+		failures_[peer] = "Peer " + std::to_string(peer) + " did not get to it in time";
+		return kAskAgain;
+	}
+
+	/* Replicas forget a request's id after kRepeatWindow, so no repetition may begin later. */
+	void note_doubt()
+	{
+		if (request_.kind != LeaderRequest::kUpdate)
+			return;
+		is_in_doubt_ = true;
+		deadline_ = deadline_.not_after(asked_at_ + kRepeatWindow);
+	}
+
+	bool has_moved() const { return replicas_.placement()->epoch != placement_->epoch; }
+
+	/* Sooner than a leader evicts a follower, since a takeover has more steps. */
+	bool is_silent(PeerId peer) const
+	{
+		return replicas_.network->silence(peer) >= replicas_.network->options().silence_timeout * 3 / 5;
+	}
+
+	void pause(milliseconds time) const
+	{
+		const postgres::Deadline end = deadline_.not_after(Clock::now() + time);
+		while (!has_moved() && !end.is_over())
+			std::this_thread::sleep_for(kLookAtEpoch);
+	}
+
+	model::Error failure(ErrorKind kind) const
+	{
+		if (request_.kind == LeaderRequest::kRead)
+			return replicas_.read_failure(kind, failures_, failures_.size());
+		std::string text = "The update of " + replicas_.name_on(placement_->leader) +
+						   (is_in_doubt_ ? " may or may not have been applied:" : " was not applied:");
+		for (const auto &[peer, why] : failures_)
+			text.append("\n  ").append(why);
+		return {kind, text};
+	}
+
+	const Replicas &replicas_;
+	const LeaderRequest &request_;
+	postgres::Deadline deadline_;
+	bool is_in_doubt_ = false; /* an attempt may have applied the update */
+	Clock::time_point asked_at_;
+
+	/* Of the present round. */
+	PlacementPtr placement_;
+	std::vector<PeerId> successors_; /* not asked yet; the last is next */
+	Failures failures_;
+	bool is_leader_lost_ = false, was_refused_ = false;
+};
+
+} /* namespace */
+
+void send_to_leader(const Replicas &replicas, const LeaderRequest &request, postgres::Deadline deadline)
+{
+	replicas.before_wait();
+	LeaderPursuit(replicas, request, deadline).run();
+}
+
+} /* namespace vecext::shard */

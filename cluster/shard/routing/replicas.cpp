@@ -1,0 +1,126 @@
+/*
+ * replicas.cpp: see replicas.h.
+ */
+#include "shard/routing/replicas.h"
+
+#include <thread>
+
+#include "postgres/impatience.h"
+#include "postgres/sql_error.h"
+#include "shard/local_shard.h"
+
+namespace vecext::shard {
+
+namespace {
+
+/* A caller may hear that a replica has become active before the replica does. */
+constexpr std::chrono::milliseconds kWaitToBeReadable{2000}, kReadablePollPeriod{5};
+
+model::Error not_readable(const Replicas &replicas)
+{
+	return {model::ErrorKind::kUnavailable,
+			replicas.name() + " has no active replica on peer " + std::to_string(replicas.self)};
+}
+
+} /* namespace */
+
+PlacementPtr Replicas::placement() const
+{
+	PlacementPtr newest = own ? own->placement(address) : nullptr;
+	return newest ? newest : adopted;
+}
+
+Target Replicas::target(const ShardSchema &schema, const Asking &asking) const
+{
+	return {address.collection, address.name, address.shard, schema.revision, schema.columns(), asking};
+}
+
+/* A status comes from memory, and a token asks for one certain replica. */
+bool Replicas::fans_out(const ReadRequest &request, const ReadOptions &options) const
+{
+	return (fan_out.factor > 0 || fan_out.delay.count() > 0) && options.affinity.empty() &&
+		   !std::holds_alternative<StatusRead>(request);
+}
+
+bool Replicas::is_readable_here() const
+{
+	if (!table)
+		return false;
+	if (!own || own->is_readable(address))
+		return true;
+	const auto found = adopted->replicas.find(self);
+	const bool was_active = found != adopted->replicas.end() && found->second == model::ReplicaState::kActive;
+	return was_active && !own->placement(address); /* a removed peer serves what it has */
+}
+
+ReadAnswer Replicas::read_here(const ShardSchema &schema, const ReadRequest &request, Patience patience,
+							   postgres::Deadline deadline) const
+{
+	const postgres::Deadline give_up = deadline.not_after(std::chrono::steady_clock::now() + kWaitToBeReadable);
+	while (!is_readable_here()) {
+		if (!table || patience == Patience::kFailOver || give_up.is_over())
+			throw not_readable(*this);
+		before_wait();
+		std::this_thread::sleep_for(kReadablePollPeriod);
+	}
+	std::optional<postgres::Impatience> impatience;
+	if (patience == Patience::kFailOver)
+		impatience.emplace();
+	ReadAnswer answer = table->read(schema, request, deadline);
+	if (!is_readable_here()) /* the statement may have seen half of a repair */
+		throw not_readable(*this);
+	return answer;
+}
+
+ReadAnswer Replicas::read_as_leader(const ShardSchema &schema, const ReadRequest &request, const LeaderCall &call) const
+{
+	if (!table)
+		throw NotLeader(name() + " has no table on peer " + std::to_string(self), false);
+	ReadAnswer answer;
+	own->read_confirmed(address, call, [&] { answer = table->read(schema, request, call.deadline); });
+	return answer;
+}
+
+std::string Replicas::name() const
+{
+	return "Shard " + std::to_string(address.shard) + " of collection `" + address.name + "`";
+}
+
+std::string Replicas::name_on(model::PeerId peer) const
+{
+	return "shard " + std::to_string(address.shard) + " on peer " + std::to_string(peer);
+}
+
+model::Error Replicas::read_failure(model::ErrorKind kind, const Failures &failures, size_t asked) const
+{
+	std::string text = std::to_string(failures.size()) + " of " + std::to_string(asked) + " read operations failed:";
+	for (const auto &[peer, why] : failures)
+		text.append("\n  ").append(why).append(" (").append(name_on(peer)).append(")");
+	return {kind, text};
+}
+
+model::Error Replicas::too_few() const
+{
+	return model::internal("The replica set for " + name_on(self) + " does not have enough active replicas");
+}
+
+std::vector<model::PeerId> replicas_in(const model::ShardPlacement &placement, model::ReplicaState state)
+{
+	std::vector<model::PeerId> peers;
+	for (const auto &[peer, its_state] : placement.replicas)
+		if (its_state == state)
+			peers.push_back(peer);
+	return peers;
+}
+
+bool may_differ_elsewhere(const model::Error &error)
+{
+	using enum model::ErrorKind;
+	const auto *sql = dynamic_cast<const postgres::SqlError *>(&error);
+	if (sql && (sql->sqlstate() == postgres::kUndefinedColumn || sql->sqlstate() == postgres::kUndefinedTable))
+		return false; /* the collection has changed, and it repeats the whole request */
+	return error.kind() == kUnavailable || error.kind() == kInternal || error.kind() == kTimeout ||
+		   error.kind() == kInsufficientStorage;
+}
+
+} /* namespace vecext::shard */
