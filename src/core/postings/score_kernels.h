@@ -13,7 +13,7 @@ namespace vecext::postings {
 
 inline constexpr uint32_t kWordBits = 64;
 /* A kernel compares with codes_end only once for each word, so it may read this far beyond it. */
-inline constexpr size_t kCodeOverread = 72;
+inline constexpr size_t kCodeOverread = 64;
 
 /* A place is the number of a document within its region. */
 struct Run {

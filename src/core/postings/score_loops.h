@@ -28,15 +28,49 @@ const uint8_t *apply_column(const ColumnSlice &slice, uint16_t weight, uint16_t 
 	const uint8_t *codes = slice.codes, *const codes_end = slice.codes_end;
 	const uint64_t *const end = slice.words + slice.count;
 	for (const uint64_t *word = slice.words; word != end && codes <= codes_end; word++, scores += kWordBits)
-		codes = Set::template apply_word<direction>(word, codes, weight, scores);
+		codes = Set::template apply_word<direction>(*word, codes, weight, scores);
 	return codes;
 }
 
+/* Loads limit this loop, so it takes four places and four changes with one load each. */
+inline void scatter_four(const uint16_t *places, const uint16_t *changes, uint16_t *scores)
+{
+	uint64_t place = 0, change = 0;
+	__builtin_memcpy(&place, places, sizeof place);
+	__builtin_memcpy(&change, changes, sizeof change);
+	for (int i = 0; i < 4; i++, place >>= 16, change >>= 16)
+		scores[static_cast<uint16_t>(place)] += static_cast<uint16_t>(change);
+}
+
+/* Only the additions are scattered. The products of a stride come first, in a loop that compilers vectorize. */
 template <Direction direction> void apply_run(const Run &run, uint16_t weight, uint16_t *scores) noexcept
 {
 	constexpr uint16_t kRoundUp = direction == Direction::kAdd ? 1 : 0;
-	for (uint32_t i = 0; i < run.count; i++)
-		scores[run.places[i]] += score_change<direction>(run.codes[i], weight) + kRoundUp;
+	constexpr size_t kStride = 32, kAhead = 256;
+	const uint16_t *places = run.places;
+	const uint8_t *codes = run.codes;
+	size_t left = run.count;
+	/* Most runs end before the hardware prefetcher has caught up. */
+	const auto prefetch = [&](size_t i) __attribute__((always_inline))
+	{
+		__builtin_prefetch(places + i);
+		__builtin_prefetch(codes + i);
+	};
+	for (size_t i = 0; i < left && i < kAhead; i += kStride)
+		prefetch(i);
+	for (; left >= kStride; left -= kStride, places += kStride, codes += kStride) {
+		prefetch(left > kAhead ? kAhead : 0);
+		uint16_t changes[kStride];
+		for (size_t i = 0; i < kStride; i++)
+			changes[i] = score_change<direction>(codes[i], weight) + kRoundUp;
+		/* Keeps them in memory: loading a lane is cheaper than extracting it from a register. */
+		__asm__("" : "+m"(changes));
+#pragma GCC unroll 8
+		for (size_t i = 0; i < kStride; i += 4)
+			scatter_four(places + i, changes + i, scores);
+	}
+	for (size_t i = 0; i < left; i++)
+		scores[places[i]] += score_change<direction>(codes[i], weight) + kRoundUp;
 }
 
 template <class Set>

@@ -1,8 +1,9 @@
 /*
  * scores_avx2.cpp: the score kernels for AVX2.
  *
- * AVX2 cannot expand bytes under a mask. Instead, each byte of a column's word selects a vpshufb
- * pattern that moves up to eight codes into the high bytes of their documents' lanes.
+ * AVX2 cannot expand bytes under a mask. Instead, 16 bits of a column select a vpshufb pattern
+ * that moves their codes into the high bytes of their documents' lanes. A table of all patterns
+ * would not fit in the cache, so a pattern is the sum of two parts, one for each byte of the bits.
  */
 #include <immintrin.h>
 
@@ -12,33 +13,39 @@ namespace vecext::postings {
 namespace {
 
 struct Expansions {
-	alignas(64) uint16_t of[256][8] = {};
+	alignas(64) uint16_t low[256][16] = {};
+	alignas(64) uint16_t high[256][16] = {};
 
 	constexpr Expansions()
 	{
 		constexpr unsigned kZero = 0x80;
 		for (unsigned bits = 0; bits < 256; bits++)
-			for (unsigned lane = 0, code = 0; lane < 8; lane++)
-				of[bits][lane] = static_cast<uint16_t>(((bits >> lane & 1) != 0 ? code++ : kZero) << 8 | kZero);
+			for (unsigned lane = 0, code = 0; lane < 8; lane++) {
+				const unsigned source = (bits >> lane & 1) != 0 ? code++ : kZero;
+				low[bits][lane] = high[bits][8 + lane] = static_cast<uint16_t>(source << 8 | kZero);
+				/* The high byte's codes follow the low byte's. */
+				low[bits][8 + lane] = static_cast<uint16_t>(__builtin_popcount(bits) << 8);
+			}
 	}
 };
 constexpr Expansions kExpansions;
 
 struct Avx2Scores {
 	template <Direction direction>
-	static const uint8_t *apply_word(const uint64_t *word, const uint8_t *codes, uint16_t weight, uint16_t *scores)
+	static const uint8_t *apply_word(uint64_t word, const uint8_t *codes, uint16_t weight, uint16_t *scores)
 	{
-		const auto *bytes = reinterpret_cast<const uint8_t *>(word);
 		const __m256i weights = _mm256_set1_epi16(static_cast<int16_t>(weight));
-		for (size_t i = 0; i < 4; i++) {
-			const uint64_t low = bytes[2 * i], high = bytes[2 * i + 1];
-			const uint8_t *high_codes = codes + _mm_popcnt_u64(low);
-			const __m256i expanded = _mm256_shuffle_epi8(load_halves(codes, high_codes),
-														 load_halves(kExpansions.of[low], kExpansions.of[high]));
-			codes = high_codes + _mm_popcnt_u64(high);
-			apply<direction>(expanded, weights, reinterpret_cast<__m256i *>(scores) + i);
+#pragma GCC unroll 4
+		for (int first = 0; first < 64; first += 16) {
+			const uint8_t *from = codes + _mm_popcnt_u64(word & ((uint64_t{1} << first) - 1));
+			const __m256i packed =
+				_mm256_broadcastsi128_si256(_mm_loadu_si128(reinterpret_cast<const __m128i *>(from)));
+			const __m256i pattern =
+				_mm256_add_epi8(part(kExpansions.low, word, first), part(kExpansions.high, word, first + 8));
+			apply<direction>(_mm256_shuffle_epi8(packed, pattern), weights,
+							 reinterpret_cast<__m256i *>(scores + first));
 		}
-		return codes;
+		return codes + _mm_popcnt_u64(word);
 	}
 
 	template <Direction direction> static void apply(__m256i codes, __m256i weights, __m256i *scores)
@@ -52,9 +59,12 @@ struct Avx2Scores {
 		}
 	}
 
-	static __m256i load_halves(const void *low, const void *high)
+	/* table[word >> first & 255]. One rotation both finds the byte and scales it by 32. */
+	static __m256i part(const void *table, uint64_t word, int first)
 	{
-		return _mm256_loadu2_m128i(static_cast<const __m128i *>(high), static_cast<const __m128i *>(low));
+		const uint64_t rotated = word >> ((first - 5) & 63) | word << ((5 - first) & 63);
+		return _mm256_load_si256(
+			reinterpret_cast<const __m256i *>(static_cast<const char *>(table) + (rotated & 255 << 5)));
 	}
 
 	static uint64_t at_least(const uint16_t *scores, uint16_t least)

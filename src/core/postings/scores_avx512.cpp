@@ -8,18 +8,17 @@ namespace {
 
 struct Avx512Scores {
 	template <Direction direction>
-	static const uint8_t *apply_word(const uint64_t *word, const uint8_t *codes, uint16_t weight, uint16_t *scores)
+	static const uint8_t *apply_word(uint64_t word, const uint8_t *codes, uint16_t weight, uint16_t *scores)
 	{
-		const uint64_t bits = *word;
 		const __m512i zero = _mm512_setzero_si512(), weights = _mm512_set1_epi16(static_cast<int16_t>(weight));
-		__m512i expanded = _mm512_maskz_expand_epi8(bits, _mm512_loadu_si512(codes));
+		__m512i expanded = _mm512_maskz_expand_epi8(word, _mm512_loadu_si512(codes));
 		if constexpr (direction == Direction::kSubtract)
 			expanded = _mm512_subs_epu8(expanded, _mm512_set1_epi8(1));
 		/* Unpacking works within lanes of 16 bytes, so each lane needs 8 codes from each half. */
 		expanded = _mm512_permutexvar_epi64(_mm512_set_epi64(7, 3, 6, 2, 5, 1, 4, 0), expanded);
 		apply<direction>(_mm512_mulhi_epu16(_mm512_unpacklo_epi8(zero, expanded), weights), scores);
 		apply<direction>(_mm512_mulhi_epu16(_mm512_unpackhi_epi8(zero, expanded), weights), scores + 32);
-		return codes + __builtin_popcountll(bits);
+		return codes + __builtin_popcountll(word);
 	}
 
 	template <Direction direction> static void apply(__m512i products, uint16_t *scores)

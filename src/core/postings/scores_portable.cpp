@@ -6,9 +6,9 @@ namespace {
 
 struct PortableScores {
 	template <Direction direction>
-	static const uint8_t *apply_word(const uint64_t *word, const uint8_t *codes, uint16_t weight, uint16_t *scores)
+	static const uint8_t *apply_word(uint64_t word, const uint8_t *codes, uint16_t weight, uint16_t *scores)
 	{
-		for (uint64_t bits = *word; bits != 0; bits &= bits - 1)
+		for (uint64_t bits = word; bits != 0; bits &= bits - 1)
 			scores[__builtin_ctzll(bits)] += score_change<direction>(*codes++, weight);
 		return codes;
 	}

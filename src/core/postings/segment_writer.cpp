@@ -8,8 +8,8 @@
 namespace vecext::postings {
 namespace {
 
-/* A list becomes a column from this share of the documents. Readers do not depend on it. */
-constexpr double kColumnShare = 1.0 / 10;
+/* A list becomes a column from this share of the documents. README.md has the measurements. */
+constexpr double kColumnShare = 1.0 / 14;
 /* A column has its own pages, so a list that fills less than a page of runs would waste space. */
 constexpr double kLeastColumnPostings = kPageBytes / 3.0;
 
