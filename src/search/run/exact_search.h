@@ -3,9 +3,9 @@
  * a bitmap (kExact) or of the table (kTable). They alone find rows that the index leaves
  * out, and those without a distance, which get a rank instead.
  *
- * Called with the index search's context current, after prepare_distances(); or with
- * ScanQuery::by_operator, which needs no index. An error may
- * jump over a search: scans hold nothing but what belongs to the resource owner.
+ * Without ScanQuery::by_operator, call it with the index search's context current, after
+ * prepare_distances(). An error may jump over a search: scans hold nothing but what belongs
+ * to the resource owner.
  */
 #pragma once
 

@@ -1,5 +1,6 @@
 /*
  * postings_choice.h: what each strategy costs over an inverted index, in nanoseconds.
+ * The constants are rounded from a profile of 1,000,000 rows of bench/sparse.
  *
  * All strategies return the same rows, so a wrong estimate only costs time. A search gives a
  * strategy up once its rejected rows have cost as much as the next one would. It only moves on, in
@@ -31,11 +32,11 @@ struct PostingsOutlook {
 	double candidates() const { return std::min(wanted * std::max(entries / matches, 1.0), reach); }
 	double member_share() const { return std::clamp(members, 1.0, entries) / entries; }
 	/* Reading a row at random and testing it. */
-	double fetch_cost() const { return 300 + 2500 * uncached + 5 * operators; }
+	double fetch_cost() const { return 500 + 2500 * uncached + 5 * operators; }
 };
 
 /* Making a bitmap, for each of its rows. */
-constexpr double kBitmapRow = 120;
+constexpr double kBitmapRow = 200;
 
 inline bool needs_bitmap(Strategy strategy)
 {
@@ -44,7 +45,7 @@ inline bool needs_bitmap(Strategy strategy)
 
 inline double postings_cost(const PostingsOutlook &outlook, Strategy strategy)
 {
-	constexpr double kPosting = 0.9, kCandidate = 150, kDistance = 700, kTableRow = 60;
+	constexpr double kPosting = 1.3, kCandidate = 400, kDistance = 700, kTableRow = 60;
 	if (needs_bitmap(strategy) && outlook.members < 0)
 		return std::numeric_limits<double>::infinity();
 	const double bitmap = outlook.bitmap_made ? 0 : outlook.members * kBitmapRow;
