@@ -73,4 +73,23 @@ for strategy in lazy among exact table; do
 done
 is "$(skew "vecext.filter_strategy = lazy" "SELECT id FROM t WHERE v <-> '[0,0,1]' < 0.5")" 1 "through a range"
 is "$(skew "hnsw.ef_search = 40" "SELECT id FROM t ORDER BY v <-> '[0,0,1]' LIMIT 3")" 1 "without a filter"
+
+# The same over an inverted index.
+sql "DROP TABLE t;
+	CREATE TABLE t (id int, kind int, v vector(3), words sparsevec GENERATED ALWAYS AS (v::sparsevec) STORED);
+	INSERT INTO t SELECT i, i % 10, ARRAY[3001 - i, 0, 0]::vector FROM generate_series(1, 3000) i;
+	CREATE INDEX ON t USING inverted (words);
+	ANALYZE t"
+best="SELECT id, words <#> '{1:1}/3' FROM t WHERE kind = 3 AND words && '{1:1}/3' ORDER BY 2 LIMIT 2 FOR UPDATE"
+delete="DELETE FROM t WHERE words <#> '{1:1}/3' <= -2999 RETURNING id"
+like "$(sql "EXPLAIN $best; EXPLAIN $delete")" "LockRows.*Vector Search.*Delete.*Vector Search" "inverted: the node is used"
+is "$(beside "UPDATE t SET v = '[0,1,0]' WHERE id = 3" "$best")" "13|-2988 23|-2978 " \
+	"inverted: a row that lost its common element gives way"
+is "$(beside "UPDATE t SET v = '[2990,0,0]' WHERE id = 13" "$best")" "13|-2990 23|-2978 " \
+	"inverted: a changed row has its new distance"
+is "$(beside "UPDATE t SET v = '[5,0,0]' WHERE id = 1" "$delete")" "2 " "inverted: a row that left the range is not deleted"
+for node in on off; do
+	is "$(skew "vecext.enable_filtered_scan = $node" "SELECT id FROM t ORDER BY words <#> '{3:1}/3' LIMIT 1")" 1 \
+		"inverted: write skew is found with the node $node"
+done
 done_testing
