@@ -24,6 +24,10 @@ runs docs/ranking.md 12
 runs docs/filtered-search.md 20
 runs docs/filters.md 8
 runs docs/hnsw.md 5
+runs docs/sparse.md 20
+hybrid=$(sed -n '/^WITH lexical/,/;$/p' "$repo/docs/sparse.md")
+is "$(sql -d sparse "$hybrid" | cut -d '|' -f 1 | xargs)" "2 3 1" "the hybrid search ranks the best match first"
+is "$(sql -d sparse "SET enable_seqscan = off; EXPLAIN $hybrid" | grep -c 'Vector Search')" 2 "and can use both indexes"
 runs docs/operations.md 4
 # operation FIRST LAST: the statement there from one line to another.
 operation() { sed -n "/^$1/,/$2\$/p" "$repo/docs/operations.md"; }
