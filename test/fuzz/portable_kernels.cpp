@@ -3,6 +3,7 @@
  * what is fuzzed links with the portable kernels only.
  */
 #include "core/kernels/sets.h"
+#include "core/postings/score_kernels.h"
 #include "core/quantizer/level_kernels.h"
 #include "core/rabitq/code_tables.h"
 
@@ -19,4 +20,9 @@ const vecext::CodeKernels &vecext::code_kernels() noexcept
 const vecext::LevelKernels &vecext::level_kernels() noexcept
 {
 	return kPortableLevelKernels;
+}
+
+const vecext::postings::ScoreKernels &vecext::postings::score_kernels() noexcept
+{
+	return kPortableScoreKernels;
 }
