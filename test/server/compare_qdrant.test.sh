@@ -27,4 +27,5 @@ options=(--grpc-port $((port + 10000)) --seed "${SEED:-1}" --seconds "${COMPARE_
 "$python" "$programs/compare.py" "http://127.0.0.1:$port" "${options[@]}" 2>&1 | tee "$tap_work/compare.log" | sed -u 's/^/# /'
 is "${PIPESTATUS[0]}" 0 "all differences are deliberate"
 at_least "$(sed -n 's/^requests served alike: //p' "$tap_work/compare.log")" 100 "many requests were compared"
+ok "BM25 vectors are equal to the last bit" "$python" "$programs/bm25.py" "http://127.0.0.1:$port" "${SEED:-1}" "$(scaled 300)"
 done_testing

@@ -10,8 +10,9 @@ from edge_requests import constant, members, stemmer, stopwords
 from peer import Json, Step
 from rest_peer import RestPeer
 
+# The words and options stay clear of the differences that deliberate.py lists.
 WORDS = """The the and is Running runs ran foxes generously skies don't dog's 3.14 x86 snake_case C++ e-mail 🦊
-    Die und Häuser Straße gelaufen les été CAFÉS cafe\u0301 naïve l'homme años niños corriendo
+    Die und Bäume Straße gelaufen les été CAFÉS cafe\u0301 naïve l'homme años niños corriendo
     и Москва домами ΟΔΟΣ ﬁnal 東京"""
 GAPS = (" ", " ", ", ", ". ", "\r\n", "\t", "\u00a0", "—", "/")
 LANGUAGES = ("english", "german", "french", "spanish", "russian")
@@ -25,7 +26,7 @@ OPTIONS = {
     "ascii_folding": (False, True),
     "stopwords": (*LANGUAGES, {"custom": ["Running", "été"]}, {"custom": []}),
     "stemmer": [{"type": "snowball", "language": language} for language in LANGUAGES],
-    "min_token_len": (0, 2, 4),
+    "min_token_len": (1, 2, 4),
     "max_token_len": (4, 8),
 }
 

@@ -418,6 +418,24 @@ ENTRIES = [
         "A query must find the word that it spells.",
     ),
     Entry(
+        "Stemming of a few words, such as Russian with `ё`, French with `ë`, `ï` or `H`, and some Finnish and Greek",
+        "has other versions of Snowball's stemmers",
+        "gives other stems, and so other BM25 indices",
+        "The stemmers are those of the system's Snowball library.",
+    ),
+    Entry(
+        "BM25 with `prefix` and `min_token_len: 0`",
+        "adds an empty token for each word",
+        "has no empty tokens",
+        "An empty token only distorts the length of the document.",
+    ),
+    Entry(
+        "BM25 of two words with the same hash",
+        "takes the weight of either word at random",
+        "counts them as one term",
+        "A text must always give the same vector.",
+    ),
+    Entry(
         "`japanese` stopwords",
         "has its own list",
         "has a list that differs in a few words",

@@ -45,7 +45,7 @@ def raises(status, part, function, *arguments, **keywords):
     import grpc
     from qdrant_client.http.exceptions import UnexpectedResponse
 
-    codes = {400: "INVALID_ARGUMENT", 404: "NOT_FOUND", 409: "ALREADY_EXISTS", 422: "INVALID_ARGUMENT"}
+    codes = {400: "INVALID_ARGUMENT", 404: "NOT_FOUND", 409: "ALREADY_EXISTS", 422: "INVALID_ARGUMENT", 501: "UNIMPLEMENTED"}
     try:
         function(*arguments, **keywords)
     except UnexpectedResponse as error:
