@@ -1,0 +1,311 @@
+/*
+ * leader.cpp: see leader.h.
+ */
+#include "replica/leader.h"
+
+namespace vecext::replica {
+
+using model::ReplicaState;
+
+namespace {
+
+constexpr std::chrono::seconds kTimeToTakeOver{3};
+
+/* An initializing replica activates itself, so it must not miss an acknowledged update either. */
+bool is_member_state(ReplicaState state)
+{
+	return state == ReplicaState::kActive || state == ReplicaState::kInitializing;
+}
+
+} /* namespace */
+
+bool Leader::Follower::is_member() const
+{
+	return is_member_state(state);
+}
+
+/* ---- events ---- */
+
+void Leader::see_placement()
+{
+	const auto &replicas = known_.placement.replicas;
+	std::erase_if(followers_, [&](const auto &entry) { return !replicas.contains(entry.first); });
+	for (const auto &replica : replicas) {
+		if (replica.first == known_.self)
+			continue;
+		Follower &follower = followers_[replica.first];
+		if (replica.second == ReplicaState::kDead && follower.state != ReplicaState::kDead)
+			follower = {};
+		follower.state = replica.second;
+	}
+}
+
+Leader::Follower *Leader::end_call(const Call &call)
+{
+	const auto found = followers_.find(call.peer);
+	if (found == followers_.end() || found->second.call != call.id)
+		return nullptr;
+	found->second.call = 0;
+	return &found->second;
+}
+
+void Leader::answered(const Call &call, const Reply &reply)
+{
+	Follower *follower = end_call(call);
+	if (!follower)
+		return;
+	const Request::Kind kind = call.request.kind;
+	follower->status = reply.status;
+	follower->token = reply.token;
+	follower->confirmed_round = follower->round_at_call;
+	follower->is_close = has(*follower, follower->operation_at_call);
+	/* A replica that cannot write can still repeat its promise. */
+	if (kind != Request::kPromise || follower->is_close || follower->evidence.last().is_unreachable()) {
+		follower->evidence = {};
+		follower->is_lost = false;
+	}
+	if (kind == Request::kRepair)
+		follower->pace.note_step(reply.status);
+	if (kind == Request::kFetch && is_ahead(*follower)) {
+		if (reply.patch.completes)
+			fetched_ = reply.patch;
+		else
+			follower->next_fetch = known_.now + kTimeToTakeOver;
+	}
+}
+
+void Leader::failed(const Call &call, const Failure &failure)
+{
+	Follower *follower = end_call(call);
+	if (!follower)
+		return;
+	if (follower->state == ReplicaState::kDead) {
+		*follower = {}; /* it asks again */
+		return;
+	}
+	follower->pace = {};
+	follower->evidence.add(failure, known_.now);
+	/* A member that nobody waits for stays, so that a restart in a quiet time changes nothing. */
+	const bool is_missed = known_.clients > 0 || (has_settled_ && acknowledged_ < known_.last_operation());
+	follower->is_lost =
+		follower->evidence.is_conclusive() && (is_missed || !follower->is_member() || failure.kind == Failure::kTooFar);
+}
+
+void Leader::asked_to_recover(PeerId peer)
+{
+	if (const auto found = followers_.find(peer); found != followers_.end())
+		found->second.wants_repair = true;
+}
+
+/* ---- where the followers are ---- */
+
+/* Whether it is whole, and has this leader's history up to the operation or further. */
+bool Leader::has(const Follower &follower, uint64_t operation) const
+{
+	if (!follower.status || !follower.status->is_whole())
+		return false;
+	const Position last = follower.status->history.last();
+	/* A patch can carry an operation of this epoch before its commit is reported here. */
+	const bool is_ours =
+		known_.own.history.at(last.operation) == last || (has_settled_ && last.epoch == known_.placement.epoch);
+	return is_ours && last.operation >= operation;
+}
+
+bool Leader::is_ahead(const Follower &follower) const
+{
+	return !has_settled_ && follower.state == ReplicaState::kActive && follower.status && follower.status->is_whole() &&
+		   follower.status->history.last() > known_.own.history.last();
+}
+
+bool Leader::needs_full_copy(const Status &status) const
+{
+	return status.is_copying || !common_position(known_.own.history, status.history);
+}
+
+std::optional<PeerId> Leader::better_leader() const
+{
+	for (const auto &entry : followers_)
+		if (entry.second.next_fetch > known_.now && is_ahead(entry.second))
+			return entry.first;
+	return std::nullopt;
+}
+
+bool Leader::is_confirmed(uint64_t round) const
+{
+	return std::ranges::all_of(followers_, [&](const auto &entry) {
+		return !entry.second.is_awaited() || entry.second.confirmed_round >= round;
+	});
+}
+
+bool Leader::takes_updates() const
+{
+	const auto holds_updates = [](const auto &entry) {
+		const Follower &follower = entry.second;
+		return follower.is_awaited() ? follower.is_lost : follower.pace.holds_updates();
+	};
+	return has_settled_ && !outbox_.is_full() && !has_too_few_members() &&
+		   std::ranges::none_of(followers_, holds_updates);
+}
+
+uint64_t Leader::journal_needed_after() const
+{
+	uint64_t operation = acknowledged_;
+	for (const auto &entry : followers_)
+		if (!entry.second.is_member() && !entry.second.is_lost && !has(entry.second, acknowledged_))
+			operation = std::min(operation, entry.second.needs_journal_after);
+	return operation;
+}
+
+void Leader::acknowledge()
+{
+	uint64_t everywhere = known_.last_operation();
+	for (const auto &entry : followers_) {
+		const Follower &follower = entry.second;
+		if (!follower.is_awaited())
+			continue;
+		if (!follower.status || !has(follower, has_settled_ ? acknowledged_ : known_.last_operation()))
+			return;
+		everywhere = std::min(everywhere, follower.status->history.last().operation);
+	}
+	has_settled_ = true;
+	acknowledged_ = everywhere;
+	outbox_.drop_through(acknowledged_);
+}
+
+/* ---- calls ---- */
+
+void Leader::advance(std::vector<Call> *calls)
+{
+	acknowledge();
+	for (auto &entry : followers_) {
+		Follower &follower = entry.second;
+		if (follower.call != 0 || !known_.is_due(follower.evidence.next_try(known_.clients > 0)))
+			continue;
+		if (std::optional<Call> call = next_call(entry.first, follower)) {
+			follower.call = call->id;
+			follower.round_at_call = round_;
+			follower.operation_at_call = known_.last_operation();
+			calls->push_back(*std::move(call));
+		}
+	}
+}
+
+std::optional<Call> Leader::next_call(PeerId peer, Follower &follower)
+{
+	if (follower.state == ReplicaState::kDead && (!follower.wants_repair || follower.status))
+		return std::nullopt;
+	if (!follower.status)
+		return known_.new_call(peer, Request::kPromise);
+	const Status &status = *follower.status;
+	if (is_ahead(follower)) {
+		if (!known_.is_due(follower.next_fetch))
+			return std::nullopt;
+		Call call = known_.new_call(peer, Request::kFetch);
+		call.request.history = known_.own.history;
+		return call;
+	}
+	std::vector<Change> changes;
+	if (!has(follower, known_.last_operation())) {
+		if (has(follower, 0))
+			changes = outbox_.after(status.history.last().operation);
+		if (changes.empty())
+			return repair_call(peer, follower, status);
+	} else if (follower.confirmed_round == round_ && follower.evidence.empty()) {
+		return std::nullopt;
+	}
+	Call call = known_.new_call(peer, Request::kAppend);
+	call.request.previous = status.history.last();
+	call.request.changes = std::move(changes);
+	call.request.acknowledged = acknowledged_;
+	return call;
+}
+
+/* An awaited replica may lead at any moment, so it must never be left half repaired. */
+std::optional<Call> Leader::repair_call(PeerId peer, Follower &follower, Status status)
+{
+	if (follower.is_awaited() && needs_full_copy(status)) {
+		follower.evidence.add({Failure::kTooFar, "it needs a full copy"}, known_.now);
+		follower.is_lost = true;
+		return std::nullopt;
+	}
+	const History &history = known_.own.history;
+	follower.needs_journal_after = common_position(history, status.history).value_or(history.last()).operation;
+	Call call = known_.new_call(peer, Request::kRepair);
+	call.request.token = follower.token;
+	call.patch_for = std::move(status);
+	call.must_complete = follower.is_awaited();
+	if (!call.must_complete)
+		follower.status.reset();
+	return call;
+}
+
+/* ---- the in-sync set ---- */
+
+size_t Leader::members() const
+{
+	return std::ranges::count_if(known_.placement.replicas,
+								 [](const auto &entry) { return is_member_state(entry.second); });
+}
+
+size_t Leader::fewest_members() const
+{
+	return std::min<size_t>(known_.write_consistency_factor, known_.placement.replicas.size());
+}
+
+/* A member that is too far behind must leave in any case, since only then can it be repaired. */
+bool Leader::may_evict(const Follower &follower) const
+{
+	return !follower.is_member() || members() > fewest_members() || follower.evidence.last().kind == Failure::kTooFar;
+}
+
+std::optional<std::string> Leader::obstacle(Time since) const
+{
+	for (const auto &entry : followers_) {
+		const Follower &follower = entry.second;
+		if (follower.is_lost && follower.evidence.has_failed_since(since) && !may_evict(follower))
+			return "write_consistency_factor " + std::to_string(known_.write_consistency_factor) +
+				   " needs the replica on peer " + std::to_string(entry.first) + ": " + follower.evidence.last().text;
+	}
+	return std::nullopt;
+}
+
+std::optional<Proposal> Leader::proposal() const
+{
+	for (const auto &entry : followers_)
+		if (entry.second.is_lost && may_evict(entry.second))
+			return change_of(entry.first, ReplicaState::kDead, entry.second.evidence.last().text);
+	for (const auto &entry : followers_)
+		if (std::optional<Proposal> change = promotion(entry.first, entry.second))
+			return change;
+	return std::nullopt;
+}
+
+/* Partial comes before Active so that a restarted leader knows whom to wait for, even if the
+ * outcome of its last proposal is unknown. */
+std::optional<Proposal> Leader::promotion(PeerId peer, const Follower &follower) const
+{
+	if (follower.state == ReplicaState::kDead && follower.status) {
+		if (!needs_full_copy(*follower.status))
+			return change_of(peer, ReplicaState::kRecovery, "it is back, and gets the rows that changed");
+		Proposal change = change_of(peer, ReplicaState::kRecovery, "it is back, and gets a full copy");
+		change.to.full_copies.insert(peer);
+		return change;
+	}
+	if (follower.state == ReplicaState::kRecovery && follower.is_close && follower.evidence.empty())
+		return change_of(peer, ReplicaState::kPartial, "it has nearly caught up");
+	if (follower.state == ReplicaState::kPartial &&
+		has(follower, has_settled_ ? acknowledged_ : known_.last_operation()))
+		return change_of(peer, ReplicaState::kActive, "it has every acknowledged update");
+	return std::nullopt;
+}
+
+Proposal Leader::change_of(PeerId peer, ReplicaState state, std::string reason) const
+{
+	Proposal change{known_.placement, known_.placement, std::move(reason)};
+	change.to.replicas[peer] = state;
+	if (state != ReplicaState::kPartial)
+		change.to.full_copies.erase(peer);
+	return change;
+}
+
+} /* namespace vecext::replica */
