@@ -25,6 +25,7 @@
 #include "dispatch/cluster.h"
 #include "peer/network.h"
 #include "postgres/extension_update.h"
+#include "replication/replication.h"
 #include "telemetry/process.h"
 
 namespace vecext {
@@ -238,6 +239,7 @@ peer::NetworkOptions network_options(const Settings &settings, model::PeerId sel
 								 .grpc_timeout = cluster.grpc_timeout,
 								 .connection_timeout = cluster.connection_timeout,
 								 .silence_timeout = cluster.replica_timeout,
+								 .ping_period = std::min(std::chrono::milliseconds(1000), cluster.replica_timeout / 5),
 								 .drain_timeout = kDrainTime};
 	if (cluster.enable_tls)
 		options.tls = {settings.tls.cert, settings.tls.key, settings.tls.ca_cert, settings.tls.cert_ttl};
@@ -289,6 +291,7 @@ void Node::start_as_peer()
 {
 	network_ = std::make_shared<peer::Network>(network_options(settings_, peer_id_));
 	store_ = std::make_unique<consensus::EtcdStore>(consensus_options(settings_, peer_id_), *network_);
+	replication_ = std::make_shared<replication::Replication>(*store_, *network_, !settings_.storage.recovery_mode);
 	network_->start();
 	if (!consensus::EtcdStore::has_data(consensus_directory(settings_)))
 		try_api_ports(settings_);
@@ -299,7 +302,7 @@ void Node::start_as_peer()
 		return dispatch::stored_state(*toc_);
 	});
 	opening.get();
-	cluster_ = std::make_shared<dispatch::Cluster>(*toc_, *store_, *network_);
+	cluster_ = std::make_shared<dispatch::Cluster>(*toc_, *store_, *network_, *replication_);
 }
 
 void Node::start_apis()
@@ -330,6 +333,8 @@ void Node::stop_apis()
 		stopped.wait_for(lock, token, kDrainTime, [] { return false; });
 		if (!token.stop_requested() && dispatcher_)
 			dispatcher_->end_calls();
+		if (!token.stop_requested() && replication_)
+			replication_->end_calls();
 	});
 	std::jthread grpc([this] { grpc_.reset(); });
 	http_.reset();
@@ -341,17 +346,22 @@ void Node::stop_apis()
 void Node::stop()
 {
 	stop_apis();
+	if (replication_)
+		replication_->end_calls();
 	if (store_)
 		store_->stop();
 	if (network_)
 		network_->stop();
 	if (cluster_)
 		toc_->end_calls(); /* an adoption may be waiting for a lock */
+	if (replication_)
+		replication_->stop();
 	precedence_.reset();
 	dispatcher_.reset();
 	authenticator_.reset();
 	cluster_.reset();
 	toc_.reset();
+	replication_.reset();
 	store_.reset();
 	network_.reset();
 	pool_.reset();
@@ -398,7 +408,7 @@ void Node::open_collections(const std::string &conninfo)
 	settings.slow_read = std::chrono::duration<double>(settings_.service.slow_query_secs);
 	settings.id = random_uuid();
 	settings.peer_id = peer_id_;
-	toc_ = std::make_shared<collection::TableOfContent>(pool_, std::move(settings), network_);
+	toc_ = std::make_shared<collection::TableOfContent>(pool_, std::move(settings), network_, replication_);
 }
 
 void Node::start_http()

@@ -24,6 +24,9 @@ class EtcdStore;
 namespace peer {
 class Network;
 }
+namespace replication {
+class Replication;
+}
 
 class Node {
 public:
@@ -56,8 +59,9 @@ private:
 	std::unique_ptr<postgres::Precedence> precedence_; /* of searches; with our own server only */
 	std::shared_ptr<postgres::Pool> pool_;
 	std::shared_ptr<collection::TableOfContent> toc_;
-	std::shared_ptr<peer::Network> network_; /* these three are null on a single node */
+	std::shared_ptr<peer::Network> network_; /* these four are null on a single node */
 	std::unique_ptr<consensus::EtcdStore> store_;
+	std::shared_ptr<replication::Replication> replication_;
 	std::shared_ptr<dispatch::Cluster> cluster_;
 	std::shared_ptr<dispatch::Dispatcher> dispatcher_;
 	std::shared_ptr<const auth::Authenticator> authenticator_;

@@ -12,7 +12,7 @@ namespace {
 
 constexpr uint64_t kLargestPeerId = (uint64_t{1} << 53) - 1; /* readers of JSON round larger ones */
 constexpr uint64_t kLongestTickMs = 5000;                    /* an election takes 10 ticks, and etcd allows 50 s */
-constexpr uint64_t kShortestReplicaTimeoutMs = 2000;         /* peers greet each other once a second */
+constexpr uint64_t kShortestReplicaTimeoutMs = 2000;         /* an election of etcd takes so long */
 
 /* They tune Qdrant's own Raft. */
 constexpr const char *kRaftKeys[] = {"cluster.consensus.compact_wal_entries",

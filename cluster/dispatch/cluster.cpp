@@ -71,8 +71,9 @@ void undo(const MetadataChange &change, const model::CollectionMetadata &result,
 
 } /* namespace */
 
-Cluster::Cluster(collection::TableOfContent &toc, consensus::Store &store, peer::Network &network)
-	: toc_(toc), store_(store), network_(network), local_(toc, store, network)
+Cluster::Cluster(collection::TableOfContent &toc, consensus::Store &store, peer::Network &network,
+				 replication::Replication &replication)
+	: toc_(toc), store_(store), network_(network), local_(toc, store, network, replication)
 {
 }
 

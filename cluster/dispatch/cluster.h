@@ -18,7 +18,8 @@ public:
 	using Clock = std::chrono::steady_clock;
 
 	/* As LocalPeer's. */
-	Cluster(collection::TableOfContent &toc, consensus::Store &store, peer::Network &network);
+	Cluster(collection::TableOfContent &toc, consensus::Store &store, peer::Network &network,
+			replication::Replication &replication);
 
 	/* If a peer's PostgreSQL refuses a new collection or vector, the change is taken back. */
 	collection::ChangeOutcome apply(const collection::MetadataChange &change, std::chrono::seconds timeout);

@@ -10,6 +10,7 @@
 #include "dispatch/shard_service.h"
 #include "peer/network.h"
 #include "progress.pb.h"
+#include "replication/replication.h"
 
 namespace vecext::dispatch {
 
@@ -73,14 +74,21 @@ ClusterState stored_state(const TableOfContent &toc)
 	return state;
 }
 
-LocalPeer::LocalPeer(TableOfContent &toc, consensus::Store &store, peer::Network &network)
-	: toc_(toc), store_(store), revision_at_start_(store.state()->revision),
+LocalPeer::LocalPeer(TableOfContent &toc, consensus::Store &store, peer::Network &network,
+					 replication::Replication &replication)
+	: toc_(toc), store_(store), replication_(replication), revision_at_start_(store.state()->revision),
 	  adoption_(claimed_state(toc, store), [this](const auto &name, const auto &state) { adopt(name, state); }),
 	  activator_([this](const std::stop_token &stop) { activate_replicas(stop); })
 {
+	replication_.start([&toc](const shard::ShardAddress &address) {
+		const auto found = toc.find(address.name);
+		return found && found->number() == address.collection ? found->replica_storage(address.shard) : nullptr;
+	});
 	store_.watch([this](const consensus::StatePtr &state) {
-		if (collection::is_member(*state, toc_.peer_id())) /* a removed peer keeps what it has */
-			adoption_.see(state);
+		if (!collection::is_member(*state, toc_.peer_id())) /* a removed peer keeps what it has */
+			return;
+		replication_.see(state);
+		adoption_.see(state);
 	});
 	serve(network);
 	adoption_.await_all(revision_at_start_, Clock::now() + kWaitAtStart);
@@ -93,7 +101,10 @@ LocalPeer::~LocalPeer()
 
 bool LocalPeer::has_caught_up()
 {
-	return adoption_.await_all(revision_at_start_, Clock::now()) ||
+	/* A later repair leaves the peer ready, since it can read from other replicas meanwhile. */
+	if (!was_in_sync_ && !replication_.is_recovering())
+		was_in_sync_ = true;
+	return (was_in_sync_ && adoption_.await_all(revision_at_start_, Clock::now())) ||
 		   !collection::is_member(*store_.state(), toc_.peer_id());
 }
 
@@ -106,6 +117,7 @@ void LocalPeer::adopt(const std::string &name, const ClusterState &state)
 		return;
 	}
 	toc_.adopt_collection(name, state);
+	replication_.see_tables(name);
 	const auto found = state.collections.find(name);
 	if (found == state.collections.end() ||
 		!collection::has_replica(found->second->shards, toc_.peer_id(), model::ReplicaState::kInitializing))

@@ -18,6 +18,10 @@ namespace vecext::peer {
 class Network;
 }
 
+namespace vecext::replication {
+class Replication;
+}
+
 namespace vecext::dispatch {
 
 namespace progress {
@@ -39,7 +43,8 @@ public:
 
 	/* Waits a while for the tables to catch up. Throws std::runtime_error if the database is not
 	 * this peer's. The arguments outlive it; stop the store and the network before it ends. */
-	LocalPeer(collection::TableOfContent &toc, consensus::Store &store, peer::Network &network);
+	LocalPeer(collection::TableOfContent &toc, consensus::Store &store, peer::Network &network,
+			  replication::Replication &replication);
 	~LocalPeer();
 
 	/* The answers of progress.proto. */
@@ -49,7 +54,7 @@ public:
 	/* Peers/Dependents: what keeps this peer from dropping the collection's views; "" for nothing. */
 	std::string dependent_object(const std::string &name);
 
-	bool has_caught_up(); /* with the state at its start */
+	bool has_caught_up(); /* with the state and the updates that it missed before its start */
 	size_t pending_changes() { return adoption_.pending_jobs(); }
 
 private:
@@ -62,7 +67,9 @@ private:
 
 	collection::TableOfContent &toc_;
 	consensus::Store &store_;
+	replication::Replication &replication_;
 	const model::Revision revision_at_start_;
+	std::atomic<bool> was_in_sync_ = false;
 
 	std::mutex mutex_;
 	std::condition_variable_any has_tables_;

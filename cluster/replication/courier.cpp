@@ -1,0 +1,61 @@
+/*
+ * courier.cpp: see courier.h.
+ */
+#include "replication/courier.h"
+
+#include "peer/messages.h"
+#include "replica/evidence.h"
+
+namespace vecext::replication {
+
+using replica::Failure;
+
+namespace {
+
+constexpr std::chrono::milliseconds kSilenceCheckPeriod{50};
+/* After a pause of this process, every peer seems silent until it has had time to answer. */
+constexpr std::chrono::milliseconds kLeastWait{500};
+constexpr size_t kSlowestBytesPerSecond = 256 << 10;
+
+Outcome await_reply(peer::Network &network, model::PeerId peer, rpc::Pending &call, replica::Time since)
+{
+	/* The rest of the timeout is for the eviction. */
+	const auto longest_silence = network.options().silence_timeout * 9 / 10;
+	while (!call.wait_until(rpc::Clock::now() + kSilenceCheckPeriod))
+		if (const auto silence = network.silence(peer);
+			silence >= longest_silence && rpc::Clock::now() >= since + kLeastWait)
+			return Failure{Failure::kSilent, "Peer " + std::to_string(peer) + " has been silent for " +
+												 std::to_string(silence.count()) + " ms"};
+	return decode_reply(call.await());
+}
+
+} /* namespace */
+
+Failure failure_from(const std::exception &error)
+{
+	const auto *known = dynamic_cast<const model::Error *>(&error);
+	const model::ErrorKind kind = known ? known->kind() : model::ErrorKind::kInternal;
+	const bool is_late = kind == model::ErrorKind::kTimeout;
+	if (dynamic_cast<const peer::TransportError *>(&error))
+		return {is_late ? Failure::kSilent : Failure::kRefused, peer::bare_text(error)};
+	return {is_late || kind == model::ErrorKind::kUnavailable ? Failure::kBusy : Failure::kBroken,
+			peer::bare_text(error)};
+}
+
+Outcome deliver(peer::Network &network, model::PeerId peer, const AddressedRequest &request, replica::Time since,
+				const std::atomic<bool> &cancelled)
+{
+	try {
+		std::string bytes = encode_request(request);
+		const auto patience =
+			replica::Evidence::kLongestBusy + std::chrono::seconds(bytes.size() / kSlowestBytesPerSecond);
+		const char *method = request.request.is_for_acceptor() ? kAcceptorMethod : kMachineMethod;
+		const peer::PendingCall call =
+			network.start_call(peer, method, std::move(bytes), {rpc::Clock::now() + patience, &cancelled});
+		return await_reply(network, peer, *call, since);
+	} catch (const std::exception &error) {
+		return failure_from(error);
+	}
+}
+
+} /* namespace vecext::replication */

@@ -1,0 +1,191 @@
+/*
+ * driver.cpp: carries out the machine's actions, and answers other replicas.
+ */
+#include "replication/driver.h"
+
+#include <spdlog/spdlog.h>
+
+#include <random>
+
+namespace vecext::replication {
+
+using replica::Call;
+using replica::Failure;
+using replica::Request;
+
+namespace {
+
+constexpr std::chrono::seconds kWaitForTurn{2};
+
+uint64_t random_token()
+{
+	std::random_device random;
+	return std::uniform_int_distribution<uint64_t>()(random);
+}
+
+} /* namespace */
+
+Driver::Driver(const Services &services, shard::ShardAddress address, std::shared_ptr<shard::ReplicaStorage> storage)
+	: services_(services), address_(std::move(address)),
+	  title_(fmt::format("shard {} of collection `{}`", address_.shard, address_.name)),
+	  self_(services.network.options().peer_id), storage_(std::move(storage)), acceptor_(*storage_, random_token()),
+	  machine_(self_)
+{
+}
+
+void Driver::see(const model::ShardPlacement &placement, uint32_t write_consistency_factor)
+{
+	tell([&] {
+		log_changes(machine_.placement(), placement);
+		machine_.see(placement, write_consistency_factor);
+	});
+}
+
+void Driver::close(const model::Error &why)
+{
+	tell([&] {
+		closing_error_ = std::make_exception_ptr(why);
+		is_closed_ = true;
+	});
+}
+
+void Driver::log_changes(const model::ShardPlacement &before, const model::ShardPlacement &after) const
+{
+	if (before.replicas.empty() || before == after)
+		return;
+	const std::string reason = after == last_proposal_.to
+								   ? last_proposal_.reason
+								   : fmt::format("the log of peer {} has the reason", after.leader);
+	if (after.epoch != before.epoch)
+		spdlog::info("{}: peer {} leads epoch {}: {}", title_, after.leader, after.epoch,
+					 after.replicas.contains(before.leader) ? reason : "the last leader's peer was removed");
+	for (const auto &[peer, state] : after.replicas) {
+		const auto old = before.replicas.find(peer);
+		const bool is_dead = state == model::ReplicaState::kDead;
+		if (old == before.replicas.end() || old->second == state ||
+			(old->second == model::ReplicaState::kInitializing && !is_dead))
+			continue;
+		spdlog::log(is_dead ? spdlog::level::warn : spdlog::level::info, "{}: the replica on peer {} is now {}: {}",
+					title_, peer, name_of(state), reason);
+	}
+}
+
+/* ---- the machine's actions ---- */
+
+void Driver::advance()
+{
+	changed_.notify_all();
+	if (is_closed_)
+		return;
+	replica::Actions actions = machine_.advance();
+	is_in_sync_ = machine_.is_in_sync();
+	for (Call &call : actions.calls)
+		start(std::move(call));
+	if (actions.proposal) {
+		last_proposal_ = *actions.proposal;
+		services_.proposals.submit(address_, last_proposal_, [weak = weak_from_this()] {
+			if (const auto self = weak.lock())
+				self->tell([&] { self->machine_.proposed(); });
+		});
+	}
+	set_timer(machine_.wake_at());
+}
+
+void Driver::start(Call call)
+{
+	const Lane lane{call.patch_for && !call.must_complete ? Lane::kRepairs : Lane::kCalls, call.peer};
+	services_.scheduler.post(lane, [self = shared_from_this(), call = std::move(call), since = Clock::now()]() mutable {
+		self->carry_out(std::move(call), since);
+	});
+}
+
+void Driver::set_timer(replica::Time time)
+{
+	if (time >= timer_)
+		return;
+	timer_ = time;
+	services_.scheduler.at(time, [weak = weak_from_this(), time] {
+		if (const auto self = weak.lock())
+			self->tell([&] { self->timer_ = self->timer_ == time ? replica::Time::max() : self->timer_; });
+	});
+}
+
+void Driver::carry_out(Call call, replica::Time since)
+{
+	if (is_closed_)
+		return;
+	const Outcome outcome = outcome_of(&call, since);
+	if (const auto *failure = std::get_if<Failure>(&outcome)) {
+		spdlog::debug("{}: a call to peer {} failed: {}", title_, call.peer, failure->text);
+		tell([&] { machine_.failed(call, *failure); });
+	} else {
+		tell([&] { machine_.answered(call, std::get<replica::Reply>(outcome)); });
+	}
+}
+
+Outcome Driver::outcome_of(Call *call, replica::Time since)
+{
+	if (std::optional<Failure> failure = prepare(call))
+		return *std::move(failure);
+	try {
+		if (call->peer == self_)
+			return accept(call->request);
+		return deliver(services_.network, call->peer,
+					   {address_.collection, address_.name, address_.shard, call->request}, since, is_closed_);
+	} catch (const std::exception &error) {
+		return failure_from(error);
+	}
+}
+
+std::optional<Failure> Driver::prepare(Call *call)
+{
+	try {
+		if (call->request.kind == Request::kRecover && !(services_.recovers && storage_->has_room()))
+			return Failure{Failure::kUnsent, "this peer is in recovery mode or has no room for a repair"};
+		return acceptor_.add_patch(call);
+	} catch (const std::exception &error) {
+		if (failure_from(error).kind == Failure::kBroken && !is_closed_)
+			spdlog::warn("{}: cannot read the rows for peer {}: {}", title_, call->peer, error.what());
+		return Failure{Failure::kUnsent, error.what()};
+	}
+}
+
+/* ---- answers to replicas ---- */
+
+replica::Reply Driver::serve(const Request &request, model::PeerId caller)
+{
+	if (request.is_for_acceptor())
+		return accept(request);
+	if (request.kind == Request::kRecover)
+		tell([&] { machine_.asked_to_recover(caller); });
+	else if (storage_->has_room())
+		tell([&] {
+			const char *why =
+				caller == machine_.placement().leader ? "resigned" : "needs a repair and cannot reach the leader";
+			machine_.asked_to_take_over(request.epoch, fmt::format("peer {} {}", caller, why));
+		});
+	return {};
+}
+
+replica::Reply Driver::accept(const Request &request)
+{
+	const std::unique_lock turn(turn_, kWaitForTurn);
+	if (!turn)
+		throw model::Error(model::ErrorKind::kUnavailable, title_ + " is busy with an earlier statement");
+	try {
+		replica::Reply reply = acceptor_.answer(request);
+		if (request.epoch > 0) /* otherwise the machine has only loaded the status */
+			is_broken_ = false;
+		tell([&] { machine_.stored(reply.status); });
+		return reply;
+	} catch (const std::exception &error) {
+		const bool is_broken = failure_from(error).kind == Failure::kBroken;
+		tell([&] {
+			is_broken_ = is_broken_ || (is_broken && machine_.placement().replicas.size() > 1);
+			machine_.doubt_storage();
+		});
+		throw;
+	}
+}
+
+} /* namespace vecext::replication */

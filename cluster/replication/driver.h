@@ -1,0 +1,92 @@
+/*
+ * driver.h: one local replica at work. It connects a replica::Machine to the storage, the other
+ * peers, consensus and the threads of clients.
+ *
+ * All calls may come from any thread. Locks: `turn_`, then the storage's own or `mutex_`. Neither
+ * is held while a thread waits for another peer.
+ */
+#pragma once
+
+#include "replica/acceptor.h"
+#include "replica/machine.h"
+#include "replication/courier.h"
+#include "replication/proposals.h"
+#include "shard/replica_storage.h"
+
+namespace vecext::replication {
+
+/* What all drivers share. */
+struct Services {
+	peer::Network &network;
+	Scheduler &scheduler;
+	Proposals &proposals;
+	bool recovers = true; /* dead replicas ask for their repair */
+};
+
+class Driver : public std::enable_shared_from_this<Driver> {
+public:
+	Driver(const Services &services, shard::ShardAddress address, std::shared_ptr<shard::ReplicaStorage> storage);
+
+	/* These never wait. After close(), clients get `why` and no more work begins. */
+	void see(const model::ShardPlacement &placement, uint32_t write_consistency_factor);
+	void close(const model::Error &why);
+	bool is_readable() const { return is_in_sync_ && !is_broken_; }
+
+	/* A request of another replica. Throws the storage's errors. */
+	replica::Reply serve(const replica::Request &request, model::PeerId caller);
+
+	/* As in shard::LocalReplicas; driver_clients.cpp. */
+	shard::UpdateOutcome update(const shard::LeaderCall &call, const shard::UpdateRequest &request);
+	void read_confirmed(const shard::LeaderCall &call, const std::function<void()> &read);
+
+private:
+	class Client;
+	using Clock = std::chrono::steady_clock;
+
+	/* Reports an event to the machine, and starts what follows from it. */
+	template <class Event> void tell(const Event &event)
+	{
+		const std::lock_guard lock(mutex_);
+		machine_.set_time(Clock::now());
+		event();
+		advance();
+	}
+
+	/* With mutex_ held. */
+	void advance();
+	void start(replica::Call call);
+	void set_timer(replica::Time time);
+	void log_changes(const model::ShardPlacement &before, const model::ShardPlacement &after) const;
+
+	void carry_out(replica::Call call, replica::Time since);
+	std::optional<replica::Failure> prepare(replica::Call *call);
+	Outcome outcome_of(replica::Call *call, replica::Time since);
+	replica::Reply accept(const replica::Request &request);
+
+	std::optional<shard::Executed> execute_next(Client &client, const shard::UpdateRequest &request);
+	shard::Executed execute(const shard::UpdateRequest &request, const shard::Leadership &leadership,
+							postgres::Deadline deadline);
+
+	const Services services_;
+	const shard::ShardAddress address_;
+	const std::string title_; /* "shard 0 of collection `c`" */
+	const model::PeerId self_;
+	const std::shared_ptr<shard::ReplicaStorage> storage_;
+
+	std::timed_mutex turn_; /* for a call of the storage and its report to the machine */
+	replica::Acceptor acceptor_;
+
+	std::mutex mutex_;
+	std::condition_variable changed_;
+	replica::Machine machine_;
+	replica::Proposal last_proposal_;
+	replica::Time timer_ = replica::Time::max();
+	uint64_t updates_begun_ = 0, updates_ended_ = 0;
+	std::exception_ptr closing_error_;
+
+	std::atomic<bool> is_closed_ = false, is_in_sync_ = false;
+	/* Its last write for a leader failed. With a full disk it cannot learn of its eviction. */
+	std::atomic<bool> is_broken_ = false;
+};
+
+} /* namespace vecext::replication */

@@ -1,0 +1,201 @@
+/*
+ * driver_clients.cpp: updates and confirmed reads at a shard's leader, in their clients' threads.
+ */
+#include <spdlog/spdlog.h>
+
+#include "replication/driver.h"
+
+namespace vecext::replication {
+
+using model::ErrorKind;
+
+namespace {
+
+constexpr std::chrono::milliseconds kWaitForEpoch{200}, kWaitForTakeover{3000}, kHangUpCheckPeriod{100};
+constexpr std::chrono::seconds kLeastTimeForFollowers{1};
+
+} /* namespace */
+
+/* A request's stay at the leader. It holds the driver's mutex, except while it waits and in unlocked(). */
+class Driver::Client {
+public:
+	Client(Driver &driver, postgres::Deadline until)
+		: deadline(until), driver_(driver), machine_(driver.machine_), lock_(driver.mutex_)
+	{
+		tell([this] { machine_.client_came(); });
+	}
+
+	~Client()
+	{
+		if (!lock_)
+			lock_.lock();
+		machine_.client_left();
+	}
+
+	Client(const Client &) = delete;
+	Client &operator=(const Client &) = delete;
+
+	template <class Event> void tell(const Event &event)
+	{
+		machine_.set_time(Clock::now());
+		event();
+		driver_.advance();
+	}
+
+	template <class Work> void unlocked(const Work &work)
+	{
+		lock_.unlock();
+		work();
+		lock_.lock();
+	}
+
+	/* Sets `epoch`. If this replica does not lead it, the next wait() throws. */
+	void await_leadership(const shard::LeaderCall &call)
+	{
+		if (call.take_over)
+			tell([&] { machine_.asked_to_take_over(call.epoch, "a request cannot reach the last leader"); });
+		const auto is_decided = [&] {
+			const uint64_t known = machine_.placement().epoch;
+			const bool is_candidate =
+				call.take_over && known == call.epoch && machine_.role() == replica::Role::kFollowing;
+			return driver_.is_closed_ || (known >= call.epoch && !is_candidate);
+		};
+		const replica::Time until = since_ + (call.take_over ? kWaitForTakeover : kWaitForEpoch);
+		driver_.changed_.wait_until(lock_, std::min(until, deadline.time), is_decided);
+		epoch = machine_.placement().epoch;
+	}
+
+	/* False at the deadline. Throws if waiting cannot help. */
+	template <class Condition> bool wait(const Condition &condition)
+	{
+		for (require_leadership(); !condition(); require_leadership()) {
+			if (const std::optional<std::string> missing = machine_.missing_replica(since_))
+				throw error(ErrorKind::kInternal, *missing);
+			if (const std::optional<replica::Failure> failure = machine_.storage_failure(since_))
+				throw error(failure->kind == replica::Failure::kBusy ? ErrorKind::kUnavailable : ErrorKind::kInternal,
+							failure->text);
+			if (deadline.is_over())
+				return false;
+			driver_.changed_.wait_until(lock_, std::min(deadline.time, Clock::now() + kHangUpCheckPeriod));
+		}
+		return true;
+	}
+
+	template <class Condition> void await(const Condition &condition)
+	{
+		if (!wait(condition))
+			throw error(ErrorKind::kTimeout, "its replicas did not answer in time");
+	}
+
+	model::Error error(ErrorKind kind, const std::string &why) const
+	{
+		return {kind, fmt::format("The request to {} {}: {}", driver_.title_,
+								  has_written ? "may or may not have been applied" : "failed", why)};
+	}
+
+	postgres::Deadline deadline;
+	replica::Epoch epoch = 0;
+	bool has_written = false;
+
+private:
+	void require_leadership() const
+	{
+		if (driver_.closing_error_)
+			std::rethrow_exception(driver_.closing_error_);
+		if (!machine_.leads(epoch))
+			throw shard::NotLeader(fmt::format("peer {} does not lead {}", driver_.self_, driver_.title_), has_written);
+	}
+
+	Driver &driver_;
+	replica::Machine &machine_;
+	const replica::Time since_ = Clock::now();
+	std::unique_lock<std::mutex> lock_;
+};
+
+shard::UpdateOutcome Driver::update(const shard::LeaderCall &call, const shard::UpdateRequest &request)
+{
+	Client client(*this, call.deadline);
+	client.await_leadership(call);
+	for (;;) {
+		const replica::Time start = Clock::now();
+		const shard::Executed executed = execute_next(client, request).value_or(shard::Executed{});
+		if (!executed.outcome.operation && client.has_written)
+			throw client.error(ErrorKind::kTimeout, "only a part of its points was changed in time");
+		if (!executed.outcome.operation)
+			return {};
+		client.has_written = true;
+		/* As on one node, an update that has begun in time may end late. */
+		const replica::Time now = Clock::now();
+		client.deadline.time = std::max(client.deadline.time, now + 2 * (now - start) + kLeastTimeForFollowers);
+		const replica::Ticket ticket = machine_.ticket_for_update(client.epoch);
+		client.await([&] { return machine_.is_acknowledged(ticket); });
+		if (executed.is_last)
+			return executed.outcome;
+	}
+}
+
+/* Unset if its turn did not come in time. */
+std::optional<shard::Executed> Driver::execute_next(Client &client, const shard::UpdateRequest &request)
+{
+	while (client.wait([this] { return machine_.takes_updates() || machine_.has_too_few_members(); })) {
+		if (machine_.has_too_few_members())
+			throw client.error(ErrorKind::kInternal, "it has fewer active replicas than write_consistency_factor");
+		std::unique_lock turn(turn_, std::defer_lock);
+		client.unlocked([&] { turn = std::unique_lock(turn_, client.deadline.time); });
+		if (!turn || client.deadline.is_over())
+			break;
+		if (!machine_.leads(client.epoch) || !machine_.takes_updates())
+			continue;
+		const shard::Leadership leadership{client.epoch, machine_.journal_needed_after(),
+										   machine_.placement().replicas.size() > 1};
+		updates_begun_++;
+		shard::Executed executed;
+		client.unlocked([&] { executed = execute(request, leadership, client.deadline); });
+		return executed;
+	}
+	return std::nullopt;
+}
+
+/* With the turn held. */
+shard::Executed Driver::execute(const shard::UpdateRequest &request, const shard::Leadership &leadership,
+								postgres::Deadline deadline)
+{
+	try {
+		shard::Executed executed = storage_->execute(request, leadership, deadline);
+		const replica::Status status = storage_->status();
+		tell([&] {
+			updates_ended_ = updates_begun_;
+			machine_.stored(status, std::exchange(executed.change, std::nullopt));
+		});
+		return executed;
+	} catch (const std::exception &error) {
+		const auto *known = dynamic_cast<const model::Error *>(&error);
+		const ErrorKind kind = known ? known->kind() : ErrorKind::kInternal;
+		tell([&] {
+			updates_ended_ = updates_begun_;
+			machine_.doubt_storage();
+			if (kind == ErrorKind::kInternal || kind == ErrorKind::kInsufficientStorage ||
+				kind == ErrorKind::kUnavailable)
+				machine_.resign();
+		});
+		throw;
+	}
+}
+
+void Driver::read_confirmed(const shard::LeaderCall &call, const std::function<void()> &read)
+{
+	Client client(*this, call.deadline);
+	client.await_leadership(call);
+	client.await([this] { return machine_.role() == replica::Role::kLeading; });
+	client.unlocked(read);
+	if (machine_.placement().replicas.size() == 1 && machine_.leads(client.epoch))
+		return;
+	/* The read may have seen a commit that the machine has not heard of. */
+	const uint64_t begun = updates_begun_;
+	client.await([&] { return updates_ended_ >= begun && machine_.knows_storage(); });
+	replica::Ticket ticket;
+	client.tell([&] { ticket = machine_.ticket_for_read(client.epoch); });
+	client.await([&] { return machine_.is_acknowledged(ticket); });
+}
+
+} /* namespace vecext::replication */

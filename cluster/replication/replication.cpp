@@ -1,0 +1,185 @@
+/*
+ * replication.cpp: see replication.h.
+ */
+#include "replication/replication.h"
+
+#include "replication/driver.h"
+
+namespace vecext::replication {
+
+using model::ReplicaState;
+using shard::ShardAddress;
+
+namespace {
+
+const model::CollectionMetadata *collection_in(const model::ClusterState &state, const std::string &name)
+{
+	const auto found = state.collections.find(name);
+	return found == state.collections.end() ? nullptr : found->second.get();
+}
+
+bool can_be_repaired(const model::ShardPlacement &placement, model::PeerId peer)
+{
+	const auto own = placement.replicas.find(peer);
+	return own != placement.replicas.end() && own->second != ReplicaState::kActive &&
+		   own->second != ReplicaState::kInitializing && std::ranges::any_of(placement.replicas, [](const auto &other) {
+			   return other.second == ReplicaState::kActive;
+		   });
+}
+
+} /* namespace */
+
+Replication::Replication(consensus::Store &store, peer::Network &network, bool recovers)
+	: network_(network), self_(network.options().peer_id), recovers_(recovers), proposals_(store, scheduler_),
+	  state_(std::make_shared<const model::ClusterState>())
+{
+}
+
+Replication::~Replication()
+{
+	stop();
+}
+
+void Replication::start(OpenStorage open_storage)
+{
+	const auto serve = [this](std::string_view bytes, const peer::Caller &caller) {
+		const AddressedRequest call = decode_request(bytes);
+		return encode_reply(get({call.collection, call.name, call.shard})->serve(call.request, caller.peer));
+	};
+	network_.serve(kAcceptorMethod, peer::Pool::kReplication, serve);
+	network_.serve(kMachineMethod, peer::Pool::kQuick, serve);
+	const std::lock_guard changing(changing_);
+	open_storage_ = std::move(open_storage);
+}
+
+void Replication::end_calls()
+{
+	const std::lock_guard changing(changing_);
+	open_storage_ = {};
+	for (const auto &entry : drivers_)
+		entry.second->close(
+			{model::ErrorKind::kUnavailable, "this peer is stopping; an update may or may not have been applied"});
+}
+
+void Replication::stop()
+{
+	end_calls();
+	scheduler_.stop();
+	const std::scoped_lock locks(changing_, mutex_);
+	drivers_.clear();
+}
+
+/* ---- following the state ---- */
+
+/* The drivers hear first, so that a request never names an epoch that they do not know. */
+void Replication::see(const consensus::StatePtr &state)
+{
+	const std::lock_guard changing(changing_);
+	if (state->revision < state_->revision)
+		return;
+	for (const auto &[name, before] : state_->collections)
+		if (const auto *now = collection_in(*state, name); !now || now->number != before->number)
+			close(*before);
+	for (const auto &[name, now] : state->collections)
+		if (collection_in(*state_, name) != now.get())
+			follow(*now);
+	const std::unique_lock lock(mutex_);
+	state_ = state;
+}
+
+void Replication::see_tables(const std::string &collection)
+{
+	const std::lock_guard changing(changing_);
+	if (const auto *metadata = collection_in(*state_, collection))
+		follow(*metadata);
+}
+
+void Replication::follow(const model::CollectionMetadata &collection)
+{
+	for (const auto &[id, placement] : collection.shards) {
+		const ShardAddress address{collection.number, collection.name, id};
+		std::shared_ptr<Driver> driver = find(address);
+		if (!driver && placement.replicas.contains(self_))
+			driver = open(address);
+		if (!driver)
+			continue;
+		driver->see(placement, collection.config.write_consistency_factor);
+		const std::unique_lock lock(mutex_);
+		drivers_.try_emplace({collection.number, id}, driver);
+	}
+}
+
+std::shared_ptr<Driver> Replication::open(const ShardAddress &address)
+{
+	auto storage = open_storage_ ? open_storage_(address) : nullptr;
+	if (!storage)
+		return nullptr;
+	return std::make_shared<Driver>(Services{network_, scheduler_, proposals_, recovers_}, address, std::move(storage));
+}
+
+void Replication::close(const model::CollectionMetadata &collection)
+{
+	const std::unique_lock lock(mutex_);
+	for (const auto &shard : collection.shards)
+		if (const auto entry = drivers_.extract({collection.number, shard.first}))
+			entry.mapped()->close(model::collection_not_found(collection.name));
+}
+
+/* ---- lookups ---- */
+
+consensus::StatePtr Replication::state() const
+{
+	const std::shared_lock lock(mutex_);
+	return state_;
+}
+
+std::shared_ptr<Driver> Replication::find(const ShardAddress &address) const
+{
+	const std::shared_lock lock(mutex_);
+	const auto found = drivers_.find({address.collection, address.shard});
+	return found == drivers_.end() ? nullptr : found->second;
+}
+
+std::shared_ptr<Driver> Replication::get(const ShardAddress &address) const
+{
+	if (auto driver = find(address))
+		return driver;
+	throw shard::NotLeader("peer " + std::to_string(self_) + " has no table for shard " +
+							   std::to_string(address.shard) + " of collection `" + address.name + "`",
+						   false);
+}
+
+bool Replication::is_recovering() const
+{
+	const consensus::StatePtr now = state();
+	for (const auto &collection : now->collections)
+		for (const auto &shard : collection.second->shards)
+			if (can_be_repaired(shard.second, self_))
+				return recovers_;
+	return false;
+}
+
+std::shared_ptr<const model::ShardPlacement> Replication::placement(const ShardAddress &address) const
+{
+	return find_placement(*state(), address);
+}
+
+bool Replication::is_readable(const ShardAddress &address) const
+{
+	const auto driver = find(address);
+	return driver && driver->is_readable();
+}
+
+shard::UpdateOutcome Replication::update(const ShardAddress &address, const shard::LeaderCall &call,
+										 const shard::UpdateRequest &request)
+{
+	return get(address)->update(call, request);
+}
+
+void Replication::read_confirmed(const ShardAddress &address, const shard::LeaderCall &call,
+								 const std::function<void()> &read)
+{
+	get(address)->read_confirmed(call, read);
+}
+
+} /* namespace vecext::replication */

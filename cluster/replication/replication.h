@@ -1,0 +1,80 @@
+/*
+ * replication.h: all replicas of this peer. It keeps a Driver for each one that has its table,
+ * and hands it the placements, the calls of other peers and the requests of clients.
+ *
+ * All calls may come from any thread.
+ */
+#pragma once
+
+#include <shared_mutex>
+
+#include "replication/proposals.h"
+
+namespace vecext::peer {
+class Network;
+}
+
+namespace vecext::shard {
+class ReplicaStorage;
+}
+
+namespace vecext::replication {
+
+class Driver;
+
+class Replication final : public shard::LocalReplicas {
+public:
+	/* Null while the shard has no table here. It must not wait. */
+	using OpenStorage = std::function<std::shared_ptr<shard::ReplicaStorage>(const shard::ShardAddress &)>;
+
+	/* The store and the network last until stop(). Without `recovers`, dead replicas stay dead. */
+	Replication(consensus::Store &store, peer::Network &network, bool recovers);
+	~Replication() override;
+
+	/* Once, before see(). From then on it answers other peers. */
+	void start(OpenStorage open_storage);
+
+	/* Neither waits for I/O. */
+	void see(const consensus::StatePtr &state);
+	void see_tables(const std::string &collection);
+
+	/* Whether a replica here is out of sync, and another one could repair it. */
+	bool is_recovering() const;
+
+	void end_calls(); /* fails the requests that wait, and all later ones */
+	void stop();      /* also waits for its threads, and lets go of the storages */
+
+	std::shared_ptr<const model::ShardPlacement> placement(const shard::ShardAddress &address) const override;
+	bool is_readable(const shard::ShardAddress &address) const override;
+	shard::UpdateOutcome update(const shard::ShardAddress &address, const shard::LeaderCall &call,
+								const shard::UpdateRequest &request) override;
+	void read_confirmed(const shard::ShardAddress &address, const shard::LeaderCall &call,
+						const std::function<void()> &read) override;
+
+private:
+	using Drivers = std::map<std::pair<uint64_t, model::ShardId>, std::shared_ptr<Driver>>;
+
+	consensus::StatePtr state() const;
+	std::shared_ptr<Driver> find(const shard::ShardAddress &address) const;
+	std::shared_ptr<Driver> get(const shard::ShardAddress &address) const; /* throws NotLeader */
+
+	/* With changing_ held. */
+	void follow(const model::CollectionMetadata &collection);
+	std::shared_ptr<Driver> open(const shard::ShardAddress &address);
+	void close(const model::CollectionMetadata &collection);
+
+	peer::Network &network_;
+	const model::PeerId self_;
+	const bool recovers_;
+	Scheduler scheduler_;
+	Proposals proposals_;
+
+	std::mutex changing_;      /* keeps the placements of each driver in order */
+	OpenStorage open_storage_; /* empty before start() and after end_calls() */
+
+	mutable std::shared_mutex mutex_; /* after changing_; writers of these two hold both */
+	consensus::StatePtr state_;
+	Drivers drivers_;
+};
+
+} /* namespace vecext::replication */
