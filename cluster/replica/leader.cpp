@@ -291,7 +291,8 @@ std::optional<Proposal> Leader::promotion(PeerId peer, const Follower &follower)
 		change.to.full_copies.insert(peer);
 		return change;
 	}
-	if (follower.state == ReplicaState::kRecovery && follower.is_close && follower.evidence.empty())
+	if (follower.state == ReplicaState::kRecovery && (follower.is_close || has(follower, known_.last_operation())) &&
+		follower.evidence.empty())
 		return change_of(peer, ReplicaState::kPartial, "it has nearly caught up");
 	if (follower.state == ReplicaState::kPartial &&
 		has(follower, has_settled_ ? acknowledged_ : known_.last_operation()))

@@ -1,0 +1,433 @@
+/*
+ * replica_world.h: the replicas of one shard, with the real Machine and Acceptor. A register stands
+ * for consensus. Nothing happens by itself: each message, commit and crash is a step that a test takes.
+ *
+ * Steps that are not possible do nothing. A broken promise throws std::logic_error.
+ */
+#pragma once
+
+#include <list>
+
+#include "replica/machine.h"
+#include "replica_memory.h"
+
+namespace vecext::replica::simulation {
+
+/* Deliberate mistakes around the real classes, which the checks must find. */
+enum class Mistake : uint8_t {
+	kNone,
+	kForgedReplies,  /* W3 */
+	kBlindCommits,   /* W4 and W6 */
+	kForgetPromises, /* W7 */
+	kForgetBacklog,  /* W8 */
+	kUnconfirmedReads,
+};
+
+class World {
+public:
+	struct Client {
+		Ticket ticket;
+		Log seen;
+		size_t safe_at_start = 0;
+		bool is_read = false;
+	};
+
+	struct Peer {
+		MemoryStorage disk;
+		size_t revision = 0;              /* of the placement that it has saved */
+		std::unique_ptr<Machine> machine; /* null while it is stopped */
+		std::unique_ptr<Acceptor> acceptor;
+		std::optional<Change> unreported; /* a commit that holds the storage's turn */
+		std::optional<Proposal> proposal, late_proposal;
+		size_t late_revision = 0;
+		std::vector<Client> clients;
+		bool is_wanted = false;
+	};
+
+	struct Flight {
+		PeerId from;
+		Call call;
+		enum Stage : uint8_t { kNew, kSent, kAnswered } stage = kNew;
+		Reply reply{};
+	};
+
+	/* Peers count from 1, and the first leads. In cut(), 0 is consensus. */
+	void found(int count, int write_consistency_factor, int initializing)
+	{
+		factor_ = std::max(1, write_consistency_factor);
+		peers.resize(count + 1);
+		placements.push_back({.replicas = {}, .leader = 1});
+		for (int id = 1; id <= count; id++)
+			placements[0].replicas[id] =
+				id == initializing ? model::ReplicaState::kInitializing : model::ReplicaState::kActive;
+		for (int id = 1; id <= count; id++)
+			start(id);
+	}
+
+	/* ---- clients ---- */
+
+	void begin_update(PeerId id, int row, int value)
+	{
+		Peer &peer = peers.at(id);
+		if (!peer.machine || peer.unreported || !peer.machine->takes_updates())
+			return;
+		const Change change = peer.disk.execute(peer.machine->placement().epoch, row, value);
+		require(numbered_.insert(change.position).second, "a position was given twice");
+		peer.unreported = change;
+	}
+
+	void end_update(PeerId id, bool is_in_doubt)
+	{
+		Peer &peer = peers.at(id);
+		const std::optional<Change> change = std::exchange(peer.unreported, std::nullopt);
+		if (!change)
+			return;
+		if (is_in_doubt) {
+			peer.machine->doubt_storage();
+		} else {
+			peer.machine->stored(peer.disk.status(), change);
+			peer.clients.push_back({peer.machine->ticket_for_update(change->position.epoch), peer.disk.log});
+			peer.machine->client_came();
+		}
+		advance(id);
+	}
+
+	void read(PeerId id)
+	{
+		Peer &peer = peers.at(id);
+		if (!peer.machine || peer.unreported || peer.machine->role() != Role::kLeading ||
+			!peer.machine->knows_storage())
+			return;
+		Ticket ticket = peer.machine->ticket_for_read(peer.machine->placement().epoch);
+		if (mistake == Mistake::kUnconfirmedReads)
+			ticket.round = 0;
+		peer.clients.push_back({ticket, peer.disk.log, safe.size(), true});
+		peer.machine->client_came();
+		advance(id);
+	}
+
+	/* A client waits there from now on. */
+	void want(PeerId id)
+	{
+		tell(id, [&](Machine &machine) {
+			if (!std::exchange(peers[id].is_wanted, true))
+				machine.client_came();
+		});
+	}
+
+	template <class Event> void tell(PeerId id, const Event &event)
+	{
+		if (!peers.at(id).machine)
+			return;
+		event(*peers[id].machine);
+		advance(id);
+	}
+
+	/* ---- the network ---- */
+
+	/* Takes the oldest call between the two one stage further. Returns whether it is still under way. */
+	bool step(PeerId from, PeerId to)
+	{
+		const auto flight = oldest(from, to);
+		if (flight == flights.end())
+			return false;
+		std::optional<Failure> failure;
+		if (flight->stage == Flight::kNew)
+			failure = peers[from].acceptor->add_patch(&flight->call);
+		else if (flight->stage == Flight::kSent)
+			failure = deliver(&*flight);
+		else if (cuts.contains({to, from}))
+			failure = Failure{Failure::kSilent};
+		if (failure || flight->stage == Flight::kAnswered) {
+			end_call(flight, failure);
+			return false;
+		}
+		flight->stage = flight->stage == Flight::kNew ? Flight::kSent : Flight::kAnswered;
+		return true;
+	}
+
+	void call(PeerId from, PeerId to)
+	{
+		while (step(from, to)) {
+		}
+	}
+
+	void fail(PeerId from, PeerId to, Failure::Kind kind)
+	{
+		if (const auto flight = oldest(from, to); flight != flights.end())
+			end_call(flight, Failure{kind});
+	}
+
+	/* A request whose call has failed arrives after all, or again. */
+	void deliver_late(size_t number)
+	{
+		if (number < late.size())
+			deliver(&late[number]);
+	}
+
+	/* ---- consensus ---- */
+
+	void see(PeerId id)
+	{
+		if (cuts.contains({id, 0}) || peers.at(id).revision + 1 == placements.size())
+			return;
+		tell(id, [&](Machine &machine) {
+			peers[id].revision = placements.size() - 1;
+			machine.see(placements.back(), factor_);
+		});
+	}
+
+	/* Ends the peer's proposal. Without `commits` it times out, and commit_late() may follow. */
+	void propose(PeerId id, bool commits)
+	{
+		Peer &peer = peers.at(id);
+		if (!peer.proposal)
+			return;
+		peer.late_proposal = std::exchange(peer.proposal, std::nullopt);
+		peer.late_revision = placements.size();
+		if (commits && !cuts.contains({id, 0})) {
+			commit_late(id);
+			see(id);
+		}
+		tell(id, [](Machine &machine) { machine.proposed(); });
+	}
+
+	void commit_late(PeerId id)
+	{
+		const std::optional<Proposal> proposal = std::exchange(peers.at(id).late_proposal, std::nullopt);
+		if (proposal && peers[id].late_revision == placements.size() &&
+			(proposal->from == placements.back() || mistake == Mistake::kBlindCommits))
+			placements.push_back(proposal->to);
+	}
+
+	void activate(PeerId id)
+	{
+		if (state_of(id) == model::ReplicaState::kInitializing && peers[id].machine)
+			placements.emplace_back(placements.back()).replicas[id] = model::ReplicaState::kActive;
+	}
+
+	model::ReplicaState state_of(PeerId id) const { return placements.back().replicas.at(id); }
+
+	/* ---- processes and time ---- */
+
+	void start(PeerId id)
+	{
+		Peer &peer = peers.at(id);
+		if (peer.machine)
+			return;
+		peer.machine = std::make_unique<Machine>(id);
+		peer.acceptor = std::make_unique<Acceptor>(peer.disk, ++starts_ << 32);
+		peer.machine->set_time(now_);
+		peer.machine->see(placements[peer.revision], factor_);
+		advance(id);
+	}
+
+	void stop(PeerId id)
+	{
+		Peer &peer = peers.at(id);
+		peer.machine.reset();
+		propose(id, false);
+		for (const Flight &flight : flights)
+			if (flight.from == id)
+				keep_for_later(flight);
+		flights.remove_if([id](const Flight &flight) { return flight.from == id; });
+		peer.unreported.reset();
+		peer.clients.clear();
+		peer.is_wanted = false;
+		if (mistake == Mistake::kForgetBacklog)
+			peer.disk.backlog = 0;
+		if (mistake == Mistake::kForgetPromises)
+			peer.disk.promised = 0;
+	}
+
+	void prune(PeerId id, size_t kept)
+	{
+		Peer &peer = peers.at(id);
+		if (peer.unreported || kept > peer.disk.log.size())
+			return;
+		peer.disk.history.forget_through(peer.disk.log.size() - kept);
+		tell(id, [&](Machine &machine) { machine.stored(peer.disk.status()); });
+	}
+
+	/* A machine runs only when it has asked to, so a forgotten timer stops the world. */
+	void wait(int milliseconds)
+	{
+		now_ += std::chrono::milliseconds(milliseconds);
+		for (PeerId id = 1; id < peers.size(); id++) {
+			if (!peers[id].machine)
+				continue;
+			peers[id].machine->set_time(now_);
+			if (peers[id].machine->wake_at() <= now_)
+				advance(id);
+		}
+	}
+
+	/* Does all that can happen in so many seconds. */
+	void run(int seconds)
+	{
+		for (int tick = 0; tick < 2 * seconds; tick++) {
+			for (int rounds = 0; run_round(); rounds++)
+				require(rounds < 200, "the replicas talk without a pause");
+			wait(500);
+		}
+	}
+
+	/* ---- checks ---- */
+
+	void check_members() const
+	{
+		for (const auto &replica : placements.back().replicas) {
+			const MemoryStorage &disk = peers[replica.first].disk;
+			if (replica.second != model::ReplicaState::kActive)
+				continue;
+			require(disk.is_whole(), "an active replica is half repaired");
+			require(safe.empty() || (disk.log.size() >= safe.size() && disk.log[safe.size() - 1] == safe.back()),
+					"an active replica lacks an acknowledged write");
+		}
+	}
+
+	/* Ends all faults. Then all replicas must become active, with the rows that the history gives. */
+	void settle()
+	{
+		cuts.clear();
+		for (PeerId id = 1; id < peers.size(); id++)
+			start(id);
+		for (int seconds = 0; !is_settled(); seconds++) {
+			require(seconds < 60, "the replicas do not settle");
+			run(1);
+		}
+		const Log &log = peers[1].disk.log;
+		require(log.size() >= safe.size() && std::equal(safe.begin(), safe.end(), log.begin()),
+				"an acknowledged write is lost");
+		Rows rows{};
+		for (const Write &write : log)
+			rows[write.row] = write.value;
+		for (PeerId id = 1; id < peers.size(); id++)
+			require(peers[id].disk.rows == rows, "a replica's rows differ from the history");
+	}
+
+	Mistake mistake = Mistake::kNone;
+	std::vector<Peer> peers;
+	std::vector<model::ShardPlacement> placements; /* by revision */
+	std::list<Flight> flights;
+	std::vector<Flight> late;
+	std::set<std::pair<PeerId, PeerId>> cuts;
+	Log safe; /* what clients have been told */
+	size_t answered_reads = 0;
+
+private:
+	using Flights = std::list<Flight>;
+
+	Flights::iterator oldest(PeerId from, PeerId to)
+	{
+		return std::find_if(flights.begin(), flights.end(),
+							[&](const Flight &flight) { return flight.from == from && flight.call.peer == to; });
+	}
+
+	void advance(PeerId id)
+	{
+		Peer &peer = peers[id];
+		Actions actions = peer.machine->advance();
+		for (Call &next : actions.calls)
+			flights.push_back({id, std::move(next)});
+		if (actions.proposal)
+			peer.proposal = std::move(actions.proposal);
+		std::erase_if(peer.clients, [&](const Client &client) {
+			if (peer.machine->is_acknowledged(client.ticket))
+				answer(client);
+			else if (peer.machine->leads(client.ticket.epoch))
+				return false;
+			peer.machine->client_left();
+			return true;
+		});
+	}
+
+	void answer(const Client &client)
+	{
+		const size_t shared = std::min(safe.size(), client.seen.size());
+		require(shared == 0 || safe[shared - 1] == client.seen[shared - 1],
+				"two clients were told different histories");
+		require(client.seen.size() >= client.safe_at_start, "a read went back in time");
+		if (client.seen.size() > safe.size())
+			safe = client.seen;
+		answered_reads += client.is_read ? 1 : 0;
+	}
+
+	std::optional<Failure> deliver(Flight *flight)
+	{
+		const PeerId to = flight->call.peer;
+		const Request &request = flight->call.request;
+		Peer &peer = peers[to];
+		if (cuts.contains({flight->from, to}))
+			return Failure{Failure::kSilent};
+		if (!peer.machine)
+			return Failure{Failure::kRefused};
+		if (request.kind == Request::kRecover) {
+			peer.machine->asked_to_recover(flight->from);
+		} else if (request.kind == Request::kTakeOver) {
+			peer.machine->asked_to_take_over(request.epoch, "");
+		} else if (peer.unreported) {
+			return Failure{Failure::kBusy};
+		} else {
+			flight->reply = peer.acceptor->answer(request);
+			peer.machine->stored(flight->reply.status);
+		}
+		advance(to);
+		return std::nullopt;
+	}
+
+	void keep_for_later(const Flight &flight)
+	{
+		if (flight.stage != Flight::kNew && flight.from != flight.call.peer)
+			late.push_back(flight);
+	}
+
+	void end_call(Flights::iterator place, const std::optional<Failure> &failure)
+	{
+		const Flight flight = std::move(*place);
+		flights.erase(place);
+		Peer &peer = peers[flight.from];
+		if (!failure) {
+			peer.machine->answered(flight.call, flight.reply);
+		} else if (mistake == Mistake::kForgedReplies && flight.call.request.kind == Request::kAppend) {
+			peer.machine->answered(flight.call, {peer.disk.status()});
+		} else {
+			keep_for_later(flight);
+			peer.machine->failed(flight.call, *failure);
+		}
+		advance(flight.from);
+	}
+
+	/* Returns whether anything happened. */
+	bool run_round()
+	{
+		const size_t revisions = placements.size();
+		for (PeerId id = 1; id < peers.size(); id++) {
+			end_update(id, false);
+			activate(id);
+			see(id);
+			propose(id, true);
+		}
+		const size_t calls = flights.size();
+		for (size_t i = 0; i < calls; i++)
+			call(flights.front().from, flights.front().call.peer);
+		check_members();
+		return calls > 0 || placements.size() > revisions;
+	}
+
+	bool is_settled() const
+	{
+		for (PeerId id = 1; id < peers.size(); id++)
+			if (state_of(id) != model::ReplicaState::kActive || !peers[id].clients.empty() ||
+				peers[id].disk.log != peers[1].disk.log)
+				return false;
+		return peers[placements.back().leader].machine->takes_updates();
+	}
+
+	uint32_t factor_ = 1;
+	uint64_t starts_ = 0;
+	Time now_;
+	std::set<Position> numbered_;
+};
+
+} /* namespace vecext::replica::simulation */
