@@ -80,10 +80,11 @@ LocalPeer::LocalPeer(TableOfContent &toc, consensus::Store &store, peer::Network
 	  adoption_(claimed_state(toc, store), [this](const auto &name, const auto &state) { adopt(name, state); }),
 	  activator_([this](const std::stop_token &stop) { activate_replicas(stop); })
 {
-	replication_.start([&toc](const shard::ShardAddress &address) {
+	const auto open_storage = [&toc](const shard::ShardAddress &address) {
 		const auto found = toc.find(address.name);
 		return found && found->number() == address.collection ? found->replica_storage(address.shard) : nullptr;
-	});
+	};
+	replication_.start(open_storage, [&toc] { return toc.is_ready(); });
 	store_.watch([this](const consensus::StatePtr &state) {
 		if (!collection::is_member(*state, toc_.peer_id())) /* a removed peer keeps what it has */
 			return;

@@ -41,7 +41,8 @@ void Machine::see(const model::ShardPlacement &placement, uint32_t write_consist
 	known_.placement = placement;
 	known_.write_consistency_factor = write_consistency_factor;
 
-	if (placement.leader != known_.self || state != ReplicaState::kActive || placement.epoch < newest_epoch_) {
+	if (placement.leader != known_.self || state != ReplicaState::kActive || placement.epoch < newest_epoch_ ||
+		placement.epoch == spent_epoch_) {
 		leader_.reset();
 		return;
 	}
@@ -59,9 +60,15 @@ void Machine::hear_of(Epoch epoch)
 
 void Machine::stored(Status status, std::optional<Change> change)
 {
+	hear_of(status.promised);
+	/* As when an external PostgreSQL fails over. In the same epoch, numbers would be given twice. */
+	if (leader_ && status.history.last() < known_.own.history.last()) {
+		leader_.reset();
+		spent_epoch_ = known_.placement.epoch;
+		takeover_ = {spent_epoch_, Time::max(), "its database has lost commits"};
+	}
 	known_.own = std::move(status);
 	is_certain_ = true;
-	hear_of(known_.own.promised);
 	if (leader_ && change && change->body)
 		leader_->committed(*std::move(change));
 }
@@ -112,7 +119,7 @@ void Machine::asked_to_recover(PeerId peer)
 
 void Machine::asked_to_take_over(Epoch epoch, const std::string &reason)
 {
-	if (epoch >= known_.placement.epoch)
+	if (epoch >= known_.placement.epoch && epoch != spent_epoch_)
 		takeover_ = {epoch, known_.now + kTakeoverWish, reason};
 }
 
@@ -198,13 +205,19 @@ std::optional<Call> Machine::next_plea()
 /* The candidate makes the proposal: a peer whose disk is full cannot take part in consensus. */
 std::optional<Call> Machine::plea_for_takeover()
 {
-	std::vector<PeerId> candidates;
+	const std::vector<PeerId> peers = candidates();
+	if (peers.empty())
+		return std::nullopt;
+	return known_.new_call(peers[takeover_pleas_++ % peers.size()], Request::kTakeOver);
+}
+
+std::vector<PeerId> Machine::candidates() const
+{
+	std::vector<PeerId> peers;
 	for (const auto &replica : known_.placement.replicas)
 		if (replica.second == ReplicaState::kActive && replica.first != known_.placement.leader)
-			candidates.insert(candidates.begin(), replica.first);
-	if (candidates.empty())
-		return std::nullopt;
-	return known_.new_call(candidates[takeover_pleas_++ % candidates.size()], Request::kTakeOver);
+			peers.insert(peers.begin(), replica.first);
+	return peers;
 }
 
 /* ---- for clients ---- */

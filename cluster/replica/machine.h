@@ -64,6 +64,7 @@ public:
 	Role role() const;
 	bool leads(Epoch epoch) const { return leader_ && epoch == known_.placement.epoch; }
 	bool is_in_sync() const { return known_.is_active(known_.self) && known_.own.is_whole(); }
+	bool has_successor() const { return !candidates().empty(); }
 	bool knows_storage() const { return is_certain_; }
 
 	/* Ask while no other call of the storage can begin, and then commit in the placement's epoch. */
@@ -92,11 +93,13 @@ private:
 	bool prepare_storage(std::vector<Call> *calls);
 	std::optional<Call> next_plea();
 	std::optional<Call> plea_for_takeover();
+	std::vector<PeerId> candidates() const; /* the other members, highest id first */
 	std::optional<Proposal> takeover();
 
 	Knowledge known_;
 	std::unique_ptr<Leader> leader_;
 	Epoch newest_epoch_ = 0; /* that anybody has told of */
+	Epoch spent_epoch_ = 0;  /* in which this leader's storage lost commits */
 
 	bool is_certain_ = false; /* known_.own is what the disk has */
 	bool has_own_call_ = false;

@@ -3,6 +3,8 @@
  */
 #include "replication/courier.h"
 
+#include <utility>
+
 #include "peer/messages.h"
 #include "replica/evidence.h"
 
@@ -12,20 +14,38 @@ using replica::Failure;
 
 namespace {
 
-constexpr std::chrono::milliseconds kSilenceCheckPeriod{50};
+constexpr std::chrono::milliseconds kSilenceCheckPeriod{50}, kHealthCheckPeriod{1000};
 /* After a pause of this process, every peer seems silent until it has had time to answer. */
 constexpr std::chrono::milliseconds kLeastWait{500};
 constexpr size_t kSlowestBytesPerSecond = 256 << 10;
+
+/* Throws the peer's complaint. A check that gets lost proves nothing. */
+void end_health_check(rpc::Pending &check)
+{
+	try {
+		check.await();
+	} catch (const peer::TransportError &) {
+		return;
+	}
+}
 
 Outcome await_reply(peer::Network &network, model::PeerId peer, rpc::Pending &call, replica::Time since)
 {
 	/* The rest of the timeout is for the eviction. */
 	const auto longest_silence = network.options().silence_timeout * 9 / 10;
-	while (!call.wait_until(rpc::Clock::now() + kSilenceCheckPeriod))
-		if (const auto silence = network.silence(peer);
-			silence >= longest_silence && rpc::Clock::now() >= since + kLeastWait)
-			return Failure{Failure::kSilent, "Peer " + std::to_string(peer) + " has been silent for " +
-												 std::to_string(silence.count()) + " ms"};
+	replica::Time next_check = rpc::Clock::now() + kHealthCheckPeriod;
+	peer::PendingCall check;
+	while (!call.wait_until(rpc::Clock::now() + kSilenceCheckPeriod)) {
+		const replica::Time now = rpc::Clock::now();
+		if (const auto silence = network.silence(peer); silence >= longest_silence && now >= since + kLeastWait)
+			return Failure{Failure::kSilent, "it has been silent for " + std::to_string(silence.count()) + " ms"};
+		if (check && check->wait_until(now))
+			end_health_check(*std::exchange(check, nullptr));
+		if (!check && now >= next_check) {
+			check = network.start_call(peer, kHealthMethod, "");
+			next_check = now + kHealthCheckPeriod;
+		}
+	}
 	return decode_reply(call.await());
 }
 

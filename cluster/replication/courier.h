@@ -13,13 +13,15 @@ namespace vecext::replication {
 
 /* Requests for an Acceptor wait for PostgreSQL. Those for a Machine wait for nothing. */
 inline constexpr char kAcceptorMethod[] = "Replicas/Accept", kMachineMethod[] = "Replicas/Ask";
+/* Its request and reply are empty. It fails while the peer's PostgreSQL is down. */
+inline constexpr char kHealthMethod[] = "Replicas/Health";
 
 using Outcome = std::variant<replica::Reply, replica::Failure>;
 
 /* What an error of a storage or of the network says about a replica. */
 replica::Failure failure_from(const std::exception &error);
 
-/* Waits as long as the peer answers greetings, up to a minute and more for a large request.
+/* Waits as long as the peer and its PostgreSQL live, up to a minute, or more for a large request.
  * `since` is when the call was first wanted. */
 Outcome deliver(peer::Network &network, model::PeerId peer, const AddressedRequest &request, replica::Time since,
 				const std::atomic<bool> &cancelled);

@@ -36,6 +36,7 @@ Driver::Driver(const Services &services, shard::ShardAddress address, std::share
 void Driver::see(const model::ShardPlacement &placement, uint32_t write_consistency_factor)
 {
 	tell([&] {
+		is_alone_ = placement.replicas.size() == 1;
 		log_changes(machine_.placement(), placement);
 		machine_.see(placement, write_consistency_factor);
 	});
@@ -47,6 +48,11 @@ void Driver::close(const model::Error &why)
 		closing_error_ = std::make_exception_ptr(why);
 		is_closed_ = true;
 	});
+}
+
+void Driver::resign()
+{
+	tell([this] { machine_.resign(); });
 }
 
 void Driver::log_changes(const model::ShardPlacement &before, const model::ShardPlacement &after) const
@@ -179,11 +185,9 @@ replica::Reply Driver::accept(const Request &request)
 		tell([&] { machine_.stored(reply.status); });
 		return reply;
 	} catch (const std::exception &error) {
-		const bool is_broken = failure_from(error).kind == Failure::kBroken;
-		tell([&] {
-			is_broken_ = is_broken_ || (is_broken && machine_.placement().replicas.size() > 1);
-			machine_.doubt_storage();
-		});
+		if (failure_from(error).kind == Failure::kBroken)
+			is_broken_ = true;
+		tell([this] { machine_.doubt_storage(); });
 		throw;
 	}
 }

@@ -10,6 +10,7 @@
 #include "replica/acceptor.h"
 #include "replica/machine.h"
 #include "replication/courier.h"
+#include "replication/database_watch.h"
 #include "replication/proposals.h"
 #include "shard/replica_storage.h"
 
@@ -20,6 +21,7 @@ struct Services {
 	peer::Network &network;
 	Scheduler &scheduler;
 	Proposals &proposals;
+	const DatabaseWatch &database;
 	bool recovers = true; /* dead replicas ask for their repair */
 };
 
@@ -30,7 +32,8 @@ public:
 	/* These never wait. After close(), clients get `why` and no more work begins. */
 	void see(const model::ShardPlacement &placement, uint32_t write_consistency_factor);
 	void close(const model::Error &why);
-	bool is_readable() const { return is_in_sync_ && !is_broken_; }
+	void resign();
+	bool is_readable() const { return is_in_sync_ && (is_alone_ || is_healthy()); }
 
 	/* A request of another replica. Throws the storage's errors. */
 	replica::Reply serve(const replica::Request &request, model::PeerId caller);
@@ -58,6 +61,7 @@ private:
 	void set_timer(replica::Time time);
 	void log_changes(const model::ShardPlacement &before, const model::ShardPlacement &after) const;
 
+	bool is_healthy() const { return !is_broken_ && !services_.database.is_down(); }
 	void carry_out(replica::Call call, replica::Time since);
 	std::optional<replica::Failure> prepare(replica::Call *call);
 	Outcome outcome_of(replica::Call *call, replica::Time since);
@@ -84,7 +88,7 @@ private:
 	uint64_t updates_begun_ = 0, updates_ended_ = 0;
 	std::exception_ptr closing_error_;
 
-	std::atomic<bool> is_closed_ = false, is_in_sync_ = false;
+	std::atomic<bool> is_closed_ = false, is_in_sync_ = false, is_alone_ = false;
 	/* Its last write for a leader failed. With a full disk it cannot learn of its eviction. */
 	std::atomic<bool> is_broken_ = false;
 };

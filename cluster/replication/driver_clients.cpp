@@ -12,7 +12,13 @@ using model::ErrorKind;
 namespace {
 
 constexpr std::chrono::milliseconds kWaitForEpoch{200}, kWaitForTakeover{3000}, kHangUpCheckPeriod{100};
-constexpr std::chrono::seconds kLeastTimeForFollowers{1};
+constexpr std::chrono::seconds kLeastTimeForFollowers{1}, kWaitForSuccessor{1};
+
+bool is_fault_of_storage(const model::Error &error)
+{
+	const ErrorKind kind = error.kind();
+	return kind == ErrorKind::kInternal || kind == ErrorKind::kInsufficientStorage || kind == ErrorKind::kUnavailable;
+}
 
 } /* namespace */
 
@@ -52,17 +58,30 @@ public:
 	/* Sets `epoch`. If this replica does not lead it, the next wait() throws. */
 	void await_leadership(const shard::LeaderCall &call)
 	{
-		if (call.take_over)
+		const bool takes_over = call.take_over && !driver_.services_.database.is_down();
+		if (takes_over)
 			tell([&] { machine_.asked_to_take_over(call.epoch, "a request cannot reach the last leader"); });
 		const auto is_decided = [&] {
 			const uint64_t known = machine_.placement().epoch;
-			const bool is_candidate =
-				call.take_over && known == call.epoch && machine_.role() == replica::Role::kFollowing;
+			const bool is_candidate = takes_over && known == call.epoch && machine_.role() == replica::Role::kFollowing;
 			return driver_.is_closed_ || (known >= call.epoch && !is_candidate);
 		};
-		const replica::Time until = since_ + (call.take_over ? kWaitForTakeover : kWaitForEpoch);
+		const replica::Time until = since_ + (takes_over ? kWaitForTakeover : kWaitForEpoch);
 		driver_.changed_.wait_until(lock_, std::min(until, deadline.time), is_decided);
 		epoch = machine_.placement().epoch;
+	}
+
+	/* After a fault of the own storage. Throws NotLeader if a member takes over soon, so that the
+	 * request is repeated there. */
+	void hand_over()
+	{
+		if (!lock_)
+			lock_.lock();
+		if (!machine_.has_successor())
+			return;
+		tell([this] { machine_.resign(); });
+		driver_.changed_.wait_for(lock_, kWaitForSuccessor, [this] { return !machine_.leads(epoch); });
+		require_leadership();
 	}
 
 	/* False at the deadline. Throws if waiting cannot help. */
@@ -128,7 +147,7 @@ shard::UpdateOutcome Driver::update(const shard::LeaderCall &call, const shard::
 		const replica::Time now = Clock::now();
 		client.deadline.time = std::max(client.deadline.time, now + 2 * (now - start) + kLeastTimeForFollowers);
 		const replica::Ticket ticket = machine_.ticket_for_update(client.epoch);
-		client.await([&] { return machine_.is_acknowledged(ticket); });
+		client.await([&] { return machine_.is_acknowledged(ticket) && !machine_.has_too_few_members(); });
 		if (executed.is_last)
 			return executed.outcome;
 	}
@@ -149,9 +168,17 @@ std::optional<shard::Executed> Driver::execute_next(Client &client, const shard:
 		const shard::Leadership leadership{client.epoch, machine_.journal_needed_after(),
 										   machine_.placement().replicas.size() > 1};
 		updates_begun_++;
-		shard::Executed executed;
-		client.unlocked([&] { executed = execute(request, leadership, client.deadline); });
-		return executed;
+		try {
+			shard::Executed executed;
+			client.unlocked([&] { executed = execute(request, leadership, client.deadline); });
+			return executed;
+		} catch (const model::Error &error) {
+			turn.unlock();
+			client.has_written = true; /* perhaps */
+			if (is_fault_of_storage(error))
+				client.hand_over();
+			throw;
+		}
 	}
 	return std::nullopt;
 }
@@ -168,15 +195,10 @@ shard::Executed Driver::execute(const shard::UpdateRequest &request, const shard
 			machine_.stored(status, std::exchange(executed.change, std::nullopt));
 		});
 		return executed;
-	} catch (const std::exception &error) {
-		const auto *known = dynamic_cast<const model::Error *>(&error);
-		const ErrorKind kind = known ? known->kind() : ErrorKind::kInternal;
-		tell([&] {
+	} catch (...) {
+		tell([this] {
 			updates_ended_ = updates_begun_;
 			machine_.doubt_storage();
-			if (kind == ErrorKind::kInternal || kind == ErrorKind::kInsufficientStorage ||
-				kind == ErrorKind::kUnavailable)
-				machine_.resign();
 		});
 		throw;
 	}

@@ -31,7 +31,7 @@ bool can_be_repaired(const model::ShardPlacement &placement, model::PeerId peer)
 
 Replication::Replication(consensus::Store &store, peer::Network &network, bool recovers)
 	: network_(network), self_(network.options().peer_id), recovers_(recovers), proposals_(store, scheduler_),
-	  state_(std::make_shared<const model::ClusterState>())
+	  database_(scheduler_, network.options().silence_timeout), state_(std::make_shared<const model::ClusterState>())
 {
 }
 
@@ -40,16 +40,31 @@ Replication::~Replication()
 	stop();
 }
 
-void Replication::start(OpenStorage open_storage)
+void Replication::start(OpenStorage open_storage, DatabaseWatch::Probe probe)
 {
-	const auto serve = [this](std::string_view bytes, const peer::Caller &caller) {
+	database_.start([this, probe = std::move(probe)] { return !has_replicated_ || probe(); }, [this] { resign_all(); });
+	const auto check_health = [this](std::string_view, const peer::Caller &) {
+		if (database_.is_down())
+			throw model::internal("its PostgreSQL does not answer");
+		return std::string();
+	};
+	const auto serve = [this, check_health](std::string_view bytes, const peer::Caller &caller) {
+		check_health(bytes, caller);
 		const AddressedRequest call = decode_request(bytes);
 		return encode_reply(get({call.collection, call.name, call.shard})->serve(call.request, caller.peer));
 	};
 	network_.serve(kAcceptorMethod, peer::Pool::kReplication, serve);
+	network_.serve(kHealthMethod, peer::Pool::kQuick, check_health);
 	network_.serve(kMachineMethod, peer::Pool::kQuick, serve);
 	const std::lock_guard changing(changing_);
 	open_storage_ = std::move(open_storage);
+}
+
+void Replication::resign_all() const
+{
+	const std::shared_lock lock(mutex_);
+	for (const auto &entry : drivers_)
+		entry.second->resign();
 }
 
 void Replication::end_calls()
@@ -103,6 +118,7 @@ void Replication::follow(const model::CollectionMetadata &collection)
 			driver = open(address);
 		if (!driver)
 			continue;
+		has_replicated_ = has_replicated_ || placement.replicas.size() > 1;
 		driver->see(placement, collection.config.write_consistency_factor);
 		const std::unique_lock lock(mutex_);
 		drivers_.try_emplace({collection.number, id}, driver);
@@ -114,7 +130,8 @@ std::shared_ptr<Driver> Replication::open(const ShardAddress &address)
 	auto storage = open_storage_ ? open_storage_(address) : nullptr;
 	if (!storage)
 		return nullptr;
-	return std::make_shared<Driver>(Services{network_, scheduler_, proposals_, recovers_}, address, std::move(storage));
+	return std::make_shared<Driver>(Services{network_, scheduler_, proposals_, database_, recovers_}, address,
+									std::move(storage));
 }
 
 void Replication::close(const model::CollectionMetadata &collection)

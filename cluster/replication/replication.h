@@ -8,6 +8,7 @@
 
 #include <shared_mutex>
 
+#include "replication/database_watch.h"
 #include "replication/proposals.h"
 
 namespace vecext::peer {
@@ -32,7 +33,7 @@ public:
 	~Replication() override;
 
 	/* Once, before see(). From then on it answers other peers. */
-	void start(OpenStorage open_storage);
+	void start(OpenStorage open_storage, DatabaseWatch::Probe probe);
 
 	/* Neither waits for I/O. */
 	void see(const consensus::StatePtr &state);
@@ -57,6 +58,7 @@ private:
 	consensus::StatePtr state() const;
 	std::shared_ptr<Driver> find(const shard::ShardAddress &address) const;
 	std::shared_ptr<Driver> get(const shard::ShardAddress &address) const; /* throws NotLeader */
+	void resign_all() const;
 
 	/* With changing_ held. */
 	void follow(const model::CollectionMetadata &collection);
@@ -68,6 +70,8 @@ private:
 	const bool recovers_;
 	Scheduler scheduler_;
 	Proposals proposals_;
+	DatabaseWatch database_;
+	std::atomic<bool> has_replicated_ = false; /* until then nobody could stand in, so nothing is probed */
 
 	std::mutex changing_;      /* keeps the placements of each driver in order */
 	OpenStorage open_storage_; /* empty before start() and after end_calls() */

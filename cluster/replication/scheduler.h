@@ -21,6 +21,7 @@ struct Lane {
 		kCalls,     /* 16 threads */
 		kRepairs,   /* one thread, since a repair competes with clients */
 		kProposals, /* one thread */
+		kProbes,    /* one thread */
 	};
 
 	Purpose purpose = kCalls;

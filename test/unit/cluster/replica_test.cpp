@@ -23,6 +23,22 @@ TEST(ReplicaScripts, Pass)
 	EXPECT_GE(scripts, 12U);
 }
 
+TEST(ReplicaMachine, ALeaderGetsBackWhatItsDatabaseLost)
+{
+	simulation::World world;
+	world.found(2, 1, 0);
+	world.run(1);
+	const simulation::MemoryStorage backup = world.peers[1].disk;
+	whole_update(world, {1, 0, 7});
+	world.run(1);
+	ASSERT_EQ(std::exchange(world.safe, {}).size(), 1U);
+	world.peers[1].disk = backup;
+	world.tell(1, [](Machine &machine) { machine.doubt_storage(); });
+	world.settle();
+	EXPECT_EQ(world.placements.back().epoch, 2U);
+	EXPECT_EQ(world.peers[1].disk.rows[0], 7);
+}
+
 TEST(ReplicaHistory, FindsWhereTwoPart)
 {
 	History deposed{{}, {{1, 4}, {2, 9}}}, leader{{}, {{1, 4}, {2, 7}, {4, 20}}};

@@ -236,8 +236,6 @@ public:
 		peer.is_wanted = false;
 		if (mistake == Mistake::kForgetBacklog)
 			peer.disk.backlog = 0;
-		if (mistake == Mistake::kForgetPromises)
-			peer.disk.promised = 0;
 	}
 
 	void prune(PeerId id, size_t kept)
@@ -369,6 +367,8 @@ private:
 		} else if (peer.unreported) {
 			return Failure{Failure::kBusy};
 		} else {
+			if (mistake == Mistake::kForgetPromises && to != flight->from)
+				peer.disk.promised = 0;
 			flight->reply = peer.acceptor->answer(request);
 			peer.machine->stored(flight->reply.status);
 		}
