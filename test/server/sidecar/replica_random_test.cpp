@@ -139,12 +139,7 @@ public:
 		for (Player &player : players_) {
 			player.repair_from(*leader_, 500);
 			player.expect_equal_to(*leader_);
-			const std::string requests =
-								  "SELECT string_agg((operation, epoch, request, missing)::text, '' ORDER BY operation)"
-								  " FROM journal",
-							  recent = " AND operation + 20 > " + std::to_string(player.position().operation);
-			const auto of = [&](const Player &who) { return who.node.value(requests + who.own + recent); };
-			EXPECT_EQ(of(player), of(*leader_));
+			EXPECT_EQ(last_requests(player), last_requests(*leader_));
 		}
 	}
 
@@ -159,6 +154,12 @@ private:
 		replica::Change change;
 		TestReplica::Cells cells;
 	};
+
+	static std::string last_requests(const Player &player)
+	{
+		return player.node.value("SELECT ARRAY(SELECT (operation, epoch, request, missing) FROM journal" + player.own +
+								 " ORDER BY operation DESC LIMIT 20)");
+	}
 
 	void act(Player &player)
 	{

@@ -11,8 +11,6 @@
 namespace vecext {
 namespace {
 
-using model::ErrorKind;
-
 class Replicas : public testing::Test {
 protected:
 	/* Runs PL/pgSQL whenever a transaction that has written the table commits. */
@@ -137,9 +135,9 @@ TEST_F(Replicas, AJournalWithAGapLeadsToAFullCopy)
 TEST_F(Replicas, ChangesMustFollowAndMayComeTwice)
 {
 	const replica::Change first = leader_.lead(numbered_points(1, 1)), second = leader_.lead(numbered_points(2, 1));
-	EXPECT_EQ(error_kind_of([&] { follower_.append({second}); }), ErrorKind::kUnavailable);
+	EXPECT_EQ(error_kind_of([&] { follower_.append({second}); }), model::ErrorKind::kUnavailable);
 	const replica::Change cut{first.position, std::make_shared<std::string>(first.body->substr(0, 50))};
-	EXPECT_EQ(error_kind_of([&] { follower_.append({cut}); }), ErrorKind::kMalformed);
+	EXPECT_EQ(error_kind_of([&] { follower_.append({cut}); }), model::ErrorKind::kMalformed);
 	follower_.append({first});
 	follower_.append({first, second});
 	follower_.expect_equal_to(leader_);
@@ -154,10 +152,10 @@ TEST_F(Replicas, ADivergedTableIsCopiedWithoutRewritingEqualRows)
 	for (const model::UpdateOperation &update : updates) {
 		node_.sql("DELETE FROM " + follower_.table + " WHERE id = '1'");
 		node_.sql("UPDATE " + follower_.table + R"( SET payload = '{"a": 1.0}' WHERE id = '2')");
-		EXPECT_EQ(error_kind_of([&] { follower_.append({leader_.lead(update)}); }), ErrorKind::kInternal);
+		EXPECT_EQ(error_kind_of([&] { follower_.append({leader_.lead(update)}); }), model::ErrorKind::kInternal);
 		follower_.reopen();
 		EXPECT_TRUE(follower_.status().is_copying);
-		EXPECT_EQ(error_kind_of([&] { follower_.execute(update); }), ErrorKind::kUnavailable);
+		EXPECT_EQ(error_kind_of([&] { follower_.execute(update); }), model::ErrorKind::kUnavailable);
 		EXPECT_EQ(follower_.repair_from(leader_, 0), 10);
 		follower_.expect_equal_to(leader_);
 	}
@@ -198,7 +196,7 @@ TEST_F(Replicas, StatusWaitsForALingeringTransaction)
 	auto lingering = std::async(std::launch::async, [&] { leader_.lead(numbered_points(1, 1)); });
 	await_row("SELECT FROM pg_stat_activity WHERE wait_event = 'advisory'");
 	const auto restarted = node_.toc->get("leader")->replica_storage(0);
-	EXPECT_EQ(error_kind_of([&] { restarted->status(); }), ErrorKind::kTimeout);
+	EXPECT_EQ(error_kind_of([&] { restarted->status(); }), model::ErrorKind::kTimeout);
 	gate.command("SELECT pg_advisory_unlock(7)");
 	lingering.get();
 	EXPECT_EQ(restarted->status().history.last().operation, 1u);
@@ -206,7 +204,7 @@ TEST_F(Replicas, StatusWaitsForALingeringTransaction)
 	/* One that does not know the position on disk takes no number. */
 	leader_.lead(numbered_points(2, 1));
 	leader_.storage = restarted;
-	EXPECT_EQ(error_kind_of([&] { leader_.execute(numbered_points(3, 1)); }), ErrorKind::kInternal);
+	EXPECT_EQ(error_kind_of([&] { leader_.execute(numbered_points(3, 1)); }), model::ErrorKind::kInternal);
 	EXPECT_EQ(leader_.count(leader_.table), 2u);
 }
 
@@ -215,7 +213,7 @@ TEST_F(Replicas, ALockedTableIsBusyButCanPromise)
 	const replica::Change change = leader_.lead(numbered_points(1, 1));
 	postgres::Connection user("application_name=vecextd", postgres::kNoDeadline);
 	user.command("BEGIN; LOCK " + follower_.table);
-	EXPECT_EQ(error_kind_of([&] { follower_.append({change}); }), ErrorKind::kTimeout);
+	EXPECT_EQ(error_kind_of([&] { follower_.append({change}); }), model::ErrorKind::kTimeout);
 	follower_.storage->promise(5);
 	follower_.storage->promise(3);
 	user.command("COMMIT");
@@ -236,13 +234,13 @@ TEST_F(Replicas, CommitsAreSynchronous)
 
 TEST_F(Replicas, OnlyFaultsOfTheStorageAreBlamedOnIt)
 {
-	const std::map<std::string, ErrorKind> kinds = {{"22003", ErrorKind::kWrongInput},
-													{"54000", ErrorKind::kWrongInput},
-													{"40P01", ErrorKind::kUnavailable},
-													{"42703", ErrorKind::kUnavailable},
-													{"53100", ErrorKind::kInsufficientStorage},
-													{"58030", ErrorKind::kInternal},
-													{"XX001", ErrorKind::kInternal}};
+	const std::map<std::string, model::ErrorKind> kinds = {{"22003", model::ErrorKind::kWrongInput},
+														   {"54000", model::ErrorKind::kWrongInput},
+														   {"40P01", model::ErrorKind::kUnavailable},
+														   {"42703", model::ErrorKind::kUnavailable},
+														   {"53100", model::ErrorKind::kInsufficientStorage},
+														   {"58030", model::ErrorKind::kInternal},
+														   {"XX001", model::ErrorKind::kInternal}};
 	EXPECT_TRUE(leader_.storage->has_room());
 	for (const auto &expected : kinds) {
 		at_commit(leader_.table, "RAISE SQLSTATE '" + expected.first + "'");
@@ -253,7 +251,7 @@ TEST_F(Replicas, OnlyFaultsOfTheStorageAreBlamedOnIt)
 	EXPECT_EQ(error_kind_of([&] {
 				  leader_.execute(upsert({point(uuid(1), {{"unknown", vector({1})}})}));
 			  }),
-			  ErrorKind::kWrongInput);
+			  model::ErrorKind::kWrongInput);
 }
 
 TEST_F(Replicas, TheQuotaRefusesOnlyGrowth)
@@ -262,8 +260,8 @@ TEST_F(Replicas, TheQuotaRefusesOnlyGrowth)
 						  growth = leader_.lead(numbered_points(1, 1));
 	limit_disk_usage();
 	follower_.append({deletion});
-	EXPECT_EQ(error_kind_of([&] { follower_.append({growth}); }), ErrorKind::kInsufficientStorage);
-	EXPECT_EQ(error_kind_of([&] { leader_.execute(numbered_points(1, 1)); }), ErrorKind::kInsufficientStorage);
+	EXPECT_EQ(error_kind_of([&] { follower_.append({growth}); }), model::ErrorKind::kInsufficientStorage);
+	EXPECT_EQ(error_kind_of([&] { leader_.execute(numbered_points(1, 1)); }), model::ErrorKind::kInsufficientStorage);
 	EXPECT_FALSE(follower_.storage->has_room());
 }
 
@@ -275,7 +273,7 @@ TEST_F(Replicas, ADroppedCollectionLeavesNoRows)
 	node_.toc->apply(collection::DropCollection{"follower"});
 	EXPECT_EQ(follower_.count("backlog" + follower_.own) + follower_.count("journal" + follower_.own), 0u);
 	EXPECT_EQ(error_of([&] { follower_.storage->promise(9); }), model::collection_not_found("follower").what());
-	EXPECT_EQ(error_kind_of([&] { follower_.repair_from(leader_); }), ErrorKind::kNotFound);
+	EXPECT_EQ(error_kind_of([&] { follower_.repair_from(leader_); }), model::ErrorKind::kNotFound);
 }
 
 TEST_F(Replicas, AShardOfFormat3BecomesAReplica)
