@@ -208,9 +208,6 @@ def concurrent_creation(*peers):
 
 
 def missing_features(a, b, c):
-    refused(a.request("PUT", "/collections/two", VECTORS | {"replication_factor": 2}), 400, "replication_factor")
-    refused(b.request("PATCH", "/collections/c", {"params": {"replication_factor": 2}}), 400, "replication_factor")
-    same(c.get("/collections"), {"collections": [{"name": "c"}]})
     for method, path, feature in PLANNED:
         refused(a.request(method, path, {}), 400, feature)
     for method in ("UpdateCollectionClusterSetup", "CreateShardKey", "DeleteShardKey"):

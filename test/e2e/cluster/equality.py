@@ -85,12 +85,15 @@ def filled(sides, name, count=300, **config):
 
 
 def random_case(sides, number, seen):
+    """Reads take turns in their consistency."""
+    levels = itertools.cycle(("1", "2", "quorum", "majority", "all"))
+    layout = {"shard_number": [4, 1, 3, 2][number % 4], "replication_factor": [3, 1, 2][number % 3]}
     create, *steps = random_steps(SEED, number)
-    twins = Twins(*sides, f"random{number}", create.body | {"shard_number": [4, 1, 3, 2][number % 4]})
+    twins = Twins(*sides, f"random{number}", create.body | layout)
     for operation, body in steps:
         method, path = ROUTES[operation]
         if operation in READS:
-            answer = twins.ask(method, path, body)
+            answer = twins.ask(method, f"{path}?consistency={next(levels)}", body)
         elif operation == "create_index":
             answer = twins.change_schema(method, path, body)
         elif operation == "delete_index":
@@ -183,6 +186,12 @@ def batched_updates(twins):
     twins.read("/points/payload?wait=true", missing, 404)
     tap.same(twins.read("/points/payload", missing)["status"], "acknowledged")
     twins.read("/points/scroll", ALL_POINTS)
+
+
+def with_three_replicas(sides):
+    twins = filled(sides, "replicated", replication_factor=3)
+    for check in (counts_and_facets, pages, batches_and_older_routes, samples_and_matrices, batched_updates):
+        check(twins)
 
 
 def extreme_values(sides):
@@ -282,6 +291,7 @@ def main():
         cluster.case("lookups in another collection", lookups, twins)
         cluster.case("samples and distance matrices", samples_and_matrices, twins)
         cluster.case("batches of updates, and missing points", batched_updates, twins)
+        cluster.case("the same with three replicas of each shard", with_three_replicas, sides)
         cluster.case("64-bit bounds, NUL, -0.0, overflowing scores and the deepest filter", extreme_values, sides)
         cluster.case("messages beyond gRPC's default limit", large_messages, sides)
         cluster.case("a vector that is deleted and created with another size", vector_names, sides)
