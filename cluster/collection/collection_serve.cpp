@@ -6,7 +6,6 @@
 #include "model/error.h"
 #include "shard/local_shard.h"
 #include "shard/routing/replica_set.h"
-#include "collection/update_checks.h"
 
 namespace vecext::collection {
 
@@ -60,16 +59,6 @@ Collection::Served<shard::UpdateOutcome> Collection::serve_update(const shard::U
 	const StatePtr now = state();
 	const shard::Replicas &replicas = served_replicas(now->shards, call.target);
 	try {
-		if (!replicas.own) {
-			if (adds_data(call.operation))
-				context_.quota->check_growth();
-			const std::shared_lock columns(columns_, begin_until.time);
-			if (!columns)
-				return {{}, replicas.table->points()};
-			const StatePtr locked = state();
-			check_prepared(locked->schema, call.target.columns, call.operation);
-			return {replicas.table->update(locked->schema, call.operation, begin_until.time), replicas.table->points()};
-		}
 		const shard::UpdateRequest request{call.id, call.target.columns, call.operation};
 		return {replicas.own->update(replicas.address, leader_call(call.target, begin_until), request),
 				replicas.table->points()};

@@ -41,8 +41,9 @@ public:
 			pause(rest);
 			if (deadline_.is_over())
 				throw failure(ErrorKind::kTimeout);
-			if (!replicas_.own || !replicas_.own->placement(replicas_.address)) /* deleted, or this peer was removed */
-				throw failure(ErrorKind::kInternal);
+			if (!replicas_.own->placement(replicas_.address))
+				throw replicas_.network->was_removed() ? failure(ErrorKind::kInternal)
+													   : model::collection_not_found(replicas_.address.name);
 		}
 	}
 
@@ -84,8 +85,7 @@ private:
 		asked_at_ = Clock::now();
 		const LeaderCall call{placement_->epoch, peer != placement_->leader && is_leader_lost_, deadline_};
 		try {
-			return peer == replicas_.self && replicas_.own ? conclude(peer, request_.run_here(call))
-														   : ask_remote(peer, call);
+			return peer == replicas_.self ? conclude(peer, request_.run_here(call)) : ask_remote(peer, call);
 		} catch (const NotLeader &refusal) {
 			failures_[peer] = refusal.what();
 			was_refused_ = true;

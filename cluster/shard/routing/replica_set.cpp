@@ -76,7 +76,7 @@ PendingRead ReplicaSet::read_placed(const ShardSchema &schema, const ReadRequest
 	std::vector<model::PeerId> peers = ranked(replicas_, readable_replicas(*placement), options.affinity);
 	if (peers.empty())
 		throw replicas_.too_few();
-	if (options.consistency.kind == model::ReadConsistency::kAll && replicas_.own && placement->replicas.size() > 1)
+	if (options.consistency.kind == model::ReadConsistency::kAll && placement->replicas.size() > 1)
 		return {[this, &schema, &request, options] { return read_from_leader(schema, request, options.deadline); }};
 	const ReadRace::Field field = field_for(options.consistency, std::move(peers), placement->replicas.size());
 	if (field.needed > field.peers.size())

@@ -313,6 +313,22 @@ TEST_F(PeerNetwork, ASilentPortFailsAfterTheConnectionTimeout)
 		fails(Delivery::kNotSent, "unavailable", [&] { a->call_uri(uri, "Test/Echo", "", Clock::now() + 5s); }));
 }
 
+TEST_F(PeerNetwork, ACallCanBeWatchedWithoutWaiting)
+{
+	start_pair();
+	const PendingCall call = a->start_call(2, "Test/Hold", "");
+	ASSERT_TRUE(eventually([&] { return call->wait_until({}) || entered == 1; }));
+	EXPECT_FALSE(call->wait_until(Clock::now() + 5ms));
+	released = true;
+	EXPECT_TRUE(eventually([&] { return call->wait_until({}); }));
+	EXPECT_NO_THROW(call->await());
+	b.reset();
+	EXPECT_TRUE(eventually([&] { return a->silence(2) > 200ms; }));
+	const PendingCall refused = a->start_call(2, "Test/Echo", "");
+	EXPECT_TRUE(eventually([&] { return refused->wait_until({}); }));
+	EXPECT_THROW(refused->await(), TransportError);
+}
+
 TEST_F(PeerNetwork, UnknownPeersAndMethodsCountAsNotSent)
 {
 	start_pair();
