@@ -47,14 +47,6 @@ void check_meta_page(Relation index, Page page)
 
 } /* namespace */
 
-const Segment *SegmentList::find(uint64 number) const
-{
-	for (const Segment &segment : all())
-		if (segment.number == number)
-			return &segment;
-	return nullptr;
-}
-
 void init_page(Page page, PageKind kind, uint64 number)
 {
 	PageInit(page, BLCKSZ, sizeof(PageStamp));

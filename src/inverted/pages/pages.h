@@ -68,7 +68,13 @@ struct SegmentList {
 
 	std::span<const Segment> all() const { return {entries, count}; }
 	/* Null if the list has no such segment. */
-	const Segment *find(uint64 number) const;
+	const Segment *find(uint64 number) const
+	{
+		for (const Segment &segment : all())
+			if (segment.number == number)
+				return &segment;
+		return nullptr;
+	}
 };
 
 /* A flush turns pending rows into a segment. A compaction merges segments only. */

@@ -115,6 +115,7 @@ public:
 		SegmentWriter::write(block, kind, content, size);
 		if (++written_ % kPagesBetweenFlushes != 0)
 			return;
+		PAUSE_POINT("inverted_compact");
 		if (on_progress_ != nullptr)
 			on_progress_(index_);
 		if (read_backlog(index_).size() >= option_pending_limit(index_))

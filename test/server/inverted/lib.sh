@@ -1,0 +1,53 @@
+# lib.sh: the table, the loads and the checks of the inverted_*.test.sh. It sources tap.sh.
+# shellcheck shell=bash source=test/harness/tap.sh
+. "$(dirname "${BASH_SOURCE[0]}")/../../harness/tap.sh"
+export PGOPTIONS="-c client_min_messages=warning -c jit=off"
+
+must() { sql "$@" >/dev/null || bail_out "fails: $*"; }
+prepare() { must -f "$repo/test/server/inverted/functions.sql" "ANALYZE pool"; }
+
+# new_table ROWS [PENDING_LIMIT] [UNLOGGED]: items with the index items_v. By default nobody merges it.
+new_table() {
+	must "DROP TABLE IF EXISTS items; ALTER SEQUENCE ids RESTART;
+		CREATE ${3:-} TABLE items (id bigint PRIMARY KEY, v sparsevec)
+			WITH (vacuum_index_cleanup = on, vacuum_truncate = off);
+		CALL add_rows($1);
+		CREATE INDEX items_v ON items USING inverted (v) WITH (pending_limit = ${2:-1000000})"
+}
+
+stats() { sql "SELECT $1 FROM inverted_stats('items_v')"; }
+exact() { ok "$1: the index is clean and exact" sql "SELECT verify(), compare(30, 10), compare(12, 1000000)"; }
+
+# eventually CONDITION: waits for an SQL condition, for up to two minutes.
+eventually() {
+	local deadline=$((SECONDS + 120))
+	while [ $SECONDS -lt $deadline ]; do
+		[ "$(sql "SELECT $1")" != t ] || return 0
+		sleep 0.05
+	done
+	return 1
+}
+
+# load TRANSACTIONS WEIGHT STATEMENT ...: each of four clients runs so many of these statements.
+load() {
+	local transactions=$1 scripts=() file
+	shift
+	while [ $# != 0 ]; do
+		file=$tap_work/load.$BASHPID.$#
+		echo "$2;" >"$file"
+		scripts+=(-f "$file@$1")
+		shift 2
+	done
+	pgbench -n -c 4 -t "$transactions" "${scripts[@]}"
+}
+
+mixed_load() {
+	load "$1" 20 "CALL churn(:client_id)" 2 "BEGIN; CALL churn(:client_id); ROLLBACK" \
+		8 "SELECT compare((random() * 500)::int, 20)" 2 "SELECT verify()" \
+		2 "SELECT inverted_merge('items_v', random() < 0.5)" 2 "VACUUM items"
+}
+
+# ends_well PID LOG NAME: a case that passes if the background job succeeds.
+ends_well() {
+	if wait "$1"; then tap_case pass "$3"; else tap_case fail "$3" || diag "$(head "$2")"; fi
+}
