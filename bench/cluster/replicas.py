@@ -167,8 +167,8 @@ def main() -> None:
         for fault, role in itertools.product(("killed", "frozen"), ("follower", "leader", "leader of shard and etcd")):
             if not any(measure_fault(peers, role, fault, searches[0]) for _ in range(50)):
                 raise SystemExit(f"no placement had a {role}")
-        for config in ({}, SHORT_JOURNAL):
-            measure_return(peers, upserts, config)
+        measure_return(peers, upserts, {})
+        measure_return(peers, upserts, SHORT_JOURNAL)
 
 
 if __name__ == "__main__":

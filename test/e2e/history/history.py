@@ -1,0 +1,165 @@
+# history.py: clients work while faults strike three peers. Then their history is checked. See README.md.
+
+import contextlib
+import itertools
+import os
+import re
+import shutil
+import time
+from collections import Counter
+from pathlib import Path
+
+import sandbox
+import tap
+import verdicts
+from faults import Nemesis, draw_script, impossible_faults
+from peers import REPO, wait_for_agreement, wait_until
+from protocols import Failed, Rest, content
+from replicated import SHORT_JOURNAL, Replicated
+from workload import FIRST_WRITTEN_ONCE, PRELOADED, Workload
+
+SCALE = int(os.environ.get("VECEXT_TEST_SCALE", "1"))
+SECONDS = int(os.environ.get("HISTORY_SECONDS") or (0 if SCALE == 1 else 360 * SCALE))  # no round starts later
+SEED = int(os.environ.get("SEED", "1"))
+SCRIPT = os.environ.get("HISTORY_SCRIPT")
+EVIDENCE = REPO / "build/check/cluster_history/round"
+
+
+def read_script(path):
+    """The file is a script, or the output of an earlier run."""
+    text = Path(path).read_text()
+    lines = re.findall(r"# script: (.*)", text) or text.splitlines()
+    return [steps for line in lines if (steps := line.partition("#")[0].strip())]
+
+
+class Round:
+    """Has its own collections and history, so that a long run needs no more memory than a short one."""
+
+    def __init__(self, cluster, seed):
+        self.cluster, self.peers, self.seed = cluster, cluster.peers, seed
+        wait_for_agreement(self.peers)
+        self.collections = [
+            Replicated(self.peers, "triple"),
+            Replicated(self.peers, "pairs", shard_number=3, replication_factor=2),
+            Replicated(self.peers, "short", write_consistency_factor=2, **SHORT_JOURNAL),
+        ]
+        self.workload = Workload(self.peers, self.collections, self.collections[-1], seed)
+
+    def run(self):
+        """Returns whether all cases passed."""
+        recovered = self.case("the cluster serves through the faults", self.suffer) and self.case(
+            "all replicas end active and equal", self.converge
+        )
+        cases = {"each point is linearizable": self.check_history, "faults explain all errors": self.check_errors}
+        if recovered:
+            cases["no acknowledged write is lost"] = self.check_written_once
+            cases["hnsw_check finds nothing"] = self.check_indexes
+            cases["takeovers and evictions took place, by the rules"] = self.check_events
+        results = [self.case(name, function) for name, function in cases.items()]
+        return recovered and all(results)
+
+    def case(self, name, function):
+        return tap.case(f"seed {self.seed}: {name}", function)
+
+    def suffer(self):
+        def enough_successes():
+            tap.same(self.workload.shortfalls(), {}, "rare successes")
+            return True
+
+        nemesis = Nemesis(self.cluster, self.collections)
+        with self.workload:
+            for line in read_script(SCRIPT) if SCRIPT else draw_script(self.seed, impossible_faults(self.cluster)):
+                nemesis.run(line)
+            nemesis.heal()
+            wait_until(enough_successes)
+
+    def converge(self):
+        for collection in self.collections:
+            collection.wait_until_equal()
+        for peer, point in itertools.product(self.peers, self.workload.points):
+            self.read_finally(peer, point)
+
+    def read_finally(self, peer, point):
+        def read():
+            with contextlib.suppress(Failed):
+                self.workload.read(Rest(peer), point, 10)
+                return True
+            return False
+
+        wait_until(read, f"a read of {point} through {peer}")
+
+    def check_history(self):
+        history = self.workload.history
+        outcomes = Counter("read" if each["kind"] == "read" else each["outcome"] for each in history)
+        print(f"# operations on {len(self.workload.points)} points: {dict(outcomes)}")
+        verdict, explanation = verdicts.judge(history, EVIDENCE / "history")
+        assert verdict == verdicts.LINEARIZABLE, explanation
+
+    def check_errors(self):
+        surprises = self.workload.surprises
+        assert not surprises, f"{len(surprises)} unexpected answers; the first:\n{surprises[0]}"
+
+    def check_written_once(self):
+        for collection in self.collections:
+            stored = self.scroll(collection)
+            acknowledged = self.workload.acknowledged[collection] | set(PRELOADED)
+            tap.same(acknowledged - stored.keys(), set(), f"lost points of {collection}")
+            tap.same(stored.keys() - self.workload.attempted[collection], set(PRELOADED), "other points")
+            for number, found in stored.items():
+                tap.same(found, {"payload": number, "vector": number}, f"point {number} of {collection}")
+
+    def scroll(self, collection):
+        request = {"offset": FIRST_WRITTEN_ONCE, "limit": 100_000, "with_vector": True}
+        page = wait_until(lambda: self.peers[0].post(f"{collection.path}/points/scroll", request), "the points")
+        return {record["id"]: content(record) for record in page["points"]}
+
+    def check_indexes(self):
+        for collection in self.collections:
+            collection.check_indexes()
+
+    def check_events(self):
+        events = sum((collection.events() for collection in self.collections), Counter())
+        print(f"# {dict(events)}")
+        assert SCRIPT or min(events["takeovers"], events["evictions"]) >= 2, events
+
+    def clear(self):
+        for collection in self.collections:
+            collection.drop()
+        for peer in self.peers:
+            peer.log_file.write_text("")
+
+
+def run_rounds(cluster):
+    deadline = time.monotonic() + SECONDS
+    for seed in itertools.count(SEED):
+        current = Round(cluster, seed)
+        passed = current.run()
+        for peer in cluster.peers:
+            shutil.copy(peer.log_file, EVIDENCE / f"{peer}.log")
+        if not passed:
+            cluster.print_logs()
+            print(f"# The history and the logs are in {EVIDENCE}. SEED={seed} repeats the faults.")
+        if not passed or time.monotonic() >= deadline:
+            return
+        current.clear()
+
+
+def main():
+    with sandbox.SandboxCluster(sandbox.enter()) as cluster:
+        shutil.rmtree(EVIDENCE, ignore_errors=True)
+        EVIDENCE.mkdir(parents=True)
+        for name, verdict in {
+            "accepts linearizable histories": verdicts.LINEARIZABLE,
+            "rejects each anomaly": verdicts.ILLEGAL,
+            "refuses malformed histories": verdicts.MALFORMED,
+        }.items():
+            tap.case(f"the checker {name}", verdicts.check_examples, verdict, cluster.directory)
+        for fault, reason in impossible_faults(cluster).items():
+            tap.skip(f"the fault {fault}", reason)
+        cluster.start(3)
+        run_rounds(cluster)
+    tap.finish()
+
+
+if __name__ == "__main__":
+    main()

@@ -1,0 +1,143 @@
+# protocols.py: the operations of a history as REST and gRPC requests. Nothing is retried here.
+#
+# A value v is stored as the payload {"value": v} and as the vector [v, 1]. checker/model.go says
+# what each kind of update does. An answer that no fault can explain fails an assertion.
+
+import http.client
+
+import grpc
+from qdrant_client import grpc as messages
+
+UPDATES = ("upsert", "insert", "upsert_if", "set_payload", "set_payload_if", "set_vector", "delete")
+ABSENT = {"payload": 0, "vector": 0}
+NO_POINT = "No point with id"
+
+
+class Failed(Exception):
+    """An update may or may not take effect."""
+
+
+class NotSent(Failed):
+    """The peer refused the connection."""
+
+
+class Missing(Exception):
+    """The update needs a point that does not exist."""
+
+
+def rest_point(number, value):
+    return {"id": number, "vector": {"v": [value, 1]}, "payload": {"value": value}}
+
+
+def content(record):
+    """Of a point that REST returned."""
+    return {"payload": record["payload"]["value"], "vector": int(record["vector"]["v"][0])}
+
+
+class Rest:
+    name = "REST"
+
+    def __init__(self, peer):
+        self.peer = peer
+
+    def read(self, point, seconds):
+        request = {"ids": [point.id], "with_payload": True, "with_vector": True}
+        found = self._call("POST", f"{point.collection.path}/points?consistency=all", request, seconds)
+        return content(found[0]) if found else ABSENT
+
+    def update(self, point, seconds, kind, value, expected=0):
+        whole, payload = {"points": [rest_point(point.id, value)]}, {"payload": {"value": value}}
+        condition = {"must": [{"has_id": [point.id]}, {"key": "value", "match": {"value": expected}}]}
+        method, route, request = {
+            "upsert": ("PUT", "", whole),
+            "insert": ("PUT", "", whole | {"update_mode": "insert_only"}),
+            "upsert_if": ("PUT", "", whole | {"update_filter": condition}),
+            "set_payload": ("POST", "/payload", payload | {"points": [point.id]}),
+            "set_payload_if": ("POST", "/payload", payload | {"filter": condition}),
+            "set_vector": ("PUT", "/vectors", {"points": [{"id": point.id, "vector": {"v": [value, 1]}}]}),
+            "delete": ("POST", "/delete", {"points": [point.id]}),
+        }[kind]
+        if (
+            self._call(method, f"{point.collection.path}/points{route}?wait=true", request, seconds)["status"]
+            != "completed"
+        ):
+            raise Failed
+
+    def upsert_without_waiting(self, collection, points, seconds):
+        result = self._call("PUT", f"{collection.path}/points?wait=false", {"points": points}, seconds)
+        if result["status"] != "acknowledged":
+            raise Failed
+
+    def pad(self, collection, ids, padding, seconds):
+        request = {"points": ids, "payload": {"padding": padding}}
+        self._call("POST", f"{collection.path}/points/payload?wait=true", request, seconds)
+
+    def _call(self, method, path, request, seconds):
+        try:
+            answer = self.peer.request(method, f"{path}&timeout={seconds}", request, seconds=seconds + 1)
+        except ConnectionRefusedError as error:
+            raise NotSent from error
+        except (OSError, http.client.HTTPException) as error:
+            raise Failed from error
+        if answer.status == 200:
+            return answer.body["result"]
+        if answer.status == 404 and NO_POINT in answer.error:
+            raise Missing
+        assert answer.status in (408, 500, 503, 507), f"{self.peer}> {method} {path}: {answer}"
+        raise Failed(answer.error)
+
+
+class Grpc:
+    name = "gRPC"
+    FAULTS = ("CANCELLED", "DEADLINE_EXCEEDED", "INTERNAL", "RESOURCE_EXHAUSTED", "UNAVAILABLE")
+    OPTIONS = (
+        ("grpc.enable_http_proxy", 0),
+        ("grpc.enable_retries", 0),
+        ("grpc.initial_reconnect_backoff_ms", 200),
+        ("grpc.max_reconnect_backoff_ms", 200),
+    )
+
+    def __init__(self, peer):
+        self.peer = peer
+        self._stub = messages.PointsStub(grpc.insecure_channel(f"{peer.host}:{peer.grpc_port}", self.OPTIONS))
+
+    def read(self, point, seconds):
+        request = {"ids": [{"num": point.id}], "read_consistency": {"type": "All"}}
+        request |= {"with_payload": {"enable": True}, "with_vectors": {"enable": True}}
+        found = self._call(self._stub.Get, messages.GetPoints(**request), point, seconds)
+        if not found:
+            return ABSENT
+        vector = found[0].vectors.vectors.vectors["v"].dense.data
+        return {"payload": found[0].payload["value"].integer_value, "vector": int(vector[0])}
+
+    def update(self, point, seconds, kind, value, expected=0):
+        number, payload = {"num": point.id}, {"payload": {"value": messages.Value(integer_value=value)}}
+        vector = {"id": number, "vectors": {"vectors": {"vectors": {"v": messages.Vector(dense={"data": [value, 1]})}}}}
+        whole, by_id = {"points": [vector | payload]}, {"points": {"ids": [number]}}
+        matches = {"field": {"key": "value", "match": {"integer": expected}}}
+        condition = {"must": [{"has_id": {"has_id": [number]}}, matches]}
+        upsert, set_payload = (
+            (self._stub.Upsert, messages.UpsertPoints),
+            (self._stub.SetPayload, messages.SetPayloadPoints),
+        )
+        method, message, request = {
+            "upsert": (*upsert, whole),
+            "insert": (*upsert, whole | {"update_mode": "InsertOnly"}),
+            "upsert_if": (*upsert, whole | {"update_filter": condition}),
+            "set_payload": (*set_payload, payload | {"points_selector": by_id}),
+            "set_payload_if": (*set_payload, payload | {"points_selector": {"filter": condition}}),
+            "set_vector": (self._stub.UpdateVectors, messages.UpdatePointVectors, {"points": [vector]}),
+            "delete": (self._stub.Delete, messages.DeletePoints, {"points": by_id}),
+        }[kind]
+        if self._call(method, message(wait=True, **request), point, seconds).status != messages.Completed:
+            raise Failed
+
+    def _call(self, method, request, point, seconds):
+        request.collection_name, request.timeout = point.collection.name, seconds
+        try:
+            return method(request, timeout=seconds + 1, wait_for_ready=True).result
+        except grpc.RpcError as error:
+            if error.code().name == "NOT_FOUND" and NO_POINT in error.details():
+                raise Missing from error
+            assert error.code().name in self.FAULTS, f"{self.peer}> {request}: {error}"
+            raise Failed(error.details()) from error

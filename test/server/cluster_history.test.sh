@@ -1,0 +1,17 @@
+#!/usr/bin/env bash
+# cluster_history.test.sh: replicas stay linearizable under random faults. See test/e2e/history/README.md.
+# shellcheck source=test/harness/tap.sh
+. "$(dirname "$0")/../harness/tap.sh"
+# shellcheck source=test/harness/clients.sh
+. "$(dirname "$0")/../harness/clients.sh"
+
+module=$repo/test/e2e/history/checker
+export CHECKER=$tap_work/checker
+
+command -v go >/dev/null || skip_all "Porcupine: go is not installed"
+env -C "$module" timeout 900 go mod download || skip_all "Porcupine: the proxy of Go modules cannot be reached"
+env -C "$module" go build -buildvcs=false -o "$CHECKER" . || bail_out "the checker does not build"
+python_client python || skip_all "qdrant-client: $missing"
+
+# The script forks only to run other programs, so gRPC need not prepare for forks.
+PATH=$client_dir/bin:$PATH GRPC_ENABLE_FORK_SUPPORT=0 exec "$repo/test/e2e/cluster/run.sh" ../history/history.py
