@@ -36,6 +36,8 @@ public:
 	 * This is the place to check for interrupts. */
 	virtual const uint8_t *read(uint64_t segment, Block block, PageKind kind) = 0;
 	virtual void release() = 0;
+	/* Announces a read at this offset of the content. It must not wait. The block can be any number. */
+	virtual void prefetch(Block, size_t) noexcept {}
 
 protected:
 	~PageReader() = default;

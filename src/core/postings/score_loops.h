@@ -14,6 +14,15 @@ namespace {
 
 enum class Direction { kAdd, kSubtract };
 
+/* Most pieces of a list end before the hardware prefetcher has caught up. */
+constexpr size_t kPrefetchBytes = 512, kLineBytes = 64;
+
+/* The address may lie beyond the page: a prefetch never faults. */
+[[gnu::always_inline]] inline void prefetch_at(const void *base, size_t offset)
+{
+	__builtin_prefetch(reinterpret_cast<const void *>(reinterpret_cast<uintptr_t>(base) + offset));
+}
+
 /* What a posting of a column adds to its score, modulo 2^16. */
 template <Direction direction> uint16_t score_change(uint8_t code, uint16_t weight)
 {
@@ -27,8 +36,15 @@ const uint8_t *apply_column(const ColumnSlice &slice, uint16_t weight, uint16_t 
 {
 	const uint8_t *codes = slice.codes, *const codes_end = slice.codes_end;
 	const uint64_t *const end = slice.words + slice.count;
-	for (const uint64_t *word = slice.words; word != end && codes <= codes_end; word++, scores += kWordBits)
+	for (size_t i = 0; i < kPrefetchBytes; i += kLineBytes) {
+		prefetch_at(slice.words, i);
+		prefetch_at(codes, i);
+	}
+	for (const uint64_t *word = slice.words; word != end && codes <= codes_end; word++, scores += kWordBits) {
+		prefetch_at(word, kPrefetchBytes);
+		prefetch_at(codes, kPrefetchBytes);
 		codes = Set::template apply_word<direction>(*word, codes, weight, scores);
+	}
 	return codes;
 }
 
@@ -46,20 +62,17 @@ inline void scatter_four(const uint16_t *places, const uint16_t *changes, uint16
 template <Direction direction> void apply_run(const Run &run, uint16_t weight, uint16_t *scores) noexcept
 {
 	constexpr uint16_t kRoundUp = direction == Direction::kAdd ? 1 : 0;
-	constexpr size_t kStride = 32, kAhead = 256;
+	constexpr size_t kStride = 32;
 	const uint16_t *places = run.places;
 	const uint8_t *codes = run.codes;
 	size_t left = run.count;
-	/* Most runs end before the hardware prefetcher has caught up. */
-	const auto prefetch = [&](size_t i) __attribute__((always_inline))
-	{
-		__builtin_prefetch(places + i);
-		__builtin_prefetch(codes + i);
-	};
-	for (size_t i = 0; i < left && i < kAhead; i += kStride)
-		prefetch(i);
+	for (size_t i = 0; i < 2 * left && i < kPrefetchBytes; i += kLineBytes) {
+		prefetch_at(places, i);
+		prefetch_at(codes, i / 2);
+	}
 	for (; left >= kStride; left -= kStride, places += kStride, codes += kStride) {
-		prefetch(left > kAhead ? kAhead : 0);
+		prefetch_at(places, kPrefetchBytes);
+		prefetch_at(codes, kPrefetchBytes / 2);
 		uint16_t changes[kStride];
 		for (size_t i = 0; i < kStride; i++)
 			changes[i] = score_change<direction>(codes[i], weight) + kRoundUp;

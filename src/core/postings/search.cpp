@@ -100,6 +100,8 @@ private:
 		while (fill_batch() && (phase_ == Phase::kFar || batch_.best().bound <= disjoint_bound())) {
 			const Hit hit = batch_.take();
 			taken_++;
+			if (!batch_.empty())
+				queries_[batch_.best().segment].prefetch_row(batch_.best().document);
 			RowEntry entry{};
 			if (!rows_.find(queries_[hit.segment], hit.document, entry))
 				return false;

@@ -2,6 +2,7 @@
 #include "core/postings/segment_query.h"
 
 #include <bit>
+#include <cstring>
 #include <new>
 
 #include "core/postings/dictionary.h"
@@ -63,6 +64,12 @@ Block SegmentQuery::row_map_block(Arena arena, uint32_t document)
 	return row_map_[document / kRowsPerPage];
 }
 
+void SegmentQuery::prefetch_row(uint32_t document)
+{
+	if (row_map_ != nullptr)
+		source_.prefetch(row_map_[document / kRowsPerPage], document % kRowsPerPage * RowEntry::kBytes);
+}
+
 void SegmentQuery::rewind()
 {
 	for (Reading &reading : readings_)
@@ -79,7 +86,12 @@ bool SegmentQuery::may_have_postings(uint32_t region) const
 
 bool SegmentQuery::score(uint32_t region, uint16_t *scores)
 {
-	std::fill_n(scores, words_for(documents_in(region)) * kWordBits, scale_.zero());
+	const size_t count = words_for(documents_in(region)) * kWordBits;
+	/* This file is compiled for the baseline, but memset uses the CPU's widest stores. */
+	if (scale_.zero() == 0)
+		memset(scores, 0, count * sizeof *scores);
+	else
+		std::fill_n(scores, count, scale_.zero());
 	scored_region_ = region;
 	for (Reading &reading : readings_) {
 		reading.before = reading.cursor;

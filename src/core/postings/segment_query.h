@@ -42,6 +42,7 @@ public:
 
 	/* The block with a document's row, or kNoBlock after a failure. */
 	Block row_map_block(Arena arena, uint32_t document);
+	void prefetch_row(uint32_t document);
 
 	void rewind();
 	/* If not, the region may be skipped. */

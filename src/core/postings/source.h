@@ -39,6 +39,8 @@ public:
 		return ok;
 	}
 
+	void prefetch(Block block, size_t offset) { reader_->prefetch(block, offset); }
+
 	/* Both return false. */
 	[[gnu::cold]] bool corrupt(Block block, const char *fault);
 	[[gnu::cold]] bool corrupt(const char *fault);
