@@ -1,7 +1,8 @@
 /*
  * storage_serve_test.cpp: a shard serves a peer whose schema is older than its own.
  */
-#include "storage_fixture.h"
+#include "replica_fixture.h"
+#include "shard/shard_wire.h"
 
 namespace vecext {
 namespace {
@@ -35,13 +36,17 @@ protected:
 
 	shard::ReadAnswer read(const shard::ReadRequest &request, model::ShardId shard = 0)
 	{
-		return toc_->get("served")->serve_read(shard, known_, request, postgres::kNoDeadline).result;
+		const shard::ReadCall call{{0, "served", shard, 0, known_}, request};
+		return toc_->get("served")->serve_read(call, collection::Collection::ServedAs::kAnyReplica, {}).result;
 	}
 
 	shard::UpdateOutcome update(const model::UpdateOperation &operation)
 	{
 		const postgres::Deadline until(std::chrono::steady_clock::now() + std::chrono::minutes(1), &gone_);
-		return toc_->get("served")->serve_update(0, known_, operation, until).result;
+		return toc_->get("served")
+			->replica_storage(0)
+			->execute({new_request(), known_, operation}, {.epoch = 1}, until)
+			.outcome;
 	}
 
 	std::string upsert_error(const std::string &name, const model::DenseVector &values)
