@@ -34,6 +34,16 @@ void SegmentReader::release()
 	UnlockReleaseBuffer(buffer_);
 }
 
+void SegmentReader::prefetch(postings::Block block, size_t offset) noexcept
+{
+	const Buffer buffer = pg::expected_buffer(recent_, block);
+	if (buffer <= InvalidBuffer)
+		return;
+	Page page = BufferGetPage(buffer);
+	__builtin_prefetch(content_of(page, offset));
+	__builtin_prefetch(page + BLCKSZ - sizeof(PageStamp));
+}
+
 Status list_blocks(SegmentReader &reader, const Segment &segment, ArenaVector<BlockNumber> *blocks)
 {
 	struct Collector final : postings::PageVisitor {

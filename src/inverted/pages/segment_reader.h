@@ -16,6 +16,7 @@ public:
 
 	const uint8_t *read(uint64_t segment, postings::Block block, PageKind kind) override;
 	void release() override;
+	void prefetch(postings::Block block, size_t offset) noexcept override;
 
 	/* The block that was asked for last, or InvalidBlockNumber. */
 	BlockNumber last_block() const { return last_block_; }
