@@ -5,6 +5,7 @@
  * knows each list's size and step, so one counting sort encodes and places all postings.
  */
 #include <algorithm>
+#include <chrono>
 #include <new>
 
 #include "core/postings/elements.h"
@@ -22,7 +23,7 @@ public:
 		documents_.init(arena, 0);
 		chunks_.init(arena, 0);
 		lists_.init(arena, 0);
-		grow_table();
+		rehash(256);
 	}
 
 	void add(Row row, VectorView vector) override
@@ -67,6 +68,7 @@ private:
 	static constexpr size_t kMaxBytes = size_t{16} << 30; /* keeps every count within 32 bits */
 	static constexpr uint32_t kChunkElements = 4096;
 	static constexpr uint32_t kFreeSlot = UINT32_MAX;
+	static constexpr uint32_t kMaxProbes = 32;
 
 	struct Document {
 		uint32_t block;
@@ -109,23 +111,39 @@ private:
 		slot = lists_.size();
 		lists_.push_back({key, sign, 0, 0, 0});
 		if (lists_.size() > table_size_ / 2)
-			grow_table();
+			rehash(2 * table_size_);
+		else if (probes_ > kMaxProbes && seed_ == 0)
+			seed_hash();
 		return lists_.size() - 1;
 	}
 
 	uint32_t &slot_of(uint64_t id)
 	{
-		/* Fibonacci hashing of the key spreads a dense vocabulary almost without collisions. */
-		uint64_t slot = ((id >> 8) * 0x9e3779b97f4a7c15 >> 32) * table_size_ >> 32;
-		while (table_[slot] != kFreeSlot && lists_[table_[slot]].id() != id)
+		uint64_t slot = (hash_of(id >> 8) >> 32) * table_size_ >> 32;
+		for (probes_ = 0; table_[slot] != kFreeSlot && lists_[table_[slot]].id() != id; probes_++)
 			slot = (slot + 1) & (table_size_ - 1);
 		return table_[slot];
 	}
 
-	void grow_table()
+	/* Fibonacci hashing spreads a dense vocabulary almost without collisions. But users choose the
+ * keys, so a long probe switches to a seeded hash. The pages do not depend on it. */
+	uint64_t hash_of(uint64_t key) const
+	{
+		const uint64_t hash = (key ^ seed_) * 0x9e3779b97f4a7c15;
+		return seed_ == 0 ? hash : (hash ^ hash >> 32) * seed_;
+	}
+
+	void seed_hash()
+	{
+		const auto time = static_cast<uint64_t>(std::chrono::steady_clock::now().time_since_epoch().count());
+		seed_ = hash_of(time ^ reinterpret_cast<uintptr_t>(this)) | 1;
+		rehash(table_size_);
+	}
+
+	void rehash(uint32_t size)
 	{
 		arena_.release(table_);
-		table_size_ = std::max(256u, 2 * table_size_);
+		table_size_ = size;
 		table_ = arena_.allocate<uint32_t>(table_size_);
 		std::fill_n(table_, table_size_, kFreeSlot);
 		for (uint32_t i = 0; i < lists_.size(); i++)
@@ -177,6 +195,8 @@ private:
 	ArenaVector<OpenList> lists_;
 	uint32_t *table_ = nullptr; /* positions in lists_, with linear probing */
 	uint32_t table_size_ = 0;
+	uint32_t probes_ = 0; /* of the latest lookup */
+	uint64_t seed_ = 0;
 };
 
 } /* namespace */

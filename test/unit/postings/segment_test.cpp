@@ -1,6 +1,7 @@
 /* segment_test.cpp: building, merging and verifying segments. */
 #include <gtest/gtest.h>
 
+#include <ctime>
 #include <map>
 
 #include "corpus.h"
@@ -147,6 +148,23 @@ TEST(PostingsSegment, BuildAndMergeKeepToTheirMemory)
 	corpus.store.allocated_bytes = 0;
 	ASSERT_TRUE(corpus.merge().is_ok());
 	EXPECT_LT(corpus.store.allocated_bytes, 2 * kMergeBytesPerInput + kFixed);
+}
+
+TEST(PostingsSegment, CollidingKeysDoNotMakeABuildQuadratic)
+{
+	/* The keys whose Fibonacci hash begins with eight zero bits. */
+	std::vector<OwnedVector> vectors(10);
+	uint32_t key = 0;
+	for (OwnedVector &vector : vectors)
+		for (; vector.keys.size() < 16'000; key++)
+			if (key * uint64_t{0x9e3779b97f4a7c15} >> 56 == 0)
+				vector.add(key, 1);
+	Corpus corpus;
+	const std::clock_t start = std::clock();
+	corpus.add_segment(vectors);
+	/* CPU time. Without the seeded hash, this build makes more than 10^10 probes. */
+	EXPECT_LT(std::clock() - start, 3 * CLOCKS_PER_SEC);
+	EXPECT_TRUE(holds_vectors(corpus, vectors));
 }
 
 TEST(PostingsSegment, AMergeRefusesTooManyRows)
