@@ -16,7 +16,7 @@ from concurrent.futures import ThreadPoolExecutor
 from cpu_shares import limited
 from measure import BATCH, DIMENSIONS, ROUNDS, SETTINGS, finish_index, make_requests, record, request, time_requests
 from peers import Cluster, Peer, wait_for_agreement, wait_until
-from replicated import INDEXED, SHORT_JOURNAL, Replicated
+from replicated import INDEXED, SHORT_JOURNAL, Replicated, call_etcd
 
 CORES = 0.4  # for each node; on two cores, three nodes leave 0.8 to the client and the kernel
 TURN_SECONDS = 2
@@ -120,22 +120,32 @@ def longest_delays(entrance: Peer, requests: Sequence[bytes], strike: Callable[[
         return [max(client.result()) for client in clients]
 
 
-def measure_fault(peers: list[Peer], role: str, fault: str, search: bytes) -> bool:
-    """Placement is random. Returns False if no peer got this role."""
+def make_etcd_leader(peers: list[Peer], chosen: Peer) -> None:
+    def leads() -> bool:
+        statuses = {peer: call_etcd(peer, "maintenance/status", {}) for peer in peers}
+        target = statuses[chosen]["header"]["member_id"]
+        for peer, status in statuses.items():
+            if status.get("leader") == status["header"]["member_id"] != target:
+                call_etcd(peer, "maintenance/transfer-leadership", {"targetID": target})
+        return all(status.get("leader") == target for status in statuses.values())
+
+    wait_until(leads, f"{chosen} as etcd's leader")
+    wait_for_agreement(peers)
+
+
+def measure_fault(peers: list[Peer], role: str, fault: str, search: bytes) -> None:
     wait_for_agreement(peers)
     with collection(peers, replication_factor=2) as shard:
         leader, follower = shard.roles()
         victim = follower if role == "follower" else leader
-        if (victim.get("/cluster")["raft_info"]["leader"] == victim.id) != ("etcd" in role):
-            return False
         (entrance,) = set(peers) - {leader, follower}
+        make_etcd_leader(peers, victim if "etcd" in role else entrance)
         update = request("PUT", "points?wait=true", {"points": [{"id": 1, "vector": [1] * DIMENSIONS}]})
         strike, revive = (victim.kill, victim.start) if fault == "killed" else (victim.freeze, victim.thaw)
         for kind, seconds in zip(("update", "search"), longest_delays(entrance, [update, search], strike), strict=True):
             record(f"{role} {fault}: slowest {kind}", seconds, "s")
         revive()
         shard.wait_until_active()
-    return True
 
 
 def measure_return(peers: list[Peer], upserts: list[bytes], config: dict[str, object]) -> None:
@@ -148,8 +158,9 @@ def measure_return(peers: list[Peer], upserts: list[bytes], config: dict[str, ob
         follower.launch()
         wait_until(lambda: shard.state(follower) == "Active", "the repair")
         seconds = time.perf_counter() - start
+        journal = "short" if config else "default"
         method = "full copy" if shard.events()["full copies"] else "difference"
-        record(f"start and catch up on {BATCH * len(upserts):,} points: {method}", seconds, "s")
+        record(f"start and catch up on {BATCH * len(upserts):,} points, {journal} journal: {method}", seconds, "s")
         follower.wait_ready()
 
 
@@ -165,8 +176,7 @@ def main() -> None:
         measure_upserts(single, peers, upserts)
         single.stop()
         for fault, role in itertools.product(("killed", "frozen"), ("follower", "leader", "leader of shard and etcd")):
-            if not any(measure_fault(peers, role, fault, searches[0]) for _ in range(50)):
-                raise SystemExit(f"no placement had a {role}")
+            measure_fault(peers, role, fault, searches[0])
         measure_return(peers, upserts, {})
         measure_return(peers, upserts, SHORT_JOURNAL)
 

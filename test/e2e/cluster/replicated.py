@@ -15,18 +15,22 @@ INDEXED = {"optimizers_config": {"indexing_threshold": 1}, "hnsw_config": {"full
 SHORT_JOURNAL = {"wal_config": {"wal_capacity_mb": 1}}
 
 
-def read_etcd(peer, prefix, revision=0):
-    """A linearizable read. Returns the values by the rest of their keys, and the newest revision."""
-    first = f"/v1/{prefix}".encode()
-    request = {"key": base64.b64encode(first).decode(), "range_end": base64.b64encode(first + b"\xff").decode()}
+def call_etcd(peer, route, request):
     with contextlib.closing(http.client.HTTPConnection("localhost")) as connection:
         connection.sock = socket.socket(socket.AF_UNIX)
         connection.sock.settimeout(3)
         connection.sock.connect(str(peer.storage / "consensus/client:1"))
-        connection.request("POST", "/v3/kv/range", json.dumps(request | {"revision": revision}))
+        connection.request("POST", f"/v3/{route}", json.dumps(request))
         response = connection.getresponse()
         assert response.status == 200, f"etcd of {peer}: {response.read()}"
-        answer = json.load(response)
+        return json.load(response)
+
+
+def read_etcd(peer, prefix, revision=0):
+    """A linearizable read. Returns the values by the rest of their keys, and the newest revision."""
+    first = f"/v1/{prefix}".encode()
+    request = {"key": base64.b64encode(first).decode(), "range_end": base64.b64encode(first + b"\xff").decode()}
+    answer = call_etcd(peer, "kv/range", request | {"revision": revision})
     pairs = [(base64.b64decode(pair["key"]), base64.b64decode(pair["value"])) for pair in answer.get("kvs", [])]
     return {key[len(first) :].decode(): json.loads(value) for key, value in pairs}, int(answer["header"]["revision"])
 

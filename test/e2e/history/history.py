@@ -54,7 +54,7 @@ class Round:
         if recovered:
             cases["no acknowledged write is lost"] = self.check_written_once
             cases["hnsw_check finds nothing"] = self.check_indexes
-            cases["takeovers and evictions took place, by the rules"] = self.check_events
+            cases["takeovers and evictions are as the script and the rules demand"] = self.check_events
         results = [self.case(name, function) for name, function in cases.items()]
         return recovered and all(results)
 

@@ -1,6 +1,6 @@
 # protocols.py: the operations of a history as REST and gRPC requests. Nothing is retried here.
 #
-# A value v is stored as the payload {"value": v} and as the vector [v, 1]. checker/model.go says
+# A value v is stored as the payload {"value": v} and as vector_of(v). checker/model.go says
 # what each kind of update does. An answer that no fault can explain fails an assertion.
 
 import http.client
@@ -11,6 +11,7 @@ from qdrant_client import grpc as messages
 UPDATES = ("upsert", "insert", "upsert_if", "set_payload", "set_payload_if", "set_vector", "delete")
 ABSENT = {"payload": 0, "vector": 0}
 NO_POINT = "No point with id"
+SIDE, STRIDE = 4096, 10_368_889
 
 
 class Failed(Exception):
@@ -25,13 +26,22 @@ class Missing(Exception):
     """The update needs a point that does not exist."""
 
 
+def vector_of(value):
+    """Scatters the values over a square. On a line, the index's graph would be a mere chain."""
+    return divmod(value * STRIDE % SIDE**2, SIDE)
+
+
+def value_of(vector):
+    return (int(vector[0]) * SIDE + int(vector[1])) * pow(STRIDE, -1, SIDE**2) % SIDE**2
+
+
 def rest_point(number, value):
-    return {"id": number, "vector": {"v": [value, 1]}, "payload": {"value": value}}
+    return {"id": number, "vector": {"v": vector_of(value)}, "payload": {"value": value}}
 
 
 def content(record):
     """Of a point that REST returned."""
-    return {"payload": record["payload"]["value"], "vector": int(record["vector"]["v"][0])}
+    return {"payload": record["payload"]["value"], "vector": value_of(record["vector"]["v"])}
 
 
 class Rest:
@@ -54,7 +64,7 @@ class Rest:
             "upsert_if": ("PUT", "", whole | {"update_filter": condition}),
             "set_payload": ("POST", "/payload", payload | {"points": [point.id]}),
             "set_payload_if": ("POST", "/payload", payload | {"filter": condition}),
-            "set_vector": ("PUT", "/vectors", {"points": [{"id": point.id, "vector": {"v": [value, 1]}}]}),
+            "set_vector": ("PUT", "/vectors", {"points": [{"id": point.id, "vector": {"v": vector_of(value)}}]}),
             "delete": ("POST", "/delete", {"points": [point.id]}),
         }[kind]
         if (
@@ -108,11 +118,14 @@ class Grpc:
         if not found:
             return ABSENT
         vector = found[0].vectors.vectors.vectors["v"].dense.data
-        return {"payload": found[0].payload["value"].integer_value, "vector": int(vector[0])}
+        return {"payload": found[0].payload["value"].integer_value, "vector": value_of(vector)}
 
     def update(self, point, seconds, kind, value, expected=0):
         number, payload = {"num": point.id}, {"payload": {"value": messages.Value(integer_value=value)}}
-        vector = {"id": number, "vectors": {"vectors": {"vectors": {"v": messages.Vector(dense={"data": [value, 1]})}}}}
+        vector = {
+            "id": number,
+            "vectors": {"vectors": {"vectors": {"v": messages.Vector(dense={"data": vector_of(value)})}}},
+        }
         whole, by_id = {"points": [vector | payload]}, {"points": {"ids": [number]}}
         matches = {"field": {"key": "value", "match": {"integer": expected}}}
         condition = {"must": [{"has_id": {"has_id": [number]}}, matches]}
