@@ -35,6 +35,8 @@ SELECT inverted_merge('few_ip'), inverted_merge('few_cosine');
 SELECT verdict(:'order');
 SELECT id FROM few WHERE v && '{1:2,2:2}/5' ORDER BY v <#> '{1:2,2:2}/5', id LIMIT 10;
 SELECT verdict($$SELECT id FROM few ORDER BY v <=> '{1:2,2:2}/5', id LIMIT 10$$);
+-- All cosine distances from an empty query are NaN, so no row is measured.
+SELECT shown('Distances Computed', $$SELECT id FROM few ORDER BY v <=> '{}/5' LIMIT 1$$);
 -- DESC puts NULL and NaN first.
 SELECT verdict($$SELECT id FROM few ORDER BY inner_product(v, '{1:2,2:2}/5') DESC, id LIMIT 3$$);
 SELECT verdict($$SELECT id FROM few ORDER BY v <#> (SELECT NULL::sparsevec), id LIMIT 10$$);

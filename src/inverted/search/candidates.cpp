@@ -141,8 +141,11 @@ const Status &CandidateStream::read_document()
 		return search_->status();
 	}
 	const bool is_null = found.overlap == postings::Overlap::kNull || query_.is_null();
+	const bool is_nan = has_bounds_ && query_.vector.count == 0 && meta_.similarity == postings::Similarity::kCosine;
+	if (is_nan)
+		found.bound = std::numeric_limits<double>::quiet_NaN();
 	const Distance bound = is_null || has_bounds_ ? Distance{found.bound, is_null} : kLeastDistance;
-	document_ = {bound, found.row, is_null, false, found.segment, found.map_block, found.map_slot};
+	document_ = {bound, found.row, is_null || is_nan, false, found.segment, found.map_block, found.map_slot};
 	state_ = Document::kReady;
 	return search_->status();
 }
