@@ -6,7 +6,8 @@ SET search_path = inverted_idf, public;
 \set q '''{1:1,2:-2,4294967296:1}/4294967296'''
 \set agrees 'SELECT sparsevec_idf(' :q ', ''docs_v'') = sparsevec_corpus_idf(v, ' :q ') FROM docs'
 
-CREATE TABLE docs (id integer, v sparsevec);
+-- In a temporary table, no other process keeps VACUUM from removing rows.
+CREATE TEMP TABLE docs (id integer, v sparsevec);
 CREATE INDEX docs_v ON docs USING inverted (v);
 -- Without rows, each factor is ln 2.
 SELECT sparsevec_idf(:q, 'docs_v'), sparsevec_idf('{}/3', 'docs_v'), sparsevec_idf(NULL, 'docs_v') IS NULL;
@@ -67,6 +68,11 @@ SELECT sparsevec_idf(:q, 'parts_v') = sparsevec_idf(:q, 'docs_v');
 CREATE INDEX docs_some ON docs USING inverted (v sparsevec_cosine_ops) WHERE id < 50;
 SELECT sparsevec_idf(:q, 'docs_some') = sparsevec_corpus_idf(v, :q) FROM docs WHERE id < 50;
 
+-- A view finds a rebuilt index by its name.
+CREATE VIEW weighted AS SELECT sparsevec_idf(:q, 'inverted_idf.parts_1_v_idx'::text) AS query;
+REINDEX INDEX CONCURRENTLY parts_1_v_idx;
+SELECT query = sparsevec_idf(:q, 'parts_1_v_idx') FROM weighted;
+
 CREATE INDEX docs_id ON docs (id);
 CREATE INDEX parts_invalid ON ONLY parts USING inverted (v);
 SELECT sparsevec_idf(:q, 'docs');
@@ -94,5 +100,6 @@ SELECT sparsevec_idf(:q, 'docs_v');
 RESET ROLE;
 
 SET client_min_messages = warning;
+DROP TABLE docs;
 DROP SCHEMA inverted_idf CASCADE;
 DROP ROLE regress_idf_reader;

@@ -92,4 +92,19 @@ for node in on off; do
 	is "$(skew "vecext.enable_filtered_scan = $node" "SELECT id FROM t ORDER BY words <#> '{3:1}/3' LIMIT 1")" 1 \
 		"inverted: write skew is found with the node $node"
 done
+
+# REINDEX CONCURRENTLY waits for this transaction after it has marked the old index invalid.
+old=$(sql "SELECT 't_words_idx'::regclass::oid")
+weights=$(sql "SELECT sparsevec_idf('{1:1}/3', $old)")
+coproc reader { psql -XAtq 2>&1; }
+echo "BEGIN; LOCK t IN ACCESS SHARE MODE; \\echo locked" >&"${reader[1]}"
+read -r _ <&"${reader[0]}"
+sql "REINDEX INDEX CONCURRENTLY t_words_idx" &
+rebuild=$!
+while kill -0 "$rebuild" && [ "$(sql "SELECT indisvalid FROM pg_index WHERE indexrelid = $old")" = t ]; do sleep 0.1; done
+echo "SELECT sparsevec_idf('{1:1}/3', $old);" >&"${reader[1]}"
+read -r answer <&"${reader[0]}"
+echo "\\q" >&"${reader[1]}"
+wait "$rebuild"
+is "$answer" "$weights" "sparsevec_idf reads an index that is being replaced"
 done_testing

@@ -31,7 +31,9 @@ struct CorpusPart {
 {
 	const char *name = get_rel_name(relation);
 	if (name == nullptr)
-		ereport(ERROR, (errcode(ERRCODE_UNDEFINED_TABLE), errmsg("there is no relation with OID %u", relation)));
+		ereport(ERROR,
+				(errcode(ERRCODE_UNDEFINED_TABLE), errmsg("there is no relation with OID %u", relation),
+				 errhint("REINDEX CONCURRENTLY changes the OID of an index. In a view, cast its name to text.")));
 	ereport(ERROR, (errcode(ERRCODE_WRONG_OBJECT_TYPE), errmsg("\"%s\" is not an inverted index", name)));
 }
 
@@ -45,7 +47,10 @@ void check_countable(Relation index)
 	if (!RelationIsPermanent(index) && RecoveryInProgress())
 		ereport(ERROR, (errcode(ERRCODE_FEATURE_NOT_SUPPORTED),
 						errmsg("cannot access unlogged index \"%s\" during recovery", RelationGetRelationName(index))));
-	if (!index->rd_index->indisvalid)
+	/* REINDEX CONCURRENTLY marks the old index invalid while statements still name it. It keeps
+	 * that index up to date until they have released the table. */
+	const bool is_partitioned = index->rd_rel->relkind == RELKIND_PARTITIONED_INDEX;
+	if (!(is_partitioned ? index->rd_index->indisvalid : index->rd_index->indisready))
 		ereport(ERROR, (errcode(ERRCODE_OBJECT_NOT_IN_PREREQUISITE_STATE),
 						errmsg("index \"%s\" is not valid", RelationGetRelationName(index))));
 }
@@ -106,6 +111,8 @@ uint64 count_and_close(const CorpusPart &part, Snapshot snapshot, postings::Vect
 	check_stack_depth();
 	uint64 documents = 0;
 	if (part.index->rd_rel->relkind == RELKIND_PARTITIONED_INDEX) {
+		/* Locks the partitions, so that the indexes listed next stay. */
+		find_inheritance_children(RelationGetRelid(part.heap), AccessShareLock);
 		ListCell *cell;
 		foreach (cell, find_inheritance_children(RelationGetRelid(part.index), NoLock))
 			documents += count_and_close(open_corpus_part(lfirst_oid(cell)), snapshot, query, frequencies);
