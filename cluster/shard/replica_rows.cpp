@@ -33,11 +33,12 @@ std::string prefixed_list(const char *prefix, const Columns &columns)
 	return list;
 }
 
-/* Null if the column is dropped. */
+/* Null if the column is dropped. A column that is yet to be added can wait while it has only NULLs. */
 const VectorColumn *adopted_column(const AdoptedSchema &adopted, const journal::Vectors &vectors)
 {
 	const std::string name = column_name(vectors);
-	if (vectors.column() > adopted.last_column)
+	const auto has_value = [](std::string_view value) { return !value.empty(); };
+	if (vectors.column() > adopted.last_column && std::ranges::any_of(values_of(vectors.values()), has_value))
 		throw replica_busy("this peer has not yet added the column " + name);
 	const auto found = std::ranges::find(adopted.schema.vectors, name, &VectorColumn::column);
 	if (found == adopted.schema.vectors.end())
