@@ -7,6 +7,7 @@
 #include "shard/routing/leader_request.h"
 
 #include <algorithm>
+#include <set>
 #include <thread>
 
 #include "peer/network.h"
@@ -37,7 +38,7 @@ public:
 			if (outcome == kDone)
 				return;
 			if (outcome == kUnreachable && !has_moved() && !deadline_.is_over())
-				throw failure(ErrorKind::kInternal);
+				throw failure(unavailable_.empty() ? ErrorKind::kInternal : ErrorKind::kUnavailable);
 			pause(rest);
 			if (deadline_.is_over())
 				throw failure(ErrorKind::kTimeout);
@@ -74,7 +75,8 @@ private:
 	Outcome ask_leader()
 	{
 		const Outcome outcome = ask(placement_->leader);
-		if (outcome != kUnreachable || placement_->replicas.size() == 1 || is_silent(placement_->leader))
+		if (outcome != kUnreachable || placement_->replicas.size() == 1 || is_silent(placement_->leader) ||
+			unavailable_.contains(placement_->leader))
 			return outcome;
 		pause(kBetweenConnects);
 		return has_moved() || deadline_.is_over() ? kAskAgain : ask(placement_->leader);
@@ -98,11 +100,23 @@ private:
 				note_doubt();
 			return kUnreachable;
 		} catch (const model::Error &error) {
+			failures_[peer] = error.what();
+			if (error.kind() == ErrorKind::kUnavailable && pass_over(peer))
+				return kUnreachable;
 			if (!is_in_doubt_)
 				throw;
-			failures_[peer] = error.what();
 			throw failure(error.kind());
 		}
+	}
+
+	/* A leader that lacks its etcd or its tables refuses requests before its replica sees them, so it
+	 * never resigns. Each peer is passed over only once, since the request itself may be the cause. */
+	bool pass_over(PeerId peer)
+	{
+		if ((successors_.empty() && !has_moved()) || !unavailable_.insert(peer).second)
+			return false;
+		note_doubt();
+		return true;
 	}
 
 	Outcome ask_remote(PeerId peer, const LeaderCall &call)
@@ -174,6 +188,7 @@ private:
 	postgres::Deadline deadline_;
 	bool is_in_doubt_ = false; /* an attempt may have applied the update */
 	Clock::time_point asked_at_;
+	std::set<PeerId> unavailable_;
 
 	/* Of the present round. */
 	PlacementPtr placement_;
