@@ -5,6 +5,7 @@
 
 #include "collection/placement.h"
 #include "model/error.h"
+#include "postgres/impatience.h"
 
 namespace vecext::collection {
 
@@ -262,6 +263,24 @@ std::vector<model::AliasDescription> TableOfContent::aliases() const
 }
 
 /* ---- the node ---- */
+
+std::function<bool()> TableOfContent::make_probe() const
+{
+	postgres::PoolSettings settings;
+	settings.conninfo = context_.pool->conninfo();
+	settings.size = 1;
+	return [pool = std::make_shared<postgres::Pool>(std::move(settings))] {
+		constexpr std::chrono::seconds patience{3};
+		const postgres::Deadline deadline(std::chrono::steady_clock::now() + patience);
+		const postgres::Impatience impatience;
+		try {
+			pool->run(deadline, [&](postgres::Connection &connection) { connection.command("", deadline); });
+			return true;
+		} catch (const model::Error &) {
+			return false;
+		}
+	};
+}
 
 void TableOfContent::end_calls()
 {

@@ -6,6 +6,7 @@
  */
 #pragma once
 
+#include <functional>
 #include <map>
 #include <memory>
 #include <mutex>
@@ -60,6 +61,9 @@ public:
 
 	/* Whether PostgreSQL answers and the database is still ours; asked once a second at most. */
 	bool is_ready() { return heartbeat_.is_there(); }
+
+	/* A cheaper test, for frequent use. It keeps its connection, so it passes while PostgreSQL takes no new ones. */
+	std::function<bool()> make_probe() const;
 
 	/* For good: cancels what PostgreSQL does for calls that run, and index builds, for whose
 	 * end some of these may wait. */

@@ -84,7 +84,7 @@ LocalPeer::LocalPeer(TableOfContent &toc, consensus::Store &store, peer::Network
 		const auto found = toc.find(address.name);
 		return found && found->number() == address.collection ? found->replica_storage(address.shard) : nullptr;
 	};
-	replication_.start(open_storage, [&toc] { return toc.is_ready(); });
+	replication_.start(open_storage, toc.make_probe());
 	store_.watch([this](const consensus::StatePtr &state) {
 		if (!collection::is_member(*state, toc_.peer_id())) /* a removed peer keeps what it has */
 			return;

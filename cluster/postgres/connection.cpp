@@ -251,7 +251,7 @@ Result Connection::receive_sync()
 Result Connection::command(const std::string &sql, Deadline deadline)
 {
 	deadline_ = deadline;
-	cancelled_ = false;
+	cancelled_ = sql.empty(); /* it has nothing to cancel, and a frozen server would block the attempt */
 	if (!PQsendQuery(connection_.get(), sql.c_str()))
 		lost();
 	return receive_command();
