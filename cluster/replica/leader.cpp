@@ -57,6 +57,7 @@ void Leader::answered(const Call &call, const Reply &reply)
 	const Request::Kind kind = call.request.kind;
 	follower->status = reply.status;
 	follower->token = reply.token;
+	follower->over_quota = reply.over_quota;
 	follower->confirmed_round = follower->round_at_call;
 	follower->is_close = has(*follower, follower->operation_at_call);
 	/* A replica that cannot write can still repeat its promise. */
@@ -206,7 +207,9 @@ std::optional<Call> Leader::next_call(PeerId peer, Follower &follower)
 	}
 	std::vector<Change> changes;
 	if (!has(follower, known_.last_operation())) {
-		if (has(follower, 0))
+		/* A quota refuses changes but not patches. A refusal by a member that must stay would block deletions too. */
+		const bool needs_patch = follower.evidence.last().kind == Failure::kBroken && !may_evict(follower);
+		if (has(follower, 0) && !needs_patch)
 			changes = outbox_.after(status.history.last().operation);
 		if (changes.empty())
 			return repair_call(peer, follower, status);
@@ -263,10 +266,23 @@ std::optional<std::string> Leader::obstacle(Time since) const
 	for (const auto &entry : followers_) {
 		const Follower &follower = entry.second;
 		if (follower.is_lost && follower.evidence.has_failed_since(since) && !may_evict(follower))
-			return "write_consistency_factor " + std::to_string(known_.write_consistency_factor) +
-				   " needs the replica on peer " + std::to_string(entry.first) + ": " + follower.evidence.last().text;
+			return need_for(entry.first, follower.evidence.last().text);
 	}
 	return std::nullopt;
+}
+
+std::optional<std::string> Leader::obstacle_to_growth() const
+{
+	for (const auto &entry : followers_)
+		if (!entry.second.over_quota.empty() && !may_evict(entry.second))
+			return need_for(entry.first, entry.second.over_quota);
+	return std::nullopt;
+}
+
+std::string Leader::need_for(PeerId peer, const std::string &problem) const
+{
+	return "write_consistency_factor " + std::to_string(known_.write_consistency_factor) +
+		   " needs the replica on peer " + std::to_string(peer) + ": " + problem;
 }
 
 std::optional<Proposal> Leader::proposal() const

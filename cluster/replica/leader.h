@@ -44,6 +44,7 @@ public:
 	bool is_confirmed(uint64_t round) const;
 
 	std::optional<std::string> obstacle(Time since) const;
+	std::optional<std::string> obstacle_to_growth() const;
 	bool has_too_few_members() const { return members() < fewest_members(); }
 
 private:
@@ -61,6 +62,7 @@ private:
 		bool is_close = false;         /* its last reply had all that was committed before the call */
 		uint64_t needs_journal_after = UINT64_MAX;
 		RepairPace pace;
+		std::string over_quota; /* from its last reply */
 
 		bool is_member() const;
 		bool is_awaited() const { return is_member() || state == model::ReplicaState::kPartial; }
@@ -77,6 +79,7 @@ private:
 	size_t members() const;
 	size_t fewest_members() const;
 	bool may_evict(const Follower &follower) const;
+	std::string need_for(PeerId peer, const std::string &problem) const;
 	Proposal change_of(PeerId peer, model::ReplicaState state, std::string reason) const;
 	std::optional<Proposal> promotion(PeerId peer, const Follower &follower) const;
 

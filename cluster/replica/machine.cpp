@@ -246,6 +246,11 @@ std::optional<std::string> Machine::missing_replica(Time since) const
 	return leader_ ? leader_->obstacle(since) : std::nullopt;
 }
 
+std::optional<std::string> Machine::obstacle_to_growth() const
+{
+	return leader_ ? leader_->obstacle_to_growth() : std::nullopt;
+}
+
 std::optional<Failure> Machine::storage_failure(Time since) const
 {
 	return own_failures_.has_failed_since(since) ? std::optional(own_failures_.last()) : std::nullopt;

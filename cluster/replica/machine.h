@@ -82,6 +82,9 @@ public:
 	std::optional<Failure> storage_failure(Time since) const;
 	bool has_too_few_members() const { return leader_ && leader_->has_too_few_members(); }
 
+	/* A member that must stay was over its quota at its last reply. A read's ticket gets new replies. */
+	std::optional<std::string> obstacle_to_growth() const;
+
 private:
 	struct Takeover {
 		Epoch epoch = 0; /* to be ended */

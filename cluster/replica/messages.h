@@ -41,7 +41,8 @@ struct Request {
 struct Reply {
 	Status status{};
 	uint64_t token = 0;
-	Patch patch{}; /* kFetch; it has a body only if it completes */
+	Patch patch{};            /* kFetch; it has a body only if it completes */
+	std::string over_quota{}; /* the error for updates that add data, if any; the driver sets it */
 };
 
 /* Why a call has no reply. The request may have been carried out. */

@@ -129,6 +129,7 @@ std::string encode_reply(const replica::Reply &reply)
 	message.set_is_copying(reply.status.is_copying);
 	message.set_wanted(reply.status.wanted);
 	message.set_token(reply.token);
+	message.set_over_quota(reply.over_quota);
 	put(reply.patch, message.mutable_patch());
 	return message.SerializeAsString();
 }
@@ -138,7 +139,7 @@ replica::Reply decode_reply(std::string_view bytes)
 	auto message = parsed<pb::Reply>(bytes);
 	replica::Status status{message.promised(), history_from(message.history()), message.backlog(), message.is_copying(),
 						   message.wanted()};
-	return {std::move(status), message.token(), take_patch(message.mutable_patch())};
+	return {std::move(status), message.token(), take_patch(message.mutable_patch()), message.over_quota()};
 }
 
 } /* namespace vecext::replication */

@@ -180,6 +180,7 @@ replica::Reply Driver::accept(const Request &request)
 		throw model::Error(model::ErrorKind::kUnavailable, title_ + " is busy with an earlier statement");
 	try {
 		replica::Reply reply = acceptor_.answer(request);
+		reply.over_quota = storage_->over_quota();
 		if (request.epoch > 0) /* otherwise the machine has only loaded the status */
 			is_broken_ = false;
 		tell([&] { machine_.stored(reply.status); });

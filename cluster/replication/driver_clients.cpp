@@ -106,6 +106,22 @@ public:
 			throw error(ErrorKind::kTimeout, "its replicas did not answer in time");
 	}
 
+	/* Until every awaited replica has all operations, and has answered a new call. */
+	void confirm()
+	{
+		replica::Ticket ticket;
+		tell([&] { ticket = machine_.ticket_for_read(epoch); });
+		await([&] { return machine_.is_acknowledged(ticket); });
+	}
+
+	void require_room()
+	{
+		if (machine_.obstacle_to_growth())
+			confirm(); /* it may have passed */
+		if (const std::optional<std::string> obstacle = machine_.obstacle_to_growth())
+			throw error(ErrorKind::kInsufficientStorage, *obstacle);
+	}
+
 	model::Error error(ErrorKind kind, const std::string &why) const
 	{
 		return {kind, fmt::format("The request to {} {}: {}", driver_.title_,
@@ -159,6 +175,8 @@ std::optional<shard::Executed> Driver::execute_next(Client &client, const shard:
 	while (client.wait([this] { return machine_.takes_updates() || machine_.has_too_few_members(); })) {
 		if (machine_.has_too_few_members())
 			throw client.error(ErrorKind::kInternal, "it has fewer active replicas than write_consistency_factor");
+		if (storage_->adds_data(request.operation))
+			client.require_room();
 		std::unique_lock turn(turn_, std::defer_lock);
 		client.unlocked([&] { turn = std::unique_lock(turn_, client.deadline.time); });
 		if (!turn || client.deadline.is_over())
@@ -215,9 +233,7 @@ void Driver::read_confirmed(const shard::LeaderCall &call, const std::function<v
 	/* The read may have seen a commit that the machine has not heard of. */
 	const uint64_t begun = updates_begun_;
 	client.await([&] { return updates_ended_ >= begun && machine_.knows_storage(); });
-	replica::Ticket ticket;
-	client.tell([&] { ticket = machine_.ticket_for_read(client.epoch); });
-	client.await([&] { return machine_.is_acknowledged(ticket); });
+	client.confirm();
 }
 
 } /* namespace vecext::replication */

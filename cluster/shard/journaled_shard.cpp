@@ -53,6 +53,8 @@ public:
 
 	/* The margin keeps a replica from filling its disk over and over. */
 	bool has_room() override { return host_->has_room(was_full_ ? 5 : 1); }
+	std::string over_quota() override;
+	bool adds_data(const model::UpdateOperation &operation) override { return host_->adds_data(operation); }
 
 private:
 	using Work = std::function<void(const AdoptedSchema &)>;
@@ -86,6 +88,16 @@ replica::Status JournaledShard::status()
 void JournaledShard::promise(replica::Epoch epoch)
 {
 	classifying_errors([&] { journal_.promise(epoch); });
+}
+
+std::string JournaledShard::over_quota()
+{
+	try {
+		host_->check_growth();
+		return {};
+	} catch (const model::Error &error) {
+		return without_prefix(error);
+	}
 }
 
 Executed JournaledShard::execute(const UpdateRequest &request, const Leadership &leadership,

@@ -32,6 +32,10 @@ public:
 
 	/* Whether the disk and the quota allow a repair. Any thread may ask at any time. */
 	virtual bool has_room() = 0;
+
+	/* Why the quota refuses operations that add data; empty if it does not. Any thread may ask these two. */
+	virtual std::string over_quota() = 0;
+	virtual bool adds_data(const model::UpdateOperation &operation) = 0;
 };
 
 } /* namespace vecext::shard */
