@@ -201,6 +201,32 @@ TEST_F(ShardRouting, ASilentLeadersUpdateIsRepeatedUnderItsId)
 	EXPECT_EQ(ids_.size(), 1u);
 }
 
+TEST_F(ShardRouting, AnUnavailableLeaderIsReplacedIfItHasASuccessor)
+{
+	on_update_ = [](const Arrival &call) {
+		return call.peer == 2 ? call.peer : throw model::Error(model::ErrorKind::kUnavailable, "behind");
+	};
+	start();
+	EXPECT_EQ(update(), 2u);
+	EXPECT_EQ(asked(), "13!2!");
+	EXPECT_EQ(ids_.size(), 1u);
+	for (const PeerId id : {2, 3})
+		placement_->set_state(id, model::ReplicaState::kDead);
+	EXPECT_TRUE(fails_with("Shard temporarily unavailable: behind", [&] { update(); }));
+}
+
+TEST_F(ShardRouting, AnUpdateThatFailsEverywhereStopsReplacingLeaders)
+{
+	on_update_ = [this](const Arrival &call) -> uint64_t {
+		if (call.asking.take_over)
+			placement_->set_leader(call.peer);
+		throw model::Error(model::ErrorKind::kUnavailable, "never");
+	};
+	start();
+	EXPECT_TRUE(fails_with("Shard temporarily unavailable: The update of shard 0", [&] { update(); }));
+	EXPECT_EQ(asked(), "13!3");
+}
+
 TEST_F(ShardRouting, ANewEpochEndsTheWaitForTheOldLeader)
 {
 	on_update_ = [this](const Arrival &call) {
