@@ -21,6 +21,18 @@ exact "REINDEX CONCURRENTLY"
 is "$(sql "SELECT count(pg_terminate_backend(pid)) FROM pg_stat_activity WHERE application_name = 'writer'")" 4 "no writer failed meanwhile"
 wait
 
+# Prints a transaction that looks up the index before a REINDEX swaps it, and uses it afterwards.
+use_swapped_index() {
+	echo "BEGIN; LOCK items IN ACCESS SHARE MODE; SELECT 'items_v'::regclass::oid AS old \\gset"
+	eventually "count(*) = 1 FROM pg_stat_activity WHERE state = 'idle in transaction' AND query LIKE '%AS old%'" || return
+	sql "REINDEX INDEX CONCURRENTLY items_v" >&2 &
+	eventually "to_regclass('items_v_ccold') IS NOT NULL" || return
+	echo "SELECT bool_and(sparsevec_idf(v, :old) = sparsevec_idf(v, 'items_v')) FROM items; COMMIT;"
+	wait
+}
+new_table 20
+is "$(use_swapped_index | psql -XAtq 2>&1)" t "sparsevec_idf accepts an index that REINDEX CONCURRENTLY has just replaced"
+
 replace_rows() {
 	for _ in $(seq "$1"); do
 		must -c "DELETE FROM items WHERE id < (SELECT min(id) + 500 FROM items); CALL add_rows(500)" "VACUUM items"
