@@ -126,7 +126,7 @@ private:
 	}
 
 	/* Fibonacci hashing spreads a dense vocabulary almost without collisions. But users choose the
- * keys, so a long probe switches to a seeded hash. The pages do not depend on it. */
+	 * keys, so a long probe switches to a seeded hash. The pages do not depend on it. */
 	uint64_t hash_of(uint64_t key) const
 	{
 		const uint64_t hash = (key ^ seed_) * 0x9e3779b97f4a7c15;

@@ -184,14 +184,14 @@ void start_postings_query(FilteredSearch *search)
 	start_strategy(search, search->plan.filter == nullptr ? kUnfiltered : choose_after(search, kUnfiltered));
 }
 
-Step next_measured_row(PostingsSearch &state, const ScanQuery &query, FilteredRow *row)
+RowStep next_measured_row(PostingsSearch &state, const ScanQuery &query, FilteredRow *row)
 {
 	if (state.batch.empty())
-		return state.complete ? Step::kEnd : Step::kGivenUp;
+		return state.complete ? RowStep::kEnd : RowStep::kGivenUp;
 	std::pop_heap(state.batch.begin(), state.batch.end(), order_of_batch(query));
 	*row = state.batch.back();
 	state.batch.pop_back();
-	return Step::kRow;
+	return RowStep::kRow;
 }
 
 /* ---- the method ---- */
@@ -206,11 +206,11 @@ bool next_postings_row(FilteredSearch *search, TupleTableSlot *slot)
 	for (FilteredRow row = {};;) {
 		CHECK_FOR_INTERRUPTS();
 		const bool measures_all = is_exact(state.strategy);
-		const Step step =
+		const RowStep step =
 			measures_all ? next_measured_row(state, search->query, &row) : next_posted_row(search, state.rows, &row);
-		if (step == Step::kEnd)
+		if (step == RowStep::kEnd)
 			return false;
-		if (step == Step::kGivenUp) {
+		if (step == RowStep::kGivenUp) {
 			start_strategy(search, measures_all ? state.strategy
 												: choose_after(search, std::max(state.strategy, Strategy::kLazy)));
 		} else if (!was_returned(search->returned, hnsw::tid_of(row.row)) &&

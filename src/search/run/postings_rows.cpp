@@ -82,17 +82,17 @@ FilteredRow ranked_row(const inverted::MeasuredRow &row)
 
 } /* namespace */
 
-Step next_posted_row(FilteredSearch *search, PostingsRows &rows, FilteredRow *row)
+RowStep next_posted_row(FilteredSearch *search, PostingsRows &rows, FilteredRow *row)
 {
 	while (examine_group(search, rows)) {
 		CHECK_FOR_INTERRUPTS();
 		if (static_cast<double>(search->counters.rows_rejected) > rows.give_up_at)
-			return Step::kGivenUp;
+			return RowStep::kGivenUp;
 	}
 	if (rows.nearest.empty())
-		return Step::kEnd;
+		return RowStep::kEnd;
 	*row = ranked_row(rows.nearest.pop());
-	return Step::kRow;
+	return RowStep::kRow;
 }
 
 } /* namespace vecext::search */

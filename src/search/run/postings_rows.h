@@ -25,9 +25,9 @@ struct PostingsRows {
 	double give_up_at; /* a value of FilteredCounters::rows_rejected */
 };
 
-enum class Step { kRow, kEnd, kGivenUp };
+enum class RowStep { kRow, kEnd, kGivenUp };
 
 /* After the stream was started. */
-Step next_posted_row(FilteredSearch *search, PostingsRows &rows, FilteredRow *row);
+RowStep next_posted_row(FilteredSearch *search, PostingsRows &rows, FilteredRow *row);
 
 } /* namespace vecext::search */
