@@ -116,8 +116,9 @@ struct CollectionEditor {
 
 	bool operator()(const DeleteVectorName &request) const
 	{
-		if (collection.config.vectors.erase(request.vector) + collection.config.sparse_vectors.erase(request.vector) ==
-			0)
+		if (collection.config.sparse_vectors.erase(request.vector) > 0)
+			collection.config.had_sparse_vectors = true;
+		else if (collection.config.vectors.erase(request.vector) == 0)
 			throw model::unknown_vector(request.vector);
 		std::erase_if(collection.vectors, [&](const auto &vector) { return vector.name == request.vector; });
 		return true;

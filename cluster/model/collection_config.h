@@ -226,7 +226,8 @@ struct CollectionConfig {
 	std::optional<QuantizationConfig> quantization;
 	std::optional<StrictModeConfig> strict_mode;
 	Metadata metadata;
-	bool has_metadata = false; /* a request has set it, so it is shown even when empty */
+	bool has_metadata = false;       /* a request has set it, so it is shown even when empty */
+	bool had_sparse_vectors = false; /* one was deleted, so they are shown even when none is left */
 };
 
 /* What a node gives to collections that do not say otherwise. */

@@ -221,6 +221,7 @@ template <class A, Of<CollectionConfig> V> void describe(A &a, V &v)
 	a("hnsw_config", v.hnsw), a("optimizer_config", v.optimizers), a("wal_config", v.wal);
 	a("quantization_config", v.quantization), a("strict_mode_config", v.strict_mode);
 	a.texts("metadata", v.metadata), a("has_metadata", v.has_metadata);
+	a("had_sparse_vectors", v.had_sparse_vectors);
 }
 
 template <class A, Of<Stopwords> V> void describe(A &a, V &v)

@@ -124,8 +124,8 @@ SearchSql sparse_search_sql(const ShardSchema &schema, const std::string &table,
 		const auto &sparse = std::get<model::SparseVector>(*nearest);
 		const std::string query = parameters->add_sparse_vector(sparse);
 		const std::string distance = "(" + column + " <#> " + operands.weighted(query, {&sparse}) + ")";
-		/* The index cannot give the order of a sum. */
-		return ranked_by(search.exact ? distance + " + 0" : distance, column + " && " + query);
+		/* coalesce hides the operator from the index. */
+		return ranked_by(search.exact ? "coalesce(" + distance + ", 0)" : distance, column + " && " + query);
 	}
 	const std::string query = std::visit(ScorerSql<SparseOperands>{operands, parameters}, search.scorer);
 	return ranked_by("(" + column + " <#> (SELECT " + query + "))", column + " IS NOT NULL");

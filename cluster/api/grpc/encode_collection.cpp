@@ -142,6 +142,8 @@ void encode_sparse_params(const model::SparseVectorParams &params, pb::SparseVec
 void encode_params(const model::CollectionConfig &config, pb::CollectionParams *out)
 {
 	encode_vectors(config.vectors, out->mutable_vectors_config());
+	if (config.had_sparse_vectors)
+		out->mutable_sparse_vectors_config();
 	for (const auto &[name, params] : config.sparse_vectors)
 		encode_sparse_params(params, &(*out->mutable_sparse_vectors_config()->mutable_map())[name]);
 	out->set_shard_number(config.shard_number);

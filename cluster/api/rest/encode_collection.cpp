@@ -227,7 +227,7 @@ void write_collection_params(JsonWriter &out, const model::CollectionConfig &con
 	fields("read_fan_out_delay_ms", config.read_fan_out_delay_ms);
 	fields("on_disk_payload", config.on_disk_payload);
 	fields("payload", config.payload);
-	if (!config.sparse_vectors.empty())
+	if (!config.sparse_vectors.empty() || config.had_sparse_vectors)
 		fields("sparse_vectors", config.sparse_vectors);
 	out.end_object();
 }

@@ -155,6 +155,8 @@ def query(body: Json, using: str | None) -> Any:
             return order_by(order)
         case {"formula": formula}:
             return edge.Formula(expression(formula), body.get("defaults", {}))
+        case {"mmr": _, "nearest": {"indices": _}}:
+            raise Inexpressible  # Only a server has MMR for sparse vectors.
         case {"mmr": mmr}:
             return edge.Mmr(vector(body["nearest"]), 1 - mmr["diversity"], mmr["candidates_limit"], using)
     return vector_query(body, using)

@@ -223,6 +223,9 @@ def configuration(client):
     client.create_vector_name("small", "plain", weighted)
     client.upsert("small", [point(1, {1: 1})])
     expect(search(client, {1: 1}, "plain", "small"), {1: math.log(4 / 3)})
+    for name in NAMES:
+        client.delete_vector_name("small", name)
+    tap.same(client.get_collection("small").config.params.sparse_vectors, {})
 
 
 def bad_input(client):
