@@ -5,7 +5,9 @@ SET max_parallel_workers_per_gather = 0;
 CREATE TABLE items (id int PRIMARY KEY, owner text, kind int, tags int[], v vector(3));
 INSERT INTO items SELECT i, CASE i % 2 WHEN 0 THEN 'even' ELSE 'odd' END, i % 100, ARRAY[i % 7],
 	ARRAY[i, i % 10, 1]::vector(3) FROM generate_series(1, 2000) i;
+SET max_parallel_maintenance_workers = 0; -- the same graph each time
 CREATE INDEX items_v ON items USING hnsw (v vector_l2_ops);
+RESET max_parallel_maintenance_workers;
 CREATE INDEX items_kind ON items (kind);
 CREATE INDEX items_tags ON items USING gin (tags);
 ANALYZE items;
