@@ -4,8 +4,6 @@
  *
  * Calls may come from any thread. Readers and writers work on a State that is
  * replaced as a whole when the configuration changes; changes follow one another.
- * What this version does not search (sparse vectors, multivectors, inference) is
- * refused by name.
  */
 #pragma once
 

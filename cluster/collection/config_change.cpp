@@ -105,10 +105,9 @@ void change(model::SparseVectorParams *params, const model::SparseVectorParams &
 	take(&params->modifier, diff.modifier);
 	if (!diff.index)
 		return;
-	model::SparseIndexParams index = params->index.value_or(model::SparseIndexParams());
+	model::SparseIndexParams &index = params->index ? *params->index : params->index.emplace();
 	take(&index.full_scan_threshold, diff.index->full_scan_threshold), take(&index.datatype, diff.index->datatype);
 	take(&index.on_disk, diff.index->on_disk), take(&index.memory, diff.index->memory);
-	params->index = index;
 }
 
 void change(model::CollectionConfig *config, const model::CollectionParamsDiff &diff)
