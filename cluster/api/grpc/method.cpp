@@ -21,7 +21,9 @@ void parse(google::protobuf::Message &message, google::protobuf::io::ZeroCopyInp
 {
 	google::protobuf::io::CodedInputStream coded(&in);
 	coded.SetRecursionLimit(kMaxDepth);
-	if (!message.ParseFromCodedStream(&coded) || !coded.ConsumedEntireMessage())
+	/* No field is required. The full check would refuse a map entry that leaves out its empty value,
+	 * as Rust's clients do, in messages that are read by reflection. */
+	if (!message.ParsePartialFromCodedStream(&coded) || !coded.ConsumedEntireMessage())
 		throw model::Error(model::ErrorKind::kMalformed,
 						   "Format error in body: not a valid message of type " + message.GetTypeName());
 }

@@ -2,6 +2,7 @@
  * grpc_codec_test.cpp: messages of the gRPC API, written as text, to model types and
  * back.
  */
+#include <google/protobuf/io/zero_copy_stream_impl_lite.h>
 #include <google/protobuf/text_format.h>
 #include <gtest/gtest.h>
 
@@ -9,6 +10,7 @@
 
 #include "api/grpc/decode.h"
 #include "api/grpc/encode.h"
+#include "api/grpc/method.h"
 #include "model/error.h"
 
 namespace vecext::api::grpc {
@@ -62,6 +64,16 @@ TEST(GrpcCodec, PointIds)
 	EXPECT_EQ(text(out), "uuid: \"550e8400-e29b-41d4-a716-446655440000\"");
 	EXPECT_EQ(error<pb::PointId>("uuid: '5'", decode_point_id), "Unable to parse UUID: 5");
 	EXPECT_EQ(error<pb::PointId>("", decode_point_id), "No ID options provided");
+}
+
+TEST(GrpcCodec, AMapEntryMayLeaveOutItsValue)
+{
+	const char entry[] = {0x0a, 3, 0x0a, 1, 'v'};
+	google::protobuf::io::ArrayInputStream bytes(entry, sizeof entry);
+	pb::VectorParamsDiffMap diffs;
+	parse(diffs, bytes);
+	ASSERT_TRUE(diffs.map().contains("v"));
+	EXPECT_EQ(text(diffs.map().at("v")), "");
 }
 
 TEST(GrpcCodec, Vectors)
