@@ -18,7 +18,7 @@ using model::PeerId;
 
 namespace {
 
-constexpr std::chrono::seconds kWaitForAnswer{2};
+constexpr std::chrono::seconds kWaitForAnswer{2}, kWaitForSuspect{1};
 
 template <class Edit> const Edit *edit_of(const MetadataChange &change)
 {
@@ -83,13 +83,16 @@ collection::ChangeOutcome Cluster::apply(const MetadataChange &change, std::chro
 {
 	require_membership();
 	check_beforehand(change);
+	collection::ChangeRules rules = toc_.rules();
+	if (std::holds_alternative<collection::AddCollection>(change))
+		rules.unreachable = unreachable_peers();
 	const Clock::time_point until = Clock::now() + timeout;
 	const bool adds =
 		std::holds_alternative<collection::AddCollection>(change) || edit_of<collection::CreateVectorName>(change);
 	collection::ChangeOutcome outcome;
 	std::shared_ptr<const model::CollectionMetadata> grown;
-	const auto edit = [&, own_rules = rules()](ClusterState *state) {
-		outcome = collection::apply_change(change, own_rules, state);
+	const auto edit = [&](ClusterState *state) {
+		outcome = collection::apply_change(change, rules, state);
 		grown = adds && outcome.changed ? state->collections.at(outcome.collection) : nullptr;
 	};
 	const model::Revision revision = store_.change(edit, timeout);
@@ -140,14 +143,24 @@ void Cluster::refuse_if_depended_on(const std::string &name)
 	}
 }
 
-collection::ChangeRules Cluster::rules() const
+/* The last greeting of a peer that has just started may have failed, so each suspect is asked again. */
+std::set<PeerId> Cluster::unreachable_peers()
 {
-	collection::ChangeRules result = toc_.rules();
+	std::set<PeerId> suspects;
 	const model::ClusterStatus now = store_.status();
-	for (const auto &[peer, uri] : now.peers)
-		if (now.send_failures.contains(uri))
-			result.unreachable.insert(peer);
-	return result;
+	for (const auto &entry : now.peers)
+		if (now.send_failures.contains(entry.second))
+			suspects.insert(entry.first);
+	for (const auto &entry : start_calls(suspects, kQuotaUsageMethod, "", Clock::now() + kWaitForSuspect)) {
+		try {
+			if (entry.second)
+				entry.second->await();
+			suspects.erase(entry.first);
+		} catch (const model::Error &error) {
+			spdlog::debug("peer {} gets new shards last: {}", entry.first, error.what());
+		}
+	}
+	return suspects;
 }
 
 void Cluster::take_back(const MetadataChange &change, const model::CollectionMetadata &result,

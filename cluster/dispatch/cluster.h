@@ -48,7 +48,7 @@ private:
 
 	bool is_removed() const;
 	std::set<model::PeerId> members() const;
-	collection::ChangeRules rules() const;
+	std::set<model::PeerId> unreachable_peers();
 	void check_beforehand(const collection::MetadataChange &change);
 	void refuse_if_depended_on(const std::string &name);
 	/* These three throw what a peer failed with. */
