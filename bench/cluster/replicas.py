@@ -65,17 +65,21 @@ def compare(what: str, sides: dict[str, Callable[[], float]]) -> None:
 
 
 def measure_searches(single: Peer, peers: list[Peer], upserts: list[bytes], searches: list[bytes]) -> None:
+    def search(nodes: list[Peer]) -> float:
+        return rate(nodes, nodes * SEARCHERS_PER_NODE, searches)
+
+    def alone() -> float:
+        """Two peers keep the machine as busy as on the other side, since that changes the cost of a search."""
+        with ThreadPoolExecutor(2) as pool:
+            return list(pool.map(search, [[single], peers[:2]]))[0]
+
     with single_collection(single), collection(peers):
         for node in (single, peers[0]):
             time_requests(node, upserts)
         for node in (single, *peers):
             finish_index(node)
             time_requests(node, searches[:200])  # warms up
-        sides = {
-            "one node": lambda: rate([single], [single] * SEARCHERS_PER_NODE, searches),
-            "three replicas": lambda: rate(peers, peers * SEARCHERS_PER_NODE, searches),
-        }
-        compare("searches", sides)
+        compare("searches", {"one node": alone, "three replicas": lambda: search(peers)})
 
 
 def measure_upserts(single: Peer, peers: list[Peer], upserts: list[bytes]) -> None:
