@@ -71,7 +71,8 @@ def measure_searches(single: Peer, peers: list[Peer], upserts: list[bytes], sear
     def alone() -> float:
         """Two peers keep the machine as busy as on the other side, since that changes the cost of a search."""
         with ThreadPoolExecutor(2) as pool:
-            return list(pool.map(search, [[single], peers[:2]]))[0]
+            own, _ = pool.map(search, [[single], peers[:2]])
+        return own
 
     with single_collection(single), collection(peers):
         for node in (single, peers[0]):
