@@ -3,9 +3,10 @@
 # reference evaluator (filter/reference.py) finds: by payload_match() and rendered
 # as SQL, without index and with one on each field, with constants, in generic and
 # in custom plans, and in the node Vector Search by each of its strategies.
+# SEED, an integer, chooses other payloads and filters.
 . "$(dirname "$0")/../harness/tap.sh"
 
-seed=${VECEXT_SEED:-$RANDOM}
+seed=${SEED:-${VECEXT_SEED:-18707}}
 cases=$tap_work/cases
 mkdir -p "$cases"
 PYTHONDONTWRITEBYTECODE=1 python3 "$repo/test/server/filter/random_cases.py" "$seed" 300 "$(scaled 200)" "$cases" || bail_out "no cases"

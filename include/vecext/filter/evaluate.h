@@ -70,7 +70,8 @@ template <class View> bool passes(const Test &test, const View &value)
 	case TestKind::kExceptInteger:
 		return is_outside(test, value);
 	case TestKind::kNumberRange:
-		return value.kind() == JsonKind::kNumber && test.numbers->has(value.number());
+		return value.kind() == JsonKind::kNumber && test.numbers->has(value.number()) &&
+			   (test.other_numbers == nullptr || test.other_numbers->has(value.number()));
 	case TestKind::kGeoBox:
 	case TestKind::kGeoCircle:
 	case TestKind::kGeoPolygon: {

@@ -82,6 +82,9 @@ struct Test {
 	const int64_t *integers;
 	const TokenQuery *tokens;
 	const Range<JsonNumber> *numbers;
+	/* Null, or further bounds that an untyped number must meet. Beyond 2^53 it depends on the
+	 * number's own type which of two bounds is the narrower. Index keys do not decide there. */
+	const Range<JsonNumber> *other_numbers;
 	const Range<Instant> *times;
 	const GeoBox *box;
 	const GeoCircle *circle;

@@ -278,7 +278,7 @@ private:
 		if (key == "match")
 			return compile_match(at, schema_.find_text(join(scope.nesting, path, arena_)), arena_, test);
 		if (key == "range")
-			return compile_range(at, arena_, test);
+			return compile_range(at, typed_field(scope, path), arena_, test);
 		if (key == "geo_bounding_box")
 			return compile_geo_box(at, arena_, test);
 		if (key == "geo_radius")

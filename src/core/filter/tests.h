@@ -10,7 +10,8 @@ namespace vecext::filter {
 
 /* `text` is the field's full-text index, or null. */
 Status compile_match(const Place &place, const TextOptions *text, Arena arena, Test *test);
-Status compile_range(const Place &place, Arena arena, Test *test);
+/* `field` is the field's type, or null. The bounds get that type. */
+Status compile_range(const Place &place, const SchemaField *field, Arena arena, Test *test);
 Status compile_geo_box(const Place &place, Arena arena, Test *test);
 Status compile_geo_circle(const Place &place, Arena arena, Test *test);
 Status compile_geo_polygon(const Place &place, Arena arena, Test *test);

@@ -11,33 +11,10 @@ namespace vecext::filter {
 
 namespace {
 
-/* Replaces the test's range by one whose bounds went through `convert`. */
-template <class T, class Convert> void convert_bounds(const Range<T> **range, Arena arena, Convert convert)
+bool apply_integer(const SchemaField &field, const Test *test)
 {
-	auto *converted = new (arena.allocate<Range<T>>(1)) Range<T>(**range);
-	converted->low = convert(converted->low);
-	converted->high = convert(converted->high);
-	*range = converted;
-}
-
-/* A whole bound becomes an integer, so that no stored integer is rounded to be compared. */
-JsonNumber as_integer_bound(JsonNumber bound)
-{
-	int64_t integer;
-	if (read_whole(bound, &integer))
-		return {bound.value, integer, true};
-	if (bound.value == 0x1p63 && !bound.is_unsigned)
-		return {bound.value, INT64_MIN, false, true};
-	return bound;
-}
-
-bool apply_integer(const SchemaField &field, Arena arena, Test *test)
-{
-	if (test->kind == TestKind::kNumberRange) {
-		if (field.range)
-			convert_bounds(&test->numbers, arena, as_integer_bound);
+	if (test->kind == TestKind::kNumberRange)
 		return field.range;
-	}
 	if (!field.lookup)
 		return false;
 	return test->kind == TestKind::kEqualsInteger || test->kind == TestKind::kAnyInteger ||
@@ -76,14 +53,6 @@ bool apply_uuid(Arena arena, Test *test)
 	return uuids != nullptr;
 }
 
-bool apply_datetime(Arena arena, Test *test)
-{
-	if (test->kind != TestKind::kDatetimeRange)
-		return false;
-	convert_bounds(&test->times, arena, [](Instant bound) { return Instant{bound.microseconds, 0}; });
-	return true;
-}
-
 /* False also where the test means the same either way. */
 bool apply(const SchemaField &field, Arena arena, Test *test)
 {
@@ -91,11 +60,11 @@ bool apply(const SchemaField &field, Arena arena, Test *test)
 	case FieldType::kKeyword:
 		return test->kind == TestKind::kExceptText;
 	case FieldType::kInteger:
-		return apply_integer(field, arena, test);
+		return apply_integer(field, test);
 	case FieldType::kFloat:
 		return test->kind == TestKind::kNumberRange;
 	case FieldType::kDatetime:
-		return apply_datetime(arena, test);
+		return test->kind == TestKind::kDatetimeRange;
 	case FieldType::kUuid:
 		return apply_uuid(arena, test);
 	default:
