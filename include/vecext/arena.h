@@ -97,6 +97,7 @@ public:
 	void clear() { size_ = 0; }
 	void pop_back() { size_--; }
 	uint32_t size() const { return size_; }
+	uint32_t capacity() const { return capacity_; }
 	bool empty() const { return size_ == 0; }
 	T &operator[](uint32_t i) { return data_[i]; }
 	const T &operator[](uint32_t i) const { return data_[i]; }

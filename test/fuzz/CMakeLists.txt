@@ -14,7 +14,7 @@ set(CMAKE_CXX_EXTENSIONS OFF)
 if(NOT CMAKE_CXX_COMPILER_ID MATCHES "Clang")
   message(FATAL_ERROR "fuzzing needs clang: -DCMAKE_CXX_COMPILER=clang++-16")
 endif()
-add_compile_options(-O1 -g1 -Wall -Wextra -Werror -fno-omit-frame-pointer -ffp-contract=off
+add_compile_options(-O1 -g1 -Wall -Wextra -Werror -fno-omit-frame-pointer -ffp-contract=off -Wno-source-uses-openmp
                     -fsanitize=fuzzer-no-link,address,undefined,float-cast-overflow -fno-sanitize-recover=all)
 add_link_options(-fsanitize=fuzzer,address,undefined)
 
@@ -22,9 +22,9 @@ include(${CMAKE_CURRENT_SOURCE_DIR}/../../cmake/messages.cmake)
 
 set(core ${CMAKE_CURRENT_SOURCE_DIR}/../../src/core)
 file(GLOB VECEXT_PARSER_SOURCES CONFIGURE_DEPENDS ${core}/text/*.cpp ${core}/embed/*.cpp ${core}/filter/*.cpp
-     ${core}/bm25/*.cpp ${core}/quantizer/*.cpp ${core}/rabitq/*.cpp ${core}/postings/*.cpp)
+     ${core}/bm25/*.cpp ${core}/quantizer/*.cpp ${core}/rabitq/*.cpp ${core}/postings/*.cpp ${core}/packed/*.cpp)
 # portable_kernels.cpp stands in for these.
-list(FILTER VECEXT_PARSER_SOURCES EXCLUDE REGEX "_avx(2|512)\\.cpp$|/(code|level|score)_kernels\\.cpp$")
+list(FILTER VECEXT_PARSER_SOURCES EXCLUDE REGEX "_avx(2|512)\\.cpp$|/(code|level|score|walk)_kernels\\.cpp$")
 find_package(ICU REQUIRED COMPONENTS uc)
 # Kernels have macros of their own, so they are compiled apart.
 set(kernels ${VECEXT_PARSER_SOURCES})
@@ -32,7 +32,8 @@ list(FILTER kernels INCLUDE REGEX "_portable\\.cpp$")
 list(REMOVE_ITEM VECEXT_PARSER_SOURCES ${kernels})
 add_library(vecext_parsers OBJECT ${kernels} ${core}/kernels/portable.cpp portable_kernels.cpp one_thread.cpp)
 unity_sources(vecext_parsers parsers ${VECEXT_PARSER_SOURCES} ${core}/status.cpp ${core}/arena.cpp ${core}/dense.cpp
-              ${core}/sparse.cpp ${core}/sparse_limits.cpp ${core}/sparse_binary.cpp)
+              ${core}/sparse.cpp ${core}/sparse_limits.cpp ${core}/sparse_binary.cpp
+              ${core}/hnsw/distance.cpp ${core}/hnsw/node_layout.cpp)
 target_link_libraries(vecext_parsers PUBLIC libstemmer.a libmurmurhash.a ICU::uc)
 target_include_directories(vecext_parsers PUBLIC ${core}/../../include ${core}/..)
 

@@ -6,6 +6,7 @@
 #include "core/postings/score_kernels.h"
 #include "core/quantizer/level_kernels.h"
 #include "core/rabitq/code_tables.h"
+#include "vecext/packed/kernels.h"
 
 const vecext::Kernels &vecext::kernels() noexcept
 {
@@ -25,4 +26,9 @@ const vecext::LevelKernels &vecext::level_kernels() noexcept
 const vecext::postings::ScoreKernels &vecext::postings::score_kernels() noexcept
 {
 	return kPortableScoreKernels;
+}
+
+const vecext::packed::WalkKernels &vecext::packed::walk_kernels() noexcept
+{
+	return kPortableWalkKernels;
 }

@@ -1,0 +1,63 @@
+/*
+ * writer.h: makes a packed graph (graph.h) follow the graph that it mirrors.
+ *
+ * There is one writer at a time. It keeps its state in the graph, so another one can take over
+ * between any two calls. Edges are coded from the int8 vectors, so all nodes that a record leads
+ * to must be added before it is linked.
+ */
+#pragma once
+
+#include "vecext/hnsw/distance.h"
+#include "vecext/packed/graph.h"
+
+namespace vecext::packed {
+
+/* Copies a node's state and rows to its record, if it has one. Needs no memory and cannot fail. */
+void set_rows(const Graph &graph, uint32_t node, const hnsw::NodeHeader &header) noexcept;
+
+class Writer {
+public:
+	/* `space` must outlive the writer. */
+	void init(Arena arena, const Graph &graph, const hnsw::CodeSpace *space);
+
+	/* The record that add() would use. It is shape.records if the graph is full. */
+	uint32_t next_record() const noexcept;
+
+	/* Gives a record without edges to a node that has none. Requires room, and node < shape.nodes. */
+	void add(uint32_t node, const hnsw::NodeHeader &header, const hnsw::Value &value) noexcept;
+
+	/* Takes a node's record away, if it has one. The record is not used again before reuse_removed(). */
+	void remove(uint32_t node) noexcept;
+
+	/* Call this when every node that led to a removed one has been linked again. Until then, a
+	 * reused number would make an old edge look current. */
+	void reuse_removed() noexcept;
+
+	/* Makes the edges of a node's record those of `source`, slot by slot. Only changed edges are coded. */
+	void link(uint32_t node, hnsw::ConstNodeRecord source) noexcept;
+
+	/* How a node's record differs from its source, or null. For checks; it changes nothing. */
+	const char *difference(uint32_t node, hnsw::ConstNodeRecord source, const hnsw::Value &value) noexcept;
+
+private:
+	struct EdgeFactors {
+		float add;
+		uint16_t scale;
+	};
+
+	/* Leaves the int8 vector in integers_. */
+	Head round(const hnsw::Value &value) noexcept;
+	/* Leaves the code in nibbles_. */
+	EdgeFactors encode(Head &from, Head &to) noexcept;
+	void put_edge(Head &head, uint32_t slot, uint32_t target) noexcept;
+	bool has_edge(Head &head, uint32_t slot, uint32_t target) noexcept;
+	uint32_t target_of(hnsw::ConstNodeRecord source, uint32_t slot) const noexcept;
+
+	Graph graph_{};
+	const hnsw::CodeSpace *space_ = nullptr;
+	float *floats_ = nullptr;
+	int8_t *integers_ = nullptr;
+	uint8_t *nibbles_ = nullptr;
+};
+
+} /* namespace vecext::packed */

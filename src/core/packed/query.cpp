@@ -1,0 +1,156 @@
+/* query.cpp: see vecext/packed/query.h. */
+#include "vecext/packed/query.h"
+
+#include <limits>
+
+#include "core/packed/rounding.h"
+#include "vecext/packed/kernels.h"
+
+namespace vecext::packed {
+
+namespace {
+
+/* Keeps every sum of a search finite. */
+constexpr float kLongestSquared = 1e36f;
+
+/* What float arithmetic may lose, here and in an exact distance, relative to the squared lengths. */
+constexpr float kArithmeticLoss = 4e-5f;
+
+/* The order by inner product does not depend on the query's length, but estimates err least when the
+ * query lies among the vectors. Returns the projection of the scaled query, or null. */
+const float *scale_for_product(Arena arena, const Graph &graph, const hnsw::CodeSpace &space, const hnsw::Value &value,
+							   const float *projection, Query *query)
+{
+	constexpr float kNearlyEqual = 0.1f;
+	const Kernels &with = kernels();
+	float *scaled = arena.allocate<float>(space.padded);
+	if (space.element == ElementType::kFloat16)
+		with.f16_to_f32(static_cast<const uint16_t *>(value.data), scaled, space.dims);
+	else
+		std::copy_n(static_cast<const float *>(value.data), space.dims, scaled);
+	float factor = graph.state->typical_length.load(std::memory_order_relaxed) /
+				   std::sqrt(with.norm_squared_f32(scaled, space.dims));
+	if (!std::isnormal(factor))
+		return nullptr;
+	if (std::fabs(factor - 1) < kNearlyEqual)
+		factor = 1;
+	query->to_distance = 0.5f / factor;
+	query->shift = -2 * factor * with.inner_product_f32(scaled, space.centre, space.dims);
+	query->magnitude = 2 * with.norm_squared_f32(space.centre, space.dims);
+	if (factor == 1)
+		return projection;
+	for (uint32_t d = 0; d < space.dims; d++)
+		scaled[d] = scaled[d] * factor - space.centre[d];
+	space.rotation.apply(scaled, scaled);
+	return scaled;
+}
+
+float largest_sum_of_four(const float *values, uint32_t dims)
+{
+	float largest = 1e-30f;
+	for (const float *v = values; v < values + dims; v += 4)
+		largest = std::max(largest, (std::fabs(v[0]) + std::fabs(v[1])) + (std::fabs(v[2]) + std::fabs(v[3])));
+	return largest;
+}
+
+/* `share` is how much of the rounding errors' length points along the query: 1 at most. */
+Bounds bounds_for(const Query &query, const Head &head, float score, float share)
+{
+	const float error = head.error + query.error;
+	const float lever = query.by_product ? std::sqrt(std::max(query.norm_squared, head.norm_squared))
+										 : std::sqrt(std::max(score, 0.0f));
+	const float margin = 2 * (share * lever + error) * error +
+						 kArithmeticLoss * (query.norm_squared + head.norm_squared + query.magnitude);
+	return {(score + query.shift - margin) * query.to_distance, (score + query.shift + margin) * query.to_distance};
+}
+
+uint32_t find_row(const Graph &graph, uint32_t hash)
+{
+	/* A row that is not found is only measured in another way. */
+	constexpr int kMostProbes = 64;
+	size_t slot = graph.home_slot(hash);
+	for (int probe = 0; probe < kMostProbes; probe++, slot = graph.next_slot(slot)) {
+		const uint64_t entry = std::atomic_ref<uint64_t>(graph.row_table()[slot]).load(std::memory_order_relaxed);
+		const auto record = static_cast<uint32_t>(entry);
+		if (entry == 0 || entry >> 32 == hash)
+			return record < graph.shape.records ? record : kNoRecord;
+	}
+	return kNoRecord;
+}
+
+RowBound bound_row(const Graph &graph, const Query &query, const RowId &row, uint32_t record, uint32_t next)
+{
+	constexpr RowBound kUnknown = {-std::numeric_limits<float>::infinity(), hnsw::kNoNode};
+	Head &shared = graph.head(record), &ahead = graph.head(next);
+	__builtin_prefetch(&ahead);
+	Head head;
+	int32_t product = 0;
+	const auto read = [&] {
+		head = shared;
+		product = walk_kernels().product(Graph::vector(shared), query.integers, query.dims, Graph::vector(ahead));
+	};
+	if (record == kNoRecord || !read_record(shared, read) || head.state != NodeState::kLive || head.row_count == 0 ||
+		!(head.row == row))
+		return kUnknown;
+	const float least = query.certain_bounds(head, query.score(head, product)).least;
+	return std::isfinite(least) ? RowBound{least, head.node} : kUnknown;
+}
+
+} /* namespace */
+
+bool Query::prepare(Arena arena, const Graph &graph, const hnsw::CodeSpace &space, const hnsw::Value &value,
+					const float *projection)
+{
+	dims = space.padded;
+	by_product = space.metric == Metric::kInnerProduct;
+	to_distance = 1;
+	shift = 0;
+	magnitude = space.metric == Metric::kCosine ? 0.5f : 0;
+	if (by_product)
+		projection = scale_for_product(arena, graph, space, value, projection, this);
+	if (projection == nullptr || !(kernels().norm_squared_f32(projection, dims) < kLongestSquared))
+		return false;
+	integers = arena.allocate<int16_t>(dims);
+	const Rounded rounded = round_to_integers(projection, dims, kQueryTop, integers);
+	unit = rounded.unit;
+	norm_squared = rounded.norm_squared;
+	error = rounded.error;
+	if (by_product)
+		shift -= norm_squared;
+	tables = arena.allocate<uint8_t>(size_t{dims} * 4);
+	table_unit = largest_sum_of_four(projection, dims) / (kTableTop / 2.0f);
+	walk_kernels().make_tables(projection, dims, 1 / table_unit, tables);
+	return std::isfinite(shift) && std::isfinite(to_distance);
+}
+
+Bounds Query::certain_bounds(const Head &head, float score) const noexcept
+{
+	return bounds_for(*this, head, score, 1);
+}
+
+Bounds Query::likely_bounds(const Head &head, float score) const noexcept
+{
+	constexpr float kDeviations = 4;
+	return bounds_for(*this, head, score, kDeviations / std::sqrt(static_cast<float>(dims)));
+}
+
+/* Three passes over each chunk, so that the waits for table and records overlap. */
+void bound_rows(const Graph &graph, const Query &query, std::span<const RowId> rows, RowBound *bounds) noexcept
+{
+	constexpr size_t kChunk = 64, kAhead = 2;
+	for (size_t first = 0; first < rows.size(); first += kChunk) {
+		const size_t count = std::min(kChunk, rows.size() - first);
+		uint32_t hashes[kChunk], records[kChunk];
+		for (size_t i = 0; i < count; i++) {
+			hashes[i] = Graph::hash(rows[first + i]);
+			__builtin_prefetch(&graph.row_table()[graph.home_slot(hashes[i])]);
+		}
+		for (size_t i = 0; i < count; i++)
+			records[i] = find_row(graph, hashes[i]);
+		for (size_t i = 0; i < count; i++)
+			bounds[first + i] =
+				bound_row(graph, query, rows[first + i], records[i], records[std::min(i + kAhead, count - 1)]);
+	}
+}
+
+} /* namespace vecext::packed */

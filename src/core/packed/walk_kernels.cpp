@@ -1,0 +1,17 @@
+/* walk_kernels.cpp: picks the table of the instruction set in use. */
+#include "vecext/packed/kernels.h"
+
+namespace vecext::packed {
+
+const WalkKernels &walk_kernels() noexcept
+{
+#if defined(__x86_64__)
+	if (kernels().set == InstructionSet::kAvx512)
+		return kAvx512WalkKernels;
+	if (kernels().set == InstructionSet::kAvx2)
+		return kAvx2WalkKernels;
+#endif
+	return kPortableWalkKernels;
+}
+
+} /* namespace vecext::packed */

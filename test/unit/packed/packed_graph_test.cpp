@@ -1,0 +1,225 @@
+/* packed_graph_test.cpp: walks find the nearest nodes, bounds hold, and the writer follows changes beside readers. */
+#include <gtest/gtest.h>
+
+#include <map>
+#include <set>
+#include <thread>
+
+#include "packed/mirror.h"
+
+namespace vecext::packed {
+namespace {
+
+constexpr EndRule kUsualRule = {.rank = 10, .slack = 0.2f, .least_nodes = 20, .most_steps = 400};
+
+std::set<uint32_t> measured_nodes(Walk &walk)
+{
+	std::set<uint32_t> nodes;
+	for (const Measured &node : walk.measured())
+		EXPECT_TRUE(nodes.insert(node.node).second) << "a node is measured twice";
+	return nodes;
+}
+
+/* One query and its walk. */
+struct MirrorSearch {
+	MirrorSearch(const Mirror &mirror, const std::vector<float> &vector) : graph(mirror.graph)
+	{
+		begun = mirror.prepare(memory.arena(), vector, &query) && walk.begin(memory.arena(), graph, &query);
+	}
+	WalkEnd settle(const EndRule &rule) { return begun ? settle_fully(walk, graph, rule) : WalkEnd::kBroken; }
+
+	Graph graph;
+	MallocArena memory;
+	Query query{};
+	Walk walk;
+	bool begun;
+};
+
+class PackedMetric : public testing::TestWithParam<Metric> {};
+
+TEST_P(PackedMetric, WalksFindTheNearestAndGoOnToAGreaterRank)
+{
+	for (const uint32_t degree : {24, 40}) {
+		Mirror mirror(GetParam(), 100, 600, degree, degree);
+		std::map<uint32_t, uint32_t> hits;
+		uint32_t first_steps = 0;
+		for (int i = 0; i < 30; i++) {
+			const std::vector<float> vector = mirror.draw();
+			const std::vector<uint32_t> order = mirror.order(vector);
+			MirrorSearch search(mirror, vector);
+			for (const uint32_t rank : {10, 60}) {
+				ASSERT_EQ(search.settle({rank, 0.2f, 20, 400}), WalkEnd::kSettled);
+				first_steps += rank == 10 ? search.walk.steps() : 0;
+				const std::set<uint32_t> found = measured_nodes(search.walk);
+				hits[rank] +=
+					std::count_if(order.begin(), order.begin() + rank, [&](auto n) { return found.count(n); });
+			}
+		}
+		EXPECT_GE(hits[10], 295u);
+		EXPECT_GE(hits[60], 1780u);
+		EXPECT_LT(first_steps, 30 * 100u);
+	}
+}
+
+TEST_P(PackedMetric, CertainBoundsHoldAtAnyLengthOfTheQueryAndAreNarrow)
+{
+	Mirror mirror(GetParam(), 70, 200, 8, 3);
+	std::vector<RowId> rows;
+	for (uint32_t node = 0; node <= 200; node++)
+		rows.push_back(Mirror::row(node));
+	for (const float length : {1e-6f, 0.5f, 1.0f, 30.0f, 1e8f})
+		for (std::vector<float> vector : {mirror.draw(), mirror.vectors[5]}) {
+			for (float &element : vector)
+				element *= length;
+			MirrorSearch search(mirror, vector);
+			ASSERT_TRUE(search.begun);
+			std::vector<RowBound> bounds(rows.size());
+			bound_rows(mirror.graph, search.query, rows, bounds.data());
+			const float tenth = mirror.exact(vector, mirror.order(vector)[9]);
+			int rivals = 0;
+			for (uint32_t node = 0; node < 200; node++) {
+				ASSERT_EQ(bounds[node].node, node);
+				ASSERT_LE(bounds[node].least, mirror.exact(vector, node)) << "length " << length;
+				rivals += bounds[node].least <= tenth;
+			}
+			EXPECT_TRUE(length != 1 || rivals < 20) << rivals;
+			EXPECT_EQ(bounds[200].node, hnsw::kNoNode);
+		}
+}
+
+INSTANTIATE_TEST_SUITE_P(Metrics, PackedMetric, testing::Values(Metric::kL2, Metric::kCosine, Metric::kInnerProduct));
+
+TEST(PackedWalk, KeepsToItsFloorAndCeiling)
+{
+	Mirror mirror(Metric::kL2, 64, 600, 16, 1);
+	MirrorSearch floor(mirror, mirror.draw()), ceiling(mirror, mirror.draw()), all(mirror, mirror.draw());
+	ASSERT_EQ(floor.settle({1, 0, 150, 400}), WalkEnd::kSettled);
+	EXPECT_NEAR(floor.walk.measured().size(), 151, 1);
+	ASSERT_EQ(ceiling.settle({10, 100, 0, 80}), WalkEnd::kSettled);
+	EXPECT_NEAR(ceiling.walk.steps(), 81, 1);
+	ASSERT_EQ(all.settle({1000, 0, 0, 1000}), WalkEnd::kSettled);
+	EXPECT_EQ(measured_nodes(all.walk).size(), 600u);
+}
+
+TEST(PackedWalk, RefusesWhatInt8CannotTellApart)
+{
+	Mirror mirror(Metric::kL2, 64, 100, 16, 1);
+	EXPECT_FALSE(MirrorSearch(mirror, std::vector<float>(64, 1e30f)).begun);
+	for (uint32_t node = 0; node < 100; node++) {
+		for (float &element : mirror.vectors[node])
+			element += 1000;
+		mirror.writer.remove(node);
+		mirror.writer.reuse_removed();
+		mirror.writer.add(node, mirror.source(node).header(), mirror.value(mirror.vectors[node]));
+		mirror.writer.link(node, mirror.source(node));
+	}
+	EXPECT_EQ(MirrorSearch(mirror, mirror.vectors[3]).settle(kUsualRule), WalkEnd::kTooCoarse);
+}
+
+TEST(PackedWalk, PassesThroughDeletedNodesAndStopsAtARecordUnderChange)
+{
+	Mirror mirror(Metric::kL2, 64, 200, 16, 1);
+	for (uint32_t node = 0; node < 190; node++) {
+		hnsw::NodeHeader deleted = {};
+		deleted.state = NodeState::kDeleted;
+		set_rows(mirror.graph, node, deleted);
+	}
+	MirrorSearch search(mirror, mirror.draw());
+	ASSERT_EQ(search.settle(kUsualRule), WalkEnd::kSettled);
+	EXPECT_EQ(measured_nodes(search.walk), (std::set<uint32_t>{190, 191, 192, 193, 194, 195, 196, 197, 198, 199}));
+	mirror.graph.head(mirror.graph.record_of(195)).sequence++;
+	EXPECT_EQ(MirrorSearch(mirror, mirror.draw()).settle(kUsualRule), WalkEnd::kBroken);
+}
+
+/* Gives a node another vector and another row, as VACUUM and a merge would. */
+void replace_node(Mirror &mirror, uint32_t node, uint32_t row)
+{
+	mirror.vectors[node] = mirror.draw();
+	mirror.record(node).header().rows[0] = Mirror::row(row);
+	mirror.writer.remove(node);
+	ASSERT_LT(mirror.writer.next_record(), mirror.graph.shape.records);
+	mirror.writer.add(node, mirror.source(node).header(), mirror.value(mirror.vectors[node]));
+	for (uint32_t other = 0; other < mirror.vectors.size(); other++)
+		mirror.writer.link(other, mirror.source(other));
+	mirror.writer.reuse_removed();
+}
+
+TEST(PackedWriter, FollowsChangesAndUsesRecordsAgain)
+{
+	Mirror mirror(Metric::kInnerProduct, 64, 60, 40, 2);
+	for (uint32_t round = 0; round < 300; round++) {
+		const uint32_t node = 1 + mirror.random() % 59;
+		mirror.record(node).ids()[mirror.random() % 40] = round % 2 == 0 ? hnsw::kNoNode : mirror.random() % 60;
+		replace_node(mirror, node, 100 + round);
+		for (uint32_t other = 0; other < 60; other++)
+			ASSERT_STREQ(mirror.writer.difference(other, mirror.source(other), mirror.value(mirror.vectors[other])),
+						 nullptr);
+	}
+	EXPECT_EQ(mirror.state.highest, 61u);
+	EXPECT_EQ(std::count(mirror.graph.row_table(), mirror.graph.row_table() + mirror.graph.shape.row_slots(), 0),
+			  mirror.graph.shape.row_slots() - 60);
+}
+
+TEST(PackedWriter, NamesEachKindOfDifference)
+{
+	Mirror mirror(Metric::kL2, 64, 20, 8, 2);
+	const auto difference = [&](uint32_t node) {
+		return mirror.writer.difference(node, mirror.source(node), mirror.value(mirror.vectors[node]));
+	};
+	mirror.vectors[1][0] += 1;
+	mirror.record(2).header().rows[0].offset++;
+	mirror.record(3).ids()[4] = hnsw::kNoNode;
+	Graph::codes(mirror.graph.edges(mirror.graph.head(mirror.graph.record_of(4)), 0))[0] ^= 1;
+	EXPECT_STREQ(difference(1), "another vector");
+	EXPECT_STREQ(difference(2), "other rows");
+	EXPECT_STREQ(difference(3), "other edges");
+	EXPECT_STREQ(difference(4), "other edges");
+	mirror.writer.remove(5);
+	EXPECT_STREQ(difference(5), "no record");
+}
+
+/* Nodes swap between two vectors, and the row tells which. A torn record would pair a row with a wrong score. */
+TEST(PackedWriter, ReadersBesideItSeeWholeRecords)
+{
+	constexpr uint32_t kNodes = 12;
+	Mirror mirror(Metric::kL2, 768, kNodes, 8, 4);
+	std::vector<std::vector<float>> by_row = mirror.vectors;
+	for (uint32_t node = 0; node < kNodes; node++)
+		by_row.push_back(mirror.draw());
+	const std::vector<float> vector = mirror.draw();
+	std::atomic<uint32_t> changes = 0;
+	std::jthread writer([&](const std::stop_token &stop) {
+		for (uint32_t turn = 0; !stop.stop_requested(); turn++, changes++) {
+			const uint32_t node = 1 + turn % (kNodes - 1), row = node + turn / (kNodes - 1) % 2 * kNodes;
+			mirror.record(node).header().rows[0] = Mirror::row(row);
+			mirror.writer.remove(node);
+			mirror.writer.reuse_removed();
+			mirror.writer.add(node, mirror.source(node).header(), mirror.value(by_row[row]));
+			mirror.writer.link(node, mirror.source(node));
+		}
+	});
+	for (uint32_t settled = 0; settled < 500 || changes < 5000;) {
+		MirrorSearch search(mirror, vector);
+		settled += search.settle(kUsualRule) == WalkEnd::kSettled;
+		for (const Measured &node : search.walk.measured()) {
+			const uint32_t row = node.row.block_low * 7 + node.row.offset - 1;
+			ASSERT_EQ(row % kNodes, node.node);
+			const float exact = mirror.distance(mirror.value(vector), mirror.value(by_row[row]));
+			ASSERT_NEAR(node.score, exact, 0.01 * exact);
+		}
+	}
+}
+
+TEST(PackedWriter, SurvivesMemoryThatTurnsIntoZeros)
+{
+	Mirror mirror(Metric::kL2, 64, 50, 8, 5);
+	MirrorSearch search(mirror, mirror.draw());
+	mirror.writer.remove(7);
+	mirror.writer.reuse_removed();
+	std::ranges::fill(mirror.lines, Head{});
+	replace_node(mirror, 7, 100);
+	EXPECT_EQ(search.settle(kUsualRule), WalkEnd::kBroken);
+}
+
+} /* namespace */
+} /* namespace vecext::packed */
