@@ -1,0 +1,183 @@
+"""Measures searches of the packed copy beside pages, SymphonyQG and Qdrant's engine, for `bench/run copy-SET`.
+
+Prints the records of bench/report/records.h. The systems take turns on one core, and each one's best round counts.
+"""
+
+import argparse
+import math
+import os
+import sys
+import tempfile
+import time
+from collections.abc import Mapping, Sequence
+from concurrent.futures import ThreadPoolExecutor
+from contextlib import closing
+from itertools import pairwise
+from pathlib import Path
+from typing import NamedTuple
+
+from matrices import Ids, Matrix, exact_neighbours, normalized, read_matrix, recall
+from systems import ONE_INS, Qdrant, Request, SymphonyQG, Table
+
+COPY, PAGES, SYMPHONY, QDRANT = "vecext", "pages", "SymphonyQG", "Qdrant"
+EFS = (10, 14, 20, 28, 40, 56, 80, 112, 160, 224, 320, 448, 640, 900)
+DEFAULT_EF, RECALLS, WRITTEN_ROWS = 40, (0.95, 0.99), 5_000
+
+System = Table | SymphonyQG | Qdrant
+
+
+class Point(NamedTuple):
+    recall: float
+    microseconds: float
+
+
+def record(system: str, measure: str, value: float, unit: str = "") -> None:
+    print(f"{system}\t{measure}\t{value:.6g}\t{unit}", flush=True)
+
+
+def cost_at(curve: Sequence[Point], wanted: float) -> float | None:
+    """Interpolates as bench/report/search_curve.h does. A first point above the recall counts as it is."""
+    if curve[0].recall >= wanted:
+        return curve[0].microseconds
+    for below, above in pairwise(curve):
+        if below.recall < wanted <= above.recall:
+            part = (wanted - below.recall) / (above.recall - below.recall)
+            return below.microseconds * math.pow(above.microseconds / below.microseconds, part)
+    return None
+
+
+class Run:
+    def __init__(self, base: Matrix, queries: Matrix, metric: str, rounds: int) -> None:
+        self.base, self.queries, self.rounds = base, queries, rounds
+        self.copy, self.pages = Table(metric, use_copy=True), Table(metric, use_copy=False)
+        self.cores = os.sched_getaffinity(0)
+        self.truths: dict[tuple[int, int], Ids] = {}
+
+    def pin(self, cores: set[int]) -> None:
+        for task in (self.copy.pid, self.pages.pid, *(int(path.name) for path in Path("/proc/self/task").iterdir())):
+            os.sched_setaffinity(task, cores)
+
+    def point(self, system: System, request: Request) -> Point:
+        key = (request.k, request.one_in)
+        if key not in self.truths:
+            self.truths[key] = exact_neighbours(self.base, self.queries, *key)
+        seconds, found = system.search(self.queries, request)
+        return Point(recall(found, self.truths[key]), seconds / len(self.queries) * 1e6)
+
+    def in_turns(self, cells: Mapping[tuple[str, Request], System]) -> dict[tuple[str, Request], Point]:
+        self.pin({min(self.cores)})
+        rounds = [{key: self.point(system, key[1]) for key, system in cells.items()} for _ in range(self.rounds)]
+        self.pin(self.cores)
+        return {key: min((each[key] for each in rounds), key=lambda point: point.microseconds) for key in cells}
+
+    def efs_up_to(self, system: System, wanted: float, one_in: int = 1) -> Sequence[int]:
+        reached = (i for i, ef in enumerate(EFS) if self.point(system, Request(ef, one_in=one_in)).recall >= wanted)
+        return EFS[: next(reached, len(EFS)) + 1]
+
+    def build(self, options: str, label: str) -> None:
+        print(f"== building the index with {options}", file=sys.stderr)
+        self.copy.index(options)
+        record(COPY, f"{label}index size", self.copy.value("SELECT pg_relation_size('nearest')") / 1e6, "MB")
+        self.copy.run("ALTER INDEX nearest SET (copy = off); SELECT hnsw_prewarm('nearest')")
+        start = time.perf_counter()
+        self.copy.run("ALTER INDEX nearest RESET (copy); SELECT hnsw_prewarm('nearest')")
+        record(COPY, f"{label}time to build the copy", time.perf_counter() - start, "s")
+        if (state := self.copy.value("SELECT coalesce(reason, state) FROM hnsw_copy_stats('nearest')")) != "ready":
+            raise SystemExit(f"the index has no copy: {state}")
+        record(COPY, f"{label}size of the copy", self.copy.value("SELECT (hnsw_copy_stats('nearest')).bytes") / 1e6, "MB")
+
+    def curves(self, systems: Mapping[str, System], label: str) -> None:
+        efs = {name: self.efs_up_to(system, max(RECALLS)) for name, system in systems.items()}
+        points = self.in_turns({(name, Request(ef)): systems[name] for name in systems for ef in efs[name]})
+        for (name, request), point in points.items():
+            record(name, f"{label}ef {request.ef}: recall@10", point.recall)
+            record(name, f"{label}ef {request.ef}: CPU per query", point.microseconds, "us")
+        for name in systems:
+            for wanted in RECALLS:
+                if (cost := cost_at([points[name, Request(ef)] for ef in efs[name]], wanted)) is not None:
+                    record(name, f"{label}CPU per query at recall {wanted}", cost, "us")
+
+    def compare(self, label: str, cells: Mapping[tuple[str, Request], System]) -> None:
+        for (name, _), point in self.in_turns(cells).items():
+            record(name, f"{label}: recall", point.recall)
+            record(name, f"{label}: CPU per query", point.microseconds, "us")
+
+    def filters(self, qdrant: Qdrant | None) -> None:
+        """vecext has its default settings. Qdrant gets the least ef that reaches recall 0.95."""
+        for one_in in ONE_INS:
+            request = Request(DEFAULT_EF, one_in=one_in)
+            cells: dict[tuple[str, Request], System] = {(COPY, request): self.copy, (PAGES, request): self.pages}
+            if qdrant is not None:
+                cells[QDRANT, Request(self.efs_up_to(qdrant, min(RECALLS), one_in)[-1], one_in=one_in)] = qdrant
+            self.compare(f"{100 // one_in} % match", cells)
+
+    def write(self, number: int) -> float:
+        """Inserts and merges points halfway between two rows, and returns the rows per second."""
+        rows = self.base[number * WRITTEN_ROWS :][: WRITTEN_ROWS + 1]
+        start = time.perf_counter()
+        self.pages.insert((rows[1:] + rows[:-1]) / 2, len(self.base) + number * WRITTEN_ROWS)
+        self.pages.run("SELECT hnsw_merge('nearest')")
+        return (len(rows) - 1) / (time.perf_counter() - start)
+
+    def writes(self) -> None:
+        """Rows enter the graph directly, so it changes all the time and none is pending."""
+
+        def search() -> float:
+            return self.copy.search(self.queries, Request(DEFAULT_EF))[0] / len(self.queries)
+
+        self.copy.run("ALTER INDEX nearest SET (pending_limit = 0)")
+        self.pin({min(self.cores)})
+        os.sched_setaffinity(self.pages.pid, {max(self.cores)})
+        alone = [search() for _ in range(self.rounds)]
+        with ThreadPoolExecutor(1) as pool:
+            writer = pool.submit(self.write, 0)
+            beside = [search() for _ in range(self.rounds)]
+            if writer.done():
+                raise SystemExit("the writer ended before the searches")
+            writer.result()
+        alone += [search() for _ in range(self.rounds)]
+        record(COPY, "CPU per query beside a writer : alone", min(beside) / min(alone))
+        self.pin(self.cores)
+        self.copy.run("ALTER INDEX nearest SET (pending_limit = 1000000)")
+        record(COPY, "inserted and merged rows", self.write(1), "1/s")
+        self.copy.run("ALTER INDEX nearest SET (copy = off)")
+        search()
+        record(PAGES, "inserted and merged rows", self.write(2), "1/s")
+
+
+def main() -> None:
+    parser = argparse.ArgumentParser(description=__doc__)
+    for option in ("--base", "--queries"):
+        parser.add_argument(option, type=Path, required=True)
+    for option in ("--metric", "--with", "--peers", "--reuse-peer"):
+        parser.add_argument(option, required=True)
+    parser.add_argument("--rounds", type=int, required=True)
+    options = parser.parse_args()
+    base, queries = read_matrix(options.base), read_matrix(options.queries)
+    if options.metric == "cosine":  # then the peers' Euclidean distance gives the same order
+        base, queries = normalized(base), normalized(queries)
+    if len(base) <= 3 * WRITTEN_ROWS:
+        parser.error(f"the set needs more than {3 * WRITTEN_ROWS} rows")
+
+    run = Run(base, queries, options.metric, options.rounds)
+    run.copy.create(base)
+    systems: dict[str, System] = {COPY: run.copy, PAGES: run.pages}
+    if "symphonyqg" in options.peers:
+        systems[SYMPHONY] = SymphonyQG(base, options.base.with_suffix(".symphonyqg"), options.reuse_peer == "yes")
+    if "compact" in options.peers:
+        run.build(vars(options)["with"] + ", layout = compact", "compact, ")
+        run.curves(systems, "compact, ")
+    run.build(vars(options)["with"], "")
+    run.curves(systems, "")
+    run.compare("100 rows, ef_search 100", {(name, Request(100, k=100)): system for name, system in systems.items()})
+    if "qdrant" in options.peers:
+        with tempfile.TemporaryDirectory(dir=options.base.parent) as scratch, closing(Qdrant(base, scratch)) as qdrant:
+            run.filters(qdrant)
+    else:
+        run.filters(None)
+    run.writes()
+    run.copy.run("DROP TABLE items")
+
+
+if __name__ == "__main__":
+    main()
