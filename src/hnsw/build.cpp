@@ -28,6 +28,7 @@ extern "C" {
 #include <unistd.h>
 
 #include "pages/bulk_pages.h"
+#include "hnsw/copy/directory.h"
 #include "hnsw/pages/bulk_values.h"
 #include "hnsw/pages/index_handle.h"
 #include "hnsw/pages/indexed_value.h"
@@ -640,6 +641,7 @@ IndexBuildResult *hnsw_build(Relation heap, Relation index, IndexInfo *index_inf
 		ereport(NOTICE, (errmsg("index \"%s\" is built as hnsw", RelationGetRelationName(index)),
 						 errdetail("vecext serves \"ivfflat\" by its hnsw access method, which has no lists.")));
 	forget_models(index);
+	drop_copy(find_entry(index)); /* TRUNCATE may use a file again */
 	MemoryContext context = AllocSetContextCreate(CurrentMemoryContext, "hnsw build", ALLOCSET_DEFAULT_SIZES);
 	MemoryContext caller = MemoryContextSwitchTo(context);
 	auto *build = new (palloc0(sizeof(Build))) Build{};

@@ -11,6 +11,7 @@ extern "C" {
 #include "utils/memutils.h"
 }
 
+#include "hnsw/copy/refresh.h"
 #include "hnsw/write/graph_insert.h"
 #include "hnsw/write/merge.h"
 #include "pages/merge_worker.h"
@@ -54,6 +55,7 @@ void insert_into_graph(Relation index, const MetaPage &meta, const RowId &row, c
 	writer->init(index, handle, CurrentMemoryContext);
 	writer->search().count_deleted();
 	insert_row(*writer, row, value, {InvalidBlockNumber, 0}, kNoSource);
+	refresh_copy(writer->graph());
 	UnlockPage(index, kGraphLock, ExclusiveLock);
 }
 

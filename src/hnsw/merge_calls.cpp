@@ -1,5 +1,6 @@
 /*
- * merge_calls.cpp: merges by the background worker, and by hand with hnsw_merge().
+ * merge_calls.cpp: merges by the background worker, which also builds packed copies, and by hand
+ * with hnsw_merge().
  */
 #include "hnsw/access_method.h"
 
@@ -8,6 +9,8 @@ extern "C" {
 #include "pgstat.h"
 }
 
+#include "hnsw/copy/build.h"
+#include "hnsw/copy/use.h"
 #include "hnsw/pages/options.h"
 #include "hnsw/pages/pending.h"
 #include "hnsw/write/merge.h"
@@ -36,6 +39,14 @@ void report_waiting(Relation index)
 								   kFewestRowsToLearnFrom, static_cast<unsigned long long>(pending))));
 }
 
+bool is_merge_due(Relation index)
+{
+	const MetaPage meta = read_meta(index);
+	const uint64 pending = pending_rows(index, meta.state, meta.format);
+	const int limit = option_pending_limit(index, meta.format.pending_bits != 0);
+	return pending >= static_cast<uint64>(Max(limit / 2, 1)) || merges_early(index, pending);
+}
+
 /* True when there is more to do. */
 bool merge_for_a_while(Relation index)
 {
@@ -47,14 +58,23 @@ bool merge_for_a_while(Relation index)
 	const TimestampTz until = TimestampTzPlusMilliseconds(GetCurrentTimestamp(), kMillisecondsPerTransaction);
 	const uint64 merged = merge_pending_locked(index, PG_UINT64_MAX, until);
 	UnlockPage(index, kGraphLock, ExclusiveLock);
-	const MetaPage meta = read_meta(index);
-	const int limit = option_pending_limit(index, meta.format.pending_bits != 0);
-	return merged > 0 && pending_rows(index, meta.state, meta.format) >= static_cast<uint64>(Max(limit / 2, 1));
+	return merged > 0 && is_merge_due(index);
+}
+
+/* Merges and builds take turns. A worker that came for a copy merges only what is due. */
+bool work_for_a_while(Relation index)
+{
+	const CopyState copy = find_entry(index).state();
+	const bool merges = (copy < CopyState::kWanted || is_merge_due(index)) && merge_for_a_while(index);
+	if (copy < CopyState::kWanted || copy == CopyState::kReady)
+		return merges;
+	pgstat_report_activity(STATE_RUNNING, "building the packed copy of an hnsw index");
+	return build_copy_for_a_while(index, LOG) || merges;
 }
 
 } /* namespace */
 
-const pages::IndexMethod kMethod = {"hnsw", hnsw_build, merge_for_a_while};
+const pages::IndexMethod kMethod = {"hnsw", hnsw_build, work_for_a_while};
 
 } /* namespace vecext::hnsw */
 

@@ -46,7 +46,10 @@ void begin_search(IndexScanDesc scan, IndexSearch *search)
 	search->reader.by_examples = key->sk_strategy == kExamplesStrategy;
 	ScanWants wants = scan_wants(scan->indexRelation);
 	wants.rows = state_of(scan)->expected_rows;
-	search_first(search, key->sk_argument, (key->sk_flags & SK_ISNULL) != 0, wants);
+	const MetaPage meta = read_meta(scan->indexRelation);
+	search_first(search, meta, key->sk_argument, (key->sk_flags & SK_ISNULL) != 0, wants);
+	count_search(scan->indexRelation, meta, search->proposals.way, search->layer.counters.nodes_visited,
+				 search->pending_counters.entries);
 }
 
 } /* namespace */

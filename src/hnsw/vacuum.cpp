@@ -33,6 +33,7 @@ extern "C" {
 #include "utils/memutils.h"
 }
 
+#include "hnsw/copy/refresh.h"
 #include "hnsw/write/connect.h"
 #include "hnsw/write/graph_repair.h"
 #include "hnsw/pages/id_set.h"
@@ -522,6 +523,7 @@ IndexBulkDeleteResult *vacuum_graph(IndexVacuumInfo *info, IndexBulkDeleteResult
 		PAUSE_POINT("connected");
 		free_deleted(*vacuum);
 	}
+	refresh_copy(vacuum->writer.graph());
 	set_deleted_count(index, 0);
 	stats->pages_deleted = 0;
 	end_phases();

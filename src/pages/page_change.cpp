@@ -126,6 +126,16 @@ Page PageChange::edit(Buffer buffer)
 	return edited->image;
 }
 
+Buffer PageChange::edited_buffer(int i) const
+{
+	return pages_[i]->buffer;
+}
+
+Page PageChange::edited_image(int i) const
+{
+	return pages_[i]->image;
+}
+
 /* Leaves out pages that did not change; false when none did. */
 bool PageChange::compare()
 {

@@ -51,6 +51,13 @@ public:
 	Page edit(Buffer buffer);
 	void finish();
 
+protected:
+	/* The pages under change, in the order of edit(); none while an index is built. */
+	int edited_count() const { return count_; }
+	Buffer edited_buffer(int i) const;
+	Page edited_image(int i) const;
+	Relation index() const { return index_; }
+
 private:
 	struct EditedPage;
 	bool compare();

@@ -98,6 +98,34 @@ inline RelFileNumber relation_file_number(Relation relation)
 }
 #endif
 
+/* The same across the whole server. */
+struct RelationFile {
+	Oid tablespace, database, number;
+};
+
+inline RelationFile relation_file(Relation relation)
+{
+#if PG_VERSION_NUM >= 160000
+	return {relation->rd_locator.spcOid, relation->rd_locator.dbOid, relation->rd_locator.relNumber};
+#else
+	return {relation->rd_node.spcNode, relation->rd_node.dbNode, relation->rd_node.relNode};
+#endif
+}
+
+/* Writes the path of a permanent relation's first file, relative to the data directory. */
+inline void path_of_file(const RelationFile &file, char (&path)[MAXPGPATH])
+{
+	constexpr int kNoBackend = -1;
+#if PG_VERSION_NUM >= 180000
+	const RelPathStr made = GetRelationPath(file.database, file.tablespace, file.number, kNoBackend, MAIN_FORKNUM);
+	strlcpy(path, made.str, sizeof path);
+#else
+	char *made = GetRelationPath(file.database, file.tablespace, file.number, kNoBackend, MAIN_FORKNUM);
+	strlcpy(path, made, sizeof path);
+	pfree(made);
+#endif
+}
+
 /* VACUUM's cost-based delay, which also looks for interrupts. */
 inline void vacuum_delay()
 {

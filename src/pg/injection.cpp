@@ -31,6 +31,12 @@ void wait_for_advisory_lock()
 
 } /* namespace */
 
+unsigned test_setting(const char *name, unsigned otherwise)
+{
+	const char *value = GetConfigOption(name, true, false);
+	return value != nullptr && *value != '\0' ? strtoul(value, nullptr, 10) : otherwise;
+}
+
 void pause_at(const char *point)
 {
 	static int met = 0;

@@ -12,6 +12,8 @@
  * take the advisory lock 1 of its database. A session waits there without any
  * buffer lock, so points are where none is held.
  *
+ * TEST_SETTING() lets a test replace a constant by the setting vecext_test.NAME there.
+ *
  * They also have the function vecext_test_table_method(internal), handler of a table
  * access method other than heap (for test/server/table_method.test.sh).
  */
@@ -19,12 +21,15 @@
 
 #ifdef VECEXT_INJECTION
 #define PAUSE_POINT(name) ::vecext::pg::pause_at(name)
+#define TEST_SETTING(name, otherwise) ::vecext::pg::test_setting("vecext_test." name, otherwise)
 #else
+#define TEST_SETTING(name, otherwise) (otherwise)
 #define PAUSE_POINT(name) static_cast<void>(0)
 #endif
 
 namespace vecext::pg {
 
 void pause_at(const char *point);
+unsigned test_setting(const char *name, unsigned otherwise);
 
 } /* namespace vecext::pg */

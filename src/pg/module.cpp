@@ -15,6 +15,7 @@ extern "C" {
 #include "search/plan/vector_path.h"
 #include "hnsw/access_method.h"
 #include "hnsw/column_guard.h"
+#include "hnsw/copy/use.h"
 #include "hnsw/pages/options.h"
 #include "inverted/access_method.h"
 #include "inverted/pages/options.h"
@@ -32,6 +33,7 @@ void _PG_init(void)
 {
 	vecext::pg::define_settings();
 	vecext::search::define_filtered_scan();
+	vecext::hnsw::define_copies();
 	MarkGUCPrefixReserved("vecext");
 	vecext::hnsw::define_hnsw_options();
 	vecext::hnsw::define_column_guard();

@@ -61,6 +61,15 @@ churn "compact" coded 600 "pending_limit = 50, layout = compact"
 # SQL's order needs distances of vectors that were not rounded.
 PGOPTIONS="-c hnsw.rescore=on" churn "compact, half precision, from empty" coded 0+450 "pending_limit = 20, layout = compact, exact = float16"
 churn "compact, vectors in the table" compact 500 "pending_limit = 30"
+# hnsw_check() compares the packed copy with the pages.
+with_copy() {
+	PGOPTIONS="-c hnsw.debug_build_copy=on" churn "copy, $1" "${@:2}"
+	at_least "$(sql "SELECT copy_searches FROM hnsw_copy_stats('items_v')")" 50 "copy, $1: searches of it"
+}
+with_copy "from empty" coded 0 "pending_limit = 20"
+with_copy "inner product, classical" product 300 "pending_limit = 0"
+with_copy "a node a page" lone 300 "pending_limit = 30"
+with_copy "compact" coded 600 "pending_limit = 50, layout = compact"
 # What differs among kinds of codes is how they are made, not how pages are written.
 seconds=$(scaled 1)
 churn "scalar codes, from empty" scalar 0+450 "pending_limit = 20"

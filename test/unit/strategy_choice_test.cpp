@@ -66,6 +66,7 @@ protected:
 		.pages = kTableRows / 14,
 		.filtered = true,
 		.has_bitmap = true,
+		.has_copy = false,
 		.ranged = false,
 		.range_ends_walk = false,
 		.exact_only = false,
@@ -87,6 +88,19 @@ TEST_F(StrategyChoice, WithoutAFilterTheGraphIsSearchedUnlessMostRowsAreSought)
 	EXPECT_EQ(choice.ef, 40u);
 	EXPECT_TRUE(std::isinf(effort_limit(situation, choice)));
 	EXPECT_EQ(begin(500'000), Strategy::kTable);
+}
+
+TEST_F(StrategyChoice, WithACopyMoreMatchesAreWorthABitmapOfAllOfThem)
+{
+	situation.has_copy = true;
+	situation.costs = with_copy(search_costs(3072, 1, 1), 768, 65000);
+	given(0.1, 0.1);
+	EXPECT_EQ(begin(), Strategy::kLazy);
+	given(0.006, 0.006);
+	EXPECT_EQ(begin(), Strategy::kExact);
+	situation.costs.exact_pages = 1000; /* the bitmap would be lossy */
+	given(0.006, 0.006);
+	EXPECT_NE(begin(), Strategy::kExact);
 }
 
 TEST_F(StrategyChoice, ManyMatchesNeedNoProbe)

@@ -193,6 +193,7 @@ void run_check(CheckRun &run)
 	check_format(run);
 	check_pages(run);
 	check_reachability(run);
+	check_copy(run);
 	if (run.with_heap)
 		check_rows(run, snapshot);
 	if (snapshot != nullptr)

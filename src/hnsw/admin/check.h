@@ -9,7 +9,8 @@
  *   3. all pages again, record by record, edges against those facts
  *      (check_pages.cpp, check_record.cpp)
  *   4. the free lists, and what can be reached from the entry point
- *   5. the table, whose visible rows must all have been met (check_heap.cpp)
+ *   5. the packed copy (check_copy.cpp)
+ *   6. the table, whose visible rows must all have been met (check_heap.cpp)
  *
  * Beside writers, what a first look finds may be the middle of a change. So what
  * looks wrong is only noted then, and looked at again while no writer changes the
@@ -152,6 +153,9 @@ void note_value(CheckRun &run, const ValueRef &ref);
 void check_value_refs(CheckRun &run);
 void check_value_page(CheckRun &run, char *page, BlockNumber block);
 void report_unused_chunks(CheckRun &run);
+
+/* check_copy.cpp: the packed copy, if there is one */
+void check_copy(CheckRun &run);
 
 /* check_heap.cpp: the rows met against the table. Needs `snapshot`, taken before
  * the index was read. */

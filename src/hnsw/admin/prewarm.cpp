@@ -1,7 +1,8 @@
 /*
- * prewarm.cpp: hnsw_prewarm(index), which reads an index into shared buffers.
+ * prewarm.cpp: hnsw_prewarm(index), which reads an index into shared buffers and builds its packed copy.
  */
 #include "hnsw/access_method.h"
+#include "hnsw/copy/build.h"
 #include "hnsw/pages/index_handle.h"
 #include "pages/inspect.h"
 #include "pg/injection.h"
@@ -48,6 +49,7 @@ VECEXT_FUNCTION(hnsw_prewarm)
 	using namespace vecext::hnsw;
 	const auto inspected = vecext::pages::open_inspected(PG_GETARG_OID(0), AccessShareLock, kMethod);
 	const int64 blocks = prewarm(inspected.index);
+	build_copy(inspected.index, NOTICE);
 	close_inspected(inspected);
 	PG_RETURN_INT64(blocks);
 }

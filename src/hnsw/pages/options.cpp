@@ -28,6 +28,8 @@ int hnsw_max_scan_tuples = kDefaultMaxScanTuples;
 double hnsw_scan_mem_multiplier = 1;
 int hnsw_rescore = static_cast<int>(Rescore::kAuto);
 double hnsw_oversampling = 1;
+bool hnsw_use_copy = true;
+bool hnsw_debug_build_copy = false;
 
 namespace {
 
@@ -94,6 +96,12 @@ relopt_enum_elt_def exact_choices[] = {
 	{"heap", static_cast<int>(ExactOption::kHeap)},
 	{nullptr, 0},
 };
+relopt_enum_elt_def copy_choices[] = {
+	{"auto", static_cast<int>(CopyOption::kAuto)},
+	{"off", static_cast<int>(CopyOption::kOff)},
+	{"keep", static_cast<int>(CopyOption::kKeep)},
+	{nullptr, 0},
+};
 relopt_enum_elt_def compression_choices[] = {
 	{"auto", 0}, {"x4", 4}, {"x8", 8}, {"x16", 16}, {"x32", 32}, {"x64", 64}, {nullptr, 0},
 };
@@ -155,6 +163,9 @@ void define_reloptions()
 	add_int_reloption(both, "pending_limit",
 					  "Number of rows that wait outside the graph before they are merged into it, -1 for automatic",
 					  kPendingLimitAuto, kPendingLimitAuto, kMaxPendingLimit, ShareUpdateExclusiveLock);
+	add_enum_reloption(both, "copy", "Whether the index gets a packed copy in shared memory", copy_choices,
+					   static_cast<int>(CopyOption::kAuto), "Valid values are \"auto\", \"off\", and \"keep\".",
+					   ShareUpdateExclusiveLock);
 	define_code_reloptions(both);
 	add_int_reloption(ivfflat_options_kind, "lists", "Number of inverted lists", kDefaultLists, kMinLists, kMaxLists,
 					  AccessExclusiveLock);
@@ -180,6 +191,11 @@ void define_hnsw_settings()
 	DefineCustomRealVariable(
 		"hnsw.oversampling", "Sets how many candidates found by codes are measured exactly for each row returned",
 		nullptr, &hnsw_oversampling, 1, 1, 100, PGC_USERSET, GUC_EXPLAIN, nullptr, nullptr, nullptr);
+	DefineCustomBoolVariable("hnsw.use_copy", "Lets searches use the packed copy of an index", nullptr, &hnsw_use_copy,
+							 true, PGC_USERSET, GUC_EXPLAIN, nullptr, nullptr, nullptr);
+	DefineCustomBoolVariable("hnsw.debug_build_copy", "Makes a search build a missing packed copy first, for tests",
+							 nullptr, &hnsw_debug_build_copy, false, PGC_SUSET, GUC_NOT_IN_SAMPLE, nullptr, nullptr,
+							 nullptr);
 	DefineCustomBoolVariable("hnsw.compress_wal", "Compresses full-page images of index pages in WAL",
 							 "With LZ4, where the server has it and wal_compression is off.", &pages::compress_wal,
 							 true, PGC_SUSET, 0, nullptr, nullptr, nullptr);
@@ -226,6 +242,7 @@ const relopt_parse_elt option_fields[] = {
 	option_field("compression", RELOPT_TYPE_ENUM, offsetof(HnswOptions, compression)),
 	option_field("binary_encoding", RELOPT_TYPE_ENUM, offsetof(HnswOptions, binary_encoding)),
 	option_field("binary_query_encoding", RELOPT_TYPE_ENUM, offsetof(HnswOptions, binary_query_encoding)),
+	option_field("copy", RELOPT_TYPE_ENUM, offsetof(HnswOptions, copy)),
 	option_field("lists", RELOPT_TYPE_INT, offsetof(HnswOptions, lists)), /* last: hnsw does not have it */
 };
 
@@ -329,7 +346,7 @@ void announce_reindex()
 			continue;
 		foreach (option, castNode(List, command->def)) {
 			const char *name = lfirst_node(DefElem, option)->defname;
-			if (strcmp(name, "pending_limit") == 0 || strcmp(name, "lists") == 0)
+			if (strcmp(name, "pending_limit") == 0 || strcmp(name, "copy") == 0 || strcmp(name, "lists") == 0)
 				continue;
 			ereport(NOTICE, (errmsg("\"%s\" takes effect when the index is built again", name),
 							 errhint("Use REINDEX INDEX, or REINDEX INDEX CONCURRENTLY.")));
@@ -399,6 +416,12 @@ int option_pending_limit(Relation index, bool coded)
 	if (options != nullptr && options->pending_limit != kPendingLimitAuto)
 		return options->pending_limit;
 	return coded ? kDefaultPendingLimitCoded : kDefaultPendingLimitPlain;
+}
+
+CopyOption option_copy(Relation index)
+{
+	const HnswOptions *options = set_options(index);
+	return options != nullptr ? options->copy : CopyOption::kAuto;
 }
 
 ScanWants scan_wants(Relation index)

@@ -10,6 +10,8 @@ extern "C" {
 #include "utils/rel.h"
 }
 
+#include "vecext/hnsw/node_layout.h"
+
 namespace vecext::hnsw {
 
 constexpr int kDefaultM = 16, kMinM = 2, kMaxM = 100;
@@ -33,6 +35,9 @@ enum class QuantizationOption : int { kAuto, kNone, kScalar, kBinary, kProduct, 
 /* Where exact vectors are, and in which precision. */
 enum class ExactOption : int { kAuto, kFloat32, kFloat16, kHeap };
 
+/* Whether the index gets a packed copy (hnsw/copy/README.md). */
+enum class CopyOption : int { kAuto, kOff, kKeep };
+
 enum class BinaryEncodingOption : int { kAuto, kOneBit, kOneAndHalfBits, kTwoBits };
 enum class BinaryQueryOption : int { kAuto, kFloat, kScalar8, kScalar4, kBinary };
 
@@ -51,6 +56,7 @@ struct HnswOptions {
 	int compression; /* of product; 0: the default */
 	BinaryEncodingOption binary_encoding;
 	BinaryQueryOption binary_query_encoding;
+	CopyOption copy;
 	int lists;
 };
 
@@ -59,6 +65,8 @@ HnswOptions options_of(Relation index);
 
 /* The limit in rows, `auto` resolved. */
 int option_pending_limit(Relation index, bool coded);
+
+CopyOption option_copy(Relation index);
 
 enum class IterativeScan : int { kOff, kRelaxed, kStrict };
 
@@ -76,12 +84,28 @@ enum class Rescore : int { kAuto, kOn, kOff };
 extern int hnsw_rescore; /* Rescore */
 extern double hnsw_oversampling;
 
+/* hnsw.use_copy, hnsw.debug_build_copy. */
+extern bool hnsw_use_copy;
+extern bool hnsw_debug_build_copy;
+
+/* The caller's filter, with which a search of the packed copy reads fewer pages. Rows that fail it may
+ * still be returned. Its functions may run any code. */
+struct RowFilter {
+	static constexpr uint32 kMostRows = 8;
+
+	uint32 (*failing)(void *state, const RowId *rows, uint32 count); /* a bit for each row */
+	bool (*gives_up)(void *state); /* asked before the search goes on; then it returns no more rows */
+	void *state;
+	uint32 expected_reach; /* rows that are looked at until enough pass */
+};
+
 /* How far a scan looks. */
 struct ScanWants {
 	uint32 ef; /* of the beam */
 	IterativeScan iteration;
 	bool everything; /* all rows, measured exactly, before the first is returned; not iterative */
 	uint32 rows = 0; /* how many are going to be read; 0: unknown */
+	const RowFilter *filter = nullptr;
 };
 
 /* What settings make a scan of `index` look at: hnsw.ef_search nodes, then as

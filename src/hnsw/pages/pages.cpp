@@ -12,8 +12,28 @@ extern "C" {
 }
 
 #include "hnsw/pages/index_handle.h"
+#include "pg/injection.h"
 
 namespace vecext::hnsw {
+
+const ChangeObserver *change_observer;
+
+void PageChange::finish()
+{
+	Page meta = nullptr;
+	for (int i = 0; i < edited_count(); i++) {
+		const BlockNumber block = BufferGetBlockNumber(edited_buffer(i));
+		Page page = BufferGetPage(edited_buffer(i));
+		if (block == kMetaBlock)
+			meta = page;
+		else if (is_node_page(page) || is_node_page(edited_image(i)))
+			change_observer->node_page(index(), block, page, edited_image(i));
+	}
+	const XLogRecPtr before = meta != nullptr ? PageGetLSN(meta) : InvalidXLogRecPtr;
+	pages::PageChange::finish();
+	if (meta != nullptr && TEST_SETTING("copy_misses_changes", 0) == 0)
+		change_observer->metapage(index(), before, PageGetLSN(meta));
+}
 
 void init_page(Page page, PageKind kind)
 {

@@ -285,9 +285,20 @@ void cover_slots(Page page, const IndexFormat &format, int level_class, uint32 e
 /* Whether scans may have marked rows of a page as dead. */
 bool may_have_marks(Relation index, Page page);
 
+/* Hears of changes while their pages are locked, so it must raise no error. */
+struct ChangeObserver {
+	/* Before a page changes that has nodes or is to have some. The change may still fail. */
+	void (*node_page)(Relation index, BlockNumber block, Page before, Page after);
+	/* After the metapage's LSN has moved. */
+	void (*metapage)(Relation index, XLogRecPtr before, XLogRecPtr after);
+};
+/* Set when the library is loaded. */
+extern const ChangeObserver *change_observer;
+
 class PageChange : public pages::PageChange {
 public:
 	PageChange(Relation index, bool building) : pages::PageChange(index, building, may_have_marks) {}
+	void finish();
 };
 
 /* Copies of the metapage's two parts. read_meta() raises an error when the page

@@ -34,15 +34,11 @@ void sort_found(ArenaVector<FoundRow> &rows)
 } /* namespace */
 
 bool add_pending(FoundRows &found, const PendingScanCounters &pending_counters, PendingScan *pending,
-				 const ArenaVector<uint64> &known)
+				 const ArenaVector<float> &rivals, const ArenaVector<uint64> &known)
 {
 	if (pending_counters.entries == 0)
 		return true;
 	const Arena arena = pg::context_arena(CurrentMemoryContext);
-	ArenaVector<float> rivals;
-	rivals.init(arena, found.rows.size());
-	for (const FoundRow &row : found.rows)
-		rivals.push_back(row.distance);
 	ArenaVector<PendingResult> results;
 	results.init(arena, 64);
 	const bool complete = score_pending(pending, rivals.begin(), rivals.size(), &results);

@@ -43,10 +43,10 @@ inline bool contains_key(const ArenaVector<uint64> &sorted_keys, uint64 key)
 	return std::binary_search(sorted_keys.begin(), sorted_keys.end(), key);
 }
 
-/* Adds the pending rows read before, but those that are `known`. False when some
- * went to the graph meanwhile. */
+/* Adds the pending rows read before, but those that are `known`. `rivals` are distances in the graph
+ * (score_pending()). False when some went to the graph meanwhile. */
 bool add_pending(FoundRows &found, const PendingScanCounters &pending_counters, PendingScan *pending,
-				 const ArenaVector<uint64> &known);
+				 const ArenaVector<float> &rivals, const ArenaVector<uint64> &known);
 
 /* The rows found so far, in the graph and pending. */
 ArenaVector<uint64> known_rows(const FoundRows &found);
@@ -67,14 +67,14 @@ void drop_returned(FoundRows &found);
 /* Puts at least the `count` nearest rows in order. Most rows that a search measures are never read. */
 void sort_nearest(FoundRows &found, const ScanProgress &progress, uint32 count);
 
-/* Null at the end of the batch. */
+/* Null at the end of the batch, or at the horizon. */
 inline const FoundRow *next_sorted(FoundRows &found, const ScanProgress &progress)
 {
 	if (found.next_row >= found.rows.size())
 		return nullptr;
 	if (found.next_row == found.sorted)
 		sort_nearest(found, progress, found.rows.size());
-	return &found.rows[found.next_row++];
+	return found.rows[found.next_row].distance > progress.horizon ? nullptr : &found.rows[found.next_row++];
 }
 
 } /* namespace vecext::hnsw */

@@ -35,7 +35,7 @@ void complete_pending(IndexSearch *search)
 		return;
 	const ArenaVector<uint64> known = known_rows(search->found);
 	add_pending(search->found, search->pending_counters,
-				read_pending(search, read_meta(search->reader.index).state, PendingEffort::kAll), known);
+				read_pending(search, read_meta(search->reader.index).state, PendingEffort::kAll), {}, known);
 	search->progress.pending_complete = true;
 }
 
@@ -43,7 +43,11 @@ bool search_layer_from(void *state, const uint32 *entries, uint32 count)
 {
 	auto *search = static_cast<IndexSearch *>(state);
 	bool arrived = false;
-	auto collect = collect_rows(search->reader, search->query, search->progress, search->found);
+	ArenaVector<uint64> &known = search->found.met; /* rows that the copy led to before it failed */
+	std::sort(known.begin(), known.end());
+	auto collect =
+		collect_rows(search->reader, search->query, search->progress, search->found,
+					 search->progress.wants.iteration == IterativeScan::kOff ? known : ArenaVector<uint64>{});
 	stretch_beam(search->layer, search->query, search->progress);
 	search_layer(search->reader.graph, search->query.core, search->layer, entries, count,
 				 beam_width(search->query, search->progress, count),
@@ -59,7 +63,30 @@ void search_beam(IndexSearch *search, uint32 top)
 	search_from_top(search->reader, search->query, search->layer, top, search_layer_from, search);
 }
 
-/* The best pending rows, and a beam in the graph. */
+void search_graph(IndexSearch *search, uint32 top)
+{
+	if (!propose_first(search->proposals, search->reader, search->query, search->progress, search->found,
+					   search->layer.counters))
+		search_beam(search, top);
+}
+
+/* Distances that pending rows must beat. Of the nodes that the copy measured, only the best gave rows. */
+ArenaVector<float> rivals_of_pending(IndexSearch *search)
+{
+	ArenaVector<float> rivals;
+	rivals.init(pg::context_arena(CurrentMemoryContext), 0);
+	if (search->pending_counters.entries == 0)
+		return rivals;
+	if (search->proposals.goes_on())
+		for (const packed::Measured &node : search->proposals.walk.measured())
+			rivals.push_back(node.bounds.most);
+	else
+		for (const FoundRow &row : search->found.rows)
+			rivals.push_back(row.distance);
+	return rivals;
+}
+
+/* The best pending rows, and the nearest in the graph. */
 void search_best(IndexSearch *search, const MetaPage &meta)
 {
 	search->layer.keep_discarded = search->progress.wants.iteration != IterativeScan::kOff;
@@ -68,11 +95,11 @@ void search_best(IndexSearch *search, const MetaPage &meta)
 	/* Pending rows may have moved into the graph since the metapage was read, even
 	 * into an empty one. */
 	const bool stale = search->pending_counters.entries > 0 || meta.state.entry_point == kNoNode;
-	search_beam(search, stale ? current_entry_point(search->reader, search->query) : meta.state.entry_point);
+	search_graph(search, stale ? current_entry_point(search->reader, search->query) : meta.state.entry_point);
 	/* The graph's rows first: next to them few pending ones need to be looked at. */
-	if (!add_pending(search->found, search->pending_counters, pending, {})) {
+	if (!add_pending(search->found, search->pending_counters, pending, rivals_of_pending(search), {})) {
 		drop_graph_rows(search->found);
-		search_beam(search, current_entry_point(search->reader, search->query));
+		search_graph(search, current_entry_point(search->reader, search->query));
 	}
 }
 
@@ -91,12 +118,13 @@ void finish_batch(IndexSearch *search)
 	pg::check_snapshot_age(search->reader.index, kMetaBlock, search->table.snapshot);
 	drop_duplicates(search->found);
 	progress.returnable = returnable_now(progress);
+	progress.horizon = search->proposals.goes_on() ? search->proposals.horizon : std::numeric_limits<float>::infinity();
 	search->found.next_row = 0;
 	if (search->query.rescore != RescoreFrom::kNothing) {
 		begin_rescoring(search->rescoring, search->found, search->reader, search->query);
 		return;
 	}
-	if (progress.wants.iteration == IterativeScan::kStrict)
+	if (progress.wants.iteration == IterativeScan::kStrict || search->proposals.rank > 0)
 		drop_too_near(search->found, progress);
 	sort_nearest(search->found, progress, progress.wants.rows > 0 ? progress.wants.rows : progress.wants.ef);
 }
@@ -121,6 +149,25 @@ void search_more(IndexSearch *search)
 			sweep(search->reader, search->query, search->layer, progress, search->found);
 	}
 	finish_batch(search);
+}
+
+/* The next round in the copy. If that fails, a beam on pages finds the rest. */
+void search_on_in_copy(IndexSearch *search)
+{
+	drop_returned(search->found);
+	if (!propose_more(search->proposals, search->reader, search->query, search->progress, search->found,
+					  search->layer.counters))
+		search_beam(search, current_entry_point(search->reader, search->query));
+	/* Only the pending rows among the ef nearest are known. */
+	if (search->pending_counters.entries > 0 &&
+		(!search->proposals.goes_on() || search->proposals.rank > search->progress.wants.ef))
+		complete_pending(search);
+	finish_batch(search);
+}
+
+bool is_given_up(const ScanWants &wants)
+{
+	return wants.filter != nullptr && wants.filter->gives_up(wants.filter->state);
 }
 
 } /* namespace */
@@ -156,6 +203,7 @@ void reset_search(IndexSearch *search)
 	search->found = {};
 	search->progress = {};
 	search->rescoring = {};
+	search->proposals = {};
 	search->layer.counters = {};
 	search->pending_counters = {};
 }
@@ -174,11 +222,10 @@ void prepare_search(IndexSearch *search, const MetaPage &meta, Datum datum, bool
 	prepare_estimates(search->reader, search->query, meta);
 }
 
-void search_first(IndexSearch *search, Datum datum, bool is_null, const ScanWants &wants)
+void search_first(IndexSearch *search, const MetaPage &meta, Datum datum, bool is_null, const ScanWants &wants)
 {
 	search->progress.begun = position_for_marks(search->reader.index);
 	search->progress.wants = wants;
-	const MetaPage meta = read_meta(search->reader.index);
 	prepare_search(search, meta, datum, is_null, wants.ef);
 	search->progress.looked = wants.ef;
 	if (wants.everything)
@@ -210,7 +257,11 @@ const FoundRow *next_found(IndexSearch *search)
 			progress.returned++;
 			return next;
 		}
-		if (may_continue(search->reader, progress))
+		if (search->proposals.goes_on() && is_given_up(progress.wants))
+			return nullptr;
+		if (search->proposals.goes_on())
+			search_on_in_copy(search);
+		else if (may_continue(search->reader, progress))
 			search_more(search);
 		else if (progress.returnable != PG_UINT64_MAX)
 			progress.returnable = PG_UINT64_MAX;

@@ -15,6 +15,7 @@
 
 #include <span>
 
+#include "hnsw/search/proposals.h"
 #include "hnsw/search/rescoring.h"
 
 namespace vecext::hnsw {
@@ -28,6 +29,7 @@ struct IndexSearch {
 	PreparedQuery query;
 	ScanProgress progress;
 	LayerSearch layer;
+	Proposals proposals;
 	FoundRows found;
 	Rescoring rescoring;
 	PendingScanCounters pending_counters;
@@ -47,8 +49,8 @@ void reset_search(IndexSearch *search);
  * row is as good as another. */
 void prepare_search(IndexSearch *search, const MetaPage &meta, Datum datum, bool is_null, uint32 ef);
 
-/* The first batch: pending rows, and a beam in the graph; or everything. */
-void search_first(IndexSearch *search, Datum datum, bool is_null, const ScanWants &wants);
+/* The first batch: pending rows, and the nearest in the copy or on pages; or everything. */
+void search_first(IndexSearch *search, const MetaPage &meta, Datum datum, bool is_null, const ScanWants &wants);
 
 /* What next_found() will give next, as far as it is known, at most `most` rows. */
 std::span<const FoundRow> found_ahead(const IndexSearch *search, uint32 most);

@@ -92,6 +92,23 @@ bool distance_of_datum(TableValues &table, const PreparedQuery &query, Datum val
 	return !std::isnan(*distance);
 }
 
+bool distance_of_node(IndexReader &reader, const PreparedQuery &query, uint32 node, const RowId &row, float *distance)
+{
+	if (node == kNoNode)
+		return false;
+	const bool apart = reader.handle->format.values_apart();
+	NodeHeader header = {};
+	bool has_row = false;
+	const auto measure = [&](const void *value) { *distance = query.core.exact({value, header.norm}); };
+	reader.graph.visit(node, [&](ConstNodeRecord record) {
+		header = record.header();
+		has_row = header.level == 0 && std::count(header.rows, header.rows + header.row_count, row) > 0;
+		if (has_row && !apart)
+			measure(record.value());
+	});
+	return has_row && (!apart || reader.graph.visit_value(header, measure));
+}
+
 bool exact_distance(IndexReader &reader, TableValues &table, const PreparedQuery &query, const FoundRow &row,
 					float *distance)
 {

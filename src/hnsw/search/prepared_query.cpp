@@ -31,16 +31,6 @@ Value any_value(const IndexFormat &format)
 	return {value, 1};
 }
 
-RescoreFrom rescore_from(const IndexReader &reader)
-{
-	const IndexHandle *handle = reader.handle;
-	const auto rescore = static_cast<Rescore>(hnsw_rescore);
-	const bool rounded = handle->format.narrowed() && rescore == Rescore::kOn;
-	if (rescore == Rescore::kOff || !(handle->compact() || rounded))
-		return RescoreFrom::kNothing;
-	return rounded || handle->format.exact_in_heap() ? RescoreFrom::kTable : RescoreFrom::kIndex;
-}
-
 /* The query as the table's values are. They are rounded like those in the index
  * where no distance is to be more exact than the index's. */
 void prepare_heap_query(const IndexReader &reader, PreparedQuery &query, Datum datum, bool has_distance)
@@ -107,6 +97,16 @@ void prepare_examples(const IndexReader &reader, PreparedQuery &query, Datum dat
 }
 
 } /* namespace */
+
+RescoreFrom rescore_from(const IndexReader &reader)
+{
+	const IndexHandle *handle = reader.handle;
+	const auto rescore = static_cast<Rescore>(hnsw_rescore);
+	const bool rounded = handle->format.narrowed() && rescore == Rescore::kOn;
+	if (rescore == Rescore::kOff || !(handle->compact() || rounded))
+		return RescoreFrom::kNothing;
+	return rounded || handle->format.exact_in_heap() ? RescoreFrom::kTable : RescoreFrom::kIndex;
+}
 
 void prepare_distances(IndexReader &reader, PreparedQuery &query, const MetaPage &meta, Datum datum, bool is_null)
 {

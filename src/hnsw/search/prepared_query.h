@@ -30,6 +30,9 @@ struct PreparedQuery {
 	GraphDistance heap_distance;
 };
 
+/* What hnsw.rescore means for the index. */
+RescoreFrom rescore_from(const IndexReader &reader);
+
 /* Sets the query for distance_of_datum() alone. */
 void prepare_distances(IndexReader &reader, PreparedQuery &query, const MetaPage &meta, Datum datum, bool is_null);
 

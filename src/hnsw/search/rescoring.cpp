@@ -37,7 +37,7 @@ FoundRow pop(ArenaVector<FoundRow> &heap, bool (*below)(const FoundRow &, const 
 /* Whether the nearest row that is ready can be returned. */
 bool ready_to_return(const Rescoring &rescoring, const ScanProgress &progress)
 {
-	if (rescoring.ready.empty())
+	if (rescoring.ready.empty() || rescoring.ready[0].distance > progress.horizon)
 		return false;
 	if (rescoring.waiting.empty())
 		return true;

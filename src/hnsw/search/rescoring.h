@@ -23,7 +23,7 @@ struct Rescoring {
  * distances, unless the table has more exact ones. */
 void begin_rescoring(Rescoring &rescoring, FoundRows &found, const IndexReader &reader, const PreparedQuery &query);
 
-/* The next row of those that were found; null when there is none. One that turns out to
+/* The next row of those that were found; null when there is none within the horizon. One that turns out to
  * be nearer than what was returned comes too late for the order. */
 const FoundRow *next_rescored(Rescoring &rescoring, IndexReader &reader, TableValues &table, const PreparedQuery &query,
 							  const ScanProgress &progress);

@@ -31,13 +31,6 @@ uint32 nodes_wanted(ScorerKind kind, uint32 ef)
 	pg_unreachable();
 }
 
-/* The ef whose recall in pgvector a scan is to reach. What a caller adds for a filter or for
- * probes is generous already. */
-uint32 promised_ef(const ScanWants &wants)
-{
-	return Min(wants.ef, Max(static_cast<uint32>(hnsw_ef_search), wants.rows));
-}
-
 /* Nodes have fewer neighbours than in pgvector, so a step costs less and finds less. The
  * factors here and in stretch_beam() are checked by the suite hnsw_recall. */
 uint32 nodes_for_vector(const ScanProgress &progress)
@@ -47,6 +40,11 @@ uint32 nodes_for_vector(const ScanProgress &progress)
 }
 
 } /* namespace */
+
+uint32 promised_ef(const ScanWants &wants)
+{
+	return Min(wants.ef, Max(static_cast<uint32>(hnsw_ef_search), wants.rows));
+}
 
 uint32 beam_width(const PreparedQuery &query, const ScanProgress &progress, uint32 entries)
 {

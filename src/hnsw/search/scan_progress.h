@@ -21,9 +21,15 @@ struct ScanProgress {
 	uint64 looked;               /* nodes that the beams had room for */
 	uint64 returned, returnable; /* rows; the latter before the search goes on */
 	uint64 tuples_visited;
+	/* Rows beyond it wait for the next round in the copy. */
+	float horizon = std::numeric_limits<float>::infinity();
 	/* Of the row returned last; the caller's to set. */
 	float last_distance = -std::numeric_limits<float>::infinity();
 };
+
+/* The ef whose recall in pgvector a scan is to reach. What a caller adds for a filter or for
+ * probes is generous already. */
+uint32 promised_ef(const ScanWants &wants);
 
 /* The ef of the first batch. Entries take room in the beam, which one of them has anyway. */
 uint32 beam_width(const PreparedQuery &query, const ScanProgress &progress, uint32 entries);

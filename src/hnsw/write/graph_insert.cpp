@@ -4,6 +4,7 @@
  */
 #include "hnsw/write/graph_insert.h"
 
+#include "hnsw/copy/refresh.h"
 #include "hnsw/pages/value_pages.h"
 #include "pg/injection.h"
 
@@ -184,6 +185,8 @@ uint32 search_ground(NeighbourSearch &search, FoundNode **found)
 Inserted insert_row(EdgeWriter &writer, const RowId &row, const IndexedValue &value, const ValueRef &stored,
 					const PendingSource &source)
 {
+	/* The row may join a node, and stops being pending at once then. So that node must be in the copy. */
+	refresh_copy(writer.graph());
 	writer.search().begin(value);
 	const IndexState state = read_meta(writer.graph().index()).state;
 	const int level = Min(level_of_row(row, writer.graph().handle().format.m), kMaxLevel);

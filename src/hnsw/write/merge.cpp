@@ -11,6 +11,7 @@ extern "C" {
 #include "utils/memutils.h"
 }
 
+#include "hnsw/copy/refresh.h"
 #include "hnsw/write/graph_insert.h"
 #include "hnsw/pages/node_codes.h"
 #include "hnsw/pages/pending.h"
@@ -125,6 +126,7 @@ bool is_waiting(const PendingEntry &entry)
  * on scans find them through the graph only. */
 void mark_merged(Merge &merge, BlockNumber block, uint32 count)
 {
+	refresh_copy(merge.writer.graph());
 	Buffer buffer = lock_for_change(merge.index, block);
 	PageChange change(merge.index, false);
 	Page page = change.edit(buffer);

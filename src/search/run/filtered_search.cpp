@@ -14,6 +14,7 @@ extern "C" {
 #include "utils/memutils.h"
 }
 
+#include "search/run/bounded_search.h"
 #include "search/run/exact_search.h"
 #include "search/run/index_scan.h"
 #include "search/run/returned_rows.h"
@@ -61,9 +62,12 @@ bool run_strategy(FilteredSearch *search, const hnsw::MetaPage &meta, Attempt *a
 	search->counters.strategies |= uint64{1} << static_cast<int>(choice.strategy);
 	if (!is_exact(choice.strategy))
 		return search_graph(plan, query, meta, choice, batch, search->counters, attempt);
+	const MemberRows *members = choice.strategy == Strategy::kExact ? search->bitmap.members : nullptr;
+	if (members != nullptr && search_by_bounds(plan, query, meta, *members, choice.sought, batch, search->counters))
+		return true;
+	leave_copy(batch);
 	hnsw::prepare_distances(plan.index->reader, plan.index->query, meta, query.value, query.is_null);
 	choice.sought = rows_to_keep(choice.sought);
-	const MemberRows *members = choice.strategy == Strategy::kExact ? search->bitmap.members : nullptr;
 	batch.complete = search_exactly(plan, query, members, choice.sought, batch.rows, search->counters);
 	return true;
 }
@@ -89,12 +93,24 @@ void begin_batch(FilteredSearch *search, const hnsw::MetaPage &meta, uint32 soug
 	Batch &batch = search->batch;
 	batch = {};
 	batch.coverage = coverage_of(search->plan, search->query, meta);
-	batch.situation = situation_of(search->plan, search->query, batch.coverage, search->bitmap, returned);
+	batch.way = expected_way(search->plan, search->query);
+	batch.situation = situation_of(search->plan, search->query, batch, search->bitmap, returned);
 	batch.rows.init(pg::context_arena(CurrentMemoryContext), 64);
 	pg_prng_seed(&batch.sample.random, search->counters.searches); /* the same in every run */
 	choose_measure(search->query, batch.coverage, search->query_context);
 	search->choice = choose_effort(batch.situation, search->choice, sought);
 	search->counters.ef = search->choice.ef;
+}
+
+/* Tells the copy's bookkeeping what the batch has read. `before` are the counters at its start. */
+void count_batch(FilteredSearch *search, const hnsw::MetaPage &meta, const FilteredCounters &before)
+{
+	FilteredCounters &counters = search->counters;
+	counters.batches++;
+	counters.ways |= 1u << static_cast<int>(search->batch.way);
+	const uint64 records = Max(counters.nodes_visited - before.nodes_visited, counters.distances - before.distances);
+	hnsw::count_search(search->plan.index->reader.index, meta, search->batch.way, records,
+					   counters.pending_rows - before.pending_rows);
 }
 
 void search_batch(FilteredSearch *search, uint32 sought)
@@ -106,6 +122,7 @@ void search_batch(FilteredSearch *search, uint32 sought)
 	MemoryContext caller = MemoryContextSwitchTo(reader.context);
 	const hnsw::MetaPage meta = hnsw::read_meta(reader.index);
 	hnsw::hold_handle(reader, meta);
+	const FilteredCounters before = search->counters;
 	begin_batch(search, meta, sought);
 	Batch &batch = search->batch;
 	batch.complete = passes_none(search->query);
@@ -113,7 +130,7 @@ void search_batch(FilteredSearch *search, uint32 sought)
 		run_strategies(search, meta);
 	pg::check_snapshot_age(reader.index, hnsw::kMetaBlock, plan.snapshot);
 	batch.left = batch.complete ? batch.rows.size() : search->choice.sought;
-	search->counters.batches++;
+	count_batch(search, meta, before);
 	ExecClearTuple(plan.probe);
 	reset_row_reader(plan.reader);
 	MemoryContextSwitchTo(caller);

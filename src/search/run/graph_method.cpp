@@ -26,10 +26,21 @@ bool distance_from_graph(const FilteredSearch &search, double *distance)
 	return distance_of_returned(search.plan, search.query, search.returned, distance);
 }
 
+void explain_ways(uint32 ways, ExplainState *es)
+{
+	StringInfoData text;
+	initStringInfo(&text);
+	for (int i = 0; ways >> i != 0; i++)
+		if (ways >> i & 1)
+			appendStringInfo(&text, "%s%s", text.len > 0 ? "; " : "", graph_way_text(static_cast<hnsw::GraphWay>(i)));
+	ExplainPropertyText("Graph", text.data, es);
+}
+
 /* What was looked at on the way to the rows that passed. */
 void explain_graph_effort(const FilteredSearch &search, ExplainState *es)
 {
 	const FilteredCounters &counters = search.counters;
+	explain_ways(counters.ways, es);
 	explain_bitmap(counters, es);
 	explain_count("Nodes Visited", counters.nodes_visited, es);
 	if (counters.codes > 0)

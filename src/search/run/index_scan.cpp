@@ -16,6 +16,21 @@ namespace {
 /* Nodes looked at under a filter at least: fewer than by a walk, which meets them in worse
  * order. And the most that a scan is begun for. */
 constexpr double kScanEf = 100, kMostScanEf = 1000;
+/* The copy has no beam, and walks only as far as it must. */
+constexpr double kMostScanEfInCopy = 40000;
+static_assert(hnsw::RowFilter::kMostRows <= kMostAnnounced);
+
+/* One scan; the callbacks of hnsw::RowFilter get it. */
+struct Scan {
+	const SearchPlan &plan;
+	const Choice &choice;
+	Batch &batch;
+	FilteredCounters &counters;
+	uint64 taken = 0; /* rows that the index search gave */
+
+	/* Those, and the ones that failed the filter before their pages were read. */
+	uint64 met() const { return taken + plan.index->proposals.rejected; }
+};
 
 /* Nodes that are likely to be looked at until enough rows pass. */
 double expected_reach(const Choice &choice, const Batch &batch)
@@ -43,67 +58,113 @@ void accept_found(const SearchPlan &plan, Batch &batch, FilteredCounters &counte
 		remember_match(batch.sample, found.node);
 }
 
+/* Rows that pass are tested again when the search gives them, and counted then. So are invisible ones. */
+uint32 failing_rows(void *state, const hnsw::RowId *rows, uint32 count)
+{
+	const Scan &scan = *static_cast<Scan *>(state);
+	if (scan.batch.steering == nullptr)
+		announce_rows(scan.plan.reader, rows, count);
+	uint32 failing = 0;
+	for (uint32 i = 0; i < count; i++) {
+		if (scan.batch.steering != nullptr) {
+			failing |= uint32{!may_be_member(scan.batch, rows[i])} << i;
+		} else if (fetch_row(scan.plan, rows[i], scan.plan.probe)) {
+			const bool passed = passes_filter(scan.plan, scan.counters, scan.plan.probe);
+			scan.counters.rows_checked -= passed;
+			failing |= uint32{!passed} << i;
+		}
+	}
+	return failing;
+}
+
+bool matches_lie_elsewhere(void *state)
+{
+	const Scan &scan = *static_cast<Scan *>(state);
+	return scan.plan.filter != nullptr && !is_forced(scan.batch.situation) &&
+		   too_few_match(scan.choice, scan.batch, static_cast<double>(scan.met()));
+}
+
 /* Rows that a scan gives beyond the width of its beam, which it does where dead ones
  * are among the nearest, may have nearer ones that it did not meet. With a filter the
- * beam must be several times as wide as there were rows up to the last that passed. */
-bool within_beam(const SearchPlan &plan, const Choice &choice, uint64 taken)
+ * beam must be several times as wide as there were rows up to the last that passed.
+ * The copy's end rule holds for every row before its last round. */
+bool within_beam(const Scan &scan)
 {
-	const uint64 ef = plan.index->progress.wants.ef;
-	taken += plan.index->rescoring.gone; /* dead ones that the search itself left out */
-	return plan.filter == nullptr ? taken <= ef : taken * choice.wanted <= ef * choice.sought;
+	const hnsw::IndexSearch *index = scan.plan.index;
+	if (index->proposals.goes_on())
+		return true;
+	const uint64 ef = index->progress.wants.ef;
+	const uint64 taken = scan.met() + index->rescoring.gone; /* dead ones that the search itself left out */
+	return scan.plan.filter == nullptr ? taken <= ef : taken * scan.choice.wanted <= ef * scan.choice.sought;
 }
 
 /* Rows in the order of their distances, until `sought` have passed. */
-ScanEnd take_rows(const SearchPlan &plan, const Choice &choice, Batch &batch, FilteredCounters &counters, uint64 *met)
+ScanEnd take_rows(Scan &scan)
 {
-	hnsw::IndexSearch *index = plan.index;
-	const bool watched = plan.filter != nullptr && !is_forced(batch.situation);
-	uint64 taken = 0;
-	while (batch.rows.size() < choice.sought) {
+	while (scan.batch.rows.size() < scan.choice.sought) {
 		CHECK_FOR_INTERRUPTS();
-		if (taken % kMostAnnounced == 0)
-			announce_found(plan);
-		if (watched && too_few_match(choice, batch, static_cast<double>(taken)))
+		if (scan.taken % kMostAnnounced == 0)
+			announce_found(scan.plan);
+		/* The copy rejects a round's rows before it gives those that pass, so it asks between rounds. */
+		if (scan.plan.index->proposals.rejected == 0 && matches_lie_elsewhere(&scan))
 			return ScanEnd::kElsewhere;
-		const hnsw::FoundRow *found = hnsw::next_found(index);
+		const hnsw::FoundRow *found = hnsw::next_found(scan.plan.index);
 		if (found == nullptr)
-			return ScanEnd::kTooFew;
-		*met = ++taken;
-		accept_found(plan, batch, counters, *found);
+			return scan.plan.index->proposals.goes_on() ? ScanEnd::kElsewhere : ScanEnd::kTooFew;
+		scan.taken++;
+		accept_found(scan.plan, scan.batch, scan.counters, *found);
 	}
-	return within_beam(plan, choice, taken) ? ScanEnd::kEnough : ScanEnd::kTooFew;
+	return within_beam(scan) ? ScanEnd::kEnough : ScanEnd::kTooFew;
+}
+
+void start_scan(const Scan &scan, const ScanQuery &query, const hnsw::MetaPage &meta, hnsw::IterativeScan iteration,
+				const hnsw::RowFilter *filter)
+{
+	hnsw::IndexSearch *index = scan.plan.index;
+	index->table.heap = scan.plan.heap;
+	index->table.snapshot = scan.plan.snapshot;
+	const hnsw::ScanWants wants = {static_cast<uint32>(scan_ef(scan.choice, scan.batch)), iteration, false,
+								   scan.batch.streams ? 0 : scan.choice.sought, filter};
+	scan.counters.ef = wants.ef;
+	hnsw::search_first(index, meta, query.value, query.is_null, wants);
 }
 
 } /* namespace */
 
 bool begins_with_scan(const Choice &choice, const Batch &batch)
 {
-	if (batch.situation.rows_returned)
+	const Situation &situation = batch.situation;
+	if (situation.rows_returned)
 		return false;
 	if (choice.strategy == Strategy::kGraph)
 		return choice.sought <= scan_ef(choice, batch);
-	return choice.strategy == Strategy::kLazy && !batch.situation.ranged && scan_ef(choice, batch) <= kMostScanEf;
+	if (situation.has_copy)
+		return choice.strategy != Strategy::kAmong && scan_ef(choice, batch) <= kMostScanEfInCopy;
+	return choice.strategy == Strategy::kLazy && !situation.ranged && scan_ef(choice, batch) <= kMostScanEf;
 }
 
-ScanEnd scan_index(const SearchPlan &plan, const ScanQuery &query, const Choice &choice, Batch &batch,
-				   FilteredCounters &counters, uint64 *met)
+ScanEnd scan_index(const SearchPlan &plan, const ScanQuery &query, const hnsw::MetaPage &meta, const Choice &choice,
+				   Batch &batch, FilteredCounters &counters, uint64 *met)
 {
-	start_index_scan(plan, query, choice, batch, counters, hnsw::IterativeScan::kOff);
-	const ScanEnd end = take_rows(plan, choice, batch, counters, met);
+	Scan scan = {plan, choice, batch, counters};
+	const double reach = choice.sought / std::clamp(batch.expected_share, 1e-9, 1.0);
+	const hnsw::RowFilter filter = {failing_rows, matches_lie_elsewhere, &scan,
+									static_cast<uint32>(std::min(reach, kMostScanEfInCopy))};
+	start_scan(scan, query, meta, hnsw::IterativeScan::kOff, plan.filter != nullptr ? &filter : nullptr);
+	const ScanEnd end = take_rows(scan);
+	plan.index->progress.wants.filter = nullptr;
+	*met = scan.met();
+	batch.way = plan.index->proposals.way;
 	count_scan(plan, counters);
 	return end;
 }
 
-void start_index_scan(const SearchPlan &plan, const ScanQuery &query, const Choice &choice, const Batch &batch,
-					  FilteredCounters &counters, hnsw::IterativeScan iteration)
+void start_index_scan(const SearchPlan &plan, const ScanQuery &query, const hnsw::MetaPage &meta, const Choice &choice,
+					  Batch &batch, FilteredCounters &counters)
 {
-	hnsw::IndexSearch *index = plan.index;
-	index->table.heap = plan.heap;
-	index->table.snapshot = plan.snapshot;
-	const hnsw::ScanWants wants = {static_cast<uint32>(scan_ef(choice, batch)), iteration, false,
-								   batch.streams ? 0 : choice.sought};
-	counters.ef = wants.ef;
-	hnsw::search_first(index, query.value, query.is_null, wants);
+	start_scan({plan, choice, batch, counters}, query, meta,
+			   static_cast<hnsw::IterativeScan>(hnsw::hnsw_iterative_scan), nullptr);
+	batch.way = plan.index->proposals.way;
 }
 
 bool fetch_found(const SearchPlan &plan, const hnsw::FoundRow &found, TupleTableSlot *slot)

@@ -24,12 +24,12 @@ enum class ScanEnd {
 };
 
 /* Leaves the rows that pass in batch.rows. *met counts the rows that it looked at. */
-ScanEnd scan_index(const SearchPlan &plan, const ScanQuery &query, const Choice &choice, Batch &batch,
-				   FilteredCounters &counters, uint64 *met);
+ScanEnd scan_index(const SearchPlan &plan, const ScanQuery &query, const hnsw::MetaPage &meta, const Choice &choice,
+				   Batch &batch, FilteredCounters &counters, uint64 *met);
 
-/* Sets the query and finds the first rows, which the caller is to take and to fetch. */
-void start_index_scan(const SearchPlan &plan, const ScanQuery &query, const Choice &choice, const Batch &batch,
-					  FilteredCounters &counters, hnsw::IterativeScan iteration);
+/* Begins a scan that goes on as hnsw.iterative_scan says. It finds the first rows, which the caller is to take and to fetch. */
+void start_index_scan(const SearchPlan &plan, const ScanQuery &query, const hnsw::MetaPage &meta, const Choice &choice,
+					  Batch &batch, FilteredCounters &counters);
 
 /* Puts a row that an index scan found into `slot`; false if it is not visible. */
 bool fetch_found(const SearchPlan &plan, const hnsw::FoundRow &found, TupleTableSlot *slot);

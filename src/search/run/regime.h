@@ -43,6 +43,10 @@ struct SearchCosts {
 	double distance;   /* a vector of a row at hand, TOAST included */
 	double bitmap_row; /* making and reading a bitmap, per row */
 	double table_row;  /* of a sequential scan, with the filter */
+	/* With a packed copy; else 0. */
+	double copy_step = 0;   /* of a walk */
+	double copy_row = 0;    /* bounding the distance of a member */
+	double exact_pages = 0; /* of a bitmap that work_mem holds; the rows of a lossy one cannot be bounded */
 };
 
 /* `value_bytes` of a vector; `records_per_visit` is 1 in coded layouts; the filter costs as much
@@ -63,6 +67,14 @@ inline SearchCosts search_costs(double value_bytes, double records_per_visit, do
 		.bitmap_row = 100,
 		.table_row = 200 + filter,
 	};
+}
+
+inline SearchCosts with_copy(SearchCosts costs, double dims, double exact_pages)
+{
+	costs.exact_pages = exact_pages;
+	costs.copy_step = 500 + dims * 0.8;
+	costs.copy_row = 80 + dims * 0.2;
+	return costs;
 }
 
 /* What is known or estimated when a search begins or thinks again. */
@@ -117,8 +129,20 @@ inline double expected_visits(const Outlook &outlook, double found)
 	return std::min(std::max(outlook.ef, found / share_of_matches(outlook)), std::max(outlook.reach, outlook.ef));
 }
 
+/* Of a walk in the copy that reads so much of the rows it ranks. The copy's distances are nearly exact, so
+ * it needs only the rows sought, not all that are wanted. */
+inline double copy_walk_cost(const SearchCosts &costs, const Outlook &outlook, double fetched)
+{
+	constexpr double kLeastSteps = 50, kStepsPerRank = 2.5;
+	const double share = share_of_matches(outlook);
+	const double rank = std::min(outlook.wanted / found_per_sought(share) / share, outlook.reach);
+	return (kLeastSteps + kStepsPerRank * rank) * costs.copy_step + rank * fetched * costs.fetch;
+}
+
 inline double lazy_cost(const SearchCosts &costs, const Outlook &outlook)
 {
+	if (costs.copy_step > 0)
+		return copy_walk_cost(costs, outlook, 1);
 	return expected_visits(outlook, outlook.wanted) * (costs.visit + costs.fetch);
 }
 
@@ -126,6 +150,8 @@ inline double lazy_cost(const SearchCosts &costs, const Outlook &outlook)
 inline double steered_cost(const SearchCosts &costs, const Outlook &outlook)
 {
 	const double passing = std::clamp(outlook.members / std::max(outlook.nodes, 1.0), 0.0, 1.0);
+	if (costs.copy_step > 0)
+		return copy_walk_cost(costs, outlook, passing);
 	return expected_visits(outlook, outlook.wanted) * (costs.visit + passing * costs.fetch);
 }
 
@@ -139,6 +165,10 @@ inline double measured_rows(const Outlook &outlook)
 inline double exact_cost(const SearchCosts &costs, const Outlook &outlook)
 {
 	const double pages = outlook.pages * (1 - std::exp(-outlook.members / outlook.pages));
+	if (pages < costs.exact_pages) {
+		const double read = outlook.wanted * outlook.members / std::max(outlook.matches, 1.0);
+		return outlook.members * costs.copy_row + std::min(read, outlook.members) * costs.fetch;
+	}
 	return pages * costs.page + outlook.members * costs.row +
 		   std::min(outlook.members, measured_rows(outlook)) * costs.distance;
 }

@@ -91,6 +91,7 @@ struct FilteredCounters {
 	uint64 rescored;   /* rows found by codes and then measured by their vectors */
 	double members;    /* of the last bitmap; negative: none was made */
 	uint64 strategies; /* bit 1 << Strategy: used */
+	uint32 ways;       /* bit 1 << hnsw::GraphWay: a batch ended that way */
 	uint32 ef;         /* of the last batch */
 };
 
@@ -155,6 +156,7 @@ struct Batch {
 	Coverage coverage;
 	Situation situation;
 	NodeSample sample;
+	hnsw::GraphWay way; /* of the strategy that gave the rows */
 
 	/* Of the strategy that runs, or ran last. */
 	const MemberRows *steering; /* asked before a row is read; or null */
@@ -166,5 +168,12 @@ struct Batch {
 	bool streams;                  /* rows come from the index's scan as it goes on */
 	uint32 announced;              /* then: rows that will come and were announced */
 };
+
+/* Notes that a batch goes on by a strategy that reads pages. */
+inline void leave_copy(Batch &batch)
+{
+	if (batch.way == hnsw::GraphWay::kCopy)
+		batch.way = hnsw::GraphWay::kOtherSearch;
+}
 
 } /* namespace vecext::search */

@@ -37,15 +37,28 @@ uint32 look_ahead(const ScanQuery &query)
 
 } /* namespace */
 
-Situation situation_of(const SearchPlan &plan, const ScanQuery &query, const Coverage &coverage,
-					   const PlanBitmap &bitmap, const ReturnedRows &returned)
+hnsw::GraphWay expected_way(const SearchPlan &plan, const ScanQuery &query)
+{
+	const hnsw::IndexReader &reader = plan.index->reader;
+	const bool served =
+		query.spec.ordered && !query.spec.ranged && !query.spec.all_rows && !query.is_null && hnsw::copy_serves(reader);
+	return hnsw::open_copy(reader.index, *reader.handle, served).way;
+}
+
+Situation situation_of(const SearchPlan &plan, const ScanQuery &query, const Batch &batch, const PlanBitmap &bitmap,
+					   const ReturnedRows &returned)
 {
 	const hnsw::IndexHandle *handle = plan.index->reader.handle;
+	const Coverage &coverage = batch.coverage;
+	const bool has_copy = batch.way == hnsw::GraphWay::kCopy;
+	const SearchCosts costs =
+		search_costs(value_bytes(handle), records_per_visit(handle->layouts[0]), query.estimates.operators);
 	return {
-		.costs = search_costs(value_bytes(handle), records_per_visit(handle->layouts[0]), query.estimates.operators),
+		.costs = has_copy ? with_copy(costs, handle->format.dims, tbm_calculate_entries(Size{1024} * work_mem)) : costs,
 		.pages = std::max<double>(RelationGetNumberOfBlocks(plan.heap), 1),
 		.filtered = plan.filter != nullptr,
 		.has_bitmap = bitmap.source != nullptr,
+		.has_copy = has_copy,
 		.ranged = query.spec.ranged,
 		.range_ends_walk = !std::isinf(coverage.range),
 		.exact_only = coverage.exact_only,

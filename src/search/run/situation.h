@@ -10,9 +10,12 @@ namespace vecext::search {
 /* vecext.filter_strategy: see kChooseStrategy. */
 extern int filter_strategy;
 
-/* After hold_handle(). */
-Situation situation_of(const SearchPlan &plan, const ScanQuery &query, const Coverage &coverage,
-					   const PlanBitmap &bitmap, const ReturnedRows &returned);
+/* kCopy if the index's packed copy is there for this query. Call both after hold_handle(). */
+hnsw::GraphWay expected_way(const SearchPlan &plan, const ScanQuery &query);
+
+/* It takes the batch's coverage and way. */
+Situation situation_of(const SearchPlan &plan, const ScanQuery &query, const Batch &batch, const PlanBitmap &bitmap,
+					   const ReturnedRows &returned);
 
 /* Whether reading is likely to end before all rows wanted are read. */
 bool reads_on_demand(const ScanQuery &query);

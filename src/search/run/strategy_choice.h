@@ -38,6 +38,7 @@ struct Situation {
 	double pages;         /* of the table, at least 1 */
 	bool filtered;        /* not all rows of the index pass */
 	bool has_bitmap;      /* the plan can make one */
+	bool has_copy;        /* the index has a packed copy that serves this search */
 	bool ranged;          /* the filter bounds the distance */
 	bool range_ends_walk; /* and that bound is a finite graph distance */
 	bool exact_only;      /* a walk would miss rows that are wanted */

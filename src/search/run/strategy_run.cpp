@@ -79,14 +79,14 @@ bool search_graph(const SearchPlan &plan, const ScanQuery &query, const hnsw::Me
 	constexpr uint32 kUpperEf = 16;
 	batch.streams = is_stream(query, choice, batch);
 	if (batch.streams) {
-		start_index_scan(plan, query, choice, batch, counters,
-						 static_cast<hnsw::IterativeScan>(hnsw::hnsw_iterative_scan));
+		start_index_scan(plan, query, meta, choice, batch, counters);
 		return true;
 	}
 	uint64 met = 0;
-	const ScanEnd end =
-		begins_with_scan(choice, batch) ? scan_index(plan, query, choice, batch, counters, &met) : ScanEnd::kTooFew;
+	const ScanEnd end = begins_with_scan(choice, batch) ? scan_index(plan, query, meta, choice, batch, counters, &met)
+														: ScanEnd::kTooFew;
 	if (end == ScanEnd::kTooFew) {
+		leave_copy(batch);
 		hnsw::prepare_search(plan.index, meta, query.value, query.is_null, kUpperEf);
 		widen_for_rescoring(plan, choice);
 		counters.ef = choice.ef;

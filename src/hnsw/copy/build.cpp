@@ -1,0 +1,164 @@
+/*
+ * build.cpp: see build.h.
+ */
+#include "hnsw/copy/build.h"
+
+extern "C" {
+#include "access/xlog.h"
+#include "pgstat.h"
+#include "utils/timestamp.h"
+}
+
+#include "hnsw/copy/keeper.h"
+#include "hnsw/copy/refresh.h"
+
+namespace vecext::hnsw {
+
+namespace {
+
+constexpr int kMillisecondsPerCopyTurn = 200;
+
+/* Of all levels: each has one in m of the nodes below. */
+uint64 estimated_records(Relation index, const MetaPage &meta, const CopyEntry &entry)
+{
+	const uint64 nodes = estimated_nodes(index, meta) + meta.state.deleted_count;
+	return Max(nodes + nodes / (meta.format.m - 1), uint64{entry.least_records}) + 1;
+}
+
+/* The index can double before its copy must be built anew. Unused capacity costs only its tables. */
+packed::Shape shape_for(Relation index, const IndexFormat &format, uint64 records)
+{
+	constexpr uint64 kLeastRoom = 8192, kMost = PG_UINT32_MAX - 1;
+	const uint64 blocks = RelationGetNumberOfBlocks(index);
+	return {
+		.dims = padded_dims(format.dims),
+		.groups = (format.slots[0] + packed::kGroupSlots - 1) / packed::kGroupSlots,
+		.records = static_cast<uint32>(Min(2 * records + kLeastRoom, kMost)),
+		.nodes = static_cast<uint32>(Min((2 * blocks + kLeastRoom) << format.slot_bits, kMost)),
+	};
+}
+
+void request_copy(Relation index, const EntryRef &ref, int level)
+{
+	const MetaPage meta = read_meta(index);
+	const uint64 records = estimated_records(index, meta, *ref.entry);
+	const packed::Shape shape = shape_for(index, meta.format, records);
+	const uint64 bytes = copy_bytes(shape, static_cast<uint32>(Min(records, shape.records)));
+	request_segment(ref, shape, bytes);
+	const Refusal refusal = ref.entry->refusal;
+	if (!ref.is_current() && refusal != Refusal::kNone)
+		ereport(level, (errmsg("hnsw index \"%s\" gets no packed copy: %s", RelationGetRelationName(index),
+							   refusal_text(refusal)),
+						errdetail("The copy needs about %llu MB. Searches read the index's pages instead.",
+								  static_cast<unsigned long long>(bytes >> 20))));
+}
+
+/* Inserts change the metapage without kGraphLock, so the stamp is taken under the page's lock. */
+void begin_copy(Relation index, const SharedCopy &copy)
+{
+	const Buffer buffer = ReadBuffer(index, kMetaBlock);
+	LockBuffer(buffer, BUFFER_LOCK_SHARE);
+	const MetaPage &meta = *meta_page(BufferGetPage(buffer));
+	copy.header->format = meta.format;
+	copy.header->centre_version = meta.state.centre_version;
+	copy.header->begun = true;
+	const XLogRecPtr stamp = BufferGetLSNAtomic(buffer);
+	with_directory([&](CopyDirectory &) {
+		if (copy.ref.is_current())
+			copy.ref.entry->stamp = stamp;
+	});
+	UnlockReleaseBuffer(buffer);
+}
+
+void take_turn(Relation index)
+{
+	const IndexHandle *handle = copy_handle(cached_handle(index, read_meta(index)), CurrentMemoryContext);
+	PageGraph graph;
+	graph.init(index, handle, CurrentMemoryContext);
+	const SharedCopy *copy = find_copy(index);
+	if (copy == nullptr || copy->ref.state() != CopyState::kBuilding)
+		return;
+	if (!copy->header->begun)
+		begin_copy(index, *copy);
+	copy->ref.entry->last_used = now_in_seconds();
+	const TimestampTz until = TimestampTzPlusMilliseconds(GetCurrentTimestamp(), kMillisecondsPerCopyTurn);
+	if (complete_copy(graph, *copy, GetAccessStrategy(BAS_BULKREAD), until))
+		advance_entry(copy->ref, CopyState::kBuilding, CopyState::kReady);
+}
+
+} /* namespace */
+
+bool can_have_copy(Relation index, const IndexFormat &format)
+{
+	return format.pending_bits != 0 && !format.exact_in_heap() && format.dims <= packed::kMostDims &&
+		   RelationIsPermanent(index) && !RecoveryInProgress();
+}
+
+bool may_have_copy(Relation index)
+{
+	return copy_memory != 0 && option_copy(index) != CopyOption::kOff;
+}
+
+uint64 estimated_nodes(Relation index, const MetaPage &meta)
+{
+	if (option_pending_limit(index, true) != 0)
+		return meta.state.node_count;
+	return Max(meta.state.node_count, static_cast<uint64>(Max(index->rd_rel->reltuples, 0)));
+}
+
+bool build_copy_for_a_while(Relation index, int level)
+{
+	const EntryRef ref = find_entry(index);
+	if (ref.state() == CopyState::kWanted || ref.state() == CopyState::kRequested)
+		request_copy(index, ref, level);
+	if (ref.state() != CopyState::kBuilding || !pages::lock_writer_unless_vacuum(index))
+		return false;
+	/* That of the catalogs, left from opening the index, would hold back VACUUM. */
+	InvalidateCatalogSnapshot();
+	MemoryContext context = AllocSetContextCreate(CurrentMemoryContext, "hnsw copy build", ALLOCSET_DEFAULT_SIZES);
+	MemoryContext caller = MemoryContextSwitchTo(context);
+	const uint32 least_records = ref.entry->least_records;
+	take_turn(index);
+	MemoryContextSwitchTo(caller);
+	MemoryContextDelete(context);
+	UnlockPage(index, kGraphLock, ExclusiveLock);
+	PAUSE_POINT("copy turn");
+	const bool too_small = !ref.is_current() && ref.entry->least_records > least_records;
+	return ref.state() == CopyState::kBuilding ||
+		   (too_small && advance_entry(find_entry(index), CopyState::kAbsent, CopyState::kWanted));
+}
+
+void build_copy(Relation index, int level)
+{
+	const MetaPage meta = read_meta(index);
+	if (!can_have_copy(index, meta.format) || !may_have_copy(index) || meta.state.entry_point == kNoNode)
+		return;
+	const EntryRef ref = find_or_add_entry(index);
+	if (ref.entry == nullptr)
+		return;
+	ref.entry->keep = option_copy(index) == CopyOption::kKeep;
+	advance_entry(ref, CopyState::kAbsent, CopyState::kWanted);
+	while (build_copy_for_a_while(index, level))
+		;
+}
+
+const char *refusal_text(Refusal refusal)
+{
+	switch (refusal) {
+	case Refusal::kNone:
+		return "not built";
+	case Refusal::kOverLimit:
+		return "no room in vecext.copy_memory";
+	case Refusal::kLowMemory:
+		return "memory is short";
+	case Refusal::kNoKeeper:
+		return "no free slot in max_worker_processes";
+	case Refusal::kNoSegment:
+		return "no shared memory segment";
+	case Refusal::kDamage:
+		return "the index is damaged";
+	}
+	pg_unreachable();
+}
+
+} /* namespace vecext::hnsw */

@@ -1,0 +1,30 @@
+/*
+ * build.h: builds the copy of an index in short turns under kGraphLock. Any process can take the next turn.
+ */
+#pragma once
+
+#include "hnsw/copy/directory.h"
+#include "hnsw/pages/pages.h"
+
+namespace vecext::hnsw {
+
+/* Whether this server can keep a copy of this kind of index. */
+bool can_have_copy(Relation index, const IndexFormat &format);
+
+/* Whether vecext.copy_memory and the index's option allow one. */
+bool may_have_copy(Relation index);
+
+/* The nodes of level 0. The metapage does not count those that were inserted directly. */
+uint64 estimated_nodes(Relation index, const MetaPage &meta);
+
+/* One turn, if a copy is wanted or half built. True if there is more to do. It leaves the index to a
+ * running VACUUM. A refusal is reported at `level`. */
+bool build_copy_for_a_while(Relation index, int level);
+
+/* Builds the copy now, if the index can and may have one, whatever was refused before. */
+void build_copy(Relation index, int level);
+
+/* For users: "no room in vecext.copy_memory". */
+const char *refusal_text(Refusal refusal);
+
+} /* namespace vecext::hnsw */

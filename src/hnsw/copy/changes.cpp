@@ -1,0 +1,75 @@
+/*
+ * changes.cpp: see changes.h.
+ */
+#include "hnsw/copy/changes.h"
+
+#include "hnsw/copy/shared_copy.h"
+#include "vecext/packed/writer.h"
+
+namespace vecext::hnsw {
+
+namespace {
+
+/* Null if the slot holds no node. */
+const NodeHeader *node_in_slot(Page page, const IndexFormat &format, uint32 slot)
+{
+	if (!is_node_page(page))
+		return nullptr;
+	const int level_class = hnsw::level_class(page_opaque(page)->kind);
+	if (slot >= format.slots_per_page[level_class])
+		return nullptr;
+	const auto *header = reinterpret_cast<const NodeHeader *>(page + record_offset(format, level_class, slot));
+	return header->state != NodeState::kFree ? header : nullptr;
+}
+
+/* In every layout the ids follow the header. */
+bool have_same_edges(const NodeHeader &a, const NodeHeader &b)
+{
+	return a.slots_used == b.slots_used && memcmp(&a + 1, &b + 1, a.slots_used * sizeof(uint32)) == 0;
+}
+
+void mark_node(const SharedCopy &copy, uint32 node, uint8 mark)
+{
+	if (node >= copy.graph.shape.nodes || copy.header->changed_count >= copy.graph.shape.nodes) {
+		drop_copy(copy.ref); /* the index has outgrown it */
+		return;
+	}
+	if (copy.marks[node] == 0)
+		copy.changed[copy.header->changed_count++] = node;
+	copy.marks[node] |= kNodeStacked | mark;
+}
+
+void note_node_page(Relation index, BlockNumber block, Page before, Page after)
+{
+	const SharedCopy *copy = find_copy(index);
+	if (copy == nullptr || !copy->header->begun)
+		return;
+	const IndexFormat &format = copy->header->format;
+	for (uint32 slot = 0; slot < Max(format.slots_per_page[0], format.slots_per_page[1]); slot++) {
+		const NodeHeader *old = node_in_slot(before, format, slot), *now = node_in_slot(after, format, slot);
+		const uint32 node = node_id(format, block, slot);
+		if ((old == nullptr) != (now == nullptr))
+			mark_node(*copy, node, kNodeReplaced);
+		if (old == nullptr || now == nullptr)
+			continue;
+		/* A record that waits to be replaced still has the former node's vector. */
+		if (node < copy->graph.shape.nodes && (copy->marks[node] & kNodeReplaced) == 0)
+			packed::set_rows(copy->graph, node, *now);
+		if (!have_same_edges(*old, *now))
+			mark_node(*copy, node, 0);
+	}
+}
+
+/* A stamp that has missed a change stays behind for good. */
+void move_stamp(Relation index, XLogRecPtr before, XLogRecPtr after)
+{
+	const EntryRef ref = find_entry(index);
+	if (ref.state() >= CopyState::kBuilding)
+		ref.entry->stamp.compare_exchange_strong(before, after);
+}
+
+} /* namespace */
+
+const ChangeObserver kCopyObserver = {note_node_page, move_stamp};
+
+} /* namespace vecext::hnsw */

@@ -1,0 +1,192 @@
+/*
+ * directory.cpp: see directory.h. It takes its few kilobytes from the room that PostgreSQL leaves
+ * spare, so it needs no preloading.
+ */
+#include "hnsw/copy/directory.h"
+
+extern "C" {
+#include "storage/lwlock.h"
+#include "storage/shmem.h"
+#include "utils/timestamp.h"
+}
+
+namespace vecext::hnsw {
+
+int copy_memory = kCopyMemoryAuto;
+
+namespace {
+
+constexpr uint32 kQuietSeconds = 600, kQuietSecondsWithoutKeeper = 60;
+
+/* The lock table may have used up the spare room. ShmemInitStruct() holds nothing when it raises that
+ * error, so it can be ignored without a subtransaction. */
+CopyDirectory *find_or_allocate_directory()
+{
+	MemoryContext context = CurrentMemoryContext;
+	const uint32 interrupts_held = InterruptHoldoffCount, cancels_held = QueryCancelHoldoffCount;
+	void *volatile memory = nullptr;
+	PG_TRY();
+	{
+		bool found;
+		memory = ShmemInitStruct("vecext packed copies", sizeof(CopyDirectory), &found);
+	}
+	PG_CATCH();
+	{
+		InterruptHoldoffCount = interrupts_held;
+		QueryCancelHoldoffCount = cancels_held;
+		MemoryContextSwitchTo(context);
+		FlushErrorState();
+	}
+	PG_END_TRY();
+	return static_cast<CopyDirectory *>(memory);
+}
+
+bool is_entry_of(const CopyEntry &entry, const pg::RelationFile &file)
+{
+	return entry.file == file.number && entry.database == file.database && entry.tablespace == file.tablespace;
+}
+
+/* An unused entry, else the one without a copy that was searched longest ago. */
+CopyEntry *entry_to_take(CopyDirectory &directory)
+{
+	if (directory.used < kMostCopies)
+		return &directory.entries[directory.used++];
+	CopyEntry *oldest = nullptr;
+	for (CopyEntry &entry : directory.entries)
+		if (entry.state <= CopyState::kWanted && (oldest == nullptr || entry.last_used < oldest->last_used))
+			oldest = &entry;
+	return oldest;
+}
+
+/* The generation changes before and after, so that find_entry() never pairs one with the wrong file. */
+void assign_entry(CopyEntry &entry, const pg::RelationFile &file, uint32 now)
+{
+	entry.file = InvalidOid;
+	entry.generation++;
+	entry.tablespace = file.tablespace;
+	entry.database = file.database;
+	entry.state = CopyState::kAbsent;
+	entry.refusal = Refusal::kNone;
+	entry.keep = false;
+	entry.least_records = 0;
+	entry.last_used = now;
+	entry.quiet_until = 0;
+	entry.records_read = entry.copy_searches = entry.page_searches = 0;
+	entry.generation++;
+	entry.file = file.number;
+}
+
+} /* namespace */
+
+CopyDirectory *copy_directory()
+{
+	static CopyDirectory *directory;
+	static bool asked;
+	if (!asked)
+		directory = find_or_allocate_directory();
+	asked = true;
+	return directory;
+}
+
+uint32 now_in_seconds()
+{
+	return static_cast<uint32>(GetCurrentTimestamp() / USECS_PER_SEC);
+}
+
+EntryRef find_entry(Relation index)
+{
+	CopyDirectory *directory = copy_directory();
+	if (directory == nullptr)
+		return {};
+	const pg::RelationFile file = pg::relation_file(index);
+	for (CopyEntry &entry : directory->in_use())
+		while (is_entry_of(entry, file)) {
+			const EntryRef ref = {&entry, entry.generation};
+			if (is_entry_of(entry, file) && ref.is_current())
+				return ref;
+		}
+	return {};
+}
+
+EntryRef find_or_add_entry(Relation index)
+{
+	EntryRef ref = find_entry(index);
+	if (ref.entry != nullptr || copy_directory() == nullptr)
+		return ref;
+	const uint32 now = now_in_seconds();
+	with_directory([&](CopyDirectory &directory) {
+		ref = find_entry(index);
+		CopyEntry *entry = ref.entry == nullptr ? entry_to_take(directory) : nullptr;
+		if (entry == nullptr)
+			return;
+		assign_entry(*entry, pg::relation_file(index), now);
+		ref = {entry, entry->generation};
+	});
+	return ref;
+}
+
+bool advance_entry(const EntryRef &ref, CopyState from, CopyState to)
+{
+	bool advanced = false;
+	if (ref.entry == nullptr)
+		return false;
+	with_directory([&](CopyDirectory &) {
+		advanced = ref.state() == from;
+		if (advanced)
+			ref.entry->state = to;
+	});
+	return advanced;
+}
+
+void drop_copy(const EntryRef &ref, Refusal refusal)
+{
+	if (ref.entry == nullptr)
+		return;
+	const uint32 quiet = refusal == Refusal::kNoKeeper ? kQuietSecondsWithoutKeeper : kQuietSeconds;
+	const uint32 quiet_until = refusal == Refusal::kNone ? 0 : now_in_seconds() + quiet;
+	Latch *keeper = nullptr;
+	with_directory([&](CopyDirectory &directory) {
+		if (!ref.is_current())
+			return;
+		CopyEntry &entry = *ref.entry;
+		entry.state = CopyState::kAbsent;
+		entry.generation++;
+		entry.reserved = 0;
+		entry.records_read = 0;
+		entry.refusal = refusal;
+		entry.refused_under = copy_memory;
+		entry.quiet_until = quiet_until;
+		directory.drops++;
+		keeper = directory.keeper;
+	});
+	if (keeper != nullptr)
+		SetLatch(keeper);
+}
+
+uint64 reserved_bytes(CopyDirectory &directory)
+{
+	uint64 bytes = 0;
+	for (const CopyEntry &entry : directory.in_use())
+		bytes += entry.has_segment() ? entry.reserved : 0;
+	return bytes;
+}
+
+Refusal reserve_copy_memory(const EntryRef &ref, uint64 total, uint64 more)
+{
+	Refusal refusal = Refusal::kOverLimit;
+	with_directory([&](CopyDirectory &directory) {
+		if (!ref.is_current())
+			return;
+		const uint64 reserved = Max(ref.entry->reserved, total);
+		if (reserved_bytes(directory) - ref.entry->reserved + reserved > directory.limit)
+			return;
+		refusal = more > directory.spare ? Refusal::kLowMemory : Refusal::kNone;
+		if (refusal != Refusal::kNone)
+			return;
+		ref.entry->reserved = reserved;
+		directory.spare -= more;
+	});
+	return refusal;
+}
+
+} /* namespace vecext::hnsw */

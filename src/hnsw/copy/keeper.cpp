@@ -1,0 +1,291 @@
+/*
+ * keeper.cpp: see keeper.h.
+ */
+#include "hnsw/copy/keeper.h"
+
+#include <sys/stat.h>
+
+extern "C" {
+#include "pgstat.h"
+#include "postmaster/bgworker.h"
+#include "postmaster/interrupt.h"
+#include "storage/ipc.h"
+#include "tcop/tcopprot.h"
+
+PGDLLEXPORT void vecext_copy_keeper_main(Datum argument);
+}
+
+#include "hnsw/copy/machine_memory.h"
+#include "hnsw/copy/shared_copy.h"
+#include "pg/injection.h"
+
+namespace vecext::hnsw {
+
+namespace {
+
+constexpr long kKeeperNapMilliseconds = 1000;
+/* A copy that was searched more recently never gives way to another. */
+constexpr uint32 kIdleSeconds = 600;
+/* Copies grow only while a fifth of the memory stays available. Below a tenth they are dropped. */
+constexpr uint64 kReserveDivisor = 5, kShortageDivisor = 10;
+
+struct HeldCopy {
+	EntryRef ref;
+	Segment segment;
+};
+
+/* By the number of their entry. */
+HeldCopy held_copies[kMostCopies];
+
+uint64 copy_limit(const MachineMemory &memory)
+{
+	if (copy_memory != kCopyMemoryAuto)
+		return static_cast<uint64>(copy_memory) << 20;
+	return Min(static_cast<uint64>(NBuffers) * BLCKSZ, memory.total / 4);
+}
+
+void free_dropped_copies()
+{
+	for (HeldCopy &held : held_copies)
+		if (held.segment.memory != nullptr && !held.ref.is_current()) {
+			release_segment(held.segment);
+			detach_segment(held.segment);
+			held = {};
+		}
+}
+
+/* Publishes the limits that writers go by. */
+MachineMemory look_at_memory()
+{
+	free_dropped_copies();
+	MachineMemory memory = read_machine_memory();
+	memory.available = memory.available / 100 * TEST_SETTING("copy_memory_percent", 100);
+	with_directory([&](CopyDirectory &directory) {
+		directory.limit = copy_limit(memory);
+		directory.spare = memory.available - Min(memory.available, memory.total / kReserveDivisor);
+	});
+	return memory;
+}
+
+/* Bytes that `wanted` more would be over the limit. */
+uint64 bytes_over_limit(uint64 wanted)
+{
+	uint64 over = 0;
+	with_directory([&](CopyDirectory &directory) {
+		const uint64 total = reserved_bytes(directory) + wanted;
+		over = total - Min(total, directory.limit);
+	});
+	return over;
+}
+
+/* The copy that goes first: one without `keep` before one with it, then the least recently searched. */
+const HeldCopy *next_victim()
+{
+	const auto order = [](const HeldCopy &held) {
+		return std::pair(held.ref.entry->keep.load(), held.ref.entry->last_used.load());
+	};
+	const HeldCopy *victim = nullptr;
+	for (const HeldCopy &held : held_copies)
+		if (held.ref.is_current() && (victim == nullptr || order(held) < order(*victim)))
+			victim = &held;
+	return victim;
+}
+
+bool evict_copy(Refusal refusal, const char *reason)
+{
+	const HeldCopy *victim = next_victim();
+	if (victim == nullptr)
+		return false;
+	ereport(LOG, (errmsg("dropping the packed copy of the hnsw index with file node %u in database %u",
+						 victim->ref.entry->file.load(), victim->ref.entry->database),
+				  errdetail_internal("%s", reason)));
+	drop_copy(victim->ref, refusal);
+	return true;
+}
+
+/* DROP, TRUNCATE and REINDEX empty or remove the file when they commit. */
+void drop_copies_of_removed_files()
+{
+	for (const HeldCopy &held : held_copies) {
+		if (!held.ref.is_current())
+			continue;
+		char path[MAXPGPATH];
+		pg::path_of_file({held.ref.entry->tablespace, held.ref.entry->database, held.ref.entry->file}, path);
+		struct stat status;
+		if (stat(path, &status) == 0 ? status.st_size == 0 : errno == ENOENT)
+			drop_copy(held.ref);
+	}
+}
+
+void enforce_limits()
+{
+	const MachineMemory memory = look_at_memory();
+	if (memory.available < memory.total / kShortageDivisor)
+		evict_copy(Refusal::kLowMemory, "Less than a tenth of the memory is available.");
+	while (bytes_over_limit(0) > 0 && evict_copy(Refusal::kOverLimit, "The copies exceed vecext.copy_memory."))
+		;
+}
+
+uint64 idle_bytes()
+{
+	const uint32 now = now_in_seconds();
+	uint64 bytes = 0;
+	for (const HeldCopy &held : held_copies)
+		if (held.ref.is_current() && !held.ref.entry->keep &&
+			held.ref.entry->last_used + TEST_SETTING("copy_idle_seconds", kIdleSeconds) <= now)
+			bytes += held.ref.entry->reserved;
+	return bytes;
+}
+
+/* Idle copies go only if that makes enough room. */
+Refusal make_room(uint64 bytes)
+{
+	drop_copies_of_removed_files();
+	look_at_memory();
+	while (const uint64 over = bytes_over_limit(bytes))
+		if (over > idle_bytes() || !evict_copy(Refusal::kNone, "It is idle, and another index needs the room."))
+			return Refusal::kOverLimit;
+	const MachineMemory memory = look_at_memory();
+	return bytes + memory.total / kReserveDivisor <= memory.available ? Refusal::kNone : Refusal::kLowMemory;
+}
+
+void serve_request(CopyEntry &entry, HeldCopy &held)
+{
+	const EntryRef ref = {&entry, entry.generation};
+	packed::Shape shape = {};
+	uint64 bytes = 0;
+	with_directory([&](CopyDirectory &) {
+		shape = entry.shape;
+		bytes = ref.state() == CopyState::kRequested ? entry.reserved : 0;
+	});
+	if (bytes == 0)
+		return;
+	if (const Refusal refusal = make_room(bytes); refusal != Refusal::kNone) {
+		drop_copy(ref, refusal);
+		return;
+	}
+	const Segment segment = create_segment(copy_bytes(shape, shape.records));
+	if (segment.memory == nullptr) {
+		ereport(LOG, (errmsg("could not create a shared memory segment of %llu bytes for a packed copy: %m",
+							 static_cast<unsigned long long>(copy_bytes(shape, shape.records)))));
+		drop_copy(ref, Refusal::kNoSegment);
+		return;
+	}
+	held = {ref, segment};
+	with_directory([&](CopyDirectory &) {
+		if (!ref.is_current())
+			return;
+		entry.segment = segment.id;
+		entry.refusal = Refusal::kNone;
+		entry.state = CopyState::kBuilding;
+	});
+}
+
+/* False if there is another keeper. */
+bool take_office()
+{
+	bool taken = false;
+	with_directory([&](CopyDirectory &directory) {
+		taken = directory.keeper == nullptr;
+		if (taken)
+			directory.keeper = MyLatch;
+	});
+	return taken;
+}
+
+/* A request either comes before this or finds no keeper and starts one. */
+bool resign_if_idle()
+{
+	bool idle = true;
+	with_directory([&](CopyDirectory &directory) {
+		for (const CopyEntry &entry : directory.in_use())
+			idle = idle && entry.state < CopyState::kRequested;
+		if (idle)
+			directory.keeper = nullptr;
+	});
+	return idle;
+}
+
+void drop_held_copies(int, Datum)
+{
+	for (const HeldCopy &held : held_copies)
+		drop_copy(held.ref);
+	free_dropped_copies();
+	with_directory([](CopyDirectory &directory) {
+		if (directory.keeper == MyLatch)
+			directory.keeper = nullptr;
+	});
+}
+
+void keep_copies()
+{
+	if (copy_directory() == nullptr || !take_office())
+		return;
+	before_shmem_exit(drop_held_copies, 0);
+	CopyDirectory &directory = *copy_directory();
+	for (;;) {
+		CHECK_FOR_INTERRUPTS();
+		if (ConfigReloadPending) {
+			ConfigReloadPending = false;
+			ProcessConfigFile(PGC_SIGHUP);
+		}
+		drop_copies_of_removed_files();
+		enforce_limits();
+		for (CopyEntry &entry : directory.in_use())
+			serve_request(entry, held_copies[&entry - directory.entries]);
+		free_dropped_copies();
+		if (resign_if_idle())
+			return;
+		(void)WaitLatch(MyLatch, WL_LATCH_SET | WL_TIMEOUT | WL_EXIT_ON_PM_DEATH, kKeeperNapMilliseconds,
+						PG_WAIT_EXTENSION);
+		ResetLatch(MyLatch);
+	}
+}
+
+bool start_keeper()
+{
+	BackgroundWorker worker = {};
+	worker.bgw_flags = BGWORKER_SHMEM_ACCESS;
+	worker.bgw_start_time = BgWorkerStart_RecoveryFinished;
+	worker.bgw_restart_time = BGW_NEVER_RESTART;
+	snprintf(worker.bgw_library_name, sizeof worker.bgw_library_name, "vecext");
+	snprintf(worker.bgw_function_name, sizeof worker.bgw_function_name, "vecext_copy_keeper_main");
+	snprintf(worker.bgw_name, BGW_MAXLEN, "vecext copy keeper");
+	snprintf(worker.bgw_type, BGW_MAXLEN, "vecext copy keeper");
+	return RegisterDynamicBackgroundWorker(&worker, nullptr);
+}
+
+} /* namespace */
+
+void request_segment(const EntryRef &ref, const packed::Shape &shape, uint64 bytes)
+{
+	constexpr uint32 kPatienceSeconds = 30;
+	Latch *keeper = nullptr;
+	with_directory([&](CopyDirectory &directory) {
+		keeper = directory.keeper;
+		if (ref.state() != CopyState::kWanted)
+			return;
+		ref.entry->shape = shape;
+		ref.entry->reserved = bytes;
+		ref.entry->state = CopyState::kRequested;
+	});
+	if (keeper != nullptr)
+		SetLatch(keeper);
+	const bool comes = keeper != nullptr || start_keeper();
+	const uint32 end = now_in_seconds() + kPatienceSeconds;
+	while (comes && ref.state() == CopyState::kRequested && now_in_seconds() < end)
+		nap(2);
+	if (ref.state() == CopyState::kRequested)
+		drop_copy(ref, Refusal::kNoKeeper);
+}
+
+} /* namespace vecext::hnsw */
+
+void vecext_copy_keeper_main(Datum)
+{
+	pqsignal(SIGTERM, die);
+	pqsignal(SIGHUP, SignalHandlerForConfigReload);
+	BackgroundWorkerUnblockSignals();
+	vecext::hnsw::keep_copies();
+	proc_exit(0);
+}

@@ -1,0 +1,61 @@
+/*
+ * node_source.h: reads the nodes that a copy is made from, or compared with.
+ *
+ * It keeps a private image of one page, so no buffer is locked while edges are coded. The caller
+ * holds kGraphLock for as long as it uses one. Memory comes from the current context.
+ */
+#pragma once
+
+#include "hnsw/pages/page_graph.h"
+#include "pages/inspect.h"
+
+namespace vecext::hnsw {
+
+class NodeSource {
+public:
+	/* `strategy` may be null. */
+	NodeSource(PageGraph &graph, BufferAccessStrategy strategy)
+		: graph_(graph), strategy_(strategy), image_(static_cast<char *>(palloc(BLCKSZ)))
+	{
+	}
+
+	/* Its bytes are null if there is no such node. They are valid until the next call. */
+	ConstNodeRecord read(uint32 node)
+	{
+		const BlockNumber block = block_of(graph_.handle().format, node);
+		if (block != block_)
+			pages::copy_page(graph_.index(), block, strategy_, image_);
+		block_ = block;
+		return graph_.locate(image_, node);
+	}
+
+	/* Its data is null if the value is missing, which only damage can cause. */
+	Value value(ConstNodeRecord record)
+	{
+		const NodeHeader &header = record.header();
+		if (!graph_.handle().format.values_apart())
+			return {record.value(), header.norm};
+		return {graph_.read_value({header.value_block, header.value_item}, nullptr), header.norm};
+	}
+
+	/* Calls visit(node, record) for the nodes of a block, until it returns false. False then. */
+	template <class Visit> bool all_in_block(BlockNumber block, Visit visit)
+	{
+		const IndexFormat &format = graph_.handle().format;
+		for (uint32 slot = 0; slot < Max(format.slots_per_page[0], format.slots_per_page[1]); slot++) {
+			const uint32 node = node_id(format, block, slot);
+			const ConstNodeRecord record = read(node);
+			if (record.bytes != nullptr && !visit(node, record))
+				return false;
+		}
+		return true;
+	}
+
+private:
+	PageGraph &graph_;
+	BufferAccessStrategy strategy_;
+	char *image_;
+	BlockNumber block_ = InvalidBlockNumber;
+};
+
+} /* namespace vecext::hnsw */

@@ -1,0 +1,148 @@
+/*
+ * use.cpp: see use.h.
+ */
+#include <climits>
+
+#include "hnsw/copy/use.h"
+
+#include "hnsw/copy/build.h"
+#include "hnsw/copy/changes.h"
+#include "pages/merge_worker.h"
+
+namespace vecext::hnsw {
+
+namespace {
+
+/* A smaller index lies in the processor's caches, and is not worth a worker and a segment. */
+constexpr uint64 kFewestNodesForCopy = 10000;
+/* So many pending rows cost a search about a tenth of its time. */
+constexpr uint64 kPendingRowsBesideCopy = 128;
+constexpr uint32 kSecondsBetweenRequests = 2;
+
+/* The stamp catches a file that is another index's by now, and sessions with an older library. */
+bool has_current_stamp(Relation index, const CopyEntry &entry)
+{
+	const Buffer buffer = ReadBuffer(index, kMetaBlock);
+	LockBuffer(buffer, BUFFER_LOCK_SHARE);
+	/* The metapage gets no hints, so a share lock keeps its LSN still. */
+	const bool current = PageGetLSN(BufferGetPage(buffer)) == entry.stamp;
+	UnlockReleaseBuffer(buffer);
+	return current;
+}
+
+/* Of several searches, one asks. */
+bool is_turn_to_ask(CopyEntry &entry, uint32 now)
+{
+	uint32 quiet_until = entry.quiet_until;
+	const bool limit_changed = entry.refusal != Refusal::kNone && entry.refused_under != copy_memory;
+	if ((now < quiet_until && !limit_changed) ||
+		!entry.quiet_until.compare_exchange_strong(quiet_until, now + kSecondsBetweenRequests))
+		return false;
+	entry.refused_under = copy_memory;
+	return true;
+}
+
+/* Searches have read as many records on pages as a build would. */
+bool is_copy_due(Relation index, const MetaPage &meta, CopyEntry &entry, uint64 records)
+{
+	const uint64 read = entry.records_read += records;
+	return meta.state.entry_point != kNoNode &&
+		   (entry.keep || entry.state != CopyState::kAbsent || read >= estimated_nodes(index, meta));
+}
+
+} /* namespace */
+
+const char *graph_way_text(GraphWay way)
+{
+	switch (way) {
+	case GraphWay::kCopy:
+		return "copy";
+	case GraphWay::kOff:
+		return "pages (copy is off)";
+	case GraphWay::kOtherIndex:
+		return "pages (no copy for this index)";
+	case GraphWay::kOtherSearch:
+		return "pages (no copy for this search)";
+	case GraphWay::kNotBuilt:
+		return "pages (copy not built)";
+	case GraphWay::kRefused:
+		return "pages (no room for a copy)";
+	case GraphWay::kTooCoarse:
+		return "pages (copy too coarse)";
+	case GraphWay::kChanged:
+		return "pages (copy changed)";
+	}
+	pg_unreachable();
+}
+
+OpenCopy open_copy(Relation index, const IndexHandle &handle, bool serves_search)
+{
+	if (!can_have_copy(index, handle.format))
+		return {GraphWay::kOtherIndex, nullptr};
+	if (!may_have_copy(index)) {
+		if (const EntryRef ref = find_entry(index); ref.state() > CopyState::kAbsent)
+			drop_copy(ref);
+		return {GraphWay::kOff, nullptr};
+	}
+	if (!hnsw_use_copy || !serves_search)
+		return {hnsw_use_copy ? GraphWay::kOtherSearch : GraphWay::kOff, nullptr};
+	if (hnsw_debug_build_copy && !IsInParallelMode())
+		build_copy(index, LOG);
+	const SharedCopy *copy = find_copy(index);
+	if (copy == nullptr || copy->ref.state() != CopyState::kReady) {
+		const EntryRef ref = find_entry(index);
+		const bool refused = ref.state() == CopyState::kAbsent && ref.entry->refusal != Refusal::kNone;
+		return {refused ? GraphWay::kRefused : GraphWay::kNotBuilt, nullptr};
+	}
+	if (!has_current_stamp(index, *copy->ref.entry)) {
+		drop_copy(copy->ref);
+		return {GraphWay::kNotBuilt, nullptr};
+	}
+	if (copy->header->centre_version != handle.centre_version)
+		return {GraphWay::kChanged, nullptr};
+	return {GraphWay::kCopy, copy};
+}
+
+void count_search(Relation index, const MetaPage &meta, GraphWay way, uint64 records, uint64 pending)
+{
+	if (way == GraphWay::kOtherIndex)
+		return;
+	const bool keep = option_copy(index) == CopyOption::kKeep;
+	const bool wants_copy = (way == GraphWay::kNotBuilt || way == GraphWay::kRefused) &&
+							(keep || estimated_nodes(index, meta) >= kFewestNodesForCopy);
+	const EntryRef ref = wants_copy ? find_or_add_entry(index) : find_entry(index);
+	if (ref.entry == nullptr)
+		return;
+	CopyEntry &entry = *ref.entry;
+	(way == GraphWay::kCopy ? entry.copy_searches : entry.page_searches)++;
+	if (way != GraphWay::kCopy && !wants_copy)
+		return;
+	const uint32 now = now_in_seconds();
+	if (entry.last_used != now || entry.keep != keep) {
+		entry.last_used = now;
+		entry.keep = keep;
+	}
+	const bool needs_worker = wants_copy ? is_copy_due(index, meta, entry, records) : merges_early(index, pending);
+	if (!needs_worker || !is_turn_to_ask(entry, now))
+		return;
+	if (wants_copy)
+		advance_entry(ref, CopyState::kAbsent, CopyState::kWanted);
+	pages::ask_for_merge(index);
+}
+
+bool merges_early(Relation index, uint64 pending)
+{
+	return pending >= kPendingRowsBesideCopy && options_of(index).pending_limit == kPendingLimitAuto &&
+		   find_entry(index).state() == CopyState::kReady;
+}
+
+void define_copies()
+{
+	DefineCustomIntVariable("vecext.copy_memory", "Sets the memory for the packed copies of all hnsw indexes.",
+							"-1 means as much as shared_buffers, up to a quarter of the memory. 0 means no copies.",
+							&copy_memory, kCopyMemoryAuto, kCopyMemoryAuto, INT_MAX, PGC_SIGHUP, GUC_UNIT_MB, nullptr,
+							nullptr, nullptr);
+	change_observer = &kCopyObserver;
+}
+
+} /* namespace vecext::hnsw */

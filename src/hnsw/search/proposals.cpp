@@ -1,0 +1,203 @@
+/*
+ * proposals.cpp: see proposals.h.
+ */
+#include <algorithm>
+#include <cmath>
+
+#include "hnsw/search/proposals.h"
+
+#include "hnsw/search/collect_rows.h"
+#include "hnsw/search/query_arena.h"
+
+namespace vecext::hnsw {
+
+namespace {
+
+/* The very best scores are outliers, and say little about where the nearest rows end. */
+constexpr uint32 kLeastRank = 10;
+
+struct Round {
+	Proposals &proposals;
+	IndexReader &reader;
+	const PreparedQuery &query;
+	ScanProgress &progress;
+	FoundRows &found;
+	SearchCounters &counters;
+};
+
+/* The numbers are fitted so that a value of hnsw.ef_search has at least the recall that it has on pages.
+ * The slack decides on clustered data, the floor on data of few true dimensions, and the ceiling on data
+ * without clusters. The suite hnsw_recall checks them. */
+packed::EndRule end_rule(const Round &round)
+{
+	constexpr float kSlack = 0.08f, kSlackPerDoubling = 0.05f, kSlackPerHalving = 0.02f, kLeastSlack = 0.04f;
+	constexpr uint32 kLeastMoreNodes = 16, kStepsPerRootOfEf = 55, kStepsPerEf = 5, kStepsPerRank = 12;
+	const uint32 rank = round.proposals.rank, ef = promised_ef(round.progress.wants);
+	const float doublings = std::log2(static_cast<float>(ef) / static_cast<float>(rank));
+	return {
+		.rank = rank,
+		.slack = Max(kSlack + doublings * (doublings > 0 ? kSlackPerDoubling : kSlackPerHalving), kLeastSlack),
+		.least_nodes = ef + kLeastMoreNodes,
+		.most_steps =
+			std::max({static_cast<uint32>(kStepsPerRootOfEf * std::sqrt(ef)), kStepsPerEf * ef, kStepsPerRank * rank}),
+	};
+}
+
+GraphWay walk_to_rank(const Round &round, const SharedCopy &copy)
+{
+	packed::Walk &walk = round.proposals.walk;
+	const packed::EndRule rule = end_rule(round);
+	packed::WalkEnd end;
+	while ((end = walk.settle(copy.graph, rule)) == packed::WalkEnd::kPaused)
+		CHECK_FOR_INTERRUPTS();
+	PAUSE_POINT("copy walked");
+	if (end == packed::WalkEnd::kBroken || !copy.ref.is_current())
+		return GraphWay::kChanged;
+	return end == packed::WalkEnd::kSettled ? GraphWay::kCopy : GraphWay::kTooCoarse;
+}
+
+/* A distance that `rank` nodes do not exceed. */
+float horizon_of(Proposals &proposals)
+{
+	const std::span<const packed::Measured> all = proposals.walk.measured();
+	if (proposals.last)
+		return std::numeric_limits<float>::infinity();
+	auto *bounds = static_cast<float *>(palloc_extended(all.size() * sizeof(float), MCXT_ALLOC_HUGE));
+	std::ranges::transform(all, bounds, [](const packed::Measured &node) { return node.bounds.most; });
+	std::nth_element(bounds, bounds + proposals.rank - 1, bounds + all.size());
+	const float horizon = bounds[proposals.rank - 1];
+	pfree(bounds);
+	return horizon;
+}
+
+/* Moves the nodes that can lie within the horizon behind those proposed before, and returns them. */
+std::span<packed::Measured> next_nodes(Proposals &proposals, float horizon)
+{
+	const std::span<packed::Measured> rest = proposals.walk.measured().subspan(proposals.proposed);
+	const auto beyond = std::ranges::partition(rest, [&](const auto &node) { return node.bounds.least <= horizon; });
+	proposals.proposed += rest.size() - beyond.size();
+	return rest.first(rest.size() - beyond.size());
+}
+
+/* A bit for each node whose page need not be read, because its only row fails the filter. */
+uint32 rejected_nodes(const RowFilter *filter, std::span<const packed::Measured> nodes)
+{
+	if (filter == nullptr)
+		return 0;
+	RowId rows[RowFilter::kMostRows] = {};
+	uint32 places[RowFilter::kMostRows], count = 0;
+	for (uint32 i = 0; i < nodes.size(); i++)
+		if (nodes[i].row_count == 1) {
+			rows[count] = nodes[i].row;
+			places[count++] = i;
+		}
+	const uint32 failing = filter->failing(filter->state, rows, count);
+	uint32 rejected = 0;
+	for (uint32 i = 0; i < count; i++)
+		rejected |= (failing >> i & 1) << places[i];
+	return rejected;
+}
+
+void collect_nodes(const Round &round, std::span<const packed::Measured> nodes)
+{
+	Proposals &proposals = round.proposals;
+	const uint32 rejected = rejected_nodes(round.progress.wants.filter, nodes);
+	proposals.rejected += std::popcount(rejected);
+	uint32 ids[RowFilter::kMostRows], count = 0;
+	for (uint32 i = 0; i < nodes.size(); i++)
+		if ((rejected >> i & 1) == 0 && proposals.nodes.insert(nodes[i].node))
+			ids[count++] = nodes[i].node;
+	round.reader.graph.prefetch_scored(ids, count);
+	auto collect = collect_rows(round.reader, round.query, round.progress, round.found);
+	score_nodes(round.reader.graph, round.query.core, round.counters, ids, count,
+				[&](uint32 id, const NodeHeader &header, float distance, const void *value) {
+					const uint32 before = round.found.rows.size();
+					collect(id, header, distance, value);
+					for (uint32 i = before; i < round.found.rows.size(); i++)
+						round.found.met.push_back(row_key(round.found.rows[i].row));
+				});
+}
+
+bool run_round(const Round &round, const SharedCopy &copy, uint32 steps_before, uint64 estimates_before)
+{
+	Proposals &proposals = round.proposals;
+	proposals.way = walk_to_rank(round, copy);
+	round.counters.nodes_visited += proposals.walk.steps() - steps_before;
+	round.counters.estimates += proposals.walk.estimates() - estimates_before;
+	if (proposals.way != GraphWay::kCopy)
+		return false;
+	proposals.last |= proposals.walk.measured().size() < proposals.rank;
+	proposals.horizon = horizon_of(proposals);
+	const std::span<const packed::Measured> nodes = next_nodes(proposals, proposals.horizon);
+	for (size_t first = 0; first < nodes.size(); first += RowFilter::kMostRows) {
+		CHECK_FOR_INTERRUPTS();
+		collect_nodes(round, nodes.subspan(first, Min(nodes.size() - first, size_t{RowFilter::kMostRows})));
+	}
+	return true;
+}
+
+/* Goes by the share of nodes that gave rows so far. Where the number of rows is unknown, it doubles. */
+uint32 next_rank(const Proposals &proposals, const ScanProgress &progress)
+{
+	constexpr uint64 kLeastGrowthDivisor = 4;
+	const uint64 rank = proposals.rank;
+	if (progress.wants.rows <= progress.returned)
+		return 2 * rank;
+	const uint64 missing = progress.wants.rows - progress.returned;
+	const uint64 needed = (missing + 1) * rank / (progress.returned + 1);
+	return rank + std::clamp(needed, rank / kLeastGrowthDivisor, rank);
+}
+
+} /* namespace */
+
+/* Bounds in the copy are about the index's own exact values, so other distances cannot be held against them. */
+bool copy_serves(const IndexReader &reader)
+{
+	const RescoreFrom own = reader.handle->compact() ? RescoreFrom::kIndex : RescoreFrom::kNothing;
+	return !reader.by_examples && rescore_from(reader) == own;
+}
+
+bool propose_first(Proposals &proposals, IndexReader &reader, const PreparedQuery &query, ScanProgress &progress,
+				   FoundRows &found, SearchCounters &counters)
+{
+	const ScanWants &wants = progress.wants;
+	const OpenCopy open =
+		open_copy(reader.index, *reader.handle, wants.iteration == IterativeScan::kOff && copy_serves(reader));
+	proposals = {};
+	proposals.way = open.way;
+	if (open.copy == nullptr)
+		return false;
+	const Arena arena = query_arena(reader.context);
+	const packed::Graph &graph = open.copy->graph;
+	proposals.way = GraphWay::kOtherSearch;
+	if (!proposals.query.prepare(arena, graph, reader.handle->space, query.core.value, query.projection))
+		return false;
+	proposals.way = GraphWay::kChanged;
+	proposals.removals = graph.state->removals;
+	if (!proposals.walk.begin(arena, graph, &proposals.query))
+		return false;
+	proposals.source = open.copy->ref;
+	proposals.nodes.init(arena, 0);
+	proposals.rank = Max(wants.filter != nullptr ? wants.filter->expected_reach : wants.rows, kLeastRank);
+	return run_round({proposals, reader, query, progress, found, counters}, *open.copy, 0, 0);
+}
+
+/* The last round comes after the rank has reached the width that a beam on pages would have. */
+bool propose_more(Proposals &proposals, IndexReader &reader, const PreparedQuery &query, ScanProgress &progress,
+				  FoundRows &found, SearchCounters &counters)
+{
+	const SharedCopy *copy = find_copy(reader.index);
+	/* A cursor may have waited through a VACUUM, which can remove every candidate that leads on. */
+	if (copy == nullptr || copy->ref != proposals.source || copy->graph.state->removals != proposals.removals) {
+		proposals.way = GraphWay::kChanged;
+		return false;
+	}
+	const uint32 widest = beam_width(query, progress, 1);
+	proposals.last = proposals.rank >= widest;
+	if (!proposals.last)
+		proposals.rank = Min(next_rank(proposals, progress), widest);
+	return run_round({proposals, reader, query, progress, found, counters}, *copy, proposals.walk.steps(),
+					 proposals.walk.estimates());
+}
+
+} /* namespace vecext::hnsw */

@@ -1,0 +1,136 @@
+/*
+ * bounded_search.cpp: see bounded_search.h.
+ */
+#include <algorithm>
+#include <limits>
+
+#include "search/run/bounded_search.h"
+
+#include "hnsw/search/query_arena.h"
+#include "search/run/row_check.h"
+
+namespace vecext::search {
+
+namespace {
+
+/* With fewer members for each row sought, most would be read anyway, and in a worse order. */
+constexpr uint64 kLeastMembersPerSought = 4;
+
+struct BoundedMember {
+	packed::RowBound bound;
+	hnsw::RowId row;
+	bool recheck;
+};
+
+/* Unknown members come first, in the order of the table. */
+bool is_read_later(const BoundedMember &a, const BoundedMember &b)
+{
+	if (a.bound.least != b.bound.least)
+		return a.bound.least > b.bound.least;
+	return hnsw::row_key(a.row) > hnsw::row_key(b.row);
+}
+
+/* False if the copy was dropped meanwhile. */
+bool bound_members(const hnsw::SharedCopy &copy, const packed::Query &query, const MemberRows &members,
+				   BoundedMember *bounded)
+{
+	constexpr uint32 kAtOnce = 1024;
+	const uint32 count = members.offsets.size();
+	for (const MemberPage &page : members.pages)
+		for (uint32 i = page.first; i < page.first + page.count; i++)
+			bounded[i] = {{},
+						  {static_cast<uint16>(page.block >> 16), static_cast<uint16>(page.block), members.offsets[i]},
+						  page.recheck};
+	for (uint32 first = 0; first < count; first += kAtOnce) {
+		CHECK_FOR_INTERRUPTS();
+		const uint32 size = Min(kAtOnce, count - first);
+		hnsw::RowId rows[kAtOnce];
+		packed::RowBound bounds[kAtOnce];
+		std::transform(bounded + first, bounded + first + size, rows, [](const BoundedMember &m) { return m.row; });
+		packed::bound_rows(copy.graph, query, {rows, size}, bounds);
+		for (uint32 i = 0; i < size; i++)
+			bounded[first + i].bound = bounds[i];
+	}
+	return copy.ref.is_current();
+}
+
+/* The index's value is the table's, and needs no detoasting. False if the row fails or is invisible. */
+bool read_member(const SearchPlan &plan, const ScanQuery &query, const BoundedMember &member,
+				 FilteredCounters &counters, FilteredRow *row)
+{
+	if (member.bound.node != hnsw::kNoNode)
+		plan.index->reader.graph.prefetch_scored(&member.bound.node, 1);
+	if (!fetch_row(plan, member.row, plan.probe) ||
+		!passes(plan, counters, member.recheck ? plan.quals : plan.rest, plan.probe))
+		return false;
+	float distance = 0;
+	*row = {std::numeric_limits<double>::infinity(), hnsw::row_of(plan.probe->tts_tid), DistanceRank::kNumber};
+	counters.distances++;
+	if (hnsw::distance_of_node(plan.index->reader, plan.index->query, member.bound.node, member.row, &distance)) {
+		row->distance = distance;
+		return true;
+	}
+	double measured = 0;
+	MemoryContext caller = MemoryContextSwitchTo(plan.filter_context->ecxt_per_tuple_memory);
+	row->rank = distance_of_row(plan, query, plan.probe, &measured);
+	MemoryContextSwitchTo(caller);
+	ResetExprContext(plan.filter_context);
+	if (row->rank == DistanceRank::kNumber)
+		row->distance = measured;
+	return true;
+}
+
+/* Whether no member with this bound, or a greater one, can come before a row. */
+bool comes_before(const FilteredRow &row, const BoundedMember &member)
+{
+	return member.bound.node != hnsw::kNoNode &&
+		   (row.rank < DistanceRank::kNumber ||
+			(row.rank == DistanceRank::kNumber && row.distance < member.bound.least));
+}
+
+} /* namespace */
+
+bool search_by_bounds(const SearchPlan &plan, const ScanQuery &query, const hnsw::MetaPage &meta,
+					  const MemberRows &members, uint32 sought, Batch &batch, FilteredCounters &counters)
+{
+	uint32 count = members.offsets.size();
+	if (!batch.situation.has_copy || batch.coverage.odd_query != 0 || query.by_operator != nullptr ||
+		members.lossy_pages > 0 || count < kLeastMembersPerSought * sought)
+		return false;
+	hnsw::IndexSearch *index = plan.index;
+	hnsw::prepare_search(index, meta, query.value, query.is_null, 1);
+	const hnsw::OpenCopy open = hnsw::open_copy(index->reader.index, *index->reader.handle, true);
+	const Arena arena = hnsw::query_arena(index->reader.context);
+	auto *waiting = arena.allocate<BoundedMember>(count);
+	packed::Query packed_query = {};
+	if (open.copy == nullptr ||
+		!packed_query.prepare(arena, open.copy->graph, index->reader.handle->space, index->query.core.value,
+							  index->query.projection) ||
+		!bound_members(*open.copy, packed_query, members, waiting))
+		return false;
+	counters.codes += count;
+	batch.way = hnsw::GraphWay::kCopy;
+	batch.complete = true;
+
+	ArenaVector<FilteredRow> &rows = batch.rows; /* a max-heap */
+	const auto is_nearer = [](const FilteredRow &a, const FilteredRow &b) { return is_farther(b, a); };
+	std::make_heap(waiting, waiting + count, is_read_later);
+	while (count > 0 && (rows.size() < sought || !comes_before(rows[0], waiting[0]))) {
+		CHECK_FOR_INTERRUPTS();
+		std::pop_heap(waiting, waiting + count--, is_read_later);
+		FilteredRow row;
+		if (!read_member(plan, query, waiting[count], counters, &row))
+			continue;
+		rows.push_back(row);
+		std::push_heap(rows.begin(), rows.end(), is_nearer);
+		if (rows.size() > sought) {
+			std::pop_heap(rows.begin(), rows.end(), is_nearer);
+			rows.pop_back();
+			batch.complete = false;
+		}
+	}
+	batch.complete = batch.complete && count == 0;
+	return true;
+}
+
+} /* namespace vecext::search */

@@ -1,0 +1,188 @@
+#!/usr/bin/env bash
+# hnsw_copy.test.sh: the life of a packed copy. Searches cause it, it follows every change of the index, it keeps
+# to its memory, and whatever ends it, searches go on and no segment is left.
+STAGE_BIN=$("$(dirname "$0")/../harness/stage_injection.sh" "$(dirname "$0")/../../build/pg-injection") || exit 1
+export STAGE_BIN
+# shellcheck source=test/harness/tap.sh
+. "$(dirname "$0")/../harness/tap.sh"
+# shellcheck source=test/server/hnsw/lib.sh
+. "$repo/test/server/hnsw/lib.sh"
+# shellcheck source=test/server/hnsw/copy.sh
+. "$hnsw_dir/copy.sh"
+
+settings=(fsync=off jit=off shared_buffers=128MB)
+server_start copy "${settings[@]}"
+hnsw_prepare
+
+# A keeper has no database, so pg_stat_activity does not list it.
+keeper() { pgrep -P "$(head -n 1 "$(server_data copy)/postmaster.pid")" -f 'vecext copy keeper'; }
+keepers() { keeper | wc -l; }
+# segments PID: how many segments that process has made still exist.
+segments() { awk -v pid="$1" '$5 == pid' /proc/sysvipc/shm | wc -l; }
+# The postmaster signals all its children before it starts a session with the new value.
+reload() {
+	echo "$1 = '$2'" >>"$(server_data copy)/postgresql.conf"
+	sql "SELECT pg_reload_conf()" >/dev/null
+	until [ "$(sql "LOAD 'vecext'; SELECT current_setting('$1', true)")" = "$2" ]; do sleep 0.05; done
+}
+searched_state() { sql "SELECT count(search(q, 10)) FROM generate_series(1, 50) AS q" >/dev/null && copy_state; }
+
+# ---- searches cause a copy of a large index ----
+
+layout half
+hnsw_table 10000
+is "$(graph_way)" "pages (copy not built)" "the first search reads pages"
+is "$(copy_state):$(keepers)" "not built:0" "one search starts nothing"
+eventually ready searched_state "many searches make a worker build the copy"
+is "$(graph_way)" copy "the next search uses it"
+is "$(graph_way "SET hnsw.use_copy = off")" "pages (copy is off)" "a session can do without"
+is "$(sql "SELECT bytes BETWEEN 10000 * 704 AND 2 * 10000 * 704, copy_searches > 0, page_searches > 50
+	FROM hnsw_copy_stats('items_v')")" "t|t|t" "the statistics have its size and both kinds of search"
+at_least "$(sql "SELECT hnsw_recall('items_v')")" 0.95 "recall"
+insert 10001 10300
+searched_pending() { searched_state >/dev/null && sql "SELECT hnsw_pending_rows('items_v') < 128"; }
+eventually t searched_pending "searches of the copy have pending rows merged early"
+copy_is_true "after the worker's merge" 10001
+
+# ---- it follows the index, in every layout ----
+
+for variant in coded product lone apart chunks half scalar binary "coded:m = 40, ef_construction = 80" "coded:m = 3" \
+	"coded:pending_limit = 0" "coded:layout = compact, exact = float16"; do
+	layout "${variant%%:*}"
+	hnsw_table 450 "$(sed -n 's/.*://p' <<<"$variant")"
+	prewarm
+	insert 451 600
+	sql "UPDATE items SET id = -id WHERE id % 5 = 0; UPDATE items SET id = -id WHERE id < 0"
+	sql -c BEGIN -c "INSERT INTO items SELECT -id, 0, -id, new_value(-id) FROM generate_series(1, 20) AS id" ROLLBACK
+	merge
+	sql "DELETE FROM items WHERE id % 3 = 0"
+	sql "VACUUM items"
+	insert 601 750
+	merge
+	copy_is_true "$variant" 400
+done
+for name in plain compact bits sparse; do
+	layout $name
+	hnsw_table 450
+	prewarm
+	is "$(copy_state):$(graph_way)" "not for this index:pages (no copy for this index)" "$name stays on pages"
+done
+
+# ---- new files ----
+
+layout coded
+hnsw_table 300
+pid=$(prewarm && keeper)
+for statement in "REINDEX INDEX items_v" "REINDEX INDEX CONCURRENTLY items_v" "VACUUM FULL items" \
+	"TRUNCATE items; INSERT INTO items SELECT i, 0, i, new_value(i) FROM generate_series(1, 200) AS i; SELECT hnsw_merge('items_v')"; do
+	sql "$statement" >/dev/null
+	is "$(graph_way)" "pages (copy not built)" "${statement%%;*} leaves the copy behind"
+	pid=$(prewarm && keeper)
+	copy_is_true "${statement%%;*}"
+	eventually 1 "segments $pid" "${statement%%;*}: the old segment is freed"
+done
+sql -c BEGIN -c "TRUNCATE items" ROLLBACK
+copy_is_true "after a TRUNCATE that was rolled back"
+is "$(sql -c BEGIN -c "REINDEX INDEX items_v" -c "SELECT FROM hnsw_prewarm('items_v')" -c "TRUNCATE items" -c "TRUNCATE items" \
+	-c "SELECT state FROM hnsw_copy_stats('items_v')" ROLLBACK | xargs)" absent "TRUNCATE of a new file drops its copy"
+sql "DROP TABLE items"
+eventually 0 keepers "the keeper ends after the last index is dropped"
+eventually 0 "segments $pid" "no segment is left"
+sql "CREATE DATABASE other"
+(export PGDATABASE=other && hnsw_prepare && hnsw_table 300 && prewarm)
+is "$(keepers)" 1 "another database has a copy"
+sql "DROP DATABASE other"
+eventually 0 keepers "DROP DATABASE frees it"
+
+# ---- growth, and options ----
+
+layout half
+hnsw_table 100 "copy = keep, pending_limit = 100000, ef_construction = 32"
+eventually ready searched_state "copy = keep gives a small index a copy"
+insert 101 9000
+merge
+is "$(copy_state)" "not built" "an index that outgrows its copy drops it"
+eventually ready searched_state "and gets a larger one"
+copy_is_true "after growth" 8800
+is "$(sql "ALTER INDEX items_v SET (copy = off)" 2>&1; graph_way; copy_state)" $'pages (copy is off)\noff' "copy = off takes effect at once"
+eventually 0 keepers "and frees the copy"
+sql "ALTER INDEX items_v RESET (copy)"
+sql "DROP TABLE items"
+hnsw_table 100 "pending_limit = 0, ef_construction = 32"
+insert 101 9000
+sql "ALTER INDEX items_v SET (pending_limit = 100)"
+prewarm
+copy_is_true "an index whose metapage counts too few nodes" 8800
+
+# ---- memory ----
+
+reload vecext.copy_memory 4MB
+eventually "no room in vecext.copy_memory" copy_state "a lower limit drops a copy"
+is "$(graph_way)" "pages (no room for a copy)" "EXPLAIN says why"
+like "$(sql "SELECT hnsw_prewarm('items_v')" 2>&1)" "gets no packed copy: no room in vecext.copy_memory.*needs about [0-9]+ MB" \
+	"hnsw_prewarm says what the copy needs"
+layout coded
+hnsw_table 1500 "copy = keep"
+prewarm
+insert 1501 4500
+merge
+is "$(copy_state)" "no room in vecext.copy_memory" "a copy that cannot grow is dropped, and the merge goes on"
+reload vecext.copy_memory 8MB
+eventually ready searched_state "a new limit is tried at once"
+
+sql "CREATE TABLE second AS SELECT * FROM items; CREATE INDEX second_v ON second USING hnsw (v vector_l2_ops)"
+reload vecext_test.copy_idle_seconds 0
+second_state() { sql "SELECT hnsw_prewarm('second_v')" >/dev/null 2>&1 && copy_state second_v; }
+is "$(second_state):$(copy_state)" "no room in vecext.copy_memory:ready" "a kept copy does not give way"
+reload vecext_test.copy_idle_seconds 600
+sql "ALTER INDEX items_v RESET (copy)"
+is "$(graph_way):$(second_state):$(copy_state)" "copy:no room in vecext.copy_memory:ready" "nor does one in use"
+reload vecext_test.copy_idle_seconds 0
+eventually ready second_state "an idle one does"
+is "$(copy_state)" "not built" "and is gone"
+sql "DROP TABLE second"
+
+reload vecext.copy_memory 0
+eventually off copy_state "vecext.copy_memory = 0 turns copies off"
+reload vecext.copy_memory -1
+prewarmed_state() { prewarm 2>/dev/null && copy_state; }
+eventually ready prewarmed_state "the default has room"
+reload vecext_test.copy_memory_percent 5
+eventually "memory is short" copy_state "a copy is dropped when the machine runs out of memory"
+is "$(prewarmed_state)" "memory is short" "and is not built again meanwhile"
+reload vecext_test.copy_memory_percent 100
+eventually ready prewarmed_state "but afterwards"
+
+# ---- processes that end ----
+
+pid=$(keeper)
+kill "$pid"
+eventually "not built" copy_state "a keeper that is stopped drops its copies"
+eventually 0 "segments $pid" "and leaves no segment"
+pid=$(prewarm && keeper)
+kill_server copy
+eventually 0 "segments $pid" "kill -9 leaves no segment"
+server_start copy "${settings[@]}" max_worker_processes=0
+is "$(graph_way)" "pages (copy not built)" "after the crash searches read pages"
+is "$(prewarmed_state)" "no free slot in max_worker_processes" "without a worker there is no copy"
+server_stop copy
+server_start copy "${settings[@]}" shared_preload_libraries=vecext
+sql "ALTER INDEX items_v SET (copy = keep)"
+eventually ready searched_state "the preloaded launcher has a copy built"
+copy_is_true "preloaded" 4300
+
+# The metapage changes behind the copy's back, as it would under an older library.
+server_stop copy
+server_start copy "${settings[@]}"
+prewarm
+sql "SET vecext_test.copy_misses_changes = 1; INSERT INTO items SELECT i, 0, i, new_value(i) FROM generate_series(4501, 4600) AS i;
+	SELECT hnsw_merge('items_v')" >/dev/null
+is "$(graph_way)" "pages (copy not built)" "a copy that has missed changes is not used"
+prewarm
+copy_is_true "built again" 4400
+
+server_standby standby copy
+is "$(prewarmed_state):$(graph_way)" "not for this index:pages (no copy for this index)" "a standby searches pages"
+sql "SELECT pg_promote()" >/dev/null
+eventually ready searched_state "after its promotion it gets a copy"
+done_testing

@@ -1,0 +1,117 @@
+#!/usr/bin/env bash
+# hnsw_copy_pauses.test.sh: sessions are stopped inside a build, a refresh or a search of the packed copy, while
+# others write, search or drop the copy. No committed row is missed, and none is returned twice.
+STAGE_BIN=$("$(dirname "$0")/../harness/stage_injection.sh" "$(dirname "$0")/../../build/pg-injection") || exit 1
+export STAGE_BIN
+# shellcheck source=test/harness/tap.sh
+. "$(dirname "$0")/../harness/tap.sh"
+# shellcheck source=test/server/hnsw/lib.sh
+. "$repo/test/server/hnsw/lib.sh"
+# shellcheck source=test/server/hnsw/copy.sh
+. "$hnsw_dir/copy.sh"
+# shellcheck source=test/server/hnsw/pauses.sh
+. "$hnsw_dir/pauses.sh"
+
+server_start pauses fsync=off jit=off
+hnsw_prepare
+
+cancel() {
+	sql "SELECT pg_cancel_backend(pid) FROM pg_locks WHERE locktype = 'advisory' AND NOT granted" >/dev/null
+	wait "${stopped:?}"
+	sql "SELECT pg_terminate_backend(pid, 60000) FROM pg_stat_activity WHERE application_name = 'holder'" >/dev/null
+}
+# Rows that a search for their own vector misses, under a filter that half of the rows pass.
+missed_rows() {
+	sql "SET enable_sort = off; SET vecext.filter_strategy = lazy; SELECT count(*) FROM items AS own WHERE id NOT IN
+		(SELECT id FROM items WHERE id % 2 = own.id % 2 ORDER BY v <-> own.v LIMIT 3)"
+}
+
+# ---- a merge stands, or is cancelled; rows with an odd id join the node of the even row before them ----
+
+layout coded
+for point in placed:3 "copy step" "copy step:25" "copy step:200" "page done" "page marked"; do
+	for ending in resume cancel; do
+		hnsw_table 100 "pending_limit = 100000"
+		prewarm
+		sql "INSERT INTO items SELECT id, 0, id / 2 * 2, new_value(id / 2 * 2) FROM generate_series(102, 201) AS id"
+		stop_at "$point" merge "SELECT hnsw_merge('items_v')"
+		is "$(missed_rows):$(graph_way)" 0:copy "a merge stands at $point: each row is found"
+		$ending
+		is "$(missed_rows)" 0 "and after its $ending"
+		hnsw_sound "$point, $ending"
+		merge
+		is "$(missed_rows)" 0 "and after the next merge"
+	done
+done
+copy_is_true "after merges"
+
+# ---- VACUUM stands, or is cancelled, and new rows take the freed slots ----
+
+for point in "rows removed" repaired "page freed:5" "copy step:3"; do
+	hnsw_table 300 "pending_limit = 100000"
+	prewarm
+	sql "DELETE FROM items WHERE id > 150"
+	stop_at "$point" VACUUM "VACUUM items"
+	is "$(missed_rows):$(graph_way)" 0:copy "VACUUM stands at $point: each row is found"
+	cancel
+	insert 1001 1150
+	merge
+	is "$(missed_rows)" 0 "and after its cancel and a merge"
+	sql "VACUUM items"
+	copy_is_true "VACUUM cancelled at $point"
+done
+
+# ---- a build is cancelled, the index changes, and another session goes on ----
+
+for point in "copy step:30" "copy step:150" "copy step:380"; do
+	hnsw_table 300 "pending_limit = 100000"
+	stop_at "$point" build "SELECT hnsw_prewarm('items_v')"
+	cancel
+	is "$(copy_state)" building "a build cancelled at $point is kept"
+	sql "DELETE FROM items WHERE id % 3 = 0"
+	sql "VACUUM items"
+	insert 301 500
+	merge
+	prewarm
+	copy_is_true "a build that went on from $point"
+done
+
+# ---- the copy's memory is released under a writer ----
+
+hnsw_table 100 "pending_limit = 100000"
+prewarm
+insert 101 200
+stop_at "copy step:10" merge "SELECT hnsw_merge('items_v')"
+pkill -P "$(head -n 1 "$(server_data pauses)/postmaster.pid")" -f 'vecext copy keeper'
+eventually "not built" copy_state "the copy is dropped under a merge"
+resume
+is "$(missed_rows)" 0 "each row is found on pages"
+
+# ---- a search stands after a walk, or between two rounds, and the copy changes or goes ----
+
+for name in coded scalar; do
+	layout $name
+	for point in "copy walked" "copy walked:1"; do
+		for event in drop churn; do
+			hnsw_table 450 "pending_limit = 100000"
+			sql "DELETE FROM items WHERE id > 300"
+			insert 501 540
+			prewarm
+			nearest="SELECT id FROM items ORDER BY v <-> new_value(9) LIMIT 15"
+			expected=$(sql "SET enable_indexscan = off; SET vecext.enable_filtered_scan = off; $nearest")
+			stop_at "$point" "$name, search" "$nearest" "SET vecext.enable_filtered_scan = off; SET enable_sort = off"
+			if [ $event = drop ]; then
+				pkill -P "$(head -n 1 "$(server_data pauses)/postmaster.pid")" -f 'vecext copy keeper'
+				eventually "not built" copy_state "the copy is dropped under a search"
+			else
+				sql "VACUUM items"
+				insert 1001 1200
+				merge
+			fi
+			resume
+			is "$(<"${tap_work:?}/stopped")" "$expected" "$name, $event at $point: the nearest rows of the snapshot"
+		done
+	done
+done
+is "$(grep -cE 'PANIC|TRAP|signal [0-9]+' "$(server_log pauses)")" 0 "no process died"
+done_testing
