@@ -96,7 +96,17 @@ RESET vecext.enable_filtered_scan;
 RESET enable_sort;
 SELECT index, message FROM copy_cases, hnsw_check(index) WHERE level = 'error';
 
+-- Pending rows are found behind more than hnsw.ef_search invisible ones.
+ALTER INDEX copied_l2 SET (pending_limit = 10000);
+BEGIN;
+INSERT INTO copied SELECT i, 0, 0, copy_vector(0) + array_fill((i - 5000) * 1e-5, '{48}')::vector FROM generate_series(5001, 5045) AS i;
+ROLLBACK;
+INSERT INTO copied SELECT i, 0, 0, copy_vector(0) + array_fill((i - 5000) * 1e-5, '{48}')::vector FROM generate_series(5101, 5110) AS i;
+DELETE FROM copied WHERE v = copy_vector(0);
+SELECT count(*) FILTER (WHERE id > 5000) AS new_rows FROM (SELECT id FROM copied ORDER BY v <-> copy_vector(0) LIMIT 10) AS found;
+
 -- Rows that differ by less than the copy's rounding are searched on pages.
+ALTER INDEX copied_l2 RESET (pending_limit);
 TRUNCATE copied;
 INSERT INTO copied SELECT i, 0, 0, copy_vector(i) + array_fill(i % 2 * 1000, '{48}')::vector FROM generate_series(1, 500) AS i;
 SELECT hnsw_merge('copied_l2'), hnsw_prewarm('copied_l2') > 0 AS read;

@@ -34,9 +34,14 @@ uint64 count_pending(Relation index)
 }
 
 /* A row enters the graph itself: classical insertion. While VACUUM has the graph the row
- * waits among the pending ones, not its transaction. */
+ * waits among the pending ones, not its transaction. So it does while a packed copy is built. */
 void insert_into_graph(Relation index, const MetaPage &meta, const RowId &row, const IndexedValue &value)
 {
+	if (find_entry(index).state() == CopyState::kBuilding) {
+		append_pending(index, cached_handle(index, meta), row, value);
+		pages::ask_for_merge(index);
+		return;
+	}
 	if (!pages::lock_writer_unless_vacuum(index)) {
 		append_pending(index, cached_handle(index, meta), row, value);
 		return;

@@ -512,7 +512,7 @@ IndexBulkDeleteResult *vacuum_graph(IndexVacuumInfo *info, IndexBulkDeleteResult
 	stats->num_index_tuples = 0;
 	stats->estimated_count = false;
 
-	pg::mark_block_changed(index, kMetaBlock);
+	pg::mark_block_changed(index, kMetaBlock, change_observer->metapage);
 	remove_rows(*vacuum);
 	if (vacuum->deleted_nodes + vacuum->deleted_uppers > 0) {
 		PAUSE_POINT("records marked");

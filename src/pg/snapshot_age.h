@@ -23,8 +23,10 @@ inline void check_snapshot_age(Relation relation, BlockNumber block, Snapshot sn
 	UnlockReleaseBuffer(buffer);
 }
 
-/* Makes a block count as changed for all snapshots taken so far. */
-inline void mark_block_changed(Relation relation, BlockNumber block)
+/* Makes a block count as changed for all snapshots taken so far. `moved` hears of the page's
+ * new LSN while the page is locked. */
+inline void mark_block_changed(Relation relation, BlockNumber block,
+							   void (*moved)(Relation, XLogRecPtr before, XLogRecPtr after) = nullptr)
 {
 	if (!snapshots_expire() || !RelationNeedsWAL(relation))
 		return;
@@ -32,8 +34,10 @@ inline void mark_block_changed(Relation relation, BlockNumber block)
 	LockBuffer(buffer, BUFFER_LOCK_EXCLUSIVE);
 	START_CRIT_SECTION();
 	MarkBufferDirty(buffer);
-	log_newpage_buffer(buffer, true);
+	const XLogRecPtr before = PageGetLSN(BufferGetPage(buffer)), after = log_newpage_buffer(buffer, true);
 	END_CRIT_SECTION();
+	if (moved != nullptr)
+		moved(relation, before, after);
 	UnlockReleaseBuffer(buffer);
 }
 

@@ -181,6 +181,14 @@ is "$(graph_way)" "pages (copy not built)" "a copy that has missed changes is no
 prewarm
 copy_is_true "built again" 4400
 
+if [ -n "$(sql "SELECT current_setting('old_snapshot_threshold', true)")" ]; then
+	server_stop copy
+	server_start copy "${settings[@]}" old_snapshot_threshold=10
+	prewarm
+	sql -c "DELETE FROM items WHERE id <= 10" "VACUUM (INDEX_CLEANUP on) items"
+	is "$(graph_way)" copy "VACUUM keeps the copy under old_snapshot_threshold"
+fi
+
 server_standby standby copy
 is "$(prewarmed_state):$(graph_way)" "not for this index:pages (no copy for this index)" "a standby searches pages"
 sql "SELECT pg_promote()" >/dev/null

@@ -1,6 +1,7 @@
 #!/usr/bin/env bash
 # hnsw_copy_pauses.test.sh: sessions are stopped inside a build, a refresh or a search of the packed copy, while
 # others write, search or drop the copy. No committed row is missed, and none is returned twice.
+# shellcheck disable=SC2119 # the arguments of copy.sh are optional
 STAGE_BIN=$("$(dirname "$0")/../harness/stage_injection.sh" "$(dirname "$0")/../../build/pg-injection") || exit 1
 export STAGE_BIN
 # shellcheck source=test/harness/tap.sh
@@ -75,6 +76,12 @@ for point in "copy step:30" "copy step:150" "copy step:380"; do
 	prewarm
 	copy_is_true "a build that went on from $point"
 done
+
+hnsw_table 300 "pending_limit = 0"
+stop_at "copy step:30" build "SELECT hnsw_prewarm('items_v')"
+ok "direct inserts do not wait for a build" sql "SET lock_timeout = '5s'; INSERT INTO items VALUES (301, 0, 301, new_value(301))"
+resume
+is "$(missed_rows)" 0 "and their rows are found"
 
 # ---- the copy's memory is released under a writer ----
 

@@ -103,6 +103,16 @@ TEST_F(StrategyChoice, WithACopyMoreMatchesAreWorthABitmapOfAllOfThem)
 	EXPECT_NE(begin(), Strategy::kExact);
 }
 
+TEST_F(StrategyChoice, AWalkTooLongForTheCopyHasTheBudgetOfPages)
+{
+	situation.has_bitmap = false;
+	given(0.01, 0.01);
+	ASSERT_EQ(begin(100), Strategy::kLazy);
+	const double on_pages = effort_limit(situation, choice);
+	situation.costs = with_copy(situation.costs, 128, 65000);
+	EXPECT_EQ(effort_limit(situation, choice), on_pages);
+}
+
 TEST_F(StrategyChoice, ManyMatchesNeedNoProbe)
 {
 	given(0.5, 0.5);

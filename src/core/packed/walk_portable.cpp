@@ -8,7 +8,7 @@
 namespace vecext::packed {
 namespace {
 
-void make_tables(const float *values, uint32_t dims, float factor, uint8_t *tables) noexcept
+void plain_make_tables(const float *values, uint32_t dims, float factor, uint8_t *tables) noexcept
 {
 	for (const float *four = values; four < values + dims; four += 4)
 		for (uint32_t signs = 0; signs < 16; signs++) {
@@ -19,7 +19,7 @@ void make_tables(const float *values, uint32_t dims, float factor, uint8_t *tabl
 		}
 }
 
-int32_t product(const int8_t *vector, const int16_t *query, uint32_t dims, const void *ahead) noexcept
+int32_t plain_product(const int8_t *vector, const int16_t *query, uint32_t dims, const void *ahead) noexcept
 {
 	uint32_t sum = 0;
 	for (uint32_t at = 0; at < dims; at += kCacheLine) {
@@ -30,8 +30,8 @@ int32_t product(const int8_t *vector, const int16_t *query, uint32_t dims, const
 	return static_cast<int32_t>(sum);
 }
 
-void scan(const Edges &edges, const uint8_t *tables, uint32_t dims, ScanTerms terms, const void *ahead,
-		  float *estimates) noexcept
+void plain_scan(const Edges &edges, const uint8_t *tables, uint32_t dims, ScanTerms terms, const void *ahead,
+				float *estimates) noexcept
 {
 	const auto *codes = reinterpret_cast<const uint8_t *>(&edges + 1);
 	for (size_t at = 0; at < sizeof(Edges); at += kCacheLine)
@@ -53,7 +53,7 @@ void scan(const Edges &edges, const uint8_t *tables, uint32_t dims, ScanTerms te
 	}
 }
 
-uint32_t below(const float *values, float limit) noexcept
+uint32_t plain_below(const float *values, float limit) noexcept
 {
 	uint32_t bits = 0;
 	for (uint32_t i = 0; i < kGroupSlots; i++)
@@ -61,13 +61,14 @@ uint32_t below(const float *values, float limit) noexcept
 	return bits;
 }
 
-uint32_t least(const float *values, uint32_t count) noexcept
+uint32_t plain_least(const float *values, uint32_t count) noexcept
 {
 	return static_cast<uint32_t>(std::min_element(values, values + count) - values);
 }
 
 } /* namespace */
 
-constinit const WalkKernels kPortableWalkKernels = {make_tables, product, scan, below, least};
+constinit const WalkKernels kPortableWalkKernels = {plain_make_tables, plain_product, plain_scan, plain_below,
+													plain_least};
 
 } /* namespace vecext::packed */

@@ -5,6 +5,10 @@
 
 #include "hnsw/copy/use.h"
 
+extern "C" {
+#include "access/xact.h"
+}
+
 #include "hnsw/copy/build.h"
 #include "hnsw/copy/changes.h"
 #include "pages/merge_worker.h"
@@ -33,13 +37,10 @@ bool has_current_stamp(Relation index, const CopyEntry &entry)
 /* Of several searches, one asks. */
 bool is_turn_to_ask(CopyEntry &entry, uint32 now)
 {
-	uint32 quiet_until = entry.quiet_until;
-	const bool limit_changed = entry.refusal != Refusal::kNone && entry.refused_under != copy_memory;
-	if ((now < quiet_until && !limit_changed) ||
-		!entry.quiet_until.compare_exchange_strong(quiet_until, now + kSecondsBetweenRequests))
-		return false;
-	entry.refused_under = copy_memory;
-	return true;
+	uint32 asked_at = entry.asked_at;
+	const bool is_refused = now < entry.quiet_until && entry.refused_under == copy_memory;
+	return !is_refused && now >= asked_at + kSecondsBetweenRequests &&
+		   entry.asked_at.compare_exchange_strong(asked_at, now);
 }
 
 /* Searches have read as many records on pages as a build would. */

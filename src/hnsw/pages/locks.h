@@ -7,7 +7,7 @@
  *   1. kWorkerLock   the one background merge worker; nobody waits for it
  *   2. kVacuumLock   VACUUM; others only test it, by vacuum_goes_on()
  *   3. kGraphLock    exclusive: the one writer of the graph, which is a merge, a direct
- *                    insertion or VACUUM; shared: hnsw_check()
+ *                    insertion or VACUUM, or the builder of a packed copy; shared: hnsw_check()
  *
  * Buffer content locks. A scan holds one at a time.
  *
@@ -19,7 +19,8 @@
  * A page that a hint or the free space map names may be of any kind, so it is locked only
  * if that needs no waiting. A new page may be locked out of order: nothing leads to it yet.
  *
- * The launcher's spinlock (merge_launcher.cpp) belongs to no index. No lock is taken under it.
+ * The spinlocks of the launcher (merge_launcher.cpp) and of the copies' directory (copy/directory.h)
+ * belong to no index. No lock is taken under them.
  */
 #pragma once
 

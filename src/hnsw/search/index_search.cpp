@@ -158,10 +158,21 @@ void search_on_in_copy(IndexSearch *search)
 	if (!propose_more(search->proposals, search->reader, search->query, search->progress, search->found,
 					  search->layer.counters))
 		search_beam(search, current_entry_point(search->reader, search->query));
-	/* Only the pending rows among the ef nearest are known. */
-	if (search->pending_counters.entries > 0 &&
-		(!search->proposals.goes_on() || search->proposals.rank > search->progress.wants.ef))
+	if (search->pending_counters.entries > 0 && !search->proposals.goes_on())
 		complete_pending(search);
+	finish_batch(search);
+}
+
+/* A search of the copy goes on beyond ef rows, but only the pending rows among those are known. */
+void complete_pending_in_time(IndexSearch *search)
+{
+	const ScanProgress &progress = search->progress;
+	const Proposals &proposals = search->proposals;
+	if (!proposals.goes_on() || search->pending_counters.entries == 0 || progress.pending_complete ||
+		(progress.returned + proposals.rejected < progress.wants.ef && proposals.rank <= progress.wants.ef))
+		return;
+	drop_returned(search->found);
+	complete_pending(search);
 	finish_batch(search);
 }
 
@@ -224,6 +235,7 @@ void prepare_search(IndexSearch *search, const MetaPage &meta, Datum datum, bool
 
 void search_first(IndexSearch *search, const MetaPage &meta, Datum datum, bool is_null, const ScanWants &wants)
 {
+	search->progress = {};
 	search->progress.begun = position_for_marks(search->reader.index);
 	search->progress.wants = wants;
 	prepare_search(search, meta, datum, is_null, wants.ef);
@@ -248,6 +260,7 @@ const FoundRow *next_found(IndexSearch *search)
 {
 	ScanProgress &progress = search->progress;
 	for (;;) {
+		complete_pending_in_time(search);
 		const FoundRow *next = nullptr;
 		if (progress.returned < progress.returnable)
 			next = search->query.rescore != RescoreFrom::kNothing

@@ -16,8 +16,6 @@ namespace {
 /* Nodes looked at under a filter at least: fewer than by a walk, which meets them in worse
  * order. And the most that a scan is begun for. */
 constexpr double kScanEf = 100, kMostScanEf = 1000;
-/* The copy has no beam, and walks only as far as it must. */
-constexpr double kMostScanEfInCopy = 40000;
 static_assert(hnsw::RowFilter::kMostRows <= kMostAnnounced);
 
 /* One scan; the callbacks of hnsw::RowFilter get it. */
@@ -91,10 +89,10 @@ bool matches_lie_elsewhere(void *state)
 bool within_beam(const Scan &scan)
 {
 	const hnsw::IndexSearch *index = scan.plan.index;
-	if (index->proposals.goes_on())
-		return true;
 	const uint64 ef = index->progress.wants.ef;
 	const uint64 taken = scan.met() + index->rescoring.gone; /* dead ones that the search itself left out */
+	if (index->proposals.goes_on())
+		return true;
 	return scan.plan.filter == nullptr ? taken <= ef : taken * scan.choice.wanted <= ef * scan.choice.sought;
 }
 
@@ -138,8 +136,8 @@ bool begins_with_scan(const Choice &choice, const Batch &batch)
 		return false;
 	if (choice.strategy == Strategy::kGraph)
 		return choice.sought <= scan_ef(choice, batch);
-	if (situation.has_copy)
-		return choice.strategy != Strategy::kAmong && scan_ef(choice, batch) <= kMostScanEfInCopy;
+	if (walks_in_copy(situation.costs, choice.wanted, batch.expected_share))
+		return choice.strategy != Strategy::kAmong;
 	return choice.strategy == Strategy::kLazy && !situation.ranged && scan_ef(choice, batch) <= kMostScanEf;
 }
 
@@ -149,7 +147,7 @@ ScanEnd scan_index(const SearchPlan &plan, const ScanQuery &query, const hnsw::M
 	Scan scan = {plan, choice, batch, counters};
 	const double reach = choice.sought / std::clamp(batch.expected_share, 1e-9, 1.0);
 	const hnsw::RowFilter filter = {failing_rows, matches_lie_elsewhere, &scan,
-									static_cast<uint32>(std::min(reach, kMostScanEfInCopy))};
+									static_cast<uint32>(std::min(reach, kMostReachInCopy))};
 	start_scan(scan, query, meta, hnsw::IterativeScan::kOff, plan.filter != nullptr ? &filter : nullptr);
 	const ScanEnd end = take_rows(scan);
 	plan.index->progress.wants.filter = nullptr;

@@ -129,6 +129,14 @@ inline double expected_visits(const Outlook &outlook, double found)
 	return std::min(std::max(outlook.ef, found / share_of_matches(outlook)), std::max(outlook.reach, outlook.ef));
 }
 
+/* Up to which rank a scan begins in the copy. If the copy fails, a beam twice as wide takes over. */
+constexpr double kMostReachInCopy = 20000;
+
+inline bool walks_in_copy(const SearchCosts &costs, double wanted, double share)
+{
+	return costs.copy_step > 0 && wanted / share <= kMostReachInCopy;
+}
+
 /* Of a walk in the copy that reads so much of the rows it ranks. The copy's distances are nearly exact, so
  * it needs only the rows sought, not all that are wanted. */
 inline double copy_walk_cost(const SearchCosts &costs, const Outlook &outlook, double fetched)
@@ -141,7 +149,7 @@ inline double copy_walk_cost(const SearchCosts &costs, const Outlook &outlook, d
 
 inline double lazy_cost(const SearchCosts &costs, const Outlook &outlook)
 {
-	if (costs.copy_step > 0)
+	if (walks_in_copy(costs, outlook.wanted, share_of_matches(outlook)))
 		return copy_walk_cost(costs, outlook, 1);
 	return expected_visits(outlook, outlook.wanted) * (costs.visit + costs.fetch);
 }
@@ -150,7 +158,7 @@ inline double lazy_cost(const SearchCosts &costs, const Outlook &outlook)
 inline double steered_cost(const SearchCosts &costs, const Outlook &outlook)
 {
 	const double passing = std::clamp(outlook.members / std::max(outlook.nodes, 1.0), 0.0, 1.0);
-	if (costs.copy_step > 0)
+	if (walks_in_copy(costs, outlook.wanted, share_of_matches(outlook)))
 		return copy_walk_cost(costs, outlook, passing);
 	return expected_visits(outlook, outlook.wanted) * (costs.visit + passing * costs.fetch);
 }

@@ -51,10 +51,16 @@ Situation situation_of(const SearchPlan &plan, const ScanQuery &query, const Bat
 	const hnsw::IndexHandle *handle = plan.index->reader.handle;
 	const Coverage &coverage = batch.coverage;
 	const bool has_copy = batch.way == hnsw::GraphWay::kCopy;
-	const SearchCosts costs =
+	SearchCosts costs =
 		search_costs(value_bytes(handle), records_per_visit(handle->layouts[0]), query.estimates.operators);
+	if (has_copy)
+		costs = with_copy(costs, handle->format.dims, tbm_calculate_entries(Size{1024} * work_mem));
+	if (returned.before > 0)
+		costs.copy_step = 0; /* later batches walk on pages */
+	if (bitmap.members != nullptr && bitmap.members->lossy_pages > 0)
+		costs.exact_pages = 0;
 	return {
-		.costs = has_copy ? with_copy(costs, handle->format.dims, tbm_calculate_entries(Size{1024} * work_mem)) : costs,
+		.costs = costs,
 		.pages = std::max<double>(RelationGetNumberOfBlocks(plan.heap), 1),
 		.filtered = plan.filter != nullptr,
 		.has_bitmap = bitmap.source != nullptr,

@@ -87,6 +87,7 @@ bool search_graph(const SearchPlan &plan, const ScanQuery &query, const hnsw::Me
 														: ScanEnd::kTooFew;
 	if (end == ScanEnd::kTooFew) {
 		leave_copy(batch);
+		batch.situation.costs.copy_step = 0; /* this walk and its retries cost what pages do */
 		hnsw::prepare_search(plan.index, meta, query.value, query.is_null, kUpperEf);
 		widen_for_rescoring(plan, choice);
 		counters.ef = choice.ef;

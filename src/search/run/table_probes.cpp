@@ -29,6 +29,8 @@ void fill_bitmap(PlanBitmap &bitmap)
 double TableProbes::make_bitmap()
 {
 	fill_bitmap(bitmap_);
+	if (bitmap_.members->lossy_pages > 0)
+		batch_.situation.costs.exact_pages = 0; /* BRIN's is lossy whatever work_mem says */
 	counters_.members = members();
 	return counters_.members;
 }

@@ -13,12 +13,12 @@
 namespace vecext::packed {
 namespace {
 
-class WalkKernelSet : public testing::TestWithParam<InstructionSet> {
+class WalkKernelSet : public testing::TestWithParam<int> {
 protected:
 	void SetUp() override
 	{
 		const InstructionSet before = kernels().set;
-		if (!select_kernels(GetParam()))
+		if (!select_kernels(static_cast<InstructionSet>(GetParam())))
 			GTEST_SKIP() << "this CPU lacks the instruction set";
 		tested = &walk_kernels();
 		select_kernels(before);
@@ -109,8 +109,7 @@ TEST_P(WalkKernelSet, ComparisonsFindTheFirstLeastAndThoseBelow)
 	}
 }
 
-INSTANTIATE_TEST_SUITE_P(Sets, WalkKernelSet,
-						 testing::Values(InstructionSet::kPortable, InstructionSet::kAvx2, InstructionSet::kAvx512));
+INSTANTIATE_TEST_SUITE_P(Sets, WalkKernelSet, testing::Range(0, static_cast<int>(InstructionSet::kAvx512) + 1));
 
 } /* namespace */
 } /* namespace vecext::packed */
