@@ -84,7 +84,8 @@ class Run:
         record(COPY, f"{label}time to build the copy", time.perf_counter() - start, "s")
         if (state := self.copy.value("SELECT coalesce(reason, state) FROM hnsw_copy_stats('nearest')")) != "ready":
             raise SystemExit(f"the index has no copy: {state}")
-        record(COPY, f"{label}size of the copy", self.copy.value("SELECT (hnsw_copy_stats('nearest')).bytes") / 1e6, "MB")
+        size = self.copy.value("SELECT bytes FROM hnsw_copy_stats('nearest')")
+        record(COPY, f"{label}size of the copy", size / 1e6, "MB")
 
     def curves(self, systems: Mapping[str, System], label: str) -> None:
         efs = {name: self.efs_up_to(system, max(RECALLS)) for name, system in systems.items()}
@@ -166,7 +167,7 @@ def main() -> None:
         systems[SYMPHONY] = SymphonyQG(base, options.base.with_suffix(".symphonyqg"), options.reuse_peer == "yes")
     if "compact" in options.peers:
         run.build(vars(options)["with"] + ", layout = compact", "compact, ")
-        run.curves(systems, "compact, ")
+        run.curves({COPY: run.copy, PAGES: run.pages}, "compact, ")
     run.build(vars(options)["with"], "")
     run.curves(systems, "")
     run.compare("100 rows, ef_search 100", {(name, Request(100, k=100)): system for name, system in systems.items()})
