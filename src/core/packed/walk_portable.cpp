@@ -36,17 +36,17 @@ void plain_scan(const Edges &edges, const uint8_t *tables, uint32_t dims, ScanTe
 	const auto *codes = reinterpret_cast<const uint8_t *>(&edges + 1);
 	for (size_t at = 0; at < sizeof(Edges); at += kCacheLine)
 		__builtin_prefetch(static_cast<const char *>(ahead) + at);
-	uint32_t low[16] = {}, high[16] = {};
+	uint32_t sums[kGroupSlots] = {}; /* by byte: the low halves, then the high ones */
 	for (uint32_t at = 0; at < 4 * dims; at += 16) {
 		__builtin_prefetch(static_cast<const char *>(ahead) + sizeof(Edges) + at);
 		for (uint32_t byte = 0; byte < 16; byte++) {
-			low[byte] += tables[at + (codes[at + byte] & 15)];
-			high[byte] += tables[at + (codes[at + byte] >> 4)];
+			sums[byte] += tables[at + (codes[at + byte] & 15)];
+			sums[16 + byte] += tables[at + (codes[at + byte] >> 4)];
 		}
 	}
 	const float zero = kTableTop / 8.0f * static_cast<float>(dims);
 	for (uint32_t slot = 0; slot < kGroupSlots; slot++) {
-		const uint32_t sum = (slot < 16 ? low : high)[slot % 8 * 2 + slot / 8 % 2];
+		const uint32_t sum = sums[slot / 16 * 16 + slot % 8 * 2 + slot / 8 % 2];
 		const float signed_sum = (static_cast<float>(sum) - zero) * terms.table_unit;
 		const auto scale = std::bit_cast<float>(uint32_t{edges.scale[slot]} << 16);
 		estimates[slot] = (terms.score + edges.add[slot]) + scale * signed_sum;
