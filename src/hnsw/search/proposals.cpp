@@ -25,7 +25,7 @@ struct Round {
 	SearchCounters &counters;
 };
 
-/* The numbers are fitted so that a value of hnsw.ef_search has at least the recall that it has on pages.
+/* The numbers are fitted so that a value of hnsw.ef_search has about the recall that it has on pages, or more.
  * The slack decides on clustered data, the floor on data of few true dimensions, and the ceiling on data
  * without clusters. The suite hnsw_recall checks them. */
 packed::EndRule end_rule(const Round &round)
