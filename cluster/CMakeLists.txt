@@ -1,5 +1,5 @@
 # The sidecar, vecextd. One static library for each layer, linked downwards only:
-# api -> dispatch -> collection -> shard -> postgres; everyone may use model.
+# api -> dispatch, snapshot -> collection -> shard -> postgres; everyone may use model.
 cmake_minimum_required(VERSION 3.25)
 project(vecextd CXX)
 
@@ -30,6 +30,8 @@ find_package(ZLIB REQUIRED)
 find_package(PkgConfig REQUIRED)
 pkg_check_modules(PQ REQUIRED IMPORTED_TARGET libpq)
 pkg_check_modules(JWT REQUIRED IMPORTED_TARGET libjwt)
+pkg_check_modules(CURL REQUIRED IMPORTED_TARGET libcurl)
+pkg_check_modules(SNAPSHOT_FORMATS REQUIRED IMPORTED_TARGET liblz4 libcbor pugixml)
 find_package(Protobuf REQUIRED)
 pkg_check_modules(GRPC REQUIRED IMPORTED_TARGET grpc++)
 find_library(GRPC_REFLECTION grpc++_reflection REQUIRED)
@@ -69,6 +71,8 @@ endfunction()
 add_subdirectory(${CMAKE_CURRENT_SOURCE_DIR}/../src/core core)
 
 add_layer(model model simdjson::simdjson)
+add_layer(files files model)
+add_layer(web web files model spdlog::spdlog PkgConfig::CURL)
 add_layer(turns turns Threads::Threads)
 add_layer(process process logging Threads::Threads)
 add_layer(rpc rpc turns model logging PkgConfig::GRPC OpenSSL::Crypto Threads::Threads)
@@ -79,28 +83,29 @@ add_layer(postgres postgres process turns model logging PkgConfig::PQ Threads::T
 add_layer(replica replica model)
 add_layer(shard shard replica peer wire postgres model vecext_core simdjson::simdjson)
 add_layer(collection collection shard postgres model vecext_core)
+add_layer(snapshot snapshot collection web files config logging PkgConfig::SNAPSHOT_FORMATS OpenSSL::Crypto)
 add_layer(replication replication shard replica peer model logging)
 add_layer(dispatch dispatch replication consensus peer collection model)
 add_layer(config config model yaml-cpp)
 add_layer(logging logging config spdlog::spdlog)
 add_layer(telemetry telemetry PkgConfig::PROMETHEUS)
 add_layer(auth auth model simdjson::simdjson PkgConfig::JWT OpenSSL::Crypto)
-add_layer(http api/http turns spdlog::spdlog OpenSSL::SSL OpenSSL::Crypto ZLIB::ZLIB Threads::Threads)
+add_layer(http api/http api_common files turns spdlog::spdlog OpenSSL::SSL OpenSSL::Crypto ZLIB::ZLIB Threads::Threads)
 add_layer(api_common api/common auth model vecext_core)
-add_layer(api_rest api/rest api_common dispatch http auth config logging telemetry model vecext_core simdjson::simdjson)
+add_layer(api_rest api/rest api_common dispatch snapshot http auth config logging telemetry model vecext_core simdjson::simdjson)
 
 file(GLOB protos CONFIGURE_DEPENDS ${CMAKE_CURRENT_SOURCE_DIR}/api/grpc/proto/*.proto)
 add_library(grpc_messages STATIC)
 target_messages(grpc_messages ${protos})
 
 # The whole archive: descriptions of services are asked for by name only.
-add_layer(api_grpc api/grpc api_common rpc $<LINK_LIBRARY:WHOLE_ARCHIVE,grpc_messages> dispatch auth config telemetry model vecext_core simdjson::simdjson
+add_layer(api_grpc api/grpc api_common rpc $<LINK_LIBRARY:WHOLE_ARCHIVE,grpc_messages> dispatch snapshot auth config telemetry model vecext_core simdjson::simdjson
 	spdlog::spdlog PkgConfig::GRPC ${GRPC_REFLECTION} Threads::Threads)
 # Fields that Qdrant calls deprecated are still read.
 target_compile_options(api_grpc PRIVATE -Wno-deprecated-declarations)
 
 compile_cheaply(-O0 config)
-compile_cheaply(-O1 consensus process replica replication)
+compile_cheaply(-O1 consensus process replica replication web)
 
 file(GLOB main_sources CONFIGURE_DEPENDS ${CMAKE_CURRENT_SOURCE_DIR}/*.cpp)
 add_executable(vecextd)

@@ -19,6 +19,8 @@
 #include "api/rest/collection_routes.h"
 #include "api/rest/point_routes.h"
 #include "api/rest/service_routes.h"
+#include "api/rest/snapshot_codec.h"
+#include "api/rest/snapshot_routes.h"
 #include "collection/table_of_content.h"
 #include "consensus/etcd_store.h"
 #include "config/version.h"
@@ -26,6 +28,7 @@
 #include "peer/network.h"
 #include "postgres/extension_update.h"
 #include "replication/replication.h"
+#include "snapshot/snapshots.h"
 #include "telemetry/process.h"
 
 namespace vecext {
@@ -43,6 +46,9 @@ constexpr size_t kLargeBody = 64 * 1024;
 
 /* For running requests at the end. */
 constexpr std::chrono::seconds kDrainTime{30};
+
+/* For stopped snapshots to drop their tables. */
+constexpr std::chrono::seconds kCleanUpTime{10};
 
 /* That this process may use at a time. */
 unsigned cores()
@@ -204,6 +210,20 @@ api::TlsFiles tls_files(const Settings &settings)
 	return {settings.tls.cert, settings.tls.key, verify ? settings.tls.ca_cert : std::string(), settings.tls.cert_ttl};
 }
 
+/* Nodes that share an authority can download each other's snapshots. */
+web::Certificates client_certificates(const Settings &settings)
+{
+	web::Certificates certificates;
+	std::error_code absent;
+	if (settings.service.enable_tls && std::filesystem::is_regular_file(settings.tls.ca_cert, absent))
+		certificates.authority = settings.tls.ca_cert;
+	if (settings.service.enable_tls && settings.service.verify_https_client_certificate) {
+		certificates.certificate = settings.tls.cert;
+		certificates.key = settings.tls.key;
+	}
+	return certificates;
+}
+
 /* Founding or joining cannot be undone, and a second peer that joins and then ends takes the majority
  * with it. So a taken port or a bad certificate must stop the start before that. */
 void try_api_ports(const Settings &settings)
@@ -272,6 +292,7 @@ Node::Node(const Settings &settings)
 			start_as_peer();
 		else
 			start_alone();
+		start_snapshots();
 		start_apis();
 	} catch (...) {
 		stop();
@@ -289,6 +310,8 @@ void Node::start_alone()
 /* The port opens before etcd starts, which needs its tunnels. PostgreSQL starts beside etcd. */
 void Node::start_as_peer()
 {
+	if (!settings_.startup_snapshots.is_empty())
+		throw snapshot::recovery_in_cluster();
 	network_ = std::make_shared<peer::Network>(network_options(settings_, peer_id_));
 	store_ = std::make_unique<consensus::EtcdStore>(consensus_options(settings_, peer_id_), *network_);
 	replication_ = std::make_shared<replication::Replication>(*store_, *network_, !settings_.storage.recovery_mode);
@@ -303,6 +326,21 @@ void Node::start_as_peer()
 	});
 	opening.get();
 	cluster_ = std::make_shared<dispatch::Cluster>(*toc_, *store_, *network_, *replication_);
+}
+
+void Node::start_snapshots()
+{
+	snapshots_ =
+		std::make_shared<snapshot::Snapshots>(snapshot::Context{.toc = toc_,
+																.pool = pool_,
+																.codec = api::rest::snapshot_codec(),
+																.settings = settings_.snapshots,
+																.storage_path = settings_.storage.storage_path,
+																.has_own_postgres = postgres_ != nullptr,
+																.is_peer = settings_.cluster.enabled,
+																.cores = cores(),
+																.certificates = client_certificates(settings_)});
+	snapshots_->recover_at_start(settings_.startup_snapshots);
 }
 
 void Node::start_apis()
@@ -331,6 +369,8 @@ void Node::stop_apis()
 	std::jthread impatience([&](const std::stop_token &token) {
 		std::unique_lock lock(mutex);
 		stopped.wait_for(lock, token, kDrainTime, [] { return false; });
+		if (!token.stop_requested() && snapshots_)
+			snapshots_->stop();
 		if (!token.stop_requested() && dispatcher_)
 			dispatcher_->end_calls();
 		if (!token.stop_requested() && replication_)
@@ -346,6 +386,12 @@ void Node::stop_apis()
 void Node::stop()
 {
 	stop_apis();
+	if (snapshots_) {
+		snapshots_->stop();
+		if (!snapshots_->wait_until_idle(kCleanUpTime))
+			toc_->end_calls(); /* a recovery may be waiting for an index build */
+		snapshots_.reset();
+	}
 	if (replication_)
 		replication_->end_calls();
 	if (store_)
@@ -414,9 +460,11 @@ void Node::open_collections(const std::string &conninfo)
 void Node::start_http()
 {
 	const auto service = std::make_shared<const api::rest::Service>(
-		api::rest::Service{settings_, dispatcher_, requests_, random_uuid(), cores(), pool_size(settings_)});
+		api::rest::Service{settings_, dispatcher_, requests_, random_uuid(), cores(), pool_size(settings_),
+						   [snapshots = snapshots_] { return snapshots->activity(); }});
 	std::vector<api::rest::Route> routes = api::rest::service_routes(service);
-	for (const auto &more : {api::rest::collection_routes(dispatcher_), api::rest::point_routes(dispatcher_)})
+	for (const auto &more : {api::rest::collection_routes(dispatcher_), api::rest::point_routes(dispatcher_),
+							 api::rest::snapshot_routes(snapshots_)})
 		routes.insert(routes.end(), more.begin(), more.end());
 	if (settings_.storage.recovery_mode)
 		api::rest::restrict_to_recovery(routes, *settings_.storage.recovery_mode);
@@ -425,9 +473,10 @@ void Node::start_http()
 	const config::ServiceSettings &settings = settings_.service;
 	const api::TlsFiles tls = tls_files(settings_);
 	const auto router = std::make_shared<const api::rest::Router>(std::move(routes), authenticator_);
-	const uint16_t port =
-		http_->listen({settings.host, settings.http_port, rest_handler(router), settings.enable_tls ? &tls : nullptr,
-					   [router](const api::http::Request &request) { return router->change_patience(request); }});
+	const uint16_t port = http_->listen(
+		{settings.host, settings.http_port, rest_handler(router), settings.enable_tls ? &tls : nullptr,
+		 [router](const api::http::Request &request) { return router->change_patience(request); },
+		 [router](const api::http::Request &head, auto length) { return router->admit_upload(head, length); }});
 	spdlog::info("REST API listens on {}:{}{}", settings.host, port, settings.enable_tls ? " (TLS)" : "");
 	if (settings.metrics_port) {
 		const auto metrics =
@@ -440,7 +489,8 @@ void Node::start_http()
 void Node::start_grpc()
 {
 	std::vector<api::grpc::Method> methods = api::grpc::service_methods();
-	for (const auto &more : {api::grpc::collection_methods(dispatcher_), api::grpc::point_methods(dispatcher_)})
+	for (const auto &more : {api::grpc::collection_methods(dispatcher_), api::grpc::point_methods(dispatcher_),
+							 api::grpc::snapshot_methods(snapshots_)})
 		methods.insert(methods.end(), more.begin(), more.end());
 	if (settings_.storage.recovery_mode)
 		api::grpc::restrict_to_recovery(methods, *settings_.storage.recovery_mode);

@@ -27,6 +27,9 @@ class Network;
 namespace replication {
 class Replication;
 }
+namespace snapshot {
+class Snapshots;
+}
 
 class Node {
 public:
@@ -44,6 +47,7 @@ public:
 private:
 	void start_alone();
 	void start_as_peer();
+	void start_snapshots();
 	void start_apis();
 	std::string start_postgres();
 	void open_collections(const std::string &conninfo);
@@ -64,6 +68,7 @@ private:
 	std::shared_ptr<replication::Replication> replication_;
 	std::shared_ptr<dispatch::Cluster> cluster_;
 	std::shared_ptr<dispatch::Dispatcher> dispatcher_;
+	std::shared_ptr<snapshot::Snapshots> snapshots_;
 	std::shared_ptr<const auth::Authenticator> authenticator_;
 	std::shared_ptr<telemetry::RequestStatistics> requests_;
 	std::unique_ptr<api::http::Server> http_;

@@ -104,11 +104,6 @@ CREATE OR REPLACE VIEW collection_indexes AS
 		LEFT JOIN payload_indexes p ON p.collection = c.number AND i.relname = format('%s_%s', r.relname, p.index_suffix);
 )";
 
-std::string number_text(uint64_t number)
-{
-	return std::to_string(number);
-}
-
 /* ---- who uses the database ---- */
 
 /* A session of one, if there is any: its PID, name and database. Poolers may append to a
@@ -300,9 +295,9 @@ void Catalog::alter(const StoredCollection &before, const StoredCollection &afte
 	run(alter_script(before, after));
 }
 
-void Catalog::drop(const StoredCollection &collection)
+void Catalog::drop(const StoredCollection &collection, const std::string &successor_script)
 {
-	run(drop_script(collection));
+	run(drop_script(collection) + ";\n" + successor_script);
 }
 
 void Catalog::check_payload_index(const std::string &path, const model::PayloadFieldSchema &schema)
@@ -324,14 +319,7 @@ std::map<std::string, uint64_t> Catalog::load_aliases()
 
 void Catalog::change_aliases(const std::map<std::string, std::optional<uint64_t>> &changes)
 {
-	std::string sql;
-	for (const auto &[alias, number] : changes) {
-		sql += "DELETE FROM qdrant_storage.aliases WHERE alias = " + quote_literal(alias) + ";\n";
-		if (number)
-			sql += "INSERT INTO qdrant_storage.aliases VALUES (" + quote_literal(alias) + ", " + number_text(*number) +
-				   ");\n";
-	}
-	run(sql);
+	run(aliases_script(changes));
 }
 
 /* ---- the node ---- */

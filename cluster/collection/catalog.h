@@ -60,7 +60,10 @@ public:
 	/* Rows, tables, indexes and views, as catalog_script.h describes. */
 	void create(const StoredCollection &collection);
 	void alter(const StoredCollection &before, const StoredCollection &after);
-	void drop(const StoredCollection &collection);
+	void drop(const StoredCollection &collection, const std::string &successor_script = "");
+
+	/* A script of catalog_script.h. */
+	void run(const std::string &script);
 
 	/* Throws what building this index would throw for an empty table. Changes nothing. */
 	void check_payload_index(const std::string &path, const model::PayloadFieldSchema &schema);
@@ -91,7 +94,6 @@ private:
 
 	using Work = std::function<void(postgres::Connection &)>;
 	void change(const Work &work);
-	void run(const std::string &script); /* change() of it */
 
 	std::shared_ptr<postgres::Pool> pool_;
 	std::string node_id_;

@@ -26,12 +26,13 @@ namespace {
 
 /* ---- tables ---- */
 
-std::vector<std::string> local_tables(const StoredCollection &collection)
+std::vector<std::string> local_tables(const StoredCollection &collection, const StagedTables &staged = {})
 {
 	std::vector<std::string> tables;
 	tables.reserve(collection.shards.size());
 	for (const shard::ShardState &shard : collection.shards)
-		tables.push_back(shard::shard_table(collection.number, shard.shard));
+		tables.push_back(staged.contains(shard.shard) ? staged.at(shard.shard).name
+													  : shard::shard_table(collection.number, shard.shard));
 	return tables;
 }
 
@@ -49,16 +50,26 @@ std::string create_index_sql(const std::string &table, const std::string &suffix
 
 std::string create_table_sql(const StoredCollection &collection, const std::string &table)
 {
-	std::string sql = "CREATE TABLE qdrant_storage." + table +
-					  " (id point_id PRIMARY KEY, version bigint NOT NULL, payload jsonb NOT NULL DEFAULT '{}'";
+	return columns_script(collection, table) + primary_key_script(table) + vector_indexes_script(collection, table) +
+		   payload_indexes_script(collection, table);
+}
+
+/* The operation only grows, since counts and versions are compared by it. */
+std::string enter_staged_sql(const StoredCollection &collection, model::ShardId shard, const StagedTable &staged)
+{
+	const std::string table = shard::shard_table(collection.number, shard);
+	std::vector<std::string> suffixes = {"pkey"};
 	for (const StoredVector &vector : collection.vectors)
-		sql += fmt::format(", {} {}", vector.column, sql_type(collection, vector));
-	sql += ") WITH (fillfactor = 90);\n";
-	for (const StoredVector &vector : collection.vectors)
-		sql += create_index_sql(table, vector.column, vector.index);
-	for (const auto &[path, index] : collection.payload_indexes)
-		sql += create_index_sql(table, index.suffix, payload_index_definition(path, index.schema));
-	return sql;
+		suffixes.push_back(vector.column);
+	for (const auto &index : collection.payload_indexes)
+		suffixes.push_back(index.second.suffix);
+	std::string sql = fmt::format("ALTER TABLE qdrant_storage.{} RENAME TO {};\n", staged.name, table);
+	for (const std::string &suffix : suffixes)
+		sql += fmt::format("ALTER INDEX IF EXISTS qdrant_storage.{0}_{2} RENAME TO {1}_{2};\n", staged.name, table,
+						   suffix);
+	return sql + fmt::format("UPDATE qdrant_storage.shards SET operation = greatest(operation + 1, {}), points = {}"
+							 " WHERE collection = {} AND shard = {};\n",
+							 staged.operation, staged.points, collection.number, shard);
 }
 
 std::string alter_table_sql(const StoredCollection &before, const StoredCollection &after, const std::string &table)
@@ -113,13 +124,13 @@ std::string view_columns(const StoredCollection &collection, const char *pattern
 	return list;
 }
 
-std::string select_local_points(const StoredCollection &collection)
+std::string select_local_points(const StoredCollection &collection, const StagedTables &staged = {})
 {
 	if (collection.shards.empty())
 		return "SELECT " + view_columns(collection, "NULL::{2} AS {1}") + " WHERE false";
 	const std::string columns = view_columns(collection, "{0} AS {1}");
 	std::string sql;
-	for (const std::string &table : local_tables(collection))
+	for (const std::string &table : local_tables(collection, staged))
 		sql += fmt::format("{}SELECT {} FROM qdrant_storage.{}", sql.empty() ? "" : " UNION ALL ", columns, table);
 	return sql;
 }
@@ -198,7 +209,42 @@ std::string changing_values(const StoredCollection &collection)
 
 } /* namespace */
 
+std::string columns_script(const StoredCollection &collection, const std::string &table)
+{
+	std::string sql = "CREATE TABLE qdrant_storage." + table +
+					  " (id point_id NOT NULL, version bigint NOT NULL, payload jsonb NOT NULL DEFAULT '{}'";
+	for (const StoredVector &vector : collection.vectors)
+		sql += fmt::format(", {} {}", vector.column, sql_type(collection, vector));
+	return sql + ") WITH (fillfactor = 90);\n";
+}
+
+std::string primary_key_script(const std::string &table)
+{
+	return fmt::format("ALTER TABLE qdrant_storage.{} ADD PRIMARY KEY (id);\n", table);
+}
+
+std::string vector_indexes_script(const StoredCollection &collection, const std::string &table)
+{
+	std::string sql;
+	for (const StoredVector &vector : collection.vectors)
+		sql += create_index_sql(table, vector.column, vector.index);
+	return sql;
+}
+
+std::string payload_indexes_script(const StoredCollection &collection, const std::string &table)
+{
+	std::string sql;
+	for (const auto &[path, index] : collection.payload_indexes)
+		sql += create_index_sql(table, index.suffix, payload_index_definition(path, index.schema));
+	return sql;
+}
+
 std::string create_script(const StoredCollection &collection)
+{
+	return create_from_staged_script(collection, {});
+}
+
+std::string create_from_staged_script(const StoredCollection &collection, const StagedTables &staged)
 {
 	std::string sql = fmt::format("SELECT setval('qdrant_storage.collection_numbers', greatest(last_value, {0})) FROM "
 								  "qdrant_storage.collection_numbers;\n"
@@ -211,9 +257,42 @@ std::string create_script(const StoredCollection &collection)
 		sql += rows_sql(collection);
 	for (const shard::ShardState &shard : collection.shards)
 		sql += fmt::format("INSERT INTO qdrant_storage.shards VALUES ({}, {});\n", collection.number, shard.shard);
-	for (const std::string &table : local_tables(collection))
-		sql += create_table_sql(collection, table);
+	for (const shard::ShardState &shard : collection.shards)
+		sql += staged.contains(shard.shard)
+				   ? enter_staged_sql(collection, shard.shard, staged.at(shard.shard))
+				   : create_table_sql(collection, shard::shard_table(collection.number, shard.shard));
 	return sql + create_whole_view_sql(collection) + create_local_view_sql(collection);
+}
+
+/* The staged tables are locked first. Autovacuum may hold them for a second, and no search waits for them. */
+std::string replace_shards_script(const StoredCollection &before, const StoredCollection &after,
+								  const StagedTables &staged)
+{
+	std::string sql;
+	for (const auto &table : staged)
+		sql += fmt::format("LOCK TABLE qdrant_storage.{};\n", table.second.name);
+	if (!staged.empty())
+		sql += fmt::format("CREATE OR REPLACE VIEW qdrant.{} AS {};\n", view_name(after),
+						   select_local_points(after, staged));
+	for (const auto &[shard, table] : staged)
+		sql += fmt::format("DROP TABLE qdrant_storage.{};\n", shard::shard_table(after.number, shard)) +
+			   enter_staged_sql(after, shard, table);
+	return sql +
+		   fmt::format("UPDATE qdrant_storage.collections SET ring = {} WHERE number = {};\n",
+					   static_cast<int>(after.ring), after.number) +
+		   alter_script(before, after);
+}
+
+std::string aliases_script(const std::map<std::string, std::optional<uint64_t>> &changes)
+{
+	std::string sql;
+	for (const auto &change : changes) {
+		const std::string alias = quote_literal(change.first);
+		sql += fmt::format("DELETE FROM qdrant_storage.aliases WHERE alias = {};\n", alias);
+		if (const std::optional<uint64_t> &number = change.second)
+			sql += fmt::format("INSERT INTO qdrant_storage.aliases VALUES ({}, {});\n", alias, *number);
+	}
+	return sql;
 }
 
 std::string alter_script(const StoredCollection &before, const StoredCollection &after)

@@ -22,4 +22,28 @@ bool alters_tables(const StoredCollection &before, const StoredCollection &after
 
 std::string drop_script(const StoredCollection &collection);
 
+/* Points each alias at the collection of that number, or deletes it. */
+std::string aliases_script(const std::map<std::string, std::optional<uint64_t>> &changes);
+
+/* The parts of a shard's table, each by itself. `table` is without its schema. */
+std::string columns_script(const StoredCollection &collection, const std::string &table);
+std::string payload_indexes_script(const StoredCollection &collection, const std::string &table);
+std::string vector_indexes_script(const StoredCollection &collection, const std::string &table);
+std::string primary_key_script(const std::string &table);
+
+/* A table that has all these parts and its points, but is not in the catalog yet. */
+struct StagedTable {
+	std::string name;
+	uint64_t operation = 0, points = 0;
+};
+using StagedTables = std::map<model::ShardId, StagedTable>;
+
+/* As create_script(), on a single node. Shards without a staged table are empty. */
+std::string create_from_staged_script(const StoredCollection &collection, const StagedTables &staged);
+
+/* `after` may differ in its ring and in added payload indexes. The view stays the same object, with
+ * its privileges and all that depends on it. */
+std::string replace_shards_script(const StoredCollection &before, const StoredCollection &after,
+								  const StagedTables &staged);
+
 } /* namespace vecext::collection */

@@ -34,12 +34,7 @@ Collection::Collection(CollectionContext context, StoredCollection stored)
 
 Collection::StatePtr Collection::make_state(StoredCollection stored, const State *before) const
 {
-	shard::ShardSchema schema;
-	for (const StoredVector &vector : stored.vectors)
-		schema.vectors.push_back(vector_column(stored.config, vector));
-	schema.payload_indexes = stored.payload_indexes;
-	schema.indexing_threshold_kb = stored.config.optimizers.indexing_threshold.value_or(0);
-	schema.revision = stored.revision;
+	shard::ShardSchema schema = schema_of(stored);
 	shard::ShardHolder shards = open_shards(context_, stored, before ? &before->shards : nullptr);
 	auto metadata = std::make_shared<const model::CollectionMetadata>(metadata_of(stored));
 	return std::make_shared<const State>(
@@ -85,6 +80,9 @@ void Collection::adopt_catalog()
 	if (!stored)
 		throw model::collection_not_found(name_);
 	const StatePtr before = state();
+	if (!context_.network)
+		for (const shard::ShardState &shard : stored->shards)
+			before->shards.find_local(shard.shard)->catch_up(shard);
 	set_state(*std::move(stored));
 	in_doubt_ = false;
 	update_builds(before->stored);
@@ -197,17 +195,20 @@ turns::TableTurns::Turn Collection::turn_for_change()
 	if (!context_.network)
 		return turns_.for_change();
 	return turns_.for_change([this] {
-		build_interrupted_ = true;
+		build_interrupted_ = snapshot_interrupted_ = true;
 		context_.worker->cancel(this);
 	});
 }
 
-void Collection::drop()
+void Collection::drop(const std::string &successor_script)
 {
 	dropped_ = true;
 	try {
-		const turns::TableTurns::Turn turn = turns_.for_change([this] { context_.worker->cancel(this); });
-		context_.catalog->drop(state()->stored);
+		const turns::TableTurns::Turn turn = turns_.for_change([this] {
+			snapshot_interrupted_ = true;
+			context_.worker->cancel(this);
+		});
+		context_.catalog->drop(state()->stored, successor_script);
 	} catch (...) {
 		if (!context_.network) {
 			dropped_ = false;

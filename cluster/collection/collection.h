@@ -22,6 +22,7 @@
 #include "collection/rate_limiter.h"
 #include "collection/read_admission.h"
 #include "collection/shard_reads.h"
+#include "collection/staged_shards.h"
 #include "collection/usage_meter.h"
 #include "model/collection_info.h"
 #include "model/query.h"
@@ -90,9 +91,19 @@ public:
 	bool lacks_field_index(const std::string &path) const;
 
 	/* Drops its tables. From then on, and meanwhile, calls throw collection_not_found. If that
-	 * fails, a single node serves it again, but a peer does not. */
-	void drop();
+	 * fails, a single node serves it again, but a peer does not. `successor_script` runs in the
+	 * same transaction. */
+	void drop(const std::string &successor_script = "");
 	bool is_dropped() const { return dropped_; }
+
+	/* Calls `read` while no change alters the tables; updates go on. A change waits for the end, but
+	 * a drop, or a change in a cluster, sets `interrupted`. Throws if `stop` is set before it begins. */
+	using TableReader = std::function<void(const StoredCollection &, const std::atomic<bool> &interrupted)>;
+	void with_fixed_tables(const std::atomic<bool> &stop, const TableReader &read);
+
+	/* On a single node: the staged tables take the place of their shards, in one transaction. Throws
+	 * kLockNotAvailable after a short wait, and may then be called again. */
+	void replace_shards(const StagedShards &staged, const Amendment &amendment, const ChangeRules &rules);
 
 	model::CollectionInfo info(); /* of all shards, wherever they are */
 
@@ -233,6 +244,7 @@ private:
 
 	IndexBuilds builds_;
 	std::atomic<bool> build_interrupted_ = false; /* by a change, so the build begins again */
+	std::atomic<bool> snapshot_interrupted_ = false;
 
 	RateLimiter reads_, writes_;
 	UsageMeter usage_;

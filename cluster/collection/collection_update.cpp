@@ -228,11 +228,11 @@ std::vector<shard::UpdateOutcome> Collection::update_tables(const State &state, 
 															const model::UpdateParams &params)
 {
 	const auto until = end_of_patience(params);
-	const auto parts = state.shards.split(std::move(operation));
 	const std::shared_lock columns(columns_, until);
 	if (!columns)
 		throw waited_too_long(params);
-	const StatePtr now = this->state();
+	const StatePtr now = this->state(); /* a recovery may have changed the ring */
+	const auto parts = now->shards.split(std::move(operation));
 	ShardCalls<shard::UpdateOutcome> calls;
 	for (const auto &part : parts) {
 		if (now.get() != &state)

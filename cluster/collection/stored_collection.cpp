@@ -121,6 +121,17 @@ std::string vector_index_name(const std::string &table, const StoredVector &vect
 	return table + "_" + vector.column;
 }
 
+shard::ShardSchema schema_of(const StoredCollection &stored)
+{
+	shard::ShardSchema schema;
+	for (const StoredVector &vector : stored.vectors)
+		schema.vectors.push_back(vector_column(stored.config, vector));
+	schema.payload_indexes = stored.payload_indexes;
+	schema.indexing_threshold_kb = stored.config.optimizers.indexing_threshold.value_or(0);
+	schema.revision = stored.revision;
+	return schema;
+}
+
 shard::VectorColumn vector_column(const model::CollectionConfig &config, const StoredVector &vector)
 {
 	shard::VectorColumn column;

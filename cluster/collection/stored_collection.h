@@ -60,6 +60,8 @@ std::string payload_index_definition(const std::string &path, const model::Paylo
 /* The name of the vector's index on a shard's table. */
 std::string vector_index_name(const std::string &table, const StoredVector &vector);
 
+shard::ShardSchema schema_of(const StoredCollection &stored);
+
 shard::VectorColumn vector_column(const model::CollectionConfig &config, const StoredVector &vector);
 
 } /* namespace vecext::collection */

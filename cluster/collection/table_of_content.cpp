@@ -3,6 +3,7 @@
  */
 #include "collection/table_of_content.h"
 
+#include "collection/catalog_script.h"
 #include "collection/placement.h"
 #include "model/error.h"
 #include "postgres/impatience.h"
@@ -21,6 +22,7 @@ TableOfContent::TableOfContent(std::shared_ptr<postgres::Pool> pool, NodeSetting
 	if (!network && context_.catalog->load_identity())
 		throw model::wrong_input(std::string("the database") + kBelongsToCluster);
 	context_.catalog->take_ownership();
+	drop_abandoned_tables(*pool);
 	if (network)
 		context_.catalog->limit_lock_waits();
 	context_.network = std::move(network);
@@ -156,11 +158,51 @@ void TableOfContent::create(const model::CollectionMetadata &wanted)
 							  "`. Restore the database, delete the collection, or remove the peer with force=true");
 	StoredCollection stored = new_collection(wanted, peer_id());
 	doubting(&in_doubt_, [&] { context_.catalog->create(stored); });
+	add_opened(std::move(stored));
+}
+
+void TableOfContent::add_opened(StoredCollection stored)
+{
 	const auto collection = std::make_shared<Collection>(context_, std::move(stored));
 	const std::lock_guard lock(changing_);
 	const std::unique_lock writing(mutex_);
-	collections_.try_emplace(wanted.name, collection); /* settle_doubts() may have opened it */
-	next_number_ = std::max(next_number_, wanted.number + 1);
+	collections_.try_emplace(collection->name(), collection); /* settle_doubts() may have opened it */
+	next_number_ = std::max(next_number_, collection->number() + 1);
+}
+
+/* The node's defaults stay out: the request has every setting that the collection had. */
+StoredCollection TableOfContent::plan(const AddCollection &added, const Amendment &amendment, Existing existing) const
+{
+	ChangeRules own = rules();
+	own.defaults = {};
+	model::ClusterState wanted = state();
+	if (existing == Existing::kReplace)
+		wanted.collections.erase(added.name);
+	apply_change(added, own, &wanted);
+	return new_collection(amended(*wanted.collections.at(added.name), amendment, own), peer_id());
+}
+
+void TableOfContent::create_from(const StagedShards &staged, const AddCollection &added, const Amendment &amendment,
+								 Existing existing)
+{
+	const std::lock_guard lock(ordering_);
+	settle_doubts();
+	StoredCollection stored = plan(added, amendment, existing);
+	std::map<std::string, std::optional<uint64_t>> kept_aliases;
+	for (const model::AliasDescription &alias : aliases())
+		if (alias.collection == added.name)
+			kept_aliases[alias.alias] = stored.number;
+	const std::string script = create_from_staged_script(stored, staged.tables()) + aliases_script(kept_aliases);
+	if (const std::shared_ptr<Collection> old = opened(added.name)) {
+		old->drop(script);
+		const std::lock_guard changing(changing_);
+		const std::unique_lock writing(mutex_);
+		collections_.erase(added.name);
+	} else {
+		doubting(&in_doubt_, [&] { context_.catalog->run(script); });
+	}
+	stored.shards = staged.counters_after(stored.shards);
+	add_opened(std::move(stored));
 }
 
 void TableOfContent::drop(Collection &collection)

@@ -40,6 +40,13 @@ public:
 	void adopt_collection(const std::string &name, const model::ClusterState &wanted);
 	void adopt_shared(const model::ClusterState &wanted);
 
+	/* On a single node, for a collection that comes with its points. plan() checks it and changes nothing.
+	 * create_from() enters it in one transaction. A collection that it replaces leaves it its aliases. */
+	enum class Existing : uint8_t { kRefuse, kReplace };
+	StoredCollection plan(const AddCollection &added, const Amendment &amendment, Existing existing) const;
+	void create_from(const StagedShards &staged, const AddCollection &added, const Amendment &amendment,
+					 Existing existing);
+
 	/* Collections, aliases and the next number, as they are here. */
 	model::ClusterState state() const;
 	ChangeRules rules() const;
@@ -75,6 +82,7 @@ private:
 	std::shared_ptr<Collection> listed(const std::string &name) const; /* under mutex_ or changing_ */
 	std::shared_ptr<Collection> opened(const std::string &name) const; /* listed or not; no alias */
 	void create(const model::CollectionMetadata &wanted);
+	void add_opened(StoredCollection stored);
 	void drop(Collection &collection);
 	void settle_doubts();
 

@@ -18,13 +18,21 @@ void note_if_given(const CLI::App &app, const char *flag, Flags &flags)
 		flags.unsupported.emplace_back(flag);
 }
 
+/* A path may have colons, but a collection's name has none. */
+std::optional<StartupSnapshots::OfCollection> snapshot_of_flag(const std::string &text)
+{
+	const size_t colon = text.rfind(':');
+	if (colon == std::string::npos || colon == 0 || colon + 1 == text.size())
+		return std::nullopt;
+	return StartupSnapshots::OfCollection{text.substr(0, colon), text.substr(colon + 1)};
+}
+
 } /* namespace */
 
 Flags parse_flags(int argc, char **argv, std::optional<int> &exit_status)
 {
 	Flags flags;
-	std::string ignored_text;
-	std::vector<std::string> ignored_list;
+	std::vector<std::string> snapshots;
 	bool ignored = false;
 	CLI::App app{"vecextd: Qdrant's API on PostgreSQL", "vecextd"};
 	app.set_version_flag("-V,--version", std::string("vecextd ") + kVersion + " (API of Qdrant " + kApiVersion + ")");
@@ -41,9 +49,13 @@ Flags parse_flags(int argc, char **argv, std::optional<int> &exit_status)
 	app.add_option("--bootstrap", flags.bootstrap, "Address of a peer of the cluster to join (or QDRANT_BOOTSTRAP)")
 		->check(not_empty);
 	app.add_flag("--reinit", ignored, "Of a cluster: forget its state");
-	app.add_option("--snapshot", ignored_list, "Snapshots to recover collections from");
-	app.add_option("--storage-snapshot", ignored_text, "Snapshot to recover the whole storage from");
-	app.add_flag("-f,--force-snapshot", ignored, "Overwrite collections by snapshots");
+	app.add_option("--snapshot", snapshots, "PATH:NAME restores a collection from a snapshot; may be repeated")
+		->check(
+			[](const std::string &text) { return snapshot_of_flag(text) ? "" : "expected PATH:NAME, not " + text; });
+	app.add_option("--storage-snapshot", flags.snapshots.storage,
+				   "Restore all collections and aliases of a full snapshot")
+		->check([](const std::string &text) { return std::string(text.empty() ? "the path is empty" : ""); });
+	app.add_flag("-f,--force-snapshot", flags.snapshots.force, "Let these snapshots replace existing collections");
 	app.add_flag("--stacktrace", ignored, "Show the stacks of a running server");
 	try {
 		app.parse(argc, argv);
@@ -51,7 +63,10 @@ Flags parse_flags(int argc, char **argv, std::optional<int> &exit_status)
 		/* 2 for a wrong command line, as Qdrant has it. */
 		exit_status = app.exit(error) == 0 ? 0 : 2;
 	}
-	for (const char *flag : {"--reinit", "--snapshot", "--storage-snapshot", "--force-snapshot", "--stacktrace"})
+	for (const std::string &text : snapshots)
+		if (const auto snapshot = snapshot_of_flag(text))
+			flags.snapshots.collections.push_back(*snapshot);
+	for (const char *flag : {"--reinit", "--stacktrace"})
 		note_if_given(app, flag, flags);
 	return flags;
 }

@@ -24,9 +24,6 @@ constexpr std::array kWithoutEffect{
 	"telemetry_disabled", /* nothing is ever sent anywhere */
 	"logger.span_events",
 	"logger.on_disk.buffer_size_bytes",
-	"storage.snapshots_path",
-	"storage.snapshots_config.",
-	"storage.temp_path",
 	"storage.low_memory_mode",
 	"storage.update_concurrency",
 	"storage.update_queue_size",
@@ -41,7 +38,6 @@ constexpr std::array kWithoutEffect{
 	"service.enable_static_content",
 	"service.hide_jwt_dashboard",
 	"service.hardware_reporting",
-	"service.enable_snapshot_url_recovery",
 	"cluster.", /* this and the next on a single node; see cluster.cpp */
 	"service.enforce_internal_auth",
 	"audit.",
@@ -70,7 +66,6 @@ constexpr std::array kMissing{
 	Missing{"storage.node_type", "Normal"},
 	Missing{"storage.optimizers_overwrite.", ""},
 	Missing{"storage.performance.update_rate_limit", ""},
-	Missing{"storage.snapshots_config.snapshots_storage", "local"},
 };
 
 bool covers(std::string_view known, std::string_view key)
@@ -225,6 +220,48 @@ void read_postgres(const Reader &reader, Layers &layers, PostgresSettings &out)
 		out.settings[name] = value->text;
 }
 
+/* Amazon's usual variables fill in what the settings leave out. */
+void read_s3(const Reader &reader, const char *const *environment, S3Settings &out)
+{
+	const auto read = [&](const char *key, std::string &value, std::initializer_list<const char *> variables) {
+		reader.read(std::string("storage.snapshots_config.s3_config.") + key, value);
+		const bool is_set = !value.empty();
+		for (const char *name : variables)
+			if (value.empty())
+				value = variable_of(environment, name).value_or("");
+		return is_set;
+	};
+	read("bucket", out.bucket, {});
+	read("region", out.region, {"AWS_REGION", "AWS_DEFAULT_REGION"});
+	read("endpoint_url", out.endpoint_url, {"AWS_ENDPOINT_URL", "AWS_ENDPOINT"});
+	read("secret_key", out.secret_key, {"AWS_SECRET_ACCESS_KEY"});
+	if (!read("access_key", out.access_key, {"AWS_ACCESS_KEY_ID"}))
+		out.session_token = variable_of(environment, "AWS_SESSION_TOKEN").value_or("");
+	if (out.region.empty())
+		out.region = "us-east-1";
+}
+
+void read_snapshots(const Reader &reader, const char *const *environment, Settings &settings)
+{
+	const auto read_unless_empty = [&](const char *key, std::string &value) {
+		std::string given;
+		reader.read(key, given);
+		if (!given.empty())
+			value = given;
+	};
+	SnapshotSettings &out = settings.snapshots;
+	out.temp_path = settings.storage.storage_path + "/tmp";
+	read_unless_empty("storage.snapshots_path", out.path);
+	read_unless_empty("storage.temp_path", out.temp_path);
+	read_unless_empty("storage.snapshots_config.snapshots_storage", out.storage);
+	std::transform(out.storage.begin(), out.storage.end(), out.storage.begin(),
+				   [](unsigned char c) { return std::tolower(c); });
+	read_s3(reader, environment, out.s3);
+	std::optional<bool> enabled;
+	reader.read("service.enable_snapshot_url_recovery", enabled);
+	out.enable_url_recovery = enabled.value_or(true);
+}
+
 Settings settings_of(Layers &layers)
 {
 	const Reader reader(layers);
@@ -297,6 +334,8 @@ Loaded load(const Flags &flags, const char *const *environment)
 	if (!flags.postgres_url.empty())
 		layers.set("postgres.url", flags.postgres_url, "--postgres-url");
 	loaded.settings = settings_of(layers);
+	read_snapshots(Reader(layers), environment, loaded.settings);
+	loaded.settings.startup_snapshots = flags.snapshots;
 	read_cluster(layers, flags, environment, loaded);
 	refuse_lost_api_key(layers, loaded.settings.service);
 	warn_of_ignored(layers, loaded.warnings);

@@ -12,6 +12,7 @@
 #include <map>
 #include <optional>
 #include <string>
+#include <vector>
 
 #include "model/collection_config.h"
 #include "model/quota.h"
@@ -41,6 +42,33 @@ struct StorageSettings {
 	uint64_t search_timeout_sec = 60;
 	model::CollectionDefaults collection;
 	model::QuotaConfig quotas; /* until PUT /quotas sets others */
+};
+
+struct S3Settings {
+	std::string bucket, region;
+	std::string access_key, secret_key, session_token;
+	std::string endpoint_url; /* "": Amazon's, by the region */
+};
+
+struct SnapshotSettings {
+	std::string path = "./snapshots";
+	std::string temp_path;
+	std::string storage = "local"; /* or "s3"; another word fails each use, not the start */
+	S3Settings s3;
+	bool enable_url_recovery = true;
+};
+
+/* What the command line asks to restore before the ports open. */
+struct StartupSnapshots {
+	struct OfCollection {
+		std::string path, name;
+	};
+
+	std::vector<OfCollection> collections;
+	std::string storage; /* a path; "" for none */
+	bool force = false;
+
+	bool is_empty() const { return collections.empty() && storage.empty(); }
 };
 
 struct ServiceSettings {
@@ -95,6 +123,8 @@ struct Settings {
 	TlsSettings tls;
 	PostgresSettings postgres;
 	ClusterSettings cluster;
+	SnapshotSettings snapshots;
+	StartupSnapshots startup_snapshots;
 };
 
 } /* namespace vecext::config */

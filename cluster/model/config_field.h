@@ -3,6 +3,7 @@
  */
 #pragma once
 
+#include <algorithm>
 #include <cstdint>
 #include <limits>
 #include <optional>
@@ -56,6 +57,16 @@ public:
 	constexpr std::string_view name() const { return name_; }
 	constexpr std::string_view alias() const { return alias_; } /* "" for none */
 	constexpr FieldBounds bounds(FieldSource source) const { return bounds_[static_cast<size_t>(source)]; }
+	/* What any source allows, and so what a collection may have. */
+	constexpr FieldBounds widest_bounds() const
+	{
+		FieldBounds widest = bounds_[0];
+		for (const FieldBounds &bounds : bounds_) {
+			widest.least = std::min(widest.least, bounds.least);
+			widest.most = widest.most && bounds.most ? std::max(widest.most, bounds.most) : std::nullopt;
+		}
+		return widest;
+	}
 	constexpr bool is_setting() const { return is_setting_; }
 
 private:

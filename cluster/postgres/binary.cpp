@@ -139,15 +139,12 @@ std::string Parameters::add_number(double value)
 
 std::string Parameters::add_jsonb(std::string_view json)
 {
-	std::string bytes(1, kJsonbVersion);
-	return add(std::move(bytes.append(escape_json(json))), "jsonb");
+	return add(binary_jsonb(json), "jsonb");
 }
 
 std::string Parameters::add_point_id(const model::PointId &id)
 {
-	std::string bytes;
-	put_point_id(&bytes, id);
-	return add(std::move(bytes), "point_id");
+	return add(binary_point_id(id), "point_id");
 }
 
 std::string Parameters::add_vector(std::span<const float> vector)
@@ -159,9 +156,7 @@ std::string Parameters::add_vector(std::span<const float> vector)
 
 std::string Parameters::add_sparse_vector(const model::SparseVector &vector)
 {
-	std::string bytes;
-	put_sparse_vector(&bytes, vector);
-	return add(std::move(bytes), "sparsevec");
+	return add(binary_sparse_vector(vector), "sparsevec");
 }
 
 std::string Parameters::add_texts(std::span<const std::string> texts)
@@ -214,20 +209,7 @@ std::string Parameters::add_jsonbs(std::span<const std::string *const> texts)
 
 std::string Parameters::add_vectors(std::span<const std::span<const float>> vectors)
 {
-	std::string bytes = array_head(types_.vector, vectors.size());
-	size_t total = bytes.size();
-	for (const auto &vector : vectors)
-		total += 8 + 4 * vector.size();
-	bytes.reserve(total);
-	for (const auto &vector : vectors) {
-		if (vector.empty()) {
-			put_null(&bytes);
-			continue;
-		}
-		put<int32_t>(&bytes, static_cast<int32_t>(4 + 4 * vector.size()));
-		put_vector(&bytes, vector);
-	}
-	return add(std::move(bytes), "vector[]");
+	return add(binary_vectors(types_, vectors), "vector[]");
 }
 
 std::string Parameters::add_sparse_vectors(std::span<const model::SparseVector *const> vectors)
@@ -242,6 +224,43 @@ std::string Parameters::add_sparse_vectors(std::span<const model::SparseVector *
 		put_sparse_vector(&bytes, *vector);
 	}
 	return add(std::move(bytes), "sparsevec[]");
+}
+
+std::string binary_point_id(const model::PointId &id)
+{
+	std::string bytes;
+	put_point_id(&bytes, id);
+	return bytes;
+}
+
+std::string binary_jsonb(std::string_view json)
+{
+	return kJsonbVersion + escape_json(json);
+}
+
+std::string binary_sparse_vector(const model::SparseVector &vector)
+{
+	std::string bytes;
+	put_sparse_vector(&bytes, vector);
+	return bytes;
+}
+
+std::string binary_vectors(const TypeOids &types, std::span<const std::span<const float>> vectors)
+{
+	std::string bytes = array_head(types.vector, vectors.size());
+	size_t total = bytes.size();
+	for (const auto &vector : vectors)
+		total += 8 + 4 * vector.size();
+	bytes.reserve(total);
+	for (const auto &vector : vectors) {
+		if (vector.empty()) {
+			put_null(&bytes);
+			continue;
+		}
+		put<int32_t>(&bytes, static_cast<int32_t>(4 + 4 * vector.size()));
+		put_vector(&bytes, vector);
+	}
+	return bytes;
 }
 
 int64_t read_int64(std::string_view bytes)
@@ -263,6 +282,13 @@ model::PointId read_point_id(std::string_view bytes)
 	model::Uuid uuid;
 	memcpy(uuid.bytes.data(), bytes.data() + 1, uuid.bytes.size());
 	return uuid;
+}
+
+std::string read_jsonb(std::string_view bytes)
+{
+	if (!bytes.starts_with(kJsonbVersion))
+		throw model::internal("a value of PostgreSQL is not a jsonb");
+	return unescape_json(bytes.substr(1));
 }
 
 std::vector<float> read_vector(std::string_view bytes)

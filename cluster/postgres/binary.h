@@ -61,10 +61,17 @@ private:
 	std::vector<std::string> values_;
 };
 
+/* Single values, for COPY. */
+std::string binary_point_id(const model::PointId &id);
+std::string binary_jsonb(std::string_view json);
+std::string binary_sparse_vector(const model::SparseVector &vector);
+std::string binary_vectors(const TypeOids &types, std::span<const std::span<const float>> vectors);
+
 /* What results hold. */
 int64_t read_int64(std::string_view bytes);
 double read_float8(std::string_view bytes);
 model::PointId read_point_id(std::string_view bytes);
+std::string read_jsonb(std::string_view bytes); /* unescaped */
 std::vector<float> read_vector(std::string_view bytes);
 model::SparseVector read_sparse_vector(std::string_view bytes);
 /* Of a vector[]: its elements, one behind the other. */

@@ -265,11 +265,72 @@ Result Connection::receive_command()
 		Result result = next_result();
 		if (!result.get())
 			break;
+		if (PQresultStatus(result.get()) == PGRES_COPY_IN) /* libpq would repeat it for ever */
+			lost();
 		(is_failure(result.get()) ? failure : last) = std::move(result);
 	}
 	if (failure.get())
 		throw_error(failure.get());
 	return last;
+}
+
+void Connection::begin_copy(const std::string &sql, Deadline deadline)
+{
+	deadline_ = deadline;
+	cancelled_ = false;
+	if (!PQsendQuery(connection_.get(), sql.c_str()))
+		lost();
+	flush();
+	const Result started = next_result();
+	if (is_failure(started.get()))
+		throw_error(started.get());
+}
+
+/* A COPY whose data keeps flowing never waits, so it would not notice its deadline. */
+void Connection::require_wanted()
+{
+	if (cancelled_ || (ending_ && *ending_) || deadline_.is_over()) {
+		connection_.reset();
+		throw model::Error(model::ErrorKind::kTimeout, "COPY was cancelled");
+	}
+}
+
+void Connection::send_copy_data(std::string_view bytes)
+{
+	require_wanted();
+	if (PQputCopyData(connection_.get(), bytes.data(), static_cast<int>(bytes.size())) != 1) {
+		receive_command(); /* throws the server's reason */
+		lost();
+	}
+	flush();
+}
+
+void Connection::end_copy_in()
+{
+	const bool is_sent = PQputCopyEnd(connection_.get(), nullptr) == 1;
+	receive_command();
+	if (!is_sent)
+		lost();
+}
+
+std::string_view Connection::receive_copy_data()
+{
+	for (;;) {
+		require_wanted();
+		char *data = nullptr;
+		const int length = PQgetCopyData(connection_.get(), &data, 1);
+		copy_data_.reset(data);
+		if (length > 0)
+			return {data, static_cast<size_t>(length)};
+		if (length == -1) {
+			receive_command();
+			return {};
+		}
+		if (length == 0 && !wait_for(POLLIN, deadline_))
+			on_timeout();
+		if (length < 0 || !PQconsumeInput(connection_.get()))
+			lost();
+	}
 }
 
 /* What counts as lost is closed, though the server may have kept it open, within a

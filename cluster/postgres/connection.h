@@ -87,6 +87,13 @@ public:
 	 * separated by semicolons. Results are in text. */
 	Result command(const std::string &sql, Deadline deadline = kNoDeadline);
 
+	/* The steps of COPY; copy.h uses them. After an error, the connection is of no further use. */
+	void begin_copy(const std::string &sql, Deadline deadline);
+	void send_copy_data(std::string_view bytes);
+	void end_copy_in();
+	/* Valid until the next call. Empty at the end of the statement. */
+	std::string_view receive_copy_data();
+
 	/* The session's setting for the calls that follow; sent with the next when it changes. */
 	void set(const std::string &setting, const std::string &value);
 
@@ -124,6 +131,7 @@ private:
 	void flush();
 	Result next_result();
 	void on_timeout();
+	void require_wanted();
 	[[noreturn]] void throw_error(const PGresult *result);
 	[[noreturn]] void lost();
 
@@ -143,6 +151,7 @@ private:
 	size_t queued_ = 0;                                         /* commands of the pipeline */
 	std::map<size_t, std::list<Prepared>::iterator> preparing_; /* by their commands, from 1 */
 	bool has_statement_ = false;
+	std::unique_ptr<char, void (*)(void *)> copy_data_{nullptr, PQfreemem};
 };
 
 } /* namespace vecext::postgres */

@@ -12,6 +12,7 @@
 
 #include "postgres/impatience.h"
 #include "postgres/sql_error.h"
+#include "postgres/sql_text.h"
 
 namespace vecext::postgres {
 
@@ -269,7 +270,7 @@ std::vector<Pool::Member>::iterator Pool::nearest_idle(const std::optional<turns
 	return std::prev(idle_.end());
 }
 
-Pool::Member Pool::connect(Deadline give_up)
+std::unique_ptr<Connection> Pool::checked_connection(Deadline give_up, const std::atomic<bool> *ending)
 {
 	std::function<void(Connection &)> check;
 	{
@@ -279,22 +280,44 @@ Pool::Member Pool::connect(Deadline give_up)
 	for (;;) {
 		refuse_at_end();
 		try {
-			Member member;
-			member.connection = std::make_unique<Connection>(settings_.conninfo, give_up, &ending_);
+			auto connection = std::make_unique<Connection>(settings_.conninfo, give_up, ending);
 			if (check)
-				check(*member.connection);
-			member.backend = member.connection->backend();
-			const std::lock_guard lock(mutex_);
-			backends_.insert(member.backend);
-			if (niceness_ > 0)
-				to_lower_.push_back(member.backend);
-			return member;
+				check(*connection);
+			return connection;
 		} catch (const ConnectionLost &error) {
 			if (ends_within_pause(give_up))
 				throw;
 		}
 		std::this_thread::sleep_for(kRetryPause);
 	}
+}
+
+Pool::Member Pool::connect(Deadline give_up)
+{
+	Member member;
+	member.connection = checked_connection(give_up, &ending_);
+	member.backend = member.connection->backend();
+	const std::lock_guard lock(mutex_);
+	backends_.insert(member.backend);
+	if (niceness_ > 0)
+		to_lower_.push_back(member.backend);
+	return member;
+}
+
+/* The backend looks for its client now and then. Otherwise it would go on with an index build after
+ * our death, and hold the locks that the next start needs. */
+std::unique_ptr<Connection> Pool::connect_for_long_work(const std::string &application, const std::atomic<bool> *stop)
+{
+	std::unique_ptr<Connection> connection =
+		checked_connection(until_patience_ends({Deadline::Time::max(), stop}), stop);
+	connection->command("SET application_name = " + quote_literal(application) +
+						"; SET client_connection_check_interval = '1s'; SELECT set_config(name, '0', false) FROM "
+						"pg_settings WHERE name IN ('statement_timeout', 'lock_timeout', 'transaction_timeout', "
+						"'idle_in_transaction_session_timeout', 'idle_session_timeout')");
+	const int niceness = updates().niceness_;
+	for (int attempt = 0; niceness > 0 && attempt < 10 && !lower_priority(connection->backend(), niceness); attempt++)
+		std::this_thread::sleep_for(kRetryPause);
+	return connection;
 }
 
 void Pool::give_back(Taken taken)

@@ -61,6 +61,10 @@ public:
 	/* run() of one statement. */
 	Result execute(Deadline deadline, const std::string &sql, const Parameters &parameters);
 
+	/* A connection beside the pool, for work that takes minutes. It has the niceness of updates and no
+	 * timeouts. Its calls are cancelled once `stop` is set, which outlives it. */
+	std::unique_ptr<Connection> connect_for_long_work(const std::string &application, const std::atomic<bool> *stop);
+
 	/* Of the extension, once it is installed. */
 	TypeOids types();
 
@@ -136,6 +140,7 @@ private:
 	Member take_idle(const std::optional<turns::Seats::Seat> &seat);
 	std::vector<Member>::iterator nearest_idle(const std::optional<turns::Seats::Seat> &seat);
 	Member connect(Deadline give_up);
+	std::unique_ptr<Connection> checked_connection(Deadline give_up, const std::atomic<bool> *ending);
 	void sit(Taken *taken);
 	void lower_priorities();
 	void forget(pid_t backend);

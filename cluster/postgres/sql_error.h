@@ -36,6 +36,9 @@ public:
 /* The server ends or does not let in: another connection may do. */
 bool is_connection_failure(const std::string &sqlstate);
 
+inline constexpr char kUniqueViolation[] = "23505";
+inline constexpr char kDeadlockDetected[] = "40P01";
+inline constexpr char kLockNotAvailable[] = "55P03";
 inline constexpr char kUndefinedTable[] = "42P01";
 inline constexpr char kUndefinedColumn[] = "42703";
 

@@ -60,6 +60,9 @@ public:
 	/* Runs DDL while no update goes on. */
 	void change_table(const std::string &sql);
 
+	/* On a single node: takes the catalog's counters if they are ahead, as after a recovery. */
+	void catch_up(const ShardState &stored);
+
 	/* After journaled_shard.h has written the table. */
 	void set_counters(uint64_t operation, uint64_t points);
 

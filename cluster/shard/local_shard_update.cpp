@@ -38,6 +38,13 @@ void LocalShard::change_table(const std::string &sql)
 	postgres::run_once(*pool_, [&](postgres::Connection &connection) { connection.command(sql); });
 }
 
+void LocalShard::catch_up(const ShardState &stored)
+{
+	const std::lock_guard lock(writing_);
+	if (stored.operation > operation_)
+		set_counters(stored.operation, stored.points);
+}
+
 void LocalShard::set_counters(uint64_t operation, uint64_t points)
 {
 	points_ = points;

@@ -33,6 +33,18 @@ public:
 		return turn;
 	}
 
+	/* A snapshot holds its tables as a build does. Not locked if `stop` is set first. */
+	[[nodiscard]] Turn for_snapshot(const std::atomic<bool> &stop)
+	{
+		while (!stop) {
+			if (changes_waiting_ > 0)
+				std::this_thread::sleep_for(kPause);
+			else if (Turn turn(mutex_, kPause); turn)
+				return turn;
+		}
+		return {};
+	}
+
 	[[nodiscard]] Turn for_build()
 	{
 		for (;;) {

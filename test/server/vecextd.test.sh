@@ -83,7 +83,7 @@ like "$(get "$url/cluster")" '"result":\{"status":"disabled"\},"status":"ok"' "t
 is "$(status "$url/nowhere")" 404 "an unknown route is 404"
 is "$(get "$url/nowhere")" "" "with an empty body"
 is "$(status -X POST "$url/cluster/recover")" 405 "cluster calls are 405"
-like "$(get "$url/snapshots")" 'not supported' "snapshots are refused"
+like "$(get "$url/debugger")" 'not supported' "a missing feature is refused"
 like "$(get "$url/telemetry?details_level=3")" '"recovery_mode":false' "telemetry has features"
 like "$(get "$url/metrics")" 'app_info\{name="qdrant",version="1.19.0"\} 1' "metrics have the version"
 like "$(get "$url/metrics")" 'process_open_fds [0-9]+' "and figures of the process"
@@ -198,7 +198,7 @@ like "$(cat few.log)" 'max_connections is 20, but postgres.pool_size 8 needs 26'
 is "$("$program" --version | grep -c '^vecextd ')" 1 "it tells its version"
 "$program" --no-such-flag >flag.log 2>&1
 is $? 2 "an unknown flag is status 2"
-for flag in "--snapshot a:b" "--storage-snapshot a" --reinit; do
+for flag in --stacktrace --reinit; do
 	# shellcheck disable=SC2086 # flag and value
 	is "$("$program" $flag 2>&1 | grep -c -e "${flag%% *} is not supported")" 1 "${flag%% *} is refused"
 done

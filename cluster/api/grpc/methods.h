@@ -11,6 +11,10 @@
 #include "api/grpc/method.h"
 #include "dispatch/dispatcher.h"
 
+namespace vecext::snapshot {
+class Snapshots;
+}
+
 namespace vecext::api::grpc {
 
 /* qdrant.Collections */
@@ -19,8 +23,10 @@ std::vector<Method> collection_methods(std::shared_ptr<dispatch::Dispatcher> dis
 /* qdrant.Points */
 std::vector<Method> point_methods(std::shared_ptr<dispatch::Dispatcher> dispatcher);
 
-/* qdrant.Qdrant, grpc.health.v1.Health, and qdrant.Snapshots, whose calls answer that
- * they are not supported. */
+/* qdrant.Snapshots */
+std::vector<Method> snapshot_methods(const std::shared_ptr<snapshot::Snapshots> &snapshots);
+
+/* qdrant.Qdrant and grpc.health.v1.Health */
 std::vector<Method> service_methods();
 
 /* With recovery_mode set: collections are listed and can be deleted, all else about

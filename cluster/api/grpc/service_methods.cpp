@@ -1,6 +1,5 @@
 /*
- * service_methods.cpp: calls about the server itself, and those of features that this
- * version lacks.
+ * service_methods.cpp: calls about the server itself.
  */
 #include "api/grpc/methods.h"
 #include "collections_service.pb.h"
@@ -9,7 +8,6 @@
 #include "model/error.h"
 #include "points_service.pb.h"
 #include "qdrant.pb.h"
-#include "snapshots_service.pb.h"
 
 namespace vecext::api::grpc {
 
@@ -18,14 +16,6 @@ namespace {
 namespace health = ::grpc::health::v1;
 namespace pb = ::qdrant;
 using auth::Need;
-
-struct Unsupported {
-	template <class Request, class Response>
-	[[noreturn]] void operator()(const Call &, const Request &, Response &) const
-	{
-		throw model::unsupported("A snapshot");
-	}
-};
 
 /* "" asks for the server as a whole. */
 void check_health(const health::HealthCheckRequest &request, health::HealthCheckResponse &response)
@@ -52,7 +42,8 @@ bool works_in_recovery(std::string_view name)
 	for (const std::string_view one : working)
 		if (name == one)
 			return true;
-	return !name.starts_with("/qdrant.Collections/") && !name.starts_with("/qdrant.Points/");
+	return !name.starts_with("/qdrant.Collections/") && !name.starts_with("/qdrant.Points/") &&
+		   !name.starts_with("/qdrant.Snapshots/Create");
 }
 
 } /* namespace */
@@ -66,18 +57,6 @@ std::vector<Method> service_methods()
 		unary<health::HealthCheckRequest, health::HealthCheckResponse>(
 			"/grpc.health.v1.Health/Check", Need::kNothing,
 			[](const Call &, const auto &request, auto &response) { check_health(request, response); }),
-		unary<pb::CreateSnapshotRequest, pb::CreateSnapshotResponse>("/qdrant.Snapshots/Create", Need::kWrite,
-																	 Unsupported()),
-		unary<pb::ListSnapshotsRequest, pb::ListSnapshotsResponse>("/qdrant.Snapshots/List", Need::kReadAll,
-																   Unsupported()),
-		unary<pb::DeleteSnapshotRequest, pb::DeleteSnapshotResponse>("/qdrant.Snapshots/Delete", Need::kWrite,
-																	 Unsupported()),
-		unary<pb::CreateFullSnapshotRequest, pb::CreateSnapshotResponse>("/qdrant.Snapshots/CreateFull", Need::kManage,
-																		 Unsupported()),
-		unary<pb::ListFullSnapshotsRequest, pb::ListSnapshotsResponse>("/qdrant.Snapshots/ListFull", Need::kGlobalRead,
-																	   Unsupported()),
-		unary<pb::DeleteFullSnapshotRequest, pb::DeleteSnapshotResponse>("/qdrant.Snapshots/DeleteFull", Need::kManage,
-																		 Unsupported()),
 	};
 }
 

@@ -20,6 +20,8 @@ std::string_view status_text(unsigned status)
 		return "OK";
 	case 202:
 		return "Accepted";
+	case 206:
+		return "Partial Content";
 	case 304:
 		return "Not Modified";
 	case 400:
@@ -38,6 +40,8 @@ std::string_view status_text(unsigned status)
 		return "Conflict";
 	case 415:
 		return "Unsupported Media Type";
+	case 416:
+		return "Range Not Satisfiable";
 	case 422:
 		return "Unprocessable Entity";
 	case 429:

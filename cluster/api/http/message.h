@@ -3,17 +3,21 @@
  *
  * The HTTP server (server.h) reads, decompresses and bounds requests; handlers
  * see these structs and never a socket. A handler runs on a worker thread and may
- * block; it does not throw.
+ * block; it does not throw. Bodies of any size come in a file and go out from a source.
  */
 #pragma once
 
 #include <chrono>
 #include <functional>
+#include <memory>
 #include <optional>
 #include <string>
 #include <string_view>
 #include <utility>
+#include <variant>
 #include <vector>
+
+#include "files/file.h"
 
 namespace vecext::api::http {
 
@@ -25,6 +29,7 @@ struct Request {
 	std::string query; /* behind the "?", percent-encoded */
 	std::string body;  /* of simdjson's padding behind it: body.capacity() - body.size() >= 64 */
 	std::vector<std::pair<std::string, std::string>> headers; /* names in lower case */
+	std::shared_ptr<files::File> upload;                      /* in place of `body`; see UploadGate */
 
 	/* "" when absent. */
 	std::string_view header(std::string_view name) const;
@@ -34,6 +39,10 @@ struct Response {
 	unsigned status = 200;
 	std::string content_type; /* "" for an empty body */
 	std::string body;
+	/* In place of `body`. Its destructor must not block. If it throws, the connection is cut, so that
+	 * the client sees an incomplete answer. Without a length it is sent in chunks. */
+	std::shared_ptr<files::Source> source;
+	std::optional<uint64_t> source_length;
 	std::vector<std::pair<std::string, std::string>> headers;
 	/* For logs and metrics: the route's pattern ("/collections/{collection_name}"), "" when none matched. */
 	std::string_view endpoint;
@@ -47,5 +56,11 @@ using Handler = std::function<Response(const Request &)>;
 
 /* How long an update may wait until it begins; unset for other requests. Does not block. */
 using UpdatePatience = std::function<std::optional<std::chrono::seconds>(const Request &)>;
+
+/* Sees the head of a request whose body is multipart or beyond the size limit, before any of the body
+ * is read. It refuses the request, or gives the file that takes the body without a limit. A null file
+ * means an ordinary body. `length` is unset for a chunked body. It may block, and does not throw. */
+using UploadDecision = std::variant<std::shared_ptr<files::File>, Response>;
+using UploadGate = std::function<UploadDecision(const Request &head, std::optional<uint64_t> length)>;
 
 } /* namespace vecext::api::http */

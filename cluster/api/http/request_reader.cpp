@@ -7,6 +7,10 @@
 #include <boost/beast/http/parser.hpp>
 
 #include <algorithm>
+#include <limits>
+
+#include "api/common/json_text.h"
+#include "api/error_status.h"
 
 namespace vecext::api::http {
 
@@ -20,9 +24,12 @@ using Error = beast::error_code;
 constexpr size_t kHeaderLimit = 64 * 1024;
 constexpr size_t kBodyPadding = 64; /* simdjson reads that far behind a text */
 
-/* A request's body: a string with room behind its end. */
+/* A request's body: a string with room behind its end, or a file. */
 struct PaddedBody {
-	using value_type = std::string;
+	struct value_type {
+		std::string text;
+		std::shared_ptr<files::File> file;
+	};
 
 	class reader {
 	public:
@@ -34,8 +41,8 @@ struct PaddedBody {
 		void init(const boost::optional<uint64_t> &length, Error &error)
 		{
 			error = {};
-			if (length)
-				body_.reserve(*length + kBodyPadding);
+			if (length && !body_.file)
+				body_.text.reserve(*length + kBodyPadding);
 		}
 
 		template <class Buffers> size_t put(const Buffers &buffers, Error &error)
@@ -43,7 +50,11 @@ struct PaddedBody {
 			error = {};
 			for (auto i = asio::buffer_sequence_begin(buffers); i != asio::buffer_sequence_end(buffers); ++i) {
 				const asio::const_buffer part = *i;
-				body_.append(static_cast<const char *>(part.data()), part.size());
+				const std::string_view bytes(static_cast<const char *>(part.data()), part.size());
+				if (body_.file)
+					body_.file->append(bytes);
+				else
+					body_.text.append(bytes);
 			}
 			return asio::buffer_size(buffers);
 		}
@@ -51,7 +62,7 @@ struct PaddedBody {
 		void finish(Error &error)
 		{
 			error = {};
-			body_.reserve(body_.size() + kBodyPadding);
+			body_.text.reserve(body_.text.size() + kBodyPadding);
 		}
 
 	private:
@@ -103,7 +114,7 @@ void set_target(std::string_view target, Request &request)
 		request.query = target.substr(question + 1);
 }
 
-Request request_of(WireRequest &&from)
+Request head_of(const WireRequest &from)
 {
 	Request request;
 	request.method = method_of(from.method());
@@ -113,16 +124,22 @@ Request request_of(WireRequest &&from)
 		std::transform(name.begin(), name.end(), name.begin(), [](unsigned char c) { return std::tolower(c); });
 		request.headers.emplace_back(std::move(name), view(field.value()));
 	}
-	request.body = std::move(from.body());
 	return request;
 }
 
-std::optional<uint64_t> content_length(const WireRequest &request)
+bool is_multipart(const WireRequest &request)
 {
-	const std::string text(view(request[wire::field::content_length]));
-	if (text.empty())
-		return std::nullopt;
-	return std::strtoull(text.c_str(), nullptr, 10);
+	const beast::string_view type = "multipart/";
+	return beast::iequals(request[wire::field::content_type].substr(0, type.size()), type);
+}
+
+Response refusal_for(const Error &error, uint64_t limit)
+{
+	if (error == wire::error::body_limit)
+		return too_large(std::nullopt, limit);
+	Response response;
+	response.status = error == wire::error::header_limit ? 431 : 400;
+	return response;
 }
 
 } /* namespace */
@@ -132,7 +149,9 @@ Response refusal(unsigned status, const std::string &text)
 	Response response;
 	response.status = status;
 	response.content_type = "application/json";
-	response.body = "{\"status\":{\"error\":\"" + text + "\"},\"time\":0.0}";
+	response.body = "{\"status\":{\"error\":";
+	append_quoted(response.body, text);
+	response.body += "},\"time\":0.0}";
 	return response;
 }
 
@@ -147,11 +166,11 @@ Response too_large(std::optional<uint64_t> length, uint64_t limit)
 
 struct RequestReader::Parser {
 	std::optional<BeastParser> beast;
-	Error error;
+	bool is_refused = false;
 };
 
-RequestReader::RequestReader(uint64_t max_body_bytes)
-	: max_body_bytes_(max_body_bytes), parser_(std::make_unique<Parser>())
+RequestReader::RequestReader(uint64_t max_body_bytes, const UploadGate &upload_gate)
+	: max_body_bytes_(max_body_bytes), upload_gate_(upload_gate), parser_(std::make_unique<Parser>())
 {
 	start();
 }
@@ -162,7 +181,7 @@ void RequestReader::start()
 {
 	parser_->beast.emplace();
 	parser_->beast->header_limit(kHeaderLimit);
-	parser_->beast->body_limit(max_body_bytes_);
+	parser_->beast->body_limit(std::numeric_limits<uint64_t>::max()); /* until admit_body() */
 }
 
 /* Most requests arrive whole and are parsed where they lie. */
@@ -177,28 +196,51 @@ RequestReader::State RequestReader::feed(std::string_view bytes)
 	return state_ = state_after(waiting_);
 }
 
-/* How many bytes were taken. */
+/* How many bytes were taken. The parser pauses after the header. */
 size_t RequestReader::parse(std::string_view bytes)
 {
 	BeastParser &beast = *parser_->beast;
-	Error &error = parser_->error;
+	Error error;
 	size_t done = 0;
-	while (done < bytes.size() && !beast.is_done()) {
-		const size_t taken = beast.put(asio::const_buffer(bytes.data() + done, bytes.size() - done), error);
-		done += taken;
-		if (error || taken == 0)
-			break;
+	try {
+		while (done < bytes.size() && !beast.is_done() && !parser_->is_refused) {
+			const bool had_header = beast.is_header_done();
+			const size_t taken = beast.put(asio::const_buffer(bytes.data() + done, bytes.size() - done), error);
+			done += taken;
+			if (error || taken == 0)
+				break;
+			if (!had_header && beast.is_header_done() && !beast.is_done())
+				admit_body();
+		}
+	} catch (const model::Error &failure) { /* of the upload's file */
+		refuse(refusal(http_status(failure.kind()), failure.what()));
 	}
-	if (error == wire::error::need_more)
-		error = {};
-	if (error)
-		refuse();
+	if (error && error != wire::error::need_more)
+		refuse(refusal_for(error, max_body_bytes_));
 	return done;
+}
+
+void RequestReader::admit_body()
+{
+	BeastParser &beast = *parser_->beast;
+	const std::optional<uint64_t> length = beast.chunked() ? std::nullopt : std::optional(missing());
+	const bool is_large = length > max_body_bytes_;
+	if (upload_gate_ && (is_large || is_multipart(beast.get()))) {
+		UploadDecision decision = upload_gate_(head_of(beast.get()), length);
+		if (auto *refused = std::get_if<Response>(&decision))
+			return refuse(std::move(*refused));
+		beast.get().body().file = std::get<std::shared_ptr<files::File>>(decision);
+	}
+	if (beast.get().body().file)
+		return;
+	if (is_large)
+		refuse(too_large(length, max_body_bytes_));
+	beast.body_limit(max_body_bytes_);
 }
 
 RequestReader::State RequestReader::state_after(std::string_view rest) const
 {
-	if (parser_->error)
+	if (parser_->is_refused)
 		return State::kRefused;
 	if (parser_->beast->is_done())
 		return State::kComplete;
@@ -207,12 +249,11 @@ RequestReader::State RequestReader::state_after(std::string_view rest) const
 	return rest.empty() && !parser_->beast->got_some() ? State::kNothing : State::kHeader;
 }
 
-void RequestReader::refuse()
+void RequestReader::refuse(Response response)
 {
-	if (parser_->error == wire::error::body_limit)
-		refusal_ = too_large(content_length(parser_->beast->get()), max_body_bytes_);
-	else
-		refusal_.status = parser_->error == wire::error::header_limit ? 431 : 400;
+	parser_->is_refused = true;
+	parser_->beast->get().body() = {};
+	refusal_ = std::move(response);
 }
 
 uint64_t RequestReader::missing() const
@@ -229,7 +270,9 @@ RequestReader::Taken RequestReader::take()
 {
 	WireRequest whole = parser_->beast->release();
 	Taken taken{{}, whole.keep_alive(), static_cast<unsigned>(whole.version())};
-	taken.request = request_of(std::move(whole));
+	taken.request = head_of(whole);
+	taken.request.body = std::move(whole.body().text);
+	taken.request.upload = std::move(whole.body().file);
 	start();
 	const std::string rest = std::move(waiting_);
 	waiting_.clear();

@@ -20,7 +20,8 @@ Response too_large(std::optional<uint64_t> length, uint64_t limit);
 
 class RequestReader {
 public:
-	explicit RequestReader(uint64_t max_body_bytes);
+	/* `upload_gate` may be empty, and outlives the reader. */
+	RequestReader(uint64_t max_body_bytes, const UploadGate &upload_gate);
 	~RequestReader();
 
 	enum class State : uint8_t {
@@ -58,10 +59,12 @@ private:
 
 	void start();
 	size_t parse(std::string_view bytes);
+	void admit_body();
 	State state_after(std::string_view bytes) const;
-	void refuse();
+	void refuse(Response response);
 
 	const uint64_t max_body_bytes_;
+	const UploadGate &upload_gate_;
 	std::unique_ptr<Parser> parser_;
 	std::string waiting_; /* bytes that are not parsed yet */
 	State state_ = State::kNothing;

@@ -115,13 +115,12 @@ uint16_t port_of(int socket)
 
 /* A bound port and what is done with its connections. */
 struct Door {
-	Handler handler;
-	UpdatePatience update_patience;
+	Session::Service service;
 	std::unique_ptr<TlsContext> tls; /* null: plain */
 	Descriptor socket;
 };
 
-/* The open sessions. They are watched and destroyed under its lock. */
+/* The open sessions. They are watched and taken out under its lock. */
 class SessionList {
 public:
 	Session *add(std::unique_ptr<Session> session)
@@ -134,8 +133,9 @@ public:
 
 	void destroy(Session *session)
 	{
+		std::unique_ptr<Session> ended; /* goes after the lock: to free a large upload takes long */
 		const std::lock_guard lock(mutex_);
-		sessions_.erase(session);
+		ended = std::move(sessions_.extract(session).mapped());
 		if (sessions_.empty())
 			empty_.notify_all();
 	}
@@ -303,9 +303,8 @@ struct Server::Impl {
 		const int on = 1;
 		setsockopt(connection, IPPROTO_TCP, TCP_NODELAY, &on, sizeof(on));
 		try {
-			Session *session =
-				sessions.add(std::make_unique<Session>(connection, door.tls ? door.tls->current() : nullptr, options,
-													   door.handler, door.update_patience, draining, waiting_bytes));
+			Session *session = sessions.add(std::make_unique<Session>(
+				connection, door.tls ? door.tls->current() : nullptr, options, door.service, draining, waiting_bytes));
 			if (!arm(session, Session::Wait::kRead, EPOLL_CTL_ADD))
 				sessions.destroy(session);
 		} catch (const std::exception &error) {
@@ -318,8 +317,7 @@ struct Server::Impl {
 	uint16_t listen(const Listener &listener)
 	{
 		auto door = std::make_unique<Door>();
-		door->handler = listener.handler;
-		door->update_patience = listener.update_patience;
+		door->service = {listener.handler, listener.update_patience, listener.upload_gate};
 		if (listener.tls)
 			door->tls = std::make_unique<TlsContext>(*listener.tls);
 		door->socket = bound_socket(listener.host, listener.port);

@@ -48,6 +48,7 @@ struct Listener {
 	Handler handler;
 	const TlsFiles *tls = nullptr;    /* copied; none: plain HTTP */
 	UpdatePatience update_patience{}; /* none: there are no updates */
+	UploadGate upload_gate{};         /* none: there are no uploads */
 };
 
 class Server {

@@ -41,6 +41,8 @@ std::optional<Response> decode_body(Request &request, uint64_t limit)
 		return refusal(415, "Unsupported content encoding: only gzip and deflate are understood");
 	if (*coding == Coding::kIdentity)
 		return std::nullopt;
+	if (request.upload)
+		return refusal(415, "Unsupported content encoding: an upload cannot be compressed");
 	std::string plain;
 	switch (decompress(request.body, *coding, limit, plain)) {
 	case Inflate::kDone:
@@ -88,11 +90,10 @@ bool is_ready(int descriptor, short events)
 
 } /* namespace */
 
-Session::Session(int descriptor, std::shared_ptr<SSL_CTX> tls, const ServerOptions &options, const Handler &handler,
-				 const UpdatePatience &update_patience, const std::atomic<bool> &draining,
-				 std::atomic<uint64_t> &waiting_bytes)
-	: options_(options), handler_(handler), update_patience_(update_patience), draining_(draining),
-	  socket_(descriptor, std::move(tls)), reader_(options.max_body_bytes),
+Session::Session(int descriptor, std::shared_ptr<SSL_CTX> tls, const ServerOptions &options, const Service &service,
+				 const std::atomic<bool> &draining, std::atomic<uint64_t> &waiting_bytes)
+	: options_(options), service_(service), draining_(draining), socket_(descriptor, std::move(tls)),
+	  reader_(options.max_body_bytes, service.upload_gate),
 	  phase_(socket_.has_tls() ? Phase::kHandshake : Phase::kReading), waiting_bytes_(waiting_bytes), deadline_(kNever)
 {
 	set_deadline(options.header_timeout);
@@ -181,8 +182,11 @@ void Session::on_bytes(std::string_view bytes)
 {
 	using State = RequestReader::State;
 	const State before = reader_.state();
-	const State state = reader_.feed(bytes);
+	/* The upload gate and a file may block. That time is not the client's. */
+	const Clock::rep deadline = deadline_.exchange(kNever);
 	idle_ = false;
+	const State state = reader_.feed(bytes);
+	deadline_ = deadline;
 	if (state == State::kComplete)
 		take_request();
 	else if (state == State::kRefused)
@@ -243,8 +247,8 @@ Session::Next Session::handle(Turn *turn)
 {
 	leave_line();
 	const bool is_refused = std::exchange(has_given_up_, false);
-	if (*turn == Turn::kNone && !is_refused && update_patience_)
-		if (const auto patience = update_patience_(request_)) {
+	if (*turn == Turn::kNone && !is_refused && service_.update_patience)
+		if (const auto patience = service_.update_patience(request_)) {
 			if (!joins_line()) {
 				begin_answer(refusal(503, "Too many updates wait for others: try again later"),
 							 std::exchange(request_, {}));
@@ -293,7 +297,7 @@ Response Session::answer(Request &request) const
 	try {
 		if (std::optional<Response> refused = decode_body(request, options_.max_body_bytes))
 			return *std::move(refused);
-		return handler_(request);
+		return service_.handler(request);
 	} catch (const std::exception &error) {
 		spdlog::error("request {} failed: {}", request.path, error.what());
 		return refusal(500, "Service internal error");
@@ -304,8 +308,10 @@ Response Session::answer(Request &request) const
 
 void Session::begin_answer(Response response, const Request &request)
 {
-	if (draining_)
+	const bool lacks_length = response.source && !response.source_length;
+	if (draining_ || (lacks_length && version_ == 10))
 		keep_alive_ = false;
+	is_chunked_ = lacks_length && version_ != 10;
 	head_ = version_ == 10 ? "HTTP/1.0 " : "HTTP/1.1 ";
 	head_.append(std::to_string(response.status)).append(" ").append(status_text(response.status)).append("\r\n");
 	if (response.body.size() >= options_.compress_from_bytes)
@@ -318,23 +324,34 @@ void Session::begin_answer(Response response, const Request &request)
 		append_field(head_, "Access-Control-Allow-Origin", "*");
 		append_field(head_, "Access-Control-Expose-Headers", "*");
 	}
-	if (!keep_alive_)
-		append_field(head_, "Connection", "close");
-	else if (version_ == 10)
-		append_field(head_, "Connection", "keep-alive");
-	if (has_body(response.status))
-		append_field(head_, "Content-Length", std::to_string(response.body.size()));
+	append_framing(response);
 	head_ += "\r\n";
 
 	body_.clear();
-	if (has_body(response.status) && request.method != Method::kHead)
+	if (has_body(response.status) && request.method != Method::kHead) {
 		body_ = std::move(response.body);
+		source_ = std::move(response.source);
+	}
 	if (body_.size() <= kTogether) {
 		head_ += body_;
 		body_.clear();
 	}
 	written_ = 0;
 	phase_ = Phase::kWriting;
+}
+
+void Session::append_framing(const Response &response)
+{
+	if (!keep_alive_)
+		append_field(head_, "Connection", "close");
+	else if (version_ == 10)
+		append_field(head_, "Connection", "keep-alive");
+	if (is_chunked_)
+		append_field(head_, "Transfer-Encoding", "chunked");
+	else if (response.source_length)
+		append_field(head_, "Content-Length", std::to_string(*response.source_length));
+	else if (has_body(response.status) && !response.source)
+		append_field(head_, "Content-Length", std::to_string(response.body.size()));
 }
 
 void Session::compress_body(Response &response, const Request &request)
@@ -364,7 +381,27 @@ Session::Next Session::write()
 		written_ += sent.bytes;
 	}
 	writing_ = false;
-	return end_answer();
+	return source_ ? take_block() : end_answer();
+}
+
+/* The worker is given back between blocks, so that a long download holds none. */
+Session::Next Session::take_block()
+{
+	clear_deadline();
+	Server::step_out();
+	head_.clear();
+	written_ = 0;
+	if (!source_->next(&body_)) {
+		source_.reset();
+		body_.clear();
+	}
+	if (is_chunked_) {
+		head_ = fmt::format("{:x}\r\n", body_.size());
+		body_ += "\r\n";
+	}
+	writing_ = true;
+	set_deadline(options_.body_timeout);
+	return Wait::kWrite;
 }
 
 Session::Next Session::end_answer()

@@ -24,12 +24,17 @@ class Session {
 public:
 	using Clock = std::chrono::steady_clock;
 
+	struct Service {
+		Handler handler;
+		UpdatePatience update_patience;
+		UploadGate upload_gate;
+	};
+
 	/* What it is given by reference outlives the session. While `draining`, each answer is
 	 * the connection's last. `waiting_bytes` counts those of all sessions' updates that wait
 	 * for their turn. */
-	Session(int descriptor, std::shared_ptr<SSL_CTX> tls, const ServerOptions &options, const Handler &handler,
-			const UpdatePatience &update_patience, const std::atomic<bool> &draining,
-			std::atomic<uint64_t> &waiting_bytes);
+	Session(int descriptor, std::shared_ptr<SSL_CTX> tls, const ServerOptions &options, const Service &service,
+			const std::atomic<bool> &draining, std::atomic<uint64_t> &waiting_bytes);
 	~Session();
 
 	Session(const Session &) = delete;
@@ -71,7 +76,9 @@ private:
 	Response answer(Request &request) const;
 	void begin_answer(Response response, const Request &request);
 	void compress_body(Response &response, const Request &request);
+	void append_framing(const Response &response);
 	Next write();
+	Next take_block();
 	Next end_answer();
 	void begin_end();
 	Next linger();
@@ -80,15 +87,16 @@ private:
 	void clear_deadline();
 
 	const ServerOptions &options_;
-	const Handler &handler_;
-	const UpdatePatience &update_patience_;
+	const Service &service_;
 	const std::atomic<bool> &draining_;
 	Socket socket_;
 	RequestReader reader_;
 	Phase phase_;
-	Request request_;         /* that is to be handled */
-	std::string head_, body_; /* of the answer that is written */
-	size_t written_ = 0;      /* of head_, then of body_ */
+	Request request_;                       /* that is to be handled */
+	std::string head_, body_;               /* of the answer that is written */
+	size_t written_ = 0;                    /* of head_, then of body_ */
+	std::shared_ptr<files::Source> source_; /* of further blocks for body_ */
+	bool is_chunked_ = false;
 	size_t lingered_ = 0;
 	unsigned version_ = 11;
 	bool keep_alive_ = false, continued_ = false;

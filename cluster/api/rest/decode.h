@@ -27,6 +27,7 @@ struct CreateFieldIndex {
 	model::PayloadFieldSchema schema;
 };
 CreateFieldIndex decode_create_field_index(const Node &node);
+model::PayloadFieldSchema decode_field_schema(const Node &node);
 
 /* decode_filter.cpp */
 model::Filter decode_filter(const Node &node);

@@ -60,7 +60,9 @@ struct SchemaReader : FieldReader {
 	}
 };
 
-model::PayloadFieldSchema decode_schema(const Node &node)
+} /* namespace */
+
+model::PayloadFieldSchema decode_field_schema(const Node &node)
 {
 	model::PayloadFieldSchema schema;
 	if (node.is_string()) {
@@ -79,8 +81,6 @@ model::PayloadFieldSchema decode_schema(const Node &node)
 	return schema;
 }
 
-} /* namespace */
-
 CreateFieldIndex decode_create_field_index(const Node &node)
 {
 	CreateFieldIndex create;
@@ -90,7 +90,7 @@ CreateFieldIndex decode_create_field_index(const Node &node)
 	const auto schema = node.field("field_schema", "field_type");
 	if (!schema)
 		node.malformed("missing field `field_schema`");
-	create.schema = decode_schema(*schema);
+	create.schema = decode_field_schema(*schema);
 	return create;
 }
 

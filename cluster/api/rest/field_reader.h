@@ -22,7 +22,8 @@ public:
 	template <class T> void operator()(const model::ConfigField &field, T &member) const
 	{
 		if (const auto node = object_.field(field.name(), field.alias()))
-			read(*node, field.bounds(model::FieldSource::kRest), member);
+			read(*node, node->body().is_of_snapshot ? field.widest_bounds() : field.bounds(model::FieldSource::kRest),
+				 member);
 	}
 
 	template <class T> void nullable(const model::ConfigField &field, T &member) const { (*this)(field, member); }

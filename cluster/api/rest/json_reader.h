@@ -40,6 +40,8 @@ public:
 	void violation(const Node &at, const std::string &text);
 	void finish() const; /* throws when there was a violation */
 
+	bool is_of_snapshot = false; /* it may have values that only gRPC or the settings allow */
+
 private:
 	simdjson::dom::element root_;
 	Violations violations_;

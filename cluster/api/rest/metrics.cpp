@@ -9,6 +9,7 @@
 #include <prometheus/collectable.h>
 
 #include <algorithm>
+#include <set>
 
 #include "api/common/vector_names.h"
 #include "api/common/cluster_answers.h"
@@ -250,13 +251,36 @@ Families collection_families(const std::vector<CollectionFigures> &all)
 			  own_transfers(&Transfer::to)),
 		by_id(gauges("collection_shard_transfer_outgoing", "transfers of shards from this node"), all,
 			  own_transfers(&Transfer::from)),
-		by_id(gauges("snapshot_creation_running", "snapshots that are made"), all, zero),
-		by_id(gauges("snapshot_recovery_running", "snapshots that are read back"), all, zero),
-		by_id(counters("snapshot_created_total", "snapshots since the start"), all, zero),
 	};
 	append(families, hardware_families(all));
 	append(families, replica_families(all));
 	return families;
+}
+
+/* A collection that a recovery creates is counted before it exists. */
+Families snapshot_families(const std::vector<CollectionFigures> &all, const snapshot::Activity &activity)
+{
+	std::set<std::string> names;
+	for (const CollectionFigures &one : all)
+		names.insert(one.name);
+	double oldest = 0;
+	for (const snapshot::TaskStatus &task : activity.running) {
+		if (!task.collection.empty())
+			names.insert(task.collection);
+		oldest = std::max(oldest, task.kind == snapshot::TaskKind::kCreation ? task.seconds : 0);
+	}
+	MetricFamily creating = gauges("snapshot_creation_running", "snapshots that are made");
+	MetricFamily recovering = gauges("snapshot_recovery_running", "snapshots that are read back");
+	MetricFamily created = counters("snapshot_created_total", "snapshots since the start");
+	for (const std::string &name : names) {
+		add(creating, static_cast<double>(activity.count_running(name, snapshot::TaskKind::kCreation)), {{"id", name}});
+		add(recovering, static_cast<double>(activity.count_running(name, snapshot::TaskKind::kRecovery)),
+			{{"id", name}});
+		add(created, static_cast<double>(activity.count_created(name)), {{"id", name}});
+	}
+	return {
+		creating, recovering, created,
+		gauge("snapshot_creation_oldest_seconds", "how long the oldest snapshot has been holding back VACUUM", oldest)};
 }
 
 /* ---- requests ---- */
@@ -342,6 +366,7 @@ public:
 		append(families, storage_families(service_));
 		const std::vector<CollectionFigures> collections = collection_figures(*service_.dispatcher);
 		append(families, collection_families(collections));
+		append(families, snapshot_families(collections, service_.snapshot_activity()));
 		if (service_.settings.cluster.enabled)
 			append(families, leader_families(collections));
 		append(families, request_families("rest", reported(*service_.requests, Api::kRest, per_collection_)));

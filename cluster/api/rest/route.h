@@ -46,6 +46,7 @@ struct Answer {
 	std::string text;
 	unsigned status = 200;
 	std::string content_type = "application/json";
+	std::optional<http::Response> file{}; /* in place of all the others */
 };
 
 struct Route {
@@ -53,6 +54,8 @@ struct Route {
 	std::string_view pattern; /* "/collections/{collection_name}/points"; static storage */
 	auth::Need need;          /* about the parameter collection_name where there is one */
 	std::function<Answer(const Call &)> handle;
+	/* Of a route that takes an upload: the file for its body. Called before any of the body is read. */
+	std::function<std::shared_ptr<files::File>(const Call &, std::optional<uint64_t> length)> open_upload{};
 };
 
 class Router {
@@ -61,6 +64,9 @@ public:
 
 	/* Never throws. */
 	http::Response handle(const http::Request &request) const;
+
+	/* An http::UploadGate. A caller without access is refused here. */
+	http::UploadDecision admit_upload(const http::Request &head, std::optional<uint64_t> length) const;
 
 	/* How long it may wait for other changes; unset for what changes nothing. */
 	std::optional<std::chrono::seconds> change_patience(const http::Request &request) const;
@@ -72,6 +78,10 @@ private:
 	};
 
 	Match find(http::Method method, std::string_view path) const;
+
+	/* What `act` returns if the caller has access, or else the refusal. Errors become responses. */
+	http::Response authorized(const http::Request &request, const Match &match,
+							  const std::function<Answer(const Call &)> &act) const;
 
 	std::vector<Route> routes_;
 	std::vector<std::vector<std::string_view>> patterns_; /* of the routes, by segments */

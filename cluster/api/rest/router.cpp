@@ -86,6 +86,8 @@ std::string envelope(const Answer &answer, Clock::time_point start)
 
 http::Response to_response(Answer &&answer, Clock::time_point start)
 {
+	if (answer.file)
+		return *std::move(answer.file);
 	http::Response response;
 	response.status = answer.kind == Answer::kAccepted ? 202 : answer.status;
 	response.content_type = std::move(answer.content_type);
@@ -206,9 +208,28 @@ std::optional<std::chrono::seconds> Router::change_patience(const http::Request 
 
 http::Response Router::handle(const http::Request &request) const
 {
-	const auto start = Clock::now();
 	const http::Method method = request.method == http::Method::kHead ? http::Method::kGet : request.method;
 	const Match match = find(method, trimmed(request.path));
+	return authorized(request, match, [&](const Call &call) { return match.route->handle(call); });
+}
+
+http::UploadDecision Router::admit_upload(const http::Request &head, std::optional<uint64_t> length) const
+{
+	std::shared_ptr<files::File> file;
+	const Match match = find(head.method, trimmed(head.path));
+	if (!match.route || !match.route->open_upload)
+		return file;
+	http::Response refusal = authorized(head, match, [&](const Call &call) {
+		file = match.route->open_upload(call, length);
+		return Answer();
+	});
+	return file ? http::UploadDecision(file) : std::move(refusal);
+}
+
+http::Response Router::authorized(const http::Request &request, const Match &match,
+								  const std::function<Answer(const Call &)> &act) const
+{
+	const auto start = Clock::now();
 	try {
 		/* Who may not come in does not learn which routes there are. */
 		const auth::Need need = match.route ? match.route->need : auth::Need::kAnyAccess;
@@ -224,7 +245,7 @@ http::Response Router::handle(const http::Request &request) const
 		const Call call{request, access, match.parameters, parse_query_string(request.query)};
 		const std::string_view collection = collection_in(match.parameters);
 		access.require(need, collection);
-		http::Response response = to_response(match.route->handle(call), start);
+		http::Response response = to_response(act(call), start);
 		response.endpoint = match.route->pattern;
 		response.collection = collection;
 		return response;

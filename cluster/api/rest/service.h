@@ -11,6 +11,7 @@
 #include "api/rest/route.h"
 #include "config/settings.h"
 #include "dispatch/dispatcher.h"
+#include "snapshot/activity.h"
 #include "telemetry/request_statistics.h"
 
 namespace vecext::api::rest {
@@ -21,6 +22,7 @@ struct Service {
 	std::shared_ptr<telemetry::RequestStatistics> requests; /* of all APIs */
 	std::string id;                                         /* of this run, a UUID */
 	unsigned cores = 1, connections = 1;                    /* that searches may use */
+	std::function<snapshot::Activity()> snapshot_activity = [] { return snapshot::Activity(); };
 	std::chrono::system_clock::time_point started = std::chrono::system_clock::now();
 };
 

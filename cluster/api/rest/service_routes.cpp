@@ -168,8 +168,13 @@ std::vector<Route> service_routes(std::shared_ptr<const Service> service)
 void restrict_to_recovery(std::vector<Route> &routes, const std::string &text)
 {
 	for (Route &route : routes)
-		if (!works_in_recovery(route))
+		if (!works_in_recovery(route) || (route.pattern == "/snapshots" && route.method == Method::kPost)) {
 			route.handle = [text](const Call &) -> Answer { throw model::internal(text); };
+			if (route.open_upload)
+				route.open_upload = [text](const Call &, auto) -> std::shared_ptr<files::File> {
+					throw model::internal(text);
+				};
+		}
 }
 
 } /* namespace vecext::api::rest */

@@ -17,7 +17,7 @@ std::vector<Route> quota_routes(std::shared_ptr<const Service> service);        
 std::vector<Route> issue_routes(std::shared_ptr<const Service> service);          /* /issues */
 std::vector<Route> cluster_routes(const std::shared_ptr<const Service> &service); /* /cluster */
 
-/* Snapshots, audit log, debugging, changes of shards: each answers that it is not supported.
+/* Partial snapshots, audit log, debugging, changes of shards: each answers that it is not supported.
  * A single node answers those about a cluster that there is none. */
 std::vector<Route> unsupported_routes(const config::ClusterSettings &cluster);
 

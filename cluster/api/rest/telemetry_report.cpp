@@ -3,6 +3,7 @@
  */
 #include <algorithm>
 #include <functional>
+#include <set>
 #include <thread>
 
 #include "api/common/vector_names.h"
@@ -104,10 +105,33 @@ private:
 			for (const std::string &name : names)
 				write_collection(name);
 			out_.end_array();
-			out_.name("snapshots");
-			out_.raw("[]");
+			write_snapshots(names);
 		}
 		out_.end_object();
+	}
+
+	/* A collection that a recovery creates is listed before it exists. */
+	void write_snapshots(const std::vector<std::string> &collections)
+	{
+		const snapshot::Activity activity = service_.snapshot_activity();
+		std::set<std::string> names;
+		std::copy_if(collections.begin(), collections.end(), std::inserter(names, names.end()),
+					 [&](const std::string &name) { return activity.count_created(name) > 0; });
+		for (const snapshot::TaskStatus &task : activity.running)
+			if (!task.collection.empty() && access_.sees(task.collection))
+				names.insert(task.collection);
+		out_.name("snapshots");
+		out_.begin_array();
+		for (const std::string &name : names) {
+			out_.begin_object();
+			out_.text("id", shown(name));
+			out_.unsigned_integer("running_snapshots", activity.count_running(name, snapshot::TaskKind::kCreation));
+			out_.unsigned_integer("running_snapshot_recovery",
+								  activity.count_running(name, snapshot::TaskKind::kRecovery));
+			out_.unsigned_integer("total_snapshot_creations", activity.count_created(name));
+			out_.end_object();
+		}
+		out_.end_array();
 	}
 
 	void write_collection(const std::string &name)

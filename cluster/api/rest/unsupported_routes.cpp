@@ -13,7 +13,15 @@ namespace {
 using auth::Need;
 using http::Method;
 
-enum class Why : uint8_t { kSnapshots, kAudit, kDebugging, kShards, kTransfers, kCustomSharding, kClusterTelemetry };
+enum class Why : uint8_t {
+	kPartialSnapshots,
+	kAudit,
+	kDebugging,
+	kShards,
+	kTransfers,
+	kCustomSharding,
+	kClusterTelemetry
+};
 
 model::Error refusal_for(Why why, const config::ClusterSettings &cluster)
 {
@@ -21,8 +29,8 @@ model::Error refusal_for(Why why, const config::ClusterSettings &cluster)
 		return cluster.enabled ? model::unsupported(feature) : standalone_error();
 	};
 	switch (why) {
-	case Why::kSnapshots:
-		return model::unsupported("The snapshot API");
+	case Why::kPartialSnapshots:
+		return model::unsupported("A partial snapshot");
 	case Why::kAudit:
 		return model::unsupported("The audit log");
 	case Why::kDebugging:
@@ -47,35 +55,14 @@ struct Refused {
 };
 
 constexpr Refused kRefused[] = {
-	{Method::kGet, "/snapshots", Need::kGlobalRead, Why::kSnapshots},
-	{Method::kPost, "/snapshots", Need::kManage, Why::kSnapshots},
-	{Method::kGet, "/snapshots/{snapshot_name}", Need::kGlobalRead, Why::kSnapshots},
-	{Method::kDelete, "/snapshots/{snapshot_name}", Need::kManage, Why::kSnapshots},
-	{Method::kGet, "/collections/{collection_name}/snapshots", Need::kReadAll, Why::kSnapshots},
-	{Method::kPost, "/collections/{collection_name}/snapshots", Need::kWrite, Why::kSnapshots},
-	{Method::kPut, "/collections/{collection_name}/snapshots/recover", Need::kManage, Why::kSnapshots},
-	{Method::kPost, "/collections/{collection_name}/snapshots/upload", Need::kManage, Why::kSnapshots},
-	{Method::kGet, "/collections/{collection_name}/snapshots/{snapshot_name}", Need::kReadAll, Why::kSnapshots},
-	{Method::kDelete, "/collections/{collection_name}/snapshots/{snapshot_name}", Need::kWrite, Why::kSnapshots},
-	{Method::kGet, "/collections/{collection_name}/shards/{shard_id}/snapshot", Need::kWrite, Why::kSnapshots},
-	{Method::kGet, "/collections/{collection_name}/shards/{shard_id}/snapshots", Need::kReadAll, Why::kSnapshots},
-	{Method::kPost, "/collections/{collection_name}/shards/{shard_id}/snapshots", Need::kWrite, Why::kSnapshots},
-	{Method::kPut, "/collections/{collection_name}/shards/{shard_id}/snapshots/recover", Need::kManage,
-	 Why::kSnapshots},
-	{Method::kPost, "/collections/{collection_name}/shards/{shard_id}/snapshots/upload", Need::kManage,
-	 Why::kSnapshots},
-	{Method::kGet, "/collections/{collection_name}/shards/{shard_id}/snapshots/{snapshot_name}", Need::kReadAll,
-	 Why::kSnapshots},
-	{Method::kDelete, "/collections/{collection_name}/shards/{shard_id}/snapshots/{snapshot_name}", Need::kWrite,
-	 Why::kSnapshots},
 	{Method::kGet, "/collections/{collection_name}/shards/{shard_id}/snapshot/partial/manifest", Need::kManage,
-	 Why::kSnapshots},
+	 Why::kPartialSnapshots},
 	{Method::kPost, "/collections/{collection_name}/shards/{shard_id}/snapshot/partial/create", Need::kManage,
-	 Why::kSnapshots},
+	 Why::kPartialSnapshots},
 	{Method::kPost, "/collections/{collection_name}/shards/{shard_id}/snapshot/partial/recover", Need::kManage,
-	 Why::kSnapshots},
+	 Why::kPartialSnapshots},
 	{Method::kPost, "/collections/{collection_name}/shards/{shard_id}/snapshot/partial/recover_from", Need::kManage,
-	 Why::kSnapshots},
+	 Why::kPartialSnapshots},
 	{Method::kPost, "/collections/{collection_name}/shards/{shard_id}/points", Need::kRead, Why::kShards},
 	{Method::kPost, "/collections/{collection_name}/shards/{shard_id}/points/count", Need::kRead, Why::kShards},
 	{Method::kPost, "/collections/{collection_name}/shards/{shard_id}/points/scroll", Need::kRead, Why::kShards},

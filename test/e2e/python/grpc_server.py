@@ -105,8 +105,8 @@ def health():
     same(reply.title, "qdrant - vector search engine")
 
 
-def snapshots_are_not_there_yet():
-    same(code_of(lambda: client.list_snapshots(NAME)), "UNIMPLEMENTED")
+def snapshots_of_a_missing_collection_are_not_found():
+    same(code_of(lambda: client.list_snapshots("missing")), "NOT_FOUND")
 
 
 def a_deadline_ends_the_search_in_postgres():
@@ -221,7 +221,7 @@ for function in (
     reflection_lists_and_describes_all_services,
     so_does_reflection_of_version_1,
     health,
-    snapshots_are_not_there_yet,
+    snapshots_of_a_missing_collection_are_not_found,
     a_deadline_ends_the_search_in_postgres,
     a_timeout_ends_it_too,
     cancellation_ends_the_search_in_postgres,

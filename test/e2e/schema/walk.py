@@ -7,7 +7,7 @@ import http.client
 import json
 import sys
 from collections import Counter
-from urllib.parse import quote, urlsplit
+from urllib.parse import quote, unquote, urlsplit
 
 from schema import ROUTES, response_problems, route_of
 from tap import case, finish
@@ -258,15 +258,18 @@ def other_queries():
     may_refuse("POST", f"{C}/points/query", {"query": {"nearest": [1, 2, 3, 4], "mmr": {}}})
 
 
+def snapshots():
+    for owner in ("", C, f"{C}/shards/0"):
+        name = quote(call("POST", f"{owner}/snapshots")["name"])
+        call("GET", f"{owner}/snapshots")
+        if owner:
+            call("PUT", f"{owner}/snapshots/recover", {"location": unquote(name)})
+        call("GET", "/telemetry?details_level=3")
+        call("DELETE", f"{owner}/snapshots/{name}")
+
+
 def refusals():
     for method, path in (
-        ("GET", "/snapshots"),
-        ("POST", "/snapshots"),
-        ("GET", f"{C}/snapshots"),
-        ("POST", f"{C}/snapshots"),
-        ("PUT", f"{C}/snapshots/recover"),
-        ("DELETE", f"{C}/snapshots/x"),
-        ("GET", f"{C}/shards/0/snapshots"),
         ("GET", f"{C}/shards/0/snapshot/partial/manifest"),
         ("POST", "/cluster/recover"),
         ("DELETE", "/cluster/peer/1"),
@@ -301,6 +304,7 @@ for function in (
     reads,
     other_queries,
     node,
+    snapshots,
     refusals,
     ends,
 ):

@@ -244,6 +244,20 @@ TEST_F(Config, UnknownKeysAreWarnedAbout)
 				  "config/development.yaml line 1: unknown setting service.htp_port is ignored"}));
 }
 
+TEST_F(Config, AmazonsVariablesFillInTheSettingsOfS3)
+{
+	write("config/config.yaml", "storage: {storage_path: s, temp_path: null, snapshots_config: "
+								"{snapshots_storage: S3, s3_config: {bucket: b, secret_key: mine}}}\n");
+	const SnapshotSettings snapshots =
+		loaded({"AWS_ACCESS_KEY_ID=id", "AWS_SECRET_ACCESS_KEY=other", "AWS_SESSION_TOKEN=t"}).settings.snapshots;
+	EXPECT_EQ(snapshots.storage, "s3");
+	EXPECT_EQ(snapshots.temp_path, "s/tmp");
+	EXPECT_EQ(snapshots.s3.access_key, "id");
+	EXPECT_EQ(snapshots.s3.secret_key, "mine");
+	EXPECT_EQ(snapshots.s3.session_token, "t");
+	EXPECT_EQ(snapshots.s3.region, "us-east-1");
+}
+
 TEST_F(Config, FeaturesThatAreMissingAreWarnedAbout)
 {
 	write("config/config.yaml",
@@ -383,7 +397,11 @@ TEST(Flags, AreQdrants)
 	EXPECT_FALSE(status.has_value());
 	EXPECT_EQ(flags.config_path, "a.yaml");
 	EXPECT_EQ(flags.uri, "http://a:1");
-	EXPECT_EQ(flags.unsupported, (std::vector<std::string>{"--reinit", "--snapshot", "--force-snapshot"}));
+	EXPECT_EQ(flags.unsupported, (std::vector<std::string>{"--reinit"}));
+	ASSERT_EQ(flags.snapshots.collections.size(), 1u);
+	EXPECT_EQ(flags.snapshots.collections[0].path, "x");
+	EXPECT_EQ(flags.snapshots.collections[0].name, "y");
+	EXPECT_TRUE(flags.snapshots.force);
 }
 
 } /* namespace */

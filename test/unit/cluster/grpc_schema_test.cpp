@@ -178,7 +178,8 @@ TEST(GrpcSchema, HasNoMoreThanTheTable)
 TEST(GrpcSchema, EveryCallIsServed)
 {
 	std::set<std::string> served;
-	for (const auto &methods : {service_methods(), collection_methods(nullptr), point_methods(nullptr)})
+	for (const auto &methods :
+		 {service_methods(), collection_methods(nullptr), point_methods(nullptr), snapshot_methods(nullptr)})
 		for (const Method &method : methods)
 			EXPECT_TRUE(served.insert(std::string(method.name)).second) << method.name << " twice";
 	size_t calls = 0;

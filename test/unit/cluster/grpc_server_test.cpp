@@ -404,7 +404,8 @@ TEST(GrpcAccess, IsAsTheMatrixSays)
 			allowed["/" + name].push_back(cell);
 	}
 	size_t checked = 0;
-	for (const auto &methods : {service_methods(), collection_methods(nullptr), point_methods(nullptr)})
+	for (const auto &methods :
+		 {service_methods(), collection_methods(nullptr), point_methods(nullptr), snapshot_methods(nullptr)})
 		for (const Method &method : methods) {
 			const auto row = allowed.find(std::string(method.name));
 			if (row == allowed.end())

@@ -12,6 +12,7 @@
 #include "api/rest/collection_routes.h"
 #include "api/rest/point_routes.h"
 #include "api/rest/service_routes.h"
+#include "api/rest/snapshot_routes.h"
 #include "logging/log.h"
 #include "model/error.h"
 
@@ -100,7 +101,7 @@ TEST(RouteAccess, IsAsTheMatrixSays)
 	const config::Settings settings;
 	const auto service = std::make_shared<const Service>(Service{settings, nullptr, nullptr, ""});
 	std::vector<Route> routes = service_routes(service);
-	for (const auto &more : {collection_routes(nullptr), point_routes(nullptr)})
+	for (const auto &more : {collection_routes(nullptr), point_routes(nullptr), snapshot_routes(nullptr)})
 		routes.insert(routes.end(), more.begin(), more.end());
 
 	const std::pair<const char *, Access> tokens[] = {

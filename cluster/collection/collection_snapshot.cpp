@@ -1,0 +1,60 @@
+/*
+ * collection_snapshot.cpp: what snapshots need of a collection: tables that stay as they are while
+ * they are read, and the exchange of shards.
+ */
+#include "collection/collection.h"
+
+namespace vecext::collection {
+
+/* A change that waited for the reader's locks in PostgreSQL would keep all searches waiting behind it. */
+void Collection::with_fixed_tables(const std::atomic<bool> &stop, const TableReader &read)
+{
+	settle_doubts();
+	const turns::TableTurns::Turn turn = turns_.for_snapshot(stop);
+	if (!turn)
+		throw model::Error(model::ErrorKind::kUnavailable, "the snapshot was stopped");
+	snapshot_interrupted_ = false;
+	require_alive();
+	const StatePtr now = state();
+	try {
+		read(now->stored, snapshot_interrupted_);
+	} catch (const model::Error &) {
+		require_alive();
+		if (!snapshot_interrupted_)
+			throw;
+		throw model::Error(model::ErrorKind::kUnavailable,
+						   "collection `" + name_ + "` was changed while its snapshot was made. Try again");
+	}
+}
+
+/* Indexes that the other shards lack are built in the background. */
+void Collection::replace_shards(const StagedShards &staged, const Amendment &amendment, const ChangeRules &rules)
+{
+	const std::lock_guard lock(changing_);
+	require_alive();
+	adopt_catalog();
+	const StatePtr before = state();
+	const model::CollectionMetadata wanted = amended(*before->metadata, amendment, rules);
+	StoredCollection next = new_collection(wanted, context_.settings.peer_id);
+	if (!staged.fit(next))
+		throw model::bad_request("the vectors or indexes of collection `" + name_ +
+								 "` were changed during the recovery. Its points are as before. Try again");
+	if (staged.tables().size() < next.shards.size())
+		next = changed_collection(before->stored, wanted);
+
+	const turns::TableTurns::Turn turn = turn_for_change();
+	const std::lock_guard columns(columns_);
+	require_alive();
+	const std::string script = kPeerLockLimit + replace_shards_script(before->stored, next, staged.tables());
+	doubting(&in_doubt_, [&] { context_.catalog->run(script); });
+	for (shard::ShardState &shard : next.shards)
+		shard.operation = before->shards.find_local(shard.shard)->operations();
+	for (const shard::ShardState &shard : staged.counters_after(next.shards))
+		before->shards.find_local(shard.shard)->catch_up(shard);
+	set_state(std::move(next));
+	update_builds(before->stored);
+	for (const auto &field : amendment.fields)
+		context_.issues->resolve(name_, field.first);
+}
+
+} /* namespace vecext::collection */

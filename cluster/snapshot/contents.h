@@ -1,0 +1,43 @@
+/*
+ * contents.h: what an archive holds, found from its names and small files. No point is read.
+ *
+ * A shard's snapshot:      segments/, wal/
+ * A collection's:          a folder like that for each shard, named by its number and with
+ *                          replica_state.json; config.json, payload_index.json, shard_key_mapping.json
+ * The whole storage's:     snapshots of collections; config.json with collections_mapping and
+ *                          collections_aliases
+ *
+ * A snapshot of another kind than asked for is refused with the way to restore it.
+ */
+#pragma once
+
+#include "model/cluster_state.h"
+#include "snapshot/codec.h"
+#include "snapshot/qdrant/segment.h"
+
+namespace vecext::snapshot {
+
+struct ShardContents {
+	std::vector<qdrant::Segment> segments;
+	Folder wal;
+};
+
+using ShardsContents = std::map<model::ShardId, ShardContents>;
+
+struct CollectionContents {
+	CollectionSettings settings;
+	PayloadFields fields;
+	model::RingVersion ring = model::RingVersion::kQdrant;
+	ShardsContents shards; /* a peer's snapshot has only those that the peer held */
+};
+
+struct StorageContents {
+	std::map<std::string, Entry> collections;
+	std::map<std::string, std::string> aliases; /* to names of collections */
+};
+
+ShardContents shard_contents(const Folder &archive);
+CollectionContents collection_contents(const Folder &archive, const Codec &codec);
+StorageContents storage_contents(const Folder &archive);
+
+} /* namespace vecext::snapshot */

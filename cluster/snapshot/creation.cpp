@@ -1,0 +1,313 @@
+/*
+ * creation.cpp: see creation.h.
+ */
+#include "snapshot/creation.h"
+
+#include <fmt/format.h>
+
+#include <random>
+#include <utility>
+
+#include "collection/placement.h"
+#include "collection/table_of_content.h"
+#include "postgres/sql_text.h"
+#include "snapshot/entry_queue.h"
+#include "snapshot/json_entry.h"
+#include "snapshot/manifest.h"
+#include "snapshot/qdrant/update_log.h"
+#include "snapshot/rows.h"
+#include "snapshot/store/store.h"
+
+namespace vecext::snapshot {
+
+using collection::StoredCollection;
+using postgres::Connection;
+
+namespace {
+
+/* A segment's ids and pointers are in memory while it is written or read. */
+constexpr uint32_t kMaxSegmentPoints = 250'000;
+constexpr uint64_t kLeastPointsOfReader = 10'000, kPointsBetweenReports = 256;
+
+/* Qdrant refuses a collection whose format is newer than its own. 1.13 to 1.19 have this one. */
+constexpr char kCollectionFormat[] = "0.4.2";
+constexpr char kBeginSnapshot[] = "BEGIN ISOLATION LEVEL REPEATABLE READ READ ONLY";
+
+struct ShardTable {
+	model::ShardId id = 0;
+	std::string name;
+	uint64_t operation = 0, points = 0, pages = 0;
+};
+
+/* Pages of a table that one reader turns into segments. */
+struct PageRange {
+	const ShardTable *table;
+	std::string condition;
+};
+
+bool is_active_here(const Context &context, const model::Placement &placement, model::ShardId shard)
+{
+	const auto found = placement.find(shard);
+	return found != placement.end() &&
+		   collection::has_replica({*found}, context.toc->peer_id(), model::ReplicaState::kActive);
+}
+
+model::Error no_active_replica(model::ShardId shard)
+{
+	return model::bad_request(fmt::format("Shard {} has no active replica on this peer", shard));
+}
+
+std::string new_segment_name()
+{
+	std::random_device random;
+	model::Uuid uuid{};
+	for (unsigned char &byte : uuid.bytes)
+		byte = static_cast<unsigned char>(random());
+	uuid.bytes[6] = (uuid.bytes[6] & 0x0f) | 0x40; /* version 4 of RFC 9562 */
+	uuid.bytes[8] = (uuid.bytes[8] & 0x3f) | 0x80;
+	return model::to_string(uuid);
+}
+
+std::vector<PageRange> page_ranges(const std::vector<ShardTable> &tables, size_t readers)
+{
+	std::vector<PageRange> ranges;
+	for (const ShardTable &table : tables) {
+		const uint64_t count = std::max(std::clamp<uint64_t>(table.points / kLeastPointsOfReader, 1, readers),
+										table.points / (kMaxSegmentPoints * 4 / 5));
+		for (uint64_t i = 0; i < count; i++) {
+			std::string condition = i == 0 ? "true" : fmt::format("ctid >= '({},0)'", table.pages * i / count);
+			if (i + 1 < count)
+				condition += fmt::format(" AND ctid < '({},0)'", table.pages * (i + 1) / count);
+			ranges.push_back({&table, std::move(condition)});
+		}
+	}
+	return ranges;
+}
+
+std::string fields_json(const StoredCollection &stored)
+{
+	std::vector<std::string> fields;
+	fields.reserve(stored.payload_indexes.size());
+	for (const auto &index : stored.payload_indexes)
+		fields.push_back(json_string(index.first) + ":" + model::to_stored_json(index.second.schema));
+	return fmt::format(R"({{"schema":{{{}}}}})", fmt::join(fields, ","));
+}
+
+class Creation {
+public:
+	Creation(const Context &context, const StoredCollection &stored, std::optional<model::ShardId> only, Task &task,
+			 const std::atomic<bool> &interrupted)
+		: context_(context), stored_(stored), schema_(collection::schema_of(stored)), only_(only), task_(task),
+		  deadline_(postgres::Deadline::Time::max(), &interrupted),
+		  is_merged_(!only && stored.ring == model::RingVersion::kOriginal && stored.config.shard_number > 1)
+	{
+	}
+
+	void write(const model::Placement &placement, TarWriter *archive)
+	{
+		const std::unique_ptr<Connection> first = connect();
+		const std::string snapshot =
+			first->command(std::string(kBeginSnapshot) + "; SELECT pg_export_snapshot()").text(0, 0);
+		uint64_t points = 0;
+		for (const ShardTable &table : tables_ = lock_tables(*first, placement))
+			points += table.points;
+		if (only_ && tables_.empty())
+			throw no_active_replica(only_.value_or(0));
+		task_.begin_step("reading", points, "points");
+		write_segments(*first, snapshot, archive);
+		for (const auto &shard : placement)
+			if (only_.value_or(shard.first) == shard.first && (!is_merged_ || shard.first == 0))
+				write_shard_files(shard.first, archive);
+		if (!only_)
+			write_collection_files(archive);
+	}
+
+private:
+	std::unique_ptr<Connection> connect() const
+	{
+		return context_.pool->connect_for_long_work(kApplicationName, task_.stop().get());
+	}
+
+	/* The lock keeps VACUUM FULL from moving rows between two ranges. A replica under repair is left out. */
+	std::vector<ShardTable> lock_tables(Connection &connection, const model::Placement &placement) const
+	{
+		std::vector<ShardTable> tables;
+		for (const shard::ShardState &shard : stored_.shards) {
+			if (only_.value_or(shard.shard) != shard.shard || !is_active_here(context_, placement, shard.shard))
+				continue;
+			const std::string name = "qdrant_storage." + shard::shard_table(stored_.number, shard.shard);
+			const postgres::Result row = connection.command(
+				fmt::format("LOCK TABLE {0} IN ACCESS SHARE MODE; SELECT operation, points, pg_relation_size('{0}') / "
+							"current_setting('block_size')::int FROM qdrant_storage.shards WHERE {1} AND copy_from IS "
+							"NULL AND NOT EXISTS (SELECT FROM qdrant_storage.backlog WHERE {1})",
+							name, fmt::format("collection = {} AND shard = {}", stored_.number, shard.shard)),
+				deadline_);
+			if (row.rows() == 1)
+				tables.push_back({shard.shard, name, std::stoull(row.text(0, 0)), std::stoull(row.text(0, 1)),
+								  std::stoull(row.text(0, 2))});
+		}
+		return tables;
+	}
+
+	/* A reader that waited behind another's lock, which waits for ours, would never go on. */
+	std::unique_ptr<Connection> join_snapshot(const std::string &snapshot) const
+	{
+		std::unique_ptr<Connection> connection = connect();
+		std::string sql =
+			fmt::format("{}; SET TRANSACTION SNAPSHOT {}", kBeginSnapshot, postgres::quote_literal(snapshot));
+		for (const ShardTable &table : tables_)
+			sql += "; LOCK TABLE " + table.name + " IN ACCESS SHARE MODE NOWAIT";
+		connection->command(sql, deadline_);
+		return connection;
+	}
+
+	void write_segments(Connection &first, const std::string &snapshot, TarWriter *archive)
+	{
+		const size_t most_readers = std::clamp<size_t>(context_.cores / 2, 1, kMaxConnections);
+		const std::vector<PageRange> ranges = page_ranges(tables_, most_readers);
+		const size_t readers = std::min(most_readers, ranges.size());
+		EntryQueue queue(task_, context_.settings.temp_path, readers);
+		std::atomic<size_t> next = 0;
+		task_.run_threads(readers + 1, [&](size_t thread) {
+			if (thread == readers)
+				return queue.write_all(archive);
+			const std::unique_ptr<Connection> own = thread == 0 ? nullptr : join_snapshot(snapshot);
+			for (size_t i = next++; i < ranges.size(); i = next++)
+				read_range(own ? *own : first, ranges[i], &queue);
+			queue.end_producer();
+		});
+	}
+
+	/* An empty range gives an empty segment, since Qdrant takes a shard without any for absent. */
+	void read_range(Connection &connection, const PageRange &range, EntryQueue *queue)
+	{
+		const ShardTable &table = *range.table;
+		std::unique_ptr<RowWriter> segment = begin_segment(table.id, queue);
+		const auto add = [&](const postgres::CopiedRow &row) {
+			if (segment->points() == kMaxSegmentPoints) {
+				end_segment(table, *segment);
+				segment = begin_segment(table.id, queue);
+			}
+			segment->add(row);
+			if (segment->points() % kPointsBetweenReports == 0)
+				task_.advance(kPointsBetweenReports);
+		};
+		postgres::copy_out(connection,
+						   fmt::format("SELECT {} FROM {} WHERE {}", row_columns(schema_), table.name, range.condition),
+						   deadline_, add);
+		end_segment(table, *segment);
+	}
+
+	std::string folder_of_shard(model::ShardId shard) const
+	{
+		return only_ ? "" : std::to_string(is_merged_ ? 0 : shard) + "/";
+	}
+
+	std::unique_ptr<RowWriter> begin_segment(model::ShardId shard, EntryQueue *queue)
+	{
+		const std::string name = new_segment_name();
+		const std::lock_guard lock(mutex_);
+		segments_[name] = shard;
+		return std::make_unique<RowWriter>(queue, folder_of_shard(shard) + "segments/" + name + "/files", schema_);
+	}
+
+	void end_segment(const ShardTable &table, RowWriter &segment)
+	{
+		const uint64_t version = segment.finish(table.operation);
+		task_.advance(segment.points() % kPointsBetweenReports);
+		const std::lock_guard lock(mutex_);
+		uint64_t &highest = versions_[folder_of_shard(table.id)];
+		highest = std::max(highest, version);
+	}
+
+	void write_shard_files(model::ShardId shard, TarWriter *archive) const
+	{
+		const std::string folder = folder_of_shard(shard);
+		const auto version = versions_.find(folder);
+		const bool is_local = version != versions_.end();
+		if (is_local)
+			qdrant::write_empty_update_log(archive, folder + "wal", version->second + 1);
+		const model::PeerId peer = context_.toc->peer_id();
+		archive->add(folder + "replica_state.json",
+					 fmt::format(R"({{"is_local":{},"this_peer_id":{},"peers":{{{}}}}})", is_local, peer,
+								 is_local ? fmt::format(R"("{}":"Active")", peer) : ""));
+		archive->add(folder + "shard_config.json", R"({"type":"ReplicaSet"})");
+	}
+
+	void write_collection_files(TarWriter *archive) const
+	{
+		Manifest manifest;
+		model::CollectionConfig config = stored_.config;
+		for (auto &vector : config.vectors) {
+			if (vector.second.datatype == model::Datatype::kTurbo4)
+				manifest.turbo4.push_back(vector.first);
+			vector.second = as_written(vector.second);
+		}
+		if (is_merged_)
+			manifest.original_ring = {std::exchange(config.shard_number, 1), segments_};
+		archive->add("version.info", kCollectionFormat);
+		archive->add("config.json", context_.codec.encode_config(config));
+		archive->add("shard_key_mapping.json", "[]");
+		archive->add("payload_index.json", fields_json(stored_));
+		archive->add(kManifestFile, manifest_json(manifest));
+	}
+
+	const Context &context_;
+	const StoredCollection &stored_;
+	const shard::ShardSchema schema_;
+	const std::optional<model::ShardId> only_;
+	Task &task_;
+	const postgres::Deadline deadline_;
+	const bool is_merged_; /* see Manifest::OriginalRing */
+	std::vector<ShardTable> tables_;
+
+	std::mutex mutex_;
+	std::map<std::string, model::ShardId> segments_;
+	std::map<std::string, uint64_t> versions_; /* the highest, by the shard's folder */
+};
+
+} /* namespace */
+
+void require_active_replica(const Context &context, const collection::Collection &collection, model::ShardId shard)
+{
+	if (!is_active_here(context, collection.placement(), shard))
+		throw no_active_replica(shard);
+}
+
+void write_snapshot(const Context &context, collection::Collection &collection, std::optional<model::ShardId> shard,
+					Task &task, files::Sink *sink)
+{
+	TarWriter archive(sink);
+	collection.with_fixed_tables(
+		*task.stop(), [&](const StoredCollection &stored, const std::atomic<bool> &interrupted) {
+			Creation(context, stored, shard, task, interrupted).write(collection.placement(), &archive);
+		});
+	archive.finish();
+}
+
+/* An entry's header needs its size, so each inner snapshot is first written to a temporary file. */
+void write_storage_snapshot(const Context &context, const std::string &stamp, Task &task, files::Sink *sink)
+{
+	TarWriter archive(sink);
+	std::vector<std::string> mapping, aliases;
+	for (const std::string &name : context.toc->names()) {
+		const std::shared_ptr<collection::Collection> collection = context.toc->find(name);
+		if (!collection || collection->name() != name)
+			continue;
+		task.set_collection(name);
+		const std::shared_ptr<files::File> inner = files::File::temporary(context.settings.temp_path);
+		write_snapshot(context, *collection, std::nullopt, task, inner.get());
+		const std::string file = snapshot_name({name}, context.toc->peer_id(), stamp);
+		archive.add(file, *inner, inner->size());
+		mapping.push_back(json_string(name) + ":" + json_string(file));
+		for (const model::AliasDescription &alias : context.toc->aliases())
+			if (alias.collection == name)
+				aliases.push_back(json_string(alias.alias) + ":" + json_string(name));
+	}
+	task.set_collection("");
+	archive.add("config.json", fmt::format(R"({{"collections_mapping":{{{}}},"collections_aliases":{{{}}}}})",
+										   fmt::join(mapping, ","), fmt::join(aliases, ",")));
+	archive.finish();
+}
+
+} /* namespace vecext::snapshot */

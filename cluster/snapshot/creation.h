@@ -1,0 +1,30 @@
+/*
+ * creation.h: writes snapshots, forward only.
+ *
+ * All shards of a collection are read in one MVCC snapshot. Every update of a shard is one transaction, so
+ * the archive has each shard exactly as it was after one operation. Updates do not wait. A peer writes
+ * only the shards of which it has an active replica.
+ */
+#pragma once
+
+#include "files/bytes.h"
+#include "snapshot/context.h"
+#include "snapshot/task.h"
+
+namespace vecext::collection {
+class Collection;
+}
+
+namespace vecext::snapshot {
+
+/* Throws kBadRequest unless this node can write the shard's snapshot. */
+void require_active_replica(const Context &context, const collection::Collection &collection, model::ShardId shard);
+
+/* Of one shard, or else of the collection. */
+void write_snapshot(const Context &context, collection::Collection &collection, std::optional<model::ShardId> shard,
+					Task &task, files::Sink *sink);
+
+/* Of all collections, one after the other, and the aliases. `stamp` is for the names of the inner snapshots. */
+void write_storage_snapshot(const Context &context, const std::string &stamp, Task &task, files::Sink *sink);
+
+} /* namespace vecext::snapshot */

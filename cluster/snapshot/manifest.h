@@ -1,0 +1,33 @@
+/*
+ * manifest.h: vecext/manifest.json in a collection's snapshot has what Qdrant's files cannot say.
+ * Qdrant ignores it. This is format 1:
+ *
+ *   {"format": 1, "written_by": "vecextd 0.2.0", "turbo4": ["NAME"],
+ *    "original_ring": {"shard_number": 2, "segments": {"UUID": 0}}}
+ */
+#pragma once
+
+#include "model/cluster_state.h"
+#include "snapshot/tar_index.h"
+
+namespace vecext::snapshot {
+
+inline constexpr char kManifestFile[] = "vecext/manifest.json";
+
+struct Manifest {
+	/* Qdrant would look for the points of such a collection in other shards. So it sees only one. */
+	struct OriginalRing {
+		uint32_t shard_number = 0;
+		std::map<std::string, model::ShardId> segments; /* all lie in the folder of shard 0 */
+	};
+
+	std::vector<std::string> turbo4; /* vectors that are stored and written as float16 */
+	std::optional<OriginalRing> original_ring;
+};
+
+std::string manifest_json(const Manifest &manifest);
+
+/* Refuses a newer format. */
+Manifest read_manifest(const Entry &file);
+
+} /* namespace vecext::snapshot */

@@ -1,0 +1,107 @@
+/*
+ * origin.cpp: see origin.h.
+ */
+#include "snapshot/origin.h"
+
+#include <utility>
+
+#include "files/file.h"
+#include "snapshot/checksum.h"
+#include "snapshot/refusals.h"
+#include "snapshot/store/local_paths.h"
+#include "web/fetch.h"
+
+namespace vecext::snapshot {
+
+namespace {
+
+constexpr size_t kHashedBlockBytes = 256 << 10;
+
+void pass_on(const files::BytesPtr &from, size_t block_bytes, files::Sink *to, Task &task)
+{
+	const std::unique_ptr<files::Source> source = files::source_of(from, block_bytes);
+	for (std::string block; source->next(&block); task.advance(block.size()))
+		to->append(block);
+}
+
+Origin file_origin(const Context &context, const std::string &path)
+{
+	std::error_code error;
+	if (!std::filesystem::is_regular_file(path, error))
+		throw model::bad_request("Snapshot file \"" + printable(path) + "\" does not exist");
+	if (!lies_inside(path, context.settings.path))
+		throw model::Error(model::ErrorKind::kForbidden,
+						   "Snapshot file path must be inside the snapshots directory \"" +
+							   std::filesystem::absolute(context.settings.path, error).lexically_normal().string() +
+							   "\"");
+	return [path](Task &) -> files::BytesPtr {
+		if (std::shared_ptr<files::File> file = files::File::open(path))
+			return file;
+		throw model::bad_request("Snapshot file \"" + printable(path) + "\" was removed");
+	};
+}
+
+files::BytesPtr download(const Context &context, web::Fetch fetch, const std::string &shown, Task &task)
+{
+	const std::shared_ptr<files::File> file = files::File::temporary(context.settings.temp_path);
+	uint64_t reported = 0;
+	fetch.stop = task.stop().get();
+	fetch.on_progress = [&](uint64_t done, uint64_t total) {
+		if (done == 0) {
+			files::require_room(context.settings.temp_path, total, "The download");
+			task.begin_step("downloading " + shown, total, "bytes");
+			reported = 0;
+		}
+		task.advance(done - std::exchange(reported, done));
+	};
+	web::fetch(fetch, file.get());
+	return file;
+}
+
+} /* namespace */
+
+Origin url_origin(const Context &context, const std::string &location, const std::string &api_key)
+{
+	const std::optional<web::Url> url = web::parse_url(location);
+	if (!url)
+		throw model::bad_request("The location is neither a URL such as https://HOST/PATH or file:///PATH, nor the "
+								 "name of a snapshot");
+	if (url->scheme == "file")
+		return file_origin(context, url->path);
+	const std::string shown = printable(url->shown());
+	if (url->scheme != "http" && url->scheme != "https")
+		throw model::bad_request("URL " + shown + " with scheme " + url->scheme + " is not supported");
+	if (!context.settings.enable_url_recovery)
+		throw model::Error(model::ErrorKind::kForbidden,
+						   "Snapshot recovery from remote URLs is disabled in the configuration");
+	web::Fetch fetch{location, {}, context.certificates, nullptr, {}};
+	if (!api_key.empty())
+		fetch.secret_headers.push_back("api-key: " + api_key);
+	return [&context, fetch, shown](Task &task) { return download(context, fetch, shown, task); };
+}
+
+Origin stored_origin(const Context &context, const StoredSnapshot &snapshot)
+{
+	return [&context, snapshot](Task &task) -> files::BytesPtr {
+		if (!snapshot.is_remote)
+			return snapshot.bytes;
+		const std::shared_ptr<files::File> file = files::File::temporary(context.settings.temp_path);
+		files::require_room(context.settings.temp_path, snapshot.bytes->size(), "The download");
+		task.begin_step("downloading from S3", snapshot.bytes->size(), "bytes");
+		pass_on(snapshot.bytes, snapshot.block_bytes, file.get(), task);
+		return file;
+	};
+}
+
+void verify_checksum(const files::BytesPtr &archive, std::string expected, Task &task)
+{
+	task.begin_step("verifying the checksum", archive->size(), "bytes");
+	Checksum checksum;
+	pass_on(archive, kHashedBlockBytes, &checksum, task);
+	const std::string found = checksum.finish();
+	std::transform(expected.begin(), expected.end(), expected.begin(), [](unsigned char c) { return std::tolower(c); });
+	if (found != expected)
+		throw model::wrong_input("Snapshot checksum mismatch: expected " + expected + ", got " + found);
+}
+
+} /* namespace vecext::snapshot */

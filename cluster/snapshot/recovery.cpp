@@ -1,0 +1,220 @@
+/*
+ * recovery.cpp: see recovery.h.
+ */
+#include "snapshot/recovery.h"
+
+#include <spdlog/spdlog.h>
+
+#include <thread>
+
+#include "collection/table_of_content.h"
+#include "model/names.h"
+#include "postgres/sql_error.h"
+#include "snapshot/loading.h"
+#include "snapshot/rows.h"
+
+namespace vecext::snapshot {
+
+using collection::Amendment;
+using collection::Collection;
+using collection::StoredCollection;
+using Existing = collection::TableOfContent::Existing;
+
+namespace {
+
+/* Searches wait while the exchange waits for a lock, so it leaves them most of the time. */
+constexpr int kGlancesBetweenExchanges = 100;
+constexpr std::chrono::milliseconds kExchangeGlance{50};
+
+model::Error incompatible(const std::string &reason)
+{
+	return model::wrong_input("Snapshot is not compatible with existing collection: " + reason);
+}
+
+template <class Vectors> void require_names(const Vectors &these, const Vectors &among, const char *lacking)
+{
+	for (const auto &vector : these)
+		if (!among.contains(vector.first))
+			throw incompatible(fmt::format("the {} lacks the vector `{}`", lacking, vector.first));
+}
+
+/* Sizes and distances are compared with the segments. */
+void check_compatible(const model::CreateCollection &snapshot, const model::CollectionConfig &existing)
+{
+	require_names(snapshot.vectors, existing.vectors, "collection");
+	require_names(existing.vectors, snapshot.vectors, "snapshot");
+	require_names(snapshot.sparse_vectors, existing.sparse_vectors, "collection");
+	if (snapshot.shard_number.value_or(1) != existing.shard_number)
+		throw incompatible(fmt::format("the collection has {} shards, and the snapshot has {}", existing.shard_number,
+									   snapshot.shard_number.value_or(1)));
+	if ((snapshot.sharding_method == model::ShardingMethod::kCustom) !=
+		(existing.sharding_method == model::ShardingMethod::kCustom))
+		throw incompatible("only one of them has custom sharding");
+}
+
+/* Returns the names of the vectors that have no column. */
+std::vector<std::string> check_segments(const ShardsContents &shards, const StoredCollection &definition)
+{
+	const shard::ShardSchema schema = collection::schema_of(definition);
+	std::vector<std::string> unknown;
+	for (const auto &shard : shards)
+		for (const qdrant::Segment &segment : shard.second.segments)
+			for (std::string &name : check_vectors(segment, schema))
+				unknown.push_back(std::move(name));
+	return unknown;
+}
+
+/* Segments may still have a vector that was deleted while the snapshot was made. */
+void check_collection_segments(const CollectionContents &contents, const StoredCollection &definition)
+{
+	const std::vector<std::string> unknown = check_segments(contents.shards, definition);
+	if (!unknown.empty())
+		spdlog::warn("collection {}: the snapshot's config.json lacks the vector `{}`, so it is left out",
+					 definition.name, printable(unknown.front()));
+	if (contents.shards.size() < definition.shards.size())
+		spdlog::warn("collection {}: the snapshot has only {} of the {} shards. Restore those of the other peers too",
+					 definition.name, contents.shards.size(), definition.shards.size());
+}
+
+StoredCollection definition_of(const Context &context, const Collection &collection, const Amendment &amendment)
+{
+	return collection::new_collection(collection::amended(*collection.metadata(), amendment, context.toc->rules()),
+									  context.toc->peer_id());
+}
+
+/* A long transaction, such as pg_dump's, must not cost hours of loading. So this does not give up. */
+void exchange_shards(const Context &context, Collection &collection, const collection::StagedShards &staged,
+					 const Amendment &amendment, Task &task)
+{
+	task.begin_step("exchanging the shards");
+	for (;;) {
+		try {
+			return collection.replace_shards(staged, amendment, context.toc->rules());
+		} catch (const postgres::SqlError &error) {
+			if (error.sqlstate() != postgres::kLockNotAvailable && error.sqlstate() != postgres::kDeadlockDetected)
+				throw;
+		}
+		spdlog::warn("{}: waiting for a transaction that has the collection's tables locked", task.subject());
+		for (int i = 0; i < kGlancesBetweenExchanges && !*task.stop(); i++)
+			std::this_thread::sleep_for(kExchangeGlance);
+		task.require_wanted();
+	}
+}
+
+void recover_existing(const Context &context, const CollectionContents &contents, Collection &collection, Task &task)
+{
+	const std::shared_ptr<const model::CollectionMetadata> metadata = collection.metadata();
+	check_compatible(contents.settings.request, metadata->config);
+	Amendment amendment{.fields = contents.fields};
+	if (contents.shards.size() == metadata->config.shard_number)
+		amendment.ring = contents.ring;
+	const StoredCollection definition = definition_of(context, collection, amendment);
+	check_collection_segments(contents, definition);
+	exchange_shards(context, collection, *load_shards(context, contents.shards, definition, task), amendment, task);
+}
+
+/* A collection that is made from a snapshot, checked but not yet loaded. */
+class NewCollection {
+public:
+	NewCollection(const Context &context, CollectionContents contents, const std::string &name, Existing existing)
+		: context_(context), contents_(std::move(contents)), added_{name, contents_.settings.request},
+		  amendment_{contents_.settings.params, contents_.fields, contents_.ring}, existing_(existing)
+	{
+		if (const auto problem = name.empty() ? "it is empty" : model::name_problem(name, model::kMaxCollectionName))
+			throw model::wrong_input("`" + printable(name) + "` cannot be the name of a collection: " + *problem);
+		definition_ = context.toc->plan(added_, amendment_, existing);
+		check_collection_segments(contents_, definition_);
+	}
+
+	void recover(Task &task) const
+	{
+		task.set_collection(added_.name);
+		const auto staged = load_shards(context_, contents_.shards, definition_, task);
+		task.begin_step("entering the collection");
+		context_.toc->create_from(*staged, added_, amendment_, existing_);
+	}
+
+private:
+	const Context &context_;
+	CollectionContents contents_;
+	collection::AddCollection added_;
+	Amendment amendment_;
+	Existing existing_;
+	StoredCollection definition_;
+};
+
+Entry file_of_flag(const std::string &path)
+{
+	if (std::shared_ptr<files::File> file = files::File::open(path))
+		return {"", std::move(file)};
+	throw model::wrong_input("Snapshot file " + path + " does not exist");
+}
+
+void refuse_existing(const Context &context, const StorageContents &wanted)
+{
+	const auto refuse = [&](const char *kind, const std::string &name) {
+		if (context.toc->exists(name))
+			throw model::wrong_input(
+				fmt::format("{} {} already exists. Use --force-snapshot to overwrite it", kind, name));
+	};
+	for (const auto &collection : wanted.collections)
+		refuse("Collection", collection.first);
+	for (const auto &alias : wanted.aliases)
+		refuse("Alias", alias.first);
+}
+
+} /* namespace */
+
+void recover_collection(const Context &context, const Entry &archive, const std::string &name, Task &task)
+{
+	CollectionContents contents = collection_contents(Folder::of_archive(archive), context.codec);
+	if (const std::shared_ptr<Collection> collection = context.toc->find(name))
+		recover_existing(context, contents, *collection, task);
+	else
+		NewCollection(context, std::move(contents), name, Existing::kRefuse).recover(task);
+}
+
+void recover_shard(const Context &context, const Entry &archive, const std::string &name, model::ShardId shard,
+				   Task &task)
+{
+	const std::shared_ptr<Collection> collection = context.toc->get(name);
+	if (!collection->placement().contains(shard))
+		throw shard_not_found(shard);
+	ShardsContents shards;
+	shards.emplace(shard, shard_contents(Folder::of_archive(archive)));
+	const StoredCollection definition = definition_of(context, *collection, {});
+	if (const std::vector<std::string> unknown = check_segments(shards, definition); !unknown.empty())
+		throw incompatible("the collection lacks the vector `" + printable(unknown.front()) + "`");
+	exchange_shards(context, *collection, *load_shards(context, shards, definition, task), {}, task);
+}
+
+void recover_at_start(const Context &context, const config::StartupSnapshots &wanted, Task &task)
+{
+	StorageContents contents;
+	if (!wanted.storage.empty())
+		contents = storage_contents(Folder::of_archive(file_of_flag(wanted.storage)));
+	for (const config::StartupSnapshots::OfCollection &one : wanted.collections)
+		if (!contents.collections.emplace(one.name, file_of_flag(one.path)).second)
+			throw model::wrong_input("Two snapshots are given for collection " + one.name);
+	if (!wanted.force)
+		refuse_existing(context, contents);
+	std::vector<NewCollection> collections;
+	collections.reserve(contents.collections.size());
+	for (const auto &one : contents.collections) {
+		try {
+			collections.emplace_back(context, collection_contents(Folder::of_archive(one.second), context.codec),
+									 one.first, Existing::kReplace);
+		} catch (const model::Error &error) {
+			throw with_context(error, "collection " + printable(one.first));
+		}
+	}
+	for (const NewCollection &collection : collections)
+		collection.recover(task);
+	collection::ChangeAliases change;
+	for (const auto &alias : contents.aliases)
+		change.actions.emplace_back(model::CreateAlias{alias.second, alias.first});
+	if (const std::optional<model::Error> error = context.toc->apply(change).error)
+		throw model::Error(*error);
+}
+
+} /* namespace vecext::snapshot */

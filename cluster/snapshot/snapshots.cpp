@@ -1,0 +1,239 @@
+/*
+ * snapshots.cpp: see snapshots.h.
+ */
+#include "snapshot/snapshots.h"
+
+#include <spdlog/spdlog.h>
+
+#include <ctime>
+
+#include "collection/table_of_content.h"
+#include "files/pipe.h"
+#include "model/names.h"
+#include "snapshot/checksum.h"
+#include "snapshot/creation.h"
+#include "snapshot/origin.h"
+#include "snapshot/recovery.h"
+#include "snapshot/refusals.h"
+
+namespace vecext::snapshot {
+
+namespace {
+
+std::string current_stamp()
+{
+	const std::time_t now = std::time(nullptr);
+	std::tm parts{};
+	char text[32];
+	return {text, std::strftime(text, sizeof(text), "%Y-%m-%d-%H-%M-%S", gmtime_r(&now, &parts))};
+}
+
+std::unique_ptr<Store> open_store(const Context &context)
+{
+	const config::SnapshotSettings &settings = context.settings;
+	if (settings.storage == "s3")
+		return s3_store(settings, context.storage_path + "/tmp");
+	if (settings.storage != "local")
+		throw model::internal("storage.snapshots_config.snapshots_storage is `" + settings.storage +
+							  "`, but must be local or s3");
+	return local_store(settings.path, context.toc->peer_id());
+}
+
+model::Error snapshot_not_found(const std::string &name)
+{
+	return model::not_found("Snapshot " + printable(name) + " not found");
+}
+
+} /* namespace */
+
+model::Error recovery_in_cluster()
+{
+	return {model::ErrorKind::kUnsupported,
+			"Recovery from a snapshot is not supported in a cluster by this version of vecext. Restore it on a single "
+			"node. Then found a cluster with that node, or copy its collections with vecext-migrate"};
+}
+
+Snapshots::Snapshots(Context context) : context_(std::move(context))
+{
+	try {
+		store_ = open_store(context_);
+		store_->remove_unfinished();
+	} catch (const model::Error &error) {
+		spdlog::warn("the store of snapshots cannot be used now: {}", error.what());
+		store_problem_ = error;
+	}
+}
+
+Store &Snapshots::store() const
+{
+	if (!store_ && store_problem_)
+		throw model::Error(*store_problem_);
+	return *store_;
+}
+
+Scope Snapshots::resolved(const Scope &scope) const
+{
+	if (scope.collection.empty())
+		return scope;
+	const std::shared_ptr<collection::Collection> collection = context_.toc->get(scope.collection);
+	if (scope.shard && !collection->placement().contains(*scope.shard))
+		throw shard_not_found(*scope.shard);
+	return {collection->name(), scope.shard};
+}
+
+/* ---- stored snapshots ---- */
+
+std::future<Description> Snapshots::create(const Scope &scope)
+{
+	const Scope own = resolved(scope);
+	store();
+	const auto description = std::make_shared<Description>();
+	std::future<void> done =
+		tasks_.submit(std::make_shared<Task>(TaskKind::kCreation, own.collection),
+					  [this, own, description](Task &task) { *description = create_stored(own, task); });
+	return std::async(std::launch::deferred, [description, done = std::move(done)]() mutable {
+		done.get();
+		return *description;
+	});
+}
+
+/* Names tell the time in seconds. A second snapshot within one waits, so that it replaces no other. */
+Description Snapshots::create_stored(const Scope &scope, Task &task)
+{
+	std::string stamp, name;
+	for (;; std::this_thread::sleep_for(std::chrono::milliseconds(200))) {
+		task.require_wanted();
+		stamp = current_stamp();
+		name = snapshot_name(scope, context_.toc->peer_id(), stamp);
+		if (!store().open(scope, name))
+			break;
+	}
+	const std::unique_ptr<NewSnapshot> file = store().create(scope, name, task.stop().get());
+	Checksum checksum(file.get());
+	if (scope.collection.empty())
+		write_storage_snapshot(context_, stamp, task, &checksum);
+	else
+		write_snapshot(context_, *context_.toc->get(scope.collection), resolved(scope).shard, task, &checksum);
+	task.begin_step("storing " + name);
+	Description description = file->commit(checksum.finish());
+	count_created(scope.collection);
+	return description;
+}
+
+std::vector<Description> Snapshots::list(const Scope &scope)
+{
+	return store().list(resolved(scope));
+}
+
+StoredSnapshot Snapshots::open(const Scope &scope, const std::string &name)
+{
+	const Scope own = resolved(scope);
+	if (std::optional<StoredSnapshot> found = is_snapshot_name(name) ? store().open(own, name) : std::nullopt)
+		return *std::move(found);
+	throw snapshot_not_found(name);
+}
+
+void Snapshots::remove(const Scope &scope, const std::string &name)
+{
+	const Scope own = resolved(scope);
+	if (!is_snapshot_name(name) || !store().remove(own, name))
+		throw snapshot_not_found(name);
+	spdlog::info("deleted the snapshot {}{}", folder_of(own), printable(name));
+}
+
+Snapshots::Stream Snapshots::stream(const Scope &scope)
+{
+	const Scope own = resolved(scope);
+	const std::shared_ptr<collection::Collection> collection = context_.toc->get(own.collection);
+	require_active_replica(context_, *collection, own.shard.value_or(0));
+	const auto task = std::make_shared<Task>(TaskKind::kCreation, own.collection);
+	const auto pipe = std::make_shared<files::Pipe>(task->stop());
+	tasks_.submit(task, [this, own, collection, pipe](Task &running) {
+		try {
+			write_snapshot(context_, *collection, own.shard, running, pipe.get());
+		} catch (...) {
+			pipe->close(std::current_exception());
+			throw;
+		}
+		count_created(own.collection);
+		pipe->close(nullptr);
+	});
+	return {snapshot_name(own, context_.toc->peer_id(), current_stamp()), files::Pipe::reader_of(pipe)};
+}
+
+/* ---- recovery ---- */
+
+/* A collection's snapshot may create its collection. */
+Scope Snapshots::recoverable(const Scope &scope) const
+{
+	if (context_.is_peer)
+		throw recovery_in_cluster();
+	if (scope.shard || context_.toc->exists(scope.collection))
+		return resolved(scope);
+	if (const std::optional<std::string> problem = model::name_problem(scope.collection, model::kMaxCollectionName))
+		throw model::Error(model::ErrorKind::kValidation,
+						   "Validation error in path parameters: [collection_name: " + *problem + "]");
+	return scope;
+}
+
+std::shared_ptr<files::File> Snapshots::upload_file(const Scope &into, std::optional<uint64_t> length)
+{
+	recoverable(into);
+	context_.toc->quota()->check_growth();
+	std::shared_ptr<files::File> file = files::File::temporary(context_.settings.temp_path);
+	files::require_room(context_.settings.temp_path, length.value_or(0), "The upload");
+	return file;
+}
+
+std::future<void> Snapshots::recover(Recovery recovery)
+{
+	const Scope into = recoverable(recovery.into);
+	Origin origin;
+	if (recovery.upload)
+		origin = [upload = std::move(recovery.upload)](Task &) { return upload; };
+	else if (!is_snapshot_name(recovery.location))
+		origin = url_origin(context_, recovery.location, recovery.api_key);
+	else if (const std::optional<StoredSnapshot> stored = store().open(into, recovery.location))
+		origin = stored_origin(context_, *stored);
+	else
+		throw snapshot_not_found(recovery.location);
+	return tasks_.submit(std::make_shared<Task>(TaskKind::kRecovery, into.collection),
+						 [this, into, origin, checksum = recovery.checksum](Task &task) {
+							 task.require_wanted();
+							 const Entry archive{"", origin(task)};
+							 if (!checksum.empty())
+								 verify_checksum(archive.bytes, checksum, task);
+							 if (into.shard)
+								 recover_shard(context_, archive, into.collection, *into.shard, task);
+							 else
+								 recover_collection(context_, archive, into.collection, task);
+						 });
+}
+
+void Snapshots::recover_at_start(const config::StartupSnapshots &wanted)
+{
+	if (wanted.is_empty())
+		return;
+	const auto work = [&](Task &task) { snapshot::recover_at_start(context_, wanted, task); };
+	tasks_.submit(std::make_shared<Task>(TaskKind::kRecovery, ""), work).get();
+}
+
+/* ---- activity ---- */
+
+void Snapshots::count_created(const std::string &collection)
+{
+	const std::lock_guard lock(mutex_);
+	std::erase_if(created_, [this](const auto &count) { return !context_.toc->exists(count.first); });
+	if (!collection.empty())
+		created_[collection]++;
+}
+
+Activity Snapshots::activity() const
+{
+	Activity now{tasks_.running(), {}};
+	const std::lock_guard lock(mutex_);
+	now.created = created_;
+	return now;
+}
+
+} /* namespace vecext::snapshot */

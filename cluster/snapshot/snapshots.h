@@ -1,0 +1,75 @@
+/*
+ * snapshots.h: the APIs' door to snapshots.
+ *
+ * All calls may come from any thread, and throw model::Error. The APIs have checked the caller's access.
+ * A scope's collection may be an alias. Creations and recoveries run as tasks: what a call can check at
+ * once it throws, and all else goes to its future and the log.
+ */
+#pragma once
+
+#include <future>
+
+#include "files/file.h"
+#include "snapshot/context.h"
+#include "snapshot/store/store.h"
+#include "snapshot/task_queue.h"
+
+namespace vecext::snapshot {
+
+struct Recovery {
+	Scope into;               /* a collection or a shard */
+	files::BytesPtr upload{}; /* or else: */
+	std::string location{};   /* a file, http or https URL, or the name of a stored snapshot of `into` */
+	std::string checksum{};   /* "" for none; passes is_checksum() */
+	std::string api_key{};    /* for the server of the URL */
+};
+
+model::Error recovery_in_cluster();
+
+class Snapshots {
+public:
+	/* Removes what a crash left unfinished. A store that cannot be used is a warning here, and an error
+	 * of the calls that need it. */
+	explicit Snapshots(Context context);
+
+	std::future<Description> create(const Scope &scope);
+	std::vector<Description> list(const Scope &scope);
+	StoredSnapshot open(const Scope &scope, const std::string &name);
+	void remove(const Scope &scope, const std::string &name);
+
+	/* A shard's snapshot that is made while it is read, and stored nowhere. */
+	struct Stream {
+		std::string name;
+		std::unique_ptr<files::Source> source;
+	};
+	Stream stream(const Scope &scope);
+
+	/* Takes the body of an upload. Refuses one that could not be restored, or has no room. */
+	std::shared_ptr<files::File> upload_file(const Scope &into, std::optional<uint64_t> length);
+	std::future<void> recover(Recovery recovery);
+
+	/* On a single node. Returns when all is restored. */
+	void recover_at_start(const config::StartupSnapshots &wanted);
+
+	Activity activity() const;
+
+	/* For good. Tasks fail soon, and leave nothing behind. */
+	void stop() { tasks_.stop(); }
+	bool wait_until_idle(std::chrono::seconds timeout) { return tasks_.wait_until_empty(timeout); }
+
+private:
+	Store &store() const;
+	Scope resolved(const Scope &scope) const;
+	Scope recoverable(const Scope &scope) const;
+	Description create_stored(const Scope &scope, Task &task);
+	void count_created(const std::string &collection);
+
+	const Context context_;
+	std::unique_ptr<Store> store_;
+	std::optional<model::Error> store_problem_; /* in place of store_ */
+	mutable std::mutex mutex_;
+	std::map<std::string, uint64_t> created_;
+	TaskQueue tasks_; /* last: its tasks use the others */
+};
+
+} /* namespace vecext::snapshot */

@@ -1,0 +1,205 @@
+/*
+ * s3_bucket.cpp: see s3_bucket.h.
+ */
+#include "snapshot/store/s3_bucket.h"
+
+#include <fmt/core.h>
+#include <pugixml.hpp>
+
+#include <ctime>
+
+#include "snapshot/refusals.h"
+#include "web/retries.h"
+
+namespace vecext::snapshot {
+
+namespace {
+
+constexpr size_t kMaxAnswerBytes = 32 << 20;
+
+pugi::xml_document parse_xml(const std::string &text)
+{
+	pugi::xml_document document;
+	document.load_buffer(text.data(), text.size());
+	return document;
+}
+
+/* A few calls report a failure in the body of a 200. */
+pugi::xml_document failure_in(const web::Request &request, const web::Response &head, const std::string &body)
+{
+	return parse_xml(!head.is_success() || request.method == "POST" ? body : "");
+}
+
+std::chrono::system_clock::time_point time_from(const char *iso)
+{
+	std::tm parts{};
+	return std::chrono::system_clock::from_time_t(strptime(iso, "%Y-%m-%dT%H:%M:%S", &parts) ? timegm(&parts) : 0);
+}
+
+std::string encoded_key(std::string_view key)
+{
+	std::string path;
+	for (size_t at = 0; at < key.size();) {
+		const std::string_view part = key.substr(at, key.find('/', at) - at);
+		path += "/" + web::percent_encoded(part);
+		at += part.size() + 1;
+	}
+	return path;
+}
+
+struct XmlText final : pugi::xml_writer {
+	std::string text;
+
+	void write(const void *bytes, size_t count) override { text.append(static_cast<const char *>(bytes), count); }
+};
+
+} /* namespace */
+
+S3Bucket::S3Bucket(config::S3Settings settings, const std::atomic<bool> *stop)
+	: settings_(std::move(settings)), stop_(stop)
+{
+}
+
+/* The bucket stands in the path, which every service with this API understands. */
+web::Request S3Bucket::request_for(const char *method, const std::string &key, const std::string &query) const
+{
+	std::string endpoint =
+		settings_.endpoint_url.empty() ? "https://s3." + settings_.region + ".amazonaws.com" : settings_.endpoint_url;
+	endpoint.erase(endpoint.find_last_not_of('/') + 1);
+	web::Request request{.method = method,
+						 .url =
+							 endpoint + encoded_key(settings_.bucket + "/" + key) + (query.empty() ? "" : "?") + query,
+						 .headers = {"x-amz-content-sha256: UNSIGNED-PAYLOAD"},
+						 .signer = web::AwsSigner{settings_.region, "s3", settings_.access_key, settings_.secret_key},
+						 .stop = stop_};
+	if (!settings_.session_token.empty())
+		request.headers.push_back("x-amz-security-token: " + settings_.session_token);
+	return request;
+}
+
+S3Bucket::Answer S3Bucket::attempt(const web::Request &request)
+{
+	Answer answer;
+	answer.head = client_.send(request, [&](const web::Response &, std::string_view bytes) {
+		if (answer.body.append(bytes).size() > kMaxAnswerBytes)
+			throw model::internal(fmt::format("an answer of S3 has more than {} bytes", kMaxAnswerBytes));
+	});
+	return answer;
+}
+
+S3Bucket::Answer S3Bucket::call(const web::Request &request, std::string_view tolerated)
+{
+	for (web::Retries retries(stop_);;) {
+		try {
+			Answer answer = attempt(request);
+			const pugi::xml_document failure = failure_in(request, answer.head, answer.body);
+			const std::string_view code = failure.child("Error").child_value("Code");
+			if (code.empty() ? answer.head.is_success() : code == tolerated)
+				return answer;
+			if ((answer.head.is_success() || web::is_passing_status(answer.head.status)) && retries.pause())
+				continue;
+			throw model::internal(fmt::format("S3 refused {} in bucket {} with status {}: {} {}", request.method,
+											  settings_.bucket, answer.head.status, printable(code),
+											  printable(failure.child("Error").child_value("Message"))));
+		} catch (const web::TransferError &) {
+			if (!retries.pause())
+				throw;
+		}
+	}
+}
+
+std::vector<S3Object> S3Bucket::list(const std::string &prefix)
+{
+	std::vector<S3Object> objects;
+	std::string page;
+	do {
+		const std::string query = page + "delimiter=%2F&list-type=2&prefix=" + web::percent_encoded(prefix);
+		const pugi::xml_document document = parse_xml(call(request_for("GET", "", query)).body);
+		const pugi::xml_node result = document.child("ListBucketResult");
+		if (!result)
+			throw model::internal("the answer of " + settings_.endpoint_url + " is not a listing of S3");
+		for (const pugi::xml_node object : result.children("Contents"))
+			objects.push_back({object.child_value("Key"), object.child("Size").text().as_ullong(),
+							   time_from(object.child_value("LastModified")), object.child_value("ETag")});
+		const std::string token = result.child_value("NextContinuationToken");
+		page = token.empty() ? "" : "continuation-token=" + web::percent_encoded(token) + "&";
+	} while (!page.empty());
+	return objects;
+}
+
+/* HEAD would do, but its failures have no text. */
+std::optional<S3Object> S3Bucket::find(const std::string &key)
+{
+	for (S3Object &object : list(key))
+		if (object.key == key)
+			return std::move(object);
+	return std::nullopt;
+}
+
+void S3Bucket::read(const S3Object &object, uint64_t offset, std::span<char> out)
+{
+	if (out.empty())
+		return;
+	web::Request request = request_for("GET", object.key);
+	request.headers.push_back(fmt::format("Range: bytes={}-{}", offset, offset + out.size() - 1));
+	if (!object.tag.empty())
+		request.headers.push_back("If-Match: " + object.tag);
+	const Answer answer = call(request);
+	if (answer.body.size() != out.size())
+		throw model::internal(fmt::format("S3 sent {} bytes in place of {}", answer.body.size(), out.size()));
+	answer.body.copy(out.data(), out.size());
+}
+
+void S3Bucket::put(const std::string &key, const std::string &text)
+{
+	web::Request request = request_for("PUT", key);
+	request.body = files::bytes_of(text);
+	call(request);
+}
+
+void S3Bucket::remove(const std::string &key)
+{
+	call(request_for("DELETE", key), "NoSuchKey");
+}
+
+std::string S3Bucket::begin_upload(const std::string &key)
+{
+	web::Request request = request_for("POST", key, "uploads=");
+	request.body = files::bytes_of("");
+	std::string id = parse_xml(call(request).body).first_child().child_value("UploadId");
+	if (id.empty())
+		throw model::internal("S3 gave no id for an upload");
+	return id;
+}
+
+std::string S3Bucket::put_part(const std::string &key, const std::string &upload, size_t number, files::BytesPtr part)
+{
+	web::Request request =
+		request_for("PUT", key, fmt::format("partNumber={}&uploadId={}", number, web::percent_encoded(upload)));
+	request.body = std::move(part);
+	return call(request).head.header("etag");
+}
+
+/* An attempt whose answer was lost may have ended the upload. The caller looks for the object. */
+void S3Bucket::complete_upload(const std::string &key, const std::string &upload, const std::vector<std::string> &tags)
+{
+	pugi::xml_document document;
+	pugi::xml_node parts = document.append_child("CompleteMultipartUpload");
+	for (size_t i = 0; i < tags.size(); i++) {
+		pugi::xml_node part = parts.append_child("Part");
+		part.append_child("PartNumber").text() = i + 1;
+		part.append_child("ETag").text() = tags[i].c_str();
+	}
+	XmlText xml;
+	document.save(xml, "", pugi::format_raw);
+	web::Request request = request_for("POST", key, "uploadId=" + web::percent_encoded(upload));
+	request.body = files::bytes_of(xml.text);
+	call(request, "NoSuchUpload");
+}
+
+void S3Bucket::abort_upload(const std::string &key, const std::string &upload)
+{
+	call(request_for("DELETE", key, "uploadId=" + web::percent_encoded(upload)), "NoSuchUpload");
+}
+
+} /* namespace vecext::snapshot */

@@ -1,0 +1,211 @@
+/*
+ * s3_store.cpp: snapshots in an S3 bucket. Keys begin with storage.snapshots_path, as Qdrant's do.
+ *
+ * A snapshot is a multipart upload, with one part at a time in a temporary file. S3 keeps the parts of
+ * an unfinished upload, and bills for them. So each upload has a local note until it ends, and the
+ * next start aborts the uploads whose notes are left.
+ */
+#include <spdlog/spdlog.h>
+#include <unistd.h>
+
+#include <filesystem>
+#include <mutex>
+#include <random>
+
+#include "files/file.h"
+#include "snapshot/store/s3_bucket.h"
+#include "snapshot/store/store.h"
+
+namespace vecext::snapshot {
+
+namespace {
+
+/* S3 takes 10,000 parts. With this growth they hold 3.5 TB. */
+constexpr uint64_t kFirstPartBytes = 64 << 20, kPartsOfOneSize = 1000;
+constexpr size_t kRemoteBlockBytes = 8 << 20;
+constexpr std::string_view kNotePrefix = "s3-upload-";
+
+std::string key_prefix(const std::string &snapshots_path)
+{
+	std::string prefix;
+	for (const std::filesystem::path &part : std::filesystem::path(snapshots_path).relative_path())
+		if (!part.empty() && part != "." && part != "..")
+			prefix += part.string() + "/";
+	return prefix;
+}
+
+class RemoteBytes final : public files::Bytes {
+public:
+	RemoteBytes(const config::S3Settings &settings, S3Object object) : bucket_(settings), object_(std::move(object)) {}
+
+	uint64_t size() const override { return object_.size; }
+
+	void read(uint64_t offset, std::span<char> out) const override
+	{
+		const std::lock_guard lock(mutex_);
+		bucket_.read(object_, offset, out);
+	}
+
+private:
+	mutable std::mutex mutex_;
+	mutable S3Bucket bucket_;
+	const S3Object object_;
+};
+
+/* A note is the upload's id, a newline, and its key. */
+void abort_noted_upload(const config::S3Settings &settings, const std::string &path)
+{
+	const std::shared_ptr<files::File> file = files::File::open(path);
+	std::string note(file ? file->size() : 0, '\0');
+	if (file)
+		file->read(0, note);
+	if (const size_t end = note.find('\n'); end != std::string::npos)
+		S3Bucket(settings).abort_upload(note.substr(end + 1), note.substr(0, end));
+	unlink(path.c_str());
+}
+
+class NewS3Snapshot final : public NewSnapshot {
+public:
+	NewS3Snapshot(const config::SnapshotSettings &settings, const std::string &notes_path, const std::string &folder,
+				  std::string name, const std::atomic<bool> *stop)
+		: settings_(settings.s3), bucket_(settings.s3, stop), name_(std::move(name)), key_(folder + name_),
+		  part_(files::File::temporary(settings.temp_path))
+	{
+		std::random_device random;
+		note_path_ = fmt::format("{}/{}{:08x}{:08x}", notes_path, kNotePrefix, random(), random());
+		files::create_directories(notes_path);
+		upload_ = bucket_.begin_upload(key_);
+		files::File::create(note_path_)->append(upload_ + "\n" + key_);
+	}
+
+	~NewS3Snapshot() override
+	{
+		try {
+			abort_noted_upload(settings_, note_path_);
+		} catch (const std::exception &error) {
+			spdlog::warn("the unfinished upload of {} stays until the next start: {}", key_, error.what());
+		}
+	}
+
+	NewS3Snapshot(const NewS3Snapshot &) = delete;
+	NewS3Snapshot &operator=(const NewS3Snapshot &) = delete;
+
+	void append(std::string_view bytes) override
+	{
+		if (part_->size() >= kFirstPartBytes * (1 + tags_.size() / kPartsOfOneSize))
+			send_part();
+		part_->append(bytes);
+	}
+
+	Description commit(const std::string &checksum) override
+	{
+		send_part();
+		bucket_.complete_upload(key_, upload_, tags_);
+		const std::optional<S3Object> object = bucket_.find(key_);
+		if (!object)
+			throw model::internal("S3 has lost the upload of " + key_);
+		unlink(note_path_.c_str());
+		bucket_.put(key_ + std::string(kChecksumSuffix), checksum);
+		return {name_, object->modified, object->size, checksum};
+	}
+
+private:
+	void send_part()
+	{
+		tags_.push_back(bucket_.put_part(key_, upload_, tags_.size() + 1, part_));
+		part_->rewind();
+	}
+
+	const config::S3Settings settings_;
+	S3Bucket bucket_;
+	const std::string name_, key_;
+	const std::shared_ptr<files::File> part_;
+	std::string upload_, note_path_;
+	std::vector<std::string> tags_;
+};
+
+class S3Store final : public Store {
+public:
+	S3Store(const config::SnapshotSettings &settings, std::string notes_path)
+		: settings_(settings), notes_path_(std::move(notes_path)), prefix_(key_prefix(settings.path))
+	{
+	}
+
+	std::vector<Description> list(const Scope &scope) override
+	{
+		S3Bucket bucket(settings_.s3);
+		const std::string folder = prefix_ + folder_of(scope);
+		std::map<std::string, S3Object> objects;
+		for (const S3Object &object : bucket.list(folder))
+			if (object.key.starts_with(folder))
+				objects[object.key.substr(folder.size())] = object;
+		std::vector<Description> all;
+		for (const auto &entry : objects) {
+			if (!is_snapshot_name(entry.first))
+				continue;
+			all.push_back({entry.first, entry.second.modified, entry.second.size, std::nullopt});
+			if (const auto found = objects.find(entry.first + std::string(kChecksumSuffix)); found != objects.end()) {
+				std::string text(std::min<uint64_t>(found->second.size, 100), '\0');
+				bucket.read(found->second, 0, text);
+				all.back().checksum = checksum_in(text);
+			}
+		}
+		return all;
+	}
+
+	std::optional<StoredSnapshot> open(const Scope &scope, const std::string &name) override
+	{
+		const std::optional<S3Object> object = S3Bucket(settings_.s3).find(prefix_ + folder_of(scope) + name);
+		if (!object)
+			return std::nullopt;
+		std::string version = object->tag;
+		std::erase_if(version, [](unsigned char c) { return !std::isalnum(c) && c != '-'; });
+		return StoredSnapshot{std::make_shared<const RemoteBytes>(settings_.s3, *object),
+							  fmt::format("{:x}-{}", object->size, version), kRemoteBlockBytes, true};
+	}
+
+	bool remove(const Scope &scope, const std::string &name) override
+	{
+		S3Bucket bucket(settings_.s3);
+		const std::string key = prefix_ + folder_of(scope) + name;
+		if (!bucket.find(key))
+			return false;
+		bucket.remove(key + std::string(kChecksumSuffix));
+		bucket.remove(key);
+		return true;
+	}
+
+	std::unique_ptr<NewSnapshot> create(const Scope &scope, const std::string &name,
+										const std::atomic<bool> *stop) override
+	{
+		return std::make_unique<NewS3Snapshot>(settings_, notes_path_, prefix_ + folder_of(scope), name, stop);
+	}
+
+	void remove_unfinished() override
+	{
+		std::error_code absent;
+		for (const std::filesystem::path &note : std::filesystem::directory_iterator(notes_path_, absent))
+			if (note.filename().string().starts_with(kNotePrefix))
+				abort_noted_upload(settings_.s3, note);
+	}
+
+private:
+	const config::SnapshotSettings settings_;
+	const std::string notes_path_, prefix_;
+};
+
+} /* namespace */
+
+std::unique_ptr<Store> s3_store(const config::SnapshotSettings &settings, const std::string &notes_path)
+{
+	const auto require = [](const std::string &value, const std::string &setting) {
+		if (value.empty())
+			throw model::internal("snapshots in S3 need storage.snapshots_config.s3_config." + setting);
+	};
+	require(settings.s3.bucket, "bucket");
+	require(settings.s3.access_key, "access_key, or AWS_ACCESS_KEY_ID");
+	require(settings.s3.secret_key, "secret_key, or AWS_SECRET_ACCESS_KEY");
+	return std::make_unique<S3Store>(settings, notes_path);
+}
+
+} /* namespace vecext::snapshot */

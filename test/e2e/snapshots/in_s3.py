@@ -1,0 +1,138 @@
+# in_s3.py: snapshots in a bucket of moto, which runs here on loopback and checks every signature.
+import hashlib
+import json
+import logging
+import random
+import threading
+from urllib.parse import quote
+
+import boto3
+import samples
+import tap
+from moto import settings as moto_settings
+from moto.server import DomainDispatcherApplication, create_backend_app
+from peers import Cluster, wait_until
+from samples import all_points, same_points
+from tap import same
+from transfers import download, fetch, owner_path, refused, require_no_leftovers
+from werkzeug.serving import make_server
+
+BUCKET = "backups"
+
+
+class Service:
+    """moto behind a gate. A part of an upload waits while `held` is clear, and the next `failures` calls get 503."""
+
+    def __init__(self):
+        self.moto, self.held, self.failures = DomainDispatcherApplication(create_backend_app), threading.Event(), 0
+        self.held.set()
+        logging.getLogger("werkzeug").setLevel(logging.CRITICAL)
+        server = make_server("127.0.0.1", 0, self, threaded=True)
+        threading.Thread(target=server.serve_forever, daemon=True).start()
+        self.url = f"http://127.0.0.1:{server.server_port}"
+        self.keys = {"AccessKeyId": "first", "SecretAccessKey": "first"}
+        iam = self.client("iam")
+        iam.create_user(UserName="u")
+        policy = {"Version": "2012-10-17", "Statement": [{"Effect": "Allow", "Action": "s3:*", "Resource": "*"}]}
+        iam.put_user_policy(UserName="u", PolicyName="p", PolicyDocument=json.dumps(policy))
+        self.keys = iam.create_access_key(UserName="u")["AccessKey"]
+        self.s3 = self.client("s3")
+        self.s3.create_bucket(Bucket=BUCKET)
+        moto_settings.INITIAL_NO_AUTH_ACTION_COUNT = 0
+
+    def __call__(self, environment, start_response):
+        if "partNumber" in environment["QUERY_STRING"]:
+            self.held.wait()
+        if self.failures > 0:
+            self.failures -= 1
+            start_response("503 Slow Down", [])
+            return []
+        return self.moto(environment, start_response)
+
+    def client(self, name):
+        keys = {"aws_access_key_id": self.keys["AccessKeyId"], "aws_secret_access_key": self.keys["SecretAccessKey"]}
+        return boto3.client(name, endpoint_url=self.url, region_name="us-east-1", **keys)
+
+    def settings(self, **changes):
+        given = {"bucket": BUCKET, "endpoint_url": self.url, "access_key": self.keys["AccessKeyId"]}
+        given |= {"secret_key": self.keys["SecretAccessKey"]} | changes
+        prefix = "storage.snapshots_config."
+        return {prefix + "snapshots_storage": "s3"} | {f"{prefix}s3_config.{key}": given[key] for key in given}
+
+    def stored(self):
+        return [entry["Key"] for entry in self.s3.list_objects(Bucket=BUCKET).get("Contents", [])]
+
+    def unfinished(self):
+        return self.s3.list_multipart_uploads(Bucket=BUCKET).get("Uploads", [])
+
+
+def snapshots_lie_in_the_bucket(node, service):
+    name = "größe 1+1"
+    samples.fill(node, quote(name), random.Random(1))
+    wanted = all_points(node, quote(name))
+    for owner, folder in [("", ""), (owner_path(name), f"{name}/"), (owner_path(name, 0), f"{name}/shards/0/")]:
+        service.failures = 2
+        made = node.post(f"{owner}/snapshots")
+        same(node.get(f"{owner}/snapshots"), [made])
+        same(service.stored(), [f"snapshots/{folder}{made['name']}{end}" for end in ("", ".checksum")])
+        path = f"{owner}/snapshots/{quote(made['name'])}"
+        data = download(node, path)
+        same((len(data), hashlib.sha256(data).hexdigest()), (made["size"], made["checksum"]))
+        assert fetch(node, path, {"range": "bytes=700-899"})[1] == data[700:900]
+        if owner:
+            node.post(f"{owner_path(name)}/points/delete?wait=true", {"filter": {}})
+            node.put(f"{owner}/snapshots/recover", {"location": made["name"], "checksum": made["checksum"]})
+            same_points(all_points(node, quote(name)), wanted)
+        node.delete(path)
+        same(service.stored(), [])
+        refused(node.request("GET", path), 404, "not found")
+    assert not (node.directory / "snapshots").exists()
+
+
+def a_large_one_goes_in_parts(node, service):
+    node.put("/collections/large", {"vectors": {"size": 16_000, "distance": "Dot"}, "hnsw_config": {"m": 0}})
+    table = node.psql("SELECT table_name FROM qdrant_storage.collection_sizes WHERE name = 'large'")
+    rows = "n::text::point_id, 1, '{}', array_fill(n, '{16000}')::vector FROM generate_series(1, 1100) n"
+    node.psql(f"INSERT INTO qdrant_storage.{table} SELECT {rows}")
+    made = node.post("/collections/large/snapshots")
+    assert service.s3.head_object(Bucket=BUCKET, Key=service.stored()[0])["ETag"].endswith('-2"')
+    node.put("/collections/large/snapshots/recover", {"location": made["name"], "checksum": made["checksum"]})
+    same(node.get("/collections/large")["points_count"], 1100)
+    node.delete(f"/collections/large/snapshots/{made['name']}")
+
+
+def an_interrupted_upload_is_aborted(node, service):
+    node.put("/collections/small", {"vectors": {}})
+    service.held.clear()
+    node.request("POST", "/collections/small/snapshots?wait=false")
+    wait_until(lambda: "storing small" in node.log(), "the upload")
+    node.kill()
+    same(len(service.unfinished()), 1)
+    node.start()
+    wait_until(lambda: not service.unfinished(), "the abort")
+    service.held.set()
+    same(service.stored(), [])
+    wait_until(lambda: require_no_leftovers(node) is None, "no leftovers")
+
+
+def wrong_settings_are_named(node, service):
+    for change, words in [
+        ({"secret_key": "wrong"}, "SignatureDoesNotMatch"),
+        ({"bucket": "absent"}, "NoSuchBucket"),
+        ({"bucket": None}, "s3_config.bucket"),
+    ]:
+        node.settings |= service.settings(**change)
+        refused(node.restart().request("POST", "/collections/small/snapshots"), 500, words)
+
+
+with Cluster() as cluster:
+    moto = Service()
+    single = cluster.single(moto.settings()).start()
+    for function in (
+        snapshots_lie_in_the_bucket,
+        a_large_one_goes_in_parts,
+        an_interrupted_upload_is_aborted,
+        wrong_settings_are_named,
+    ):
+        cluster.case(function.__name__.replace("_", " "), function, single, moto)
+tap.finish()

@@ -1,0 +1,167 @@
+# with_engine.py: Qdrant's own storage engine is the oracle, in both directions.
+#
+# usage: with_engine.py DIRECTORY...     each holds an older qdrant-edge-py; the newest is installed
+import json
+import os
+import random
+import shutil
+import subprocess
+import sys
+from pathlib import Path
+
+import samples
+import tap
+from peers import Cluster
+from samples import all_points, random_changes, same_points
+from tap import same
+from transfers import download, pack, refused, restore, snapshot_of, unpack, upload
+
+NORMALIZED_APART = 1e-6
+
+
+class Engine:
+    def __init__(self, library, directory):
+        self.library, self.directory = library, directory
+        self.name = Path(library).name if library else "newest"
+
+    def run(self, shard, steps):
+        """Returns the shard's points after the steps of engine.py."""
+        done = subprocess.run(
+            [sys.executable, Path(__file__).with_name("engine.py")],
+            input=json.dumps({"path": str(shard), "steps": steps}),
+            env=os.environ | {"PYTHONPATH": self.library},
+            capture_output=True,
+            text=True,
+            check=False,
+        )
+        assert done.returncode == 0, done.stderr[-2000:]
+        return json.loads(done.stdout)
+
+    def place(self, name):
+        return self.directory / f"{self.name}-{name}"
+
+
+def nested_archive(segments, wal, directory):
+    """A collection's snapshot as a Qdrant server packs it: each segment is an inner archive without an end mark."""
+    (directory / "0/segments").mkdir(parents=True)
+    for segment in segments.iterdir():
+        inner = pack(segment, "--blocking-factor=1", "--transform", r"s,^\.,snapshot/files,")[:-1024]
+        (directory / f"0/segments/{segment.name}.tar").write_bytes(inner)
+    subprocess.run(["cp", "-r", "--sparse=always", wal, directory / "0/wal"], check=True)
+    (directory / "0/wal/first-index").unlink(missing_ok=True)
+    (directory / "config.json").write_text(json.dumps({"params": samples.CONFIG | {"shard_number": 1}}))
+    (directory / "payload_index.json").write_text('{"schema": {"group": "integer"}}')
+    return pack(directory)
+
+
+def history(rng):
+    """Leaves a finished segment with deletions, and a growing one with points that have moved there."""
+    ids = samples.random_ids(rng, 600)
+    start = [{"create": samples.CONFIG}, samples.upsert(rng, ids), *random_changes(rng, ids), {"optimize": None}]
+    return ids, start + random_changes(rng, ids)
+
+
+def its_shard_is_restored(node, engine):
+    rng, shard = random.Random(1), engine.place("made")
+    ids, steps = history(rng)
+    wanted = engine.run(shard, steps)
+    if engine.name != "0.3.0":
+        assert list(shard.glob("segments/*/id_tracker.mappings")), "no segment was finished"
+    restore(node, "made", nested_archive(shard / "segments", shard / "wal", engine.place("nested")))
+    same_points(all_points(node, "made"), wanted)
+    same(node.get("/collections/made")["points_count"], len(wanted))
+
+    changes = random_changes(rng, ids)
+    samples.apply(node, "made", changes)
+    changed = engine.run(shard, [{"load": None}, *changes])
+    same_points(all_points(node, "made"), changed, NORMALIZED_APART)
+    restore(node, "made", pack(shard), shard=0)
+    same_points(all_points(node, "made"), changed)
+    node.delete("/collections/made")
+
+
+def updates_in_its_log_are_applied(node, engine):
+    rng, shard, early = random.Random(2), engine.place("logged"), engine.place("early")
+    ids, steps = history(rng)
+    wanted = engine.run(shard, [*steps, {"copy_segments": str(early)}, *random_changes(rng, ids)])
+    applied = node.log().count("applying the log")
+    restore(node, "logged", nested_archive(early, shard / "wal", engine.place("with-log")))
+    same(node.log().count("applying the log"), applied + 1)
+    same_points(all_points(node, "logged"), wanted, NORMALIZED_APART)
+    node.delete("/collections/logged")
+
+
+def it_loads_and_changes_our_shard(node, engine):
+    rng, shard, file = random.Random(3), engine.place("ours"), engine.place("ours.snapshot")
+    ids = samples.fill(node, "ours", rng, 600)
+    file.write_bytes(download(node, "/collections/ours/shards/0/snapshot"))
+    same_points(engine.run(shard, [{"unpack": str(file)}, {"load": None}]), all_points(node, "ours"))
+
+    first, second = random_changes(rng, ids), random_changes(rng, ids)
+    samples.apply(node, "ours", first + second)
+    changed = engine.run(shard, [{"load": None}, *first, {"optimize": None}, *second])
+    same_points(all_points(node, "ours"), changed, NORMALIZED_APART)
+    node.delete("/collections/ours")
+
+
+def it_reads_vectors_and_payloads_across_files(node, engine):
+    """Chunks and pages have 32 MB."""
+    rng, shard, file = random.Random(4), engine.place("wide"), engine.place("wide.snapshot")
+    node.put("/collections/wide", {"vectors": {"size": 16_001, "distance": "Dot"}})
+    for first in range(0, 540, 60):
+        points = [
+            {"id": n, "vector": [n] + [1] * 15_999 + [-n], "payload": {"noise": rng.randbytes(35_000).hex()}}
+            for n in range(first, first + 60)
+        ]
+        node.put("/collections/wide/points?wait=true", {"points": points})
+    data = snapshot_of(node, "wide", 0)
+    file.write_bytes(data)
+    found = engine.run(shard, [{"unpack": str(file)}, {"load": None}])
+    assert list(shard.glob("segments/*/*/vectors/chunk_1.mmap")) and list(shard.glob("segments/*/*/page_1.dat"))
+    digest = "SELECT sum(hashtext(id || payload::text || md5(array_send(vector)))) FROM qdrant.wide"
+    before = node.psql(digest)
+    last = node.post("/collections/wide/points", {"ids": list(range(470, 540)), "with_payload": True, "with_vector": True})
+    same_points(found[470:], last)
+    restore(node, "wide", pack(shard), shard=0)
+    same(node.psql(digest), before)
+    node.delete("/collections/wide")
+
+
+def shards_of_a_collection_are_its_shards(node, engine):
+    samples.fill(node, "three", random.Random(5), shard_number=3)
+    top, found = unpack(snapshot_of(node, "three"), engine.place("three")), []
+    for shard in "012":
+        file = engine.place(f"three-{shard}.snapshot")
+        file.write_bytes(pack(top / shard))
+        found += engine.run(engine.place(f"three-{shard}"), [{"unpack": str(file)}, {"load": None}])
+    same_points(found, all_points(node, "three"))
+    refused(upload(node, "three", pack(top / "1"), shard=2), 400, "belongs to shard 1")
+
+
+def the_newest_copy_of_a_point_counts(node, engine):
+    """Qdrant's optimizer may leave a point in two segments."""
+    rng, shard, early = random.Random(6), engine.place("twice"), engine.place("twice-early")
+    start = [{"create": samples.CONFIG}, samples.upsert(rng, range(50)), {"copy_segments": str(early)}]
+    wanted = engine.run(shard, [*start, samples.upsert(rng, range(20, 70))])
+    for number, segment in enumerate(early.iterdir()):
+        for name in (f"0000-{number}", f"ffff-{number}"):
+            subprocess.run(["cp", "-r", "--sparse=always", segment, shard / "segments" / name], check=True)
+    restore(node, "twice", nested_archive(shard / "segments", shard / "wal", engine.place("twice-nested")))
+    same_points(all_points(node, "twice"), wanted)
+    same(node.get("/collections/twice")["points_count"], 70)
+
+
+with Cluster() as cluster:
+    single = cluster.single().start()
+    work = cluster.directory / "engines"
+    for path in ["", *sys.argv[1:]]:
+        version = Engine(path, work)
+        cases = [its_shard_is_restored, updates_in_its_log_are_applied, it_loads_and_changes_our_shard]
+        if not path:
+            cases += [it_reads_vectors_and_payloads_across_files, shards_of_a_collection_are_its_shards]
+            cases += [the_newest_copy_of_a_point_counts]
+        for function in cases:
+            work.mkdir()
+            cluster.case(f"{version.name}: {function.__name__.replace('_', ' ')}", function, single, version)
+            shutil.rmtree(work)
+tap.finish()

@@ -1,0 +1,25 @@
+#!/usr/bin/env bash
+# snapshots.test.sh: the scripts of test/e2e/snapshots. SCRIPTS="routes in_s3" selects some.
+# shellcheck source=test/harness/tap.sh
+. "$(dirname "$0")/../harness/tap.sh"
+# shellcheck source=test/harness/clients.sh
+. "$(dirname "$0")/../harness/clients.sh"
+
+scripts=$repo/test/e2e/snapshots
+python_client snapshots || skip_all "qdrant-client, qdrant-edge-py and moto: $missing"
+python=$client_dir/bin/python
+# shellcheck disable=SC2016 # the inner shell expands them
+installed_client snapshots/engines versions.txt sh -c \
+	'for v in $(cat "$1"); do "$0" -m pip install -q --disable-pip-version-check --no-deps --target "$v" "qdrant-edge-py==$v" || exit; done' \
+	"$python" "$scripts/engines/versions.txt" || bail_out "the older versions of qdrant-edge-py cannot be installed"
+
+make -s -C "$repo" cluster >"$tap_work/build.log" 2>&1 || { tail -n 40 "$tap_work/build.log"; bail_out "the sidecar does not build"; }
+export PYTHONPATH=$repo/test/e2e/cluster:$repo/test/e2e/python PYTHONDONTWRITEBYTECODE=1 NO_PROXY=127.0.0.1,localhost
+export no_proxy=$NO_PROXY
+unset "${!AWS_@}"
+for script in ${SCRIPTS:-routes with_engine bad_archives interruptions in_s3 documented}; do
+	begun=$SECONDS
+	adopt "$script" "$python" "$scripts/$script.py" "$client_dir"/*/
+	note "$script took $((SECONDS - begun)) s"
+done
+done_testing
