@@ -61,6 +61,11 @@ std::string version_sql(const UpdateTarget &target, Parameters *parameters)
 	return parameters->add_integer(static_cast<int64_t>(target.version));
 }
 
+std::string unless_applied(const UpdateTarget &target, const std::string &condition, Parameters *parameters)
+{
+	return target.is_repeated ? "(" + condition + ") AND t.version < " + version_sql(target, parameters) : condition;
+}
+
 std::string upsert_sql(const UpdateTarget &target, const model::UpsertPoints &upsert, Parameters *parameters)
 {
 	const auto points = unique_by_id(upsert.points);
@@ -88,13 +93,15 @@ std::string upsert_sql(const UpdateTarget &target, const model::UpsertPoints &up
 	const std::string rows = unnest_sql(arrays, names);
 	const std::string insert =
 		"INSERT INTO " + target.table + " AS t (" + columns + ") SELECT " + values + " FROM " + rows;
-	if (upsert.mode == model::UpdateMode::kInsertOnly)
+	const bool only_inserts = upsert.mode == model::UpdateMode::kInsertOnly;
+	if (only_inserts && !target.is_repeated)
 		return insert + " ON CONFLICT (id) DO NOTHING RETURNING 1 AS added";
-	const std::string condition =
-		upsert.update_filter ? filter_sql(*upsert.update_filter, target.schema, parameters) : "true";
-	if (upsert.mode == model::UpdateMode::kUpdateOnly)
+	std::string condition = only_inserts ? "false" : "true";
+	if (upsert.update_filter && !only_inserts)
+		condition = filter_sql(*upsert.update_filter, target.schema, parameters);
+	if (upsert.mode == model::UpdateMode::kUpdateOnly || target.is_repeated)
 		return "UPDATE " + target.table + " AS t SET " + replaced + " FROM " + rows + " WHERE t.id = u.id AND " +
-			   condition + " RETURNING 0 AS added";
+			   unless_applied(target, condition, parameters) + " RETURNING 0 AS added";
 	return insert + " ON CONFLICT (id) DO UPDATE SET " + excluded + " WHERE " + condition +
 		   " RETURNING (t.xmax = 0)::int AS added";
 }
@@ -136,7 +143,8 @@ struct UpdateWriter {
 		const std::string condition = selection.filter && !selection.has_ids ? matching(*selection.filter)
 																			 : among(selection.ids, &out.parameters);
 		out.effect = kDeletion;
-		out.sql = "DELETE FROM " + target.table + " AS t WHERE " + condition + " RETURNING -1 AS added";
+		out.sql = "DELETE FROM " + target.table + " AS t WHERE " + unless_applied(target, condition, &out.parameters) +
+				  " RETURNING -1 AS added";
 	}
 
 	void operator()(const model::SetPayload &request)
@@ -215,8 +223,9 @@ struct UpdateWriter {
 	/* `set` follows the assignment of the version. */
 	void update(const std::string &set, const std::string &condition)
 	{
-		out.sql = "UPDATE " + target.table + " AS t SET version = " + version_sql(target, &out.parameters) + set +
-				  " WHERE " + condition + " RETURNING 0 AS added";
+		const std::string version = version_sql(target, &out.parameters);
+		out.sql = "UPDATE " + target.table + " AS t SET version = " + version + set + " WHERE " +
+				  unless_applied(target, condition, &out.parameters) + " RETURNING 0 AS added";
 	}
 
 	/* Ids go before the filter. */

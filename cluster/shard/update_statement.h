@@ -24,6 +24,9 @@ struct UpdateTarget {
 	/* Of the points that a filter selects: */
 	std::optional<model::PointId> from{}; /* lower ids are done */
 	bool in_parts = false;                /* take only the first 10,000, or fewer with large payloads */
+
+	/* The table may have this operation's effect already. Only rows of lower versions change, and none is added. */
+	bool is_repeated = false;
 };
 
 struct UpdateStatement {

@@ -5,6 +5,7 @@
 
 #include <spdlog/spdlog.h>
 
+#include <set>
 #include <utility>
 
 #include "shard/update_statement.h"
@@ -44,40 +45,47 @@ template <class Request> bool prepare_logged(const shard::ShardSchema &schema, R
 	}
 }
 
-void apply_logged(uint64_t number, model::UpdateOperation operation, const ReplayTarget &target)
+void apply_logged(uint64_t number, bool is_repeated, model::UpdateOperation operation, const ReplayTarget &target)
 {
 	if (!std::visit([&](auto &request) { return prepare_logged(target.schema, request); }, operation)) {
 		spdlog::debug("operation {} of the snapshot's log is empty or was refused", number);
 		return;
 	}
-	const shard::UpdateStatement statement =
-		shard::update_statement({target.pool, target.table, target.schema, number}, operation);
+	shard::UpdateTarget table{target.pool, target.table, target.schema, number};
+	table.is_repeated = is_repeated;
+	const shard::UpdateStatement statement = shard::update_statement(table, operation);
 	target.connection.execute("WITH changed AS (" + statement.sql + ") SELECT", statement.parameters,
 							  postgres::kNoDeadline);
 }
 
 } /* namespace */
 
-/* Qdrant flushes all segments at one moment, so together they have every operation up to the newest. */
+/* Together the segments have every point as of the newest one's version. But a segment that Qdrant was
+ * optimizing is frozen at an earlier version, and still has the points that were deleted since. So the
+ * operations in between are repeated, on the rows that are older than they are. */
 uint64_t replay_updates(const ShardContents &shard, const Codec &codec, const ReplayTarget &target, Task &task)
 {
-	std::optional<uint64_t> last;
+	std::set<uint64_t> versions;
 	for (const qdrant::Segment &segment : shard.segments)
-		last = std::max(last, segment.version);
+		if (segment.version)
+			versions.insert(*segment.version);
+	const uint64_t first = versions.empty() ? 0 : *versions.begin() + 1;
+	const uint64_t first_new = versions.empty() ? 0 : *versions.rbegin() + 1;
+	uint64_t last = versions.empty() ? 0 : first_new - 1;
 	bool has_begun = false;
-	qdrant::for_each_update(shard.wal, last ? *last + 1 : 0, [&](uint64_t number, const std::string &json) {
+	qdrant::for_each_update(shard.wal, first, [&](uint64_t number, const std::string &json) {
 		if (!std::exchange(has_begun, true))
 			task.begin_step("applying the log " + printable(shard.wal.path()), 0, "operations");
 		try {
 			if (std::optional<model::UpdateOperation> operation = codec.decode_update(json))
-				apply_logged(number, *std::move(operation), target);
+				apply_logged(number, number < first_new, *std::move(operation), target);
 		} catch (const model::Error &error) {
 			throw with_context(error, fmt::format("operation {} in {}", number, printable(shard.wal.path())));
 		}
-		last = number;
+		last = std::max(last, number);
 		task.advance(1);
 	});
-	return last.value_or(0);
+	return last;
 }
 
 } /* namespace vecext::snapshot */

@@ -65,7 +65,7 @@ def upload(node, name, data, shard=None, query="", headers=None):
 
 def restore(node, name, data, shard=None, query=""):
     answer = upload(node, name, data, shard, query)
-    assert answer.status == 200 and answer.body["result"] is True, answer
+    assert answer.status == 200 and answer.body["status"] == "ok", answer
 
 
 def refused(answer, status, words):

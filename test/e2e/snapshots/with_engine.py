@@ -138,17 +138,21 @@ def shards_of_a_collection_are_its_shards(node, engine):
     refused(upload(node, "three", pack(top / "1"), shard=2), 400, "belongs to shard 1")
 
 
-def the_newest_copy_of_a_point_counts(node, engine):
-    """Qdrant's optimizer may leave a point in two segments."""
-    rng, shard, early = random.Random(6), engine.place("twice"), engine.place("twice-early")
-    start = [{"create": samples.CONFIG}, samples.upsert(rng, range(50)), {"copy_segments": str(early)}]
-    wanted = engine.run(shard, [*start, samples.upsert(rng, range(20, 70))])
-    for number, segment in enumerate(early.iterdir()):
-        for name in (f"0000-{number}", f"ffff-{number}"):
-            subprocess.run(["cp", "-r", "--sparse=always", segment, shard / "segments" / name], check=True)
-    restore(node, "twice", nested_archive(shard / "segments", shard / "wal", engine.place("twice-nested")))
-    same_points(all_points(node, "twice"), wanted)
-    same(node.get("/collections/twice")["points_count"], 70)
+def a_frozen_segment_brings_no_point_back(node, engine):
+    """While Qdrant optimizes a segment, its files keep the points that have since been changed or deleted."""
+    rng, shard, early = random.Random(6), engine.place("frozen"), engine.place("frozen-early")
+    ids, steps = history(rng)
+    moved_then_deleted = [
+        {"set_payload": {"payload": {"group": 77}, "points": ids[1:40:3]}},
+        {"delete": {"filter": {"must": [{"key": "group", "match": {"value": 77}}]}}},
+    ]
+    later = [*random_changes(rng, ids), *moved_then_deleted, samples.upsert(rng, ids[1:2])]
+    wanted = engine.run(shard, [*steps, {"copy_segments": str(early)}, *later])
+    for segment in early.iterdir():
+        segment.rename(shard / "segments" / f"{segment.name}-frozen")
+    restore(node, "frozen", nested_archive(shard / "segments", shard / "wal", engine.place("frozen-nested")))
+    same_points(all_points(node, "frozen"), wanted)
+    same(node.get("/collections/frozen")["points_count"], len(wanted))
 
 
 with Cluster() as cluster:
@@ -159,7 +163,7 @@ with Cluster() as cluster:
         cases = [its_shard_is_restored, updates_in_its_log_are_applied, it_loads_and_changes_our_shard]
         if not path:
             cases += [it_reads_vectors_and_payloads_across_files, shards_of_a_collection_are_its_shards]
-            cases += [the_newest_copy_of_a_point_counts]
+            cases += [a_frozen_segment_brings_no_point_back]
         for function in cases:
             work.mkdir()
             cluster.case(f"{version.name}: {function.__name__.replace('_', ' ')}", function, single, version)
