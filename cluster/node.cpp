@@ -330,16 +330,17 @@ void Node::start_as_peer()
 
 void Node::start_snapshots()
 {
-	snapshots_ =
-		std::make_shared<snapshot::Snapshots>(snapshot::Context{.toc = toc_,
-																.pool = pool_,
-																.codec = api::rest::snapshot_codec(),
-																.settings = settings_.snapshots,
-																.storage_path = settings_.storage.storage_path,
-																.has_own_postgres = postgres_ != nullptr,
-																.is_peer = settings_.cluster.enabled,
-																.cores = cores(),
-																.certificates = client_certificates(settings_)});
+	snapshots_ = std::make_shared<snapshot::Snapshots>(
+		snapshot::Context{.toc = toc_,
+						  .pool = pool_,
+						  .codec = api::rest::snapshot_codec(),
+						  .settings = settings_.snapshots,
+						  .storage_path = settings_.storage.storage_path,
+						  .has_own_postgres = postgres_ != nullptr,
+						  .is_peer = settings_.cluster.enabled,
+						  .cores = cores(),
+						  .most_waiting = std::max(worker_threads(settings_) / 2, 2u),
+						  .certificates = client_certificates(settings_)});
 	snapshots_->recover_at_start(settings_.startup_snapshots);
 }
 

@@ -195,7 +195,8 @@ turns::TableTurns::Turn Collection::turn_for_change()
 	if (!context_.network)
 		return turns_.for_change();
 	return turns_.for_change([this] {
-		build_interrupted_ = snapshot_interrupted_ = true;
+		interrupt_snapshot();
+		build_interrupted_ = true;
 		context_.worker->cancel(this);
 	});
 }
@@ -205,7 +206,7 @@ void Collection::drop(const std::string &successor_script)
 	dropped_ = true;
 	try {
 		const turns::TableTurns::Turn turn = turns_.for_change([this] {
-			snapshot_interrupted_ = true;
+			interrupt_snapshot();
 			context_.worker->cancel(this);
 		});
 		context_.catalog->drop(state()->stored, successor_script);

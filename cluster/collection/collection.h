@@ -97,9 +97,8 @@ public:
 	bool is_dropped() const { return dropped_; }
 
 	/* Calls `read` while no change alters the tables; updates go on. A change waits for the end, but
-	 * a drop, or a change in a cluster, sets `interrupted`. Throws if `stop` is set before it begins. */
-	using TableReader = std::function<void(const StoredCollection &, const std::atomic<bool> &interrupted)>;
-	void with_fixed_tables(const std::atomic<bool> &stop, const TableReader &read);
+	 * a drop, or a change in a cluster, sets `stop`. Throws if that is set before `read` begins. */
+	void with_fixed_tables(std::atomic<bool> &stop, const std::function<void(const StoredCollection &)> &read);
 
 	/* On a single node: the staged tables take the place of their shards, in one transaction. Throws
 	 * kLockNotAvailable after a short wait, and may then be called again. */
@@ -209,6 +208,10 @@ private:
 	bool is_ending() const;
 	uint64_t points_indexed_so_far();
 
+	/* collection_snapshot.cpp */
+	std::atomic<bool> *exchange_snapshot_stop(std::atomic<bool> *stop);
+	void interrupt_snapshot();
+
 	/* collection_query.cpp */
 	ShardReads admit(const State &state, ClientRead read, const model::ReadParams &params);
 	queries::PointLookup lookup(const CollectionFinder &find, const shard::ReadOptions &options);
@@ -244,7 +247,9 @@ private:
 
 	IndexBuilds builds_;
 	std::atomic<bool> build_interrupted_ = false; /* by a change, so the build begins again */
-	std::atomic<bool> snapshot_interrupted_ = false;
+
+	std::mutex snapshot_mutex_;
+	std::atomic<bool> *snapshot_stop_ = nullptr; /* of the snapshot that has the turn, until it is interrupted */
 
 	RateLimiter reads_, writes_;
 	UsageMeter usage_;

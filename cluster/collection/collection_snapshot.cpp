@@ -2,29 +2,45 @@
  * collection_snapshot.cpp: what snapshots need of a collection: tables that stay as they are while
  * they are read, and the exchange of shards.
  */
+#include <utility>
+
 #include "collection/collection.h"
 
 namespace vecext::collection {
 
 /* A change that waited for the reader's locks in PostgreSQL would keep all searches waiting behind it. */
-void Collection::with_fixed_tables(const std::atomic<bool> &stop, const TableReader &read)
+void Collection::with_fixed_tables(std::atomic<bool> &stop, const std::function<void(const StoredCollection &)> &read)
 {
 	settle_doubts();
 	const turns::TableTurns::Turn turn = turns_.for_snapshot(stop);
 	if (!turn)
 		throw model::Error(model::ErrorKind::kUnavailable, "the snapshot was stopped");
-	snapshot_interrupted_ = false;
 	require_alive();
 	const StatePtr now = state();
+	exchange_snapshot_stop(&stop);
 	try {
-		read(now->stored, snapshot_interrupted_);
-	} catch (const model::Error &) {
-		require_alive();
-		if (!snapshot_interrupted_)
+		read(now->stored);
+	} catch (...) {
+		if (exchange_snapshot_stop(nullptr))
 			throw;
+		require_alive();
 		throw model::Error(model::ErrorKind::kUnavailable,
 						   "collection `" + name_ + "` was changed while its snapshot was made. Try again");
 	}
+	exchange_snapshot_stop(nullptr);
+}
+
+std::atomic<bool> *Collection::exchange_snapshot_stop(std::atomic<bool> *stop)
+{
+	const std::lock_guard lock(snapshot_mutex_);
+	return std::exchange(snapshot_stop_, stop);
+}
+
+void Collection::interrupt_snapshot()
+{
+	const std::lock_guard lock(snapshot_mutex_);
+	if (std::atomic<bool> *stop = std::exchange(snapshot_stop_, nullptr))
+		*stop = true;
 }
 
 /* Indexes that the other shards lack are built in the background. */
@@ -42,7 +58,11 @@ void Collection::replace_shards(const StagedShards &staged, const Amendment &ame
 	if (staged.tables().size() < next.shards.size())
 		next = changed_collection(before->stored, wanted);
 
-	const turns::TableTurns::Turn turn = turn_for_change();
+	/* A build may take hours, perhaps on a table that is about to go. It begins again by itself. */
+	const turns::TableTurns::Turn turn = turns_.for_change([this] {
+		build_interrupted_ = true;
+		context_.worker->cancel(this);
+	});
 	const std::lock_guard columns(columns_);
 	require_alive();
 	const std::string script = kPeerLockLimit + replace_shards_script(before->stored, next, staged.tables());

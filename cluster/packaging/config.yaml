@@ -7,6 +7,8 @@ storage:
   # Data of the PostgreSQL server that vecextd runs. Another place must be writable
   # for user vecextd, also by the unit: systemctl edit vecextd, ReadWritePaths=.
   storage_path: /var/lib/vecextd/storage
+  # Inside the storage, so that a container keeps them in its volume.
+  snapshots_path: /var/lib/vecextd/storage/snapshots
 
 service:
   # Only this machine, until there are keys: 0.0.0.0 serves all.

@@ -274,9 +274,9 @@ Result Connection::receive_command()
 	return last;
 }
 
-void Connection::begin_copy(const std::string &sql, Deadline deadline)
+void Connection::begin_copy(const std::string &sql)
 {
-	deadline_ = deadline;
+	deadline_ = kNoDeadline;
 	cancelled_ = false;
 	if (!PQsendQuery(connection_.get(), sql.c_str()))
 		lost();
@@ -286,10 +286,10 @@ void Connection::begin_copy(const std::string &sql, Deadline deadline)
 		throw_error(started.get());
 }
 
-/* A COPY whose data keeps flowing never waits, so it would not notice its deadline. */
+/* A COPY whose data keeps flowing never waits, so it would not notice `ending`. */
 void Connection::require_wanted()
 {
-	if (cancelled_ || (ending_ && *ending_) || deadline_.is_over()) {
+	if (cancelled_ || (ending_ && *ending_)) {
 		connection_.reset();
 		throw model::Error(model::ErrorKind::kTimeout, "COPY was cancelled");
 	}

@@ -88,7 +88,7 @@ public:
 	Result command(const std::string &sql, Deadline deadline = kNoDeadline);
 
 	/* The steps of COPY; copy.h uses them. After an error, the connection is of no further use. */
-	void begin_copy(const std::string &sql, Deadline deadline);
+	void begin_copy(const std::string &sql);
 	void send_copy_data(std::string_view bytes);
 	void end_copy_in();
 	/* Valid until the next call. Empty at the end of the statement. */

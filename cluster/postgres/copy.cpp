@@ -46,7 +46,7 @@ template <class Number> Number take_raw(std::string_view *rest)
 
 CopyIn::CopyIn(Connection &connection, const std::string &target) : connection_(connection), buffer_(kCopyHeader)
 {
-	connection_.begin_copy("COPY " + target + " FROM STDIN (FORMAT binary)", kNoDeadline);
+	connection_.begin_copy("COPY " + target + " FROM STDIN (FORMAT binary)");
 }
 
 void CopyIn::begin_row(size_t columns)
@@ -90,10 +90,9 @@ void CopyIn::finish()
 }
 
 /* The server sends each row as one message, the first with the header before it. */
-void copy_out(Connection &connection, const std::string &query, Deadline deadline,
-			  const std::function<void(const CopiedRow &)> &visit)
+void copy_out(Connection &connection, const std::string &query, const std::function<void(const CopiedRow &)> &visit)
 {
-	connection.begin_copy("COPY (" + query + ") TO STDOUT (FORMAT binary)", deadline);
+	connection.begin_copy("COPY (" + query + ") TO STDOUT (FORMAT binary)");
 	CopiedRow row;
 	std::string_view rest = connection.receive_copy_data();
 	if (take_bytes(&rest, kCopyHeader.size()) != kCopyHeader)

@@ -35,7 +35,6 @@ private:
 
 /* The values are valid during the call. NULL is unset. */
 using CopiedRow = std::vector<std::optional<std::string_view>>;
-void copy_out(Connection &connection, const std::string &query, Deadline deadline,
-			  const std::function<void(const CopiedRow &)> &visit);
+void copy_out(Connection &connection, const std::string &query, const std::function<void(const CopiedRow &)> &visit);
 
 } /* namespace vecext::postgres */

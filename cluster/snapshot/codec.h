@@ -25,7 +25,8 @@ struct Codec {
 	PayloadFields (*decode_fields)(const std::string &json);
 	model::Payload (*decode_payload)(const std::string &json);
 	/* An entry of the update log. Unset for a change of indexes or vector names, which the
-	 * configuration already has. */
+	 * configuration already has. Deleting a name deletes its vectors by an empty filter. The operations
+	 * of shard transfers throw kUnsupported. */
 	std::optional<model::UpdateOperation> (*decode_update)(const std::string &json);
 };
 

@@ -146,6 +146,8 @@ CollectionContents collection_contents(const Folder &archive, const Codec &codec
 	} else if (request.sharding_method != model::ShardingMethod::kCustom) {
 		contents.shards = open_shards(archive, request.shard_number.value_or(1));
 	}
+	for (auto &shard : contents.shards)
+		shard.second.fields = contents.fields;
 	if (request.sharding_method == model::ShardingMethod::kCustom && !contents.shards.empty())
 		throw damaged(kManifestFile, "a collection with custom sharding has no ring");
 	return contents;

@@ -20,6 +20,7 @@ namespace vecext::snapshot {
 struct ShardContents {
 	std::vector<qdrant::Segment> segments;
 	Folder wal;
+	std::optional<PayloadFields> fields{}; /* that its log's filters were read by; a shard's snapshot does not tell */
 };
 
 using ShardsContents = std::map<model::ShardId, ShardContents>;

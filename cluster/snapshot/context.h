@@ -35,6 +35,7 @@ struct Context {
 	bool has_own_postgres = false; /* its data lies below storage_path */
 	bool is_peer = false;
 	unsigned cores = 1;
+	size_t most_waiting = 1;        /* callers that wait for a task */
 	web::Certificates certificates; /* for downloads */
 };
 

@@ -95,10 +95,8 @@ std::string fields_json(const StoredCollection &stored)
 
 class Creation {
 public:
-	Creation(const Context &context, const StoredCollection &stored, std::optional<model::ShardId> only, Task &task,
-			 const std::atomic<bool> &interrupted)
+	Creation(const Context &context, const StoredCollection &stored, std::optional<model::ShardId> only, Task &task)
 		: context_(context), stored_(stored), schema_(collection::schema_of(stored)), only_(only), task_(task),
-		  deadline_(postgres::Deadline::Time::max(), &interrupted),
 		  is_merged_(!only && stored.ring == model::RingVersion::kOriginal && stored.config.shard_number > 1)
 	{
 	}
@@ -128,23 +126,25 @@ private:
 		return context_.pool->connect_for_long_work(kApplicationName, task_.stop().get());
 	}
 
-	/* The lock keeps VACUUM FULL from moving rows between two ranges. A replica under repair is left out. */
+	/* The lock keeps VACUUM FULL from moving rows between two ranges. A backup must not lack a shard unnoticed. */
 	std::vector<ShardTable> lock_tables(Connection &connection, const model::Placement &placement) const
 	{
 		std::vector<ShardTable> tables;
 		for (const shard::ShardState &shard : stored_.shards) {
-			if (only_.value_or(shard.shard) != shard.shard || !is_active_here(context_, placement, shard.shard))
+			if (only_.value_or(shard.shard) != shard.shard)
 				continue;
 			const std::string name = "qdrant_storage." + shard::shard_table(stored_.number, shard.shard);
 			const postgres::Result row = connection.command(
 				fmt::format("LOCK TABLE {0} IN ACCESS SHARE MODE; SELECT operation, points, pg_relation_size('{0}') / "
 							"current_setting('block_size')::int FROM qdrant_storage.shards WHERE {1} AND copy_from IS "
 							"NULL AND NOT EXISTS (SELECT FROM qdrant_storage.backlog WHERE {1})",
-							name, fmt::format("collection = {} AND shard = {}", stored_.number, shard.shard)),
-				deadline_);
-			if (row.rows() == 1)
-				tables.push_back({shard.shard, name, std::stoull(row.text(0, 0)), std::stoull(row.text(0, 1)),
-								  std::stoull(row.text(0, 2))});
+							name, fmt::format("collection = {} AND shard = {}", stored_.number, shard.shard)));
+			if (row.rows() != 1 || !is_active_here(context_, placement, shard.shard))
+				throw model::Error(
+					model::ErrorKind::kUnavailable,
+					fmt::format("this peer's replica of shard {} is not active. Try again when it is", shard.shard));
+			tables.push_back({shard.shard, name, std::stoull(row.text(0, 0)), std::stoull(row.text(0, 1)),
+							  std::stoull(row.text(0, 2))});
 		}
 		return tables;
 	}
@@ -157,7 +157,7 @@ private:
 			fmt::format("{}; SET TRANSACTION SNAPSHOT {}", kBeginSnapshot, postgres::quote_literal(snapshot));
 		for (const ShardTable &table : tables_)
 			sql += "; LOCK TABLE " + table.name + " IN ACCESS SHARE MODE NOWAIT";
-		connection->command(sql, deadline_);
+		connection->command(sql);
 		return connection;
 	}
 
@@ -194,7 +194,7 @@ private:
 		};
 		postgres::copy_out(connection,
 						   fmt::format("SELECT {} FROM {} WHERE {}", row_columns(schema_), table.name, range.condition),
-						   deadline_, add);
+						   add);
 		end_segment(table, *segment);
 	}
 
@@ -257,7 +257,6 @@ private:
 	const shard::ShardSchema schema_;
 	const std::optional<model::ShardId> only_;
 	Task &task_;
-	const postgres::Deadline deadline_;
 	const bool is_merged_; /* see Manifest::OriginalRing */
 	std::vector<ShardTable> tables_;
 
@@ -278,10 +277,9 @@ void write_snapshot(const Context &context, collection::Collection &collection, 
 					Task &task, files::Sink *sink)
 {
 	TarWriter archive(sink);
-	collection.with_fixed_tables(
-		*task.stop(), [&](const StoredCollection &stored, const std::atomic<bool> &interrupted) {
-			Creation(context, stored, shard, task, interrupted).write(collection.placement(), &archive);
-		});
+	collection.with_fixed_tables(*task.stop(), [&](const StoredCollection &stored) {
+		Creation(context, stored, shard, task).write(collection.placement(), &archive);
+	});
 	archive.finish();
 }
 

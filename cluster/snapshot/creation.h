@@ -3,7 +3,7 @@
  *
  * All shards of a collection are read in one MVCC snapshot. Every update of a shard is one transaction, so
  * the archive has each shard exactly as it was after one operation. Updates do not wait. A peer writes
- * only the shards of which it has an active replica.
+ * only its own replicas, and fails while one of them is not active.
  */
 #pragma once
 

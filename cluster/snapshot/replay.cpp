@@ -1,5 +1,9 @@
 /*
  * replay.cpp: see replay.h.
+ *
+ * Together the segments have every point as of the newest one's version. But a segment that Qdrant was
+ * optimizing is frozen at an earlier version, and still has the points that were deleted since. So the
+ * operations in between are repeated, on the rows that are older than they are.
  */
 #include "snapshot/replay.h"
 
@@ -24,68 +28,126 @@ bool fits_column(const shard::VectorColumn &column, const model::Vector &vector)
 						 : dense && dense->size() == column.params.size;
 }
 
-/* False for an operation that does nothing. The log also has operations that Qdrant then refused, and
- * vectors that were deleted later. */
-template <class Request> bool prepare_logged(const shard::ShardSchema &schema, Request &request)
+/* A text condition means something else with another index. */
+shard::ShardSchema schema_of_log(const ShardContents &shard, shard::ShardSchema schema)
 {
-	if constexpr (requires { request.points; }) {
-		for (auto &point : request.points) {
-			std::erase_if(point.vectors, [&](const auto &named) { return !schema.find(named.first); });
-			for (auto &named : point.vectors) {
-				if (!fits_column(schema.vector(named.first), named.second))
-					return false;
-				named.second = shard::as_stored(schema.vector(named.first), std::move(named.second));
-			}
-		}
-		return !request.points.empty();
-	} else {
-		if constexpr (requires { request.names; })
-			std::erase_if(request.names, [&](const std::string &name) { return !schema.find(name); });
-		return !request.selection.ids.empty() || request.selection.filter;
+	if (shard.fields) {
+		schema.payload_indexes.clear();
+		for (const auto &field : *shard.fields)
+			schema.payload_indexes[field.first].schema = field.second;
 	}
+	return schema;
 }
 
-void apply_logged(uint64_t number, bool is_repeated, model::UpdateOperation operation, const ReplayTarget &target)
-{
-	if (!std::visit([&](auto &request) { return prepare_logged(target.schema, request); }, operation)) {
-		spdlog::debug("operation {} of the snapshot's log is empty or was refused", number);
-		return;
+class Replay {
+public:
+	Replay(const ShardContents &shard, const Codec &codec, const ReplayTarget &target)
+		: wal_(shard.wal), codec_(codec), target_(target), schema_(schema_of_log(shard, target.schema))
+	{
+		std::set<uint64_t> versions;
+		for (const qdrant::Segment &segment : shard.segments)
+			if (segment.version)
+				versions.insert(*segment.version);
+		if (!versions.empty()) {
+			first_ = *versions.begin() + 1;
+			first_new_ = *versions.rbegin() + 1;
+		}
 	}
-	shard::UpdateTarget table{target.pool, target.table, target.schema, number};
-	table.is_repeated = is_repeated;
-	const shard::UpdateStatement statement = shard::update_statement(table, operation);
-	target.connection.execute("WITH changed AS (" + statement.sql + ") SELECT", statement.parameters,
-							  postgres::kNoDeadline);
-}
+
+	uint64_t run(Task &task)
+	{
+		uint64_t last = std::max<uint64_t>(first_new_, 1) - 1;
+		bool has_begun = false;
+		qdrant::for_each_update(wal_, first_, [&](uint64_t number, const std::string &json) {
+			if (!std::exchange(has_begun, true))
+				task.begin_step("applying the log " + printable(wal_.path()), 0, "operations");
+			try {
+				apply(number, json);
+			} catch (const model::Error &error) {
+				/* The last operation of a replica may stay that of its transfer for ever. */
+				if (error.kind() != model::ErrorKind::kUnsupported || number >= first_new_)
+					throw with_context(error, fmt::format("operation {} in {}", number, printable(wal_.path())));
+				spdlog::warn("{}: operation {} is in the segments, and cannot be repeated", task.subject(), number);
+			}
+			last = std::max(last, number);
+			task.advance(1);
+		});
+		return last;
+	}
+
+private:
+	void apply(uint64_t number, const std::string &json)
+	{
+		std::optional<model::UpdateOperation> operation = codec_.decode_update(json);
+		if (!operation || !std::visit([&](auto &request) { return prepare(number, request); }, *operation))
+			return;
+		shard::UpdateTarget table{target_.pool, target_.table, schema_, number};
+		table.is_repeated = number < first_new_;
+		const shard::UpdateStatement statement = shard::update_statement(table, *operation);
+		target_.connection.execute("WITH changed AS (" + statement.sql + ") SELECT", statement.parameters,
+								   postgres::kNoDeadline);
+	}
+
+	/* False for an operation that did nothing. Qdrant logs an operation before it checks it. */
+	template <class Request> bool prepare(uint64_t number, Request &request)
+	{
+		if constexpr (requires { request.points; }) {
+			for (auto &point : request.points)
+				if (!prepare_vectors(number, point.vectors))
+					return false;
+			return !request.points.empty();
+		} else {
+			if constexpr (requires { request.names; })
+				if (std::erase_if(request.names, [&](const std::string &name) { return !schema_.find(name); }) > 0 &&
+					request.names.empty())
+					return false;
+			return !request.selection.ids.empty() || request.selection.filter;
+		}
+	}
+
+	bool prepare_vectors(uint64_t number, model::NamedVectors &vectors)
+	{
+		const auto fits = [&](const auto &named) {
+			const shard::VectorColumn *column = schema_.find(named.first);
+			return column && fits_column(*column, named.second);
+		};
+		std::erase_if(vectors,
+					  [&](const auto &named) { return !fits(named) && is_deleted_after(number, named.first); });
+		if (!std::all_of(vectors.begin(), vectors.end(), fits))
+			return false;
+		for (auto &named : vectors)
+			named.second = shard::as_stored(schema_.vector(named.first), std::move(named.second));
+		return true;
+	}
+
+	/* Then the vector was valid in its time, though the collection now has none like it. */
+	bool is_deleted_after(uint64_t number, const std::string &vector)
+	{
+		if (!std::exchange(knows_deletions_, true))
+			qdrant::for_each_update(wal_, number, [&](uint64_t later, const std::string &json) {
+				const auto operation =
+					json.find("\"delete_vector_name\"") == json.npos ? std::nullopt : codec_.decode_update(json);
+				if (const auto *deletion = operation ? std::get_if<model::DeleteVectors>(&*operation) : nullptr)
+					for (const std::string &name : deletion->names)
+						deletions_[name] = later;
+			});
+		return deletions_.contains(vector) && deletions_.at(vector) > number;
+	}
+
+	const Folder &wal_;
+	const Codec &codec_;
+	const ReplayTarget &target_;
+	const shard::ShardSchema schema_;
+	uint64_t first_ = 0, first_new_ = 0;
+	bool knows_deletions_ = false;
+	std::map<std::string, uint64_t> deletions_; /* of vector names: the last operation of each */
+};
 
 } /* namespace */
 
-/* Together the segments have every point as of the newest one's version. But a segment that Qdrant was
- * optimizing is frozen at an earlier version, and still has the points that were deleted since. So the
- * operations in between are repeated, on the rows that are older than they are. */
 uint64_t replay_updates(const ShardContents &shard, const Codec &codec, const ReplayTarget &target, Task &task)
 {
-	std::set<uint64_t> versions;
-	for (const qdrant::Segment &segment : shard.segments)
-		if (segment.version)
-			versions.insert(*segment.version);
-	const uint64_t first = versions.empty() ? 0 : *versions.begin() + 1;
-	const uint64_t first_new = versions.empty() ? 0 : *versions.rbegin() + 1;
-	uint64_t last = versions.empty() ? 0 : first_new - 1;
-	bool has_begun = false;
-	qdrant::for_each_update(shard.wal, first, [&](uint64_t number, const std::string &json) {
-		if (!std::exchange(has_begun, true))
-			task.begin_step("applying the log " + printable(shard.wal.path()), 0, "operations");
-		try {
-			if (std::optional<model::UpdateOperation> operation = codec.decode_update(json))
-				apply_logged(number, number < first_new, *std::move(operation), target);
-		} catch (const model::Error &error) {
-			throw with_context(error, fmt::format("operation {} in {}", number, printable(shard.wal.path())));
-		}
-		last = std::max(last, number);
-		task.advance(1);
-	});
-	return last;
+	return Replay(shard, codec, target).run(task);
 }
 
 } /* namespace vecext::snapshot */

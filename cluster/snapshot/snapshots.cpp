@@ -28,11 +28,11 @@ std::string current_stamp()
 	return {text, std::strftime(text, sizeof(text), "%Y-%m-%d-%H-%M-%S", gmtime_r(&now, &parts))};
 }
 
-std::unique_ptr<Store> open_store(const Context &context)
+std::unique_ptr<Store> open_store(const Context &context, const std::shared_ptr<const std::atomic<bool>> &stop)
 {
 	const config::SnapshotSettings &settings = context.settings;
 	if (settings.storage == "s3")
-		return s3_store(settings, context.storage_path + "/tmp");
+		return s3_store(settings, context.storage_path + "/tmp", stop);
 	if (settings.storage != "local")
 		throw model::internal("storage.snapshots_config.snapshots_storage is `" + settings.storage +
 							  "`, but must be local or s3");
@@ -56,7 +56,7 @@ model::Error recovery_in_cluster()
 Snapshots::Snapshots(Context context) : context_(std::move(context))
 {
 	try {
-		store_ = open_store(context_);
+		store_ = open_store(context_, is_stopped_);
 		store_->remove_unfinished();
 	} catch (const model::Error &error) {
 		spdlog::warn("the store of snapshots cannot be used now: {}", error.what());
@@ -71,6 +71,26 @@ Store &Snapshots::store() const
 	return *store_;
 }
 
+void Snapshots::stop()
+{
+	*is_stopped_ = true;
+	tasks_.stop();
+}
+
+std::shared_ptr<void> Snapshots::place_to_wait() const
+{
+	const bool has_room = waiting_++ < context_.most_waiting;
+	std::shared_ptr<void> place(nullptr, [this](void *) { waiting_--; });
+	if (has_room)
+		return place;
+	constexpr double retry_seconds = 5;
+	model::Error error(model::ErrorKind::kRateLimited,
+					   fmt::format("{} requests are waiting for snapshots. Try again later, or use wait=false",
+								   context_.most_waiting));
+	error.retry_after_seconds = retry_seconds;
+	throw model::Error(error);
+}
+
 Scope Snapshots::resolved(const Scope &scope) const
 {
 	if (scope.collection.empty())
@@ -83,18 +103,19 @@ Scope Snapshots::resolved(const Scope &scope) const
 
 /* ---- stored snapshots ---- */
 
-std::future<Description> Snapshots::create(const Scope &scope)
+std::optional<Description> Snapshots::create(const Scope &scope, Wait wait)
 {
 	const Scope own = resolved(scope);
 	store();
+	const std::shared_ptr<void> place = wait == Wait::kNo ? nullptr : place_to_wait();
 	const auto description = std::make_shared<Description>();
 	std::future<void> done =
 		tasks_.submit(std::make_shared<Task>(TaskKind::kCreation, own.collection),
 					  [this, own, description](Task &task) { *description = create_stored(own, task); });
-	return std::async(std::launch::deferred, [description, done = std::move(done)]() mutable {
-		done.get();
-		return *description;
-	});
+	if (wait == Wait::kNo)
+		return std::nullopt;
+	done.get();
+	return *description;
 }
 
 /* Names tell the time in seconds. A second snapshot within one waits, so that it replaces no other. */
@@ -148,7 +169,7 @@ Snapshots::Stream Snapshots::stream(const Scope &scope)
 	require_active_replica(context_, *collection, own.shard.value_or(0));
 	const auto task = std::make_shared<Task>(TaskKind::kCreation, own.collection);
 	const auto pipe = std::make_shared<files::Pipe>(task->stop());
-	tasks_.submit(task, [this, own, collection, pipe](Task &running) {
+	tasks_.submit(task, [this, own, collection, pipe, place = place_to_wait()](Task &running) {
 		try {
 			write_snapshot(context_, *collection, own.shard, running, pipe.get());
 		} catch (...) {
@@ -185,9 +206,10 @@ std::shared_ptr<files::File> Snapshots::upload_file(const Scope &into, std::opti
 	return file;
 }
 
-std::future<void> Snapshots::recover(Recovery recovery)
+void Snapshots::recover(Recovery recovery, Wait wait)
 {
 	const Scope into = recoverable(recovery.into);
+	const std::shared_ptr<void> place = wait == Wait::kNo || recovery.upload ? nullptr : place_to_wait();
 	Origin origin;
 	if (recovery.upload)
 		origin = [upload = std::move(recovery.upload)](Task &) { return upload; };
@@ -197,17 +219,20 @@ std::future<void> Snapshots::recover(Recovery recovery)
 		origin = stored_origin(context_, *stored);
 	else
 		throw snapshot_not_found(recovery.location);
-	return tasks_.submit(std::make_shared<Task>(TaskKind::kRecovery, into.collection),
-						 [this, into, origin, checksum = recovery.checksum](Task &task) {
-							 task.require_wanted();
-							 const Entry archive{"", origin(task)};
-							 if (!checksum.empty())
-								 verify_checksum(archive.bytes, checksum, task);
-							 if (into.shard)
-								 recover_shard(context_, archive, into.collection, *into.shard, task);
-							 else
-								 recover_collection(context_, archive, into.collection, task);
-						 });
+	auto work = [this, into, origin = std::move(origin), checksum = recovery.checksum](Task &task) {
+		task.require_wanted();
+		const Entry archive{"", origin(task)};
+		if (!checksum.empty())
+			verify_checksum(archive.bytes, checksum, task);
+		if (into.shard)
+			recover_shard(context_, archive, into.collection, *into.shard, task);
+		else
+			recover_collection(context_, archive, into.collection, task);
+	};
+	std::future<void> done =
+		tasks_.submit(std::make_shared<Task>(TaskKind::kRecovery, into.collection), std::move(work));
+	if (wait == Wait::kUntilDone)
+		done.get();
 }
 
 void Snapshots::recover_at_start(const config::StartupSnapshots &wanted)

@@ -2,12 +2,10 @@
  * snapshots.h: the APIs' door to snapshots.
  *
  * All calls may come from any thread, and throw model::Error. The APIs have checked the caller's access.
- * A scope's collection may be an alias. Creations and recoveries run as tasks: what a call can check at
- * once it throws, and all else goes to its future and the log.
+ * A scope's collection may be an alias. Creations and recoveries run as tasks. A call throws what it can
+ * check at once. A later failure is logged, and thrown to a caller that waits.
  */
 #pragma once
-
-#include <future>
 
 #include "files/file.h"
 #include "snapshot/context.h"
@@ -24,6 +22,10 @@ struct Recovery {
 	std::string api_key{};    /* for the server of the URL */
 };
 
+/* A caller that waits holds a worker of its API, which updates need too. So beyond Context::most_waiting,
+ * it gets kRateLimited. An upload that has arrived is never refused for that. */
+enum class Wait : uint8_t { kNo, kUntilDone };
+
 model::Error recovery_in_cluster();
 
 class Snapshots {
@@ -32,7 +34,7 @@ public:
 	 * of the calls that need it. */
 	explicit Snapshots(Context context);
 
-	std::future<Description> create(const Scope &scope);
+	std::optional<Description> create(const Scope &scope, Wait wait); /* unset with Wait::kNo */
 	std::vector<Description> list(const Scope &scope);
 	StoredSnapshot open(const Scope &scope, const std::string &name);
 	void remove(const Scope &scope, const std::string &name);
@@ -46,7 +48,7 @@ public:
 
 	/* Takes the body of an upload. Refuses one that could not be restored, or has no room. */
 	std::shared_ptr<files::File> upload_file(const Scope &into, std::optional<uint64_t> length);
-	std::future<void> recover(Recovery recovery);
+	void recover(Recovery recovery, Wait wait);
 
 	/* On a single node. Returns when all is restored. */
 	void recover_at_start(const config::StartupSnapshots &wanted);
@@ -54,17 +56,20 @@ public:
 	Activity activity() const;
 
 	/* For good. Tasks fail soon, and leave nothing behind. */
-	void stop() { tasks_.stop(); }
+	void stop();
 	bool wait_until_idle(std::chrono::seconds timeout) { return tasks_.wait_until_empty(timeout); }
 
 private:
 	Store &store() const;
+	std::shared_ptr<void> place_to_wait() const;
 	Scope resolved(const Scope &scope) const;
 	Scope recoverable(const Scope &scope) const;
 	Description create_stored(const Scope &scope, Task &task);
 	void count_created(const std::string &collection);
 
 	const Context context_;
+	const std::shared_ptr<std::atomic<bool>> is_stopped_ = std::make_shared<std::atomic<bool>>(false);
+	mutable std::atomic<size_t> waiting_ = 0;
 	std::unique_ptr<Store> store_;
 	std::optional<model::Error> store_problem_; /* in place of store_ */
 	mutable std::mutex mutex_;

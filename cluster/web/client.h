@@ -6,6 +6,7 @@
 #pragma once
 
 #include <atomic>
+#include <chrono>
 #include <functional>
 #include <map>
 #include <memory>
@@ -35,6 +36,7 @@ struct Request {
 	std::vector<std::string> headers{}; /* "name: value" */
 	files::BytesPtr body{};
 	std::optional<AwsSigner> signer{};
+	std::chrono::seconds timeout{0};         /* for all of it; 0 for none */
 	const std::atomic<bool> *stop = nullptr; /* ends the request within a second */
 };
 

@@ -1,5 +1,6 @@
 #!/usr/bin/env bash
 # snapshots.test.sh: the scripts of test/e2e/snapshots. SCRIPTS="routes in_s3" selects some.
+# COMPARE_QDRANT_URL names a Qdrant server on which to try both directions too.
 # shellcheck source=test/harness/tap.sh
 . "$(dirname "$0")/../harness/tap.sh"
 # shellcheck source=test/harness/clients.sh
@@ -17,7 +18,7 @@ make -s -C "$repo" cluster >"$tap_work/build.log" 2>&1 || { tail -n 40 "$tap_wor
 export PYTHONPATH=$repo/test/e2e/cluster:$repo/test/e2e/python PYTHONDONTWRITEBYTECODE=1 NO_PROXY=127.0.0.1,localhost
 export no_proxy=$NO_PROXY
 unset "${!AWS_@}"
-for script in ${SCRIPTS:-routes with_engine bad_archives interruptions in_s3 documented}; do
+for script in ${SCRIPTS:-routes with_engine bad_archives interruptions in_s3 documented ${COMPARE_QDRANT_URL:+with_server}}; do
 	begun=$SECONDS
 	adopt "$script" "$python" "$scripts/$script.py" "$client_dir"/*/
 	note "$script took $((SECONDS - begun)) s"

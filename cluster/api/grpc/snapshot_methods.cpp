@@ -26,7 +26,8 @@ std::vector<Method> snapshot_methods(const std::shared_ptr<snapshot::Snapshots> 
 	using auth::Need;
 	/* A request about the whole storage names no collection. */
 	const auto create = [snapshots](const Call &call, const auto &, auto &response) {
-		encode_description(snapshots->create({call.collection}).get(), response.mutable_snapshot_description());
+		if (const auto description = snapshots->create({call.collection}, snapshot::Wait::kUntilDone))
+			encode_description(*description, response.mutable_snapshot_description());
 	};
 	const auto list = [snapshots](const Call &call, const auto &, auto &response) {
 		for (const snapshot::Description &description : snapshots->list({call.collection}))

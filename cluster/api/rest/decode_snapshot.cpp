@@ -100,8 +100,9 @@ std::optional<model::UpdateOperation> decode_logged_operation(std::string_view k
 			{{}, model::Filter(), false}, {std::string(node.required("vector_name").text())}, {}};
 	if (kind == "create_index" || kind == "delete_index" || kind == "create_vector_name")
 		return std::nullopt;
-	throw model::wrong_input("The snapshot's log has the operation `" + std::string(kind.substr(0, 100)) +
-							 "`, which vecextd cannot apply. Take the snapshot again, while no shard is transferred");
+	throw model::Error(model::ErrorKind::kUnsupported,
+					   "The snapshot's log has the operation `" + std::string(kind.substr(0, 100)) +
+						   "`, which vecextd cannot apply. Take the snapshot again, while no shard is transferred");
 }
 
 } /* namespace */

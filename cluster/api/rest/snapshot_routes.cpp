@@ -41,14 +41,14 @@ snapshot::Scope scope_of(const Call &call)
 	return scope;
 }
 
-bool waits(const Call &call)
+snapshot::Wait wait_of(const Call &call)
 {
-	return query_flag(call, "wait", true);
+	return query_flag(call, "wait", true) ? snapshot::Wait::kUntilDone : snapshot::Wait::kNo;
 }
 
-Answer success(bool has_waited)
+Answer success(snapshot::Wait wait)
 {
-	return {has_waited ? Answer::kResult : Answer::kAccepted, "true"};
+	return {wait == snapshot::Wait::kNo ? Answer::kAccepted : Answer::kResult, "true"};
 }
 
 /* Qdrant's time here has no zone and no fraction. */
@@ -66,12 +66,11 @@ void write_description(JsonWriter &out, const snapshot::Description &description
 
 Answer create_snapshot(Snapshots &snapshots, const Call &call)
 {
-	const bool wait = waits(call);
-	std::future<snapshot::Description> description = snapshots.create(scope_of(call));
-	if (!wait)
-		return success(false);
+	const std::optional<snapshot::Description> description = snapshots.create(scope_of(call), wait_of(call));
+	if (!description)
+		return success(snapshot::Wait::kNo);
 	JsonWriter out;
-	write_description(out, description.get());
+	write_description(out, *description);
 	return result(out);
 }
 
@@ -87,7 +86,7 @@ Answer list_snapshots(Snapshots &snapshots, const Call &call)
 
 Answer delete_snapshot(Snapshots &snapshots, const Call &call)
 {
-	const bool wait = waits(call);
+	const snapshot::Wait wait = wait_of(call);
 	snapshots.remove(scope_of(call), call.path("snapshot_name"));
 	return success(wait);
 }
@@ -114,10 +113,8 @@ Answer stream_snapshot(Snapshots &snapshots, const Call &call)
 
 Answer run_recovery(Snapshots &snapshots, const Call &call, snapshot::Recovery recovery)
 {
-	const bool wait = waits(call);
-	std::future<void> done = snapshots.recover(std::move(recovery));
-	if (wait)
-		done.get();
+	const snapshot::Wait wait = wait_of(call);
+	snapshots.recover(std::move(recovery), wait);
 	return success(wait);
 }
 
@@ -141,7 +138,7 @@ Answer recover_snapshot(Snapshots &snapshots, const Call &call)
 /* All that the head of an upload says. */
 snapshot::Recovery upload_recovery(const Call &call)
 {
-	waits(call);
+	wait_of(call);
 	const std::string *priority = call.query("priority"), *checksum = call.query("checksum");
 	if (priority && std::find(std::begin(kPriorities), std::end(kPriorities), *priority) == std::end(kPriorities))
 		throw model::Error(model::ErrorKind::kMalformed, "Deserialize error in query parameters: unknown variant `" +

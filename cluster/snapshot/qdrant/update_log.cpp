@@ -18,7 +18,7 @@ namespace vecext::snapshot::qdrant {
 namespace {
 
 constexpr std::string_view kLogMagic("wal\0", 4);
-constexpr uint64_t kEmptyLogBytes = 1 << 20;
+constexpr uint64_t kEmptyLogBytes = 1 << 20, kMaxEntryBytes = 256 << 20;
 
 constexpr std::array<uint32_t, 256> kCrcTable = [] {
 	constexpr uint32_t castagnoli = 0x82f63b78;
@@ -68,6 +68,8 @@ void for_each_entry(const Entry &file, const std::function<void(std::string_view
 		const uint64_t checked = sizeof(length) + length + (4 - length) % 8;
 		if (length == 0 || length > file.bytes->stored_size() || checked + sizeof(crc) > log.size() - at)
 			return;
+		if (length > kMaxEntryBytes)
+			throw damaged(file.path, fmt::format("an operation has {} bytes; the limit is {}", length, kMaxEntryBytes));
 		const std::string_view entry = log.bytes(at, checked + sizeof(crc));
 		crc = entry_crc(crc, entry.substr(0, checked));
 		if (crc != load_number<uint32_t>(entry.data() + checked))

@@ -16,6 +16,7 @@ namespace vecext::snapshot {
 namespace {
 
 constexpr size_t kMaxAnswerBytes = 32 << 20;
+constexpr std::chrono::seconds kAbortTimeout{5};
 
 pugi::xml_document parse_xml(const std::string &text)
 {
@@ -89,20 +90,22 @@ S3Bucket::Answer S3Bucket::attempt(const web::Request &request)
 
 S3Bucket::Answer S3Bucket::call(const web::Request &request, std::string_view tolerated)
 {
-	for (web::Retries retries(stop_);;) {
+	web::Retries retries(stop_);
+	const auto may_repeat = [&] { return request.timeout.count() == 0 && retries.pause(); };
+	for (;;) {
 		try {
 			Answer answer = attempt(request);
 			const pugi::xml_document failure = failure_in(request, answer.head, answer.body);
 			const std::string_view code = failure.child("Error").child_value("Code");
 			if (code.empty() ? answer.head.is_success() : code == tolerated)
 				return answer;
-			if ((answer.head.is_success() || web::is_passing_status(answer.head.status)) && retries.pause())
+			if ((answer.head.is_success() || web::is_passing_status(answer.head.status)) && may_repeat())
 				continue;
 			throw model::internal(fmt::format("S3 refused {} in bucket {} with status {}: {} {}", request.method,
 											  settings_.bucket, answer.head.status, printable(code),
 											  printable(failure.child("Error").child_value("Message"))));
 		} catch (const web::TransferError &) {
-			if (!retries.pause())
+			if (!may_repeat())
 				throw;
 		}
 	}
@@ -199,7 +202,9 @@ void S3Bucket::complete_upload(const std::string &key, const std::string &upload
 
 void S3Bucket::abort_upload(const std::string &key, const std::string &upload)
 {
-	call(request_for("DELETE", key, "uploadId=" + web::percent_encoded(upload)), "NoSuchUpload");
+	web::Request request = request_for("DELETE", key, "uploadId=" + web::percent_encoded(upload));
+	request.timeout = kAbortTimeout;
+	call(request, "NoSuchUpload");
 }
 
 } /* namespace vecext::snapshot */

@@ -36,6 +36,7 @@ public:
 	std::string begin_upload(const std::string &key);
 	std::string put_part(const std::string &key, const std::string &upload, size_t number, files::BytesPtr part);
 	void complete_upload(const std::string &key, const std::string &upload, const std::vector<std::string> &tags);
+	/* One short attempt, since a start or a shutdown waits for it. */
 	void abort_upload(const std::string &key, const std::string &upload);
 
 private:
@@ -45,7 +46,7 @@ private:
 	};
 
 	web::Request request_for(const char *method, const std::string &key, const std::string &query = "") const;
-	/* Throws for a failure, unless it has the code `tolerated`. */
+	/* Throws for a failure, unless it has the code `tolerated`. A request with a timeout is not repeated. */
 	Answer call(const web::Request &request, std::string_view tolerated = "");
 	Answer attempt(const web::Request &request);
 

@@ -25,6 +25,8 @@ constexpr uint64_t kFirstPartBytes = 64 << 20, kPartsOfOneSize = 1000;
 constexpr size_t kRemoteBlockBytes = 8 << 20;
 constexpr std::string_view kNotePrefix = "s3-upload-";
 
+using StopFlag = std::shared_ptr<const std::atomic<bool>>;
+
 std::string key_prefix(const std::string &snapshots_path)
 {
 	std::string prefix;
@@ -36,7 +38,10 @@ std::string key_prefix(const std::string &snapshots_path)
 
 class RemoteBytes final : public files::Bytes {
 public:
-	RemoteBytes(const config::S3Settings &settings, S3Object object) : bucket_(settings), object_(std::move(object)) {}
+	RemoteBytes(const config::S3Settings &settings, S3Object object, StopFlag stop)
+		: stop_(std::move(stop)), bucket_(settings, stop_.get()), object_(std::move(object))
+	{
+	}
 
 	uint64_t size() const override { return object_.size; }
 
@@ -47,6 +52,7 @@ public:
 	}
 
 private:
+	const StopFlag stop_;
 	mutable std::mutex mutex_;
 	mutable S3Bucket bucket_;
 	const S3Object object_;
@@ -105,7 +111,11 @@ public:
 		if (!object)
 			throw model::internal("S3 has lost the upload of " + key_);
 		unlink(note_path_.c_str());
-		bucket_.put(key_ + std::string(kChecksumSuffix), checksum);
+		try {
+			bucket_.put(key_ + std::string(kChecksumSuffix), checksum);
+		} catch (const model::Error &error) {
+			spdlog::warn("the snapshot {} is whole, but its checksum is not stored: {}", key_, error.what());
+		}
 		return {name_, object->modified, object->size, checksum};
 	}
 
@@ -126,14 +136,15 @@ private:
 
 class S3Store final : public Store {
 public:
-	S3Store(const config::SnapshotSettings &settings, std::string notes_path)
-		: settings_(settings), notes_path_(std::move(notes_path)), prefix_(key_prefix(settings.path))
+	S3Store(const config::SnapshotSettings &settings, std::string notes_path, StopFlag stop)
+		: settings_(settings), notes_path_(std::move(notes_path)), prefix_(key_prefix(settings.path)),
+		  stop_(std::move(stop))
 	{
 	}
 
 	std::vector<Description> list(const Scope &scope) override
 	{
-		S3Bucket bucket(settings_.s3);
+		S3Bucket bucket(settings_.s3, stop_.get());
 		const std::string folder = prefix_ + folder_of(scope);
 		std::map<std::string, S3Object> objects;
 		for (const S3Object &object : bucket.list(folder))
@@ -155,18 +166,19 @@ public:
 
 	std::optional<StoredSnapshot> open(const Scope &scope, const std::string &name) override
 	{
-		const std::optional<S3Object> object = S3Bucket(settings_.s3).find(prefix_ + folder_of(scope) + name);
+		const std::optional<S3Object> object =
+			S3Bucket(settings_.s3, stop_.get()).find(prefix_ + folder_of(scope) + name);
 		if (!object)
 			return std::nullopt;
 		std::string version = object->tag;
 		std::erase_if(version, [](unsigned char c) { return !std::isalnum(c) && c != '-'; });
-		return StoredSnapshot{std::make_shared<const RemoteBytes>(settings_.s3, *object),
+		return StoredSnapshot{std::make_shared<const RemoteBytes>(settings_.s3, *object, stop_),
 							  fmt::format("{:x}-{}", object->size, version), kRemoteBlockBytes, true};
 	}
 
 	bool remove(const Scope &scope, const std::string &name) override
 	{
-		S3Bucket bucket(settings_.s3);
+		S3Bucket bucket(settings_.s3, stop_.get());
 		const std::string key = prefix_ + folder_of(scope) + name;
 		if (!bucket.find(key))
 			return false;
@@ -192,11 +204,12 @@ public:
 private:
 	const config::SnapshotSettings settings_;
 	const std::string notes_path_, prefix_;
+	const StopFlag stop_;
 };
 
 } /* namespace */
 
-std::unique_ptr<Store> s3_store(const config::SnapshotSettings &settings, const std::string &notes_path)
+std::unique_ptr<Store> s3_store(const config::SnapshotSettings &settings, const std::string &notes_path, StopFlag stop)
 {
 	const auto require = [](const std::string &value, const std::string &setting) {
 		if (value.empty())
@@ -205,7 +218,7 @@ std::unique_ptr<Store> s3_store(const config::SnapshotSettings &settings, const 
 	require(settings.s3.bucket, "bucket");
 	require(settings.s3.access_key, "access_key, or AWS_ACCESS_KEY_ID");
 	require(settings.s3.secret_key, "secret_key, or AWS_SECRET_ACCESS_KEY");
-	return std::make_unique<S3Store>(settings, notes_path);
+	return std::make_unique<S3Store>(settings, notes_path, std::move(stop));
 }
 
 } /* namespace vecext::snapshot */

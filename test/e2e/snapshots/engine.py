@@ -2,10 +2,11 @@
 #
 # It reads {"path": DIRECTORY, "steps": [...]} and prints the shard's points. A step is an operation of
 # POST .../points/batch, or one of: {"create": CONFIG}, {"unpack": FILE}, {"load": null}, {"optimize": null},
-# and {"copy_segments": DIRECTORY}.
+# {"copy_segments": DIRECTORY}, and {"refused": OPERATION} for one that must fail.
 import json
 import subprocess
 import sys
+import unittest
 from pathlib import Path
 from uuid import UUID
 
@@ -80,6 +81,9 @@ def run(path, steps):
         elif kind == "copy_segments":
             shard.flush()
             subprocess.run(["cp", "-r", "--sparse=always", f"{path}/segments", body], check=True)
+        elif kind == "refused":
+            with unittest.TestCase().assertRaisesRegex(Exception, "(?i)vector"):
+                shard.update(update(*body.popitem()))
         else:
             shard.update(update(kind, body))
     shard.flush()

@@ -11,7 +11,7 @@ import tap
 from peers import Cluster, open_transaction, wait_until
 from samples import all_points, same_points
 from tap import same
-from transfers import FORM, FORM_HEAD, download, refused, require_no_leftovers, restore, snapshot_of, upload
+from transfers import FORM, FORM_HEAD, download, fetch, refused, require_no_leftovers, restore, snapshot_of, upload
 
 # A statement that matches the pattern in table `pause` waits until that row is gone. COPY has no event
 # trigger, so a new staged table gets a constraint that waits.
@@ -23,7 +23,7 @@ CREATE FUNCTION public.wait() RETURNS boolean LANGUAGE plpgsql AS $$ BEGIN
 END $$;
 CREATE FUNCTION public.before_ddl() RETURNS event_trigger LANGUAGE plpgsql AS 'BEGIN PERFORM public.wait(); END';
 CREATE FUNCTION public.after_create() RETURNS event_trigger LANGUAGE plpgsql AS $$ BEGIN
-    IF EXISTS (SELECT FROM public.pause WHERE pattern = '^COPY') THEN
+    IF current_query() ~ 'staged' AND EXISTS (SELECT FROM public.pause WHERE pattern = '^COPY') THEN
         EXECUTE format('ALTER TABLE %s ADD CHECK (public.wait())',
             (SELECT objid::regclass FROM pg_event_trigger_ddl_commands() LIMIT 1));
     END IF;
@@ -143,6 +143,17 @@ def the_exchange_outwaits_a_long_transaction(node):
     same_points(all_points(node, "held"), earlier)
 
 
+def waiting_requests_leave_workers_for_updates(node):
+    for name in ("locked", "free"):
+        node.put(f"/collections/{name}", {"vectors": {}})
+    with ThreadPoolExecutor(16) as pool:
+        with open_transaction(node, "BEGIN; LOCK qdrant.locked"):
+            calls = [pool.submit(fetch, node, "/collections/locked/shards/0/snapshot") for _ in range(16)]
+            wait_until(lambda: sum(call.done() for call in calls) == 8, "the refusals")
+            node.put("/collections/free/points?wait=true&timeout=20", {"points": [{"id": 1, "vector": {}}]})
+        same(sorted(call.result()[0].status for call in calls), [200] * 8 + [429] * 8)
+
+
 def kill_at_every_step_of_a_recovery(node):
     data, earlier, present = make_two_states(node, "killed")
     with contextlib.closing(node.connect()) as connection:
@@ -243,19 +254,20 @@ def a_stream_ends_with_its_reader_or_its_collection(node):
         node.put("/collections/large/points?wait=true", {"points": [{"id": 1, "vector": [1] * 2000}]})
     wait_until(is_idle)
     with begun_stream() as response, ThreadPoolExecutor() as pool:
-        pool.submit(node.delete, "/collections/large").result(20)
+        pool.submit(node.delete, "/collections/large").result(20)  # the stream would time out after 30 s
         assert pool.submit(response.read).exception(), "the cut stream passed for a whole one"
     wait_until(is_idle)
 
 
 with Cluster() as cluster:
-    single = cluster.single().start()
+    single = cluster.single({"service.max_workers": 16}).start()
     single.psql(PAUSES)
     for function in (
         every_snapshot_is_of_one_moment,
         searches_go_on_through_recoveries,
         a_change_of_indexes_meanwhile_fails_the_recovery,
         the_exchange_outwaits_a_long_transaction,
+        waiting_requests_leave_workers_for_updates,
         kill_at_every_step_of_a_recovery,
         a_shutdown_or_a_lost_session_cleans_up,
         many_points_take_several_segments,

@@ -37,6 +37,13 @@ class Engine:
         assert done.returncode == 0, done.stderr[-2000:]
         return json.loads(done.stdout)
 
+    def changes(self, rng, ids):
+        """In 0.7.0, an upsert keeps the other vectors of an optimized point. So there it is deleted first."""
+        changes = random_changes(rng, ids)
+        if self.name == "0.7.0":
+            changes.insert(1, {"delete": {"points": [point["id"] for point in changes[1]["upsert"]["points"]]}})
+        return changes
+
     def place(self, name):
         return self.directory / f"{self.name}-{name}"
 
@@ -71,7 +78,7 @@ def its_shard_is_restored(node, engine):
     same_points(all_points(node, "made"), wanted)
     same(node.get("/collections/made")["points_count"], len(wanted))
 
-    changes = random_changes(rng, ids)
+    changes = engine.changes(rng, ids)
     samples.apply(node, "made", changes)
     changed = engine.run(shard, [{"load": None}, *changes])
     same_points(all_points(node, "made"), changed, NORMALIZED_APART)
@@ -83,7 +90,9 @@ def its_shard_is_restored(node, engine):
 def updates_in_its_log_are_applied(node, engine):
     rng, shard, early = random.Random(2), engine.place("logged"), engine.place("early")
     ids, steps = history(rng)
-    wanted = engine.run(shard, [*steps, {"copy_segments": str(early)}, *random_changes(rng, ids)])
+    wrong = [{"id": ids[1], "vector": vector, "payload": {}} for vector in ({"ful": [1] * 24}, {"full": [1] * 23})]
+    refusals = [{"refused": {"upsert": {"points": [point]}}} for point in wrong]
+    wanted = engine.run(shard, [*steps, {"copy_segments": str(early)}, *engine.changes(rng, ids), *refusals])
     applied = node.log().count("applying the log")
     restore(node, "logged", nested_archive(early, shard / "wal", engine.place("with-log")))
     same(node.log().count("applying the log"), applied + 1)
@@ -97,7 +106,7 @@ def it_loads_and_changes_our_shard(node, engine):
     file.write_bytes(download(node, "/collections/ours/shards/0/snapshot"))
     same_points(engine.run(shard, [{"unpack": str(file)}, {"load": None}]), all_points(node, "ours"))
 
-    first, second = random_changes(rng, ids), random_changes(rng, ids)
+    first, second = engine.changes(rng, ids), engine.changes(rng, ids)
     samples.apply(node, "ours", first + second)
     changed = engine.run(shard, [{"load": None}, *first, {"optimize": None}, *second])
     same_points(all_points(node, "ours"), changed, NORMALIZED_APART)

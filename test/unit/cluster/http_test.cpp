@@ -13,6 +13,8 @@
 #include <thread>
 
 #include "api/http/compression.h"
+#include "api/http/download.h"
+#include "api/http/multipart.h"
 #include "api/http/server.h"
 
 namespace vecext::api::http {
@@ -456,6 +458,100 @@ TEST(Compression, RefusesCutStreams)
 		std::string out;
 		EXPECT_EQ(decompress(packed.substr(0, length), Coding::kGzip, 1 << 20, out), Inflate::kCorrupt) << length;
 	}
+}
+
+/* /up takes an upload and sends it back; /fail is a stream that breaks. */
+class HttpFiles : public ::testing::Test {
+protected:
+	struct Breaking final : files::Source {
+		bool next(std::string *block) override
+		{
+			if (!block->empty())
+				throw model::internal("broken");
+			*block = "part";
+			return true;
+		}
+	};
+
+	static Response send_back(const Request &request)
+	{
+		if (request.path == "/fail")
+			return stream_response("a", std::make_shared<Breaking>());
+		return request.upload ? stream_response("a", files::source_of(request.upload, 16)) : echo(request);
+	}
+
+	static UploadDecision admit(const Request &head, std::optional<uint64_t>)
+	{
+		if (head.path == "/closed") {
+			Response refusal;
+			refusal.status = 403;
+			return refusal;
+		}
+		return head.path == "/up" ? files::File::temporary(::testing::TempDir()) : nullptr;
+	}
+
+	std::string exchange(const std::string &text)
+	{
+		const Client client(port_);
+		client.send_text(text);
+		return client.rest();
+	}
+
+	Server server_{ServerOptions{.threads = 2, .max_body_bytes = 10}};
+	const uint16_t port_ = server_.listen({"127.0.0.1", 0, send_back, nullptr, {}, admit});
+};
+
+TEST_F(HttpFiles, AnUploadHasNoLimitAndAStreamHasChunks)
+{
+	const std::string answers = exchange("POST /up HTTP/1.1\r\nContent-Length: 20\r\n\r\n0123456789abcdefghij"
+										 "POST /other HTTP/1.1\r\nContent-Length: 20\r\n\r\n");
+	EXPECT_NE(answers.find("\r\n\r\n10\r\n0123456789abcdef\r\n4\r\nghij\r\n0\r\n\r\nHTTP/1.1 400"), std::string::npos)
+		<< answers;
+}
+
+TEST_F(HttpFiles, AStreamToHttp10EndsWithItsConnection)
+{
+	EXPECT_EQ(body_of(exchange("POST /up HTTP/1.0\r\nConnection: keep-alive\r\nContent-Length: 11\r\n\r\n0123456789a")),
+			  "0123456789a");
+}
+
+TEST_F(HttpFiles, ARefusedUploadIsNotAskedFor)
+{
+	EXPECT_TRUE(exchange("POST /closed HTTP/1.1\r\nExpect: 100-continue\r\nContent-Length: 99\r\n\r\n")
+					.starts_with("HTTP/1.1 403"));
+}
+
+TEST_F(HttpFiles, ABrokenStreamLacksItsLastChunk)
+{
+	EXPECT_EQ(body_of(exchange("GET /fail HTTP/1.1\r\n\r\n")), "4\r\npart\r\n");
+}
+
+std::string field_text(const std::string &body)
+{
+	const files::BytesPtr field = form_field(files::bytes_of(body), "b", "snapshot");
+	std::string text(field->size(), '\0');
+	field->read(0, text);
+	return text;
+}
+
+TEST(Multipart, FindsAFieldHoweverItIsSpelled)
+{
+	EXPECT_EQ(boundary_of("Multipart/Form-Data; charset=utf-8; Boundary=\"a=b;c\""), "a=b;c");
+	EXPECT_THROW(boundary_of("multipart/form-data"), model::Error);
+	EXPECT_EQ(
+		field_text("preamble\r\n--b\r\nContent-Disposition: form-data; filename=\"x; name=snapshot\"; name=a\r\n\r\n1"
+				   "\r\n--b\r\ncontent-disposition: form-data; name=snapshot\r\n\r\n--b\r\n\r\n--b--"),
+		"--b\r\n");
+	EXPECT_THROW(field_text("--b\r\nContent-Disposition: form-data; name=\"file\"\r\n\r\n1\r\n--b--"), model::Error);
+}
+
+TEST(Multipart, FindsABoundaryBetweenTwoBlocks)
+{
+	for (size_t size = (256 << 10) - 6; size < (256 << 10) + 6; size++)
+		EXPECT_EQ(field_text("--b\r\nContent-Disposition: form-data; name=snapshot\r\n\r\n" + std::string(size, '-') +
+							 "\r\n--b--")
+					  .size(),
+				  size);
 }
 
 } /* namespace */

@@ -51,6 +51,9 @@ spec:
             - {name: QDRANT__CLUSTER__ENABLED, value: "true"}
             # Below the volume's root, which belongs to the user root.
             - {name: QDRANT__STORAGE__STORAGE_PATH, value: /var/lib/vecextd/storage/peer}
+            {{- if not (dig "storage" "snapshots_path" "" .Values.config) }}
+            - {name: QDRANT__STORAGE__SNAPSHOTS_PATH, value: /var/lib/vecextd/storage/snapshots}
+            {{- end }}
             {{- with .Values.apiKeySecret }}
             - name: QDRANT__SERVICE__API_KEY
               valueFrom:
