@@ -149,7 +149,9 @@ class Bench:
 def main() -> None:
     with tempfile.TemporaryDirectory(dir="/dev/shm") as files:
         settings = {"storage.snapshots_path": files, "storage.temp_path": files}
-        with Cluster(SETTINGS | settings | {"postgres.shared_buffers_mb": 2048, "postgres.maintenance_work_mem_mb": None}) as cluster:
+        with Cluster(
+            SETTINGS | settings | {"postgres.shared_buffers_mb": 2048, "postgres.maintenance_work_mem_mb": None}
+        ) as cluster:
             bench = Bench(cluster.single().start(), Path(files))
             bench.fill()
             time_requests(bench.node, bench.searches(2))
@@ -158,7 +160,10 @@ def main() -> None:
             compare("creating", "COPY TO", bench.create, bench.copy_out)
             compare("loading rows", "COPY FROM", lambda: bench.recover(0), lambda: bench.copy_in(with_index=False))
             recovery = compare(
-                "whole recovery", "COPY and CREATE INDEX", lambda: bench.recover(16), lambda: bench.copy_in(with_index=True)
+                "whole recovery",
+                "COPY and CREATE INDEX",
+                lambda: bench.recover(16),
+                lambda: bench.copy_in(with_index=True),
             )
             record("memory of vecextd: without snapshots", memory_before, "MB")
             record("memory of vecextd: peak", bench.peak_megabytes(), "MB")

@@ -306,7 +306,7 @@ Pool::Member Pool::connect(Deadline give_up)
 
 /* The backend looks for its client now and then. Otherwise it would go on with an index build after
  * our death, and hold the locks that the next start needs. */
-std::unique_ptr<Connection> Pool::connect_for_long_work(const std::string &application, const std::atomic<bool> *stop)
+std::shared_ptr<Connection> Pool::connect_for_long_work(const std::string &application, const std::atomic<bool> *stop)
 {
 	std::unique_ptr<Connection> connection =
 		checked_connection(until_patience_ends({Deadline::Time::max(), stop}), stop);
@@ -317,7 +317,25 @@ std::unique_ptr<Connection> Pool::connect_for_long_work(const std::string &appli
 	const int niceness = updates().niceness_;
 	for (int attempt = 0; niceness > 0 && attempt < 10 && !lower_priority(connection->backend(), niceness); attempt++)
 		std::this_thread::sleep_for(kRetryPause);
-	return connection;
+	const std::shared_ptr<void> counted = add_long_worker(connection->backend());
+	return {connection.release(), [counted](const Connection *ended) { delete ended; }};
+}
+
+std::shared_ptr<void> Pool::add_long_worker(pid_t worker)
+{
+	std::unique_lock lock(mutex_);
+	const auto place = long_workers_.insert(worker);
+	lock.unlock();
+	return {nullptr, [this, place](void *) {
+				const std::lock_guard erasing(mutex_);
+				long_workers_.erase(place);
+			}};
+}
+
+std::set<pid_t> Pool::long_workers()
+{
+	const std::lock_guard lock(mutex_);
+	return {long_workers_.begin(), long_workers_.end()};
 }
 
 void Pool::give_back(Taken taken)

@@ -63,7 +63,12 @@ public:
 
 	/* A connection beside the pool, for work that takes minutes. It has the niceness of updates and no
 	 * timeouts. Its calls are cancelled once `stop` is set, which outlives it. */
-	std::unique_ptr<Connection> connect_for_long_work(const std::string &application, const std::atomic<bool> *stop);
+	std::shared_ptr<Connection> connect_for_long_work(const std::string &application, const std::atomic<bool> *stop);
+
+	/* Counts a process or thread of this machine among long_workers() while the result lives. Precedence
+	 * keeps those away from searches. The backends of connect_for_long_work() are counted by themselves. */
+	[[nodiscard]] std::shared_ptr<void> add_long_worker(pid_t worker);
+	std::set<pid_t> long_workers();
 
 	/* Of the extension, once it is installed. */
 	TypeOids types();
@@ -156,6 +161,7 @@ private:
 	std::vector<Member> idle_;
 	turns::Seats seats_;
 	std::set<pid_t> backends_; /* of all connections */
+	std::multiset<pid_t> long_workers_;
 	std::atomic<uint64_t> calls_{0};
 	size_t taken_ = 0;
 	std::function<void(Connection &)> check_; /* of check_sessions() */

@@ -83,6 +83,10 @@ void Precedence::look(Clock::time_point now)
 		last_update_ = now;
 	}
 	searches_go_on_ = now - last_search_ < kOver;
+	for (const pid_t worker : pool_->long_workers()) {
+		turns::keep_on(worker, searches_go_on_ ? aside_ : turns::usable_cores());
+		last_update_ = now;
+	}
 	pool_->prefer_first_cores(searches_go_on_ && now - last_update_ < kOver);
 	if (searches_go_on_)
 		move_aside();

@@ -1,9 +1,9 @@
 /*
  * precedence.h: lets searches go first on a machine that they share with updates.
  *
- * While searches go on, backends of updates and the server's own processes, such as the
- * worker that merges and the checkpointer, keep to half of the machine's cores;
- * sessions of others and parallel workers are left alone. Niceness alone decides who
+ * While searches go on, backends of updates, the pool's long workers, and the server's own
+ * processes, such as the worker that merges and the checkpointer, keep to half of the machine's
+ * cores; sessions of others and parallel workers are left alone. Niceness alone decides who
  * gets more of a core, not who gets it at once: a search that wakes up waits until the
  * kernel's next tick for one who computes. For a server of this machine; what the
  * system does not allow is left undone.

@@ -4,6 +4,7 @@
 #include "snapshot/creation.h"
 
 #include <fmt/format.h>
+#include <unistd.h>
 
 #include <random>
 #include <utility>
@@ -103,7 +104,7 @@ public:
 
 	void write(const model::Placement &placement, TarWriter *archive)
 	{
-		const std::unique_ptr<Connection> first = connect();
+		const std::shared_ptr<Connection> first = connect();
 		const std::string snapshot =
 			first->command(std::string(kBeginSnapshot) + "; SELECT pg_export_snapshot()").text(0, 0);
 		uint64_t points = 0;
@@ -121,7 +122,7 @@ public:
 	}
 
 private:
-	std::unique_ptr<Connection> connect() const
+	std::shared_ptr<Connection> connect() const
 	{
 		return context_.pool->connect_for_long_work(kApplicationName, task_.stop().get());
 	}
@@ -150,9 +151,9 @@ private:
 	}
 
 	/* A reader that waited behind another's lock, which waits for ours, would never go on. */
-	std::unique_ptr<Connection> join_snapshot(const std::string &snapshot) const
+	std::shared_ptr<Connection> join_snapshot(const std::string &snapshot) const
 	{
-		std::unique_ptr<Connection> connection = connect();
+		std::shared_ptr<Connection> connection = connect();
 		std::string sql =
 			fmt::format("{}; SET TRANSACTION SNAPSHOT {}", kBeginSnapshot, postgres::quote_literal(snapshot));
 		for (const ShardTable &table : tables_)
@@ -169,9 +170,10 @@ private:
 		EntryQueue queue(task_, context_.settings.temp_path, readers);
 		std::atomic<size_t> next = 0;
 		task_.run_threads(readers + 1, [&](size_t thread) {
+			const std::shared_ptr<void> aside = context_.pool->add_long_worker(gettid());
 			if (thread == readers)
 				return queue.write_all(archive);
-			const std::unique_ptr<Connection> own = thread == 0 ? nullptr : join_snapshot(snapshot);
+			const std::shared_ptr<Connection> own = thread == 0 ? nullptr : join_snapshot(snapshot);
 			for (size_t i = next++; i < ranges.size(); i = next++)
 				read_range(own ? *own : first, ranges[i], &queue);
 			queue.end_producer();

@@ -4,6 +4,7 @@
 #include "snapshot/loading.h"
 
 #include <fmt/core.h>
+#include <unistd.h>
 
 #include "collection/table_of_content.h"
 #include "shard/vector_sql.h"
@@ -87,7 +88,8 @@ public:
 	{
 		std::atomic<size_t> next = 0;
 		task_.run_threads(std::min({loads.size(), size_t{context_.cores}, kMaxConnections}), [&](size_t) {
-			const std::unique_ptr<postgres::Connection> connection = connect();
+			const std::shared_ptr<void> aside = context_.pool->add_long_worker(gettid());
+			const std::shared_ptr<postgres::Connection> connection = connect();
 			for (size_t i = next++; i < loads.size(); i = next++)
 				copy_segment(*connection, *loads[i].segment, staged.table(loads[i].shard));
 		});
@@ -96,7 +98,7 @@ public:
 	/* Payload indexes come before the log, whose filters use them. Each build has parallel workers. */
 	void complete_all(const ShardsContents &shards, StagedShards &staged)
 	{
-		const std::unique_ptr<postgres::Connection> connection = connect();
+		const std::shared_ptr<postgres::Connection> connection = connect();
 		for (const auto &shard : shards) {
 			const model::ShardId id = shard.first;
 			task_.begin_step(fmt::format("indexing the ids and payloads of shard {}", id));
@@ -112,7 +114,7 @@ public:
 	}
 
 private:
-	std::unique_ptr<postgres::Connection> connect() const
+	std::shared_ptr<postgres::Connection> connect() const
 	{
 		return context_.pool->connect_for_long_work(kApplicationName, task_.stop().get());
 	}

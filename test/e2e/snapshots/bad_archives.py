@@ -92,7 +92,11 @@ DAMAGES = [
     ("0/wal/closed-*", put(0, "4s", b"wal9"), "unknown header"),
     (SEGMENT + "segment.json", remove, "`segment.json` is missing"),
     (SEGMENT + "segment.json", edit(lambda s: s["config"].update(payload_storage_type={"type": "on_disk"})), "1.16.1"),
-    (SEGMENT + "segment.json", edit(lambda s: s["config"]["vector_data"]["full"].update(storage_type="Memory")), "RocksDB"),
+    (
+        SEGMENT + "segment.json",
+        edit(lambda s: s["config"]["vector_data"]["full"].update(storage_type="Memory")),
+        "RocksDB",
+    ),
     (SEGMENT + "mutable_id_tracker.mappings", ids_in_rocksdb, "keeps its ids in RocksDB"),
     (SEGMENT + "mutable_id_tracker.mappings", remove, "the ids of its points are missing"),
     (SEGMENT + "mutable_id_tracker.mappings", resize(2**36), "unknown type 0"),

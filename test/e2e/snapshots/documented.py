@@ -20,7 +20,9 @@ def run(document, number, qdrant, ours):
     commands = [block for block in blocks if "/snapshots" in block][number]
     script = commands.replace(QDRANT, qdrant.url).replace(OURS, ours.url)
     assert not re.search(r"https?://(?!127\.0\.0\.1:)", commands.replace(QDRANT, "").replace(OURS, "")), commands
-    done = subprocess.run(["bash", "-euo", "pipefail", "-c", script], cwd=ours.directory, capture_output=True, check=False)
+    done = subprocess.run(
+        ["bash", "-euo", "pipefail", "-c", script], cwd=ours.directory, capture_output=True, check=False
+    )
     same(done.returncode, 0, done.stdout + done.stderr)
 
 

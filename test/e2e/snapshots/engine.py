@@ -30,7 +30,9 @@ def create(path, config):
     vectors = {name: dense(given) for name, given in config["vectors"].items()}
     if IS_EARLY:
         index = edge.SparseIndexConfig(edge.SparseIndexType.MutableRam)
-        sparse = dict.fromkeys(config["sparse_vectors"], edge.SparseVectorDataConfig(index, edge.SparseVectorStorageType.Mmap))
+        sparse = dict.fromkeys(
+            config["sparse_vectors"], edge.SparseVectorDataConfig(index, edge.SparseVectorStorageType.Mmap)
+        )
         return Shard(path, edge.SegmentConfig(vectors, sparse, edge.PayloadStorageType.Mmap))
     sparse = dict.fromkeys(config["sparse_vectors"], edge.EdgeSparseVectorParams())
     optimizers = edge.EdgeOptimizersConfig(indexing_threshold=1)

@@ -63,7 +63,10 @@ def every_snapshot_is_of_one_moment(node):
     """A writer moves amounts between two points in one update, so their total never changes."""
     count, stop = 30_000, threading.Event()
     node.put("/collections/bank", {"vectors": {}})
-    node.put("/collections/bank/points?wait=true", {"points": [{"id": n, "vector": {}, "payload": {"a": 0}} for n in range(count)]})
+    node.put(
+        "/collections/bank/points?wait=true",
+        {"points": [{"id": n, "vector": {}, "payload": {"a": 0}} for n in range(count)]},
+    )
 
     def move_amounts():
         rng, amounts = random.Random(2), [0] * count
@@ -71,7 +74,10 @@ def every_snapshot_is_of_one_moment(node):
             pair, amount = rng.sample(range(count), 2), rng.randrange(1, 100)
             amounts[pair[0]] += amount
             amounts[pair[1]] -= amount
-            node.put("/collections/bank/points", {"points": [{"id": n, "vector": {}, "payload": {"a": amounts[n]}} for n in pair]})
+            node.put(
+                "/collections/bank/points",
+                {"points": [{"id": n, "vector": {}, "payload": {"a": amounts[n]}} for n in pair]},
+            )
 
     node.put("/collections/audit", {"vectors": {}})
     with ThreadPoolExecutor() as pool:
@@ -80,7 +86,9 @@ def every_snapshot_is_of_one_moment(node):
             seen = set()
             for _ in range(10):
                 restore(node, "audit", download(node, "/collections/bank/shards/0/snapshot"), shard=0)
-                points, total, version = node.psql("SELECT count(*), sum((payload->'a')::int), max(version) FROM qdrant.audit").split("|")
+                points, total, version = node.psql(
+                    "SELECT count(*), sum((payload->'a')::int), max(version) FROM qdrant.audit"
+                ).split("|")
                 same((int(points), int(total)), (count, 0))
                 seen.add(version)
         finally:
@@ -157,7 +165,9 @@ def waiting_requests_leave_workers_for_updates(node):
 def kill_at_every_step_of_a_recovery(node):
     data, earlier, present = make_two_states(node, "killed")
     with contextlib.closing(node.connect()) as connection:
-        connection.request("POST", "/collections/killed/snapshots/upload", FORM_HEAD + data, FORM | {"content-length": 10**7})
+        connection.request(
+            "POST", "/collections/killed/snapshots/upload", FORM_HEAD + data, FORM | {"content-length": 10**7}
+        )
         node.kill().start()
     for name, step in [*(("killed", step) for step in STEPS), ("born", "RENAME TO"), ("killed", AFTER_COMMIT)]:
         pause_at(node, step)
@@ -205,7 +215,9 @@ def add_rows(node, name, config, count, vector):
 
 
 def digest_of(node, name):
-    return node.psql(f"SELECT count(*), sum(hashtext(id || payload::text || md5(vector_send(vector)))) FROM qdrant.{name}")
+    return node.psql(
+        f"SELECT count(*), sum(hashtext(id || payload::text || md5(vector_send(vector)))) FROM qdrant.{name}"
+    )
 
 
 def peak_megabytes(node):
@@ -223,7 +235,9 @@ def many_points_take_several_segments(node):
 def three_hundred_megabytes_pass_in_little_memory(node):
     add_rows(node, "large", {"vectors": {"size": 2000, "distance": "Dot"}}, 38_000, "array_fill(n, '{2000}')::vector")
     same(node.request("POST", "/collections/large/snapshots?wait=false").status, 202)
-    wait_until(lambda: any(file.stat().st_size for file in node.directory.glob("snapshots/.unfinished*")), "its first bytes")
+    wait_until(
+        lambda: any(file.stat().st_size for file in node.directory.glob("snapshots/.unfinished*")), "its first bytes"
+    )
     node.kill().start()
     require_no_leftovers(node)
 
@@ -231,7 +245,10 @@ def three_hundred_megabytes_pass_in_little_memory(node):
     assert made["size"] > 300e6, made
     restore(node, "uploaded", node.directory / "snapshots/large" / made["name"], query=f"?checksum={made['checksum']}")
     same(digest_of(node, "uploaded"), digest_of(node, "large"))
-    node.put("/collections/uploaded/shards/0/snapshots/recover", {"location": f"{node.url}/collections/large/shards/0/snapshot"})
+    node.put(
+        "/collections/uploaded/shards/0/snapshots/recover",
+        {"location": f"{node.url}/collections/large/shards/0/snapshot"},
+    )
     same(digest_of(node, "uploaded"), digest_of(node, "large"))
     print(f"# peak memory of vecextd: {peak_megabytes(node):.0f} MB")
     assert peak_megabytes(node) < 150

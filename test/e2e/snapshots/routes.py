@@ -33,7 +33,11 @@ SETTINGS = {
     "strict_mode_config": {"enabled": True, "max_payload_index_count": 5},
     "metadata": {"owner": "catalogue", "n": [1, 2.5]},
 }
-FIELDS = {"group": "integer", "tag": {"type": "keyword", "is_tenant": True}, "text": {"type": "text", "tokenizer": "prefix"}}
+FIELDS = {
+    "group": "integer",
+    "tag": {"type": "keyword", "is_tenant": True},
+    "text": {"type": "text", "tokenizer": "prefix"},
+}
 
 
 def client_of(node, **options):
@@ -54,7 +58,9 @@ def set_up(node):
     node.patch("/collections/c", {"params": {"read_fan_out_factor": 2}})
     for field, schema in FIELDS.items():
         node.put("/collections/c/index?wait=true", {"field_name": field, "field_schema": schema})
-    node.put("/collections/c/points?wait=true", {"points": [{"id": 2**64 - 1, "vector": {}, "payload": {"n": 2**64 - 1}}]})
+    node.put(
+        "/collections/c/points?wait=true", {"points": [{"id": 2**64 - 1, "vector": {}, "payload": {"n": 2**64 - 1}}]}
+    )
     node.post("/collections/aliases", {"actions": [{"create_alias": {"collection_name": "c", "alias_name": "a"}}]})
 
 
@@ -75,7 +81,9 @@ def the_client_creates_lists_and_deletes(node, prefer_grpc):
     full = client.create_full_snapshot()
     assert re.fullmatch(f"full-snapshot-{STAMP}", full.name), full
     same(client.list_full_snapshots(), [full])
-    same(json.loads(file_in(download(node, f"/snapshots/{full.name}"), "config.json"))["collections_aliases"], {"a": "c"})
+    same(
+        json.loads(file_in(download(node, f"/snapshots/{full.name}"), "config.json"))["collections_aliases"], {"a": "c"}
+    )
     assert client.delete_full_snapshot(full.name)
     same(client.list_full_snapshots(), [])
 
@@ -87,9 +95,11 @@ def a_copy_has_all_points_settings_and_indexes(node):
         checksum = hashlib.sha256(file.read_bytes()).hexdigest().upper()
         client = client_of(node)
         api = client.http.snapshots_api
-        assert api.recover_from_uploaded_snapshot("copy", True, models.SnapshotPriority.SNAPSHOT, checksum, snapshot).result
+        assert api.recover_from_uploaded_snapshot(
+            "copy", True, models.SnapshotPriority.SNAPSHOT, checksum, snapshot
+        ).result
     same(described(node, "copy"), described(node, "c"))
-    rows = "SELECT id, version, payload, \"full\", half, bytes, terms FROM qdrant.{}"
+    rows = 'SELECT id, version, payload, "full", half, bytes, terms FROM qdrant.{}'
     same(node.psql(rows.format("c") + " EXCEPT " + rows.format("copy")), "")
     indexes = "SELECT shard, vector, payload_field, is_valid FROM qdrant_storage.collection_indexes WHERE name = '{}' ORDER BY 1, 2, 3"
     same(node.psql(indexes.format("copy")), node.psql(indexes.format("c")))
@@ -114,7 +124,9 @@ def recovery_replaces_points_and_keeps_all_else(node):
     node.delete("/collections/kept/index/tag?wait=true")
     node.patch("/collections/kept", {"metadata": {"later": True}})
     node.post("/collections/aliases", {"actions": [{"create_alias": {"collection_name": "kept", "alias_name": "k"}}]})
-    node.psql("CREATE VIEW mine AS SELECT id FROM qdrant.kept; CREATE ROLE reader; GRANT SELECT ON qdrant.kept TO reader")
+    node.psql(
+        "CREATE VIEW mine AS SELECT id FROM qdrant.kept; CREATE ROLE reader; GRANT SELECT ON qdrant.kept TO reader"
+    )
 
     location = (node.directory / "snapshots/kept" / made["name"]).as_uri()
     assert client_of(node).recover_snapshot("k", location, checksum=made["checksum"], priority="replica")
@@ -122,7 +134,10 @@ def recovery_replaces_points_and_keeps_all_else(node):
     info = node.get("/collections/kept")
     same((info["points_count"], list(info["payload_schema"])), (len(wanted), ["tag"]))
     same(info["config"]["metadata"], {"later": True})
-    same(node.psql("SELECT count(*), has_table_privilege('reader', 'qdrant.kept', 'SELECT') FROM mine"), f"{len(wanted)}|t")
+    same(
+        node.psql("SELECT count(*), has_table_privilege('reader', 'qdrant.kept', 'SELECT') FROM mine"),
+        f"{len(wanted)}|t",
+    )
     node.psql("DROP VIEW mine")
     node.delete("/collections/kept")
 
@@ -172,7 +187,10 @@ def work_goes_on_without_waiting(node):
     answer = node.request("POST", "/collections/c/snapshots?wait=false")
     same((answer.status, answer.body["status"]), (202, "accepted"))
     (made,) = wait_until(lambda: node.get("/collections/c/snapshots"), "the snapshot")
-    same(upload(node, "later", download(node, f"/collections/c/snapshots/{made['name']}"), query="?wait=false").status, 202)
+    same(
+        upload(node, "later", download(node, f"/collections/c/snapshots/{made['name']}"), query="?wait=false").status,
+        202,
+    )
     wait_until(lambda: node.get("/collections/later/exists")["exists"], "the collection")
     same_points(all_points(node, "later"), all_points(node, "c"))
     same(node.request("DELETE", f"/collections/c/snapshots/{made['name']}?wait=false").status, 202)
@@ -184,10 +202,20 @@ def paths_stay_in_the_folder(node):
     outside = node.directory / "outside.snapshot"
     outside.write_bytes(snapshot_of(node, "c"))
     (node.directory / "snapshots/c/link.snapshot").symlink_to(outside)
-    for name in ("..%2F..%2Foutside.snapshot", quote(str(outside), safe=""), "link.snapshot", "%2E%2E", "a%00.snapshot"):
+    for name in (
+        "..%2F..%2Foutside.snapshot",
+        quote(str(outside), safe=""),
+        "link.snapshot",
+        "%2E%2E",
+        "a%00.snapshot",
+    ):
         for method in ("GET", "DELETE"):
             refused(node.request(method, f"/collections/c/snapshots/{name}"), 404, "not found")
-    for path in (outside, node.directory / "snapshots/c/link.snapshot", node.directory / "snapshots/../outside.snapshot"):
+    for path in (
+        outside,
+        node.directory / "snapshots/c/link.snapshot",
+        node.directory / "snapshots/../outside.snapshot",
+    ):
         refused(recover(node, "x", f"file://{path}"), 403, "inside the snapshots directory")
     refused(recover(node, "x", "file:///no/such.snapshot"), 400, "does not exist")
     refused(recover(node, "x", "ftp://127.0.0.1/a.snapshot"), 400, "scheme ftp")
@@ -378,7 +406,9 @@ def peers_write_their_own_shards(cluster, node):
     same_points(all_points(node, "spread"), wanted)
     (remote,) = peers[0].get("/collections/spread/cluster")["remote_shards"]
     for method, end in (("GET", "snapshot"), ("POST", "snapshots")):
-        refused(peers[0].request(method, f"/collections/spread/shards/{remote['shard_id']}/{end}"), 400, "no active replica")
+        refused(
+            peers[0].request(method, f"/collections/spread/shards/{remote['shard_id']}/{end}"), 400, "no active replica"
+        )
     refused(upload(peers[0], "spread", b""), 400, "not supported in a cluster")
 
 
@@ -386,7 +416,9 @@ with Cluster() as all_nodes:
     single = all_nodes.single().start()
     set_up(single)
     for protocol in ("REST", "gRPC"):
-        all_nodes.case(f"{protocol}: create, list, delete", the_client_creates_lists_and_deletes, single, protocol == "gRPC")
+        all_nodes.case(
+            f"{protocol}: create, list, delete", the_client_creates_lists_and_deletes, single, protocol == "gRPC"
+        )
     for function in (
         a_copy_has_all_points_settings_and_indexes,
         recovery_replaces_points_and_keeps_all_else,

@@ -50,7 +50,9 @@ def random_ids(rng, count):
 
 
 def upsert(rng, ids):
-    return {"upsert": {"points": [{"id": i, "vector": random_vectors(rng), "payload": random_payload(rng)} for i in ids]}}
+    return {
+        "upsert": {"points": [{"id": i, "vector": random_vectors(rng), "payload": random_payload(rng)} for i in ids]}
+    }
 
 
 def random_changes(rng, ids):

@@ -20,7 +20,9 @@ FORM = {"content-type": f"multipart/form-data; boundary={BOUNDARY}"}
 
 
 def owner_path(name=None, shard=None):
-    return ("" if name is None else f"/collections/{quote(name, safe='')}") + ("" if shard is None else f"/shards/{shard}")
+    return ("" if name is None else f"/collections/{quote(name, safe='')}") + (
+        "" if shard is None else f"/shards/{shard}"
+    )
 
 
 def fetch(node, path, headers=None, method="GET"):

@@ -129,7 +129,9 @@ def it_reads_vectors_and_payloads_across_files(node, engine):
     assert list(shard.glob("segments/*/*/vectors/chunk_1.mmap")) and list(shard.glob("segments/*/*/page_1.dat"))
     digest = "SELECT sum(hashtext(id || payload::text || md5(array_send(vector)))) FROM qdrant.wide"
     before = node.psql(digest)
-    last = node.post("/collections/wide/points", {"ids": list(range(470, 540)), "with_payload": True, "with_vector": True})
+    last = node.post(
+        "/collections/wide/points", {"ids": list(range(470, 540)), "with_payload": True, "with_vector": True}
+    )
     same_points(found[470:], last)
     restore(node, "wide", pack(shard), shard=0)
     same(node.psql(digest), before)

@@ -40,7 +40,9 @@ def same_collections(one, other, name, tolerance=0.0):
     same_points(other.post(f"/collections/{name}/points", by_id), points, tolerance)
     infos = [without_nulls(node.get(f"/collections/{name}")) for node in (one, other)]
     same(infos[0]["config"], infos[1]["config"])
-    same(*({path: index.get("params", index["data_type"]) for path, index in i["payload_schema"].items()} for i in infos))
+    same(
+        *({path: index.get("params", index["data_type"]) for path, index in i["payload_schema"].items()} for i in infos)
+    )
     of_group = {"must": [{"key": "group", "range": {"lt": 6}}]}
     for using, query in [("full", [1] * 24), ("terms", {"indices": list(range(100)), "values": [1] * 100})]:
         body = {"query": query, "using": using, "filter": of_group, "params": {"exact": True}}
@@ -124,7 +126,9 @@ with Cluster() as cluster:
         (empty_and_unnamed_vectors_move, (single, server)),
         (its_snapshot_under_writes_gives_the_same_points_here, (server, single)),
     ]:
-        cluster.case(f"{'from' if nodes[0] is server else 'to'} Qdrant: {function.__name__.replace('_', ' ')}", function, *nodes)
+        cluster.case(
+            f"{'from' if nodes[0] is server else 'to'} Qdrant: {function.__name__.replace('_', ' ')}", function, *nodes
+        )
         for peer in nodes:
             for used in ("moved", "plain", "busy"):
                 peer.delete(f"/collections/snapshot_{used}")

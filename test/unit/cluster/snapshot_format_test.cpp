@@ -16,7 +16,7 @@
 namespace vecext::snapshot::qdrant {
 namespace {
 
-using namespace std::string_literals;
+using std::string_literals::operator""s;
 
 class MemoryArchive final : public Output, files::Sink {
 public:
