@@ -121,16 +121,17 @@ class Bench:
     def measure_searches(self) -> None:
         searches = self.searches(500)
         time_requests(self.node, searches * 10)  # warms up
-        alone: list[float] = []
-        beside: list[float] = []
+        rounds = []
         with ThreadPoolExecutor() as pool:
-            for _ in range(2 * ROUNDS):
-                alone += time_requests(self.node, searches * 2)
+            for _ in range(3 * ROUNDS):
+                alone = time_requests(self.node, searches * 4)
+                beside: list[float] = []
                 creation = pool.submit(self.create)
                 while not creation.done():
                     beside += time_requests(self.node, searches[len(beside) % 500 :][:50])
                 creation.result()
-        p99 = [1000 * statistics.quantiles(seconds, n=100)[98] for seconds in (alone, beside)]
+                rounds.append([1000 * statistics.quantiles(seconds, n=100)[98] for seconds in (alone, beside)])
+        p99 = [statistics.median(side) for side in zip(*rounds, strict=True)]
         record("search p99: alone", p99[0], "ms")
         record("search p99: beside a creation", p99[1], "ms")
         record("search p99: beside a creation : alone", p99[1] / p99[0], "")
