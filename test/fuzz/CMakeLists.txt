@@ -118,7 +118,7 @@ foreach(source ${VECEXT_FUZZ_SOURCES})
   elseif(target STREQUAL "snapshot_fuzz")
     file(GLOB readers CONFIGURE_DEPENDS ${cluster}/snapshot/qdrant/*.cpp ${cluster}/snapshot/tar_*.cpp)
     unity_sources(${target} snapshot ${readers} ${cluster}/snapshot/refusals.cpp ${cluster}/files/bytes.cpp
-                  ${cluster}/api/http/multipart.cpp)
+                  ${cluster}/files/file.cpp ${cluster}/api/http/multipart.cpp)
     target_link_libraries(${target} PRIVATE vecext_rest fmt lz4 cbor)
   elseif(target STREQUAL "cluster_state_fuzz")
     unity_sources(${target} state ${cluster}/consensus/state_encode.cpp ${cluster}/consensus/state_decode.cpp)
