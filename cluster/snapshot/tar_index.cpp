@@ -113,8 +113,8 @@ public:
 
 	std::map<std::string, files::BytesPtr> scan() &&
 	{
-		while (const std::optional<tar::Block> header = next_header())
-			take(*header);
+		for (tar::Block header; read_header(header);)
+			take(header);
 		return std::move(files_);
 	}
 
@@ -136,20 +136,21 @@ private:
 		return block;
 	}
 
-	std::optional<tar::Block> next_header()
+	/* False at the end of the archive. */
+	bool read_header(tar::Block &header)
 	{
 		const bool is_nested = !archive_.path.empty(), is_first = at_ == 0 && !is_nested;
 		if (is_nested && left() == 0) /* Qdrant gives these no end mark */
-			return std::nullopt;
+			return false;
 		if (is_first && left() < tar::kBlockBytes)
 			throw not_an_archive(*archive_.bytes);
-		const tar::Block header = next_block();
+		header = next_block();
 		if (header == tar::Block{}) {
 			require_end();
-			return std::nullopt;
+			return false;
 		}
 		if (number_in(header, tar::kChecksum) == tar::checksum_of(header))
-			return header;
+			return true;
 		throw is_first ? not_an_archive(*archive_.bytes)
 					   : problem(fmt::format("the header at byte {} has a wrong checksum", at_ - tar::kBlockBytes));
 	}

@@ -93,7 +93,7 @@ bool names_field(std::string_view headers, std::string_view name)
 
 std::string boundary_of(std::string_view content_type)
 {
-	const std::string boundary = header_parameter(content_type, "boundary").value_or("");
+	std::string boundary = header_parameter(content_type, "boundary").value_or("");
 	if (!in_lower_case(content_type).starts_with("multipart/form-data") || boundary.empty() ||
 		boundary.size() > kMaxBoundaryBytes)
 		throw bad_form("the body must be multipart/form-data with a boundary, as curl -F NAME=@FILE sends it");

@@ -52,9 +52,9 @@ PageStore::PageStore(const Folder &folder)
 		throw damaged(config.path,
 					  fmt::format("pages of {} bytes cannot have blocks of {}", page_bytes_, block_bytes_));
 	/* A copying tool may have turned runs of zeros into holes, so this is generous. */
-	while (std::optional<Entry> page = folder.find(page_name(pages_.size()))) {
-		unread_bytes_ += 4 * std::min(page->bytes->stored_size(), page_bytes_);
-		pages_.push_back(*std::move(page));
+	while (folder.find(page_name(pages_.size()))) {
+		pages_.push_back(folder.file(page_name(pages_.size())));
+		unread_bytes_ += 4 * std::min(pages_.back().bytes->stored_size(), page_bytes_);
 	}
 }
 
