@@ -25,6 +25,7 @@
 #include "consensus/etcd_store.h"
 #include "config/version.h"
 #include "dispatch/cluster.h"
+#include "model/random_uuid.h"
 #include "peer/network.h"
 #include "postgres/extension_update.h"
 #include "replication/replication.h"
@@ -70,12 +71,6 @@ uint32_t pool_size(const Settings &settings)
 	return settings.postgres.pool_size ? settings.postgres.pool_size : std::max(8u, 2 * cores() + 2);
 }
 
-std::mt19937_64 &random_source()
-{
-	thread_local std::mt19937_64 source{std::random_device{}()};
-	return source;
-}
-
 std::string consensus_directory(const Settings &settings)
 {
 	return settings.storage.storage_path + "/consensus";
@@ -95,20 +90,9 @@ uint64_t own_peer_id(const Settings &settings)
 	uint64_t id = wanted;
 	if (id != 0 || std::ifstream(path) >> id)
 		return id;
-	id = random_source()() >> 11;
+	id = std::mt19937_64(std::random_device{}())() >> 11;
 	std::ofstream(path) << id << '\n';
 	return id;
-}
-
-std::string random_uuid()
-{
-	char text[40];
-	const uint64_t high = random_source()(), low = random_source()();
-	snprintf(text, sizeof(text), "%08x-%04x-4%03x-%04x-%012llx", static_cast<unsigned>(high >> 32),
-			 static_cast<unsigned>(high >> 16) & 0xffff, static_cast<unsigned>(high) & 0xfff,
-			 (static_cast<unsigned>(low >> 48) & 0x3fff) | 0x8000,
-			 static_cast<unsigned long long>(low & 0xffffffffffffull));
-	return text;
 }
 
 /* A text, integer or bool in JSON; unset for others, which match nothing. */
@@ -453,7 +437,7 @@ void Node::open_collections(const std::string &conninfo)
 															 [server = postgres_.get()] { return server->process(); });
 	collection::NodeSettings settings = node_settings(settings_.storage);
 	settings.slow_read = std::chrono::duration<double>(settings_.service.slow_query_secs);
-	settings.id = random_uuid();
+	settings.id = model::random_uuid();
 	settings.peer_id = peer_id_;
 	toc_ = std::make_shared<collection::TableOfContent>(pool_, std::move(settings), network_, replication_);
 }
@@ -461,7 +445,7 @@ void Node::open_collections(const std::string &conninfo)
 void Node::start_http()
 {
 	const auto service = std::make_shared<const api::rest::Service>(
-		api::rest::Service{settings_, dispatcher_, requests_, random_uuid(), cores(), pool_size(settings_),
+		api::rest::Service{settings_, dispatcher_, requests_, model::random_uuid(), cores(), pool_size(settings_),
 						   [snapshots = snapshots_] { return snapshots->activity(); }});
 	std::vector<api::rest::Route> routes = api::rest::service_routes(service);
 	for (const auto &more : {api::rest::collection_routes(dispatcher_), api::rest::point_routes(dispatcher_),

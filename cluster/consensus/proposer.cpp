@@ -6,10 +6,10 @@
 #include <spdlog/spdlog.h>
 
 #include <algorithm>
-#include <random>
 #include <utility>
 
 #include "consensus/state_codec.h"
+#include "model/random_uuid.h"
 
 namespace vecext::consensus {
 
@@ -65,14 +65,6 @@ Timeout::Timeout(std::chrono::seconds time)
 model::Error commit_failed(const std::string &why)
 {
 	return model::internal("Waiting for consensus operation commit failed. " + why);
-}
-
-std::string random_uuid()
-{
-	thread_local std::random_device random;
-	const uint32_t a = random(), b = random(), c = random(), d = random();
-	return fmt::format("{:08x}-{:04x}-4{:03x}-{:04x}-{:04x}{:08x}", a, b >> 16, b & 0xfff, c >> 18 | 0x8000, c & 0xffff,
-					   d);
 }
 
 /* A place in the line of this peer's calls. */
@@ -161,7 +153,7 @@ std::optional<model::Revision> Proposer::try_change(const Store::Edit &edit, con
 	for (const auto &[peer, metadata] : base->peers)
 		if (!edited.peers.contains(peer))
 			transaction.writes[kLastPrefix + std::to_string(peer)] = {.deleted = true};
-	const std::string id = '"' + random_uuid() + '"';
+	const std::string id = '"' + model::random_uuid() + '"';
 	transaction.writes[last_key_] = {id};
 	transaction.writes[waiting_key_] = {.deleted = true};
 

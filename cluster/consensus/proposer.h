@@ -23,8 +23,6 @@ struct Timeout {
 /* "Waiting for consensus operation commit failed. " and `why`. */
 model::Error commit_failed(const std::string &why);
 
-std::string random_uuid();
-
 class Proposer {
 public:
 	Proposer(model::PeerId self, const EtcdClient &etcd, const Mirror &mirror, Waits &waits);

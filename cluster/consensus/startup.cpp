@@ -10,6 +10,7 @@
 #include "consensus/join.h"
 #include "consensus/leader_duties.h"
 #include "consensus/roll_call.h"
+#include "model/random_uuid.h"
 
 namespace vecext::consensus {
 
@@ -105,7 +106,7 @@ void Startup::found()
 	if (context_.server.has_log())
 		check_catalog_is_free();
 	context_.server.discard_data();
-	const Identity identity{random_uuid(), options_.peer_id, 1};
+	const Identity identity{model::random_uuid(), options_.peer_id, 1};
 	start_etcd(identity);
 	check_catalog_is_free();
 

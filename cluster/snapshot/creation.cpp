@@ -6,11 +6,11 @@
 #include <fmt/format.h>
 #include <unistd.h>
 
-#include <random>
 #include <utility>
 
 #include "collection/placement.h"
 #include "collection/table_of_content.h"
+#include "model/random_uuid.h"
 #include "postgres/sql_text.h"
 #include "snapshot/entry_queue.h"
 #include "snapshot/json_entry.h"
@@ -56,17 +56,6 @@ bool is_active_here(const Context &context, const model::Placement &placement, m
 model::Error no_active_replica(model::ShardId shard)
 {
 	return model::bad_request(fmt::format("Shard {} has no active replica on this peer", shard));
-}
-
-std::string new_segment_name()
-{
-	std::random_device random;
-	model::Uuid uuid{};
-	for (unsigned char &byte : uuid.bytes)
-		byte = static_cast<unsigned char>(random());
-	uuid.bytes[6] = (uuid.bytes[6] & 0x0f) | 0x40; /* version 4 of RFC 9562 */
-	uuid.bytes[8] = (uuid.bytes[8] & 0x3f) | 0x80;
-	return model::to_string(uuid);
 }
 
 std::vector<PageRange> page_ranges(const std::vector<ShardTable> &tables, size_t readers)
@@ -207,7 +196,7 @@ private:
 
 	std::unique_ptr<RowWriter> begin_segment(model::ShardId shard, EntryQueue *queue)
 	{
-		const std::string name = new_segment_name();
+		const std::string name = model::random_uuid();
 		const std::lock_guard lock(mutex_);
 		segments_[name] = shard;
 		return std::make_unique<RowWriter>(queue, folder_of_shard(shard) + "segments/" + name + "/files", schema_);
