@@ -70,6 +70,13 @@ BytesPtr bytes_of(std::string text)
 	return std::make_shared<const TextBytes>(std::move(text));
 }
 
+std::string text_at(const Bytes &bytes, uint64_t offset, uint64_t most)
+{
+	std::string text(std::min(most, bytes.size() - offset), '\0');
+	bytes.read(offset, text);
+	return text;
+}
+
 std::unique_ptr<Source> source_of(BytesPtr bytes, size_t block_bytes)
 {
 	return std::make_unique<BlockSource>(std::move(bytes), block_bytes);

@@ -50,6 +50,9 @@ BytesPtr slice_of(BytesPtr whole, uint64_t offset, uint64_t length);
 
 BytesPtr bytes_of(std::string text);
 
+/* Up to `most` bytes; fewer where `bytes` ends. `offset` is at most its size. */
+std::string text_at(const Bytes &bytes, uint64_t offset, uint64_t most);
+
 std::unique_ptr<Source> source_of(BytesPtr bytes, size_t block_bytes);
 
 void copy(const Bytes &from, Sink *to);

@@ -96,8 +96,7 @@ model::Error not_an_archive(const files::Bytes &bytes)
 {
 	constexpr std::pair<std::string_view, const char *> kPackers[] = {
 		{"\x1f\x8b", "gzip"}, {"\xfd\x37zXZ", "xz"}, {"\x28\xb5\x2f\xfd", "zstd"}, {"BZh", "bzip2"}, {"PK\3\4", "zip"}};
-	std::string start(std::min<uint64_t>(bytes.size(), 8), '\0');
-	bytes.read(0, start);
+	const std::string start = files::text_at(bytes, 0, 8);
 	for (const auto &packer : kPackers)
 		if (start.starts_with(packer.first))
 			return model::wrong_input(
@@ -159,8 +158,7 @@ private:
 	void require_end() const
 	{
 		constexpr uint64_t most_padding = 64 << 10;
-		std::string rest(std::min(left(), most_padding), '\0');
-		archive_.bytes->read(at_, rest);
+		const std::string rest = files::text_at(*archive_.bytes, at_, most_padding);
 		if (left() > most_padding || rest.find_first_not_of('\0') != std::string::npos)
 			throw problem(fmt::format("it has an end mark at byte {}, but {} more bytes", at_, left()));
 	}
@@ -314,9 +312,7 @@ std::string Entry::text() const
 {
 	if (bytes->size() > kMaxTextBytes || bytes->size() > bytes->stored_size())
 		throw damaged(path, fmt::format("{} bytes are too many for such a file", bytes->size()));
-	std::string whole(bytes->size(), '\0');
-	bytes->read(0, whole);
-	return whole;
+	return files::text_at(*bytes, 0, bytes->size());
 }
 
 Folder::Folder(std::shared_ptr<const Files> files, std::string archive, std::string prefix)

@@ -60,17 +60,10 @@ std::optional<std::string> header_parameter(std::string_view value, std::string_
 	return std::nullopt;
 }
 
-std::string text_at(const files::Bytes &body, uint64_t offset, uint64_t most)
-{
-	std::string text(std::min(most, body.size() - offset), '\0');
-	body.read(offset, text);
-	return text;
-}
-
 uint64_t find_delimiter(const files::Bytes &body, uint64_t from, const std::string &delimiter)
 {
 	for (; body.size() - from >= delimiter.size(); from += kScanBytes) {
-		const std::string block = text_at(body, from, kScanBytes + delimiter.size());
+		const std::string block = files::text_at(body, from, kScanBytes + delimiter.size());
 		if (const void *found = memmem(block.data(), block.size(), delimiter.data(), delimiter.size()))
 			return from + static_cast<uint64_t>(static_cast<const char *>(found) - block.data());
 		if (block.size() <= kScanBytes)
@@ -103,10 +96,10 @@ std::string boundary_of(std::string_view content_type)
 files::BytesPtr form_field(const files::BytesPtr &body, std::string_view boundary, std::string_view name)
 {
 	const std::string first = "--" + std::string(boundary), delimiter = "\r\n" + first;
-	uint64_t at = text_at(*body, 0, first.size()) == first ? first.size()
+	uint64_t at = files::text_at(*body, 0, first.size()) == first ? first.size()
 														   : find_delimiter(*body, 0, delimiter) + delimiter.size();
 	for (int part = 0; part < kMaxParts; part++) {
-		const std::string head = text_at(*body, at, kMaxPartHeaderBytes);
+		const std::string head = files::text_at(*body, at, kMaxPartHeaderBytes);
 		if (head.starts_with("--"))
 			break;
 		const size_t head_end = head.find("\r\n\r\n");

@@ -45,11 +45,8 @@ std::optional<Description> describe_file(const std::string &directory, const std
 							std::chrono::system_clock::from_time_t(status.st_mtim.tv_sec) +
 								std::chrono::nanoseconds(status.st_mtim.tv_nsec),
 							static_cast<uint64_t>(status.st_size), std::nullopt};
-	if (const auto file = files::File::open(directory + name + std::string(kChecksumSuffix))) {
-		std::string text(std::min<uint64_t>(file->size(), 100), '\0');
-		file->read(0, text);
-		description.checksum = checksum_in(text);
-	}
+	if (const auto file = files::File::open(directory + name + std::string(kChecksumSuffix)))
+		description.checksum = checksum_in(files::text_at(*file, 0, 100));
 	return description;
 }
 

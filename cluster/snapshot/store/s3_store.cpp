@@ -62,9 +62,7 @@ private:
 void abort_noted_upload(const config::S3Settings &settings, const std::string &path)
 {
 	const std::shared_ptr<files::File> file = files::File::open(path);
-	std::string note(file ? file->size() : 0, '\0');
-	if (file)
-		file->read(0, note);
+	const std::string note = file ? files::text_at(*file, 0, file->size()) : "";
 	if (const size_t end = note.find('\n'); end != std::string::npos)
 		S3Bucket(settings).abort_upload(note.substr(end + 1), note.substr(0, end));
 	unlink(path.c_str());
