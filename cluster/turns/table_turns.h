@@ -1,5 +1,5 @@
 /*
- * table_turns.h: changes of a collection's tables and builds of its indexes take turns.
+ * table_turns.h: changes of a collection's tables, index builds and snapshots take turns.
  *
  * CREATE INDEX CONCURRENTLY waits for transactions that are going on, while a
  * transaction that changes the table waits for its lock: PostgreSQL would end one of

@@ -151,7 +151,6 @@ void set_request(CURL *handle, const Request &request)
 {
 	curl_easy_setopt(handle, CURLOPT_URL, sendable(request.url).c_str());
 	curl_easy_setopt(handle, CURLOPT_CUSTOMREQUEST, request.method.c_str());
-	curl_easy_setopt(handle, CURLOPT_NOBODY, request.method == "HEAD" ? 1L : 0L);
 	curl_easy_setopt(handle, CURLOPT_TIMEOUT, static_cast<long>(request.timeout.count()));
 	if (request.body) {
 		curl_easy_setopt(handle, CURLOPT_UPLOAD, 1L);

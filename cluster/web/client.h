@@ -31,7 +31,7 @@ struct AwsSigner {
 };
 
 struct Request {
-	std::string method = "GET";
+	std::string method = "GET"; /* not HEAD: a body is expected */
 	std::string url;
 	std::vector<std::string> headers{}; /* "name: value" */
 	files::BytesPtr body{};

@@ -130,6 +130,8 @@ Answer change_logger(const Call &call)
 bool works_in_recovery(const Route &route)
 {
 	constexpr std::string_view collection = "/collections/{collection_name}";
+	if (route.pattern == "/snapshots") /* a full snapshot reads every collection */
+		return route.method != Method::kPost;
 	if (!route.pattern.starts_with(collection) || route.pattern.ends_with("/exists") ||
 		route.pattern.ends_with("/aliases"))
 		return true;
@@ -168,7 +170,7 @@ std::vector<Route> service_routes(std::shared_ptr<const Service> service)
 void restrict_to_recovery(std::vector<Route> &routes, const std::string &text)
 {
 	for (Route &route : routes)
-		if (!works_in_recovery(route) || (route.pattern == "/snapshots" && route.method == Method::kPost)) {
+		if (!works_in_recovery(route)) {
 			route.handle = [text](const Call &) -> Answer { throw model::internal(text); };
 			if (route.open_upload)
 				route.open_upload = [text](const Call &, auto) -> std::shared_ptr<files::File> {
