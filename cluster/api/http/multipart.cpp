@@ -96,8 +96,9 @@ std::string boundary_of(std::string_view content_type)
 files::BytesPtr form_field(const files::BytesPtr &body, std::string_view boundary, std::string_view name)
 {
 	const std::string first = "--" + std::string(boundary), delimiter = "\r\n" + first;
-	uint64_t at = files::text_at(*body, 0, first.size()) == first ? first.size()
-														   : find_delimiter(*body, 0, delimiter) + delimiter.size();
+	uint64_t at = files::text_at(*body, 0, first.size()) == first
+					  ? first.size()
+					  : find_delimiter(*body, 0, delimiter) + delimiter.size();
 	for (int part = 0; part < kMaxParts; part++) {
 		const std::string head = files::text_at(*body, at, kMaxPartHeaderBytes);
 		if (head.starts_with("--"))
