@@ -14,4 +14,7 @@ namespace vecext {
  * and nothing changes, if the CPU lacks either set. Tables handed out before stay valid. */
 bool select_mixed_kernels(InstructionSet set, InstructionSet float_sums) noexcept;
 
+/* The set whose float distances kernels() has. */
+InstructionSet float_sums_set() noexcept;
+
 } /* namespace vecext */

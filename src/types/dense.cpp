@@ -41,12 +41,12 @@ void narrow_checked(const float *from, float *to, size_t n)
 	ElementTraits<float>::narrow(from, to, n);
 }
 
-void narrow_checked(const float *from, uint16_t *to, size_t n)
+void narrow_checked(const float *from, uint16_t *to, size_t n, const char *type_name)
 {
 	ElementTraits<uint16_t>::narrow(from, to, n);
 	for (size_t i = 0; i < n; i++)
 		if (unlikely(is_half_infinite(to[i]) && !std::isinf(from[i])))
-			raise_out_of_range(kHalfvecTypeName, from[i]);
+			raise_out_of_range(type_name, from[i]);
 }
 
 } /* namespace vecext::types */

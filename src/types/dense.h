@@ -125,7 +125,7 @@ template <class Element> void check_elements(const DenseVector<Element> *vector)
 /* from[0..n) rounded to the element type. Raises 22003 for a finite value beyond
  * its range; NaN and infinities pass to the caller's check_elements(). */
 void narrow_checked(const float *from, float *to, size_t n);
-void narrow_checked(const float *from, uint16_t *to, size_t n);
+void narrow_checked(const float *from, uint16_t *to, size_t n, const char *type_name = kHalfvecTypeName);
 
 /* Elements that one step of element-wise work handles; 1 kB of floats. */
 inline constexpr int kBlock = 256;

@@ -14,13 +14,18 @@ int32 dimensions_modifier(Datum modifiers, const char *type_name, int32 max_dime
 
 	if (count != 1)
 		ereport(ERROR, (errcode(ERRCODE_INVALID_PARAMETER_VALUE), errmsg("invalid type modifier")));
-	if (values[0] < 1)
+	check_dimensions_modifier(values[0], type_name, max_dimensions);
+	return values[0];
+}
+
+void check_dimensions_modifier(int32 dimensions, const char *type_name, int32 max_dimensions)
+{
+	if (dimensions < 1)
 		ereport(ERROR, (errcode(ERRCODE_INVALID_PARAMETER_VALUE),
 						errmsg("dimensions for type %s must be at least 1", type_name)));
-	if (values[0] > max_dimensions)
+	if (dimensions > max_dimensions)
 		ereport(ERROR, (errcode(ERRCODE_INVALID_PARAMETER_VALUE),
 						errmsg("dimensions for type %s cannot exceed %d", type_name, max_dimensions)));
-	return values[0];
 }
 
 } /* namespace vecext::types */

@@ -135,4 +135,14 @@ bool select_mixed_kernels(InstructionSet set, InstructionSet float_sums) noexcep
 	return true;
 }
 
+InstructionSet float_sums_set() noexcept
+{
+#if defined(__x86_64__)
+	for (const Kernels *table : {&kAvx512Kernels, &kAvx2Kernels})
+		if (kernels().inner_product_f32 == table->inner_product_f32)
+			return table->set;
+#endif
+	return InstructionSet::kPortable;
+}
+
 } /* namespace vecext */

@@ -1,17 +1,19 @@
 /*
- * dense_text.cpp: parser of [x,y,...] for both dense types.
+ * dense_text.cpp: parser of [x,y,...] for both dense types, and of lists of them for multivectors.
  *
  * The order of the checks is part of the contract: where a text has several
  * faults, the first one met from the left is reported.
  */
 #include "vecext/dense_text.h"
 
+#include <algorithm>
 #include <cmath>
 #include <cstring>
 
 #include "core/text/cursor.h"
 #include "core/text/float_token.h"
 #include "vecext/kernels.h"
+#include "vecext/multivector/text.h"
 
 namespace vecext {
 
@@ -39,6 +41,10 @@ struct HalfvecElements {
 		kernels().f32_to_f16(&value, element, 1);
 		return !is_half_infinite(*element) || std::isinf(value);
 	}
+};
+
+template <class Elements> struct RowElements : Elements {
+	static constexpr const char *kTypeName = multivector::kTypeName;
 };
 
 template <class Type> Status syntax_error() noexcept
@@ -97,6 +103,44 @@ template <class Type> Result<int> parse(const char *text, typename Type::Element
 	return dimensions;
 }
 
+/* Reads one more row, and counts it in `view`. */
+template <class Type>
+Status read_row(Cursor *cursor, typename Type::Element *elements, multivector::RowsView *view) noexcept
+{
+	if (!read_char(cursor, '['))
+		return syntax_error<Type>().detail("Row %u must start with \"[\".", view->rows + 1);
+	int dimensions = 0;
+	const Status status = read_elements<Type>(cursor, elements + view->size(), &dimensions);
+	if (!status.is_ok())
+		return status;
+	if (view->rows++ > 0 && view->dimensions != static_cast<uint32_t>(dimensions))
+		return multivector::uneven_row(view->rows, dimensions, view->dimensions);
+	view->dimensions = static_cast<uint32_t>(dimensions);
+	return multivector::check_shape(view->rows, dimensions);
+}
+
+template <class Type>
+Result<multivector::RowsView> parse_list(const char *text, typename Type::Element *elements,
+										 ElementType element) noexcept
+{
+	Cursor cursor = {text, text + strlen(text)};
+	if (!read_char(&cursor, '['))
+		return syntax_error<Type>().detail("Multivector contents must start with \"[\".");
+	if (read_char(&cursor, ']'))
+		return multivector::check_shape(0, 0);
+	multivector::RowsView view = {elements, 0, 0, element};
+	do {
+		const Status status = read_row<Type>(&cursor, elements, &view);
+		if (!status.is_ok())
+			return status;
+	} while (read_char(&cursor, ','));
+	if (!read_char(&cursor, ']'))
+		return syntax_error<Type>().detail("Row %u must be followed by \",\" or \"]\".", view.rows);
+	if (!at_end(&cursor))
+		return syntax_error<Type>().detail("Junk after closing right brace.");
+	return view;
+}
+
 } /* namespace */
 
 Result<int> parse_vector(const char *text, float *elements) noexcept
@@ -107,6 +151,23 @@ Result<int> parse_vector(const char *text, float *elements) noexcept
 Result<int> parse_halfvec(const char *text, uint16_t *elements) noexcept
 {
 	return parse<HalfvecElements>(text, elements);
+}
+
+/* A comma comes before each element but the first. The row that passes the limit is the last one read. */
+size_t multivector::room_for_text(const char *text) noexcept
+{
+	const ptrdiff_t commas = std::count(text, text + strlen(text), ',');
+	return static_cast<size_t>(std::min<int64_t>(commas + 1, kMaxElements + kMaxDenseDimensions));
+}
+
+Result<multivector::RowsView> multivector::parse_rows(const char *text, float *elements) noexcept
+{
+	return parse_list<RowElements<VectorElements>>(text, elements, ElementType::kFloat32);
+}
+
+Result<multivector::RowsView> multivector::parse_rows(const char *text, uint16_t *elements) noexcept
+{
+	return parse_list<RowElements<HalfvecElements>>(text, elements, ElementType::kFloat16);
 }
 
 } /* namespace vecext */

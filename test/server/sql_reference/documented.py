@@ -40,8 +40,8 @@ def main():
     for function, kinds, result, *_ in rows(section_of(text, "Functions")):
         for kind in code(kinds) or [""]:
             print("function", expand(function.strip("`"), kind), expand(result, kind))
-    for source, implicit, assignment in rows(section_of(text, "Casts")):
-        for context, cell in (("i", implicit), ("a", assignment)):
+    for source, implicit, assignment, explicit in rows(section_of(text, "Casts")):
+        for context, cell in (("i", implicit), ("a", assignment), ("e", explicit)):
             for target in code(cell):
                 print(f"cast {source.strip('`')} {target} {context}")
     for method, classes in rows(section_of(text, "Access methods and operator classes")):
