@@ -75,6 +75,7 @@ SELECT receive('\x00000001000100017c00', 'multivec');
 -- casts
 SELECT '[1,2]'::vector::multivec, '[1,2]'::halfvec::multivec(2), ARRAY['[1,2]', '[3,4]']::vector[]::multivec,
 	ARRAY['[1,2]', '[3,4]']::halfvec[]::multivec, '{{1,2},{3,4}}'::real[]::multivec, '{{0.1}}'::float8[]::multivec(1, half);
+SELECT ARRAY[[1, 2], [3, 4]]::multivec, ARRAY[[0.5], [1.5]]::multivec;
 SELECT plain::vector[], plain::halfvec[], half::real[] FROM kinds;
 INSERT INTO kinds (single) SELECT array_agg(ARRAY[i, -i]::vector) FROM generate_series(1, 3) i RETURNING single;
 SELECT ARRAY['[1,2]', '[3]']::vector[]::multivec;

@@ -16,9 +16,9 @@ extern "C" {
 #include "inverted/write/append.h"
 #include "inverted/write/bulk_writer.h"
 #include "inverted/write/scratch_pages.h"
+#include "inverted/write/segment_builder.h"
 #include "pg/arena.h"
 #include "pg/error.h"
-#include "vecext/postings/build.h"
 
 namespace vecext::inverted {
 
@@ -45,7 +45,8 @@ void write_empty_index(Relation index, ForkNumber fork)
 	MetaPage meta = {};
 	meta.magic = kMetaMagic;
 	meta.version = kFormatVersion;
-	meta.similarity = opclass_similarity(index);
+	meta.feature_flags = opclass_traits(index).kind == ValueKind::kMultivector ? kMultivectorFlag : 0;
+	meta.similarity = opclass_traits(index).similarity;
 	meta.blocks = kChainStart.block + 1;
 	meta.next_number = kFirstSegment + 1;
 	meta.head = meta.tail = meta.retired_head = kChainStart;
@@ -59,12 +60,12 @@ void write_empty_index(Relation index, ForkNumber fork)
 
 class TableIndexer {
 public:
-	explicit TableIndexer(postings::Similarity similarity) : similarity_(similarity)
+	explicit TableIndexer(Relation index) : index_(index), traits_(opclass_traits(index))
 	{
 		work_context_ = AllocSetContextCreate(CurrentMemoryContext, "inverted build work", ALLOCSET_DEFAULT_SIZES);
 		row_context_ = AllocSetContextCreate(CurrentMemoryContext, "inverted build row", ALLOCSET_DEFAULT_SIZES);
 		parts_.init(pg::context_arena(CurrentMemoryContext), 0);
-		builder_ = postings::Builder::create(fresh_arena(), similarity_, memory_);
+		begin_part();
 	}
 
 	int64 dimensions() const { return dimensions_; }
@@ -73,16 +74,14 @@ public:
 	{
 		if (builder_->is_full()) {
 			spill();
-			builder_ = postings::Builder::create(fresh_arena(), similarity_, memory_);
+			begin_part();
 		}
 		MemoryContext caller = MemoryContextSwitchTo(row_context_);
-		const IndexedValue value = indexed_value(datum, is_null);
+		const IndexedValue value = indexed_value(traits_, datum, is_null);
 		MemoryContextSwitchTo(caller);
+		check_fits_dimensions(index_, dimensions_, value);
 		dimensions_ = dimensions_with(dimensions_, value);
-		if (is_null)
-			builder_->add_null(row);
-		else
-			builder_->add(row, value.vector);
+		builder_->add(row, value, is_null);
 		MemoryContextReset(row_context_);
 		pgstat_progress_update_param(PROGRESS_CREATEIDX_TUPLES_DONE, ++rows_);
 	}
@@ -90,12 +89,12 @@ public:
 	Segment write(postings::PageWriter &writer)
 	{
 		if (parts_.empty())
-			return builder_->write(writer, kFirstSegment);
+			return builder_->write(writer, kFirstSegment, SegmentUse::kSearched);
 		spill();
 		const Size fan_in = Max(memory_ / 2 / postings::kMergeBytesPerInput, Size{2});
 		while (parts_.size() > fan_in)
 			merge_pass(fan_in);
-		const Segment segment = merge_parts(0, parts_.size(), writer);
+		const Segment segment = merge_parts(0, parts_.size(), writer, SegmentUse::kSearched);
 		scratch_->close();
 		return segment;
 	}
@@ -110,12 +109,18 @@ private:
 		return pg::context_arena(work_context_);
 	}
 
-	void spill() { parts_.push_back({scratch_, builder_->write(*scratch_, kFirstSegment)}); }
+	void begin_part()
+	{
+		const Arena arena = fresh_arena();
+		builder_ = new (arena.allocate<SegmentBuilder>(1)) SegmentBuilder(arena, traits_, memory_);
+	}
 
-	Segment merge_parts(Size first, Size count, postings::PageWriter &writer)
+	void spill() { parts_.push_back({scratch_, builder_->write(*scratch_, kFirstSegment, SegmentUse::kTemporary)}); }
+
+	Segment merge_parts(Size first, Size count, postings::PageWriter &writer, SegmentUse use)
 	{
 		return pg::value_or_raise(
-			postings::merge_segments(fresh_arena(), {parts_.begin() + first, count}, writer, kFirstSegment));
+			merge_inputs(fresh_arena(), traits_.kind, {parts_.begin() + first, count}, writer, kFirstSegment, use));
 	}
 
 	void merge_pass(Size fan_in)
@@ -123,16 +128,18 @@ private:
 		ScratchPages *target = new_scratch();
 		uint32 merged = 0;
 		for (Size first = 0; first < parts_.size(); first += fan_in)
-			parts_[merged++] = {target, merge_parts(first, Min(fan_in, parts_.size() - first), *target)};
+			parts_[merged++] = {
+				target, merge_parts(first, Min(fan_in, parts_.size() - first), *target, SegmentUse::kTemporary)};
 		parts_.resize(merged);
 		scratch_->close();
 		scratch_ = target;
 	}
 
-	postings::Similarity similarity_;
+	Relation index_;
+	OpclassTraits traits_;
 	Size memory_ = static_cast<Size>(maintenance_work_mem) * 1024;
 	MemoryContext work_context_, row_context_;
-	postings::Builder *builder_;
+	SegmentBuilder *builder_ = nullptr;
 	ScratchPages *scratch_ = new_scratch();
 	ArenaVector<postings::MergeInput> parts_;
 	int64 dimensions_ = kNoDimensions;
@@ -168,7 +175,7 @@ IndexBuildResult *inverted_build(Relation heap, Relation index, IndexInfo *index
 	MemoryContext context = AllocSetContextCreate(CurrentMemoryContext, "inverted build", ALLOCSET_DEFAULT_SIZES);
 	MemoryContext caller = MemoryContextSwitchTo(context);
 	write_empty_index(index, MAIN_FORKNUM);
-	TableIndexer indexer(opclass_similarity(index));
+	TableIndexer indexer(index);
 	pgstat_progress_update_param(PROGRESS_CREATEIDX_SUBPHASE, kLoadingPhase);
 	result->heap_tuples =
 		table_index_build_scan(heap, index, index_info, false, true, index_table_row, &indexer, nullptr);

@@ -36,7 +36,7 @@ VECEXT_FUNCTION(invertedhandler)
 	using namespace vecext::inverted;
 	IndexAmRoutine *routine = makeNode(IndexAmRoutine); /* all that is not set is off */
 
-	routine->amsupport = kSimilarityProc;
+	routine->amsupport = kTraitsProc;
 	routine->amcanorderbyop = true;
 	routine->amoptionalkey = true;
 	routine->amusemaintenanceworkmem = true; /* VACUUM merges pending rows */

@@ -69,7 +69,8 @@ bool inverted_insert(Relation index, Datum *values, bool *isnull, ItemPointer he
 {
 	MemoryContext context = AllocSetContextCreate(CurrentMemoryContext, "inverted insert", ALLOCSET_DEFAULT_SIZES);
 	MemoryContext caller = MemoryContextSwitchTo(context);
-	const BacklogChange backlog = append_row(index, storable_row(*heap_tid), indexed_value(values[0], isnull[0]));
+	const BacklogChange backlog =
+		append_row(index, storable_row(*heap_tid), indexed_value(opclass_traits(index), values[0], isnull[0]));
 	limit_backlog(index, backlog.before.size(), backlog.after.size());
 	MemoryContextSwitchTo(caller);
 	MemoryContextDelete(context);

@@ -3,11 +3,11 @@
  *
  * A cast to multivec takes the target's type modifier as its second argument.
  */
+#include "types/array_cast.h"
 #include "types/multivec.h"
 
 extern "C" {
 #include "catalog/pg_type_d.h"
-#include "utils/array.h"
 #include "utils/lsyscache.h"
 }
 
@@ -74,23 +74,6 @@ template <class Element> Datum multivec_to_dense_array(FunctionCallInfo fcinfo)
 	PG_RETURN_ARRAYTYPE_P(construct_array(rows, static_cast<int>(view.rows), type, -1, false, TYPALIGN_INT));
 }
 
-template <class Number> Datum multivec_from_matrix(FunctionCallInfo fcinfo)
-{
-	ArrayType *array = array_of_rows(PG_GETARG_DATUM(0), 2);
-	MultiVector *value = new_multivec(ARR_DIMS(array)[0], ARR_DIMS(array)[1], ElementType::kFloat32);
-	const size_t count = value->view().size();
-	const auto *numbers = reinterpret_cast<const Number *>(ARR_DATA_PTR(array));
-	auto *elements = static_cast<float *>(value->elements());
-	for (size_t i = 0; i < count; i++) {
-		elements[i] = static_cast<float>(numbers[i]);
-		if (std::isinf(elements[i]) && !std::isinf(numbers[i]))
-			ereport(ERROR, (errcode(ERRCODE_NUMERIC_VALUE_OUT_OF_RANGE),
-							errmsg("\"%g\" is out of range for type multivec", static_cast<double>(numbers[i]))));
-	}
-	pg::raise_if_error(check_finite(multivector::kTypeName, elements, count));
-	return cast_result(fcinfo, value);
-}
-
 } /* namespace */
 
 VECEXT_FUNCTION(vecext_multivec)
@@ -118,14 +101,14 @@ VECEXT_FUNCTION(vecext_halfvecs_to_multivec)
 	return multivec_from_dense_array<uint16_t>(fcinfo);
 }
 
-VECEXT_FUNCTION(vecext_float4_to_multivec)
+VECEXT_FUNCTION(vecext_numbers_to_multivec)
 {
-	return multivec_from_matrix<float>(fcinfo);
-}
-
-VECEXT_FUNCTION(vecext_float8_to_multivec)
-{
-	return multivec_from_matrix<double>(fcinfo);
+	ArrayType *array = array_of_rows(PG_GETARG_DATUM(0), 2);
+	MultiVector *value = new_multivec(ARR_DIMS(array)[0], ARR_DIMS(array)[1], ElementType::kFloat32);
+	auto *elements = static_cast<float *>(value->elements());
+	array_to_floats(array, elements);
+	pg::raise_if_error(check_finite(multivector::kTypeName, elements, value->view().size()));
+	return cast_result(fcinfo, value);
 }
 
 VECEXT_FUNCTION(vecext_multivec_to_vectors)

@@ -41,6 +41,9 @@ struct MergeInput {
 /* A merge takes this much memory for each input, 2 bits for each document and list, and 250 kB. */
 inline constexpr size_t kMergeBytesPerInput = 36 * 1024;
 
+/* ErrorKind::kLimitExceeded for more than kMaxDocuments. */
+Status check_merged_documents(uint64_t documents);
+
 /* Writes the documents of the inputs, in order, as one segment. It drops removed rows. It keeps killed
  * ones, because a standby may still see them. No row may be removed meanwhile.
  * More than kMaxDocuments give ErrorKind::kLimitExceeded. */

@@ -26,7 +26,19 @@ inline constexpr Block kNoBlock = UINT32_MAX;
 inline constexpr size_t kPageBytes = 8152;
 
 /* These numbers are stored. Those from 16 on are free for the caller's own pages. */
-enum class PageKind : uint16_t { kDictionary = 1, kRuns = 2, kColumn = 3, kRowMap = 4, kBranch = 5 };
+enum class PageKind : uint16_t {
+	kDictionary = 1,
+	kRuns = 2,
+	kColumn = 3,
+	kRowMap = 4,
+	kBranch = 5,
+	/* Segments of multivectors have these in place of the first three. */
+	kHeader = 6,
+	kExtents = 7,
+	kSets = 8,
+	kCodes = 9,
+	kCentroids = 10,
+};
 
 class PageReader {
 public:
@@ -51,6 +63,8 @@ public:
 	/* `size` is at most kPageBytes. The rest of the page has no meaning. */
 	virtual void write(Block block, PageKind kind, const uint8_t *content, size_t size) = 0;
 	virtual void check_interrupts() = 0;
+	/* Long work that writes nothing calls this about as often as other work writes a page. */
+	virtual void report_progress() { check_interrupts(); }
 
 protected:
 	~PageWriter() = default;

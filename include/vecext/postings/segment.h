@@ -33,11 +33,16 @@ struct Row {
 	bool operator==(const Row &) const = default;
 };
 
-/* What the caller stores to find a segment again. It has no padding and may be stored as it is. */
+/* What the caller stores to find a segment again. It has no padding and may be stored as it is.
+ * In a segment of multivectors, the postings are the rows of its documents, the terms are its
+ * centroids, `dictionary` names its header, and `longest` is the number of dimensions. */
 struct Segment {
-	uint64_t number;    /* the caller's name for it, passed to PageReader::read() */
-	uint64_t postings;  /* elements of all documents */
-	double squares;     /* sum over the terms of (documents that have the term)^2 */
+	uint64_t number;   /* the caller's name for it, passed to PageReader::read() */
+	uint64_t postings; /* elements of all documents */
+	union {
+		double squares;         /* sum over the terms of (documents that have the term)^2 */
+		double centroid_cosine; /* of multivectors: the mean cosine between a row and its centroid */
+	};
 	uint32_t documents; /* includes dead, NULL and empty ones */
 	uint32_t dead;      /* 0 when written; only the caller uses it */
 	uint32_t nulls;

@@ -143,10 +143,16 @@ BEGIN
 		AS 'MODULE_PATHNAME', 'vecext_halfvecs_to_multivec' LANGUAGE C IMMUTABLE STRICT PARALLEL SAFE COST 10;
 
 	CREATE FUNCTION array_to_multivec(real[], integer, boolean) RETURNS multivec
-		AS 'MODULE_PATHNAME', 'vecext_float4_to_multivec' LANGUAGE C IMMUTABLE STRICT PARALLEL SAFE COST 10;
+		AS 'MODULE_PATHNAME', 'vecext_numbers_to_multivec' LANGUAGE C IMMUTABLE STRICT PARALLEL SAFE COST 10;
 
 	CREATE FUNCTION array_to_multivec(double precision[], integer, boolean) RETURNS multivec
-		AS 'MODULE_PATHNAME', 'vecext_float8_to_multivec' LANGUAGE C IMMUTABLE STRICT PARALLEL SAFE COST 10;
+		AS 'MODULE_PATHNAME', 'vecext_numbers_to_multivec' LANGUAGE C IMMUTABLE STRICT PARALLEL SAFE COST 10;
+
+	CREATE FUNCTION array_to_multivec(integer[], integer, boolean) RETURNS multivec
+		AS 'MODULE_PATHNAME', 'vecext_numbers_to_multivec' LANGUAGE C IMMUTABLE STRICT PARALLEL SAFE COST 10;
+
+	CREATE FUNCTION array_to_multivec(numeric[], integer, boolean) RETURNS multivec
+		AS 'MODULE_PATHNAME', 'vecext_numbers_to_multivec' LANGUAGE C IMMUTABLE STRICT PARALLEL SAFE COST 10;
 
 	CREATE FUNCTION multivec_to_vectors(multivec) RETURNS vector[]
 		AS 'MODULE_PATHNAME', 'vecext_multivec_to_vectors' LANGUAGE C IMMUTABLE STRICT PARALLEL SAFE COST 50;
@@ -164,6 +170,8 @@ BEGIN
 	CREATE CAST (halfvec[] AS multivec) WITH FUNCTION array_to_multivec(halfvec[], integer, boolean) AS ASSIGNMENT;
 	CREATE CAST (real[] AS multivec) WITH FUNCTION array_to_multivec(real[], integer, boolean) AS ASSIGNMENT;
 	CREATE CAST (double precision[] AS multivec) WITH FUNCTION array_to_multivec(double precision[], integer, boolean) AS ASSIGNMENT;
+	CREATE CAST (integer[] AS multivec) WITH FUNCTION array_to_multivec(integer[], integer, boolean) AS ASSIGNMENT;
+	CREATE CAST (numeric[] AS multivec) WITH FUNCTION array_to_multivec(numeric[], integer, boolean) AS ASSIGNMENT;
 	CREATE CAST (multivec AS vector[]) WITH FUNCTION multivec_to_vectors(multivec);
 	CREATE CAST (multivec AS halfvec[]) WITH FUNCTION multivec_to_halfvecs(multivec);
 	CREATE CAST (multivec AS real[]) WITH FUNCTION multivec_to_float4(multivec);

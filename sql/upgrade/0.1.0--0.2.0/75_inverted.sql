@@ -7,6 +7,10 @@ CREATE OR REPLACE FUNCTION inverted_sparsevec_ip_traits(internal) RETURNS intern
 	AS 'MODULE_PATHNAME' LANGUAGE C IMMUTABLE PARALLEL SAFE;
 CREATE OR REPLACE FUNCTION inverted_sparsevec_cosine_traits(internal) RETURNS internal
 	AS 'MODULE_PATHNAME' LANGUAGE C IMMUTABLE PARALLEL SAFE;
+CREATE OR REPLACE FUNCTION inverted_multivec_ip_traits(internal) RETURNS internal
+	AS 'MODULE_PATHNAME' LANGUAGE C IMMUTABLE PARALLEL SAFE;
+CREATE OR REPLACE FUNCTION inverted_multivec_cosine_traits(internal) RETURNS internal
+	AS 'MODULE_PATHNAME' LANGUAGE C IMMUTABLE PARALLEL SAFE;
 
 DO $$
 BEGIN
@@ -16,7 +20,7 @@ BEGIN
 	END IF;
 
 	CREATE ACCESS METHOD inverted TYPE INDEX HANDLER invertedhandler;
-	COMMENT ON ACCESS METHOD inverted IS 'inverted index access method for exact search of sparse vectors';
+	COMMENT ON ACCESS METHOD inverted IS 'inverted index access method for sparse vectors and multivectors';
 
 	CREATE OPERATOR CLASS sparsevec_ip_ops DEFAULT FOR TYPE sparsevec USING inverted AS
 		OPERATOR 1 <#> (sparsevec, sparsevec) FOR ORDER BY float_ops,
@@ -25,6 +29,14 @@ BEGIN
 	CREATE OPERATOR CLASS sparsevec_cosine_ops FOR TYPE sparsevec USING inverted AS
 		OPERATOR 1 <=> (sparsevec, sparsevec) FOR ORDER BY float_ops,
 		FUNCTION 1 inverted_sparsevec_cosine_traits(internal);
+
+	CREATE OPERATOR CLASS multivec_ip_ops DEFAULT FOR TYPE multivec USING inverted AS
+		OPERATOR 1 <#> (multivec, multivec) FOR ORDER BY float_ops,
+		FUNCTION 1 inverted_multivec_ip_traits(internal);
+
+	CREATE OPERATOR CLASS multivec_cosine_ops FOR TYPE multivec USING inverted AS
+		OPERATOR 1 <=> (multivec, multivec) FOR ORDER BY float_ops,
+		FUNCTION 1 inverted_multivec_cosine_traits(internal);
 END
 $$;
 
@@ -61,7 +73,8 @@ CREATE OR REPLACE FUNCTION inverted_stats(
 	OUT pending_pages bigint,
 	OUT retired_pages bigint,
 	OUT free_pages bigint,
-	OUT unlisted_pages bigint)
+	OUT unlisted_pages bigint,
+	OUT centroid_cosine double precision)
 	RETURNS record
 	AS 'MODULE_PATHNAME' LANGUAGE C VOLATILE STRICT;
 COMMENT ON FUNCTION inverted_stats(regclass) IS
@@ -89,3 +102,13 @@ CREATE OR REPLACE FUNCTION inverted_prewarm(index regclass) RETURNS bigint
 	AS 'MODULE_PATHNAME' LANGUAGE C VOLATILE STRICT;
 COMMENT ON FUNCTION inverted_prewarm(regclass) IS
 	'read an inverted index into shared buffers; returns the number of blocks read';
+
+CREATE OR REPLACE FUNCTION inverted_recall(
+	index regclass,
+	sample integer DEFAULT 20,
+	k integer DEFAULT 10,
+	candidates integer DEFAULT NULL)
+	RETURNS double precision
+	AS 'MODULE_PATHNAME' LANGUAGE C VOLATILE;
+COMMENT ON FUNCTION inverted_recall(regclass, integer, integer, integer) IS
+	'recall of an inverted index against exact search, with sampled rows as queries';

@@ -38,6 +38,12 @@ struct CodeBlock {
 	uint32_t count, quads;
 };
 
+/* kBandLanes bytes for each centroid. The mask keeps a damaged number inside the table. */
+struct ScoreTable {
+	const uint8_t *bytes;
+	uint32_t mask;
+};
+
 /* Raises best[lane] to the greatest similarity of that lane to any row. A NaN raises nothing. */
 using RaiseByFloats = void (*)(const FloatBlock &block, float *best) noexcept;
 
@@ -48,14 +54,15 @@ struct LaneKernels {
 
 	/* On codes, a product includes the row's scale but not the lane's. */
 	void (*raise_by_codes)(const CodeBlock &block, float *best) noexcept;
-	/* Writes kLanes products for each row. Those of the next row lie `stride` floats further. */
-	void (*code_products)(const CodeBlock &block, float *products, size_t stride) noexcept;
-	/* The same for one row and `groups` consecutive groups. It ignores block.count. */
-	void (*row_products)(const CodeBlock &block, uint32_t groups, float *products) noexcept;
+	/* Writes 128 + product * factors[lane], rounded and clamped to a byte. Those of the next row lie
+	 * kBandLanes bytes further. */
+	void (*score_bytes)(const CodeBlock &block, const float *factors, uint8_t *bytes) noexcept;
+	/* Here the block has one row and `count` consecutive groups. Writes product * scales[lane] +
+	 * biases[lane] for all their lanes, and returns the greatest. */
+	float (*score_lanes)(const CodeBlock &block, const float *scales, const float *biases, float *scores) noexcept;
 
-	/* `table` has kBandLanes bytes for each centroid. Returns the sum over the lanes of the greatest
-	 * byte among `count` centroids, at least 1. */
-	uint32_t (*score_set)(const uint8_t *table, const uint16_t *centroids, uint32_t count) noexcept;
+	/* Returns the sum over the lanes of the greatest byte among `count` centroids, at least 1. */
+	uint32_t (*score_set)(const ScoreTable &table, const uint16_t *centroids, uint32_t count) noexcept;
 };
 
 /* The table for codes, which belongs to kernels().set. */

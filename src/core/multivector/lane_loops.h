@@ -6,6 +6,7 @@
  *     Bytes                           uint8_t, at most kBandLanes of them
  *     multiply_add(x, y, sum)         x * y + sum, fused where the set can
  *     add_quads(sum, lanes, codes)    adds to each lane the products of its 4 unsigned and 4 signed bytes
+ *     store_bytes(ints, to)           one byte for each lane, which is from 0 to 255
  *     sum_of_bytes(bytes)
  */
 #pragma once
@@ -129,34 +130,45 @@ template <class Set> struct LaneLoops {
 		multiply_rows(block, [&](size_t, size_t part, Floats products) { raise(best, part, products); });
 	}
 
-	static void code_products(const CodeBlock &block, float *products, size_t stride) noexcept
+	static void score_bytes(const CodeBlock &block, const float *factors, uint8_t *bytes) noexcept
 	{
-		multiply_rows(block, [&](size_t row, size_t part, Floats values) {
-			store_as(products + row * stride + part * kWidth, values);
+		multiply_rows(block, [&](size_t row, size_t part, Floats products) {
+			const Floats scores = products * load_as<Floats>(factors + part * kWidth) + 128.5F;
+			const Floats positive = greater_of(Floats{}, scores), most = Floats{} + 255.0F;
+			Set::store_bytes(__builtin_convertvector(positive < most ? positive : most, Ints),
+							 bytes + row * kBandLanes + part * kWidth);
 		});
 	}
 
-	static void row_products(const CodeBlock &block, uint32_t groups, float *products) noexcept
+	static float score_lanes(const CodeBlock &block, const float *scales, const float *biases, float *scores) noexcept
 	{
 		const uint8_t *const row = block.rows;
-		for (uint32_t first = 0; first < groups; first += kTile) {
-			const uint8_t *tile[kTile];
+		Floats best = Floats{} - __builtin_inff();
+		for (uint32_t first = 0; first < block.count; first += kTile) {
+			const uint8_t *groups[kTile];
 			for (uint32_t i = 0; i < kTile; i++)
-				tile[i] = block.group + clamped(first + i, groups) * block.quads * kQuadBytes;
+				groups[i] = block.group + clamped(first + i, block.count) * block.quads * kQuadBytes;
+			const auto score = [&](uint32_t i, size_t part, Floats products) {
+				const size_t lane = clamped(first + i, block.count) * kLanes + part * kWidth;
+				const Floats values = products * load_as<Floats>(scales + lane) + load_as<Floats>(biases + lane);
+				store_as(scores + lane, values);
+				best = greater_of(best, values);
+			};
 			multiply_tile(
-				block.quads, [&](uint32_t i) { return tile[i]; }, [&](uint32_t) { return row; },
-				[&](uint32_t i, size_t part, Floats values) {
-					store_as(products + clamped(first + i, groups) * kLanes + part * kWidth, values);
-				});
+				block.quads, [&](uint32_t i) { return groups[i]; }, [&](uint32_t) { return row; }, score);
 		}
+		float greatest = best[0];
+		for (size_t i = 1; i < kWidth; i++)
+			greatest = greater_of<float>(greatest, best[i]);
+		return greatest;
 	}
 
-	static uint32_t score_set(const uint8_t *table, const uint16_t *centroids, uint32_t count) noexcept
+	static uint32_t score_set(const ScoreTable &table, const uint16_t *centroids, uint32_t count) noexcept
 	{
 		uint32_t sum = 0;
 		for (size_t lane = 0; lane < kBandLanes; lane += sizeof(Bytes)) {
 			const auto scores = [&](uint32_t i) {
-				return load_as<Bytes>(table + size_t{centroids[i]} * kBandLanes + lane);
+				return load_as<Bytes>(table.bytes + size_t{centroids[i] & table.mask} * kBandLanes + lane);
 			};
 			Bytes even = scores(count - 1), odd = even;
 			for (uint32_t i = 0; i + 1 < count; i += 2) {
@@ -174,8 +186,8 @@ template <class Set> struct LaneLoops {
 				raise_by_floats<PairSum::kSquaredDifferences>,
 				raise_by_floats<PairSum::kAbsoluteDifferences>,
 				raise_by_codes,
-				code_products,
-				row_products,
+				score_bytes,
+				score_lanes,
 				score_set};
 	}
 };

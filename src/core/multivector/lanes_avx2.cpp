@@ -18,6 +18,13 @@ struct Avx2Lanes : AvxBytes {
 			_mm256_maddubs_epi16(__builtin_bit_cast(__m256i, lanes), __builtin_bit_cast(__m256i, codes));
 		return sum + __builtin_bit_cast(Ints, _mm256_madd_epi16(pairs, _mm256_set1_epi16(1)));
 	}
+
+	static void store_bytes(Ints ints, uint8_t *to)
+	{
+		const auto lanes = __builtin_bit_cast(__m256i, ints);
+		const __m128i shorts = _mm_packs_epi32(_mm256_castsi256_si128(lanes), _mm256_extracti128_si256(lanes, 1));
+		_mm_storeu_si64(to, _mm_packus_epi16(shorts, shorts));
+	}
 };
 
 } /* namespace */

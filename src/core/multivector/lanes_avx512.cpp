@@ -17,6 +17,11 @@ struct Avx512Lanes : AvxBytes {
 															__builtin_bit_cast(__m512i, lanes),
 															__builtin_bit_cast(__m512i, codes)));
 	}
+
+	static void store_bytes(Ints ints, uint8_t *to)
+	{
+		store_as(to, _mm512_cvtepi32_epi8(__builtin_bit_cast(__m512i, ints)));
+	}
 };
 
 } /* namespace */

@@ -21,6 +21,12 @@ struct PortableLanes {
 		return sum + (((pairs & 0xffff) ^ 0x8000) - 0x8000) + (pairs >> 16);
 	}
 
+	static void store_bytes(Ints ints, uint8_t *to)
+	{
+		for (size_t i = 0; i < sizeof ints / sizeof(int32_t); i++)
+			to[i] = static_cast<uint8_t>(ints[i]);
+	}
+
 	static uint32_t sum_of_bytes(Bytes bytes)
 	{
 		uint32_t sum = 0;

@@ -149,6 +149,14 @@ bool merge_dictionaries(Arena arena, MergeCursor *cursors, uint32_t count, Segme
 
 } /* namespace */
 
+Status check_merged_documents(uint64_t documents)
+{
+	if (documents <= kMaxDocuments)
+		return Status::ok();
+	return Status::error(ErrorKind::kLimitExceeded, "a segment cannot have %" PRIu64 " rows; the limit is %u",
+						 documents, kMaxDocuments);
+}
+
 Result<Segment> merge_segments(Arena arena, std::span<const MergeInput> inputs, PageWriter &pages, uint64_t number)
 {
 	uint64_t documents = 0;
@@ -157,11 +165,10 @@ Result<Segment> merge_segments(Arena arena, std::span<const MergeInput> inputs, 
 		documents += input.segment.documents;
 		longest = std::max(longest, input.segment.longest);
 	}
-	if (documents > kMaxDocuments)
-		return Status::error(ErrorKind::kLimitExceeded, "a segment cannot have %" PRIu64 " rows; the limit is %u",
-							 documents, kMaxDocuments);
+	Status status = check_merged_documents(documents);
+	if (!status.is_ok())
+		return status;
 
-	Status status;
 	SegmentWriter &writer = SegmentWriter::create(arena, pages, number);
 	auto *cursors = arena.allocate<MergeCursor>(inputs.size());
 	for (size_t i = 0; i < inputs.size(); i++)

@@ -9,15 +9,6 @@
 namespace vecext::postings {
 namespace {
 
-bool visit_tree(Source &source, const Subtree &root, PageKind leaf_kind, PageVisitor &visitor)
-{
-	const auto visit = [&](const Subtree &tree) {
-		visitor.visit(tree.block, tree.height == 0 ? leaf_kind : PageKind::kBranch);
-		return true;
-	};
-	return walk_tree(source, root, visit, [](const Subtree &) { return true; });
-}
-
 /* Run pages and column pages both begin with their link. */
 bool visit_chain(Source &source, Block block, PageKind kind, PageVisitor &visitor)
 {

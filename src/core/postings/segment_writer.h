@@ -57,6 +57,13 @@ public:
 	}
 	void end_list();
 
+	/* For the pages of multivectors, which count as the segment's. Both return a block. */
+	Block add_page(PageKind kind, const void *content, size_t size)
+	{
+		return write_page(pages_->allocate(), kind, content, size);
+	}
+	Block add_branches(ArenaVector<Child> &leaves) { return write_branches(leaves).block; }
+
 	Segment finish(uint16_t longest);
 
 private:

@@ -22,12 +22,39 @@ inline Subtree dictionary_tree(const Segment &segment)
 	return {segment.dictionary, segment.dictionary_height, 0, segment.terms == 0 ? 0 : uint64_t{1} << 32};
 }
 
-inline Subtree row_map_tree(const Segment &segment)
+/* A tree whose keys are the numbers of its leaves, at most 2^32. All branches but the last ones are full. */
+inline Subtree numbered_tree(Block root, uint64_t pages)
 {
 	uint32_t height = 0;
-	for (uint64_t leaves = 1; leaves < row_map_pages(segment); leaves *= BranchPage::kCapacity)
+	for (uint64_t leaves = 1; leaves < pages; leaves *= BranchPage::kCapacity)
 		height++;
-	return {segment.row_map, height, 0, row_map_pages(segment)};
+	return {root, height, 0, pages};
+}
+
+inline Subtree row_map_tree(const Segment &segment)
+{
+	return numbered_tree(segment.row_map, row_map_pages(segment));
+}
+
+/* Finds a leaf of such a tree without searching or copying. */
+inline bool find_numbered_page(Source &source, const Subtree &tree, uint64_t page, Block &block)
+{
+	uint64_t leaves = 1; /* below each child */
+	for (uint32_t level = 1; level < tree.height; level++)
+		leaves *= BranchPage::kCapacity;
+	const auto descend = [&](const uint8_t *content) {
+		const auto &branch = *reinterpret_cast<const BranchPage *>(content);
+		const uint64_t child = page / leaves % BranchPage::kCapacity;
+		if (child >= branch.count || branch.entries[child].first != page - page % leaves)
+			return source.corrupt(block, "a branch lacks a page");
+		block = branch.entries[child].block;
+		return true;
+	};
+	block = tree.block;
+	for (uint32_t level = 0; level < tree.height; level++, leaves /= BranchPage::kCapacity)
+		if (!source.with_page(block, PageKind::kBranch, descend))
+			return false;
+	return true;
 }
 
 inline bool copy_branch(Source &source, const Subtree &tree, BranchPage &copy)
@@ -69,6 +96,15 @@ template <class AtLeaf> bool for_each_leaf(Source &source, const Subtree &tree, 
 {
 	const auto always = [](const Subtree &) { return true; };
 	return walk_tree(source, tree, always, at_leaf);
+}
+
+inline bool visit_tree(Source &source, const Subtree &root, PageKind leaf_kind, PageVisitor &visitor)
+{
+	const auto visit = [&](const Subtree &tree) {
+		visitor.visit(tree.block, tree.height == 0 ? leaf_kind : PageKind::kBranch);
+		return true;
+	};
+	return walk_tree(source, root, visit, [](const Subtree &) { return true; });
 }
 
 /* Calls use(page number, block) for each page of the row map. */

@@ -25,11 +25,6 @@ namespace vecext::inverted {
 
 namespace {
 
-uint64 address_of(postings::Row row)
-{
-	return uint64{row.block} << 16 | row.offset;
-}
-
 uint64 listed_address(const ListedRow &row)
 {
 	return address_of(row.entry.row());
@@ -80,11 +75,11 @@ struct TableComparison {
 	MemoryContext row_context;
 };
 
-void on_visible_row(Relation, ItemPointer tid, Datum *values, bool *isnull, bool, void *state)
+void on_visible_row(Relation index, ItemPointer tid, Datum *values, bool *isnull, bool, void *state)
 {
 	const auto &comparison = *static_cast<TableComparison *>(state);
 	MemoryContext caller = MemoryContextSwitchTo(comparison.row_context);
-	compare_visible_row(comparison.found, row_of(*tid), indexed_value(values[0], isnull[0]));
+	compare_visible_row(comparison.found, row_of(*tid), indexed_value(opclass_traits(index), values[0], isnull[0]));
 	MemoryContextSwitchTo(caller);
 	MemoryContextReset(comparison.row_context);
 }

@@ -15,13 +15,17 @@ extern "C" {
 #include "inverted/pages/segment_reader.h"
 #include "pages/locks.h"
 #include "pg/arena.h"
+#include "vecext/multivector/inspect.h"
 
 namespace vecext::inverted {
 
 namespace {
 
-uint64 hash_of_vector(const postings::VectorView &vector)
+uint64 hash_of_value(ValueKind kind, const ValueContent &value)
 {
+	if (kind == ValueKind::kMultivector)
+		return multivector::hash_of_codes(value.codes);
+	const postings::VectorView &vector = value.vector;
 	const int bytes = vector.count * sizeof(uint32);
 	const uint64 seed = hash_bytes_extended(reinterpret_cast<const unsigned char *>(vector.keys), bytes, 0);
 	return hash_bytes_extended(reinterpret_cast<const unsigned char *>(vector.values), bytes, seed);
@@ -34,7 +38,26 @@ bool is_well_formed(const PendingRow &row)
 		if (!std::isfinite(vector.values[i]) || vector.values[i] == 0 ||
 			(i > 0 && vector.keys[i - 1] >= vector.keys[i]))
 			return false;
-	return row.entry.is_null() + row.entry.is_empty() + (vector.count > 0) == 1;
+	return multivector::are_valid_codes(row.codes) &&
+		   row.entry.is_null() + row.entry.is_empty() + (vector.count > 0 || row.codes.rows > 0) == 1;
+}
+
+/* What verifying a segment leaves to compare its documents with the table. */
+struct SegmentProof {
+	const postings::Digest *digest; /* of sparse vectors */
+	const uint64_t *hashes;         /* of multivectors */
+
+	uint64 identity(uint32 document) const { return digest != nullptr ? document : hashes[document]; }
+};
+
+Result<SegmentProof> verify_either_kind(Arena arena, SegmentReader &reader, const Segment &segment)
+{
+	if (reader.kind() == ValueKind::kSparse) {
+		const auto digest = postings::verify_segment(arena, reader, segment);
+		return digest.is_ok() ? Result(SegmentProof{digest.value(), nullptr}) : digest.status();
+	}
+	const auto hashes = multivector::verify_segment(arena, reader, segment);
+	return hashes.is_ok() ? Result(SegmentProof{nullptr, hashes.value()}) : hashes.status();
 }
 
 /* One attempt, which allocates in the current memory context. */
@@ -57,7 +80,7 @@ struct IndexWalk {
 	void check_metapage()
 	{
 		MetaPage &meta = found.meta;
-		if (meta.similarity != opclass_similarity(index))
+		if (traits_of(meta) != opclass_traits(index))
 			found.report(kMetaBlock, -1, "the index was made for another operator class");
 		const BlockNumber blocks = RelationGetNumberOfBlocks(index);
 		if (meta.blocks > blocks) {
@@ -78,7 +101,7 @@ struct IndexWalk {
 		for (PendingRow row; reader.next(&row); rows++) {
 			if (!is_well_formed(row))
 				found.report(row.place.block, row.place.offset, "a pending row is no valid vector");
-			list({row.entry, nullptr, hash_of_vector(row.vector), row.place.block,
+			list({row.entry, nullptr, hash_of_value(found.meta.kind(), row), row.place.block,
 				  static_cast<uint16>(row.place.offset), false});
 		}
 		const PendingPlace &end = reader.position();
@@ -90,16 +113,17 @@ struct IndexWalk {
 
 	void check_segment(SegmentReader &reader, const Segment &segment)
 	{
-		const auto digest = postings::verify_segment(pg::context_arena(found.context), reader, segment);
+		const Result<SegmentProof> proof = verify_either_kind(pg::context_arena(found.context), reader, segment);
 		uint32 removed = 0;
 		const auto list_page = [&](const RowMapPage &page) {
 			for (uint32 slot = 0; slot < page.count; slot++) {
 				const postings::RowEntry entry = postings::read_row(page.content, slot);
 				removed += entry.is_removed();
-				list({entry, digest.value(), page.first_document + slot, page.block, static_cast<uint16>(slot), false});
+				list({entry, proof.value().digest, proof.value().identity(page.first_document + slot), page.block,
+					  static_cast<uint16>(slot), false});
 			}
 		};
-		const Status status = digest.is_ok() ? visit_row_map(reader, segment, list_page) : digest.status();
+		const Status status = proof.is_ok() ? visit_row_map(reader, segment, list_page) : proof.status();
 		/* VACUUM may have removed more rows meanwhile. */
 		const MetaPage now = read_meta(index);
 		const Segment *current = now.segments.find(segment.number);
@@ -162,7 +186,7 @@ bool Inventory::has_value(const ListedRow &row, const IndexedValue &value) const
 	if (row.entry.is_null() != value.is_null() || dimensions_with(meta.dimensions, value) != meta.dimensions)
 		return false;
 	return row.digest != nullptr ? row.digest->matches(row.identity, meta.similarity, value.vector)
-								 : row.identity == hash_of_vector(value.vector);
+								 : row.identity == hash_of_value(meta.kind(), value);
 }
 
 Inventory *take_inventory(Relation index, InventoryScope scope)

@@ -17,8 +17,8 @@ struct Fault {
 /* A row that VACUUM has not removed. */
 struct ListedRow {
 	postings::RowEntry entry;
-	const postings::Digest *digest; /* of its segment; null for a pending row */
-	uint64 identity;                /* its document, or the hash of a pending vector */
+	const postings::Digest *digest; /* of its segment; null for a pending row or a multivector */
+	uint64 identity;                /* its document, or without a digest the hash of its value */
 	BlockNumber block;
 	uint16 slot; /* in a row map, or the byte on a pending page */
 	bool is_visible;

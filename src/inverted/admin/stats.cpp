@@ -1,6 +1,8 @@
 /*
  * stats.cpp: the functions that describe an inverted index. They read none of its segments.
  */
+#include <cmath>
+
 #include "inverted/access_method.h"
 
 extern "C" {
@@ -24,6 +26,18 @@ template <class Field> Datum sum_over_segments(const MetaPage &meta, Field Segme
 	return Int64GetDatum(sum);
 }
 
+/* The mean over all rows that have a centroid. NaN without any. */
+double centroid_cosine(const MetaPage &meta)
+{
+	double sum = 0, rows = 0;
+	for (const Segment &segment : meta.segments.all())
+		if (meta.kind() == ValueKind::kMultivector && segment.terms > 0) {
+			sum += segment.centroid_cosine * static_cast<double>(segment.postings);
+			rows += static_cast<double>(segment.postings);
+		}
+	return rows > 0 ? sum / rows : NAN;
+}
+
 Datum describe_index(Relation index, TupleDesc descriptor)
 {
 	const PageCounts counts = count_pages(index);
@@ -44,8 +58,10 @@ Datum describe_index(Relation index, TupleDesc descriptor)
 		Int64GetDatum(counts.retired),
 		Int64GetDatum(counts.free),
 		Int64GetDatum(counts.unlisted()),
+		Float8GetDatum(centroid_cosine(meta)),
 	};
 	bool nulls[lengthof(values)] = {};
+	nulls[lengthof(values) - 1] = std::isnan(centroid_cosine(meta));
 	if (descriptor->natts != lengthof(values))
 		elog(ERROR, "inverted_stats is declared with %d columns", descriptor->natts);
 	return HeapTupleGetDatum(heap_form_tuple(BlessTupleDesc(descriptor), values, nulls));

@@ -5,6 +5,8 @@
 
 extern "C" {
 #include "access/reloptions.h"
+#include "utils/guc.h"
+#include "utils/lsyscache.h"
 }
 
 namespace vecext::inverted {
@@ -12,6 +14,7 @@ namespace vecext::inverted {
 namespace {
 
 constexpr int kDefaultBacklog = 1000, kLargestBacklog = 1000000;
+constexpr int kDefaultCandidates = 1000, kMostCandidates = 1000000000;
 
 struct InvertedOptions {
 	int32 vl_len_;
@@ -20,16 +23,22 @@ struct InvertedOptions {
 
 relopt_kind inverted_kind;
 
-Datum tell_similarity(FunctionCallInfo fcinfo, postings::Similarity similarity)
+Datum tell_traits(FunctionCallInfo fcinfo, ValueKind kind, postings::Similarity similarity)
 {
-	*reinterpret_cast<postings::Similarity *>(PG_GETARG_POINTER(0)) = similarity;
+	*reinterpret_cast<OpclassTraits *>(PG_GETARG_POINTER(0)) = {kind, similarity};
 	return PG_GETARG_DATUM(0);
 }
 
 } /* namespace */
 
+int inverted_candidates = kDefaultCandidates;
+
 void define_inverted_options()
 {
+	DefineCustomIntVariable("inverted.candidates", "Sets how many multivectors a search compares by their codes.",
+							"More give a better recall and take longer.", &inverted_candidates, kDefaultCandidates, 1,
+							kMostCandidates, PGC_USERSET, GUC_EXPLAIN, nullptr, nullptr, nullptr);
+	MarkGUCPrefixReserved("inverted");
 	inverted_kind = add_reloption_kind();
 	add_int_reloption(inverted_kind, "pending_limit", "Number of rows that wait before they are merged into a segment",
 					  kDefaultBacklog, 0, kLargestBacklog, ShareUpdateExclusiveLock);
@@ -51,21 +60,39 @@ uint64 option_pending_limit(Relation index)
 	return options != nullptr ? options->pending_limit : kDefaultBacklog;
 }
 
-postings::Similarity opclass_similarity(Relation index)
+OpclassTraits opclass_traits(Relation index)
 {
-	postings::Similarity similarity{};
-	FunctionCall1(index_getprocinfo(index, 1, kSimilarityProc), PointerGetDatum(&similarity));
-	return similarity;
+	OpclassTraits traits = {};
+	FunctionCall1(index_getprocinfo(index, 1, kTraitsProc), PointerGetDatum(&traits));
+	return traits;
 }
 
-} /* namespace vecext::inverted */
+OpclassTraits opclass_traits(const IndexOptInfo *index)
+{
+	OpclassTraits traits = {};
+	const Oid type = index->opcintype[0];
+	OidFunctionCall1(get_opfamily_proc(index->opfamily[0], type, type, kTraitsProc), PointerGetDatum(&traits));
+	return traits;
+}
 
 VECEXT_FUNCTION(inverted_sparsevec_ip_traits)
 {
-	return vecext::inverted::tell_similarity(fcinfo, vecext::postings::Similarity::kInnerProduct);
+	return tell_traits(fcinfo, ValueKind::kSparse, postings::Similarity::kInnerProduct);
 }
 
 VECEXT_FUNCTION(inverted_sparsevec_cosine_traits)
 {
-	return vecext::inverted::tell_similarity(fcinfo, vecext::postings::Similarity::kCosine);
+	return tell_traits(fcinfo, ValueKind::kSparse, postings::Similarity::kCosine);
 }
+
+VECEXT_FUNCTION(inverted_multivec_ip_traits)
+{
+	return tell_traits(fcinfo, ValueKind::kMultivector, postings::Similarity::kInnerProduct);
+}
+
+VECEXT_FUNCTION(inverted_multivec_cosine_traits)
+{
+	return tell_traits(fcinfo, ValueKind::kMultivector, postings::Similarity::kCosine);
+}
+
+} /* namespace vecext::inverted */

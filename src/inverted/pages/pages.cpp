@@ -32,7 +32,7 @@ void check_meta_page(Relation index, Page page)
 	const MetaPage &meta = *content_of<MetaPage>(page);
 	if (!has_stamp(page, kMetaPage, 0) || meta.magic != kMetaMagic)
 		raise_if_damaged(index, Status::error(ErrorKind::kCorruption, "block 0 is not a metapage"));
-	if (meta.version != kFormatVersion || meta.feature_flags != 0)
+	if (meta.version != kFormatVersion || (meta.feature_flags & ~kMultivectorFlag) != 0)
 		ereport(
 			ERROR,
 			(errcode(ERRCODE_FEATURE_NOT_SUPPORTED),

@@ -19,6 +19,10 @@ constexpr uint32 kMetaMagic = 0x56454e49; /* "VENI" */
 constexpr uint32 kFormatVersion = 1;
 constexpr uint16 kPageId = 0xe4d6; /* the last bytes of every page, for pg_filedump and the like */
 constexpr uint32 kMaxSegments = 32;
+/* A feature flag: the index holds multivectors instead of sparse vectors. */
+constexpr uint32 kMultivectorFlag = 1;
+
+enum class ValueKind : uint8 { kSparse, kMultivector };
 
 using postings::PageKind;
 using postings::Segment;
@@ -62,6 +66,14 @@ struct PendingPiece {
 };
 static_assert(sizeof(PendingPiece) == 12);
 
+/* A multivector's piece has this in place of keys and values, and then its part of the codes, padded
+ * to `count` elements. Its `first` is 0, and its `total` is the number of dimensions. */
+struct CodePiece {
+	uint32 first; /* bytes in earlier pieces, a multiple of kElementBytes */
+	uint32 total; /* bytes of the row */
+};
+static_assert(sizeof(CodePiece) == PendingPiece::kElementBytes);
+
 struct SegmentList {
 	uint64 count;
 	Segment entries[kMaxSegments];
@@ -86,7 +98,7 @@ constexpr int64 kNoDimensions = 0, kMixedDimensions = -1;
 struct MetaPage {
 	uint32 magic;
 	uint32 version;
-	uint32 feature_flags; /* none so far; a reader refuses those that it does not know */
+	uint32 feature_flags; /* a reader refuses those that it does not know */
 	postings::Similarity similarity;
 	uint8 unused[3];
 	int64 dimensions;   /* of all vectors since the build, deleted ones included; or one of the two constants */
@@ -99,6 +111,11 @@ struct MetaPage {
 	PendingPlace retired_head;   /* `head` before the last merge, until the pages between them are freed */
 	SegmentList segments;        /* in the order in which they were finished */
 	SegmentList retired;         /* replaced by the last merge; kept for the scans that are under way */
+
+	ValueKind kind() const
+	{
+		return (feature_flags & kMultivectorFlag) != 0 ? ValueKind::kMultivector : ValueKind::kSparse;
+	}
 };
 static_assert(sizeof(MetaPage) == 4224);
 
@@ -130,6 +147,11 @@ inline ItemPointerData tid_of(postings::Row row)
 inline postings::Row row_of(const ItemPointerData &tid)
 {
 	return {ItemPointerGetBlockNumberNoCheck(&tid), tid.ip_posid};
+}
+/* Sorts like the row's address. */
+inline uint64 address_of(postings::Row row)
+{
+	return uint64{row.block} << 16 | row.offset;
 }
 inline uint32 live_rows(const Segment &segment)
 {

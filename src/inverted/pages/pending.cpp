@@ -25,8 +25,10 @@ Status check_pending_page(Page page, const PendingPlace &place)
 } /* namespace */
 
 PendingReader::PendingReader(Relation index, const MetaPage &meta)
-	: index_(index), context_(CurrentMemoryContext), blocks_(meta.blocks), at_(meta.head), tail_(meta.tail)
+	: index_(index), context_(CurrentMemoryContext), kind_(meta.kind()), blocks_(meta.blocks), at_(meta.head),
+	  tail_(meta.tail)
 {
+	codes_.init(pg::context_arena(context_), 0);
 	load_page();
 }
 
@@ -35,7 +37,8 @@ bool PendingReader::next(PendingRow *row)
 	while (const PendingPiece *piece = next_piece()) {
 		row->place = at_;
 		at_.offset += piece->bytes();
-		if (assemble(*piece, &row->vector)) {
+		*static_cast<ValueContent *>(row) = {};
+		if (kind_ == ValueKind::kSparse ? assemble(*piece, &row->vector) : assemble(*piece, row)) {
 			row->entry = postings::read_row(piece->row, 0);
 			return true;
 		}
@@ -68,12 +71,25 @@ const PendingPiece *PendingReader::next_piece()
 			return nullptr;
 	}
 	const auto *piece = content_of<PendingPiece>(page_.data, at_.offset);
-	if (at_.offset + piece->bytes() <= content_size(page_.data) && piece->total <= kMaxSparseElements &&
-		piece->first + piece->count <= piece->total && (piece->first == 0 || piece->first == assembled_))
+	if (at_.offset + piece->bytes() <= content_size(page_.data) && is_valid_piece(*piece))
 		return piece;
 	status_ =
 		Status::error(ErrorKind::kCorruption, "pending block %u has a malformed row at byte %u", at_.block, at_.offset);
 	return nullptr;
+}
+
+bool PendingReader::is_valid_piece(const PendingPiece &piece) const
+{
+	if (kind_ == ValueKind::kSparse)
+		return piece.total <= kMaxSparseElements && piece.first + piece.count <= piece.total &&
+			   (piece.first == 0 || piece.first == assembled_);
+	if (piece.count == 0)
+		return piece.total == 0;
+	const auto &part = *reinterpret_cast<const CodePiece *>(&piece + 1);
+	const Size row_bytes = multivector::coded_row_bytes(piece.total);
+	return piece.count > 1 && part.total % row_bytes == 0 &&
+		   multivector::check_shape(static_cast<int64>(part.total / row_bytes), piece.total).is_ok() &&
+		   (part.first == 0 || (part.first == assembled_bytes_ && part.total == codes_.size()));
 }
 
 /* True when the piece completes a row. A failed insertion can leave the first pieces of a row
@@ -96,6 +112,28 @@ bool PendingReader::assemble(const PendingPiece &piece, postings::VectorView *ve
 	assembled_ = piece.first + piece.count;
 	*vector = {keys_, values_, assembled_};
 	return assembled_ == piece.total;
+}
+
+/* The same for a multivector. */
+bool PendingReader::assemble(const PendingPiece &piece, PendingRow *row)
+{
+	assembled_bytes_ = 0;
+	if (piece.count == 0)
+		return true;
+	const auto &part = *reinterpret_cast<const CodePiece *>(&piece + 1);
+	if (part.first == 0) {
+		codes_start_ = row->place;
+		codes_.clear();
+		codes_.resize(part.total);
+	}
+	const auto size =
+		static_cast<uint32>(Min((piece.count - 1) * PendingPiece::kElementBytes, part.total - part.first));
+	memcpy(codes_.begin() + part.first, &part + 1, size);
+	row->codes = {codes_.begin(), static_cast<uint32>(part.total / multivector::coded_row_bytes(piece.total)),
+				  piece.total};
+	if (part.first + size < part.total)
+		assembled_bytes_ = part.first + size;
+	return assembled_bytes_ == 0;
 }
 
 Backlog read_backlog(Relation index)

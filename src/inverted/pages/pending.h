@@ -3,13 +3,13 @@
  */
 #pragma once
 
-#include "inverted/pages/pages.h"
+#include "inverted/pages/indexed_value.h"
 
 namespace vecext::inverted {
 
-struct PendingRow {
-	postings::RowEntry entry;    /* may be removed, killed, NULL or empty */
-	postings::VectorView vector; /* as the table has it; valid until the next row is read */
+/* Its content is valid until the next row is read. A sparse vector is as the table has it. */
+struct PendingRow : ValueContent {
+	postings::RowEntry entry; /* may be removed, killed, NULL or empty */
 	PendingPlace place;
 };
 
@@ -17,31 +17,37 @@ struct PendingRow {
  * pages and keeps no pin. An error may jump over it. */
 class PendingReader {
 public:
-	/* Takes 128 kB from the current memory context if it meets a row of several pieces. */
+	/* Takes memory for the longest row from the current memory context if it meets one of several pieces. */
 	PendingReader(Relation index, const MetaPage &meta);
 
 	/* False at the end and after a failure: see status(). */
 	bool next(PendingRow *row);
 	/* postings::is_missing_page() holds if a page was reused. */
 	const Status &status() const { return status_; }
-	/* Behind the row that was read last. */
-	const PendingPlace &position() const { return at_; }
+	/* Behind the row that was read last, and before the pieces of an unfinished multivector. */
+	const PendingPlace &position() const { return status_.is_ok() && assembled_bytes_ > 0 ? codes_start_ : at_; }
 	/* At the end: the number of rows ever appended, as the last page has it. */
 	uint64 rows_appended() { return content_of<PendingHeader>(page_.data)->rows; }
 
 private:
 	bool load_page();
 	const PendingPiece *next_piece();
+	bool is_valid_piece(const PendingPiece &piece) const;
 	bool assemble(const PendingPiece &piece, postings::VectorView *vector);
+	bool assemble(const PendingPiece &piece, PendingRow *row);
 
 	Relation index_;
 	MemoryContext context_;
+	ValueKind kind_;
 	uint64 blocks_;
 	PendingPlace at_, tail_;
 	Status status_;
 	uint32 *keys_ = nullptr; /* of a row of several pieces */
 	float *values_ = nullptr;
 	uint32 assembled_ = 0;
+	ArenaVector<uint8> codes_; /* of a multivector; it has the size of the whole row */
+	uint32 assembled_bytes_ = 0;
+	PendingPlace codes_start_ = {};
 	PGAlignedBlock page_;
 };
 

@@ -4,11 +4,12 @@
 #include "inverted/pages/segment_reader.h"
 
 #include "pg/injection.h"
+#include "vecext/multivector/inspect.h"
 
 namespace vecext::inverted {
 
 SegmentReader::SegmentReader(Relation index, const MetaPage &meta, BufferAccessStrategy strategy)
-	: index_(index), blocks_(meta.blocks), strategy_(strategy),
+	: index_(index), kind_(meta.kind()), blocks_(meta.blocks), strategy_(strategy),
 	  recent_(strategy == nullptr ? pg::recent_buffers(index) : nullptr)
 {
 }
@@ -51,6 +52,8 @@ Status list_blocks(SegmentReader &reader, const Segment &segment, ArenaVector<Bl
 		void visit(postings::Block block, PageKind) override { list->push_back(block); }
 	} collector;
 	collector.list = blocks;
+	if (reader.kind() == ValueKind::kMultivector)
+		return multivector::visit_pages(reader, segment, collector);
 	return postings::visit_pages(reader, segment, collector);
 }
 

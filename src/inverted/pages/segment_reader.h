@@ -18,11 +18,13 @@ public:
 	void release() override;
 	void prefetch(postings::Block block, size_t offset) noexcept override;
 
+	ValueKind kind() const { return kind_; }
 	/* The block that was asked for last, or InvalidBlockNumber. */
 	BlockNumber last_block() const { return last_block_; }
 
 private:
 	Relation index_;
+	ValueKind kind_;
 	uint64 blocks_;
 	BufferAccessStrategy strategy_;
 	pg::RecentBuffers *recent_;
@@ -30,7 +32,7 @@ private:
 	BlockNumber last_block_ = InvalidBlockNumber;
 };
 
-/* Appends the blocks of a segment to `blocks`. It reads nearly all of them. */
+/* Appends the blocks of a segment to `blocks`. Of sparse vectors it reads nearly all of them. */
 Status list_blocks(SegmentReader &reader, const Segment &segment, ArenaVector<BlockNumber> *blocks);
 
 /* A copy of a page of a row map. */

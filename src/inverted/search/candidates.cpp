@@ -21,11 +21,6 @@ namespace {
 
 static_assert(std::is_trivially_destructible_v<CandidateStream>);
 
-uint64 sortable_row(postings::Row row)
-{
-	return uint64{row.block} << 16 | row.offset;
-}
-
 constexpr auto kHasGreaterBound = [](const Candidate &a, const Candidate &b) { return b.bound < a.bound; };
 
 } /* namespace */
@@ -42,9 +37,7 @@ void kill_candidate(Relation index, const Candidate &candidate)
 
 CandidateStream *CandidateStream::open(Relation index, Snapshot snapshot, const IndexedValue &query)
 {
-	/* VACUUM may give a candidate's place to a new row, which other snapshots could see. */
-	if (!IsMVCCSnapshot(snapshot))
-		elog(ERROR, "non-MVCC snapshots are not supported with inverted");
+	check_search_snapshot(snapshot);
 	auto *stream = new (palloc(sizeof(CandidateStream))) CandidateStream(index, snapshot, query);
 	retry_after_merges(index, stream->meta_, stream->open_segments(), [stream] { return stream->open_segments(); });
 	return stream;
@@ -99,7 +92,7 @@ Status CandidateStream::start_sources()
 bool CandidateStream::accepts(postings::Row row) const
 {
 	return (options_.accept == nullptr || options_.accept(options_.context, row)) &&
-		   !std::binary_search(taken_.begin(), taken_.begin() + taken_before_, sortable_row(row));
+		   !std::binary_search(taken_.begin(), taken_.begin() + taken_before_, address_of(row));
 }
 
 Status CandidateStream::score_pending()
@@ -190,7 +183,7 @@ Candidate CandidateStream::take()
 	} else {
 		state_ = Document::kUnread;
 	}
-	taken_.push_back(sortable_row(candidate.row));
+	taken_.push_back(address_of(candidate.row));
 	return candidate;
 }
 

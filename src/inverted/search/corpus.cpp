@@ -16,6 +16,7 @@ extern "C" {
 #include "utils/rls.h"
 }
 
+#include "inverted/pages/options.h"
 #include "inverted/search/cost.h"
 #include "inverted/search/frequencies.h"
 
@@ -41,6 +42,9 @@ void check_countable(Relation index)
 {
 	if (index->rd_indam->amcostestimate != inverted_cost_estimate)
 		raise_not_inverted(RelationGetRelid(index));
+	if (opclass_traits(index).kind != ValueKind::kSparse)
+		ereport(ERROR, (errcode(ERRCODE_WRONG_OBJECT_TYPE),
+						errmsg("\"%s\" is not an index of sparse vectors", RelationGetRelationName(index))));
 	if (RELATION_IS_OTHER_TEMP(index))
 		ereport(ERROR,
 				(errcode(ERRCODE_FEATURE_NOT_SUPPORTED), errmsg("cannot access temporary indexes of other sessions")));

@@ -13,6 +13,7 @@
 
 #include "inverted/pages/indexed_value.h"
 #include "inverted/pages/pending.h"
+#include "inverted/search/max_sim_search.h"
 
 extern "C" {
 #include "optimizer/cost.h"
@@ -67,6 +68,20 @@ PassSize size_of_pass(const IndexPath *path)
 	return size;
 }
 
+/* The distance operators of multivec declare this cost, and the other steps are measured against it. */
+constexpr double kOperatorsPerMaxSim = 1000, kOperatorsPerCodes = 150, kOperatorsPerSet = 3;
+
+void cost_max_sim_scan(const IndexOptInfo *info, Cost *startup_cost, Cost *total_cost, double *pages)
+{
+	const double rows = std::max(info->tuples, 1.0), compared = std::min<double>(rows, inverted_candidates);
+	const double measured = std::min<double>(rows, kUsualMaxSimRows);
+	const double operators =
+		kOperatorsToOpen + rows * kOperatorsPerSet + compared * kOperatorsPerCodes + measured * kOperatorsPerMaxSim;
+	*pages = info->pages * compared / rows;
+	*startup_cost = operators * cpu_operator_cost;
+	*total_cost = *startup_cost + (rows - compared) * kOperatorsPerCodes * cpu_operator_cost;
+}
+
 } /* namespace */
 
 void inverted_cost_estimate(PlannerInfo *root, IndexPath *path, double, Cost *startup_cost, Cost *total_cost,
@@ -81,6 +96,8 @@ void inverted_cost_estimate(PlannerInfo *root, IndexPath *path, double, Cost *st
 		pg::disable_index_path(path);
 		return;
 	}
+	if (opclass_traits(info).kind == ValueKind::kMultivector)
+		return cost_max_sim_scan(info, startup_cost, total_cost, pages);
 	const PassSize pass = size_of_pass(path);
 	*pages = 2 * pass.lookups + pass.postings / kPostingsPerPage;
 	const double uncached = 1 - std::min(effective_cache_size / std::max<double>(info->pages, 1), 1.0);

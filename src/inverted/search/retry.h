@@ -1,5 +1,5 @@
 /*
- * retry.h: starts a read again when a merge has reused a page under it.
+ * retry.h: how a search copes with VACUUM and merges, which do not wait for it.
  */
 #pragma once
 
@@ -8,9 +8,17 @@
 
 extern "C" {
 #include "access/xlog.h"
+#include "utils/snapmgr.h"
 }
 
 namespace vecext::inverted {
+
+/* VACUUM may give a candidate's place to a new row, which other snapshots could see. */
+inline void check_search_snapshot(Snapshot snapshot)
+{
+	if (!IsMVCCSnapshot(snapshot))
+		elog(ERROR, "non-MVCC snapshots are not supported with inverted");
+}
 
 /* `status` is the result of a read that began with `meta`. While a merge is to blame for its failure,
  * this renews `meta` and calls `read`, which returns a Status. Other failures raise an error. */

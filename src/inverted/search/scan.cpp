@@ -7,6 +7,7 @@
 #include "inverted/search/scan.h"
 
 #include "inverted/search/cost.h"
+#include "inverted/search/max_sim_scan.h"
 #include "inverted/search/nearest_rows.h"
 #include "pages/heap_values.h"
 #include "pg/snapshot_age.h"
@@ -21,7 +22,9 @@ namespace {
 
 struct OrderedScan {
 	pages::HeapValues *table; /* null until the first search */
+	uint32 expected_rows;     /* 0: unknown */
 	MemoryContext context;    /* of the rest, until the next rescan */
+	MaxSimScan *max_sim;      /* of multivectors, in place of all that follows */
 	IndexedValue query;
 	CandidateStream *stream; /* null until a row is asked for */
 	NearestRows nearest;
@@ -44,8 +47,17 @@ void restart_ordered_scan(IndexScanDesc scan, ScanKey, int, ScanKey orderbys, in
 	if (orderbys != nullptr && scan->numberOfOrderBys > 0)
 		memmove(scan->orderByData, orderbys, scan->numberOfOrderBys * sizeof(ScanKeyData));
 	MemoryContextReset(state->context);
+	state->max_sim = nullptr;
 	state->stream = nullptr;
 	state->has_unchecked = false;
+}
+
+void open_stream(IndexScanDesc scan, OrderedScan *state)
+{
+	state->query = indexed_value(scan->orderByData->sk_argument, (scan->orderByData->sk_flags & SK_ISNULL) != 0);
+	state->stream = CandidateStream::open(scan->indexRelation, scan->xs_snapshot, state->query);
+	state->stream->start({});
+	state->nearest.init(state->context);
 }
 
 void open_candidates(IndexScanDesc scan, OrderedScan *state)
@@ -58,10 +70,10 @@ void open_candidates(IndexScanDesc scan, OrderedScan *state)
 	if (state->table == nullptr)
 		state->table = pages::open_heap_values(scan->heapRelation, scan->indexRelation, scan->xs_snapshot);
 	MemoryContextSwitchTo(state->context);
-	state->query = indexed_value(scan->orderByData->sk_argument, (scan->orderByData->sk_flags & SK_ISNULL) != 0);
-	state->stream = CandidateStream::open(scan->indexRelation, scan->xs_snapshot, state->query);
-	state->stream->start({});
-	state->nearest.init(state->context);
+	if (opclass_traits(scan->indexRelation).kind == ValueKind::kMultivector)
+		state->max_sim = MaxSimScan::open(scan, state->table, state->expected_rows);
+	else
+		open_stream(scan, state);
 	MemoryContextSwitchTo(caller);
 }
 
@@ -98,7 +110,7 @@ bool next_in_order(OrderedScan *state, ItemPointerData *tid)
 bool get_ordered_tuple(IndexScanDesc scan, ScanDirection)
 {
 	auto *state = static_cast<OrderedScan *>(scan->opaque);
-	if (state->stream == nullptr)
+	if (state->stream == nullptr && state->max_sim == nullptr)
 		open_candidates(scan, state);
 	else if (ItemPointerIsValid(&scan->xs_heaptid))
 		pg::check_snapshot_age(scan->heapRelation, ItemPointerGetBlockNumber(&scan->xs_heaptid), scan->xs_snapshot);
@@ -107,6 +119,8 @@ bool get_ordered_tuple(IndexScanDesc scan, ScanDirection)
 	state->has_unchecked = false;
 	scan->xs_recheck = scan->xs_recheckorderby = false;
 	ItemPointerSetInvalid(&scan->xs_heaptid);
+	if (state->max_sim != nullptr)
+		return state->max_sim->next(&scan->xs_heaptid);
 	return next_in_order(state, &scan->xs_heaptid);
 }
 
@@ -120,6 +134,11 @@ void end_ordered_scan(IndexScanDesc scan)
 }
 
 } /* namespace */
+
+void expect_rows(IndexScanDesc scan, uint32 rows)
+{
+	static_cast<OrderedScan *>(scan->opaque)->expected_rows = rows;
+}
 
 void set_scan_callbacks(IndexAmRoutine *routine)
 {

@@ -1,7 +1,7 @@
 /*
  * scan.h: the index scan for ORDER BY column <op> query.
  *
- * It returns every row of the index, in the order of a sort.
+ * Of sparse vectors it returns every row, in the order of a sort. Of multivectors it may miss some.
  */
 #pragma once
 
@@ -11,5 +11,8 @@ namespace vecext::inverted {
 
 /* Sets the functions for scans and their cost. */
 void set_scan_callbacks(IndexAmRoutine *routine);
+
+/* Tells a scan that has not begun how many rows will be read. */
+void expect_rows(IndexScanDesc scan, uint32 rows);
 
 } /* namespace vecext::inverted */

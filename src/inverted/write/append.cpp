@@ -15,31 +15,77 @@ namespace {
 constexpr uint32 kMostPieceElements =
 	(postings::kPageBytes - sizeof(PendingHeader) - sizeof(PendingPiece)) / PendingPiece::kElementBytes;
 
-PendingPiece whole_row(postings::Row row, const IndexedValue &value)
-{
-	using postings::RowEntry;
-	RowEntry entry = {row.block, row.offset};
-	if (value.vector.count == 0)
-		entry.bits |= value.is_null() ? RowEntry::kNull : RowEntry::kEmpty;
-	PendingPiece piece = {};
-	postings::write_row(piece.row, 0, entry);
-	piece.count = piece.total = value.vector.count;
-	return piece;
-}
+constexpr Size kElementBytes = PendingPiece::kElementBytes;
 
-bool piece_fits(Buffer tail, const PendingPiece &piece)
-{
-	return content_size(BufferGetPage(tail)) + piece.bytes() <= postings::kPageBytes;
-}
+/* Cuts a row into the pieces that pending pages hold. */
+class RowCutter {
+public:
+	RowCutter(postings::Row row, const IndexedValue &value) : value_(value)
+	{
+		using postings::RowEntry;
+		RowEntry entry = {row.block, row.offset};
+		if (value.vector.count == 0 && !has_codes())
+			entry.bits |= value.is_null() ? RowEntry::kNull : RowEntry::kEmpty;
+		postings::write_row(piece_.row, 0, entry);
+		piece_.total = has_codes() ? value.codes.dimensions : value.vector.count;
+	}
 
-void put_piece(Page page, const PendingPiece &piece, const postings::VectorView &vector)
-{
-	append_content(page, &piece, sizeof piece);
-	append_content(page, vector.keys + piece.first, piece.count * sizeof(uint32));
-	append_content(page, vector.values + piece.first, piece.count * sizeof(float));
-	if (piece.first + piece.count == piece.total)
-		content_of<PendingHeader>(page)->rows++;
-}
+	bool is_done() const { return is_done_; }
+	bool fits_whole(Page page) const { return sizeof piece_ + elements_left() * kElementBytes <= room_on(page); }
+	/* A sparse vector is cut only if no page can hold it. Codes usually take a page or more, so they fill any gap. */
+	bool fits_next(Page page) const
+	{
+		const Size least = has_codes() ? 2 : Min(elements_left(), Size{kMostPieceElements});
+		return sizeof piece_ + least * kElementBytes <= room_on(page);
+	}
+
+	void put_next(Page page)
+	{
+		const Size left = elements_left();
+		piece_.count = Min(left, (room_on(page) - sizeof piece_) / kElementBytes);
+		append_content(page, &piece_, sizeof piece_);
+		if (has_codes())
+			put_codes(page);
+		else
+			put_elements(page);
+		is_done_ = piece_.count == left;
+		if (is_done_)
+			content_of<PendingHeader>(page)->rows++;
+	}
+
+private:
+	static Size room_on(Page page) { return postings::kPageBytes - content_size(page); }
+	bool has_codes() const { return value_.codes.rows > 0; }
+	Size elements_left() const
+	{
+		if (!has_codes())
+			return value_.vector.count - piece_.first;
+		return (sizeof(CodePiece) + value_.codes.size() - code_bytes_ + kElementBytes - 1) / kElementBytes;
+	}
+
+	void put_elements(Page page)
+	{
+		append_content(page, value_.vector.keys + piece_.first, piece_.count * sizeof(uint32));
+		append_content(page, value_.vector.values + piece_.first, piece_.count * sizeof(float));
+		piece_.first += piece_.count;
+	}
+
+	void put_codes(Page page)
+	{
+		const CodePiece part = {code_bytes_, static_cast<uint32>(value_.codes.size())};
+		const Size room = piece_.count * kElementBytes - sizeof part, size = Min(room, part.total - part.first);
+		const uint8 zeros[kElementBytes] = {};
+		append_content(page, &part, sizeof part);
+		append_content(page, value_.codes.bytes + part.first, size);
+		append_content(page, zeros, room - size);
+		code_bytes_ += size;
+	}
+
+	const IndexedValue &value_;
+	PendingPiece piece_ = {};
+	uint32 code_bytes_ = 0; /* in earlier pieces */
+	bool is_done_ = false;
+};
 
 /* The metapage and the last pending page, both locked. */
 struct ChainEnd {
@@ -67,19 +113,20 @@ struct ChainEnd {
 
 void note_dimensions(const ChainEnd &end, const IndexedValue &value)
 {
+	check_fits_dimensions(end.index, end.meta().dimensions, value);
 	PageChange change(end.index);
 	content_of<MetaPage>(change.edit(end.meta_buffer))->dimensions = dimensions_with(end.meta().dimensions, value);
 	change.finish();
 }
 
-void put_on_tail(const ChainEnd &end, const PendingPiece &piece, const postings::VectorView &vector)
+void put_on_tail(const ChainEnd &end, RowCutter &cutter)
 {
 	PageChange change(end.index);
-	put_piece(change.edit(end.tail), piece, vector);
+	cutter.put_next(change.edit(end.tail));
 	change.finish();
 }
 
-void put_on_new_page(ChainEnd &end, const PendingPiece &piece, const postings::VectorView &vector)
+void put_on_new_page(ChainEnd &end, RowCutter &cutter)
 {
 	const Buffer buffer = take_page(end.index, end.meta(), 0);
 	PageChange change(end.index);
@@ -89,7 +136,7 @@ void put_on_new_page(ChainEnd &end, const PendingPiece &piece, const postings::V
 	meta.tail.block = stamp_of(full)->next = BufferGetBlockNumber(buffer);
 	meta.blocks = Max(meta.blocks, uint64{meta.tail.block} + 1);
 	init_pending_page(page, meta.tail.number, content_of<PendingHeader>(full)->rows);
-	put_piece(page, piece, vector);
+	cutter.put_next(page);
 	change.finish();
 	UnlockReleaseBuffer(end.tail);
 	end.tail = buffer;
@@ -99,24 +146,22 @@ void put_on_new_page(ChainEnd &end, const PendingPiece &piece, const postings::V
 
 BacklogChange append_row(Relation index, postings::Row row, const IndexedValue &value)
 {
-	PendingPiece piece = whole_row(row, value);
+	RowCutter cutter(row, value);
 	ChainEnd end = {index, InvalidBuffer, InvalidBuffer};
 	end.lock(BUFFER_LOCK_SHARE);
-	if (!piece_fits(end.tail, piece) || !end.knows_dimensions(value)) {
+	if (!cutter.fits_whole(BufferGetPage(end.tail)) || !end.knows_dimensions(value)) {
 		end.unlock();
 		end.lock(BUFFER_LOCK_EXCLUSIVE);
 	}
 	if (!end.knows_dimensions(value))
 		note_dimensions(end, value);
 	const Backlog before = end.backlog();
-	do {
-		piece.count = Min(value.vector.count - piece.first, kMostPieceElements);
-		if (piece_fits(end.tail, piece))
-			put_on_tail(end, piece, value.vector);
+	while (!cutter.is_done()) {
+		if (cutter.fits_next(BufferGetPage(end.tail)))
+			put_on_tail(end, cutter);
 		else
-			put_on_new_page(end, piece, value.vector);
-		piece.first += piece.count;
-	} while (piece.first < piece.total);
+			put_on_new_page(end, cutter);
+	}
 	const Backlog after = end.backlog();
 	end.unlock();
 	return {before, after};

@@ -8,9 +8,9 @@
 #include "inverted/pages/segment_reader.h"
 #include "inverted/write/free_pages.h"
 #include "inverted/write/scratch_pages.h"
+#include "inverted/write/segment_builder.h"
 #include "pg/arena.h"
 #include "pg/injection.h"
-#include "vecext/postings/build.h"
 
 namespace vecext::inverted {
 
@@ -64,8 +64,8 @@ public:
 			all[count++] = {&reader, inputs.entries[i - 1]};
 		if (extra != nullptr)
 			all[count++] = *extra;
-		const Result<Segment> merged =
-			postings::merge_segments(pg::context_arena(CurrentMemoryContext), {all, count}, *this, number_);
+		const Result<Segment> merged = merge_inputs(pg::context_arena(CurrentMemoryContext), reader.kind(),
+													{all, count}, *this, number_, SegmentUse::kSearched);
 		if (!merged.is_ok())
 			raise_if_damaged(index_, merged.status());
 		return merged.value();
@@ -113,6 +113,18 @@ public:
 	void write(postings::Block block, PageKind kind, const uint8_t *content, size_t size) override
 	{
 		SegmentWriter::write(block, kind, content, size);
+		count_page();
+	}
+
+	void report_progress() override
+	{
+		check_interrupts();
+		count_page();
+	}
+
+private:
+	void count_page()
+	{
 		if (++written_ % kPagesBetweenFlushes != 0)
 			return;
 		PAUSE_POINT("inverted_compact");
@@ -122,7 +134,6 @@ public:
 			flush_beside(index_, inputs_);
 	}
 
-private:
 	static constexpr uint64 kPagesBetweenFlushes = 256;
 
 	const SegmentList &inputs_;
@@ -140,26 +151,22 @@ template <class Work> void in_merge_context(Work work)
 }
 
 /* Returns the number of rows read. Killed rows stay, because a standby may still see them. */
-uint64 fill_builder(postings::Builder &builder, PendingReader &reader)
+uint64 fill_builder(SegmentBuilder &builder, PendingReader &reader)
 {
 	uint64 rows = 0;
 	for (PendingRow row; !builder.is_full() && reader.next(&row); rows++) {
-		if (row.entry.is_removed())
-			continue;
-		if (row.entry.is_null())
-			builder.add_null(row.entry.row());
-		else
-			builder.add(row.entry.row(), row.vector);
+		if (!row.entry.is_removed())
+			builder.add(row.entry.row(), row, row.entry.is_null());
 	}
 	return rows;
 }
 
-Segment write_flush(SegmentWriter &writer, postings::Builder &builder, const SegmentList &inputs, Size memory)
+Segment write_flush(SegmentWriter &writer, SegmentBuilder &builder, const SegmentList &inputs, Size memory)
 {
 	if (inputs.count == 0)
-		return builder.write(writer, writer.number());
+		return builder.write(writer, writer.number(), SegmentUse::kSearched);
 	ScratchPages scratch(memory);
-	const postings::MergeInput fresh = {&scratch, builder.write(scratch, 0)};
+	const postings::MergeInput fresh = {&scratch, builder.write(scratch, 0, SegmentUse::kTemporary)};
 	const Segment segment = writer.merge(inputs, &fresh);
 	scratch.close();
 	return segment;
@@ -174,8 +181,7 @@ void flush_once(Relation index, const SegmentList &claimed, Flushed *total)
 {
 	const Size quarter = static_cast<Size>(maintenance_work_mem) * 1024 / 4;
 	const MetaPage before = read_meta(index);
-	postings::Builder &builder =
-		*postings::Builder::create(pg::context_arena(CurrentMemoryContext), before.similarity, 3 * quarter);
+	SegmentBuilder builder(pg::context_arena(CurrentMemoryContext), traits_of(before), 3 * quarter);
 	PendingReader reader(index, before);
 	const uint64 rows = fill_builder(builder, reader);
 	raise_if_damaged(index, reader.status());

@@ -9,11 +9,19 @@ extern "C" {
 
 #include "search/plan/rows_wanted.h"
 #include "hnsw/access_method.h"
+#include "inverted/pages/options.h"
 #include "inverted/search/cost.h"
 
 namespace vecext::search {
 
 namespace {
+
+bool is_inverted_of(const IndexOptInfo *index, inverted::ValueKind kind)
+{
+	return reinterpret_cast<void *>(index->amcostestimate) ==
+			   reinterpret_cast<void *>(inverted::inverted_cost_estimate) &&
+		   inverted::opclass_traits(index).kind == kind;
+}
 
 /* Constants may differ in their type modifier alone. */
 bool is_same_query(Expr *a, Expr *b)
@@ -25,10 +33,11 @@ bool is_same_query(Expr *a, Expr *b)
 		   datum_image_eq(first->constvalue, second->constvalue, false, -1);
 }
 
-/* An inverted index must miss no row. After several operations, rounding can have moved a bound anywhere. */
+/* An index of sparse vectors must miss no row. After several operations, rounding can have moved a bound anywhere. */
 bool match_usable_range(PlannerInfo *root, IndexOptInfo *index, Expr *condition, DistanceRange *range)
 {
-	return match_distance_range(root, index, condition, range) && (range->form.steps <= 1 || !is_inverted(index));
+	return match_distance_range(root, index, condition, range) &&
+		   (range->form.steps <= 1 || !is_sparse_inverted(index));
 }
 
 /* Prefers a bound that is known to have the query of the order. */
@@ -42,7 +51,7 @@ void add_range_of_order(PlannerInfo *root, SearchGoal *goal)
 		if (!match_usable_range(root, order.index, condition->clause, &range))
 			continue;
 		const bool same = is_same_query(range.form.query, order.query);
-		if (!same && IsA(range.form.query, Const) && IsA(order.query, Const))
+		if (!same && (is_max_sim(order.index) || (IsA(range.form.query, Const) && IsA(order.query, Const))))
 			continue;
 		goal->ranged = true;
 		goal->range = range;
@@ -66,10 +75,14 @@ bool is_hnsw(const IndexOptInfo *index)
 	return reinterpret_cast<void *>(index->amcostestimate) == reinterpret_cast<void *>(hnsw::hnsw_cost_estimate);
 }
 
-bool is_inverted(const IndexOptInfo *index)
+bool is_sparse_inverted(const IndexOptInfo *index)
 {
-	return reinterpret_cast<void *>(index->amcostestimate) ==
-		   reinterpret_cast<void *>(inverted::inverted_cost_estimate);
+	return is_inverted_of(index, inverted::ValueKind::kSparse);
+}
+
+bool is_max_sim(const IndexOptInfo *index)
+{
+	return is_inverted_of(index, inverted::ValueKind::kMultivector);
 }
 
 List *usable_indexes(const RelOptInfo *rel, bool (*is_of_kind)(const IndexOptInfo *))
@@ -105,7 +118,8 @@ bool match_order(PlannerInfo *root, IndexOptInfo *index, SearchGoal *goal)
 
 bool match_range(PlannerInfo *root, IndexOptInfo *index, RestrictInfo *condition, SearchGoal *goal)
 {
-	goal->ranged = match_usable_range(root, index, condition->clause, &goal->range);
+	/* Multivectors are searched only for the nearest rows. */
+	goal->ranged = !is_max_sim(index) && match_usable_range(root, index, condition->clause, &goal->range);
 	goal->form = goal->range.form;
 	goal->condition = condition;
 	return goal->ranged;

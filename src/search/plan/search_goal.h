@@ -28,7 +28,14 @@ struct SearchGoal {
 };
 
 bool is_hnsw(const IndexOptInfo *index);
-bool is_inverted(const IndexOptInfo *index);
+/* The two kinds of inverted indexes. */
+bool is_sparse_inverted(const IndexOptInfo *index);
+bool is_max_sim(const IndexOptInfo *index);
+/* Whether a search may miss rows. */
+inline bool is_approximate(const IndexOptInfo *index)
+{
+	return is_hnsw(index) || is_max_sim(index);
+}
 
 /* The indexes of one kind that can serve a scan of `rel`, as IndexOptInfo. */
 List *usable_indexes(const RelOptInfo *rel, bool (*is_of_kind)(const IndexOptInfo *));

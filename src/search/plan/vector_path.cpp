@@ -144,7 +144,7 @@ List *searchable_conditions(PlannerInfo *root, RelOptInfo *rel)
 bool is_worth_it(const PlannerInfo *root, const RelOptInfo *rel, const SearchGoal &goal, Ordering ordering)
 {
 	const bool part_is_read = root->tuple_fraction > 0;
-	if (ordering == Ordering::kNearest)
+	if (ordering == Ordering::kNearest || (ordering == Ordering::kForced && is_max_sim(goal.form.index)))
 		return true;
 	/* A cursor starts sooner than over a sort, and allows WHERE CURRENT OF. */
 	if (ordering == Ordering::kExact)
@@ -241,17 +241,17 @@ double reach_of_order(const SearchGoal &order, const List *ranges)
 
 bool is_plain_scan(const Path *path)
 {
-	return IsA(path, IndexPath) && is_hnsw(reinterpret_cast<const IndexPath *>(path)->indexinfo);
+	return IsA(path, IndexPath) && is_approximate(reinterpret_cast<const IndexPath *>(path)->indexinfo);
 }
 
-/* PostgreSQL's paths as they would be without hnsw indexes. */
+/* PostgreSQL's paths as they would be without approximate indexes. */
 void add_other_paths(PlannerInfo *root, RelOptInfo *rel)
 {
 	List *const indexes = rel->indexlist;
 	rel->indexlist = NIL;
 	ListCell *cell;
 	foreach (cell, indexes)
-		if (!is_hnsw(lfirst_node(IndexOptInfo, cell)))
+		if (!is_approximate(lfirst_node(IndexOptInfo, cell)))
 			rel->indexlist = lappend(rel->indexlist, lfirst(cell));
 	add_path(rel, create_seqscan_path(root, rel, rel->lateral_relids, 0));
 	create_index_paths(root, rel);
@@ -380,9 +380,9 @@ void add_paths(PlannerInfo *root, RelOptInfo *rel, Index rti, RangeTblEntry *rte
 		previous_hook(root, rel, rti, rte);
 	if (!is_plain_table(rel, rte) || IS_DUMMY_REL(rel))
 		return;
-	if (const List *indexes = usable_indexes(rel, is_hnsw))
+	if (const List *indexes = usable_indexes(rel, is_approximate))
 		add_graph_paths(root, rel, indexes);
-	if (const List *indexes = usable_indexes(rel, is_inverted))
+	if (const List *indexes = usable_indexes(rel, is_sparse_inverted))
 		add_postings_paths(root, rel, indexes);
 }
 

@@ -131,8 +131,8 @@ FilterEstimates estimates_of(PlannerInfo *root, const SearchGoal &goal, const Bi
 		.rows = std::max(rel->tuples, 1.0),
 		.nodes = nodes,
 		.reach = nodes * goal.reach,
-		.matches = is_inverted(goal.form.index) ? matching_candidates(root, rel, goal, tested)
-												: matching_rows(root, rel, goal, tested),
+		.matches = is_hnsw(goal.form.index) ? matching_rows(root, rel, goal, tested)
+											: matching_candidates(root, rel, goal, tested),
 		.members = bitmap_rows(rel, bitmap),
 		.operators = cpu_operator_cost > 0 ? filter.per_tuple / cpu_operator_cost : 0,
 	};
@@ -180,7 +180,9 @@ List *tests_of(const SearchGoal &goal, const List *clauses, const List *volatile
 		if (info->pseudoconstant)
 			continue;
 		int test = kTestOnTable;
-		if (!is_true_of_index(index, info) && info != goal.overlap)
+		/* A bound on MaxSim is too costly to test on each candidate. */
+		const bool is_measured = info == goal.overlap || (info == goal.condition && is_max_sim(index));
+		if (!is_true_of_index(index, info) && !is_measured)
 			test |= kTestOnIndex;
 		if (bitmap_scan != nullptr &&
 			(list_member(bitmap_scan->qual, info->clause) || !list_member_ptr(index->rel->baserestrictinfo, info)))
@@ -214,7 +216,7 @@ Plan *plan_vector_scan(PlannerInfo *root, RelOptInfo *rel, CustomPath *path, Lis
 	scan->custom_exprs = lsecond_node(List, path->custom_private);
 	scan->custom_private = encode_plan({
 		.index = goal.form.index->indexoid,
-		.inverted = is_inverted(goal.form.index),
+		.inverted = !is_hnsw(goal.form.index),
 		.examples = goal.form.examples,
 		.guarded = hides_rows(root),
 		.pages = std::max<double>(rel->pages, 1),
@@ -254,7 +256,7 @@ bool is_ordered_graph_path(const Path *path)
 {
 	const auto *custom = reinterpret_cast<const CustomPath *>(path);
 	return IsA(path, CustomPath) && custom->methods == &path_methods && path->pathkeys != NIL &&
-		   is_hnsw(static_cast<const SearchGoal *>(linitial(custom->custom_private))->form.index);
+		   is_approximate(static_cast<const SearchGoal *>(linitial(custom->custom_private))->form.index);
 }
 
 } /* namespace vecext::search */

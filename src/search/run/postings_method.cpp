@@ -1,5 +1,5 @@
 /*
- * postings_method.cpp: Vector Search over an inverted index.
+ * postings_method.cpp: Vector Search over an inverted index of sparse vectors.
  *
  * Rows come from the postings (postings_rows.h), or from measuring all that match (exact_search.h).
  * Both give the order of a sort. So one strategy can take over from another at any row: it starts
@@ -7,6 +7,7 @@
  */
 #include <algorithm>
 
+#include "search/run/exact_batch.h"
 #include "search/run/exact_search.h"
 #include "search/run/explain_lines.h"
 #include "search/run/postings_choice.h"
@@ -27,10 +28,7 @@ struct PostingsSearch {
 	inverted::StreamCounters earlier; /* of the queries before this one */
 	Strategy strategy;
 
-	/* Of the exact strategies. */
-	FmgrInfo distance_function;
-	ArenaVector<FilteredRow> batch; /* a heap */
-	bool complete;                  /* no batch follows */
+	ExactBatch exact;
 };
 
 namespace {
@@ -130,29 +128,6 @@ bool start_postings(FilteredSearch *search, Strategy strategy)
 		   !(rows.scope.needs_nan_early && rows.stream->may_have_nan());
 }
 
-/* Without an order, rows come page by page. */
-auto order_of_batch(const ScanQuery &query)
-{
-	return [ordered = query.spec.ordered](const FilteredRow &a, const FilteredRow &b) {
-		return ordered ? is_farther(a, b) : hnsw::row_key(a.row) > hnsw::row_key(b.row);
-	};
-}
-
-void measure_batch(FilteredSearch *search, Strategy strategy)
-{
-	constexpr double kGrowth = 4;
-	PostingsSearch &state = *search->postings;
-	ScanQuery &query = search->query;
-	fmgr_info(query.spec.function, &state.distance_function);
-	query.by_operator = &state.distance_function;
-	const double sought = std::max(query.estimates.limit, kGrowth * search->returned.keys.size());
-	const uint32 kept = rows_to_keep(static_cast<uint32>(std::min<double>(sought, kMaxSought)));
-	const MemberRows *members = strategy == Strategy::kExact ? search->bitmap.members : nullptr;
-	state.batch.clear();
-	state.complete = search_exactly(search->plan, query, members, kept, state.batch, search->counters);
-	std::make_heap(state.batch.begin(), state.batch.end(), order_of_batch(query));
-}
-
 void start_strategy(FilteredSearch *search, Strategy strategy)
 {
 	MemoryContext caller = MemoryContextSwitchTo(search->query_context);
@@ -160,7 +135,7 @@ void start_strategy(FilteredSearch *search, Strategy strategy)
 	if (!is_exact(strategy) && !start_postings(search, strategy))
 		strategy = choose_after(search, Strategy::kSteered);
 	if (is_exact(strategy))
-		measure_batch(search, strategy);
+		measure_batch(search, strategy, search->postings->exact);
 	search->postings->strategy = strategy;
 	search->counters.strategies |= uint64{1} << static_cast<int>(strategy);
 	search->counters.batches++;
@@ -179,19 +154,9 @@ void start_postings_query(FilteredSearch *search)
 												  inverted::indexed_value(query.value, query.is_null));
 	rows.scope = scope_of(query, rows.stream->similarity());
 	MemoryContextSwitchTo(caller);
-	search->postings->batch.init(pg::context_arena(search->query_context), 0);
+	search->postings->exact.rows.init(pg::context_arena(search->query_context), 0);
 	query.begun = true;
 	start_strategy(search, search->plan.filter == nullptr ? kUnfiltered : choose_after(search, kUnfiltered));
-}
-
-RowStep next_measured_row(PostingsSearch &state, const ScanQuery &query, FilteredRow *row)
-{
-	if (state.batch.empty())
-		return state.complete ? RowStep::kEnd : RowStep::kGivenUp;
-	std::pop_heap(state.batch.begin(), state.batch.end(), order_of_batch(query));
-	*row = state.batch.back();
-	state.batch.pop_back();
-	return RowStep::kRow;
 }
 
 /* ---- the method ---- */
@@ -206,16 +171,14 @@ bool next_postings_row(FilteredSearch *search, TupleTableSlot *slot)
 	for (FilteredRow row = {};;) {
 		CHECK_FOR_INTERRUPTS();
 		const bool measures_all = is_exact(state.strategy);
-		const RowStep step =
-			measures_all ? next_measured_row(state, search->query, &row) : next_posted_row(search, state.rows, &row);
+		const RowStep step = measures_all ? next_measured_row(state.exact, search->query, &row)
+										  : next_posted_row(search, state.rows, &row);
 		if (step == RowStep::kEnd)
 			return false;
 		if (step == RowStep::kGivenUp) {
 			start_strategy(search, measures_all ? state.strategy
 												: choose_after(search, std::max(state.strategy, Strategy::kLazy)));
-		} else if (!was_returned(search->returned, hnsw::tid_of(row.row)) &&
-				   read_version(search->plan.reader, row.row, search->plan.snapshot, slot)) {
-			note_returned(search->returned, slot, row.rank, row.distance);
+		} else if (take_unless_returned(search, row, slot)) {
 			return true;
 		}
 	}
@@ -245,12 +208,6 @@ void forget_postings_query(FilteredSearch *search)
 {
 	search->postings->earlier = counters_of_streams(*search->postings);
 	search->postings->rows.stream = nullptr;
-}
-
-bool distance_from_postings(const FilteredSearch &search, double *distance)
-{
-	*distance = search.returned.current.distance;
-	return search.returned.current.rank == DistanceRank::kNumber;
 }
 
 const char *postings_strategy_name(Strategy strategy)
@@ -290,7 +247,7 @@ const SearchMethod kPostingsMethod = {
 	.end = end_postings,
 	.forget_query = forget_postings_query,
 	.next_row = next_postings_row,
-	.distance = distance_from_postings,
+	.distance = distance_of_current_row,
 	.explain = explain_postings,
 };
 

@@ -6,6 +6,7 @@
 
 #include "inverted/search/nearest_rows.h"
 #include "pages/toast_values.h"
+#include "search/run/exact_batch.h"
 #include "search/run/postings_scope.h"
 #include "search/run/search_method.h"
 
@@ -24,8 +25,6 @@ struct PostingsRows {
 	uint32 group;      /* candidates that are read together, at most kMostAnnounced */
 	double give_up_at; /* a value of FilteredCounters::rows_rejected */
 };
-
-enum class RowStep { kRow, kEnd, kGivenUp };
 
 /* After the stream was started. */
 RowStep next_posted_row(FilteredSearch *search, PostingsRows &rows, FilteredRow *row);

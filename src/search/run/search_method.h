@@ -12,6 +12,7 @@ namespace vecext::search {
 
 struct SearchMethod;
 struct PostingsSearch;
+struct MaxSimState;
 
 struct FilteredSearch {
 	const SearchMethod *method;
@@ -27,6 +28,8 @@ struct FilteredSearch {
 	Batch batch;
 	/* Of kPostingsMethod. */
 	PostingsSearch *postings;
+	/* Of kMaxSimMethod. */
+	MaxSimState *max_sim;
 };
 
 struct SearchMethod {
@@ -44,6 +47,7 @@ struct SearchMethod {
 };
 
 extern const SearchMethod kGraphMethod;    /* hnsw: graph_method.cpp */
-extern const SearchMethod kPostingsMethod; /* inverted: postings_method.cpp */
+extern const SearchMethod kPostingsMethod; /* inverted, of sparse vectors: postings_method.cpp */
+extern const SearchMethod kMaxSimMethod;   /* inverted, of multivectors: max_sim_method.cpp */
 
 } /* namespace vecext::search */

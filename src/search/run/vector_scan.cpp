@@ -26,6 +26,7 @@ extern "C" {
 #include "utils/ruleutils.h"
 }
 
+#include "inverted/pages/options.h"
 #include "pg/arena.h"
 #include "search/run/explain_lines.h"
 #include "search/run/returned_rows.h"
@@ -148,6 +149,14 @@ void init_indexed_value(SearchPlan &plan, Relation index, EState *estate)
 		plan.expression = ExecPrepareExpr(static_cast<Expr *>(linitial(RelationGetIndexExpressions(index))), estate);
 }
 
+const SearchMethod *method_of(const VectorScanState &state)
+{
+	if (!state.plan.inverted)
+		return &kGraphMethod;
+	return inverted::opclass_traits(state.index).kind == inverted::ValueKind::kSparse ? &kPostingsMethod
+																					  : &kMaxSimMethod;
+}
+
 void begin_scan(CustomScanState *node, EState *estate, int eflags)
 {
 	VectorScanState *state = state_of(node);
@@ -184,7 +193,7 @@ void begin_scan(CustomScanState *node, EState *estate, int eflags)
 	search->query_context = AllocSetContextCreate(CurrentMemoryContext, "vector search", ALLOCSET_DEFAULT_SIZES);
 	state->index = index_open(state->plan.index, lock);
 	init_indexed_value(search->plan, state->index, estate);
-	search->method = state->plan.inverted ? &kPostingsMethod : &kGraphMethod;
+	search->method = method_of(*state);
 	search->method->begin(search, state->index);
 }
 

@@ -1,0 +1,77 @@
+/*
+ * streams.h: long arrays of bytes on the pages of a segment.
+ *
+ * A stream fills each of its pages, and branch pages find a page by its number, as in a row map.
+ */
+#pragma once
+
+#include "core/postings/segment_writer.h"
+#include "core/postings/tree.h"
+
+namespace vecext::multivector {
+
+using postings::Block;
+using postings::kPageBytes;
+using postings::PageKind;
+
+struct Stream {
+	uint64_t bytes;
+	Block root; /* kNoBlock without bytes */
+	PageKind kind;
+	uint16_t unused;
+
+	uint64_t pages() const { return bytes / kPageBytes + (bytes % kPageBytes != 0 ? 1 : 0); }
+	postings::Subtree tree() const { return postings::numbered_tree(root, pages()); }
+};
+
+class StreamWriter {
+public:
+	StreamWriter(Arena arena, postings::SegmentWriter &segment, PageKind kind);
+
+	void append(const void *bytes, size_t size);
+	Stream finish();
+
+private:
+	void write_page(size_t size);
+
+	postings::SegmentWriter *segment_;
+	PageKind kind_;
+	uint64_t bytes_ = 0;
+	ArenaVector<postings::Child> leaves_;
+	uint8_t *page_;
+};
+
+/* Its functions return copies, which are aligned to 8 bytes and last until the next call. They return
+ * null after a failure, which the source has recorded. */
+class StreamReader {
+public:
+	StreamReader(Arena arena, postings::Source &source, const Stream &stream);
+
+	/* `size` is at least 1. */
+	const uint8_t *read(uint64_t offset, size_t size) { return load(offset, size, size); }
+
+	/* Copies up to the end of a page, so that the following bytes need no further access. The result
+	 * is only as aligned as the distance from an earlier offset. */
+	const uint8_t *read_ahead(uint64_t offset, size_t size)
+	{
+		if (offset >= first_ && offset - first_ <= loaded_ && size <= loaded_ - (offset - first_))
+			return buffer_ + (offset - first_);
+		return load(offset, size, size + (kPageBytes - (offset + size) % kPageBytes) % kPageBytes);
+	}
+
+	/* Gives the buffer back to the arena. */
+	void close() { arena_.release(buffer_); }
+
+private:
+	const uint8_t *load(uint64_t offset, size_t needed, size_t wanted);
+	bool copy_from_page(uint64_t offset, size_t size, uint8_t *to);
+
+	Arena arena_;
+	postings::Source *source_;
+	Stream stream_;
+	uint8_t *buffer_ = nullptr;
+	size_t capacity_ = 0, loaded_ = 0;
+	uint64_t first_ = 0;
+};
+
+} /* namespace vecext::multivector */

@@ -1,0 +1,27 @@
+/*
+ * recall.cpp: inverted_recall(index, sample, k, candidates): which share of the true nearest rows a
+ * scan of the index finds. For sparse vectors that is always all of them.
+ */
+#include <cmath>
+
+#include "pages/recall.h"
+
+#include "inverted/access_method.h"
+#include "inverted/search/scan.h"
+
+VECEXT_FUNCTION(inverted_recall)
+{
+	using namespace vecext;
+	if (PG_ARGISNULL(0) || PG_ARGISNULL(1) || PG_ARGISNULL(2))
+		PG_RETURN_NULL();
+	const int sample = PG_GETARG_INT32(1), k = PG_GETARG_INT32(2);
+	pages::check_recall_arguments(sample, k);
+	const auto inspected = pages::open_inspected(PG_GETARG_OID(0), AccessShareLock, inverted::kMethod);
+	if (!PG_ARGISNULL(3))
+		pages::set_for_call("inverted.candidates", psprintf("%d", PG_GETARG_INT32(3)));
+	const double recall = pages::measure_recall(inspected, sample, k, {nullptr, nullptr, inverted::expect_rows});
+	pages::close_inspected(inspected);
+	if (std::isnan(recall))
+		PG_RETURN_NULL();
+	PG_RETURN_FLOAT8(recall);
+}
