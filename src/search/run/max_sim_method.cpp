@@ -77,7 +77,8 @@ double max_sim_rows_wanted(const FilterEstimates &estimates)
 
 double members_of_bitmap(FilteredSearch *search)
 {
-	fill_bitmap(search->bitmap);
+	if (search->bitmap.members == nullptr)
+		fill_bitmap(search->bitmap);
 	search->counters.members = search->bitmap.members->count(search->query.estimates.rows / search->plan.pages);
 	return search->counters.members;
 }
