@@ -3,6 +3,7 @@
  * what is fuzzed links with the portable kernels only.
  */
 #include "core/kernels/sets.h"
+#include "core/multivector/lane_kernels.h"
 #include "core/postings/score_kernels.h"
 #include "core/quantizer/level_kernels.h"
 #include "core/rabitq/code_tables.h"
@@ -31,4 +32,14 @@ const vecext::postings::ScoreKernels &vecext::postings::score_kernels() noexcept
 const vecext::packed::WalkKernels &vecext::packed::walk_kernels() noexcept
 {
 	return kPortableWalkKernels;
+}
+
+const vecext::multivector::LaneKernels &vecext::multivector::code_lane_kernels() noexcept
+{
+	return kPortableLaneKernels;
+}
+
+const vecext::multivector::LaneKernels &vecext::multivector::float_lane_kernels() noexcept
+{
+	return kPortableLaneKernels;
 }

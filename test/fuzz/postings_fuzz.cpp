@@ -10,6 +10,7 @@
 
 #include "../unit/postings/corpus.h"
 #include "fuzz_target.h"
+#include "segment_damage.h"
 #include "vecext/postings/verify.h"
 
 namespace vecext::postings {
@@ -32,29 +33,13 @@ Corpus make_intact()
 	return corpus;
 }
 
-void damage(FuzzedDataProvider &input, Corpus &corpus)
-{
-	std::vector<MemoryPages::Page> &pages = corpus.store.pages;
-	Segment &segment = corpus.segments[0];
-	while (input.remaining_bytes() > 0) {
-		const auto block = input.ConsumeIntegralInRange<size_t>(0, pages.size());
-		/* Headers get half of the damage. */
-		const auto offset = input.ConsumeIntegralInRange<size_t>(0, input.ConsumeBool() ? 63 : kPageBytes - 1);
-		uint8_t &byte = block < pages.size() ? pages[block].content[offset]
-											 : reinterpret_cast<uint8_t *>(&segment)[offset % sizeof segment];
-		byte = input.ConsumeIntegral<uint8_t>();
-	}
-	/* Time and memory grow with the size that a segment claims. */
-	segment.pages %= 256;
-}
-
 void read_damaged(FuzzedDataProvider &input, Similarity similarity)
 {
 	static const Corpus intact = make_intact();
 	Corpus corpus = intact;
 	corpus.similarity = similarity;
 	const OwnedVector query = {{0, 1, 2, 419}, {input.ConsumeBool() ? 1.0f : -1.0f, 1, 2, -3}};
-	damage(input, corpus);
+	damage(input, corpus.store.pages, corpus.segments[0]);
 
 	const auto verifies = [&] {
 		return verify_segment(corpus.store.arena(), corpus.store, corpus.segments[0]).is_ok();

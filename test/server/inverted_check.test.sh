@@ -11,10 +11,9 @@ new_table 400
 # A key that is frequent enough for a column.
 must "INSERT INTO items SELECT id, '{1:1}/1000000' FROM generate_series(1001, 4000) id"
 
-# Each line has a name, the kind of page, a place in its content, new bytes and the expected finding.
 damages="magic 16 0 00 block 0 is not a metapage
 version 16 4 02 has format version 2
-features 16 8 01 with features 0x1
+features 16 8 02 with features 0x2
 metric 16 12 01 another operator class
 dimensions 16 16 01 has another value
 blocks 16 26 01 the file has
@@ -36,22 +35,7 @@ killed 4 5 80 marked as dead but visible
 twice 4 10 01 more than once
 dangling 4 0 ffff does not exist in the table"
 
-while read -r name _; do
-	sql "CREATE TABLE t_$name AS TABLE items; CREATE INDEX i_$name ON t_$name USING inverted (v);
-		INSERT INTO t_$name SELECT * FROM items WHERE id <= 100 ORDER BY id; SELECT pg_relation_filepath('i_$name')"
-done <<<"$damages" >"$tap_work/files"
-is "$(sql "SELECT count(*) FROM inverted_check('i_magic')")" 0 "an index is clean before the damage"
-server_stop main
-paste "$tap_work/files" - <<<"$damages" | python3 "$repo/test/server/inverted/damage.py" "$(server_data main)" ||
-	bail_out "the files cannot be changed"
-server_start main "${settings[@]}"
-
-while read -r name _ _ _ finding; do
-	like "$(sql "SELECT * FROM inverted_check('i_$name')" 2>&1)" "$finding" "$name: the checker finds it"
-	like "$(sqlstate "INSERT INTO t_$name VALUES (0, pooled(3)); SELECT inverted_merge('i_$name', true)")" \
-		'^(00000|XX002|0A000)$' "$name: a merge ends or reports it"
-	is "$(sql "REINDEX INDEX i_$name; SELECT count(*) FROM inverted_check('i_$name')")" 0 "$name: REINDEX repairs it"
-done <<<"$damages"
+check_damages "$damages" "${settings[@]}"
 
 # A crash can leave pages of zeroes at the end of the file.
 file=$(server_data main)/$(sql "REINDEX INDEX items_v; SELECT pg_relation_filepath('items_v')")

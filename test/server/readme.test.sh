@@ -24,6 +24,7 @@ runs docs/ranking.md 12
 runs docs/filtered-search.md 20
 runs docs/filters.md 8
 runs docs/hnsw.md 5
+runs docs/multivectors.md 11
 runs docs/sparse.md 20
 hybrid=$(sed -n '/^WITH lexical/,/;$/p' "$repo/docs/sparse.md")
 is "$(sql -d sparse "$hybrid" | cut -d '|' -f 1 | xargs)" "2 3 1" "the hybrid search ranks the best match first"

@@ -23,7 +23,7 @@ psql -XAtq -v ON_ERROR_STOP=1 -v internal="${internal% }" -f "$here/catalog.sql"
 for kind in type operator function cast "operator class" internal; do compare "$kind"; done
 is "$(uniq -d "$tap_work/documented")" "" "nothing is listed twice"
 
-there=$(sql "LOAD 'vecext'; SELECT name FROM pg_settings WHERE split_part(name, '.', 1) IN ('hnsw', 'ivfflat', 'vecext') ORDER BY 1")
+there=$(sql "LOAD 'vecext'; SELECT name FROM pg_settings WHERE split_part(name, '.', 1) IN ('hnsw', 'inverted', 'ivfflat', 'vecext') ORDER BY 1")
 is "$(sed -n 's/^## `\([^`]*\)`.*/\1/p' "$repo/docs/settings.md")" "$there" "every setting of the server is documented"
 
 # Options are in no catalog: the documented ones are set, others refused.

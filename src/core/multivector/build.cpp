@@ -75,7 +75,7 @@ private:
 	size_t row_bytes_;
 	uint64_t capacity_, seen_ = 0, points_ = 0;
 	uint8_t *bytes_;
-	std::mt19937_64 random_{1}; /* NOLINT(cert-msc32-c,cert-msc51-cpp): equal rows must give equal segments */
+	std::mt19937_64 random_{1}; /* equal rows must give equal segments */
 };
 
 class DocumentWriter {

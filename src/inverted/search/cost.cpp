@@ -13,7 +13,6 @@
 
 #include "inverted/pages/indexed_value.h"
 #include "inverted/pages/pending.h"
-#include "inverted/search/max_sim_search.h"
 
 extern "C" {
 #include "optimizer/cost.h"
@@ -68,18 +67,16 @@ PassSize size_of_pass(const IndexPath *path)
 	return size;
 }
 
-/* The distance operators of multivec declare this cost, and the other steps are measured against it. */
-constexpr double kOperatorsPerMaxSim = 1000, kOperatorsPerCodes = 150, kOperatorsPerSet = 3;
-
+/* The distance operators of multivec cost 1,000 operators, and these steps are measured against that.
+ * The plan's target list pays for the distances. Only rows that pass the filter have their codes compared. */
 void cost_max_sim_scan(const IndexOptInfo *info, Cost *startup_cost, Cost *total_cost, double *pages)
 {
-	const double rows = std::max(info->tuples, 1.0), compared = std::min<double>(rows, inverted_candidates);
-	const double measured = std::min<double>(rows, kUsualMaxSimRows);
-	const double operators =
-		kOperatorsToOpen + rows * kOperatorsPerSet + compared * kOperatorsPerCodes + measured * kOperatorsPerMaxSim;
+	constexpr double kOperatorsPerCodes = 150, kOperatorsPerSet = 2;
+	const double rows = std::max(info->tuples, 1.0), passing = std::min(info->rel->rows, rows);
+	const double compared = std::min<double>(passing, inverted_candidates);
 	*pages = info->pages * compared / rows;
-	*startup_cost = operators * cpu_operator_cost;
-	*total_cost = *startup_cost + (rows - compared) * kOperatorsPerCodes * cpu_operator_cost;
+	*startup_cost = (kOperatorsToOpen + rows * kOperatorsPerSet + compared * kOperatorsPerCodes) * cpu_operator_cost;
+	*total_cost = *startup_cost + (passing - compared) * kOperatorsPerCodes * cpu_operator_cost;
 }
 
 } /* namespace */

@@ -209,7 +209,8 @@ MaxSimRow MaxSimSearch::measure(const multivector::ListedDocument &listed)
 		return row;
 	const double distance = types::multivec_distance(types::multivec_from(value.value)->view(), *exact_);
 	counters_->distances++;
-	if (std::isfinite(distance + listed.estimate)) {
+	if (std::isfinite(distance + listed.estimate) && (errors_ == 0 || listed.estimate != last_estimate_)) {
+		last_estimate_ = listed.estimate;
 		errors_++;
 		least_error_ = std::min(least_error_, distance + listed.estimate);
 		greatest_error_ = std::max(greatest_error_, distance + listed.estimate);

@@ -94,8 +94,9 @@ private:
 	ArenaVector<MaxSimRow> measured_; /* the nearest last */
 	uint64 left_ = 0;                 /* rows that this batch may still return */
 
-	/* The range of distance + estimate among the rows measured. */
+	/* The range of distance + estimate among the rows measured. Copies of a row count once. */
 	uint64 errors_ = 0;
+	float last_estimate_ = 0;
 	double least_error_ = kInfinity, greatest_error_ = -kInfinity;
 };
 

@@ -339,7 +339,8 @@ void add_graph_paths(PlannerInfo *root, RelOptInfo *rel, const List *indexes)
 	const List *goals = may_search(root, rel) ? allowed_goals(root, rel, indexes, orders, ordering) : NIL;
 	const List *paths = paths_of(root, rel, goals);
 	/* A plain scan may end with too few rows, so it stays only where the user has asked for it. */
-	const bool asked_for = !enable_filtered_scan || (ordering == Ordering::kForced && goals == NIL);
+	const bool as_in_pgvector = orders == NIL || is_hnsw(goal_at(list_head(orders))->form.index);
+	const bool asked_for = !enable_filtered_scan || (ordering == Ordering::kForced && goals == NIL && as_in_pgvector);
 	if (ordering == Ordering::kExact || !asked_for)
 		remove_plain_scans(root, rel);
 	ListCell *cell;

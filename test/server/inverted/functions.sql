@@ -1,14 +1,5 @@
--- functions.sql: vectors, writes and comparisons for the inverted_*.test.sh.
-CREATE EXTENSION vecext;
-
--- Low keys are frequent. Some vectors are NULL or empty, and some need several pending pages.
-CREATE TABLE pool (seed int PRIMARY KEY, v sparsevec);
-INSERT INTO pool SELECT seed, CASE WHEN seed % 50 <> 0 THEN
-	(SELECT '{' || coalesce(string_agg(i * 40 - abs(hashint4(seed * 4000 + i)) % (1 + i % 40)
-			|| ':' || abs(hashint4(seed + i * 4000)) % 100 - 10.5, ','), '') || '}/1000000'
-	FROM generate_series(1, CASE WHEN seed % 250 = 7 THEN 2500 ELSE seed % 41 END) i)::sparsevec END
-FROM generate_series(0, 499) seed;
-CREATE FUNCTION pooled(n bigint) RETURNS sparsevec STABLE LANGUAGE sql RETURN (SELECT v FROM pool WHERE seed = n % 500);
+-- functions.sql: writes and comparisons for tests of inverted indexes, with the values of the table pool.
+CREATE FUNCTION pooled(n bigint) RETURNS pool.v%TYPE STABLE LANGUAGE sql RETURN (SELECT v FROM pool WHERE seed = n % 500);
 
 CREATE SEQUENCE ids;
 CREATE PROCEDURE add_rows(n int) LANGUAGE plpgsql AS $$ BEGIN
@@ -22,11 +13,13 @@ CREATE PROCEDURE churn(client int) LANGUAGE plpgsql AS $$ BEGIN
 	DELETE FROM items WHERE id IN (SELECT id FROM items WHERE id % 4 = client ORDER BY id LIMIT 10);
 END $$;
 
-CREATE FUNCTION by_index(query sparsevec, k int) RETURNS TABLE (id bigint, distance float8) STABLE LANGUAGE plpgsql
-SET enable_seqscan = off SET enable_sort = off AS $$
+CREATE FUNCTION by_index(query pool.v%TYPE, k int, candidates int DEFAULT 1000000)
+RETURNS TABLE (id bigint, distance float8) STABLE LANGUAGE plpgsql
+SET enable_seqscan = off SET enable_sort = off SET inverted.candidates = 1 AS $$
 DECLARE
 	scans bigint := pg_stat_get_xact_numscans('items_v'::regclass);
 BEGIN
+	PERFORM set_config('inverted.candidates', candidates::text, true);
 	RETURN QUERY EXECUTE 'SELECT id, v <#> $1 FROM items ORDER BY v <#> $1 LIMIT $2' USING query, k;
 	ASSERT pg_stat_get_xact_numscans('items_v'::regclass) > scans, 'the index was not used';
 END $$;
@@ -34,7 +27,7 @@ END $$;
 -- Raises an error unless the index answers as a sequential scan does under the same snapshot.
 CREATE FUNCTION compare(seed int, k int) RETURNS void STABLE LANGUAGE plpgsql AS $$
 DECLARE
-	query sparsevec := coalesce(pooled(seed), pooled(1));
+	query pool.v%TYPE := coalesce(pooled(seed), pooled(1));
 	got record;
 BEGIN
 	SELECT coalesce(array_agg(distance ORDER BY ordinality), '{}') distances, count(*) = count(DISTINCT id) once INTO got
@@ -42,6 +35,11 @@ BEGIN
 	ASSERT got.once, 'a row came twice';
 	ASSERT got.distances = ARRAY(SELECT d FROM (SELECT v <#> query d FROM items OFFSET 0) a ORDER BY d LIMIT k),
 		format('query %s has other distances', seed);
+	IF pg_typeof(query) = 'multivec'::regtype THEN
+		ASSERT (SELECT count(DISTINCT id) = cardinality(got.distances)
+				AND array_agg(distance ORDER BY ordinality) IS NOT DISTINCT FROM array_agg(distance ORDER BY distance)
+			FROM by_index(query, k, 20) WITH ORDINALITY), 'a search by centroids lacks rows or order';
+	END IF;
 END $$;
 
 CREATE FUNCTION verify() RETURNS void LANGUAGE plpgsql AS $$

@@ -1,0 +1,1 @@
+-- The table of docs/multivectors.md is made by its examples.
