@@ -33,7 +33,8 @@ void add_decoded(const uint8_t *row, uint32_t dimensions, double *sums)
 		sums[i] += static_cast<double>(header.scale) * codes[i];
 }
 
-/* Lloyd's algorithm, on rows of one sample. */
+/* Lloyd's algorithm, on rows of one sample. A mean is stretched to the mean length of its members, as in
+ * spherical k-means. Short means would attract stray rows, and understate all their scores. */
 class KMeans {
 public:
 	KMeans(Arena arena, const CodedRows &sample, postings::PageWriter &pages)
@@ -47,6 +48,7 @@ public:
 		const size_t count = lanes.count();
 		sums_ = arena_.allocate<double>(count * sample_.dimensions);
 		sizes_ = arena_.allocate<uint32_t>(count);
+		lengths_ = arena_.allocate<double>(count);
 		auto *scores = arena_.allocate<float>(count + kLanes);
 		clear(count);
 		for (uint32_t lane = 0; lane < count; lane++)
@@ -58,7 +60,7 @@ public:
 				add(nearest(lanes, member, scores), member);
 			move_means(lanes, means);
 		}
-		for (void *block : std::initializer_list<void *>{sums_, sizes_, scores})
+		for (void *block : std::initializer_list<void *>{sums_, sizes_, lengths_, scores})
 			arena_.release(block);
 	}
 
@@ -74,12 +76,14 @@ private:
 	{
 		std::fill_n(sums_, count * sample_.dimensions, 0.0);
 		std::fill_n(sizes_, count, 0);
+		std::fill_n(lengths_, count, 0.0);
 	}
 
 	void add(size_t lane, uint32_t member)
 	{
 		add_decoded(sample_.row(member), sample_.dimensions, sums_ + lane * sample_.dimensions);
 		sizes_[lane]++;
+		lengths_[lane] += norm_of_codes(sample_.row(member), sample_.dimensions);
 	}
 
 	/* A mean without members stays where it is. */
@@ -89,8 +93,11 @@ private:
 			const size_t first = size_t{lane} * sample_.dimensions;
 			if (sizes_[lane] == 0)
 				continue;
-			for (size_t i = first; i < first + sample_.dimensions; i++)
-				means[i] = finite_float(sums_[i] / sizes_[lane]);
+			const double *sums = sums_ + first;
+			const double length = std::sqrt(std::inner_product(sums, sums + sample_.dimensions, sums, 0.0));
+			const double factor = length > 0 ? lengths_[lane] / sizes_[lane] / length : 0;
+			for (size_t i = 0; i < sample_.dimensions; i++)
+				means[first + i] = finite_float(sums[i] * factor);
 			lanes.set(lane, means + first);
 		}
 	}
@@ -99,7 +106,7 @@ private:
 	CodedRows sample_;
 	postings::PageWriter *pages_;
 	uint64_t compared_ = 0;
-	double *sums_ = nullptr;
+	double *sums_ = nullptr, *lengths_ = nullptr;
 	uint32_t *sizes_ = nullptr;
 };
 
