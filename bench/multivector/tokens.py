@@ -11,6 +11,7 @@ import subprocess
 import tempfile
 from dataclasses import dataclass
 from pathlib import Path
+from typing import TypeAlias
 
 import numpy as np
 import onnxruntime
@@ -23,7 +24,7 @@ DIMENSIONS, BATCH = 128, 16
 FEWEST_TOKENS, MOST_TOKENS, QUERY_TOKENS = 36, 90, 32
 PASSAGES_FOR_COMPONENTS = 500
 
-Rows = NDArray[np.float32]
+Rows: TypeAlias = NDArray[np.float32]
 
 
 @dataclass

@@ -17,7 +17,7 @@ hold() {
 }
 release() {
 	must "SELECT pg_terminate_backend(pid, 60000) FROM pg_stat_activity WHERE application_name = 'holder'"
-	wait $holder
+	wait "$holder"
 }
 # stop_at POINT STATEMENT: returns when the statement waits at the point.
 stop_at() {
@@ -28,7 +28,7 @@ stop_at() {
 }
 resume() {
 	release
-	ends_well $stopped "$tap_work/stopped" "$1"
+	ends_well "$stopped" "$tap_work/stopped" "$1"
 }
 # The commit flushes the WAL of the stopped session too.
 crash() {
