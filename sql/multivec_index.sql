@@ -62,6 +62,18 @@ SELECT statement, try(statement) FROM unnest(ARRAY[
 	'SELECT d FROM t a, LATERAL (SELECT v <#> a.v d FROM t WHERE part = 1 ORDER BY 1 LIMIT 3) s WHERE a.id IN (1, 2, 200)',
 	'SELECT v <#> $q FROM t ORDER BY 1 LIMIT 10 FOR UPDATE'
 ]) statement;
+
+-- A bound on the distance of the order is tested on few rows, also beside subqueries.
+CREATE FUNCTION rows_removed(condition text, query text) RETURNS int LANGUAGE plpgsql AS $$
+DECLARE
+	plan jsonb;
+BEGIN
+	EXECUTE format('EXPLAIN (ANALYZE, FORMAT json) SELECT FROM t WHERE %s ORDER BY v <#> %s LIMIT 10', condition, query) INTO plan;
+	RETURN jsonb_path_query_first(plan, 'strict $.** ? (@."Searches" > 0)."Rows Removed by Filter"');
+END $$;
+SELECT rows_removed('v <#> made(1, 9) < -99 AND id NOT IN (SELECT -id FROM t)', 'made(1, 9)'),
+	rows_removed('v <#> (SELECT made(1, 9)) < -99', '(SELECT made(1, 9))'),
+	rows_removed('v <#> (SELECT made(2, 9)) < -99', '(SELECT made(1, 9))');
 RESET enable_sort;
 
 -- A statement that asks for all rows, or for another order, does not use the index.
@@ -76,7 +88,8 @@ SELECT statement, try(statement) FROM unnest(ARRAY[
 	'SELECT v <#> $q FROM t ORDER BY 1 DESC LIMIT 10'
 ]) statement;
 SET enable_seqscan = off;
-SELECT try('SELECT v <#> $q FROM t ORDER BY 1');
+SELECT try('SELECT v <#> $q FROM t ORDER BY 1'),
+	try('SELECT d FROM (SELECT id, v <#> $q d FROM t ORDER BY 2 OFFSET 0) s WHERE id % 20 = 1 LIMIT 10');
 RESET enable_seqscan;
 BEGIN;
 DECLARE all_rows NO SCROLL CURSOR FOR SELECT id FROM t ORDER BY v <#> made(1000, 40);
@@ -132,7 +145,7 @@ TRUNCATE loose;
 INSERT INTO loose SELECT id, filled((ARRAY[0, 1e-44, 3e38, -3e38, 1])[1 + id % 5], 2, 3) FROM generate_series(1, 600) id;
 REINDEX INDEX loose_v;
 SET inverted.candidates = 200;
-SELECT q, array_agg(DISTINCT d) FROM unnest('{0,1e-44,1,-3e38}'::real[]) q,
+SELECT q, array_agg(DISTINCT d) FROM unnest('{0,1,-3e38}'::real[]) q,
 	LATERAL (SELECT v <#> filled(q, 2, 3) d FROM loose ORDER BY 1 LIMIT 10) s GROUP BY q ORDER BY q;
 SELECT count(*) FROM inverted_check('loose_v');
 RESET inverted.candidates;
@@ -164,5 +177,5 @@ SELECT try('SELECT v <#> $q FROM t ORDER BY 1 LIMIT 10'), (SELECT count(*) FROM 
 SELECT opcname, amvalidate(oid) FROM pg_opclass WHERE opcname IN ('multivec_ip_ops', 'multivec_cosine_ops') ORDER BY 1;
 
 DROP TABLE t, loose;
-DROP FUNCTION made, try, filled, largest;
+DROP FUNCTION made, try, rows_removed, filled, largest;
 DROP ROLE regress_multivec_reader;

@@ -150,6 +150,20 @@ CellMembers sort_into_cells(Arena arena, KMeans &k_means, uint32_t rows, const M
 	return sorted;
 }
 
+/* One very long row would move a mean away from all others. */
+void subtract_medians(Arena arena, float *rows, size_t count, size_t dimensions)
+{
+	auto *column = arena.allocate<float>(count);
+	for (size_t i = 0; i < dimensions; i++) {
+		for (size_t row = 0; row < count; row++)
+			column[row] = rows[row * dimensions + i];
+		std::nth_element(column, column + count / 2, column + count);
+		const double median = column[count / 2];
+		for (size_t row = 0; row < count; row++)
+			rows[row * dimensions + i] = finite_float(rows[row * dimensions + i] - median);
+	}
+}
+
 } /* namespace */
 
 MeanLanes::MeanLanes(Arena arena, uint32_t count, uint32_t dimensions)
@@ -235,23 +249,17 @@ Assignment Codebook::assign(const uint8_t *row)
 
 Codebook::Stored Codebook::store(Arena arena)
 {
-	constexpr float kOutlier = 4; /* times the median length */
-	const size_t elements = size_t{size_} * dimensions_;
-	auto *sums = arena.allocate<double>(dimensions_);
-	std::fill_n(sums, dimensions_, 0.0);
-	for (size_t first = 0; first < elements; first += dimensions_)
-		std::transform(sums, sums + dimensions_, centroids_ + first, sums, std::plus<>());
-	for (size_t first = 0; first < elements; first += dimensions_)
-		for (size_t i = 0; i < dimensions_; i++)
-			centroids_[first + i] = finite_float(centroids_[first + i] - sums[i] / size_);
+	subtract_medians(arena, centroids_, size_, dimensions_);
 	const CodedRows coded =
 		encode_rows(arena, {centroids_, size_, dimensions_, ElementType::kFloat32}, Similarity::kInnerProduct);
 	auto *lengths = arena.allocate<double>(size_);
 	for (uint32_t i = 0; i < size_; i++)
 		lengths[i] = norm_of_codes(coded.row(i), dimensions_);
 	std::sort(lengths, lengths + size_);
-	const double median = lengths[size_ / 2], longest = lengths[size_ - 1];
-	return {coded, finite_float(median > 0 ? std::min(longest, kOutlier * median) : longest)};
+	/* The median would be too short where most rows are alike, as blank parts of pages are. */
+	constexpr double kOutlier = 4, kUsualShare = 0.95;
+	const double usual = lengths[static_cast<uint32_t>(size_ * kUsualShare)], longest = lengths[size_ - 1];
+	return {coded, finite_float(usual > 0 ? std::min(longest, kOutlier * usual) : longest)};
 }
 
 } /* namespace vecext::multivector */

@@ -48,7 +48,7 @@ public:
 	uint32_t size() const { return size_; }
 	Assignment assign(const uint8_t *row);
 
-	/* The centroids as a segment stores them: less their mean, which changes all scores alike. */
+	/* The centroids as a segment stores them: less their median, which changes all scores alike. */
 	struct Stored {
 		CodedRows centroids;
 		float radius; /* their greatest length, without outliers */

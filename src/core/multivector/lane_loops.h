@@ -89,7 +89,7 @@ template <class Set> struct LaneLoops {
 	template <class Group, class Row, class Use> static void multiply_tile(size_t quads, Group group, Row row, Use use)
 	{
 		Ints sums[kTile][kParts] = {};
-		for (size_t quad = 0; quad < quads; quad++)
+		for (size_t quad = 0; quad < quads; quad++) {
 #pragma GCC unroll 8
 			for (uint32_t i = 0; i < kTile; i++) {
 				const Ints codes = Ints{} + load_as<int32_t>(row(i) + sizeof(CodeHeader) + quad * sizeof(int32_t));
@@ -98,6 +98,7 @@ template <class Set> struct LaneLoops {
 					sums[i][part] = Set::add_quads(sums[i][part], lanes, codes);
 				}
 			}
+		}
 #pragma GCC unroll 8
 		for (uint32_t i = 0; i < kTile; i++) {
 			/* Floats cannot overflow on a damaged sum. */

@@ -133,8 +133,9 @@ void pool_rows(Arena arena, const RowsView &view, uint32_t rows, float *pooled, 
 			sums[cluster[row] * dimensions + i] += elements[i];
 		sizes[cluster[row]]++;
 	}
-	for (size_t i = 0; i < rows * dimensions; i++)
-		pooled[i] = static_cast<float>(sums[i] / sizes[i / dimensions]);
+	for (uint32_t row = 0; row < rows; row++)
+		for (size_t i = row * dimensions; i < (row + 1) * dimensions; i++)
+			pooled[i] = static_cast<float>(sums[i] / sizes[row]);
 }
 
 } /* namespace vecext::multivector */

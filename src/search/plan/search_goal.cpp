@@ -51,7 +51,7 @@ void add_range_of_order(PlannerInfo *root, SearchGoal *goal)
 		if (!match_usable_range(root, order.index, condition->clause, &range))
 			continue;
 		const bool same = is_same_query(range.form.query, order.query);
-		if (!same && (is_max_sim(order.index) || (IsA(range.form.query, Const) && IsA(order.query, Const))))
+		if (!same && IsA(range.form.query, Const) && IsA(order.query, Const))
 			continue;
 		goal->ranged = true;
 		goal->range = range;

@@ -294,7 +294,8 @@ List *allowed_goals(PlannerInfo *root, RelOptInfo *rel, const List *indexes, con
 		SearchGoal *goal = goal_at(cell);
 		goal->reach = reach_of_order(*goal, ranges);
 		goal->may_miss = may_miss;
-		goal->all_rows = ordering == Ordering::kExact || (ordering == Ordering::kForced && goal->ranged);
+		const bool is_exact_if_forced = goal->ranged || is_max_sim(goal->form.index);
+		goal->all_rows = ordering == Ordering::kExact || (ordering == Ordering::kForced && is_exact_if_forced);
 		goal->outer = rel->lateral_relids;
 		if (is_worth_it(root, rel, *goal, ordering) || (goal->ranged && may_miss))
 			goals = lappend(goals, goal);

@@ -181,8 +181,9 @@ List *tests_of(const SearchGoal &goal, const List *clauses, const List *volatile
 			continue;
 		int test = kTestOnTable;
 		/* A bound on MaxSim is too costly to test on each candidate. */
-		const bool is_measured = info == goal.overlap || (info == goal.condition && is_max_sim(index));
-		if (!is_true_of_index(index, info) && !is_measured)
+		if (info == goal.condition && is_max_sim(index))
+			test |= kTestOnResult;
+		else if (!is_true_of_index(index, info) && info != goal.overlap)
 			test |= kTestOnIndex;
 		if (bitmap_scan != nullptr &&
 			(list_member(bitmap_scan->qual, info->clause) || !list_member_ptr(index->rel->baserestrictinfo, info)))

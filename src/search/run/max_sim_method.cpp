@@ -44,8 +44,10 @@ struct MaxSimState final : inverted::MaxSimTable {
 	bool passes(postings::Row row, bool *all_dead) override
 	{
 		const SearchPlan &plan = search->plan;
+		/* A bound on the distance from another query is a filter like any other. */
+		ExprState *filter = plan.on_result != nullptr && !search->query.spec.ranged ? plan.quals : plan.filter;
 		return read_row(plan.reader, id_of(row), plan.snapshot, plan.probe, all_dead) &&
-			   passes_filter(plan, search->counters, plan.probe);
+			   vecext::search::passes(plan, search->counters, filter, plan.probe);
 	}
 
 	NullableDatum fetch(postings::Row row, ItemPointerData *tid) override
@@ -194,7 +196,7 @@ bool next_estimated_row(FilteredSearch *search, TupleTableSlot *slot)
 							 search->returned.last_distance > -inverted::kInfinity;
 		if ((is_late && !query.spec.sorted_above) || !take_unless_returned(search, row, slot))
 			continue;
-		if (!query.spec.ranged || passes(search->plan, search->counters, search->plan.quals, slot))
+		if (!query.spec.ranged || passes(search->plan, search->counters, search->plan.on_result, slot))
 			return true;
 		if (rank >= DistanceRank::kNumber)
 			break;

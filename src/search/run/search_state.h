@@ -78,6 +78,7 @@ struct SearchPlan {
 	ExprState *quals;      /* the conditions on rows; null: there are none */
 	ExprState *filter;     /* those that not all rows of the index pass; null: there are none */
 	ExprState *rest;       /* those that the bitmap leaves; null: none */
+	ExprState *on_result;  /* a bound on MaxSim, which `filter` lacks; or null */
 	ExprContext *filter_context;
 	AttrNumber column;     /* of the table that is indexed; 0: an expression */
 	ExprState *expression; /* the indexed expression, or null */

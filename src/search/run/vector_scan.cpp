@@ -78,17 +78,19 @@ List *quals_with(const VectorScanState *state, int test)
 }
 
 /* Subplans must not be begun twice: each would hash its rows for itself. Then all quals
- * are tested wherever some are. */
+ * are tested wherever some are, except that a bound on MaxSim costs more than that. */
 void init_quals(VectorScanState *scan)
 {
 	FilteredSearch *search = &scan->search;
 	PlanState *state = &scan->css.ss.ps;
 	List *const quals = quals_with(scan, kTestOnTable), *const of_index = quals_with(scan, kTestOnIndex);
 	const bool have_subplans = contain_subplans(reinterpret_cast<Node *>(quals));
-	const bool all_of_index = have_subplans || list_length(of_index) == list_length(quals);
+	List *const on_result = quals_with(scan, kTestOnResult);
+	const bool all_of_index = (have_subplans && on_result == NIL) || list_length(of_index) == list_length(quals);
 	search->plan.quals = ExecInitQual(quals, state);
 	search->plan.filter = all_of_index ? search->plan.quals : ExecInitQual(of_index, state);
 	search->plan.rest = have_subplans ? search->plan.quals : ExecInitQual(quals_with(scan, kTestOnBitmap), state);
+	search->plan.on_result = ExecInitQual(on_result, state);
 	scan->volatiles.quals = ExecInitQual(quals_with(scan, kTestOnce), state);
 }
 

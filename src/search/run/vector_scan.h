@@ -27,8 +27,8 @@ extern "C" {
 namespace vecext::search {
 
 /* Where a qual is tested: on rows that come from the table, the index or the bitmap; or only
- * once, outside of the search (volatile_quals.h). */
-constexpr int kTestOnTable = 1, kTestOnIndex = 2, kTestOnBitmap = 4, kTestOnce = 8;
+ * once, outside of the search (volatile_quals.h); or on the rows that the index finds in the end. */
+constexpr int kTestOnTable = 1, kTestOnIndex = 2, kTestOnBitmap = 4, kTestOnce = 8, kTestOnResult = 16;
 
 struct VectorScanPlan {
 	Oid index;

@@ -68,6 +68,26 @@ TEST(MultivectorSegment, ListsTheBestThatPass)
 	}
 }
 
+/* Each point must find itself, whatever the other rows of the segment look like. */
+TEST(MultivectorSegment, RanksBesideOutliersAndEqualRows)
+{
+	for (const bool has_outlier : {true, false}) {
+		std::mt19937 random(8);
+		std::vector<OwnedRows> values(1000);
+		for (OwnedRows &value : values) {
+			value = draw_rows(random, 12, 16);
+			for (size_t i = 0; !has_outlier && i < size_t{9} * 16; i++)
+				value.elements[i] = 0.5F + value.elements[i] / 1000;
+		}
+		if (has_outlier)
+			values[0] = {std::vector<float>(16, 1e7), 16};
+		Points points;
+		points.add_segment(values);
+		for (uint32_t point = 1; point < 1000; point += 50)
+			EXPECT_TRUE(listed_points(points, values[point], 20).contains(point)) << point << ", " << has_outlier;
+	}
+}
+
 TEST(MultivectorSegment, MergeKeepsCodesAndDropsRemovedRows)
 {
 	Points points;
