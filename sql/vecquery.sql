@@ -102,6 +102,9 @@ SELECT receive('\x01000001ffffffff0000000040000000');
 SELECT receive('\x010000017fffffff0000000040000000');
 SELECT receive('\x0100000100000001000000007fc00000');
 SELECT receive('\x0100000100000001000000004000000000');
+-- With multivec examples: two rows, then none, too many, too few, and NaN.
+SELECT receive('\x020200010000000100000000'::bytea || int4send(count) || elements)
+FROM (VALUES (2, '\x3f800000c0000000'::bytea), (0, ''), (1048576, ''), (2, '\x3f800000'), (1, '\x7fc00000')) example (count, elements);
 DROP FUNCTION receive;
 
 -- Scores, by hand: similarities of [1,1] to [1,0] and [0,2] are -1 and -2 under L2, 1

@@ -7,33 +7,51 @@
 #include <algorithm>
 
 #include "types/array_cast.h"
+#include "types/multivec.h"
 #include "types/vector.h"
 
 namespace vecext::types {
 
 namespace {
 
-const char *example_type_name(bool sparse)
+/* As many as dense examples can have. A prepared example is padded to whole groups of rows, so a short one
+ * counts as longer. */
+constexpr int64 kMaxMultiElements = int64{kMaxExamples} * kMaxDenseDimensions;
+constexpr int64 kLeastCountedRows = 32;
+
+const char *example_type_name(ExampleType type)
 {
-	return sparse ? kSparseTypeName : kVectorTypeName;
+	if (type == ExampleType::kMulti)
+		return multivector::kTypeName;
+	return type == ExampleType::kSparse ? kSparseTypeName : kVectorTypeName;
 }
 
-void check_fits(const ExampleList &list, bool sparse, int64 dim)
+void check_fits(const ExampleList &list, ExampleType type, int64 dim)
 {
 	if (list.count == 0)
 		return;
-	if (list.sparse != sparse)
-		ereport(ERROR, (errcode(ERRCODE_DATA_EXCEPTION), errmsg("vecquery cannot mix vector and sparsevec examples")));
+	if (list.type != type)
+		ereport(ERROR, (errcode(ERRCODE_DATA_EXCEPTION),
+						errmsg("vecquery cannot mix %s and %s examples", example_type_name(std::min(list.type, type)),
+							   example_type_name(std::max(list.type, type)))));
 	if (list.dim != dim)
-		raise_different_dimensions(example_type_name(sparse), list.dim, dim);
+		raise_different_dimensions(example_type_name(type), list.dim, dim);
 }
 
-void add_example(ExampleList *list, bool sparse, int64 dim, const void *data, Size bytes)
+void check_multi_elements(int64 rows, int64 dim)
 {
-	check_fits(*list, sparse, dim);
+	if (rows * dim > kMaxMultiElements)
+		ereport(ERROR, (errcode(ERRCODE_PROGRAM_LIMIT_EXCEEDED),
+						errmsg("vecquery cannot have more than " INT64_FORMAT " elements", kMaxMultiElements),
+						errdetail("Each multivec counts as at least " INT64_FORMAT " rows.", kLeastCountedRows)));
+}
+
+void add_example(ExampleList *list, ExampleType type, int64 dim, const void *data, Size bytes)
+{
+	check_fits(*list, type, dim);
 	if (list->count++ == 0)
 		initStringInfo(&list->bytes);
-	list->sparse = sparse;
+	list->type = type;
 	list->dim = dim;
 	appendBinaryStringInfo(&list->bytes, static_cast<const char *>(data), static_cast<int>(bytes));
 }
@@ -45,7 +63,7 @@ const ExampleList &common_shape(const VecQueryParts &parts)
 	for (const ExampleList *list : {&parts.positives, &parts.negatives}) {
 		if (list->count == 0)
 			continue;
-		check_fits(*shape, list->sparse, list->dim);
+		check_fits(*shape, list->type, list->dim);
 		shape = list;
 	}
 	return *shape;
@@ -68,7 +86,8 @@ void check_parts(const VecQueryParts &parts, const ExampleList &shape)
 	pg::raise_if_error(scorer.check());
 	if (parts.kind == ScorerKind::kFeedback)
 		check_feedback(parts);
-	if (shape.sparse)
+	check_multi_elements(parts.target.rows + parts.positives.rows + parts.negatives.rows, shape.dim);
+	if (shape.type != ExampleType::kDense)
 		return;
 	check_dimensions<float>(shape.dim);
 	for (const ExampleList *list : {&parts.target, &parts.positives, &parts.negatives})
@@ -84,7 +103,7 @@ char *append(char *to, const ExampleList &list)
 [[noreturn]] void raise_other_examples(const char *type_name, const VecQuery *query)
 {
 	ereport(ERROR, (errcode(ERRCODE_DATA_EXCEPTION), errmsg("cannot compare %s with a vecquery of %s examples",
-															type_name, example_type_name(query->sparse))));
+															type_name, example_type_name(query->type))));
 	pg_unreachable();
 }
 
@@ -92,12 +111,25 @@ char *append(char *to, const ExampleList &list)
 
 void ExampleList::add(const float *elements, int dimensions)
 {
-	add_example(this, false, dimensions, elements, sizeof(float) * dimensions);
+	add_example(this, ExampleType::kDense, dimensions, elements, sizeof(float) * dimensions);
 }
 
 void ExampleList::add(const SparseVector *vector)
 {
-	add_example(this, true, dimensions_of(vector), vector, VARSIZE(vector));
+	add_example(this, ExampleType::kSparse, dimensions_of(vector), vector, VARSIZE(vector));
+}
+
+void ExampleList::add(const multivector::RowsView &view)
+{
+	add_example(this, ExampleType::kMulti, view.dimensions, &view.rows, sizeof(view.rows));
+	rows += std::max<int64>(view.rows, kLeastCountedRows);
+	check_multi_elements(rows, dim);
+	auto *widened = static_cast<float *>(palloc(view.size() * sizeof(float)));
+	const float *elements = multivector::float_rows(view, 0, view.rows, widened);
+	pg::raise_if_error(check_finite(multivector::kTypeName, elements, view.size()));
+	appendBinaryStringInfo(&bytes, reinterpret_cast<const char *>(elements),
+						   static_cast<int>(view.size() * sizeof(float)));
+	pfree(widened);
 }
 
 VecQuery *make_vecquery(const VecQueryParts &parts)
@@ -110,8 +142,8 @@ VecQuery *make_vecquery(const VecQueryParts &parts)
 	auto *query = static_cast<VecQuery *>(palloc0(size));
 	SET_VARSIZE(query, size);
 	query->kind = static_cast<uint8>(parts.kind);
-	query->sparse = shape.sparse;
-	query->dim = static_cast<int16>(shape.sparse ? 0 : shape.dim);
+	query->type = shape.type;
+	query->dim = static_cast<int16>(shape.type == ExampleType::kSparse ? 0 : shape.dim);
 	query->positives = static_cast<int32>(parts.positives.count);
 	query->negatives = static_cast<int32>(parts.negatives.count);
 	if (numbers > 0) {
@@ -128,7 +160,7 @@ VecQuery *make_vecquery(const VecQueryParts &parts)
 
 void check_query_dimensions(const char *type_name, int dim, const VecQuery *query)
 {
-	if (unlikely(query->sparse))
+	if (unlikely(query->type != ExampleType::kDense))
 		raise_other_examples(type_name, query);
 	if (unlikely(dim != query->dim))
 		raise_different_dimensions(type_name, dim, query->dim);
@@ -136,9 +168,17 @@ void check_query_dimensions(const char *type_name, int dim, const VecQuery *quer
 
 void check_query_dimensions(const SparseVector *vector, const VecQuery *query)
 {
-	if (unlikely(!query->sparse))
+	if (unlikely(query->type != ExampleType::kSparse))
 		raise_other_examples(kSparseTypeName, query);
 	check_same_dimensions(vector, ExampleCursor(query).next_sparse());
+}
+
+void check_query_dimensions(const multivector::RowsView &view, const VecQuery *query)
+{
+	if (unlikely(query->type != ExampleType::kMulti))
+		raise_other_examples(multivector::kTypeName, query);
+	if (unlikely(static_cast<int>(view.dimensions) != query->dim))
+		raise_different_dimensions(multivector::kTypeName, view.dimensions, query->dim);
 }
 
 const void *sparse_graph_value(const SparseVector *vector)
@@ -183,12 +223,18 @@ const double *weights_of(const VecQuery *query)
 
 } /* namespace */
 
+Scorer weighted_scorer_of(const VecQuery *query)
+{
+	Scorer scorer = scorer_of(query);
+	if (scorer.kind == ScorerKind::kFeedback)
+		scorer.weights = weights_of(query);
+	return scorer;
+}
+
 hnsw::Examples make_examples(const VecQuery *query, Metric metric, ElementType element)
 {
 	hnsw::Examples examples;
-	examples.scorer = scorer_of(query);
-	if (examples.scorer.kind == ScorerKind::kFeedback)
-		examples.scorer.weights = weights_of(query);
+	examples.scorer = weighted_scorer_of(query);
 	const auto dim = static_cast<uint32>(query->dim);
 	examples.distance.init(metric, element, dim, kernels());
 	const uint32 count = examples.count();
@@ -228,6 +274,11 @@ void add_dense_datum(ExampleList *list, Datum datum)
 void add_sparse_datum(ExampleList *list, Datum datum)
 {
 	list->add(sparse_vector_from(datum));
+}
+
+void add_multi_datum(ExampleList *list, Datum datum)
+{
+	list->add(multivec_from(datum)->view());
 }
 
 ExampleList vectors_of(FunctionCallInfo fcinfo, int argument, AddDatum add)
@@ -295,3 +346,8 @@ VECQUERY_CONSTRUCTOR(vecext_vecquery_sparse_sum_scores, ScorerKind::kSumScores, 
 VECQUERY_CONSTRUCTOR(vecext_vecquery_sparse_discover, ScorerKind::kDiscover, add_sparse_datum)
 VECQUERY_CONSTRUCTOR(vecext_vecquery_sparse_context, ScorerKind::kContext, add_sparse_datum)
 VECQUERY_CONSTRUCTOR(vecext_vecquery_sparse_feedback, ScorerKind::kFeedback, add_sparse_datum)
+VECQUERY_CONSTRUCTOR(vecext_vecquery_multi_best_score, ScorerKind::kBestScore, add_multi_datum)
+VECQUERY_CONSTRUCTOR(vecext_vecquery_multi_sum_scores, ScorerKind::kSumScores, add_multi_datum)
+VECQUERY_CONSTRUCTOR(vecext_vecquery_multi_discover, ScorerKind::kDiscover, add_multi_datum)
+VECQUERY_CONSTRUCTOR(vecext_vecquery_multi_context, ScorerKind::kContext, add_multi_datum)
+VECQUERY_CONSTRUCTOR(vecext_vecquery_multi_feedback, ScorerKind::kFeedback, add_multi_datum)

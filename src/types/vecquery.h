@@ -6,7 +6,7 @@
  *
  *     0  int32   varlena header
  *     4  uint8   kind         ScorerKind
- *     5  uint8   sparse       0, or 1 if the examples are sparsevec
+ *     5  uint8   type         ExampleType
  *     6  int16   dim          1 .. 16,000; 0 if sparse
  *     8  int32   positives    kFeedback: examples
  *    12  int32   negatives
@@ -16,6 +16,7 @@
  *        float4  negative[negatives][dim]
  *
  * Sparse examples are whole sparsevec datums of equal dimensions, in the same order.
+ * A multivec example is a uint32 count of rows, and then float4 [rows][dim].
  *
  * All numbers are finite, the counts what Scorer::check() allows. Text is that of
  * vecquery_text.cpp. Examples are floats; where they meet a halfvec they are rounded
@@ -30,14 +31,18 @@
 #include "types/dense.h"
 #include "types/sparsevec.h"
 #include "vecext/hnsw/examples.h"
+#include "vecext/multivector/rows.h"
 #include "vecext/ranking/scorer.h"
 
 namespace vecext::types {
 
+/* Stored: append only. */
+enum class ExampleType : uint8 { kDense = 0, kSparse = 1, kMulti = 2 };
+
 struct VecQuery {
 	int32 vl_len_; /* varlena header: read and set with VARSIZE and SET_VARSIZE only */
 	uint8 kind;
-	uint8 sparse;
+	ExampleType type;
 	int16 dim;
 	int32 positives;
 	int32 negatives;
@@ -74,6 +79,11 @@ public:
 
 	const float *next_dense() { return take<float>(sizeof(float) * dim_); }
 	const SparseVector *next_sparse() { return take<SparseVector>(VARSIZE(at_)); }
+	multivector::RowsView next_multi()
+	{
+		const uint32 rows = *take<uint32>(sizeof(uint32));
+		return {take<float>(sizeof(float) * dim_ * rows), rows, static_cast<uint32>(dim_), ElementType::kFloat32};
+	}
 
 private:
 	template <class T> const T *take(Size bytes)
@@ -96,12 +106,14 @@ inline const VecQuery *vecquery_from(Datum datum)
 struct ExampleList {
 	StringInfoData bytes = {}; /* as in the datum */
 	uint32 count = 0;
-	bool sparse = false;
-	int64 dim = 0; /* 0 without vectors */
+	ExampleType type = ExampleType::kDense;
+	int64 dim = 0;  /* 0 without vectors */
+	int64 rows = 0; /* of multivectors, as their limit counts them */
 
-	/* Both raise 22000 unless the vector has the type and the dimensions of those before it. */
+	/* All raise 22000 unless the vector has the type and the dimensions of those before it. */
 	void add(const float *elements, int dimensions);
 	void add(const SparseVector *vector);
+	void add(const multivector::RowsView &view);
 };
 
 /* What a value is made of, from whatever source. */
@@ -116,13 +128,17 @@ struct VecQueryParts {
 /* A new value in the current memory context. Checks everything. */
 VecQuery *make_vecquery(const VecQueryParts &parts);
 
-/* The examples of a query as they are compared with values of a type, in the
+/* The scorer with its weights, which are in the current memory context. */
+Scorer weighted_scorer_of(const VecQuery *query);
+
+/* The dense or sparse examples of a query as they are compared with values of a type, in the
  * current memory context. Raises an error for what does not fit into halves. */
 hnsw::Examples make_examples(const VecQuery *query, Metric metric, ElementType element);
 
 /* Raises 22000 unless a value of `dim` dimensions can be compared with the query. */
 void check_query_dimensions(const char *type_name, int dim, const VecQuery *query);
 void check_query_dimensions(const SparseVector *vector, const VecQuery *query);
+void check_query_dimensions(const multivector::RowsView &view, const VecQuery *query);
 
 /* A copy of the vector as hnsw::Examples compares it. */
 const void *sparse_graph_value(const SparseVector *vector);

@@ -10,6 +10,7 @@
  *     context(positive: [1,2]; negative: [3,4])
  *     feedback(target: [1,0]; examples: [1,2] [3,4]; scores: 0.9 0.1; a: 1; b: 1; c: 0.5)
  *     best_score(positive: {1:2,7:1}/9 {3:1}/9)
+ *     best_score(positive: [[1,2],[3,4]] [[5,6]])
  *
  * White space may stand around every token. Parts may come in any order, each once;
  * a part without values may be left out. Output is read back as the same value.
@@ -22,7 +23,7 @@
  *     negative[negatives][dim]
  *
  * With sparse examples the second byte is 1, dim is 0, and each vector is the binary
- * message of a sparsevec.
+ * message of a sparsevec. With multivec examples it is 2, and each is int32 rows, float4 [rows][dim].
  */
 #include "pg/compat.h"
 
@@ -37,6 +38,7 @@ extern "C" {
 #include "types/text_input.h"
 #include "types/vecquery.h"
 #include "vecext/dense_text.h"
+#include "vecext/multivector/text.h"
 
 namespace vecext::types {
 
@@ -185,12 +187,40 @@ void take_sparse(TextReader &reader, ExampleList *to)
 	reader.at += length;
 }
 
+bool is_at_multivec(TextReader &reader)
+{
+	if (next_char(reader) != '[')
+		return false;
+	const char *at = reader.at + 1;
+	while (is_blank(*at))
+		at++;
+	return *at == '[';
+}
+
+/* A multivec reaches to the bracket that closes its first. Without one, its parser says what is missing. */
+void take_multi(TextReader &reader, ExampleList *to)
+{
+	const char *end = reader.at + 1;
+	for (int depth = 1; depth > 0 && *end != '\0'; end++)
+		depth += (*end == '[') - (*end == ']');
+	const char *text = pnstrdup(reader.at, end - reader.at);
+	auto *elements = static_cast<float *>(palloc(sizeof(float) * multivector::room_for_text(text)));
+	const Result<multivector::RowsView> parsed = multivector::parse_rows(text, elements);
+	if (!parsed.is_ok())
+		raise_text_error(parsed.status(), text);
+	to->add(parsed.value());
+	pfree(elements);
+	reader.at = end;
+}
+
 void take_vector(TextReader &reader, int part)
 {
 	auto &to = reader.parts[part];
 	check_room(reader, part);
 	if (next_char(reader) == '{')
 		take_sparse(reader, &to.vectors);
+	else if (is_at_multivec(reader))
+		take_multi(reader, &to.vectors);
 	else
 		take_dense(reader, &to.vectors);
 	to.count++;
@@ -294,6 +324,16 @@ void put_vector(StringInfo to, const float *elements, int dim)
 	appendStringInfoChar(to, ']');
 }
 
+void put_rows(StringInfo to, const multivector::RowsView &view)
+{
+	for (size_t row = 0; row < view.rows; row++) {
+		appendStringInfoChar(to, row == 0 ? '[' : ',');
+		put_vector(to, static_cast<const float *>(view.elements) + row * view.dimensions,
+				   static_cast<int>(view.dimensions));
+	}
+	appendStringInfoChar(to, ']');
+}
+
 /* "; " between parts. */
 void put_name(StringInfo to, int part)
 {
@@ -308,8 +348,10 @@ void put_vectors(StringInfo to, int part, const VecQuery *query, ExampleCursor &
 		put_name(to, part);
 	for (int i = 0; i < count; i++) {
 		appendStringInfoChar(to, ' ');
-		if (query->sparse)
+		if (query->type == ExampleType::kSparse)
 			appendStringInfoString(to, sparse_to_text(cursor.next_sparse()));
+		else if (query->type == ExampleType::kMulti)
+			put_rows(to, cursor.next_multi());
 		else
 			put_vector(to, cursor.next_dense(), query->dim);
 	}
@@ -365,32 +407,46 @@ ScorerKind receive_kind(StringInfo message)
 	return static_cast<ScorerKind>(kind);
 }
 
-/* The dimensions of dense examples, or 0 for sparse ones. */
-int receive_dim(StringInfo message)
+struct ExampleShape {
+	ExampleType type;
+	int dim;
+};
+
+ExampleShape receive_shape(StringInfo message)
 {
-	const int sparse = pq_getmsgbyte(message);
+	const auto type = static_cast<ExampleType>(pq_getmsgbyte(message));
 	const auto dim = static_cast<int16>(pq_getmsgint(message, sizeof(int16)));
-	if (sparse == 1 && dim == 0)
-		return 0;
-	if (sparse != 0)
-		ereport(ERROR, (errcode(ERRCODE_DATA_EXCEPTION), errmsg("expected unused to be 0, not %d", sparse)));
+	if (type == ExampleType::kSparse && dim == 0)
+		return {type, 0};
+	if (type != ExampleType::kDense && type != ExampleType::kMulti)
+		ereport(ERROR,
+				(errcode(ERRCODE_DATA_EXCEPTION), errmsg("expected unused to be 0, not %d", static_cast<int>(type))));
 	check_dimensions<float>(dim);
-	return dim;
+	return {type, dim};
 }
 
-ExampleList receive_vectors(StringInfo message, uint32 count, int dim)
+void receive_example(StringInfo message, ExampleShape shape, ExampleList *list)
+{
+	if (shape.type == ExampleType::kSparse)
+		return list->add(receive_sparse(message, -1));
+	const bool is_multi = shape.type == ExampleType::kMulti;
+	const int32 rows = is_multi ? static_cast<int32>(pq_getmsgint(message, sizeof(int32))) : 1;
+	pg::raise_if_error(multivector::check_shape(rows, shape.dim));
+	auto *elements = static_cast<float *>(palloc(sizeof(float) * rows * shape.dim));
+	for (int i = 0; i < rows * shape.dim; i++)
+		elements[i] = pq_getmsgfloat4(message);
+	if (is_multi)
+		list->add({elements, static_cast<uint32>(rows), static_cast<uint32>(shape.dim), ElementType::kFloat32});
+	else
+		list->add(elements, shape.dim);
+	pfree(elements);
+}
+
+ExampleList receive_vectors(StringInfo message, uint32 count, ExampleShape shape)
 {
 	ExampleList list;
-	auto *elements = static_cast<float *>(palloc(sizeof(float) * dim));
-	while (list.count < count) {
-		if (dim == 0) {
-			list.add(receive_sparse(message, -1));
-			continue;
-		}
-		for (int i = 0; i < dim; i++)
-			elements[i] = pq_getmsgfloat4(message);
-		list.add(elements, dim);
-	}
+	while (list.count < count)
+		receive_example(message, shape, &list);
 	return list;
 }
 
@@ -398,7 +454,7 @@ VecQuery *vecquery_from_message(StringInfo message)
 {
 	VecQueryParts parts = {};
 	parts.kind = receive_kind(message);
-	const int dim = receive_dim(message);
+	const ExampleShape shape = receive_shape(message);
 	const uint32 positives = receive_count(message);
 	const uint32 negatives = receive_count(message);
 	if (parts.kind == ScorerKind::kFeedback) {
@@ -410,9 +466,9 @@ VecQuery *vecquery_from_message(StringInfo message)
 		parts.scores = scores;
 		parts.score_count = positives;
 	}
-	parts.target = receive_vectors(message, Scorer{parts.kind, 0, 0, nullptr}.has_target() ? 1 : 0, dim);
-	parts.positives = receive_vectors(message, positives, dim);
-	parts.negatives = receive_vectors(message, negatives, dim);
+	parts.target = receive_vectors(message, Scorer{parts.kind, 0, 0, nullptr}.has_target() ? 1 : 0, shape);
+	parts.positives = receive_vectors(message, positives, shape);
+	parts.negatives = receive_vectors(message, negatives, shape);
 	return make_vecquery(parts);
 }
 
@@ -422,12 +478,18 @@ void send_elements(StringInfo message, const float *elements, int dim)
 		pq_sendfloat4(message, elements[i]);
 }
 
+void send_rows(StringInfo message, const multivector::RowsView &view)
+{
+	pq_sendint32(message, view.rows);
+	send_elements(message, static_cast<const float *>(view.elements), static_cast<int>(view.size()));
+}
+
 bytea *message_of(const VecQuery *query)
 {
 	StringInfoData message;
 	pq_begintypsend(&message);
 	pq_sendbyte(&message, query->kind);
-	pq_sendbyte(&message, query->sparse);
+	pq_sendbyte(&message, static_cast<uint8>(query->type));
 	pq_sendint16(&message, static_cast<uint16>(query->dim));
 	pq_sendint32(&message, static_cast<uint32>(query->positives));
 	pq_sendint32(&message, static_cast<uint32>(query->negatives));
@@ -435,8 +497,10 @@ bytea *message_of(const VecQuery *query)
 		pq_sendfloat8(&message, feedback_numbers(query)[i]);
 	ExampleCursor cursor(query);
 	for (uint32 i = 0; i < scorer_of(query).examples(); i++) {
-		if (query->sparse)
+		if (query->type == ExampleType::kSparse)
 			send_sparse(&message, cursor.next_sparse());
+		else if (query->type == ExampleType::kMulti)
+			send_rows(&message, cursor.next_multi());
 		else
 			send_elements(&message, cursor.next_dense(), query->dim);
 	}

@@ -13,6 +13,7 @@
 
 #include "types/metric_name.h"
 #include "types/vecquery.h"
+#include "types/vecquery_multi.h"
 
 extern "C" {
 #include "utils/float.h"
@@ -27,13 +28,14 @@ namespace {
 struct KeptExamples {
 	MemoryContext context;
 	VecQuery *query; /* a copy */
-	hnsw::Examples examples;
+	Metric metric;
+	hnsw::Examples examples; /* or, by the query's type: */
+	MultiExamples multi;
 };
 
 bool serves(const KeptExamples *kept, const VecQuery *query, Metric metric)
 {
-	return kept->query != nullptr && kept->examples.distance.metric() == metric &&
-		   VARSIZE(kept->query) == VARSIZE(query) &&
+	return kept->query != nullptr && kept->metric == metric && VARSIZE(kept->query) == VARSIZE(query) &&
 		   memcmp(kept->query + 1, query + 1, VARSIZE(query) - sizeof(VecQuery)) == 0 &&
 		   memcmp(&kept->query->kind, &query->kind, sizeof(VecQuery) - offsetof(VecQuery, kind)) == 0;
 }
@@ -45,12 +47,16 @@ void keep(KeptExamples *kept, const VecQuery *query, Metric metric, ElementType 
 	MemoryContext caller = MemoryContextSwitchTo(kept->context);
 	auto *copy = static_cast<VecQuery *>(palloc(VARSIZE(query)));
 	memcpy(copy, query, VARSIZE(query));
-	kept->examples = make_examples(copy, metric, element);
+	if (copy->type == ExampleType::kMulti)
+		kept->multi = MultiExamples(copy, metric);
+	else
+		kept->examples = make_examples(copy, metric, element);
+	kept->metric = metric;
 	MemoryContextSwitchTo(caller);
 	kept->query = copy;
 }
 
-const hnsw::Examples &examples_for(FunctionCallInfo fcinfo, const VecQuery *query, Metric metric, ElementType element)
+const KeptExamples &kept_for(FunctionCallInfo fcinfo, const VecQuery *query, Metric metric, ElementType element)
 {
 	FmgrInfo *function = fcinfo->flinfo;
 	if (function->fn_extra == nullptr) {
@@ -61,7 +67,7 @@ const hnsw::Examples &examples_for(FunctionCallInfo fcinfo, const VecQuery *quer
 	auto *kept = static_cast<KeptExamples *>(function->fn_extra);
 	if (!serves(kept, query, metric))
 		keep(kept, query, metric, element);
-	return kept->examples;
+	return *kept;
 }
 
 double negative_score_of(FunctionCallInfo fcinfo, const VecQuery *query, Metric metric, ElementType element,
@@ -73,7 +79,7 @@ double negative_score_of(FunctionCallInfo fcinfo, const VecQuery *query, Metric 
 		if (!(value.norm > 0))
 			return get_float8_nan();
 	}
-	return static_cast<double>(examples_for(fcinfo, query, metric, element)(value));
+	return static_cast<double>(kept_for(fcinfo, query, metric, element).examples(value));
 }
 
 /* Minus the score of the first argument by the second. */
@@ -92,6 +98,14 @@ template <> double negative_score<SparseVector>(FunctionCallInfo fcinfo, Metric 
 	const VecQuery *query = vecquery_from(PG_GETARG_DATUM(1));
 	check_query_dimensions(vector, query);
 	return negative_score_of(fcinfo, query, metric, ElementType::kSparse, sparse_graph_value(vector));
+}
+
+template <> double negative_score<MultiVector>(FunctionCallInfo fcinfo, Metric metric)
+{
+	const multivector::RowsView stored = multivec_from(PG_GETARG_DATUM(0))->view();
+	const VecQuery *query = vecquery_from(PG_GETARG_DATUM(1));
+	check_query_dimensions(stored, query);
+	return static_cast<double>(kept_for(fcinfo, query, metric, stored.element).multi.negative_score(stored));
 }
 
 } /* namespace */
@@ -119,6 +133,10 @@ VECQUERY_OPERATOR(vecext_sparsevec_vecquery_l2, SparseVector, Metric::kL2)
 VECQUERY_OPERATOR(vecext_sparsevec_vecquery_ip, SparseVector, Metric::kInnerProduct)
 VECQUERY_OPERATOR(vecext_sparsevec_vecquery_cosine, SparseVector, Metric::kCosine)
 VECQUERY_OPERATOR(vecext_sparsevec_vecquery_l1, SparseVector, Metric::kL1)
+VECQUERY_OPERATOR(vecext_multivec_vecquery_l2, MultiVector, Metric::kL2)
+VECQUERY_OPERATOR(vecext_multivec_vecquery_ip, MultiVector, Metric::kInnerProduct)
+VECQUERY_OPERATOR(vecext_multivec_vecquery_cosine, MultiVector, Metric::kCosine)
+VECQUERY_OPERATOR(vecext_multivec_vecquery_l1, MultiVector, Metric::kL1)
 
 VECEXT_FUNCTION(vecext_vecquery_score)
 {
@@ -133,4 +151,9 @@ VECEXT_FUNCTION(vecext_vecquery_score_halfvec)
 VECEXT_FUNCTION(vecext_vecquery_score_sparsevec)
 {
 	PG_RETURN_FLOAT8(0 - negative_score<SparseVector>(fcinfo, metric_argument(PG_GETARG_DATUM(2))));
+}
+
+VECEXT_FUNCTION(vecext_vecquery_score_multivec)
+{
+	PG_RETURN_FLOAT8(0 - negative_score<MultiVector>(fcinfo, metric_argument(PG_GETARG_DATUM(2))));
 }

@@ -60,6 +60,7 @@ DECLARE
 		'{1:1,999999999:2}/1000000000'];
 	queries CONSTANT text[] := ARRAY['best_score(positive: [1,2] [3,4]; negative: [5,6])', 'sum_scores(positive: [1e-45,0x1p3])',
 		'discover(target: {4294967296:1}/4294967296)', 'best_score(positive: {1:2,3:-1}/3 {}/3; negative: {2:1}/3)',
+		'discover(target: [[1,2],[3,4]]; positive: [ [5,6] ]; negative: [[7,8]])',
 		' context ( positive : [1] [2] ; negative : [3] [4] ) ', 'discover(target: [1,0]; positive: [1,2]; negative: [3,4])',
 		'feedback(target: [1,0]; examples: [1,2] [3,4]; scores: 0.9 0.1; a: 1; b: .5; c: -2e3)'];
 	literals CONSTANT text[] := CASE WHEN type LIKE 'sparsevec%' THEN sparse WHEN type = 'vecquery' THEN queries ELSE dense END;
