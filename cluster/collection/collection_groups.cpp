@@ -66,6 +66,8 @@ Walks walks(const QueryRequest &request, const ShardReads &reads)
 	const shard::VectorColumn *vector = reads.schema().find(request.using_vector);
 	if ((nearest && nearest->mmr) || is_exact || !vector || reads.searches_exactly(*vector))
 		return Walks::kNo;
+	if (vector->params.multivector) /* its index pays for the whole limit before the first point comes */
+		return Walks::kNo;
 	return reads.are_of_one_shard() ? Walks::kOneShard : Walks::kShards;
 }
 

@@ -8,8 +8,8 @@
 #include "collection/collection_template.h"
 #include "collection/config_change.h"
 #include "collection/filter_indexes.h"
+#include "shard/column_bytes.h"
 #include "shard/local_shard.h"
-#include "shard/sparse_sql.h"
 #include "shard/vector_sql.h"
 
 namespace vecext::collection {
@@ -45,8 +45,8 @@ uint64_t local_vector_bytes(postgres::Pool &pool, const shard::ShardHolder &shar
 {
 	uint64_t bytes = 0;
 	for (const auto &shard : shards.local())
-		if (vector.sparse)
-			bytes += shard::sparse_column_bytes(pool, shard->table(), vector, shard->points(), postgres::kNoDeadline);
+		if (vector.varies_in_size())
+			bytes += shard::sampled_column_bytes(pool, shard->table(), vector, shard->points(), postgres::kNoDeadline);
 		else
 			bytes += shard->points() * shard::stored_bytes_of(vector.params);
 	return bytes;

@@ -88,9 +88,9 @@ CollectionSizes sizes_for(const model::StrictModeConfig &limits, const ShardRead
 	if (!read.with_bytes && !limits.max_points_count)
 		return {};
 	const shard::ShardStatus status = reads.status(read);
-	CollectionSizes sizes{status.sparse_bytes, 0, status.points};
+	CollectionSizes sizes{status.sampled_bytes, 0, status.points};
 	for (const shard::VectorColumn &vector : reads.schema().vectors)
-		if (!vector.sparse)
+		if (!vector.varies_in_size())
 			sizes.vector_bytes += status.points * shard::stored_bytes_of(vector.params);
 	sizes.payload_bytes = status.table_bytes - std::min(sizes.vector_bytes, status.table_bytes);
 	return sizes;

@@ -13,6 +13,7 @@
 #include "collection/strict_mode.h"
 #include "postgres/nul_escape.h"
 #include "postgres/sql_text.h"
+#include "shard/vector_sql.h"
 
 namespace vecext::collection {
 
@@ -35,8 +36,7 @@ void require_storable(const std::string &name, const ChangeRules &rules)
 
 void require_supported(const std::string &vector, const model::VectorParams &params, const ChangeRules &rules)
 {
-	if (params.multivector)
-		throw model::unsupported("A multivector");
+	shard::check_storable(vector, params);
 	require_storable(vector, rules);
 }
 

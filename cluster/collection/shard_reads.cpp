@@ -77,9 +77,12 @@ model::PayloadFieldType facet_type(const shard::ShardSchema &schema, const std::
 							 "schemas support Match conditions");
 }
 
+/* Rows of multivectors are not counted. Models for late interaction give at least about this many. */
+constexpr uint64_t kAssumedRows = 32;
+
 uint64_t vector_kilobytes(const shard::VectorColumn &vector, uint64_t points)
 {
-	return points * shard::bytes_of(vector.params) / 1024;
+	return points * (vector.params.multivector ? kAssumedRows : 1) * shard::bytes_of(vector.params) / 1024;
 }
 
 void add_read(shard::PendingRead read, ShardCalls<shard::ReadAnswer> *calls)
@@ -227,7 +230,7 @@ shard::ShardStatus ShardReads::status(const shard::StatusRead &read) const
 	for (const shard::ShardStatus &status : ask_all(read, options_.trusts_one_replica() ? 1 : SIZE_MAX)) {
 		sum.points += status.points;
 		sum.table_bytes += status.table_bytes;
-		sum.sparse_bytes += status.sparse_bytes;
+		sum.sampled_bytes += status.sampled_bytes;
 		for (size_t i = 0; i < read.fields.size(); i++)
 			sum.field_points[i] += status.field_points.at(i);
 		sum.is_building |= status.is_building;

@@ -86,7 +86,7 @@ END $$;
 )";
 
 /* What replicas need (shard/README.md). A single node uses none of it. Format 4 also allows
- * sparse vectors, which an older sidecar could not read. */
+ * sparse vectors and multivectors, which an older sidecar could not read. */
 constexpr char kToFormat4[] = R"(
 ALTER TABLE qdrant_storage.shards ADD COLUMN IF NOT EXISTS epoch bigint NOT NULL DEFAULT 0,
 	ADD COLUMN IF NOT EXISTS promised bigint NOT NULL DEFAULT 0,

@@ -130,20 +130,34 @@ void refuse_unindexed(const UnindexedTypes &fields, const shard::ShardSchema &sc
 		   "Create an index for this key or use a different " + alternative + ".");
 }
 
-void check_sparse_lengths(const model::StrictModeConfig &limits, const model::NamedVectors &vectors)
+/* The limits that `by_name` has for a vector, or null. */
+template <class Limits>
+const Limits *limits_of(const std::optional<std::map<std::string, Limits>> &by_name, const std::string &name)
 {
-	if (!limits.sparse_config)
-		return;
-	const auto &by_name = *limits.sparse_config;
+	if (!by_name)
+		return nullptr;
+	const auto found = by_name->find(name);
+	return found == by_name->end() ? nullptr : &found->second;
+}
+
+void check_length(const char *kind, const std::string &name, uint64_t length, const std::optional<uint64_t> &most,
+				  const char *unit)
+{
+	if (most && length > *most)
+		throw model::bad_request(std::string(kind) + " '" + name + "' has a limit of " + text_of(*most) + " " + unit +
+								 ", but " + text_of(length) + " were provided!");
+}
+
+void check_vector_lengths(const model::StrictModeConfig &limits, const model::NamedVectors &vectors)
+{
 	for (const auto &named : vectors) {
-		const auto *sparse = std::get_if<model::SparseVector>(&named.second);
-		const auto limit = by_name.find(named.first);
-		if (!sparse || limit == by_name.end())
-			continue;
-		const uint64_t length = sparse->indices.size(), most = limit->second.max_length.value_or(UINT64_MAX);
-		if (length > most)
-			throw model::bad_request("Sparse vector '" + named.first + "' has a limit of " + text_of(most) +
-									 " indices, but " + text_of(length) + " were provided!");
+		const std::string &name = named.first;
+		if (const auto *sparse = std::get_if<model::SparseVector>(&named.second))
+			if (const auto *limit = limits_of(limits.sparse_config, name))
+				check_length("Sparse vector", name, sparse->indices.size(), limit->max_length, "indices");
+		if (const auto *multi = std::get_if<model::MultiVector>(&named.second))
+			if (const auto *limit = limits_of(limits.multivector_config, name))
+				check_length("Multivector", name, multi->rows(), limit->max_vectors, "vectors");
 	}
 }
 
@@ -313,11 +327,11 @@ void StrictMode::check_update(const model::UpdateOperation &operation) const
 	if (const auto *upsert = std::get_if<model::UpsertPoints>(&operation)) {
 		check_at_most<uint64_t>("upsert limit", upsert->points.size(), limits_->upsert_max_batchsize);
 		for (const model::Point &point : upsert->points)
-			check_sparse_lengths(*limits_, point.vectors);
+			check_vector_lengths(*limits_, point.vectors);
 	} else if (const auto *vectors = std::get_if<model::UpdateVectors>(&operation)) {
 		check_at_most<uint64_t>("update limit", vectors->points.size(), limits_->upsert_max_batchsize);
 		for (const auto &point : vectors->points)
-			check_sparse_lengths(*limits_, point.vectors);
+			check_vector_lengths(*limits_, point.vectors);
 	} else {
 		std::visit(
 			[this](const auto &request) {

@@ -25,6 +25,8 @@ struct Traffic {
 				vector_bytes += dense->size() * sizeof(float);
 			else if (const auto *sparse = std::get_if<model::SparseVector>(&vector))
 				vector_bytes += sparse->indices.size() * (sizeof(uint32_t) + sizeof(float));
+			else if (const auto *multi = std::get_if<model::MultiVector>(&vector))
+				vector_bytes += multi->values.size() * sizeof(float);
 	}
 
 	void add(const model::UpdateOperation &operation)

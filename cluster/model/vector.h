@@ -20,9 +20,14 @@ struct SparseVector {
 	std::vector<float> values;     /* one for each index */
 };
 
+/* A multivector has fewer numbers. */
+inline constexpr size_t kMultiVectorLimit = 1048576;
+
 struct MultiVector {
 	uint32_t dimension = 0;
 	std::vector<float> values; /* row by row */
+
+	size_t rows() const { return dimension == 0 ? 0 : values.size() / dimension; }
 };
 
 /* A document, image or object that a model is to turn into a vector. */

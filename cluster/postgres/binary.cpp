@@ -78,6 +78,17 @@ void put_sparse_vector(std::string *out, const model::SparseVector &vector)
 	put_floats(out, vector.values);
 }
 
+size_t multivec_bytes(size_t elements)
+{
+	return kMultivecHeadBytes + elements * sizeof(float);
+}
+
+void put_multi_vector(std::string *out, const model::MultiVector &vector)
+{
+	out->append(multivec_head(vector.rows(), vector.dimension, false));
+	put_floats(out, vector.values);
+}
+
 void put_point_id(std::string *out, const model::PointId &id)
 {
 	if (const auto *number = std::get_if<uint64_t>(&id)) {
@@ -159,6 +170,13 @@ std::string Parameters::add_sparse_vector(const model::SparseVector &vector)
 	return add(binary_sparse_vector(vector), "sparsevec");
 }
 
+std::string Parameters::add_multi_vector(const model::MultiVector &vector)
+{
+	std::string bytes;
+	put_multi_vector(&bytes, vector);
+	return add(std::move(bytes), "multivec");
+}
+
 std::string Parameters::add_texts(std::span<const std::string> texts)
 {
 	std::string bytes = array_head(kTextOid, texts.size());
@@ -226,6 +244,20 @@ std::string Parameters::add_sparse_vectors(std::span<const model::SparseVector *
 	return add(std::move(bytes), "sparsevec[]");
 }
 
+std::string Parameters::add_multi_vectors(std::span<const model::MultiVector *const> vectors)
+{
+	std::string bytes = array_head(types_.multivec, vectors.size());
+	for (const model::MultiVector *vector : vectors) {
+		if (!vector) {
+			put_null(&bytes);
+			continue;
+		}
+		put<int32_t>(&bytes, static_cast<int32_t>(multivec_bytes(vector->values.size())));
+		put_multi_vector(&bytes, *vector);
+	}
+	return add(std::move(bytes), "multivec[]");
+}
+
 std::string binary_point_id(const model::PointId &id)
 {
 	std::string bytes;
@@ -260,6 +292,15 @@ std::string binary_vectors(const TypeOids &types, std::span<const std::span<cons
 		put<int32_t>(&bytes, static_cast<int32_t>(4 + 4 * vector.size()));
 		put_vector(&bytes, vector);
 	}
+	return bytes;
+}
+
+std::string multivec_head(size_t rows, size_t dimensions, bool is_half)
+{
+	std::string bytes;
+	put<uint32_t>(&bytes, static_cast<uint32_t>(rows));
+	put<uint16_t>(&bytes, static_cast<uint16_t>(dimensions));
+	put<uint16_t>(&bytes, is_half ? 1 : 0);
 	return bytes;
 }
 
@@ -311,6 +352,17 @@ model::SparseVector read_sparse_vector(std::string_view bytes)
 	for (size_t i = 0; i < elements; i++)
 		vector.indices.push_back(get<uint32_t>(bytes, kSparseHeadBytes + 4 * i));
 	get_floats(bytes.substr(kSparseHeadBytes + 4 * elements), &vector.values);
+	return vector;
+}
+
+model::MultiVector read_multi_vector(std::string_view bytes)
+{
+	model::MultiVector vector{get<uint16_t>(bytes, 4), {}};
+	const size_t elements = size_t{get<uint32_t>(bytes, 0)} * vector.dimension;
+	if (bytes.size() != multivec_bytes(elements))
+		throw model::internal("a value of PostgreSQL is not a multivec of single precision");
+	vector.values.reserve(elements);
+	get_floats(bytes.substr(kMultivecHeadBytes), &vector.values);
 	return vector;
 }
 

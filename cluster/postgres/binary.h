@@ -23,7 +23,7 @@ namespace vecext::postgres {
 
 /* Of the extension's types in one database. */
 struct TypeOids {
-	uint32_t point_id = 0, vector = 0, sparsevec = 0;
+	uint32_t point_id = 0, vector = 0, sparsevec = 0, multivec = 0;
 };
 
 inline constexpr size_t kPointIdBytes = 17;
@@ -43,6 +43,7 @@ public:
 	std::string add_vector(std::span<const float> vector);
 	/* As a sparsevec of 2^32 dimensions. No value may be 0. */
 	std::string add_sparse_vector(const model::SparseVector &vector);
+	std::string add_multi_vector(const model::MultiVector &vector);
 
 	std::string add_texts(std::span<const std::string> texts);
 	std::string add_numbers(std::span<const double> numbers);
@@ -50,6 +51,7 @@ public:
 	/* A null pointer is NULL. */
 	std::string add_jsonbs(std::span<const std::string *const> texts);
 	std::string add_sparse_vectors(std::span<const model::SparseVector *const> vectors);
+	std::string add_multi_vectors(std::span<const model::MultiVector *const> vectors);
 	/* An empty vector is NULL. */
 	std::string add_vectors(std::span<const std::span<const float>> vectors);
 
@@ -67,6 +69,10 @@ std::string binary_jsonb(std::string_view json);
 std::string binary_sparse_vector(const model::SparseVector &vector);
 std::string binary_vectors(const TypeOids &types, std::span<const std::span<const float>> vectors);
 
+/* A multivec is this head and then all its elements. */
+inline constexpr size_t kMultivecHeadBytes = 8;
+std::string multivec_head(size_t rows, size_t dimensions, bool is_half);
+
 /* What results hold. */
 int64_t read_int64(std::string_view bytes);
 double read_float8(std::string_view bytes);
@@ -74,6 +80,7 @@ model::PointId read_point_id(std::string_view bytes);
 std::string read_jsonb(std::string_view bytes); /* unescaped */
 std::vector<float> read_vector(std::string_view bytes);
 model::SparseVector read_sparse_vector(std::string_view bytes);
+model::MultiVector read_multi_vector(std::string_view bytes); /* of single precision */
 /* Of a vector[]: its elements, one behind the other. */
 std::vector<float> read_vector_pieces(std::string_view bytes);
 

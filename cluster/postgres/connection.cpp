@@ -30,7 +30,7 @@ constexpr char kSessionSettings[] = "SET standard_conforming_strings = on; SET p
 constexpr char kSearchPath[] =
 	"SELECT set_config('search_path', 'qdrant_storage, ' || quote_ident(n.nspname) || ', pg_catalog', false), "
 	"quote_ident(n.nspname) || '.point_id', quote_ident(n.nspname) || '.vector', "
-	"quote_ident(n.nspname) || '.sparsevec' "
+	"quote_ident(n.nspname) || '.sparsevec', quote_ident(n.nspname) || '.multivec' "
 	"FROM pg_extension e JOIN pg_namespace n ON n.oid = e.extnamespace "
 	"WHERE e.extname IN ('vecext', 'vector') ORDER BY e.extname = 'vecext' DESC LIMIT 1";
 
@@ -88,10 +88,11 @@ void Connection::prepare_session(Deadline deadline)
 	const auto oid = [&](int column) {
 		return "coalesce(to_regtype(" + quote_literal(found.text(0, column)) + ")::oid, 0)";
 	};
-	const Result oids = command("SELECT " + oid(1) + ", " + oid(2) + ", " + oid(3), deadline);
+	const Result oids = command("SELECT " + oid(1) + ", " + oid(2) + ", " + oid(3) + ", " + oid(4), deadline);
 	types_.point_id = static_cast<uint32_t>(std::stoul(oids.text(0, 0)));
 	types_.vector = static_cast<uint32_t>(std::stoul(oids.text(0, 1)));
 	types_.sparsevec = static_cast<uint32_t>(std::stoul(oids.text(0, 2)));
+	types_.multivec = static_cast<uint32_t>(std::stoul(oids.text(0, 3)));
 }
 
 Result Connection::execute(const std::string &sql, const Parameters &parameters, Deadline deadline)

@@ -12,6 +12,7 @@
 #include <map>
 
 #include "postgres/nul_escape.h"
+#include "shard/column_bytes.h"
 #include "shard/filter_sql.h"
 #include "shard/point_columns.h"
 #include "shard/sparse_sql.h"
@@ -220,8 +221,8 @@ ShardStatus LocalShard::answer(const ShardSchema &schema, const StatusRead &read
 		status.table_bytes =
 			select_number("SELECT coalesce(pg_table_size(to_regclass('" + table_ + "')), 0)::bigint", deadline);
 	for (const VectorColumn &vector : schema.vectors)
-		if (read.with_bytes && vector.sparse)
-			status.sparse_bytes += sparse_column_bytes(*pool_, table_, vector, status.points, deadline);
+		if (read.with_bytes && vector.varies_in_size())
+			status.sampled_bytes += sampled_column_bytes(*pool_, table_, vector, status.points, deadline);
 	for (const IndexedField &field : read.fields)
 		status.field_points.push_back(points_with_value(field, deadline));
 	return status;

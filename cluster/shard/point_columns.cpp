@@ -19,6 +19,8 @@ model::Vector read_column(const VectorColumn &vector, std::string_view bytes)
 {
 	if (vector.sparse)
 		return postgres::read_sparse_vector(bytes);
+	if (vector.params.multivector)
+		return postgres::read_multi_vector(bytes);
 	return is_wide(vector.params) ? postgres::read_vector_pieces(bytes) : postgres::read_vector(bytes);
 }
 

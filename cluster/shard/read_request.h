@@ -132,7 +132,7 @@ struct IndexedField {
 struct ShardStatus {
 	uint64_t points = 0;
 	uint64_t table_bytes = 0;           /* without indexes */
-	uint64_t sparse_bytes = 0;          /* the estimated share of sparse vectors in table_bytes */
+	uint64_t sampled_bytes = 0;         /* the share of vectors that vary in size in table_bytes */
 	std::vector<uint64_t> field_points; /* for each field, the points with a value that its index holds */
 	/* Of the collection's index builds on the peer. Only remote shards report them. */
 	bool is_building = false;

@@ -31,6 +31,7 @@ struct VectorColumn {
 	model::HnswConfig hnsw; /* the collection's with the vector's own */
 	std::optional<model::SparseVectorParams> sparse;
 
+	bool varies_in_size() const { return sparse || params.multivector; }
 	bool uses_idf() const { return sparse && sparse->modifier == model::Modifier::kIdf; }
 };
 

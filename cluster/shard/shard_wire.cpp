@@ -115,7 +115,7 @@ struct AnswerEncoder {
 	{
 		message->set_count(status.points);
 		message->set_table_bytes(status.table_bytes);
-		message->set_sparse_bytes(status.sparse_bytes);
+		message->set_sampled_bytes(status.sampled_bytes);
 		wire::encode_list(status.field_points, message->mutable_field_points());
 		message->set_is_building(status.is_building);
 		if (status.build_error)
@@ -147,7 +147,7 @@ struct AnswerDecoder {
 		ShardStatus status;
 		status.points = message.count();
 		status.table_bytes = message.table_bytes();
-		status.sparse_bytes = message.sparse_bytes();
+		status.sampled_bytes = message.sampled_bytes();
 		status.field_points = wire::decode_list(message.field_points());
 		status.is_building = message.is_building();
 		if (message.has_build_error())

@@ -15,8 +15,6 @@ namespace vecext::shard {
 
 namespace {
 
-constexpr double kSampledPoints = 2000;
-
 using SparseQueries = std::vector<const model::SparseVector *>;
 
 /* A vector that is not empty and shares no index with the queries. */
@@ -129,18 +127,6 @@ SearchSql sparse_search_sql(const ShardSchema &schema, const std::string &table,
 	}
 	const std::string query = std::visit(ScorerSql<SparseOperands>{operands, parameters}, search.scorer);
 	return ranked_by("(" + column + " <#> (SELECT " + query + "))", column + " IS NOT NULL");
-}
-
-uint64_t sparse_column_bytes(postgres::Pool &pool, const std::string &table, const VectorColumn &vector,
-							 uint64_t points, postgres::Deadline deadline)
-{
-	const auto rows = static_cast<double>(points);
-	postgres::Parameters parameters(pool.types());
-	const std::string percent = parameters.add_number(100 * kSampledPoints / std::max(rows, kSampledPoints));
-	const std::string sql = "SELECT coalesce(avg(coalesce(pg_column_size(" + vector.column +
-							"), 0)), 0)::float8 FROM " + table + " TABLESAMPLE SYSTEM (" + percent + ") REPEATABLE (0)";
-	return static_cast<uint64_t>(
-		std::llround(rows * postgres::read_float8(pool.execute(deadline, sql, parameters).bytes(0, 0))));
 }
 
 } /* namespace vecext::shard */

@@ -9,7 +9,7 @@
 
 #include <string>
 
-#include "postgres/pool.h"
+#include "postgres/binary.h"
 #include "shard/read_request.h"
 #include "shard/shard_schema.h"
 
@@ -30,9 +30,5 @@ struct SearchSql {
  * all points that have the vector. The IDF is counted in `table` alone. */
 SearchSql sparse_search_sql(const ShardSchema &schema, const std::string &table, const VectorSearch &search,
 							postgres::Parameters *parameters);
-
-/* The bytes that a sparse column takes in a table of `points` rows, estimated from a sample. */
-uint64_t sparse_column_bytes(postgres::Pool &pool, const std::string &table, const VectorColumn &vector,
-							 uint64_t points, postgres::Deadline deadline);
 
 } /* namespace vecext::shard */

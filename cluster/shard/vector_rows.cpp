@@ -38,14 +38,13 @@ VectorRows wide_rows(const VectorColumn &vector, const std::vector<std::span<con
 					"] END"};
 }
 
-VectorRows sparse_rows(const VectorColumn &vector, const std::vector<const model::Vector *> &rows,
-					   Parameters *parameters)
+template <class Kind> std::vector<const Kind *> rows_as(const std::vector<const model::Vector *> &rows)
 {
-	std::vector<const model::SparseVector *> sparse;
-	sparse.reserve(rows.size());
+	std::vector<const Kind *> values;
+	values.reserve(rows.size());
 	for (const model::Vector *row : rows)
-		sparse.push_back(row ? &std::get<model::SparseVector>(*row) : nullptr);
-	return {parameters->add_sparse_vectors(sparse), "u." + vector.column};
+		values.push_back(row ? &std::get<Kind>(*row) : nullptr);
+	return values;
 }
 
 } /* namespace */
@@ -62,7 +61,9 @@ VectorRows column_rows(const VectorColumn &vector, const std::vector<const model
 					   Parameters *parameters)
 {
 	if (vector.sparse)
-		return sparse_rows(vector, rows, parameters);
+		return {parameters->add_sparse_vectors(rows_as<model::SparseVector>(rows)), "u." + vector.column};
+	if (vector.params.multivector)
+		return {parameters->add_multi_vectors(rows_as<model::MultiVector>(rows)), "u." + vector.column};
 	std::vector<std::span<const float>> dense(rows.size());
 	for (size_t i = 0; i < rows.size(); i++)
 		if (rows[i] != nullptr)

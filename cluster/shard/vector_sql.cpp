@@ -5,11 +5,13 @@
 
 #include <algorithm>
 #include <cmath>
+#include <span>
 
 #include "model/error.h"
 #include "shard/scorer_sql.h"
 #include "shard/sparse_sql.h"
 #include "shard/wide_sql.h"
+#include "vecext/kernels.h"
 
 namespace vecext::shard {
 
@@ -60,25 +62,70 @@ const char *opclass_of(const VectorParams &params)
 }
 
 /* A double holds the square of every float, so only a vector of zeros has no direction. */
-void normalize(model::DenseVector *vector)
+void normalize(std::span<float> vector)
 {
 	double squared = 0;
-	for (const double x : *vector)
+	for (const double x : vector)
 		squared += x * x;
 	const double length = std::sqrt(squared);
 	if (length == 0 || std::abs(length - 1) <= 1e-6)
 		return;
-	for (float &x : *vector)
+	for (float &x : vector)
 		x = static_cast<float>(x / length);
 }
 
 /* Qdrant takes larger numbers and stores infinity, which halfvec does not have. */
-void clamp_to_float16(model::DenseVector *vector)
+void clamp_to_float16(std::span<float> vector)
 {
 	constexpr float kLargest = 65504;
-	for (float &x : *vector)
+	for (float &x : vector)
 		if (std::isfinite(x))
 			x = std::clamp(x, -kLargest, kLargest);
+}
+
+void make_storable(const VectorParams &params, std::span<float> vector)
+{
+	if (datatype_of(params) == Datatype::kUint8) {
+		for (float &x : vector)
+			x = std::trunc(std::clamp(x, 0.0f, 255.0f));
+	} else if (params.distance == Distance::kCosine) {
+		normalize(vector);
+	} else if (datatype_of(params) == Datatype::kFloat16 && !is_wide(params)) {
+		clamp_to_float16(vector);
+	}
+}
+
+/* The operators of multivec would take a query in single precision, but Qdrant rounds it. */
+void round_to_float16(std::span<float> values)
+{
+	clamp_to_float16(values);
+	std::vector<uint16_t> halves(values.size());
+	kernels().f32_to_f16(values.data(), halves.data(), values.size());
+	kernels().f16_to_f32(halves.data(), values.data(), values.size());
+}
+
+model::MultiVector stored_rows(const VectorParams &params, model::Vector vector)
+{
+	auto *dense = std::get_if<model::DenseVector>(&vector);
+	model::MultiVector multi = dense ? model::MultiVector{static_cast<uint32_t>(params.size), std::move(*dense)}
+									 : std::get<model::MultiVector>(std::move(vector));
+	for (size_t row = 0; row < multi.rows(); row++)
+		make_storable(params, std::span(multi.values).subspan(row * multi.dimension, multi.dimension));
+	if (is_half(params))
+		round_to_float16(multi.values);
+	return multi;
+}
+
+void check_rows_fit(const VectorColumn &column, const model::MultiVector &vector)
+{
+	if (!column.params.multivector)
+		throw model::wrong_input("Conversion between multi and regular vectors failed: vector `" + column.name +
+								 "` is not a multivector");
+	if (vector.dimension != column.params.size)
+		throw model::wrong_dimension(column.params.size, vector.dimension);
+	if (vector.values.size() >= model::kMultiVectorLimit)
+		throw model::wrong_input("Multivector `" + column.name + "` has " + std::to_string(vector.values.size()) +
+								 " values; the limit is " + std::to_string(model::kMultiVectorLimit - 1));
 }
 
 std::string dimensions(const VectorParams &params)
@@ -161,6 +208,37 @@ struct DenseOperands {
 	}
 };
 
+struct MultiOperands {
+	static constexpr char kConstructorPrefix[] = "vecquery_multi_";
+
+	postgres::Parameters *parameters;
+
+	std::string one(const model::Vector &vector) const
+	{
+		return parameters->add_multi_vector(std::get<model::MultiVector>(vector));
+	}
+
+	std::string list(const std::vector<model::Vector> &vectors) const
+	{
+		std::vector<const model::MultiVector *> examples;
+		examples.reserve(vectors.size());
+		for (const model::Vector &vector : vectors)
+			examples.push_back(&std::get<model::MultiVector>(vector));
+		return parameters->add_multi_vectors(examples);
+	}
+};
+
+size_t rows_of(const model::Vector &vector)
+{
+	const auto *multi = std::get_if<model::MultiVector>(&vector);
+	return multi ? multi->rows() : 1;
+}
+
+bool is_halfvec(const VectorParams &params)
+{
+	return is_half(params) && !is_wide(params) && !params.multivector;
+}
+
 } /* namespace */
 
 bool is_cosine_of_integers(const VectorParams &params)
@@ -183,6 +261,8 @@ std::string column_type(const VectorColumn &vector)
 	if (vector.sparse)
 		return "sparsevec";
 	const VectorParams &params = vector.params;
+	if (params.multivector)
+		return "multivec(" + std::to_string(params.size) + (is_half(params) ? ", half)" : ")");
 	if (is_wide(params))
 		return "vector[]";
 	return (is_half(params) ? "halfvec" : "vector") + dimensions(params);
@@ -190,12 +270,14 @@ std::string column_type(const VectorColumn &vector)
 
 std::string to_column(const VectorParams &params, const std::string &vector)
 {
-	return is_half(params) && !is_wide(params) ? vector + "::halfvec" : vector;
+	return is_halfvec(params) ? vector + "::halfvec" : vector;
 }
 
 std::string from_column(const VectorParams &params, const std::string &column)
 {
-	return is_half(params) && !is_wide(params) ? column + "::vector" : column;
+	if (params.multivector && is_half(params))
+		return column + "::multivec" + dimensions(params);
+	return is_halfvec(params) ? column + "::vector" : column;
 }
 
 std::string distance_sql(const VectorParams &params, const std::string &column, const VectorScorer &scorer,
@@ -205,7 +287,8 @@ std::string distance_sql(const VectorParams &params, const std::string &column, 
 		return "(CASE WHEN " + column + " IS NOT NULL THEN 0::float8 END)"; /* a sum over no pairs */
 	if (is_wide(params))
 		return wide_distance_sql(params, column, scorer, parameters);
-	std::string query = std::visit(ScorerSql<DenseOperands>{{parameters}, parameters}, scorer);
+	std::string query = params.multivector ? std::visit(ScorerSql<MultiOperands>{{parameters}, parameters}, scorer)
+										   : std::visit(ScorerSql<DenseOperands>{{parameters}, parameters}, scorer);
 	if (std::holds_alternative<model::Vector>(scorer))
 		query = to_column(params, query);
 	else if (evaluated == Evaluated::kOnce)
@@ -225,10 +308,11 @@ bool is_descending(const VectorParams &params, const VectorScorer &scorer)
 
 float score_of(const VectorParams &params, const VectorScorer &scorer, double distance)
 {
-	if (!std::holds_alternative<model::Vector>(scorer))
+	const auto *query = std::get_if<model::Vector>(&scorer);
+	if (!query)
 		return std::isnan(distance) ? 0 : static_cast<float>(0 - distance);
 	if (is_cosine_of_integers(params))
-		return std::isnan(distance) ? 0 : static_cast<float>(1 - distance);
+		return std::isnan(distance) ? 0 : static_cast<float>(static_cast<double>(rows_of(*query)) - distance);
 	const auto value = static_cast<float>(distance);
 	return higher_is_better(params.distance) ? 0 - value : value; /* no negative zero */
 }
@@ -237,23 +321,23 @@ model::DenseVector as_stored(const VectorParams &params, model::DenseVector vect
 {
 	if (vector.size() != params.size)
 		throw model::wrong_dimension(params.size, vector.size());
-	if (datatype_of(params) == Datatype::kUint8) {
-		for (float &x : vector)
-			x = std::trunc(std::clamp(x, 0.0f, 255.0f));
-	} else if (params.distance == Distance::kCosine) {
-		normalize(&vector);
-	} else if (datatype_of(params) == Datatype::kFloat16 && !is_wide(params)) {
-		clamp_to_float16(&vector);
-	}
+	make_storable(params, vector);
 	return vector;
+}
+
+void check_storable(const std::string &name, const VectorParams &params)
+{
+	if (params.multivector && is_wide(params))
+		throw model::wrong_input("Multivector `" + name + "` has rows of " + std::to_string(params.size) +
+								 " dimensions; the limit is " + std::to_string(kPieceDimensions));
 }
 
 void check_fits(const VectorColumn &column, const model::Vector &vector)
 {
 	if (std::holds_alternative<model::InferenceInput>(vector))
 		throw model::unsupported("Inference");
-	if (std::holds_alternative<model::MultiVector>(vector))
-		throw model::unsupported("A multivector");
+	if (const auto *multi = std::get_if<model::MultiVector>(&vector))
+		return check_rows_fit(column, *multi);
 	if (std::holds_alternative<model::SparseVector>(vector) != column.sparse.has_value())
 		throw model::wrong_input("Conversion between sparse and regular vectors failed: vector `" + column.name +
 								 "` is " + (column.sparse ? "sparse" : "dense"));
@@ -266,6 +350,8 @@ model::Vector as_stored(const VectorColumn &column, model::Vector vector)
 	check_fits(column, vector);
 	if (column.sparse)
 		return as_sparsevec(column.name, std::get<model::SparseVector>(std::move(vector)));
+	if (column.params.multivector)
+		return stored_rows(column.params, std::move(vector));
 	return as_stored(column.params, std::get<model::DenseVector>(std::move(vector)));
 }
 
@@ -274,7 +360,7 @@ std::optional<std::string> index_sql(const VectorColumn &vector,
 {
 	if (vector.sparse)
 		return "USING inverted (" + vector.column + " sparsevec_ip_ops)";
-	if (vector.hnsw.m == 0 || is_wide(vector.params))
+	if (vector.hnsw.m == 0 || is_wide(vector.params) || vector.params.multivector)
 		return std::nullopt;
 	const uint64_t m = std::clamp<uint64_t>(vector.hnsw.m, 2, 100);
 	const uint64_t ef = std::clamp<uint64_t>(vector.hnsw.ef_construct, std::max<uint64_t>(4, 2 * m), 1000);

@@ -2,15 +2,15 @@
  * vector_sql.h: vectors as columns: their SQL types, distances and indexes. Functions that
  * take a VectorColumn also serve sparse vectors (sparse_sql.h). Dense vectors are stored so:
  *
- * | datatype         | column, up to 16,000 dimensions | beyond |
- * | float32          | vector(n)                       | vector[] |
- * | float16, turbo4  | halfvec(n)                      | vector[] |
- * | uint8            | halfvec(n), exact to 2048       | vector[] |
+ * | datatype         | column, up to 16,000 dimensions | beyond   | multivector       |
+ * | float32          | vector(n)                       | vector[] | multivec(n)       |
+ * | float16, turbo4  | halfvec(n)                      | vector[] | multivec(n, half) |
+ * | uint8            | halfvec(n), exact to 2048       | vector[] | multivec(n, half) |
  *
  * A vector[] holds pieces of 16,000 dimensions, has no index and is searched
  * exactly. Vectors of a cosine distance are normalized before they are written and
- * compared by inner product, except uint8. Vectors travel as type vector whatever
- * the column is.
+ * compared by inner product, except uint8. The same holds for each row of a
+ * multivector. Values travel in single precision whatever the column is.
  */
 #pragma once
 
@@ -34,7 +34,7 @@ bool is_cosine_of_integers(const model::VectorParams &params);
 
 /* `vector`, SQL of type vector, as a value of the column. */
 std::string to_column(const model::VectorParams &params, const std::string &vector);
-/* The column as type vector or vector[]. */
+/* The column in single precision. */
 std::string from_column(const model::VectorParams &params, const std::string &column);
 
 /* Whether a scorer of several vectors is computed once for a statement, by a
@@ -51,7 +51,10 @@ bool higher_is_better(model::Distance distance);
 /* Whether the best score is the highest: always, where several vectors make it. */
 bool is_descending(const model::VectorParams &params, const VectorScorer &scorer);
 
-/* Throws unless the vector has the column's kind and size. */
+/* Throws unless a column can hold vectors with these parameters. */
+void check_storable(const std::string &name, const model::VectorParams &params);
+
+/* Throws unless the vector has the column's kind and size. A dense vector fits a multivector as one row. */
 void check_fits(const VectorColumn &column, const model::Vector &vector);
 
 /* As stored: normalized, truncated to bytes, or without the zeros of a sparse vector. Throws
@@ -64,6 +67,7 @@ model::DenseVector as_stored(const model::VectorParams &params, model::DenseVect
 std::optional<std::string> index_sql(const VectorColumn &vector,
 									 const std::optional<model::QuantizationConfig> &quantization);
 
+/* Of a dense vector, or of one row of a multivector. */
 uint64_t bytes_of(const model::VectorParams &params);
 uint64_t stored_bytes_of(const model::VectorParams &params); /* with the header of its value */
 

@@ -119,16 +119,25 @@ std::vector<model::PointId> decode_ids(std::string_view bytes)
 
 void encode_vector(const model::Vector &vector, pb::Vector *message)
 {
-	const auto *sparse = std::get_if<model::SparseVector>(&vector);
-	encode_list(sparse ? sparse->values : std::get<model::DenseVector>(vector), message->mutable_values());
-	if (sparse) {
+	if (const auto *sparse = std::get_if<model::SparseVector>(&vector)) {
 		message->set_is_sparse(true);
 		encode_list(sparse->indices, message->mutable_indices());
+		encode_list(sparse->values, message->mutable_values());
+	} else if (const auto *multi = std::get_if<model::MultiVector>(&vector)) {
+		message->set_row_size(multi->dimension);
+		encode_list(multi->values, message->mutable_values());
+	} else {
+		encode_list(std::get<model::DenseVector>(vector), message->mutable_values());
 	}
 }
 
 model::Vector decode_vector(const pb::Vector &message)
 {
+	if (const uint32_t size = message.row_size(); size > 0) {
+		if (message.values().empty() || static_cast<uint32_t>(message.values_size()) % size != 0)
+			throw malformed("the values of a multivector are not whole rows");
+		return model::MultiVector{size, decode_list(message.values())};
+	}
 	if (!message.is_sparse())
 		return decode_list(message.values());
 	if (message.indices_size() != message.values_size())

@@ -21,6 +21,8 @@ runs() {
 }
 runs README.md 10
 runs docs/ranking.md 12
+reranked=$(sed -n '/^WITH candidates/,/;$/p' "$repo/docs/ranking.md")
+is "$(sql -d ranking "$reranked" | head -n 1 | cut -d '|' -f 1)" 41 "late interaction ranks the best match first"
 runs docs/filtered-search.md 20
 runs docs/filters.md 8
 runs docs/hnsw.md 5

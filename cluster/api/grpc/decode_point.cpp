@@ -13,7 +13,7 @@ using Floats = google::protobuf::RepeatedField<float>;
 
 void check_size(const model::MultiVector &vector, const Place &place)
 {
-	if (vector.values.size() >= kMultiVectorLimit)
+	if (vector.values.size() >= model::kMultiVectorLimit)
 		place.violation("multivector is too large, must have fewer than 1048576 values");
 }
 

@@ -43,7 +43,7 @@ model::MultiVector decode_multi(const Node &node)
 			item.violation("all vectors of a multivector must have the same size");
 		vector.values.insert(vector.values.end(), values.begin(), values.end());
 	}
-	if (vector.values.size() >= kMultiVectorLimit)
+	if (vector.values.size() >= model::kMultiVectorLimit)
 		node.violation("multivector is too large, must have fewer than 1048576 values");
 	return vector;
 }

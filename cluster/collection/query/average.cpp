@@ -11,6 +11,7 @@
 namespace vecext::collection::queries {
 
 using model::DenseVector;
+using model::MultiVector;
 using model::SparseVector;
 using model::Vector;
 
@@ -58,12 +59,36 @@ void add_dense_example(const Vector &example, DenseVector &sum)
 		sum[i] += dense[i];
 }
 
+const MultiVector *first_multivector(const std::vector<Vector> &positive, const std::vector<Vector> &negative)
+{
+	for (const auto *examples : {&positive, &negative})
+		for (const Vector &example : *examples)
+			if (const auto *multi = std::get_if<MultiVector>(&example))
+				return multi;
+	return nullptr;
+}
+
+void append_rows(const std::vector<Vector> &examples, float sign, MultiVector *rows)
+{
+	for (const Vector &example : examples) {
+		const auto *multi = std::get_if<MultiVector>(&example);
+		for (const float x : multi ? multi->values : std::get<DenseVector>(example))
+			rows->values.push_back(sign * x);
+	}
+}
+
 } /* namespace */
 
 Vector average_target(const std::vector<Vector> &positive, const std::vector<Vector> &negative)
 {
 	if (positive.empty())
 		throw model::wrong_input("Positive vectors should not be empty with `average` strategy");
+	if (const MultiVector *multi = first_multivector(positive, negative)) {
+		MultiVector rows{multi->dimension, {}};
+		append_rows(positive, 1, &rows);
+		append_rows(negative, -1, &rows);
+		return rows;
+	}
 	if (const auto *first = std::get_if<DenseVector>(&positive.front()))
 		return moved_mean(positive, negative, first->size(), add_dense_example);
 	const std::vector<uint32_t> all = union_of_indices(positive, negative);

@@ -9,8 +9,9 @@
 
 namespace vecext::collection::queries {
 
-/* The mean of the positive examples, moved away from the mean of the negative ones. The examples
- * are all sparse, or all dense and of one size. Throws wrong_input without positive ones. */
+/* The mean of the positive examples, moved away from the mean of the negative ones. If an example
+ * is a multivector, the result has the rows of all, with the signs of the negative ones turned. The examples
+ * fit one column. Throws wrong_input without positive ones. */
 model::Vector average_target(const std::vector<model::Vector> &positive, const std::vector<model::Vector> &negative);
 
 } /* namespace vecext::collection::queries */

@@ -7,6 +7,8 @@
 
 #include "model/error.h"
 #include "vecext/kernels.h"
+#include "vecext/multivector/max_sim.h"
+#include "vecext/multivector/similarity.h"
 #include "vecext/ranking/mmr.h"
 #include "vecext/sparse.h"
 
@@ -36,31 +38,60 @@ float dense_similarity(Distance distance, const DenseVector &a, const DenseVecto
 	return lengths > 0 ? terms.dot / lengths : 0;
 }
 
+multivector::RowsView rows_view(const model::MultiVector &vector)
+{
+	return {vector.values.data(), static_cast<uint32_t>(vector.rows()), vector.dimension, ElementType::kFloat32};
+}
+
+Metric metric_of(Distance distance)
+{
+	switch (distance) {
+	case Distance::kDot:
+		return Metric::kInnerProduct;
+	case Distance::kEuclid:
+		return Metric::kL2;
+	case Distance::kManhattan:
+		return Metric::kL1;
+	case Distance::kCosine:
+		break;
+	}
+	return Metric::kCosine;
+}
+
+float multi_similarity(Metric metric, const multivector::RowsView &query, const multivector::RowsView &stored)
+{
+	MallocArena memory;
+	const double distance = multivector::ExactQuery(memory.arena(), query, metric, nullptr).distance(stored);
+	return multivector::similarity_of_rows(metric, distance, query.rows);
+}
+
+/* Of multivectors, `left` is the query. */
 float raw_similarity(Distance distance, const model::Vector &left, const model::Vector &right)
 {
 	if (const auto *dense = std::get_if<DenseVector>(&left))
 		return dense_similarity(distance, *dense, std::get<DenseVector>(right));
+	if (const auto *multi = std::get_if<model::MultiVector>(&left))
+		return multi_similarity(metric_of(distance), rows_view(*multi), rows_view(std::get<model::MultiVector>(right)));
 	const auto &a = std::get<model::SparseVector>(left), &b = std::get<model::SparseVector>(right);
 	return sparse_inner_product(a.indices.data(), a.values.data(), a.indices.size(), b.indices.data(), b.values.data(),
 								b.indices.size());
 }
 
-/* Looks at the clock now and then. */
+/* Looks at the clock once in `between` calls. */
 class Timer {
 public:
-	explicit Timer(postgres::Deadline deadline) : deadline_(deadline) {}
+	Timer(postgres::Deadline deadline, uint64_t between) : deadline_(deadline), between_(between) {}
 
 	bool has_passed()
 	{
-		constexpr uint64_t between = 4096;
-		if (asked_++ % between == 0)
+		if (asked_++ % between_ == 0)
 			passed_ = deadline_.is_over();
 		return passed_;
 	}
 
 private:
 	postgres::Deadline deadline_;
-	uint64_t asked_ = 0;
+	uint64_t between_, asked_ = 0;
 	bool passed_ = false;
 };
 
@@ -71,11 +102,12 @@ ScoredList chosen_by_mmr(const MmrStep &mmr, ScoredList candidates, uint64_t n, 
 	const Distance distance = mmr.search.vector->params.distance;
 	const auto &query = std::get<model::Vector>(mmr.search.scorer);
 	const auto vector = [&](uint32_t i) -> const model::Vector & { return candidates[i].vectors->front().second; };
+	/* One pair of multivectors can take milliseconds. */
+	Timer timer(deadline, mmr.search.vector->params.multivector ? 1 : 4096);
 	std::vector<MmrCandidate> waiting;
-	for (uint32_t i = 0; i < candidates.size(); i++)
+	for (uint32_t i = 0; i < candidates.size() && !timer.has_passed(); i++)
 		waiting.push_back({i, raw_similarity(distance, query, vector(i)), 0});
 	std::vector<uint32_t> chosen(std::min<uint64_t>(n, waiting.size()));
-	Timer timer(deadline);
 	const auto similarity = [&](uint32_t i, uint32_t j) {
 		return timer.has_passed() ? 0 : raw_similarity(distance, vector(i), vector(j));
 	};

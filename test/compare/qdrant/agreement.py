@@ -58,7 +58,9 @@ def same_point(a: Json, b: Json) -> bool:
 def same_vector(a: Json, b: Json, tolerance: float) -> bool:
     if isinstance(a, dict):
         return a["indices"] == b["indices"] and same_vector(a["values"], b["values"], tolerance)
-    return len(a) == len(b) and all(near(x, y, tolerance) for x, y in zip(a, b, strict=True))
+    if not isinstance(a, list) or not isinstance(b, list):
+        return not isinstance(a, list) and not isinstance(b, list) and near(a, b, tolerance)
+    return len(a) == len(b) and all(same_vector(x, y, tolerance) for x, y in zip(a, b, strict=True))
 
 
 def same_ranking(body: Json, ours: list[Json], theirs: list[Json]) -> bool:

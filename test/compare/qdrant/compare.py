@@ -13,7 +13,7 @@ from edge_peer import EdgePeer
 from grpc_peer import GrpcPeer
 from pair import Difference, Pair
 from peer import READS, ROUTES, Inexpressible, Step
-from random_sparse_steps import random_steps
+from random_cases import random_steps
 from reduction import Reduction
 from rest_peer import RestPeer
 

@@ -378,7 +378,7 @@ ENTRIES = [
     Entry(
         "an average of multivectors and a plain array",
         "400",
-        "planned: the array is one row",
+        "the array is one row",
         "A plain array is one row in other queries.",
     ),
     Entry(
@@ -458,6 +458,12 @@ ENTRIES = [
         "accepts it",
         "400",
         "That is the limit of `sparsevec`.",
+    ),
+    Entry(
+        "a multivector with rows of more than 16,000 dimensions",
+        "accepts it",
+        "400",
+        "That is the limit of `multivec`.",
     ),
     Entry(
         "a sparse search where shared indices add up to 0",

@@ -34,7 +34,13 @@ def only_member(body: Json) -> tuple[str, Json]:
 
 
 def config(body: Json) -> Any:
-    converters = {"distance": constant(edge.Distance), "datatype": constant(edge.VectorStorageDatatype)}
+    converters = {
+        "distance": constant(edge.Distance),
+        "datatype": constant(edge.VectorStorageDatatype),
+        "multivector_config": lambda given: edge.MultiVectorConfig(
+            constant(edge.MultiVectorComparator)(given["comparator"])
+        ),
+    }
     vectors = {name: edge.EdgeVectorParams(**members(given, **converters)) for name, given in body["vectors"].items()}
     sparse = {
         name: edge.EdgeSparseVectorParams(**members(given, modifier=constant(edge.Modifier)))

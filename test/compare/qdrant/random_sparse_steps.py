@@ -36,8 +36,3 @@ class RandomSparseSteps(RandomSteps):
                 }
             }
         return body
-
-
-def random_steps(seed: object, number: int) -> list[Step]:
-    """Every fifth case has sparse vectors."""
-    return (RandomSparseSteps if number % 5 == 2 else RandomSteps)(f"{seed}/{number}").case()

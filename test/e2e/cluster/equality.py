@@ -14,7 +14,7 @@ from peers import REPO, Cluster, wait_until
 
 sys.path.append(str(REPO / "test/compare/qdrant"))
 from peer import READS, ROUTES
-from random_sparse_steps import random_steps
+from random_cases import random_steps
 
 SEED = os.environ.get("SEED", "1")
 RANDOM_CASES = 8 * int(os.environ.get("VECEXT_TEST_SCALE", "1"))
@@ -243,6 +243,17 @@ def sparse_vectors(sides):
         twins.upsert(points[:1], 400)
 
 
+def multivectors(sides):
+    multi = {"size": 4, "distance": "Cosine", "datatype": "float16", "multivector_config": {"comparator": "max_sim"}}
+    twins = Twins(*sides, "late", {"vectors": multi, "replication_factor": 2})
+    rows = [point["vector"] for point in items(64)]
+    twins.upsert([point | {"vector": rows[n : n + 1 + n % 4]} for n, point in enumerate(items(60))])
+    twins.read("/points/scroll", ALL_POINTS)
+    recommend = {"positive": [1, QUERY], "negative": [rows[:2]], "strategy": "sum_scores"}
+    for query in (3, QUERY, {"recommend": recommend}, {"nearest": rows[:3], "mmr": {"candidates_limit": 20}}):
+        tap.same(len(twins.read("/points/query", {"query": query, "with_vector": True})["points"]), 10)
+
+
 def strict_limits(sides):
     """No peer reaches a limit with its own shards."""
     points = [point | {"payload": {"text": "x" * 1000}} for point in items(600)]
@@ -296,6 +307,7 @@ def main():
         cluster.case("messages beyond gRPC's default limit", large_messages, sides)
         cluster.case("a vector that is deleted and created with another size", vector_names, sides)
         cluster.case("sparse vectors: IDF, ties, and their size in strict mode", sparse_vectors, sides)
+        cluster.case("multivectors, with two replicas of each shard", multivectors, sides)
         cluster.case("strict mode limits the size of the whole collection", strict_limits, sides)
         cluster.case("a peer without shards searches the index too", searches_of_an_index, sides)
         seen = Counter()

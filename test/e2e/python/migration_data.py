@@ -60,7 +60,8 @@ def load(url, count):
     call("PUT", collection(url, "named"), {
         "vectors": {"text": {"size": 4, "distance": "Euclid", "hnsw_config": {"m": 8}},
                     "image": {"size": 3, "distance": "Dot", "datatype": "uint8"},
-                    "half": {"size": 3, "distance": "Manhattan", "datatype": "float16"}},
+                    "half": {"size": 3, "distance": "Manhattan", "datatype": "float16"},
+                    "late": {"size": 2, "distance": "Cosine", "multivector_config": {"comparator": "max_sim"}}},
         "sparse_vectors": {"words": {"modifier": "idf", "index": {"datatype": "float16"}}},
         "hnsw_config": {"ef_construct": 50}, "quantization_config": {"scalar": {"type": "int8", "quantile": 0.99}},
         "optimizers_config": {"indexing_threshold": 500},
@@ -69,7 +70,8 @@ def load(url, count):
         points = [{"id": f"{number:08x}-0000-4000-8000-{number:012x}", "vector": {
             name: vector for place, (name, vector) in enumerate(
                 {"text": values(number, 4), "image": [number, 255 - number, 7], "half": values(number, 3),
-                 "words": {"indices": [number, 2 ** 32 - 1], "values": [0.5, -2]}}.items())
+                 "words": {"indices": [number, 2 ** 32 - 1], "values": [0.5, -2]},
+                 "late": [values(number + row + 1, 2) for row in range(1 + number % 3)]}.items())
             if (number + place) % 4}} for number in range(first, first + 20)]
         call("PUT", collection(url, "named") + "/points?wait=true", {"points": points})
     call("PUT", collection(url, NAMES[2]), {"vectors": {}})

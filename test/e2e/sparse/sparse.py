@@ -3,8 +3,6 @@
 # usage: sparse.py fresh|restarted URL GRPC_PORT      with psql's variables set for the sidecar's PostgreSQL
 import math
 import random
-import re
-import subprocess
 import sys
 from collections import Counter
 
@@ -13,6 +11,7 @@ import tap
 from clients import connect
 from qdrant_client import models
 from reference import dot, mmr, nearest, ranking, sigmoid, squash, with_idf
+from statements import plan_of_last_search, psql
 
 PHASE, URL, GRPC_PORT = sys.argv[1:]
 LAST = 2**32 - 1
@@ -55,10 +54,6 @@ def by_corpus(group):
 
 def rest(method, path, body=None):
     return httpx.request(method, URL + path, json=body, timeout=60).raise_for_status().json()["result"]
-
-
-def psql(statement):
-    return subprocess.check_output(["psql", "-XqAt", "-c", statement], text=True).strip()
 
 
 def expect(found, scores, limit=10, offset=0):
@@ -273,13 +268,6 @@ def strict_mode(client):
     tap.raises(400, text, client.update_vectors, "small", [models.PointVectors(id=0, vector=long.vector)])
     client.upsert("small", [point(id_, random_vector(40)) for id_ in range(10)])
     tap.raises(400, "Max vector storage size", client.upsert, "small", [point(0, {})])
-
-
-def plan_of_last_search():
-    searches = "SELECT query FROM pg_stat_activity WHERE query LIKE 'SELECT t.id, t.version%'"
-    statement = psql(f"{searches} ORDER BY query_start DESC LIMIT 1")
-    arguments = ", ".join("NULL" for _ in set(re.findall(r"\$\d+", statement)))
-    return psql(f"SET plan_cache_mode = force_generic_plan; PREPARE s AS {statement}; EXPLAIN EXECUTE s ({arguments})")
 
 
 def use_of_the_index(client):

@@ -81,11 +81,13 @@ private:
 	{
 		model::NamedVectors all;
 		for (const auto &named : config.vectors) {
-			model::DenseVector values(named.second.size);
+			const auto size = static_cast<uint32_t>(named.second.size);
+			model::DenseVector values(size * (named.second.multivector ? 1 + below(3) : 1));
 			values.front() = element();
 			values.back() = element();
 			if (below(3))
-				all.emplace_back(named.first, std::move(values));
+				all.emplace_back(named.first, named.second.multivector ? model::Vector(model::MultiVector{size, values})
+																	   : model::Vector(values));
 		}
 		for (const auto &named : config.sparse_vectors)
 			if (below(3))
@@ -307,6 +309,11 @@ TEST(RandomReplicas, EqualASingleNodeAcrossDatabases)
 	const ReplicaNode there("dbname=elsewhere");
 	model::CreateCollection request = two_vectors();
 	request.vectors.emplace("wide", dense(16'001, model::Distance::kDot));
+	model::VectorParams late = dense(3, model::Distance::kDot);
+	late.multivector = model::MultiVectorComparator::kMaxSim;
+	request.vectors.emplace("late", late);
+	late.datatype = model::Datatype::kFloat16;
+	request.vectors.emplace("late_half", late);
 	request.sparse_vectors.emplace("sparse", model::SparseVectorParams());
 	const TestReplica single(here, "single", request), leader(here, "leader", request);
 	const TestReplica follower(there, "follower", request), repaired(there, "repaired", request);

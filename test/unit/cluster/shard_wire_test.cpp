@@ -117,6 +117,8 @@ private:
 		auto sparse = any<model::SparseVector>();
 		sparse.indices.resize(sparse.values.size());
 		vector = any<bool>() ? model::Vector(sparse) : model::Vector(sparse.values);
+		if (!sparse.values.empty() && any<bool>())
+			vector = model::MultiVector{any<bool>() ? 1 : static_cast<uint32_t>(sparse.values.size()), sparse.values};
 	}
 
 	void fill(model::Uuid &id)
@@ -270,6 +272,9 @@ TEST(ShardWire, RefusesWhatNoEncoderWrites)
 	search.scorer = model::SparseVector{{1, 2}, {3}};
 	EXPECT_EQ(wire_problem([&] { decode_read_call(encode_read_call({}, search)); }),
 			  "the lists of a sparse vector differ in length");
+	search.scorer = model::MultiVector{2, {1, 2, 3}};
+	EXPECT_EQ(wire_problem([&] { decode_read_call(encode_read_call({}, search)); }),
+			  "the values of a multivector are not whole rows");
 }
 
 } /* namespace */

@@ -1,0 +1,22 @@
+#!/usr/bin/env bash
+# sidecar_multivectors.test.sh: multivectors over REST and gRPC (test/e2e/multivectors), and the
+# Python of docs/ranking.md.
+# shellcheck source=test/harness/tap.sh
+. "$(dirname "$0")/../harness/tap.sh"
+# shellcheck source=test/harness/clients.sh
+. "$(dirname "$0")/../harness/clients.sh"
+
+python_client python || skip_all "qdrant-client: $missing"
+client_sidecar VECEXT__POSTGRES__SETTINGS__TRACK_ACTIVITY_QUERY_SIZE=8192
+PGHOST=$("$harness/sidecar.sh" socket "$tap_work/node")
+export PGHOST PGPORT=5432 PGUSER=postgres PGDATABASE=postgres PYTHONPATH=$repo/test/e2e/python PYTHONDONTWRITEBYTECODE=1
+python=$client_dir/bin/python
+
+for script in scores updates; do
+	adopt "$script over REST" "$python" "$repo/test/e2e/multivectors/$script.py" "$url"
+	adopt "$script over gRPC" "$python" "$repo/test/e2e/multivectors/$script.py" "$url" "$grpc_port"
+done
+is "$(documented python docs/ranking.md | "$python" - 2>&1)" "$(documented text docs/ranking.md)" \
+	"the hybrid search of docs/ranking.md prints what the page shows"
+check_responses 10
+done_testing
