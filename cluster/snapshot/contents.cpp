@@ -6,6 +6,7 @@
 #include <spdlog/spdlog.h>
 
 #include "model/names.h"
+#include "shard/vector_sql.h"
 #include "snapshot/json_entry.h"
 #include "snapshot/manifest.h"
 
@@ -105,8 +106,7 @@ template <class Decode> auto decode_file(const Entry &file, const Decode &decode
 void refuse_missing_features(const model::CreateCollection &request, const Folder &archive)
 {
 	for (const auto &vector : request.vectors) {
-		if (vector.second.multivector)
-			throw model::unsupported("The snapshot's multivector `" + vector.first + "`");
+		shard::check_storable(vector.first, vector.second);
 		if (vector.second.datatype == model::Datatype::kTurbo4)
 			throw unknown_form("config.json", "the vector `" + vector.first + "` in Qdrant's turbo4 codes");
 	}

@@ -175,7 +175,7 @@ private:
 		const ShardTable &table = *range.table;
 		std::unique_ptr<RowWriter> segment = begin_segment(table.id, queue);
 		const auto add = [&](const postgres::CopiedRow &row) {
-			if (segment->points() == kMaxSegmentPoints) {
+			if (segment->points() == kMaxSegmentPoints || segment->is_full()) {
 				end_segment(table, *segment);
 				segment = begin_segment(table.id, queue);
 			}

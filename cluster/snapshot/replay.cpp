@@ -23,6 +23,8 @@ namespace {
 
 bool fits_column(const shard::VectorColumn &column, const model::Vector &vector)
 {
+	if (const auto *multi = std::get_if<model::MultiVector>(&vector))
+		return column.params.multivector && multi->dimension == column.params.size;
 	const auto *dense = std::get_if<model::DenseVector>(&vector);
 	return column.sparse ? std::holds_alternative<model::SparseVector>(vector)
 						 : dense && dense->size() == column.params.size;

@@ -1,5 +1,6 @@
 /*
  * rows.cpp: see rows.h. A vector or a halfvec in COPY is a u16 count, a u16 0, and big-endian elements.
+ * A multivec differs only in its head.
  */
 #include "snapshot/rows.h"
 
@@ -98,12 +99,24 @@ std::vector<float> finite_floats(const shard::VectorColumn &vector, std::string_
 	return floats;
 }
 
-template <class Word> void add_narrow(std::string_view elements, postgres::CopyIn *rows)
+size_t head_bytes(const model::VectorParams &params)
 {
-	char *value = rows->add_space(kVectorHeadBytes + elements.size());
-	const uint16_t head[] = {__builtin_bswap16(static_cast<uint16_t>(elements.size() / sizeof(Word))), 0};
-	std::memcpy(value, head, sizeof(head));
-	swap_bytes<Word>(elements, value + kVectorHeadBytes);
+	return params.multivector ? postgres::kMultivecHeadBytes : kVectorHeadBytes;
+}
+
+template <class Word>
+void add_narrow(const model::VectorParams &params, std::string_view elements, postgres::CopyIn *rows)
+{
+	const size_t count = elements.size() / sizeof(Word);
+	char *value = rows->add_space(head_bytes(params) + elements.size());
+	if (params.multivector) {
+		postgres::multivec_head(count / params.size, params.size, sizeof(Word) == sizeof(uint16_t))
+			.copy(value, postgres::kMultivecHeadBytes);
+	} else {
+		const uint16_t head[] = {__builtin_bswap16(static_cast<uint16_t>(count)), 0};
+		std::memcpy(value, head, sizeof(head));
+	}
+	swap_bytes<Word>(elements, value + head_bytes(params));
 }
 
 void add_dense(const shard::VectorColumn &vector, std::string_view elements, const postgres::TypeOids &types,
@@ -112,9 +125,9 @@ void add_dense(const shard::VectorColumn &vector, std::string_view elements, con
 	const Datatype type = element_type(vector.params);
 	const bool is_wide = shard::is_wide(vector.params);
 	if (!is_wide && type == Datatype::kFloat32 && are_finite<uint32_t>(elements, 0x7f800000))
-		return add_narrow<uint32_t>(elements, rows);
+		return add_narrow<uint32_t>(vector.params, elements, rows);
 	if (!is_wide && type == Datatype::kFloat16 && are_finite<uint16_t>(elements, 0x7c00))
-		return add_narrow<uint16_t>(elements, rows);
+		return add_narrow<uint16_t>(vector.params, elements, rows);
 	const std::vector<float> floats = finite_floats(vector, elements);
 	if (is_wide) {
 		std::vector<std::span<const float>> pieces;
@@ -124,7 +137,7 @@ void add_dense(const shard::VectorColumn &vector, std::string_view elements, con
 	}
 	std::string halves;
 	assign_elements(floats, Datatype::kFloat16, &halves);
-	add_narrow<uint16_t>(halves, rows);
+	add_narrow<uint16_t>(vector.params, halves, rows);
 }
 
 void read_dense(const model::VectorParams &params, std::string_view value, std::string *elements)
@@ -132,7 +145,7 @@ void read_dense(const model::VectorParams &params, std::string_view value, std::
 	const Datatype type = element_type(params);
 	if (shard::is_wide(params))
 		return assign_elements(postgres::read_vector_pieces(value), type, elements);
-	value.remove_prefix(kVectorHeadBytes);
+	value.remove_prefix(head_bytes(params));
 	elements->resize(value.size());
 	if (type == Datatype::kFloat32)
 		return swap_bytes<uint32_t>(value, elements->data());
@@ -196,7 +209,9 @@ RowReader::RowReader(const qdrant::Segment &segment, const shard::ShardSchema &s
 	for (const shard::VectorColumn &vector : schema.vectors) {
 		Column &column = columns_.emplace_back(Column{&vector});
 		const Folder storage = segment.files.folder(qdrant::vector_folder(vector.name));
-		if (segment.dense.contains(vector.name))
+		if (segment.dense.contains(vector.name) && vector.params.multivector)
+			column.multi.emplace(storage, qdrant::shape_of(as_written(vector.params)));
+		else if (segment.dense.contains(vector.name))
 			column.dense.emplace(storage, qdrant::shape_of(as_written(vector.params)));
 		else if (std::find(segment.sparse.begin(), segment.sparse.end(), vector.name) != segment.sparse.end())
 			column.sparse.emplace(storage);
@@ -220,7 +235,10 @@ void RowReader::copy(const qdrant::SegmentPoint &point, postgres::CopyIn *rows)
 
 void RowReader::copy_vector(Column &column, uint32_t offset, postgres::CopyIn *rows) const
 {
-	if (const std::string_view elements = column.dense ? column.dense->at(offset) : ""; !elements.empty())
+	const std::string_view elements = column.dense   ? column.dense->at(offset)
+									  : column.multi ? column.multi->at(offset)
+													 : "";
+	if (!elements.empty())
 		add_dense(*column.vector, elements, types_, rows);
 	else if (auto sparse = column.sparse ? column.sparse->at(offset) : std::nullopt)
 		rows->add(postgres::binary_sparse_vector(shard::as_sparsevec(column.vector->name, *std::move(sparse))));
@@ -234,11 +252,13 @@ RowWriter::RowWriter(qdrant::Output *output, std::string folder, const shard::Sh
 {
 	for (const shard::VectorColumn &vector : schema.vectors) {
 		const std::string storage = folder_ + "/" + qdrant::vector_folder(vector.name);
+		const qdrant::DenseShape shape = qdrant::shape_of(as_written(vector.params));
 		if (vector.sparse)
 			columns_.push_back({&vector, qdrant::SparseVectorsWriter(output, storage)});
+		else if (vector.params.multivector)
+			columns_.push_back({&vector, qdrant::MultiVectorsWriter(output, storage, shape)});
 		else
-			columns_.push_back(
-				{&vector, qdrant::DenseVectorsWriter(output, storage, qdrant::shape_of(as_written(vector.params)))});
+			columns_.push_back({&vector, qdrant::DenseVectorsWriter(output, storage, shape)});
 	}
 }
 
@@ -261,7 +281,20 @@ void RowWriter::add_vector(Column &column, std::optional<std::string_view> value
 	}
 	if (value)
 		read_dense(column.vector->params, *value, &elements_);
-	std::get<qdrant::DenseVectorsWriter>(column.writer).add(value ? elements_ : std::string_view());
+	else
+		elements_.clear();
+	if (auto *multi = std::get_if<qdrant::MultiVectorsWriter>(&column.writer))
+		multi->add(elements_);
+	else
+		std::get<qdrant::DenseVectorsWriter>(column.writer).add(elements_);
+}
+
+bool RowWriter::is_full() const
+{
+	return std::any_of(columns_.begin(), columns_.end(), [](const Column &column) {
+		const auto *multi = std::get_if<qdrant::MultiVectorsWriter>(&column.writer);
+		return multi && multi->is_full();
+	});
 }
 
 uint64_t RowWriter::finish(uint64_t operation)

@@ -34,7 +34,8 @@ public:
 private:
 	struct Column {
 		const shard::VectorColumn *vector;
-		std::optional<qdrant::DenseVectors> dense{}; /* both are unset if the segment lacks the vector */
+		std::optional<qdrant::DenseVectors> dense{}; /* all are unset if the segment lacks the vector */
+		std::optional<qdrant::MultiVectors> multi{};
 		std::optional<qdrant::SparseVectors> sparse{};
 	};
 
@@ -53,6 +54,7 @@ public:
 
 	void add(const postgres::CopiedRow &row);
 	uint32_t points() const { return points_; }
+	bool is_full() const; /* of rows of a multivector */
 
 	/* Returns the segment's version: `operation`, or a point's if that is higher. */
 	uint64_t finish(uint64_t operation);
@@ -60,7 +62,7 @@ public:
 private:
 	struct Column {
 		const shard::VectorColumn *vector;
-		std::variant<qdrant::DenseVectorsWriter, qdrant::SparseVectorsWriter> writer;
+		std::variant<qdrant::DenseVectorsWriter, qdrant::MultiVectorsWriter, qdrant::SparseVectorsWriter> writer;
 	};
 
 	void add_vector(Column &column, std::optional<std::string_view> value);

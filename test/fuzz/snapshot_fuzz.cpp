@@ -88,6 +88,13 @@ void read_dense(const Folder &storage)
 		require(vectors.at(offset).size() % 2 == 0, "a vector is whole or absent");
 }
 
+void read_multi(const Folder &storage)
+{
+	qdrant::MultiVectors vectors(storage, {2, 1});
+	for (uint32_t offset = 0; offset < kOffsets; offset++)
+		require(vectors.at(offset).size() % 2 == 0, "rows are whole");
+}
+
 void read_values(const Folder &folder)
 {
 	qdrant::PageStore store(folder);
@@ -116,6 +123,10 @@ void read_part(char kind, const std::string &input)
 		return read_dense(folder_from(input, {"matrix.dat", "deleted.dat"}));
 	case 'd':
 		return read_dense(folder_from(input, {"vectors/config.json", "vectors/status.dat", "vectors/chunk_0.mmap",
+											  "deleted/status.dat", "deleted/flags_a.dat"}));
+	case 'v':
+		return read_multi(folder_from(input, {"vectors/config.json", "vectors/status.dat", "vectors/chunk_0.mmap",
+											  "offsets/config.json", "offsets/status.dat", "offsets/chunk_0.mmap",
 											  "deleted/status.dat", "deleted/flags_a.dat"}));
 	case 'p':
 		return read_values(folder_from(input, {"config.json", "tracker.dat", "page_0.dat", "page_1.dat"}));

@@ -5,22 +5,15 @@
  *   matrix.dat     "data", then a vector for each offset
  *   deleted.dat    "drop", 4 zero bytes, then a bit for each offset
  * Or chunks:
- *   vectors/config.json     chunk_size_bytes, chunk_size_vectors, dim
- *   vectors/status.dat      u64 count
- *   vectors/chunk_K.mmap    chunk_size_vectors vectors
- *   deleted/                flags.h
+ *   vectors/       chunked_array.h
+ *   deleted/       flags.h
  */
 #pragma once
 
+#include "snapshot/qdrant/chunked_array.h"
 #include "snapshot/qdrant/flags.h"
 
 namespace vecext::snapshot::qdrant {
-
-struct DenseShape {
-	uint64_t dimensions = 0, element_bytes = 0;
-
-	uint64_t bytes() const { return dimensions * element_bytes; }
-};
 
 class DenseVectors {
 public:
@@ -32,12 +25,10 @@ public:
 	bool is_empty() const { return count_ == 0; }
 
 private:
-	Folder chunks_;
-	uint64_t vector_bytes_;
-	uint64_t count_ = 0, per_chunk_ = 0; /* per_chunk_ is 0 for a matrix */
+	uint64_t vector_bytes_, count_ = 0;
 	Flags missing_;
-	std::optional<Cursor> file_;
-	uint64_t chunk_ = 0; /* that file_ is */
+	std::optional<Cursor> matrix_; /* one of the two is set */
+	std::optional<ChunkedArray> chunks_;
 };
 
 /* Writes chunks. */
@@ -45,17 +36,15 @@ class DenseVectorsWriter {
 public:
 	DenseVectorsWriter(Output *output, std::string storage, DenseShape shape);
 
-	void add(std::string_view elements); /* empty for a point without the vector */
+	/* `elements` is empty for a point without the vector, which gets one of zeros. Returns its number in the chunks. */
+	uint64_t add(std::string_view elements);
 	void finish();
 
 private:
-	void finish_chunk();
-
 	Output *output_;
 	std::string storage_;
-	DenseShape shape_;
-	uint64_t per_chunk_, count_ = 0;
-	Spool chunk_;
+	uint64_t vector_bytes_;
+	ChunkedArrayWriter vectors_;
 	FlagsWriter missing_;
 };
 

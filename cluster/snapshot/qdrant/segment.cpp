@@ -71,13 +71,20 @@ void read_description(Json root, Segment *segment)
 	for_each_in("sparse_vector_data", read_sparse_vector);
 }
 
+bool has_dense_values(const Folder &storage, const model::VectorParams &params)
+{
+	if (params.datatype == model::Datatype::kTurbo4)
+		return false;
+	return params.multivector ? !MultiVectors(storage, shape_of(params)).is_empty()
+							  : !DenseVectors(storage, shape_of(params)).is_empty();
+}
+
 /* Without this, a segment whose ids are elsewhere would pass for an empty one. */
 bool has_values(const Segment &segment)
 {
 	const auto storage = [&](const std::string &name) { return segment.files.folder(vector_folder(name)); };
 	for (const auto &vector : segment.dense)
-		if (!vector.second.multivector && vector.second.datatype != model::Datatype::kTurbo4 &&
-			!DenseVectors(storage(vector.first), shape_of(vector.second)).is_empty())
+		if (has_dense_values(storage(vector.first), vector.second))
 			return true;
 	for (const std::string &name : segment.sparse)
 		if (!SparseVectors(storage(name)).is_empty())
@@ -89,9 +96,10 @@ std::string dense_description(const model::VectorParams &params)
 {
 	const bool on_disk = params.memory ? params.memory == model::Memory::kCold : params.on_disk.value_or(false);
 	return fmt::format(R"({{"size":{},"distance":"{}","storage_type":"{}","index":{{"type":"plain","options":{{}}}},)"
-					   R"("quantization_config":null{}}})",
+					   R"("quantization_config":null{}{}}})",
 					   params.size, model::word_of(params.distance), on_disk ? "ChunkedMmap" : "InRamChunkedMmap",
-					   params.datatype ? fmt::format(R"(,"datatype":"{}")", model::word_of(*params.datatype)) : "");
+					   params.datatype ? fmt::format(R"(,"datatype":"{}")", model::word_of(*params.datatype)) : "",
+					   params.multivector ? R"(,"multivector_config":{"comparator":"max_sim"})" : "");
 }
 
 std::string sparse_description(const model::SparseVectorParams &params)

@@ -3,7 +3,8 @@
  *
  *   segment.json           version (its last operation), config.vector_data, config.sparse_vector_data,
  *                          config.payload_storage_type
- *   vector_storage-NAME/   dense_vectors.h or sparse_vectors.h; vector_storage/ for the unnamed vector
+ *   vector_storage-NAME/   dense_vectors.h, multi_vectors.h or sparse_vectors.h;
+ *                          vector_storage/ for the unnamed vector
  *   payload_storage/       page_store.h; each value is a JSON object
  *
  * Its indexes are neither read nor written. Qdrant builds them for a segment that has none.
@@ -13,6 +14,7 @@
 #include "model/collection_config.h"
 #include "snapshot/qdrant/dense_vectors.h"
 #include "snapshot/qdrant/id_tracker.h"
+#include "snapshot/qdrant/multi_vectors.h"
 #include "snapshot/qdrant/sparse_vectors.h"
 
 namespace vecext::snapshot::qdrant {

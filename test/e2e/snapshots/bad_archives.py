@@ -82,7 +82,8 @@ DAMAGES = [
     ("config.json", resize(2**33), "too many for such a file"),
     ("config.json", full_vector(size=70_000), "65536"),
     ("config.json", full_vector(size=23), "`full` is 24 x float32"),
-    ("config.json", full_vector(multivector_config={"comparator": "max_sim"}), "multivector `full` is not supported"),
+    ("config.json", full_vector(**samples.MULTI), "but a multivector of 24 x float32"),
+    ("config.json", full_vector(**samples.MULTI, size=16_001), "has rows of 16001 dimensions"),
     ("config.json", full_vector(datatype="turbo4"), "turbo4"),
     ("config.json", edit(custom_sharding), "shard keys"),
     ("config.json", edit(lambda config: config["params"].update(shard_number=2)), "the shard has no segments"),
@@ -107,6 +108,8 @@ DAMAGES = [
     (SEGMENT + "vector_storage-full/vectors/chunk_0.mmap", resize(1000), "it has 1000 bytes"),
     (SEGMENT + "vector_storage-full/vectors/chunk_0.mmap", put(4, "<f", float("nan")), "has the element nan (point"),
     (SEGMENT + "vector_storage-full/vectors/config.json", edit(lambda c: c.update(chunk_size_vectors=0)), "0 vectors"),
+    (SEGMENT + "vector_storage-late/vectors/status.dat", put(0, "<Q", 1), "it has 1 vectors"),
+    (SEGMENT + "vector_storage-late/offsets/chunk_0.mmap", remove, "`chunk_0.mmap` is missing"),
     (SEGMENT + "vector_storage-terms/store/page_0.dat", put(0, "<Q", 2**60), "not a sparse vector"),
     (SEGMENT + "payload_storage/tracker.dat", put(4, "<4I", 1, 0, 0, 2**32 - 1), "4294967295 bytes"),
     (SEGMENT + "payload_storage/tracker.dat", put(4, "<4I", 1, 7, 0, 10), "`page_7.dat` is missing"),
@@ -183,6 +186,7 @@ with Cluster() as cluster:
     single = cluster.single().start()
     single.put("/collections/c", samples.CONFIG)
     vectors = {"full": [1] * 24, "half": [2] * 8, "terms": {"indices": [4, 28], "values": [0.5, 1.25]}}
+    vectors["late"] = [[1, 0, 0, 0], [0, 1, 0, 0]]
     points = [{"id": n, "vector": vectors, "payload": {"n": n}} for n in range(2000)]
     single.put("/collections/c/points?wait=true", {"points": points})
     whole = snapshot_of(single, "c")

@@ -19,10 +19,12 @@ Shard = edge.Shard if IS_EARLY else edge.EdgeShard
 def dense(given):
     datatype = getattr(edge.VectorStorageDatatype, given.get("datatype", "float32").title())
     size, distance = given["size"], getattr(edge.Distance, given["distance"])
+    multi = edge.MultiVectorConfig(edge.MultiVectorComparator.MaxSim) if "multivector_config" in given else None
+    options = {"datatype": datatype, "multivector_config": multi}
     if IS_EARLY:
         storage = edge.VectorStorageType.ChunkedMmap
-        return edge.VectorDataConfig(size, distance, storage, edge.PlainIndexConfig(), datatype=datatype)
-    return edge.EdgeVectorParams(size, distance, datatype=datatype)
+        return edge.VectorDataConfig(size, distance, storage, edge.PlainIndexConfig(), **options)
+    return edge.EdgeVectorParams(size, distance, **options)
 
 
 def create(path, config):

@@ -6,10 +6,12 @@ import uuid
 
 from tap import same
 
+MULTI = {"multivector_config": {"comparator": "max_sim"}}
 VECTORS = {
     "full": {"size": 24, "distance": "Cosine"},
     "half": {"size": 8, "distance": "Euclid", "datatype": "float16"},
     "bytes": {"size": 5, "distance": "Manhattan", "datatype": "uint8"},
+    "late": {"size": 4, "distance": "Cosine"} | MULTI,
 }
 CONFIG = {"vectors": VECTORS, "sparse_vectors": {"terms": {}}}
 ODD_PAYLOADS = [
@@ -26,6 +28,7 @@ def random_vectors(rng):
         "full": [rng.gauss(0, 1) for _ in range(24)],
         "half": [rng.randrange(-800, 800) / 8 for _ in range(8)],
         "bytes": [float(rng.randrange(256)) for _ in range(5)],
+        "late": [[rng.gauss(0, 1) for _ in range(4)] for _ in range(rng.randint(1, 5))],
         "terms": {"indices": indices, "values": [rng.randrange(1, 64) / 8 for _ in indices]},
     }
     return {name: vector for name, vector in vectors.items() if name == "full" or rng.random() < 0.8}
@@ -78,7 +81,7 @@ def random_changes(rng, ids):
         {"clear_payload": {"points": some()}},
         {"clear_payload": {"filter": of_group()}},
         {"update_vectors": {"points": [{"id": i, "vector": random_vectors(rng)} for i in some()]}},
-        {"delete_vectors": {"vector": ["half", "terms"], "points": some()}},
+        {"delete_vectors": {"vector": ["half", "terms", "late"], "points": some()}},
         {"delete_vectors": {"vector": ["bytes"], "filter": of_group()}},
     ]
 
@@ -103,6 +106,8 @@ def all_points(node, name):
 def numbers_of(vector):
     """Each side prints a float32 in its own way."""
     values = vector["values"] if isinstance(vector, dict) else vector
+    if values and isinstance(values[0], list):
+        return [number for row in values for number in (len(row), *numbers_of(row))]
     return struct.unpack(f"{len(values)}f", struct.pack(f"{len(values)}f", *values))
 
 

@@ -138,6 +138,23 @@ def it_reads_vectors_and_payloads_across_files(node, engine):
     node.delete("/collections/wide")
 
 
+def it_reads_multivectors_of_the_small_datatypes(node, engine):
+    rng, shard, file = random.Random(7), engine.place("small"), engine.place("small.snapshot")
+    vectors = {name: {"size": 3, "distance": "Dot", "datatype": name} | samples.MULTI for name in ("float16", "uint8")}
+    node.put("/collections/small", {"vectors": vectors})
+    points = [
+        {"id": n, "vector": {name: [rng.sample(range(256), 3) for _ in range(n % 4)] for name in vectors if n % 4}}
+        for n in range(20)
+    ]
+    node.put("/collections/small/points?wait=true", {"points": points})
+    wanted = all_points(node, "small")
+    file.write_bytes(snapshot_of(node, "small", 0))
+    same_points(engine.run(shard, [{"unpack": str(file)}, {"load": None}, {"optimize": None}]), wanted)
+    restore(node, "small", pack(shard), shard=0)
+    same_points(all_points(node, "small"), wanted)
+    node.delete("/collections/small")
+
+
 def shards_of_a_collection_are_its_shards(node, engine):
     samples.fill(node, "three", random.Random(5), shard_number=3)
     top, found = unpack(snapshot_of(node, "three"), engine.place("three")), []
@@ -174,7 +191,7 @@ with Cluster() as cluster:
         cases = [its_shard_is_restored, updates_in_its_log_are_applied, it_loads_and_changes_our_shard]
         if not path:
             cases += [it_reads_vectors_and_payloads_across_files, shards_of_a_collection_are_its_shards]
-            cases += [a_frozen_segment_brings_no_point_back]
+            cases += [a_frozen_segment_brings_no_point_back, it_reads_multivectors_of_the_small_datatypes]
         for function in cases:
             work.mkdir()
             cluster.case(f"{version.name}: {function.__name__.replace('_', ' ')}", function, single, version)

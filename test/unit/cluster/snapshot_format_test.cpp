@@ -140,6 +140,44 @@ TEST(SnapshotDenseVectors, OldFlagsAreInTheSecondFile)
 	EXPECT_EQ(all, ",b,c,,");
 }
 
+TEST(SnapshotMultiVectors, KeepTheRowsOfAPointInOneChunk)
+{
+	constexpr DenseShape row{1000, 4};
+	constexpr uint32_t points = 10;
+	const auto rows_of = [&](uint32_t offset) {
+		return std::string(offset == 1 ? 0 : (1000 + offset) * row.bytes(), static_cast<char>('a' + offset));
+	};
+	MemoryArchive archive;
+	MultiVectorsWriter writer(&archive, "late", row);
+	for (uint32_t offset = 0; offset < points; offset++)
+		writer.add(rows_of(offset));
+	writer.finish();
+	const Folder storage = archive.finish().folder("late");
+	EXPECT_EQ(Cursor(storage.file("vectors/status.dat")).number<uint64_t>(0), (32u << 20) / row.bytes() + 1009);
+	MultiVectors vectors(storage, row);
+	for (uint32_t offset = points; offset-- > 0;)
+		EXPECT_TRUE(vectors.at(offset) == rows_of(offset)) << offset;
+	EXPECT_EQ(vectors.at(points), "");
+}
+
+TEST(SnapshotMultiVectors, RefuseRowsThatAreNotThere)
+{
+	MultiVectors vectors(
+		archive_with({{"vectors/config.json", R"({"chunk_size_vectors":4,"dim":2})"},
+					  {"vectors/status.dat", packed(uint64_t{6})},
+					  {"vectors/chunk_0.mmap", "aabbccdd"},
+					  {"offsets/config.json", R"({"chunk_size_vectors":9,"dim":1})"},
+					  {"offsets/status.dat", packed(uint64_t{4})},
+					  {"offsets/chunk_0.mmap", packed(1u, 2u, 3u, 3u, 2u, 2u, 5u, 2u, 2u, 0u, 1u << 19, 0u)},
+					  {"deleted/status.dat", packed(uint64_t{0})},
+					  {"deleted/flags_a.dat", ""}}),
+		{2, 1});
+	EXPECT_EQ(vectors.at(0), "bbcc");
+	EXPECT_NE(refusal_of([&] { vectors.at(1); }).find("chunks of 4, but needs 2 from number 3 on"), std::string::npos);
+	EXPECT_NE(refusal_of([&] { vectors.at(2); }).find("it has 6 vectors"), std::string::npos);
+	EXPECT_NE(refusal_of([&] { vectors.at(3); }).find("offset 3 has 524288 rows"), std::string::npos);
+}
+
 TEST(SnapshotPageStore, AValueGoesOnInTheNextPages)
 {
 	PageStore store(archive_with({{"config.json", R"({"page_size_bytes":4,"block_size_bytes":2,"compression":"None"})"},
