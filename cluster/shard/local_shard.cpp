@@ -27,7 +27,8 @@ using postgres::Result;
 
 namespace {
 
-constexpr uint64_t kMinEf = 1, kMaxEf = 1000; /* of hnsw.ef_search */
+constexpr uint64_t kMinEf = 1, kMaxEf = 1000;      /* of hnsw.ef_search */
+constexpr uint64_t kMaxCandidates = 1'000'000'000; /* of inverted.candidates */
 constexpr double kDefaultOversampling = 2, kMaxOversampling = 100;
 
 std::string limit_sql(uint64_t limit, uint64_t offset = 0)
@@ -77,6 +78,14 @@ void set_search_parameters(const VectorSearch &search, postgres::Connection *con
 	connection->set("hnsw.rescore", !search.rescore ? "auto" : *search.rescore ? "on" : "off");
 	connection->set("hnsw.oversampling",
 					std::to_string(std::min(search.oversampling.value_or(kDefaultOversampling), kMaxOversampling)));
+}
+
+/* Qdrant's default ef gives the default of the setting. As a number of candidates, a usual ef would be far too low. */
+void set_candidates(const VectorSearch &search, postgres::Connection *connection)
+{
+	constexpr uint64_t kPerEf = 10;
+	connection->set("inverted.candidates",
+					std::to_string(kPerEf * std::clamp(search.ef, kMinEf, kMaxCandidates / kPerEf)));
 }
 
 /* ---- order_by ---- */
@@ -296,7 +305,9 @@ std::vector<model::ScoredPoint> LocalShard::answer(const ShardSchema &schema, co
 		sql += distance + columns.sql() + nearest;
 
 	const Result result = pool_->run(deadline, [&](postgres::Connection &connection) {
-		if (!search.exact && !vector.sparse)
+		if (!search.exact && vector.params.multivector)
+			set_candidates(search, &connection);
+		else if (!search.exact && !vector.sparse)
 			set_search_parameters(search, &connection);
 		return connection.execute(sql, parameters, deadline);
 	});

@@ -16,6 +16,7 @@ for script in scores updates; do
 	adopt "$script over REST" "$python" "$repo/test/e2e/multivectors/$script.py" "$url"
 	adopt "$script over gRPC" "$python" "$repo/test/e2e/multivectors/$script.py" "$url" "$grpc_port"
 done
+adopt index "$python" "$repo/test/e2e/multivectors/index.py" "$url"
 is "$(documented python docs/ranking.md | "$python" - 2>&1)" "$(documented text docs/ranking.md)" \
 	"the hybrid search of docs/ranking.md prints what the page shows"
 check_responses 10

@@ -48,6 +48,16 @@ uint64_t points_sought(const Stage &stage, uint64_t wanted)
 	return fill ? std::min(fill->points, wanted) : wanted;
 }
 
+/* The index of a multivector is not built with ef_construct, so a low one must not lower its recall. It also
+ * takes more candidates by itself when many points are sought. */
+uint64_t ef_of(const model::SearchParams &params, const shard::VectorColumn &vector, uint64_t sought)
+{
+	constexpr uint64_t kUsualEf = 100;
+	if (vector.params.multivector)
+		return params.hnsw_ef.value_or(std::max(vector.hnsw.ef_construct, kUsualEf));
+	return std::max(params.hnsw_ef.value_or(vector.hnsw.ef_construct), sought);
+}
+
 /* A stage's step against the shards; `filter` may be null. */
 struct OnShards {
 	const ShardReads &reads;
@@ -103,8 +113,7 @@ struct OnShards {
 		search.limit = limit;
 		search.offset = offset;
 		search.exact = stage.params.exact || among_candidates || reads.searches_exactly(*step.vector);
-		search.ef = std::max(stage.params.hnsw_ef.value_or(step.vector->hnsw.ef_construct),
-							 points_sought(stage, saturating_sum(limit, offset)));
+		search.ef = ef_of(stage.params, *step.vector, points_sought(stage, saturating_sum(limit, offset)));
 		if (const auto &quantization = stage.params.quantization) {
 			search.rescore = quantization->ignore ? true : quantization->rescore;
 			search.oversampling = quantization->oversampling;

@@ -90,6 +90,14 @@ TEST(MultiVectors, FitOnlyTheirColumns)
 			  "Conversion between multi and regular vectors failed: vector `late` is not a multivector");
 }
 
+TEST(MultiVectors, HaveAnIndexForProductsAndCosines)
+{
+	const auto index_of = [](const VectorColumn &column) { return index_sql(column, model::ScalarQuantization()); };
+	EXPECT_EQ(index_of(multi_column(Distance::kCosine, Datatype::kFloat16)), "USING inverted (v1 multivec_ip_ops)");
+	EXPECT_EQ(index_of(multi_column(Distance::kCosine, Datatype::kUint8)), "USING inverted (v1 multivec_cosine_ops)");
+	EXPECT_EQ(index_of(multi_column(Distance::kManhattan)), std::nullopt);
+}
+
 TEST(MultiVectors, HaveAnAverageOfAllTheirRows)
 {
 	using collection::queries::average_target;
