@@ -21,8 +21,9 @@ SELECT is_empty($$
 	'all are in our library');
 SELECT is_empty($$
 	SELECT o.oid::regoperator FROM pg_operator o JOIN member ON (classid, objid) = ('pg_operator'::regclass, o.oid)
-	WHERE oprname IN ('<->', '<#>', '<=>', '<+>', '<~>', '<%>') AND oprleft = oprright AND oprcom <> o.oid $$,
-	'distances are symmetric');
+	WHERE oprname IN ('<->', '<#>', '<=>', '<+>', '<~>', '<%>') AND oprleft = oprright
+		AND oprcom <> CASE WHEN oprleft = 'multivec'::regtype THEN 0 ELSE o.oid END $$,
+	'distances are symmetric, except those of multivectors');
 SELECT is_empty($$
 	SELECT o.oid::regoperator FROM pg_operator o JOIN member ON (classid, objid) = ('pg_operator'::regclass, o.oid)
 	WHERE oprresult = 'boolean'::regtype AND oprname IN ('<', '<=', '=', '<>', '>=', '>') AND (oprcom = 0 OR oprnegate = 0) $$,

@@ -20,7 +20,7 @@ inline constexpr uint32_t kLeastClusteredPoints = 256;
 struct SegmentTarget {
 	postings::PageWriter &pages;
 	uint64_t number;
-	/* For learning centroids: about 50 bytes for each element of one. Less memory gives fewer and
+	/* For learning centroids: about 60 bytes for each element of one. Less memory gives fewer and
 	 * coarser ones. With 0 there are none, which suits a segment that exists only to be merged. */
 	size_t memory_limit;
 };
