@@ -1,1 +1,2 @@
 -- The table of docs/multivectors.md is made by its examples.
+CREATE EXTENSION vecext;
