@@ -5,7 +5,9 @@
 
 #include <endian.h>
 
+#include <algorithm>
 #include <cstring>
+#include <iterator>
 
 #include "model/error.h"
 
@@ -40,6 +42,20 @@ template <class Number> Number take_raw(std::string_view *rest)
 	Number number;
 	std::memcpy(&number, take_bytes(rest, sizeof(number)).data(), sizeof(number));
 	return number;
+}
+
+std::optional<std::string_view> take_value(std::string_view *rest)
+{
+	const uint32_t length = be32toh(take_raw<uint32_t>(rest));
+	if (length == kNullLength)
+		return std::nullopt;
+	return take_bytes(rest, length);
+}
+
+void take_row(std::string_view *rest, size_t columns, CopiedRow *row)
+{
+	row->clear();
+	std::generate_n(std::back_inserter(*row), columns, [rest] { return take_value(rest); });
 }
 
 } /* namespace */
@@ -101,10 +117,7 @@ void copy_out(Connection &connection, const std::string &query, const std::funct
 		const uint16_t columns = be16toh(take_raw<uint16_t>(&rest));
 		if (columns == kCopyTrailer)
 			continue;
-		row.assign(columns, std::nullopt);
-		for (std::optional<std::string_view> &value : row)
-			if (const uint32_t length = be32toh(take_raw<uint32_t>(&rest)); length != kNullLength)
-				value = take_bytes(&rest, length);
+		take_row(&rest, columns, &row);
 		visit(row);
 	}
 }

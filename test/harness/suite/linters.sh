@@ -75,6 +75,11 @@ tidy_units() {
 	done
 }
 
+# The check for empty optionals now and then runs forever on code that it passes in the next run.
+# A run is ended by SIGKILL after 6 CPU minutes and repeated. The last one has no limit.
+# shellcheck disable=SC2016 # the inner shell expands it
+again_if_hung='for _ in 1 2; do (ulimit -t 360; exec "$@"); status=$?; [ $status = 137 ] || exit $status; done; exec "$@"'
+
 # Without the static analyzer, which takes several times as long. A header is checked with
 # the sources that include it.
 lint_cpp() {
@@ -85,7 +90,7 @@ lint_cpp() {
 	done < <(find cluster -name '*.proto')
 	units=$(tidy_units "$work") || { echo "Bail out! cmake/unity.py failed" && exit 1; }
 	checked=$(files '(cpp|h)' none | paste -sd '|')
-	check clang-tidy "$units" -P "${JOBS:-$(nproc)}" -I '{}' \
+	check clang-tidy "$units" -P "${JOBS:-$(nproc)}" -I '{}' sh -c "$again_if_hung" tidy \
 		clang-tidy-16 --quiet --checks='-clang-analyzer-*' --header-filter="(^|/)($checked)\$" '{}' -- -std=c++20 -w \
 		-D_GNU_SOURCE -DSPDLOG_FMT_EXTERNAL -DSPDLOG_COMPILED_LIB -DVECEXT_TEST_DATA='"data"' \
 		-Isrc -Iinclude -Icluster -Ibench -Itest/unit -isystem "$work/messages" \
