@@ -14,7 +14,7 @@ import psycopg
 import qdrant_edge as edge
 from tokens import DIMENSIONS, Multivectors, Rows
 
-K = 10
+K, BATCH = 10, 100
 ONE_INS = (10, 100)
 
 Found = tuple[float, list[list[int]]]
@@ -46,7 +46,12 @@ class Table:
         self.run(f"DROP TABLE IF EXISTS pages; CREATE TABLE pages (id int, tokens multivec({DIMENSIONS}){columns})")
         self.run("".join(f"CREATE INDEX ON pages (mod{n});" for n in ONE_INS))
 
-    def insert(self, points: Multivectors, ids: range) -> None:
+    def insert(self, points: Multivectors, count: int) -> None:
+        """In batches, because libpq takes quadratic time when the server falls behind a long COPY."""
+        for first in range(0, count, BATCH):
+            self.copy(points, range(first, min(first + BATCH, count)))
+
+    def copy(self, points: Multivectors, ids: range) -> None:
         with self.connection.cursor().copy("COPY pages (id, tokens) FROM STDIN (FORMAT binary)") as copy:
             copy.write(b"PGCOPY\n\xff\r\n\0" + bytes(8))
             for point in ids:
@@ -90,8 +95,8 @@ class Shard:
         directory.mkdir()
         config = edge.EdgeConfig(vectors=vectors, optimizers=optimizers, max_search_threads=1)
         shard = edge.EdgeShard.create(str(directory), config)
-        for first in range(0, count, 100):
-            batch = [edge.Point(point, points[point].tolist()) for point in range(first, min(first + 100, count))]
+        for first in range(0, count, BATCH):
+            batch = [edge.Point(point, points[point].tolist()) for point in range(first, min(first + BATCH, count))]
             shard.update(edge.UpdateOperation.upsert_points(batch))
         start = time.process_time()
         shard.optimize()

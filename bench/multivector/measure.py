@@ -20,7 +20,7 @@ from tokens import Multivectors, Rows
 
 OURS, CODES, SCAN, QDRANT = "vecext", "all codes", "no index", "Qdrant"
 CREATE_INDEX = "CREATE INDEX nearest ON pages USING inverted (tokens)"
-SLOW_QUERIES, INSERT_BATCH, RECALL = 5, 100, 0.95
+SLOW_QUERIES, RECALL = 5, 0.95
 CANDIDATES = (25, 35, 50, 70, 100, 140, 200, 280, 400, 560, 800, 1100, 1600, 2200, 3200)
 EFS = (20, 28, 40, 56, 80, 112, 160, 224, 320, 448)
 
@@ -79,7 +79,7 @@ class Run:
     def load(self, count: int) -> None:
         self.count = count
         self.table.create()
-        self.table.insert(self.points, range(count))
+        self.table.insert(self.points, count)
         self.table.run("VACUUM ANALYZE pages")
         start = self.table.cpu_seconds()
         self.table.run(CREATE_INDEX)
@@ -120,8 +120,7 @@ class Run:
             self.table.run(CREATE_INDEX)
         position = "SELECT pg_current_wal_insert_lsn() - '0/0'"
         start, logged = time.perf_counter(), self.table.value(position)
-        for first in range(0, self.count, INSERT_BATCH):
-            self.table.insert(self.points, range(first, min(first + INSERT_BATCH, self.count)))
+        self.table.insert(self.points, self.count)
         if system == OURS:
             self.table.run("SELECT inverted_merge('nearest')")
         name = f"{self.count} points, inserted"
