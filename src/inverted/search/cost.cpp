@@ -1,11 +1,12 @@
 /*
  * cost.cpp: see cost.h.
  *
- * Before its first row, a scan scores the pending rows and reads all postings of the query's terms.
+ * Before its first row, a sparse scan scores the pending rows and reads all postings of the query's terms.
  * A term is taken to be as likely in a query as in a document. It then has squares / postings documents.
  *
  * PostgreSQL charges a sort one operator for each distance, though that may take a microsecond.
  * To compare like with like, an operator here also stands for the work of one distance.
+ * Multivectors have their own estimate, cost_max_sim_scan().
  */
 #include <algorithm>
 

@@ -1,6 +1,7 @@
 /*
  * exact_batch.h: the exact strategies of a search over an inverted index. They measure every row that
- * passes with the operator, and return the nearest in batches.
+ * passes with the operator, and return the nearest in batches. Both methods over such an index also hand
+ * their rows to the plan node with the last two functions.
  */
 #pragma once
 
