@@ -41,3 +41,23 @@ DROP TABLE points;
 SELECT array_agg(point_slice(i::text::point_id, 4) ORDER BY i) FROM generate_series(0, 15) AS i;
 SELECT point_slice('936da01f-9abd-4d9d-80c7-02af85c822a8', 1000);
 SELECT point_slice('1', 0);
+
+-- the ring of shards, in both versions
+SELECT ring, string_agg(point_ring(i::text::point_id, ring, '{0,1,2,3}')::text, '' ORDER BY i)
+	FROM generate_series(1, 2) AS ring, generate_series(0, 39) AS i GROUP BY ring ORDER BY ring;
+SELECT ring, point_ring('936da01f-9abd-4d9d-80c7-02af85c822a8', ring, '{0,1,2,3}') FROM generate_series(1, 2) AS ring;
+SELECT point_ring('1', 2, '{2147483647}'), point_ring('1', 2, NULL);
+-- a new shard only takes points; the order and repetitions of shards do not matter
+SELECT count(*) FILTER (WHERE after = 3) AS moved, count(*) FILTER (WHERE after NOT IN (before, 3)) AS strayed
+	FROM generate_series(1, 1000) AS i, point_ring(i::text::point_id, 2, '{0,1,2}') AS before,
+		point_ring(i::text::point_id, 2, '{3,2,1,0,0}') AS after;
+-- one call sees another ring in each row
+SELECT bool_and(point_ring('7', 2, ARRAY[i]) = i) FROM generate_series(0, 99) AS i;
+SELECT point_ring('1', 2, array_agg(i)) BETWEEN 1 AND 4096 FROM generate_series(1, 4096) AS i;
+SELECT point_ring('1', 2, array_agg(i)) FROM generate_series(1, 4097) AS i;
+SELECT point_ring('1', 0, '{0}');
+SELECT point_ring('1', 258, '{0}');
+SELECT point_ring('1', 2, '{}');
+SELECT point_ring('1', 2, '{0,NULL}');
+SELECT point_ring('1', 2, '{0,-1}');
+SELECT point_ring('1', 2, '{{0},{1}}');

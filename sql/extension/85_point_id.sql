@@ -101,3 +101,8 @@ CREATE FUNCTION point_slice(id point_id, total bigint) RETURNS bigint
 	AS 'MODULE_PATHNAME', 'vecext_point_slice' LANGUAGE C IMMUTABLE STRICT PARALLEL SAFE;
 
 COMMENT ON FUNCTION point_slice(point_id, bigint) IS 'which of total slices a point belongs to, as in Qdrant''s condition slice';
+
+CREATE FUNCTION point_ring(id point_id, ring integer, shards integer[]) RETURNS integer
+	AS 'MODULE_PATHNAME', 'vecext_point_ring' LANGUAGE C IMMUTABLE STRICT PARALLEL SAFE COST 5;
+
+COMMENT ON FUNCTION point_ring(point_id, integer, integer[]) IS 'which of the shards a point belongs to, by the sidecar''s hash ring';

@@ -6,8 +6,10 @@
  * big-endian. Comparing the bytes gives Qdrant's order: numbers, then UUIDs, each
  * ascending. The binary form is the value itself.
  */
+#include <algorithm>
 #include <charconv>
 #include <cstring>
+#include <span>
 #include <string_view>
 
 #include "pg/compat.h"
@@ -15,10 +17,12 @@
 extern "C" {
 #include "common/hashfn.h"
 #include "libpq/pqformat.h"
+#include "utils/array.h"
 #include "utils/sortsupport.h"
 }
 
 #include "vecext/filter/field_index.h"
+#include "vecext/hash_ring.h"
 #include "vecext/sip_hash.h"
 
 using namespace vecext;
@@ -108,6 +112,68 @@ int compare(FunctionCallInfo fcinfo)
 int compare_for_sort(Datum a, Datum b, SortSupport)
 {
 	return memcmp(DatumGetPointer(a), DatumGetPointer(b), kBytes);
+}
+
+/* ---- the ring of shards ---- */
+
+constexpr int kMostRingShards = 4096;
+
+/* The ring that a call site used last. One allocation holds it and both arrays. */
+struct CachedRing {
+	hash_ring::Version version;
+	std::span<hash_ring::Place> places;
+	std::span<uint32_t> shards;
+};
+
+hash_ring::Version ring_version(int32 ring)
+{
+	if (ring != static_cast<int32>(hash_ring::Version::kOriginal) &&
+		ring != static_cast<int32>(hash_ring::Version::kQdrant))
+		ereport(ERROR, (errcode(ERRCODE_INVALID_PARAMETER_VALUE), errmsg("ring must be 1 or 2, not %d", ring)));
+	return static_cast<hash_ring::Version>(ring);
+}
+
+/* Negative numbers are left to new_ring(), so that only the first row looks for them. */
+std::span<const uint32_t> ring_shards(ArrayType *array)
+{
+	if (ARR_NDIM(array) == 0)
+		ereport(ERROR, (errcode(ERRCODE_INVALID_PARAMETER_VALUE), errmsg("a ring must have at least one shard")));
+	if (ARR_NDIM(array) > 1)
+		ereport(ERROR, (errcode(ERRCODE_ARRAY_SUBSCRIPT_ERROR), errmsg("the array of shards must be one-dimensional")));
+	if (array_contains_nulls(array))
+		ereport(ERROR, (errcode(ERRCODE_NULL_VALUE_NOT_ALLOWED), errmsg("the array of shards must not contain nulls")));
+	if (ARR_DIMS(array)[0] > kMostRingShards)
+		ereport(ERROR, (errcode(ERRCODE_PROGRAM_LIMIT_EXCEEDED),
+						errmsg("a ring cannot have more than %d shards", kMostRingShards)));
+	return {reinterpret_cast<const uint32_t *>(ARR_DATA_PTR(array)), static_cast<size_t>(ARR_DIMS(array)[0])};
+}
+
+CachedRing *new_ring(MemoryContext context, hash_ring::Version version, std::span<const uint32_t> shards)
+{
+	for (const uint32_t shard : shards)
+		if (static_cast<int32>(shard) < 0)
+			ereport(ERROR, (errcode(ERRCODE_INVALID_PARAMETER_VALUE),
+							errmsg("shard %d is negative", static_cast<int32>(shard))));
+	const size_t place_count = shards.size() * hash_ring::kPlacesPerShard;
+	const size_t bytes = sizeof(CachedRing) + place_count * sizeof(hash_ring::Place) + shards.size_bytes();
+	auto *ring = static_cast<CachedRing *>(MemoryContextAlloc(context, bytes));
+	auto *places = reinterpret_cast<hash_ring::Place *>(ring + 1);
+	*ring = {version, {places, place_count}, {reinterpret_cast<uint32_t *>(places + place_count), shards.size()}};
+	std::ranges::copy(shards, ring->shards.begin());
+	hash_ring::lay_out(version, shards, ring->places);
+	return ring;
+}
+
+const CachedRing &ring_of_call(FmgrInfo *call, hash_ring::Version version, std::span<const uint32_t> shards)
+{
+	auto *last = static_cast<CachedRing *>(call->fn_extra);
+	if (last && last->version == version && std::ranges::equal(last->shards, shards))
+		return *last;
+	CachedRing *ring = new_ring(call->fn_mcxt, version, shards);
+	call->fn_extra = ring;
+	if (last)
+		pfree(last);
+	return *ring;
 }
 
 } /* namespace */
@@ -206,4 +272,15 @@ VECEXT_FUNCTION(vecext_point_slice)
 		number[i] = id->bytes[15 - i]; /* little-endian */
 	const uint64 hash = id->tag == kNumber ? sip_hash(number, 8) : sip_hash(id->bytes, 16);
 	PG_RETURN_INT64(static_cast<int64>(hash % static_cast<uint64>(total)));
+}
+
+/* point_ring(id, ring, shards): the shard that the hash ring of these shards gives the point to. */
+VECEXT_FUNCTION(vecext_point_ring)
+{
+	const PointId *id = argument(fcinfo, 0);
+	const hash_ring::Version version = ring_version(PG_GETARG_INT32(1));
+	const CachedRing &ring = ring_of_call(fcinfo->flinfo, version, ring_shards(PG_GETARG_ARRAYTYPE_P(2)));
+	const uint64 hash = id->tag == kNumber ? hash_ring::hash_of_number(version, number_of(*id))
+										   : hash_ring::hash_of_uuid(version, id->bytes);
+	PG_RETURN_INT32(static_cast<int32>(hash_ring::shard_at(ring.places, hash)));
 }
