@@ -85,7 +85,8 @@ add_layer(shard shard replica peer wire postgres model vecext_core simdjson::sim
 add_layer(collection collection shard postgres model vecext_core)
 add_layer(snapshot snapshot collection web files config logging PkgConfig::SNAPSHOT_FORMATS OpenSSL::Crypto)
 add_layer(replication replication shard replica peer model logging)
-add_layer(dispatch dispatch replication consensus peer collection model)
+add_layer(migration migration collection peer model logging)
+add_layer(dispatch dispatch migration replication consensus peer collection model)
 add_layer(config config model yaml-cpp)
 add_layer(logging logging config spdlog::spdlog)
 add_layer(telemetry telemetry PkgConfig::PROMETHEUS)
@@ -105,7 +106,7 @@ add_layer(api_grpc api/grpc api_common rpc $<LINK_LIBRARY:WHOLE_ARCHIVE,grpc_mes
 target_compile_options(api_grpc PRIVATE -Wno-deprecated-declarations)
 
 compile_cheaply(-O0 config)
-compile_cheaply(-O1 consensus process replica replication web)
+compile_cheaply(-O1 consensus migration process replica replication web)
 
 file(GLOB main_sources CONFIGURE_DEPENDS ${CMAKE_CURRENT_SOURCE_DIR}/*.cpp)
 add_executable(vecextd)

@@ -250,6 +250,14 @@ peer::NetworkOptions network_options(const Settings &settings, model::PeerId sel
 	return options;
 }
 
+replication::Options replication_options(const Settings &settings)
+{
+	return {.recovers = !settings.storage.recovery_mode,
+			.is_listener = settings.cluster.is_listener,
+			.outgoing_transfers = settings.cluster.outgoing_transfers_limit,
+			.incoming_transfers = settings.cluster.incoming_transfers_limit};
+}
+
 consensus::Options consensus_options(const Settings &settings, model::PeerId self)
 {
 	const config::ClusterSettings &cluster = settings.cluster;
@@ -261,6 +269,7 @@ consensus::Options consensus_options(const Settings &settings, model::PeerId sel
 			.user = settings.postgres.user,
 			.etcd_bin = cluster.etcd_bin,
 			.version = std::string(config::kVersion),
+			.is_listener = cluster.is_listener,
 			.tick = cluster.tick_period,
 			.bootstrap_timeout = cluster.bootstrap_timeout};
 }
@@ -298,7 +307,7 @@ void Node::start_as_peer()
 		throw snapshot::recovery_in_cluster();
 	network_ = std::make_shared<peer::Network>(network_options(settings_, peer_id_));
 	store_ = std::make_unique<consensus::EtcdStore>(consensus_options(settings_, peer_id_), *network_);
-	replication_ = std::make_shared<replication::Replication>(*store_, *network_, !settings_.storage.recovery_mode);
+	replication_ = std::make_shared<replication::Replication>(*store_, *network_, replication_options(settings_));
 	network_->start();
 	if (!consensus::EtcdStore::has_data(consensus_directory(settings_)))
 		try_api_ports(settings_);
@@ -314,6 +323,13 @@ void Node::start_as_peer()
 
 void Node::start_snapshots()
 {
+	constexpr std::chrono::seconds timeout{60};
+	dispatch::Cluster *const cluster = cluster_.get();
+	const snapshot::ClusterCalls calls{
+		.state = [=] { return cluster->store().state(); },
+		.apply = [=](const auto &change) { cluster->apply(change, timeout); },
+		.change_shards = [=](const auto &name, const auto &change) { cluster->change_shards(name, change, timeout); },
+		.lead_shard = std::bind_front(&dispatch::Cluster::lead_shard, cluster)};
 	snapshots_ = std::make_shared<snapshot::Snapshots>(
 		snapshot::Context{.toc = toc_,
 						  .pool = pool_,
@@ -321,7 +337,7 @@ void Node::start_snapshots()
 						  .settings = settings_.snapshots,
 						  .storage_path = settings_.storage.storage_path,
 						  .has_own_postgres = postgres_ != nullptr,
-						  .is_peer = settings_.cluster.enabled,
+						  .cluster = cluster ? std::make_shared<snapshot::ClusterCalls>(calls) : nullptr,
 						  .cores = cores(),
 						  .most_waiting = std::max(worker_threads(settings_) / 2, 2u),
 						  .certificates = client_certificates(settings_)});
@@ -439,6 +455,9 @@ void Node::open_collections(const std::string &conninfo)
 	settings.slow_read = std::chrono::duration<double>(settings_.service.slow_query_secs);
 	settings.id = model::random_uuid();
 	settings.peer_id = peer_id_;
+	settings.transfer_method = settings_.cluster.transfer_method.value_or(settings.transfer_method);
+	settings.resharding_enabled = settings_.cluster.resharding_enabled;
+	settings.drives_resharding = settings_.cluster.drive_resharding;
 	toc_ = std::make_shared<collection::TableOfContent>(pool_, std::move(settings), network_, replication_);
 }
 

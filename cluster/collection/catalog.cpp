@@ -10,6 +10,7 @@
 #include "collection/storage_upgrade.h"
 #include "model/error.h"
 #include "model/stored_json.h"
+#include "model/stored_sharding.h"
 #include "postgres/nul_escape.h"
 #include "postgres/sql_error.h"
 #include "postgres/sql_text.h"
@@ -137,6 +138,10 @@ void read_placement(const Result &rows, std::map<uint64_t, StoredCollection> *by
 	for (int row = 0; row < rows.rows(); row++) {
 		model::ShardPlacement &shard =
 			by_number->at(std::stoull(rows.text(row, 0))).placement[std::stoul(rows.text(row, 1))];
+		if (!rows.is_null(row, 6)) {
+			shard = model::shard_placement_from(rows.bytes(row, 6));
+			continue;
+		}
 		shard.leader = std::stoull(rows.text(row, 2));
 		shard.epoch = std::stoull(rows.text(row, 3));
 		if (!rows.is_null(row, 4))
@@ -221,16 +226,17 @@ Catalog::Tables Catalog::read_tables()
 	return pool_->run(kNoDeadline, [](Connection &connection) {
 		connection.command("BEGIN ISOLATION LEVEL REPEATABLE READ READ ONLY");
 		Tables tables{
-			connection.command(
-				"SELECT number, name, config, ring, last_column, last_index, revision FROM qdrant_storage.collections"),
+			connection.command("SELECT number, name, config, ring, last_column, last_index, revision, sharding "
+							   "FROM qdrant_storage.collections"),
 			connection.command("SELECT collection, name, column_name, index_definition FROM qdrant_storage.vectors "
 							   "ORDER BY substr(column_name, 2)::int"),
 			connection.command(
 				"SELECT collection, path, schema, index_suffix, key_version FROM qdrant_storage.payload_indexes"),
+			connection.command("SELECT collection, shard, operation, points, stamp, is_bare FROM qdrant_storage.shards "
+							   "ORDER BY collection, shard"),
 			connection.command(
-				"SELECT collection, shard, operation, points FROM qdrant_storage.shards ORDER BY collection, shard"),
-			connection.command("SELECT collection, shard, leader, epoch, peer, state FROM qdrant_storage.placement "
-							   "LEFT JOIN qdrant_storage.replicas USING (collection, shard)")};
+				"SELECT collection, shard, leader, epoch, peer, state, details FROM qdrant_storage.placement "
+				"LEFT JOIN qdrant_storage.replicas USING (collection, shard)")};
 		connection.command("COMMIT");
 		return tables;
 	});
@@ -249,6 +255,7 @@ std::vector<StoredCollection> Catalog::load()
 		collection.last_column = std::stoul(collections.text(row, 4));
 		collection.last_index = std::stoul(collections.text(row, 5));
 		collection.revision = std::stoull(collections.text(row, 6));
+		collection.sharding = model::sharding_from(collections.bytes(row, 7));
 	}
 	read_placement(placement, &by_number);
 	for (int row = 0; row < vectors.rows(); row++)
@@ -261,7 +268,8 @@ std::vector<StoredCollection> Catalog::load()
 	for (int row = 0; row < shards.rows(); row++) {
 		const uint64_t number = std::stoull(shards.text(row, 0));
 		by_number.at(number).shards.push_back({number, static_cast<uint32_t>(std::stoul(shards.text(row, 1))),
-											   std::stoull(shards.text(row, 2)), std::stoull(shards.text(row, 3))});
+											   std::stoull(shards.text(row, 2)), std::stoull(shards.text(row, 3)),
+											   std::stoull(shards.text(row, 4)), shards.text(row, 5) == "t"});
 	}
 	std::vector<StoredCollection> all;
 	for (auto &[number, collection] : by_number)

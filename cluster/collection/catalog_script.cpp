@@ -11,6 +11,7 @@
 #include <set>
 
 #include "model/stored_json.h"
+#include "model/stored_sharding.h"
 #include "postgres/nul_escape.h"
 #include "postgres/sql_text.h"
 #include "shard/vector_sql.h"
@@ -48,10 +49,34 @@ std::string create_index_sql(const std::string &table, const std::string &suffix
 			   : fmt::format("CREATE INDEX {0}_{1} ON qdrant_storage.{0} {2};\n", table, suffix, definition);
 }
 
-std::string create_table_sql(const StoredCollection &collection, const std::string &table)
+std::string shard_row_sql(const shard::ShardState &shard)
 {
-	return columns_script(collection, table) + primary_key_script(table) + vector_indexes_script(collection, table) +
-		   payload_indexes_script(collection, table);
+	return fmt::format(
+		"INSERT INTO qdrant_storage.shards (collection, shard, stamp, is_bare) VALUES ({}, {}, {}, {});\n",
+		shard.collection, shard.shard, shard.stamp, shard.is_bare);
+}
+
+std::string create_table_sql(const StoredCollection &collection, const shard::ShardState &shard)
+{
+	const std::string table = shard::shard_table(collection.number, shard.shard);
+	const std::string sql = columns_script(collection, table) + primary_key_script(table);
+	return shard.is_bare ? sql
+						 : sql + vector_indexes_script(collection, table) + payload_indexes_script(collection, table);
+}
+
+/* Its journal and backlog go with its row. */
+std::string drop_table_sql(const shard::ShardState &shard)
+{
+	return fmt::format("DROP TABLE IF EXISTS qdrant_storage.{};\n"
+					   "DELETE FROM qdrant_storage.shards WHERE collection = {} AND shard = {};\n",
+					   shard::shard_table(shard.collection, shard.shard), shard.collection, shard.shard);
+}
+
+/* `collection` with only those tables that `other` has too. */
+StoredCollection with_common_tables(StoredCollection collection, const StoredCollection &other)
+{
+	std::erase_if(collection.shards, [&](const auto &shard) { return !find_table(other, shard.shard, shard.stamp); });
+	return collection;
 }
 
 /* The operation only grows, since counts and versions are compared by it. */
@@ -137,27 +162,46 @@ std::string select_local_points(const StoredCollection &collection, const Staged
 
 /* Where shards are missing, a function is the source of the rows. The planner could drop a mere
  * condition together with the scan, and the query would return nothing instead of the error. */
-std::string create_whole_view_sql(const StoredCollection &collection)
+std::string select_all_points(const StoredCollection &collection, const StagedTables &staged)
 {
-	const std::string create = "CREATE VIEW qdrant." + view_name(collection) + " AS ";
-	if (collection.shards.size() < collection.placement.size())
-		return create + fmt::format("SELECT * FROM qdrant_cluster.refuse_part({}, {}, {}) AS part ({});\n",
-									quote_literal(bounded_name(collection.name)), collection.shards.size(),
-									collection.placement.size(), view_columns(collection, "{1} {2}"));
-	return collection.shards.empty() ? "" : create + select_local_points(collection) + ";\n";
+	if (collection.shards.size() >= collection.placement.size())
+		return select_local_points(collection, staged);
+	return fmt::format("SELECT * FROM qdrant_cluster.refuse_part({}, {}, {}) AS part ({})",
+					   quote_literal(bounded_name(collection.name)), collection.shards.size(),
+					   collection.placement.size(), view_columns(collection, "{1} {2}"));
 }
 
-std::string create_local_view_sql(const StoredCollection &collection)
+/* A collection with custom sharding gets its views with its first key. */
+bool has_local_view(const StoredCollection &collection)
 {
-	if (collection.placement.empty())
-		return "";
-	return fmt::format("CREATE VIEW qdrant_local.{} AS {};\n", view_name(collection), select_local_points(collection));
+	return !collection.placement.empty() || collection.sharding.last_shard > 0;
+}
+
+bool has_whole_view(const StoredCollection &collection)
+{
+	return has_local_view(collection) || !collection.shards.empty();
+}
+
+/* The views that `before` has are replaced in place, so the users' own views on them stay. The others are
+ * created, which fails if a user's object has their name. */
+std::string views_sql(const StoredCollection &before, const StoredCollection &after, const StagedTables &staged = {})
+{
+	const auto view = [&](bool exists, const char *schema, const std::string &select) {
+		return fmt::format("CREATE {}VIEW {}.{} AS {};\n", exists ? "OR REPLACE " : "", schema, view_name(after),
+						   select);
+	};
+	std::string sql;
+	if (has_whole_view(after))
+		sql = view(has_whole_view(before), "qdrant", select_all_points(after, staged));
+	if (has_local_view(after))
+		sql += view(has_local_view(before), "qdrant_local", select_local_points(after, staged));
+	return sql;
 }
 
 std::string drop_views_sql(const StoredCollection &collection)
 {
 	std::string sql = "DROP VIEW IF EXISTS qdrant." + view_name(collection) + ";\n";
-	if (!collection.placement.empty())
+	if (has_local_view(collection))
 		sql += "DROP VIEW IF EXISTS qdrant_local." + view_name(collection) + ";\n";
 	return sql;
 }
@@ -185,26 +229,61 @@ std::string payload_index_rows_sql(const StoredCollection &collection)
 	return sql;
 }
 
-std::string placement_rows_sql(const StoredCollection &collection)
+std::string placement_rows_sql(uint64_t collection, const model::Placement &before, const model::Placement &after)
 {
-	std::string sql = fmt::format("DELETE FROM qdrant_storage.placement WHERE collection = {};\n", collection.number);
-	for (const auto &[id, shard] : collection.placement) {
-		sql += fmt::format("INSERT INTO qdrant_storage.placement VALUES ({}, {}, {}, {});\n", collection.number, id,
-						   shard.leader, shard.epoch);
-		for (const auto &[peer, state] : shard.replicas)
-			sql += fmt::format("INSERT INTO qdrant_storage.replicas VALUES ({}, {}, {}, '{}');\n", collection.number,
-							   id, peer, model::name_of(state));
+	const auto is_in = [](const model::Placement &shards, const model::Placement::value_type &shard) {
+		const auto found = shards.find(shard.first);
+		return found != shards.end() && found->second == shard.second;
+	};
+	std::string sql;
+	for (const auto &shard : before)
+		if (!is_in(after, shard))
+			sql += fmt::format("DELETE FROM qdrant_storage.placement WHERE collection = {} AND shard = {};\n",
+							   collection, shard.first);
+	for (const auto &shard : after) {
+		if (is_in(before, shard))
+			continue;
+		const model::ShardPlacement &place = shard.second;
+		sql += fmt::format("INSERT INTO qdrant_storage.placement VALUES ({}, {}, {}, {}, {});\n", collection,
+						   shard.first, place.leader, place.epoch, quote_literal(model::to_stored_json(place)));
+		for (const auto &[peer, state] : place.replicas)
+			sql += fmt::format("INSERT INTO qdrant_storage.replicas VALUES ({}, {}, {}, '{}');\n", collection,
+							   shard.first, peer, model::name_of(state));
 	}
 	return sql;
 }
 
-constexpr auto kRowScripts = {vector_rows_sql, payload_index_rows_sql, placement_rows_sql};
-constexpr char kChangingColumns[] = "config, last_column, last_index, revision";
+constexpr auto kRowScripts = {vector_rows_sql, payload_index_rows_sql};
+constexpr char kChangingColumns[] = "config, last_column, last_index, revision, sharding";
 
 std::string changing_values(const StoredCollection &collection)
 {
-	return fmt::format("{}, {}, {}, {}", json_literal(model::to_stored_json(collection.config)), collection.last_column,
-					   collection.last_index, collection.revision);
+	return fmt::format("{}, {}, {}, {}, {}", json_literal(model::to_stored_json(collection.config)),
+					   collection.last_column, collection.last_index, collection.revision,
+					   quote_literal(model::to_stored_json(collection.sharding)));
+}
+
+std::string change_tables_sql(const StoredCollection &before, const StoredCollection &after)
+{
+	std::string sql;
+	for (const shard::ShardState &shard : before.shards)
+		if (!find_table(after, shard.shard, shard.stamp))
+			sql += drop_table_sql(shard);
+	for (const shard::ShardState &shard : after.shards) {
+		const shard::ShardState *old = find_table(before, shard.shard, shard.stamp);
+		sql += old ? alter_table_sql(before, after, shard::shard_table(after.number, shard.shard))
+				   : shard_row_sql(shard) + create_table_sql(after, shard);
+		if (old && old->is_bare != shard.is_bare)
+			sql += fmt::format("UPDATE qdrant_storage.shards SET is_bare = {} WHERE collection = {} AND shard = {};\n",
+							   shard.is_bare, after.number, shard.shard);
+	}
+	return sql;
+}
+
+bool drops_tables(const StoredCollection &before, const StoredCollection &after)
+{
+	return std::ranges::any_of(before.shards,
+							   [&](const auto &shard) { return !find_table(after, shard.shard, shard.stamp); });
 }
 
 } /* namespace */
@@ -255,13 +334,13 @@ std::string create_from_staged_script(const StoredCollection &collection, const 
 								  changing_values(collection));
 	for (const auto rows_sql : kRowScripts)
 		sql += rows_sql(collection);
+	sql += placement_rows_sql(collection.number, {}, collection.placement);
 	for (const shard::ShardState &shard : collection.shards)
-		sql += fmt::format("INSERT INTO qdrant_storage.shards VALUES ({}, {});\n", collection.number, shard.shard);
+		sql += shard_row_sql(shard);
 	for (const shard::ShardState &shard : collection.shards)
-		sql += staged.contains(shard.shard)
-				   ? enter_staged_sql(collection, shard.shard, staged.at(shard.shard))
-				   : create_table_sql(collection, shard::shard_table(collection.number, shard.shard));
-	return sql + create_whole_view_sql(collection) + create_local_view_sql(collection);
+		sql += staged.contains(shard.shard) ? enter_staged_sql(collection, shard.shard, staged.at(shard.shard))
+											: create_table_sql(collection, shard);
+	return sql + views_sql({}, collection);
 }
 
 /* The staged tables are locked first. Autovacuum may hold them for a second, and no search waits for them. */
@@ -272,8 +351,7 @@ std::string replace_shards_script(const StoredCollection &before, const StoredCo
 	for (const auto &table : staged)
 		sql += fmt::format("LOCK TABLE qdrant_storage.{};\n", table.second.name);
 	if (!staged.empty())
-		sql += fmt::format("CREATE OR REPLACE VIEW qdrant.{} AS {};\n", view_name(after),
-						   select_local_points(after, staged));
+		sql += views_sql(before, after, staged);
 	for (const auto &[shard, table] : staged)
 		sql += fmt::format("DROP TABLE qdrant_storage.{};\n", shard::shard_table(after.number, shard)) +
 			   enter_staged_sql(after, shard, table);
@@ -281,6 +359,15 @@ std::string replace_shards_script(const StoredCollection &before, const StoredCo
 		   fmt::format("UPDATE qdrant_storage.collections SET ring = {} WHERE number = {};\n",
 					   static_cast<int>(after.ring), after.number) +
 		   alter_script(before, after);
+}
+
+std::string replace_replica_script(const StoredCollection &collection, model::ShardId shard, const StagedTable &staged,
+								   uint64_t epoch)
+{
+	return replace_shards_script(collection, collection, {{shard, staged}}) +
+		   fmt::format(";\nUPDATE qdrant_storage.shards SET epoch = {0}, base_epoch = {0}, base_operation = operation,"
+					   " writes = writes + 1 WHERE collection = {1} AND shard = {2}",
+					   epoch, collection.number, shard);
 }
 
 std::string aliases_script(const std::map<std::string, std::optional<uint64_t>> &changes)
@@ -298,13 +385,20 @@ std::string aliases_script(const std::map<std::string, std::optional<uint64_t>> 
 std::string alter_script(const StoredCollection &before, const StoredCollection &after)
 {
 	const bool keeps_views = have_same_columns(before, after);
-	std::string sql = keeps_views ? "" : drop_views_sql(before);
-	for (const std::string &table : local_tables(after))
-		sql += alter_table_sql(before, after, table);
+	const bool loses_tables = drops_tables(before, after);
+	/* A view must let go of a table before that is dropped. */
+	const StoredCollection between = loses_tables ? with_common_tables(after, before) : before;
+	std::string sql;
 	if (!keeps_views)
-		sql += create_whole_view_sql(after);
-	if (!keeps_views || before.placement.empty())
-		sql += create_local_view_sql(after);
+		sql = drop_views_sql(before);
+	else if (loses_tables)
+		sql = views_sql(before, between);
+	sql += change_tables_sql(before, after);
+	if (!keeps_views)
+		sql += views_sql({}, after);
+	else if (between.shards.size() != after.shards.size() || between.placement.size() != after.placement.size())
+		sql += views_sql(between, after);
+	sql += placement_rows_sql(after.number, before.placement, after.placement);
 	for (const auto rows_sql : kRowScripts)
 		if (const std::string rows = rows_sql(after); rows != rows_sql(before))
 			sql += rows;
@@ -314,7 +408,7 @@ std::string alter_script(const StoredCollection &before, const StoredCollection 
 
 bool alters_tables(const StoredCollection &before, const StoredCollection &after)
 {
-	return !alter_table_sql(before, after, "").empty();
+	return !alter_table_sql(before, after, "").empty() || drops_tables(before, after);
 }
 
 std::string drop_script(const StoredCollection &collection)

@@ -13,8 +13,8 @@ inline constexpr char kNextIndex[] = "_next";
 
 std::string create_script(const StoredCollection &collection);
 
-/* Leads from any earlier form of the collection to a later one with the same local shards. It
- * builds only the indexes of new vectors; the caller builds the others. */
+/* Leads from any earlier form of the collection to a later one. It builds only the indexes of new
+ * vectors and of new tables that are not bare; the caller builds the others. */
 std::string alter_script(const StoredCollection &before, const StoredCollection &after);
 
 /* Whether alter_script() locks the shards' tables. */
@@ -45,5 +45,9 @@ std::string create_from_staged_script(const StoredCollection &collection, const 
  * its privileges and all that depends on it. */
 std::string replace_shards_script(const StoredCollection &before, const StoredCollection &after,
 								  const StagedTables &staged);
+
+/* On a peer. The exchange is an operation of that epoch, and the journal begins after it. */
+std::string replace_replica_script(const StoredCollection &collection, model::ShardId shard, const StagedTable &staged,
+								   uint64_t epoch);
 
 } /* namespace vecext::collection */

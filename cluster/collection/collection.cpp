@@ -52,6 +52,19 @@ void Collection::set_state(StoredCollection stored)
 	StatePtr next = make_state(std::move(stored), state().get());
 	const std::lock_guard lock(state_mutex_);
 	state_ = std::move(next);
+	has_new_state_.notify_all();
+}
+
+Collection::StatePtr Collection::await_newer_state(const StatePtr &known, Deadline until) const
+{
+	constexpr std::chrono::milliseconds kLookAtDeadline{50};
+	context_.pool->expect_update(); /* the worker needs no core meanwhile */
+	std::unique_lock lock(state_mutex_);
+	while (state_ == known && !until.is_over()) {
+		require_alive();
+		has_new_state_.wait_for(lock, kLookAtDeadline);
+	}
+	return until.is_over() ? nullptr : state_;
 }
 
 /* While another change goes on, that one has asked the catalog. */
@@ -160,7 +173,9 @@ void Collection::adopt(const model::CollectionMetadata &wanted)
 void Collection::follow(const model::CollectionMetadata &wanted)
 {
 	const StatePtr before = state();
-	StoredCollection next = changed_collection(before->stored, wanted);
+	StoredCollection next = changed_collection(before->stored, wanted, context_.settings.peer_id);
+	if (context_.network)
+		refuse_lost_tables(before->stored, wanted, context_.settings.peer_id);
 	std::vector<std::string> new_fields;
 	for (const auto &[path, index] : next.payload_indexes)
 		if (!find_payload_index(before->stored, index.suffix))

@@ -7,6 +7,7 @@
  */
 #pragma once
 
+#include <condition_variable>
 #include <memory>
 #include <mutex>
 #include <string>
@@ -54,6 +55,8 @@ struct NodeSettings {
 	std::chrono::duration<double> slow_read{1.2};
 	std::string id; /* of the process, by which it is known as the database's owner */
 	model::PeerId peer_id = 0;
+	model::TransferMethod transfer_method = model::TransferMethod::kSnapshot;
+	bool resharding_enabled = false, drives_resharding = false;
 };
 
 /* What collections share. */
@@ -70,7 +73,17 @@ struct CollectionContext {
 
 class Collection : public std::enable_shared_from_this<Collection> {
 public:
+	struct State {
+		std::shared_ptr<const model::CollectionMetadata> metadata;
+		StoredCollection stored;
+		shard::ShardSchema schema;
+		shard::ShardHolder shards;
+	};
+	using StatePtr = std::shared_ptr<const State>;
+
 	Collection(CollectionContext context, StoredCollection stored);
+
+	StatePtr state() const;
 
 	uint64_t number() const { return number_; }
 	const std::string &name() const { return name_; }
@@ -104,6 +117,11 @@ public:
 	 * kLockNotAvailable after a short wait, and may then be called again. */
 	void replace_shards(const StagedShards &staged, const Amendment &amendment, const ChangeRules &rules);
 
+	/* On the peer that leads the shard: the staged table takes the place of its replica's, as one
+	 * operation. The other replicas are then marked dead, and get a full copy. Throws shard::NotLeader,
+	 * and kLockNotAvailable as replace_shards() does. Nothing has changed then. */
+	void replace_replica(const StagedShards &staged, model::ShardId shard);
+
 	model::CollectionInfo info(); /* of all shards, wherever they are */
 
 	/* Of the shards on this node. These never call a peer. */
@@ -129,7 +147,7 @@ public:
 
 	/* Vectors of points by their ids. Throws point_not_found and unknown_vector. */
 	queries::PointVectors stored_vectors(const std::string &vector, const std::vector<model::PointId> &ids,
-										 const shard::ReadOptions &options);
+										 const queries::LookupKeys &keys, const shard::ReadOptions &options);
 
 	/* After a read: where it was slow, unindexed fields of its filters become issues. */
 	void report_if_slow(std::chrono::duration<double> took, const std::vector<const model::Filter *> &filters);
@@ -159,20 +177,12 @@ public:
 	Served<shard::ReadAnswer> serve_read(const shard::ReadCall &call, ServedAs role, postgres::Deadline deadline);
 	Served<shard::UpdateOutcome> serve_update(const shard::UpdateCall &call, postgres::Deadline begin_until);
 
-	/* On a peer, once for each local shard. Asks PostgreSQL nothing. Null if the shard has no table here. */
-	std::shared_ptr<shard::ReplicaStorage> replica_storage(model::ShardId id);
+	/* On a peer, once for each local shard. Asks PostgreSQL nothing. Null if it has no such table here. */
+	std::shared_ptr<shard::ReplicaStorage> replica_storage(model::ShardId id, model::Stamp stamp);
 
 private:
-	struct State {
-		std::shared_ptr<const model::CollectionMetadata> metadata;
-		StoredCollection stored;
-		shard::ShardSchema schema;
-		shard::ShardHolder shards;
-	};
-	using StatePtr = std::shared_ptr<const State>;
-
-	StatePtr make_state(StoredCollection stored, const State *before) const; /* `before` may be null */
-	StatePtr state() const;
+	StatePtr make_state(StoredCollection stored, const State *before) const;           /* `before` may be null */
+	StatePtr await_newer_state(const StatePtr &known, postgres::Deadline until) const; /* null at the deadline */
 	void set_state(StoredCollection stored);
 	void require_alive() const;
 	model::CollectionInfo summary(const State &state);
@@ -194,13 +204,24 @@ private:
 	std::vector<shard::UpdateOutcome> update_tables(const State &state, model::UpdateOperation operation,
 													const model::UpdateParams &params);
 
+	/* collection_forward.cpp */
+	std::vector<shard::UpdateOutcome> update_replicas(const shard::ShardSchema &schema,
+													  model::UpdateOperation operation, model::WriteOrdering ordering,
+													  postgres::Deadline until);
+
 	/* collection_index.cpp */
+	using Build = std::function<void(Collection &, postgres::Connection &)>;
 	void build_at_once(const std::string &path, shard::PayloadIndex *index); /* with changing_ held */
 	void update_builds(const StoredCollection &before);
 	void submit_build(const std::string &suffix, const MissingIndex &index);
-	void run_build(postgres::Connection &connection, uint64_t number, const std::string &suffix,
-				   const std::string &subject);
+	void submit_build(const std::string &key, const std::string &task, const std::string &subject, Build build);
+	void run_build(postgres::Connection &connection, uint64_t number, const std::string &subject, const Build &build);
 	void build_index(postgres::Connection &connection, const std::string &suffix);
+	bool is_bare(const shard::LocalShard &table) const;
+	void submit_table_build(const std::shared_ptr<shard::LocalShard> &table);
+	void index_table(postgres::Connection &connection, const shard::LocalShard &table);
+	bool build_on(postgres::Connection &connection, const shard::LocalShard &table, const std::string &suffix,
+				  const std::string &definition);
 	/* With a turn for builds held. */
 	void replace_index(postgres::Connection &connection, const shard::LocalShard &shard, const std::string &name,
 					   const std::string &definition);
@@ -213,12 +234,16 @@ private:
 	void interrupt_snapshot();
 
 	/* collection_query.cpp */
-	ShardReads admit(const State &state, ClientRead read, const model::ReadParams &params);
+	template <class Work> auto admitted(ClientRead read, const model::ReadParams &params, const Work &work);
+	ShardReads client_reads(const State &state, const shard::Selector &selector, const model::ReadParams &params) const;
+	std::vector<std::vector<model::ScoredPoint>> query_shards(const ShardReads &reads,
+															  const std::vector<model::QueryRequest> &requests,
+															  const CollectionFinder &find);
 	queries::PointLookup lookup(const CollectionFinder &find, const shard::ReadOptions &options);
 
-	ShardReads reads(const State &state, const shard::ReadOptions &options) const
+	static ShardReads reads(const State &state, const shard::ReadOptions &options, const shard::Selector &selector = {})
 	{
-		return ShardReads(state.shards, state.schema, options);
+		return {state.shards, state.schema, options, state.shards.layout().for_read(selector)};
 	}
 
 	uint64_t points() const; /* on this node */
@@ -230,6 +255,8 @@ private:
 	template <class Work> void on_local_shards(const Work &work);
 
 	/* With the state as it is; again when the tables changed meanwhile. */
+	template <class Work> auto with_tables(const Work &work);
+	/* The same, and again when a shard says that the read is misrouted. */
 	template <class Work> auto with_state(const Work &work);
 
 	const CollectionContext context_;
@@ -237,6 +264,7 @@ private:
 	const std::string name_;
 
 	mutable std::mutex state_mutex_;
+	mutable std::condition_variable has_new_state_;
 	StatePtr state_;
 	std::atomic<bool> dropped_ = false;
 	std::atomic<bool> in_doubt_ = false; /* whether state_ is what the catalog says */

@@ -78,11 +78,14 @@ void select(const ShardReads &reads, const shard::Selection &selection, std::vec
 		selection.vectors.kind == model::VectorSelection::kNone)
 		return;
 	std::vector<model::PointId> ids;
-	for (const model::PointGroup &group : *groups)
+	PointKeys keys;
+	for (const model::PointGroup &group : *groups) {
+		note_keys(group.hits, &keys);
 		for (const ScoredPoint &hit : group.hits)
 			ids.push_back(hit.id);
+	}
 	std::map<model::PointId, model::Record> records;
-	for (model::Record &record : reads.retrieve(ids, selection))
+	for (model::Record &record : reads.retrieve(ids, selection, keys))
 		records.emplace(record.id, std::move(record));
 	for (model::PointGroup &group : *groups) {
 		std::erase_if(group.hits, [&](const ScoredPoint &hit) { return !records.contains(hit.id); });
@@ -143,8 +146,8 @@ model::MatrixRow row_of(const model::PointId &id, const std::vector<ScoredPoint>
 std::vector<model::PointGroup> Collection::query_groups(const model::QueryGroupsRequest &request,
 														const CollectionFinder &find, const model::ReadParams &params)
 {
-	return with_state([&](const State &state) {
-		const ShardReads reads = admit(state, &request, params);
+	return admitted(&request, params, [&](const State &state) {
+		const ShardReads reads = client_reads(state, request.query.shard_key, params);
 		const queries::QueryInputs inputs({request.query}, lookup(find, reads.options()));
 		const auto plain_query = [&](const QueryRequest &plain, const shard::Sieve &sieve) {
 			queries::Plan plan = queries::plan_queries({plain}, inputs, state.schema);
@@ -161,8 +164,8 @@ std::vector<model::PointGroup> Collection::query_groups(const model::QueryGroups
 std::vector<model::MatrixRow> Collection::search_matrix(const model::MatrixRequest &request,
 														const model::ReadParams &params)
 {
-	return with_state([&](const State &state) {
-		const ShardReads reads = admit(state, &request, params);
+	return admitted(&request, params, [&](const State &state) {
+		const ShardReads reads = client_reads(state, request.shard_key, params);
 		state.schema.vector(request.using_vector); /* throws for what is none */
 		const auto run = [&](const std::vector<QueryRequest> &requests) {
 			const queries::QueryInputs inputs(requests, {});

@@ -97,23 +97,28 @@ bool Collection::lacks_field_index(const std::string &path) const
 
 void Collection::submit_build(const std::string &suffix, const MissingIndex &index)
 {
-	const uint64_t number = builds_.add(suffix, index.task);
-	context_.worker->submit(this,
-							[self = weak_from_this(), number, suffix, subject = index.subject](Connection &connection) {
-								if (const auto collection = self.lock())
-									collection->run_build(connection, number, suffix, subject);
-							});
+	submit_build(suffix, index.task, index.subject,
+				 [suffix](Collection &self, Connection &connection) { self.build_index(connection, suffix); });
 }
 
-void Collection::run_build(Connection &connection, uint64_t number, const std::string &suffix,
-						   const std::string &subject)
+void Collection::submit_build(const std::string &key, const std::string &task, const std::string &subject, Build build)
+{
+	const uint64_t number = builds_.add(key, task);
+	context_.worker->submit(
+		this, [self = weak_from_this(), number, subject, build = std::move(build)](Connection &connection) {
+			if (const auto collection = self.lock())
+				collection->run_build(connection, number, subject, build);
+		});
+}
+
+void Collection::run_build(Connection &connection, uint64_t number, const std::string &subject, const Build &build)
 {
 	builds_.begin(number);
 	std::optional<std::string> error;
 	do {
 		error.reset();
 		try {
-			build_index(connection, suffix);
+			build(*this, connection);
 		} catch (const postgres::ConnectionLost &) {
 			throw; /* the worker runs the job again */
 		} catch (const std::exception &failure) {
@@ -137,22 +142,78 @@ bool Collection::is_ending() const
  * is told last, so a crash makes the next start begin again. */
 void Collection::build_index(Connection &connection, const std::string &suffix)
 {
-	const StatePtr before = state();
-	const auto missing = missing_indexes(before->stored);
+	const auto missing = missing_indexes(state()->stored);
 	const auto index = missing.find(suffix);
 	if (index == missing.end())
 		return;
-	for (const auto &shard : before->shards.local()) {
-		const turns::TableTurns::Turn turn = turns_.for_build();
+	/* A table that arrives meanwhile has the old index. A bare one gets all its indexes later. */
+	shard::ShardHolder::LocalShards done;
+	for (;;) {
+		std::unique_lock lock(changing_);
+		adopt_catalog();
 		const StatePtr now = state();
-		if (dropped_ || (!find_column(now->stored, suffix) && !find_payload_index(now->stored, suffix)))
+		const auto next = std::ranges::find_if(now->shards.local(), [&](const auto &table) {
+			return !is_bare(*table) && std::ranges::find(done, table) == done.end();
+		});
+		if (next == now->shards.local().end()) {
+			StoredCollection built = now->stored;
+			mark_as_built(suffix, index->second, &built);
+			return store(std::move(built));
+		}
+		lock.unlock();
+		if (!build_on(connection, **next, suffix, index->second.definition))
 			return;
-		replace_index(connection, *shard, index_name(number_, *shard, suffix), index->second.definition);
+		done.push_back(*next);
 	}
+}
+
+/* False if the index is no longer wanted. A table that is gone needs none. */
+bool Collection::build_on(Connection &connection, const shard::LocalShard &table, const std::string &suffix,
+						  const std::string &definition)
+{
+	const turns::TableTurns::Turn turn = turns_.for_build();
+	const StatePtr now = state();
+	if (dropped_ || (!find_column(now->stored, suffix) && !find_payload_index(now->stored, suffix)))
+		return false;
+	if (find_table(now->stored, table.id(), table.stamp()))
+		replace_index(connection, table, index_name(number_, table, suffix), definition);
+	return true;
+}
+
+bool Collection::is_bare(const shard::LocalShard &table) const
+{
+	const StatePtr now = state();
+	const shard::ShardState *stored = find_table(now->stored, table.id(), table.stamp());
+	return !stored || stored->is_bare;
+}
+
+/* The error of a failed build ends the transfer. That is a change, after which it can be tried again. */
+void Collection::submit_table_build(const std::shared_ptr<shard::LocalShard> &table)
+{
+	const std::string name = "shard " + std::to_string(table->id()), key = fmt::format("{} {}", name, table->stamp());
+	if (const std::optional<std::string> error = builds_.error(key))
+		throw model::internal("it cannot build its indexes: " + *error);
+	if (builds_.unfinished(key) == 0)
+		submit_build(key, "indexes of " + name, name,
+					 [table](Collection &self, Connection &connection) { self.index_table(connection, *table); });
+}
+
+/* The replica follows its leader meanwhile. Without statistics, its first searches would get poor plans. */
+void Collection::index_table(Connection &connection, const shard::LocalShard &table)
+{
+	const auto is_wanted = [&] { return find_table(state()->stored, table.id(), table.stamp()) && is_bare(table); };
+	if (!is_wanted())
+		return;
+	for (const auto &index : table_indexes(state()->stored))
+		build_on(connection, table, index.first, index.second);
+	if (const turns::TableTurns::Turn turn = turns_.for_build(); !dropped_ && is_wanted())
+		connection.command("ANALYZE " + table.table());
 	const std::lock_guard lock(changing_);
 	adopt_catalog();
 	StoredCollection next = state()->stored;
-	mark_as_built(suffix, index->second, &next);
+	for (shard::ShardState &shard : next.shards)
+		if (shard.shard == table.id() && shard.stamp == table.stamp())
+			shard.is_bare = false;
 	store(std::move(next));
 }
 

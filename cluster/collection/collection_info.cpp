@@ -72,8 +72,10 @@ model::CollectionInfo Collection::info()
 		shard::StatusRead read;
 		for (const auto &[path, index] : state.schema.payload_indexes)
 			read.fields.push_back({path, index.schema.type});
-		const shard::ShardStatus status = reads(state, {}).status(read);
-		describe_points(state.schema, status.points, state.shards.all().size(), &info);
+		const ShardReads all = reads(state, {});
+		const shard::ShardStatus status = all.status(read);
+		describe_points(state.schema, all.sees_all_rows() ? status.points : all.count(nullptr),
+						state.shards.all().size(), &info);
 		add_remote_builds(status, &info);
 		size_t field = 0;
 		for (const auto &[path, index] : state.schema.payload_indexes)

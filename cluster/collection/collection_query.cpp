@@ -17,35 +17,47 @@ using model::QueryRequest;
 using model::Record;
 using model::ScoredPoint;
 
-ShardReads Collection::admit(const State &state, ClientRead read, const model::ReadParams &params)
+ShardReads Collection::client_reads(const State &state, const shard::Selector &selector,
+									const model::ReadParams &params) const
 {
-	admit_read(read, params, StrictMode(state.stored.config, state.schema), &reads_);
-	return reads(state, {deadline(params), params.consistency.value_or(model::ReadConsistency()), params.affinity});
+	const shard::ReadOptions options{deadline(params), params.consistency.value_or(model::ReadConsistency()),
+									 params.affinity};
+	if (params.scope)
+		return {state.shards, state.schema, options, {state.shards.layout().for_scope(*params.scope)}};
+	return reads(state, options, selector);
 }
 
 /* ---- points ---- */
 
 std::vector<Record> Collection::retrieve(const model::RetrieveRequest &request, const model::ReadParams &params)
 {
-	return with_state([&](const State &state) {
-		return admit(state, &request, params).retrieve(request.ids, {request.with_payload, request.with_vectors});
+	return admitted(&request, params, [&](const State &state) {
+		return client_reads(state, request.shard_key, params)
+			.retrieve(request.ids, {request.with_payload, request.with_vectors});
 	});
 }
 
 queries::PointVectors Collection::stored_vectors(const std::string &vector, const std::vector<model::PointId> &ids,
-												 const shard::ReadOptions &options)
+												 const queries::LookupKeys &keys, const shard::ReadOptions &options)
 {
 	return with_state([&](const State &state) {
 		shard::Selection selection;
 		selection.vectors = {model::VectorSelection::kNamed, {vector}};
-		std::vector<Record> found = reads(state, options).retrieve(ids, selection);
 		queries::PointVectors vectors;
-		for (size_t i = 0; i < ids.size(); i++) {
-			if (i >= found.size() || found[i].id != ids[i])
-				throw model::point_not_found(model::to_string(ids[i]));
-			if (!found[i].vectors->empty())
-				vectors[ids[i]] = std::move(found[i].vectors->front().second);
-		}
+		std::set<model::PointId> missing(ids.begin(), ids.end());
+		const auto look_in = [&](const shard::Selector &selector) {
+			for (Record &record :
+				 reads(state, options, selector).retrieve({missing.begin(), missing.end()}, selection)) {
+				missing.erase(record.id);
+				if (record.vectors && !record.vectors->empty())
+					vectors[record.id] = std::move(record.vectors->front().second);
+			}
+		};
+		look_in(keys.first);
+		if (!missing.empty() && keys.then_all)
+			look_in({});
+		if (!missing.empty())
+			throw model::point_not_found(model::to_string(*missing.begin()));
 		return vectors;
 	});
 }
@@ -54,8 +66,8 @@ queries::PointVectors Collection::stored_vectors(const std::string &vector, cons
 
 model::ScrollResult Collection::scroll(const model::ScrollRequest &request, const model::ReadParams &params)
 {
-	return with_state([&](const State &state) {
-		const ShardReads reads = admit(state, &request, params);
+	return admitted(&request, params, [&](const State &state) {
+		const ShardReads reads = client_reads(state, request.shard_key, params);
 		model::ScrollResult result;
 		const shard::Selection selection{request.with_payload, request.with_vectors};
 		if (request.order_by) {
@@ -79,8 +91,9 @@ model::ScrollResult Collection::scroll(const model::ScrollRequest &request, cons
 
 uint64_t Collection::count(const model::CountRequest &request, const model::ReadParams &params)
 {
-	return with_state(
-		[&](const State &state) { return admit(state, &request, params).count(borrowed(request.filter)); });
+	return admitted(&request, params, [&](const State &state) {
+		return client_reads(state, request.shard_key, params).count(borrowed(request.filter));
+	});
 }
 
 bool Collection::has_point(const model::Filter &filter)
@@ -91,7 +104,8 @@ bool Collection::has_point(const model::Filter &filter)
 
 std::vector<model::FacetHit> Collection::facet(const model::FacetRequest &request, const model::ReadParams &params)
 {
-	return with_state([&](const State &state) { return admit(state, &request, params).facet(request); });
+	return admitted(&request, params,
+					[&](const State &state) { return client_reads(state, request.shard_key, params).facet(request); });
 }
 
 /* ---- queries ---- */
@@ -99,18 +113,39 @@ std::vector<model::FacetHit> Collection::facet(const model::FacetRequest &reques
 std::vector<std::vector<ScoredPoint>> Collection::query(const std::vector<QueryRequest> &requests,
 														const CollectionFinder &find, const model::ReadParams &params)
 {
-	return with_state([&](const State &state) {
-		const ShardReads reads = admit(state, &requests, params);
-		try {
-			const queries::QueryInputs inputs(requests, lookup(find, reads.options()));
-			const queries::Plan plan = queries::plan_queries(requests, inputs, state.schema);
-			return queries::execute(plan, reads, context_.pool->size());
-		} catch (const model::Error &error) {
-			if (error.kind() == model::ErrorKind::kTimeout)
-				throw timed_out("query", params);
-			throw;
+	std::map<shard::Selector, std::vector<size_t>> places; /* of the requests with the same shard keys */
+	for (size_t i = 0; i < requests.size(); i++)
+		places[requests[i].shard_key].push_back(i);
+	const auto run = [&](const State &state) {
+		if (places.size() == 1)
+			return query_shards(client_reads(state, places.begin()->first, params), requests, find);
+		std::vector<std::vector<ScoredPoint>> results(requests.size());
+		const shard::ReadOptions options = client_reads(state, {}, params).options();
+		for (const auto &batch : places) {
+			std::vector<QueryRequest> some;
+			for (const size_t place : batch.second)
+				some.push_back(requests[place]);
+			auto found = query_shards(reads(state, options, batch.first), some, find);
+			for (size_t i = 0; i < found.size(); i++)
+				results[batch.second[i]] = std::move(found[i]);
 		}
-	});
+		return results;
+	};
+	try {
+		return admitted(&requests, params, run);
+	} catch (const model::Error &error) {
+		if (error.kind() == model::ErrorKind::kTimeout)
+			throw timed_out("query", params);
+		throw;
+	}
+}
+
+std::vector<std::vector<ScoredPoint>> Collection::query_shards(const ShardReads &reads,
+															   const std::vector<QueryRequest> &requests,
+															   const CollectionFinder &find)
+{
+	const queries::QueryInputs inputs(requests, lookup(find, reads.options()));
+	return queries::execute(queries::plan_queries(requests, inputs, reads.schema()), reads, context_.pool->size());
 }
 
 queries::PointLookup Collection::lookup(const CollectionFinder &find, const shard::ReadOptions &options)
@@ -118,8 +153,9 @@ queries::PointLookup Collection::lookup(const CollectionFinder &find, const shar
 	queries::PointLookup lookup;
 	lookup.is_searched = [this, &find](const std::string &name) { return find(name).get() == this; };
 	lookup.read = [this, &find, options](const std::string *name, const std::string &vector,
-										 const std::vector<model::PointId> &ids) {
-		return name ? find(*name)->stored_vectors(vector, ids, options) : stored_vectors(vector, ids, options);
+										 const std::vector<model::PointId> &ids, const queries::LookupKeys &keys) {
+		return name ? find(*name)->stored_vectors(vector, ids, keys, options)
+					: stored_vectors(vector, ids, keys, options);
 	};
 	return lookup;
 }

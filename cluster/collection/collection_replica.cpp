@@ -10,13 +10,13 @@
 
 namespace vecext::collection {
 
-std::shared_ptr<shard::ReplicaStorage> Collection::replica_storage(model::ShardId id)
+std::shared_ptr<shard::ReplicaStorage> Collection::replica_storage(model::ShardId id, model::Stamp stamp)
 {
 	/* The collection's context owns the replicas, so they must not own the collection. */
 	class Host final : public shard::ReplicaHost {
 	public:
-		explicit Host(Collection &owner)
-			: owner_(owner.weak_from_this()), name_(owner.name_), quota_(owner.context_.quota)
+		Host(Collection &owner, std::shared_ptr<shard::LocalShard> table)
+			: owner_(owner.weak_from_this()), name_(owner.name_), quota_(owner.context_.quota), table_(std::move(table))
 		{
 		}
 
@@ -40,6 +40,8 @@ std::shared_ptr<shard::ReplicaStorage> Collection::replica_storage(model::ShardI
 		}
 
 		bool adds_data(const model::UpdateOperation &operation) override { return collection::adds_data(operation); }
+		bool is_indexed() override { return !alive()->is_bare(*table_); }
+		void build_indexes() override { alive()->submit_table_build(table_); }
 		void require_alive() override { alive(); }
 		void check_growth() override { quota_->check_growth(); }
 
@@ -60,14 +62,15 @@ std::shared_ptr<shard::ReplicaStorage> Collection::replica_storage(model::ShardI
 		const std::weak_ptr<Collection> owner_;
 		const std::string name_;
 		const std::shared_ptr<Quota> quota_;
+		const std::shared_ptr<shard::LocalShard> table_;
 	};
 
 	const StatePtr now = state();
-	for (const auto &local : now->shards.local())
-		if (local->id() == id)
-			return shard::open_journaled_shard(context_.pool, number_, local, now->stored.config.wal,
-											   std::make_unique<Host>(*this));
-	return nullptr;
+	const auto table = now->shards.find_local(id);
+	if (!table || table->stamp() != stamp)
+		return nullptr;
+	return shard::open_journaled_shard(context_.pool, number_, table, now->stored.config.wal,
+									   std::make_unique<Host>(*this, table));
 }
 
 } /* namespace vecext::collection */

@@ -11,19 +11,23 @@ namespace vecext::collection {
 
 namespace {
 
-const shard::Replicas &served_replicas(const shard::ShardHolder &shards, const shard::Target &target)
+/* The caller knows an older placement. */
+const shard::Replicas &served_replicas(const shard::ShardHolder &shards, const shard::Target &target,
+									   Collection::ServedAs role)
 {
 	const auto set = shards.find(target.shard);
-	if (!set || !set->replicas().table)
-		throw model::Error(model::ErrorKind::kUnavailable, "Shard " + std::to_string(target.shard) +
-															   " of collection `" + target.name +
-															   "` is not on the peer that was asked");
-	return set->replicas();
+	if (set && set->replicas().table)
+		return set->replicas();
+	const std::string why = "Shard " + std::to_string(target.shard) + " of collection `" + target.name +
+							"` is not on the peer that was asked";
+	if (role == Collection::ServedAs::kLeader)
+		throw shard::NotLeader(why, false);
+	throw shard::Rerouted(why);
 }
 
 shard::LeaderCall leader_call(const shard::Target &target, postgres::Deadline deadline)
 {
-	return {target.asking.epoch, target.asking.take_over, deadline};
+	return {target.asking.epoch, target.asking.take_over, deadline, target.routing};
 }
 
 } /* namespace */
@@ -32,12 +36,12 @@ Collection::Served<shard::ReadAnswer> Collection::serve_read(const shard::ReadCa
 															 postgres::Deadline deadline)
 {
 	const shard::Target &target = call.target;
-	return with_state([&](const State &state) {
-		const shard::Replicas &replicas = served_replicas(state.shards, target);
+	return with_tables([&](const State &state) {
+		const shard::Replicas &replicas = served_replicas(state.shards, target, role);
 		const auto read = [&](const shard::ShardSchema &schema) {
 			return role == ServedAs::kLeader
 					   ? replicas.read_as_leader(schema, call.request, leader_call(target, deadline))
-					   : replicas.read_here(schema, call.request, target.asking.patience, deadline);
+					   : replicas.read_here(schema, call.request, target.routing, target.asking.patience, deadline);
 		};
 		shard::ReadAnswer answer = state.schema.columns() == target.columns
 									   ? read(state.schema)
@@ -57,7 +61,7 @@ Collection::Served<shard::UpdateOutcome> Collection::serve_update(const shard::U
 	require_alive();
 	settle_doubts();
 	const StatePtr now = state();
-	const shard::Replicas &replicas = served_replicas(now->shards, call.target);
+	const shard::Replicas &replicas = served_replicas(now->shards, call.target, ServedAs::kLeader);
 	try {
 		const shard::UpdateRequest request{call.id, call.target.columns, call.operation};
 		return {replicas.own->update(replicas.address, leader_call(call.target, begin_until), request),

@@ -5,6 +5,7 @@
 #include <utility>
 
 #include "collection/collection.h"
+#include "shard/routing/replica_set.h"
 
 namespace vecext::collection {
 
@@ -56,7 +57,7 @@ void Collection::replace_shards(const StagedShards &staged, const Amendment &ame
 		throw model::bad_request("the vectors or indexes of collection `" + name_ +
 								 "` were changed during the recovery. Its points are as before. Try again");
 	if (staged.tables().size() < next.shards.size())
-		next = changed_collection(before->stored, wanted);
+		next = changed_collection(before->stored, wanted, context_.settings.peer_id);
 
 	/* A build may take hours, perhaps on a table that is about to go. It begins again by itself. */
 	const turns::TableTurns::Turn turn = turns_.for_change([this] {
@@ -75,6 +76,41 @@ void Collection::replace_shards(const StagedShards &staged, const Amendment &ame
 	update_builds(before->stored);
 	for (const auto &field : amendment.fields)
 		context_.issues->resolve(name_, field.first);
+}
+
+/* The locks are not held while the leader waits for its followers, before and after. */
+void Collection::replace_replica(const StagedShards &staged, model::ShardId shard)
+{
+	constexpr std::chrono::seconds kWaitForFollowers{30}, kWaitForTurn{2};
+	const shard::ShardAddress address{number_, name_, shard};
+	const auto placement = context_.replicas->placement(address);
+	if (!placement)
+		throw model::not_found("Shard " + std::to_string(shard) + " of collection `" + name_ + "` was deleted");
+	const auto call = [&](std::chrono::seconds patience) {
+		return shard::LeaderCall{placement->epoch, false, std::chrono::steady_clock::now() + patience,
+								 placement->routing};
+	};
+	context_.replicas->read_confirmed(address, call(kWaitForFollowers), [] {});
+	{
+		const std::lock_guard lock(changing_);
+		require_alive();
+		adopt_catalog();
+		const StatePtr now = state();
+		if (!staged.fit(new_collection(*now->metadata, context_.settings.peer_id)) || now->stored.sharding.migration)
+			throw model::bad_request("the vectors, indexes or shards of collection `" + name_ +
+									 "` were changed during the recovery. Try again");
+		const turns::TableTurns::Turn turn = turn_for_change();
+		context_.replicas->replace_rows(address, call(kWaitForTurn), [&](uint64_t epoch) {
+			const std::lock_guard columns(columns_);
+			context_.catalog->run(replace_replica_script(now->stored, shard, staged.tables().at(shard), epoch));
+		});
+	}
+	try {
+		context_.replicas->read_confirmed(address, call(kWaitForFollowers), [] {});
+	} catch (const shard::NotLeader &) {
+		throw model::internal("Shard " + std::to_string(shard) + " of collection `" + name_ +
+							  "` got another leader, and may or may not have been restored. Try again");
+	}
 }
 
 } /* namespace vecext::collection */

@@ -9,6 +9,7 @@
 #include "collection/parallel.h"
 #include "model/error.h"
 #include "postgres/sql_error.h"
+#include "shard/local_replicas.h"
 
 namespace vecext::collection {
 
@@ -19,7 +20,7 @@ template <class Work> void Collection::on_local_shards(const Work &work)
 	run_parallel(all.size(), all.size(), [&](size_t i) { work(*all[i]); });
 }
 
-template <class Work> auto Collection::with_state(const Work &work)
+template <class Work> auto Collection::with_tables(const Work &work)
 {
 	for (;;) {
 		require_alive();
@@ -37,6 +38,32 @@ template <class Work> auto Collection::with_state(const Work &work)
 				throw;
 		}
 	}
+}
+
+template <class Work> auto Collection::with_state(const Work &work)
+{
+	constexpr std::chrono::seconds kWaitForRoute{10};
+	for (std::optional<postgres::Deadline> until;;) {
+		const StatePtr before = context_.network ? state() : nullptr;
+		try {
+			return with_tables(work);
+		} catch (const shard::Rerouted &) {
+			const postgres::Deadline end = until.value_or(std::chrono::steady_clock::now() + kWaitForRoute);
+			until = end;
+			if (!await_newer_state(before, end))
+				throw;
+		}
+	}
+}
+
+/* Strict mode and rate limits see the read once, however often it runs. */
+template <class Work> auto Collection::admitted(ClientRead read, const model::ReadParams &params, const Work &work)
+{
+	require_alive();
+	settle_doubts();
+	const StatePtr now = state();
+	admit_read(read, params, StrictMode(now->stored.config, now->schema), &reads_);
+	return with_state(work);
 }
 
 } /* namespace vecext::collection */

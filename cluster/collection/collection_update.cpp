@@ -10,12 +10,10 @@
 #include "collection/collection.h"
 #include "collection/collection_template.h"
 #include "collection/shard_calls.h"
-#include "collection/shard_key.h"
 #include "collection/strict_mode.h"
 #include "collection/update_checks.h"
 #include "model/error.h"
 #include "shard/local_shard.h"
-#include "shard/routing/replica_set.h"
 #include "shard/vector_sql.h"
 
 namespace vecext::collection {
@@ -50,7 +48,7 @@ template <class Count> uint64_t cost_of(const UpdateOperation &operation, const 
 			if constexpr (requires { request.points; })
 				return request.points.size();
 			else if (request.selection.filter && !request.selection.has_ids)
-				return count(request.selection.filter);
+				return count(request);
 			else
 				return request.selection.ids.size();
 		},
@@ -67,11 +65,6 @@ bool is_empty(const UpdateOperation &operation)
 				return request.selection.ids.empty() && !request.selection.filter;
 		},
 		operation);
-}
-
-std::optional<model::ShardKeySelector> shard_key_of(const UpdateOperation &operation)
-{
-	return std::visit([](const auto &request) { return request.shard_key; }, operation);
 }
 
 void prepare_vectors(const shard::ShardSchema &schema, model::NamedVectors *vectors)
@@ -94,26 +87,6 @@ CollectionSizes sizes_for(const model::StrictModeConfig &limits, const ShardRead
 			sizes.vector_bytes += status.points * shard::stored_bytes_of(vector.params);
 	sizes.payload_bytes = status.table_bytes - std::min(sizes.vector_bytes, status.table_bytes);
 	return sizes;
-}
-
-/* Each shard has a thread, so that those of a failed peer find new leaders at the same time. All are
- * awaited, even after an error. Otherwise the client's next update could overtake this one. */
-std::vector<shard::UpdateOutcome> update_replicas(const shard::ShardHolder &shards, const shard::ShardSchema &schema,
-												  UpdateOperation operation, const model::UpdateParams &params,
-												  const std::string &collection)
-{
-	const auto until = end_of_patience(params);
-	const auto parts = shards.split(std::move(operation));
-	ShardCalls<shard::UpdateOutcome> calls;
-	for (const auto &part : parts) {
-		const auto set = shards.find(part.first);
-		if (!set)
-			throw model::internal("Shard " + std::to_string(part.first) + " of collection `" + collection +
-								  "` has no replica, because its peer was removed. The operation was not applied");
-		set->check_update(params.ordering);
-		calls.add_work([set, &schema, &part, until] { return set->update(schema, part.second, until); });
-	}
-	return calls.results();
 }
 
 /* A missing point is an error only for a client that waits. */
@@ -144,7 +117,8 @@ std::vector<model::UpdateResult> Collection::update(std::vector<UpdateOperation>
 	take_writes(*now, operations, end_of_patience(params));
 	std::vector<model::UpdateResult> results;
 	for (UpdateOperation &operation : operations) {
-		prepare(*now, &operation); /* what went before a wrong one stays */
+		now->shards.layout().check_keys(operation); /* what went before a wrong one stays */
+		prepare(*now, &operation);
 		const Traffic written = traffic_of(operation);
 		const auto start = std::chrono::steady_clock::now();
 		results.push_back(apply(*now, std::move(operation), params));
@@ -162,11 +136,9 @@ void Collection::check(const State &state, const UpdateOperation &operation, pos
 	if (strict.limits() && adds_data(operation)) {
 		if (strict.limits()->max_resident_memory_percent)
 			strict.check_memory(context_.quota->usage().resident_memory_percent);
-		strict.check_sizes(operation, sizes_for(*strict.limits(), reads(state, {until})));
+		strict.check_sizes(
+			operation, with_state([&](const State &now) { return sizes_for(*strict.limits(), reads(now, {until})); }));
 	}
-	refuse_shard_key(shard_key_of(operation), model::ErrorKind::kWrongInput);
-	if (state.shards.ring().shards().empty())
-		throw model::wrong_input("Shard key not specified");
 }
 
 void Collection::take_writes(const State &state, const std::vector<UpdateOperation> &operations,
@@ -175,8 +147,10 @@ void Collection::take_writes(const State &state, const std::vector<UpdateOperati
 	const model::StrictModeConfig *limits = StrictMode(state.stored.config, state.schema).limits();
 	if (!limits || !limits->write_rate_limit)
 		return;
-	const auto count = [&](const std::optional<model::Filter> &filter) {
-		return with_state([&](const State &now) { return reads(now, {until}).count(borrowed(filter)); });
+	const auto count = [&](const auto &request) {
+		return with_state([&](const State &now) {
+			return reads(now, {until}, request.shard_key).count(borrowed(request.selection.filter));
+		});
 	};
 	uint64_t cost = 0;
 	for (const UpdateOperation &operation : operations)
@@ -209,7 +183,7 @@ model::UpdateResult Collection::apply(const State &state, UpdateOperation operat
 	try {
 		context_.pool->expect_update();
 		const auto outcomes = context_.network
-								  ? update_replicas(state.shards, state.schema, std::move(operation), params, name_)
+								  ? update_replicas(state.schema, std::move(operation), params.ordering, until)
 								  : update_tables(state, std::move(operation), params);
 		result.operation_id = last_operation(outcomes, params);
 	} catch (const model::Error &) {
@@ -232,13 +206,13 @@ std::vector<shard::UpdateOutcome> Collection::update_tables(const State &state, 
 	if (!columns)
 		throw waited_too_long(params);
 	const StatePtr now = this->state(); /* a recovery may have changed the ring */
-	const auto parts = now->shards.split(std::move(operation));
+	const auto parts = now->shards.layout().split(std::move(operation));
 	ShardCalls<shard::UpdateOutcome> calls;
 	for (const auto &part : parts) {
 		if (now.get() != &state)
-			check_prepared(now->schema, state.schema.columns(), part.second);
-		const auto table = now->shards.find_local(part.first);
-		calls.add_work([table, &now, &part, until] { return table->update(now->schema, part.second, until); });
+			check_prepared(now->schema, state.schema.columns(), part.operation);
+		const auto table = now->shards.find_local(part.shard);
+		calls.add_work([table, &now, &part, until] { return table->update(now->schema, part.operation, until); });
 	}
 	return calls.results();
 }

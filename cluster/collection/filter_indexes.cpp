@@ -118,6 +118,7 @@ struct Walk {
 	void operator()(const model::HasIdCondition &) const {}
 	void operator()(const model::HasVectorCondition &) const {}
 	void operator()(const model::SliceCondition &) const {}
+	void operator()(const model::RingCondition &) const {}
 	void operator()(const std::shared_ptr<const model::Filter> &filter) const { walk(*filter); }
 	void operator()(const model::NestedCondition &nested) const
 	{

@@ -10,6 +10,7 @@
 
 #include "collection/config_change.h"
 #include "collection/placement.h"
+#include "collection/sharding/shard_changes.h"
 #include "collection/strict_mode.h"
 #include "postgres/nul_escape.h"
 #include "postgres/sql_text.h"
@@ -179,7 +180,9 @@ struct StateEditor {
 		check_new_collection(change, rules, state);
 		CollectionMetadata collection;
 		collection.name = change.name;
-		model::CollectionConfig &config = collection.config = new_config(change.request, rules.defaults);
+		collection.ring = change.ring;
+		model::CollectionConfig &config = collection.config =
+			new_config(change.request, change.takes_defaults ? rules.defaults : model::CollectionDefaults());
 		for (const auto &vector : config.vectors)
 			give_column(vector.first, &collection);
 		for (const auto &vector : config.sparse_vectors)
@@ -195,13 +198,16 @@ struct StateEditor {
 		return put(std::move(collection));
 	}
 
+	ChangeOutcome operator()(const ChangeShards &change) const
+	{
+		CollectionMetadata collection = *collection_named(state, change.name);
+		apply_shard_operation(change.operation, rules, state, &collection);
+		return put(std::move(collection));
+	}
+
 	ChangeOutcome operator()(const EditCollection &change) const
 	{
-		const auto alias = state.aliases.find(change.name);
-		const auto found = state.collections.find(alias == state.aliases.end() ? change.name : alias->second);
-		if (found == state.collections.end())
-			throw model::collection_not_found(change.name);
-		CollectionMetadata collection = *found->second;
+		CollectionMetadata collection = *collection_named(state, change.name);
 		if (!apply_edit(change.edit, rules, &collection))
 			return {.changed = false, .collection = collection.name};
 		return put(std::move(collection));
@@ -245,9 +251,9 @@ struct StateEditor {
 			return {.changed = false};
 		CollectionMetadata collection = *found->second;
 		for (auto &[id, shard] : collection.shards)
-			if (const auto replica = shard.replicas.find(change.peer);
-				replica != shard.replicas.end() && replica->second == model::ReplicaState::kInitializing)
-				replica->second = model::ReplicaState::kActive;
+			if (shard.has(change.peer, model::ReplicaState::kInitializing) &&
+				shard.table_of(change.peer) <= change.last_stamp)
+				shard.replicas[change.peer] = model::ReplicaState::kActive;
 		return put(std::move(collection));
 	}
 
@@ -261,6 +267,15 @@ struct StateEditor {
 
 } /* namespace */
 
+std::shared_ptr<const CollectionMetadata> collection_named(const ClusterState &state, const std::string &name)
+{
+	const auto alias = state.aliases.find(name);
+	const auto found = state.collections.find(alias == state.aliases.end() ? name : alias->second);
+	if (found == state.collections.end())
+		throw model::collection_not_found(name);
+	return found->second;
+}
+
 ChangeOutcome apply_change(const MetadataChange &change, const ChangeRules &rules, ClusterState *state)
 {
 	return std::visit(StateEditor{rules, *state}, change);
@@ -269,6 +284,14 @@ ChangeOutcome apply_change(const MetadataChange &change, const ChangeRules &rule
 bool apply_edit(const CollectionEdit &edit, const ChangeRules &rules, CollectionMetadata *collection)
 {
 	return std::visit(CollectionEditor{rules, *collection}, edit);
+}
+
+bool places_new_shards(const MetadataChange &change)
+{
+	const auto *request = std::get_if<ChangeShards>(&change);
+	return std::holds_alternative<AddCollection>(change) ||
+		   (request && (std::holds_alternative<model::CreateShardKey>(request->operation) ||
+						std::holds_alternative<model::StartResharding>(request->operation)));
 }
 
 bool retries_index_builds(const MetadataChange &change)

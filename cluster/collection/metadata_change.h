@@ -14,6 +14,7 @@
 #include "model/cluster_state.h"
 #include "model/collection_info.h"
 #include "model/error.h"
+#include "model/shard_operation.h"
 
 namespace vecext::collection {
 
@@ -41,6 +42,8 @@ using CollectionEdit =
 struct AddCollection {
 	std::string name;
 	model::CreateCollection request;
+	model::RingVersion ring = model::RingVersion::kQdrant; /* a snapshot may bring the other */
+	bool takes_defaults = true; /* of the node; a snapshot has every setting that its collection had */
 };
 
 struct EditCollection {
@@ -71,10 +74,17 @@ struct ActivateReplicas {
 	model::PeerId peer = 0;
 	std::string name;
 	uint64_t number = 0;
+	model::Stamp last_stamp = 0; /* it has none of the tables that were asked for later */
+};
+
+/* Only in a cluster. */
+struct ChangeShards {
+	std::string name; /* or an alias */
+	model::ShardOperation operation;
 };
 
 using MetadataChange = std::variant<AddCollection, EditCollection, DropCollection, ChangeAliases, SetQuota,
-									SetMetadataKey, ActivateReplicas>;
+									SetMetadataKey, ActivateReplicas, ChangeShards>;
 
 /* What the node that got the request adds to it. */
 struct ChangeRules {
@@ -83,6 +93,8 @@ struct ChangeRules {
 	std::function<void()> check_growth = [] {}; /* throws when the node is over its quota */
 	bool in_cluster = false;
 	std::set<model::PeerId> unreachable; /* chosen last for new shards */
+	model::TransferMethod transfer_method = model::TransferMethod::kSnapshot;
+	bool resharding_enabled = false, drives_resharding = false;
 };
 
 struct ChangeOutcome {
@@ -92,10 +104,16 @@ struct ChangeOutcome {
 	bool is_late = false;                /* a running peer has not applied it in time */
 };
 
+/* By its name or an alias. Throws collection_not_found. */
+std::shared_ptr<const model::CollectionMetadata> collection_named(const model::ClusterState &state,
+																  const std::string &name);
+
 /* Both throw model::Error with Qdrant's words and then leave their last argument unchanged. */
 ChangeOutcome apply_change(const MetadataChange &change, const ChangeRules &rules, model::ClusterState *state);
 /* Returns false when the collection already is as asked. */
 bool apply_edit(const CollectionEdit &edit, const ChangeRules &rules, model::CollectionMetadata *collection);
+
+bool places_new_shards(const MetadataChange &change);
 
 /* Whether the request asks for indexes, and so starts failed builds again. */
 bool retries_index_builds(const MetadataChange &change);

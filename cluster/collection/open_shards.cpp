@@ -20,7 +20,8 @@ shard::ShardHolder::LocalShards open_local_shards(const CollectionContext &conte
 	shard::ShardHolder::LocalShards shards;
 	for (const shard::ShardState &state : stored.shards) {
 		const auto known = before ? before->find_local(state.shard) : nullptr;
-		shards.push_back(known ? known : std::make_shared<shard::LocalShard>(context.pool, state));
+		shards.push_back(
+			known && known->stamp() == state.stamp ? known : std::make_shared<shard::LocalShard>(context.pool, state));
 	}
 	return shards;
 }
@@ -49,10 +50,10 @@ shard::ShardHolder open_shards(const CollectionContext &context, const StoredCol
 	std::map<model::ShardId, std::shared_ptr<shard::LocalShard>> tables;
 	for (const auto &table : local)
 		tables[table->id()] = table;
-	std::vector<model::ShardId> ids;
+	const model::CollectionMetadata metadata = metadata_of(stored);
+	const model::Placement placement = placement_of(metadata, self);
 	shard::ShardHolder::Shards shards;
-	for (const auto &[id, place] : placement_of(metadata_of(stored), self)) {
-		ids.push_back(id);
+	for (const auto &[id, place] : placement) {
 		if (place.replicas.empty())
 			continue;
 		shard::Replicas replicas{
@@ -64,7 +65,7 @@ shard::ShardHolder open_shards(const CollectionContext &context, const StoredCol
 								  ", but this node is not in a cluster");
 		shards[id] = std::make_shared<const shard::ReplicaSet>(std::move(replicas));
 	}
-	return {shard::HashRing(stored.ring, std::move(ids)), std::move(shards), std::move(local)};
+	return {shard::Layout(metadata, placement), std::move(shards), std::move(local)};
 }
 
 } /* namespace vecext::collection */

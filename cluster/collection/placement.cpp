@@ -21,7 +21,7 @@ std::vector<PeerId> peers_for_shards(const model::ClusterState &state, const std
 {
 	std::vector<PeerId> peers;
 	for (const auto &[id, peer] : state.peers)
-		if (peer.joined && !peer.leaving)
+		if (peer.takes_shards())
 			peers.push_back(id);
 	if (peers.empty())
 		throw model::internal("the cluster has no peer that can take a shard");

@@ -4,7 +4,6 @@
 #include "collection/read_admission.h"
 
 #include "collection/read_cost.h"
-#include "collection/shard_key.h"
 
 namespace vecext::collection {
 
@@ -38,21 +37,6 @@ struct CheckBounds {
 	}
 };
 
-struct CheckShardKey {
-	void operator()(const model::QueryGroupsRequest *request) const { (*this)(&request->query); }
-
-	void operator()(const QueryBatch *batch) const
-	{
-		for (const model::QueryRequest &request : *batch)
-			(*this)(&request);
-	}
-
-	template <class Request> void operator()(const Request *request) const
-	{
-		refuse_shard_key(request->shard_key, model::ErrorKind::kBadRequest);
-	}
-};
-
 struct ReadTokens {
 	uint64_t operator()(const model::RetrieveRequest *request) const { return request->ids.size(); }
 	uint64_t operator()(const model::QueryGroupsRequest *request) const { return query_cost(request->query); }
@@ -77,7 +61,6 @@ void admit_read(ClientRead read, const model::ReadParams &params, const StrictMo
 {
 	strict.check_timeout(params.timeout_seconds);
 	std::visit(CheckBounds{strict}, read);
-	std::visit(CheckShardKey(), read);
 	if (strict.limits())
 		limiter->take("Read", strict.limits()->read_rate_limit, std::visit(ReadTokens(), read));
 }

@@ -4,8 +4,10 @@
 #include "collection/shard_reads.h"
 
 #include <algorithm>
+#include <list>
 #include <map>
 #include <numeric>
+#include <set>
 #include <tuple>
 
 #include "collection/page.h"
@@ -22,22 +24,47 @@ using model::ScoredPoint;
 
 namespace {
 
-/* Lists that are each in order become one list of at most `limit`. */
-template <class T, class Before>
-std::vector<T> merged_lists(std::vector<std::vector<T>> lists, uint64_t limit, Before before)
+/* Of points with the same id and order value, the first stays. */
+template <class Found> void drop_repeats(std::vector<Found> *points)
 {
-	if (lists.size() == 1) {
-		if (lists[0].size() > limit)
-			lists[0].resize(limit);
-		return std::move(lists[0]);
+	std::set<std::pair<PointId, std::optional<model::OrderValue>>> seen;
+	std::erase_if(*points, [&](const Found &point) {
+		if constexpr (requires { point.order_value; })
+			return !seen.emplace(point.id, point.order_value).second;
+		else
+			return !seen.emplace(point.id, std::nullopt).second;
+	});
+}
+
+template <class Answer> Answer with_key(const shard::ReadPart &part, shard::ReadAnswer answer)
+{
+	Answer typed = std::get<Answer>(std::move(answer));
+	if constexpr (requires { typed.front().shard_key; })
+		if (part.group && part.group->key)
+			for (auto &point : typed)
+				point.shard_key = part.group->key;
+	return typed;
+}
+
+/* An id has one owner under each key, or only under the key that is known for it. */
+std::map<const shard::ReadPart *, std::vector<PointId>> owners_of(const std::vector<shard::ReadPart> &parts,
+																  const std::vector<PointId> &ids,
+																  const PointKeys &keys)
+{
+	std::map<const shard::ReadPart *, std::vector<PointId>> owners;
+	for (auto first = parts.begin(), end = first; first != parts.end(); first = end) {
+		const shard::ShardGroup *group = first->group;
+		end = std::find_if(first, parts.end(), [group](const shard::ReadPart &part) { return part.group != group; });
+		for (const PointId &id : ids) {
+			if (const auto key = keys.find(id); group && key != keys.end() && key->second != group->key)
+				continue;
+			const model::ShardId shard = group ? group->ring.shard_of(id) : first->shard;
+			const auto owner = std::ranges::lower_bound(first, end, shard, {}, &shard::ReadPart::shard);
+			if (owner != end && owner->shard == shard)
+				owners[&*owner].push_back(id);
+		}
 	}
-	std::vector<T> all;
-	for (std::vector<T> &list : lists)
-		std::move(list.begin(), list.end(), std::back_inserter(all));
-	std::stable_sort(all.begin(), all.end(), before);
-	if (all.size() > limit)
-		all.resize(limit);
-	return all;
+	return owners;
 }
 
 auto merge_order(bool descending)
@@ -100,40 +127,93 @@ shard::SharedFilter borrowed(const std::optional<model::Filter> &filter)
 	return {shard::SharedFilter(), filter ? &*filter : nullptr};
 }
 
+void note_keys(const std::vector<ScoredPoint> &points, PointKeys *keys)
+{
+	for (const ScoredPoint &point : points)
+		if (point.shard_key)
+			keys->try_emplace(point.id, *point.shard_key);
+}
+
+/* A leader that has not heard of the switch could confirm a read of the old shard, but it has heard of the pause. */
+ShardReads::ShardReads(const shard::ShardHolder &shards, const shard::ShardSchema &schema,
+					   const shard::ReadOptions &options, std::vector<shard::ReadPart> parts)
+	: shards_(shards), schema_(schema), options_(options), parts_(std::move(parts))
+{
+	std::erase_if(parts_, [&](const shard::ReadPart &part) { return !shards.all().contains(part.shard); });
+	const auto is_paused = [](const shard::ReadPart &part) { return part.is_paused; };
+	if (options.consistency.kind == model::ReadConsistency::kAll && std::ranges::any_of(parts_, is_paused))
+		throw shard::Rerouted("the collection is switching its shards");
+}
+
+bool ShardReads::sees_all_rows() const
+{
+	return std::ranges::none_of(parts_, [](const shard::ReadPart &part) { return part.own_points != nullptr; });
+}
+
+/* Lists that are each in order become one list of at most `limit`. */
+template <class T, class Before>
+std::vector<T> ShardReads::merged(std::vector<std::vector<T>> lists, uint64_t limit, Before before) const
+{
+	std::vector<T> all = lists.empty() ? std::vector<T>() : std::move(lists.front());
+	for (size_t i = 1; i < lists.size(); i++)
+		std::move(lists[i].begin(), lists[i].end(), std::back_inserter(all));
+	if (lists.size() > 1)
+		std::stable_sort(all.begin(), all.end(), before);
+	if (has_several_keys())
+		drop_repeats(&all);
+	if (all.size() > limit)
+		all.resize(limit);
+	return all;
+}
+
 template <class Read> std::vector<typename Read::Answer> ShardReads::ask_all(Read read, size_t width) const
 {
 	const shard::ReadRequest request(std::move(read));
+	std::list<shard::ReadRequest> narrowed;
 	ShardCalls<shard::ReadAnswer> calls;
-	for (const auto &[id, shard] : shards_.all())
-		add_read(shard->read(schema_, request, options_), &calls);
+	for (const shard::ReadPart &part : parts_) {
+		const shard::ReadRequest *own = &request;
+		if constexpr (requires(Read some) { some.filter; })
+			if (part.own_points) {
+				own = &narrowed.emplace_back(request);
+				shard::SharedFilter &filter = std::get<Read>(narrowed.back()).filter;
+				filter = shard::both(filter, part.own_points);
+			}
+		add_read(shards_.all().at(part.shard)->read(schema_, *own, options_), &calls);
+	}
 	std::vector<typename Read::Answer> answers;
 	for (shard::ReadAnswer &answer : calls.results(width))
-		answers.push_back(std::get<typename Read::Answer>(std::move(answer)));
+		answers.push_back(with_key<typename Read::Answer>(parts_[answers.size()], std::move(answer)));
 	return answers;
 }
 
 template <class Read>
-typename Read::Answer ShardReads::ask_owners(const std::vector<PointId> &ids, const Read &read) const
+typename Read::Answer ShardReads::ask_owners(const std::vector<PointId> &ids, const PointKeys &keys,
+											 const Read &read) const
 {
-	std::map<model::ShardId, shard::ReadRequest> requests;
+	std::list<shard::ReadRequest> requests;
+	std::vector<const shard::ReadPart *> asked;
 	ShardCalls<shard::ReadAnswer> calls;
-	for (auto &[id, part] : shards_.split(ids))
-		if (const auto owner = shards_.find(id)) {
-			shard::ReadRequest &request = requests.emplace(id, read).first->second;
-			std::get<Read>(request).ids = std::move(part);
-			add_read(owner->read(schema_, request, options_), &calls);
-		}
+	for (auto &owner : owners_of(parts_, ids, keys)) {
+		std::get<Read>(requests.emplace_back(read)).ids = std::move(owner.second);
+		asked.push_back(owner.first);
+		add_read(shards_.all().at(owner.first->shard)->read(schema_, requests.back(), options_), &calls);
+	}
 	typename Read::Answer all;
+	size_t next = 0;
 	for (shard::ReadAnswer &answer : calls.results()) {
-		auto &list = std::get<typename Read::Answer>(answer);
+		auto list = with_key<typename Read::Answer>(*asked[next++], std::move(answer));
 		all.insert(all.end(), std::make_move_iterator(list.begin()), std::make_move_iterator(list.end()));
 	}
+	if (has_several_keys())
+		drop_repeats(&all);
 	return all;
 }
 
-std::vector<Record> ShardReads::retrieve(const std::vector<PointId> &ids, const shard::Selection &selection) const
+std::vector<Record> ShardReads::retrieve(const std::vector<PointId> &ids, const shard::Selection &selection,
+										 const PointKeys &keys) const
 {
-	std::vector<Record> found = ask_owners(ids, shard::Retrieval{{}, selection});
+	std::vector<Record> found = ask_owners(ids, keys, shard::Retrieval{{}, selection});
 	std::map<PointId, Record *> by_id;
 	for (Record &record : found)
 		by_id[record.id] = &record;
@@ -146,21 +226,21 @@ std::vector<Record> ShardReads::retrieve(const std::vector<PointId> &ids, const 
 	return ordered;
 }
 
-std::vector<shard::PointFacts> ShardReads::facts(const shard::FactsRead &read) const
+std::vector<shard::PointFacts> ShardReads::facts(const shard::FactsRead &read, const PointKeys &keys) const
 {
-	return ask_owners(read.ids, shard::FactsRead{{}, read.payload_paths, read.conditions});
+	return ask_owners(read.ids, keys, shard::FactsRead{{}, read.payload_paths, read.conditions});
 }
 
 std::vector<Record> ShardReads::scroll(const shard::ScrollPage &page) const
 {
-	return merged_lists(ask_all(page), page.limit, [](const Record &a, const Record &b) { return a.id < b.id; });
+	return merged(ask_all(page), page.limit, [](const Record &a, const Record &b) { return a.id < b.id; });
 }
 
 std::vector<Record> ShardReads::ordered(shard::OrderedPage page) const
 {
 	page.type = order_type(schema_, page.order_by.key);
 	const bool ascending = page.order_by.direction == model::OrderDirection::kAscending;
-	return merged_lists(ask_all(page), page.limit, [ascending](const Record &a, const Record &b) {
+	return merged(ask_all(page), page.limit, [ascending](const Record &a, const Record &b) {
 		const auto left = std::tie(a.order_value, a.id), right = std::tie(b.order_value, b.id);
 		return ascending ? left < right : right < left;
 	});
@@ -179,6 +259,8 @@ std::vector<Record> ShardReads::sample(const shard::Sample &sample) const
 		taken.push_back(std::move(list.back()));
 		list.pop_back();
 	}
+	if (has_several_keys())
+		drop_repeats(&taken);
 	return taken;
 }
 
@@ -189,7 +271,7 @@ std::vector<ScoredPoint> ShardReads::search(shard::VectorSearch search) const
 	const uint64_t limit = search.limit;
 	const bool fills_groups = std::holds_alternative<shard::GroupFill>(search.sieve);
 	const auto before = merge_order(shard::is_descending(schema_.vector(search.vector).params, search.scorer));
-	std::vector<ScoredPoint> points = merged_lists(ask_all(std::move(search)), limit, before);
+	std::vector<ScoredPoint> points = merged(ask_all(std::move(search)), limit, before);
 	if (fills_groups)
 		std::stable_sort(points.begin(), points.end(), before); /* some come late */
 	drop_first(&points, skipped_here);
@@ -198,7 +280,7 @@ std::vector<ScoredPoint> ShardReads::search(shard::VectorSearch search) const
 
 uint64_t ShardReads::count(const shard::SharedFilter &filter) const
 {
-	if (!filter)
+	if (!filter && sees_all_rows())
 		return status({}).points;
 	const std::vector<uint64_t> counts = ask_all(shard::PointCount{filter});
 	return std::accumulate(counts.begin(), counts.end(), uint64_t(0));
@@ -242,11 +324,11 @@ shard::ShardStatus ShardReads::status(const shard::StatusRead &read) const
 
 bool ShardReads::searches_exactly(const shard::VectorColumn &vector) const
 {
-	if (!vector.has_index || shards_.all().empty())
+	if (!vector.has_index || parts_.empty())
 		return true;
 	if (vector.sparse) /* its index is exact, so it serves at any size */
 		return false;
-	const uint64_t points = recent_points() / shards_.all().size();
+	const uint64_t points = recent_points() / parts_.size();
 	return !counts_as_indexed(schema_, vector, points) ||
 		   vector_kilobytes(vector, points) < vector.hnsw.full_scan_threshold;
 }
@@ -255,10 +337,10 @@ bool ShardReads::searches_exactly(const shard::VectorColumn &vector) const
 uint64_t ShardReads::recent_points() const
 {
 	uint64_t sum = 0;
-	for (const auto &[id, shard] : shards_.all()) {
-		const std::optional<uint64_t> points = shard->recent_points();
+	for (const shard::ReadPart &part : parts_) {
+		const std::optional<uint64_t> points = shards_.all().at(part.shard)->recent_points();
 		if (!points)
-			return ShardReads(shards_, schema_, {options_.deadline}).status({}).points;
+			return ShardReads(shards_, schema_, {options_.deadline}, parts_).status({}).points;
 		sum += *points;
 	}
 	return sum;

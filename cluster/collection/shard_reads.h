@@ -1,6 +1,6 @@
 /*
- * shard_reads.h: reads of all shards of a collection as if they were one: each read
- * goes to every shard side by side, and what comes back is merged into one list in
+ * shard_reads.h: reads of the chosen shards of a collection as if they were one: each read
+ * goes to all of them side by side, and what comes back is merged into one list in
  * the order that one shard gives.
  *
  * It lives as long as one request: it refers to the shards and to a schema, and all
@@ -20,12 +20,15 @@ namespace vecext::collection {
 /* A filter for reads that end before it does. Nothing is copied. */
 shard::SharedFilter borrowed(const std::optional<model::Filter> &filter);
 
+/* The same id can exist under several shard keys. This says which of those points are meant. */
+using PointKeys = std::map<model::PointId, model::ShardKey>;
+void note_keys(const std::vector<model::ScoredPoint> &points, PointKeys *keys);
+
 class ShardReads {
 public:
-	ShardReads(const shard::ShardHolder &shards, const shard::ShardSchema &schema, const shard::ReadOptions &options)
-		: shards_(shards), schema_(schema), options_(options)
-	{
-	}
+	/* Throws shard::Rerouted if the read must wait for the end of a pause. */
+	ShardReads(const shard::ShardHolder &shards, const shard::ShardSchema &schema, const shard::ReadOptions &options,
+			   std::vector<shard::ReadPart> parts);
 
 	const shard::ShardSchema &schema() const { return schema_; }
 	const shard::ReadOptions &options() const { return options_; }
@@ -33,11 +36,11 @@ public:
 
 	/* In the order of the ids; those that are not there are left out, and so are
 	 * second mentions. */
-	std::vector<model::Record> retrieve(const std::vector<model::PointId> &ids,
-										const shard::Selection &selection) const;
+	std::vector<model::Record> retrieve(const std::vector<model::PointId> &ids, const shard::Selection &selection,
+										const PointKeys &keys = {}) const;
 
 	/* In any order; points that are not there are left out. */
-	std::vector<shard::PointFacts> facts(const shard::FactsRead &read) const;
+	std::vector<shard::PointFacts> facts(const shard::FactsRead &read, const PointKeys &keys) const;
 
 	std::vector<model::Record> scroll(const shard::ScrollPage &page) const;
 
@@ -55,10 +58,11 @@ public:
 	/* The most frequent values first. Throws wrong_input for a field without a suitable index. */
 	std::vector<model::FacetHit> facet(const model::FacetRequest &request) const;
 
-	/* Sums over the shards. */
+	/* Sums over the shards. They count points that belong elsewhere too, unless sees_all_rows(). */
 	shard::ShardStatus status(const shard::StatusRead &read) const;
 
-	bool are_of_one_shard() const { return shards_.all().size() == 1; }
+	bool sees_all_rows() const;
+	bool are_of_one_shard() const { return parts_.size() == 1; }
 
 	/* Whether searches compare all vectors: below the thresholds, so that small
 	 * collections give exact results, and where there is no index. */
@@ -67,15 +71,21 @@ public:
 private:
 	uint64_t recent_points() const;
 
-	/* The answers by ascending shard id. At most `width` local shards work at a time. */
+	bool has_several_keys() const { return !parts_.empty() && parts_.front().group != parts_.back().group; }
+	template <class T, class Before>
+	std::vector<T> merged(std::vector<std::vector<T>> lists, uint64_t limit, Before before) const;
+
+	/* The answers in the order of the parts. At most `width` local shards work at a time. */
 	template <class Read> std::vector<typename Read::Answer> ask_all(Read read, size_t width = SIZE_MAX) const;
 	/* Sends each shard `read` with its part of the ids, and joins the answers. */
 	template <class Read>
-	typename Read::Answer ask_owners(const std::vector<model::PointId> &ids, const Read &read) const;
+	typename Read::Answer ask_owners(const std::vector<model::PointId> &ids, const PointKeys &keys,
+									 const Read &read) const;
 
 	const shard::ShardHolder &shards_;
 	const shard::ShardSchema &schema_;
 	shard::ReadOptions options_;
+	std::vector<shard::ReadPart> parts_; /* of shards that have a replica */
 };
 
 /* Whether the vectors count as indexed, which indexing_threshold alone decides. */

@@ -127,14 +127,23 @@ DO $$ BEGIN
 END $$;
 )";
 
+/* Shards come and go. `sharding` and `details` are the JSON of model/stored_sharding.h, as text since a
+ * shard key may hold any character. Until a placement changes, its row has no details. */
+constexpr char kToFormat5[] = R"(
+ALTER TABLE qdrant_storage.collections ADD COLUMN IF NOT EXISTS sharding text NOT NULL DEFAULT '{}';
+ALTER TABLE qdrant_storage.placement ADD COLUMN IF NOT EXISTS details text;
+ALTER TABLE qdrant_storage.shards ADD COLUMN IF NOT EXISTS stamp bigint NOT NULL DEFAULT 0,
+	ADD COLUMN IF NOT EXISTS is_bare boolean NOT NULL DEFAULT false;
+)";
+
 /* The first leads from format 1 to 2. */
-constexpr const char *kMigrations[] = {kToFormat2, kToFormat3, kToFormat4};
+constexpr const char *kMigrations[] = {kToFormat2, kToFormat3, kToFormat4, kToFormat5};
 constexpr int kFormat = 1 + static_cast<int>(std::size(kMigrations));
 
 /* Asks for the newest function that we call: the alias `vector` has one version for all releases. */
 bool has_current_extension(Connection &connection)
 {
-	return connection.command("SELECT WHERE to_regprocedure('payload_has_value(jsonb, text, text)') IS NOT NULL")
+	return connection.command("SELECT WHERE to_regprocedure('point_ring(point_id, integer, integer[])') IS NOT NULL")
 			   .rows() > 0;
 }
 

@@ -3,8 +3,11 @@
  */
 #include "collection/stored_collection.h"
 
+#include <algorithm>
+
 #include "collection/config_change.h"
 #include "collection/placement.h"
+#include "model/error.h"
 #include "model/stored_json.h"
 #include "postgres/nul_escape.h"
 #include "shard/vector_sql.h"
@@ -17,6 +20,26 @@ namespace {
 std::string wanted_index(const model::CollectionConfig &config, const StoredVector &vector)
 {
 	return shard::index_sql(vector_column(config, vector), config.quantization).value_or("");
+}
+
+std::vector<shard::ShardState> wanted_tables(const StoredCollection &before, const model::CollectionMetadata &wanted,
+											 model::PeerId self)
+{
+	std::vector<shard::ShardState> tables;
+	for (const auto &entry : placement_of(wanted, self)) {
+		const model::ShardPlacement &shard = entry.second;
+		if (!shard.replicas.contains(self))
+			continue;
+		const auto transfer = shard.transfers.find(self);
+		const shard::ShardState fresh{.collection = wanted.number,
+									  .shard = entry.first,
+									  .stamp = shard.table_of(self),
+									  .is_bare = transfer != shard.transfers.end() &&
+												 transfer->second.method == model::TransferMethod::kSnapshot};
+		const shard::ShardState *existing = find_table(before, fresh.shard, fresh.stamp);
+		tables.push_back(existing ? *existing : fresh);
+	}
+	return tables;
 }
 
 } /* namespace */
@@ -32,7 +55,8 @@ model::CollectionMetadata metadata_of(const StoredCollection &stored)
 									   .last_index = stored.last_index,
 									   .ring = stored.ring,
 									   .shards = stored.placement,
-									   .revision = stored.revision};
+									   .revision = stored.revision,
+									   .sharding = stored.sharding};
 	for (const StoredVector &vector : stored.vectors)
 		metadata.vectors.push_back({vector.name, vector.column});
 	for (const auto &[path, index] : stored.payload_indexes)
@@ -42,28 +66,27 @@ model::CollectionMetadata metadata_of(const StoredCollection &stored)
 
 StoredCollection new_collection(const model::CollectionMetadata &wanted, model::PeerId self)
 {
-	StoredCollection stored = changed_collection({}, wanted);
+	StoredCollection stored = changed_collection({}, wanted, self);
 	for (auto &[path, index] : stored.payload_indexes)
 		index.key_version = shard::kKeyVersion;
-	for (const auto &[id, shard] : placement_of(wanted, self))
-		if (shard.replicas.contains(self))
-			stored.shards.push_back({.collection = wanted.number, .shard = id});
 	return stored;
 }
 
-StoredCollection changed_collection(const StoredCollection &before, const model::CollectionMetadata &wanted)
+StoredCollection changed_collection(const StoredCollection &before, const model::CollectionMetadata &wanted,
+									model::PeerId self)
 {
 	StoredCollection after{.number = wanted.number,
 						   .name = wanted.name,
 						   .config = wanted.config,
 						   .vectors = {},
 						   .payload_indexes = {},
-						   .shards = before.shards,
+						   .shards = wanted_tables(before, wanted, self),
 						   .placement = wanted.shards,
 						   .ring = wanted.ring,
 						   .last_column = wanted.last_column,
 						   .last_index = wanted.last_index,
-						   .revision = wanted.revision};
+						   .revision = wanted.revision,
+						   .sharding = wanted.sharding};
 	for (const auto &[name, column] : wanted.vectors) {
 		StoredVector vector{name, column, ""};
 		const StoredVector *existing = find_column(before, column);
@@ -75,6 +98,22 @@ StoredCollection changed_collection(const StoredCollection &before, const model:
 		after.payload_indexes[path] = {field.schema, field.suffix, existing ? existing->key_version : kNotBuilt};
 	}
 	return after;
+}
+
+void refuse_lost_tables(const StoredCollection &before, const model::CollectionMetadata &wanted, model::PeerId self)
+{
+	for (const auto &entry : wanted.shards)
+		if (entry.second.has(self, model::ReplicaState::kActive) &&
+			!find_table(before, entry.first, entry.second.table_of(self)))
+			throw model::internal("the database of peer " + std::to_string(self) +
+								  " has lost its shards of collection `" + wanted.name +
+								  "`. Restore the database, delete the collection, or remove the peer with force=true");
+}
+
+const shard::ShardState *find_table(const StoredCollection &stored, model::ShardId shard, model::Stamp stamp)
+{
+	const auto found = std::ranges::lower_bound(stored.shards, shard, {}, &shard::ShardState::shard);
+	return found != stored.shards.end() && found->shard == shard && found->stamp == stamp ? &*found : nullptr;
 }
 
 const StoredVector *find_column(const StoredCollection &stored, const std::string &column)
@@ -104,6 +143,16 @@ std::map<std::string, MissingIndex> missing_indexes(const StoredCollection &stor
 			missing[index.suffix] = {"payload index " + index.suffix, "payload field \"" + path + "\"",
 									 payload_index_definition(path, index.schema)};
 	return missing;
+}
+
+std::map<std::string, std::string> table_indexes(const StoredCollection &stored)
+{
+	std::map<std::string, std::string> definitions;
+	for (const StoredVector &vector : stored.vectors)
+		definitions[vector.column] = vector.index;
+	for (const auto &[path, index] : stored.payload_indexes)
+		definitions[index.suffix] = payload_index_definition(path, index.schema);
+	return definitions;
 }
 
 void mark_as_built(const std::string &suffix, const MissingIndex &index, StoredCollection *stored)

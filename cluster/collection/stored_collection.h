@@ -28,6 +28,7 @@ struct StoredCollection {
 	model::RingVersion ring = model::RingVersion::kOriginal;
 	uint32_t last_column = 0, last_index = 0;
 	model::Revision revision = 0; /* of the metadata that the tables follow */
+	model::Sharding sharding{};
 };
 
 model::CollectionMetadata metadata_of(const StoredCollection &stored);
@@ -36,10 +37,15 @@ model::CollectionMetadata metadata_of(const StoredCollection &stored);
 StoredCollection new_collection(const model::CollectionMetadata &wanted, model::PeerId self);
 
 /* `before` with the wanted metadata. Existing indexes stay as they are built, a new vector has
- * its index, and a new payload index is kNotBuilt. */
-StoredCollection changed_collection(const StoredCollection &before, const model::CollectionMetadata &wanted);
+ * its index, and a new payload index is kNotBuilt. Tables come and go with the replicas of `self`. */
+StoredCollection changed_collection(const StoredCollection &before, const model::CollectionMetadata &wanted,
+									model::PeerId self);
 
-/* Null when it has no such column or suffix. */
+/* Throws if `self` lacks the table of an active replica. An empty one would pass for the lost one. */
+void refuse_lost_tables(const StoredCollection &before, const model::CollectionMetadata &wanted, model::PeerId self);
+
+/* Null when it has no such table, column or suffix. */
+const shard::ShardState *find_table(const StoredCollection &stored, model::ShardId shard, model::Stamp stamp);
 const StoredVector *find_column(const StoredCollection &stored, const std::string &column);
 const shard::PayloadIndex *find_payload_index(const StoredCollection &stored, const std::string &suffix);
 
@@ -52,6 +58,7 @@ struct MissingIndex {
 
 /* By what follows the table's name in the index's name: "v1", "p3". */
 std::map<std::string, MissingIndex> missing_indexes(const StoredCollection &stored);
+std::map<std::string, std::string> table_indexes(const StoredCollection &stored); /* definitions for a new table */
 void mark_as_built(const std::string &suffix, const MissingIndex &index, StoredCollection *stored);
 
 /* What follows the table in CREATE INDEX for a payload field. */

@@ -74,7 +74,10 @@ ChangeRules TableOfContent::rules() const
 			.max_collections = context_.settings.max_collections,
 			.check_growth = [quota = context_.quota] { quota->check_growth(); },
 			.in_cluster = context_.network != nullptr,
-			.unreachable = {}};
+			.unreachable = {},
+			.transfer_method = context_.settings.transfer_method,
+			.resharding_enabled = context_.settings.resharding_enabled,
+			.drives_resharding = context_.settings.drives_resharding};
 }
 
 model::ClusterState TableOfContent::state() const
@@ -151,11 +154,7 @@ void TableOfContent::adopt_shared(const model::ClusterState &wanted)
 
 void TableOfContent::create(const model::CollectionMetadata &wanted)
 {
-	/* Empty tables would pass for the lost ones. */
-	if (has_replica(wanted.shards, peer_id(), model::ReplicaState::kActive))
-		throw model::internal("the database of peer " + std::to_string(peer_id()) +
-							  " has lost its shards of collection `" + wanted.name +
-							  "`. Restore the database, delete the collection, or remove the peer with force=true");
+	refuse_lost_tables({}, wanted, peer_id());
 	StoredCollection stored = new_collection(wanted, peer_id());
 	doubting(&in_doubt_, [&] { context_.catalog->create(stored); });
 	add_opened(std::move(stored));

@@ -51,14 +51,40 @@ void read_cluster_keys(const Reader &reader, ClusterSettings &out)
 	out.enforce_internal_auth = enforces.value_or(out.enforce_internal_auth);
 }
 
+void read_resharding(const Reader &reader, ClusterSettings &out)
+{
+	std::optional<bool> is_enabled, is_driven;
+	reader.read("cluster.resharding_enabled", is_enabled);
+	reader.read("cluster.drive_resharding", is_driven);
+	out.drive_resharding = is_driven.value_or(false);
+	out.resharding_enabled = out.drive_resharding || is_enabled.value_or(false);
+}
+
+/* Null lifts the limit. */
+void read_transfers_limit(const Reader &reader, const char *key, uint32_t &out)
+{
+	std::optional<uint32_t> limit = out;
+	reader.read(key, limit);
+	out = limit.value_or(UINT32_MAX);
+}
+
+void read_replica_keys(const Reader &reader, ClusterSettings &out)
+{
+	constexpr std::string_view node_types[] = {"Normal", "Listener"};
+	out.is_listener = reader.word_place("storage.node_type", node_types).value_or(0) == 1;
+	/* The last method is only for resharding. */
+	constexpr auto methods = std::span(model::kTransferMethodNames)
+								 .first(static_cast<size_t>(model::TransferMethod::kReshardingStreamRecords));
+	if (const auto place = reader.word_place("storage.shard_transfer_method", methods))
+		out.transfer_method = static_cast<model::TransferMethod>(*place);
+	read_transfers_limit(reader, "storage.performance.incoming_shard_transfers_limit", out.incoming_transfers_limit);
+	read_transfers_limit(reader, "storage.performance.outgoing_shard_transfers_limit", out.outgoing_transfers_limit);
+}
+
 void warn_of_other_cluster_keys(Layers &layers, std::vector<std::string> &warnings)
 {
 	for (const char *key : kRaftKeys)
 		layers.find(key);
-	std::optional<bool> reshards;
-	Reader(layers).read("cluster.resharding_enabled", reshards);
-	if (reshards == true)
-		warnings.emplace_back("cluster.resharding_enabled is ignored: this version of vecextd lacks the feature");
 	for (const auto &[key, value] : layers.values())
 		if (key.starts_with("cluster.") && !value.seen && !value.is_unset())
 			warnings.push_back(value.source + ": unknown setting " + key + " is ignored");
@@ -103,13 +129,17 @@ void read_cluster(Layers &layers, const Flags &flags, const char *const *environ
 		flags.bootstrap.empty() ? variable("QDRANT_BOOTSTRAP") : GivenAddress{"--bootstrap", flags.bootstrap};
 	ClusterSettings &cluster = loaded.settings.cluster;
 	cluster.enabled = wants_cluster(layers, flags);
+	read_replica_keys(Reader(layers), cluster);
 	if (!cluster.enabled) {
+		if (std::exchange(cluster.is_listener, false))
+			loaded.warnings.emplace_back("storage.node_type is ignored without cluster.enabled: this is a single node");
 		for (const GivenAddress &given : {uri, bootstrap})
 			if (!given.text.empty())
 				loaded.warnings.push_back(given.source + " is ignored without cluster.enabled: this is a single node");
 		return;
 	}
 	read_cluster_keys(Reader(layers), cluster);
+	read_resharding(Reader(layers), cluster);
 	warn_of_other_cluster_keys(layers, loaded.warnings);
 	refuse_shared_port(cluster.p2p_port, loaded.settings.service);
 	cluster.uri = normal_uri(uri, cluster);

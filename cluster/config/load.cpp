@@ -27,10 +27,8 @@ constexpr std::array kWithoutEffect{
 	"storage.low_memory_mode",
 	"storage.update_concurrency",
 	"storage.update_queue_size",
-	"storage.node_type",
 	"storage.performance.",
 	"storage.optimizers_overwrite.",
-	"storage.shard_transfer_method",
 	"storage.handle_collection_load_errors",
 	"storage.mmap_advice",
 	"storage.hnsw_global_config.",
@@ -63,7 +61,6 @@ constexpr std::array kMissing{
 	Missing{"inference", ""},
 	Missing{"inference.", ""},
 	Missing{"service.hardware_reporting", "false"},
-	Missing{"storage.node_type", "Normal"},
 	Missing{"storage.optimizers_overwrite.", ""},
 	Missing{"storage.performance.update_rate_limit", ""},
 };

@@ -15,6 +15,7 @@
 #include <vector>
 
 #include "model/collection_config.h"
+#include "model/placement.h"
 #include "model/quota.h"
 
 namespace vecext::config {
@@ -114,6 +115,11 @@ struct ClusterSettings {
 	std::chrono::milliseconds replica_timeout{5000}; /* a silent peer delays an update so long at most */
 	std::chrono::seconds bootstrap_timeout{15};
 	std::string etcd_bin; /* "": looked for */
+	bool resharding_enabled = false, drive_resharding = false;
+	/* Their keys are below `storage`. */
+	bool is_listener = false;
+	std::optional<model::TransferMethod> transfer_method;
+	uint32_t incoming_transfers_limit = 1, outgoing_transfers_limit = 1; /* of repairs; UINT32_MAX for none */
 };
 
 struct Settings {

@@ -143,7 +143,8 @@ void EtcdStore::Parts::update_own_key()
 		if (!is_full_member(state, own.peer))
 			return false;
 		const model::PeerMetadata &known = state.peers.at(own.peer);
-		return std::tie(known.boot, known.uri) < std::tie(own.boot, own.uri);
+		const auto address = std::tie(known.boot, known.uri) <=> std::tie(own.boot, own.uri);
+		return address < 0 || (address == 0 && known.is_listener != options.is_listener);
 	};
 	const auto update = [&](model::ClusterState *state) {
 		if (!is_outdated(*state))
@@ -152,6 +153,7 @@ void EtcdStore::Parts::update_own_key()
 		peer.uri = own.uri;
 		peer.boot = own.boot;
 		peer.version = options.version;
+		peer.is_listener = options.is_listener;
 		peer.level = network.options().levels.highest;
 	};
 	if (is_outdated(*mirror.state()))

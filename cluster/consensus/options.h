@@ -21,6 +21,7 @@ struct Options {
 	std::string user;      /* runs etcd when we are root; "": postgres, else nobody */
 	std::string etcd_bin;  /* "": looked for */
 	std::string version;   /* of vecextd */
+	bool is_listener = false;
 	std::chrono::milliseconds tick{100};
 	std::chrono::seconds bootstrap_timeout{15}; /* for the bootstrap peer to come up and accept us */
 };

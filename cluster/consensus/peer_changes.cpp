@@ -42,19 +42,6 @@ void check_replaceable(const model::ClusterState &state, model::PeerId id, const
 								 number + "?force=true");
 }
 
-void drop_replica(model::ShardPlacement *shard, model::PeerId peer)
-{
-	shard->replicas.erase(peer);
-	shard->full_copies.erase(peer);
-	if (shard->leader != peer)
-		return;
-	shard->leader = shard->replicas.empty() ? 0 : shard->replicas.begin()->first;
-	for (const auto &[other, state] : shard->replicas)
-		if (state == model::ReplicaState::kActive)
-			shard->leader = other;
-	shard->epoch++;
-}
-
 } /* namespace */
 
 peer::Address parse_member(const std::string &name)
@@ -147,7 +134,7 @@ void continue_removal(model::ClusterState *state, model::PeerId peer)
 				continue;
 			if (dropped++ == kReplicasInOneRemoval)
 				return;
-			drop_replica(&shard, peer);
+			shard.drop(peer);
 		}
 	}
 	state->peers.erase(peer);

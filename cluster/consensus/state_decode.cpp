@@ -1,16 +1,12 @@
 /*
  * state_decode.cpp: with_changes() of state_codec.h.
  */
-#include <simdjson.h>
-
-#include <algorithm>
-#include <charconv>
-#include <limits>
-
 #include "consensus/state_codec.h"
 #include "consensus/state_keys.h"
 #include "model/error.h"
+#include "model/json_members.h"
 #include "model/stored_json.h"
+#include "model/stored_sharding.h"
 
 namespace vecext::consensus {
 
@@ -18,50 +14,7 @@ namespace {
 
 using model::ClusterState;
 using model::CollectionMetadata;
-using simdjson::dom::element;
-
-/* Only the shortest form counts, so that no two keys mean the same. */
-template <class T> T decimal_from(std::string_view text)
-{
-	T value = 0;
-	std::from_chars(text.data(), text.data() + text.size(), value);
-	if (std::to_string(value) != text)
-		throw std::runtime_error("`" + std::string(text) + "` is not a number");
-	return value;
-}
-
-template <class T = uint64_t> T number_from(element json)
-{
-	const uint64_t value = json.get_uint64();
-	if (value > std::numeric_limits<T>::max())
-		throw std::runtime_error(std::to_string(value) + " is too large");
-	return static_cast<T>(value);
-}
-
-std::string text_from(element json)
-{
-	return std::string(std::string_view(json.get_string()));
-}
-
-simdjson::dom::array items_of(element json)
-{
-	return json.get_array();
-}
-
-std::string bytes_from(element json)
-{
-	if (json.is_string())
-		return text_from(json);
-	std::string bytes;
-	for (const element byte : items_of(json))
-		bytes.push_back(static_cast<char>(number_from<uint8_t>(byte)));
-	return bytes;
-}
-
-simdjson::dom::object members_of(element json)
-{
-	return json.get_object();
-}
+using namespace model::members;
 
 std::string json_from(element json)
 {
@@ -83,27 +36,9 @@ model::PeerMetadata peer_from(element json)
 			.member = text_from(json["member"]),
 			.version = text_from(json["version"]),
 			.level = number_from<uint32_t>(json["level"]),
-			.joined = bool(json["joined"].get_bool()),
-			.leaving = bool(json["leaving"].get_bool())};
-}
-
-model::ReplicaState replica_state_from(const std::string &name)
-{
-	const auto *const found = std::ranges::find(model::kReplicaStateNames, std::string_view(name));
-	if (found == std::end(model::kReplicaStateNames))
-		throw std::runtime_error("the replica state `" + name + "` is unknown");
-	return static_cast<model::ReplicaState>(found - model::kReplicaStateNames);
-}
-
-model::ShardPlacement shard_from(element json)
-{
-	model::ShardPlacement shard{{}, number_from(json["leader"]), number_from(json["epoch"])};
-	for (const auto replica : members_of(json["replicas"]))
-		shard.replicas[decimal_from<model::PeerId>(replica.key)] = replica_state_from(text_from(replica.value));
-	if (element copies; json["full_copies"].get(copies) == simdjson::SUCCESS)
-		for (const element peer : items_of(copies))
-			shard.full_copies.insert(number_from(peer));
-	return shard;
+			.joined = flag_from(json["joined"]),
+			.leaving = flag_from(json["leaving"]),
+			.is_listener = optional_member(json, "listener") && flag_from(json["listener"])};
 }
 
 model::RingVersion ring_from(element json)
@@ -131,6 +66,8 @@ CollectionMetadata collection_from(uint64_t number, element json)
 	collection.last_column = number_from<uint32_t>(json["last_column"]);
 	collection.last_index = number_from<uint32_t>(json["last_index"]);
 	collection.ring = ring_from(json["ring"]);
+	if (const std::optional<element> sharding = optional_member(json, "sharding"))
+		collection.sharding = model::sharding_from(json_from(*sharding));
 	return collection;
 }
 
@@ -156,6 +93,8 @@ public:
 			read_next(parse(entry));
 		else if (key == kQuotaKey)
 			state_.quota = entry.deleted ? std::nullopt : std::optional(model::quota_config_from(entry.value));
+		else if (key == kRebalanceKey || key == kRebalanceMovesKey)
+			read_rebalance(key, entry);
 		else if (key.starts_with(kPeersPrefix))
 			read_peer(decimal_from<model::PeerId>(key.substr(kPeersPrefix.size())), entry);
 		else if (key.starts_with(kNamesPrefix))
@@ -193,6 +132,18 @@ private:
 	{
 		state_.next_collection = number_from(json["collection"]);
 		state_.next_member = number_from(json["member"]);
+	}
+
+	void read_rebalance(const std::string &key, const Entry &entry)
+	{
+		model::Rebalance rebalance = state_.rebalance.value_or(model::Rebalance());
+		std::shared_ptr<const model::PlannedMoves> moves = rebalance.moves;
+		if (key == kRebalanceKey)
+			rebalance = model::rebalance_from(entry.value);
+		else
+			moves = std::make_shared<const model::PlannedMoves>(model::planned_moves_from(entry.value));
+		rebalance.moves = std::move(moves);
+		state_.rebalance = std::move(rebalance);
 	}
 
 	void read_peer(model::PeerId id, const Entry &entry)
@@ -241,7 +192,7 @@ private:
 		const auto id = decimal_from<model::ShardId>(path.substr(slash + 1));
 		if (!entry.deleted) {
 			CollectionMetadata &collection = unshared(number);
-			collection.shards[id] = shard_from(parse(entry));
+			collection.shards[id] = model::shard_placement_from(entry.value);
 			collection.revision = std::max(collection.revision, entry.revision);
 		} else if (collections_.contains(number))
 			unshared(number).shards.erase(id);

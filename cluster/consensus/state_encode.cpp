@@ -8,7 +8,8 @@
 #include "consensus/state_codec.h"
 #include "consensus/state_keys.h"
 #include "model/error.h"
-#include "model/stored_json.h"
+#include "model/json_object.h"
+#include "model/stored_sharding.h"
 
 namespace vecext::consensus {
 
@@ -16,66 +17,21 @@ namespace {
 
 using model::ClusterState;
 using model::CollectionMetadata;
-
-std::string json_string(std::string_view text)
-{
-	std::string out;
-	model::append_json_string(&out, text);
-	return out;
-}
-
-class JsonObject {
-public:
-	JsonObject &json(std::string_view name, const std::string &value)
-	{
-		members_ += (members_.empty() ? "" : ",") + json_string(name) + ":" + value;
-		return *this;
-	}
-	JsonObject &text(std::string_view name, std::string_view value) { return json(name, json_string(value)); }
-	JsonObject &number(std::string_view name, uint64_t value) { return json(name, std::to_string(value)); }
-	JsonObject &flag(std::string_view name, bool value) { return json(name, value ? "true" : "false"); }
-	std::string str() const { return "{" + members_ + "}"; }
-
-private:
-	std::string members_;
-};
-
-template <class Items, class Print> std::string json_array(const Items &items, Print print)
-{
-	std::string out;
-	for (const auto &item : items)
-		out += (out.empty() ? "" : ",") + print(item);
-	return "[" + out + "]";
-}
-
-/* JSON's strings hold UTF-8 only; other bytes become an array of numbers. */
-std::string json_bytes(const std::string &bytes)
-{
-	if (simdjson::validate_utf8(bytes))
-		return json_string(bytes);
-	return json_array(bytes, [](char byte) { return std::to_string(static_cast<unsigned char>(byte)); });
-}
+using model::json_array;
+using model::json_bytes;
+using model::JsonObject;
 
 std::string peer_json(const model::PeerMetadata &peer)
 {
 	JsonObject out;
 	out.text("uri", peer.uri).number("boot", peer.boot).text("member", peer.member).text("version", peer.version);
-	return out.number("level", peer.level).flag("joined", peer.joined).flag("leaving", peer.leaving).str();
+	out.number("level", peer.level).flag("joined", peer.joined).flag("leaving", peer.leaving);
+	return out.unless_empty("listener", peer.is_listener ? "true" : "false").str();
 }
 
 std::string shard_json(const model::ShardPlacement &shard)
 {
-	JsonObject replicas;
-	for (const auto &[peer, state] : shard.replicas)
-		replicas.text(std::to_string(peer), name_of(state));
-	JsonObject json;
-	json.json("replicas", replicas.str()).number("leader", shard.leader).number("epoch", shard.epoch);
-	std::string copies;
-	for (const model::PeerId peer : shard.full_copies)
-		copies += (copies.empty() ? "" : ",") + std::to_string(peer);
-	if (!copies.empty())
-		json.json("full_copies", "[" + copies + "]");
-	return json.str();
+	return to_stored_json(shard);
 }
 
 std::string vector_json(const model::VectorMetadata &vector)
@@ -99,6 +55,7 @@ std::string collection_json(const CollectionMetadata &collection)
 		.json("metadata", metadata.str());
 	out.json("vectors", json_array(collection.vectors, vector_json)).json("fields", fields.str());
 	out.number("last_column", collection.last_column).number("last_index", collection.last_index);
+	out.unless_empty("sharding", to_stored_json(collection.sharding));
 	std::string json = out.number("ring", static_cast<uint64_t>(collection.ring)).str();
 	if (!simdjson::validate_utf8(json))
 		throw model::wrong_input("Collection `" + collection.name +
@@ -172,6 +129,15 @@ void write_collection(uint64_t number, const CollectionMetadata *from, const Col
 		(*out)[kCollectionsPrefix + std::to_string(number)] = std::move(entry);
 }
 
+/* A rebalance is replaced, but never deleted. */
+void write_rebalance(const std::optional<model::Rebalance> &from, const model::Rebalance &to, Entries *out)
+{
+	if (!from || (from->moves != to.moves && *from->moves != *to.moves))
+		(*out)[kRebalanceMovesKey] = {to_stored_json(*to.moves)};
+	if (const std::string progress = to_stored_json(to); !from || progress != to_stored_json(*from))
+		(*out)[kRebalanceKey] = {progress};
+}
+
 } /* namespace */
 
 Entries difference(const ClusterState &from, const ClusterState &to)
@@ -183,6 +149,8 @@ Entries difference(const ClusterState &from, const ClusterState &to)
 		out[kNextKey] = {JsonObject().number("collection", to.next_collection).number("member", to.next_member).str()};
 	if (from.quota != to.quota)
 		out[kQuotaKey] = to.quota ? Entry{to_stored_json(*to.quota)} : Entry{.deleted = true};
+	if (to.rebalance)
+		write_rebalance(from.rebalance, *to.rebalance, &out);
 	each_difference(from.peers, to.peers, [&](model::PeerId id, auto *, auto *peer) {
 		out[kPeersPrefix + std::to_string(id)] = entry_for(peer, peer_json);
 	});

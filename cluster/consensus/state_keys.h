@@ -12,6 +12,7 @@ inline constexpr uint64_t kStateFormat = 1;
 
 inline const std::string kNextKey = "/v1/next";
 inline const std::string kQuotaKey = "/v1/quota";
+inline const std::string kRebalanceKey = "/v1/rebalance", kRebalanceMovesKey = "/v1/rebalance/moves";
 inline const std::string kPeersPrefix = "/v1/peers/";
 inline const std::string kNamesPrefix = "/v1/names/";
 inline const std::string kCollectionsPrefix = "/v1/collections/";

@@ -84,7 +84,7 @@ collection::ChangeOutcome Cluster::apply(const MetadataChange &change, std::chro
 	require_membership();
 	check_beforehand(change);
 	collection::ChangeRules rules = toc_.rules();
-	if (std::holds_alternative<collection::AddCollection>(change))
+	if (collection::places_new_shards(change))
 		rules.unreachable = unreachable_peers();
 	const Clock::time_point until = Clock::now() + timeout;
 	const bool adds =
@@ -191,13 +191,18 @@ Cluster::Round Cluster::await_change(const MetadataChange &change, const std::st
 {
 	progress::Goal goal = goal_of(name, revision);
 	goal.set_retry_builds(collection::retries_index_builds(change));
-	goal.set_active_replicas(std::holds_alternative<collection::AddCollection>(change));
+	goal.set_active_replicas(collection::places_new_shards(change));
 	Round round = await_peers(members(), goal, until);
 	if (goal.active_replicas()) /* each has activated its own; now all learn of the others' */
 		await_peers(round.reached, goal_of(name, round.revision), until);
 	if (std::holds_alternative<collection::DropCollection>(change)) /* its aliases went with it */
 		await_peers(round.reached, goal_of(collection::Adoption::kShared, revision), until);
 	return round;
+}
+
+void Cluster::await_revision(const std::string &name, model::Revision revision, Clock::time_point until)
+{
+	await_peers(members(), goal_of(name, revision), until);
 }
 
 bool Cluster::await_field_index(const std::string &name, const std::string &path, Clock::time_point until)

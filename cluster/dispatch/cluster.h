@@ -27,6 +27,21 @@ public:
 	/* Whether all peers that answer built the index in time. Throws the error of a failed build. */
 	bool await_field_index(const std::string &name, const std::string &path, Clock::time_point until);
 
+	/* apply() of a ChangeShards. It also waits for the steps that the cluster takes by itself.
+	 * False if those go on beyond the timeout. */
+	bool change_shards(const std::string &name, const model::ShardOperation &operation, std::chrono::seconds timeout);
+
+	/* Returns when this peer has an active replica of the shard and leads it. If it has none, one is
+	 * transferred first. If the shard has no active replica at all, it starts again here, empty. */
+	void lead_shard(const std::string &name, model::ShardId shard, const std::atomic<bool> &stop);
+
+	/* Neither fails if a peer does not answer. */
+	void catch_up_relays(const std::string &name, model::ShardId shard);
+	void add_progress(const std::string &name, model::CollectionClusterInfo *info);
+
+	model::Rebalance rebalance(const model::RebalanceRequest &request, std::chrono::seconds timeout);
+	bool stop_rebalance(std::chrono::seconds timeout);
+
 	void remove_peer(model::PeerId peer, bool force, std::chrono::seconds timeout);
 
 	model::ClusterStatus status();
@@ -51,9 +66,13 @@ private:
 	std::set<model::PeerId> unreachable_peers();
 	void check_beforehand(const collection::MetadataChange &change);
 	void refuse_if_depended_on(const std::string &name);
-	/* These three throw what a peer failed with. */
+	std::shared_ptr<const model::CollectionMetadata> watch(
+		const std::string &name, const std::function<bool(const model::CollectionMetadata &)> &condition,
+		Clock::time_point until) const;
+	/* These throw what a peer failed with. */
 	Round await_change(const collection::MetadataChange &change, const std::string &name, model::Revision revision,
 					   Clock::time_point until);
+	void await_revision(const std::string &name, model::Revision revision, Clock::time_point until);
 	Round await_peers(std::set<model::PeerId> peers, const progress::Goal &goal, Clock::time_point until);
 	void ask_peers(const progress::Goal &goal, Clock::time_point until, Round *round);
 

@@ -176,6 +176,7 @@ std::vector<model::Record> Dispatcher::retrieve(const std::string &name, const m
 												const model::ReadParams &params)
 {
 	const auto collection = toc_->get(name);
+	prepare_scope(name, params);
 	return watched(*collection, request, [&] { return collection->retrieve(request, params); });
 }
 
@@ -183,12 +184,14 @@ model::ScrollResult Dispatcher::scroll(const std::string &name, const model::Scr
 									   const model::ReadParams &params)
 {
 	const auto collection = toc_->get(name);
+	prepare_scope(name, params);
 	return watched(*collection, request, [&] { return collection->scroll(request, params); });
 }
 
 uint64_t Dispatcher::count(const std::string &name, const model::CountRequest &request, const model::ReadParams &params)
 {
 	const auto collection = toc_->get(name);
+	prepare_scope(name, params);
 	return watched(*collection, request, [&] { return collection->count(request, params); });
 }
 

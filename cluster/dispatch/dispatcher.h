@@ -24,6 +24,7 @@
 #include "model/issue.h"
 #include "model/query.h"
 #include "model/quota.h"
+#include "model/shard_operation.h"
 #include "model/update.h"
 
 namespace vecext::collection {
@@ -107,11 +108,20 @@ public:
 	std::vector<model::UnindexedField> issues();
 	void clear_issues();
 
-	/* The cluster. On a single node the status is unset, no peer has a usage, and the calls
-	 * after these three throw kStandalone. */
+	/* The cluster. On a single node the status is unset, and no peer has a usage. */
 	std::optional<model::ClusterStatus> cluster_status();
-	model::CollectionClusterInfo collection_cluster_info(const std::string &name);
+	model::CollectionClusterInfo collection_cluster_info(const std::string &name);     /* never calls a peer */
+	model::CollectionClusterInfo collection_cluster_progress(const std::string &name); /* also has comments */
+	std::optional<std::vector<model::ShardKey>> shard_keys(const std::string &name); /* unset without custom sharding */
+	std::optional<model::Rebalance> rebalance_status();                   /* of the last one, if there was any */
 	std::map<model::PeerId, model::PeerQuotaUsage> quota_usage_by_peer(); /* of those that answer */
+	/* Deletes the points that resharding has moved elsewhere. A single node has none. */
+	model::UpdateResult clean_shard(const std::string &name, model::ShardId shard, const model::UpdateParams &params);
+
+	/* On a single node these throw kStandalone. */
+	void change_shards(const std::string &name, const model::ShardOperation &operation, Timeout timeout);
+	model::Rebalance rebalance(const model::RebalanceRequest &request, Timeout timeout);
+	bool stop_rebalance(Timeout timeout); /* false if none was running */
 	void remove_peer(model::PeerId peer, bool force, Timeout timeout);
 	void recover_peer();
 	std::vector<std::string> metadata_keys();
@@ -127,6 +137,7 @@ public:
 
 private:
 	std::function<std::shared_ptr<collection::Collection>(const std::string &)> finder() const;
+	void prepare_scope(const std::string &name, const model::ReadParams &params);
 
 	std::shared_ptr<collection::TableOfContent> toc_;
 	std::shared_ptr<Cluster> cluster_;

@@ -1,6 +1,9 @@
 /*
  * dispatcher_metadata.cpp: the Dispatcher's changes of metadata, and its calls about the cluster.
  */
+#include <algorithm>
+
+#include "collection/placement.h"
 #include "collection/table_of_content.h"
 #include "dispatch/cluster.h"
 #include "dispatch/dispatcher.h"
@@ -120,10 +123,83 @@ std::optional<model::ClusterStatus> Dispatcher::cluster_status()
 model::CollectionClusterInfo Dispatcher::collection_cluster_info(const std::string &name)
 {
 	const auto found = toc_->get(name);
-	model::CollectionClusterInfo info{toc_->peer_id(), found->placement(), {}};
+	std::shared_ptr<const model::CollectionMetadata> metadata = found->metadata();
+	if (cluster_) { /* consensus can be ahead of the tables */
+		const consensus::StatePtr state = cluster_->store().state();
+		const auto newest = state->collections.find(found->name());
+		if (newest != state->collections.end() && newest->second->number == metadata->number &&
+			collection::is_member(*state, toc_->peer_id()))
+			metadata = newest->second;
+	}
+	model::CollectionClusterInfo info{
+		toc_->peer_id(), collection::placement_of(*metadata, toc_->peer_id()), {}, metadata->sharding.migration};
+	info.transfers = model::transfers_of(info.shards, info.migration);
 	for (const model::LocalShardInfo &shard : found->local_shards())
 		info.local_points[shard.shard_id] = shard.points_count;
 	return info;
+}
+
+model::CollectionClusterInfo Dispatcher::collection_cluster_progress(const std::string &name)
+{
+	model::CollectionClusterInfo info = collection_cluster_info(name);
+	if (cluster_ && !info.transfers.empty())
+		cluster_->add_progress(resolve(name), &info);
+	return info;
+}
+
+std::optional<std::vector<model::ShardKey>> Dispatcher::shard_keys(const std::string &name)
+{
+	const auto metadata = toc_->get(name)->metadata();
+	if (metadata->config.sharding_method != model::ShardingMethod::kCustom)
+		return std::nullopt;
+	std::vector<model::ShardKey> keys;
+	for (const auto &shard : metadata->shards)
+		if (const std::optional<model::ShardKey> &key = shard.second.key;
+			key && std::ranges::find(keys, *key) == keys.end())
+			keys.push_back(*key);
+	return keys;
+}
+
+void Dispatcher::change_shards(const std::string &name, const model::ShardOperation &operation, Timeout timeout)
+{
+	required(cluster_).change_shards(name, operation, bounded(timeout));
+}
+
+model::UpdateResult Dispatcher::clean_shard(const std::string &name, model::ShardId shard,
+											const model::UpdateParams &params)
+{
+	toc_->get(name)->state()->shards.layout().for_scope({shard}); /* throws for an unknown shard */
+	const model::CleanShard operation{shard};
+	if (!params.wait) {
+		if (cluster_)
+			submit(*toc_, cluster_.get(), collection::ChangeShards{name, operation}, params.timeout_seconds);
+		return {std::nullopt, model::UpdateStatus::kAcknowledged};
+	}
+	const auto timeout = bounded(params.timeout_seconds, model::kDefaultUpdateTimeout);
+	const bool is_done = !cluster_ || cluster_->change_shards(name, operation, timeout);
+	return {std::nullopt, is_done ? model::UpdateStatus::kCompleted : model::UpdateStatus::kWaitTimeout};
+}
+
+/* A read of one shard may check a relay's work, so it must not see the relay lag. */
+void Dispatcher::prepare_scope(const std::string &name, const model::ReadParams &params)
+{
+	if (cluster_ && params.scope)
+		cluster_->catch_up_relays(name, params.scope->shard);
+}
+
+model::Rebalance Dispatcher::rebalance(const model::RebalanceRequest &request, Timeout timeout)
+{
+	return required(cluster_).rebalance(request, bounded(timeout));
+}
+
+std::optional<model::Rebalance> Dispatcher::rebalance_status()
+{
+	return cluster_ ? cluster_->store().state()->rebalance : std::nullopt;
+}
+
+bool Dispatcher::stop_rebalance(Timeout timeout)
+{
+	return required(cluster_).stop_rebalance(bounded(timeout));
 }
 
 std::map<model::PeerId, model::PeerQuotaUsage> Dispatcher::quota_usage_by_peer()

@@ -8,6 +8,7 @@
 #include "collection/placement.h"
 #include "collection/table_of_content.h"
 #include "dispatch/shard_service.h"
+#include "dispatch/transfer_comments.h"
 #include "peer/network.h"
 #include "progress.pb.h"
 #include "replication/replication.h"
@@ -21,8 +22,8 @@ using model::ClusterState;
 namespace {
 
 constexpr std::chrono::seconds kWaitAtStart{10}, kActivationTimeout{10}, kActivationPause{1};
-/* Both are short, since a waiting call holds one of the network's threads. */
-constexpr std::chrono::seconds kWaitForGoal{1}, kWaitForTables{5};
+/* All are short, since a waiting call holds one of the network's threads. */
+constexpr std::chrono::seconds kWaitForGoal{1}, kWaitForCatchUp{2}, kWaitForTables{5};
 constexpr std::chrono::milliseconds kBuildPollPeriod{5};
 
 /* Adoption drops what the cluster does not know, so it must never meet another node's database. */
@@ -77,18 +78,20 @@ ClusterState stored_state(const TableOfContent &toc)
 LocalPeer::LocalPeer(TableOfContent &toc, consensus::Store &store, peer::Network &network,
 					 replication::Replication &replication)
 	: toc_(toc), store_(store), replication_(replication), revision_at_start_(store.state()->revision),
+	  jobs_(toc, store), steward_(store, network, toc.rules().transfer_method),
 	  adoption_(claimed_state(toc, store), [this](const auto &name, const auto &state) { adopt(name, state); }),
 	  activator_([this](const std::stop_token &stop) { activate_replicas(stop); })
 {
-	const auto open_storage = [&toc](const shard::ShardAddress &address) {
+	const auto open_storage = [&toc](const shard::ShardAddress &address, model::Stamp stamp) {
 		const auto found = toc.find(address.name);
-		return found && found->number() == address.collection ? found->replica_storage(address.shard) : nullptr;
+		return found && found->number() == address.collection ? found->replica_storage(address.shard, stamp) : nullptr;
 	};
 	replication_.start(open_storage, toc.make_probe());
 	store_.watch([this](const consensus::StatePtr &state) {
 		if (!collection::is_member(*state, toc_.peer_id())) /* a removed peer keeps what it has */
 			return;
 		replication_.see(state);
+		steward_.see(state);
 		adoption_.see(state);
 	});
 	serve(network);
@@ -119,12 +122,14 @@ void LocalPeer::adopt(const std::string &name, const ClusterState &state)
 	}
 	toc_.adopt_collection(name, state);
 	replication_.see_tables(name);
+	jobs_.see_tables(name);
 	const auto found = state.collections.find(name);
 	if (found == state.collections.end() ||
 		!collection::has_replica(found->second->shards, toc_.peer_id(), model::ReplicaState::kInitializing))
 		return;
 	const std::lock_guard lock(mutex_);
-	to_activate_[found->second->number] = name;
+	const model::CollectionMetadata &adopted = *found->second;
+	to_activate_[adopted.number] = {toc_.peer_id(), name, adopted.number, adopted.sharding.last_stamp};
 	has_tables_.notify_one();
 }
 
@@ -133,14 +138,14 @@ void LocalPeer::activate_replicas(const std::stop_token &stop)
 {
 	std::unique_lock lock(mutex_);
 	while (has_tables_.wait(lock, stop, [this] { return !to_activate_.empty(); }) && !stop.stop_requested()) {
-		const collection::ActivateReplicas change{toc_.peer_id(), to_activate_.begin()->second,
-												  to_activate_.begin()->first};
+		const collection::ActivateReplicas change = to_activate_.begin()->second;
 		lock.unlock();
 		try {
 			store_.change([&](ClusterState *state) { collection::apply_change(change, {}, state); },
 						  kActivationTimeout);
 			lock.lock();
-			to_activate_.erase(change.number);
+			if (to_activate_.at(change.number).last_stamp == change.last_stamp)
+				to_activate_.erase(change.number);
 		} catch (const std::exception &error) {
 			spdlog::debug("collection {}: its replicas here are not active yet: {}", change.name, error.what());
 			lock.lock();
@@ -161,6 +166,13 @@ void LocalPeer::serve(peer::Network &network)
 	});
 	network.serve(kQuotaUsageMethod, peer::Pool::kQuick,
 				  [this](std::string_view, const peer::Caller &) { return quota_usage().SerializeAsString(); });
+	network.serve(kTransfersMethod, peer::Pool::kQuick, [this](std::string_view name, const peer::Caller &) {
+		return transfers(std::string(name)).SerializeAsString();
+	});
+	network.serve(kCatchUpMethod, peer::Pool::kPeers, [this](std::string_view name, const peer::Caller &) {
+		catch_up_relays(std::string(name));
+		return std::string();
+	});
 	network.serve(kDependentsMethod, peer::Pool::kStorage,
 				  [this](std::string_view name, const peer::Caller &) { return dependent_object(std::string(name)); });
 	serve_shards(network,
@@ -219,6 +231,30 @@ bool LocalPeer::is_built(const progress::Goal &goal)
 		collection::has_replica(found->metadata()->shards, toc_.peer_id(), model::ReplicaState::kInitializing))
 		return false;
 	return !goal.has_field() || !found->lacks_field_index(goal.field());
+}
+
+void LocalPeer::catch_up_relays(const std::string &name)
+{
+	jobs_.catch_up(name, Clock::now() + kWaitForCatchUp);
+}
+
+progress::Transfers LocalPeer::transfers(const std::string &name)
+{
+	progress::Transfers answer;
+	const auto add = [&](model::RelayRoute route, model::PeerId peer, const std::string &comment) {
+		progress::Transfers::Transfer *transfer = answer.add_transfers();
+		transfer->set_shard(route.from);
+		transfer->set_to_shard(route.to);
+		transfer->set_to_peer(peer);
+		transfer->set_comment(comment);
+	};
+	const auto found = toc_.get(name);
+	for (const model::LocalShardInfo &shard : found->local_shards())
+		for (const auto &meter : replication_.transfers({found->number(), found->name(), shard.shard_id}))
+			add({shard.shard_id, shard.shard_id}, meter.first, comment_on(meter.second, shard.points_count));
+	for (const migration::RelayProgress &relay : jobs_.progress(found->name()))
+		add(relay.route, toc_.peer_id(), comment_on(relay));
+	return answer;
 }
 
 progress::QuotaUsage LocalPeer::quota_usage()

@@ -1,13 +1,16 @@
 /*
  * local_peer.h: this peer's duties in a cluster. It makes its tables follow the cluster's state,
- * activates its new replicas, and answers other peers.
+ * activates its new replicas, does its part of migrations, and answers other peers.
  *
  * All calls may come from any thread.
  */
 #pragma once
 
 #include "collection/adoption.h"
+#include "collection/metadata_change.h"
 #include "consensus/store.h"
+#include "migration/shard_jobs.h"
+#include "migration/steward.h"
 
 namespace vecext::collection {
 class Collection;
@@ -28,11 +31,14 @@ namespace progress {
 class Goal;
 class Progress;
 class QuotaUsage;
+class Transfers;
 }
 
 inline constexpr char kAppliedMethod[] = "Peers/Applied";
+inline constexpr char kCatchUpMethod[] = "Peers/CatchUp";
 inline constexpr char kDependentsMethod[] = "Peers/Dependents";
 inline constexpr char kQuotaUsageMethod[] = "Peers/QuotaUsage";
+inline constexpr char kTransfersMethod[] = "Peers/Transfers";
 
 /* The catalog as a state of the cluster. A single node's has no id, and all shards on this peer. */
 model::ClusterState stored_state(const collection::TableOfContent &toc);
@@ -50,6 +56,10 @@ public:
 	/* The answers of progress.proto. */
 	progress::Progress await(const progress::Goal &goal);
 	progress::QuotaUsage quota_usage();
+	progress::Transfers transfers(const std::string &name);
+
+	/* Peers/CatchUp: waits a moment for the relays into the shards that this peer leads. */
+	void catch_up_relays(const std::string &name);
 
 	/* Peers/Dependents: what keeps this peer from dropping the collection's views; "" for nothing. */
 	std::string dependent_object(const std::string &name);
@@ -73,8 +83,10 @@ private:
 
 	std::mutex mutex_;
 	std::condition_variable_any has_tables_;
-	std::map<uint64_t, std::string> to_activate_; /* collections, by number */
+	std::map<uint64_t, collection::ActivateReplicas> to_activate_; /* by the collection's number */
 
+	migration::ShardJobs jobs_;
+	migration::Steward steward_;
 	collection::Adoption adoption_; /* these two run threads that use the other members */
 	std::jthread activator_;
 };

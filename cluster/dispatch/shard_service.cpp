@@ -24,6 +24,8 @@ std::string serve_shard_read(const CollectionAt &find, ServedAs role, std::strin
 		return shard::encode_read_reply(served.result, served.points);
 	} catch (const shard::NotLeader &refusal) {
 		return shard::encode_not_leader(refusal);
+	} catch (const shard::Rerouted &refusal) {
+		return shard::encode_rerouted(refusal);
 	}
 }
 
@@ -37,6 +39,8 @@ std::string serve_shard_update(const CollectionAt &find, std::string_view bytes,
 		return shard::encode_update_reply(served.result, served.points);
 	} catch (const shard::NotLeader &refusal) {
 		return shard::encode_not_leader(refusal);
+	} catch (const shard::Rerouted &refusal) {
+		return shard::encode_rerouted(refusal);
 	}
 }
 

@@ -18,42 +18,18 @@
 #include <vector>
 
 #include "model/collection_config.h"
+#include "model/migration.h"
 #include "model/payload_index.h"
+#include "model/placement.h"
 #include "model/quota.h"
+#include "model/rebalance.h"
 
 namespace vecext::model {
 
-using PeerId = uint64_t;
-using ShardId = uint32_t;
 using Revision = uint64_t; /* of the consensus store; it grows with every change */
-
-/* Only active replicas are read or lead. */
-enum class ReplicaState : uint8_t {
-	kActive,       /* in sync: it has every acknowledged update */
-	kInitializing, /* its peer has not made the table yet; updates wait for it */
-	kDead,         /* it has missed an update */
-	kRecovery,     /* the leader repairs it */
-	kPartial,      /* it is nearly repaired; updates wait for it */
-};
-inline constexpr std::string_view kReplicaStateNames[] = {"Active", "Initializing", "Dead", "Recovery", "Partial"};
-
-constexpr std::string_view name_of(ReplicaState state)
-{
-	return kReplicaStateNames[static_cast<size_t>(state)];
-}
 
 /* How point ids map to shards. A collection keeps its ring, since another would move its points. */
 enum class RingVersion : uint8_t { kOriginal = 1, kQdrant = 2 };
-
-struct ShardPlacement {
-	std::map<PeerId, ReplicaState> replicas; /* empty after its only peer was removed by force */
-	PeerId leader = 0;                       /* takes the updates; meaningless without replicas */
-	uint64_t epoch = 1;                      /* grows when the leader changes */
-	std::set<PeerId> full_copies{};          /* recovering replicas that get all rows, not just a difference */
-	bool operator==(const ShardPlacement &) const = default;
-};
-
-using Placement = std::map<ShardId, ShardPlacement>;
 
 /* Columns ("v1") and index suffixes ("p3") are the same on every peer and are never reused. */
 struct VectorMetadata {
@@ -75,16 +51,20 @@ struct CollectionMetadata {
 	RingVersion ring = RingVersion::kQdrant;
 	Placement shards;
 	Revision revision = 0; /* of the last change of any member; the store sets it */
+	Sharding sharding{};
 };
 
 struct PeerMetadata {
-	std::string uri;      /* "http://host:6335/" */
-	uint64_t boot = 0;    /* starts so far; the address with the higher count is the newer */
-	std::string member;   /* its name in etcd */
-	std::string version;  /* of vecextd */
-	uint32_t level = 1;   /* the highest level of the peer protocol that it speaks */
-	bool joined = false;  /* its join is complete, so it may get shards */
-	bool leaving = false; /* its removal has begun, so it gets no shards */
+	std::string uri;          /* "http://host:6335/" */
+	uint64_t boot = 0;        /* starts so far; the address with the higher count is the newer */
+	std::string member;       /* its name in etcd */
+	std::string version;      /* of vecextd */
+	uint32_t level = 1;       /* the highest level of the peer protocol that it speaks */
+	bool joined = false;      /* its join is complete, so it may get shards */
+	bool leaving = false;     /* its removal has begun, so it gets no shards */
+	bool is_listener = false; /* storage.node_type; it gets shards only on request */
+
+	bool takes_shards() const { return joined && !leaving && !is_listener; }
 	bool operator==(const PeerMetadata &) const = default;
 };
 
@@ -96,7 +76,8 @@ struct ClusterState {
 	std::map<std::string, std::shared_ptr<const CollectionMetadata>> collections; /* by name */
 	std::map<std::string, std::string> aliases;                                   /* to names of collections */
 	std::map<std::string, std::shared_ptr<const JsonText>> metadata;              /* /cluster/metadata/keys */
-	std::optional<QuotaConfig> quota; /* unset: each peer uses its own settings */
+	std::optional<QuotaConfig> quota;     /* unset: each peer uses its own settings */
+	std::optional<Rebalance> rebalance{}; /* the last one */
 };
 
 } /* namespace vecext::model */

@@ -33,12 +33,31 @@ struct ClusterStatus {
 	std::map<std::string, SendFailures> send_failures; /* by URI */
 };
 
+/* A requested transfer, a repair, or a relay that is still copying. */
+struct TransferInfo {
+	ShardId shard = 0;
+	std::optional<ShardId> to_shard{}; /* of a relay */
+	PeerId from = 0, to = 0;
+	bool sync = true; /* the source stays */
+	TransferMethod method = TransferMethod::kWalDelta;
+	std::string comment{}; /* its progress; may be empty */
+};
+
 /* GET /collections/{c}/cluster */
 struct CollectionClusterInfo {
 	PeerId peer_id = 0;
 	Placement shards;
 	std::map<ShardId, uint64_t> local_points; /* of the shards that have a table here */
+	std::optional<Migration> migration{};
+	std::vector<TransferInfo> transfers{};
+
+	/* Qdrant's name for the state of a replica that exists. Beside kReplicaStateNames, it can be
+	 * "Resharding" or "ReshardingScaleDown". */
+	std::string_view shown_state(ShardId shard, PeerId peer) const;
 };
+
+/* Without comments. */
+std::vector<TransferInfo> transfers_of(const Placement &shards, const std::optional<Migration> &migration);
 
 struct PeerQuotaUsage {
 	QuotaUsage usage;

@@ -58,6 +58,11 @@ Error::Error(ErrorKind kind, const std::string &text)
 {
 }
 
+std::string bare_text(const Error &error)
+{
+	return error.what() + std::string_view(Error(error.kind(), "").what()).size();
+}
+
 Error wrong_input(const std::string &text)
 {
 	return Error(ErrorKind::kWrongInput, text);

@@ -50,6 +50,8 @@ private:
 	ErrorKind kind_;
 };
 
+std::string bare_text(const Error &error); /* without the prefix of its kind */
+
 Error wrong_input(const std::string &text);
 Error bad_request(const std::string &text);
 Error not_found(const std::string &text);

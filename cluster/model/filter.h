@@ -109,8 +109,15 @@ struct SliceCondition {
 	uint64_t total, index; /* index < total */
 };
 
+/* The hash ring of these shards gives the point to `shard`. No client can send it. */
+struct RingCondition {
+	uint8_t version = 0;          /* a RingVersion */
+	std::vector<uint32_t> shards; /* ascending; not empty */
+	uint32_t shard = 0;
+};
+
 using Condition = std::variant<FieldCondition, IsEmptyCondition, IsNullCondition, HasIdCondition, HasVectorCondition,
-							   NestedCondition, SliceCondition, std::shared_ptr<const Filter>>;
+							   NestedCondition, SliceCondition, RingCondition, std::shared_ptr<const Filter>>;
 
 struct MinShould {
 	std::vector<Condition> conditions;

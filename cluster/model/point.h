@@ -11,16 +11,10 @@
 
 #include "model/payload.h"
 #include "model/point_id.h"
+#include "model/shard_key.h"
 #include "model/vector.h"
 
 namespace vecext::model {
-
-using ShardKey = std::variant<std::string, uint64_t>;
-
-struct ShardKeySelector {
-	std::vector<ShardKey> keys;
-	std::optional<ShardKey> fallback;
-};
 
 struct Point {
 	PointId id;

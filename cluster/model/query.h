@@ -32,11 +32,19 @@ struct CallerPatience {
 	const std::atomic<bool> *gone = nullptr; /* set by another thread; outlives the call */
 };
 
+/* Of the routes below /collections/{c}/shards/{id}: the read sees all rows of this one shard. */
+struct ShardScope {
+	uint32_t shard = 0;
+	/* hash_ring_filter: only the points that belong to that shard; during a resharding, by its new ring. */
+	std::optional<uint32_t> expected_shard{};
+};
+
 struct ReadParams {
 	std::optional<ReadConsistency> consistency;
 	std::optional<uint64_t> timeout_seconds; /* the node's search_timeout_sec when unset */
 	CallerPatience patience;
 	std::string affinity{}; /* reads with the same token go to the same replicas; "" for none */
+	std::optional<ShardScope> scope{};
 };
 
 struct QuantizationSearchParams {

@@ -123,7 +123,7 @@ std::vector<Address> decode_book(const std::string &text)
 std::string bare_text(const std::exception &error)
 {
 	const auto *ours = dynamic_cast<const model::Error *>(&error);
-	return error.what() + (ours ? std::strlen(model::Error(ours->kind(), "").what()) : 0);
+	return ours ? model::bare_text(*ours) : error.what();
 }
 
 std::string encode_answer(std::string answer)
@@ -136,7 +136,7 @@ std::string encode_error(const model::Error &error)
 {
 	HandlerError message;
 	message.set_kind(static_cast<uint32_t>(error.kind()));
-	message.set_text(bare_text(error));
+	message.set_text(model::bare_text(error));
 	if (error.retry_after_seconds)
 		message.set_retry_after_seconds(*error.retry_after_seconds);
 	return message.SerializeAsString() + kErrorMark;

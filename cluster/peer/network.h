@@ -23,7 +23,7 @@ using Deadline = rpc::Deadline;
 
 /* The levels of the peer protocol that a version speaks. Two peers need one in common. */
 struct Levels {
-	uint32_t lowest = 2, highest = 2;
+	uint32_t lowest = 3, highest = 3;
 };
 
 struct NetworkOptions {
@@ -150,6 +150,10 @@ public:
 	/* The time since the peer last answered a greeting or a call, or since its address became known.
 	 * It reaches ping_period for a healthy peer. A day for a peer without an address. */
 	std::chrono::milliseconds silence(PeerId peer) const;
+	bool is_silent(PeerId peer) const
+	{
+		return peer != options().peer_id && silence(peer) >= options().silence_timeout;
+	}
 
 	std::map<std::string, model::SendFailures> send_failures() const; /* by URI */
 

@@ -14,16 +14,13 @@ struct Knowledge {
 	model::ShardPlacement placement{};
 	uint32_t write_consistency_factor = 1;
 	Status own{};
-	unsigned clients = 0; /* that are waiting */
+	bool is_listener = false; /* this peer wants to serve no client */
+	unsigned clients = 0;     /* that are waiting */
 	Time now{};
 	Time wake_at = Time::max();
 	uint64_t calls = 0;
 
-	bool is_active(PeerId peer) const
-	{
-		const auto found = placement.replicas.find(peer);
-		return found != placement.replicas.end() && found->second == model::ReplicaState::kActive;
-	}
+	bool is_active(PeerId peer) const { return placement.has(peer, model::ReplicaState::kActive); }
 
 	uint64_t last_operation() const { return own.history.last().operation; }
 
@@ -35,7 +32,10 @@ struct Knowledge {
 		return time <= now;
 	}
 
-	Call new_call(PeerId peer, Request::Kind kind) { return {peer, ++calls, {kind, placement.epoch}}; }
+	Call new_call(PeerId peer, Request::Kind kind)
+	{
+		return {peer, ++calls, {.kind = kind, .epoch = placement.epoch, .table = placement.table_of(peer)}};
+	}
 };
 
 } /* namespace vecext::replica */

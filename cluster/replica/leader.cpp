@@ -9,7 +9,7 @@ using model::ReplicaState;
 
 namespace {
 
-constexpr std::chrono::seconds kTimeToTakeOver{3};
+constexpr std::chrono::seconds kTimeToTakeOver{3}, kLookAtBuild{1};
 
 /* An initializing replica activates itself, so it must not miss an acknowledged update either. */
 bool is_member_state(ReplicaState state)
@@ -34,8 +34,10 @@ void Leader::see_placement()
 		if (replica.first == known_.self)
 			continue;
 		Follower &follower = followers_[replica.first];
-		if (replica.second == ReplicaState::kDead && follower.state != ReplicaState::kDead)
+		const model::Stamp table = known_.placement.table_of(replica.first);
+		if ((replica.second == ReplicaState::kDead && follower.state != ReplicaState::kDead) || table != follower.table)
 			follower = {};
+		follower.table = table;
 		follower.state = replica.second;
 	}
 }
@@ -58,6 +60,9 @@ void Leader::answered(const Call &call, const Reply &reply)
 	follower->status = reply.status;
 	follower->token = reply.token;
 	follower->over_quota = reply.over_quota;
+	follower->standing = reply.standing;
+	follower->has_answered = true;
+	follower->gets_full_copy = needs_full_copy(reply.status);
 	follower->confirmed_round = follower->round_at_call;
 	follower->is_close = has(*follower, follower->operation_at_call);
 	/* A replica that cannot write can still repeat its promise. */
@@ -82,6 +87,7 @@ void Leader::failed(const Call &call, const Failure &failure)
 		return;
 	if (follower->state == ReplicaState::kDead) {
 		*follower = {}; /* it asks again */
+		follower->table = call.request.table;
 		return;
 	}
 	follower->pace = {};
@@ -94,8 +100,15 @@ void Leader::failed(const Call &call, const Failure &failure)
 
 void Leader::asked_to_recover(PeerId peer)
 {
-	if (const auto found = followers_.find(peer); found != followers_.end())
-		found->second.wants_repair = true;
+	const auto found = followers_.find(peer);
+	if (found == followers_.end())
+		return;
+	Follower &follower = found->second;
+	follower.has_asked = true;
+	/* The target of a transfer was busy until it had its table. */
+	if (follower.state == ReplicaState::kRecovery && !follower.has_answered &&
+		follower.evidence.last().kind == Failure::kBusy)
+		follower.evidence = {};
 }
 
 /* ---- where the followers are ---- */
@@ -142,7 +155,9 @@ bool Leader::takes_updates() const
 {
 	const auto holds_updates = [](const auto &entry) {
 		const Follower &follower = entry.second;
-		return follower.is_awaited() ? follower.is_lost : follower.pace.holds_updates();
+		if (follower.is_awaited())
+			return follower.is_lost;
+		return follower.standing != Standing::kListening && follower.pace.holds_updates();
 	};
 	return has_settled_ && !outbox_.is_full() && !has_too_few_members() &&
 		   std::ranges::none_of(followers_, holds_updates);
@@ -184,6 +199,8 @@ void Leader::advance(std::vector<Call> *calls)
 			continue;
 		if (std::optional<Call> call = next_call(entry.first, follower)) {
 			follower.call = call->id;
+			follower.has_asked = false;
+			follower.next_look = known_.now + kLookAtBuild;
 			follower.round_at_call = round_;
 			follower.operation_at_call = known_.last_operation();
 			calls->push_back(*std::move(call));
@@ -193,7 +210,7 @@ void Leader::advance(std::vector<Call> *calls)
 
 std::optional<Call> Leader::next_call(PeerId peer, Follower &follower)
 {
-	if (follower.state == ReplicaState::kDead && (!follower.wants_repair || follower.status))
+	if (follower.state == ReplicaState::kDead && (!follower.has_asked || follower.status))
 		return std::nullopt;
 	if (!follower.status)
 		return known_.new_call(peer, Request::kPromise);
@@ -213,7 +230,7 @@ std::optional<Call> Leader::next_call(PeerId peer, Follower &follower)
 			changes = outbox_.after(status.history.last().operation);
 		if (changes.empty())
 			return repair_call(peer, follower, status);
-	} else if (follower.confirmed_round == round_ && follower.evidence.empty()) {
+	} else if (follower.confirmed_round == round_ && follower.evidence.empty() && !is_look_due(follower)) {
 		return std::nullopt;
 	}
 	Call call = known_.new_call(peer, Request::kAppend);
@@ -221,6 +238,12 @@ std::optional<Call> Leader::next_call(PeerId peer, Follower &follower)
 	call.request.changes = std::move(changes);
 	call.request.acknowledged = acknowledged_;
 	return call;
+}
+
+/* A target that dies while it builds its indexes stops asking. */
+bool Leader::is_look_due(const Follower &follower)
+{
+	return follower.has_asked || (follower.standing == Standing::kIndexing && known_.is_due(follower.next_look));
 }
 
 /* An awaited replica may lead at any moment, so it must never be left half repaired. */
@@ -252,7 +275,10 @@ size_t Leader::members() const
 
 size_t Leader::fewest_members() const
 {
-	return std::min<size_t>(known_.write_consistency_factor, known_.placement.replicas.size());
+	const model::ShardPlacement &placement = known_.placement;
+	const size_t replicas =
+		std::ranges::count_if(placement.replicas, [&](const auto &replica) { return placement.lasts(replica.first); });
+	return std::min<size_t>(known_.write_consistency_factor, replicas);
 }
 
 /* A member that is too far behind must leave in any case, since only then can it be repaired. */
@@ -290,9 +316,12 @@ std::optional<Proposal> Leader::proposal() const
 	for (const auto &entry : followers_)
 		if (entry.second.is_lost && may_evict(entry.second))
 			return change_of(entry.first, ReplicaState::kDead, entry.second.evidence.last().text);
-	for (const auto &entry : followers_)
-		if (std::optional<Proposal> change = promotion(entry.first, entry.second))
-			return change;
+	/* A new repair may have to wait for those that run, so it must not stand in their way. */
+	for (const bool is_dead : {false, true})
+		for (const auto &entry : followers_)
+			if ((entry.second.state == ReplicaState::kDead) == is_dead)
+				if (std::optional<Proposal> change = promotion(entry.first, entry.second))
+					return change;
 	return std::nullopt;
 }
 
@@ -307,21 +336,48 @@ std::optional<Proposal> Leader::promotion(PeerId peer, const Follower &follower)
 		change.to.full_copies.insert(peer);
 		return change;
 	}
-	if (follower.state == ReplicaState::kRecovery && (follower.is_close || has(follower, known_.last_operation())) &&
-		follower.evidence.empty())
-		return change_of(peer, ReplicaState::kPartial, "it has nearly caught up");
+	if (follower.state == ReplicaState::kRecovery || follower.state == ReplicaState::kListener)
+		return end_of_repair(peer, follower);
 	if (follower.state == ReplicaState::kPartial &&
 		has(follower, has_settled_ ? acknowledged_ : known_.last_operation()))
 		return change_of(peer, ReplicaState::kActive, "it has every acknowledged update");
+	if (follower.state == ReplicaState::kActive && follower.standing == Standing::kListening && has_settled_ &&
+		may_evict(follower))
+		return change_of(peer, ReplicaState::kListener, "its peer is a listener");
+	return std::nullopt;
+}
+
+std::optional<Proposal> Leader::end_of_repair(PeerId peer, const Follower &follower) const
+{
+	const bool is_repaired = follower.state == ReplicaState::kRecovery;
+	if (is_repaired && follower.gets_full_copy && !known_.placement.full_copies.contains(peer)) {
+		Proposal change = change_of(peer, follower.state, "it gets a full copy");
+		change.to.full_copies.insert(peer);
+		return change;
+	}
+	if ((!follower.is_close && !has(follower, known_.last_operation())) || !follower.evidence.empty())
+		return std::nullopt;
+	if (follower.standing == Standing::kReady)
+		return change_of(peer, ReplicaState::kPartial, "it has nearly caught up");
+	if (follower.standing == Standing::kListening && is_repaired)
+		return change_of(peer, ReplicaState::kListener, "it has caught up, and its peer is a listener");
 	return std::nullopt;
 }
 
 Proposal Leader::change_of(PeerId peer, ReplicaState state, std::string reason) const
 {
 	Proposal change{known_.placement, known_.placement, std::move(reason)};
-	change.to.replicas[peer] = state;
-	if (state != ReplicaState::kPartial)
-		change.to.full_copies.erase(peer);
+	model::ShardPlacement &to = change.to;
+	if (state == ReplicaState::kDead && to.transfers.contains(peer))
+		to.fail_transfer(peer);
+	else if (state == ReplicaState::kDead || state == ReplicaState::kListener)
+		to.set_aside(peer, state);
+	else
+		to.replicas[peer] = state;
+	if (state == ReplicaState::kActive || state == ReplicaState::kListener) {
+		to.full_copies.erase(peer);
+		to.complete_transfer(peer);
+	}
 	return change;
 }
 

@@ -58,8 +58,13 @@ private:
 		Evidence evidence;
 		bool is_lost = false;          /* to be evicted */
 		Time next_fetch = Time::min(); /* it is too far ahead for a patch, and should take over until then */
-		bool wants_repair = false;     /* while it is dead */
-		bool is_close = false;         /* its last reply had all that was committed before the call */
+		bool has_asked = false;        /* for a repair or another look, since the last call */
+		Time next_look = Time::min();
+		bool has_answered = false;
+		bool gets_full_copy = false; /* by its last reply */
+		model::Stamp table = 0;
+		Standing standing = Standing::kReady;
+		bool is_close = false; /* its last reply had all that was committed before the call */
 		uint64_t needs_journal_after = UINT64_MAX;
 		RepairPace pace;
 		std::string over_quota; /* from its last reply */
@@ -74,6 +79,7 @@ private:
 	bool needs_full_copy(const Status &status) const;
 	void acknowledge();
 	std::optional<Call> next_call(PeerId peer, Follower &follower);
+	bool is_look_due(const Follower &follower);
 	std::optional<Call> repair_call(PeerId peer, Follower &follower, Status status);
 
 	size_t members() const;
@@ -82,6 +88,7 @@ private:
 	std::string need_for(PeerId peer, const std::string &problem) const;
 	Proposal change_of(PeerId peer, model::ReplicaState state, std::string reason) const;
 	std::optional<Proposal> promotion(PeerId peer, const Follower &follower) const;
+	std::optional<Proposal> end_of_repair(PeerId peer, const Follower &follower) const;
 
 	Knowledge &known_;
 	std::map<PeerId, Follower> followers_;

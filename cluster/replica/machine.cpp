@@ -190,10 +190,12 @@ std::optional<Call> Machine::next_plea()
 	if (leader_) {
 		if (const std::optional<PeerId> peer = leader_->better_leader())
 			return known_.new_call(*peer, Request::kTakeOver);
-		return std::exchange(resigns_, false) || !is_in_sync() ? plea_for_takeover() : std::nullopt;
+		const bool gives_way = std::exchange(resigns_, false) || !is_in_sync() || known_.is_listener;
+		return gives_way ? plea_for_takeover() : std::nullopt;
 	}
 	const ReplicaState state = state_in(known_.placement, known_.self);
-	if (state == ReplicaState::kActive || state == ReplicaState::kInitializing || !is_certain_)
+	const ReplicaState goal = known_.is_listener ? ReplicaState::kListener : ReplicaState::kActive;
+	if (state == goal || state == ReplicaState::kInitializing || !is_certain_)
 		return std::nullopt;
 	const bool has_leader = known_.is_active(known_.placement.leader);
 	if (!has_leader || leader_failures_.is_conclusive())

@@ -33,6 +33,7 @@ public:
 	/* ---- events ---- */
 
 	void set_time(Time now) { known_.now = now; }
+	void become_listener() { known_.is_listener = true; }
 
 	/* Placements may be skipped, but never go back, even across a restart. */
 	void see(const model::ShardPlacement &placement, uint32_t write_consistency_factor);

@@ -21,7 +21,7 @@ struct Request {
 		kRepair,
 		kFetch, /* asks for a patch that brings the leader up to this replica */
 		/* From any replica to a Machine. Their replies are empty. */
-		kRecover,  /* asks the leader to repair the caller */
+		kRecover,  /* asks the leader to repair the caller, or to look at its standing again */
 		kTakeOver, /* asks a follower to replace the leader of `epoch` */
 	};
 
@@ -33,16 +33,21 @@ struct Request {
 	Patch patch{};                 /* kRepair */
 	uint64_t token = 0;            /* kRepair: from the replica's last reply */
 	History history{};             /* kFetch: the leader's */
+	model::Stamp table = 0;        /* of the replica that it is meant for */
 
 	bool is_for_acceptor() const { return kind <= kFetch; }
 };
+
+/* Whether a replica that has all rows may serve. */
+enum class Standing : uint8_t { kReady, kIndexing, kListening };
 
 /* A request that does not fit is ignored. The status shows why: a higher epoch, a gap, or another history. */
 struct Reply {
 	Status status{};
 	uint64_t token = 0;
-	Patch patch{};            /* kFetch; it has a body only if it completes */
-	std::string over_quota{}; /* the error for updates that add data, if any; the driver sets it */
+	Patch patch{};                        /* kFetch; it has a body only if it completes */
+	std::string over_quota{};             /* the error for updates that add data, if any; the driver sets it */
+	Standing standing = Standing::kReady; /* likewise */
 };
 
 /* Why a call has no reply. The request may have been carried out. */

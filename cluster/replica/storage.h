@@ -45,6 +45,7 @@ struct Patch {
 	Position from{};        /* the target's position that it was made for */
 	bool completes = false; /* the target will be whole */
 	Bytes body{};
+	uint64_t rows = 0; /* that it covers; only its source knows */
 };
 
 class Storage {

@@ -94,6 +94,7 @@ std::string encode_request(const AddressedRequest &addressed)
 	message.set_acknowledged(request.acknowledged);
 	put(request.patch, message.mutable_patch());
 	message.set_token(request.token);
+	message.set_table(request.table);
 	put(request.history, message.mutable_history());
 	return message.SerializeAsString();
 }
@@ -108,7 +109,8 @@ AddressedRequest decode_request(std::string_view bytes)
 							 .acknowledged = message.acknowledged(),
 							 .patch = take_patch(message.mutable_patch()),
 							 .token = message.token(),
-							 .history = history_from(message.history())};
+							 .history = history_from(message.history()),
+							 .table = message.table()};
 	replica::Position last = request.previous;
 	for (pb::Change &change : *message.mutable_changes()) {
 		const replica::Position next = position_from(change.position());
@@ -130,6 +132,7 @@ std::string encode_reply(const replica::Reply &reply)
 	message.set_wanted(reply.status.wanted);
 	message.set_token(reply.token);
 	message.set_over_quota(reply.over_quota);
+	message.set_standing(static_cast<uint32_t>(reply.standing));
 	put(reply.patch, message.mutable_patch());
 	return message.SerializeAsString();
 }
@@ -139,7 +142,10 @@ replica::Reply decode_reply(std::string_view bytes)
 	auto message = parsed<pb::Reply>(bytes);
 	replica::Status status{message.promised(), history_from(message.history()), message.backlog(), message.is_copying(),
 						   message.wanted()};
-	return {std::move(status), message.token(), take_patch(message.mutable_patch()), message.over_quota()};
+	require_of_message(message.standing() <= static_cast<uint32_t>(replica::Standing::kListening),
+					   "has an unknown standing");
+	return {std::move(status), message.token(), take_patch(message.mutable_patch()), message.over_quota(),
+			static_cast<replica::Standing>(message.standing())};
 }
 
 } /* namespace vecext::replication */

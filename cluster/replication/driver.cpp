@@ -23,23 +23,53 @@ uint64_t random_token()
 	return std::uniform_int_distribution<uint64_t>()(random);
 }
 
+bool is_filled(const model::ShardPlacement &placement, model::PeerId peer)
+{
+	return placement.has(peer, model::ReplicaState::kRecovery) || placement.has(peer, model::ReplicaState::kPartial);
+}
+
 } /* namespace */
 
-Driver::Driver(const Services &services, shard::ShardAddress address, std::shared_ptr<shard::ReplicaStorage> storage)
+Driver::Driver(const Services &services, shard::ShardAddress address, model::Stamp table,
+			   std::shared_ptr<shard::ReplicaStorage> storage)
 	: services_(services), address_(std::move(address)),
 	  title_(fmt::format("shard {} of collection `{}`", address_.shard, address_.name)),
-	  self_(services.network.options().peer_id), storage_(std::move(storage)), acceptor_(*storage_, random_token()),
-	  machine_(self_)
+	  self_(services.network.options().peer_id), table_(table), storage_(std::move(storage)),
+	  acceptor_(*storage_, random_token()), machine_(self_)
 {
+	if (services.options.is_listener)
+		machine_.become_listener();
 }
 
 void Driver::see(const model::ShardPlacement &placement, uint32_t write_consistency_factor)
 {
 	tell([&] {
-		is_alone_ = placement.replicas.size() == 1;
+		is_alone_ = placement.replicas.size() - placement.transfers.size() <= 1;
 		log_changes(machine_.placement(), placement);
+		const model::ShardPlacement &before = machine_.placement();
+		if (placement.routing != before.routing)
+			updates_before_routing_ = updates_begun_;
+		std::erase_if(meters_, [&](const auto &meter) {
+			return !is_filled(placement, meter.first) ||
+				   placement.table_of(meter.first) != before.table_of(meter.first);
+		});
 		machine_.see(placement, write_consistency_factor);
 	});
+}
+
+void Driver::retire(const model::ShardPlacement &placement)
+{
+	tell([&] {
+		is_closed_ = true;
+		is_in_sync_ = false;
+		machine_.see(placement, 1);
+	});
+}
+
+std::map<model::PeerId, TransferMeter> Driver::transfers()
+{
+	const std::lock_guard lock(mutex_);
+	return machine_.placement().leader == self_ ? meters_ : std::map<model::PeerId, TransferMeter>();
 }
 
 void Driver::close(const model::Error &why)
@@ -64,7 +94,16 @@ void Driver::log_changes(const model::ShardPlacement &before, const model::Shard
 								   : fmt::format("the log of peer {} has the reason", after.leader);
 	if (after.epoch != before.epoch)
 		spdlog::info("{}: peer {} leads epoch {}: {}", title_, after.leader, after.epoch,
-					 after.replicas.contains(before.leader) ? reason : "the last leader's peer was removed");
+					 after.replicas.contains(before.leader) ? reason : "the last leader's replica was dropped");
+	for (const auto &transfer : after.transfers)
+		if (!before.transfers.contains(transfer.first))
+			spdlog::info("{}: a {} from peer {} to peer {} begins, by {}", title_,
+						 transfer.second.keeps_source ? "copy" : "move", transfer.second.from, transfer.first,
+						 name_of(transfer.second.method));
+	for (const auto &replica : before.replicas)
+		if (!after.replicas.contains(replica.first))
+			spdlog::info("{}: the replica on peer {} is dropped{}", title_, replica.first,
+						 after == last_proposal_.to ? ": " + reason : "");
 	for (const auto &[peer, state] : after.replicas) {
 		const auto old = before.replicas.find(peer);
 		const bool is_dead = state == model::ReplicaState::kDead;
@@ -84,7 +123,7 @@ void Driver::advance()
 	if (is_closed_)
 		return;
 	replica::Actions actions = machine_.advance();
-	is_in_sync_ = machine_.is_in_sync();
+	is_in_sync_ = machine_.is_in_sync() && machine_.placement().is_readable(self_);
 	for (Call &call : actions.calls)
 		start(std::move(call));
 	if (actions.proposal) {
@@ -125,7 +164,14 @@ void Driver::carry_out(Call call, replica::Time since)
 		spdlog::debug("{}: a call to peer {} failed: {}", title_, call.peer, failure->text);
 		tell([&] { machine_.failed(call, *failure); });
 	} else {
-		tell([&] { machine_.answered(call, std::get<replica::Reply>(outcome)); });
+		const auto &reply = std::get<replica::Reply>(outcome);
+		tell([&] {
+			const model::ShardPlacement &placement = machine_.placement();
+			if (call.request.is_for_acceptor() && is_filled(placement, call.peer) &&
+				call.request.table == placement.table_of(call.peer))
+				meters_.try_emplace(call.peer, since).first->second.note(call.request, reply);
+			machine_.answered(call, reply);
+		});
 	}
 }
 
@@ -146,7 +192,7 @@ Outcome Driver::outcome_of(Call *call, replica::Time since)
 std::optional<Failure> Driver::prepare(Call *call)
 {
 	try {
-		if (call->request.kind == Request::kRecover && !(services_.recovers && storage_->has_room()))
+		if (call->request.kind == Request::kRecover && !(services_.options.recovers && storage_->has_room()))
 			return Failure{Failure::kUnsent, "this peer is in recovery mode or has no room for a repair"};
 		return acceptor_.add_patch(call);
 	} catch (const std::exception &error) {
@@ -160,15 +206,18 @@ std::optional<Failure> Driver::prepare(Call *call)
 
 replica::Reply Driver::serve(const Request &request, model::PeerId caller)
 {
+	if (request.is_for_acceptor() && request.table != table_)
+		throw model::Error(model::ErrorKind::kUnavailable, title_ + " has another table here than the caller knows");
 	if (request.is_for_acceptor())
 		return accept(request);
 	if (request.kind == Request::kRecover)
 		tell([&] { machine_.asked_to_recover(caller); });
 	else if (storage_->has_room())
 		tell([&] {
-			const char *why =
-				caller == machine_.placement().leader ? "resigned" : "needs a repair and cannot reach the leader";
-			machine_.asked_to_take_over(request.epoch, fmt::format("peer {} {}", caller, why));
+			const bool resigns = caller == machine_.placement().leader;
+			const char *why = resigns ? "resigned" : "needs a repair and cannot reach the leader";
+			if (!resigns || !services_.options.is_listener) /* or two listeners would hand over for ever */
+				machine_.asked_to_take_over(request.epoch, fmt::format("peer {} {}", caller, why));
 		});
 	return {};
 }
@@ -181,6 +230,7 @@ replica::Reply Driver::accept(const Request &request)
 	try {
 		replica::Reply reply = acceptor_.answer(request);
 		reply.over_quota = storage_->over_quota();
+		reply.standing = standing_after(request, reply.status);
 		if (request.epoch > 0) /* otherwise the machine has only loaded the status */
 			is_broken_ = false;
 		tell([&] { machine_.stored(reply.status); });
@@ -191,6 +241,16 @@ replica::Reply Driver::accept(const Request &request)
 		tell([this] { machine_.doubt_storage(); });
 		throw;
 	}
+}
+
+/* A new table is whole too, while it is still empty. So only rows from the leader start the build. */
+replica::Standing Driver::standing_after(const Request &request, const replica::Status &status)
+{
+	if (storage_->is_indexed())
+		return services_.options.is_listener ? replica::Standing::kListening : replica::Standing::kReady;
+	if (status.is_whole() && (request.kind == Request::kAppend || request.kind == Request::kRepair))
+		storage_->build_indexes();
+	return replica::Standing::kIndexing;
 }
 
 } /* namespace vecext::replication */

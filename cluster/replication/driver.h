@@ -11,7 +11,9 @@
 #include "replica/machine.h"
 #include "replication/courier.h"
 #include "replication/database_watch.h"
+#include "replication/options.h"
 #include "replication/proposals.h"
+#include "replication/transfer_meter.h"
 #include "shard/replica_storage.h"
 
 namespace vecext::replication {
@@ -22,18 +24,23 @@ struct Services {
 	Scheduler &scheduler;
 	Proposals &proposals;
 	const DatabaseWatch &database;
-	bool recovers = true; /* dead replicas ask for their repair */
+	const Options &options;
 };
 
 class Driver : public std::enable_shared_from_this<Driver> {
 public:
-	Driver(const Services &services, shard::ShardAddress address, std::shared_ptr<shard::ReplicaStorage> storage);
+	Driver(const Services &services, shard::ShardAddress address, model::Stamp table,
+		   std::shared_ptr<shard::ReplicaStorage> storage);
+
+	model::Stamp table() const { return table_; }
 
 	/* These never wait. After close(), clients get `why` and no more work begins. */
 	void see(const model::ShardPlacement &placement, uint32_t write_consistency_factor);
 	void close(const model::Error &why);
+	void retire(const model::ShardPlacement &placement); /* which lacks this table; clients get NotLeader */
 	void resign();
 	bool is_readable() const { return is_in_sync_ && (is_alone_ || is_healthy()); }
+	std::map<model::PeerId, TransferMeter> transfers(); /* that this replica feeds */
 
 	/* A request of another replica. Throws the storage's errors. */
 	replica::Reply serve(const replica::Request &request, model::PeerId caller);
@@ -41,6 +48,7 @@ public:
 	/* As in shard::LocalReplicas; driver_clients.cpp. */
 	shard::UpdateOutcome update(const shard::LeaderCall &call, const shard::UpdateRequest &request);
 	void read_confirmed(const shard::LeaderCall &call, const std::function<void()> &read);
+	void replace_rows(const shard::LeaderCall &call, const std::function<void(uint64_t)> &replace);
 
 private:
 	class Client;
@@ -67,14 +75,19 @@ private:
 	Outcome outcome_of(replica::Call *call, replica::Time since);
 	replica::Reply accept(const replica::Request &request);
 
+	replica::Standing standing_after(const replica::Request &request, const replica::Status &status);
+
+	using Statement = std::function<shard::Executed()>;
+	using Turn = std::unique_lock<std::timed_mutex>;
+	Turn take_turn(Client &client);
 	std::optional<shard::Executed> execute_next(Client &client, const shard::UpdateRequest &request);
-	shard::Executed execute(const shard::UpdateRequest &request, const shard::Leadership &leadership,
-							postgres::Deadline deadline);
+	shard::Executed execute(Client &client, const Statement &statement);
 
 	const Services services_;
 	const shard::ShardAddress address_;
 	const std::string title_; /* "shard 0 of collection `c`" */
 	const model::PeerId self_;
+	const model::Stamp table_;
 	const std::shared_ptr<shard::ReplicaStorage> storage_;
 
 	std::timed_mutex turn_; /* for a call of the storage and its report to the machine */
@@ -86,6 +99,8 @@ private:
 	replica::Proposal last_proposal_;
 	replica::Time timer_ = replica::Time::max();
 	uint64_t updates_begun_ = 0, updates_ended_ = 0;
+	uint64_t updates_before_routing_ = 0; /* that had begun when the routing last changed */
+	std::map<model::PeerId, TransferMeter> meters_;
 	std::exception_ptr closing_error_;
 
 	std::atomic<bool> is_closed_ = false, is_in_sync_ = false, is_alone_ = false;

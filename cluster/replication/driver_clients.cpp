@@ -64,11 +64,23 @@ public:
 		const auto is_decided = [&] {
 			const uint64_t known = machine_.placement().epoch;
 			const bool is_candidate = takes_over && known == call.epoch && machine_.role() == replica::Role::kFollowing;
-			return driver_.is_closed_ || (known >= call.epoch && !is_candidate);
+			const bool is_informed = known >= call.epoch && machine_.placement().routing >= call.routing;
+			return driver_.is_closed_ || (is_informed && !is_candidate);
 		};
 		const replica::Time until = since_ + (takes_over ? kWaitForTakeover : kWaitForEpoch);
 		driver_.changed_.wait_until(lock_, std::min(until, deadline.time), is_decided);
-		epoch = machine_.placement().epoch;
+		epoch = call.is_pinned ? call.epoch : machine_.placement().epoch;
+		routing_ = call.routing;
+		if (machine_.placement().routing < routing_)
+			throw shard::NotLeader(
+				fmt::format("peer {} has not heard of the last change of {}", driver_.self_, driver_.title_), false);
+	}
+
+	bool is_misrouted() const { return machine_.placement().routing != routing_; }
+
+	shard::Rerouted rerouted() const
+	{
+		return shard::Rerouted(fmt::format("the points of {} are being moved", driver_.title_));
 	}
 
 	/* After a fault of the own storage. Throws NotLeader if a member takes over soon, so that the
@@ -144,6 +156,7 @@ private:
 	Driver &driver_;
 	replica::Machine &machine_;
 	const replica::Time since_ = Clock::now();
+	model::Stamp routing_ = 0;
 	std::unique_lock<std::mutex> lock_;
 };
 
@@ -169,65 +182,105 @@ shard::UpdateOutcome Driver::update(const shard::LeaderCall &call, const shard::
 	}
 }
 
-/* Unset if its turn did not come in time. */
-std::optional<shard::Executed> Driver::execute_next(Client &client, const shard::UpdateRequest &request)
+/* Returns with the turn while this replica takes updates, or without it at the deadline. */
+Driver::Turn Driver::take_turn(Client &client)
 {
 	while (client.wait([this] { return machine_.takes_updates() || machine_.has_too_few_members(); })) {
 		if (machine_.has_too_few_members())
 			throw client.error(ErrorKind::kInternal, "it has fewer active replicas than write_consistency_factor");
-		if (storage_->adds_data(request.operation))
-			client.require_room();
-		std::unique_lock turn(turn_, std::defer_lock);
-		client.unlocked([&] { turn = std::unique_lock(turn_, client.deadline.time); });
+		Turn turn;
+		client.unlocked([&] { turn = Turn(turn_, client.deadline.time); });
 		if (!turn || client.deadline.is_over())
 			break;
-		if (!machine_.leads(client.epoch) || !machine_.takes_updates())
-			continue;
-		const shard::Leadership leadership{client.epoch, machine_.journal_needed_after(),
-										   machine_.placement().replicas.size() > 1};
-		updates_begun_++;
-		try {
-			shard::Executed executed;
-			client.unlocked([&] { executed = execute(request, leadership, client.deadline); });
-			return executed;
-		} catch (const model::Error &error) {
-			turn.unlock();
-			client.has_written = true; /* perhaps */
-			if (is_fault_of_storage(error))
-				client.hand_over();
-			throw;
-		}
+		if (machine_.leads(client.epoch) && machine_.takes_updates())
+			return turn;
 	}
-	return std::nullopt;
+	return {};
+}
+
+/* Unset if its turn did not come in time. A misrouted request may repeat one that was applied
+ * before the change. It must not be applied again by its new route. */
+std::optional<shard::Executed> Driver::execute_next(Client &client, const shard::UpdateRequest &request)
+{
+	if (storage_->adds_data(request.operation) &&
+		client.wait([this] { return machine_.role() == replica::Role::kLeading; }))
+		client.require_room();
+	Turn turn = take_turn(client);
+	if (!turn)
+		return std::nullopt;
+	const bool is_misrouted = client.is_misrouted();
+	const shard::Leadership leadership{client.epoch, machine_.journal_needed_after(),
+									   machine_.placement().replicas.size() > 1};
+	shard::Executed executed;
+	try {
+		executed = execute(client, [&] {
+			return is_misrouted ? shard::Executed{storage_->recall(request.id)}
+								: storage_->execute(request, leadership, client.deadline);
+		});
+	} catch (const model::Error &error) {
+		turn.unlock();
+		client.has_written = true; /* perhaps */
+		if (is_fault_of_storage(error))
+			client.hand_over();
+		throw;
+	}
+	if (is_misrouted && !executed.outcome.operation)
+		throw client.rerouted();
+	return executed;
 }
 
 /* With the turn held. */
-shard::Executed Driver::execute(const shard::UpdateRequest &request, const shard::Leadership &leadership,
-								postgres::Deadline deadline)
+shard::Executed Driver::execute(Client &client, const Statement &statement)
 {
-	try {
-		shard::Executed executed = storage_->execute(request, leadership, deadline);
-		const replica::Status status = storage_->status();
-		tell([&] {
-			updates_ended_ = updates_begun_;
-			machine_.stored(status, std::exchange(executed.change, std::nullopt));
-		});
-		return executed;
-	} catch (...) {
-		tell([this] {
-			updates_ended_ = updates_begun_;
-			machine_.doubt_storage();
-		});
-		throw;
-	}
+	shard::Executed executed;
+	updates_begun_++;
+	client.unlocked([&] {
+		try {
+			executed = statement();
+			const replica::Status status = storage_->status();
+			tell([&] {
+				updates_ended_ = updates_begun_;
+				machine_.stored(status, std::exchange(executed.change, std::nullopt));
+			});
+		} catch (...) {
+			tell([this] {
+				updates_ended_ = updates_begun_;
+				machine_.doubt_storage();
+			});
+			throw;
+		}
+	});
+	return executed;
 }
 
+void Driver::replace_rows(const shard::LeaderCall &call, const std::function<void(uint64_t)> &replace)
+{
+	Client client(*this, call.deadline);
+	client.await_leadership(call);
+	const Turn turn = take_turn(client);
+	if (!turn)
+		throw shard::NotLeader(title_ + " did not get to it in time", false);
+	if (client.is_misrouted())
+		throw client.rerouted();
+	execute(client, [&] {
+		storage_->forget_status();
+		replace(client.epoch);
+		return shard::Executed();
+	});
+}
+
+/* It begins after all updates of an older routing have ended, so a relay that drains misses none. */
 void Driver::read_confirmed(const shard::LeaderCall &call, const std::function<void()> &read)
 {
 	Client client(*this, call.deadline);
 	client.await_leadership(call);
-	client.await([this] { return machine_.role() == replica::Role::kLeading; });
+	client.await([this] {
+		return machine_.role() == replica::Role::kLeading && updates_ended_ >= updates_before_routing_ &&
+			   machine_.knows_storage();
+	});
 	client.unlocked(read);
+	if (client.is_misrouted())
+		throw client.rerouted();
 	if (machine_.placement().replicas.size() == 1 && machine_.leads(client.epoch))
 		return;
 	/* The read may have seen a commit that the machine has not heard of. */

@@ -5,7 +5,10 @@
 
 #include <spdlog/spdlog.h>
 
+#include <algorithm>
 #include <utility>
+
+#include "peer/network.h"
 
 namespace vecext::replication {
 
@@ -14,6 +17,15 @@ namespace {
 constexpr size_t kLargestBatch = 2000;
 /* Short, so that a proposal whose reason has passed is not committed when a majority returns. */
 constexpr std::chrono::seconds kProposalTimeout{3};
+
+std::optional<model::PeerId> repair_begun_by(const replica::Proposal &proposal)
+{
+	for (const auto &replica : proposal.to.replicas)
+		if (replica.second == model::ReplicaState::kRecovery &&
+			proposal.from.has(replica.first, model::ReplicaState::kDead))
+			return replica.first;
+	return std::nullopt;
+}
 
 } /* namespace */
 
@@ -47,7 +59,10 @@ void Proposals::commit_batch()
 	if (batch.empty())
 		return;
 	try {
-		store_.change([&](model::ClusterState *state) { apply(batch, state); }, kProposalTimeout);
+		/* Repairs that wait for their turn are proposed again and again. */
+		const consensus::StatePtr known = store_.state();
+		if (std::ranges::any_of(batch, [&](const Waiting &waiting) { return applies(waiting, *known); }))
+			store_.change([&](model::ClusterState *state) { apply(batch, state); }, kProposalTimeout);
 		is_failing_ = false;
 	} catch (const std::exception &error) {
 		if (!std::exchange(is_failing_, true))
@@ -57,12 +72,35 @@ void Proposals::commit_batch()
 		waiting.ended();
 }
 
-void Proposals::apply(const std::vector<Waiting> &batch, model::ClusterState *state)
+bool Proposals::applies(const Waiting &waiting, const model::ClusterState &state) const
+{
+	const auto placement = find_placement(state, waiting.address);
+	if (!placement || *placement != waiting.proposal.from)
+		return false;
+	const std::optional<model::PeerId> target = repair_begun_by(waiting.proposal);
+	const model::Placement &shards = state.collections.at(waiting.address.name)->shards;
+	return !target || has_room_for_repair(shards, placement->leader, *target);
+}
+
+/* A transfer without a running leader makes no progress, so it must not keep its place. */
+bool Proposals::has_room_for_repair(const model::Placement &shards, model::PeerId from, model::PeerId to) const
+{
+	uint32_t outgoing = 0, incoming = 0;
+	for (const model::TransferInfo &transfer : model::transfers_of(shards, std::nullopt)) {
+		const model::ShardPlacement &shard = shards.at(transfer.shard);
+		if (!shard.has(shard.leader, model::ReplicaState::kActive) || network_.is_silent(shard.leader))
+			continue;
+		outgoing += shard.leader == from;
+		incoming += transfer.to == to;
+	}
+	return outgoing < options_.outgoing_transfers && incoming < options_.incoming_transfers;
+}
+
+void Proposals::apply(const std::vector<Waiting> &batch, model::ClusterState *state) const
 {
 	std::map<uint64_t, std::shared_ptr<model::CollectionMetadata>> copies;
 	for (const Waiting &waiting : batch) {
-		const auto placement = find_placement(*state, waiting.address);
-		if (!placement || *placement != waiting.proposal.from)
+		if (!applies(waiting, *state))
 			continue;
 		auto &collection = state->collections.at(waiting.address.name);
 		auto &copy = copies[waiting.address.collection];

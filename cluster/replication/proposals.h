@@ -7,8 +7,13 @@
 #pragma once
 
 #include "consensus/store.h"
+#include "replication/options.h"
 #include "replication/scheduler.h"
 #include "shard/local_replicas.h"
+
+namespace vecext::peer {
+class Network;
+}
 
 namespace vecext::replication {
 
@@ -18,8 +23,11 @@ std::shared_ptr<const model::ShardPlacement> find_placement(const model::Cluster
 
 class Proposals {
 public:
-	/* Stop the scheduler before any of the three ends. */
-	Proposals(consensus::Store &store, Scheduler &scheduler) : store_(store), scheduler_(scheduler) {}
+	/* Stop the scheduler before any of these ends. */
+	Proposals(consensus::Store &store, peer::Network &network, Scheduler &scheduler, const Options &options)
+		: store_(store), network_(network), scheduler_(scheduler), options_(options)
+	{
+	}
 
 	/* Never waits. Another thread calls `ended`, whatever the outcome. */
 	void submit(shard::ShardAddress address, replica::Proposal proposal, std::function<void()> ended);
@@ -32,10 +40,14 @@ private:
 	};
 
 	void commit_batch();
-	static void apply(const std::vector<Waiting> &batch, model::ClusterState *state);
+	bool applies(const Waiting &waiting, const model::ClusterState &state) const;
+	bool has_room_for_repair(const model::Placement &shards, model::PeerId from, model::PeerId to) const;
+	void apply(const std::vector<Waiting> &batch, model::ClusterState *state) const;
 
 	consensus::Store &store_;
+	peer::Network &network_;
 	Scheduler &scheduler_;
+	const Options options_;
 	std::mutex mutex_;
 	std::deque<Waiting> waiting_;
 	bool is_failing_ = false; /* only the lane's thread uses it */

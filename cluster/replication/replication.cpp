@@ -18,20 +18,20 @@ const model::CollectionMetadata *collection_in(const model::ClusterState &state,
 	return found == state.collections.end() ? nullptr : found->second.get();
 }
 
+/* A peer need not wait for a replica that it is only about to get. */
 bool can_be_repaired(const model::ShardPlacement &placement, model::PeerId peer)
 {
-	const auto own = placement.replicas.find(peer);
-	return own != placement.replicas.end() && own->second != ReplicaState::kActive &&
-		   own->second != ReplicaState::kInitializing && std::ranges::any_of(placement.replicas, [](const auto &other) {
-			   return other.second == ReplicaState::kActive;
-		   });
+	const bool is_behind = placement.has(peer, ReplicaState::kDead) || placement.has(peer, ReplicaState::kRecovery) ||
+						   placement.has(peer, ReplicaState::kPartial);
+	return is_behind && !placement.transfers.contains(peer) && placement.has(placement.leader, ReplicaState::kActive);
 }
 
 } /* namespace */
 
-Replication::Replication(consensus::Store &store, peer::Network &network, bool recovers)
-	: network_(network), self_(network.options().peer_id), recovers_(recovers), proposals_(store, scheduler_),
-	  database_(scheduler_, network.options().silence_timeout), state_(std::make_shared<const model::ClusterState>())
+Replication::Replication(consensus::Store &store, peer::Network &network, const Options &options)
+	: network_(network), self_(network.options().peer_id), options_(options),
+	  proposals_(store, network, scheduler_, options), database_(scheduler_, network.options().silence_timeout),
+	  state_(std::make_shared<const model::ClusterState>())
 {
 }
 
@@ -93,8 +93,8 @@ void Replication::see(const consensus::StatePtr &state)
 	if (state->revision < state_->revision)
 		return;
 	for (const auto &[name, before] : state_->collections)
-		if (const auto *now = collection_in(*state, name); !now || now->number != before->number)
-			close(*before);
+		if (const auto *now = collection_in(*state, name); now != before.get())
+			close_missing(*before, now && now->number == before->number ? now : nullptr);
 	for (const auto &[name, now] : state->collections)
 		if (collection_in(*state_, name) != now.get())
 			follow(*now);
@@ -114,8 +114,13 @@ void Replication::follow(const model::CollectionMetadata &collection)
 	for (const auto &[id, placement] : collection.shards) {
 		const ShardAddress address{collection.number, collection.name, id};
 		std::shared_ptr<Driver> driver = find(address);
-		if (!driver && placement.replicas.contains(self_))
-			driver = open(address);
+		const bool is_here = placement.replicas.contains(self_);
+		if (driver && (!is_here || driver->table() != placement.table_of(self_))) {
+			take_out(collection.number, id)->retire(placement);
+			driver = nullptr;
+		}
+		if (!driver && is_here)
+			driver = open(address, placement.table_of(self_));
 		if (!driver)
 			continue;
 		has_replicated_ = has_replicated_ || placement.replicas.size() > 1;
@@ -125,21 +130,33 @@ void Replication::follow(const model::CollectionMetadata &collection)
 	}
 }
 
-std::shared_ptr<Driver> Replication::open(const ShardAddress &address)
+std::shared_ptr<Driver> Replication::open(const ShardAddress &address, model::Stamp table)
 {
-	auto storage = open_storage_ ? open_storage_(address) : nullptr;
+	auto storage = open_storage_ ? open_storage_(address, table) : nullptr;
 	if (!storage)
 		return nullptr;
-	return std::make_shared<Driver>(Services{network_, scheduler_, proposals_, database_, recovers_}, address,
+	return std::make_shared<Driver>(Services{network_, scheduler_, proposals_, database_, options_}, address, table,
 									std::move(storage));
 }
 
-void Replication::close(const model::CollectionMetadata &collection)
+std::shared_ptr<Driver> Replication::take_out(uint64_t collection, model::ShardId shard)
 {
 	const std::unique_lock lock(mutex_);
-	for (const auto &shard : collection.shards)
-		if (const auto entry = drivers_.extract({collection.number, shard.first}))
-			entry.mapped()->close(model::collection_not_found(collection.name));
+	const auto entry = drivers_.extract({collection, shard});
+	return entry ? entry.mapped() : nullptr;
+}
+
+/* `now` is null if the collection is deleted. */
+void Replication::close_missing(const model::CollectionMetadata &before, const model::CollectionMetadata *now)
+{
+	for (const auto &shard : before.shards) {
+		const auto driver = now && now->shards.contains(shard.first) ? nullptr : take_out(before.number, shard.first);
+		if (driver && now)
+			driver->close(model::not_found("Shard " + std::to_string(shard.first) + " of collection `" + before.name +
+										   "` was deleted"));
+		else if (driver)
+			driver->close(model::collection_not_found(before.name));
+	}
 }
 
 /* ---- lookups ---- */
@@ -172,8 +189,14 @@ bool Replication::is_recovering() const
 	for (const auto &collection : now->collections)
 		for (const auto &shard : collection.second->shards)
 			if (can_be_repaired(shard.second, self_))
-				return recovers_;
+				return options_.recovers;
 	return false;
+}
+
+std::map<model::PeerId, TransferMeter> Replication::transfers(const ShardAddress &address) const
+{
+	const auto driver = find(address);
+	return driver ? driver->transfers() : std::map<model::PeerId, TransferMeter>();
 }
 
 std::shared_ptr<const model::ShardPlacement> Replication::placement(const ShardAddress &address) const
@@ -197,6 +220,12 @@ void Replication::read_confirmed(const ShardAddress &address, const shard::Leade
 								 const std::function<void()> &read)
 {
 	get(address)->read_confirmed(call, read);
+}
+
+void Replication::replace_rows(const ShardAddress &address, const shard::LeaderCall &call,
+							   const std::function<void(uint64_t)> &replace)
+{
+	get(address)->replace_rows(call, replace);
 }
 
 } /* namespace vecext::replication */

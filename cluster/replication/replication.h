@@ -10,6 +10,7 @@
 
 #include "replication/database_watch.h"
 #include "replication/proposals.h"
+#include "replication/transfer_meter.h"
 
 namespace vecext::peer {
 class Network;
@@ -25,11 +26,12 @@ class Driver;
 
 class Replication final : public shard::LocalReplicas {
 public:
-	/* Null while the shard has no table here. It must not wait. */
-	using OpenStorage = std::function<std::shared_ptr<shard::ReplicaStorage>(const shard::ShardAddress &)>;
+	/* Null while the shard has no table with that stamp here. It must not wait. */
+	using OpenStorage =
+		std::function<std::shared_ptr<shard::ReplicaStorage>(const shard::ShardAddress &, model::Stamp)>;
 
-	/* The store and the network last until stop(). Without `recovers`, dead replicas stay dead. */
-	Replication(consensus::Store &store, peer::Network &network, bool recovers);
+	/* The store and the network last until stop(). */
+	Replication(consensus::Store &store, peer::Network &network, const Options &options);
 	~Replication() override;
 
 	/* Once, before see(). From then on it answers other peers. */
@@ -42,6 +44,9 @@ public:
 	/* Whether a replica here is out of sync, and another one could repair it. */
 	bool is_recovering() const;
 
+	/* By target. Empty unless this peer leads the shard. */
+	std::map<model::PeerId, TransferMeter> transfers(const shard::ShardAddress &address) const;
+
 	void end_calls(); /* fails the requests that wait, and all later ones */
 	void stop();      /* also waits for its threads, and lets go of the storages */
 
@@ -51,6 +56,8 @@ public:
 								const shard::UpdateRequest &request) override;
 	void read_confirmed(const shard::ShardAddress &address, const shard::LeaderCall &call,
 						const std::function<void()> &read) override;
+	void replace_rows(const shard::ShardAddress &address, const shard::LeaderCall &call,
+					  const std::function<void(uint64_t)> &replace) override;
 
 private:
 	using Drivers = std::map<std::pair<uint64_t, model::ShardId>, std::shared_ptr<Driver>>;
@@ -62,12 +69,13 @@ private:
 
 	/* With changing_ held. */
 	void follow(const model::CollectionMetadata &collection);
-	std::shared_ptr<Driver> open(const shard::ShardAddress &address);
-	void close(const model::CollectionMetadata &collection);
+	std::shared_ptr<Driver> open(const shard::ShardAddress &address, model::Stamp table);
+	std::shared_ptr<Driver> take_out(uint64_t collection, model::ShardId shard);
+	void close_missing(const model::CollectionMetadata &before, const model::CollectionMetadata *now);
 
 	peer::Network &network_;
 	const model::PeerId self_;
-	const bool recovers_;
+	const Options options_;
 	Scheduler scheduler_;
 	Proposals proposals_;
 	DatabaseWatch database_;

@@ -412,6 +412,17 @@ private:
 			   ") = " + parameters_->add_integer(static_cast<int64_t>(slice.index)) + ")";
 	}
 
+	/* PostgreSQL expects a bare "=" to hold for 0.5 % of the rows, and would plan for a rare filter.
+	 * Of coalesce() it expects a half, also under NOT. */
+	std::string render(const model::RingCondition &ring)
+	{
+		std::string shards;
+		for (const uint32_t shard : ring.shards)
+			shards += (shards.empty() ? "" : ",") + std::to_string(shard);
+		return "coalesce(point_ring(t.id, " + std::to_string(ring.version) + ", '{" + shards +
+			   "}') = " + parameters_->add_integer(ring.shard) + ", false)";
+	}
+
 	std::string render(const model::NestedCondition &nested)
 	{
 		JsonObject fields;

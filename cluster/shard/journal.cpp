@@ -49,7 +49,7 @@ void Journal::settle()
 	const Result row = update_shard_row(
 		{.sql = "UPDATE qdrant_storage.shards SET writes = writes + 1,"
 				" base_operation = coalesce(base_operation, operation) WHERE " +
-				tables_.own +
+				tables_.row +
 				" RETURNING writes, promised, points, copy_from, base_epoch, base_operation, epoch, operation"});
 	const Position last = position_at(row, 0, kLast);
 	shard_->set_counters(last.operation, unsigned_at(row, 0, kPoints));
@@ -107,7 +107,7 @@ void Journal::promise(replica::Epoch epoch)
 	Statement update;
 	update.sql =
 		fmt::format("UPDATE qdrant_storage.shards SET promised = greatest(promised, {}) WHERE {} RETURNING promised",
-					add_unsigned(&update.parameters, epoch), tables_.own);
+					add_unsigned(&update.parameters, epoch), tables_.row);
 	in_doubt_ = true;
 	status_.promised = unsigned_at(update_shard_row(std::move(update)), 0, 0);
 	in_doubt_ = false;
@@ -148,7 +148,7 @@ Journal::Transaction Journal::begin_with(std::chrono::seconds lock_timeout, Stat
 		"WITH claimed AS (UPDATE qdrant_storage.shards SET writes = writes + 1 WHERE {} AND writes = {} RETURNING 1),"
 		" locked AS (TABLE {}) SELECT qdrant_storage.fail('{}', 'a repeated or outdated write was refused')"
 		" WHERE NOT EXISTS (TABLE claimed) OR {}",
-		tables_.own, add_unsigned(&guard.parameters, writes_), tables_.points, kStaleState, objection.sql);
+		tables_.row, add_unsigned(&guard.parameters, writes_), tables_.points, kStaleState, objection.sql);
 	Transaction transaction;
 	transaction.statements.push_back(transaction_settings(lock_timeout));
 	transaction.statements.push_back(std::move(guard));
@@ -200,7 +200,7 @@ Result Journal::update_shard_row(Statement update)
 {
 	Result row = run({transaction_settings(kLockPatience), std::move(update)});
 	if (row.rows() == 0)
-		throw model::not_found("The catalog has no shard for " + tables_.points);
+		throw replica_busy("the catalog has no shard for " + tables_.points);
 	return row;
 }
 

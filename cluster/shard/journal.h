@@ -38,6 +38,7 @@ public:
 			const model::WalConfig &wal);
 
 	const replica::Status &status();
+	void doubt() { in_doubt_ = true; }
 	void promise(replica::Epoch epoch);
 	RequestProgress progress_of(const RequestId &request);
 	uint64_t id_weight() const { return retention_.id_weight(); }

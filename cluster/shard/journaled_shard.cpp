@@ -29,11 +29,6 @@ bool is_storage_fault(const SqlError &error)
 	return state.starts_with("53") || state.starts_with("58") || state.starts_with("XX");
 }
 
-std::string without_prefix(const model::Error &error)
-{
-	return error.what() + std::string_view(model::Error(error.kind(), "").what()).size();
-}
-
 class JournaledShard final : public ReplicaStorage {
 public:
 	JournaledShard(const std::shared_ptr<postgres::Pool> &pool, const ReplicaTables &tables,
@@ -50,6 +45,11 @@ public:
 	void append(std::span<const replica::Change> changes, uint64_t acknowledged) override;
 	replica::Patch make_patch(const replica::Status &target, size_t budget) override;
 	void apply_patch(const replica::Patch &patch) override;
+
+	UpdateOutcome recall(const RequestId &request) override;
+	void forget_status() override { journal_.doubt(); }
+	bool is_indexed() override { return host_->is_indexed(); }
+	void build_indexes() override { host_->build_indexes(); }
 
 	/* The margin keeps a replica from filling its disk over and over. */
 	bool has_room() override { return host_->has_room(was_full_ ? 5 : 1); }
@@ -96,7 +96,7 @@ std::string JournaledShard::over_quota()
 		host_->check_growth();
 		return {};
 	} catch (const model::Error &error) {
-		return without_prefix(error);
+		return model::bare_text(error);
 	}
 }
 
@@ -113,6 +113,13 @@ Executed JournaledShard::execute(const UpdateRequest &request, const Leadership 
 	if (!executed.is_last)
 		unfinished_ = request.id;
 	return executed;
+}
+
+UpdateOutcome JournaledShard::recall(const RequestId &request)
+{
+	RequestProgress known;
+	classifying_errors([&] { known = journal_.progress_of(request); });
+	return known.resume ? UpdateOutcome() : known.outcome;
 }
 
 /* A request is taken to be new until its transaction says otherwise. Any other refusal may hide a
@@ -289,7 +296,7 @@ void JournaledShard::give_up_rows(const SqlError &error)
 	transaction.statements.push_back(begin_full_copy(tables_));
 	journal_.commit(transaction);
 	throw model::internal(
-		fmt::format("{} has diverged and needs a full copy: {}", tables_.points, without_prefix(error)));
+		fmt::format("{} has diverged and needs a full copy: {}", tables_.points, model::bare_text(error)));
 }
 
 void JournaledShard::with_columns(const Work &work)
@@ -310,7 +317,7 @@ void JournaledShard::classifying_errors(const std::function<void()> &work)
 		if (error.kind() == model::ErrorKind::kInsufficientStorage)
 			was_full_ = true;
 		if (error.kind() == model::ErrorKind::kInternal && !is_storage_fault(error))
-			throw replica_busy(without_prefix(error));
+			throw replica_busy(model::bare_text(error));
 		throw;
 	} catch (const model::Error &) {
 		host_->require_alive();
@@ -324,8 +331,9 @@ std::shared_ptr<ReplicaStorage> open_journaled_shard(const std::shared_ptr<postg
 													 const std::shared_ptr<LocalShard> &shard,
 													 const model::WalConfig &wal, std::unique_ptr<ReplicaHost> host)
 {
-	const ReplicaTables tables{shard->table(), fmt::format("{}, {}", collection, shard->id()),
-							   fmt::format("collection = {} AND shard = {}", collection, shard->id())};
+	const std::string own = fmt::format("collection = {} AND shard = {}", collection, shard->id());
+	const ReplicaTables tables{shard->table(), fmt::format("{}, {}", collection, shard->id()), own,
+							   fmt::format("{} AND stamp = {}", own, shard->stamp())};
 	return std::make_shared<JournaledShard>(pool, tables, shard, wal, std::move(host));
 }
 

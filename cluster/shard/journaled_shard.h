@@ -28,6 +28,9 @@ public:
 	virtual bool adds_data(const model::UpdateOperation &operation) = 0;
 	virtual bool has_room(uint8_t free_percent) = 0; /* on the disk, and within the quota */
 
+	virtual bool is_indexed() = 0;
+	virtual void build_indexes() = 0;
+
 	/* These throw the client's error. */
 	virtual void require_alive() = 0;
 	virtual void check_growth() = 0;

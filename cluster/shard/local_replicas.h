@@ -38,6 +38,8 @@ struct LeaderCall {
 	uint64_t epoch = 0;     /* that the caller knows; a replica that is behind waits a moment for it */
 	bool take_over = false; /* the caller cannot reach that epoch's leader */
 	postgres::Deadline deadline;
+	model::Stamp routing = 0; /* of the placement that the request was routed by */
+	bool is_pinned = false;   /* a later epoch will not do */
 };
 
 /* The replica does not lead, or no longer. Read the placement again, and repeat the request. */
@@ -46,6 +48,13 @@ public:
 	NotLeader(const std::string &why, bool has_begun) : Error(model::ErrorKind::kUnavailable, why), began(has_begun) {}
 
 	bool began; /* the update may have been applied */
+};
+
+/* The shards have changed since the request was routed, and it was not carried out, or only some parts of
+ * an update by filter. Route it again when the collection has a newer state. */
+class Rerouted : public model::Error {
+public:
+	explicit Rerouted(const std::string &why) : Error(model::ErrorKind::kUnavailable, why) {}
 };
 
 class LocalReplicas {
@@ -60,13 +69,18 @@ public:
 	virtual bool is_readable(const ShardAddress &shard) const = 0;
 
 	/* Returns when every in-sync replica has committed the update. The outcome has no number if the
-	 * update did not begin before the deadline. Throws NotLeader; all other errors are final. */
+	 * update did not begin before the deadline. Throws NotLeader and Rerouted; all other errors are final. */
 	virtual UpdateOutcome update(const ShardAddress &shard, const LeaderCall &call, const UpdateRequest &request) = 0;
 
 	/* A linearizable read. Calls `read`, which reads the local table. Returns when every in-sync
 	 * replica has all that it saw, and has confirmed that this one leads. Throws as update() does. */
 	virtual void read_confirmed(const ShardAddress &shard, const LeaderCall &call,
 								const std::function<void()> &read) = 0;
+
+	/* Calls `replace` in the turn of an update. It commits an operation of that epoch which the journal
+	 * does not have, so the other replicas get full copies. Does not wait for them. Throws as update(). */
+	virtual void replace_rows(const ShardAddress &shard, const LeaderCall &call,
+							  const std::function<void(uint64_t epoch)> &replace) = 0;
 };
 
 } /* namespace vecext::shard */

@@ -12,6 +12,7 @@
 #include <map>
 
 #include "postgres/nul_escape.h"
+#include "shard/changed_ids.h"
 #include "shard/column_bytes.h"
 #include "shard/filter_sql.h"
 #include "shard/point_columns.h"
@@ -235,6 +236,11 @@ ShardStatus LocalShard::answer(const ShardSchema &schema, const StatusRead &read
 	for (const IndexedField &field : read.fields)
 		status.field_points.push_back(points_with_value(field, deadline));
 	return status;
+}
+
+ChangedIds LocalShard::answer(const ShardSchema &, const ChangesRead &read, Deadline deadline)
+{
+	return read_changed_ids(*pool_, state_.collection, state_.shard, read, deadline);
 }
 
 /* Counting reads the table: a count is kept for twenty times as long as it took, or

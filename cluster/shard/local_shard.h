@@ -19,6 +19,7 @@
 #include <string>
 
 #include "model/collection_info.h"
+#include "model/placement.h"
 #include "model/update.h"
 #include "postgres/pool.h"
 #include "shard/read_request.h"
@@ -35,6 +36,8 @@ struct ShardState {
 	uint32_t shard = 0;
 	uint64_t operation = 0; /* of the last one */
 	uint64_t points = 0;
+	model::Stamp stamp = 0; /* as in ShardPlacement::tables */
+	bool is_bare = false;   /* it has only its primary key, until a transfer has filled it */
 };
 
 std::string shard_table(uint64_t collection, uint32_t shard); /* "c17_s0" */
@@ -49,6 +52,7 @@ public:
 	uint64_t points() const { return points_; }
 	uint64_t operations() const { return operation_; } /* the number of the last */
 	model::ShardId id() const { return state_.shard; }
+	model::Stamp stamp() const { return state_.stamp; }
 
 	/* The result holds the request's Answer type. */
 	ReadAnswer read(const ShardSchema &schema, const ReadRequest &request, postgres::Deadline deadline);
@@ -85,6 +89,7 @@ private:
 										postgres::Deadline deadline);
 	uint64_t answer(const ShardSchema &schema, const PointCount &count, postgres::Deadline deadline);
 	ShardStatus answer(const ShardSchema &schema, const StatusRead &read, postgres::Deadline deadline);
+	ChangedIds answer(const ShardSchema &schema, const ChangesRead &read, postgres::Deadline deadline);
 	uint64_t points_with_value(const IndexedField &field, postgres::Deadline deadline);
 	uint64_t select_number(const std::string &sql, postgres::Deadline deadline);
 

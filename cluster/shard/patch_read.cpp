@@ -61,7 +61,8 @@ public:
 			read_range(wanted.copy_from(), RowBudget(budget - std::min(budget / 2, patch_.rows().ByteSizeLong())));
 		connection_.command("COMMIT");
 		return {target.history.last(), completes && patch_.range().before().empty(),
-				std::make_shared<const std::string>(patch_.SerializeAsString())};
+				std::make_shared<const std::string>(patch_.SerializeAsString()),
+				count_ids(patch_.covered()) + count_ids(patch_.range().rows().ids())};
 	}
 
 private:
@@ -78,8 +79,8 @@ private:
 			{.sql = fmt::format(
 				 "SELECT copy_from IS NULL AND NOT EXISTS (SELECT FROM qdrant_storage.backlog WHERE {0}),"
 				 " last_column::bigint, points, base_epoch, coalesce(base_operation, operation), epoch, operation"
-				 " FROM qdrant_storage.shards JOIN qdrant_storage.collections ON number = collection WHERE {0}",
-				 tables_.own)});
+				 " FROM qdrant_storage.shards JOIN qdrant_storage.collections ON number = collection WHERE {1}",
+				 tables_.own, tables_.row)});
 		if (shard.rows() == 0 || !shard.boolean(0, kIsWhole))
 			throw replica_busy("the source of the patch is not whole");
 		if (unsigned_at(shard, 0, kLastColumn) != adopted_.last_column)

@@ -147,10 +147,25 @@ struct StatusRead {
 	bool with_bytes = false;
 };
 
+struct ChangedIds {
+	uint64_t operation = 0;            /* the last one that the ids cover */
+	std::vector<model::PointId> ids{}; /* ascending */
+	bool has_more = false;
+	bool is_lost = false;     /* the journal does not reach back so far, and `operation` is the newest */
+	uint32_t last_column = 0; /* no operation so far has written a higher one */
+};
+
+/* Only in a cluster: the points that the next operations have touched. Without a start, they count as lost. */
+struct ChangesRead {
+	using Answer = ChangedIds;
+
+	std::optional<uint64_t> after;
+};
+
 using ReadRequest = std::variant<Retrieval, ScrollPage, OrderedPage, VectorSearch, Sample, FactsRead, FacetCount,
-								 PointCount, StatusRead>;
+								 PointCount, StatusRead, ChangesRead>;
 
 using ReadAnswer = std::variant<std::vector<model::Record>, std::vector<model::ScoredPoint>, std::vector<PointFacts>,
-								std::vector<model::FacetHit>, uint64_t, ShardStatus>;
+								std::vector<model::FacetHit>, uint64_t, ShardStatus, ChangedIds>;
 
 } /* namespace vecext::shard */

@@ -24,9 +24,9 @@ constexpr std::array kFieldTypes{PayloadFieldType::kKeyword,  PayloadFieldType::
 /* In the order of the variants' alternatives. */
 constexpr std::array kScorerKinds{pb::Scorer::NEAREST,   pb::Scorer::BEST_SCORE, pb::Scorer::SUM_SCORES,
 								  pb::Scorer::DISCOVERY, pb::Scorer::CONTEXT,    pb::Scorer::FEEDBACK};
-constexpr std::array kReadKinds{pb::Read::RETRIEVE, pb::Read::SCROLL, pb::Read::ORDERED,
-								pb::Read::SEARCH,   pb::Read::SAMPLE, pb::Read::FACTS,
-								pb::Read::FACET,    pb::Read::COUNT,  pb::Read::STATUS};
+constexpr std::array kReadKinds{pb::Read::RETRIEVE, pb::Read::SCROLL, pb::Read::ORDERED, pb::Read::SEARCH,
+								pb::Read::SAMPLE,   pb::Read::FACTS,  pb::Read::FACET,   pb::Read::COUNT,
+								pb::Read::STATUS,   pb::Read::CHANGES};
 static_assert(kScorerKinds.size() == std::variant_size_v<VectorScorer>);
 static_assert(kReadKinds.size() == std::variant_size_v<ReadRequest>);
 
@@ -253,6 +253,18 @@ void decode_details(const pb::Read &message, StatusRead *read)
 	read->with_bytes = message.with_bytes();
 }
 
+void encode_details(const ChangesRead &read, pb::Read *message)
+{
+	if (read.after)
+		message->set_after(*read.after);
+}
+
+void decode_details(const pb::Read &message, ChangesRead *read)
+{
+	if (message.has_after())
+		read->after = message.after();
+}
+
 template <class Read> void encode_read_as(const Read &read, pb::Read *message)
 {
 	if constexpr (requires { read.filter; })
@@ -314,6 +326,8 @@ ReadRequest decode_read(const pb::Read &message)
 		return decode_read_as<PointCount>(message);
 	case pb::Read::STATUS:
 		return decode_read_as<StatusRead>(message);
+	case pb::Read::CHANGES:
+		return decode_read_as<ChangesRead>(message);
 	default:
 		throw wire::malformed("unknown read " + std::to_string(message.kind()));
 	}

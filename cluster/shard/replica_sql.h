@@ -20,6 +20,7 @@ struct ReplicaTables {
 	std::string points; /* the table, with its schema */
 	std::string key;    /* of its rows in the catalog: "17, 0" */
 	std::string own;    /* the condition for them: "collection = 17 AND shard = 0" */
+	std::string row;    /* for its row in `shards`; false once another table has taken its place */
 };
 
 /* The collection's columns as this peer has adopted them. */

@@ -30,6 +30,16 @@ public:
 	virtual Executed execute(const UpdateRequest &request, const Leadership &leadership,
 							 postgres::Deadline begin_until) = 0;
 
+	/* The outcome of a request whose operations are all in the journal. Otherwise it has no number. */
+	virtual UpdateOutcome recall(const RequestId &request) = 0;
+
+	/* Somebody else has changed the replica's row in the catalog, so the next status() reads it. */
+	virtual void forget_status() = 0;
+
+	/* A table that was made for a fast copy gets its indexes in the background. Any thread may call these two. */
+	virtual bool is_indexed() = 0;
+	virtual void build_indexes() = 0;
+
 	/* Whether the disk and the quota allow a repair. Any thread may ask at any time. */
 	virtual bool has_room() = 0;
 

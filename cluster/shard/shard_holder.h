@@ -1,5 +1,5 @@
 /*
- * shard_holder.h: the shards of a collection, and the part of a request that each one gets.
+ * shard_holder.h: the shards of a collection, and the layout that routes requests to them.
  *
  * A holder never changes. A new state of the collection has a new holder, which shares the
  * local shards that stay, with their locks and counters.
@@ -10,8 +10,7 @@
 #include <memory>
 #include <vector>
 
-#include "model/update.h"
-#include "shard/hash_ring.h"
+#include "shard/layout.h"
 
 namespace vecext::shard {
 
@@ -23,11 +22,11 @@ public:
 	using Shards = std::map<model::ShardId, std::shared_ptr<const ReplicaSet>>;
 	using LocalShards = std::vector<std::shared_ptr<LocalShard>>;
 
-	ShardHolder(HashRing ring, Shards shards, LocalShards local);
+	ShardHolder(Layout layout, Shards shards, LocalShards local);
 
-	const HashRing &ring() const { return ring_; }
+	const Layout &layout() const { return layout_; }
 
-	/* A shard that has lost its last replica is on the ring, but not among these. */
+	/* A shard that has lost its last replica is in the layout, but not among these. */
 	const Shards &all() const { return shards_; }
 	std::shared_ptr<const ReplicaSet> find(model::ShardId id) const; /* null if it is not in all() */
 
@@ -35,12 +34,8 @@ public:
 	const LocalShards &local() const { return local_; }
 	std::shared_ptr<LocalShard> find_local(model::ShardId id) const; /* null if it is not in local() */
 
-	/* A selection by filter goes to every shard of the ring; ids and points go to their own. */
-	std::map<model::ShardId, model::UpdateOperation> split(model::UpdateOperation operation) const;
-	std::map<model::ShardId, std::vector<model::PointId>> split(const std::vector<model::PointId> &ids) const;
-
 private:
-	HashRing ring_;
+	Layout layout_;
 	Shards shards_;
 	LocalShards local_;
 };

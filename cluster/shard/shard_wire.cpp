@@ -4,9 +4,9 @@
 #include "shard/shard_wire.h"
 
 #include <algorithm>
-#include <cstring>
 
 #include "shard/read_wire.h"
+#include "wire/filter.h"
 #include "wire/operation.h"
 
 namespace vecext::shard {
@@ -25,6 +25,7 @@ void encode_target(const Target &target, pb::Target *message)
 	message->set_epoch(target.asking.epoch);
 	message->set_take_over(target.asking.take_over);
 	message->set_can_fail_over(target.asking.patience == Patience::kFailOver);
+	message->set_routing(target.routing);
 }
 
 Target decode_target(const pb::Target &message)
@@ -36,7 +37,8 @@ Target decode_target(const pb::Target &message)
 			message.shard(),
 			message.revision(),
 			wire::decode_list(message.columns()),
-			asking};
+			asking,
+			message.routing()};
 }
 
 RequestId decode_request_id(const std::string &bytes)
@@ -53,6 +55,8 @@ template <class Message> void parse_reply(std::string_view bytes, Message *messa
 	wire::parse(bytes, message);
 	if (message->has_not_leader())
 		throw NotLeader(message->not_leader().why(), message->not_leader().began());
+	if (message->has_rerouted())
+		throw Rerouted(message->rerouted());
 }
 
 /* A Record, a ScoredPoint or PointFacts. */
@@ -122,6 +126,16 @@ struct AnswerEncoder {
 			message->set_build_error(*status.build_error);
 	}
 
+	void operator()(const ChangedIds &changes) const
+	{
+		pb::ReadReply::Changes *out = message->mutable_changes();
+		out->set_operation(changes.operation);
+		out->set_ids(wire::encode_ids(changes.ids));
+		out->set_has_more(changes.has_more);
+		out->set_is_lost(changes.is_lost);
+		out->set_last_column(changes.last_column);
+	}
+
 	template <class Found> void operator()(const std::vector<Found> &points) const
 	{
 		wire::encode_each(points, message->mutable_points(), encode_found<Found>);
@@ -153,6 +167,13 @@ struct AnswerDecoder {
 		if (message.has_build_error())
 			status.build_error = message.build_error();
 		return status;
+	}
+
+	ReadAnswer operator()(const ChangesRead &) const
+	{
+		const pb::ReadReply::Changes &changes = message.changes();
+		return ChangedIds{changes.operation(), wire::decode_ids(changes.ids()), changes.has_more(), changes.is_lost(),
+						  changes.last_column()};
 	}
 
 	ReadAnswer operator()(const FactsRead &read) const
@@ -252,11 +273,31 @@ Reply<UpdateOutcome> decode_update_reply(std::string_view bytes)
 
 std::string encode_not_leader(const NotLeader &refusal)
 {
-	const size_t prefix = std::strlen(NotLeader("", false).what());
 	pb::UpdateReply message;
-	message.mutable_not_leader()->set_why(refusal.what() + prefix);
+	message.mutable_not_leader()->set_why(model::bare_text(refusal));
 	message.mutable_not_leader()->set_began(refusal.began);
 	return wire::serialize(message);
+}
+
+std::string encode_rerouted(const Rerouted &refusal)
+{
+	pb::UpdateReply message;
+	message.set_rerouted(model::bare_text(refusal));
+	return wire::serialize(message);
+}
+
+std::string encode_stored_filter(const model::Filter &filter)
+{
+	pb::Filter message;
+	wire::encode_filter(filter, &message);
+	return wire::serialize(message);
+}
+
+model::Filter decode_stored_filter(std::string_view bytes)
+{
+	pb::Filter message;
+	wire::parse(bytes, &message);
+	return wire::decode_filter(message);
 }
 
 } /* namespace vecext::shard */

@@ -35,6 +35,7 @@ struct Target {
 	model::Revision revision = 0; /* of the caller's schema */
 	Columns columns;              /* of the same */
 	Asking asking{};
+	model::Stamp routing = 0; /* as in LeaderCall */
 };
 
 struct ReadCall {
@@ -69,5 +70,10 @@ Reply<UpdateOutcome> decode_update_reply(std::string_view bytes);
 
 /* A reply to either kind of call. Their decoders throw it again. */
 std::string encode_not_leader(const NotLeader &refusal);
+std::string encode_rerouted(const Rerouted &refusal);
+
+/* Migration::filter. */
+std::string encode_stored_filter(const model::Filter &filter);
+model::Filter decode_stored_filter(std::string_view bytes);
 
 } /* namespace vecext::shard */

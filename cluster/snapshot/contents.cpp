@@ -55,6 +55,19 @@ ShardContents open_shard(const Folder &shard)
 	return contents;
 }
 
+/* A key that waits for its points has only Partial replicas. Any other shard has one in another state. */
+bool is_filling(const Folder &shard)
+{
+	const std::optional<Entry> state = shard.find("replica_state.json");
+	return state && read_json(*state, [](Json root) {
+			   const simdjson::dom::object peers = root["peers"];
+			   for (const simdjson::dom::key_value_pair peer : peers)
+				   if (std::string_view(peer.value) != "Partial")
+					   return false;
+			   return peers.size() > 0;
+		   });
+}
+
 bool is_held_here(const Folder &shard)
 {
 	const std::optional<Entry> state = shard.find("replica_state.json");
@@ -63,7 +76,7 @@ bool is_held_here(const Folder &shard)
 	return read_json(*state, [&](Json root) {
 		const bool is_local = root["is_local"];
 		const std::string own = text_member(root["peers"], std::to_string(uint64_t(root["this_peer_id"])), "Active");
-		if (is_local && own != "Active")
+		if (is_local && own != "Active" && !is_filling(shard))
 			spdlog::warn("shard {} was {} when its snapshot was made, so it may lack updates", printable(shard.path()),
 						 printable(own));
 		return is_local;
@@ -79,6 +92,23 @@ ShardsContents open_shards(const Folder &archive, uint32_t count)
 	if (archive.has_folder(std::to_string(count) + "/segments"))
 		throw damaged("config.json", fmt::format("it counts {} shards, but the archive has more", count));
 	return shards;
+}
+
+void open_shard_keys(const Folder &archive, CollectionContents *contents)
+{
+	if (const std::optional<Entry> mapping = archive.find(kShardKeysFile))
+		contents->keys = read_shard_keys(*mapping);
+	std::set<std::string> folders;
+	for (auto &key : contents->keys)
+		for (const model::ShardId id : key.second.ids) {
+			const Folder shard = archive.folder(*folders.insert(std::to_string(id)).first);
+			key.second.is_filling = key.second.is_filling || is_filling(shard);
+			if (is_held_here(shard))
+				contents->shards.emplace(id, open_shard(shard));
+		}
+	for (const std::string &name : archive.names())
+		if (archive.has_folder(name + "/segments") && !folders.contains(name))
+			throw damaged(kShardKeysFile, "none of its shard keys has shard " + printable(name));
 }
 
 ShardsContents open_original_shards(const Folder &archive, const Manifest::OriginalRing &ring)
@@ -103,7 +133,7 @@ template <class Decode> auto decode_file(const Entry &file, const Decode &decode
 	}
 }
 
-void refuse_missing_features(const model::CreateCollection &request, const Folder &archive)
+void refuse_missing_features(const model::CreateCollection &request)
 {
 	for (const auto &vector : request.vectors) {
 		shard::check_storable(vector.first, vector.second);
@@ -112,12 +142,19 @@ void refuse_missing_features(const model::CreateCollection &request, const Folde
 	}
 	if (request.shard_number > model::kMaxShards)
 		throw model::unsupported(fmt::format("A collection of {} shards", request.shard_number.value_or(0)));
-	for (const std::string &name : archive.names())
-		if (request.sharding_method == model::ShardingMethod::kCustom && archive.find(name + "/shard_config.json"))
-			throw model::unsupported("A snapshot with shard keys (sharding_method: custom)");
 }
 
 } /* namespace */
+
+size_t CollectionContents::shard_count() const
+{
+	if (!has_custom_sharding())
+		return settings.request.shard_number.value_or(1);
+	size_t count = 0;
+	for (const auto &key : keys)
+		count += key.second.ids.size();
+	return count;
+}
 
 ShardContents shard_contents(const Folder &archive)
 {
@@ -135,21 +172,22 @@ CollectionContents collection_contents(const Folder &archive, const Codec &codec
 	if (fields)
 		contents.fields = decode_file(*fields, codec.decode_fields);
 	model::CreateCollection &request = contents.settings.request;
-	refuse_missing_features(request, archive);
+	refuse_missing_features(request);
 	for (const std::string &name : manifest.turbo4)
 		if (const auto vector = request.vectors.find(name); vector != request.vectors.end())
 			vector->second.datatype = model::Datatype::kTurbo4;
 	if (manifest.original_ring) {
 		contents.ring = model::RingVersion::kOriginal;
 		request.shard_number = manifest.original_ring->shard_number;
-		contents.shards = open_original_shards(archive, *manifest.original_ring);
-	} else if (request.sharding_method != model::ShardingMethod::kCustom) {
-		contents.shards = open_shards(archive, request.shard_number.value_or(1));
 	}
+	if (contents.has_custom_sharding())
+		open_shard_keys(archive, &contents);
+	else if (manifest.original_ring)
+		contents.shards = open_original_shards(archive, *manifest.original_ring);
+	else
+		contents.shards = open_shards(archive, request.shard_number.value_or(1));
 	for (auto &shard : contents.shards)
 		shard.second.fields = contents.fields;
-	if (request.sharding_method == model::ShardingMethod::kCustom && !contents.shards.empty())
-		throw damaged(kManifestFile, "a collection with custom sharding has no ring");
 	return contents;
 }
 

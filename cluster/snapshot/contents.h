@@ -14,6 +14,7 @@
 #include "model/cluster_state.h"
 #include "snapshot/codec.h"
 #include "snapshot/qdrant/segment.h"
+#include "snapshot/shard_keys.h"
 
 namespace vecext::snapshot {
 
@@ -30,6 +31,10 @@ struct CollectionContents {
 	PayloadFields fields;
 	model::RingVersion ring = model::RingVersion::kQdrant;
 	ShardsContents shards; /* a peer's snapshot has only those that the peer held */
+	ShardKeys keys;        /* of all peers */
+
+	bool has_custom_sharding() const { return settings.request.sharding_method == model::ShardingMethod::kCustom; }
+	size_t shard_count() const; /* on all peers */
 };
 
 struct StorageContents {

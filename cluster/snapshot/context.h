@@ -3,8 +3,11 @@
  */
 #pragma once
 
+#include <atomic>
+#include <functional>
 #include <memory>
 
+#include "collection/metadata_change.h"
 #include "config/settings.h"
 #include "model/cluster_state.h"
 #include "snapshot/codec.h"
@@ -26,14 +29,22 @@ inline constexpr char kApplicationName[] = "vecextd snapshots";
 /* Of one task. Three tasks then fit the connections that the embedded server has beside its pools. */
 inline constexpr size_t kMaxConnections = 4;
 
+/* What dispatch::Cluster does, which this layer may not include. The changes return when this peer has them. */
+struct ClusterCalls {
+	std::function<std::shared_ptr<const model::ClusterState>()> state; /* the newest that this peer knows */
+	std::function<void(const collection::MetadataChange &)> apply;
+	std::function<void(const std::string &collection, const model::ShardOperation &)> change_shards;
+	std::function<void(const std::string &collection, model::ShardId, const std::atomic<bool> &stop)> lead_shard;
+};
+
 struct Context {
 	std::shared_ptr<collection::TableOfContent> toc;
 	std::shared_ptr<postgres::Pool> pool;
 	Codec codec;
 	config::SnapshotSettings settings;
 	std::string storage_path;
-	bool has_own_postgres = false; /* its data lies below storage_path */
-	bool is_peer = false;
+	bool has_own_postgres = false;               /* its data lies below storage_path */
+	std::shared_ptr<const ClusterCalls> cluster; /* null on a single node */
 	unsigned cores = 1;
 	size_t most_waiting = 1;        /* callers that wait for a task */
 	web::Certificates certificates; /* for downloads */

@@ -3,15 +3,15 @@
  */
 #include "snapshot/creation.h"
 
-#include <fmt/format.h>
+#include <spdlog/spdlog.h>
 #include <unistd.h>
 
 #include <utility>
 
-#include "collection/placement.h"
 #include "collection/table_of_content.h"
 #include "model/random_uuid.h"
 #include "postgres/sql_text.h"
+#include "snapshot/compatibility.h"
 #include "snapshot/entry_queue.h"
 #include "snapshot/json_entry.h"
 #include "snapshot/manifest.h"
@@ -46,16 +46,31 @@ struct PageRange {
 	std::string condition;
 };
 
-bool is_active_here(const Context &context, const model::Placement &placement, model::ShardId shard)
+/* Whether the peer's replica is being added or dropped, so that the shard does not rely on it. */
+bool is_in_passage(const model::ShardPlacement &shard, model::PeerId peer)
 {
-	const auto found = placement.find(shard);
-	return found != placement.end() &&
-		   collection::has_replica({*found}, context.toc->peer_id(), model::ReplicaState::kActive);
+	const auto transfer = shard.transfers.find(peer);
+	return shard.leaving.contains(peer) ||
+		   (transfer != shard.transfers.end() && transfer->second.adds_replica && !shard.is_readable(peer));
+}
+
+/* Qdrant has no other sign of a key that waits for its points than the state of its replicas. */
+std::string replica_states_json(const model::ShardPlacement &shard, model::PeerId self, bool is_local)
+{
+	if (shard.is_filling)
+		return fmt::format(R"({{"{}":"Partial"}})", is_local ? self : shard.leader);
+	return is_local ? fmt::format(R"({{"{}":"Active"}})", self) : "{}";
 }
 
 model::Error no_active_replica(model::ShardId shard)
 {
 	return model::bad_request(fmt::format("Shard {} has no active replica on this peer", shard));
+}
+
+model::Error not_active_now(model::ShardId shard)
+{
+	return {model::ErrorKind::kUnavailable,
+			fmt::format("this peer's replica of shard {} is not active. Try again when it is", shard)};
 }
 
 std::vector<PageRange> page_ranges(const std::vector<ShardTable> &tables, size_t readers)
@@ -87,7 +102,8 @@ class Creation {
 public:
 	Creation(const Context &context, const StoredCollection &stored, std::optional<model::ShardId> only, Task &task)
 		: context_(context), stored_(stored), schema_(collection::schema_of(stored)), only_(only), task_(task),
-		  is_merged_(!only && stored.ring == model::RingVersion::kOriginal && stored.config.shard_number > 1)
+		  is_merged_(!only && stored.ring == model::RingVersion::kOriginal && stored.config.shard_number > 1 &&
+					 !has_custom_sharding())
 	{
 	}
 
@@ -99,44 +115,65 @@ public:
 		uint64_t points = 0;
 		for (const ShardTable &table : tables_ = lock_tables(*first, placement))
 			points += table.points;
+		require_no_migration(context_, stored_.name); /* one that begins later is not in the MVCC snapshot */
 		if (only_ && tables_.empty())
 			throw no_active_replica(only_.value_or(0));
 		task_.begin_step("reading", points, "points");
 		write_segments(*first, snapshot, archive);
 		for (const auto &shard : placement)
 			if (only_.value_or(shard.first) == shard.first && (!is_merged_ || shard.first == 0))
-				write_shard_files(shard.first, archive);
+				write_shard_files(shard.first, shard.second, archive);
 		if (!only_)
-			write_collection_files(archive);
+			write_collection_files(placement, archive);
 	}
 
 private:
+	bool has_custom_sharding() const { return stored_.config.sharding_method == model::ShardingMethod::kCustom; }
+
 	std::shared_ptr<Connection> connect() const
 	{
 		return context_.pool->connect_for_long_work(kApplicationName, task_.stop().get());
 	}
 
-	/* The lock keeps VACUUM FULL from moving rows between two ranges. A backup must not lack a shard unnoticed. */
+	/* A backup must not lack a shard unnoticed. */
 	std::vector<ShardTable> lock_tables(Connection &connection, const model::Placement &placement) const
 	{
+		const model::PeerId self = context_.toc->peer_id();
 		std::vector<ShardTable> tables;
-		for (const shard::ShardState &shard : stored_.shards) {
-			if (only_.value_or(shard.shard) != shard.shard)
+		for (const auto &shard : placement) {
+			if (only_.value_or(shard.first) != shard.first || !shard.second.replicas.contains(self))
 				continue;
-			const std::string name = "qdrant_storage." + shard::shard_table(stored_.number, shard.shard);
-			const postgres::Result row = connection.command(
-				fmt::format("LOCK TABLE {0} IN ACCESS SHARE MODE; SELECT operation, points, pg_relation_size('{0}') / "
-							"current_setting('block_size')::int FROM qdrant_storage.shards WHERE {1} AND copy_from IS "
-							"NULL AND NOT EXISTS (SELECT FROM qdrant_storage.backlog WHERE {1})",
-							name, fmt::format("collection = {} AND shard = {}", stored_.number, shard.shard)));
-			if (row.rows() != 1 || !is_active_here(context_, placement, shard.shard))
-				throw model::Error(
-					model::ErrorKind::kUnavailable,
-					fmt::format("this peer's replica of shard {} is not active. Try again when it is", shard.shard));
-			tables.push_back({shard.shard, name, std::stoull(row.text(0, 0)), std::stoull(row.text(0, 1)),
-							  std::stoull(row.text(0, 2))});
+			if (is_in_passage(shard.second, self))
+				spdlog::warn("{}: shard {} is left out, since it is moving to or from this peer", task_.subject(),
+							 shard.first);
+			else if (shard.second.has(self, model::ReplicaState::kListener))
+				throw no_active_replica(shard.first);
+			else if (shard.second.is_readable(self) && has_table(shard.first))
+				tables.push_back(lock_table(connection, shard.first));
+			else
+				throw not_active_now(shard.first);
 		}
 		return tables;
+	}
+
+	bool has_table(model::ShardId id) const
+	{
+		return std::any_of(stored_.shards.begin(), stored_.shards.end(),
+						   [&](const shard::ShardState &shard) { return shard.shard == id; });
+	}
+
+	/* The lock keeps VACUUM FULL from moving rows between two ranges. */
+	ShardTable lock_table(Connection &connection, model::ShardId id) const
+	{
+		const std::string name = "qdrant_storage." + shard::shard_table(stored_.number, id);
+		const postgres::Result row = connection.command(
+			fmt::format("LOCK TABLE {0} IN ACCESS SHARE MODE; SELECT operation, points, pg_relation_size('{0}') / "
+						"current_setting('block_size')::int FROM qdrant_storage.shards WHERE {1} AND copy_from IS "
+						"NULL AND NOT EXISTS (SELECT FROM qdrant_storage.backlog WHERE {1})",
+						name, fmt::format("collection = {} AND shard = {}", stored_.number, id)));
+		if (row.rows() != 1)
+			throw not_active_now(id);
+		return {id, name, std::stoull(row.text(0, 0)), std::stoull(row.text(0, 1)), std::stoull(row.text(0, 2))};
 	}
 
 	/* A reader that waited behind another's lock, which waits for ours, would never go on. */
@@ -211,7 +248,7 @@ private:
 		highest = std::max(highest, version);
 	}
 
-	void write_shard_files(model::ShardId shard, TarWriter *archive) const
+	void write_shard_files(model::ShardId shard, const model::ShardPlacement &placement, TarWriter *archive) const
 	{
 		const std::string folder = folder_of_shard(shard);
 		const auto version = versions_.find(folder);
@@ -220,12 +257,12 @@ private:
 			qdrant::write_empty_update_log(archive, folder + "wal", version->second + 1);
 		const model::PeerId peer = context_.toc->peer_id();
 		archive->add(folder + "replica_state.json",
-					 fmt::format(R"({{"is_local":{},"this_peer_id":{},"peers":{{{}}}}})", is_local, peer,
-								 is_local ? fmt::format(R"("{}":"Active")", peer) : ""));
+					 fmt::format(R"({{"is_local":{},"this_peer_id":{},"peers":{}}})", is_local, peer,
+								 replica_states_json(placement, peer, is_local)));
 		archive->add(folder + "shard_config.json", R"({"type":"ReplicaSet"})");
 	}
 
-	void write_collection_files(TarWriter *archive) const
+	void write_collection_files(const model::Placement &placement, TarWriter *archive) const
 	{
 		Manifest manifest;
 		model::CollectionConfig config = stored_.config;
@@ -236,9 +273,11 @@ private:
 		}
 		if (is_merged_)
 			manifest.original_ring = {std::exchange(config.shard_number, 1), segments_};
+		else if (has_custom_sharding() && stored_.ring == model::RingVersion::kOriginal)
+			manifest.original_ring = {config.shard_number, {}};
 		archive->add("version.info", kCollectionFormat);
 		archive->add("config.json", context_.codec.encode_config(config));
-		archive->add("shard_key_mapping.json", "[]");
+		archive->add(kShardKeysFile, shard_keys_json(shard_keys_of(placement)));
 		archive->add("payload_index.json", fields_json(stored_));
 		archive->add(kManifestFile, manifest_json(manifest));
 	}
@@ -258,9 +297,20 @@ private:
 
 } /* namespace */
 
+void require_no_migration(const Context &context, const std::string &name)
+{
+	if (!context.cluster)
+		return;
+	const std::shared_ptr<const model::ClusterState> state = context.cluster->state();
+	if (const auto found = state->collections.find(name); found != state->collections.end())
+		require_no_migration(*found->second);
+}
+
 void require_active_replica(const Context &context, const collection::Collection &collection, model::ShardId shard)
 {
-	if (!is_active_here(context, collection.placement(), shard))
+	const model::Placement placement = collection.placement();
+	const auto found = placement.find(shard);
+	if (found == placement.end() || !found->second.is_readable(context.toc->peer_id()))
 		throw no_active_replica(shard);
 }
 

@@ -3,7 +3,8 @@
  *
  * All shards of a collection are read in one MVCC snapshot. Every update of a shard is one transaction, so
  * the archive has each shard exactly as it was after one operation. Updates do not wait. A peer writes
- * only its own replicas, and fails while one of them is not active.
+ * only its active replicas. It leaves out those that are arriving or leaving, since their shards are
+ * complete on another peer, and fails while any other is not active.
  */
 #pragma once
 
@@ -16,6 +17,9 @@ class Collection;
 }
 
 namespace vecext::snapshot {
+
+/* Throws kBadRequest during a resharding or a promotion. `name` is not an alias, and may be absent. */
+void require_no_migration(const Context &context, const std::string &name);
 
 /* Throws kBadRequest unless this node can write the shard's snapshot. */
 void require_active_replica(const Context &context, const collection::Collection &collection, model::ShardId shard);

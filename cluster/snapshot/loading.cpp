@@ -3,10 +3,11 @@
  */
 #include "snapshot/loading.h"
 
-#include <fmt/core.h>
+#include <spdlog/spdlog.h>
 #include <unistd.h>
 
 #include "collection/table_of_content.h"
+#include "postgres/sql_error.h"
 #include "shard/vector_sql.h"
 #include "snapshot/replay.h"
 #include "snapshot/rows.h"
@@ -21,14 +22,19 @@ namespace {
 constexpr uint64_t kPointsBetweenChecks = 256;
 constexpr uint64_t kLeastRowBytes = 64;
 
+/* Searches wait while an exchange waits for a lock, so it leaves them most of the time. */
+constexpr std::chrono::seconds kPauseBetweenExchanges{5};
+
 struct SegmentLoad {
 	model::ShardId shard;
 	const qdrant::Segment *segment;
 	uint64_t points;
 };
 
-shard::HashRing ring_of(const StoredCollection &definition)
+shard::HashRing ring_of(const StoredCollection &definition, model::ShardId member)
 {
+	if (!definition.placement.empty())
+		return {definition.ring, ring_members(definition.placement, member)};
 	std::vector<model::ShardId> ids;
 	ids.reserve(definition.shards.size());
 	for (const shard::ShardState &shard : definition.shards)
@@ -55,12 +61,13 @@ uint64_t count_own_points(const qdrant::Segment &segment, model::ShardId shard, 
 /* The largest come first, so that the threads end at about the same time. */
 std::vector<SegmentLoad> plan_loads(const ShardsContents &shards, const StoredCollection &definition, Task &task)
 {
-	const shard::HashRing ring = ring_of(definition);
 	std::vector<SegmentLoad> loads;
-	for (const auto &shard : shards)
+	for (const auto &shard : shards) {
+		const shard::HashRing ring = ring_of(definition, shard.first);
 		for (const qdrant::Segment &segment : shard.second.segments)
 			if (const uint64_t points = count_own_points(segment, shard.first, ring, task))
 				loads.push_back({shard.first, &segment, points});
+	}
 	std::stable_sort(loads.begin(), loads.end(), [](const auto &a, const auto &b) { return a.points > b.points; });
 	return loads;
 }
@@ -75,14 +82,28 @@ uint64_t least_table_bytes(uint64_t points, const shard::ShardSchema &schema)
 	return points * (kLeastRowBytes + smallest);
 }
 
+uint64_t points_of(const std::vector<SegmentLoad> &loads)
+{
+	uint64_t points = 0;
+	for (const SegmentLoad &load : loads)
+		points += load.points;
+	return points;
+}
+
+void require_room_for(const Context &context, uint64_t points, const StoredCollection &definition)
+{
+	context.toc->quota()->check_growth();
+	if (context.has_own_postgres)
+		files::require_room(context.storage_path, least_table_bytes(points, collection::schema_of(definition)),
+							fmt::format("A table of the snapshot's {} points", points));
+}
+
 class Loader {
 public:
 	Loader(const Context &context, const StoredCollection &definition, Task &task)
 		: context_(context), schema_(collection::schema_of(definition)), task_(task)
 	{
 	}
-
-	const shard::ShardSchema &schema() const { return schema_; }
 
 	void copy_all(const std::vector<SegmentLoad> &loads, const StagedShards &staged)
 	{
@@ -142,18 +163,19 @@ private:
 
 } /* namespace */
 
+void check_loadable(const Context &context, const ShardsContents &shards, const StoredCollection &definition,
+					Task &task)
+{
+	require_room_for(context, points_of(plan_loads(shards, definition, task)), definition);
+}
+
 std::unique_ptr<StagedShards> load_shards(const Context &context, const ShardsContents &shards,
 										  const StoredCollection &definition, Task &task)
 {
 	Loader loader(context, definition, task);
 	const std::vector<SegmentLoad> loads = plan_loads(shards, definition, task);
-	uint64_t points = 0;
-	for (const SegmentLoad &load : loads)
-		points += load.points;
-	context.toc->quota()->check_growth();
-	if (context.has_own_postgres)
-		files::require_room(context.storage_path, least_table_bytes(points, loader.schema()),
-							fmt::format("A table of the snapshot's {} points", points));
+	const uint64_t points = points_of(loads);
+	require_room_for(context, points, definition);
 	std::vector<model::ShardId> ids;
 	for (const auto &shard : shards)
 		ids.push_back(shard.first);
@@ -162,6 +184,19 @@ std::unique_ptr<StagedShards> load_shards(const Context &context, const ShardsCo
 	loader.copy_all(loads, *staged);
 	loader.complete_all(shards, *staged);
 	return staged;
+}
+
+void retry_while_locked(const Task &task, const std::function<void()> &exchange)
+{
+	for (;; task.pause(kPauseBetweenExchanges)) {
+		try {
+			return exchange();
+		} catch (const postgres::SqlError &error) {
+			if (error.sqlstate() != postgres::kLockNotAvailable && error.sqlstate() != postgres::kDeadlockDetected)
+				throw;
+		}
+		spdlog::warn("{}: waiting for a transaction that has the collection's tables locked", task.subject());
+	}
 }
 
 } /* namespace vecext::snapshot */

@@ -10,9 +10,17 @@
 
 namespace vecext::snapshot {
 
-/* The segments' vectors have passed check_vectors(). Before it creates a table, this checks that each
- * point belongs to its shard by the collection's ring, and that the disk has room. */
+/* That each point belongs to its shard by the collection's ring, and that the disk has room. */
+void check_loadable(const Context &context, const ShardsContents &shards,
+					const collection::StoredCollection &definition, Task &task);
+
+/* The segments' vectors have passed check_vectors(). Before it creates a table, this checks as
+ * check_loadable() does. */
 std::unique_ptr<collection::StagedShards> load_shards(const Context &context, const ShardsContents &shards,
 													  const collection::StoredCollection &definition, Task &task);
+
+/* Calls `exchange` until it gets its locks. A long transaction, such as pg_dump's, must not cost hours
+ * of loading, so this gives up only when the task is stopped. */
+void retry_while_locked(const Task &task, const std::function<void()> &exchange);
 
 } /* namespace vecext::snapshot */

@@ -15,7 +15,8 @@ namespace vecext::snapshot {
 inline constexpr char kManifestFile[] = "vecext/manifest.json";
 
 struct Manifest {
-	/* Qdrant would look for the points of such a collection in other shards. So it sees only one. */
+	/* Qdrant would look for the points of such a collection in other shards. So it sees only one.
+	 * With custom sharding the shards stay apart, and there are no `segments`. */
 	struct OriginalRing {
 		uint32_t shard_number = 0;
 		std::map<std::string, model::ShardId> segments; /* all lie in the folder of shard 0 */

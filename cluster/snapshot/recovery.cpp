@@ -3,15 +3,13 @@
  */
 #include "snapshot/recovery.h"
 
-#include <spdlog/spdlog.h>
-
-#include <thread>
+#include <fmt/core.h>
 
 #include "collection/table_of_content.h"
 #include "model/names.h"
-#include "postgres/sql_error.h"
+#include "snapshot/compatibility.h"
 #include "snapshot/loading.h"
-#include "snapshot/rows.h"
+#include "snapshot/refusals.h"
 
 namespace vecext::snapshot {
 
@@ -22,58 +20,14 @@ using Existing = collection::TableOfContent::Existing;
 
 namespace {
 
-/* Searches wait while the exchange waits for a lock, so it leaves them most of the time. */
-constexpr int kGlancesBetweenExchanges = 100;
-constexpr std::chrono::milliseconds kExchangeGlance{50};
-
-model::Error incompatible(const std::string &reason)
+CollectionContents contents_without_keys(const Context &context, const Entry &archive)
 {
-	return model::wrong_input("Snapshot is not compatible with existing collection: " + reason);
-}
-
-template <class Vectors> void require_names(const Vectors &these, const Vectors &among, const char *lacking)
-{
-	for (const auto &vector : these)
-		if (!among.contains(vector.first))
-			throw incompatible(fmt::format("the {} lacks the vector `{}`", lacking, vector.first));
-}
-
-/* Sizes and distances are compared with the segments. */
-void check_compatible(const model::CreateCollection &snapshot, const model::CollectionConfig &existing)
-{
-	require_names(snapshot.vectors, existing.vectors, "collection");
-	require_names(existing.vectors, snapshot.vectors, "snapshot");
-	require_names(snapshot.sparse_vectors, existing.sparse_vectors, "collection");
-	if (snapshot.shard_number.value_or(1) != existing.shard_number)
-		throw incompatible(fmt::format("the collection has {} shards, and the snapshot has {}", existing.shard_number,
-									   snapshot.shard_number.value_or(1)));
-	if ((snapshot.sharding_method == model::ShardingMethod::kCustom) !=
-		(existing.sharding_method == model::ShardingMethod::kCustom))
-		throw incompatible("only one of them has custom sharding");
-}
-
-/* Returns the names of the vectors that have no column. */
-std::vector<std::string> check_segments(const ShardsContents &shards, const StoredCollection &definition)
-{
-	const shard::ShardSchema schema = collection::schema_of(definition);
-	std::vector<std::string> unknown;
-	for (const auto &shard : shards)
-		for (const qdrant::Segment &segment : shard.second.segments)
-			for (std::string &name : check_vectors(segment, schema))
-				unknown.push_back(std::move(name));
-	return unknown;
-}
-
-/* Segments may still have a vector that was deleted while the snapshot was made. */
-void check_collection_segments(const CollectionContents &contents, const StoredCollection &definition)
-{
-	const std::vector<std::string> unknown = check_segments(contents.shards, definition);
-	if (!unknown.empty())
-		spdlog::warn("collection {}: the snapshot's config.json lacks the vector `{}`, so it is left out",
-					 definition.name, printable(unknown.front()));
-	if (contents.shards.size() < definition.shards.size())
-		spdlog::warn("collection {}: the snapshot has only {} of the {} shards. Restore those of the other peers too",
-					 definition.name, contents.shards.size(), definition.shards.size());
+	CollectionContents contents = collection_contents(Folder::of_archive(archive), context.codec);
+	if (!contents.keys.empty())
+		throw model::wrong_input(fmt::format("The snapshot has shard keys, such as {}, and a single node cannot have "
+											 "any. Restore it on a peer of a cluster; one peer is enough",
+											 printable(model::quoted(contents.keys.begin()->first))));
+	return contents;
 }
 
 StoredCollection definition_of(const Context &context, const Collection &collection, const Amendment &amendment)
@@ -82,29 +36,17 @@ StoredCollection definition_of(const Context &context, const Collection &collect
 									  context.toc->peer_id());
 }
 
-/* A long transaction, such as pg_dump's, must not cost hours of loading. So this does not give up. */
 void exchange_shards(const Context &context, Collection &collection, const collection::StagedShards &staged,
 					 const Amendment &amendment, Task &task)
 {
 	task.begin_step("exchanging the shards");
-	for (;;) {
-		try {
-			return collection.replace_shards(staged, amendment, context.toc->rules());
-		} catch (const postgres::SqlError &error) {
-			if (error.sqlstate() != postgres::kLockNotAvailable && error.sqlstate() != postgres::kDeadlockDetected)
-				throw;
-		}
-		spdlog::warn("{}: waiting for a transaction that has the collection's tables locked", task.subject());
-		for (int i = 0; i < kGlancesBetweenExchanges && !*task.stop(); i++)
-			std::this_thread::sleep_for(kExchangeGlance);
-		task.require_wanted();
-	}
+	retry_while_locked(task, [&] { collection.replace_shards(staged, amendment, context.toc->rules()); });
 }
 
 void recover_existing(const Context &context, const CollectionContents &contents, Collection &collection, Task &task)
 {
 	const std::shared_ptr<const model::CollectionMetadata> metadata = collection.metadata();
-	check_compatible(contents.settings.request, metadata->config);
+	check_settings(contents, metadata->config);
 	Amendment amendment{.fields = contents.fields};
 	if (contents.shards.size() == metadata->config.shard_number)
 		amendment.ring = contents.ring;
@@ -167,7 +109,7 @@ void refuse_existing(const Context &context, const StorageContents &wanted)
 
 void recover_collection(const Context &context, const Entry &archive, const std::string &name, Task &task)
 {
-	CollectionContents contents = collection_contents(Folder::of_archive(archive), context.codec);
+	CollectionContents contents = contents_without_keys(context, archive);
 	if (const std::shared_ptr<Collection> collection = context.toc->find(name))
 		recover_existing(context, contents, *collection, task);
 	else
@@ -183,8 +125,7 @@ void recover_shard(const Context &context, const Entry &archive, const std::stri
 	ShardsContents shards;
 	shards.emplace(shard, shard_contents(Folder::of_archive(archive)));
 	const StoredCollection definition = definition_of(context, *collection, {});
-	if (const std::vector<std::string> unknown = check_segments(shards, definition); !unknown.empty())
-		throw incompatible("the collection lacks the vector `" + printable(unknown.front()) + "`");
+	check_shard_segments(shards, definition);
 	exchange_shards(context, *collection, *load_shards(context, shards, definition, task), {}, task);
 }
 
@@ -202,8 +143,8 @@ void recover_at_start(const Context &context, const config::StartupSnapshots &wa
 	collections.reserve(contents.collections.size());
 	for (const auto &one : contents.collections) {
 		try {
-			collections.emplace_back(context, collection_contents(Folder::of_archive(one.second), context.codec),
-									 one.first, Existing::kReplace);
+			collections.emplace_back(context, contents_without_keys(context, one.second), one.first,
+									 Existing::kReplace);
 		} catch (const model::Error &error) {
 			throw with_context(error, "collection " + printable(one.first));
 		}

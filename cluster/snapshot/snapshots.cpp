@@ -13,6 +13,7 @@
 #include "snapshot/checksum.h"
 #include "snapshot/creation.h"
 #include "snapshot/origin.h"
+#include "snapshot/peer_recovery.h"
 #include "snapshot/recovery.h"
 #include "snapshot/refusals.h"
 
@@ -49,8 +50,8 @@ model::Error snapshot_not_found(const std::string &name)
 model::Error recovery_in_cluster()
 {
 	return {model::ErrorKind::kUnsupported,
-			"Recovery from a snapshot is not supported in a cluster by this version of vecext. Restore it on a single "
-			"node. Then found a cluster with that node, or copy its collections with vecext-migrate"};
+			"--snapshot and --storage-snapshot are not supported in a cluster. Start the peer without them, and upload "
+			"each collection's snapshot to /collections/NAME/snapshots/upload"};
 }
 
 Snapshots::Snapshots(Context context) : context_(std::move(context))
@@ -106,6 +107,7 @@ Scope Snapshots::resolved(const Scope &scope) const
 std::optional<Description> Snapshots::create(const Scope &scope, Wait wait)
 {
 	const Scope own = resolved(scope);
+	require_no_migration(context_, own.collection);
 	store();
 	const std::shared_ptr<void> place = wait == Wait::kNo ? nullptr : place_to_wait();
 	const auto description = std::make_shared<Description>();
@@ -166,6 +168,7 @@ Snapshots::Stream Snapshots::stream(const Scope &scope)
 {
 	const Scope own = resolved(scope);
 	const std::shared_ptr<collection::Collection> collection = context_.toc->get(own.collection);
+	require_no_migration(context_, own.collection);
 	require_active_replica(context_, *collection, own.shard.value_or(0));
 	const auto task = std::make_shared<Task>(TaskKind::kCreation, own.collection);
 	const auto pipe = std::make_shared<files::Pipe>(task->stop());
@@ -187,10 +190,11 @@ Snapshots::Stream Snapshots::stream(const Scope &scope)
 /* A collection's snapshot may create its collection. */
 Scope Snapshots::recoverable(const Scope &scope) const
 {
-	if (context_.is_peer)
-		throw recovery_in_cluster();
-	if (scope.shard || context_.toc->exists(scope.collection))
-		return resolved(scope);
+	if (scope.shard || context_.toc->exists(scope.collection)) {
+		Scope own = resolved(scope);
+		require_no_migration(context_, own.collection);
+		return own;
+	}
 	if (const std::optional<std::string> problem = model::name_problem(scope.collection, model::kMaxCollectionName))
 		throw model::Error(model::ErrorKind::kValidation,
 						   "Validation error in path parameters: [collection_name: " + *problem + "]");
@@ -219,20 +223,30 @@ void Snapshots::recover(Recovery recovery, Wait wait)
 		origin = stored_origin(context_, *stored);
 	else
 		throw snapshot_not_found(recovery.location);
-	auto work = [this, into, origin = std::move(origin), checksum = recovery.checksum](Task &task) {
+	auto work = [this, into, origin = std::move(origin), checksum = recovery.checksum,
+				 priority = recovery.priority](Task &task) {
 		task.require_wanted();
 		const Entry archive{"", origin(task)};
 		if (!checksum.empty())
 			verify_checksum(archive.bytes, checksum, task);
-		if (into.shard)
-			recover_shard(context_, archive, into.collection, *into.shard, task);
-		else
-			recover_collection(context_, archive, into.collection, task);
+		restore(archive, into, priority, task);
 	};
 	std::future<void> done =
 		tasks_.submit(std::make_shared<Task>(TaskKind::kRecovery, into.collection), std::move(work));
 	if (wait == Wait::kUntilDone)
 		done.get();
+}
+
+void Snapshots::restore(const Entry &archive, const Scope &into, Priority priority, Task &task) const
+{
+	if (context_.cluster && into.shard)
+		recover_shard_on_peer(context_, archive, into.collection, *into.shard, priority, task);
+	else if (context_.cluster)
+		recover_collection_on_peer(context_, archive, into.collection, priority, task);
+	else if (into.shard)
+		recover_shard(context_, archive, into.collection, *into.shard, task);
+	else
+		recover_collection(context_, archive, into.collection, task);
 }
 
 void Snapshots::recover_at_start(const config::StartupSnapshots &wanted)

@@ -9,23 +9,27 @@
 
 #include "files/file.h"
 #include "snapshot/context.h"
+#include "snapshot/priority.h"
 #include "snapshot/store/store.h"
+#include "snapshot/tar_index.h"
 #include "snapshot/task_queue.h"
 
 namespace vecext::snapshot {
 
 struct Recovery {
-	Scope into;               /* a collection or a shard */
-	files::BytesPtr upload{}; /* or else: */
-	std::string location{};   /* a file, http or https URL, or the name of a stored snapshot of `into` */
-	std::string checksum{};   /* "" for none; passes is_checksum() */
-	std::string api_key{};    /* for the server of the URL */
+	Scope into;                              /* a collection or a shard */
+	files::BytesPtr upload{};                /* or else: */
+	std::string location{};                  /* a file, http or https URL, or the name of a stored snapshot of `into` */
+	std::string checksum{};                  /* "" for none; passes is_checksum() */
+	std::string api_key{};                   /* for the server of the URL */
+	Priority priority = Priority::kSnapshot; /* means nothing on a single node */
 };
 
 /* A caller that waits holds a worker of its API, which updates need too. So beyond Context::most_waiting,
  * it gets kRateLimited. An upload that has arrived is never refused for that. */
 enum class Wait : uint8_t { kNo, kUntilDone };
 
+/* The refusal of the flags that recover at the start. */
 model::Error recovery_in_cluster();
 
 class Snapshots {
@@ -64,6 +68,7 @@ private:
 	std::shared_ptr<void> place_to_wait() const;
 	Scope resolved(const Scope &scope) const;
 	Scope recoverable(const Scope &scope) const;
+	void restore(const Entry &archive, const Scope &into, Priority priority, Task &task) const;
 	Description create_stored(const Scope &scope, Task &task);
 	void count_created(const std::string &collection);
 

@@ -36,6 +36,13 @@ void Task::require_wanted() const
 		throw model::Error(model::ErrorKind::kUnavailable, "the " + subject() + " was stopped");
 }
 
+void Task::pause(Clock::duration length) const
+{
+	for (const Clock::time_point until = Clock::now() + length; Clock::now() < until && !*stop_;)
+		std::this_thread::sleep_for(std::chrono::milliseconds(50));
+	require_wanted();
+}
+
 void Task::run_threads(size_t count, const std::function<void(size_t)> &work)
 {
 	std::once_flag first;

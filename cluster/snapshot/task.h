@@ -23,7 +23,8 @@ public:
 
 	/* Set from outside, or by a thread that failed. */
 	const std::shared_ptr<std::atomic<bool>> &stop() const { return stop_; }
-	void require_wanted() const; /* throws kUnavailable once it is set */
+	void require_wanted() const;              /* throws kUnavailable once it is set */
+	void pause(Clock::duration length) const; /* throws in the same way, soon after it is set */
 
 	/* Calls work(0) to work(count - 1), each in a thread. The first exception stops the task, and is
 	 * thrown when all have ended. */

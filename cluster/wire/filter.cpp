@@ -3,6 +3,8 @@
  */
 #include "wire/filter.h"
 
+#include "model/cluster_state.h"
+
 namespace vecext::wire {
 
 namespace {
@@ -160,6 +162,17 @@ model::FieldCondition decode_field(const pb::FieldCondition &message)
 	return field;
 }
 
+model::RingCondition decode_ring(const pb::Condition::Ring &message)
+{
+	if (message.version() != static_cast<uint32_t>(model::RingVersion::kOriginal) &&
+		message.version() != static_cast<uint32_t>(model::RingVersion::kQdrant))
+		throw malformed("unknown version of the ring");
+	if (message.shards().empty())
+		throw malformed("a ring without shards");
+	return {
+		static_cast<uint8_t>(message.version()), {message.shards().begin(), message.shards().end()}, message.shard()};
+}
+
 struct ConditionEncoder {
 	pb::Condition *message;
 
@@ -179,6 +192,13 @@ struct ConditionEncoder {
 	{
 		message->mutable_slice()->set_total(slice.total);
 		message->mutable_slice()->set_index(slice.index);
+	}
+
+	void operator()(const model::RingCondition &ring) const
+	{
+		message->mutable_ring()->set_version(ring.version);
+		message->mutable_ring()->mutable_shards()->Add(ring.shards.begin(), ring.shards.end());
+		message->mutable_ring()->set_shard(ring.shard);
 	}
 
 	void operator()(const std::shared_ptr<const model::Filter> &filter) const
@@ -234,6 +254,8 @@ model::Condition decode_condition(const pb::Condition &message)
 									  std::make_shared<const model::Filter>(decode_filter(message.nested()))};
 	case pb::Condition::kSlice:
 		return model::SliceCondition{message.slice().total(), message.slice().index()};
+	case pb::Condition::kRing:
+		return decode_ring(message.ring());
 	case pb::Condition::kFilter:
 		return std::make_shared<const model::Filter>(decode_filter(message.filter()));
 	case pb::Condition::KIND_NOT_SET:

@@ -11,6 +11,7 @@
 #include <string>
 
 #include "api/grpc/decode.h"
+#include "api/grpc/decode_shards.h"
 #include "api/grpc/encode.h"
 #include "api/grpc/method.h"
 #include "fuzz_target.h"
@@ -84,6 +85,7 @@ extern "C" int LLVMFuzzerTestOneInput(const uint8_t *data, size_t size)
 	each(decode_query, decode_query_batch, decode_query_groups, decode_search, decode_search_batch,
 		 decode_search_groups, decode_recommend, decode_recommend_batch, decode_recommend_groups, decode_discover,
 		 decode_discover_batch);
+	each(decode_shard_operation, decode_create_shard_key, decode_delete_shard_key);
 	check_payload(data, size);
 	return 0;
 }

@@ -6,6 +6,7 @@
 #include <string>
 
 #include "api/rest/decode.h"
+#include "api/rest/decode_shards.h"
 #include "fuzz_target.h"
 #include "model/error.h"
 
@@ -51,6 +52,9 @@ void (*const kDecoders[])(const Node &) = {
 	DECODER(decode_discover),
 	DECODER(decode_search_groups),
 	DECODER(decode_recommend_groups),
+	DECODER(decode_shard_operation),
+	DECODER(decode_rebalance),
+	DECODER(optional_expected_shard),
 };
 
 std::string payload_of(const std::string &text)

@@ -8,10 +8,6 @@
 
 namespace vecext::api {
 
-/* Features that a cluster refuses by name. */
-inline constexpr char kShardChanges[] = "Changing a collection's shards (transfers, replicas, shard keys, resharding)";
-inline constexpr char kShardKeys[] = "Custom sharding with shard keys";
-
 inline model::Error standalone_error()
 {
 	return {model::ErrorKind::kStandalone, "Qdrant is running in standalone mode"};
@@ -24,22 +20,24 @@ inline uint64_t local_points_of(const model::CollectionClusterInfo &info, model:
 	return found == info.local_points.end() ? 0 : found->second;
 }
 
-struct Transfer {
-	model::ShardId shard;
-	model::PeerId from, to;
-	std::string_view method;
-};
-
-/* Operators see a repair as Qdrant shows one: as a transfer that keeps its source. */
-inline std::vector<Transfer> transfers_of(const model::Placement &shards)
+/* With those under repair. A listener, or a replica that a transfer is adding, has not missed anything. */
+inline uint64_t dead_replicas_of(const model::Placement &shards)
 {
-	std::vector<Transfer> transfers;
+	using State = model::ReplicaState;
+	uint64_t count = 0;
 	for (const auto &[id, shard] : shards)
-		for (const auto &[peer, state] : shard.replicas)
-			if (state == model::ReplicaState::kRecovery || state == model::ReplicaState::kPartial)
-				transfers.push_back(
-					{id, shard.leader, peer, shard.full_copies.contains(peer) ? "stream_records" : "wal_delta"});
-	return transfers;
+		for (const auto &[peer, state] : shard.replicas) {
+			const auto transfer = shard.transfers.find(peer);
+			const bool is_new = transfer != shard.transfers.end() && transfer->second.adds_replica;
+			count += state == State::kDead || (!is_new && (state == State::kRecovery || state == State::kPartial));
+		}
+	return count;
+}
+
+/* Null without one. The promotion of a tenant is not shown as a resharding. */
+inline const model::Migration *resharding_of(const model::CollectionClusterInfo &info)
+{
+	return info.migration && info.migration->is_resharding() ? &*info.migration : nullptr;
 }
 
 } /* namespace vecext::api */

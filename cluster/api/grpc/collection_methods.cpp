@@ -1,9 +1,10 @@
 /*
- * collection_methods.cpp: collections and aliases.
+ * collection_methods.cpp: collections, aliases and shards.
  */
 #include "api/common/alias_access.h"
 #include "api/common/cluster_answers.h"
 #include "api/grpc/decode.h"
+#include "api/grpc/decode_shards.h"
 #include "api/grpc/encode.h"
 #include "api/grpc/methods.h"
 #include "collections_service.pb.h"
@@ -15,18 +16,6 @@ namespace {
 
 using auth::Need;
 using dispatch::Dispatcher;
-
-/* A feature of clusters that this version lacks. */
-struct Planned {
-	std::shared_ptr<Dispatcher> dispatcher;
-	const char *feature;
-
-	template <class Request, class Response>
-	[[noreturn]] void operator()(const Call &, const Request &, Response &) const
-	{
-		throw dispatcher->cluster_status() ? model::unsupported(feature) : standalone_error();
-	}
-};
 
 template <class Request> dispatch::Timeout change_timeout(const Request &request)
 {
@@ -59,35 +48,26 @@ void answer_aliases(const Call &call, const std::vector<model::AliasDescription>
 	}
 }
 
-template <class Replica> Replica &described(Replica *out, model::ShardId shard, model::ReplicaState state)
+/* A single node refuses whatever is asked. */
+template <class Request>
+auto shard_change(const std::shared_ptr<Dispatcher> &dispatcher,
+				  model::ShardOperation (*decode)(const Request &, const Place &))
 {
-	constexpr pb::ReplicaState states[] = {pb::Active, pb::Initializing, pb::Dead, pb::Recovery, pb::Partial};
-	static_assert(std::size(states) == std::size(model::kReplicaStateNames));
-	out->set_shard_id(shard);
-	out->set_state(states[static_cast<size_t>(state)]);
-	return *out;
+	return [dispatcher, decode](const Call &, const Request &request, auto &response) {
+		if (!dispatcher->cluster_status())
+			throw standalone_error();
+		const dispatch::Timeout timeout = change_timeout(request);
+		dispatcher->change_shards(request.collection_name(), decoded(request, decode), timeout);
+		response.set_result(true);
+	};
 }
 
-void cluster_info(Dispatcher &dispatcher, const pb::CollectionClusterInfoRequest &request,
-				  pb::CollectionClusterInfoResponse &response)
+void list_shard_keys(Dispatcher &dispatcher, const pb::ListShardKeysRequest &request,
+					 pb::ListShardKeysResponse &response)
 {
-	const model::CollectionClusterInfo info = dispatcher.collection_cluster_info(request.collection_name());
-	response.set_peer_id(info.peer_id);
-	response.set_shard_count(info.shards.size());
-	for (const auto &[shard, placement] : info.shards)
-		for (const auto &[peer, state] : placement.replicas) {
-			if (peer == info.peer_id)
-				described(response.add_local_shards(), shard, state).set_points_count(local_points_of(info, shard));
-			else
-				described(response.add_remote_shards(), shard, state).set_peer_id(peer);
-		}
-	for (const Transfer &transfer : transfers_of(info.shards)) {
-		pb::ShardTransferInfo *out = response.add_shard_transfers();
-		out->set_shard_id(transfer.shard);
-		out->set_from(transfer.from);
-		out->set_to(transfer.to);
-		out->set_sync(true);
-	}
+	if (const auto keys = dispatcher.shard_keys(request.collection_name()))
+		for (const model::ShardKey &key : *keys)
+			encode(key, response.add_shard_keys()->mutable_key());
 }
 
 } /* namespace */
@@ -139,21 +119,23 @@ std::vector<Method> collection_methods(std::shared_ptr<Dispatcher> dispatcher)
 			[d](const Call &call, const auto &, auto &response) { answer_aliases(call, d->list_aliases(), response); }),
 		unary<pb::CollectionClusterInfoRequest, pb::CollectionClusterInfoResponse>(
 			"/qdrant.Collections/CollectionClusterInfo", Need::kRead,
-			[d](const Call &, const auto &request, auto &response) { cluster_info(*d, request, response); }),
+			[d](const Call &, const auto &request, auto &response) {
+				encode(d->collection_cluster_info(request.collection_name()), &response);
+			}),
 		unary<pb::CollectionExistsRequest, pb::CollectionExistsResponse>(
 			"/qdrant.Collections/CollectionExists", Need::kRead,
 			[d](const Call &, const auto &request, auto &response) {
 				response.mutable_result()->set_exists(d->collection_exists(request.collection_name()));
 			}),
 		unary<pb::UpdateCollectionClusterSetupRequest, pb::UpdateCollectionClusterSetupResponse>(
-			"/qdrant.Collections/UpdateCollectionClusterSetup", Need::kManage, Planned{d, kShardChanges}),
-		unary<pb::CreateShardKeyRequest, pb::CreateShardKeyResponse>("/qdrant.Collections/CreateShardKey",
-																	 Need::kManage, Planned{d, kShardKeys}),
-		unary<pb::DeleteShardKeyRequest, pb::DeleteShardKeyResponse>("/qdrant.Collections/DeleteShardKey",
-																	 Need::kManage, Planned{d, kShardKeys}),
+			"/qdrant.Collections/UpdateCollectionClusterSetup", Need::kManage, shard_change(d, decode_shard_operation)),
+		unary<pb::CreateShardKeyRequest, pb::CreateShardKeyResponse>(
+			"/qdrant.Collections/CreateShardKey", Need::kManage, shard_change(d, decode_create_shard_key)),
+		unary<pb::DeleteShardKeyRequest, pb::DeleteShardKeyResponse>(
+			"/qdrant.Collections/DeleteShardKey", Need::kManage, shard_change(d, decode_delete_shard_key)),
 		unary<pb::ListShardKeysRequest, pb::ListShardKeysResponse>(
 			"/qdrant.Collections/ListShardKeys", Need::kRead,
-			[d](const Call &, const auto &request, auto &) { d->resolve(request.collection_name()); }),
+			[d](const Call &, const auto &request, auto &response) { list_shard_keys(*d, request, response); }),
 	};
 }
 

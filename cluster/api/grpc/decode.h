@@ -63,6 +63,7 @@ model::SparseVector decode_sparse(const google::protobuf::RepeatedField<uint32_t
 model::Vector decode_vector(const pb::Vector &vector, const Place &place);
 model::VectorInput decode_vector_input(const pb::VectorInput &input, const Place &place);
 model::NamedVectors decode_point_vectors(const pb::Vectors &vectors, const Place &place);
+model::ShardKey decode_shard_key(const pb::ShardKey &key, const Place &place);
 model::ShardKeySelector decode_shard_key_selector(const pb::ShardKeySelector &selector, const Place &place);
 
 /* decode_payload.cpp: refuses what jsonb cannot hold */

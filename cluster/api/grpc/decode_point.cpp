@@ -91,19 +91,6 @@ model::Vector decode_object(const pb::InferenceObject &object, const Place &plac
 	return input;
 }
 
-model::ShardKey decode_shard_key(const pb::ShardKey &key, const Place &place)
-{
-	switch (key.key_case()) {
-	case pb::ShardKey::kKeyword:
-		return key.keyword();
-	case pb::ShardKey::kNumber:
-		return key.number();
-	case pb::ShardKey::KEY_NOT_SET:
-		break;
-	}
-	place.malformed("a shard key is a keyword or a number");
-}
-
 } /* namespace */
 
 model::PointId decode_point_id(const pb::PointId &id, const Place &)
@@ -206,6 +193,19 @@ model::NamedVectors decode_point_vectors(const pb::Vectors &vectors, const Place
 		unconvertible("No Vector Provided");
 	}
 	return named;
+}
+
+model::ShardKey decode_shard_key(const pb::ShardKey &key, const Place &place)
+{
+	switch (key.key_case()) {
+	case pb::ShardKey::kKeyword:
+		return key.keyword();
+	case pb::ShardKey::kNumber:
+		return key.number();
+	case pb::ShardKey::KEY_NOT_SET:
+		break;
+	}
+	place.malformed("a shard key is a keyword or a number");
 }
 
 model::ShardKeySelector decode_shard_key_selector(const pb::ShardKeySelector &selector, const Place &place)

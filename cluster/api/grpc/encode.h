@@ -6,6 +6,7 @@
 #include <vector>
 
 #include "api/grpc/messages.h"
+#include "model/cluster_status.h"
 #include "model/collection_info.h"
 #include "model/query.h"
 #include "model/update.h"
@@ -14,6 +15,7 @@ namespace vecext::api::grpc {
 
 /* encode_point.cpp */
 void encode(const model::PointId &id, pb::PointId *out);
+void encode(const model::ShardKey &key, pb::ShardKey *out);
 void encode(const model::NamedVectors &vectors, pb::VectorsOutput *out);
 void encode(const model::Record &record, pb::RetrievedPoint *out);
 void encode(const model::ScoredPoint &point, pb::ScoredPoint *out);
@@ -30,6 +32,9 @@ void encode_json(const model::JsonText &json, pb::Value *out);
 
 /* encode_collection.cpp */
 void encode(const model::CollectionInfo &info, pb::CollectionInfo *out);
+
+/* encode_shards.cpp */
+void encode(const model::CollectionClusterInfo &info, pb::CollectionClusterInfoResponse *out);
 
 /* Lists of the above. */
 template <class Items, class List> void encode_each(const Items &items, List *out)

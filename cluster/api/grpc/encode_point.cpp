@@ -24,14 +24,6 @@ void encode_vector(const model::Vector &vector, pb::VectorOutput *out)
 	}
 }
 
-void encode_shard_key(const model::ShardKey &key, pb::ShardKey *out)
-{
-	if (const auto *name = std::get_if<std::string>(&key))
-		out->set_keyword(*name);
-	else
-		out->set_number(std::get<uint64_t>(key));
-}
-
 void encode_order_value(const model::OrderValue &value, pb::OrderValue *out)
 {
 	if (const auto *integer = std::get_if<int64_t>(&value))
@@ -49,7 +41,7 @@ template <class Point, class Message> void encode_rest(const Point &point, Messa
 	if (point.vectors)
 		encode(*point.vectors, out->mutable_vectors());
 	if (point.shard_key)
-		encode_shard_key(*point.shard_key, out->mutable_shard_key());
+		encode(*point.shard_key, out->mutable_shard_key());
 	if (point.order_value)
 		encode_order_value(*point.order_value, out->mutable_order_value());
 }
@@ -67,6 +59,14 @@ void encode_group_id(const model::GroupId &id, pb::GroupId *out)
 }
 
 } /* namespace */
+
+void encode(const model::ShardKey &key, pb::ShardKey *out)
+{
+	if (const auto *name = std::get_if<std::string>(&key))
+		out->set_keyword(*name);
+	else
+		out->set_number(std::get<uint64_t>(key));
+}
 
 void encode(const model::PointId &id, pb::PointId *out)
 {

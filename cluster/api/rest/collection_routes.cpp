@@ -84,7 +84,7 @@ Answer info(Dispatcher &dispatcher, const Call &call)
 Answer cluster_info(Dispatcher &dispatcher, const Call &call)
 {
 	JsonWriter out;
-	write_collection_cluster_info(out, dispatcher.collection_cluster_info(collection_of(call)));
+	write_collection_cluster_info(out, dispatcher.collection_cluster_progress(collection_of(call)));
 	return result(out);
 }
 
@@ -246,12 +246,6 @@ Answer truncate_unapplied_wal(Dispatcher &dispatcher, const Call &call)
 	return {Answer::kResult, "0", 200, "application/json"};
 }
 
-Answer list_shard_keys(Dispatcher &dispatcher, const Call &call)
-{
-	dispatcher.resolve(collection_of(call));
-	return {Answer::kResult, "{}", 200, "application/json"};
-}
-
 } /* namespace */
 
 std::vector<Route> collection_routes(std::shared_ptr<Dispatcher> dispatcher)
@@ -292,7 +286,6 @@ std::vector<Route> collection_routes(std::shared_ptr<Dispatcher> dispatcher)
 		{Method::kDelete, "/collections/{collection_name}/vectors/{vector_name}", Need::kWrite,
 		 with(delete_vector_name)},
 		{Method::kGet, "/collections/{collection_name}/cluster", Need::kRead, with(cluster_info)},
-		{Method::kGet, "/collections/{collection_name}/shards", Need::kRead, with(list_shard_keys)},
 	};
 }
 

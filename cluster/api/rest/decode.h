@@ -43,6 +43,7 @@ model::Vector decode_vector(const Node &node);
 model::NamedVectors decode_point_vectors(const Node &node);
 model::Payload decode_payload(const Node &node);
 model::JsonText json_text(const Node &node); /* written anew; refuses what jsonb cannot hold */
+model::ShardKey decode_shard_key(const Node &node);
 model::ShardKeySelector decode_shard_key_selector(const Node &node);
 std::optional<model::ShardKeySelector> optional_shard_key(const Node &object);
 

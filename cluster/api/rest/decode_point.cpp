@@ -152,13 +152,6 @@ void append_value(const Node &node, std::string &out)
 	}
 }
 
-model::ShardKey decode_shard_key(const Node &node)
-{
-	if (node.is_string())
-		return std::string(node.text());
-	return node.unsigned_integer();
-}
-
 bool is_multi(const Node &node)
 {
 	const simdjson::dom::array items = node.array();
@@ -227,6 +220,13 @@ model::Payload decode_payload(const Node &node)
 	if (!node.is_object())
 		node.expected("a map");
 	return json_text(node);
+}
+
+model::ShardKey decode_shard_key(const Node &node)
+{
+	if (node.is_string())
+		return std::string(node.text());
+	return node.unsigned_integer();
 }
 
 model::ShardKeySelector decode_shard_key_selector(const Node &node)

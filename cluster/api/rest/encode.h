@@ -15,6 +15,7 @@
 namespace vecext::api::rest {
 
 void write_point_id(JsonWriter &out, const model::PointId &id);
+void write_shard_key(JsonWriter &out, const model::ShardKey &key);
 void write_record(JsonWriter &out, const model::Record &record);
 void write_scored_points(JsonWriter &out, const std::vector<model::ScoredPoint> &points); /* an array */
 void write_groups(JsonWriter &out, const std::vector<model::PointGroup> &groups);

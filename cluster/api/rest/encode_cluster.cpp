@@ -4,6 +4,7 @@
 #include "api/rest/encode_cluster.h"
 
 #include "api/common/cluster_answers.h"
+#include "api/rest/encode.h"
 #include "model/iso_time.h"
 
 namespace vecext::api::rest {
@@ -12,6 +13,8 @@ namespace {
 
 constexpr std::string_view kRaftRoles[] = {"Follower", "Candidate", "Leader"};
 constexpr std::string_view kConsensusStates[] = {"working", "stopped", "stopped_with_err"};
+
+enum class Whereabouts : uint8_t { kLocal, kRemote };
 
 void write_raft_info(JsonWriter &out, const model::ClusterStatus &status)
 {
@@ -41,15 +44,71 @@ void write_send_failures(JsonWriter &out, const model::ClusterStatus &status)
 	out.end_object();
 }
 
+void write_key_if_any(JsonWriter &out, const std::optional<model::ShardKey> &key)
+{
+	if (!key)
+		return;
+	out.name("shard_key");
+	write_shard_key(out, *key);
+}
+
 void write_replica(JsonWriter &out, const model::CollectionClusterInfo &info, model::ShardId shard, model::PeerId peer)
 {
 	out.begin_object();
 	out.unsigned_integer("shard_id", shard);
+	write_key_if_any(out, info.shards.at(shard).key);
 	if (peer == info.peer_id)
 		out.unsigned_integer("points_count", local_points_of(info, shard));
 	else
 		out.unsigned_integer("peer_id", peer);
-	out.text("state", model::name_of(info.shards.at(shard).replicas.at(peer)));
+	out.text("state", info.shown_state(shard, peer));
+	out.end_object();
+}
+
+void write_replicas_at(JsonWriter &out, const model::CollectionClusterInfo &info, Whereabouts where)
+{
+	out.begin_array();
+	for (const auto &[shard, placement] : info.shards)
+		for (const auto &[peer, state] : placement.replicas)
+			if ((peer == info.peer_id) == (where == Whereabouts::kLocal))
+				write_replica(out, info, shard, peer);
+	out.end_array();
+}
+
+void write_transfer(JsonWriter &out, const model::TransferInfo &transfer)
+{
+	out.begin_object();
+	out.unsigned_integer("shard_id", transfer.shard);
+	if (transfer.to_shard)
+		out.unsigned_integer("to_shard_id", *transfer.to_shard);
+	out.unsigned_integer("from", transfer.from);
+	out.unsigned_integer("to", transfer.to);
+	out.boolean("sync", transfer.sync);
+	out.text("method", model::name_of(transfer.method));
+	if (!transfer.comment.empty())
+		out.text("comment", transfer.comment);
+	out.end_object();
+}
+
+std::string_view state_of_move(const model::Rebalance &rebalance, size_t place)
+{
+	if (place < rebalance.done)
+		return "done";
+	const bool is_under_way = rebalance.status == model::RebalanceStatus::kRunning && rebalance.has_begun;
+	return is_under_way && place == rebalance.done ? "running" : "pending";
+}
+
+void write_move(JsonWriter &out, const model::PlannedMove &move, std::string_view state)
+{
+	out.begin_object();
+	out.text("collection", move.collection);
+	out.unsigned_integer("shard_id", move.shard);
+	out.unsigned_integer("from_peer_id", move.from);
+	out.unsigned_integer("to_peer_id", move.to);
+	out.boolean("sync", move.keeps_source);
+	out.unsigned_integer("points", move.points);
+	out.unsigned_integer("bytes", move.bytes);
+	out.text("state", state);
 	out.end_object();
 }
 
@@ -72,33 +131,77 @@ void write_collection_cluster_info(JsonWriter &out, const model::CollectionClust
 	out.begin_object();
 	out.unsigned_integer("peer_id", info.peer_id);
 	out.unsigned_integer("shard_count", info.shards.size());
-	for (const bool is_local : {true, false}) {
-		out.name(is_local ? "local_shards" : "remote_shards");
-		out.begin_array();
-		for (const auto &[shard, placement] : info.shards)
-			for (const auto &[peer, state] : placement.replicas)
-				if ((peer == info.peer_id) == is_local)
-					write_replica(out, info, shard, peer);
-		out.end_array();
-	}
+	out.name("local_shards");
+	write_replicas_at(out, info, Whereabouts::kLocal);
+	out.name("remote_shards");
+	write_replicas_at(out, info, Whereabouts::kRemote);
 	out.name("shard_transfers");
-	write_transfers(out, info.shards);
+	write_transfers(out, info.transfers);
+	if (const model::Migration *resharding = resharding_of(info)) {
+		out.name("resharding_operations");
+		write_reshardings(out, resharding);
+	}
 	out.end_object();
 }
 
-void write_transfers(JsonWriter &out, const model::Placement &shards)
+void write_transfers(JsonWriter &out, const std::vector<model::TransferInfo> &transfers)
 {
 	out.begin_array();
-	for (const Transfer &transfer : transfers_of(shards)) {
+	for (const model::TransferInfo &transfer : transfers)
+		write_transfer(out, transfer);
+	out.end_array();
+}
+
+void write_reshardings(JsonWriter &out, const model::Migration *resharding)
+{
+	out.begin_array();
+	if (resharding) {
 		out.begin_object();
-		out.unsigned_integer("shard_id", transfer.shard);
-		out.unsigned_integer("from", transfer.from);
-		out.unsigned_integer("to", transfer.to);
-		out.boolean("sync", true);
-		out.text("method", transfer.method);
+		out.text("direction", model::kMigrationKindNames[static_cast<size_t>(resharding->kind)]);
+		out.unsigned_integer("shard_id", resharding->shard);
+		out.unsigned_integer("peer_id", resharding->peer);
+		write_key_if_any(out, resharding->key);
 		out.end_object();
 	}
 	out.end_array();
+}
+
+void write_shard_keys(JsonWriter &out, const std::optional<std::vector<model::ShardKey>> &keys)
+{
+	out.begin_object();
+	if (keys) {
+		out.name("shard_keys");
+		out.begin_array();
+		for (const model::ShardKey &key : *keys) {
+			out.begin_object();
+			out.name("key");
+			write_shard_key(out, key);
+			out.end_object();
+		}
+		out.end_array();
+	}
+	out.end_object();
+}
+
+void write_rebalance(JsonWriter &out, const model::Rebalance &rebalance)
+{
+	const model::PlannedMoves &moves = *rebalance.moves;
+	uint64_t bytes = 0;
+	for (const model::PlannedMove &move : moves)
+		bytes += move.bytes;
+	out.begin_object();
+	out.text("status", model::kRebalanceStatusNames[static_cast<size_t>(rebalance.status)]);
+	out.unsigned_integer("moves_total", moves.size());
+	out.unsigned_integer("moves_done", rebalance.done);
+	out.unsigned_integer("bytes_total", bytes);
+	if (!rebalance.error.empty())
+		out.text("error", rebalance.error);
+	out.name("moves");
+	out.begin_array();
+	for (size_t place = 0; place < moves.size(); place++)
+		write_move(out, moves[place], state_of_move(rebalance, place));
+	out.end_array();
+	out.end_object();
 }
 
 void write_peers(JsonWriter &out, const model::ClusterStatus &status)

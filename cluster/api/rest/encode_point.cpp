@@ -64,14 +64,6 @@ void write_vectors(JsonWriter &out, const model::NamedVectors &vectors)
 	out.end_object();
 }
 
-void write_shard_key(JsonWriter &out, const model::ShardKey &key)
-{
-	if (const auto *name = std::get_if<std::string>(&key))
-		out.text(*name);
-	else
-		out.unsigned_integer(std::get<uint64_t>(key));
-}
-
 void write_order_value(JsonWriter &out, const model::OrderValue &value)
 {
 	if (const auto *integer = std::get_if<int64_t>(&value))
@@ -135,6 +127,14 @@ void write_facet_value(JsonWriter &out, const std::variant<std::string, int64_t,
 }
 
 } /* namespace */
+
+void write_shard_key(JsonWriter &out, const model::ShardKey &key)
+{
+	if (const auto *name = std::get_if<std::string>(&key))
+		out.text(*name);
+	else
+		out.unsigned_integer(std::get<uint64_t>(key));
+}
 
 void write_point_id(JsonWriter &out, const model::PointId &id)
 {

@@ -187,21 +187,19 @@ Families replica_families(const std::vector<CollectionFigures> &all)
 			gauge("collection_active_replicas_max", "greatest number of active replicas of a shard", most)};
 }
 
-uint64_t inactive_replicas(const std::vector<CollectionFigures> &all)
+uint64_t dead_replicas(const std::vector<CollectionFigures> &all)
 {
 	uint64_t count = 0;
 	for (const CollectionFigures &one : all)
-		for (const auto &[id, shard] : one.cluster.shards)
-			for (const auto &[peer, state] : shard.replicas)
-				count += state != model::ReplicaState::kActive && state != model::ReplicaState::kInitializing;
+		count += dead_replicas_of(one.cluster.shards);
 	return count;
 }
 
 /* Counts the transfers that have this peer at the given end. */
-auto own_transfers(model::PeerId Transfer::*end)
+auto own_transfers(model::PeerId model::TransferInfo::*end)
 {
 	return [end](const CollectionFigures &one) {
-		return std::ranges::count(transfers_of(one.cluster.shards), one.cluster.peer_id, end);
+		return std::ranges::count(one.cluster.transfers, one.cluster.peer_id, end);
 	};
 }
 
@@ -220,6 +218,15 @@ Families leader_families(const std::vector<CollectionFigures> &all)
 		add(points, static_cast<double>(in_them), {{"id", one.name}});
 	}
 	return {shards, points};
+}
+
+Families movement_families(const std::vector<CollectionFigures> &all, const std::optional<model::Rebalance> &rebalance)
+{
+	const bool is_running = rebalance && rebalance->status == model::RebalanceStatus::kRunning;
+	return {by_id(gauges("collection_resharding", "whether a collection is being resharded"), all,
+				  [](const CollectionFigures &one) { return resharding_of(one.cluster) != nullptr; }),
+			gauge("cluster_rebalance_moves_remaining", "transfers that the running rebalance has yet to finish",
+				  is_running ? rebalance->moves->size() - rebalance->done : 0)};
 }
 
 Families collection_families(const std::vector<CollectionFigures> &all)
@@ -246,11 +253,11 @@ Families collection_families(const std::vector<CollectionFigures> &all)
 			  [](Figures one) { return one.info.update_queue_length; }),
 		by_id(gauges("collection_update_queue_deferred_points", "points that wait for their index"), all, zero),
 		gauge("collection_dead_replicas", "replicas that are dead or under repair, in all collections",
-			  inactive_replicas(all)),
+			  dead_replicas(all)),
 		by_id(gauges("collection_shard_transfer_incoming", "transfers of shards to this node"), all,
-			  own_transfers(&Transfer::to)),
+			  own_transfers(&model::TransferInfo::to)),
 		by_id(gauges("collection_shard_transfer_outgoing", "transfers of shards from this node"), all,
-			  own_transfers(&Transfer::from)),
+			  own_transfers(&model::TransferInfo::from)),
 	};
 	append(families, hardware_families(all));
 	append(families, replica_families(all));
@@ -367,8 +374,10 @@ public:
 		const std::vector<CollectionFigures> collections = collection_figures(*service_.dispatcher);
 		append(families, collection_families(collections));
 		append(families, snapshot_families(collections, service_.snapshot_activity()));
-		if (service_.settings.cluster.enabled)
+		if (service_.settings.cluster.enabled) {
 			append(families, leader_families(collections));
+			append(families, movement_families(collections, service_.dispatcher->rebalance_status()));
+		}
 		append(families, request_families("rest", reported(*service_.requests, Api::kRest, per_collection_)));
 		append(families, request_families("grpc", reported(*service_.requests, Api::kGrpc, per_collection_)));
 		append(families, quota_families(service_.dispatcher->quota_exceeded()));

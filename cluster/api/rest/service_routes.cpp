@@ -161,8 +161,9 @@ std::vector<Route> service_routes(std::shared_ptr<const Service> service)
 		{Method::kGet, "/logger", Need::kGlobalRead, logger_config},
 		{Method::kPost, "/logger", Need::kManage, change_logger},
 	};
-	for (const std::vector<Route> &more : {metrics_routes(service), quota_routes(service), issue_routes(service),
-										   cluster_routes(service), unsupported_routes(service->settings.cluster)})
+	for (const std::vector<Route> &more :
+		 {metrics_routes(service), quota_routes(service), issue_routes(service), cluster_routes(service),
+		  shard_routes(service), unsupported_routes(service->settings.cluster)})
 		routes.insert(routes.end(), more.begin(), more.end());
 	return routes;
 }

@@ -17,7 +17,10 @@ std::vector<Route> quota_routes(std::shared_ptr<const Service> service);        
 std::vector<Route> issue_routes(std::shared_ptr<const Service> service);          /* /issues */
 std::vector<Route> cluster_routes(const std::shared_ptr<const Service> &service); /* /cluster */
 
-/* Partial snapshots, audit log, debugging, changes of shards: each answers that it is not supported.
+/* Changes of shards, shard keys, reads of one shard, and /cluster/rebalance. */
+std::vector<Route> shard_routes(const std::shared_ptr<const Service> &service);
+
+/* Partial snapshots, audit log, debugging, cluster telemetry: each answers that it is not supported.
  * A single node answers those about a cluster that there is none. */
 std::vector<Route> unsupported_routes(const config::ClusterSettings &cluster);
 

@@ -18,10 +18,9 @@ namespace vecext::api::rest {
 
 namespace {
 
+using snapshot::kPriorityNames;
 using snapshot::Snapshots;
 
-/* With one replica, all of them mean that the snapshot's data win. */
-constexpr std::string_view kPriorities[] = {"no_sync", "snapshot", "replica"};
 constexpr char kNoChecksum[] = "Validation error: invalid_sha256_hash, expected 64 hexadecimal digits";
 
 snapshot::Scope scope_of(const Call &call)
@@ -124,7 +123,8 @@ Answer recover_snapshot(Snapshots &snapshots, const Call &call)
 							snapshot::Recovery recovery{.into = scope_of(call),
 														.location = std::string(body.required("location").text())};
 							if (const auto priority = body.field("priority"))
-								priority->word_among(kPriorities);
+								recovery.priority =
+									static_cast<snapshot::Priority>(priority->word_among(kPriorityNames));
 							if (const auto checksum = body.field("checksum")) {
 								recovery.checksum = checksum->text();
 								if (!snapshot::is_checksum(recovery.checksum))
@@ -135,19 +135,28 @@ Answer recover_snapshot(Snapshots &snapshots, const Call &call)
 						}));
 }
 
+snapshot::Priority priority_named(const std::string &name)
+{
+	const auto *const found = std::find(std::begin(kPriorityNames), std::end(kPriorityNames), name);
+	if (found == std::end(kPriorityNames))
+		throw model::Error(model::ErrorKind::kMalformed, "Deserialize error in query parameters: unknown variant `" +
+															 name +
+															 "`, expected one of `no_sync`, `snapshot`, `replica`");
+	return static_cast<snapshot::Priority>(found - std::begin(kPriorityNames));
+}
+
 /* All that the head of an upload says. */
 snapshot::Recovery upload_recovery(const Call &call)
 {
 	wait_of(call);
 	const std::string *priority = call.query("priority"), *checksum = call.query("checksum");
-	if (priority && std::find(std::begin(kPriorities), std::end(kPriorities), *priority) == std::end(kPriorities))
-		throw model::Error(model::ErrorKind::kMalformed, "Deserialize error in query parameters: unknown variant `" +
-															 *priority +
-															 "`, expected one of `no_sync`, `snapshot`, `replica`");
+	snapshot::Recovery recovery{.into = scope_of(call), .checksum = checksum ? *checksum : ""};
+	if (priority)
+		recovery.priority = priority_named(*priority);
 	if (checksum && !snapshot::is_checksum(*checksum))
 		throw model::Error(model::ErrorKind::kValidation,
 						   std::string("Validation error in query parameters: [checksum: ") + kNoChecksum + "]");
-	return {.into = scope_of(call), .checksum = checksum ? *checksum : ""};
+	return recovery;
 }
 
 Answer upload_snapshot(Snapshots &snapshots, const Call &call)

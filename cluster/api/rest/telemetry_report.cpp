@@ -6,6 +6,7 @@
 #include <set>
 #include <thread>
 
+#include "api/common/cluster_answers.h"
 #include "api/common/vector_names.h"
 #include "api/rest/encode.h"
 #include "api/rest/encode_cluster.h"
@@ -179,31 +180,43 @@ private:
 		for (const auto &[id, placement] : cluster.shards) {
 			out_.begin_object();
 			out_.unsigned_integer("id", id);
-			out_.name("key");
-			out_.null();
+			write_key(placement.key);
 			out_.name("local");
 			if (const auto local = cluster.local_points.find(id); local != cluster.local_points.end())
 				write_local_shard({id, local->second}, info, sizes);
 			else
 				out_.null();
-			write_replicas(id, names_peers() ? placement : model::ShardPlacement(), cluster.peer_id);
+			write_replicas(cluster, id, names_peers() ? placement : model::ShardPlacement());
 			out_.end_object();
 		}
 		out_.end_array();
 		out_.name("transfers");
-		write_transfers(out_, names_peers() ? cluster.shards : model::Placement());
+		write_transfers(out_, names_peers() ? cluster.transfers : std::vector<model::TransferInfo>());
 		out_.name("resharding");
-		out_.raw("[]");
+		write_reshardings(out_, names_peers() ? resharding_of(cluster) : nullptr);
+	}
+
+	/* A key may name a customer, also as a number. */
+	void write_key(const std::optional<model::ShardKey> &key)
+	{
+		out_.name("key");
+		if (!key)
+			out_.null();
+		else if (options_.anonymize)
+			out_.text(shown(model::quoted(*key)));
+		else
+			write_shard_key(out_, *key);
 	}
 
 	bool names_peers() const { return service_.settings.cluster.enabled && !options_.anonymize; }
 
-	void write_replicas(model::ShardId shard, const model::ShardPlacement &placement, model::PeerId self)
+	void write_replicas(const model::CollectionClusterInfo &cluster, model::ShardId shard,
+						const model::ShardPlacement &placement)
 	{
 		out_.name("remote");
 		out_.begin_array();
 		for (const auto &[peer, state] : placement.replicas) {
-			if (peer == self)
+			if (peer == cluster.peer_id)
 				continue;
 			out_.begin_object();
 			out_.unsigned_integer("shard_id", shard);
@@ -214,7 +227,7 @@ private:
 		out_.name("replicate_states");
 		out_.begin_object();
 		for (const auto &[peer, state] : placement.replicas)
-			out_.text(std::to_string(peer), model::name_of(state));
+			out_.text(std::to_string(peer), cluster.shown_state(shard, peer));
 		out_.end_object();
 	}
 
@@ -294,6 +307,8 @@ private:
 			write_peer_status(*status);
 		if (status && at_least(2) && !options_.anonymize)
 			write_peers(out_, *status);
+		if (status)
+			out_.boolean("resharding_enabled", service_.settings.cluster.resharding_enabled);
 		out_.end_object();
 	}
 

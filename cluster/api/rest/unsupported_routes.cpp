@@ -13,21 +13,10 @@ namespace {
 using auth::Need;
 using http::Method;
 
-enum class Why : uint8_t {
-	kPartialSnapshots,
-	kAudit,
-	kDebugging,
-	kShards,
-	kTransfers,
-	kCustomSharding,
-	kClusterTelemetry
-};
+enum class Why : uint8_t { kPartialSnapshots, kAudit, kDebugging, kClusterTelemetry };
 
 model::Error refusal_for(Why why, const config::ClusterSettings &cluster)
 {
-	const auto of_peer = [&](const char *feature) {
-		return cluster.enabled ? model::unsupported(feature) : standalone_error();
-	};
 	switch (why) {
 	case Why::kPartialSnapshots:
 		return model::unsupported("A partial snapshot");
@@ -35,16 +24,10 @@ model::Error refusal_for(Why why, const config::ClusterSettings &cluster)
 		return model::unsupported("The audit log");
 	case Why::kDebugging:
 		return model::unsupported("The debugging API");
-	case Why::kShards:
-		return model::unsupported("The API of single shards");
-	case Why::kTransfers:
-		return of_peer(kShardChanges);
-	case Why::kCustomSharding:
-		return of_peer(kShardKeys);
 	case Why::kClusterTelemetry:
 		break;
 	}
-	return of_peer("Telemetry of the whole cluster");
+	return cluster.enabled ? model::unsupported("Telemetry of the whole cluster") : standalone_error();
 }
 
 struct Refused {
@@ -63,13 +46,6 @@ constexpr Refused kRefused[] = {
 	 Why::kPartialSnapshots},
 	{Method::kPost, "/collections/{collection_name}/shards/{shard_id}/snapshot/partial/recover_from", Need::kManage,
 	 Why::kPartialSnapshots},
-	{Method::kPost, "/collections/{collection_name}/shards/{shard_id}/points", Need::kRead, Why::kShards},
-	{Method::kPost, "/collections/{collection_name}/shards/{shard_id}/points/count", Need::kRead, Why::kShards},
-	{Method::kPost, "/collections/{collection_name}/shards/{shard_id}/points/scroll", Need::kRead, Why::kShards},
-	{Method::kPost, "/collections/{collection_name}/shards/{shard_id}/cleanup", Need::kManage, Why::kShards},
-	{Method::kPost, "/collections/{collection_name}/cluster", Need::kManage, Why::kTransfers},
-	{Method::kPut, "/collections/{collection_name}/shards", Need::kManage, Why::kCustomSharding},
-	{Method::kPost, "/collections/{collection_name}/shards/delete", Need::kManage, Why::kCustomSharding},
 	{Method::kGet, "/cluster/telemetry", Need::kAnyAccess, Why::kClusterTelemetry},
 	{Method::kPost, "/audit/logs", Need::kManage, Why::kAudit},
 	{Method::kGet, "/stacktrace", Need::kManage, Why::kDebugging},

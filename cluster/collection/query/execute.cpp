@@ -119,7 +119,9 @@ ScoredList with_selection(const ShardReads &reads, const shard::Selection &selec
 	std::vector<PointId> ids;
 	for (const model::ScoredPoint &point : points)
 		ids.push_back(point.id);
-	std::vector<model::Record> records = reads.retrieve(ids, selection);
+	PointKeys keys;
+	note_keys(points, &keys);
+	std::vector<model::Record> records = reads.retrieve(ids, selection, keys);
 	size_t found = 0;
 	ScoredList selected;
 	for (model::ScoredPoint &point : points) {

@@ -23,7 +23,9 @@ ScoredList fused(const model::FusionQuery &fusion, const std::vector<ScoredList>
 	ScoredList all(count);
 	for (size_t i = 0; i < count; i++) {
 		all[i].id = sums[i].key;
-		all[i].version = lists[sums[i].list][sums[i].place].version;
+		const model::ScoredPoint &found = lists[sums[i].list][sums[i].place];
+		all[i].version = found.version;
+		all[i].shard_key = found.shard_key;
 		all[i].score = sums[i].score;
 	}
 	return all;

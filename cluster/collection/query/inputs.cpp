@@ -77,14 +77,15 @@ void make_unique(std::vector<PointId> *ids)
 } /* namespace */
 
 QueryInputs::QueryInputs(const std::vector<model::QueryRequest> &requests, const PointLookup &lookup)
-	: is_searched_(lookup.is_searched)
+	: is_searched_(lookup.is_searched), searched_keys_(requests.empty() ? std::nullopt : requests.front().shard_key)
 {
 	std::map<Place, std::vector<PointId>> ids;
 	for (const model::QueryRequest &request : requests)
 		collect(request, &ids);
 	for (auto &[place, wanted] : ids) {
 		make_unique(&wanted);
-		vectors_[place] = lookup.read(place.first.empty() ? nullptr : &place.first, place.second, wanted);
+		vectors_[place] =
+			lookup.read(place.collection.empty() ? nullptr : &place.collection, place.vector, wanted, place.keys);
 	}
 }
 
@@ -92,16 +93,18 @@ QueryInputs::Place QueryInputs::place_of(const std::optional<model::LookupLocati
 										 const std::string &using_vector) const
 {
 	if (!lookup_from)
-		return {"", using_vector};
+		return {"", using_vector, {searched_keys_, searched_keys_.has_value()}};
 	const bool is_searched = is_searched_(lookup_from->collection);
-	return {is_searched ? "" : lookup_from->collection, lookup_from->vector.value_or(using_vector)};
+	return {is_searched ? "" : lookup_from->collection,
+			lookup_from->vector.value_or(using_vector),
+			{lookup_from->shard_key}};
 }
 
 template <class Level> void QueryInputs::collect(const Level &level, std::map<Place, std::vector<PointId>> *ids) const
 {
 	const std::vector<PointId> named = ids_in(level.query);
 	const Place place = place_of(level.lookup_from, level.using_vector); /* its collection must exist, ids or not */
-	if (!named.empty()) {
+	if (!named.empty() || (level.lookup_from && place.keys.first)) {     /* and so must its shard keys */
 		std::vector<PointId> &list = (*ids)[place];
 		list.insert(list.end(), named.begin(), named.end());
 	}
@@ -115,7 +118,7 @@ std::vector<PointId> QueryInputs::referenced_ids(const model::QueryRequest &requ
 	collect(request, &ids);
 	std::vector<PointId> own;
 	for (const auto &[place, list] : ids)
-		if (place.first.empty())
+		if (place.collection.empty())
 			own.insert(own.end(), list.begin(), list.end());
 	make_unique(&own);
 	return own;
@@ -138,7 +141,7 @@ model::Vector QueryInputs::vector(const VectorInput &input, const std::optional<
 {
 	if (auto found = find(input, lookup_from, using_vector))
 		return std::move(*found);
-	throw model::not_found("Vector with name \"" + place_of(lookup_from, using_vector).second +
+	throw model::not_found("Vector with name \"" + place_of(lookup_from, using_vector).vector +
 						   "\" for point not found");
 }
 

@@ -19,11 +19,18 @@ namespace vecext::collection::queries {
 /* Vectors of stored points; points without the vector are not in it. */
 using PointVectors = std::map<model::PointId, model::Vector>;
 
+/* The shard keys under which an id is looked up. */
+struct LookupKeys {
+	std::optional<model::ShardKeySelector> first{};
+	bool then_all = false; /* an example may lie outside of the keys that are searched */
+	auto operator<=>(const LookupKeys &) const = default;
+};
+
 struct PointLookup {
 	/* `collection`: as lookup_from names it, null for the searched one. Throws
 	 * point_not_found for an id that does not exist. */
 	std::function<PointVectors(const std::string *collection, const std::string &vector,
-							   const std::vector<model::PointId> &ids)>
+							   const std::vector<model::PointId> &ids, const LookupKeys &keys)>
 		read;
 	/* Whether that name is the searched collection's. */
 	std::function<bool(const std::string &collection)> is_searched;
@@ -31,7 +38,7 @@ struct PointLookup {
 
 class QueryInputs {
 public:
-	/* Reads all vectors that are named. */
+	/* Reads all vectors that are named. The requests have the same shard keys. */
 	QueryInputs(const std::vector<model::QueryRequest> &requests, const PointLookup &lookup);
 
 	/* Of the searched collection, in this request or its prefetches. */
@@ -47,13 +54,18 @@ public:
 						 const std::string &using_vector) const;
 
 private:
-	/* Of the collection ("" for the searched one) and its vector. */
-	using Place = std::pair<std::string, std::string>;
+	struct Place {
+		std::string collection; /* "" for the searched one */
+		std::string vector;
+		LookupKeys keys;
+		auto operator<=>(const Place &) const = default;
+	};
 
 	Place place_of(const std::optional<model::LookupLocation> &lookup_from, const std::string &using_vector) const;
 	template <class Level> void collect(const Level &level, std::map<Place, std::vector<model::PointId>> *ids) const;
 
 	std::function<bool(const std::string &)> is_searched_;
+	std::optional<model::ShardKeySelector> searched_keys_;
 	std::map<Place, PointVectors> vectors_;
 };
 

@@ -7,7 +7,6 @@
 
 #include "collection/query/filters.h"
 #include "collection/query/scorer.h"
-#include "collection/shard_key.h"
 #include "model/error.h"
 #include "model/query_limits.h"
 
@@ -84,8 +83,6 @@ template <class Level> void check_level(const Level &level)
 		throw invalid_query("cannot apply Formula without prefetches");
 	if (is<model::FusionQuery>(level.query))
 		check_fusion(std::get<model::FusionQuery>(*level.query), level.prefetch.size());
-	if (level.lookup_from)
-		refuse_shard_key(level.lookup_from->shard_key, model::ErrorKind::kBadRequest);
 	for (const Prefetch &prefetch : level.prefetch)
 		check_level(prefetch);
 }

@@ -17,6 +17,7 @@ namespace {
 struct Candidate {
 	std::vector<std::optional<float>> scores; /* by list */
 	uint64_t version = 0;
+	std::optional<model::ShardKey> shard_key;
 };
 
 using Candidates = std::map<PointId, Candidate>;
@@ -28,10 +29,18 @@ Candidates candidates_of(const std::vector<ScoredList> &lists)
 		for (const model::ScoredPoint &point : lists[list]) {
 			const auto [at, is_new] = candidates.try_emplace(point.id);
 			if (is_new)
-				at->second = {std::vector<std::optional<float>>(lists.size()), point.version};
+				at->second = {std::vector<std::optional<float>>(lists.size()), point.version, point.shard_key};
 			at->second.scores[list] = point.score;
 		}
 	return candidates;
+}
+
+PointKeys keys_of(const std::vector<ScoredList> &lists)
+{
+	PointKeys keys;
+	for (const ScoredList &list : lists)
+		note_keys(list, &keys);
+	return keys;
 }
 
 shard::FactsRead facts_read(const Formula &formula, const Candidates &candidates)
@@ -64,7 +73,7 @@ float score_of(const Formula &formula, const Candidate &candidate, const shard::
 ScoredList rescored(const Formula &formula, const std::vector<ScoredList> &lists, const ShardReads &reads)
 {
 	const Candidates candidates = candidates_of(lists);
-	std::vector<shard::PointFacts> found = reads.facts(facts_read(formula, candidates));
+	std::vector<shard::PointFacts> found = reads.facts(facts_read(formula, candidates), keys_of(lists));
 	/* An error tells of the first point that fails, which must not depend on PostgreSQL's plan. */
 	std::sort(found.begin(), found.end(), [](const auto &a, const auto &b) { return a.id < b.id; });
 	ScoredList points;
@@ -73,6 +82,7 @@ ScoredList rescored(const Formula &formula, const std::vector<ScoredList> &lists
 		model::ScoredPoint &point = points.emplace_back();
 		point.id = facts.id;
 		point.version = candidate.version;
+		point.shard_key = candidate.shard_key;
 		point.score = score_of(formula, candidate, facts);
 	}
 	std::sort(points.begin(), points.end(),

@@ -26,6 +26,7 @@ ScoredList with_score_one(std::vector<Record> records, uint64_t offset)
 		point.score = 1;
 		point.payload = std::move(record.payload);
 		point.vectors = std::move(record.vectors);
+		point.shard_key = std::move(record.shard_key);
 		point.order_value = record.order_value;
 	}
 	return points;

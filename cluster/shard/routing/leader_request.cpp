@@ -42,9 +42,11 @@ public:
 			pause(rest);
 			if (deadline_.is_over())
 				throw failure(ErrorKind::kTimeout);
-			if (!replicas_.own->placement(replicas_.address))
-				throw replicas_.network->was_removed() ? failure(ErrorKind::kInternal)
-													   : model::collection_not_found(replicas_.address.name);
+			if (replicas_.own->placement(replicas_.address))
+				continue;
+			if (replicas_.network->was_removed() || is_in_doubt_)
+				throw failure(ErrorKind::kInternal);
+			throw Rerouted(replicas_.name() + " was deleted");
 		}
 	}
 
@@ -75,7 +77,7 @@ private:
 	Outcome ask_leader()
 	{
 		const Outcome outcome = ask(placement_->leader);
-		if (outcome != kUnreachable || placement_->replicas.size() == 1 || is_silent(placement_->leader) ||
+		if (outcome != kUnreachable || successors_.empty() || is_silent(placement_->leader) ||
 			unavailable_.contains(placement_->leader))
 			return outcome;
 		pause(kBetweenConnects);
@@ -85,7 +87,8 @@ private:
 	Outcome ask(PeerId peer)
 	{
 		asked_at_ = Clock::now();
-		const LeaderCall call{placement_->epoch, peer != placement_->leader && is_leader_lost_, deadline_};
+		const LeaderCall call{placement_->epoch, peer != placement_->leader && is_leader_lost_, deadline_,
+							  replicas_.routing()};
 		try {
 			return peer == replicas_.self ? conclude(peer, request_.run_here(call)) : ask_remote(peer, call);
 		} catch (const NotLeader &refusal) {
@@ -94,6 +97,8 @@ private:
 			if (refusal.began)
 				note_doubt();
 			return kAskAgain;
+		} catch (const Rerouted &) {
+			throw; /* the leader has looked for earlier attempts */
 		} catch (const peer::TransportError &error) {
 			failures_[peer] = error.what();
 			if (error.delivery() == peer::Delivery::kUnknown)

@@ -96,7 +96,8 @@ void ReadRace::start(std::deque<PeerId> *line, Patience patience)
 std::optional<ReadRace::Answer> ReadRace::read_own(Patience patience)
 {
 	try {
-		return Answer{replicas_.self, replicas_.read_here(schema_, request_, patience, options_.deadline)};
+		return Answer{replicas_.self,
+					  replicas_.read_here(schema_, request_, replicas_.routing(), patience, options_.deadline)};
 	} catch (const model::Error &error) {
 		if (!may_differ_elsewhere(error))
 			throw;

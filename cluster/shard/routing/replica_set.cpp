@@ -5,6 +5,8 @@
 
 #include <unistd.h>
 
+#include <algorithm>
+
 #include "peer/network.h"
 #include "shard/local_shard.h"
 #include "shard/routing/agreement.h"
@@ -17,6 +19,23 @@ using model::ReplicaState;
 
 namespace {
 
+/* Without those that come, go or only listen. */
+size_t lasting_replicas(const model::ShardPlacement &placement)
+{
+	return std::ranges::count_if(placement.replicas,
+								 [&](const auto &replica) { return placement.lasts(replica.first); });
+}
+
+/* The replicas of a new shard become active in a moment, and a read waits for that. */
+std::vector<model::PeerId> readable_replicas(const model::ShardPlacement &placement)
+{
+	std::vector<model::PeerId> active = replicas_in(placement, ReplicaState::kActive);
+	std::erase_if(active, [&](model::PeerId peer) { return placement.leaving.contains(peer); });
+	return active.empty() ? replicas_in(placement, ReplicaState::kInitializing) : active;
+}
+
+} /* namespace */
+
 RequestId random_request_id()
 {
 	RequestId id{};
@@ -24,15 +43,6 @@ RequestId random_request_id()
 		throw model::internal("the system has no random bytes for the id of an update");
 	return id;
 }
-
-/* The replicas of a new shard become active in a moment, and a read waits for that. */
-std::vector<model::PeerId> readable_replicas(const model::ShardPlacement &placement)
-{
-	std::vector<model::PeerId> active = replicas_in(placement, ReplicaState::kActive);
-	return active.empty() ? replicas_in(placement, ReplicaState::kInitializing) : active;
-}
-
-} /* namespace */
 
 std::optional<uint64_t> ReplicaSet::recent_points() const
 {
@@ -58,7 +68,7 @@ ReadAnswer ReplicaSet::read_own_first(const ShardSchema &schema, const ReadReque
 									  const ReadOptions &options) const
 {
 	try {
-		return replicas_.read_here(schema, request, Patience::kFailOver, options.deadline);
+		return replicas_.read_here(schema, request, replicas_.routing(), Patience::kFailOver, options.deadline);
 	} catch (const model::Error &error) {
 		std::vector<model::PeerId> peers = ranked(replicas_, readable_replicas(*replicas_.placement()), {});
 		if (std::erase(peers, replicas_.self) > 0 && error.kind() == model::ErrorKind::kUnavailable)
@@ -76,9 +86,9 @@ PendingRead ReplicaSet::read_placed(const ShardSchema &schema, const ReadRequest
 	std::vector<model::PeerId> peers = ranked(replicas_, readable_replicas(*placement), options.affinity);
 	if (peers.empty())
 		throw replicas_.too_few();
-	if (options.consistency.kind == model::ReadConsistency::kAll && placement->replicas.size() > 1)
+	if (options.consistency.kind == model::ReadConsistency::kAll)
 		return {[this, &schema, &request, options] { return read_from_leader(schema, request, options.deadline); }};
-	const ReadRace::Field field = field_for(options.consistency, std::move(peers), placement->replicas.size());
+	const ReadRace::Field field = field_for(options.consistency, std::move(peers), lasting_replicas(*placement));
 	if (field.needed > field.peers.size())
 		throw replicas_.too_few();
 	if (field.needed > 1)
@@ -116,19 +126,21 @@ void ReplicaSet::check_update(model::WriteOrdering ordering) const
 	const PlacementPtr placement = replicas_.placement();
 	if (readable_replicas(*placement).empty())
 		throw model::internal(replicas_.name() + " has no active replica. The operation was not applied");
-	const auto &[highest, state] = *placement->replicas.rbegin();
-	if (ordering == model::WriteOrdering::kStrong && state != ReplicaState::kActive &&
-		state != ReplicaState::kInitializing)
-		throw model::internal("Strong ordering needs " + replicas_.name_on(highest) + ", whose state is " +
+	const auto highest = std::find_if(placement->replicas.rbegin(), placement->replicas.rend(),
+									  [&](const auto &replica) { return placement->lasts(replica.first); });
+	if (ordering != model::WriteOrdering::kStrong || highest == placement->replicas.rend())
+		return;
+	if (const ReplicaState state = highest->second;
+		state != ReplicaState::kActive && state != ReplicaState::kInitializing)
+		throw model::internal("Strong ordering needs " + replicas_.name_on(highest->first) + ", whose state is " +
 							  std::string(model::name_of(state)) + ". The operation was not applied");
 }
 
 /* As on one node, an update that has begun in time may end late. A call outlasts `begin_until`, so
  * that its outcome is known. */
 UpdateOutcome ReplicaSet::update(const ShardSchema &schema, const model::UpdateOperation &operation,
-								 postgres::Deadline begin_until) const
+								 const RequestId &id, postgres::Deadline begin_until) const
 {
-	const RequestId id = random_request_id();
 	UpdateOutcome outcome;
 	LeaderRequest update;
 	update.grace = replicas_.network->options().grpc_timeout;

@@ -20,6 +20,8 @@ struct PendingRead {
 	bool is_under_way = false; /* if not, finish() does all the work, and deserves a thread */
 };
 
+RequestId random_request_id();
+
 class ReplicaSet {
 public:
 	explicit ReplicaSet(Replicas replicas) : replicas_(std::move(replicas)) {}
@@ -36,7 +38,7 @@ public:
 	void check_update(model::WriteOrdering ordering) const;
 
 	/* Only in a cluster. As LocalReplicas::update(), wherever the leader is. Vectors are as_stored(). */
-	UpdateOutcome update(const ShardSchema &schema, const model::UpdateOperation &operation,
+	UpdateOutcome update(const ShardSchema &schema, const model::UpdateOperation &operation, const RequestId &id,
 						 postgres::Deadline begin_until) const;
 
 private:

@@ -22,6 +22,17 @@ model::Error not_readable(const Replicas &replicas)
 			replicas.name() + " has no active replica on peer " + std::to_string(replicas.self)};
 }
 
+void require_route(const Replicas &replicas, model::Stamp routing)
+{
+	if (!replicas.own)
+		return;
+	const PlacementPtr now = replicas.placement();
+	if (!now->replicas.contains(replicas.self) || now->leaving.contains(replicas.self))
+		throw Rerouted(replicas.name() + " has left peer " + std::to_string(replicas.self));
+	if (now->routing > routing)
+		throw Rerouted("the points of " + replicas.name_on(replicas.self) + " are being moved");
+}
+
 } /* namespace */
 
 PlacementPtr Replicas::placement() const
@@ -32,7 +43,7 @@ PlacementPtr Replicas::placement() const
 
 Target Replicas::target(const ShardSchema &schema, const Asking &asking) const
 {
-	return {address.collection, address.name, address.shard, schema.revision, schema.columns(), asking};
+	return {address.collection, address.name, address.shard, schema.revision, schema.columns(), asking, routing()};
 }
 
 /* A status comes from memory, and a token asks for one certain replica. */
@@ -53,11 +64,12 @@ bool Replicas::is_readable_here() const
 	return was_active && !own->placement(address); /* a removed peer serves what it has */
 }
 
-ReadAnswer Replicas::read_here(const ShardSchema &schema, const ReadRequest &request, Patience patience,
-							   postgres::Deadline deadline) const
+ReadAnswer Replicas::read_here(const ShardSchema &schema, const ReadRequest &request, model::Stamp routing,
+							   Patience patience, postgres::Deadline deadline) const
 {
 	const postgres::Deadline give_up = deadline.not_after(std::chrono::steady_clock::now() + kWaitToBeReadable);
 	while (!is_readable_here()) {
+		require_route(*this, routing);
 		if (!table || patience == Patience::kFailOver || give_up.is_over())
 			throw not_readable(*this);
 		before_wait();
@@ -67,6 +79,7 @@ ReadAnswer Replicas::read_here(const ShardSchema &schema, const ReadRequest &req
 	if (patience == Patience::kFailOver)
 		impatience.emplace();
 	ReadAnswer answer = table->read(schema, request, deadline);
+	require_route(*this, routing);
 	if (!is_readable_here()) /* the statement may have seen half of a repair */
 		throw not_readable(*this);
 	return answer;

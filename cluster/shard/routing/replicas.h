@@ -41,6 +41,7 @@ struct Replicas {
 	std::function<void()> before_wait{}; /* a thread is about to wait for a peer */
 
 	PlacementPtr placement() const; /* the newest; never null */
+	model::Stamp routing() const { return adopted->routing; }
 	Target target(const ShardSchema &schema, const Asking &asking) const;
 	bool fans_out(const ReadRequest &request, const ReadOptions &options) const;
 
@@ -52,8 +53,9 @@ struct Replicas {
 
 	bool is_readable_here() const;
 
-	/* Throws kUnavailable if the local replica is not in sync, or if PostgreSQL is down. */
-	ReadAnswer read_here(const ShardSchema &schema, const ReadRequest &request, Patience patience,
+	/* Throws kUnavailable if the local replica is not in sync, or if PostgreSQL is down. Throws Rerouted if
+	 * it is leaving, or knows a newer routing than the one that the request has followed. */
+	ReadAnswer read_here(const ShardSchema &schema, const ReadRequest &request, model::Stamp routing, Patience patience,
 						 postgres::Deadline deadline) const;
 
 	/* As LocalReplicas::read_confirmed(). */

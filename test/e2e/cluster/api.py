@@ -18,19 +18,23 @@ VECTORS = {"vectors": {"size": 2, "distance": "Dot"}}
 POINTS = {"points": [{"id": i, "vector": [i, 1], "payload": {"n": i}} for i in range(60)]}
 KEYS = "/cluster/metadata/keys"
 NOT_FOUND, UNIMPLEMENTED, INTERNAL = 5, 12, 13
-PLANNED = [
-    ("POST", "/collections/c/cluster", "transfers"),
-    ("PUT", "/collections/c/shards", "shard keys"),
-    ("POST", "/collections/c/shards/delete", "shard keys"),
-    ("GET", "/cluster/telemetry", "Telemetry of the whole cluster"),
+CHANGES = [
+    ("POST", "/cluster/recover", None),
+    ("DELETE", "/cluster/peer/5", None),
+    ("PUT", f"{KEYS}/k", 1),
+    ("DELETE", f"{KEYS}/k", None),
+    ("POST", "/collections/c/cluster", {"drop_replica": {"shard_id": 0, "peer_id": 5}}),
+    ("PUT", "/collections/c/shards", {"shard_key": "x"}),
+    ("POST", "/collections/c/shards/delete", {"shard_key": "x"}),
+    ("POST", "/cluster/rebalance", {}),
+    ("DELETE", "/cluster/rebalance", None),
 ]
-CHANGES = [("POST", "/cluster/recover"), ("DELETE", "/cluster/peer/5"), ("PUT", f"{KEYS}/k"), ("DELETE", f"{KEYS}/k")]
 
 
 def with_schema_check(request):
     def checked(peer, method, path, *arguments, **keywords):
         answer = request(peer, method, path, *arguments, **keywords)
-        if isinstance(answer.body, dict):
+        if isinstance(answer.body, dict) and not path.startswith("/cluster/rebalance"):  # Qdrant lacks that route
             route = schema.route_of(method, path)
             same(schema.response_problems(route, answer.status, "application/json", json.dumps(answer.body)), [], path)
         return answer
@@ -54,14 +58,18 @@ def metrics(peer):
 
 def single_node(node):
     same(node.get("/cluster"), {"status": "disabled"})
-    for method, path, *_ in [*PLANNED, *CHANGES, ("GET", KEYS), ("GET", f"{KEYS}/k")]:
-        refused(node.request(method, path), 405, "standalone mode")
+    reads = [("GET", path, None) for path in (KEYS, f"{KEYS}/k", "/cluster/telemetry", "/cluster/rebalance")]
+    for request in [*CHANGES, *reads]:
+        refused(node.request(*request), 405, "standalone mode")
     same(
-        grpc_call(node, "CreateShardKey", 'collection_name: "c"'),
+        grpc_call(node, "CreateShardKey", 'collection_name: "c" request { shard_key { number: 1 } }'),
         (UNIMPLEMENTED, "Qdrant is running in standalone mode"),
     )
     same(node.put("/collections/c", VECTORS | {"replication_factor": 2}), True)
     same(node.get("/collections/c/cluster")["local_shards"], [{"shard_id": 0, "points_count": 0, "state": "Active"}])
+    node.put("/collections/c/points?wait=true", POINTS)
+    same(node.post("/collections/c/shards/0/points/count", {"hash_ring_filter": {"expected_shard_id": 0}})["count"], 60)
+    same(node.post("/collections/c/shards/0/cleanup?wait=true")["status"], "completed")
     same(set(node.get("/quotas")), {"config", "usage"})
     same(node.get("/telemetry?details_level=2")["cluster"], {"enabled": False})
     same({name: value for name, value in metrics(node).items() if name.startswith("cluster")}, {"cluster_enabled": 0})
@@ -207,21 +215,18 @@ def concurrent_creation(*peers):
     same([peer.delete("/collections/race") for peer in peers], [True, False, False])
 
 
-def missing_features(a, b, c):
-    for method, path, feature in PLANNED:
-        refused(a.request(method, path, {}), 400, feature)
-    for method in ("UpdateCollectionClusterSetup", "CreateShardKey", "DeleteShardKey"):
-        code, text = grpc_call(a, method, 'collection_name: "c"')
-        assert code == UNIMPLEMENTED and "shard keys" in text, text
+def missing_features(a, *_):
+    refused(a.request("GET", "/cluster/telemetry"), 400, "Telemetry of the whole cluster")
+    refused(a.request("POST", "/collections/c/cluster", {"start_resharding": {"direction": "up"}}), 400, "esharding")
 
 
 def access(*peers):
     for peer in peers:
-        for path in ("/cluster", KEYS, "/collections/c/cluster"):
+        for path in ("/cluster", KEYS, "/cluster/rebalance", "/collections/c/cluster"):
             same(peer.request("GET", path, headers={}).status, 401, path)
             same(peer.request("GET", path, headers={"api-key": "reader"}).status, 200, path)
-        for method, path in CHANGES:
-            same(peer.request(method, path, 1, {"api-key": "reader"}).status, 403, path)
+        for method, path, body in CHANGES:
+            same(peer.request(method, path, body, {"api-key": "reader"}).status, 403, path)
 
 
 def dead_peer(a, b, c):
@@ -296,7 +301,7 @@ def main():
             ("metadata keys are shared and bounded", metadata_keys),
             ("quotas are shared and show each peer's usage", quotas),
             ("one of six concurrent creations wins", concurrent_creation),
-            ("missing features are refused by name", missing_features),
+            ("missing and disabled features are refused by name", missing_features),
             ("a read-only key changes nothing", access),
             ("monitoring works beside a dead peer", dead_peer),
             ("a returning peer adopts the last of several re-creations", creation_beside_dead_peer),

@@ -57,8 +57,7 @@ def needed_follower_is_over_quota(shard, leader, follower, other):
     follower.settings |= {"storage.quotas.enabled": True, "storage.quotas.max_disk_usage_percent": 1}
     follower.restart()
     wait_for_agreement(shard.peers)
-    shard.attempt(other, [1], "before the leader knows")
-    wait_until(lambda: shard.attempt(other, [2], "refused").status == 507, "a refusal", seconds=30)
+    wait_until(lambda: shard.attempt(other, [1], "before the leader knows").status == 507, "a refusal", seconds=30)
     assert f"peer {follower.id}: Disk usage" in shard.attempt(other, [2], "refused").error
     shard.remove(other, [1])
     shard.check_values(follower, "all")

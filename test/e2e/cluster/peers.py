@@ -346,9 +346,9 @@ class Cluster:
             if error is not None and getattr(error, "code", None) != 0:
                 self.print_logs()
 
-    def start(self, count):
+    def start(self, count, settings_of_first=None):
         """Starts a first peer and others that join it. Returns them when all are voters."""
-        first = self.peer().start()
+        first = self.peer(settings_of_first).start()
         others = [self.peer(bootstrap=first).launch() for _ in range(count - 1)]
         peers = [first, *(peer.wait_ready() for peer in others)]
         wait_for_agreement(peers)

@@ -202,14 +202,19 @@ class Scenes:
         led = f"SELECT shard_id FROM qdrant_cluster.shards WHERE collection = 'pairs' AND leader = {self.a.id}"
         shard = int(self.a.psql(f"{dead} INTERSECT {led}"))
         transfer = {"shard_id": shard, "from": self.a.id, "to": self.c.id, "sync": True, "method": "wal_delta"}
+
+        def is_listed(peer):
+            return any(
+                transfer.items() <= each.items() for each in peer.get(f"{self.pairs.path}/cluster")["shard_transfers"]
+            )
+
         with open_transaction(self.a, f"BEGIN; LOCK {self.pairs.table(shard)}"):
             self.c.launch()
-            for peer in (self.a, self.c):
-                wait_until(lambda peer=peer: transfer in peer.get(f"{self.pairs.path}/cluster")["shard_transfers"])
+            wait_until(lambda: is_listed(self.a) and is_listed(self.c), "the repair")
             same(self.c.request("GET", "/readyz").status, 503)
             same(self.c.post(f"{self.pairs.path}/points/count", {}), {"count": 40})
             same(metrics(self.a)['collection_shard_transfer_outgoing{id="pairs"}'], 1)
-            assert metrics(self.c)['collection_shard_transfer_incoming{id="pairs"}'] >= 1
+            same(metrics(self.c)['collection_shard_transfer_incoming{id="pairs"}'], 1)
             _, text = grpc_call(self.a, "CollectionClusterInfo", 'collection_name: "pairs"')
             assert f"from: {self.a.id} to: {self.c.id} sync: true" in text, text
         self.c.wait_ready()

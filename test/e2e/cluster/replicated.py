@@ -15,10 +15,10 @@ INDEXED = {"optimizers_config": {"indexing_threshold": 1}, "hnsw_config": {"full
 SHORT_JOURNAL = {"wal_config": {"wal_capacity_mb": 1}}
 
 
-def call_etcd(peer, route, request):
+def call_etcd(peer, route, request, seconds=3):
     with contextlib.closing(http.client.HTTPConnection("localhost")) as connection:
         connection.sock = socket.socket(socket.AF_UNIX)
-        connection.sock.settimeout(3)
+        connection.sock.settimeout(seconds)
         connection.sock.connect(str(peer.storage / "consensus/client:1"))
         connection.request("POST", f"/v3/{route}", json.dumps(request))
         response = connection.getresponse()
@@ -26,13 +26,14 @@ def call_etcd(peer, route, request):
         return json.load(response)
 
 
-def read_etcd(peer, prefix, revision=0):
-    """A linearizable read. Returns the values by the rest of their keys, and the newest revision."""
+def read_etcd(peer, prefix, revision=0, seconds=3):
+    """A linearizable read. Returns the values by the rest of their keys, and the revision of their last change."""
     first = f"/v1/{prefix}".encode()
     request = {"key": base64.b64encode(first).decode(), "range_end": base64.b64encode(first + b"\xff").decode()}
-    answer = call_etcd(peer, "kv/range", request | {"revision": revision})
+    answer = call_etcd(peer, "kv/range", request | {"revision": revision}, seconds)
     pairs = [(base64.b64decode(pair["key"]), base64.b64decode(pair["value"])) for pair in answer.get("kvs", [])]
-    return {key[len(first) :].decode(): json.loads(value) for key, value in pairs}, int(answer["header"]["revision"])
+    changed = max((int(pair["mod_revision"]) for pair in answer.get("kvs", [])), default=0)
+    return {key[len(first) :].decode(): json.loads(value) for key, value in pairs}, changed
 
 
 class Replicated:
@@ -44,8 +45,8 @@ class Replicated:
         defaults = {"vectors": vectors, "shard_number": 1, "replication_factor": len(peers)} | INDEXED
         peers[0].put(f"{self.path}?timeout=60", defaults | config)
         self.wait_until_active()
-        names, self._first_revision = self._read("names/")
-        self.number = names[name]["collection"]
+        self.number = self._read("names/")[0][name]["collection"]
+        self._first_revision = self._read(f"shards/{self.number}/")[1]
 
     def __repr__(self):
         return self.name
@@ -60,28 +61,43 @@ class Replicated:
         peers = itertools.cycle(peer for peer in self.peers if peer is not avoid)
         return wait_until(lambda: read_etcd(next(peers), prefix, revision), "an answer of etcd")
 
-    def _placements(self, revision=0, avoid=None):
-        return self._read(f"shards/{self.number}/", revision, avoid)[0]
+    def placements(self, avoid=None):
+        """By the shards' ids, as strings."""
+        return self._read(f"shards/{self.number}/", avoid=avoid)[0]
+
+    def migration(self):
+        """The resharding or promotion that is under way, or nothing."""
+        collection = self._read("collections/")[0][str(self.number)]
+        return collection.get("sharding", {}).get("migration", {})
 
     def _holders(self, placement):
         return [peer for peer in self.peers if str(peer.id) in placement["replicas"]]
 
-    def roles(self):
-        """The leader of shard 0, and then its followers."""
-        placement = self._placements()["0"]
+    def roles(self, shard=0):
+        """The shard's leader, and then its followers."""
+        placement = self.placements()[str(shard)]
         return sorted(self._holders(placement), key=lambda peer: peer.id != placement["leader"])
 
     def state(self, peer):
         """Of the peer's replica of shard 0, as the others know it."""
-        return self._placements(avoid=peer)["0"]["replicas"].get(str(peer.id))
+        return self.placements(avoid=peer)["0"]["replicas"].get(str(peer.id))
+
+    def _past_placements(self):
+        """From the newest back to the creation. Revisions that changed none of them are skipped."""
+        revision = 0
+        while True:
+            placements, changed = self._read(f"shards/{self.number}/", revision)
+            yield placements
+            if changed <= self._first_revision:
+                return
+            revision = changed - 1
 
     def events(self):
         """Counts takeovers, evictions and full copies since the creation, from etcd's past revisions."""
-        revisions = range(self._first_revision, self._read("cluster")[1] + 1)
         counts = collections.Counter()
-        for earlier, later in itertools.pairwise(map(self._placements, revisions)):
+        for later, earlier in itertools.pairwise(self._past_placements()):
             for shard, new in later.items():
-                old = earlier[shard]
+                old = earlier.get(shard, new)
                 counts["takeovers"] += new["leader"] != old["leader"]
                 counts["evictions"] += len(_in_sync(old) - _in_sync(new))
                 counts["full copies"] += len(set(new.get("full_copies", [])) - set(old.get("full_copies", [])))
@@ -95,7 +111,7 @@ class Replicated:
             for peer in self.peers:
                 view = peer.get(f"{self.path}/cluster")
                 states = {replica["state"] for replica in view["local_shards"] + view["remote_shards"]}
-                assert states == {"Active"}, f"{peer} sees {view}"
+                assert states <= {"Active"}, f"{peer} sees {view}"
             return True
 
         wait_until(all_active, f"active replicas of {self}")
@@ -106,7 +122,7 @@ class Replicated:
         def equal():
             # After a crash, only a request makes the replicas agree on unacknowledged updates.
             self.peers[0].post(f"{self.path}/points/count?consistency=all&timeout=10", {})
-            for shard, placement in self._placements().items():
+            for shard, placement in self.placements().items():
                 tap.same(set(placement["replicas"].values()), {"Active"}, f"states of shard {shard}")
                 sums = {peer: self._checksum(peer, shard) for peer in self._holders(placement)}
                 assert len(set(sums.values())) == 1, f"the replicas of shard {shard} differ: {sums}"
@@ -124,7 +140,7 @@ class Replicated:
         return rows, checksum
 
     def check_indexes(self):
-        for shard, placement in self._placements().items():
+        for shard, placement in self.placements().items():
             for peer in self._holders(placement):
                 self._check_index(peer, shard)
 

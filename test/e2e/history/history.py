@@ -1,4 +1,4 @@
-# history.py: clients work while faults strike three peers. Then their history is checked. See README.md.
+# history.py: clients work while faults strike three peers and shards move. Then their history is checked. See README.md.
 
 import contextlib
 import itertools
@@ -13,6 +13,7 @@ import sandbox
 import tap
 import verdicts
 from faults import Nemesis, draw_script, impossible_faults
+from moves import Operator
 from peers import REPO, wait_for_agreement, wait_until
 from protocols import Failed, Rest, content
 from replicated import SHORT_JOURNAL, Replicated
@@ -42,8 +43,11 @@ class Round:
             Replicated(self.peers, "triple"),
             Replicated(self.peers, "pairs", shard_number=3, replication_factor=2),
             Replicated(self.peers, "short", write_consistency_factor=2, **SHORT_JOURNAL),
+            Replicated(self.peers, "moving", shard_number=2, replication_factor=2),
         ]
-        self.workload = Workload(self.peers, self.collections, self.collections[-1], seed)
+        *self.still, moving = self.collections
+        self.workload = Workload(self.peers, self.collections, self.still[-1], seed)
+        self.operator = Operator(moving, seed)
 
     def run(self):
         """Returns whether all cases passed."""
@@ -52,6 +56,7 @@ class Round:
         )
         cases = {"each point is linearizable": self.check_history, "faults explain all errors": self.check_errors}
         if recovered:
+            cases["shards were moved, dropped and resharded, and that was aborted"] = self.check_moves
             cases["no acknowledged write is lost"] = self.check_written_once
             cases["hnsw_check finds nothing"] = self.check_indexes
             cases["takeovers and evictions are as the script and the rules demand"] = self.check_events
@@ -66,14 +71,17 @@ class Round:
             tap.same(self.workload.shortfalls(), {}, "rare successes")
             return True
 
-        nemesis = Nemesis(self.cluster, self.collections)
-        with self.workload:
+        nemesis = Nemesis(self.cluster, self.still)
+        with self.workload, self.operator:
             for line in read_script(SCRIPT) if SCRIPT else draw_script(self.seed, impossible_faults(self.cluster)):
                 nemesis.run(line)
             nemesis.heal()
             wait_until(enough_successes)
+            with contextlib.suppress(AssertionError):  # check_moves reports it
+                wait_until(lambda: self.operator.surprises or not self.operator.missing(), "every kind of move")
 
     def converge(self):
+        self.operator.finish()
         for collection in self.collections:
             collection.wait_until_equal()
         for peer, point in itertools.product(self.peers, self.workload.points):
@@ -96,8 +104,12 @@ class Round:
         assert verdict == verdicts.LINEARIZABLE, explanation
 
     def check_errors(self):
-        surprises = self.workload.surprises
+        surprises = self.workload.surprises + self.operator.surprises
         assert not surprises, f"{len(surprises)} unexpected answers; the first:\n{surprises[0]}"
+
+    def check_moves(self):
+        print("#", {" ".join(move): count for move, count in self.operator.done.items()})
+        tap.same(self.operator.missing(), [], "moves that never happened")
 
     def check_written_once(self):
         for collection in self.collections:
@@ -118,7 +130,8 @@ class Round:
             collection.check_indexes()
 
     def check_events(self):
-        events = sum((collection.events() for collection in self.collections), Counter())
+        *counts, _ = (collection.events() for collection in self.collections)  # the last has the operator's, too
+        events = sum(counts, Counter())
         print(f"# {dict(events)}")
         assert SCRIPT or min(events["takeovers"], events["evictions"]) >= 2, events
 
@@ -145,7 +158,7 @@ def run_rounds(cluster):
 
 
 def main():
-    with sandbox.SandboxCluster(sandbox.enter()) as cluster:
+    with sandbox.SandboxCluster(sandbox.enter(), {"cluster.resharding_enabled": True}) as cluster:
         shutil.rmtree(EVIDENCE, ignore_errors=True)
         EVIDENCE.mkdir(parents=True)
         for name, verdict in {

@@ -258,6 +258,26 @@ def other_queries():
     may_refuse("POST", f"{C}/points/query", {"query": {"nearest": [1, 2, 3, 4], "mmr": {}}})
 
 
+def shards():
+    path = "/collections/two%20shards"
+    call("PUT", path, {"vectors": {"size": 1, "distance": "Dot"}, "shard_number": 2})
+    call("PUT", f"{path}/points?wait=true", {"points": [{"id": i, "vector": [i]} for i in range(40)]})
+    found = []
+    for shard in (0, 1):
+        points = f"{path}/shards/{shard}/points"
+        ids = [point["id"] for point in call("POST", f"{points}/scroll", {"limit": 40})["points"]]
+        assert ids and sorted(point["id"] for point in call("POST", points, {"ids": list(range(40))})) == ids, ids
+        for expected, count in ((shard, len(ids)), (1 - shard, 0)):
+            answer = call("POST", f"{points}/count", {"hash_ring_filter": {"expected_shard_id": expected}})
+            assert answer == {"count": count}, answer
+        assert call("POST", f"{path}/shards/{shard}/cleanup?wait=true")["status"] == "completed"
+        found += ids
+    assert sorted(found) == list(range(40)), found
+    call("POST", f"{path}/shards/2/points/count", {}, 404)
+    call("POST", f"{path}/shards/x/points/count", {}, 400)
+    call("DELETE", path)
+
+
 def snapshots():
     for owner in ("", C, f"{C}/shards/0"):
         name = quote(call("POST", f"{owner}/snapshots")["name"])
@@ -304,6 +324,7 @@ for function in (
     reads,
     other_queries,
     node,
+    shards,
     snapshots,
     refusals,
     ends,

@@ -409,7 +409,6 @@ def peers_write_their_own_shards(cluster, node):
         refused(
             peers[0].request(method, f"/collections/spread/shards/{remote['shard_id']}/{end}"), 400, "no active replica"
         )
-    refused(upload(peers[0], "spread", b""), 400, "not supported in a cluster")
 
 
 with Cluster() as all_nodes:

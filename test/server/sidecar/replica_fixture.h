@@ -86,7 +86,7 @@ struct TestReplica {
 	TestReplica &operator=(const TestReplica &) = delete;
 	~TestReplica() { EXPECT_NO_THROW(node.toc->apply(collection::DropCollection{name})); }
 
-	void reopen() { storage = node.toc->get(name)->replica_storage(0); }
+	void reopen() { storage = node.toc->get(name)->replica_storage(0, 0); }
 	void edit(const collection::CollectionEdit &change) const
 	{
 		node.toc->apply(collection::EditCollection{name, change});

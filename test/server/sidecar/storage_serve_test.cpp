@@ -44,7 +44,7 @@ protected:
 	{
 		const postgres::Deadline until(std::chrono::steady_clock::now() + std::chrono::minutes(1), &gone_);
 		return toc_->get("served")
-			->replica_storage(0)
+			->replica_storage(0, 0)
 			->execute({new_request(), known_, operation}, {.epoch = 1}, until)
 			.outcome;
 	}

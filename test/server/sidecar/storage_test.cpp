@@ -332,6 +332,9 @@ TEST_F(Storage, FiltersOfEveryKind)
 	for (uint64_t slice = 0; slice < 3; slice++)
 		sliced += count(must({model::SliceCondition{3, slice}}));
 	EXPECT_EQ(sliced, 42u);
+	const uint64_t on_first = count(must({model::RingCondition{2, {0, 7}, 0}}));
+	EXPECT_GT(on_first, 0u);
+	EXPECT_EQ(count(must({model::RingCondition{2, {0, 7}, 7}})), 42 - on_first);
 	const auto inner = std::make_shared<model::Filter>(must({equals("k", int64_t(1)), equals("v", int64_t(2))}));
 	EXPECT_EQ(count(must({model::NestedCondition{"list", inner}})), 1u);
 	EXPECT_EQ(count(field("title", [](auto &c) { c.match = model::MatchText{model::MatchText::kText, "fast"}; })), 1u);

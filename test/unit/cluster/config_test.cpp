@@ -385,6 +385,42 @@ TEST_F(Config, ReadsTheKeysOfACluster)
 			  "QDRANT__CLUSTER__PEER_ID: cluster.peer_id: \"0\" is not an integer from 1 to 9007199254740991");
 }
 
+TEST_F(Config, DrivingReshardingEnablesIt)
+{
+	flags_.uri = "a";
+	EXPECT_FALSE(settings().cluster.resharding_enabled);
+	const ClusterSettings enabled = settings({"QDRANT__CLUSTER__RESHARDING_ENABLED=true"}).cluster;
+	EXPECT_TRUE(enabled.resharding_enabled && !enabled.drive_resharding);
+	const ClusterSettings driven = settings({"QDRANT__CLUSTER__DRIVE_RESHARDING=true"}).cluster;
+	EXPECT_TRUE(driven.resharding_enabled && driven.drive_resharding);
+}
+
+TEST_F(Config, ReadsTheKeysOfReplicas)
+{
+	flags_.uri = "a";
+	const ClusterSettings plain = settings().cluster;
+	EXPECT_FALSE(plain.is_listener || plain.transfer_method);
+	EXPECT_EQ(std::pair(plain.incoming_transfers_limit, plain.outgoing_transfers_limit), std::pair(1u, 1u));
+	write("config/development.yaml",
+		  "storage:\n  node_type: Listener\n  shard_transfer_method: wal_delta\n"
+		  "  performance: {incoming_shard_transfers_limit: null, outgoing_shard_transfers_limit: 3}\n");
+	const ClusterSettings set = settings().cluster;
+	EXPECT_TRUE(set.is_listener);
+	EXPECT_EQ(set.transfer_method, model::TransferMethod::kWalDelta);
+	EXPECT_EQ(std::pair(set.incoming_transfers_limit, set.outgoing_transfers_limit), std::pair(UINT32_MAX, 3u));
+	EXPECT_EQ(loaded().warnings, std::vector<std::string>());
+	EXPECT_TRUE(error({"QDRANT__STORAGE__NODE_TYPE=Witness"}).ends_with("is not one of Normal, Listener"));
+	EXPECT_TRUE(error({"QDRANT__STORAGE__SHARD_TRANSFER_METHOD=resharding_stream_records"})
+					.ends_with("is not one of stream_records, snapshot, wal_delta"));
+}
+
+TEST_F(Config, ASingleNodeIsNoListener)
+{
+	const Loaded single = loaded({"QDRANT__STORAGE__NODE_TYPE=Listener"});
+	EXPECT_FALSE(single.settings.cluster.is_listener);
+	EXPECT_EQ(single.warnings.back(), "storage.node_type is ignored without cluster.enabled: this is a single node");
+}
+
 TEST(Flags, AreQdrants)
 {
 	std::optional<int> status;

@@ -9,6 +9,7 @@
 #include <limits>
 
 #include "api/grpc/decode.h"
+#include "api/grpc/decode_shards.h"
 #include "api/grpc/encode.h"
 #include "api/grpc/method.h"
 #include "model/error.h"
@@ -738,6 +739,93 @@ TEST(GrpcCodec, CollectionInfo)
 	EXPECT_EQ(text(out.payload_schema().at("f")),
 			  "data_type: Integer params { integer_index_params { lookup: true } } points: 2");
 	EXPECT_EQ(text(out.config().metadata().at("k")), "list_value { values { integer_value: 1 } }");
+}
+
+/* ---- shards ---- */
+
+using ClusterSetup = pb::UpdateCollectionClusterSetupRequest;
+
+template <class Operation> Operation setup(const std::string &text)
+{
+	return std::get<Operation>(decoded(message<ClusterSetup>(text), decode_shard_operation));
+}
+
+TEST(GrpcCodec, Transfers)
+{
+	const auto move = setup<model::MoveShard>("move_shard { shard_id: 1 from_peer_id: 2 to_peer_id: 3 }");
+	EXPECT_EQ(std::tuple(move.shard, move.from, move.to), std::tuple(1u, 2u, 3u));
+	EXPECT_FALSE(move.method || move.to_shard);
+	EXPECT_EQ(setup<model::ReplicateShard>("replicate_shard { to_peer_id: 1 method: WalDelta }").method,
+			  model::TransferMethod::kWalDelta);
+	EXPECT_EQ(setup<model::RestartTransfer>("restart_transfer { to_peer_id: 1 }").method,
+			  model::TransferMethod::kStreamRecords);
+	EXPECT_EQ(setup<model::AbortTransfer>("abort_transfer { shard_id: 1 to_shard_id: 0 }").to_shard, 0u);
+	const auto drop = setup<model::DropReplica>("drop_replica { shard_id: 3 peer_id: 4 }");
+	EXPECT_EQ(std::tuple(drop.shard, drop.peer), std::tuple(3u, 4u));
+
+	EXPECT_EQ(error<ClusterSetup>("", decode_shard_operation), "Format error in body: the request has no operation");
+	EXPECT_EQ(error<ClusterSetup>("move_shard { to_peer_id: 1 method: 9 }", decode_shard_operation),
+			  "Format error in body: operation.method: unknown method of transfer: 9");
+	EXPECT_NE(violation<ClusterSetup>("move_shard {}", decode_shard_operation).find("cannot transfer shard to itself"),
+			  std::string::npos);
+}
+
+TEST(GrpcCodec, ShardKeys)
+{
+	const auto create =
+		setup<model::CreateShardKey>("create_shard_key { shard_key { keyword: 'k' } shards_number: 2 "
+									 "replication_factor: 3 placement: [5, 4] initial_state: Partial }");
+	EXPECT_EQ(create.key, model::ShardKey("k"));
+	EXPECT_EQ(create.shards_number, 2u);
+	EXPECT_EQ(create.replication_factor, 3u);
+	EXPECT_EQ(create.placement, (std::vector<model::PeerId>{5, 4}));
+	EXPECT_TRUE(create.is_partial);
+	const std::string zero = "request { shard_key { number: 0 } }";
+	const auto plain =
+		std::get<model::CreateShardKey>(decoded(message<pb::CreateShardKeyRequest>(zero), decode_create_shard_key));
+	EXPECT_FALSE(plain.shards_number || plain.replication_factor || plain.placement || plain.is_partial);
+	const auto drop = decoded(message<pb::DeleteShardKeyRequest>(zero), decode_delete_shard_key);
+	EXPECT_EQ(std::get<model::DropShardKey>(drop).key, model::ShardKey(0u));
+	EXPECT_EQ(setup<model::DropShardKey>("delete_shard_key { shard_key { number: 0 } }").key, plain.key);
+	const auto promote = setup<model::ReplicatePoints>(
+		"replicate_points { from_shard_key { keyword: 'k' } to_shard_key { number: 0 } filter {} }");
+	EXPECT_EQ(std::tie(promote.from, promote.to), std::tie(create.key, plain.key));
+	EXPECT_TRUE(promote.filter);
+}
+
+TEST(GrpcCodec, BadShardKeys)
+{
+	using Create = pb::CreateShardKeyRequest;
+	EXPECT_EQ(error<Create>("", decode_create_shard_key),
+			  "Format error in body: request.shard_key: a shard key is a keyword or a number");
+	EXPECT_EQ(violation<Create>("request { shard_key { keyword: '" + std::string(1025, 'k') + "' } shards_number: 0 }",
+								decode_create_shard_key),
+			  "Validation error in body: [request.shard_key: key of 1025 bytes invalid, must be at most 1024; "
+			  "request.shards_number: value 0 invalid, must be 1 or larger]");
+	const std::string in_state = "request { shard_key { number: 1 } initial_state: ";
+	EXPECT_EQ(error<Create>(in_state + "Dead }", decode_create_shard_key, model::ErrorKind::kBadRequest),
+			  "Bad request: Initial state cannot be Dead, only Active or Partial are allowed");
+	EXPECT_EQ(error<Create>(in_state + "99 }", decode_create_shard_key),
+			  "Format error in body: request.initial_state: unknown state of a replica: 99");
+}
+
+TEST(GrpcCodec, ShardsOnTheMove)
+{
+	model::CollectionClusterInfo info;
+	info.peer_id = 7;
+	info.shards[1] = {.replicas = {{7, model::ReplicaState::kActive}}, .key = 0u};
+	info.shards[2] = {.replicas = {{8, model::ReplicaState::kListener}}, .key = 0u};
+	info.local_points[1] = 50;
+	info.migration = model::Migration{.kind = model::MigrationKind::kDown, .key = 0u, .shard = 2, .peer = 8};
+	info.transfers = {{2, 1, 8, 7}};
+	pb::CollectionClusterInfoResponse out;
+	encode(info, &out);
+	EXPECT_EQ(text(out),
+			  "peer_id: 7 shard_count: 2 "
+			  "local_shards { shard_id: 1 points_count: 50 state: ReshardingScaleDown shard_key { number: 0 } } "
+			  "remote_shards { shard_id: 2 peer_id: 8 state: Listener shard_key { number: 0 } } "
+			  "shard_transfers { shard_id: 2 from: 8 to: 7 sync: true to_shard_id: 1 } "
+			  "resharding_operations { shard_id: 2 peer_id: 8 shard_key { number: 0 } direction: Down }");
 }
 
 } /* namespace */

@@ -99,19 +99,20 @@ struct Lookups {
 
 	collection::queries::PointLookup lookup()
 	{
-		return {[this](const std::string *name, const std::string &vector, const std::vector<PointId> &ids) {
-					reads.push_back((name ? *name : "") + "/" + vector + "/" + std::to_string(ids.size()));
-					PointVectors vectors;
-					for (const PointId &id : ids) {
-						const uint64_t number = std::get<uint64_t>(id);
-						if (number >= 200)
-							throw model::point_not_found(model::to_string(id));
-						if (number < 100)
-							vectors[id] = DenseVector{static_cast<float>(number), 0};
-					}
-					return vectors;
-				},
-				[](const std::string &name) { return name == "here"; }};
+		return {
+			[this](const std::string *name, const std::string &vector, const std::vector<PointId> &ids, const auto &) {
+				reads.push_back((name ? *name : "") + "/" + vector + "/" + std::to_string(ids.size()));
+				PointVectors vectors;
+				for (const PointId &id : ids) {
+					const uint64_t number = std::get<uint64_t>(id);
+					if (number >= 200)
+						throw model::point_not_found(model::to_string(id));
+					if (number < 100)
+						vectors[id] = DenseVector{static_cast<float>(number), 0};
+				}
+				return vectors;
+			},
+			[](const std::string &name) { return name == "here"; }};
 	}
 };
 
@@ -161,21 +162,21 @@ TEST(QueryPlan, ChecksEachLevel)
 	EXPECT_EQ(error_of_request(threshold), "");
 }
 
-TEST(QueryPlan, RefusesShardKeys)
+TEST(QueryInputs, AreLookedUpUnderTheirShardKeys)
 {
-	QueryRequest keyed = request(nearest(vector({1, 2})));
-	const auto admit = [&] {
-		const std::vector<QueryRequest> batch{keyed};
-		collection::RateLimiter limiter;
-		collection::admit_read(&batch, {}, collection::StrictMode({}, schema_of()), &limiter);
-	};
-	keyed.shard_key.emplace();
-	EXPECT_EQ(error_of(admit), ""); /* of no key: all shards */
-	keyed.shard_key->keys = {uint64_t(7), std::string("b")};
-	EXPECT_EQ(error_of(admit), "Bad request: Shard key 7 not found");
+	using collection::queries::LookupKeys;
+	const model::ShardKeySelector searched{{uint64_t(7)}, {}}, named{{std::string("a")}, {}};
 	model::Prefetch elsewhere = prefetch(nearest(id(1)));
-	elsewhere.lookup_from = {"there", {}, model::ShardKeySelector{{std::string("a")}, {}}};
-	EXPECT_EQ(error_of_request(request(model::FusionQuery{}, {elsewhere})), "Bad request: Shard key \"a\" not found");
+	elsewhere.lookup_from = {"there", {}, named};
+	QueryRequest keyed = request(nearest(id(2)), {elsewhere});
+	keyed.shard_key = searched;
+	std::vector<LookupKeys> asked;
+	const auto read = [&](const std::string *, const std::string &, const auto &, const LookupKeys &keys) {
+		asked.push_back(keys);
+		return PointVectors();
+	};
+	const QueryInputs inputs({keyed}, {read, [](const std::string &) { return false; }});
+	EXPECT_TRUE(asked == (std::vector<LookupKeys>{{searched, true}, {named, false}}));
 }
 
 TEST(QueryPlan, NestsUpTo64Prefetches)

@@ -81,6 +81,11 @@ private:
 			{verb_named("start"), &Schedule::any_peer, 4, 20},
 			{verb_named("prune"), &Schedule::any_pruning, 0, 3},
 			{verb_named("wait"), &Schedule::any_time, 8, 16},
+			{verb_named("move"), &Schedule::any_transfer, 0, 2},
+			{verb_named("replicate"), &Schedule::any_transfer, 0, 3},
+			{verb_named("abort"), &Schedule::any_peer, 0, 1},
+			{verb_named("drop"), &Schedule::any_peer, 0, 1},
+			{verb_named("drop-leaving"), &Schedule::any_peer, 0, 4},
 		};
 		std::vector<const Choice *> lots;
 		for (const Choice &choice : choices)
@@ -128,6 +133,7 @@ private:
 	Numbers any_write() { return {any_leader()[0], below(kRows), below(5) == 0 ? 0 : ++values_}; }
 	Numbers any_late_request() { return {std::max(0, static_cast<int>(world.late.size()) - 1 - below(6))}; }
 	Numbers any_pruning() { return {any_peer()[0], below(10)}; }
+	Numbers any_transfer() { return {any_peer()[0], any_peer()[0], below(3)}; }
 	Numbers any_time() { return {below(1500)}; }
 
 	std::mt19937 random_;
@@ -144,13 +150,15 @@ TEST_P(ReplicaSchedules, LoseNothing)
 {
 	const char *scale = std::getenv("VECEXT_TEST_SCALE");
 	const unsigned seeds = scale && std::string(scale) != "1" ? 1'000'000 : 10'000;
-	size_t schedules = 0, writes = 0, reads = 0, takeovers = 0, copies = 0;
+	size_t schedules = 0, writes = 0, reads = 0, takeovers = 0, copies = 0, moves = 0;
 	for (unsigned seed = GetParam(); seed < seeds; seed += kScheduleParts, schedules++) {
 		Schedule schedule(seed, Mistake::kNone);
 		ASSERT_EQ(schedule.run(), "") << "seed " << seed << ":\n" << schedule.script();
 		const World &world = schedule.world;
 		writes += world.safe.size();
 		reads += world.answered_reads;
+		moves += std::ranges::any_of(world.placements,
+									 [](const auto &one) { return !one.transfers.empty() && !one.leaving.empty(); });
 		takeovers += world.placements.back().epoch - 1;
 		copies += std::ranges::any_of(world.placements, [](const auto &one) { return !one.full_copies.empty(); });
 	}
@@ -158,6 +166,7 @@ TEST_P(ReplicaSchedules, LoseNothing)
 	EXPECT_GT(reads, schedules);
 	EXPECT_GT(takeovers, schedules);
 	EXPECT_GT(copies, schedules / 10);
+	EXPECT_GT(moves, schedules / 10);
 }
 
 INSTANTIATE_TEST_SUITE_P(Part, ReplicaSchedules, testing::Range(0U, kScheduleParts));
@@ -196,6 +205,11 @@ TEST(ReplicaMistakes, ForgettingAPromiseIsFound)
 TEST(ReplicaMistakes, ForgettingTheBacklogIsFound)
 {
 	expect_found(Mistake::kForgetBacklog);
+}
+
+TEST(ReplicaMistakes, AnsweringFromAReplacedTableIsFound)
+{
+	expect_found(Mistake::kAnyTable);
 }
 
 TEST(ReplicaMistakes, ReadingWithoutConfirmationIsFound)

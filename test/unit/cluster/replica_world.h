@@ -8,6 +8,9 @@
 
 #include <list>
 
+#include "collection/sharding/transfers.h"
+#include "model/cluster_status.h"
+#include "model/error.h"
 #include "replica/machine.h"
 #include "replica_memory.h"
 
@@ -21,6 +24,7 @@ enum class Mistake : uint8_t {
 	kForgetPromises, /* W7 */
 	kForgetBacklog,  /* W8 */
 	kUnconfirmedReads,
+	kAnyTable, /* a table that is about to be replaced answers for its successor */
 };
 
 class World {
@@ -60,6 +64,8 @@ public:
 		for (int id = 1; id <= count; id++)
 			placements[0].replicas[id] =
 				id == initializing ? model::ReplicaState::kInitializing : model::ReplicaState::kActive;
+		for (int id = 1; id <= count; id++)
+			placements[0].tables[id] = ++last_stamp_;
 		for (int id = 1; id <= count; id++)
 			start(id);
 	}
@@ -169,12 +175,45 @@ public:
 
 	void see(PeerId id)
 	{
-		if (cuts.contains({id, 0}) || peers.at(id).revision + 1 == placements.size())
+		Peer &peer = peers.at(id);
+		if (cuts.contains({id, 0}) || peer.revision + 1 == placements.size() || !peer.machine)
 			return;
-		tell(id, [&](Machine &machine) {
-			peers[id].revision = placements.size() - 1;
-			machine.see(placements.back(), factor_);
+		const model::ShardPlacement &before = placements[peer.revision], &now = placements.back();
+		peer.revision = placements.size() - 1;
+		if (now.table_of(id) == before.table_of(id))
+			return tell(id, [&](Machine &machine) { machine.see(now, factor_); });
+		stop(id);
+		peer.disk = {};
+		start(id);
+	}
+
+	/* ---- operators ---- */
+
+	void transfer(PeerId from, PeerId to, int method, bool keeps_source)
+	{
+		operate([&](model::CollectionMetadata *collection) {
+			if (from != to && placements.back().has(from, model::ReplicaState::kActive))
+				collection::start_transfer(collection, 0, to,
+										   {from, static_cast<model::TransferMethod>(method), keeps_source});
 		});
+	}
+
+	void abort_transfers()
+	{
+		for (const model::TransferInfo &shown : model::transfers_of({{0, placements.back()}}, std::nullopt))
+			operate([&](auto *collection) { collection::abort_transfer(collection, {0, {}, shown.from, shown.to}); });
+	}
+
+	void drop_replica(PeerId id)
+	{
+		operate([&](auto *collection) { collection::drop_replica(collection, {0, id}); });
+	}
+
+	/* The steward's step. */
+	void drop_leaving()
+	{
+		while (!placements.back().leaving.empty())
+			operate([](auto *collection) { collection->shards[0].drop(*collection->shards[0].leaving.begin()); });
 	}
 
 	/* Ends the peer's proposal. Without `commits` it times out, and commit_late() may follow. */
@@ -202,7 +241,7 @@ public:
 
 	void activate(PeerId id)
 	{
-		if (state_of(id) == model::ReplicaState::kInitializing && peers[id].machine)
+		if (placements.back().has(id, model::ReplicaState::kInitializing) && peers[id].machine)
 			placements.emplace_back(placements.back()).replicas[id] = model::ReplicaState::kActive;
 	}
 
@@ -291,17 +330,18 @@ public:
 		for (PeerId id = 1; id < peers.size(); id++)
 			start(id);
 		for (int seconds = 0; !is_settled(); seconds++) {
+			drop_leaving();
 			require(seconds < 60, "the replicas do not settle");
 			run(1);
 		}
-		const Log &log = peers[1].disk.log;
+		const Log &log = peers[placements.back().leader].disk.log;
 		require(log.size() >= safe.size() && std::equal(safe.begin(), safe.end(), log.begin()),
 				"an acknowledged write is lost");
 		Rows rows{};
 		for (const Write &write : log)
 			rows[write.row] = write.value;
-		for (PeerId id = 1; id < peers.size(); id++)
-			require(peers[id].disk.rows == rows, "a replica's rows differ from the history");
+		for (const auto &replica : placements.back().replicas)
+			require(peers[replica.first].disk.rows == rows, "a replica's rows differ from the history");
 	}
 
 	Mistake mistake = Mistake::kNone;
@@ -320,6 +360,23 @@ private:
 	{
 		return std::find_if(flights.begin(), flights.end(),
 							[&](const Flight &flight) { return flight.from == from && flight.call.peer == to; });
+	}
+
+	/* A request that the rules refuse does nothing. */
+	template <class Request> void operate(const Request &request)
+	{
+		model::CollectionMetadata collection;
+		collection.config.write_consistency_factor = factor_;
+		collection.shards[0] = placements.back();
+		collection.sharding.last_stamp = last_stamp_;
+		try {
+			request(&collection);
+		} catch (const model::Error &) {
+			return;
+		}
+		last_stamp_ = collection.sharding.last_stamp;
+		if (collection.shards[0] != placements.back())
+			placements.push_back(collection.shards[0]);
 	}
 
 	void advance(PeerId id)
@@ -364,7 +421,8 @@ private:
 			peer.machine->asked_to_recover(flight->from);
 		} else if (request.kind == Request::kTakeOver) {
 			peer.machine->asked_to_take_over(request.epoch, "");
-		} else if (peer.unreported) {
+		} else if (peer.unreported ||
+				   (request.table != placements[peer.revision].table_of(to) && mistake != Mistake::kAnyTable)) {
 			return Failure{Failure::kBusy};
 		} else {
 			if (mistake == Mistake::kForgetPromises && to != flight->from)
@@ -417,15 +475,17 @@ private:
 
 	bool is_settled() const
 	{
-		for (PeerId id = 1; id < peers.size(); id++)
-			if (state_of(id) != model::ReplicaState::kActive || !peers[id].clients.empty() ||
-				peers[id].disk.log != peers[1].disk.log)
+		const Peer &leader = peers[placements.back().leader];
+		for (const auto &replica : placements.back().replicas)
+			if (const Peer &peer = peers[replica.first]; !placements.back().is_readable(replica.first) ||
+														 !peer.clients.empty() || peer.disk.log != leader.disk.log)
 				return false;
-		return peers[placements.back().leader].machine->takes_updates();
+		return leader.machine->takes_updates();
 	}
 
 	uint32_t factor_ = 1;
 	uint64_t starts_ = 0;
+	model::Stamp last_stamp_ = 0;
 	Time now_;
 	std::set<Position> numbered_;
 };

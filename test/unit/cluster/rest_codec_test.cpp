@@ -5,7 +5,9 @@
 #include <gtest/gtest.h>
 
 #include "api/rest/decode.h"
+#include "api/rest/decode_shards.h"
 #include "api/rest/encode.h"
+#include "api/rest/encode_cluster.h"
 #include "api/rest/url.h"
 #include "model/error.h"
 
@@ -385,6 +387,180 @@ TEST(PointId, KeepsItsOrderAndSpelling)
 	EXPECT_FALSE(model::parse_point_id("-1"));
 	EXPECT_FALSE(model::parse_point_id("550e8400-e29b-41d4-a716-44665544000g"));
 	EXPECT_LT(model::PointId(UINT64_MAX), *model::parse_point_id("00000000-0000-0000-0000-000000000000"));
+}
+
+/* ---- shards ---- */
+
+template <class Operation> Operation shard_operation(const std::string &json)
+{
+	return std::get<Operation>(decode_text(json, decode_shard_operation));
+}
+
+template <class Write, class Value> std::string cluster_json(Write write, const Value &value)
+{
+	JsonWriter out;
+	write(out, value);
+	return out.take();
+}
+
+TEST(RestCodec, ReadsTransfers)
+{
+	const std::string ends = R"({"shard_id": 1, "from_peer_id": 2, "to_peer_id": 18446744073709551615)";
+	const auto move = shard_operation<model::MoveShard>(R"({"move_shard": )" + ends + R"(, "method": null}})");
+	EXPECT_EQ(std::tuple(move.shard, move.from, move.to), std::tuple(1u, 2u, UINT64_MAX));
+	EXPECT_FALSE(move.method || move.to_shard);
+	const auto copy =
+		shard_operation<model::ReplicateShard>(R"({"replicate_shard": )" + ends + R"(, "method": "wal_delta"}})");
+	EXPECT_EQ(copy.method, model::TransferMethod::kWalDelta);
+	const auto restart =
+		shard_operation<model::RestartTransfer>(R"({"restart_transfer": )" + ends + R"(, "method": "snapshot"}})");
+	EXPECT_EQ(restart.method, model::TransferMethod::kSnapshot);
+	const auto relay = shard_operation<model::AbortTransfer>(
+		R"({"abort_transfer": {"shard_id": 1, "to_shard_id": 0, "from_peer_id": 2, "to_peer_id": 2}})");
+	EXPECT_EQ(relay.to_shard, 0u);
+	const auto drop = shard_operation<model::DropReplica>(R"({"drop_replica": {"shard_id": 3, "peer_id": 4}})");
+	EXPECT_EQ(std::tuple(drop.shard, drop.peer), std::tuple(3u, 4u));
+}
+
+TEST(RestCodec, ReadsTheStepsOfResharding)
+{
+	const auto up = shard_operation<model::StartResharding>(R"({"start_resharding": {"direction": "up"}})");
+	EXPECT_EQ(up.direction, model::MigrationKind::kUp);
+	EXPECT_FALSE(up.peer || up.key);
+	const auto down = shard_operation<model::StartResharding>(
+		R"({"start_resharding": {"direction": "down", "peer_id": 5, "shard_key": 6}})");
+	EXPECT_EQ(down.direction, model::MigrationKind::kDown);
+	EXPECT_EQ(down.peer, 5u);
+	EXPECT_EQ(down.key, model::ShardKey(6u));
+	shard_operation<model::FinishMigratingPoints>(R"({"finish_migrating_points": {"shard_id": 1, "peer_id": 2}})");
+	shard_operation<model::CommitReadHashRing>(R"({"commit_read_hash_ring": {}})");
+	shard_operation<model::CommitWriteHashRing>(R"({"commit_write_hash_ring": {}})");
+	shard_operation<model::FinishResharding>(R"({"finish_resharding": {}})");
+	shard_operation<model::AbortResharding>(R"({"abort_resharding": {}})");
+}
+
+TEST(RestCodec, ReadsShardKeys)
+{
+	const auto create = shard_operation<model::CreateShardKey>(
+		R"({"create_sharding_key": {"shard_key": "1", "shard_number": 2, "replication_factor": 3,
+			"placement": [5, 4], "initial_state": "Partial"}})");
+	EXPECT_EQ(create.key, model::ShardKey("1"));
+	EXPECT_EQ(create.shards_number, 2u);
+	EXPECT_EQ(create.replication_factor, 3u);
+	EXPECT_EQ(create.placement, (std::vector<model::PeerId>{5, 4}));
+	EXPECT_TRUE(create.is_partial);
+	const auto plain = decode_text(R"({"shard_key": 1, "initial_state": "Active"})", decode_create_shard_key);
+	EXPECT_FALSE(plain.shards_number || plain.replication_factor || plain.placement || plain.is_partial);
+	EXPECT_EQ(shard_operation<model::DropShardKey>(R"({"drop_sharding_key": {"shard_key": 1}})").key, plain.key);
+	const auto promote = shard_operation<model::ReplicatePoints>(
+		R"({"replicate_points": {"from_shard_key": "1", "to_shard_key": 1, "filter": {"must": {"has_id": [1]}}}})");
+	EXPECT_EQ(std::tie(promote.from, promote.to), std::tie(create.key, plain.key));
+	EXPECT_TRUE(promote.filter);
+}
+
+TEST(RestCodec, RefusesMalformedShardOperations)
+{
+	const char *no_variant = "data did not match any variant of untagged enum ClusterOperations";
+	const std::pair<const char *, const char *> cases[] = {
+		{R"({"move": {}})", no_variant},
+		{R"({"abort_resharding": null})", no_variant},
+		{"[]", no_variant},
+		{R"({"finish_resharding": true})", "finish_resharding: invalid type: boolean, expected a map"},
+		{R"({"move_shard": {"shard_id": 1, "from_peer_id": 2}})", "move_shard: missing field `to_peer_id`"},
+		{R"({"drop_replica": {"shard_id": 4294967296, "peer_id": 1}})", "integer `4294967296`, expected u32"},
+		{R"({"restart_transfer": {"shard_id": 1, "from_peer_id": 2, "to_peer_id": 3}})", "missing field `method`"},
+		{R"({"move_shard": {"shard_id": 1, "from_peer_id": 2, "to_peer_id": 3, "method": "x"}})", "variant `x`"},
+		{R"({"start_resharding": {"direction": "promotion"}})", "expected one of `up`, `down`"},
+		{R"({"create_sharding_key": {"shard_key": 1, "shards_number": 0}})", "expected a nonzero u32"},
+		{R"({"create_sharding_key": {"shard_key": 1, "replication_factor": 0}})", "expected a nonzero u32"},
+		{R"({"create_sharding_key": {"shard_key": 1, "placement": [1, -1]}})", "placement[1]: invalid value"},
+		{R"({"create_sharding_key": {"shard_key": 1, "initial_state": "New"}})", "unknown variant `New`"},
+		{R"({"drop_sharding_key": {"shard_key": 1.5}})", "drop_sharding_key.shard_key: invalid type"},
+	};
+	for (const auto &[json, wanted] : cases)
+		expect_error(json, decode_shard_operation, model::ErrorKind::kMalformed, wanted);
+}
+
+TEST(RestCodec, BoundsShardOperations)
+{
+	expect_error(
+		R"({"move_shard": {"shard_id": 1, "to_shard_id": 1, "from_peer_id": 7, "to_peer_id": 7}})",
+		decode_shard_operation, model::ErrorKind::kValidation,
+		R"([move_shard.to_peer_id: cannot transfer shard to itself, "to_peer_id" must be different than 7 in)");
+	expect_error(R"({"shard_key": 1, "initial_state": "Dead"})", decode_create_shard_key, model::ErrorKind::kBadRequest,
+				 "Initial state cannot be Dead");
+	const auto key_of_size = [](size_t bytes) { return R"({"shard_key": ")" + std::string(bytes, 'k') + "\"}"; };
+	EXPECT_EQ(error_of(key_of_size(1024), decode_create_shard_key).second, "");
+	expect_error(key_of_size(1025), decode_create_shard_key, model::ErrorKind::kValidation,
+				 "[shard_key: key of 1025 bytes invalid, must be at most 1024]");
+	EXPECT_EQ(error_of(key_of_size(1025), decode_drop_shard_key).second, "");
+}
+
+TEST(RestCodec, ReadsAHashRingFilter)
+{
+	EXPECT_EQ(decode_text(R"({"hash_ring_filter": {"expected_shard_id": 0}})", optional_expected_shard), 0u);
+	EXPECT_FALSE(decode_text(R"({"hash_ring_filter": null})", optional_expected_shard));
+	expect_error(R"({"hash_ring_filter": {}})", optional_expected_shard, model::ErrorKind::kMalformed,
+				 "missing field `expected_shard_id`");
+}
+
+TEST(RestCodec, ReadsARebalanceStrictly)
+{
+	const auto plain = decode_text("{}", decode_rebalance);
+	EXPECT_FALSE(plain.dry_run || plain.restore_replicas || !plain.drain.empty());
+	const auto full =
+		decode_text(R"({"dry_run": true, "drain": [2, 1, 2], "restore_replicas": true})", decode_rebalance);
+	EXPECT_TRUE(full.dry_run && full.restore_replicas);
+	EXPECT_EQ(full.drain, (std::set<model::PeerId>{1, 2}));
+	expect_error(R"({"dryrun": true})", decode_rebalance, model::ErrorKind::kMalformed, "unknown field `dryrun`");
+}
+
+TEST(RestCodec, WritesShardsOnTheMove)
+{
+	model::CollectionClusterInfo info;
+	info.peer_id = 7;
+	info.shards[1] = {.replicas = {{7, model::ReplicaState::kActive}}, .key = "k"};
+	info.shards[2] = {.replicas = {{8, model::ReplicaState::kActive}}, .key = "k"};
+	info.local_points[1] = 50;
+	info.migration = model::Migration{.key = "k", .shard = 2, .peer = 8};
+	info.transfers = {{1, 2, 7, 8, true, model::TransferMethod::kReshardingStreamRecords, "soon"},
+					  {1, {}, 7, 9, false, model::TransferMethod::kSnapshot}};
+	EXPECT_EQ(cluster_json(write_collection_cluster_info, info),
+			  R"({"peer_id":7,"shard_count":2,)"
+			  R"("local_shards":[{"shard_id":1,"shard_key":"k","points_count":50,"state":"Active"}],)"
+			  R"("remote_shards":[{"shard_id":2,"shard_key":"k","peer_id":8,"state":"Resharding"}],)"
+			  R"("shard_transfers":[{"shard_id":1,"to_shard_id":2,"from":7,"to":8,"sync":true,)"
+			  R"("method":"resharding_stream_records","comment":"soon"},)"
+			  R"({"shard_id":1,"from":7,"to":9,"sync":false,"method":"snapshot"}],)"
+			  R"("resharding_operations":[{"direction":"up","shard_id":2,"peer_id":8,"shard_key":"k"}]})");
+	info.migration = model::Migration{.kind = model::MigrationKind::kPromotion};
+	EXPECT_EQ(cluster_json(write_collection_cluster_info, info).find("resharding_operations"), std::string::npos);
+}
+
+TEST(RestCodec, ListsShardKeysOnlyWithCustomSharding)
+{
+	using Keys = std::vector<model::ShardKey>;
+	EXPECT_EQ(cluster_json(write_shard_keys, std::nullopt), "{}");
+	EXPECT_EQ(cluster_json(write_shard_keys, Keys()), R"({"shard_keys":[]})");
+	EXPECT_EQ(cluster_json(write_shard_keys, Keys{"1", 1u}), R"({"shard_keys":[{"key":"1"},{"key":1}]})");
+}
+
+TEST(RestCodec, WritesTheProgressOfARebalance)
+{
+	const model::PlannedMove move{"c", 1, 2, 3, false, 4, 5};
+	model::Rebalance rebalance{model::RebalanceStatus::kRunning, std::make_shared<model::PlannedMoves>(3, move), 1,
+							   true};
+	const auto moves = [](const std::string &second) {
+		const std::string before = R"({"collection":"c","shard_id":1,"from_peer_id":2,"to_peer_id":3,"sync":false,)"
+								   R"("points":4,"bytes":5,"state":")";
+		return R"("moves":[)" + before + "done\"}," + before + second + "\"}," + before + "pending\"}]}";
+	};
+	const std::string totals = R"("moves_total":3,"moves_done":1,"bytes_total":15,)";
+	EXPECT_EQ(cluster_json(write_rebalance, rebalance), R"({"status":"running",)" + totals + moves("running"));
+	rebalance.status = model::RebalanceStatus::kFailed;
+	rebalance.error = "why";
+	EXPECT_EQ(cluster_json(write_rebalance, rebalance),
+			  R"({"status":"failed",)" + totals + R"("error":"why",)" + moves("pending"));
 }
 
 } /* namespace */

@@ -50,6 +50,10 @@ public:
 	{
 		throw std::logic_error("no replica");
 	}
+	void replace_rows(const ShardAddress &, const LeaderCall &, const std::function<void(uint64_t)> &) override
+	{
+		throw std::logic_error("no replica");
+	}
 
 private:
 	mutable std::mutex mutex_;
@@ -89,6 +93,7 @@ protected:
 		placement_->set_leader(1);
 		replicas_ = {.address = {7, "c", 0},
 					 .self = 9,
+					 .adopted = placement_->placement({}),
 					 .network = peers_[9],
 					 .own = placement_,
 					 .seen = std::make_shared<Observations>(),
@@ -135,7 +140,9 @@ protected:
 
 	uint64_t update(std::chrono::milliseconds time = 30s)
 	{
-		return ReplicaSet(replicas_).update({}, model::DeletePoints(), rpc::Clock::now() + time).operation.value_or(0);
+		return ReplicaSet(replicas_)
+			.update({}, model::DeletePoints(), random_request_id(), rpc::Clock::now() + time)
+			.operation.value_or(0);
 	}
 
 	ReadAnswer read(const ReadRequest &request, ReadConsistency consistency, std::string_view token = {})

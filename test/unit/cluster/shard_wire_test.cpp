@@ -121,6 +121,12 @@ private:
 			vector = model::MultiVector{any<bool>() ? 1 : static_cast<uint32_t>(sparse.values.size()), sparse.values};
 	}
 
+	void fill(model::RingCondition &ring)
+	{
+		ring = {one_of<uint8_t>({1, 2}), any<std::vector<uint32_t>>(), any<uint32_t>()};
+		ring.shards.push_back(ring.shard);
+	}
+
 	void fill(model::Uuid &id)
 	{
 		for (unsigned char &byte : id.bytes)
@@ -275,6 +281,18 @@ TEST(ShardWire, RefusesWhatNoEncoderWrites)
 	search.scorer = model::MultiVector{2, {1, 2, 3}};
 	EXPECT_EQ(wire_problem([&] { decode_read_call(encode_read_call({}, search)); }),
 			  "the values of a multivector are not whole rows");
+}
+
+TEST(ShardWire, RefusesAnImpossibleRing)
+{
+	const auto problem_of = [](const model::RingCondition &ring) {
+		model::Filter filter;
+		filter.must.emplace_back(ring);
+		const PointCount count{std::make_shared<const model::Filter>(filter)};
+		return wire_problem([&] { decode_read_call(encode_read_call({}, count)); });
+	};
+	EXPECT_EQ(problem_of({3, {0}, 0}), "unknown version of the ring");
+	EXPECT_EQ(problem_of({2, {}, 0}), "a ring without shards");
 }
 
 } /* namespace */

@@ -10,6 +10,7 @@
 #include "snapshot/qdrant/cbor.h"
 #include "snapshot/qdrant/segment.h"
 #include "snapshot/qdrant/update_log.h"
+#include "snapshot/shard_keys.h"
 #include "snapshot/store/store.h"
 #include "snapshot/task_queue.h"
 
@@ -281,6 +282,33 @@ TEST(SnapshotUpdateLog, HasOperationsInItsOwnForms)
 	EXPECT_FALSE(decode_logged_update(R"({"delete_index":"a"})").has_value());
 	EXPECT_NE(refusal_of([] { decode_logged_update(R"({"sync_points":{}})"); }).find("`sync_points`"),
 			  std::string::npos);
+}
+
+std::string rewritten_keys(const std::string &json)
+{
+	return shard_keys_json(read_shard_keys({kShardKeysFile, files::bytes_of(json)}));
+}
+
+TEST(SnapshotShardKeys, KeepNumbersAndStringsApart)
+{
+	const std::string both = R"([{"key":"7","shard_ids":[1,2]},{"key":18446744073709551615,"shard_ids":[4]}])";
+	EXPECT_EQ(rewritten_keys(both), both);
+	EXPECT_EQ(rewritten_keys(R"({"7": [2, 1]})"), R"([{"key":"7","shard_ids":[1,2]}])");
+	EXPECT_EQ(rewritten_keys("{}"), "[]");
+}
+
+TEST(SnapshotShardKeys, RefuseWhatNoCollectionCanHave)
+{
+	const std::pair<const char *, const char *> cases[] = {
+		{R"({"a": [1], "b": [1]})", "lists shard 1 twice"},
+		{R"({"a": [1], "a": [2]})", R"(lists the shard key "a" twice)"},
+		{R"({"a": []})", "has no shards"},
+		{R"({"a": [4294967297]})", "cannot have the number 4294967297"},
+		{R"([{"key": -1, "shard_ids": [1]}])", "damaged: shard_key_mapping.json"},
+		{R"([{"key": "a"}])", "damaged: shard_key_mapping.json"},
+		{"null", "damaged: shard_key_mapping.json"}};
+	for (const auto &one : cases)
+		EXPECT_PRED_FORMAT2(::testing::IsSubstring, one.second, refusal_of([&] { rewritten_keys(one.first); }));
 }
 
 TEST(SnapshotNames, StayInTheStore)

@@ -219,23 +219,5 @@ TEST(HashRing, KeepsThePlacesOfTheFirstRelease)
 	EXPECT_EQ(shards_on_ring(model::RingVersion::kOriginal, 95), "00000201323333323232 1331211101");
 }
 
-TEST(ShardHolder, SpreadsPointsEvenly)
-{
-	const shard::ShardHolder holder(shard::HashRing(model::RingVersion::kQdrant, {0, 1, 5, 9}), {}, {});
-	model::UpsertPoints upsert;
-	for (uint64_t i = 0; i < 4000; i++)
-		upsert.points.push_back({i, {}, {}});
-	const auto parts = holder.split(model::UpdateOperation(upsert));
-	ASSERT_EQ(parts.size(), 4u);
-	for (const auto &[id, part] : parts) {
-		EXPECT_GT(std::get<model::UpsertPoints>(part).points.size(), 600u);
-		for (const model::Point &point : std::get<model::UpsertPoints>(part).points)
-			ASSERT_EQ(holder.ring().shard_of(point.id), id);
-	}
-	model::DeletePoints request;
-	request.selection.filter.emplace();
-	EXPECT_EQ(holder.split(model::UpdateOperation(request)).size(), 4u);
-}
-
 } /* namespace */
 } /* namespace vecext */

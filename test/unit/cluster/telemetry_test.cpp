@@ -7,6 +7,7 @@
 #include <filesystem>
 #include <fstream>
 
+#include "api/common/cluster_answers.h"
 #include "logging/log.h"
 #include "telemetry/process.h"
 #include "telemetry/prometheus.h"
@@ -125,6 +126,18 @@ TEST(Prometheus, WritesHistogramsWithBucketsThatCountAllBelow)
 		 {"seconds_count{status=\"200\"} 3\n", "seconds_bucket{status=\"200\",le=\"0.001\"} 1\n",
 		  "seconds_bucket{status=\"200\",le=\"50\"} 2\n", "seconds_bucket{status=\"200\",le=\"+Inf\"} 3\n"})
 		EXPECT_NE(text.find(line), std::string::npos) << line << text;
+}
+
+TEST(ReplicaMetrics, ListenersAndNewReplicasAreNotDead)
+{
+	using State = model::ReplicaState;
+	model::Placement shards;
+	shards[0].replicas = {{1, State::kActive}, {2, State::kInitializing}, {3, State::kListener}, {4, State::kRecovery}};
+	shards[0].transfers[4].adds_replica = true;
+	EXPECT_EQ(api::dead_replicas_of(shards), 0u);
+	shards[1].replicas = {{1, State::kDead}, {2, State::kRecovery}, {3, State::kPartial}};
+	shards[1].transfers[2].adds_replica = false;
+	EXPECT_EQ(api::dead_replicas_of(shards), 3u);
 }
 
 TEST(Process, HasFigures)

@@ -1,0 +1,226 @@
+/*
+ * cluster_shards.cpp: Cluster's requests about shards. Most only begin something that leaders and the
+ * steward carry on, and then watch the state.
+ */
+#include <spdlog/spdlog.h>
+
+#include <algorithm>
+
+#include "collection/sharding/migration_steps.h"
+#include "collection/sharding/rebalance.h"
+#include "collection/sharding/shard_changes.h"
+#include "collection/sharding/transfers.h"
+#include "collection/table_of_content.h"
+#include "dispatch/cluster.h"
+#include "peer/network.h"
+#include "progress.pb.h"
+#include "shard/routing/replica_set.h"
+
+namespace vecext::dispatch {
+
+using model::CollectionMetadata;
+using model::MigrationStage;
+
+namespace {
+
+constexpr std::chrono::milliseconds kWatchPeriod{5}, kClaimPeriod{100};
+constexpr std::chrono::seconds kWaitForProgress{1}, kWaitForRelays{3}, kWaitForSize{10}, kClaimTimeout{10};
+
+template <class... Kinds> bool is_one_of(const model::ShardOperation &operation)
+{
+	return (std::holds_alternative<Kinds>(operation) || ...);
+}
+
+/* Whether the cluster has taken the steps that follow from the operation. */
+bool has_settled(const model::ShardOperation &operation, const CollectionMetadata &collection)
+{
+	if (const auto *drop = std::get_if<model::DropReplica>(&operation)) {
+		const auto shard = collection.shards.find(drop->shard);
+		return shard == collection.shards.end() || !shard->second.leaving.contains(drop->peer);
+	}
+	const std::optional<model::Migration> &migration = collection.sharding.migration;
+	if (!migration)
+		return true;
+	if (const auto *clean = std::get_if<model::CleanShard>(&operation))
+		return !migration->cleaning.contains(clean->shard);
+	if (is_one_of<model::StartResharding, model::ReplicatePoints>(operation))
+		return migration->stage != MigrationStage::kStarting;
+	if (is_one_of<model::CommitReadHashRing>(operation))
+		return !migration->pauses_updates();
+	return !is_one_of<model::FinishResharding, model::AbortResharding, model::AbortTransfer>(operation) ||
+		   migration->stage < MigrationStage::kFinishing;
+}
+
+/* The steward takes these two back if a peer does not do its part. */
+void require_effect(const model::ShardOperation &operation, const CollectionMetadata &collection)
+{
+	const std::optional<model::Migration> &migration = collection.sharding.migration;
+	if (is_one_of<model::CommitReadHashRing>(operation) && !(migration && migration->has_switched()))
+		throw model::Error(model::ErrorKind::kUnavailable,
+						   "the new shards did not catch up in time, so the old ones still serve. Try again");
+	const auto *drop = std::get_if<model::DropReplica>(&operation);
+	const auto shard = drop ? collection.shards.find(drop->shard) : collection.shards.end();
+	if (shard != collection.shards.end() && shard->second.replicas.contains(drop->peer))
+		throw model::Error(model::ErrorKind::kUnavailable,
+						   fmt::format("the replica stays, since no other one of shard {} answers", drop->shard));
+}
+
+bool is_ready_to_switch(const CollectionMetadata &collection)
+{
+	const std::optional<model::Migration> &migration = collection.sharding.migration;
+	return !migration || migration->stage > MigrationStage::kCopied || collection::is_copied(*migration);
+}
+
+/* A shard that cannot be read now has no size. */
+void add_size(const collection::TableOfContent &toc, model::PlannedMove *move)
+{
+	try {
+		const collection::Collection::StatePtr state = toc.get(move->collection)->state();
+		const shard::ReadOptions options{std::chrono::steady_clock::now() + kWaitForSize};
+		const shard::ShardStatus status =
+			collection::ShardReads(state->shards, state->schema, options, {{move->shard}}).status({{}, true});
+		move->points = status.points;
+		move->bytes = status.table_bytes;
+	} catch (const model::Error &error) {
+		spdlog::debug("shard {} of collection {} did not tell its size: {}", move->shard, move->collection,
+					  error.what());
+	}
+}
+
+} /* namespace */
+
+/* Null at the deadline. */
+std::shared_ptr<const CollectionMetadata> Cluster::watch(
+	const std::string &name, const std::function<bool(const CollectionMetadata &)> &condition,
+	Clock::time_point until) const
+{
+	for (;; std::this_thread::sleep_for(kWatchPeriod)) {
+		if (auto collection = collection::collection_named(*store_.state(), name); condition(*collection))
+			return collection;
+		if (Clock::now() >= until)
+			return nullptr;
+		require_membership();
+	}
+}
+
+bool Cluster::change_shards(const std::string &name, const model::ShardOperation &operation,
+							std::chrono::seconds timeout)
+{
+	const bool switches = is_one_of<model::CommitReadHashRing>(operation);
+	if (switches || is_one_of<model::FinishMigratingPoints>(operation))
+		watch(name, is_ready_to_switch, Clock::now() + timeout);
+	const Clock::time_point until = Clock::now() + timeout;
+	const std::string own_name = apply(collection::ChangeShards{name, operation}, timeout).collection;
+	const auto settled = watch(
+		own_name, [&](const CollectionMetadata &collection) { return has_settled(operation, collection); }, until);
+	if (!settled && (switches || is_one_of<model::DropReplica>(operation)))
+		throw model::Error(model::ErrorKind::kTimeout,
+						   fmt::format("the change has begun, but has not ended within {} seconds", timeout.count()));
+	if (!settled)
+		return false;
+	require_effect(operation, *settled);
+	await_revision(own_name, settled->revision, until);
+	return true;
+}
+
+void Cluster::lead_shard(const std::string &name, model::ShardId shard, const std::atomic<bool> &stop)
+{
+	const model::PeerId self = toc_.peer_id();
+	for (; !stop; std::this_thread::sleep_for(kClaimPeriod)) {
+		require_membership();
+		CollectionMetadata next = *collection::collection_named(*store_.state(), name);
+		const model::ShardPlacement before = collection::shard_in(&next, shard);
+		if (before.leader == self && before.is_readable(self))
+			return await_revision(next.name, next.revision, Clock::now() + kClaimTimeout);
+		if (store_.state()->peers.at(self).is_listener)
+			throw model::bad_request(fmt::format("Peer {} is a listener. Restore the snapshot on another peer", self));
+		const auto claim = [&](CollectionMetadata *collection) { collection::claim_shard(collection, shard, self); };
+		claim(&next);
+		if (next.shards.at(shard) != before)
+			store_.change([&](model::ClusterState *state) { collection::edit_collection(state, next, claim); },
+						  kClaimTimeout);
+		else if (before.leader != self &&
+				 network_.silence(before.leader) > kClaimTimeout + network_.options().silence_timeout)
+			throw model::internal(
+				fmt::format("Shard {} of collection `{}` is on peer {}, which does not answer. Start that "
+							"peer, or remove it with force=true",
+							shard, next.name, before.leader));
+	}
+	throw model::Error(model::ErrorKind::kUnavailable, "the recovery was stopped");
+}
+
+void Cluster::catch_up_relays(const std::string &name, model::ShardId shard)
+{
+	const auto collection = collection::collection_named(*store_.state(), name);
+	const std::optional<model::Migration> &migration = collection->sharding.migration;
+	if (!migration || !migration->runs_relays() ||
+		std::ranges::none_of(migration->relays, [shard](const auto &relay) { return relay.first.to == shard; }))
+		return;
+	const std::set<model::PeerId> leader = {collection->shards.at(shard).leader};
+	try {
+		for (const auto &call : start_calls(leader, kCatchUpMethod, collection->name, Clock::now() + kWaitForRelays))
+			if (call.second)
+				call.second->await();
+			else
+				local_.catch_up_relays(collection->name);
+	} catch (const model::Error &error) {
+		spdlog::debug("the relays of shard {} of collection {} have not caught up: {}", shard, name, error.what());
+	}
+}
+
+/* Only leaders know the progress. One that does not answer leaves its transfers without a comment. */
+void Cluster::add_progress(const std::string &name, model::CollectionClusterInfo *info)
+{
+	std::set<model::PeerId> leaders;
+	for (const model::TransferInfo &transfer : info->transfers)
+		leaders.insert(info->shards.at(transfer.to_shard.value_or(transfer.shard)).leader);
+	for (const auto &call : start_calls(leaders, kTransfersMethod, name, Clock::now() + kWaitForProgress)) {
+		progress::Transfers answer;
+		try {
+			answer.ParseFromString(call.second ? call.second->await() : local_.transfers(name).SerializeAsString());
+		} catch (const model::Error &error) {
+			spdlog::debug("peer {} did not tell of its transfers: {}", call.first, error.what());
+		}
+		for (const progress::Transfers::Transfer &known : answer.transfers())
+			for (model::TransferInfo &transfer : info->transfers)
+				if (transfer.shard == known.shard() && transfer.to == known.to_peer() &&
+					transfer.to_shard.value_or(transfer.shard) == known.to_shard())
+					transfer.comment = known.comment();
+	}
+}
+
+model::Rebalance Cluster::rebalance(const model::RebalanceRequest &request, std::chrono::seconds timeout)
+{
+	require_membership();
+	const std::set<model::PeerId> unreachable = unreachable_peers();
+	model::PlannedMoves moves;
+	store_.change([&](model::ClusterState *state) { moves = collection::plan_rebalance(*state, request, unreachable); },
+				  timeout);
+	for (model::PlannedMove &move : moves)
+		add_size(toc_, &move);
+	model::Rebalance plan{.moves = std::make_shared<const model::PlannedMoves>(std::move(moves))};
+	if (request.dry_run)
+		return plan;
+	plan.status = plan.moves->empty() ? model::RebalanceStatus::kDone : model::RebalanceStatus::kRunning;
+	const auto start = [&](model::ClusterState *state) {
+		collection::refuse_second_rebalance(*state);
+		state->rebalance = plan;
+	};
+	await_revision(collection::Adoption::kShared, store_.change(start, timeout), Clock::now() + timeout);
+	spdlog::info("rebalance: {} moves are planned", plan.moves->size());
+	return plan;
+}
+
+bool Cluster::stop_rebalance(std::chrono::seconds timeout)
+{
+	require_membership();
+	bool was_running = false;
+	const model::Revision revision =
+		store_.change([&](model::ClusterState *state) { was_running = collection::stop_rebalance(state); }, timeout);
+	await_revision(collection::Adoption::kShared, revision, Clock::now() + timeout);
+	if (was_running)
+		spdlog::info("rebalance: stopped on request");
+	return was_running;
+}
+
+} /* namespace vecext::dispatch */

@@ -1,0 +1,66 @@
+/*
+ * steward.h: takes the steps that belong to no single shard. It drops replicas that are leaving,
+ * and advances migrations and the rebalance.
+ *
+ * Every peer has one, and that of Raft's leader acts. Each step checks the state that it changes, so
+ * two stewards at once do no harm. All calls may come from any thread.
+ */
+#pragma once
+
+#include <condition_variable>
+#include <thread>
+
+#include "consensus/store.h"
+
+namespace vecext::peer {
+class Network;
+}
+
+namespace vecext::migration {
+
+class Steward {
+public:
+	using Clock = std::chrono::steady_clock;
+
+	/* Stop the store and the network before it ends. `method` is that of a rebalance's transfers. */
+	Steward(consensus::Store &store, peer::Network &network, model::TransferMethod method);
+	~Steward();
+
+	/* After this peer's replicas have seen the state. Never waits. */
+	void see(const consensus::StatePtr &state);
+
+private:
+	struct Barrier {
+		std::set<model::PeerId> passed, down; /* the others are slow */
+	};
+
+	/* Of the pauses of one migration. */
+	struct Pauses {
+		model::Stamp routing = 0; /* of the last */
+		Clock::time_point until{}, next{};
+		unsigned failed = 0;
+	};
+
+	void work();
+	bool tend(const model::ClusterState &state);
+	void drop_leaving(const model::CollectionMetadata &seen);
+	void tend_migration(const model::CollectionMetadata &seen, const model::Migration &migration);
+	bool replace_silent_leaders(const model::Migration &migration, model::CollectionMetadata *collection) const;
+	bool is_overdue(const model::CollectionMetadata &seen, const model::Migration &migration);
+	void tend_rebalance(const model::ClusterState &seen);
+	Barrier barrier(const model::CollectionMetadata &seen, const std::set<model::ShardId> &shards);
+	void await_revision(model::Revision revision);
+
+	consensus::Store &store_;
+	peer::Network &network_;
+	const model::TransferMethod method_;
+	std::map<uint64_t, Pauses> pauses_; /* by collection; only the thread uses them */
+
+	std::mutex mutex_;
+	std::condition_variable changed_;
+	consensus::StatePtr state_;
+	bool is_stopping_ = false;
+	std::jthread thread_; /* last: it uses the other members */
+};
+
+} /* namespace vecext::migration */

@@ -1,0 +1,272 @@
+/*
+ * stored_sharding.cpp: see stored_sharding.h.
+ */
+#include "model/stored_sharding.h"
+
+#include "model/json_members.h"
+#include "model/json_object.h"
+
+namespace vecext::model {
+
+using members::bytes_from;
+using members::decimal_from;
+using members::enum_from;
+using members::flag_from;
+using members::items_of;
+using members::members_of;
+using members::number_from;
+using members::optional_member;
+using members::text_from;
+using simdjson::dom::element;
+
+namespace {
+
+template <class Read> auto read_stored(std::string_view json, const Read &read)
+{
+	simdjson::dom::parser parser;
+	return read(parser.parse(json.data(), json.size()));
+}
+
+template <class Number> std::string numbers_json(const std::set<Number> &numbers)
+{
+	return json_array(numbers, [](Number number) { return std::to_string(number); });
+}
+
+template <class Number> std::set<Number> numbers_in(element json, std::string_view name)
+{
+	std::set<Number> numbers;
+	if (const std::optional<element> list = optional_member(json, name))
+		for (const element number : items_of(*list))
+			numbers.insert(number_from<Number>(number));
+	return numbers;
+}
+
+template <class Value, class Print> std::string by_peer_json(const std::map<PeerId, Value> &values, const Print &print)
+{
+	JsonObject out;
+	for (const auto &entry : values)
+		out.json(std::to_string(entry.first), print(entry.second));
+	return out.str();
+}
+
+template <class Read> auto by_peer_from(element json, const Read &read)
+{
+	std::map<PeerId, decltype(read(json))> values;
+	for (const auto member : members_of(json))
+		values[decimal_from<PeerId>(member.key)] = read(member.value);
+	return values;
+}
+
+void add_key(const std::optional<ShardKey> &key, JsonObject *out)
+{
+	if (!key)
+		return;
+	const auto *name = std::get_if<std::string>(&*key);
+	out->json("key", name ? json_bytes(*name) : std::to_string(std::get<uint64_t>(*key)));
+}
+
+std::optional<ShardKey> key_in(element json)
+{
+	const std::optional<element> key = optional_member(json, "key");
+	if (!key)
+		return std::nullopt;
+	return key->is_number() ? ShardKey(number_from(*key)) : ShardKey(bytes_from(*key));
+}
+
+/* ---- placements ---- */
+
+std::string transfer_json(const Transfer &transfer)
+{
+	JsonObject out;
+	out.number("from", transfer.from).text("method", name_of(transfer.method));
+	return out.flag("sync", transfer.keeps_source).flag("adds", transfer.adds_replica).str();
+}
+
+Transfer transfer_from(element json)
+{
+	return {number_from(json["from"]), enum_from<TransferMethod>(json["method"], kTransferMethodNames, "method"),
+			flag_from(json["sync"]), flag_from(json["adds"])};
+}
+
+ReplicaState state_from(element json)
+{
+	return enum_from<ReplicaState>(json, kReplicaStateNames, "replica state");
+}
+
+ShardPlacement read_placement(element json)
+{
+	ShardPlacement shard{by_peer_from(json["replicas"], state_from), number_from(json["leader"]),
+						 number_from(json["epoch"])};
+	shard.full_copies = numbers_in<PeerId>(json, "full_copies");
+	shard.leaving = numbers_in<PeerId>(json, "leaving");
+	shard.key = key_in(json);
+	if (const std::optional<element> transfers = optional_member(json, "transfers"))
+		shard.transfers = by_peer_from(*transfers, transfer_from);
+	if (const std::optional<element> tables = optional_member(json, "tables"))
+		shard.tables = by_peer_from(*tables, number_from<Stamp>);
+	if (const std::optional<element> is_filling = optional_member(json, "filling"))
+		shard.is_filling = flag_from(*is_filling);
+	if (const std::optional<element> routing = optional_member(json, "routing"))
+		shard.routing = number_from(*routing);
+	return shard;
+}
+
+/* ---- migrations ---- */
+
+std::string relay_json(const std::pair<const RelayRoute, RelayState> &relay)
+{
+	JsonObject out;
+	out.number("from", relay.first.from).number("to", relay.first.to).flag("drained", relay.second.is_drained);
+	const std::optional<RelayCursor> &cursor = relay.second.cursor;
+	if (!cursor)
+		return out.str();
+	out.number("operation", cursor->operation).number("copied", cursor->copied);
+	if (const std::optional<PointId> &from = cursor->copy_from)
+		out.text("copy_from", to_string(*from));
+	return out.str();
+}
+
+RelayState relay_from(element json)
+{
+	const bool is_drained = flag_from(json["drained"]);
+	if (!optional_member(json, "operation"))
+		return {std::nullopt, is_drained};
+	RelayCursor cursor{number_from(json["operation"]), std::nullopt, number_from(json["copied"])};
+	if (const std::optional<element> from = optional_member(json, "copy_from")) {
+		cursor.copy_from = parse_point_id(text_from(*from));
+		if (!cursor.copy_from)
+			throw std::runtime_error("`" + text_from(*from) + "` is not the id of a point");
+	}
+	return {cursor, is_drained};
+}
+
+std::string migration_json(const Migration &migration)
+{
+	JsonObject out;
+	out.text("kind", kMigrationKindNames[static_cast<size_t>(migration.kind)]);
+	out.text("stage", name_of(migration.stage)).number("id", migration.id);
+	add_key(migration.key, &out);
+	out.number("shard", migration.shard).number("peer", migration.peer).flag("driven", migration.is_driven);
+	out.json("filter", json_bytes(migration.filter)).json("relays", json_array(migration.relays, relay_json));
+	return out.unless_empty("cleaning", numbers_json(migration.cleaning)).str();
+}
+
+Migration migration_from(element json)
+{
+	Migration migration{.kind = enum_from<MigrationKind>(json["kind"], kMigrationKindNames, "migration"),
+						.stage = enum_from<MigrationStage>(json["stage"], kMigrationStageNames, "stage"),
+						.id = number_from(json["id"]),
+						.key = key_in(json),
+						.shard = number_from<ShardId>(json["shard"]),
+						.peer = number_from(json["peer"]),
+						.is_driven = flag_from(json["driven"]),
+						.filter = bytes_from(json["filter"]),
+						.cleaning = numbers_in<ShardId>(json, "cleaning")};
+	for (const element relay : items_of(json["relays"]))
+		migration.relays[{number_from<ShardId>(relay["to"]), number_from<ShardId>(relay["from"])}] = relay_from(relay);
+	return migration;
+}
+
+/* ---- rebalances ---- */
+
+std::string move_json(const PlannedMove &move)
+{
+	JsonObject out;
+	out.json("collection", json_bytes(move.collection)).number("shard", move.shard);
+	out.number("from", move.from).number("to", move.to).flag("sync", move.keeps_source);
+	return out.number("points", move.points).number("bytes", move.bytes).str();
+}
+
+PlannedMove move_from(element json)
+{
+	return {bytes_from(json["collection"]), number_from<ShardId>(json["shard"]),
+			number_from(json["from"]),      number_from(json["to"]),
+			flag_from(json["sync"]),        number_from(json["points"]),
+			number_from(json["bytes"])};
+}
+
+} /* namespace */
+
+std::string json_bytes(const std::string &bytes)
+{
+	if (simdjson::validate_utf8(bytes))
+		return json_string(bytes);
+	return json_array(bytes, [](char byte) { return std::to_string(static_cast<unsigned char>(byte)); });
+}
+
+std::string to_stored_json(const ShardPlacement &shard)
+{
+	JsonObject out;
+	out.json("replicas", by_peer_json(shard.replicas, [](ReplicaState state) { return json_string(name_of(state)); }));
+	out.number("leader", shard.leader).number("epoch", shard.epoch);
+	out.unless_empty("full_copies", numbers_json(shard.full_copies));
+	out.unless_empty("transfers", by_peer_json(shard.transfers, transfer_json));
+	out.unless_empty("leaving", numbers_json(shard.leaving));
+	out.unless_empty("tables", by_peer_json(shard.tables, [](Stamp stamp) { return std::to_string(stamp); }));
+	add_key(shard.key, &out);
+	out.unless_empty("filling", shard.is_filling ? "true" : "false");
+	return out.unless_empty("routing", std::to_string(shard.routing)).str();
+}
+
+ShardPlacement shard_placement_from(std::string_view json)
+{
+	return read_stored(json, read_placement);
+}
+
+std::string to_stored_json(const Sharding &sharding)
+{
+	JsonObject out;
+	out.unless_empty("last_shard", std::to_string(sharding.last_shard));
+	out.unless_empty("last_stamp", std::to_string(sharding.last_stamp));
+	if (sharding.migration)
+		out.json("migration", migration_json(*sharding.migration));
+	return out.str();
+}
+
+Sharding sharding_from(std::string_view json)
+{
+	return read_stored(json, [](element stored) {
+		Sharding sharding;
+		if (const std::optional<element> shard = optional_member(stored, "last_shard"))
+			sharding.last_shard = number_from<ShardId>(*shard);
+		if (const std::optional<element> stamp = optional_member(stored, "last_stamp"))
+			sharding.last_stamp = number_from(*stamp);
+		if (const std::optional<element> migration = optional_member(stored, "migration"))
+			sharding.migration = migration_from(*migration);
+		return sharding;
+	});
+}
+
+std::string to_stored_json(const PlannedMoves &moves)
+{
+	return json_array(moves, move_json);
+}
+
+PlannedMoves planned_moves_from(std::string_view json)
+{
+	return read_stored(json, [](element stored) {
+		PlannedMoves moves;
+		for (const element move : items_of(stored))
+			moves.push_back(move_from(move));
+		return moves;
+	});
+}
+
+std::string to_stored_json(const Rebalance &progress)
+{
+	JsonObject out;
+	out.text("status", kRebalanceStatusNames[static_cast<size_t>(progress.status)]).number("done", progress.done);
+	return out.flag("begun", progress.has_begun).json("error", json_bytes(progress.error)).str();
+}
+
+Rebalance rebalance_from(std::string_view json)
+{
+	return read_stored(json, [](element stored) {
+		return Rebalance{.status = enum_from<RebalanceStatus>(stored["status"], kRebalanceStatusNames, "status"),
+						 .done = number_from(stored["done"]),
+						 .has_begun = flag_from(stored["begun"]),
+						 .error = bytes_from(stored["error"])};
+	});
+}
+
+} /* namespace vecext::model */

@@ -1,0 +1,488 @@
+# transfers.py: replicas are moved, copied and dropped while clients work, and peers are removed meanwhile.
+
+import contextlib
+import functools
+import itertools
+import os
+import re
+
+import gate
+import rebalancing
+from api import NOT_FOUND, metrics, refused
+from grpc_call import grpc_call
+from moving import LONG, Points, Shards, join, play, remove_by_force, route
+from peers import open_transaction, wait_until
+from replicated import SHORT_JOURNAL
+from tap import same
+
+INVALID_ARGUMENT = 3
+
+
+def listed(source, target, method="snapshot", sync=False, shard=0):
+    return {"shard_id": shard, "from": source.id, "to": target.id, "sync": sync, "method": method}
+
+
+def active(*peers):
+    return dict.fromkeys(peers, "Active")
+
+
+def one_shard(peers, **config):
+    """Returns the collection, its points, and the peers: the leader, its followers, and then the others."""
+    shards = Shards(peers, **config)
+    return shards, Points(shards), *shards.roles(), *shards.spare()
+
+
+@contextlib.contextmanager
+def held(shards, operation, source, target, through=None, **fields):
+    """A transfer of shard 0 that stands still near the end of its copy."""
+    with gate.closed([target], [0]):
+        shards.do(operation, through, **route(source, target, **fields))
+        gate.wait_for_row(target)
+        yield
+
+
+def wait_for_comment(shards, pattern):
+    for peer in shards.peers:
+        wait_until(lambda peer=peer: re.fullmatch(pattern, shards.view(peer)["shard_transfers"][0].get("comment", "")))
+
+
+# ---- methods ----
+
+
+def move(method, style, peers):
+    shards, points, source, target, _ = one_shard(peers)
+    with points.load(style=style):
+        with held(shards, "move_shard", source, target, method=method):
+            same(shards.transfers(), [listed(source, target, method)])
+            points.wait_for_updates()
+        shards.wait_until_still()
+    same(shards.states(), active(target))
+    shards.check(points)
+
+
+def send_difference(style, peers):
+    shards, points, leader, follower, _ = one_shard(peers, replication_factor=2)
+    untouched = f"SELECT max(xmin::text::int) FROM {shards.table()} WHERE payload ? 'fixed'"
+    before = follower.psql(untouched)
+    with points.load([leader], style, "all"):
+        shards.do("move_shard", **route(leader, follower, method="wal_delta"))
+        shards.wait_until_still()
+    same((shards.states(), follower.psql(untouched)), (active(follower), before))
+    shards.check(points)
+
+
+def progress(peers):
+    shards, points, source, target, other = one_shard(peers)
+    with held(shards, "replicate_shard", source, target):
+        for peer in peers:
+            same(shards.states(through=peer), {source: "Active", target: "Recovery"})
+            same(shards.transfers(peer), [listed(source, target, sync=True)])
+        wait_for_comment(shards, rf"transferring \([\d.]+s\) \| Transferring records \(\d+/{len(points.wanted)}\).*")
+        same(metrics(source)['collection_shard_transfer_outgoing{id="c"}'], 1)
+        same(metrics(target)['collection_shard_transfer_incoming{id="c"}'], 1)
+        same(target.get("/readyz"), "all shards are ready")
+        points.check()
+        for busy in (route(source, other), route(source, target)):
+            text = f"Shard 0 is already involved in transfer {source.id} -> {target.id}"
+            refused(shards.ask("move_shard", **busy), 400, text)
+    shards.check(points)
+    same(shards.states(), active(source, target))
+
+
+def indexes_come_last(peers):
+    shards, points, source, target, _ = one_shard(peers)
+    source.put(f"{shards.path}/index?wait=true", {"field_name": "n", "field_schema": "integer"})
+    shards.check_indexes()
+    definitions = f"SELECT pg_get_indexdef(indexrelid) FROM pg_index WHERE indrelid = '{shards.table()}'::regclass"
+    wanted = source.psql(f"{definitions} AND indisvalid ORDER BY 1")
+    with points.load():
+        with open_transaction(target, "SELECT"):  # CREATE INDEX CONCURRENTLY waits for its snapshot
+            shards.do("move_shard", **route(source, target))
+            wait_for_comment(shards, r"transferring \([\d.]+s\) \| Building indexes")
+            points.wait_for_updates()
+            same(shards.states(), {source: "Active", target: "Recovery"})
+        shards.wait_until_still()
+        same(target.psql(f"{definitions} AND indisvalid ORDER BY 1"), wanted, "the indexes")
+    shards.check(points)
+    shards.check_indexes()
+
+
+def copy_anew(peers):
+    shards, points, leader, follower, _ = one_shard(peers, replication_factor=2)
+    follower.psql(f"UPDATE {shards.table()} SET payload = payload || '{{\"damaged\": true}}'")
+    shards.do("replicate_shard", **route(leader, follower))
+    shards.check(points)
+    with points.load([follower], consistency="all"):
+        shards.do("replicate_shard", **route(follower, leader, method="stream_records"))
+        shards.wait_until_still()
+    shards.check(points)
+    leader.patch(shards.path, {"params": {"write_consistency_factor": 2}})
+    refused(shards.ask("replicate_shard", **route(leader, follower)), 400, "write_consistency_factor")
+
+
+def drop_replicas(peers):
+    shards, points, leader, follower, last = one_shard(peers, replication_factor=3)
+    with points.load(style="fast"):
+        shards.do("drop_replica", shard_id=0, peer_id=follower.id)
+        same(shards.states(), active(leader, last))
+        points.wait_for_updates()
+        shards.do("drop_replica", shard_id=0, peer_id=leader.id)
+        same(shards.states(), active(last))
+    shards.check(points)
+
+
+def chain(peers):
+    while LONG and len(peers) < 5:
+        join(peers)
+    shards, points, *ring = one_shard(peers)
+    methods = itertools.cycle(("snapshot", "stream_records", "wal_delta"))
+    with points.load():
+        for (source, target), method in zip(itertools.pairwise([*ring, ring[0]]), methods, strict=False):
+            shards.do("move_shard", target, **route(source, target, method=method))
+            shards.wait_until_still()
+            same(shards.states(), active(target))
+    shards.check(points)
+    shards.drop()
+    while len(peers) > 3:
+        remove_by_force(peers, peers[-1])
+
+
+def no_replica_for_difference(peers):
+    shards, points, source, target, _ = one_shard(peers)
+    with held(shards, "replicate_shard", source, target, method="wal_delta"):
+        same(shards.transfers(), [listed(source, target, "snapshot", sync=True)])
+    shards.check(points)
+
+
+def difference_too_large(peers):
+    shards, points, leader, follower, _ = one_shard(peers, replication_factor=2, **SHORT_JOURNAL)
+    with gate.closed([follower], [0]):
+        follower.kill()
+        for _ in range(5):
+            points.upsert(leader, range(25), os.urandom(25_000).hex())
+        points.upsert(leader, range(25))
+        follower.launch()
+        wait_until(lambda: shards.transfers(leader) == [listed(leader, follower, "stream_records", sync=True)])
+    follower.wait_ready()
+    shards.check(points)
+
+
+def rate_limits(peers):
+    shards, points, source, target, _ = one_shard(peers)
+    source.patch(shards.path, {"strict_mode_config": {"enabled": True, "read_rate_limit": 1, "write_rate_limit": 1}})
+    for method in ("stream_records", "snapshot"):
+        shards.do("move_shard", **route(source, target, method=method))
+        shards.wait_until_still()
+        same(shards.states(), active(target))
+        source, target = target, source
+    source.patch(shards.path, {"strict_mode_config": {"enabled": False}})
+    shards.check(points)
+
+
+def mistakes(peers):
+    shards, _, source, target, other = one_shard(peers)
+    unknown = f"Shard transfer {source.id} -> {target.id} for collection c:0 does not exist"
+    for operation, fields, status, text in (
+        ("move_shard", route(source, target, 9), 400, "Shard 9 of c does not exist"),
+        ("move_shard", route(source, target) | {"to_peer_id": 5}, 400, "Peer 5 does not exist"),
+        ("replicate_shard", route(source, target) | {"from_peer_id": 5}, 400, "Peer 5 does not exist"),
+        ("move_shard", route(source, source), 422, "cannot transfer shard to itself"),
+        ("move_shard", route(other, target), 400, f"Shard 0 is not active on peer {other.id}"),
+        ("abort_transfer", route(source, target), 404, unknown),
+        ("restart_transfer", route(source, target, method="snapshot"), 404, "does not exist"),
+        ("drop_replica", {"shard_id": 0, "peer_id": other.id}, 400, f"Peer {other.id} has no replica of shard 0"),
+        ("drop_replica", {"shard_id": 0, "peer_id": source.id}, 400, "must have at least one active replica"),
+        ("move", {}, 400, "did not match any variant of untagged enum ClusterOperations"),
+    ):
+        refused(shards.ask(operation, **fields), status, text)
+    refused(source.request("POST", "/collections/none/cluster", {"move_shard": route(source, target)}), 404, "`none`")
+    same((shards.states(), shards.transfers()), (active(source), []))
+
+
+def over_grpc(peers):
+    shards, points, source, target, other = one_shard(peers)
+
+    def setup(operation, start, end, more=""):
+        request = f"{operation} {{ from_peer_id: {start.id} to_peer_id: {end.id} {more} }}"
+        return grpc_call(other, "UpdateCollectionClusterSetup", f'collection_name: "c" timeout: 60 {request}')
+
+    done = (0, "result: true")
+    with gate.closed([target], [0]):
+        same(setup("move_shard", source, target, "method: StreamRecords"), done)
+        _, text = grpc_call(other, "CollectionClusterInfo", 'collection_name: "c"')
+        assert f"shard_transfers {{ from: {source.id} to: {target.id} }}" in text and "state: Recovery" in text, text
+        again = functools.partial(setup, "restart_transfer", source, target, "method: Snapshot")
+        same(gate.open_during(again, lambda: shards.transfers(other) == [listed(source, target)], target), done)
+    shards.wait_until_still()
+    source, target = target, source
+    with held(shards, "move_shard", source, target):
+        end = functools.partial(setup, "abort_transfer", source, target)
+        same(gate.open_during(end, lambda: not shards.transfers(other), target), done)
+    same(setup("abort_transfer", source, target)[0], NOT_FOUND)
+    same(setup("move_shard", other, target)[0], INVALID_ARGUMENT)
+    same(setup("replicate_shard", source, other), done)
+    shards.wait_until_still()
+    drop = f'collection_name: "c" drop_replica {{ peer_id: {source.id} }}'
+    same(grpc_call(target, "UpdateCollectionClusterSetup", drop), done)
+    same(shards.states(), active(other))
+    shards.check(points)
+
+
+# ---- aborts and faults ----
+
+
+def abort_and_retry(peers):
+    shards, points, source, target, _ = one_shard(peers)
+    with points.load():
+        with held(shards, "move_shard", source, target):
+            abort = functools.partial(shards.do, "abort_transfer", **route(source, target))
+            gate.open_during(abort, lambda: not shards.transfers(source), target)
+        same((shards.states(), shards.transfers()), (active(source), []))
+        shards.check(points)
+        shards.do("move_shard", **route(source, target))
+        shards.wait_until_still()
+    same(shards.states(), active(target))
+    shards.check(points)
+
+
+def abort_copy(peers):
+    shards, points, source, target, _ = one_shard(peers)
+    with points.load():
+        with held(shards, "replicate_shard", source, target):
+            shards.do("abort_transfer", **route(source, target))
+        shards.wait_until_active()
+    assert f"the replica on peer {target.id} is now Dead" in source.log()
+    same(shards.states(), active(source, target))
+    shards.check(points)
+
+
+def restart(peers):
+    shards, points, source, target, _ = one_shard(peers)
+    with points.load(), held(shards, "replicate_shard", source, target, method="stream_records"):
+        again = functools.partial(shards.do, "restart_transfer", **route(source, target, method="snapshot"))
+        gate.open_during(again, lambda: shards.transfers(source) == [listed(source, target, sync=True)], target)
+    shards.check(points)
+    same(shards.states(), active(source, target))
+
+
+def target_is_killed(peers):
+    shards, points, source, target, other = one_shard(peers)
+    with points.load([source, other]), held(shards, "move_shard", source, target):
+        target.kill()
+        wait_until(lambda: not shards.transfers(source), "the end of the transfer")
+    gate.release(target.start())
+    same(shards.states(through=source), active(source))
+    shards.check(points)
+
+
+def target_is_killed_while_indexing(peers):
+    """No update makes the leader call it."""
+    shards, points, source, target, _ = one_shard(peers)
+    with open_transaction(target, "SELECT"):
+        shards.do("move_shard", **route(source, target))
+        wait_for_comment(shards, ".*Building indexes")
+        target.kill()
+    wait_until(lambda: shards.states(through=source) == active(source), "the end of the transfer")
+    target.start()
+    shards.check(points)
+
+
+def index_build_fails(peers):
+    shards, points, source, target, _ = one_shard(peers)
+    target.psql("""
+        CREATE FUNCTION gate.refuse() RETURNS event_trigger LANGUAGE plpgsql AS $$
+        BEGIN
+            IF current_query() ~ 'CONCURRENTLY' THEN RAISE 'no index today'; END IF;
+        END $$;
+        CREATE EVENT TRIGGER refuse ON ddl_command_start WHEN TAG IN ('CREATE INDEX') EXECUTE FUNCTION gate.refuse()""")
+    shards.do("move_shard", **route(source, target))
+    shards.check(points)
+    same((shards.states(), "no index today" in target.log()), (active(source), True))
+    target.psql("DROP FUNCTION gate.refuse CASCADE")
+    shards.do("move_shard", **route(source, target))
+    shards.wait_until_still()
+    same(shards.states(), active(target))
+
+
+def source_is_killed(peers):
+    shards, points, leader, follower, target = one_shard(peers, replication_factor=2)
+    with points.load([follower, target]):
+        with held(shards, "move_shard", leader, target):
+            leader.kill()
+            points.wait_for_updates()
+        wait_until(lambda: shards.states(through=follower) == active(follower, target), "the end of the move")
+    leader.start()
+    shards.check(points)
+
+
+def collection_is_deleted(peers):
+    shards, _, source, target, _ = one_shard(peers)
+    with held(shards, "move_shard", source, target):
+        gate.open_during(shards.drop, lambda: not source.get(f"{shards.path}/exists")["exists"], target)
+    for peer in peers:
+        wait_until(lambda peer=peer: not peer.psql(f"SELECT to_regclass('{shards.table()}')"), "dropped tables")
+
+
+# ---- limits of repairs ----
+
+
+def incoming_limit(peers):
+    shards = Shards(peers, shard_number=3, replication_factor=3)
+    points = Points(shards)
+    other, _, victim = peers
+
+    def waiting():
+        return [shard for shard in range(3) if shards.states(shard, other)[victim] == "Dead"]
+
+    with gate.closed([victim], range(3)):
+        victim.kill()
+        points.touch_gated(other)
+        same(waiting(), [0, 1, 2])
+        gate.wait_for_row(victim.launch().wait_ready("/livez"))
+        points.check("all")  # gives a second repair time to begin
+        same((len(shards.transfers(other)), len(waiting())), (1, 2))
+        shards.do("replicate_shard", other, **route(other, victim, waiting()[0], method="wal_delta"))
+        same([transfer["method"] for transfer in shards.transfers(other)], ["wal_delta"] * 2)
+    victim.wait_ready()
+    shards.check(points)
+
+
+def outgoing_limit(peers):
+    shards = Shards(peers, shard_number=2)
+    points = Points(shards)
+    source, busy, waiting = *shards.roles(), *shards.spare()
+    shards.do("move_shard", **route(shards.roles(1)[0], source, 1))
+    shards.wait_until_still()
+    with held(shards, "replicate_shard", source, busy), gate.closed([waiting], [1]):
+        shards.do("replicate_shard", **route(source, waiting, 1))
+        abort = functools.partial(shards.do, "abort_transfer", **route(source, waiting, 1))
+        gate.open_during(abort, lambda: len(shards.transfers(source)) == 1, waiting)
+        for _ in range(3):  # gives a repair time to begin
+            points.check()
+            same(shards.states(1, source)[waiting], "Dead")
+    shards.wait_until_active()
+    shards.check(points)
+
+
+def two_repairs_of_one_shard(peers):
+    """The replica that waits has the lower peer id, so the leader looks at it first."""
+    shards, points, leader, *followers = one_shard(peers, replication_factor=3)
+    waiting, first = sorted(followers, key=lambda peer: peer.id)
+    with gate.closed([first], [0]):
+        first.kill()
+        points.touch_gated(leader)
+        gate.wait_for_row(first.launch().wait_ready("/livez"))
+        with held(shards, "replicate_shard", leader, waiting):
+            abort = functools.partial(shards.do, "abort_transfer", **route(leader, waiting))
+            gate.open_during(abort, lambda: shards.states(through=leader)[waiting] == "Dead", waiting)
+        points.check("all")  # gives it time to ask for its repair
+    first.wait_ready()
+    shards.check(points)
+
+
+# ---- settings ----
+
+
+@contextlib.contextmanager
+def restarted_with(peer, settings):
+    usual, peer.settings = peer.settings, peer.settings | settings
+    peer.restart()
+    yield
+    peer.settings = usual
+    peer.restart()
+
+
+def listener(peers):
+    shards, points, peer, *others = one_shard(peers, replication_factor=3)
+    with restarted_with(peer, {"storage.node_type": "Listener", "storage.shard_transfer_method": "stream_records"}):
+        wait_until(lambda: all(shards.states(through=each)[peer] == "Listener" for each in peers), "a listener")
+        with gate.closed([peer], [0]):
+            points.touch_gated(peer)
+            gate.wait_for_row(peer)
+            points.check()
+        gated = f"SELECT sum((payload->'gate')::int) FROM {shards.table()}"
+        wait_until(lambda: peer.psql(gated) == others[0].psql(gated), "the update on the listener")
+        later = listener_gets_shards_on_request(peers, peer)
+    for each in (shards, later):
+        each.wait_until_active()
+    shards.check(points)
+    later.check()
+
+
+def listener_gets_shards_on_request(peers, peer):
+    shards, _, leader, *_ = one_shard(peers, name="later", replication_factor=3)
+    same(shards.spare(), [peer])
+    same(peer.post("/cluster/rebalance", {"dry_run": True, "restore_replicas": True})["moves"], [])
+    with held(shards, "replicate_shard", leader, peer, through=peer):
+        same(shards.transfers(), [listed(leader, peer, "stream_records", sync=True)], "by the peer's default method")
+    wait_until(lambda: shards.states()[peer] == "Listener", "a second listener")
+    return shards
+
+
+# ---- removal of peers ----
+
+
+def removal_without_force(peers):
+    shards, points, source, target, *_ = one_shard(peers)
+    with held(shards, "move_shard", source, target):
+        for peer in (source, target):
+            answer = peers[0].request("DELETE", f"/cluster/peer/{peer.id}")
+            refused(answer, 400, f"Cannot remove peer {peer.id} as there are shards on it")
+    shards.check(points)
+
+
+def target_is_removed(peers):
+    shards, points, source, target, other, *_ = one_shard(peers)
+    with points.load([source, other]), held(shards, "replicate_shard", source, target):
+        remove_by_force(peers, target, shards)
+        same((shards.states(), shards.transfers()), (active(source), []))
+    shards.check(points)
+
+
+def source_is_removed(peers):
+    shards, points, source, follower, target, *_ = one_shard(peers, replication_factor=2)
+    with points.load([follower, target]), held(shards, "move_shard", source, target):
+        remove_by_force(peers, source, shards)
+    shards.check(points)
+
+
+SCENES = {
+    **{
+        f"{method} moves a shard during {style} updates": functools.partial(scene, style)
+        for method, scene in (
+            ("snapshot", functools.partial(move, "snapshot")),
+            ("stream_records", functools.partial(move, "stream_records")),
+            ("wal_delta", send_difference),
+        )
+        for style in ("throttled", "fast", "single-point")
+    },
+    "every peer shows a copy's progress, and refuses a second transfer": progress,
+    "snapshot builds the indexes before the target becomes active": indexes_come_last,
+    "an existing replica is copied anew, if write_consistency_factor allows": copy_anew,
+    "a follower and the leader are dropped during updates": drop_replicas,
+    "a shard moves in a chain over all peers": chain,
+    "wal_delta falls back to snapshot without a replica": no_replica_for_difference,
+    "wal_delta falls back to stream_records after a large difference": difference_too_large,
+    "rate limits do not apply to transfers": rate_limits,
+    "mistaken transfers are refused in Qdrant's words": mistakes,
+    "gRPC moves, restarts, aborts, copies and drops": over_grpc,
+    "an aborted move leaves nothing, and succeeds when it is retried": abort_and_retry,
+    "the target of an aborted copy recovers by itself": abort_copy,
+    "a restart changes the method and keeps the source": restart,
+    "a move ends when its target is killed": target_is_killed,
+    "a move ends when its idle target is killed during the index build": target_is_killed_while_indexing,
+    "a move ends when its index build fails": index_build_fails,
+    "a move goes on when its source is killed": source_is_killed,
+    "a collection is deleted during a transfer": collection_is_deleted,
+    "a peer receives one repair at a time, and requested transfers beside it": incoming_limit,
+    "a repair waits while its source sends another transfer": outgoing_limit,
+    "two dead replicas of one shard are repaired in turn": two_repairs_of_one_shard,
+    "a listener gets updates, but is neither awaited nor read": listener,
+    **rebalancing.SCENES,
+    "neither side of a transfer is removed without force": removal_without_force,
+    "a transfer ends when its target is removed by force": target_is_removed,
+    "no point is lost when the source of a transfer is removed by force": source_is_removed,
+}
+
+if __name__ == "__main__":
+    play(SCENES)

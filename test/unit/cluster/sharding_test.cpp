@@ -1,0 +1,291 @@
+/*
+ * sharding_test.cpp: transfers, shard keys and rebalances as changes of the metadata, and the routes
+ * that follow from it.
+ */
+#include <gtest/gtest.h>
+
+#include <algorithm>
+#include <random>
+
+#include "collection/metadata_change.h"
+#include "collection/sharding/migration_steps.h"
+#include "collection/sharding/rebalance.h"
+#include "collection/sharding/shard_changes.h"
+#include "consensus/state_codec.h"
+#include "model/cluster_status.h"
+#include "shard/layout.h"
+
+namespace vecext::collection {
+namespace {
+
+using model::PeerId;
+using model::ReplicaState;
+using model::TransferMethod;
+
+class Sharding : public testing::Test {
+protected:
+	Sharding()
+	{
+		rules_.in_cluster = rules_.resharding_enabled = true;
+		join(3);
+	}
+
+	void join(PeerId last)
+	{
+		for (PeerId peer = 1; peer <= last; peer++)
+			state_.peers[peer].joined = true;
+	}
+
+	void add(const std::string &name, uint32_t shards, uint32_t replicas, bool has_keys = false)
+	{
+		model::CreateCollection request;
+		request.shard_number = shards;
+		request.replication_factor = replicas;
+		if (has_keys)
+			request.sharding_method = model::ShardingMethod::kCustom;
+		apply_change(AddCollection{name, request}, rules_, &state_);
+		activate(name);
+	}
+
+	void activate(const std::string &name, model::Stamp last_stamp = UINT64_MAX)
+	{
+		for (const auto &peer : state_.peers)
+			apply_change(ActivateReplicas{peer.first, name, named(name).number, last_stamp}, rules_, &state_);
+	}
+
+	/* Returns the error, or "". Consensus must read each state as it was written. */
+	std::string ask(const model::ShardOperation &operation)
+	{
+		try {
+			apply_change(ChangeShards{"c", operation}, rules_, &state_);
+		} catch (const model::Error &error) {
+			return error.what();
+		}
+		const model::ClusterState read = consensus::with_changes({}, consensus::difference({}, state_), 1);
+		EXPECT_EQ(read.collections.at("c")->shards, named("c").shards);
+		EXPECT_EQ(read.collections.at("c")->sharding, named("c").sharding);
+		return "";
+	}
+
+	/* As a leader and the steward do. */
+	void complete_transfers()
+	{
+		const auto complete = [](model::CollectionMetadata *collection) {
+			for (auto &entry : collection->shards)
+				for (model::ShardPlacement &shard = entry.second; !shard.transfers.empty();) {
+					const PeerId target = shard.transfers.begin()->first;
+					shard.replicas[target] = ReplicaState::kActive;
+					shard.complete_transfer(target);
+					if (!shard.leaving.empty())
+						shard.drop(*shard.leaving.begin());
+				}
+		};
+		for (const auto &collection : state_.collections)
+			edit_collection(&state_, *collection.second, complete);
+	}
+
+	size_t rebalance(const model::RebalanceRequest &request)
+	{
+		const auto moves = std::make_shared<const model::PlannedMoves>(plan_rebalance(state_, request, {}));
+		state_.rebalance = model::Rebalance{model::RebalanceStatus::kRunning, moves};
+		while (!advance_rebalance(&state_, TransferMethod::kSnapshot).empty())
+			complete_transfers();
+		const model::Rebalance stored =
+			consensus::with_changes({}, consensus::difference({}, state_), 1).rebalance.value_or(model::Rebalance());
+		EXPECT_EQ(stored.status, model::RebalanceStatus::kDone) << stored.error;
+		EXPECT_EQ(*stored.moves, *moves);
+		return moves->size();
+	}
+
+	/* The most replicas on one of the peers, less the fewest. "" stands for all collections. */
+	size_t unevenness(const std::string &name, const std::set<PeerId> &peers) const
+	{
+		std::vector<size_t> counts;
+		for (const PeerId peer : peers) {
+			size_t &count = counts.emplace_back();
+			for (const auto &collection : state_.collections)
+				for (const auto &shard : collection.second->shards)
+					count += (name.empty() || name == collection.first) && shard.second.replicas.contains(peer);
+		}
+		return std::ranges::max(counts) - std::ranges::min(counts);
+	}
+
+	const model::CollectionMetadata &named(const std::string &name) const { return *state_.collections.at(name); }
+	const model::ShardPlacement &shard(model::ShardId id = 0) const { return named("c").shards.at(id); }
+	shard::Layout layout() const { return {named("c"), named("c").shards}; }
+
+	std::string shards_for(const shard::Selector &selector) const
+	{
+		std::string ids;
+		try {
+			for (const shard::ReadPart &part : layout().for_read(selector))
+				ids += std::to_string(part.shard);
+		} catch (const model::Error &error) {
+			return error.what();
+		}
+		return ids;
+	}
+
+	ChangeRules rules_;
+	model::ClusterState state_;
+};
+
+TEST_F(Sharding, TheTargetOfAMoveInheritsTheLeadership)
+{
+	add("c", 1, 2);
+	ASSERT_EQ(ask(model::MoveShard{{0, {}, 1, 3, TransferMethod::kWalDelta}}), "");
+	EXPECT_EQ(shard().transfers.at(3).method, TransferMethod::kSnapshot);
+	EXPECT_FALSE(shard().lasts(3));
+	EXPECT_EQ(ask(model::ReplicateShard{{0, {}, 1, 2}}), "Bad request: Shard 0 is already involved in transfer 1 -> 3");
+	complete_transfers();
+	EXPECT_EQ(shard().replicas,
+			  (std::map<PeerId, ReplicaState>{{2, ReplicaState::kActive}, {3, ReplicaState::kActive}}));
+	EXPECT_EQ(std::pair(shard().leader, shard().epoch), std::pair(PeerId{3}, uint64_t{2}));
+}
+
+TEST_F(Sharding, AnAbortDropsOnlyWhatAMoveHasAdded)
+{
+	add("c", 1, 1);
+	ASSERT_EQ(ask(model::MoveShard{{0, {}, 1, 2}}), "");
+	ASSERT_EQ(ask(model::ReplicateShard{{0, {}, 1, 3}}), "Bad request: Shard 0 is already involved in transfer 1 -> 2");
+	const model::Stamp first_table = shard().table_of(2);
+	ASSERT_EQ(ask(model::RestartTransfer{{0, {}, 1, 2, TransferMethod::kStreamRecords}}), "");
+	EXPECT_GT(shard().table_of(2), first_table);
+	ASSERT_EQ(ask(model::AbortTransfer{{0, {}, 1, 2}}), "");
+	EXPECT_FALSE(shard().replicas.contains(2));
+	ASSERT_EQ(ask(model::ReplicateShard{{0, {}, 1, 2}}), "");
+	ASSERT_EQ(ask(model::AbortTransfer{{0, {}, 1, 2}}), "");
+	EXPECT_TRUE(shard().has(2, ReplicaState::kDead));
+	EXPECT_EQ(ask(model::AbortTransfer{{0, {}, 1, 2}}),
+			  "Not found: Shard transfer 1 -> 2 for collection c:0 does not exist");
+}
+
+TEST_F(Sharding, TheLastReadableReplicaStays)
+{
+	add("c", 1, 2);
+	ASSERT_EQ(ask(model::DropReplica{0, 1}), "");
+	EXPECT_EQ(ask(model::DropReplica{0, 2}),
+			  "Bad request: Shard 0 must have at least one active replica after removing 2");
+	model::ShardPlacement placement = shard();
+	placement.set_aside(2, ReplicaState::kDead);
+	EXPECT_TRUE(placement.is_readable(1));
+}
+
+TEST_F(Sharding, TransfersEndWithTheLastActiveReplica)
+{
+	add("c", 1, 1);
+	ASSERT_EQ(ask(model::MoveShard{{0, {}, 1, 2}}), "");
+	model::ShardPlacement placement = shard();
+	placement.drop(1);
+	EXPECT_TRUE(placement.has(2, ReplicaState::kDead));
+	EXPECT_TRUE(model::transfers_of({{0, placement}}, std::nullopt).empty());
+}
+
+TEST_F(Sharding, ARefusedFilterGoesOnlyWherePointsHaveMoved)
+{
+	add("c", 30, 1);
+	const shard::Layout before = layout();
+	const std::vector<shard::UpdatePart> parts = before.split(model::DeletePoints{{{}, model::Filter()}, {}});
+	ASSERT_EQ(ask(model::StartResharding()), "");
+	edit_collection(&state_, named("c"),
+					[](auto *collection) { resharding_in(collection).stage = model::MigrationStage::kSwitched; });
+	std::vector<model::ShardId> shards;
+	for (const shard::UpdatePart &part : layout().split_again(parts.at(7)))
+		shards.push_back(part.shard);
+	EXPECT_EQ(shards, (std::vector<model::ShardId>{7, 30}));
+}
+
+TEST_F(Sharding, APeerActivatesOnlyTheTablesThatItHasMade)
+{
+	add("c", 1, 1, true);
+	ASSERT_EQ(ask(model::CreateShardKey{"a"}), "");
+	const model::Stamp adopted = named("c").sharding.last_stamp;
+	ASSERT_EQ(ask(model::CreateShardKey{"b"}), "");
+	activate("c", adopted);
+	EXPECT_EQ(shards_for({}), "1");
+}
+
+TEST_F(Sharding, KeysChooseTheirShards)
+{
+	add("c", 2, 1, true);
+	for (const model::ShardKey &key : {model::ShardKey("1"), model::ShardKey(uint64_t{1}), model::ShardKey("\xff")})
+		ASSERT_EQ(ask(model::CreateShardKey{key}), "");
+	ASSERT_EQ(ask(model::DropShardKey{"\xff"}), "");
+	ASSERT_EQ(ask(model::CreateShardKey{.key = "new", .shards_number = 1, .is_partial = true}), "");
+	activate("c");
+	EXPECT_TRUE(shard(7).is_filling);
+	EXPECT_EQ(shards_for({}), "1234");
+	EXPECT_EQ(shards_for({{{uint64_t{1}, uint64_t{1}}, {}}}), "34");
+	EXPECT_EQ(shards_for({{{"new"}, "1"}}), "12");
+	EXPECT_EQ(shards_for({{{"x"}, "y"}}), "Not found: Neither shard key \"x\" nor its fallback \"y\" exists");
+	EXPECT_TRUE(shards_for({{{"x"}, "new"}}).starts_with("Shard temporarily unavailable"));
+	EXPECT_EQ(ask(model::CreateShardKey{"many", UINT32_MAX}),
+			  "Bad request: Collection c has 5 shards and cannot get 4294967295 more; the limit is 256");
+}
+
+TEST_F(Sharding, APromotionEndsWithItsTargetButKeepsItsSource)
+{
+	add("c", 1, 1, true);
+	ASSERT_EQ(ask(model::CreateShardKey{"all"}), "");
+	ASSERT_EQ(ask(model::CreateShardKey{.key = "t", .is_partial = true}), "");
+	model::Filter filter;
+	filter.must.emplace_back(model::HasIdCondition{{uint64_t{255}}});
+	ASSERT_EQ(ask(model::ReplicatePoints{"all", "t", filter}), "");
+	EXPECT_TRUE(ask(model::DropShardKey{"all"}).ends_with("Wait for it, or abort it first"));
+	ASSERT_EQ(ask(model::DropShardKey{"t"}), "");
+	EXPECT_FALSE(named("c").sharding.migration);
+}
+
+TEST_F(Sharding, UpdatesSpreadEvenlyOverARing)
+{
+	add("c", 4, 1);
+	model::UpsertPoints upsert;
+	for (uint64_t i = 0; i < 4000; i++)
+		upsert.points.push_back({i, {}, {}});
+	const shard::Layout routes = layout();
+	const std::vector<shard::UpdatePart> parts = routes.split(upsert);
+	ASSERT_EQ(parts.size(), 4U);
+	for (const shard::UpdatePart &part : parts) {
+		EXPECT_GT(std::get<model::UpsertPoints>(part.operation).points.size(), 600U);
+		for (const model::Point &point : std::get<model::UpsertPoints>(part.operation).points)
+			ASSERT_EQ(part.group->ring.shard_of(point.id), part.shard);
+	}
+	EXPECT_EQ(routes.split(model::DeletePoints{{{}, model::Filter()}, {}}).size(), 4U);
+}
+
+TEST_F(Sharding, ARebalanceEvensOutEveryCollectionAndAll)
+{
+	for (unsigned seed = 0; seed < 40; seed++) {
+		std::mt19937 random(seed);
+		state_ = {};
+		join(2 + random() % 2);
+		for (unsigned i = 0; i <= random() % 8; i++)
+			add(std::to_string(i), 1 + random() % 7, 1 + random() % 3);
+		join(5);
+		const bool drains = seed % 2 == 0;
+		const std::set<PeerId> staying = drains ? std::set<PeerId>{2, 3, 4, 5} : std::set<PeerId>{1, 2, 3, 4, 5};
+		const model::RebalanceRequest request{false, drains ? std::set<PeerId>{1} : std::set<PeerId>(), true};
+		rebalance(request);
+		EXPECT_LE(unevenness("", staying), 1U) << "seed " << seed;
+		for (const auto &collection : state_.collections) {
+			EXPECT_LE(unevenness(collection.first, staying), 1U) << "seed " << seed;
+			for (const auto &shard : collection.second->shards) {
+				EXPECT_EQ(shard.second.replicas.size(), collection.second->config.replication_factor);
+				EXPECT_FALSE(drains && shard.second.replicas.contains(1));
+			}
+		}
+		EXPECT_EQ(rebalance(request), 0U) << "seed " << seed;
+	}
+}
+
+TEST_F(Sharding, ARebalanceMovesNoMoreThanItMust)
+{
+	add("c", 12, 1);
+	join(4);
+	EXPECT_EQ(rebalance({}), 3U);
+	add("everywhere", 1, 4);
+	EXPECT_THROW(plan_rebalance(state_, {false, {4}}, {}), model::Error);
+}
+
+} /* namespace */
+} /* namespace vecext::collection */
