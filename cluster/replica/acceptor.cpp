@@ -47,11 +47,12 @@ Patch Acceptor::fetch(const History &leader, const Status &status)
 	return patch.completes ? patch : Patch{};
 }
 
-std::optional<Failure> Acceptor::add_patch(Call *call)
+std::optional<Failure> Acceptor::add_patch(Call *call, std::optional<Patch> ready)
 {
 	if (!call->patch_for)
 		return std::nullopt;
-	call->request.patch = storage_.make_patch(*call->patch_for, call->must_complete ? kWholeBudget : kStepBudget);
+	const size_t budget = call->must_complete ? kWholeBudget : kStepBudget;
+	call->request.patch = ready ? *std::move(ready) : storage_.make_patch(*call->patch_for, budget);
 	/* The newer leader may have been repairing the rows that were just read. */
 	if (newest_ > call->request.epoch)
 		return Failure{Failure::kUnsent, "another replica leads now"};

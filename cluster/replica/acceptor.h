@@ -23,8 +23,8 @@ public:
 
 	Reply answer(const Request &request);
 
-	/* Makes the patch that an outgoing call needs, if any. A failure means: do not send it. */
-	std::optional<Failure> add_patch(Call *call);
+	/* Makes the patch that an outgoing call needs, if any, unless it is `ready`. A failure means: do not send it. */
+	std::optional<Failure> add_patch(Call *call, std::optional<Patch> ready = std::nullopt);
 
 private:
 	void append(const Request &request, const Status &status);

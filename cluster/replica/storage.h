@@ -14,6 +14,7 @@
 
 #include <cstddef>
 #include <memory>
+#include <optional>
 #include <span>
 #include <string>
 
@@ -45,7 +46,10 @@ struct Patch {
 	Position from{};        /* the target's position that it was made for */
 	bool completes = false; /* the target will be whole */
 	Bytes body{};
-	uint64_t rows = 0; /* that it covers; only its source knows */
+
+	/* Only the source knows these. */
+	uint64_t rows = 0;              /* that it covers */
+	std::optional<Status> leaves{}; /* of the target, if only more of a full copy is then missing */
 };
 
 class Storage {

@@ -162,11 +162,14 @@ void Driver::carry_out(Call call, replica::Time since)
 	const Outcome outcome = outcome_of(&call, since);
 	if (const auto *failure = std::get_if<Failure>(&outcome)) {
 		spdlog::debug("{}: a call to peer {} failed: {}", title_, call.peer, failure->text);
+		read_ahead_.forget(call.peer);
 		tell([&] { machine_.failed(call, *failure); });
 	} else {
 		const auto &reply = std::get<replica::Reply>(outcome);
 		tell([&] {
 			const model::ShardPlacement &placement = machine_.placement();
+			if (!is_filled(placement, call.peer) || !machine_.leads(call.request.epoch))
+				read_ahead_.forget(call.peer);
 			if (call.request.is_for_acceptor() && is_filled(placement, call.peer) &&
 				call.request.table == placement.table_of(call.peer))
 				meters_.try_emplace(call.peer, since).first->second.note(call.request, reply);
@@ -182,6 +185,7 @@ Outcome Driver::outcome_of(Call *call, replica::Time since)
 	try {
 		if (call->peer == self_)
 			return accept(call->request);
+		const std::future<void> next_patch = read_ahead_.begin(*call);
 		return deliver(services_.network, call->peer,
 					   {address_.collection, address_.name, address_.shard, call->request}, since, is_closed_);
 	} catch (const std::exception &error) {
@@ -194,7 +198,7 @@ std::optional<Failure> Driver::prepare(Call *call)
 	try {
 		if (call->request.kind == Request::kRecover && !(services_.options.recovers && storage_->has_room()))
 			return Failure{Failure::kUnsent, "this peer is in recovery mode or has no room for a repair"};
-		return acceptor_.add_patch(call);
+		return acceptor_.add_patch(call, read_ahead_.take(*call));
 	} catch (const std::exception &error) {
 		if (failure_from(error).kind == Failure::kBroken && !is_closed_)
 			spdlog::warn("{}: cannot read the rows for peer {}: {}", title_, call->peer, error.what());

@@ -13,6 +13,7 @@
 #include "replication/database_watch.h"
 #include "replication/options.h"
 #include "replication/proposals.h"
+#include "replication/read_ahead.h"
 #include "replication/transfer_meter.h"
 #include "shard/replica_storage.h"
 
@@ -92,6 +93,7 @@ private:
 
 	std::timed_mutex turn_; /* for a call of the storage and its report to the machine */
 	replica::Acceptor acceptor_;
+	ReadAhead read_ahead_{*storage_};
 
 	std::mutex mutex_;
 	std::condition_variable changed_;

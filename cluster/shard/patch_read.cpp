@@ -62,10 +62,23 @@ public:
 		connection_.command("COMMIT");
 		return {target.history.last(), completes && patch_.range().before().empty(),
 				std::make_shared<const std::string>(patch_.SerializeAsString()),
-				count_ids(patch_.covered()) + count_ids(patch_.range().rows().ids())};
+				count_ids(patch_.covered()) + count_ids(patch_.range().rows().ids()),
+				completes ? status_in_copy() : std::nullopt};
 	}
 
 private:
+	/* Of a target that has applied the patch and has no backlog. */
+	std::optional<replica::Status> status_in_copy() const
+	{
+		if (patch_.range().before().empty())
+			return std::nullopt;
+		journal::Wanted wanted;
+		wanted.set_copy_from(patch_.range().before());
+		return replica::Status{.history = {decode_position(patch_.position()), {}},
+							   .is_copying = true,
+							   .wanted = wanted.SerializeAsString()};
+	}
+
 	Result select(const Statement &statement)
 	{
 		return connection_.execute(statement.sql, statement.parameters, postgres::kNoDeadline);
