@@ -4,6 +4,8 @@
 #include "replication/scheduler.h"
 
 #include <spdlog/spdlog.h>
+#include <sys/resource.h>
+#include <unistd.h>
 
 #include <utility>
 
@@ -11,6 +13,7 @@ namespace vecext::replication {
 
 namespace {
 
+constexpr int kRepairNiceness = 10; /* as that of the statements that read its rows */
 constexpr size_t kThreadsForCalls = 16;
 constexpr std::chrono::seconds kLongestIdle{30}, kThreadRetryPause{1};
 
@@ -87,7 +90,7 @@ void Scheduler::start_threads()
 	try {
 		for (auto &entry : queues_)
 			for (Queue &queue = entry.second; lacks_thread(entry.first, queue); queue.threads++)
-				threads_.start([this, &queue] { serve(queue); });
+				threads_.start([this, lane = entry.first, &queue] { serve(lane, queue); });
 	} catch (const std::system_error &error) {
 		spdlog::warn("replication cannot start a thread: {}", error.what());
 		if (timers_.empty())
@@ -95,8 +98,10 @@ void Scheduler::start_threads()
 	}
 }
 
-void Scheduler::serve(Queue &queue)
+void Scheduler::serve(Lane lane, Queue &queue)
 {
+	if (lane.purpose == Lane::kRepairs)
+		setpriority(PRIO_PROCESS, static_cast<id_t>(gettid()), kRepairNiceness);
 	std::unique_lock lock(mutex_);
 	while (queue.has_work.wait_for(lock, kLongestIdle, [&] { return stopped_ || !queue.work.empty(); }) && !stopped_) {
 		Work work = std::move(queue.work.front());

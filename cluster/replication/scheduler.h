@@ -19,7 +19,7 @@ namespace vecext::replication {
 struct Lane {
 	enum Purpose : uint8_t {
 		kCalls,     /* 16 threads */
-		kRepairs,   /* one thread, since a repair competes with clients */
+		kRepairs,   /* one thread of low priority, since a repair competes with clients */
 		kProposals, /* one thread */
 		kProbes,    /* one thread */
 	};
@@ -52,7 +52,7 @@ private:
 	static bool lacks_thread(Lane lane, const Queue &queue);
 	void supervise();
 	void start_threads();
-	void serve(Queue &queue);
+	void serve(Lane lane, Queue &queue);
 
 	std::mutex mutex_;
 	std::condition_variable needs_supervisor_;
