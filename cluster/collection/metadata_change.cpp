@@ -193,6 +193,7 @@ struct StateEditor {
 				config.shard_number = std::min<size_t>(config.shard_number * peers.size(), model::kMaxShards);
 			collection.shards =
 				place_shards(initial_shard_count(config), config.replication_factor, peers, rules.unreachable);
+			add_listeners(state, config.replication_factor, &collection.shards);
 		}
 		collection.number = state.next_collection++;
 		return put(std::move(collection));

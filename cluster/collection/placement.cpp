@@ -57,6 +57,14 @@ model::Placement place_shards(uint32_t count, uint32_t factor, const std::vector
 	return shards;
 }
 
+void add_listeners(const model::ClusterState &state, uint32_t factor, model::Placement *shards)
+{
+	for (auto &shard : *shards)
+		for (const auto &[id, peer] : state.peers)
+			if (peer.is_listener && peer.joined && !peer.leaving && shard.second.replicas.size() < factor)
+				shard.second.replicas.emplace(id, model::ReplicaState::kInitializing);
+}
+
 model::Placement placement_of(const model::CollectionMetadata &collection, PeerId self)
 {
 	if (!collection.shards.empty())

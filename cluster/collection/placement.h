@@ -22,6 +22,9 @@ std::vector<model::PeerId> peers_for_shards(const model::ClusterState &state,
 model::Placement place_shards(uint32_t count, uint32_t factor, const std::vector<model::PeerId> &peers,
 							  const std::set<model::PeerId> &unreachable);
 
+/* Gives listeners the replicas of new shards that the other peers were too few for. */
+void add_listeners(const model::ClusterState &state, uint32_t factor, model::Placement *shards);
+
 /* The collection's placement. A single node stores none: there every shard is active on `self`. */
 model::Placement placement_of(const model::CollectionMetadata &collection, model::PeerId self);
 

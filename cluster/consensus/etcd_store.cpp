@@ -143,8 +143,8 @@ void EtcdStore::Parts::update_own_key()
 		if (!is_full_member(state, own.peer))
 			return false;
 		const model::PeerMetadata &known = state.peers.at(own.peer);
-		const auto address = std::tie(known.boot, known.uri) <=> std::tie(own.boot, own.uri);
-		return address < 0 || (address == 0 && known.is_listener != options.is_listener);
+		const auto stored = std::tie(known.boot, known.uri), present = std::tie(own.boot, own.uri);
+		return stored < present || (stored == present && known.is_listener != options.is_listener);
 	};
 	const auto update = [&](model::ClusterState *state) {
 		if (!is_outdated(*state))

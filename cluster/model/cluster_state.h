@@ -62,7 +62,7 @@ struct PeerMetadata {
 	uint32_t level = 1;       /* the highest level of the peer protocol that it speaks */
 	bool joined = false;      /* its join is complete, so it may get shards */
 	bool leaving = false;     /* its removal has begun, so it gets no shards */
-	bool is_listener = false; /* storage.node_type; it gets shards only on request */
+	bool is_listener = false; /* storage.node_type; it gets new shards last */
 
 	bool takes_shards() const { return joined && !leaving && !is_listener; }
 	bool operator==(const PeerMetadata &) const = default;

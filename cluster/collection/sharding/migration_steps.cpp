@@ -102,9 +102,10 @@ model::ShardPlacement place_new_shard(const model::ClusterState &state, const mo
 		std::erase(peers, *peer);
 		peers.insert(peers.begin(), *peer);
 	}
-	model::ShardPlacement shard = place_shards(1, rules.is_driven ? factor : 1, peers, rules.unreachable).at(0);
-	shard.key = request.key;
-	return shard;
+	model::Placement shards = place_shards(1, rules.is_driven ? factor : 1, peers, rules.unreachable);
+	add_listeners(state, rules.is_driven ? factor : 1, &shards);
+	shards.at(0).key = request.key;
+	return shards.at(0);
 }
 
 std::set<ShardId> ends_of_relays(const Migration &migration, ShardId model::RelayRoute::*end)

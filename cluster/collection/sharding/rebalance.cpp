@@ -174,6 +174,13 @@ void refuse_while_shards_move(const model::ClusterState &state)
 					"Shard {} of collection {} is being transferred. Wait for that first", shard.first, named.first));
 }
 
+/* Null if none runs. */
+model::Rebalance *running_rebalance(model::ClusterState *state)
+{
+	std::optional<model::Rebalance> &last = state->rebalance;
+	return last && last->status == RebalanceStatus::kRunning ? &*last : nullptr;
+}
+
 std::string title_of(const PlannedMove &move)
 {
 	return fmt::format("the {} of shard {} of collection `{}` from peer {} to peer {}",
@@ -251,9 +258,9 @@ void refuse_second_rebalance(const model::ClusterState &state)
 
 std::string advance_rebalance(model::ClusterState *state, model::TransferMethod method)
 {
-	if (!state->rebalance || state->rebalance->status != RebalanceStatus::kRunning)
+	model::Rebalance *rebalance = running_rebalance(state);
+	if (!rebalance)
 		return "";
-	model::Rebalance *rebalance = &*state->rebalance;
 	if (rebalance->done >= rebalance->moves->size()) {
 		rebalance->status = RebalanceStatus::kDone;
 		return "all moves are done";
@@ -269,13 +276,13 @@ std::string advance_rebalance(model::ClusterState *state, model::TransferMethod 
 
 bool stop_rebalance(model::ClusterState *state)
 {
-	if (!state->rebalance || state->rebalance->status != RebalanceStatus::kRunning)
+	model::Rebalance *rebalance = running_rebalance(state);
+	if (!rebalance)
 		return false;
-	model::Rebalance &rebalance = *state->rebalance;
-	rebalance.status = RebalanceStatus::kStopped;
-	if (!std::exchange(rebalance.has_begun, false))
+	rebalance->status = RebalanceStatus::kStopped;
+	if (!std::exchange(rebalance->has_begun, false))
 		return true;
-	const PlannedMove &move = rebalance.moves->at(rebalance.done);
+	const PlannedMove &move = rebalance->moves->at(rebalance->done);
 	const model::ShardPlacement *shard = placement_for(*state, move);
 	if (shard && shard->transfers.contains(move.to) && !shard->has(move.to, model::ReplicaState::kActive))
 		edit_collection(state, *state->collections.at(move.collection),

@@ -410,8 +410,14 @@ def listener(peers):
 
 
 def listener_gets_shards_on_request(peers, peer):
-    shards, _, leader, *_ = one_shard(peers, name="later", replication_factor=3)
+    shards, _, leader, *_ = one_shard(peers, name="later", replication_factor=len(peers) - 1)
     same(shards.spare(), [peer])
+    peer.put("/collections/everywhere", {"shard_number": 1, "replication_factor": len(peers)})
+    wait_until(
+        lambda: [own["state"] for own in peer.get("/collections/everywhere/cluster")["local_shards"]] == ["Listener"],
+        "a listener that makes up the replication factor",
+    )
+    peer.delete("/collections/everywhere")
     same(peer.post("/cluster/rebalance", {"dry_run": True, "restore_replicas": True})["moves"], [])
     with held(shards, "replicate_shard", leader, peer, through=peer):
         same(shards.transfers(), [listed(leader, peer, "stream_records", sync=True)], "by the peer's default method")
