@@ -2,6 +2,7 @@
 # run.sh: builds the fuzzers and runs each for a while; TAP, one case a target.
 #
 # usage: run.sh [TARGET ...]        FUZZ_SECONDS (5): time for each target
+#        run.sh --build             only builds them
 #
 # What a run finds stays in build/fuzz/corpus for the next one; an input that
 # crashes a target in build/fuzz/crashes. To replay one:
@@ -16,6 +17,7 @@ command -v "$compiler" >/dev/null || { echo "1..0 # SKIP no $compiler"; exit 0; 
 mkdir -p $build
 cmake/build.sh test/fuzz $build all -DCMAKE_CXX_COMPILER="$compiler" >$build.log 2>&1 ||
 	{ tail -n 40 $build.log; echo "Bail out! the fuzzers do not build"; exit 1; }
+[ "${1:-}" != --build ] || exit 0
 mkdir -p $build/crashes
 
 export UBSAN_OPTIONS=print_stacktrace=1 ASAN_OPTIONS=detect_leaks=1
