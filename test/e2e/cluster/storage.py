@@ -242,6 +242,21 @@ def nothing_is_lost_by_kills(*peers):
         tap.same([n for n in creator.acknowledged if not exists(peer, f"new{n}")], [], "lost collections")
 
 
+def a_catalog_of_format_4_is_upgraded(a, b, c):
+    a.put("/collections/older", {"vectors": DOT, "shard_number": 3})
+    a.put("/collections/older/points?wait=true", {"points": [{"id": i, "vector": [i, 1]} for i in range(100)]})
+    c.psql("""SET search_path = qdrant_storage; UPDATE format SET version = 4; ALTER TABLE collections DROP sharding;
+        ALTER TABLE placement DROP details; ALTER TABLE shards DROP stamp, DROP is_bare""")
+    c.kill().start()
+    tap.same(c.psql("TABLE qdrant_storage.format"), "5")
+    (own,) = c.get("/collections/older/cluster")["local_shards"]
+    move = {"shard_id": own["shard_id"], "from_peer_id": c.id, "to_peer_id": b.id}
+    wait_for_agreement([a, b, c])
+    c.post("/collections/older/cluster", {"move_shard": move})
+    wait_until(lambda: c.psql("SELECT count(*) FROM qdrant_local.older") == "0", "the end of the move")
+    tap.same(len(c.post("/collections/older/points/scroll", {"limit": 1000})["points"]), 100)
+
+
 def a_part_does_not_start_as_the_whole(a, b, c):
     c.stop().clustered = False
     tap.same(c.launch().wait_exit(), 1, "exit status of a single node")
@@ -265,6 +280,7 @@ with Cluster() as cluster:
         an_index_build_delays_no_change,
         an_absent_peer_catches_up,
         nothing_is_lost_by_kills,
+        a_catalog_of_format_4_is_upgraded,
         a_part_does_not_start_as_the_whole,
     ):
         cluster.case(case.__name__.replace("_", " "), case, *three)
