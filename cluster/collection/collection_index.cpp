@@ -3,7 +3,7 @@
  *
  * A new payload index is built at once, while the shard's updates wait, on a single node and on a
  * peer with few points. All other builds run in the background, beside updates, while searches use
- * what was there before.
+ * what was there before. So do those of a table that a transfer has filled without its indexes.
  */
 #include <spdlog/spdlog.h>
 

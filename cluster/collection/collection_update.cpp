@@ -1,6 +1,6 @@
 /*
  * collection_update.cpp: updates of points: checked, brought into stored form, and
- * carried out on their shards.
+ * carried out on their shards. In a cluster, collection_forward.cpp sends them there.
  *
  * columns_ is held only around local statements. If it were held while a peer is awaited, two
  * peers that forward updates to each other while both adopt a new column would deadlock.

@@ -1,5 +1,5 @@
 /*
- * placement.h: which peers get the shards of a new collection. All functions are pure.
+ * placement.h: which peers get new shards. All functions are pure.
  */
 #pragma once
 

@@ -61,8 +61,8 @@ class LocalReplicas {
 public:
 	virtual ~LocalReplicas() = default;
 
-	/* The newest that this peer knows, which can be ahead of its tables. Null if the collection is
-	 * deleted. A removed peer keeps the last one that it saw. Never waits. */
+	/* The newest that this peer knows, which can be ahead of its tables. Null if the shard or its
+	 * collection is deleted. A removed peer keeps the last one that it saw. Never waits. */
 	virtual std::shared_ptr<const model::ShardPlacement> placement(const ShardAddress &shard) const = 0;
 
 	/* Whether this peer has the replica, knows it as in sync, and is not repairing it. Never waits. */
