@@ -13,7 +13,7 @@ CREATE FUNCTION inverted_multivec_cosine_traits(internal) RETURNS internal
 	AS 'MODULE_PATHNAME' LANGUAGE C IMMUTABLE PARALLEL SAFE;
 
 CREATE ACCESS METHOD inverted TYPE INDEX HANDLER invertedhandler;
-COMMENT ON ACCESS METHOD inverted IS 'inverted index access method for sparse vectors and multivectors';
+COMMENT ON ACCESS METHOD inverted IS 'inverted index access method for sparse vectors, multivectors and texts';
 
 CREATE OPERATOR CLASS sparsevec_ip_ops DEFAULT FOR TYPE sparsevec USING inverted AS
 	OPERATOR 1 <#> (sparsevec, sparsevec) FOR ORDER BY float_ops,

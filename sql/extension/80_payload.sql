@@ -52,6 +52,21 @@ CREATE FUNCTION payload_test_query(path text, test text, value jsonb, field_sche
 
 COMMENT ON FUNCTION payload_test_query(text, text, jsonb, jsonb) IS 'what payload_test becomes in a condition of an index';
 
+-- what the planner makes of a nested condition that several indexes answer: src/payload/payload_nested.h
+
+CREATE FUNCTION payload_nested_support(internal) RETURNS internal
+	AS 'MODULE_PATHNAME', 'vecext_payload_nested_support' LANGUAGE C IMMUTABLE STRICT PARALLEL SAFE;
+
+CREATE FUNCTION payload_recheck(payload jsonb, query jsonb) RETURNS boolean
+	AS 'MODULE_PATHNAME', 'vecext_payload_satisfies' LANGUAGE C IMMUTABLE STRICT PARALLEL SAFE COST 10 SUPPORT payload_nested_support;
+
+COMMENT ON FUNCTION payload_recheck(jsonb, jsonb) IS 'for the planner: ~@ without an index';
+
+CREATE FUNCTION payload_lookup(payload jsonb, query jsonb, field text, slot integer) RETURNS boolean
+	AS 'MODULE_PATHNAME', 'vecext_payload_lookup' LANGUAGE C IMMUTABLE STRICT PARALLEL SAFE SUPPORT payload_nested_support;
+
+COMMENT ON FUNCTION payload_lookup(jsonb, jsonb, text, integer) IS 'for the planner: gives one field of a nested condition to its index';
+
 -- counts of values
 
 CREATE FUNCTION payload_facet_add(internal, payload jsonb, path text, type text, max_values integer) RETURNS internal

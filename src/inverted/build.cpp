@@ -12,7 +12,7 @@ extern "C" {
 #include "pgstat.h"
 }
 
-#include "inverted/pages/options.h"
+#include "inverted/pages/index_entries.h"
 #include "inverted/write/append.h"
 #include "inverted/write/bulk_writer.h"
 #include "inverted/write/scratch_pages.h"
@@ -45,7 +45,7 @@ void write_empty_index(Relation index, ForkNumber fork)
 	MetaPage meta = {};
 	meta.magic = kMetaMagic;
 	meta.version = kFormatVersion;
-	meta.feature_flags = opclass_traits(index).kind == ValueKind::kMultivector ? kMultivectorFlag : 0;
+	meta.feature_flags = static_cast<uint32>(opclass_traits(index).kind);
 	meta.similarity = opclass_traits(index).similarity;
 	meta.blocks = kChainStart.block + 1;
 	meta.next_number = kFirstSegment + 1;
@@ -60,7 +60,7 @@ void write_empty_index(Relation index, ForkNumber fork)
 
 class TableIndexer {
 public:
-	explicit TableIndexer(Relation index) : index_(index), traits_(opclass_traits(index))
+	explicit TableIndexer(Relation index) : index_(index), traits_(opclass_traits(index)), maker_(index)
 	{
 		work_context_ = AllocSetContextCreate(CurrentMemoryContext, "inverted build work", ALLOCSET_DEFAULT_SIZES);
 		row_context_ = AllocSetContextCreate(CurrentMemoryContext, "inverted build row", ALLOCSET_DEFAULT_SIZES);
@@ -72,16 +72,11 @@ public:
 
 	void add(postings::Row row, Datum datum, bool is_null)
 	{
-		if (builder_->is_full()) {
-			spill();
-			begin_part();
-		}
 		MemoryContext caller = MemoryContextSwitchTo(row_context_);
-		const IndexedValue value = indexed_value(traits_, datum, is_null);
+		const ArenaVector<IndexedValue> entries = maker_.entries_of(datum, is_null);
 		MemoryContextSwitchTo(caller);
-		check_fits_dimensions(index_, dimensions_, value);
-		dimensions_ = dimensions_with(dimensions_, value);
-		builder_->add(row, value, is_null);
+		for (const IndexedValue &value : entries)
+			add_entry(row, value);
 		MemoryContextReset(row_context_);
 		pgstat_progress_update_param(PROGRESS_CREATEIDX_TUPLES_DONE, ++rows_);
 	}
@@ -100,6 +95,17 @@ public:
 	}
 
 private:
+	void add_entry(postings::Row row, const IndexedValue &value)
+	{
+		if (builder_->is_full()) {
+			spill();
+			begin_part();
+		}
+		check_fits_dimensions(index_, dimensions_, value);
+		dimensions_ = dimensions_with(dimensions_, value);
+		builder_->add(row, value, value.is_null());
+	}
+
 	static ScratchPages *new_scratch() { return new (palloc(sizeof(ScratchPages))) ScratchPages(0); }
 
 	/* Ends the builder or merge that had the arena before. */
@@ -120,7 +126,7 @@ private:
 	Segment merge_parts(Size first, Size count, postings::PageWriter &writer, SegmentUse use)
 	{
 		return pg::value_or_raise(
-			merge_inputs(fresh_arena(), traits_.kind, {parts_.begin() + first, count}, writer, kFirstSegment, use));
+			merge_inputs(fresh_arena(), traits_, {parts_.begin() + first, count}, writer, kFirstSegment, use));
 	}
 
 	void merge_pass(Size fan_in)
@@ -137,6 +143,7 @@ private:
 
 	Relation index_;
 	OpclassTraits traits_;
+	EntryMaker maker_;
 	Size memory_ = static_cast<Size>(maintenance_work_mem) * 1024;
 	MemoryContext work_context_, row_context_;
 	SegmentBuilder *builder_ = nullptr;

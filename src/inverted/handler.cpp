@@ -24,7 +24,7 @@ bool inverted_property(Oid, int column, IndexAMProperty property, const char *, 
 
 bool inverted_validate(Oid opclass)
 {
-	return pages::validate_opclass(opclass, kMethod, kDistanceStrategy);
+	return pages::validate_opclass(opclass, kMethod, kDistanceStrategy, kOptionsProc);
 }
 
 } /* namespace */
@@ -36,7 +36,7 @@ VECEXT_FUNCTION(invertedhandler)
 	using namespace vecext::inverted;
 	IndexAmRoutine *routine = makeNode(IndexAmRoutine); /* all that is not set is off */
 
-	routine->amsupport = kTraitsProc;
+	routine->amsupport = routine->amoptsprocnum = kOptionsProc;
 	routine->amcanorderbyop = true;
 	routine->amoptionalkey = true;
 	routine->amusemaintenanceworkmem = true; /* VACUUM merges pending rows */

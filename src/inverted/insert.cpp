@@ -7,7 +7,7 @@ extern "C" {
 #include "utils/memutils.h"
 }
 
-#include "inverted/pages/options.h"
+#include "inverted/pages/index_entries.h"
 #include "inverted/write/append.h"
 #include "inverted/write/merge.h"
 #include "pages/locks.h"
@@ -69,9 +69,11 @@ bool inverted_insert(Relation index, Datum *values, bool *isnull, ItemPointer he
 {
 	MemoryContext context = AllocSetContextCreate(CurrentMemoryContext, "inverted insert", ALLOCSET_DEFAULT_SIZES);
 	MemoryContext caller = MemoryContextSwitchTo(context);
-	const BacklogChange backlog =
-		append_row(index, storable_row(*heap_tid), indexed_value(opclass_traits(index), values[0], isnull[0]));
-	limit_backlog(index, backlog.before.size(), backlog.after.size());
+	for (const IndexedValue &value : EntryMaker(index).entries_of(values[0], isnull[0])) {
+		CHECK_FOR_INTERRUPTS();
+		const BacklogChange backlog = append_row(index, storable_row(*heap_tid), value);
+		limit_backlog(index, backlog.before.size(), backlog.after.size());
+	}
 	MemoryContextSwitchTo(caller);
 	MemoryContextDelete(context);
 	return false;

@@ -25,7 +25,7 @@ constexpr int kDistanceStrategy = 1, kTraitsProc = 1;
 struct CheckedClass {
 	const char *name;
 	const char *method;
-	int last_strategy;
+	int last_strategy, options_proc;
 };
 
 bool report(const CheckedClass &opclass, const char *what, const char *object)
@@ -54,6 +54,9 @@ bool check_operator(const Form_pg_amop entry, const CheckedClass &opclass)
 bool check_support(const Form_pg_amproc entry, const CheckedClass &opclass)
 {
 	const char *name = format_procedure(entry->amproc);
+	if (entry->amprocnum == opclass.options_proc)
+		return check_amoptsproc_signature(entry->amproc) ||
+			   report(opclass, "with wrong signature for its support number", name);
 	if (entry->amprocnum != kTraitsProc)
 		return report(opclass, "with invalid support number", name);
 	if (!check_amproc_signature(entry->amproc, INTERNALOID, true, 1, 1, INTERNALOID))
@@ -63,14 +66,17 @@ bool check_support(const Form_pg_amproc entry, const CheckedClass &opclass)
 
 bool check_completeness(CatCList *operators, CatCList *functions, Oid type, const CheckedClass &opclass)
 {
+	bool has_operator = false, has_function = false;
 	ListCell *cell;
 	foreach (cell, identify_opfamily_groups(operators, functions)) {
 		const auto *group = static_cast<const OpFamilyOpFuncGroup *>(lfirst(cell));
-		if (group->lefttype == type && group->righttype == type &&
-			(group->operatorset & uint64{1} << kDistanceStrategy) != 0 &&
-			(group->functionset & uint64{1} << kTraitsProc) != 0)
-			return true;
+		if (group->lefttype != type)
+			continue;
+		has_operator |= (group->operatorset & uint64{1} << kDistanceStrategy) != 0;
+		has_function |= group->righttype == type && (group->functionset & uint64{1} << kTraitsProc) != 0;
 	}
+	if (has_operator && has_function)
+		return true;
 	ereport(INFO, (errcode(ERRCODE_INVALID_OBJECT_DEFINITION),
 				   errmsg("operator class \"%s\" of access method %s is missing its operator or its support function",
 						  opclass.name, opclass.method)));
@@ -96,14 +102,14 @@ bool check_family(Oid family, Oid type, const CheckedClass &opclass)
 
 } /* namespace */
 
-bool validate_opclass(Oid opclass, const IndexMethod &method, int last_strategy)
+bool validate_opclass(Oid opclass, const IndexMethod &method, int last_strategy, int options_proc)
 {
 	HeapTuple tuple = SearchSysCache1(CLAOID, ObjectIdGetDatum(opclass));
 	if (!HeapTupleIsValid(tuple))
 		elog(ERROR, "cache lookup failed for operator class %u", opclass);
 	const auto *form = reinterpret_cast<Form_pg_opclass>(GETSTRUCT(tuple));
-	const bool valid =
-		check_family(form->opcfamily, form->opcintype, {NameStr(form->opcname), method.name, last_strategy});
+	const bool valid = check_family(form->opcfamily, form->opcintype,
+									{NameStr(form->opcname), method.name, last_strategy, options_proc});
 	ReleaseSysCache(tuple);
 	return valid;
 }

@@ -101,9 +101,47 @@ static PayloadTest test_in(const Jsonb *query)
 			schema.type == jbvNull ? nullptr : JsonbValueToJsonb(&schema)};
 }
 
+static bool is_part(const Jsonb *query)
+{
+	return JB_ROOT_IS_ARRAY(query) && !JB_ROOT_IS_SCALAR(query) && JB_ROOT_COUNT(query) == 3 &&
+		   part_of(query, 1).type == jbvString && part_of(query, 2).type == jbvNumeric;
+}
+
+static const filter::Condition *never_holding(MemoryContext context)
+{
+	auto *none = new (MemoryContextAlloc(context, sizeof(filter::Condition))) filter::Condition();
+	none->kind = filter::ConditionKind::kAny;
+	return none;
+}
+
+/* Of what query_of_part() gives. */
+static const filter::Condition *compile_part(const Jsonb *query, MemoryContext context)
+{
+	check_stack_depth();
+	JsonbValue whole = part_of(query, 0);
+	if (whole.type == jbvNull) /* a parameter was NULL */
+		return never_holding(context);
+	const filter::Condition *condition = compile_query(JsonbValueToJsonb(&whole), context);
+	const std::string_view field = view_of(part_of(query, 1));
+	const int32 slot = DatumGetInt32(DirectFunctionCall1(numeric_int4, NumericGetDatum(part_of(query, 2).val.numeric)));
+	std::optional<uint32_t> only;
+	if (slot >= 0)
+		only = static_cast<uint32_t>(slot) % filter::kElementSlots;
+	pg::raise_if_error(pg::guarded([&] {
+		const Arena arena = pg::throwing_arena(context);
+		const auto path = filter::parse_path(field, arena);
+		if (path.is_ok())
+			condition = filter::part_of_nested(*condition, path.value(), only, arena);
+		return path.is_ok() ? Status::ok() : path.status();
+	}));
+	return condition;
+}
+
 const filter::Condition *compile_query(const Jsonb *query, MemoryContext context)
 {
 	require_utf8();
+	if (is_part(query))
+		return compile_part(query, context);
 	if (is_test(query))
 		return compile_test(test_in(query), context);
 	const filter::JsonValue *tree = json_of(query, context);
@@ -165,6 +203,19 @@ Jsonb *query_of_test(const PayloadTest &test)
 	push_string(&state, test.test);
 	push_jsonb(&state, test.value);
 	push_jsonb(&state, test.schema);
+	return JsonbValueToJsonb(pushJsonbValue(&state, WJB_END_ARRAY, nullptr));
+}
+
+Jsonb *query_of_part(const Jsonb *query, std::string_view field, int32 slot)
+{
+	JsonbValue number = {};
+	number.type = jbvNumeric;
+	number.val.numeric = int64_to_numeric(slot);
+	JsonbParseState *state = nullptr;
+	pushJsonbValue(&state, WJB_BEGIN_ARRAY, nullptr);
+	push_jsonb(&state, query);
+	push_string(&state, field);
+	pushJsonbValue(&state, WJB_ELEM, &number);
 	return JsonbValueToJsonb(pushJsonbValue(&state, WJB_END_ARRAY, nullptr));
 }
 

@@ -27,7 +27,7 @@ const filter::JsonValue *json_of(const Jsonb *jsonb, MemoryContext context);
 const filter::Condition *compile_filter(const Jsonb *filter, const Jsonb *schema, MemoryContext context);
 
 /* The right operand of `payload ~@ query`: a filter; a list of a filter and a field
- * schema; or a list of what a PayloadTest has. */
+ * schema; a list of what a PayloadTest has; or what query_of_part() gives. */
 const filter::Condition *compile_query(const Jsonb *query, MemoryContext context);
 
 /* One condition (vecext/filter/leaf.h); `schema` may be null. */
@@ -44,6 +44,9 @@ const filter::Condition *compile_test(const PayloadTest &test, MemoryContext con
 /* The test as a query, a list of its four parts. Whether they make a condition
  * compile_query() finds out, so that they are compiled once. */
 Jsonb *query_of_test(const PayloadTest &test);
+
+/* The query for filter::part_of_nested(): a list of the three. A negative slot stands for all. */
+Jsonb *query_of_part(const Jsonb *query, std::string_view field, int32 slot);
 
 inline std::string_view view_of(const text *value)
 {

@@ -399,7 +399,8 @@ VECEXT_FUNCTION(vecext_payload_facet_index)
 	const FacetIndex opened = open_index(PG_GETARG_OID(0));
 	filter::FacetCounts counts;
 	Datum result;
-	if (may_count_index(opened) && count_index(opened, &counts))
+	/* A nested index has each value under several keys. */
+	if (opened.field.nested.size == 0 && may_count_index(opened) && count_index(opened, &counts))
 		result = payload::facet_jsonb(counts, static_cast<uint32_t>(limit));
 	else
 		result = count_table(opened, static_cast<uint32_t>(limit), fcinfo->flinfo->fn_oid);

@@ -39,6 +39,7 @@ struct FieldOptions {
 	int32 vl_len_; /* varlena header */
 	int path;
 	int parameters; /* of payload_text_ops: JSON */
+	int nested;
 };
 
 const char *option_text(const FieldOptions *options, int offset)
@@ -67,6 +68,17 @@ Status read_field(FieldType type, const char *path, const char *parameters, Aren
 	return options.is_ok() ? Status::ok() : options.status();
 }
 
+Status read_nested(const char *nested, const char *path, Arena arena, filter::FieldIndex *index)
+{
+	const auto steps = filter::read_nested_path(nested, index->path, arena);
+	if (!steps.is_ok())
+		return Status::error(ErrorKind::kInvalidParameter, "invalid nested path \"%s\" for the field \"%s\"", nested,
+							 path)
+			.detail("%s", steps.status().message());
+	index->nested = steps.value();
+	return Status::ok();
+}
+
 [[noreturn]] void raise_missing_path()
 {
 	ereport(ERROR, errcode(ERRCODE_INVALID_PARAMETER_VALUE), errmsg("an index of a payload field needs a path"),
@@ -82,6 +94,8 @@ void read_field_or_raise(FieldType type, const FieldOptions *options, MemoryCont
 	const char *parameters = type == FieldType::kText ? option_text(options, options->parameters) : nullptr;
 	pg::raise_if_error(
 		pg::guarded([&] { return read_field(type, path, parameters, pg::throwing_arena(context), index); }));
+	if (const char *nested = option_text(options, options->nested))
+		pg::raise_if_error(pg::guarded([&] { return read_nested(nested, path, pg::throwing_arena(context), index); }));
 }
 
 const filter::FieldIndex &field_of_call(FunctionCallInfo fcinfo, FieldType type)
@@ -201,6 +215,17 @@ template <class T> int32 compare_range(const QueryKey &query, T low, T high, T k
 	return key == low && !query.key.low_belongs ? -1 : 0;
 }
 
+/* As compare_range(), for the keys of all elements or of one slot. No string begins like the key of a slot. */
+int32 compare_substring(const LookupKey &query, std::string_view key)
+{
+	if (!key.starts_with(query.key.bytes))
+		return 1;
+	key.remove_prefix(query.key.bytes.size());
+	if (key.starts_with('\xff'))
+		return 1;
+	return filter::may_hold_substring(key, query.high.bytes) ? 0 : -1;
+}
+
 /* Whether a row with some of these keys passes. */
 GinTernaryValue judge_keys(const GinTernaryValue *found, const Pointer *extra, int32 n_keys)
 {
@@ -244,6 +269,16 @@ bool payload::narrows_down(const char *opfamily, bytea *options, const filter::C
 	return field_of_index(opfamily, options, &index) && plan(index, query).possible;
 }
 
+bool payload::reads_all_keys(const char *opfamily, bytea *options, const filter::Condition &query)
+{
+	filter::FieldIndex index = {};
+	if (!field_of_index(opfamily, options, &index) || index.type != FieldType::kKeyword)
+		return false;
+	const filter::Lookup lookup = plan(index, query);
+	return std::any_of(lookup.keys, lookup.keys + lookup.size,
+					   [](const LookupKey &key) { return key.kind == LookupKey::kSubstring; });
+}
+
 bool payload::serves_test(const char *opfamily, bytea *options, const PayloadTest &test)
 {
 	filter::FieldIndex index = {};
@@ -281,13 +316,15 @@ PAYLOAD_FIELD(uuid, FieldType::kUuid)
 PAYLOAD_FIELD(geo, FieldType::kGeo)
 PAYLOAD_FIELD(text, FieldType::kText)
 
-/* Keys that begin with the query's, or all outdated ones. */
+/* Keys that begin with the query's, that may hold its substring, or all outdated ones. */
 VECEXT_FUNCTION(vecext_payload_compare_bytes)
 {
 	const bytea *prefix = PG_GETARG_BYTEA_PP(0), *key = PG_GETARG_BYTEA_PP(1);
 	const std::string_view text(VARDATA_ANY(key), VARSIZE_ANY_EXHDR(key));
 	if (query_key(fcinfo).key.kind == LookupKey::kOutdated)
 		PG_RETURN_INT32(filter::is_outdated_key(text) ? 0 : 1);
+	if (query_key(fcinfo).key.kind == LookupKey::kSubstring)
+		PG_RETURN_INT32(compare_substring(query_key(fcinfo).key, text));
 	PG_RETURN_INT32(text.starts_with({VARDATA_ANY(prefix), VARSIZE_ANY_EXHDR(prefix)}) ? 0 : 1);
 }
 
@@ -347,6 +384,8 @@ static void define_path(local_relopts *options)
 {
 	add_local_string_reloption(options, "path", "path of the field in the payload", nullptr, nullptr, fill_path,
 							   offsetof(FieldOptions, path));
+	add_local_string_reloption(options, "nested", "path of the array whose objects are told apart", nullptr, nullptr,
+							   nullptr, offsetof(FieldOptions, nested));
 }
 
 static void check_field(void *parsed, relopt_value *, int)

@@ -22,4 +22,7 @@ bool narrows_down(const char *opfamily, bytea *options, const filter::Condition 
 /* The same for a test whatever its value (which is ignored). */
 bool serves_test(const char *opfamily, bytea *options, const PayloadTest &test);
 
+/* Whether the lookup of a query compares each key of the index, as for a substring. */
+bool reads_all_keys(const char *opfamily, bytea *options, const filter::Condition &query);
+
 } /* namespace vecext::payload */

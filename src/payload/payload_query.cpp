@@ -1,9 +1,12 @@
 /*
  * payload_query.cpp: see payload_query.h.
  */
+#include <algorithm>
+
 #include "payload/payload_query.h"
 
 extern "C" {
+#include "access/gin.h"
 #include "catalog/pg_type.h"
 #include "nodes/makefuncs.h"
 #include "optimizer/optimizer.h"
@@ -45,6 +48,24 @@ bool read_arguments(List *arguments, KnownQuery *query)
 	return true;
 }
 
+/* GIN's estimate of costs takes any scan of keys for a short one. The planner would thus add
+ * a scan of millions of keys to a lookup that finds few rows. */
+bool has_few_keys(const IndexOptInfo *index)
+{
+	constexpr double kFewKeys = 20000;
+	constexpr double kTrustedGrowth = 4; /* as in gincostestimate() */
+	GinStatsData stats = {};
+	if (!index->hypothetical) {
+		Relation relation = index_open(index->indexoid, NoLock);
+		if (relation->rd_rel->relkind == RELKIND_INDEX)
+			ginGetStats(relation, &stats);
+		index_close(relation, NoLock);
+	}
+	const double growth = index->pages / std::max<double>(stats.nTotalPages, 1);
+	const bool counted = stats.nEntries > 0 && growth <= kTrustedGrowth;
+	return (counted ? static_cast<double>(stats.nEntries) * growth : index->tuples) <= kFewKeys;
+}
+
 } /* namespace */
 
 bool read_query(Node *operand, KnownQuery *query)
@@ -74,14 +95,23 @@ Node *query_of_call(PlannerInfo *root, List *arguments, Oid function)
 	return eval_const_expressions(root, reinterpret_cast<Node *>(call));
 }
 
+bool serves_query(const char *opfamily, bytea *options, const KnownQuery &query)
+{
+	return query.condition ? narrows_down(opfamily, options, *query.condition)
+						   : serves_test(opfamily, options, query.test);
+}
+
 bool serves_query(const IndexOptInfo *index, int column, const KnownQuery &query)
 {
 	bytea **options = index->opclassoptions;
 	if (!options)
 		return false;
 	const char *family = opfamily_name(index->opfamily[column]);
-	return query.condition ? narrows_down(family, options[column], *query.condition)
-						   : serves_test(family, options[column], query.test);
+	if (!serves_query(family, options[column], query))
+		return false;
+	const bool scans =
+		query.condition ? reads_all_keys(family, options[column], *query.condition) : query.test.test == "substring";
+	return !scans || has_few_keys(index);
 }
 
 } /* namespace vecext::payload */

@@ -23,7 +23,10 @@ bool read_query(Node *operand, KnownQuery *query);
  * payload_test(), `root` may be null. */
 Node *query_of_call(PlannerInfo *root, List *arguments, Oid function);
 
-/* Whether a column of an index narrows the query down, whatever a value is. */
+/* Whether an operator family with these options narrows the query down, whatever a value is. */
+bool serves_query(const char *opfamily, bytea *options, const KnownQuery &query);
+
+/* The same for a column of an index, unless the lookup would read a great many keys. */
 bool serves_query(const IndexOptInfo *index, int column, const KnownQuery &query);
 
 } /* namespace vecext::payload */

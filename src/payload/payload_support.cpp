@@ -9,7 +9,8 @@
  * would only mean more calls. An index is taken only if it knows a field of the
  * filter; the others could answer by reading all rows, which the planner's costs
  * do not show. Where a value is open until the plan runs, path and test are known,
- * and the index condition makes the query when the scan begins.
+ * and the index condition makes the query when the scan begins. A nested condition may
+ * be given to several indexes, see payload_nested.h.
  */
 #include "pg/compat.h"
 
@@ -29,6 +30,7 @@ extern "C" {
 }
 
 #include "payload/payload_catalog.h"
+#include "payload/payload_nested.h"
 #include "payload/payload_selectivity.h"
 
 using namespace vecext;
@@ -40,6 +42,8 @@ namespace {
 /* A filter with more conditions than this stays whole: planning each on its own
  * would cost more than an index gives. */
 constexpr int kMaxDecomposed = 64;
+/* With more than this, its nested conditions get one index each. */
+constexpr int kMaxSpread = 16;
 
 /* What matchingsel assumes. */
 constexpr Selectivity kUnknownFilter = 0.01;
@@ -97,11 +101,18 @@ Const *jsonb_const(const char *text)
 	return makeConst(JSONBOID, -1, InvalidOid, -1, value, false, false);
 }
 
+Node *spread(const SupportRequestSimplify *request, Node *payload, Node *query)
+{
+	return payload::spread_over_indexes(request->root, payload, query, request->fcall->funcid);
+}
+
 /* Takes a filter apart; see the head of the file. */
 struct Decomposition {
+	const SupportRequestSimplify *request;
 	Oid op;
 	Node *payload;
 	const char *schema; /* JSON, or null */
+	bool spreads;
 
 	/* The query of one leaf: {"must": leaf}, with the schema where there is one. */
 	Expr *leaf(const Condition &condition) const
@@ -109,8 +120,9 @@ struct Decomposition {
 		const char *clause = condition.kind == ConditionKind::kAtLeast ? "min_should" : "must";
 		const auto length = static_cast<int>(condition.source.size());
 		char *filter = length ? psprintf("{\"%s\": %.*s}", clause, length, condition.source.data()) : pstrdup("{}");
-		return satisfies(op, payload,
-						 reinterpret_cast<Node *>(jsonb_const(schema ? psprintf("[%s, %s]", filter, schema) : filter)));
+		auto *query = reinterpret_cast<Node *>(jsonb_const(schema ? psprintf("[%s, %s]", filter, schema) : filter));
+		Node *lookups = spreads && condition.kind == ConditionKind::kNested ? spread(request, payload, query) : nullptr;
+		return lookups ? reinterpret_cast<Expr *>(lookups) : satisfies(op, payload, query);
 	}
 
 	Expr *decompose(const Condition &condition) const
@@ -149,20 +161,48 @@ bool is_constant(const Node *node)
 	return IsA(node, Const) && !reinterpret_cast<const Const *>(node)->constisnull;
 }
 
+bool contains_node(Node *node, void *wanted)
+{
+	return node != nullptr && (equal(node, wanted) || pg::walk_expression(node, contains_node, wanted));
+}
+
+/* The predicate of a partial index is never taken apart. A condition that repeats it must stay whole
+ * too, or it would neither imply the index nor name it in ON CONFLICT. */
+bool is_in_index_predicate(PlannerInfo *root, const Var *payload, Const *query)
+{
+	const RangeTblEntry *entry = rt_fetch(payload->varno, root->parse->rtable);
+	Relation table = table_open(entry->relid, NoLock);
+	bool found = false;
+	ListCell *cell;
+	foreach (cell, RelationGetIndexList(table)) {
+		Relation index = index_open(lfirst_oid(cell), entry->rellockmode);
+		found = found || contains_node(reinterpret_cast<Node *>(RelationGetIndexPredicate(index)), query);
+		index_close(index, NoLock);
+	}
+	table_close(table, NoLock);
+	return found;
+}
+
 /* A constant query as AND, OR and NOT of its conditions; null to leave it. */
-Node *take_apart(const SupportRequestSimplify *request, Oid op, Node *payload, const Const *query)
+Node *take_apart(const SupportRequestSimplify *request, Oid op, Node *payload, Const *query)
 {
 	if (!is_indexed(request->root, payload, payload::operator_named(payload::kIndexed, request->fcall->funcid)))
 		return nullptr;
 	const Jsonb *jsonb = DatumGetJsonbP(query->constvalue);
 	const Condition *condition = payload::compile_query(jsonb, CurrentMemoryContext);
+	const bool is_part = JB_ROOT_IS_ARRAY(jsonb) && JB_ROOT_COUNT(jsonb) > 2; /* see query_of_part() */
+	if (is_part || is_in_index_predicate(request->root, castNode(Var, payload), query))
+		return nullptr;
+	if (condition->kind == ConditionKind::kNested)
+		return spread(request, payload, reinterpret_cast<Node *>(query));
 	const int leaves = Decomposition::count_leaves(*condition);
 	if (!Decomposition::is_inner(*condition) || leaves > kMaxDecomposed)
 		return nullptr;
 	const filter::JsonValue *tree = payload::json_of(jsonb, CurrentMemoryContext);
 	const bool pair = tree->kind() == filter::JsonKind::kArray;
 	const char *schema = pair ? pnstrdup(tree->item(1).source().data(), tree->item(1).source().size()) : nullptr;
-	return reinterpret_cast<Node *>(Decomposition{op, payload, schema}.decompose(*condition));
+	return reinterpret_cast<Node *>(
+		Decomposition{request, op, payload, schema, leaves <= kMaxSpread}.decompose(*condition));
 }
 
 /* The right operand of ~@ that stands for payload_match()'s filter and schema;
@@ -202,7 +242,11 @@ Node *simplify_test(const SupportRequestSimplify *request, Oid op, Node *payload
 	if (!is_indexed(request->root, payload, payload::operator_named(payload::kIndexed, call->funcid)))
 		return nullptr;
 	Node *query = payload::query_of_call(request->root, call->args, call->funcid);
-	return query ? reinterpret_cast<Node *>(satisfies(op, payload, query)) : nullptr;
+	if (!query)
+		return nullptr;
+	const Datum test = static_cast<const Const *>(lthird(call->args))->constvalue;
+	Node *lookups = payload::view_of(DatumGetTextPP(test)) == "nested" ? spread(request, payload, query) : nullptr;
+	return lookups ? lookups : reinterpret_cast<Node *>(satisfies(op, payload, query));
 }
 
 Node *simplify(const SupportRequestSimplify *request)

@@ -7,7 +7,6 @@
 #include "pg/compat.h"
 
 extern "C" {
-#include "mb/pg_wchar.h"
 #include "miscadmin.h"
 #include "utils/jsonb.h"
 #include "utils/memutils.h"
@@ -29,14 +28,6 @@ struct KeptBm25Options {
 	bm25::Options options;
 };
 
-/* The message quotes the options, which the core got in UTF-8. */
-[[noreturn]] void raise_option_error(const Status &status)
-{
-	const char *message = pg_any_to_server(status.message(), static_cast<int>(strlen(status.message())), PG_UTF8);
-	pg::raise(
-		Status::error(status.kind(), "%s", message).detail("%s", status.detail_text()).hint("%s", status.hint_text()));
-}
-
 void keep_bm25_options(KeptBm25Options *kept, Jsonb *source)
 {
 	kept->source = nullptr;
@@ -46,8 +37,7 @@ void keep_bm25_options(KeptBm25Options *kept, Jsonb *source)
 		return bm25::read_options(json, bm25::UnknownOptions::kRefuse, pg::throwing_arena(kept->context),
 								  &kept->options);
 	});
-	if (!status.is_ok())
-		raise_option_error(status);
+	raise_if_utf8_error(status);
 	kept->source = static_cast<Jsonb *>(MemoryContextAlloc(kept->context, VARSIZE(source)));
 	memcpy(kept->source, source, VARSIZE(source));
 }

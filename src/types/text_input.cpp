@@ -18,6 +18,15 @@ void raise_text_error(const Status &status, const char *text)
 	pg_unreachable();
 }
 
+void raise_if_utf8_error(const Status &status)
+{
+	if (status.is_ok())
+		return;
+	const char *message = pg_any_to_server(status.message(), static_cast<int>(strlen(status.message())), PG_UTF8);
+	pg::raise(
+		Status::error(status.kind(), "%s", message).detail("%s", status.detail_text()).hint("%s", status.hint_text()));
+}
+
 std::string_view utf8_of(std::string_view value)
 {
 	const char *converted = pg_server_to_any(value.data(), static_cast<int>(value.size()), PG_UTF8);

@@ -51,6 +51,24 @@ void check_index(FieldType type, const Condition &condition, const JsonValue &pa
 		require(may_be_found(plan_lookup(index, condition, arena), keys), "an index finds what passes");
 }
 
+/* The field a[].b, nested in a: what passes does so in some slot, and is found there. */
+void check_nested(FieldType type, const JsonValue &tree, const JsonValue &payload, Arena arena)
+{
+	const TextOptions options;
+	const FieldIndex index = {type, parse_path("a[].b", arena).value(), &options, parse_path("a[]", arena).value()};
+	const SchemaField field = {.path = index.path, .type = type, .text = &options, .nested = index.nested};
+	const Condition *condition = compile(tree, {&field, 1}, arena);
+	ArenaVector<IndexKey> keys;
+	keys.init(arena, 0);
+	collect_keys(index, payload, arena, &keys);
+	bool found = !condition || !evaluate(*condition, payload);
+	for (uint32_t slot = 0; slot < kElementSlots && !found; slot++) {
+		const Condition &part = *part_of_nested(*condition, index.path, slot, arena);
+		found = evaluate(part, payload) && may_be_found(plan_lookup(index, part, arena), keys);
+	}
+	require(found, "a nested index finds what passes");
+}
+
 } /* namespace */
 
 int LLVMFuzzerTestOneInput(const uint8_t *data, size_t size)
@@ -74,6 +92,7 @@ int LLVMFuzzerTestOneInput(const uint8_t *data, size_t size)
 		const SchemaField typed = {field.path, static_cast<FieldType>(type), &options};
 		const Condition &of_type = *compile(*tree, {&typed, 1}, arena);
 		check_index(typed.type, of_type, *payload, evaluate(of_type, *payload), arena);
+		check_nested(typed.type, *tree, *payload, arena);
 	}
 	return 0;
 }

@@ -28,7 +28,8 @@ constexpr std::string_view kTests[] = {"match_keyword",  "match_uuid",
 									   "values_count",   "is_empty",
 									   "is_null",        "field_is_empty",
 									   "field_is_null",  "nested",
-									   "no test",        ""};
+									   "no test",        "",
+									   "substring"};
 
 const Condition *compile_in_filter(std::string_view condition, const FieldSchema &schema, Arena arena)
 {

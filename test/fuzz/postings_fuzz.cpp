@@ -42,10 +42,12 @@ void read_damaged(FuzzedDataProvider &input, Similarity similarity)
 	damage(input, corpus.store.pages, corpus.segments[0]);
 
 	const auto verifies = [&] {
-		return verify_segment(corpus.store.arena(), corpus.store, corpus.segments[0]).is_ok();
+		return verify_segment(corpus.store.arena(), corpus.store, corpus.segments[0], corpus.similarity).is_ok();
 	};
 	const bool is_sound = verifies();
-	Search &search = corpus.search(query);
+	const TextTerm terms[] = {{419, 3}, {6, 2}, {0, 1}};
+	const OwnedVector keys = {{0, 6, 419}, {1, 1, 1}};
+	Search &search = input.ConsumeBool() ? corpus.search(query) : corpus.search({terms, 0.3f, 0.1f}, keys.view());
 	Candidate candidate{};
 	for (int left = 20; left > 0 && search.next(&candidate);)
 		left--;

@@ -24,7 +24,7 @@ int LLVMFuzzerTestOneInput(const uint8_t *data, size_t size)
 {
 	const std::string_view text(reinterpret_cast<const char *>(data), size);
 	for (Tokenizer tokenizer :
-		 {Tokenizer::kWord, Tokenizer::kWhitespace, Tokenizer::kPrefix, Tokenizer::kMultilingual}) {
+		 {Tokenizer::kWord, Tokenizer::kWhitespace, Tokenizer::kPrefix, Tokenizer::kMultilingual, Tokenizer::kCode}) {
 		const TextOptions options = {.tokenizer = tokenizer, .ascii_folding = size % 2 == 0};
 		MallocArena memory;
 		require_found(cut_token_set(options, text, memory.arena()), TokenSearch::kAll, text);

@@ -17,6 +17,10 @@ sql "CREATE EXTENSION vecext;
 	CREATE TABLE filters (n int, filter jsonb, field_schema jsonb, condition text, parameters text[], ids int[])"
 sql "COPY plain (id, payload) FROM STDIN" <"$cases/payloads.tsv"
 sql "COPY filters FROM STDIN" <"$cases/filters.tsv"
+nested_indexes=
+for field in city:keyword n:integer f:float on:bool since:datetime ref:uuid at:geo text:text; do
+	nested_indexes+="CREATE INDEX ON indexed USING gin (payload payload_${field#*:}_ops (path = 'offers[].${field%:*}', nested = 'offers'));"
+done
 sql "UPDATE plain SET v = ARRAY[id % 7, id % 11, id]::vector;
 	CREATE TABLE indexed AS SELECT * FROM plain WHERE id % 10 > 0;
 	CREATE INDEX ON indexed USING hnsw (v vector_l2_ops);
@@ -31,6 +35,7 @@ sql "UPDATE plain SET v = ARRAY[id % 7, id % 11, id]::vector;
 	CREATE INDEX ON indexed USING gin (payload payload_integer_ops (path = 'list[].k'));
 	CREATE INDEX ON indexed USING gin (payload payload_keyword_ops (path = 'list[].c'));
 	CREATE INDEX ON indexed USING gin (payload payload_text_ops (path = 'list[].t', parameters = '{}'));
+	$nested_indexes
 	INSERT INTO indexed SELECT * FROM plain WHERE id % 10 = 0;
 	ANALYZE"
 
@@ -99,6 +104,7 @@ sql "CREATE FUNCTION plans_with(pattern text, query text) RETURNS bigint LANGUAG
 		RETURN n;
 	END \$\$"
 is "$(sql "$no_seqscan; SELECT plans_with('Bitmap Index Scan', 'SELECT id FROM indexed WHERE %s') > count(*) / 4 FROM filters")" t "many filters use an index"
+is "$(sql "$no_seqscan; SELECT plans_with('Index Cond: .*\"offers\[\]\.[a-z]+\", 7\]', 'SELECT id FROM indexed WHERE %s') > 0")" t "some filters look into slots of nested indexes"
 is "$(sql "SET enable_sort = off; SELECT plans_with('Vector Search', 'SELECT id FROM indexed WHERE %s ORDER BY v <-> ''[3,4,50]'' LIMIT 1000') > count(*) / 2 FROM filters")" t "most filters use the node"
 # 58 in a hundred on average, with a standard deviation of 4 over seeds: 48 were seen
 is "$(sql "SELECT count(*) > (SELECT count(*) / 3 FROM filters) FROM filters WHERE cardinality(ids) > 0")" t "many filters find rows"

@@ -13,7 +13,7 @@ must "INSERT INTO items SELECT id, '{1:1}/1000000' FROM generate_series(1001, 40
 
 damages="magic 16 0 00 block 0 is not a metapage
 version 16 4 02 has format version 2
-features 16 8 02 with features 0x2
+features 16 8 08 with features 0x8
 metric 16 12 01 another operator class
 dimensions 16 16 01 has another value
 blocks 16 26 01 the file has

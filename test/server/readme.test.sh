@@ -27,10 +27,11 @@ runs docs/filtered-search.md 20
 runs docs/filters.md 8
 runs docs/hnsw.md 5
 runs docs/multivectors.md 11
-runs docs/sparse.md 20
-hybrid=$(sed -n '/^WITH lexical/,/;$/p' "$repo/docs/sparse.md")
-is "$(sql -d sparse "$hybrid" | cut -d '|' -f 1 | xargs)" "2 3 1" "the hybrid search ranks the best match first"
-is "$(sql -d sparse "SET enable_seqscan = off; EXPLAIN $hybrid" | grep -c 'Vector Search')" 2 "and can use both indexes"
+runs docs/sparse.md 17
+runs docs/text-search.md 15
+hybrid=$(sed -n '/^WITH lexical/,/;$/p' "$repo/docs/text-search.md")
+is "$(sql -d text_search "$hybrid" | cut -d '|' -f 1 | xargs)" "2 3 1" "the hybrid search ranks the best match first"
+is "$(sql -d text_search "SET enable_seqscan = off; EXPLAIN $hybrid" | grep -c 'Vector Search')" 2 "and can use both indexes"
 runs docs/operations.md 4
 # operation FIRST LAST: the statement there from one line to another.
 operation() { sed -n "/^$1/,/$2\$/p" "$repo/docs/operations.md"; }

@@ -49,9 +49,9 @@ end_node() {
 
 # check_tables WHEN USES_PARTIAL_INDEX
 check_tables() {
-	local is_null="payload ~@ '{\"must\": {\"is_null\": {\"key\": \"z\"}}}'"
+	local low_z="payload ~@ '{\"must\": {\"key\": \"z\", \"range\": {\"lte\": 9007199254740992}}}'"
 	is "$(sql -d own "TABLE failed_tests" 2>&1)" "" "$1: payload indexes find the right rows"
-	is "$(sql -d own "SELECT samples, plan ~ 'docs_partial' FROM samples_found(\$\$$is_null\$\$)")" "1|$2" \
+	is "$(sql -d own "SELECT samples, plan ~ 'docs_partial' FROM samples_found(\$\$$low_z\$\$)")" "1|$2" \
 		"$1: a partial index is read only when it is right"
 	is "$(sql -d own "SELECT payload_facet('docs_u', 9) = payload_facet(payload, 'u', 'uuid', 9) FROM docs")" t "$1: facets agree"
 	is "$(sql -d own "SELECT sum(graph_faults(name)) FROM layouts")" 0 "$1: hnsw indexes are whole"
@@ -97,8 +97,8 @@ ok "VACUUM" sql -d own "VACUUM"
 check_tables "no pending rows" f
 ok "the extension is updated" sql -d own "ALTER EXTENSION vecext UPDATE"
 check_tables "updated" t
-is "$(sql -d own "SELECT count(*) FROM docs WHERE has_z(payload)")" \
-	"$(sql -d own "SELECT count(*) FILTER (WHERE has_z(payload)) FROM docs")" "an index on a user's function is rebuilt too"
+is "$(sql -d own "SELECT count(*) FROM docs WHERE lacks_low_z(payload)")" \
+	"$(sql -d own "SELECT count(*) FILTER (WHERE lacks_low_z(payload)) FROM docs")" "an index on a user's function is rebuilt too"
 ok "REINDEX" sql -d own "REINDEX TABLE docs"
 check_tables "rebuilt" t
 done_testing

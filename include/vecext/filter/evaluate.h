@@ -39,6 +39,7 @@ template <class View> bool is_outside(const Test &test, const View &value)
 	return value.kind() != JsonKind::kNull;
 }
 
+bool contains_bytes(std::string_view text, std::string_view part) noexcept;
 bool passes_text(const Test &test, std::string_view text);
 TokenSearch token_search(const Test &test);
 bool passes_point(const Test &test, GeoPoint point);
@@ -135,6 +136,18 @@ bool any_or_missing(const PayloadPath &path, const View &payload, bool when_miss
 	return any || (!found && when_missing);
 }
 
+/* Calls visit(object, slot) for the objects at a path that ends with []; true as soon as visit is. */
+template <class View, class Visit> bool any_object(const PayloadPath &elements, const View &payload, Visit &&visit)
+{
+	return any_value(elements.begin(), elements.end() - 1, payload, [&](const View &array) {
+		uint32_t position = 0;
+		return array.kind() == JsonKind::kArray && array.any_element([&](const View &element) {
+			const uint32_t slot = position++ % kElementSlots;
+			return element.kind() == JsonKind::kObject && visit(element, slot);
+		});
+	});
+}
+
 template <class View> bool evaluate(const Condition &condition, const View &payload)
 {
 	const Condition *children = condition.children, *end = children + condition.n_children;
@@ -166,15 +179,12 @@ template <class View> bool evaluate(const Condition &condition, const View &payl
 	case ConditionKind::kPathEmpty:
 		return any_value(condition.path.begin(), condition.path.end(), payload,
 						 [](const View &value) { return !is_empty_value(value); }) != condition.wanted;
-	case ConditionKind::kPathNull:
-		return any_value(condition.path.begin(), condition.path.end(), payload,
-						 [](const View &value) { return value.kind() == JsonKind::kNull; });
 	case ConditionKind::kHoldsNull:
 		return any_value(condition.path.begin(), condition.path.end(), payload, is_null_value<View>) ==
 			   condition.wanted;
 	case ConditionKind::kNested:
-		return any_value(condition.path.begin(), condition.path.end(), payload, [&](const View &value) {
-			return value.kind() == JsonKind::kObject && evaluate(*children, value);
+		return any_object(condition.path, payload, [&](const View &object, uint32_t slot) {
+			return condition.slot.value_or(slot) == slot && evaluate(*children, object);
 		});
 	}
 	return false;

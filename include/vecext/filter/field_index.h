@@ -21,6 +21,10 @@
  * those of version 1. A lookup asks for both and has rows with old keys evaluated. So
  * an index may hold any mixture, and rebuilding it only makes it faster.
  *
+ * A nested index has each key a second time, with the slot of its element (filter.h).
+ * Lookups of one slot in the indexes of several fields thus find values that are likely
+ * to be in the same element.
+ *
  * A lookup never misses a payload that passes the filter; whether it may find
  * others as well, which then have to be evaluated, it says.
  */
@@ -37,6 +41,7 @@ struct FieldIndex {
 	FieldType type;
 	PayloadPath path;
 	const TextOptions *text; /* kText */
+	PayloadPath nested = {}; /* of a nested index: its array with [] */
 };
 
 struct IndexKey {
@@ -50,6 +55,7 @@ struct LookupKey {
 	enum Kind : uint8_t {
 		kEqual,
 		kPrefix,
+		kSubstring, /* the keys that begin with `key`, and whose rest may_hold_substring() `high` */
 		kRange,
 		kWholeRange, /* the keys of a range that are is_in_whole_range() */
 		kOutdated,   /* all bytes that are is_outdated_key(); only as the last key of a lookup */
@@ -89,11 +95,17 @@ void add_uuid_keys(const Uuid &uuid, std::string_view text, Arena arena, ArenaVe
 /* The 16 bytes in a key of either version; empty for a key that is about a spelling. */
 std::string_view uuid_of_key(std::string_view key) noexcept;
 
+/* Datetimes lie within 2^58 microseconds of 1970. Their keys lie around this one. */
+inline constexpr int64_t kKeyOf1970 = INT64_C(1) << 61;
+
 /* The key of a string that is a datetime. */
 int64_t datetime_key(std::string_view text) noexcept;
 
 /* Whether a key is of a string that was cut. */
 bool is_cut_key(std::string_view key) noexcept;
+
+/* Whether the string of a keyword's key may contain `part`. */
+bool may_hold_substring(std::string_view key, std::string_view part) noexcept;
 
 /* A number's key in an integer index. */
 int64_t integer_key(JsonNumber number) noexcept;
@@ -143,6 +155,29 @@ template <class View> void add_keys(const FieldIndex &index, const View &item, A
 	}
 }
 
+/* The second key of a value in a nested index. */
+IndexKey key_in_slot(FieldType type, const IndexKey &key, uint32_t slot, Arena arena);
+
+/* Gives the greatest floats one key, which leaves room for the slots. */
+void keep_below_slots(ArenaVector<IndexKey> *keys) noexcept;
+
+/* Adds the second keys of a nested index to the ordinary ones. */
+template <class View>
+void add_slot_keys(const FieldIndex &index, const View &payload, Arena arena, ArenaVector<IndexKey> *keys)
+{
+	keep_below_slots(keys);
+	any_object(index.nested, payload, [&](const View &object, uint32_t slot) {
+		const uint32_t first = keys->size();
+		any_item(steps_behind(index.path, index.nested), object, [&](const View &value) {
+			add_keys(index, value, arena, keys);
+			return false;
+		});
+		for (IndexKey *key = keys->begin() + first; key < keys->end(); key++)
+			*key = key_in_slot(index.type, *key, slot, arena);
+		return false;
+	});
+}
+
 /* All keys of a payload, repeated ones included. `keys` begins empty. */
 template <class View>
 void collect_keys(const FieldIndex &index, const View &payload, Arena arena, ArenaVector<IndexKey> *keys)
@@ -153,6 +188,8 @@ void collect_keys(const FieldIndex &index, const View &payload, Arena arena, Are
 	});
 	if (index.type == FieldType::kText)
 		mark_token_keys(*index.text, arena, keys);
+	if (index.nested.size > 0)
+		add_slot_keys(index, payload, arena, keys);
 }
 
 } /* namespace vecext::filter */

@@ -15,6 +15,10 @@
  * values that such an index holds (field_value.h). Only the schema decides that,
  * never an index that happens to exist.
  *
+ * A field that the schema calls nested is typed object by object. That holds within a
+ * nested condition on its array. Outside, is_empty, is_null and the tests of tokens
+ * ask for some object.
+ *
  * Everything lives in the arena and is trivially destructible. Strings may be
  * views into the text that the filter was parsed from.
  */
@@ -42,7 +46,8 @@ enum class TestKind : uint8_t {
 	kAllTokens, /* tokens */
 	kAnyToken,
 	kPhrase,
-	kPrefix, /* text */
+	kPrefix,    /* text */
+	kSubstring, /* text */
 	kNumberRange,
 	kDatetimeRange,
 	kGeoBox,
@@ -101,15 +106,18 @@ enum class ConditionKind : uint8_t {
 	kFieldEmpty, /* {key, is_empty: wanted} */
 	kFieldNull,  /* {key, is_null: wanted} */
 	kPathEmpty,  /* whether all values at `path` are empty is `wanted` */
-	kPathNull,   /* {is_null: {key}} */
 	kHoldsNull,  /* whether a value at `path` is or contains a null is `wanted` */
 	kNested,     /* some object at `path` passes the one child */
 };
 
+/* The slot of an element is its position in the array, modulo this. */
+inline constexpr uint32_t kElementSlots = 8;
+
 struct Condition {
 	ConditionKind kind;
 	bool wanted;
-	bool joins_texts; /* the texts of a field are one document for its tests of tokens */
+	bool joins_texts;             /* the texts of a field are one document for its tests of tokens */
+	std::optional<uint32_t> slot; /* kNested: only the objects of this slot count */
 	uint32_t least;
 	uint32_t n_children;
 	uint32_t n_tests;
@@ -133,6 +141,8 @@ struct SchemaField {
 	FieldType type;
 	const TextOptions *text;          /* kText */
 	bool lookup = true, range = true; /* kInteger: whether its index answers match, and range */
+	PayloadPath nested = {};          /* its array with [], if the field is nested */
+	bool demanded = true;             /* false: a nested filter that is left open does not demand the field */
 };
 
 struct FieldSchema {
@@ -158,5 +168,14 @@ Result<const Condition *> compile_filter(const JsonValue &filter, const FieldSch
 
 /* The same for a single condition; the place is one within the condition. */
 Result<const Condition *> compile_condition(const JsonValue &condition, const FieldSchema &schema, Arena arena);
+
+/* The "nested" of a field's index, with [] at its end. Error 22023, the rule as its message,
+ * unless that is one array with the field inside its elements. */
+Result<PayloadPath> read_nested_path(std::string_view nested, const PayloadPath &field, Arena arena);
+
+/* What a nested condition demands of one field, given by its whole path, in the objects of one slot or
+ * of all. It has no source. Any other condition is returned as it is. */
+const Condition *part_of_nested(const Condition &nested, const PayloadPath &field, std::optional<uint32_t> slot,
+								Arena arena);
 
 } /* namespace vecext::filter */

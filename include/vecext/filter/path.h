@@ -39,6 +39,15 @@ Result<PayloadPath> parse_path(std::string_view text, Arena arena);
 
 bool operator==(const PayloadPath &a, const PayloadPath &b);
 
+/* Whether `path` begins with `head` and has more steps. */
+bool is_below(const PayloadPath &path, const PayloadPath &head);
+
+/* The steps behind `head`, with which `path` must begin. */
+inline PayloadPath steps_behind(const PayloadPath &path, const PayloadPath &head)
+{
+	return {path.steps + head.size, path.size - head.size};
+}
+
 /* `head` followed by `tail`, in the arena. */
 PayloadPath join(const PayloadPath &head, const PayloadPath &tail, Arena arena);
 

@@ -5,8 +5,9 @@
  * limits of length (in characters). Splitting is `word` (anything that is neither
  * letter nor number separates), `whitespace`, `prefix` (words; a document has all
  * leading parts of a word from the least to the greatest length, a query only the
- * longest, and keeps its stopwords) or `multilingual` (normalized words of any script,
- * see text_multilingual.h).
+ * longest, and keeps its stopwords), `multilingual` (normalized words of any script,
+ * see text_multilingual.h) or `code` (the parts of names, and their joined forms, see
+ * text_code.h).
  *
  * Functions that cut text may throw std::bad_alloc.
  */
@@ -21,7 +22,7 @@
 
 namespace vecext::filter {
 
-enum class Tokenizer : uint8_t { kWord, kWhitespace, kPrefix, kMultilingual };
+enum class Tokenizer : uint8_t { kWord, kWhitespace, kPrefix, kMultilingual, kCode };
 
 struct TextOptions {
 	Tokenizer tokenizer = Tokenizer::kWord;
@@ -41,11 +42,12 @@ struct TextOptions {
 /* For a field that is not declared as text: words in lower case, each string alone. */
 inline constexpr TextOptions kUndeclaredText = {.joins_texts = false};
 
-/* Whose tokens are wanted. They differ only with Tokenizer::kPrefix. */
+/* Whose tokens are wanted. They differ only with Tokenizer::kPrefix and Tokenizer::kCode. */
 enum class TextSide : uint8_t {
-	kDocument,
-	kDocumentWords, /* of each word of a document only the longest token */
-	kQuery,
+	kDocument,      /* all tokens, joined forms too */
+	kDocumentWords, /* of each word of a document only the longest prefix */
+	kQuery,         /* no joined forms */
+	kQueryForms,    /* as kQuery, with joined forms: to score */
 };
 
 /* Called with each token; true stops. The token is valid during the call. */

@@ -47,6 +47,7 @@ Status check_merged_documents(uint64_t documents);
 /* Writes the documents of the inputs, in order, as one segment. It drops removed rows. It keeps killed
  * ones, because a standby may still see them. No row may be removed meanwhile.
  * More than kMaxDocuments give ErrorKind::kLimitExceeded. */
-Result<Segment> merge_segments(Arena arena, std::span<const MergeInput> inputs, PageWriter &writer, uint64_t number);
+Result<Segment> merge_segments(Arena arena, std::span<const MergeInput> inputs, PageWriter &writer, uint64_t number,
+							   Similarity similarity);
 
 } /* namespace vecext::postings */

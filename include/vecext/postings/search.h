@@ -17,7 +17,7 @@
 #include <limits>
 #include <span>
 
-#include "vecext/postings/segment.h"
+#include "vecext/postings/text.h"
 
 namespace vecext::postings {
 
@@ -67,6 +67,9 @@ public:
 	 * Takes the query as the user gave it, also for cosine. A failure shows in status(). */
 	static Search *open(Arena arena, PageReader &reader, std::span<const Segment> segments, Similarity similarity,
 						VectorView query);
+	/* The same for texts. `keys` has the distinct keys of the terms. The terms must outlive the search. */
+	static Search *open(Arena arena, PageReader &reader, std::span<const Segment> segments, const TextScoring &scoring,
+						VectorView keys);
 
 	/* How many postings one pass reads. */
 	virtual uint64_t postings() const = 0;

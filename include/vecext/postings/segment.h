@@ -15,10 +15,11 @@ namespace vecext::postings {
 
 inline constexpr uint32_t kMaxDocuments = uint32_t{1} << 31;
 
-/* The distance is minus the inner product, or one minus the cosine. These numbers are stored. */
-enum class Similarity : uint8_t { kInnerProduct = 0, kCosine = 1 };
+/* The distance is minus the inner product, one minus the cosine, or minus the BM25 score of a
+ * text (text.h). These numbers are stored. */
+enum class Similarity : uint8_t { kInnerProduct = 0, kCosine = 1, kBm25 = 2 };
 
-/* At most 16,000 elements. Keys ascend strictly. Values are finite and not zero. */
+/* At most 16,000 elements, or kMaxTextElements of a text. Keys ascend strictly. Values are finite and not zero. */
 struct VectorView {
 	const uint32_t *keys;
 	const float *values;
@@ -42,6 +43,7 @@ struct Segment {
 	union {
 		double squares;         /* sum over the terms of (documents that have the term)^2 */
 		double centroid_cosine; /* of multivectors: the mean cosine between a row and its centroid */
+		uint64_t tokens;        /* of texts: the sum of their lengths */
 	};
 	uint32_t documents; /* includes dead, NULL and empty ones */
 	uint32_t dead;      /* 0 when written; only the caller uses it */

@@ -20,6 +20,6 @@ protected:
 
 /* Reads the whole segment and returns its first fault. It checks the trees, the order of keys and
  * documents, the codes, the flags in the row map, and each count in `segment` except `dead`. */
-Result<const Digest *> verify_segment(Arena arena, PageReader &reader, const Segment &segment);
+Result<const Digest *> verify_segment(Arena arena, PageReader &reader, const Segment &segment, Similarity similarity);
 
 } /* namespace vecext::postings */

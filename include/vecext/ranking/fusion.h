@@ -7,6 +7,7 @@
  *   DBSF   distribution-based score fusion: a list's scores s are mapped to
  *          (s - (mean - 3 sd)) / (6 sd), sd with n - 1 in the denominator; not
  *          clamped. A list of one hit, or of equal scores, gives 0.5 to each.
+ *          These values are multiplied by the list's weight.
  *
  * What a key gets from all lists is added up, in the order of the lists, in double
  * precision. Results are in descending order of the sum rounded to float; those of
@@ -151,7 +152,9 @@ private:
 };
 
 /* The same by scores, which must be finite: larger ones are taken to be better. */
-template <class Key> size_t fuse_dbsf(std::span<const HitList<Key>> lists, std::span<FusedHit<Key>> out) noexcept
+template <class Key>
+size_t fuse_dbsf(std::span<const HitList<Key>> lists, std::span<const double> weights,
+				 std::span<FusedHit<Key>> out) noexcept
 {
 	ScoreDistribution distribution;
 	uint32_t known = UINT32_MAX;
@@ -159,7 +162,8 @@ template <class Key> size_t fuse_dbsf(std::span<const HitList<Key>> lists, std::
 		if (known != list)
 			distribution = ScoreDistribution::of(lists[list]);
 		known = list;
-		return distribution.normalised(static_cast<double>(lists[list][place].score));
+		const double weight = weights.empty() ? 1 : weights[list];
+		return weight * distribution.normalised(static_cast<double>(lists[list][place].score));
 	});
 }
 

@@ -20,7 +20,7 @@ BEGIN
 	END IF;
 
 	CREATE ACCESS METHOD inverted TYPE INDEX HANDLER invertedhandler;
-	COMMENT ON ACCESS METHOD inverted IS 'inverted index access method for sparse vectors and multivectors';
+	COMMENT ON ACCESS METHOD inverted IS 'inverted index access method for sparse vectors, multivectors and texts';
 
 	CREATE OPERATOR CLASS sparsevec_ip_ops DEFAULT FOR TYPE sparsevec USING inverted AS
 		OPERATOR 1 <#> (sparsevec, sparsevec) FOR ORDER BY float_ops,

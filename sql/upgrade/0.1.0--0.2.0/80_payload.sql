@@ -41,3 +41,18 @@ BEGIN
 		END;
 	END LOOP;
 END $$;
+
+-- what the planner makes of a nested condition that several indexes answer: src/payload/payload_nested.h
+
+CREATE OR REPLACE FUNCTION payload_nested_support(internal) RETURNS internal
+	AS 'MODULE_PATHNAME', 'vecext_payload_nested_support' LANGUAGE C IMMUTABLE STRICT PARALLEL SAFE;
+
+CREATE OR REPLACE FUNCTION payload_recheck(payload jsonb, query jsonb) RETURNS boolean
+	AS 'MODULE_PATHNAME', 'vecext_payload_satisfies' LANGUAGE C IMMUTABLE STRICT PARALLEL SAFE COST 10 SUPPORT payload_nested_support;
+
+COMMENT ON FUNCTION payload_recheck(jsonb, jsonb) IS 'for the planner: ~@ without an index';
+
+CREATE OR REPLACE FUNCTION payload_lookup(payload jsonb, query jsonb, field text, slot integer) RETURNS boolean
+	AS 'MODULE_PATHNAME', 'vecext_payload_lookup' LANGUAGE C IMMUTABLE STRICT PARALLEL SAFE SUPPORT payload_nested_support;
+
+COMMENT ON FUNCTION payload_lookup(jsonb, jsonb, text, integer) IS 'for the planner: gives one field of a nested condition to its index';

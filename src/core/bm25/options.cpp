@@ -6,6 +6,7 @@
 #include <cmath>
 #include <string>
 
+#include "core/bm25/tokens.h"
 #include "core/filter/stopwords.h"
 #include "core/filter/text_options.h"
 #include "vecext/bm25.h"
@@ -17,17 +18,6 @@ namespace {
 using filter::JsonKind;
 using filter::JsonMember;
 using filter::JsonValue;
-
-/* A text that fits into a message, cut between characters. */
-std::string excerpt_of(std::string_view text)
-{
-	size_t end = 60;
-	if (text.size() <= end)
-		return std::string(text);
-	while (end > 0 && (static_cast<uint8_t>(text[end]) & 0xc0) == 0x80)
-		end--;
-	return std::string(text.substr(0, end)) + "...";
-}
 
 Status refuse_option(const JsonMember &option, const char *rule)
 {
@@ -99,28 +89,48 @@ Status apply_language(const JsonValue &object, const JsonValue &language, Arena 
 	return has_stopwords ? filter::read_stopwords(language, arena, tokens) : Status::ok();
 }
 
-} /* namespace */
-
-Status read_options(std::string_view json, UnknownOptions unknown, Arena arena, Options *options)
+/* Calls read(member) for each member, and then applies the language. */
+template <class Read>
+Status read_object(std::string_view json, std::string_view default_language, Arena arena, filter::TextOptions *tokens,
+				   Read read)
 {
 	const Result<const JsonValue *> parsed = filter::parse_json(json, arena);
 	if (!parsed.is_ok())
-		return parsed.status();
+		return Status::error(ErrorKind::kInvalidParameter, "BM25 options must be a JSON object, not %s",
+							 excerpt_of(json).c_str())
+			.detail("%s", parsed.status().message());
 	const JsonValue &object = *parsed.value();
 	if (object.kind() != JsonKind::kObject)
 		return Status::error(ErrorKind::kInvalidParameter, "BM25 options must be a JSON object, not %s",
 							 excerpt_of(json).c_str());
 
-	*options = {};
 	for (const JsonMember *option = object.begin_members(); option < object.end_members(); option++) {
-		Status status = read_one_option(*option, unknown, options);
+		Status status = read(*option);
 		if (!status.is_ok())
 			return status;
 	}
 	const JsonValue *language = given_option(object, "language");
 	if (!language)
-		language = filter::parse_json(R"("english")", arena).value();
-	return apply_language(object, *language, arena, &options->tokens);
+		language = filter::parse_json(default_language, arena).value();
+	return apply_language(object, *language, arena, tokens);
+}
+
+} /* namespace */
+
+Status read_options(std::string_view json, UnknownOptions unknown, Arena arena, Options *options)
+{
+	*options = {};
+	return read_object(json, R"("english")", arena, &options->tokens,
+					   [&](const JsonMember &option) { return read_one_option(option, unknown, options); });
+}
+
+Status read_parameters(std::string_view json, Arena arena, filter::TextOptions *tokens)
+{
+	*tokens = {};
+	return read_object(json, R"("none")", arena, tokens, [tokens](const JsonMember &option) {
+		return option.key == "language" ? Status::ok()
+										: with_option_named(option, filter::read_text_parameter(option, tokens));
+	});
 }
 
 } /* namespace vecext::bm25 */

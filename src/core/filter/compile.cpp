@@ -62,17 +62,23 @@ public:
 		Condition compiled = {};
 		compiled.source = object.source();
 		Status status = leaf(place, scope, &compiled);
-		if (typed_field(scope, compiled.path))
+		if (const SchemaField *typed = typed_field(scope, compiled.path)) {
 			apply_to_whole_field(&compiled);
+			if (scope.nesting.size == 0)
+				apply_to_some_object(*typed, arena_, &compiled);
+		}
 		conditions->push_back(compiled);
 		return status;
 	}
 
 private:
-	/* An index knows whole payloads, not the single objects that nested asks about. */
+	/* Only a nested index knows the single objects that nested asks about. */
 	const SchemaField *typed_field(const Scope &scope, const PayloadPath &path) const
 	{
-		return scope.nesting.size == 0 ? schema_.find(path) : nullptr;
+		if (scope.nesting.size == 0)
+			return schema_.find(path);
+		const SchemaField *field = schema_.find(join(scope.nesting, path, arena_));
+		return field && field->nested == scope.nesting ? field : nullptr;
 	}
 
 	Status clause(const Place &place, const JsonMember &member, const Scope &scope, Conditions *all)
@@ -165,7 +171,7 @@ private:
 		if (const JsonValue *empty = object.find("is_empty"))
 			return path_test(place, "is_empty", *empty, ConditionKind::kPathEmpty, compiled);
 		if (const JsonValue *null = object.find("is_null"))
-			return path_test(place, "is_null", *null, ConditionKind::kPathNull, compiled);
+			return path_test(place, "is_null", *null, ConditionKind::kHoldsNull, compiled);
 		return subfilter(place, scope, compiled);
 	}
 
@@ -228,7 +234,7 @@ private:
 		std::copy(tests, tests + compiled->n_tests, kept);
 		compiled->tests = kept;
 		compiled->joins_texts =
-			scope.nesting.size == 0 && std::any_of(kept, kept + compiled->n_tests, [](const Test &t) {
+			typed_field(scope, compiled->path) && std::any_of(kept, kept + compiled->n_tests, [](const Test &t) {
 				return is_of_tokens(t.kind) && t.tokens->options->joins_texts;
 			});
 		return Status::ok();
@@ -318,6 +324,22 @@ bool is_switched_off(const JsonValue &parameters, std::string_view name)
 	return flag && flag->kind() == JsonKind::kBool && !flag->boolean();
 }
 
+Status read_nesting(const Place &parameters, Arena arena, SchemaField *field)
+{
+	field->demanded = !is_switched_off(parameters.value(), "demanded");
+	const JsonValue *nested = parameters.value().find("nested");
+	if (!nested || nested->kind() == JsonKind::kNull)
+		return Status::ok();
+	const Place place = parameters.at("nested", *nested);
+	if (!is_string(place))
+		return place.refuse("nested is the path of an array.");
+	const Result<PayloadPath> path = read_nested_path(nested->text(), field->path, arena);
+	if (!path.is_ok())
+		return place.refuse(path.status().message());
+	field->nested = path.value();
+	return Status::ok();
+}
+
 Status read_field(const Place &place, Arena arena, ArenaVector<SchemaField> *fields)
 {
 	const JsonValue *type = place.kind() == JsonKind::kObject ? place.value().find("type") : &place.value();
@@ -331,8 +353,9 @@ Status read_field(const Place &place, Arena arena, ArenaVector<SchemaField> *fie
 		return place.refuse(path.status().message());
 	fields->push_back({path.value(), *known, nullptr, !is_switched_off(place.value(), "lookup"),
 					   !is_switched_off(place.value(), "range")});
-	if (name != "text")
-		return Status::ok();
+	Status status = read_nesting(place, arena, &fields->back());
+	if (!status.is_ok() || name != "text")
+		return status;
 	const JsonValue none;
 	const auto options = read_text_options(place.kind() == JsonKind::kObject ? place.value() : none, arena);
 	if (!options.is_ok())

@@ -3,7 +3,15 @@
  */
 #include "vecext/filter/evaluate.h"
 
+#include <cstring>
+
 namespace vecext::filter {
+
+/* Unlike string_view::find(), memmem() takes linear time for any two texts. */
+bool contains_bytes(std::string_view text, std::string_view part) noexcept
+{
+	return part.empty() || (!text.empty() && memmem(text.data(), text.size(), part.data(), part.size()) != nullptr);
+}
 
 TokenSearch token_search(const Test &test)
 {
@@ -24,6 +32,8 @@ bool passes_text(const Test &test, std::string_view text)
 		return token_search(test).add(text);
 	case TestKind::kPrefix:
 		return text.starts_with(test.text);
+	case TestKind::kSubstring:
+		return contains_bytes(text, test.text);
 	case TestKind::kDatetimeRange:
 		return read_instant(text, &time) && test.times->has(time);
 	default:

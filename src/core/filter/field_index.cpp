@@ -11,6 +11,8 @@
 #include <cmath>
 #include <functional>
 
+#include "core/filter/element_keys.h"
+
 namespace vecext::filter {
 
 namespace {
@@ -51,7 +53,7 @@ bool is_usual_spelling(std::string_view uuid)
 }
 
 /* Datetimes lie within 2^58 microseconds of 1970. Version 1 has these as its keys. */
-constexpr int64_t kFarthestTime = INT64_C(1) << 58, kKeyOf1970 = INT64_C(1) << 61;
+constexpr int64_t kFarthestTime = INT64_C(1) << 58;
 
 int64_t time_key(Instant time)
 {
@@ -129,14 +131,24 @@ public:
 	{
 		Lookup lookup = {false, false, true, nullptr, 0};
 		lookup.possible = add_condition(condition, &lookup);
-		if (lookup.possible && !keys_.empty())
-			add_last_key(&lookup);
+		if (condition.slot && condition.path == index_.nested)
+			move_lookup_to_slot(index_.type, *condition.slot, arena_, {keys_.begin(), keys_.end()});
+		else if (lookup.possible && !keys_.empty())
+			finish_ordinary_keys(&lookup);
 		lookup.keys = keys_.begin();
 		lookup.size = keys_.size();
 		return lookup;
 	}
 
 private:
+	void finish_ordinary_keys(Lookup *lookup)
+	{
+		if (index_.type == FieldType::kFloat && index_.nested.size > 0)
+			for (LookupKey &range : keys_)
+				end_below_slots(&range);
+		add_last_key(lookup);
+	}
+
 	/* Old keys do not tell which tokens a text has today, or where all spellings of a UUID are. */
 	void add_last_key(Lookup *lookup)
 	{
@@ -164,12 +176,25 @@ private:
 		return condition.kind == ConditionKind::kAny && add_alternatives(condition, lookup);
 	}
 
+	/* A substring reads all keys, so any other condition is better. */
 	bool add_one_of_all(const Condition &all, Lookup *lookup)
+	{
+		return add_first_of_all(all, false, lookup) || add_first_of_all(all, true, lookup);
+	}
+
+	static bool asks_substring(const Condition &condition)
+	{
+		return condition.kind == ConditionKind::kField &&
+			   std::ranges::count(condition.tests, condition.tests + condition.n_tests, TestKind::kSubstring,
+								  &Test::kind) > 0;
+	}
+
+	bool add_first_of_all(const Condition &all, bool of_substrings, Lookup *lookup)
 	{
 		for (uint32_t i = 0; i < all.n_children; i++) {
 			const uint32_t before = keys_.size();
 			const Lookup lookup_before = *lookup;
-			if (add_condition(all.children[i], lookup)) {
+			if (asks_substring(all.children[i]) == of_substrings && add_condition(all.children[i], lookup)) {
 				lookup->exact &= all.n_children == 1;
 				return true;
 			}
@@ -190,11 +215,10 @@ private:
 	/* What one object has, the whole array has. */
 	bool add_nested(const Condition &nested, Lookup *lookup)
 	{
-		const uint32_t size = nested.path.size;
-		if (size >= path_.size || !(PayloadPath{path_.steps, size} == nested.path))
+		if (!is_below(path_, nested.path))
 			return false;
 		const PayloadPath whole = path_;
-		path_ = {whole.steps + size, whole.size - size};
+		path_ = steps_behind(whole, nested.path);
 		const bool possible = add_condition(*nested.children, lookup);
 		path_ = whole;
 		lookup->exact = false;
@@ -265,6 +289,12 @@ private:
 		if (test.kind == TestKind::kPrefix) {
 			add(LookupKey::kPrefix)->key.bytes = test.text.substr(0, kCutKeyBytes);
 			lookup->exact &= test.text.size() <= kCutKeyBytes;
+			return true;
+		}
+		if (test.kind == TestKind::kSubstring) {
+			LookupKey *key = add_inexact(LookupKey::kSubstring);
+			key->key.bytes = "";
+			key->high.bytes = test.text;
 			return true;
 		}
 		for (uint32_t i = 0; test.kind == TestKind::kAnyText && i < test.count; i++)
@@ -559,6 +589,11 @@ std::string_view string_key(std::string_view text, Arena arena)
 bool is_cut_key(std::string_view key) noexcept
 {
 	return key.size() == kCutKeyBytes + 1 + sizeof(uint64_t) && key[kCutKeyBytes] == kCutMark;
+}
+
+bool may_hold_substring(std::string_view key, std::string_view part) noexcept
+{
+	return is_cut_key(key) || contains_bytes(key, part);
 }
 
 bool is_outdated_key(std::string_view key) noexcept

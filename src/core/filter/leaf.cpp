@@ -40,6 +40,7 @@ constexpr LeafTest kTests[] = {
 	{"text_any", R"({"key": @, "match": {"text_any": $}})", R"("a")", TestKind::kNever, ""},
 	{"phrase", R"({"key": @, "match": {"phrase": $}})", R"("a")", TestKind::kNever, ""},
 	{"prefix", R"({"key": @, "match": {"prefix": $}})", R"("a")", TestKind::kNever, ""},
+	{"substring", R"({"key": @, "match": {"substring": $}})", R"("a")", TestKind::kNever, ""},
 	{"range", R"({"key": @, "range": $})", R"({"gt": 0})", TestKind::kNumberRange,
 	 "The test takes numbers as bounds; datetime_range takes datetimes."},
 	{"datetime_range", R"({"key": @, "range": $})", R"({"gt": "2000-01-01"})", TestKind::kDatetimeRange,
@@ -147,9 +148,9 @@ Result<const Condition *> compile(const LeafTest &test, const Leaf &leaf, const 
  * names. */
 bool is_named_below(const FieldIndex &index, const PayloadPath &nested, const FieldSchema &schema)
 {
-	const bool below = nested.size < index.path.size && PayloadPath{index.path.steps, nested.size} == nested;
-	return below && std::any_of(schema.fields, schema.fields + schema.size, [&](const SchemaField &field) {
-			   return field.type == index.type && field.path == index.path &&
+	return is_below(index.path, nested) &&
+		   std::any_of(schema.fields, schema.fields + schema.size, [&](const SchemaField &field) {
+			   return field.demanded && field.type == index.type && field.path == index.path &&
 					  (field.type != FieldType::kText || *field.text == *index.text);
 		   });
 }

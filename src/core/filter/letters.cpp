@@ -108,6 +108,18 @@ bool is_alphanumeric(char32_t c) noexcept
 	return u_isUAlphabetic(character) || (U_GET_GC_MASK(character) & U_GC_N_MASK) != 0;
 }
 
+bool is_capital(char32_t character) noexcept
+{
+	return character < 0x80 ? character >= 'A' && character <= 'Z' : u_isUUppercase(static_cast<UChar32>(character));
+}
+
+bool is_numeric(char32_t character) noexcept
+{
+	if (character < 0x80)
+		return character >= '0' && character <= '9';
+	return (U_GET_GC_MASK(static_cast<UChar32>(character)) & U_GC_N_MASK) != 0;
+}
+
 bool is_space(char32_t c) noexcept
 {
 	if (c < 0x80)

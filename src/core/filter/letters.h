@@ -12,6 +12,12 @@ namespace vecext::filter {
  * tokenizer mean it. */
 bool is_alphanumeric(char32_t character) noexcept;
 
+/* Uppercase. */
+bool is_capital(char32_t character) noexcept;
+
+/* Nd, Nl or No. */
+bool is_numeric(char32_t character) noexcept;
+
 /* White_Space. */
 bool is_space(char32_t character) noexcept;
 

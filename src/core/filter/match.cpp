@@ -1,6 +1,6 @@
 /*
  * match.cpp: compiles `match`, an object with one of value, any, except, text,
- * text_any, phrase and prefix.
+ * text_any, phrase, prefix and substring.
  */
 #include <algorithm>
 
@@ -10,7 +10,7 @@ namespace vecext::filter {
 
 namespace {
 
-constexpr const char *kKnownKeys = "value, any, except, text, text_any, phrase and prefix";
+constexpr const char *kKnownKeys = "value, any, except, text, text_any, phrase, prefix and substring";
 
 bool is_integer(const JsonValue &value)
 {
@@ -96,11 +96,12 @@ Status compile_text(const Place &place, TestKind kind, const TextOptions *option
 	return Status::ok();
 }
 
-Status compile_prefix(const Place &place, Test *test)
+/* prefix and substring. */
+Status compile_bytes(const Place &place, TestKind kind, Test *test)
 {
 	if (!is_string(place))
 		return place.refuse("A string is expected.");
-	test->kind = TestKind::kPrefix;
+	test->kind = kind;
 	test->text = place.value().text();
 	return Status::ok();
 }
@@ -120,12 +121,13 @@ Status compile_keyed(const Place &place, const TextOptions *text, Arena arena, T
 		return compile_text(place, TestKind::kAnyToken, text, arena, test);
 	if (key == "phrase")
 		return compile_text(place, TestKind::kPhrase, text, arena, test);
-	return compile_prefix(place, test);
+	return compile_bytes(place, key == "prefix" ? TestKind::kPrefix : TestKind::kSubstring, test);
 }
 
 bool is_known(std::string_view key)
 {
-	constexpr std::string_view kKeys[] = {"value", "any", "except", "text", "text_any", "phrase", "prefix"};
+	constexpr std::string_view kKeys[] = {"value",    "any",    "except", "text",
+										  "text_any", "phrase", "prefix", "substring"};
 	return std::find(std::begin(kKeys), std::end(kKeys), key) != std::end(kKeys);
 }
 
@@ -140,7 +142,7 @@ Status compile_match(const Place &place, const TextOptions *text, Arena arena, T
 		if (!is_known(m->key))
 			return place.refuse_key(m->key, kKnownKeys);
 	if (match.size() != 1)
-		return place.refuse("A match has one of value, any, except, text, text_any, phrase and prefix.");
+		return place.refuse("A match has one of value, any, except, text, text_any, phrase, prefix and substring.");
 	return compile_keyed(place.at(*match.begin_members()), text, arena, test);
 }
 

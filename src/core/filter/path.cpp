@@ -105,6 +105,11 @@ bool operator==(const PayloadPath &a, const PayloadPath &b)
 	});
 }
 
+bool is_below(const PayloadPath &path, const PayloadPath &head)
+{
+	return head.size < path.size && PayloadPath{path.steps, head.size} == head;
+}
+
 PayloadPath join(const PayloadPath &head, const PayloadPath &tail, Arena arena)
 {
 	PathStep *steps = arena.allocate<PathStep>(head.size + tail.size);

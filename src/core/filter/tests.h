@@ -25,4 +25,8 @@ void apply_field_type(const SchemaField &field, Arena arena, Test *test);
 /* The same for is_empty and is_null, which an index of any type answers. */
 void apply_to_whole_field(Condition *condition);
 
+/* Then, for a nested field outside of nested conditions: what was about all its values together
+ * becomes a condition on some object. */
+void apply_to_some_object(const SchemaField &field, Arena arena, Condition *condition);
+
 } /* namespace vecext::filter */

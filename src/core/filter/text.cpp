@@ -14,6 +14,7 @@
 
 #include "core/embed/words.h"
 #include "core/filter/letters.h"
+#include "core/filter/text_code.h"
 #include "core/filter/text_multilingual.h"
 
 namespace vecext::filter {
@@ -108,7 +109,7 @@ private:
 	bool is_stopword(std::string_view token) const
 	{
 		/* Someone who has typed "the" may be on the way to "theory". */
-		if (options_.tokenizer == Tokenizer::kPrefix && side_ == TextSide::kQuery)
+		if (options_.tokenizer == Tokenizer::kPrefix && (side_ == TextSide::kQuery || side_ == TextSide::kQueryForms))
 			return false;
 		return std::binary_search(options_.stopwords, options_.stopwords + options_.n_stopwords, token);
 	}
@@ -146,6 +147,18 @@ template <class Separates> bool split(std::string_view text, TokenPipeline *pipe
 bool push_word(void *pipeline, std::string_view word)
 {
 	return static_cast<TokenPipeline *>(pipeline)->push(word);
+}
+
+/* A joined form unites spellings that differ in case, so it needs lower case. */
+CodeWords code_words(const TextOptions &options, TextSide side)
+{
+	return options.lowercase && side != TextSide::kQuery ? CodeWords::kPartsAndJoinedForms : CodeWords::kParts;
+}
+
+/* All prefixes of a word stand before the next word. A joined form has no neighbours. */
+TextSide phrase_side(const TextOptions &options)
+{
+	return options.tokenizer == Tokenizer::kCode ? TextSide::kQuery : TextSide::kDocument;
 }
 
 struct TokenList {
@@ -198,6 +211,8 @@ bool visit_tokens(const TextOptions &options, std::string_view text, TextSide si
 		return split(text, &pipeline, is_space);
 	case Tokenizer::kMultilingual:
 		return visit_multilingual_words(text, {push_word, &pipeline});
+	case Tokenizer::kCode:
+		return visit_code_words(text, code_words(options, side), {push_word, &pipeline});
 	default:
 		return split(text, &pipeline, [](char32_t c) { return !is_alphanumeric(c); });
 	}
@@ -228,8 +243,7 @@ Result<TokenQuery> cut_token_set(const TextOptions &options, std::string_view te
 
 Result<TokenQuery> cut_phrase(const TextOptions &options, std::string_view text, Arena arena)
 {
-	/* A phrase is cut like a document, where all prefixes of a word stand before the next word. */
-	const Result<TokenQuery> cut_query = cut(options, options.phrase_matching ? text : "", TextSide::kDocument, arena);
+	const Result<TokenQuery> cut_query = cut(options, options.phrase_matching ? text : "", phrase_side(options), arena);
 	if (!cut_query.is_ok())
 		return cut_query;
 	TokenQuery query = cut_query.value();
@@ -265,7 +279,8 @@ bool TokenSearch::add(std::string_view text)
 {
 	matched_ = 0;
 	const auto visit = kind_ == kPhrase ? advance_phrase : mark_found;
-	return query_.size && visit_tokens(*query_.options, text, TextSide::kDocument, {visit, this});
+	const TextSide side = kind_ == kPhrase && query_.size > 1 ? phrase_side(*query_.options) : TextSide::kDocument;
+	return query_.size && visit_tokens(*query_.options, text, side, {visit, this});
 }
 
 bool operator==(const TextOptions &a, const TextOptions &b)

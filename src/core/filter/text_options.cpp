@@ -20,11 +20,11 @@ Status refuse(std::string_view parameter, const char *rule)
 
 Status read_tokenizer(const JsonValue &value, Tokenizer *tokenizer)
 {
-	constexpr std::string_view kNames[] = {"word", "whitespace", "prefix", "multilingual"};
+	constexpr std::string_view kNames[] = {"word", "whitespace", "prefix", "multilingual", "code"};
 	const std::string_view name = value.kind() == JsonKind::kString ? value.text() : std::string_view();
 	const auto *found = std::find(std::begin(kNames), std::end(kNames), name);
 	if (found == std::end(kNames))
-		return refuse("tokenizer", "a tokenizer is \"word\", \"whitespace\", \"prefix\" or \"multilingual\"");
+		return refuse("tokenizer", "a tokenizer is \"word\", \"whitespace\", \"prefix\", \"multilingual\" or \"code\"");
 	*tokenizer = static_cast<Tokenizer>(found - kNames);
 	return Status::ok();
 }
@@ -137,10 +137,10 @@ private:
 	ArenaVector<std::string_view> words_;
 };
 
-/* Parameters that say where an index is kept, or what is true of any of ours. */
+/* Parameters that say nothing about tokens. */
 bool is_without_effect(std::string_view name)
 {
-	constexpr std::string_view kNames[] = {"type", "on_disk", "memory", "enable_hnsw"};
+	constexpr std::string_view kNames[] = {"type", "on_disk", "memory", "enable_hnsw", "scoring", "nested", "demanded"};
 	return std::find(std::begin(kNames), std::end(kNames), name) != std::end(kNames);
 }
 

@@ -84,8 +84,25 @@ void apply_to_whole_field(Condition *condition)
 {
 	if (condition->kind == ConditionKind::kFieldEmpty)
 		condition->kind = ConditionKind::kPathEmpty;
-	else if (condition->kind == ConditionKind::kFieldNull || condition->kind == ConditionKind::kPathNull)
+	else if (condition->kind == ConditionKind::kFieldNull)
 		condition->kind = ConditionKind::kHoldsNull;
+}
+
+void apply_to_some_object(const SchemaField &field, Arena arena, Condition *condition)
+{
+	const bool of_all_values = condition->kind == ConditionKind::kPathEmpty ||
+							   condition->kind == ConditionKind::kHoldsNull ||
+							   (condition->kind == ConditionKind::kField && condition->joins_texts);
+	if (field.nested.size == 0 || !of_all_values)
+		return;
+	auto *inner = new (arena.allocate<Condition>(1)) Condition(*condition);
+	inner->path = steps_behind(field.path, field.nested);
+	*condition = {};
+	condition->kind = ConditionKind::kNested;
+	condition->path = field.nested;
+	condition->children = inner;
+	condition->n_children = 1;
+	condition->source = inner->source;
 }
 
 } /* namespace vecext::filter */

@@ -48,6 +48,8 @@ public:
 		first_ = cutoff_;
 		cutoff_ = end_;
 	}
+	/* Leaves the hits from this bound on to the next pass. Only for the first pass, before any is added. */
+	void narrow(double bound) { cutoff_ = std::min(cutoff_, Hit{bound, 0, 0}); }
 	const Hit &cutoff() const { return cutoff_; }
 	bool covers(const Hit &hit) const { return hit < cutoff_ && !(hit < first_); }
 	void add(const Hit &hit) { hits_.push_back(hit); }

@@ -59,7 +59,7 @@ public:
 				writer.add_posting(postings[i] >> 8, static_cast<uint8_t>(postings[i]));
 			writer.end_list();
 		}
-		return writer.finish(longest_);
+		return writer.finish(longest_, similarity_);
 	}
 
 private:

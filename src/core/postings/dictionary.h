@@ -56,10 +56,11 @@ template <class Use> bool for_each_list(Source &source, const Use &use)
 template <class Found> bool find_lists(Source &source, const uint32_t *keys, uint32_t count, const Found &found)
 {
 	uint32_t i = 0;
-	const auto has_next_key = [&](const Subtree &tree) { return i < count && keys[i] < tree.end; };
-	return walk_tree(source, dictionary_tree(source.segment()), has_next_key, [&](const Subtree &leaf) {
+	uint64_t next_key = count > 0 ? keys[0] : UINT64_MAX;
+	const auto has_next_key = [&](const Subtree &tree) { return next_key < tree.end; };
+	const auto at_leaf = [&](const Subtree &leaf) {
 		return with_dictionary_page(source, leaf, [&](const DictionaryPage &page) {
-			for (const List *list = page.begin(); has_next_key(leaf); i++) {
+			for (const List *list = page.begin(); has_next_key(leaf); next_key = ++i < count ? keys[i] : UINT64_MAX) {
 				list = std::partition_point(list, page.end(), [&](const List &other) { return other.key < keys[i]; });
 				for (; list != page.end() && list->key == keys[i]; list++) {
 					if (!check_list(source, leaf, page, list))
@@ -69,7 +70,8 @@ template <class Found> bool find_lists(Source &source, const uint32_t *keys, uin
 			}
 			return true;
 		});
-	});
+	};
+	return walk_tree(source, dictionary_tree(source.segment()), has_next_key, at_leaf, next_key);
 }
 
 } /* namespace vecext::postings */

@@ -10,7 +10,6 @@
 
 namespace vecext::postings {
 
-inline constexpr uint32_t kMaxElements = 16'000;
 inline constexpr uint32_t kRegionDocuments = 65'536;
 inline constexpr uint32_t kRegionWords = kRegionDocuments / kWordBits;
 

@@ -107,7 +107,9 @@ private:
 		const auto *words = reinterpret_cast<const uint64_t *>(content + sizeof page);
 		const auto *codes = reinterpret_cast<const uint8_t *>(words + page.words);
 		const ColumnSlice slice = {words + (position_ - page.first_word), codes + offset_, codes + page.codes,
-								   std::min(end, page_end) - position_};
+								   std::min(end, page_end) - position_,
+								   page.codes == page.words * kWordBits &&
+									   offset_ == (position_ - page.first_word) * kWordBits};
 
 		const auto used = static_cast<uint32_t>(use(slice, position_ % kRegionWords) - slice.codes);
 		position_ += slice.count;

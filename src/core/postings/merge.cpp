@@ -157,7 +157,8 @@ Status check_merged_documents(uint64_t documents)
 						 documents, kMaxDocuments);
 }
 
-Result<Segment> merge_segments(Arena arena, std::span<const MergeInput> inputs, PageWriter &pages, uint64_t number)
+Result<Segment> merge_segments(Arena arena, std::span<const MergeInput> inputs, PageWriter &pages, uint64_t number,
+							   Similarity similarity)
 {
 	uint64_t documents = 0;
 	uint16_t longest = 0;
@@ -176,7 +177,7 @@ Result<Segment> merge_segments(Arena arena, std::span<const MergeInput> inputs, 
 			return status;
 	if (!merge_dictionaries(arena, cursors, static_cast<uint32_t>(inputs.size()), writer))
 		return status;
-	return writer.finish(longest);
+	return writer.finish(longest, similarity);
 }
 
 } /* namespace vecext::postings */

@@ -4,6 +4,8 @@
 #include <cmath>
 #include <limits>
 
+#include "vecext/sparse_limits.h"
+
 namespace vecext::postings {
 namespace {
 
@@ -45,7 +47,8 @@ double greatest_reach(std::span<QueryTerm> terms, Sign sign, uint32_t count)
 Scale::Scale(Similarity similarity, std::span<QueryTerm> terms, uint32_t query_length, uint32_t longest_document)
 	: similarity_(similarity)
 {
-	const uint32_t most_common = std::min(static_cast<uint32_t>(terms.size()), longest_document);
+	const uint32_t most_common =
+		std::min({static_cast<uint32_t>(terms.size()), longest_document, uint32_t{kMaxSparseElements}});
 	uint32_t roundings = most_common + 4;
 	if (similarity == Similarity::kCosine) {
 		roundings += query_length + longest_document;

@@ -27,6 +27,13 @@ struct ColumnSlice {
 	const uint64_t *words;
 	const uint8_t *codes, *codes_end;
 	uint32_t count;
+	bool is_full = false; /* the page has a code for each of its documents */
+};
+
+/* A set of places. `ranks` has, for each word with a bit, the number of bits in earlier words. */
+struct RankedMarks {
+	const uint64_t *words;
+	const uint16_t *ranks;
 };
 
 struct ScoreKernels {
@@ -45,6 +52,13 @@ struct ScoreKernels {
 	 * returns their number. Both limits are multiples of kWordBits. */
 	uint32_t (*find_scores)(const uint16_t *scores, uint32_t first, uint32_t end, uint16_t least,
 							uint16_t *places) noexcept;
+
+	/* Writes rank << 8 | code for each posting whose place is marked, and returns their number. */
+	uint32_t (*match_run)(const Run &run, RankedMarks marks, uint32_t *matches) noexcept;
+	/* The same for marks that begin at the slice's first word. It returns what add_column returns. */
+	const uint8_t *(*match_column)(const ColumnSlice &slice, RankedMarks marks, uint32_t *matches,
+								   uint32_t *count) noexcept;
+	uint32_t (*count_bits)(const uint64_t *words, uint32_t count) noexcept;
 };
 
 /* The table that belongs to kernels().set. */

@@ -96,10 +96,60 @@ uint32_t find_scores(const uint16_t *scores, uint32_t first, uint32_t end, uint1
 	return count;
 }
 
+/* The two loops keep a branch out of the first, which sees every posting. */
+inline uint32_t match_run(const Run &run, RankedMarks marks, uint32_t *matches) noexcept
+{
+	uint32_t count = 0;
+	for (uint32_t i = 0; i < run.count; i++) {
+		const uint32_t place = run.places[i];
+		matches[count] = i;
+		count += marks.words[place / kWordBits] >> place % kWordBits & 1;
+	}
+	for (uint32_t i = 0; i < count; i++) {
+		const uint32_t place = run.places[matches[i]], word = place / kWordBits;
+		const uint64_t below = (uint64_t{1} << place % kWordBits) - 1;
+		matches[i] = (marks.ranks[word] + __builtin_popcountll(marks.words[word] & below)) << 8 | run.codes[matches[i]];
+	}
+	return count;
+}
+
+inline const uint8_t *match_column(const ColumnSlice &slice, RankedMarks marks, uint32_t *matches,
+								   uint32_t *count) noexcept
+{
+	const uint8_t *codes = slice.codes;
+	uint32_t *match = matches;
+	for (uint32_t i = 0; i < slice.count && codes <= slice.codes_end; i++) {
+		prefetch_at(slice.words + i, kPrefetchBytes);
+		const uint64_t word = slice.words[i], marked = marks.words[i];
+		for (uint64_t common = word & marked; common != 0; common &= common - 1) {
+			const uint64_t below = ~common & (common - 1);
+			*match++ = (marks.ranks[i] + __builtin_popcountll(marked & below)) << 8 |
+					   codes[__builtin_popcountll(word & below)];
+		}
+		codes += __builtin_popcountll(word);
+	}
+	*count = static_cast<uint32_t>(match - matches);
+	return codes;
+}
+
+inline uint32_t count_bits(const uint64_t *words, uint32_t count) noexcept
+{
+	uint32_t bits = 0;
+	for (uint32_t i = 0; i < count; i++)
+		bits += __builtin_popcountll(words[i]);
+	return bits;
+}
+
 template <class Set> constexpr ScoreKernels score_kernels_of()
 {
-	return {apply_column<Set, Direction::kAdd>, apply_column<Set, Direction::kSubtract>, apply_run<Direction::kAdd>,
-			apply_run<Direction::kSubtract>, find_scores<Set>};
+	return {apply_column<Set, Direction::kAdd>,
+			apply_column<Set, Direction::kSubtract>,
+			apply_run<Direction::kAdd>,
+			apply_run<Direction::kSubtract>,
+			find_scores<Set>,
+			match_run,
+			match_column,
+			count_bits};
 }
 
 } /* namespace */

@@ -12,7 +12,7 @@
 #include <new>
 
 #include "core/postings/elements.h"
-#include "core/postings/pass.h"
+#include "core/postings/text_pass.h"
 
 namespace vecext::postings {
 namespace {
@@ -38,6 +38,13 @@ public:
 		has_extreme_norm_ = Elements(similarity_, query).has_extreme_norm();
 	}
 
+	void look_up_texts(const TextScoring &scoring, VectorView keys)
+	{
+		texts_ = new (arena_.allocate<TextPass>(1)) TextPass;
+		if (status_.is_ok())
+			texts_->open(arena_, queries_, scoring, keys);
+	}
+
 	uint64_t postings() const override { return postings_; }
 
 	bool may_be_nan() const override
@@ -53,6 +60,7 @@ public:
 		batch_.rewind(options.max_distance);
 		rows_.forget_copy();
 		taken_ = returned_ = 0;
+		is_first_pass_ = true;
 		enter(Phase::kNear);
 	}
 
@@ -82,6 +90,8 @@ private:
 
 	/* A second pass costs far more than this many spare hits. */
 	static constexpr double kSpareHits = 64;
+	/* The bounds of texts are tight, and a small batch has a cutoff that spares more work. */
+	static constexpr double kSpareTexts = 8;
 	static constexpr double kBatchGrowth = 16;
 	/* Beyond this many hits, it is cheaper to read the row map in order during the pass. */
 	static constexpr double kMostUnfilteredHits = 32'768;
@@ -116,13 +126,23 @@ private:
 
 	bool fill_batch()
 	{
-		if (!batch_.empty() || batch_.is_last())
-			return !batch_.empty();
-		counters_.passes++;
-		void *scores = score_space_;
-		size_t space = sizeof score_space_;
-		std::align(kCacheLine, space - kCacheLine, scores, space);
-		return run_pass(queries_, plan_pass(), static_cast<uint16_t *>(scores), marks_, batch_) && !batch_.empty();
+		for (; batch_.empty() && !batch_.is_last(); is_first_pass_ = false) {
+			counters_.passes++;
+			if (texts_ != nullptr ? !texts_->run(plan_pass(), is_first_pass_, marks_, batch_) : !score_vectors())
+				return false;
+		}
+		return !batch_.empty();
+	}
+
+	bool score_vectors()
+	{
+		constexpr size_t kBytes = kRegionDocuments * sizeof(uint16_t);
+		if (scores_ == nullptr) {
+			size_t space = kBytes + kCacheLine;
+			scores_ = arena_.allocate<uint8_t>(space);
+			std::align(kCacheLine, kBytes, scores_, space);
+		}
+		return run_pass(queries_, plan_pass(), static_cast<uint16_t *>(scores_), marks_, batch_);
 	}
 
 	/* The first pass ignores the filter, so that only the best hits are looked up. If that batch
@@ -142,7 +162,8 @@ private:
 	uint32_t batch_size(double hits) const
 	{
 		const size_t most = std::clamp<size_t>(options_.memory_limit / (4 * sizeof(Hit)), 16, size_t{1} << 22);
-		return static_cast<uint32_t>(std::min(hits + kSpareHits, static_cast<double>(most)));
+		return static_cast<uint32_t>(
+			std::min(hits + (texts_ != nullptr ? kSpareTexts : kSpareHits), static_cast<double>(most)));
 	}
 
 	bool next_of_walk(Candidate &candidate)
@@ -216,12 +237,14 @@ private:
 
 	Phase phase_ = Phase::kEnd;
 	Batch batch_;
+	bool is_first_pass_ = true;
 	uint64_t taken_ = 0, returned_ = 0; /* hits, before and after the filter */
 	uint32_t walk_segment_ = 0, walk_document_ = 0;
 
 	RowFinder rows_;
-	Marks marks_; /* no pass runs during the walk over disjoint documents, so both can use it */
-	uint16_t score_space_[kRegionDocuments + kCacheLine / sizeof(uint16_t)];
+	Marks marks_;            /* no pass runs during the walk over disjoint documents, so both can use it */
+	void *scores_ = nullptr; /* of one region of vectors */
+	TextPass *texts_ = nullptr;
 };
 
 } /* namespace */
@@ -231,6 +254,14 @@ Search *Search::open(Arena arena, PageReader &reader, std::span<const Segment> s
 {
 	auto *stream = new (arena.allocate<CandidateStream>(1)) CandidateStream(arena, similarity);
 	stream->look_up(reader, segments, query);
+	return stream;
+}
+
+Search *Search::open(Arena arena, PageReader &reader, std::span<const Segment> segments, const TextScoring &scoring,
+					 VectorView keys)
+{
+	auto *stream = static_cast<CandidateStream *>(open(arena, reader, segments, Similarity::kBm25, keys));
+	stream->look_up_texts(scoring, keys);
 	return stream;
 }
 

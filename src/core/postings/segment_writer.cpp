@@ -4,6 +4,9 @@
 #include <algorithm>
 #include <cstring>
 #include <new>
+#include <numeric>
+
+#include "core/postings/text_lengths.h"
 
 namespace vecext::postings {
 namespace {
@@ -54,7 +57,7 @@ void SegmentWriter::end_list()
 	append_to_dictionary();
 }
 
-Segment SegmentWriter::finish(uint16_t longest)
+Segment SegmentWriter::finish(uint16_t longest, Similarity similarity)
 {
 	write_run_page(kNoBlock);
 	if (dictionary_page_.count > 0)
@@ -66,6 +69,8 @@ Segment SegmentWriter::finish(uint16_t longest)
 	segment_.dictionary_height = dictionary.height;
 	segment_.row_map = write_branches(row_leaves_).block;
 	segment_.longest = longest;
+	if (similarity == Similarity::kBm25)
+		segment_.tokens = tokens_;
 	return segment_;
 }
 
@@ -77,6 +82,8 @@ void SegmentWriter::flush_region()
 		append_to_column();
 	else
 		append_runs();
+	if (list_.key < kLengthKeys)
+		tokens_ += tokens_of_codes(list_, std::accumulate(codes_, codes_ + buffered_, uint64_t{0}));
 	list_.documents += buffered_;
 	buffered_ = 0;
 }

@@ -64,7 +64,7 @@ public:
 	}
 	Block add_branches(ArenaVector<Child> &leaves) { return write_branches(leaves).block; }
 
-	Segment finish(uint16_t longest);
+	Segment finish(uint16_t longest, Similarity similarity = Similarity::kInnerProduct);
 
 private:
 	struct Root {
@@ -89,6 +89,7 @@ private:
 	PageWriter *pages_;
 	Segment segment_{};
 	ListTotals totals_;
+	uint64_t tokens_ = 0;
 	ArenaVector<Child> row_leaves_, dictionary_leaves_;
 	uint8_t row_page_[kPageBytes];
 	DictionaryPage dictionary_page_;

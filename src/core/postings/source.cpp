@@ -8,6 +8,7 @@
 
 #include "core/postings/format.h"
 #include "vecext/postings/row_map.h"
+#include "vecext/postings/text.h"
 
 namespace vecext::postings {
 
@@ -15,7 +16,7 @@ bool Source::check_counts()
 {
 	if (segment_.documents > kMaxDocuments || row_map_pages(segment_) > segment_.pages)
 		return corrupt("the number of documents is too large");
-	if (segment_.longest > kMaxElements || (segment_.longest == 0 && segment_.terms != 0))
+	if (segment_.longest > kMaxTextElements || (segment_.longest == 0 && segment_.terms != 0))
 		return corrupt("the length of the longest document is out of range");
 	if (segment_.dictionary_height > kMaxTreeHeight)
 		return corrupt("the dictionary is too high");

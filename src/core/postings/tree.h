@@ -1,6 +1,7 @@
 /* tree.h: walks the static trees above the dictionary and the row map. */
 #pragma once
 
+#include <algorithm>
 #include <cstdint>
 #include <cstring>
 
@@ -68,10 +69,22 @@ inline bool copy_branch(Source &source, const Subtree &tree, BranchPage &copy)
 	});
 }
 
+/* The last child from `first` on that begins at or before the key; else `first`. */
+inline uint32_t child_for(const BranchPage &branch, uint32_t first, uint64_t key)
+{
+	if (first + 1 >= branch.count || branch.entries[first + 1].first > key)
+		return first;
+	const auto begins_before = [key](const Child &child) { return child.first <= key; };
+	return static_cast<uint32_t>(std::partition_point(branch.begin() + first + 1, branch.end(), begins_before) -
+								 branch.begin() - 1);
+}
+
 /* Calls at_leaf(subtree) in the order of keys. Skips each subtree for which enter(subtree) is
- * false. It holds no page during either call. */
+ * false. It holds no page during either call. `next_key` may name a key before which nothing is
+ * wanted, and at_leaf may raise it. */
 template <class Enter, class AtLeaf>
-bool walk_tree(Source &source, const Subtree &tree, const Enter &enter, const AtLeaf &at_leaf)
+bool walk_tree(Source &source, const Subtree &tree, const Enter &enter, const AtLeaf &at_leaf,
+			   const uint64_t &next_key = 0)
 {
 	if (tree.first == tree.end || !enter(tree))
 		return true;
@@ -81,12 +94,12 @@ bool walk_tree(Source &source, const Subtree &tree, const Enter &enter, const At
 	branch.count = 0;
 	if (!copy_branch(source, tree, branch))
 		return false;
-	for (uint32_t i = 0; i < branch.count; i++) {
+	for (uint32_t i = 0; (i = child_for(branch, i, next_key)) < branch.count; i++) {
 		const Subtree child = {branch.entries[i].block, tree.height - 1, branch.entries[i].first,
 							   i + 1 < branch.count ? branch.entries[i + 1].first : tree.end};
 		if (child.first >= child.end || child.end > tree.end)
 			return source.corrupt(tree.block, "the keys of a branch are out of order");
-		if (!walk_tree(source, child, enter, at_leaf))
+		if (child.height == 0 ? enter(child) && !at_leaf(child) : !walk_tree(source, child, enter, at_leaf, next_key))
 			return false;
 	}
 	return true;

@@ -13,6 +13,7 @@
 #include "core/postings/elements.h"
 #include "core/postings/list_cursor.h"
 #include "core/postings/segment_writer.h"
+#include "core/postings/text_lengths.h"
 
 namespace vecext::postings {
 namespace {
@@ -37,9 +38,13 @@ public:
 	{
 		const uint64_t id = list.id();
 		lists_.push_back({id, list.greatest});
-		return for_each_posting(source, list,
-								[&](uint32_t document, uint8_t code) { sums_[document] += hash_posting(id, code); });
+		return for_each_posting(source, list, [&](uint32_t document, uint8_t code) {
+			sums_[document] += hash_posting(id, code);
+			tokens_ += list.key < kLengthKeys ? tokens_of_codes(list, code) : 0;
+		});
 	}
+
+	uint64_t tokens() const { return tokens_; }
 
 	uint16_t length(uint32_t document) const { return static_cast<uint16_t>(sums_[document]); }
 
@@ -66,10 +71,11 @@ private:
 
 	uint64_t *sums_;
 	uint32_t documents_;
+	uint64_t tokens_ = 0;
 	ArenaVector<Known> lists_;
 };
 
-bool verify_lists(Source &source, PostingSums &sums)
+bool verify_lists(Source &source, Similarity similarity, PostingSums &sums)
 {
 	Segment found{};
 	ListTotals totals;
@@ -82,7 +88,9 @@ bool verify_lists(Source &source, PostingSums &sums)
 	const Segment &segment = source.segment();
 	if (found.terms != segment.terms || found.columns != segment.columns)
 		return source.corrupt("the number of terms or columns is wrong");
-	if (found.postings != segment.postings || found.squares != segment.squares)
+	const bool sum_matches =
+		similarity == Similarity::kBm25 ? sums.tokens() == segment.tokens : found.squares == segment.squares;
+	if (found.postings != segment.postings || !sum_matches)
 		return source.corrupt("the number of postings is wrong");
 	return found.has_extreme_norms == segment.has_extreme_norms ||
 		   source.corrupt("the flag for extreme norms is wrong");
@@ -115,7 +123,7 @@ struct PageCounter final : PageVisitor {
 
 } /* namespace */
 
-Result<const Digest *> verify_segment(Arena arena, PageReader &reader, const Segment &segment)
+Result<const Digest *> verify_segment(Arena arena, PageReader &reader, const Segment &segment, Similarity similarity)
 {
 	PageCounter counter;
 	Status status = visit_pages(reader, segment, counter);
@@ -127,7 +135,7 @@ Result<const Digest *> verify_segment(Arena arena, PageReader &reader, const Seg
 		return status;
 
 	auto *sums = new (arena.allocate<PostingSums>(1)) PostingSums(arena, segment.documents);
-	if (!verify_lists(source, *sums) || !verify_rows(source, *sums))
+	if (!verify_lists(source, similarity, *sums) || !verify_rows(source, *sums))
 		return status;
 	return sums;
 }

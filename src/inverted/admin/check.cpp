@@ -1,10 +1,11 @@
 /*
  * check.cpp: inverted_check(index, heap), which returns the faults of an index as rows.
  *
- * With `heap` it also compares the index with the table. Each visible row must be there once, with
- * its value. No row may point to a free line pointer, because it would come back as another row.
+ * With `heap` it also compares the index with the table. Each visible row must have exactly the
+ * entries of its value. No row may point to a free line pointer, because it would come back as another row.
  */
 #include <algorithm>
+#include <tuple>
 
 #include "inverted/access_method.h"
 
@@ -19,6 +20,7 @@ extern "C" {
 }
 
 #include "inverted/admin/inventory.h"
+#include "inverted/pages/index_entries.h"
 #include "pages/inspect.h"
 
 namespace vecext::inverted {
@@ -35,7 +37,7 @@ Inventory &sorted_inventory(Relation index)
 	Inventory &found = *take_inventory(index, InventoryScope::kFaultsAndRows);
 	std::sort(found.rows.begin(), found.rows.end(), [](const ListedRow &a, const ListedRow &b) {
 		CHECK_FOR_INTERRUPTS();
-		return listed_address(a) < listed_address(b);
+		return std::tuple(listed_address(a), a.block, a.slot) < std::tuple(listed_address(b), b.block, b.slot);
 	});
 	return found;
 }
@@ -50,19 +52,38 @@ void report_row(Inventory &found, const ListedRow &row, const char *fault)
 	found.report(row.block, row.slot, "row (%u,%u) %s", row.entry.block, row.entry.row().offset, fault);
 }
 
+/* Marks the entries that have one of the values. Entries mostly come in the order of the values, so each
+ * search begins where the last one ended. */
+void pair_with_values(const Inventory &found, std::span<ListedRow> entries, std::span<const IndexedValue> values)
+{
+	size_t next = 0;
+	for (const IndexedValue &value : values)
+		for (size_t tried = 0; tried < entries.size(); tried++) {
+			CHECK_FOR_INTERRUPTS();
+			ListedRow &row = entries[next++ % entries.size()];
+			if (!row.is_paired && found.has_value(row, value)) {
+				row.is_paired = true;
+				break;
+			}
+		}
+}
+
 /* The row was committed before the index was read. Earlier rows at its address were removed before
  * that, and later ones cannot exist yet. So concurrent work causes no false finding here. */
-void compare_visible_row(Inventory &found, postings::Row address, const IndexedValue &value)
+void compare_visible_row(Inventory &found, postings::Row address, std::span<const IndexedValue> values)
 {
 	const std::span<ListedRow> entries = entries_of(found, address);
 	if (entries.empty() && found.is_complete)
 		found.report(InvalidBlockNumber, -1, "row (%u,%u) of the table is not in the index", address.block,
 					 address.offset);
+	if (!entries.empty() && entries.size() < values.size() && found.is_complete)
+		report_row(found, entries[0], "has more texts in the table");
+	pair_with_values(found, entries, values);
 	for (ListedRow &row : entries) {
 		row.is_visible = true;
-		if (entries.size() > 1)
+		if (entries.size() > values.size())
 			report_row(found, row, "is in the index more than once");
-		if (!found.has_value(row, value))
+		if (!row.is_paired && !(values.size() == 1 && found.has_value(row, values[0])))
 			report_row(found, row, "has another value in the table");
 		/* Marks on a standby are the primary's, and say nothing about what is visible here. */
 		if (row.entry.is_killed() && !TransactionStartedDuringRecovery())
@@ -72,21 +93,23 @@ void compare_visible_row(Inventory &found, postings::Row address, const IndexedV
 
 struct TableComparison {
 	Inventory &found;
+	EntryMaker maker;
 	MemoryContext row_context;
 };
 
-void on_visible_row(Relation index, ItemPointer tid, Datum *values, bool *isnull, bool, void *state)
+void on_visible_row(Relation, ItemPointer tid, Datum *values, bool *isnull, bool, void *state)
 {
 	const auto &comparison = *static_cast<TableComparison *>(state);
 	MemoryContext caller = MemoryContextSwitchTo(comparison.row_context);
-	compare_visible_row(comparison.found, row_of(*tid), indexed_value(opclass_traits(index), values[0], isnull[0]));
+	const ArenaVector<IndexedValue> entries = comparison.maker.entries_of(values[0], isnull[0]);
+	compare_visible_row(comparison.found, row_of(*tid), {entries.begin(), entries.end()});
 	MemoryContextSwitchTo(caller);
 	MemoryContextReset(comparison.row_context);
 }
 
 void compare_visible_rows(Relation heap, Relation index, Snapshot snapshot, Inventory &found)
 {
-	TableComparison comparison = {found,
+	TableComparison comparison = {found, EntryMaker(index),
 								  AllocSetContextCreate(found.context, "inverted check row", ALLOCSET_DEFAULT_SIZES)};
 	IndexInfo *index_info = BuildIndexInfo(index);
 	index_info->ii_Concurrent = true; /* the scan is by an MVCC snapshot */

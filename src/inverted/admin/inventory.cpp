@@ -50,10 +50,11 @@ struct SegmentProof {
 	uint64 identity(uint32 document) const { return digest != nullptr ? document : hashes[document]; }
 };
 
-Result<SegmentProof> verify_either_kind(Arena arena, SegmentReader &reader, const Segment &segment)
+Result<SegmentProof> verify_either_kind(Arena arena, SegmentReader &reader, const Segment &segment,
+										postings::Similarity similarity)
 {
-	if (reader.kind() == ValueKind::kSparse) {
-		const auto digest = postings::verify_segment(arena, reader, segment);
+	if (reader.kind() != ValueKind::kMultivector) {
+		const auto digest = postings::verify_segment(arena, reader, segment, similarity);
 		return digest.is_ok() ? Result(SegmentProof{digest.value(), nullptr}) : digest.status();
 	}
 	const auto hashes = multivector::verify_segment(arena, reader, segment);
@@ -113,7 +114,8 @@ struct IndexWalk {
 
 	void check_segment(SegmentReader &reader, const Segment &segment)
 	{
-		const Result<SegmentProof> proof = verify_either_kind(pg::context_arena(found.context), reader, segment);
+		const Result<SegmentProof> proof =
+			verify_either_kind(pg::context_arena(found.context), reader, segment, found.meta.similarity);
 		uint32 removed = 0;
 		const auto list_page = [&](const RowMapPage &page) {
 			for (uint32 slot = 0; slot < page.count; slot++) {

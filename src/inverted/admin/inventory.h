@@ -22,6 +22,7 @@ struct ListedRow {
 	BlockNumber block;
 	uint16 slot; /* in a row map, or the byte on a pending page */
 	bool is_visible;
+	bool is_paired = false; /* with a value of the table */
 };
 
 /* The index as one copy of the metapage describes it. */

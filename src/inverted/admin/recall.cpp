@@ -7,6 +7,7 @@
 #include "pages/recall.h"
 
 #include "inverted/access_method.h"
+#include "inverted/pages/options.h"
 #include "inverted/search/scan.h"
 
 VECEXT_FUNCTION(inverted_recall)
@@ -17,6 +18,10 @@ VECEXT_FUNCTION(inverted_recall)
 	const int sample = PG_GETARG_INT32(1), k = PG_GETARG_INT32(2);
 	pages::check_recall_arguments(sample, k);
 	const auto inspected = pages::open_inspected(PG_GETARG_OID(0), AccessShareLock, inverted::kMethod);
+	if (inverted::is_text(inverted::opclass_traits(inspected.index).kind))
+		ereport(ERROR, (errcode(ERRCODE_WRONG_OBJECT_TYPE),
+						errmsg("\"%s\" is an index of texts", RelationGetRelationName(inspected.index)),
+						errdetail("Its searches are exact, and its rows cannot serve as queries.")));
 	if (!PG_ARGISNULL(3))
 		pages::set_for_call("inverted.candidates", psprintf("%d", PG_GETARG_INT32(3)));
 	const double recall = pages::measure_recall(inspected, sample, k, {nullptr, nullptr, inverted::expect_rows});

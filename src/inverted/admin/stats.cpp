@@ -38,13 +38,20 @@ double centroid_cosine(const MetaPage &meta)
 	return rows > 0 ? sum / rows : NAN;
 }
 
+const char *metric_of(const MetaPage &meta)
+{
+	if (is_text(meta.kind()))
+		return "bm25";
+	return meta.similarity == postings::Similarity::kCosine ? "cosine" : "inner_product";
+}
+
 Datum describe_index(Relation index, TupleDesc descriptor)
 {
 	const PageCounts counts = count_pages(index);
 	const MetaPage meta = read_meta(index);
 	Datum values[] = {
 		Int32GetDatum(meta.version),
-		CStringGetTextDatum(meta.similarity == postings::Similarity::kCosine ? "cosine" : "inner_product"),
+		CStringGetTextDatum(metric_of(meta)),
 		Int32GetDatum(meta.segments.count),
 		sum_over_segments(meta, &Segment::documents),
 		sum_over_segments(meta, &Segment::dead),

@@ -33,7 +33,7 @@ inline IndexedValue indexed_value(Datum datum, bool is_null)
 			types::dimensions_of(vector)};
 }
 
-/* Of either kind. Codes lie in the current memory context. */
+/* Of either kind of vector, or NULL of any kind. Codes lie in the current memory context. */
 inline IndexedValue indexed_value(OpclassTraits traits, Datum datum, bool is_null)
 {
 	if (is_null || traits.kind == ValueKind::kSparse)

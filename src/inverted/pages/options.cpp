@@ -23,6 +23,23 @@ struct InvertedOptions {
 
 relopt_kind inverted_kind;
 
+struct TextClassOptions {
+	int32 vl_len_;
+	int parameters; /* the offset of a string, or 0 */
+};
+
+std::string_view parameters_in(const bytea *options)
+{
+	const int offset = options != nullptr ? reinterpret_cast<const TextClassOptions *>(options)->parameters : 0;
+	return types::utf8_of(pstrdup(offset != 0 ? reinterpret_cast<const char *>(options) + offset : "{}"));
+}
+
+void check_text_parameters(const char *parameters)
+{
+	if (parameters != nullptr)
+		types::token_options(types::utf8_of(parameters));
+}
+
 Datum tell_traits(FunctionCallInfo fcinfo, ValueKind kind, postings::Similarity similarity)
 {
 	*reinterpret_cast<OpclassTraits *>(PG_GETARG_POINTER(0)) = {kind, similarity};
@@ -73,6 +90,35 @@ OpclassTraits opclass_traits(const IndexOptInfo *index)
 	const Oid type = index->opcintype[0];
 	OidFunctionCall1(get_opfamily_proc(index->opfamily[0], type, type, kTraitsProc), PointerGetDatum(&traits));
 	return traits;
+}
+
+std::string_view text_parameters(Relation index)
+{
+	return parameters_in(RelationGetIndexAttOptions(index, false)[0]);
+}
+
+std::string_view text_parameters(const IndexOptInfo *index)
+{
+	return parameters_in(index->opclassoptions != nullptr ? index->opclassoptions[0] : nullptr);
+}
+
+VECEXT_FUNCTION(inverted_text_options)
+{
+	auto *options = reinterpret_cast<local_relopts *>(PG_GETARG_POINTER(0));
+	init_local_reloptions(options, sizeof(TextClassOptions));
+	add_local_string_reloption(options, "parameters", "How texts are cut into tokens, as a JSON object", nullptr,
+							   check_text_parameters, nullptr, offsetof(TextClassOptions, parameters));
+	PG_RETURN_VOID();
+}
+
+VECEXT_FUNCTION(inverted_text_traits)
+{
+	return tell_traits(fcinfo, ValueKind::kText, postings::Similarity::kBm25);
+}
+
+VECEXT_FUNCTION(inverted_text_array_traits)
+{
+	return tell_traits(fcinfo, ValueKind::kTextArray, postings::Similarity::kBm25);
 }
 
 VECEXT_FUNCTION(inverted_sparsevec_ip_traits)

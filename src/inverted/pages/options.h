@@ -4,13 +4,18 @@
  */
 #pragma once
 
+#include <string_view>
+
 #include "inverted/pages/pages.h"
+#include "types/textquery.h"
 
 namespace vecext::inverted {
 
 constexpr int kDistanceStrategy = 1;
 /* This support function takes an OpclassTraits by pointer and sets it. */
 constexpr int kTraitsProc = 1;
+/* This one declares the options of a class, if it has any. */
+constexpr int kOptionsProc = 2;
 
 struct OpclassTraits {
 	ValueKind kind;
@@ -32,6 +37,15 @@ uint64 option_pending_limit(Relation index);
 /* Neither reads a page. */
 OpclassTraits opclass_traits(Relation index);
 OpclassTraits opclass_traits(const IndexOptInfo *index);
+
+/* Of an index of texts: the JSON of its tokenizer, in UTF-8. It lies in the current memory context. */
+std::string_view text_parameters(Relation index);
+std::string_view text_parameters(const IndexOptInfo *index);
+
+inline types::TextForm text_form(ValueKind kind)
+{
+	return kind == ValueKind::kTextArray ? types::TextForm::kArray : types::TextForm::kText;
+}
 
 inline OpclassTraits traits_of(const MetaPage &meta)
 {

@@ -27,12 +27,19 @@ bool has_killed_rows(Relation, Page page)
 	return false;
 }
 
+bool has_known_features(const MetaPage &meta)
+{
+	const ValueKind kind = meta.kind();
+	return meta.feature_flags == static_cast<uint32>(kind) &&
+		   (kind == ValueKind::kSparse || kind == ValueKind::kMultivector || is_text(kind));
+}
+
 void check_meta_page(Relation index, Page page)
 {
 	const MetaPage &meta = *content_of<MetaPage>(page);
 	if (!has_stamp(page, kMetaPage, 0) || meta.magic != kMetaMagic)
 		raise_if_damaged(index, Status::error(ErrorKind::kCorruption, "block 0 is not a metapage"));
-	if (meta.version != kFormatVersion || (meta.feature_flags & ~kMultivectorFlag) != 0)
+	if (meta.version != kFormatVersion || !has_known_features(meta))
 		ereport(
 			ERROR,
 			(errcode(ERRCODE_FEATURE_NOT_SUPPORTED),

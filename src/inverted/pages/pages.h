@@ -19,10 +19,14 @@ constexpr uint32 kMetaMagic = 0x56454e49; /* "VENI" */
 constexpr uint32 kFormatVersion = 1;
 constexpr uint16 kPageId = 0xe4d6; /* the last bytes of every page, for pg_filedump and the like */
 constexpr uint32 kMaxSegments = 32;
-/* A feature flag: the index holds multivectors instead of sparse vectors. */
-constexpr uint32 kMultivectorFlag = 1;
 
-enum class ValueKind : uint8 { kSparse, kMultivector };
+/* What an index holds. The number is the metapage's feature flags, so older libraries refuse newer kinds. */
+enum class ValueKind : uint8 { kSparse = 0, kMultivector = 1, kText = 2, kTextArray = 6 };
+
+inline bool is_text(ValueKind kind)
+{
+	return kind == ValueKind::kText || kind == ValueKind::kTextArray;
+}
 
 using postings::PageKind;
 using postings::Segment;
@@ -92,7 +96,7 @@ struct SegmentList {
 /* A flush turns pending rows into a segment. A compaction merges segments only. */
 enum MergeKind { kFlush, kCompaction, kMergeKinds };
 
-constexpr int64 kNoDimensions = 0, kMixedDimensions = -1;
+constexpr int64 kNoDimensions = 0, kMixedDimensions = -1, kTextDimensions = 1;
 
 /* In any copy of the metapage, each row is either pending or in exactly one of `segments`. */
 struct MetaPage {
@@ -112,10 +116,7 @@ struct MetaPage {
 	SegmentList segments;        /* in the order in which they were finished */
 	SegmentList retired;         /* replaced by the last merge; kept for the scans that are under way */
 
-	ValueKind kind() const
-	{
-		return (feature_flags & kMultivectorFlag) != 0 ? ValueKind::kMultivector : ValueKind::kSparse;
-	}
+	ValueKind kind() const { return static_cast<ValueKind>(feature_flags); }
 };
 static_assert(sizeof(MetaPage) == 4224);
 

@@ -11,6 +11,11 @@ namespace vecext::inverted {
 
 namespace {
 
+uint32 most_elements(ValueKind kind)
+{
+	return is_text(kind) ? postings::kMaxTextElements : kMaxSparseElements;
+}
+
 Status check_pending_page(Page page, const PendingPlace &place)
 {
 	if (!has_stamp(page, kPendingPage, place.number))
@@ -38,7 +43,7 @@ bool PendingReader::next(PendingRow *row)
 		row->place = at_;
 		at_.offset += piece->bytes();
 		*static_cast<ValueContent *>(row) = {};
-		if (kind_ == ValueKind::kSparse ? assemble(*piece, &row->vector) : assemble(*piece, row)) {
+		if (kind_ != ValueKind::kMultivector ? assemble(*piece, &row->vector) : assemble(*piece, row)) {
 			row->entry = postings::read_row(piece->row, 0);
 			return true;
 		}
@@ -80,8 +85,8 @@ const PendingPiece *PendingReader::next_piece()
 
 bool PendingReader::is_valid_piece(const PendingPiece &piece) const
 {
-	if (kind_ == ValueKind::kSparse)
-		return piece.total <= kMaxSparseElements && piece.first + piece.count <= piece.total &&
+	if (kind_ != ValueKind::kMultivector)
+		return piece.total <= most_elements(kind_) && piece.first + piece.count <= piece.total &&
 			   (piece.first == 0 || piece.first == assembled_);
 	if (piece.count == 0)
 		return piece.total == 0;
@@ -104,8 +109,8 @@ bool PendingReader::assemble(const PendingPiece &piece, postings::VectorView *ve
 		return true;
 	}
 	if (keys_ == nullptr) {
-		keys_ = static_cast<uint32 *>(MemoryContextAlloc(context_, kMaxSparseElements * sizeof(uint32)));
-		values_ = static_cast<float *>(MemoryContextAlloc(context_, kMaxSparseElements * sizeof(float)));
+		keys_ = static_cast<uint32 *>(MemoryContextAlloc(context_, most_elements(kind_) * sizeof(uint32)));
+		values_ = static_cast<float *>(MemoryContextAlloc(context_, most_elements(kind_) * sizeof(float)));
 	}
 	memcpy(keys_ + piece.first, keys, piece.count * sizeof(uint32));
 	memcpy(values_ + piece.first, values, piece.count * sizeof(float));

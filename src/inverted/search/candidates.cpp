@@ -3,6 +3,7 @@
  */
 #include <algorithm>
 #include <new>
+#include <utility>
 
 #include "inverted/search/candidates.h"
 
@@ -23,6 +24,14 @@ static_assert(std::is_trivially_destructible_v<CandidateStream>);
 
 constexpr auto kHasGreaterBound = [](const Candidate &a, const Candidate &b) { return b.bound < a.bound; };
 
+HTAB *create_address_set(MemoryContext context)
+{
+	HASHCTL control = {};
+	control.keysize = control.entrysize = sizeof(uint64);
+	control.hcxt = context;
+	return hash_create("rows taken", 64, &control, HASH_ELEM | HASH_BLOBS | HASH_CONTEXT);
+}
+
 } /* namespace */
 
 void kill_candidate(Relation index, const Candidate &candidate)
@@ -35,7 +44,7 @@ void kill_candidate(Relation index, const Candidate &candidate)
 		kill_segment_row(index, candidate.number, candidate.block, candidate.position);
 }
 
-CandidateStream *CandidateStream::open(Relation index, Snapshot snapshot, const IndexedValue &query)
+CandidateStream *CandidateStream::open(Relation index, Snapshot snapshot, NullableDatum query)
 {
 	check_search_snapshot(snapshot);
 	auto *stream = new (palloc(sizeof(CandidateStream))) CandidateStream(index, snapshot, query);
@@ -44,9 +53,9 @@ CandidateStream *CandidateStream::open(Relation index, Snapshot snapshot, const 
 }
 
 /* The snapshot sees no row that comes later, so has_bounds_ outlasts restarts. */
-CandidateStream::CandidateStream(Relation index, Snapshot snapshot, const IndexedValue &query)
-	: index_(index), snapshot_(snapshot), query_(query), terms_(query.vector), meta_(read_meta(index)),
-	  has_bounds_(query.is_null() || meta_.dimensions == kNoDimensions || meta_.dimensions == query.dimensions)
+CandidateStream::CandidateStream(Relation index, Snapshot snapshot, NullableDatum query)
+	: index_(index), snapshot_(snapshot), query_(index, query), meta_(read_meta(index)),
+	  has_bounds_(query_.has_bounds(meta_))
 {
 	context_ = AllocSetContextCreate(CurrentMemoryContext, "inverted search", ALLOCSET_DEFAULT_SIZES);
 	taken_.init(pg::context_arena(CurrentMemoryContext), 64);
@@ -59,7 +68,7 @@ Status CandidateStream::open_segments()
 	const Arena arena = pg::context_arena(context_);
 	auto *reader = new (arena.allocate<SegmentReader>(1)) SegmentReader(index_, meta_);
 	pending_.init(arena, 0);
-	search_ = postings::Search::open(arena, *reader, meta_.segments.all(), meta_.similarity, query_.vector);
+	search_ = query_.open_search(arena, *reader, meta_.segments.all());
 	return search_->status();
 }
 
@@ -70,6 +79,10 @@ void CandidateStream::start(const postings::SearchOptions &options)
 	options_.memory_limit = std::max(options.memory_limit, Size{1024} * work_mem);
 	taken_.clear();
 	taken_before_ = 0;
+	if (query_.repeats_rows()) {
+		hash_destroy(std::exchange(taken_set_, nullptr));
+		taken_set_ = create_address_set(GetMemoryChunkContext(this));
+	}
 	recover(start_sources());
 }
 
@@ -114,13 +127,13 @@ Status CandidateStream::score_pending()
 void CandidateStream::add_pending(const PendingRow &row)
 {
 	const bool is_null = row.entry.is_null() || query_.is_null();
-	const Comparison comparison = is_null ? Comparison{} : compare(row.vector);
+	const Comparison comparison = is_null ? Comparison{} : query_.estimate(row.vector);
 	if (options_.only_common && !comparison.overlaps)
 		return;
 	pending_null_ |= is_null;
 	pending_nan_ |= std::isnan(comparison.distance);
-	const bool is_exact = is_null || has_bounds_;
-	const Distance bound = is_exact ? Distance{comparison.distance, is_null} : kLeastDistance;
+	const bool is_exact = is_null || (has_bounds_ && query_.is_estimate_exact());
+	const Distance bound = is_null || has_bounds_ ? Distance{comparison.distance, is_null} : kLeastDistance;
 	if (options_.max_distance == kInfinity || !(Distance{options_.max_distance} < bound))
 		pending_.push_back(
 			{bound, row.entry.row(), is_exact, true, row.place.number, row.place.block, row.place.offset});
@@ -134,7 +147,7 @@ const Status &CandidateStream::read_document()
 		return search_->status();
 	}
 	const bool is_null = found.overlap == postings::Overlap::kNull || query_.is_null();
-	const bool is_nan = has_bounds_ && query_.vector.count == 0 && meta_.similarity == postings::Similarity::kCosine;
+	const bool is_nan = has_bounds_ && query_.is_empty() && meta_.similarity == postings::Similarity::kCosine;
 	if (is_nan)
 		found.bound = std::numeric_limits<double>::quiet_NaN();
 	const Distance bound = is_null || has_bounds_ ? Distance{found.bound, is_null} : kLeastDistance;
@@ -164,6 +177,19 @@ bool CandidateStream::pending_is_next() const
 
 const Candidate *CandidateStream::peek()
 {
+	for (;; take_entry()) {
+		CHECK_FOR_INTERRUPTS();
+		const Candidate *next = peek_entry();
+		if (next == nullptr || taken_set_ == nullptr)
+			return next;
+		const uint64 address = address_of(next->row);
+		if (hash_search(taken_set_, &address, HASH_FIND, nullptr) == nullptr)
+			return next;
+	}
+}
+
+const Candidate *CandidateStream::peek_entry()
+{
 	if (state_ == Document::kUnread)
 		recover(read_document());
 	pg::check_snapshot_age(index_, kMetaBlock, snapshot_);
@@ -174,6 +200,15 @@ const Candidate *CandidateStream::peek()
 
 Candidate CandidateStream::take()
 {
+	const Candidate candidate = take_entry();
+	taken_.push_back(address_of(candidate.row));
+	if (taken_set_ != nullptr)
+		hash_search(taken_set_, &taken_.back(), HASH_ENTER, nullptr);
+	return candidate;
+}
+
+Candidate CandidateStream::take_entry()
+{
 	Assert(state_ != Document::kUnread);
 	Candidate candidate = document_;
 	if (pending_is_next()) {
@@ -183,7 +218,6 @@ Candidate CandidateStream::take()
 	} else {
 		state_ = Document::kUnread;
 	}
-	taken_.push_back(address_of(candidate.row));
 	return candidate;
 }
 
@@ -199,6 +233,19 @@ bool CandidateStream::may_have_nan() const
 	const bool empties_count = meta_.similarity == postings::Similarity::kCosine && !options_.only_common;
 	return pending_nan_ || search_->may_be_nan() ||
 		   (empties_count && std::ranges::any_of(meta_.segments.all(), has_empties));
+}
+
+double CandidateStream::measuring_cost() const
+{
+	constexpr double kVector = 700, kToken = 100;
+	if (!is_text(meta_.kind()))
+		return kVector;
+	double tokens = 0, texts = 1;
+	for (const Segment &segment : meta_.segments.all()) {
+		tokens += static_cast<double>(segment.tokens);
+		texts += segment.documents;
+	}
+	return kVector + kToken * tokens / texts;
 }
 
 StreamCounters CandidateStream::counters() const

@@ -1,8 +1,9 @@
 /*
  * candidates.h: the rows of an inverted index, ordered by a lower bound of their distance to a query.
  *
- * The stream merges the pending rows, whose distances are exact, with the documents of the segments.
- * It returns each row once and does not look at the table. nearest_rows.h makes the exact order of it.
+ * The stream merges the pending rows with the documents of the segments.
+ * It returns each row once, with the bound of its best entry, and does
+ * not look at the table. nearest_rows.h makes the exact order of it.
  *
  * It holds no lock and no pin between calls, so merges may replace what it reads. It then starts
  * again from the new metapage and skips the rows that it has returned. That takes 8 bytes for each.
@@ -10,10 +11,12 @@
 #pragma once
 
 #include "inverted/pages/pending.h"
-#include "inverted/pages/segment_reader.h"
 #include "inverted/search/distance.h"
-#include "inverted/search/query_terms.h"
-#include "vecext/postings/search.h"
+#include "inverted/search/search_query.h"
+
+extern "C" {
+#include "utils/hsearch.h"
+}
 
 namespace vecext::inverted {
 
@@ -40,12 +43,15 @@ class CandidateStream {
 public:
 	/* Looks up the query's terms. The stream lives in the current memory context. The query must
 	 * live as long, and may be NULL. Raises an error unless the snapshot is an MVCC one. */
-	static CandidateStream *open(Relation index, Snapshot snapshot, const IndexedValue &query);
+	static CandidateStream *open(Relation index, Snapshot snapshot, NullableDatum query);
 
-	/* False if rows may have other dimensions than the query. All bounds are then the least. */
+	/* See SearchQuery::has_bounds(). If it is false, all bounds are then the least. */
 	bool has_bounds() const { return has_bounds_; }
 	/* How many postings one pass reads. */
 	uint64 postings() const { return search_->postings(); }
+
+	/* Roughly the nanoseconds that measuring a row takes. */
+	double measuring_cost() const;
 
 	/* Scores the pending rows. Calling it again rewinds the stream. The stream sets
 	 * include_killed and memory_limit itself. */
@@ -58,13 +64,12 @@ public:
 	const Candidate *peek();
 	Candidate take();
 
-	/* The query must not be NULL, and the vector must have its dimensions. */
-	Comparison compare(postings::VectorView vector) const { return terms_.compare(vector, meta_.similarity); }
+	const SearchQuery &query() const { return query_; }
 	postings::Similarity similarity() const { return meta_.similarity; }
 	StreamCounters counters() const;
 
 private:
-	CandidateStream(Relation index, Snapshot snapshot, const IndexedValue &query);
+	CandidateStream(Relation index, Snapshot snapshot, NullableDatum query);
 
 	Status open_segments();
 	Status start_sources();
@@ -74,18 +79,20 @@ private:
 	void recover(const Status &status);
 	bool accepts(postings::Row row) const;
 	bool pending_is_next() const;
+	const Candidate *peek_entry();
+	Candidate take_entry();
 
 	Relation index_;
 	Snapshot snapshot_;
-	IndexedValue query_;
-	QueryTerms terms_;
+	SearchQuery query_;
 	MetaPage meta_;
 	bool has_bounds_;
 	postings::SearchOptions options_;
 	StreamCounters counters_ = {}; /* without the passes of search_ */
 
 	ArenaVector<uint64> taken_;
-	uint32 taken_before_ = 0; /* the last restart; these are sorted */
+	HTAB *taken_set_ = nullptr; /* the same addresses, if the query repeats_rows() */
+	uint32 taken_before_ = 0;   /* the last restart; these are sorted */
 
 	/* The rest belongs to one copy of the metapage, and lies in context_. */
 	MemoryContext context_;

@@ -18,7 +18,6 @@ extern "C" {
 
 #include "inverted/pages/options.h"
 #include "inverted/search/cost.h"
-#include "inverted/search/frequencies.h"
 
 namespace vecext::inverted {
 
@@ -38,13 +37,15 @@ struct CorpusPart {
 	ereport(ERROR, (errcode(ERRCODE_WRONG_OBJECT_TYPE), errmsg("\"%s\" is not an inverted index", name)));
 }
 
-void check_countable(Relation index)
+void check_countable(Relation index, CorpusKind kind)
 {
 	if (index->rd_indam->amcostestimate != inverted_cost_estimate)
 		raise_not_inverted(RelationGetRelid(index));
-	if (opclass_traits(index).kind != ValueKind::kSparse)
+	const ValueKind held = opclass_traits(index).kind;
+	if (kind == CorpusKind::kTexts ? !is_text(held) : held != ValueKind::kSparse)
 		ereport(ERROR, (errcode(ERRCODE_WRONG_OBJECT_TYPE),
-						errmsg("\"%s\" is not an index of sparse vectors", RelationGetRelationName(index))));
+						errmsg("\"%s\" is not an index of %s", RelationGetRelationName(index),
+							   kind == CorpusKind::kTexts ? "texts" : "sparse vectors")));
 	if (RELATION_IS_OTHER_TEMP(index))
 		ereport(ERROR,
 				(errcode(ERRCODE_FEATURE_NOT_SUPPORTED), errmsg("cannot access temporary indexes of other sessions")));
@@ -60,13 +61,13 @@ void check_countable(Relation index)
 }
 
 /* The table is locked first, as everywhere. */
-CorpusPart open_corpus_part(Oid index)
+CorpusPart open_corpus_part(Oid index, CorpusKind kind)
 {
 	const Oid table = IndexGetRelation(index, true);
 	if (!OidIsValid(table))
 		raise_not_inverted(index);
 	const CorpusPart part = {table_open(table, AccessShareLock), index_open(index, AccessShareLock)};
-	check_countable(part.index);
+	check_countable(part.index, kind);
 	return part;
 }
 
@@ -98,7 +99,7 @@ bool may_select_indexed(const CorpusPart &part)
 	return columns != nullptr;
 }
 
-void check_may_count(const CorpusPart &part)
+void check_may_count(const CorpusPart &part, CorpusKind kind)
 {
 	if (!may_select_indexed(part))
 		aclcheck_error(ACLCHECK_NO_PRIV, OBJECT_TABLE, RelationGetRelationName(part.heap));
@@ -106,36 +107,63 @@ void check_may_count(const CorpusPart &part)
 		ereport(ERROR, (errcode(ERRCODE_INSUFFICIENT_PRIVILEGE),
 						errmsg("index \"%s\" counts rows that row-level security may hide",
 							   RelationGetRelationName(part.index)),
-						errhint("Use the aggregate sparsevec_corpus_idf instead.")));
+						errhint("Use the aggregate %s instead.",
+								kind == CorpusKind::kTexts ? "textquery_corpus" : "sparsevec_corpus_idf")));
+}
+
+void close_corpus_part(const CorpusPart &part)
+{
+	index_close(part.index, NoLock);
+	table_close(part.heap, NoLock);
+}
+
+/* PostgreSQL adopts a partition's index whatever the options of its operator class are. */
+void check_same_tokens(Relation parent, Relation child)
+{
+	if (types::token_options(text_parameters(parent)) != types::token_options(text_parameters(child)))
+		ereport(ERROR, (errcode(ERRCODE_INVALID_OBJECT_DEFINITION),
+						errmsg("index \"%s\" has other parameters than its parent \"%s\"",
+							   RelationGetRelationName(child), RelationGetRelationName(parent)),
+						errhint("Drop the parent index and create it again.")));
 }
 
 /* Privileges on a partitioned table cover its partitions. */
-uint64 count_and_close(const CorpusPart &part, Snapshot snapshot, postings::VectorView query, uint64 *frequencies)
+void count_and_close(const CorpusPart &part, CorpusKind kind, Snapshot snapshot, TermCensus *counts)
 {
 	check_stack_depth();
-	uint64 documents = 0;
 	if (part.index->rd_rel->relkind == RELKIND_PARTITIONED_INDEX) {
 		/* Locks the partitions, so that the indexes listed next stay. */
 		find_inheritance_children(RelationGetRelid(part.heap), AccessShareLock);
 		ListCell *cell;
-		foreach (cell, find_inheritance_children(RelationGetRelid(part.index), NoLock))
-			documents += count_and_close(open_corpus_part(lfirst_oid(cell)), snapshot, query, frequencies);
+		foreach (cell, find_inheritance_children(RelationGetRelid(part.index), NoLock)) {
+			const CorpusPart child = open_corpus_part(lfirst_oid(cell), kind);
+			if (kind == CorpusKind::kTexts)
+				check_same_tokens(part.index, child.index);
+			count_and_close(child, kind, snapshot, counts);
+		}
 	} else {
 		PredicateLockRelation(part.index, snapshot);
-		documents = add_frequencies(part.heap, part.index, snapshot, query, frequencies);
+		add_frequencies(part.heap, part.index, snapshot, counts);
 	}
-	index_close(part.index, NoLock);
-	table_close(part.heap, NoLock);
-	return documents;
+	close_corpus_part(part);
 }
 
 } /* namespace */
 
-uint64 add_corpus_frequencies(Oid index, Snapshot snapshot, postings::VectorView query, uint64 *frequencies)
+void add_corpus_frequencies(Oid index, CorpusKind kind, Snapshot snapshot, TermCensus *counts)
 {
-	const CorpusPart part = open_corpus_part(index);
-	check_may_count(part);
-	return count_and_close(part, snapshot, query, frequencies);
+	const CorpusPart part = open_corpus_part(index, kind);
+	check_may_count(part, kind);
+	count_and_close(part, kind, snapshot, counts);
+}
+
+std::string_view corpus_parameters(Oid index)
+{
+	const CorpusPart part = open_corpus_part(index, CorpusKind::kTexts);
+	check_may_count(part, CorpusKind::kTexts);
+	const std::string_view parameters = text_parameters(part.index);
+	close_corpus_part(part);
+	return parameters;
 }
 
 } /* namespace vecext::inverted */

@@ -6,6 +6,7 @@
  *
  * PostgreSQL charges a sort one operator for each distance, though that may take a microsecond.
  * To compare like with like, an operator here also stands for the work of one distance.
+ * A text query is taken to read a tenth as many postings as there are texts.
  * Multivectors have their own estimate, cost_max_sim_scan().
  */
 #include <algorithm>
@@ -16,8 +17,15 @@
 #include "inverted/pages/pending.h"
 
 extern "C" {
+#include "catalog/pg_type_d.h"
+#include "nodes/makefuncs.h"
 #include "optimizer/cost.h"
 #include "optimizer/optimizer.h"
+#include "optimizer/paths.h"
+#include "utils/builtins.h"
+
+PGDLLEXPORT Datum vecext_to_textquery(PG_FUNCTION_ARGS);
+PGDLLEXPORT Datum vecext_plain_textquery(PG_FUNCTION_ARGS);
 }
 
 namespace vecext::inverted {
@@ -56,6 +64,8 @@ PassSize size_of_pass(const IndexPath *path)
 	const MetaPage meta = read_meta(index);
 	PassSize size = {0, 0, static_cast<double>(read_backlog(index).rows)};
 	index_close(index, NoLock);
+	if (is_text(meta.kind()))
+		return {info->tuples / 10, 3.0 * meta.segments.count, size.pending_rows};
 	const double elements = elements_of_query(path);
 	for (const Segment &segment : meta.segments.all()) {
 		if (segment.postings == 0)
@@ -66,6 +76,46 @@ PassSize size_of_pass(const IndexPath *path)
 		size.lookups += terms;
 	}
 	return size;
+}
+
+/* In both functions that make a query, only the second argument decides on the tokenizer. The
+ * others become constants, so that a generic plan can compute the call too. */
+Node *without_words(Node *query)
+{
+	if (!IsA(query, FuncExpr))
+		return query;
+	FuncExpr call = *castNode(FuncExpr, query);
+	FmgrInfo function;
+	fmgr_info(call.funcid, &function);
+	if (function.fn_addr != vecext_to_textquery && function.fn_addr != vecext_plain_textquery)
+		return query;
+	Const *words = makeConst(TEXTOID, -1, call.inputcollid, -1, CStringGetTextDatum(""), false, false);
+	Const *zero = makeConst(FLOAT8OID, -1, InvalidOid, sizeof(float8), Float8GetDatum(0), false, FLOAT8PASSBYVAL);
+	call.args = list_make4(words, lsecond(call.args), zero, zero);
+	return static_cast<Node *>(copyObjectImpl(&call));
+}
+
+/* An index of texts gives bounds only to queries with its own tokenizer. If a column has several, the
+ * query is computed now to tell which that is. */
+bool is_query_for_other_index(PlannerInfo *root, const IndexPath *path)
+{
+	const IndexOptInfo *info = path->indexinfo;
+	const List *operands = linitial_node(OpExpr, path->indexorderbys)->args;
+	bool has_rival = false;
+	ListCell *cell;
+	foreach (cell, info->rel->indexlist) {
+		IndexOptInfo *other = lfirst_node(IndexOptInfo, cell);
+		has_rival |= other != info && other->relam == info->relam &&
+					 match_index_to_operand(static_cast<Node *>(linitial(operands)), 0, other);
+	}
+	if (!has_rival)
+		return false;
+	const Node *query = estimate_expression_value(root, without_words(static_cast<Node *>(lsecond(operands))));
+	if (!IsA(query, Const) || reinterpret_cast<const Const *>(query)->constisnull)
+		return false;
+	const std::string_view wanted =
+		types::textquery_from(reinterpret_cast<const Const *>(query)->constvalue).parameters;
+	return types::token_options(wanted) != types::token_options(text_parameters(info));
 }
 
 /* The distance operators of multivec cost 1,000 operators, and these steps are measured against that.
@@ -89,7 +139,8 @@ void inverted_cost_estimate(PlannerInfo *root, IndexPath *path, double, Cost *st
 	*correlation = *pages = 0;
 	*selectivity = clauselist_selectivity(root, info->indpred, static_cast<int>(info->rel->relid), JOIN_INNER, nullptr);
 	/* PostgreSQL also offers scans without an order, and scans that a second distance orders further. */
-	if (list_length(path->indexorderbys) != 1) {
+	if (list_length(path->indexorderbys) != 1 ||
+		(is_text(opclass_traits(info).kind) && is_query_for_other_index(root, path))) {
 		*startup_cost = *total_cost = kProhibitiveCost;
 		pg::disable_index_path(path);
 		return;

@@ -23,13 +23,15 @@ struct Census {
 	postings::VectorView query;
 	QueryTerms terms;
 	pages::HeapValues *table; /* null: invisible rows count too */
-	uint64 documents;
-	uint64 *frequencies;
+	bool of_texts;
+	postings::TextTotals totals;
+	uint64_t *frequencies;
 };
 
 void count_vector(Census &census, postings::VectorView vector)
 {
-	census.documents += vector.count > 0;
+	census.totals.documents += vector.count > 0;
+	census.totals.tokens += census.of_texts ? postings::length_of(vector) : 0;
 	census.terms.for_each_common(vector, [&](uint32, uint32 term) { census.frequencies[term]++; });
 }
 
@@ -62,8 +64,25 @@ Status count_from_table(Census &census, SegmentReader &reader, const Segment &se
 	});
 }
 
+/* The postings of texts are exact, so the table only has to say which rows are visible. */
+Status count_texts(Census &census, SegmentReader &reader, const Segment &segment)
+{
+	bool *counted = nullptr;
+	if (census.table != nullptr) {
+		bool *next = counted = static_cast<bool *>(palloc(segment.documents));
+		const Status status =
+			visit_row_entries(reader, segment, [&](postings::RowEntry entry) { *next++ = is_counted(census, entry); });
+		if (!status.is_ok())
+			return status;
+	}
+	return postings::add_text_counts(reader, segment, {census.query.keys, census.query.count}, counted,
+									 census.frequencies, &census.totals);
+}
+
 Status count_segment(Census &census, SegmentReader &reader, const Segment &segment)
 {
+	if (census.of_texts)
+		return count_texts(census, reader, segment);
 	if (census.table != nullptr) {
 		bool all_visible = true;
 		const Status status = visit_row_entries(
@@ -73,14 +92,14 @@ Status count_segment(Census &census, SegmentReader &reader, const Segment &segme
 		if (!all_visible)
 			return count_from_table(census, reader, segment);
 	}
-	census.documents += segment.documents - segment.nulls - segment.empties;
+	census.totals.documents += segment.documents - segment.nulls - segment.empties;
 	return postings::add_document_frequencies(reader, segment, census.query.keys, census.query.count,
 											  census.frequencies);
 }
 
 Status take_census(Census &census, Relation index, const MetaPage &meta)
 {
-	census.documents = 0;
+	census.totals = {};
 	std::fill_n(census.frequencies, census.query.count, 0);
 	PendingReader pending(index, meta);
 	for (PendingRow row = {}; pending.next(&row);) {
@@ -106,24 +125,26 @@ bool is_counted_exactly(Relation index, const MetaPage &meta)
 
 } /* namespace */
 
-uint64 add_frequencies(Relation heap, Relation index, Snapshot snapshot, postings::VectorView query,
-					   uint64 *frequencies)
+void add_frequencies(Relation heap, Relation index, Snapshot snapshot, TermCensus *counts)
 {
+	const postings::VectorView query = counts->query;
 	MetaPage meta = read_meta(index);
 	Census census = {
 		.query = query,
 		.terms = QueryTerms(query),
 		.table = is_counted_exactly(index, meta) ? pages::open_heap_values(heap, index, snapshot) : nullptr,
-		.documents = 0,
-		.frequencies = static_cast<uint64 *>(palloc(query.count * sizeof(uint64))),
+		.of_texts = is_text(meta.kind()),
+		.totals = {},
+		.frequencies = static_cast<uint64_t *>(palloc(query.count * sizeof(uint64))),
 	};
 	const auto read = [&] { return take_census(census, index, meta); };
 	retry_after_merges(index, meta, read(), read);
 	if (census.table != nullptr)
 		pages::close_heap_values(census.table);
 	for (uint32 i = 0; i < query.count; i++)
-		frequencies[i] += census.frequencies[i];
-	return census.documents;
+		counts->frequencies[i] += census.frequencies[i];
+	counts->totals.documents += census.totals.documents;
+	counts->totals.tokens += census.totals.tokens;
 }
 
 } /* namespace vecext::inverted */

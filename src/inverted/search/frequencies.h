@@ -4,6 +4,7 @@
 #pragma once
 
 #include "inverted/pages/pages.h"
+#include "vecext/postings/text.h"
 
 namespace vecext::inverted {
 
@@ -11,9 +12,13 @@ namespace vecext::inverted {
  * larger one all entries are, because a few dead ones hardly change the ratios. */
 constexpr uint64 kMostEntriesCountedExactly = 2000;
 
-/* Adds the rows that have query.keys[i] to frequencies[i]. Returns how many rows have any element.
- * It leaves garbage in the current memory context. */
-uint64 add_frequencies(Relation heap, Relation index, Snapshot snapshot, postings::VectorView query,
-					   uint64 *frequencies);
+struct TermCensus {
+	postings::VectorView query;
+	uint64_t *frequencies;       /* [i]: the entries that have query.keys[i] */
+	postings::TextTotals totals; /* the entries that have any element; tokens only of texts */
+};
+
+/* Adds to the counts. It leaves garbage in the current memory context. */
+void add_frequencies(Relation heap, Relation index, Snapshot snapshot, TermCensus *counts);
 
 } /* namespace vecext::inverted */

@@ -1,17 +1,20 @@
 /*
- * idf.cpp: the SQL function sparsevec_idf(query, index).
+ * idf.cpp: the SQL functions sparsevec_idf() and to_textquery().
  *
- * The function is STABLE, but other sessions change the counts of an index at any time. A statement
- * may also call it in several places, and once for each row. So all calls of a statement share the
+ * They are STABLE, but other sessions change the counts of an index at any time. A statement
+ * may also call them in several places, and once for each row. So all calls of a statement share the
  * counts that were read first. They recognize each other by their fn_mcxt. PL/pgSQL keeps that
  * context over many statements, so the counts are dropped when the snapshot or the user changes.
  */
+#include <algorithm>
+
 #include "inverted/pages/indexed_value.h"
 #include "inverted/search/corpus.h"
 #include "types/sparsevec_idf.h"
 
 extern "C" {
 #include "lib/ilist.h"
+#include "utils/datum.h"
 #include "utils/hsearch.h"
 #include "utils/memutils.h"
 }
@@ -34,28 +37,62 @@ struct TermCount {
 	uint64 frequency;
 };
 
+/* A condition may call to_textquery() for each row, and a long query takes far longer than a row. */
+struct LatestQuery {
+	Datum words, result; /* both 0 until there is one */
+	double k, b;
+
+	bool is_for(FunctionCallInfo fcinfo) const
+	{
+		return result != 0 && k == PG_GETARG_FLOAT8(2) && b == PG_GETARG_FLOAT8(3) &&
+			   datum_image_eq(words, PG_GETARG_DATUM(0), false, -1);
+	}
+
+	void keep(FunctionCallInfo fcinfo, Datum query, MemoryContext context)
+	{
+		forget();
+		MemoryContext caller = MemoryContextSwitchTo(context);
+		*this = {PointerGetDatum(PG_GETARG_TEXT_P_COPY(0)), datumCopy(query, false, -1), PG_GETARG_FLOAT8(2),
+				 PG_GETARG_FLOAT8(3)};
+		MemoryContextSwitchTo(caller);
+	}
+
+	void forget()
+	{
+		if (result == 0)
+			return;
+		pfree(DatumGetPointer(words));
+		pfree(DatumGetPointer(result));
+		*this = {};
+	}
+};
+
 struct StatementCounts {
 	dlist_node link; /* first */
 	MemoryContextCallback unlink;
 	MemoryContext owner;
 	Oid index;
+	CorpusKind kind;
 	Viewpoint viewpoint;
-	uint64 documents;
+	char *parameters; /* of an index of texts; null until they were read */
+	LatestQuery latest;
+	postings::TextTotals totals;
 	HTAB *terms; /* of TermCount; null until the index was read */
 };
 
 dlist_head statement_counts = DLIST_STATIC_INIT(statement_counts);
 
-StatementCounts *find_statement_counts(MemoryContext owner, Oid index)
+StatementCounts *find_statement_counts(MemoryContext owner, Oid index, CorpusKind kind)
 {
 	for (dlist_node *node = statement_counts.head.next; node != &statement_counts.head; node = node->next) {
 		auto *counts = reinterpret_cast<StatementCounts *>(node);
-		if (counts->owner == owner && counts->index == index)
+		if (counts->owner == owner && counts->index == index && counts->kind == kind)
 			return counts;
 	}
 	auto *counts = static_cast<StatementCounts *>(MemoryContextAllocZero(owner, sizeof(StatementCounts)));
 	counts->owner = owner;
 	counts->index = index;
+	counts->kind = kind;
 	counts->unlink.func = [](void *link) { dlist_delete(static_cast<dlist_node *>(link)); };
 	counts->unlink.arg = &counts->link;
 	dlist_push_head(&statement_counts, &counts->link);
@@ -71,11 +108,15 @@ void drop_stale_counts(StatementCounts *counts, Snapshot snapshot)
 		return;
 	hash_destroy(counts->terms);
 	counts->terms = nullptr;
+	if (counts->parameters != nullptr)
+		pfree(counts->parameters);
+	counts->parameters = nullptr;
+	counts->latest.forget();
 	counts->viewpoint = now;
 }
 
 /* False unless all terms are known. */
-bool recall_counts(const StatementCounts &counts, postings::VectorView query, uint64 *frequencies)
+bool recall_counts(const StatementCounts &counts, postings::VectorView query, uint64_t *frequencies)
 {
 	if (counts.terms == nullptr)
 		return false;
@@ -97,13 +138,14 @@ HTAB *create_term_counts(MemoryContext context)
 	return hash_create("document frequencies", 64, &control, HASH_ELEM | HASH_BLOBS | HASH_CONTEXT);
 }
 
-void read_counts(StatementCounts *counts, Snapshot snapshot, postings::VectorView query, uint64 *frequencies)
+void read_counts(StatementCounts *counts, Snapshot snapshot, postings::VectorView query, uint64_t *frequencies)
 {
 	memset(frequencies, 0, query.count * sizeof(uint64));
-	const uint64 documents = add_corpus_frequencies(counts->index, snapshot, query, frequencies);
+	TermCensus census = {query, frequencies, {}};
+	add_corpus_frequencies(counts->index, counts->kind, snapshot, &census);
 	if (counts->terms == nullptr) {
 		counts->terms = create_term_counts(counts->owner);
-		counts->documents = documents;
+		counts->totals = census.totals;
 	}
 	for (uint32 i = 0; i < query.count; i++) {
 		bool known = false;
@@ -115,19 +157,64 @@ void read_counts(StatementCounts *counts, Snapshot snapshot, postings::VectorVie
 	}
 }
 
+/* The index is the second argument of both functions. */
+StatementCounts *counts_of_call(FunctionCallInfo fcinfo, CorpusKind kind)
+{
+	StatementCounts *counts = find_statement_counts(fcinfo->flinfo->fn_mcxt, PG_GETARG_OID(1), kind);
+	drop_stale_counts(counts, GetActiveSnapshot());
+	return counts;
+}
+
+const uint64_t *frequencies_of(StatementCounts *counts, postings::VectorView query)
+{
+	auto *frequencies = static_cast<uint64_t *>(palloc(query.count * sizeof(uint64_t)));
+	if (!recall_counts(*counts, query, frequencies))
+		read_counts(counts, GetActiveSnapshot(), query, frequencies);
+	return frequencies;
+}
+
+const uint64_t *frequencies_of(StatementCounts *counts, std::span<const bm25::WeightedToken> terms)
+{
+	const Arena arena = pg::context_arena(CurrentMemoryContext);
+	const auto key_of = [](const bm25::WeightedToken &term) { return bm25::token_key(term.token); };
+	uint32 *const keys = arena.allocate<uint32>(terms.size()), *end = std::ranges::transform(terms, keys, key_of).out;
+	std::sort(keys, end);
+	end = std::unique(keys, end);
+	auto *unused_values = static_cast<float *>(palloc0(terms.size() * sizeof(float)));
+	const uint64_t *of_keys = frequencies_of(counts, {keys, unused_values, static_cast<uint32>(end - keys)});
+	auto *frequencies = arena.allocate<uint64_t>(terms.size());
+	for (size_t i = 0; i < terms.size(); i++)
+		frequencies[i] = of_keys[std::lower_bound(keys, end, key_of(terms[i])) - keys];
+	return frequencies;
+}
+
 } /* namespace */
 
 VECEXT_FUNCTION(vecext_sparsevec_idf)
 {
 	const types::SparseVector *query = types::sparse_vector_from(PG_GETARG_DATUM(0));
-	const postings::VectorView terms = indexed_value(PointerGetDatum(query), false).vector;
-	Snapshot snapshot = GetActiveSnapshot();
-	StatementCounts *counts = find_statement_counts(fcinfo->flinfo->fn_mcxt, PG_GETARG_OID(1));
-	drop_stale_counts(counts, snapshot);
-	auto *frequencies = static_cast<uint64 *>(palloc(terms.count * sizeof(uint64)));
-	if (!recall_counts(*counts, terms, frequencies))
-		read_counts(counts, snapshot, terms, frequencies);
-	PG_RETURN_POINTER(types::weight_by_idf(query, counts->documents, frequencies));
+	StatementCounts *counts = counts_of_call(fcinfo, CorpusKind::kSparse);
+	const uint64_t *frequencies = frequencies_of(counts, indexed_value(PointerGetDatum(query), false).vector);
+	PG_RETURN_POINTER(types::weight_by_idf(query, counts->totals.documents, frequencies));
+}
+
+/* to_textquery(query, index, k, b) */
+VECEXT_FUNCTION(vecext_to_textquery)
+{
+	StatementCounts *counts = counts_of_call(fcinfo, CorpusKind::kTexts);
+	if (counts->latest.is_for(fcinfo))
+		return datumCopy(counts->latest.result, false, -1);
+	if (counts->parameters == nullptr) {
+		const std::string_view parameters = corpus_parameters(counts->index);
+		counts->parameters = MemoryContextStrdup(counts->owner, pnstrdup(parameters.data(), parameters.size()));
+	}
+	bm25::TextQuery query =
+		types::cut_textquery(PG_GETARG_TEXT_PP(0), counts->parameters, PG_GETARG_FLOAT8(2), PG_GETARG_FLOAT8(3));
+	const uint64_t *frequencies = frequencies_of(counts, query.terms);
+	bm25::apply_statistics(counts->totals, frequencies, &query);
+	const Datum result = types::textquery_datum(query);
+	counts->latest.keep(fcinfo, result, counts->owner);
+	return result;
 }
 
 } /* namespace vecext::inverted */

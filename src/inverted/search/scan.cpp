@@ -25,8 +25,7 @@ struct OrderedScan {
 	uint32 expected_rows;     /* 0: unknown */
 	MemoryContext context;    /* of the rest, until the next rescan */
 	MaxSimScan *max_sim;      /* of multivectors, in place of all that follows */
-	IndexedValue query;
-	CandidateStream *stream; /* null until a row is asked for */
+	CandidateStream *stream;  /* null until a row is asked for */
 	NearestRows nearest;
 	bool has_unchecked;
 	Candidate unchecked; /* returned last, and not known to be visible */
@@ -54,8 +53,8 @@ void restart_ordered_scan(IndexScanDesc scan, ScanKey, int, ScanKey orderbys, in
 
 void open_stream(IndexScanDesc scan, OrderedScan *state)
 {
-	state->query = indexed_value(scan->orderByData->sk_argument, (scan->orderByData->sk_flags & SK_ISNULL) != 0);
-	state->stream = CandidateStream::open(scan->indexRelation, scan->xs_snapshot, state->query);
+	const NullableDatum query = {scan->orderByData->sk_argument, (scan->orderByData->sk_flags & SK_ISNULL) != 0};
+	state->stream = CandidateStream::open(scan->indexRelation, scan->xs_snapshot, query);
 	state->stream->start({});
 	state->nearest.init(state->context);
 }
@@ -80,10 +79,10 @@ void open_candidates(IndexScanDesc scan, OrderedScan *state)
 /* A row of other dimensions comes first. If it passes the filter, the operator raises its error. */
 Distance distance_to_query(const OrderedScan &state, Datum datum)
 {
-	const IndexedValue value = indexed_value(datum, false);
-	if (value.dimensions != state.query.dimensions)
-		return kLeastDistance;
-	return {state.stream->compare(value.vector).distance};
+	MemoryContext caller = MemoryContextSwitchTo(pages::heap_value_context(state.table));
+	const Comparison comparison = state.stream->query().measure(datum);
+	MemoryContextSwitchTo(caller);
+	return {comparison.distance};
 }
 
 /* An invisible row is returned at once. The executor skips it, and tells whether it is dead to everyone. */

@@ -56,7 +56,8 @@ public:
 	/* Merges `inputs` of the index, and after them `extra` if there is one. */
 	Segment merge(const SegmentList &inputs, const postings::MergeInput *extra)
 	{
-		SegmentReader reader(index_, read_meta(index_));
+		const MetaPage meta = read_meta(index_);
+		SegmentReader reader(index_, meta);
 		postings::MergeInput all[kMaxSegments + 1];
 		size_t count = 0;
 		/* The largest is usually the oldest, so rows stay roughly in the table's order. */
@@ -64,7 +65,7 @@ public:
 			all[count++] = {&reader, inputs.entries[i - 1]};
 		if (extra != nullptr)
 			all[count++] = *extra;
-		const Result<Segment> merged = merge_inputs(pg::context_arena(CurrentMemoryContext), reader.kind(),
+		const Result<Segment> merged = merge_inputs(pg::context_arena(CurrentMemoryContext), traits_of(meta),
 													{all, count}, *this, number_, SegmentUse::kSearched);
 		if (!merged.is_ok())
 			raise_if_damaged(index_, merged.status());

@@ -8,8 +8,8 @@ namespace vecext::inverted {
 /* Codes get a third of the memory. Learning centroids from all of them takes the rest. */
 SegmentBuilder::SegmentBuilder(Arena arena, OpclassTraits traits, Size memory_limit)
 	: memory_limit_(memory_limit),
-	  sparse_(traits.kind == ValueKind::kSparse ? postings::Builder::create(arena, traits.similarity, memory_limit)
-												: nullptr),
+	  sparse_(traits.kind != ValueKind::kMultivector ? postings::Builder::create(arena, traits.similarity, memory_limit)
+													 : nullptr),
 	  coded_(arena, memory_limit / 3)
 {
 }
@@ -31,11 +31,11 @@ Segment SegmentBuilder::write(postings::PageWriter &writer, uint64 number, Segme
 	return coded_.write({writer, number, use == SegmentUse::kSearched ? memory_limit_ / 3 * 2 : 0});
 }
 
-Result<Segment> merge_inputs(Arena arena, ValueKind kind, std::span<const postings::MergeInput> inputs,
+Result<Segment> merge_inputs(Arena arena, OpclassTraits traits, std::span<const postings::MergeInput> inputs,
 							 postings::PageWriter &writer, uint64 number, SegmentUse use)
 {
-	if (kind == ValueKind::kSparse)
-		return postings::merge_segments(arena, inputs, writer, number);
+	if (traits.kind != ValueKind::kMultivector)
+		return postings::merge_segments(arena, inputs, writer, number, traits.similarity);
 	const Size memory = use == SegmentUse::kSearched ? Size{1024} * maintenance_work_mem : 0;
 	return multivector::merge_segments(arena, inputs, {writer, number, memory});
 }

@@ -30,7 +30,7 @@ private:
 };
 
 /* See postings::merge_segments(). Learning centroids takes up to maintenance_work_mem. */
-Result<Segment> merge_inputs(Arena arena, ValueKind kind, std::span<const postings::MergeInput> inputs,
+Result<Segment> merge_inputs(Arena arena, OpclassTraits traits, std::span<const postings::MergeInput> inputs,
 							 postings::PageWriter &writer, uint64 number, SegmentUse use);
 
 } /* namespace vecext::inverted */

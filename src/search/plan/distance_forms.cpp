@@ -14,6 +14,8 @@ extern "C" {
 #include "utils/lsyscache.h"
 
 PGDLLEXPORT Datum vecext_sparsevec_overlaps(PG_FUNCTION_ARGS);
+PGDLLEXPORT Datum vecext_text_overlaps(PG_FUNCTION_ARGS);
+PGDLLEXPORT Datum vecext_text_array_overlaps(PG_FUNCTION_ARGS);
 }
 
 #include "search/plan/query_level.h"
@@ -209,7 +211,9 @@ Expr *match_overlap(PlannerInfo *root, IndexOptInfo *index, Expr *condition)
 		return nullptr;
 	FmgrInfo function;
 	fmgr_info(get_opcode(op->opno), &function);
-	return function.fn_addr == vecext_sparsevec_overlaps ? operand : nullptr;
+	const bool is_overlap = function.fn_addr == vecext_sparsevec_overlaps || function.fn_addr == vecext_text_overlaps ||
+							function.fn_addr == vecext_text_array_overlaps;
+	return is_overlap ? operand : nullptr;
 }
 
 } /* namespace vecext::search */

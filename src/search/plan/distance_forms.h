@@ -44,7 +44,7 @@ struct DistanceRange {
 
 bool match_distance_range(PlannerInfo *root, IndexOptInfo *index, Expr *condition, DistanceRange *range);
 
-/* The operand of the condition column && operand, if it is the same for every row; else null. */
+/* The operand of the condition column && operand, or @@ for texts, if it is the same for every row; else null. */
 Expr *match_overlap(PlannerInfo *root, IndexOptInfo *index, Expr *condition);
 
 } /* namespace vecext::search */

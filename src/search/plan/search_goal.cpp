@@ -16,11 +16,10 @@ namespace vecext::search {
 
 namespace {
 
-bool is_inverted_of(const IndexOptInfo *index, inverted::ValueKind kind)
+bool is_inverted(const IndexOptInfo *index)
 {
 	return reinterpret_cast<void *>(index->amcostestimate) ==
-			   reinterpret_cast<void *>(inverted::inverted_cost_estimate) &&
-		   inverted::opclass_traits(index).kind == kind;
+		   reinterpret_cast<void *>(inverted::inverted_cost_estimate);
 }
 
 /* Constants may differ in their type modifier alone. */
@@ -33,11 +32,10 @@ bool is_same_query(Expr *a, Expr *b)
 		   datum_image_eq(first->constvalue, second->constvalue, false, -1);
 }
 
-/* An index of sparse vectors must miss no row. After several operations, rounding can have moved a bound anywhere. */
+/* An exact index must miss no row. After several operations, rounding can have moved a bound anywhere. */
 bool match_usable_range(PlannerInfo *root, IndexOptInfo *index, Expr *condition, DistanceRange *range)
 {
-	return match_distance_range(root, index, condition, range) &&
-		   (range->form.steps <= 1 || !is_sparse_inverted(index));
+	return match_distance_range(root, index, condition, range) && (range->form.steps <= 1 || !is_exact_inverted(index));
 }
 
 /* Prefers a bound that is known to have the query of the order. */
@@ -75,14 +73,14 @@ bool is_hnsw(const IndexOptInfo *index)
 	return reinterpret_cast<void *>(index->amcostestimate) == reinterpret_cast<void *>(hnsw::hnsw_cost_estimate);
 }
 
-bool is_sparse_inverted(const IndexOptInfo *index)
+bool is_exact_inverted(const IndexOptInfo *index)
 {
-	return is_inverted_of(index, inverted::ValueKind::kSparse);
+	return is_inverted(index) && !is_max_sim(index);
 }
 
 bool is_max_sim(const IndexOptInfo *index)
 {
-	return is_inverted_of(index, inverted::ValueKind::kMultivector);
+	return is_inverted(index) && inverted::opclass_traits(index).kind == inverted::ValueKind::kMultivector;
 }
 
 List *usable_indexes(const RelOptInfo *rel, bool (*is_of_kind)(const IndexOptInfo *))

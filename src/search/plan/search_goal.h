@@ -29,7 +29,7 @@ struct SearchGoal {
 
 bool is_hnsw(const IndexOptInfo *index);
 /* The two kinds of inverted indexes. */
-bool is_sparse_inverted(const IndexOptInfo *index);
+bool is_exact_inverted(const IndexOptInfo *index);
 bool is_max_sim(const IndexOptInfo *index);
 /* Whether a search may miss rows. */
 inline bool is_approximate(const IndexOptInfo *index)

@@ -384,7 +384,7 @@ void add_paths(PlannerInfo *root, RelOptInfo *rel, Index rti, RangeTblEntry *rte
 		return;
 	if (const List *indexes = usable_indexes(rel, is_approximate))
 		add_graph_paths(root, rel, indexes);
-	if (const List *indexes = usable_indexes(rel, is_sparse_inverted))
+	if (const List *indexes = usable_indexes(rel, is_exact_inverted))
 		add_postings_paths(root, rel, indexes);
 }
 

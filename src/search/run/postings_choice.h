@@ -27,6 +27,7 @@ struct PostingsOutlook {
 	double members;     /* rows of the bitmap; negative: there is none */
 	bool bitmap_made;
 	double operators; /* what the filter costs for a row */
+	double distance;  /* measuring a row */
 
 	/* Candidates up to the last row wanted. */
 	double candidates() const { return std::min(wanted * std::max(entries / matches, 1.0), reach); }
@@ -45,20 +46,20 @@ inline bool needs_bitmap(Strategy strategy)
 
 inline double postings_cost(const PostingsOutlook &outlook, Strategy strategy)
 {
-	constexpr double kPosting = 1.3, kCandidate = 400, kDistance = 700, kTableRow = 60;
+	constexpr double kPosting = 1.3, kCandidate = 400, kTableRow = 60;
 	if (needs_bitmap(strategy) && outlook.members < 0)
 		return std::numeric_limits<double>::infinity();
 	const double bitmap = outlook.bitmap_made ? 0 : outlook.members * kBitmapRow;
 	const double pass = outlook.postings * kPosting + outlook.candidates() * kCandidate +
-						std::min(outlook.wanted, outlook.matches) * kDistance;
+						std::min(outlook.wanted, outlook.matches) * outlook.distance;
 	switch (strategy) {
 	case Strategy::kSteered:
 		return bitmap + pass + outlook.candidates() * outlook.member_share() * outlook.fetch_cost();
 	case Strategy::kExact:
-		return bitmap + outlook.members * outlook.fetch_cost() + outlook.matches * kDistance;
+		return bitmap + outlook.members * outlook.fetch_cost() + outlook.matches * outlook.distance;
 	case Strategy::kTable:
 		return outlook.pages * outlook.fetch_cost() + outlook.rows * (kTableRow + 5 * outlook.operators) +
-			   outlook.matches * kDistance;
+			   outlook.matches * outlook.distance;
 	default:
 		return pass + outlook.candidates() * outlook.fetch_cost();
 	}

@@ -1,5 +1,5 @@
 /*
- * postings_method.cpp: Vector Search over an inverted index of sparse vectors.
+ * postings_method.cpp: Vector Search over an inverted index of sparse vectors or texts.
  *
  * Rows come from the postings (postings_rows.h), or from measuring all that match (exact_search.h).
  * Both give the order of a sort. So one strategy can take over from another at any row: it starts
@@ -58,6 +58,7 @@ PostingsOutlook postings_outlook(const FilteredSearch &search)
 		.members = estimates.members,
 		.bitmap_made = search.bitmap.members != nullptr,
 		.operators = estimates.operators,
+		.distance = rows.stream->measuring_cost(),
 	};
 	if (outlook.bitmap_made) {
 		outlook.members = search.bitmap.members->count(outlook.rows / outlook.pages);
@@ -150,9 +151,8 @@ void start_postings_query(FilteredSearch *search)
 	PredicateLockRelation(rows.index, search->plan.snapshot);
 	search->counters.searches++;
 	MemoryContext caller = MemoryContextSwitchTo(search->query_context);
-	rows.stream = inverted::CandidateStream::open(rows.index, search->plan.snapshot,
-												  inverted::indexed_value(query.value, query.is_null));
-	rows.scope = scope_of(query, rows.stream->similarity());
+	rows.stream = inverted::CandidateStream::open(rows.index, search->plan.snapshot, {query.value, query.is_null});
+	rows.scope = scope_of(query, *rows.stream);
 	MemoryContextSwitchTo(caller);
 	search->postings->exact.rows.init(pg::context_arena(search->query_context), 0);
 	query.begun = true;

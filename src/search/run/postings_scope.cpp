@@ -1,7 +1,6 @@
 /*
  * postings_scope.cpp: see postings_scope.h.
  */
-#include <algorithm>
 #include <cmath>
 
 #include "search/run/postings_scope.h"
@@ -9,17 +8,6 @@
 namespace vecext::search {
 
 namespace {
-
-/* The operand may differ from the query in its weights, as it does with sparsevec_idf(). */
-void narrow_by_overlap(PostingsScope &scope, const ScanQuery &query)
-{
-	const inverted::IndexedValue all = inverted::indexed_value(query.value, false);
-	const inverted::IndexedValue some = inverted::indexed_value(query.overlap.value, query.overlap.isnull);
-	scope.only_common =
-		some.dimensions == all.dimensions && std::includes(all.vector.keys, all.vector.keys + all.vector.count,
-														   some.vector.keys, some.vector.keys + some.vector.count);
-	scope.overlap_is_query = scope.only_common && some.vector.count == all.vector.count;
-}
 
 /* The form is at most one operation, so the margin covers its rounding. */
 void narrow_by_range(PostingsScope &scope, const ScanQuery &query, postings::Similarity similarity)
@@ -39,17 +27,20 @@ void narrow_by_range(PostingsScope &scope, const ScanQuery &query, postings::Sim
 
 } /* namespace */
 
-PostingsScope scope_of(const ScanQuery &query, postings::Similarity similarity)
+PostingsScope scope_of(const ScanQuery &query, const inverted::CandidateStream &stream)
 {
 	const SearchSpec &spec = query.spec;
 	PostingsScope scope = {};
 	scope.max_distance = inverted::kInfinity;
 	if (query.is_null)
 		return scope;
-	if (query.has_overlap)
-		narrow_by_overlap(scope, query);
+	if (query.has_overlap) {
+		const inverted::OverlapOperand operand = stream.query().relate(query.overlap);
+		scope.only_common = operand != inverted::OverlapOperand::kOther;
+		scope.overlap_is_query = operand == inverted::OverlapOperand::kAllTerms;
+	}
 	if (spec.ranged)
-		narrow_by_range(scope, query, similarity);
+		narrow_by_range(scope, query, stream.similarity());
 	scope.needs_null_early = (spec.unindexed & hnsw::kUnindexedNull) != 0;
 	/* NaN is greater than all numbers, so it passes "similarity > bound". */
 	scope.needs_nan_early = std::isfinite(scope.max_distance) ? spec.scale < 0 : spec.nan_first;

@@ -18,6 +18,6 @@ struct PostingsScope {
 	bool needs_null_early, needs_nan_early;
 };
 
-PostingsScope scope_of(const ScanQuery &query, postings::Similarity similarity);
+PostingsScope scope_of(const ScanQuery &query, const inverted::CandidateStream &stream);
 
 } /* namespace vecext::search */

@@ -155,8 +155,8 @@ const SearchMethod *method_of(const VectorScanState &state)
 {
 	if (!state.plan.inverted)
 		return &kGraphMethod;
-	return inverted::opclass_traits(state.index).kind == inverted::ValueKind::kSparse ? &kPostingsMethod
-																					  : &kMaxSimMethod;
+	return inverted::opclass_traits(state.index).kind == inverted::ValueKind::kMultivector ? &kMaxSimMethod
+																						   : &kPostingsMethod;
 }
 
 void begin_scan(CustomScanState *node, EState *estate, int eflags)

@@ -47,7 +47,7 @@ CONDITIONS = [
     ({"key": "big", "range": {"gt": BIG + 1, "lt": BIG + 3}}, [2], [2]),
     ({"key": "big", "range": {"gt": float(BIG)}}, [1, 2, 3], []),
     ({"key": "k", "match": {"except": ["a"]}}, [1], [1, 2, 3]),
-    ({"is_null": {"key": "k"}}, [4], []),
+    ({"is_null": {"key": "k"}}, [4], [4]),
     ({"key": "u", "match": {"value": UUID.upper()}}, [1, 2, 3], [2]),
     ({"key": "u", "match": {"except": [UUID]}}, [], [2, 3, 4]),
     ({"key": "d", "range": {"gt": NOON}}, [3], [2, 3]),

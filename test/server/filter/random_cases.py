@@ -26,14 +26,17 @@ GOOD_TIMES = TIMES[:11]
 UUIDS = ['550e8400-e29b-41d4-a716-446655440000', '550E8400-E29B-41D4-A716-446655440000',
          '550e8400e29b41d4a716446655440000', '6ba7b810-9dad-11d1-80b4-00c04fd430c8', 'no uuid']
 INTEGERS = [-3, -1, 0, 1, 2, 3, 7, 2**53, 2**53 + 1, 2**60, 2**60 - 1, -2**60 - 1, 2**62 + 1, 2**63 - 1, -2**63]
-FLOATS = [-1.5, -1.0, 0.5, 1.0, 1.5, 2.0, 2.25, 3.75, 7.0, 1e-7, 123456789.125, 1e30, -1e30]
+FLOATS = [-1.5, -1.0, 0.5, 1.0, 1.5, 2.0, 2.25, 3.75, 7.0, 1e-7, 123456789.125, 1e30, -1e30, 1e302, 1e305]
 SCHEMA = {'text': {'type': 'text', 'min_token_len': 2}, 'list[].t': {'type': 'text'}, 'list[].k': 'integer',
           'list[].c': 'keyword', 'city': 'keyword'}
 LEAST_TOKENS = {tuple(steps_of('text')): 2, tuple(steps_of('list[].t')): 0}
 # Every other filter has types for these fields, too; mostly those of their indexes.
 TYPES = {'n': ['integer', 'integer', 'float'], 'f': ['float', 'float', 'integer'], 'on': ['bool'], 'since': ['datetime'],
          'ref': ['uuid', 'uuid', 'keyword'], 'at': ['geo']}
-UUID_FIELDS = {'ref'}
+UUID_FIELDS = {'ref', 'offers[].ref'}
+# The objects of 'offers' have a nested index on each of these fields.
+OFFER_TYPES = {'city': 'keyword', 'n': 'integer', 'f': 'float', 'on': 'bool', 'since': 'datetime', 'ref': 'uuid',
+               'at': 'geo', 'text': 'text'}
 
 rng = random.Random(int(sys.argv[1]))
 pick = rng.choice
@@ -75,11 +78,16 @@ def entry():
             if maybe(0.7)}
 
 
+def offer():
+    return {kind: field(kind) for kind in OFFER_TYPES if maybe(0.7)} if maybe(0.9) else one('n')
+
+
 def payload():
     if maybe(0.03):
         return pick([{}, [], None, 5, 'Berlin', [{'city': 'Berlin'}]])
     made = {kind: field(kind) for kind in ('city', 'n', 'f', 'on', 'since', 'ref', 'at', 'text', 'raw') if maybe(0.8)}
     made['list'] = [entry() for _ in range(rng.randint(0, 3))] if maybe(0.8) else one('n')
+    made['offers'] = [offer() for _ in range(pick([0, 1, 2, 3, 10]))] if maybe(0.9) else offer()
     made['a b'] = {'c.d': field('n'), 'e': [[1, 2], [3]]}
     return made
 
@@ -126,7 +134,8 @@ def match(kind):
     if kind == 'on':
         return {'value': maybe(0.5)}
     return pick([lambda: {'value': pick(pool(kind))}, lambda: {'any': some_of(kind)}, lambda: {'except': some_of(kind)},
-                 lambda: {'prefix': pick(['', 'B', 'x' * 300, '5', 'a'])}, lambda: {'text': pick(['er', 'x', ''])}])()
+                 lambda: {'prefix': pick(['', 'B', 'x' * 300, '5', 'a'])}, lambda: {'text': pick(['er', 'x', ''])},
+                 lambda: {'substring': pick(['', 'erl', 'ód', 'xb', 'x' * 280, '-4', 'E'])}])()
 
 
 def test(kind):
@@ -155,7 +164,9 @@ def field_condition(paths):
 
 TOP = [(kind, kind) for kind in ('city', 'n', 'f', 'on', 'since', 'ref', 'at', 'text', 'raw')] * 3 + [
     ('list[].k', 'n'), ('list[].c', 'city'), ('list[].t', 'text'), ('list[1].k', 'n'), ('list.k', 'n'),
-    ('"a b"."c.d"', 'n'), ('"a b".e[]', 'n'), ('list[].sub.deep[0]', 'n'), ('missing', 'city'), ('"city"', 'city')]
+    ('"a b"."c.d"', 'n'), ('"a b".e[]', 'n'), ('list[].sub.deep[0]', 'n'), ('missing', 'city'), ('"city"', 'city')] + [
+    ('offers[].' + kind, kind) for kind in OFFER_TYPES]
+OFFER = [(kind, kind) for kind in OFFER_TYPES]
 BELOW = [('k', 'n'), ('c', 'city'), ('t', 'text'), ('at', 'at'), ('sub.deep[1]', 'city')]
 
 
@@ -165,6 +176,9 @@ def condition(paths, depth):
         return {pick(['is_empty', 'is_null']): {'key': pick(paths)[0]}}
     if draw < 0.2 and paths is TOP:
         return {'nested': {'key': pick(['list', 'list[]']), 'filter': filter_of(BELOW, depth + 1)}}
+    if draw > 0.85 and paths is TOP:
+        inner = {'must': [field_condition(OFFER) for _ in range(rng.randint(2, 3))]}
+        return {'nested': {'key': 'offers', 'filter': inner if maybe(0.7) else filter_of(OFFER, depth + 1)}}
     if draw < 0.32 and depth < 3:
         return filter_of(paths, depth + 1)
     return field_condition(paths)
@@ -201,6 +215,17 @@ def array(texts):
     return '{' + ','.join('"' + text.replace('\\', '\\\\').replace('"', '\\"') + '"' for text in texts) + '}'
 
 
+def schemas(n):
+    """The field schema of the nth filter, for SQL and for the reference."""
+    schema = SCHEMA | {path: pick(types) for path, types in TYPES.items() if n % 2}
+    schema |= {'offers[].' + kind: name for kind, name in OFFER_TYPES.items()}
+    fields = {tuple(steps_of(path)): 0 if name == 'text' else name for path, name in schema.items()} | LEAST_TOKENS
+    if n % 3:
+        schema |= {'offers[].' + kind: {'type': name, 'nested': 'offers'} for kind, name in OFFER_TYPES.items()}
+        fields['nested'] = steps_of('offers[]')
+    return schema, fields
+
+
 def main():
     n_payloads, n_filters, directory = int(sys.argv[2]), int(sys.argv[3]), sys.argv[4]
     payloads = [payload() for _ in range(n_payloads)]
@@ -210,8 +235,7 @@ def main():
     with open(directory + '/filters.tsv', 'w', encoding='utf-8') as out:
         for n in range(n_filters):
             made = filter_of(TOP, 0)
-            schema = SCHEMA | {path: pick(types) for path, types in TYPES.items() if n % 2}
-            fields = LEAST_TOKENS | {tuple(steps_of(path)): name for path, name in schema.items() if isinstance(name, str)}
+            schema, fields = schemas(n)
             rendering = Rendering(schema, UUID_FIELDS)
             sql = rendering.filter(made)
             ids = [str(i) for i, one_payload in enumerate(payloads) if passes(made, one_payload, fields)]

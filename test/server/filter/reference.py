@@ -4,7 +4,8 @@
 #
 # Payloads and filters are JSON trees as Python reads them (int, float and bool are
 # different types). A schema maps paths of text fields to the least token length,
-# and paths of other typed fields to the type's name.
+# and paths of other typed fields to the type's name. Under the key 'nested' it has
+# the path of the array whose typed fields are nested ones.
 
 import datetime
 import math
@@ -103,6 +104,8 @@ def passes_match(match, items, least, nested):
         return any(item is not None and not any(equals(item, one) for one in wanted) for item in items)
     if kind == 'prefix':
         return any(isinstance(item, str) and item.startswith(wanted) for item in items)
+    if kind == 'substring':
+        return any(isinstance(item, str) and wanted in item for item in items)
     return passes_text(kind, wanted, items, least, nested)
 
 
@@ -214,10 +217,14 @@ def is_null(value):
     return value is None or (isinstance(value, list) and None in value)
 
 
+def type_at(steps, schema, nesting):
+    return schema.get(tuple(nesting + steps)) if nesting in ([], schema.get('nested')) else None
+
+
 def passes_field(condition, payload, schema, nesting):
     steps = steps_of(condition['key'])
     values = values_at(steps, payload)
-    field_type = None if nesting else schema.get(tuple(steps))
+    field_type = type_at(steps, schema, nesting)
     if condition.get('values_count') is not None:
         counts = [count_of(value) for value in values] or [0]
         return any(within(count, condition['values_count'], int) for count in counts)
@@ -233,7 +240,7 @@ def passes_field(condition, payload, schema, nesting):
     least = schema.get(tuple(nesting + steps))
     least = None if isinstance(least, str) else least
     tests = {key: test for key, test in condition.items() if key != 'key' and test is not None}
-    return any(passes_match(*as_indexed(test, items, field_type), least, bool(nesting)) if key == 'match' else
+    return any(passes_match(*as_indexed(test, items, field_type), least, field_type is None) if key == 'match' else
                passes_range(test, items, field_type) if key == 'range' else passes_geo(key, test, items)
                for key, test in tests.items())
 
@@ -246,7 +253,20 @@ def passes_nested(nested, payload, schema, nesting):
                for value in values_at(steps, payload))
 
 
+def on_some_object(condition, schema):
+    """The nested condition that a condition on a nested field stands for, or None."""
+    name = next((name for name in ('is_empty', 'is_null') if isinstance(condition.get(name), dict)), None)
+    path = (condition[name] if name else condition).get('key')
+    if path is None or condition.get('values_count') is not None or tuple(steps_of(path)) not in schema:
+        return None
+    array, _, key = path.partition('[].')
+    inner = {name: {'key': key}} if name else condition | {'key': key}
+    return {'key': array, 'filter': {'must': inner}} if steps_of(array + '[]') == schema.get('nested') else None
+
+
 def holds(condition, payload, schema, nesting):
+    if not nesting and (nested := on_some_object(condition, schema)):
+        return passes_nested(nested, payload, schema, nesting)
     if 'key' in condition:
         return passes_field(condition, payload, schema, nesting)
     if 'nested' in condition:
@@ -254,9 +274,7 @@ def holds(condition, payload, schema, nesting):
     if 'is_empty' in condition:
         return all(is_empty(value) for value in values_at(steps_of(condition['is_empty']['key']), payload))
     if 'is_null' in condition:
-        steps = steps_of(condition['is_null']['key'])
-        typed = not nesting and tuple(steps) in schema
-        return any(is_null(value) if typed else value is None for value in values_at(steps, payload))
+        return any(map(is_null, values_at(steps_of(condition['is_null']['key']), payload)))
     return passes(condition, payload, schema, nesting)
 
 

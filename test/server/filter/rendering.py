@@ -59,12 +59,18 @@ class Rendering:
                  for key, test in condition.items() if key != 'key' and test is not None]
         return '(' + ' OR '.join(tests) + ')'
 
+    def nested_schema(self, nested):
+        """A nested field that the filter does not name is marked so."""
+        text = json.dumps(nested['filter'])
+        return {path: field | {'demanded': f'"{path.split(".")[-1]}"' in text} if isinstance(field, dict) and 'nested' in field else field
+                for path, field in self.schema.items()}
+
     def condition(self, condition):
         if 'key' in condition:
             return self.field(condition)
         if 'nested' in condition:
             nested = condition['nested']
-            return self.test(nested['key'], 'nested', nested['filter'], self.schema)
+            return self.test(nested['key'], 'nested', nested['filter'], self.nested_schema(nested))
         for name in ('is_empty', 'is_null'):
             if name in condition:
                 return self.test(condition[name]['key'], name, True)

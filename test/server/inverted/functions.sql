@@ -1,6 +1,9 @@
 -- functions.sql: writes and comparisons for tests of inverted indexes, with the values of the table pool.
 CREATE FUNCTION pooled(n bigint) RETURNS pool.v%TYPE STABLE LANGUAGE sql RETURN (SELECT v FROM pool WHERE seed = n % 500);
 
+-- The query for a value of the pool. A pool of texts brings its own.
+CREATE FUNCTION query_of(anyelement) RETURNS anyelement IMMUTABLE LANGUAGE sql AS 'SELECT $1';
+
 CREATE SEQUENCE ids;
 CREATE PROCEDURE add_rows(n int) LANGUAGE plpgsql AS $$ BEGIN
 	INSERT INTO items SELECT id, pooled(id) FROM (SELECT nextval('ids') id FROM generate_series(1, n)) i;
@@ -20,7 +23,7 @@ DECLARE
 	scans bigint := pg_stat_get_xact_numscans('items_v'::regclass);
 BEGIN
 	PERFORM set_config('inverted.candidates', candidates::text, true);
-	RETURN QUERY EXECUTE 'SELECT id, v <#> $1 FROM items ORDER BY v <#> $1 LIMIT $2' USING query, k;
+	RETURN QUERY EXECUTE 'SELECT id, v <#> $1 FROM items ORDER BY v <#> $1 LIMIT $2' USING query_of(query), k;
 	ASSERT pg_stat_get_xact_numscans('items_v'::regclass) > scans, 'the index was not used';
 END $$;
 
@@ -33,7 +36,7 @@ BEGIN
 	SELECT coalesce(array_agg(distance ORDER BY ordinality), '{}') distances, count(*) = count(DISTINCT id) once INTO got
 	FROM by_index(query, k) WITH ORDINALITY;
 	ASSERT got.once, 'a row came twice';
-	ASSERT got.distances = ARRAY(SELECT d FROM (SELECT v <#> query d FROM items OFFSET 0) a ORDER BY d LIMIT k),
+	ASSERT got.distances = ARRAY(SELECT d FROM (SELECT v <#> (SELECT query_of(query)) d FROM items OFFSET 0) a ORDER BY d LIMIT k),
 		format('query %s has other distances', seed);
 	IF pg_typeof(query) = 'multivec'::regtype THEN
 		ASSERT (SELECT count(DISTINCT id) = cardinality(got.distances)

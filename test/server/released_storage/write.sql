@@ -5,8 +5,8 @@ CREATE EXTENSION vecext;
 CREATE TABLE samples (n serial, payload jsonb);
 INSERT INTO samples (payload) VALUES
 	('{"n": 5, "u": "0a1b2c3d-0000-4000-8000-00000000abcd", "d": "2024-05-17T12:00:00Z", "m": "see example.com", "s": "été", "w": "red fox"}'),
-	('{"n": 5.0, "u": "0A1B2C3D-0000-4000-8000-00000000ABCD", "d": "2024-05-17T12:00:00.0000005Z", "m": "Le Café", "s": "un bel été", "z": null}'),
-	('{"n": 5.5, "u": "{0a1b2c3d-0000-4000-8000-00000000abcd}", "d": "2024-05-17T12:30Z", "m": "an example", "s": "des maisons", "z": [null]}'),
+	('{"n": 5.0, "u": "0A1B2C3D-0000-4000-8000-00000000ABCD", "d": "2024-05-17T12:00:00.0000005Z", "m": "Le Café", "s": "un bel été", "z": 9007199254740992}'),
+	('{"n": 5.5, "u": "{0a1b2c3d-0000-4000-8000-00000000abcd}", "d": "2024-05-17T12:30Z", "m": "an example", "s": "des maisons", "z": 9007199254740993}'),
 	('{"n": 1e30, "u": "ffffffff-0000-4000-8000-000000000000", "d": "1960-01-01", "w": "fox"}'),
 	('{}');
 
@@ -35,14 +35,15 @@ INSERT INTO fields VALUES ('n', '{"type": "integer"}'), ('u', '{"type": "uuid"}'
 	('s', '{"type": "text", "stopwords": "french", "ascii_folding": true}');
 
 -- Some rows come before the indexes; the others stay in their pending lists.
-CREATE FUNCTION lacks_z(p jsonb) RETURNS bool LANGUAGE sql IMMUTABLE RETURN p ~@ '{"must": {"is_null": {"key": "z"}}}';
-CREATE FUNCTION has_z(p jsonb) RETURNS bool LANGUAGE plpgsql IMMUTABLE AS 'BEGIN RETURN NOT public.lacks_z(p); END';
-CREATE INDEX docs_wrapped ON docs (id) WHERE has_z(payload);
+-- The released version compared integers as doubles, so it took both z for low.
+CREATE FUNCTION has_low_z(p jsonb) RETURNS bool LANGUAGE sql IMMUTABLE RETURN p ~@ '{"must": {"key": "z", "range": {"lte": 9007199254740992}}}';
+CREATE FUNCTION lacks_low_z(p jsonb) RETURNS bool LANGUAGE plpgsql IMMUTABLE AS 'BEGIN RETURN NOT public.has_low_z(p); END';
+CREATE INDEX docs_wrapped ON docs (id) WHERE lacks_low_z(payload);
 CALL write_more();
 SELECT format('CREATE INDEX ON %I USING hnsw (v vector_l2_ops) WITH (%s)', name, options) FROM layouts \gexec
 SELECT format('CREATE INDEX docs_%s ON docs USING gin (payload payload_%s_ops (path = %L%s))', path, schema ->> 'type', path,
 	CASE WHEN schema ->> 'type' = 'text' THEN format(', parameters = %L', schema) END) FROM fields \gexec
-CREATE INDEX docs_partial ON docs (id) WHERE payload ~@ '{"must": {"is_null": {"key": "z"}}}';
+CREATE INDEX docs_partial ON docs (id) WHERE payload ~@ '{"must": {"key": "z", "range": {"lte": 9007199254740992}}}';
 CALL write_more();
 
 -- Tests with their field's schema or without, and how many samples pass.

@@ -89,7 +89,7 @@ struct Corpus {
 		std::vector<MergeInput> inputs(segments.size());
 		for (size_t i = 0; i < segments.size(); i++)
 			inputs[i] = {&store, segments[i]};
-		const Result<Segment> merged = merge_segments(store.arena(), inputs, store, ++store.writing);
+		const Result<Segment> merged = merge_segments(store.arena(), inputs, store, ++store.writing, similarity);
 		store.reset_arena();
 		if (!merged.is_ok())
 			return merged.status();
@@ -111,6 +111,14 @@ struct Corpus {
 	{
 		store.reset_arena();
 		Search *search = Search::open(store.arena(), store, segments, similarity, query.view());
+		search->start(options);
+		return *search;
+	}
+
+	Search &search(const TextScoring &scoring, VectorView keys, const SearchOptions &options = {})
+	{
+		store.reset_arena();
+		Search *search = Search::open(store.arena(), store, segments, scoring, keys);
 		search->start(options);
 		return *search;
 	}

@@ -14,7 +14,8 @@ namespace {
 testing::AssertionResult holds_vectors(Corpus &corpus, const std::vector<OwnedVector> &vectors)
 {
 	corpus.store.reset_arena();
-	const Result<const Digest *> digest = verify_segment(corpus.store.arena(), corpus.store, corpus.segments.at(0));
+	const Result<const Digest *> digest =
+		verify_segment(corpus.store.arena(), corpus.store, corpus.segments.at(0), corpus.similarity);
 	if (!digest.is_ok())
 		return testing::AssertionFailure() << digest.status().message();
 	for (uint32_t i = 0; i < vectors.size(); i++)
@@ -115,7 +116,7 @@ TEST(PostingsSegment, TreesGrowToTwoLevels)
 	std::vector<Block> blocks(row_map_pages(corpus.segments[0]));
 	ASSERT_TRUE(find_row_map_blocks(corpus.store, corpus.segments[0], blocks.data()).is_ok());
 	EXPECT_EQ(blocks.back(), found[0].map_block);
-	EXPECT_TRUE(verify_segment(corpus.store.arena(), corpus.store, corpus.segments[0]).is_ok());
+	EXPECT_TRUE(verify_segment(corpus.store.arena(), corpus.store, corpus.segments[0], corpus.similarity).is_ok());
 }
 
 TEST(PostingsSegment, VisitsEachPageOnce)

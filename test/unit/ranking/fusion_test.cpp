@@ -31,11 +31,11 @@ Fused rrf(const std::vector<List> &lists, double k = kDefaultRrfK, const std::ve
 	return out;
 }
 
-Fused dbsf(const std::vector<List> &lists)
+Fused dbsf(const std::vector<List> &lists, const std::vector<double> &weights = {})
 {
 	const auto spans = views(lists);
 	Fused out(total_hits<Key>(spans));
-	out.resize(fuse_dbsf<Key>(spans, out));
+	out.resize(fuse_dbsf<Key>(spans, weights, out));
 	return out;
 }
 
@@ -176,6 +176,14 @@ TEST(Fusion, RrfLooksAtPlacesOnlyAndPrefersBetterOnes)
 }
 
 /* Whatever the unit and zero of a list's scores. */
+TEST(Fusion, DbsfMultipliesEachListByItsWeight)
+{
+	const Fused fused = dbsf({hits_of({1, 9}), hits_of({1, 4}), hits_of({2, 7})}, {2, 3, 0});
+	ASSERT_EQ(fused.size(), 2u);
+	EXPECT_EQ(fused[0].score, 2.5F);
+	EXPECT_EQ(fused[1].score, 0);
+}
+
 TEST(Fusion, DbsfDoesNotDependOnTheScaleOfScores)
 {
 	std::mt19937 random(4);

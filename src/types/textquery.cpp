@@ -1,0 +1,176 @@
+/*
+ * textquery.cpp: the values of the type textquery, their input and output, and plain_textquery().
+ */
+#include <new>
+
+#include "types/textquery.h"
+
+extern "C" {
+#include "libpq/pqformat.h"
+#include "mb/pg_wchar.h"
+#include "utils/builtins.h"
+#include "utils/jsonb.h"
+}
+
+#include "pg/arena.h"
+
+namespace vecext::types {
+
+namespace {
+
+static_assert(std::is_trivially_destructible_v<TextRanker>);
+
+/* Sorting a list of stopwords takes longer than a search, so a session keeps the first few. None is
+ * ever dropped, because callers hold on to them. */
+struct KnownParameters {
+	std::string_view json;
+	filter::TextOptions options;
+};
+constexpr size_t kMostKnownParameters = 64, kLongestKnownParameters = 16'384;
+const KnownParameters *known_parameters[kMostKnownParameters];
+size_t known_parameter_count = 0;
+
+std::string_view copy_in(MemoryContext context, std::string_view text)
+{
+	char *copy = static_cast<char *>(MemoryContextAlloc(context, text.size()));
+	return {copy, text.copy(copy, text.size())};
+}
+
+/* `make` returns a Result, and gets an arena in the current memory context. */
+template <class T, class Make> T made_by_core(Make make)
+{
+	T value = {};
+	raise_if_utf8_error(pg::guarded([&] {
+		const Result<T> result = make(pg::throwing_arena(CurrentMemoryContext));
+		value = result.is_ok() ? result.value() : value;
+		return result.is_ok() ? Status::ok() : result.status();
+	}));
+	return value;
+}
+
+bm25::TextQuery parse_textquery(std::string_view json)
+{
+	return made_by_core<bm25::TextQuery>([json](Arena arena) { return bm25::parse_query(json, arena); });
+}
+
+Datum read_textquery(std::string_view json)
+{
+	const bm25::TextQuery query = parse_textquery(utf8_of(json));
+	token_options(query.parameters);
+	return textquery_datum(query);
+}
+
+char *write_textquery(Datum datum)
+{
+	char *json = TextDatumGetCString(datum);
+	return pg_any_to_server(json, static_cast<int>(strlen(json)), PG_UTF8);
+}
+
+} /* namespace */
+
+const filter::TextOptions &token_options(std::string_view parameters)
+{
+	for (size_t i = 0; i < known_parameter_count; i++)
+		if (known_parameters[i]->json == parameters)
+			return known_parameters[i]->options;
+	MemoryContext context = AllocSetContextCreate(CurrentMemoryContext, "text parameters", ALLOCSET_SMALL_SIZES);
+	auto *read =
+		new (MemoryContextAlloc(context, sizeof(KnownParameters))) KnownParameters{copy_in(context, parameters), {}};
+	raise_if_utf8_error(
+		pg::guarded([&] { return bm25::read_parameters(read->json, pg::throwing_arena(context), &read->options); }));
+	if (known_parameter_count < kMostKnownParameters && parameters.size() <= kLongestKnownParameters) {
+		MemoryContextSetParent(context, TopMemoryContext);
+		known_parameters[known_parameter_count++] = read;
+	}
+	return read->options;
+}
+
+bm25::TextQuery textquery_from(Datum datum)
+{
+	const text *json = DatumGetTextPP(datum);
+	return parse_textquery(copy_in(CurrentMemoryContext, {VARDATA_ANY(json), VARSIZE_ANY_EXHDR(json)}));
+}
+
+Datum textquery_datum(const bm25::TextQuery &query)
+{
+	const auto json = made_by_core<std::string_view>([&](Arena arena) { return bm25::print_query(query, arena); });
+	return PointerGetDatum(cstring_to_text_with_len(json.data(), static_cast<int>(json.size())));
+}
+
+bm25::TextQuery cut_textquery(const text *words, std::string_view parameters, double k, double b)
+{
+	pg::raise_if_error(bm25::check_coefficients(k, b));
+	const filter::TextOptions &options = token_options(parameters);
+	const std::string_view utf8 = utf8_of(words);
+	const auto terms = made_by_core<std::span<bm25::WeightedToken>>(
+		[&](Arena arena) { return bm25::cut_query(options, utf8, arena); });
+	return {terms, k, b, 0, parameters};
+}
+
+TextRanker *TextRanker::create(Datum query)
+{
+	const bm25::TextQuery parsed = textquery_from(query);
+	return new (palloc(sizeof(TextRanker))) TextRanker(parsed, token_options(parsed.parameters));
+}
+
+TextRanker::TextRanker(const bm25::TextQuery &query, const filter::TextOptions &options)
+	: query_(query), options_(options), scorer_(query_, options, pg::context_arena(CurrentMemoryContext))
+{
+}
+
+void TextRanker::read(std::string_view text)
+{
+	scorer_.begin_text();
+	in_steps(text, options_, [this](std::string_view step) {
+		scorer_.add(step);
+		return Status::ok();
+	});
+}
+
+TextMatch TextRanker::compare(Datum datum, TextForm form)
+{
+	TextMatch best = {0, false};
+	for_each_text(datum, form, [&](std::string_view text) {
+		read(text);
+		best = {Max(best.score, scorer_.score()), best.overlaps || !scorer_.common_terms().empty()};
+	});
+	return best;
+}
+
+VECEXT_FUNCTION(vecext_textquery_in)
+{
+	return read_textquery(PG_GETARG_CSTRING(0));
+}
+
+VECEXT_FUNCTION(vecext_textquery_out)
+{
+	PG_RETURN_CSTRING(write_textquery(PG_GETARG_DATUM(0)));
+}
+
+/* The binary form is the text. */
+VECEXT_FUNCTION(vecext_textquery_recv)
+{
+	auto *message = reinterpret_cast<StringInfo>(PG_GETARG_POINTER(0));
+	int size = 0;
+	return read_textquery(pq_getmsgtext(message, message->len - message->cursor, &size));
+}
+
+VECEXT_FUNCTION(vecext_textquery_send)
+{
+	const char *json = write_textquery(PG_GETARG_DATUM(0));
+	StringInfoData message;
+	pq_begintypsend(&message);
+	pq_sendtext(&message, json, static_cast<int>(strlen(json)));
+	PG_RETURN_BYTEA_P(pq_endtypsend(&message));
+}
+
+/* plain_textquery(query, parameters, k, b) */
+VECEXT_FUNCTION(vecext_plain_textquery)
+{
+	Jsonb *parameters = PG_GETARG_JSONB_P(1);
+	const char *json = JsonbToCString(nullptr, &parameters->root, static_cast<int>(VARSIZE(parameters)));
+	return textquery_datum(
+		cut_textquery(PG_GETARG_TEXT_PP(0), utf8_of(json), PG_GETARG_FLOAT8(2), PG_GETARG_FLOAT8(3)));
+}
+
+} /* namespace vecext::types */

@@ -1,0 +1,5 @@
+#!/usr/bin/env bash
+# text_recovery.test.sh: the writers, standbys and crashes of inverted_recovery.test.sh, with arrays of texts.
+value_type=texts
+# shellcheck source=test/server/inverted_recovery.test.sh
+. "$(dirname "$0")/inverted_recovery.test.sh"
