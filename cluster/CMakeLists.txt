@@ -92,7 +92,7 @@ add_layer(logging logging config spdlog::spdlog)
 add_layer(telemetry telemetry PkgConfig::PROMETHEUS)
 add_layer(auth auth model simdjson::simdjson PkgConfig::JWT OpenSSL::Crypto)
 add_layer(http api/http api_common files turns spdlog::spdlog OpenSSL::SSL OpenSSL::Crypto ZLIB::ZLIB Threads::Threads)
-add_layer(api_common api/common auth model vecext_core)
+add_layer(api_common api/common auth model vecext_core spdlog::spdlog)
 add_layer(api_rest api/rest api_common dispatch snapshot http auth config logging telemetry model vecext_core simdjson::simdjson)
 
 file(GLOB protos CONFIGURE_DEPENDS ${CMAKE_CURRENT_SOURCE_DIR}/api/grpc/proto/*.proto)

@@ -492,7 +492,7 @@ void Node::start_http()
 
 void Node::start_grpc()
 {
-	std::vector<api::grpc::Method> methods = api::grpc::service_methods();
+	std::vector<api::grpc::Method> methods = api::grpc::service_methods(settings_.service.reported_version);
 	for (const auto &more : {api::grpc::collection_methods(dispatcher_), api::grpc::point_methods(dispatcher_),
 							 api::grpc::snapshot_methods(snapshots_)})
 		methods.insert(methods.end(), more.begin(), more.end());

@@ -102,7 +102,7 @@ CREATE OR REPLACE VIEW collection_indexes AS
 		JOIN pg_class r ON r.relname = format('c%s_s%s', c.number, s.shard) AND r.relnamespace = 'qdrant_storage'::regnamespace
 		JOIN pg_index x ON x.indrelid = r.oid JOIN pg_class i ON i.oid = x.indexrelid
 		LEFT JOIN vectors v ON v.collection = c.number AND i.relname = format('%s_%s', r.relname, v.column_name)
-		LEFT JOIN payload_indexes p ON p.collection = c.number AND i.relname = format('%s_%s', r.relname, p.index_suffix);
+		LEFT JOIN payload_indexes p ON p.collection = c.number AND i.relname ~ format('^%s_%s(_bm25)?$', r.relname, p.index_suffix);
 )";
 
 /* ---- who uses the database ---- */

@@ -87,7 +87,8 @@ std::string enter_staged_sql(const StoredCollection &collection, model::ShardId 
 	for (const StoredVector &vector : collection.vectors)
 		suffixes.push_back(vector.column);
 	for (const auto &index : collection.payload_indexes)
-		suffixes.push_back(index.second.suffix);
+		for (const auto &part : field_indexes(index.first, index.second))
+			suffixes.push_back(part.first);
 	std::string sql = fmt::format("ALTER TABLE qdrant_storage.{} RENAME TO {};\n", staged.name, table);
 	for (const std::string &suffix : suffixes)
 		sql += fmt::format("ALTER INDEX IF EXISTS qdrant_storage.{0}_{2} RENAME TO {1}_{2};\n", staged.name, table,
@@ -102,8 +103,9 @@ std::string alter_table_sql(const StoredCollection &before, const StoredCollecti
 	std::string sql;
 	for (const auto &[path, index] : before.payload_indexes)
 		if (!find_payload_index(after, index.suffix))
-			sql += fmt::format("DROP INDEX IF EXISTS qdrant_storage.{0}_{1}, qdrant_storage.{0}_{1}{2};\n", table,
-							   index.suffix, kNextIndex);
+			for (const auto &part : field_indexes(path, index))
+				sql += fmt::format("DROP INDEX IF EXISTS qdrant_storage.{0}_{1}, qdrant_storage.{0}_{1}{2};\n", table,
+								   part.first, kNextIndex);
 	for (const StoredVector &vector : before.vectors)
 		if (!find_column(after, vector.column))
 			sql += fmt::format("ALTER TABLE qdrant_storage.{} DROP COLUMN {};\n", table, vector.column);
@@ -314,7 +316,8 @@ std::string payload_indexes_script(const StoredCollection &collection, const std
 {
 	std::string sql;
 	for (const auto &[path, index] : collection.payload_indexes)
-		sql += create_index_sql(table, index.suffix, payload_index_definition(path, index.schema));
+		for (const auto &[suffix, definition] : field_indexes(path, index))
+			sql += create_index_sql(table, suffix, definition);
 	return sql;
 }
 

@@ -156,8 +156,8 @@ public:
 	using CollectionFinder = std::function<std::shared_ptr<Collection>(const std::string &name)>;
 
 	/* The queries run side by side; results in the order of the requests. */
-	std::vector<std::vector<model::ScoredPoint>> query(const std::vector<model::QueryRequest> &requests,
-													   const CollectionFinder &find, const model::ReadParams &params);
+	std::vector<model::QueryOutcome> query(const model::QueryBatch &batch, const CollectionFinder &find,
+										   const model::ReadParams &params);
 
 	/* The groups without what with_lookup asks for. */
 	std::vector<model::PointGroup> query_groups(const model::QueryGroupsRequest &request, const CollectionFinder &find,
@@ -235,10 +235,16 @@ private:
 
 	/* collection_query.cpp */
 	template <class Work> auto admitted(ClientRead read, const model::ReadParams &params, const Work &work);
+	shard::ReadOptions read_options(const model::ReadParams &params) const;
 	ShardReads client_reads(const State &state, const shard::Selector &selector, const model::ReadParams &params) const;
+	std::vector<model::QueryOutcome> query_together(const State &state,
+													const std::vector<model::QueryRequest> &requests,
+													const CollectionFinder &find, const model::ReadParams &params);
+	std::vector<model::QueryOutcome> query_apart(const State &state, const std::vector<model::QueryRequest> &requests,
+												 const CollectionFinder &find, const model::ReadParams &params);
 	std::vector<std::vector<model::ScoredPoint>> query_shards(const ShardReads &reads,
 															  const std::vector<model::QueryRequest> &requests,
-															  const CollectionFinder &find);
+															  const CollectionFinder &find, size_t width);
 	queries::PointLookup lookup(const CollectionFinder &find, const shard::ReadOptions &options);
 
 	static ShardReads reads(const State &state, const shard::ReadOptions &options, const shard::Selector &selector = {})

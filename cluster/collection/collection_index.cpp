@@ -13,6 +13,7 @@
 #include "collection/collection.h"
 #include "collection/collection_template.h"
 #include "model/error.h"
+#include "shard/text_sql.h"
 
 namespace vecext::collection {
 
@@ -42,14 +43,16 @@ void Collection::build_at_once(const std::string &path, shard::PayloadIndex *ind
 {
 	const std::string limit = context_.network ? kPeerLockLimit : "";
 	const auto drop = [&](shard::LocalShard &shard) {
-		shard.change_table(limit + "DROP INDEX IF EXISTS " + in_storage(index_name(number_, shard, index->suffix)));
+		const std::string name = in_storage(index_name(number_, shard, index->suffix));
+		shard.change_table(limit + "DROP INDEX IF EXISTS " + name + ", " + name + shard::kScoringIndex);
 	};
 	const turns::TableTurns::Turn turn = turn_for_change();
 	try {
 		on_local_shards([&](shard::LocalShard &shard) {
 			drop(shard);
-			shard.change_table(limit + "CREATE INDEX " + index_name(number_, shard, index->suffix) + " ON " +
-							   shard.table() + " " + payload_index_definition(path, index->schema));
+			for (const auto &part : field_indexes(path, *index))
+				shard.change_table(limit + "CREATE INDEX " + index_name(number_, shard, part.first) + " ON " +
+								   shard.table() + " " + part.second);
 		});
 		index->key_version = shard::kKeyVersion;
 	} catch (const model::Error &) {
@@ -175,8 +178,14 @@ bool Collection::build_on(Connection &connection, const shard::LocalShard &table
 	const StatePtr now = state();
 	if (dropped_ || (!find_column(now->stored, suffix) && !find_payload_index(now->stored, suffix)))
 		return false;
-	if (find_table(now->stored, table.id(), table.stamp()))
-		replace_index(connection, table, index_name(number_, table, suffix), definition);
+	if (!find_table(now->stored, table.id(), table.stamp()))
+		return true;
+	const std::string name = index_name(number_, table, suffix);
+	replace_index(connection, table, name, definition);
+	for (const auto &[path, index] : now->stored.payload_indexes)
+		if (index.suffix == suffix && index.schema.text.scoring)
+			replace_index(connection, table, name + shard::kScoringIndex,
+						  shard::scoring_index_definition(path, index.schema));
 	return true;
 }
 

@@ -142,7 +142,8 @@ model::StorageSizes Collection::storage_sizes()
 			for (const StoredVector &vector : state.stored.vectors)
 				sizes.vector_index_bytes[vector.name] += size("pg_relation_size", vector_index_name(table, vector));
 			for (const auto &[path, index] : state.stored.payload_indexes)
-				sizes.payload_index_bytes[path] += size("pg_relation_size", table + "_" + index.suffix);
+				for (const auto &part : field_indexes(path, index))
+					sizes.payload_index_bytes[path] += size("pg_relation_size", table + "_" + part.first);
 		}
 		sizes.payload_bytes -= std::min(vectors, sizes.payload_bytes);
 		return sizes;

@@ -3,11 +3,13 @@
  * is handed to ShardReads, and queries are planned and carried out (query/).
  */
 #include <algorithm>
+#include <atomic>
 
 #include "collection/collection.h"
 #include "collection/collection_template.h"
 #include "collection/page.h"
 #include "collection/query/execute.h"
+#include "collection/query/query_error.h"
 #include "collection/strict_mode.h"
 #include "model/error.h"
 
@@ -17,11 +19,15 @@ using model::QueryRequest;
 using model::Record;
 using model::ScoredPoint;
 
+shard::ReadOptions Collection::read_options(const model::ReadParams &params) const
+{
+	return {deadline(params), params.consistency.value_or(model::ReadConsistency()), params.affinity};
+}
+
 ShardReads Collection::client_reads(const State &state, const shard::Selector &selector,
 									const model::ReadParams &params) const
 {
-	const shard::ReadOptions options{deadline(params), params.consistency.value_or(model::ReadConsistency()),
-									 params.affinity};
+	const shard::ReadOptions options = read_options(params);
 	if (params.scope)
 		return {state.shards, state.schema, options, {state.shards.layout().for_scope(*params.scope)}};
 	return reads(state, options, selector);
@@ -57,7 +63,7 @@ queries::PointVectors Collection::stored_vectors(const std::string &vector, cons
 		if (!missing.empty() && keys.then_all)
 			look_in({});
 		if (!missing.empty())
-			throw model::point_not_found(model::to_string(*missing.begin()));
+			throw queries::MissingPoint(*missing.begin());
 		return vectors;
 	});
 }
@@ -110,29 +116,15 @@ std::vector<model::FacetHit> Collection::facet(const model::FacetRequest &reques
 
 /* ---- queries ---- */
 
-std::vector<std::vector<ScoredPoint>> Collection::query(const std::vector<QueryRequest> &requests,
-														const CollectionFinder &find, const model::ReadParams &params)
+std::vector<model::QueryOutcome> Collection::query(const model::QueryBatch &batch, const CollectionFinder &find,
+												   const model::ReadParams &params)
 {
-	std::map<shard::Selector, std::vector<size_t>> places; /* of the requests with the same shard keys */
-	for (size_t i = 0; i < requests.size(); i++)
-		places[requests[i].shard_key].push_back(i);
 	const auto run = [&](const State &state) {
-		if (places.size() == 1)
-			return query_shards(client_reads(state, places.begin()->first, params), requests, find);
-		std::vector<std::vector<ScoredPoint>> results(requests.size());
-		const shard::ReadOptions options = client_reads(state, {}, params).options();
-		for (const auto &batch : places) {
-			std::vector<QueryRequest> some;
-			for (const size_t place : batch.second)
-				some.push_back(requests[place]);
-			auto found = query_shards(reads(state, options, batch.first), some, find);
-			for (size_t i = 0; i < found.size(); i++)
-				results[batch.second[i]] = std::move(found[i]);
-		}
-		return results;
+		return batch.on_error == model::QueryBatch::kFailQuery ? query_apart(state, batch.requests, find, params)
+															   : query_together(state, batch.requests, find, params);
 	};
 	try {
-		return admitted(&requests, params, run);
+		return admitted(&batch.requests, params, run);
 	} catch (const model::Error &error) {
 		if (error.kind() == model::ErrorKind::kTimeout)
 			throw timed_out("query", params);
@@ -140,12 +132,69 @@ std::vector<std::vector<ScoredPoint>> Collection::query(const std::vector<QueryR
 	}
 }
 
+/* Requests with the same shard keys share one plan, and one read of their examples. */
+std::vector<model::QueryOutcome> Collection::query_together(const State &state,
+															const std::vector<QueryRequest> &requests,
+															const CollectionFinder &find,
+															const model::ReadParams &params)
+{
+	std::map<shard::Selector, std::vector<size_t>> places; /* of the requests with the same shard keys */
+	for (size_t i = 0; i < requests.size(); i++)
+		places[requests[i].shard_key].push_back(i);
+	std::vector<model::QueryOutcome> outcomes(requests.size());
+	const auto run = [&](const ShardReads &reads, const std::vector<QueryRequest> &some,
+						 const std::vector<size_t> &own) {
+		auto found = query_shards(reads, some, find, context_.pool->size());
+		for (size_t i = 0; i < found.size(); i++)
+			outcomes[own[i]].points = std::move(found[i]);
+	};
+	if (places.size() == 1) {
+		run(client_reads(state, places.begin()->first, params), requests, places.begin()->second);
+		return outcomes;
+	}
+	const shard::ReadOptions options = client_reads(state, {}, params).options();
+	for (const auto &batch : places) {
+		std::vector<QueryRequest> some;
+		for (const size_t place : batch.second)
+			some.push_back(requests[place]);
+		run(reads(state, options, batch.first), some, batch.second);
+	}
+	return outcomes;
+}
+
+/* Each request has its own plan, so that its failure leaves the others alone. */
+std::vector<model::QueryOutcome> Collection::query_apart(const State &state, const std::vector<QueryRequest> &requests,
+														 const CollectionFinder &find, const model::ReadParams &params)
+{
+	queries::check_number_of_stages(requests);
+	const shard::ReadOptions options = read_options(params);
+	const size_t width = context_.pool->size();
+	std::vector<model::QueryOutcome> outcomes(requests.size());
+	std::atomic<bool> has_failed = false;
+	run_parallel(requests.size(), width, [&](size_t i) {
+		if (has_failed)
+			return;
+		try {
+			outcomes[i] = queries::outcome_of([&] {
+				const size_t share = std::max<size_t>(1, width / requests.size());
+				return std::move(
+					query_shards(reads(state, options, requests[i].shard_key), {requests[i]}, find, share).front());
+			});
+		} catch (...) {
+			has_failed = true;
+			throw;
+		}
+	});
+	require_alive(); /* a dropped collection is no query's fault */
+	return outcomes;
+}
+
 std::vector<std::vector<ScoredPoint>> Collection::query_shards(const ShardReads &reads,
 															   const std::vector<QueryRequest> &requests,
-															   const CollectionFinder &find)
+															   const CollectionFinder &find, size_t width)
 {
 	const queries::QueryInputs inputs(requests, lookup(find, reads.options()));
-	return queries::execute(queries::plan_queries(requests, inputs, reads.schema()), reads, context_.pool->size());
+	return queries::execute(queries::plan_queries(requests, inputs, reads.schema()), reads, width);
 }
 
 queries::PointLookup Collection::lookup(const CollectionFinder &find, const shard::ReadOptions &options)

@@ -3,6 +3,7 @@
  */
 #include "collection/config_change.h"
 
+#include <chrono>
 #include <cmath>
 
 #include "model/error.h"
@@ -20,6 +21,10 @@ template <class To, class From> void take(To *to, const std::optional<From> &fro
 
 void merge(model::HnswConfig *config, const model::HnswConfigDiff &diff)
 {
+	config->has_ef_construct = diff.ef_construct || !config->follows_effort();
+	take(&config->indexing_algorithm, diff.indexing_algorithm), take(&config->indexing_effort, diff.indexing_effort);
+	if (!config->has_ef_construct)
+		config->ef_construct = model::ef_construct_of(config->indexing_effort);
 	take(&config->m, diff.m), take(&config->ef_construct, diff.ef_construct);
 	take(&config->full_scan_threshold, diff.full_scan_threshold);
 	take(&config->max_indexing_threads, diff.max_indexing_threads), take(&config->payload_m, diff.payload_m);
@@ -29,6 +34,7 @@ void merge(model::HnswConfig *config, const model::HnswConfigDiff &diff)
 
 void merge(model::HnswConfigDiff *config, const model::HnswConfigDiff &diff)
 {
+	take(&config->indexing_algorithm, diff.indexing_algorithm), take(&config->indexing_effort, diff.indexing_effort);
 	take(&config->m, diff.m), take(&config->ef_construct, diff.ef_construct);
 	take(&config->full_scan_threshold, diff.full_scan_threshold);
 	take(&config->max_indexing_threads, diff.max_indexing_threads), take(&config->payload_m, diff.payload_m);
@@ -77,6 +83,7 @@ void merge(model::StrictModeConfig *config, const model::StrictModeConfig &diff)
 	take(&config->max_resident_memory_percent, diff.max_resident_memory_percent);
 	take(&config->search_max_oversampling, diff.search_max_oversampling);
 	take(&config->multivector_config, diff.multivector_config), take(&config->sparse_config, diff.sparse_config);
+	take(&config->require_tenant_filter, diff.require_tenant_filter);
 }
 
 void change(std::optional<model::QuantizationConfig> *config, const std::optional<model::QuantizationDiff> &diff)
@@ -117,6 +124,28 @@ void change(model::CollectionConfig *config, const model::CollectionParamsDiff &
 	take(&config->read_fan_out_factor, diff.read_fan_out_factor);
 	take(&config->read_fan_out_delay_ms, diff.read_fan_out_delay_ms);
 	take(&config->on_disk_payload, diff.on_disk_payload), take(&config->payload, diff.payload);
+	if (diff.id_tracker && diff.id_tracker->memory)
+		config->id_tracker = diff.id_tracker;
+}
+
+void change(std::optional<model::RescoringStrategy> *strategy, std::optional<model::RescoringStrategy> wanted)
+{
+	if (wanted)
+		*strategy = wanted == model::RescoringStrategy::kAuto ? std::nullopt : wanted;
+}
+
+/* The effort that a request asks for counts more than the node's ef_construct. */
+model::HnswConfig new_hnsw_config(model::HnswConfig defaults, const std::optional<model::HnswConfigDiff> &diff)
+{
+	if (diff && diff->indexing_effort)
+		defaults.ef_construct = model::ef_construct_of(defaults.indexing_effort);
+	return merged(defaults, diff);
+}
+
+uint64_t micros_since_1970()
+{
+	const auto since = std::chrono::system_clock::now().time_since_epoch();
+	return static_cast<uint64_t>(std::chrono::duration_cast<std::chrono::microseconds>(since).count());
 }
 
 /* The first metadata are kept as given. Later ones are merged in, and a null removes its key. */
@@ -159,7 +188,10 @@ model::CollectionConfig new_config(const model::CreateCollection &request, const
 	config.sharding_method = request.sharding_method;
 	config.on_disk_payload = request.on_disk_payload.value_or(defaults.on_disk_payload);
 	config.payload = request.payload ? request.payload : defaults.payload;
-	config.hnsw = merged(defaults.hnsw, request.hnsw);
+	config.id_tracker = request.id_tracker;
+	change(&config.rescoring_strategy, request.rescoring_strategy);
+	config.created_at_micros = request.created_at_micros.value_or(micros_since_1970());
+	config.hnsw = new_hnsw_config(defaults.hnsw, request.hnsw);
 	config.optimizers = defaults.optimizers;
 	if (request.optimizers)
 		merge(&config.optimizers, *request.optimizers);
@@ -198,6 +230,7 @@ model::CollectionConfig changed_config(model::CollectionConfig config, const mod
 		change(&config, *request.params);
 	config.hnsw = merged(config.hnsw, request.hnsw);
 	change(&config.quantization, request.quantization);
+	change(&config.rescoring_strategy, request.rescoring_strategy);
 	if (request.strict_mode) {
 		if (!config.strict_mode)
 			config.strict_mode.emplace();

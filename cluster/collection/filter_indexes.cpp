@@ -29,6 +29,8 @@ IndexUses wanted_by(const model::MatchText &match)
 {
 	if (match.kind == model::MatchText::kPrefix)
 		return kKeywordPrefix;
+	if (match.kind == model::MatchText::kSubstring)
+		return kKeywordMatch;
 	return match.kind == model::MatchText::kPhrase ? kTextPhrase : kTextTokens;
 }
 

@@ -32,6 +32,7 @@ struct CheckBounds {
 			if (!request->has_default_limit)
 				strict.check_limit("limit", request->limit);
 		strict.check_retrieve_filter(request->filter);
+		strict.check_tenant(request->filter);
 		if constexpr (requires { request->exact; })
 			strict.check_exact(request->exact);
 	}

@@ -264,18 +264,29 @@ std::vector<Record> ShardReads::sample(const shard::Sample &sample) const
 	return taken;
 }
 
-std::vector<ScoredPoint> ShardReads::search(shard::VectorSearch search) const
+template <class Search> std::vector<ScoredPoint> ShardReads::best_of_all(Search search, bool descending) const
 {
 	const uint64_t skipped_here = are_of_one_shard() ? 0 : std::exchange(search.offset, 0);
 	search.limit = saturating_sum(search.limit, skipped_here);
 	const uint64_t limit = search.limit;
 	const bool fills_groups = std::holds_alternative<shard::GroupFill>(search.sieve);
-	const auto before = merge_order(shard::is_descending(schema_.vector(search.vector).params, search.scorer));
+	const auto before = merge_order(descending);
 	std::vector<ScoredPoint> points = merged(ask_all(std::move(search)), limit, before);
 	if (fills_groups)
 		std::stable_sort(points.begin(), points.end(), before); /* some come late */
 	drop_first(&points, skipped_here);
 	return points;
+}
+
+std::vector<ScoredPoint> ShardReads::search(shard::VectorSearch search) const
+{
+	const bool descending = shard::is_descending(schema_.vector(search.vector).params, search.scorer);
+	return best_of_all(std::move(search), descending);
+}
+
+std::vector<ScoredPoint> ShardReads::search(shard::TextSearch search) const
+{
+	return best_of_all(std::move(search), true);
 }
 
 uint64_t ShardReads::count(const shard::SharedFilter &filter) const

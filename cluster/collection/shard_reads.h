@@ -52,6 +52,7 @@ public:
 	/* Best first, equal scores by id in the direction of the scores. Groups are filled
 	 * from one shard only. */
 	std::vector<model::ScoredPoint> search(shard::VectorSearch search) const;
+	std::vector<model::ScoredPoint> search(shard::TextSearch search) const;
 
 	uint64_t count(const shard::SharedFilter &filter) const;
 
@@ -74,6 +75,8 @@ private:
 	bool has_several_keys() const { return !parts_.empty() && parts_.front().group != parts_.back().group; }
 	template <class T, class Before>
 	std::vector<T> merged(std::vector<std::vector<T>> lists, uint64_t limit, Before before) const;
+
+	template <class Search> std::vector<model::ScoredPoint> best_of_all(Search search, bool descending) const;
 
 	/* The answers in the order of the parts. At most `width` local shards work at a time. */
 	template <class Read> std::vector<typename Read::Answer> ask_all(Read read, size_t width = SIZE_MAX) const;

@@ -136,15 +136,19 @@ ALTER TABLE qdrant_storage.shards ADD COLUMN IF NOT EXISTS stamp bigint NOT NULL
 	ADD COLUMN IF NOT EXISTS is_bare boolean NOT NULL DEFAULT false;
 )";
 
+/* No table changes. The number keeps older sidecars away: they would ignore `nested` of an index and
+ * `require_tenant_filter`, and so give wrong answers. */
+constexpr char kToFormat6[] = "SELECT";
+
 /* The first leads from format 1 to 2. */
-constexpr const char *kMigrations[] = {kToFormat2, kToFormat3, kToFormat4, kToFormat5};
+constexpr const char *kMigrations[] = {kToFormat2, kToFormat3, kToFormat4, kToFormat5, kToFormat6};
 constexpr int kFormat = 1 + static_cast<int>(std::size(kMigrations));
 
 /* Asks for the newest function that we call: the alias `vector` has one version for all releases. */
 bool has_current_extension(Connection &connection)
 {
-	return connection.command("SELECT WHERE to_regprocedure('point_ring(point_id, integer, integer[])') IS NOT NULL")
-			   .rows() > 0;
+	return connection.command("SELECT WHERE to_regprocedure('payload_texts(jsonb, text, text)') IS NOT NULL").rows() >
+		   0;
 }
 
 /* Our own server is updated when it starts (postgres/extension_update.h). Another one is

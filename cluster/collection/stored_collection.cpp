@@ -8,8 +8,8 @@
 #include "collection/config_change.h"
 #include "collection/placement.h"
 #include "model/error.h"
-#include "model/stored_json.h"
 #include "postgres/nul_escape.h"
+#include "shard/text_sql.h"
 #include "shard/vector_sql.h"
 #include "vecext/filter/field_value.h"
 
@@ -165,6 +165,14 @@ void mark_as_built(const std::string &suffix, const MissingIndex &index, StoredC
 			field.key_version = shard::kKeyVersion;
 }
 
+std::map<std::string, std::string> field_indexes(const std::string &path, const shard::PayloadIndex &index)
+{
+	std::map<std::string, std::string> definitions = {{index.suffix, payload_index_definition(path, index.schema)}};
+	if (index.schema.text.scoring)
+		definitions[index.suffix + shard::kScoringIndex] = shard::scoring_index_definition(path, index.schema);
+	return definitions;
+}
+
 std::string vector_index_name(const std::string &table, const StoredVector &vector)
 {
 	return table + "_" + vector.column;
@@ -200,8 +208,10 @@ shard::VectorColumn vector_column(const model::CollectionConfig &config, const S
 std::string payload_index_definition(const std::string &path, const model::PayloadFieldSchema &schema)
 {
 	std::string options = "path = " + postgres::path_literal(path);
+	if (schema.nested)
+		options += ", nested = " + postgres::path_literal(*schema.nested);
 	if (schema.type == model::PayloadFieldType::kText && schema.has_params)
-		options += ", parameters = " + postgres::json_literal(model::to_stored_json(schema));
+		options += ", parameters = " + postgres::json_literal(shard::token_parameters(schema));
 	const std::string type = filter::name_of(shard::field_type(schema.type));
 	return "USING gin (payload payload_" + type + "_ops (" + options + "))";
 }

@@ -64,6 +64,9 @@ void mark_as_built(const std::string &suffix, const MissingIndex &index, StoredC
 /* What follows the table in CREATE INDEX for a payload field. */
 std::string payload_index_definition(const std::string &path, const model::PayloadFieldSchema &schema);
 
+/* The definitions of all that a payload index is made of, by their suffixes. */
+std::map<std::string, std::string> field_indexes(const std::string &path, const shard::PayloadIndex &index);
+
 /* The name of the vector's index on a shard's table. */
 std::string vector_index_name(const std::string &table, const StoredVector &vector);
 

@@ -89,7 +89,24 @@ uint64_t count_all(const std::vector<model::Condition> &conditions)
 bool compares_vectors(const model::Query &query)
 {
 	return !std::holds_alternative<model::OrderByQuery>(query) && !std::holds_alternative<model::SampleQuery>(query) &&
-		   !std::holds_alternative<model::FusionQuery>(query) && !std::holds_alternative<model::FormulaQuery>(query);
+		   !std::holds_alternative<model::FusionQuery>(query) && !std::holds_alternative<model::FormulaQuery>(query) &&
+		   !std::holds_alternative<model::TextQuery>(query);
+}
+
+/* Several tests in one condition are alternatives, so any other test could let all points pass. */
+bool only_matches_values(const model::FieldCondition &condition)
+{
+	if (!condition.match || condition.range || condition.geo_bounding_box || condition.geo_radius ||
+		condition.geo_polygon || condition.values_count || condition.is_empty.has_value() ||
+		condition.is_null.has_value())
+		return false;
+	return std::holds_alternative<model::MatchValue>(*condition.match) ||
+		   std::holds_alternative<model::MatchAny>(*condition.match);
+}
+
+bool is_tenant_index(const model::PayloadFieldSchema *index)
+{
+	return index && index->is_tenant.value_or(false);
 }
 
 bool supports_match(const model::PayloadFieldSchema &index)
@@ -235,8 +252,59 @@ void StrictMode::check_exact(bool exact) const
 
 void StrictMode::check_search(const model::QueryRequest &request) const
 {
-	if (limits_)
-		check_level(request);
+	if (!limits_)
+		return;
+	check_level(request);
+	if (requires_tenant())
+		check_tenants(request, false);
+}
+
+void StrictMode::check_tenant(const std::optional<model::Filter> &filter) const
+{
+	if (requires_tenant() && !selects_tenants(filter))
+		refuse_without_tenant("the filter");
+}
+
+/* A filter holds for the prefetches below it. A level with prefetches sees only what they have found. */
+template <class Level> void StrictMode::check_tenants(const Level &level, bool is_restricted) const
+{
+	is_restricted = is_restricted || selects_tenants(level.filter);
+	if (level.prefetch.empty() && !is_restricted)
+		refuse_without_tenant(std::is_same_v<Level, model::Prefetch> ? "the filter of the query, or of each prefetch"
+																	 : "the filter");
+	/* Scores would tell which words other tenants have. */
+	if (level.params && level.params->idf && level.params->idf->corpus && !selects_tenants(level.params->idf->corpus))
+		refuse_without_tenant("`params.idf.corpus`");
+	for (const model::Prefetch &prefetch : level.prefetch)
+		check_tenants(prefetch, is_restricted);
+}
+
+bool StrictMode::requires_tenant() const
+{
+	const auto has_tenants = [](const auto &entry) { return is_tenant_index(&entry.second.schema); };
+	return limits_ && limits_->require_tenant_filter.value_or(false) &&
+		   std::ranges::any_of(schema_.payload_indexes, has_tenants);
+}
+
+bool StrictMode::selects_tenants(const std::optional<model::Filter> &filter) const
+{
+	const auto selects = [this](const model::Condition &condition) {
+		const auto *field = std::get_if<model::FieldCondition>(&condition);
+		return field && only_matches_values(*field) && is_tenant_index(schema_.payload_index(field->key));
+	};
+	return filter && std::ranges::any_of(filter->must, selects);
+}
+
+void StrictMode::refuse_without_tenant(const char *filter) const
+{
+	std::string fields;
+	for (const auto &entry : schema_.payload_indexes)
+		if (is_tenant_index(&entry.second.schema))
+			fields.append(fields.empty() ? "\"" : ", \"").append(entry.first).append("\"");
+	refuse("Tenant filter required but not found for one of the following keys: [" + fields + "]",
+		   std::string(
+			   "Add a condition with only `match.value` or `match.any` on such a key to the top-level `must` of ") +
+			   filter + ".");
 }
 
 template <class Level> void StrictMode::check_level(const Level &level) const
@@ -279,8 +347,7 @@ bool StrictMode::names_tenant(const std::optional<model::Filter> &filter) const
 	bool found = false;
 	if (filter)
 		visit_fields(*filter, [&](const std::string &path, IndexUses) {
-			const model::PayloadFieldSchema *index = schema_.payload_index(path);
-			found = found || (index && index->is_tenant.value_or(false));
+			found = found || is_tenant_index(schema_.payload_index(path));
 		});
 	return found;
 }
@@ -290,7 +357,7 @@ void StrictMode::check_groups(const model::QueryGroupsRequest &request) const
 	if (!limits_)
 		return;
 	check_limit("limit", saturating_product(request.query.limit, request.group_size));
-	check_level(request.query);
+	check_search(request.query);
 	if (limits_->unindexed_filtering_retrieve != false)
 		return;
 	const model::PayloadFieldSchema *index = schema_.payload_index(request.group_by);
@@ -306,6 +373,7 @@ void StrictMode::check_matrix(const model::MatrixRequest &request) const
 	if (!request.has_default_limit)
 		check_limit("limit", saturating_product(request.limit, request.sample));
 	check_retrieve_filter(request.filter);
+	check_tenant(request.filter);
 }
 
 void StrictMode::check_params(const model::SearchParams &params) const

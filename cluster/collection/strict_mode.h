@@ -36,6 +36,8 @@ public:
 	void check_limit(const char *name, uint64_t limit) const;
 	void check_batch(uint64_t searches) const;
 	void check_retrieve_filter(const std::optional<model::Filter> &filter) const;
+	/* require_tenant_filter, for a scroll, a count or a facet. The checks of searches include it. */
+	void check_tenant(const std::optional<model::Filter> &filter) const;
 	void check_update_filter(const std::optional<model::Filter> &filter) const;
 	void check_search(const model::QueryRequest &request) const;
 	/* As a search for groups x group_size points. */
@@ -55,6 +57,10 @@ private:
 	void check_filter(const model::Filter &filter, const std::optional<bool> &allows_unindexed) const;
 	/* Of a query or a prefetch, with those within. */
 	template <class Level> void check_level(const Level &level) const;
+	template <class Level> void check_tenants(const Level &level, bool is_restricted) const;
+	bool requires_tenant() const;
+	bool selects_tenants(const std::optional<model::Filter> &filter) const;
+	[[noreturn]] void refuse_without_tenant(const char *filter) const;
 	void check_search_without_index(const std::string &vector, const std::optional<model::Filter> &filter) const;
 	bool names_tenant(const std::optional<model::Filter> &filter) const;
 	void check_params(const model::SearchParams &params) const;

@@ -116,16 +116,11 @@ std::optional<model::Memory> storage_memory(const Reader &reader, const std::str
 	return std::nullopt;
 }
 
-void read_strict_mode(const Reader &reader, Layers &layers, model::CollectionDefaults &collection)
+void read_strict_mode(Layers &layers, model::CollectionDefaults &collection)
 {
 	const std::string at = "storage.collection.strict_mode";
 	if (layers.below(at).empty())
 		return;
-	std::optional<bool> requires_tenant;
-	reader.read(at + ".require_tenant_filter", requires_tenant);
-	if (requires_tenant == true)
-		Reader::refuse(at + ".require_tenant_filter", *layers.find(at + ".require_tenant_filter"),
-					   "supported by this version of vecextd");
 	read_fields(layers, at, collection.strict_mode.emplace());
 }
 
@@ -147,6 +142,8 @@ void read_collection(const Reader &reader, Layers &layers, model::CollectionDefa
 	read_fields(layers, "storage.wal", out.wal);
 	read_fields(layers, "storage.optimizers", out.optimizers);
 	read_fields(layers, "storage.hnsw_index", out.hnsw);
+	if (!layers.find("storage.hnsw_index.ef_construct"))
+		out.hnsw.ef_construct = model::ef_construct_of(out.hnsw.indexing_effort);
 	const FieldReader read_field(layers, "storage.collection");
 	read_field(model::kReplicationFactorField, out.replication_factor);
 	read_field(model::kWriteConsistencyField, out.write_consistency_factor);
@@ -156,7 +153,7 @@ void read_collection(const Reader &reader, Layers &layers, model::CollectionDefa
 	if (const auto memory = storage_memory(reader, "storage.payload.memory"))
 		out.payload.emplace().memory = memory;
 	read_quantization(layers, out.quantization);
-	read_strict_mode(reader, layers, out);
+	read_strict_mode(layers, out);
 }
 
 void read_storage(const Reader &reader, Layers &layers, StorageSettings &out)
@@ -187,6 +184,7 @@ void read_service(const Reader &reader, ServiceSettings &out)
 	reader.read("service.read_only_api_key", out.read_only_api_key);
 	reader.read("service.jwt_rbac", out.jwt_rbac);
 	reader.read("service.metrics_prefix", out.metrics_prefix);
+	reader.read_version("service.reported_version", out.reported_version);
 	reader.read("service.slow_query_secs", out.slow_query_secs, 0.0, 86400.0);
 	reader.read_duration("service.http_keep_alive_timeout_sec", out.keep_alive_timeout);
 	reader.read_duration("service.http_client_request_timeout_sec", out.client_request_timeout);

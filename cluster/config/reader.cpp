@@ -5,6 +5,8 @@
 
 #include <strings.h>
 
+#include <algorithm>
+
 namespace vecext::config {
 
 namespace {
@@ -84,6 +86,17 @@ uint64_t Reader::integer(const std::string &key, const Value &value, uint64_t lo
 				   ? "an integer of at least " + std::to_string(low)
 				   : "an integer from " + std::to_string(low) + " to " + std::to_string(high));
 	return *number;
+}
+
+void Reader::read_version(const std::string &key, std::string &out) const
+{
+	const Value *value = layers_.find(key);
+	if (!value || value->is_unset())
+		return;
+	read(key, out);
+	const bool has_three_parts = std::ranges::count(out, '.') == 2 && ("." + out + ".").find("..") == out.npos;
+	if (!has_three_parts || out.find_first_not_of("0123456789.") != out.npos)
+		refuse(key, *value, "a version of three numbers, such as 1.19.0");
 }
 
 std::optional<size_t> Reader::word_place(const std::string &key, std::span<const std::string_view> words) const

@@ -59,6 +59,9 @@ public:
 		out = Duration(count);
 	}
 
+	/* Three numbers: "1.20.0". */
+	void read_version(const std::string &key, std::string &out) const;
+
 	/* The place of the value among the words; case does not matter. */
 	std::optional<size_t> word_place(const std::string &key, std::span<const std::string_view> words) const;
 

@@ -14,6 +14,7 @@
 #include <string>
 #include <vector>
 
+#include "config/version.h"
 #include "model/collection_config.h"
 #include "model/placement.h"
 #include "model/quota.h"
@@ -82,6 +83,7 @@ struct ServiceSettings {
 	std::string api_key, alt_api_key, read_only_api_key; /* "" when unset */
 	bool jwt_rbac = false;
 	std::string metrics_prefix;
+	std::string reported_version = kApiVersion;
 	double slow_query_secs = 1.2; /* a filtered search that takes longer is looked into for /issues */
 	std::chrono::seconds keep_alive_timeout{5}, client_request_timeout{5}, client_disconnect_timeout{5};
 };

@@ -6,7 +6,7 @@
 namespace vecext::config {
 
 inline constexpr const char *kVersion = "0.2.0";     /* the extension's */
-inline constexpr const char *kApiVersion = "1.19.0"; /* told to clients, which compare it with their own */
+inline constexpr const char *kApiVersion = "1.20.0"; /* clients warn unless their minor version is within 1 of it */
 inline constexpr const char *kTitle = "qdrant - vector search engine";
 
 } /* namespace vecext::config */

@@ -210,15 +210,14 @@ std::vector<model::FacetHit> Dispatcher::facet(const std::string &name, const mo
 std::vector<model::ScoredPoint> Dispatcher::query(const std::string &name, const model::QueryRequest &request,
 												  const model::ReadParams &params)
 {
-	return std::move(query_batch(name, {request}, params).front());
+	return std::move(query_batch(name, {{request}}, params).front().points);
 }
 
-std::vector<std::vector<model::ScoredPoint>> Dispatcher::query_batch(const std::string &name,
-																	 const std::vector<model::QueryRequest> &requests,
-																	 const model::ReadParams &params)
+std::vector<model::QueryOutcome> Dispatcher::query_batch(const std::string &name, const model::QueryBatch &batch,
+														 const model::ReadParams &params)
 {
 	const auto collection = toc_->get(name);
-	return watched(*collection, requests, [&] { return collection->query(requests, finder(), params); });
+	return watched(*collection, batch.requests, [&] { return collection->query(batch, finder(), params); });
 }
 
 std::vector<model::PointGroup> Dispatcher::query_groups(const std::string &name,

@@ -92,9 +92,8 @@ public:
 	std::vector<model::ScoredPoint> query(const std::string &name, const model::QueryRequest &request,
 										  const model::ReadParams &params);
 	/* The queries run side by side; results in the order of the requests. */
-	std::vector<std::vector<model::ScoredPoint>> query_batch(const std::string &name,
-															 const std::vector<model::QueryRequest> &requests,
-															 const model::ReadParams &params);
+	std::vector<model::QueryOutcome> query_batch(const std::string &name, const model::QueryBatch &batch,
+												 const model::ReadParams &params);
 	std::vector<model::PointGroup> query_groups(const std::string &name, const model::QueryGroupsRequest &request,
 												const model::ReadParams &params);
 	std::vector<model::MatrixRow> search_matrix(const std::string &name, const model::MatrixRequest &request,

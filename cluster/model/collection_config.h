@@ -18,15 +18,32 @@
 namespace vecext::model {
 
 enum class Distance : uint8_t { kCosine, kEuclid, kDot, kManhattan };
-enum class Datatype : uint8_t { kFloat32, kFloat16, kUint8, kTurbo4 };
+enum class Datatype : uint8_t { kFloat32, kFloat16, kUint8, kTurbo4, kTurbo8, kTurbo16 };
 enum class Memory : uint8_t { kCold, kCached, kPinned };
 enum class Modifier : uint8_t { kNone, kIdf };
 enum class ShardingMethod : uint8_t { kAuto, kCustom };
+enum class IndexingAlgorithm : uint8_t { kAuto, kHnsw };
+enum class IndexingEffort : uint8_t { kLow, kMedium, kHigh, kXHigh };
+enum class RescoringStrategy : uint8_t { kAuto, kBySegment, kByShard };
+
+constexpr bool is_turbo(Datatype datatype)
+{
+	return datatype >= Datatype::kTurbo4;
+}
+
+/* What an effort means where ef_construct itself is not set. */
+constexpr uint64_t ef_construct_of(std::optional<IndexingEffort> effort)
+{
+	constexpr uint64_t values[] = {64, 100, 200, 400};
+	return values[static_cast<size_t>(effort.value_or(IndexingEffort::kMedium))];
+}
 
 struct HnswConfigDiff {
 	std::optional<uint64_t> m, ef_construct, full_scan_threshold, max_indexing_threads, payload_m;
 	std::optional<bool> on_disk, inline_storage;
 	std::optional<Memory> memory;
+	std::optional<IndexingAlgorithm> indexing_algorithm{};
+	std::optional<IndexingEffort> indexing_effort{};
 
 	bool operator==(const HnswConfigDiff &) const = default;
 };
@@ -37,6 +54,12 @@ struct HnswConfig {
 	std::optional<uint64_t> payload_m;
 	std::optional<bool> inline_storage;
 	std::optional<Memory> memory;
+	std::optional<IndexingAlgorithm> indexing_algorithm{};
+	std::optional<IndexingEffort> indexing_effort{};
+	bool has_ef_construct = false; /* a request has set it */
+
+	/* The node's settings and older catalogs lack the mark, so there the value tells. */
+	bool follows_effort() const { return !has_ef_construct && ef_construct == ef_construct_of(indexing_effort); }
 };
 
 struct ScalarQuantization {
@@ -65,7 +88,7 @@ struct BinaryQuantization {
 };
 
 struct TurboQuantization {
-	enum Bits : uint8_t { kBits1, kBits1_5, kBits2, kBits4 };
+	enum Bits : uint8_t { kBits1, kBits1_5, kBits2, kBits4, kBits8 };
 
 	std::optional<Bits> bits;
 	std::optional<bool> always_ram;
@@ -163,6 +186,7 @@ struct StrictModeConfig {
 	std::optional<double> search_max_oversampling;
 	std::optional<std::map<std::string, StrictModeMultivector>> multivector_config;
 	std::optional<std::map<std::string, StrictModeSparse>> sparse_config;
+	std::optional<bool> require_tenant_filter{};
 };
 
 /* The map of `vectors`; one with the only key "" was sent without a map. */
@@ -171,6 +195,10 @@ using SparseVectorsConfig = std::map<std::string, SparseVectorParams>;
 using Metadata = std::map<std::string, JsonText>; /* a value "null" removes the key in a PATCH */
 
 struct PayloadStorageParams {
+	std::optional<Memory> memory;
+};
+
+struct IdTrackerParams {
 	std::optional<Memory> memory;
 };
 
@@ -190,6 +218,9 @@ struct CreateCollection {
 	std::optional<QuantizationConfig> quantization;
 	std::optional<StrictModeConfig> strict_mode;
 	std::optional<Metadata> metadata;
+	std::optional<IdTrackerParams> id_tracker{};
+	std::optional<RescoringStrategy> rescoring_strategy{};
+	std::optional<uint64_t> created_at_micros{}; /* from a snapshot; unset: now */
 };
 
 struct CollectionParamsDiff {
@@ -197,6 +228,7 @@ struct CollectionParamsDiff {
 	std::optional<uint64_t> read_fan_out_delay_ms;
 	std::optional<bool> on_disk_payload;
 	std::optional<PayloadStorageParams> payload;
+	std::optional<IdTrackerParams> id_tracker{};
 };
 
 struct UpdateCollection {
@@ -208,6 +240,7 @@ struct UpdateCollection {
 	std::optional<QuantizationDiff> quantization;
 	std::optional<StrictModeConfig> strict_mode;
 	std::optional<Metadata> metadata;
+	std::optional<RescoringStrategy> rescoring_strategy{};
 };
 
 /* What a collection is, defaults filled in. */
@@ -228,6 +261,9 @@ struct CollectionConfig {
 	Metadata metadata;
 	bool has_metadata = false;       /* a request has set it, so it is shown even when empty */
 	bool had_sparse_vectors = false; /* one was deleted, so they are shown even when none is left */
+	std::optional<IdTrackerParams> id_tracker{};
+	std::optional<RescoringStrategy> rescoring_strategy{}; /* never kAuto: that is unset */
+	std::optional<uint64_t> created_at_micros{};           /* since 1970; older collections lack it */
 };
 
 /* What a node gives to collections that do not say otherwise. */

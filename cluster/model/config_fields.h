@@ -15,6 +15,7 @@
  *   alternative<T>(name, variant)     one kind of QuantizationConfig
  *   texts(name, metadata)             values are JSON already
  *   stopwords, stemmer(name, optional)  several spellings
+ *   scoring(name, bool)               an object in answers, left out when false
  */
 #pragma once
 
@@ -41,7 +42,7 @@ template <> struct Names<Distance> {
 	static constexpr std::string_view list[] = {"Cosine", "Euclid", "Dot", "Manhattan"};
 };
 template <> struct Names<Datatype> {
-	static constexpr std::string_view list[] = {"float32", "float16", "uint8", "turbo4"};
+	static constexpr std::string_view list[] = {"float32", "float16", "uint8", "turbo4", "turbo8", "turbo16"};
 };
 template <> struct Names<Memory> {
 	static constexpr std::string_view list[] = {"cold", "cached", "pinned"};
@@ -52,6 +53,15 @@ template <> struct Names<Modifier> {
 template <> struct Names<ShardingMethod> {
 	static constexpr std::string_view list[] = {"auto", "custom"};
 };
+template <> struct Names<IndexingAlgorithm> {
+	static constexpr std::string_view list[] = {"auto", "hnsw"};
+};
+template <> struct Names<IndexingEffort> {
+	static constexpr std::string_view list[] = {"low", "medium", "high", "xhigh"};
+};
+template <> struct Names<RescoringStrategy> {
+	static constexpr std::string_view list[] = {"auto", "by_segment", "by_shard"};
+};
 template <> struct Names<BinaryQuantization::Encoding> {
 	static constexpr std::string_view list[] = {"one_bit", "two_bits", "one_and_half_bits"};
 };
@@ -59,7 +69,7 @@ template <> struct Names<BinaryQuantization::QueryEncoding> {
 	static constexpr std::string_view list[] = {"default", "binary", "scalar4bits", "scalar8bits"};
 };
 template <> struct Names<TurboQuantization::Bits> {
-	static constexpr std::string_view list[] = {"bits1", "bits1_5", "bits2", "bits4"};
+	static constexpr std::string_view list[] = {"bits1", "bits1_5", "bits2", "bits4", "bits8"};
 };
 template <> struct Names<MultiVectorComparator> {
 	static constexpr std::string_view list[] = {"max_sim"};
@@ -69,7 +79,7 @@ template <> struct Names<PayloadFieldType> {
 												"text",    "bool",    "datetime", "uuid"};
 };
 template <> struct Names<Tokenizer> {
-	static constexpr std::string_view list[] = {"word", "whitespace", "prefix", "multilingual"};
+	static constexpr std::string_view list[] = {"word", "whitespace", "prefix", "multilingual", "code"};
 };
 
 template <class Enum> constexpr std::string_view word_of(Enum value)
@@ -77,7 +87,7 @@ template <class Enum> constexpr std::string_view word_of(Enum value)
 	return Names<Enum>::list[static_cast<size_t>(value)];
 }
 
-/* Sparse vectors lack the last datatype. Vectors and payloads cannot be pinned. */
+/* Sparse vectors lack the turbo datatypes. Vectors and payloads cannot be pinned. */
 inline constexpr auto kSparseDatatypeWords = std::span(Names<Datatype>::list).first<3>();
 inline constexpr auto kStorageMemoryWords = std::span(Names<Memory>::list).first<2>();
 
@@ -107,6 +117,7 @@ void describe(A &a, V &v)
 	a("max_indexing_threads", v.max_indexing_threads);
 	a(ConfigField("payload_m").but(FieldSource::kSettings, {0, kLargestDefault}), v.payload_m);
 	a("on_disk", v.on_disk), a("inline_storage", v.inline_storage), a("memory", v.memory);
+	a("indexing_algorithm", v.indexing_algorithm), a("indexing_effort", v.indexing_effort);
 }
 
 template <class A, Of<ScalarQuantization> V> void describe(A &a, V &v)
@@ -205,9 +216,12 @@ template <class A, Of<StrictModeConfig> V> void describe(A &a, V &v)
 	a(field_between("max_resident_memory_percent", 1, 100).api_only(), v.max_resident_memory_percent);
 	a(ConfigField("search_max_oversampling").but(FieldSource::kSettings, {0, 1e9}), v.search_max_oversampling);
 	a("multivector_config", v.multivector_config), a("sparse_config", v.sparse_config);
+	a("require_tenant_filter", v.require_tenant_filter);
 }
 
-template <class A, Of<PayloadStorageParams> V> void describe(A &a, V &v)
+template <class A, class V>
+	requires Of<V, PayloadStorageParams> || Of<V, IdTrackerParams>
+void describe(A &a, V &v)
 {
 	a("memory", v.memory);
 }
@@ -221,7 +235,9 @@ template <class A, Of<CollectionConfig> V> void describe(A &a, V &v)
 	a("hnsw_config", v.hnsw), a("optimizer_config", v.optimizers), a("wal_config", v.wal);
 	a("quantization_config", v.quantization), a("strict_mode_config", v.strict_mode);
 	a.texts("metadata", v.metadata), a("has_metadata", v.has_metadata);
-	a("had_sparse_vectors", v.had_sparse_vectors);
+	a("had_sparse_vectors", v.had_sparse_vectors), a("has_ef_construct", v.hnsw.has_ef_construct);
+	a("id_tracker", v.id_tracker), a("rescoring_strategy", v.rescoring_strategy);
+	a("created_at_micros", v.created_at_micros);
 }
 
 template <class A, Of<Stopwords> V> void describe(A &a, V &v)
@@ -233,14 +249,14 @@ template <class A, Of<TextIndexParams> V> void describe(A &a, V &v)
 {
 	a("tokenizer", v.tokenizer), a("lowercase", v.lowercase), a("ascii_folding", v.ascii_folding);
 	a("phrase_matching", v.phrase_matching), a("min_token_len", v.min_token_len), a("max_token_len", v.max_token_len);
-	a.stopwords("stopwords", v.stopwords), a.stemmer("stemmer", v.stemmer);
+	a.stopwords("stopwords", v.stopwords), a.stemmer("stemmer", v.stemmer), a.scoring("scoring", v.scoring);
 }
 
 template <class A, Of<PayloadFieldSchema> V> void describe(A &a, V &v)
 {
 	a("type", v.type), a("is_tenant", v.is_tenant), a("is_principal", v.is_principal), a("on_disk", v.on_disk);
 	a("lookup", v.lookup), a("range", v.range), a("prefix", v.prefix), a("enable_hnsw", v.enable_hnsw);
-	a("memory", v.memory);
+	a("memory", v.memory), a("nested", v.nested);
 	if (v.type == PayloadFieldType::kText)
 		describe(a, v.text);
 }

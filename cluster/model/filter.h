@@ -35,7 +35,7 @@ struct MatchExcept {
 };
 
 struct MatchText {
-	enum Kind : uint8_t { kText, kTextAny, kPhrase, kPrefix };
+	enum Kind : uint8_t { kText, kTextAny, kPhrase, kPrefix, kSubstring };
 
 	Kind kind = kText;
 	std::string text;

@@ -48,14 +48,17 @@ struct OperatorExpression {
 	enum Kind : uint8_t {
 		kSum,  /* any number of operands */
 		kMult, /* any number of operands */
-		kDiv,  /* left, right */
-		kPow,  /* base, exponent */
-		kNeg,  /* and all that follow: one */
+		kMax,  /* the same; the compiler refuses none */
+		kMin,
+		kDiv, /* left, right */
+		kPow, /* base, exponent */
+		kNeg, /* and all that follow: one */
 		kAbs,
 		kSqrt,
 		kExp,
 		kLog10,
 		kLn,
+		kAcosh,
 	};
 
 	Kind kind = kSum;

@@ -14,7 +14,7 @@
 namespace vecext::model {
 
 enum class PayloadFieldType : uint8_t { kKeyword, kInteger, kFloat, kGeo, kText, kBool, kDatetime, kUuid };
-enum class Tokenizer : uint8_t { kWord, kWhitespace, kPrefix, kMultilingual };
+enum class Tokenizer : uint8_t { kWord, kWhitespace, kPrefix, kMultilingual, kCode };
 
 struct Stopwords {
 	std::vector<std::string> languages; /* canonical names: "english" */
@@ -35,6 +35,7 @@ struct TextIndexParams {
 	std::optional<uint64_t> min_token_len, max_token_len;
 	std::optional<Stopwords> stopwords;
 	std::optional<Stemmer> stemmer;
+	bool scoring = false; /* by BM25, the only kind */
 	bool operator==(const TextIndexParams &) const = default;
 };
 
@@ -44,7 +45,8 @@ struct PayloadFieldSchema {
 	bool has_params = false; /* sent as an object: echoed as `params` */
 	std::optional<bool> is_tenant, is_principal, on_disk, lookup, range, prefix, enable_hnsw;
 	std::optional<Memory> memory;
-	TextIndexParams text; /* of kText */
+	TextIndexParams text;              /* of kText */
+	std::optional<std::string> nested; /* "o[]": each object of this array is indexed by itself */
 	bool operator==(const PayloadFieldSchema &) const = default;
 };
 

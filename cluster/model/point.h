@@ -33,6 +33,13 @@ struct Record {
 	std::optional<OrderValue> order_value;
 };
 
+/* What one prefetch says about a point. */
+struct PrefetchResult {
+	bool is_found = false;
+	std::optional<float> score{};           /* unset if the prefetch gives no scores */
+	std::vector<PrefetchResult> prefetch{}; /* one for each of its own prefetches, if it found the point */
+};
+
 struct ScoredPoint {
 	PointId id;
 	uint64_t version = 0;
@@ -41,6 +48,7 @@ struct ScoredPoint {
 	std::optional<NamedVectors> vectors;
 	std::optional<ShardKey> shard_key;
 	std::optional<OrderValue> order_value;
+	std::vector<PrefetchResult> prefetch{}; /* with_prefetch_scores: one for each prefetch. Shards never set it. */
 };
 
 } /* namespace vecext::model */

@@ -69,6 +69,7 @@ struct SearchParams {
 	std::optional<QuantizationSearchParams> quantization;
 	std::optional<AcornParams> acorn;
 	std::optional<IdfParams> idf;
+	std::optional<uint64_t> max_sparse_dims{}; /* at least 1; never with `exact` */
 };
 
 enum class OrderDirection : uint8_t { kAscending, kDescending };
@@ -123,7 +124,8 @@ struct FusionQuery {
 
 	Kind kind = kRrf;
 	uint64_t k = 2;              /* of kRrf */
-	std::vector<double> weights; /* of kRrf; empty: all 1 */
+	std::vector<double> weights; /* empty: all 1 */
+	bool has_weights = false;    /* of kDbsf: a list was sent, so an empty one is too short */
 };
 
 struct SampleQuery {};
@@ -138,8 +140,14 @@ struct RelevanceFeedbackQuery {
 	double a = 0, b = 0, c = 0; /* strategy naive */
 };
 
+/* BM25 over the payload field that `using` names. The planner checks the bounds. */
+struct TextQuery {
+	std::string text;
+	double k = 1.2, b = 0.75;
+};
+
 using Query = std::variant<NearestQuery, RecommendQuery, DiscoverQuery, ContextQuery, OrderByQuery, FusionQuery,
-						   SampleQuery, FormulaQuery, RelevanceFeedbackQuery>;
+						   SampleQuery, FormulaQuery, RelevanceFeedbackQuery, TextQuery>;
 
 struct LookupLocation {
 	std::string collection;
@@ -170,6 +178,28 @@ struct QueryRequest {
 	VectorSelection with_vectors;
 	std::optional<LookupLocation> lookup_from;
 	std::optional<ShardKeySelector> shard_key;
+	bool with_prefetch_scores = false;
+};
+
+struct QueryBatch {
+	enum OnError : uint8_t { kFailBatch, kFailQuery };
+
+	std::vector<QueryRequest> requests;
+	OnError on_error = kFailBatch;
+};
+
+/* Why one query of a batch has failed. */
+struct QueryError {
+	enum Code : uint8_t { kOther, kPointNotFound, kNotFound, kBadRequest };
+
+	Code code = kOther;
+	std::string message;
+	std::optional<PointId> point{}; /* of kPointNotFound */
+};
+
+struct QueryOutcome {
+	std::vector<ScoredPoint> points;
+	std::optional<QueryError> error{}; /* only with kFailQuery; there are no points then */
 };
 
 struct WithLookup {

@@ -80,6 +80,14 @@ public:
 		out += '}';
 	}
 
+	void scoring(std::string_view name, bool value)
+	{
+		if (!value)
+			return;
+		key(name);
+		out += R"({"type":"bm25"})";
+	}
+
 	template <class T> void write(T &value)
 	{
 		if constexpr (std::is_same_v<T, bool>)
@@ -208,6 +216,12 @@ public:
 		inner("type", type);
 		inner("language", value->language);
 		value->none = type == "none";
+	}
+
+	void scoring(std::string_view name, bool &value)
+	{
+		element found;
+		value = find(name, &found);
 	}
 
 private:

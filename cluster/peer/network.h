@@ -23,7 +23,7 @@ using Deadline = rpc::Deadline;
 
 /* The levels of the peer protocol that a version speaks. Two peers need one in common. */
 struct Levels {
-	uint32_t lowest = 3, highest = 3;
+	uint32_t lowest = 4, highest = 4;
 };
 
 struct NetworkOptions {

@@ -5,6 +5,7 @@
 
 #include <algorithm>
 #include <cmath>
+#include <map>
 #include <type_traits>
 
 #include "model/stored_json.h"
@@ -199,7 +200,7 @@ Test test_of(const model::MatchExcept &match, const model::PayloadFieldSchema *)
 
 Test test_of(const model::MatchText &match, const model::PayloadFieldSchema *)
 {
-	constexpr const char *names[] = {"text", "text_any", "phrase", "prefix"};
+	constexpr const char *names[] = {"text", "text_any", "phrase", "prefix", "substring"};
 	return {names[match.kind], json_of(match.text), names[match.kind]};
 }
 
@@ -284,20 +285,112 @@ std::string condition_json(const model::Condition &condition)
 
 /* ---- SQL ---- */
 
-std::string element_path(const std::string &array, const std::string &path)
-{
-	return array + "[]." + path;
-}
-
 /* An index finds phrases only if it was made for them; in SQL that is the default. */
 std::string schema_json(model::PayloadFieldSchema index)
 {
 	if (index.type == model::PayloadFieldType::kText) {
 		index.has_params = true;
 		index.text.phrase_matching = index.text.phrase_matching.value_or(false);
+		index.text.scoring = false;
 	}
 	return model::to_stored_json(index);
 }
+
+/* Whether an index of the type finds the rows of a test, whatever its value. */
+bool looks_up(model::PayloadFieldType type, const std::string &test)
+{
+	using enum model::PayloadFieldType;
+	constexpr std::pair<model::PayloadFieldType, std::string_view> lookups[] = {
+		{kKeyword, "match_keyword"}, {kKeyword, "any_keyword"}, {kKeyword, "prefix"},
+		{kInteger, "match_integer"}, {kInteger, "any_integer"}, {kInteger, "range"},
+		{kFloat, "range"},           {kBool, "match_bool"},     {kDatetime, "datetime_range"},
+		{kUuid, "match_uuid"},       {kUuid, "any_uuid"},       {kText, "text"},
+		{kText, "text_any"},         {kText, "phrase"},         {kGeo, "geo_bounding_box"},
+		{kGeo, "geo_radius"},        {kGeo, "geo_polygon"}};
+	return std::ranges::any_of(lookups, [&](const auto &known) { return known.first == type && known.second == test; });
+}
+
+/* The field schema of a nested condition. Its filter is a parameter, so the schema tells a
+ * generic plan which indexes narrow it down. */
+class NestedFields {
+public:
+	NestedFields(const ShardSchema &schema, const model::NestedCondition &nested) : schema_(schema)
+	{
+		add(nested, {"", true});
+	}
+
+	/* Empty if no index matters. */
+	std::string json() const
+	{
+		JsonObject object;
+		bool any = false;
+		for (const auto &[path, field] : fields_) {
+			const bool changes_meaning = field.index->type == model::PayloadFieldType::kText || field.index->nested;
+			if (!field.narrows && !changes_meaning)
+				continue;
+			std::string parameters = schema_json(*field.index);
+			if (!field.narrows)
+				parameters.insert(parameters.size() - 1, R"(,"demanded":false)");
+			object.raw(path, parameters);
+			any = true;
+		}
+		return any ? object.done() : "";
+	}
+
+private:
+	struct Scope {
+		std::string above; /* the path of the objects, with its dot */
+		bool demanded;     /* each row that passes meets the condition */
+	};
+
+	struct Field {
+		const model::PayloadFieldSchema *index = nullptr;
+		bool narrows = false;
+	};
+
+	void add(const model::NestedCondition &nested, const Scope &scope)
+	{
+		add(nested.filter, {scope.above + nested.key + "[].", scope.demanded});
+	}
+
+	void add(const std::shared_ptr<const model::Filter> &filter, const Scope &scope)
+	{
+		add_all(filter->must, scope);
+		add_all(filter->should, {scope.above, false});
+		add_all(filter->must_not, {scope.above, false});
+		if (filter->min_should)
+			add_all(filter->min_should->conditions, {scope.above, false});
+	}
+
+	void add_all(const std::vector<model::Condition> &conditions, const Scope &scope)
+	{
+		for (const model::Condition &condition : conditions)
+			std::visit([&](const auto &kind) { this->add(kind, scope); }, condition);
+	}
+
+	void add(const model::FieldCondition &condition, const Scope &scope)
+	{
+		Field *field = note(scope.above + condition.key);
+		if (!field || !scope.demanded)
+			return;
+		const std::vector<Test> tests = tests_of(condition, field->index);
+		field->narrows |= tests.size() == 1 && looks_up(field->index->type, tests[0].name);
+	}
+
+	void add(const model::IsEmptyCondition &empty, const Scope &scope) { note(scope.above + empty.key); }
+	void add(const model::IsNullCondition &null, const Scope &scope) { note(scope.above + null.key); }
+	void add(const auto & /* about the point */, const Scope &) {}
+
+	/* Null for a field without an index. */
+	Field *note(const std::string &path)
+	{
+		const model::PayloadFieldSchema *index = schema_.payload_index(path);
+		return index ? &fields_.try_emplace(path, Field{index}).first->second : nullptr;
+	}
+
+	const ShardSchema &schema_;
+	std::map<std::string, Field> fields_;
+};
 
 class Renderer {
 public:
@@ -381,7 +474,7 @@ private:
 		if (!index)
 			return "";
 		const bool of_tokens = test == "text" || test == "text_any" || test == "phrase";
-		if (of_tokens || index->lookup.has_value() || index->range.has_value())
+		if (of_tokens || index->nested || index->lookup.has_value() || index->range.has_value())
 			return JsonObject().raw(path, schema_json(*index)).done();
 		return JsonObject().raw(path, json_of(std::string(vecext::filter::name_of(field_type(index->type))))).done();
 	}
@@ -425,29 +518,11 @@ private:
 
 	std::string render(const model::NestedCondition &nested)
 	{
-		JsonObject fields;
-		bool any = false;
-		for (const auto &[path, index] : schema_.payload_indexes) {
-			const bool below = path.rfind(nested.key + "[].", 0) == 0;
-			const bool is_text = index.schema.type == model::PayloadFieldType::kText;
-			if (!below || !(is_text || demands(*nested.filter, nested.key, path)))
-				continue;
-			fields.raw(path, schema_json(index.schema));
-			any = true;
-		}
-		return leaf(nested.key, "nested", parameters_->add_jsonb(filter_json(*nested.filter)),
-					any ? fields.done() : "");
-	}
-
-	/* Whether the nested filter has a condition on the path under must. */
-	static bool demands(const model::Filter &filter, const std::string &array, const std::string &path)
-	{
-		for (const model::Condition &condition : filter.must)
-			if (const auto *field = std::get_if<model::FieldCondition>(&condition))
-				if (element_path(array, field->key) == path && !field->values_count && !field->is_empty &&
-					!field->is_null)
-					return true;
-		return false;
+		/* The planner copies a parameter for each lookup in an index, but leaves a subquery to one index. */
+		constexpr size_t kLongFilter = 8192;
+		const std::string json = filter_json(*nested.filter), value = parameters_->add_jsonb(json);
+		return leaf(nested.key, "nested", json.size() > kLongFilter ? "(SELECT " + value + ")" : value,
+					NestedFields(schema_, nested).json());
 	}
 
 	const ShardSchema &schema_;

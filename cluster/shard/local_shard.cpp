@@ -17,6 +17,7 @@
 #include "shard/filter_sql.h"
 #include "shard/point_columns.h"
 #include "shard/sparse_sql.h"
+#include "shard/text_sql.h"
 #include "shard/vector_sql.h"
 #include "vecext/filter/field_value.h"
 
@@ -49,6 +50,23 @@ std::vector<model::Record> read_records(const Result &result, const PointColumns
 		record.vectors = columns.vectors(result, row, 1);
 	}
 	return records;
+}
+
+/* The rows of LocalShard::search_statement(), up to the first without a distance. */
+template <class Score>
+std::vector<model::ScoredPoint> read_scored(const Result &result, const PointColumns &columns, const Score &score)
+{
+	std::vector<model::ScoredPoint> points;
+	points.reserve(static_cast<size_t>(result.rows()));
+	for (int row = 0; row < result.rows() && !result.is_null(row, 2); row++) {
+		model::ScoredPoint &point = points.emplace_back();
+		point.id = postgres::read_point_id(result.bytes(row, 0));
+		point.version = static_cast<uint64_t>(result.integer(row, 1));
+		point.score = score(postgres::read_float8(result.bytes(row, 2)));
+		point.payload = columns.payload(result, row, 3);
+		point.vectors = columns.vectors(result, row, 3);
+	}
+	return points;
 }
 
 /* An exact search must not match the order of an index, and has a fixed order of
@@ -292,6 +310,19 @@ std::vector<model::FacetHit> LocalShard::answer(const ShardSchema &schema, const
 	return hits;
 }
 
+template <class Search>
+std::string LocalShard::search_statement(const ShardSchema &schema, const Search &search, const SearchSql &parts,
+										 const PointColumns &columns, Parameters *parameters) const
+{
+	std::string nearest = " FROM " + table_ + " AS t" + where(search.filter.get(), schema, parameters);
+	nearest += parts.condition + parts.order + limit_sql(search.limit, search.offset);
+	if (std::holds_alternative<std::monostate>(search.sieve))
+		return "SELECT t.id, t.version, " + parts.distance + columns.sql() + nearest;
+	/* A scan of a subquery keeps its order. */
+	return "SELECT t.id, t.version, t.distance" + columns.sql() + " FROM (SELECT t.*, " + parts.distance +
+		   " AS distance" + nearest + ") AS t" + where(search.sieve, schema, parameters);
+}
+
 std::vector<model::ScoredPoint> LocalShard::answer(const ShardSchema &schema, const VectorSearch &search,
 												   Deadline deadline)
 {
@@ -299,17 +330,8 @@ std::vector<model::ScoredPoint> LocalShard::answer(const ShardSchema &schema, co
 	Parameters parameters(pool_->types());
 	const SearchSql parts = vector.sparse ? sparse_search_sql(schema, table_, search, &parameters)
 										  : dense_search_sql(vector, search, &parameters);
-	const std::string &distance = parts.distance;
 	const PointColumns columns(schema, search.selection.payload, search.selection.vectors, &parameters);
-	std::string nearest = " FROM " + table_ + " AS t" + where(search.filter.get(), schema, &parameters);
-	nearest += parts.condition + parts.order + limit_sql(search.limit, search.offset);
-	std::string sql = "SELECT t.id, t.version, ";
-	if (!std::holds_alternative<std::monostate>(search.sieve)) /* a scan of a subquery keeps its order */
-		sql += "t.distance" + columns.sql() + " FROM (SELECT t.*, " + distance + " AS distance" + nearest + ") AS t" +
-			   where(search.sieve, schema, &parameters);
-	else
-		sql += distance + columns.sql() + nearest;
-
+	const std::string sql = search_statement(schema, search, parts, columns, &parameters);
 	const Result result = pool_->run(deadline, [&](postgres::Connection &connection) {
 		if (!search.exact && vector.params.multivector)
 			set_candidates(search, &connection);
@@ -317,17 +339,19 @@ std::vector<model::ScoredPoint> LocalShard::answer(const ShardSchema &schema, co
 			set_search_parameters(search, &connection);
 		return connection.execute(sql, parameters, deadline);
 	});
-	std::vector<model::ScoredPoint> points;
-	points.reserve(static_cast<size_t>(result.rows()));
-	for (int row = 0; row < result.rows() && !result.is_null(row, 2); row++) {
-		model::ScoredPoint &point = points.emplace_back();
-		point.id = postgres::read_point_id(result.bytes(row, 0));
-		point.version = static_cast<uint64_t>(result.integer(row, 1));
-		point.score = score_of(vector.params, search.scorer, postgres::read_float8(result.bytes(row, 2)));
-		point.payload = columns.payload(result, row, 3);
-		point.vectors = columns.vectors(result, row, 3);
-	}
-	return points;
+	return read_scored(result, columns,
+					   [&](double distance) { return score_of(vector.params, search.scorer, distance); });
+}
+
+std::vector<model::ScoredPoint> LocalShard::answer(const ShardSchema &schema, const TextSearch &search,
+												   Deadline deadline)
+{
+	Parameters parameters(pool_->types());
+	const SearchSql parts = text_search_sql(schema, table_, search, &parameters);
+	const PointColumns columns(schema, search.selection.payload, search.selection.vectors, &parameters);
+	const std::string sql = search_statement(schema, search, parts, columns, &parameters);
+	return read_scored(pool_->execute(deadline, sql, parameters), columns,
+					   [](double distance) { return static_cast<float>(-distance); });
 }
 
 std::vector<PointFacts> LocalShard::answer(const ShardSchema &schema, const FactsRead &read, Deadline deadline)

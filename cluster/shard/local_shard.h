@@ -28,6 +28,9 @@
 
 namespace vecext::shard {
 
+class PointColumns;
+struct SearchSql;
+
 /* The storage of points: their tables and the catalog's. */
 inline constexpr char kStorageSchema[] = "qdrant_storage";
 
@@ -84,6 +87,8 @@ private:
 	std::vector<model::Record> answer(const ShardSchema &schema, const Sample &sample, postgres::Deadline deadline);
 	std::vector<model::ScoredPoint> answer(const ShardSchema &schema, const VectorSearch &search,
 										   postgres::Deadline deadline);
+	std::vector<model::ScoredPoint> answer(const ShardSchema &schema, const TextSearch &search,
+										   postgres::Deadline deadline);
 	std::vector<PointFacts> answer(const ShardSchema &schema, const FactsRead &read, postgres::Deadline deadline);
 	std::vector<model::FacetHit> answer(const ShardSchema &schema, const FacetCount &facet,
 										postgres::Deadline deadline);
@@ -95,6 +100,9 @@ private:
 
 	std::string where(const model::Filter *filter, const ShardSchema &schema, postgres::Parameters *parameters) const;
 	std::string where(const Sieve &sieve, const ShardSchema &schema, postgres::Parameters *parameters) const;
+	template <class Search>
+	std::string search_statement(const ShardSchema &schema, const Search &search, const SearchSql &parts,
+								 const PointColumns &columns, postgres::Parameters *parameters) const;
 
 	std::shared_ptr<postgres::Pool> pool_;
 	ShardState state_;

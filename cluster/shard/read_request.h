@@ -86,6 +86,19 @@ struct VectorSearch {
 	SharedFilter idf_corpus; /* the points that the IDF is counted over */
 };
 
+/* Best first, by BM25. Finds only points that share a token with the query. */
+struct TextSearch {
+	using Answer = std::vector<model::ScoredPoint>;
+
+	std::string field; /* a key of ShardSchema::payload_indexes */
+	model::TextQuery query;
+	SharedFilter filter;
+	uint64_t limit = 0, offset = 0;
+	Selection selection;
+	Sieve sieve;
+	SharedFilter idf_corpus; /* the points that all statistics are taken from */
+};
+
 struct Sample {
 	using Answer = std::vector<model::Record>;
 
@@ -163,7 +176,7 @@ struct ChangesRead {
 };
 
 using ReadRequest = std::variant<Retrieval, ScrollPage, OrderedPage, VectorSearch, Sample, FactsRead, FacetCount,
-								 PointCount, StatusRead, ChangesRead>;
+								 PointCount, StatusRead, ChangesRead, TextSearch>;
 
 using ReadAnswer = std::variant<std::vector<model::Record>, std::vector<model::ScoredPoint>, std::vector<PointFacts>,
 								std::vector<model::FacetHit>, uint64_t, ShardStatus, ChangedIds>;

@@ -24,9 +24,9 @@ constexpr std::array kFieldTypes{PayloadFieldType::kKeyword,  PayloadFieldType::
 /* In the order of the variants' alternatives. */
 constexpr std::array kScorerKinds{pb::Scorer::NEAREST,   pb::Scorer::BEST_SCORE, pb::Scorer::SUM_SCORES,
 								  pb::Scorer::DISCOVERY, pb::Scorer::CONTEXT,    pb::Scorer::FEEDBACK};
-constexpr std::array kReadKinds{pb::Read::RETRIEVE, pb::Read::SCROLL, pb::Read::ORDERED, pb::Read::SEARCH,
-								pb::Read::SAMPLE,   pb::Read::FACTS,  pb::Read::FACET,   pb::Read::COUNT,
-								pb::Read::STATUS,   pb::Read::CHANGES};
+constexpr std::array kReadKinds{pb::Read::RETRIEVE, pb::Read::SCROLL,  pb::Read::ORDERED,    pb::Read::SEARCH,
+								pb::Read::SAMPLE,   pb::Read::FACTS,   pb::Read::FACET,      pb::Read::COUNT,
+								pb::Read::STATUS,   pb::Read::CHANGES, pb::Read::TEXT_SEARCH};
 static_assert(kScorerKinds.size() == std::variant_size_v<VectorScorer>);
 static_assert(kReadKinds.size() == std::variant_size_v<ReadRequest>);
 
@@ -147,6 +147,22 @@ Sieve decode_sieve(const pb::Search &message)
 	return GroupFill{fill.path(), fill.groups(), fill.size(), fill.points()};
 }
 
+template <class Search> void encode_any_search(const Search &search, pb::Search *message)
+{
+	message->set_offset(search.offset);
+	encode_sieve(search.sieve, message);
+	if (search.idf_corpus)
+		wire::encode_filter(*search.idf_corpus, message->mutable_idf_corpus());
+}
+
+template <class Search> void decode_any_search(const pb::Search &message, Search *search)
+{
+	search->offset = message.offset();
+	search->sieve = decode_sieve(message);
+	if (message.has_idf_corpus())
+		search->idf_corpus = std::make_shared<const model::Filter>(wire::decode_filter(message.idf_corpus()));
+}
+
 /* The details of a read are its members other than filter, limit, selection and ids. */
 
 void encode_details(const VectorSearch &search, pb::Read *read)
@@ -155,16 +171,13 @@ void encode_details(const VectorSearch &search, pb::Read *read)
 	message->set_vector(search.vector);
 	message->mutable_scorer()->set_kind(kScorerKinds.at(search.scorer.index()));
 	std::visit(ScorerEncoder{message->mutable_scorer()}, search.scorer);
-	message->set_offset(search.offset);
 	message->set_ef(search.ef);
 	if (search.rescore)
 		message->set_rescore(*search.rescore);
 	if (search.oversampling)
 		message->set_oversampling(*search.oversampling);
 	message->set_exact(search.exact);
-	encode_sieve(search.sieve, message);
-	if (search.idf_corpus)
-		wire::encode_filter(*search.idf_corpus, message->mutable_idf_corpus());
+	encode_any_search(search, message);
 }
 
 void decode_details(const pb::Read &read, VectorSearch *search)
@@ -172,16 +185,31 @@ void decode_details(const pb::Read &read, VectorSearch *search)
 	const pb::Search &message = read.search();
 	search->vector = message.vector();
 	search->scorer = decode_scorer(message.scorer());
-	search->offset = message.offset();
 	search->ef = message.ef();
 	if (message.has_rescore())
 		search->rescore = message.rescore();
 	if (message.has_oversampling())
 		search->oversampling = message.oversampling();
 	search->exact = message.exact();
-	search->sieve = decode_sieve(message);
-	if (message.has_idf_corpus())
-		search->idf_corpus = std::make_shared<const model::Filter>(wire::decode_filter(message.idf_corpus()));
+	decode_any_search(message, search);
+}
+
+void encode_details(const TextSearch &search, pb::Read *read)
+{
+	pb::TextQuery *message = read->mutable_text();
+	message->set_field(search.field);
+	message->set_text(search.query.text);
+	message->set_k(search.query.k);
+	message->set_b(search.query.b);
+	encode_any_search(search, read->mutable_search());
+}
+
+void decode_details(const pb::Read &read, TextSearch *search)
+{
+	const pb::TextQuery &message = read.text();
+	search->field = message.field();
+	search->query = {message.text(), message.k(), message.b()};
+	decode_any_search(read.search(), search);
 }
 
 void encode_details(const ScrollPage &page, pb::Read *message)
@@ -328,6 +356,8 @@ ReadRequest decode_read(const pb::Read &message)
 		return decode_read_as<StatusRead>(message);
 	case pb::Read::CHANGES:
 		return decode_read_as<ChangesRead>(message);
+	case pb::Read::TEXT_SEARCH:
+		return decode_read_as<TextSearch>(message);
 	default:
 		throw wire::malformed("unknown read " + std::to_string(message.kind()));
 	}

@@ -80,13 +80,12 @@ struct SparseOperands {
 	}
 };
 
-/* Scores of sparse vectors are often equal. The id keeps pages and replicas consistent. */
+} /* namespace */
+
 SearchSql ranked_by(const std::string &distance, const std::string &condition)
 {
 	return {distance, " AND " + condition, " ORDER BY " + distance + ", t.id DESC"};
 }
-
-} /* namespace */
 
 model::SparseVector as_sparsevec(const std::string &name, model::SparseVector vector)
 {

@@ -26,6 +26,9 @@ struct SearchSql {
 	std::string order;     /* the ORDER BY clause */
 };
 
+/* For scores that are often equal. The id keeps pages and replicas consistent. */
+SearchSql ranked_by(const std::string &distance, const std::string &condition);
+
 /* A nearest search finds only points that share an index with the query. Other scorers rank
  * all points that have the vector. The IDF is counted in `table` alone. */
 SearchSql sparse_search_sql(const ShardSchema &schema, const std::string &table, const VectorSearch &search,

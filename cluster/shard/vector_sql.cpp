@@ -26,9 +26,11 @@ Datatype datatype_of(const VectorParams &params)
 	return params.datatype.value_or(Datatype::kFloat32);
 }
 
+/* turbo8 and turbo16 hold values beyond the range of halfvec. */
 bool is_half(const VectorParams &params)
 {
-	return datatype_of(params) != Datatype::kFloat32;
+	const Datatype datatype = datatype_of(params);
+	return datatype == Datatype::kFloat16 || datatype == Datatype::kUint8 || datatype == Datatype::kTurbo4;
 }
 
 const char *operator_of(const VectorParams &params)
@@ -143,6 +145,8 @@ uint64_t code_bytes(const model::QuantizationConfig &config, uint64_t dimensions
 		return dimensions;
 	if (const auto *product = std::get_if<model::ProductQuantization>(&config))
 		return 4 * dimensions / product->compression;
+	if (const auto *turbo = std::get_if<model::TurboQuantization>(&config); turbo && turbo->bits == turbo->kBits8)
+		return dimensions;
 	return dimensions / 2; /* at most 4 bits */
 }
 
@@ -183,7 +187,7 @@ struct QuantizationOptions {
 
 	std::string operator()(const model::TurboQuantization &turbo) const
 	{
-		constexpr const char *bits[] = {"1", "2", "2", "4"};
+		constexpr const char *bits[] = {"1", "2", "2", "4", "8"};
 		return std::string(", code_bits = ") + bits[turbo.bits.value_or(model::TurboQuantization::kBits4)];
 	}
 };
@@ -384,8 +388,10 @@ uint64_t bytes_of(const VectorParams &params)
 	case Datatype::kFloat32:
 		return params.size * 4;
 	case Datatype::kFloat16:
+	case Datatype::kTurbo16:
 		return params.size * 2;
 	case Datatype::kUint8:
+	case Datatype::kTurbo8:
 		return params.size;
 	case Datatype::kTurbo4:
 		return (params.size + 1) / 2;

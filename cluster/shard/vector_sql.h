@@ -4,6 +4,7 @@
  *
  * | datatype         | column, up to 16,000 dimensions | beyond   | multivector       |
  * | float32          | vector(n)                       | vector[] | multivec(n)       |
+ * | turbo8, turbo16  | vector(n)                       | vector[] | multivec(n)       |
  * | float16, turbo4  | halfvec(n)                      | vector[] | multivec(n, half) |
  * | uint8            | halfvec(n), exact to 2048       | vector[] | multivec(n, half) |
  *

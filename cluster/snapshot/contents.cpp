@@ -5,6 +5,7 @@
 
 #include <spdlog/spdlog.h>
 
+#include "model/config_fields.h"
 #include "model/names.h"
 #include "shard/vector_sql.h"
 #include "snapshot/json_entry.h"
@@ -137,11 +138,21 @@ void refuse_missing_features(const model::CreateCollection &request)
 {
 	for (const auto &vector : request.vectors) {
 		shard::check_storable(vector.first, vector.second);
-		if (vector.second.datatype == model::Datatype::kTurbo4)
-			throw unknown_form("config.json", "the vector `" + vector.first + "` in Qdrant's turbo4 codes");
+		if (const auto datatype = vector.second.datatype; datatype && model::is_turbo(*datatype))
+			throw unknown_form("config.json", fmt::format("the vector `{}` in Qdrant's {} codes", vector.first,
+														  model::word_of(*datatype)));
 	}
 	if (request.shard_number > model::kMaxShards)
 		throw model::unsupported(fmt::format("A collection of {} shards", request.shard_number.value_or(0)));
+}
+
+void restore_settings(const Manifest &manifest, model::CreateCollection *request)
+{
+	for (const auto &turbo : manifest.turbo)
+		if (const auto vector = request->vectors.find(turbo.first); vector != request->vectors.end())
+			vector->second.datatype = turbo.second;
+	if (manifest.ef_construct_follows_effort && request->hnsw)
+		request->hnsw->ef_construct.reset();
 }
 
 } /* namespace */
@@ -173,9 +184,7 @@ CollectionContents collection_contents(const Folder &archive, const Codec &codec
 		contents.fields = decode_file(*fields, codec.decode_fields);
 	model::CreateCollection &request = contents.settings.request;
 	refuse_missing_features(request);
-	for (const std::string &name : manifest.turbo4)
-		if (const auto vector = request.vectors.find(name); vector != request.vectors.end())
-			vector->second.datatype = model::Datatype::kTurbo4;
+	restore_settings(manifest, &request);
 	if (manifest.original_ring) {
 		contents.ring = model::RingVersion::kOriginal;
 		request.shard_number = manifest.original_ring->shard_number;

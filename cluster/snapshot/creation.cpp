@@ -267,10 +267,11 @@ private:
 		Manifest manifest;
 		model::CollectionConfig config = stored_.config;
 		for (auto &vector : config.vectors) {
-			if (vector.second.datatype == model::Datatype::kTurbo4)
-				manifest.turbo4.push_back(vector.first);
+			if (const auto datatype = vector.second.datatype; datatype && model::is_turbo(*datatype))
+				manifest.turbo[vector.first] = *datatype;
 			vector.second = as_written(vector.second);
 		}
+		manifest.ef_construct_follows_effort = config.hnsw.follows_effort();
 		if (is_merged_)
 			manifest.original_ring = {std::exchange(config.shard_number, 1), segments_};
 		else if (has_custom_sharding() && stored_.ring == model::RingVersion::kOriginal)

@@ -6,6 +6,7 @@
 #include <fmt/format.h>
 
 #include "config/version.h"
+#include "model/config_fields.h"
 #include "snapshot/json_entry.h"
 
 namespace vecext::snapshot {
@@ -13,6 +14,29 @@ namespace vecext::snapshot {
 namespace {
 
 constexpr uint64_t kManifestFormat = 1;
+constexpr model::Datatype kTurboTypes[] = {model::Datatype::kTurbo4, model::Datatype::kTurbo8,
+										   model::Datatype::kTurbo16};
+
+std::string turbo_members(const Manifest &manifest)
+{
+	std::string members;
+	for (const model::Datatype datatype : kTurboTypes) {
+		std::vector<std::string> names;
+		for (const auto &vector : manifest.turbo)
+			if (vector.second == datatype)
+				names.push_back(json_string(vector.first));
+		members += fmt::format(R"("{}":[{}],)", model::word_of(datatype), fmt::join(names, ","));
+	}
+	return members;
+}
+
+void read_turbo_members(Json root, Manifest *manifest)
+{
+	for (const model::Datatype datatype : kTurboTypes)
+		if (const std::string_view word = model::word_of(datatype); has_member(root, word))
+			for (const std::string_view name : simdjson::dom::array(root[word]))
+				manifest->turbo.emplace(name, datatype);
+}
 
 Manifest::OriginalRing read_original_ring(Json ring, const std::string &path)
 {
@@ -33,8 +57,7 @@ Manifest::OriginalRing read_original_ring(Json ring, const std::string &path)
 
 std::string manifest_json(const Manifest &manifest)
 {
-	std::vector<std::string> names, segments;
-	std::transform(manifest.turbo4.begin(), manifest.turbo4.end(), std::back_inserter(names), json_string);
+	std::vector<std::string> segments;
 	std::string ring = "null";
 	if (manifest.original_ring) {
 		for (const auto &segment : manifest.original_ring->segments)
@@ -42,8 +65,9 @@ std::string manifest_json(const Manifest &manifest)
 		ring = fmt::format(R"({{"shard_number":{},"segments":{{{}}}}})", manifest.original_ring->shard_number,
 						   fmt::join(segments, ","));
 	}
-	return fmt::format(R"({{"format":{},"written_by":"vecextd {}","turbo4":[{}],"original_ring":{}}})", kManifestFormat,
-					   config::kVersion, fmt::join(names, ","), ring);
+	return fmt::format(
+		R"({{"format":{},"written_by":"vecextd {}",{}"ef_construct_follows_effort":{},"original_ring":{}}})",
+		kManifestFormat, config::kVersion, turbo_members(manifest), manifest.ef_construct_follows_effort, ring);
 }
 
 Manifest read_manifest(const Entry &file)
@@ -53,8 +77,9 @@ Manifest read_manifest(const Entry &file)
 			throw unknown_form(file.path,
 							   fmt::format("format {} of {}", format, printable(text_member(root, "written_by", "?"))));
 		Manifest manifest;
-		for (const std::string_view name : simdjson::dom::array(root["turbo4"]))
-			manifest.turbo4.emplace_back(name);
+		read_turbo_members(root, &manifest);
+		if (has_member(root, "ef_construct_follows_effort"))
+			manifest.ef_construct_follows_effort = root["ef_construct_follows_effort"];
 		if (has_member(root, "original_ring"))
 			manifest.original_ring = read_original_ring(root["original_ring"], file.path);
 		return manifest;

@@ -2,7 +2,8 @@
  * manifest.h: vecext/manifest.json in a collection's snapshot has what Qdrant's files cannot say.
  * Qdrant ignores it. This is format 1:
  *
- *   {"format": 1, "written_by": "vecextd 0.2.0", "turbo4": ["NAME"],
+ *   {"format": 1, "written_by": "vecextd 0.2.0", "turbo4": ["NAME"], "turbo8": [], "turbo16": [],
+ *    "ef_construct_follows_effort": true,
  *    "original_ring": {"shard_number": 2, "segments": {"UUID": 0}}}
  */
 #pragma once
@@ -22,7 +23,8 @@ struct Manifest {
 		std::map<std::string, model::ShardId> segments; /* all lie in the folder of shard 0 */
 	};
 
-	std::vector<std::string> turbo4; /* vectors that are stored and written as float16 */
+	std::map<std::string, model::Datatype> turbo; /* by vector; the segments have floats */
+	bool ef_construct_follows_effort = false;     /* config.json has it anyway, for Qdrant before 1.21 */
 	std::optional<OriginalRing> original_ring;
 };
 

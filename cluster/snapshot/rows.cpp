@@ -181,8 +181,8 @@ std::string row_columns(const shard::ShardSchema &schema)
 
 model::VectorParams as_written(model::VectorParams params)
 {
-	if (params.datatype == Datatype::kTurbo4)
-		params.datatype = Datatype::kFloat16;
+	if (params.datatype && model::is_turbo(*params.datatype))
+		params.datatype = params.datatype == Datatype::kTurbo4 ? Datatype::kFloat16 : Datatype::kFloat32;
 	return params;
 }
 

@@ -15,7 +15,7 @@ namespace vecext::snapshot {
 
 std::string row_columns(const shard::ShardSchema &schema);
 
-/* How a column's vectors are written into a segment. Ours of type turbo4 are float16. */
+/* How a column's vectors are written into a segment. Ours of type turbo4 are float16, the other turbo types float32. */
 model::VectorParams as_written(model::VectorParams params);
 
 /* Throws unless the segment's vectors have the kinds, sizes and distances of their columns. Those

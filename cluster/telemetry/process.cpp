@@ -11,6 +11,7 @@
 #include <cctype>
 #include <charconv>
 #include <cstdint>
+#include <cstdlib>
 #include <cstring>
 #include <filesystem>
 #include <fstream>
@@ -182,6 +183,15 @@ DiskUsage disk_usage(const std::string &path)
 	std::error_code error;
 	const fs::space_info space = fs::space(path, error);
 	return error ? DiskUsage{} : DiskUsage{space.capacity, space.available};
+}
+
+const char *container_runtime()
+{
+	if (std::getenv("KUBERNETES_SERVICE_HOST"))
+		return "kubernetes";
+	if (access("/.dockerenv", F_OK) == 0)
+		return "docker";
+	return access("/run/.containerenv", F_OK) == 0 || std::getenv("container") ? "other" : "none";
 }
 
 } /* namespace vecext::telemetry */

@@ -44,4 +44,7 @@ struct DiskUsage {
 
 DiskUsage disk_usage(const std::string &path);
 
+/* "kubernetes", "docker", "other" or "none". */
+const char *container_runtime();
+
 } /* namespace vecext::telemetry */

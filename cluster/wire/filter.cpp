@@ -10,7 +10,7 @@ namespace vecext::wire {
 namespace {
 
 constexpr std::array kTextMatches{model::MatchText::kText, model::MatchText::kTextAny, model::MatchText::kPhrase,
-								  model::MatchText::kPrefix};
+								  model::MatchText::kPrefix, model::MatchText::kSubstring};
 
 struct MatchEncoder {
 	pb::FieldCondition *message;

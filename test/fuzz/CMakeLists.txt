@@ -46,7 +46,7 @@ file(GLOB VECEXT_REST_SOURCES CONFIGURE_DEPENDS ${cluster}/api/rest/decode*.cpp 
 add_library(vecext_rest OBJECT)
 unity_sources(vecext_rest rest ${VECEXT_REST_SOURCES} ${cluster}/api/rest/json_reader.cpp
             ${cluster}/api/rest/json_syntax.cpp ${cluster}/postgres/nul_escape.cpp ${cluster}/postgres/sql_text.cpp
-            ${cluster}/config/typos.cpp
+            ${cluster}/config/typos.cpp ${cluster}/api/rest/asked_keys.cpp ${cluster}/api/common/nested_index.cpp
             ${cluster}/api/rest/json_writer.cpp ${cluster}/api/rest/url.cpp ${cluster}/api/common/json_text.cpp
             ${cluster}/api/common/inference.cpp ${cluster}/api/common/languages.cpp ${cluster}/api/common/older_searches.cpp
             ${cluster}/api/common/vector_rules.cpp ${cluster}/api/common/violations.cpp)

@@ -85,6 +85,7 @@ extern "C" int LLVMFuzzerTestOneInput(const uint8_t *data, size_t size)
 		Body body(text);
 		kDecoders[data[0] % std::size(kDecoders)](body.root());
 		body.finish();
+		body.for_each_unknown([](std::string_view name) { require(name.size() < 32768, "a name is bounded"); });
 	} catch (const model::Error &error) {
 		require(error.what()[0] != '\0', "an error says something");
 	}

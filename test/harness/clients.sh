@@ -78,7 +78,7 @@ rust_client() {
 # client_sidecar [VARIABLE=VALUE ...]: starts a sidecar and the proxy before it. Sets url,
 # which leads through the proxy, and grpc_port, which does not.
 client_sidecar() {
-	make -s -C "$repo" cluster >"$tap_work/build.log" 2>&1 || { tail -n 40 "$tap_work/build.log"; bail_out "the sidecar does not build"; }
+	[ -n "${VECEXTD-}" ] || make -s -C "$repo" cluster >"$tap_work/build.log" 2>&1 || { tail -n 40 "$tap_work/build.log"; bail_out "the sidecar does not build"; }
 	local port
 	port=$(free_port)
 	trap end_clients EXIT

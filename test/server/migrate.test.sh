@@ -105,6 +105,8 @@ like "$(migrate "$from" "$to")" 'alias production: is plain in the source, named
 
 like "$(migrate "$from" "$from")" 'source and target are the same server' "a server is not copied onto itself"
 like "$(migrate "$from" "$to" --collection absent)" 'has no collection absent' "an absent collection is named"
+post PUT "$from/collections/plain/index?wait=true" '{"field_name": "user", "field_schema": {"type": "keyword", "is_tenant": true}}'
+like "$(migrate "$from" "$to")" 'plain: require_tenant_filter forbids reading all points' "a source that hides other tenants is explained"
 like "$(migrate "$from" "$weary")" 'state: is about ' "a state file is of one pair of servers"
 like "$(migrate http://127.0.0.1:1 "$to" --state "$tap_work/none" --retries 0)" 'source http://127.0.0.1:1: .*refused' "an absent server is an error"
 like "$(migrate "ftp://x" "$to")" 'source ftp://x: not a URL' "so is what is no URL"

@@ -20,7 +20,7 @@ sql -d named "CREATE SCHEMA ext AUTHORIZATION sidecar; CREATE EXTENSION vecext V
 like "$(starts named sidecar 2>&1)" 'run "ALTER EXTENSION vecext UPDATE" as a superuser' "a role that may not update is told what to do"
 is "$(sql -d named "TABLE qdrant_storage.format")" 1 "and the storage keeps its format"
 ok "a superuser's sidecar starts" starts named postgres
-is "$(sql -d named "SELECT ext.payload_has_value('{}', 'a', 'geo'), version FROM qdrant_storage.format")" "f|5" "and upgrades both"
+is "$(sql -d named "SELECT ext.payload_has_value('{}', 'a', 'geo'), version FROM qdrant_storage.format")" "f|6" "and upgrades both"
 ok "then the other role's starts, too" starts named sidecar
 sql -d named "UPDATE qdrant_storage.format SET version = 99"
 like "$(starts named sidecar 2>&1)" "the storage has format 99" "storage of a later release is refused"

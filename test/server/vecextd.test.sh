@@ -75,7 +75,7 @@ raw() {
 # Patient, since a request is to wait until PostgreSQL has recovered from a crash.
 VECEXT__POSTGRES__WAIT_FOR_SERVER_MS=60000 launch first
 wait_until ready || { cat first.log; bail_out "vecextd does not start"; }
-is "$(get "$url/")" '{"title":"qdrant - vector search engine","version":"1.19.0"}' "the root tells title and version"
+is "$(get "$url/")" '{"title":"qdrant - vector search engine","version":"1.20.0"}' "the root tells title and version"
 is "$(get "$url/healthz")" "healthz check passed" "it is healthy"
 is "$(get "$url/readyz")" "all shards are ready" "it is ready"
 ok "start-up is marked by a file" wait_until test -e .qdrant-initialized
@@ -85,7 +85,7 @@ is "$(get "$url/nowhere")" "" "with an empty body"
 is "$(status -X POST "$url/cluster/recover")" 405 "cluster calls are 405"
 like "$(get "$url/debugger")" 'not supported' "a missing feature is refused"
 like "$(get "$url/telemetry?details_level=3")" '"recovery_mode":false' "telemetry has features"
-like "$(get "$url/metrics")" 'app_info\{name="qdrant",version="1.19.0"\} 1' "metrics have the version"
+like "$(get "$url/metrics")" 'app_info\{name="qdrant",version="1.20.0"\} 1' "metrics have the version"
 like "$(get "$url/metrics")" 'process_open_fds [0-9]+' "and figures of the process"
 is "$(get "$url/metrics" | grep -c '^# TYPE ')" "$(get "$url/metrics" | grep '^# TYPE ' | sort -u | wc -l)" "no family comes twice"
 is "$(get -X POST "$url/logger" -d '{"log_level":"WARN"}' | grep -o '"result":true')" '"result":true' "the log level can be changed"

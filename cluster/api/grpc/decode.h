@@ -110,7 +110,7 @@ model::SearchParams decode_search_params(const pb::SearchParams &params, const P
 model::LookupLocation decode_lookup(const pb::LookupLocation &lookup, const Place &place);
 model::WithLookup decode_with_lookup(const pb::WithLookup &lookup, const Place &place);
 model::QueryRequest decode_query(const pb::QueryPoints &request, const Place &place);
-std::vector<model::QueryRequest> decode_query_batch(const pb::QueryBatchPoints &request, const Place &place);
+model::QueryBatch decode_query_batch(const pb::QueryBatchPoints &request, const Place &place);
 model::QueryGroupsRequest decode_query_groups(const pb::QueryPointGroups &request, const Place &place);
 
 /* decode_search.cpp: the older calls, as queries */

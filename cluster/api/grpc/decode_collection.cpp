@@ -4,7 +4,6 @@
 #include "api/grpc/decode.h"
 #include "api/grpc/field_reader.h"
 #include "model/names.h"
-#include "api/grpc/newer_fields.h"
 #include "model/error.h"
 
 namespace vecext::api::grpc {
@@ -25,7 +24,8 @@ template <class Message> std::optional<model::Memory> storage_memory(const Messa
 std::optional<model::Datatype> decode_datatype(pb::Datatype datatype, size_t count, const Place &place)
 {
 	constexpr model::Datatype datatypes[] = {model::Datatype::kFloat32, model::Datatype::kUint8,
-											 model::Datatype::kFloat16, model::Datatype::kTurbo4};
+											 model::Datatype::kFloat16, model::Datatype::kTurbo4,
+											 model::Datatype::kTurbo8,  model::Datatype::kTurbo16};
 	if (datatype == pb::Default)
 		return std::nullopt;
 	return datatypes[word_place(datatype, 1, count, place)];
@@ -147,14 +147,6 @@ model::SparseVectorsConfig decode_sparse_vectors(const pb::SparseVectorConfig &m
 	return vectors;
 }
 
-model::StrictModeConfig decode_strict_mode(const pb::StrictModeConfig &message, const Place &place)
-{
-	constexpr int kRequireTenantFilter = 23;
-	if (sets_newer_field(message, kRequireTenantFilter))
-		throw model::unsupported("`require_tenant_filter` of strict mode");
-	return decode_fields<model::StrictModeConfig>(message, place);
-}
-
 std::optional<model::Metadata> decode_metadata(const PayloadMap &map, const Place &place)
 {
 	if (map.empty())
@@ -182,6 +174,7 @@ void decode_factors(const Message &message, const Place &place, Request &request
 	read(model::kWriteConsistencyField, request.write_consistency_factor);
 	read("on_disk_payload", request.on_disk_payload);
 	request.payload = payload_storage(message, place);
+	read("id_tracker", request.id_tracker);
 }
 
 model::CollectionParamsDiff decode_params_diff(const pb::CollectionParamsDiff &message, const Place &place)
@@ -204,8 +197,8 @@ void decode_configs(const Message &message, const Place &place, Request &request
 	if (message.has_sparse_vectors_config())
 		request.sparse_vectors =
 			decode_sparse_vectors(message.sparse_vectors_config(), place.in("sparse_vectors_config"));
-	if (message.has_strict_mode_config())
-		request.strict_mode = decode_strict_mode(message.strict_mode_config(), place.in("strict_mode_config"));
+	read("strict_mode_config", request.strict_mode);
+	read("rescoring_strategy", request.rescoring_strategy);
 	request.metadata = decode_metadata(message.metadata(), place.in("metadata"));
 }
 

@@ -54,6 +54,8 @@ model::Match decode_match(const pb::Match &match, const Place &place)
 		return Text{Text::kPhrase, match.phrase()};
 	case pb::Match::kPrefix:
 		return Text{Text::kPrefix, match.prefix()};
+	case pb::Match::kSubstring:
+		return Text{Text::kSubstring, match.substring()};
 	case pb::Match::kKeywords:
 		return values_of(&model::MatchAny::strings, match.keywords().strings(), place);
 	case pb::Match::kIntegers:

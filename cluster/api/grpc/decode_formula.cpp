@@ -90,6 +90,10 @@ model::Expression decode_expression(const pb::Expression &message, const Place &
 		return {Operator{Operator::kMult, decode_operands(message.mult().mult(), place.in("mult"), depth), {}}};
 	case pb::Expression::kSum:
 		return {Operator{Operator::kSum, decode_operands(message.sum().sum(), place.in("sum"), depth), {}}};
+	case pb::Expression::kMax:
+		return {Operator{Operator::kMax, decode_operands(message.max().max(), place.in("max"), depth), {}}};
+	case pb::Expression::kMin:
+		return {Operator{Operator::kMin, decode_operands(message.min().min(), place.in("min"), depth), {}}};
 	case pb::Expression::kDiv:
 		return {decode_division(message.div(), place.in("div"), depth)};
 	case pb::Expression::kNeg:
@@ -106,6 +110,8 @@ model::Expression decode_expression(const pb::Expression &message, const Place &
 		return {unary_operator(Operator::kLog10, message.log10(), place.in("log10"), depth)};
 	case pb::Expression::kLn:
 		return {unary_operator(Operator::kLn, message.ln(), place.in("ln"), depth)};
+	case pb::Expression::kAcosh:
+		return {unary_operator(Operator::kAcosh, message.acosh(), place.in("acosh"), depth)};
 	case pb::Expression::kExpDecay:
 		return {decode_decay(Decay::kExponential, message.exp_decay(), place.in("exp_decay"), depth)};
 	case pb::Expression::kGaussDecay:

@@ -6,7 +6,7 @@
 #include "api/grpc/decode.h"
 #include "api/grpc/field_reader.h"
 #include "api/common/languages.h"
-#include "api/grpc/newer_fields.h"
+#include "api/common/nested_index.h"
 #include "model/error.h"
 
 namespace vecext::api::grpc {
@@ -15,9 +15,6 @@ namespace {
 
 using model::PayloadFieldSchema;
 using model::PayloadFieldType;
-
-/* The number of `nested` in the parameters of keyword, integer, float, geo, text, bool, datetime, uuid. */
-constexpr int kNestedField[] = {6, 7, 5, 4, 13, 4, 5, 5};
 
 std::string decode_language(const std::string &given, const Place &place)
 {
@@ -37,6 +34,8 @@ model::Tokenizer decode_tokenizer(pb::TokenizerType tokenizer)
 		return model::Tokenizer::kWord;
 	case pb::Multilingual:
 		return model::Tokenizer::kMultilingual;
+	case pb::Code:
+		return model::Tokenizer::kCode;
 	default:
 		unconvertible("unknown tokenizer type");
 	}
@@ -71,6 +70,8 @@ template <class Params> void take_common(const Params &params, const Place &plac
 		schema.enable_hnsw = params.enable_hnsw();
 	if (params.has_memory())
 		schema.memory = decode_word<model::Memory>(params.memory(), place.in("memory"));
+	if (params.has_nested())
+		schema.nested = nested_array_path(required_path(params.nested(), place.in("nested")));
 }
 
 void take(const pb::KeywordIndexParams &params, const Place &, PayloadFieldSchema &schema)
@@ -129,12 +130,12 @@ void take(const pb::TextIndexParams &params, const Place &place, PayloadFieldSch
 		text.stopwords = decode_stopwords(params.stopwords(), place.in("stopwords"));
 	if (params.has_stemmer())
 		text.stemmer = decode_stemmer(params.stemmer(), place.in("stemmer"));
+	text.scoring = params.has_scoring();
+	word_place(params.scoring().type(), pb::Bm25, 1, place.in("scoring").in("type"));
 }
 
 template <class Params> PayloadFieldSchema schema_of(PayloadFieldType type, const Params &params, const Place &place)
 {
-	if (sets_newer_field(params, kNestedField[static_cast<size_t>(type)]))
-		throw model::unsupported("`nested` of a payload index");
 	PayloadFieldSchema schema;
 	schema.type = type;
 	schema.has_params = true;
@@ -189,6 +190,9 @@ PayloadFieldSchema decode_field_schema(const pb::CreateFieldIndexCollection &req
 	if (schema.type != type)
 		unconvertible("field_type (" + pb::FieldType_Name(request.field_type()).substr(strlen("FieldType")) +
 					  ") and field_index_params do not match");
+	if (schema.nested)
+		if (const auto problem = nested_index_problem(request.field_name(), *schema.nested))
+			place.in("field_index_params").in("nested").violation(*problem);
 	return schema;
 }
 

@@ -82,6 +82,24 @@ model::FusionQuery decode_fusion(pb::Fusion fusion, const Place &place)
 	return {static_cast<model::FusionQuery::Kind>(place.between(uint64_t(fusion), 0, 1)), 2, {}};
 }
 
+model::FusionQuery decode_dbsf(const pb::Dbsf &dbsf)
+{
+	model::FusionQuery fusion;
+	fusion.kind = model::FusionQuery::kDbsf;
+	fusion.weights.assign(dbsf.weights().begin(), dbsf.weights().end());
+	return fusion;
+}
+
+model::TextQuery decode_text_query(const pb::TextQuery &message)
+{
+	model::TextQuery query{message.query()};
+	if (message.bm25().has_k())
+		query.k = message.bm25().k();
+	if (message.bm25().has_b())
+		query.b = message.bm25().b();
+	return query;
+}
+
 model::RelevanceFeedbackQuery decode_feedback(const pb::RelevanceFeedbackInput &input, const Place &place)
 {
 	model::RelevanceFeedbackQuery query;
@@ -121,6 +139,10 @@ model::Query decode_variant(const pb::Query &query, const Place &place)
 		return decode_fusion(query.fusion(), here);
 	case pb::Query::kRrf:
 		return decode_rrf(query.rrf(), here);
+	case pb::Query::kDbsf:
+		return decode_dbsf(query.dbsf());
+	case pb::Query::kText:
+		return decode_text_query(query.text());
 	case pb::Query::kSample:
 		return model::SampleQuery();
 	case pb::Query::kFormula:
@@ -205,6 +227,11 @@ model::SearchParams decode_search_params(const pb::SearchParams &message, const 
 		if (message.idf().has_corpus())
 			setting.corpus = decode_filter(message.idf().corpus(), place.in("idf").in("corpus"));
 	}
+	if (message.has_max_sparse_dims()) {
+		params.max_sparse_dims = place.in("max_sparse_dims").at_least(uint64_t(message.max_sparse_dims()), 1);
+		if (params.exact)
+			place.in("max_sparse_dims").violation("cannot be used together with `exact`");
+	}
 	return params;
 }
 
@@ -230,15 +257,17 @@ model::QueryRequest decode_query(const pb::QueryPoints &message, const Place &pl
 {
 	model::QueryRequest request = decode_root(message, place);
 	request.offset = message.offset();
+	request.with_prefetch_scores = message.with_prefetch_scores().enable();
 	return request;
 }
 
-std::vector<model::QueryRequest> decode_query_batch(const pb::QueryBatchPoints &batch, const Place &place)
+model::QueryBatch decode_query_batch(const pb::QueryBatchPoints &batch, const Place &place)
 {
 	std::vector<model::QueryRequest> requests;
 	for (const pb::QueryPoints &query : batch.query_points())
 		requests.push_back(decode_query(query, place.in("query_points").at(requests.size())));
-	return requests;
+	const uint64_t mode = place.in("on_error").between(uint64_t(batch.on_error()), 0, 1);
+	return {std::move(requests), static_cast<model::QueryBatch::OnError>(mode)};
 }
 
 model::QueryGroupsRequest decode_query_groups(const pb::QueryPointGroups &message, const Place &place)

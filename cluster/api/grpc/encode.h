@@ -19,6 +19,7 @@ void encode(const model::ShardKey &key, pb::ShardKey *out);
 void encode(const model::NamedVectors &vectors, pb::VectorsOutput *out);
 void encode(const model::Record &record, pb::RetrievedPoint *out);
 void encode(const model::ScoredPoint &point, pb::ScoredPoint *out);
+void encode(const model::QueryOutcome &outcome, pb::BatchResult *out);
 void encode(const model::PointGroup &group, pb::PointGroup *out);
 void encode(const model::UpdateResult &result, pb::UpdateResult *out);
 void encode(const model::FacetHit &hit, pb::FacetHit *out);

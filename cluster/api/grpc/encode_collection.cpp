@@ -24,7 +24,7 @@ template <class Wire, class Enum> Wire behind_unknown(Enum value)
 
 pb::Datatype wire_datatype(model::Datatype datatype)
 {
-	constexpr pb::Datatype datatypes[] = {pb::Float32, pb::Float16, pb::Uint8, pb::Turbo4};
+	constexpr pb::Datatype datatypes[] = {pb::Float32, pb::Float16, pb::Uint8, pb::Turbo4, pb::Turbo8, pb::Turbo16};
 	return datatypes[static_cast<size_t>(datatype)];
 }
 
@@ -44,12 +44,16 @@ void encode_hnsw(const model::HnswConfigDiff &hnsw, pb::HnswConfigDiff *out)
 	PUT(hnsw, out, payload_m);
 	PUT(hnsw, out, inline_storage);
 	put_memory(hnsw, out);
+	if (hnsw.indexing_algorithm)
+		out->set_indexing_algorithm(behind_unknown<pb::IndexingAlgorithm>(*hnsw.indexing_algorithm));
+	if (hnsw.indexing_effort)
+		out->set_indexing_effort(behind_unknown<pb::IndexingEffort>(*hnsw.indexing_effort));
 }
 
 void encode_whole_hnsw(const model::HnswConfig &hnsw, pb::HnswConfigDiff *out)
 {
 	encode_hnsw({hnsw.m, hnsw.ef_construct, hnsw.full_scan_threshold, hnsw.max_indexing_threads, hnsw.payload_m,
-				 hnsw.on_disk, hnsw.inline_storage, hnsw.memory},
+				 hnsw.on_disk, hnsw.inline_storage, hnsw.memory, hnsw.indexing_algorithm, hnsw.indexing_effort},
 				out);
 }
 
@@ -156,6 +160,8 @@ void encode_params(const model::CollectionConfig &config, pb::CollectionParams *
 		out->set_sharding_method(static_cast<pb::ShardingMethod>(*config.sharding_method));
 	if (config.payload)
 		put_memory(*config.payload, out->mutable_payload());
+	if (config.id_tracker)
+		put_memory(*config.id_tracker, out->mutable_id_tracker());
 }
 
 void encode_optimizers(const model::OptimizersConfig &optimizers, pb::OptimizersConfigDiff *out)
@@ -231,6 +237,7 @@ void encode_strict_mode(const model::StrictModeConfig &strict, pb::StrictModeCon
 	PUT(strict, out, condition_max_size);
 	PUT(strict, out, max_payload_index_count);
 	PUT_NARROW(strict, out, max_resident_memory_percent);
+	PUT(strict, out, require_tenant_filter);
 	encode_vector_limits(strict, out);
 }
 
@@ -244,6 +251,8 @@ void encode_config(const model::CollectionConfig &config, pb::CollectionConfig *
 		encode_quantization(*config.quantization, out->mutable_quantization_config());
 	if (config.strict_mode)
 		encode_strict_mode(*config.strict_mode, out->mutable_strict_mode_config());
+	if (config.rescoring_strategy)
+		out->set_rescoring_strategy(static_cast<pb::RescoringStrategy>(*config.rescoring_strategy));
 	for (const auto &[key, value] : config.metadata)
 		encode_json(value, &(*out->mutable_metadata())[key]);
 }
@@ -253,19 +262,22 @@ template <class Message> Message *with_common(const model::PayloadFieldSchema &s
 {
 	PUT(schema, out, on_disk);
 	PUT(schema, out, enable_hnsw);
+	PUT(schema, out, nested);
 	put_memory(schema, out);
 	return out;
 }
 
 void encode_text_params(const model::TextIndexParams &text, pb::TextIndexParams *out)
 {
-	constexpr pb::TokenizerType tokenizers[] = {pb::Word, pb::Whitespace, pb::Prefix, pb::Multilingual};
+	constexpr pb::TokenizerType tokenizers[] = {pb::Word, pb::Whitespace, pb::Prefix, pb::Multilingual, pb::Code};
 	out->set_tokenizer(tokenizers[static_cast<size_t>(text.tokenizer.value_or(model::Tokenizer::kWord))]);
 	PUT(text, out, lowercase);
 	PUT(text, out, ascii_folding);
 	PUT(text, out, phrase_matching);
 	PUT(text, out, min_token_len);
 	PUT(text, out, max_token_len);
+	if (text.scoring)
+		out->mutable_scoring()->set_type(pb::Bm25);
 	if (text.stopwords) {
 		for (const std::string &language : text.stopwords->languages)
 			out->mutable_stopwords()->add_languages(language);
@@ -350,6 +362,10 @@ void encode(const model::CollectionInfo &info, pb::CollectionInfo *out)
 	for (const auto &[field, index] : info.payload_schema)
 		encode_index(index, &(*out->mutable_payload_schema())[field]);
 	out->mutable_update_queue()->set_length(info.update_queue_length);
+	if (const std::optional<uint64_t> micros = info.config.created_at_micros) {
+		out->mutable_created_at()->set_seconds(static_cast<int64_t>(*micros / 1'000'000));
+		out->mutable_created_at()->set_nanos(static_cast<int32_t>(*micros % 1'000'000 * 1000));
+	}
 }
 
 } /* namespace vecext::api::grpc */

@@ -46,6 +46,25 @@ template <class Point, class Message> void encode_rest(const Point &point, Messa
 		encode_order_value(*point.order_value, out->mutable_order_value());
 }
 
+void encode_prefetch_result(const model::PrefetchResult &result, pb::PrefetchResult *out)
+{
+	if (result.score)
+		out->set_score(*result.score);
+	else if (result.is_found)
+		out->mutable_unscored();
+	for (const model::PrefetchResult &inner : result.prefetch)
+		encode_prefetch_result(inner, out->add_prefetch());
+}
+
+void encode_query_error(const model::QueryError &error, pb::QueryBatchError *out)
+{
+	constexpr pb::QueryBatchErrorCode codes[] = {pb::Other, pb::PointNotFound, pb::NotFound, pb::BadRequest};
+	out->set_code(codes[error.code]);
+	out->set_message(error.message);
+	if (error.point)
+		encode(*error.point, out->mutable_point_id());
+}
+
 /* Only a negative number stands in the field with a sign. */
 void encode_group_id(const model::GroupId &id, pb::GroupId *out)
 {
@@ -98,6 +117,15 @@ void encode(const model::ScoredPoint &point, pb::ScoredPoint *out)
 	out->set_score(point.score);
 	out->set_version(point.version);
 	encode_rest(point, out);
+	for (const model::PrefetchResult &result : point.prefetch)
+		encode_prefetch_result(result, out->add_prefetch());
+}
+
+void encode(const model::QueryOutcome &outcome, pb::BatchResult *out)
+{
+	encode_each(outcome.points, out->mutable_result());
+	if (outcome.error)
+		encode_query_error(*outcome.error, out->mutable_error());
 }
 
 void encode(const model::PointGroup &group, pb::PointGroup *out)

@@ -24,10 +24,12 @@ inline size_t word_place(int value, int first, size_t count, const Place &place)
 	return static_cast<size_t>(value - first);
 }
 
-/* For enums that the wire orders as the model does. Memory has an unknown value 0 before them. */
+/* For enums that the wire orders as the model does. Some have an unknown value 0 before them. */
 template <class Enum> Enum decode_word(int value, const Place &place)
 {
-	const int first = std::is_same_v<Enum, model::Memory> ? 1 : 0;
+	constexpr bool has_unknown = std::is_same_v<Enum, model::Memory> || std::is_same_v<Enum, model::IndexingEffort> ||
+								 std::is_same_v<Enum, model::IndexingAlgorithm>;
+	const int first = has_unknown ? 1 : 0;
 	return static_cast<Enum>(word_place(value, first, std::size(model::Names<Enum>::list), place));
 }
 

@@ -16,6 +16,7 @@
 #include <string>
 #include <string_view>
 
+#include "api/grpc/unknown_numbers.h"
 #include "auth/access.h"
 #include "model/query.h"
 
@@ -48,8 +49,8 @@ void check_collection_name(std::string_view name);
 template <class Request, class Response, class Work> Method unary(std::string_view name, auth::Need need, Work work)
 {
 	return {name, need,
-			[need, work](const Call &call, google::protobuf::io::ZeroCopyInputStream &in,
-						 google::protobuf::Arena &arena) -> const google::protobuf::Message * {
+			[name, need, work](const Call &call, google::protobuf::io::ZeroCopyInputStream &in,
+							   google::protobuf::Arena &arena) -> const google::protobuf::Message * {
 				auto *request = google::protobuf::Arena::CreateMessage<Request>(&arena);
 				auto *response = google::protobuf::Arena::CreateMessage<Response>(&arena);
 				parse(*request, in);
@@ -60,6 +61,7 @@ template <class Request, class Response, class Work> Method unary(std::string_vi
 				} else {
 					call.access.require(need);
 				}
+				note_unknown_numbers(*request, name);
 				work(call, *request, *response);
 				if constexpr (requires { response->set_time(0.0); })
 					response->set_time(

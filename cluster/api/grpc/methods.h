@@ -9,6 +9,7 @@
 #include <vector>
 
 #include "api/grpc/method.h"
+#include "config/version.h"
 #include "dispatch/dispatcher.h"
 
 namespace vecext::snapshot {
@@ -27,7 +28,7 @@ std::vector<Method> point_methods(std::shared_ptr<dispatch::Dispatcher> dispatch
 std::vector<Method> snapshot_methods(const std::shared_ptr<snapshot::Snapshots> &snapshots);
 
 /* qdrant.Qdrant and grpc.health.v1.Health */
-std::vector<Method> service_methods();
+std::vector<Method> service_methods(const std::string &version = config::kApiVersion);
 
 /* With recovery_mode set: collections are listed and can be deleted, all else about
  * them fails with the text. */

@@ -125,18 +125,18 @@ Method query(const DispatcherPtr &dispatcher, std::string_view name,
 		});
 }
 
-template <class Request, class Response>
+/* `Batch` is a QueryBatch, or the list of requests of an older call. */
+template <class Request, class Response, class Batch>
 Method query_batch(const DispatcherPtr &dispatcher, std::string_view name,
-				   std::vector<model::QueryRequest> (*decode)(const Request &, const Place &))
+				   Batch (*decode)(const Request &, const Place &))
 {
 	return unary<Request, Response>(
 		name, Need::kRead, [dispatcher, decode](const Call &call, const Request &request, Response &response) {
-			const std::vector<model::QueryRequest> queries = decoded(request, decode);
-			for (const model::QueryRequest &query : queries)
+			const model::QueryBatch batch{decoded(request, decode)};
+			for (const model::QueryRequest &query : batch.requests)
 				require_lookups(call.access, query);
-			for (const auto &points :
-				 dispatcher->query_batch(request.collection_name(), queries, read_params(call, request)))
-				encode_each(points, response.add_result()->mutable_result());
+			encode_each(dispatcher->query_batch(request.collection_name(), batch, read_params(call, request)),
+						response.mutable_result());
 		});
 }
 

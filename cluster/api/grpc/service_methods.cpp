@@ -27,10 +27,10 @@ void check_health(const health::HealthCheckRequest &request, health::HealthCheck
 	response.set_status(health::HealthCheckResponse::SERVING);
 }
 
-void version(pb::HealthCheckReply &response)
+void tell_version(const std::string &version, pb::HealthCheckReply &response)
 {
 	response.set_title(config::kTitle);
-	response.set_version(config::kApiVersion);
+	response.set_version(version);
 }
 
 bool works_in_recovery(std::string_view name)
@@ -48,12 +48,12 @@ bool works_in_recovery(std::string_view name)
 
 } /* namespace */
 
-std::vector<Method> service_methods()
+std::vector<Method> service_methods(const std::string &version)
 {
 	return {
 		unary<pb::HealthCheckRequest, pb::HealthCheckReply>(
 			"/qdrant.Qdrant/HealthCheck", Need::kNothing,
-			[](const Call &, const auto &, auto &response) { version(response); }),
+			[version](const Call &, const auto &, auto &response) { tell_version(version, response); }),
 		unary<health::HealthCheckRequest, health::HealthCheckResponse>(
 			"/grpc.health.v1.Health/Check", Need::kNothing,
 			[](const Call &, const auto &request, auto &response) { check_health(request, response); }),

@@ -25,14 +25,16 @@ std::vector<Method> snapshot_methods(const std::shared_ptr<snapshot::Snapshots> 
 	namespace pb = ::qdrant;
 	using auth::Need;
 	/* A request about the whole storage names no collection. */
-	const auto create = [snapshots](const Call &call, const auto &, auto &response) {
-		if (const auto description = snapshots->create({call.collection}, snapshot::Wait::kUntilDone))
+	const auto create = [snapshots](const Call &call, const auto &request, auto &response) {
+		const auto wait = request.has_wait() && !request.wait() ? snapshot::Wait::kNo : snapshot::Wait::kUntilDone;
+		if (const auto description = snapshots->create({call.collection}, wait))
 			encode_description(*description, response.mutable_snapshot_description());
 	};
 	const auto list = [snapshots](const Call &call, const auto &, auto &response) {
 		for (const snapshot::Description &description : snapshots->list({call.collection}))
 			encode_description(description, response.add_snapshot_descriptions());
 	};
+	/* It is quick, so it is done before the answer whatever `wait` says. */
 	const auto remove = [snapshots](const Call &call, const auto &request, auto &) {
 		snapshots->remove({call.collection}, request.snapshot_name());
 	};

@@ -1,7 +1,7 @@
 /*
- * cluster_routes.cpp: /cluster: peers and metadata keys.
+ * cluster_routes.cpp: /cluster: peers, metadata keys and settings.
  *
- * A single node tells its status, and answers the others with 405 whatever they ask.
+ * A single node tells its status and settings, and answers the others with 405 whatever they ask.
  */
 #include <charconv>
 
@@ -115,6 +115,27 @@ Answer put_metadata_key(Dispatcher &dispatcher, const Call &call)
 	return change_metadata_key(dispatcher, call, std::move(value));
 }
 
+/* Indexes are built by PostgreSQL, never by an outside service. */
+Answer shared_indexing(const Call &)
+{
+	return {Answer::kResult, R"({"enabled":false,"configured":false})"};
+}
+
+bool decode_shared_indexing(const Node &root)
+{
+	for (const simdjson::dom::key_value_pair member : root.object())
+		if (member.key != "enabled")
+			root.malformed("unknown field `" + std::string(member.key) + "`, expected `enabled`");
+	return root.required("enabled").boolean();
+}
+
+Answer switch_shared_indexing(const Call &call)
+{
+	query_flag(call, "wait", false);
+	decoded(call, decode_shared_indexing);
+	throw model::bad_request("No shared indexing service is configured: each node builds its own indexes");
+}
+
 } /* namespace */
 
 std::vector<Route> cluster_routes(const std::shared_ptr<const Service> &service)
@@ -131,6 +152,8 @@ std::vector<Route> cluster_routes(const std::shared_ptr<const Service> &service)
 		 [service](const Call &) { return cluster_status(*service->dispatcher); }},
 		{Method::kPost, "/cluster/recover", Need::kManage, of_peer(recover_peer)},
 		{Method::kDelete, "/cluster/peer/{peer_id}", Need::kManage, of_peer(remove_peer)},
+		{Method::kGet, "/cluster/settings/shared_indexing", Need::kGlobalRead, shared_indexing},
+		{Method::kPut, "/cluster/settings/shared_indexing", Need::kManage, switch_shared_indexing},
 		{Method::kGet, "/cluster/metadata/keys", Need::kGlobalRead, of_peer(list_metadata_keys)},
 		{Method::kGet, "/cluster/metadata/keys/{key}", Need::kGlobalRead, of_peer(get_metadata_key)},
 		{Method::kPut, "/cluster/metadata/keys/{key}", Need::kManage, of_peer(put_metadata_key)},

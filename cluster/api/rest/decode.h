@@ -27,7 +27,7 @@ struct CreateFieldIndex {
 	model::PayloadFieldSchema schema;
 };
 CreateFieldIndex decode_create_field_index(const Node &node);
-model::PayloadFieldSchema decode_field_schema(const Node &node);
+model::PayloadFieldSchema decode_field_schema(const Node &node, std::string_view field);
 
 /* decode_filter.cpp */
 model::Filter decode_filter(const Node &node);
@@ -85,7 +85,7 @@ model::QueryRequest decode_query_request(const Node &node);
 model::QueryGroupsRequest decode_query_groups(const Node &node);
 model::SearchParams decode_search_params(const Node &node);
 void decode_grouping(const Node &node, model::QueryGroupsRequest &groups); /* all but the query */
-std::vector<model::QueryRequest> decode_query_batch(const Node &node);
+model::QueryBatch decode_query_batch(const Node &node);
 
 /* decode_formula.cpp */
 model::FormulaQuery decode_formula(const Node &node);

@@ -108,16 +108,6 @@ model::SparseVectorParams decode_sparse_vector_name(const Node &node)
 	return params;
 }
 
-std::optional<model::StrictModeConfig> optional_strict_mode(const Node &object)
-{
-	const auto field = object.field("strict_mode_config");
-	if (!field)
-		return std::nullopt;
-	if (optional_bool(*field, "require_tenant_filter") == true)
-		throw model::unsupported("`require_tenant_filter` of strict mode");
-	return decode_fields<model::StrictModeConfig>(*field);
-}
-
 std::optional<model::Metadata> optional_metadata(const Node &object)
 {
 	const auto field = object.field("metadata");
@@ -149,6 +139,7 @@ model::CollectionParamsDiff decode_params_diff(const Node &node)
 	read("read_fan_out_delay_ms", params.read_fan_out_delay_ms);
 	read("on_disk_payload", params.on_disk_payload);
 	params.payload = optional_payload_storage(node);
+	read("id_tracker", params.id_tracker);
 	return params;
 }
 
@@ -201,7 +192,9 @@ model::CreateCollection decode_create_collection(const Node &node)
 	read("wal_config", request.wal);
 	read(kOptimizersField, request.optimizers);
 	read(kQuantizationField, request.quantization);
-	request.strict_mode = optional_strict_mode(node);
+	read("strict_mode_config", request.strict_mode);
+	read("id_tracker", request.id_tracker);
+	read("rescoring_strategy", request.rescoring_strategy);
 	request.metadata = optional_metadata(node);
 	return request;
 }
@@ -219,7 +212,8 @@ model::UpdateCollection decode_update_collection(const Node &node)
 		request.params = decode_params_diff(*params);
 	read("hnsw_config", request.hnsw);
 	request.quantization = optional_quantization_diff(node);
-	request.strict_mode = optional_strict_mode(node);
+	read("strict_mode_config", request.strict_mode);
+	read("rescoring_strategy", request.rescoring_strategy);
 	request.metadata = optional_metadata(node);
 	return request;
 }

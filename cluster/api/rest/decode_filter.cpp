@@ -76,8 +76,11 @@ model::Match decode_match(const Node &node)
 		return decode_values<model::MatchAny>(*any);
 	if (const auto except = node.field("except"))
 		return decode_values<model::MatchExcept>(*except);
-	constexpr std::pair<std::string_view, Text::Kind> texts[] = {
-		{"text", Text::kText}, {"text_any", Text::kTextAny}, {"phrase", Text::kPhrase}, {"prefix", Text::kPrefix}};
+	constexpr std::pair<std::string_view, Text::Kind> texts[] = {{"text", Text::kText},
+																 {"text_any", Text::kTextAny},
+																 {"phrase", Text::kPhrase},
+																 {"prefix", Text::kPrefix},
+																 {"substring", Text::kSubstring}};
 	for (const auto &[key, kind] : texts)
 		if (const auto text = node.field(key))
 			return Text{kind, std::string(text->text())};

@@ -18,12 +18,17 @@ using model::OperatorExpression;
 constexpr std::string_view kConditionKeys[] = {"key",    "is_empty", "is_null", "has_id",   "has_vector", "slice",
 											   "nested", "must",     "should",  "must_not", "min_should"};
 
-constexpr std::pair<std::string_view, OperatorExpression::Kind> kLists[] = {{"mult", OperatorExpression::kMult},
-																			{"sum", OperatorExpression::kSum}};
+constexpr std::pair<std::string_view, OperatorExpression::Kind> kLists[] = {
+	{"mult", OperatorExpression::kMult},
+	{"sum", OperatorExpression::kSum},
+	{"max", OperatorExpression::kMax},
+	{"min", OperatorExpression::kMin},
+};
 
 constexpr std::pair<std::string_view, OperatorExpression::Kind> kFunctions[] = {
-	{"neg", OperatorExpression::kNeg}, {"abs", OperatorExpression::kAbs}, {"sqrt", OperatorExpression::kSqrt},
-	{"exp", OperatorExpression::kExp}, {"ln", OperatorExpression::kLn},   {"log10", OperatorExpression::kLog10},
+	{"neg", OperatorExpression::kNeg},     {"abs", OperatorExpression::kAbs}, {"sqrt", OperatorExpression::kSqrt},
+	{"exp", OperatorExpression::kExp},     {"ln", OperatorExpression::kLn},   {"log10", OperatorExpression::kLog10},
+	{"acosh", OperatorExpression::kAcosh},
 };
 
 constexpr std::pair<std::string_view, DecayExpression::Kind> kDecays[] = {

@@ -2,6 +2,7 @@
  * decode_payload_index.cpp: schemas of payload fields.
  */
 #include "api/common/languages.h"
+#include "api/common/nested_index.h"
 #include "api/rest/decode.h"
 #include "api/rest/field_reader.h"
 #include "model/error.h"
@@ -58,11 +59,28 @@ struct SchemaReader : FieldReader {
 		if (const auto node = object_.field(name))
 			member = decode_stemmer(*node);
 	}
+
+	void scoring(std::string_view name, bool &member) const
+	{
+		const auto node = object_.field(name);
+		if (node && !node->is_bool())
+			node->required("type").word({"bm25"});
+		member = node && (!node->is_bool() || node->boolean());
+	}
 };
+
+std::string decode_nested_array(const Node &node, std::string_view field)
+{
+	check_payload_path(node, node.text());
+	std::string array = nested_array_path(node.text());
+	if (const auto problem = nested_index_problem(field, array))
+		node.violation(*problem);
+	return array;
+}
 
 } /* namespace */
 
-model::PayloadFieldSchema decode_field_schema(const Node &node)
+model::PayloadFieldSchema decode_field_schema(const Node &node, std::string_view field)
 {
 	model::PayloadFieldSchema schema;
 	if (node.is_string()) {
@@ -70,11 +88,11 @@ model::PayloadFieldSchema decode_field_schema(const Node &node)
 		return schema;
 	}
 	schema.type = decode_word<model::PayloadFieldType>(node.required("type"));
-	if (node.field("nested"))
-		throw model::unsupported("`nested` of a payload index");
 	schema.has_params = true;
 	const SchemaReader reader(node);
 	describe(reader, schema);
+	if (const auto nested = node.field("nested"))
+		schema.nested = decode_nested_array(*nested, field);
 	if (schema.type == model::PayloadFieldType::kInteger && schema.lookup == false && schema.range == false)
 		node.within("lookup").violation(
 			"Validation error: the 'lookup' and 'range' capabilities can't be both disabled [{}]");
@@ -90,7 +108,7 @@ CreateFieldIndex decode_create_field_index(const Node &node)
 	const auto schema = node.field("field_schema", "field_type");
 	if (!schema)
 		node.malformed("missing field `field_schema`");
-	create.schema = decode_field_schema(*schema);
+	create.schema = decode_field_schema(*schema, create.field);
 	return create;
 }
 

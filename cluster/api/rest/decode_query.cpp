@@ -64,6 +64,36 @@ model::FusionQuery decode_rrf(const Node &node)
 	return fusion;
 }
 
+model::FusionQuery decode_dbsf(const Node &node)
+{
+	model::FusionQuery fusion;
+	fusion.kind = model::FusionQuery::kDbsf;
+	const auto weights = node.field("weights");
+	if (!weights)
+		return fusion;
+	fusion.has_weights = true;
+	for (const auto value : weights->array())
+		fusion.weights.push_back(weights->element(value, static_cast<int64_t>(fusion.weights.size())).number32());
+	return fusion;
+}
+
+model::TextQuery decode_text_query(const Node &node)
+{
+	if (node.is_string())
+		return {std::string(node.text())};
+	if (!node.is_object())
+		node.expected("a string or an object with `query`");
+	model::TextQuery query{std::string(node.required("query").text())};
+	if (const auto scoring = node.field("scoring")) {
+		const Node bm25 = scoring->required("bm25");
+		if (const auto k = bm25.field("k"))
+			query.k = k->number32();
+		if (const auto b = bm25.field("b"))
+			query.b = b->number32();
+	}
+	return query;
+}
+
 model::RelevanceFeedbackQuery decode_feedback(const Node &node)
 {
 	model::RelevanceFeedbackQuery query;
@@ -105,6 +135,8 @@ model::Query decode_keyed(const Node &node)
 		return model::FusionQuery{static_cast<model::FusionQuery::Kind>(fusion->word({"rrf", "dbsf"})), 2, {}};
 	if (const auto rrf = node.field("rrf"))
 		return decode_rrf(*rrf);
+	if (const auto dbsf = node.field("dbsf"))
+		return decode_dbsf(*dbsf);
 	if (node.has("formula"))
 		return decode_formula(node);
 	if (const auto sample = node.field("sample")) {
@@ -113,6 +145,8 @@ model::Query decode_keyed(const Node &node)
 	}
 	if (const auto feedback = node.field("relevance_feedback"))
 		return decode_feedback(*feedback);
+	if (const auto text = node.field("text"))
+		return decode_text_query(*text);
 	if (node.has("context")) /* null is no pairs */
 		return model::ContextQuery();
 	node.malformed("data did not match any variant of untagged enum Query");
@@ -244,6 +278,9 @@ model::SearchParams decode_search_params(const Node &node)
 		else
 			setting.corpus = decode_filter(idf->required("corpus"));
 	}
+	params.max_sparse_dims = optional_at_least(node, "max_sparse_dims", 1);
+	if (params.exact && params.max_sparse_dims)
+		node.within("max_sparse_dims").violation("cannot be used together with `exact`");
 	return params;
 }
 
@@ -257,6 +294,7 @@ model::QueryRequest decode_query_request(const Node &node)
 		request.offset = offset->unsigned_integer();
 	decode_selections(inner, request);
 	request.shard_key = optional_shard_key(node);
+	request.with_prefetch_scores = optional_bool(inner, "with_prefetch_scores").value_or(false);
 	return request;
 }
 
@@ -298,9 +336,12 @@ void decode_grouping(const Node &node, model::QueryGroupsRequest &groups)
 		groups.with_lookup = decode_with_lookup(*lookup);
 }
 
-std::vector<model::QueryRequest> decode_query_batch(const Node &node)
+model::QueryBatch decode_query_batch(const Node &node)
 {
-	return decode_searches(node, decode_query_request);
+	model::QueryBatch batch{decode_searches(node, decode_query_request)};
+	if (const auto mode = node.field("on_error"))
+		batch.on_error = static_cast<model::QueryBatch::OnError>(mode->word({"fail_batch", "fail_query"}));
+	return batch;
 }
 
 } /* namespace vecext::api::rest */

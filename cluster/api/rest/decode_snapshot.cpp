@@ -5,6 +5,7 @@
 #include "api/rest/field_reader.h"
 #include "api/rest/snapshot_codec.h"
 #include "model/error.h"
+#include "vecext/filter/datetime.h"
 
 namespace vecext::api::rest {
 
@@ -17,6 +18,15 @@ template <class Decode> auto decode_stored(const std::string &json, const Decode
 	auto value = decode(body.root());
 	body.finish();
 	return value;
+}
+
+uint64_t decode_creation_time(const Node &node)
+{
+	constexpr int64_t kYear2200 = 7'258'118'400'000'000; /* the system's clock ends soon after */
+	int64_t micros = 0;
+	if (!filter::read_datetime(node.text(), &micros) || micros < 0 || micros >= kYear2200)
+		node.malformed("invalid value `" + std::string(node.text()) + "`, expected a time from 1970 to 2199");
+	return static_cast<uint64_t>(micros);
 }
 
 /* The members that a request to create has side by side stand here in two objects. */
@@ -32,6 +42,9 @@ snapshot::CollectionSettings decode_collection_settings(const Node &root)
 	request.quantization = outer.quantization;
 	request.strict_mode = outer.strict_mode;
 	request.metadata = outer.metadata;
+	request.rescoring_strategy = outer.rescoring_strategy;
+	if (const auto created = root.field("created_at"))
+		request.created_at_micros = decode_creation_time(*created);
 	const FieldReader read(params);
 	read("read_fan_out_factor", settings.params.read_fan_out_factor);
 	read("read_fan_out_delay_ms", settings.params.read_fan_out_delay_ms);
@@ -120,7 +133,7 @@ snapshot::PayloadFields decode_snapshot_fields(const std::string &json)
 		for (const auto &[path, value] : schema.object()) {
 			const Node field = schema.member(value, path);
 			check_payload_path(field, path);
-			fields.emplace(path, decode_field_schema(field));
+			fields.emplace(path, decode_field_schema(field, path));
 		}
 		return fields;
 	});

@@ -18,6 +18,7 @@ void write_point_id(JsonWriter &out, const model::PointId &id);
 void write_shard_key(JsonWriter &out, const model::ShardKey &key);
 void write_record(JsonWriter &out, const model::Record &record);
 void write_scored_points(JsonWriter &out, const std::vector<model::ScoredPoint> &points); /* an array */
+void write_query_outcome(JsonWriter &out, const model::QueryOutcome &outcome);
 void write_groups(JsonWriter &out, const std::vector<model::PointGroup> &groups);
 void write_scroll_result(JsonWriter &out, const model::ScrollResult &result);
 void write_facet_hits(JsonWriter &out, const std::vector<model::FacetHit> &hits);
@@ -25,7 +26,9 @@ void write_matrix_pairs(JsonWriter &out, const std::vector<model::MatrixRow> &ro
 void write_matrix_offsets(JsonWriter &out, const std::vector<model::MatrixRow> &rows);
 void write_update_result(JsonWriter &out, const model::UpdateResult &result);
 void write_collection_info(JsonWriter &out, const model::CollectionInfo &info);
-void write_collection_config(JsonWriter &out, const model::CollectionConfig &config);
+/* Telemetry always names the rescoring strategy. A snapshot's config.json also has the time of creation. */
+enum class ConfigForm : uint8_t { kInfo, kTelemetry, kSnapshot };
+void write_collection_config(JsonWriter &out, const model::CollectionConfig &config, ConfigForm form);
 void write_collection_params(JsonWriter &out, const model::CollectionConfig &config);
 void write_payload_schema(JsonWriter &out, const model::CollectionInfo &info);
 void write_segment_config(JsonWriter &out, const model::CollectionConfig &config);

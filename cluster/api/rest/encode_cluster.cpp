@@ -3,6 +3,8 @@
  */
 #include "api/rest/encode_cluster.h"
 
+#include <cstdio>
+
 #include "api/common/cluster_answers.h"
 #include "api/rest/encode.h"
 #include "model/iso_time.h"
@@ -112,6 +114,24 @@ void write_move(JsonWriter &out, const model::PlannedMove &move, std::string_vie
 	out.end_object();
 }
 
+/* The same on all peers, and another for each resharding of a collection. */
+std::string resharding_uuid(const model::Migration &resharding)
+{
+	char text[37];
+	snprintf(text, sizeof(text), "%08x-0000-4000-8000-%012llx", static_cast<unsigned>(resharding.peer),
+			 static_cast<unsigned long long>(resharding.id & 0xffff'ffff'ffff));
+	return text;
+}
+
+/* Qdrant has three stages. */
+std::string_view resharding_stage(model::MigrationStage stage)
+{
+	using enum model::MigrationStage;
+	if (stage == kCommitted || stage == kFinishing)
+		return "write_hash_ring_committed";
+	return stage == kSwitched ? "read_hash_ring_committed" : "migrating_points";
+}
+
 } /* namespace */
 
 void write_cluster_status(JsonWriter &out, const model::ClusterStatus &status)
@@ -139,7 +159,7 @@ void write_collection_cluster_info(JsonWriter &out, const model::CollectionClust
 	write_transfers(out, info.transfers);
 	if (const model::Migration *resharding = resharding_of(info)) {
 		out.name("resharding_operations");
-		write_reshardings(out, resharding);
+		write_reshardings(out, resharding, ReshardingForm::kInfo);
 	}
 	out.end_object();
 }
@@ -152,7 +172,7 @@ void write_transfers(JsonWriter &out, const std::vector<model::TransferInfo> &tr
 	out.end_array();
 }
 
-void write_reshardings(JsonWriter &out, const model::Migration *resharding)
+void write_reshardings(JsonWriter &out, const model::Migration *resharding, ReshardingForm form)
 {
 	out.begin_array();
 	if (resharding) {
@@ -161,6 +181,10 @@ void write_reshardings(JsonWriter &out, const model::Migration *resharding)
 		out.unsigned_integer("shard_id", resharding->shard);
 		out.unsigned_integer("peer_id", resharding->peer);
 		write_key_if_any(out, resharding->key);
+		if (form == ReshardingForm::kTelemetry) {
+			out.text("uuid", resharding_uuid(*resharding));
+			out.text("stage", resharding_stage(resharding->stage));
+		}
 		out.end_object();
 	}
 	out.end_array();

@@ -11,7 +11,9 @@ namespace vecext::api::rest {
 void write_cluster_status(JsonWriter &out, const model::ClusterStatus &status);
 void write_collection_cluster_info(JsonWriter &out, const model::CollectionClusterInfo &info);
 void write_transfers(JsonWriter &out, const std::vector<model::TransferInfo> &transfers);
-void write_reshardings(JsonWriter &out, const model::Migration *resharding); /* an array; empty for null */
+enum class ReshardingForm : uint8_t { kInfo, kTelemetry };
+/* An array; empty for null. */
+void write_reshardings(JsonWriter &out, const model::Migration *resharding, ReshardingForm form);
 void write_shard_keys(JsonWriter &out, const std::optional<std::vector<model::ShardKey>> &keys);
 void write_rebalance(JsonWriter &out, const model::Rebalance &rebalance);
 

@@ -5,6 +5,7 @@
  */
 #include "api/rest/encode.h"
 #include "model/config_fields.h"
+#include "model/iso_time.h"
 
 namespace vecext::api::rest {
 
@@ -96,6 +97,14 @@ public:
 		out_.end_object();
 	}
 
+	void scoring(std::string_view name, bool value)
+	{
+		if (!value)
+			return;
+		out_.name(name);
+		out_.raw(R"({"type":"bm25"})");
+	}
+
 	template <class T> void write(const T &value)
 	{
 		if constexpr (std::is_same_v<T, bool>)
@@ -150,6 +159,13 @@ void write_metadata(JsonWriter &out, const model::CollectionConfig &config)
 		out.raw(value);
 	}
 	out.end_object();
+}
+
+void write_creation_time(JsonWriter &out, const model::CollectionConfig &config)
+{
+	using Time = std::chrono::system_clock::time_point;
+	if (config.created_at_micros)
+		out.text("created_at", model::iso_time(Time(std::chrono::microseconds(*config.created_at_micros))));
 }
 
 void write_index_info(JsonWriter &out, const model::PayloadIndexInfo &info)
@@ -227,12 +243,13 @@ void write_collection_params(JsonWriter &out, const model::CollectionConfig &con
 	fields("read_fan_out_delay_ms", config.read_fan_out_delay_ms);
 	fields("on_disk_payload", config.on_disk_payload);
 	fields("payload", config.payload);
+	fields("id_tracker", config.id_tracker);
 	if (!config.sparse_vectors.empty() || config.had_sparse_vectors)
 		fields("sparse_vectors", config.sparse_vectors);
 	out.end_object();
 }
 
-void write_collection_config(JsonWriter &out, const model::CollectionConfig &config)
+void write_collection_config(JsonWriter &out, const model::CollectionConfig &config, ConfigForm form)
 {
 	FieldWriter fields(out);
 	out.begin_object();
@@ -244,6 +261,10 @@ void write_collection_config(JsonWriter &out, const model::CollectionConfig &con
 	fields.nullable("quantization_config", config.quantization);
 	fields("strict_mode_config", config.strict_mode);
 	write_metadata(out, config);
+	if (config.rescoring_strategy || form == ConfigForm::kTelemetry)
+		fields("rescoring_strategy", config.rescoring_strategy.value_or(model::RescoringStrategy::kAuto));
+	if (form == ConfigForm::kSnapshot)
+		write_creation_time(out, config);
 	out.end_object();
 }
 
@@ -300,13 +321,14 @@ void write_collection_info(JsonWriter &out, const model::CollectionInfo &info)
 	fields("points_count", info.points_count);
 	fields("segments_count", info.segments_count);
 	out.name("config");
-	write_collection_config(out, info.config);
+	write_collection_config(out, info.config, ConfigForm::kInfo);
 	out.name("payload_schema");
 	write_payload_schema(out, info);
 	out.name("update_queue");
 	out.begin_object();
 	fields("length", info.update_queue_length);
 	out.end_object();
+	write_creation_time(out, info.config);
 	out.end_object();
 }
 

@@ -93,6 +93,45 @@ template <class Point> void write_rest(JsonWriter &out, const Point &point)
 	}
 }
 
+/* The member `prefetch`, unless there are no prefetches. */
+void write_prefetch_results(JsonWriter &out, const std::vector<model::PrefetchResult> &results)
+{
+	if (results.empty())
+		return;
+	out.name("prefetch");
+	out.begin_array();
+	for (const model::PrefetchResult &result : results) {
+		if (!result.is_found) {
+			out.null();
+			continue;
+		}
+		out.begin_object();
+		out.name("score");
+		if (result.score)
+			out.number32(*result.score);
+		else
+			out.null();
+		write_prefetch_results(out, result.prefetch);
+		out.end_object();
+	}
+	out.end_array();
+}
+
+void write_query_error(JsonWriter &out, const model::QueryError &error)
+{
+	constexpr std::string_view codes[] = {"other", "point_not_found", "not_found", "bad_request"};
+	out.begin_object();
+	out.name("code");
+	out.text(codes[error.code]);
+	out.name("message");
+	out.text(error.message);
+	if (error.point) {
+		out.name("point_id");
+		write_point_id(out, *error.point);
+	}
+	out.end_object();
+}
+
 void write_scored_point(JsonWriter &out, const model::ScoredPoint &point)
 {
 	out.begin_object();
@@ -103,6 +142,7 @@ void write_scored_point(JsonWriter &out, const model::ScoredPoint &point)
 	out.name("score");
 	out.number32(point.score);
 	write_rest(out, point);
+	write_prefetch_results(out, point.prefetch);
 	out.end_object();
 }
 
@@ -159,6 +199,18 @@ void write_scored_points(JsonWriter &out, const std::vector<model::ScoredPoint> 
 	for (const model::ScoredPoint &point : points)
 		write_scored_point(out, point);
 	out.end_array();
+}
+
+void write_query_outcome(JsonWriter &out, const model::QueryOutcome &outcome)
+{
+	out.begin_object();
+	out.name("points");
+	write_scored_points(out, outcome.points);
+	if (outcome.error) {
+		out.name("error");
+		write_query_error(out, *outcome.error);
+	}
+	out.end_object();
 }
 
 void write_groups(JsonWriter &out, const std::vector<model::PointGroup> &groups)

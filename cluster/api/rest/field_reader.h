@@ -50,6 +50,8 @@ public:
 			member = node.boolean();
 		else if constexpr (std::is_enum_v<T>)
 			member = decode_word<T>(node);
+		else if constexpr (std::is_same_v<T, std::string>)
+			member = node.text();
 		else if constexpr (std::is_integral_v<T>)
 			member = static_cast<T>(integer(node, bounds.least_integer(), bounds.most_integer<T>()));
 		else if constexpr (std::is_floating_point_v<T>)

@@ -3,6 +3,7 @@
  */
 #pragma once
 
+#include "api/common/unknown_fields.h"
 #include "api/rest/json_reader.h"
 #include "api/rest/json_writer.h"
 #include "api/rest/route.h"
@@ -15,6 +16,7 @@ template <class Decode> auto decoded(const Call &call, Decode decode)
 	Body body(call.request.body);
 	auto request = decode(body.root());
 	body.finish();
+	body.for_each_unknown([&call](std::string_view name) { unknown_fields().note(name, call.request.path); });
 	return request;
 }
 

@@ -63,6 +63,7 @@ Body::Body(const std::string &json)
 		throw model::Error(model::ErrorKind::kMalformed,
 						   kFormatError +
 							   find_syntax_error(json, kMaxJsonDepth).value_or(simdjson::error_message(error)));
+	asked_ = AskedKeys(parser.doc, json.size());
 }
 
 Node Body::root()
@@ -87,7 +88,7 @@ std::string Node::path() const
 
 Node Node::within(std::string_view segment) const
 {
-	return member(value_, segment);
+	return below(value_, segment);
 }
 
 Node Node::element(simdjson::dom::element value, int64_t index) const
@@ -99,6 +100,13 @@ Node Node::element(simdjson::dom::element value, int64_t index) const
 }
 
 Node Node::member(simdjson::dom::element value, std::string_view key) const
+{
+	if (simdjson::dom::object fields; !value_.get(fields))
+		body_->asked_.mark_key(fields, key);
+	return below(value, key);
+}
+
+Node Node::below(simdjson::dom::element value, std::string_view key) const
 {
 	Node node(*body_, value);
 	node.parent_ = this;
@@ -133,21 +141,28 @@ simdjson::dom::array Node::array() const
 	return array;
 }
 
+std::optional<simdjson::dom::element> Node::look_up(std::string_view name) const
+{
+	const simdjson::dom::object fields = object();
+	body_->asked_.mark_struct(fields);
+	for (auto field = fields.begin(), end = fields.end(); field != end; ++field)
+		if (field.key_equals(name)) {
+			body_->asked_.mark_key(fields, field.key());
+			return field.value();
+		}
+	return std::nullopt;
+}
+
 bool Node::has(std::string_view key) const
 {
-	simdjson::dom::element ignored;
-	return is_object() && !object()[key].get(ignored);
+	return is_object() && look_up(key);
 }
 
 std::optional<Node> Node::field(std::string_view name, std::string_view alias) const
 {
-	simdjson::dom::element found;
-	const simdjson::dom::object fields = object();
-	if (!fields[name].get(found) && !found.is_null())
-		return member(found, name);
-	if (!alias.empty() && !fields[alias].get(found) && !found.is_null())
-		return member(found, alias);
-	return std::nullopt;
+	if (const auto found = look_up(name); found && !found->is_null())
+		return below(*found, name);
+	return alias.empty() ? std::nullopt : field(alias);
 }
 
 Node Node::required(std::string_view name, std::string_view alias) const

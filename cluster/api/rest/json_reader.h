@@ -21,6 +21,7 @@
 #include <string_view>
 
 #include "api/common/violations.h"
+#include "api/rest/asked_keys.h"
 
 namespace vecext::api::rest {
 
@@ -40,10 +41,16 @@ public:
 	void violation(const Node &at, const std::string &text);
 	void finish() const; /* throws when there was a violation */
 
+	/* After decoding: the fields that no decoder has asked for. */
+	void for_each_unknown(const AskedKeys::Visitor &visit) const { asked_.for_each_unknown(root_, visit); }
+
 	bool is_of_snapshot = false; /* it may have values that only gRPC or the settings allow */
 
 private:
+	friend class Node;
+
 	simdjson::dom::element root_;
+	AskedKeys asked_;
 	Violations violations_;
 };
 
@@ -97,6 +104,9 @@ public:
 	size_t word_among(std::span<const std::string_view> words) const;
 
 private:
+	std::optional<simdjson::dom::element> look_up(std::string_view name) const;
+	Node below(simdjson::dom::element value, std::string_view key) const;
+
 	Body *body_;
 	simdjson::dom::element value_;
 	const Node *parent_ = nullptr;

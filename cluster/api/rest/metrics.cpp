@@ -14,7 +14,6 @@
 #include "api/common/vector_names.h"
 #include "api/common/cluster_answers.h"
 #include "api/rest/service.h"
-#include "config/version.h"
 #include "model/error.h"
 #include "telemetry/process.h"
 #include "telemetry/prometheus.h"
@@ -66,7 +65,7 @@ void append(Families &to, Families &&more)
 Families app_families(const config::Settings &settings)
 {
 	MetricFamily info = gauges("app_info", "information about qdrant server");
-	add(info, 1, {{"name", "qdrant"}, {"version", std::string(config::kApiVersion)}});
+	add(info, 1, {{"name", "qdrant"}, {"version", settings.service.reported_version}});
 	return {
 		info,
 		gauge("app_status_recovery_mode", "whether recovery mode is on", settings.storage.recovery_mode.has_value()),

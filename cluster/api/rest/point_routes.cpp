@@ -100,16 +100,12 @@ Answer facet(Dispatcher &dispatcher, const Call &call)
 /* The universal query answers {"points": [...]}, the older calls a bare list. */
 enum class Shape : uint8_t { kPoints, kList };
 
-void write_hits(JsonWriter &out, const std::vector<model::ScoredPoint> &points, Shape shape)
+void write_hits(JsonWriter &out, const model::QueryOutcome &outcome, Shape shape)
 {
-	if (shape == Shape::kList) {
-		write_scored_points(out, points);
-		return;
-	}
-	out.begin_object();
-	out.name("points");
-	write_scored_points(out, points);
-	out.end_object();
+	if (shape == Shape::kList)
+		write_scored_points(out, outcome.points);
+	else
+		write_query_outcome(out, outcome);
 }
 
 template <class Decode> auto search_route(Decode decode, Shape shape)
@@ -118,25 +114,30 @@ template <class Decode> auto search_route(Decode decode, Shape shape)
 		const model::QueryRequest request = decoded(call, decode);
 		require_lookups(call.access, request);
 		JsonWriter out;
-		write_hits(out, dispatcher.query(collection_of(call), request, read_params(call)), shape);
+		write_hits(out, {dispatcher.query(collection_of(call), request, read_params(call))}, shape);
 		return result(out);
 	};
 }
 
-auto search_batch(model::QueryRequest (*decode_one)(const Node &), Shape shape)
+template <class Decode> auto batch_route(Decode decode, Shape shape)
 {
-	return [decode_one, shape](Dispatcher &dispatcher, const Call &call) {
-		const auto requests =
-			decoded(call, [decode_one](const Node &node) { return decode_searches(node, decode_one); });
-		for (const model::QueryRequest &request : requests)
+	return [decode, shape](Dispatcher &dispatcher, const Call &call) {
+		const model::QueryBatch batch = decoded(call, decode);
+		for (const model::QueryRequest &request : batch.requests)
 			require_lookups(call.access, request);
 		JsonWriter out;
 		out.begin_array();
-		for (const auto &points : dispatcher.query_batch(collection_of(call), requests, read_params(call)))
-			write_hits(out, points, shape);
+		for (const auto &outcome : dispatcher.query_batch(collection_of(call), batch, read_params(call)))
+			write_hits(out, outcome, shape);
 		out.end_array();
 		return result(out);
 	};
+}
+
+auto older_batch(model::QueryRequest (*decode_one)(const Node &))
+{
+	return batch_route([decode_one](const Node &node) { return model::QueryBatch{decode_searches(node, decode_one)}; },
+					   Shape::kList);
 }
 
 template <class Decode> auto groups(Decode decode)
@@ -190,24 +191,21 @@ std::vector<Route> point_routes(std::shared_ptr<Dispatcher> dispatcher)
 		read(Method::kPost, "/collections/{collection_name}/points/query",
 			 search_route(decode_query_request, Shape::kPoints)),
 		read(Method::kPost, "/collections/{collection_name}/points/query/batch",
-			 search_batch(decode_query_request, Shape::kPoints)),
+			 batch_route(decode_query_batch, Shape::kPoints)),
 		read(Method::kPost, "/collections/{collection_name}/points/query/groups", groups(decode_query_groups)),
 		read(Method::kPost, "/collections/{collection_name}/points/search", search_route(decode_search, Shape::kList)),
-		read(Method::kPost, "/collections/{collection_name}/points/search/batch",
-			 search_batch(decode_search, Shape::kList)),
+		read(Method::kPost, "/collections/{collection_name}/points/search/batch", older_batch(decode_search)),
 		read(Method::kPost, "/collections/{collection_name}/points/search/groups", groups(decode_search_groups)),
 		read(Method::kPost, "/collections/{collection_name}/points/search/matrix/pairs", matrix(write_matrix_pairs)),
 		read(Method::kPost, "/collections/{collection_name}/points/search/matrix/offsets",
 			 matrix(write_matrix_offsets)),
 		read(Method::kPost, "/collections/{collection_name}/points/recommend",
 			 search_route(decode_recommend, Shape::kList)),
-		read(Method::kPost, "/collections/{collection_name}/points/recommend/batch",
-			 search_batch(decode_recommend, Shape::kList)),
+		read(Method::kPost, "/collections/{collection_name}/points/recommend/batch", older_batch(decode_recommend)),
 		read(Method::kPost, "/collections/{collection_name}/points/recommend/groups", groups(decode_recommend_groups)),
 		read(Method::kPost, "/collections/{collection_name}/points/discover",
 			 search_route(decode_discover, Shape::kList)),
-		read(Method::kPost, "/collections/{collection_name}/points/discover/batch",
-			 search_batch(decode_discover, Shape::kList)),
+		read(Method::kPost, "/collections/{collection_name}/points/discover/batch", older_batch(decode_discover)),
 		read(Method::kGet, "/collections/{collection_name}/points/{id}", get_point),
 	};
 }

@@ -37,6 +37,7 @@ std::string metrics_text(const Service &service, bool per_collection);
 struct TelemetryOptions {
 	uint64_t details_level = 0;
 	bool anonymize = false;
+	bool is_for_client_1_16 = false; /* it needs fields that we do not measure, and gRPC's calls without statuses */
 };
 
 std::string telemetry_json(const Service &service, const auth::Access &access, const TelemetryOptions &options);

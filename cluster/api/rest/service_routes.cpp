@@ -26,14 +26,14 @@ Answer json(std::string text)
 	return {Answer::kResult, std::move(text), 200, "application/json"};
 }
 
-Answer version(const Call &)
+Answer version(const Service &service)
 {
 	JsonWriter out;
 	out.begin_object();
 	out.name("title");
 	out.text(config::kTitle);
 	out.name("version");
-	out.text(config::kApiVersion);
+	out.text(service.settings.service.reported_version);
 	out.end_object();
 	return {Answer::kBare, out.take(), 200, "application/json"};
 }
@@ -53,6 +53,7 @@ Answer telemetry(const Service &service, const Call &call)
 	TelemetryOptions options;
 	options.details_level = query_integer(call, "details_level", 0).value_or(0);
 	options.anonymize = query_flag(call, "anonymize", false);
+	options.is_for_client_1_16 = call.request.header("user-agent").starts_with("python-client/1.16.");
 	query_integer(call, "timeout", 1);
 	return json(telemetry_json(service, call.access, options));
 }
@@ -152,7 +153,7 @@ std::vector<Route> metrics_routes(std::shared_ptr<const Service> service)
 std::vector<Route> service_routes(std::shared_ptr<const Service> service)
 {
 	std::vector<Route> routes{
-		{Method::kGet, "/", Need::kNothing, version},
+		{Method::kGet, "/", Need::kNothing, [service](const Call &) { return version(*service); }},
 		{Method::kGet, "/healthz", Need::kNothing, alive},
 		{Method::kGet, "/livez", Need::kNothing, alive},
 		{Method::kGet, "/readyz", Need::kNothing, [service](const Call &) { return readiness(*service); }},

@@ -12,7 +12,7 @@ namespace {
 std::string encode_snapshot_config(const model::CollectionConfig &config)
 {
 	JsonWriter out;
-	write_collection_config(out, config);
+	write_collection_config(out, config, ConfigForm::kSnapshot);
 	return out.take();
 }
 

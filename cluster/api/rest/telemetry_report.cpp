@@ -12,7 +12,6 @@
 #include "api/rest/encode_cluster.h"
 #include "api/rest/json_writer.h"
 #include "api/rest/service.h"
-#include "config/version.h"
 #include "model/error.h"
 #include "model/iso_time.h"
 #include "telemetry/process.h"
@@ -54,12 +53,20 @@ private:
 		return options_.anonymize ? std::to_string(std::hash<std::string>()(name)) : name;
 	}
 
+	void write_unmeasured(std::string_view name, std::string_view json)
+	{
+		if (!options_.is_for_client_1_16)
+			return;
+		out_.name(name);
+		out_.raw(json);
+	}
+
 	void write_app()
 	{
 		out_.name("app");
 		out_.begin_object();
 		out_.text("name", "qdrant");
-		out_.text("version", config::kApiVersion);
+		out_.text("version", service_.settings.service.reported_version);
 		if (at_least(1)) {
 			write_features();
 			write_system();
@@ -83,7 +90,9 @@ private:
 	{
 		out_.name("system");
 		out_.begin_object();
-		out_.boolean("is_docker", false);
+		const std::string_view runtime = telemetry::container_runtime();
+		out_.boolean("is_docker", runtime == "docker");
+		out_.text("container_runtime", runtime);
 		out_.unsigned_integer("cores", std::max(std::thread::hardware_concurrency(), 1u));
 		out_.unsigned_integer("ram_size", telemetry::memory_limit_bytes() / 1024);
 		out_.unsigned_integer("disk_size", telemetry::disk_usage(service_.settings.storage.storage_path).total / 1024);
@@ -157,9 +166,9 @@ private:
 		if (at_least(2)) {
 			out_.text("id", shown(name));
 			out_.name("init_time_ms");
-			out_.null();
+			out_.raw(options_.is_for_client_1_16 ? "0" : "null");
 			out_.name("config");
-			write_collection_config(out_, info.config);
+			write_collection_config(out_, info.config, ConfigForm::kTelemetry);
 			if (at_least(3))
 				write_shards(cluster, info, sizes);
 		} else {
@@ -193,7 +202,7 @@ private:
 		out_.name("transfers");
 		write_transfers(out_, names_peers() ? cluster.transfers : std::vector<model::TransferInfo>());
 		out_.name("resharding");
-		write_reshardings(out_, names_peers() ? resharding_of(cluster) : nullptr);
+		write_reshardings(out_, names_peers() ? resharding_of(cluster) : nullptr, ReshardingForm::kTelemetry);
 	}
 
 	/* A key may name a customer, also as a number. */
@@ -221,6 +230,8 @@ private:
 			out_.begin_object();
 			out_.unsigned_integer("shard_id", shard);
 			out_.unsigned_integer("peer_id", peer);
+			write_unmeasured("searches", R"({"count":0})");
+			write_unmeasured("updates", R"({"count":0})");
 			out_.end_object();
 		}
 		out_.end_array();
@@ -237,6 +248,7 @@ private:
 		out_.begin_object();
 		out_.text("variant_name", "local shard");
 		out_.unsigned_integer("total_optimized_points", shard.points_count);
+		write_unmeasured("optimizations", R"({"status":"ok","optimizations":{"count":0}})");
 		out_.unsigned_integer("num_points", shard.points_count);
 		out_.unsigned_integer("num_vectors", shard.points_count * vector_names(info.config).size());
 		out_.name("num_vectors_by_name");
@@ -375,9 +387,21 @@ private:
 		out_.begin_object();
 		out_.name("responses");
 		out_.begin_object();
-		write_endpoints(service_.requests->snapshot(api));
+		if (api == telemetry::Api::kGrpc && options_.is_for_client_1_16)
+			write_successes(service_.requests->snapshot(api));
+		else
+			write_endpoints(service_.requests->snapshot(api));
 		out_.end_object();
 		out_.end_object();
+	}
+
+	void write_successes(const telemetry::RequestKinds &kinds)
+	{
+		for (const auto &[kind, durations] : kinds)
+			if (telemetry::is_success(kind)) {
+				out_.name(kind.endpoint);
+				write_durations(durations);
+			}
 	}
 
 	/* In the map's order the statuses of an endpoint follow each other. */

@@ -33,14 +33,20 @@ constexpr double kMicroseconds = 1e6; /* in a second */
 
 NodeKind node_kind(OperatorExpression::Kind kind)
 {
-	constexpr NodeKind kinds[] = {NodeKind::kSum, NodeKind::kMult, NodeKind::kDiv, NodeKind::kPow,   NodeKind::kNeg,
-								  NodeKind::kAbs, NodeKind::kSqrt, NodeKind::kExp, NodeKind::kLog10, NodeKind::kLn};
+	constexpr NodeKind kinds[] = {NodeKind::kSum,   NodeKind::kMult, NodeKind::kMax,  NodeKind::kMin,  NodeKind::kDiv,
+								  NodeKind::kPow,   NodeKind::kNeg,  NodeKind::kAbs,  NodeKind::kSqrt, NodeKind::kExp,
+								  NodeKind::kLog10, NodeKind::kLn,   NodeKind::kAcosh};
 	return kinds[kind];
+}
+
+bool is_extreme(OperatorExpression::Kind kind)
+{
+	return kind == OperatorExpression::kMax || kind == OperatorExpression::kMin;
 }
 
 bool has_right_arity(OperatorExpression::Kind kind, size_t operands)
 {
-	if (kind == OperatorExpression::kSum || kind == OperatorExpression::kMult)
+	if (kind == OperatorExpression::kSum || kind == OperatorExpression::kMult || is_extreme(kind))
 		return true;
 	return operands == (kind == OperatorExpression::kDiv || kind == OperatorExpression::kPow ? 2 : 1);
 }
@@ -128,6 +134,9 @@ public:
 
 	Node operator()(const OperatorExpression &expression)
 	{
+		if (is_extreme(expression.kind) && expression.operands.empty())
+			invalid(std::string(expression.kind == OperatorExpression::kMax ? "`max`" : "`min`") +
+					" needs at least one operand");
 		if (!has_right_arity(expression.kind, expression.operands.size()))
 			throw model::internal("an operator of a formula has " + std::to_string(expression.operands.size()) +
 								  " operands");

@@ -25,6 +25,15 @@ std::string number_text(double value)
 	return {digits, end};
 }
 
+std::string float_text(double value)
+{
+	if (std::isnan(value))
+		return "NaN";
+	char digits[64]; /* -1e-45 has 48 characters */
+	return {digits,
+			std::to_chars(digits, digits + sizeof(digits), static_cast<float>(value), std::chars_format::fixed).ptr};
+}
+
 namespace {
 
 /* `expression` writes what was computed. */
@@ -56,9 +65,37 @@ struct Found {
 	}
 };
 
-Found find_values(const filter::PayloadPath &path, std::optional<Formula::Index> index, const JsonValue &payload)
+/* The distance to the nearest of the values that are added. */
+struct NearestPlace {
+	filter::GeoPoint origin;
+	std::string_view field;
+	size_t count = 0;
+	double metres = HUGE_VAL;
+
+	bool add(const JsonValue &value)
+	{
+		filter::GeoPoint point;
+		if (!filter::read_point(value, &point))
+			wrong_value("geo point", field, "Value is not a geo point");
+		metres = std::min(metres, filter::distance_metres(origin, point));
+		count++;
+		return false;
+	}
+
+	void add_default(const JsonValue &value)
+	{
+		if (value.kind() != JsonKind::kArray || value.size() == 0)
+			add(value);
+		else
+			value.any_element([this](const JsonValue &one) { return add(one); });
+	}
+};
+
+/* Adds the values of a field to `found`, until its add() says true. */
+template <class Values>
+Values find_values(Values found, const filter::PayloadPath &path, std::optional<Formula::Index> index,
+				   const JsonValue &payload)
 {
-	Found found;
 	const auto add = [&](const JsonValue &value) { return found.add(value); };
 	filter::FieldValue last;
 	const auto add_indexed = [&](const JsonValue &value) {
@@ -108,6 +145,9 @@ public:
 			return sum(node);
 		case NodeKind::kMult:
 			return product(node);
+		case NodeKind::kMax:
+		case NodeKind::kMin:
+			return extreme(node);
 		case NodeKind::kDiv:
 			return quotient(node);
 		case NodeKind::kPow:
@@ -146,6 +186,17 @@ private:
 		return product;
 	}
 
+	double extreme(const Node &node) const
+	{
+		const bool is_max = node.kind == NodeKind::kMax;
+		double extreme = is_max ? -HUGE_VAL : HUGE_VAL;
+		for (const Node &operand : node.operands) {
+			const double value = value_of(operand);
+			extreme = is_max ? std::fmax(extreme, value) : std::fmin(extreme, value);
+		}
+		return extreme;
+	}
+
 	double quotient(const Node &node) const
 	{
 		const double left = value_of(node.operands[0]);
@@ -176,6 +227,8 @@ private:
 			return finite(std::exp(value), [&] { return "exp(" + number_text(value) + ")"; });
 		case NodeKind::kLog10:
 			return finite(std::log10(value), [&] { return "log10(" + number_text(value) + ")"; });
+		case NodeKind::kAcosh:
+			return finite(std::acosh(value), [&] { return "acosh(" + number_text(value) + ")"; });
 		default:
 			return finite(std::log(value), [&] { return "ln(" + number_text(value) + ")"; });
 		}
@@ -202,10 +255,12 @@ private:
 	double distance(const Node &node) const
 	{
 		const Variable &variable = formula_.variables_[node.place];
-		filter::GeoPoint point;
-		if (!filter::read_point(find(variable, "geo point"), &point))
-			wrong_value("geo point", variable.name, "Value is not a geo point");
-		return filter::distance_metres(node.origin, point);
+		NearestPlace nearest{node.origin, variable.name};
+		if (input_.payload)
+			nearest = find_values(nearest, variable.path, variable.index, *input_.payload);
+		if (nearest.count == 0)
+			nearest.add_default(default_of(variable, "geo point"));
+		return nearest.metres;
 	}
 
 	double seconds(const Variable &variable) const
@@ -222,11 +277,15 @@ private:
 	/* The one value of a field, or the default. Several are as wrong as a null is. */
 	JsonValue find(const Variable &variable, const char *type) const
 	{
-		const Found found = input_.payload ? find_values(variable.path, variable.index, *input_.payload) : Found();
+		const Found found =
+			input_.payload ? find_values(Found(), variable.path, variable.index, *input_.payload) : Found();
 		if (found.count > 1)
 			return {};
-		if (found.count == 1)
-			return found.first;
+		return found.count == 1 ? found.first : default_of(variable, type);
+	}
+
+	static const JsonValue &default_of(const Variable &variable, const char *type)
+	{
 		if (!variable.otherwise)
 			wrong_value(type, variable.name, "No value found in a payload nor defaults");
 		return *variable.otherwise;

@@ -7,19 +7,20 @@
  * | "$score", "$score[i]"       | of the first or the i-th prefetch; of a point that is not in it, the default or 0 |
  * | "path"                      | the number there, or the default |
  * | condition                   | 1 if it holds, else 0 |
- * | geo_distance {origin, to}   | metres to the point there, or to the default |
+ * | geo_distance {origin, to}   | metres to the nearest of the points there, or of the default |
  * | datetime, datetime_key      | seconds since 1970 |
  * | sum, mult                   | mult stops at a factor of 0 |
+ * | max, min                    | of at least one operand; NaN is passed over |
  * | div                         | 0 for a left of 0; by_zero_default for a right of 0 |
- * | neg abs sqrt pow exp log10 ln | |
+ * | neg abs sqrt pow exp log10 ln acosh | |
  * | lin_decay, exp_decay, gauss_decay | vecext/ranking/decay.h |
  *
  * A field with an index has only the values that the index holds. A text index holds tokens,
  * so it changes nothing.
  *
- * An array of one value counts as that value; of several, as a value of the wrong
- * type. Arithmetic is that of doubles. What is not finite is an error, also where
- * it is a result that does not fit a float.
+ * An array of one value counts as that value. Only geo_distance takes several; elsewhere they
+ * count as a value of the wrong type. Arithmetic is that of doubles. What is not finite is an
+ * error, also where it is a result that does not fit a float.
  *
  * A Formula does not change; threads may share it.
  */

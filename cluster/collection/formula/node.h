@@ -18,6 +18,8 @@ enum class NodeKind : uint8_t {
 	kDatetime,    /* of variable `place` */
 	kSum,
 	kMult,
+	kMax,
+	kMin,
 	kDiv, /* has_value: value for a right of 0 */
 	kPow,
 	kNeg,
@@ -26,6 +28,7 @@ enum class NodeKind : uint8_t {
 	kExp,
 	kLog10,
 	kLn,
+	kAcosh,
 	kDecay, /* of operands x and perhaps the target, by decay and shape */
 };
 

@@ -10,4 +10,7 @@ namespace vecext::collection {
 
 std::string number_text(double value);
 
+/* The same for a value that was sent as a 32-bit float. */
+std::string float_text(double value);
+
 } /* namespace vecext::collection */

@@ -6,11 +6,13 @@
 #include <algorithm>
 #include <atomic>
 #include <set>
+#include <utility>
 
 #include "collection/page.h"
 #include "collection/parallel.h"
 #include "collection/query/fusion.h"
 #include "collection/query/mmr.h"
+#include "collection/query/prefetch_scores.h"
 #include "collection/query/rescore.h"
 #include "collection/query/shard_search.h"
 #include "model/error.h"
@@ -92,7 +94,7 @@ std::vector<ScoredList> execute(const Plan &plan, const ShardReads &reads, size_
 		const Stage &stage = plan.stages[place];
 		std::vector<ScoredList> sources;
 		for (const size_t source : stage.sources)
-			sources.push_back(std::move(results[source]));
+			sources.push_back(stage.with_prefetch_scores ? results[source] : std::exchange(results[source], {}));
 		results[place] = run_stage(reads, stage, sources);
 	};
 	for (const std::vector<size_t> &wave : waves_of(plan))
@@ -107,8 +109,11 @@ std::vector<ScoredList> execute(const Plan &plan, const ShardReads &reads, size_
 			}
 		});
 	std::vector<ScoredList> roots;
-	for (const size_t root : plan.roots)
+	for (const size_t root : plan.roots) {
 		roots.push_back(std::move(results[root]));
+		if (plan.stages[root].with_prefetch_scores)
+			add_prefetch_scores(plan, plan.stages[root], results, &roots.back());
+	}
 	return roots;
 }
 

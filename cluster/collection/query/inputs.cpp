@@ -54,6 +54,7 @@ template <class Visit> struct EachExample {
 	void operator()(const model::FusionQuery &) const {}
 	void operator()(const model::SampleQuery &) const {}
 	void operator()(const model::FormulaQuery &) const {}
+	void operator()(const model::TextQuery &) const {}
 };
 
 std::vector<PointId> ids_in(const std::optional<model::Query> &query)

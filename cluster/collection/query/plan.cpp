@@ -4,7 +4,9 @@
 #include "collection/query/plan.h"
 
 #include <algorithm>
+#include <cmath>
 
+#include "collection/formula/number_text.h"
 #include "collection/query/filters.h"
 #include "collection/query/scorer.h"
 #include "model/error.h"
@@ -42,16 +44,6 @@ template <class Level> size_t count_stages(const Level &level)
 	return count;
 }
 
-void check_number_of_stages(const std::vector<QueryRequest> &requests)
-{
-	size_t count = 0;
-	for (const QueryRequest &request : requests)
-		count += count_stages(request);
-	if (count > kMaxStages)
-		throw invalid_query(std::to_string(count) + " queries and prefetches in one call exceed the maximum of " +
-							std::to_string(kMaxStages));
-}
-
 template <class Kind> bool is(const std::optional<model::Query> &query)
 {
 	return query && std::holds_alternative<Kind>(*query);
@@ -59,9 +51,14 @@ template <class Kind> bool is(const std::optional<model::Query> &query)
 
 void check_fusion(const model::FusionQuery &fusion, size_t prefetches)
 {
-	if (!fusion.weights.empty() && fusion.weights.size() != prefetches)
-		throw invalid_query("Number of weights in RRF should match number of pre-fetches: got " +
-							std::to_string(fusion.weights.size()) + ", expected " + std::to_string(prefetches));
+	const bool is_dbsf = fusion.kind == model::FusionQuery::kDbsf;
+	if ((fusion.has_weights || !fusion.weights.empty()) && fusion.weights.size() != prefetches)
+		throw invalid_query(std::string("Number of weights in ") + (is_dbsf ? "DBSF" : "RRF") +
+							" should match number of pre-fetches: got " + std::to_string(fusion.weights.size()) +
+							", expected " + std::to_string(prefetches));
+	for (const double weight : fusion.weights)
+		if (is_dbsf && (!std::isfinite(weight) || weight < 0))
+			throw invalid_query("DBSF weights must be finite and non-negative, got " + float_text(weight));
 }
 
 /* A request or a prefetch. */
@@ -103,6 +100,7 @@ public:
 	void add(const QueryRequest &request)
 	{
 		check_request(request);
+		with_prefetch_scores_ = request.with_prefetch_scores;
 		plan_.roots.push_back(
 			add_level(request, with_filter({}, without_ids(request.filter, inputs_.referenced_ids(request)))));
 		Stage &root = plan_.stages.back();
@@ -128,6 +126,7 @@ private:
 		if (level.score_threshold)
 			stage.score_threshold = static_cast<float>(*level.score_threshold); /* as scores are */
 		stage.limit = level.limit;
+		stage.with_prefetch_scores = with_prefetch_scores_;
 		plan_.stages.push_back(std::move(stage));
 		return plan_.stages.size() - 1;
 	}
@@ -144,6 +143,8 @@ private:
 			return *fusion;
 		if (const auto *formula = std::get_if<model::FormulaQuery>(&*level.query))
 			return formula_step(*formula);
+		if (const auto *text = std::get_if<model::TextQuery>(&*level.query))
+			return text_step(*text, level.using_vector, schema_);
 		const shard::VectorColumn &vector = schema_.vector(level.using_vector);
 		if (level.params && level.params->idf && vector.sparse && !vector.uses_idf())
 			throw invalid_query("search param `idf` requires a sparse vector with the `idf` modifier, which vector \"" +
@@ -171,9 +172,20 @@ private:
 	const QueryInputs &inputs_;
 	const shard::ShardSchema &schema_;
 	Plan plan_;
+	bool with_prefetch_scores_ = false; /* of the request that is being added */
 };
 
 } /* namespace */
+
+void check_number_of_stages(const std::vector<QueryRequest> &requests)
+{
+	size_t count = 0;
+	for (const QueryRequest &request : requests)
+		count += count_stages(request);
+	if (count > kMaxStages)
+		throw invalid_query(std::to_string(count) + " queries and prefetches in one call exceed the maximum of " +
+							std::to_string(kMaxStages));
+}
 
 Plan plan_queries(const std::vector<QueryRequest> &requests, const QueryInputs &inputs,
 				  const shard::ShardSchema &schema)

@@ -20,6 +20,7 @@
 #include "collection/formula/formula.h"
 #include "collection/query/filters.h"
 #include "collection/query/inputs.h"
+#include "collection/query/text_step.h"
 #include "model/query.h"
 #include "shard/read_request.h"
 #include "shard/shard_schema.h"
@@ -47,7 +48,7 @@ struct FormulaStep {
 };
 
 using Step = std::variant<ScrollStep, model::OrderByQuery, model::SampleQuery, SearchStep, MmrStep, model::FusionQuery,
-						  FormulaStep>;
+						  FormulaStep, TextStep>;
 
 struct Stage {
 	Step step;
@@ -61,6 +62,7 @@ struct Stage {
 	/* Of what a SearchStep finds: fewer points than the limit, though there are more.
 	 * For callers that put together answers of their own. */
 	shard::Sieve sieve;
+	bool with_prefetch_scores = false; /* the request's, at all of its stages */
 };
 
 struct Plan {
@@ -70,6 +72,9 @@ struct Plan {
 
 /* Of a call: its requests and all their prefetches. */
 inline constexpr size_t kMaxStages = 16'384;
+
+/* Throws wrong_input beyond kMaxStages. plan_queries() calls it too. */
+void check_number_of_stages(const std::vector<model::QueryRequest> &requests);
 
 /* `schema` outlives the plan. Throws bad_request or wrong_input for requests that say
  * nothing sensible, and what the vectors deserve: unknown_vector, wrong_dimension,

@@ -7,6 +7,7 @@
 
 #include "collection/page.h"
 #include "collection/query/filters.h"
+#include "collection/query/sparse_cut.h"
 #include "model/error.h"
 #include "shard/vector_sql.h"
 
@@ -67,6 +68,7 @@ struct OnShards {
 	bool among_candidates;
 
 	uint64_t wanted() const { return saturating_sum(stage.limit, stage.offset); }
+	shard::SharedFilter idf_corpus() const { return stage.params.idf ? borrowed(stage.params.idf->corpus) : nullptr; }
 
 	ScoredList operator()(const ScrollStep &) const
 	{
@@ -100,6 +102,15 @@ struct OnShards {
 		return searched(step.search, step.candidates_limit, 0, compared);
 	}
 
+	ScoredList operator()(const TextStep &step) const
+	{
+		ScoredList points = reads.search(shard::TextSearch{step.field, step.query, filter, stage.limit, stage.offset,
+														   stage.selection, stage.sieve, idf_corpus()});
+		if (stage.score_threshold)
+			cut_at_threshold(&points, *stage.score_threshold, true);
+		return points;
+	}
+
 	/* These work on lists, not on shards. */
 	ScoredList operator()(const model::FusionQuery &) const { throw model::internal("a fusion was sent to shards"); }
 	ScoredList operator()(const FormulaStep &) const { throw model::internal("a formula was sent to shards"); }
@@ -110,6 +121,8 @@ struct OnShards {
 		shard::VectorSearch search;
 		search.vector = step.vector->name;
 		search.scorer = step.scorer;
+		if (stage.params.max_sparse_dims)
+			cut_sparse_vectors(*stage.params.max_sparse_dims, &search.scorer);
 		search.filter = filter;
 		search.limit = limit;
 		search.offset = offset;
@@ -121,8 +134,7 @@ struct OnShards {
 		}
 		search.selection = selection;
 		search.sieve = stage.sieve;
-		if (const auto &idf = stage.params.idf)
-			search.idf_corpus = borrowed(idf->corpus);
+		search.idf_corpus = idf_corpus();
 		ScoredList points = reads.search(std::move(search));
 		if (stage.score_threshold)
 			cut_at_threshold(&points, *stage.score_threshold, shard::higher_is_better(step.vector->params.distance));

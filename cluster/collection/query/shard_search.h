@@ -1,6 +1,6 @@
 /*
- * shard_search.h: stages that shards answer: scrolls, orders by a field, samples and
- * vector searches, of a whole collection or among candidates.
+ * shard_search.h: stages that shards answer: scrolls, orders by a field, samples, and
+ * searches by vector or by text, of a whole collection or among candidates.
  */
 #pragma once
 

@@ -47,10 +47,23 @@ template <class Found> std::vector<model::PointId> ids_found(const ReadAnswer &a
 	return ids;
 }
 
-/* Equal replicas have different graphs, and draw different samples. */
+/* Equal replicas have different graphs, draw different samples, and may round close scores differently. */
 bool is_repeatable(const ReadRequest &request)
 {
-	return !std::holds_alternative<VectorSearch>(request) && !std::holds_alternative<Sample>(request);
+	return !std::holds_alternative<VectorSearch>(request) && !std::holds_alternative<TextSearch>(request) &&
+		   !std::holds_alternative<Sample>(request);
+}
+
+template <class Search> Search among_found(Search search, const ReadAnswer &found)
+{
+	std::vector<model::PointId> ids = ids_found<model::ScoredPoint>(found);
+	search.limit = ids.size();
+	search.offset = 0;
+	search.sieve = {};
+	const auto filter = std::make_shared<model::Filter>();
+	filter->must.emplace_back(model::HasIdCondition{std::move(ids)});
+	search.filter = filter;
+	return search;
 }
 
 /* A cheap read of exactly the points that a search or a sample has found. */
@@ -58,15 +71,10 @@ ReadRequest check_of(const ReadRequest &request, const ReadAnswer &found)
 {
 	if (const auto *sample = std::get_if<Sample>(&request))
 		return Retrieval{ids_found<model::Record>(found), sample->selection};
-	std::vector<model::PointId> ids = ids_found<model::ScoredPoint>(found);
-	VectorSearch search = std::get<VectorSearch>(request);
-	search.limit = ids.size();
-	search.offset = 0;
+	if (const auto *text = std::get_if<TextSearch>(&request))
+		return among_found(*text, found);
+	VectorSearch search = among_found(std::get<VectorSearch>(request), found);
 	search.exact = true;
-	search.sieve = {};
-	const auto filter = std::make_shared<model::Filter>();
-	filter->must.emplace_back(model::HasIdCondition{std::move(ids)});
-	search.filter = filter;
 	return search;
 }
 

@@ -73,7 +73,7 @@ void read_description(Json root, Segment *segment)
 
 bool has_dense_values(const Folder &storage, const model::VectorParams &params)
 {
-	if (params.datatype == model::Datatype::kTurbo4)
+	if (params.datatype && model::is_turbo(*params.datatype))
 		return false;
 	return params.multivector ? !MultiVectors(storage, shape_of(params)).is_empty()
 							  : !DenseVectors(storage, shape_of(params)).is_empty();

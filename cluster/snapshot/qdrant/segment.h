@@ -23,7 +23,7 @@ inline constexpr char kPayloadFolder[] = "payload_storage";
 
 std::string vector_folder(const std::string &name);
 
-/* The datatype is not kTurbo4. */
+/* The datatype is no turbo type. */
 DenseShape shape_of(const model::VectorParams &params);
 
 struct Segment {

@@ -1,6 +1,7 @@
 # deliberate.py: the list of deliberate differences from Qdrant, with their reasons.
 #
 # Run as a program, it prints the table that docs/qdrant-compatibility.md must have.
+import re
 from collections.abc import Callable
 from dataclasses import dataclass
 
@@ -42,11 +43,6 @@ def is_long(number: object) -> bool:
 
 
 @of_condition
-def text_without_index(condition: Condition) -> bool:
-    return condition.test in ("text", "text_any", "phrase") and condition.index_type != "text"
-
-
-@of_condition
 def long_bound(condition: Condition) -> bool:
     return condition.test == "range" and any(map(is_long, condition.argument.values()))
 
@@ -78,6 +74,11 @@ def box_around_the_world(condition: Condition) -> bool:
     if condition.test != "geo_bounding_box" or condition.index_type != "geo":
         return False
     return 0 < condition.argument["top_left"]["lon"] - condition.argument["bottom_right"]["lon"] < 45
+
+
+def datetime_with_nanoseconds(difference: Difference) -> bool:
+    has_range = any(each.test == "range" and each.index_type != "datetime" for each in conditions_of(difference))
+    return has_range and bool(re.search(r":\d\d\.\d{7}", str((difference.step.body, difference.points))))
 
 
 def merged_filters(difference: Difference) -> bool:
@@ -175,6 +176,11 @@ def place_off_the_earth(difference: Difference) -> bool:
     return has_one and of_condition(lambda c: c.test.startswith("geo_") and c.index_type != "geo")(difference)
 
 
+def distance_to_several_places(difference: Difference) -> bool:
+    has_several = any(isinstance(part.get("g"), list) and len(part["g"]) > 1 for part in objects_in(difference.points))
+    return has_several and difference.theirs.outcome == "refused" and "Expected geo point" in difference.theirs.result
+
+
 def stored_time_without_seconds(difference: Difference) -> bool:
     return "T12:30Z" in str(difference.points)
 
@@ -192,13 +198,6 @@ def group_of_mixed_array(difference: Difference) -> bool:
 
 
 ENTRIES = [
-    Entry(
-        "`text`, `text_any` or `phrase` without a text index",
-        "compares substrings",
-        "compares whole words in lower case",
-        "Later versions of Qdrant compare words too.",
-        text_without_index,
-    ),
     Entry(
         "a `range` with an integer bound above 2^53",
         "rounds the bound",
@@ -233,6 +232,12 @@ ENTRIES = [
         "compares strings",
         "Qdrant does the same for other strings.",
         uuid_on_numeric_index,
+    ),
+    Entry(
+        "a payload's UUID behind `URN:UUID:` in capitals",
+        "reads it as a UUID since version 1.20",
+        "reads it as a plain string",
+        "Existing indexes lack such values.",
     ),
     Entry(
         "a box or polygon that nearly circles the earth, with an index",
@@ -317,7 +322,21 @@ ENTRIES = [
         "Qdrant does the same with an index.",
         place_off_the_earth,
     ),
+    Entry(
+        "`geo_distance` to a field with several places",
+        "400 until version 1.20",
+        "takes the nearest",
+        "Version 1.21 does the same.",
+        distance_to_several_places,
+    ),
     Entry("the value 2^63 in an integer index", "holds it as 2^63 - 1", "leaves it out", "It is a different number."),
+    Entry(
+        "datetimes that differ by less than a microsecond, without an index",
+        "takes them as equal since version 1.20",
+        "compares nanoseconds",
+        "Version 1.19 does the same, and stored points must keep matching.",
+        datetime_with_nanoseconds,
+    ),
     Entry(
         "a datetime with stray or missing blanks, or a signed year",
         "accepts some",
@@ -406,6 +425,18 @@ ENTRIES = [
         "PostgreSQL's text cannot hold U+0000.",
     ),
     Entry(
+        "`substring` that begins with one of the noncharacters U+FDD0 to U+FDD2",
+        "compares bytes",
+        "may also match strings with others of them",
+        "They are used to store U+0000.",
+    ),
+    Entry(
+        "a `nested` condition with a nested index on only some of its fields",
+        "ignores that index's type: `5.0` no longer matches 5, and the words of `match.text` must be in one string",
+        "each condition keeps the meaning that its own index gives it",
+        "A condition's result must not depend on its neighbours.",
+    ),
+    Entry(
         "`multilingual` on Chinese, Japanese or Thai",
         "has its own dictionaries, and unifies variants of Chinese characters",
         "splits some words differently, and keeps variants apart",
@@ -434,6 +465,24 @@ ENTRIES = [
         "takes the weight of either word at random",
         "counts them as one term",
         "A text must always give the same vector.",
+    ),
+    Entry(
+        "a `text` query after points were deleted",
+        "leaves them out of the statistics at once",
+        "counts them in a shard with more than 2,000 index entries, until VACUUM and a merge",
+        "PostgreSQL keeps old row versions in its indexes.",
+    ),
+    Entry(
+        "over 65,000 distinct tokens in a field with `scoring`, or over 16,000 tokens in a `text` query",
+        "accepts them",
+        "400",
+        "Those are the limits of the index.",
+    ),
+    Entry(
+        "a `text` query on a document of more than 8,192 tokens",
+        "rounds its length to 13 bits",
+        "uses the exact length",
+        "The formula of BM25 has the exact length.",
     ),
     Entry(
         "`japanese` stopwords",
@@ -486,6 +535,6 @@ ENTRIES = [
 ]
 
 if __name__ == "__main__":
-    print("| Request | Qdrant 1.19.0 | vecextd | Reason |\n|---|---|---|---|")
+    print("| Request | Qdrant | vecextd | Reason |\n|---|---|---|---|")
     for entry in ENTRIES:
         print(f"| {entry.request} | {entry.qdrant} | {entry.vecextd} | {entry.reason} |")

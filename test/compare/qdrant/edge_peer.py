@@ -58,8 +58,8 @@ class EdgePeer:
         raise Inexpressible
 
     def query(self, body: Json) -> list[Json]:
-        """A shard leaves two things to the server: to skip the offset, and to drop the vectors that only MMR needed."""
-        found = points(self.shard.query(edge.QueryRequest(**to_edge.stage(body))))[body.get("offset", 0) :]
+        """A shard leaves it to the server to drop the vectors that only MMR needed."""
+        found = points(self.shard.query(edge.QueryRequest(**to_edge.stage(body))))
         wanted = body.get("with_vector") or []
         if wanted is not True:
             for point in found:

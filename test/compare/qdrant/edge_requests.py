@@ -206,9 +206,9 @@ def expression(body: Json) -> Any:
         return made.Variable(body) if isinstance(body, str) else made.Constant(body)
     kind, given = next(iter(body.items()), ("", body))
     match kind:
-        case "sum" | "mult":
+        case "sum" | "mult" | "max" | "min":
             return getattr(made, camel(kind))(each(expression)(given))
-        case "neg" | "abs" | "sqrt" | "exp" | "ln" | "log10":
+        case "neg" | "abs" | "sqrt" | "exp" | "ln" | "log10" | "acosh":
             return getattr(made, camel(kind))(expression(given))
         case "datetime" | "datetime_key":
             return getattr(made, camel(kind))(given)

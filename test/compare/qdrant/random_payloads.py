@@ -24,7 +24,7 @@ POOLS: dict[str, list[Json]] = {
 ODD_VALUES: dict[str, list[Json]] = {
     "integer": [1e19, -(2.0**63), 1e18, "5"],
     "float": [5e-324, 1.7976931348623157e308, 0.30000000000000004],
-    "uuid": [UUIDS[0][:-1], f" {UUIDS[0]}", f"URN:UUID:{UUIDS[0]}", "0" * 32],
+    "uuid": [UUIDS[0][:-1], f" {UUIDS[0]}", f"uuid:{UUIDS[0]}", "0" * 32],
     "geo": [
         {"lon": 181, "lat": 0},
         {"lon": 180, "lat": 0},

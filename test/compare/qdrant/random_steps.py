@@ -178,8 +178,8 @@ class RandomSteps(RandomFilters):
         decay = {"x": a} | self.some(0.5, target=b, scale=2.5, midpoint=0.25)
         return self.choice(
             [
-                {self.choice(["sum", "mult"]): [a, b]},
-                {self.choice(["neg", "abs", "sqrt", "exp", "ln", "log10"]): a},
+                {self.choice(["sum", "mult", "max", "min"]): [a, b]},
+                {self.choice(["neg", "abs", "sqrt", "exp", "ln", "log10", "acosh"]): a},
                 {"div": {"left": a, "right": b} | self.some(0.7, by_zero_default=1.5)},
                 {"pow": {"base": a, "exponent": self.choice([2, 0.5, 0])}},
                 {self.choice(["lin_decay", "exp_decay", "gauss_decay"]): decay},

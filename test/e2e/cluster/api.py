@@ -139,6 +139,21 @@ def monitoring(*peers):
     same(sum(metrics(peer)['collection_points{id="c"}'] for peer in peers), 60)
 
 
+def recent_settings(a, b, c):
+    hnsw = {"indexing_effort": "high", "indexing_algorithm": "hnsw"}
+    settings = {"hnsw_config": hnsw, "id_tracker": {"memory": "cold"}, "rescoring_strategy": "by_shard"}
+    index = {"type": "text", "tokenizer": "code", "scoring": {"type": "bm25"}, "nested": "o[]"}
+    a.put("/collections/recent", {"vectors": {"size": 2, "distance": "Dot", "datatype": "turbo8"}, **settings})
+    b.put("/collections/recent/index?wait=true", {"field_name": "o[].t", "field_schema": index})
+    c.patch("/collections/recent", {"hnsw_config": {"indexing_effort": "low"}})
+    infos = [peer.get("/collections/recent") for peer in (a, b, c)]
+    for info in infos:
+        same((info["created_at"], info["config"]), (infos[0]["created_at"], infos[0]["config"]))
+        same((info["config"]["hnsw_config"]["ef_construct"], info["payload_schema"]["o[].t"]["params"]), (64, index))
+    same(a.get("/cluster/settings/shared_indexing"), {"enabled": False, "configured": False})
+    a.delete("/collections/recent")
+
+
 def configuration(a, b, c):
     c.patch(
         "/collections/c", {"hnsw_config": {"m": 20}, "strict_mode_config": {"enabled": True, "max_query_limit": 70}}
@@ -295,6 +310,7 @@ def main():
             ("gRPC shows and changes the same cluster", over_grpc),
             ("metrics and telemetry agree with GET /cluster", monitoring),
             ("a changed configuration holds on all peers", configuration),
+            ("so do the settings of Qdrant 1.21", recent_settings),
             ("aliases are shared", aliases),
             ("payload indexes are shared", payload_indexes),
             ("vector names are shared", vector_names),

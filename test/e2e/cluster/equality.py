@@ -59,7 +59,13 @@ class Twins:
 
     def info(self):
         """On a busy machine, a slow count of a field's points is kept for a moment."""
-        return wait_until(lambda: [self.same("GET", "") for _ in self.peers], "equal info", seconds=30).pop()
+
+        def infos():
+            return [self.ask("GET", "", ignored=["created_at"]).body["result"] for _ in self.peers]
+
+        found = wait_until(infos, "equal info", seconds=30)
+        tap.same(len({info["created_at"] for info in found}), 1, "times of creation among the peers")
+        return found.pop()
 
 
 def comparable(answer, ignored):
@@ -239,8 +245,41 @@ def sparse_vectors(sides):
         body = {"query": query, "using": "s", "params": {"idf": idf}, "with_vector": True}
         tap.same(len(twins.read("/points/query", body | {"offset": 5})["points"]), 10)
         twins.read("/points/query/groups", body | {"group_by": "g"})
+    cut = {"query": 3, "using": "s", "params": {"max_sparse_dims": 1}, "limit": 200}
+    tap.same(len(twins.read("/points/query", cut)["points"]), 39)
     for _ in twins.peers:
         twins.upsert(points[:1], 400)
+
+
+def text_queries(sides):
+    twins = Twins(*sides, "texts", {"vectors": {"size": 4, "distance": "Dot"}, "replication_factor": 3})
+    twins.index("t", {"type": "text", "scoring": True})
+    draw, words = random.Random(1), ["red", "fox", "den", "sea", "hill"]
+    texts = [" ".join(draw.choices(words, k=1 + n % 6)) for n in range(80)]
+    twins.upsert([point | {"payload": point["payload"] | {"t": text}} for point, text in zip(items(80), texts)])
+    text = {"query": {"text": {"query": "red fox", "scoring": {"bm25": {"k": 2, "b": 0.5}}}}, "using": "t"}
+    corpus = {"params": {"idf": {"corpus": {"must": [{"key": "g", "match": {"value": 1}}]}}}}
+    for more, level in itertools.product(
+        ({"offset": 5}, corpus, {"prefetch": {"limit": 40}}), ("1", "majority", "all")
+    ):
+        found = twins.read(f"/points/query?consistency={level}", text | more | {"with_payload": True})
+        tap.same(len(found["points"]), 10)
+    twins.read("/points/query/groups", text | {"group_by": "g"})
+    hybrid = {
+        "query": {"dbsf": {"weights": [2, 1]}},
+        "prefetch": [text, {"query": QUERY}],
+        "with_prefetch_scores": True,
+    }
+    searches = [hybrid, {"query": 999}, text | {"using": "g"}]
+    found = twins.read("/points/query/batch", {"searches": searches, "on_error": "fail_query"})
+    tap.same([one.get("error", {}).get("code") for one in found], [None, "point_not_found", "bad_request"])
+
+
+def tenant_filters(sides):
+    twins = filled(sides, "tenants", strict_mode_config={"enabled": True, "require_tenant_filter": True})
+    twins.index("k", {"type": "keyword", "is_tenant": True})
+    twins.read("/points/count", {}, 400)
+    tap.same(twins.read("/points/count", {"filter": {"must": [{"key": "k", "match": {"value": "k1"}}]}}), {"count": 2})
 
 
 def multivectors(sides):
@@ -307,6 +346,8 @@ def main():
         cluster.case("messages beyond gRPC's default limit", large_messages, sides)
         cluster.case("a vector that is deleted and created with another size", vector_names, sides)
         cluster.case("sparse vectors: IDF, ties, and their size in strict mode", sparse_vectors, sides)
+        cluster.case("text queries, scores of prefetches, and errors within a batch", text_queries, sides)
+        cluster.case("every peer requires a tenant filter", tenant_filters, sides)
         cluster.case("multivectors, with two replicas of each shard", multivectors, sides)
         cluster.case("strict mode limits the size of the whole collection", strict_limits, sides)
         cluster.case("a peer without shards searches the index too", searches_of_an_index, sides)

@@ -8,10 +8,10 @@ import re
 from concurrent.futures import ThreadPoolExecutor
 
 import gate
-from api import metrics, refused
+from api import metrics, refused, with_schema_check
 from grpc_call import grpc_call
 from moving import LONG, Points, Shards, meanwhile, play, remove_by_force, route
-from peers import wait_until
+from peers import Peer, wait_until
 from replicas import frozen
 from tap import same
 
@@ -99,12 +99,14 @@ def order_of_stages(peers):
         same(shards.ask(step).status, 400, f"{step} without a resharding")
     change.start()
     migrate, read, write, finish = STEPS
-    for step, out_of_turn in (
-        (migrate, (write, finish)),
-        (read, (write, finish)),
-        (write, (migrate, finish, "abort_resharding")),
-        (finish, (migrate, read, "abort_resharding")),
+    for step, out_of_turn, stage in (
+        (migrate, (write, finish), "migrating_points"),
+        (read, (write, finish), "migrating_points"),
+        (write, (migrate, finish, "abort_resharding"), "read_hash_ring_committed"),
+        (finish, (migrate, read, "abort_resharding"), "write_hash_ring_committed"),
     ):
+        report = with_schema_check(Peer.request)(peers[0], "GET", "/telemetry?details_level=4").body["result"]
+        same([each["stage"] for one in report["collections"]["collections"] for each in one["resharding"]], [stage])
         for other in out_of_turn:
             same(shards.ask(other).status, 400, f"{other} instead of {step}")
         same(shards.ask("start_resharding", direction="up").status, 400)

@@ -248,7 +248,7 @@ def a_catalog_of_format_4_is_upgraded(a, b, c):
     c.psql("""SET search_path = qdrant_storage; UPDATE format SET version = 4; ALTER TABLE collections DROP sharding;
         ALTER TABLE placement DROP details; ALTER TABLE shards DROP stamp, DROP is_bare""")
     c.kill().start()
-    tap.same(c.psql("TABLE qdrant_storage.format"), "5")
+    tap.same(c.psql("TABLE qdrant_storage.format"), "6")
     (own,) = c.get("/collections/older/cluster")["local_shards"]
     move = {"shard_id": own["shard_id"], "from_peer_id": c.id, "to_peer_id": b.id}
     wait_for_agreement([a, b, c])

@@ -4,7 +4,6 @@
 
 import sys
 from concurrent.futures import ThreadPoolExecutor
-from urllib.parse import quote
 
 import grpc
 from clients import connect
@@ -225,7 +224,7 @@ def nul_is_a_character_like_others():
     for tokenizer, query in (("word", "b\0a"), ("whitespace", "a\0\0b")):
         client.create_payload_index(NAME, path, m.TextIndexParams(type="text", tokenizer=tokenizer))
         same(matching(where(path, text=query)), [2])
-    client.delete_payload_index(NAME, path if IS_GRPC else quote(path))
+    client.delete_payload_index(NAME, path)
     same(client.get_collection(NAME).payload_schema, {})
 
 

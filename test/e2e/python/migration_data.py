@@ -46,11 +46,14 @@ INDEXES = {
     "city": "keyword", "count": {"type": "integer", "lookup": True, "range": False}, "price": "float",
     "there": "bool", "when": "datetime", "place": "geo", "key": "uuid", "tags[].c": "integer",
     "text": {"type": "text", "tokenizer": "word", "lowercase": True, "min_token_len": 2, "stopwords": "english"},
+    "parts[].name": {"type": "text", "tokenizer": "code", "scoring": True, "nested": "parts"},
 }
 
 
 def load(url, count):
-    call("PUT", collection(url, "plain"), {"vectors": {"size": 24, "distance": "Cosine"}, "metadata": {"of": ["x", 1]}})
+    call("PUT", collection(url, "plain"), {"vectors": {"size": 24, "distance": "Cosine"}, "metadata": {"of": ["x", 1]},
+         "hnsw_config": {"indexing_effort": "high", "indexing_algorithm": "hnsw"}, "id_tracker": {"memory": "cold"},
+         "rescoring_strategy": "by_segment", "strict_mode_config": {"enabled": True, "require_tenant_filter": True}})
     for field, schema in INDEXES.items():
         call("PUT", collection(url, "plain") + "/index?wait=true", {"field_name": field, "field_schema": schema})
     for first in range(0, count, 500):
@@ -61,6 +64,7 @@ def load(url, count):
         "vectors": {"text": {"size": 4, "distance": "Euclid", "hnsw_config": {"m": 8}},
                     "image": {"size": 3, "distance": "Dot", "datatype": "uint8"},
                     "half": {"size": 3, "distance": "Manhattan", "datatype": "float16"},
+                    "turbo": {"size": 3, "distance": "Dot", "datatype": "turbo16"},
                     "late": {"size": 2, "distance": "Cosine", "multivector_config": {"comparator": "max_sim"}}},
         "sparse_vectors": {"words": {"modifier": "idf", "index": {"datatype": "float16"}}},
         "hnsw_config": {"ef_construct": 50}, "quantization_config": {"scalar": {"type": "int8", "quantile": 0.99}},

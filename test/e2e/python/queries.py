@@ -3,6 +3,7 @@
 #
 # usage: queries.py URL SEED ROUNDS [GRPC_PORT]      with a port, over gRPC
 
+import itertools
 import math
 
 from qdrant_client import models
@@ -100,7 +101,15 @@ def thresholds(kind):
         scores = [p.score for p in local.query_points(NAME, limit=60, **arguments).points]
         if len(scores) > 10:
             between = (scores[len(scores) // 2] + scores[len(scores) // 2 + 1]) / 2
-            compare(f"{kind.__name__} over a threshold", ids, score_threshold=between, limit=100, **arguments)
+            found = server.query_points(NAME, score_threshold=between, limit=100, **arguments).points
+            ranked = local.query_points(NAME, query_filter=without(None, ids), limit=100, **arguments).points
+            same_hits(found, better_than(between, ranked), f"{kind.__name__} over {between} {arguments}")
+
+
+def better_than(threshold, ranked):
+    """As Qdrant's engine cuts a list: by the distance's direction, whatever the query. The in-process mode does not."""
+    sign = -1 if distance in (models.Distance.EUCLID, models.Distance.MANHATTAN) else 1
+    return list(itertools.takewhile(lambda point: sign * point.score > sign * threshold, ranked))
 
 
 def fusions():

@@ -1,5 +1,5 @@
 # raw_requests.py: requests that the pinned client cannot send, and answers that it hides:
-# fields of newer clients, the older calls, limits that are left out, exact JSON, metrics.
+# the older calls, limits that are left out, exact JSON, metrics.
 #
 # usage: raw_requests.py URL GRPC_PORT
 
@@ -14,7 +14,7 @@ NAME = "raw_requests"
 DOT = {"size": 2, "distance": "Dot"}
 http = httpx.Client(base_url=sys.argv[1], timeout=60)
 channel = grpc.insecure_channel(f"127.0.0.1:{sys.argv[2]}")
-points, collections = pb.PointsStub(channel), pb.CollectionsStub(channel)
+points = pb.PointsStub(channel)
 
 
 def call(method, path="", body=None, status=200, text=""):
@@ -27,35 +27,6 @@ def call(method, path="", body=None, status=200, text=""):
 def create(**settings):
     call("DELETE")
     call("PUT", "", {"vectors": DOT, **settings})
-
-
-def unimplemented(method, request, text):
-    answer = method.future(request)
-    same(answer.code().name, "UNIMPLEMENTED")
-    assert text in answer.details(), answer.details()
-
-
-def a_tenant_filter_cannot_be_required():
-    create(strict_mode_config={"require_tenant_filter": False})
-    for method in ("PUT", "PATCH"):
-        call(method, "", {"strict_mode_config": {"require_tenant_filter": True}}, 400, "require_tenant_filter")
-    off, on = (pb.StrictModeConfig.FromString(b"\xb8\x01" + value) for value in (b"\0", b"\1"))  # field 23
-    assert collections.Update(pb.UpdateCollection(collection_name=NAME, strict_mode_config=off)).result
-    for method, message in ((collections.Create, pb.CreateCollection), (collections.Update, pb.UpdateCollection)):
-        unimplemented(method, message(collection_name=NAME, strict_mode_config=on), "require_tenant_filter")
-
-
-def an_index_cannot_be_nested():
-    create()
-    numbers = {"keyword": 6, "integer": 7, "float": 5, "geo": 4, "text": 13, "bool": 4, "datetime": 5, "uuid": 5}
-    for kind, number in numbers.items():
-        call("PUT", "/index", {"field_name": "o[].p", "field_schema": {"type": kind, "nested": "o"}}, 400, "`nested`")
-        request = pb.CreateFieldIndexCollection(
-            collection_name=NAME, field_name="o[].p", field_type=f"FieldType{kind.title()}"
-        )
-        getattr(request.field_index_params, f"{kind}_index_params").MergeFromString(bytes([number << 3 | 2, 1]) + b"o")
-        unimplemented(points.CreateFieldIndex, request, "`nested`")
-    same(call("GET")["payload_schema"], {})
 
 
 def strict_mode_checks_only_limits_that_are_named():
@@ -129,8 +100,6 @@ def metrics_and_telemetry():
 
 
 for test in (
-    a_tenant_filter_cannot_be_required,
-    an_index_cannot_be_nested,
     strict_mode_checks_only_limits_that_are_named,
     the_older_calls_keep_their_rules,
     errors_have_the_status_and_text_of_qdrant,

@@ -61,6 +61,7 @@ def may_refuse(method, path, body=None):
 def service():
     for path in ("/", "/healthz", "/livez", "/readyz", "/metrics", "/metrics?per_collection=true", "/cluster"):
         call("GET", path)
+    call("GET", "/cluster/settings/shared_indexing")
     for level in range(4):
         call("GET", f"/telemetry?details_level={level}&anonymize={'true' if level == 3 else 'false'}")
     call("GET", "/logger")
@@ -304,6 +305,7 @@ def refusals():
         ("GET", "/profiler/slow_requests"),
     ):
         may_refuse(method, path, None if method == "GET" else "{}")
+    call("PUT", "/cluster/settings/shared_indexing", {"enabled": True}, 400)
 
 
 def ends():

@@ -287,7 +287,7 @@ TEST_F(Replicas, AShardOfFormat3BecomesAReplica)
 		node_.sql("UPDATE format SET version = 3");
 		collection::upgrade_storage(*node_.pool);
 	}
-	EXPECT_EQ(node_.value("TABLE format"), "5");
+	EXPECT_EQ(node_.value("TABLE format"), "6");
 	EXPECT_EQ(leader_.count("pg_tables WHERE tableowner = 'keeper' AND tablename IN ('journal', 'backlog')"), 2u);
 	EXPECT_EQ(node_.value("SELECT proname FROM pg_proc WHERE proowner = 'keeper'::regrole"), "fail");
 	node_.sql("REASSIGN OWNED BY keeper TO CURRENT_USER; DROP ROLE keeper");

@@ -223,10 +223,30 @@ TEST_F(Config, SettingsThatLoseNothingDoNotEndTheStart)
 	EXPECT_EQ(settings({}).service.host, "b");
 }
 
-TEST_F(Config, ATenantFilterCannotBeRequired)
+TEST_F(Config, ATenantFilterCanBeTheDefault)
 {
 	write("config/config.yaml", "storage: {collection: {strict_mode: {require_tenant_filter: true}}}\n");
-	EXPECT_NE(error().find("require_tenant_filter: \"true\" is not supported"), std::string::npos);
+	EXPECT_EQ(settings({}).storage.collection.strict_mode.value_or(model::StrictModeConfig()).require_tenant_filter,
+			  true);
+}
+
+TEST_F(Config, TheEffortChoosesEfConstructUnlessThatIsSet)
+{
+	write("config/config.yaml", "storage: {hnsw_index: {indexing_effort: high}}\n");
+	EXPECT_EQ(settings({}).storage.collection.hnsw.ef_construct, 200u);
+	write("config/config.yaml", "storage: {hnsw_index: {indexing_effort: high, ef_construct: 100}}\n");
+	EXPECT_EQ(settings({}).storage.collection.hnsw.ef_construct, 100u);
+}
+
+TEST_F(Config, TheReportedVersionHasThreeNumbers)
+{
+	EXPECT_EQ(settings({}).service.reported_version, "1.20.0");
+	write("config/config.yaml", "service: {reported_version: 1.17.1}\n");
+	EXPECT_EQ(settings({}).service.reported_version, "1.17.1");
+	for (const std::string wrong : {"1.17", "v1.17.1", "1..1", "1.17.", "1.2.3.4"}) {
+		write("config/config.yaml", "service: {reported_version: " + wrong + "}\n");
+		EXPECT_NE(error().find("\"" + wrong + "\" is not a version of three numbers"), std::string::npos) << wrong;
+	}
 }
 
 TEST_F(Config, ANamedFileMustExist)

@@ -480,6 +480,34 @@ TEST(GrpcCodec, SaysWhatMessagesLack)
 	EXPECT_EQ(error<pb::SetPayloadPoints>("", decode_set_payload), "points_selector is expected");
 }
 
+TEST(GrpcCodec, TextQueriesAndWeightedDbsf)
+{
+	const auto tuned = std::get<model::TextQuery>(query("text { query: 'fox' bm25 { b: 0 } }"));
+	EXPECT_EQ(tuned.text, "fox");
+	EXPECT_EQ(std::pair(tuned.k, tuned.b), std::pair(1.2, 0.0));
+	const auto fusion = std::get<model::FusionQuery>(query("dbsf { weights: [2, 0] }"));
+	EXPECT_EQ(fusion.kind, model::FusionQuery::kDbsf);
+	EXPECT_EQ(fusion.weights, (std::vector<double>{2, 0}));
+}
+
+TEST(GrpcCodec, OptionsAndOutcomesOfABatch)
+{
+	const auto batch = decoded(
+		message<pb::QueryBatchPoints>("on_error: FailQuery query_points { with_prefetch_scores { enable: true } }"),
+		decode_query_batch);
+	EXPECT_EQ(batch.on_error, model::QueryBatch::kFailQuery);
+	EXPECT_TRUE(batch.requests.at(0).with_prefetch_scores);
+	EXPECT_EQ(violation<pb::QueryBatchPoints>("on_error: 2", decode_query_batch),
+			  "Validation error in body: [on_error: value 2 invalid, must be from 0 to 1]");
+	model::ScoredPoint point;
+	point.prefetch = {{}, {true, 0.0F, {{true}}}};
+	pb::BatchResult found, failed;
+	encode(model::QueryOutcome{{point}}, &found);
+	EXPECT_EQ(text(found), "result { id { num: 0 } prefetch { } prefetch { score: 0 prefetch { unscored { } } } }");
+	encode(model::QueryOutcome{{}, model::QueryError{model::QueryError::kNotFound, "gone"}}, &failed);
+	EXPECT_EQ(text(failed), "error { code: NotFound message: \"gone\" }");
+}
+
 TEST(GrpcCodec, RefusesWrongQueries)
 {
 	EXPECT_EQ(error<pb::QueryPoints>("query {}", decode_query), "Query variant is missing");

@@ -10,6 +10,8 @@
 #include "collection/query/fusion.h"
 #include "collection/query/mmr.h"
 #include "collection/query/plan.h"
+#include "collection/query/prefetch_scores.h"
+#include "collection/query/query_error.h"
 #include "collection/query/scorer.h"
 #include "collection/read_admission.h"
 #include "model/error.h"
@@ -125,6 +127,38 @@ Plan plan_of(const std::vector<QueryRequest> &requests, const shard::ShardSchema
 std::string error_of_request(const QueryRequest &request)
 {
 	return error_of([&] { plan_of({request}, schema_of()); });
+}
+
+TEST(QueryPlan, NamesATextFieldAsItsIndexDoes)
+{
+	shard::ShardSchema schema = schema_of();
+	model::PayloadFieldSchema &index = schema.payload_indexes["t"].schema;
+	index.type = model::PayloadFieldType::kText;
+	index.text.scoring = true;
+	QueryRequest text = request(model::TextQuery{"fox"});
+	text.using_vector = "\"t\"";
+	EXPECT_EQ(std::get<collection::queries::TextStep>(plan_of({text}, schema).stages.at(0).step).field, "t");
+}
+
+TEST(QueryPlan, BoundsTheScoresOfPrefetches)
+{
+	const Plan plan = plan_of({request(model::FusionQuery(), std::vector<model::Prefetch>(2000))}, schema_of());
+	const std::vector<ScoredList> results(plan.stages.size());
+	ScoredList points(2001);
+	EXPECT_EQ(error_of([&] { add_prefetch_scores(plan, plan.stages.back(), results, &points); }),
+			  "Wrong input: The scores of 2001 points in 2000 prefetches exceed the maximum of 4000000 for "
+			  "with_prefetch_scores");
+}
+
+TEST(QueryPlan, LeavesFailuresOfShardsToTheWholeBatch)
+{
+	using enum model::ErrorKind;
+	const auto fail = [](model::ErrorKind kind) {
+		return collection::queries::outcome_of([kind]() -> ScoredList { throw model::Error(kind, "why"); });
+	};
+	for (const model::ErrorKind kind : {kTimeout, kUnavailable, kInternal})
+		EXPECT_THROW(fail(kind), model::Error);
+	EXPECT_EQ(fail(kUnsupported).error->code, model::QueryError::kOther);
 }
 
 TEST(QueryPlan, ChecksEachLevel)

@@ -261,6 +261,52 @@ TEST(RestCodec, ReadsEveryKindOfCondition)
 	EXPECT_FALSE(request.exact);
 }
 
+TEST(RestCodec, TellsATextQueryFromADocument)
+{
+	const auto query = [](const std::string &text) {
+		return *decode_text(R"({"query": )" + text + "}", decode_query_request).query;
+	};
+	EXPECT_EQ(std::get<model::TextQuery>(query(R"({"text": "fox"})")).text, "fox");
+	const auto tuned = std::get<model::TextQuery>(query(R"({"text": {"query": "", "scoring": {"bm25": {"b": 0}}}})"));
+	EXPECT_EQ(std::pair(tuned.k, tuned.b), std::pair(1.2, 0.0));
+	EXPECT_TRUE(std::holds_alternative<model::NearestQuery>(query(R"({"text": "fox", "model": "bm25"})")));
+	const std::pair<std::string, const char *> wrong[] = {
+		{"5", "expected a string or an object"},
+		{"{}", "missing field `query`"},
+		{R"({"query": "", "scoring": {"tfidf": {}}})", "missing field `bm25`"},
+		{R"({"query": "", "scoring": {"bm25": {"k": 1e39}}})", "does not fit a 32-bit float"},
+	};
+	for (const auto &[text, part] : wrong)
+		expect_error(R"({"query": {"text": )" + text + "}}", decode_query_request, model::ErrorKind::kMalformed, part);
+}
+
+TEST(RestCodec, ReadsTheOptionsOfABatch)
+{
+	const auto batch = decode_text(R"({"on_error": "fail_query", "searches": [{"with_prefetch_scores": true,
+		"query": {"dbsf": {"weights": []}}, "params": {"max_sparse_dims": 3}}]})",
+								   decode_query_batch);
+	EXPECT_EQ(batch.on_error, model::QueryBatch::kFailQuery);
+	const model::QueryRequest &request = batch.requests.at(0);
+	EXPECT_TRUE(request.with_prefetch_scores);
+	EXPECT_TRUE(std::get<model::FusionQuery>(*request.query).has_weights);
+	EXPECT_EQ(request.params->max_sparse_dims, 3u);
+	expect_error(R"({"searches": [], "on_error": "skip"})", decode_query_batch, model::ErrorKind::kMalformed, "skip");
+}
+
+TEST(RestCodec, WritesPrefetchScoresAndErrorsOfQueries)
+{
+	model::ScoredPoint point;
+	point.prefetch = {{}, {true, 0.5F, {{true}}}};
+	JsonWriter out;
+	out.begin_array();
+	write_query_outcome(out, {{point}});
+	write_query_outcome(out, {{}, model::QueryError{model::QueryError::kPointNotFound, "gone", uint64_t(9)}});
+	out.end_array();
+	EXPECT_EQ(out.take(), R"([{"points":[{"id":0,"version":0,"score":0.0,)"
+						  R"("prefetch":[null,{"score":0.5,"prefetch":[{"score":null}]}]}]},)"
+						  R"({"points":[],"error":{"code":"point_not_found","message":"gone","point_id":9}}])");
+}
+
 TEST(RestCodec, ReadsShorthandsOfQueries)
 {
 	const auto query = [](const std::string &text) {
@@ -319,7 +365,7 @@ TEST(RestCodec, EchoesConfigurations)
 	config.vectors[""] = {};
 	config.vectors[""].size = 4;
 	config.quantization = model::ProductQuantization{16, true, {}};
-	write_collection_config(out, config);
+	write_collection_config(out, config, ConfigForm::kInfo);
 	const std::string text = out.take();
 	EXPECT_NE(text.find(R"("vectors":{"size":4,"distance":"Cosine"})"), std::string::npos) << text;
 	EXPECT_NE(text.find(R"("quantization_config":{"product":{"compression":"x16","always_ram":true}})"),

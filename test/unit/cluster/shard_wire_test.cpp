@@ -30,6 +30,9 @@ template <class Struct, class Use> void with_members(Struct &value, const Use &u
 	} else if constexpr (requires { Struct{{}, {}, {}, {}, {}, {}, {}, {}, {}}; }) {
 		auto &[a, b, c, d, e, f, g, h, i] = value;
 		use(a, b, c, d, e, f, g, h, i);
+	} else if constexpr (requires { Struct{{}, {}, {}, {}, {}, {}, {}, {}}; }) {
+		auto &[a, b, c, d, e, f, g, h] = value;
+		use(a, b, c, d, e, f, g, h);
 	} else if constexpr (requires { Struct{{}, {}, {}, {}, {}, {}, {}}; }) {
 		auto &[a, b, c, d, e, f, g] = value;
 		use(a, b, c, d, e, f, g);
@@ -98,7 +101,8 @@ private:
 	void fill(std::monostate &) {}
 	void fill(std::optional<model::ShardKey> &) {} /* shards know nothing of keys */
 	void fill(std::optional<model::ShardKeySelector> &) {}
-	void fill(model::MatchText::Kind &kind) { kind = static_cast<model::MatchText::Kind>(below(4)); }
+	void fill(std::vector<model::PrefetchResult> &) {} /* nor of prefetches */
+	void fill(model::MatchText::Kind &kind) { kind = static_cast<model::MatchText::Kind>(below(5)); }
 	void fill(model::PayloadSelection::Kind &kind) { kind = static_cast<model::PayloadSelection::Kind>(below(4)); }
 	void fill(model::VectorSelection::Kind &kind) { kind = static_cast<model::VectorSelection::Kind>(below(3)); }
 	void fill(model::PayloadFieldType &type) { type = static_cast<model::PayloadFieldType>(below(8)); }

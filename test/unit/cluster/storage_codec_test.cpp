@@ -81,6 +81,23 @@ TEST(FilterSql, NestedFiltersAreJson)
 			  "\"t\",\"match\":{\"phrase\":\"a b\"}}],\"must_not\":[{\"is_null\":{\"key\":\"n\"}}]}");
 }
 
+TEST(FilterSql, NestedConditionsNameTheIndexesThatMatter)
+{
+	shard::ShardSchema schema;
+	schema.payload_indexes["o[].plain"] = {};
+	for (const char *path : {"o[].a", "o[].b", "o[].unused"}) {
+		model::PayloadFieldSchema &index = schema.payload_indexes[path].schema;
+		index.has_params = true;
+		index.nested = "o[]";
+	}
+	const std::string text = "x";
+	const model::Filter inner{{equals("a", text)}, {}, {equals("b", text), equals("plain", text)}, {}};
+	const model::NestedCondition nested{"o", std::make_shared<model::Filter>(inner)};
+	EXPECT_EQ(sql_of({{nested}, {}, {}, {}}, schema),
+			  R"(payload_test(t.payload, 'o', 'nested', $1::jsonb, '{"o[].a":{"type":"keyword","nested":"o[]"},)"
+			  R"("o[].b":{"type":"keyword","nested":"o[]","demanded":false}}'))");
+}
+
 TEST(Binary, PointIds)
 {
 	for (const model::PointId &id : {model::PointId(uint64_t(0)), model::PointId(UINT64_MAX),

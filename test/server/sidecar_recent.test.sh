@@ -1,0 +1,39 @@
+#!/usr/bin/env bash
+# sidecar_recent.test.sh: what Qdrant 1.20 and 1.21 added, through the newest Python client
+# (test/e2e/recent). Each NAME_cases.py there gets the URL and the gRPC port of one sidecar.
+#
+# SCRIPTS="settings bm25" runs only those.
+# shellcheck source=test/harness/tap.sh
+. "$(dirname "$0")/../harness/tap.sh"
+# shellcheck source=test/harness/clients.sh
+. "$(dirname "$0")/../harness/clients.sh"
+
+scripts=$repo/test/e2e/recent
+python_client recent || skip_all "qdrant-client and qdrant-edge-py: $missing"
+python=$client_dir/bin/python
+# shellcheck disable=SC2016 # the inner shell expands them
+installed_client recent/older versions.txt sh -c \
+	'for v in $(cat "$1"); do "$0" -m pip install -q --disable-pip-version-check --no-deps --target "$v" "qdrant-client==$v" || exit; done' \
+	"$python" "$scripts/older/versions.txt" || bail_out "the older versions of qdrant-client cannot be installed"
+export OLDER_CLIENTS=$client_dir
+client_sidecar
+PGHOST=$("$harness/sidecar.sh" socket "$tap_work/node")
+SIDECAR_LOG=$("$harness/sidecar.sh" log "$tap_work/node")
+export PGHOST SIDECAR_LOG PGPORT=5432 PGUSER=postgres PGDATABASE=postgres
+export PYTHONPATH=$repo/test/e2e/python PYTHONDONTWRITEBYTECODE=1
+
+for name in ${SCRIPTS:-$(basename -s _cases.py "$scripts"/*_cases.py)}; do
+	adopt "$name" "$python" "$scripts/${name}_cases.py" "$url" "$grpc_port"
+done
+check_responses 3
+
+port=$((grpc_port - 10000))
+restart=("http://127.0.0.1:$port" "$grpc_port" "$tap_work/kept.json")
+adopt "before a crash" "$python" "$scripts/restart.py" before "${restart[@]}"
+pid=$("$harness/sidecar.sh" pid "$tap_work/node")
+kill -KILL "$pid"
+while ps -o stat= -p "$pid" | grep -qv Z; do sleep 0.1; done
+"$harness/sidecar.sh" start "$tap_work/node" "$port" VECEXT__POSTGRES__SETTINGS__FSYNC=off VECEXT__POSTGRES__SHARED_BUFFERS_MB=64 \
+	VECEXT__SERVICE__REPORTED_VERSION=1.21.3 || bail_out "vecextd does not start again"
+adopt "after it" "$python" "$scripts/restart.py" after "${restart[@]}"
+done_testing
