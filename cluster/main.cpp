@@ -37,11 +37,13 @@ void bound_memory()
 }
 
 /* The name of all our sessions in PostgreSQL, by which one sidecar sees another
- * that uses the same database (Catalog::refuse_other_sidecars). */
+ * that uses the same database (Catalog::refuse_other_sidecars). The number leaves room
+ * for a trace's id within the 63 bytes of a name. */
 void name_sessions()
 {
 	std::random_device random;
-	const std::string name = "vecextd node " + std::to_string(random()) + std::to_string(random());
+	std::uniform_int_distribution<uint64_t> of_17_digits(0, 99'999'999'999'999'999);
+	const std::string name = "vecextd node " + std::to_string(of_17_digits(random));
 	setenv("PGAPPNAME", name.c_str(), 1);
 }
 

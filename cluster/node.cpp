@@ -18,9 +18,11 @@
 #include "api/grpc/methods.h"
 #include "api/rest/collection_routes.h"
 #include "api/rest/point_routes.h"
+#include "api/rest/request_trace.h"
 #include "api/rest/service_routes.h"
 #include "api/rest/snapshot_codec.h"
 #include "api/rest/snapshot_routes.h"
+#include "collection/pending_points.h"
 #include "collection/table_of_content.h"
 #include "consensus/etcd_store.h"
 #include "config/version.h"
@@ -28,9 +30,11 @@
 #include "model/random_uuid.h"
 #include "peer/network.h"
 #include "postgres/extension_update.h"
+#include "postgres/statement_span.h"
 #include "replication/replication.h"
 #include "snapshot/snapshots.h"
 #include "telemetry/process.h"
+#include "telemetry/traces.h"
 
 namespace vecext {
 
@@ -188,6 +192,16 @@ collection::NodeSettings node_settings(const config::StorageSettings &storage)
 	return settings;
 }
 
+/* A server that does not answer is not asked, so that a scrape can tell of it in time. */
+auto database_figures(const std::shared_ptr<postgres::Pool> &pool,
+					  const std::shared_ptr<dispatch::Dispatcher> &dispatcher)
+{
+	return [pool, dispatcher, pending = std::make_shared<collection::PendingPoints>()] {
+		return model::DatabaseFigures{postgres::statement_times(), pool->connection_counts(),
+									  dispatcher->is_ready() ? pending->read(*pool) : std::nullopt};
+	};
+}
+
 api::TlsFiles tls_files(const Settings &settings)
 {
 	const bool verify = settings.service.verify_https_client_certificate;
@@ -278,6 +292,8 @@ consensus::Options consensus_options(const Settings &settings, model::PeerId sel
 
 Node::Node(const Settings &settings)
 	: settings_(settings), lock_(settings.storage.storage_path), peer_id_(own_peer_id(settings)),
+	  traces_(std::make_unique<telemetry::Traces>(
+		  settings.tracing, std::chrono::duration<double>(settings.service.slow_query_secs), std::to_string(peer_id_))),
 	  requests_(std::make_shared<telemetry::RequestStatistics>())
 {
 	try {
@@ -415,6 +431,7 @@ void Node::stop()
 	if (postgres_)
 		postgres_->stop();
 	postgres_.reset();
+	traces_.reset();
 }
 
 /* Returns the connection string. */
@@ -465,7 +482,8 @@ void Node::start_http()
 {
 	const auto service = std::make_shared<const api::rest::Service>(
 		api::rest::Service{settings_, dispatcher_, requests_, model::random_uuid(), cores(), pool_size(settings_),
-						   [snapshots = snapshots_] { return snapshots->activity(); }});
+						   [snapshots = snapshots_] { return snapshots->activity(); },
+						   database_figures(pool_, dispatcher_), traces_.get()});
 	std::vector<api::rest::Route> routes = api::rest::service_routes(service);
 	for (const auto &more : {api::rest::collection_routes(dispatcher_), api::rest::point_routes(dispatcher_),
 							 api::rest::snapshot_routes(snapshots_)})
@@ -520,6 +538,7 @@ api::http::Handler Node::rest_handler(std::shared_ptr<const api::rest::Router> r
 		if (precedence && request.body.size() >= kLargeBody && request.method == api::http::Method::kPut)
 			aside.emplace(*precedence);
 		const auto start = std::chrono::steady_clock::now();
+		api::rest::RequestTrace trace(request);
 		api::http::Response response = router->handle(request);
 		const auto duration = std::chrono::steady_clock::now() - start;
 		if (!response.endpoint.empty())
@@ -527,8 +546,10 @@ api::http::Handler Node::rest_handler(std::shared_ptr<const api::rest::Router> r
 							 duration);
 		if (request.method == api::http::Method::kDelete && response.endpoint == "/collections/{collection_name}")
 			requests->forget(response.collection);
-		spdlog::debug("{} {} {} {:.6f}", method_name(request.method), request.path, response.status,
-					  std::chrono::duration<double>(duration).count());
+		trace.finish(method_name(request.method), response);
+		if (spdlog::should_log(spdlog::level::debug))
+			spdlog::debug("{} {} {} {:.6f} trace={}", method_name(request.method), request.path, response.status,
+						  std::chrono::duration<double>(duration).count(), tracing::hex_of(trace.id()));
 		return response;
 	};
 }

@@ -30,6 +30,9 @@ class Replication;
 namespace snapshot {
 class Snapshots;
 }
+namespace telemetry {
+class Traces;
+}
 
 class Node {
 public:
@@ -59,6 +62,7 @@ private:
 	const config::Settings &settings_;
 	postgres::StorageLock lock_;
 	const model::PeerId peer_id_;
+	std::unique_ptr<telemetry::Traces> traces_; /* outlives all that records */
 	std::unique_ptr<postgres::EmbeddedServer> postgres_;
 	std::unique_ptr<postgres::Precedence> precedence_; /* of searches; with our own server only */
 	std::shared_ptr<postgres::Pool> pool_;

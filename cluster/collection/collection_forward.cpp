@@ -31,13 +31,14 @@ std::vector<PartOutcome> send_parts(const Collection::State &route, const shard:
 			throw model::internal("Shard " + std::to_string(sent.part.shard) + " of collection `" + route.stored.name +
 								  "` has no replica, because its peer was removed. The operation was not applied");
 		set->check_update(ordering);
-		calls.add_work([set, &schema, &sent, until]() -> PartOutcome {
+		const auto update = [set, &schema, &sent, until]() -> PartOutcome {
 			try {
 				return set->update(schema, sent.part.operation, sent.id, until);
 			} catch (const shard::Rerouted &) {
 				return std::nullopt;
 			}
-		});
+		};
+		calls.add_work(update, tracing::begin_shard(sent.part.shard));
 	}
 	return calls.results();
 }

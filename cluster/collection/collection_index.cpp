@@ -14,6 +14,7 @@
 #include "collection/collection_template.h"
 #include "model/error.h"
 #include "shard/text_sql.h"
+#include "tracing/trace.h"
 
 namespace vecext::collection {
 
@@ -116,6 +117,8 @@ void Collection::submit_build(const std::string &key, const std::string &task, c
 
 void Collection::run_build(Connection &connection, uint64_t number, const std::string &subject, const Build &build)
 {
+	tracing::Job job("index build", name_);
+	job.root().set_text(tracing::kSubjectKey, subject);
 	builds_.begin(number);
 	std::optional<std::string> error;
 	do {
@@ -132,6 +135,8 @@ void Collection::run_build(Connection &connection, uint64_t number, const std::s
 	if (error)
 		spdlog::error("collection {}: the index of {} could not be built; searches use what was there before: {}",
 					  name_, subject, *error);
+	if (error)
+		job.root().fail(*error);
 	builds_.end(number, points(), error);
 }
 

@@ -202,7 +202,9 @@ std::vector<shard::UpdateOutcome> Collection::update_tables(const State &state, 
 															const model::UpdateParams &params)
 {
 	const auto until = end_of_patience(params);
+	tracing::Wait wait("change of the collection");
 	const std::shared_lock columns(columns_, until);
+	wait.end();
 	if (!columns)
 		throw waited_too_long(params);
 	const StatePtr now = this->state(); /* a recovery may have changed the ring */
@@ -212,7 +214,8 @@ std::vector<shard::UpdateOutcome> Collection::update_tables(const State &state, 
 		if (now.get() != &state)
 			check_prepared(now->schema, state.schema.columns(), part.operation);
 		const auto table = now->shards.find_local(part.shard);
-		calls.add_work([table, &now, &part, until] { return table->update(now->schema, part.operation, until); });
+		calls.add_work([table, &now, &part, until] { return table->update(now->schema, part.operation, until); },
+					   tracing::begin_shard(part.shard));
 	}
 	return calls.results();
 }

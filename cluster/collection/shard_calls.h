@@ -19,13 +19,17 @@ namespace vecext::collection {
 
 template <class Result> class ShardCalls {
 public:
-	void add_work(std::function<Result()> work)
+	/* `span` has begun. It is current during the call, and ends with it. */
+	void add_work(std::function<Result()> work, tracing::SpanRef span = {})
 	{
 		to_run_.push_back(calls_.size());
-		add_under_way(std::move(work));
+		add_under_way(std::move(work), span);
 	}
 
-	void add_under_way(std::function<Result()> await) { calls_.push_back({std::move(await), {}, nullptr}); }
+	void add_under_way(std::function<Result()> await, tracing::SpanRef span = {})
+	{
+		calls_.push_back({std::move(await), {}, nullptr, span});
+	}
 
 	/* In the order of adding. Runs all work to its end, at most `width` at a time. Then throws the
 	 * first error without waiting for later calls. */
@@ -48,10 +52,12 @@ private:
 		std::function<Result()> pending; /* empty once it has finished */
 		Result result;
 		std::exception_ptr error;
+		tracing::SpanRef span;
 
 		void finish()
 		{
 			try {
+				const tracing::Span scope(std::exchange(span, {}));
 				if (pending)
 					result = std::exchange(pending, nullptr)();
 			} catch (...) {

@@ -112,12 +112,16 @@ uint64_t vector_kilobytes(const shard::VectorColumn &vector, uint64_t points)
 	return points * (vector.params.multivector ? kAssumedRows : 1) * shard::bytes_of(vector.params) / 1024;
 }
 
-void add_read(shard::PendingRead read, ShardCalls<shard::ReadAnswer> *calls)
+/* `begin` returns the PendingRead. It may call a peer, so it belongs to the shard's span too. */
+template <class Begin> void add_read(model::ShardId shard, const Begin &begin, ShardCalls<shard::ReadAnswer> *calls)
 {
+	const tracing::SpanRef span = tracing::begin_shard(shard);
+	const tracing::Within within(span ? span : tracing::current());
+	shard::PendingRead read = begin();
 	if (read.is_under_way)
-		calls->add_under_way(std::move(read.finish));
+		calls->add_under_way(std::move(read.finish), span);
 	else
-		calls->add_work(std::move(read.finish));
+		calls->add_work(std::move(read.finish), span);
 }
 
 } /* namespace */
@@ -179,7 +183,8 @@ template <class Read> std::vector<typename Read::Answer> ShardReads::ask_all(Rea
 				shard::SharedFilter &filter = std::get<Read>(narrowed.back()).filter;
 				filter = shard::both(filter, part.own_points);
 			}
-		add_read(shards_.all().at(part.shard)->read(schema_, *own, options_), &calls);
+		const auto begin = [&] { return shards_.all().at(part.shard)->read(schema_, *own, options_); };
+		add_read(part.shard, begin, &calls);
 	}
 	std::vector<typename Read::Answer> answers;
 	for (shard::ReadAnswer &answer : calls.results(width))
@@ -197,7 +202,10 @@ typename Read::Answer ShardReads::ask_owners(const std::vector<PointId> &ids, co
 	for (auto &owner : owners_of(parts_, ids, keys)) {
 		std::get<Read>(requests.emplace_back(read)).ids = std::move(owner.second);
 		asked.push_back(owner.first);
-		add_read(shards_.all().at(owner.first->shard)->read(schema_, requests.back(), options_), &calls);
+		const auto begin = [&] {
+			return shards_.all().at(asked.back()->shard)->read(schema_, requests.back(), options_);
+		};
+		add_read(asked.back()->shard, begin, &calls);
 	}
 	typename Read::Answer all;
 	size_t next = 0;

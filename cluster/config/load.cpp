@@ -12,6 +12,7 @@
 #include "config/field_reader.h"
 #include "config/layers.h"
 #include "config/reader.h"
+#include "config/tracing.h"
 
 namespace vecext::config {
 
@@ -257,6 +258,21 @@ void read_snapshots(const Reader &reader, const char *const *environment, Settin
 	out.enable_url_recovery = enabled.value_or(true);
 }
 
+void read_tracing(const Reader &reader, const char *const *environment, Loaded &loaded)
+{
+	std::string endpoint;
+	reader.read("tracing.otlp_endpoint", endpoint);
+	if (!endpoint.empty() && !is_http_url(endpoint))
+		throw ConfigError("tracing.otlp_endpoint is no http or https URL, such as http://localhost:4318");
+	const auto variables = [environment](const std::string &name) {
+		return variable_of(environment, name).value_or("");
+	};
+	TracingSettings &out = loaded.settings.tracing;
+	out = tracing_settings(endpoint, variables, loaded.warnings);
+	reader.read("tracing.sample_ratio", out.sampler.ratio, 0.0, 1.0);
+	reader.read("tracing.to_postgres", out.to_postgres);
+}
+
 Settings settings_of(Layers &layers)
 {
 	const Reader reader(layers);
@@ -331,6 +347,7 @@ Loaded load(const Flags &flags, const char *const *environment)
 	loaded.settings = settings_of(layers);
 	read_snapshots(Reader(layers), environment, loaded.settings);
 	loaded.settings.startup_snapshots = flags.snapshots;
+	read_tracing(Reader(layers), environment, loaded);
 	read_cluster(layers, flags, environment, loaded);
 	refuse_lost_api_key(layers, loaded.settings.service);
 	warn_of_ignored(layers, loaded.warnings);

@@ -18,6 +18,7 @@
 #include "model/collection_config.h"
 #include "model/placement.h"
 #include "model/quota.h"
+#include "tracing/context.h"
 
 namespace vecext::config {
 
@@ -124,6 +125,17 @@ struct ClusterSettings {
 	uint32_t incoming_transfers_limit = 1, outgoing_transfers_limit = 1; /* of repairs; UINT32_MAX for none */
 };
 
+/* From the keys below `tracing`, and from OpenTelemetry's variables (tracing.h). */
+struct TracingSettings {
+	std::string url;                  /* where batches are posted; "": nothing is exported */
+	std::vector<std::string> headers; /* "name: value"; secret */
+	std::string ca_cert, client_cert, client_key;
+	std::map<std::string, std::string> resource;
+	tracing::Sampler sampler{.ratio = 0.01, .follows_sampled = true};
+	bool compresses = true, to_postgres = true;
+	uint32_t timeout_ms = 10'000, delay_ms = 5000, batch_spans = 512, queue_spans = 8192;
+};
+
 struct Settings {
 	LoggerSettings logger;
 	StorageSettings storage;
@@ -133,6 +145,7 @@ struct Settings {
 	ClusterSettings cluster;
 	SnapshotSettings snapshots;
 	StartupSnapshots startup_snapshots;
+	TracingSettings tracing;
 };
 
 } /* namespace vecext::config */

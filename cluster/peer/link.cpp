@@ -5,7 +5,10 @@
 
 #include <spdlog/spdlog.h>
 
+#include <utility>
+
 #include "peer/messages.h"
+#include "tracing/recorder.h"
 
 namespace vecext::peer {
 
@@ -35,18 +38,41 @@ std::string path_of(std::string_view method)
 
 class Link::Call final : public rpc::Pending {
 public:
-	Call(std::shared_ptr<const Link> link, PendingCall call, Deadline deadline)
-		: link_(std::move(link)), call_(std::move(call)), deadline_(deadline)
+	Call(std::shared_ptr<const Link> link, PendingCall call, Deadline deadline, tracing::SpanRef span)
+		: link_(std::move(link)), call_(std::move(call)), deadline_(deadline), span_(span)
 	{
+	}
+
+	~Call() override
+	{
+		span_.set_flag(tracing::kAbandonedKey, true);
+		span_.end();
 	}
 
 	bool wait_until(rpc::Clock::time_point time) override { return call_->wait_until(time); }
 
 	std::string await() override
 	{
+		const tracing::SpanRef span = std::exchange(span_, {});
+		try {
+			return answer(span);
+		} catch (const model::Error &error) {
+			span.fail(error.what());
+			span.end();
+			throw;
+		}
+	}
+
+private:
+	std::string answer(tracing::SpanRef span)
+	{
 		try {
 			std::string outcome = call_->await();
 			link_->heard_ = rpc::Clock::now();
+			span.end();
+			const std::vector<tracing::SpanRecord> theirs = take_spans(&outcome);
+			if (span)
+				span.recorder->adopt(span.index, theirs);
 			return decode_outcome(std::move(outcome));
 		} catch (const model::Error &) {
 			throw;
@@ -57,10 +83,10 @@ public:
 		}
 	}
 
-private:
 	const std::shared_ptr<const Link> link_;
 	const PendingCall call_;
 	const Deadline deadline_;
+	tracing::SpanRef span_; /* until it has ended */
 };
 
 Link::Link(const NetworkOptions &options, std::string uri, std::optional<PeerId> peer)
@@ -82,8 +108,12 @@ PendingCall Link::start(std::string_view method, std::string_view header, std::s
 {
 	if (deadline.time == rpc::Clock::time_point::max())
 		deadline.time = rpc::Clock::now() + default_timeout_;
+	const tracing::SpanRef span = tracing::current().begin_child(method, tracing::Kind::kClient);
+	if (span && peer_)
+		span.set_text(tracing::kPeerKey, std::to_string(*peer_));
+	const std::string whole = std::string(header) + (span ? encode_trace_wish(span) : "");
 	return std::make_unique<Call>(shared_from_this(),
-								  client_.start(path_of(method), std::move(request), deadline, header), deadline);
+								  client_.start(path_of(method), std::move(request), deadline, whole), deadline, span);
 }
 
 std::unique_ptr<rpc::Stream> Link::open(std::string_view method, std::string_view header, Deadline deadline) const

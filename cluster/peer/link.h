@@ -23,7 +23,7 @@ public:
 	std::optional<PeerId> peer() const { return peer_; }
 	std::string name() const; /* "Peer 7 at http://host:6335/" */
 
-	/* The call keeps the link alive. */
+	/* The call keeps the link alive. It is a span of the thread's trace, which it must not outlive. */
 	PendingCall start(std::string_view method, std::string_view header, std::string request, Deadline deadline);
 
 	/* Throws rpc::NotSent. */

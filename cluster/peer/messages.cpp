@@ -3,11 +3,14 @@
  */
 #include "peer/messages.h"
 
+#include <endian.h>
 #include <google/protobuf/text_format.h>
 
+#include <algorithm>
 #include <cstring>
 
 #include "peer.pb.h"
+#include "tracing/recorder.h"
 
 namespace vecext::peer {
 
@@ -17,6 +20,8 @@ constexpr uint32_t kBookFormat = 1;
 
 /* The last byte of an outcome. There it comes off without a copy. */
 constexpr char kAnswerMark = 'A', kErrorMark = 'E';
+/* Ends an outcome that is followed by Spans and by their size, as eight bytes with the lowest first. */
+constexpr char kSpansMark = 'S';
 
 template <class Message> Message parse(std::string_view bytes)
 {
@@ -59,6 +64,42 @@ model::Error error_of(const HandlerError &message)
 	return error;
 }
 
+void encode_span(const tracing::SpanRecord &span, Spans::Span *out)
+{
+	out->set_parent(span.parent);
+	out->set_kind(static_cast<uint32_t>(span.kind));
+	out->set_has_failed(span.has_failed);
+	out->set_start(span.start);
+	out->set_end(span.end);
+	out->set_name(span.name);
+	out->set_error(span.error);
+	for (const tracing::Attribute &attribute : span.attributes) {
+		Spans::Attribute *added = out->add_attribute();
+		added->set_key(attribute.key);
+		added->set_type(static_cast<uint32_t>(attribute.type));
+		added->set_number(attribute.number);
+		added->set_text(attribute.text);
+	}
+}
+
+/* A newer peer may know more kinds and types. */
+tracing::SpanRecord decode_span(const Spans::Span &message)
+{
+	const bool is_known = message.kind() >= 1 && message.kind() <= static_cast<uint32_t>(tracing::Kind::kClient);
+	tracing::SpanRecord span{.parent = message.parent(),
+							 .kind = is_known ? static_cast<tracing::Kind>(message.kind()) : tracing::Kind::kInternal,
+							 .has_failed = message.has_failed(),
+							 .start = message.start(),
+							 .end = message.end(),
+							 .name = message.name(),
+							 .error = message.error()};
+	for (const Spans::Attribute &attribute : message.attribute())
+		if (attribute.type() <= static_cast<uint32_t>(tracing::ValueType::kFlag))
+			span.attributes.push_back({attribute.key(), static_cast<tracing::ValueType>(attribute.type()),
+									   attribute.number(), attribute.text()});
+	return span;
+}
+
 } /* namespace */
 
 std::string encode_introduction(const Introduction &introduction)
@@ -85,7 +126,18 @@ Introduction decode_introduction(std::string_view bytes)
 			.peer = header.peer(),
 			.member = header.member(),
 			.intended_peer = header.has_intended_peer() ? std::optional(header.intended_peer()) : std::nullopt,
-			.levels = {header.lowest_level(), header.highest_level()}};
+			.levels = {header.lowest_level(), header.highest_level()},
+			.trace = tracing::parse_traceparent(header.traceparent()),
+			.wants_plans = header.wants_plans()};
+}
+
+/* Protobuf reads two messages in a row as one. */
+std::string encode_trace_wish(tracing::SpanRef span)
+{
+	Header header;
+	header.set_traceparent(tracing::traceparent_of(span.recorder->context_of(span.index)));
+	header.set_wants_plans(span.recorder->wants_plans());
+	return header.SerializeAsString();
 }
 
 std::string encode_hello(const Hello &hello)
@@ -140,6 +192,36 @@ std::string encode_error(const model::Error &error)
 	if (error.retry_after_seconds)
 		message.set_retry_after_seconds(*error.retry_after_seconds);
 	return message.SerializeAsString() + kErrorMark;
+}
+
+void append_spans(std::string *outcome, const std::vector<tracing::SpanRecord> &spans)
+{
+	Spans all;
+	for (const tracing::SpanRecord &span : spans)
+		encode_span(span, all.add_span());
+	const size_t before = outcome->size();
+	all.AppendToString(outcome);
+	const uint64_t size = htole64(outcome->size() - before);
+	outcome->append(reinterpret_cast<const char *>(&size), sizeof(size)).push_back(kSpansMark);
+}
+
+std::vector<tracing::SpanRecord> take_spans(std::string *outcome)
+{
+	uint64_t size = 0;
+	if (!outcome->ends_with(kSpansMark) || outcome->size() <= sizeof(size))
+		return {};
+	const size_t end = outcome->size() - 1 - sizeof(size);
+	std::memcpy(&size, outcome->data() + end, sizeof(size));
+	size = le64toh(size);
+	if (size > end)
+		throw std::runtime_error("malformed answer");
+	const auto all = parse<Spans>(std::string_view(*outcome).substr(end - size, size));
+	outcome->resize(end - size);
+	std::vector<tracing::SpanRecord> spans;
+	spans.reserve(all.span().size());
+	for (const Spans::Span &span : all.span())
+		spans.push_back(decode_span(span));
+	return spans;
 }
 
 std::string decode_outcome(std::string bytes)

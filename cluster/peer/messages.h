@@ -6,6 +6,7 @@
 #pragma once
 
 #include "peer/network.h"
+#include "tracing/record.h"
 
 namespace vecext::peer {
 
@@ -16,9 +17,14 @@ struct Introduction {
 	uint64_t member = 0;
 	std::optional<PeerId> intended_peer;
 	Levels levels;
+	tracing::Context trace{}; /* these two are not encoded here; see encode_trace_wish() */
+	bool wants_plans = false;
 };
 std::string encode_introduction(const Introduction &introduction);
 Introduction decode_introduction(std::string_view bytes);
+
+/* To be appended to an encoded introduction, by a caller whose `span` is recorded. */
+std::string encode_trace_wish(tracing::SpanRef span);
 
 struct Hello {
 	PeerId peer = 0;
@@ -36,6 +42,10 @@ std::string bare_text(const std::exception &error);
 /* The outcome of a handler. An error travels as a message, because a status would limit its text. */
 std::string encode_answer(std::string answer);
 std::string encode_error(const model::Error &error);
+
+/* The spans of a call follow its outcome, if the caller wished for them. take_spans() removes them. */
+void append_spans(std::string *outcome, const std::vector<tracing::SpanRecord> &spans);
+std::vector<tracing::SpanRecord> take_spans(std::string *outcome);
 
 /* Returns the answer, or throws the model::Error. */
 std::string decode_outcome(std::string bytes);

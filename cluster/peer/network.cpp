@@ -10,6 +10,7 @@
 #include "peer/tunnel.h"
 #include "rpc/library.h"
 #include "rpc/server.h"
+#include "tracing/trace.h"
 
 namespace vecext::peer {
 
@@ -43,10 +44,31 @@ std::string outcome_of(const Handler &handler, std::string_view request, const C
 	try {
 		return encode_answer(handler(request, caller));
 	} catch (const model::Error &error) {
+		tracing::current().fail(error.what());
 		return encode_error(error);
 	} catch (const std::exception &error) {
+		tracing::current().fail(error.what());
 		return encode_error(model::internal(error.what()));
 	}
+}
+
+/* The spans go back to the caller, which learns only at its end whether its trace is worth keeping. */
+rpc::Answer traced(rpc::Answer answer, std::string_view path, const Introduction &from, PeerId self)
+{
+	if (!from.trace.trace)
+		return answer;
+	return [answer = std::move(answer), path, self, caller = from.trace, wants_plans = from.wants_plans,
+			since = rpc::Clock::now()](std::string_view request) {
+		tracing::Trace trace(caller, since);
+		trace.recorder().rename(0, path.substr(path.rfind('.') + 1));
+		trace.root().set_text(tracing::kPeerKey, std::to_string(self));
+		if (wants_plans)
+			trace.recorder().want_plans();
+		std::string outcome = answer(request);
+		trace.root().end();
+		append_spans(&outcome, trace.recorder().record().spans);
+		return outcome;
+	};
 }
 
 } /* namespace */
@@ -89,8 +111,10 @@ public:
 		if (method.audience == Audience::kMembers)
 			admission.check_member(from);
 		const Caller caller{from.peer, arrival.ip, arrival.deadline};
-		return {static_cast<size_t>(method.pool),
-				[&method, caller](std::string_view request) { return outcome_of(method.handler, request, caller); }};
+		const auto answer = [&method, caller](std::string_view request) {
+			return outcome_of(method.handler, request, caller);
+		};
+		return {static_cast<size_t>(method.pool), traced(answer, arrival.method, from, options.peer_id)};
 	}
 
 	/* Every step runs each time, so that the next greeting repeats one that failed. */

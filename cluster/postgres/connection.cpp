@@ -8,9 +8,12 @@
 
 #include <algorithm>
 #include <cerrno>
+#include <utility>
 
 #include "postgres/sql_error.h"
 #include "postgres/sql_text.h"
+#include "postgres/statement_span.h"
+#include "tracing/trace.h"
 
 namespace vecext::postgres {
 
@@ -57,8 +60,11 @@ bool is_failure(const PGresult *result)
 Connection::Connection(const std::string &conninfo, Deadline deadline, const std::atomic<bool> *ending)
 	: connection_(nullptr, PQfinish), ending_(ending)
 {
+	const tracing::Within hidden({}); /* the pool counts this as a wait */
 	open(conninfo, deadline);
 	prepare_session(deadline);
+	if (const char *name = PQparameterStatus(connection_.get(), "application_name"))
+		own_name_ = name;
 }
 
 void Connection::open(const std::string &conninfo, Deadline deadline)
@@ -97,18 +103,42 @@ void Connection::prepare_session(Deadline deadline)
 
 Result Connection::execute(const std::string &sql, const Parameters &parameters, Deadline deadline)
 {
-	begin_pipeline(deadline);
-	send(sql, parameters);
-	return receive_pipeline();
+	tracing::SpanRef ended;
+	Result result(nullptr);
+	{
+		const StatementSpan span(sql, backend());
+		begin_pipeline(deadline);
+		send(sql, parameters);
+		result = span.with_rows(receive_pipeline());
+		ended = span;
+	}
+	explain_if_wanted(ended, *this, sql, parameters, deadline);
+	return result;
 }
 
 Result Connection::execute_all(std::span<const Statement> statements, Deadline deadline)
 {
+	const StatementSpan span(statements.empty() ? std::string_view() : statements.front().sql, backend());
+	if (statements.size() > 1)
+		span.set_number(tracing::kDbBatchSize, static_cast<int64_t>(statements.size()));
 	begin_pipeline(deadline);
 	make_room(0);
 	for (const Statement &statement : statements)
 		send(statement.sql, statement.parameters);
-	return receive_pipeline();
+	return span.with_rows(receive_pipeline());
+}
+
+/* The server reports the name whenever it changes, so a SET that was rolled back is noticed. */
+std::string Connection::renaming()
+{
+	if (!is_renamed_ && !tracing::trace_for_postgres())
+		return "";
+	const char *present = PQparameterStatus(connection_.get(), "application_name");
+	if (!present)
+		return "";
+	const std::string wanted = session_name(own_name_, present);
+	is_renamed_ = wanted != own_name_ || present != own_name_;
+	return wanted == present ? "" : "SET application_name = " + quote_literal(wanted);
 }
 
 void Connection::begin_pipeline(Deadline deadline)
@@ -123,6 +153,8 @@ void Connection::begin_pipeline(Deadline deadline)
 	for (const std::string &command : waiting_commands_)
 		queue_command(command);
 	waiting_commands_.clear();
+	if (const std::string rename = renaming(); !rename.empty())
+		queue_command(rename);
 }
 
 void Connection::set(const std::string &setting, const std::string &value)
@@ -253,6 +285,15 @@ Result Connection::command(const std::string &sql, Deadline deadline)
 {
 	deadline_ = deadline;
 	cancelled_ = sql.empty(); /* it has nothing to cancel, and a frozen server would block the attempt */
+	const CommandSpan span(sql, backend());
+	/* On its own, since some commands refuse to share a transaction. */
+	if (const std::string rename = is_idle() && !sql.empty() ? renaming() : ""; !rename.empty()) {
+		if (!PQsendQuery(connection_.get(), rename.c_str()))
+			lost();
+		receive_command();
+		if (std::exchange(cancelled_, false))
+			deadline_ = deadline;
+	}
 	if (!PQsendQuery(connection_.get(), sql.c_str()))
 		lost();
 	return receive_command();
@@ -342,6 +383,7 @@ void Connection::throw_error(const PGresult *result)
 	const char *message = PQresultErrorField(result, PG_DIAG_MESSAGE_PRIMARY);
 	const std::string sqlstate = state ? state : "08006"; /* libpq's own errors: the connection */
 	const std::string text = message ? message : PQresultErrorMessage(result);
+	note_sqlstate(sqlstate);
 	if (is_connection_failure(sqlstate)) {
 		connection_.reset();
 		throw ConnectionLost(text);

@@ -7,7 +7,7 @@
  * before the statement (a setting, its preparation) travels in the same pipeline,
  * so that a call is one round trip. A call that passes its deadline, or that nobody
  * waits for any more, is cancelled on the server and throws kTimeout. Errors are
- * SqlError and ConnectionLost.
+ * SqlError and ConnectionLost. Each call is a span of the thread's trace (statement_span.h).
  */
 #pragma once
 
@@ -118,6 +118,7 @@ private:
 
 	void open(const std::string &conninfo, Deadline deadline);
 	void prepare_session(Deadline deadline);
+	std::string renaming(); /* the SET that the calling thread's trace needs, or "" */
 	void begin_pipeline(Deadline deadline);
 	void make_room(size_t bytes);
 	void queue_command(const std::string &sql);
@@ -141,6 +142,8 @@ private:
 	std::unordered_map<std::string_view, std::list<Prepared>::iterator> by_sql_;
 	std::map<std::string, std::string> settings_;
 	std::vector<std::string> waiting_commands_;
+	std::string own_name_;       /* its application_name without a trace */
+	bool is_renamed_ = false;    /* perhaps */
 	size_t statement_bytes_ = 0; /* of their texts */
 	uint64_t next_statement_ = 0;
 	const std::atomic<bool> *const ending_;

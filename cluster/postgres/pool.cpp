@@ -13,6 +13,7 @@
 #include "postgres/impatience.h"
 #include "postgres/sql_error.h"
 #include "postgres/sql_text.h"
+#include "tracing/span.h"
 
 namespace vecext::postgres {
 
@@ -139,6 +140,13 @@ bool Pool::is_busy()
 	return taken_ > 0;
 }
 
+model::ConnectionCounts Pool::connection_counts()
+{
+	const model::ConnectionCounts others = updates_ ? updates_->connection_counts() : model::ConnectionCounts();
+	const std::lock_guard lock(mutex_);
+	return {others.idle + idle_.size(), others.used + taken_, others.most + settings_.size};
+}
+
 Deadline Pool::until_patience_ends(Deadline deadline) const
 {
 	return deadline.not_after(Clock::now() + settings_.patience);
@@ -149,6 +157,7 @@ Pool::Taken Pool::acquire(Deadline deadline, Deadline give_up)
 	calls_++;
 	refuse_at_end();
 	Taken taken;
+	const tracing::Wait wait("connection");
 	{
 		std::unique_lock lock(mutex_);
 		taken.seat = wait_for_place(lock, deadline);
@@ -277,6 +286,7 @@ std::unique_ptr<Connection> Pool::checked_connection(Deadline give_up, const std
 		const std::lock_guard lock(mutex_);
 		check = check_;
 	}
+	const tracing::Within hidden({});
 	for (;;) {
 		refuse_at_end();
 		try {

@@ -20,6 +20,7 @@
 #include <string>
 #include <vector>
 
+#include "model/database_figures.h"
 #include "model/error.h"
 #include "postgres/connection.h"
 #include "turns/seats.h"
@@ -90,6 +91,7 @@ public:
 	std::set<pid_t> backends();
 
 	bool is_busy();
+	model::ConnectionCounts connection_counts(); /* with those of updates() */
 
 	/* Whether seats are taken at the first half of the cores, if there are any. */
 	void prefer_first_cores(bool preferred);

@@ -4,6 +4,7 @@
 #include <spdlog/spdlog.h>
 
 #include "replication/driver.h"
+#include "tracing/span.h"
 
 namespace vecext::replication {
 
@@ -58,6 +59,7 @@ public:
 	/* Sets `epoch`. If this replica does not lead it, the next wait() throws. */
 	void await_leadership(const shard::LeaderCall &call)
 	{
+		const tracing::Wait waiting("leadership");
 		const bool takes_over = call.take_over && !driver_.services_.database.is_down();
 		if (takes_over)
 			tell([&] { machine_.asked_to_take_over(call.epoch, "a request cannot reach the last leader"); });
@@ -123,6 +125,7 @@ public:
 	{
 		replica::Ticket ticket;
 		tell([&] { ticket = machine_.ticket_for_read(epoch); });
+		const tracing::Wait waiting("replicas");
 		await([&] { return machine_.is_acknowledged(ticket); });
 	}
 
@@ -176,6 +179,7 @@ shard::UpdateOutcome Driver::update(const shard::LeaderCall &call, const shard::
 		const replica::Time now = Clock::now();
 		client.deadline.time = std::max(client.deadline.time, now + 2 * (now - start) + kLeastTimeForFollowers);
 		const replica::Ticket ticket = machine_.ticket_for_update(client.epoch);
+		const tracing::Wait wait("replicas");
 		client.await([&] { return machine_.is_acknowledged(ticket) && !machine_.has_too_few_members(); });
 		if (executed.is_last)
 			return executed.outcome;
@@ -185,6 +189,7 @@ shard::UpdateOutcome Driver::update(const shard::LeaderCall &call, const shard::
 /* Returns with the turn while this replica takes updates, or without it at the deadline. */
 Driver::Turn Driver::take_turn(Client &client)
 {
+	const tracing::Wait wait("earlier updates");
 	while (client.wait([this] { return machine_.takes_updates() || machine_.has_too_few_members(); })) {
 		if (machine_.has_too_few_members())
 			throw client.error(ErrorKind::kInternal, "it has fewer active replicas than write_consistency_factor");

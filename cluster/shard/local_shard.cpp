@@ -19,6 +19,7 @@
 #include "shard/sparse_sql.h"
 #include "shard/text_sql.h"
 #include "shard/vector_sql.h"
+#include "tracing/span.h"
 #include "vecext/filter/field_value.h"
 
 namespace vecext::shard {
@@ -105,6 +106,14 @@ void set_candidates(const VectorSearch &search, postgres::Connection *connection
 	constexpr uint64_t kPerEf = 10;
 	connection->set("inverted.candidates",
 					std::to_string(kPerEf * std::clamp(search.ef, kMinEf, kMaxCandidates / kPerEf)));
+}
+
+void describe_search(const VectorColumn &vector, const VectorSearch &search)
+{
+	const tracing::SpanRef span = tracing::own_span();
+	span.set_flag(tracing::kExactKey, search.exact);
+	if (!search.exact && !vector.sparse)
+		span.set_number(tracing::kEfKey, static_cast<int64_t>(std::clamp(search.ef, kMinEf, kMaxEf)));
 }
 
 /* ---- order_by ---- */
@@ -332,6 +341,7 @@ std::vector<model::ScoredPoint> LocalShard::answer(const ShardSchema &schema, co
 										  : dense_search_sql(vector, search, &parameters);
 	const PointColumns columns(schema, search.selection.payload, search.selection.vectors, &parameters);
 	const std::string sql = search_statement(schema, search, parts, columns, &parameters);
+	describe_search(vector, search);
 	const Result result = pool_->run(deadline, [&](postgres::Connection &connection) {
 		if (!search.exact && vector.params.multivector)
 			set_candidates(search, &connection);

@@ -10,12 +10,15 @@
 #include "postgres/transaction.h"
 #include "shard/local_shard.h"
 #include "shard/update_statement.h"
+#include "tracing/span.h"
 
 namespace vecext::shard {
 
 UpdateOutcome LocalShard::update(const ShardSchema &schema, const model::UpdateOperation &operation, Time begin_until)
 {
+	tracing::Wait wait("earlier updates");
 	const std::unique_lock lock(writing_, begin_until);
+	wait.end();
 	if (!lock)
 		return {};
 	const uint64_t number = operation_ + 1;

@@ -265,6 +265,10 @@ void Snapshots::count_created(const std::string &collection)
 	std::erase_if(created_, [this](const auto &count) { return !context_.toc->exists(count.first); });
 	if (!collection.empty())
 		created_[collection]++;
+	std::erase_if(last_success_, [this](const auto &time) { return !context_.toc->exists(time.first); });
+	for (const std::string &name : collection.empty() ? context_.toc->names() : std::vector{collection})
+		last_success_[name] = std::time(nullptr);
+	write_success_times(context_.storage_path, last_success_);
 }
 
 Activity Snapshots::activity() const
@@ -272,6 +276,7 @@ Activity Snapshots::activity() const
 	Activity now{tasks_.running(), {}};
 	const std::lock_guard lock(mutex_);
 	now.created = created_;
+	now.last_success = last_success_;
 	return now;
 }
 

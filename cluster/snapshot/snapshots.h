@@ -9,6 +9,7 @@
 
 #include "files/file.h"
 #include "snapshot/context.h"
+#include "snapshot/last_successes.h"
 #include "snapshot/priority.h"
 #include "snapshot/store/store.h"
 #include "snapshot/tar_index.h"
@@ -79,6 +80,7 @@ private:
 	std::optional<model::Error> store_problem_; /* in place of store_ */
 	mutable std::mutex mutex_;
 	std::map<std::string, uint64_t> created_;
+	SuccessTimes last_success_ = read_success_times(context_.storage_path);
 	TaskQueue tasks_; /* last: its tasks use the others */
 };
 

@@ -65,10 +65,11 @@ void Task::run_threads(size_t count, const std::function<void(size_t)> &work)
 		std::rethrow_exception(failure);
 }
 
-void Task::begin()
+void Task::begin(tracing::SpanRef trace)
 {
 	const std::lock_guard lock(mutex_);
 	begun_ = Clock::now();
+	trace_ = trace;
 }
 
 void Task::set_collection(const std::string &collection)
@@ -86,6 +87,8 @@ void Task::begin_step(const std::string &step, uint64_t total, const char *unit)
 	status_.total = total;
 	status_.unit = unit;
 	step_begun_ = logged_ = Clock::now();
+	step_span_.end();
+	step_span_ = trace_.begin_child(step);
 	spdlog::info("{}: {}{}", subject_of(status_), step, total > 0 ? fmt::format(", {} {}", total, unit) : "");
 }
 

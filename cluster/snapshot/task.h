@@ -12,6 +12,7 @@
 #include <string>
 
 #include "snapshot/activity.h"
+#include "tracing/span.h"
 
 namespace vecext::snapshot {
 
@@ -30,7 +31,7 @@ public:
 	 * thrown when all have ended. */
 	void run_threads(size_t count, const std::function<void(size_t)> &work);
 
-	void begin();
+	void begin(tracing::SpanRef trace = {}); /* each step becomes a child of it */
 	void set_collection(const std::string &collection);
 
 	/* A step is logged when it begins, and then every few seconds. `unit` is plural. */
@@ -45,6 +46,7 @@ private:
 	mutable std::mutex mutex_;
 	TaskStatus status_;
 	Clock::time_point begun_, step_begun_, logged_;
+	tracing::SpanRef trace_, step_span_;
 };
 
 } /* namespace vecext::snapshot */

@@ -10,6 +10,7 @@
 #include <set>
 
 #include "model/error.h"
+#include "tracing/trace.h"
 
 namespace vecext::snapshot {
 
@@ -19,13 +20,17 @@ constexpr int kTaskNiceness = 10; /* threads that a task starts inherit it */
 
 std::exception_ptr run_logged(Task &task, const std::function<void(Task &)> &work)
 {
+	const TaskStatus status = task.status();
+	tracing::Job job(status.kind == TaskKind::kCreation ? "snapshot" : "recovery", status.collection);
+	const tracing::Within hidden({}); /* its many statements would crowd its steps out */
 	try {
-		task.begin();
+		task.begin(job.root());
 		work(task);
 		spdlog::info("{}: done after {:.1f} s", task.subject(), task.status().seconds);
 		return nullptr;
 	} catch (const std::exception &error) {
 		spdlog::warn("{} failed: {}", task.subject(), error.what());
+		job.root().fail(error.what());
 		return std::current_exception();
 	}
 }

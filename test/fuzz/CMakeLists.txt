@@ -42,11 +42,12 @@ target_include_directories(vecext_parsers PUBLIC ${core}/../../include ${core}/.
 set(cluster ${CMAKE_CURRENT_SOURCE_DIR}/../../cluster)
 find_package(simdjson REQUIRED)
 file(GLOB VECEXT_REST_SOURCES CONFIGURE_DEPENDS ${cluster}/api/rest/decode*.cpp ${cluster}/model/*.cpp
-     ${cluster}/collection/formula/*.cpp ${core}/ranking/decay.cpp)
+     ${cluster}/tracing/*.cpp ${cluster}/collection/formula/*.cpp ${core}/ranking/decay.cpp)
 add_library(vecext_rest OBJECT)
 unity_sources(vecext_rest rest ${VECEXT_REST_SOURCES} ${cluster}/api/rest/json_reader.cpp
             ${cluster}/api/rest/json_syntax.cpp ${cluster}/postgres/nul_escape.cpp ${cluster}/postgres/sql_text.cpp
             ${cluster}/config/typos.cpp ${cluster}/api/rest/asked_keys.cpp ${cluster}/api/common/nested_index.cpp
+            ${cluster}/config/tracing.cpp ${cluster}/api/common/short_body.cpp
             ${cluster}/api/rest/json_writer.cpp ${cluster}/api/rest/url.cpp ${cluster}/api/common/json_text.cpp
             ${cluster}/api/common/inference.cpp ${cluster}/api/common/languages.cpp ${cluster}/api/common/older_searches.cpp
             ${cluster}/api/common/vector_rules.cpp ${cluster}/api/common/violations.cpp)

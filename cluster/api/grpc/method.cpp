@@ -7,6 +7,7 @@
 
 #include "model/error.h"
 #include "model/names.h"
+#include "tracing/span.h"
 
 namespace vecext::api::grpc {
 
@@ -19,6 +20,7 @@ constexpr int kMaxDepth = 3 * 256;
 
 void parse(google::protobuf::Message &message, google::protobuf::io::ZeroCopyInputStream &in)
 {
+	const tracing::Span span("decode");
 	google::protobuf::io::CodedInputStream coded(&in);
 	coded.SetRecursionLimit(kMaxDepth);
 	/* No field is required. The full check would refuse a map entry that leaves out its empty value,

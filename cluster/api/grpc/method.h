@@ -29,6 +29,7 @@ struct Call {
 	std::chrono::steady_clock::time_point start;
 	std::string &collection; /* written here: what the request names, if anything */
 	std::string_view affinity{};
+	const google::protobuf::Message **request = nullptr; /* written here unless it is null, once it is parsed */
 };
 
 struct Method {
@@ -54,6 +55,8 @@ template <class Request, class Response, class Work> Method unary(std::string_vi
 				auto *request = google::protobuf::Arena::CreateMessage<Request>(&arena);
 				auto *response = google::protobuf::Arena::CreateMessage<Response>(&arena);
 				parse(*request, in);
+				if (call.request)
+					*call.request = request;
 				if constexpr (requires { request->collection_name(); }) {
 					call.collection = request->collection_name();
 					check_collection_name(request->collection_name());

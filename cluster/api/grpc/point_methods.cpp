@@ -6,6 +6,7 @@
 #include "api/grpc/methods.h"
 #include "api/common/lookup_access.h"
 #include "points_service.pb.h"
+#include "tracing/span.h"
 
 namespace vecext::api::grpc {
 
@@ -73,6 +74,12 @@ void delete_vector_name(Dispatcher &dispatcher, const Call &, const pb::DeleteVe
 
 /* ---- reads ---- */
 
+template <class Found, class Messages> void encode_found(const Found &found, Messages *out)
+{
+	const tracing::Span span("encode");
+	encode_each(found, out);
+}
+
 template <class Request> model::ReadParams read_params(const Call &call, const Request &request)
 {
 	model::ReadParams params;
@@ -86,7 +93,7 @@ template <class Request> model::ReadParams read_params(const Call &call, const R
 
 void retrieve(Dispatcher &dispatcher, const Call &call, const pb::GetPoints &request, pb::GetResponse &response)
 {
-	encode_each(
+	encode_found(
 		dispatcher.retrieve(request.collection_name(), decoded(request, decode_retrieve), read_params(call, request)),
 		response.mutable_result());
 }
@@ -95,7 +102,7 @@ void scroll(Dispatcher &dispatcher, const Call &call, const pb::ScrollPoints &re
 {
 	const model::ScrollResult result =
 		dispatcher.scroll(request.collection_name(), decoded(request, decode_scroll), read_params(call, request));
-	encode_each(result.points, response.mutable_result());
+	encode_found(result.points, response.mutable_result());
 	if (result.next_page_offset)
 		encode(*result.next_page_offset, response.mutable_next_page_offset());
 }
@@ -108,8 +115,9 @@ void count(Dispatcher &dispatcher, const Call &call, const pb::CountPoints &requ
 
 void facet(Dispatcher &dispatcher, const Call &call, const pb::FacetCounts &request, pb::FacetResponse &response)
 {
-	encode_each(dispatcher.facet(request.collection_name(), decoded(request, decode_facet), read_params(call, request)),
-				response.mutable_hits());
+	encode_found(
+		dispatcher.facet(request.collection_name(), decoded(request, decode_facet), read_params(call, request)),
+		response.mutable_hits());
 }
 
 template <class Request, class Response>
@@ -120,8 +128,8 @@ Method query(const DispatcherPtr &dispatcher, std::string_view name,
 		name, Need::kRead, [dispatcher, decode](const Call &call, const Request &request, Response &response) {
 			const model::QueryRequest query = decoded(request, decode);
 			require_lookups(call.access, query);
-			encode_each(dispatcher->query(request.collection_name(), query, read_params(call, request)),
-						response.mutable_result());
+			encode_found(dispatcher->query(request.collection_name(), query, read_params(call, request)),
+						 response.mutable_result());
 		});
 }
 
@@ -135,8 +143,8 @@ Method query_batch(const DispatcherPtr &dispatcher, std::string_view name,
 			const model::QueryBatch batch{decoded(request, decode)};
 			for (const model::QueryRequest &query : batch.requests)
 				require_lookups(call.access, query);
-			encode_each(dispatcher->query_batch(request.collection_name(), batch, read_params(call, request)),
-						response.mutable_result());
+			encode_found(dispatcher->query_batch(request.collection_name(), batch, read_params(call, request)),
+						 response.mutable_result());
 		});
 }
 
@@ -148,8 +156,8 @@ Method query_groups(const DispatcherPtr &dispatcher, std::string_view name,
 		name, Need::kRead, [dispatcher, decode](const Call &call, const Request &request, Response &response) {
 			const model::QueryGroupsRequest groups = decoded(request, decode);
 			require_lookups(call.access, groups);
-			encode_each(dispatcher->query_groups(request.collection_name(), groups, read_params(call, request)),
-						response.mutable_result()->mutable_groups());
+			encode_found(dispatcher->query_groups(request.collection_name(), groups, read_params(call, request)),
+						 response.mutable_result()->mutable_groups());
 		});
 }
 

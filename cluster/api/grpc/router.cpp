@@ -5,6 +5,7 @@
 
 #include <spdlog/spdlog.h>
 
+#include "api/grpc/call_trace.h"
 #include "model/error.h"
 
 namespace vecext::api::grpc {
@@ -24,6 +25,8 @@ Reply failure(const model::Error &error, const model::CallerPatience &patience)
 	const bool is_late = Clock::now() >= patience.until;
 	if (!is_late && patience.gone && *patience.gone)
 		return {GrpcCode::kCancelled, "the caller has gone away", "", nullptr};
+	if (http_status(error.kind()) >= 500)
+		tracing::current().fail(error.what());
 	Reply reply{grpc_code(error.kind()), error.what(), "", nullptr};
 	if (error.retry_after_seconds)
 		reply.retry_after = retry_after_header(*error.retry_after_seconds);
@@ -44,14 +47,17 @@ Reply Router::handle(size_t method, const Metadata &metadata, const model::Calle
 	const auto start = Clock::now();
 	Reply reply;
 	std::string collection;
+	const google::protobuf::Message *request = nullptr;
+	tracing::Trace trace(metadata.trace);
 	try {
-		reply = answer(methods_[method], metadata, patience, in, arena, collection);
+		reply = answer(methods_[method], metadata, patience, in, arena, collection, &request);
 	} catch (const model::Error &error) {
 		reply = failure(error, patience);
 	} catch (const std::exception &error) {
 		reply = failure(model::internal(error.what()), patience);
 	}
 	record(methods_[method], reply.code, collection, Clock::now() - start);
+	finish_trace(trace, methods_[method].name, reply.code, collection, request);
 	return reply;
 }
 
@@ -61,12 +67,15 @@ void Router::record(const Method &method, GrpcCode code, const std::string &coll
 	statistics_->record({"", method.name, status}, collection, duration);
 	if (method.name == "/qdrant.Collections/Delete")
 		statistics_->forget(collection);
-	spdlog::debug("gRPC {} {} {:.6f}", method.name, status, std::chrono::duration<double>(duration).count());
+	if (spdlog::should_log(spdlog::level::debug))
+		spdlog::debug("gRPC {} {} {:.6f} trace={}", method.name, status,
+					  std::chrono::duration<double>(duration).count(),
+					  tracing::hex_of(tracing::current().recorder->trace()));
 }
 
 Reply Router::answer(const Method &method, const Metadata &metadata, const model::CallerPatience &patience,
 					 google::protobuf::io::ZeroCopyInputStream &in, google::protobuf::Arena &arena,
-					 std::string &collection) const
+					 std::string &collection, const google::protobuf::Message **request) const
 {
 	const auto start = Clock::now();
 	auth::Access access = auth::Access::full();
@@ -78,7 +87,8 @@ Reply Router::answer(const Method &method, const Metadata &metadata, const model
 	}
 	if (start >= patience.until)
 		throw model::Error(model::ErrorKind::kTimeout, "the deadline passed while the call waited");
-	return {GrpcCode::kOk, "", "", method.handle({access, patience, start, collection, metadata.affinity}, in, arena)};
+	return {GrpcCode::kOk, "", "",
+			method.handle({access, patience, start, collection, metadata.affinity, request}, in, arena)};
 }
 
 } /* namespace vecext::api::grpc */

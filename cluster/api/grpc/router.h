@@ -14,12 +14,14 @@
 #include "api/grpc/method.h"
 #include "auth/authenticator.h"
 #include "telemetry/request_statistics.h"
+#include "tracing/trace.h"
 
 namespace vecext::api::grpc {
 
 /* Values of the call's metadata, "" when absent. */
 struct Metadata {
 	std::string_view api_key, authorization, affinity;
+	tracing::Arrival trace{};
 };
 
 struct Reply {
@@ -41,10 +43,10 @@ public:
 				 google::protobuf::io::ZeroCopyInputStream &in, google::protobuf::Arena &arena) const;
 
 private:
-	/* Writes the collection that the request names, if it names one. */
+	/* Writes the request, and the collection that it names, if it names one. */
 	Reply answer(const Method &method, const Metadata &metadata, const model::CallerPatience &patience,
-				 google::protobuf::io::ZeroCopyInputStream &in, google::protobuf::Arena &arena,
-				 std::string &collection) const;
+				 google::protobuf::io::ZeroCopyInputStream &in, google::protobuf::Arena &arena, std::string &collection,
+				 const google::protobuf::Message **request) const;
 	void record(const Method &method, GrpcCode code, const std::string &collection,
 				std::chrono::steady_clock::duration duration) const;
 

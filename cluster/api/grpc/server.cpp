@@ -142,7 +142,8 @@ struct PendingCall {
 	::grpc::ServerContext context;
 	::grpc::ByteBuffer request;
 	::grpc::ServerAsyncResponseWriter<::grpc::ByteBuffer> writer{&context};
-	uint64_t counted_bytes = 0; /* its part of the line of updates */
+	uint64_t counted_bytes = 0;    /* its part of the line of updates */
+	SteadyClock::time_point since; /* its arrival */
 	std::atomic<bool> gone = false;
 	std::atomic<size_t> events = kEnds; /* to come */
 	Tag arrived{this, Tag::kArrived}, sent{this, Tag::kSent}, ended{this, Tag::kEnded};
@@ -397,6 +398,7 @@ private:
 			end(call);
 			return nullptr;
 		}
+		call->since = SteadyClock::now();
 		post(call->method);
 		if (is_update(*call) && !joins_line(*call)) {
 			call->request.Clear();
@@ -493,7 +495,10 @@ private:
 	{
 		::grpc::ProtoBufferReader in(&call.request);
 		const model::CallerPatience patience{deadline_of(call.context), &call.gone};
-		return router_->handle(call.method, metadata_of(call.context), patience, in, arena);
+		Metadata known = metadata_of(call.context);
+		known.trace = {metadata(call.context, "traceparent"), metadata(call.context, "tracestate"),
+					   metadata(call.context, "x-request-id"), call.since};
+		return router_->handle(call.method, known, patience, in, arena);
 	}
 
 	/* The call may be gone when it returns. */

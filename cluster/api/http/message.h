@@ -30,6 +30,7 @@ struct Request {
 	std::string body;  /* of simdjson's padding behind it: body.capacity() - body.size() >= 64 */
 	std::vector<std::pair<std::string, std::string>> headers; /* names in lower case */
 	std::shared_ptr<files::File> upload;                      /* in place of `body`; see UploadGate */
+	std::chrono::steady_clock::time_point waits_since{};      /* of an update, for its turn */
 
 	/* "" when absent. */
 	std::string_view header(std::string_view name) const;

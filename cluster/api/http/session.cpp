@@ -254,7 +254,8 @@ Session::Next Session::handle(Turn *turn)
 							 std::exchange(request_, {}));
 				return std::nullopt;
 			}
-			turn_until_ = Clock::now() + *patience;
+			request_.waits_since = Clock::now();
+			turn_until_ = request_.waits_since + *patience;
 			return Wait::kTurn;
 		}
 	*turn = Turn::kNone;

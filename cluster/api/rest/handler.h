@@ -7,12 +7,14 @@
 #include "api/rest/json_reader.h"
 #include "api/rest/json_writer.h"
 #include "api/rest/route.h"
+#include "tracing/span.h"
 
 namespace vecext::api::rest {
 
 /* The request's body, decoded and checked. */
 template <class Decode> auto decoded(const Call &call, Decode decode)
 {
+	const tracing::Span span("decode");
 	Body body(call.request.body);
 	auto request = decode(body.root());
 	body.finish();

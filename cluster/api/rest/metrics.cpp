@@ -13,10 +13,12 @@
 
 #include "api/common/vector_names.h"
 #include "api/common/cluster_answers.h"
+#include "api/rest/database_metrics.h"
 #include "api/rest/service.h"
 #include "model/error.h"
 #include "telemetry/process.h"
 #include "telemetry/prometheus.h"
+#include "telemetry/traces.h"
 
 namespace vecext::api::rest {
 
@@ -284,8 +286,12 @@ Families snapshot_families(const std::vector<CollectionFigures> &all, const snap
 			{{"id", name}});
 		add(created, static_cast<double>(activity.count_created(name)), {{"id", name}});
 	}
+	MetricFamily last = gauges("snapshot_last_success_timestamp_seconds", "when this node last made a snapshot");
+	for (const CollectionFigures &one : all)
+		if (const auto time = activity.last_success.find(one.name); time != activity.last_success.end())
+			add(last, static_cast<double>(time->second), {{"id", one.name}});
 	return {
-		creating, recovering, created,
+		creating, recovering, created, last,
 		gauge("snapshot_creation_oldest_seconds", "how long the oldest snapshot has been holding back VACUUM", oldest)};
 }
 
@@ -380,6 +386,8 @@ public:
 		append(families, request_families("rest", reported(*service_.requests, Api::kRest, per_collection_)));
 		append(families, request_families("grpc", reported(*service_.requests, Api::kGrpc, per_collection_)));
 		append(families, quota_families(service_.dispatcher->quota_exceeded()));
+		append(families, database_families(service_.database_figures(), service_.dispatcher->list_collections()));
+		append(families, tracing_families(service_.traces->export_figures()));
 		append(families, memory_families());
 		append(families, process_families());
 		return families;

@@ -62,9 +62,11 @@ Answer get_point(Dispatcher &dispatcher, const Call &call)
 Answer retrieve(Dispatcher &dispatcher, const Call &call)
 {
 	const auto request = decoded(call, decode_retrieve);
+	const auto records = dispatcher.retrieve(collection_of(call), request, read_params(call));
+	const tracing::Span span("encode");
 	JsonWriter out;
 	out.begin_array();
-	for (const auto &record : dispatcher.retrieve(collection_of(call), request, read_params(call)))
+	for (const auto &record : records)
 		write_record(out, record);
 	out.end_array();
 	return result(out);
@@ -73,8 +75,10 @@ Answer retrieve(Dispatcher &dispatcher, const Call &call)
 Answer scroll(Dispatcher &dispatcher, const Call &call)
 {
 	const auto request = decoded(call, decode_scroll);
+	const model::ScrollResult page = dispatcher.scroll(collection_of(call), request, read_params(call));
+	const tracing::Span span("encode");
 	JsonWriter out;
-	write_scroll_result(out, dispatcher.scroll(collection_of(call), request, read_params(call)));
+	write_scroll_result(out, page);
 	return result(out);
 }
 
@@ -102,6 +106,7 @@ enum class Shape : uint8_t { kPoints, kList };
 
 void write_hits(JsonWriter &out, const model::QueryOutcome &outcome, Shape shape)
 {
+	const tracing::Span span("encode");
 	if (shape == Shape::kList)
 		write_scored_points(out, outcome.points);
 	else
@@ -145,8 +150,10 @@ template <class Decode> auto groups(Decode decode)
 	return [decode](Dispatcher &dispatcher, const Call &call) {
 		const model::QueryGroupsRequest request = decoded(call, decode);
 		require_lookups(call.access, request);
+		const auto found = dispatcher.query_groups(collection_of(call), request, read_params(call));
+		const tracing::Span span("encode");
 		JsonWriter out;
-		write_groups(out, dispatcher.query_groups(collection_of(call), request, read_params(call)));
+		write_groups(out, found);
 		return result(out);
 	};
 }

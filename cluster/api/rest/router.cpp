@@ -11,6 +11,7 @@
 #include "model/error.h"
 #include "model/names.h"
 #include "model/update.h"
+#include "tracing/span.h"
 
 namespace vecext::api::rest {
 
@@ -109,6 +110,8 @@ http::Response error_response(const model::Error &error, Clock::time_point start
 	out.end_object();
 	http::Response response;
 	response.status = http_status(error.kind());
+	if (response.status >= 500)
+		tracing::current().fail(error.what());
 	response.content_type = "application/json";
 	response.body = out.take();
 	if (error.retry_after_seconds)
@@ -244,6 +247,8 @@ http::Response Router::authorized(const http::Request &request, const Match &mat
 			return empty_response(404);
 		const Call call{request, access, match.parameters, parse_query_string(request.query)};
 		const std::string_view collection = collection_in(match.parameters);
+		if (!collection.empty())
+			tracing::current().set_text(tracing::kDbCollection, collection);
 		access.require(need, collection);
 		http::Response response = to_response(act(call), start);
 		response.endpoint = match.route->pattern;

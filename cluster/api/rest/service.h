@@ -11,8 +11,13 @@
 #include "api/rest/route.h"
 #include "config/settings.h"
 #include "dispatch/dispatcher.h"
+#include "model/database_figures.h"
 #include "snapshot/activity.h"
 #include "telemetry/request_statistics.h"
+
+namespace vecext::telemetry {
+class Traces;
+}
 
 namespace vecext::api::rest {
 
@@ -23,6 +28,8 @@ struct Service {
 	std::string id;                                         /* of this run, a UUID */
 	unsigned cores = 1, connections = 1;                    /* that searches may use */
 	std::function<snapshot::Activity()> snapshot_activity = [] { return snapshot::Activity(); };
+	std::function<model::DatabaseFigures()> database_figures = [] { return model::DatabaseFigures(); };
+	const telemetry::Traces *traces = nullptr; /* outlives the routes, which need it */
 	std::chrono::system_clock::time_point started = std::chrono::system_clock::now();
 };
 

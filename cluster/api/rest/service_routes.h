@@ -17,6 +17,9 @@ std::vector<Route> quota_routes(std::shared_ptr<const Service> service);        
 std::vector<Route> issue_routes(std::shared_ptr<const Service> service);          /* /issues */
 std::vector<Route> cluster_routes(const std::shared_ptr<const Service> &service); /* /cluster */
 
+/* /profiler/slow_requests, and the plans of a query. */
+std::vector<Route> profiler_routes(const std::shared_ptr<const Service> &service);
+
 /* Changes of shards, shard keys, reads of one shard, and /cluster/rebalance. */
 std::vector<Route> shard_routes(const std::shared_ptr<const Service> &service);
 

@@ -51,7 +51,6 @@ constexpr Refused kRefused[] = {
 	{Method::kGet, "/stacktrace", Need::kManage, Why::kDebugging},
 	{Method::kGet, "/debugger", Need::kManage, Why::kDebugging},
 	{Method::kPatch, "/debugger", Need::kManage, Why::kDebugging},
-	{Method::kGet, "/profiler/slow_requests", Need::kManage, Why::kDebugging},
 };
 
 } /* namespace */

@@ -15,6 +15,7 @@
 #include "collection/query/prefetch_scores.h"
 #include "collection/query/rescore.h"
 #include "collection/query/shard_search.h"
+#include "collection/query/stage_name.h"
 #include "model/error.h"
 
 namespace vecext::collection::queries {
@@ -92,10 +93,12 @@ std::vector<ScoredList> execute(const Plan &plan, const ShardReads &reads, size_
 	std::atomic<bool> failed = false;
 	const auto run = [&](size_t place) {
 		const Stage &stage = plan.stages[place];
+		const tracing::Span span(stage_name(place, stage));
 		std::vector<ScoredList> sources;
 		for (const size_t source : stage.sources)
 			sources.push_back(stage.with_prefetch_scores ? results[source] : std::exchange(results[source], {}));
 		results[place] = run_stage(reads, stage, sources);
+		span.set_number(tracing::kPointsKey, static_cast<int64_t>(results[place].size()));
 	};
 	for (const std::vector<size_t> &wave : waves_of(plan))
 		run_parallel(wave.size(), width, [&](size_t i) {

@@ -11,6 +11,7 @@
 #include "collection/query/scorer.h"
 #include "model/error.h"
 #include "model/query_limits.h"
+#include "tracing/span.h"
 
 namespace vecext::collection::queries {
 
@@ -190,6 +191,7 @@ void check_number_of_stages(const std::vector<QueryRequest> &requests)
 Plan plan_queries(const std::vector<QueryRequest> &requests, const QueryInputs &inputs,
 				  const shard::ShardSchema &schema)
 {
+	const tracing::Span span("plan");
 	check_number_of_stages(requests);
 	Planner planner(inputs, schema);
 	for (const QueryRequest &request : requests)

@@ -26,7 +26,6 @@ MAY_BE_REFUSED = (
     "/shards",
     "/debugger",
     "/stacktrace",
-    "/profiler/",
     "/audit/",
     "/groups",
     "/matrix/",

@@ -1,0 +1,55 @@
+/*
+ * database_metrics.cpp: see database_metrics.h.
+ */
+#include "api/rest/database_metrics.h"
+
+#include <limits>
+
+namespace vecext::api::rest {
+
+namespace {
+
+prometheus::MetricFamily statement_family(const model::StatementTimes &times)
+{
+	const auto &bounds = model::StatementTimes::kBounds;
+	auto family = telemetry::histograms("postgres_statement_duration_seconds", "durations of reads and updates in SQL");
+	prometheus::ClientMetric::Histogram &histogram = family.metric.emplace_back().histogram;
+	histogram.sample_sum = times.seconds;
+	for (size_t i = 0; i < times.buckets.size(); i++) {
+		histogram.sample_count += times.buckets[i];
+		histogram.bucket.push_back(
+			{histogram.sample_count, i < bounds.size() ? bounds[i] : std::numeric_limits<double>::infinity()});
+	}
+	return family;
+}
+
+} /* namespace */
+
+telemetry::Families database_families(const model::DatabaseFigures &figures,
+									  const std::vector<std::string> &collections)
+{
+	auto connections = telemetry::gauges("postgres_connections", "connections of the pools");
+	telemetry::add(connections, static_cast<double>(figures.connections.idle), {{"state", "idle"}});
+	telemetry::add(connections, static_cast<double>(figures.connections.used), {{"state", "used"}});
+	auto pending = telemetry::gauges("collection_pending_points", "points that wait to be merged into an index");
+	if (figures.pending) {
+		model::PendingPointCounts counts = *figures.pending;
+		for (const std::string &name : collections)
+			telemetry::add(pending, static_cast<double>(counts[name]), {{"id", name}});
+	}
+	return {
+		pending, connections,
+		telemetry::gauge("postgres_connections_max", "connections that the pools may have", figures.connections.most),
+		statement_family(figures.statements)};
+}
+
+telemetry::Families tracing_families(const telemetry::ExportFigures &figures)
+{
+	return {
+		telemetry::counter("tracing_exported_spans_total", "spans that the collector took", figures.exported_spans),
+		telemetry::counter("tracing_dropped_spans_total", "spans that were lost on the way", figures.dropped_spans),
+		telemetry::counter("tracing_failed_exports_total", "failed requests to the collector", figures.failed_exports),
+		telemetry::gauge("tracing_queued_spans", "spans that wait for their export", figures.queued_spans)};
+}
+
+} /* namespace vecext::api::rest */

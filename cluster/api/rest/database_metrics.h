@@ -1,0 +1,16 @@
+/*
+ * database_metrics.h: the families of /metrics that Qdrant has no use for: PostgreSQL and the export of traces.
+ */
+#pragma once
+
+#include "model/database_figures.h"
+#include "telemetry/otlp_exporter.h"
+#include "telemetry/prometheus.h"
+
+namespace vecext::api::rest {
+
+telemetry::Families database_families(const model::DatabaseFigures &figures,
+									  const std::vector<std::string> &collections);
+telemetry::Families tracing_families(const telemetry::ExportFigures &figures);
+
+} /* namespace vecext::api::rest */

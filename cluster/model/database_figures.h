@@ -1,0 +1,36 @@
+/*
+ * database_figures.h: what the metrics say about this node's use of PostgreSQL.
+ */
+#pragma once
+
+#include <array>
+#include <cstdint>
+#include <map>
+#include <optional>
+#include <string>
+
+namespace vecext::model {
+
+struct StatementTimes {
+	/* Upper bounds in seconds; the last bucket is beyond them. */
+	static constexpr std::array kBounds{0.00025, 0.0005, 0.001, 0.0025, 0.005, 0.01, 0.025,
+										0.05,    0.1,    0.5,   1.0,    5.0,   10.0, 50.0};
+
+	std::array<uint64_t, kBounds.size() + 1> buckets{};
+	double seconds = 0;
+};
+
+struct ConnectionCounts {
+	uint64_t idle = 0, used = 0, most = 0;
+};
+
+/* By collection; one without an entry has none. */
+using PendingPointCounts = std::map<std::string, uint64_t>;
+
+struct DatabaseFigures {
+	StatementTimes statements;
+	ConnectionCounts connections;
+	std::optional<PendingPointCounts> pending; /* unset when PostgreSQL did not tell */
+};
+
+} /* namespace vecext::model */
