@@ -18,9 +18,11 @@
 
 # installed_client LANGUAGE MANIFEST COMMAND...: runs the command in the empty
 # directory build/clients/LANGUAGE unless it did so for this manifest already.
+# MANIFEST is a file of test/e2e/LANGUAGE, or an absolute path.
 # Sets client_dir. A registry that takes longer than a suite has time is as good as none.
 installed_client() {
-	local manifest=$repo/test/e2e/$1/$2
+	local manifest=$2
+	[[ $manifest == /* ]] || manifest=$repo/test/e2e/$1/$2
 	client_dir=$repo/build/clients/$1
 	shift 2
 	[ ! -e "$client_dir/installed" ] || ! cmp -s "$manifest" "$client_dir/installed" || return 0
@@ -31,10 +33,12 @@ installed_client() {
 	return 1
 }
 
+# python_client LANGUAGE [REQUIREMENTS]
 python_client() {
+	local requirements=${2:-$repo/test/e2e/$1/requirements.txt}
 	missing="python3-venv is not installed, or the Python package registry cannot be reached"
-	installed_client "$1" requirements.txt sh -c 'python3 -m venv . && bin/pip install -q --disable-pip-version-check -r "$0"' \
-		"$repo/test/e2e/$1/requirements.txt"
+	installed_client "$1" "$requirements" sh -c 'python3 -m venv . && bin/pip install -q --disable-pip-version-check -r "$0"' \
+		"$requirements"
 }
 
 npm_client() {
@@ -75,10 +79,16 @@ rust_client() {
 
 # ---- the sidecar ----
 
+# build_sidecar: unless VECEXTD names one.
+build_sidecar() {
+	[ -z "${VECEXTD:-}" ] || return 0
+	make -s -C "$repo" cluster >"$tap_work/build.log" 2>&1 || { tail -n 40 "$tap_work/build.log"; bail_out "the sidecar does not build"; }
+}
+
 # client_sidecar [VARIABLE=VALUE ...]: starts a sidecar and the proxy before it. Sets url,
 # which leads through the proxy, and grpc_port, which does not.
 client_sidecar() {
-	[ -n "${VECEXTD-}" ] || make -s -C "$repo" cluster >"$tap_work/build.log" 2>&1 || { tail -n 40 "$tap_work/build.log"; bail_out "the sidecar does not build"; }
+	build_sidecar
 	local port
 	port=$(free_port)
 	trap end_clients EXIT
