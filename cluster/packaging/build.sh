@@ -21,6 +21,7 @@ for file in "$repo"/cluster/packaging/debian/*; do
 done
 chmod 755 "$tree/debian/rules"
 cp "$repo"/cluster/packaging/{vecextd.service,config.yaml,vecextd.8,vecext-migrate.1} "$tree/"
+cp "$repo"/cluster/packaging/{prometheus/vecextd.rules.yml,grafana/vecextd.json} "$tree/"
 # In /usr/share/doc it lies beside the pages of docs/.
 sed 's|](docs/|](|g' "$repo/README.md" >"$tree/README.md"
 cat >"$tree/debian/changelog" <<END

@@ -15,6 +15,7 @@ ok "as it says" within sh -c "$run"
 fails "no server of its own comes with them" test -e "$root/etc/postgresql/15/main"
 fails "packages and lists are gone" test -e "$root/packages"
 ok "etcd is there for a cluster" within etcd --version
+is "$(within ls /usr/share/vecextd | grep -cxE 'vecextd[.](json|rules[.]yml)')" 2 "so are the alert rules and the dashboard"
 user=$(stage USER)
 is "$(within stat -c '%U %a' "$(stage WORKDIR)/storage")" "$user 750" "the volume belongs to the user"
 

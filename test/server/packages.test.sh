@@ -65,6 +65,8 @@ service_end
 for page in man8/vecextd.8.gz man1/vecext-migrate.1.gz; do
 	ok "manual page $page" gzip -t "$root/usr/share/man/$page"
 done
+ok "the alert rules are installed" cmp "$root/usr/share/vecextd/vecextd.rules.yml" "$repo/cluster/packaging/prometheus/vecextd.rules.yml"
+ok "and the dashboard" cmp "$root/usr/share/vecextd/vecextd.json" "$repo/cluster/packaging/grafana/vecextd.json"
 is "$(find "$root/usr/share/doc" -path '*vecext*/sidecar.md*' | wc -l)" 2 "documents come with the packages"
 is "$(grep -l '^License: PostgreSQL' "$root"/usr/share/doc/*vecext*/copyright | wc -l)" 3 "each says its license"
 is "$(find "$root/usr/share/doc" -path '*vecext*/copyright.lib*' -size +1k | wc -l)" 6 "and those of the libraries that it contains"

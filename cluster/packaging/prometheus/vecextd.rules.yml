@@ -1,0 +1,112 @@
+# vecextd.rules.yml: alerts for Prometheus. monitoring.md says what each means and what to do.
+#
+# Give each cluster a scrape job of its own. With service.metrics_prefix, load a copy that has
+# your prefix in place of PREFIX:
+#
+#     sed -E 's/\b(cluster|collection|grpc|postgres|quota|rest|snapshot|storage)_/PREFIX&/g' vecextd.rules.yml
+groups:
+  - name: vecextd
+    rules:
+      # postgres_up tells our targets from others, whatever their job is called.
+      - alert: VecextdDown
+        expr: up == 0 and on (job, instance) last_over_time(postgres_up[1w])
+        for: 2m
+        labels: {severity: critical}
+        annotations:
+          summary: "Prometheus cannot scrape {{ $labels.instance }}."
+
+      - alert: PostgresDown
+        expr: postgres_up == 0
+        for: 1m
+        labels: {severity: critical}
+        annotations:
+          summary: "{{ $labels.instance }} cannot use its PostgreSQL."
+
+      - alert: DiskFullWithinADay
+        expr: predict_linear(storage_free_bytes[6h], 86400) < 0
+        for: 30m
+        labels: {severity: warning}
+        annotations:
+          summary: "The disk of {{ $labels.instance }} will be full within a day."
+
+      # gRPC's codes are those that OpenTelemetry counts as the server's fault, except DEADLINE_EXCEEDED.
+      # That one is 408 in REST.
+      - alert: Errors
+        expr: |
+          sum by (job, instance) (
+            rate(rest_responses_total{status=~"5.."}[5m]) or rate(grpc_responses_total{status=~"2|12|13|14|15"}[5m])
+          )
+          / sum by (job, instance) (rate(rest_responses_total[5m]) or rate(grpc_responses_total[5m]))
+          > 0.01
+        for: 5m
+        labels: {severity: critical}
+        annotations:
+          summary: "{{ $labels.instance }} fails {{ $value | humanizePercentage }} of its requests."
+
+      - alert: SlowSearches
+        expr: |
+          histogram_quantile(0.99, sum by (job, instance, le) (
+            rate(rest_responses_duration_seconds_bucket{endpoint=~".*/points/(query|search|recommend|discover).*"}[5m])
+            or rate(grpc_responses_duration_seconds_bucket{endpoint=~".*/(Query|Search|Recommend|Discover).*"}[5m])
+          )) > 0.5
+        for: 10m
+        labels: {severity: warning}
+        annotations:
+          summary: "More than 1% of the searches on {{ $labels.instance }} take over 0.5 s."
+
+      - alert: IndexNotBuilt
+        expr: collection_failed_optimizations > 0
+        labels: {severity: warning}
+        annotations:
+          summary: "An index build of {{ $labels.id }} failed on {{ $labels.instance }}."
+
+      # Merges make the number fall again and again, so its low points are compared.
+      # A few thousand points wait in a healthy index.
+      - alert: MergeFallsBehind
+        expr: |
+          min_over_time(collection_pending_points[15m]) > min_over_time(collection_pending_points[15m] offset 15m)
+          and collection_pending_points > 10000
+        for: 1h
+        labels: {severity: warning}
+        annotations:
+          summary: "Points of {{ $labels.id }} arrive faster than {{ $labels.instance }} merges them."
+
+      # The extra hour lets a daily snapshot be late.
+      - alert: OldSnapshot
+        expr: time() - (snapshot_last_success_timestamp_seconds > 0) > 86400
+        for: 1h
+        labels: {severity: warning}
+        annotations:
+          summary: "The newest snapshot of {{ $labels.id }} on {{ $labels.instance }} is older than a day."
+
+      - alert: QuotaReached
+        expr: quota_exceeded > 0
+        labels: {severity: critical}
+        annotations:
+          summary: "{{ $labels.instance }} refuses writes because of {{ $labels.resource }}."
+
+  - name: vecextd-cluster
+    rules:
+      # Every peer reports the number for the whole cluster.
+      - alert: DeadReplicas
+        expr: max by (job) (collection_dead_replicas) > 0
+        for: 5m
+        labels: {severity: warning}
+        annotations:
+          summary: "Replicas of {{ $labels.job }} are dead or under repair: {{ $value }}."
+
+      - alert: NoMajority
+        expr: |
+          sum by (job) (cluster_voter * on (job, instance) cluster_working_state{state="working"})
+          <= max by (job) (cluster_peers_total) / 2
+        for: 1m
+        labels: {severity: critical}
+        annotations:
+          summary: "Half of the peers of {{ $labels.job }} or more do not work."
+
+      - alert: LongTransfer
+        expr: collection_shard_transfer_incoming > 0
+        for: 2h
+        labels: {severity: warning}
+        annotations:
+          summary: "{{ $labels.instance }} has been receiving shards of {{ $labels.id }} for two hours."
