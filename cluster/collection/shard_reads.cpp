@@ -15,6 +15,7 @@
 #include "model/error.h"
 #include "shard/routing/replica_set.h"
 #include "shard/vector_sql.h"
+#include "tracing/recorder.h"
 
 namespace vecext::collection {
 
@@ -118,6 +119,8 @@ template <class Begin> void add_read(model::ShardId shard, const Begin &begin, S
 	const tracing::SpanRef span = tracing::begin_shard(shard);
 	const tracing::Within within(span ? span : tracing::current());
 	shard::PendingRead read = begin();
+	if (span && read.is_under_way)
+		span.recorder->end_with_children(span.index);
 	if (read.is_under_way)
 		calls->add_under_way(std::move(read.finish), span);
 	else

@@ -49,10 +49,15 @@ public:
 		span_.end();
 	}
 
-	bool wait_until(rpc::Clock::time_point time) override { return call_->wait_until(time); }
+	bool wait_until(rpc::Clock::time_point time) override
+	{
+		note_attention();
+		return call_->wait_until(time);
+	}
 
 	std::string await() override
 	{
+		note_attention();
 		const tracing::SpanRef span = std::exchange(span_, {});
 		try {
 			return answer(span);
@@ -64,15 +69,30 @@ public:
 	}
 
 private:
+	void note_attention()
+	{
+		if (span_ && attended_since_ == tracing::Time())
+			attended_since_ = rpc::Clock::now();
+	}
+
+	/* An answer may lie ready while its caller waits for another shard. That time is not this peer's. */
+	void end_above(tracing::SpanRef span, const std::vector<tracing::SpanRecord> &theirs) const
+	{
+		const tracing::Time now = rpc::Clock::now();
+		span.recorder->end(span.index, now);
+		const tracing::Time answered = span.recorder->adopt(span.index, theirs);
+		if (answered < attended_since_)
+			span.recorder->end(span.index, now - (attended_since_ - answered));
+	}
+
 	std::string answer(tracing::SpanRef span)
 	{
 		try {
 			std::string outcome = call_->await();
 			link_->heard_ = rpc::Clock::now();
-			span.end();
 			const std::vector<tracing::SpanRecord> theirs = take_spans(&outcome);
 			if (span)
-				span.recorder->adopt(span.index, theirs);
+				end_above(span, theirs);
 			return decode_outcome(std::move(outcome));
 		} catch (const model::Error &) {
 			throw;
@@ -87,6 +107,7 @@ private:
 	const PendingCall call_;
 	const Deadline deadline_;
 	tracing::SpanRef span_; /* until it has ended */
+	tracing::Time attended_since_;
 };
 
 Link::Link(const NetworkOptions &options, std::string uri, std::optional<PeerId> peer)

@@ -29,15 +29,17 @@ std::string_view first_word(std::string_view sql)
 	return word.empty() ? "SQL" : word;
 }
 
-/* The values of the statement "explained" as SQL, in parentheses. Only the server can read their binary form. */
-std::string arguments_of(Connection &connection, const Parameters &parameters, Deadline deadline)
+/* The values of a prepared statement as SQL, in parentheses. Only the server can read their binary form. */
+std::string arguments_of(Connection &connection, const std::string &name, const Parameters &parameters,
+						 Deadline deadline)
 {
 	if (parameters.size() == 0)
 		return "";
 	const Result quoting =
 		connection.command("SELECT string_agg(format('quote_nullable($%s::%s)', n, type), ', ' ORDER BY n) FROM "
 						   "pg_prepared_statements, unnest(parameter_types) WITH ORDINALITY AS p (type, n) "
-						   "WHERE name = 'explained'",
+						   "WHERE name = '" +
+							   name + "'",
 						   deadline);
 	const std::string sql = "SELECT array_to_string(ARRAY[" + quoting.text(0, 0) + "], ', ')";
 	return "(" + connection.execute(sql, parameters, deadline).text(0, 0) + ")";
@@ -46,17 +48,18 @@ std::string arguments_of(Connection &connection, const Parameters &parameters, D
 /* A plain EXPLAIN would plan for the given values, but the statement has run with a generic plan. */
 std::string plan_of(Connection &connection, const std::string &sql, const Parameters &parameters, Deadline deadline)
 {
-	connection.command("PREPARE explained AS " + sql, deadline);
+	const std::string name = "explained_" + tracing::hex_of(tracing::random_id()); /* a cancel may leave one behind */
+	connection.command("PREPARE " + name + " AS " + sql, deadline);
 	std::string plan;
 	try {
-		const std::string call = "EXECUTE explained" + arguments_of(connection, parameters, deadline);
+		const std::string call = "EXECUTE " + name + arguments_of(connection, name, parameters, deadline);
 		plan = connection.command("EXPLAIN (ANALYZE, BUFFERS, FORMAT JSON) " + call, deadline).text(0, 0);
 	} catch (const model::Error &) {
 		if (connection.is_open())
-			connection.command("DEALLOCATE explained");
+			connection.command("DEALLOCATE " + name);
 		throw;
 	}
-	connection.command("DEALLOCATE explained");
+	connection.command("DEALLOCATE " + name);
 	return plan;
 }
 

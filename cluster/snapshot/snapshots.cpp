@@ -56,6 +56,7 @@ model::Error recovery_in_cluster()
 
 Snapshots::Snapshots(Context context) : context_(std::move(context))
 {
+	last_success_ = read_success_times(context_.storage_path);
 	try {
 		store_ = open_store(context_, is_stopped_);
 		store_->remove_unfinished();

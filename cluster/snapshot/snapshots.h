@@ -80,7 +80,7 @@ private:
 	std::optional<model::Error> store_problem_; /* in place of store_ */
 	mutable std::mutex mutex_;
 	std::map<std::string, uint64_t> created_;
-	SuccessTimes last_success_ = read_success_times(context_.storage_path);
+	SuccessTimes last_success_;
 	TaskQueue tasks_; /* last: its tasks use the others */
 };
 

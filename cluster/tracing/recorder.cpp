@@ -39,8 +39,6 @@ char *Recorder::take_bytes(size_t bytes)
 	const size_t before = taken_.fetch_add(rounded, std::memory_order_relaxed);
 	if (before + rounded <= sizeof(bytes_))
 		return bytes_ + before;
-	if (before + rounded > kMaxBytes && !wants_plans_)
-		return nullptr;
 	const std::lock_guard lock(mutex_);
 	return overflow_.emplace_back(std::make_unique<char[]>(rounded)).get();
 }
@@ -50,7 +48,7 @@ Recorder::Text Recorder::keep(std::string_view text)
 	if (text.empty())
 		return {"", 0};
 	char *copy = take_bytes(text.size());
-	return copy ? Text{copy, text.copy(copy, text.size())} : Text{"...", 3};
+	return {copy, text.copy(copy, text.size())};
 }
 
 SpanRef Recorder::begin(uint32_t parent, std::string_view name, Kind kind, Time start)
@@ -59,15 +57,15 @@ SpanRef Recorder::begin(uint32_t parent, std::string_view name, Kind kind, Time 
 	if (index >= kMaxSpans)
 		return {};
 	const Text kept = keep(name.substr(0, kMaxNameBytes));
-	slots_[index] = {start.time_since_epoch().count(), 0, kept, {"", 0}, nullptr, parent, kind, false};
+	slots_[index] = {start.time_since_epoch().count(), 0, kept, {"", 0}, nullptr, parent, kind, false, false};
 	return {this, index};
 }
 
 void Recorder::add(uint32_t span, const char *key, ValueType type, int64_t number, std::string_view text)
 {
-	char *room = take_bytes(sizeof(Entry) + text.size());
-	if (!room)
+	if (span > 0 && taken_.load(std::memory_order_relaxed) > kMaxBytes && !wants_plans_)
 		return;
+	char *room = take_bytes(sizeof(Entry) + text.size());
 	if (type == ValueType::kText)
 		number = static_cast<int64_t>(text.copy(room + sizeof(Entry), text.size()));
 	slots_[span].last = new (room) Entry{slots_[span].last, key, number, type};
@@ -83,23 +81,23 @@ void Recorder::fail(uint32_t span, std::string_view message)
 
 void Recorder::rename(uint32_t span, std::string_view first, std::string_view second)
 {
-	const size_t size = first.size() + 1 + second.size();
-	char *name = second.empty() ? nullptr : take_bytes(size);
-	if (!name) {
+	if (second.empty()) {
 		slots_[span].name = keep(first);
 		return;
 	}
+	const size_t size = first.size() + 1 + second.size();
+	char *name = take_bytes(size);
 	name[first.copy(name, first.size())] = ' ';
 	second.copy(name + first.size() + 1, second.size());
 	slots_[span].name = {name, size};
 }
 
 /* Nothing is trusted: a parent that does not come first counts as the first span. */
-void Recorder::adopt(uint32_t parent, const std::vector<SpanRecord> &spans)
+Time Recorder::adopt(uint32_t parent, const std::vector<SpanRecord> &spans)
 {
-	if (spans.empty())
-		return;
 	const int64_t first = slots_[parent].start, last = std::max(slots_[parent].end, first);
+	if (spans.empty())
+		return Time(Time::duration(last));
 	const auto distance = [](int64_t from, int64_t to) {
 		return to <= from ? 0 : static_cast<uint64_t>(to) - static_cast<uint64_t>(from);
 	};
@@ -123,9 +121,10 @@ void Recorder::adopt(uint32_t parent, const std::vector<SpanRecord> &spans)
 		if (span.has_failed)
 			fail(own.index, span.error);
 		for (const Attribute &attribute : span.attributes)
-			if (const Text key = keep({attribute.key.c_str(), attribute.key.size() + 1}); key.view().back() == '\0')
-				add(own.index, key.data, attribute.type, attribute.number, attribute.text);
+			add(own.index, keep({attribute.key.c_str(), attribute.key.size() + 1}).data, attribute.type,
+				attribute.number, attribute.text);
 	}
+	return moved(top.end);
 }
 
 SpanRecord Recorder::record_of(uint32_t span, int64_t clock_offset) const
@@ -162,6 +161,7 @@ TraceRecord Recorder::record(uint32_t root) const
 	TraceRecord trace{context_.trace, root == 0 ? context_.span : id_of(slots_[root].parent), state_};
 	std::vector<uint32_t> places(size(), outside);
 	trace.spans.reserve(size() - root);
+	std::vector<int64_t> children_end(size(), 0);
 	places[root] = 0;
 	trace.spans.push_back(record_of(root, offset));
 	for (uint32_t index = root + 1; index < size(); index++) {
@@ -173,9 +173,13 @@ TraceRecord Recorder::record(uint32_t root) const
 		span.parent = parent;
 		span.start = std::min(std::max(span.start, above.start), above.end);
 		span.end = std::min(std::max(span.end, span.start), above.end);
+		children_end[slots_[index].parent] = std::max(children_end[slots_[index].parent], span.end);
 		places[index] = static_cast<uint32_t>(trace.spans.size());
 		trace.spans.push_back(std::move(span));
 	}
+	for (uint32_t index = root + 1; index < size(); index++)
+		if (slots_[index].ends_with_children && children_end[index] != 0)
+			trace.spans[places[index]].end = children_end[index];
 	if (const uint32_t dropped = begun_ - size(); dropped > 0)
 		trace.spans.front().attributes.push_back({kDroppedKey, ValueType::kNumber, dropped});
 	return trace;

@@ -21,7 +21,7 @@ namespace vecext::tracing {
 class Recorder {
 public:
 	static constexpr uint32_t kMaxSpans = 256; /* further ones are counted */
-	/* Beyond it attributes are left out, unless plans are wanted. */
+	/* Beyond it only the root gets attributes, unless plans are wanted. */
 	static constexpr size_t kMaxBytes = size_t(256) << 10;
 
 	/* Begins the root, which has the index 0. `own` names the trace, and its span is the root's parent. */
@@ -45,8 +45,12 @@ public:
 	void end(uint32_t span, Time time) { slots_[span].end = time.time_since_epoch().count(); }
 	void rename(uint32_t span, std::string_view first, std::string_view second = {}); /* joined by a blank */
 
-	/* Puts another process's spans below one that has ended. They are moved into its time if the clocks differ. */
-	void adopt(uint32_t parent, const std::vector<SpanRecord> &spans);
+	/* Puts another process's spans below one that has ended. They are moved into its time if the clocks differ.
+	 * Returns when they ended. */
+	Time adopt(uint32_t parent, const std::vector<SpanRecord> &spans);
+
+	/* For work that goes on elsewhere while its thread is busy. The span ends with its last child. */
+	void end_with_children(uint32_t span) { slots_[span].ends_with_children = true; }
 
 	/* Of the root, once it has ended. */
 	std::chrono::nanoseconds duration() const { return std::chrono::nanoseconds(slots_[0].end - slots_[0].start); }
@@ -79,11 +83,11 @@ private:
 		const Entry *last;
 		uint32_t parent;
 		Kind kind;
-		bool has_failed;
+		bool has_failed, ends_with_children;
 	};
 
 	SpanId id_of(uint32_t span) const;
-	char *take_bytes(size_t bytes); /* null beyond kMaxBytes */
+	char *take_bytes(size_t bytes);
 	Text keep(std::string_view text);
 	SpanRecord record_of(uint32_t span, int64_t clock_offset) const;
 
