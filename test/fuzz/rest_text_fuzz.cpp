@@ -1,10 +1,15 @@
 /*
  * rest_text_fuzz.cpp: the sidecar's scanners of text on any bytes: the place of a JSON error,
- * the escape of U+0000, addresses of peers, and typos in a configuration.
+ * the escape of U+0000, addresses of peers, typos in a configuration, trace context, OpenTelemetry's
+ * variables, and the short bodies of slow requests.
  */
+#include <simdjson.h>
+
 #include "api/common/json_text.h"
+#include "api/common/short_body.h"
 #include "api/rest/json_reader.h"
 #include "api/rest/json_syntax.h"
+#include "config/tracing.h"
 #include "config/typos.h"
 #include "fuzz_target.h"
 #include "model/error.h"
@@ -54,6 +59,42 @@ void check_peer_uri(const std::string &text)
 	require(model::parse_peer_uri(normal, 2).text() == normal, "a normal address stays as it is");
 }
 
+void check_trace_context(const std::string &text)
+{
+	if (const tracing::Context context = tracing::parse_traceparent(text); context.trace)
+		require(tracing::parse_traceparent(tracing::traceparent_of(context)) == context, "a context comes back");
+	require(!tracing::is_tracestate(text) || simdjson::validate_utf8(text), "a state is valid text");
+	const std::string valid = tracing::valid_text(text);
+	require(simdjson::validate_utf8(valid) && simdjson::validate_utf8(tracing::valid_text(text, text.size() / 2)),
+			"what is exported is UTF-8");
+	require((valid == text) == simdjson::validate_utf8(text), "UTF-8 stays as it is");
+}
+
+void check_otel_variables(const std::string &text)
+{
+	const auto variables = [&](const std::string &name) {
+		return name == "OTEL_TRACES_SAMPLER" ? "traceidratio" : name == "OTEL_TRACES_EXPORTER" ? "otlp" : text;
+	};
+	for (const char *endpoint : {"", "http://collector"}) {
+		std::vector<std::string> warnings;
+		const config::TracingSettings settings = config::tracing_settings(endpoint, variables, warnings);
+		require(settings.url.empty() || config::is_http_url(settings.url), "spans go to an HTTP server");
+		require(settings.sampler.ratio >= 0 && settings.sampler.ratio <= 1, "a ratio is from 0 to 1");
+		require(settings.batch_spans >= 1 && settings.batch_spans <= settings.queue_spans, "a batch fits the queue");
+		for (const std::string &header : settings.headers)
+			require(header.find_first_of("\r\n") == header.npos, "a header is one line");
+	}
+}
+
+void check_short_body(const std::string &json)
+{
+	const std::string shown = api::short_body(json);
+	require(shown.size() <= 4 * api::kShownBodyBytes, "a short body is short");
+	simdjson::dom::parser parser;
+	if (json.size() < api::kShownBodyBytes && parser.parse(json).error() == simdjson::SUCCESS)
+		require(shown != "null", "JSON stays JSON when it is shortened");
+}
+
 } /* namespace */
 
 extern "C" int LLVMFuzzerTestOneInput(const uint8_t *data, size_t size)
@@ -62,6 +103,9 @@ extern "C" int LLVMFuzzerTestOneInput(const uint8_t *data, size_t size)
 	check_syntax("[" + text);
 	check_escape(text);
 	check_peer_uri(text);
+	check_trace_context(text);
+	check_otel_variables(text);
+	check_short_body("[" + text);
 	for (const auto &typo : {config::find_invisible_typo(text), config::find_syntax_typo(text)})
 		require(!typo || (typo->line >= 1 && typo->line <= size), "a typo is in a line of the text");
 	return 0;
