@@ -57,7 +57,9 @@ def make_nodes(cluster: Cluster, collector: str) -> dict[str, Peer]:
             node.program = os.path.abspath(before)
         nodes["no endpoint"] = cluster.single()
     nodes["1 % exported"] = cluster.single({"tracing.otlp_endpoint": collector})
-    nodes["all exported"] = cluster.single({"tracing.otlp_endpoint": collector, "tracing.sample_ratio": 1})
+    everything = {"tracing.otlp_endpoint": collector, "tracing.sample_ratio": 1}
+    nodes["all exported"] = cluster.single(everything)
+    nodes["all exported, to_postgres off"] = cluster.single(everything | {"tracing.to_postgres": False})
     nodes["collector away"] = cluster.single({"tracing.otlp_endpoint": f"http://{HOST}:{cluster.free_port()}"})
     return nodes
 
