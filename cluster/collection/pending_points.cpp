@@ -11,7 +11,7 @@ namespace vecext::collection {
 
 namespace {
 
-constexpr std::chrono::seconds kPendingPeriod{15}, kPendingPatience{1};
+constexpr std::chrono::seconds kPendingPeriod{15}, kPendingPatience{1}, kPendingLifetime{300};
 
 constexpr char kCountPending[] = R"(
 SELECT name, sum(pending)::bigint FROM (
@@ -60,7 +60,12 @@ std::optional<model::PendingPointCounts> PendingPoints::read(postgres::Pool &poo
 	model::PendingPointCounts counts;
 	const bool is_known = try_count_pending(pool, &counts);
 	lock.lock();
-	counts_ = is_known ? std::optional(std::move(counts)) : std::nullopt;
+	if (is_known) {
+		counts_ = std::move(counts);
+		usable_until_ = now + kPendingLifetime;
+	} else if (now > usable_until_) {
+		counts_.reset();
+	}
 	return counts_;
 }
 

@@ -14,12 +14,13 @@ namespace vecext::collection {
 
 class PendingPoints {
 public:
-	/* Asks PostgreSQL at most every 15 seconds, and waits a second for it. Unset if that failed. */
+	/* Asks PostgreSQL at most every 15 seconds, and waits a second for it. If that fails, the last
+	 * counts serve for five minutes, so that a busy moment does not reset an alert. */
 	std::optional<model::PendingPointCounts> read(postgres::Pool &pool);
 
 private:
 	std::mutex mutex_;
-	std::chrono::steady_clock::time_point fresh_until_;
+	std::chrono::steady_clock::time_point fresh_until_, usable_until_;
 	std::optional<model::PendingPointCounts> counts_;
 };
 

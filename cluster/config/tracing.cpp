@@ -145,6 +145,15 @@ std::string url_of_variables(const OtelVariables &otel)
 	return "";
 }
 
+/* Without the port, since one collector has one for gRPC and one for HTTP. */
+std::string_view host_of_url(std::string_view url)
+{
+	const size_t scheme = url.find("://");
+	const std::string_view rest = url.substr(scheme == url.npos ? 0 : scheme + 3),
+						   authority = rest.substr(0, rest.find('/'));
+	return authority.ends_with(']') ? authority : authority.substr(0, authority.rfind(':'));
+}
+
 void read_otel_sampler(const OtelVariables &otel, tracing::Sampler &out)
 {
 	constexpr std::string_view parent_based = "parentbased_";
@@ -197,6 +206,13 @@ TracingSettings tracing_settings(const std::string &endpoint, const Variables &v
 	if (out.url.empty())
 		return out;
 	read_otel_transport(otel, out);
+	/* The headers hold the secrets of the collector that the variables name. */
+	const std::string other = otel.text(otel.of_exporter("ENDPOINT"));
+	if (!out.headers.empty() && !other.empty() && host_of_url(other) != host_of_url(out.url)) {
+		otel.warn(otel.of_exporter("HEADERS"),
+				  "is ignored: tracing.otlp_endpoint names another host than the variables");
+		out.headers.clear();
+	}
 	read_otel_sampler(otel, out.sampler);
 	out.delay_ms = otel.number("OTEL_BSP_SCHEDULE_DELAY", out.delay_ms);
 	out.queue_spans = otel.number("OTEL_BSP_MAX_QUEUE_SIZE", out.queue_spans);

@@ -1,5 +1,5 @@
 /*
- * last_successes.cpp: see last_successes.h. Each line has a time and a quoted name.
+ * last_successes.cpp: see last_successes.h. Each line has a time and a number.
  */
 #include "snapshot/last_successes.h"
 
@@ -7,7 +7,6 @@
 
 #include <cstdio>
 #include <fstream>
-#include <iomanip>
 
 namespace vecext::snapshot {
 
@@ -22,8 +21,8 @@ SuccessTimes read_success_times(const std::string &storage_path)
 	SuccessTimes times;
 	std::ifstream file(storage_path + kSuccessFile);
 	int64_t time = 0;
-	for (std::string name; file >> time >> std::quoted(name);)
-		times[name] = time;
+	for (uint64_t number = 0; file >> time >> number;)
+		times[number] = time;
 	return times;
 }
 
@@ -32,7 +31,7 @@ void write_success_times(const std::string &storage_path, const SuccessTimes &ti
 	const std::string path = storage_path + kSuccessFile, next = path + ".new";
 	std::ofstream file(next);
 	for (const auto &entry : times)
-		file << entry.second << ' ' << std::quoted(entry.first) << '\n';
+		file << entry.second << ' ' << entry.first << '\n';
 	file.close();
 	if (!file || std::rename(next.c_str(), path.c_str()) != 0)
 		spdlog::warn("{} cannot be written, so a restart forgets the time of the last snapshot", path);

@@ -12,7 +12,8 @@
 
 namespace vecext::snapshot {
 
-using SuccessTimes = std::map<std::string, int64_t>; /* seconds since 1970, by collection */
+/* Seconds since 1970, by the collection's number. A name could pass on to a new collection. */
+using SuccessTimes = std::map<uint64_t, int64_t>;
 
 /* None if the file is missing; of a damaged one, what comes before the damage. */
 SuccessTimes read_success_times(const std::string &storage_path);

@@ -45,6 +45,15 @@ model::Error snapshot_not_found(const std::string &name)
 	return model::not_found("Snapshot " + printable(name) + " not found");
 }
 
+std::map<std::string, uint64_t> collection_numbers(const collection::TableOfContent &toc)
+{
+	std::map<std::string, uint64_t> numbers;
+	for (const std::string &name : toc.names())
+		if (const auto found = toc.find(name))
+			numbers[name] = found->number();
+	return numbers;
+}
+
 } /* namespace */
 
 model::Error recovery_in_cluster()
@@ -266,9 +275,13 @@ void Snapshots::count_created(const std::string &collection)
 	std::erase_if(created_, [this](const auto &count) { return !context_.toc->exists(count.first); });
 	if (!collection.empty())
 		created_[collection]++;
-	std::erase_if(last_success_, [this](const auto &time) { return !context_.toc->exists(time.first); });
-	for (const std::string &name : collection.empty() ? context_.toc->names() : std::vector{collection})
-		last_success_[name] = std::time(nullptr);
+	SuccessTimes times;
+	for (const auto &[name, number] : collection_numbers(*context_.toc))
+		if (collection.empty() || name == collection)
+			times[number] = std::time(nullptr);
+		else if (last_success_.contains(number))
+			times[number] = last_success_.at(number);
+	last_success_ = std::move(times);
 	write_success_times(context_.storage_path, last_success_);
 }
 
@@ -277,7 +290,9 @@ Activity Snapshots::activity() const
 	Activity now{tasks_.running(), {}};
 	const std::lock_guard lock(mutex_);
 	now.created = created_;
-	now.last_success = last_success_;
+	for (const auto &[name, number] : collection_numbers(*context_.toc))
+		if (last_success_.contains(number))
+			now.last_success[name] = last_success_.at(number);
 	return now;
 }
 

@@ -39,10 +39,20 @@ void encode_attribute(tracing::Attribute &attribute, otlp::KeyValue *out)
 		value->set_int_value(attribute.number);
 	else if (attribute.type == tracing::ValueType::kFlag)
 		value->set_bool_value(attribute.number != 0);
-	else if (attribute.text.size() > tracing::kMaxTextBytes)
-		value->set_string_value(tracing::valid_text(attribute.text, tracing::kMaxTextBytes));
 	else
 		value->set_string_value(std::move(attribute.text));
+}
+
+/* The queue counts spans, so each must be small. Only those of a request for plans are not. */
+tracing::TraceRecord without_plans(tracing::TraceRecord trace)
+{
+	for (tracing::SpanRecord &span : trace.spans) {
+		std::erase_if(span.attributes, [](const auto &attribute) { return attribute.key == tracing::kPlanKey; });
+		for (tracing::Attribute &attribute : span.attributes)
+			if (attribute.text.size() > tracing::kMaxTextBytes)
+				tracing::valid_text(attribute.text, tracing::kMaxTextBytes).swap(attribute.text);
+	}
+	return trace;
 }
 
 /* Takes the texts out of the trace. */
@@ -61,8 +71,7 @@ void encode_trace(tracing::TraceRecord &trace, otlp::ScopeSpans *out)
 		message->set_start_time_unix_nano(static_cast<uint64_t>(span.start));
 		message->set_end_time_unix_nano(static_cast<uint64_t>(span.end));
 		for (tracing::Attribute &attribute : span.attributes)
-			if (attribute.key != tracing::kPlanKey)
-				encode_attribute(attribute, message->add_attributes());
+			encode_attribute(attribute, message->add_attributes());
 		if (span.has_failed) {
 			message->mutable_status()->set_code(kErrorStatus);
 			message->mutable_status()->set_message(std::move(span.error));
@@ -160,7 +169,7 @@ void OtlpExporter::submit(const tracing::Recorder &ended)
 	figures_.queued_spans += ended.size();
 	const bool fills_batch = was_short && figures_.queued_spans >= settings_.batch_spans;
 	lock.unlock();
-	tracing::TraceRecord trace = ended.record();
+	tracing::TraceRecord trace = ended.wants_plans() ? without_plans(ended.record()) : ended.record();
 	lock.lock();
 	queue_.push_back(std::move(trace));
 	if (fills_batch || queue_.size() == 1)

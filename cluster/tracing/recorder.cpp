@@ -63,7 +63,7 @@ SpanRef Recorder::begin(uint32_t parent, std::string_view name, Kind kind, Time 
 
 void Recorder::add(uint32_t span, const char *key, ValueType type, int64_t number, std::string_view text)
 {
-	if (span > 0 && taken_.load(std::memory_order_relaxed) > kMaxBytes && !wants_plans_)
+	if (span > 0 && taken_.load(std::memory_order_relaxed) > (wants_plans_ ? kMaxBytesWithPlans : kMaxBytes))
 		return;
 	char *room = take_bytes(sizeof(Entry) + text.size());
 	if (type == ValueType::kText)

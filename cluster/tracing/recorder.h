@@ -21,8 +21,8 @@ namespace vecext::tracing {
 class Recorder {
 public:
 	static constexpr uint32_t kMaxSpans = 256; /* further ones are counted */
-	/* Beyond it only the root gets attributes, unless plans are wanted. */
-	static constexpr size_t kMaxBytes = size_t(256) << 10;
+	/* Beyond these only the root gets attributes. */
+	static constexpr size_t kMaxBytes = size_t(256) << 10, kMaxBytesWithPlans = size_t(32) << 20;
 
 	/* Begins the root, which has the index 0. `own` names the trace, and its span is the root's parent. */
 	Recorder(const Context &own, std::string_view state, Kind kind, Time start);

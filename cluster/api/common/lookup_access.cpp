@@ -7,26 +7,20 @@ namespace vecext::api {
 
 namespace {
 
-void require_lookup(const auth::Access &access, const std::optional<model::LookupLocation> &lookup)
+/* Of a query or a prefetch. */
+template <class Level> void require_lookups_of(const auth::Access &access, const Level &level, auth::Need need)
 {
-	if (lookup)
-		access.require(auth::Need::kRead, lookup->collection);
-}
-
-void require_lookups(const auth::Access &access, const std::vector<model::Prefetch> &prefetches)
-{
-	for (const model::Prefetch &prefetch : prefetches) {
-		require_lookup(access, prefetch.lookup_from);
-		require_lookups(access, prefetch.prefetch);
-	}
+	if (level.lookup_from)
+		access.require(need, level.lookup_from->collection);
+	for (const model::Prefetch &prefetch : level.prefetch)
+		require_lookups_of(access, prefetch, need);
 }
 
 } /* namespace */
 
-void require_lookups(const auth::Access &access, const model::QueryRequest &request)
+void require_lookups(const auth::Access &access, const model::QueryRequest &request, auth::Need need)
 {
-	require_lookup(access, request.lookup_from);
-	require_lookups(access, request.prefetch);
+	require_lookups_of(access, request, need);
 }
 
 void require_lookups(const auth::Access &access, const model::QueryGroupsRequest &request)

@@ -10,7 +10,8 @@
 namespace vecext::api {
 
 /* Throw model::Error (kForbidden). */
-void require_lookups(const auth::Access &access, const model::QueryRequest &request);
+void require_lookups(const auth::Access &access, const model::QueryRequest &request,
+					 auth::Need need = auth::Need::kRead);
 void require_lookups(const auth::Access &access, const model::QueryGroupsRequest &request);
 
 } /* namespace vecext::api */

@@ -108,7 +108,7 @@ Answer slow_requests(const Service &service, const Call &call)
 Answer inspect_query(const Service &service, const Call &call)
 {
 	const model::QueryRequest request = decoded(call, decode_query_request);
-	require_lookups(call.access, request);
+	require_lookups(call.access, request, auth::Need::kReadAll);
 	const tracing::SpanRef query = tracing::current().begin_child("query");
 	if (!query)
 		throw model::internal("the request is not recorded");

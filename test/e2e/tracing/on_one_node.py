@@ -103,6 +103,7 @@ def not_exported():
     tap.same(mistaken.send(node, "POST", "/collections/none/points/query", HYBRID).status, 404)
     was_slow = time.monotonic() - begun >= SLOW
     probe.send(node, "GET", "/readyz")
+    probe.send(node, "GET", "/")
     tap.same(stranger.send(node, "GET", "/collections", headers={"api-key": "wrong"}).status, 401)
     receiver.tree(Caller().query(node).trace)
     assert not receiver.has(probe.trace) and not receiver.has(stranger.trace)
@@ -260,7 +261,10 @@ def access():
     tap.same(statuses({"api-key": READ_KEY}), (403, 200))
     reader = token(access=[{"collection": "c", "access": "r"}])
     tap.same(statuses(reader), (403, 200))
-    tap.same(statuses(reader, {"query": 1, "using": "text", "lookup_from": {"collection": "kinds"}}), (403, 403))
+    lookup = {"query": 1, "using": "text", "lookup_from": {"collection": "kinds"}}
+    tap.same(statuses(reader, lookup), (403, 403))
+    partly = token(access=[{"collection": "c", "access": "r"}, {"collection": "kinds", "access": "prw"}])
+    tap.same(statuses(partly, lookup), (403, 403))
     tap.same(statuses(token(access=[{"collection": "c", "access": "prw"}])), (403, 403))
     tap.same(statuses(token(access=[{"collection": "kinds", "access": "rw"}])), (403, 403))
     guarded = token(access="r", value_exists={"collection": "kinds", "matches": [{"key": "a", "value": "it's \\ 'ä'"}]})
@@ -298,6 +302,11 @@ def new_metrics():
     receiver.tree(Caller().query(node).trace)
     wait_until(lambda: metrics(node)["tracing_exported_spans_total"] >= 15, "the count of spans")
     tap.same(metrics(node)["tracing_dropped_spans_total"], 0)
+    node.post("/collections/fresh/snapshots")
+    assert 'snapshot_last_success_timestamp_seconds{id="fresh"}' in metrics(node)
+    node.request("DELETE", "/collections/fresh")
+    fill(node, "fresh")
+    assert 'snapshot_last_success_timestamp_seconds{id="fresh"}' not in metrics(node), "a new collection has no snapshot"
 
 
 def secrets_stay():

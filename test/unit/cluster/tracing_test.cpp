@@ -349,6 +349,18 @@ TEST_F(OtelSettings, NameTheSampler)
 	EXPECT_EQ(sampler("xray", ""), std::tuple(0.01, true, false, 1u));
 }
 
+TEST_F(OtelSettings, KeepHeadersFromAnotherHost)
+{
+	const auto headers_for = [this](const char *endpoint) {
+		return read({{"EXPORTER_OTLP_HEADERS", "key=secret"}, {"EXPORTER_OTLP_ENDPOINT", "https://vendor:4317"}},
+					endpoint)
+			.headers.size();
+	};
+	EXPECT_EQ(headers_for(""), 1u);
+	EXPECT_EQ(headers_for("https://vendor:4318/base"), 1u);
+	EXPECT_EQ(headers_for("http://localhost:4318"), 0u);
+}
+
 TEST_F(OtelSettings, LeaveOutBadHeadersWithoutQuotingThem)
 {
 	const config::TracingSettings settings =
