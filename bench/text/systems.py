@@ -39,7 +39,9 @@ class Table:
 
     def by_bm25(self, query: str) -> Search:
         operand = "to_textquery(%(query)s, 'texts_bm25')"
-        sql = f"SELECT id, -(body <#> {operand}) FROM texts WHERE body @@ {operand} ORDER BY body <#> {operand} LIMIT 10"
+        sql = (
+            f"SELECT id, -(body <#> {operand}) FROM texts WHERE body @@ {operand} ORDER BY body <#> {operand} LIMIT 10"
+        )
         return self.search(sql, query)
 
     def by_ts_rank(self, query: str) -> Search:
@@ -51,8 +53,9 @@ class Table:
 
 def config() -> Any:
     optimizers = edge.EdgeOptimizersConfig(default_segment_number=1, max_segment_size=1 << 26, indexing_threshold=1)
-    return edge.EdgeConfig(sparse_vectors={"unused": edge.EdgeSparseVectorParams()}, optimizers=optimizers,
-                           max_search_threads=1)
+    return edge.EdgeConfig(
+        sparse_vectors={"unused": edge.EdgeSparseVectorParams()}, optimizers=optimizers, max_search_threads=1
+    )
 
 
 def build_shard(directory: Path, texts: Iterable[str]) -> None:

@@ -20,7 +20,26 @@ URL, GRPC_PORT = sys.argv[1:3]
 REST, GRPC = connect(URL), connect(URL, GRPC_PORT)
 NAME = "recent_bm25"
 DRAW = random.Random(int(os.environ.get("SEED", "43")))
-WORDS = "the a of red Red fox foxes hunting hunts den café cafe Straße userName get_user_name x1 7 it's".split()
+WORDS = [
+    "the",
+    "a",
+    "of",
+    "red",
+    "Red",
+    "fox",
+    "foxes",
+    "hunting",
+    "hunts",
+    "den",
+    "café",
+    "cafe",
+    "Straße",
+    "userName",
+    "get_user_name",
+    "x1",
+    "7",
+    "it's",
+]
 INDEXES = {
     "words": ("t", {}),
     "English": ("t", {"stopwords": "english", "stemmer": {"type": "snowball", "language": "english"}}),
@@ -50,7 +69,9 @@ def sql(statement):
 
 
 def scoring_indexes():
-    return sql(f"SELECT payload_field FROM qdrant_storage.collection_indexes WHERE name = '{NAME}' AND index_name ~ 'bm25'")
+    return sql(
+        f"SELECT payload_field FROM qdrant_storage.collection_indexes WHERE name = '{NAME}' AND index_name ~ 'bm25'"
+    )
 
 
 def scores(client, words, field="t", **arguments):
@@ -70,15 +91,24 @@ def upsert(payloads):
 
 def compare(shard, field):
     words, k, b = sentence(4), DRAW.choice([None, 0, 2.5]), DRAW.choice([None, 0, 1, 0.3])
-    only, corpus = (DRAW.choice([None, {"must": [{"key": "n", "match": {"value": n}}]}]) for n in (0, DRAW.randrange(4)))
-    theirs = shard.query(edge.QueryRequest(
-        1000,
-        query=edge.TextQuery(field, words, edge.Bm25Params(k, b)),
-        filter=only and edge_requests.filter_of(only),
-        params=corpus and edge.SearchParams(idf=edge.IdfParams(edge_requests.filter_of(corpus))),
-    ))
-    ours = scores(DRAW.choice([REST, GRPC]), {"query": words, "scoring": {"bm25": {"k": k, "b": b}}}, field,
-                  query_filter=only and m.Filter(**only), search_params=corpus and m.SearchParams(idf={"corpus": corpus}))
+    only, corpus = (
+        DRAW.choice([None, {"must": [{"key": "n", "match": {"value": n}}]}]) for n in (0, DRAW.randrange(4))
+    )
+    theirs = shard.query(
+        edge.QueryRequest(
+            1000,
+            query=edge.TextQuery(field, words, edge.Bm25Params(k, b)),
+            filter=only and edge_requests.filter_of(only),
+            params=corpus and edge.SearchParams(idf=edge.IdfParams(edge_requests.filter_of(corpus))),
+        )
+    )
+    ours = scores(
+        DRAW.choice([REST, GRPC]),
+        {"query": words, "scoring": {"bm25": {"k": k, "b": b}}},
+        field,
+        query_filter=only and m.Filter(**only),
+        search_params=corpus and m.SearchParams(idf={"corpus": corpus}),
+    )
     what = f"{words!r}, k = {k}, b = {b}, corpus {corpus}"
     tap.same(set(ours), {point.id for point in theirs}, what)
     tap.same(list(ours.values()), sorted(ours.values(), reverse=True), what)
@@ -97,7 +127,9 @@ def as_the_engine(field, parameters):
     with tempfile.TemporaryDirectory() as directory:
         shard = edge.EdgeShard.create(directory, edge.EdgeConfig(sparse_vectors={"s": edge.EdgeSparseVectorParams()}))
         shard.update(edge.UpdateOperation.create_field_index(field, edge_requests.field_schema(schema)))
-        shard.update(edge.UpdateOperation.upsert_points([edge.Point(n, {}, p) for n, p in (first | later).items() if n >= 10]))
+        shard.update(
+            edge.UpdateOperation.upsert_points([edge.Point(n, {}, p) for n, p in (first | later).items() if n >= 10])
+        )
         assert sum(compare(shard, field) for _ in range(20)) > 20, "too few hits"
         shard.close()
 
@@ -139,7 +171,9 @@ def searches_use_the_index():
 def limits():
     create({1: {"t": "a"}})
     REST.create_payload_index(NAME, "t", m.TextIndexParams(type="text", scoring=True))
-    tap.raises(400, "more than 65000 distinct tokens", upsert, {2: {"t": "a"}, 3: {"t": " ".join(map(str, range(66000)))}})
+    tap.raises(
+        400, "more than 65000 distinct tokens", upsert, {2: {"t": "a"}, 3: {"t": " ".join(map(str, range(66000)))}}
+    )
     tap.same(list(scores(REST, "a")), [1], "the upsert is undone")
     for client in (REST, GRPC):
         tap.raises(400, "more than 16000 tokens", scores, client, "a " * 16001)

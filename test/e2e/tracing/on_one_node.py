@@ -306,7 +306,9 @@ def new_metrics():
     assert 'snapshot_last_success_timestamp_seconds{id="fresh"}' in metrics(node)
     node.request("DELETE", "/collections/fresh")
     fill(node, "fresh")
-    assert 'snapshot_last_success_timestamp_seconds{id="fresh"}' not in metrics(node), "a new collection has no snapshot"
+    assert 'snapshot_last_success_timestamp_seconds{id="fresh"}' not in metrics(node), (
+        "a new collection has no snapshot"
+    )
 
 
 def secrets_stay():
