@@ -35,6 +35,7 @@ Replication::Replication(consensus::Store &store, peer::Network &network, const 
 {
 }
 
+/* NOLINTNEXTLINE(bugprone-exception-escape): see the declaration */
 Replication::~Replication()
 {
 	stop();

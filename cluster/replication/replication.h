@@ -32,6 +32,7 @@ public:
 
 	/* The store and the network last until stop(). */
 	Replication(consensus::Store &store, peer::Network &network, const Options &options);
+	/* NOLINTNEXTLINE(bugprone-exception-escape): it counts the jobs that a driver posts to other threads */
 	~Replication() override;
 
 	/* Once, before see(). From then on it answers other peers. */
