@@ -19,6 +19,8 @@ template <class Recode> void check(std::string_view input, const Recode &recode)
 		canonical = recode(input);
 	} catch (const NotLeader &) {
 		return;
+	} catch (const Rerouted &) {
+		return;
 	} catch (const model::Error &error) {
 		fuzz::require(error.kind() == model::ErrorKind::kInternal, "a peer's mistake is not the client's");
 		return;
