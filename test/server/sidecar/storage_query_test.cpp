@@ -118,12 +118,12 @@ TEST_F(StorageQuery, SeveralShardsAnswerLikeOne)
 		for (model::Prefetch &prefetch : request.prefetch)
 			prefetch.params.emplace().exact = true;
 	}
-	const auto one = dispatcher_.query_batch("one", requests, kRead);
-	const auto four = dispatcher_.query_batch("four", requests, kRead);
+	const auto one = dispatcher_.query_batch("one", {requests}, kRead);
+	const auto four = dispatcher_.query_batch("four", {requests}, kRead);
 	for (size_t i = 0; i < requests.size(); i++) {
-		EXPECT_EQ(one[i].size(), requests[i].limit) << i;
-		EXPECT_EQ(ids_of(one[i]), ids_of(four[i])) << i;
-		for (const model::ScoredPoint &point : four[i])
+		EXPECT_EQ(one[i].points.size(), requests[i].limit) << i;
+		EXPECT_EQ(ids_of(one[i].points), ids_of(four[i].points)) << i;
+		for (const model::ScoredPoint &point : four[i].points)
 			EXPECT_TRUE(point.payload.has_value()) << i;
 	}
 }
@@ -134,16 +134,16 @@ double recall(dispatch::Dispatcher &dispatcher, const model::Query &query)
 	QueryRequest by_index = request(query, 20), exact = by_index;
 	by_index.params.emplace().hnsw_ef = 200;
 	exact.params.emplace().exact = true;
-	const auto results = dispatcher.query_batch("items", {by_index, exact}, kRead);
+	const auto results = dispatcher.query_batch("items", {{by_index, exact}}, kRead);
 	std::set<PointId> wanted;
-	for (const auto &point : results[1])
+	for (const auto &point : results[1].points)
 		wanted.insert(point.id);
 	size_t found = 0;
-	for (const auto &point : results[0]) {
+	for (const auto &point : results[0].points) {
 		found += wanted.count(point.id);
 		EXPECT_TRUE(std::isfinite(point.score));
 	}
-	return static_cast<double>(found) / static_cast<double>(results[1].size());
+	return static_cast<double>(found) / static_cast<double>(results[1].points.size());
 }
 
 TEST_F(StorageQuery, IndexesFindWhatExactSearchesFind)

@@ -396,9 +396,9 @@ TEST_F(Storage, SearchParametersAndThresholds)
 	request.query.reset();
 	EXPECT_EQ(numbers(search(request)), (std::vector<uint64_t>{1, 2}));
 	const auto results = dispatcher_.query_batch(
-		"items", {nearest(vector({3, 0}), "", 1), nearest(vector({9, 0}), "", 1), nearest(vector({5, 0}), "", 1)},
+		"items", {{nearest(vector({3, 0}), "", 1), nearest(vector({9, 0}), "", 1), nearest(vector({5, 0}), "", 1)}},
 		kRead);
-	EXPECT_EQ(results.at(1).at(0).id, PointId(uint64_t(9)));
+	EXPECT_EQ(results.at(1).points.at(0).id, PointId(uint64_t(9)));
 }
 
 TEST_F(Storage, AnIndexIsUsedBeyondTheThreshold)
