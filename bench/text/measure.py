@@ -4,6 +4,7 @@ Prints the records of bench/report/records.h. It fails if vecext and Qdrant disa
 """
 
 import argparse
+import os
 import sys
 from collections.abc import Sequence
 from contextlib import closing
@@ -14,7 +15,7 @@ from corpus import QUERY_KINDS, queries, texts
 from systems import Search, Shard, Table, build_shard
 
 OURS, QDRANT, GIN = "vecext", "Qdrant", "ts_rank_cd"
-GIN_SHARE = 10  # ts_rank_cd takes seconds for frequent words, so it gets every tenth query
+GIN_STOPWORD_QUERIES = 3  # each takes ts_rank_cd several seconds
 
 
 def record(system: str, measure: str, value: float, unit: str) -> None:
@@ -37,6 +38,13 @@ def build_indexes(table: Table) -> None:
     table.run("VACUUM ANALYZE lexemes")
 
 
+def pin(table: Table) -> None:
+    """Moves the backend and all threads of this process, which include Qdrant's, to one core."""
+    core = {min(os.sched_getaffinity(0))}
+    for task in (table.connection.info.backend_pid, *(int(path.name) for path in Path("/proc/self/task").iterdir())):
+        os.sched_setaffinity(task, core)
+
+
 def run(system: Table | Shard, searches: Sequence[Search]) -> tuple[float, list[list[float]]]:
     """Returns the CPU milliseconds of one search, and the scores of all."""
     start = system.cpu_seconds()
@@ -52,7 +60,8 @@ def compare(table: Table, shard: Shard, kind: str, words: list[str], rounds: int
         theirs.append(run(shard, [shard.by_bm25(query) for query in words]))
     for our_scores, their_scores in zip(ours[0][1], theirs[0][1], strict=True):
         np.testing.assert_allclose(our_scores, their_scores, rtol=1e-4)
-    ranked = [run(table, [table.by_ts_rank(query) for query in words[::GIN_SHARE]]) for _ in range(2)]
+    few = words[:GIN_STOPWORD_QUERIES] if QUERY_KINDS[kind].has_stopwords else words
+    ranked = [run(table, [table.by_ts_rank(query) for query in few]) for _ in range(2 if few is words else 1)]
     for system, results in ((OURS, ours), (QDRANT, theirs), (GIN, ranked)):
         record(system, f"CPU per query of {kind}", min(results)[0], "ms")
 
@@ -71,6 +80,7 @@ def main() -> None:
         print("== Qdrant: build", file=sys.stderr)
         build_shard(kept, texts(options.rows, options.seed))
     with closing(Shard(kept)) as shard:
+        pin(table)
         for name, kind in QUERY_KINDS.items():
             compare(table, shard, name, queries(kind, options.queries, options.seed), options.rounds)
     table.run("DROP TABLE texts, lexemes")
