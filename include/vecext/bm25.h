@@ -1,5 +1,6 @@
 /*
  * bm25.h: turns a text into a sparse vector of BM25 term weights, without a trained model.
+ * It also has the parts that textquery.h shares: parameters, steps and counts.
  *
  * The tokens are those of payload filters (filter/text.h). A term's index is the absolute
  * value of the token's MurmurHash3 (x86, 32 bits, seed 0, read as a signed number). Tokens

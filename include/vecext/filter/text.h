@@ -73,6 +73,13 @@ bool visit_tokens(const TextOptions &options, std::string_view text, TextSide si
  * leading parts, shortest first, as views into it. True when the visitor stopped. */
 bool visit_prefixes(const TextOptions &options, std::string_view word, TokenVisitor visitor);
 
+/* An order in which a token is compared only with those of its length. Otherwise the prefixes of a
+ * long word would take quadratic time. */
+inline bool is_shorter_or_less(std::string_view a, std::string_view b)
+{
+	return a.size() != b.size() ? a.size() < b.size() : a < b;
+}
+
 /* A text to be found, cut into tokens. */
 struct TokenQuery {
 	const TextOptions *options;

@@ -11,18 +11,14 @@
 
 namespace vecext::bm25 {
 
+using filter::is_shorter_or_less;
+
 /* Calls add(token) while it returns true. False if it stopped. */
 template <class Add>
 bool for_each_token(const filter::TextOptions &options, std::string_view text, filter::TextSide side, Add add)
 {
 	const auto stops = [](void *context, std::string_view token) { return !(*static_cast<Add *>(context))(token); };
 	return !filter::visit_tokens(options, text, side, {stops, &add});
-}
-
-/* In this order, the many prefixes of a long word are told apart without being read. */
-inline bool is_shorter_or_less(std::string_view a, std::string_view b)
-{
-	return a.size() != b.size() ? a.size() < b.size() : a < b;
 }
 
 /* A text that fits into a message, cut between characters. */

@@ -72,13 +72,6 @@ std::string_view leading(std::string_view text, size_t characters)
 	return text.substr(0, end);
 }
 
-/* An order in which a long token is compared with those of its length alone: the
- * prefixes of a long word would take quadratic time else. */
-bool is_shorter_or_less(std::string_view a, std::string_view b)
-{
-	return a.size() != b.size() ? a.size() < b.size() : a < b;
-}
-
 /* Takes words from a splitter through the later stages to the visitor. */
 class TokenPipeline {
 public:

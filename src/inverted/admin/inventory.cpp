@@ -44,7 +44,7 @@ bool is_well_formed(const PendingRow &row)
 
 /* What verifying a segment leaves to compare its documents with the table. */
 struct SegmentProof {
-	const postings::Digest *digest; /* of sparse vectors */
+	const postings::Digest *digest; /* of sparse vectors and texts */
 	const uint64_t *hashes;         /* of multivectors */
 
 	uint64 identity(uint32 document) const { return digest != nullptr ? document : hashes[document]; }

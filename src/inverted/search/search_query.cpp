@@ -18,9 +18,10 @@ OverlapOperand part_of(size_t some, size_t all)
 
 OverlapOperand relate_texts(const types::TextRanker &ranker, const bm25::TextQuery &operand)
 {
-	const auto order = [](const bm25::WeightedToken &term) { return std::pair(term.token.size(), term.token); };
-	const bool is_part = types::token_options(operand.parameters) == ranker.options() &&
-						 std::ranges::includes(ranker.query().terms, operand.terms, {}, order, order);
+	constexpr auto token = &bm25::WeightedToken::token;
+	const bool is_part =
+		types::token_options(operand.parameters) == ranker.options() &&
+		std::ranges::includes(ranker.query().terms, operand.terms, filter::is_shorter_or_less, token, token);
 	return is_part ? part_of(operand.terms.size(), ranker.query().terms.size()) : OverlapOperand::kOther;
 }
 

@@ -47,7 +47,7 @@ struct SearchMethod {
 };
 
 extern const SearchMethod kGraphMethod;    /* hnsw: graph_method.cpp */
-extern const SearchMethod kPostingsMethod; /* inverted, of sparse vectors: postings_method.cpp */
+extern const SearchMethod kPostingsMethod; /* inverted, of sparse vectors or texts: postings_method.cpp */
 extern const SearchMethod kMaxSimMethod;   /* inverted, of multivectors: max_sim_method.cpp */
 
 } /* namespace vecext::search */
