@@ -30,7 +30,7 @@ import tap
 
 REPO = Path(__file__).resolve().parents[3]
 HOST = "127.0.0.1"
-PATIENCE = 120  # seconds; tests wait for states, and the machine may be busy
+PATIENCE = int(os.environ.get("PATIENCE", "120"))  # seconds; tests wait for states, and the machine may be busy
 
 # Several servers share this machine. Without fsync, data still survives the death of a process.
 SMALL_NODE = {
@@ -287,8 +287,9 @@ class Peer:
         return done.stderr
 
     def _psql(self, statement):
-        command = [Path(os.environ["STAGE_BIN"], "psql"), "-XAtq", "-h", self.storage / "postgres/socket", "-p", "5432"]
-        command += ["-U", "postgres", "-c", statement, "postgres"]
+        embedded = f"host={self.storage}/postgres/socket port=5432 user=postgres dbname=postgres"
+        database = self.settings.get("postgres.url") or embedded
+        command = [Path(os.environ["STAGE_BIN"], "psql"), "-XAtq", "-c", statement, database]
         return subprocess.run(command, check=False, capture_output=True, text=True, timeout=PATIENCE)
 
 
