@@ -1,95 +1,169 @@
-# manual.py: runs the recipes of docs/cluster.md, in their order and on one cluster, while clients work.
+# manual.py: follows docs/cluster.md as a new operator would, from empty machines through every recipe.
 #
-# Only the addresses are changed. A block that begins with "vecextd" starts a peer with those flags.
+# The commands run as they are printed. curl is sent to each peer's real port, and ssh restarts the
+# peer. Only the addresses between peers are replaced. The suite "packages" covers apt-get.
 
-import itertools
 import os
 import re
-import shlex
 import subprocess
 
 import tap
 from moving import Points, Shards
-from peers import PATIENCE, REPO, Cluster, wait_for_agreement
+from peers import HOST, PATIENCE, REPO, Cluster, wait_for_agreement
 from rebalancing import counts
 from tap import same
 
 PAGE = (REPO / "docs/cluster.md").read_text()
-PRELUDE = "set -eo pipefail; sleep() { command sleep 0.1; }"
+PRELUDE = """set -eo pipefail
+sleep() { command sleep 0.1; }
+ssh() { echo; echo "ssh $1"; read -r; }
+"""
 
 
 def blocks(heading):
-    section = re.search(rf"^### {heading}\n(.*?)^#{{2,3}} ", PAGE, re.MULTILINE | re.DOTALL)[1]
+    section = re.search(rf"^### {heading}\n(.*?)(^#{{2,3}} |\Z)", PAGE, re.MULTILINE | re.DOTALL)[1]
     found = re.findall(r"^```sh\n(.*?)^```", section, re.MULTILINE | re.DOTALL)
     assert found, f"no commands below {heading!r}"
     return found
 
 
-class Recipes:
+def defaults_of(host):
+    """The variables of that machine's /etc/default/vecextd."""
+    variables = dict(line.split("=") for line in blocks("Set up each machine")[1].splitlines())
+    return variables | {"QDRANT_URI": variables["QDRANT_URI"].replace("//b:", f"//{host}:")}
+
+
+class Operator:
     def __init__(self, cluster):
-        self.cluster, self.peers = cluster, cluster.start(3)
-        self.hosts = dict(zip("abc", self.peers, strict=True))
-        self.docs = Shards(self.peers, "docs", shard_number=4, replication_factor=2)
-        self.docs.peers = self.peers
-        self.points = Points(self.docs)
+        self.cluster, self.hosts, self.peers = cluster, {}, []
+        self.docs = self.points = None
+        self.restarted = []
 
-    def follow(self, heading):
-        """Blocks that follow one another share a shell."""
-        for is_start, group in itertools.groupby(blocks(heading), lambda block: block.startswith("vecextd")):
-            (self._start_peer if is_start else self._run)("".join(group))
-
-    def _start_peer(self, command):
-        peer = self.hosts[re.search(r"--uri http://(\w+):", command)[1]] = self.cluster.peer()
-        peer.tells_uri = False
-        peer.launch(*shlex.split(self._with_addresses(command), comments=True)[1:])
+    def set_up(self, host):
+        """The package starts a single node, which is then restarted with the variables."""
+        peer = self.hosts[host] = self.hosts[host].wipe() if host in self.hosts else self.cluster.peer(name=host)
+        peer.clustered, peer.settings["cluster.enabled"] = False, None
+        peer.start().stop()
+        variables = {name: self._with_addresses(value) for name, value in defaults_of(host).items()}
+        same(variables.pop("QDRANT_URI") + "/", peer.uri)
+        peer.clustered, peer.by_variables, peer.bootstrap = True, True, variables.pop("QDRANT_BOOTSTRAP")
+        peer.settings |= {name.lower().split("__", 1)[1].replace("__", "."): each for name, each in variables.items()}
+        peer.settings["service.host"] = HOST
+        peer.launch()
 
     def _with_addresses(self, text):
-        def address(match):
-            peer = self.hosts[match[1]]
-            return peer.url if match[2] == "6333" else peer.uri.rstrip("/")
+        return re.sub(r"http://(\w+):6335", lambda match: self.hosts[match[1]].uri.rstrip("/"), text)
 
-        return re.sub(r"http://(\w+):(\d+)", address, text)
+    def run(self, *commands):
+        """In one shell. Returns what they print."""
+        folder, script = self.cluster.directory, self._with_addresses("".join(commands))
+        routes = [f"connect-to {host}:6333:{HOST}:{peer.http_port}\n" for host, peer in self.hosts.items()]
+        (folder / ".curlrc").write_text("".join(routes))
+        command = ["timeout", str(PATIENCE), "bash", "-c", PRELUDE + blocks("Check the cluster")[0] + script]
+        environment, output = os.environ | {"no_proxy": "*", "CURL_HOME": str(folder)}, ""
+        pipes = {"stdin": subprocess.PIPE, "stdout": subprocess.PIPE, "stderr": subprocess.STDOUT}
+        with subprocess.Popen(command, cwd=folder, env=environment, text=True, **pipes) as shell:
+            for line in shell.stdout:
+                output += line
+                if line.startswith("ssh "):
+                    self._restart(line.split()[1])
+                    print(file=shell.stdin, flush=True)
+        assert shell.returncode == 0 and '"error"' not in output, f"{script}ends with {shell.returncode}:\n{output}"
+        return output
 
-    def _run(self, commands):
-        script = self._with_addresses(commands)
-        command, environment = ["bash", "-c", f"{PRELUDE}\n{script}"], os.environ | {"no_proxy": "*"}
-        done = subprocess.run(command, env=environment, check=False, capture_output=True, text=True, timeout=PATIENCE)
-        output = done.stdout + done.stderr
-        assert done.returncode == 0 and '"error"' not in output, f"{script}ends with {done.returncode}:\n{output}"
+    def _restart(self, host):
+        """Returns when systemctl would: the new process runs, but is not ready."""
+        for peer in self.peers:
+            same(peer.request("GET", "/readyz").status, 200, f"/readyz of {peer} before {host} restarts")
+        self.hosts[host].stop().launch()
+        self.restarted.append(host)
+
+    def _expect_peers(self, hosts):
+        self.peers[:] = [self.hosts[host].wait_ready() for host in hosts]
+        wait_for_agreement(self.peers)
 
     def _expect(self, hosts):
         """These are now the peers, and the collection is whole."""
-        self.peers[:] = [self.hosts[host].wait_ready() for host in hosts]
-        wait_for_agreement(self.peers)
+        self._expect_peers(hosts)
         same(self.docs.transfers(), [], "transfers after the recipe")
         self.docs.check(self.points)
 
-    def add_node(self):
-        with self.points.load():
-            self.follow("Add a node")
-        self._expect("abcd")
-        same(counts(self.docs), [2, 2, 2, 2])
+    def start_cluster(self):
+        for host in "abc":
+            self.set_up(host)
+        listing = self.run(blocks("Check the cluster")[1])
+        self._expect_peers("abc")
+        same(re.findall(r'"uri": "(.*)"', listing).count(self.hosts["c"].uri), 1, listing)
+        same(self.peers[0].request("GET", "/collections", headers={}).status, 401, "a request without the key")
+
+    def load_data(self):
+        output = self.run(*blocks("Load data"))
+        assert '"points":[{"id":2,' in output, output
+        same(output.count('"Active"'), 12, output)
+
+    def load_every_kind(self):
+        """The recipes get a collection of the same shape, with more to lose."""
+        self.peers[0].delete("/collections/docs")
+        self.docs = Shards(self.peers, "docs", shard_number=6, replication_factor=2)
+        self.docs.peers = self.peers
+        self.points = Points(self.docs)
 
     def replace_node(self):
+        removal, refill = blocks("Replace a dead node")
         with self.points.load(self.peers[:2]):
             self.hosts["c"].kill()
-            self.follow("Replace a dead node")
-        self._expect("abde")
-        same(counts(self.docs), [2, 2, 2, 2])
+            self.run(removal)
+            self.set_up("c")
+            self.run(refill)
+        self._expect("abc")
+        same(counts(self.docs), [4, 4, 4])
+
+    def upgrade(self):
+        """upgrade.py does this under load, and with two builds."""
+        self.run(*blocks("Upgrade"))
+        same(self.restarted, ["a", "b", "c"])
+        self._expect("abc")
+
+    def back_up(self):
+        self.run(*blocks("Back up"))
+        same([peer.get("/collections/docs/snapshots") for peer in self.peers], [[], [], []], "snapshots left on peers")
+
+    def restore(self):
+        self.run(*blocks("Restore"))
+        self.docs.look_up()
+        self._expect("abc")
+        same(counts(self.docs), [4, 4, 4])
+
+    def restore_after_mistake(self):
+        self.peers[0].post("/collections/docs/points/delete?wait=true", {"filter": {}})
+        self.restore()
+
+    def restore_into_new_cluster(self):
+        for peer in self.peers:
+            peer.kill()
+        self.start_cluster()
+        self.restore()
+
+    def add_node(self):
+        with self.points.load():
+            self.set_up("d")
+            self.run(*blocks("Add a node"))
+        self._expect("abcd")
+        same(counts(self.docs), [3, 3, 3, 3])
 
     def remove_node(self):
         with self.points.load(self.peers[:2]):
-            self.follow("Take a node away")
+            self.run(*blocks("Take a node away"))
         self.hosts["d"].stop()
-        self._expect("abe")
-        same(sorted(counts(self.docs)), [2, 3, 3])
+        self._expect("abc")
+        same(counts(self.docs), [4, 4, 4])
 
     def split(self):
         with self.points.load():
-            self.follow("Split a collection")
-        same(self.peers[0].get(self.docs.path)["config"]["params"]["shard_number"], 5)
-        self._expect("abe")
-        same((sum(counts(self.docs)), self.docs.stored(range(5))), (10, len(self.points.wanted)))
+            self.run(*blocks("Split a collection"))
+        same(self.peers[0].get(self.docs.path)["config"]["params"]["shard_number"], 7)
+        self._expect("abc")
+        same((sum(counts(self.docs)), self.docs.stored(range(7))), (14, len(self.points.wanted)))
 
     def promote(self):
         shards = Shards(self.peers, "tenants", sharding_method="custom", replication_factor=2)
@@ -97,7 +171,7 @@ class Recipes:
         acme = Points(shards, {"target": "acme", "fallback": "shared"}, "acme")
         other = Points(shards, {"target": "other", "fallback": "shared"}, "other", first=1000)
         with acme.load():
-            self.follow("Give a tenant a shard")
+            self.run(*blocks("Give a tenant a shard"))
         shards.check(acme, other)
         (own,) = shards.ids("acme")
         same((shards.rows(own).keys(), shards.rows(shared).keys()), (acme.wanted.keys(), other.wanted.keys()))
@@ -106,13 +180,20 @@ class Recipes:
 
 def main():
     with Cluster({"cluster.drive_resharding": True}) as cluster:
-        recipes = Recipes(cluster)
+        operator = Operator(cluster)
+        cluster.case("three machines become a cluster", operator.start_cluster)
+        cluster.case("data is loaded and found", operator.load_data)
+        operator.load_every_kind()
         for name, recipe in (
-            ("a node is added", recipes.add_node),
-            ("a dead node is replaced", recipes.replace_node),
-            ("a node is taken away", recipes.remove_node),
-            ("a collection is split", recipes.split),
-            ("a tenant gets a shard", recipes.promote),
+            ("a dead node is replaced", operator.replace_node),
+            ("the peers are upgraded", operator.upgrade),
+            ("a collection is backed up", operator.back_up),
+            ("it is restored after its points were deleted", operator.restore_after_mistake),
+            ("it is restored into a new cluster", operator.restore_into_new_cluster),
+            ("a node is added", operator.add_node),
+            ("a node is taken away", operator.remove_node),
+            ("a collection is split", operator.split),
+            ("a tenant gets a shard", operator.promote),
         ):
             cluster.case(name, recipe)
     tap.finish()

@@ -45,7 +45,11 @@ class Replicated:
         defaults = {"vectors": vectors, "shard_number": 1, "replication_factor": len(peers)} | INDEXED
         peers[0].put(f"{self.path}?timeout=60", defaults | config)
         self.wait_until_active()
-        self.number = self._read("names/")[0][name]["collection"]
+        self.look_up()
+
+    def look_up(self):
+        """Reads the collection's number. Call it again after something else has created the collection anew."""
+        self.number = self._read("names/")[0][self.name]["collection"]
         self._first_revision = self._read(f"shards/{self.number}/")[1]
 
     def __repr__(self):
