@@ -6,7 +6,7 @@ import struct
 import subprocess
 from urllib.parse import unquote
 
-from peers import HOST, PATIENCE, REPO
+from peers import PATIENCE, REPO
 
 PROTOS = REPO / "cluster/api/grpc/proto"
 
@@ -25,7 +25,7 @@ def grpc_call(peer, method, request, service="Collections", metadata=None):
     command += ["-H", "content-type: application/grpc", "-H", "te: trailers"]
     command += ["-H", f"api-key: {peer.settings.get('service.api_key', '')}"]
     command += [f"-H{name}: {value}" for name, value in (metadata or {}).items()]
-    command += [f"http://{HOST}:{peer.grpc_port}/qdrant.{service}/{method}"]
+    command += [f"http://{peer.host}:{peer.grpc_port}/qdrant.{service}/{method}"]
     done = _run(command, struct.pack(">BI", 0, len(message)) + message)
     headers = dict(re.findall(r"(grpc-\w+): (.*)\r", done.stderr.decode()))
     if code := int(headers["grpc-status"]):

@@ -67,16 +67,16 @@ class Answer(NamedTuple):
 
 
 class Authority:
-    """A certificate authority, and one certificate of it for servers and clients on loopback."""
+    """A certificate authority, and one certificate of it for servers and clients, by default on loopback."""
 
-    def __init__(self, directory):
+    def __init__(self, directory, names=f"IP:{HOST},DNS:localhost"):
         directory.mkdir()
         new = "openssl req -x509 -days 2 -nodes -newkey ec -pkeyopt ec_paramgen_curve:P-256"
         for arguments in (
             f"-subj /CN={directory.name} -keyout cakey.pem -out cacert.pem",
             (
                 "-subj /CN=peer -keyout key.pem -out cert.pem -CA cacert.pem -CAkey cakey.pem"
-                f" -addext subjectAltName=IP:{HOST},DNS:localhost -addext basicConstraints=CA:FALSE"
+                f" -addext subjectAltName={names} -addext basicConstraints=CA:FALSE"
             ),
         ):
             subprocess.run(f"{new} {arguments}".split(), cwd=directory, check=True, capture_output=True)
