@@ -53,10 +53,11 @@ class Nemesis:
     def run(self, line):
         roles = self._roles = dict(zip(ROLES, self._collections[0].roles(), strict=True))
         print(f"# script: {line}  # {time.strftime('%T', time.gmtime())}, roles: {list(roles.values())}", flush=True)
+        peers = roles | {peer.name: peer for peer in self._cluster.peers}
         for name, *arguments in map(str.split, line.split(";")):
             assert name in (*FAULTS, "sleep", "evicted", "heal", "active"), f"unknown step {name!r}"
             if name not in impossible_faults(self._cluster):
-                getattr(self, name.replace("-", "_"))(*(roles.get(word) or float(word) for word in arguments))
+                getattr(self, name.replace("-", "_"))(*(peers.get(word) or float(word) for word in arguments))
 
     def sleep(self, seconds):
         time.sleep(seconds)

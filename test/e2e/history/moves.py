@@ -10,6 +10,7 @@ import threading
 import traceback
 from collections import Counter
 
+from peers import PATIENCE
 from replicated import read_etcd
 
 MOVES = (
@@ -37,10 +38,10 @@ class Stopped(Exception):
 
 
 class Operator:
-    """Runs during a `with` block. The collection keeps two or three shards."""
+    """Runs during a `with` block. The collection keeps two or three shards. `pause` is the time between moves."""
 
-    def __init__(self, collection, seed):
-        self.done, self.surprises = Counter(), []
+    def __init__(self, collection, seed, pause=0):
+        self.done, self.surprises, self._between_moves = Counter(), [], pause
         self._collection, self._numbers = collection, random.Random(f"{seed} operator")
         self._peers = list(collection.peers)  # the first one answered last
         self._ids = [peer.id for peer in self._peers]
@@ -60,7 +61,7 @@ class Operator:
     def finish(self):
         """Ends what is under way, after the `with` block and the faults."""
         self._stopping.clear()
-        timer = threading.Timer(120, self._stopping.set)
+        timer = threading.Timer(PATIENCE, self._stopping.set)
         timer.start()
         try:
             self._rest()
@@ -73,6 +74,7 @@ class Operator:
                 shards = self._rest()
                 move = self._choose(shards)
                 self.done[move] += bool(getattr(self, f"_{move[0]}")(shards, *move[1:]))
+                self._pause(self._between_moves)
         except Stopped:
             pass
         except Exception:  # noqa: BLE001 (a test case reports it)

@@ -52,7 +52,7 @@ class Rest:
 
     def read(self, point, seconds):
         request = {"ids": [point.id], "with_payload": True, "with_vector": True}
-        found = self._call("POST", f"{point.collection.path}/points?consistency=all", request, seconds)
+        found = self.call("POST", f"{point.collection.path}/points?consistency=all", request, seconds)
         return content(found[0]) if found else ABSENT
 
     def update(self, point, seconds, kind, value, expected=0):
@@ -68,21 +68,29 @@ class Rest:
             "delete": ("POST", "/delete", {"points": [point.id]}),
         }[kind]
         if (
-            self._call(method, f"{point.collection.path}/points{route}?wait=true", request, seconds)["status"]
+            self.call(method, f"{point.collection.path}/points{route}?wait=true", request, seconds)["status"]
             != "completed"
         ):
             raise Failed
 
     def upsert_without_waiting(self, collection, points, seconds):
-        result = self._call("PUT", f"{collection.path}/points?wait=false", {"points": points}, seconds)
+        result = self.call("PUT", f"{collection.path}/points?wait=false", {"points": points}, seconds)
         if result["status"] != "acknowledged":
             raise Failed
 
     def pad(self, collection, ids, padding, seconds):
         request = {"points": ids, "payload": {"padding": padding}}
-        self._call("POST", f"{collection.path}/points/payload?wait=true", request, seconds)
+        self.call("POST", f"{collection.path}/points/payload?wait=true", request, seconds)
 
-    def _call(self, method, path, request, seconds):
+    def search(self, collection, vector, tenant, seconds):
+        """The ids of the ten nearest points, of one tenant unless that is None."""
+        request = {"query": vector, "using": "v", "with_payload": True}
+        if tenant is not None:
+            request["filter"] = {"must": [{"key": "tenant", "match": {"value": tenant}}]}
+        found = self.call("POST", f"{collection.path}/points/query?consistency=1", request, seconds)
+        return [hit["id"] for hit in found["points"]]
+
+    def call(self, method, path, request, seconds):
         try:
             answer = self.peer.request(method, f"{path}&timeout={seconds}", request, seconds=seconds + 1)
         except ConnectionRefusedError as error:
@@ -114,7 +122,7 @@ class Grpc:
     def read(self, point, seconds):
         request = {"ids": [{"num": point.id}], "read_consistency": {"type": "All"}}
         request |= {"with_payload": {"enable": True}, "with_vectors": {"enable": True}}
-        found = self._call(self._stub.Get, messages.GetPoints(**request), point, seconds)
+        found = self.call(self._stub.Get, messages.GetPoints(**request), point.collection, seconds)
         if not found:
             return ABSENT
         vector = found[0].vectors.vectors.vectors["v"].dense.data
@@ -142,11 +150,18 @@ class Grpc:
             "set_vector": (self._stub.UpdateVectors, messages.UpdatePointVectors, {"points": [vector]}),
             "delete": (self._stub.Delete, messages.DeletePoints, {"points": by_id}),
         }[kind]
-        if self._call(method, message(wait=True, **request), point, seconds).status != messages.Completed:
+        if self.call(method, message(wait=True, **request), point.collection, seconds).status != messages.Completed:
             raise Failed
 
-    def _call(self, method, request, point, seconds):
-        request.collection_name, request.timeout = point.collection.name, seconds
+    def search(self, collection, vector, tenant, seconds):
+        request = {"query": {"nearest": {"dense": {"data": vector}}}, "using": "v", "with_payload": {"enable": True}}
+        if tenant is not None:
+            request["filter"] = {"must": [{"field": {"key": "tenant", "match": {"integer": tenant}}}]}
+        found = self.call(self._stub.Query, messages.QueryPoints(**request), collection, seconds)
+        return [hit.id.num for hit in found]
+
+    def call(self, method, request, collection, seconds):
+        request.collection_name, request.timeout = collection.name, seconds
         try:
             return method(request, timeout=seconds + 1, wait_for_ready=True).result
         except grpc.RpcError as error:

@@ -1,0 +1,14 @@
+#!/usr/bin/env bash
+# cluster_soak.test.sh: three peers under mixed load and faults, for two hours. See test/e2e/history/README.md.
+# shellcheck source=test/harness/tap.sh
+. "$(dirname "$0")/../harness/tap.sh"
+# shellcheck source=test/harness/clients.sh
+. "$(dirname "$0")/../harness/clients.sh"
+
+[ "${VECEXT_TEST_SCALE:-1}" -gt 1 ] || [ -n "${SOAK_SECONDS:-}" ] || skip_all "takes two hours: part of make check-long"
+python_client python || skip_all "qdrant-client: $missing"
+
+# Over hours, other work on the machine may stall a peer for minutes.
+export SOAK_SECONDS=${SOAK_SECONDS:-$(scaled 360)} PATIENCE=${PATIENCE:-600}
+# The script forks only to run other programs, so gRPC need not prepare for forks.
+PATH=$client_dir/bin:$PATH GRPC_ENABLE_FORK_SUPPORT=0 exec "$repo/test/e2e/cluster/run.sh" ../history/soak.py
