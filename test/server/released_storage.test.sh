@@ -1,23 +1,15 @@
 #!/usr/bin/env bash
 # released_storage.test.sh: what the released version stored opens whole and answers rightly.
-# That version is built from the git history, with CMAKE_FLAGS and JOBS if they are set. It
-# writes collections and, in a second database, a user's own tables and indexes.
+# That version writes collections and, in a second database, a user's own tables and indexes.
 # shellcheck source=test/harness/tap.sh
 . "$(dirname "$0")/../harness/tap.sh"
+# shellcheck source=test/harness/old_version.sh
+. "$harness/old_version.sh"
 
-commit=00bc8a8
-[ "${VECEXT_TEST_SCALE:-1}" -gt 1 ] || skip_all "builds the released version: part of make check-long"
-git -C "$repo" cat-file -e "$commit^{commit}" 2>/dev/null || skip_all "the git history lacks $commit"
-
-released=$repo/build/released/$commit
+build_old_version 00bc8a8
 node=$tap_work/node
 port=$(free_port)
 export PYTHONPATH=$repo/test/e2e/python PYTHONDONTWRITEBYTECODE=1
-
-build() {
-	mkdir -p "$released" && git -C "$repo" archive "$commit" | tar -x -C "$released" &&
-		make -s -C "$released" all cluster && make -s -C "$repo" cluster
-}
 
 # With so few points the planner would read no index.
 start_node() {
@@ -57,13 +49,13 @@ check_tables() {
 	is "$(sql -d own "SELECT sum(graph_faults(name)) FROM layouts")" 0 "$1: hnsw indexes are whole"
 }
 
-build >"$tap_work/build.log" 2>&1 || { tail -n 40 "$tap_work/build.log"; bail_out "the build failed"; }
+make -s -C "$repo" cluster >"$tap_work/build.log" 2>&1 || { tail -n 40 "$tap_work/build.log"; bail_out "the build failed"; }
 "$harness/sidecar.sh" stop "$node"
 trap '"$harness/sidecar.sh" stop "$node"; tap_cleanup' EXIT
 PGHOST=$("$harness/sidecar.sh" socket "$node")
 export PGHOST PGPORT=5432 PGUSER=postgres PGDATABASE=postgres
 
-STAGE_BIN=$("$released/test/harness/stage.sh" "$released/build/pg") VECEXTD=$released/build/cluster/vecextd start_node
+STAGE_BIN=$old_stage_bin VECEXTD=$old_vecextd start_node
 ok "the released sidecar writes collections" scenario write
 sql "CREATE DATABASE own"
 ok "the released extension writes tables" psql -Xq -v ON_ERROR_STOP=1 -d own -f "$repo/test/server/released_storage/write.sql"

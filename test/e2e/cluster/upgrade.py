@@ -1,0 +1,82 @@
+# upgrade.py: the peers are restarted one at a time, as docs/cluster.md says, while clients work.
+#
+# usage: upgrade.py                    each peer returns as the same build
+#        upgrade.py VECEXTD STAGE_BIN  the cluster begins as that older build
+
+import os
+import sys
+from typing import NamedTuple
+
+import tap
+from application import Application
+from peers import Cluster, wait_for_agreement
+from tap import same
+
+LOCK = {"write": True, "error_message": "maintenance"}
+
+
+class Build(NamedTuple):
+    program: str
+    bin_dir: str
+
+    def install(self, peer):
+        peer.program, peer.settings["postgres.bin_dir"] = self
+        return peer
+
+
+def roll(application, peers, build):
+    """The next peer stops as soon as the last one is ready."""
+    with application.working():
+        for peer in peers:
+            application.away = peer
+            peer.stop()
+            application.wait_for_progress()
+            build.install(peer).start()
+    application.away = None
+    wait_for_agreement(application.peers)
+    application.check()
+
+
+def lock_is_refused(application, old_peer):
+    answer = application.peers[0].request("POST", "/locks", LOCK)
+    same(answer.status, 400, answer)
+    assert str(old_peer.id) in answer.error, answer
+    with application.working():
+        pass
+    application.check()
+
+
+def lock_ends_the_way_back(application, old, new):
+    first, *_, last = application.peers
+    first.post("/locks", LOCK)
+    same(
+        last.request("PUT", f"{application.collection.path}/points", {"points": [{"id": 1, "vector": {}}]}).status, 403
+    )
+    first.post("/locks", {"write": False})
+    same(old.install(last.stop()).launch().wait_exit(), 101, "the exit status of the older version")
+    new.install(last).start()
+    application.check()
+
+
+def main():
+    with Cluster() as cluster:
+        first = cluster.peer()
+        new = Build(first.program, os.environ["STAGE_BIN"])
+        old = Build(*sys.argv[1:]) if sys.argv[1:] else new
+        peers = [old.install(first).start(), *(old.install(cluster.peer(bootstrap=first)).start() for _ in range(2))]
+        wait_for_agreement(peers)
+        app = Application(peers)
+        if sys.argv[1:]:
+            cluster.case("two peers are upgraded", roll, app, peers[:2], new)
+            cluster.case("the write lock is refused while a peer is older", lock_is_refused, app, peers[2])
+            cluster.case("the last peer is upgraded", roll, app, peers[2:], new)
+            cluster.case("all peers go back", roll, app, peers, old)
+            cluster.case("all are upgraded again, in the other order", roll, app, peers[::-1], new)
+            cluster.case("after a write lock, the older version is refused", lock_ends_the_way_back, app, old, new)
+        else:
+            cluster.case("each peer is restarted", roll, app, peers, new)
+    tap.finish()
+
+
+if __name__ == "__main__":
+    main()
