@@ -47,6 +47,12 @@ void name_sessions()
 	setenv("PGAPPNAME", name.c_str(), 1);
 }
 
+/* gRPC's own resolver waits for a name server even if /etc/hosts has the name. */
+void resolve_names_as_the_system_does()
+{
+	setenv("GRPC_DNS_RESOLVER", "native", 0);
+}
+
 sigset_t ending_signals()
 {
 	sigset_t signals;
@@ -127,7 +133,9 @@ int run(int argc, char **argv)
 		return *exit_status;
 
 	bound_memory();
-	name_sessions();
+		name_sessions();
+	resolve_names_as_the_system_does();
+
 	const sigset_t signals = ending_signals();
 	pthread_sigmask(SIG_BLOCK, &signals, nullptr);
 	signal(SIGPIPE, SIG_IGN);

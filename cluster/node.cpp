@@ -198,7 +198,7 @@ auto database_figures(const std::shared_ptr<postgres::Pool> &pool,
 {
 	return [pool, dispatcher, pending = std::make_shared<collection::PendingPoints>()] {
 		return model::DatabaseFigures{postgres::statement_times(), pool->connection_counts(),
-									  dispatcher->is_ready() ? pending->read(*pool) : std::nullopt};
+									  dispatcher->has_database() ? pending->read(*pool) : std::nullopt};
 	};
 }
 
@@ -266,7 +266,7 @@ peer::NetworkOptions network_options(const Settings &settings, model::PeerId sel
 
 replication::Options replication_options(const Settings &settings)
 {
-	return {.recovers = !settings.storage.recovery_mode,
+	return {.recovery_mode = settings.storage.recovery_mode,
 			.is_listener = settings.cluster.is_listener,
 			.outgoing_transfers = settings.cluster.outgoing_transfers_limit,
 			.incoming_transfers = settings.cluster.incoming_transfers_limit};
@@ -283,7 +283,8 @@ consensus::Options consensus_options(const Settings &settings, model::PeerId sel
 			.user = settings.postgres.user,
 			.etcd_bin = cluster.etcd_bin,
 			.version = std::string(config::kVersion),
-			.is_listener = cluster.is_listener,
+			.is_listener = cluster.is_listener || settings.storage.recovery_mode, /* both get new shards last */
+			.reinit = cluster.reinit,
 			.tick = cluster.tick_period,
 			.bootstrap_timeout = cluster.bootstrap_timeout};
 }
@@ -325,7 +326,7 @@ void Node::start_as_peer()
 	store_ = std::make_unique<consensus::EtcdStore>(consensus_options(settings_, peer_id_), *network_);
 	replication_ = std::make_shared<replication::Replication>(*store_, *network_, replication_options(settings_));
 	network_->start();
-	if (!consensus::EtcdStore::has_data(consensus_directory(settings_)))
+	if (settings_.cluster.reinit || !consensus::EtcdStore::has_data(consensus_directory(settings_)))
 		try_api_ports(settings_);
 	const std::shared_future<void> opening =
 		std::async(std::launch::async, [this] { open_collections(start_postgres()); });

@@ -78,11 +78,18 @@ public:
 	std::optional<ClusterIdentity> load_identity();
 	/* Stores the identity and creates the schemas that only a peer has. */
 	void enter_cluster(const ClusterIdentity &identity);
+	void enter_successor(const std::string &cluster_id); /* after a --reinit */
+	/* A promoted standby or a point-in-time recovery may lack commits. From now on, no session of such a
+	 * server is used until `on_change` has returned once. This call checks too, and throws what that throws. */
+	void watch_timeline(std::function<void()> on_change);
 	void save_peers(const model::ClusterState &state); /* and the state's revision */
 
 	/* The node's quota; unset until one is saved. */
 	std::optional<model::QuotaConfig> load_quota();
 	void save_quota(const model::QuotaConfig &config);
+
+	std::optional<model::WriteLock> load_write_lock();
+	void save_write_lock(const std::optional<model::WriteLock> &lock);
 
 private:
 	struct Tables {

@@ -4,6 +4,8 @@
  */
 #include <fmt/core.h>
 
+#include <mutex>
+
 #include "collection/catalog.h"
 #include "postgres/sql_text.h"
 
@@ -47,6 +49,15 @@ BEGIN
 END $$;
 )";
 
+/* The name of a WAL file begins with the timeline. Any role may ask for it. */
+constexpr char kTimeline[] = "to_jsonb(left(pg_walfile_name(pg_current_wal_lsn()), 8))";
+
+bool has_new_timeline(postgres::Connection &connection)
+{
+	const std::string query = "SELECT FROM qdrant_storage.settings WHERE name = 'timeline' AND value <> ";
+	return connection.command(query + kTimeline).rows() > 0;
+}
+
 const char *membership_of(const model::PeerMetadata &peer)
 {
 	if (peer.leaving)
@@ -70,6 +81,34 @@ void Catalog::enter_cluster(const ClusterIdentity &identity)
 	run(kClusterViews + fmt::format("INSERT INTO qdrant_storage.settings VALUES ('cluster',"
 									" jsonb_build_object('id', {}, 'peer', {}, 'revision', {}))",
 									quote_literal(identity.cluster_id), identity.peer, identity.revision));
+}
+
+void Catalog::enter_successor(const std::string &cluster_id)
+{
+	run("UPDATE qdrant_storage.settings SET value['id'] = to_jsonb(" + quote_literal(cluster_id) +
+		"::text) WHERE name = 'cluster'");
+}
+
+void Catalog::watch_timeline(std::function<void()> on_change)
+{
+	const auto check = [id = node_id_, on_change = std::move(on_change),
+						turn = std::make_shared<std::mutex>()](postgres::Connection &connection) {
+		require_ownership(connection, id);
+		if (!has_new_timeline(connection))
+			return;
+		const std::lock_guard lock(*turn);
+		if (!has_new_timeline(connection))
+			return;
+		on_change();
+		connection.command(
+			fmt::format("UPDATE qdrant_storage.settings SET value = {} WHERE name = 'timeline'", kTimeline));
+	};
+	run(fmt::format("INSERT INTO qdrant_storage.settings VALUES ('timeline', {}) ON CONFLICT DO NOTHING", kTimeline));
+	pool_->check_sessions(check);
+	pool_->run(postgres::kNoDeadline, [&](postgres::Connection &connection) {
+		check(connection);
+		return true;
+	});
 }
 
 /* A view depends on others through its rule, and before PostgreSQL 16 also on itself. */

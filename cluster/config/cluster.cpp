@@ -130,7 +130,10 @@ void read_cluster(Layers &layers, const Flags &flags, const char *const *environ
 	ClusterSettings &cluster = loaded.settings.cluster;
 	cluster.enabled = wants_cluster(layers, flags);
 	read_replica_keys(Reader(layers), cluster);
+	cluster.reinit = flags.reinit;
 	if (!cluster.enabled) {
+		if (flags.reinit)
+			throw ConfigError("--reinit is for a peer of a cluster; add --uri, or set cluster.enabled");
 		if (std::exchange(cluster.is_listener, false))
 			loaded.warnings.emplace_back("storage.node_type is ignored without cluster.enabled: this is a single node");
 		for (const GivenAddress &given : {uri, bootstrap})

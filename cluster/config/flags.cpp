@@ -48,7 +48,8 @@ Flags parse_flags(int argc, char **argv, std::optional<int> &exit_status)
 		->check(not_empty);
 	app.add_option("--bootstrap", flags.bootstrap, "Address of a peer of the cluster to join (or QDRANT_BOOTSTRAP)")
 		->check(not_empty);
-	app.add_flag("--reinit", ignored, "Of a cluster: forget its state");
+	app.add_flag("--reinit", flags.reinit,
+				 "Once: continue a cluster that has lost its majority, or return to one with --bootstrap");
 	app.add_option("--snapshot", snapshots, "PATH:NAME restores a collection from a snapshot; may be repeated")
 		->check(
 			[](const std::string &text) { return snapshot_of_flag(text) ? "" : "expected PATH:NAME, not " + text; });
@@ -66,8 +67,7 @@ Flags parse_flags(int argc, char **argv, std::optional<int> &exit_status)
 	for (const std::string &text : snapshots)
 		if (const auto snapshot = snapshot_of_flag(text))
 			flags.snapshots.collections.push_back(*snapshot);
-	for (const char *flag : {"--reinit", "--stacktrace"})
-		note_if_given(app, flag, flags);
+	note_if_given(app, "--stacktrace", flags);
 	return flags;
 }
 

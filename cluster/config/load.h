@@ -24,6 +24,7 @@ class ConfigError : public std::runtime_error {
 /* What the command line said; features of later versions are flags already. */
 struct Flags {
 	std::string config_path, postgres_url, uri, bootstrap;
+	bool reinit = false;
 	StartupSnapshots snapshots;
 	std::vector<std::string> unsupported; /* the names of those given */
 };

@@ -110,6 +110,7 @@ struct ClusterSettings {
 	bool enabled = false;
 	std::optional<uint64_t> peer_id; /* unset: the stored one, else a random one */
 	std::string uri, bootstrap;      /* "http://host:6335/"; "" when unset */
+	bool reinit = false;
 	uint16_t p2p_port = 6335;
 	bool enable_tls = false;
 	bool enforce_internal_auth = true; /* peers must show service.api_key, where one is set */

@@ -48,7 +48,7 @@ struct Context {
 	Waits waits;
 	const Directory directory{options.directory, process::unprivileged_user(options.user, "etcd")};
 	EtcdServer server{options, directory};
-	const EtcdClient etcd{directory.path(), waits};
+	EtcdClient etcd{directory.path(), waits};
 	SavedState saved{directory};
 	Publisher publisher{network, saved};
 	Mirror mirror{etcd, waits, std::bind_front(&Publisher::take, &publisher)};

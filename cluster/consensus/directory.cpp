@@ -12,7 +12,7 @@
 #include <fstream>
 #include <system_error>
 
-#include "model/stored_json.h"
+#include "model/json_object.h"
 
 namespace vecext::consensus {
 
@@ -21,7 +21,8 @@ namespace {
 namespace fs = std::filesystem;
 
 constexpr char kIdentityFile[] = "identity";
-constexpr uint64_t kDirectoryFormat = 1;
+/* Format 2 adds the base. It is written only with one, so that other peers can go back a version. */
+constexpr uint64_t kPlainFormat = 1, kDirectoryFormat = 2;
 
 void check_call(bool succeeded, const std::string &path)
 {
@@ -89,11 +90,13 @@ std::optional<Identity> Directory::identity_in(const std::string &path)
 	try {
 		simdjson::dom::parser parser;
 		const simdjson::dom::element json = parser.parse(content_of(file));
-		if (const uint64_t format = json["format"].get_uint64(); format != kDirectoryFormat)
+		const uint64_t format = json["format"].get_uint64();
+		if (format != kPlainFormat && format != kDirectoryFormat)
 			throw std::runtime_error(path + " has format " + std::to_string(format) +
 									 ", but this version of vecextd reads format " + std::to_string(kDirectoryFormat));
 		const std::string_view cluster = json["cluster"].get_string();
-		return Identity{std::string(cluster), json["peer"].get_uint64(), json["member"].get_uint64()};
+		const uint64_t base = format == kPlainFormat ? 0 : uint64_t{json["base"].get_uint64()};
+		return Identity{std::string(cluster), json["peer"].get_uint64(), json["member"].get_uint64(), base};
 	} catch (const simdjson::simdjson_error &error) {
 		throw std::runtime_error(file + " is damaged: " + error.what());
 	}
@@ -101,10 +104,15 @@ std::optional<Identity> Directory::identity_in(const std::string &path)
 
 void Directory::set_identity(const Identity &identity) const
 {
-	std::string json = "{\"format\":" + std::to_string(kDirectoryFormat) + ",\"cluster\":";
-	model::append_json_string(&json, identity.cluster);
-	json += ",\"peer\":" + std::to_string(identity.peer) + ",\"member\":" + std::to_string(identity.member) + "}\n";
-	replace(kIdentityFile, json);
+	model::JsonObject json;
+	json.number("format", identity.base > 0 ? kDirectoryFormat : kPlainFormat).text("cluster", identity.cluster);
+	json.number("peer", identity.peer).number("member", identity.member);
+	replace(kIdentityFile, json.unless_empty("base", std::to_string(identity.base)).str() + "\n");
+}
+
+void Directory::remove_identity() const
+{
+	remove(kIdentityFile);
 }
 
 bool Directory::has(const std::string &name) const
@@ -119,7 +127,8 @@ std::string Directory::read(const std::string &name) const
 
 void Directory::remove(const std::string &name) const
 {
-	fs::remove_all(path_of(name));
+	if (fs::remove_all(path_of(name)) > 0)
+		OpenFile(path_, O_DIRECTORY).sync();
 }
 
 /* We may be root in a directory of etcd's user, so no write follows a link. */

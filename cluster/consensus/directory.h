@@ -19,6 +19,7 @@ struct Identity {
 	std::string cluster{};
 	model::PeerId peer = 0;
 	uint64_t member = 0;
+	model::Revision base = 0; /* of etcd's revisions; above 0 in the successor of another cluster */
 };
 
 class Directory {
@@ -35,10 +36,11 @@ public:
 
 	std::optional<Identity> identity() const { return identity_in(path_); }
 	void set_identity(const Identity &identity) const;
+	void remove_identity() const;
 
 	bool has(const std::string &name) const;
 	std::string read(const std::string &name) const;
-	void remove(const std::string &name) const; /* with all that is below it */
+	void remove(const std::string &name) const; /* with all that is below it; durable on return */
 
 	/* Both are durable on return. Only replace() is atomic. */
 	void replace(const std::string &name, std::string_view bytes) const;

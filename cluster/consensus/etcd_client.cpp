@@ -35,7 +35,12 @@ std::string number_request(uint64_t value)
 	return request.SerializeAsString();
 }
 
-std::string transaction_request(const Transaction &transaction)
+model::Revision without_base(model::Revision revision, model::Revision base)
+{
+	return revision > base ? revision - base : 0;
+}
+
+std::string transaction_request(const Transaction &transaction, model::Revision base)
 {
 	etcd::TxnRequest request;
 	if (!transaction.guard.empty()) {
@@ -43,7 +48,7 @@ std::string transaction_request(const Transaction &transaction)
 		select_prefix(transaction.guard, compare);
 		compare->set_target(etcd::Compare::MOD_REVISION);
 		compare->set_result(etcd::Compare::LESS);
-		compare->set_mod_revision(transaction.since + 1);
+		compare->set_mod_revision(without_base(transaction.since, base) + 1);
 	}
 	for (const auto &[key, entry] : transaction.writes) {
 		etcd::Operation *operation = request.add_success();
@@ -61,11 +66,12 @@ std::string transaction_request(const Transaction &transaction)
 
 } /* namespace */
 
-Watch::Watch(std::unique_ptr<rpc::Stream> stream, model::Revision after) : stream_(std::move(stream)), revision_(after)
+Watch::Watch(std::unique_ptr<rpc::Stream> stream, model::Revision after, model::Revision base)
+	: stream_(std::move(stream)), revision_(after), base_(base)
 {
 	etcd::WatchRequest request;
 	select_prefix("", request.mutable_create());
-	request.mutable_create()->set_start_revision(after + 1);
+	request.mutable_create()->set_start_revision(without_base(after, base) + 1);
 	stream_->write(request.SerializeAsString());
 }
 
@@ -81,7 +87,7 @@ Entries Watch::next()
 			return {};
 		for (const auto &event : response.events()) {
 			/* Every revision changes a key, and all keys are watched. */
-			const model::Revision revision = event.kv().mod_revision();
+			const model::Revision revision = base_ + event.kv().mod_revision();
 			if (revision != revision_ + 1 && (revision != revision_ || changes.empty()))
 				return {};
 			revision_ = revision;
@@ -101,30 +107,31 @@ Snapshot EtcdClient::read(const std::string &prefix, Time deadline) const
 	etcd::Range request;
 	select_prefix(prefix, &request);
 	const auto response = etcd_response<etcd::RangeResponse>(call("KV/Range", request.SerializeAsString(), deadline));
-	Snapshot snapshot{{}, response.header().revision()};
+	Snapshot snapshot{{}, base() + response.header().revision()};
 	for (const etcd::KeyValue &pair : response.kvs())
-		snapshot.entries[pair.key()] = {pair.value(), pair.mod_revision()};
+		snapshot.entries[pair.key()] = {pair.value(), base() + pair.mod_revision()};
 	return snapshot;
 }
 
 TransactionResult EtcdClient::commit(const Transaction &transaction, Time deadline) const
 {
-	const auto response = etcd_response<etcd::TxnResponse>(call("KV/Txn", transaction_request(transaction), deadline));
-	TransactionResult result{response.succeeded(), response.header().revision()};
+	const auto response =
+		etcd_response<etcd::TxnResponse>(call("KV/Txn", transaction_request(transaction, base()), deadline));
+	TransactionResult result{response.succeeded(), base() + response.header().revision()};
 	for (const auto &part : response.results())
 		for (const etcd::KeyValue &pair : part.read().kvs())
-			result.read = {pair.value(), pair.mod_revision()};
+			result.read = {pair.value(), base() + pair.mod_revision()};
 	return result;
 }
 
 std::shared_ptr<Watch> EtcdClient::watch(model::Revision after, Time deadline) const
 {
-	return std::make_shared<Watch>(client_.open("/etcdserverpb.Watch/Watch", waits_.deadline(deadline)), after);
+	return std::make_shared<Watch>(client_.open("/etcdserverpb.Watch/Watch", waits_.deadline(deadline)), after, base());
 }
 
 void EtcdClient::compact(model::Revision revision, Time deadline) const
 {
-	call("KV/Compact", number_request(revision), deadline);
+	call("KV/Compact", number_request(without_base(revision, base())), deadline);
 }
 
 EtcdClient::KeyCount EtcdClient::count_keys(Time deadline) const
@@ -134,7 +141,7 @@ EtcdClient::KeyCount EtcdClient::count_keys(Time deadline) const
 	request.set_serializable(true);
 	request.set_count_only(true);
 	const auto response = etcd_response<etcd::RangeResponse>(call("KV/Range", request.SerializeAsString(), deadline));
-	return {response.count(), response.header().revision()};
+	return {response.count(), base() + response.header().revision()};
 }
 
 EtcdStatus EtcdClient::status(Time deadline) const

@@ -2,9 +2,12 @@
  * etcd_client.h: calls to this peer's own etcd member.
  *
  * Each call is sent once and throws rpc::Failure. Safe to use from many threads.
+ *
+ * All revisions here are etcd's plus a base. So they keep growing when --reinit starts a new etcd.
  */
 #pragma once
 
+#include <atomic>
 #include <vector>
 
 #include "consensus/entries.h"
@@ -43,7 +46,7 @@ struct EtcdStatus {
 /* The changes of all keys, revision after revision. */
 class Watch {
 public:
-	Watch(std::unique_ptr<rpc::Stream> stream, model::Revision after);
+	Watch(std::unique_ptr<rpc::Stream> stream, model::Revision after, model::Revision base);
 
 	/* Waits for one or more whole revisions. Empty: the watch has ended or has missed a revision. */
 	Entries next();
@@ -54,6 +57,7 @@ public:
 private:
 	std::unique_ptr<rpc::Stream> stream_;
 	model::Revision revision_;
+	const model::Revision base_;
 };
 
 class EtcdClient {
@@ -64,6 +68,9 @@ public:
 	};
 
 	EtcdClient(const std::string &directory, const Waits &waits);
+
+	void set_base(model::Revision base) { base_ = base; } /* before the first call */
+	model::Revision base() const { return base_; }
 
 	/* Linearizable, so it needs a majority. "" reads all keys. */
 	Snapshot read(const std::string &prefix, Time deadline) const;
@@ -86,6 +93,7 @@ private:
 
 	rpc::Client client_;
 	const Waits &waits_;
+	std::atomic<model::Revision> base_ = 0;
 };
 
 } /* namespace vecext::consensus */

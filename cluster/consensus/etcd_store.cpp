@@ -49,6 +49,7 @@ private:
 	void observe();
 	void work();
 	void update_own_key();
+	void remove_member(const model::ClusterState &before, model::PeerId peer, bool force, const Timeout &timeout);
 	PeerSet working_among(const PeerSet &peers, Clock::duration time);
 
 	std::mutex life_; /* held by start() and stop() */
@@ -118,7 +119,7 @@ void EtcdStore::Parts::observe()
 	else
 		spdlog::warn(
 			"this peer was removed from the cluster and only serves reads of its own shards; to join again, start "
-			"it with an empty storage");
+			"it with an empty storage, or once with --reinit and --bootstrap");
 	waits.stop();
 	server.stop();
 }
@@ -178,14 +179,22 @@ PeerSet EtcdStore::Parts::working_among(const PeerSet &peers, Clock::duration ti
 	}
 }
 
-/* Only marks the peer; the leader does the rest. */
 void EtcdStore::Parts::remove_peer(model::PeerId peer, bool force, const Timeout &timeout)
 {
 	const StatePtr before = proposer.fresh_state(timeout);
-	if (!before->peers.contains(peer))
-		return;
-	const peer::Address leaving = parse_member(before->peers.at(peer).member);
-	PeerSet others = full_members(*before);
+	const auto found = before->peers.find(peer);
+	if (found != before->peers.end())
+		remove_member(*before, peer, force, timeout);
+	for (bool has_replicas = found == before->peers.end() || !found->second.joined; has_replicas;)
+		proposer.change([&](model::ClusterState *state) { has_replicas = remove_absent(state, peer, force); }, timeout);
+}
+
+/* Only marks the peer; the leader does the rest. */
+void EtcdStore::Parts::remove_member(const model::ClusterState &before, model::PeerId peer, bool force,
+									 const Timeout &timeout)
+{
+	const peer::Address leaving = parse_member(before.peers.at(peer).member);
+	PeerSet others = full_members(before);
 	others.erase(peer);
 	const PeerSet running = working_among(others, std::min<Clock::duration>(2s, (timeout.end - Clock::now()) / 2));
 	proposer.change([&](model::ClusterState *state) { begin_removal(state, peer, force, running); }, timeout);

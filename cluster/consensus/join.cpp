@@ -16,7 +16,8 @@ using namespace std::chrono_literals;
 
 namespace {
 
-constexpr char kJoinMethod[] = "Peers/Join";
+/* A return has its own method, because an older peer would ignore the past. */
+constexpr char kJoinMethod[] = "Peers/Join", kReturnMethod[] = "Peers/Return";
 constexpr auto kJoinStepTime = 3s; /* the serving peer takes three steps */
 constexpr auto kJoinPause = 100ms;
 constexpr auto kLongestJoinLine = 5min;
@@ -31,7 +32,10 @@ Newcomer newcomer_from(std::string_view bytes, const peer::Caller &caller, const
 		const std::string host = caller.ip.find(':') == std::string::npos ? caller.ip : "[" + caller.ip + "]";
 		uri = fmt::format("{}://{}:{}/", network.tls ? "https" : "http", host, request.port());
 	}
-	return {caller.peer, uri, request.version(), request.level()};
+	Newcomer newcomer{caller.peer, uri, request.version(), request.level()};
+	if (!request.past_cluster().empty())
+		newcomer.past = Past{request.past_cluster(), request.past_change()};
+	return newcomer;
 }
 
 /* Returns as admit() does. */
@@ -57,7 +61,7 @@ uint64_t commit_admission(Context &context, const Newcomer &newcomer)
 	return member;
 }
 
-/* Spares the newcomer's etcd a failed first run. */
+/* Spares the newcomer's etcd a failed first run. The leader removes a replaced member before that. */
 void await_learner(Context &context, const std::string &name)
 {
 	const Time end = from_now(kJoinStepTime);
@@ -79,6 +83,7 @@ std::string answer_join(Context &context, std::string_view request, const peer::
 		return response.SerializeAsString();
 	await_learner(context, peer::member_name(newcomer.id, response.member()));
 	response.set_cluster_id(context.mirror.state()->id);
+	response.set_base(context.etcd.base());
 	for (const peer::Address &address : context.network.addresses()) {
 		message::JoinResponse::Address *entry = response.add_addresses();
 		entry->set_peer(address.peer);
@@ -91,7 +96,7 @@ std::string answer_join(Context &context, std::string_view request, const peer::
 }
 
 /* Unset: ask again. */
-std::optional<Admission> ask_once(Context &context)
+std::optional<Admission> ask_once(Context &context, const std::optional<Past> &past)
 {
 	const Options &options = context.options;
 	message::JoinRequest request;
@@ -99,14 +104,19 @@ std::optional<Admission> ask_once(Context &context)
 	request.set_port(options.p2p_port);
 	request.set_version(options.version);
 	request.set_level(context.network.options().levels.highest);
+	if (past) {
+		request.set_past_cluster(past->cluster);
+		request.set_past_change(past->last_change);
+	}
+	const char *method = past ? kReturnMethod : kJoinMethod;
 	const rpc::Deadline deadline = context.waits.deadline(from_now(4 * kJoinStepTime));
 	message::JoinResponse response;
 	if (!response.ParseFromString(
-			context.network.call_uri(options.bootstrap, kJoinMethod, request.SerializeAsString(), deadline)))
+			context.network.call_uri(options.bootstrap, method, request.SerializeAsString(), deadline)))
 		throw model::internal("The answer is malformed");
 	if (response.cluster_id().empty())
 		return std::nullopt;
-	Admission admission{{response.cluster_id(), options.peer_id, response.member()}, {}};
+	Admission admission{{response.cluster_id(), options.peer_id, response.member(), response.base()}, {}};
 	for (const auto &entry : response.addresses())
 		admission.addresses.push_back({entry.peer(), entry.member(), entry.boot(), entry.uri(), entry.removed()});
 	return admission;
@@ -121,7 +131,7 @@ bool is_refusal(const model::Error &error)
 
 } /* namespace */
 
-Admission ask_to_join(Context &context)
+Admission ask_to_join(Context &context, const std::optional<Past> &past)
 {
 	const Options &options = context.options;
 	const std::string cannot = "cannot join the cluster at " + options.bootstrap;
@@ -131,7 +141,7 @@ Admission ask_to_join(Context &context)
 	do {
 		std::string why = "another peer is joining or leaving";
 		try {
-			if (std::optional<Admission> admission = ask_once(context))
+			if (std::optional<Admission> admission = ask_once(context, past))
 				return std::move(*admission);
 			end = std::max(end, std::min(latest, Timeout(options.bootstrap_timeout).end));
 		} catch (const model::Error &error) {
@@ -148,8 +158,9 @@ Admission ask_to_join(Context &context)
 
 void serve_joins(Context &context)
 {
-	context.network.serve(kJoinMethod, peer::Pool::kPeers, std::bind_front(answer_join, std::ref(context)),
-						  peer::Audience::kNewcomersToo);
+	for (const char *method : {kJoinMethod, kReturnMethod})
+		context.network.serve(method, peer::Pool::kPeers, std::bind_front(answer_join, std::ref(context)),
+							  peer::Audience::kNewcomersToo);
 }
 
 } /* namespace vecext::consensus */

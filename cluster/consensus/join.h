@@ -14,10 +14,11 @@ struct Admission {
 };
 
 /* Asks the bootstrap peer until it answers. Throws JoinRefused, or std::runtime_error after the
- * bootstrap timeout. Waiting for other joins does not count towards that. */
-Admission ask_to_join(Context &context);
+ * bootstrap timeout. Waiting for other joins does not count towards that. With a `past`, this
+ * peer asks to keep its tables. */
+Admission ask_to_join(Context &context, const std::optional<Past> &past);
 
-/* Registers the method. */
+/* Registers the methods. */
 void serve_joins(Context &context);
 
 } /* namespace vecext::consensus */

@@ -118,6 +118,7 @@ void LeaderDuties::change_peer(model::PeerId id, const model::PeerMetadata &seen
 /* Each round drops at least half of the history: 50,000 large values would not fit etcd's quota. */
 void LeaderDuties::compact(const EtcdStatus &status)
 {
+	compacted_ = std::max(compacted_, context_.etcd.base());
 	const model::Revision newest = context_.mirror.state()->revision;
 	const model::Revision kept = std::min((newest - compacted_) / 2, kMostKeptRevisions);
 	if (status.used_bytes < kCompactAboveBytes || kept < kLeastKeptRevisions || Clock::now() < next_compaction_)

@@ -22,6 +22,7 @@ struct Options {
 	std::string etcd_bin;  /* "": looked for */
 	std::string version;   /* of vecextd */
 	bool is_listener = false;
+	bool reinit = false; /* leave the old membership behind, and keep the data (reinit.h) */
 	std::chrono::milliseconds tick{100};
 	std::chrono::seconds bootstrap_timeout{15}; /* for the bootstrap peer to come up and accept us */
 };

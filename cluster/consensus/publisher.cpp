@@ -63,6 +63,7 @@ void Publisher::update_book(const model::ClusterState &state)
 	}
 	for (const auto &[id, metadata] : state.peers)
 		news.push_back({id, parse_member(metadata.member).member, metadata.boot, metadata.uri});
+	network_.require_level(state.level);
 	network_.learn(news);
 }
 

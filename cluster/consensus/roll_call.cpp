@@ -25,11 +25,13 @@ std::string answer_roll_call(const Context &context, std::string_view, const pee
 	if (!context.was_removed())
 		response.set_cluster_id(context.mirror.state()->id);
 	response.set_peer(context.options.peer_id);
+	response.set_last_collection_change(last_collection_change(*context.mirror.state()));
 	for (const peer::Address &address : context.network.addresses()) {
 		if (address.peer == caller.peer) {
 			response.set_your_member(address.member);
 			response.set_your_boot(address.boot);
 			response.set_your_uri(address.uri);
+			response.set_you_were_removed(address.removed);
 		}
 	}
 	return response.SerializeAsString();
@@ -73,12 +75,10 @@ Roll ask_everywhere(Context &context, const std::string &cluster, const std::str
 	return roll;
 }
 
-} /* namespace */
-
-uint64_t call_the_roll(Context &context, const std::string &cluster, const peer::Address &own)
+uint64_t highest_boot(const Roll &roll, const peer::Address &own)
 {
 	uint64_t boot = own.boot;
-	for (const auto &[uri, answer] : ask_everywhere(context, cluster, own.uri)) {
+	for (const auto &[uri, answer] : roll) {
 		if (answer.your_member() != own.member)
 			continue;
 		if (answer.peer() == own.peer)
@@ -91,6 +91,36 @@ uint64_t call_the_roll(Context &context, const std::string &cluster, const peer:
 		boot = std::max(boot, answer.your_boot());
 	}
 	return boot;
+}
+
+} /* namespace */
+
+uint64_t call_the_roll(Context &context, const std::string &cluster, const peer::Address &own)
+{
+	return highest_boot(ask_everywhere(context, cluster, own.uri), own);
+}
+
+void check_succession(Context &context, const model::ClusterState &saved, const peer::Address &own)
+{
+	const Roll roll = ask_everywhere(context, saved.id, own.uri);
+	highest_boot(roll, own);
+	if (own.removed || std::ranges::any_of(roll, [](const auto &entry) { return entry.second.you_were_removed(); }))
+		return;
+	PeerSet running{own.peer};
+	for (const auto &entry : roll)
+		running.insert(entry.second.peer());
+	const std::vector<peer::Address> book = context.network.addresses();
+	const auto members = static_cast<size_t>(std::ranges::count(book, false, &peer::Address::removed));
+	if (running.size() > 1 && 2 * running.size() > members)
+		throw JoinRefused(fmt::format("--reinit would split the cluster: with this peer, {} of its {} peers are "
+									  "running, which is a majority; start it without --reinit",
+									  running.size(), members));
+	for (const auto &entry : roll)
+		if (entry.second.last_collection_change() > saved.revision)
+			throw JoinRefused(fmt::format("peer {} at {} knows changes up to revision {}, but this peer only up to {}; "
+										  "give --reinit to that peer instead",
+										  entry.second.peer(), entry.first, entry.second.last_collection_change(),
+										  saved.revision));
 }
 
 void serve_roll_calls(Context &context)

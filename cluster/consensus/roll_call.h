@@ -14,6 +14,10 @@ namespace vecext::consensus {
  * is already running, or if another peer answers at `own.uri`. Silence is no error. */
 uint64_t call_the_roll(Context &context, const std::string &cluster, const peer::Address &own);
 
+/* Before this peer founds a successor of `saved`. Throws JoinRefused if that would split a cluster
+ * that can go on, or if a running peer knows more. */
+void check_succession(Context &context, const model::ClusterState &saved, const peer::Address &own);
+
 /* Registers the method. */
 void serve_roll_calls(Context &context);
 

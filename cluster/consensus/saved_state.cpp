@@ -16,7 +16,6 @@ namespace vecext::consensus {
 
 namespace {
 
-constexpr char kStateFile[] = "state";
 constexpr size_t kRecordHead = 2 * sizeof(uint64_t) + SHA256_DIGEST_LENGTH;
 constexpr size_t kLeastRoom = 1 << 20;
 
@@ -75,12 +74,18 @@ std::optional<Snapshot> parse_saved_state(std::string_view bytes)
 
 bool SavedState::exists() const
 {
-	return directory_.has(kStateFile);
+	return directory_.has(file_);
 }
 
 std::optional<Snapshot> SavedState::load() const
 {
-	return exists() ? parse_saved_state(directory_.read(kStateFile)) : std::nullopt;
+	return exists() ? parse_saved_state(directory_.read(file_)) : std::nullopt;
+}
+
+void SavedState::remove()
+{
+	room_ = 0;
+	directory_.remove(file_);
 }
 
 void SavedState::save(const Snapshot &before, const Entries &changes, model::Revision revision)
@@ -88,12 +93,12 @@ void SavedState::save(const Snapshot &before, const Entries &changes, model::Rev
 	/* After a start or a failure the file may end in half a record, so it has no room. */
 	const size_t room = std::exchange(room_, 0);
 	if (const std::string record = record_of({&changes}, revision); record.size() <= room) {
-		directory_.append(kStateFile, record);
+		directory_.append(file_, record);
 		room_ = room - record.size();
 		return;
 	}
 	const std::string whole = record_of({&before.entries, &changes}, revision);
-	directory_.replace(kStateFile, whole);
+	directory_.replace(file_, whole);
 	room_ = std::max(whole.size(), kLeastRoom);
 }
 

@@ -23,16 +23,18 @@ std::optional<Snapshot> parse_saved_state(std::string_view bytes);
 
 class SavedState {
 public:
-	explicit SavedState(const Directory &directory) : directory_(directory) {}
+	explicit SavedState(const Directory &directory, const char *file = "state") : directory_(directory), file_(file) {}
 
 	bool exists() const;
 	std::optional<Snapshot> load() const; /* unset: missing or damaged */
+	void remove();
 
 	/* `before` is the result of the last call, if that succeeded. Throws std::runtime_error. */
 	void save(const Snapshot &before, const Entries &changes, model::Revision revision);
 
 private:
 	const Directory &directory_;
+	const std::string file_;
 	size_t room_ = 0; /* bytes that may be appended before the file is rewritten */
 };
 

@@ -10,6 +10,7 @@
 #include "consensus/join.h"
 #include "consensus/leader_duties.h"
 #include "consensus/roll_call.h"
+#include "consensus/state_codec.h"
 #include "model/random_uuid.h"
 
 namespace vecext::consensus {
@@ -25,6 +26,8 @@ constexpr auto kLongestStart = kLongestJoin + 15s;
 constexpr auto kElectionWait = 3s, kCatchUpWait = 15s;
 
 constexpr char kJoinAnew[] = "remove the peer from its cluster and join with an empty storage";
+constexpr char kReturnAnew[] = "start it once with --reinit and --bootstrap, or remove the peer from its cluster and "
+							   "join with an empty storage";
 
 std::vector<std::string> members_in_book(const peer::Network &network, const std::string &own)
 {
@@ -54,10 +57,16 @@ public:
 
 private:
 	void found();
+	void found_with(model::ClusterState state, const Identity &identity, const std::string &uri);
+	void plan_successor();
+	void found_successor();
 	void join();
+	void rejoin();
+	void enter(const Admission &admission);
 	void resume_join(const Identity &identity);
 	void return_to(const Identity &identity);
 
+	std::optional<model::ClusterState> saved_state() const;
 	void become(const Identity &identity);
 	void start_etcd(const Identity &identity);
 	void announce(const Identity &identity);
@@ -78,19 +87,27 @@ private:
 	const Options &options_;
 	const LocalCatalog &read_local_;
 	StatePtr local_;
+	SavedState successor_{context_.directory, "successor"}; /* the first state of a --reinit under way */
 };
 
 void Startup::run()
 {
 	const std::optional<Identity> identity = context_.directory.identity();
-	context_.member = identity ? identity->member : 0;
-	if (!identity && context_.saved.exists())
-		throw std::runtime_error(context_.directory.path() + " has lost its file `identity`; " + kJoinAnew);
-	if (!identity)
-		has_bootstrap() ? join() : found();
-	else if (identity->peer != options_.peer_id)
+	if (identity && identity->peer != options_.peer_id)
 		throw std::runtime_error(fmt::format("{} belongs to peer {}, but this peer has the id {}",
 											 context_.directory.path(), identity->peer, options_.peer_id));
+	context_.member = identity ? identity->member : 0;
+	context_.etcd.set_base(identity ? identity->base : 0);
+	if (successor_.exists())
+		found_successor();
+	else if (options_.reinit && has_bootstrap() && !local().id.empty())
+		rejoin();
+	else if (options_.reinit && !has_bootstrap() && (identity || !local().id.empty()))
+		plan_successor();
+	else if (!identity && context_.saved.exists())
+		throw std::runtime_error(context_.directory.path() + " has lost its file `identity`; " + kReturnAnew);
+	else if (!identity)
+		has_bootstrap() ? join() : found();
 	else if (context_.saved.exists())
 		return_to(*identity);
 	else
@@ -112,22 +129,74 @@ void Startup::found()
 
 	model::ClusterState state = local();
 	state.id = identity.cluster;
-	state.peers.clear();
 	state.next_member = identity.member;
-	admit(&state, {identity.peer, options_.uri, options_.version, context_.network.options().levels.highest}, {});
-	state.peers[identity.peer].joined = true;
+	found_with(std::move(state), identity, options_.uri);
+	spdlog::info("peer {} founded cluster {} with {} collections", identity.peer, identity.cluster,
+				 local().collections.size());
+}
+
+void Startup::found_with(model::ClusterState state, const Identity &identity, const std::string &uri)
+{
+	admit_first(&state, {identity.peer, uri, options_.version, context_.network.options().levels.highest});
 	for (const Time end = from_now(kLongestStart); !context_.monitor.refresh().leader;)
 		pause_or_fail(end, "etcd to start");
 	context_.proposer.write_first_state(state, Timeout(kLongestStart));
 
-	check_address_is_free();
+	if (state.ancestors.empty()) /* the peers of an ancestor may still call */
+		check_address_is_free();
 	become(identity);
+	successor_.remove();
 	context_.publisher.expect_cluster(identity.cluster);
-	context_.announce({identity.peer, identity.member, 1, options_.uri});
+	context_.announce({identity.peer, identity.member, 1, uri});
 	context_.network.set_cluster_id(identity.cluster);
 	await_state();
-	spdlog::info("peer {} founded cluster {} with {} collections", identity.peer, identity.cluster,
-				 state.collections.size());
+}
+
+/* Nothing changes until the successor's state is on disk. From then on, every start founds it. */
+void Startup::plan_successor()
+{
+	const std::optional<model::ClusterState> saved = saved_state();
+	if (!saved)
+		throw std::runtime_error("--reinit needs the saved state in " + context_.directory.path() +
+								 ", which is missing or damaged; give --reinit to another peer, and then start this "
+								 "one with --reinit and --bootstrap");
+	if (local().id != saved->id && !saved->ancestors.contains(local().id))
+		throw std::runtime_error(fmt::format("the database does not belong to cluster {}, as {} does", saved->id,
+											 context_.directory.path()));
+	check_catalog_fits(*saved);
+	peer::Address own = context_.own_address();
+	own.uri = options_.uri.empty() ? own.uri : options_.uri;
+	if (own.uri.empty())
+		throw std::runtime_error("this peer does not know its address; start it with --uri");
+	check_succession(context_, *saved, own);
+
+	const model::ClusterState state = successor_of(*saved, options_.peer_id, model::random_uuid());
+	successor_.save({}, difference({}, state), state.revision);
+	found_successor();
+}
+
+void Startup::found_successor()
+{
+	const std::optional<Snapshot> planned = successor_.load();
+	if (!planned)
+		throw std::runtime_error(context_.directory.path_of("successor") + " is damaged");
+	const model::ClusterState state = with_changes({}, planned->entries, planned->revision);
+	const Identity identity{state.id, options_.peer_id, state.next_member, planned->revision};
+	const std::string uri = options_.uri.empty() ? context_.own_address().uri : options_.uri;
+	context_.saved.remove();
+	context_.directory.remove_identity();
+	context_.server.discard_data();
+	context_.etcd.set_base(identity.base);
+	start_etcd(identity);
+	found_with(state, identity, uri);
+	spdlog::warn("--reinit: peer {} founded cluster {} with {} collections; start the other peers once with --reinit "
+				 "and --bootstrap, and leave --reinit out at the next start",
+				 identity.peer, identity.cluster, state.collections.size());
+	for (const model::PeerId peer : absent_peers(state))
+		if (peer != identity.peer)
+			spdlog::warn("peer {0} is absent and has replicas; if it is lost, remove it with "
+						 "DELETE /cluster/peer/{0}?force=true",
+						 peer);
 }
 
 void Startup::join()
@@ -139,7 +208,30 @@ void Startup::join()
 						  "`; start it as the first peer, or join with an empty storage and copy the collections with "
 						  "vecext-migrate");
 	context_.server.discard_data();
-	const Admission admission = ask_to_join(context_);
+	enter(ask_to_join(context_, std::nullopt));
+}
+
+/* The old membership ends only after the admission, so a refusal changes nothing. */
+void Startup::rejoin()
+{
+	Past past{local().id, last_collection_change(local())};
+	if (const std::optional<model::ClusterState> saved = saved_state(); saved && saved->id == past.cluster)
+		past.last_change = std::max(past.last_change, last_collection_change(*saved));
+	const Admission admission = ask_to_join(context_, past);
+	context_.saved.remove();
+	context_.server.discard_data();
+	/* The book may have members that the cluster has never heard of. etcd needs the exact list. */
+	for (const peer::Address &address : context_.network.addresses())
+		if (std::ranges::none_of(admission.addresses, [&](const peer::Address &known) {
+				return known.peer == address.peer && known.member == address.member;
+			}))
+			context_.network.forget(address.peer);
+	enter(admission);
+	spdlog::warn("--reinit: this peer has returned with its tables; leave --reinit out at the next start");
+}
+
+void Startup::enter(const Admission &admission)
+{
 	become(admission.identity);
 	context_.publisher.expect_cluster(admission.identity.cluster);
 	context_.network.learn(admission.addresses);
@@ -181,7 +273,7 @@ void Startup::return_to(const Identity &identity)
 	} else
 		spdlog::warn("the saved state in {} is damaged, so this start needs a majority", context_.directory.path());
 	if (!context_.was_removed() && !context_.server.has_log())
-		throw std::runtime_error(context_.directory.path() + " has lost etcd's data; " + kJoinAnew);
+		throw std::runtime_error(context_.directory.path() + " has lost etcd's data; " + kReturnAnew);
 	announce(identity);
 	if (!context_.was_removed()) {
 		start_etcd(identity);
@@ -193,8 +285,15 @@ void Startup::return_to(const Identity &identity)
 	await_newest_state();
 }
 
+std::optional<model::ClusterState> Startup::saved_state() const
+{
+	const std::optional<Snapshot> saved = context_.saved.load();
+	return saved ? std::optional(with_changes({}, saved->entries, saved->revision)) : std::nullopt;
+}
+
 void Startup::become(const Identity &identity)
 {
+	context_.etcd.set_base(identity.base);
 	context_.directory.set_identity(identity);
 	context_.member = identity.member;
 }
@@ -205,7 +304,7 @@ void Startup::start_etcd(const Identity &identity)
 	const std::string name = peer::member_name(identity.peer, identity.member);
 	context_.server.start(name, [&context = context_, name] {
 		if (context.saved.exists() && !context.server.has_log())
-			throw std::runtime_error(std::string("its data is lost; ") + kJoinAnew);
+			throw std::runtime_error(std::string("its data is lost; ") + kReturnAnew);
 		return Directory::has_identity(context.directory.path()) ? members_in_book(context.network, name)
 																 : std::vector<std::string>();
 	});
@@ -222,8 +321,8 @@ void Startup::announce(const Identity &identity)
 	if (context_.saved.exists() && !context_.was_removed())
 		own.boot = call_the_roll(context_, identity.cluster, own);
 	if (own.boot > last.boot)
-		spdlog::warn("this storage is an older copy, and its shards lack the updates since it was made; if etcd keeps "
-					 "failing, restart the cluster's leader");
+		spdlog::warn("this storage is an older copy, and its shards lack the updates since it was made; to repair "
+					 "them, start it once with --reinit and --bootstrap");
 	own.boot = std::max<uint64_t>(own.boot, 1) + 1; /* a crash may have kept the first boot out of the book */
 	try {
 		context_.announce(own);
@@ -300,12 +399,13 @@ void Startup::check_catalog_is_free()
 {
 	if (!local().id.empty())
 		throw std::runtime_error(fmt::format("the database belongs to cluster {}, but {} has no consensus data; {}",
-											 local().id, context_.directory.path(), kJoinAnew));
+											 local().id, context_.directory.path(), kReturnAnew));
 }
 
+/* In a successor, the database may still have an ancestor's id. Only the state can tell, later on. */
 void Startup::check_catalog_id(const Identity &identity)
 {
-	if (!local().id.empty() && local().id != identity.cluster)
+	if (identity.base == 0 && !local().id.empty() && local().id != identity.cluster)
 		throw std::runtime_error(fmt::format("the database belongs to cluster {}, but {} belongs to cluster {}",
 											 local().id, context_.directory.path(), identity.cluster));
 }

@@ -21,12 +21,28 @@ std::string json_from(element json)
 	return simdjson::to_string(json);
 }
 
-std::string cluster_id_from(element json)
+void read_cluster(element json, ClusterState *state)
 {
 	if (const uint64_t format = number_from(json["format"]); format != kStateFormat)
 		throw std::runtime_error("it has format " + std::to_string(format) +
 								 ", but this version of vecextd reads format " + std::to_string(kStateFormat));
-	return text_from(json["id"]);
+	state->id = text_from(json["id"]);
+	state->level = optional_member(json, "level") ? number_from<uint32_t>(json["level"]) : kUnstatedLevel;
+	if (state->level > model::kHighestLevel)
+		throw std::runtime_error("the cluster uses protocol level " + std::to_string(state->level) +
+								 ", but this version of vecextd has level " + std::to_string(model::kHighestLevel));
+	state->ancestors.clear();
+	if (optional_member(json, "ancestors"))
+		for (const auto ancestor : members_of(json["ancestors"]))
+			state->ancestors[std::string(ancestor.key)] = number_from(ancestor.value);
+}
+
+model::WriteLock write_lock_from(element json)
+{
+	model::WriteLock lock;
+	if (optional_member(json, "message"))
+		lock.message = bytes_from(json["message"]);
+	return lock;
 }
 
 model::PeerMetadata peer_from(element json)
@@ -88,11 +104,13 @@ public:
 	void read(const std::string &key, const Entry &entry)
 	{
 		if (key == kClusterKey)
-			state_.id = cluster_id_from(parse(entry));
+			read_cluster(parse(entry), &state_);
 		else if (key == kNextKey)
 			read_next(parse(entry));
 		else if (key == kQuotaKey)
 			state_.quota = entry.deleted ? std::nullopt : std::optional(model::quota_config_from(entry.value));
+		else if (key == kWriteLockKey)
+			state_.write_lock = entry.deleted ? std::nullopt : std::optional(write_lock_from(parse(entry)));
 		else if (key == kRebalanceKey || key == kRebalanceMovesKey)
 			read_rebalance(key, entry);
 		else if (key.starts_with(kPeersPrefix))

@@ -21,6 +21,25 @@ using model::json_array;
 using model::json_bytes;
 using model::JsonObject;
 
+std::string cluster_json(const ClusterState &state)
+{
+	JsonObject ancestors, out;
+	for (const auto &ancestor : state.ancestors)
+		ancestors.number(ancestor.first, ancestor.second);
+	out.text("id", state.id).number("format", kStateFormat);
+	if (state.level != kUnstatedLevel)
+		out.number("level", state.level);
+	return out.unless_empty("ancestors", ancestors.str()).str();
+}
+
+std::string write_lock_json(const model::WriteLock &lock)
+{
+	JsonObject out;
+	if (lock.message)
+		out.json("message", json_bytes(*lock.message));
+	return out.str();
+}
+
 std::string peer_json(const model::PeerMetadata &peer)
 {
 	JsonObject out;
@@ -143,12 +162,14 @@ void write_rebalance(const std::optional<model::Rebalance> &from, const model::R
 Entries difference(const ClusterState &from, const ClusterState &to)
 {
 	Entries out;
-	if (from.id != to.id)
-		out[kClusterKey] = {JsonObject().text("id", to.id).number("format", kStateFormat).str()};
+	if (from.id != to.id || from.level != to.level || from.ancestors != to.ancestors)
+		out[kClusterKey] = {cluster_json(to)};
 	if (from.next_collection != to.next_collection || from.next_member != to.next_member)
 		out[kNextKey] = {JsonObject().number("collection", to.next_collection).number("member", to.next_member).str()};
 	if (from.quota != to.quota)
 		out[kQuotaKey] = to.quota ? Entry{to_stored_json(*to.quota)} : Entry{.deleted = true};
+	if (from.write_lock != to.write_lock)
+		out[kWriteLockKey] = entry_for(to.write_lock ? &*to.write_lock : nullptr, write_lock_json);
 	if (to.rebalance)
 		write_rebalance(from.rebalance, *to.rebalance, &out);
 	each_difference(from.peers, to.peers, [&](model::PeerId id, auto *, auto *peer) {

@@ -9,9 +9,10 @@
 namespace vecext::consensus {
 
 inline constexpr uint64_t kStateFormat = 1;
+inline constexpr uint32_t kUnstatedLevel = 4; /* of a cluster whose key names none */
 
 inline const std::string kNextKey = "/v1/next";
-inline const std::string kQuotaKey = "/v1/quota";
+inline const std::string kQuotaKey = "/v1/quota", kWriteLockKey = "/v1/write_lock";
 inline const std::string kRebalanceKey = "/v1/rebalance", kRebalanceMovesKey = "/v1/rebalance/moves";
 inline const std::string kPeersPrefix = "/v1/peers/";
 inline const std::string kNamesPrefix = "/v1/names/";

@@ -7,6 +7,8 @@
 
 #include "collection/placement.h"
 #include "collection/table_of_content.h"
+#include "consensus/succession.h"
+#include "dispatch/peer_report.h"
 #include "dispatch/shard_service.h"
 #include "dispatch/transfer_comments.h"
 #include "peer/network.h"
@@ -30,7 +32,9 @@ constexpr std::chrono::milliseconds kBuildPollPeriod{5};
 void claim_database(const TableOfContent &toc, const ClusterState &state)
 {
 	if (const auto identity = toc.catalog().load_identity()) {
-		if (identity->cluster_id != state.id || identity->peer != toc.peer_id())
+		if (state.ancestors.contains(identity->cluster_id) && identity->peer == toc.peer_id())
+			toc.catalog().enter_successor(state.id);
+		else if (identity->cluster_id != state.id || identity->peer != toc.peer_id())
 			throw std::runtime_error(
 				fmt::format("the database belongs to peer {} of cluster {}, but this is peer {} of cluster {}",
 							identity->peer, identity->cluster_id, toc.peer_id(), state.id));
@@ -49,10 +53,37 @@ void claim_database(const TableOfContent &toc, const ClusterState &state)
 	toc.catalog().enter_cluster({state.id, toc.peer_id(), 0});
 }
 
-Adoption::StatePtr claimed_state(const TableOfContent &toc, const consensus::Store &store)
+/* Without this, a standby that lacks acknowledged updates would serve them as an active replica. */
+void distrust_tables(consensus::Store &store, model::PeerId self)
+{
+	if (!collection::is_member(*store.state(), self))
+		return;
+	spdlog::warn("PostgreSQL has failed over or was restored, and may lack commits; this peer's replicas are compared "
+				 "with the others before they serve again");
+	try {
+		for (std::optional<std::string> from = "", next; from; from = next)
+			store.change([&](ClusterState *state) { next = consensus::distrust_some_replicas(state, self, *from); },
+						 kActivationTimeout);
+	} catch (const model::Error &error) {
+		throw model::Error(model::ErrorKind::kUnavailable,
+						   fmt::format("PostgreSQL has failed over, and this peer needs a majority of the cluster "
+									   "before it uses the new server: {}",
+									   error.what()));
+	}
+}
+
+Adoption::StatePtr claimed_state(const TableOfContent &toc, consensus::Store &store)
 {
 	claim_database(toc, *store.state());
+	toc.catalog().watch_timeline([&store, self = toc.peer_id()] { distrust_tables(store, self); });
 	return std::make_shared<const ClusterState>(stored_state(toc));
+}
+
+std::optional<model::WriteLock> write_lock_from(const progress::Goal::WriteLock &message)
+{
+	if (!message.is_set())
+		return std::nullopt;
+	return message.has_message() ? model::WriteLock{message.message()} : model::WriteLock{};
 }
 
 } /* namespace */
@@ -61,6 +92,8 @@ ClusterState stored_state(const TableOfContent &toc)
 {
 	ClusterState state = toc.state();
 	state.quota = toc.catalog().load_quota();
+	if (state.write_lock)
+		state.level = std::max(state.level, model::kLevelWriteLock);
 	if (const auto identity = toc.catalog().load_identity()) {
 		state.id = identity->cluster_id;
 		state.revision = identity->revision;
@@ -77,8 +110,10 @@ ClusterState stored_state(const TableOfContent &toc)
 
 LocalPeer::LocalPeer(TableOfContent &toc, consensus::Store &store, peer::Network &network,
 					 replication::Replication &replication)
-	: toc_(toc), store_(store), replication_(replication), revision_at_start_(store.state()->revision),
-	  jobs_(toc, store), steward_(store, network, toc.rules().transfer_method),
+	: toc_(toc), store_(store), replication_(replication),
+	  version_{network.options().version, network.options().levels.highest},
+	  revision_at_start_(store.state()->revision), jobs_(toc, store),
+	  steward_(store, network, toc.rules().transfer_method),
 	  adoption_(claimed_state(toc, store), [this](const auto &name, const auto &state) { adopt(name, state); }),
 	  activator_([this](const std::stop_token &stop) { activate_replicas(stop); })
 {
@@ -87,9 +122,11 @@ LocalPeer::LocalPeer(TableOfContent &toc, consensus::Store &store, peer::Network
 		return found && found->number() == address.collection ? found->replica_storage(address.shard, stamp) : nullptr;
 	};
 	replication_.start(open_storage, toc.make_probe());
+	write_lock_revision_ = stored_state(toc).revision;
 	store_.watch([this](const consensus::StatePtr &state) {
 		if (!collection::is_member(*state, toc_.peer_id())) /* a removed peer keeps what it has */
 			return;
+		enforce_write_lock(state->revision, state->write_lock);
 		replication_.see(state);
 		steward_.see(state);
 		adoption_.see(state);
@@ -112,7 +149,34 @@ bool LocalPeer::has_caught_up()
 		   !collection::is_member(*store_.state(), toc_.peer_id());
 }
 
+model::ClusterStatus LocalPeer::status()
+{
+	model::ClusterStatus now = store_.status();
+	now.pending_operations = adoption_.pending_jobs();
+	const consensus::StatePtr state = store_.state();
+	now.level = state->level;
+	for (const auto &entry : now.peers) {
+		model::PeerVersion &version = now.versions[entry.first];
+		if (entry.first == now.peer_id) /* the state lacks a removed peer */
+			version = version_;
+		else if (const auto peer = state->peers.find(entry.first); peer != state->peers.end())
+			version = {peer->second.version, peer->second.level};
+	}
+	return now;
+}
+
 /* ---- following the state ---- */
+
+/* Not left to adoption, which waits for PostgreSQL. This peer's etcd can be behind the catalog after a
+ * crash, and behind the peer that has told of a new lock. */
+void LocalPeer::enforce_write_lock(model::Revision revision, const std::optional<model::WriteLock> &lock)
+{
+	const std::lock_guard guard(write_lock_mutex_);
+	if (revision < write_lock_revision_)
+		return;
+	toc_.write_gate().set_lock(lock);
+	write_lock_revision_ = revision;
+}
 
 void LocalPeer::adopt(const std::string &name, const ClusterState &state)
 {
@@ -166,6 +230,8 @@ void LocalPeer::serve(peer::Network &network)
 	});
 	network.serve(kQuotaUsageMethod, peer::Pool::kQuick,
 				  [this](std::string_view, const peer::Caller &) { return quota_usage().SerializeAsString(); });
+	network.serve(kTelemetryMethod, peer::Pool::kQuick,
+				  [this](std::string_view, const peer::Caller &) { return report().SerializeAsString(); });
 	network.serve(kTransfersMethod, peer::Pool::kQuick, [this](std::string_view name, const peer::Caller &) {
 		return transfers(std::string(name)).SerializeAsString();
 	});
@@ -206,20 +272,28 @@ std::string LocalPeer::dependent_object(const std::string &name)
 
 progress::Progress LocalPeer::await(const progress::Goal &goal)
 {
-	const Clock::time_point until = Clock::now() + kWaitForGoal;
 	progress::Progress answer;
-	if (!adoption_.await(goal.collection(), goal.revision(), until))
+	if (goal.has_write_lock())
+		enforce_write_lock(goal.revision(), write_lock_from(goal.write_lock()));
+	else if (!await_tables(goal, Clock::now() + kWaitForGoal))
 		return answer;
+	answer.set_reached(true);
+	answer.set_revision(store_.state()->revision);
+	return answer;
+}
+
+bool LocalPeer::await_tables(const progress::Goal &goal, Clock::time_point until)
+{
+	if (!adoption_.await(goal.collection(), goal.revision(), until))
+		return false;
 	if (goal.all_collections())
 		adoption_.await_all(goal.revision(), until);
 	if (const auto found = toc_.find(goal.collection()); found && goal.retry_builds())
 		found->resume_index_builds();
 	for (; !is_built(goal); std::this_thread::sleep_for(kBuildPollPeriod))
 		if (Clock::now() >= until)
-			return answer;
-	answer.set_reached(true);
-	answer.set_revision(store_.state()->revision);
-	return answer;
+			return false;
+	return true;
 }
 
 bool LocalPeer::is_built(const progress::Goal &goal)
@@ -236,6 +310,24 @@ bool LocalPeer::is_built(const progress::Goal &goal)
 void LocalPeer::catch_up_relays(const std::string &name)
 {
 	jobs_.catch_up(name, Clock::now() + kWaitForCatchUp);
+}
+
+progress::Report LocalPeer::report()
+{
+	progress::Report answer;
+	*answer.mutable_consensus() = consensus_report(status());
+	for (const std::string &name : toc_.names()) {
+		try {
+			const auto found = toc_.get(name);
+			progress::Report::Collection entry = collection_report(found->summary().status, found->local_shards());
+			*entry.mutable_transfers() = transfers(name);
+			(*answer.mutable_collections())[found->number()] = std::move(entry);
+		} catch (const model::Error &error) {
+			if (error.kind() != model::ErrorKind::kNotFound) /* dropped meanwhile */
+				throw;
+		}
+	}
+	return answer;
 }
 
 progress::Transfers LocalPeer::transfers(const std::string &name)

@@ -1,6 +1,6 @@
 /*
  * cluster_state.h: the metadata that all peers agree on: peers, collections, the places of
- * shards, aliases, metadata keys and the quota.
+ * shards, aliases, metadata keys, the quota and the write lock.
  *
  * These are plain values. A state that has been shared never changes; a change makes a new
  * one, which shares the unchanged collections. A single node uses the same types, with
@@ -18,11 +18,13 @@
 #include <vector>
 
 #include "model/collection_config.h"
+#include "model/levels.h"
 #include "model/migration.h"
 #include "model/payload_index.h"
 #include "model/placement.h"
 #include "model/quota.h"
 #include "model/rebalance.h"
+#include "model/write_lock.h"
 
 namespace vecext::model {
 
@@ -78,6 +80,11 @@ struct ClusterState {
 	std::map<std::string, std::shared_ptr<const JsonText>> metadata;              /* /cluster/metadata/keys */
 	std::optional<QuotaConfig> quota;     /* unset: each peer uses its own settings */
 	std::optional<Rebalance> rebalance{}; /* the last one */
+	std::optional<WriteLock> write_lock{};
+	uint32_t level = kLowestLevel; /* of the peer protocol; every peer must speak it */
+	/* The clusters that this one continues after a --reinit, by id, each with its last revision that
+	 * was kept. Until their peers return, placements name peers that `peers` lacks. */
+	std::map<std::string, Revision> ancestors{};
 };
 
 } /* namespace vecext::model */

@@ -6,6 +6,8 @@
 #include <openssl/crypto.h>
 #include <openssl/sha.h>
 
+#include <algorithm>
+
 namespace vecext::peer {
 
 namespace {
@@ -68,7 +70,7 @@ std::string Admission::introduce(std::optional<PeerId> intended_peer) const
 								.peer = options_.peer_id,
 								.member = own ? own->member : 0,
 								.intended_peer = intended_peer,
-								.levels = options_.levels});
+								.levels = levels()});
 }
 
 Introduction Admission::check(std::string_view header)
@@ -121,11 +123,15 @@ void Admission::check_key(const std::string &digest) const
 															: "it does not accept the caller's service.api_key");
 }
 
+Levels Admission::levels() const
+{
+	return {std::max(options_.levels.lowest, cluster_level_.load()), options_.levels.highest};
+}
+
 void Admission::check_levels(const Introduction &caller) const
 {
-	if (caller.levels.highest < options_.levels.lowest || caller.levels.lowest > options_.levels.highest)
-		deny("its " + describe(options_.version, options_.levels) + " cannot work with " +
-			 describe(caller.version, caller.levels));
+	if (const Levels own = levels(); caller.levels.highest < own.lowest || caller.levels.lowest > own.highest)
+		deny("its " + describe(options_.version, own) + " cannot work with " + describe(caller.version, caller.levels));
 }
 
 } /* namespace vecext::peer */

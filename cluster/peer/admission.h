@@ -19,6 +19,7 @@ public:
 
 	void set_cluster_id(const std::string &id);
 	std::string cluster_id() const;
+	void require_level(uint32_t level) { cluster_level_ = level; }
 	bool wants_key() const { return options_.enforce_internal_auth && !key_digests_.empty(); }
 
 	std::optional<PeerId> expected_peer() const; /* as in Network */
@@ -34,12 +35,14 @@ public:
 	static void check_not_newcomer(const Introduction &caller);
 
 private:
+	Levels levels() const;
 	void check_key(const std::string &digest) const;
 	void check_levels(const Introduction &caller) const;
 
 	const NetworkOptions &options_;
 	const AddressBook &book_;
 	std::vector<std::string> key_digests_; /* the first is the one we show */
+	std::atomic<uint32_t> cluster_level_ = 0;
 	mutable std::mutex mutex_;
 	std::string cluster_id_;
 	std::optional<PeerId> expected_peer_;

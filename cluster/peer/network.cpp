@@ -96,6 +96,12 @@ public:
 			throw std::logic_error(std::string(name) + " is served twice");
 	}
 
+	void turn_away(std::string_view name, const std::string &reason)
+	{
+		const std::lock_guard lock(methods_mutex_);
+		closed_[path_of(name)] = reason;
+	}
+
 	rpc::Route route(const rpc::Arrival &arrival)
 	{
 		const Introduction from = admission.check(arrival.header);
@@ -151,6 +157,8 @@ private:
 	const Method &find(std::string_view path)
 	{
 		const std::lock_guard lock(methods_mutex_);
+		if (const auto closed = closed_.find(path); closed != closed_.end())
+			throw rpc::Failure(rpc::Code::kAborted, closed->second);
 		const auto found = methods_.find(path);
 		if (found == methods_.end())
 			throw rpc::Failure(rpc::Code::kAborted, "it does not serve " + std::string(path) + " yet");
@@ -207,7 +215,8 @@ private:
 
 	const std::string hello_path_ = path_of(kHello), raft_path_ = path_of(kRaft);
 	std::mutex methods_mutex_, learning_;
-	std::map<std::string, Method, std::less<>> methods_; /* entries never change or leave */
+	std::map<std::string, Method, std::less<>> methods_;     /* entries never change or leave */
+	std::map<std::string, std::string, std::less<>> closed_; /* the reasons, by method */
 	std::atomic<bool> disk_fails_ = false;
 };
 
@@ -226,6 +235,11 @@ const NetworkOptions &Network::options() const
 void Network::serve(std::string_view method, Pool pool, Handler handler, Audience audience)
 {
 	parts_->add(method, {pool, std::move(handler), audience});
+}
+
+void Network::turn_away(std::string_view method, const std::string &reason)
+{
+	parts_->turn_away(method, reason);
 }
 
 void Network::start()
@@ -276,6 +290,11 @@ void Network::set_cluster_id(const std::string &id)
 {
 	parts_->admission.set_cluster_id(id);
 	parts_->greet_all();
+}
+
+void Network::require_level(uint32_t level)
+{
+	parts_->admission.require_level(level);
 }
 
 std::optional<PeerId> Network::expected_peer() const

@@ -14,6 +14,7 @@
 
 #include "model/cluster_status.h"
 #include "model/error.h"
+#include "model/levels.h"
 #include "peer/address.h"
 #include "rpc/client.h"
 
@@ -23,7 +24,7 @@ using Deadline = rpc::Deadline;
 
 /* The levels of the peer protocol that a version speaks. Two peers need one in common. */
 struct Levels {
-	uint32_t lowest = 4, highest = 4;
+	uint32_t lowest = model::kLowestLevel, highest = model::kHighestLevel;
 };
 
 struct NetworkOptions {
@@ -107,6 +108,9 @@ public:
 	/* Before or after start(). The handler may run until drain() or stop() returns. */
 	void serve(std::string_view method, Pool pool, Handler handler, Audience audience = Audience::kMembers);
 
+	/* Calls of this method fail as if this peer were down, with `reason` in their text. */
+	void turn_away(std::string_view method, const std::string &reason);
+
 	/* Listens. Throws std::runtime_error, naming the address or file, when it cannot. */
 	void start();
 	uint16_t port() const; /* after start() */
@@ -120,6 +124,9 @@ public:
 
 	/* Until it has one, this peer is a newcomer and serves nobody. */
 	void set_cluster_id(const std::string &id);
+
+	/* From now on, peers that lack this level neither call nor are called. */
+	void require_level(uint32_t level);
 
 	/* Whom the members of a cluster tried to reach here while this peer was a newcomer. */
 	std::optional<PeerId> expected_peer() const;

@@ -196,8 +196,8 @@ Outcome Driver::outcome_of(Call *call, replica::Time since)
 std::optional<Failure> Driver::prepare(Call *call)
 {
 	try {
-		if (call->request.kind == Request::kRecover && !(services_.options.recovers && storage_->has_room()))
-			return Failure{Failure::kUnsent, "this peer is in recovery mode or has no room for a repair"};
+		if (call->request.kind == Request::kRecover && !storage_->has_room())
+			return Failure{Failure::kUnsent, "this peer has no room for a repair"};
 		return acceptor_.add_patch(call, read_ahead_.take(*call));
 	} catch (const std::exception &error) {
 		if (failure_from(error).kind == Failure::kBroken && !is_closed_)

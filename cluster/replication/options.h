@@ -4,11 +4,13 @@
 #pragma once
 
 #include <cstdint>
+#include <optional>
+#include <string>
 
 namespace vecext::replication {
 
 struct Options {
-	bool recovers = true; /* dead replicas ask for their repair */
+	std::optional<std::string> recovery_mode{}; /* its text; the replicas then act as if this peer were down */
 	bool is_listener = false;
 	/* A repair begins only while its source and its target have fewer transfers in the collection. */
 	uint32_t outgoing_transfers = 1, incoming_transfers = 1;

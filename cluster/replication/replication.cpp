@@ -4,6 +4,7 @@
 #include "replication/replication.h"
 
 #include "replication/driver.h"
+#include "shard/shard_wire.h"
 
 namespace vecext::replication {
 
@@ -43,6 +44,13 @@ Replication::~Replication()
 
 void Replication::start(OpenStorage open_storage, DatabaseWatch::Probe probe)
 {
+	if (options_.recovery_mode) {
+		for (const std::string_view method :
+			 std::initializer_list<std::string_view>{kAcceptorMethod, kHealthMethod, kMachineMethod, shard::kReadMethod,
+													 shard::kReadConfirmedMethod, shard::kUpdateMethod})
+			network_.turn_away(method, "it is in recovery mode: " + *options_.recovery_mode);
+		return;
+	}
 	database_.start([this, probe = std::move(probe)] { return !has_replicated_ || probe(); }, [this] { resign_all(); });
 	const auto check_health = [this](std::string_view, const peer::Caller &) {
 		if (database_.is_down())
@@ -190,7 +198,7 @@ bool Replication::is_recovering() const
 	for (const auto &collection : now->collections)
 		for (const auto &shard : collection.second->shards)
 			if (can_be_repaired(shard.second, self_))
-				return options_.recovers;
+				return !options_.recovery_mode;
 	return false;
 }
 

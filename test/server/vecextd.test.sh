@@ -198,10 +198,8 @@ like "$(cat few.log)" 'max_connections is 20, but postgres.pool_size 8 needs 26'
 is "$("$program" --version | grep -c '^vecextd ')" 1 "it tells its version"
 "$program" --no-such-flag >flag.log 2>&1
 is $? 2 "an unknown flag is status 2"
-for flag in --stacktrace --reinit; do
-	# shellcheck disable=SC2086 # flag and value
-	is "$("$program" $flag 2>&1 | grep -c -e "${flag%% *} is not supported")" 1 "${flag%% *} is refused"
-done
+like "$("$program" --stacktrace 2>&1)" '.*--stacktrace is not supported' "--stacktrace is refused"
+like "$("$program" --reinit 2>&1)" '.*--reinit is for a peer of a cluster' "--reinit is refused on a single node"
 is "$(QDRANT__SERVICE__HTTP_PORT=none "$program" 2>&1)" 'vecextd: QDRANT__SERVICE__HTTP_PORT: service.http_port: "none" is not an integer from 0 to 65535' "a wrong value is named with its source"
 
 # ---- PostgreSQL dies: it comes back and requests wait for it ----

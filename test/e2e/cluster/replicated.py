@@ -50,6 +50,9 @@ class Replicated:
     def look_up(self):
         """Reads the collection's number. Call it again after something else has created the collection anew."""
         self.number = self._read("names/")[0][self.name]["collection"]
+        self.forget_events()
+
+    def forget_events(self):
         self._first_revision = self._read(f"shards/{self.number}/")[1]
 
     def __repr__(self):

@@ -453,7 +453,8 @@ TEST(Flags, AreQdrants)
 	EXPECT_FALSE(status.has_value());
 	EXPECT_EQ(flags.config_path, "a.yaml");
 	EXPECT_EQ(flags.uri, "http://a:1");
-	EXPECT_EQ(flags.unsupported, (std::vector<std::string>{"--reinit"}));
+	EXPECT_TRUE(flags.reinit);
+	EXPECT_TRUE(flags.unsupported.empty());
 	ASSERT_EQ(flags.snapshots.collections.size(), 1u);
 	EXPECT_EQ(flags.snapshots.collections[0].path, "x");
 	EXPECT_EQ(flags.snapshots.collections[0].name, "y");

@@ -265,13 +265,13 @@ TEST(StoredJson, ReadsHugeRealsThatJsonbTurnedIntoIntegers)
 		EXPECT_THROW(model::collection_config_from(damaged), model::Error) << damaged;
 }
 
-TEST(PeerChanges, AdmitsOneAtATimeAndSevenAtMost)
+TEST(PeerChanges, AdmitsOneAtATimeAnd32AtMost)
 {
-	ClusterState state = cluster_of(6);
-	EXPECT_EQ(admit(&state, newcomer_at(70, 7), {}), 7u);
-	EXPECT_EQ(admit(&state, newcomer_at(80, 8), {}), 0u);
+	ClusterState state = cluster_of(31);
+	EXPECT_EQ(admit(&state, newcomer_at(70, 70), {}), 32u);
+	EXPECT_EQ(admit(&state, newcomer_at(80, 80), {}), 0u);
 	state.peers.at(70).joined = true;
-	expect_refusal([&] { admit(&state, newcomer_at(80, 8), {}); }, "A cluster of more than 7 peers is not supported");
+	expect_refusal([&] { admit(&state, newcomer_at(80, 80), {}); }, "A cluster of more than 32 peers is not supported");
 }
 
 TEST(PeerChanges, ReplacesOnlyASilentPeerWithoutShards)
@@ -313,6 +313,130 @@ TEST(PeerChanges, ForcedRemovalDropsReplicasInPieces)
 	}
 	EXPECT_FALSE(state.peers.contains(2));
 	EXPECT_EQ(state.collections["c"]->shards.at(0), (model::ShardPlacement{{{1, ReplicaState::kActive}}, 1, 2}));
+}
+
+TEST(Levels, RiseOnlyWhenAllPeersHaveThem)
+{
+	ClusterState state = cluster_of(2);
+	state.id = "first";
+	EXPECT_EQ(difference({}, state).at(kClusterKey).value, R"({"id":"first","format":1})");
+	state.peers.at(2).level = 4;
+	expect_refusal([&] { model::require_level(&state, 5, "It"); }, "but peer 2 at http://host:2/ has level 4");
+	EXPECT_EQ(state.level, 4u);
+
+	state.peers.at(2).level = 5;
+	const ClusterState before = state;
+	model::require_level(&state, 5, "It");
+	EXPECT_EQ(with_changes(before, difference(before, state), 9).level, 5u);
+	expect_refusal([&] { admit(&state, {3, "http://host:3/", "old", 4}, {}); }, "but version old has level 4");
+
+	state.level = model::kHighestLevel + 1;
+	expect_refusal([&] { with_changes(before, difference(before, state), 9); }, "the cluster uses protocol level");
+}
+
+/* Peer 1 has survived. Shard 0 was on all three peers, and shard 1 on the two others. */
+class Succession : public testing::Test {
+protected:
+	Succession()
+	{
+		constexpr ReplicaState active = ReplicaState::kActive;
+		old.id = "first";
+		old.revision = 50;
+		model::Placement &shards = add_collection(&old, "c", 2, 2).shards;
+		shards[0].replicas = {{1, active}, {2, active}, {3, active}};
+		shards[1].replicas = {{1, ReplicaState::kRecovery}, {2, active}, {3, active}};
+		shards[1].transfers[1] = {.from = 2, .keeps_source = false};
+		state = successor_of(old, 1, "second");
+		admit_first(&state, newcomer_at(1, 1));
+	}
+
+	uint64_t bring_back(model::PeerId id, const Past &past = {"first", 50})
+	{
+		Newcomer newcomer = newcomer_at(id, id);
+		newcomer.past = past;
+		return admit(&state, newcomer, {});
+	}
+
+	const model::ShardPlacement &shard(model::ShardId id) const { return state.collections.at("c")->shards.at(id); }
+
+	using Replicas = std::map<model::PeerId, ReplicaState>;
+	ClusterState old = cluster_of(3), state;
+};
+
+TEST_F(Succession, TheSurvivorLeadsWhatItHasAndTheRestWaits)
+{
+	EXPECT_EQ(shard(0).replicas,
+			  (Replicas{{1, ReplicaState::kActive}, {2, ReplicaState::kDead}, {3, ReplicaState::kDead}}));
+	EXPECT_EQ(shard(0).leader, 1u);
+	EXPECT_EQ(shard(1).replicas, (Replicas{{2, ReplicaState::kActive}, {3, ReplicaState::kActive}}));
+	EXPECT_TRUE(shard(1).transfers.empty());
+	EXPECT_GT(std::min(shard(0).epoch, shard(1).epoch), 1000u);
+	EXPECT_GT(state.revision, old.revision);
+	EXPECT_EQ(absent_peers(state), (PeerSet{2, 3}));
+	EXPECT_TRUE(is_retired(state, parse_member("p1-1")));
+	EXPECT_EQ(with_changes({}, difference({}, state), 1).ancestors, state.ancestors);
+}
+
+TEST_F(Succession, TheFirstToReturnServesAndLaterOnesAreRepaired)
+{
+	EXPECT_NE(bring_back(3), 0u);
+	EXPECT_EQ(bring_back(2), 0u);
+	state.peers.at(3).joined = true;
+	EXPECT_NE(bring_back(2), 0u);
+	EXPECT_EQ(shard(1).replicas, (Replicas{{2, ReplicaState::kDead}, {3, ReplicaState::kActive}}));
+	EXPECT_EQ(shard(1).leader, 3u);
+}
+
+TEST_F(Succession, RefusesWhoKnowsMoreOrHasNoTables)
+{
+	expect_refusal(
+		[&] {
+			bring_back(2, {"first", 51});
+		},
+		"up to revision 51, but the cluster was reinitialized from revision 50");
+	expect_refusal([&] { bring_back(2, {"other", 1}); }, "cluster second does not continue that one");
+	expect_refusal([&] { admit(&state, newcomer_at(2, 2), {}); }, "belongs to an absent peer, which has shards");
+
+	state = successor_of(state, 1, "third");
+	admit_first(&state, newcomer_at(1, 1));
+	EXPECT_NE(bring_back(2), 0u);
+}
+
+TEST_F(Succession, OnlyAForcedRemovalDropsTheReplicasOfAnAbsentPeer)
+{
+	bring_back(2);
+	state.peers.at(2).leaving = true;
+	continue_removal(&state, 2);
+	EXPECT_EQ(absent_peers(state), (PeerSet{2, 3}));
+	expect_refusal([&] { remove_absent(&state, 2, false); }, "Cannot remove peer 2 as there are shards on it");
+	EXPECT_FALSE(remove_absent(&state, 2, true));
+	EXPECT_EQ(absent_peers(state), PeerSet{3});
+}
+
+TEST_F(Succession, AMemberReturnsUnderANewName)
+{
+	state = old;
+	EXPECT_EQ(bring_back(2, {"first", 99}), 4u);
+	EXPECT_TRUE(is_retired(state, parse_member("p2-2")));
+	EXPECT_EQ(shard(0).replicas.at(2), ReplicaState::kDead);
+	EXPECT_EQ(shard(0).epoch, 2u);
+	EXPECT_EQ(state.level, model::kLevelReinit);
+}
+
+TEST(Distrust, GoesThroughManyReplicasInPieces)
+{
+	ClusterState state = cluster_of(1);
+	for (int number = 0; number < 20; number++)
+		add_collection(&state, "c" + std::to_string(number), 1, 256);
+	size_t changed = 0;
+	for (std::optional<std::string> from = ""; from;) {
+		const ClusterState before = state;
+		from = distrust_some_replicas(&state, 1, *from);
+		EXPECT_LE(difference(before, state).size(), kMaxChangedKeys);
+		changed += difference(before, state).size();
+	}
+	EXPECT_EQ(changed, 20u * 256);
+	EXPECT_EQ(state.collections["c9"]->shards.at(255), (model::ShardPlacement{{{1, ReplicaState::kActive}}, 1, 2}));
 }
 
 class SavedStateFile : public testing::Test {

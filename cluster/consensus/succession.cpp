@@ -1,0 +1,135 @@
+/*
+ * succession.cpp: see succession.h.
+ */
+#include "consensus/succession.h"
+
+#include <algorithm>
+
+#include "consensus/entries.h"
+#include "consensus/peer_changes.h"
+#include "model/error.h"
+
+namespace vecext::consensus {
+
+namespace {
+
+using model::ReplicaState;
+
+/* The old cluster may have given out numbers that the survivor has not heard of. These gaps skip them. */
+constexpr model::Revision kRevisionGap = 1'000'000'000;
+constexpr uint64_t kMemberGap = 1000, kEpochGap = 1000;
+
+/* Without an active replica on the survivor, the in-sync set stays, and waits for one of its peers. */
+void pass_to_survivor(model::ShardPlacement *shard, model::PeerId survivor)
+{
+	shard->keep_leaving_replicas();
+	while (!shard->transfers.empty())
+		shard->fail_transfer(shard->transfers.begin()->first);
+	shard->full_copies.clear();
+	const bool leads = shard->has(survivor, ReplicaState::kActive);
+	for (auto &replica : shard->replicas) {
+		const bool is_in_sync =
+			replica.second == ReplicaState::kActive || replica.second == ReplicaState::kInitializing;
+		if (leads ? replica.first != survivor : !is_in_sync)
+			replica.second = ReplicaState::kDead;
+	}
+	if (leads)
+		shard->leader = survivor;
+	shard->epoch += kEpochGap;
+}
+
+bool has_other_source(const model::ClusterState &state, const model::ShardPlacement &shard, model::PeerId peer)
+{
+	return std::ranges::any_of(shard.replicas, [&](const auto &replica) {
+		return replica.first != peer && replica.second == ReplicaState::kActive && is_full_member(state, replica.first);
+	});
+}
+
+void distrust_replica(const model::ClusterState &state, model::ShardPlacement *shard, model::PeerId peer)
+{
+	if (!shard->replicas.contains(peer) || shard->has(peer, ReplicaState::kInitializing))
+		return;
+	if (shard->has(peer, ReplicaState::kActive) && !has_other_source(state, *shard, peer)) {
+		shard->epoch++; /* an older copy would number operations for a second time */
+		return;
+	}
+	shard->fail_transfer(peer);
+	if (shard->replicas.contains(peer))
+		shard->set_aside(peer, ReplicaState::kDead);
+}
+
+std::shared_ptr<const model::CollectionMetadata> with_distrust(
+	const model::ClusterState &state, const std::shared_ptr<const model::CollectionMetadata> &old, model::PeerId peer)
+{
+	const auto collection = std::make_shared<model::CollectionMetadata>(*old);
+	for (auto &shard : collection->shards)
+		distrust_replica(state, &shard.second, peer);
+	return collection->shards == old->shards ? old : collection;
+}
+
+} /* namespace */
+
+model::Revision last_collection_change(const model::ClusterState &state)
+{
+	model::Revision last = 0;
+	for (const auto &named : state.collections)
+		last = std::max(last, named.second->revision);
+	return last;
+}
+
+model::ClusterState successor_of(const model::ClusterState &old, model::PeerId survivor, const std::string &id)
+{
+	model::ClusterState state = old;
+	state.id = id;
+	state.ancestors[old.id] = old.revision;
+	state.revision = (old.revision / kRevisionGap + 2) * kRevisionGap;
+	state.next_member += kMemberGap;
+	state.peers.clear();
+	model::require_level(&state, model::kLevelReinit, "--reinit");
+	if (state.rebalance && state.rebalance->status == model::RebalanceStatus::kRunning)
+		state.rebalance->status = model::RebalanceStatus::kStopped;
+	for (auto &named : state.collections) {
+		const auto collection = std::make_shared<model::CollectionMetadata>(*named.second);
+		for (auto &shard : collection->shards)
+			pass_to_survivor(&shard.second, survivor);
+		named.second = collection;
+	}
+	return state;
+}
+
+void check_continues(const model::ClusterState &state, const Past &past)
+{
+	if (past.cluster == state.id)
+		return;
+	const auto ancestor = state.ancestors.find(past.cluster);
+	if (ancestor == state.ancestors.end())
+		throw model::bad_request("This peer's data belongs to cluster " + past.cluster + ", and cluster " + state.id +
+								 " does not continue that one. Check --bootstrap, or join with an empty storage");
+	if (past.last_change > ancestor->second)
+		throw model::bad_request(
+			"This peer knows changes up to revision " + std::to_string(past.last_change) +
+			", but the cluster was reinitialized from revision " + std::to_string(ancestor->second) +
+			". A return could overwrite newer points. Start this peer with --reinit alone to get at its data, or "
+			"join with an empty storage");
+}
+
+void distrust_replicas(model::ClusterState *state, model::PeerId peer)
+{
+	for (auto &named : state->collections)
+		named.second = with_distrust(*state, named.second, peer);
+}
+
+std::optional<std::string> distrust_some_replicas(model::ClusterState *state, model::PeerId peer,
+												  const std::string &from)
+{
+	size_t shards = 0;
+	for (auto named = state->collections.lower_bound(from); named != state->collections.end(); ++named) {
+		if (shards > kMaxChangedKeys / 2)
+			return named->first;
+		shards += named->second->shards.size();
+		named->second = with_distrust(*state, named->second, peer);
+	}
+	return std::nullopt;
+}
+
+} /* namespace vecext::consensus */

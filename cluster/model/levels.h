@@ -1,0 +1,25 @@
+/*
+ * levels.h: the levels of the peer protocol, which let two versions run in one cluster.
+ *
+ * A version speaks a range of levels. The cluster has one level, and refuses peers that lack it.
+ * That level rises when a feature first needs it. Until then, an upgraded peer can go back.
+ * peer/README.md says how to add a level.
+ */
+#pragma once
+
+#include <cstdint>
+#include <string>
+
+namespace vecext::model {
+
+struct ClusterState;
+
+inline constexpr uint32_t kLowestLevel = 4, kHighestLevel = 5;
+
+inline constexpr uint32_t kLevelWriteLock = 5;
+inline constexpr uint32_t kLevelReinit = 5; /* replicas outlive the membership of their peer */
+
+/* Raises the cluster's level. Throws kBadRequest, naming `feature`, while a peer is older. */
+void require_level(ClusterState *state, uint32_t level, const std::string &feature);
+
+} /* namespace vecext::model */
