@@ -117,7 +117,7 @@ void Adoption::finish(Jobs::iterator place, Revision revision, const std::option
 		error->kind() == model::ErrorKind::kUnavailable || error->kind() == model::ErrorKind::kTimeout;
 	if (!stopping_ && (job.pause.count() == 0 || (!is_delay && !job.failure)))
 		spdlog::warn("this peer cannot apply the cluster's change of {}, and keeps trying: {}",
-					 name == kShared ? "peers, aliases or quota" : "collection " + name, error->what());
+					 name == kShared ? "peers, aliases, quota or write lock" : "collection " + name, error->what());
 	job.pause = std::clamp<Clock::duration>(2 * job.pause, kFirstAdoptionPause, kLongestAdoptionPause);
 	job.not_before = Clock::now() + job.pause;
 	if (is_delay)

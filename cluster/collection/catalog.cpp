@@ -347,4 +347,23 @@ void Catalog::save_quota(const model::QuotaConfig &config)
 		") ON CONFLICT (name) DO UPDATE SET value = excluded.value");
 }
 
+std::optional<model::WriteLock> Catalog::load_write_lock()
+{
+	const Result rows = read("SELECT value ->> 'message' FROM qdrant_storage.settings WHERE name = 'write_lock'");
+	if (rows.rows() == 0)
+		return std::nullopt;
+	return rows.is_null(0, 0) ? model::WriteLock{} : model::WriteLock{postgres::unescape_text(rows.text(0, 0))};
+}
+
+void Catalog::save_write_lock(const std::optional<model::WriteLock> &lock)
+{
+	std::string script = "DELETE FROM qdrant_storage.settings WHERE name = 'write_lock';\n";
+	if (lock) {
+		const std::string message = lock->message ? quote_literal(postgres::escape_text(*lock->message)) : "NULL";
+		script += "INSERT INTO qdrant_storage.settings VALUES ('write_lock', jsonb_build_object('message', " + message +
+				  "::text))";
+	}
+	run(script);
+}
+
 } /* namespace vecext::collection */

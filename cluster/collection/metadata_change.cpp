@@ -7,6 +7,7 @@
 #include "collection/metadata_change.h"
 
 #include <algorithm>
+#include <utility>
 
 #include "collection/config_change.h"
 #include "collection/placement.h"
@@ -237,6 +238,13 @@ struct StateEditor {
 		return {};
 	}
 
+	ChangeOutcome operator()(const SetWriteLock &change) const
+	{
+		if (change.lock && rules.in_cluster)
+			model::require_level(&state, model::kLevelWriteLock, "The write lock");
+		return {.previous_lock = std::exchange(state.write_lock, change.lock)};
+	}
+
 	ChangeOutcome operator()(const SetMetadataKey &change) const
 	{
 		if (!change.value)
@@ -285,6 +293,16 @@ ChangeOutcome apply_change(const MetadataChange &change, const ChangeRules &rule
 bool apply_edit(const CollectionEdit &edit, const ChangeRules &rules, CollectionMetadata *collection)
 {
 	return std::visit(CollectionEditor{rules, *collection}, edit);
+}
+
+bool adds_storage(const MetadataChange &change)
+{
+	if (const auto *request = std::get_if<EditCollection>(&change))
+		return std::holds_alternative<CreateFieldIndex>(request->edit) ||
+			   std::holds_alternative<CreateVectorName>(request->edit);
+	if (const auto *request = std::get_if<ChangeShards>(&change))
+		return std::holds_alternative<model::CreateShardKey>(request->operation);
+	return std::holds_alternative<AddCollection>(change);
 }
 
 bool places_new_shards(const MetadataChange &change)

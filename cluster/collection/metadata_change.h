@@ -64,6 +64,10 @@ struct SetQuota {
 	model::QuotaConfig config;
 };
 
+struct SetWriteLock {
+	std::optional<model::WriteLock> lock; /* unset lifts it */
+};
+
 struct SetMetadataKey {
 	std::string key;
 	std::optional<model::JsonText> value; /* unset deletes the key */
@@ -84,7 +88,7 @@ struct ChangeShards {
 };
 
 using MetadataChange = std::variant<AddCollection, EditCollection, DropCollection, ChangeAliases, SetQuota,
-									SetMetadataKey, ActivateReplicas, ChangeShards>;
+									SetWriteLock, SetMetadataKey, ActivateReplicas, ChangeShards>;
 
 /* What the node that got the request adds to it. */
 struct ChangeRules {
@@ -99,9 +103,10 @@ struct ChangeRules {
 
 struct ChangeOutcome {
 	bool changed = true;
-	std::string collection{};            /* the one that it concerns; "" for none */
-	std::optional<model::Error> error{}; /* to be thrown after the new state is stored */
-	bool is_late = false;                /* a running peer has not applied it in time */
+	std::string collection{};                        /* the one that it concerns; "" for none */
+	std::optional<model::Error> error{};             /* to be thrown after the new state is stored */
+	bool is_late = false;                            /* a running peer has not applied it in time */
+	std::optional<model::WriteLock> previous_lock{}; /* of a SetWriteLock */
 };
 
 /* By its name or an alias. Throws collection_not_found. */
@@ -112,6 +117,9 @@ std::shared_ptr<const model::CollectionMetadata> collection_named(const model::C
 ChangeOutcome apply_change(const MetadataChange &change, const ChangeRules &rules, model::ClusterState *state);
 /* Returns false when the collection already is as asked. */
 bool apply_edit(const CollectionEdit &edit, const ChangeRules &rules, model::CollectionMetadata *collection);
+
+/* Whether it makes something that takes room, so that the write lock refuses it. */
+bool adds_storage(const MetadataChange &change);
 
 bool places_new_shards(const MetadataChange &change);
 

@@ -33,6 +33,7 @@ TableOfContent::TableOfContent(std::shared_ptr<postgres::Pool> pool, NodeSetting
 	context_.issues = std::make_shared<Issues>();
 	context_.quota = std::make_shared<Quota>(context_.catalog->load_quota().value_or(settings.quota), settings.measure);
 	context_.settings = std::move(settings);
+	write_gate_.set_lock(context_.catalog->load_write_lock());
 	open_collections();
 	for (const auto &[alias, name] : aliases_)
 		wanted_aliases_[alias] = opened(name)->metadata();
@@ -88,6 +89,7 @@ model::ClusterState TableOfContent::state() const
 		state.collections.emplace_hint(state.collections.end(), name, collection->metadata());
 	state.aliases = aliases_;
 	state.next_collection = next_number_;
+	state.write_lock = write_gate_.lock();
 	return state;
 }
 
@@ -148,8 +150,12 @@ void TableOfContent::adopt_shared(const model::ClusterState &wanted)
 		context_.catalog->save_quota(*wanted.quota);
 		context_.quota->set_config(*wanted.quota);
 	}
+	if (context_.catalog->load_write_lock() != wanted.write_lock)
+		context_.catalog->save_write_lock(wanted.write_lock);
 	if (context_.network)
 		context_.catalog->save_peers(wanted);
+	else /* a peer enforces the lock before it comes here */
+		write_gate_.set_lock(wanted.write_lock);
 }
 
 void TableOfContent::create(const model::CollectionMetadata &wanted)

@@ -15,6 +15,7 @@
 #include <vector>
 
 #include "collection/collection.h"
+#include "collection/write_gate.h"
 #include "postgres/heartbeat.h"
 
 namespace vecext::collection {
@@ -36,7 +37,7 @@ public:
 	ChangeOutcome apply(const MetadataChange &change);
 
 	/* Make one part equal to `wanted`: the collection of this name, which may be absent there, or
-	 * the peers, aliases and quota. Different parts may be adopted side by side. */
+	 * the peers, aliases, quota and write lock. Different parts may be adopted side by side. */
 	void adopt_collection(const std::string &name, const model::ClusterState &wanted);
 	void adopt_shared(const model::ClusterState &wanted);
 
@@ -47,7 +48,7 @@ public:
 	void create_from(const StagedShards &staged, const AddCollection &added, const Amendment &amendment,
 					 Existing existing);
 
-	/* Collections, aliases and the next number, as they are here. */
+	/* Collections, aliases, the next number and the write lock, as they are here. */
 	model::ClusterState state() const;
 	ChangeRules rules() const;
 	model::PeerId peer_id() const { return context_.settings.peer_id; }
@@ -65,6 +66,7 @@ public:
 
 	const std::shared_ptr<Issues> &issues() const { return context_.issues; }
 	const std::shared_ptr<Quota> &quota() const { return context_.quota; }
+	WriteGate &write_gate() { return write_gate_; }
 
 	/* Whether PostgreSQL answers and the database is still ours; asked once a second at most. */
 	bool is_ready() { return heartbeat_.is_there(); }
@@ -92,6 +94,7 @@ private:
 
 	postgres::Heartbeat heartbeat_;
 	CollectionContext context_;
+	WriteGate write_gate_;
 	std::mutex ordering_;                /* held by apply() from reading the list until it has changed */
 	std::mutex changing_;                /* held while the maps change, and enough to read them */
 	std::atomic<bool> in_doubt_ = false; /* whether a change that failed was committed */

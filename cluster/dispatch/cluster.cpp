@@ -7,6 +7,7 @@
 
 #include "collection/placement.h"
 #include "collection/table_of_content.h"
+#include "dispatch/peer_report.h"
 #include "peer/network.h"
 #include "progress.pb.h"
 
@@ -19,6 +20,7 @@ using model::PeerId;
 namespace {
 
 constexpr std::chrono::seconds kWaitForAnswer{2}, kWaitForSuspect{1};
+constexpr uint32_t kFirstLevelWithReport = 5;
 
 template <class Edit> const Edit *edit_of(const MetadataChange &change)
 {
@@ -40,6 +42,15 @@ progress::Goal goal_of(const std::string &name, model::Revision revision)
 	goal.set_collection(name);
 	goal.set_revision(revision);
 	return goal;
+}
+
+progress::Goal::WriteLock write_lock_message(const std::optional<model::WriteLock> &lock)
+{
+	progress::Goal::WriteLock message;
+	message.set_is_set(lock.has_value());
+	if (lock && lock->message)
+		message.set_message(*lock->message);
+	return message;
 }
 
 model::PeerQuotaUsage usage_from(const progress::QuotaUsage &message)
@@ -192,6 +203,8 @@ Cluster::Round Cluster::await_change(const MetadataChange &change, const std::st
 	progress::Goal goal = goal_of(name, revision);
 	goal.set_retry_builds(collection::retries_index_builds(change));
 	goal.set_active_replicas(collection::places_new_shards(change));
+	if (const auto *request = std::get_if<collection::SetWriteLock>(&change))
+		*goal.mutable_write_lock() = write_lock_message(request->lock);
 	Round round = await_peers(members(), goal, until);
 	if (goal.active_replicas()) /* each has activated its own; now all learn of the others' */
 		await_peers(round.reached, goal_of(name, round.revision), until);
@@ -281,11 +294,28 @@ void Cluster::require_membership() const
 		throw model::internal(fmt::format("peer {} was removed from the cluster and takes no changes", toc_.peer_id()));
 }
 
-model::ClusterStatus Cluster::status()
+/* An older peer cannot report, so it is asked something else to see whether it runs. */
+model::ClusterTelemetry Cluster::telemetry(std::vector<model::CollectionTelemetry> collections, Clock::time_point until)
 {
-	model::ClusterStatus now = store_.status();
-	now.pending_operations = local_.pending_changes();
-	return now;
+	model::ClusterTelemetry all{.status = status(), .collections = std::move(collections)};
+	std::set<PeerId> current, older;
+	for (const auto &entry : all.status.versions)
+		(entry.second.level >= kFirstLevelWithReport ? current : older).insert(entry.first);
+	Calls calls = start_calls(current, kTelemetryMethod, "", until);
+	calls.merge(start_calls(older, kQuotaUsageMethod, "", until));
+	for (const auto &entry : calls) {
+		const PeerId peer = entry.first;
+		try {
+			if (older.contains(peer))
+				entry.second->await();
+			else
+				add_report(peer, entry.second ? answer_of<progress::Report>(*entry.second) : local_.report(), &all);
+			all.responsive.insert(peer);
+		} catch (const model::Error &error) {
+			spdlog::debug("peer {} did not report: {}", peer, error.what());
+		}
+	}
+	return all;
 }
 
 std::map<PeerId, model::PeerQuotaUsage> Cluster::quota_usage()

@@ -9,6 +9,7 @@
 
 #include "collection/metadata_change.h"
 #include "dispatch/local_peer.h"
+#include "model/cluster_telemetry.h"
 #include "rpc/client.h"
 
 namespace vecext::dispatch {
@@ -44,7 +45,9 @@ public:
 
 	void remove_peer(model::PeerId peer, bool force, std::chrono::seconds timeout);
 
-	model::ClusterStatus status();
+	model::ClusterStatus status() { return local_.status(); }
+	/* Adds to the collections what the peers report in time. */
+	model::ClusterTelemetry telemetry(std::vector<model::CollectionTelemetry> collections, Clock::time_point until);
 	std::map<model::PeerId, model::PeerQuotaUsage> quota_usage(); /* of the peers that answer */
 	bool has_caught_up() { return local_.has_caught_up(); }
 	void require_membership() const; /* throws on a removed peer */

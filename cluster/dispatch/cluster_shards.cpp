@@ -12,6 +12,7 @@
 #include "collection/sharding/transfers.h"
 #include "collection/table_of_content.h"
 #include "dispatch/cluster.h"
+#include "dispatch/peer_report.h"
 #include "peer/network.h"
 #include "progress.pb.h"
 #include "shard/routing/replica_set.h"
@@ -181,11 +182,7 @@ void Cluster::add_progress(const std::string &name, model::CollectionClusterInfo
 		} catch (const model::Error &error) {
 			spdlog::debug("peer {} did not tell of its transfers: {}", call.first, error.what());
 		}
-		for (const progress::Transfers::Transfer &known : answer.transfers())
-			for (model::TransferInfo &transfer : info->transfers)
-				if (transfer.shard == known.shard() && transfer.to == known.to_peer() &&
-					transfer.to_shard.value_or(transfer.shard) == known.to_shard())
-					transfer.comment = known.comment();
+		add_comments(answer, &info->transfers);
 	}
 }
 

@@ -3,7 +3,10 @@
  */
 #include "dispatch/dispatcher.h"
 
+#include <algorithm>
+
 #include "collection/table_of_content.h"
+#include "collection/update_checks.h"
 #include "dispatch/cluster.h"
 
 namespace vecext::dispatch {
@@ -167,7 +170,10 @@ std::vector<model::UpdateResult> Dispatcher::update_batch(const std::string &nam
 {
 	if (cluster_)
 		cluster_->require_membership();
-	return toc_->get(name)->update(std::move(operations), params);
+	const auto found = toc_->get(name);
+	if (std::ranges::any_of(operations, collection::adds_data))
+		toc_->write_gate().require_open();
+	return found->update(std::move(operations), params);
 }
 
 /* ---- reads ---- */
@@ -269,6 +275,11 @@ model::QuotaConfig Dispatcher::quota_config()
 	return toc_->quota()->config();
 }
 
+std::optional<model::WriteLock> Dispatcher::write_lock()
+{
+	return toc_->write_gate().lock();
+}
+
 model::QuotaUsage Dispatcher::quota_usage()
 {
 	return toc_->quota()->usage();
@@ -289,9 +300,14 @@ void Dispatcher::clear_issues()
 	toc_->issues()->clear();
 }
 
+bool Dispatcher::has_database()
+{
+	return toc_->is_ready();
+}
+
 bool Dispatcher::is_ready()
 {
-	return toc_->is_ready() && (!cluster_ || cluster_->has_caught_up());
+	return has_database() && (!cluster_ || cluster_->has_caught_up());
 }
 
 void Dispatcher::end_calls()

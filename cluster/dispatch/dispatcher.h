@@ -17,7 +17,7 @@
 #include <utility>
 #include <vector>
 
-#include "model/cluster_status.h"
+#include "model/cluster_telemetry.h"
 #include "model/collection_config.h"
 #include "model/collection_info.h"
 #include "model/error.h"
@@ -102,6 +102,9 @@ public:
 	/* The node: what may be stored on it, and what slowed it down. */
 	model::QuotaConfig quota_config();
 	void set_quota_config(const model::QuotaConfig &config); /* durable when it returns */
+	std::optional<model::WriteLock> write_lock();
+	/* Returns the lock that it replaces. Throws kTimeout if a running peer has not heard of it in time. */
+	std::optional<model::WriteLock> set_write_lock(std::optional<model::WriteLock> lock, Timeout timeout);
 	model::QuotaUsage quota_usage();
 	model::QuotaExceeded quota_exceeded();
 	std::vector<model::UnindexedField> issues();
@@ -123,12 +126,15 @@ public:
 	bool stop_rebalance(Timeout timeout); /* false if none was running */
 	void remove_peer(model::PeerId peer, bool force, Timeout timeout);
 	void recover_peer();
+	/* Leaves out the peers that do not answer in time, and the collections that are gone. */
+	model::ClusterTelemetry cluster_telemetry(const std::vector<std::string> &collections, Timeout timeout);
 	std::vector<std::string> metadata_keys();
 	std::optional<model::JsonText> metadata_value(const std::string &key);
 	void set_metadata_value(const std::string &key, std::optional<model::JsonText> value); /* unset deletes */
 
-	/* Whether every local shard can answer (readyz): as long as PostgreSQL does, and no
-	 * other sidecar has taken over the database. */
+	/* Whether PostgreSQL answers, and no other sidecar has taken over the database. */
+	bool has_database();
+	/* /readyz: the same, and a peer has caught up with what it missed before its start. */
 	bool is_ready();
 
 	/* For good: what runs gets no more of PostgreSQL, and fails soon. */

@@ -14,7 +14,7 @@ using collection::TableOfContent;
 
 namespace {
 
-constexpr uint64_t kConsensusSeconds = 10;
+constexpr uint64_t kConsensusSeconds = 10, kTelemetrySeconds = 5;
 
 std::chrono::seconds bounded(Timeout timeout, uint64_t unless_given = kConsensusSeconds)
 {
@@ -28,10 +28,17 @@ Cluster &required(const std::shared_ptr<Cluster> &cluster)
 	return *cluster;
 }
 
-/* Every change of metadata passes here. */
+void admit(TableOfContent &toc, const collection::MetadataChange &change)
+{
+	if (collection::adds_storage(change))
+		toc.write_gate().require_open();
+}
+
+/* Every change of metadata passes here, except those of shards. */
 collection::ChangeOutcome submit(TableOfContent &toc, Cluster *cluster, const collection::MetadataChange &change,
 								 Timeout timeout)
 {
+	admit(toc, change);
 	collection::ChangeOutcome outcome = cluster ? cluster->apply(change, bounded(timeout)) : toc.apply(change);
 	if (outcome.error)
 		throw model::Error(*outcome.error);
@@ -108,6 +115,16 @@ void Dispatcher::set_quota_config(const model::QuotaConfig &config)
 	submit(*toc_, cluster_.get(), collection::SetQuota{config}, {});
 }
 
+std::optional<model::WriteLock> Dispatcher::set_write_lock(std::optional<model::WriteLock> lock, Timeout timeout)
+{
+	const collection::ChangeOutcome outcome =
+		submit(*toc_, cluster_.get(), collection::SetWriteLock{std::move(lock)}, timeout);
+	if (outcome.is_late)
+		throw model::Error(model::ErrorKind::kTimeout, "the change of the write lock is committed, but a running peer "
+													   "has not confirmed it in time. This peer's log names it");
+	return outcome.previous_lock;
+}
+
 void Dispatcher::set_metadata_value(const std::string &key, std::optional<model::JsonText> value)
 {
 	submit(*toc_, &required(cluster_), collection::SetMetadataKey{key, std::move(value)}, {});
@@ -162,7 +179,9 @@ std::optional<std::vector<model::ShardKey>> Dispatcher::shard_keys(const std::st
 
 void Dispatcher::change_shards(const std::string &name, const model::ShardOperation &operation, Timeout timeout)
 {
-	required(cluster_).change_shards(name, operation, bounded(timeout));
+	Cluster &cluster = required(cluster_);
+	admit(*toc_, collection::ChangeShards{name, operation});
+	cluster.change_shards(name, operation, bounded(timeout));
 }
 
 model::UpdateResult Dispatcher::clean_shard(const std::string &name, model::ShardId shard,
@@ -217,6 +236,21 @@ void Dispatcher::remove_peer(model::PeerId peer, bool force, Timeout timeout)
 void Dispatcher::recover_peer()
 {
 	required(cluster_).store().reload();
+}
+
+model::ClusterTelemetry Dispatcher::cluster_telemetry(const std::vector<std::string> &collections, Timeout timeout)
+{
+	Cluster &cluster = required(cluster_);
+	std::vector<model::CollectionTelemetry> views;
+	for (const std::string &name : collections) {
+		try {
+			views.push_back({toc_->get(name)->metadata(), collection_cluster_info(name)});
+		} catch (const model::Error &error) {
+			if (error.kind() != model::ErrorKind::kNotFound) /* dropped meanwhile */
+				throw;
+		}
+	}
+	return cluster.telemetry(std::move(views), Cluster::Clock::now() + bounded(timeout, kTelemetrySeconds));
 }
 
 std::vector<std::string> Dispatcher::metadata_keys()

@@ -31,6 +31,7 @@ namespace progress {
 class Goal;
 class Progress;
 class QuotaUsage;
+class Report;
 class Transfers;
 }
 
@@ -38,6 +39,7 @@ inline constexpr char kAppliedMethod[] = "Peers/Applied";
 inline constexpr char kCatchUpMethod[] = "Peers/CatchUp";
 inline constexpr char kDependentsMethod[] = "Peers/Dependents";
 inline constexpr char kQuotaUsageMethod[] = "Peers/QuotaUsage";
+inline constexpr char kTelemetryMethod[] = "Peers/Telemetry";
 inline constexpr char kTransfersMethod[] = "Peers/Transfers";
 
 /* The catalog as a state of the cluster. A single node's has no id, and all shards on this peer. */
@@ -56,6 +58,7 @@ public:
 	/* The answers of progress.proto. */
 	progress::Progress await(const progress::Goal &goal);
 	progress::QuotaUsage quota_usage();
+	progress::Report report();
 	progress::Transfers transfers(const std::string &name);
 
 	/* Peers/CatchUp: waits a moment for the relays into the shards that this peer leads. */
@@ -65,12 +68,14 @@ public:
 	std::string dependent_object(const std::string &name);
 
 	bool has_caught_up(); /* with the state and the updates that it missed before its start */
-	size_t pending_changes() { return adoption_.pending_jobs(); }
+	model::ClusterStatus status();
 
 private:
 	void serve(peer::Network &network);
 	void adopt(const std::string &name, const model::ClusterState &state);
+	void enforce_write_lock(model::Revision revision, const std::optional<model::WriteLock> &lock);
 	void activate_replicas(const std::stop_token &stop);
+	bool await_tables(const progress::Goal &goal, Clock::time_point until);
 	bool is_built(const progress::Goal &goal);
 	std::shared_ptr<collection::Collection> collection_at(uint64_t number, const std::string &name,
 														  model::Revision revision, Clock::time_point until);
@@ -78,8 +83,12 @@ private:
 	collection::TableOfContent &toc_;
 	consensus::Store &store_;
 	replication::Replication &replication_;
+	const model::PeerVersion version_;
 	const model::Revision revision_at_start_;
 	std::atomic<bool> was_in_sync_ = false;
+
+	std::mutex write_lock_mutex_;
+	model::Revision write_lock_revision_ = 0; /* whose lock is enforced */
 
 	std::mutex mutex_;
 	std::condition_variable_any has_tables_;

@@ -19,6 +19,11 @@ struct SendFailures {
 	std::chrono::system_clock::time_point latest_time;
 };
 
+struct PeerVersion {
+	std::string version; /* of vecextd */
+	uint32_t level = 0;  /* the highest level of the peer protocol that it speaks */
+};
+
 /* GET /cluster */
 struct ClusterStatus {
 	PeerId peer_id = 0;
@@ -31,6 +36,8 @@ struct ClusterStatus {
 	std::chrono::system_clock::time_point last_update; /* with kWorking */
 	std::string error;                                 /* with kStoppedWithError */
 	std::map<std::string, SendFailures> send_failures; /* by URI */
+	std::map<PeerId, PeerVersion> versions;            /* as of each peer's last start */
+	uint32_t level = 0;                                /* of the peer protocol, which every peer must speak */
 };
 
 /* A requested transfer, a repair, or a relay that is still copying. */

@@ -200,6 +200,7 @@ Snapshots::Stream Snapshots::stream(const Scope &scope)
 /* A collection's snapshot may create its collection. */
 Scope Snapshots::recoverable(const Scope &scope) const
 {
+	context_.toc->write_gate().require_open();
 	if (scope.shard || context_.toc->exists(scope.collection)) {
 		Scope own = resolved(scope);
 		require_no_migration(context_, own.collection);

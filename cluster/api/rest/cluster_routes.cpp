@@ -1,5 +1,5 @@
 /*
- * cluster_routes.cpp: /cluster: peers, metadata keys and settings.
+ * cluster_routes.cpp: /cluster: peers, telemetry, metadata keys and settings.
  *
  * A single node tells its status and settings, and answers the others with 405 whatever they ask.
  */
@@ -8,6 +8,7 @@
 #include "api/common/cluster_answers.h"
 #include "api/rest/decode.h"
 #include "api/rest/encode_cluster.h"
+#include "api/rest/encode_cluster_telemetry.h"
 #include "api/rest/handler.h"
 #include "api/rest/parameters.h"
 #include "api/rest/service_routes.h"
@@ -31,6 +32,19 @@ Answer cluster_status(Dispatcher &dispatcher)
 		return {Answer::kResult, R"({"status":"disabled"})"};
 	JsonWriter out;
 	write_cluster_status(out, *status);
+	return result(out);
+}
+
+Answer cluster_telemetry(const Service &service, const Call &call)
+{
+	if (!service.settings.cluster.enabled)
+		throw standalone_error();
+	const ClusterTelemetryParts parts{.shards = query_integer(call, "details_level", 0).value_or(0) >= 3,
+									  .peers = call.access.global() != auth::GlobalAccess::kNone};
+	const dispatch::Timeout timeout = query_integer(call, "timeout", 1);
+	JsonWriter out;
+	write_cluster_telemetry(
+		out, service.dispatcher->cluster_telemetry(visible_collections(service, call.access), timeout), parts);
 	return result(out);
 }
 
@@ -150,6 +164,8 @@ std::vector<Route> cluster_routes(const std::shared_ptr<const Service> &service)
 	return {
 		{Method::kGet, "/cluster", Need::kGlobalRead,
 		 [service](const Call &) { return cluster_status(*service->dispatcher); }},
+		{Method::kGet, "/cluster/telemetry", Need::kAnyAccess,
+		 [service](const Call &call) { return cluster_telemetry(*service, call); }},
 		{Method::kPost, "/cluster/recover", Need::kManage, of_peer(recover_peer)},
 		{Method::kDelete, "/cluster/peer/{peer_id}", Need::kManage, of_peer(remove_peer)},
 		{Method::kGet, "/cluster/settings/shared_indexing", Need::kGlobalRead, shared_indexing},

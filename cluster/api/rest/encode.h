@@ -32,6 +32,7 @@ void write_collection_config(JsonWriter &out, const model::CollectionConfig &con
 void write_collection_params(JsonWriter &out, const model::CollectionConfig &config);
 void write_payload_schema(JsonWriter &out, const model::CollectionInfo &info);
 void write_segment_config(JsonWriter &out, const model::CollectionConfig &config);
+std::string_view status_name(model::CollectionStatus status);
 void write_optimizer_status(JsonWriter &out, const std::optional<std::string> &error);
 /* `lists`: which of "queued", "completed" and "idle_segments" to add. */
 void write_optimizations(JsonWriter &out, const model::Optimizations &optimizations,

@@ -241,13 +241,24 @@ void write_peers(JsonWriter &out, const model::ClusterStatus &status)
 	out.end_object();
 }
 
+void write_peer_version(JsonWriter &out, const model::PeerVersion &peer)
+{
+	out.text("version", peer.version);
+	out.unsigned_integer("protocol_level", peer.level);
+}
+
+void write_raft_role(JsonWriter &out, const model::ClusterStatus &status)
+{
+	out.text("role", kRaftRoles[static_cast<size_t>(status.role)]);
+	out.boolean("is_voter", status.is_voter);
+}
+
 void write_raft_state(JsonWriter &out, const model::ClusterStatus &status)
 {
 	out.unsigned_integer("term", status.term);
 	out.unsigned_integer("commit", status.commit);
 	out.unsigned_integer("pending_operations", status.pending_operations);
-	out.text("role", kRaftRoles[static_cast<size_t>(status.role)]);
-	out.boolean("is_voter", status.is_voter);
+	write_raft_role(out, status);
 }
 
 void write_consensus_state(JsonWriter &out, const model::ClusterStatus &status)

@@ -19,6 +19,8 @@ void write_rebalance(JsonWriter &out, const model::Rebalance &rebalance);
 
 /* Members of an open object, which /telemetry shows too. */
 void write_peers(JsonWriter &out, const model::ClusterStatus &status);
+void write_peer_version(JsonWriter &out, const model::PeerVersion &peer);
+void write_raft_role(JsonWriter &out, const model::ClusterStatus &status);
 void write_raft_state(JsonWriter &out, const model::ClusterStatus &status); /* without the leader */
 void write_consensus_state(JsonWriter &out, const model::ClusterStatus &status);
 

@@ -214,6 +214,11 @@ void write_sparse_segment_config(JsonWriter &out, const model::SparseVectorsConf
 
 } /* namespace */
 
+std::string_view status_name(model::CollectionStatus status)
+{
+	return kStatuses[static_cast<size_t>(status)];
+}
+
 void write_optimizer_status(JsonWriter &out, const std::optional<std::string> &error)
 {
 	if (!error) {
@@ -313,7 +318,7 @@ void write_collection_info(JsonWriter &out, const model::CollectionInfo &info)
 {
 	FieldWriter fields(out);
 	out.begin_object();
-	fields("status", kStatuses[static_cast<size_t>(info.status)]);
+	fields("status", status_name(info.status));
 	out.name("optimizer_status");
 	write_optimizer_status(out, info.optimizer_error);
 	write_warnings(out, info.warnings);

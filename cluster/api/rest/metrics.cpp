@@ -95,12 +95,33 @@ Families cluster_families(const model::ClusterStatus &status)
 		state};
 }
 
+/* These are not Qdrant's. */
+Families link_families(const model::ClusterStatus &status)
+{
+	const auto is_unreachable = [&](const auto &peer) { return status.send_failures.contains(peer.second); };
+	const model::PeerVersion &own = status.versions.at(status.peer_id);
+	MetricFamily info =
+		gauges("cluster_peer_info", "this peer's version, and the highest protocol level that it speaks");
+	add(info, 1,
+		{{"peer_id", std::to_string(status.peer_id)},
+		 {"version", own.version},
+		 {"protocol_level", std::to_string(own.level)}});
+	return {gauge("cluster_has_leader", "whether this peer knows a leader of Raft, and so reaches a majority",
+				  status.leader.has_value()),
+			gauge("cluster_unreachable_peers", "peers that do not answer this one",
+				  std::ranges::count_if(status.peers, is_unreachable)),
+			gauge("cluster_protocol_level", "level of the peer protocol that every peer must speak", status.level),
+			info};
+}
+
 Families storage_families(const Service &service)
 {
 	const telemetry::DiskUsage disk = telemetry::disk_usage(service.settings.storage.storage_path);
-	return {gauge("postgres_up", "whether PostgreSQL answers and no other vecextd has taken over the database",
-				  service.dispatcher->is_ready()),
-			gauge("storage_free_bytes", "free disk space below the storage path", disk.free)};
+	return {
+		gauge("postgres_up", "whether PostgreSQL answers and no other vecextd has taken over the database",
+			  service.dispatcher->has_database()),
+		gauge("storage_write_locked", "whether the write lock is set", service.dispatcher->write_lock().has_value()),
+		gauge("storage_free_bytes", "free disk space below the storage path", disk.free)};
 }
 
 Families quota_families(const model::QuotaExceeded &exceeded)
@@ -373,8 +394,10 @@ public:
 	Families Collect() const override
 	{
 		Families families = app_families(service_.settings);
-		if (const auto status = service_.dispatcher->cluster_status())
+		if (const auto status = service_.dispatcher->cluster_status()) {
 			append(families, cluster_families(*status));
+			append(families, link_families(*status));
+		}
 		append(families, storage_families(service_));
 		const std::vector<CollectionFigures> collections = collection_figures(*service_.dispatcher);
 		append(families, collection_families(collections));

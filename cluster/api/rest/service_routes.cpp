@@ -164,7 +164,7 @@ std::vector<Route> service_routes(std::shared_ptr<const Service> service)
 	};
 	for (const std::vector<Route> &more :
 		 {metrics_routes(service), quota_routes(service), issue_routes(service), cluster_routes(service),
-		  shard_routes(service), profiler_routes(service), unsupported_routes(service->settings.cluster)})
+		  shard_routes(service), profiler_routes(service), lock_routes(service), unsupported_routes()})
 		routes.insert(routes.end(), more.begin(), more.end());
 	return routes;
 }

@@ -16,6 +16,7 @@ std::vector<Route> metrics_routes(std::shared_ptr<const Service> service);
 std::vector<Route> quota_routes(std::shared_ptr<const Service> service);          /* /quotas */
 std::vector<Route> issue_routes(std::shared_ptr<const Service> service);          /* /issues */
 std::vector<Route> cluster_routes(const std::shared_ptr<const Service> &service); /* /cluster */
+std::vector<Route> lock_routes(const std::shared_ptr<const Service> &service);    /* /locks */
 
 /* /profiler/slow_requests, and the plans of a query. */
 std::vector<Route> profiler_routes(const std::shared_ptr<const Service> &service);
@@ -23,9 +24,8 @@ std::vector<Route> profiler_routes(const std::shared_ptr<const Service> &service
 /* Changes of shards, shard keys, reads of one shard, and /cluster/rebalance. */
 std::vector<Route> shard_routes(const std::shared_ptr<const Service> &service);
 
-/* Partial snapshots, audit log, debugging, cluster telemetry: each answers that it is not supported.
- * A single node answers those about a cluster that there is none. */
-std::vector<Route> unsupported_routes(const config::ClusterSettings &cluster);
+/* Partial snapshots, audit log and debugging: each answers that it is not supported. */
+std::vector<Route> unsupported_routes();
 
 /* With recovery_mode set: collections are listed and can be deleted, all else about
  * them fails with the text. */

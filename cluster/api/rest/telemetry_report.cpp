@@ -315,17 +315,78 @@ private:
 		out_.name("cluster");
 		out_.begin_object();
 		out_.boolean("enabled", status.has_value());
-		if (status && at_least(1))
-			write_peer_status(*status);
-		if (status && at_least(2) && !options_.anonymize)
-			write_peers(out_, *status);
 		if (status)
-			out_.boolean("resharding_enabled", service_.settings.cluster.resharding_enabled);
+			write_membership(*status);
 		out_.end_object();
 	}
 
-	void write_peer_status(const model::ClusterStatus &status)
+	void write_membership(const model::ClusterStatus &status)
 	{
+		out_.boolean("resharding_enabled", service_.settings.cluster.resharding_enabled);
+		if (at_least(1)) {
+			out_.unsigned_integer("protocol_level", status.level);
+			write_peer_status(status);
+		}
+		if (at_least(2))
+			write_cluster_config(service_.settings.cluster);
+		if (options_.anonymize)
+			return;
+		if (at_least(1))
+			write_metadata_keys();
+		if (at_least(2))
+			write_peers(out_, status);
+		if (at_least(3))
+			write_peer_versions(status);
+	}
+
+	void write_cluster_config(const config::ClusterSettings &cluster)
+	{
+		out_.name("config");
+		out_.begin_object();
+		out_.unsigned_integer("grpc_timeout_ms", cluster.grpc_timeout.count());
+		out_.name("p2p");
+		out_.begin_object();
+		out_.unsigned_integer("connection_pool_size", cluster.connection_pool_size);
+		out_.end_object();
+		out_.name("consensus");
+		out_.begin_object();
+		out_.unsigned_integer("max_message_queue_size", 0); /* clients require it, but there is no such queue */
+		out_.unsigned_integer("tick_period_ms", cluster.tick_period.count());
+		out_.unsigned_integer("bootstrap_timeout_sec", cluster.bootstrap_timeout.count());
+		out_.end_object();
+		out_.end_object();
+	}
+
+	void write_metadata_keys()
+	{
+		const std::vector<std::string> keys = service_.dispatcher->metadata_keys();
+		if (keys.empty())
+			return;
+		out_.name("metadata");
+		out_.begin_object();
+		for (const std::string &key : keys) {
+			out_.name(key);
+			out_.raw(service_.dispatcher->metadata_value(key).value_or("null"));
+		}
+		out_.end_object();
+	}
+
+	void write_peer_versions(const model::ClusterStatus &status)
+	{
+		out_.name("peer_metadata");
+		out_.begin_object();
+		for (const auto &[peer, version] : status.versions) {
+			out_.name(std::to_string(peer));
+			out_.begin_object();
+			write_peer_version(out_, version);
+			out_.end_object();
+		}
+		out_.end_object();
+	}
+
+	void write_peer_status(model::ClusterStatus status)
+	{
+		status.error = shown(status.error); /* it may name addresses and paths */
 		out_.name("status");
 		out_.begin_object();
 		out_.unsigned_integer("number_of_peers", status.peers.size());

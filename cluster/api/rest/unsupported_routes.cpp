@@ -2,7 +2,6 @@
  * unsupported_routes.cpp: routes that Qdrant has and this version refuses. One table,
  * so that callers learn what is missing and what access it would take.
  */
-#include "api/common/cluster_answers.h"
 #include "api/rest/service_routes.h"
 #include "model/error.h"
 
@@ -13,9 +12,9 @@ namespace {
 using auth::Need;
 using http::Method;
 
-enum class Why : uint8_t { kPartialSnapshots, kAudit, kDebugging, kClusterTelemetry };
+enum class Why : uint8_t { kPartialSnapshots, kAudit, kDebugging };
 
-model::Error refusal_for(Why why, const config::ClusterSettings &cluster)
+model::Error refusal_for(Why why)
 {
 	switch (why) {
 	case Why::kPartialSnapshots:
@@ -23,11 +22,9 @@ model::Error refusal_for(Why why, const config::ClusterSettings &cluster)
 	case Why::kAudit:
 		return model::unsupported("The audit log");
 	case Why::kDebugging:
-		return model::unsupported("The debugging API");
-	case Why::kClusterTelemetry:
 		break;
 	}
-	return cluster.enabled ? model::unsupported("Telemetry of the whole cluster") : standalone_error();
+	return model::unsupported("The debugging API");
 }
 
 struct Refused {
@@ -46,7 +43,6 @@ constexpr Refused kRefused[] = {
 	 Why::kPartialSnapshots},
 	{Method::kPost, "/collections/{collection_name}/shards/{shard_id}/snapshot/partial/recover_from", Need::kManage,
 	 Why::kPartialSnapshots},
-	{Method::kGet, "/cluster/telemetry", Need::kAnyAccess, Why::kClusterTelemetry},
 	{Method::kPost, "/audit/logs", Need::kManage, Why::kAudit},
 	{Method::kGet, "/stacktrace", Need::kManage, Why::kDebugging},
 	{Method::kGet, "/debugger", Need::kManage, Why::kDebugging},
@@ -55,12 +51,12 @@ constexpr Refused kRefused[] = {
 
 } /* namespace */
 
-std::vector<Route> unsupported_routes(const config::ClusterSettings &cluster)
+std::vector<Route> unsupported_routes()
 {
 	std::vector<Route> routes;
 	for (const Refused &refused : kRefused)
 		routes.push_back({refused.method, refused.pattern, refused.need,
-						  [error = refusal_for(refused.why, cluster)](const Call &) -> Answer { throw error; }});
+						  [error = refusal_for(refused.why)](const Call &) -> Answer { throw error; }});
 	return routes;
 }
 

@@ -3,6 +3,8 @@
 #
 # Nothing waits between a change and the look at it: it must hold when the call returns.
 
+import base64
+import hmac
 import json
 import time
 from concurrent.futures import ThreadPoolExecutor
@@ -16,6 +18,7 @@ from tap import same
 
 VECTORS = {"vectors": {"size": 2, "distance": "Dot"}}
 POINTS = {"points": [{"id": i, "vector": [i, 1], "payload": {"n": i}} for i in range(60)]}
+SETTINGS = {"service.api_key": "writer", "service.read_only_api_key": "reader", "service.jwt_rbac": True}
 KEYS = "/cluster/metadata/keys"
 NOT_FOUND, UNIMPLEMENTED, INTERNAL = 5, 12, 13
 CHANGES = [
@@ -129,14 +132,91 @@ def monitoring(*peers):
             "cluster_voter": 1,
             'cluster_working_state{state="working"}': 1,
             'cluster_working_state{state="stopped"}': 0,
+            "cluster_has_leader": 1,
             "collection_active_replicas_min": 1,
         }
         same({name: found[name] for name in wanted}, wanted)
         assert abs(found["cluster_last_update_timestamp_seconds"] - time.time()) < 120, found
         report = peer.get("/telemetry?details_level=10")["cluster"]
         same((report["status"]["peer_id"], report["peers"]), (peer.id, peer.get("/cluster")["peers"]))
-        assert str(peer.id) not in json.dumps(peer.get("/telemetry?details_level=10&anonymize=true"))
     same(sum(metrics(peer)['collection_points{id="c"}'] for peer in peers), 60)
+
+
+def telemetry_by_level(a, *others):
+    a.put(f"{KEYS}/customer", "acme")
+    names = {"enabled", "resharding_enabled"}
+    for level, added in enumerate(
+        ([], ["status", "protocol_level", "metadata"], ["config", "peers"], ["peer_metadata"])
+    ):
+        names |= set(added)
+        report = a.get(f"/telemetry?details_level={level}")["cluster"]
+        same(set(report), names, f"level {level}")
+    same((report["metadata"], report["config"]["consensus"]["tick_period_ms"]), ({"customer": "acme"}, 100))
+    own = report["peer_metadata"][str(a.id)]
+    same(report["peer_metadata"], {str(peer.id): own for peer in (a, *others)})
+    found = metrics(a)
+    same(found["cluster_protocol_level"], report["protocol_level"])
+    info = f'peer_id="{a.id}",version="{own["version"]}",protocol_level="{own["protocol_level"]}"'
+    same(found[f"cluster_peer_info{{{info}}}"], 1)
+    anonymous = a.get("/telemetry?details_level=10&anonymize=true")
+    same(set(anonymous["cluster"]), names - {"metadata", "peers", "peer_metadata"})
+    for secret in ("acme", a.host, *(str(peer.id) for peer in (a, *others))):
+        assert secret not in json.dumps(anonymous), secret
+    a.delete(f"{KEYS}/customer")
+
+
+def reported_points(report):
+    """Of each peer, in the collection c."""
+    replicas = [replica for shard in report["collections"]["c"]["shards"] for replica in shard["replicas"]]
+    return {replica["peer_id"]: replica.get("num_points") for replica in replicas}
+
+
+def responsive(report):
+    peers = report["cluster"]["peers"]
+    same([peer["responsive"] for peer in peers.values()], [peer["details"] is not None for peer in peers.values()])
+    return {int(peer_id) for peer_id, peer in peers.items() if peer["responsive"]}
+
+
+def cluster_telemetry(*peers):
+    wait_for_agreement(peers)
+    points = {peer.id: peer.get("/collections/c/cluster")["local_shards"][0]["points_count"] for peer in peers}
+    for asked in peers:
+        same(asked.get("/cluster/telemetry")["collections"], {"c": {"id": "c"}})
+        report = asked.get("/cluster/telemetry?details_level=3")
+        same((reported_points(report), responsive(report)), (points, set(points)))
+        for peer in peers:
+            entry, raft = report["cluster"]["peers"][str(peer.id)], peer.get("/cluster")["raft_info"]
+            same((entry["uri"], entry["details"]["version"]), (peer.uri, entry["version"]))
+            for name in ("role", "term", "commit", "is_voter"):
+                same(entry["details"][name], raft[name], name)
+            assert entry["protocol_level"] >= report["cluster"]["protocol_level"], report
+    refused(peers[0].request("GET", "/cluster/telemetry?timeout=0"), 422, "timeout")
+
+
+def telemetry_for_a_token(a, *_):
+    def encoded(data):
+        return base64.urlsafe_b64encode(data).rstrip(b"=").decode()
+
+    claims = {"access": [{"collection": "mine", "access": "r"}]}
+    signed = ".".join(encoded(json.dumps(part).encode()) for part in ({"alg": "HS256", "typ": "JWT"}, claims))
+    token = f"{signed}.{encoded(hmac.digest(b'writer', signed.encode(), 'sha256'))}"
+    a.put("/collections/mine", {"shard_number": 1})
+    answer = a.request("GET", "/cluster/telemetry", headers={"api-key": token})
+    same(answer.body["result"], {"collections": {"mine": {"id": "mine"}}})
+    a.delete("/collections/mine")
+
+
+def telemetry_beside_frozen_processes(a, b, c):
+    b.freeze(b.postgres_pid())
+    c.freeze()
+    try:
+        report = a.get("/cluster/telemetry?details_level=3&timeout=4")
+    finally:
+        b.thaw()
+        c.thaw()
+    same(responsive(report), {a.id, b.id})
+    same({peer for peer, points in reported_points(report).items() if points is None}, {c.id})
+    wait_for_agreement((a, b, c))
 
 
 def recent_settings(a, b, c):
@@ -230,8 +310,7 @@ def concurrent_creation(*peers):
     same([peer.delete("/collections/race") for peer in peers], [True, False, False])
 
 
-def missing_features(a, *_):
-    refused(a.request("GET", "/cluster/telemetry"), 400, "Telemetry of the whole cluster")
+def disabled_features(a, *_):
     refused(a.request("POST", "/collections/c/cluster", {"start_resharding": {"direction": "up"}}), 400, "esharding")
 
 
@@ -250,6 +329,8 @@ def dead_peer(a, b, c):
     assert a.request("POST", "/collections/c/points/count", {}).status == 500
     same(metrics(a)["cluster_peers_total"], 3)
     same(a.get("/telemetry?details_level=10")["cluster"]["status"]["number_of_peers"], 3)
+    same(metrics(a)["cluster_unreachable_peers"], 1)
+    same(responsive(a.get("/cluster/telemetry")), {a.id, b.id})
     same(set(a.get("/quotas")["peers"]), {str(a.id), str(b.id)})
     same(len(a.get("/collections/c/cluster")["remote_shards"]), 2)
 
@@ -280,6 +361,7 @@ def removal(a, b, c):
     stopped = {"consensus_thread_status": "stopped"}
     wait_until(lambda: c.get("/cluster")["consensus_thread_status"] == stopped, "the removed peer to say so")
     same(metrics(c)['cluster_working_state{state="stopped"}'], 1)
+    same((responsive(a.get("/cluster/telemetry")), responsive(c.get("/cluster/telemetry"))), ({a.id, b.id}, {c.id}))
 
 
 def no_majority(a, b, _):
@@ -297,11 +379,13 @@ def no_majority(a, b, _):
     same(grpc_call(a, "Create", 'collection_name: "n" timeout: 1'), (INTERNAL, f"Service internal error: {text}"))
     same(a.get("/collections/c/exists"), {"exists": True})
     same(a.get("/readyz"), "all shards are ready")
+    same(responsive(a.get("/cluster/telemetry")), {a.id})
+    wait_until(lambda: metrics(a)["cluster_has_leader"] == 0, "the peer to miss its leader")
 
 
 def main():
     Peer.request = with_schema_check(Peer.request)
-    with Cluster({"service.api_key": "writer", "service.read_only_api_key": "reader"}) as cluster:
+    with Cluster(SETTINGS) as cluster:
         cluster.case("a single node says that it has no cluster", single_node, cluster.single().start())
         peers = cluster.start(3)
         for name, function in (
@@ -309,6 +393,10 @@ def main():
             ("a collection gets one shard on each peer", placement),
             ("gRPC shows and changes the same cluster", over_grpc),
             ("metrics and telemetry agree with GET /cluster", monitoring),
+            ("each level of /telemetry adds to the cluster's part", telemetry_by_level),
+            ("/cluster/telemetry joins what each peer reports", cluster_telemetry),
+            ("it shows a token only its collections", telemetry_for_a_token),
+            ("it waits for no PostgreSQL, and leaves out a frozen peer", telemetry_beside_frozen_processes),
             ("a changed configuration holds on all peers", configuration),
             ("so do the settings of Qdrant 1.21", recent_settings),
             ("aliases are shared", aliases),
@@ -317,7 +405,7 @@ def main():
             ("metadata keys are shared and bounded", metadata_keys),
             ("quotas are shared and show each peer's usage", quotas),
             ("one of six concurrent creations wins", concurrent_creation),
-            ("missing and disabled features are refused by name", missing_features),
+            ("a disabled feature is refused by name", disabled_features),
             ("a read-only key changes nothing", access),
             ("monitoring works beside a dead peer", dead_peer),
             ("a returning peer adopts the last of several re-creations", creation_beside_dead_peer),

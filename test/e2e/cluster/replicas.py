@@ -212,6 +212,7 @@ class Scenes:
             self.c.launch()
             wait_until(lambda: is_listed(self.a) and is_listed(self.c), "the repair")
             same(self.c.request("GET", "/readyz").status, 503)
+            same(metrics(self.c)["postgres_up"], 1, "a repair must not raise the alert PostgresDown")
             same(self.c.post(f"{self.pairs.path}/points/count", {}), {"count": 40})
             same(metrics(self.a)['collection_shard_transfer_outgoing{id="pairs"}'], 1)
             same(metrics(self.c)['collection_shard_transfer_incoming{id="pairs"}'], 1)

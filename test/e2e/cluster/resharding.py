@@ -107,6 +107,8 @@ def order_of_stages(peers):
     ):
         report = with_schema_check(Peer.request)(peers[0], "GET", "/telemetry?details_level=4").body["result"]
         same([each["stage"] for one in report["collections"]["collections"] for each in one["resharding"]], [stage])
+        joined = peers[0].get("/cluster/telemetry?details_level=3")["collections"]["c"]
+        same(joined["reshardings"], shards.view()["resharding_operations"])
         for other in out_of_turn:
             same(shards.ask(other).status, 400, f"{other} instead of {step}")
         same(shards.ask("start_resharding", direction="up").status, 400)

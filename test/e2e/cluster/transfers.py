@@ -81,6 +81,8 @@ def progress(peers):
         same(metrics(source)['collection_shard_transfer_outgoing{id="c"}'], 1)
         same(metrics(target)['collection_shard_transfer_incoming{id="c"}'], 1)
         same(target.get("/readyz"), "all shards are ready")
+        (reported,) = other.get("/cluster/telemetry")["collections"]["c"]["shard_transfers"]
+        same((reported["from"], reported["to"], reported["comment"].split()[0]), (source.id, target.id, "transferring"))
         points.check()
         for busy in (route(source, other), route(source, target)):
             text = f"Shard 0 is already involved in transfer {source.id} -> {target.id}"

@@ -79,6 +79,10 @@ def node():
         call("PUT", f"{C}/points?wait=true", {"points": [{"id": 1, "vector": [1, 1, 1, 1]}]}, 507)
         call("POST", f"{C}/points/delete?wait=true", {"points": [1000]})
     call("PUT", "/quotas", {})
+    call("POST", "/locks", {"write": True, "error_message": "closed"})
+    call("PUT", f"{C}/points?wait=true", {"points": [{"id": 1, "vector": [1, 1, 1, 1]}]}, 403)
+    assert call("POST", "/locks", {"write": False}) == {"write": True, "error_message": "closed"}
+    assert call("GET", "/locks") == {"write": False, "error_message": None}
     call("DELETE", "/issues")
     assert call("GET", "/issues") == {"issues": []}
     call("POST", f"{C}/points/count", {"filter": {"must": [{"key": "slow", "range": {"gt": 3}}]}})

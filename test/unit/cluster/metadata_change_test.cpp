@@ -55,6 +55,22 @@ TEST_F(MetadataChanges, ShardsGoToThePeersWithTheFewest)
 	EXPECT_EQ(add("most").size(), model::kMaxShards);
 }
 
+TEST_F(MetadataChanges, TheWriteLockNeedsItsLevelOnAllPeers)
+{
+	const model::WriteLock lock{"full"};
+	state_.peers[1].level = state_.peers[2].level = model::kLevelWriteLock;
+	state_.peers[3].level = state_.level = model::kLevelWriteLock - 1;
+	EXPECT_THROW(change(SetWriteLock{lock}), model::Error);
+	EXPECT_EQ(change(SetWriteLock{}).previous_lock, std::nullopt);
+	EXPECT_EQ(state_.level, model::kLevelWriteLock - 1);
+
+	state_.peers[3].level = model::kLevelWriteLock;
+	EXPECT_EQ(change(SetWriteLock{lock}).previous_lock, std::nullopt);
+	EXPECT_EQ(change(SetWriteLock{}).previous_lock, lock);
+	EXPECT_EQ(state_.write_lock, std::nullopt);
+	EXPECT_EQ(state_.level, model::kLevelWriteLock);
+}
+
 TEST_F(MetadataChanges, NumbersColumnsAndSuffixesAreNeverReused)
 {
 	add("c");
