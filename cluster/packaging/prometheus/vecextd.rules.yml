@@ -29,6 +29,14 @@ groups:
         annotations:
           summary: "The disk of {{ $labels.instance }} will be full within a day."
 
+      # The alert above ends when a disk stays full, as that of a peer does while the others go on.
+      - alert: DiskFull
+        expr: storage_free_bytes < 256 * 1024 * 1024
+        for: 1m
+        labels: {severity: critical}
+        annotations:
+          summary: "The disk of {{ $labels.instance }} has less than 256 MB left."
+
       # gRPC's codes are those that OpenTelemetry counts as the server's fault, except DEADLINE_EXCEEDED.
       # That one is 408 in REST.
       - alert: Errors
@@ -85,6 +93,13 @@ groups:
         annotations:
           summary: "{{ $labels.instance }} refuses writes because of {{ $labels.resource }}."
 
+      - alert: WritesLocked
+        expr: max by (job) (storage_write_locked) > 0
+        for: 1h
+        labels: {severity: warning}
+        annotations:
+          summary: "The write lock of {{ $labels.job }} has been set for an hour."
+
   - name: vecextd-cluster
     rules:
       # Every peer reports the number for the whole cluster.
@@ -95,14 +110,32 @@ groups:
         annotations:
           summary: "Replicas of {{ $labels.job }} are dead or under repair: {{ $value }}."
 
+      - alert: ShardWithoutReplica
+        expr: min by (job) (collection_active_replicas_min) == 0
+        for: 5m
+        labels: {severity: critical}
+        annotations:
+          summary: "A shard of {{ $labels.job }} has no active replica."
+
+      # Counts the working voters that know a leader. A peer of an older version does not tell the latter.
       - alert: NoMajority
         expr: |
-          sum by (job) (cluster_voter * on (job, instance) cluster_working_state{state="working"})
+          sum by (job) (
+            (cluster_voter * cluster_has_leader or cluster_voter)
+            * on (job, instance) cluster_working_state{state="working"}
+          )
           <= max by (job) (cluster_peers_total) / 2
         for: 1m
         labels: {severity: critical}
         annotations:
-          summary: "Half of the peers of {{ $labels.job }} or more do not work."
+          summary: "Half of the peers of {{ $labels.job }} or more are down or cut off."
+
+      - alert: PeerCutOff
+        expr: cluster_has_leader == 0 and on (job) max by (job) (cluster_has_leader) == 1
+        for: 2m
+        labels: {severity: warning}
+        annotations:
+          summary: "{{ $labels.instance }} runs, but takes no part in its cluster's consensus."
 
       - alert: LongTransfer
         expr: collection_shard_transfer_incoming > 0

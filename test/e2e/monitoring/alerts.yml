@@ -45,6 +45,31 @@ tests:
 
   - interval: 1m
     input_series:
+      - {series: 'storage_free_bytes{instance="bad"}', values: 0x10}
+      - {series: 'storage_free_bytes{instance="cleared"}', values: 0 300000000x9}
+    alert_rule_test:
+      - {alertname: DiskFull, eval_time: 0m}
+      - alertname: DiskFull
+        eval_time: 10m
+        exp_alerts:
+          - exp_labels: {severity: critical, instance: bad}
+            exp_annotations: {summary: The disk of bad has less than 256 MB left.}
+
+  - interval: 1m
+    input_series:
+      - {series: 'storage_write_locked{job="bad", instance="a"}', values: 1x70}
+      - {series: 'storage_write_locked{job="bad", instance="b"}', values: 1x70}
+      - {series: 'storage_write_locked{job="lifted", instance="a"}', values: 1x50 0x19}
+    alert_rule_test:
+      - {alertname: WritesLocked, eval_time: 50m}
+      - alertname: WritesLocked
+        eval_time: 65m
+        exp_alerts:
+          - exp_labels: {severity: warning, job: bad}
+            exp_annotations: {summary: The write lock of bad has been set for an hour.}
+
+  - interval: 1m
+    input_series:
       - {series: 'rest_responses_total{instance="bad", endpoint="r", status="200"}', values: 0+98x20}
       - {series: 'rest_responses_total{instance="bad", endpoint="r", status="503"}', values: 0+2x20}
       - {series: 'grpc_responses_total{instance="bad gRPC", endpoint="g", status="0"}', values: 0+95x20}
@@ -170,7 +195,56 @@ tests:
         eval_time: 5m
         exp_alerts:
           - exp_labels: {severity: critical, job: bad}
-            exp_annotations: {summary: Half of the peers of bad or more do not work.}
+            exp_annotations: {summary: Half of the peers of bad or more are down or cut off.}
+
+  # All peers run. "bad" is split three ways. "good" has lost its link to c, and its b is of an older version.
+  - interval: 1m
+    input_series:
+      - {series: 'cluster_peers_total{job="bad", instance="a"}', values: 3x5}
+      - {series: 'cluster_voter{job="bad", instance="a"}', values: 1x5}
+      - {series: 'cluster_working_state{job="bad", instance="a", state="working"}', values: 1x5}
+      - {series: 'cluster_has_leader{job="bad", instance="a"}', values: 1x2 0x2}
+      - {series: 'cluster_voter{job="bad", instance="b"}', values: 1x5}
+      - {series: 'cluster_working_state{job="bad", instance="b", state="working"}', values: 1x5}
+      - {series: 'cluster_has_leader{job="bad", instance="b"}', values: 1x2 0x2}
+      - {series: 'cluster_voter{job="bad", instance="c"}', values: 1x5}
+      - {series: 'cluster_working_state{job="bad", instance="c", state="working"}', values: 1x5}
+      - {series: 'cluster_has_leader{job="bad", instance="c"}', values: 1x2 0x2}
+      - {series: 'cluster_peers_total{job="good", instance="a"}', values: 3x5}
+      - {series: 'cluster_voter{job="good", instance="a"}', values: 1x5}
+      - {series: 'cluster_working_state{job="good", instance="a", state="working"}', values: 1x5}
+      - {series: 'cluster_has_leader{job="good", instance="a"}', values: 1x5}
+      - {series: 'cluster_voter{job="good", instance="b"}', values: 1x5}
+      - {series: 'cluster_working_state{job="good", instance="b", state="working"}', values: 1x5}
+      - {series: 'cluster_voter{job="good", instance="c"}', values: 1x5}
+      - {series: 'cluster_working_state{job="good", instance="c", state="working"}', values: 1x5}
+      - {series: 'cluster_has_leader{job="good", instance="c"}', values: 1 0x4}
+    alert_rule_test:
+      - {alertname: NoMajority, eval_time: 3m}
+      - alertname: NoMajority
+        eval_time: 5m
+        exp_alerts:
+          - exp_labels: {severity: critical, job: bad}
+            exp_annotations: {summary: Half of the peers of bad or more are down or cut off.}
+      - {alertname: PeerCutOff, eval_time: 2m}
+      - alertname: PeerCutOff
+        eval_time: 5m
+        exp_alerts:
+          - exp_labels: {severity: warning, job: good, instance: c}
+            exp_annotations: {summary: "c runs, but takes no part in its cluster's consensus."}
+
+  - interval: 1m
+    input_series:
+      - {series: 'collection_active_replicas_min{job="bad", instance="a"}', values: 0x10}
+      - {series: 'collection_active_replicas_min{job="bad", instance="b"}', values: 0x10}
+      - {series: 'collection_active_replicas_min{job="new collection", instance="a"}', values: 0x1 1x8}
+    alert_rule_test:
+      - {alertname: ShardWithoutReplica, eval_time: 3m}
+      - alertname: ShardWithoutReplica
+        eval_time: 6m
+        exp_alerts:
+          - exp_labels: {severity: critical, job: bad}
+            exp_annotations: {summary: A shard of bad has no active replica.}
 
   - interval: 1m
     input_series:

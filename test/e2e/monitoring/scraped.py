@@ -4,15 +4,17 @@
 # The job "prefixed" sees the first peer with the names that service.metrics_prefix would give.
 
 import contextlib
+import itertools
 import json
 import re
 import subprocess
 import urllib.parse
 import urllib.request
 
+import sandbox
 import tap
 from grpc_call import grpc_call
-from peers import HOST, REPO, Cluster, wait_for_agreement, wait_until
+from peers import HOST, REPO, wait_for_agreement, wait_until
 
 RULES = REPO / "cluster/packaging/prometheus/vecextd.rules.yml"
 DASHBOARD = json.loads((REPO / "cluster/packaging/grafana/vecextd.json").read_text())
@@ -20,8 +22,10 @@ PREFIX = "db_"
 
 
 class Prometheus:
-    def __init__(self, address):
+    def __init__(self, address, has_own_disks):
         self.address = address
+        # What else writes to a disk, or keeps the processor busy, is not our matter.
+        self.ignored = {"DiskFullWithinADay", "SlowSearches"} | (set() if has_own_disks else {"DiskFull"})
 
     def get(self, path, **parameters):
         url = f"http://{self.address}/api/v1/{path}?{urllib.parse.urlencode(parameters)}"
@@ -36,14 +40,13 @@ class Prometheus:
         return [rule for group in groups if group["file"] == str(file) for rule in group["rules"]]
 
     def alerts(self):
-        """Pending or firing. What else writes to this disk, or keeps the processor busy, is not our matter."""
-        active = {rule["name"] for rule in self.rules(RULES) if rule["alerts"]}
-        return active - {"DiskFullWithinADay", "SlowSearches"}
+        """Pending or firing."""
+        return {rule["name"] for rule in self.rules(RULES) if rule["alerts"]} - self.ignored
 
 
 @contextlib.contextmanager
 def prometheus_of(cluster, rule_files):
-    targets = [f"{HOST}:{peer.http_port}" for peer in cluster.peers]
+    targets = [f"{peer.host}:{peer.http_port}" for peer in cluster.peers]
     renaming = {"source_labels": ["__name__"], "target_label": "__name__", "replacement": PREFIX + "$1"}
     configuration = {
         "global": {"scrape_interval": "1s", "evaluation_interval": "500ms"},
@@ -62,7 +65,7 @@ def prometheus_of(cluster, rule_files):
     command = ["prometheus", f"--config.file={file}", f"--web.listen-address={address}", "--log.level=warn"]
     with subprocess.Popen([*command, f"--storage.tsdb.path={cluster.directory}/series"]) as process:
         try:
-            yield Prometheus(address)
+            yield Prometheus(address, has_own_disks=not cluster.cannot_fill)
         finally:
             process.kill()
 
@@ -151,6 +154,31 @@ def raises(prometheus, alerts, *faults):
     wait_until(lambda: tap.same(prometheus.alerts(), alerts, "alerts") or True, alerts, seconds=60)
 
 
+def cut(cluster, pairs):
+    for one, other in pairs:
+        cluster.drop_packets(one, other)
+        cluster.drop_packets(other, one)
+
+
+def network_splits(cluster, prometheus):
+    """Prometheus reaches all peers throughout."""
+    first, *others = cluster.peers
+    raises(prometheus, {"PeerCutOff"}, lambda: cut(cluster, itertools.product([first], others)))
+    raises(prometheus, {"NoMajority"}, lambda: cut(cluster, [others]))
+    raises(prometheus, set(), cluster.restore_links)
+
+
+def disk_fills(cluster, prometheus):
+    """Whether PostgreSQL and etcd survive it depends on what they write next."""
+    first, _, third = cluster.peers
+    cluster.fill_disk(third)
+    wait_until(lambda: "DiskFull" in prometheus.alerts(), "the alert")
+    first.post("/locks", {"write": True})
+    wait_until(lambda: prometheus.numbers('sum(storage_write_locked{job="vecextd"}) == 3'), "all peers to be locked")
+    wait_until(lambda: "WritesLocked" in prometheus.alerts(), "the alert")
+    raises(prometheus, set(), lambda: cluster.free_disk(third), lambda: first.post("/locks", {"write": False}))
+
+
 def main(cluster):
     first = cluster.peer()
     second, third = cluster.peer(bootstrap=first), cluster.peer(bootstrap=first)
@@ -163,13 +191,21 @@ def main(cluster):
             expressions = dashboard_expressions(job, prefix)
             cluster.case(f"{job}: the dashboard has data everywhere", all_answered, prometheus, first, expressions)
         cluster.case("a healthy cluster has no alerts", raises, prometheus, set())
+        for name, scene, obstacle in (
+            ("the network splits", network_splits, cluster.cannot_cut),
+            ("a peer's disk fills, and writes are locked", disk_fills, cluster.cannot_fill),
+        ):
+            if obstacle:
+                tap.skip(name, obstacle)
+            else:
+                cluster.case(name, scene, cluster, prometheus)
         alerts = {"VecextdDown", "DeadReplicas"}
         cluster.case("a peer dies", raises, prometheus, alerts, third.kill, lambda: write(first))
         cluster.case("another one dies", raises, prometheus, alerts | {"NoMajority"}, second.kill)
 
 
-tap.case("the dashboard is well-formed", dashboard_is_well_formed)
-with Cluster() as peers:
+with sandbox.SandboxCluster(sandbox.enter()) as peers:
+    tap.case("the dashboard is well-formed", dashboard_is_well_formed)
     # Nothing listens there. The exporter only has to exist.
     peers.settings["tracing.otlp_endpoint"] = f"http://{HOST}:{peers.free_port()}"
     main(peers)
