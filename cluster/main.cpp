@@ -133,7 +133,7 @@ int run(int argc, char **argv)
 		return *exit_status;
 
 	bound_memory();
-		name_sessions();
+	name_sessions();
 	resolve_names_as_the_system_does();
 
 	const sigset_t signals = ending_signals();

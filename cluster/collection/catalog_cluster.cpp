@@ -91,7 +91,7 @@ void Catalog::enter_successor(const std::string &cluster_id)
 
 void Catalog::watch_timeline(std::function<void()> on_change)
 {
-	const auto check = [id = node_id_, on_change = std::move(on_change),
+	const auto check = [pool = pool_.get(), id = node_id_, on_change = std::move(on_change),
 						turn = std::make_shared<std::mutex>()](postgres::Connection &connection) {
 		require_ownership(connection, id);
 		if (!has_new_timeline(connection))
@@ -99,6 +99,8 @@ void Catalog::watch_timeline(std::function<void()> on_change)
 		const std::lock_guard lock(*turn);
 		if (!has_new_timeline(connection))
 			return;
+		pool->note_failover();
+		pool->updates().note_failover();
 		on_change();
 		connection.command(
 			fmt::format("UPDATE qdrant_storage.settings SET value = {} WHERE name = 'timeline'", kTimeline));

@@ -103,9 +103,12 @@ uint64_t call_the_roll(Context &context, const std::string &cluster, const peer:
 void check_succession(Context &context, const model::ClusterState &saved, const peer::Address &own)
 {
 	const Roll roll = ask_everywhere(context, saved.id, own.uri);
-	highest_boot(roll, own);
+	const bool is_older_copy = highest_boot(roll, own) > own.boot;
 	if (own.removed || std::ranges::any_of(roll, [](const auto &entry) { return entry.second.you_were_removed(); }))
 		return;
+	if (is_older_copy)
+		throw JoinRefused("this storage is an older copy, and a running peer may have newer points; to return, add "
+						  "--bootstrap; to continue the cluster, give --reinit to that peer instead");
 	PeerSet running{own.peer};
 	for (const auto &entry : roll)
 		running.insert(entry.second.peer());

@@ -25,6 +25,9 @@ constexpr auto kLongestStart = kLongestJoin + 15s;
 /* How long a returning peer waits for the newest state: in any case, and if a majority is running. */
 constexpr auto kElectionWait = 3s, kCatchUpWait = 15s;
 
+/* Exists from a --reinit that founds a cluster until the first start without the flag. */
+constexpr char kReinitDone[] = "reinit-done";
+
 constexpr char kJoinAnew[] = "remove the peer from its cluster and join with an empty storage";
 constexpr char kReturnAnew[] = "start it once with --reinit and --bootstrap, or remove the peer from its cluster and "
 							   "join with an empty storage";
@@ -58,6 +61,7 @@ public:
 private:
 	void found();
 	void found_with(model::ClusterState state, const Identity &identity, const std::string &uri);
+	bool wants_successor() const;
 	void plan_successor();
 	void found_successor();
 	void join();
@@ -98,11 +102,12 @@ void Startup::run()
 											 context_.directory.path(), identity->peer, options_.peer_id));
 	context_.member = identity ? identity->member : 0;
 	context_.etcd.set_base(identity ? identity->base : 0);
+	const bool founds_anew = wants_successor();
 	if (successor_.exists())
 		found_successor();
 	else if (options_.reinit && has_bootstrap() && !local().id.empty())
 		rejoin();
-	else if (options_.reinit && !has_bootstrap() && (identity || !local().id.empty()))
+	else if (founds_anew && (identity || !local().id.empty()))
 		plan_successor();
 	else if (!identity && context_.saved.exists())
 		throw std::runtime_error(context_.directory.path() + " has lost its file `identity`; " + kReturnAnew);
@@ -152,6 +157,19 @@ void Startup::found_with(model::ClusterState state, const Identity &identity, co
 	await_state();
 }
 
+/* A flag that was left on would split the cluster at a restart while the other peers are unreachable. */
+bool Startup::wants_successor() const
+{
+	if (!options_.reinit || has_bootstrap()) {
+		context_.directory.remove(kReinitDone);
+		return false;
+	}
+	if (!context_.directory.has(kReinitDone))
+		return true;
+	spdlog::warn("--reinit is ignored, because the last start had it too; to use it again, start once without it");
+	return false;
+}
+
 /* Nothing changes until the successor's state is on disk. From then on, every start founds it. */
 void Startup::plan_successor()
 {
@@ -183,6 +201,8 @@ void Startup::found_successor()
 	const model::ClusterState state = with_changes({}, planned->entries, planned->revision);
 	const Identity identity{state.id, options_.peer_id, state.next_member, planned->revision};
 	const std::string uri = options_.uri.empty() ? context_.own_address().uri : options_.uri;
+	if (options_.reinit)
+		context_.directory.replace(kReinitDone, "");
 	context_.saved.remove();
 	context_.directory.remove_identity();
 	context_.server.discard_data();

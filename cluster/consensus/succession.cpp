@@ -58,12 +58,23 @@ void distrust_replica(const model::ClusterState &state, model::ShardPlacement *s
 		shard->set_aside(peer, ReplicaState::kDead);
 }
 
+void doubt_relays(model::CollectionMetadata *collection, model::ShardId shard)
+{
+	std::optional<model::Migration> &migration = collection->sharding.migration;
+	const auto touches = [shard](const auto &relay) { return relay.first.to == shard || relay.first.from == shard; };
+	if (migration && migration->runs_relays() && std::ranges::any_of(migration->relays, touches))
+		migration->must_abort = true;
+}
+
 std::shared_ptr<const model::CollectionMetadata> with_distrust(
 	const model::ClusterState &state, const std::shared_ptr<const model::CollectionMetadata> &old, model::PeerId peer)
 {
 	const auto collection = std::make_shared<model::CollectionMetadata>(*old);
-	for (auto &shard : collection->shards)
+	for (auto &shard : collection->shards) {
 		distrust_replica(state, &shard.second, peer);
+		if (shard.second.has(peer, ReplicaState::kActive))
+			doubt_relays(collection.get(), shard.first);
+	}
 	return collection->shards == old->shards ? old : collection;
 }
 

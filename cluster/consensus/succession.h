@@ -26,7 +26,8 @@ model::ClusterState successor_of(const model::ClusterState &old, model::PeerId s
 /* Throws kBadRequest if `state` does not continue `past`. */
 void check_continues(const model::ClusterState &state, const Past &past);
 
-/* A returning peer may be an older copy. So its replicas are repaired wherever a member can do that. */
+/* A returning peer may be an older copy. So its replicas are repaired wherever a member can do that.
+ * A migration that relies on one of its other replicas is aborted. */
 void distrust_replicas(model::ClusterState *state, model::PeerId peer);
 
 /* The same for as many collections as fit one transaction, in the order of names and beginning at

@@ -196,16 +196,28 @@ bool Steward::replace_silent_leaders(const model::Migration &migration, Collecti
 	bool has_changed = false;
 	for (auto &entry : collection->shards) {
 		model::ShardPlacement &shard = entry.second;
+		if (!shards.contains(entry.first))
+			continue;
+		const bool is_silent = network_.is_silent(shard.leader);
 		const auto heir = std::ranges::find_if(shard.replicas, [&](const auto &replica) {
-			return shard.is_readable(replica.first) && !network_.is_silent(replica.first);
+			return shard.is_readable(replica.first) && !network_.is_silent(replica.first) &&
+				   (is_silent || !is_idle(replica.first));
 		});
-		if (!shards.contains(entry.first) || heir == shard.replicas.end() || !network_.is_silent(shard.leader))
+		if (heir == shard.replicas.end() || !(is_silent || is_idle(shard.leader)))
 			continue;
 		shard.leader = heir->first;
 		shard.epoch++;
 		has_changed = true;
 	}
 	return has_changed;
+}
+
+/* A peer in recovery mode answers, but leads nothing. It registers as a listener. */
+bool Steward::is_idle(PeerId peer) const
+{
+	const consensus::StatePtr state = store_.state();
+	const auto found = state->peers.find(peer);
+	return found != state->peers.end() && found->second.is_listener;
 }
 
 /* Each failed pause doubles the time until the next, so a dead target costs the clients little. */

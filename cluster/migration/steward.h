@@ -46,6 +46,7 @@ private:
 	void drop_leaving(const model::CollectionMetadata &seen);
 	void tend_migration(const model::CollectionMetadata &seen, const model::Migration &migration);
 	bool replace_silent_leaders(const model::Migration &migration, model::CollectionMetadata *collection) const;
+	bool is_idle(model::PeerId peer) const;
 	bool is_overdue(const model::CollectionMetadata &seen, const model::Migration &migration);
 	void tend_rebalance(const model::ClusterState &seen);
 	Barrier barrier(const model::CollectionMetadata &seen, const std::set<model::ShardId> &shards);

@@ -67,6 +67,7 @@ struct Migration {
 	std::string filter{};          /* of a promotion, in the peers' wire format; empty for all points */
 	std::map<RelayRoute, RelayState> relays{};
 	std::set<ShardId> cleaning{}; /* their leaders are to delete the points that belong elsewhere */
+	bool must_abort = false;      /* one of its shards may have lost updates, so the cursors are wrong */
 
 	bool is_resharding() const { return kind != MigrationKind::kPromotion; }
 	bool has_switched() const { return stage >= MigrationStage::kSwitching && stage != MigrationStage::kAborting; }

@@ -148,6 +148,7 @@ std::string migration_json(const Migration &migration)
 	add_key(migration.key, &out);
 	out.number("shard", migration.shard).number("peer", migration.peer).flag("driven", migration.is_driven);
 	out.json("filter", json_bytes(migration.filter)).json("relays", json_array(migration.relays, relay_json));
+	out.unless_empty("must_abort", migration.must_abort ? "true" : "false");
 	return out.unless_empty("cleaning", numbers_json(migration.cleaning)).str();
 }
 
@@ -161,7 +162,8 @@ Migration migration_from(element json)
 						.peer = number_from(json["peer"]),
 						.is_driven = flag_from(json["driven"]),
 						.filter = bytes_from(json["filter"]),
-						.cleaning = numbers_in<ShardId>(json, "cleaning")};
+						.cleaning = numbers_in<ShardId>(json, "cleaning"),
+						.must_abort = optional_member(json, "must_abort") && flag_from(json["must_abort"])};
 	for (const element relay : items_of(json["relays"]))
 		migration.relays[{number_from<ShardId>(relay["to"]), number_from<ShardId>(relay["from"])}] = relay_from(relay);
 	return migration;

@@ -108,6 +108,10 @@ public:
 	 * call throws that wanted the connection. */
 	void check_sessions(std::function<void(Connection &)> check);
 
+	/* Grows when the server turns out to be another one, which may lack commits. Copies of its rows are then stale. */
+	void note_failover() { failovers_++; }
+	uint64_t failovers() const { return failovers_; }
+
 	/* For good: cancels what runs, and no call begins. */
 	void end_calls();
 
@@ -164,7 +168,7 @@ private:
 	turns::Seats seats_;
 	std::set<pid_t> backends_; /* of all connections */
 	std::multiset<pid_t> long_workers_;
-	std::atomic<uint64_t> calls_{0};
+	std::atomic<uint64_t> calls_{0}, failovers_{0};
 	size_t taken_ = 0;
 	std::function<void(Connection &)> check_; /* of check_sessions() */
 	std::atomic<bool> ending_{false};

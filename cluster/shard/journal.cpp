@@ -3,6 +3,8 @@
  */
 #include "shard/journal.h"
 
+#include <utility>
+
 namespace vecext::shard {
 
 using postgres::Parameters;
@@ -37,6 +39,10 @@ Journal::Journal(std::shared_ptr<postgres::Pool> pool, std::shared_ptr<LocalShar
 
 const replica::Status &Journal::status()
 {
+	if (const uint64_t failovers = pool_->failovers(); std::exchange(failovers_, failovers) != failovers) {
+		in_doubt_ = true;
+		writes_ = 0;
+	}
 	if (in_doubt_)
 		settle();
 	return status_;

@@ -70,6 +70,7 @@ private:
 	Retention retention_;
 	uint64_t writes_ = 0; /* that these two stand for; 0 until they are loaded */
 	bool in_doubt_ = true;
+	uint64_t failovers_ = 0; /* of the pool, when they were loaded */
 };
 
 /* The first statement of a replica's transactions. A timeout of 0 is none. */

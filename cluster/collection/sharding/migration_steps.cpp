@@ -323,7 +323,8 @@ void advance_migration(CollectionMetadata *collection)
 	const auto is_drained = [](const auto &relay) { return relay.second.is_drained; };
 	const MigrationStage stage = migration.stage;
 	std::erase_if(migration.cleaning, has_lost);
-	if (stage <= MigrationStage::kDraining && std::ranges::any_of(shards_in(migration), has_lost))
+	if (stage <= MigrationStage::kDraining &&
+		(migration.must_abort || std::ranges::any_of(shards_in(migration), has_lost)))
 		abort_migration(collection);
 	else if (stage == MigrationStage::kStarting)
 		migration.stage = MigrationStage::kCopying;

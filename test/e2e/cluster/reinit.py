@@ -53,7 +53,8 @@ def on_a_peer_that_knows_less():
     for peer in (c, d):
         peer.kill()
     is_refused(a, f"peer {b.id} at {b.uri} knows changes up to revision")
-    c.start(), a.start()
+    c.start()
+    a.start()
     b.delete(f"/cluster/peer/{d.id}?timeout=60")
     is_whole([a, b, c], 70)
 
@@ -72,7 +73,12 @@ def one_survivor():
     same(count(a, copied), 80)
     same(a.request("POST", f"{spread.path}/points/count?timeout=5", {}).status, 500)
     a.put("/collections/later", {})
-    same(count(a.restart(), copied), 80)
+
+
+def flag_left_on():
+    before = cluster_id(a)
+    assert "--reinit is ignored" in a.stop().start("--reinit").log()
+    same((cluster_id(a), count(a, copied)), (before, 80))
 
 
 def old_peers_are_kept_out():
@@ -104,6 +110,9 @@ def older_copy():
     subprocess.run(["cp", "-a", c.stop().storage, backup], check=True)
     upsert(c.start(), copied, range(80, 90))
     backup.rename(c.stop().wipe().storage)
+    c.bootstrap = None
+    is_refused(c, "this storage is an older copy")
+    c.bootstrap = a
     same(count(c.start("--reinit"), copied), 90)
     is_whole([a, b, c], 90)
 
@@ -128,23 +137,27 @@ def another_cluster():
 def newer_points_are_not_overwritten():
     c.stop()
     upsert(a, copied, range(90, 100))
-    a.stop(), b.stop()
+    a.stop()
+    b.stop()
     c.bootstrap, b.bootstrap = None, c
     c.start("--reinit")
     is_refused(b, "A return could overwrite newer points")
     c.stop()
     b.bootstrap = a
-    a.launch(), b.start(), a.wait_ready()
+    a.launch()
+    b.start()
+    a.wait_ready()
     same(count(b, copied), 100)
 
 
 def interrupted_and_repeated():
-    a.kill(), b.kill()
-    successor = a.storage / "consensus/successor"
-    a.launch("--reinit")
-    while not successor.exists():
-        assert a.is_running and "REST API" not in a.log().splitlines()[-1], "the moment was missed"
-    a.kill().start()
+    a.kill()
+    b.kill()
+    a.settings["cluster.etcd_bin"] = "/bin/false"
+    is_refused(a, "ended with", 1)
+    assert not (a.storage / "consensus/state").exists()
+    del a.settings["cluster.etcd_bin"]
+    a.start()
     wait_for_agreement([a])
     a.stop().start("--reinit")
     wait_for_agreement([a, b.start("--reinit")])
@@ -179,12 +192,15 @@ with Cluster() as cluster:
     for collection in (copied, spread):
         upsert(a, collection, range(60))
     a.put(f"{copied.path}/index?wait=true", {"field_name": "kind", "field_schema": "keyword"})
-    a.post("/collections/aliases", {"actions": [{"create_alias": {"alias_name": "other", "collection_name": "copied"}}]})
+    a.post(
+        "/collections/aliases", {"actions": [{"create_alias": {"alias_name": "other", "collection_name": "copied"}}]}
+    )
     a.put("/cluster/metadata/keys/owner", "me")
     for name, case in (
         ("--reinit is refused while a majority runs", beside_a_majority),
         ("and on a peer that knows less than another survivor", on_a_peer_that_knows_less),
         ("one survivor keeps all metadata and takes updates", one_survivor),
+        ("the flag does nothing if it is left on", flag_left_on),
         ("a peer of the old cluster is kept out", old_peers_are_kept_out),
         ("an empty storage cannot take an absent peer's id", empty_storage_with_an_absent_id),
         ("the others return with their shards", the_others_return),

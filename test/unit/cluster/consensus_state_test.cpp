@@ -423,6 +423,22 @@ TEST_F(Succession, AMemberReturnsUnderANewName)
 	EXPECT_EQ(state.level, model::kLevelReinit);
 }
 
+TEST(Distrust, AbortsAMigrationOnlyIfNoOtherReplicaHasItsRows)
+{
+	ClusterState state = cluster_of(2);
+	CollectionMetadata &collection = add_collection(&state, "c", 1, 2);
+	collection.shards[0].replicas[2] = ReplicaState::kActive;
+	collection.sharding.migration = {.stage = model::MigrationStage::kCopying, .relays = {{{1, 0}, {}}}};
+	const auto must_abort = [&] {
+		const ClusterState stored = with_changes({}, difference({}, state), 1);
+		return stored.collections.at("c")->sharding.migration.value_or(model::Migration{}).must_abort;
+	};
+	distrust_replicas(&state, 2);
+	EXPECT_FALSE(must_abort());
+	distrust_replicas(&state, 1);
+	EXPECT_TRUE(must_abort());
+}
+
 TEST(Distrust, GoesThroughManyReplicasInPieces)
 {
 	ClusterState state = cluster_of(1);
