@@ -4,15 +4,27 @@ import contextlib
 import os
 from pathlib import Path
 
-from peers import process_tree
-
 MB = 1 << 20
 
 
-def parts(peer):
-    """The process ids of vecextd, etcd and PostgreSQL. A part that does not run has none."""
-    children = {"etcd": peer.etcd_pid(), "PostgreSQL": peer.postgres_pid()}
-    return {"vecextd": [peer.process.pid]} | {name: process_tree(pid) if pid else [] for name, pid in children.items()}
+def parts(*peers):
+    """The process ids of their vecextd, etcd and PostgreSQL. Reads /proc only once, which many peers need."""
+    family = {}
+    for pid in map(int, filter(str.isdigit, os.listdir("/proc"))):
+        name, _, rest = _read(pid, "stat").partition("(")[2].rpartition(")")
+        if rest:
+            family[pid] = name, int(rest.split()[1])
+
+    def children(parents, program):
+        return [pid for pid, (name, parent) in family.items() if name == program and parent in parents]
+
+    sidecars = [peer.process.pid for peer in peers]
+    servers = children(sidecars, "postgres")
+    return {
+        "vecextd": sidecars,
+        "etcd": children(sidecars, "etcd"),
+        "PostgreSQL": servers + children(servers, "postgres"),
+    }
 
 
 def private_mb(pids):
