@@ -12,6 +12,8 @@ x-peer: &peer
   restart: unless-stopped
   environment:
     QDRANT__CLUSTER__ENABLED: "true"
+    # With an empty volume, this peer founds a cluster. Name another before you replace its volume.
+    QDRANT_BOOTSTRAP: http://${VECEXT_BOOTSTRAP_PEER:-peer1}:6335
     QDRANT__SERVICE__API_KEY: ${VECEXT_API_KEY:-}
     # By default each peer would take a quarter of the machine's memory.
     VECEXT__POSTGRES__SHARED_BUFFERS_MB: ${VECEXT_SHARED_BUFFERS_MB:-512}
@@ -27,12 +29,12 @@ services:
     volumes: ["peer1:/var/lib/vecextd/storage"]
   peer2:
     <<: *peer
-    command: [--uri, "http://peer2:6335", --bootstrap, "http://peer1:6335"]
+    command: [--uri, "http://peer2:6335"]
     ports: ["127.0.0.1:6343:6333", "127.0.0.1:6344:6334"]
     volumes: ["peer2:/var/lib/vecextd/storage"]
   peer3:
     <<: *peer
-    command: [--uri, "http://peer3:6335", --bootstrap, "http://peer1:6335"]
+    command: [--uri, "http://peer3:6335"]
     ports: ["127.0.0.1:6353:6333", "127.0.0.1:6354:6334"]
     volumes: ["peer3:/var/lib/vecextd/storage"]
 

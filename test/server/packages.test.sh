@@ -52,7 +52,7 @@ if command -v systemd-analyze >/dev/null; then
 	is "$(systemd-analyze verify --man=no --root="$root" vecextd.service 2>&1 | grep -iE 'unknown|invalid|pars|ignor')" "" "systemd knows every word of it"
 fi
 # shellcheck disable=SC2046 # the unit's command line
-service_start vecextd /var/lib/vecextd $(sed -n 's/^ExecStart=//p' "$unit")
+service_start vecextd /var/lib/vecextd $(sed -n 's/ [$]ARGS$//; s/^ExecStart=//p' "$unit")
 like "$(get -X PUT "$url/collections/c" -d '{"vectors":{"size":2,"distance":"Dot"}}')" '"result":true' "a collection is made"
 like "$(get -X PUT "$url/collections/c/points?wait=true" -d '{"points":[{"id":1,"vector":[1,2]},{"id":2,"vector":[2,1]}]}')" '"status":"completed"' "points are stored"
 like "$(get -X POST "$url/collections/c/points/query" -d '{"query":[0,1],"limit":1}')" '"id":1,' "and found"

@@ -1,5 +1,14 @@
-# The number of peers, from 1 to 7. Remove a peer from the cluster before you lower it.
+# docs/deployment.md explains how to run and maintain the cluster.
+
+# The number of peers, from 1 to 32. Remove a peer from the cluster before you lower it.
 peers: 3
+
+# The number of the pod that new peers join. With an empty volume, that pod founds a cluster.
+# So name another one before you replace its volume. A change restarts no pod.
+bootstrapPeer: 0
+
+# The numbers of the pods that get --reinit at each start. A change restarts no pod.
+reinitPeers: []
 
 image:
   # The release workflow puts the published image here.
@@ -22,6 +31,9 @@ config:
     # About a quarter of a peer's memory.
     shared_buffers_mb: 512
 
+# More variables, as in a pod's specification. They override config, and may use $(POD_NAME).
+env: []
+
 storage:
   size: 10Gi
   # Empty means the default storage class.
@@ -35,5 +47,6 @@ resources:
     cpu: "1"
     memory: 2Gi
 
+podAnnotations: {}
 nodeSelector: {}
 tolerations: []

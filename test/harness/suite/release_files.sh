@@ -1,29 +1,48 @@
 #!/usr/bin/env bash
-# release_files.sh: suite "release_files" checks the release workflow, the Helm chart and the
-# compose files with their own tools. It starts no container and publishes nothing.
-# Debian 12 lacks these tools. They come from the PATH or, through micromamba, from conda-forge.
+# release_files.sh: suite "release_files" checks the release workflow, the Helm chart, the compose
+# files and the systemd unit with their own tools. It starts nothing and publishes nothing.
 STAGE_BIN=unused
 # shellcheck source=test/harness/tap.sh
 . "$(dirname "$0")/../tap.sh"
 cd "$repo" || exit 1
 chart=cluster/packaging/chart
-tools=$repo/build/release-tools
-PATH=$tools/bin:$PATH
-
-if ! hash actionlint helm docker-compose 2>/dev/null && command -v micromamba >/dev/null; then
-	timeout 600 micromamba create -q -y -p "$tools" --override-channels -c conda-forge \
-		actionlint kubernetes-helm docker-compose 2>&1 | sed 's/^/# /'
-	hash -r
-fi
+# shellcheck source=test/harness/release_tools.sh
+. "$harness/release_tools.sh"
 
 # have TOOL: reports a skipped case if it is missing.
 have() {
 	command -v "$1" >/dev/null && return
-	tap_case pass "$1 # SKIP $1 is not installed, and micromamba did not provide it"
+	tap_case pass "$1 # SKIP $1 is not installed"
 	return 1
 }
 
 render() { helm template db "$chart" --namespace shop "$@" 2>&1; }
+
+# kubernetes-validate brings the schemas of Kubernetes with it. kubeconform would download them.
+validator=$repo/build/kubernetes-validate-1.37.0
+install_validator() {
+	[ -x "$validator/bin/kubernetes-validate" ] ||
+		{ python3 -m venv "$validator" && "$validator/bin/pip" install -q kubernetes-validate==1.37.0; } >&2
+}
+
+# fits_schemas VERSION MANIFESTS
+fits_schemas() {
+	echo "$2" >"$tap_work/manifests.yaml"
+	"$validator/bin/kubernetes-validate" --strict --kubernetes-version "$1" "$tap_work/manifests.yaml"
+}
+
+check_schemas() {
+	local version
+	if ! install_validator; then
+		tap_case pass "the schemas of Kubernetes # SKIP kubernetes-validate cannot be installed from the Python package registry"
+		return
+	fi
+	for version in 1.25 1.37; do
+		ok "the defaults fit the schemas of Kubernetes $version" fits_schemas "$version" "$plain"
+		ok "so do all options" fits_schemas "$version" "$full"
+	done
+	fails "a misspelled field would be found" fits_schemas 1.37 "${plain/periodSeconds/periodSecs}"
+}
 
 if have actionlint; then
 	ok "the release workflow passes actionlint" actionlint .github/workflows/release.yml
@@ -34,12 +53,18 @@ if have helm; then
 	plain=$(render)
 	like "$plain" 'replicas: 3' "it runs three peers"
 	like "$plain" 'name: db-peers.*clusterIP: None.*serviceName: db-peers' "behind a headless service"
-	like "$plain" '--uri=http://[$][(]POD_NAME[)].db-peers.shop.svc:6335' "each has its own address"
-	like "$plain" '--bootstrap=http://db-0.db-peers.shop.svc:6335' "and joins the first"
-	secured=$(render --set apiKeySecret=keys,peerTlsSecret=certificates,storage.className=fast)
-	like "$secured" 'QDRANT__SERVICE__API_KEY.*name: "keys"' "the API key comes from a secret"
-	like "$secured" '--uri=https:.*P2P__ENABLE_TLS.*secretName: "certificates"' "peers can use TLS"
-	like "$(render --set peers=8)" '^Error.*peers' "eight peers are refused"
+	like "$plain" 'QDRANT_URI, value: "http://[$][(]POD_NAME[)].db-peers.shop.svc:6335' "each has its own address"
+	like "$plain" 'bootstrap: http://db-0.db-peers.shop.svc:6335' "and joins the first"
+	full=$(render --set peers=32,apiKeySecret=keys,peerTlsSecret=certificates,storage.className=fast,podAnnotations.team=search \
+		--set 'reinitPeers={1},env[0].name=AWS_REGION,env[0].value=eu-west-1,tolerations[0].key=search')
+	like "$full" 'QDRANT__SERVICE__API_KEY.*name: "keys"' "the API key comes from a secret"
+	like "$full" 'QDRANT_URI, value: "https:.*P2P__ENABLE_TLS.*secretName: "certificates"' "peers can use TLS"
+	like "$full" 'team: search.*name: AWS_REGION' "annotations and variables reach the pods"
+	is "$(render -s templates/statefulset.yaml --set 'bootstrapPeer=1,reinitPeers={1}')" "$(render -s templates/statefulset.yaml)" \
+		"the values for repairs restart no pod"
+	check_schemas
+	like "$(render --set peers=33)" '^Error.*peers' "33 peers are refused"
+	like "$(render --set bootstrapPeer=3)" '^Error.*less than peers' "a pod that does not exist cannot be joined"
 	like "$(render --set replicas=3)" '^Error.*replicas' "an unknown value is refused"
 fi
 
@@ -47,5 +72,11 @@ if have docker-compose; then
 	for file in cluster/packaging/compose*.yaml; do
 		ok "$file is valid" docker-compose -f "$file" config --quiet
 	done
+fi
+
+# The unit's program need not be installed here.
+if have systemd-analyze; then
+	sed 's|^ExecStart=/usr/bin/vecextd|ExecStart=/bin/true|' cluster/packaging/vecextd.service >"$tap_work/vecextd.service"
+	is "$(systemd-analyze verify --man=no "$tap_work/vecextd.service" 2>&1 | grep vecextd)" "" "systemd accepts the unit"
 fi
 done_testing

@@ -1,4 +1,8 @@
-# vecextd's configuration file.
+# vecextd's configuration file, and what a pod reads only at its start. A change of the latter must
+# not restart the other pods, because it is made while a peer is missing.
+{{- if ge (int .Values.bootstrapPeer) (int .Values.peers) }}
+{{- fail "bootstrapPeer must be less than peers" }}
+{{- end }}
 apiVersion: v1
 kind: ConfigMap
 metadata:
@@ -6,3 +10,7 @@ metadata:
   labels: {{- include "vecext.labels" . | nindent 4 }}
 data:
   config.yaml: {{ toYaml .Values.config | quote }}
+  bootstrap: {{ include "vecext.address" (list . (printf "%s-%d" .Release.Name (int .Values.bootstrapPeer))) }}
+  {{- range .Values.reinitPeers }}
+  reinit-{{ $.Release.Name }}-{{ . }}: ""
+  {{- end }}

@@ -1,6 +1,4 @@
-# The peers. Pod 0 founds the cluster, because its --bootstrap is its own --uri.
-{{- $scheme := ternary "http" "https" (empty .Values.peerTlsSecret) }}
-{{- $domain := printf "%s-peers.%s.svc" .Release.Name .Release.Namespace }}
+# The peers. The pod whose QDRANT_BOOTSTRAP is its own QDRANT_URI founds the cluster.
 {{- $probe := ternary "HTTPS" "HTTP" (dig "service" "enable_tls" false .Values.config) }}
 apiVersion: apps/v1
 kind: StatefulSet
@@ -19,6 +17,9 @@ spec:
       labels: {{- include "vecext.labels" . | nindent 8 }}
       annotations:
         checksum/config: {{ toYaml .Values.config | sha256sum | quote }}
+        {{- with .Values.podAnnotations }}
+        {{- toYaml . | nindent 8 }}
+        {{- end }}
     spec:
       automountServiceAccountToken: false
       enableServiceLinks: false
@@ -32,23 +33,32 @@ spec:
       nodeSelector: {{ toJson .Values.nodeSelector }}
       tolerations: {{ toJson .Values.tolerations }}
       topologySpreadConstraints:
+        {{- range list "kubernetes.io/hostname" "topology.kubernetes.io/zone" }}
         - maxSkew: 1
-          topologyKey: kubernetes.io/hostname
+          topologyKey: {{ . }}
           whenUnsatisfiable: ScheduleAnyway
           labelSelector:
-            matchLabels: {{- include "vecext.labels" . | nindent 14 }}
+            matchLabels: {{- include "vecext.labels" $ | nindent 14 }}
+        {{- end }}
       containers:
         - name: vecextd
           image: "{{ .Values.image.repository }}:{{ .Values.image.tag | default .Chart.AppVersion }}"
           imagePullPolicy: {{ .Values.image.pullPolicy }}
-          args:
-            - --uri={{ $scheme }}://$(POD_NAME).{{ $domain }}:6335
-            - --bootstrap={{ $scheme }}://{{ .Release.Name }}-0.{{ $domain }}:6335
+          command:
+            - sh
+            - -c
+            - |
+              if [ -e "/etc/vecextd/reinit-$POD_NAME" ]; then set -- --reinit; fi
+              exec /usr/bin/vecextd --config-path /etc/vecextd/config.yaml "$@"
           env:
             - name: POD_NAME
               valueFrom:
                 fieldRef: {fieldPath: metadata.name}
             - {name: QDRANT__CLUSTER__ENABLED, value: "true"}
+            - {name: QDRANT_URI, value: {{ include "vecext.address" (list . "$(POD_NAME)") | quote }}}
+            - name: QDRANT_BOOTSTRAP
+              valueFrom:
+                configMapKeyRef: {name: {{ .Release.Name }}, key: bootstrap}
             # Below the volume's root, which belongs to the user root.
             - {name: QDRANT__STORAGE__STORAGE_PATH, value: /var/lib/vecextd/storage/peer}
             {{- if not (dig "storage" "snapshots_path" "" .Values.config) }}
@@ -64,6 +74,9 @@ spec:
             - {name: QDRANT__TLS__CERT, value: /etc/vecextd-tls/tls.crt}
             - {name: QDRANT__TLS__KEY, value: /etc/vecextd-tls/tls.key}
             - {name: QDRANT__TLS__CA_CERT, value: /etc/vecextd-tls/ca.crt}
+            {{- end }}
+            {{- with .Values.env }}
+            {{- toYaml . | nindent 12 }}
             {{- end }}
           ports:
             - {name: http, containerPort: 6333}
@@ -82,6 +95,10 @@ spec:
             httpGet: {path: /readyz, port: http, scheme: {{ $probe }}}
             periodSeconds: 5
             timeoutSeconds: 5
+          # The service needs a moment to stop sending connections to a pod that ends.
+          lifecycle:
+            preStop:
+              exec: {command: [sleep, "3"]}
           resources: {{ toJson .Values.resources }}
           securityContext:
             allowPrivilegeEscalation: false

@@ -1,0 +1,10 @@
+#!/usr/bin/env bash
+# cluster_deployments.test.sh: the commands of the Helm chart, the compose file and the systemd unit run clusters.
+# shellcheck source=test/harness/tap.sh
+. "$(dirname "$0")/../harness/tap.sh"
+
+[ "${VECEXT_TEST_SCALE:-1}" -gt 1 ] || skip_all "starts three clusters: part of make check-long"
+# shellcheck source=test/harness/release_tools.sh
+. "$harness/release_tools.sh"
+hash helm docker-compose 2>/dev/null || skip_all "helm and docker-compose are not installed, and micromamba did not provide them"
+exec "$repo/test/e2e/cluster/run.sh" deployments.py
