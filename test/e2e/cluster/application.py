@@ -45,6 +45,8 @@ def over_grpc(peer, method, request):
     except subprocess.CalledProcessError as error:
         assert error.cmd[0] == "curl", error.stderr
         raise UnavailableError(f"{peer}> {method}: {error.stderr}") from None
+    except ConnectionError as error:
+        raise UnavailableError(f"{peer}> {method}: {error}") from None
     if code in GRPC_MAY_PASS:
         raise UnavailableError(f"{peer}> {method}: {code} {text}")
     same(code, 0, f"{peer}> {method}: {text}")

@@ -28,6 +28,8 @@ def grpc_call(peer, method, request, service="Collections", metadata=None):
     command += [f"http://{peer.host}:{peer.grpc_port}/qdrant.{service}/{method}"]
     done = _run(command, struct.pack(">BI", 0, len(message)) + message)
     headers = dict(re.findall(r"(grpc-\w+): (.*)\r", done.stderr.decode()))
+    if "grpc-status" not in headers:
+        raise ConnectionError(f"the call ended without a status: {done.stderr!r}")
     if code := int(headers["grpc-status"]):
         return code, unquote(headers["grpc-message"])
     text = _run(["protoc", f"--decode=qdrant.{answered}", proto], done.stdout[5:]).stdout.decode()

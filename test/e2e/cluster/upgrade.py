@@ -30,8 +30,10 @@ def roll(application, peers, build):
         for peer in peers:
             application.away = peer
             peer.stop()
-            application.wait_for_progress()
-            build.install(peer).start()
+            try:
+                application.wait_for_progress()
+            finally:
+                build.install(peer).start()
     application.away = None
     wait_for_agreement(application.peers)
     application.check()
