@@ -3,6 +3,8 @@
  */
 #include "collection/table_of_content.h"
 
+#include <spdlog/spdlog.h>
+
 #include "collection/catalog_script.h"
 #include "collection/placement.h"
 #include "model/error.h"
@@ -316,8 +318,19 @@ std::function<bool()> TableOfContent::make_probe() const
 	postgres::PoolSettings settings;
 	settings.conninfo = context_.pool->conninfo();
 	settings.size = 1;
-	return [pool = std::make_shared<postgres::Pool>(std::move(settings))] {
-		constexpr std::chrono::seconds patience{3};
+	static constexpr std::chrono::seconds patience{3};
+	auto own_pool = std::make_shared<postgres::Pool>(std::move(settings));
+	/* A new session may mean a failover, which only the main pool checks for. An idle peer would not use that. */
+	own_pool->check_sessions([main = std::weak_ptr(context_.pool)](postgres::Connection &) {
+		const postgres::Deadline deadline(std::chrono::steady_clock::now() + patience / 3);
+		try {
+			if (const auto pool = main.lock())
+				pool->run(deadline, [&](postgres::Connection &connection) { connection.command("", deadline); });
+		} catch (const model::Error &error) {
+			spdlog::debug("the next request checks PostgreSQL's timeline: {}", error.what());
+		}
+	});
+	return [pool = std::move(own_pool)] {
 		const postgres::Deadline deadline(std::chrono::steady_clock::now() + patience);
 		const postgres::Impatience impatience;
 		try {
