@@ -445,12 +445,13 @@ TEST(Distrust, GoesThroughManyReplicasInPieces)
 	for (int number = 0; number < 20; number++)
 		add_collection(&state, "c" + std::to_string(number), 1, 256);
 	size_t changed = 0;
-	for (std::optional<std::string> from = ""; from;) {
+	std::string from;
+	do {
 		const ClusterState before = state;
-		from = distrust_some_replicas(&state, 1, *from);
+		from = distrust_some_replicas(&state, 1, from).value_or("");
 		EXPECT_LE(difference(before, state).size(), kMaxChangedKeys);
 		changed += difference(before, state).size();
-	}
+	} while (!from.empty());
 	EXPECT_EQ(changed, 20u * 256);
 	EXPECT_EQ(state.collections["c9"]->shards.at(255), (model::ShardPlacement{{{1, ReplicaState::kActive}}, 1, 2}));
 }
