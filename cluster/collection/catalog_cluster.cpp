@@ -7,6 +7,7 @@
 #include <mutex>
 
 #include "collection/catalog.h"
+#include "model/error.h"
 #include "postgres/sql_text.h"
 
 namespace vecext::collection {
@@ -48,6 +49,8 @@ BEGIN
 			'qdrant_cluster.replicas shows where the shards are.', view_name);
 END $$;
 )";
+
+constexpr std::chrono::seconds kWaitForFailover{2}; /* that another session deals with */
 
 /* The name of a WAL file begins with the timeline. Any role may ask for it. */
 constexpr char kTimeline[] = "to_jsonb(left(pg_walfile_name(pg_current_wal_lsn()), 8))";
@@ -92,11 +95,14 @@ void Catalog::enter_successor(const std::string &cluster_id)
 void Catalog::watch_timeline(std::function<void()> on_change)
 {
 	const auto check = [pool = pool_.get(), id = node_id_, on_change = std::move(on_change),
-						turn = std::make_shared<std::mutex>()](postgres::Connection &connection) {
+						turn = std::make_shared<std::timed_mutex>()](postgres::Connection &connection) {
 		require_ownership(connection, id);
 		if (!has_new_timeline(connection))
 			return;
-		const std::lock_guard lock(*turn);
+		const std::unique_lock lock(*turn, kWaitForFailover);
+		if (!lock.owns_lock())
+			throw model::Error(model::ErrorKind::kUnavailable,
+							   "PostgreSQL has failed over, and this peer has not told the cluster yet");
 		if (!has_new_timeline(connection))
 			return;
 		pool->note_failover();
