@@ -15,7 +15,7 @@ import time
 from concurrent.futures import ThreadPoolExecutor
 
 from grpc_call import grpc_call
-from peers import wait_until
+from peers import PATIENCE, wait_until
 from replicated import Replicated
 from tap import same
 
@@ -41,7 +41,7 @@ def over_rest(peer, method, path, body=None, accepted=(200,)):
 
 def over_grpc(peer, method, request):
     try:
-        code, text = grpc_call(peer, method, request, "Points")
+        code, text = grpc_call(peer, method, request, "Points", seconds=PATIENCE // 4)
     except subprocess.CalledProcessError as error:
         assert error.cmd[0] == "curl", error.stderr
         raise UnavailableError(f"{peer}> {method}: {error.stderr}") from None
@@ -91,7 +91,9 @@ class Application:
                 stopping.set()
         for future in self._clients.values():
             future.result()
-        answered = [failure for failure in self._repeated if not re.search(r"Connection(Refused|Reset)|curl", failure)]
+        answered = [
+            failure for failure in self._repeated if not re.search(r"Connection(Refused|Reset)|curl: \(7\)", failure)
+        ]
         print(f"# {len(self._repeated)} requests were repeated; the longest took {self._longest:.1f} s", flush=True)
         for failure in answered[:5]:
             print(f"# repeated after {failure}", flush=True)

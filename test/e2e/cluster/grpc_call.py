@@ -15,14 +15,14 @@ def _run(command, data):
     return subprocess.run(command, input=data, cwd=PROTOS, check=True, capture_output=True, timeout=PATIENCE)
 
 
-def grpc_call(peer, method, request, service="Collections", metadata=None):
+def grpc_call(peer, method, request, service="Collections", metadata=None, seconds=PATIENCE):
     """Returns the status code, and the error's text or the response on one line without its time."""
     proto = f"{service.lower()}_service.proto"
     methods = (PROTOS / proto).read_text()
     asked, answered = re.search(rf"rpc {method}\s*\((\w+)\)\s*returns\s*\((\w+)\)", methods).groups()
     message = _run(["protoc", f"--encode=qdrant.{asked}", proto], request.encode()).stdout
     command = ["curl", "-sS", "--noproxy", "*", "--http2-prior-knowledge", "-D", "/dev/stderr", "--data-binary", "@-"]
-    command += ["-H", "content-type: application/grpc", "-H", "te: trailers"]
+    command += ["--max-time", str(seconds), "-H", "content-type: application/grpc", "-H", "te: trailers"]
     command += ["-H", f"api-key: {peer.settings.get('service.api_key', '')}"]
     command += [f"-H{name}: {value}" for name, value in (metadata or {}).items()]
     command += [f"http://{peer.host}:{peer.grpc_port}/qdrant.{service}/{method}"]

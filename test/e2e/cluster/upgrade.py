@@ -9,7 +9,7 @@ from typing import NamedTuple
 
 import tap
 from application import Application
-from peers import Cluster, wait_for_agreement
+from peers import Cluster, wait_for_agreement, wait_until
 from tap import same
 
 LOCK = {"write": True, "error_message": "maintenance"}
@@ -55,8 +55,9 @@ def lock_ends_the_way_back(application, old, new):
         last.request("PUT", f"{application.collection.path}/points", {"points": [{"id": 1, "vector": {}}]}).status, 403
     )
     first.post("/locks", {"write": False})
-    same(old.install(last.stop()).launch().wait_exit(), 101, "the exit status of the older version")
-    new.install(last).start()
+    old.install(last.stop()).launch().wait_ready("/livez")
+    wait_until(lambda: "cannot work with version" in last.log(), "the refusal of the older version")
+    new.install(last.stop()).start()
     application.check()
 
 
