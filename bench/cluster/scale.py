@@ -19,7 +19,7 @@ from typing import NamedTuple
 import usage
 from peers import Cluster, wait_for_agreement, wait_until
 
-SIZES = {"collections": (10, 100, 1000), "shards": (4, 16, 64), "peers": (3, 9, 16, 32)}
+SIZES = {"collections": (10, 100, 1000), "shards": (4, 16, 64), "peers": (3, 9)}
 DIMENSIONS, REPLICAS, CLIENTS = 8, 3, 8
 POINTS_PER_SHARD = 10  # in one upsert, so that nearly every shard gets some
 IDLE_SECONDS, REPEATS = 10, 30
