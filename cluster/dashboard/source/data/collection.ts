@@ -1,0 +1,72 @@
+// collection.ts: what follows from a collection's configuration.
+import { Exact, isObject, type JsonObject } from "./json";
+import type { CollectionInfo, PointId, ShardKey, VectorParams } from "./types";
+
+/** `name` is how requests call it, which may be an alias of `realName`. */
+export type Collection = {
+	name: string;
+	realName: string;
+	path: string;
+	info: CollectionInfo;
+	shardKeys: ShardKey[];
+	reload: () => void;
+};
+
+/** Something that a query's `using` can name. */
+export type Target =
+	| { kind: "dense" | "multi"; name: string; params: VectorParams }
+	| { kind: "sparse"; name: string; hasIdf: boolean }
+	| { kind: "text"; name: string };
+
+export const pathOf = (name: string) => `/collections/${encodeURIComponent(name)}`;
+export const vectorLabel = (name: string) => name || "default vector";
+
+export function vectorsOf(info: CollectionInfo): Target[] {
+	const { vectors = {}, sparse_vectors = {} } = info.config.params;
+	const named = (typeof vectors.size === "number" ? { "": vectors } : vectors) as Record<string, VectorParams>;
+	return [
+		...Object.entries(named).map(
+			([name, params]): Target => ({ kind: params.multivector_config ? "multi" : "dense", name, params }),
+		),
+		...Object.entries(sparse_vectors).map(
+			([name, { modifier }]): Target => ({ kind: "sparse", name, hasIdf: modifier === "idf" }),
+		),
+	];
+}
+
+export function targetsOf(info: CollectionInfo): Target[] {
+	const scored = Object.entries(info.payload_schema).filter(([, index]) => index.params?.scoring);
+	return [...vectorsOf(info), ...scored.map(([name]): Target => ({ kind: "text", name }))];
+}
+
+export function shapeOf(target: Target): string {
+	if (target.kind === "text") return "BM25";
+	if (target.kind === "sparse") return target.hasIdf ? "sparse, IDF" : "sparse";
+	return `${target.kind === "multi" ? "n × " : ""}${target.params.size} · ${target.params.distance}`;
+}
+
+/** Strict mode's limits, or none while it is off. */
+export function limitsOf(info: CollectionInfo) {
+	const strict = info.config.strict_mode_config?.enabled ? info.config.strict_mode_config : {};
+	return {
+		results: strict.max_query_limit ?? Infinity,
+		seconds: strict.max_timeout ?? Infinity,
+		ef: strict.search_max_hnsw_ef ?? 1000,
+		allowsExact: strict.search_allow_exact !== false,
+	};
+}
+
+/** The query string that bounds a scan. */
+export const timeoutOf = (info: CollectionInfo, seconds = 30) =>
+	`?timeout=${Math.min(seconds, limitsOf(info).seconds)}`;
+
+export function parseId(text: string): PointId {
+	const id = text.trim();
+	if (/^\d+$/.test(id) && BigInt(id) < 2n ** 64n) return new Exact(String(BigInt(id)));
+	if (/^[\da-f]{8}(-?[\da-f]{4}){3}-?[\da-f]{12}$/i.test(id)) return id;
+	throw new Error("An id is a whole number from 0 to 2^64 − 1, or a UUID.");
+}
+
+/** A point's vectors by name. An unnamed one arrives as a bare list. */
+export const namedVectors = (vector: unknown): JsonObject =>
+	isObject(vector) ? vector : Array.isArray(vector) ? { "": vector } : {};

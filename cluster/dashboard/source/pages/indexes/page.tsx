@@ -1,0 +1,130 @@
+// page.tsx: the health of a collection's indexes, their recall, and the plan of any query.
+import { useState } from "preact/hooks";
+import { get } from "../../api";
+import { type Collection, timeoutOf, vectorsOf } from "../../data/collection";
+import { bytes, count, sum } from "../../data/format";
+import { type JsonObject, parseObject, pretty } from "../../data/json";
+import type { ReplicaHealth } from "../../data/types";
+import { useAction, useLoad } from "../../hooks";
+import { Code, Editor } from "../../parts/code";
+import { Button } from "../../parts/controls";
+import { Await, Card, Notice, Stat } from "../../parts/layout";
+import { randomVector } from "../points/add";
+import { QueryPlan } from "../search/plan";
+import { IndexList } from "./list";
+import { NewIndexButton } from "./payload";
+import { Recall } from "./recall";
+
+type Health = { replicas: ReplicaHealth[] };
+const indexesOf = ({ replicas }: Health) => replicas.flatMap((replica) => replica.indexes);
+const isBuilding = (health: Health) =>
+	indexesOf(health).some(({ state }) => state === "building" || state === "queued");
+
+function Totals({ health }: { health?: Health }) {
+	const indexes = health ? indexesOf(health) : [],
+		ofPayloads = indexes.filter(({ kind }) => kind === "payload" || kind === "bm25");
+	const payloadBytes = sum(ofPayloads.map((index) => index.bytes));
+	return (
+		<div class="stats">
+			<Stat label="Tables" note="points and payloads">
+				{health && bytes(sum(health.replicas.map((replica) => replica.table_bytes)))}
+			</Stat>
+			<Stat label="Vector indexes" note="of all replicas">
+				{health && bytes(sum(indexes.map((index) => index.bytes)) - payloadBytes)}
+			</Stat>
+			<Stat label="Payload indexes" note="of all replicas">
+				{health && bytes(payloadBytes)}
+			</Stat>
+			<Stat label="Pending rows" note="searched, not yet merged">
+				{health && count(sum(indexes.map((index) => index.pending_rows)))}
+			</Stat>
+		</div>
+	);
+}
+
+function AnyPlan({ collection }: { collection: Collection }) {
+	const [vector] = vectorsOf(collection.info),
+		action = useAction(),
+		[body, setBody] = useState<JsonObject>();
+	const [text, setText] = useState(() =>
+		pretty({ query: vector && randomVector(vector), using: vector?.name || undefined, limit: 10 }),
+	);
+	return (
+		<>
+			<Card title="Explain a query" tools={<span class="muted">Any body of points/query</span>}>
+				<form
+					class="body stack"
+					onSubmit={(event) => {
+						event.preventDefault();
+						action.run(() => setBody(parseObject(text, "A query")));
+					}}
+				>
+					<Editor label="Query" rows={4} value={text} onChange={setText} />
+					<Notice>{action.error}</Notice>
+					<div class="row">
+						<Button submits icon="play">
+							Explain
+						</Button>
+					</div>
+				</form>
+			</Card>
+			{body && <QueryPlan collection={collection} body={body} />}
+		</>
+	);
+}
+
+export function Indexes({ collection }: { collection: Collection }) {
+	const { path, info } = collection,
+		deep = useAction(),
+		[stats, setStats] = useState<ReplicaHealth[]>();
+	const health = useLoad(
+		(signal) => get<Health>(`${path}/inspect/indexes`, signal),
+		[Object.keys(info.payload_schema).join()],
+		(data) => (isBuilding(data) ? 2000 : 0),
+	);
+	const readAll = () =>
+		deep.run(async (signal) =>
+			setStats((await get<Health>(`${path}/inspect/indexes${timeoutOf(info, 600)}&full=true`, signal)).replicas),
+		);
+	const tools = (
+		<>
+			<Button
+				icon="refresh"
+				label="Refresh"
+				onClick={() => {
+					setStats(undefined);
+					health.reload();
+					collection.reload();
+				}}
+			/>
+			<Button isBusy={deep.isBusy} onClick={readAll}>
+				Read statistics
+			</Button>
+			<NewIndexButton collection={collection} />
+		</>
+	);
+	return (
+		<>
+			<Totals health={health.data} />
+			<Card title="Indexes" tools={tools}>
+				<Notice>{deep.error}</Notice>
+				{health.data?.replicas.map(({ shard_id, peer_id, error }) => (
+					<Notice key={`${shard_id} ${peer_id}`} tone="warn">
+						{error && `Shard ${shard_id} on peer ${peer_id} is left out: ${error}`}
+					</Notice>
+				))}
+				<Await of={health} rows={4}>
+					{({ replicas }) => <IndexList collection={collection} replicas={replicas} stats={stats} />}
+				</Await>
+			</Card>
+			<Recall collection={collection} />
+			<AnyPlan collection={collection} />
+			<Card>
+				<details class="fold">
+					<summary>Configuration</summary>
+					<Code>{pretty(info.config)}</Code>
+				</details>
+			</Card>
+		</>
+	);
+}

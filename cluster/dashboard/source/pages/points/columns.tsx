@@ -1,0 +1,55 @@
+// columns.tsx: the choice of payload columns, which the browser remembers for each collection.
+import { useMemo, useState } from "preact/hooks";
+import { read } from "../../api";
+import { type Collection, limitsOf, timeoutOf } from "../../data/collection";
+import type { Point } from "../../data/types";
+import { scope } from "../../filter/scope";
+import { useLoad } from "../../hooks";
+import { Check } from "../../parts/controls";
+import { FormDialog } from "../../parts/dialog";
+import { stored } from "../../state";
+
+export function useColumns(collection: string) {
+	const text = useMemo(() => stored("localStorage", `columns.${collection}`), [collection]);
+	const choose = (keys: string[]) => {
+		text.value = keys.length > 0 ? JSON.stringify(keys) : "";
+	};
+	return [text.value ? (JSON.parse(text.value) as string[]) : undefined, choose] as const;
+}
+
+/** The top-level keys in a few payloads. */
+export async function sampleKeys({ path, info }: Collection, signal: AbortSignal): Promise<string[]> {
+	const { result } = await read<{ points: Point[] }>(
+		`${path}/points/scroll${timeoutOf(info)}`,
+		{ ...scope(), limit: Math.min(10, limitsOf(info).results) },
+		signal,
+	);
+	return [...new Set(result.points.flatMap((point) => Object.keys(point.payload ?? {})))];
+}
+
+type Props = { collection: Collection; known: string[]; chosen?: string[]; onChoose: (keys: string[]) => void };
+
+export function ColumnDialog({ collection, known, chosen, onChoose }: Props) {
+	const [keys, setKeys] = useState(chosen ?? known.slice(0, 6));
+	// The table has loaded only the chosen keys.
+	const others = useLoad(async (signal) => (chosen ? sampleKeys(collection, signal) : []), []);
+	const all = [...new Set([...(chosen ?? []), ...known, ...(others.data ?? [])])];
+	return (
+		<FormDialog title="Columns" verb="Show" onSubmit={() => onChoose(keys)}>
+			<p class="muted">
+				{all.length > 0
+					? "Only the chosen keys are loaded. With none, the table chooses."
+					: "These points have no payloads."}
+			</p>
+			{all.slice(0, 500).map((key) => (
+				<Check
+					key={key}
+					checked={keys.includes(key)}
+					onChange={(isOn) => setKeys(isOn ? [...keys, key] : keys.filter((other) => other !== key))}
+				>
+					{key}
+				</Check>
+			))}
+		</FormDialog>
+	);
+}

@@ -1,0 +1,84 @@
+// upload.tsx: recovers a collection from a snapshot file of Qdrant or vecextd.
+import { useState } from "preact/hooks";
+import { lack } from "../../access";
+import { collectionLink, go } from "../../address";
+import { collectionNames, transfer } from "../../api";
+import { pathOf } from "../../data/collection";
+import { bytes } from "../../data/format";
+import { useLoad } from "../../hooks";
+import { Button, Check, Field, Input } from "../../parts/controls";
+import { FormDialog, open, Quoted } from "../../parts/dialog";
+import { Meter, Notice } from "../../parts/layout";
+import { toast } from "../../parts/toasts";
+
+type Props = { into?: string; onDone?: () => void };
+export type Transferred = { done: number; total: number };
+
+export function TransferMeter({ done, total, after }: Transferred & { after: string }) {
+	const isSent = total > 0 && done >= total;
+	return (
+		<div class="stack tight">
+			<Meter label="Progress" share={isSent || !total ? undefined : done / total} />
+			<small>{isSent ? after : `${bytes(done)} of ${bytes(total)}`}</small>
+		</div>
+	);
+}
+
+function UploadDialog({ into, onDone }: Props) {
+	const [file, setFile] = useState<File>(),
+		[typed, setTyped] = useState(into),
+		[agreed, setAgreed] = useState<string>(),
+		[sent, setSent] = useState<Transferred>();
+	const name = typed ?? file?.name.replace(/(-\d+-\d{4}(-\d\d){5})?\.snapshot$/, "") ?? "";
+	const names = useLoad(collectionNames, []),
+		exists = names.data?.includes(name);
+	const upload = async (signal: AbortSignal) => {
+		if (!file) return;
+		const form = new FormData();
+		form.append("snapshot", file);
+		setSent({ done: 0, total: file.size });
+		await transfer(
+			`${pathOf(name)}/snapshots/upload?priority=snapshot`,
+			form,
+			(done, total) => setSent({ done, total }),
+			signal,
+		).finally(() => setSent(undefined));
+		toast("The collection is recovered.");
+		onDone?.();
+		go(collectionLink(name));
+	};
+	return (
+		<FormDialog
+			title="Upload a snapshot"
+			verb="Upload"
+			isDangerous={exists}
+			disabled={!file || !names.data || (exists && agreed !== name)}
+			onSubmit={upload}
+		>
+			<Field label="Snapshot file" hint="Of a collection, from Qdrant 1.14 or later, or from vecextd.">
+				<input type="file" onChange={(event) => setFile(event.currentTarget.files?.[0])} />
+			</Field>
+			<Field label="Collection">
+				<Input required value={name} onChange={setTyped} />
+			</Field>
+			<Notice retry={names.reload}>{names.error}</Notice>
+			{exists && (
+				<Check checked={agreed === name} onChange={(isOn) => setAgreed(isOn ? name : undefined)}>
+					Replace all points that are now in <Quoted>{name}</Quoted>. This cannot be undone.
+				</Check>
+			)}
+			{sent && (
+				<TransferMeter
+					{...sent}
+					after="The server is loading the points and building their indexes. Closing this window does not stop that."
+				/>
+			)}
+		</FormDialog>
+	);
+}
+
+export const UploadButton = (props: Props) => (
+	<Button icon="upload" blocked={lack("manage")} onClick={() => open(<UploadDialog {...props} />)}>
+		Upload a Qdrant snapshot
+	</Button>
+);

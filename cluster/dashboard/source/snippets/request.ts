@@ -1,0 +1,38 @@
+// request.ts: a search as the form describes it, and as the body of points/query.
+import type { Target } from "../data/collection";
+import type { Json } from "../data/json";
+import type { PointId } from "../data/types";
+
+export type Example = { id: PointId } | { vector: Json } | { text: string };
+export type SearchRequest = {
+	target: Target;
+	example: Example;
+	filter?: Json;
+	shard_key?: Json;
+	limit: number;
+	ef?: number;
+	exact: boolean;
+};
+
+/** The one model that the server runs itself. It turns a text into a sparse vector. */
+export const TEXT_MODEL = "Qdrant/bm25";
+
+function queryOf({ target, example }: SearchRequest): Json {
+	if ("id" in example) return example.id;
+	if ("vector" in example) return example.vector;
+	return { text: example.text, model: target.kind === "text" ? undefined : TEXT_MODEL };
+}
+
+export function bodyOf(request: SearchRequest) {
+	const { target, filter, shard_key, limit, ef, exact } = request;
+	const params = exact ? { exact } : ef ? { hnsw_ef: ef } : undefined;
+	return {
+		query: queryOf(request),
+		using: target.name || undefined,
+		filter,
+		shard_key,
+		params,
+		limit,
+		with_payload: true,
+	};
+}
