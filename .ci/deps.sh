@@ -7,7 +7,7 @@
 set -eu
 here=$(cd "$(dirname "$0")" && pwd)
 cd "$here"
-[ $# != 0 ] || set -- packages-build.txt packages-cluster.txt packages.txt
+[ $# != 0 ] || set -- packages-build.txt packages-cluster.txt packages.txt packages-dashboard.txt
 packages=$(grep -hv '^#' "$@")
 
 if ! command -v dpkg-query >/dev/null; then

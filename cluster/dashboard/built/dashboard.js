@@ -1183,6 +1183,7 @@ ${indent}}`;
   }
 
   // state.ts
+  var STORAGE_PREFIX = `vecext${new URL("..", location.href).pathname.slice(0, -1)}.`;
   function stored(place, name, initial = "") {
     const text2 = y3(initial);
     const tryTo = (use) => {
@@ -1192,11 +1193,11 @@ ${indent}}`;
       }
     };
     tryTo((storage) => {
-      text2.value = storage.getItem(`vecext.${name}`) ?? initial;
+      text2.value = storage.getItem(STORAGE_PREFIX + name) ?? initial;
     });
     text2.subscribe(
       (value) => tryTo(
-        (storage) => value === initial ? storage.removeItem(`vecext.${name}`) : storage.setItem(`vecext.${name}`, value)
+        (storage) => value === initial ? storage.removeItem(STORAGE_PREFIX + name) : storage.setItem(STORAGE_PREFIX + name, value)
       )
     );
     return text2;
@@ -1250,6 +1251,7 @@ ${indent}}`;
     } catch {
     }
     if (status === 401) refusal.value = text2;
+    text2 = text2.replace(/^(Wrong input|Bad request|Not found): /, "").replace(/^Validation error in [\w ]+: \[(.*)\]$/s, "$1");
     return new ApiError(status, text2 || `The server answered with the status ${status}.`);
   }
   async function exchange(method, path, body, signal) {
@@ -1420,12 +1422,23 @@ ${indent}}`;
     return { ...state, reload: () => setRound((old) => old + 1) };
   }
   function whenWatched(milliseconds, signal, run) {
-    const attempt = () => {
-      if (signal.aborted) return;
-      if (isWatched.peek()) run();
-      else setTimeout(attempt, 1e3);
+    if (signal.aborted) return;
+    let wasAway = false;
+    const cancel = () => {
+      clearTimeout(timer);
+      unsubscribe();
+      signal.removeEventListener("abort", cancel);
     };
-    setTimeout(attempt, milliseconds);
+    const start = () => {
+      cancel();
+      run();
+    };
+    const timer = setTimeout(() => wasAway || start(), milliseconds);
+    const unsubscribe = isWatched.subscribe((isHere) => {
+      if (!isHere) wasAway = true;
+      else if (wasAway) start();
+    });
+    signal.addEventListener("abort", cancel);
   }
   function useAction() {
     const [state, setState] = s2({ isBusy: false });
@@ -1443,7 +1456,7 @@ ${indent}}`;
         if (!signal.aborted) setState({ isBusy: false, error: messageOf(error) });
       }
     };
-    return { ...state, run };
+    return { ...state, run, forget: () => state.error && setState({ isBusy: false }) };
   }
   function useTitle(title) {
     y2(() => {
@@ -1483,6 +1496,7 @@ ${indent}}`;
     upload: "M12 15V4M7 9l5-5 5 5M4 15v5h16v-5",
     download: "M12 4v11M7 10l5 5 5-5M4 15v5h16v-5",
     refresh: "M20 12a8 8 0 1 1-3-6.2L20 9M20 4v5h-5",
+    recover: "M3 12a9 9 0 1 0 3-6.7L3 8M3 3v5h5M12 8v4l3 2",
     left: "M15 6l-6 6 6 6",
     right: "M9 6l6 6-6 6",
     filter: "M3 5h18l-7 8v7l-4-2v-5z",
@@ -1801,6 +1815,7 @@ ${indent}}`;
       event.preventDefault();
       onClose();
     };
+    const reopen = () => dialog.current?.isConnected && dialog.current.showModal();
     return /* @__PURE__ */ a4(
       "dialog",
       {
@@ -1808,6 +1823,7 @@ ${indent}}`;
         class: kind,
         "aria-label": title,
         onCancel: close2,
+        onClose: reopen,
         onMouseDown: (event) => kind === "drawer" && close2(event),
         children: /* @__PURE__ */ a4("div", { children: [
           /* @__PURE__ */ a4("header", { children: [
@@ -1837,7 +1853,7 @@ ${indent}}`;
         if (!signal.aborted) closeDialog();
       });
     };
-    return /* @__PURE__ */ a4(Dialog, { title, kind, onClose: closeDialog, children: /* @__PURE__ */ a4("form", { onSubmit: submit, children: [
+    return /* @__PURE__ */ a4(Dialog, { title, kind, onClose: closeDialog, children: /* @__PURE__ */ a4("form", { onSubmit: submit, onInput: action.forget, children: [
       /* @__PURE__ */ a4("div", { class: "body stack", children: [
         children,
         /* @__PURE__ */ a4(Notice, { children: action.error })
@@ -1894,6 +1910,7 @@ ${end}`);
     "/cluster/rebalance": "GET POST DELETE",
     "/cluster/recover": "POST",
     "/cluster/settings/shared_indexing": "GET PUT",
+    "/cluster/telemetry": "GET",
     "/collections": "GET",
     "/collections/aliases": "POST",
     "/collections/{collection}": "GET PUT DELETE PATCH",
@@ -1952,6 +1969,7 @@ ${end}`);
     "/healthz": "GET",
     "/issues": "GET DELETE",
     "/livez": "GET",
+    "/locks": "GET POST",
     "/logger": "GET POST",
     "/metrics": "GET",
     "/profiler/slow_requests": "GET",
@@ -2060,7 +2078,7 @@ ${end}`);
         "div",
         {
           id: `offer-${place}`,
-          class: "name mono",
+          class: "mono",
           role: "option",
           tabIndex: -1,
           "aria-selected": place === chosen,
@@ -2405,7 +2423,7 @@ ${end}`);
       /* @__PURE__ */ a4("div", { class: "stack", children })
     ] });
   }
-  var facts = (entries) => /* @__PURE__ */ a4(Facts, { of: entries.map(([name, value]) => [name, typeof value === "number" ? count(value) : preview(value, 2e3)]) });
+  var facts = (entries) => /* @__PURE__ */ a4(Facts, { of: entries.map(([name, value]) => [name, preview(value, 2e3)]) });
   function Plan({ node, start, total: total2, depth }) {
     const loops = Number(node["Actual Loops"]);
     const note = [node.Strategy, node["Index Name"], plural(Number(node["Actual Rows"]) * loops, "row")].filter(Boolean).join(" \xB7 ");
@@ -2459,7 +2477,7 @@ ${end}`);
   var Spans = ({ root }) => /* @__PURE__ */ a4("div", { class: "steps", children: /* @__PURE__ */ a4(Branch, { span: root, total: root.duration, depth: 0 }) });
 
   // pages/node/slow.tsx
-  var Details = ({ request }) => /* @__PURE__ */ a4(Dialog, { kind: "broad", title: `A ${request.request_name} of ${duration(request.duration)}`, onClose: closeDialog, children: /* @__PURE__ */ a4("div", { class: "body stack", children: [
+  var Details = ({ request }) => /* @__PURE__ */ a4(Dialog, { kind: "broad", title: `${request.request_name}: ${duration(request.duration)}`, onClose: closeDialog, children: /* @__PURE__ */ a4("div", { class: "body stack", children: [
     /* @__PURE__ */ a4(Card, { children: /* @__PURE__ */ a4(Spans, { root: request.spans }) }),
     /* @__PURE__ */ a4(Code, { children: pretty(request.request_body) }),
     /* @__PURE__ */ a4("small", { children: [
@@ -6791,7 +6809,7 @@ ${end}`);
 
   // parts/chart.tsx
   var HEIGHT2 = 190;
-  var LEAST_SECONDS = 120;
+  var LEAST_SECONDS = 30;
   var clock = (seconds) => new Date(seconds * 1e3).toLocaleTimeString(void 0, { hour12: false });
   function Chart({ times, lines, format }) {
     const box = _2(null), plot = _2(void 0);
@@ -6811,7 +6829,11 @@ ${end}`);
           stroke: colour(line.colour),
           fill: place === 0 ? `${colour(line.colour)}22` : void 0,
           width: 2,
-          value: (_6, value) => value === null ? "\u2013" : format(value)
+          // Without the pointer, the legend has the latest values.
+          value: ({ data: data2 }, pointed, own, at) => {
+            const value = at === null ? data2[own]?.[data2[0].length - 1] : pointed;
+            return typeof value === "number" ? format(value) : "\u2013";
+          }
         })
       );
       plot.current = new uPlot(
@@ -6840,7 +6862,10 @@ ${end}`);
         plot.current?.destroy();
       };
     }, [theme.value]);
-    y2(() => plot.current?.setData(data), [times.at(-1)]);
+    y2(() => {
+      plot.current?.setData(data);
+      plot.current?.setLegend({});
+    }, [times.at(-1)]);
     return /* @__PURE__ */ a4("div", { class: "chart", ref: box });
   }
 
@@ -6906,7 +6931,7 @@ ${end}`);
     return /* @__PURE__ */ a4($, { children: [
       /* @__PURE__ */ a4(Notice, { retry: reload, children: error ?? (reading && total(reading, "postgres_up") === 0 && "PostgreSQL does not answer. The node's log says why.") }),
       /* @__PURE__ */ a4("div", { class: "stats", children: [
-        /* @__PURE__ */ a4(Stat, { label: "Requests a second", note: "about points, REST and gRPC", children: last && rounded(last.requests) }),
+        /* @__PURE__ */ a4(Stat, { label: "Requests a second", note: "reads and updates of points", children: last && rounded(last.requests) }),
         /* @__PURE__ */ a4(Stat, { label: "95th percentile", note: last?.p50 ? `median ${duration(last.p50)}` : "no requests just now", children: last?.p95 ? duration(last.p95) : void 0 }),
         /* @__PURE__ */ a4(
           Stat,
@@ -6962,7 +6987,7 @@ ${end}`);
         PageHead,
         {
           title: "Node",
-          about: app && `Running since ${moment(app.startup)}. It tells clients the version ${app.version}.`,
+          about: app && `Running since ${moment(app.startup)}, with the API of Qdrant ${app.version}`,
           children: /* @__PURE__ */ a4(Liveness, {})
         }
       ),
@@ -7119,9 +7144,10 @@ ${end}`);
     const badge = ({ shard_id, shard_key, state }, peer) => {
       const word = state === "Active" && failureOf(cluster, peer) !== void 0 ? "Unreachable" : state;
       return /* @__PURE__ */ a4(Badge, { tone: TONES[word] ?? "warn", title: `Shard ${shard_id} is ${word}`, children: [
+        "#",
         shard_id,
-        shard_key !== void 0 && /* @__PURE__ */ a4(Name, { children: stringify(shard_key) }),
-        word !== "Active" && ` ${word}`
+        shard_key !== void 0 && /* @__PURE__ */ a4(Name, { children: `key ${stringify(shard_key)}` }),
+        word !== "Active" && /* @__PURE__ */ a4("b", { children: word })
       ] }, shard_id);
     };
     return /* @__PURE__ */ a4("tr", { children: [
@@ -7210,6 +7236,18 @@ ${end}`);
     const dead = (loaded.data ?? []).flatMap(replicasOf).filter(({ state }) => state === "Dead").length;
     const heads = ["Collection", ...Object.keys(cluster.peers).map((id) => peerName(cluster, Number(id)))];
     return /* @__PURE__ */ a4($, { children: [
+      dead > 0 && /* @__PURE__ */ a4(Notice, { tone: "warn", children: [
+        plural(dead, "replica is", "replicas are"),
+        " dead. Start the peer, and it repairs itself. If the peer is lost, remove it and then restore the replicas."
+      ] }),
+      transfers.length > 0 && /* @__PURE__ */ a4(Card, { title: "Transfers", children: /* @__PURE__ */ a4("ul", { class: "rows", children: transfers.map((entry) => /* @__PURE__ */ a4(
+        TransferRow,
+        {
+          ...{ cluster, onChange },
+          ...entry
+        },
+        `${entry.name} ${entry.transfer.shard_id} ${entry.transfer.to_shard_id} ${entry.transfer.to}`
+      )) }) }),
       /* @__PURE__ */ a4(
         Card,
         {
@@ -7222,22 +7260,10 @@ ${end}`);
             onlyTroubled && names.isLoading && /* @__PURE__ */ a4("div", { class: "working", children: /* @__PURE__ */ a4(Meter, { label: "Collections checked", share: scanned }) }),
             /* @__PURE__ */ a4(Notice, { retry: names.reload, children: names.error }),
             /* @__PURE__ */ a4(Await, { of: loaded, children: (all = []) => all.length === 0 ? /* @__PURE__ */ a4("p", { class: "body muted", children: "No collection was found." }) : /* @__PURE__ */ a4("div", { class: "placement", children: /* @__PURE__ */ a4(Table, { heads, children: all.map((shards) => /* @__PURE__ */ a4(ShardRow, { cluster, shards }, shards.name)) }) }) }),
-            dead > 0 && /* @__PURE__ */ a4(Notice, { tone: "warn", children: [
-              plural(dead, "replica is", "replicas are"),
-              " dead. Start the peer, and it repairs itself. If the peer is lost, remove it and then restore the replicas."
-            ] }),
             pager
           ]
         }
-      ),
-      transfers.length > 0 && /* @__PURE__ */ a4(Card, { title: "Transfers", children: /* @__PURE__ */ a4("ul", { class: "rows", children: transfers.map((entry) => /* @__PURE__ */ a4(
-        TransferRow,
-        {
-          ...{ cluster, onChange },
-          ...entry
-        },
-        `${entry.name} ${entry.transfer.shard_id} ${entry.transfer.to_shard_id} ${entry.transfer.to}`
-      )) }) })
+      )
     ] });
   }
 
@@ -7286,8 +7312,8 @@ ${end}`);
       /* @__PURE__ */ a4(Await, { of: loaded, rows: 5, children: ({ cluster, last }) => !cluster ? /* @__PURE__ */ a4(Alone, {}) : /* @__PURE__ */ a4($, { children: [
         cluster.raft_info.leader === null && /* @__PURE__ */ a4(Notice, { children: "This peer sees no majority. Collections cannot change and no replica can take over. Start the missing peers." }),
         /* @__PURE__ */ a4(PeerList, { cluster, onChange }),
-        /* @__PURE__ */ a4(Placement, { cluster, onChange, round: round2 }),
-        /* @__PURE__ */ a4(RebalanceProgress, { last, onChange })
+        /* @__PURE__ */ a4(RebalanceProgress, { last, onChange }),
+        /* @__PURE__ */ a4(Placement, { cluster, onChange, round: round2 })
       ] }) })
     ] });
   }
@@ -7751,9 +7777,10 @@ ${end}`);
       "Unknown"
     ];
     const total2 = sum(copies.map((copy3) => copy3.progress?.total)), share = total2 > 0 ? sum(copies.map((copy3) => copy3.progress?.done)) / total2 : void 0;
+    const [isChosen, setChosen] = s2(), isOpen = isChosen ?? Boolean(deep?.some((copy3) => copy3.stats));
     const isIdle = state === "ready" && copies.every((copy3) => copy3.is_searched === false);
     const what = kind === "payload" ? `${collection.info.payload_schema[name]?.data_type ?? "payload"} filter` : kind === "bm25" ? "BM25 ranking" : [kind, method].filter(Boolean).join(", ");
-    return /* @__PURE__ */ a4("details", { class: "index", open: deep?.some((copy3) => copy3.stats) || void 0, children: [
+    return /* @__PURE__ */ a4("details", { class: "index", open: isOpen, onToggle: (event) => setChosen(event.currentTarget.open), children: [
       /* @__PURE__ */ a4("summary", { children: [
         /* @__PURE__ */ a4("span", { class: "strong line", children: /* @__PURE__ */ a4(Name, { children: vectorLabel(name) }) }),
         /* @__PURE__ */ a4("span", { class: "muted wide name", children: what }),
@@ -7768,7 +7795,7 @@ ${end}`);
       ] }),
       /* @__PURE__ */ a4("div", { class: "body stack", children: [
         isIdle && /* @__PURE__ */ a4("p", { class: "muted", children: "Searches compare all vectors while the shards are below the indexing threshold." }),
-        copies.map((copy3) => /* @__PURE__ */ a4(Replica, { copy: copy3, deep: deep?.find(({ place }) => place === copy3.place) }, copy3.place)),
+        isOpen && copies.map((copy3) => /* @__PURE__ */ a4(Replica, { copy: copy3, deep: deep?.find(({ place }) => place === copy3.place) }, copy3.place)),
         kind === "payload" && /* @__PURE__ */ a4("div", { class: "row", children: /* @__PURE__ */ a4(DropIndexButton, { collection, field: name }) })
       ] })
     ] });
@@ -7855,8 +7882,12 @@ ${end}`);
       /* @__PURE__ */ a4(Stat, { label: "Tables", note: "points and payloads", children: health && bytes(sum(health.replicas.map((replica) => replica.table_bytes))) }),
       /* @__PURE__ */ a4(Stat, { label: "Vector indexes", note: "of all replicas", children: health && bytes(sum(indexes.map((index) => index.bytes)) - payloadBytes) }),
       /* @__PURE__ */ a4(Stat, { label: "Payload indexes", note: "of all replicas", children: health && bytes(payloadBytes) }),
-      /* @__PURE__ */ a4(Stat, { label: "Pending rows", note: "searched, not yet merged", children: health && count(sum(indexes.map((index) => index.pending_rows))) })
+      /* @__PURE__ */ a4(Stat, { label: "Pending rows", note: "to merge, over all indexes", children: health && count(sum(indexes.map((index) => index.pending_rows))) })
     ] });
+  }
+  function Absences({ replicas }) {
+    const errors = replicas.flatMap(({ error }) => error ?? []);
+    return /* @__PURE__ */ a4(Notice, { tone: "warn", children: errors.length > 0 && `${plural(errors.length, "replica is", "replicas are")} left out: ${[...new Set(errors)].join("; ")}.` });
   }
   function AnyPlan({ collection }) {
     const [vector] = vectorsOf(collection.info), action = useAction(), [body, setBody] = s2();
@@ -7912,7 +7943,7 @@ ${end}`);
       /* @__PURE__ */ a4(Totals, { health: health.data }),
       /* @__PURE__ */ a4(Card, { title: "Indexes", tools, children: [
         /* @__PURE__ */ a4(Notice, { children: deep.error }),
-        health.data?.replicas.map(({ shard_id, peer_id, error }) => /* @__PURE__ */ a4(Notice, { tone: "warn", children: error && `Shard ${shard_id} on peer ${peer_id} is left out: ${error}` }, `${shard_id} ${peer_id}`)),
+        health.data && /* @__PURE__ */ a4(Absences, { replicas: health.data.replicas }),
         /* @__PURE__ */ a4(Await, { of: health, rows: 4, children: ({ replicas }) => /* @__PURE__ */ a4(IndexList, { collection, replicas, stats }) })
       ] }),
       /* @__PURE__ */ a4(Recall, { collection }),
@@ -7987,7 +8018,10 @@ ${end}`);
         {
           label: "Shard key",
           value: shard,
-          options: [["", "All shard keys"], ...shardKeys.map((key) => stringify(key))],
+          options: [
+            ["", "All shard keys"],
+            ...shardKeys.map((key) => [stringify(key), `Shard key ${stringify(key)}`])
+          ],
           onChange: (key) => change({ shard: key })
         }
       ),
@@ -8006,13 +8040,19 @@ ${end}`);
     };
     return [text2.value ? JSON.parse(text2.value) : void 0, choose];
   }
+  function keysOf(points2) {
+    const ranks = /* @__PURE__ */ new Map();
+    for (const key of points2.flatMap((point) => Object.keys(point.payload ?? {})))
+      ranks.set(key, (ranks.get(key) ?? (/^(title|name)$/i.test(key) ? 0.5 : 0)) + 1);
+    return [...ranks].sort((a5, b4) => b4[1] - a5[1]).map(([key]) => key);
+  }
   async function sampleKeys({ path, info }, signal) {
     const { result } = await read(
       `${path}/points/scroll${timeoutOf(info)}`,
       { ...scope(), limit: Math.min(10, limitsOf(info).results) },
       signal
     );
-    return [...new Set(result.points.flatMap((point) => Object.keys(point.payload ?? {})))];
+    return keysOf(result.points);
   }
   function ColumnDialog({ collection, known, chosen, onChoose }) {
     const [keys, setKeys] = s2(chosen ?? known.slice(0, 6));
@@ -8208,9 +8248,11 @@ ${end}`);
 
   // pages/map/sample.ts
   var NEIGHBOURS = 14;
+  var LEAST_NEIGHBOURS = 5;
+  var LEAST_POINTS = 20;
   var BATCH = 500;
   var FOLDED_SIZE = 64;
-  function neighboursOf({ ids, offsets_row, offsets_col, scores }, isDistance) {
+  function neighboursOf({ ids, offsets_row, offsets_col, scores }, width, isDistance) {
     const best = scores.reduce((most, score) => Math.max(most, score), -Infinity);
     const indices = ids.map((_6, own) => [own]), distances = ids.map(() => [0]);
     offsets_row.forEach((row, at) => {
@@ -8218,25 +8260,23 @@ ${end}`);
       indices[row]?.push(offsets_col[at] ?? row);
       distances[row]?.push((isDistance ? score : best - score) + 1e-6);
     });
-    const width = Math.min(NEIGHBOURS + 1, ids.length), fill = (row, value) => [...row, ...new Array(Math.max(0, width - row.length)).fill(value)];
+    const fill = (row, value) => [...row, ...new Array(Math.max(0, width - row.length)).fill(value)];
     return {
       indices: indices.map((row) => fill(row, -1)),
       distances: distances.map((row) => fill(row, 2 * Math.max(...row)))
     };
   }
   async function loadSample({ path, info }, target, size, signal) {
-    const most = limitsOf(info).results, request = { ...scope(), using: target.name, sample: Math.min(size, most), limit: Math.min(NEIGHBOURS, most) };
+    const most = limitsOf(info).results, sample = Math.min(size, most), limit = Math.min(NEIGHBOURS, Math.floor(most / sample));
     const matrix = await call(
       "POST",
       `${path}/points/search/matrix/offsets${timeoutOf(info, 60)}`,
-      request,
+      { ...scope(), using: target.name, sample, limit },
       signal
     );
-    return {
-      target,
-      ids: matrix.ids,
-      neighbours: neighboursOf(matrix, "params" in target && ["Euclid", "Manhattan"].includes(target.params.distance))
-    };
+    const isDistance = "params" in target && ["Euclid", "Manhattan"].includes(target.params.distance);
+    const suitsUmap = limit >= LEAST_NEIGHBOURS && matrix.ids.length >= LEAST_POINTS;
+    return { target, ids: matrix.ids, neighbours: suitsUmap ? neighboursOf(matrix, limit + 1, isDistance) : void 0 };
   }
   async function loadPoints({ path, info }, ids, parts, signal) {
     const found = /* @__PURE__ */ new Map(), batch = Math.min(BATCH, limitsOf(info).results);
@@ -8269,7 +8309,6 @@ ${end}`);
 
   // pages/map/placement.ts
   var MOST_NUMBERS = 5e5;
-  var LEAST_FOR_UMAP = 20;
   function usePlacement(collection, sample) {
     const [state, setState] = s2({});
     y2(() => {
@@ -8284,7 +8323,7 @@ ${end}`);
           if (isFinal) update(() => ({ error: messageOf(error), done: 1 }));
         }
       };
-      const worker = ids.length >= LEAST_FOR_UMAP && typeof Worker === "function" ? new Worker("map.js") : void 0;
+      const worker = sample.neighbours && typeof Worker === "function" ? new Worker("map.js") : void 0;
       if (worker) {
         worker.onmessage = ({ data }) => update(
           (old) => data.done < 1 && old.method === "principal axes" ? { ...old, done: data.done } : { ...data, method: "UMAP" }
@@ -8451,6 +8490,27 @@ ${end}`);
     )) });
   }
 
+  // pages/points/scroll.ts
+  var FRESH_MS = 1e4;
+  function useScroll({ path, info }, request, offset) {
+    const ahead = _2(void 0);
+    const keyOf2 = (start) => stringify({ request, start, changes: pointChanges.value });
+    const fetchPage = async (start, signal) => (await read(`${path}/points/scroll${timeoutOf(info)}`, { ...request, offset: start }, signal)).result;
+    const loaded = useLoad(
+      async (signal) => {
+        const early = ahead.current, isUsable = early?.key === keyOf2(offset) && performance.now() - early.time < FRESH_MS;
+        return isUsable && await early.page || fetchPage(offset, signal);
+      },
+      [keyOf2(offset)]
+    );
+    y2(() => {
+      const next = loaded.data?.next_page_offset ?? void 0;
+      if (offset === void 0 || next === void 0) return;
+      ahead.current = { key: keyOf2(next), time: performance.now(), page: fetchPage(next).catch(() => void 0) };
+    }, [loaded.data]);
+    return loaded;
+  }
+
   // pages/points/table.tsx
   function cell({ path, type, align }, value) {
     const condition = path && equals(path, value, type), text2 = preview(value, 100);
@@ -8474,17 +8534,21 @@ ${end}`);
       const path = pathOfKey(key), sample = points2.find((point) => point.payload?.[key] !== void 0)?.payload?.[key];
       return { key, path, type: path && schema[path]?.data_type, align: isNumber(sample) ? "number" : "" };
     });
+    const rows = A2(
+      () => points2.map((point, place) => /* @__PURE__ */ a4("tr", { children: [
+        /* @__PURE__ */ a4("td", { class: "id", children: /* @__PURE__ */ a4("a", { href: pointLink(point), children: String(point.id) }) }),
+        hasShardKeys && /* @__PURE__ */ a4("td", { children: /* @__PURE__ */ a4(Name, { children: String(point.shard_key) }) }),
+        columns.map((column) => cell(column, point.payload?.[column.key]))
+      ] }, place)),
+      [points2, JSON.stringify(columns), address.value]
+    );
     return /* @__PURE__ */ a4("div", { class: "scroller", "aria-busy": isStale, children: /* @__PURE__ */ a4("table", { class: "points", children: [
       /* @__PURE__ */ a4("thead", { children: /* @__PURE__ */ a4("tr", { children: [
         /* @__PURE__ */ a4("th", { children: "Id" }),
         hasShardKeys && /* @__PURE__ */ a4("th", { children: "Shard key" }),
         columns.map(({ key, align }) => /* @__PURE__ */ a4("th", { class: align, children: /* @__PURE__ */ a4(Name, { children: key }) }, key))
       ] }) }),
-      /* @__PURE__ */ a4("tbody", { children: points2.map((point, place) => /* @__PURE__ */ a4("tr", { children: [
-        /* @__PURE__ */ a4("td", { class: "id", children: /* @__PURE__ */ a4("a", { href: pointLink(point), children: String(point.id) }) }),
-        hasShardKeys && /* @__PURE__ */ a4("td", { children: /* @__PURE__ */ a4(Name, { children: String(point.shard_key) }) }),
-        columns.map((column) => cell(column, point.payload?.[column.key]))
-      ] }, place)) })
+      /* @__PURE__ */ a4("tbody", { children: rows })
     ] }) });
   }
 
@@ -8508,7 +8572,7 @@ ${end}`);
     return [state.inputs === inputs ? state.offsets : [], (offsets) => setState({ inputs, offsets })];
   }
   function Total({ collection: { path, info } }) {
-    const within = scope(), exact = info.points_count <= COUNTED_EXACTLY, isAll = !within.filter && within.shard_key === void 0;
+    const within = scope(), exact = info.points_count <= COUNTED_EXACTLY && limitsOf(info).allowsExact, isAll = !within.filter && within.shard_key === void 0;
     const total2 = useLoad(
       async (signal) => isAll ? info.points_count : (await call(
         "POST",
@@ -8526,20 +8590,19 @@ ${end}`);
     ] });
   }
   function Points({ collection }) {
-    const { name, path, info } = collection, within = scope(), most = limitsOf(info).results;
+    const { name, info } = collection, within = scope(), most = limitsOf(info).results;
     const limit = Math.min(Number(pageSize.value) || 25, most);
     const [offsets, setOffsets] = useOffsets(stringify([within, limit]));
     const [chosen, choose] = useColumns(name);
     const paths = chosen?.map(pathOfKey);
-    const request = { ...within, limit, offset: offsets.at(-1), with_payload: paths?.every(Boolean) ? paths : true };
-    const page = useLoad(
-      async (signal) => (await read(`${path}/points/scroll${timeoutOf(info)}`, request, signal)).result,
-      [stringify(request), pointChanges.value]
+    const page = useScroll(
+      collection,
+      { ...within, limit, with_payload: paths?.every(Boolean) ? paths : true },
+      offsets.at(-1)
     );
     const seen = _2(/* @__PURE__ */ new Set());
     const keys = A2(() => {
-      for (const point of page.data?.points ?? [])
-        for (const key of Object.keys(point.payload ?? {})) seen.current.add(key);
+      for (const key of keysOf(page.data?.points ?? [])) seen.current.add(key);
       return [...seen.current];
     }, [page.data]);
     const next = page.data?.next_page_offset ?? null, first = offsets.length * limit;
@@ -8547,6 +8610,7 @@ ${end}`);
     const tools = /* @__PURE__ */ a4($, { children: [
       /* @__PURE__ */ a4(FilterBar, { collection, paths: keys.flatMap((key) => pathOfKey(key) ?? []) }),
       /* @__PURE__ */ a4(OpenById, {}),
+      /* @__PURE__ */ a4(Button, { icon: "refresh", label: "Refresh", onClick: () => notePointChange(collection) }),
       /* @__PURE__ */ a4(
         Button,
         {
@@ -8626,6 +8690,14 @@ ${end}`);
     if ("id" in example) return example.id;
     if ("vector" in example) return example.vector;
     return { text: example.text, model: target.kind === "text" ? void 0 : TEXT_MODEL };
+  }
+  function efOf({ target, exact, ef, limit }, info) {
+    if (exact || !("params" in target)) return 0;
+    const usual = Math.max(
+      target.params.hnsw_config?.ef_construct ?? info.config.hnsw_config.ef_construct,
+      target.kind === "multi" ? 100 : 0
+    );
+    return Math.min(1e3, Math.max(limit, ef ?? usual));
   }
   function bodyOf(request) {
     const { target, filter, shard_key, limit, ef, exact } = request;
@@ -8800,8 +8872,13 @@ ${end}`);
   function SingleResult({ found, title }) {
     return /* @__PURE__ */ a4(Card, { title, tools: /* @__PURE__ */ a4("span", { class: "muted", children: duration(found.time) }), children: /* @__PURE__ */ a4(Hits, { points: found.result.points }) });
   }
-  function Comparison({ approximate, exact, error }) {
-    const outcome = exact && compare(approximate.result.points, exact.result.points), gain = exact && exact.time / approximate.time;
+  function Comparison({
+    approximate,
+    exact,
+    ef,
+    error
+  }) {
+    const outcome = exact && compare(approximate.result.points, exact.result.points);
     return /* @__PURE__ */ a4($, { children: [
       /* @__PURE__ */ a4("div", { class: "stats", children: [
         /* @__PURE__ */ a4(
@@ -8814,7 +8891,7 @@ ${end}`);
         ),
         /* @__PURE__ */ a4(Stat, { label: "Approximate search", note: "time in the server", children: duration(approximate.time) }),
         /* @__PURE__ */ a4(Stat, { label: "Exact search", note: "time in the server", children: exact && duration(exact.time) }),
-        /* @__PURE__ */ a4(Stat, { label: "Speed-up", note: "of this single run", children: gain && `${rounded(gain)}\xD7` })
+        /* @__PURE__ */ a4(Stat, { label: "hnsw_ef", note: "more finds more, and takes longer", children: ef })
       ] }),
       /* @__PURE__ */ a4("div", { class: "pair", children: [
         /* @__PURE__ */ a4(Card, { title: "Approximate", children: /* @__PURE__ */ a4(Hits, { points: approximate.result.points, marked: outcome?.wrong, mark: "too far" }) }),
@@ -8993,13 +9070,7 @@ ${end}`);
       columnOf: (vector) => names.includes(vector) ? columnOf(vector, names) : "NULL"
     };
     const conditions = [ranking.condition, id && `id <> ${id}`, filter && conditionSql(filter, columns)].filter(Boolean);
-    const ef = "params" in target && !exact ? Math.min(
-      1e3,
-      Math.max(
-        limit,
-        request.ef ?? target.params.hnsw_config?.ef_construct ?? info.config.hnsw_config.ef_construct
-      )
-    ) : 0;
+    const ef = efOf(request, info);
     const ties = ef ? "" : ranking.score === ranking.distance ? ", id" : ", id DESC";
     return [
       exact && "-- coalesce() keeps the planner from using the approximate index.",
@@ -9101,7 +9172,15 @@ ${end}`);
           /* @__PURE__ */ a4("span", { class: "grow" }),
           hasChoice && (allowsExact ? /* @__PURE__ */ a4(Select, { label: "Way of searching", value: way, options: WAYS, onChange: setWay }) : /* @__PURE__ */ a4("span", { class: "muted", children: "Strict mode forbids exact searches, so there is no recall." }))
         ] }),
-        view === "Results" && /* @__PURE__ */ a4(Await, { of: main, rows: 8, children: (answer) => answer && (answer.way === "both" ? /* @__PURE__ */ a4(Comparison, { approximate: answer.found, exact, error: second.error }) : /* @__PURE__ */ a4(
+        view === "Results" && /* @__PURE__ */ a4(Await, { of: main, rows: 8, children: (answer) => answer && (answer.way === "both" ? /* @__PURE__ */ a4(
+          Comparison,
+          {
+            approximate: answer.found,
+            exact,
+            ef: efOf(answer.request, collection.info),
+            error: second.error
+          }
+        ) : /* @__PURE__ */ a4(
           SingleResult,
           {
             found: answer.found,
@@ -9171,13 +9250,7 @@ ${end}`);
             /* @__PURE__ */ a4(Quoted, { children: name }),
             ". This cannot be undone."
           ] }),
-          sent && /* @__PURE__ */ a4(
-            TransferMeter,
-            {
-              ...sent,
-              after: "The server is loading the points and building their indexes. Closing this window does not stop that."
-            }
-          )
+          sent && /* @__PURE__ */ a4(TransferMeter, { ...sent, after: "The server is loading the points and building their indexes. " })
         ]
       }
     );
@@ -9272,7 +9345,7 @@ ${end}`);
           Button,
           {
             kind: "quiet",
-            icon: "refresh",
+            icon: "recover",
             label: "Recover",
             blocked: lack("manage"),
             onClick: () => askToRecover(collection, snapshot)
@@ -9322,13 +9395,6 @@ ${end}`);
     );
     return /* @__PURE__ */ a4($, { children: [
       /* @__PURE__ */ a4(PageHead, { title: "Snapshots", about: "Backups in Qdrant's own format", children: /* @__PURE__ */ a4(UploadButton, {}) }),
-      /* @__PURE__ */ a4(
-        SnapshotList,
-        {
-          title: "Of all collections at once",
-          about: "Such a file also has the aliases. To restore it, start vecextd with --storage-snapshot."
-        }
-      ),
       /* @__PURE__ */ a4(Card, { title: "Of one collection", tools: /* @__PURE__ */ a4(Finder, { label: "Find a collection", value: text2, onChange: setText }), children: [
         /* @__PURE__ */ a4(Await, { of: names, children: () => /* @__PURE__ */ a4("nav", { class: "body menu columns", "aria-label": "Collections", children: [
           shown.map((name) => /* @__PURE__ */ a4("a", { href: collectionLink(name, "snapshots"), children: [
@@ -9338,7 +9404,14 @@ ${end}`);
           shown.length === 0 && /* @__PURE__ */ a4("p", { class: "muted", children: "No collection was found." })
         ] }) }),
         pager
-      ] })
+      ] }),
+      /* @__PURE__ */ a4(
+        SnapshotList,
+        {
+          title: "Of all collections at once",
+          about: "One file holds all collections and aliases. vecextd can restore it when it starts."
+        }
+      )
     ] });
   }
 
@@ -9576,10 +9649,16 @@ ${end}`);
       get(`${pathOf(name)}/inspect/indexes`, signal)
     ]);
     const indexes = replicas.flatMap((replica) => replica.indexes);
+    const pendingByShard = /* @__PURE__ */ new Map();
+    for (const { shard_id, indexes: indexes2 } of replicas)
+      pendingByShard.set(
+        shard_id,
+        Math.max(pendingByShard.get(shard_id) ?? 0, ...indexes2.map((index) => index.pending_rows ?? 0))
+      );
     return {
       info,
       size: sum(replicas.map((replica) => replica.table_bytes)) + sum(indexes.map((index) => index.bytes)),
-      pending: sum(replicas.map((replica) => Math.max(0, ...replica.indexes.map((index) => index.pending_rows ?? 0))))
+      pending: sum([...pendingByShard.values()])
     };
   }
   function Row2({
@@ -9660,7 +9739,14 @@ ${end}`);
     ] });
     const isEmpty = list.data?.length === 0;
     return /* @__PURE__ */ a4($, { children: [
-      /* @__PURE__ */ a4(PageHead, { title: "Collections", about: list.data && plural(list.data.length, "collection"), children: !isEmpty && starters }),
+      /* @__PURE__ */ a4(
+        PageHead,
+        {
+          title: "Collections",
+          about: list.data && (isEmpty ? "Points and their vectors live here" : plural(list.data.length, "collection")),
+          children: !isEmpty && starters
+        }
+      ),
       /* @__PURE__ */ a4(
         Card,
         {
@@ -9734,7 +9820,7 @@ ${end}`);
 
   // pages/sign_in.tsx
   function signOut() {
-    sessionStorage.clear();
+    for (const name of Object.keys(sessionStorage)) if (name.startsWith(STORAGE_PREFIX)) sessionStorage.removeItem(name);
     location.reload();
   }
   function SignIn() {

@@ -7346,10 +7346,10 @@ ${indentData}`);
   addEventListener("message", ({ data: { indices, distances } }) => {
     let seed = 1;
     const random = () => {
-      seed = seed * 48271 % 2147483647;
-      return seed / 2147483647;
+      seed = Math.imul(seed, 1664525) + 1013904223 | 0;
+      return (seed >>> 0) / 2 ** 32;
     };
-    const umap = new import_umap_js.UMAP({ nNeighbors: indices[0]?.length, nEpochs: 250, minDist: 0.35, random });
+    const umap = new import_umap_js.UMAP({ nNeighbors: indices[0]?.length, nEpochs: 150, minDist: 0.35, random });
     umap.setPrecomputedKNN(indices, distances);
     const epochs = umap.initializeFit(indices.map(() => [0]));
     let shownAt = performance.now();

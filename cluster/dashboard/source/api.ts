@@ -28,6 +28,10 @@ function failure(status: number, body: string): ApiError {
 		/* some errors are plain text */
 	}
 	if (status === 401) refusal.value = text;
+	// The dialog or the screen already tells where an input was wrong.
+	text = text
+		.replace(/^(Wrong input|Bad request|Not found): /, "")
+		.replace(/^Validation error in [\w ]+: \[(.*)\]$/s, "$1");
 	return new ApiError(status, text || `The server answered with the status ${status}.`);
 }
 

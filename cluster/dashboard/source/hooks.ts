@@ -42,13 +42,25 @@ export function useLoad<T>(
 	return { ...state, reload: () => setRound((old) => old + 1) };
 }
 
+/** Runs after the time, or as soon as the user is back from an absence. */
 function whenWatched(milliseconds: number, signal: AbortSignal, run: () => void) {
-	const attempt = () => {
-		if (signal.aborted) return;
-		if (isWatched.peek()) run();
-		else setTimeout(attempt, 1000);
+	if (signal.aborted) return;
+	let wasAway = false;
+	const cancel = () => {
+		clearTimeout(timer);
+		unsubscribe();
+		signal.removeEventListener("abort", cancel);
 	};
-	setTimeout(attempt, milliseconds);
+	const start = () => {
+		cancel();
+		run();
+	};
+	const timer = setTimeout(() => wasAway || start(), milliseconds);
+	const unsubscribe = isWatched.subscribe((isHere) => {
+		if (!isHere) wasAway = true;
+		else if (wasAway) start();
+	});
+	signal.addEventListener("abort", cancel);
 }
 
 /** Work that a click starts. Leaving the screen aborts the signal. */
@@ -68,7 +80,7 @@ export function useAction() {
 			if (!signal.aborted) setState({ isBusy: false, error: messageOf(error) });
 		}
 	};
-	return { ...state, run };
+	return { ...state, run, forget: () => state.error && setState({ isBusy: false }) };
 }
 
 export function useTitle(title: string) {

@@ -1,6 +1,9 @@
 // state.ts: what all screens share: the key, the theme, and whether anybody is looking.
 import { computed, effect, signal } from "@preact/signals";
 
+/** Several servers may share one origin behind a proxy. None may get another's key. */
+export const STORAGE_PREFIX = `vecext${new URL("..", location.href).pathname.slice(0, -1)}.`;
+
 /** A text that outlives a reload. A browser may refuse its storage, and then the text lasts as long as the page. */
 export function stored(place: "localStorage" | "sessionStorage", name: string, initial = "") {
 	const text = signal(initial);
@@ -12,11 +15,11 @@ export function stored(place: "localStorage" | "sessionStorage", name: string, i
 		}
 	};
 	tryTo((storage) => {
-		text.value = storage.getItem(`vecext.${name}`) ?? initial;
+		text.value = storage.getItem(STORAGE_PREFIX + name) ?? initial;
 	});
 	text.subscribe((value) =>
 		tryTo((storage) =>
-			value === initial ? storage.removeItem(`vecext.${name}`) : storage.setItem(`vecext.${name}`, value),
+			value === initial ? storage.removeItem(STORAGE_PREFIX + name) : storage.setItem(STORAGE_PREFIX + name, value),
 		),
 	);
 	return text;

@@ -57,7 +57,7 @@ export function RequestLine({ value, onChange, onComplete }: Props) {
 					<div
 						key={offer.line}
 						id={`offer-${place}`}
-						class="name mono"
+						class="mono"
 						role="option"
 						tabIndex={-1}
 						aria-selected={place === chosen}

@@ -99,7 +99,10 @@ export function FilterBar(props: Props) {
 				<Select
 					label="Shard key"
 					value={shard}
-					options={[["", "All shard keys"], ...shardKeys.map((key) => stringify(key))]}
+					options={[
+						["", "All shard keys"],
+						...shardKeys.map((key) => [stringify(key), `Shard key ${stringify(key)}`] as const),
+					]}
 					onChange={(key) => change({ shard: key })}
 				/>
 			)}

@@ -5,11 +5,11 @@ import { useAction, useTitle } from "../hooks";
 import { Button, Field } from "../parts/controls";
 import { closeDialog } from "../parts/dialog";
 import { Notice } from "../parts/layout";
-import { apiKey, refusal } from "../state";
+import { apiKey, refusal, STORAGE_PREFIX } from "../state";
 
 /** The reload also drops all that the key has read. */
 export function signOut() {
-	sessionStorage.clear();
+	for (const name of Object.keys(sessionStorage)) if (name.startsWith(STORAGE_PREFIX)) sessionStorage.removeItem(name);
 	location.reload();
 }
 

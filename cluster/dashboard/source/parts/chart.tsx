@@ -5,7 +5,7 @@ import { colour, theme } from "../state";
 
 export type Line = { label: string; colour: string; values: (number | null)[] };
 const HEIGHT = 190,
-	LEAST_SECONDS = 120;
+	LEAST_SECONDS = 30;
 const clock = (seconds: number) => new Date(seconds * 1000).toLocaleTimeString(undefined, { hour12: false });
 
 export function Chart({ times, lines, format }: { times: number[]; lines: Line[]; format: (value: number) => string }) {
@@ -27,7 +27,11 @@ export function Chart({ times, lines, format }: { times: number[]; lines: Line[]
 				stroke: colour(line.colour),
 				fill: place === 0 ? `${colour(line.colour)}22` : undefined,
 				width: 2,
-				value: (_, value) => (value === null ? "–" : format(value)),
+				// Without the pointer, the legend has the latest values.
+				value: ({ data }, pointed, own, at) => {
+					const value = at === null ? data[own]?.[data[0].length - 1] : pointed;
+					return typeof value === "number" ? format(value) : "–";
+				},
 			}),
 		);
 		plot.current = new uPlot(
@@ -56,6 +60,9 @@ export function Chart({ times, lines, format }: { times: number[]; lines: Line[]
 			plot.current?.destroy();
 		};
 	}, [theme.value]);
-	useEffect(() => plot.current?.setData(data), [times.at(-1)]);
+	useEffect(() => {
+		plot.current?.setData(data);
+		plot.current?.setLegend({});
+	}, [times.at(-1)]);
 	return <div class="chart" ref={box} />;
 }

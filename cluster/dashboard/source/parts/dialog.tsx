@@ -26,12 +26,15 @@ export function Dialog({ title, kind, onClose, children }: DialogProps) {
 		event.preventDefault();
 		onClose();
 	};
+	// A browser closes it anyway on a repeated Escape.
+	const reopen = () => dialog.current?.isConnected && dialog.current.showModal();
 	return (
 		<dialog
 			ref={dialog}
 			class={kind}
 			aria-label={title}
 			onCancel={close}
+			onClose={reopen}
 			onMouseDown={(event) => kind === "drawer" && close(event)}
 		>
 			<div>
@@ -77,7 +80,7 @@ export function FormDialog({ title, verb, kind, isDangerous, disabled, onSubmit,
 	};
 	return (
 		<Dialog title={title} kind={kind} onClose={closeDialog}>
-			<form onSubmit={submit}>
+			<form onSubmit={submit} onInput={action.forget}>
 				<div class="body stack">
 					{children}
 					<Notice>{action.error}</Notice>

@@ -20,6 +20,7 @@ const PATHS = {
 	upload: "M12 15V4M7 9l5-5 5 5M4 15v5h16v-5",
 	download: "M12 4v11M7 10l5 5 5-5M4 15v5h16v-5",
 	refresh: "M20 12a8 8 0 1 1-3-6.2L20 9M20 4v5h-5",
+	recover: "M3 12a9 9 0 1 0 3-6.7L3 8M3 3v5h5M12 8v4l3 2",
 	left: "M15 6l-6 6 6 6",
 	right: "M9 6l6 6-6 6",
 	filter: "M3 5h18l-7 8v7l-4-2v-5z",

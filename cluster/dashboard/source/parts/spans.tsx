@@ -1,6 +1,6 @@
 // spans.tsx: a request's steps as a tree on a time line, with PostgreSQL's plan below each statement.
 import type { ComponentChildren } from "preact";
-import { count, duration, plural } from "../data/format";
+import { duration, plural } from "../data/format";
 import { type Json, type JsonObject, preview } from "../data/json";
 import { Code } from "./code";
 import { Facts, Notice } from "./layout";
@@ -46,7 +46,7 @@ function Step({ name, note, start, seconds, total, depth, kind = "", children }:
 }
 
 const facts = (entries: [string, Json | undefined][]) => (
-	<Facts of={entries.map(([name, value]) => [name, typeof value === "number" ? count(value) : preview(value, 2000)])} />
+	<Facts of={entries.map(([name, value]) => [name, preview(value, 2000)])} />
 );
 
 function Plan({ node, start, total, depth }: { node: PlanNode; start: number; total: number; depth: number }) {

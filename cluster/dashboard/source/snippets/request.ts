@@ -1,7 +1,7 @@
 // request.ts: a search as the form describes it, and as the body of points/query.
 import type { Target } from "../data/collection";
 import type { Json } from "../data/json";
-import type { PointId } from "../data/types";
+import type { CollectionInfo, PointId } from "../data/types";
 
 export type Example = { id: PointId } | { vector: Json } | { text: string };
 export type SearchRequest = {
@@ -21,6 +21,16 @@ function queryOf({ target, example }: SearchRequest): Json {
 	if ("id" in example) return example.id;
 	if ("vector" in example) return example.vector;
 	return { text: example.text, model: target.kind === "text" ? undefined : TEXT_MODEL };
+}
+
+/** The hnsw_ef that the server uses, or 0 if the search is exact. */
+export function efOf({ target, exact, ef, limit }: SearchRequest, info: CollectionInfo): number {
+	if (exact || !("params" in target)) return 0;
+	const usual = Math.max(
+		target.params.hnsw_config?.ef_construct ?? info.config.hnsw_config.ef_construct,
+		target.kind === "multi" ? 100 : 0,
+	);
+	return Math.min(1000, Math.max(limit, ef ?? usual));
 }
 
 export function bodyOf(request: SearchRequest) {

@@ -3,7 +3,7 @@ import { vectorsOf } from "../data/collection";
 import { isObject, type Json } from "../data/json";
 import type { CollectionInfo, VectorParams } from "../data/types";
 import { listOf } from "../filter/conditions";
-import type { SearchRequest } from "./request";
+import { efOf, type SearchRequest } from "./request";
 import { conditionSql } from "./sql_filter";
 import { columnOf, jsonLiteral, literal, viewOf } from "./sql_names";
 
@@ -100,16 +100,7 @@ export function sql(collection: string, info: CollectionInfo, request: SearchReq
 		columnOf: (vector: string) => (names.includes(vector) ? columnOf(vector, names) : "NULL"),
 	};
 	const conditions = [ranking.condition, id && `id <> ${id}`, filter && conditionSql(filter, columns)].filter(Boolean);
-	const ef =
-		"params" in target && !exact
-			? Math.min(
-					1000,
-					Math.max(
-						limit,
-						request.ef ?? target.params.hnsw_config?.ef_construct ?? info.config.hnsw_config.ef_construct,
-					),
-				)
-			: 0;
+	const ef = efOf(request, info);
 	// Ties are ordered by id in the direction of the scores. An approximate index has no such order.
 	const ties = ef ? "" : ranking.score === ranking.distance ? ", id" : ", id DESC";
 	return [

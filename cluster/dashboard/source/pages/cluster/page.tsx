@@ -71,8 +71,8 @@ function Overview() {
 								</Notice>
 							)}
 							<PeerList cluster={cluster} onChange={onChange} />
-							<Placement cluster={cluster} onChange={onChange} round={round} />
 							<RebalanceProgress last={last} onChange={onChange} />
+							<Placement cluster={cluster} onChange={onChange} round={round} />
 						</>
 					)
 				}

@@ -60,6 +60,25 @@ export function Placement({ cluster, onChange, round }: Props & { round: number 
 	const heads = ["Collection", ...Object.keys(cluster.peers).map((id) => peerName(cluster, Number(id)))];
 	return (
 		<>
+			{dead > 0 && (
+				<Notice tone="warn">
+					{plural(dead, "replica is", "replicas are")} dead. Start the peer, and it repairs itself. If the peer is lost,
+					remove it and then restore the replicas.
+				</Notice>
+			)}
+			{transfers.length > 0 && (
+				<Card title="Transfers">
+					<ul class="rows">
+						{transfers.map((entry) => (
+							<TransferRow
+								key={`${entry.name} ${entry.transfer.shard_id} ${entry.transfer.to_shard_id} ${entry.transfer.to}`}
+								{...{ cluster, onChange }}
+								{...entry}
+							/>
+						))}
+					</ul>
+				</Card>
+			)}
 			<Card
 				title="Shards"
 				tools={
@@ -92,27 +111,9 @@ export function Placement({ cluster, onChange, round }: Props & { round: number 
 						)
 					}
 				</Await>
-				{dead > 0 && (
-					<Notice tone="warn">
-						{plural(dead, "replica is", "replicas are")} dead. Start the peer, and it repairs itself. If the peer is
-						lost, remove it and then restore the replicas.
-					</Notice>
-				)}
+
 				{pager}
 			</Card>
-			{transfers.length > 0 && (
-				<Card title="Transfers">
-					<ul class="rows">
-						{transfers.map((entry) => (
-							<TransferRow
-								key={`${entry.name} ${entry.transfer.shard_id} ${entry.transfer.to_shard_id} ${entry.transfer.to}`}
-								{...{ cluster, onChange }}
-								{...entry}
-							/>
-						))}
-					</ul>
-				</Card>
-			)}
 		</>
 	);
 }

@@ -32,9 +32,9 @@ export function ShardRow({ cluster, shards }: { cluster: Props["cluster"]; shard
 		const word = state === "Active" && failureOf(cluster, peer) !== undefined ? "Unreachable" : state;
 		return (
 			<Badge key={shard_id} tone={TONES[word] ?? "warn"} title={`Shard ${shard_id} is ${word}`}>
-				{shard_id}
-				{shard_key !== undefined && <Name>{stringify(shard_key)}</Name>}
-				{word !== "Active" && ` ${word}`}
+				#{shard_id}
+				{shard_key !== undefined && <Name>{`key ${stringify(shard_key)}`}</Name>}
+				{word !== "Active" && <b>{word}</b>}
 			</Badge>
 		);
 	};

@@ -32,10 +32,17 @@ async function loadFigures(name: string, signal: AbortSignal) {
 		get<{ replicas: ReplicaHealth[] }>(`${pathOf(name)}/inspect/indexes`, signal),
 	]);
 	const indexes = replicas.flatMap((replica) => replica.indexes);
+	// A point counts once, however many indexes and replicas have yet to merge it.
+	const pendingByShard = new Map<number, number>();
+	for (const { shard_id, indexes } of replicas)
+		pendingByShard.set(
+			shard_id,
+			Math.max(pendingByShard.get(shard_id) ?? 0, ...indexes.map((index) => index.pending_rows ?? 0)),
+		);
 	return {
 		info,
 		size: sum(replicas.map((replica) => replica.table_bytes)) + sum(indexes.map((index) => index.bytes)),
-		pending: sum(replicas.map((replica) => Math.max(0, ...replica.indexes.map((index) => index.pending_rows ?? 0)))),
+		pending: sum([...pendingByShard.values()]),
 	};
 }
 
@@ -146,7 +153,10 @@ export function Collections() {
 	const isEmpty = list.data?.length === 0;
 	return (
 		<>
-			<PageHead title="Collections" about={list.data && plural(list.data.length, "collection")}>
+			<PageHead
+				title="Collections"
+				about={list.data && (isEmpty ? "Points and their vectors live here" : plural(list.data.length, "collection"))}
+			>
 				{!isEmpty && starters}
 			</PageHead>
 			<Card

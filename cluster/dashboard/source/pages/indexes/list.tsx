@@ -1,4 +1,5 @@
 // list.tsx: one row for each index, which opens to its replicas.
+import { useState } from "preact/hooks";
 import { type Collection, vectorLabel } from "../../data/collection";
 import { bytes, count, percent, plural, rounded, sum } from "../../data/format";
 import { preview } from "../../data/json";
@@ -71,6 +72,9 @@ function Index({ collection, copies, deep }: { collection: Collection; copies: [
 		];
 	const total = sum(copies.map((copy) => copy.progress?.total)),
 		share = total > 0 ? sum(copies.map((copy) => copy.progress?.done)) / total : undefined;
+	// Statistics open it, until the user decides otherwise.
+	const [isChosen, setChosen] = useState<boolean>(),
+		isOpen = isChosen ?? Boolean(deep?.some((copy) => copy.stats));
 	const isIdle = state === "ready" && copies.every((copy) => copy.is_searched === false);
 	const what =
 		kind === "payload"
@@ -79,7 +83,7 @@ function Index({ collection, copies, deep }: { collection: Collection; copies: [
 				? "BM25 ranking"
 				: [kind, method].filter(Boolean).join(", ");
 	return (
-		<details class="index" open={deep?.some((copy) => copy.stats) || undefined}>
+		<details class="index" open={isOpen} onToggle={(event) => setChosen(event.currentTarget.open)}>
 			<summary>
 				<span class="strong line">
 					<Name>{vectorLabel(name)}</Name>
@@ -104,9 +108,10 @@ function Index({ collection, copies, deep }: { collection: Collection; copies: [
 			</summary>
 			<div class="body stack">
 				{isIdle && <p class="muted">Searches compare all vectors while the shards are below the indexing threshold.</p>}
-				{copies.map((copy) => (
-					<Replica key={copy.place} copy={copy} deep={deep?.find(({ place }) => place === copy.place)} />
-				))}
+				{isOpen &&
+					copies.map((copy) => (
+						<Replica key={copy.place} copy={copy} deep={deep?.find(({ place }) => place === copy.place)} />
+					))}
 				{kind === "payload" && (
 					<div class="row">
 						<DropIndexButton collection={collection} field={name} />

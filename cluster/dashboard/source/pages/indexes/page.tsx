@@ -2,7 +2,7 @@
 import { useState } from "preact/hooks";
 import { get } from "../../api";
 import { type Collection, timeoutOf, vectorsOf } from "../../data/collection";
-import { bytes, count, sum } from "../../data/format";
+import { bytes, count, plural, sum } from "../../data/format";
 import { type JsonObject, parseObject, pretty } from "../../data/json";
 import type { ReplicaHealth } from "../../data/types";
 import { useAction, useLoad } from "../../hooks";
@@ -35,10 +35,20 @@ function Totals({ health }: { health?: Health }) {
 			<Stat label="Payload indexes" note="of all replicas">
 				{health && bytes(payloadBytes)}
 			</Stat>
-			<Stat label="Pending rows" note="searched, not yet merged">
+			<Stat label="Pending rows" note="to merge, over all indexes">
 				{health && count(sum(indexes.map((index) => index.pending_rows)))}
 			</Stat>
 		</div>
+	);
+}
+
+function Absences({ replicas }: Health) {
+	const errors = replicas.flatMap(({ error }) => error ?? []);
+	return (
+		<Notice tone="warn">
+			{errors.length > 0 &&
+				`${plural(errors.length, "replica is", "replicas are")} left out: ${[...new Set(errors)].join("; ")}.`}
+		</Notice>
 	);
 }
 
@@ -108,11 +118,7 @@ export function Indexes({ collection }: { collection: Collection }) {
 			<Totals health={health.data} />
 			<Card title="Indexes" tools={tools}>
 				<Notice>{deep.error}</Notice>
-				{health.data?.replicas.map(({ shard_id, peer_id, error }) => (
-					<Notice key={`${shard_id} ${peer_id}`} tone="warn">
-						{error && `Shard ${shard_id} on peer ${peer_id} is left out: ${error}`}
-					</Notice>
-				))}
+				{health.data && <Absences replicas={health.data.replicas} />}
 				<Await of={health} rows={4}>
 					{({ replicas }) => <IndexList collection={collection} replicas={replicas} stats={stats} />}
 				</Await>

@@ -8,8 +8,7 @@ import { loadVectors, type Placement, type Sample } from "./sample";
 type State = Partial<Placement> & { sample?: Sample; method?: "UMAP" | "principal axes"; error?: string };
 
 /** More numbers than this take longer to fetch than UMAP takes to run. */
-const MOST_NUMBERS = 500_000,
-	LEAST_FOR_UMAP = 20;
+const MOST_NUMBERS = 500_000;
 
 export function usePlacement(collection: Collection, sample?: Sample): State {
 	const [state, setState] = useState<State>({});
@@ -27,7 +26,7 @@ export function usePlacement(collection: Collection, sample?: Sample): State {
 				if (isFinal) update(() => ({ error: messageOf(error), done: 1 }));
 			}
 		};
-		const worker = ids.length >= LEAST_FOR_UMAP && typeof Worker === "function" ? new Worker("map.js") : undefined;
+		const worker = sample.neighbours && typeof Worker === "function" ? new Worker("map.js") : undefined;
 		if (worker) {
 			worker.onmessage = ({ data }: MessageEvent<Placement>) =>
 				update((old) =>

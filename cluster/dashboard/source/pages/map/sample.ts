@@ -10,14 +10,20 @@ import { meanOf } from "./axes";
 /** Each point is its own first neighbour, as UMAP expects. */
 export type Neighbours = { indices: number[][]; distances: number[][] };
 export type Placement = { places: number[][]; done: number };
-export type Sample = { target: Target; ids: PointId[]; neighbours: Neighbours };
+export type Sample = { target: Target; ids: PointId[]; neighbours?: Neighbours };
 type Matrix = { ids: PointId[]; offsets_row: number[]; offsets_col: number[]; scores: number[] };
 
 const NEIGHBOURS = 14,
+	LEAST_NEIGHBOURS = 5,
+	LEAST_POINTS = 20,
 	BATCH = 500,
 	FOLDED_SIZE = 64;
 
-function neighboursOf({ ids, offsets_row, offsets_col, scores }: Matrix, isDistance: boolean): Neighbours {
+function neighboursOf(
+	{ ids, offsets_row, offsets_col, scores }: Matrix,
+	width: number,
+	isDistance: boolean,
+): Neighbours {
 	const best = scores.reduce((most, score) => Math.max(most, score), -Infinity);
 	const indices = ids.map((_, own) => [own]),
 		distances = ids.map(() => [0]);
@@ -27,14 +33,14 @@ function neighboursOf({ ids, offsets_row, offsets_col, scores }: Matrix, isDista
 		distances[row]?.push((isDistance ? score : best - score) + 1e-6);
 	});
 	// A sparse vector may have fewer neighbours. UMAP skips the index -1.
-	const width = Math.min(NEIGHBOURS + 1, ids.length),
-		fill = (row: number[], value: number) => [...row, ...new Array(Math.max(0, width - row.length)).fill(value)];
+	const fill = (row: number[], value: number) => [...row, ...new Array(Math.max(0, width - row.length)).fill(value)];
 	return {
 		indices: indices.map((row) => fill(row, -1)),
 		distances: distances.map((row) => fill(row, 2 * Math.max(...row))),
 	};
 }
 
+/** Strict mode limits the points times their neighbours. It is better to keep the points and do without UMAP. */
 export async function loadSample(
 	{ path, info }: Collection,
 	target: Target,
@@ -42,18 +48,17 @@ export async function loadSample(
 	signal: AbortSignal,
 ): Promise<Sample> {
 	const most = limitsOf(info).results,
-		request = { ...scope(), using: target.name, sample: Math.min(size, most), limit: Math.min(NEIGHBOURS, most) };
+		sample = Math.min(size, most),
+		limit = Math.min(NEIGHBOURS, Math.floor(most / sample));
 	const matrix = await call<Matrix>(
 		"POST",
 		`${path}/points/search/matrix/offsets${timeoutOf(info, 60)}`,
-		request,
+		{ ...scope(), using: target.name, sample, limit },
 		signal,
 	);
-	return {
-		target,
-		ids: matrix.ids,
-		neighbours: neighboursOf(matrix, "params" in target && ["Euclid", "Manhattan"].includes(target.params.distance)),
-	};
+	const isDistance = "params" in target && ["Euclid", "Manhattan"].includes(target.params.distance);
+	const suitsUmap = limit >= LEAST_NEIGHBOURS && matrix.ids.length >= LEAST_POINTS;
+	return { target, ids: matrix.ids, neighbours: suitsUmap ? neighboursOf(matrix, limit + 1, isDistance) : undefined };
 }
 
 /** The sample's points in its order. One that was deleted meanwhile has only its id. */

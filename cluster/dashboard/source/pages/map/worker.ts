@@ -7,10 +7,10 @@ const FRAME_MS = 120;
 addEventListener("message", ({ data: { indices, distances } }: MessageEvent<Neighbours>) => {
 	let seed = 1; // the same sample gives the same picture
 	const random = () => {
-		seed = (seed * 48271) % 2147483647;
-		return seed / 2147483647;
+		seed = (Math.imul(seed, 1664525) + 1013904223) | 0;
+		return (seed >>> 0) / 2 ** 32;
 	};
-	const umap = new UMAP({ nNeighbors: indices[0]?.length, nEpochs: 250, minDist: 0.35, random });
+	const umap = new UMAP({ nNeighbors: indices[0]?.length, nEpochs: 150, minDist: 0.35, random });
 	umap.setPrecomputedKNN(indices, distances);
 	const epochs = umap.initializeFit(indices.map(() => [0])); // with known neighbours, only the number of rows counts
 	let shownAt = performance.now();

@@ -27,7 +27,7 @@ export function Node() {
 		<>
 			<PageHead
 				title="Node"
-				about={app && `Running since ${moment(app.startup)}. It tells clients the version ${app.version}.`}
+				about={app && `Running since ${moment(app.startup)}, with the API of Qdrant ${app.version}`}
 			>
 				<Liveness />
 			</PageHead>

@@ -22,7 +22,7 @@ type Slow = {
 };
 
 const Details = ({ request }: { request: Slow }) => (
-	<Dialog kind="broad" title={`A ${request.request_name} of ${duration(request.duration)}`} onClose={closeDialog}>
+	<Dialog kind="broad" title={`${request.request_name}: ${duration(request.duration)}`} onClose={closeDialog}>
 		<div class="body stack">
 			<Card>
 				<Spans root={request.spans} />

@@ -36,7 +36,7 @@ export function Traffic() {
 					(reading && total(reading, "postgres_up") === 0 && "PostgreSQL does not answer. The node's log says why.")}
 			</Notice>
 			<div class="stats">
-				<Stat label="Requests a second" note="about points, REST and gRPC">
+				<Stat label="Requests a second" note="reads and updates of points">
 					{last && rounded(last.requests)}
 				</Stat>
 				<Stat label="95th percentile" note={last?.p50 ? `median ${duration(last.p50)}` : "no requests just now"}>

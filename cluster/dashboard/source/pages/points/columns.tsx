@@ -17,14 +17,22 @@ export function useColumns(collection: string) {
 	return [text.value ? (JSON.parse(text.value) as string[]) : undefined, choose] as const;
 }
 
-/** The top-level keys in a few payloads. */
+/** The top-level keys of the payloads: the frequent ones first, and among equals those that name a point. */
+export function keysOf(points: Point[]): string[] {
+	const ranks = new Map<string, number>();
+	for (const key of points.flatMap((point) => Object.keys(point.payload ?? {})))
+		ranks.set(key, (ranks.get(key) ?? (/^(title|name)$/i.test(key) ? 0.5 : 0)) + 1);
+	return [...ranks].sort((a, b) => b[1] - a[1]).map(([key]) => key);
+}
+
+/** The keys in a few payloads. */
 export async function sampleKeys({ path, info }: Collection, signal: AbortSignal): Promise<string[]> {
 	const { result } = await read<{ points: Point[] }>(
 		`${path}/points/scroll${timeoutOf(info)}`,
 		{ ...scope(), limit: Math.min(10, limitsOf(info).results) },
 		signal,
 	);
-	return [...new Set(result.points.flatMap((point) => Object.keys(point.payload ?? {})))];
+	return keysOf(result.points);
 }
 
 type Props = { collection: Collection; known: string[]; chosen?: string[]; onChoose: (keys: string[]) => void };

@@ -2,11 +2,11 @@
 import { useMemo, useRef, useState } from "preact/hooks";
 import { lack } from "../../access";
 import { change } from "../../address";
-import { call, read } from "../../api";
+import { call } from "../../api";
 import { type Collection, limitsOf, parseId, timeoutOf } from "../../data/collection";
 import { count, messageOf, plural } from "../../data/format";
 import { stringify } from "../../data/json";
-import type { Point, PointId } from "../../data/types";
+import type { PointId } from "../../data/types";
 import { FilterBar } from "../../filter/bar";
 import { pathOfKey } from "../../filter/conditions";
 import { scope, setFilter } from "../../filter/scope";
@@ -17,12 +17,12 @@ import { Await, Card, Empty } from "../../parts/layout";
 import { toast } from "../../parts/toasts";
 import { stored } from "../../state";
 import { AddDialog } from "./add";
-import { ColumnDialog, useColumns } from "./columns";
-import { pointChanges } from "./drawer";
+import { ColumnDialog, keysOf, useColumns } from "./columns";
+import { notePointChange, pointChanges } from "./drawer";
 import { Facets } from "./facets";
+import { useScroll } from "./scroll";
 import { PointTable } from "./table";
 
-type Page = { points: Point[]; next_page_offset: PointId | null };
 const pageSize = stored("localStorage", "page-size", "25");
 /** Up to this many points, an exact count is cheap. */
 const COUNTED_EXACTLY = 100_000;
@@ -52,7 +52,7 @@ function useOffsets(inputs: string) {
 
 function Total({ collection: { path, info } }: { collection: Collection }) {
 	const within = scope(),
-		exact = info.points_count <= COUNTED_EXACTLY,
+		exact = info.points_count <= COUNTED_EXACTLY && limitsOf(info).allowsExact,
 		isAll = !within.filter && within.shard_key === undefined;
 	const total = useLoad(
 		async (signal) =>
@@ -78,22 +78,21 @@ function Total({ collection: { path, info } }: { collection: Collection }) {
 }
 
 export function Points({ collection }: { collection: Collection }) {
-	const { name, path, info } = collection,
+	const { name, info } = collection,
 		within = scope(),
 		most = limitsOf(info).results;
 	const limit = Math.min(Number(pageSize.value) || 25, most);
 	const [offsets, setOffsets] = useOffsets(stringify([within, limit]));
 	const [chosen, choose] = useColumns(name);
 	const paths = chosen?.map(pathOfKey);
-	const request = { ...within, limit, offset: offsets.at(-1), with_payload: paths?.every(Boolean) ? paths : true };
-	const page = useLoad(
-		async (signal) => (await read<Page>(`${path}/points/scroll${timeoutOf(info)}`, request, signal)).result,
-		[stringify(request), pointChanges.value],
+	const page = useScroll(
+		collection,
+		{ ...within, limit, with_payload: paths?.every(Boolean) ? paths : true },
+		offsets.at(-1),
 	);
 	const seen = useRef(new Set<string>());
 	const keys = useMemo(() => {
-		for (const point of page.data?.points ?? [])
-			for (const key of Object.keys(point.payload ?? {})) seen.current.add(key);
+		for (const key of keysOf(page.data?.points ?? [])) seen.current.add(key);
 		return [...seen.current];
 	}, [page.data]);
 	const next = page.data?.next_page_offset ?? null,
@@ -107,6 +106,7 @@ export function Points({ collection }: { collection: Collection }) {
 		<>
 			<FilterBar collection={collection} paths={keys.flatMap((key) => pathOfKey(key) ?? [])} />
 			<OpenById />
+			<Button icon="refresh" label="Refresh" onClick={() => notePointChange(collection)} />
 			<Button
 				icon="points"
 				onClick={() => open(<ColumnDialog collection={collection} known={keys} chosen={chosen} onChoose={choose} />)}

@@ -1,4 +1,6 @@
 // table.tsx: points as rows. A click on a value filters by it.
+import { useMemo } from "preact/hooks";
+import { address } from "../../address";
 import { isNumber, type Json, preview } from "../../data/json";
 import type { PayloadIndex, Point } from "../../data/types";
 import { equals, pathOfKey } from "../../filter/conditions";
@@ -39,6 +41,24 @@ export function PointTable({ points, columns: keys, schema, isStale }: Props) {
 			sample = points.find((point) => point.payload?.[key] !== undefined)?.payload?.[key];
 		return { key, path, type: path && schema[path]?.data_type, align: isNumber(sample) ? "number" : "" };
 	});
+	// The rows are not drawn again while the next page loads.
+	const rows = useMemo(
+		() =>
+			points.map((point, place) => (
+				<tr key={place}>
+					<td class="id">
+						<a href={pointLink(point)}>{String(point.id)}</a>
+					</td>
+					{hasShardKeys && (
+						<td>
+							<Name>{String(point.shard_key)}</Name>
+						</td>
+					)}
+					{columns.map((column) => cell(column, point.payload?.[column.key]))}
+				</tr>
+			)),
+		[points, JSON.stringify(columns), address.value],
+	);
 	return (
 		<div class="scroller" aria-busy={isStale}>
 			<table class="points">
@@ -53,21 +73,7 @@ export function PointTable({ points, columns: keys, schema, isStale }: Props) {
 						))}
 					</tr>
 				</thead>
-				<tbody>
-					{points.map((point, place) => (
-						<tr key={place}>
-							<td class="id">
-								<a href={pointLink(point)}>{String(point.id)}</a>
-							</td>
-							{hasShardKeys && (
-								<td>
-									<Name>{String(point.shard_key)}</Name>
-								</td>
-							)}
-							{columns.map((column) => cell(column, point.payload?.[column.key]))}
-						</tr>
-					))}
-				</tbody>
+				<tbody>{rows}</tbody>
 			</table>
 		</div>
 	);

@@ -9,7 +9,7 @@ import { scope } from "../../filter/scope";
 import { useLoad } from "../../hooks";
 import { Segments, Select } from "../../parts/controls";
 import { Await, Card, Empty } from "../../parts/layout";
-import { bodyOf, type SearchRequest } from "../../snippets/request";
+import { bodyOf, efOf, type SearchRequest } from "../../snippets/request";
 import { pointChanges } from "../points/drawer";
 import { isApproximate, type Question, SearchForm } from "./form";
 import { QueryPlan } from "./plan";
@@ -82,7 +82,12 @@ function Searcher({ collection, first }: { collection: Collection; first: Target
 							{(answer) =>
 								answer &&
 								(answer.way === "both" ? (
-									<Comparison approximate={answer.found} exact={exact} error={second.error} />
+									<Comparison
+										approximate={answer.found}
+										exact={exact}
+										ef={efOf(answer.request, collection.info)}
+										error={second.error}
+									/>
 								) : (
 									<SingleResult
 										found={answer.found}

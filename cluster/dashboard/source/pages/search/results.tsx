@@ -1,7 +1,7 @@
 // results.tsx: the approximate and the exact answer, side by side.
 
 import type { Answer } from "../../api";
-import { duration, percent, rounded } from "../../data/format";
+import { duration, percent } from "../../data/format";
 import { type JsonObject, preview } from "../../data/json";
 import type { Point } from "../../data/types";
 import { pointKey, pointLink } from "../../filter/scope";
@@ -63,9 +63,18 @@ export function SingleResult({ found, title }: { found: Found; title: string }) 
 	);
 }
 
-export function Comparison({ approximate, exact, error }: { approximate: Found; exact?: Found; error?: string }) {
-	const outcome = exact && compare(approximate.result.points, exact.result.points),
-		gain = exact && exact.time / approximate.time;
+export function Comparison({
+	approximate,
+	exact,
+	ef,
+	error,
+}: {
+	ef: number;
+	approximate: Found;
+	exact?: Found;
+	error?: string;
+}) {
+	const outcome = exact && compare(approximate.result.points, exact.result.points);
 	return (
 		<>
 			<div class="stats">
@@ -81,8 +90,8 @@ export function Comparison({ approximate, exact, error }: { approximate: Found; 
 				<Stat label="Exact search" note="time in the server">
 					{exact && duration(exact.time)}
 				</Stat>
-				<Stat label="Speed-up" note="of this single run">
-					{gain && `${rounded(gain)}×`}
+				<Stat label="hnsw_ef" note="more finds more, and takes longer">
+					{ef}
 				</Stat>
 			</div>
 			<div class="pair">

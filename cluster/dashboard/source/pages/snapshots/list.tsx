@@ -98,7 +98,7 @@ export function SnapshotList({
 				{collection && (
 					<Button
 						kind="quiet"
-						icon="refresh"
+						icon="recover"
 						label="Recover"
 						blocked={lack("manage")}
 						onClick={() => askToRecover(collection, snapshot)}

@@ -37,10 +37,6 @@ export function Snapshots() {
 			<PageHead title="Snapshots" about="Backups in Qdrant's own format">
 				<UploadButton />
 			</PageHead>
-			<SnapshotList
-				title="Of all collections at once"
-				about="Such a file also has the aliases. To restore it, start vecextd with --storage-snapshot."
-			/>
 			<Card title="Of one collection" tools={<Finder label="Find a collection" value={text} onChange={setText} />}>
 				<Await of={names}>
 					{() => (
@@ -57,6 +53,10 @@ export function Snapshots() {
 				</Await>
 				{pager}
 			</Card>
+			<SnapshotList
+				title="Of all collections at once"
+				about="One file holds all collections and aliases. vecextd can restore it when it starts."
+			/>
 		</>
 	);
 }

@@ -67,12 +67,7 @@ function UploadDialog({ into, onDone }: Props) {
 					Replace all points that are now in <Quoted>{name}</Quoted>. This cannot be undone.
 				</Check>
 			)}
-			{sent && (
-				<TransferMeter
-					{...sent}
-					after="The server is loading the points and building their indexes. Closing this window does not stop that."
-				/>
-			)}
+			{sent && <TransferMeter {...sent} after="The server is loading the points and building their indexes. " />}
 		</FormDialog>
 	);
 }
