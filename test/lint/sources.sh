@@ -3,5 +3,5 @@
 # for `make format`.
 cd "$(dirname "$0")/../.."
 for dir in include src test bench cluster cmake; do
-	[ ! -d "$dir" ] || find "$dir" -type f \( -name '*.cpp' -o -name '*.h' -o -name '*.hpp' \)
+	[ ! -d "$dir" ] || find "$dir" -name node_modules -prune -o -type f \( -name '*.cpp' -o -name '*.h' -o -name '*.hpp' \) -print
 done | sort

@@ -8,8 +8,8 @@ cases=0 status=0
 
 # files SUFFIX INTERPRETER: the files of a language, known by suffix or by first line.
 files() {
-	find .ci bench cluster cmake docs sql src test -type f ! -name '*.[od]' ! -name '*.pyc' -exec awk -v suffix="[.]$1\$" \
-		-v head="^#!.*[ /]($2)\$" 'FILENAME ~ suffix || $0 ~ head { print FILENAME } { nextfile }' {} + |
+	find .ci bench cluster cmake docs sql src test -name node_modules -prune -o -type f ! -name '*.[od]' ! -name '*.pyc' \
+		-exec awk -v suffix="[.]$1\$" -v head="^#!.*[ /]($2)\$" 'FILENAME ~ suffix || $0 ~ head { print FILENAME } { nextfile }' {} + |
 		grep -vxFf test/lint/exempt.txt | sort
 }
 
