@@ -69,6 +69,7 @@ function(add_layer name folder)
 endfunction()
 
 add_subdirectory(${CMAKE_CURRENT_SOURCE_DIR}/../src/core core)
+add_subdirectory(dashboard)
 
 add_layer(tracing tracing Threads::Threads)
 add_layer(model model simdjson::simdjson)
@@ -94,7 +95,7 @@ add_layer(telemetry telemetry tracing web logging ZLIB::ZLIB PkgConfig::PROMETHE
 add_layer(auth auth model simdjson::simdjson PkgConfig::JWT OpenSSL::Crypto)
 add_layer(http api/http api_common files turns spdlog::spdlog OpenSSL::SSL OpenSSL::Crypto ZLIB::ZLIB Threads::Threads)
 add_layer(api_common api/common auth model vecext_core spdlog::spdlog)
-add_layer(api_rest api/rest api_common dispatch snapshot http auth config logging telemetry model vecext_core simdjson::simdjson)
+add_layer(api_rest api/rest api_common dashboard_files dispatch snapshot http auth config logging telemetry model vecext_core simdjson::simdjson)
 
 file(GLOB protos CONFIGURE_DEPENDS ${CMAKE_CURRENT_SOURCE_DIR}/api/grpc/proto/*.proto)
 add_library(grpc_messages STATIC)

@@ -17,6 +17,7 @@
 
 #include "api/grpc/methods.h"
 #include "api/rest/collection_routes.h"
+#include "api/rest/dashboard_routes.h"
 #include "api/rest/point_routes.h"
 #include "api/rest/request_trace.h"
 #include "api/rest/service_routes.h"
@@ -486,7 +487,8 @@ void Node::start_http()
 						   database_figures(pool_, dispatcher_), traces_.get()});
 	std::vector<api::rest::Route> routes = api::rest::service_routes(service);
 	for (const auto &more : {api::rest::collection_routes(dispatcher_), api::rest::point_routes(dispatcher_),
-							 api::rest::snapshot_routes(snapshots_)})
+							 api::rest::snapshot_routes(snapshots_), api::rest::inspect_routes(service),
+							 api::rest::dashboard_routes(settings_)})
 		routes.insert(routes.end(), more.begin(), more.end());
 	if (settings_.storage.recovery_mode)
 		api::rest::restrict_to_recovery(routes, *settings_.storage.recovery_mode);

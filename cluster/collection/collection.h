@@ -26,6 +26,7 @@
 #include "collection/staged_shards.h"
 #include "collection/usage_meter.h"
 #include "model/collection_info.h"
+#include "model/inspection.h"
 #include "model/query.h"
 #include "model/update.h"
 #include "shard/shard_holder.h"
@@ -40,6 +41,7 @@ class Network;
 namespace vecext::shard {
 class LocalReplicas;
 class ReplicaStorage;
+struct InspectionCall;
 struct ReadCall;
 struct UpdateCall;
 }
@@ -166,6 +168,15 @@ public:
 	/* By ascending id. */
 	std::vector<model::MatrixRow> search_matrix(const model::MatrixRequest &request, const model::ReadParams &params);
 
+	/* Both ask all peers that have a replica, and report those that fail. The first throws only if no
+	 * replica answers, the second if no replica of some shard does. */
+	std::vector<model::ReplicaReport> inspect_indexes(const model::IndexesRequest &request,
+													  const model::ReadParams &params);
+	model::RecallReport measure_recall(const model::RecallRequest &request, const model::ReadParams &params);
+
+	/* This node's part of either: a report for each shard of the call. */
+	std::vector<model::ReplicaReport> serve_inspection(const shard::InspectionCall &call, postgres::Deadline deadline);
+
 	/* Calls of another peer to a shard on this node. That peer has applied strict mode and rate
 	 * limits, and has prepared the request for the columns that it names. A vector deleted
 	 * since then is unknown_vector, even if its name is in use again. Only a leader calls peers. */
@@ -228,6 +239,13 @@ private:
 	void drop_unfinished_index(postgres::Connection &connection, const std::string &index);
 	bool is_ending() const;
 	uint64_t points_indexed_so_far();
+
+	/* collection_inspect.cpp */
+	std::vector<model::ReplicaReport> inspect_replicas(const State &state, const model::Placement &replicas,
+													   const model::Inspection &request,
+													   const model::ReadParams &params);
+	model::ReplicaReport inspect_table(const State &state, model::ShardId id, const model::Inspection &request,
+									   postgres::Deadline deadline);
 
 	/* collection_snapshot.cpp */
 	std::atomic<bool> *exchange_snapshot_stop(std::atomic<bool> *stop);

@@ -54,6 +54,14 @@ size_t IndexBuilds::unfinished(const std::string &suffix) const
 						 [&](const auto &build) { return build.second.suffix == suffix; });
 }
 
+bool IndexBuilds::is_running(const std::string &suffix) const
+{
+	const std::lock_guard lock(mutex_);
+	return std::ranges::any_of(unfinished_, [&](const auto &build) {
+		return build.second.suffix == suffix && build.second.shown.started.has_value();
+	});
+}
+
 std::optional<std::string> IndexBuilds::error(const std::string &suffix) const
 {
 	const std::lock_guard lock(mutex_);

@@ -22,6 +22,7 @@ public:
 	void end(uint64_t number, uint64_t points, std::optional<std::string> error);
 
 	size_t unfinished(const std::string &suffix) const; /* builds that wait or run */
+	bool is_running(const std::string &suffix) const;
 	std::optional<std::string> error(const std::string &suffix) const;
 	void keep_errors_if(const std::function<bool(const std::string &suffix)> &is_missing);
 

@@ -17,6 +17,8 @@ struct CheckBounds {
 	void operator()(const model::RetrieveRequest *) const {}
 	void operator()(const model::QueryGroupsRequest *request) const { strict.check_groups(*request); }
 	void operator()(const model::MatrixRequest *request) const { strict.check_matrix(*request); }
+	void operator()(const model::IndexesRequest *) const {}
+	void operator()(const model::RecallRequest *request) const { strict.check_recall(*request); }
 
 	void operator()(const QueryBatch *batch) const
 	{
@@ -41,6 +43,8 @@ struct CheckBounds {
 struct ReadTokens {
 	uint64_t operator()(const model::RetrieveRequest *request) const { return request->ids.size(); }
 	uint64_t operator()(const model::QueryGroupsRequest *request) const { return query_cost(request->query); }
+	uint64_t operator()(const model::IndexesRequest *) const { return 1; }
+	uint64_t operator()(const model::RecallRequest *request) const { return request->sample * request->efs.size(); }
 
 	/* Its sample has one more condition: that points have the vector. */
 	uint64_t operator()(const model::MatrixRequest *request) const { return read_cost(request->filter) + 1; }

@@ -10,6 +10,7 @@
 
 #include "collection/rate_limiter.h"
 #include "collection/strict_mode.h"
+#include "model/inspection.h"
 #include "model/query.h"
 
 namespace vecext::collection {
@@ -18,7 +19,8 @@ namespace vecext::collection {
 using ClientRead =
 	std::variant<const model::RetrieveRequest *, const model::ScrollRequest *, const model::CountRequest *,
 				 const model::FacetRequest *, const std::vector<model::QueryRequest> *,
-				 const model::QueryGroupsRequest *, const model::MatrixRequest *>;
+				 const model::QueryGroupsRequest *, const model::MatrixRequest *, const model::IndexesRequest *,
+				 const model::RecallRequest *>;
 
 /* Throws kBadRequest or kRateLimited. */
 void admit_read(ClientRead read, const model::ReadParams &params, const StrictMode &strict, RateLimiter *limiter);

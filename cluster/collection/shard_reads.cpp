@@ -346,13 +346,10 @@ shard::ShardStatus ShardReads::status(const shard::StatusRead &read) const
 
 bool ShardReads::searches_exactly(const shard::VectorColumn &vector) const
 {
-	if (!vector.has_index || parts_.empty())
+	if (parts_.empty())
 		return true;
-	if (vector.sparse) /* its index is exact, so it serves at any size */
-		return false;
-	const uint64_t points = recent_points() / parts_.size();
-	return !counts_as_indexed(schema_, vector, points) ||
-		   vector_kilobytes(vector, points) < vector.hnsw.full_scan_threshold;
+	const bool depends_on_size = vector.has_index && !vector.sparse; /* finding it out can take a call */
+	return collection::searches_exactly(schema_, vector, depends_on_size ? recent_points() / parts_.size() : 0);
 }
 
 /* Every answer of a peer carries its count, so only a search after a pause has to ask. */
@@ -374,6 +371,16 @@ bool counts_as_indexed(const shard::ShardSchema &schema, const shard::VectorColu
 		return true;
 	const uint64_t threshold = schema.indexing_threshold_kb;
 	return vector.has_index && threshold > 0 && vector_kilobytes(vector, points_per_shard) >= threshold;
+}
+
+bool searches_exactly(const shard::ShardSchema &schema, const shard::VectorColumn &vector, uint64_t points_per_shard)
+{
+	if (!vector.has_index)
+		return true;
+	if (vector.sparse) /* its index is exact, so it serves at any size */
+		return false;
+	return !counts_as_indexed(schema, vector, points_per_shard) ||
+		   vector_kilobytes(vector, points_per_shard) < vector.hnsw.full_scan_threshold;
 }
 
 } /* namespace vecext::collection */

@@ -94,4 +94,7 @@ private:
 /* Whether the vectors count as indexed, which indexing_threshold alone decides. */
 bool counts_as_indexed(const shard::ShardSchema &schema, const shard::VectorColumn &vector, uint64_t points_per_shard);
 
+/* As ShardReads::searches_exactly(), for shards of a known size. */
+bool searches_exactly(const shard::ShardSchema &schema, const shard::VectorColumn &vector, uint64_t points_per_shard);
+
 } /* namespace vecext::collection */

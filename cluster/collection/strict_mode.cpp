@@ -250,6 +250,17 @@ void StrictMode::check_exact(bool exact) const
 		refuse("Exact search disabled!", "Set exact=false.");
 }
 
+void StrictMode::check_recall(const model::RecallRequest &request) const
+{
+	if (!limits_)
+		return;
+	if (limits_->search_allow_exact == false)
+		refuse("Exact search disabled!", "Recall is measured against exact searches. Set search_allow_exact=true.");
+	check_limit("limit", request.limit);
+	for (const uint32_t ef : request.efs)
+		check_at_most("hnsw_ef", uint64_t{ef}, limits_->search_max_hnsw_ef);
+}
+
 void StrictMode::check_search(const model::QueryRequest &request) const
 {
 	if (!limits_)

@@ -10,6 +10,7 @@
 
 #include "collection/filter_indexes.h"
 #include "model/collection_config.h"
+#include "model/inspection.h"
 #include "model/query.h"
 #include "model/update.h"
 #include "shard/shard_schema.h"
@@ -44,6 +45,7 @@ public:
 	void check_groups(const model::QueryGroupsRequest &request) const;
 	void check_matrix(const model::MatrixRequest &request) const; /* as one for limit x sample */
 	void check_exact(bool exact) const;                           /* of a search, a count, a facet */
+	void check_recall(const model::RecallRequest &request) const;
 	void check_update(const model::UpdateOperation &operation) const;
 	void check_new_index(uint64_t indexes) const;
 

@@ -33,8 +33,6 @@ constexpr std::array kWithoutEffect{
 	"storage.handle_collection_load_errors",
 	"storage.mmap_advice",
 	"storage.hnsw_global_config.",
-	"service.static_content_dir",
-	"service.enable_static_content",
 	"service.hide_jwt_dashboard",
 	"service.hardware_reporting",
 	"cluster.", /* this and the next on a single node; see cluster.cpp */
@@ -184,6 +182,8 @@ void read_service(const Reader &reader, ServiceSettings &out)
 	reader.read("service.alt_api_key", out.alt_api_key);
 	reader.read("service.read_only_api_key", out.read_only_api_key);
 	reader.read("service.jwt_rbac", out.jwt_rbac);
+	reader.read("service.enable_static_content", out.enable_static_content);
+	reader.read("service.static_content_dir", out.static_content_dir);
 	reader.read("service.metrics_prefix", out.metrics_prefix);
 	reader.read_version("service.reported_version", out.reported_version);
 	reader.read("service.slow_query_secs", out.slow_query_secs, 0.0, 86400.0);

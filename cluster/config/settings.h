@@ -83,6 +83,8 @@ struct ServiceSettings {
 	bool enable_cors = true, enable_tls = false, verify_https_client_certificate = false;
 	std::string api_key, alt_api_key, read_only_api_key; /* "" when unset */
 	bool jwt_rbac = false;
+	bool enable_static_content = true;
+	std::string static_content_dir; /* "": the built-in dashboard */
 	std::string metrics_prefix;
 	std::string reported_version = kApiVersion;
 	double slow_query_secs = 1.2; /* a filtered search that takes longer is looked into for /issues */

@@ -252,6 +252,19 @@ std::vector<model::MatrixRow> Dispatcher::search_matrix(const std::string &name,
 	return watched(*collection, request, [&] { return collection->search_matrix(request, params); });
 }
 
+std::vector<model::ReplicaReport> Dispatcher::inspect_indexes(const std::string &name,
+															  const model::IndexesRequest &request,
+															  const model::ReadParams &params)
+{
+	return toc_->get(name)->inspect_indexes(request, params);
+}
+
+model::RecallReport Dispatcher::measure_recall(const std::string &name, const model::RecallRequest &request,
+											   const model::ReadParams &params)
+{
+	return toc_->get(name)->measure_recall(request, params);
+}
+
 /* Finds what a request names beside its own collection. */
 std::function<std::shared_ptr<collection::Collection>(const std::string &)> Dispatcher::finder() const
 {

@@ -21,6 +21,7 @@
 #include "model/collection_config.h"
 #include "model/collection_info.h"
 #include "model/error.h"
+#include "model/inspection.h"
 #include "model/issue.h"
 #include "model/query.h"
 #include "model/quota.h"
@@ -98,6 +99,12 @@ public:
 												const model::ReadParams &params);
 	std::vector<model::MatrixRow> search_matrix(const std::string &name, const model::MatrixRequest &request,
 												const model::ReadParams &params);
+
+	/* The indexes of all replicas. */
+	std::vector<model::ReplicaReport> inspect_indexes(const std::string &name, const model::IndexesRequest &request,
+													  const model::ReadParams &params);
+	model::RecallReport measure_recall(const std::string &name, const model::RecallRequest &request,
+									   const model::ReadParams &params);
 
 	/* The node: what may be stored on it, and what slowed it down. */
 	model::QuotaConfig quota_config();

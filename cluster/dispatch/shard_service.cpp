@@ -5,6 +5,7 @@
 
 #include "collection/collection.h"
 #include "peer/network.h"
+#include "shard/inspection_wire.h"
 #include "shard/shard_wire.h"
 
 namespace vecext::dispatch {
@@ -44,6 +45,14 @@ std::string serve_shard_update(const CollectionAt &find, std::string_view bytes,
 	}
 }
 
+std::string serve_inspection(const CollectionAt &find, std::string_view bytes, const peer::Caller &caller)
+{
+	const shard::InspectionCall call = shard::decode_inspection_call(bytes);
+	const postgres::Deadline deadline(caller.deadline.time, caller.deadline.gone);
+	const auto collection = find(call.collection, call.name, call.revision, deadline);
+	return shard::encode_inspection_reply(collection->serve_inspection(call, deadline));
+}
+
 } /* namespace */
 
 void serve_shards(peer::Network &network, CollectionAt find)
@@ -52,6 +61,7 @@ void serve_shards(peer::Network &network, CollectionAt find)
 	network.serve(shard::kReadMethod, Pool::kStorage, std::bind_front(serve_shard_read, find, ServedAs::kAnyReplica));
 	network.serve(shard::kReadConfirmedMethod, Pool::kPeers,
 				  std::bind_front(serve_shard_read, find, ServedAs::kLeader));
+	network.serve(shard::kInspectMethod, Pool::kStorage, std::bind_front(serve_inspection, find));
 	network.serve(shard::kUpdateMethod, Pool::kPeers, std::bind_front(serve_shard_update, std::move(find)));
 }
 

@@ -16,6 +16,7 @@
 #include "shard/column_bytes.h"
 #include "shard/filter_sql.h"
 #include "shard/point_columns.h"
+#include "shard/search_settings.h"
 #include "shard/sparse_sql.h"
 #include "shard/text_sql.h"
 #include "shard/vector_sql.h"
@@ -29,10 +30,6 @@ using postgres::Parameters;
 using postgres::Result;
 
 namespace {
-
-constexpr uint64_t kMinEf = 1, kMaxEf = 1000;      /* of hnsw.ef_search */
-constexpr uint64_t kMaxCandidates = 1'000'000'000; /* of inverted.candidates */
-constexpr double kDefaultOversampling = 2, kMaxOversampling = 100;
 
 std::string limit_sql(uint64_t limit, uint64_t offset = 0)
 {
@@ -86,26 +83,6 @@ SearchSql dense_search_sql(const VectorColumn &vector, const VectorSearch &searc
 	if (search.exact)
 		return {distance, " AND " + column + " IS NOT NULL", exact_order(vector, search, distance)};
 	return {distance, "", " ORDER BY " + distance};
-}
-
-/* Sent only where the connection's last search had others. Groups are full after a
- * number of points that nobody knows: the search goes on until they are. */
-void set_search_parameters(const VectorSearch &search, postgres::Connection *connection)
-{
-	const bool goes_on = std::holds_alternative<GroupFill>(search.sieve);
-	connection->set("hnsw.iterative_scan", goes_on ? "relaxed_order" : "off");
-	connection->set("hnsw.ef_search", std::to_string(std::clamp(search.ef, kMinEf, kMaxEf)));
-	connection->set("hnsw.rescore", !search.rescore ? "auto" : *search.rescore ? "on" : "off");
-	connection->set("hnsw.oversampling",
-					std::to_string(std::min(search.oversampling.value_or(kDefaultOversampling), kMaxOversampling)));
-}
-
-/* Qdrant's default ef gives the default of the setting. As a number of candidates, a usual ef would be far too low. */
-void set_candidates(const VectorSearch &search, postgres::Connection *connection)
-{
-	constexpr uint64_t kPerEf = 10;
-	connection->set("inverted.candidates",
-					std::to_string(kPerEf * std::clamp(search.ef, kMinEf, kMaxCandidates / kPerEf)));
 }
 
 void describe_search(const VectorColumn &vector, const VectorSearch &search)
@@ -343,10 +320,7 @@ std::vector<model::ScoredPoint> LocalShard::answer(const ShardSchema &schema, co
 	const std::string sql = search_statement(schema, search, parts, columns, &parameters);
 	describe_search(vector, search);
 	const Result result = pool_->run(deadline, [&](postgres::Connection &connection) {
-		if (!search.exact && vector.params.multivector)
-			set_candidates(search, &connection);
-		else if (!search.exact && !vector.sparse)
-			set_search_parameters(search, &connection);
+		apply_search_settings(vector, search, &connection);
 		return connection.execute(sql, parameters, deadline);
 	});
 	return read_scored(result, columns,

@@ -22,6 +22,8 @@ std::string_view status_text(unsigned status)
 		return "Accepted";
 	case 206:
 		return "Partial Content";
+	case 302:
+		return "Found";
 	case 304:
 		return "Not Modified";
 	case 400:

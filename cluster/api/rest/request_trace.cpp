@@ -30,7 +30,8 @@ tracing::Arrival arrival_of(const http::Request &request, std::string *state)
 /* All but the last need no key, so anybody could fill the queue with them. */
 bool is_probe(std::string_view route)
 {
-	return route == "/" || route == "/healthz" || route == "/livez" || route == "/readyz" || route == "/metrics";
+	return route == "/" || route.starts_with("/dashboard") || route == "/healthz" || route == "/livez" ||
+		   route == "/readyz" || route == "/metrics";
 }
 
 std::string_view profiled_kind(http::Method method, std::string_view route)

@@ -5,6 +5,8 @@
  * handler. The router finds the route, authenticates, checks the access, calls
  * the handler, and turns a model::Error into Qdrant's answer. Handlers return
  * the JSON text of "result"; the router wraps it with status and time.
+ *
+ * A last parameter {name...} takes the rest of the path, which is at least one segment.
  */
 #pragma once
 

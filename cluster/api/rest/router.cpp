@@ -38,20 +38,29 @@ bool is_parameter(std::string_view pattern)
 	return pattern.size() >= 2 && pattern.front() == '{';
 }
 
+constexpr std::string_view kRestMark = "...}";
+
 bool matches(const Segments &pattern, const Segments &given)
 {
 	const auto fits = [](std::string_view wanted, std::string_view segment) {
 		return is_parameter(wanted) ? !segment.empty() : wanted == segment;
 	};
-	return std::equal(pattern.begin(), pattern.end(), given.begin(), given.end(), fits);
+	if (given.size() != pattern.size() && (given.size() < pattern.size() || !pattern.back().ends_with(kRestMark)))
+		return false;
+	return std::equal(pattern.begin(), pattern.end(), given.begin(), fits);
 }
 
 std::vector<std::pair<std::string_view, std::string>> parameters_of(const Segments &pattern, const Segments &given)
 {
 	std::vector<std::pair<std::string_view, std::string>> parameters;
-	for (size_t i = 0; i < pattern.size(); i++)
-		if (is_parameter(pattern[i]))
-			parameters.emplace_back(pattern[i].substr(1, pattern[i].size() - 2), decode_percent(given[i]));
+	for (size_t i = 0; i < pattern.size(); i++) {
+		if (!is_parameter(pattern[i]))
+			continue;
+		const bool takes_rest = pattern[i].ends_with(kRestMark);
+		const std::string_view last = takes_rest ? given.back() : given[i]; /* all segments lie in one path */
+		parameters.emplace_back(pattern[i].substr(1, pattern[i].size() - 1 - (takes_rest ? kRestMark.size() : 1)),
+								decode_percent({given[i].data(), last.data() + last.size()}));
+	}
 	return parameters;
 }
 

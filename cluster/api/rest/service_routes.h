@@ -20,6 +20,9 @@ std::vector<Route> cluster_routes(const std::shared_ptr<const Service> &service)
 /* /profiler/slow_requests, and the plans of a query. */
 std::vector<Route> profiler_routes(const std::shared_ptr<const Service> &service);
 
+/* The health and the recall of indexes. */
+std::vector<Route> inspect_routes(const std::shared_ptr<const Service> &service);
+
 /* Changes of shards, shard keys, reads of one shard, and /cluster/rebalance. */
 std::vector<Route> shard_routes(const std::shared_ptr<const Service> &service);
 

@@ -49,6 +49,24 @@ TEST(Router, KnowsAPathByItsMethodToo)
 	EXPECT_EQ(other.body, "");
 }
 
+TEST(Router, GivesTheRestOfAPathToALastParameter)
+{
+	const auto echo = [](const Call &call) -> Answer {
+		return {Answer::kBare, call.path("site") + " " + call.path("file"), 200, "text/plain"};
+	};
+	const Router pages({{Method::kGet, "/pages/{site}/{file...}", auth::Need::kNothing, echo}},
+					   std::make_shared<auth::Authenticator>(auth::Keys(), nullptr));
+	const auto get = [&](const std::string &path) {
+		http::Request request;
+		request.path = path;
+		return pages.handle(request);
+	};
+	EXPECT_EQ(get("/pages/s/a").body, "s a");
+	EXPECT_EQ(get("/pages/s/a%20b//c/d.js/").body, "s a b//c/d.js");
+	for (const char *path : {"", "/", "/pages/s", "/pages/s/", "/pages/s//a", "/other/s/a/b"})
+		EXPECT_EQ(get(path).status, 404u) << path;
+}
+
 TEST(Router, BoundsTheNameOfAnyCollection)
 {
 	std::string name;

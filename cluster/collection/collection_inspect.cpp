@@ -1,0 +1,212 @@
+/*
+ * collection_inspect.cpp: the health and the recall of a collection's indexes.
+ *
+ * A peer inspects its replicas one after the other, so that an inspection takes only one
+ * connection away from searches.
+ */
+#include <algorithm>
+
+#include "collection/catalog_script.h"
+#include "collection/collection.h"
+#include "collection/collection_template.h"
+#include "collection/replica_reports.h"
+#include "shard/index_probes.h"
+#include "shard/text_sql.h"
+
+namespace vecext::collection {
+
+namespace {
+
+using model::IndexKind;
+using model::IndexState;
+
+/* An index that the configuration could ask for. */
+struct IndexSlot {
+	IndexKind kind;
+	std::string name;   /* of the vector or the field */
+	std::string suffix; /* of its name in PostgreSQL */
+	std::string build;  /* the suffix that its build is known by */
+	bool is_expected;   /* the catalog says that it has been built */
+};
+
+IndexKind index_kind_of(const shard::VectorColumn &vector)
+{
+	if (vector.sparse)
+		return IndexKind::kSparse;
+	return vector.params.multivector ? IndexKind::kMultivector : IndexKind::kDense;
+}
+
+std::vector<IndexSlot> index_slots(const shard::ShardSchema &schema)
+{
+	std::vector<IndexSlot> slots;
+	slots.reserve(schema.vectors.size() + schema.payload_indexes.size());
+	for (const shard::VectorColumn &vector : schema.vectors)
+		slots.push_back({index_kind_of(vector), vector.name, vector.column, vector.column, vector.has_index});
+	for (const auto &field : schema.payload_indexes) {
+		const std::string &suffix = field.second.suffix;
+		slots.push_back({IndexKind::kPayload, field.first, suffix, suffix, true});
+		if (field.second.schema.text.scoring)
+			slots.push_back({IndexKind::kBm25, field.first, suffix + shard::kScoringIndex, suffix, true});
+	}
+	return slots;
+}
+
+/* What a peer knows of the builds for one table. */
+struct TableBuilds {
+	const IndexBuilds &record;
+	std::map<std::string, MissingIndex> outdated;
+	bool is_bare; /* a transfer is filling the table, and builds its indexes afterwards */
+};
+
+IndexState index_state(const IndexSlot &slot, const model::IndexHealth &index, const TableBuilds &builds)
+{
+	if (index.progress || builds.record.is_running(slot.build))
+		return IndexState::kBuilding;
+	if (index.build_error)
+		return IndexState::kFailed;
+	if (builds.outdated.contains(slot.build))
+		return IndexState::kQueued;
+	if (index.built)
+		return index.built->is_valid ? IndexState::kReady : IndexState::kInvalid;
+	if (!slot.is_expected)
+		return IndexState::kNone;
+	return builds.is_bare ? IndexState::kQueued : IndexState::kMissing;
+}
+
+model::IndexHealth index_health(const IndexSlot &slot, const shard::ProbedIndex &probed, const TableBuilds &builds)
+{
+	model::IndexHealth index{.kind = slot.kind,
+							 .name = slot.name,
+							 .build_error = builds.record.error(slot.build),
+							 .progress = probed.progress,
+							 .built = probed.built};
+	index.state = index_state(slot, index, builds);
+	return index;
+}
+
+const shard::VectorColumn &indexed_vector(const shard::ShardSchema &schema, const std::string &name)
+{
+	const shard::VectorColumn &vector = schema.vector(name);
+	if (!vector.has_index)
+		throw model::wrong_input("Vector `" + name + "` has no index, so its searches are exact");
+	return vector;
+}
+
+/* Only replicas that serve searches count. A shard without any replica reads as empty. */
+model::Placement searched_replicas(model::Placement placement)
+{
+	for (auto &entry : placement) {
+		auto &replicas = entry.second.replicas;
+		const size_t others =
+			std::erase_if(replicas, [](const auto &replica) { return replica.second != model::ReplicaState::kActive; });
+		if (others > 0 && replicas.empty())
+			throw model::Error(model::ErrorKind::kUnavailable,
+							   "shard " + std::to_string(entry.first) + " has no active replica");
+	}
+	return placement;
+}
+
+/* With nothing to show, the request fails as a whole. */
+void require_some_answer(const ReplicaReports &reports)
+{
+	if (reports.empty() || std::ranges::any_of(reports, [](const auto &report) { return !report.error; }))
+		return;
+	if (const std::optional<model::Error> &error = reports.front().error)
+		throw model::Error(*error);
+}
+
+model::ReplicaReport failed_report(const std::string &why)
+{
+	model::ReplicaReport report;
+	report.error = model::internal(why);
+	return report;
+}
+
+} /* namespace */
+
+std::vector<model::ReplicaReport> Collection::inspect_indexes(const model::IndexesRequest &request,
+															  const model::ReadParams &params)
+{
+	return admitted(&request, params, [&](const State &state) {
+		ReplicaReports reports = inspect_replicas(state, placement(), request, params);
+		require_some_answer(reports);
+		mark_searched_indexes(state.schema, &reports);
+		return reports;
+	});
+}
+
+model::RecallReport Collection::measure_recall(const model::RecallRequest &request, const model::ReadParams &params)
+{
+	indexed_vector(state()->schema, request.vector);
+	return admitted(&request, params, [&](const State &state) {
+		ReplicaReports reports = inspect_replicas(state, searched_replicas(placement()), request, params);
+		return model::RecallReport{mean_recall(reports, request.efs.size()), std::move(reports)};
+	});
+}
+
+std::vector<model::ReplicaReport> Collection::inspect_replicas(const State &state, const model::Placement &replicas,
+															   const model::Inspection &request,
+															   const model::ReadParams &params)
+{
+	const postgres::Deadline until = deadline(params);
+	const Inspector inspector{context_.settings.peer_id, context_.network.get(),
+							  [&](const shard::InspectionCall &call) { return serve_inspection(call, until); }};
+	ReplicaReports reports =
+		gather_reports(inspector, replicas, {number_, name_, state.schema.revision, {}, request}, until);
+	for (model::ReplicaReport &report : reports)
+		if (report.error && report.error->kind() == model::ErrorKind::kTimeout)
+			report.error = timed_out("inspect", params);
+	return reports;
+}
+
+/* A damaged index is an error of its replica only. */
+std::vector<model::ReplicaReport> Collection::serve_inspection(const shard::InspectionCall &call,
+															   postgres::Deadline deadline)
+{
+	ReplicaReports reports;
+	for (const model::ShardId id : call.shards) {
+		try {
+			reports.push_back(
+				with_tables([&](const State &state) { return inspect_table(state, id, call.request, deadline); }));
+		} catch (const postgres::SqlError &error) {
+			if (error.kind() == model::ErrorKind::kTimeout)
+				throw;
+			reports.push_back(failed_report("shard " + std::to_string(id) + ": " + model::bare_text(error)));
+		}
+	}
+	return reports;
+}
+
+model::ReplicaReport Collection::inspect_table(const State &state, model::ShardId id, const model::Inspection &request,
+											   postgres::Deadline deadline)
+{
+	const std::shared_ptr<shard::LocalShard> local = state.shards.find_local(id);
+	if (!local)
+		return failed_report("shard " + std::to_string(id) + " has no table on peer " +
+							 std::to_string(context_.settings.peer_id));
+	const std::string &table = local->table();
+	model::ReplicaReport report;
+	report.points = local->points();
+	if (const auto *recall = std::get_if<model::RecallRequest>(&request)) {
+		const shard::VectorColumn &vector = indexed_vector(state.schema, recall->vector);
+		report.recall =
+			shard::probe_recall(*context_.pool, table, table + "_" + vector.column, vector, *recall, deadline);
+		return report;
+	}
+
+	const std::vector<IndexSlot> slots = index_slots(state.schema);
+	std::vector<std::string> names;
+	names.reserve(slots.size());
+	for (const IndexSlot &slot : slots)
+		names.push_back(table + "_" + slot.suffix);
+	const TableBuilds builds{builds_, missing_indexes(state.stored), is_bare(*local)};
+	const shard::ProbedTable probed = shard::probe_indexes(*context_.pool, table, names, kNextIndex,
+														   std::get<model::IndexesRequest>(request), deadline);
+	report.table = table;
+	report.table_bytes = probed.bytes;
+	for (size_t i = 0; i < slots.size(); i++)
+		report.indexes.push_back(index_health(slots[i], probed.indexes[i], builds));
+	return report;
+}
+
+} /* namespace vecext::collection */

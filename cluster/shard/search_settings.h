@@ -1,0 +1,17 @@
+/*
+ * search_settings.h: the extension's settings that decide how an index is searched.
+ */
+#pragma once
+
+#include "postgres/connection.h"
+#include "shard/read_request.h"
+#include "shard/shard_schema.h"
+
+namespace vecext::shard {
+
+inline constexpr uint64_t kMinEf = 1, kMaxEf = 1000; /* of hnsw.ef_search */
+
+/* They are sent with the next statement, and only where the connection's last search had others. */
+void apply_search_settings(const VectorColumn &vector, const VectorSearch &search, postgres::Connection *connection);
+
+} /* namespace vecext::shard */

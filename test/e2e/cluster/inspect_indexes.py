@@ -1,0 +1,344 @@
+# inspect_indexes.py: GET .../inspect/indexes and POST .../inspect/recall, on one node and in a cluster.
+
+import base64
+import hashlib
+import hmac
+import json
+import os
+import random
+import time
+
+import tap
+from peers import Cluster, open_transaction, wait_for_agreement, wait_until
+
+KEY, READ_KEY = "key-of-managers", "key-of-readers"
+POINTS, SIZE = 3000, 32
+INDEXED = {"optimizers_config": {"indexing_threshold": 1}, "hnsw_config": {"full_scan_threshold": 10}}
+WEAK_GRAPH = {"size": SIZE, "distance": "Euclid", "hnsw_config": {"m": 4, "ef_construct": 8}}
+INDEXES, RECALL = "/collections/{}/inspect/indexes", "/collections/{}/inspect/recall"
+numbers = random.Random(46)
+
+
+def dense(size=SIZE):
+    return [round(numbers.gauss(0, 1), 3) for _ in range(size)]
+
+
+def create(peer, name, points=POINTS, **config):
+    peer.put(f"/collections/{name}", {"vectors": WEAK_GRAPH} | INDEXED | config)
+    if points:
+        batch = [{"id": i, "vector": dense()} for i in range(points)]
+        peer.put(f"/collections/{name}/points?wait=true", {"points": batch})
+
+
+def replicas(peer, name, query=""):
+    return peer.get(INDEXES.format(name) + query)["replicas"]
+
+
+def indexes(name, query=""):
+    """Of the first shard, by kind and name."""
+    return {(index["kind"], index["name"]): index for index in replicas(node, name, query)[0]["indexes"]}
+
+
+def graph(name):
+    return indexes(name)["dense", ""]
+
+
+def recall(peer, name, **body):
+    return [point["recall"] for point in peer.post(RECALL.format(name), body)["recall"]]
+
+
+def refused(answer, status, text):
+    assert answer.status == status and text in answer.error, answer
+
+
+def token(access):
+    def encoded(data):
+        return base64.urlsafe_b64encode(data).rstrip(b"=")
+
+    parts = ({"alg": "HS256", "typ": "JWT"}, {"access": access})
+    signed = b".".join(encoded(json.dumps(part).encode()) for part in parts)
+    return (signed + b"." + encoded(hmac.digest(KEY.encode(), signed, hashlib.sha256))).decode()
+
+
+# ---- one node ----
+
+
+def create_mixed():
+    small = {"size": 8, "distance": "Dot"}
+    vectors = {
+        "image": small | {"quantization_config": {"scalar": {"type": "int8"}}},
+        "plain": small | {"hnsw_config": {"m": 0}},
+        "tokens": small | {"multivector_config": {"comparator": "max_sim"}},
+        "unused": small,
+    }
+    node.put("/collections/mixed", {"vectors": vectors, "sparse_vectors": {"words": {}}} | INDEXED)
+    for field, schema in {"città": "keyword", "body": {"type": "text", "scoring": True}}.items():
+        node.put("/collections/mixed/index?wait=true", {"field_name": field, "field_schema": schema})
+    points = [
+        {
+            "id": i,
+            "vector": {
+                "image": dense(8),
+                "plain": dense(8),
+                "tokens": [dense(8), dense(8)],
+                "words": {"indices": [i % 7, 10 + i % 5], "values": [1 + i / 100, 0.5]},
+            },
+            "payload": {"città": f"c{i % 3}", "body": f"word{i % 9} and more"},
+        }
+        for i in range(400)
+    ]
+    node.put("/collections/mixed/points?wait=true", {"points": points})
+
+
+def every_kind():
+    create_mixed()
+    found = indexes("mixed")
+    tap.same(
+        {key: (index["state"], index["method"], index.get("is_searched")) for key, index in found.items()},
+        {
+            ("dense", "image"): ("ready", "hnsw", True),
+            ("dense", "plain"): ("none", None, False),
+            ("dense", "unused"): ("ready", "hnsw", True),
+            ("multivector", "tokens"): ("ready", "inverted", True),
+            ("sparse", "words"): ("ready", "inverted", True),
+            ("payload", "città"): ("ready", "gin", None),
+            ("payload", "body"): ("ready", "gin", None),
+            ("bm25", "body"): ("ready", "inverted", None),
+        },
+    )
+    tap.same(len({frozenset(index.keys() - {"is_searched"}) for index in found.values()}), 1, "sets of keys")
+    for key, index in indexes("mixed", "?full=true").items():
+        assert found[key]["stats"] is None
+        if index["index"]:
+            facts = "SELECT pg_get_indexdef(i), pg_relation_size(i) > 0 FROM CAST('{index}' AS regclass) AS i"
+            tap.same(node.psql(facts.format(**index)), f"{index['definition']}|t")
+        if index["method"] in ("hnsw", "inverted"):
+            tap.same(index["stats"]["rows"] + index["stats"]["pending_rows"], 0 if "unused" in key else 400, key)
+        else:
+            tap.same((index["pending_rows"], index["stats"]), (None, None))
+
+
+def pending_rows():
+    create(node, "c")
+    index = graph("c")["index"]
+    node.psql(f"SELECT hnsw_merge('{index}')")
+    node.put("/collections/c/points?wait=true", {"points": [{"id": POINTS + i, "vector": dense()} for i in range(3)]})
+    (replica,) = replicas(node, "c")
+    tap.same((replica["points"], replica["state"], replica["error"]), (POINTS + 3, "Active", None))
+    tap.same(graph("c")["pending_rows"], 3)
+    tap.same(graph("c")["bytes"], int(node.psql(f"SELECT pg_relation_size('{index}')")))
+    assert replica["table_bytes"] > POINTS * SIZE * 4
+
+
+def without_points_or_vectors():
+    create(node, "empty", points=0, shard_number=2)
+    tap.same([replica["shard_id"] for replica in replicas(node, "empty")], [0, 1])
+    tap.same((graph("empty")["state"], graph("empty")["is_searched"]), ("ready", False))
+    tap.same(recall(node, "empty", hnsw_ef=[16]), [None])
+    node.put("/collections/bare", {"vectors": {}})
+    tap.same(indexes("bare"), {})
+    node.post("/collections/aliases", {"actions": [{"create_alias": {"collection_name": "bare", "alias_name": "a"}}]})
+    tap.same(replicas(node, "a"), replicas(node, "bare"))
+
+
+def recall_grows_with_ef():
+    found = node.post(RECALL.format("c"))
+    tap.same([point["hnsw_ef"] for point in found["recall"]], [16, 32, 64, 128, 256])
+    tap.same((found["using"], found["sample"], found["limit"]), ("", 20, 10))
+    high, low, below_limit = recall(node, "c", sample=100, hnsw_ef=[1000, 10, 1])
+    assert 0.1 < low == below_limit < high - 0.05 and high > 0.9, (low, below_limit, high)
+    by_sql = node.psql(f"SELECT hnsw_recall('{graph('c')['index']}', 100, 10, 10)")
+    assert abs(low - float(by_sql)) < 0.03, (low, by_sql)
+
+
+def recall_of_other_kinds():
+    tap.same(recall(node, "mixed", using="words", hnsw_ef=[1, 500]), [1, 1])
+    for name in ("tokens", "image"):
+        assert recall(node, "mixed", using=name, hnsw_ef=[200])[0] > 0.9, name
+    tap.same(recall(node, "mixed", using="unused", hnsw_ef=[16]), [None])
+
+
+def bad_requests():
+    for body, status, text in (
+        ({"using": "plain"}, 400, "Vector `plain` has no index"),
+        ({"using": "other"}, 400, "other"),
+        ({"sample": 0}, 422, "sample"),
+        ({"sample": 2**32 + 1}, 422, "sample"),
+        ({"limit": 1001}, 422, "limit"),
+        ({"hnsw_ef": [16, 1001]}, 422, "hnsw_ef[1]"),
+        ({"hnsw_ef": []}, 422, "must have from 1 to 16 values"),
+        ({"hnsw_ef": [16] * 17}, 422, "must have from 1 to 16 values"),
+        ({"hnsw_ef": 16}, 400, "Format error"),
+        ([], 400, "Format error"),
+    ):
+        refused(node.request("POST", RECALL.format("mixed"), body), status, text)
+    refused(node.request("GET", INDEXES.format("mixed") + "?full=maybe"), 400, "query parameters")
+    refused(node.request("GET", INDEXES.format("none")), 404, "none")
+    refused(node.request("POST", RECALL.format("none")), 404, "none")
+
+
+def access():
+    for key, statuses in (
+        (None, (401, 401)),
+        (READ_KEY, (200, 403)),
+        (token([{"collection": "empty", "access": "r"}]), (200, 403)),
+        (token([{"collection": "empty", "access": "prw"}]), (200, 403)),
+        (token([{"collection": "empty", "access": "rw"}]), (200, 200)),
+        (token([{"collection": "c", "access": "rw"}]), (403, 403)),
+    ):
+        headers = {"api-key": key} if key else {}
+        routes = (("GET", INDEXES), ("POST", RECALL))
+        found = tuple(node.request(method, path.format("empty"), None, headers).status for method, path in routes)
+        tap.same(found, statuses, key)
+
+
+def strict_mode():
+    limits = {"max_query_limit": 10, "search_max_hnsw_ef": 64, "max_timeout": 30, "read_rate_limit": 12}
+    create(node, "strict", points=20, strict_mode_config={"enabled": True} | limits)
+    path, cheap = RECALL.format("strict"), {"sample": 5, "hnsw_ef": [16, 64]}
+    refused(node.request("POST", path, cheap | {"limit": 11}), 400, "limit")
+    refused(node.request("POST", path, cheap | {"hnsw_ef": [16, 65]}), 400, "hnsw_ef")
+    refused(node.request("POST", path + "?timeout=31", cheap), 400, "timeout")
+    refused(node.request("GET", INDEXES.format("strict") + "?timeout=31"), 400, "timeout")
+    node.post(path, cheap)
+    refused(node.request("POST", path, cheap), 429, "rate limit")
+    node.patch("/collections/strict", {"strict_mode_config": {"enabled": True, "search_allow_exact": False}})
+    refused(node.request("POST", path, cheap), 400, "search_allow_exact")
+
+
+def timeouts():
+    with open_transaction(node, f"LOCK TABLE {replicas(node, 'c')[0]['table']}"):
+        for method, path in (("GET", INDEXES), ("POST", RECALL)):
+            refused(node.request(method, path.format("c") + "?timeout=1"), 408, "timed out after 1s")
+        tap.same(node.psql("SELECT count(*) FROM pg_locks WHERE NOT granted"), "0", "statements that still wait")
+
+
+def builds():
+    before = graph("c")
+    # A concurrent build waits for older transactions, and the other collection's waits for that build.
+    with open_transaction(node, f"LOCK TABLE {replicas(node, 'c')[0]['table']} IN ROW EXCLUSIVE MODE"):
+        for name in ("c", "empty"):
+            node.patch(f"/collections/{name}", {"vectors": {"": {"hnsw_config": {"m": 5}}}})
+        progress = wait_until(lambda: graph("c")["progress"], "the build")
+        tap.same(sorted(progress), ["done", "phase", "total"])
+        wait_until(lambda: graph("c")["progress"]["phase"] == "waiting for writers before build", "the phase")
+        tap.same((graph("c")["state"], graph("c")["definition"]), ("building", before["definition"]))
+        tap.same((graph("empty")["state"], graph("empty")["progress"]), ("queued", None))
+        assert recall(node, "c", hnsw_ef=[1000])[0] > 0.9
+    # No request may fail while the new index takes the place of the old.
+    deadline = time.monotonic() + 120
+    while indexes("c", "?full=true")["dense", ""]["state"] != "ready":
+        assert time.monotonic() < deadline, "the build does not end"
+    assert "m='5'" in graph("c")["definition"] and graph("c")["progress"] is None
+
+
+def failed_build():
+    create(node, "failing", points=20)
+    node.psql(f"CREATE TABLE {graph('failing')['index']}_next ()")
+    node.patch("/collections/failing", {"vectors": {"": {"hnsw_config": {"m": 5}}}})
+    wait_until(lambda: graph("failing")["state"] == "failed", "the failure")
+    assert "is not an index" in graph("failing")["error"] and graph("failing")["valid"], graph("failing")
+    node.psql(f"DROP TABLE {graph('failing')['index']}_next")
+    node.patch("/collections/failing", {})
+    wait_until(lambda: (graph("failing")["state"], graph("failing")["error"]) == ("ready", None), "the second try")
+
+
+def damaged_indexes():
+    create(node, "damaged", points=1000, shard_number=3)
+    first, second, _ = (replica["indexes"][0]["index"] for replica in replicas(node, "damaged"))
+    node.psql(f"DROP INDEX {first}")
+    node.psql(f"UPDATE pg_index SET indisvalid = false WHERE indexrelid = '{second}'::regclass")
+    found = [replica["indexes"][0] for replica in replicas(node, "damaged", "?full=true")]
+    wanted = [("missing", None, False), ("invalid", False, False), ("ready", True, True)]
+    tap.same([(index["state"], index["valid"], index["is_searched"]) for index in found], wanted)
+    refused(node.request("POST", RECALL.format("damaged")), 500, f'shard 0: relation "{first}" does not exist')
+
+
+# ---- a cluster ----
+
+
+def places(found):
+    return [(replica["shard_id"], replica["peer_id"]) for replica in found]
+
+
+def through_any_peer():
+    create(peers[0], "twice", shard_number=3, replication_factor=2)
+    create(peers[0], "once", points=300, shard_number=3)
+    owners = {peer.id: peer for peer in peers}
+    local = {peer.id: peer.get("/collections/twice/cluster")["local_shards"] for peer in peers}
+    wanted = sorted((shard["shard_id"], peer) for peer, shards in local.items() for shard in shards)
+    for peer in peers:
+        found = replicas(peer, "twice", "?full=true")
+        tap.same(places(found), wanted)
+        tap.same(sum(replica["points"] for replica in found), 2 * POINTS)
+        for replica in found:
+            (index,) = replica["indexes"]
+            tap.same((replica["state"], index["state"], index["is_searched"]), ("Active", "ready", True))
+            tap.same(index["stats"]["rows"] + index["stats"]["pending_rows"], replica["points"])
+            tap.same(
+                owners[replica["peer_id"]].psql(f"SELECT count(*) FROM {replica['table']}"), str(replica["points"])
+            )
+        measured = peer.post(RECALL.format("twice"), {"hnsw_ef": [500]})
+        tap.same(places(measured["replicas"]), wanted)
+        each = [replica["recall"][0] for replica in measured["replicas"]]
+        assert 0.9 < min(each) - 1e-9 <= measured["recall"][0]["recall"] <= max(each) + 1e-9, measured
+
+
+def expect_errors_of(peer, found, text):
+    assert any(replica["peer_id"] == peer.id for replica in found), found
+    for replica in found:
+        if replica["peer_id"] == peer.id:
+            assert text in replica["error"] and replica["points"] is None, replica
+        else:
+            assert replica["error"] is None and replica["points"] is not None, replica
+
+
+def late_peer():
+    table = next(replica["table"] for replica in replicas(peers[0], "twice") if replica["peer_id"] == peers[1].id)
+    with open_transaction(peers[1], f"LOCK TABLE {table}"):
+        expect_errors_of(peers[1], replicas(peers[0], "twice", "?timeout=3"), "timed out after 3s")
+        wait_until(lambda: peers[1].psql("SELECT count(*) FROM pg_locks WHERE NOT granted") == "0", "the cancellation")
+
+
+def older_peer():
+    old = cluster.peer(bootstrap=peers[0])
+    old.program = os.path.abspath(os.environ["VECEXTD_BEFORE"])
+    wait_for_agreement([*peers, old.start()])
+    create(peers[0], "everywhere", points=20, shard_number=1, replication_factor=4)
+    expect_errors_of(old, replicas(peers[0], "everywhere"), "it does not serve /vecext.peer.Shards/Inspect yet")
+    tap.same(recall(peers[0], "everywhere", hnsw_ef=[64]), [1])
+
+
+def dead_peer():
+    dead = peers[2].kill()
+    found = replicas(peers[0], "twice")
+    tap.same(len(found), 6)
+    expect_errors_of(dead, found, f"Peer {dead.id}")
+    assert recall(peers[0], "twice", hnsw_ef=[500])[0] > 0.9
+    refused(peers[0].request("POST", RECALL.format("once")), 500, f"Peer {dead.id}")
+
+
+with Cluster() as cluster:
+    node = cluster.single({"service.api_key": KEY, "service.read_only_api_key": READ_KEY, "service.jwt_rbac": True})
+    node.start()
+    cluster.case("every kind of index is described", every_kind)
+    cluster.case("sizes and pending rows are those of PostgreSQL", pending_rows)
+    cluster.case("a collection may lack points or vectors, or be named by an alias", without_points_or_vectors)
+    cluster.case("recall grows with ef, and is that of hnsw_recall", recall_grows_with_ef)
+    cluster.case("recall of sparse, quantized and multivectors", recall_of_other_kinds)
+    cluster.case("bad requests are refused", bad_requests)
+    cluster.case("health needs read access, and recall write access", access)
+    cluster.case("strict mode applies", strict_mode)
+    cluster.case("a timeout cancels the statement", timeouts)
+    cluster.case("builds that run and wait are shown beside the old index", builds)
+    cluster.case("a failed build is shown with its error, until an update repeats it", failed_build)
+    cluster.case("a missing and an invalid index are shown", damaged_indexes)
+
+with Cluster() as cluster:
+    peers = cluster.start(3)
+    cluster.case("each peer reports all replicas", through_any_peer)
+    cluster.case("a late peer leaves the other reports intact", late_peer)
+    if os.environ.get("VECEXTD_BEFORE"):
+        cluster.case("so does an older peer", older_peer)
+    cluster.case("so does a dead peer, but recall needs every shard", dead_peer)
+tap.finish()
