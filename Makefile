@@ -51,6 +51,15 @@ cluster: ## Build the sidecar, build/cluster/vecextd
 install-cluster: cluster ## Install the sidecar below PREFIX (/usr/local)
 	@cmake --install $(BUILD)/cluster --prefix $(or $(PREFIX),/usr/local)
 
+.PHONY: dashboard dashboard-tools
+DASHBOARD = cluster/dashboard/source
+dashboard: dashboard-tools ## Renew cluster/dashboard/built after a change of its sources (needs Node)
+	@npm --prefix $(DASHBOARD) --silent run build
+dashboard-tools: $(DASHBOARD)/node_modules/.package-lock.json
+$(DASHBOARD)/node_modules/.package-lock.json: $(DASHBOARD)/package.json $(DASHBOARD)/package-lock.json
+	@command -v npm >/dev/null || { echo 'A change of the dashboard needs node and npm.' >&2; exit 1; }
+	@npm --prefix $(DASHBOARD) ci --ignore-scripts --no-audit --no-fund
+
 .PHONY: deb
 deb: ## Build Debian packages of the extension and the sidecar, build/deb/*.deb
 	@.ci/deps.sh packages-build.txt packages-deb.txt

@@ -103,5 +103,6 @@ The three peers keep running. To go on:
     curl $(url_of 3)/collections/catalog/points/query -d '{"query": 885, "limit": 3, "with_payload": true}'
     psql -h $(printf %q "$(socket_of 1)") -U postgres -c 'SELECT id, payload FROM qdrant_local.catalog LIMIT 3'
 
+Open the dashboard: $(url_of 1)/dashboard
 Stop them with: make stop      (make cluster-demo starts them again; their files: $where)
 END

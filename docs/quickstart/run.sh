@@ -45,6 +45,7 @@ Both servers keep running. To go on:
     curl $url/collections/catalog/points/query -d '{"query": 1051, "limit": 3, "with_payload": true}'
     psql -h $PGHOST -U postgres api -c 'SELECT id, payload FROM qdrant.catalog LIMIT 3'
 
+Open the dashboard: $url/dashboard
 Stop them with: make stop      (make start starts them again; their files: $where)
 END
 }

@@ -24,6 +24,7 @@ is "$(first_rows 'AS local_points' | awk '$1 > 0 { peers++; sum += $1 } END { pr
 is "$(grep -cw Active <<<"$output")" 3 "psql shows three active replicas"
 is "$(grep '^    curl' <<<"$output" | bash 2>/dev/null | grep -o '"status":"ok"' | wc -l)" 3 "the printed curl lines work"
 like "$(grep '^    psql' <<<"$output" | bash 2>&1)" '\(3 rows\)' "the printed psql line works"
+like "$(curl -sL "$(sed -n 's/^Open the dashboard: //p' <<<"$output")")" 'dashboard[.]js' "the printed address has the dashboard"
 
 like "$(VECEXT_STORAGE=$VECEXT_STORAGE/other "$demo" 2>&1)" "Port ${url##*:} is in use" "a port in use is named"
 like "$(VECEXT_CLUSTER_PORTS=1,2,3 "$demo" 2>&1)" 'must be three ports' "a wrong list of ports is refused"

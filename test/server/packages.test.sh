@@ -70,6 +70,7 @@ ok "and the dashboard" cmp "$root/usr/share/vecextd/vecextd.json" "$repo/cluster
 is "$(find "$root/usr/share/doc" -path '*vecext*/sidecar.md*' | wc -l)" 2 "documents come with the packages"
 is "$(grep -l '^License: PostgreSQL' "$root"/usr/share/doc/*vecext*/copyright | wc -l)" 3 "each says its license"
 is "$(find "$root/usr/share/doc" -path '*vecext*/copyright.lib*' -size +1k | wc -l)" 6 "and those of the libraries that it contains"
+ok "the dashboard's libraries among them" cmp "$root/usr/share/doc/vecextd/copyright.dashboard" "$repo/cluster/dashboard/built/LICENSES"
 ok "the packages can be purged" within apt-get -q -y purge vecextd postgresql-15-vecext
 is "$(within dpkg -l | grep -cE '^i. .*vecext')" 0 "all of them"
 ok "but what was stored stays" test -d "$root/var/lib/vecextd/storage/postgres/data"

@@ -22,6 +22,7 @@ at_least "$(awk '$1 == "function" && $2 == "|" { print $3; exit }' <<<"$output")
 
 is "$(curl -s "http://127.0.0.1:$VECEXT_PORT/collections/catalog" | grep -o '"status":"green"')" '"status":"green"' "the collection is there"
 is "$(grep -o '"name": *"[a-z]*trim[a-z]*"' <<<"$output" | head -n 1 | grep -c .)" 1 "the API's search finds a function that trims"
+like "$(curl -sL "$(sed -n 's/^Open the dashboard: //p' <<<"$output")")" 'dashboard[.]js' "the printed address has the dashboard"
 line=$(sed -n 's/^ *\(psql -h .* demo\)$/\1/p' <<<"$output")
 is "$($line -XAtc "SELECT count(*) > 3500 FROM catalog_docs")" t "the printed psql line works"
 ok "and is printed before the sidecar is built" grep -qF "$line" <<<"${output%%== 5 of 6*}"

@@ -1,0 +1,25 @@
+#!/usr/bin/env bash
+# dashboard_sources.sh: suite "dashboard_sources" checks the dashboard's TypeScript, and that
+# cluster/dashboard/built is what it gives. It is the only suite of the dashboard that needs Node.
+STAGE_BIN=unused
+# shellcheck source=test/harness/tap.sh
+. "$(dirname "$0")/../tap.sh"
+sources=$repo/cluster/dashboard/source
+
+hash node npm 2>/dev/null || skip_all "node and npm are not installed"
+if ! output=$(timeout 900 make -s -C "$repo" dashboard-tools 2>&1); then
+	diag "$output"
+	! grep -qE 'code (ENOTFOUND|EAI_AGAIN|ECONN[A-Z]+|ENETUNREACH|ETIMEDOUT)' <<<"$output" ||
+		skip_all "the package registry of npm cannot be reached"
+	bail_out "npm ci fails"
+fi
+
+run() { npm --prefix "$sources" --silent run "$1"; }
+
+ok "types, lint and format" run check
+ok "unit tests" run test
+export DASHBOARD_OUT=$tap_work/built
+rm -rf "$DASHBOARD_OUT"
+ok "the sources build" run build
+ok "built/ is what they give; otherwise run make dashboard" diff -rq "$DASHBOARD_OUT" "$repo/cluster/dashboard/built"
+done_testing
