@@ -7944,7 +7944,7 @@ ${end}`);
       /* @__PURE__ */ a4(Card, { title: "Indexes", tools, children: [
         /* @__PURE__ */ a4(Notice, { children: deep.error }),
         health.data && /* @__PURE__ */ a4(Absences, { replicas: health.data.replicas }),
-        /* @__PURE__ */ a4(Await, { of: health, rows: 4, children: ({ replicas }) => /* @__PURE__ */ a4(IndexList, { collection, replicas, stats }) })
+        /* @__PURE__ */ a4(Await, { of: health, rows: targetsOf(info).length + Object.keys(info.payload_schema).length, children: ({ replicas }) => /* @__PURE__ */ a4(IndexList, { collection, replicas, stats }) })
       ] }),
       /* @__PURE__ */ a4(Recall, { collection }),
       /* @__PURE__ */ a4(AnyPlan, { collection }),
@@ -8012,6 +8012,7 @@ ${end}`);
   }
   function FilterBar(props) {
     const { shardKeys } = props.collection, { shard = "", filter } = address.value.parameters;
+    const chips = Object.entries(currentFilter() ?? {}).flatMap(([clause, content]) => chipsOf(clause, content));
     return /* @__PURE__ */ a4("div", { class: "row grow filters", children: [
       shardKeys.length > 0 && /* @__PURE__ */ a4(
         Select,
@@ -8027,8 +8028,8 @@ ${end}`);
       ),
       /* @__PURE__ */ a4(Button, { icon: "filter", onClick: () => open(/* @__PURE__ */ a4(ConditionDialog, { ...props })), children: "Filter" }),
       /* @__PURE__ */ a4(Button, { kind: "quiet", label: "Edit the filter as JSON", onClick: () => open(/* @__PURE__ */ a4(JsonDialog, {})), children: "JSON" }),
-      Object.entries(currentFilter() ?? {}).map(([clause, content]) => chipsOf(clause, content)),
-      filter && /* @__PURE__ */ a4(Button, { kind: "quiet", onClick: () => setFilter(), children: "Clear" })
+      chips,
+      filter && chips.length !== 1 && /* @__PURE__ */ a4(Button, { kind: "quiet", onClick: () => setFilter(), children: "Clear" })
     ] });
   }
 
@@ -8074,7 +8075,7 @@ ${end}`);
 
   // pages/map/canvas.tsx
   var WHOLE = { zoom: 1, x: 0, y: 0 };
-  var MARGIN = 32;
+  var MARGIN = 52;
   var REACH = 14;
   function centred(places) {
     const [toX, toY] = [0, 1].map((axis) => {
@@ -8448,7 +8449,11 @@ ${end}`);
       (signal) => call("POST", `${path}/facet${timeoutOf(info)}`, request, signal),
       [stringify(request), pointChanges.value]
     );
-    if (error) return /* @__PURE__ */ a4("p", { class: "muted", children: error });
+    if (error)
+      return /* @__PURE__ */ a4("details", { children: [
+        /* @__PURE__ */ a4("summary", { class: "muted", children: "Could not be counted" }),
+        /* @__PURE__ */ a4("p", { class: "muted", children: error })
+      ] });
     if (!data) return /* @__PURE__ */ a4(Skeleton, { rows: 2 });
     const hits = data.hits.filter((hit) => hit.count > 0), most = hits[0]?.count;
     if (!most) return /* @__PURE__ */ a4("p", { class: "muted", children: "No values." });

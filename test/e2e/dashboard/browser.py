@@ -11,7 +11,7 @@ import tempfile
 from pathlib import Path
 
 import tap
-from peers import REPO
+from peers import PATIENCE, REPO
 from selenium import webdriver
 from selenium.common import exceptions
 from selenium.webdriver import ActionChains, Keys
@@ -19,7 +19,6 @@ from selenium.webdriver.support.ui import Select, WebDriverWait
 
 PICTURES = REPO / "build/check/dashboard/pictures"
 FILES = {"service.static_content_dir": os.environ.get("DASHBOARD_FILES")}
-PATIENCE = int(os.environ.get("DASHBOARD_PATIENCE", "60"))
 DESKTOP, PHONE = (1360, 850), (400, 1100)
 FLAGS = (
     "--headless --disable-gpu --disable-quic --no-first-run --disable-background-networking --disable-component-update"
@@ -42,6 +41,12 @@ return [...within.querySelectorAll(selector)].find((it) => it.checkVisibility() 
     && (name === null || namesOf(it).some((text) => text?.trim() === name)));
 """
 )
+# On a busy machine, a toast can come and go between two looks.
+KEEP_TOASTS = """
+window.toasts = new Set();
+new MutationObserver(() => document.querySelectorAll('.toast').forEach((it) => toasts.add(it.textContent)))
+    .observe(document, {childList: true, subtree: true});
+"""
 UNNAMED = """
 return [...document.querySelectorAll('a, button, input, select, textarea')]
     .filter((it) => !(it.ariaLabel || it.labels?.length || it.textContent)).map((it) => it.outerHTML);
@@ -60,6 +65,7 @@ class Browser:
         options.add_experimental_option("perfLoggingPrefs", {"enablePage": False})
         options.add_experimental_option("prefs", {"download.default_directory": str(self.downloads)})
         self.driver = webdriver.Chrome(options, webdriver.ChromeService(shutil.which("chromedriver")))
+        self.driver.execute_cdp_cmd("Page.addScriptToEvaluateOnNewDocument", {"source": KEEP_TOASTS})
         self.root, self.requests, self.expected = "", [], set()
         self.look("light", DESKTOP)
         PICTURES.mkdir(parents=True, exist_ok=True)
@@ -130,7 +136,7 @@ class Browser:
     # ---- what a user sees ----
 
     def sees(self, text):
-        self.until(lambda: text in self.run("return document.body.innerText"), repr(text))
+        self.until(lambda: text in self.run("return document.body.innerText + [...toasts]"), repr(text))
 
     def misses(self, text):
         self.until(lambda: text not in self.run("return document.body.innerText"), f"the end of {text!r}")

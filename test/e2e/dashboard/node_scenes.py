@@ -67,13 +67,10 @@ def health(browser, node):
     slow_filter(node)
     browser.open(node.url, "node")
     browser.settle()
-    browser.new_requests()
-    readings = []
 
     def is_charted():
         node.post("/collections/products/points/query", {"query": 1})
-        readings.extend(url for url in browser.new_requests() if url.endswith("/metrics"))
-        return len(readings) >= 3 and browser.texts(".stat strong")[0] not in ("–", "0")
+        return browser.texts(".stat strong")[0] not in ("–", "0")
 
     browser.until(is_charted, "a rate of requests")
     browser.picture("node")

@@ -93,6 +93,7 @@ function chipsOf(clause: string, content: Json | undefined) {
 export function FilterBar(props: Props) {
 	const { shardKeys } = props.collection,
 		{ shard = "", filter } = address.value.parameters;
+	const chips = Object.entries(currentFilter() ?? {}).flatMap(([clause, content]) => chipsOf(clause, content));
 	return (
 		<div class="row grow filters">
 			{shardKeys.length > 0 && (
@@ -112,8 +113,8 @@ export function FilterBar(props: Props) {
 			<Button kind="quiet" label="Edit the filter as JSON" onClick={() => open(<JsonDialog />)}>
 				JSON
 			</Button>
-			{Object.entries(currentFilter() ?? {}).map(([clause, content]) => chipsOf(clause, content))}
-			{filter && (
+			{chips}
+			{filter && chips.length !== 1 && (
 				<Button kind="quiet" onClick={() => setFilter()}>
 					Clear
 				</Button>

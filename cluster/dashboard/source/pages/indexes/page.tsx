@@ -1,7 +1,7 @@
 // page.tsx: the health of a collection's indexes, their recall, and the plan of any query.
 import { useState } from "preact/hooks";
 import { get } from "../../api";
-import { type Collection, timeoutOf, vectorsOf } from "../../data/collection";
+import { type Collection, targetsOf, timeoutOf, vectorsOf } from "../../data/collection";
 import { bytes, count, plural, sum } from "../../data/format";
 import { type JsonObject, parseObject, pretty } from "../../data/json";
 import type { ReplicaHealth } from "../../data/types";
@@ -119,7 +119,7 @@ export function Indexes({ collection }: { collection: Collection }) {
 			<Card title="Indexes" tools={tools}>
 				<Notice>{deep.error}</Notice>
 				{health.data && <Absences replicas={health.data.replicas} />}
-				<Await of={health} rows={4}>
+				<Await of={health} rows={targetsOf(info).length + Object.keys(info.payload_schema).length}>
 					{({ replicas }) => <IndexList collection={collection} replicas={replicas} stats={stats} />}
 				</Await>
 			</Card>

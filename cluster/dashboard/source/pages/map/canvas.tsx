@@ -11,7 +11,7 @@ type Props = {
 	onOpen: (place: number) => void;
 };
 const WHOLE = { zoom: 1, x: 0, y: 0 },
-	MARGIN = 32,
+	MARGIN = 52,
 	REACH = 14;
 
 /** Scales each axis to the range from -0.5 to 0.5. */

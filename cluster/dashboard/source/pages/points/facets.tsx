@@ -21,7 +21,13 @@ function Values({ collection: { path, info }, field }: { collection: Collection;
 			call<{ hits: { value: Json; count: number }[] }>("POST", `${path}/facet${timeoutOf(info)}`, request, signal),
 		[stringify(request), pointChanges.value],
 	);
-	if (error) return <p class="muted">{error}</p>;
+	if (error)
+		return (
+			<details>
+				<summary class="muted">Could not be counted</summary>
+				<p class="muted">{error}</p>
+			</details>
+		);
 	if (!data) return <Skeleton rows={2} />;
 	const hits = data.hits.filter((hit) => hit.count > 0),
 		most = hits[0]?.count;
