@@ -4,6 +4,7 @@
  */
 #include "fuzz_target.h"
 #include "model/error.h"
+#include "shard/inspection_wire.h"
 #include "shard/shard_wire.h"
 
 namespace {
@@ -51,5 +52,9 @@ extern "C" int LLVMFuzzerTestOneInput(const uint8_t *data, size_t size)
 			const Reply<ReadAnswer> reply = decode_read_reply(bytes, request);
 			return encode_read_reply(reply.result, reply.points);
 		});
+	check(input, [](std::string_view bytes) { return encode_inspection_call(decode_inspection_call(bytes)); });
+	static const InspectionCall inspection{1, "c", 1, {0}, model::IndexesRequest()};
+	check(input,
+		  [](std::string_view bytes) { return encode_inspection_reply(decode_inspection_reply(bytes, inspection)); });
 	return 0;
 }
