@@ -3,6 +3,8 @@
  */
 #include "collection/table_of_content.h"
 
+#include <spdlog/spdlog.h>
+
 #include "collection/catalog_script.h"
 #include "collection/placement.h"
 #include "model/error.h"
@@ -33,6 +35,7 @@ TableOfContent::TableOfContent(std::shared_ptr<postgres::Pool> pool, NodeSetting
 	context_.issues = std::make_shared<Issues>();
 	context_.quota = std::make_shared<Quota>(context_.catalog->load_quota().value_or(settings.quota), settings.measure);
 	context_.settings = std::move(settings);
+	write_gate_.set_lock(context_.catalog->load_write_lock());
 	open_collections();
 	for (const auto &[alias, name] : aliases_)
 		wanted_aliases_[alias] = opened(name)->metadata();
@@ -88,6 +91,7 @@ model::ClusterState TableOfContent::state() const
 		state.collections.emplace_hint(state.collections.end(), name, collection->metadata());
 	state.aliases = aliases_;
 	state.next_collection = next_number_;
+	state.write_lock = write_gate_.lock();
 	return state;
 }
 
@@ -148,8 +152,12 @@ void TableOfContent::adopt_shared(const model::ClusterState &wanted)
 		context_.catalog->save_quota(*wanted.quota);
 		context_.quota->set_config(*wanted.quota);
 	}
+	if (context_.catalog->load_write_lock() != wanted.write_lock)
+		context_.catalog->save_write_lock(wanted.write_lock);
 	if (context_.network)
 		context_.catalog->save_peers(wanted);
+	else /* a peer enforces the lock before it comes here */
+		write_gate_.set_lock(wanted.write_lock);
 }
 
 void TableOfContent::create(const model::CollectionMetadata &wanted)
@@ -310,8 +318,19 @@ std::function<bool()> TableOfContent::make_probe() const
 	postgres::PoolSettings settings;
 	settings.conninfo = context_.pool->conninfo();
 	settings.size = 1;
-	return [pool = std::make_shared<postgres::Pool>(std::move(settings))] {
-		constexpr std::chrono::seconds patience{3};
+	static constexpr std::chrono::seconds patience{3};
+	auto own_pool = std::make_shared<postgres::Pool>(std::move(settings));
+	/* A new session may mean a failover, which only the main pool checks for. An idle peer would not use that. */
+	own_pool->check_sessions([main = std::weak_ptr(context_.pool)](postgres::Connection &) {
+		const postgres::Deadline deadline(std::chrono::steady_clock::now() + patience / 3);
+		try {
+			if (const auto pool = main.lock())
+				pool->run(deadline, [&](postgres::Connection &connection) { connection.command("", deadline); });
+		} catch (const model::Error &error) {
+			spdlog::debug("the next request checks PostgreSQL's timeline: {}", error.what());
+		}
+	});
+	return [pool = std::move(own_pool)] {
 		const postgres::Deadline deadline(std::chrono::steady_clock::now() + patience);
 		const postgres::Impatience impatience;
 		try {

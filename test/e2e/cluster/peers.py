@@ -30,7 +30,7 @@ import tap
 
 REPO = Path(__file__).resolve().parents[3]
 HOST = "127.0.0.1"
-PATIENCE = 120  # seconds; tests wait for states, and the machine may be busy
+PATIENCE = int(os.environ.get("PATIENCE", "120"))  # seconds; tests wait for states, and the machine may be busy
 
 # Several servers share this machine. Without fsync, data still survives the death of a process.
 SMALL_NODE = {
@@ -67,16 +67,16 @@ class Answer(NamedTuple):
 
 
 class Authority:
-    """A certificate authority, and one certificate of it for servers and clients on loopback."""
+    """A certificate authority, and one certificate of it for servers and clients, by default on loopback."""
 
-    def __init__(self, directory):
+    def __init__(self, directory, names=f"IP:{HOST},DNS:localhost"):
         directory.mkdir()
         new = "openssl req -x509 -days 2 -nodes -newkey ec -pkeyopt ec_paramgen_curve:P-256"
         for arguments in (
             f"-subj /CN={directory.name} -keyout cakey.pem -out cacert.pem",
             (
                 "-subj /CN=peer -keyout key.pem -out cert.pem -CA cacert.pem -CAkey cakey.pem"
-                f" -addext subjectAltName=IP:{HOST},DNS:localhost -addext basicConstraints=CA:FALSE"
+                f" -addext subjectAltName={names} -addext basicConstraints=CA:FALSE"
             ),
         ):
             subprocess.run(f"{new} {arguments}".split(), cwd=directory, check=True, capture_output=True)
@@ -287,8 +287,9 @@ class Peer:
         return done.stderr
 
     def _psql(self, statement):
-        command = [Path(os.environ["STAGE_BIN"], "psql"), "-XAtq", "-h", self.storage / "postgres/socket", "-p", "5432"]
-        command += ["-U", "postgres", "-c", statement, "postgres"]
+        embedded = f"host={self.storage}/postgres/socket port=5432 user=postgres dbname=postgres"
+        database = self.settings.get("postgres.url") or embedded
+        command = [Path(os.environ["STAGE_BIN"], "psql"), "-XAtq", "-c", statement, database]
         return subprocess.run(command, check=False, capture_output=True, text=True, timeout=PATIENCE)
 
 
