@@ -99,6 +99,7 @@ bool may_hold_setting(const Value &value)
 void Layers::add_file(const std::string &path)
 {
 	const std::vector<YAML::Node> documents = read_documents(path);
+	files_.push_back(path);
 	if (documents.empty())
 		return;
 	if (!documents[0].IsMap())

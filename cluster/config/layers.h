@@ -13,6 +13,7 @@
 #include <map>
 #include <optional>
 #include <string>
+#include <vector>
 #include <string_view>
 
 namespace YAML {
@@ -58,6 +59,7 @@ public:
 	std::map<std::string, const Value *> below(const std::string &key);
 
 	const std::map<std::string, Value> &values() const { return values_; }
+	const std::vector<std::string> &files() const { return files_; }
 
 private:
 	void merge(const std::string &key, const YAML::Node &node, const std::string &path);
@@ -65,6 +67,7 @@ private:
 	void require_sections_above(const std::string &key) const;
 	void require_leaf(const std::string &key) const;
 
+	std::vector<std::string> files_;
 	std::map<std::string, Value> values_;
 	std::multimap<std::string, Value> given_; /* by all layers, maps included */
 };

@@ -346,6 +346,7 @@ Loaded load(const Flags &flags, const char *const *environment)
 		layers.set("postgres.url", flags.postgres_url, "--postgres-url");
 	loaded.settings = settings_of(layers);
 	read_snapshots(Reader(layers), environment, loaded.settings);
+	loaded.settings.files = layers.files();
 	loaded.settings.startup_snapshots = flags.snapshots;
 	read_tracing(Reader(layers), environment, loaded);
 	read_cluster(layers, flags, environment, loaded);

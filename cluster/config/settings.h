@@ -149,6 +149,7 @@ struct Settings {
 	SnapshotSettings snapshots;
 	StartupSnapshots startup_snapshots;
 	TracingSettings tracing;
+	std::vector<std::string> files; /* that they were read from */
 };
 
 } /* namespace vecext::config */

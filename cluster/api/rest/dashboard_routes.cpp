@@ -44,10 +44,12 @@ std::string folder_problem(const std::string &folder, const config::Settings &se
 	const files::FoundFile start = files::open_beneath(folder, kStartPage);
 	if (!start.file)
 		return std::string("cannot open its ") + kStartPage + ": " + start.problem;
-	const std::pair<const char *, std::string> secrets[] = {
+	std::vector<std::pair<const char *, std::string>> secrets = {
 		{"storage.storage_path", settings.storage.storage_path},
 		{"storage.snapshots_path", settings.snapshots.path},
 		{"tls.key", settings.service.enable_tls || settings.cluster.enabled ? settings.tls.key : ""}};
+	for (const std::string &file : settings.files)
+		secrets.emplace_back("a configuration file", file);
 	for (const auto &secret : secrets)
 		if (!secret.second.empty() && lies_within(secret.second, folder))
 			return std::string("it contains ") + secret.first + ", which anybody could then read";

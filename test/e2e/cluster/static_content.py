@@ -90,6 +90,11 @@ def unusable_folders():
         node.directory: "it contains storage.storage_path, which anybody could then read",
     }.items():
         expect_built_in(restart_with(folder), "WARN", f"service.static_content_dir {folder} is not served: {reason}")
+    site = make_site("configured")
+    (site / "keys.yaml").write_text("log_level: INFO")
+    node.stop().settings["service.static_content_dir"] = site
+    log = node.start("--config-path", site / "keys.yaml").log().splitlines()
+    expect_built_in(log, "WARN", "it contains a configuration file, which anybody could then read")
 
 
 def turned_off():
