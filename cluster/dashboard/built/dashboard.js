@@ -1289,8 +1289,13 @@ ${indent}}`;
       (form ? request.upload : request).onprogress = (event) => progress(event.loaded, event.total);
       request.onload = async () => request.status < 400 ? resolve(request.response) : reject(failure(request.status, await request.response.text()));
       request.onerror = () => reject(new ApiError(0, UNREACHABLE));
-      request.onabort = () => reject(new ApiError(0, "The transfer was cancelled."));
-      signal?.addEventListener("abort", () => request.abort());
+      request.onabort = () => reject(signal?.reason);
+      let isSent = false;
+      if (form)
+        request.upload.onload = () => {
+          isSent = true;
+        };
+      signal?.addEventListener("abort", () => isSent || request.abort());
       request.send(form);
     });
   }
@@ -1395,75 +1400,6 @@ ${indent}}`;
   });
   var messageOf = (error) => error instanceof Error ? error.message : String(error);
 
-  // hooks.ts
-  var REST_FACTOR = 10;
-  var RETRY_MS = 1e4;
-  function useLoad(load, inputs, pause) {
-    const [state, setState] = s2({ isLoading: true });
-    const [round2, setRound] = s2(0);
-    d2(() => {
-      const control = new AbortController(), { signal } = control;
-      const run = async () => {
-        const start = performance.now();
-        let wait = pause ? RETRY_MS : 0;
-        try {
-          const data = await load(signal);
-          if (!signal.aborted) setState({ data, isLoading: false });
-          wait = pause?.(data) ?? 0;
-        } catch (error) {
-          if (!signal.aborted) setState(({ data }) => ({ data, error: messageOf(error), isLoading: false }));
-        }
-        if (wait) whenWatched(Math.max(wait, Math.min(REST_FACTOR * (performance.now() - start), 6e4)), signal, run);
-      };
-      run();
-      setState((old) => old.isLoading ? old : { data: old.data, isLoading: true });
-      return () => control.abort();
-    }, [...inputs, round2]);
-    return { ...state, reload: () => setRound((old) => old + 1) };
-  }
-  function whenWatched(milliseconds, signal, run) {
-    if (signal.aborted) return;
-    let wasAway = false;
-    const cancel = () => {
-      clearTimeout(timer);
-      unsubscribe();
-      signal.removeEventListener("abort", cancel);
-    };
-    const start = () => {
-      cancel();
-      run();
-    };
-    const timer = setTimeout(() => wasAway || start(), milliseconds);
-    const unsubscribe = isWatched.subscribe((isHere) => {
-      if (!isHere) wasAway = true;
-      else if (wasAway) start();
-    });
-    signal.addEventListener("abort", cancel);
-  }
-  function useAction() {
-    const [state, setState] = s2({ isBusy: false });
-    const control = _2(void 0);
-    y2(() => () => control.current?.abort(), []);
-    const run = async (work) => {
-      control.current?.abort();
-      control.current = new AbortController();
-      const { signal } = control.current;
-      setState({ isBusy: true });
-      try {
-        await work(signal);
-        if (!signal.aborted) setState({ isBusy: false });
-      } catch (error) {
-        if (!signal.aborted) setState({ isBusy: false, error: messageOf(error) });
-      }
-    };
-    return { ...state, run, forget: () => state.error && setState({ isBusy: false }) };
-  }
-  function useTitle(title) {
-    y2(() => {
-      document.title = `${title} \xB7 vecext`;
-    }, [title]);
-  }
-
   // node_modules/preact/jsx-runtime/dist/jsxRuntime.mjs
   var f4 = /* @__PURE__ */ Symbol.for("pv");
   var o4 = 0;
@@ -1532,6 +1468,76 @@ ${indent}}`;
       /* @__PURE__ */ a4(Icon, { name: tone === "good" ? "check" : "alert" }),
       /* @__PURE__ */ a4("span", { children: text2 })
     ] }, id)) });
+  }
+
+  // hooks.ts
+  var REST_FACTOR = 10;
+  var RETRY_MS = 1e4;
+  function useLoad(load, inputs, pause) {
+    const [state, setState] = s2({ isLoading: true });
+    const [round2, setRound] = s2(0);
+    d2(() => {
+      const control = new AbortController(), { signal } = control;
+      const run = async () => {
+        const start = performance.now();
+        let wait = pause ? RETRY_MS : 0;
+        try {
+          const data = await load(signal);
+          if (!signal.aborted) setState({ data, isLoading: false });
+          wait = pause?.(data) ?? 0;
+        } catch (error) {
+          if (!signal.aborted) setState(({ data }) => ({ data, error: messageOf(error), isLoading: false }));
+        }
+        if (wait) whenWatched(Math.max(wait, Math.min(REST_FACTOR * (performance.now() - start), 6e4)), signal, run);
+      };
+      run();
+      setState((old) => old.isLoading ? old : { data: old.data, isLoading: true });
+      return () => control.abort();
+    }, [...inputs, round2]);
+    return { ...state, reload: () => setRound((old) => old + 1) };
+  }
+  function whenWatched(milliseconds, signal, run) {
+    if (signal.aborted) return;
+    let wasAway = false;
+    const cancel = () => {
+      clearTimeout(timer);
+      unsubscribe();
+      signal.removeEventListener("abort", cancel);
+    };
+    const start = () => {
+      cancel();
+      run();
+    };
+    const timer = setTimeout(() => wasAway || start(), milliseconds);
+    const unsubscribe = isWatched.subscribe((isHere) => {
+      if (!isHere) wasAway = true;
+      else if (wasAway) start();
+    });
+    signal.addEventListener("abort", cancel);
+  }
+  function useAction() {
+    const [state, setState] = s2({ isBusy: false });
+    const control = _2(void 0);
+    y2(() => () => control.current?.abort(), []);
+    const run = async (work) => {
+      control.current?.abort();
+      control.current = new AbortController();
+      const { signal } = control.current;
+      setState({ isBusy: true });
+      try {
+        await work(signal);
+        if (!signal.aborted) setState({ isBusy: false });
+      } catch (error) {
+        if (!signal.aborted) setState({ isBusy: false, error: messageOf(error) });
+        else if (error instanceof ApiError) toast(error.message, "bad");
+      }
+    };
+    return { ...state, run, forget: () => state.error && setState({ isBusy: false }) };
+  }
+  function useTitle(title) {
+    y2(() => {
+      document.title = `${title} \xB7 vecext`;
+    }, [title]);
   }
 
   // parts/controls.tsx
@@ -1843,8 +1849,8 @@ ${indent}}`;
   function closeDialog() {
     opened.value = void 0;
   }
-  function FormDialog({ title, verb, kind, isDangerous, disabled, onSubmit, children }) {
-    const action = useAction();
+  function FormDialog({ title, verb, kind, isDangerous, disabled, stops, onSubmit, children }) {
+    const action = useAction(), goesOn = action.isBusy && !stops;
     const submit = (event) => {
       event.preventDefault();
       if (action.isBusy || disabled) return;
@@ -1859,7 +1865,8 @@ ${indent}}`;
         /* @__PURE__ */ a4(Notice, { children: action.error })
       ] }),
       /* @__PURE__ */ a4("footer", { children: [
-        /* @__PURE__ */ a4(Button, { onClick: closeDialog, children: "Cancel" }),
+        goesOn && /* @__PURE__ */ a4("small", { class: "grow", children: "The server goes on if you close this." }),
+        /* @__PURE__ */ a4(Button, { onClick: closeDialog, children: goesOn ? "Close" : "Cancel" }),
         /* @__PURE__ */ a4(Button, { submits: true, kind: isDangerous ? "danger" : "primary", isBusy: action.isBusy, disabled, children: verb })
       ] })
     ] }) });
@@ -2329,6 +2336,35 @@ ${end}`);
     return /* @__PURE__ */ a4(Card, { title: "Issues", children: [
       /* @__PURE__ */ a4(Await, { of: issues, rows: 1, children: () => shown.length === 0 ? /* @__PURE__ */ a4("p", { class: "body muted", children: "None. A slow filter on a field without an index would appear here." }) : /* @__PURE__ */ a4("ul", { class: "rows", children: shown.map((issue) => /* @__PURE__ */ a4(Row, { issue, onFixed: issues.reload }, issue.id)) }) }),
       pager
+    ] });
+  }
+
+  // pages/node/lock.tsx
+  function WriteLock() {
+    const lock = useLoad(
+      (signal) => get("/locks", signal),
+      [],
+      () => 15e3
+    );
+    if (!lock.data?.write) return null;
+    const lift = () => confirm({
+      title: "Lift the write lock?",
+      verb: "Lift",
+      text: "Clients can then add data again, on all peers.",
+      action: async () => {
+        await call("POST", "/locks", { write: false });
+        toast("The write lock is lifted.");
+        lock.reload();
+      }
+    });
+    return /* @__PURE__ */ a4("div", { class: "notice warn", role: "note", children: [
+      /* @__PURE__ */ a4(Icon, { name: "alert" }),
+      /* @__PURE__ */ a4("p", { children: [
+        /* @__PURE__ */ a4("b", { children: "The write lock is set, so new data is refused." }),
+        " ",
+        lock.data.error_message
+      ] }),
+      /* @__PURE__ */ a4(Button, { blocked: lack("manage"), onClick: lift, children: "Lift the lock" })
     ] });
   }
 
@@ -6998,6 +7034,7 @@ ${end}`);
         ] }),
         /* @__PURE__ */ a4(Issues, {})
       ] }) : /* @__PURE__ */ a4($, { children: [
+        /* @__PURE__ */ a4(WriteLock, {}),
         /* @__PURE__ */ a4(Traffic, {}),
         /* @__PURE__ */ a4("div", { class: "pair", children: [
           /* @__PURE__ */ a4(Issues, {}),
@@ -7010,6 +7047,7 @@ ${end}`);
 
   // pages/cluster/names.ts
   var peerName = (cluster, id) => cluster.peers[id]?.uri.replace(/^https?:\/\/|\/$/g, "") ?? `peer ${id}`;
+  var isAbsent = (cluster, id) => !(id in cluster.peers);
   var failureOf = (cluster, id) => cluster.message_send_failures[cluster.peers[id]?.uri ?? ""]?.latest_error;
 
   // pages/cluster/rebalance.tsx
@@ -7095,6 +7133,15 @@ ${end}`);
       ] })
     ] });
   }
+  var AbsentPeer = (props) => /* @__PURE__ */ a4("div", { class: "notice warn", role: "note", children: [
+    /* @__PURE__ */ a4(Icon, { name: "alert" }),
+    /* @__PURE__ */ a4("p", { children: [
+      "Peer ",
+      props.id,
+      " has replicas, but is not in the cluster. Let it join again, or remove it with its replicas."
+    ] }),
+    /* @__PURE__ */ a4(Button, { blocked: lack("manage"), onClick: () => open(/* @__PURE__ */ a4(RemoveDialog, { ...props })), children: "Remove the absent peer" })
+  ] });
   function PeerList(props) {
     const { cluster } = props;
     const row = (id) => /* @__PURE__ */ a4("tr", { children: [
@@ -7139,14 +7186,14 @@ ${end}`);
   // pages/cluster/shards.tsx
   var replicasOf = (shards) => [...shards.local_shards, ...shards.remote_shards];
   var needsAttention = (shards) => shards.shard_transfers.length > 0 || replicasOf(shards).some(({ state }) => state !== "Active" && state !== "Listener");
-  var TONES = { Active: "good", Listener: "plain", Dead: "bad" };
-  function ShardRow({ cluster, shards }) {
+  var TONES = { Active: "good", Listener: "plain", Dead: "bad", Absent: "bad" };
+  function ShardRow({ cluster, peers, shards }) {
     const badge = ({ shard_id, shard_key, state }, peer) => {
-      const word = state === "Active" && failureOf(cluster, peer) !== void 0 ? "Unreachable" : state;
+      const word = isAbsent(cluster, peer) ? "Absent" : state === "Active" && failureOf(cluster, peer) !== void 0 ? "Unreachable" : state;
       return /* @__PURE__ */ a4(Badge, { tone: TONES[word] ?? "warn", title: `Shard ${shard_id} is ${word}`, children: [
         "#",
         shard_id,
-        shard_key !== void 0 && /* @__PURE__ */ a4(Name, { children: `key ${stringify(shard_key)}` }),
+        shard_key !== void 0 && /* @__PURE__ */ a4(Name, { children: `\xB7 key ${stringify(shard_key)}` }),
         word !== "Active" && /* @__PURE__ */ a4("b", { children: word })
       ] }, shard_id);
     };
@@ -7155,7 +7202,7 @@ ${end}`);
         /* @__PURE__ */ a4("a", { class: "strong", href: collectionLink(shards.name, "indexes"), children: /* @__PURE__ */ a4(Name, { children: shards.name }) }),
         shards.resharding_operations?.[0] && /* @__PURE__ */ a4(Badge, { tone: "warn", children: "Resharding" })
       ] }) }),
-      Object.keys(cluster.peers).map(Number).map((peer) => /* @__PURE__ */ a4("td", { children: /* @__PURE__ */ a4("div", { class: "row replicas", children: replicasOf(shards).filter((replica) => (replica.peer_id ?? cluster.peer_id) === peer).map((replica) => badge(replica, peer)) }) }, peer))
+      peers.map((peer) => /* @__PURE__ */ a4("td", { children: /* @__PURE__ */ a4("div", { class: "row replicas", children: replicasOf(shards).filter((replica) => (replica.peer_id ?? cluster.peer_id) === peer).map((replica) => badge(replica, peer)) }) }, peer))
     ] });
   }
   function TransferRow({ cluster, onChange, name, transfer: transfer2 }) {
@@ -7234,8 +7281,11 @@ ${end}`);
       ({ name, shard_transfers }) => shard_transfers.map((transfer2) => ({ name, transfer: transfer2 }))
     );
     const dead = (loaded.data ?? []).flatMap(replicasOf).filter(({ state }) => state === "Dead").length;
-    const heads = ["Collection", ...Object.keys(cluster.peers).map((id) => peerName(cluster, Number(id)))];
+    const holders = (loaded.data ?? []).flatMap(replicasOf).flatMap(({ peer_id }) => peer_id ?? []);
+    const peers = [.../* @__PURE__ */ new Set([...Object.keys(cluster.peers).map(Number), ...holders])];
+    const heads = ["Collection", ...peers.map((id) => peerName(cluster, id))];
     return /* @__PURE__ */ a4($, { children: [
+      peers.filter((id) => isAbsent(cluster, id)).map((id) => /* @__PURE__ */ a4(AbsentPeer, { ...{ cluster, onChange, id } }, id)),
       dead > 0 && /* @__PURE__ */ a4(Notice, { tone: "warn", children: [
         plural(dead, "replica is", "replicas are"),
         " dead. Start the peer, and it repairs itself. If the peer is lost, remove it and then restore the replicas."
@@ -7259,7 +7309,7 @@ ${end}`);
           children: [
             onlyTroubled && names.isLoading && /* @__PURE__ */ a4("div", { class: "working", children: /* @__PURE__ */ a4(Meter, { label: "Collections checked", share: scanned }) }),
             /* @__PURE__ */ a4(Notice, { retry: names.reload, children: names.error }),
-            /* @__PURE__ */ a4(Await, { of: loaded, children: (all = []) => all.length === 0 ? /* @__PURE__ */ a4("p", { class: "body muted", children: "No collection was found." }) : /* @__PURE__ */ a4("div", { class: "placement", children: /* @__PURE__ */ a4(Table, { heads, children: all.map((shards) => /* @__PURE__ */ a4(ShardRow, { cluster, shards }, shards.name)) }) }) }),
+            /* @__PURE__ */ a4(Await, { of: loaded, children: (all = []) => all.length === 0 ? /* @__PURE__ */ a4("p", { class: "body muted", children: "No collection was found." }) : /* @__PURE__ */ a4("div", { class: "placement", children: /* @__PURE__ */ a4(Table, { heads, children: all.map((shards) => /* @__PURE__ */ a4(ShardRow, { cluster, peers, shards }, shards.name)) }) }) }),
             pager
           ]
         }
@@ -7351,7 +7401,7 @@ ${end}`);
     const others = listOf(filter?.[clause]).filter((other) => stringify(other) !== stringify(condition));
     return { ...filter, [clause]: [...others, condition] };
   }
-  var pathOfKey = (key) => /^[\p{L}\p{N}_-]+$/u.test(key) ? key : key.includes('"') || !key ? void 0 : `"${key}"`;
+  var pathOfKey = (key) => /^[\p{L}\p{N}_-]+$/u.test(key) ? key : /["\\]/.test(key) || !key ? void 0 : `"${key}"`;
   function equals(key, value, type) {
     if (value === null) return { is_null: { key } };
     if (typeof value === "boolean" || typeof value === "string" && value.length <= 256)
@@ -7481,6 +7531,20 @@ ${end}`);
     ] });
   }
 
+  // pages/points/lookup.ts
+  var AT_ONCE = 20;
+  async function pointsWithId({ path, shardKeys }, id, key, signal) {
+    const keys = key === void 0 && shardKeys.length > 0 ? shardKeys : [key], points2 = [];
+    const under = async (shard_key) => (await read(
+      `${path}/points`,
+      { ids: [parseId(id)], with_payload: true, with_vector: true, shard_key },
+      signal
+    )).result;
+    for (let start = 0; start < keys.length; start += AT_ONCE)
+      points2.push(...(await Promise.all(keys.slice(start, start + AT_ONCE).map(under))).flat());
+    return points2;
+  }
+
   // pages/points/drawer.tsx
   var pointChanges = y3(0);
   function notePointChange(collection) {
@@ -7489,7 +7553,7 @@ ${end}`);
   }
   var close = () => change({ point: void 0, of: void 0 });
   var selection = (point) => ({ points: [point.id], shard_key: point.shard_key });
-  function Payload({ collection, point, draft, setDraft }) {
+  function Payload({ collection, point, draft, setDraft, isStale }) {
     const action = useAction(), payload = point.payload ?? {};
     const save2 = (event) => {
       event.preventDefault();
@@ -7520,6 +7584,7 @@ ${end}`);
           /* @__PURE__ */ a4(
             Button,
             {
+              disabled: isStale,
               icon: "edit",
               blocked: lack("pointsWrite", collection.name),
               onClick: () => setDraft(pretty(payload)),
@@ -7567,7 +7632,7 @@ ${end}`);
                   like: String(point.id),
                   using: target.name,
                   filter,
-                  shard
+                  shard: point.shard_key === void 0 ? shard : stringify(point.shard_key)
                 })
               ),
               children: "Similar"
@@ -7578,19 +7643,13 @@ ${end}`);
       ] }, target.name))
     ] });
   }
+  var Choice = ({ points: points2 }) => /* @__PURE__ */ a4("div", { class: "body stack", children: [
+    /* @__PURE__ */ a4("p", { children: "Several shard keys have a point with this id. Choose one." }),
+    /* @__PURE__ */ a4("nav", { class: "menu", children: points2.map((point) => /* @__PURE__ */ a4("a", { href: pointLink(point), children: /* @__PURE__ */ a4(Name, { children: `Shard key ${stringify(point.shard_key)}` }) }, pointKey(point))) })
+  ] });
   function PointDrawer({ collection, id, shardKey }) {
     const [draft, setDraft] = s2();
-    const found = useLoad(
-      async (signal) => {
-        const shard_key = parameter(shardKey ?? address.value.parameters.shard);
-        return (await read(
-          `${collection.path}/points`,
-          { ids: [parseId(id)], with_payload: true, with_vector: true, shard_key },
-          signal
-        )).result;
-      },
-      [shardKey, pointChanges.value]
-    );
+    const found = useLoad((signal) => pointsWithId(collection, id, parameter(shardKey), signal), [pointChanges.value]);
     const leave = () => draft === void 0 ? close() : confirm({
       title: "Discard your changes?",
       text: "The edited payload is not saved.",
@@ -7603,6 +7662,7 @@ ${end}`);
       text: /* @__PURE__ */ a4($, { children: [
         "This deletes the point ",
         /* @__PURE__ */ a4(Quoted, { children: id }),
+        point.shard_key !== void 0 && ` of the shard key ${stringify(point.shard_key)}`,
         " with its payload and vectors. It cannot be undone."
       ] }),
       action: async () => {
@@ -7612,13 +7672,22 @@ ${end}`);
         notePointChange(collection);
       }
     });
-    return /* @__PURE__ */ a4(Dialog, { kind: "drawer", title: `Point ${id}`, onClose: leave, children: /* @__PURE__ */ a4(Await, { of: found, rows: 6, children: ([point]) => !point ? /* @__PURE__ */ a4(Empty, { icon: "search", title: "There is no such point", text: "Check the id. The point may have been deleted." }) : /* @__PURE__ */ a4($, { children: [
+    return /* @__PURE__ */ a4(Dialog, { kind: "drawer", title: `Point ${id}`, onClose: leave, children: /* @__PURE__ */ a4(Await, { of: found, rows: 6, children: ([point, ...others]) => point && others.length > 0 ? /* @__PURE__ */ a4(Choice, { points: [point, ...others] }) : !point ? /* @__PURE__ */ a4(Empty, { icon: "search", title: "There is no such point", text: "Check the id. The point may have been deleted." }) : /* @__PURE__ */ a4($, { children: [
       /* @__PURE__ */ a4("div", { class: "body stack roomy", children: [
         point.shard_key !== void 0 && /* @__PURE__ */ a4("p", { class: "muted", children: [
           "Shard key ",
-          /* @__PURE__ */ a4(Quoted, { children: String(point.shard_key) })
+          /* @__PURE__ */ a4(Quoted, { children: stringify(point.shard_key) })
         ] }),
-        /* @__PURE__ */ a4(Payload, { collection, point, draft, setDraft }),
+        /* @__PURE__ */ a4(
+          Payload,
+          {
+            collection,
+            point,
+            draft,
+            setDraft,
+            isStale: found.isLoading
+          }
+        ),
         /* @__PURE__ */ a4(Vectors, { collection, point })
       ] }),
       /* @__PURE__ */ a4("footer", { children: [
@@ -8408,7 +8477,7 @@ ${end}`);
             places,
             groups: shown,
             labelOf: (place) => [String(pointAt(place).id), preview(valueAt(place), 60)].filter(Boolean).join(" \xB7 "),
-            onOpen: (place) => go(pointLink(pointAt(place)))
+            onOpen: (place) => go(pointLink({ id: pointAt(place).id }))
           }
         ) : /* @__PURE__ */ a4(Empty, { icon: "map", title: "Finding neighbours", text: "Points that are similar will lie close together." })
       ] }),
@@ -9219,10 +9288,20 @@ ${end}`);
       /* @__PURE__ */ a4("small", { children: isSent ? after : `${bytes(done)} of ${bytes(total2)}` })
     ] });
   }
+  async function loadTargets(signal) {
+    const [names, { aliases }] = await Promise.all([
+      collectionNames(signal),
+      get("/aliases", signal)
+    ]);
+    return new Map([
+      ...names.map((name) => [name, name]),
+      ...aliases.map((alias) => [alias.alias_name, alias.collection_name])
+    ]);
+  }
   function UploadDialog({ into, onDone }) {
     const [file, setFile] = s2(), [typed, setTyped] = s2(into), [agreed, setAgreed] = s2(), [sent, setSent] = s2();
     const name = typed ?? file?.name.replace(/(-\d+-\d{4}(-\d\d){5})?\.snapshot$/, "") ?? "";
-    const names = useLoad(collectionNames, []), exists = names.data?.includes(name);
+    const names = useLoad(loadTargets, []), replaced = names.data?.get(name), exists = replaced !== void 0;
     const upload = async (signal) => {
       if (!file) return;
       const form = new FormData();
@@ -9236,13 +9315,14 @@ ${end}`);
       ).finally(() => setSent(void 0));
       toast("The collection is recovered.");
       onDone?.();
-      go(collectionLink(name));
+      if (!signal.aborted) go(collectionLink(name));
     };
     return /* @__PURE__ */ a4(
       FormDialog,
       {
         title: "Upload a snapshot",
         verb: "Upload",
+        stops: sent && sent.done < sent.total,
         isDangerous: exists,
         disabled: !file || !names.data || exists && agreed !== name,
         onSubmit: upload,
@@ -9251,9 +9331,9 @@ ${end}`);
           /* @__PURE__ */ a4(Field, { label: "Collection", children: /* @__PURE__ */ a4(Input, { required: true, value: name, onChange: setTyped }) }),
           /* @__PURE__ */ a4(Notice, { retry: names.reload, children: names.error }),
           exists && /* @__PURE__ */ a4(Check, { checked: agreed === name, onChange: (isOn) => setAgreed(isOn ? name : void 0), children: [
-            "Replace all points that are now in ",
-            /* @__PURE__ */ a4(Quoted, { children: name }),
-            ". This cannot be undone."
+            "Replace the points that are now in ",
+            /* @__PURE__ */ a4(Quoted, { children: replaced }),
+            ". This cannot be undone. Shards that the snapshot lacks stay as they are."
           ] }),
           sent && /* @__PURE__ */ a4(TransferMeter, { ...sent, after: "The server is loading the points and building their indexes. " })
         ]
@@ -9288,7 +9368,7 @@ ${end}`);
       /* @__PURE__ */ a4(Quoted, { children: collection.name }),
       " with those of ",
       moment(snapshot.creation_time),
-      ". Later changes are lost. Searches go on meanwhile."
+      ". Later changes are lost. Searches go on meanwhile. Shards that the snapshot lacks, such as those of other peers, stay as they are."
     ] }),
     action: async () => {
       await call("PUT", `${collection.path}/snapshots/recover`, {
@@ -9490,7 +9570,7 @@ ${end}`);
       ] }),
       /* @__PURE__ */ a4(Notice, { retry: loaded.reload, children: loaded.error }),
       collection ? /* @__PURE__ */ a4(Page, { collection }) : !loaded.error && /* @__PURE__ */ a4(Skeleton, { rows: 8 }),
-      collection && point && /* @__PURE__ */ a4(PointDrawer, { collection, id: point, shardKey: of }, point)
+      collection && point && /* @__PURE__ */ a4(PointDrawer, { collection, id: point, shardKey: of ?? shard }, `${point} ${of ?? shard}`)
     ] });
   }
 

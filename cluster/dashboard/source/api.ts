@@ -80,8 +80,14 @@ export function transfer(path: string, form: FormData | null, progress: Progress
 		request.onload = async () =>
 			request.status < 400 ? resolve(request.response) : reject(failure(request.status, await request.response.text()));
 		request.onerror = () => reject(new ApiError(0, UNREACHABLE));
-		request.onabort = () => reject(new ApiError(0, "The transfer was cancelled."));
-		signal?.addEventListener("abort", () => request.abort());
+		request.onabort = () => reject(signal?.reason);
+		// Once the server has the whole upload it goes on, so its answer is still of interest.
+		let isSent = false;
+		if (form)
+			request.upload.onload = () => {
+				isSent = true;
+			};
+		signal?.addEventListener("abort", () => isSent || request.abort());
 		request.send(form);
 	});
 }

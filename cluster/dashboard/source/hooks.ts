@@ -1,6 +1,8 @@
 // hooks.ts: loading and acting, with their states of waiting and failure.
 import { useEffect, useLayoutEffect, useRef, useState } from "preact/hooks";
+import { ApiError } from "./api";
 import { messageOf } from "./data/format";
+import { toast } from "./parts/toasts";
 import { isWatched } from "./state";
 
 export type Loaded<T> = { data?: T; error?: string; isLoading: boolean; reload: () => void };
@@ -78,6 +80,8 @@ export function useAction() {
 			if (!signal.aborted) setState({ isBusy: false });
 		} catch (error) {
 			if (!signal.aborted) setState({ isBusy: false, error: messageOf(error) });
+			// Changes ignore the signal. If one fails after the user has left, that must still be told.
+			else if (error instanceof ApiError) toast(error.message, "bad");
 		}
 	};
 	return { ...state, run, forget: () => state.error && setState({ isBusy: false }) };

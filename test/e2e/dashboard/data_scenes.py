@@ -42,8 +42,7 @@ def first_steps(browser, node):
     browser.click("Save")
     browser.shows("td.main .badge", ["live"])
     browser.click_in_row("first", "Delete")
-    browser.press(Keys.ENTER)
-    assert node.get("/collections/first/exists")["exists"], "deleted without the typed word"
+    browser.shows("dialog button:disabled", ["Delete"])
     browser.press("delete", Keys.ENTER)
     browser.sees("No collections yet")
 
@@ -202,7 +201,10 @@ def snapshots(browser, node):
     broken = browser.folder / "notes.snapshot"
     broken.write_text("not a snapshot")
     browser.find("input", "Snapshot file").send_keys(str(broken))
-    browser.sees("Replace all points that are now in notes")
+    browser.sees("Replace the points that are now in notes")
+    browser.type("Collection", "shop")
+    browser.sees("Replace the points that are now in products")
+    browser.shows("dialog button:disabled", ["Upload"])
     browser.picture("upload")
     browser.type("Collection", "copy")
     browser.expect(400)

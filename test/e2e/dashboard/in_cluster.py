@@ -99,12 +99,16 @@ def shard_keys(browser, peer):
     browser.choose("Shard key", "Shard key 7")
     browser.shows(".points td", ["1", "7", "int"])
     browser.picture("shard-keys")
-    browser.click("1")
+    browser.go("collections/tenants/points?point=1")
+    browser.until(lambda: sorted(browser.texts("dialog .menu a")) == ['Shard key "7"', "Shard key 7"], "both keys")
+    browser.click("Shard key 7", "a")
     browser.click("Edit")
     browser.type("Payload", '{"of": "edited"}')
     browser.click("Save")
     browser.sees("The payload is saved")
     tap.same([payload(7), payload("7")], [{"of": "edited"}, {"of": "str"}])
+    browser.click("Similar")
+    browser.shows("[aria-label='Shard key'] :checked", ["Shard key 7"])
 
 
 def transfers(browser, a, b):

@@ -91,6 +91,16 @@ def health(browser, node):
     browser.picture("alone")
 
 
+def write_lock(browser, node):
+    node.post("/locks", {"write": True, "error_message": "The disk is being replaced"})
+    browser.open(node.url, "node")
+    browser.sees("The disk is being replaced")
+    browser.click("Lift the lock")
+    browser.click("Lift")
+    browser.misses("The write lock is set")
+    tap.same(node.get("/locks")["write"], False)
+
+
 def steadiness(browser, node):
     """Chromium's own measure, in which up to 0.1 counts as good."""
     shifts = """const observer = new PerformanceObserver(() => {});

@@ -27,6 +27,7 @@ with Cluster(FILES) as cluster, Browser() as browser:
         "a snapshot is made, saved, recovered and uploaded": data.snapshots,
         "the console completes, sends and remembers": operating.console,
         "the node shows its load, and an issue is fixed by a click": operating.health,
+        "the write lock is shown and lifted": operating.write_lock,
         "nothing jumps while a screen loads": operating.steadiness,
         "an idle or hidden tab asks nothing": operating.rest,
         "a stopped server is named, and the page recovers": operating.server_gone,

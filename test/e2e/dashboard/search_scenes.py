@@ -136,11 +136,10 @@ def code_runs(browser, node):
         browser.click(kind, ".segments button")
         browser.type({"Point": "Id of the point", "Vector": "Vector", "Text": "Words"}[kind], example)
         browser.click("Search", "button")
-        runs.append((hits(browser, "Exact"), snippets_of(browser)))
-        if collection == "shop":
+        if collection == "shop":  # only this one is large enough for an approximate search, which may miss points
             browser.choose("Way of searching", "Exact only")
-            browser.sees("coalesce")
-            runs.append((runs[-1][0], snippets_of(browser)))
+            browser.shows(".card h2", ["Exact"])
+        runs.append((hits(browser, "Exact"), snippets_of(browser)))
     browser.picture("odd-code")
     for (shown, snippets), from_python in zip(runs, by_python([it["Python"] for _, it in runs]), strict=True):
         same_points(by_curl(snippets["curl"]), shown, snippets["curl"])

@@ -12,9 +12,9 @@ export function withCondition(filter: JsonObject | undefined, clause: Clause, co
 	return { ...filter, [clause]: [...others, condition] };
 }
 
-/** A top-level key of a payload as a path. A key with a double quote has none. */
+/** A top-level key of a payload as a path. A key with a double quote or a backslash has none. */
 export const pathOfKey = (key: string) =>
-	/^[\p{L}\p{N}_-]+$/u.test(key) ? key : key.includes('"') || !key ? undefined : `"${key}"`;
+	/^[\p{L}\p{N}_-]+$/u.test(key) ? key : /["\\]/.test(key) || !key ? undefined : `"${key}"`;
 
 /** The condition that finds this value, if there is a short one. `type` is that of the field's index. */
 export function equals(key: string, value: Json | undefined, type?: string): JsonObject | undefined {

@@ -88,7 +88,9 @@ export function CollectionPage({ name, tab }: { name: string; tab: string }) {
 			</header>
 			<Notice retry={loaded.reload}>{loaded.error}</Notice>
 			{collection ? <Page collection={collection} /> : !loaded.error && <Skeleton rows={8} />}
-			{collection && point && <PointDrawer key={point} collection={collection} id={point} shardKey={of} />}
+			{collection && point && (
+				<PointDrawer key={`${point} ${of ?? shard}`} collection={collection} id={point} shardKey={of ?? shard} />
+			)}
 		</>
 	);
 }

@@ -63,13 +63,16 @@ type FormProps = {
 	kind?: "broad";
 	isDangerous?: boolean;
 	disabled?: boolean;
+	/** Closing now would stop the work. */
+	stops?: boolean;
 	onSubmit: (signal: AbortSignal) => unknown;
 	children: ComponentChildren;
 };
 
 /** For open(). It closes when `onSubmit` succeeds, and shows its error otherwise. */
-export function FormDialog({ title, verb, kind, isDangerous, disabled, onSubmit, children }: FormProps) {
-	const action = useAction();
+export function FormDialog({ title, verb, kind, isDangerous, disabled, stops, onSubmit, children }: FormProps) {
+	const action = useAction(),
+		goesOn = action.isBusy && !stops;
 	const submit = (event: Event) => {
 		event.preventDefault();
 		if (action.isBusy || disabled) return;
@@ -86,7 +89,8 @@ export function FormDialog({ title, verb, kind, isDangerous, disabled, onSubmit,
 					<Notice>{action.error}</Notice>
 				</div>
 				<footer>
-					<Button onClick={closeDialog}>Cancel</Button>
+					{goesOn && <small class="grow">The server goes on if you close this.</small>}
+					<Button onClick={closeDialog}>{goesOn ? "Close" : "Cancel"}</Button>
 					<Button submits kind={isDangerous ? "danger" : "primary"} isBusy={action.isBusy} disabled={disabled}>
 						{verb}
 					</Button>

@@ -4,7 +4,7 @@ import test from "node:test";
 import { completions, isDestructive, split } from "../console/request";
 import { parseId } from "../data/collection";
 import { parse, pretty, preview, stringify } from "../data/json";
-import { conditionOf } from "../filter/conditions";
+import { conditionOf, pathOfKey } from "../filter/conditions";
 import { principalPlaces } from "../pages/map/axes";
 import { groupsOf } from "../pages/map/colours";
 import { ratesBetween, readingOf } from "../pages/node/metrics";
@@ -37,6 +37,9 @@ test("a typed value gets the type of its field", () => {
 	assert.equal(built("is not", "5"), '["must_not", {"key": "k", "match": {"value": 5}}]');
 	assert.equal(built("is", "5.0"), '["must", {"key": "k", "range": {"gte": 5.0, "lte": 5.0}}]');
 });
+
+test("a key is quoted where a path allows that", () =>
+	assert.deepEqual(["a-é", "a.b", 'a"', "a\\b"].map(pathOfKey), ["a-é", '"a.b"', undefined, undefined]));
 
 test("a tie with the last exact result counts towards the recall", () => {
 	const points = (...pairs) => pairs.map(([id, score]) => ({ id, score }));

@@ -5,6 +5,7 @@ import { lack } from "../../access";
 import { call } from "../../api";
 import { Button, Check } from "../../parts/controls";
 import { FormDialog, open, Quoted } from "../../parts/dialog";
+import { Icon } from "../../parts/icon";
 import { Badge, Card, Name, Table } from "../../parts/layout";
 import { toast } from "../../parts/toasts";
 import { failureOf, type Props, peerName } from "./names";
@@ -29,6 +30,16 @@ function RemoveDialog({ cluster, onChange, id }: Props & { id: number }) {
 		</FormDialog>
 	);
 }
+
+export const AbsentPeer = (props: Props & { id: number }) => (
+	<div class="notice warn" role="note">
+		<Icon name="alert" />
+		<p>Peer {props.id} has replicas, but is not in the cluster. Let it join again, or remove it with its replicas.</p>
+		<Button blocked={lack("manage")} onClick={() => open(<RemoveDialog {...props} />)}>
+			Remove the absent peer
+		</Button>
+	</div>
+);
 
 export function PeerList(props: Props) {
 	const { cluster } = props;

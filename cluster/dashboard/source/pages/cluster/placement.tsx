@@ -6,7 +6,8 @@ import { plural } from "../../data/format";
 import { useLoad } from "../../hooks";
 import { Check, contains, Finder, usePages } from "../../parts/controls";
 import { Await, Card, Meter, Notice, Table } from "../../parts/layout";
-import { type Props, peerName } from "./names";
+import { isAbsent, type Props, peerName } from "./names";
+import { AbsentPeer } from "./peers";
 import { needsAttention, replicasOf, ShardRow, type Shards, TransferRow } from "./shards";
 
 const PAGE = 20;
@@ -57,9 +58,16 @@ export function Placement({ cluster, onChange, round }: Props & { round: number 
 		shard_transfers.map((transfer) => ({ name, transfer })),
 	);
 	const dead = (loaded.data ?? []).flatMap(replicasOf).filter(({ state }) => state === "Dead").length;
-	const heads = ["Collection", ...Object.keys(cluster.peers).map((id) => peerName(cluster, Number(id)))];
+	const holders = (loaded.data ?? []).flatMap(replicasOf).flatMap(({ peer_id }) => peer_id ?? []);
+	const peers = [...new Set([...Object.keys(cluster.peers).map(Number), ...holders])];
+	const heads = ["Collection", ...peers.map((id) => peerName(cluster, id))];
 	return (
 		<>
+			{peers
+				.filter((id) => isAbsent(cluster, id))
+				.map((id) => (
+					<AbsentPeer key={id} {...{ cluster, onChange, id }} />
+				))}
 			{dead > 0 && (
 				<Notice tone="warn">
 					{plural(dead, "replica is", "replicas are")} dead. Start the peer, and it repairs itself. If the peer is lost,
@@ -104,7 +112,7 @@ export function Placement({ cluster, onChange, round }: Props & { round: number 
 							<div class="placement">
 								<Table heads={heads}>
 									{all.map((shards) => (
-										<ShardRow key={shards.name} cluster={cluster} shards={shards} />
+										<ShardRow key={shards.name} cluster={cluster} peers={peers} shards={shards} />
 									))}
 								</Table>
 							</div>

@@ -9,7 +9,7 @@ import { Button } from "../../parts/controls";
 import { confirm, Quoted } from "../../parts/dialog";
 import { Badge, Meter, Name, type Tone } from "../../parts/layout";
 import { toast } from "../../parts/toasts";
-import { failureOf, type Props, peerName } from "./names";
+import { failureOf, isAbsent, type Props, peerName } from "./names";
 
 type Replica = { shard_id: number; shard_key?: ShardKey; peer_id?: number; state: string };
 type Transfer = { shard_id: number; to_shard_id?: number; from: number; to: number; sync: boolean; comment?: string };
@@ -25,15 +25,19 @@ export const replicasOf = (shards: Shards) => [...shards.local_shards, ...shards
 export const needsAttention = (shards: Shards) =>
 	shards.shard_transfers.length > 0 ||
 	replicasOf(shards).some(({ state }) => state !== "Active" && state !== "Listener");
-const TONES: Record<string, Tone> = { Active: "good", Listener: "plain", Dead: "bad" };
+const TONES: Record<string, Tone> = { Active: "good", Listener: "plain", Dead: "bad", Absent: "bad" };
 
-export function ShardRow({ cluster, shards }: { cluster: Props["cluster"]; shards: Shards }) {
+export function ShardRow({ cluster, peers, shards }: { peers: number[]; cluster: Props["cluster"]; shards: Shards }) {
 	const badge = ({ shard_id, shard_key, state }: Replica, peer: number) => {
-		const word = state === "Active" && failureOf(cluster, peer) !== undefined ? "Unreachable" : state;
+		const word = isAbsent(cluster, peer)
+			? "Absent"
+			: state === "Active" && failureOf(cluster, peer) !== undefined
+				? "Unreachable"
+				: state;
 		return (
 			<Badge key={shard_id} tone={TONES[word] ?? "warn"} title={`Shard ${shard_id} is ${word}`}>
 				#{shard_id}
-				{shard_key !== undefined && <Name>{`key ${stringify(shard_key)}`}</Name>}
+				{shard_key !== undefined && <Name>{`· key ${stringify(shard_key)}`}</Name>}
 				{word !== "Active" && <b>{word}</b>}
 			</Badge>
 		);
@@ -48,17 +52,15 @@ export function ShardRow({ cluster, shards }: { cluster: Props["cluster"]; shard
 					{shards.resharding_operations?.[0] && <Badge tone="warn">Resharding</Badge>}
 				</div>
 			</td>
-			{Object.keys(cluster.peers)
-				.map(Number)
-				.map((peer) => (
-					<td key={peer}>
-						<div class="row replicas">
-							{replicasOf(shards)
-								.filter((replica) => (replica.peer_id ?? cluster.peer_id) === peer)
-								.map((replica) => badge(replica, peer))}
-						</div>
-					</td>
-				))}
+			{peers.map((peer) => (
+				<td key={peer}>
+					<div class="row replicas">
+						{replicasOf(shards)
+							.filter((replica) => (replica.peer_id ?? cluster.peer_id) === peer)
+							.map((replica) => badge(replica, peer))}
+					</div>
+				</td>
+			))}
 		</tr>
 	);
 }

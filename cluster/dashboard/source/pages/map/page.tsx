@@ -102,7 +102,7 @@ function SampleMap({ collection, vectors }: { collection: Collection; vectors: [
 						places={places}
 						groups={shown}
 						labelOf={(place) => [String(pointAt(place).id), preview(valueAt(place), 60)].filter(Boolean).join(" · ")}
-						onOpen={(place) => go(pointLink(pointAt(place)))}
+						onOpen={(place) => go(pointLink({ id: pointAt(place).id }))}
 					/>
 				) : (
 					<Empty icon="map" title="Finding neighbours" text="Points that are similar will lie close together." />

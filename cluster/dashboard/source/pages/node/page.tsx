@@ -6,6 +6,7 @@ import { useLoad } from "../../hooks";
 import { Badge, Notice, PageHead } from "../../parts/layout";
 import { isWatched } from "../../state";
 import { Issues } from "./issues";
+import { WriteLock } from "./lock";
 import { Quota } from "./quota";
 import { SlowRequests } from "./slow";
 import { Traffic } from "./traffic";
@@ -38,6 +39,7 @@ export function Node() {
 				</>
 			) : (
 				<>
+					<WriteLock />
 					<Traffic />
 					<div class="pair">
 						<Issues />

@@ -3,11 +3,11 @@ import { signal } from "@preact/signals";
 import { useState } from "preact/hooks";
 import { lack } from "../../access";
 import { address, change, collectionLink, go } from "../../address";
-import { call, read } from "../../api";
-import { type Collection, namedVectors, parseId, shapeOf, vectorLabel, vectorsOf } from "../../data/collection";
+import { call } from "../../api";
+import { type Collection, namedVectors, shapeOf, vectorLabel, vectorsOf } from "../../data/collection";
 import { parseObject, pretty, preview, stringify } from "../../data/json";
 import type { Point } from "../../data/types";
-import { parameter } from "../../filter/scope";
+import { parameter, pointKey, pointLink } from "../../filter/scope";
 import { useAction, useLoad } from "../../hooks";
 import { copy, Editor } from "../../parts/code";
 import { Button } from "../../parts/controls";
@@ -15,6 +15,7 @@ import { confirm, Dialog, Quoted } from "../../parts/dialog";
 import { JsonTree } from "../../parts/json_tree";
 import { Await, Badge, Empty, Name, Notice } from "../../parts/layout";
 import { toast } from "../../parts/toasts";
+import { pointsWithId } from "./lookup";
 
 /** Counts this tab's changes of points, so that lists load again. */
 export const pointChanges = signal(0);
@@ -24,11 +25,12 @@ export function notePointChange(collection: Collection) {
 }
 
 type Props = { collection: Collection; point: Point };
-type Draft = { draft?: string; setDraft: (text?: string) => void };
+/** While `isStale`, the shown payload is older than the last save, and must not become a draft. */
+type Draft = { isStale: boolean; draft?: string; setDraft: (text?: string) => void };
 const close = () => change({ point: undefined, of: undefined });
 const selection = (point: Point) => ({ points: [point.id], shard_key: point.shard_key });
 
-function Payload({ collection, point, draft, setDraft }: Props & Draft) {
+function Payload({ collection, point, draft, setDraft, isStale }: Props & Draft) {
 	const action = useAction(),
 		payload = point.payload ?? {};
 	const save = (event: Event) => {
@@ -58,6 +60,7 @@ function Payload({ collection, point, draft, setDraft }: Props & Draft) {
 						/>
 						<Button
 							key="edit"
+							disabled={isStale}
 							icon="edit"
 							blocked={lack("pointsWrite", collection.name)}
 							onClick={() => setDraft(pretty(payload))}
@@ -118,7 +121,7 @@ function Vectors({ collection, point }: Props) {
 										like: String(point.id),
 										using: target.name,
 										filter,
-										shard,
+										shard: point.shard_key === undefined ? shard : stringify(point.shard_key),
 									}),
 								)
 							}
@@ -133,21 +136,22 @@ function Vectors({ collection, point }: Props) {
 	);
 }
 
+const Choice = ({ points }: { points: Point[] }) => (
+	<div class="body stack">
+		<p>Several shard keys have a point with this id. Choose one.</p>
+		<nav class="menu">
+			{points.map((point) => (
+				<a key={pointKey(point)} href={pointLink(point)}>
+					<Name>{`Shard key ${stringify(point.shard_key)}`}</Name>
+				</a>
+			))}
+		</nav>
+	</div>
+);
+
 export function PointDrawer({ collection, id, shardKey }: { collection: Collection; id: string; shardKey?: string }) {
 	const [draft, setDraft] = useState<string>();
-	const found = useLoad(
-		async (signal) => {
-			const shard_key = parameter(shardKey ?? address.value.parameters.shard);
-			return (
-				await read<Point[]>(
-					`${collection.path}/points`,
-					{ ids: [parseId(id)], with_payload: true, with_vector: true, shard_key },
-					signal,
-				)
-			).result;
-		},
-		[shardKey, pointChanges.value],
-	);
+	const found = useLoad((signal) => pointsWithId(collection, id, parameter(shardKey), signal), [pointChanges.value]);
 	const leave = () =>
 		draft === undefined
 			? close()
@@ -163,7 +167,9 @@ export function PointDrawer({ collection, id, shardKey }: { collection: Collecti
 			verb: "Delete",
 			text: (
 				<>
-					This deletes the point <Quoted>{id}</Quoted> with its payload and vectors. It cannot be undone.
+					This deletes the point <Quoted>{id}</Quoted>
+					{point.shard_key !== undefined && ` of the shard key ${stringify(point.shard_key)}`} with its payload and
+					vectors. It cannot be undone.
 				</>
 			),
 			action: async () => {
@@ -176,18 +182,26 @@ export function PointDrawer({ collection, id, shardKey }: { collection: Collecti
 	return (
 		<Dialog kind="drawer" title={`Point ${id}`} onClose={leave}>
 			<Await of={found} rows={6}>
-				{([point]) =>
-					!point ? (
+				{([point, ...others]) =>
+					point && others.length > 0 ? (
+						<Choice points={[point, ...others]} />
+					) : !point ? (
 						<Empty icon="search" title="There is no such point" text="Check the id. The point may have been deleted." />
 					) : (
 						<>
 							<div class="body stack roomy">
 								{point.shard_key !== undefined && (
 									<p class="muted">
-										Shard key <Quoted>{String(point.shard_key)}</Quoted>
+										Shard key <Quoted>{stringify(point.shard_key)}</Quoted>
 									</p>
 								)}
-								<Payload collection={collection} point={point} draft={draft} setDraft={setDraft} />
+								<Payload
+									collection={collection}
+									point={point}
+									draft={draft}
+									setDraft={setDraft}
+									isStale={found.isLoading}
+								/>
 								<Vectors collection={collection} point={point} />
 							</div>
 							<footer>

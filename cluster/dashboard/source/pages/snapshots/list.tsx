@@ -21,7 +21,8 @@ const askToRecover = (collection: Collection, snapshot: Snapshot) =>
 		text: (
 			<>
 				This replaces the points of <Quoted>{collection.name}</Quoted> with those of {moment(snapshot.creation_time)}.
-				Later changes are lost. Searches go on meanwhile.
+				Later changes are lost. Searches go on meanwhile. Shards that the snapshot lacks, such as those of other peers,
+				stay as they are.
 			</>
 		),
 		action: async () => {

@@ -2,9 +2,10 @@
 import { useState } from "preact/hooks";
 import { lack } from "../../access";
 import { collectionLink, go } from "../../address";
-import { collectionNames, transfer } from "../../api";
+import { collectionNames, get, transfer } from "../../api";
 import { pathOf } from "../../data/collection";
 import { bytes } from "../../data/format";
+import type { Alias } from "../../data/types";
 import { useLoad } from "../../hooks";
 import { Button, Check, Field, Input } from "../../parts/controls";
 import { FormDialog, open, Quoted } from "../../parts/dialog";
@@ -24,14 +25,27 @@ export function TransferMeter({ done, total, after }: Transferred & { after: str
 	);
 }
 
+/** The collection that each name leads to. A recovery follows aliases. */
+async function loadTargets(signal: AbortSignal) {
+	const [names, { aliases }] = await Promise.all([
+		collectionNames(signal),
+		get<{ aliases: Alias[] }>("/aliases", signal),
+	]);
+	return new Map([
+		...names.map((name) => [name, name] as const),
+		...aliases.map((alias) => [alias.alias_name, alias.collection_name] as const),
+	]);
+}
+
 function UploadDialog({ into, onDone }: Props) {
 	const [file, setFile] = useState<File>(),
 		[typed, setTyped] = useState(into),
 		[agreed, setAgreed] = useState<string>(),
 		[sent, setSent] = useState<Transferred>();
 	const name = typed ?? file?.name.replace(/(-\d+-\d{4}(-\d\d){5})?\.snapshot$/, "") ?? "";
-	const names = useLoad(collectionNames, []),
-		exists = names.data?.includes(name);
+	const names = useLoad(loadTargets, []),
+		replaced = names.data?.get(name),
+		exists = replaced !== undefined;
 	const upload = async (signal: AbortSignal) => {
 		if (!file) return;
 		const form = new FormData();
@@ -45,12 +59,13 @@ function UploadDialog({ into, onDone }: Props) {
 		).finally(() => setSent(undefined));
 		toast("The collection is recovered.");
 		onDone?.();
-		go(collectionLink(name));
+		if (!signal.aborted) go(collectionLink(name));
 	};
 	return (
 		<FormDialog
 			title="Upload a snapshot"
 			verb="Upload"
+			stops={sent && sent.done < sent.total}
 			isDangerous={exists}
 			disabled={!file || !names.data || (exists && agreed !== name)}
 			onSubmit={upload}
@@ -64,7 +79,8 @@ function UploadDialog({ into, onDone }: Props) {
 			<Notice retry={names.reload}>{names.error}</Notice>
 			{exists && (
 				<Check checked={agreed === name} onChange={(isOn) => setAgreed(isOn ? name : undefined)}>
-					Replace all points that are now in <Quoted>{name}</Quoted>. This cannot be undone.
+					Replace the points that are now in <Quoted>{replaced}</Quoted>. This cannot be undone. Shards that the
+					snapshot lacks stay as they are.
 				</Check>
 			)}
 			{sent && <TransferMeter {...sent} after="The server is loading the points and building their indexes. " />}
