@@ -175,6 +175,20 @@ def lost_peer(browser, a, c):
     wait_until(lambda: active() == 6, "the restored replicas")
 
 
+def absent_peer(browser, a, b):
+    browser.driver.get("about:blank")  # the last screen would poll the stopped peer
+    b.kill()
+    a.stop().start("--reinit")
+    browser.sign_in(a.url, KEY, "cluster")
+    browser.sees(f"Peer {b.id} has replicas, but is not in the cluster")
+    browser.picture("absent-peer")
+    browser.click("Remove the absent peer")
+    browser.click(None, "input")
+    browser.click("Remove")
+    browser.misses("is not in the cluster")
+    tap.same(a.get("/collections/products/cluster")["remote_shards"], [])
+
+
 settings = FILES | {"service.api_key": KEY, "service.read_only_api_key": READER, "service.jwt_rbac": True}
 with Cluster(settings) as cluster, Browser() as browser:
     a, b, c = cluster.start(3)
@@ -185,4 +199,5 @@ with Cluster(settings) as cluster, Browser() as browser:
     browser.case("a token sees one collection, and edits its points", one_collection, a)
     browser.case("a transfer is shown and aborted", transfers, a, b)
     browser.case("a lost peer is removed, and its replicas are restored", lost_peer, a, c)
+    browser.case("a peer that is absent after --reinit is removed", absent_peer, a, b)
 tap.finish()
