@@ -3,6 +3,8 @@
  */
 #include "replication/replication.h"
 
+#include <algorithm>
+
 #include "replication/driver.h"
 #include "shard/shard_wire.h"
 
@@ -19,12 +21,16 @@ const model::CollectionMetadata *collection_in(const model::ClusterState &state,
 	return found == state.collections.end() ? nullptr : found->second.get();
 }
 
-/* A peer need not wait for a replica that it is only about to get. */
-bool can_be_repaired(const model::ShardPlacement &placement, model::PeerId peer)
+/* A peer need not wait for a replica that it is only about to get, nor for one whose sources are absent. */
+bool can_be_repaired(const model::ClusterState &state, const model::ShardPlacement &placement, model::PeerId peer)
 {
 	const bool is_behind = placement.has(peer, ReplicaState::kDead) || placement.has(peer, ReplicaState::kRecovery) ||
 						   placement.has(peer, ReplicaState::kPartial);
-	return is_behind && !placement.transfers.contains(peer) && placement.has(placement.leader, ReplicaState::kActive);
+	const auto is_source = [&](const auto &replica) {
+		return replica.second == ReplicaState::kActive && state.peers.contains(replica.first);
+	};
+	return is_behind && !placement.transfers.contains(peer) && placement.has(placement.leader, ReplicaState::kActive) &&
+		   std::ranges::any_of(placement.replicas, is_source);
 }
 
 } /* namespace */
@@ -197,7 +203,7 @@ bool Replication::is_recovering() const
 	const consensus::StatePtr now = state();
 	for (const auto &collection : now->collections)
 		for (const auto &shard : collection.second->shards)
-			if (can_be_repaired(shard.second, self_))
+			if (can_be_repaired(*now, shard.second, self_))
 				return !options_.recovery_mode;
 	return false;
 }

@@ -59,8 +59,20 @@ def on_a_peer_that_knows_less():
     is_whole([a, b, c], 70)
 
 
+def leave_a_behind():
+    """Its replica of `behind` is dead, and it knows that. It can be repaired only when the others return."""
+    behind = Replicated([a, b, c], "behind")
+    a.stop().settings["storage.recovery_mode"] = "to stay behind"
+    a.start()
+    upsert(b, behind, range(5))
+    same(behind.state(a), "Dead")
+    wait_for_agreement([a, b, c])
+    del a.settings["storage.recovery_mode"]
+
+
 def one_survivor():
     old = cluster_id(a)
+    leave_a_behind()
     for peer in (a, b, c):
         peer.kill()
     assert f"peer {b.id} is absent and has replicas" in a.start("--reinit").log()
@@ -102,6 +114,9 @@ def the_others_return():
     is_whole([a, b, c], 80)
     same(copied.events()["full copies"], 0)
     assert c.get("/collections/later/exists")["exists"]
+    wait_until(lambda: a.get("/collections/behind/cluster")["local_shards"][0]["state"] == "Active", "the repair")
+    same(a.post("/collections/behind/points/count", {})["count"], 5)
+    a.delete("/collections/behind")
     upsert(b.restart(), spread, range(60))
 
 
