@@ -1,6 +1,6 @@
 /*
  * catalog_cluster.cpp: the part of the catalog that only a peer has: its identity, the list of
- * peers, and the views of the cluster for psql.
+ * peers, the timeline of its PostgreSQL, and the views of the cluster for psql.
  */
 #include <fmt/core.h>
 

@@ -1,6 +1,6 @@
 /*
- * startup.h: the ways into a cluster: founding it, joining it and returning to it. README.md has
- * the table of starts. A process that is killed at any point can be started again.
+ * startup.h: the ways into a cluster: founding it, joining it, returning to it, and --reinit.
+ * README.md describes them. A process that is killed at any point can be started again.
  */
 #pragma once
 

@@ -4,6 +4,8 @@
  * A survivor founds a successor of its cluster, with a new id and the metadata that it has saved.
  * The other peers are then absent: they have replicas, but are no members. They may return with
  * their tables, unless they know of changes that the survivor had missed.
+ *
+ * A failover of a peer's PostgreSQL uses the same repair of its replicas as a return.
  */
 #pragma once
 
