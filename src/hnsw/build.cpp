@@ -28,6 +28,7 @@ extern "C" {
 #include <unistd.h>
 
 #include "pages/bulk_pages.h"
+#include "pages/toast_values.h"
 #include "hnsw/copy/directory.h"
 #include "hnsw/pages/bulk_values.h"
 #include "hnsw/pages/index_handle.h"
@@ -53,6 +54,7 @@ struct Build {
 	NodeLayout layouts[2];
 	MemoryContext context;
 	MemoryContext row_context;
+	pages::ToastValues *toast; /* while the table is read */
 	GraphBuilder *builder;
 	std::atomic<uint64_t> linked; /* rows */
 	ErrorData *error;             /* that an interrupt raised while the builder was at work */
@@ -277,6 +279,8 @@ void write_values(Build *build, const uint32 *order, uint32 count, pages::BulkPa
 	BulkValues values(build->index, pages);
 	double done = 0;
 	for (uint32 k = 0; k < count; k++) {
+		if (count - k > kRecordsAhead)
+			build->builder->read_ahead(0, order[k + kRecordsAhead]);
 		NodeRecord record = build->builder->record(0, order[k]);
 		done += record.header().row_count;
 		const Value value = build->builder->value(order[k]);
@@ -371,6 +375,8 @@ void copy_nth(const RecordRun &run, uint32 position, uint8 *to, NodeCoder &coder
 {
 	const Build *build = run.build;
 	if (run.level_class == 0) {
+		if (run.records - position > kRecordsAhead)
+			build->builder->read_ahead(0, run.order[position + kRecordsAhead]);
 		copy_record(build, 0, run.order[position], to, coder);
 		return;
 	}
@@ -598,7 +604,7 @@ void build_callback(Relation, ItemPointer tid, Datum *values, bool *isnull, bool
 		return;
 	}
 	MemoryContext old = MemoryContextSwitchTo(build->row_context);
-	const IndexedValue value = value_from_datum(build->format, values[0]);
+	const IndexedValue value = value_from_datum(build->format, pages::detoasted(build->toast, values[0]));
 	const uint32 unindexed = unindexed_kind(build->format, value);
 	if (unindexed == 0) {
 		add_row(build, row_of(*tid), value);
@@ -614,7 +620,11 @@ void build_callback(Relation, ItemPointer tid, Datum *values, bool *isnull, bool
 double load_table(Build *build, Relation heap, IndexInfo *index_info)
 {
 	pgstat_progress_update_param(PROGRESS_CREATEIDX_SUBPHASE, kPhaseLoad);
-	return table_index_build_scan(heap, build->index, index_info, true, true, build_callback, build, nullptr);
+	build->toast = pages::open_toast_values(pages::ToastUse::kOnePass);
+	const double rows =
+		table_index_build_scan(heap, build->index, index_info, true, true, build_callback, build, nullptr);
+	pages::close_toast_values(build->toast);
+	return rows;
 }
 
 /* Logs what lies before values and graph, which were logged as they were written. */

@@ -7,20 +7,37 @@ extern "C" {
 #include "access/tableam.h"
 #include "catalog/index.h"
 #include "executor/executor.h"
+#include "optimizer/optimizer.h"
 }
 
+#include "pg/read_ahead.h"
 #include "pg/snapshot_age.h"
 
 namespace vecext::pages {
 
+namespace {
+
+AttrNumber source_column(Relation heap, const IndexInfo *index_info)
+{
+	int column = index_info->ii_IndexAttrNumbers[0];
+	if (column == 0) {
+		Bitmapset *columns = nullptr;
+		pull_varattnos(static_cast<Node *>(linitial(index_info->ii_Expressions)), 1, &columns);
+		if (!bms_get_singleton_member(columns, &column))
+			return 0;
+		column += FirstLowInvalidHeapAttributeNumber;
+	}
+	return column > 0 && TupleDescAttr(RelationGetDescr(heap), column - 1)->attlen == -1 ? column : 0;
+}
+
+} /* namespace */
+
 HeapValues *open_heap_values(Relation heap, Relation index, Snapshot snapshot)
 {
 	auto *values = static_cast<HeapValues *>(palloc0(sizeof(HeapValues)));
-	values->heap = heap;
-	values->snapshot = snapshot;
-	values->fetch = table_index_fetch_begin(heap);
-	values->slot = table_slot_create(heap, nullptr);
+	values->rows = begin_table_fetch(heap, snapshot);
 	values->index_info = BuildIndexInfo(index);
+	values->source = source_column(heap, values->index_info);
 	values->estate = CreateExecutorState();
 	values->toast = open_toast_values();
 	return values;
@@ -29,8 +46,7 @@ HeapValues *open_heap_values(Relation heap, Relation index, Snapshot snapshot)
 void close_heap_values(HeapValues *values)
 {
 	close_toast_values(values->toast);
-	table_index_fetch_end(values->fetch);
-	ExecDropSingleTupleTableSlot(values->slot);
+	end_table_fetch(values->rows);
 	FreeExecutorState(values->estate);
 	pfree(values);
 }
@@ -53,24 +69,52 @@ Datum detached(HeapValues *values, Datum column)
 
 bool fetch_heap_value(HeapValues *values, ItemPointerData tid, Datum *datum)
 {
-	bool call_again = false, all_dead = false, seen = false;
+	const TableFetch &rows = values->rows;
+	bool seen = false;
 	ResetPerTupleExprContext(values->estate);
-	if (table_index_fetch_tuple(values->fetch, &tid, values->snapshot, values->slot, &call_again, &all_dead)) {
+	if (fetch_version(rows, tid)) {
 		Datum columns[INDEX_MAX_KEYS];
 		bool isnull[INDEX_MAX_KEYS];
 		MemoryContext caller = MemoryContextSwitchTo(heap_value_context(values));
-		GetPerTupleExprContext(values->estate)->ecxt_scantuple = values->slot;
-		FormIndexDatum(values->index_info, values->slot, values->estate, columns, isnull);
+		GetPerTupleExprContext(values->estate)->ecxt_scantuple = rows.slot;
+		FormIndexDatum(values->index_info, rows.slot, values->estate, columns, isnull);
 		seen = !isnull[0];
 		if (seen)
 			*datum = detached(values, columns[0]);
 		MemoryContextSwitchTo(caller);
 	}
-	ExecClearTuple(values->slot);
-	table_index_fetch_reset(values->fetch);
+	release_version(rows);
 	if (!seen)
-		pg::check_snapshot_age(values->heap, ItemPointerGetBlockNumber(&tid), values->snapshot);
+		pg::check_snapshot_age(rows.table, ItemPointerGetBlockNumber(&tid), rows.snapshot);
 	return seen;
+}
+
+void read_rows_ahead(HeapValues *values, std::span<const ItemPointerData> tids)
+{
+	Assert(tids.size() <= kMostRowsAhead);
+	const TableFetch &rows = values->rows;
+	if (!rows.is_heap)
+		return;
+	BlockNumber blocks[kMostRowsAhead];
+	for (size_t i = 0; i < tids.size(); i++)
+		blocks[i] = ItemPointerGetBlockNumber(&tids[i]);
+	pg::read_ahead(rows.table, {blocks, tids.size()}, rows.ring);
+	if (values->source == 0)
+		return;
+	varatt_external pointers[kMostRowsAhead];
+	uint32 count = 0;
+	for (const ItemPointerData &tid : tids) {
+		bool is_null = true;
+		const Datum stored = fetch_version(rows, tid) ? slot_getattr(rows.slot, values->source, &is_null) : 0;
+		if (is_null)
+			continue;
+		/* Rows with vectors of their own are read once. */
+		if (!is_plain_in_toast(stored, &pointers[count]))
+			break;
+		count++;
+	}
+	release_version(rows);
+	read_values_ahead(values->toast, {pointers, count});
 }
 
 } /* namespace vecext::pages */

@@ -18,13 +18,11 @@ extern "C" {
 namespace vecext::pages {
 
 struct HeapValues {
-	Relation heap;
-	Snapshot snapshot;
-	IndexFetchTableData *fetch;
-	TupleTableSlot *slot;
+	TableFetch rows;
 	IndexInfo *index_info;
 	EState *estate;
 	ToastValues *toast;
+	AttrNumber source; /* the column that values are read or computed from; 0 unless it is one of variable length */
 };
 
 /* In the current memory context, which must last until close_heap_values(). */
@@ -34,6 +32,11 @@ void close_heap_values(HeapValues *values);
 /* The indexed value of a row, detoasted, in memory that the next call resets. False
  * when the snapshot sees no version of the row, or its value is NULL. */
 bool fetch_heap_value(HeapValues *values, ItemPointerData tid, Datum *datum);
+
+/* Reads the pages that fetch_heap_value() needs for these rows together (pg/read_ahead.h): first those of the
+ * table, and then those of its TOAST relation. */
+constexpr uint32 kMostRowsAhead = 64;
+void read_rows_ahead(HeapValues *values, std::span<const ItemPointerData> tids);
 
 /* Memory for what is made of such a value. */
 MemoryContext heap_value_context(HeapValues *values);

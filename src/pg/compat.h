@@ -59,6 +59,9 @@ extern "C" {
 #include "optimizer/paths.h"
 #include "storage/bufmgr.h"
 #include "storage/lmgr.h"
+#if PG_VERSION_NUM >= 170000
+#include "storage/read_stream.h"
+#endif
 #include "utils/snapmgr.h"
 #include "utils/acl.h"
 #include "utils/guc.h"
@@ -211,6 +214,42 @@ inline bool read_recent_buffer(Relation relation, BlockNumber block, Buffer buff
 	return ReadRecentBuffer(relation->rd_locator, MAIN_FORKNUM, block, buffer);
 #else
 	return ReadRecentBuffer(relation->rd_node, MAIN_FORKNUM, block, buffer);
+#endif
+}
+
+/* A ring for reading. Before 16 it has 32 buffers, which is enough without read streams. */
+inline BufferAccessStrategy make_read_ring([[maybe_unused]] int buffers)
+{
+#if PG_VERSION_NUM >= 160000
+	return GetAccessStrategyWithSize(BAS_BULKREAD, buffers * (BLCKSZ / 1024));
+#else
+	return GetAccessStrategy(BAS_BULKREAD);
+#endif
+}
+
+/* Reads blocks into buffers by a read stream. False, and nothing is read, if there are no streams or if they
+ * would read one block at a time, as they do by default in 17. */
+inline bool read_by_stream([[maybe_unused]] Relation relation, [[maybe_unused]] const BlockNumber *blocks,
+						   [[maybe_unused]] size_t count, [[maybe_unused]] BufferAccessStrategy ring)
+{
+#if PG_VERSION_NUM >= 170000
+	if (effective_io_concurrency < 2)
+		return false;
+	struct Unread {
+		const BlockNumber *next, *end;
+	} unread = {blocks, blocks + count};
+	const auto next_block = [](ReadStream *, void *state, void *) {
+		auto *rest = static_cast<Unread *>(state);
+		return rest->next == rest->end ? InvalidBlockNumber : *rest->next++;
+	};
+	ReadStream *stream =
+		read_stream_begin_relation(READ_STREAM_FULL, ring, relation, MAIN_FORKNUM, next_block, &unread, 0);
+	for (Buffer buffer; BufferIsValid(buffer = read_stream_next_buffer(stream, nullptr));)
+		ReleaseBuffer(buffer);
+	read_stream_end(stream);
+	return true;
+#else
+	return false;
 #endif
 }
 

@@ -92,4 +92,9 @@ void touch_descriptor(Buffer buffer)
 		touch(GetBufferDescriptor(buffer - 1));
 }
 
+bool seems_to_hold(Buffer buffer, BlockNumber block)
+{
+	return static_cast<const volatile BufferDesc *>(GetBufferDescriptor(buffer - 1))->tag.blockNum == block;
+}
+
 } /* namespace vecext::pg */

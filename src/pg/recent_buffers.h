@@ -78,4 +78,7 @@ inline void touch(const void *memory)
 /* Touches what pinning and locking a page touch, if the buffer is a shared one. */
 void touch_descriptor(Buffer buffer);
 
+/* Whether a shared buffer has a block of that number. It takes no lock, so the answer is a hint. */
+bool seems_to_hold(Buffer buffer, BlockNumber block);
+
 } /* namespace vecext::pg */

@@ -113,6 +113,15 @@ public:
 		*best = entries_[next_];
 		return true;
 	}
+	/* Calls f(id) for the best `most` candidates that wait. */
+	template <class F> void for_waiting(uint32_t most, F f) const
+	{
+		for (uint32_t i = next_; i < size_ && most > 0; i++)
+			if (entries_[i].id != kNoNode) {
+				f(entries_[i].id);
+				most--;
+			}
+	}
 	uint32_t size() const { return size_; }
 	uint32_t capacity() const { return capacity_; }
 	/* Whether it holds ef candidates. */

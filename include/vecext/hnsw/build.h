@@ -35,6 +35,9 @@ namespace vecext::hnsw {
 constexpr int kMaxLevel = 15;
 int level_of_row(const RowId &row, int m) noexcept;
 
+/* How far before its use a record is read ahead, where the order is known. */
+constexpr uint32_t kRecordsAhead = 64;
+
 struct BuildOptions {
 	Metric metric;
 	ElementType element;
@@ -90,6 +93,8 @@ public:
 	uint32_t entry_point() const noexcept;              /* id at top_level() */
 	const NodeLayout &layout(int level) const noexcept; /* level 0, or any above */
 	NodeRecord record(int level, uint32_t id) noexcept;
+	/* A hint that the record is needed soon. Any thread may give it. */
+	void read_ahead(int level, uint32_t id) const noexcept;
 	/* The value of a node of level 0, also when the layout stores it apart. */
 	Value value(uint32_t id) const noexcept;
 	const float *centre() const noexcept; /* dims values; null for plain layouts */

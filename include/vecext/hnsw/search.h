@@ -32,6 +32,10 @@
  *     // May be left out: calls f(id, ConstNodeRecord) for each of the ids that is
  *     // a node, in any order; sorts the ids as it likes.
  *     template <class F> void visit_each(uint32_t *ids, uint32_t count, F f);
+ *     // May be left out: whether records come from a disk at present, and a hint to
+ *     // start reading one. A search repeats its hints at every step.
+ *     bool reads_ahead();
+ *     void read_ahead(uint32_t id);
  *   };
  *
  * `found(id, header, distance, value)` is called once for every node whose exact
@@ -349,6 +353,17 @@ void expand_plain(Graph &graph, const SearchQuery &query, LayerSearch &search, u
 	score_each(graph, query, search, search.ids, fresh, found);
 }
 
+/* A plain search has read the records of its candidates when it scored them. A coded one overlaps the reads of
+ * the best candidates. It asks for few while the beam fills, because most of those give way to better ones. */
+template <class Graph> void read_candidates_ahead(Graph &graph, const LayerSearch &search)
+{
+	constexpr uint32_t kWhileFilling = 1, kWhenFull = 6;
+	if constexpr (requires { graph.reads_ahead(); })
+		if (search.coded && graph.reads_ahead())
+			search.beam.for_waiting(search.beam.is_full() ? kWhenFull : kWhileFilling,
+									[&](uint32_t id) { graph.read_ahead(id); });
+}
+
 } /* namespace detail */
 
 /* Expands candidates until none in the beam is left. A record takes longer to
@@ -366,6 +381,7 @@ void run_beam(Graph &graph, const SearchQuery &query, LayerSearch &search, Found
 		const bool ahead = search.beam.size() >= kAheadFrom && search.beam.is_full() && search.take(&next);
 		if (ahead || search.beam.peek(&next))
 			graph.prefetch(next.id);
+		detail::read_candidates_ahead(graph, search);
 		if (graph.layout().coded())
 			detail::expand_coded(graph, query, search, current, found);
 		else

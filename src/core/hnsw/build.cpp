@@ -10,6 +10,7 @@
 #include "vecext/hnsw/build.h"
 
 #include <omp.h>
+#include <sys/resource.h>
 
 #include <algorithm>
 #include <cerrno>
@@ -23,6 +24,7 @@
 
 #include "core/hnsw/connect.h"
 #include "core/hnsw/link.h"
+#include "core/hnsw/near_order.h"
 #include "vecext/threads.h"
 
 namespace vecext::hnsw {
@@ -102,6 +104,13 @@ Status check_options(const BuildOptions &options)
 	return Status::ok();
 }
 
+long major_faults()
+{
+	rusage usage = {};
+	getrusage(RUSAGE_SELF, &usage);
+	return usage.ru_majflt;
+}
+
 /* What the threads of a team share. */
 struct Team {
 	GraphState *state;
@@ -111,8 +120,16 @@ struct Team {
 	uint32_t end = 0;
 	std::atomic<bool> stop{false};
 	std::atomic<bool> failed{false}; /* out of memory */
+	long faults_at_start = major_faults();
 
 	Linker &linker(int member) const { return *linkers[static_cast<size_t>(member)]; }
+	/* A few faults may be the program's own. */
+	void look_at_disk() const
+	{
+		constexpr long kFewFaults = 1000;
+		if (state->held_in_memory != kNoNode && !state->reads_ahead() && major_faults() - faults_at_start > kFewFaults)
+			state->waits_for_disk = true;
+	}
 };
 
 /* Does job(linker, position) until no position is left or an interrupt is pending, for
@@ -128,6 +145,7 @@ template <class Job> void work(Team &team, int member, const Job &job) noexcept
 			job(team.linker(member), position);
 			if (member == 0 && std::chrono::steady_clock::now() >= next_look) {
 				next_look = std::chrono::steady_clock::now() + kLookPeriod;
+				team.look_at_disk();
 				if (team.interrupts->are_pending())
 					team.stop = true;
 			}
@@ -180,7 +198,8 @@ template <class Job> bool run_team(Team &team, int threads, uint32_t begin, uint
 /* Points that are linked one after the other. */
 struct Round {
 	uint32_t begin, end;
-	std::vector<uint32_t> ids; /* in their order; empty: as they came */
+	std::vector<uint32_t> ids;    /* in their order; empty: as they came */
+	std::vector<uint32_t> places; /* with `ids`: Linker::place_of(), by id less `begin` */
 };
 
 /* Points of a graph in memory are linked as they came; of one in files so are those that
@@ -197,50 +216,50 @@ uint32_t end_of_round(const GraphState &state)
 	return static_cast<uint32_t>(std::min<uint64_t>(end, state.levels[0].count));
 }
 
-/* By record of level 1: its turn in a walk over that level. False when interrupts ended
- * it. */
-bool number_places(const Team &team, std::vector<uint32_t> &turns)
+/* Deals sorted points out to the threads, which take them in turns. Each thread gets a stretch of its own,
+ * because near points that are linked at one time do not see each other. The stretches are short, so that
+ * the threads share what is cached. */
+std::vector<uint32_t> dealt_to_threads(const std::vector<uint32_t> &sorted, size_t threads)
 {
-	const GraphState &state = *team.state;
-	const uint32_t count = state.levels[1].count;
-	std::vector<uint32_t> order(count);
-	turns.resize(count);
-	if (state.entry().level >= 1 && !breadth_first_order(state, 1, *team.interrupts, order.data()))
-		return false;
-	for (uint32_t turn = 0; turn < count; turn++)
-		turns[order[turn]] = turn;
-	return true;
+	constexpr size_t kStretch = 1024;
+	std::vector<uint32_t> dealt;
+	dealt.reserve(sorted.size());
+	for (size_t first = 0; first < sorted.size(); first += threads * kStretch) {
+		const size_t count = std::min(sorted.size() - first, threads * kStretch);
+		const size_t stretch = (count + threads - 1) / threads;
+		for (size_t i = 0; i < stretch; i++)
+			for (size_t at = i; at < count; at += stretch)
+				dealt.push_back(sorted[first + at]);
+	}
+	return dealt;
 }
 
 /* Orders a round by where a search for each point ends on level 1, so that points linked
- * one after the other need the same part of the graph. Threads begin at places of their
- * own: near points that are linked at one time do not see each other. False when interrupts
- * ended it. */
+ * one after the other need the same part of the graph. False when interrupts ended it. */
 bool order_by_place(Team &team, Round &round)
 {
-	const int threads = team.state->options.threads;
+	const GraphState &state = *team.state;
 	const uint32_t count = round.end - round.begin;
-	std::vector<uint32_t> turns, places(count);
-	if (!number_places(team, turns))
+	std::vector<uint32_t> turns;
+	if (state.entry().level >= 1 && !number_by_nearness(state, 1, *team.interrupts, turns))
 		return false;
-	const bool placed = run_team(team, threads, 0, count, [&](Linker &linker, uint32_t i) {
-		const uint32_t record = linker.place_of(round.begin + i);
-		places[i] = record == kNoNode ? 0 : turns[record];
+	round.places.resize(count);
+	const bool placed = run_team(team, state.options.threads, 0, count, [&](Linker &linker, uint32_t i) {
+		if (count - i > kRecordsAhead)
+			state.read_ahead(state.levels[0], round.begin + i + kRecordsAhead);
+		round.places[i] = linker.place_of(round.begin + i);
 	});
 	if (!placed)
 		return false;
 	/* Counting sort: where the next point of a place goes. */
+	const auto turn_of = [&](uint32_t place) { return place == kNoNode ? 0 : turns[place]; };
 	std::vector<uint32_t> next(turns.size() + 2), sorted(count);
-	for (uint32_t place : places)
-		next[place + 1]++;
+	for (uint32_t place : round.places)
+		next[turn_of(place) + 1]++;
 	std::partial_sum(next.begin(), next.end(), next.begin());
 	for (uint32_t i = 0; i < count; i++)
-		sorted[next[places[i]]++] = round.begin + i;
-	const uint32_t stretch = (count + threads - 1) / threads;
-	round.ids.reserve(count);
-	for (uint32_t i = 0; i < stretch; i++)
-		for (uint32_t at = i; at < count; at += stretch)
-			round.ids.push_back(sorted[at]);
+		sorted[next[turn_of(round.places[i])]++] = round.begin + i;
+	round.ids = dealt_to_threads(sorted, state.options.threads);
 	return true;
 }
 
@@ -249,13 +268,15 @@ bool link_round(Team &team, std::atomic<uint64_t> *progress)
 {
 	GraphState &state = *team.state;
 	const bool serial = state.linked < kSerialPoints, ordered = !serial && state.linked >= state.held_in_memory;
-	Round round = {state.linked, end_of_round(state), {}};
+	Round round = {state.linked, end_of_round(state), {}, {}};
 	if (ordered && !order_by_place(team, round))
 		return false;
 	const int threads = serial ? 1 : state.options.threads;
 	const bool linked = run_team(team, threads, round.begin, round.end, [&](Linker &linker, uint32_t position) {
 		const uint32_t id = ordered ? round.ids[position - round.begin] : position;
-		linker.link(id);
+		if (ordered && round.end - position > kRecordsAhead)
+			state.read_ahead(state.levels[0], round.ids[position - round.begin + kRecordsAhead]);
+		linker.link(id, ordered ? round.places[id - round.begin] : kNoNode);
 		if (progress != nullptr)
 			progress->fetch_add(state.levels[0].record(id).header().row_count, std::memory_order_relaxed);
 	});
@@ -542,6 +563,10 @@ const NodeLayout &GraphBuilder::layout(int level) const noexcept
 NodeRecord GraphBuilder::record(int level, uint32_t id) noexcept
 {
 	return state_->levels[level].record(id);
+}
+void GraphBuilder::read_ahead(int level, uint32_t id) const noexcept
+{
+	state_->read_ahead(state_->levels[level], id);
 }
 Value GraphBuilder::value(uint32_t id) const noexcept
 {

@@ -13,6 +13,7 @@
  */
 #pragma once
 
+#include <algorithm>
 #include <atomic>
 #include <mutex>
 
@@ -86,6 +87,9 @@ struct GraphState {
 	uint32_t held_in_memory = kNoNode; /* those that came before the first file was needed */
 	/* Of records in files: searching them must not dirty their pages. */
 	mutable uint16_t file_locks[1 << kFileLockBits] = {};
+	/* Set once the kernel's cache has proved too small for the files. Until then, reading ahead
+	 * would only cost system calls. */
+	std::atomic<bool> waits_for_disk{false};
 	std::atomic<uint64_t> packed_entry{0};
 	std::mutex raising; /* held while a node higher than the entry point is linked */
 
@@ -106,6 +110,14 @@ struct GraphState {
 		if (level.records.in_file())
 			return file_locks[id * 0x9e3779b1u >> (32 - kFileLockBits)];
 		return level.record(id).header().reserved;
+	}
+
+	bool reads_ahead() const { return waits_for_disk.load(std::memory_order_relaxed); }
+	/* Starts to read the first `bytes` of a record, if the build waits for the disk. */
+	void read_ahead(const Level &level, uint32_t id, size_t bytes = SIZE_MAX) const
+	{
+		if (reads_ahead())
+			level.records.read_ahead(id * level.stride, std::min(bytes, level.stride));
 	}
 
 	Value value(int level, uint32_t id) const
@@ -141,10 +153,26 @@ struct GraphState {
 
 struct GraphBuilder::State : GraphState {};
 
+/* Reads records ahead for one thread, except those that it asked for lately. */
+class RecordsAhead {
+public:
+	void read(const GraphState &state, const Level &level, uint32_t id)
+	{
+		const uint8_t *record = level.record(id).bytes, *&latest = latest_[id % kRemembered];
+		if (latest != record)
+			state.read_ahead(level, id);
+		latest = record;
+	}
+
+private:
+	static constexpr uint32_t kRemembered = 2048;
+	const uint8_t *latest_[kRemembered] = {};
+};
+
 /* One level as search.h wants to see it. */
 class LevelGraph {
 public:
-	LevelGraph(const GraphState &state, int level);
+	LevelGraph(const GraphState &state, int level, RecordsAhead *ahead);
 
 	const NodeLayout &layout() const { return *level_->layout; }
 	template <class F> bool visit(uint32_t id, F f)
@@ -159,7 +187,14 @@ public:
 		f(static_cast<const void *>(state_.value_apart(header)));
 		return true;
 	}
-	void prefetch(uint32_t id) const { prefetch_bytes(level_->record(id).bytes, prefetch_bytes_); }
+	void prefetch(uint32_t id) const
+	{
+		if (reads_ahead())
+			read_ahead(id);
+		prefetch_bytes(level_->record(id).bytes, prefetch_bytes_);
+	}
+	bool reads_ahead() const { return reads_ahead_; }
+	void read_ahead(uint32_t id) const { ahead_->read(state_, *level_, id); }
 	void prefetch_value(const NodeHeader &header) const
 	{
 		prefetch_bytes(state_.value_apart(header), value_size(state_.options.element, state_.options.dims, nullptr));
@@ -176,6 +211,8 @@ private:
 	const GraphState &state_;
 	const Level *level_;
 	size_t prefetch_bytes_;
+	RecordsAhead *ahead_;
+	bool reads_ahead_;
 };
 
 } /* namespace vecext::hnsw */

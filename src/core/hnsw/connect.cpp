@@ -10,7 +10,10 @@ namespace {
 /* A walk that goes on from whatever is added. The queue is the order of visits. */
 class Walk {
 public:
-	Walk(const Level &level, uint32_t *queue) : level_(level), parents_(level.count, kNoNode), queue_(queue) {}
+	Walk(const GraphState &state, int level, uint32_t *queue)
+		: state_(state), level_(state.levels[level]), parents_(level_.count, kNoNode), queue_(queue)
+	{
+	}
 
 	bool seen(uint32_t id) const { return parents_[id] != kNoNode; }
 	void add(uint32_t id, uint32_t parent)
@@ -24,6 +27,9 @@ public:
 	bool run(const Interrupts &interrupts)
 	{
 		while (done_ < size_) {
+			if (size_ - done_ > kRecordsAhead)
+				state_.read_ahead(level_, queue_[done_ + kRecordsAhead],
+								  level_.layout->ids_offset + level_.layout->slots * sizeof(uint32_t));
 			const uint32_t id = queue_[done_++];
 			const NodeRecord record = level_.record(id);
 			const uint32_t used = record.header().slots_used;
@@ -42,6 +48,7 @@ public:
 
 private:
 	static constexpr uint32_t kCheckInterval = 4096;
+	const GraphState &state_;
 	const Level &level_;
 	std::vector<uint32_t> parents_;
 	uint32_t *queue_;
@@ -71,7 +78,7 @@ bool connect_level(GraphState &state, Linker &linker, int level, uint32_t start,
 				   const Interrupts &interrupts)
 {
 	const uint32_t count = state.levels[level].count;
-	Walk walk(state.levels[level], queue);
+	Walk walk(state, level, queue);
 	walk.add(start, start);
 	if (!walk.run(interrupts))
 		return false;
@@ -92,7 +99,7 @@ bool breadth_first_order(const GraphState &state, int level, const Interrupts &i
 	const EntryPoint entry = state.entry();
 	if (entry.level < 0)
 		return true;
-	Walk walk(state.levels[level], order);
+	Walk walk(state, level, order);
 	const uint32_t start = state.descend_to(level, entry.level, entry.id);
 	walk.add(start, start);
 	if (!walk.run(interrupts))

@@ -56,7 +56,7 @@ Linker::Linker(GraphState &state) : state_(state), beam_(beam_of(state.options, 
 size_t Linker::memory_needed(const BuildOptions &options, const NodeLayout &layout) noexcept
 {
 	const size_t ef = beam_of(options, layout);
-	const size_t searching = ef * (4 * sizeof(Candidate) + 2 * 32 * sizeof(uint64_t) + 32) + 16384;
+	const size_t searching = ef * (4 * sizeof(Candidate) + 2 * 32 * sizeof(uint64_t) + 32) + 16384 + sizeof(RecordsAhead);
 	const size_t coding = (4 + size_t{CodeQuery::kMaxPlanes} / 8) * layout.padded * sizeof(float) +
 						  words_per_code(layout) * sizeof(uint64_t) * (2 * options.m + 1);
 	return searching + (layout.coded() ? coding : 0);
@@ -74,7 +74,7 @@ void Linker::prepare_query(const Value &value)
 		point_.norm_squared = -state_.distance(query_.value, query_.value);
 }
 
-void Linker::link(uint32_t id)
+void Linker::link(uint32_t id, uint32_t place)
 {
 	NodeHeader &header = state_.levels[0].record(id).header();
 	if (header.spare != 0) {
@@ -84,7 +84,7 @@ void Linker::link(uint32_t id)
 		return;
 	}
 	const int level = header.top_level;
-	EntryPoint entry = state_.entry();
+	EntryPoint entry = place != kNoNode && level <= 1 ? EntryPoint{1, place} : state_.entry();
 	if (level <= entry.level) {
 		link_below(entry, id, level);
 		return;
@@ -149,16 +149,19 @@ uint32_t Linker::place_of(uint32_t id)
 	if (entry.level < 1)
 		return kNoNode;
 	prepare_query(state_.value(0, id));
-	uint32_t at = search_upper(entry.level, entry.id);
-	for (int level = entry.level - 1; level >= 1; level--)
-		at = search_upper(level, state_.levels[level + 1].record(at).header().down);
-	return at;
+	uint32_t at = entry.id;
+	for (int level = entry.level; level > 1; level--)
+		at = state_.levels[level].record(search_upper(level, at)).header().down;
+	/* A point at a wrong place walks to the right one on level 0, through records that are not cached. */
+	constexpr uint32_t kPlaceBeam = 12;
+	search(1, at, state_.reads_ahead() ? kPlaceBeam : kUpperBeam);
+	return found_[0].id;
 }
 
 /* Leaves the nearest nodes in found_, nearest first: at least the entry. */
 void Linker::search(int level, uint32_t entry, uint32_t ef)
 {
-	LevelGraph graph(state_, level);
+	LevelGraph graph(state_, level, &ahead_);
 	found_.clear();
 	search_layer(graph, query_, search_, &entry, 1, ef,
 				 [&](uint32_t id, const NodeHeader &, float distance, const void *) {
@@ -244,6 +247,9 @@ void Linker::measure_edges(const BackEdge &edge, NodeRecord record)
 	const Value owner = state_.value(edge.level, edge.from);
 	const size_t bytes = value_size(state_.options.element, state_.options.dims, owner.data);
 	neighbours_.clear();
+	if (state_.reads_ahead())
+		for (uint32_t j = 0; j < record.layout->slots; j++)
+			ahead_.read(state_, state_.levels[edge.level], record.ids()[j]);
 	for (uint32_t j = 0; j < record.layout->slots; j++) {
 		const uint32_t id = record.ids()[j];
 		const bool twin = edge.level == 0 && state_.is_value_of(id, owner, bytes);

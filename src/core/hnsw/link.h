@@ -18,8 +18,8 @@ public:
 	/* Throws std::bad_alloc, as do the others. */
 	explicit Linker(GraphState &state);
 
-	/* Inserts the point with this id of level 0. */
-	void link(uint32_t id);
+	/* Inserts the point with this id of level 0. `place` is what place_of() gave for it, if that is known. */
+	void link(uint32_t id, uint32_t place = kNoNode);
 
 	/* The record of level 1 that a search for a point ends at, linked or not; kNoNode
 	 * when the graph has no such level. */
@@ -71,6 +71,7 @@ private:
 	MallocArena arena_;
 	SearchQuery query_;
 	LayerSearch search_;
+	RecordsAhead ahead_;
 	ProjectedValue point_;
 	ArenaVector<Candidate> found_; /* of the search last run, then what was selected */
 	ArenaVector<uint32_t> kept_;

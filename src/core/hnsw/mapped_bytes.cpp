@@ -85,6 +85,12 @@ void MappedBytes::release() noexcept
 	at_ = {};
 }
 
+void MappedBytes::read_ahead(size_t from, size_t bytes) const noexcept
+{
+	if (in_file())
+		posix_fadvise(at_.file, static_cast<off_t>(from), static_cast<off_t>(bytes), POSIX_FADV_WILLNEED);
+}
+
 bool MappedBytes::reserve(size_t limit, int threads) noexcept
 {
 	const size_t reserved = round_up(limit, kHugePage), bytes = reserved + kHugePage;

@@ -37,6 +37,8 @@ public:
 	 * reason in errno, when it has none, or EINTR when interrupts ended the work; then the
 	 * data is lost. */
 	bool move_to_file(int fd, const Interrupts &interrupts) noexcept;
+	/* Asks the kernel to read a part of the file, and does not wait for it. Any thread may call it. */
+	void read_ahead(size_t from, size_t bytes) const noexcept;
 	/* Gives everything back. */
 	void release() noexcept;
 

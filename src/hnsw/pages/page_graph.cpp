@@ -2,6 +2,7 @@
  * page_graph.cpp: see page_graph.h.
  */
 #include <algorithm>
+#include <utility>
 
 #include "hnsw/pages/page_graph.h"
 
@@ -10,6 +11,7 @@ extern "C" {
 }
 
 #include "hnsw/pages/value_pages.h"
+#include "pg/read_ahead.h"
 
 namespace vecext::hnsw {
 
@@ -21,6 +23,8 @@ void PageGraph::init(Relation index, const IndexHandle *handle, MemoryContext co
 	context_ = context;
 	scratch_ = nullptr;
 	scratch_bytes_ = 0;
+	reads_ahead_ = false;
+	std::fill_n(asked_, kAskedBlocks, InvalidBlockNumber);
 	chunk_bytes_ = handle->element() == ElementType::kSparse ? 0 : handle->value_bytes(nullptr);
 	if (chunk_bytes_ > kMaxChunkBytes)
 		chunk_bytes_ = 0;
@@ -149,12 +153,20 @@ void PageGraph::prefetch_value(const NodeHeader &header)
 		prefetch_bytes(page + end - item * header.value_item, item);
 }
 
-Buffer PageGraph::shared_buffer(BlockNumber block) const
+bool PageGraph::reads_ahead()
+{
+	static pg::RecentReads reads;
+	reads_ahead_ = reads.any();
+	return reads_ahead_;
+}
+
+Buffer PageGraph::shared_buffer(BlockNumber block)
 {
 	const Buffer expected = pg::expected_buffer(recent_, block);
-	if (expected > 0)
+	if (expected > 0 && (!reads_ahead_ || pg::seems_to_hold(expected, block)))
 		return expected;
-	PrefetchBuffer(index_, MAIN_FORKNUM, block);
+	if (std::exchange(asked_[block % kAskedBlocks], block) != block)
+		PrefetchBuffer(index_, MAIN_FORKNUM, block);
 	return InvalidBuffer;
 }
 
@@ -182,6 +194,7 @@ void PageGraph::prefetch(uint32 id)
 void PageGraph::prefetch_scored(const uint32 *ids, uint32 count)
 {
 	const NodeLayout &layout = handle_->layouts[0];
+	reads_ahead();
 	for (uint32 i = 0; i < count; i++) {
 		const Buffer buffer = shared_buffer(block_of(handle_->format, ids[i]));
 		if (buffer == InvalidBuffer)

@@ -88,6 +88,9 @@ public:
 	/* What scores nodes; the waits for it are one. */
 	void prefetch_scored(const uint32 *ids, uint32 count);
 	void prefetch_value(const NodeHeader &header);
+	/* Whether this backend has read pages lately. Hints then check that a page is still where it was. */
+	bool reads_ahead();
+	void read_ahead(uint32 id) { shared_buffer(block_of(handle_->format, id)); }
 	void poll() { CHECK_FOR_INTERRUPTS(); }
 
 	/* The record of `id` on its locked page; bytes is null when there is none. */
@@ -100,7 +103,7 @@ private:
 	void fetch_together(uint32 *ids, uint32 count);
 	/* In which shared buffer a block is expected; InvalidBuffer, and the block is
 	 * prefetched, where that is not known. */
-	Buffer shared_buffer(BlockNumber block) const;
+	Buffer shared_buffer(BlockNumber block);
 
 	template <class F> bool visit_chunk(const ValueRef &ref, F f)
 	{
@@ -125,6 +128,10 @@ private:
 	uint8 *scratch_ = nullptr;
 	uint32 scratch_bytes_ = 0;
 	uint32 chunk_bytes_ = 0; /* of a value, if each is one chunk; else 0 */
+
+	static constexpr uint32 kAskedBlocks = 64;
+	bool reads_ahead_ = false;
+	BlockNumber asked_[kAskedBlocks] = {}; /* direct-mapped: blocks that were prefetched lately */
 };
 
 } /* namespace vecext::hnsw */

@@ -7,6 +7,8 @@
 
 #include "hnsw/search/measure.h"
 
+#include "pg/read_ahead.h"
+
 namespace vecext::hnsw {
 
 namespace {
@@ -50,16 +52,21 @@ pages::ToastValues *toast_values(TableValues &table)
 	return table.toast;
 }
 
-bool exact_from_table(const IndexReader &reader, TableValues &table, const PreparedQuery &query, const FoundRow &row,
-					  float *distance)
+pages::HeapValues *heap_values(const IndexReader &reader, TableValues &table)
 {
 	if (table.values == nullptr) {
 		MemoryContext caller = MemoryContextSwitchTo(table.context);
 		table.values = pages::open_heap_values(table.heap, reader.index, table.snapshot);
 		MemoryContextSwitchTo(caller);
 	}
+	return table.values;
+}
+
+bool exact_from_table(const IndexReader &reader, TableValues &table, const PreparedQuery &query, const FoundRow &row,
+					  float *distance)
+{
 	Datum datum;
-	if (!pages::fetch_heap_value(table.values, tid_of(row.row), &datum))
+	if (!pages::fetch_heap_value(heap_values(reader, table), tid_of(row.row), &datum))
 		return false;
 	MemoryContext caller = MemoryContextSwitchTo(heap_value_context(table.values));
 	const bool measured = distance_of_datum(table, query, datum, distance);
@@ -107,6 +114,23 @@ bool distance_of_node(IndexReader &reader, const PreparedQuery &query, uint32 no
 			measure(record.value());
 	});
 	return has_row && (!apart || reader.graph.visit_value(header, measure));
+}
+
+void read_exact_ahead(const IndexReader &reader, TableValues &table, const PreparedQuery &query,
+					  std::span<const FoundRow> rows)
+{
+	if (query.rescore == RescoreFrom::kTable) {
+		ItemPointerData tids[pages::kMostRowsAhead];
+		std::ranges::transform(rows, tids, [](const FoundRow &row) { return tid_of(row.row); });
+		pages::read_rows_ahead(heap_values(reader, table), {tids, rows.size()});
+		return;
+	}
+	BlockNumber blocks[pages::kMostRowsAhead];
+	uint32 count = 0;
+	for (const FoundRow &row : rows)
+		if (row.value.block != InvalidBlockNumber)
+			blocks[count++] = row.value.block;
+	pg::read_ahead(reader.index, {blocks, count}, nullptr);
 }
 
 bool exact_distance(IndexReader &reader, TableValues &table, const PreparedQuery &query, const FoundRow &row,

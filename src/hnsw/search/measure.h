@@ -35,6 +35,10 @@ bool distance_of_datum(TableValues &table, const PreparedQuery &query, Datum val
 /* The exact distance of a row from its node's value in the index. False unless that node has the row. */
 bool distance_of_node(IndexReader &reader, const PreparedQuery &query, uint32 node, const RowId &row, float *distance);
 
+/* Reads together what exact_distance() needs for these rows, at most pages::kMostRowsAhead. */
+void read_exact_ahead(const IndexReader &reader, TableValues &table, const PreparedQuery &query,
+					  std::span<const FoundRow> rows);
+
 /* False when the row, or its value, is gone. */
 bool exact_distance(IndexReader &reader, TableValues &table, const PreparedQuery &query, const FoundRow &row,
 					float *distance);

@@ -6,6 +6,8 @@
 
 #include "hnsw/search/rescoring.h"
 
+#include "pg/read_ahead.h"
+
 namespace vecext::hnsw {
 
 namespace {
@@ -46,6 +48,51 @@ bool ready_to_return(const Rescoring &rescoring, const ScanProgress &progress)
 		   rescoring.ready[0].distance <= rescoring.waiting[0].bound;
 }
 
+/* The k-th least of the distances that it was told, for k up to pages::kMostRowsAhead. */
+class KthDistance {
+public:
+	explicit KthDistance(uint32 k) : k_(k) { std::fill_n(least_, k, std::numeric_limits<float>::infinity()); }
+
+	float value() const { return least_[0]; }
+	void add(float distance)
+	{
+		if (!(distance < value()))
+			return;
+		std::pop_heap(least_, least_ + k_);
+		least_[k_ - 1] = distance;
+		std::push_heap(least_, least_ + k_);
+	}
+
+private:
+	uint32 k_;
+	float least_[pages::kMostRowsAhead] = {}; /* a max-heap */
+};
+
+/* Reads ahead the rows that will be measured if their estimates are right. Returns their number. */
+uint32 read_next_ahead(Rescoring &rescoring, const IndexReader &reader, TableValues &table, const PreparedQuery &query,
+					   const ScanProgress &progress)
+{
+	constexpr uint64 kUsualRows = 10, kMost = pages::kMostRowsAhead;
+	const uint64 more = progress.wants.rows > progress.returned ? progress.wants.rows - progress.returned
+																: Max(progress.returned, kUsualRows);
+	const double oversampled = static_cast<double>(progress.returned + more) * hnsw_oversampling;
+	KthDistance last(Min(more, kMost));
+	for (uint32 i = 0; i < Min(rescoring.ready.size(), kMost); i++)
+		last.add(rescoring.ready[i].distance);
+	FoundRow rows[kMost];
+	uint32 count = 0;
+	while (count < kMost && !rescoring.waiting.empty() &&
+		   (rescoring.waiting[0].bound <= last.value() ||
+			static_cast<double>(rescoring.rescored + count) < oversampled)) {
+		rows[count] = pop(rescoring.waiting, greater_bound);
+		last.add(rows[count++].distance);
+	}
+	for (uint32 i = 0; i < count; i++)
+		push(rescoring.waiting, rows[i], greater_bound);
+	read_exact_ahead(reader, table, query, {rows, count});
+	return count;
+}
+
 } /* namespace */
 
 void begin_rescoring(Rescoring &rescoring, FoundRows &found, const IndexReader &reader, const PreparedQuery &query)
@@ -63,6 +110,7 @@ void begin_rescoring(Rescoring &rescoring, FoundRows &found, const IndexReader &
 	}
 	std::make_heap(rescoring.waiting.begin(), rescoring.waiting.end(), greater_bound);
 	found.rows.clear();
+	rescoring.ahead = 0;
 }
 
 const FoundRow *next_rescored(Rescoring &rescoring, IndexReader &reader, TableValues &table, const PreparedQuery &query,
@@ -78,6 +126,10 @@ const FoundRow *next_rescored(Rescoring &rescoring, IndexReader &reader, TableVa
 		}
 		if (rescoring.waiting.empty())
 			return nullptr;
+		static pg::RecentReads reads;
+		if (reads.any() && rescoring.ahead == 0)
+			rescoring.ahead = read_next_ahead(rescoring, reader, table, query, progress);
+		rescoring.ahead -= rescoring.ahead > 0;
 		FoundRow row = pop(rescoring.waiting, greater_bound);
 		rescoring.rescored++;
 		if (exact_distance(reader, table, query, row, &row.distance))

@@ -14,6 +14,7 @@ namespace vecext::hnsw {
 struct Rescoring {
 	ArenaVector<FoundRow> waiting; /* by bound */
 	ArenaVector<FoundRow> ready;   /* by distance, which is exact */
+	uint32 ahead;                  /* the first of `waiting` whose values were read ahead */
 	FoundRow next;                 /* returned last */
 	uint64 rescored;
 	uint64 gone; /* of the rescored: not there for the snapshot, or without a value */

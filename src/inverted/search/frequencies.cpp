@@ -40,9 +40,7 @@ bool is_counted(const Census &census, postings::RowEntry entry)
 	const pages::HeapValues *table = census.table;
 	if (entry.is_removed() || table == nullptr)
 		return !entry.is_removed();
-	ItemPointerData tid = tid_of(entry.row());
-	bool call_again = false;
-	return table_index_fetch_tuple(table->fetch, &tid, table->snapshot, table->slot, &call_again, nullptr);
+	return pages::fetch_version(table->rows, tid_of(entry.row()));
 }
 
 template <class Visit> Status visit_row_entries(SegmentReader &reader, const Segment &segment, Visit visit)
