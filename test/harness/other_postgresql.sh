@@ -9,7 +9,7 @@
 #     run_in_tree SCRIPT                  another of our suites there, after that
 . "$harness/debian.sh"
 
-suites="alias filtered_scan filtered_scan_recheck hnsw_build hnsw_concurrently hnsw_crash hnsw_standby hnsw_update inverted_churn inverted_recovery multivec_recovery payload_facet vecquery"
+suites="alias filtered_scan filtered_scan_recheck hnsw_build hnsw_concurrently hnsw_crash hnsw_reads hnsw_standby hnsw_update inverted_churn inverted_recovery multivec_recovery payload_facet vecquery"
 
 in_tree() { within VECEXT_TEST_SCALE=1 sh -c "cd /vecext && $1"; }
 run_in_tree() { in_tree "STAGE_BIN=$stage $1"; }

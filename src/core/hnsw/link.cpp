@@ -56,7 +56,8 @@ Linker::Linker(GraphState &state) : state_(state), beam_(beam_of(state.options, 
 size_t Linker::memory_needed(const BuildOptions &options, const NodeLayout &layout) noexcept
 {
 	const size_t ef = beam_of(options, layout);
-	const size_t searching = ef * (4 * sizeof(Candidate) + 2 * 32 * sizeof(uint64_t) + 32) + 16384 + sizeof(RecordsAhead);
+	const size_t searching =
+		ef * (4 * sizeof(Candidate) + 2 * 32 * sizeof(uint64_t) + 32) + 16384 + sizeof(RecordsAhead);
 	const size_t coding = (4 + size_t{CodeQuery::kMaxPlanes} / 8) * layout.padded * sizeof(float) +
 						  words_per_code(layout) * sizeof(uint64_t) * (2 * options.m + 1);
 	return searching + (layout.coded() ? coding : 0);

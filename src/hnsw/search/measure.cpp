@@ -52,16 +52,6 @@ pages::ToastValues *toast_values(TableValues &table)
 	return table.toast;
 }
 
-pages::HeapValues *heap_values(const IndexReader &reader, TableValues &table)
-{
-	if (table.values == nullptr) {
-		MemoryContext caller = MemoryContextSwitchTo(table.context);
-		table.values = pages::open_heap_values(table.heap, reader.index, table.snapshot);
-		MemoryContextSwitchTo(caller);
-	}
-	return table.values;
-}
-
 bool exact_from_table(const IndexReader &reader, TableValues &table, const PreparedQuery &query, const FoundRow &row,
 					  float *distance)
 {
@@ -75,6 +65,16 @@ bool exact_from_table(const IndexReader &reader, TableValues &table, const Prepa
 }
 
 } /* namespace */
+
+pages::HeapValues *heap_values(const IndexReader &reader, TableValues &table)
+{
+	if (table.values == nullptr) {
+		MemoryContext caller = MemoryContextSwitchTo(table.context);
+		table.values = pages::open_heap_values(table.heap, reader.index, table.snapshot);
+		MemoryContextSwitchTo(caller);
+	}
+	return table.values;
+}
 
 float distance_bound(const IndexReader &reader, const PreparedQuery &query, float distance, const void *value)
 {

@@ -23,6 +23,9 @@ struct TableValues {
 	MemoryContext context;     /* of both */
 };
 
+/* Opens table.values if need be. */
+pages::HeapValues *heap_values(const IndexReader &reader, TableValues &table);
+
 /* Where the exact distance of a node hardly lies below. `value` is what its record
  * has: a code, or the value itself if that was rounded. */
 float distance_bound(const IndexReader &reader, const PreparedQuery &query, float distance, const void *value);

@@ -81,9 +81,9 @@ uint32 read_next_ahead(Rescoring &rescoring, const IndexReader &reader, TableVal
 		last.add(rescoring.ready[i].distance);
 	FoundRow rows[kMost];
 	uint32 count = 0;
-	while (count < kMost && !rescoring.waiting.empty() &&
-		   (rescoring.waiting[0].bound <= last.value() ||
-			static_cast<double>(rescoring.rescored + count) < oversampled)) {
+	while (
+		count < kMost && !rescoring.waiting.empty() &&
+		(rescoring.waiting[0].bound <= last.value() || static_cast<double>(rescoring.rescored + count) < oversampled)) {
 		rows[count] = pop(rescoring.waiting, greater_bound);
 		last.add(rows[count++].distance);
 	}

@@ -13,6 +13,7 @@ extern "C" {
 #include "storage/predicate.h"
 }
 
+#include "pg/read_ahead.h"
 #include "search/run/member_scan.h"
 #include "search/run/row_check.h"
 #include "search/run/strategy_choice.h"
@@ -61,6 +62,7 @@ struct ExactSearch {
 	const MemberRows *members;
 	FilteredCounters &counters;
 	NearestRows nearest;
+	uint32 rows_ahead = 0; /* the next members, whose vectors were read ahead */
 };
 
 /* What is to be tested on rows of a page of the bitmap. */
@@ -137,12 +139,38 @@ void add_exact_lossy_page(ExactSearch &exact, TableScanDesc *scan, BlockNumber b
 	add_exact_range(exact, *scan);
 }
 
+/* Called before each member is measured. Where further conditions may reject most members, their vectors
+ * would be read in vain. */
+void read_vectors_ahead(ExactSearch &exact, uint32 position, uint32 row)
+{
+	static pg::RecentReads reads;
+	if (exact.rows_ahead > 0) {
+		exact.rows_ahead--;
+		return;
+	}
+	const SearchPlan &plan = exact.plan;
+	if (plan.index == nullptr || plan.rest != nullptr || exact.query.is_null || !reads.any())
+		return;
+	ItemPointerData tids[pages::kMostRowsAhead];
+	uint32 count = 0;
+	for (; position < exact.members->pages.size() && count < pages::kMostRowsAhead; position++, row = 0) {
+		const MemberPage &page = exact.members->pages[position];
+		for (; row < page.count && count < pages::kMostRowsAhead; row++)
+			ItemPointerSet(&tids[count++], page.block, exact.members->offsets[page.first + row]);
+	}
+	plan.index->table.heap = plan.heap;
+	plan.index->table.snapshot = plan.snapshot;
+	pages::read_rows_ahead(hnsw::heap_values(plan.index->reader, plan.index->table), {tids, count});
+	exact.rows_ahead = Max(count, 1U) - 1;
+}
+
 void add_exact_heap_page(ExactSearch &exact, MemberScan *scan, uint32 position)
 {
 	ExprState *filter = filter_of(exact.plan, exact.members->pages[position]);
 	const bool vector_alone = filter == nullptr && exact.plan.column != 0;
 	const int count = load_member_page(scan, position);
 	for (int i = 0; i < count; i++) {
+		read_vectors_ahead(exact, position, i);
 		if (vector_alone) {
 			add_exact_tuple(exact, &scan->rows[i]);
 			continue;

@@ -1,0 +1,115 @@
+"""The systems of `bench/run disk-SET`. Each runs in processes of its own, so that a control group can hold it."""
+
+import json
+import os
+import shlex
+import struct
+import subprocess
+import sys
+from collections.abc import Iterator, Sequence
+from contextlib import ExitStack, contextmanager
+from functools import partial
+from pathlib import Path
+from typing import NamedTuple
+
+import psycopg
+from matrices import Matrix
+from searches import LIMIT, Searches, timed_searches
+from systems import BINARY, encode
+
+HARNESS = "test/harness/server.sh"
+
+
+class Effort(NamedTuple):
+    ef: int
+    oversampling: float = 1  # of Qdrant
+
+
+class Postgres:
+    """A server of the installation in `programs`, with the table `items` and its index `nearest`."""
+
+    def __init__(self, place: Path, programs: str, queries: Matrix) -> None:
+        self.place, self.queries = place, queries
+        self.environment = {**os.environ, "STAGE_BIN": programs}
+        self.settings: Sequence[str] = ()
+
+    def harness(self, command: str, *arguments: str, prefix: Sequence[str] = ()) -> str:
+        line = [*prefix, HARNESS, command, str(self.place), *arguments]
+        return subprocess.run(line, env=self.environment, stdout=subprocess.PIPE, text=True, check=True).stdout
+
+    def files(self) -> Path:
+        return Path(self.harness("where").strip()) / "data" / "base"
+
+    @contextmanager
+    def running(self, prefix: Sequence[str] = ()) -> Iterator[None]:
+        self.harness("start", *self.settings, prefix=prefix)
+        try:
+            yield
+        finally:
+            self.harness("stop")
+
+    def connect(self) -> psycopg.Connection:
+        variables = dict(each.split("=", 1) for each in shlex.split(self.harness("env"))[1:])
+        return psycopg.connect(host=variables["PGHOST"], port=variables["PGPORT"], user="postgres", autocommit=True)
+
+    def run(self, sql: str) -> None:
+        with self.connect() as connection:
+            connection.execute(sql)
+
+    def number(self, sql: str) -> float:
+        with self.connect() as connection:
+            return float(connection.execute(sql).fetchall()[0][0])
+
+    def load(self, extension: str, base: Matrix) -> None:
+        self.run(f"CREATE EXTENSION {extension}; CREATE TABLE items (id int, v vector({base.shape[1]}))")
+        with self.connect() as connection, connection.cursor().copy("COPY items FROM STDIN (FORMAT binary)") as copy:
+            copy.write(b"PGCOPY\n\xff\r\n\0" + bytes(8))
+            for row, value in enumerate(map(encode, base)):
+                copy.write(struct.pack(">h3i", 2, 4, row, len(value)) + value)
+            copy.write(b"\xff\xff")
+        self.run("VACUUM ANALYZE items")
+
+    def index(self, options: str) -> None:
+        self.run(f"CREATE INDEX nearest ON items USING hnsw (v vector_cosine_ops) WITH ({options})")
+
+    def search(self, effort: Effort, queries: range, clients: int) -> Searches:
+        """Each connection first searches a query that is not timed, to fill its catalog caches."""
+
+        def search(connection: psycopg.Connection, query: bytes) -> list[int]:
+            result = connection.pgconn.exec_prepared(b"", [query], [BINARY], BINARY)
+            if result.status != psycopg.pq.ExecStatus.TUPLES_OK:
+                raise RuntimeError(f"a search failed: {result.error_message!r}")
+            return [int.from_bytes(result.get_value(i, 0) or b"") for i in range(result.ntuples)]
+
+        with ExitStack() as stack:
+            connections = [stack.enter_context(self.connect()) for _ in range(clients)]
+            for connection in connections:
+                connection.execute(f"SET hnsw.ef_search = {effort.ef}; SET plan_cache_mode = force_generic_plan")
+                connection.pgconn.prepare(b"", f"SELECT id FROM items ORDER BY v <=> $1 LIMIT {LIMIT}".encode())
+                search(connection, encode(self.queries[0]))
+            values = [encode(self.queries[i]) for i in queries]
+            return timed_searches([partial(search, connection) for connection in connections], values)
+
+
+class Qdrant:
+    """A process of qdrant_shard.py."""
+
+    def __init__(self, place: Path, query_file: Path) -> None:
+        self.place, self.query_file = place, query_file
+        self.process: subprocess.Popen[str] | None = None
+
+    def files(self) -> Path:
+        return self.place
+
+    @contextmanager
+    def running(self, prefix: Sequence[str] = ()) -> Iterator[None]:
+        program = [sys.executable, "-B", str(Path(__file__).with_name("qdrant_shard.py"))]
+        line = [*prefix, *program, str(self.place), str(self.query_file)]
+        with subprocess.Popen(line, stdin=subprocess.PIPE, stdout=subprocess.PIPE, text=True) as self.process:
+            yield
+
+    def search(self, effort: Effort, queries: range, clients: int) -> Searches:
+        if self.process is None or self.process.stdin is None or self.process.stdout is None:
+            raise RuntimeError("Qdrant's process does not run")
+        print(json.dumps([*effort, queries.start, len(queries), clients]), file=self.process.stdin, flush=True)
+        return Searches(*json.loads(self.process.stdout.readline()))

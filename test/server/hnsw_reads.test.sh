@@ -1,0 +1,97 @@
+#!/usr/bin/env bash
+# hnsw_reads.test.sh: searches of data that is larger than shared buffers overlap their reads,
+# leave the index in the buffers, and return what they return in memory.
+# shellcheck source=test/harness/tap.sh
+. "$(dirname "$0")/../harness/tap.sh"
+# shellcheck source=test/server/hnsw/lib.sh
+. "$repo/test/server/hnsw/lib.sh"
+
+settings=(fsync=off jit=off enable_seqscan=off hnsw.use_copy=off)
+restart() { # SHARED_BUFFERS
+	server_stop reads
+	server_start reads "${settings[@]}" shared_buffers="$1"
+}
+server_start reads "${settings[@]}"
+hnsw_prepare
+
+# Each case has a table of its name: storage, dimensions, rows, indexed expression, operator class, options.
+cases="
+toasted  EXTERNAL 600  2400 v               vector  layout = compact, exact = heap, code_bits = 1
+in_heap  PLAIN    400  2800 v               vector  layout = compact, exact = heap, code_bits = 1
+computed EXTERNAL 600  1800 v::halfvec(600) halfvec layout = compact, exact = heap, code_bits = 1
+long     EXTERNAL 6000 200  v               vector  layout = compact, exact = heap, code_bits = 1
+apart    EXTERNAL 600  1800 v               vector  layout = compact
+inline   EXTERNAL 600  1500 v               vector  layout = inline"
+
+# searches TABLE FIRST LAST [CONDITION]: a statement that gives the nearest rows for a range of queries.
+searches() {
+	local value=v query=q.v
+	[ "$1" != computed ] || value="v::halfvec(600)" query="q.v::halfvec(600)"
+	echo "SELECT array(SELECT id FROM $1 WHERE ${4:-true} ORDER BY $value <-> $query LIMIT 10)" \
+		"FROM $1_queries q WHERE number BETWEEN $2 AND $3 ORDER BY number;"
+}
+answers() { sql "$2 $(searches "$1" 1 10) $(searches "$1" 11 13 'id % 50 = 1') $(searches "$1" 14 16 'id <= 150')"; }
+
+# Updates leave chains of row versions, and deletions leave dead rows, for the searches to step over.
+declare -A in_memory
+while read -r table storage dimensions rows value type options; do
+	sql "CREATE TABLE $table (id int PRIMARY KEY, note int, v vector($dimensions)) WITH (fillfactor = 70);
+		ALTER TABLE $table ALTER v SET STORAGE $storage;
+		INSERT INTO $table SELECT i, 0, make_vector(i, $dimensions) FROM generate_series(1, $rows) i;
+		CREATE INDEX ${table}_v ON $table USING hnsw (($value) ${type}_l2_ops) WITH ($options);
+		UPDATE $table SET note = 1 WHERE id % 7 = 0; DELETE FROM $table WHERE id % 11 = 0;
+		CREATE TABLE ${table}_queries AS
+			SELECT i AS number, make_vector(10000 + i, $dimensions) AS v FROM generate_series(1, 60) i;
+		ANALYZE $table"
+	answers "$table" "" >/dev/null # marks the dead rows
+	in_memory[$table]=$(answers "$table" "")
+done < <(grep . <<<"$cases")
+
+restart 4MB
+for table in "${!in_memory[@]}"; do
+	is "$(grep -c '^{\([0-9]*,\)\{9\}[0-9]*}$' <<<"${in_memory[$table]}" | awk '{ print ($1 >= 13) }')" 1 "$table: searches find rows"
+	is "$(answers "$table" "SET effective_io_concurrency = 16;")" "${in_memory[$table]}" "$table: the same from small buffers"
+	is "$(answers "$table" "SET effective_io_concurrency = 0;")" "${in_memory[$table]}" "$table: and without reading ahead"
+done
+
+# ---- the index stays in shared buffers ----
+
+index_reads() { # TABLE STATEMENTS: pages of the index that are read after the statements have run
+	sql "SELECT hnsw_prewarm('$1_v')" >/dev/null
+	sql "$2" >/dev/null
+	sql "EXPLAIN (ANALYZE, BUFFERS) SELECT hnsw_prewarm('$1_v')" |
+		sed -n '1,2s/.*Buffers: shared.* read=\([0-9]*\).*/\1/p' | grep . || echo 0
+}
+restart 4MB
+at_most "$(index_reads toasted "$(searches toasted 1 60)")" 35 "rescoring from TOAST does not evict the index"
+at_most "$(index_reads toasted "CREATE INDEX other ON apart USING hnsw (v vector_ip_ops); DROP INDEX other")" 35 \
+	"nor does the build of another index"
+at_least "$(index_reads toasted "SELECT sum(vector_norm(v)) FROM toasted, generate_series(1, 3)")" 70 \
+	"whereas PostgreSQL's own reads of TOAST do"
+
+# ---- reads overlap ----
+
+declare -A files
+for table in toasted in_heap computed long apart inline; do
+	files[$table]=$(sql "SELECT pg_relation_filepath(CASE WHEN relname IN ('apart', 'inline') THEN '${table}_v'::regclass
+		WHEN relname = 'in_heap' THEN oid ELSE reltoastrelid END) FROM pg_class WHERE relname = '$table'")
+done
+single=(-c shared_buffers=4MB -c effective_io_concurrency=16 "${settings[@]/#/--}")
+[ "$(sql "SELECT count(*) FROM pg_settings WHERE name = 'io_method'")" = 0 ] || single+=(-c io_method=sync)
+server_stop reads
+
+# announced TABLE STATEMENT: the share of the reads of its large file that the kernel was told of before.
+announced() {
+	"$harness/server.sh" as "$tap_work/reads" strace -y -e trace=/fadvise,/pread -s 0 \
+		"$STAGE_BIN/postgres" --single -D "$(server_data reads)" "${single[@]}" postgres <<<"$2" 2>&1 >/dev/null |
+		grep -F "/${files[$1]}>" | tr -d '(),' | awk '
+			/^fadvise/ { for (at = $2; at < $2 + $3; at += 8192) told[at] = 1 }
+			/^pread/ { reads++; ahead += told[$(NF - 2)]; told[$(NF - 2)] = 0 }
+			END { print (reads >= 50 ? ahead / reads : "too few reads") }'
+}
+for table in "${!files[@]}"; do
+	at_least "$(announced "$table" "$(searches "$table" 1 8)")" 0.75 "$table: most reads are asked for ahead"
+done
+at_least "$(announced toasted "$(searches toasted 1 1 'id <= 300')")" 0.75 "so are those of an exact search under a filter"
+at_most "$(announced toasted "SET effective_io_concurrency = 0; $(searches toasted 1 8)")" 0 "effective_io_concurrency = 0 turns that off"
+done_testing
