@@ -1,9 +1,9 @@
 /*
  * job_board.h: where the writer of a graph posts pending rows, and its helpers leave shortlists.
  *
- * The board lies in dynamic shared memory, under one spinlock. Rows go by their number in the pending
- * chain. Jobs last for one turn, in which the writer holds kGraphLock. So no node is freed between a
- * search and the use of its result.
+ * The board lies in dynamic shared memory, under one spinlock, with which no other lock is taken. Rows go
+ * by their number in the pending chain. Jobs last for one turn, in which the writer holds
+ * kGraphLock. So no node is freed between a search and the use of its result.
  *
  * The writer never waits here. If a helper is slow or gone, the writer does the job again.
  */

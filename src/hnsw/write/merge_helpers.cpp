@@ -206,7 +206,6 @@ JobBoard *board_of_helpers()
 
 void do_search_job(JobBoard &board, const SearchJob &job, NeighbourSearch &search)
 {
-	PAUSE_POINT("search job");
 	Shortlist shortlist = {};
 	make_shortlist(search, job.entry, &shortlist);
 	board.deliver(job, shortlist);

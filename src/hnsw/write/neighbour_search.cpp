@@ -80,15 +80,18 @@ uint32 NeighbourSearch::search_ground(FoundNode **found)
 /* Of nodes met by their codes, those nearest by these, with their exact values. */
 uint32 NeighbourSearch::load_nearest(ArenaVector<MetNode> &met, FoundNode **found)
 {
-	std::sort(met.begin(), met.end(), [](const MetNode &a, const MetNode &b) {
-		return a.estimate < b.estimate || (a.estimate == b.estimate && a.id < b.id);
-	});
+	/* Few of them are needed, so a heap costs less than sorting. */
+	const auto farther = [](const MetNode &a, const MetNode &b) {
+		return a.estimate > b.estimate || (a.estimate == b.estimate && a.id > b.id);
+	};
+	std::make_heap(met.begin(), met.end(), farther);
 	ArenaVector<FoundNode> nodes;
 	nodes.init(memory(), candidates_);
-	for (uint32 i = 0; i < met.size() && nodes.size() < candidates_; i++) {
+	for (; !met.empty() && nodes.size() < candidates_; met.pop_back()) {
+		std::pop_heap(met.begin(), met.end(), farther);
 		FoundNode node;
 		NodeHeader header;
-		if (!load_node(met[i].id, &node, &header) || !counts(header))
+		if (!load_node(met.back().id, &node, &header) || !counts(header))
 			continue;
 		node.distance = distance_to(node.value);
 		nodes.push_back(node);
