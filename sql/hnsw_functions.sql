@@ -13,7 +13,11 @@ CREATE INDEX t_idx ON t USING hnsw (val vector_l2_ops);
 SELECT * FROM hnsw_check('t_idx');
 SELECT * FROM hnsw_check('t_idx', exclusive => true, heap => false);
 \x on
-SELECT * FROM hnsw_stats('t_idx');
+SELECT format_version, element_type, metric, dims, m, ef_construction, code_bits, values_in, node_bytes, nodes,
+	rows, deleted_nodes, upper_records, average_degree, levels, pending_rows, centre_version, index_bytes, node_pages,
+	upper_pages, value_pages, pending_pages, free_pages, layout, quantization, exact, trained_rows, estimate_error,
+	error_ratio, saturated, displacement
+FROM hnsw_stats('t_idx');
 SELECT hnsw_recall('t_idx');
 SELECT hnsw_prewarm('t_idx');
 

@@ -28,7 +28,9 @@ CREATE INDEX ON t USING inverted (v) WITH (m = 16);
 
 -- An empty index. Its limit keeps the worker away.
 CREATE INDEX t_v ON t USING inverted (v) WITH (pending_limit = 1000000);
-SELECT * FROM inverted_stats('t_v') \gx
+SELECT format_version, metric, segments, rows, dead_rows, pending_rows, terms, postings, columns, index_bytes,
+	segment_pages, pending_pages, retired_pages, free_pages, unlisted_pages, centroid_cosine
+FROM inverted_stats('t_v') \gx
 SELECT inverted_merge('t_v'), inverted_merge('t_v', true), inverted_prewarm('t_v'), pg_index_column_has_property('t_v', 1, 'distance_orderable');
 
 -- NULL, empty and long vectors. A pending page holds 1,016 elements.

@@ -47,7 +47,19 @@ CREATE FUNCTION hnsw_stats(
 	OUT estimate_error double precision,
 	OUT error_ratio double precision,
 	OUT saturated double precision,
-	OUT displacement double precision)
+	OUT displacement double precision,
+	OUT placement text,
+	OUT placement_state text,
+	OUT buffered_bytes bigint,
+	OUT cached_bytes bigint,
+	OUT node_pages_buffered bigint,
+	OUT node_pages_cached bigint,
+	OUT upper_pages_buffered bigint,
+	OUT upper_pages_cached bigint,
+	OUT value_pages_buffered bigint,
+	OUT value_pages_cached bigint,
+	OUT pending_pages_buffered bigint,
+	OUT pending_pages_cached bigint)
 	RETURNS record
 	AS 'MODULE_PATHNAME' LANGUAGE C VOLATILE STRICT;
 COMMENT ON FUNCTION hnsw_stats(regclass) IS

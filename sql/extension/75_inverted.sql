@@ -65,7 +65,11 @@ CREATE FUNCTION inverted_stats(
 	OUT retired_pages bigint,
 	OUT free_pages bigint,
 	OUT unlisted_pages bigint,
-	OUT centroid_cosine double precision)
+	OUT centroid_cosine double precision,
+	OUT placement text,
+	OUT placement_state text,
+	OUT buffered_bytes bigint,
+	OUT cached_bytes bigint)
 	RETURNS record
 	AS 'MODULE_PATHNAME' LANGUAGE C VOLATILE STRICT;
 COMMENT ON FUNCTION inverted_stats(regclass) IS

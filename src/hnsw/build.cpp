@@ -637,6 +637,7 @@ IndexBuildResult *hnsw_build(Relation heap, Relation index, IndexInfo *index_inf
 {
 	if (RelationGetNumberOfBlocks(index) != 0)
 		elog(ERROR, "index \"%s\" already contains data", RelationGetRelationName(index));
+	pages::place_at_commit(pages::placement_of(index));
 	if (is_ivfflat(index))
 		ereport(NOTICE, (errmsg("index \"%s\" is built as hnsw", RelationGetRelationName(index)),
 						 errdetail("vecext serves \"ivfflat\" by its hnsw access method, which has no lists.")));

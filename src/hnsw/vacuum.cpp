@@ -43,6 +43,7 @@ extern "C" {
 #include "hnsw/pages/pending.h"
 #include "hnsw/pages/value_pages.h"
 #include "hnsw/unindexed_marks.h"
+#include "pages/buffer_reuse.h"
 #include "pg/injection.h"
 #include "pg/snapshot_age.h"
 
@@ -66,6 +67,7 @@ struct Vacuum {
 	bool noted;                    /* in the metapage: there are deleted nodes */
 	Remainder remainder;           /* set when pass 2 begins */
 	EdgeWriter writer;
+	pages::BufferReuse *reuse;
 };
 
 /* ---- progress ---- */
@@ -91,6 +93,7 @@ void end_phases()
 Buffer read_page(Vacuum &vacuum, BlockNumber block)
 {
 	pg::vacuum_delay();
+	pages::reuse_buffers(vacuum.reuse);
 	pgstat_progress_update_param(PROGRESS_SCAN_BLOCKS_DONE, block);
 	return ReadBufferExtended(vacuum.index, MAIN_FORKNUM, block, RBM_NORMAL, vacuum.info->strategy);
 }
@@ -378,6 +381,7 @@ void repair_page(Vacuum &vacuum, BlockNumber block, Damaged *damaged)
 			pass_on_edges(vacuum.writer, vacuum.remainder, damaged[i].id, damaged[i].lost, damaged[i].lost_count);
 		else
 			repair_record(vacuum.writer, vacuum.remainder, damaged[i].id, damaged[i].lost, damaged[i].lost_count);
+		pages::reuse_buffers(vacuum.reuse);
 		CHECK_FOR_INTERRUPTS();
 	}
 	if (count > 0)
@@ -501,6 +505,7 @@ IndexBulkDeleteResult *vacuum_graph(IndexVacuumInfo *info, IndexBulkDeleteResult
 	vacuum->info = info;
 	vacuum->index = index;
 	vacuum->stats = stats;
+	vacuum->reuse = pages::begin_buffer_reuse(index);
 	vacuum->callback = callback;
 	vacuum->callback_state = callback_state;
 	vacuum->handle = copy_handle(cached_handle(index, read_meta(index)), context);

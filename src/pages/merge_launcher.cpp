@@ -19,6 +19,7 @@ PGDLLEXPORT void vecext_merge_launcher_main(Datum argument);
 }
 
 #include "pages/merge_worker.h"
+#include "pages/placed_files.h"
 
 namespace vecext::pages {
 
@@ -217,8 +218,10 @@ void vecext_merge_launcher_main(Datum)
 	SpinLockRelease(&shared->mutex);
 	RunningWorker workers[kMaxDatabases];
 	int count = 0;
+	request_visits_everywhere();
 	for (;;) {
 		serve(workers, &count);
+		start_keeper_if_requested();
 		(void)WaitLatch(MyLatch, WL_LATCH_SET | WL_TIMEOUT | WL_EXIT_ON_PM_DEATH, kNapMilliseconds, PG_WAIT_EXTENSION);
 		ResetLatch(MyLatch);
 		CHECK_FOR_INTERRUPTS();

@@ -7,6 +7,8 @@
  * has requests, which serves them one after the other and ends. So the number of
  * workers is bounded by the number of databases, not of indexes.
  *
+ * The launcher returns after every crash, so it also has placed indexes loaded (placed_files.h).
+ *
  * Shared memory (MergeRequests) is guarded by a spinlock held for a few
  * instructions. A full request table loses nothing but time: the index asks again
  * with later inserts.

@@ -21,6 +21,7 @@ extern "C" {
 #include "inverted/pages/options.h"
 #include "pages/merge_launcher.h"
 #include "pages/merge_worker.h"
+#include "pages/placement.h"
 #include "pg/settings.h"
 
 extern "C" {
@@ -41,6 +42,7 @@ void _PG_init(void)
 	vecext::pages::register_merges(vecext::inverted::kMethod);
 	vecext::pages::register_merges(vecext::hnsw::kMethod);
 	vecext::pages::define_merge_launcher();
+	vecext::pages::define_placement(vecext::hnsw::kMethod, vecext::inverted::kMethod);
 	vecext::search::define_unread_distance();
 	vecext::payload::define_outdated_indexes();
 }

@@ -1,4 +1,4 @@
--- The state of packed copies.
+-- The state of packed copies, and what is in memory.
 
 CREATE OR REPLACE FUNCTION hnsw_copy_stats(
 	index regclass,
@@ -13,3 +13,63 @@ CREATE OR REPLACE FUNCTION hnsw_copy_stats(
 COMMENT ON FUNCTION hnsw_copy_stats(regclass) IS
 	'state, size and use of the packed copy of an hnsw index';
 
+-- New columns need a new function. If a view depends on the old one, that stays and still works.
+DO $$
+BEGIN
+	IF EXISTS (SELECT FROM pg_proc WHERE oid = to_regprocedure('hnsw_stats(regclass)') AND 'placement' = ANY (proargnames)) THEN
+		RETURN;
+	END IF;
+	DROP FUNCTION IF EXISTS hnsw_stats(regclass);
+	CREATE FUNCTION hnsw_stats(
+		index regclass,
+		OUT format_version integer,
+		OUT element_type text,
+		OUT metric text,
+		OUT dims integer,
+		OUT m integer,
+		OUT ef_construction integer,
+		OUT code_bits integer,
+		OUT values_in text,
+		OUT node_bytes integer,
+		OUT nodes bigint,
+		OUT rows bigint,
+		OUT deleted_nodes bigint,
+		OUT upper_records bigint,
+		OUT average_degree double precision,
+		OUT levels integer,
+		OUT pending_rows bigint,
+		OUT centre_version integer,
+		OUT index_bytes bigint,
+		OUT node_pages bigint,
+		OUT upper_pages bigint,
+		OUT value_pages bigint,
+		OUT pending_pages bigint,
+		OUT free_pages bigint,
+		OUT layout text,
+		OUT quantization text,
+		OUT exact text,
+		OUT trained_rows integer,
+		OUT estimate_error double precision,
+		OUT error_ratio double precision,
+		OUT saturated double precision,
+		OUT displacement double precision,
+		OUT placement text,
+		OUT placement_state text,
+		OUT buffered_bytes bigint,
+		OUT cached_bytes bigint,
+		OUT node_pages_buffered bigint,
+		OUT node_pages_cached bigint,
+		OUT upper_pages_buffered bigint,
+		OUT upper_pages_cached bigint,
+		OUT value_pages_buffered bigint,
+		OUT value_pages_cached bigint,
+		OUT pending_pages_buffered bigint,
+		OUT pending_pages_cached bigint)
+		RETURNS record
+		AS 'MODULE_PATHNAME' LANGUAGE C VOLATILE STRICT;
+	COMMENT ON FUNCTION hnsw_stats(regclass) IS
+		'format, graph and pages of an hnsw index';
+EXCEPTION WHEN dependent_objects_still_exist THEN
+	RAISE WARNING 'hnsw_stats() gets no columns about memory, because other objects depend on it'
+		USING HINT = 'relation_memory() has the totals.';
+END $$;

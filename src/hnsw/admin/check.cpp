@@ -102,6 +102,7 @@ void init_run(CheckRun *run, const pages::InspectedIndex &inspected, CheckMode m
 	run->with_heap = with_heap;
 	load_handle(run);
 	run->strategy = GetAccessStrategy(BAS_BULKREAD);
+	run->reuse = pages::begin_buffer_reuse(run->index);
 	run->blocks = RelationGetNumberOfBlocks(inspected.index);
 	run->findings.init(arena, 16);
 	run->rows.init(arena, 1024);
@@ -178,6 +179,7 @@ void check_pages(CheckRun &run)
 	sound &= looks_sound(run, [&] { check_entry_point(run); });
 	for (BlockNumber block = 0; block < run.blocks; block++) {
 		CHECK_FOR_INTERRUPTS();
+		pages::reuse_buffers(run.reuse);
 		if (!looks_sound(run, [&] { check_block(run, block); }))
 			suspects.push_back(block);
 	}

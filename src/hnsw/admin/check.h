@@ -19,6 +19,7 @@
 #pragma once
 
 #include "hnsw/pages/index_handle.h"
+#include "pages/buffer_reuse.h"
 #include "pages/inspect.h"
 #include "hnsw/pages/node_codes.h"
 #include "hnsw/pages/page_graph.h"
@@ -91,7 +92,8 @@ struct CheckRun {
 	const IndexHandle *handle; /* a copy of our own */
 	PageGraph graph;
 	BufferAccessStrategy strategy;
-	BlockNumber blocks; /* of the index, when collect_facts() began */
+	pages::BufferReuse *reuse; /* for reads past the ring */
+	BlockNumber blocks;        /* of the index, when collect_facts() began */
 
 	ArenaVector<Finding> findings;
 	NodeFact *facts; /* by node id, of the first look */

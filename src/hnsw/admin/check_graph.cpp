@@ -80,6 +80,7 @@ void collect_facts(CheckRun &run)
 		MemoryContextAllocExtended(CurrentMemoryContext, run.fact_count, MCXT_ALLOC_HUGE | MCXT_ALLOC_ZERO));
 	for (BlockNumber block = 0; block < run.blocks; block++) {
 		CHECK_FOR_INTERRUPTS();
+		pages::reuse_buffers(run.reuse);
 		pages::copy_page(run.index, block, run.strategy, page);
 		if (is_node_page(page))
 			collect_page(run, page, block);
@@ -137,6 +138,7 @@ BitSet reached_nodes(CheckRun &run)
 	meet(read_meta(run.index).state.entry_point);
 	for (uint32 next = 0; next < queue.size(); next++) {
 		CHECK_FOR_INTERRUPTS();
+		pages::reuse_buffers(run.reuse);
 		if (!run.facts[queue[next]].exists())
 			continue;
 		run.graph.visit(queue[next], [&](ConstNodeRecord record) {

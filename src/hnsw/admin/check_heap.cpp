@@ -172,6 +172,7 @@ void check_heap_row(CheckRun &run, ItemPointer tid, const IndexedValue &value)
 void heap_row_callback(Relation, ItemPointer tid, Datum *values, bool *isnull, bool, void *state)
 {
 	auto *check = static_cast<HeapCheck *>(state);
+	pages::reuse_buffers(check->run.reuse);
 	if (isnull[0]) {
 		check_unindexed(check, tid, kUnindexedNull);
 		return;
@@ -209,6 +210,7 @@ void check_rows(CheckRun &run, Snapshot snapshot)
 	scan_heap(run, snapshot);
 	for (uint32 i = 0; i < run.rows.size(); i++) {
 		CHECK_FOR_INTERRUPTS();
+		pages::reuse_buffers(run.reuse);
 		if (!run.rows[i].seen)
 			check_unseen(run, run.rows[i]);
 	}

@@ -88,6 +88,7 @@ void check_free_list(CheckRun &run, uint32 cls)
 	BlockNumber block = read_meta(run.index).state.free_nodes[cls];
 	while (block != InvalidBlockNumber) {
 		CHECK_FOR_INTERRUPTS();
+		pages::reuse_buffers(run.reuse);
 		if (block >= met.size) {
 			report(run, Severity::kError, block, -1, "free list leads beyond the end of the index");
 			break;

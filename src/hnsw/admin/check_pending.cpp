@@ -159,6 +159,7 @@ void check_pending_chain(CheckRun &run)
 	ChainWalk walk = start_walk(read_meta(run.index).state);
 	while (walk.block != InvalidBlockNumber) {
 		CHECK_FOR_INTERRUPTS();
+		pages::reuse_buffers(run.reuse);
 		PAUSE_POINT("chain page");
 		if (walk.block < RelationGetNumberOfBlocks(run.index))
 			pages::copy_page(run.index, walk.block, nullptr, page);

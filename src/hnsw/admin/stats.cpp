@@ -15,6 +15,7 @@ extern "C" {
 #include "hnsw/access_method.h"
 #include "hnsw/admin/drift.h"
 #include "hnsw/pages/pending.h"
+#include "pages/residency.h"
 
 namespace vecext::hnsw {
 
@@ -22,6 +23,7 @@ namespace {
 
 struct IndexStats {
 	uint64 pages[static_cast<int>(PageKind::kFree) + 1]; /* by kind; [0]: never written */
+	pages::ResidentBlocks resident[static_cast<int>(PageKind::kFree) + 1];
 	uint64 nodes, deleted_nodes, rows, edges;
 	uint64 upper_records;
 	uint64 pending_rows;
@@ -59,7 +61,8 @@ void count_pending(const IndexFormat &format, char *page, IndexStats *stats)
 		stats->pending_rows += pending_entry(page, format, i)->state <= PendingState::kWritten;
 }
 
-void count_page(const IndexHandle &handle, char *page, IndexStats *stats)
+void count_page(const IndexHandle &handle, char *page, const pages::Residency &residency, BlockNumber block,
+				IndexStats *stats)
 {
 	if (PageIsNew(page)) {
 		stats->pages[0]++;
@@ -69,22 +72,27 @@ void count_page(const IndexHandle &handle, char *page, IndexStats *stats)
 	if (kind < PageKind::kMeta || kind > PageKind::kFree)
 		return; /* hnsw_check() reports it */
 	stats->pages[static_cast<int>(kind)]++;
+	residency.count(block, &stats->resident[static_cast<int>(kind)]);
 	if (is_node_page(page))
 		count_nodes(handle, page, stats);
 	else if (kind == PageKind::kPending)
 		count_pending(handle.format, page, stats);
 }
 
-IndexStats count_pages(Relation index, const IndexHandle &handle, BlockNumber blocks)
+/* Leaves memory as it found it. The kernel may cache several blocks as one, so it is told in large steps. */
+IndexStats count_pages(Relation index, const IndexHandle &handle, const pages::Residency &residency)
 {
+	constexpr BlockNumber kBlocksPerRestore = 1024;
 	alignas(MAXIMUM_ALIGNOF) char page[BLCKSZ];
 	IndexStats stats = {};
 	stats.sample.init(&handle, CurrentMemoryContext);
 	BufferAccessStrategy strategy = GetAccessStrategy(BAS_BULKREAD);
-	for (BlockNumber block = 0; block < blocks; block++) {
+	for (BlockNumber block = 0; block < residency.blocks; block++) {
 		CHECK_FOR_INTERRUPTS();
 		pages::copy_page(index, block, strategy, page);
-		count_page(handle, page, &stats);
+		count_page(handle, page, residency, block, &stats);
+		if ((block + 1) % kBlocksPerRestore == 0)
+			residency.restore_kernel_cache(block + 1 - kBlocksPerRestore, block + 1);
 	}
 	return stats;
 }
@@ -107,14 +115,20 @@ public:
 		nulls_[count_] = true;
 		add(0);
 	}
+	void memory(Relation index, const pages::Residency &residency)
+	{
+		pages::fill_memory_columns(index, residency, values_ + count_, nulls_ + count_);
+		count_ += pages::kMemoryColumns;
+	}
+	/* A database that is not updated declares fewer columns. */
 	Datum tuple(TupleDesc descriptor)
 	{
-		Assert(count_ == descriptor->natts);
+		Assert(count_ >= descriptor->natts);
 		return HeapTupleGetDatum(heap_form_tuple(BlessTupleDesc(descriptor), values_, nulls_));
 	}
 
 private:
-	static constexpr int kColumns = 32;
+	static constexpr int kColumns = 43;
 	void add(Datum value)
 	{
 		Assert(count_ < kColumns);
@@ -196,17 +210,28 @@ void put_drift(StatsRow *row, IndexStats &stats, const pages::InspectedIndex &in
 	row->real(drift.displacement);
 }
 
+void put_resident_pages(StatsRow *row, const IndexStats &stats)
+{
+	for (const PageKind kind : {PageKind::kNode, PageKind::kUpper, PageKind::kValue, PageKind::kPending}) {
+		row->number(stats.resident[static_cast<int>(kind)].buffered);
+		row->number(stats.resident[static_cast<int>(kind)].cached);
+	}
+}
+
 Datum stats_of(const pages::InspectedIndex &inspected, TupleDesc descriptor)
 {
+	const pages::Residency residency = pages::find_residency(inspected.index);
 	const MetaPage meta = read_meta(inspected.index);
 	const IndexHandle *handle = copy_handle(cached_handle(inspected.index, meta), CurrentMemoryContext);
-	const BlockNumber blocks = RelationGetNumberOfBlocks(inspected.index);
-	IndexStats stats = count_pages(inspected.index, *handle, blocks);
+	IndexStats stats = count_pages(inspected.index, *handle, residency);
 	StatsRow row;
 	put_format(&row, *handle, meta.codes, opclass_traits(inspected.index));
-	put_counts(&row, stats, meta.state, blocks);
+	put_counts(&row, stats, meta.state, residency.blocks);
 	put_codes(&row, handle->format, meta.codes);
 	put_drift(&row, stats, inspected);
+	residency.restore_kernel_cache(0, residency.blocks);
+	row.memory(inspected.index, residency);
+	put_resident_pages(&row, stats);
 	return row.tuple(descriptor);
 }
 

@@ -19,6 +19,8 @@
  * A page that a hint or the free space map names may be of any kind, so it is locked only
  * if that needs no waiting. A new page may be locked out of order: nothing leads to it yet.
  *
+ * The locks of placement (pages/placed_files.h) are taken last.
+ *
  * The spinlocks of the launcher (merge_launcher.cpp) and of the copies' directory (copy/directory.h)
  * belong to no index. No lock is taken under them.
  */

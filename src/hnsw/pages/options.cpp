@@ -166,6 +166,7 @@ void define_reloptions()
 	add_enum_reloption(both, "copy", "Whether the index gets a packed copy in shared memory", copy_choices,
 					   static_cast<int>(CopyOption::kAuto), "Valid values are \"auto\", \"off\", and \"keep\".",
 					   ShareUpdateExclusiveLock);
+	pages::add_placement_option(both);
 	define_code_reloptions(both);
 	add_int_reloption(ivfflat_options_kind, "lists", "Number of inverted lists", kDefaultLists, kMinLists, kMaxLists,
 					  AccessExclusiveLock);
@@ -230,7 +231,10 @@ constexpr relopt_parse_elt option_field(const char *name, relopt_type type, int 
 	return field;
 }
 
+static_assert(offsetof(HnswOptions, placement) == offsetof(pages::PlacedOptions, placement));
+
 const relopt_parse_elt option_fields[] = {
+	option_field(pages::kPlacementOption, RELOPT_TYPE_ENUM, offsetof(HnswOptions, placement)),
 	option_field("m", RELOPT_TYPE_INT, offsetof(HnswOptions, m)),
 	option_field("ef_construction", RELOPT_TYPE_INT, offsetof(HnswOptions, ef_construction)),
 	option_field("pending_limit", RELOPT_TYPE_INT, offsetof(HnswOptions, pending_limit)),
@@ -346,7 +350,8 @@ void announce_reindex()
 			continue;
 		foreach (option, castNode(List, command->def)) {
 			const char *name = lfirst_node(DefElem, option)->defname;
-			if (strcmp(name, "pending_limit") == 0 || strcmp(name, "copy") == 0 || strcmp(name, "lists") == 0)
+			if (strcmp(name, "pending_limit") == 0 || strcmp(name, "copy") == 0 || strcmp(name, "lists") == 0 ||
+				strcmp(name, pages::kPlacementOption) == 0)
 				continue;
 			ereport(NOTICE, (errmsg("\"%s\" takes effect when the index is built again", name),
 							 errhint("Use REINDEX INDEX, or REINDEX INDEX CONCURRENTLY.")));
@@ -368,6 +373,7 @@ bytea *parse_options(Datum reloptions, bool validate, relopt_kind kind, int fiel
 		check_parameters(*options);
 		check_code_bits(*options);
 		check_layout(*options);
+		pages::place_at_commit(options->placement);
 	}
 	announce_reindex();
 	return reinterpret_cast<bytea *>(options);

@@ -10,6 +10,7 @@ extern "C" {
 #include "utils/rel.h"
 }
 
+#include "pages/placement.h"
 #include "vecext/hnsw/node_layout.h"
 
 namespace vecext::hnsw {
@@ -45,6 +46,7 @@ enum class BinaryQueryOption : int { kAuto, kFloat, kScalar8, kScalar4, kBinary 
  * (see scan_wants()). */
 struct HnswOptions {
 	int32 vl_len_;
+	pages::Placement placement; /* first, as in pages::PlacedOptions */
 	int m;
 	int ef_construction;
 	int pending_limit; /* rows; kPendingLimitAuto; 0: insert into the graph at once */

@@ -21,6 +21,7 @@ extern "C" {
 
 #include "inverted/admin/inventory.h"
 #include "inverted/pages/index_entries.h"
+#include "pages/buffer_reuse.h"
 #include "pages/inspect.h"
 
 namespace vecext::inverted {
@@ -95,6 +96,7 @@ struct TableComparison {
 	Inventory &found;
 	EntryMaker maker;
 	MemoryContext row_context;
+	pages::BufferReuse *reuse;
 };
 
 void on_visible_row(Relation, ItemPointer tid, Datum *values, bool *isnull, bool, void *state)
@@ -105,12 +107,14 @@ void on_visible_row(Relation, ItemPointer tid, Datum *values, bool *isnull, bool
 	compare_visible_row(comparison.found, row_of(*tid), {entries.begin(), entries.end()});
 	MemoryContextSwitchTo(caller);
 	MemoryContextReset(comparison.row_context);
+	pages::reuse_buffers(comparison.reuse);
 }
 
 void compare_visible_rows(Relation heap, Relation index, Snapshot snapshot, Inventory &found)
 {
 	TableComparison comparison = {found, EntryMaker(index),
-								  AllocSetContextCreate(found.context, "inverted check row", ALLOCSET_DEFAULT_SIZES)};
+								  AllocSetContextCreate(found.context, "inverted check row", ALLOCSET_DEFAULT_SIZES),
+								  pages::begin_buffer_reuse(index)};
 	IndexInfo *index_info = BuildIndexInfo(index);
 	index_info->ii_Concurrent = true; /* the scan is by an MVCC snapshot */
 	TableScanDesc scan = table_beginscan_strat(heap, snapshot, 0, nullptr, true, true);
@@ -132,7 +136,9 @@ template <class Test> void keep_rows(Inventory &found, Test test)
  * only if the same entry is still there afterwards. Uses up the rows of `found`. */
 void find_dangling_rows(Relation heap, Relation index, Inventory &found)
 {
+	pages::BufferReuse *reuse = pages::begin_buffer_reuse(heap);
 	const auto dangles = [&](const ListedRow &row) {
+		pages::reuse_buffers(reuse);
 		return !row.is_visible && !pages::line_pointer_in_use(heap, tid_of(row.entry.row()));
 	};
 	keep_rows(found, dangles);

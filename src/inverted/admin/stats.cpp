@@ -13,6 +13,7 @@ extern "C" {
 #include "inverted/pages/pending.h"
 #include "inverted/write/free_pages.h"
 #include "pages/inspect.h"
+#include "pages/residency.h"
 
 namespace vecext::inverted {
 
@@ -47,9 +48,11 @@ const char *metric_of(const MetaPage &meta)
 
 Datum describe_index(Relation index, TupleDesc descriptor)
 {
+	constexpr int kOwnColumns = 16;
+	const pages::Residency residency = pages::find_residency(index);
 	const PageCounts counts = count_pages(index);
 	const MetaPage meta = read_meta(index);
-	Datum values[] = {
+	Datum values[kOwnColumns + pages::kMemoryColumns] = {
 		Int32GetDatum(meta.version),
 		CStringGetTextDatum(metric_of(meta)),
 		Int32GetDatum(meta.segments.count),
@@ -68,8 +71,9 @@ Datum describe_index(Relation index, TupleDesc descriptor)
 		Float8GetDatum(centroid_cosine(meta)),
 	};
 	bool nulls[lengthof(values)] = {};
-	nulls[lengthof(values) - 1] = std::isnan(centroid_cosine(meta));
-	if (descriptor->natts != lengthof(values))
+	nulls[kOwnColumns - 1] = std::isnan(centroid_cosine(meta));
+	pages::fill_memory_columns(index, residency, values + kOwnColumns, nulls + kOwnColumns);
+	if (descriptor->natts != kOwnColumns && descriptor->natts != lengthof(values))
 		elog(ERROR, "inverted_stats is declared with %d columns", descriptor->natts);
 	return HeapTupleGetDatum(heap_form_tuple(BlessTupleDesc(descriptor), values, nulls));
 }

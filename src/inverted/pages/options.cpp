@@ -9,6 +9,8 @@ extern "C" {
 #include "utils/lsyscache.h"
 }
 
+#include "pages/placement.h"
+
 namespace vecext::inverted {
 
 namespace {
@@ -18,8 +20,10 @@ constexpr int kDefaultCandidates = 1000, kMostCandidates = 1000000000;
 
 struct InvertedOptions {
 	int32 vl_len_;
+	pages::Placement placement;
 	int pending_limit;
 };
+static_assert(offsetof(InvertedOptions, placement) == offsetof(pages::PlacedOptions, placement));
 
 relopt_kind inverted_kind;
 
@@ -59,16 +63,23 @@ void define_inverted_options()
 	inverted_kind = add_reloption_kind();
 	add_int_reloption(inverted_kind, "pending_limit", "Number of rows that wait before they are merged into a segment",
 					  kDefaultBacklog, 0, kLargestBacklog, ShareUpdateExclusiveLock);
+	pages::add_placement_option(inverted_kind);
 }
 
 bytea *inverted_parse_options(Datum reloptions, bool validate)
 {
-	relopt_parse_elt field = {};
-	field.optname = "pending_limit";
-	field.opttype = RELOPT_TYPE_INT;
-	field.offset = offsetof(InvertedOptions, pending_limit);
-	return static_cast<bytea *>(
-		build_reloptions(reloptions, validate, inverted_kind, sizeof(InvertedOptions), &field, 1));
+	relopt_parse_elt fields[2] = {};
+	fields[0].optname = "pending_limit";
+	fields[0].opttype = RELOPT_TYPE_INT;
+	fields[0].offset = offsetof(InvertedOptions, pending_limit);
+	fields[1].optname = pages::kPlacementOption;
+	fields[1].opttype = RELOPT_TYPE_ENUM;
+	fields[1].offset = offsetof(InvertedOptions, placement);
+	auto *options = static_cast<InvertedOptions *>(
+		build_reloptions(reloptions, validate, inverted_kind, sizeof(InvertedOptions), fields, lengthof(fields)));
+	if (validate && options != nullptr)
+		pages::place_at_commit(options->placement);
+	return reinterpret_cast<bytea *>(options);
 }
 
 uint64 option_pending_limit(Relation index)

@@ -1,5 +1,5 @@
 /*
- * options.h: what the catalog says about an index: its storage parameter and its operator class.
+ * options.h: what the catalog says about an index: its storage parameters and its operator class.
  * The setting inverted.candidates is here too.
  */
 #pragma once

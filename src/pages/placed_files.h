@@ -1,0 +1,86 @@
+/*
+ * placed_files.h: what sessions, the placement keeper and the loader share: requests for visits to
+ * databases, and the list of indexes that are not cold.
+ *
+ * Neither needs a preloaded library. The requests take a few hundred bytes of PostgreSQL's spare
+ * shared memory, under a spinlock. The list is a dynamic segment that the first keeper makes, under
+ * an LWLock. No other lock is taken under either. Both end with the server.
+ */
+#pragma once
+
+#include <span>
+
+#include "pages/placement.h"
+
+namespace vecext::pages {
+
+/* ---- requests ---- */
+
+constexpr int kMostVisitRequests = 64;
+
+struct VisitRequests {
+	bool everywhere;
+	int count;
+	Oid databases[kMostVisitRequests];
+};
+
+/* Afterwards the requests below raise no error. */
+void attach_visit_requests();
+
+/* They wake the keeper or start one, and never wait. Without a free worker slot the request stays. */
+void request_visit(Oid database);
+void request_visits_everywhere();
+void start_keeper_if_requested();
+
+/* For the keeper. There is one at a time, and it cannot resign while a request waits. */
+bool become_keeper();
+bool resign_as_keeper();
+VisitRequests take_visit_requests();
+
+/* ---- the list ---- */
+
+constexpr uint32 kMostPlacedFiles = 16384;
+
+enum class LoadState : uint8 { kDue, kLoading, kLoaded, kFailed };
+
+struct PlacedFile {
+	pg::RelationFile file;
+	Oid index;
+	Placement placement;
+	LoadState state;
+	BlockNumber blocks; /* of the file, when the loader last looked */
+	BlockNumber pinned; /* so many of its first blocks are kept in shared buffers */
+	BlockNumber cached; /* so many were loaded, the pinned ones included */
+
+	bool fits() const { return (placement == Placement::kPinned ? pinned : cached) == blocks; }
+};
+
+struct PlacedFiles {
+	LWLock lock;
+	uint32 count;
+	PlacedFile files[kMostPlacedFiles];
+
+	std::span<PlacedFile> all() { return {files, count}; }
+	PlacedFile *find(Oid index); /* in this database; null if it is not listed */
+};
+
+/* Null until there was a keeper. */
+PlacedFiles *placed_files();
+
+/* For the keeper and the loader. `f` must not wait. */
+template <class F> void change_placed_files(F f)
+{
+	PlacedFiles *list = placed_files();
+	LWLockAcquire(&list->lock, LW_EXCLUSIVE);
+	f(*list);
+	LWLockRelease(&list->lock);
+}
+
+/* Copies the entry of an index of this database. False if there is none. */
+bool find_placed_file(Oid index, PlacedFile *copy);
+bool are_placed_files_full();
+
+/* How far the placement of an index is carried out, in the words of docs/memory.md. Null if it is cold. */
+const char *placement_state(Relation index);
+
+} /* namespace vecext::pages */

@@ -1,0 +1,149 @@
+/*
+ * placement.cpp: see placement.h.
+ */
+#include "pages/placement.h"
+
+extern "C" {
+#include "access/reloptions.h"
+#include "access/transam.h"
+#include "access/xact.h"
+#include "catalog/objectaccess.h"
+#include "optimizer/plancat.h"
+#include "utils/timestamp.h"
+}
+
+#include "pages/placed_files.h"
+#include "pages/placement_keeper.h"
+
+namespace vecext::pages {
+
+namespace {
+
+/* PostgreSQL keeps the array, and it is not const there. */
+relopt_enum_elt_def placement_choices[] = {
+	{"cold", static_cast<int>(Placement::kCold)},
+	{"cached", static_cast<int>(Placement::kCached)},
+	{"pinned", static_cast<int>(Placement::kPinned)},
+	{nullptr, 0},
+};
+
+const IndexMethod *placed_methods[2];
+bool visits_at_commit;
+get_relation_info_hook_type next_relation_info_hook;
+object_access_hook_type next_access_hook;
+
+void on_transaction_end(XactEvent event, void *)
+{
+	if (event == XACT_EVENT_COMMIT && visits_at_commit)
+		request_visit(MyDatabaseId);
+	if (event == XACT_EVENT_COMMIT || event == XACT_EVENT_ABORT || event == XACT_EVENT_PREPARE)
+		visits_at_commit = false;
+}
+
+/* An index that becomes cold, moves or goes leaves its room to others. */
+void on_relation_change(ObjectAccessType access, Oid catalog, Oid id, int column, void *argument)
+{
+	if (next_access_hook != nullptr)
+		next_access_hook(access, catalog, id, column, argument);
+	PlacedFile placed = {};
+	if ((access == OAT_DROP || access == OAT_POST_ALTER) && catalog == RelationRelationId && column == 0 &&
+		find_placed_file(id, &placed))
+		visits_at_commit = true;
+}
+
+/* The loader misses indexes if the library is not preloaded, and changes that a standby replays. */
+void note_use(Relation index)
+{
+	constexpr int kMillisecondsBetweenRequests = 1000, kRemembered = 64;
+	struct Known {
+		Oid file;
+		Placement placement;
+	};
+	static Known remembered[kRemembered];
+	static TimestampTz last_request;
+	const Known now = {pg::relation_file_number(index), placement_of(index)};
+	Known &known = remembered[now.file % kRemembered];
+	if (now.placement == Placement::kCold || (known.file == now.file && known.placement == now.placement))
+		return;
+	PlacedFile placed = {};
+	if (find_placed_file(RelationGetRelid(index), &placed) && placed.file.number == now.file &&
+		placed.placement == now.placement) {
+		known = now;
+	} else if (TimestampDifferenceExceeds(last_request, GetCurrentTimestamp(), kMillisecondsBetweenRequests) &&
+			   !are_placed_files_full()) {
+		last_request = GetCurrentTimestamp();
+		request_visit(MyDatabaseId);
+	}
+}
+
+void note_planned_indexes(PlannerInfo *root, Oid table, bool is_parent, RelOptInfo *rel)
+{
+	ListCell *cell = nullptr;
+	foreach (cell, rel->indexlist) {
+		const auto *info = lfirst_node(IndexOptInfo, cell);
+		if (info->relam < FirstNormalObjectId || info->hypothetical)
+			continue;
+		Relation index = index_open(info->indexoid, NoLock);
+		note_use(index);
+		index_close(index, NoLock);
+	}
+	if (next_relation_info_hook != nullptr)
+		next_relation_info_hook(root, table, is_parent, rel);
+}
+
+} /* namespace */
+
+void define_placement(const IndexMethod &first, const IndexMethod &second)
+{
+	placed_methods[0] = &first;
+	placed_methods[1] = &second;
+	RegisterXactCallback(on_transaction_end, nullptr);
+	next_access_hook = object_access_hook;
+	object_access_hook = on_relation_change;
+	next_relation_info_hook = get_relation_info_hook;
+	get_relation_info_hook = note_planned_indexes;
+	define_placement_keeper();
+}
+
+void add_placement_option(bits32 kinds)
+{
+	add_enum_reloption(kinds, kPlacementOption, "Whether the index is loaded into memory, and kept there",
+					   placement_choices, static_cast<int>(Placement::kCold),
+					   "Valid values are \"cold\", \"cached\", and \"pinned\".", ShareUpdateExclusiveLock);
+}
+
+bool has_placement(const IndexAmRoutine *routine)
+{
+	return routine->ambuild == placed_methods[0]->build || routine->ambuild == placed_methods[1]->build;
+}
+
+Placement placement_of(Relation relation)
+{
+	if (relation->rd_rel->relkind != RELKIND_INDEX || relation->rd_options == nullptr ||
+		RelationUsesLocalBuffers(relation) || !has_placement(relation->rd_indam))
+		return Placement::kCold;
+	return reinterpret_cast<const PlacedOptions *>(relation->rd_options)->placement;
+}
+
+const char *placement_name(Placement placement)
+{
+	return placement_choices[static_cast<int>(placement)].string_val;
+}
+
+Placement placement_named(const char *name)
+{
+	for (const Placement placement : {Placement::kCached, Placement::kPinned})
+		if (pg_strcasecmp(name, placement_name(placement)) == 0)
+			return placement;
+	return Placement::kCold;
+}
+
+void place_at_commit(Placement placement)
+{
+	if (placement == Placement::kCold)
+		return;
+	attach_visit_requests(); /* the commit must not fail */
+	visits_at_commit = true;
+}
+
+} /* namespace vecext::pages */
