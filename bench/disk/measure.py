@@ -48,13 +48,7 @@ def limited(name: str, system: System, limit: int) -> Iterator[None]:
 
 
 def build_vecext(server: Postgres, base: Matrix, options: str, limit: int) -> None:
-    """A build wants memory for the kernel's cache of its files, so shared buffers are small meanwhile."""
     server.harness("remove")
-    server.settings = (
-        *COMMON_SETTINGS,
-        f"shared_buffers={limit // 16 // MB}MB",
-        f"maintenance_work_mem={limit // 8 // MB}MB",
-    )
     with limited("build", server, limit):
         start = time.perf_counter()
         server.load("vecext", base)
@@ -190,13 +184,12 @@ def main() -> None:
     vecext = Postgres(options.base.with_suffix(".vecext"), options.vecext, queries)
     qdrant = Qdrant(options.base.with_suffix(".qdrant"), options.queries)
     systems: dict[str, System] = {VECEXT: vecext, QDRANT: qdrant}
-    search_settings = (*COMMON_SETTINGS, f"shared_buffers={limit * 3 // 4 // MB}MB")
+    search_settings = (*COMMON_SETTINGS, f"shared_buffers={limit * 4 // 5 // MB}MB")
+    vecext.settings = (*search_settings, f"maintenance_work_mem={limit // 32 // MB}MB", "shared_preload_libraries=vecext")
     if options.reuse_index != "yes":
         say("loading and building within the limit")
-        build_vecext(vecext, base, f"{options.graph}, {options.codes}", limit)
-    vecext.settings = (*search_settings, "shared_preload_libraries=vecext")
+        build_vecext(vecext, base, f"{options.graph}, {options.codes}, placement = pinned", limit)
     with vecext.running():
-        vecext.run("ALTER INDEX nearest SET (placement = pinned)")
         record(VECEXT, "index size : vectors", vecext.number("SELECT pg_relation_size('nearest')") / base.nbytes)
     if options.reuse_peer != "yes" or not qdrant.place.exists():
         say("building Qdrant's shard without a limit")

@@ -6,7 +6,7 @@
  * meanwhile reports progress and looks for interrupts. Then the records are
  * copied to pages in the order of the graph, ids translated, and these are logged
  * and written (bulk_pages.h). A graph larger than maintenance_work_mem goes on in
- * temporary files, which the builder maps into memory.
+ * temporary files, which the builder maps into memory, or on its own pages (insert_loaded.h).
  */
 #include "hnsw/access_method.h"
 
@@ -26,6 +26,7 @@ extern "C" {
 #include <cmath>
 #include <memory>
 #include <unistd.h>
+#include <utility>
 
 #include "pages/bulk_pages.h"
 #include "pages/toast_values.h"
@@ -36,6 +37,7 @@ extern "C" {
 #include "hnsw/pages/node_codes.h"
 #include "hnsw/pages/options.h"
 #include "hnsw/pages/value_pages.h"
+#include "hnsw/write/insert_loaded.h"
 #include "pg/error.h"
 #include "pg/injection.h"
 
@@ -56,6 +58,8 @@ struct Build {
 	MemoryContext row_context;
 	pages::ToastValues *toast; /* while the table is read */
 	GraphBuilder *builder;
+	GraphBuilder *loaded; /* all rows, if `builder` has only every `step`-th node of them; else null */
+	uint32 step;
 	std::atomic<uint64_t> linked; /* rows */
 	ErrorData *error;             /* that an interrupt raised while the builder was at work */
 	List *files;                  /* that the builder has parts of the graph in */
@@ -129,10 +133,11 @@ void create_meta(Relation index, const IndexFormat &format, const NodeCodeState 
 
 /* ---- building in memory ---- */
 
-void delete_builder(void *context)
+void delete_builders(void *context)
 {
 	auto *build = static_cast<Build *>(context);
 	delete build->builder;
+	delete build->loaded;
 	for (; build->descriptors > 0; build->descriptors--)
 		ReleaseExternalFD();
 }
@@ -191,6 +196,16 @@ int build_threads()
 	return startable_threads(Max(1, Min(1 + max_parallel_maintenance_workers, cpus)));
 }
 
+/* Their memory is malloc's, so an error that leaves the build must free it too. */
+void free_builders_with_context(Build *build)
+{
+	auto *callback =
+		static_cast<MemoryContextCallback *>(MemoryContextAllocZero(build->context, sizeof(MemoryContextCallback)));
+	callback->func = delete_builders;
+	callback->arg = build;
+	MemoryContextRegisterResetCallback(build->context, callback);
+}
+
 void start_builder(Build *build)
 {
 	BuildOptions options = {};
@@ -207,15 +222,11 @@ void start_builder(Build *build)
 	options.seed = build->format.rotation_seed;
 	options.threads = build_threads();
 	options.memory_limit = static_cast<size_t>(maintenance_work_mem) * 1024;
+	if (build->loaded != nullptr)
+		options.memory_limit -= Min(build->loaded->memory_used(), options.memory_limit * 7 / 8);
 	build->builder = new (std::nothrow) GraphBuilder();
 	if (build->builder == nullptr)
 		ereport(ERROR, (errcode(ERRCODE_OUT_OF_MEMORY), errmsg("out of memory")));
-	/* Its memory is malloc's: an error that leaves the build must free it too. */
-	auto *callback =
-		static_cast<MemoryContextCallback *>(MemoryContextAllocZero(build->context, sizeof(MemoryContextCallback)));
-	callback->func = delete_builder;
-	callback->arg = build;
-	MemoryContextRegisterResetCallback(build->context, callback);
 	raise_if_failed(build, build->builder->init(options));
 }
 
@@ -223,7 +234,7 @@ void link_loaded(Build *build)
 {
 	begin_build_phase(kPhaseGraph, PROGRESS_CREATEIDX_TUPLES_TOTAL, build->rows);
 	raise_if_failed(build, build->builder->link_pending(interrupts_of(build), &build->linked));
-	report_tuples(build->rows);
+	report_tuples(static_cast<double>(build->linked));
 }
 
 /* ---- writing pages ---- */
@@ -523,7 +534,8 @@ double memory_for_all(const Build *build)
 {
 	constexpr double kMargin = 1.1, kMegabyte = 1024 * 1024;
 	const double read = Max(build->heap_blocks, 2) - 1; /* as a whole */
-	const auto held = static_cast<double>(build->builder->memory_used() + build->builder->bytes_in_files());
+	const GraphBuilder &all = build->loaded != nullptr ? *build->loaded : *build->builder;
+	const auto held = static_cast<double>(all.memory_used() + all.bytes_in_files());
 	return std::ceil(held / kMegabyte * Max(RelationGetNumberOfBlocks(build->heap) / read, 1.0) * kMargin);
 }
 
@@ -554,6 +566,8 @@ int open_file(Build *build)
 
 void check_file_limit(const Build *build, size_t more)
 {
+	if (build->loaded != nullptr)
+		more += build->loaded->bytes_in_files();
 	if (temp_file_limit >= 0 && (build->builder->bytes_in_files() + more) / 1024 > static_cast<size_t>(temp_file_limit))
 		ereport(ERROR, (errcode(ERRCODE_CONFIGURATION_LIMIT_EXCEEDED),
 						errmsg("temporary file size exceeds temp_file_limit (%dkB)", temp_file_limit),
@@ -572,17 +586,35 @@ void move_to_file(Build *build)
 	raise_if_failed(build, build->builder->move_to_file(file, interrupts_of(build)));
 }
 
-void add_row(Build *build, const RowId &row, const IndexedValue &value)
+void add_row(Build *build, const RowId &row, const Value &value)
 {
 	for (;;) {
 		bool fits;
-		raise_if_failed(build, build->builder->add(row, value.value, &fits));
+		raise_if_failed(build, build->builder->add(row, value, &fits));
 		if (fits)
 			break;
 		move_to_file(build);
 	}
 	if (build->files != NIL)
 		check_file_limit(build, 0);
+}
+
+/* The sample is spread over the table, because the codes are trained on it. */
+void go_on_with_sample(Build *build)
+{
+	const uint32 count = build->builder->node_count();
+	const uint32 wanted = quantizer_training_rows(quantizer_options(build->format, build->codes));
+	ereport(NOTICE, (errmsg("hnsw build goes on in shared buffers, with one thread"),
+					 errdetail("The kernel cannot cache its temporary files. Rows are linked by their codes.")));
+	build->step = Max(count / Max(wanted, 1U), 2U);
+	build->loaded = std::exchange(build->builder, nullptr);
+	start_builder(build);
+	for (uint64 id = 0; id < count; id += build->step) {
+		CHECK_FOR_INTERRUPTS();
+		const NodeHeader &header = build->loaded->record(0, id).header();
+		for (uint32 i = 0; i < header.row_count; i++)
+			add_row(build, header.rows[i], build->loaded->value(id));
+	}
 }
 
 void close_files(Build *build)
@@ -607,7 +639,7 @@ void build_callback(Relation, ItemPointer tid, Datum *values, bool *isnull, bool
 	const IndexedValue value = value_from_datum(build->format, pages::detoasted(build->toast, values[0]));
 	const uint32 unindexed = unindexed_kind(build->format, value);
 	if (unindexed == 0) {
-		add_row(build, row_of(*tid), value);
+		add_row(build, row_of(*tid), value.value);
 		build->rows++;
 	} else {
 		build->unindexed |= unindexed;
@@ -662,17 +694,25 @@ IndexBuildResult *hnsw_build(Relation heap, Relation index, IndexInfo *index_inf
 	layouts_of(build->format, build->layouts);
 	build->context = context;
 	build->row_context = AllocSetContextCreate(context, "hnsw build row", ALLOCSET_DEFAULT_SIZES);
+	free_builders_with_context(build);
 	start_builder(build);
 	create_meta(index, build->format, build->codes, MAIN_FORKNUM);
 
 	const double heap_rows = load_table(build, heap, index_info);
 	PAUSE_POINT("table read");
+	if (links_on_pages(build->format, *build->builder))
+		go_on_with_sample(build);
 	link_loaded(build);
 	write_graph(build);
-	close_files(build);
 	change_meta(index, true, [&](MetaPage &meta) { meta.state.unindexed = build->unindexed; });
 	if (RelationNeedsWAL(index))
 		log_pages(build);
+	if (build->loaded != nullptr) {
+		delete std::exchange(build->builder, nullptr);
+		begin_build_phase(kPhaseGraph, PROGRESS_CREATEIDX_TUPLES_TOTAL, build->rows);
+		insert_loaded(index, *build->loaded, build->step, build->linked);
+	}
+	close_files(build);
 	const double index_rows = build->rows;
 	MemoryContextSwitchTo(caller);
 	MemoryContextDelete(context);

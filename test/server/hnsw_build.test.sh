@@ -60,6 +60,26 @@ for name in plain coded product apart large half bits sparse taxi cosine jaccard
 	esac
 done
 
+# ---- where the kernel cannot cache the files, an index without vectors is linked on its pages ----
+
+on_pages="SET maintenance_work_mem = '1MB'; SET hnsw.debug_build_on_pages = on"
+for name in compact learned; do
+	layout $name
+	hnsw_table 2000
+	sql "INSERT INTO items (id, seed, v) SELECT 10000 + i, i % 30, new_value(i % 30) FROM generate_series(1, 300) AS i;
+		REINDEX INDEX items_v"
+	in_memory=$(recall 40)
+	for statement in "REINDEX INDEX items_v" "REINDEX INDEX CONCURRENTLY items_v"; do
+		like "$(psql -XAtq -c "$on_pages" -c "$statement" 2>&1)" "goes on in shared buffers" "$name, on pages: $statement says so"
+		is "$(sql "SELECT rows, pending_rows FROM hnsw_stats('items_v')")" "2300|0" "$name, on pages: all rows are in the graph"
+		at_least "$(recall 40)" "$(awk -v r="$in_memory" 'BEGIN { print r - 0.04 }')" "$name, on pages: recall"
+		hnsw_clean "$name, on pages"
+	done
+done
+server_crash build
+server_start build fsync=off jit=off max_worker_processes=16 max_parallel_maintenance_workers=4
+hnsw_clean "on pages, after a crash"
+
 layout coded
 hnsw_table 1500
 hint=$(psql -XAtq -c "SET maintenance_work_mem = '2MB'" -c "REINDEX INDEX items_v" 2>&1 | sed -n 's/^HINT:.*maintenance_work_mem to about \([0-9]*\) MB.$/\1/p')

@@ -566,7 +566,8 @@ NodeRecord GraphBuilder::record(int level, uint32_t id) noexcept
 }
 void GraphBuilder::read_ahead(int level, uint32_t id) const noexcept
 {
-	state_->read_ahead(state_->levels[level], id);
+	const Level &records = state_->levels[level];
+	records.records.read_ahead(id * records.stride, records.stride);
 }
 Value GraphBuilder::value(uint32_t id) const noexcept
 {

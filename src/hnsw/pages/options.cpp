@@ -30,6 +30,7 @@ int hnsw_rescore = static_cast<int>(Rescore::kAuto);
 double hnsw_oversampling = 1;
 bool hnsw_use_copy = true;
 bool hnsw_debug_build_copy = false;
+bool hnsw_debug_build_on_pages = false;
 
 namespace {
 
@@ -196,6 +197,9 @@ void define_hnsw_settings()
 							 true, PGC_USERSET, GUC_EXPLAIN, nullptr, nullptr, nullptr);
 	DefineCustomBoolVariable("hnsw.debug_build_copy", "Makes a search build a missing packed copy first, for tests",
 							 nullptr, &hnsw_debug_build_copy, false, PGC_SUSET, GUC_NOT_IN_SAMPLE, nullptr, nullptr,
+							 nullptr);
+	DefineCustomBoolVariable("hnsw.debug_build_on_pages", "Makes a build act as if its files were not cached, for tests",
+							 nullptr, &hnsw_debug_build_on_pages, false, PGC_SUSET, GUC_NOT_IN_SAMPLE, nullptr, nullptr,
 							 nullptr);
 	DefineCustomBoolVariable("hnsw.compress_wal", "Compresses full-page images of index pages in WAL",
 							 "With LZ4, where the server has it and wal_compression is off.", &pages::compress_wal,

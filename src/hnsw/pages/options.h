@@ -86,9 +86,10 @@ enum class Rescore : int { kAuto, kOn, kOff };
 extern int hnsw_rescore; /* Rescore */
 extern double hnsw_oversampling;
 
-/* hnsw.use_copy, hnsw.debug_build_copy. */
+/* hnsw.use_copy, hnsw.debug_build_copy, hnsw.debug_build_on_pages. */
 extern bool hnsw_use_copy;
 extern bool hnsw_debug_build_copy;
+extern bool hnsw_debug_build_on_pages;
 
 /* The caller's filter, with which a search of the packed copy reads fewer pages. Rows that fail it may
  * still be returned. Its functions may run any code. */
