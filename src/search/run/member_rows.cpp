@@ -44,6 +44,25 @@ MemberRows *collect_members(TIDBitmap *bitmap)
 	return members;
 }
 
+MemberRows *collect_members(std::span<const uint64> keys)
+{
+	auto *members = static_cast<MemberRows *>(palloc0(sizeof(MemberRows)));
+	const Arena arena = pg::context_arena(CurrentMemoryContext);
+	members->pages.init(arena, keys.size());
+	members->offsets.init(arena, keys.size());
+	for (const uint64 key : keys) {
+		const auto block = static_cast<BlockNumber>(key >> 16);
+		const auto offset = static_cast<uint16>(key);
+		if (members->pages.empty() || members->pages.back().block != block)
+			members->pages.push_back({block, members->offsets.size(), 0, false, false});
+		else if (members->offsets.back() == offset)
+			continue; /* VACUUM let a new row take the place of one that the scan had met */
+		members->pages.back().count++;
+		members->offsets.push_back(offset);
+	}
+	return members;
+}
+
 void index_members(MemberRows *members)
 {
 	/* Up to this many blocks for each page that has members. */

@@ -8,6 +8,8 @@
  */
 #pragma once
 
+#include <span>
+
 #include "pg/compat.h"
 
 extern "C" {
@@ -38,8 +40,23 @@ struct MemberRows {
 	double count(double page_rows) const { return offsets.size() + lossy_pages * page_rows; }
 };
 
+/* A row's address as a number. Rows are ordered as their numbers are. */
+inline uint64 member_key(const ItemPointerData &tid)
+{
+	return uint64{ItemPointerGetBlockNumberNoCheck(&tid)} << 16 | ItemPointerGetOffsetNumberNoCheck(&tid);
+}
+
+inline ItemPointerData member_tid(uint64 key)
+{
+	ItemPointerData tid;
+	ItemPointerSet(&tid, static_cast<BlockNumber>(key >> 16), static_cast<OffsetNumber>(key));
+	return tid;
+}
+
 /* In memory of the current context. */
 MemberRows *collect_members(TIDBitmap *bitmap);
+/* The same from ascending values of member_key(), which may repeat. The rows need no recheck. */
+MemberRows *collect_members(std::span<const uint64> keys);
 
 /* Makes has_member() fast for a set that is asked often. */
 void index_members(MemberRows *members);

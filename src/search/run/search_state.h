@@ -99,6 +99,7 @@ struct FilteredCounters {
 /* The rows that may pass, by other indexes. */
 struct PlanBitmap {
 	PlanState *source; /* null: there is none */
+	Relation table;
 	MemoryContext context;
 	MemberRows *members; /* null until a choice asks for them */
 };

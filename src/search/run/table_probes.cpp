@@ -7,22 +7,36 @@ extern "C" {
 #include "executor/executor.h"
 }
 
+#include "search/run/btree_members.h"
 #include "search/run/node_sample.h"
 #include "search/run/range_share.h"
 
 namespace vecext::search {
 
+namespace {
+
+MemberRows *read_bitmap_members(PlanState *source, MemoryContext context)
+{
+	Node *result = MultiExecProcNode(source);
+	if (result == nullptr || !IsA(result, TIDBitmap))
+		elog(ERROR, "unrecognized result from subplan");
+	auto *rows = reinterpret_cast<TIDBitmap *>(result);
+	MemoryContext caller = MemoryContextSwitchTo(context);
+	MemberRows *members = collect_members(rows);
+	MemoryContextSwitchTo(caller);
+	tbm_free(rows);
+	return members;
+}
+
+} /* namespace */
+
 void fill_bitmap(PlanBitmap &bitmap)
 {
 	/* As the executor runs its nodes: what a scan keeps for its next run must last. */
 	MemoryContext caller = MemoryContextSwitchTo(bitmap.source->state->es_query_cxt);
-	Node *result = MultiExecProcNode(bitmap.source);
-	if (result == nullptr || !IsA(result, TIDBitmap))
-		elog(ERROR, "unrecognized result from subplan");
-	auto *rows = reinterpret_cast<TIDBitmap *>(result);
-	MemoryContextSwitchTo(bitmap.context);
-	bitmap.members = collect_members(rows);
-	tbm_free(rows);
+	bitmap.members = is_small_btree_scan(bitmap.source)
+						 ? read_btree_members(bitmap.source, bitmap.table, bitmap.context)
+						 : read_bitmap_members(bitmap.source, bitmap.context);
 	MemoryContextSwitchTo(caller);
 }
 
