@@ -1,6 +1,8 @@
 /* dense.cpp: the checks of dense.h and their messages. */
 #include "vecext/dense.h"
 
+#include <algorithm>
+#include <bit>
 #include <cmath>
 
 namespace vecext {
@@ -17,7 +19,7 @@ bool is_nan(uint16_t half)
 }
 bool is_finite(float value)
 {
-	return std::isfinite(value);
+	return (std::bit_cast<uint32_t>(value) & 0x7f800000) != 0x7f800000;
 }
 bool is_finite(uint16_t half)
 {
@@ -26,14 +28,15 @@ bool is_finite(uint16_t half)
 
 template <class Element> Status check_all_finite(const char *type_name, const Element *elements, size_t n)
 {
-	for (size_t i = 0; i < n; i++) {
-		if (is_finite(elements[i]))
-			continue;
-		if (is_nan(elements[i]))
-			return Status::error(ErrorKind::kDataException, "NaN not allowed in %s", type_name);
-		return Status::error(ErrorKind::kDataException, "infinite value not allowed in %s", type_name);
-	}
-	return Status::ok();
+	/* Without an early exit, the loop vectorizes. */
+	uint32_t others = 0;
+	for (size_t i = 0; i < n; i++)
+		others += !is_finite(elements[i]);
+	if (others == 0)
+		return Status::ok();
+	if (is_nan(*std::find_if(elements, elements + n, [](Element element) { return !is_finite(element); })))
+		return Status::error(ErrorKind::kDataException, "NaN not allowed in %s", type_name);
+	return Status::error(ErrorKind::kDataException, "infinite value not allowed in %s", type_name);
 }
 
 } /* namespace */

@@ -17,6 +17,9 @@ inline constexpr int kTableTop = 63;
 /* The largest magnitude in a query. Its product with an int8 vector then fits 32 bits. */
 inline constexpr int kQueryTop = 4095;
 
+/* The locality of a record's prefetches. The first cache can wait for only a few lines at a time. */
+inline constexpr int kIntoSecondCache = 2;
+
 /* Turns sums of table entries into estimates. */
 struct ScanTerms {
 	float score;      /* of the node */

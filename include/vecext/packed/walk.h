@@ -22,6 +22,9 @@ struct EndRule {
 	uint32_t most_steps;  /* a walk that still gets nearer to the query may take more */
 };
 
+/* The rule that has about the recall of a beam of `ef` on pages, or more. */
+EndRule end_rule(uint32_t rank, uint32_t ef) noexcept;
+
 /* A live node of level 0. */
 struct Measured {
 	float score;

@@ -82,7 +82,6 @@ RowBound bound_row(const Graph &graph, const Query &query, const RowId &row, uin
 {
 	constexpr RowBound kUnknown = {-std::numeric_limits<float>::infinity(), hnsw::kNoNode};
 	Head &shared = graph.head(record), &ahead = graph.head(next);
-	__builtin_prefetch(&ahead);
 	Head head;
 	int32_t product = 0;
 	const auto read = [&] {
@@ -134,10 +133,10 @@ Bounds Query::likely_bounds(const Head &head, float score) const noexcept
 	return bounds_for(*this, head, score, kDeviations / std::sqrt(static_cast<float>(dims)));
 }
 
-/* Three passes over each chunk, so that the waits for table and records overlap. */
+/* Four passes over each chunk, so that the waits for table and records overlap. */
 void bound_rows(const Graph &graph, const Query &query, std::span<const RowId> rows, RowBound *bounds) noexcept
 {
-	constexpr size_t kChunk = 64, kAhead = 2;
+	constexpr size_t kChunk = 64, kAhead = 4;
 	for (size_t first = 0; first < rows.size(); first += kChunk) {
 		const size_t count = std::min(kChunk, rows.size() - first);
 		uint32_t hashes[kChunk], records[kChunk];
@@ -147,6 +146,8 @@ void bound_rows(const Graph &graph, const Query &query, std::span<const RowId> r
 		}
 		for (size_t i = 0; i < count; i++)
 			records[i] = find_row(graph, hashes[i]);
+		for (size_t i = 0; i < count; i++)
+			__builtin_prefetch(&graph.head(records[i]), 0, kIntoSecondCache);
 		for (size_t i = 0; i < count; i++)
 			bounds[first + i] =
 				bound_row(graph, query, rows[first + i], records[i], records[std::min(i + kAhead, count - 1)]);

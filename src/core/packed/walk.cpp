@@ -15,7 +15,7 @@ void prefetch_record(const Graph &graph, uint32_t record)
 {
 	const auto *bytes = reinterpret_cast<const char *>(&graph.head(record));
 	for (size_t at = 0; at < sizeof(Head) + graph.shape.dims + graph.shape.group_bytes(); at += kCacheLine)
-		__builtin_prefetch(bytes + at);
+		__builtin_prefetch(bytes + at, 0, kIntoSecondCache);
 }
 
 bool is_record(const Graph &graph, uint32_t record)
@@ -24,6 +24,22 @@ bool is_record(const Graph &graph, uint32_t record)
 }
 
 } /* namespace */
+
+/* The numbers are fitted. The slack decides on clustered data, the floor on data of few true dimensions, and
+ * the ceiling on data without clusters. The suite hnsw_recall checks them. */
+EndRule end_rule(uint32_t rank, uint32_t ef) noexcept
+{
+	constexpr float kSlack = 0.08f, kSlackPerDoubling = 0.05f, kSlackPerHalving = 0.02f, kLeastSlack = 0.04f;
+	constexpr uint32_t kLeastMoreNodes = 16, kStepsPerRootOfEf = 55, kStepsPerEf = 5, kStepsPerRank = 12;
+	const float doublings = std::log2(static_cast<float>(ef) / static_cast<float>(rank));
+	return {
+		.rank = rank,
+		.slack = std::max(kSlack + doublings * (doublings > 0 ? kSlackPerDoubling : kSlackPerHalving), kLeastSlack),
+		.least_nodes = ef + kLeastMoreNodes,
+		.most_steps = std::max(
+			{static_cast<uint32_t>(kStepsPerRootOfEf * std::sqrt(ef)), kStepsPerEf * ef, kStepsPerRank * rank}),
+	};
+}
 
 bool Walk::begin(Arena arena, const Graph &graph, const Query *query)
 {

@@ -13,7 +13,7 @@ namespace {
 
 void prefetch_line(const void *base, size_t offset)
 {
-	__builtin_prefetch(static_cast<const char *>(base) + offset);
+	__builtin_prefetch(static_cast<const char *>(base) + offset, 0, kIntoSecondCache);
 }
 
 __m128i load_16_bytes(const void *from)

@@ -91,7 +91,7 @@ extern bool hnsw_debug_build_copy;
 /* The caller's filter, with which a search of the packed copy reads fewer pages. Rows that fail it may
  * still be returned. Its functions may run any code. */
 struct RowFilter {
-	static constexpr uint32 kMostRows = 8;
+	static constexpr uint32 kMostRows = 16;
 
 	uint32 (*failing)(void *state, const RowId *rows, uint32 count); /* a bit for each row */
 	bool (*gives_up)(void *state); /* asked before the search goes on; then it returns no more rows */

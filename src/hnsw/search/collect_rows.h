@@ -24,31 +24,43 @@ inline bool is_wanted(const IndexReader &reader, const NodeHeader &header, int i
 	return !(reader.ignore_killed && row_killed(header, i)) && !contains_key(known, row_key(header.rows[i]));
 }
 
-/* Collects the rows of a node, but those that are `known`, while its record is readable. */
+/* As in FoundRow. */
+struct NodeDistance {
+	float distance, bound;
+};
+
+/* Adds the rows of a node, but those that are `known`, while its record is readable. */
+inline void add_rows(const IndexReader &reader, const ScanProgress &progress, FoundRows &found,
+					 const ArenaVector<uint64> &known, uint32 id, const NodeHeader &header, NodeDistance at)
+{
+	if (header.state != NodeState::kLive || header.level != 0)
+		return;
+	for (int i = 0; i < header.row_count; i++) {
+		if (!is_wanted(reader, header, i, known))
+			continue;
+		found.rows.push_back({
+			.distance = at.distance,
+			.row = header.rows[i],
+			.node = id,
+			.block = InvalidBlockNumber,
+			.entry = static_cast<uint32>(i),
+			.bound = at.bound,
+			.norm = header.norm,
+			.value = {header.value_block, header.value_item},
+		});
+		if (progress.wants.iteration != IterativeScan::kOff)
+			found.met.push_back(row_key(header.rows[i]));
+	}
+}
+
+/* What a search calls for each node that it scores. */
 inline auto collect_rows(const IndexReader &reader, const PreparedQuery &query, ScanProgress &progress,
 						 FoundRows &found, const ArenaVector<uint64> &known = {})
 {
 	return [&, known](uint32 id, const NodeHeader &header, float distance, const void *value) {
 		progress.tuples_visited++;
-		if (header.state != NodeState::kLive || header.level != 0)
-			return;
-		const float bound = bound_of(reader, query, progress, distance, value);
-		for (int i = 0; i < header.row_count; i++) {
-			if (!is_wanted(reader, header, i, known))
-				continue;
-			found.rows.push_back({
-				.distance = distance,
-				.row = header.rows[i],
-				.node = id,
-				.block = InvalidBlockNumber,
-				.entry = static_cast<uint32>(i),
-				.bound = bound,
-				.norm = header.norm,
-				.value = {header.value_block, header.value_item},
-			});
-			if (progress.wants.iteration != IterativeScan::kOff)
-				found.met.push_back(row_key(header.rows[i]));
-		}
+		add_rows(reader, progress, found, known, id, header,
+				 {distance, bound_of(reader, query, progress, distance, value)});
 	};
 }
 

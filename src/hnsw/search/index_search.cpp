@@ -58,16 +58,22 @@ bool search_layer_from(void *state, const uint32 *entries, uint32 count)
 	return arrived;
 }
 
-void search_beam(IndexSearch *search, uint32 top)
+void prepare_beam(IndexSearch *search, const MetaPage &meta, uint32 ef)
 {
-	search_from_top(search->reader, search->query, search->layer, top, search_layer_from, search);
+	search->layer.init(pg::context_arena(search->reader.context), ef, search->reader.handle->layouts[0]);
+	prepare_node_codes(search->reader, search->query, meta);
 }
 
-void search_graph(IndexSearch *search, uint32 top)
+void search_beam(IndexSearch *search, const MetaPage &meta)
 {
-	if (!propose_first(search->proposals, search->reader, search->query, search->progress, search->found,
-					   search->layer.counters))
-		search_beam(search, top);
+	prepare_beam(search, meta, search->progress.wants.ef);
+	search_from_top(search->reader, search->query, search->layer, meta.state.entry_point, search_layer_from, search);
+}
+
+bool search_copy(IndexSearch *search)
+{
+	return propose_first(search->proposals, search->reader, search->query, search->progress, search->found,
+						 search->layer.counters);
 }
 
 /* Distances that pending rows must beat. Of the nodes that the copy measured, only the best gave rows. */
@@ -95,17 +101,20 @@ void search_best(IndexSearch *search, const MetaPage &meta)
 	/* Pending rows may have moved into the graph since the metapage was read, even
 	 * into an empty one. */
 	const bool stale = search->pending_counters.entries > 0 || meta.state.entry_point == kNoNode;
-	search_graph(search, stale ? current_entry_point(search->reader, search->query) : meta.state.entry_point);
+	if (!search_copy(search))
+		search_beam(search, stale ? read_meta(search->reader.index) : meta);
 	/* The graph's rows first: next to them few pending ones need to be looked at. */
 	if (!add_pending(search->found, search->pending_counters, pending, rivals_of_pending(search), {})) {
 		drop_graph_rows(search->found);
-		search_graph(search, current_entry_point(search->reader, search->query));
+		if (!search_copy(search))
+			search_beam(search, read_meta(search->reader.index));
 	}
 }
 
 /* Pending rows first: what is merged now is known then. */
 void search_everything(IndexSearch *search, const MetaPage &meta)
 {
+	prepare_beam(search, meta, search->progress.wants.ef);
 	complete_pending(search);
 	const uint64 slots = uint64{RelationGetNumberOfBlocks(search->reader.index)} * meta.format.slots_per_page[0];
 	search->found.rows.reserve(search->found.rows.size() + static_cast<uint32>(Min(meta.state.node_count, slots)));
@@ -157,7 +166,7 @@ void search_on_in_copy(IndexSearch *search)
 	drop_returned(search->found);
 	if (!propose_more(search->proposals, search->reader, search->query, search->progress, search->found,
 					  search->layer.counters))
-		search_beam(search, current_entry_point(search->reader, search->query));
+		search_beam(search, read_meta(search->reader.index));
 	if (search->pending_counters.entries > 0 && !search->proposals.goes_on())
 		complete_pending(search);
 	finish_batch(search);
@@ -221,10 +230,15 @@ void reset_search(IndexSearch *search)
 
 void prepare_search(IndexSearch *search, const MetaPage &meta, Datum datum, bool is_null, uint32 ef)
 {
+	prepare_for_copy(search, meta, datum, is_null);
+	prepare_beam(search, meta, ef);
+}
+
+void prepare_for_copy(IndexSearch *search, const MetaPage &meta, Datum datum, bool is_null)
+{
 	prepare_distances(search->reader, search->query, meta, datum, is_null);
 	const Arena arena = pg::context_arena(search->reader.context);
 	search->reader.graph.init(search->reader.index, search->reader.handle, search->reader.context);
-	search->layer.init(arena, ef, search->reader.handle->layouts[0]);
 	search->found.rows.init(arena, 64);
 	search->found.met.init(arena, 0);
 	search->found.pending_keys.init(arena, 0);
@@ -238,7 +252,7 @@ void search_first(IndexSearch *search, const MetaPage &meta, Datum datum, bool i
 	search->progress = {};
 	search->progress.begun = position_for_marks(search->reader.index);
 	search->progress.wants = wants;
-	prepare_search(search, meta, datum, is_null, wants.ef);
+	prepare_for_copy(search, meta, datum, is_null);
 	search->progress.looked = wants.ef;
 	if (wants.everything)
 		search_everything(search, meta);
@@ -249,8 +263,12 @@ void search_first(IndexSearch *search, const MetaPage &meta, Datum datum, bool i
 
 std::span<const FoundRow> found_ahead(const IndexSearch *search, uint32 most)
 {
-	if (search->query.rescore != RescoreFrom::kNothing || search->progress.returned >= search->progress.returnable)
+	if (search->progress.returned >= search->progress.returnable)
 		return {};
+	/* Of the rows that the copy proposes, nearly all are returned. */
+	const ArenaVector<FoundRow> &waiting = search->rescoring.waiting;
+	if (search->query.rescore != RescoreFrom::kNothing)
+		return {waiting.begin(), search->proposals.goes_on() ? Min(waiting.size(), most) : 0};
 	const uint64 known =
 		Min(search->found.sorted - search->found.next_row, search->progress.returnable - search->progress.returned);
 	return {search->found.rows.begin() + search->found.next_row, Min(known, most)};

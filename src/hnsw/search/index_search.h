@@ -49,6 +49,9 @@ void reset_search(IndexSearch *search);
  * row is as good as another. */
 void prepare_search(IndexSearch *search, const MetaPage &meta, Datum datum, bool is_null, uint32 ef);
 
+/* The same, but only for the copy, pending rows and exact distances. */
+void prepare_for_copy(IndexSearch *search, const MetaPage &meta, Datum datum, bool is_null);
+
 /* The first batch: pending rows, and the nearest in the copy or on pages; or everything. */
 void search_first(IndexSearch *search, const MetaPage &meta, Datum datum, bool is_null, const ScanWants &wants);
 

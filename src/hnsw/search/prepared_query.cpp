@@ -126,15 +126,21 @@ void prepare_estimates(const IndexReader &reader, PreparedQuery &query, const Me
 {
 	if (query.examples == nullptr)
 		project_query(reader, query);
-	if (reader.handle->compact())
+	else
+		prepare_node_codes(reader, query, meta); /* the copy serves no examples */
+}
+
+void prepare_node_codes(const IndexReader &reader, PreparedQuery &query, const MetaPage &meta)
+{
+	if (reader.handle->compact() && !query.core.by_codes())
 		prepare_codes(reader, query, meta);
 }
 
 uint32 current_entry_point(const IndexReader &reader, PreparedQuery &query)
 {
 	const MetaPage meta = read_meta(reader.index);
-	if (meta.state.entry_point != kNoNode && reader.handle->compact() && !query.core.by_codes())
-		prepare_codes(reader, query, meta);
+	if (meta.state.entry_point != kNoNode)
+		prepare_node_codes(reader, query, meta);
 	return meta.state.entry_point;
 }
 

@@ -36,8 +36,11 @@ RescoreFrom rescore_from(const IndexReader &reader);
 /* Sets the query for distance_of_datum() alone. */
 void prepare_distances(IndexReader &reader, PreparedQuery &query, const MetaPage &meta, Datum datum, bool is_null);
 
-/* After prepare_distances(): readies the query for the codes of edges, nodes and pending rows. */
+/* After prepare_distances(): readies the query for the copy, and for the codes of edges and pending rows. */
 void prepare_estimates(const IndexReader &reader, PreparedQuery &query, const MetaPage &meta);
+
+/* After prepare_estimates(): readies the query for the codes of a compact index's nodes, unless it is. */
+void prepare_node_codes(const IndexReader &reader, PreparedQuery &query, const MetaPage &meta);
 
 /* The entry point. Rows may be merged into a graph that was empty, and so without
  * codes, when the search was prepared: their codes are made ready here, so a compact

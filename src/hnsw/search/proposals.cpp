@@ -8,6 +8,7 @@
 
 #include "hnsw/search/collect_rows.h"
 #include "hnsw/search/query_arena.h"
+#include "hnsw/search/result_pages.h"
 
 namespace vecext::hnsw {
 
@@ -25,28 +26,10 @@ struct Round {
 	SearchCounters &counters;
 };
 
-/* The numbers are fitted so that a value of hnsw.ef_search has about the recall that it has on pages, or more.
- * The slack decides on clustered data, the floor on data of few true dimensions, and the ceiling on data
- * without clusters. The suite hnsw_recall checks them. */
-packed::EndRule end_rule(const Round &round)
-{
-	constexpr float kSlack = 0.08f, kSlackPerDoubling = 0.05f, kSlackPerHalving = 0.02f, kLeastSlack = 0.04f;
-	constexpr uint32 kLeastMoreNodes = 16, kStepsPerRootOfEf = 55, kStepsPerEf = 5, kStepsPerRank = 12;
-	const uint32 rank = round.proposals.rank, ef = promised_ef(round.progress.wants);
-	const float doublings = std::log2(static_cast<float>(ef) / static_cast<float>(rank));
-	return {
-		.rank = rank,
-		.slack = Max(kSlack + doublings * (doublings > 0 ? kSlackPerDoubling : kSlackPerHalving), kLeastSlack),
-		.least_nodes = ef + kLeastMoreNodes,
-		.most_steps =
-			std::max({static_cast<uint32>(kStepsPerRootOfEf * std::sqrt(ef)), kStepsPerEf * ef, kStepsPerRank * rank}),
-	};
-}
-
 GraphWay walk_to_rank(const Round &round, const SharedCopy &copy)
 {
 	packed::Walk &walk = round.proposals.walk;
-	const packed::EndRule rule = end_rule(round);
+	const packed::EndRule rule = packed::end_rule(round.proposals.rank, promised_ef(round.progress.wants));
 	packed::WalkEnd end;
 	while ((end = walk.settle(copy.graph, rule)) == packed::WalkEnd::kPaused)
 		CHECK_FOR_INTERRUPTS();
@@ -98,24 +81,48 @@ uint32 rejected_nodes(const RowFilter *filter, std::span<const packed::Measured>
 	return rejected;
 }
 
+void collect_by_values(const Round &round, std::span<const uint32> ids)
+{
+	score_nodes(round.reader.graph, round.query.core, round.counters, ids.data(), ids.size(),
+				collect_rows(round.reader, round.query, round.progress, round.found));
+}
+
+/* The copy's distances are better than those of a compact index's codes, which are not read. A stale record
+ * would give a wrong bound, so the rows get none, and all are rescored. */
+void collect_for_rescoring(const Round &round, std::span<const uint32> ids, const float *distances)
+{
+	const uint32 first = round.found.rows.size();
+	for (uint32 i = 0; i < ids.size(); i++) {
+		round.counters.nodes_visited++;
+		round.reader.graph.visit(ids[i], [&](ConstNodeRecord record) {
+			round.progress.tuples_visited++;
+			add_rows(round.reader, round.progress, round.found, {}, ids[i], record.header(),
+					 {distances[i], -std::numeric_limits<float>::infinity()});
+		});
+	}
+	announce_value_pages(round.reader, {round.found.rows.begin() + first, round.found.rows.end()});
+}
+
 void collect_nodes(const Round &round, std::span<const packed::Measured> nodes)
 {
 	Proposals &proposals = round.proposals;
 	const uint32 rejected = rejected_nodes(round.progress.wants.filter, nodes);
 	proposals.rejected += std::popcount(rejected);
 	uint32 ids[RowFilter::kMostRows], count = 0;
+	float distances[RowFilter::kMostRows];
 	for (uint32 i = 0; i < nodes.size(); i++)
-		if ((rejected >> i & 1) == 0 && proposals.nodes.insert(nodes[i].node))
+		if ((rejected >> i & 1) == 0 && proposals.nodes.insert(nodes[i].node)) {
+			distances[count] = nodes[i].bounds.most;
 			ids[count++] = nodes[i].node;
-	round.reader.graph.prefetch_scored(ids, count);
-	auto collect = collect_rows(round.reader, round.query, round.progress, round.found);
-	score_nodes(round.reader.graph, round.query.core, round.counters, ids, count,
-				[&](uint32 id, const NodeHeader &header, float distance, const void *value) {
-					const uint32 before = round.found.rows.size();
-					collect(id, header, distance, value);
-					for (uint32 i = before; i < round.found.rows.size(); i++)
-						round.found.met.push_back(row_key(round.found.rows[i].row));
-				});
+		}
+	announce_node_pages(round.reader, {ids, count});
+	const uint32 first = round.found.rows.size();
+	if (round.query.rescore == RescoreFrom::kNothing)
+		collect_by_values(round, {ids, count});
+	else
+		collect_for_rescoring(round, {ids, count}, distances);
+	for (uint32 i = first; i < round.found.rows.size(); i++)
+		round.found.met.push_back(row_key(round.found.rows[i].row));
 }
 
 bool run_round(const Round &round, const SharedCopy &copy, uint32 steps_before, uint64 estimates_before)

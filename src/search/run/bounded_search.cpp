@@ -7,6 +7,7 @@
 #include "search/run/bounded_search.h"
 
 #include "hnsw/search/query_arena.h"
+#include "hnsw/search/result_pages.h"
 #include "search/run/row_check.h"
 
 namespace vecext::search {
@@ -23,12 +24,11 @@ struct BoundedMember {
 };
 
 /* Unknown members come first, in the order of the table. */
-bool is_read_later(const BoundedMember &a, const BoundedMember &b)
-{
+constexpr auto is_read_later = [](const BoundedMember &a, const BoundedMember &b) {
 	if (a.bound.least != b.bound.least)
 		return a.bound.least > b.bound.least;
 	return hnsw::row_key(a.row) > hnsw::row_key(b.row);
-}
+};
 
 /* False if the copy was dropped meanwhile. */
 bool bound_members(const hnsw::SharedCopy &copy, const packed::Query &query, const MemberRows &members,
@@ -54,12 +54,26 @@ bool bound_members(const hnsw::SharedCopy &copy, const packed::Query &query, con
 	return copy.ref.is_current();
 }
 
+/* Takes the next `count` members off the heap, and asks for their memory. They then follow its end. */
+void take_members(const SearchPlan &plan, BoundedMember *heap, uint32 size, uint32 count)
+{
+	hnsw::RowId rows[kMostAnnounced];
+	uint32 nodes[kMostAnnounced], known = 0;
+	for (uint32 i = 0; i < count; i++) {
+		std::pop_heap(heap, heap + size - i, is_read_later);
+		const BoundedMember &member = heap[size - i - 1];
+		rows[i] = member.row;
+		if (member.bound.node != hnsw::kNoNode)
+			nodes[known++] = member.bound.node;
+	}
+	announce_rows(plan.reader, rows, count);
+	hnsw::announce_node_pages(plan.index->reader, {nodes, known});
+}
+
 /* The index's value is the table's, and needs no detoasting. False if the row fails or is invisible. */
 bool read_member(const SearchPlan &plan, const ScanQuery &query, const BoundedMember &member,
 				 FilteredCounters &counters, FilteredRow *row)
 {
-	if (member.bound.node != hnsw::kNoNode)
-		plan.index->reader.graph.prefetch_scored(&member.bound.node, 1);
 	if (!fetch_row(plan, member.row, plan.probe) ||
 		!passes(plan, counters, member.recheck ? plan.quals : plan.rest, plan.probe))
 		return false;
@@ -98,7 +112,7 @@ bool search_by_bounds(const SearchPlan &plan, const ScanQuery &query, const hnsw
 		members.lossy_pages > 0 || count < kLeastMembersPerSought * sought)
 		return false;
 	hnsw::IndexSearch *index = plan.index;
-	hnsw::prepare_search(index, meta, query.value, query.is_null, 1);
+	hnsw::prepare_for_copy(index, meta, query.value, query.is_null);
 	const hnsw::OpenCopy open = hnsw::open_copy(index->reader.index, *index->reader.handle, true);
 	const Arena arena = hnsw::query_arena(index->reader.context);
 	auto *waiting = arena.allocate<BoundedMember>(count);
@@ -115,11 +129,16 @@ bool search_by_bounds(const SearchPlan &plan, const ScanQuery &query, const hnsw
 	ArenaVector<FilteredRow> &rows = batch.rows; /* a max-heap */
 	const auto is_nearer = [](const FilteredRow &a, const FilteredRow &b) { return is_farther(b, a); };
 	std::make_heap(waiting, waiting + count, is_read_later);
+	uint32 taken = 0; /* off the heap, and not read yet; never more than are still lacking, or one */
 	while (count > 0 && (rows.size() < sought || !comes_before(rows[0], waiting[0]))) {
 		CHECK_FOR_INTERRUPTS();
-		std::pop_heap(waiting, waiting + count--, is_read_later);
+		if (taken == 0) {
+			taken = std::clamp(sought - rows.size(), 1U, std::min(count, kMostAnnounced));
+			take_members(plan, waiting, count, taken);
+		}
+		taken--;
 		FilteredRow row;
-		if (!read_member(plan, query, waiting[count], counters, &row))
+		if (!read_member(plan, query, waiting[--count], counters, &row))
 			continue;
 		rows.push_back(row);
 		std::push_heap(rows.begin(), rows.end(), is_nearer);

@@ -120,7 +120,7 @@ bool start_postings(FilteredSearch *search, Strategy strategy)
 	options.wanted = static_cast<uint64>(std::min<double>(fetched, kMaxSought));
 	rows.stream->start(options);
 	rows.nearest.init(search->query_context);
-	rows.group = fetched > 2 * kMostAnnounced ? kMostAnnounced : 1;
+	rows.group = fetched > 2 * kCandidatesTogether ? kCandidatesTogether : 1;
 	rows.give_up_at =
 		static_cast<int>(strategy) == filter_strategy
 			? inverted::kInfinity

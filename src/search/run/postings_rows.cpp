@@ -57,8 +57,8 @@ void examine_candidate(FilteredSearch *search, PostingsRows &rows, const inverte
 /* The rows of a group wait for memory together. False if no candidate is needed. */
 bool examine_group(FilteredSearch *search, PostingsRows &rows)
 {
-	inverted::Candidate candidates[kMostAnnounced];
-	hnsw::RowId ids[kMostAnnounced];
+	inverted::Candidate candidates[kCandidatesTogether];
+	hnsw::RowId ids[kCandidatesTogether];
 	uint32 count = 0;
 	for (; count < rows.group && rows.nearest.needs_candidate(*rows.stream); count++) {
 		candidates[count] = rows.stream->take();

@@ -12,6 +12,9 @@
 
 namespace vecext::search {
 
+constexpr uint32 kCandidatesTogether = 8;
+static_assert(kCandidatesTogether <= kMostAnnounced);
+
 struct PostingsRows {
 	Relation index;
 	pages::ToastValues *toast;
@@ -22,7 +25,7 @@ struct PostingsRows {
 
 	/* Of one strategy. */
 	inverted::NearestRows nearest;
-	uint32 group;      /* candidates that are read together, at most kMostAnnounced */
+	uint32 group;      /* candidates that are read together, at most kCandidatesTogether */
 	double give_up_at; /* a value of FilteredCounters::rows_rejected */
 };
 

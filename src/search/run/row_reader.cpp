@@ -106,6 +106,8 @@ void announce_rows(RowReader *reader, const hnsw::RowId *rows, uint32 count)
 		const Buffer buffer = pg::expected_buffer(reader->recent, block_of(rows[i]));
 		pg::touch_descriptor(buffer);
 		pages[i] = buffer > 0 ? static_cast<const char *>(BufferGetPage(buffer)) : nullptr;
+		if (pages[i] != nullptr)
+			pg::touch(pages[i]); /* its header */
 	}
 	Size bytes[kMostAnnounced];
 	for (uint32 i = 0; i < count; i++)

@@ -27,7 +27,7 @@ struct RowReader {
 };
 
 /* Rows that announce_rows() takes at once. */
-constexpr uint32 kMostAnnounced = 8;
+constexpr uint32 kMostAnnounced = 16;
 
 /* Made in memory of the current context. An error may jump over it: pins belong to
  * the resource owner. */

@@ -35,6 +35,15 @@ uint32 look_ahead(const ScanQuery &query)
 	return query.begun && query.spec.sorted_above ? kAheadSorted : 1;
 }
 
+/* Asking for the size is a system call. No choice depends on it if a first batch without a filter is small. */
+double table_pages(const SearchPlan &plan, const ScanQuery &query)
+{
+	const double limit = query.estimates.limit;
+	if (plan.quals == nullptr && !query.begun && limit > 0 && limit <= hnsw::kMaxEfSearch)
+		return plan.pages;
+	return std::max<double>(RelationGetNumberOfBlocks(plan.heap), 1);
+}
+
 } /* namespace */
 
 hnsw::GraphWay expected_way(const SearchPlan &plan, const ScanQuery &query)
@@ -61,7 +70,7 @@ Situation situation_of(const SearchPlan &plan, const ScanQuery &query, const Bat
 		costs.exact_pages = 0;
 	return {
 		.costs = costs,
-		.pages = std::max<double>(RelationGetNumberOfBlocks(plan.heap), 1),
+		.pages = table_pages(plan, query),
 		.filtered = plan.filter != nullptr,
 		.has_bitmap = bitmap.source != nullptr,
 		.has_copy = has_copy,
