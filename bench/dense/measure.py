@@ -17,13 +17,16 @@ from pathlib import Path
 from typing import NamedTuple
 
 from matrices import Ids, Matrix, exact_neighbours, normalized, read_matrix, recall
-from systems import ONE_INS, Qdrant, Request, SymphonyQG, Table
+from systems import ONE_INS, Core, Floor, Qdrant, Request, SymphonyQG, Table
 
-COPY, PAGES, SYMPHONY, QDRANT = "vecext", "pages", "SymphonyQG", "Qdrant"
+COPY, PAGES, CORE, FLOOR, SYMPHONY, QDRANT = "vecext", "pages", "core", "floor", "SymphonyQG", "Qdrant"
+COMPACT = "compact, "
 EFS = (10, 14, 20, 28, 40, 56, 80, 112, 160, 224, 320, 448, 640, 900)
 DEFAULT_EF, RECALLS, WRITTEN_ROWS = 40, (0.95, 0.99), 5_000
+# In a larger set, Qdrant's index and the compact one are left out unless they are asked for. They take minutes.
+MOST_ROWS_FOR_ALL = 100_000
 
-System = Table | SymphonyQG | Qdrant
+System = Table | Floor | Core | SymphonyQG | Qdrant
 
 
 class Point(NamedTuple):
@@ -52,6 +55,7 @@ class Run:
         self.copy, self.pages = Table(metric, use_copy=True), Table(metric, use_copy=False)
         self.cores = os.sched_getaffinity(0)
         self.truths: dict[tuple[int, int], Ids] = {}
+        self.costs: dict[tuple[str, str, float], float] = {}  # by label, system and recall
 
     def pin(self, cores: set[int]) -> None:
         for task in (self.copy.pid, self.pages.pid, *(int(path.name) for path in Path("/proc/self/task").iterdir())):
@@ -89,7 +93,9 @@ class Run:
 
     def curves(self, systems: Mapping[str, System], label: str) -> None:
         efs = {name: self.efs_up_to(system, max(RECALLS)) for name, system in systems.items()}
-        points = self.in_turns({(name, Request(ef)): systems[name] for name in systems for ef in efs[name]})
+        cells = {(name, Request(ef)): systems[name] for name in systems for ef in efs[name]}
+        points = self.in_turns({**cells, (FLOOR, Request(0)): Floor(self.copy)})
+        floor = points.pop((FLOOR, Request(0))).microseconds
         for (name, request), point in points.items():
             record(name, f"{label}ef {request.ef}: recall@10", point.recall)
             record(name, f"{label}ef {request.ef}: CPU per query", point.microseconds, "us")
@@ -97,20 +103,38 @@ class Run:
             for wanted in RECALLS:
                 if (cost := cost_at([points[name, Request(ef)] for ef in efs[name]], wanted)) is not None:
                     record(name, f"{label}CPU per query at recall {wanted}", cost, "us")
+                    self.costs[label, name, wanted] = cost
+        if not label:
+            record(COPY, "floor: CPU per statement without a search", floor, "us")
+            self.ratio(f"floor : SymphonyQG at recall {min(RECALLS)}", floor, SYMPHONY, min(RECALLS))
 
-    def compare(self, label: str, cells: Mapping[tuple[str, Request], System]) -> None:
-        for (name, _), point in self.in_turns(cells).items():
+    def ratio(self, measure: str, cost: float | None, baseline: str, wanted: float) -> None:
+        """Of a cost to that of a system's search without a filter, if both were measured."""
+        if cost is not None and ("", baseline, wanted) in self.costs:
+            record(COPY, measure, cost / self.costs["", baseline, wanted])
+
+    def curve_ratios(self) -> None:
+        for wanted in RECALLS:
+            core, compact = self.costs.get(("", CORE, wanted)), self.costs.get((COMPACT, COPY, wanted))
+            self.ratio(f"core : SymphonyQG at recall {wanted}", core, SYMPHONY, wanted)
+            self.ratio(f"compact : default layout at recall {wanted}", compact, COPY, wanted)
+
+    def compare(self, label: str, cells: Mapping[tuple[str, Request], System]) -> dict[str, Point]:
+        points = {name: point for (name, _), point in self.in_turns(cells).items()}
+        for name, point in points.items():
             record(name, f"{label}: recall", point.recall)
             record(name, f"{label}: CPU per query", point.microseconds, "us")
+        return points
 
     def filters(self, qdrant: Qdrant | None) -> None:
         """vecext has its default settings. Qdrant gets the least ef that reaches recall 0.95."""
         for one_in in ONE_INS:
-            request = Request(DEFAULT_EF, one_in=one_in)
+            request, label = Request(DEFAULT_EF, one_in=one_in), f"{100 // one_in} % match"
             cells: dict[tuple[str, Request], System] = {(COPY, request): self.copy, (PAGES, request): self.pages}
             if qdrant is not None:
                 cells[QDRANT, Request(self.efs_up_to(qdrant, min(RECALLS), one_in)[-1], one_in=one_in)] = qdrant
-            self.compare(f"{100 // one_in} % match", cells)
+            cost = self.compare(label, cells)[COPY].microseconds
+            self.ratio(f"{label} : SymphonyQG without a filter", cost, SYMPHONY, min(RECALLS))
 
     def write(self, number: int) -> float:
         """Inserts and merges points halfway between two rows, and returns the rows per second."""
@@ -148,28 +172,34 @@ class Run:
 
 def main() -> None:
     parser = argparse.ArgumentParser(description=__doc__)
-    for option in ("--base", "--queries"):
+    for option in ("--base", "--queries", "--core"):
         parser.add_argument(option, type=Path, required=True)
     for option in ("--metric", "--with", "--peers", "--reuse-peer"):
         parser.add_argument(option, required=True)
-    parser.add_argument("--rounds", type=int, required=True)
+    for option in ("--rounds", "--m", "--ef-construction", "--threads"):
+        parser.add_argument(option, type=int, required=True)
     options = parser.parse_args()
     base, queries = read_matrix(options.base), read_matrix(options.queries)
     if options.metric == "cosine":  # then the peers' Euclidean distance gives the same order
         base, queries = normalized(base), normalized(queries)
     if len(base) <= 3 * WRITTEN_ROWS:
         parser.error(f"the set needs more than {3 * WRITTEN_ROWS} rows")
+    if options.peers == "auto":
+        options.peers = "core symphonyqg" + (" qdrant compact" if len(base) <= MOST_ROWS_FOR_ALL else "")
 
     run = Run(base, queries, options.metric, options.rounds)
     run.copy.create(base)
     systems: dict[str, System] = {COPY: run.copy, PAGES: run.pages}
+    if "core" in options.peers:
+        systems[CORE] = Core(options.core, base, options.m, options.ef_construction, options.threads)
     if "symphonyqg" in options.peers:
         systems[SYMPHONY] = SymphonyQG(base, options.base.with_suffix(".symphonyqg"), options.reuse_peer == "yes")
     if "compact" in options.peers:
-        run.build(vars(options)["with"] + ", layout = compact", "compact, ")
-        run.curves({COPY: run.copy, PAGES: run.pages}, "compact, ")
+        run.build(vars(options)["with"] + ", layout = compact", COMPACT)
+        run.curves({COPY: run.copy, PAGES: run.pages}, COMPACT)
     run.build(vars(options)["with"], "")
     run.curves(systems, "")
+    run.curve_ratios()
     run.compare("100 rows, ef_search 100", {(name, Request(100, k=100)): system for name, system in systems.items()})
     if "qdrant" in options.peers:
         with tempfile.TemporaryDirectory(dir=options.base.parent) as scratch, closing(Qdrant(base, scratch)) as qdrant:

@@ -1,14 +1,16 @@
-"""What `bench/run copy-SET` searches: a PostgreSQL table, SymphonyQG and Qdrant's engine.
+"""What `bench/run copy-SET` searches: a PostgreSQL table, the core alone, SymphonyQG and Qdrant's engine.
 
 Row i has the id i. A filter of one row in n selects the multiples of n. `search` returns the CPU seconds of the
 system's own process or thread, and the ids for each query.
 """
 
+import ctypes
 import struct
 import time
 from pathlib import Path
 from typing import Any, NamedTuple
 
+import numpy as np
 import psycopg
 import qdrant_edge as edge
 import rabitqlib
@@ -65,12 +67,16 @@ class Table:
         self.run(f"CREATE INDEX nearest ON items USING hnsw (v vector_{self.metric}_ops) WITH ({options})")
 
     def search(self, queries: Matrix, request: Request) -> tuple[float, Ids]:
-        """Calls libpq directly, so that little runs between two statements."""
         operator = {"l2": "<->", "cosine": "<=>", "ip": "<#>"}[self.metric]
         where = f"WHERE mod{request.one_in} = 0" if request.one_in > 1 else ""
-        self.run(f"SET hnsw.ef_search = {request.ef}; SET plan_cache_mode = force_generic_plan")
+        self.run(f"SET hnsw.ef_search = {request.ef}")
+        return self.repeat(f"SELECT id FROM items {where} ORDER BY v {operator} $1 LIMIT {request.k}", queries)
+
+    def repeat(self, sql: str, queries: Matrix) -> tuple[float, Ids]:
+        """Calls libpq directly, so that little runs between two statements."""
+        self.run("SET plan_cache_mode = force_generic_plan")
         libpq = self.connection.pgconn
-        libpq.prepare(b"", f"SELECT id FROM items {where} ORDER BY v {operator} $1 LIMIT {request.k}".encode())
+        libpq.prepare(b"", sql.encode())
         values = [[encode(query)] for query in queries]
         start = self.cpu_seconds()
         results = [libpq.exec_prepared(b"", value, [BINARY], BINARY) for value in values]
@@ -78,6 +84,32 @@ class Table:
         if any(result.status != psycopg.pq.ExecStatus.TUPLES_OK for result in results):
             raise RuntimeError(f"a search failed: {libpq.error_message!r}")
         return seconds, [[int.from_bytes(each.get_value(i, 0) or b"") for i in range(each.ntuples)] for each in results]
+
+
+class Floor(NamedTuple):
+    """A statement of a search's shape that searches nothing. It takes a vector and returns k ids of the table."""
+
+    table: Table
+
+    def search(self, queries: Matrix, request: Request) -> tuple[float, Ids]:
+        return self.table.repeat(f"SELECT id FROM items WHERE $1::vector IS NOT NULL LIMIT {request.k}", queries)
+
+
+class Core:
+    """vecext's packed graph without PostgreSQL (core_search.cpp). It is called as SymphonyQG is."""
+
+    def __init__(self, library: Path, base: Matrix, m: int, ef_construction: int, threads: int) -> None:
+        self.base = np.ascontiguousarray(base)  # the library keeps a pointer to it
+        self.library = ctypes.CDLL(str(library.resolve()))
+        self.library.core_build.restype = ctypes.c_void_p
+        index = self.library.core_build(self.base.ctypes, *base.shape, m, ef_construction, threads)
+        self.index = ctypes.c_void_p(index)
+
+    def search(self, queries: Matrix, request: Request) -> tuple[float, Ids]:
+        values, ids = np.ascontiguousarray(queries), np.full((len(queries), request.k), -1, np.int32)
+        start = time.thread_time()
+        self.library.core_search(self.index, values.ctypes, len(values), request.k, request.ef, ids.ctypes)
+        return time.thread_time() - start, ids.tolist()
 
 
 class SymphonyQG:
