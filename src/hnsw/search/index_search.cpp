@@ -254,6 +254,7 @@ void search_first(IndexSearch *search, const MetaPage &meta, Datum datum, bool i
 	search->progress.wants = wants;
 	prepare_for_copy(search, meta, datum, is_null);
 	search->progress.looked = wants.ef;
+	search->rescoring.deviations = deviations_for(meta, search->query, wants);
 	if (wants.everything)
 		search_everything(search, meta);
 	else

@@ -2,6 +2,7 @@
  * rescoring.cpp: see rescoring.h.
  */
 #include <algorithm>
+#include <cmath>
 #include <limits>
 
 #include "hnsw/search/rescoring.h"
@@ -93,13 +94,59 @@ uint32 read_next_ahead(Rescoring &rescoring, const IndexReader &reader, TableVal
 	return count;
 }
 
+/* False when the row, or its value, is gone. */
+bool measure_next(Rescoring &rescoring, IndexReader &reader, TableValues &table, const PreparedQuery &query,
+				  const ScanProgress &progress, float *distance)
+{
+	static pg::RecentReads reads;
+	if (reads.any() && rescoring.ahead == 0)
+		rescoring.ahead = read_next_ahead(rescoring, reader, table, query, progress);
+	rescoring.ahead -= rescoring.ahead > 0;
+	FoundRow row = pop(rescoring.waiting, greater_bound);
+	rescoring.rescored++;
+	if (!exact_distance(reader, table, query, row, distance)) {
+		rescoring.gone++;
+		return false;
+	}
+	row.distance = *distance;
+	push(rescoring.ready, row, farther);
+	return true;
+}
+
+/* With narrow bounds, a row that is measured late would often come too late for the order. */
+void measure_all_wanted(Rescoring &rescoring, IndexReader &reader, TableValues &table, const PreparedQuery &query,
+						const ScanProgress &progress)
+{
+	KthDistance last(progress.wants.rows);
+	for (const FoundRow &row : rescoring.ready)
+		last.add(row.distance);
+	while (!rescoring.waiting.empty() && rescoring.waiting[0].bound <= last.value()) {
+		CHECK_FOR_INTERRUPTS();
+		if (float distance = 0; measure_next(rescoring, reader, table, query, progress, &distance))
+			last.add(distance);
+	}
+}
+
 } /* namespace */
+
+float deviations_for(const MetaPage &meta, const PreparedQuery &query, const ScanWants &wants)
+{
+	constexpr uint64 kLargeGraph = 100000;
+	constexpr float kLeast = 2.25F, kPerDoubling = 0.5F, kEfPerRow = 10;
+	if (!meta.format.exact_in_heap() || meta.state.node_count < kLargeGraph || query.examples != nullptr ||
+		wants.rows == 0 || wants.rows > pages::kMostRowsAhead || wants.filter != nullptr || wants.everything)
+		return 0;
+	const float ef_per_row = static_cast<float>(wants.ef) / static_cast<float>(Max(wants.rows, 10U));
+	return std::clamp(kLeast + kPerDoubling * std::log2(ef_per_row / kEfPerRow), kLeast, kNodeCodeDeviations);
+}
 
 void begin_rescoring(Rescoring &rescoring, FoundRows &found, const IndexReader &reader, const PreparedQuery &query)
 {
 	const bool pending_exact = query.rescore != RescoreFrom::kTable || !reader.handle->format.narrowed();
 	for (FoundRow &row : found.rows) {
 		if (row.node != kNoNode) {
+			if (rescoring.deviations > 0)
+				row.bound = row.distance - (row.distance - row.bound) * rescoring.deviations / kNodeCodeDeviations;
 			rescoring.waiting.push_back(row);
 		} else if (pending_exact) {
 			push(rescoring.ready, row, farther);
@@ -116,6 +163,8 @@ void begin_rescoring(Rescoring &rescoring, FoundRows &found, const IndexReader &
 const FoundRow *next_rescored(Rescoring &rescoring, IndexReader &reader, TableValues &table, const PreparedQuery &query,
 							  const ScanProgress &progress)
 {
+	if (rescoring.deviations > 0 && progress.returned == 0)
+		measure_all_wanted(rescoring, reader, table, query, progress);
 	for (;;) {
 		CHECK_FOR_INTERRUPTS();
 		if (ready_to_return(rescoring, progress)) {
@@ -126,16 +175,8 @@ const FoundRow *next_rescored(Rescoring &rescoring, IndexReader &reader, TableVa
 		}
 		if (rescoring.waiting.empty())
 			return nullptr;
-		static pg::RecentReads reads;
-		if (reads.any() && rescoring.ahead == 0)
-			rescoring.ahead = read_next_ahead(rescoring, reader, table, query, progress);
-		rescoring.ahead -= rescoring.ahead > 0;
-		FoundRow row = pop(rescoring.waiting, greater_bound);
-		rescoring.rescored++;
-		if (exact_distance(reader, table, query, row, &row.distance))
-			push(rescoring.ready, row, farther);
-		else
-			rescoring.gone++;
+		float distance = 0;
+		measure_next(rescoring, reader, table, query, progress, &distance);
 	}
 }
 

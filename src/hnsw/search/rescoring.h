@@ -15,10 +15,15 @@ struct Rescoring {
 	ArenaVector<FoundRow> waiting; /* by bound */
 	ArenaVector<FoundRow> ready;   /* by distance, which is exact */
 	uint32 ahead;                  /* the first of `waiting` whose values were read ahead */
+	float deviations;              /* if not 0, estimates are trusted to so many, instead of kNodeCodeDeviations */
 	FoundRow next;                 /* returned last */
 	uint64 rescored;
 	uint64 gone; /* of the rescored: not there for the snapshot, or without a value */
 };
+
+/* The value for Rescoring::deviations. Each row that is measured in the table may cost a read from the disk.
+ * In a large graph the walk itself misses more rows than narrower bounds do, unless its beam is wide. */
+float deviations_for(const MetaPage &meta, const PreparedQuery &query, const ScanWants &wants);
 
 /* Hands what a search found over to be made exact. Pending rows have exact
  * distances, unless the table has more exact ones. */

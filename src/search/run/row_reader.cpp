@@ -5,6 +5,7 @@
 
 #include "search/run/row_reader.h"
 
+#include "pg/read_ahead.h"
 #include "search/run/heap_pages.h"
 
 namespace vecext::search {
@@ -48,6 +49,15 @@ void touch_row(const char *row, Size bytes)
 	pg::touch(row);
 	for (Size at = pg::kCacheLine; at < std::min(bytes, kMostBytes); at += pg::kCacheLine)
 		__builtin_prefetch(row + at);
+}
+
+void read_pages_ahead(const RowReader *reader, const hnsw::RowId *rows, uint32 count)
+{
+	for (const hnsw::RowId &row : std::span(rows, count)) {
+		const Buffer expected = pg::expected_buffer(reader->recent, block_of(row));
+		if (expected <= 0 || !pg::seems_to_hold(expected, block_of(row)))
+			PrefetchBuffer(reader->table, MAIN_FORKNUM, block_of(row));
+	}
 }
 
 } /* namespace */
@@ -101,6 +111,9 @@ bool read_version(RowReader *reader, const hnsw::RowId &row, Snapshot snapshot, 
 
 void announce_rows(RowReader *reader, const hnsw::RowId *rows, uint32 count)
 {
+	static pg::RecentReads reads;
+	if (reader->fetch == nullptr && count > 1 && reads.any())
+		read_pages_ahead(reader, rows, count);
 	const char *pages[kMostAnnounced];
 	for (uint32 i = 0; i < count; i++) {
 		const Buffer buffer = pg::expected_buffer(reader->recent, block_of(rows[i]));
