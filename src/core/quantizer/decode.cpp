@@ -11,6 +11,7 @@
 #include "core/quantizer/levels.h"
 #include "core/quantizer/rabitq_factors.h"
 #include "core/quantizer/state.h"
+#include "vecext/kernels.h"
 
 namespace vecext {
 
@@ -77,19 +78,16 @@ void decode_rabitq(const Quantizer &quantizer, const uint8_t *code, float *scrat
 	const auto middle = static_cast<float>((1 << bits) - 1);
 	RabitqFactors factors;
 	memcpy(&factors, code + quantizer.code_bytes - sizeof factors, sizeof factors);
-	float squares = 0;
 	for (uint32_t block = 0; block < padded / 64; block++)
 		unpack_block(code + block * level_code_bytes(1, bits), bits, scratch + size_t{block} * 64);
-	for (uint32_t i = 0; i < padded; i++) {
+	for (size_t i = 0; i < padded; i++)
 		scratch[i] = 2 * scratch[i] - middle;
-		squares += scratch[i] * scratch[i];
-	}
-	const float scale = residual_scale(quantizer, factors, squares);
-	for (uint32_t i = 0; i < padded; i++)
-		scratch[i] *= scale;
+	const float scale = residual_scale(quantizer, factors, kernels().norm_squared_f32(scratch, padded));
 	quantizer.rotation.undo(scratch);
-	for (uint32_t i = 0; i < quantizer.options.dims; i++)
-		values[i] = quantizer.state->centre()[i] + scratch[i];
+	const float *centre = quantizer.state->centre();
+	const size_t dims = quantizer.options.dims;
+	for (size_t i = 0; i < dims; i++)
+		values[i] = centre[i] + scale * scratch[i];
 }
 
 } /* namespace */

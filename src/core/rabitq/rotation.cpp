@@ -31,23 +31,66 @@ uint32_t window_size(uint32_t padded)
 	return size;
 }
 
-void hadamard(float *x, uint32_t n)
+/* Four floats, which every instruction set has registers for. */
+using Four = float __attribute__((vector_size(16)));
+using FourWords = uint32_t __attribute__((vector_size(16)));
+
+template <class Vector = Four> Vector load_four(const void *from)
 {
-	for (uint32_t h = 1; h < n; h *= 2)
-		for (uint32_t start = 0; start < n; start += 2 * h)
-			for (uint32_t i = start; i < start + h; i++) {
-				const float sum = x[i] + x[i + h], difference = x[i] - x[i + h];
-				x[i] = sum;
-				x[i + h] = difference;
-			}
+	Vector four;
+	memcpy(&four, from, sizeof four);
+	return four;
 }
 
-void butterfly(float *x, uint32_t n)
+void store_four(float *to, Four four)
 {
-	for (uint32_t i = 0; i < n / 2; i++) {
-		const float sum = x[i] + x[i + n / 2], difference = x[i] - x[i + n / 2];
-		x[i] = sum;
-		x[i + n / 2] = difference;
+	memcpy(to, &four, sizeof four);
+}
+
+/* Stages 1 and 2 of a Hadamard transform. */
+Four hadamard_of_four(Four v)
+{
+	v = Four{v[1], v[0], v[3], v[2]} + v * Four{1, -1, 1, -1};
+	return Four{v[2], v[3], v[0], v[1]} + v * Four{1, 1, -1, -1};
+}
+
+/* Stages h and 2h of four values from each quarter of x[4h]. */
+void store_two_stages(float *x, size_t h, Four p, Four q, Four r, Four s)
+{
+	store_four(x, (p + q) + (r + s));
+	store_four(x + h, (p - q) + (r - s));
+	store_four(x + 2 * h, (p + q) - (r + s));
+	store_four(x + 3 * h, (p - q) - (r - s));
+}
+
+void butterfly(float *x, size_t n)
+{
+	for (size_t i = 0; i < n / 2; i += 4) {
+		const Four p = load_four(x + i), q = load_four(x + i + n / 2);
+		store_four(x + i, p + q);
+		store_four(x + i + n / 2, p - q);
+	}
+}
+
+void hadamard(float *x, size_t n)
+{
+	for (float *at = x; at < x + n; at += 16)
+		store_two_stages(at, 4, hadamard_of_four(load_four(at)), hadamard_of_four(load_four(at + 4)),
+						 hadamard_of_four(load_four(at + 8)), hadamard_of_four(load_four(at + 12)));
+	size_t h = 16;
+	for (; 4 * h <= n; h *= 4)
+		for (float *start = x; start < x + n; start += 4 * h)
+			for (float *at = start; at < start + h; at += 4)
+				store_two_stages(at, h, load_four(at), load_four(at + h), load_four(at + 2 * h), load_four(at + 3 * h));
+	if (h < n)
+		butterfly(x, n);
+}
+
+void flip_and_scale(float *x, const uint32_t *signs, uint32_t begin, uint32_t end, float scale)
+{
+	for (size_t i = begin; i < end; i += 4) {
+		const FourWords flipped = load_four<FourWords>(x + i) ^ load_four<FourWords>(signs + i);
+		store_four(x + i, load_four(&flipped) * scale);
 	}
 }
 
@@ -62,12 +105,10 @@ void Rotation::undo(float *x) const noexcept
 		const uint32_t *signs = signs_ + size_t{padded_} * static_cast<uint32_t>(round);
 		if (outside)
 			butterfly(x, padded_);
-		const uint32_t start = round % 2 ? outside : 0;
+		const uint32_t start = round % 2 ? outside : 0, rest = round % 2 ? 0 : size;
 		hadamard(x + start, size);
-		for (uint32_t i = 0; i < padded_; i++) {
-			const float scale = i >= start && i < start + size ? factor * half_root : half_root;
-			x[i] *= signs[i] ? -scale : scale;
-		}
+		flip_and_scale(x, signs, start, start + size, factor * half_root);
+		flip_and_scale(x, signs, rest, rest + outside, half_root);
 	}
 }
 
