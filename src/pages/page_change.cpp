@@ -31,6 +31,23 @@ namespace {
 constexpr Size kWord = sizeof(uint64);
 const uint64 zeros[BLCKSZ / kWord] = {};
 
+/* The first word from `at` on that differs, or `end`. Most of a page is equal, so it is passed over in lines. */
+Size first_difference(const uint64 *a, const uint64 *b, Size at, Size end)
+{
+	constexpr Size kLine = 8;
+	for (; at + kLine <= end; at += kLine) {
+		uint64 differing = 0;
+#pragma GCC unroll 8
+		for (Size i = 0; i < kLine; i++)
+			differing |= a[at + i] ^ b[at + i];
+		if (differing != 0)
+			break;
+	}
+	while (at < end && a[at] == b[at])
+		at++;
+	return at;
+}
+
 /* Whether the server can compress images by LZ4, asked before the first is needed: an
  * error within a critical section would take the server down. (An error that left the
  * initialiser of a static const would leave that locked.) */
@@ -57,9 +74,7 @@ int image_compression()
 void PageChange::EditedPage::compare(const uint64 *before, Size begin, Size end)
 {
 	const auto *after = reinterpret_cast<const uint64 *>(image);
-	for (Size first = begin / kWord; first < end / kWord; first++) {
-		if (before[first] == after[first])
-			continue;
+	for (Size first = begin / kWord; (first = first_difference(before, after, first, end / kWord)) < end / kWord;) {
 		Size past = first + 1;
 		while (past < end / kWord && before[past] != after[past])
 			past++;
