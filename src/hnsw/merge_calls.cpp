@@ -14,6 +14,7 @@ extern "C" {
 #include "hnsw/pages/options.h"
 #include "hnsw/pages/pending.h"
 #include "hnsw/write/merge.h"
+#include "hnsw/write/merge_helpers.h"
 #include "pages/inspect.h"
 #include "vecext/quantizer.h"
 
@@ -55,6 +56,8 @@ bool merge_for_a_while(Relation index)
 	pgstat_report_activity(STATE_RUNNING, "merging pending rows of an hnsw index");
 	/* That of the catalogs, left from opening the index, would hold back VACUUM. */
 	InvalidateCatalogSnapshot();
+	if (call_helpers(index))
+		keep_helpers();
 	const TimestampTz until = TimestampTzPlusMilliseconds(GetCurrentTimestamp(), kMillisecondsPerTransaction);
 	const uint64 merged = merge_pending_locked(index, PG_UINT64_MAX, until);
 	UnlockPage(index, kGraphLock, ExclusiveLock);
@@ -66,6 +69,8 @@ bool work_for_a_while(Relation index)
 {
 	const CopyState copy = find_entry(index).state();
 	const bool merges = (copy < CopyState::kWanted || is_merge_due(index)) && merge_for_a_while(index);
+	if (!merges)
+		dismiss_helpers();
 	if (copy < CopyState::kWanted || copy == CopyState::kReady)
 		return merges;
 	pgstat_report_activity(STATE_RUNNING, "building the packed copy of an hnsw index");
@@ -85,11 +90,13 @@ VECEXT_FUNCTION(hnsw_merge)
 	using namespace vecext::hnsw;
 	Relation index = vecext::pages::open_to_merge(PG_GETARG_OID(0), kMethod);
 	uint64 total = 0, merged;
+	call_helpers(index);
 	do {
 		merged = merge_pending(index, kRowsAtOnce);
 		total += merged;
 		CHECK_FOR_INTERRUPTS();
 	} while (merged == kRowsAtOnce);
+	dismiss_helpers();
 	report_waiting(index);
 	relation_close(index, RowExclusiveLock);
 	PG_RETURN_INT64(total);

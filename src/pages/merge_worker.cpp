@@ -3,6 +3,7 @@
  */
 #include "pages/merge_worker.h"
 
+#include <span>
 #include <sys/resource.h>
 
 extern "C" {
@@ -113,13 +114,19 @@ bool merge_some(Oid relid)
 	return more;
 }
 
+bool start_worker(const WorkerOrder &order, pid_t notify, BackgroundWorkerHandle **handle)
+{
+	BackgroundWorker worker = database_worker("vecext merge worker", "vecext_merge_worker_main", order.database);
+	worker.bgw_notify_pid = notify;
+	memcpy(worker.bgw_extra, &order, sizeof order);
+	return RegisterDynamicBackgroundWorker(&worker, handle);
+}
+
 } /* namespace */
 
-namespace {
-
 /* Where Linux's autogroups are on, the processes of a session are weighed together, and
- * each of PostgreSQL's is a session: there the group's value counts. False when it is to
- * be tried again: of those without rights, one in a tenth of a second may change it. */
+ * each of PostgreSQL's is a session: there the group's value counts. Of processes without
+ * rights, only one in a tenth of a second may change it. */
 bool lower_own_priority()
 {
 	setpriority(PRIO_PROCESS, 0, kNiceness);
@@ -130,22 +137,32 @@ bool lower_own_priority()
 	return FreeFile(group) == 0 || errno != EAGAIN;
 }
 
-bool start_worker(const WorkerOrder &order, pid_t notify, BackgroundWorkerHandle **handle)
+BackgroundWorker database_worker(const char *type, const char *function, Oid database)
 {
 	BackgroundWorker worker = {};
 	worker.bgw_flags = BGWORKER_SHMEM_ACCESS | BGWORKER_BACKEND_DATABASE_CONNECTION;
 	worker.bgw_start_time = BgWorkerStart_RecoveryFinished;
 	worker.bgw_restart_time = BGW_NEVER_RESTART;
-	worker.bgw_notify_pid = notify;
 	snprintf(worker.bgw_library_name, sizeof worker.bgw_library_name, "vecext");
-	snprintf(worker.bgw_function_name, sizeof worker.bgw_function_name, "vecext_merge_worker_main");
-	snprintf(worker.bgw_name, BGW_MAXLEN, "vecext merge worker for database %u", order.database);
-	snprintf(worker.bgw_type, BGW_MAXLEN, "vecext merge worker");
-	memcpy(worker.bgw_extra, &order, sizeof order);
-	return RegisterDynamicBackgroundWorker(&worker, handle);
+	snprintf(worker.bgw_function_name, sizeof worker.bgw_function_name, "%s", function);
+	snprintf(worker.bgw_name, BGW_MAXLEN, "%s for database %u", type, database);
+	snprintf(worker.bgw_type, BGW_MAXLEN, "%s", type);
+	return worker;
 }
 
-} /* namespace */
+/* PostgreSQL does not publish its slots. So this counts the workers that run, and misses those that are
+ * starting. A PGPROC may keep the pid of a process that has ended. */
+int free_worker_slots()
+{
+	int slots = max_worker_processes;
+	for (const PGPROC &process : std::span(ProcGlobal->allProcs, ProcGlobal->allProcCount)) {
+		const pid_t pid = process.pid;
+		if (process.procgloballist == &ProcGlobal->bgworkerFreeProcs && pid != 0 &&
+			GetBackgroundWorkerTypeByPid(pid) != nullptr)
+			slots--;
+	}
+	return slots;
+}
 
 void register_merges(const IndexMethod &method)
 {

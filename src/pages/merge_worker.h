@@ -37,6 +37,15 @@ bool is_ours_alone(Relation index);
 /* Asks for a merge; returns at once, whether or not somebody will do it. */
 void ask_for_merge(Relation index);
 
+/* The description of a worker that connects to a database and is not restarted. `type` is its backend_type. */
+BackgroundWorker database_worker(const char *type, const char *function, Oid database);
+
+/* About how many more background workers the server can start. */
+int free_worker_slots();
+
+/* Lets searches and inserts go before this process. False if it is to be tried again later. */
+bool lower_own_priority();
+
 /* Starts a worker that merges an index and then serves the requests of its database;
  * null when there is no room for one. `notify` is told when it starts and ends. */
 BackgroundWorkerHandle *start_database_worker(Oid database, Oid index, pid_t notify);

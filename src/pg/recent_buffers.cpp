@@ -86,6 +86,13 @@ RecentBuffers *recent_buffers(Relation relation)
 	return &recent->map;
 }
 
+void refit_recent_buffers(Relation relation)
+{
+	RecentRelation *recent = recent_relation(relation);
+	recent->uses = 0;
+	recent->used = ++recent_clock;
+}
+
 void touch_descriptor(Buffer buffer)
 {
 	if (buffer > 0)

@@ -38,6 +38,9 @@ struct RecentBuffers {
 /* The map of a relation in this backend: made, or grown, for its present size. */
 RecentBuffers *recent_buffers(Relation relation);
 
+/* Makes the next recent_buffers() look at the size, which it does only now and then. */
+void refit_recent_buffers(Relation relation);
+
 /* Where the map, if there is one, says that a page is. */
 inline Buffer expected_buffer(const RecentBuffers *recent, BlockNumber block)
 {

@@ -28,6 +28,8 @@ struct Insertion {
 	int level;                      /* highest that the row has as a node */
 	int linked;                     /* highest in which it has neighbours, -1: none */
 	LevelNodes near[kMaxLevel + 1]; /* up to `linked` */
+	bool shortlisted;               /* level 0 was not searched, so near[0] lacks most of what is near */
+	uint32 node;                    /* its record at level 0, once placed */
 
 	NeighbourSearch &search() const { return writer.search(); }
 	PageGraph &graph() const { return writer.graph(); }
@@ -36,13 +38,14 @@ struct Insertion {
 
 void search_levels(Insertion &insertion)
 {
-	if (insertion.linked < 0)
+	const int lowest = insertion.shortlisted ? 1 : 0;
+	if (insertion.linked < lowest)
 		return;
 	uint32 entry = insertion.search().descend(insertion.state.entry_point, insertion.linked);
-	for (int level = insertion.linked; level >= 0 && entry != kNoNode; level--) {
+	for (int level = insertion.linked; level >= lowest && entry != kNoNode; level--) {
 		LevelNodes &near = insertion.near[level];
 		near.met = insertion.search().search_level(entry, &near.nodes);
-		if (level == 0)
+		if (level == lowest)
 			break;
 		/* The nearest node leads down, even one that will get no edge. */
 		uint32 down = kNoNode;
@@ -52,27 +55,13 @@ void search_levels(Insertion &insertion)
 	}
 }
 
-/* Whether a node has the value of the row. Where only the table has exact values, an
- * equal code is enough: rows are measured one by one in the end. */
-bool has_same_value(const Insertion &insertion, const FoundNode &node)
-{
-	const IndexedValue &value = insertion.value;
-	if (!insertion.handle().format.exact_in_heap())
-		return node.value_bytes == value.bytes && memcmp(node.value.data, value.value.data, value.bytes) == 0;
-	bool same = false;
-	insertion.graph().visit(node.id, [&](ConstNodeRecord record) {
-		same = memcmp(record.value(), insertion.search().code(), record.layout->value_bytes) == 0;
-	});
-	return same;
-}
-
 bool join_equal_node(const Insertion &insertion)
 {
 	const LevelNodes &near = insertion.near[0];
 	/* Equal values are nearest to each other, except by inner product. */
 	const bool any = insertion.handle().metric() == Metric::kInnerProduct || insertion.handle().format.exact_in_heap();
 	for (uint32 i = 0; i < near.met && (any || near.nodes[i].distance <= near.nodes[0].distance); i++)
-		if (has_same_value(insertion, near.nodes[i]) &&
+		if (insertion.search().has_same_value(near.nodes[i]) &&
 			add_row(insertion.graph(), near.nodes[i].id, insertion.row, insertion.source))
 			return true;
 	return false;
@@ -83,6 +72,9 @@ void choose_neighbours(Insertion &insertion)
 	for (int level = insertion.linked; level >= 0; level--) {
 		LevelNodes &near = insertion.near[level];
 		near.chosen = insertion.search().choose_neighbours(near.nodes, near.met, level, kNoNode);
+		/* For the edges in both directions. */
+		for (FoundNode &node : std::span(near.nodes, near.chosen))
+			node.projection = insertion.search().project(node).projection;
 	}
 }
 
@@ -127,13 +119,22 @@ uint8 *make_record(const Insertion &insertion, int level, uint32 below, const Va
 	return bytes;
 }
 
+void link_to_record(const Insertion &insertion, int level, uint32 id)
+{
+	LevelNodes near = insertion.near[level];
+	if (insertion.writer.add_edges_to(id, near.nodes, near.chosen))
+		return;
+	if (level == 0 && insertion.shortlisted)
+		near.met = insertion.search().search_ground(&near.nodes);
+	insertion.writer.link_somewhere(id, near.nodes, near.met);
+}
+
 /* Writes the records and the edges to them; returns the highest record. */
 uint32 place_node(Insertion &insertion, const ValueRef &stored)
 {
 	const ValueRef apart = place_value(insertion, stored);
 	uint32 below = kNoNode;
 	for (int level = 0; level <= insertion.level; level++) {
-		const LevelNodes &near = insertion.near[level];
 		const uint8 *record = make_record(insertion, level, below, apart);
 		NodeSlot slot;
 		if (level > 0 || !take_value_page(insertion.graph(), stored, &slot))
@@ -141,8 +142,9 @@ uint32 place_node(Insertion &insertion, const ValueRef &stored)
 		place_record(insertion.graph(), slot, &insertion.state, record, below,
 					 level == 0 ? insertion.source : kNoSource);
 		PAUSE_POINT(level == 0 ? "placed" : "placed above");
-		if (!insertion.writer.add_edges_to(slot.id, near.nodes, near.chosen))
-			insertion.writer.link_somewhere(slot.id, near.nodes, near.met);
+		link_to_record(insertion, level, slot.id);
+		if (level == 0)
+			insertion.node = slot.id;
 		below = slot.id;
 	}
 	return below;
@@ -172,18 +174,10 @@ void enter_at(PageGraph &graph, uint32 id)
 	set_entry_point(graph.index(), id, level);
 }
 
-/* Searches level 0 for the point, from the entry point on. */
-uint32 search_ground(NeighbourSearch &search, FoundNode **found)
-{
-	const uint32 entry_point = read_meta(search.graph().index()).state.entry_point;
-	const uint32 entry = entry_point == kNoNode ? kNoNode : search.descend(entry_point, 0);
-	return entry == kNoNode ? 0 : search.search_level(entry, found);
-}
-
 } /* namespace */
 
-Inserted insert_row(EdgeWriter &writer, const RowId &row, const IndexedValue &value, const ValueRef &stored,
-					const PendingSource &source)
+InsertedRow insert_row(EdgeWriter &writer, const RowId &row, const IndexedValue &value, const ValueRef &stored,
+					   const PendingSource &source, const Shortlist *shortlist)
 {
 	/* The row may join a node, and stops being pending at once then. So that node must be in the copy. */
 	refresh_copy(writer.graph());
@@ -192,17 +186,22 @@ Inserted insert_row(EdgeWriter &writer, const RowId &row, const IndexedValue &va
 	const int level = Min(level_of_row(row, writer.graph().handle().format.m), kMaxLevel);
 	const bool empty = state.entry_point == kNoNode;
 	const int linked = empty ? -1 : Min(level, static_cast<int>(state.entry_level));
-	Insertion insertion = {writer, row, value, source, state, level, linked, {}};
+	Insertion insertion = {writer, row, value, source, state, level, linked, {}, false, kNoNode};
+	if (shortlist != nullptr && !empty) {
+		LevelNodes &ground = insertion.near[0];
+		ground.met = load_shortlist(writer.search(), *shortlist, &ground.nodes);
+		insertion.shortlisted = ground.met > 0;
+	}
 	search_levels(insertion);
 	if (join_equal_node(insertion))
-		return Inserted::kIntoNode;
+		return {Inserted::kIntoNode, kNoNode};
 	if (linked >= 0 && writer.search().is_among_deleted())
-		return Inserted::kNot;
+		return {Inserted::kNot, kNoNode};
 	choose_neighbours(insertion);
 	const uint32 highest = place_node(insertion, stored);
 	if (empty || level > static_cast<int>(state.entry_level))
 		set_entry_point(writer.graph().index(), highest, level);
-	return Inserted::kAsNode;
+	return {Inserted::kAsNode, insertion.node};
 }
 
 void relink(EdgeWriter &writer, uint32 id)
@@ -217,7 +216,7 @@ void relink(EdgeWriter &writer, uint32 id)
 	const uint32 count = search.load_neighbours(id, &neighbours);
 	if (writer.add_edges_to(id, neighbours, count))
 		return;
-	const uint32 met = search_ground(search, &neighbours);
+	const uint32 met = search.search_ground(&neighbours);
 	writer.link_somewhere(id, neighbours, met);
 }
 

@@ -18,6 +18,7 @@
 #pragma once
 
 #include "hnsw/write/edge_writer.h"
+#include "hnsw/write/shortlist.h"
 #include "hnsw/pages/node_records.h"
 
 namespace vecext::hnsw {
@@ -28,10 +29,15 @@ enum class Inserted {
 	kNot,      /* around it are nodes that VACUUM is about to free, which it cannot be linked to */
 };
 
+struct InsertedRow {
+	Inserted how;
+	uint32 node; /* kAsNode: its record at level 0 */
+};
+
 /* Puts a row into the graph. `stored` is where the value lies if it is stored apart (its
- * block is InvalidBlockNumber when it must be written). */
-Inserted insert_row(EdgeWriter &writer, const RowId &row, const IndexedValue &value, const ValueRef &stored,
-					const PendingSource &source);
+ * block is InvalidBlockNumber when it must be written). A shortlist saves the search of level 0. */
+InsertedRow insert_row(EdgeWriter &writer, const RowId &row, const IndexedValue &value, const ValueRef &stored,
+					   const PendingSource &source, const Shortlist *shortlist = nullptr);
 
 /* Makes sure that searches find a node at level 0 that a crash left alone. */
 void relink(EdgeWriter &writer, uint32 id);

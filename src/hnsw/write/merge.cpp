@@ -13,6 +13,8 @@ extern "C" {
 
 #include "hnsw/copy/refresh.h"
 #include "hnsw/write/graph_insert.h"
+#include "hnsw/write/lookahead.h"
+#include "hnsw/write/merge_helpers.h"
 #include "hnsw/pages/node_codes.h"
 #include "hnsw/pages/pending.h"
 #include "hnsw/pages/value_pages.h"
@@ -35,6 +37,7 @@ struct Merge {
 	MemoryContext context;
 	MemoryContext row_context; /* reset for each row */
 	EdgeWriter writer;
+	Lookahead *lookahead; /* null without helpers */
 	uint64 merged;
 	uint64 new_nodes;
 	uint64 max_rows;
@@ -43,50 +46,23 @@ struct Merge {
 	bool postponed;   /* rows that lie among nodes which VACUUM is about to free */
 };
 
-/* The entries of a pending page, copied out. */
-struct PendingCopy {
-	PendingPageHeader header;
-	BlockNumber next;
-	uint32 count;
-	PendingEntry *entries;
-};
-
-bool copy_page(const IndexFormat &format, Relation index, BlockNumber block, PendingCopy *copy)
+/* Inserts a row, with a helper's shortlist if there is one. */
+Inserted insert_entry(Merge &merge, uint64 number, const PendingEntry &entry, const IndexedValue &value,
+					  const PendingSource &source)
 {
-	Buffer buffer = ReadBuffer(index, block);
-	LockBuffer(buffer, BUFFER_LOCK_SHARE);
-	Page page = BufferGetPage(buffer);
-	const bool pending = is_page_of_kind(page, PageKind::kPending);
-	copy->next = InvalidBlockNumber;
-	if (pending) {
-		copy->header = *pending_header(page);
-		copy->next = page_opaque(page)->next;
-		copy->count = Min(copy->header.count, pending_capacity(format));
-		for (uint32 i = 0; i < copy->count; i++)
-			copy->entries[i] = *pending_entry(page, format, i);
-	}
-	UnlockReleaseBuffer(buffer);
-	return pending;
-}
-
-/* Reads the value of an entry into the row context. */
-bool load_value(Merge &merge, const PendingEntry &entry, IndexedValue *value)
-{
-	const ValueRef ref = {entry.value_block, entry.value_item};
-	const uint32 bytes = stored_value_bytes(merge.index, ref);
-	if (bytes == 0)
-		return false;
-	void *data = palloc(bytes);
-	uint32 copied;
-	if (!copy_value(merge.index, ref, &entry.row, data, bytes, &copied))
-		return false;
-	*value = {{data, entry.norm}, copied};
-	return true;
+	Lookahead *ahead = merge.lookahead;
+	const Shortlist *shortlist = ahead != nullptr ? ahead->shortlist_for(number, value.value) : nullptr;
+	const InsertedRow inserted =
+		insert_row(merge.writer, entry.row, value, {entry.value_block, entry.value_item}, source, shortlist);
+	if (ahead != nullptr && inserted.how == Inserted::kAsNode)
+		ahead->note_node(number, inserted.node, value);
+	return inserted.how;
 }
 
 /* False when the row has to wait. */
-bool merge_entry(Merge &merge, BlockNumber block, uint32 i, const PendingEntry &entry)
+bool merge_entry(Merge &merge, BlockNumber block, const PendingCopy &copy, uint32 i)
 {
+	const PendingEntry &entry = copy.entries[i];
 	const PendingSource source = {block, i};
 	if (entry.state == PendingState::kWritten) {
 		relink(merge.writer, entry.node);
@@ -97,14 +73,14 @@ bool merge_entry(Merge &merge, BlockNumber block, uint32 i, const PendingEntry &
 	MemoryContextReset(merge.row_context);
 	MemoryContext old = MemoryContextSwitchTo(merge.row_context);
 	IndexedValue value;
-	if (!load_value(merge, entry, &value))
+	if (!load_pending_value(merge.index, entry, &value))
 		ereport(ERROR,
 				(errcode(ERRCODE_INDEX_CORRUPTED),
 				 errmsg("value of a pending row is missing in hnsw index \"%s\"", RelationGetRelationName(merge.index)),
 				 errdetail("Block %u, entry %u refers to block %u, item %u.", block, i, entry.value_block,
 						   entry.value_item),
 				 errhint("Please REINDEX it.")));
-	const Inserted inserted = insert_row(merge.writer, entry.row, value, {entry.value_block, entry.value_item}, source);
+	const Inserted inserted = insert_entry(merge, copy.header.first_number + i, entry, value, source);
 	MemoryContextSwitchTo(old);
 	merge.new_nodes += inserted == Inserted::kAsNode;
 	merge.merged += inserted != Inserted::kNot;
@@ -189,15 +165,17 @@ bool drop_page(Merge &merge, BlockNumber block, uint32 count)
 bool merge_page(Merge &merge, BlockNumber block, PendingCopy *copy, ValueRef *refs)
 {
 	const IndexFormat &format = merge.handle->format;
-	if (!copy_page(format, merge.index, block, copy) || (copy->count == 0 && copy->next == InvalidBlockNumber))
+	if (!copy_pending_page(format, merge.index, block, copy) || (copy->count == 0 && copy->next == InvalidBlockNumber))
 		return false;
 	uint32 merged = 0, i = 0;
 	for (; i < copy->count && !has_done_enough(merge); i++) {
+		if (merge.lookahead != nullptr)
+			merge.lookahead->move_to(copy->header.first_number + i);
 		if (is_waiting(copy->entries[i])) {
 			/* It came after all before it had been found dead. */
 			if (merge.lacks_codes)
 				break;
-			if (merge_entry(merge, block, i, copy->entries[i]))
+			if (merge_entry(merge, block, *copy, i))
 				merged++;
 			else
 				merge.postponed = true;
@@ -212,7 +190,7 @@ bool merge_page(Merge &merge, BlockNumber block, PendingCopy *copy, ValueRef *re
 		return false;
 	/* Now the entries tell whose value is whose. */
 	const uint32 count = copy->count;
-	copy_page(format, merge.index, block, copy);
+	copy_pending_page(format, merge.index, block, copy);
 	copy->count = count;
 	const uint32 unreferenced = unreferenced_values(*copy, refs);
 	if (drop_page(merge, block, count)) {
@@ -288,11 +266,10 @@ PendingSample sample_pending(Relation index, const MetaPage &meta, const IndexHa
 		.value = palloc(handle->value_bytes(nullptr)),
 		.wide = static_cast<float *>(palloc(sizeof(float) * dims)),
 	};
-	PendingCopy copy;
-	copy.entries = static_cast<PendingEntry *>(palloc(sizeof(PendingEntry) * pending_capacity(meta.format)));
+	PendingCopy copy = make_pending_copy(meta.format);
 	for (BlockNumber block = meta.state.pending_head; block != InvalidBlockNumber && sample.choice.seen() < enough;
 		 block = copy.next) {
-		if (!copy_page(meta.format, index, block, &copy))
+		if (!copy_pending_page(meta.format, index, block, &copy))
 			break;
 		add_page_to_sample(index, copy, sample);
 		CHECK_FOR_INTERRUPTS();
@@ -343,6 +320,24 @@ struct MergeLimits {
 	bool during_repair;
 };
 
+void begin_lookahead(Merge &merge, BlockNumber head)
+{
+	JobBoard *board = board_of_helpers();
+	if (board == nullptr || merge.lacks_codes)
+		return;
+	merge.lookahead = static_cast<Lookahead *>(palloc0(sizeof(Lookahead)));
+	merge.lookahead->begin(*board, merge.writer.search(), head);
+}
+
+void end_lookahead(const Merge &merge)
+{
+	if (merge.lookahead == nullptr)
+		return;
+	merge.lookahead->end();
+	ereport(DEBUG1, (errmsg_internal("merged " UINT64_FORMAT " rows, " UINT64_FORMAT " of them by shortlists",
+									 merge.merged, merge.lookahead->shortlisted())));
+}
+
 uint64 merge_in_context(Relation index, const MergeLimits &limits, MemoryContext context)
 {
 	MetaPage meta = read_meta(index);
@@ -366,19 +361,21 @@ uint64 merge_in_context(Relation index, const MergeLimits &limits, MemoryContext
 	merge->max_rows = limits.max_rows;
 	merge->until = limits.until;
 	merge->lacks_codes = waits_for_codes(meta, 0);
+	pg::refit_recent_buffers(index);
 	merge->writer.init(index, merge->handle, context);
-	if (!limits.during_repair)
+	if (!limits.during_repair) {
 		merge->writer.search().count_deleted();
-	const uint32 capacity = pending_capacity(meta.format);
-	PendingCopy copy;
-	copy.entries = static_cast<PendingEntry *>(palloc(sizeof(PendingEntry) * capacity));
-	auto *refs = static_cast<ValueRef *>(palloc(sizeof(ValueRef) * capacity));
+		begin_lookahead(*merge, meta.state.pending_head);
+	}
+	PendingCopy copy = make_pending_copy(meta.format);
+	auto *refs = static_cast<ValueRef *>(palloc(sizeof(ValueRef) * pending_capacity(meta.format)));
 	while (meta.state.pending_head_number < end && merge->merged < limits.max_rows &&
 		   merge_page(*merge, meta.state.pending_head, &copy, refs))
 		meta = read_meta(index);
 	/* Behind a page with rows that have to wait none can leave the chain, but rows can. */
 	while (merge->postponed && copy.next != InvalidBlockNumber && copy.header.first_number < end)
 		merge_page(*merge, copy.next, &copy, refs);
+	end_lookahead(*merge);
 	add_counts(index, merge->new_nodes);
 	return merge->merged;
 }
@@ -413,7 +410,10 @@ void merge_during_repair(Relation index)
 uint64 merge_pending(Relation index, uint64 max_rows, TimestampTz until)
 {
 	pages::lock_writer_after_vacuum(index, ExclusiveLock);
+	const bool called = call_helpers(index);
 	const uint64 merged = merge_pending_locked(index, max_rows, until);
+	if (called)
+		dismiss_helpers();
 	UnlockPage(index, kGraphLock, ExclusiveLock);
 	return merged;
 }

@@ -70,18 +70,28 @@ uint32 NeighbourSearch::search_level(uint32 entry, FoundNode **found)
 	return search_from(graph_, &entry, 1, found);
 }
 
+uint32 NeighbourSearch::search_ground(FoundNode **found)
+{
+	const uint32 entry_point = read_meta(graph_.index()).state.entry_point;
+	const uint32 entry = entry_point == kNoNode ? kNoNode : descend(entry_point, 0);
+	return entry == kNoNode ? 0 : search_level(entry, found);
+}
+
 /* Of nodes met by their codes, those nearest by these, with their exact values. */
 uint32 NeighbourSearch::load_nearest(ArenaVector<MetNode> &met, FoundNode **found)
 {
-	std::sort(met.begin(), met.end(), [](const MetNode &a, const MetNode &b) {
-		return a.estimate < b.estimate || (a.estimate == b.estimate && a.id < b.id);
-	});
+	/* Few of them are needed, so a heap costs less than sorting. */
+	const auto farther = [](const MetNode &a, const MetNode &b) {
+		return a.estimate > b.estimate || (a.estimate == b.estimate && a.id > b.id);
+	};
+	std::make_heap(met.begin(), met.end(), farther);
 	ArenaVector<FoundNode> nodes;
 	nodes.init(memory(), candidates_);
-	for (uint32 i = 0; i < met.size() && nodes.size() < candidates_; i++) {
+	for (; !met.empty() && nodes.size() < candidates_; met.pop_back()) {
+		std::pop_heap(met.begin(), met.end(), farther);
 		FoundNode node;
 		NodeHeader header;
-		if (!load_node(met[i].id, &node, &header) || !counts(header))
+		if (!load_node(met.back().id, &node, &header) || !counts(header))
 			continue;
 		node.distance = distance_to(node.value);
 		nodes.push_back(node);
@@ -128,6 +138,17 @@ bool NeighbourSearch::load_node(uint32 id, FoundNode *node, NodeHeader *header)
 	return present;
 }
 
+bool NeighbourSearch::has_same_value(const FoundNode &node)
+{
+	if (!handle_->format.exact_in_heap())
+		return node.value_bytes == point_.bytes && memcmp(node.value.data, point_.query.value.data, point_.bytes) == 0;
+	bool same = false;
+	graph_.visit(node.id, [&](ConstNodeRecord record) {
+		same = memcmp(record.value(), own_code_, record.layout->value_bytes) == 0;
+	});
+	return same;
+}
+
 uint32 NeighbourSearch::load_neighbours(uint32 id, FoundNode **found)
 {
 	uint32 ids[LayerSearch::kMaxSlots];
@@ -149,12 +170,14 @@ uint32 NeighbourSearch::load_neighbours(uint32 id, FoundNode **found)
 
 ProjectedValue NeighbourSearch::project(const FoundNode &node)
 {
-	ProjectedValue projected = {node.value, nullptr, 0};
+	ProjectedValue projected = {node.value, node.projection, 0};
 	if (!handle_->coded())
 		return projected;
-	auto *projection = memory().allocate<float>(handle_->space.padded);
-	handle_->space.project(node.value, projection);
-	projected.projection = projection;
+	if (node.projection == nullptr) {
+		auto *projection = memory().allocate<float>(handle_->space.padded);
+		handle_->space.project(node.value, projection);
+		projected.projection = projection;
+	}
 	if (handle_->metric() == Metric::kInnerProduct)
 		projected.norm_squared = -distance()(node.value, node.value);
 	return projected;

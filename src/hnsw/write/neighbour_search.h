@@ -29,6 +29,7 @@ struct FoundNode {
 	uint8 row_count;
 	Value value;
 	uint32 value_bytes;
+	const float *projection = nullptr; /* what project() gave, if that is kept */
 };
 
 inline bool nearer(const FoundNode &a, const FoundNode &b)
@@ -73,10 +74,21 @@ public:
 	/* Searches the level of `entry` from there; the live nodes met, nearest first. */
 	uint32 search_level(uint32 entry, FoundNode **found);
 
+	/* The same for level 0, coming from the entry point. */
+	uint32 search_ground(FoundNode **found);
+
+	/* How many nodes a search returns at most. */
+	uint32 candidates() const { return candidates_; }
+
+	/* Whether a node has the point's value. Where only the table has exact values, an equal code
+	 * is enough: rows are measured one by one in the end. */
+	bool has_same_value(const FoundNode &node);
+
 	/* From now on deleted nodes count like others. There are some after a VACUUM that did not
 	 * come to its end, and searches go through them; the next one replaces edges to them. Not
 	 * for VACUUM itself, which is about to free them. */
 	void count_deleted() { counts_deleted_ = true; }
+	bool counts(const NodeHeader &header) const { return header.state == NodeState::kLive || counts_deleted_; }
 
 	/* Whether most nodes that the last search met were deleted, and did not count. */
 	bool is_among_deleted() const { return met_deleted_ > met_; }
@@ -155,7 +167,6 @@ private:
 	uint32 load_nearest(ArenaVector<MetNode> &met, FoundNode **found);
 	template <class Graph> uint32 search_from(Graph &graph, const uint32 *entries, uint32 count, FoundNode **found);
 	template <class Graph, class F> void collect_nodes(Graph &graph, const uint32 *entries, uint32 count, F f);
-	bool counts(const NodeHeader &header) const { return header.state == NodeState::kLive || counts_deleted_; }
 
 	const IndexHandle *handle_;
 	MemoryContext work_; /* reset for each point */

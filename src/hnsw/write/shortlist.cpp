@@ -1,0 +1,54 @@
+/*
+ * shortlist.cpp: see shortlist.h.
+ */
+#include "hnsw/write/shortlist.h"
+
+#include "hnsw/write/pending_copy.h"
+
+namespace vecext::hnsw {
+
+void Shortlist::add(uint32 id)
+{
+	if (count < std::size(ids) && std::find(ids, ids + count, id) == ids + count)
+		ids[count++] = id;
+}
+
+void make_shortlist(NeighbourSearch &search, const PendingEntry &entry, Shortlist *shortlist)
+{
+	shortlist->count = 0;
+	shortlist->reach = std::numeric_limits<float>::infinity();
+	IndexedValue value = {};
+	if (!load_pending_value(search.graph().index(), entry, &value))
+		return;
+	search.begin(value);
+	FoundNode *nodes = nullptr;
+	const uint32 met = search.search_ground(&nodes);
+	if (met == 0)
+		return;
+	if (met == search.candidates())
+		shortlist->reach = nodes[met - 1].distance;
+	const uint32 chosen = search.choose_neighbours(nodes, met, 0, kNoNode);
+	for (uint32 i = 0; i < met && shortlist->count < Shortlist::kMostFound; i++)
+		if (i < chosen || search.has_same_value(nodes[i]))
+			shortlist->add(nodes[i].id);
+}
+
+uint32 load_shortlist(NeighbourSearch &search, const Shortlist &shortlist, FoundNode **found)
+{
+	for (const uint32 id : shortlist.nodes())
+		search.graph().prefetch(id);
+	auto *nodes = search.memory().allocate<FoundNode>(shortlist.count + 1);
+	uint32 count = 0;
+	for (const uint32 id : shortlist.nodes()) {
+		NodeHeader header = {};
+		if (!search.load_node(id, &nodes[count], &header) || header.level != 0 || !search.counts(header))
+			continue;
+		nodes[count].distance = search.distance_to(nodes[count].value);
+		count++;
+	}
+	std::sort(nodes, nodes + count, nearer);
+	*found = nodes;
+	return count;
+}
+
+} /* namespace vecext::hnsw */
