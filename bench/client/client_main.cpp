@@ -6,6 +6,8 @@
  *           creates extension and table, fills it by binary COPY
  *   index   [--with "m = 16, ef_construction = 64"]
  *           creates the index and watches its progress and memory
+ *   fill    --base FILE [--with "m = 16, ef_construction = 64"] [--index-first yes]
+ *           the time until a new table is filled and all its rows are in the graph
  *   search  --queries FILE --truth FILE.gt [--clients 1] [--rounds 3]
  *           [--ef-search 10,20,...] [--label TEXT] [--share-cores yes]
  *           the curve of recall against backend CPU time
@@ -42,15 +44,16 @@ int main(int argc, char **argv)
 {
 	using namespace vecext::bench;
 	const std::map<std::string, void (*)(Options &)> commands = {
-		{"load", load_table},    {"index", build_index},      {"search", search_table},
-		{"insert", insert_rows}, {"merge", merge_pending},    {"scan", scan_table},
-		{"pages", count_pages},  {"filter", search_filtered}, {"examples", search_by_examples},
+		{"load", load_table},         {"index", build_index},      {"search", search_table},
+		{"insert", insert_rows},      {"merge", merge_pending},    {"scan", scan_table},
+		{"pages", count_pages},       {"filter", search_filtered}, {"examples", search_by_examples},
+		{"fill", fill_indexed_table},
 	};
 	try {
 		const auto command = commands.find(argc > 1 ? argv[1] : "");
 		if (command == commands.end())
 			throw std::runtime_error(
-				"usage: vecext-bench-client load|index|search|examples|filter|insert|merge|scan|pages "
+				"usage: vecext-bench-client load|index|fill|search|examples|filter|insert|merge|scan|pages "
 				"--option value ...");
 		Options options(argc, argv, 2);
 		command->second(options);

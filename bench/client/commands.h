@@ -9,6 +9,7 @@
 namespace vecext::bench {
 
 void load_table(Options &options);         /* load.cpp */
+void fill_indexed_table(Options &options); /* load.cpp */
 void build_index(Options &options);        /* index_build.cpp */
 void search_table(Options &options);       /* search.cpp */
 void search_filtered(Options &options);    /* filter.cpp */

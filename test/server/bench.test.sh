@@ -50,6 +50,8 @@ is "$(search --exact yes --truth "$data/all.gt" | measured "recall of a sequenti
 at_least "$(client pages --queries "$data/queries.fbin" --samples 3 | measured "page accesses per query, warm")" 5 \
 	"pages are counted"
 at_least "$(client scan --queries "$data/queries.fbin" | measured "SELECT max(id): CPU per row")" 1 "a scan is timed"
+at_least "$(client fill --table filled --base "$data/base.fbin" | measured "WAL per row")" 100 "an indexed table is filled"
+is "$(sql "SELECT rows, pending_rows FROM hnsw_stats('filled_hnsw')")" "3000|0" "until no row is pending"
 fails "an unknown option is refused" client scan --queries "$data/queries.fbin" --round 5
 
 # ---- plots: of records as the programs print them, by tables.awk ----
