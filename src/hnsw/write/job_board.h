@@ -24,7 +24,7 @@ constexpr uint32 kMostHelpers = kMostRowsAhead / kRowsAheadPerProcess - 1;
 struct MergeTurn {
 	uint64 number; /* 0 between turns */
 	Oid index;
-	pg::RelFileNumber file;
+	Oid file; /* of the index */
 };
 
 struct SearchJob {
