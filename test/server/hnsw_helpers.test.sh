@@ -3,7 +3,7 @@
 # without them, they keep to the settings, and neither side suffers when the other ends.
 . "$(dirname "$0")/../harness/tap.sh"
 . "$repo/test/server/hnsw/lib.sh"
-. "$hnsw_dir/copy.sh"
+. "$repo/test/server/hnsw/copy.sh"
 
 [ "$(getconf _NPROCESSORS_ONLN)" -gt 1 ] || skip_all "a merge has no helpers on one processor"
 settings=(fsync=off jit=off restart_after_crash=off)
@@ -63,11 +63,12 @@ backlog() { # ROWS [OPTIONS]
 }
 backlog 4096
 is "$(shortlisted "$by_hand")" none "a merge of the default pending_limit has no helpers"
-for before in "SET maintenance_work_mem = '8MB'" "SET max_parallel_workers = 0" \
-	"ALTER INDEX items_v SET (m = 16)"; do
+for setting in "maintenance_work_mem = '8MB'" "max_parallel_workers = 0"; do
 	backlog 5000
-	is "$(shortlisted "$before; $by_hand")" none "no helpers after $before in the same transaction"
+	is "$(shortlisted "SET $setting; $by_hand")" none "no helpers with $setting"
 done
+is "$(shortlisted "TRUNCATE items; INSERT INTO items (id, seed, v) SELECT i, i, new_value(i) FROM generate_series(1, 5000) i;
+	$by_hand")" none "no helpers in the transaction that emptied the index"
 backlog 6000
 sql "DELETE FROM items WHERE id % 3 = 0"
 like "$(PGOPTIONS="-c client_min_messages=debug1" sql "VACUUM (INDEX_CLEANUP on) items" 2>&1)" "by shortlists" \
@@ -80,6 +81,13 @@ hnsw_clean "after VACUUM"
 # Merging these takes far longer than the cases below.
 layout coded
 backlog 7000 "m = 100, ef_construction = 1000"
+# Enough for helpers, whatever was merged so far. One of 250 rows asks for a worker where that is due.
+top_up() {
+	local last pending
+	last=$(sql "SELECT max(id) FROM items")
+	pending=$(sql "SELECT hnsw_pending_rows('items_v')")
+	insert $((last + 1)) $((last + 250 + (pending < 7000 ? 7000 - pending : 0)))
+}
 merger="FROM pg_stat_activity WHERE application_name = 'merger'"
 PGAPPNAME=merger psql -Xq -c "$by_hand" -c "SELECT pg_sleep(600)" >/dev/null 2>&1 &
 session=$!
@@ -91,6 +99,7 @@ is "$(sql "SELECT count(*) $merger")" 1 "while its session goes on"
 sql "SELECT pg_terminate_backend(pid) $merger" >/dev/null
 wait "$session"
 
+top_up
 PGAPPNAME=merger psql -Xq -c "$by_hand" >/dev/null 2>&1 &
 session=$!
 helpers_work "the next merge has helpers again"
@@ -100,16 +109,14 @@ eventually t "sql \"SELECT hnsw_pending_rows('items_v') < $pending\"" "the merge
 sql "SELECT pg_terminate_backend(pid) $merger" >/dev/null
 wait "$session"
 
-insert 7001 9000
 sql "ALTER INDEX items_v SET (pending_limit = 1000)"
-# One of so many rows asks for a worker.
-insert 9001 9250
+top_up
 helpers_work "the merge worker has helpers"
 kill_server helpers
 server_start helpers "${settings[@]}"
 hnsw_sound "after a crash beside helpers"
 is "$(sql "SELECT id FROM items ORDER BY v $operator new_value(77) LIMIT 1")" 77 "a merged row is found"
-insert 9251 9500
+top_up
 helpers_work "they work again"
 ok "the index is dropped beside them" sql "DROP INDEX items_v"
 helpers_end "and they end"
