@@ -46,6 +46,7 @@ extern "C" {
 #include "access/stratnum.h"
 #include "access/toast_internals.h"
 #include "access/xloginsert.h"
+#include "access/xlogreader.h"
 #include "catalog/pg_class.h"
 #include "commands/explain.h"
 #if PG_VERSION_NUM >= 180000
@@ -328,6 +329,16 @@ inline bool sorts_ascending(const PathKey *key)
 	return key->pk_cmptype == COMPARE_LT;
 #else
 	return key->pk_strategy == BTLessStrategyNumber;
+#endif
+}
+
+/* The file of a block that a WAL record names. */
+inline RelationFile file_of_block(const DecodedBkpBlock &block)
+{
+#if PG_VERSION_NUM >= 160000
+	return {block.rlocator.spcOid, block.rlocator.dbOid, block.rlocator.relNumber};
+#else
+	return {block.rnode.spcNode, block.rnode.dbNode, block.rnode.relNode};
 #endif
 }
 

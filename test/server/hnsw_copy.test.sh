@@ -14,19 +14,6 @@ settings=(fsync=off jit=off shared_buffers=128MB)
 server_start copy "${settings[@]}"
 hnsw_prepare
 
-# A keeper has no database, so pg_stat_activity does not list it.
-keeper() { pgrep -P "$(head -n 1 "$(server_data copy)/postmaster.pid")" -f 'vecext copy keeper'; }
-keepers() { keeper | wc -l; }
-# segments PID: how many segments that process has made still exist.
-segments() { awk -v pid="$1" '$5 == pid' /proc/sysvipc/shm | wc -l; }
-# The postmaster signals all its children before it starts a session with the new value.
-reload() {
-	echo "$1 = '$2'" >>"$(server_data copy)/postgresql.conf"
-	sql "SELECT pg_reload_conf()" >/dev/null
-	until [ "$(sql "LOAD 'vecext'; SELECT current_setting('$1', true)")" = "$2" ]; do sleep 0.05; done
-}
-searched_state() { sql "SELECT count(search(q, 10)) FROM generate_series(1, 50) AS q" >/dev/null && copy_state; }
-
 # ---- searches cause a copy of a large index ----
 
 layout half
@@ -147,11 +134,45 @@ eventually off copy_state "vecext.copy_memory = 0 turns copies off"
 reload vecext.copy_memory -1
 prewarmed_state() { prewarm 2>/dev/null && copy_state; }
 eventually ready prewarmed_state "the default has room"
-reload vecext_test.copy_memory_percent 5
+
+# The keeper reads mocks of /proc and /sys in the data directory.
+machine=$(data_directory)/machine
+mock() { # FILE LINE...
+	mkdir -p "$(dirname "$machine/$1")"
+	printf '%s\n' "${@:2}" >"$machine/new"
+	chmod -R a+rwX "$machine"
+	mv "$machine/new" "$machine/$1"
+}
+mock proc/meminfo "MemTotal:        8000000 kB" "MemFree:           10000 kB" "MemAvailable:     400000 kB"
+reload vecext_test.mock_machine 1
 eventually "memory is short" copy_state "a copy is dropped when the machine runs out of memory"
 is "$(prewarmed_state)" "memory is short" "and is not built again meanwhile"
-reload vecext_test.copy_memory_percent 100
+mock proc/meminfo "MemTotal:        8000000 kB" "MemFree:           10000 kB" "MemAvailable:    6000000 kB"
 eventually ready prewarmed_state "but afterwards"
+
+# limited_group NAME MEMBERSHIP FOLDER LIMIT_FILE USAGE_FILE CACHE_LABEL NO_LIMIT: FOLDER limits the server.
+limited_group() {
+	local name=$1 limit=$3/$4 usage=$3/$5 stat=$3/memory.stat mb=1048576
+	mock "$limit" $((1000 * mb))
+	mock "$usage" $((990 * mb))
+	mock "$stat" "shmem $((900 * mb))" "$6 0"
+	mock proc/self/cgroup "3:cpu,cpuacct:/elsewhere" "$2"
+	eventually "memory is short" copy_state "$name: a full group drops the copy"
+	mock "$usage" $((850 * mb))
+	is "$(prewarmed_state)" "memory is short" "$name: none is built in the last fifth"
+	mock "$stat" "shmem 0" "$6 $((500 * mb))"
+	is "$(prewarmed_state)" ready "$name: the page cache counts as free"
+	mock "$usage" 0
+	mock "$limit" $((12 * mb))
+	eventually "no room in vecext.copy_memory" copy_state "$name: the default is a quarter of the limit"
+	mock "$limit" "$7"
+	is "$(prewarmed_state)" ready "$name: without a limit there is room"
+}
+mock sys/fs/cgroup/system/postgres/memory.max max
+limited_group "cgroup v2, a parent" 0::/system/postgres sys/fs/cgroup/system memory.max memory.current inactive_file max
+limited_group "cgroup v1, a container" 4:memory:/docker/1 sys/fs/cgroup/memory memory.limit_in_bytes memory.usage_in_bytes \
+	total_active_file 9223372036854771712
+reload vecext_test.mock_machine 0
 
 # ---- processes that end ----
 
@@ -159,6 +180,10 @@ pid=$(keeper)
 kill "$pid"
 eventually "not built" copy_state "a keeper that is stopped drops its copies"
 eventually 0 "segments $pid" "and leaves no segment"
+pid=$(prewarm && keeper)
+kill -KILL "$pid"
+eventually "not built" "copy_state 2>/dev/null" "after kill -9 of the keeper the server restarts without copies"
+eventually 0 "segments $pid" "and without their segments"
 pid=$(prewarm && keeper)
 kill_server copy
 eventually 0 "segments $pid" "kill -9 leaves no segment"
@@ -188,9 +213,4 @@ if [ -n "$(sql "SELECT current_setting('old_snapshot_threshold', true)")" ]; the
 	sql -c "DELETE FROM items WHERE id <= 10" "VACUUM (INDEX_CLEANUP on) items"
 	is "$(graph_way)" copy "VACUUM keeps the copy under old_snapshot_threshold"
 fi
-
-server_standby standby copy
-is "$(prewarmed_state):$(graph_way)" "not for this index:pages (no copy for this index)" "a standby searches pages"
-sql "SELECT pg_promote()" >/dev/null
-eventually ready searched_state "after its promotion it gets a copy"
 done_testing

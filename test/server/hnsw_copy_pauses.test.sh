@@ -21,11 +21,6 @@ cancel() {
 	wait "${stopped:?}"
 	sql "SELECT pg_terminate_backend(pid, 60000) FROM pg_stat_activity WHERE application_name = 'holder'" >/dev/null
 }
-# Rows that a search for their own vector misses, under a filter that half of the rows pass.
-missed_rows() {
-	sql "SET enable_sort = off; SET vecext.filter_strategy = lazy; SELECT count(*) FROM items AS own WHERE id NOT IN
-		(SELECT id FROM items WHERE id % 2 = own.id % 2 ORDER BY v <-> own.v LIMIT 3)"
-}
 
 # ---- a merge stands, or is cancelled; rows with an odd id join the node of the even row before them ----
 
@@ -94,6 +89,20 @@ eventually "not built" copy_state "the copy is dropped under a merge"
 resume
 is "$(missed_rows)" 0 "each row is found on pages"
 
+# ---- a writer is killed inside a refresh ----
+
+is "$(grep -cE 'PANIC|TRAP|signal [0-9]+' "$(server_log pauses)")" 0 "no process has died so far"
+hnsw_table 100 "pending_limit = 100000"
+pid=$(prewarm && keeper)
+insert 101 200
+stop_at "copy step:200" merge "SELECT hnsw_merge('items_v')"
+kill -KILL "$(sql "SELECT pid FROM pg_locks WHERE locktype = 'advisory' AND NOT granted")"
+wait "$stopped" "${holder:?}"
+eventually "not built" "copy_state 2>/dev/null" "a half refreshed copy does not outlive kill -9 of its writer"
+eventually 0 "segments $pid" "nor does its segment"
+prewarm
+is "$(missed_rows):$(graph_way)" 0:copy "the next copy finds each row"
+
 # ---- a search stands after a walk, or between two rounds, and the copy changes or goes ----
 
 for name in coded scalar; do
@@ -120,5 +129,5 @@ for name in coded scalar; do
 		done
 	done
 done
-is "$(grep -cE 'PANIC|TRAP|signal [0-9]+' "$(server_log pauses)")" 0 "no process died"
+is "$(grep -cE 'PANIC|TRAP|signal [0-9]+' "$(server_log pauses)")" 1 "no other process died"
 done_testing

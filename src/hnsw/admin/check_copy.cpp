@@ -1,10 +1,12 @@
 /*
  * check_copy.cpp: compares the packed copy with the pages, in short turns beside writers. Nodes whose
- * changes are noted but not yet applied are left out.
+ * changes are noted but not yet applied are left out. A standby's copy is compared only while it is level
+ * with replay.
  */
 #include "hnsw/admin/check.h"
 
 #include "hnsw/copy/node_source.h"
+#include "hnsw/copy/replay.h"
 #include "hnsw/copy/shared_copy.h"
 #include "vecext/packed/writer.h"
 
@@ -37,6 +39,8 @@ bool compare_blocks(CheckRun &run, BlockNumber first)
 			return true;
 		const Value value = source.value(record);
 		const char *difference = value.data != nullptr ? writer.difference(node, record, value) : nullptr;
+		if (difference != nullptr && copy->follows_replay() && !is_level_with_replay(*copy))
+			return false;
 		if (difference != nullptr && copy->ref.is_current())
 			report(run, Severity::kError, block_of(run.handle->format, node), slot_of(run.handle->format, node),
 				   "the packed copy has %s", difference);

@@ -16,7 +16,8 @@ namespace vecext::hnsw {
 
 namespace {
 
-constexpr int kMillisecondsPerCopyTurn = 200;
+/* Replay waits for the end of a turn when it needs to lock the index. */
+constexpr int kMillisecondsPerCopyTurn = 200, kMillisecondsPerStandbyTurn = 50;
 
 /* Of all levels: each has one in m of the nodes below. */
 uint64 estimated_records(Relation index, const MetaPage &meta, const CopyEntry &entry)
@@ -42,8 +43,9 @@ void request_copy(Relation index, const EntryRef &ref, int level)
 {
 	const MetaPage meta = read_meta(index);
 	const uint64 records = estimated_records(index, meta, *ref.entry);
-	const packed::Shape shape = shape_for(index, meta.format, records);
-	const uint64 bytes = copy_bytes(shape, static_cast<uint32>(Min(records, shape.records)));
+	const packed::Shape graph = shape_for(index, meta.format, records);
+	const CopyShape shape = {graph, RecoveryInProgress() ? graph.nodes >> meta.format.slot_bits : 0};
+	const uint64 bytes = copy_bytes(shape, static_cast<uint32>(Min(records, graph.records)));
 	request_segment(ref, shape, bytes);
 	const Refusal refusal = ref.entry->refusal;
 	if (!ref.is_current() && refusal != Refusal::kNone)
@@ -54,13 +56,12 @@ void request_copy(Relation index, const EntryRef &ref, int level)
 }
 
 /* Inserts change the metapage without kGraphLock, so the stamp is taken under the page's lock. */
-void begin_copy(Relation index, const SharedCopy &copy)
+void begin_copy(Relation index, const IndexHandle &handle, const SharedCopy &copy)
 {
 	const Buffer buffer = ReadBuffer(index, kMetaBlock);
 	LockBuffer(buffer, BUFFER_LOCK_SHARE);
-	const MetaPage &meta = *meta_page(BufferGetPage(buffer));
-	copy.header->format = meta.format;
-	copy.header->centre_version = meta.state.centre_version;
+	copy.header->format = handle.format;
+	copy.header->centre_version = handle.centre_version;
 	copy.header->begun = true;
 	const XLogRecPtr stamp = BufferGetLSNAtomic(buffer);
 	with_directory([&](CopyDirectory &) {
@@ -70,20 +71,33 @@ void begin_copy(Relation index, const SharedCopy &copy)
 	UnlockReleaseBuffer(buffer);
 }
 
-void take_turn(Relation index)
+void work_on_copy(Relation index, CopyState state)
 {
 	const IndexHandle *handle = copy_handle(cached_handle(index, read_meta(index)), CurrentMemoryContext);
 	PageGraph graph;
 	graph.init(index, handle, CurrentMemoryContext);
 	const SharedCopy *copy = find_copy(index);
-	if (copy == nullptr || copy->ref.state() != CopyState::kBuilding)
+	if (copy == nullptr || copy->ref.state() != state)
 		return;
 	if (!copy->header->begun)
-		begin_copy(index, *copy);
-	copy->ref.entry->last_used = now_in_seconds();
-	const TimestampTz until = TimestampTzPlusMilliseconds(GetCurrentTimestamp(), kMillisecondsPerCopyTurn);
+		begin_copy(index, *handle, *copy);
+	const int milliseconds = copy->follows_replay() ? kMillisecondsPerStandbyTurn : kMillisecondsPerCopyTurn;
+	const TimestampTz until = TimestampTzPlusMilliseconds(GetCurrentTimestamp(), milliseconds);
 	if (complete_copy(graph, *copy, GetAccessStrategy(BAS_BULKREAD), until))
 		advance_entry(copy->ref, CopyState::kBuilding, CopyState::kReady);
+}
+
+/* Works on a copy in that state, and releases kGraphLock. */
+void take_turn(Relation index, CopyState state)
+{
+	/* That of the catalogs, left from opening the index, would hold back VACUUM. */
+	InvalidateCatalogSnapshot();
+	MemoryContext context = AllocSetContextCreate(CurrentMemoryContext, "hnsw copy build", ALLOCSET_DEFAULT_SIZES);
+	MemoryContext caller = MemoryContextSwitchTo(context);
+	work_on_copy(index, state);
+	MemoryContextSwitchTo(caller);
+	MemoryContextDelete(context);
+	UnlockPage(index, kGraphLock, ExclusiveLock);
 }
 
 } /* namespace */
@@ -91,7 +105,7 @@ void take_turn(Relation index)
 bool can_have_copy(Relation index, const IndexFormat &format)
 {
 	return format.pending_bits != 0 && !format.exact_in_heap() && format.dims <= packed::kMostDims &&
-		   RelationIsPermanent(index) && !RecoveryInProgress();
+		   RelationIsPermanent(index);
 }
 
 bool may_have_copy(Relation index)
@@ -113,19 +127,19 @@ bool build_copy_for_a_while(Relation index, int level)
 		request_copy(index, ref, level);
 	if (ref.state() != CopyState::kBuilding || !pages::lock_writer_unless_vacuum(index))
 		return false;
-	/* That of the catalogs, left from opening the index, would hold back VACUUM. */
-	InvalidateCatalogSnapshot();
-	MemoryContext context = AllocSetContextCreate(CurrentMemoryContext, "hnsw copy build", ALLOCSET_DEFAULT_SIZES);
-	MemoryContext caller = MemoryContextSwitchTo(context);
 	const uint32 least_records = ref.entry->least_records;
-	take_turn(index);
-	MemoryContextSwitchTo(caller);
-	MemoryContextDelete(context);
-	UnlockPage(index, kGraphLock, ExclusiveLock);
+	ref.entry->last_used = now_in_seconds();
+	take_turn(index, CopyState::kBuilding);
 	PAUSE_POINT("copy turn");
 	const bool too_small = !ref.is_current() && ref.entry->least_records > least_records;
 	return ref.state() == CopyState::kBuilding ||
 		   (too_small && advance_entry(find_entry(index), CopyState::kAbsent, CopyState::kWanted));
+}
+
+void follow_replay_for_a_while(Relation index)
+{
+	if (ConditionalLockPage(index, kGraphLock, ExclusiveLock))
+		take_turn(index, CopyState::kReady);
 }
 
 void build_copy(Relation index, int level)

@@ -8,7 +8,7 @@
 
 namespace vecext::hnsw {
 
-/* Whether this server can keep a copy of this kind of index. */
+/* Whether this kind of index can have a copy. */
 bool can_have_copy(Relation index, const IndexFormat &format);
 
 /* Whether vecext.copy_memory and the index's option allow one. */
@@ -20,6 +20,10 @@ uint64 estimated_nodes(Relation index, const MetaPage &meta);
 /* One turn, if a copy is wanted or half built. True if there is more to do. It leaves the index to a
  * running VACUUM. A refusal is reported at `level`. */
 bool build_copy_for_a_while(Relation index, int level);
+
+/* One turn for a standby's ready copy, which applies what replay has changed. It does nothing while
+ * another process is at it. */
+void follow_replay_for_a_while(Relation index);
 
 /* Builds the copy now, if the index can and may have one, whatever was refused before. */
 void build_copy(Relation index, int level);

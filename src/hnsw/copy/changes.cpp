@@ -3,7 +3,6 @@
  */
 #include "hnsw/copy/changes.h"
 
-#include "hnsw/copy/shared_copy.h"
 #include "vecext/packed/writer.h"
 
 namespace vecext::hnsw {
@@ -71,5 +70,32 @@ void move_stamp(Relation index, XLogRecPtr before, XLogRecPtr after)
 } /* namespace */
 
 const ChangeObserver kCopyObserver = {note_node_page, move_stamp};
+
+void queue_replayed_block(const SharedCopy &copy, BlockNumber block, uint8 mark)
+{
+	const ReplayTables &tables = copy.replay;
+	if (block >= tables.blocks) {
+		drop_copy(copy.ref); /* the index has outgrown it */
+		return;
+	}
+	if (tables.block_marks[block].fetch_or(kBlockQueued | mark) != 0)
+		return;
+	tables.queue[copy.header->queued % tables.blocks] = block;
+	copy.header->queued++;
+}
+
+/* It must not stop early. A block that waits here can get an edge to a node whose block is queued behind it. */
+void take_replayed_blocks(const SharedCopy &copy)
+{
+	const ReplayTables &tables = copy.replay;
+	CopyHeader &header = *copy.header;
+	const uint32 slots = Max(header.format.slots_per_page[0], header.format.slots_per_page[1]);
+	for (; header.taken < header.queued && copy.ref.is_current(); header.taken++) {
+		const BlockNumber block = tables.queue[header.taken % tables.blocks];
+		const bool slots_changed = (tables.block_marks[block].exchange(0) & kBlockSlotsChanged) != 0;
+		for (uint32 slot = 0; slot < slots; slot++)
+			mark_node(copy, node_id(header.format, block, slot), kNodeReplayed | (slots_changed ? kNodeReplaced : 0));
+	}
+}
 
 } /* namespace vecext::hnsw */

@@ -65,6 +65,7 @@ void assign_entry(CopyEntry &entry, const pg::RelationFile &file, uint32 now)
 	entry.generation++;
 	entry.tablespace = file.tablespace;
 	entry.database = file.database;
+	entry.index = InvalidOid;
 	entry.state = CopyState::kAbsent;
 	entry.refusal = Refusal::kNone;
 	entry.keep = false;
@@ -93,12 +94,11 @@ uint32 now_in_seconds()
 	return static_cast<uint32>(GetCurrentTimestamp() / USECS_PER_SEC);
 }
 
-EntryRef find_entry(Relation index)
+EntryRef find_entry(const pg::RelationFile &file)
 {
 	CopyDirectory *directory = copy_directory();
 	if (directory == nullptr)
 		return {};
-	const pg::RelationFile file = pg::relation_file(index);
 	for (CopyEntry &entry : directory->in_use())
 		while (is_entry_of(entry, file)) {
 			const EntryRef ref = {&entry, entry.generation};
@@ -106,6 +106,11 @@ EntryRef find_entry(Relation index)
 				return ref;
 		}
 	return {};
+}
+
+EntryRef find_entry(Relation index)
+{
+	return find_entry(pg::relation_file(index));
 }
 
 EntryRef find_or_add_entry(Relation index)

@@ -35,19 +35,26 @@ enum class CopyState : uint8 {
 /* Why a copy is absent, beyond that nobody has built it. */
 enum class Refusal : uint8 { kNone, kOverLimit, kLowMemory, kNoKeeper, kNoSegment, kDamage };
 
+/* What a segment has room for. */
+struct CopyShape {
+	packed::Shape graph;
+	uint32 replayed_blocks; /* on a standby, block numbers lie below this; 0 on a primary */
+};
+
 struct CopyEntry {
 	std::atomic<Oid> file; /* with the next two: the index's file */
 	Oid tablespace, database;
+	std::atomic<Oid> index;         /* for the follower; invalid until a search on a standby has asked for it */
 	std::atomic<uint32> generation; /* grows whenever a copy is dropped or the entry changes hands */
 	std::atomic<CopyState> state;
 	std::atomic<Refusal> refusal;
 	std::atomic<bool> keep; /* it never gives way to another copy */
 
 	/* From kRequested on. */
-	packed::Shape shape;
+	CopyShape shape;
 	uint64 reserved; /* bytes that count against the limit */
 	int segment;     /* from kBuilding on */
-	/* The metapage's LSN as the copy knows it. Read and written under that page's lock. */
+	/* The metapage's LSN as a primary's copy knows it. Read and written under that page's lock. */
 	std::atomic<XLogRecPtr> stamp;
 
 	uint32 least_records;             /* the capacity that the last copy outgrew */
@@ -69,6 +76,12 @@ struct CopyDirectory {
 	/* Set by the keeper, in bytes: the limit of all reservations, and what the machine can still spare. */
 	uint64 limit, spare;
 	CopyEntry entries[kMostCopies];
+
+	/* On a standby. Whoever has set `reads_wal` owns the next two (replay.h). */
+	std::atomic<bool> reads_wal;
+	std::atomic<XLogRecPtr> wal_read; /* the changes before it are queued in the copies */
+	TimeLineID timeline;
+	Oid followed[kMostCopies]; /* the databases that have a follower, under the spinlock */
 
 	std::span<CopyEntry> in_use() { return {entries, used.load()}; }
 };
@@ -105,6 +118,7 @@ struct EntryRef {
 	bool operator==(const EntryRef &) const = default;
 };
 
+EntryRef find_entry(const pg::RelationFile &file);
 EntryRef find_entry(Relation index);
 
 /* Makes an entry if there is none. It may take that of another index without a copy. */

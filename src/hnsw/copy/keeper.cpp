@@ -6,16 +6,19 @@
 #include <sys/stat.h>
 
 extern "C" {
+#include "access/xlog.h"
 #include "pgstat.h"
 #include "postmaster/bgworker.h"
 #include "postmaster/interrupt.h"
 #include "storage/ipc.h"
 #include "tcop/tcopprot.h"
+#include "utils/timestamp.h"
 
 PGDLLEXPORT void vecext_copy_keeper_main(Datum argument);
 }
 
 #include "hnsw/copy/machine_memory.h"
+#include "hnsw/copy/replay.h"
 #include "hnsw/copy/shared_copy.h"
 #include "pg/injection.h"
 
@@ -23,7 +26,7 @@ namespace vecext::hnsw {
 
 namespace {
 
-constexpr long kKeeperNapMilliseconds = 1000;
+constexpr long kKeeperNapMilliseconds = 1000, kMillisecondsBetweenWalReads = 20;
 /* A copy that was searched more recently never gives way to another. */
 constexpr uint32 kIdleSeconds = 600;
 /* Copies grow only while a fifth of the memory stays available. Below a tenth they are dropped. */
@@ -32,6 +35,7 @@ constexpr uint64 kReserveDivisor = 5, kShortageDivisor = 10;
 struct HeldCopy {
 	EntryRef ref;
 	Segment segment;
+	bool follows_replay;
 };
 
 /* By the number of their entry. */
@@ -58,8 +62,7 @@ void free_dropped_copies()
 MachineMemory look_at_memory()
 {
 	free_dropped_copies();
-	MachineMemory memory = read_machine_memory();
-	memory.available = memory.available / 100 * TEST_SETTING("copy_memory_percent", 100);
+	const MachineMemory memory = read_machine_memory(TEST_SETTING("mock_machine", 0) != 0 ? "machine" : "");
 	with_directory([&](CopyDirectory &directory) {
 		directory.limit = copy_limit(memory);
 		directory.spare = memory.available - Min(memory.available, memory.total / kReserveDivisor);
@@ -117,6 +120,13 @@ void drop_copies_of_removed_files()
 	}
 }
 
+void drop_copies_after_promotion()
+{
+	for (const HeldCopy &held : held_copies)
+		if (held.follows_replay && !RecoveryInProgress())
+			drop_copy(held.ref);
+}
+
 void enforce_limits()
 {
 	const MachineMemory memory = look_at_memory();
@@ -152,7 +162,7 @@ Refusal make_room(uint64 bytes)
 void serve_request(CopyEntry &entry, HeldCopy &held)
 {
 	const EntryRef ref = {&entry, entry.generation};
-	packed::Shape shape = {};
+	CopyShape shape = {};
 	uint64 bytes = 0;
 	with_directory([&](CopyDirectory &) {
 		shape = entry.shape;
@@ -164,14 +174,14 @@ void serve_request(CopyEntry &entry, HeldCopy &held)
 		drop_copy(ref, refusal);
 		return;
 	}
-	const Segment segment = create_segment(copy_bytes(shape, shape.records));
+	const Segment segment = create_segment(copy_bytes(shape, shape.graph.records));
 	if (segment.memory == nullptr) {
 		ereport(LOG, (errmsg("could not create a shared memory segment of %llu bytes for a packed copy: %m",
-							 static_cast<unsigned long long>(copy_bytes(shape, shape.records)))));
+							 static_cast<unsigned long long>(copy_bytes(shape, shape.graph.records)))));
 		drop_copy(ref, Refusal::kNoSegment);
 		return;
 	}
-	held = {ref, segment};
+	held = {ref, segment, shape.replayed_blocks != 0};
 	with_directory([&](CopyDirectory &) {
 		if (!ref.is_current())
 			return;
@@ -217,6 +227,21 @@ void drop_held_copies(int, Datum)
 	});
 }
 
+/* Until the latch is set or the nap is over. A standby reads WAL meanwhile. */
+void wait_for_work()
+{
+	const TimestampTz end = TimestampTzPlusMilliseconds(GetCurrentTimestamp(), kKeeperNapMilliseconds);
+	bool woken = false;
+	while (!woken && GetCurrentTimestamp() < end) {
+		const bool more = read_replayed_wal();
+		const long nap = RecoveryInProgress() ? kMillisecondsBetweenWalReads : kKeeperNapMilliseconds;
+		const int events =
+			WaitLatch(MyLatch, WL_LATCH_SET | WL_TIMEOUT | WL_EXIT_ON_PM_DEATH, more ? 0 : nap, PG_WAIT_EXTENSION);
+		woken = (events & WL_LATCH_SET) != 0 || nap == kKeeperNapMilliseconds;
+	}
+	ResetLatch(MyLatch);
+}
+
 void keep_copies()
 {
 	if (copy_directory() == nullptr || !take_office())
@@ -230,15 +255,15 @@ void keep_copies()
 			ProcessConfigFile(PGC_SIGHUP);
 		}
 		drop_copies_of_removed_files();
+		drop_copies_after_promotion();
 		enforce_limits();
+		read_replayed_wal(); /* the first copy of a standby starts from here */
 		for (CopyEntry &entry : directory.in_use())
 			serve_request(entry, held_copies[&entry - directory.entries]);
 		free_dropped_copies();
 		if (resign_if_idle())
 			return;
-		(void)WaitLatch(MyLatch, WL_LATCH_SET | WL_TIMEOUT | WL_EXIT_ON_PM_DEATH, kKeeperNapMilliseconds,
-						PG_WAIT_EXTENSION);
-		ResetLatch(MyLatch);
+		wait_for_work();
 	}
 }
 
@@ -246,7 +271,7 @@ bool start_keeper()
 {
 	BackgroundWorker worker = {};
 	worker.bgw_flags = BGWORKER_SHMEM_ACCESS;
-	worker.bgw_start_time = BgWorkerStart_RecoveryFinished;
+	worker.bgw_start_time = BgWorkerStart_ConsistentState;
 	worker.bgw_restart_time = BGW_NEVER_RESTART;
 	snprintf(worker.bgw_library_name, sizeof worker.bgw_library_name, "vecext");
 	snprintf(worker.bgw_function_name, sizeof worker.bgw_function_name, "vecext_copy_keeper_main");
@@ -257,7 +282,7 @@ bool start_keeper()
 
 } /* namespace */
 
-void request_segment(const EntryRef &ref, const packed::Shape &shape, uint64 bytes)
+void request_segment(const EntryRef &ref, const CopyShape &shape, uint64 bytes)
 {
 	constexpr uint32 kPatienceSeconds = 30;
 	Latch *keeper = nullptr;

@@ -67,17 +67,17 @@ void apply_group(const GroupFiles &files, const char *folder, MachineMemory *mem
 }
 
 /* Every ancestor limits the group. In a container, the mount itself is the group. */
-void apply_groups(const GroupFiles &files, MachineMemory *memory)
+void apply_groups(const char *root, const char *proc, const GroupFiles &files, MachineMemory *memory)
 {
 	char folder[2 * MAXPGPATH] = "";
-	find_line("/proc/self", "cgroup", [&](const char *line) {
+	find_line(proc, "self/cgroup", [&](const char *line) {
 		const char *name = strchr(line, ':');
 		const bool found = name != nullptr && strncmp(name, files.controller, strlen(files.controller)) == 0;
 		if (found)
-			snprintf(folder, sizeof folder, "%s%s", files.mount, name + strlen(files.controller));
+			snprintf(folder, sizeof folder, "%s%s%s", root, files.mount, name + strlen(files.controller));
 		return found;
 	});
-	while (strlen(folder) >= strlen(files.mount)) {
+	while (strlen(folder) >= strlen(root) + strlen(files.mount)) {
 		apply_group(files, folder, memory);
 		*strrchr(folder, '/') = '\0';
 	}
@@ -85,15 +85,17 @@ void apply_groups(const GroupFiles &files, MachineMemory *memory)
 
 } /* namespace */
 
-MachineMemory read_machine_memory()
+MachineMemory read_machine_memory(const char *root)
 {
 	constexpr uint64 kKilobyte = 1024, kUnknown = PG_INT64_MAX / kKilobyte;
+	char proc[MAXPGPATH];
+	snprintf(proc, sizeof proc, "%s/proc", root);
 	MachineMemory memory = {
-		.total = read_labelled_number("/proc", "meminfo", "MemTotal:", kUnknown) * kKilobyte,
-		.available = read_labelled_number("/proc", "meminfo", "MemAvailable:", kUnknown) * kKilobyte,
+		.total = read_labelled_number(proc, "meminfo", "MemTotal:", kUnknown) * kKilobyte,
+		.available = read_labelled_number(proc, "meminfo", "MemAvailable:", kUnknown) * kKilobyte,
 	};
 	for (const GroupFiles &files : kGroupFiles)
-		apply_groups(files, &memory);
+		apply_groups(root, proc, files, &memory);
 	return memory;
 }
 

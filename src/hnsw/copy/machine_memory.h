@@ -14,7 +14,8 @@ struct MachineMemory {
 	uint64 total, available;
 };
 
-/* Reads /proc and /sys/fs/cgroup, of version 1 or 2. What cannot be read sets no limit. */
-MachineMemory read_machine_memory();
+/* Reads /proc and /sys/fs/cgroup, of version 1 or 2. What cannot be read sets no limit.
+ * `root` is put before these paths; it is empty except in tests. */
+MachineMemory read_machine_memory(const char *root);
 
 } /* namespace vecext::hnsw */

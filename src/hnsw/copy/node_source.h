@@ -29,7 +29,10 @@ public:
 		return graph_.locate(image_, node);
 	}
 
-	/* Its data is null if the value is missing, which only damage can cause. */
+	/* Of the page that read() read last. */
+	XLogRecPtr page_lsn() const { return PageGetLSN(image_); }
+
+	/* Its data is null if the value is missing. Only damage or a standby's replay can cause that. */
 	Value value(ConstNodeRecord record)
 	{
 		const NodeHeader &header = record.header();

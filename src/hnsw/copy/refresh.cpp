@@ -5,10 +5,14 @@
 #include "hnsw/copy/refresh.h"
 
 extern "C" {
+#include "access/xact.h"
+#include "common/hashfn.h"
 #include "utils/timestamp.h"
 }
 
+#include "hnsw/copy/changes.h"
 #include "hnsw/copy/node_source.h"
+#include "hnsw/copy/replay.h"
 #include "vecext/packed/writer.h"
 
 namespace vecext::hnsw {
@@ -21,6 +25,8 @@ struct Refresh {
 	const SharedCopy &copy;
 	CopyHeader &header;
 	TimestampTz until;
+	XLogRecPtr noted; /* on a standby: the marks cover all changes up to here */
+	uint32 value_bytes;
 	NodeSource source;
 	packed::Writer writer;
 
@@ -50,7 +56,7 @@ bool note_outgrown(const Refresh &refresh)
 bool fill_memory_for(const Refresh &refresh, uint32 record)
 {
 	CopyHeader &header = refresh.header;
-	while (header.filled_bytes < copy_bytes(refresh.copy.graph.shape, record + 1)) {
+	while (header.filled_bytes < copy_bytes(refresh.copy.shape(), record + 1)) {
 		const Refusal refusal = reserve_copy_memory(refresh.copy.ref, header.filled_bytes + kExtentBytes, kExtentBytes);
 		if (refusal != Refusal::kNone) {
 			if (refresh.copy.ref.is_current())
@@ -65,6 +71,12 @@ bool fill_memory_for(const Refresh &refresh, uint32 record)
 	return true;
 }
 
+uint64 fingerprint_of(const Refresh &refresh, ConstNodeRecord record, const Value &value)
+{
+	return hash_bytes_extended(static_cast<const unsigned char *>(value.data), static_cast<int>(refresh.value_bytes),
+							   record.header().level);
+}
+
 bool add_to_copy(Refresh &refresh, uint32 node, ConstNodeRecord record)
 {
 	const packed::Graph &graph = refresh.copy.graph;
@@ -76,14 +88,19 @@ bool add_to_copy(Refresh &refresh, uint32 node, ConstNodeRecord record)
 	if (!fill_memory_for(refresh, next))
 		return false;
 	const Value value = refresh.source.value(record);
+	/* Replay may have freed the node since its page was read. Then it is queued again. */
 	if (value.data == nullptr)
-		return refresh.give_up(Refusal::kDamage);
+		return refresh.copy.follows_replay() || refresh.give_up(Refusal::kDamage);
+	if (refresh.copy.follows_replay())
+		refresh.copy.replay.fingerprints[next] = fingerprint_of(refresh, record, value);
 	refresh.writer.add(node, record.header(), value);
 	return true;
 }
 
 void link_in_copy(Refresh &refresh, uint32 node)
 {
+	if (refresh.copy.graph.record_of(node) == packed::kNoRecord)
+		return;
 	const ConstNodeRecord record = refresh.source.read(node);
 	if (record.bytes != nullptr)
 		refresh.writer.link(node, record);
@@ -105,18 +122,39 @@ bool add_all_blocks(Refresh &refresh)
 	return true;
 }
 
-bool replace_changed_nodes(Refresh &refresh)
+/* Whether a node that replay changed still has the vector of its record in the copy. A node's version cannot
+ * tell, because it starts anew when its page is freed. */
+bool has_same_vector(Refresh &refresh, uint32 node, ConstNodeRecord record)
 {
+	const uint32 in_copy = refresh.copy.graph.record_of(node);
+	if (in_copy == packed::kNoRecord || record.bytes == nullptr)
+		return false;
+	if ((refresh.copy.marks[node] & kNodeReplaced) == 0 && refresh.source.page_lsn() <= refresh.noted)
+		return true;
+	const Value value = refresh.source.value(record);
+	return value.data != nullptr && refresh.copy.replay.fingerprints[in_copy] == fingerprint_of(refresh, record, value);
+}
+
+bool renew_node(Refresh &refresh, uint32 node)
+{
+	const ConstNodeRecord record = refresh.source.read(node);
+	if (refresh.copy.follows_replay() && has_same_vector(refresh, node, record)) {
+		packed::set_rows(refresh.copy.graph, node, record.header());
+		return true;
+	}
+	refresh.writer.remove(node);
+	return record.bytes == nullptr || add_to_copy(refresh, node, record);
+}
+
+bool renew_changed_nodes(Refresh &refresh)
+{
+	constexpr uint8 kToRenew = kNodeReplaced | kNodeReplayed;
 	for (const uint32 node : std::span(refresh.copy.changed, refresh.header.changed_count)) {
-		if ((refresh.copy.marks[node] & kNodeReplaced) == 0)
+		if ((refresh.copy.marks[node] & kToRenew) == 0)
 			continue;
-		if (!refresh.may_go_on())
+		if (!refresh.may_go_on() || !renew_node(refresh, node))
 			return false;
-		refresh.writer.remove(node);
-		const ConstNodeRecord record = refresh.source.read(node);
-		if (record.bytes != nullptr && !add_to_copy(refresh, node, record))
-			return false;
-		refresh.copy.marks[node] &= ~kNodeReplaced;
+		refresh.copy.marks[node] &= ~kToRenew;
 	}
 	return true;
 }
@@ -155,14 +193,26 @@ bool link_changed_nodes(Refresh &refresh)
 		link_in_copy(refresh, node);
 		refresh.copy.marks[node] = 0;
 	}
-	refresh.writer.reuse_removed();
 	return true;
+}
+
+void finish_refresh(Refresh &refresh, uint32 entry_point)
+{
+	const SharedCopy &copy = refresh.copy;
+	copy.graph.state->entry = copy.graph.record_of(entry_point);
+	refresh.header.applied = refresh.header.taken.load();
+	/* A standby can see a node freed before it has heard that the edges to it are gone. */
+	if (copy.graph.state->retired > 0 && (!copy.follows_replay() || is_level_with_replay(copy)))
+		refresh.writer.reuse_removed();
 }
 
 } /* namespace */
 
 bool complete_copy(PageGraph &graph, const SharedCopy &copy, BufferAccessStrategy strategy, TimestampTz until)
 {
+	const XLogRecPtr noted = copy_directory()->wal_read;
+	if (copy.follows_replay())
+		take_replayed_blocks(copy);
 	const IndexState state = read_meta(graph.index()).state;
 	if (state.centre_version != copy.header->centre_version) {
 		drop_copy(copy.ref);
@@ -170,12 +220,19 @@ bool complete_copy(PageGraph &graph, const SharedCopy &copy, BufferAccessStrateg
 	}
 	MemoryContext context = AllocSetContextCreate(CurrentMemoryContext, "hnsw copy", ALLOCSET_DEFAULT_SIZES);
 	MemoryContext caller = MemoryContextSwitchTo(context);
-	Refresh refresh = {graph.index(), copy, *copy.header, until, NodeSource(graph, strategy), {}};
+	Refresh refresh = {graph.index(),
+					   copy,
+					   *copy.header,
+					   until,
+					   noted,
+					   graph.handle().value_bytes(nullptr),
+					   NodeSource(graph, strategy),
+					   {}};
 	refresh.writer.init(pg::context_arena(context), copy.graph, &graph.handle().space);
-	const bool complete = add_all_blocks(refresh) && replace_changed_nodes(refresh) && link_new_records(refresh) &&
+	const bool complete = add_all_blocks(refresh) && renew_changed_nodes(refresh) && link_new_records(refresh) &&
 						  link_changed_nodes(refresh);
 	if (complete)
-		copy.graph.state->entry = copy.graph.record_of(state.entry_point);
+		finish_refresh(refresh, state.entry_point);
 	MemoryContextSwitchTo(caller);
 	MemoryContextDelete(context);
 	return complete;
@@ -186,6 +243,26 @@ void refresh_copy(PageGraph &graph)
 	const SharedCopy *copy = find_copy(graph.index());
 	if (copy != nullptr && copy->ref.state() == CopyState::kReady)
 		complete_copy(graph, *copy, nullptr, DT_NOEND);
+}
+
+bool keep_up_with_replay(Relation index, const IndexHandle &handle, const SharedCopy &copy)
+{
+	/* What five merged rows or thirty appended ones change. More is left to the follower. */
+	constexpr uint64 kMostBlocks = 64;
+	constexpr int kMostMilliseconds = 2;
+	if (!copy.follows_replay() || is_level_with_replay(copy))
+		return true;
+	/* The processes of a parallel query share their locks. */
+	const uint64 blocks = replay_backlog(copy);
+	if (blocks == 0 || blocks > kMostBlocks || IsInParallelMode() ||
+		!ConditionalLockPage(index, kGraphLock, ExclusiveLock))
+		return false;
+	PageGraph graph;
+	graph.init(index, &handle, CurrentMemoryContext);
+	const TimestampTz until = TimestampTzPlusMilliseconds(GetCurrentTimestamp(), kMostMilliseconds);
+	const bool complete = complete_copy(graph, copy, nullptr, until);
+	UnlockPage(index, kGraphLock, ExclusiveLock);
+	return complete && is_level_with_replay(copy);
 }
 
 } /* namespace vecext::hnsw */

@@ -3,22 +3,33 @@
  */
 #include "hnsw/copy/shared_copy.h"
 
+extern "C" {
+#include "access/xlog.h"
+}
+
 namespace vecext::hnsw {
 
 namespace {
 
-/* By the number of their entry. */
-SharedCopy attached_copies[kMostCopies];
-uint32 drops_seen;
+AttachedCopies attached_copies;
 
 uint64 changed_offset(const packed::Shape &shape)
 {
 	return kSegmentHeaderBytes + TYPEALIGN64(packed::kCacheLine, shape.nodes);
 }
 
-uint64 graph_offset(const packed::Shape &shape)
+uint64 replay_offset(const packed::Shape &shape)
 {
 	return TYPEALIGN64(packed::kCacheLine, changed_offset(shape) + uint64{shape.nodes} * sizeof(uint32));
+}
+
+uint64 graph_offset(const CopyShape &shape)
+{
+	if (shape.replayed_blocks == 0)
+		return replay_offset(shape.graph);
+	const uint64 tables =
+		shape.graph.records * sizeof(uint64) + shape.replayed_blocks * (sizeof(uint32) + sizeof(uint8));
+	return TYPEALIGN64(packed::kCacheLine, replay_offset(shape.graph) + tables);
 }
 
 void detach_copy(SharedCopy &copy)
@@ -28,20 +39,20 @@ void detach_copy(SharedCopy &copy)
 	copy = {};
 }
 
-void detach_dropped_copies(const CopyDirectory &directory)
+ReplayTables replay_tables(const CopyShape &shape, std::byte *memory)
 {
-	if (drops_seen == directory.drops)
-		return;
-	drops_seen = directory.drops;
-	for (SharedCopy &copy : attached_copies)
-		if (!copy.ref.is_current())
-			detach_copy(copy);
+	if (shape.replayed_blocks == 0)
+		return {};
+	auto *fingerprints = reinterpret_cast<uint64 *>(memory + replay_offset(shape.graph));
+	auto *queue = reinterpret_cast<uint32 *>(fingerprints + shape.graph.records);
+	return {shape.replayed_blocks, fingerprints, queue,
+			reinterpret_cast<std::atomic<uint8> *>(queue + shape.replayed_blocks)};
 }
 
 void attach_copy(const EntryRef &ref, SharedCopy &copy)
 {
 	detach_copy(copy);
-	packed::Shape shape = {};
+	CopyShape shape = {};
 	int id = -1;
 	with_directory([&](CopyDirectory &) {
 		shape = ref.entry->shape;
@@ -49,7 +60,7 @@ void attach_copy(const EntryRef &ref, SharedCopy &copy)
 	});
 	if (id < 0)
 		return;
-	const Segment segment = attach_segment(id, copy_bytes(shape, shape.records));
+	const Segment segment = attach_segment(id, copy_bytes(shape, shape.graph.records));
 	if (segment.memory == nullptr) {
 		drop_copy(ref, Refusal::kNoSegment);
 		return;
@@ -60,31 +71,54 @@ void attach_copy(const EntryRef &ref, SharedCopy &copy)
 		.segment = segment,
 		.header = header,
 		.marks = reinterpret_cast<uint8 *>(segment.memory + kSegmentHeaderBytes),
-		.changed = reinterpret_cast<uint32 *>(segment.memory + changed_offset(shape)),
-		.graph = {shape, &header->graph, segment.memory + graph_offset(shape)},
+		.changed = reinterpret_cast<uint32 *>(segment.memory + changed_offset(shape.graph)),
+		.replay = replay_tables(shape, segment.memory),
+		.graph = {shape.graph, &header->graph, segment.memory + graph_offset(shape)},
 	};
 }
 
 } /* namespace */
 
-uint64 copy_bytes(const packed::Shape &shape, uint32 records)
+uint64 copy_bytes(const CopyShape &shape, uint32 records)
 {
-	return TYPEALIGN64(kExtentBytes, graph_offset(shape) + shape.bytes_for(records));
+	return TYPEALIGN64(kExtentBytes, graph_offset(shape) + shape.graph.bytes_for(records));
+}
+
+const SharedCopy *AttachedCopies::find(const EntryRef &ref)
+{
+	if (ref.entry == nullptr)
+		return nullptr;
+	detach_dropped();
+	if (ref.state() < CopyState::kBuilding)
+		return nullptr;
+	SharedCopy &copy = copies_[ref.entry - copy_directory()->entries];
+	if (copy.ref != ref)
+		attach_copy(ref, copy);
+	if (copy.follows_replay() && !RecoveryInProgress())
+		drop_copy(ref);
+	/* While the entry is current the keeper holds the segment, so the id was not another's. */
+	return copy.ref.is_current() ? &copy : nullptr;
+}
+
+void AttachedCopies::detach_dropped()
+{
+	const uint32 drops = copy_directory()->drops;
+	if (drops_seen_ == drops)
+		return;
+	drops_seen_ = drops;
+	for (SharedCopy &copy : copies_)
+		if (!copy.ref.is_current())
+			detach_copy(copy);
+}
+
+const SharedCopy *find_copy(const EntryRef &ref)
+{
+	return attached_copies.find(ref);
 }
 
 const SharedCopy *find_copy(Relation index)
 {
-	const EntryRef ref = find_entry(index);
-	if (ref.entry == nullptr)
-		return nullptr;
-	detach_dropped_copies(*copy_directory());
-	if (ref.state() < CopyState::kBuilding)
-		return nullptr;
-	SharedCopy &copy = attached_copies[ref.entry - copy_directory()->entries];
-	if (copy.ref != ref)
-		attach_copy(ref, copy);
-	/* While the entry is current the keeper holds the segment, so the id was not another's. */
-	return copy.ref.is_current() ? &copy : nullptr;
+	return find_copy(find_entry(index));
 }
 
 } /* namespace vecext::hnsw */

@@ -7,10 +7,13 @@
 
 extern "C" {
 #include "access/xact.h"
+#include "access/xlog.h"
 }
 
 #include "hnsw/copy/build.h"
 #include "hnsw/copy/changes.h"
+#include "hnsw/copy/follower.h"
+#include "hnsw/copy/refresh.h"
 #include "pages/merge_worker.h"
 
 namespace vecext::hnsw {
@@ -72,6 +75,8 @@ const char *graph_way_text(GraphWay way)
 		return "pages (copy too coarse)";
 	case GraphWay::kChanged:
 		return "pages (copy changed)";
+	case GraphWay::kBehind:
+		return "pages (copy behind replay)";
 	}
 	pg_unreachable();
 }
@@ -95,12 +100,14 @@ OpenCopy open_copy(Relation index, const IndexHandle &handle, bool serves_search
 		const bool refused = ref.state() == CopyState::kAbsent && ref.entry->refusal != Refusal::kNone;
 		return {refused ? GraphWay::kRefused : GraphWay::kNotBuilt, nullptr};
 	}
-	if (!has_current_stamp(index, *copy->ref.entry)) {
+	if (!copy->follows_replay() && !has_current_stamp(index, *copy->ref.entry)) {
 		drop_copy(copy->ref);
 		return {GraphWay::kNotBuilt, nullptr};
 	}
 	if (copy->header->centre_version != handle.centre_version)
 		return {GraphWay::kChanged, nullptr};
+	if (!keep_up_with_replay(index, handle, *copy))
+		return {copy->ref.is_current() ? GraphWay::kBehind : GraphWay::kNotBuilt, nullptr};
 	return {GraphWay::kCopy, copy};
 }
 
@@ -116,25 +123,29 @@ void count_search(Relation index, const MetaPage &meta, GraphWay way, uint64 rec
 		return;
 	CopyEntry &entry = *ref.entry;
 	(way == GraphWay::kCopy ? entry.copy_searches : entry.page_searches)++;
-	if (way != GraphWay::kCopy && !wants_copy)
+	if (way != GraphWay::kCopy && way != GraphWay::kBehind && !wants_copy)
 		return;
 	const uint32 now = now_in_seconds();
 	if (entry.last_used != now || entry.keep != keep) {
 		entry.last_used = now;
 		entry.keep = keep;
 	}
-	const bool needs_worker = wants_copy ? is_copy_due(index, meta, entry, records) : merges_early(index, pending);
+	const bool needs_worker = wants_copy ? is_copy_due(index, meta, entry, records)
+										 : way == GraphWay::kBehind || merges_early(index, pending);
 	if (!needs_worker || !is_turn_to_ask(entry, now))
 		return;
 	if (wants_copy)
 		advance_entry(ref, CopyState::kAbsent, CopyState::kWanted);
-	pages::ask_for_merge(index);
+	if (RecoveryInProgress())
+		ask_for_follower(index, entry);
+	else
+		pages::ask_for_merge(index);
 }
 
 bool merges_early(Relation index, uint64 pending)
 {
 	return pending >= kPendingRowsBesideCopy && options_of(index).pending_limit == kPendingLimitAuto &&
-		   find_entry(index).state() == CopyState::kReady;
+		   !RecoveryInProgress() && find_entry(index).state() == CopyState::kReady;
 }
 
 void define_copies()

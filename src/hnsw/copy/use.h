@@ -1,5 +1,5 @@
 /*
- * use.h: whether a search may use a copy, and how searches cause one to be built. Nothing here waits.
+ * use.h: whether a search may use a copy, and how searches cause one to be built. Nothing here waits for a lock.
  */
 #pragma once
 
@@ -12,12 +12,13 @@ namespace vecext::hnsw {
 enum class GraphWay : uint8 {
 	kCopy,
 	kOff,
-	kOtherIndex,  /* this kind of index, or a standby, has no copy */
+	kOtherIndex,  /* this kind of index has no copy */
 	kOtherSearch, /* the copy does not serve this kind of search */
 	kNotBuilt,
 	kRefused,
 	kTooCoarse, /* packed::WalkEnd */
 	kChanged,   /* it was dropped or changed under the search */
+	kBehind,    /* on a standby: it lacks changes that were replayed */
 };
 
 /* For EXPLAIN: "copy", "pages (not built)". */
@@ -29,11 +30,11 @@ struct OpenCopy {
 };
 
 /* Call it after reading the pending rows: every row that has left them is then in the copy. What was read
- * from the copy counts only if its entry is still current afterwards. */
+ * from the copy counts only if its entry is still current afterwards. No buffer may be locked. */
 OpenCopy open_copy(Relation index, const IndexHandle &handle, bool serves_search);
 
 /* Counts a search that read so many records on pages and so many pending rows. Asks for a worker when a
- * copy is due, or when pending rows slow a search of the copy down. */
+ * copy is due or behind, or when pending rows slow a search of the copy down. */
 void count_search(Relation index, const MetaPage &meta, GraphWay way, uint64 records, uint64 pending);
 
 /* Whether the worker should merge so many pending rows, though they are below the index's limit. */

@@ -2,12 +2,13 @@
  * locks.h: all locks of an index, in the order in which they are taken.
  *
  * Heavyweight locks (LockPage). They are held for a batch of work, not for a transaction.
- * Their block numbers are only names. Scans take none.
+ * Their block numbers are only names. Scans wait for none. On a standby they may take
+ * kGraphLock if it is free, to refresh a packed copy.
  *
  *   1. kWorkerLock   the one background merge worker; nobody waits for it
  *   2. kVacuumLock   VACUUM; others only test it, by vacuum_goes_on()
  *   3. kGraphLock    exclusive: the one writer of the graph, which is a merge, a direct
- *                    insertion or VACUUM, or the builder of a packed copy; shared: hnsw_check()
+ *                    insertion or VACUUM, or whoever builds or refreshes a packed copy; shared: hnsw_check()
  *
  * Buffer content locks. A scan holds one at a time.
  *

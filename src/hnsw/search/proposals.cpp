@@ -6,6 +6,7 @@
 
 #include "hnsw/search/proposals.h"
 
+#include "hnsw/copy/refresh.h"
 #include "hnsw/search/collect_rows.h"
 #include "hnsw/search/query_arena.h"
 
@@ -188,7 +189,8 @@ bool propose_more(Proposals &proposals, IndexReader &reader, const PreparedQuery
 {
 	const SharedCopy *copy = find_copy(reader.index);
 	/* A cursor may have waited through a VACUUM, which can remove every candidate that leads on. */
-	if (copy == nullptr || copy->ref != proposals.source || copy->graph.state->removals != proposals.removals) {
+	if (copy == nullptr || copy->ref != proposals.source || !keep_up_with_replay(reader.index, *reader.handle, *copy) ||
+		copy->graph.state->removals != proposals.removals) {
 		proposals.way = GraphWay::kChanged;
 		return false;
 	}

@@ -5,6 +5,25 @@ insert() { sql "INSERT INTO items (id, seed, v) SELECT id, id, new_value(id) FRO
 merge() { sql "SELECT hnsw_merge('items_v')" >/dev/null; }
 prewarm() { sql "SELECT hnsw_prewarm('items_v')" >/dev/null; }
 
+data_directory() { sql "SHOW data_directory"; }
+# A keeper has no database, so pg_stat_activity does not list it.
+keeper() { pgrep -P "$(head -n 1 "$(data_directory)/postmaster.pid")" -f 'vecext copy keeper'; }
+keepers() { keeper | wc -l; }
+# segments PID: how many segments that process has made still exist.
+segments() { awk -v pid="$1" '$5 == pid' /proc/sysvipc/shm | wc -l; }
+# The postmaster signals all its children before it starts a session with the new value.
+reload() {
+	echo "$1 = '$2'" >>"$(data_directory)/postgresql.conf"
+	sql "SELECT pg_reload_conf()" >/dev/null
+	until [ "$(sql "LOAD 'vecext'; SELECT current_setting('$1', true)")" = "$2" ]; do sleep 0.05; done
+}
+searched_state() { sql "SELECT count(search(q, 10)) FROM generate_series(1, 50) AS q" >/dev/null && copy_state; }
+# Rows that a search for their own vector misses, under a filter that half of the rows pass.
+missed_rows() {
+	sql "SET enable_sort = off; SET vecext.filter_strategy = lazy; SELECT count(*) FROM items AS own WHERE id NOT IN
+		(SELECT id FROM items WHERE id % 2 = own.id % 2 ORDER BY v <-> own.v LIMIT 3)"
+}
+
 # copy_state [INDEX]: ready, building, or why there is no copy.
 copy_state() { sql "SELECT coalesce(reason, state) FROM hnsw_copy_stats('${1:-items_v}')"; }
 

@@ -1,0 +1,159 @@
+/*
+ * follower.cpp: see follower.h.
+ */
+#include <algorithm>
+
+#include "hnsw/copy/follower.h"
+
+extern "C" {
+#include "access/relation.h"
+#include "access/xact.h"
+#include "access/xlog.h"
+#include "pgstat.h"
+#include "postmaster/bgworker.h"
+#include "postmaster/interrupt.h"
+#include "storage/ipc.h"
+#include "tcop/tcopprot.h"
+#include "utils/timestamp.h"
+
+PGDLLEXPORT void vecext_copy_follower_main(Datum argument);
+}
+
+#include "hnsw/copy/build.h"
+#include "hnsw/copy/replay.h"
+
+namespace vecext::hnsw {
+
+namespace {
+
+constexpr long kFollowerNapMilliseconds = 5;
+constexpr int kFollowerIdleMilliseconds = 2000;
+/* A copy that was not searched for so long only collects its changes. */
+constexpr uint32 kFollowedSeconds = 60;
+
+/* Replaces one database in the list of those with a follower. False if the new one is there already, or
+ * the old one is not. InvalidOid is a free place. */
+bool replace_followed(Oid old_database, Oid new_database)
+{
+	bool replaced = false;
+	with_directory([&](CopyDirectory &directory) {
+		Oid *place = std::ranges::find(directory.followed, old_database);
+		replaced = place != std::end(directory.followed) &&
+				   (new_database == InvalidOid || std::ranges::count(directory.followed, new_database) == 0);
+		if (replaced)
+			*place = new_database;
+	});
+	return replaced;
+}
+
+void stop_following(int, Datum database)
+{
+	replace_followed(DatumGetObjectId(database), InvalidOid);
+}
+
+bool needs_follower(const EntryRef &ref)
+{
+	const CopyState state = ref.state();
+	if (state < CopyState::kWanted || ref.entry->database != MyDatabaseId || ref.entry->index == InvalidOid)
+		return false;
+	if (state != CopyState::kReady)
+		return true;
+	const SharedCopy *copy = find_copy(ref);
+	return copy != nullptr && replay_backlog(*copy) > 0 && now_in_seconds() < ref.entry->last_used + kFollowedSeconds;
+}
+
+/* The caller has locked the entry's index, which may be gone or have another file by now. */
+void work_on_entry(const EntryRef &ref, Oid relid)
+{
+	Relation index = try_relation_open(relid, NoLock);
+	InvalidateCatalogSnapshot(); /* replay of a VACUUM would conflict with it */
+	if (index == nullptr || find_entry(index) != ref)
+		drop_copy(ref);
+	else if (ref.state() == CopyState::kReady)
+		follow_replay_for_a_while(index);
+	else
+		build_copy_for_a_while(index, LOG);
+	if (index != nullptr)
+		relation_close(index, NoLock);
+}
+
+/* False if replay has locked the index, or waits to. */
+bool follow_in_transaction(const EntryRef &ref)
+{
+	const Oid relid = ref.entry->index;
+	SetCurrentStatementStartTimestamp();
+	StartTransactionCommand();
+	const bool locked = relid != InvalidOid && ConditionalLockRelationOid(relid, AccessShareLock);
+	if (locked) {
+		pgstat_report_activity(STATE_RUNNING, "updating the packed copy of an hnsw index");
+		work_on_entry(ref, relid);
+	}
+	CommitTransactionCommand();
+	pgstat_report_activity(STATE_IDLE, nullptr);
+	return locked;
+}
+
+/* One turn for each copy that needs it. False if none had one. */
+bool follow_each_copy()
+{
+	bool worked = false;
+	for (CopyEntry &entry : copy_directory()->in_use()) {
+		const EntryRef ref = {&entry, entry.generation};
+		if (RecoveryInProgress() && needs_follower(ref) && follow_in_transaction(ref))
+			worked = true;
+	}
+	return worked;
+}
+
+void follow_copies()
+{
+	TimestampTz worked_at = GetCurrentTimestamp();
+	while (RecoveryInProgress() &&
+		   !TimestampDifferenceExceeds(worked_at, GetCurrentTimestamp(), kFollowerIdleMilliseconds)) {
+		if (ConfigReloadPending != 0) {
+			ConfigReloadPending = 0;
+			ProcessConfigFile(PGC_SIGHUP);
+		}
+		if (follow_each_copy())
+			worked_at = GetCurrentTimestamp();
+		nap(kFollowerNapMilliseconds);
+	}
+}
+
+} /* namespace */
+
+void ask_for_follower(Relation index, CopyEntry &entry)
+{
+	entry.index = RelationGetRelid(index);
+	bool runs = false;
+	with_directory([&](CopyDirectory &directory) { runs = std::ranges::count(directory.followed, MyDatabaseId) > 0; });
+	if (runs)
+		return;
+	BackgroundWorker worker = {};
+	worker.bgw_flags = BGWORKER_SHMEM_ACCESS | BGWORKER_BACKEND_DATABASE_CONNECTION;
+	worker.bgw_start_time = BgWorkerStart_ConsistentState;
+	worker.bgw_restart_time = BGW_NEVER_RESTART;
+	worker.bgw_main_arg = ObjectIdGetDatum(MyDatabaseId);
+	snprintf(worker.bgw_library_name, sizeof worker.bgw_library_name, "vecext");
+	snprintf(worker.bgw_function_name, sizeof worker.bgw_function_name, "vecext_copy_follower_main");
+	snprintf(worker.bgw_name, BGW_MAXLEN, "vecext copy follower for database %u", MyDatabaseId);
+	snprintf(worker.bgw_type, BGW_MAXLEN, "vecext copy follower");
+	RegisterDynamicBackgroundWorker(&worker, nullptr);
+}
+
+} /* namespace vecext::hnsw */
+
+void vecext_copy_follower_main(Datum argument)
+{
+	using namespace vecext::hnsw;
+	pqsignal(SIGTERM, die);
+	pqsignal(SIGHUP, SignalHandlerForConfigReload);
+	BackgroundWorkerUnblockSignals();
+	const Oid database = DatumGetObjectId(argument);
+	if (copy_directory() != nullptr && replace_followed(InvalidOid, database)) {
+		before_shmem_exit(stop_following, argument);
+		BackgroundWorkerInitializeConnectionByOid(database, InvalidOid, 0);
+		follow_copies();
+	}
+	proc_exit(0);
+}
