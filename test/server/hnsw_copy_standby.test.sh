@@ -97,7 +97,7 @@ prewarm
 replayed sql -c "SELECT pg_switch_wal()" -c "INSERT INTO items VALUES (401, 0, 401, new_value(401))" CHECKPOINT >/dev/null
 copy_has_followed "in the next WAL file"
 
-# ---- with a follower, in every layout ----
+# ---- with a follower ----
 
 pid=$(keeper)
 kill_server standby
@@ -107,7 +107,9 @@ replayed sql "ALTER INDEX items_v SET (copy = keep)"
 is "$(graph_way)" "pages (copy not built)" "after the crash searches read pages"
 copy_has_followed "a search has the follower build the copy"
 
-for variant in lone apart scalar "coded:pending_limit = 0"; do
+variants=(lone scalar)
+(($(scaled 1) == 1)) || variants+=(apart "coded:pending_limit = 0")
+for variant in "${variants[@]}"; do
 	layout "${variant%%:*}"
 	replayed hnsw_table 300 "$(sed -n 's/.*://p' <<<"$variant")"
 	prewarm

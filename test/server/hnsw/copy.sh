@@ -17,7 +17,7 @@ reload() {
 	sql "SELECT pg_reload_conf()" >/dev/null
 	until [ "$(sql "LOAD 'vecext'; SELECT current_setting('$1', true)")" = "$2" ]; do sleep 0.05; done
 }
-searched_state() { sql "SELECT count(search(q, 10)) FROM generate_series(1, 50) AS q" >/dev/null && copy_state; }
+searched_state() { sql "SELECT count(search(q, 10)) FROM generate_series(1, 50) AS q" >/dev/null && copy_state items_v; }
 # Rows that a search for their own vector misses, under a filter that half of the rows pass.
 missed_rows() {
 	sql "SET enable_sort = off; SET vecext.filter_strategy = lazy; SELECT count(*) FROM items AS own WHERE id NOT IN
