@@ -28,11 +28,12 @@ namespace vecext {
 namespace {
 
 /* Few arenas and early returns to the system: requests and answers come and go in
- * sizes up to megabytes on every thread, and would be kept for each otherwise. */
+ * sizes up to megabytes on every thread, and would be kept for each otherwise. A usual upsert stays
+ * below the size from which each block is mapped anew and costs a fault for each page. */
 void bound_memory()
 {
 	mallopt(M_ARENA_MAX, 4);
-	mallopt(M_MMAP_THRESHOLD, 1 << 20);
+	mallopt(M_MMAP_THRESHOLD, 4 << 20);
 	mallopt(M_TRIM_THRESHOLD, 8 << 20);
 }
 

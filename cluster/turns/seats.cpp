@@ -41,9 +41,10 @@ std::vector<int> usable_cores()
 	CPU_ZERO(&set);
 	std::vector<int> cores;
 	if (sched_getaffinity(0, sizeof(set), &set) == 0)
-		for (int core = 0; core < CPU_SETSIZE; core++)
-			if (CPU_ISSET(static_cast<size_t>(core), &set))
-				cores.push_back(core);
+		cores.resize(static_cast<size_t>(CPU_COUNT(&set)));
+	for (size_t core = 0, found = 0; found < cores.size(); core++)
+		if (CPU_ISSET(core, &set))
+			cores[found++] = static_cast<int>(core);
 	return cores;
 }
 

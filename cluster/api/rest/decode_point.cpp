@@ -7,6 +7,7 @@
 #include "api/common/inference.h"
 #include "api/rest/decode.h"
 #include "api/rest/json_writer.h"
+#include "api/rest/lifted_vectors.h"
 #include "api/common/vector_rules.h"
 
 namespace vecext::api::rest {
@@ -17,6 +18,8 @@ model::DenseVector decode_dense(const Node &node)
 {
 	model::DenseVector vector;
 	const simdjson::dom::array values = node.array();
+	if (LiftedVectors *lifted = node.body().lifted; lifted && lifted->take(values, &vector))
+		return vector;
 	vector.reserve(values.size());
 	for (const simdjson::dom::element value : values) {
 		double number;
@@ -58,8 +61,7 @@ model::SparseVector decode_sparse(const Node &node)
 			indices.malformed("invalid value: integer `" + std::to_string(index) + "`, expected u32");
 		vector.indices.push_back(static_cast<uint32_t>(index));
 	}
-	for (const auto value : values.array())
-		vector.values.push_back(values.element(value, static_cast<int64_t>(vector.values.size())).number32());
+	vector.values = decode_dense(values);
 	if (vector.indices.size() != vector.values.size()) {
 		values.violation("must be the same length as indices");
 		return {};

@@ -6,6 +6,7 @@
 #include "api/common/unknown_fields.h"
 #include "api/rest/json_reader.h"
 #include "api/rest/json_writer.h"
+#include "api/rest/lifted_vectors.h"
 #include "api/rest/route.h"
 #include "tracing/span.h"
 
@@ -15,11 +16,8 @@ namespace vecext::api::rest {
 template <class Decode> auto decoded(const Call &call, Decode decode)
 {
 	const tracing::Span span("decode");
-	Body body(call.request.body);
-	auto request = decode(body.root());
-	body.finish();
-	body.for_each_unknown([&call](std::string_view name) { unknown_fields().note(name, call.request.path); });
-	return request;
+	return decode_lifted(call.request.body, decode,
+						 [&call](std::string_view name) { unknown_fields().note(name, call.request.path); });
 }
 
 inline const std::string &collection_of(const Call &call)

@@ -28,6 +28,7 @@ namespace vecext::api::rest {
 /* Deepest nesting of a body. */
 inline constexpr size_t kMaxJsonDepth = 256;
 
+class LiftedVectors;
 class Node;
 
 class Body {
@@ -44,7 +45,8 @@ public:
 	/* After decoding: the fields that no decoder has asked for. */
 	void for_each_unknown(const AskedKeys::Visitor &visit) const { asked_.for_each_unknown(root_, visit); }
 
-	bool is_of_snapshot = false; /* it may have values that only gRPC or the settings allow */
+	bool is_of_snapshot = false;     /* it may have values that only gRPC or the settings allow */
+	LiftedVectors *lifted = nullptr; /* if the text is their rest() */
 
 private:
 	friend class Node;
