@@ -34,7 +34,7 @@ pkg_check_modules(CURL REQUIRED IMPORTED_TARGET libcurl)
 pkg_check_modules(SNAPSHOT_FORMATS REQUIRED IMPORTED_TARGET liblz4 libcbor pugixml)
 find_package(Protobuf REQUIRED)
 pkg_check_modules(GRPC REQUIRED IMPORTED_TARGET grpc++)
-find_library(GRPC_REFLECTION grpc++_reflection REQUIRED)
+pkg_check_modules(NGHTTP2 REQUIRED IMPORTED_TARGET libnghttp2>=1.50)
 pkg_check_modules(PROMETHEUS REQUIRED IMPORTED_TARGET prometheus-cpp-core)
 
 set(cmake_dir ${CMAKE_CURRENT_SOURCE_DIR}/../cmake)
@@ -102,8 +102,8 @@ add_library(grpc_messages STATIC)
 target_messages(grpc_messages ${protos})
 
 # The whole archive: descriptions of services are asked for by name only.
-add_layer(api_grpc api/grpc api_common rpc $<LINK_LIBRARY:WHOLE_ARCHIVE,grpc_messages> dispatch snapshot auth config telemetry model vecext_core simdjson::simdjson
-	spdlog::spdlog PkgConfig::GRPC ${GRPC_REFLECTION} Threads::Threads)
+add_layer(api_grpc api/grpc api_common http $<LINK_LIBRARY:WHOLE_ARCHIVE,grpc_messages> dispatch snapshot auth config telemetry model vecext_core simdjson::simdjson
+	spdlog::spdlog PkgConfig::NGHTTP2 Threads::Threads)
 # Fields that Qdrant calls deprecated are still read.
 target_compile_options(api_grpc PRIVATE -Wno-deprecated-declarations)
 

@@ -525,6 +525,7 @@ void Node::start_grpc()
 	options.host = settings_.service.host;
 	options.port = *settings_.service.grpc_port;
 	options.threads = worker_threads(settings_);
+	options.at_once = http_options(settings_).at_once;
 	options.max_message_bytes = settings_.service.max_request_size_mb << 20;
 	options.drain_timeout = kDrainTime;
 	options.tls = settings_.service.enable_tls ? &tls : nullptr;

@@ -9,6 +9,7 @@
 #include <set>
 
 #include "api/error_status.h"
+#include "server_reflection.pb.h"
 
 namespace vecext::api::grpc {
 
@@ -55,16 +56,15 @@ void list_extensions(const std::string &type, v1::ServerReflectionResponse *out)
 		answer_error(GrpcCode::kNotFound, "not found: " + type, out);
 }
 
-} /* namespace */
-
-void answer_reflection(const std::vector<std::string> &services, const v1::ServerReflectionRequest &request,
-					   v1::ServerReflectionResponse *out)
+void reflect(const std::vector<std::string> &services, const v1::ServerReflectionRequest &request,
+			 v1::ServerReflectionResponse *out)
 {
 	const DescriptorPool &pool = *DescriptorPool::generated_pool();
 	out->set_valid_host(request.host());
 	*out->mutable_original_request() = request;
 	switch (request.message_request_case()) {
 	case v1::ServerReflectionRequest::kListServices:
+		out->mutable_list_services_response()->add_service()->set_name("grpc.reflection.v1.ServerReflection");
 		for (const std::string &name : services)
 			out->mutable_list_services_response()->add_service()->set_name(name);
 		return;
@@ -81,6 +81,25 @@ void answer_reflection(const std::vector<std::string> &services, const v1::Serve
 		break;
 	}
 	answer_error(GrpcCode::kInvalidArgument, "nothing is asked for", out);
+}
+
+} /* namespace */
+
+bool is_reflection(std::string_view method)
+{
+	return method == "/grpc.reflection.v1.ServerReflection/ServerReflectionInfo" ||
+		   method == "/grpc.reflection.v1alpha.ServerReflection/ServerReflectionInfo";
+}
+
+std::string answer_reflection(const std::vector<std::string> &services, const std::string &request)
+{
+	v1::ServerReflectionRequest asked;
+	v1::ServerReflectionResponse response;
+	if (asked.ParseFromString(request))
+		reflect(services, asked, &response);
+	else
+		answer_error(GrpcCode::kInvalidArgument, "not a valid request", &response);
+	return response.SerializeAsString();
 }
 
 } /* namespace vecext::api::grpc */

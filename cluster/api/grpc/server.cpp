@@ -1,40 +1,32 @@
 /*
- * server.cpp: the one file of the API that knows gRPC's library.
+ * server.cpp: workers on one epoll.
  *
- * Every method of the Router always has one PendingCall posted. A call that arrives
- * fills it, another is posted in its place, and the call is carried out in the thread
- * that learned of it. Two more events end its life: `sent`, once its answer is on the
- * way, and `ended`, which also tells that the caller has gone.
- *
- * The library wakes a thread for each event that others wait for, and passes its
- * polling on from thread to thread. So only one thread at a time waits for calls, and
- * none for how they end: those events have a queue of their own, from which a thread
- * takes what is there when it has answered, without a wake-up; and the one that waits,
- * now and then, however many calls arrive, until all that arrived have ended.
+ * A connection stays in the epoll while its calls run, so other workers read its next calls and
+ * notice a caller who goes away. An event names a connection by a number, because the connection
+ * may have ended since. Each event lets a worker run one call. While more calls wait, `more_` makes
+ * another event.
  */
 #include "api/grpc/server.h"
 
+#include <google/protobuf/io/zero_copy_stream_impl_lite.h>
 #include <google/protobuf/stubs/logging.h>
-#include <grpcpp/ext/proto_server_reflection_plugin.h>
-#include <grpcpp/grpcpp.h>
-#include <grpcpp/impl/codegen/proto_utils.h>
-#include <grpcpp/impl/service_type.h>
-#include <grpcpp/support/async_unary_call.h>
-#include <grpcpp/support/method_handler.h>
-#include <grpcpp/support/proto_buffer_reader.h>
-#include <grpcpp/support/proto_buffer_writer.h>
+#include <poll.h>
 #include <spdlog/spdlog.h>
+#include <sys/epoll.h>
+#include <sys/eventfd.h>
 
 #include <condition_variable>
 #include <deque>
-#include <map>
 #include <mutex>
+#include <set>
 #include <stdexcept>
 #include <thread>
 
-#include "api/grpc/reflection.h"
-#include "rpc/credentials.h"
-#include "rpc/library.h"
+#include "api/grpc/connection.h"
+#include "api/grpc/framing.h"
+#include "api/http/port.h"
+#include "api/http/tls.h"
+#include "turns/gate.h"
 #include "turns/update_turns.h"
 
 namespace vecext::api::grpc {
@@ -42,10 +34,6 @@ namespace vecext::api::grpc {
 namespace {
 
 using SteadyClock = std::chrono::steady_clock;
-using SystemClock = std::chrono::system_clock;
-
-/* Calls that one connection may have at a time; its next ones wait at the client. */
-constexpr int kMaxStreams = 1024;
 
 /* Counted for a waiting call beside its message, so that small updates have a bound too. */
 constexpr uint64_t kCallBytes = 16 << 10;
@@ -53,151 +41,73 @@ constexpr uint64_t kCallBytes = 16 << 10;
 /* Of each thread, for the messages of the call it runs. */
 constexpr size_t kArenaBytes = 64 << 10;
 
-/* How often ends are looked for, those of callers who went away among them. */
-constexpr auto kGlance = std::chrono::milliseconds(20);
+constexpr int kWatchMilliseconds = 100;
 
-/* Of the library's own, for reflection, a thread for each stream. */
-constexpr int kReflectionThreads = 32;
+/* What an event of the epoll names. */
+constexpr uint64_t kEndEvent = 0, kMoreEvent = 1, kFirstConnection = 2;
 
-constexpr auto kNever = SystemClock::time_point::max();
+constexpr uint32_t kHangUps = EPOLLRDHUP | EPOLLHUP | EPOLLERR;
+constexpr uint32_t kConnectionEvents = EPOLLIN | EPOLLOUT | EPOLLRDHUP | EPOLLET;
 
-/* Largest block of a response's bytes. */
-constexpr int kBlockBytes = 1 << 20;
-
-/* A service of the API, its methods taking and giving bytes. */
-class ByteService : public ::grpc::Service {
-public:
-	/* "/package.Service/Method", of static storage. */
-	int add(const char *name)
-	{
-		using ::grpc::internal::RpcMethod;
-		const int index = methods_++;
-		AddMethod(new ::grpc::internal::RpcServiceMethod(name, RpcMethod::NORMAL_RPC, nullptr));
-		MarkMethodRaw(index);
-		return index;
-	}
-
-	void post(int index, ::grpc::ServerContext *context, ::grpc::ByteBuffer *request,
-			  ::grpc::ServerAsyncResponseWriter<::grpc::ByteBuffer> *writer, ::grpc::CompletionQueue *ends,
-			  ::grpc::ServerCompletionQueue *arrivals, void *tag)
-	{
-		RequestAsyncUnary(index, context, request, writer, ends, arrivals, tag);
-	}
-
-private:
-	int methods_ = 0;
+/* A call from its arrival until its answer. */
+struct Job {
+	std::shared_ptr<Connection> connection;
+	std::shared_ptr<Incoming> call;
+	std::shared_ptr<void> place_in_line; /* of an update that has not begun */
 };
 
-using Queue = ::grpc::CompletionQueue;
-
-/* Of each call: sent, ended. */
-constexpr size_t kEnds = 2;
-
-/* A stream, which the Router does not have; it needs no key. */
-class Reflection final : public ::grpc::Service {
-	using Request = ::grpc::reflection::v1::ServerReflectionRequest;
-	using Response = ::grpc::reflection::v1::ServerReflectionResponse;
-	using Stream = ::grpc::ServerReaderWriter<Response, Request>;
-
-public:
-	explicit Reflection(std::vector<std::string> services) : services_(std::move(services))
-	{
-		using ::grpc::internal::RpcMethod;
-		const auto handle = [](Reflection *self, ::grpc::ServerContext *, Stream *stream) {
-			return self->converse(stream);
-		};
-		AddMethod(new ::grpc::internal::RpcServiceMethod(
-			"/grpc.reflection.v1.ServerReflection/ServerReflectionInfo", RpcMethod::BIDI_STREAMING,
-			new ::grpc::internal::BidiStreamingHandler<Reflection, Request, Response>(handle, this)));
-	}
-
-private:
-	::grpc::Status converse(Stream *stream) const
-	{
-		for (Request request; stream->Read(&request);) {
-			Response response;
-			answer_reflection(services_, request, &response);
-			if (!stream->Write(response))
-				break;
-		}
-		return ::grpc::Status::OK;
-	}
-
-	const std::vector<std::string> services_;
-};
-
-struct PendingCall;
-
-struct Tag {
-	enum Event : uint8_t { kArrived, kSent, kEnded };
-
-	PendingCall *call;
-	Event event;
-};
-
-struct PendingCall {
-	explicit PendingCall(size_t place) : method(place) { context.AsyncNotifyWhenDone(&ended); }
-
-	const size_t method;
-	::grpc::ServerContext context;
-	::grpc::ByteBuffer request;
-	::grpc::ServerAsyncResponseWriter<::grpc::ByteBuffer> writer{&context};
-	uint64_t counted_bytes = 0;    /* its part of the line of updates */
-	SteadyClock::time_point since; /* its arrival */
-	std::atomic<bool> gone = false;
-	std::atomic<size_t> events = kEnds; /* to come */
-	Tag arrived{this, Tag::kArrived}, sent{this, Tag::kSent}, ended{this, Tag::kEnded};
-};
-
-std::string_view metadata(const ::grpc::ServerContext &context, const char *name)
+Offer offer_of(const Router &router, uint64_t max_message_bytes)
 {
-	const auto &all = context.client_metadata();
-	const auto found = all.find(name);
-	return found == all.end() ? std::string_view() : std::string_view(found->second.data(), found->second.size());
+	Offer offer{{}, {}, std::min<uint64_t>(max_message_bytes, INT32_MAX)};
+	std::set<std::string> services;
+	for (size_t place = 0; place < router.methods().size(); place++) {
+		const std::string_view name = router.methods()[place].name; /* "/package.Service/Method" */
+		offer.methods.emplace(name, place);
+		services.emplace(name.substr(1, name.find('/', 1) - 1));
+	}
+	offer.services.assign(services.begin(), services.end());
+	return offer;
+}
+
+/* As in other gRPC servers, the wildcard of either version of IP stands for both. */
+http::Descriptor listening_socket(const ServerOptions &options)
+{
+	if (options.host != "0.0.0.0" && options.host != "::")
+		return http::bound_socket(options.host, options.port);
+	try {
+		return http::bound_socket("::", options.port);
+	} catch (const std::runtime_error &) {
+		return http::bound_socket("0.0.0.0", options.port);
+	}
+}
+
+std::string_view or_empty(const std::optional<std::string> &header)
+{
+	return header ? std::string_view(*header) : std::string_view();
 }
 
 /* A call with api-key is judged by it alone, even if it is empty. */
-Metadata metadata_of(const ::grpc::ServerContext &context)
+Metadata metadata_of(const Incoming &call)
 {
-	const std::string_view affinity = metadata(context, "x-qdrant-route-affinity");
-	if (context.client_metadata().contains("api-key"))
-		return {metadata(context, "api-key"), {}, affinity};
-	return {{}, metadata(context, "authorization"), affinity};
+	const CallHeaders &headers = call.headers;
+	return {or_empty(headers.api_key),
+			headers.api_key ? std::string_view() : or_empty(headers.authorization),
+			or_empty(headers.affinity),
+			{or_empty(headers.traceparent), or_empty(headers.tracestate), or_empty(headers.request_id), call.since}};
 }
 
-SteadyClock::time_point deadline_of(const ::grpc::ServerContext &context)
+Outgoing outgoing_of(Reply reply)
 {
-	const SystemClock::time_point deadline = context.deadline();
-	constexpr auto far = std::chrono::hours(24 * 365);
-	const SystemClock::time_point now = SystemClock::now();
-	if (deadline > now + far)
-		return SteadyClock::time_point::max();
-	return SteadyClock::now() + std::chrono::duration_cast<SteadyClock::duration>(deadline - now);
+	if (!reply.response)
+		return {reply.code, std::move(reply.text), std::move(reply.retry_after)};
+	const size_t size = reply.response->ByteSizeLong();
+	if (size > INT32_MAX)
+		return {GrpcCode::kResourceExhausted, "the response is too large for a message"};
+	Outgoing outgoing{.framed = prefix_for(static_cast<uint32_t>(size))};
+	outgoing.framed.resize(kPrefixBytes + size);
+	reply.response->SerializeWithCachedSizesToArray(reinterpret_cast<uint8_t *>(outgoing.framed.data()) + kPrefixBytes);
+	return outgoing;
 }
-
-bool serialize(const google::protobuf::Message &message, ::grpc::ByteBuffer *bytes)
-{
-	const auto size = static_cast<int>(std::min<size_t>(message.ByteSizeLong(), INT32_MAX));
-	::grpc::ProtoBufferWriter writer(bytes, kBlockBytes, size);
-	return message.SerializeToZeroCopyStream(&writer);
-}
-
-/* rpc::Credentials as the ServerBuilder takes them. */
-class PortCredentials : public ::grpc::ServerCredentials {
-public:
-	explicit PortCredentials(const TlsFiles *files) : credentials_(files) {}
-
-	/* Keys and tokens are asked for by the Router. */
-	void SetAuthMetadataProcessor(const std::shared_ptr<::grpc::AuthMetadataProcessor> &) override {}
-
-private:
-	int AddPortToServer(const std::string &address, grpc_server *server) override
-	{
-		return credentials_.listen(server, address);
-	}
-
-	rpc::Credentials credentials_;
-};
 
 /* What is wrong with a message its caller is told. */
 void log_message_error(google::protobuf::LogLevel, const char *, int, const std::string &text)
@@ -205,14 +115,20 @@ void log_message_error(google::protobuf::LogLevel, const char *, int, const std:
 	spdlog::debug("protobuf: {}", text);
 }
 
-void set_up_library()
+/* A failure, such as a lack of memory, ends only its connection. */
+template <class Work> void on_connection(Connection &connection, const Work &work)
 {
-	static std::once_flag once;
-	std::call_once(once, [] {
-		rpc::set_up_library();
-		google::protobuf::SetLogHandler(log_message_error);
-		::grpc::reflection::InitProtoReflectionServerBuilderPlugin();
-	});
+	try {
+		work();
+	} catch (const std::exception &error) {
+		spdlog::error("a gRPC connection failed: {}", error.what());
+		connection.close();
+	}
+}
+
+void send_answer(const Job &job, Outgoing outgoing)
+{
+	on_connection(*job.connection, [&] { job.connection->answer(*job.call, std::move(outgoing)); });
 }
 
 } /* namespace */
@@ -220,324 +136,287 @@ void set_up_library()
 class Server::Running {
 public:
 	Running(const ServerOptions &options, std::shared_ptr<const Router> router)
-		: router_(std::move(router)), drain_timeout_(options.drain_timeout), most_(options.threads - 1),
-		  updates_(most_), max_waiting_bytes_(options.max_waiting_bytes)
+		: router_(std::move(router)), offer_(offer_of(*router_, options.max_message_bytes)),
+		  drain_timeout_(options.drain_timeout), most_(options.threads - 1),
+		  max_waiting_bytes_(options.max_waiting_bytes), socket_(listening_socket(options)),
+		  port_(http::port_of(socket_.get())),
+		  gate_(options.threads, options.at_once ? options.at_once : options.threads), updates_(most_)
 	{
-		set_up_library();
-		make_services();
-		build(options);
-		for (size_t method = 0; method < places_.size(); method++)
-			post(method);
+		static std::once_flag once;
+		std::call_once(once, [] { google::protobuf::SetLogHandler(log_message_error); });
+		if (options.tls)
+			tls_ = std::make_unique<http::TlsContext>(*options.tls, http::TlsContext::Protocol::kHttp2);
+		if (!listen_to(end_.get(), kEndEvent, EPOLLIN, EPOLL_CTL_ADD) ||
+			!listen_to(more_.get(), kMoreEvent, EPOLLIN | EPOLLET, EPOLL_CTL_ADD))
+			throw std::runtime_error("cannot wait for gRPC's events");
 		for (unsigned i = 0; i < options.threads; i++)
-			threads_.emplace_back([this] { serve(); });
+			workers_.emplace_back([this, i] { work(i); });
+		front_ = std::thread([this] { watch(); });
 	}
 
 	~Running() { stop(); }
 
-	uint16_t port() const { return static_cast<uint16_t>(port_); }
+	uint16_t port() const { return port_; }
 
 	void stop()
 	{
-		if (threads_.empty())
+		if (workers_.empty())
 			return;
-		{
-			const std::lock_guard lock(mutex_);
-			stopping_ = true;
-		}
-		threads_.emplace_back([this] { take_ends(); });
-		server_->Shutdown(SystemClock::now() + drain_timeout_);
-		/* Who has gone is no longer waited for, but the handler of that call may still
-		 * run, and its answer needs the queue. */
+		is_draining_ = true;
+		http::wake(change_);
 		{
 			std::unique_lock lock(mutex_);
-			all_ended_.wait(lock, [this] { return calls_ == 0; });
+			if (!emptied_.wait_for(lock, drain_timeout_, [this] { return !is_listening_ && connections_.empty(); }))
+				spdlog::warn("some gRPC calls did not end in time");
 		}
-		arrivals_->Shutdown();
-		ends_.Shutdown();
-		for (std::thread &thread : threads_)
-			thread.join();
-		threads_.clear();
+		has_ended_ = true;
+		http::wake(change_);
+		front_.join();
+		for (const auto &connection : all_connections())
+			connection->close();
+		http::wake(end_);
+		gate_.close();
+		for (std::thread &worker : workers_)
+			worker.join();
+		workers_.clear();
+		drop_calls_given_up();
 	}
 
 private:
-	struct Place {
-		ByteService *service;
-		int index;
-	};
+	static http::Descriptor new_event() { return http::checked(eventfd(0, EFD_CLOEXEC | EFD_NONBLOCK), "eventfd"); }
 
-	/* "/qdrant.Points/Upsert" belongs to the service "qdrant.Points". */
-	void make_services()
+	bool listen_to(int descriptor, uint64_t name, uint32_t events, int operation) const
 	{
-		for (const Method &method : router_->methods()) {
-			const std::string_view service = method.name.substr(1, method.name.find('/', 1) - 1);
-			auto &made = services_[service];
-			if (!made)
-				made = std::make_unique<ByteService>();
-			places_.push_back({made.get(), made->add(method.name.data())});
-		}
-		std::vector<std::string> names{"grpc.reflection.v1.ServerReflection",
-									   "grpc.reflection.v1alpha.ServerReflection"};
-		for (const auto &[name, service] : services_)
-			names.emplace_back(name);
-		reflection_ = std::make_unique<Reflection>(std::move(names));
+		epoll_event event{};
+		event.events = events;
+		event.data.u64 = name;
+		return epoll_ctl(epoll_.get(), operation, descriptor, &event) == 0;
 	}
 
-	void build(const ServerOptions &options)
+	/* ---- a worker ---- */
+
+	void work(unsigned worker)
 	{
-		::grpc::ServerBuilder builder;
-		const std::string address = rpc::address_of(options.host, options.port);
-		credentials_ = std::make_shared<PortCredentials>(options.tls);
-		builder.AddListeningPort(address, credentials_, &port_);
-		builder.SetMaxReceiveMessageSize(static_cast<int>(std::min<uint64_t>(options.max_message_bytes, INT32_MAX)));
-		builder.SetMaxSendMessageSize(-1);
-		builder.AddChannelArgument(GRPC_ARG_ALLOW_REUSEPORT, 0);
-		builder.AddChannelArgument(GRPC_ARG_MAX_CONCURRENT_STREAMS, kMaxStreams);
-		builder.AddChannelArgument(GRPC_ARG_HTTP2_MAX_PING_STRIKES, 0);
-		builder.AddChannelArgument(GRPC_ARG_ENABLE_CHANNELZ, 0);
-		for (const auto &[name, service] : services_)
-			builder.RegisterService(service.get());
-		builder.RegisterService(reflection_.get());
-		builder.SetResourceQuota(::grpc::ResourceQuota().SetMaxThreads(kReflectionThreads));
-		arrivals_ = builder.AddCompletionQueue();
-		server_ = builder.BuildAndStart();
-		if (!server_ || port_ == 0) {
-			arrivals_->Shutdown();
-			throw std::runtime_error("cannot listen on " + address + " for gRPC");
+		while (gate_.enter(worker)) {
+			epoll_event event{};
+			while (epoll_wait(epoll_.get(), &event, 1, -1) < 1) /* interrupted */
+				;
+			const uint64_t name = event.data.u64;
+			if (name == kEndEvent)
+				return;
+			gate_.begin(worker);
+			if (const std::shared_ptr<Connection> connection = find_connection(name))
+				on_connection(*connection, [&] { attend(name, connection, event.events); });
+			run_next(worker);
+			gate_.end(worker);
 		}
 	}
 
-	void post(size_t method)
+	std::shared_ptr<Connection> find_connection(uint64_t name)
 	{
 		const std::lock_guard lock(mutex_);
-		if (stopping_)
+		const auto found = connections_.find(name);
+		return found == connections_.end() ? nullptr : found->second;
+	}
+
+	void attend(uint64_t name, const std::shared_ptr<Connection> &connection, uint32_t events)
+	{
+		using Event = Connection::Event;
+		Connection::Calls calls;
+		const Connection::Progress progress =
+			connection->go_on(events & kHangUps ? Event::kHangUp : Event::kReady, &calls);
+		if (progress == Connection::Progress::kOver)
+			return forget(name);
+		if (progress == Connection::Progress::kUnfinished) /* this makes a new event */
+			listen_to(connection->descriptor(), name, kConnectionEvents, EPOLL_CTL_MOD);
+		for (std::shared_ptr<Incoming> &call : calls)
+			line_up(std::make_unique<Job>(Job{connection, std::move(call), nullptr}));
+	}
+
+	void forget(uint64_t name)
+	{
+		const std::lock_guard lock(mutex_);
+		connections_.erase(name);
+		emptied_.notify_all();
+	}
+
+	bool is_update(const Job &job) const { return auth::is_change(router_->methods()[job.call->method].need); }
+
+	/* An update that finds room in the line may be as large as a message may be. */
+	void line_up(std::unique_ptr<Job> job)
+	{
+		if (is_update(*job)) {
+			const uint64_t bytes = job->call->framed.size() + kCallBytes;
+			const bool has_room = waiting_bytes_.fetch_add(bytes) < max_waiting_bytes_;
+			job->place_in_line = {nullptr, [this, bytes](void *) { waiting_bytes_ -= bytes; }};
+			if (!has_room) {
+				job->place_in_line.reset();
+				return send_answer(*job, {GrpcCode::kUnavailable, "Too many updates wait for others: try again later"});
+			}
+		}
+		const std::lock_guard lock(mutex_);
+		waiting_.push_back(std::move(job));
+	}
+
+	void run_next(unsigned worker)
+	{
+		std::unique_lock lock(mutex_);
+		if (!can_run_more())
 			return;
-		auto *call = new PendingCall(method); /* ended by its last event */
-		calls_++;
-		places_[method].service->post(places_[method].index, &call->context, &call->request, &call->writer, &ends_,
-									  arrivals_.get(), &call->arrived);
-	}
-
-	void serve()
-	{
-		while (PendingCall *call = next_call()) {
-			do {
-				if (is_update(*call))
-					update(call);
-				else
-					carry_out(call);
-			} while ((call = next_waiting()));
-		}
-	}
-
-	bool is_update(const PendingCall &call) const { return auth::is_change(router_->methods()[call.method].need); }
-
-	/* False when the line is full. An update counts from its arrival until it begins. */
-	bool joins_line(PendingCall &call)
-	{
-		if (waiting_bytes_ >= max_waiting_bytes_)
-			return false;
-		call.counted_bytes = call.request.Length() + kCallBytes;
-		waiting_bytes_ += call.counted_bytes;
-		return true;
-	}
-
-	void leave_line(const PendingCall &call) { waiting_bytes_ -= call.counted_bytes; }
-
-	/* Or leaves it to a thread whose own update ends. */
-	void update(PendingCall *call)
-	{
-		for (call = updates_.begin(call); call; call = updates_.end())
-			carry_out(call);
-	}
-
-	/* Of callers who have gone, as those do whose deadline passes. */
-	void drop_updates_given_up()
-	{
-		const Reply late{GrpcCode::kDeadlineExceeded, "the update waited for others for too long", "", nullptr};
-		for (PendingCall *call : updates_.take_out([](const PendingCall &waiting) { return waiting.gone.load(); })) {
-			leave_line(*call);
-			send(*call, late, {});
-		}
-	}
-
-	void carry_out(PendingCall *call)
-	{
-		leave_line(*call);
-		run(*call);
-		take_ends_there(kEnds);
-	}
-
-	/* A call to be run by this thread; null at the end. */
-	PendingCall *next_call()
-	{
-		const std::lock_guard turn(polling_);
-		void *event;
-		bool has_come;
-		for (;;) {
-			if (const auto now = SteadyClock::now(); now >= next_glance_) {
-				take_ends_there(SIZE_MAX);
-				drop_updates_given_up();
-				next_glance_ = now + kGlance;
-			}
-			switch (arrivals_->AsyncNext(&event, &has_come, has_unended() ? SystemClock::now() + kGlance : kNever)) {
-			case Queue::SHUTDOWN:
-				return nullptr;
-			case Queue::TIMEOUT:
-				break;
-			case Queue::GOT_EVENT:
-				if (PendingCall *call = arrive(static_cast<Tag *>(event)->call, has_come))
-					return call;
-			}
-		}
-	}
-
-	/* A call that never came has no more events. Null for one that waits or is refused. */
-	PendingCall *arrive(PendingCall *call, bool has_come)
-	{
-		if (!has_come) {
-			end(call);
-			return nullptr;
-		}
-		call->since = SteadyClock::now();
-		post(call->method);
-		if (is_update(*call) && !joins_line(*call)) {
-			call->request.Clear();
-			send(*call, {GrpcCode::kUnavailable, "Too many updates wait for others: try again later", "", nullptr}, {});
-			return nullptr;
-		}
-		return admit(call) ? call : nullptr;
-	}
-
-	/* ---- the end of calls ---- */
-
-	void take_ends()
-	{
-		void *event;
-		bool ok;
-		while (ends_.Next(&event, &ok))
-			pass(static_cast<Tag *>(event));
-	}
-
-	/* Finding none costs a look at all connections. */
-	void take_ends_there(size_t most)
-	{
-		void *event;
-		bool ok;
-		const SystemClock::time_point at_once;
-		for (size_t i = 0; i < most && ends_.AsyncNext(&event, &ok, at_once) == Queue::GOT_EVENT; i++)
-			pass(static_cast<Tag *>(event));
-	}
-
-	void pass(const Tag *tag)
-	{
-		PendingCall *call = tag->call;
-		if (tag->event == Tag::kEnded && call->context.IsCancelled())
-			call->gone = true;
-		if (--call->events == 0)
-			end(call);
-	}
-
-	void end(PendingCall *call)
-	{
-		delete call;
-		const std::lock_guard lock(mutex_);
-		if (--calls_ == 0)
-			all_ended_.notify_all();
-	}
-
-	/* False when too many run: then it waits. */
-	bool admit(PendingCall *call)
-	{
-		const std::lock_guard lock(mutex_);
-		if (running_calls_ == most_) {
-			waiting_.push_back(call);
-			return false;
-		}
-		running_calls_++;
-		return true;
-	}
-
-	/* Calls that have come, beside those that are posted. */
-	bool has_unended()
-	{
-		const std::lock_guard lock(mutex_);
-		return calls_ > places_.size();
-	}
-
-	PendingCall *next_waiting()
-	{
-		const std::lock_guard lock(mutex_);
-		if (waiting_.empty()) {
-			running_calls_--;
-			return nullptr;
-		}
-		PendingCall *call = waiting_.front();
+		std::unique_ptr<Job> job = std::move(waiting_.front());
 		waiting_.pop_front();
-		return call;
+		running_++;
+		call_for_more(lock);
+		if (is_update(*job)) {
+			gate_.step_out(worker);
+			for (job.reset(updates_.begin(job.release())); job; job.reset(updates_.end()))
+				carry_out(*job);
+		} else {
+			carry_out(*job);
+		}
+		lock.lock();
+		running_--;
+		call_for_more(lock);
 	}
 
-	void run(PendingCall &call) const
+	bool can_run_more() const { return !waiting_.empty() && running_ < most_; }
+
+	/* Unlocks. */
+	void call_for_more(std::unique_lock<std::mutex> &lock) const
 	{
+		const bool is_needed = can_run_more();
+		lock.unlock();
+		if (is_needed)
+			http::wake(more_);
+	}
+
+	void carry_out(Job &job) const
+	{
+		job.place_in_line.reset();
+		if (!job.call->gone)
+			on_connection(*job.connection, [&] { job.connection->answer(*job.call, handle(*job.call)); });
+	}
+
+	Outgoing handle(const Incoming &call) const
+	{
+		std::string buffer;
+		const Unpacked request = unpack(call.framed, call.headers, offer_.max_message_bytes, &buffer);
+		if (request.refusal.code != GrpcCode::kOk)
+			return request.refusal;
 		thread_local const std::unique_ptr<char[]> block(new char[kArenaBytes]);
 		google::protobuf::ArenaOptions options;
 		options.initial_block = block.get();
 		options.initial_block_size = kArenaBytes;
 		google::protobuf::Arena arena(options);
-		Reply reply = answer(call, arena);
-		call.request.Clear();
-		::grpc::ByteBuffer response;
-		if (reply.response && !serialize(*reply.response, &response))
-			reply = {GrpcCode::kResourceExhausted, "the response is too large for a message", "", nullptr};
-		send(call, reply, response);
+		google::protobuf::io::ArrayInputStream in(request.message.data(), static_cast<int>(request.message.size()));
+		return outgoing_of(router_->handle(call.method, metadata_of(call), {call.deadline, &call.gone}, in, arena));
 	}
 
-	Reply answer(PendingCall &call, google::protobuf::Arena &arena) const
-	{
-		::grpc::ProtoBufferReader in(&call.request);
-		const model::CallerPatience patience{deadline_of(call.context), &call.gone};
-		Metadata known = metadata_of(call.context);
-		known.trace = {metadata(call.context, "traceparent"), metadata(call.context, "tracestate"),
-					   metadata(call.context, "x-request-id"), call.since};
-		return router_->handle(call.method, known, patience, in, arena);
-	}
+	/* ---- the thread in front ---- */
 
-	/* The call may be gone when it returns. */
-	static void send(PendingCall &call, const Reply &reply, const ::grpc::ByteBuffer &response)
+	void watch()
 	{
-		if (reply.code == GrpcCode::kOk) {
-			call.writer.Finish(response, ::grpc::Status::OK, &call.sent);
-			return;
+		while (!has_ended_) {
+			pollfd sources[] = {{change_.get(), POLLIN, 0}, {socket_.get(), POLLIN, 0}};
+			poll(sources, std::size(sources), needs_watch() ? kWatchMilliseconds : -1);
+			uint64_t ignored = 0;
+			[[maybe_unused]] const ssize_t got = read(change_.get(), &ignored, sizeof(ignored));
+			const SteadyClock::time_point now = SteadyClock::now();
+			if (tls_)
+				tls_->reload_if_due(now);
+			if (sources[1].revents)
+				http::accept_all(socket_.get(), [this](int descriptor) { welcome(descriptor); });
+			if (is_draining_ && socket_.get() >= 0)
+				begin_draining();
+			for (const auto &connection : all_connections())
+				connection->watch(now);
+			drop_calls_given_up();
 		}
-		if (!reply.retry_after.empty())
-			call.context.AddTrailingMetadata("retry-after", reply.retry_after);
-		call.writer.FinishWithError({static_cast<::grpc::StatusCode>(reply.code), reply.text}, &call.sent);
+	}
+
+	bool needs_watch()
+	{
+		const std::lock_guard lock(mutex_);
+		return !connections_.empty() || waiting_bytes_ > 0;
+	}
+
+	void welcome(int descriptor)
+	{
+		try {
+			auto connection = std::make_shared<Connection>(descriptor, tls_ ? tls_->current() : nullptr, offer_);
+			const std::lock_guard lock(mutex_);
+			const uint64_t name = next_name_++;
+			if (listen_to(descriptor, name, kConnectionEvents, EPOLL_CTL_ADD))
+				connections_.emplace(name, std::move(connection));
+		} catch (const std::exception &error) {
+			spdlog::error("a gRPC connection failed: {}", error.what());
+		}
+	}
+
+	void begin_draining()
+	{
+		socket_ = http::Descriptor();
+		for (const auto &connection : all_connections())
+			on_connection(*connection, [&] { connection->drain(); });
+		const std::lock_guard lock(mutex_);
+		is_listening_ = false;
+		emptied_.notify_all();
+	}
+
+	std::vector<std::shared_ptr<Connection>> all_connections()
+	{
+		std::vector<std::shared_ptr<Connection>> all;
+		const std::lock_guard lock(mutex_);
+		all.reserve(connections_.size());
+		for (const auto &named : connections_)
+			all.push_back(named.second);
+		return all;
+	}
+
+	/* Of those that have not begun. */
+	void drop_calls_given_up()
+	{
+		const SteadyClock::time_point now = SteadyClock::now();
+		const auto is_given_up = [now](const Job &job) { return job.call->gone || now >= job.call->deadline; };
+		std::vector<std::unique_ptr<Job>> dropped;
+		for (Job *job : updates_.take_out(is_given_up))
+			dropped.emplace_back(job);
+		{
+			const std::lock_guard lock(mutex_);
+			for (std::unique_ptr<Job> &job : waiting_)
+				if (is_given_up(*job))
+					dropped.push_back(std::move(job));
+			std::erase(waiting_, nullptr);
+		}
+		for (const std::unique_ptr<Job> &job : dropped)
+			send_answer(*job, {GrpcCode::kDeadlineExceeded, "the deadline passed while the call waited"});
 	}
 
 	const std::shared_ptr<const Router> router_;
+	const Offer offer_;
 	const std::chrono::seconds drain_timeout_;
-	std::map<std::string_view, std::unique_ptr<ByteService>> services_;
-	std::unique_ptr<Reflection> reflection_;
-	std::vector<Place> places_; /* of the Router's methods */
-	int port_ = 0;
-	std::shared_ptr<::grpc::ServerCredentials> credentials_; /* used as long as the server is */
-	Queue ends_;
-	std::unique_ptr<::grpc::ServerCompletionQueue> arrivals_;
-	std::unique_ptr<::grpc::Server> server_;
-	std::vector<std::thread> threads_;
-
-	std::mutex polling_;                  /* of the thread that waits for arrivals_ */
-	SteadyClock::time_point next_glance_; /* of that thread */
-
-	std::mutex mutex_;
-	std::condition_variable all_ended_;
-	bool stopping_ = false;
-	size_t calls_ = 0; /* posted, and not ended */
-	const size_t most_;
-	size_t running_calls_ = 0;
-	std::deque<PendingCall *> waiting_;
-	turns::UpdateTurns<PendingCall> updates_;
+	const size_t most_; /* handlers at a time */
 	const uint64_t max_waiting_bytes_;
-	std::atomic<uint64_t> waiting_bytes_ = 0; /* grows only under polling_ */
+	http::Descriptor socket_; /* of the thread in front */
+	const uint16_t port_;
+	std::unique_ptr<http::TlsContext> tls_; /* null: plain */
+	const http::Descriptor epoll_ = http::checked(epoll_create1(EPOLL_CLOEXEC), "epoll");
+	const http::Descriptor end_ = new_event(), more_ = new_event(), change_ = new_event();
+	turns::Gate gate_;
+	turns::UpdateTurns<Job> updates_; /* owns the jobs in its line */
+	std::atomic<uint64_t> waiting_bytes_ = 0;
+	std::atomic<bool> is_draining_ = false, has_ended_ = false;
+
+	std::mutex mutex_; /* never held together with a connection's */
+	std::condition_variable emptied_;
+	std::unordered_map<uint64_t, std::shared_ptr<Connection>> connections_;
+	uint64_t next_name_ = kFirstConnection;
+	bool is_listening_ = true;
+	std::deque<std::unique_ptr<Job>> waiting_;
+	size_t running_ = 0;
+
+	std::vector<std::thread> workers_;
+	std::thread front_;
 };
 
 Server::Server(const ServerOptions &options, std::shared_ptr<const Router> router)

@@ -1,18 +1,16 @@
 /*
  * server.h: the gRPC server: connections, calls and threads around a Router.
  *
- * Threads: handlers block, for PostgreSQL most of their time, so that each runs in
- * one thread from the bytes of the request to those of the response. Of `threads`
- * threads one waits for calls; the one that gets a call lets the next wait and runs
- * it. At most `threads - 1` run handlers, three in four of them those of updates
- * (update_turns.h), further calls wait in order, so that one thread always sees
- * connections, deadlines and callers who go away. (gRPC's
- * synchronous server would refuse calls beyond its threads, or start threads without
- * bound; its callback API would hand each call over to a second pool: a wake-up more
- * for every call.)
+ * Threads: `threads` workers wait for sockets, as those of the HTTP server do. The one that
+ * reads a call also runs it and writes its answer. At most `threads - 1` run handlers, and
+ * three in four of those may run updates (update_turns.h). Further calls wait in order, so
+ * one worker always sees connections and callers who go away. One more thread accepts
+ * connections and watches deadlines.
  *
- * Methods get their requests as bytes and parse them on an arena. Beside the
- * Router's methods there is server reflection.
+ * HTTP/2 comes from nghttp2 (connection.h). The server of gRPC's own library would
+ * double the CPU time that this process spends on a search.
+ *
+ * Beside the Router's methods there is server reflection.
  */
 #pragma once
 
@@ -30,6 +28,7 @@ struct ServerOptions {
 	std::string host;
 	uint16_t port = 0;     /* 0: any free one */
 	unsigned threads = 16; /* at least 2 */
+	unsigned at_once = 0;  /* calls that do not take long; 0: as many as threads */
 	uint64_t max_message_bytes = 32ull << 20;
 	uint64_t max_waiting_bytes = 256ull << 20; /* of updates; with so many in line, more are UNAVAILABLE */
 	const TlsFiles *tls = nullptr;             /* copied; none: plain */

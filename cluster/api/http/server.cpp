@@ -8,21 +8,15 @@
  */
 #include "api/http/server.h"
 
-#include <netdb.h>
-#include <netinet/in.h>
-#include <netinet/tcp.h>
 #include <poll.h>
 #include <spdlog/spdlog.h>
 #include <sys/epoll.h>
 #include <sys/eventfd.h>
-#include <sys/socket.h>
 #include <unistd.h>
 
 #include <algorithm>
 #include <atomic>
-#include <cerrno>
 #include <condition_variable>
-#include <cstring>
 #include <mutex>
 #include <stdexcept>
 #include <thread>
@@ -30,6 +24,7 @@
 
 #include "turns/update_turns.h"
 #include "turns/gate.h"
+#include "api/http/port.h"
 #include "api/http/session.h"
 #include "api/http/tls.h"
 
@@ -39,79 +34,7 @@ namespace {
 
 using Clock = std::chrono::steady_clock;
 
-constexpr int kBacklog = 1024;
 constexpr int kWatchMilliseconds = 100;
-constexpr auto kAcceptPause = std::chrono::milliseconds(100);
-
-/* A file descriptor that is closed with its owner. */
-class Descriptor {
-public:
-	explicit Descriptor(int number = -1) : number_(number) {}
-	Descriptor(Descriptor &&other) noexcept : number_(std::exchange(other.number_, -1)) {}
-	Descriptor &operator=(Descriptor &&other) noexcept
-	{
-		std::swap(number_, other.number_);
-		return *this;
-	}
-	~Descriptor()
-	{
-		if (number_ >= 0)
-			close(number_);
-	}
-
-	int get() const { return number_; }
-
-private:
-	int number_;
-};
-
-Descriptor checked(int number, const char *what)
-{
-	if (number < 0)
-		throw std::runtime_error(std::string(what) + ": " + strerror(errno));
-	return Descriptor(number);
-}
-
-/* ---- addresses ---- */
-
-using AddressList = std::unique_ptr<addrinfo, void (*)(addrinfo *)>;
-
-/* The error's text is put into `error` where there is none. */
-AddressList addresses_of(const std::string &host, uint16_t port, std::string &error)
-{
-	addrinfo hints{};
-	hints.ai_flags = AI_PASSIVE | AI_NUMERICSERV;
-	hints.ai_socktype = SOCK_STREAM;
-	addrinfo *list = nullptr;
-	if (const int code = getaddrinfo(host.c_str(), std::to_string(port).c_str(), &hints, &list))
-		error = gai_strerror(code);
-	return {list, freeaddrinfo};
-}
-
-Descriptor bound_socket(const std::string &host, uint16_t port)
-{
-	std::string error;
-	const AddressList addresses = addresses_of(host, port, error);
-	if (const addrinfo *address = addresses.get()) {
-		Descriptor socket(::socket(address->ai_family, SOCK_STREAM | SOCK_NONBLOCK | SOCK_CLOEXEC, 0));
-		const int on = 1;
-		if (socket.get() >= 0 && setsockopt(socket.get(), SOL_SOCKET, SO_REUSEADDR, &on, sizeof(on)) == 0 &&
-			bind(socket.get(), address->ai_addr, address->ai_addrlen) == 0 && ::listen(socket.get(), kBacklog) == 0)
-			return socket;
-		error = strerror(errno);
-	}
-	throw std::runtime_error("cannot listen on " + host + ":" + std::to_string(port) + ": " + error);
-}
-
-uint16_t port_of(int socket)
-{
-	sockaddr_storage address{};
-	socklen_t length = sizeof(address);
-	getsockname(socket, reinterpret_cast<sockaddr *>(&address), &length);
-	if (address.ss_family == AF_INET6)
-		return ntohs(reinterpret_cast<const sockaddr_in6 &>(address).sin6_port);
-	return ntohs(reinterpret_cast<const sockaddr_in &>(address).sin_port);
-}
 
 /* A bound port and what is done with its connections. */
 struct Door {
@@ -284,24 +207,12 @@ struct Server::Impl {
 	{
 		if (door.tls)
 			door.tls->reload_if_due(Clock::now());
-		while (door.socket.get() >= 0) {
-			const int connection = accept4(door.socket.get(), nullptr, nullptr, SOCK_NONBLOCK | SOCK_CLOEXEC);
-			if (connection >= 0)
-				welcome(door, connection);
-			else if (errno != EINTR && errno != ECONNABORTED)
-				break;
-		}
-		if (door.socket.get() >= 0 && errno != EAGAIN) {
-			/* Out of file descriptors, most likely. */
-			spdlog::warn("cannot accept a connection: {}", strerror(errno));
-			std::this_thread::sleep_for(kAcceptPause);
-		}
+		if (door.socket.get() >= 0)
+			accept_all(door.socket.get(), [&](int connection) { welcome(door, connection); });
 	}
 
 	void welcome(const Door &door, int connection)
 	{
-		const int on = 1;
-		setsockopt(connection, IPPROTO_TCP, TCP_NODELAY, &on, sizeof(on));
 		try {
 			Session *session = sessions.add(std::make_unique<Session>(
 				connection, door.tls ? door.tls->current() : nullptr, options, door.service, draining, waiting_bytes));
@@ -349,12 +260,6 @@ struct Server::Impl {
 		for (std::thread &worker : workers)
 			worker.join();
 		workers.clear();
-	}
-
-	static void wake(const Descriptor &event)
-	{
-		const uint64_t one = 1;
-		[[maybe_unused]] const ssize_t written = write(event.get(), &one, sizeof(one));
 	}
 
 	const ServerOptions options;

@@ -34,10 +34,22 @@ void use(const std::string &file, const char *what, const std::function<int(cons
 		throw std::runtime_error(subject + last_error());
 }
 
+/* Clients of HTTP/2 insist that the handshake names it. */
+int choose_http2(SSL *, const unsigned char **chosen, unsigned char *length, const unsigned char *offered,
+				 unsigned offered_bytes, void *)
+{
+	static constexpr unsigned char kOurs[] = {2, 'h', '2'};
+	unsigned char *common = nullptr;
+	if (SSL_select_next_proto(&common, length, kOurs, sizeof(kOurs), offered, offered_bytes) != OPENSSL_NPN_NEGOTIATED)
+		return SSL_TLSEXT_ERR_ALERT_FATAL;
+	*chosen = common;
+	return SSL_TLSEXT_ERR_OK;
+}
+
 } /* namespace */
 
-TlsContext::TlsContext(const TlsFiles &files)
-	: files_(files), context_(read()), read_at_(std::chrono::steady_clock::now())
+TlsContext::TlsContext(const TlsFiles &files, Protocol protocol)
+	: files_(files), protocol_(protocol), context_(read()), read_at_(std::chrono::steady_clock::now())
 {
 }
 
@@ -69,6 +81,8 @@ TlsContext::Context TlsContext::read() const
 	SSL_CTX *raw = context.get();
 	SSL_CTX_set_min_proto_version(raw, TLS1_2_VERSION);
 	SSL_CTX_set_mode(raw, SSL_MODE_ENABLE_PARTIAL_WRITE | SSL_MODE_ACCEPT_MOVING_WRITE_BUFFER);
+	if (protocol_ == Protocol::kHttp2)
+		SSL_CTX_set_alpn_select_cb(raw, choose_http2, nullptr);
 	constexpr unsigned char id[] = "vecextd";
 	SSL_CTX_set_session_id_context(raw, id, sizeof(id) - 1);
 	use(files_.certificate, "certificate",

@@ -6,6 +6,7 @@
 #include <openssl/ssl.h>
 
 #include <chrono>
+#include <cstdint>
 #include <memory>
 #include <mutex>
 
@@ -15,8 +16,10 @@ namespace vecext::api::http {
 
 class TlsContext {
 public:
+	enum class Protocol : uint8_t { kHttp1, kHttp2 };
+
 	/* Throws std::runtime_error, naming the file. */
-	explicit TlsContext(const TlsFiles &files);
+	explicit TlsContext(const TlsFiles &files, Protocol protocol = Protocol::kHttp1);
 
 	using Context = std::shared_ptr<SSL_CTX>;
 	Context current() const;
@@ -29,6 +32,7 @@ private:
 	Context read() const;
 
 	const TlsFiles files_;
+	const Protocol protocol_;
 	mutable std::mutex mutex_;
 	Context context_;
 	std::chrono::steady_clock::time_point read_at_;

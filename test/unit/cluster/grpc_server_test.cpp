@@ -6,6 +6,7 @@
  */
 #include <grpcpp/generic/generic_stub.h>
 #include <grpcpp/grpcpp.h>
+#include <grpcpp/support/sync_stream.h>
 #include <gtest/gtest.h>
 
 #include <condition_variable>
@@ -13,6 +14,7 @@
 #include <sstream>
 #include <thread>
 
+#include "api/grpc/framing.h"
 #include "api/grpc/methods.h"
 #include "api/grpc/server.h"
 #include "collections_service.pb.h"
@@ -106,6 +108,8 @@ protected:
 			throw model::collection_not_found(name);
 		if (name == "broken")
 			throw std::runtime_error("broken");
+		if (name == "wordy")
+			throw model::Error(model::ErrorKind::kMalformed, " 100 % \u00e9\n" + std::string(100'000, 'x'));
 		if (name == "waits")
 			gate_.pass();
 		if (name == "until gone") {
@@ -215,6 +219,55 @@ TEST_F(GrpcServer, LargeMessagesAreRefused)
 	::grpc::ClientContext large, small;
 	EXPECT_EQ(call(large, std::string(2 << 20, 'x')).error_code(), StatusCode::RESOURCE_EXHAUSTED);
 	EXPECT_TRUE(call(small, "c").ok());
+}
+
+TEST_F(GrpcServer, LargeMetadataIsRefused)
+{
+	start();
+	::grpc::ClientContext large, spaced;
+	large.AddMetadata("x-request-id", std::string(20'000, 'x'));
+	EXPECT_EQ(call(large, "c").error_code(), StatusCode::RESOURCE_EXHAUSTED);
+	spaced.AddMetadata("x-request-id", " x ");
+	EXPECT_TRUE(call(spaced, "c").ok());
+}
+
+TEST_F(GrpcServer, ALongErrorTextArrivesCut)
+{
+	start();
+	::grpc::ClientContext context;
+	const auto status = call(context, "wordy");
+	EXPECT_EQ(status.error_code(), StatusCode::INVALID_ARGUMENT);
+	EXPECT_TRUE(status.error_message().starts_with(" 100 % \u00e9\nxxx"));
+	EXPECT_TRUE(status.error_message().ends_with("xxx..."));
+}
+
+TEST_F(GrpcServer, CompressedMessagesAreRead)
+{
+	start();
+	for (const auto algorithm : {GRPC_COMPRESS_GZIP, GRPC_COMPRESS_DEFLATE}) {
+		::grpc::ClientContext context;
+		context.set_compression_algorithm(algorithm);
+		EXPECT_TRUE(call(context, std::string(200, 'c')).ok());
+	}
+}
+
+TEST_F(GrpcServer, ACallHasOneMessage)
+{
+	start();
+	for (const int messages : {0, 2}) {
+		::grpc::ClientContext context;
+		const ::grpc::internal::RpcMethod method("/qdrant.Collections/CollectionExists",
+												 ::grpc::internal::RpcMethod::CLIENT_STREAMING);
+		::grpc::ByteBuffer response;
+		const std::unique_ptr<::grpc::ClientWriter<::grpc::ByteBuffer>> writer(
+			::grpc::internal::ClientWriterFactory<::grpc::ByteBuffer>::Create(channel_.get(), method, &context,
+																			  &response));
+		const ::grpc::Slice slice(std::string("\x0a\x01x"));
+		for (int i = 0; i < messages; i++)
+			writer->Write(::grpc::ByteBuffer(&slice, 1));
+		writer->WritesDone();
+		EXPECT_EQ(writer->Finish().error_code(), messages == 0 ? StatusCode::INTERNAL : StatusCode::UNIMPLEMENTED);
+	}
 }
 
 TEST_F(GrpcServer, KeysAreAsked)
@@ -372,6 +425,33 @@ TEST_F(GrpcServer, RunningCallsEndBeforeTheServer)
 	EXPECT_TRUE(status.ok()) << status.error_message();
 	::grpc::ClientContext late;
 	EXPECT_EQ(call(late, "c").error_code(), StatusCode::UNAVAILABLE);
+}
+
+TEST_F(GrpcServer, CallsThatOutlastTheEndAreGivenUp)
+{
+	ServerOptions options;
+	options.drain_timeout = std::chrono::seconds(0);
+	start(options);
+	gate_.open();
+	::grpc::Status status;
+	std::thread caller([&] {
+		::grpc::ClientContext context;
+		status = call(context, "until gone");
+	});
+	gate_.await_waiting(1);
+	server_->stop();
+	caller.join();
+	EXPECT_TRUE(went_);
+	EXPECT_EQ(status.error_code(), StatusCode::UNAVAILABLE);
+}
+
+TEST(GrpcFraming, TimeoutsAreRead)
+{
+	EXPECT_EQ(read_timeout("250m"), std::chrono::milliseconds(250));
+	EXPECT_EQ(read_timeout("99999999u"), std::chrono::microseconds(99'999'999));
+	EXPECT_EQ(read_timeout("2M"), std::chrono::minutes(2));
+	for (const char *none : {"", "S", "5", "5s", "-5S", "5 S", "99999999H", "99999999999999999999n"})
+		EXPECT_EQ(read_timeout(none), std::nullopt) << none;
 }
 
 TEST(GrpcServerStart, ATakenPortIsAnError)

@@ -1,0 +1,130 @@
+/*
+ * connection.h: one client's HTTP/2 connection, which turns bytes into calls and answers into bytes.
+ *
+ * Any thread may call any method. None waits for the client, and the lock is never held while a
+ * handler runs. The socket must be watched edge-triggered, for reading and writing.
+ *
+ * It answers by itself what needs no handler: reflection, unknown methods, messages that are
+ * too large, and streams that do not carry exactly one message.
+ */
+#pragma once
+
+#include <atomic>
+#include <chrono>
+#include <cstdint>
+#include <memory>
+#include <mutex>
+#include <optional>
+#include <string>
+#include <string_view>
+#include <unordered_map>
+#include <vector>
+
+#include "api/error_status.h"
+#include "api/http/socket.h"
+
+struct nghttp2_session;
+
+namespace vecext::api::grpc {
+
+/* What all connections of a server serve. */
+struct Offer {
+	std::unordered_map<std::string_view, size_t> methods; /* by name, their places in the Router */
+	std::vector<std::string> services;
+	uint64_t max_message_bytes = 0;
+};
+
+/* The headers that count. Of several with one name, the first counts. */
+struct CallHeaders {
+	std::optional<std::string> path, content_type, timeout, encoding;
+	std::optional<std::string> api_key, authorization, affinity, traceparent, tracestate, request_id;
+};
+
+/* A call that has arrived whole. Only `gone` changes afterwards. */
+struct Incoming {
+	using Time = std::chrono::steady_clock::time_point;
+
+	int32_t stream = 0;
+	size_t method = 0;
+	CallHeaders headers;
+	std::string framed; /* one message behind its prefix */
+	Time since, deadline = Time::max();
+	std::atomic<bool> gone = false; /* its caller */
+};
+
+struct Outgoing {
+	GrpcCode code = GrpcCode::kOk;
+	std::string text{}, retry_after{}; /* of an error */
+	std::string framed{};              /* of a success */
+};
+
+/* A call's message without prefix and compression: a view into `framed` or `buffer`. Else `refusal` says why. */
+struct Unpacked {
+	std::string_view message{};
+	Outgoing refusal{};
+};
+Unpacked unpack(std::string_view framed, const CallHeaders &headers, uint64_t limit, std::string *buffer);
+
+class Connection {
+public:
+	using Time = std::chrono::steady_clock::time_point;
+	using Calls = std::vector<std::shared_ptr<Incoming>>;
+
+	/* Owns the descriptor. `tls`: null for a plain socket. `offer` outlives the connection. */
+	Connection(int descriptor, std::shared_ptr<SSL_CTX> tls, const Offer &offer);
+	~Connection();
+
+	Connection(const Connection &) = delete;
+	Connection &operator=(const Connection &) = delete;
+
+	int descriptor() const { return socket_.descriptor(); }
+
+	/* After an event of the socket. kUnfinished: it has had its share, and needs another event.
+	 * kOver: it is closed, and all its callers are gone. */
+	enum class Progress : uint8_t { kWaits, kUnfinished, kOver };
+	enum class Event : uint8_t { kReady, kHangUp };
+	Progress go_on(Event event, Calls *arrived);
+
+	/* Does nothing if the caller has gone. */
+	void answer(const Incoming &call, Outgoing outgoing);
+
+	/* Tells the client that no new calls are taken. The connection ends after those that have begun. */
+	void drain();
+
+	/* Closes it if it has been silent from its start, or if it has ended. Closing makes the socket ready. */
+	void watch(Time now);
+	void close();
+
+private:
+	struct Stream;
+	struct Callbacks;
+
+	Progress receive(Event event);
+	bool shake_hands();
+	void flush();
+	bool refill();
+	void end();
+
+	Stream *find(int32_t id);
+	void begin_call(Stream &stream);
+	void take_bytes(Stream &stream, std::string_view bytes);
+	void end_request(Stream &stream);
+	void respond(Stream &stream, Outgoing outgoing);
+	void begin_response(Stream &stream);
+	void reflect_next(Stream &stream);
+	void send_trailers(Stream &stream);
+
+	const Offer &offer_;
+	std::mutex mutex_;
+	http::Socket socket_;
+	std::unordered_map<int32_t, std::unique_ptr<Stream>> streams_;
+	std::unique_ptr<nghttp2_session, void (*)(nghttp2_session *)> session_;
+	Calls arrived_;
+	std::string out_;
+	size_t written_ = 0; /* of out_ */
+	bool needs_handshake_, is_over_ = false;
+	Time last_write_;
+	std::atomic<Time> close_at_;
+};
+
+} /* namespace vecext::api::grpc */

@@ -1,0 +1,99 @@
+/*
+ * port.cpp: see port.h.
+ */
+#include "api/http/port.h"
+
+#include <netdb.h>
+#include <netinet/in.h>
+#include <netinet/tcp.h>
+#include <spdlog/spdlog.h>
+#include <sys/socket.h>
+
+#include <cerrno>
+#include <chrono>
+#include <cstring>
+#include <memory>
+#include <stdexcept>
+#include <thread>
+
+namespace vecext::api::http {
+
+namespace {
+
+constexpr int kBacklog = 1024;
+constexpr auto kAcceptPause = std::chrono::milliseconds(100);
+
+using AddressList = std::unique_ptr<addrinfo, void (*)(addrinfo *)>;
+
+/* The error's text is put into `error` where there is none. */
+AddressList addresses_of(const std::string &host, uint16_t port, std::string &error)
+{
+	addrinfo hints{};
+	hints.ai_flags = AI_PASSIVE | AI_NUMERICSERV;
+	hints.ai_socktype = SOCK_STREAM;
+	addrinfo *list = nullptr;
+	if (const int code = getaddrinfo(host.c_str(), std::to_string(port).c_str(), &hints, &list))
+		error = gai_strerror(code);
+	return {list, freeaddrinfo};
+}
+
+} /* namespace */
+
+Descriptor checked(int number, const char *what)
+{
+	if (number < 0)
+		throw std::runtime_error(std::string(what) + ": " + strerror(errno));
+	return Descriptor(number);
+}
+
+void wake(const Descriptor &event)
+{
+	const uint64_t one = 1;
+	[[maybe_unused]] const ssize_t written = write(event.get(), &one, sizeof(one));
+}
+
+Descriptor bound_socket(const std::string &host, uint16_t port)
+{
+	std::string error;
+	const AddressList addresses = addresses_of(host, port, error);
+	if (const addrinfo *address = addresses.get()) {
+		Descriptor socket(::socket(address->ai_family, SOCK_STREAM | SOCK_NONBLOCK | SOCK_CLOEXEC, 0));
+		const int on = 1;
+		if (socket.get() >= 0 && setsockopt(socket.get(), SOL_SOCKET, SO_REUSEADDR, &on, sizeof(on)) == 0 &&
+			bind(socket.get(), address->ai_addr, address->ai_addrlen) == 0 && ::listen(socket.get(), kBacklog) == 0)
+			return socket;
+		error = strerror(errno);
+	}
+	throw std::runtime_error("cannot listen on " + host + ":" + std::to_string(port) + ": " + error);
+}
+
+uint16_t port_of(int socket)
+{
+	sockaddr_storage address{};
+	socklen_t length = sizeof(address);
+	getsockname(socket, reinterpret_cast<sockaddr *>(&address), &length);
+	if (address.ss_family == AF_INET6)
+		return ntohs(reinterpret_cast<const sockaddr_in6 &>(address).sin6_port);
+	return ntohs(reinterpret_cast<const sockaddr_in &>(address).sin_port);
+}
+
+void accept_all(int socket, const std::function<void(int)> &welcome)
+{
+	for (;;) {
+		const int connection = accept4(socket, nullptr, nullptr, SOCK_NONBLOCK | SOCK_CLOEXEC);
+		if (connection >= 0) {
+			const int on = 1;
+			setsockopt(connection, IPPROTO_TCP, TCP_NODELAY, &on, sizeof(on));
+			welcome(connection);
+		} else if (errno != EINTR && errno != ECONNABORTED) {
+			break;
+		}
+	}
+	if (errno == EAGAIN)
+		return;
+	/* Out of file descriptors, most likely. */
+	spdlog::warn("cannot accept a connection: {}", strerror(errno));
+	std::this_thread::sleep_for(kAcceptPause);
+}
+
+} /* namespace vecext::api::http */
