@@ -126,7 +126,7 @@ def in_turns(nodes: Sequence[Peer], turn: int) -> Iterable[Peer]:
 
 
 def measure_upserts(nodes: Sequence[Peer], base: Any) -> None:
-    seconds = defaultdict(list)
+    seconds: dict[tuple[Peer, str], list[float]] = defaultdict(list)
     per_turn = BATCH * max(1, min(UPSERTS_PER_TURN, len(base) // BATCH // len(APIS)))
     for turn, first in enumerate(range(0, len(base), per_turn)):
         api = APIS[turn % len(APIS)]
