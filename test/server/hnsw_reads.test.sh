@@ -69,6 +69,22 @@ at_most "$(index_reads toasted "CREATE INDEX other ON apart USING hnsw (v vector
 at_least "$(index_reads toasted "SELECT sum(vector_norm(v)) FROM toasted, generate_series(1, 3)")" 70 \
 	"whereas PostgreSQL's own reads of TOAST do"
 
+# ---- a large graph measures fewer rows in the table ----
+
+restart 128MB
+sql "CREATE TABLE large AS SELECT i AS id, make_vector(i, 24)::vector(24) AS v FROM generate_series(1, 101000) i;
+	SET maintenance_work_mem = '512MB';
+	CREATE INDEX ON large USING hnsw (v vector_l2_ops) WITH (ef_construction = 32, exact = heap, code_bits = 4);
+	CREATE TABLE large_queries AS SELECT i AS number, make_vector(200000 + i, 24) AS v FROM generate_series(1, 100) i;
+	ANALYZE large"
+rescored() { # EF_SEARCH
+	sql "SET hnsw.ef_search = $1; EXPLAIN (ANALYZE) $(searches large 1 100)" | sed -n 's/.*Rows Rescored: //p'
+}
+ids() { sql "$1; $(searches large 1 100)" | tr -d '{}' | awk -F , '{ for (i = 1; i <= NF; i++) print NR, $i }' | sort; }
+at_most "$(rescored 100)" $(($(rescored 1000) * 3 / 4)) "a narrow beam has narrower bounds than a wide one"
+at_least "$(comm -12 <(ids "SET hnsw.ef_search = 100") <(ids "SET hnsw.ef_search = 100; SET hnsw.oversampling = 10") | wc -l)" \
+	985 "and they lose hardly any of 1,000 rows"
+
 # ---- reads overlap ----
 
 declare -A files

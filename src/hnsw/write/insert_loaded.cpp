@@ -29,17 +29,18 @@ EdgeWriter *make_writer(Relation index)
 	return writer;
 }
 
-/* Returns the number of the node's rows. */
+/* Returns the number of nodes that its rows became. */
 uint32 insert_node(EdgeWriter &writer, GraphBuilder &loaded, uint32 id, MemoryContext row_context)
 {
 	const NodeHeader &header = loaded.record(0, id).header();
 	const IndexedValue value = {loaded.value(id), writer.graph().handle().value_bytes(nullptr)};
 	MemoryContext caller = MemoryContextSwitchTo(row_context);
+	uint32 nodes = 0;
 	for (const RowId &row : std::span(header.rows, header.row_count))
-		insert_row(writer, row, value, {InvalidBlockNumber, 0}, kNoSource);
+		nodes += insert_row(writer, row, value, {InvalidBlockNumber, 0}, kNoSource).how == Inserted::kAsNode;
 	MemoryContextSwitchTo(caller);
 	MemoryContextReset(row_context);
-	return header.row_count;
+	return nodes;
 }
 
 } /* namespace */
@@ -50,7 +51,7 @@ bool links_on_pages(const IndexFormat &format, const GraphBuilder &loaded)
 		return false;
 	if (hnsw_debug_build_on_pages)
 		return true;
-	const uint64 cache = read_machine_memory().available;
+	const uint64 cache = read_machine_memory("").available;
 	const uint64 index_bytes = uint64{loaded.node_count()} / format.slots_per_page[0] * BLCKSZ;
 	return loaded.bytes_in_files() > cache && index_bytes <= Max(cache, uint64{BLCKSZ} * NBuffers);
 }
@@ -61,6 +62,7 @@ void insert_loaded(Relation index, GraphBuilder &loaded, uint32 step, uint64 row
 	MemoryContext row_context = AllocSetContextCreate(CurrentMemoryContext, "hnsw build row", ALLOCSET_DEFAULT_SIZES);
 	MemoryContext caller = MemoryContextSwitchTo(context);
 	EdgeWriter *writer = nullptr;
+	uint64 nodes = 0;
 	const uint32 count = loaded.node_count();
 	for (uint32 id = 0; id < count; id++) {
 		CHECK_FOR_INTERRUPTS();
@@ -70,10 +72,13 @@ void insert_loaded(Relation index, GraphBuilder &loaded, uint32 step, uint64 row
 		}
 		if (count - id > kRecordsAhead)
 			loaded.read_ahead(0, id + kRecordsAhead);
-		if (id % step != 0)
-			rows_done += insert_node(*writer, loaded, id, row_context);
+		if (id % step == 0)
+			continue;
+		nodes += insert_node(*writer, loaded, id, row_context);
+		rows_done += loaded.record(0, id).header().row_count;
 		pgstat_progress_update_param(PROGRESS_CREATEIDX_TUPLES_DONE, static_cast<int64>(rows_done));
 	}
+	change_meta(index, false, [&](MetaPage &meta) { meta.state.node_count += nodes; });
 	MemoryContextSwitchTo(caller);
 	MemoryContextDelete(context);
 	MemoryContextDelete(row_context);
