@@ -18,6 +18,7 @@ extern "C" {
 
 #include "hnsw/pages/indexed_value.h"
 #include "hnsw/pages/pages.h"
+#include "pages/buffer_reuse.h"
 #include "pg/injection.h"
 
 namespace vecext::hnsw {
@@ -185,10 +186,12 @@ uint32 marks_without_rows(Relation table, Relation index, uint32 marks, BufferAc
 		.unmet = marks,
 	};
 	GetPerTupleExprContext(estate)->ecxt_scantuple = review.slot;
+	pages::BufferReuse *reuse = pages::begin_buffer_reuse(table);
 	/* From the end, where the rows are that still wait for their embeddings. */
 	for (BlockNumber end = RelationGetNumberOfBlocks(table); end > 0 && review.unmet != 0; end--) {
 		pg::vacuum_delay();
 		review_page(review, end - 1, strategy);
+		pages::reuse_buffers(reuse);
 	}
 	ExecDropSingleTupleTableSlot(review.slot);
 	FreeExecutorState(estate);

@@ -524,7 +524,7 @@ IndexBulkDeleteResult *vacuum_graph(IndexVacuumInfo *info, IndexBulkDeleteResult
 		repair_graph(*vacuum);
 		PAUSE_POINT("repaired");
 		begin_phase(index, VacuumPhase::kConnect, 0);
-		connect_graph(vacuum->writer, RelationGetNumberOfBlocks(index), info->strategy);
+		connect_graph(vacuum->writer, RelationGetNumberOfBlocks(index), info->strategy, vacuum->reuse);
 		PAUSE_POINT("connected");
 		free_deleted(*vacuum);
 	}

@@ -22,6 +22,7 @@ struct BufferReuse {
 	MemoryContext context;
 	Oid files[4]; /* numbers of the index, the table, TOAST and its index */
 	int file_count;
+	bool has_begun;
 	int64 next_look; /* in blocks that this process has read */
 	uint32 *marks;   /* of the page that each buffer held at first; null until the pass reads in earnest */
 };
@@ -96,12 +97,15 @@ void reuse_buffers(BufferReuse *reuse)
 {
 	if (pgBufferUsage.shared_blks_read < reuse->next_look)
 		return;
-	if (reuse->marks == nullptr)
+	if (reuse->marks == nullptr) {
 		mark_buffers(reuse);
-	else if (pg::has_free_buffers())
-		return;
-	else
+	} else {
+		/* Once it has begun, it must not wait for an empty free list: the clock would turn a little each time. */
+		reuse->has_begun = reuse->has_begun || !pg::has_free_buffers();
+		if (!reuse->has_begun)
+			return;
 		offer_new_pages(*reuse);
+	}
 	reuse->next_look = pgBufferUsage.shared_blks_read + NBuffers / kReusedShare;
 }
 

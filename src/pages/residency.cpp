@@ -44,6 +44,13 @@ bool has_readable_file(Relation relation)
 		   (RelationIsPermanent(relation) || !RecoveryInProgress());
 }
 
+bool awaits_loader(Relation relation)
+{
+	PlacedFile placed = {};
+	return find_placed_file(RelationGetRelid(relation), &placed) &&
+		   (placed.state == LoadState::kDue || placed.state == LoadState::kLoading);
+}
+
 Datum memory_of(Relation relation, TupleDesc descriptor)
 {
 	if (!pg::object_ownercheck_relation(RelationGetRelid(relation)) &&
@@ -69,7 +76,7 @@ ResidentBlocks Residency::total() const
 
 void Residency::restore_kernel_cache(BlockNumber first, BlockNumber end) const
 {
-	while (!is_temporary && first < end) {
+	while (!is_temporary && !is_being_loaded && first < end) {
 		BlockNumber next = first + 1;
 		while (next < end && cached[next] == cached[first])
 			next++;
@@ -83,8 +90,9 @@ Residency find_residency(Relation relation)
 {
 	const BlockNumber blocks = has_readable_file(relation) ? RelationGetNumberOfBlocks(relation) : 0;
 	auto *flags = static_cast<bool *>(palloc_extended(2 * Size{blocks} + 1, MCXT_ALLOC_HUGE | MCXT_ALLOC_ZERO));
-	const Residency residency = {pg::relation_file(relation), blocks, flags, flags + blocks,
-								 RelationUsesLocalBuffers(relation)};
+	const Residency residency = {
+		pg::relation_file(relation), blocks, flags, flags + blocks, RelationUsesLocalBuffers(relation),
+		awaits_loader(relation)};
 	if (!residency.is_temporary) {
 		find_buffered_blocks(residency);
 		find_in_kernel_cache(residency.file, blocks, residency.cached);

@@ -19,6 +19,7 @@ struct Residency {
 	BlockNumber blocks;
 	bool *buffered, *cached; /* by block; `cached` whether or not it is buffered too */
 	bool is_temporary;       /* then no block counts as in memory */
+	bool is_being_loaded;
 
 	void count(BlockNumber block, ResidentBlocks *sum) const
 	{
@@ -27,7 +28,8 @@ struct Residency {
 	}
 	ResidentBlocks total() const;
 
-	/* After a read of the blocks from `first` up to `end`: the kernel forgets those that it did not have. */
+	/* After a read of the blocks from `first` up to `end`: the kernel forgets those that it did not have.
+	 * Does nothing where it could undo the loader's work. */
 	void restore_kernel_cache(BlockNumber first, BlockNumber end) const;
 };
 

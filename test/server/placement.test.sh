@@ -11,7 +11,7 @@ pinned_room=$((8 * 1024 * 1024 * 3 / 4))
 # becomes QUERY WANT NAME
 becomes() {
 	local got _
-	for _ in $(seq "${PATIENCE:-600}"); do
+	for _ in $(seq 600); do
 		got=$(sql "$1" 2>&1) || break
 		[ "$got" != "$2" ] || break
 		sleep 0.1
@@ -97,6 +97,9 @@ is_loaded small_v "until the first becomes cold"
 
 # ---- pinned ----
 
+flood 1
+becomes "SELECT min(usagecount) >= 4 FROM pg_buffercache WHERE relfilenode = pg_relation_filenode('small_v') AND relforknumber = 0" \
+	t "pinned pages count as heavily used, though the clock has turned"
 flood 10
 is_loaded small_v "a pinned index is in shared buffers after a flood"
 is "$(buffered small_s)" 0 "which has evicted a cached one"

@@ -16,6 +16,7 @@ struct Connection {
 	EdgeWriter &writer;
 	BlockNumber blocks;
 	BufferAccessStrategy strategy;
+	pages::BufferReuse *reuse;
 	uint32 starts[kMaxLevel + 1]; /* the entry point's records by level, or kNoNode */
 	IdSet reached;                /* records that a way leads to from `starts` */
 	ArenaVector<uint32> queue;    /* reached, their neighbours perhaps not */
@@ -29,6 +30,7 @@ struct Connection {
 template <class F> void visit_live_records(Connection &connection, BlockNumber block, F f)
 {
 	pg::vacuum_delay();
+	pages::reuse_buffers(connection.reuse);
 	const IndexFormat &format = connection.format();
 	Buffer buffer =
 		ReadBufferExtended(connection.writer.graph().index(), MAIN_FORKNUM, block, RBM_NORMAL, connection.strategy);
@@ -61,6 +63,7 @@ void reach_all_from_queue(Connection &connection)
 			for (uint32 j = 0; j < record.header().slots_used; j++)
 				reach(connection, record.ids()[j]);
 		});
+		pages::reuse_buffers(connection.reuse);
 		CHECK_FOR_INTERRUPTS();
 	}
 	connection.queue.clear();
@@ -161,6 +164,7 @@ void look_back_again(Connection &connection)
 				connection.returns.add(id);
 			else
 				connection.astray[kept++] = id;
+			pages::reuse_buffers(connection.reuse);
 			CHECK_FOR_INTERRUPTS();
 		}
 		connection.astray.resize(kept);
@@ -193,6 +197,7 @@ void lead_back_all(Connection &connection)
 	for (uint32 at_once = 1; !connection.astray.empty(); at_once *= 2) {
 		for (uint32 i = 0; i < Min(at_once, connection.astray.size()); i++) {
 			lead_back(connection, connection.astray[i]);
+			pages::reuse_buffers(connection.reuse);
 			connection.returns.add(connection.astray[i]);
 		}
 		look_back_again(connection);
@@ -201,9 +206,9 @@ void lead_back_all(Connection &connection)
 
 } /* namespace */
 
-void connect_graph(EdgeWriter &writer, BlockNumber blocks, BufferAccessStrategy strategy)
+void connect_graph(EdgeWriter &writer, BlockNumber blocks, BufferAccessStrategy strategy, pages::BufferReuse *reuse)
 {
-	Connection connection = {writer, blocks, strategy, {}, {}, {}, {}, {}};
+	Connection connection = {writer, blocks, strategy, reuse, {}, {}, {}, {}, {}};
 	const Size ids = Size{blocks} << connection.format().slot_bits;
 	connection.reached.init(ids);
 	connection.returns.init(ids);

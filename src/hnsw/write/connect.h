@@ -11,12 +11,13 @@
 #pragma once
 
 #include "hnsw/write/edge_writer.h"
+#include "pages/buffer_reuse.h"
 
 namespace vecext::hnsw {
 
 /* The caller holds kGraphLock. Looks at the first `blocks` blocks, which hold all
  * records; `strategy` as VACUUM has it. No edge leads to a deleted record. Memory:
  * two bits for each node id and up to 8 bytes a node, from the current context. */
-void connect_graph(EdgeWriter &writer, BlockNumber blocks, BufferAccessStrategy strategy);
+void connect_graph(EdgeWriter &writer, BlockNumber blocks, BufferAccessStrategy strategy, pages::BufferReuse *reuse);
 
 } /* namespace vecext::hnsw */
