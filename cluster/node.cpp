@@ -187,6 +187,7 @@ collection::NodeSettings node_settings(const config::StorageSettings &storage)
 	collection::NodeSettings settings;
 	settings.defaults = storage.collection;
 	settings.search_timeout_seconds = storage.search_timeout_sec;
+	settings.most_memory = storage.most_memory;
 	settings.max_collections = storage.max_collections;
 	settings.quota = storage.quotas;
 	settings.measure = [path = storage.storage_path] { return measured_usage(path); };

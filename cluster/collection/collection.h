@@ -59,6 +59,7 @@ struct NodeSettings {
 	model::PeerId peer_id = 0;
 	model::TransferMethod transfer_method = model::TransferMethod::kSnapshot;
 	bool resharding_enabled = false, drives_resharding = false;
+	model::Memory most_memory = model::Memory::kPinned; /* that an index gets */
 };
 
 /* What collections share. */
@@ -101,6 +102,9 @@ public:
 
 	/* Starts the builds that a restart interrupted or that failed. */
 	void resume_index_builds();
+
+	/* Gives the local indexes their placements. A failure is logged, and the next change tries again. */
+	void place_indexes();
 
 	/* Whether the field's index is still to be built here. Throws the error of a failed build. */
 	bool lacks_field_index(const std::string &path) const;
@@ -299,6 +303,9 @@ private:
 
 	IndexBuilds builds_;
 	std::atomic<bool> build_interrupted_ = false; /* by a change, so the build begins again */
+
+	std::mutex placing_;
+	std::atomic<bool> is_placed_ = false;
 
 	std::mutex snapshot_mutex_;
 	std::atomic<bool> *snapshot_stop_ = nullptr; /* of the snapshot that has the turn, until it is interrupted */

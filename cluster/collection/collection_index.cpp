@@ -12,6 +12,7 @@
 #include "collection/catalog_script.h"
 #include "collection/collection.h"
 #include "collection/collection_template.h"
+#include "collection/index_placement.h"
 #include "model/error.h"
 #include "shard/text_sql.h"
 #include "tracing/trace.h"
@@ -75,7 +76,7 @@ void Collection::resume_index_builds()
 			submit_build(suffix, index);
 }
 
-/* After a change: a build for each index that is wanted in a new way. */
+/* After a change: a build for each index that is wanted in a new way, and the new placements. */
 void Collection::update_builds(const StoredCollection &before)
 {
 	const auto known = missing_indexes(before), missing = missing_indexes(state()->stored);
@@ -83,6 +84,31 @@ void Collection::update_builds(const StoredCollection &before)
 	for (const auto &[suffix, index] : missing)
 		if (const auto old = known.find(suffix); old == known.end() || old->second.definition != index.definition)
 			submit_build(suffix, index);
+	if (!is_placed_ || needs_placing(before, state()->stored))
+		place_indexes();
+}
+
+void Collection::place_indexes()
+{
+	constexpr std::chrono::seconds kPatience{10};
+	constexpr std::string_view kUnknownOption = "22023";
+	static std::atomic<bool> knows_of_old_library = false;
+	const std::lock_guard lock(placing_);
+	const std::string script = placing_script(state()->stored, context_.settings.most_memory);
+	is_placed_ = true;
+	if (script.empty())
+		return;
+	try {
+		context_.pool->run(std::chrono::steady_clock::now() + kPatience,
+						   [&](Connection &connection) { return connection.command(script); });
+	} catch (const model::Error &error) {
+		const auto *refusal = dynamic_cast<const postgres::SqlError *>(&error);
+		is_placed_ = refusal && refusal->sqlstate() == kUnknownOption;
+		if (!is_placed_)
+			spdlog::warn("collection {}: its indexes keep their placements for now: {}", name_, error.what());
+		else if (!knows_of_old_library.exchange(true))
+			spdlog::warn("all indexes stay cold, because the extension in PostgreSQL is older than this program");
+	}
 }
 
 bool Collection::lacks_field_index(const std::string &path) const

@@ -8,6 +8,7 @@
 #include "collection/collection_template.h"
 #include "collection/config_change.h"
 #include "collection/filter_indexes.h"
+#include "collection/relation_sizes.h"
 #include "shard/column_bytes.h"
 #include "shard/local_shard.h"
 #include "shard/vector_sql.h"
@@ -50,6 +51,19 @@ uint64_t local_vector_bytes(postgres::Pool &pool, const shard::ShardHolder &shar
 		else
 			bytes += shard->points() * shard::stored_bytes_of(vector.params);
 	return bytes;
+}
+
+/* Vectors and payloads share pages, so each gets the same share of what is in memory as of the table. */
+model::StoredBytes take_part(uint64_t bytes, model::StoredBytes *table)
+{
+	const double share = bytes < table->disk ? static_cast<double>(bytes) / static_cast<double>(table->disk) : 1;
+	const auto take = [share](uint64_t &whole) {
+		const auto part = static_cast<uint64_t>(share * static_cast<double>(whole));
+		whole -= part;
+		return part;
+	};
+	table->disk -= std::min(bytes, table->disk);
+	return {bytes, take(table->buffered), take(table->cached), 0};
 }
 
 /* The worst status of any peer counts. */
@@ -122,30 +136,25 @@ std::vector<model::LocalShardInfo> Collection::local_shards()
 
 model::StorageSizes Collection::storage_sizes()
 {
-	const auto size = [&](const std::string &function, const std::string &relation) {
-		postgres::Parameters none(context_.pool->types());
-		const std::string sql = "SELECT coalesce(" + function + "(to_regclass('" + relation + "')), 0)::bigint";
-		return static_cast<uint64_t>(context_.pool->execute(postgres::kNoDeadline, sql, none).integer(0, 0));
-	};
 	return with_state([&](const State &state) {
+		const RelationSizes relations(*context_.pool);
 		model::StorageSizes sizes;
-		uint64_t vectors = 0;
+		for (const auto &shard : state.shards.local()) {
+			const std::string &table = shard->table();
+			sizes.payload_bytes += relations.of_table(table);
+			sizes.id_index_bytes += relations.of_index(table + "_pkey");
+			for (const StoredVector &vector : state.stored.vectors)
+				sizes.vector_index_bytes[vector.name] += relations.of_index(vector_index_name(table, vector));
+			for (const auto &[path, index] : state.stored.payload_indexes)
+				for (const auto &part : field_indexes(path, index))
+					sizes.payload_index_bytes[path] += relations.of_index(table + "_" + part.first);
+		}
 		for (const shard::VectorColumn &vector : state.schema.vectors) {
-			vectors += sizes.vector_bytes[vector.name] = local_vector_bytes(*context_.pool, state.shards, vector);
+			sizes.vector_bytes[vector.name] =
+				take_part(local_vector_bytes(*context_.pool, state.shards, vector), &sizes.payload_bytes);
 			if (vector.sparse)
 				sizes.sparse_vectors.insert(vector.name);
 		}
-		for (const auto &shard : state.shards.local()) {
-			const std::string &table = shard->table();
-			sizes.payload_bytes += size("pg_table_size", table);
-			sizes.id_index_bytes += size("pg_relation_size", table + "_pkey");
-			for (const StoredVector &vector : state.stored.vectors)
-				sizes.vector_index_bytes[vector.name] += size("pg_relation_size", vector_index_name(table, vector));
-			for (const auto &[path, index] : state.stored.payload_indexes)
-				for (const auto &part : field_indexes(path, index))
-					sizes.payload_index_bytes[path] += size("pg_relation_size", table + "_" + part.first);
-		}
-		sizes.payload_bytes -= std::min(vectors, sizes.payload_bytes);
 		return sizes;
 	});
 }

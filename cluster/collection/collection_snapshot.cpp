@@ -73,6 +73,7 @@ void Collection::replace_shards(const StagedShards &staged, const Amendment &ame
 	for (const shard::ShardState &shard : staged.counters_after(next.shards))
 		before->shards.find_local(shard.shard)->catch_up(shard);
 	set_state(std::move(next));
+	is_placed_ = false;
 	update_builds(before->stored);
 	for (const auto &field : amendment.fields)
 		context_.issues->resolve(name_, field.first);
@@ -105,6 +106,7 @@ void Collection::replace_replica(const StagedShards &staged, model::ShardId shar
 			context_.catalog->run(replace_replica_script(now->stored, shard, staged.tables().at(shard), epoch));
 		});
 	}
+	place_indexes();
 	try {
 		context_.replicas->read_confirmed(address, call(kWaitForFollowers), [] {});
 	} catch (const shard::NotLeader &) {

@@ -51,6 +51,7 @@ void TableOfContent::open_collections()
 			continue;
 		const auto collection = std::make_shared<Collection>(context_, std::move(stored));
 		collections_[collection->name()] = collection;
+		collection->place_indexes();
 		collection->resume_index_builds();
 	}
 	const std::map<std::string, uint64_t> aliases = context_.catalog->load_aliases();
@@ -171,6 +172,7 @@ void TableOfContent::create(const model::CollectionMetadata &wanted)
 void TableOfContent::add_opened(StoredCollection stored)
 {
 	const auto collection = std::make_shared<Collection>(context_, std::move(stored));
+	collection->place_indexes();
 	const std::lock_guard lock(changing_);
 	const std::unique_lock writing(mutex_);
 	collections_.try_emplace(collection->name(), collection); /* settle_doubts() may have opened it */

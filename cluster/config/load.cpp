@@ -25,7 +25,6 @@ constexpr std::array kWithoutEffect{
 	"telemetry_disabled", /* nothing is ever sent anywhere */
 	"logger.span_events",
 	"logger.on_disk.buffer_size_bytes",
-	"storage.low_memory_mode",
 	"storage.update_concurrency",
 	"storage.update_queue_size",
 	"storage.performance.",
@@ -161,6 +160,9 @@ void read_storage(const Reader &reader, Layers &layers, StorageSettings &out)
 	reader.read("storage.recovery_mode", out.recovery_mode);
 	reader.read("storage.max_collections", out.max_collections);
 	reader.read("storage.performance.search_timeout_sec", out.search_timeout_sec, 1, 86400);
+	constexpr std::string_view kLowMemoryModes[] = {"no_populate", "no_resident", "disabled"}; /* as model::Memory */
+	if (const auto mode = reader.word_place("storage.low_memory_mode", kLowMemoryModes))
+		out.most_memory = static_cast<model::Memory>(*mode);
 	read_fields(layers, "storage.quotas", out.quotas);
 	read_collection(reader, layers, out.collection);
 	if (out.storage_path.empty())
@@ -282,6 +284,8 @@ Settings settings_of(Layers &layers)
 	read_service(reader, settings.service);
 	read_tls(reader, settings.tls);
 	read_postgres(reader, layers, settings.postgres);
+	if (settings.storage.most_memory != model::Memory::kPinned)
+		settings.postgres.settings.try_emplace("vecext.copy_memory", "0"); /* packed copies cannot be evicted */
 	return settings;
 }
 

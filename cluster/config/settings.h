@@ -43,6 +43,7 @@ struct StorageSettings {
 	std::optional<std::string> recovery_mode;
 	std::optional<uint64_t> max_collections;
 	uint64_t search_timeout_sec = 60;
+	model::Memory most_memory = model::Memory::kPinned; /* that an index gets, by low_memory_mode */
 	model::CollectionDefaults collection;
 	model::QuotaConfig quotas; /* until PUT /quotas sets others */
 };

@@ -83,10 +83,22 @@ struct Optimizations {
 	std::vector<LocalShardInfo> shards;
 };
 
+struct StoredBytes {
+	uint64_t disk = 0;
+	uint64_t buffered = 0, cached = 0; /* in PostgreSQL's shared buffers; only in the kernel's cache */
+	uint64_t expected = 0;             /* what the placement asks to have in memory */
+
+	StoredBytes &operator+=(const StoredBytes &other)
+	{
+		disk += other.disk, buffered += other.buffered, cached += other.cached, expected += other.expected;
+		return *this;
+	}
+};
+
 /* Bytes by part, for /collections/{c}/memory and the metrics. */
 struct StorageSizes {
-	std::map<std::string, uint64_t> vector_bytes, vector_index_bytes, payload_index_bytes;
-	uint64_t payload_bytes = 0, id_index_bytes = 0;
+	std::map<std::string, StoredBytes> vector_bytes, vector_index_bytes, payload_index_bytes;
+	StoredBytes payload_bytes, id_index_bytes;
 	std::set<std::string> sparse_vectors; /* which of the vectors are sparse */
 };
 

@@ -192,6 +192,31 @@ struct QuantizationOptions {
 	}
 };
 
+/* With fewer dimensions a code is no smaller than its vector. */
+bool leaves_vectors_on_disk(const VectorParams &params)
+{
+	constexpr uint64_t kFewestDimensions = 24;
+	const bool is_cold = params.memory ? params.memory == model::Memory::kCold : params.on_disk.value_or(false);
+	return is_cold && params.size >= kFewestDimensions;
+}
+
+/* Of an index that holds only codes and links. It cannot insert rows by binary codes, so these give
+ * way to RaBitQ codes of about their size. L1 has scalar codes by default, which may not fit a page. */
+std::optional<std::string> on_disk_options(const std::optional<model::QuantizationConfig> &config,
+										   const VectorParams &params)
+{
+	const std::string options = ", layout = compact, exact = heap";
+	const bool is_l1 = params.distance == Distance::kManhattan;
+	const auto *binary = config ? std::get_if<model::BinaryQuantization>(&*config) : nullptr;
+	if (config && !binary && has_codes(*config, params))
+		return options + std::visit(QuantizationOptions(), *config);
+	if (is_l1)
+		return params.size <= kMaxCodeBytes ? std::optional(options) : std::nullopt;
+	if (!binary)
+		return options;
+	return options + ", code_bits = " + (binary->encoding.value_or(binary->kOneBit) == binary->kOneBit ? "1" : "2");
+}
+
 struct DenseOperands {
 	static constexpr char kConstructorPrefix[] = "vecquery_";
 
@@ -377,7 +402,10 @@ std::optional<std::string> index_sql(const VectorColumn &vector,
 					  opclass_of(vector.params) + ") WITH (m = " + std::to_string(m) +
 					  ", ef_construction = " + std::to_string(ef);
 	const auto &config = vector.params.quantization ? vector.params.quantization : quantization;
-	if (config && has_codes(*config, vector.params))
+	if (const auto options =
+			leaves_vectors_on_disk(vector.params) ? on_disk_options(config, vector.params) : std::nullopt)
+		sql += *options;
+	else if (config && has_codes(*config, vector.params))
 		sql += std::visit(QuantizationOptions(), *config);
 	return sql + ")";
 }

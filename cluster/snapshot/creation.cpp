@@ -89,6 +89,14 @@ std::vector<PageRange> page_ranges(const std::vector<ShardTable> &tables, size_t
 	return ranges;
 }
 
+/* Neither a range of pages nor TOAST is read through a buffer ring. An older extension lacks the function. */
+std::string sparing_condition(Connection &connection, const ShardTable &table)
+{
+	const bool is_known =
+		connection.command("SELECT WHERE to_regprocedure('reuse_buffers(regclass)') IS NOT NULL").rows() > 0;
+	return is_known ? " AND reuse_buffers('" + table.name + "')" : "";
+}
+
 std::string fields_json(const StoredCollection &stored)
 {
 	std::vector<std::string> fields;
@@ -221,7 +229,8 @@ private:
 				task_.advance(kPointsBetweenReports);
 		};
 		postgres::copy_out(connection,
-						   fmt::format("SELECT {} FROM {} WHERE {}", row_columns(schema_), table.name, range.condition),
+						   fmt::format("SELECT {} FROM {} WHERE {}{}", row_columns(schema_), table.name,
+									   range.condition, sparing_condition(connection, table)),
 						   add);
 		end_segment(table, *segment);
 	}

@@ -26,6 +26,7 @@ is "$(sql -d ranking "$reranked" | head -n 1 | cut -d '|' -f 1)" 41 "late intera
 runs docs/filtered-search.md 20
 runs docs/filters.md 8
 runs docs/hnsw.md 5
+runs docs/memory.md 4
 runs docs/multivectors.md 11
 runs docs/sparse.md 17
 runs docs/text-search.md 15

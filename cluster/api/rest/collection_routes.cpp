@@ -119,23 +119,23 @@ Answer optimizations(Dispatcher &dispatcher, const Call &call)
 	return result(out);
 }
 
-void write_bytes(JsonWriter &out, uint64_t bytes)
+void write_bytes(JsonWriter &out, const model::StoredBytes &bytes)
 {
 	out.begin_object();
-	out.name("disk_bytes");
-	out.unsigned_integer(bytes);
-	for (const std::string_view other : {"ram_bytes", "cached_bytes", "expected_cache_bytes"}) {
-		out.name(other);
-		out.unsigned_integer(0);
-	}
+	out.unsigned_integer("disk_bytes", bytes.disk);
+	out.unsigned_integer("ram_bytes", bytes.buffered);
+	out.unsigned_integer("cached_bytes", bytes.cached);
+	out.unsigned_integer("expected_cache_bytes", bytes.expected);
 	out.end_object();
 }
 
-uint64_t sum(const std::map<std::string, uint64_t> &sizes)
+model::StoredBytes total_of(const model::StorageSizes &sizes)
 {
-	uint64_t total = 0;
-	for (const auto &[name, bytes] : sizes)
-		total += bytes;
+	model::StoredBytes total = sizes.payload_bytes;
+	total += sizes.id_index_bytes;
+	for (const auto *parts : {&sizes.vector_bytes, &sizes.vector_index_bytes, &sizes.payload_index_bytes})
+		for (const auto &part : *parts)
+			total += part.second;
 	return total;
 }
 
@@ -153,13 +153,12 @@ void write_vector_sizes(JsonWriter &out, const model::StorageSizes &sizes, const
 		out.name("storage");
 		write_bytes(out, bytes);
 		out.name("index");
-		write_bytes(out, index == sizes.vector_index_bytes.end() ? 0 : index->second);
+		write_bytes(out, index == sizes.vector_index_bytes.end() ? model::StoredBytes{} : index->second);
 		out.end_object();
 	}
 	out.end_array();
 }
 
-/* PostgreSQL decides what it caches, so that only bytes on disk are known. */
 Answer memory(Dispatcher &dispatcher, const Call &call)
 {
 	const model::StorageSizes sizes = dispatcher.storage_sizes(collection_of(call));
@@ -167,8 +166,7 @@ Answer memory(Dispatcher &dispatcher, const Call &call)
 	JsonWriter out;
 	out.begin_object();
 	out.name("total");
-	write_bytes(out, sum(sizes.vector_bytes) + sum(sizes.vector_index_bytes) + sum(sizes.payload_index_bytes) +
-						 sizes.payload_bytes + sizes.id_index_bytes);
+	write_bytes(out, total_of(sizes));
 	out.name("vectors");
 	write_vector_sizes(out, sizes, std::not_fn(is_sparse));
 	out.name("sparse_vectors");

@@ -280,7 +280,7 @@ private:
 		};
 		uint64_t vector_bytes = 0;
 		for (const auto &[vector, bytes] : sizes.vector_bytes)
-			vector_bytes += bytes;
+			vector_bytes += bytes.disk;
 		out_.begin_object();
 		out_.name("info");
 		out_.begin_object();
@@ -291,9 +291,9 @@ private:
 		out_.unsigned_integer("num_indexed_vectors", part_of(info.indexed_vectors_count));
 		out_.unsigned_integer("num_deleted_vectors", 0);
 		out_.unsigned_integer("vectors_size_bytes", part_of(vector_bytes));
-		out_.unsigned_integer("payloads_size_bytes", part_of(sizes.payload_bytes));
+		out_.unsigned_integer("payloads_size_bytes", part_of(sizes.payload_bytes.disk));
 		out_.unsigned_integer("ram_usage_bytes", 0); /* PostgreSQL's cache is nobody's own */
-		out_.unsigned_integer("disk_usage_bytes", part_of(vector_bytes + sizes.payload_bytes));
+		out_.unsigned_integer("disk_usage_bytes", part_of(vector_bytes + sizes.payload_bytes.disk));
 		out_.boolean("is_appendable", true);
 		out_.name("index_schema");
 		write_payload_schema(out_, info);
