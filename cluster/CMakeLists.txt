@@ -10,8 +10,13 @@ if(NOT CMAKE_BUILD_TYPE)
 	set(CMAKE_BUILD_TYPE RelWithDebInfo)
 endif()
 # Backtraces name functions. Line numbers (-DCMAKE_CXX_FLAGS=-g1) take a sixth longer to compile.
-set(CMAKE_CXX_FLAGS_RELWITHDEBINFO "-O2 -DNDEBUG")
+set(VECEXT_OPTIMIZE -O2 CACHE STRING "Optimization of the sidecar, but not of the core")
+set(CMAKE_CXX_FLAGS_RELWITHDEBINFO "${VECEXT_OPTIMIZE} -DNDEBUG")
 add_compile_options(-Wall -Wextra -Werror)
+if(NOT CMAKE_SYSTEM_PROCESSOR STREQUAL "x86_64")
+	# Fused multiplications would give scores and stored vectors other last bits than on x86-64.
+	add_compile_options(-ffp-contract=off)
+endif()
 # -DVECEXT_SANITIZE=address,undefined instruments the sidecar and the core. What it adds
 # makes g++ call values of Boost's uninitialized that are not (its manual says so of
 # -fsanitize); the plain build asks for that warning.

@@ -30,7 +30,10 @@ struct Candidate {
 };
 
 /* kLanes independent sums: the compiler may use vectors of any width. */
-__attribute__((target_clones("arch=x86-64-v4", "arch=x86-64-v3", "default"))) float dot(const float *a, const float *b,
+#if defined(__x86_64__)
+__attribute__((target_clones("arch=x86-64-v4", "arch=x86-64-v3", "default")))
+#endif
+float dot(const float *a, const float *b,
 																						size_t n)
 {
 	float lanes[kLanes] = {};

@@ -145,7 +145,7 @@ using Member = Result (*Kernels::*)(const Element *, const Element *, size_t) no
  * through a pointer, as callers of the table do. */
 template <class Result, class Element, class Take> void each_set(Member<Result, Element> member, size_t n, Take take)
 {
-	for (InstructionSet set : {InstructionSet::kPortable, InstructionSet::kAvx2, InstructionSet::kAvx512})
+	for (InstructionSet set : kInstructionSets)
 		if (const Kernels *table = kernels_for(set))
 			take(table->name, [function = table->*member, n](const char *a, const char *b) {
 				return number(function(reinterpret_cast<const Element *>(a), reinterpret_cast<const Element *>(b), n));

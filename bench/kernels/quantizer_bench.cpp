@@ -193,7 +193,7 @@ int main(int argc, char **argv)
 {
 	initialize(argc, argv);
 	for (uint32_t dims : kDims)
-		for (InstructionSet set : {InstructionSet::kPortable, InstructionSet::kAvx2, InstructionSet::kAvx512})
+		for (InstructionSet set : kInstructionSets)
 			if (kernels_for(set) != nullptr) {
 				add("estimate", "exact_f32", dims, set, [dims](benchmark::State &state) { exact(state, dims); });
 				add_codes(dims, set);

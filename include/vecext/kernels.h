@@ -14,6 +14,8 @@
  *     set, so that two calls on equal input give equal bits whoever makes them:
  *     an index scan and the SQL operator agree. Between sets results differ in
  *     the last places; integer results and conversions do not differ.
+ *   - The NEON sets give the bits of AVX2, and the portable set gives the same
+ *     bits on x86-64 and ARM. Only the sign and payload of a NaN may differ.
  *   - Within one set the three terms of cosine_T equal inner_product_T(a, b),
  *     norm_squared_T(a) and norm_squared_T(b) bit for bit, for T = f32 and f16,
  *     so that a norm computed once may stand for one computed in passing.
@@ -29,7 +31,19 @@
 
 namespace vecext {
 
-enum class InstructionSet : uint8_t { kPortable, kAvx2, kAvx512 };
+enum class InstructionSet : uint8_t { kPortable, kAvx2, kAvx512, kNeon, kNeonDot };
+
+/* The sets that this build has, the best one last. The CPU may lack some of them. */
+inline constexpr InstructionSet kInstructionSets[] = {
+	InstructionSet::kPortable,
+#if defined(__x86_64__)
+	InstructionSet::kAvx2,
+	InstructionSet::kAvx512,
+#elif defined(__aarch64__)
+	InstructionSet::kNeon,
+	InstructionSet::kNeonDot,
+#endif
+};
 
 /* Dot product and squared norms in one pass; what cosine needs. */
 struct CosineTerms {
@@ -47,7 +61,7 @@ struct BitCounts {
 
 struct Kernels {
 	InstructionSet set;
-	const char *name;        /* "portable", "avx2", "avx512": values of vecext.simd */
+	const char *name;        /* its value of vecext.simd */
 	const char *description; /* CPU features used */
 
 	/* float32 */

@@ -1,8 +1,8 @@
 # The core library, which knows neither PostgreSQL nor HTTP. The extension, the unit
 # tests, the benchmarks and the sidecar all link this one static library.
 #
-# A file named avx2.cpp or avx512.cpp, or ending in _avx2.cpp or _avx512.cpp, is
-# compiled for that instruction set; all others for the architecture's baseline.
+# A file named SET.cpp or ending in _SET.cpp is compiled for that instruction set: avx2,
+# avx512, neon or neon_dot. All others are compiled for the architecture's baseline.
 # See kernels/README.md for what such a file may contain.
 #
 #   -DVECEXT_SANITIZE=address,undefined   instrument the library and what links it
@@ -69,10 +69,21 @@ else()
   list(REMOVE_ITEM VECEXT_CORE_SOURCES ${VECEXT_AVX2_SOURCES} ${VECEXT_AVX512_SOURCES})
 endif()
 
+set(neon ${VECEXT_CORE_SOURCES})
+list(FILTER neon INCLUDE REGEX "[/_]neon(_dot)?\\.cpp$")
+if(CMAKE_SYSTEM_PROCESSOR MATCHES "^(aarch64|arm64)$")
+  set_source_files_properties(${neon} PROPERTIES COMPILE_OPTIONS "-O3;-fno-exceptions")
+  list(FILTER neon INCLUDE REGEX "_dot\\.cpp$")
+  # No CPU before version 8.2 has dot products.
+  set_property(SOURCE ${neon} APPEND PROPERTY COMPILE_OPTIONS -march=armv8.2-a+dotprod)
+else()
+  list(REMOVE_ITEM VECEXT_CORE_SOURCES ${neon})
+endif()
+
 # Kernels have flags and macros of their own. The graph's linker stays apart as well, so that
 # other code cannot change what is inlined in its loops.
 set(apart ${VECEXT_CORE_SOURCES})
-list(FILTER apart INCLUDE REGEX "[/_](avx2|avx512|portable|link)\\.cpp$")
+list(FILTER apart INCLUDE REGEX "[/_](avx2|avx512|neon|neon_dot|portable|link)\\.cpp$")
 list(REMOVE_ITEM VECEXT_CORE_SOURCES ${apart})
 # The inverted index shares few headers with the rest, so it forms a group of its own.
 set(postings ${VECEXT_CORE_SOURCES})

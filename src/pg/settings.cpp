@@ -27,6 +27,8 @@ const config_enum_entry simd_choices[] = {
 	{"portable", static_cast<int>(InstructionSet::kPortable), false},
 	{"avx2", static_cast<int>(InstructionSet::kAvx2), false},
 	{"avx512", static_cast<int>(InstructionSet::kAvx512), false},
+	{"neon", static_cast<int>(InstructionSet::kNeon), false},
+	{"neon_dot", static_cast<int>(InstructionSet::kNeonDot), false},
 	{nullptr, 0, false},
 };
 

@@ -25,7 +25,7 @@ file(GLOB VECEXT_PARSER_SOURCES CONFIGURE_DEPENDS ${core}/text/*.cpp ${core}/emb
      ${core}/bm25/*.cpp ${core}/quantizer/*.cpp ${core}/rabitq/*.cpp ${core}/postings/*.cpp ${core}/packed/*.cpp
      ${core}/multivector/*.cpp)
 # portable_kernels.cpp stands in for these.
-list(FILTER VECEXT_PARSER_SOURCES EXCLUDE REGEX "_avx(2|512)\\.cpp$|/(code|lane|level|score|walk)_kernels\\.cpp$")
+list(FILTER VECEXT_PARSER_SOURCES EXCLUDE REGEX "_(avx2|avx512|neon|neon_dot)\\.cpp$|/(code|lane|level|score|walk)_kernels\\.cpp$")
 find_package(ICU REQUIRED COMPONENTS uc)
 # Kernels have macros of their own, so they are compiled apart.
 set(kernels ${VECEXT_PARSER_SOURCES})

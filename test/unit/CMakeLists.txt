@@ -42,5 +42,6 @@ gtest_discover_tests(vecext_unit DISCOVERY_TIMEOUT 60)
 
 if(NOT VECEXT_SANITIZE)
   # Sanitizers add symbols of their own to every object file.
-  add_test(NAME kernel_objects COMMAND ${CMAKE_CURRENT_SOURCE_DIR}/kernel_objects.sh $<TARGET_FILE:vecext_core>)
+  add_test(NAME kernel_objects COMMAND ${CMAKE_CURRENT_SOURCE_DIR}/kernel_objects.sh $<TARGET_FILE:vecext_core>
+           ${CMAKE_SYSTEM_PROCESSOR} ${CMAKE_NM} ${CMAKE_OBJDUMP})
 endif()

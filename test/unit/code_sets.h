@@ -13,7 +13,7 @@ namespace vecext::test {
 template <class Body> void for_each_set(Body body)
 {
 	const InstructionSet before = kernels().set;
-	for (InstructionSet set : {InstructionSet::kPortable, InstructionSet::kAvx2, InstructionSet::kAvx512}) {
+	for (InstructionSet set : kInstructionSets) {
 		if (!select_kernels(set))
 			continue;
 		SCOPED_TRACE(kernels().name);

@@ -1,14 +1,19 @@
 #!/bin/sh
-# kernel_objects.sh ARCHIVE: no code for AVX can run on a CPU without it.
+# kernel_objects.sh ARCHIVE PROCESSOR NM OBJDUMP: no code for an instruction set can run on a CPU without it.
 #
-# Object files compiled for an instruction set (avx2.cpp.o, *_avx512.cpp.o) may
+# Object files compiled for an instruction set (avx2.cpp.o, *_neon_dot.cpp.o) may
 # define nothing weak, since the linker would be free to use their copy of a
 # shared inline function for the portable path, and may run nothing at load.
-# All other object files may use no register wider than 128 bits.
+# All other object files may use no register wider than 128 bits, and no dot product of ARM.
 # See src/core/kernels/README.md, "The trap".
 set -eu
 
-[ "$(uname -m)" = x86_64 ] || exit 0
+case $2 in
+x86_64) beyond_baseline='%[yz]mm' ;;
+aarch64) beyond_baseline='\s[su]dot\s' ;;
+*) exit 0 ;;
+esac
+nm=$3 objdump=$4
 
 failed=0
 sets=0
@@ -19,16 +24,16 @@ complain() {
 
 check_set() {
 	sets=$((sets + 1))
-	weak=$(nm -C --defined-only "$1" | grep -E ' [WVu] ' || true)
+	weak=$("$nm" -C --defined-only "$1" | grep -E ' [WVu] ' || true)
 	[ -z "$weak" ] || complain "$1 defines weak symbols:
 $weak"
-	initializers=$(objdump -h "$1" | grep -E '\.(init_array|ctors)' || true)
+	initializers=$("$objdump" -h "$1" | grep -E '\.(init_array|ctors)' || true)
 	[ -z "$initializers" ] || complain "$1 runs code at load: $initializers"
 }
 
 check_baseline() {
-	wide=$(objdump -d --no-show-raw-insn "$1" | grep -m 3 -E '%[yz]mm' || true)
-	[ -z "$wide" ] || complain "$1 is for the baseline, but uses wide registers:
+	wide=$("$objdump" -d --no-show-raw-insn "$1" | grep -m 3 -E "$beyond_baseline" || true)
+	[ -z "$wide" ] || complain "$1 is for the baseline, but uses other instructions:
 $wide"
 }
 
@@ -44,7 +49,7 @@ done
 
 for object in */*; do
 	case $object in
-	*[/_]avx2.cpp.o | *[/_]avx512.cpp.o) check_set "$object" ;;
+	*[/_]avx2.cpp.o | *[/_]avx512.cpp.o | *[/_]neon_dot.cpp.o) check_set "$object" ;;
 	*) check_baseline "$object" ;;
 	esac
 done

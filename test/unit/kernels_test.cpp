@@ -26,7 +26,7 @@ namespace vecext {
 /* GoogleTest prints a parameter with this. */
 void PrintTo(InstructionSet set, std::ostream *out)
 {
-	constexpr const char *kNames[] = {"portable", "avx2", "avx512"};
+	constexpr const char *kNames[] = {"portable", "avx2", "avx512", "neon", "neon_dot"};
 	*out << kNames[static_cast<size_t>(set)];
 }
 
@@ -35,8 +35,6 @@ void PrintTo(InstructionSet set, std::ostream *out)
 using namespace vecext;
 
 namespace {
-
-constexpr InstructionSet kAllSets[] = {InstructionSet::kPortable, InstructionSet::kAvx2, InstructionSet::kAvx512};
 
 constexpr float kInfinity = std::numeric_limits<float>::infinity();
 constexpr float kNan = std::numeric_limits<float>::quiet_NaN();
@@ -69,7 +67,7 @@ std::string set_name(const testing::TestParamInfo<InstructionSet> &info)
 	return testing::PrintToString(info.param);
 }
 
-INSTANTIATE_TEST_SUITE_P(Kernels, KernelSet, testing::ValuesIn(kAllSets), set_name);
+INSTANTIATE_TEST_SUITE_P(Kernels, KernelSet, testing::ValuesIn(kInstructionSets), set_name);
 
 /* binary16 by the book. */
 double value(uint16_t half)
@@ -573,7 +571,7 @@ TEST(KernelSelection, TheBestSetIsInUseAtFirst)
 
 TEST(KernelSelection, NoSetIsBetterThanTheBest)
 {
-	for (InstructionSet set : kAllSets)
+	for (InstructionSet set : kInstructionSets)
 		EXPECT_FALSE(set > best_instruction_set() && kernels_for(set) != nullptr);
 }
 

@@ -44,6 +44,9 @@ extern const WalkKernels kPortableWalkKernels;
 #if defined(__x86_64__)
 extern const WalkKernels kAvx2WalkKernels;
 extern const WalkKernels kAvx512WalkKernels;
+#elif defined(__aarch64__)
+extern const WalkKernels kNeonWalkKernels;
+extern const WalkKernels kNeonDotWalkKernels;
 #endif
 
 } /* namespace vecext::packed */

@@ -14,8 +14,6 @@
 #include <immintrin.h>
 #include <xsimd/xsimd.hpp>
 
-#include "core/kernels/reduce_add.h"
-
 namespace vecext {
 namespace {
 
@@ -29,9 +27,12 @@ Floats multiply_add(Floats x, Floats y, Floats sum) noexcept
 	return fma(x, y, sum);
 }
 
+/* NEON adds in this order too. That of xsimd depends on its version. */
 float sum_of_lanes(Floats x) noexcept
 {
-	return reduce_add(x);
+	const __m128 four = _mm_add_ps(_mm256_castps256_ps128(x), _mm256_extractf128_ps(x, 1));
+	const __m128 two = _mm_add_ps(four, _mm_movehdup_ps(four));
+	return _mm_cvtss_f32(_mm_add_ss(two, _mm_movehl_ps(two, two)));
 }
 
 Floats load(const float *from) noexcept

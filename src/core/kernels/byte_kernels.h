@@ -1,5 +1,5 @@
 /*
- * byte_kernels.h: distances of int8, uint8 and bit strings on x86 registers.
+ * byte_kernels.h: distances of int8, uint8 and bit strings, over registers of bytes.
  *
  * All results are exact integers, so the order of additions is free. Lanes wrap
  * modulo 2^32, which the contract's limit on n keeps out of the results.
@@ -11,8 +11,8 @@
  *     Bytes flip_sign_bits(Bytes)
  *     Bytes distances(Bytes, Bytes)       |a - b| of unsigned bytes
  *     Bytes add_squares(Bytes sum, Bytes x)          32-bit lanes, unsigned x
- *     Bytes add_distances(Bytes sum, Bytes, Bytes)   64-bit lanes, unsigned
- *     Bytes add_bits(Bytes sum, Bytes)               64-bit lanes, set bits
+ *     Bytes add_distances(Bytes sum, Bytes, Bytes)   lanes of add_64(), unsigned
+ *     Bytes add_bits(Bytes sum, Bytes)               lanes of add_64(), set bits
  *     SignedProducts, UnsignedProducts    Steps of fold() for the dot products
  *     Bytes add_32(Bytes, Bytes), add_64(Bytes, Bytes)
  *     uint32_t sum_of_32(Bytes), uint64_t sum_of_64(Bytes)

@@ -13,8 +13,6 @@
 
 #if defined(__SSE2__) || defined(__aarch64__)
 #include <xsimd/xsimd.hpp>
-
-#include "core/kernels/reduce_add.h"
 #else
 #include "core/kernels/plain_floats.h"
 #endif
@@ -39,9 +37,12 @@ Floats multiply_add(Floats x, Floats y, Floats sum) noexcept
 	return x * y + sum;
 }
 
+/* The order of xsimd depends on the architecture. */
 float sum_of_lanes(Floats x) noexcept
 {
-	return reduce_add(x);
+	float lanes[Floats::size];
+	x.store_unaligned(lanes);
+	return (lanes[0] + lanes[2]) + (lanes[1] + lanes[3]);
 }
 
 Floats load(const float *from) noexcept

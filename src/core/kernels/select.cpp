@@ -4,16 +4,19 @@
  * The choice is made once, at the first call: the best set that the CPU runs
  * and whose registers the operating system saves. This file is compiled for the
  * baseline, so it may run on any CPU. Relies on __builtin_cpu_supports of GCC
- * and clang, which reads CPUID and XCR0.
+ * and clang, which reads CPUID and XCR0. On ARM, Linux names the features in HWCAP.
  */
 #include "core/kernels/sets.h"
 #include "vecext/mixed_kernels.h"
 
 #include <atomic>
 #include <initializer_list>
+#include <iterator>
 
 #if defined(__x86_64__)
 #include <cpuid.h>
+#elif defined(__aarch64__)
+#include <sys/auxv.h>
 #endif
 
 namespace vecext {
@@ -64,7 +67,7 @@ Kernels with_float_sums(Kernels table, const Kernels &sums) noexcept
 
 /* A table for each pair of sets that the CPU runs. */
 struct MixedTables {
-	static constexpr int kSets = static_cast<int>(InstructionSet::kAvx512) + 1;
+	static constexpr int kSets = static_cast<int>(InstructionSet::kNeonDot) + 1;
 	Kernels of[kSets][kSets] = {};
 
 	MixedTables() noexcept
@@ -91,6 +94,11 @@ const Kernels *kernels_for(InstructionSet set) noexcept
 		return cpu_runs_avx2() ? &kAvx2Kernels : nullptr;
 	case InstructionSet::kAvx512:
 		return cpu_runs_avx512() ? &kAvx512Kernels : nullptr;
+#elif defined(__aarch64__)
+	case InstructionSet::kNeon:
+		return &kNeonKernels;
+	case InstructionSet::kNeonDot:
+		return (getauxval(AT_HWCAP) & HWCAP_ASIMDDP) != 0 ? &kNeonDotKernels : nullptr;
 #endif
 	default:
 		return nullptr;
@@ -99,9 +107,9 @@ const Kernels *kernels_for(InstructionSet set) noexcept
 
 InstructionSet best_instruction_set() noexcept
 {
-	for (InstructionSet set : {InstructionSet::kAvx512, InstructionSet::kAvx2})
-		if (kernels_for(set) != nullptr)
-			return set;
+	for (size_t i = std::size(kInstructionSets) - 1; i > 0; i--)
+		if (kernels_for(kInstructionSets[i]) != nullptr)
+			return kInstructionSets[i];
 	return InstructionSet::kPortable;
 }
 
@@ -139,6 +147,10 @@ InstructionSet float_sums_set() noexcept
 {
 #if defined(__x86_64__)
 	for (const Kernels *table : {&kAvx512Kernels, &kAvx2Kernels})
+		if (kernels().inner_product_f32 == table->inner_product_f32)
+			return table->set;
+#elif defined(__aarch64__)
+	for (const Kernels *table : {&kNeonDotKernels, &kNeonKernels})
 		if (kernels().inner_product_f32 == table->inner_product_f32)
 			return table->set;
 #endif

@@ -13,6 +13,11 @@ const LaneKernels &lane_kernels_of([[maybe_unused]] InstructionSet set) noexcept
 		return kAvx512LaneKernels;
 	if (set == InstructionSet::kAvx2)
 		return kAvx2LaneKernels;
+#elif defined(__aarch64__)
+	if (set == InstructionSet::kNeonDot)
+		return kNeonDotLaneKernels;
+	if (set == InstructionSet::kNeon)
+		return kNeonLaneKernels;
 #endif
 	return kPortableLaneKernels;
 }

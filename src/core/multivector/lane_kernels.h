@@ -4,8 +4,8 @@
  * One side is transposed in groups of kLanes rows, so that each row has a lane of the registers. The
  * other side is read as it is stored, and each of its elements is broadcast. No sum crosses lanes.
  *
- * Results on codes have the same bits in all sets. Results on floats have the same bits in AVX2 and
- * AVX-512. Files compiled for an instruction set must keep to "The trap" in src/core/kernels/README.md.
+ * Results on codes have the same bits in all sets. Results on floats have the same bits in all but the
+ * portable one. Files compiled for an instruction set must keep to "The trap" in src/core/kernels/README.md.
  */
 #pragma once
 
@@ -74,6 +74,9 @@ extern const LaneKernels kPortableLaneKernels;
 #if defined(__x86_64__)
 extern const LaneKernels kAvx2LaneKernels;
 extern const LaneKernels kAvx512LaneKernels;
+#elif defined(__aarch64__)
+extern const LaneKernels kNeonLaneKernels;
+extern const LaneKernels kNeonDotLaneKernels;
 #endif
 
 constexpr uint32_t groups_for(uint32_t rows)

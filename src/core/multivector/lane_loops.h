@@ -16,8 +16,12 @@
 namespace vecext::multivector {
 namespace {
 
-/* Eight independent sums hide the latency of a multiplication on two ports. */
+/* Independent sums hide the latency of a multiplication: on two ports, or on the four of large ARM cores. */
+#if defined(__aarch64__)
+constexpr uint32_t kSums = 16;
+#else
 constexpr uint32_t kSums = 8;
+#endif
 
 template <class T> T load_as(const void *from)
 {

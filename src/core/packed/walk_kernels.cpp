@@ -10,6 +10,11 @@ const WalkKernels &walk_kernels() noexcept
 		return kAvx512WalkKernels;
 	if (kernels().set == InstructionSet::kAvx2)
 		return kAvx2WalkKernels;
+#elif defined(__aarch64__)
+	if (kernels().set == InstructionSet::kNeonDot)
+		return kNeonDotWalkKernels;
+	if (kernels().set == InstructionSet::kNeon)
+		return kNeonWalkKernels;
 #endif
 	return kPortableWalkKernels;
 }

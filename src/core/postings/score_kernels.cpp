@@ -13,6 +13,9 @@ const ScoreKernels &score_kernels() noexcept
 		return kAvx512ScoreKernels;
 	if (kernels().set != InstructionSet::kPortable)
 		return kAvx2ScoreKernels;
+#elif defined(__aarch64__)
+	if (kernels().set != InstructionSet::kPortable)
+		return kNeonScoreKernels;
 #endif
 	return kPortableScoreKernels;
 }

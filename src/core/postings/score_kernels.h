@@ -68,6 +68,8 @@ extern const ScoreKernels kPortableScoreKernels;
 #if defined(__x86_64__)
 extern const ScoreKernels kAvx2ScoreKernels;
 extern const ScoreKernels kAvx512ScoreKernels;
+#elif defined(__aarch64__)
+extern const ScoreKernels kNeonScoreKernels;
 #endif
 
 } /* namespace vecext::postings */

@@ -13,6 +13,11 @@ const LevelKernels &level_kernels() noexcept
 		return kAvx512LevelKernels;
 	case InstructionSet::kAvx2:
 		return kAvx2LevelKernels;
+#elif defined(__aarch64__)
+	case InstructionSet::kNeonDot:
+		return kNeonDotLevelKernels;
+	case InstructionSet::kNeon:
+		return kNeonLevelKernels;
 #endif
 	default:
 		return kPortableLevelKernels;

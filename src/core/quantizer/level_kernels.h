@@ -45,6 +45,9 @@ extern const LevelKernels kPortableLevelKernels;
 #if defined(__x86_64__)
 extern const LevelKernels kAvx2LevelKernels;
 extern const LevelKernels kAvx512LevelKernels;
+#elif defined(__aarch64__)
+extern const LevelKernels kNeonLevelKernels;
+extern const LevelKernels kNeonDotLevelKernels;
 #endif
 
 } /* namespace vecext */

@@ -14,6 +14,10 @@ const CodeKernels &code_kernels() noexcept
 		return kAvx512CodeKernels;
 	case InstructionSet::kAvx2:
 		return kAvx2CodeKernels;
+#elif defined(__aarch64__)
+	case InstructionSet::kNeonDot:
+	case InstructionSet::kNeon:
+		return kNeonCodeKernels;
 #endif
 	default:
 		return kPortableCodeKernels;

@@ -9,6 +9,8 @@ extern const CodeKernels kPortableCodeKernels;
 #if defined(__x86_64__)
 extern const CodeKernels kAvx2CodeKernels;
 extern const CodeKernels kAvx512CodeKernels;
+#elif defined(__aarch64__)
+extern const CodeKernels kNeonCodeKernels;
 #endif
 
 } /* namespace vecext */

@@ -43,7 +43,11 @@ CopyDirectory *find_or_allocate_directory()
 
 bool is_entry_of(const CopyEntry &entry, const pg::RelationFile &file)
 {
-	return entry.file == file.number && entry.database == file.database && entry.tablespace == file.tablespace;
+	const bool is_same =
+		entry.file == file.number && entry.database == file.database && entry.tablespace == file.tablespace;
+	/* Without it, ARM may do the plain reads after the caller's next look at the generation. */
+	std::atomic_thread_fence(std::memory_order_acquire);
+	return is_same;
 }
 
 /* An unused entry, else the one without a copy that was searched longest ago. */
@@ -63,6 +67,7 @@ void assign_entry(CopyEntry &entry, const pg::RelationFile &file, uint32 now)
 {
 	entry.file = InvalidOid;
 	entry.generation++;
+	std::atomic_thread_fence(std::memory_order_release);
 	entry.tablespace = file.tablespace;
 	entry.database = file.database;
 	entry.state = CopyState::kAbsent;

@@ -66,7 +66,7 @@ lint_go() {
 # system headers, and so reads them once for many sources. A fuzzer has its own entry point.
 tidy_units() {
 	local sources part parts=0
-	sources=$(files cpp none)
+	sources=$(files cpp none | grep -vE '[/_]neon(_dot)?\.cpp$') # the suite arm64 checks those
 	grep -E '(_fuzz|main)\.cpp$' <<<"$sources"
 	for part in src/core 'src/(?!core)' cluster test/unit/cluster 'test/unit/(?!cluster)' 'test/(?!unit)' bench cmake; do
 		parts=$((parts + 1))

@@ -13,12 +13,12 @@
 namespace vecext::packed {
 namespace {
 
-class WalkKernelSet : public testing::TestWithParam<int> {
+class WalkKernelSet : public testing::TestWithParam<size_t> {
 protected:
 	void SetUp() override
 	{
 		const InstructionSet before = kernels().set;
-		if (!select_kernels(static_cast<InstructionSet>(GetParam())))
+		if (!select_kernels(kInstructionSets[GetParam()]))
 			GTEST_SKIP() << "this CPU lacks the instruction set";
 		tested = &walk_kernels();
 		select_kernels(before);
@@ -109,7 +109,7 @@ TEST_P(WalkKernelSet, ComparisonsFindTheFirstLeastAndThoseBelow)
 	}
 }
 
-INSTANTIATE_TEST_SUITE_P(Sets, WalkKernelSet, testing::Range(0, static_cast<int>(InstructionSet::kAvx512) + 1));
+INSTANTIATE_TEST_SUITE_P(Sets, WalkKernelSet, testing::Range(size_t{0}, std::size(kInstructionSets)));
 
 } /* namespace */
 } /* namespace vecext::packed */

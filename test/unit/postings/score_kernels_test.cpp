@@ -15,7 +15,7 @@ std::vector<const ScoreKernels *> runnable_score_kernels()
 {
 	const InstructionSet before = kernels().set;
 	std::vector<const ScoreKernels *> tables;
-	for (const InstructionSet set : {InstructionSet::kPortable, InstructionSet::kAvx2, InstructionSet::kAvx512})
+	for (const InstructionSet set : kInstructionSets)
 		if (select_kernels(set))
 			tables.push_back(&score_kernels());
 	select_kernels(before);
