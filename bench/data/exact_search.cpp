@@ -33,8 +33,7 @@ struct Candidate {
 #if defined(__x86_64__)
 __attribute__((target_clones("arch=x86-64-v4", "arch=x86-64-v3", "default")))
 #endif
-float dot(const float *a, const float *b,
-																						size_t n)
+float dot(const float *a, const float *b, size_t n)
 {
 	float lanes[kLanes] = {};
 	size_t i = 0;

@@ -18,6 +18,8 @@ builds=$repo/build/arm64 optimize=${OPTIMIZE:--O0}
 toolchain=(--toolchain "$repo/cmake/arm64.cmake")
 ARM64_ROOT=$(place "$builds")/root
 export ARM64_ROOT QEMU_CPU=neoverse-n1 # as in Graviton 2
+# qemu spends memory on each page that a program reserves. With this bound, a huge reservation fails instead.
+export QEMU_RESERVED_VA=64G
 if ! "$harness/arm64_root.sh" "$ARM64_ROOT" >"$tap_work/root.log" 2>&1; then
 	diag "$(tail -n 5 "$tap_work/root.log")"
 	skip_all "Debian's packages for arm64 cannot be fetched"

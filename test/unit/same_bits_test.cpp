@@ -88,7 +88,7 @@ TEST(SameBits, FloatDistancesAreThoseOfPortableOrAvx2)
 		for (uint32_t n = 1; n < 1600; n += n < 70 ? 1 : 349)
 			add_float_distances(random, n, sum);
 		add_max_sim(random, sum);
-		EXPECT_EQ(sum.value, kernels().set == InstructionSet::kPortable ? 1001U : 1002U);
+		EXPECT_EQ(sum.value, kernels().set == InstructionSet::kPortable ? 0x736d972ab2f01e3dU : 0xf906dc0a61c489d1U);
 	});
 }
 
@@ -127,7 +127,7 @@ void add_edge_codes(std::mt19937 &random, uint32_t dims, int bits, BitsChecksum 
 
 TEST(SameBits, RotationsAndCodesOfEdges)
 {
-	expect_in_all_sets(1003U, [](std::mt19937 &random, BitsChecksum &sum) {
+	expect_in_all_sets(0xf0d68a511b875f6fU, [](std::mt19937 &random, BitsChecksum &sum) {
 		for (const uint32_t dims : {50, 768, 1100})
 			for (const int bits : {1, 2, 4})
 				add_edge_codes(random, dims, bits, sum);
@@ -136,7 +136,7 @@ TEST(SameBits, RotationsAndCodesOfEdges)
 
 TEST(SameBits, StatesAndCodesOfQuantizers)
 {
-	expect_in_all_sets(1004U, [](std::mt19937 &random, BitsChecksum &sum) {
+	expect_in_all_sets(0x3ceff7106bac3f1eU, [](std::mt19937 &random, BitsChecksum &sum) {
 		constexpr uint32_t kDims = 70;
 		const std::vector<float> rows = fixed_floats(random, 300 * kDims), coded = fixed_floats(random, 20 * kDims);
 		for (const Metric metric : {Metric::kL2, Metric::kInnerProduct})
@@ -157,7 +157,7 @@ void add_built_graph(std::mt19937 &random, Metric metric, int code_bits, BitsChe
 	constexpr uint32_t kDims = 40, kRows = 200;
 	hnsw::GraphBuilder builder;
 	ASSERT_TRUE(
-		builder.init({metric, ElementType::kFloat32, kDims, 8, 32, code_bits, 7, 1, SIZE_MAX, kDims * 4}).is_ok());
+		builder.init({metric, ElementType::kFloat32, kDims, 8, 32, code_bits, 7, 1, 1 << 24, kDims * 4}).is_ok());
 	for (uint32_t row = 0; row < kRows; row++) {
 		const std::vector<float> values = fixed_floats(random, kDims);
 		const float norm = hnsw::value_norm(kernels(), ElementType::kFloat32, kDims, values.data());
@@ -180,7 +180,7 @@ TEST(SameBits, RecordsOfAGraph)
 
 TEST(SameBits, PagesOfPostings)
 {
-	expect_in_all_sets(1006U, [](std::mt19937 &random, BitsChecksum &sum) {
+	expect_in_all_sets(0xdd26464f19447709U, [](std::mt19937 &random, BitsChecksum &sum) {
 		postings::Corpus corpus;
 		corpus.draw_segment(random, 1500, 40, postings::signed_value);
 		corpus.draw_segment(random, 500, 40, postings::positive_value);
@@ -191,7 +191,7 @@ TEST(SameBits, PagesOfPostings)
 
 TEST(SameBits, PagesOfMultivectors)
 {
-	expect_in_all_sets(1007U, [](std::mt19937 &random, BitsChecksum &sum) {
+	expect_in_all_sets(0x4a73795679cb2005U, [](std::mt19937 &random, BitsChecksum &sum) {
 		std::vector<multivector::OwnedRows> values(300);
 		for (multivector::OwnedRows &value : values)
 			value = multivector::draw_rows(random, 3, 22);
