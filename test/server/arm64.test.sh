@@ -104,7 +104,7 @@ part_extension() {
 	sql "CREATE EXTENSION vecext;
 		CREATE TABLE items (id int PRIMARY KEY, dense vector(70), half halfvec(70), sparse sparsevec(70))"
 	add_rows 1 600
-	sql "CREATE INDEX by_l2 ON items USING hnsw (dense vector_l2_ops);
+	ok "x86-64 builds the indexes" sql "CREATE INDEX by_l2 ON items USING hnsw (dense vector_l2_ops);
 		CREATE INDEX by_cosine ON items USING hnsw (dense vector_cosine_ops) WITH (layout = compact);
 		CREATE INDEX by_half ON items USING hnsw (half halfvec_ip_ops);
 		CREATE INDEX by_sparse ON items USING inverted (sparse sparsevec_ip_ops)"
@@ -112,8 +112,8 @@ part_extension() {
 	is "$(wc -l <<<"$answers")" 40 "each index answers on x86-64"
 	server_stop moved
 
-	STAGE_BIN=$arm server_start moved
-	is "$(sql "SELECT vector_dims('[1]'), current_setting('vecext.simd')")" "1|neon_dot" "the server on ARM chooses neon_dot"
+	STAGE_BIN=$arm server_start moved jit=off # LLVM is not unpacked
+	is "$(sql "SELECT vector_dims('[1]'::vector), current_setting('vecext.simd')")" "1|neon_dot" "the server on ARM chooses neon_dot"
 	is "$(sqlstate "LOAD 'vecext'; SET vecext.simd = avx2")" 22023 "it refuses a set of x86-64"
 	is "$(index_faults)" "" "it finds no fault in the indexes of x86-64"
 	is "$(nearest_rows 5)" "$answers" "it finds the same rows at the same distances"
