@@ -185,7 +185,11 @@ def main() -> None:
     qdrant = Qdrant(options.base.with_suffix(".qdrant"), options.queries)
     systems: dict[str, System] = {VECEXT: vecext, QDRANT: qdrant}
     search_settings = (*COMMON_SETTINGS, f"shared_buffers={limit * 4 // 5 // MB}MB")
-    vecext.settings = (*search_settings, f"maintenance_work_mem={limit // 32 // MB}MB", "shared_preload_libraries=vecext")
+    vecext.settings = (
+        *search_settings,
+        f"maintenance_work_mem={limit // 32 // MB}MB",
+        "shared_preload_libraries=vecext",
+    )
     if options.reuse_index != "yes":
         say("loading and building within the limit")
         build_vecext(vecext, base, f"{options.graph}, {options.codes}, placement = pinned", limit)

@@ -87,6 +87,16 @@ void keep_pace(Relation index, uint64 pending)
 	UnlockPage(index, kGraphLock, ExclusiveLock);
 }
 
+/* Pending rows hold their vectors, and the file keeps that room. In an index without vectors it would be most
+ * of the file, so there the default lets only a share of the graph wait. */
+uint64 most_pending(Relation index, const MetaPage &meta, uint64 limit)
+{
+	constexpr uint64 kNodesPerPendingRow = 16;
+	if (!meta.format.exact_in_heap() || options_of(index).pending_limit != kPendingLimitAuto)
+		return limit * kHardCapFactor;
+	return Min(Max(meta.state.node_count / kNodesPerPendingRow, 2 * limit), limit * kHardCapFactor);
+}
+
 /* Called with the number of pending rows after each append. */
 void merge_when_due(Relation index, const MetaPage &meta, uint64 pending, uint64 limit)
 {
@@ -96,7 +106,7 @@ void merge_when_due(Relation index, const MetaPage &meta, uint64 pending, uint64
 		merge_pending(index, PG_UINT64_MAX);
 		return;
 	}
-	if (pending >= limit * kHardCapFactor)
+	if (pending >= most_pending(index, meta, limit))
 		keep_pace(index, pending);
 	/* Ask at the limit, and again now and then should nobody have come. */
 	const uint64 step = Max(limit / 4, UINT64CONST(1));

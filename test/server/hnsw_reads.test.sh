@@ -85,6 +85,17 @@ at_most "$(rescored 100)" $(($(rescored 1000) * 3 / 4)) "a narrow beam has narro
 at_least "$(comm -12 <(ids "SET hnsw.ef_search = 100") <(ids "SET hnsw.ef_search = 100; SET hnsw.oversampling = 10") | wc -l)" \
 	985 "and they lose hardly any of 1,000 rows"
 
+# ---- pending vectors do not swell an index without vectors ----
+
+server_stop reads
+server_start reads "${settings[@]}" max_worker_processes=0
+sql "CREATE TABLE loaded (v vector(24)); CREATE INDEX loaded_v ON loaded USING hnsw (v vector_l2_ops) WITH (exact = heap)"
+sql "INSERT INTO loaded SELECT v FROM large LIMIT 9000"
+at_most "$(sql "SELECT hnsw_pending_rows('loaded_v')")" 8400 "without a worker, inserts merge from 8,192 pending rows on"
+sql "ALTER INDEX loaded_v SET (pending_limit = 4096)"
+sql "INSERT INTO loaded SELECT v FROM large WHERE id > 99000"
+at_least "$(sql "SELECT hnsw_pending_rows('loaded_v')")" 10000 "an explicit limit lets more wait"
+
 # ---- reads overlap ----
 
 declare -A files

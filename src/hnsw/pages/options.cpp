@@ -198,9 +198,9 @@ void define_hnsw_settings()
 	DefineCustomBoolVariable("hnsw.debug_build_copy", "Makes a search build a missing packed copy first, for tests",
 							 nullptr, &hnsw_debug_build_copy, false, PGC_SUSET, GUC_NOT_IN_SAMPLE, nullptr, nullptr,
 							 nullptr);
-	DefineCustomBoolVariable("hnsw.debug_build_on_pages", "Makes a build act as if its files were not cached, for tests",
-							 nullptr, &hnsw_debug_build_on_pages, false, PGC_SUSET, GUC_NOT_IN_SAMPLE, nullptr, nullptr,
-							 nullptr);
+	DefineCustomBoolVariable(
+		"hnsw.debug_build_on_pages", "Makes a build act as if its files were not cached, for tests", nullptr,
+		&hnsw_debug_build_on_pages, false, PGC_SUSET, GUC_NOT_IN_SAMPLE, nullptr, nullptr, nullptr);
 	DefineCustomBoolVariable("hnsw.compress_wal", "Compresses full-page images of index pages in WAL",
 							 "With LZ4, where the server has it and wal_compression is off.", &pages::compress_wal,
 							 true, PGC_SUSET, 0, nullptr, nullptr, nullptr);
