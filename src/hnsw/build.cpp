@@ -700,7 +700,7 @@ IndexBuildResult *hnsw_build(Relation heap, Relation index, IndexInfo *index_inf
 
 	const double heap_rows = load_table(build, heap, index_info);
 	PAUSE_POINT("table read");
-	if (links_on_pages(build->format, *build->builder))
+	if (links_on_pages(index, build->format, *build->builder))
 		go_on_with_sample(build);
 	link_loaded(build);
 	write_graph(build);

@@ -5,6 +5,7 @@
 
 extern "C" {
 #include "access/tableam.h"
+#include "access/xact.h"
 #include "catalog/index.h"
 #include "executor/executor.h"
 #include "optimizer/optimizer.h"
@@ -99,7 +100,8 @@ void read_rows_ahead(HeapValues *values, std::span<const ItemPointerData> tids)
 	for (size_t i = 0; i < tids.size(); i++)
 		blocks[i] = ItemPointerGetBlockNumber(&tids[i]);
 	pg::read_ahead(rows.table, {blocks, tids.size()}, rows.ring);
-	if (values->source == 0)
+	/* A look at a row would take a predicate lock on it. */
+	if (values->source == 0 || IsolationIsSerializable())
 		return;
 	varatt_external pointers[kMostRowsAhead];
 	uint32 count = 0;

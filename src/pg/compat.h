@@ -218,7 +218,7 @@ inline bool read_recent_buffer(Relation relation, BlockNumber block, Buffer buff
 #endif
 }
 
-/* A ring for reading. Before 16 it has 32 buffers, which is enough without read streams. */
+/* A ring for reading. Before 16 it always has 32 buffers, so a page may be read again from the kernel's cache. */
 inline BufferAccessStrategy make_read_ring([[maybe_unused]] int buffers)
 {
 #if PG_VERSION_NUM >= 160000

@@ -31,7 +31,7 @@ BufferAccessStrategy read_ring()
 	static BufferAccessStrategy ring = nullptr;
 	if (ring == nullptr) {
 		MemoryContext caller = MemoryContextSwitchTo(TopMemoryContext);
-		ring = make_read_ring(kMostReadAhead);
+		ring = make_read_ring(2 * kMostReadAhead); /* for rows of a table, and then their TOAST */
 		MemoryContextSwitchTo(caller);
 	}
 	return ring;

@@ -28,7 +28,7 @@ private:
  * The backend keeps it for its life. */
 BufferAccessStrategy read_ring();
 
-/* The most blocks for read_ahead(); the ring holds that many. */
+/* The most blocks for read_ahead(). */
 constexpr uint32 kMostReadAhead = 128;
 
 /* Reads existing blocks together: by a read stream where PostgreSQL has one that overlaps reads, else by

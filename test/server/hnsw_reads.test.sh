@@ -119,6 +119,6 @@ announced() {
 for table in "${!files[@]}"; do
 	at_least "$(announced "$table" "$(searches "$table" 1 8)")" 0.75 "$table: most reads are asked for ahead"
 done
-at_least "$(announced toasted "$(searches toasted 1 1 'id <= 300')")" 0.75 "so are those of an exact search under a filter"
+at_least "$(announced toasted "SET enable_sort = off; SET vecext.filter_strategy = exact; $(searches toasted 1 1 'id <= 300')")" 0.75 "so are those of an exact search under a filter"
 at_most "$(announced toasted "SET effective_io_concurrency = 0; $(searches toasted 1 8)")" 0 "effective_io_concurrency = 0 turns that off"
 done_testing

@@ -31,7 +31,10 @@ constexpr size_t kMaxHeaderBytes = 16 << 10;     /* of one call */
 constexpr size_t kMaxReflectionBytes = 64 << 10; /* of requests that wait in one stream */
 constexpr size_t kMostReserved = 4 << 20;        /* on a client's word */
 constexpr size_t kTransferBytes = 64 << 10;      /* of one system call */
-constexpr int kReadsPerTurn = 32;
+constexpr int kReadsPerTurn = 32, kReflectionsPerTurn = 16;
+constexpr size_t kMostQueuedFrames = 16 * kMaxStreams; /* for a client that sends and never reads */
+/* Each deadline that passes resets a stream. The library's own limit is 33 a second. */
+constexpr uint64_t kResetsAtOnce = 100000, kResetsPerSecond = 20000;
 constexpr auto kGreetingTime = std::chrono::seconds(120);
 
 /* A socket that is closed answers the client's next frame with a reset, which can destroy the last answer. */
@@ -235,7 +238,8 @@ struct Connection::Callbacks {
 		ssize_t result = NGHTTP2_ERR_DEFERRED;
 		const int failure = guarded(connection, [&](Connection &self) {
 			Stream &stream = *self.streams_.at(id);
-			if (stream.state == Stream::State::kReflection && stream.sent == stream.outgoing.framed.size())
+			if (stream.state == Stream::State::kReflection && stream.sent == stream.outgoing.framed.size() &&
+				self.reflections_left_-- > 0)
 				self.reflect_next(stream);
 			const size_t size = stream.outgoing.framed.copy(reinterpret_cast<char *>(buffer), room, stream.sent);
 			stream.sent += size;
@@ -273,6 +277,7 @@ struct Connection::Callbacks {
 		require_memory(nghttp2_option_new(&options));
 		const std::shared_ptr<void> options_owner(options, nghttp2_option_del);
 		nghttp2_option_set_no_closed_streams(options, 1);
+		nghttp2_option_set_stream_reset_rate_limit(options, kResetsAtOnce, kResetsPerSecond);
 		/* gRPC's metadata may begin or end with a space. */
 		nghttp2_option_set_no_rfc9113_leading_and_trailing_ws_validation(options, 1);
 
@@ -302,10 +307,23 @@ Connection::~Connection() = default;
 Connection::Progress Connection::go_on(Event event, Calls *arrived)
 {
 	const std::lock_guard lock(mutex_);
+	renew_reflections();
 	const Progress progress = is_over_ || !shake_hands() ? Progress::kWaits : receive(event);
 	flush();
 	*arrived = std::exchange(arrived_, {});
-	return is_over_ ? Progress::kOver : progress;
+	if (is_over_)
+		return Progress::kOver;
+	return reflections_left_ < 0 ? Progress::kUnfinished : progress;
+}
+
+/* Reflection needs no key and runs under the lock, so a turn answers only a few of its requests. */
+void Connection::renew_reflections()
+{
+	if (std::exchange(reflections_left_, kReflectionsPerTurn) >= 0)
+		return;
+	for (const auto &stream : streams_)
+		if (stream.second->state == Stream::State::kReflection)
+			nghttp2_session_resume_data(session_.get(), stream.first);
 }
 
 /* Whether the handshake is complete. */
@@ -326,7 +344,8 @@ Connection::Progress Connection::receive(Event event)
 		if (got.status == SocketStatus::kWantsRead || got.status == SocketStatus::kWantsWrite)
 			return Progress::kWaits;
 		if (got.status == SocketStatus::kEnd ||
-			nghttp2_session_mem_recv(session_.get(), reinterpret_cast<const uint8_t *>(buffer.data()), got.bytes) < 0) {
+			nghttp2_session_mem_recv(session_.get(), reinterpret_cast<const uint8_t *>(buffer.data()), got.bytes) < 0 ||
+			nghttp2_session_get_outbound_queue_size(session_.get()) > kMostQueuedFrames) {
 			end();
 			return Progress::kOver;
 		}

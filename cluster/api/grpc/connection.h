@@ -101,6 +101,7 @@ private:
 
 	Progress receive(Event event);
 	bool shake_hands();
+	void renew_reflections();
 	void flush();
 	bool refill();
 	void end();
@@ -116,6 +117,7 @@ private:
 
 	const Offer &offer_;
 	std::mutex mutex_;
+	int64_t reflections_left_ = 0; /* in this turn; below 0, some wait for the next */
 	http::Socket socket_;
 	std::unordered_map<int32_t, std::unique_ptr<Stream>> streams_;
 	std::unique_ptr<nghttp2_session, void (*)(nghttp2_session *)> session_;

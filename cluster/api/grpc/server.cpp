@@ -70,14 +70,14 @@ Offer offer_of(const Router &router, uint64_t max_message_bytes)
 }
 
 /* As in other gRPC servers, the wildcard of either version of IP stands for both. */
-http::Descriptor listening_socket(const ServerOptions &options)
+std::vector<http::Descriptor> listening_sockets(const ServerOptions &options)
 {
 	if (options.host != "0.0.0.0" && options.host != "::")
-		return http::bound_socket(options.host, options.port);
+		return http::bound_sockets(options.host, options.port);
 	try {
-		return http::bound_socket("::", options.port);
+		return http::bound_sockets("::", options.port);
 	} catch (const std::runtime_error &) {
-		return http::bound_socket("0.0.0.0", options.port);
+		return http::bound_sockets("0.0.0.0", options.port);
 	}
 }
 
@@ -138,8 +138,8 @@ public:
 	Running(const ServerOptions &options, std::shared_ptr<const Router> router)
 		: router_(std::move(router)), offer_(offer_of(*router_, options.max_message_bytes)),
 		  drain_timeout_(options.drain_timeout), most_(options.threads - 1),
-		  max_waiting_bytes_(options.max_waiting_bytes), socket_(listening_socket(options)),
-		  port_(http::port_of(socket_.get())),
+		  max_waiting_bytes_(options.max_waiting_bytes), sockets_(listening_sockets(options)),
+		  port_(http::port_of(sockets_.front().get())),
 		  gate_(options.threads, options.at_once ? options.at_once : options.threads), updates_(most_)
 	{
 		static std::once_flag once;
@@ -317,16 +317,19 @@ private:
 	void watch()
 	{
 		while (!has_ended_) {
-			pollfd sources[] = {{change_.get(), POLLIN, 0}, {socket_.get(), POLLIN, 0}};
-			poll(sources, std::size(sources), needs_watch() ? kWatchMilliseconds : -1);
+			std::vector<pollfd> sources = {{change_.get(), POLLIN, 0}};
+			for (const http::Descriptor &socket : sockets_)
+				sources.push_back({socket.get(), POLLIN, 0});
+			poll(sources.data(), sources.size(), needs_watch() ? kWatchMilliseconds : -1);
 			uint64_t ignored = 0;
 			[[maybe_unused]] const ssize_t got = read(change_.get(), &ignored, sizeof(ignored));
 			const SteadyClock::time_point now = SteadyClock::now();
 			if (tls_)
 				tls_->reload_if_due(now);
-			if (sources[1].revents)
-				http::accept_all(socket_.get(), [this](int descriptor) { welcome(descriptor); });
-			if (is_draining_ && socket_.get() >= 0)
+			for (size_t i = 1; i < sources.size(); i++)
+				if (sources[i].revents)
+					http::accept_all(sources[i].fd, [this](int descriptor) { welcome(descriptor); });
+			if (is_draining_ && !sockets_.empty())
 				begin_draining();
 			for (const auto &connection : all_connections())
 				connection->watch(now);
@@ -355,7 +358,7 @@ private:
 
 	void begin_draining()
 	{
-		socket_ = http::Descriptor();
+		sockets_.clear();
 		for (const auto &connection : all_connections())
 			on_connection(*connection, [&] { connection->drain(); });
 		const std::lock_guard lock(mutex_);
@@ -397,7 +400,7 @@ private:
 	const std::chrono::seconds drain_timeout_;
 	const size_t most_; /* handlers at a time */
 	const uint64_t max_waiting_bytes_;
-	http::Descriptor socket_; /* of the thread in front */
+	std::vector<http::Descriptor> sockets_; /* of the thread in front */
 	const uint16_t port_;
 	std::unique_ptr<http::TlsContext> tls_; /* null: plain */
 	const http::Descriptor epoll_ = http::checked(epoll_create1(EPOLL_CLOEXEC), "epoll");

@@ -37,6 +37,19 @@ AddressList addresses_of(const std::string &host, uint16_t port, std::string &er
 	return {list, freeaddrinfo};
 }
 
+/* Without a descriptor if that fails, and errno says why. */
+Descriptor listen_at(const addrinfo &address)
+{
+	Descriptor socket(::socket(address.ai_family, SOCK_STREAM | SOCK_NONBLOCK | SOCK_CLOEXEC, 0));
+	const int on = 1, off = 0;
+	if (socket.get() >= 0 && address.ai_family == AF_INET6) /* "::" takes IPv4 too, whatever the system's default */
+		setsockopt(socket.get(), IPPROTO_IPV6, IPV6_V6ONLY, &off, sizeof(off));
+	if (socket.get() >= 0 && setsockopt(socket.get(), SOL_SOCKET, SO_REUSEADDR, &on, sizeof(on)) == 0 &&
+		bind(socket.get(), address.ai_addr, address.ai_addrlen) == 0 && ::listen(socket.get(), kBacklog) == 0)
+		return socket;
+	return Descriptor();
+}
+
 } /* namespace */
 
 Descriptor checked(int number, const char *what)
@@ -57,14 +70,28 @@ Descriptor bound_socket(const std::string &host, uint16_t port)
 	std::string error;
 	const AddressList addresses = addresses_of(host, port, error);
 	if (const addrinfo *address = addresses.get()) {
-		Descriptor socket(::socket(address->ai_family, SOCK_STREAM | SOCK_NONBLOCK | SOCK_CLOEXEC, 0));
-		const int on = 1;
-		if (socket.get() >= 0 && setsockopt(socket.get(), SOL_SOCKET, SO_REUSEADDR, &on, sizeof(on)) == 0 &&
-			bind(socket.get(), address->ai_addr, address->ai_addrlen) == 0 && ::listen(socket.get(), kBacklog) == 0)
+		if (Descriptor socket = listen_at(*address); socket.get() >= 0)
 			return socket;
 		error = strerror(errno);
 	}
 	throw std::runtime_error("cannot listen on " + host + ":" + std::to_string(port) + ": " + error);
+}
+
+std::vector<Descriptor> bound_sockets(const std::string &host, uint16_t port)
+{
+	std::string error;
+	std::vector<Descriptor> sockets;
+	const AddressList addresses = addresses_of(host, port, error);
+	for (const addrinfo *address = addresses.get(); address; address = address->ai_next) {
+		Descriptor socket = listen_at(*address);
+		if (socket.get() < 0)
+			error = strerror(errno);
+		else if (port != 0 || sockets.empty())
+			sockets.push_back(std::move(socket));
+	}
+	if (sockets.empty())
+		throw std::runtime_error("cannot listen on " + host + ":" + std::to_string(port) + ": " + error);
+	return sockets;
 }
 
 uint16_t port_of(int socket)

@@ -9,6 +9,7 @@
 #include <functional>
 #include <string>
 #include <utility>
+#include <vector>
 
 namespace vecext::api::http {
 
@@ -42,6 +43,9 @@ void wake(const Descriptor &event);
 
 /* A non-blocking socket that listens. Throws std::runtime_error, naming the address. */
 Descriptor bound_socket(const std::string &host, uint16_t port);
+
+/* The same for all addresses of the host that can be bound, at least one. With port 0, only the first. */
+std::vector<Descriptor> bound_sockets(const std::string &host, uint16_t port);
 
 uint16_t port_of(int socket);
 

@@ -7,6 +7,7 @@
 #include <spdlog/spdlog.h>
 #include <unistd.h>
 
+#include <algorithm>
 #include <cerrno>
 #include <cstring>
 #include <functional>
@@ -15,6 +16,8 @@
 namespace vecext::api::http {
 
 namespace {
+
+constexpr std::chrono::seconds kRetryTime(10);
 
 std::string last_error()
 {
@@ -69,6 +72,8 @@ void TlsContext::reload_if_due(std::chrono::steady_clock::time_point now)
 		const std::lock_guard lock(mutex_);
 		context_ = std::move(fresh);
 	} catch (const std::exception &error) {
+		/* A renewal may have replaced only one of the files so far. */
+		read_at_ -= std::max<std::chrono::seconds>(files_.reload_every - kRetryTime, {});
 		spdlog::error("TLS certificate not reloaded, the old one stays: {}", error.what());
 	}
 }
@@ -87,11 +92,17 @@ TlsContext::Context TlsContext::read() const
 	SSL_CTX_set_session_id_context(raw, id, sizeof(id) - 1);
 	use(files_.certificate, "certificate",
 		[raw](const char *file) { return SSL_CTX_use_certificate_chain_file(raw, file); });
-	use(files_.key, "private key",
-		[raw](const char *file) { return SSL_CTX_use_PrivateKey_file(raw, file, SSL_FILETYPE_PEM); });
+	/* For an encrypted key, OpenSSL would ask at the terminal. */
+	SSL_CTX_set_default_passwd_cb(raw, [](char *, int, int, void *) { return 0; });
+	/* Only the check notices a key of another type than the certificate's. */
+	use(files_.key, "private key", [raw](const char *file) {
+		return SSL_CTX_use_PrivateKey_file(raw, file, SSL_FILETYPE_PEM) == 1 ? SSL_CTX_check_private_key(raw) : 0;
+	});
 	if (!files_.client_ca.empty()) {
 		use(files_.client_ca, "certificate authority",
 			[raw](const char *file) { return SSL_CTX_load_verify_locations(raw, file, nullptr); });
+		/* A client with several certificates chooses by this list. */
+		SSL_CTX_set_client_CA_list(raw, SSL_load_client_CA_file(files_.client_ca.c_str()));
 		SSL_CTX_set_verify(raw, SSL_VERIFY_PEER | SSL_VERIFY_FAIL_IF_NO_PEER_CERT, nullptr);
 	}
 	return context;

@@ -33,8 +33,11 @@ public:
 	 * reused number would make an old edge look current. */
 	void reuse_removed() noexcept;
 
-	/* Makes the edges of a node's record those of `source`, slot by slot. Only changed edges are coded. */
-	void link(uint32_t node, hnsw::ConstNodeRecord source) noexcept;
+	/* Makes the edges of a node's record those of `source`, slot by slot. Only changed edges are coded.
+	 * An edge to a node without a record frees its slot. With kKeep the slot stays as it is, for a source that
+	 * may be ahead of the graph: the old edge may be the only way until that node comes. */
+	enum class Unknown { kFree, kKeep };
+	void link(uint32_t node, hnsw::ConstNodeRecord source, Unknown unknown = Unknown::kFree) noexcept;
 
 	/* How a node's record differs from its source, or null. For checks; it changes nothing. */
 	const char *difference(uint32_t node, hnsw::ConstNodeRecord source, const hnsw::Value &value) noexcept;

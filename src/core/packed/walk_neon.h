@@ -9,7 +9,7 @@ namespace {
 
 void prefetch_line(const void *base, size_t offset)
 {
-	__builtin_prefetch(static_cast<const char *>(base) + offset);
+	__builtin_prefetch(static_cast<const char *>(base) + offset, 0, kIntoSecondCache);
 }
 
 uint16x8_t round_to_shorts(float32x4_t first, float32x4_t second)

@@ -248,14 +248,17 @@ uint32_t Writer::target_of(hnsw::ConstNodeRecord source, uint32_t slot) const no
 	return slot < source.header().slots_used ? graph_.record_of(source.ids()[slot]) : kNoRecord;
 }
 
-void Writer::link(uint32_t node, hnsw::ConstNodeRecord source) noexcept
+void Writer::link(uint32_t node, hnsw::ConstNodeRecord source, Unknown unknown) noexcept
 {
 	const uint32_t record = graph_.record_of(node);
 	if (record == kNoRecord)
 		return;
 	Head &head = graph_.head(record);
 	const auto changes = [&](uint32_t slot) {
-		return graph_.edges(head, slot / kGroupSlots).targets[slot % kGroupSlots] != target_of(source, slot);
+		const uint32_t target = target_of(source, slot);
+		const bool waits = unknown == Unknown::kKeep && target == kNoRecord && slot < source.header().slots_used &&
+						   source.ids()[slot] != hnsw::kNoNode;
+		return !waits && graph_.edges(head, slot / kGroupSlots).targets[slot % kGroupSlots] != target;
 	};
 	const uint32_t slots = graph_.shape.groups * kGroupSlots;
 	for (uint32_t slot = 0; slot < slots; slot++) {

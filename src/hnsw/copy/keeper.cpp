@@ -296,10 +296,14 @@ void request_segment(const EntryRef &ref, const CopyShape &shape, uint64 bytes)
 	});
 	if (keeper != nullptr)
 		SetLatch(keeper);
-	const bool comes = keeper != nullptr || start_keeper();
+	bool comes = keeper != nullptr || start_keeper();
 	const uint32 end = now_in_seconds() + kPatienceSeconds;
-	while (comes && ref.state() == CopyState::kRequested && now_in_seconds() < end)
+	while (comes && ref.state() == CopyState::kRequested && now_in_seconds() < end) {
 		nap(2);
+		/* The caller has locked the index, so it does not wait for a keeper that has gone. */
+		if (keeper != nullptr)
+			with_directory([&](CopyDirectory &directory) { comes = directory.keeper != nullptr; });
+	}
 	if (ref.state() == CopyState::kRequested)
 		drop_copy(ref, Refusal::kNoKeeper);
 }

@@ -102,8 +102,12 @@ void link_in_copy(Refresh &refresh, uint32 node)
 	if (refresh.copy.graph.record_of(node) == packed::kNoRecord)
 		return;
 	const ConstNodeRecord record = refresh.source.read(node);
-	if (record.bytes != nullptr)
-		refresh.writer.link(node, record);
+	if (record.bytes == nullptr)
+		return;
+	/* A page that replay has changed since the marks were taken will be marked again. */
+	using Unknown = packed::Writer::Unknown;
+	const bool is_ahead = refresh.copy.follows_replay() && refresh.source.page_lsn() > refresh.noted;
+	refresh.writer.link(node, record, is_ahead ? Unknown::kKeep : Unknown::kFree);
 }
 
 bool add_all_blocks(Refresh &refresh)

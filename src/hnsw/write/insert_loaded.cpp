@@ -45,9 +45,9 @@ uint32 insert_node(EdgeWriter &writer, GraphBuilder &loaded, uint32 id, MemoryCo
 
 } /* namespace */
 
-bool links_on_pages(const IndexFormat &format, const GraphBuilder &loaded)
+bool links_on_pages(Relation index, const IndexFormat &format, const GraphBuilder &loaded)
 {
-	if (!format.exact_in_heap() || loaded.bytes_in_files() == 0)
+	if (!format.exact_in_heap() || RelationUsesLocalBuffers(index) || loaded.bytes_in_files() == 0)
 		return false;
 	if (hnsw_debug_build_on_pages)
 		return true;

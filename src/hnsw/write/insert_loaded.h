@@ -13,7 +13,7 @@
 namespace vecext::hnsw {
 
 /* Whether that is the faster way for the rows that `loaded` has, none of them linked yet. */
-bool links_on_pages(const IndexFormat &format, const GraphBuilder &loaded);
+bool links_on_pages(Relation index, const IndexFormat &format, const GraphBuilder &loaded);
 
 /* Inserts the rows of all nodes of `loaded` whose ids are no multiples of `step`. The index must be complete
  * and logged, and nobody else may use it. Progress counts on from `rows_done`. */

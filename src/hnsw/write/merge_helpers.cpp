@@ -75,11 +75,42 @@ int allowed_helpers()
 					 static_cast<int>(kMostHelpers)});
 }
 
+/* Null if there is no room, as in a container whose /dev/shm is full. A merge must not fail for that.
+ * A failed dsm_create() holds no lock, but leaves a descriptor with its resource owner. */
+dsm_segment *create_board()
+{
+	MemoryContext context = CurrentMemoryContext;
+	const uint32 interrupts_held = InterruptHoldoffCount, cancels_held = QueryCancelHoldoffCount;
+	ResourceOwner caller = CurrentResourceOwner, owner = ResourceOwnerCreate(caller, "hnsw merge helpers");
+	dsm_segment *volatile segment = nullptr;
+	CurrentResourceOwner = owner;
+	PG_TRY();
+	{
+		segment = dsm_create(sizeof(JobBoard), DSM_CREATE_NULL_IF_MAXSEGMENTS);
+	}
+	PG_CATCH();
+	{
+		CurrentResourceOwner = caller;
+		const int code = geterrcode();
+		if (code != ERRCODE_DISK_FULL && code != ERRCODE_OUT_OF_MEMORY)
+			PG_RE_THROW();
+		InterruptHoldoffCount = interrupts_held;
+		QueryCancelHoldoffCount = cancels_held;
+		MemoryContextSwitchTo(context);
+		FlushErrorState();
+		ResourceOwnerRelease(owner, RESOURCE_RELEASE_BEFORE_LOCKS, false, false);
+	}
+	PG_END_TRY();
+	CurrentResourceOwner = caller;
+	return segment;
+}
+
 bool start_helper(uint32 number)
 {
 	const bool nice = getpriority(PRIO_PROCESS, 0) > getpriority(PRIO_PROCESS, static_cast<id_t>(PostmasterPid));
 	const HelperOrder order = {MyDatabaseId, dsm_segment_handle(team_segment), number, nice};
 	BackgroundWorker worker = pages::database_worker("vecext merge helper", "vecext_merge_helper_main", MyDatabaseId);
+	worker.bgw_flags |= BGWORKER_CLASS_PARALLEL; /* counts against max_parallel_workers */
 	memcpy(worker.bgw_extra, &order, sizeof order);
 	return RegisterDynamicBackgroundWorker(&worker, nullptr);
 }
@@ -174,7 +205,7 @@ bool call_helpers(Relation index)
 	if (team_segment != nullptr || !is_worth_helpers(index))
 		return false;
 	const int helpers = allowed_helpers();
-	dsm_segment *segment = helpers > 0 ? dsm_create(sizeof(JobBoard), DSM_CREATE_NULL_IF_MAXSEGMENTS) : nullptr;
+	dsm_segment *segment = helpers > 0 ? create_board() : nullptr;
 	if (segment == nullptr)
 		return false;
 	board_in(segment)->init(helpers);

@@ -155,8 +155,8 @@ void read_vectors_ahead(ExactSearch &exact, uint32 position, uint32 row)
 	uint32 count = 0;
 	for (; position < exact.members->pages.size() && count < pages::kMostRowsAhead; position++, row = 0) {
 		const MemberPage &page = exact.members->pages[position];
-		for (; row < page.count && count < pages::kMostRowsAhead; row++)
-			ItemPointerSet(&tids[count++], page.block, exact.members->offsets[page.first + row]);
+		for (; row < page.count && count < pages::kMostRowsAhead; row++, count++)
+			ItemPointerSet(&tids[count], page.block, exact.members->offsets[page.first + row]);
 	}
 	plan.index->table.heap = plan.heap;
 	plan.index->table.snapshot = plan.snapshot;
