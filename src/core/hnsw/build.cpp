@@ -10,7 +10,6 @@
 #include "vecext/hnsw/build.h"
 
 #include <omp.h>
-#include <sys/resource.h>
 
 #include <algorithm>
 #include <cerrno>
@@ -102,13 +101,6 @@ Status check_options(const BuildOptions &options)
 		return Status::error(ErrorKind::kInvalidParameter, "values of %u bytes do not fit these records",
 							 options.value_bytes);
 	return Status::ok();
-}
-
-long major_faults()
-{
-	rusage usage = {};
-	getrusage(RUSAGE_SELF, &usage);
-	return usage.ru_majflt;
 }
 
 /* What the threads of a team share. */

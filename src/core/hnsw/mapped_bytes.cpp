@@ -5,6 +5,7 @@
 #include <linux/fs.h>
 #include <sys/ioctl.h>
 #include <sys/mman.h>
+#include <sys/resource.h>
 #include <unistd.h>
 
 #include <algorithm>
@@ -70,6 +71,13 @@ bool allocate(int file, size_t from, size_t bytes)
 }
 
 } /* namespace */
+
+long major_faults() noexcept
+{
+	rusage usage = {};
+	getrusage(RUSAGE_SELF, &usage);
+	return usage.ru_majflt;
+}
 
 MappedBytes::~MappedBytes()
 {

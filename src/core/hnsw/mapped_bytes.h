@@ -18,6 +18,9 @@
 
 namespace vecext::hnsw {
 
+/* How often this process has touched a mapped page that the kernel had not cached. */
+long major_faults() noexcept;
+
 class MappedBytes {
 public:
 	MappedBytes() = default;
