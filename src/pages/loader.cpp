@@ -236,6 +236,9 @@ TurnEnd take_turn(Load *load)
 	/* Replay ends the sessions of a database that it drops, and allows no such lock. */
 	TurnEnd end = !RecoveryInProgress() && database_is_claimed() ? TurnEnd::kClaimed : TurnEnd::kBusy;
 	if (end == TurnEnd::kBusy && ConditionalLockRelationOid(load->placed.index, AccessShareLock)) {
+		/* So that the keeper knows whom to blame if even opening the index fails. */
+		if (!load->has_begun && load->placed.state == LoadState::kDue)
+			set_load_state(load->placed.index, LoadState::kLoading);
 		Relation index = try_relation_open(load->placed.index, NoLock);
 		end = load_while_locked(index, load);
 		if (index != nullptr)

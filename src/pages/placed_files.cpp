@@ -42,9 +42,15 @@ template <class F> auto at_desk(F f)
 	return result;
 }
 
-void leave_desk(int, Datum)
+/* A keeper that is terminated leaves a request, so that another one comes. */
+void leave_desk(int exit_code, Datum)
 {
-	at_desk([] { return desk->keeper = desk->keeper == MyLatch ? nullptr : desk->keeper; });
+	at_desk([&] {
+		if (desk->keeper != MyLatch)
+			return false;
+		desk->keeper = nullptr;
+		return desk->requests.everywhere |= exit_code != 0;
+	});
 }
 
 void create_list()

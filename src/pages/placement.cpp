@@ -69,6 +69,7 @@ void note_use(Relation index)
 	if (find_placed_file(RelationGetRelid(index), &placed) && placed.file.number == now.file &&
 		placed.placement == now.placement) {
 		known = now;
+		start_keeper_if_requested();
 	} else if (TimestampDifferenceExceeds(last_request, GetCurrentTimestamp(), kMillisecondsBetweenRequests) &&
 			   !are_placed_files_full()) {
 		last_request = GetCurrentTimestamp();

@@ -38,6 +38,7 @@ constexpr int kNapWhileEvicting = 20, kNapWhileIdle = 250;
 constexpr int kBetweenRounds = 500;    /* of visits, however often sessions ask */
 constexpr int kBetweenReviews = 30000; /* for growth, busy indexes and what a standby has replayed */
 constexpr int kBeforeResigning = 5000;
+constexpr int kWithoutSlot = 30000; /* the keeper itself may have the only one that is left */
 
 constexpr int kInvalidDatabase = -2; /* the connection limit of one whose DROP was interrupted */
 
@@ -46,6 +47,7 @@ bool is_library_preloaded;
 struct Keeper {
 	List *round = NIL; /* databases that the loader has yet to visit */
 	BackgroundWorkerHandle *loader = nullptr;
+	TimestampTz no_slot_since = 0;
 	TimestampTz last_round = 0, last_review = GetCurrentTimestamp();
 	XLogRecPtr reviewed_wal = InvalidXLogRecPtr;
 	uint64 clock = 0, refreshed_clock = 0;
@@ -189,6 +191,20 @@ void reap_loader(Keeper &keeper)
 		request_visit(database);
 }
 
+/* Once the round is given up, the next query of an index asks again. */
+void wait_for_slot(Keeper &keeper)
+{
+	if (keeper.no_slot_since == 0)
+		keeper.no_slot_since = GetCurrentTimestamp();
+	if (!has_passed(keeper.no_slot_since, kWithoutSlot))
+		return;
+	ereport(LOG, (errmsg("cached and pinned indexes are not loaded, because no worker slot is free"),
+				  errhint("Raise max_worker_processes.")));
+	list_free(keeper.round);
+	keeper.round = NIL;
+	keeper.no_slot_since = 0;
+}
+
 void send_loader(Keeper &keeper)
 {
 	reap_loader(keeper);
@@ -201,10 +217,13 @@ void send_loader(Keeper &keeper)
 			keeper.last_round = GetCurrentTimestamp();
 		}
 	}
-	if (keeper.round != NIL)
-		keeper.loader = start_loader(linitial_oid(keeper.round));
-	if (keeper.loader != nullptr)
-		keeper.round = list_delete_first(keeper.round);
+	if (keeper.round == NIL)
+		return;
+	keeper.loader = start_loader(linitial_oid(keeper.round));
+	if (keeper.loader == nullptr)
+		return wait_for_slot(keeper);
+	keeper.no_slot_since = 0;
+	keeper.round = list_delete_first(keeper.round);
 }
 
 /* ---- what no session asks for ---- */

@@ -118,6 +118,12 @@ ok "its database can be dropped" dropdb other
 restart "${preloaded[@]}"
 is_loaded small_v "a start loads a pinned index"
 is_loaded small_s "and a cached one"
+keeper="FROM pg_stat_activity WHERE backend_type = 'vecext placement keeper'"
+for time in first second; do
+	old=$(sql "SELECT pid $keeper")
+	sql "SELECT pg_terminate_backend($old)" >/dev/null
+	becomes "SELECT count(*) $keeper AND pid <> $old" 1 "the $time keeper that is terminated gets a successor"
+done
 server_standby standby main "${preloaded[@]}"
 is_loaded small_v "so does a standby's"
 use main

@@ -16,7 +16,9 @@ COMMENT ON FUNCTION hnsw_copy_stats(regclass) IS
 -- New columns need a new function. If a view depends on the old one, that stays and still works.
 DO $$
 BEGIN
-	IF EXISTS (SELECT FROM pg_proc WHERE oid = to_regprocedure('hnsw_stats(regclass)') AND 'placement' = ANY (proargnames)) THEN
+	IF EXISTS (SELECT FROM pg_proc
+		-- Without the cast, an operator in the extension's schema could be chosen and run as superuser.
+		WHERE oid = to_regprocedure('hnsw_stats(regclass)')::oid AND 'placement'::text = ANY (proargnames)) THEN
 		RETURN;
 	END IF;
 	DROP FUNCTION IF EXISTS hnsw_stats(regclass);

@@ -60,7 +60,9 @@ COMMENT ON FUNCTION inverted_check(regclass, boolean) IS
 -- New columns need a new function. If a view depends on the old one, that stays and still works.
 DO $$
 BEGIN
-	IF EXISTS (SELECT FROM pg_proc WHERE oid = to_regprocedure('inverted_stats(regclass)') AND 'placement' = ANY (proargnames)) THEN
+	IF EXISTS (SELECT FROM pg_proc
+		-- Without the cast, an operator in the extension's schema could be chosen and run as superuser.
+		WHERE oid = to_regprocedure('inverted_stats(regclass)')::oid AND 'placement'::text = ANY (proargnames)) THEN
 		RETURN;
 	END IF;
 	DROP FUNCTION IF EXISTS inverted_stats(regclass);
