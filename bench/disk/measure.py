@@ -48,7 +48,10 @@ def limited(name: str, system: System, limit: int) -> Iterator[None]:
 
 
 def build_vecext(server: Postgres, base: Matrix, options: str, limit: int) -> None:
+    """The build needs memory of its own, so shared buffers are smaller than for searches."""
     server.harness("remove")
+    memory = (f"shared_buffers={limit * 2 // 3 // MB}MB", f"maintenance_work_mem={limit // 32 // MB}MB")
+    server.settings = (*COMMON_SETTINGS, *memory)
     with limited("build", server, limit):
         start = time.perf_counter()
         server.load("vecext", base)
@@ -185,14 +188,10 @@ def main() -> None:
     qdrant = Qdrant(options.base.with_suffix(".qdrant"), options.queries)
     systems: dict[str, System] = {VECEXT: vecext, QDRANT: qdrant}
     search_settings = (*COMMON_SETTINGS, f"shared_buffers={limit * 4 // 5 // MB}MB")
-    vecext.settings = (
-        *search_settings,
-        f"maintenance_work_mem={limit // 32 // MB}MB",
-        "shared_preload_libraries=vecext",
-    )
     if options.reuse_index != "yes":
         say("loading and building within the limit")
         build_vecext(vecext, base, f"{options.graph}, {options.codes}, placement = pinned", limit)
+    vecext.settings = (*search_settings, "shared_preload_libraries=vecext")
     with vecext.running():
         record(VECEXT, "index size : vectors", vecext.number("SELECT pg_relation_size('nearest')") / base.nbytes)
     if options.reuse_peer != "yes" or not qdrant.place.exists():
