@@ -46,7 +46,7 @@ uint32 load_shortlist(NeighbourSearch &search, const Shortlist &shortlist, Found
 		nodes[count].distance = search.distance_to(nodes[count].value);
 		count++;
 	}
-	std::sort(nodes, nodes + count, nearer);
+	std::sort(nodes, nodes + count, [](const FoundNode &a, const FoundNode &b) { return nearer(a, b); });
 	*found = nodes;
 	return count;
 }
