@@ -163,7 +163,7 @@ is "$(errors)" "" "and it equals the pages"
 # ---- new files ----
 
 for statement in "REINDEX INDEX items_v" \
-	"TRUNCATE items; INSERT INTO items SELECT i, 0, i, new_value(i) FROM generate_series(1, 200) AS i; SELECT hnsw_merge('items_v')"; do
+	"TRUNCATE items; INSERT INTO items SELECT i, 0, i, new_value(i) FROM generate_series(1, 600) AS i; SELECT hnsw_merge('items_v')"; do
 	replayed sql "$statement" >/dev/null
 	is "$(graph_way)" "pages (copy not built)" "${statement%%;*} leaves the copy behind"
 	prewarm
