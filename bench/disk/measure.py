@@ -132,10 +132,10 @@ class Turns:
         self.count = min(MOST_IN_TURN, 1 + int(TURN_SECONDS * len(queries) / searches.seconds))
         return tally
 
-    def fastest(self, efforts: list[Effort]) -> Effort:
+    def fastest(self, efforts: list[Effort], clients: int) -> Effort:
         """Also fills the caches."""
         for _ in range(4):
-            self.take(efforts[0], 1, Tally())
+            self.take(efforts[0], clients, Tally())
         return max(efforts, key=lambda effort: self.take(effort, 1, Tally()).rate())
 
 
@@ -158,7 +158,7 @@ def measure(systems: dict[str, System], truth: Ids, query_count: int, limit: int
         for name, system in systems.items():
             say(f"warming up {name}")
             stack.enter_context(limited(name, system, limit))
-            effort = efforts[name] = turns[name].fastest(list(recalls[name]))
+            effort = efforts[name] = turns[name].fastest(list(recalls[name]), options.clients)
             record(name, "recall@10", recalls[name][effort])
             record(name, "ef", effort.ef)
             if name == QDRANT:

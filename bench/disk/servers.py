@@ -7,7 +7,7 @@ import struct
 import subprocess
 import sys
 from collections.abc import Iterator, Sequence
-from contextlib import ExitStack, contextmanager
+from contextlib import contextmanager
 from functools import partial
 from pathlib import Path
 from typing import NamedTuple
@@ -32,6 +32,7 @@ class Postgres:
         self.place, self.queries = place, queries
         self.environment = {**os.environ, "STAGE_BIN": programs}
         self.settings: Sequence[str] = ()
+        self.sessions: list[psycopg.Connection] = []
 
     def harness(self, command: str, *arguments: str, prefix: Sequence[str] = ()) -> str:
         line = [*prefix, HARNESS, command, str(self.place), *arguments]
@@ -46,6 +47,8 @@ class Postgres:
         try:
             yield
         finally:
+            while self.sessions:
+                self.sessions.pop().close()
             self.harness("stop")
 
     def connect(self) -> psycopg.Connection:
@@ -73,7 +76,7 @@ class Postgres:
         self.run(f"CREATE INDEX nearest ON items USING hnsw (v vector_cosine_ops) WITH ({options})")
 
     def search(self, effort: Effort, queries: range, clients: int) -> Searches:
-        """Each connection first searches a query that is not timed, to fill its catalog caches."""
+        """Sessions last, as in a pool. A new one spends a second on mapping shared buffers, page by page."""
 
         def search(connection: psycopg.Connection, query: bytes) -> list[int]:
             result = connection.pgconn.exec_prepared(b"", [query], [BINARY], BINARY)
@@ -81,14 +84,12 @@ class Postgres:
                 raise RuntimeError(f"a search failed: {result.error_message!r}")
             return [int.from_bytes(result.get_value(i, 0) or b"") for i in range(result.ntuples)]
 
-        with ExitStack() as stack:
-            connections = [stack.enter_context(self.connect()) for _ in range(clients)]
-            for connection in connections:
-                connection.execute(f"SET hnsw.ef_search = {effort.ef}; SET plan_cache_mode = force_generic_plan")
-                connection.pgconn.prepare(b"", f"SELECT id FROM items ORDER BY v <=> $1 LIMIT {LIMIT}".encode())
-                search(connection, encode(self.queries[0]))
-            values = [encode(self.queries[i]) for i in queries]
-            return timed_searches([partial(search, connection) for connection in connections], values)
+        self.sessions += [self.connect() for _ in range(clients - len(self.sessions))]
+        for session in self.sessions:
+            session.execute(f"SET hnsw.ef_search = {effort.ef}; SET plan_cache_mode = force_generic_plan")
+            session.pgconn.prepare(b"", f"SELECT id FROM items ORDER BY v <=> $1 LIMIT {LIMIT}".encode())
+        values = [encode(self.queries[i]) for i in queries]
+        return timed_searches([partial(search, session) for session in self.sessions[:clients]], values)
 
 
 class Qdrant:

@@ -12,6 +12,7 @@
 #include "hnsw/search/collect_rows.h"
 #include "hnsw/search/dead_rows.h"
 #include "hnsw/search/descent.h"
+#include "hnsw/search/query_arena.h"
 #include "hnsw/search/sweep.h"
 #include "pg/injection.h"
 #include "pg/snapshot_age.h"
@@ -237,7 +238,10 @@ void prepare_search(IndexSearch *search, const MetaPage &meta, Datum datum, bool
 void prepare_for_copy(IndexSearch *search, const MetaPage &meta, Datum datum, bool is_null)
 {
 	prepare_distances(search->reader, search->query, meta, datum, is_null);
-	const Arena arena = pg::context_arena(search->reader.context);
+	/* An iterative scan's memory is counted in its context. */
+	const Arena arena = search->progress.wants.iteration == IterativeScan::kOff
+							? query_arena(search->reader.context)
+							: pg::context_arena(search->reader.context);
 	search->reader.graph.init(search->reader.index, search->reader.handle, search->reader.context);
 	search->found.rows.init(arena, 64);
 	search->found.met.init(arena, 0);

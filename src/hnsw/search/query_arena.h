@@ -1,7 +1,7 @@
 /*
- * query_arena.h: memory for one search of the packed copy, which the backend keeps between statements.
+ * query_arena.h: memory for one search, which the backend keeps between statements.
  *
- * A walk's arrays are too large for a memory context to keep. malloc() would give them back to the
+ * The arrays of a walk and of its rows are too large for a memory context to keep. malloc() would give them back to the
  * system after each statement and fault them in again, which costs a tenth of a search.
  */
 #pragma once
