@@ -103,7 +103,8 @@ for table in toasted in_heap computed long apart inline; do
 	files[$table]=$(sql "SELECT pg_relation_filepath(CASE WHEN relname IN ('apart', 'inline') THEN '${table}_v'::regclass
 		WHEN relname = 'in_heap' THEN oid ELSE reltoastrelid END) FROM pg_class WHERE relname = '$table'")
 done
-single=(-c shared_buffers=4MB -c effective_io_concurrency=16 "${settings[@]/#/--}")
+# A read stream may pin only its share of the buffers. Each of these servers begins with empty ones.
+single=(-c shared_buffers=128MB -c effective_io_concurrency=16 "${settings[@]/#/--}")
 [ "$(sql "SELECT count(*) FROM pg_settings WHERE name = 'io_method'")" = 0 ] || single+=(-c io_method=sync)
 server_stop reads
 
@@ -119,6 +120,6 @@ announced() {
 for table in "${!files[@]}"; do
 	at_least "$(announced "$table" "$(searches "$table" 1 8)")" 0.75 "$table: most reads are asked for ahead"
 done
-at_least "$(announced toasted "SET enable_sort = off; SET vecext.filter_strategy = exact; $(searches toasted 1 1 'id <= 300')")" 0.75 "so are those of an exact search under a filter"
+at_least "$(announced toasted "SET enable_sort = off; SET vecext.filter_strategy = exact; $(searches toasted 1 1 "id IN ($(seq -s , 1 9 2400))")")" 0.75 "so are those of an exact search under a filter"
 at_most "$(announced toasted "SET effective_io_concurrency = 0; $(searches toasted 1 8)")" 0 "effective_io_concurrency = 0 turns that off"
 done_testing
