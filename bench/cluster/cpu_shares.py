@@ -5,23 +5,10 @@ import os
 from collections.abc import Iterator
 from pathlib import Path
 
+from control_groups import ROOT, is_version_2, parent_group
 from peers import Peer, process_tree, wait_until
 
-ROOT = Path("/sys/fs/cgroup")
 PERIOD_MICROSECONDS = 10_000  # short, because a throttled replica stalls the others
-
-
-def is_version_2() -> bool:
-    return (ROOT / "cgroup.controllers").exists()
-
-
-def parent_group() -> Path:
-    """Our own group. In version 2, only the root can have both processes and limited children."""
-    if is_version_2():
-        return ROOT
-    groups = (line.split(":", 2) for line in Path("/proc/self/cgroup").read_text().splitlines())
-    own = ROOT / "cpu" / next(path for _, controllers, path in groups if "cpu" in controllers.split(",")).lstrip("/")
-    return own if own.exists() else ROOT / "cpu"  # a container sees its own group as the root
 
 
 def set_limit(group: Path, cores: float) -> None:
@@ -50,7 +37,7 @@ def move(pids: set[int], group: Path) -> bool:
 @contextlib.contextmanager
 def limited(node: Peer, cores: float) -> Iterator[None]:
     """Limits a running node, together with its PostgreSQL and its etcd."""
-    group = parent_group() / f"vecext-bench-{os.getpid()}-{node}"
+    group = parent_group("cpu") / f"vecext-bench-{os.getpid()}-{node}"
     try:
         group.mkdir()
     except OSError as error:

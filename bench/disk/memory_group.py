@@ -4,20 +4,7 @@ import os
 import time
 from pathlib import Path
 
-ROOT = Path("/sys/fs/cgroup")
-
-
-def is_version_2() -> bool:
-    return (ROOT / "cgroup.controllers").exists()
-
-
-def parent_group() -> Path:
-    """Our own group. In version 2, only the root can have both processes and limited children."""
-    if is_version_2():
-        return ROOT
-    groups = (line.split(":", 2) for line in Path("/proc/self/cgroup").read_text().splitlines())
-    own = ROOT / "memory" / next(path for _, names, path in groups if "memory" in names.split(",")).lstrip("/")
-    return own if own.exists() else ROOT / "memory"  # a container sees its own group as the root
+from control_groups import is_version_2, parent_group
 
 
 def files_below(directory: Path) -> list[Path]:
@@ -41,7 +28,7 @@ def cache(directory: Path) -> None:
 
 class MemoryGroup:
     def __init__(self, name: str, limit: int) -> None:
-        self.path = parent_group() / f"vecext-bench-{os.getpid()}-{name}"
+        self.path = parent_group("memory") / f"vecext-bench-{os.getpid()}-{name}"
         try:
             self.path.mkdir()
         except OSError as error:
