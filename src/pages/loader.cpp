@@ -297,16 +297,10 @@ void visit_database()
 
 BackgroundWorkerHandle *start_loader(Oid database)
 {
-	BackgroundWorker worker = {};
-	worker.bgw_flags = BGWORKER_SHMEM_ACCESS | BGWORKER_BACKEND_DATABASE_CONNECTION;
-	worker.bgw_start_time = BgWorkerStart_ConsistentState;
-	worker.bgw_restart_time = BGW_NEVER_RESTART;
+	BackgroundWorker worker = database_worker("vecext loader", "vecext_loader_main", database);
+	worker.bgw_start_time = BgWorkerStart_ConsistentState; /* standbys load their indexes too */
 	worker.bgw_notify_pid = MyProcPid;
 	worker.bgw_main_arg = ObjectIdGetDatum(database);
-	snprintf(worker.bgw_library_name, sizeof worker.bgw_library_name, "vecext");
-	snprintf(worker.bgw_function_name, sizeof worker.bgw_function_name, "vecext_loader_main");
-	snprintf(worker.bgw_name, BGW_MAXLEN, "vecext loader for database %u", database);
-	snprintf(worker.bgw_type, BGW_MAXLEN, "vecext loader");
 	BackgroundWorkerHandle *handle = nullptr;
 	return RegisterDynamicBackgroundWorker(&worker, &handle) ? handle : nullptr;
 }

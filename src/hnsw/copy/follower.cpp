@@ -21,6 +21,7 @@ PGDLLEXPORT void vecext_copy_follower_main(Datum argument);
 
 #include "hnsw/copy/build.h"
 #include "hnsw/copy/replay.h"
+#include "pages/merge_worker.h"
 
 namespace vecext::hnsw {
 
@@ -129,15 +130,9 @@ void ask_for_follower(Relation index, CopyEntry &entry)
 	with_directory([&](CopyDirectory &directory) { runs = std::ranges::count(directory.followed, MyDatabaseId) > 0; });
 	if (runs)
 		return;
-	BackgroundWorker worker = {};
-	worker.bgw_flags = BGWORKER_SHMEM_ACCESS | BGWORKER_BACKEND_DATABASE_CONNECTION;
+	BackgroundWorker worker = pages::database_worker("vecext copy follower", "vecext_copy_follower_main", MyDatabaseId);
 	worker.bgw_start_time = BgWorkerStart_ConsistentState;
-	worker.bgw_restart_time = BGW_NEVER_RESTART;
 	worker.bgw_main_arg = ObjectIdGetDatum(MyDatabaseId);
-	snprintf(worker.bgw_library_name, sizeof worker.bgw_library_name, "vecext");
-	snprintf(worker.bgw_function_name, sizeof worker.bgw_function_name, "vecext_copy_follower_main");
-	snprintf(worker.bgw_name, BGW_MAXLEN, "vecext copy follower for database %u", MyDatabaseId);
-	snprintf(worker.bgw_type, BGW_MAXLEN, "vecext copy follower");
 	RegisterDynamicBackgroundWorker(&worker, nullptr);
 }
 
