@@ -8,6 +8,7 @@ import hmac
 import json
 import time
 from concurrent.futures import ThreadPoolExecutor
+from functools import partial
 from urllib.parse import quote
 
 import schema
@@ -119,10 +120,27 @@ def over_grpc(a, b, c):
     all_see((a, b), "/collections/g/exists", {"exists": False})
 
 
+def with_raft_info(peers, read):
+    """The result of read(), and each peer's state of Raft during it.
+
+    A peer asks etcd for that state from time to time, so it can still change after all peers agree.
+    """
+
+    def raft_infos():
+        return {peer.id: peer.get("/cluster")["raft_info"] for peer in peers}
+
+    def unchanged_state():
+        wait_for_agreement(peers)
+        before, result = raft_infos(), read()
+        return (result, before) if raft_infos() == before else None
+
+    return wait_until(unchanged_state)
+
+
 def monitoring(*peers):
-    wait_for_agreement(peers)
-    for peer in peers:
-        raft, found = peer.get("/cluster")["raft_info"], metrics(peer)
+    all_metrics, rafts = with_raft_info(peers, lambda: [metrics(peer) for peer in peers])
+    for peer, found in zip(peers, all_metrics, strict=True):
+        raft = rafts[peer.id]
         wanted = {
             "cluster_enabled": 1,
             "cluster_peers_total": 3,
@@ -178,14 +196,13 @@ def responsive(report):
 
 
 def cluster_telemetry(*peers):
-    wait_for_agreement(peers)
     points = {peer.id: peer.get("/collections/c/cluster")["local_shards"][0]["points_count"] for peer in peers}
     for asked in peers:
         same(asked.get("/cluster/telemetry")["collections"], {"c": {"id": "c"}})
-        report = asked.get("/cluster/telemetry?details_level=3")
+        report, rafts = with_raft_info(peers, partial(asked.get, "/cluster/telemetry?details_level=3"))
         same((reported_points(report), responsive(report)), (points, set(points)))
         for peer in peers:
-            entry, raft = report["cluster"]["peers"][str(peer.id)], peer.get("/cluster")["raft_info"]
+            entry, raft = report["cluster"]["peers"][str(peer.id)], rafts[peer.id]
             same((entry["uri"], entry["details"]["version"]), (peer.uri, entry["version"]))
             for name in ("role", "term", "commit", "is_voter"):
                 same(entry["details"][name], raft[name], name)
