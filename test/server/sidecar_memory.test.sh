@@ -113,14 +113,21 @@ is "$(answer moved/memory "$(part storage,ram_bytes) + $(part storage,cached_byt
 
 call PATCH moved '{"hnsw_config": {"memory": "cold"}}' >/dev/null
 sql "CREATE EXTENSION pg_prewarm; CREATE TABLE searched AS SELECT repeat('x', 1000) FROM generate_series(1, 700);
-	SELECT pg_prewarm('searched') FROM generate_series(1, 5)" >/dev/null
-for _ in 1 2 3; do call POST moved/snapshots >/dev/null; done
-at_least "$(sql "SELECT buffered_bytes::float8 / bytes FROM relation_memory('searched')")" 0.95 "snapshots evict no searched pages"
+	CREATE TABLE filler AS SELECT repeat('x', 1000) FROM generate_series(1, 14000)"
+# The share of a searched table that is in shared buffers after three snapshots. Each one needs a
+# sixteenth of the buffers. The filler makes sure that some are used less than the searched ones.
+kept_after_snapshots() {
+	sql "SELECT pg_prewarm('filler') FROM generate_series(1, 5); SELECT pg_prewarm('searched') FROM generate_series(1, 5)" >/dev/null
+	for _ in 1 2 3; do call POST moved/snapshots >/dev/null; done
+	sql "SELECT buffered_bytes::float8 / bytes FROM relation_memory('searched')"
+}
+at_least "$(kept_after_snapshots)" 0.95 "snapshots evict no searched pages"
 
 # ---- a database of an earlier build ----
 
-sql "ALTER EXTENSION vecext DROP FUNCTION relation_memory; ALTER EXTENSION vecext DROP FUNCTION reuse_buffers;
-	DROP FUNCTION relation_memory, reuse_buffers"
+sql "ALTER EXTENSION vecext DROP FUNCTION reuse_buffers; DROP FUNCTION reuse_buffers"
+at_most "$(kept_after_snapshots)" 0.5 "without reuse_buffers they do"
+sql "ALTER EXTENSION vecext DROP FUNCTION relation_memory; DROP FUNCTION relation_memory"
 is "$(answer moved/memory "$(part index,disk_bytes) > 0, $(part index,ram_bytes)")" "t|0" "without the functions there are still sizes"
 like "$(call POST moved/snapshots)" '"status":"ok"' "and snapshots"
 done_testing
