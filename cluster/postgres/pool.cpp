@@ -276,7 +276,9 @@ std::vector<Pool::Member>::iterator Pool::nearest_idle(const std::optional<turns
 	const auto found = std::find_if(idle_.begin(), idle_.end(), is_near);
 	if (found != idle_.end() || (seat && taken_ + idle_.size() <= std::min(seats_.size(), settings_.size)))
 		return found;
-	return std::prev(idle_.end());
+	/* Taking the backend of another core would move it back and forth, while this one stays unused. */
+	const auto unseated = std::find_if(idle_.rbegin(), idle_.rend(), [](const Member &member) { return !member.core; });
+	return std::prev(unseated == idle_.rend() ? idle_.end() : unseated.base());
 }
 
 std::unique_ptr<Connection> Pool::checked_connection(Deadline give_up, const std::atomic<bool> *ending)

@@ -1,0 +1,40 @@
+/*
+ * storage_seats_test.cpp: which backend serves a search on which core.
+ */
+#include <thread>
+
+#include "storage_fixture.h"
+
+namespace vecext {
+namespace {
+
+TEST(PoolSeats, ACoreGetsItsBackendBackAfterASlowStatement)
+{
+	const std::vector<int> cores = turns::usable_cores();
+	if (cores.size() < 2)
+		GTEST_SKIP() << "needs two cores";
+	postgres::PoolSettings settings;
+	settings.cores = {cores[0], cores[1]};
+	postgres::Pool pool(settings);
+	const auto backend_on = [&](int core, bool is_slow = false) {
+		turns::keep_on(0, {core});
+		return pool.run(postgres::kNoDeadline, [&](postgres::Connection &connection) {
+			if (is_slow) {
+				std::this_thread::sleep_for(2 * turns::SlowTurns::kLong);
+				pool.free_overdue_seats();
+			}
+			return connection.backend();
+		});
+	};
+
+	const pid_t first = backend_on(cores[0]), second = backend_on(cores[1], true);
+	EXPECT_NE(first, second);
+	for (int round = 0; round < 2; round++) {
+		EXPECT_EQ(backend_on(cores[0]), first);
+		EXPECT_EQ(backend_on(cores[1]), second);
+	}
+	turns::keep_on(0, cores);
+}
+
+} /* namespace */
+} /* namespace vecext */
