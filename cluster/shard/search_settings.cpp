@@ -3,6 +3,8 @@
  */
 #include "shard/search_settings.h"
 
+#include <fmt/format.h>
+
 #include <algorithm>
 
 namespace vecext::shard {
@@ -20,7 +22,7 @@ void set_search_parameters(const VectorSearch &search, postgres::Connection *con
 	connection->set("hnsw.ef_search", std::to_string(std::clamp(search.ef, kMinEf, kMaxEf)));
 	connection->set("hnsw.rescore", !search.rescore ? "auto" : *search.rescore ? "on" : "off");
 	connection->set("hnsw.oversampling",
-					std::to_string(std::min(search.oversampling.value_or(kDefaultOversampling), kMaxOversampling)));
+					fmt::to_string(std::min(search.oversampling.value_or(kDefaultOversampling), kMaxOversampling)));
 }
 
 /* Qdrant's default ef gives the default of the setting. As a number of candidates, a usual ef would be far too low. */
