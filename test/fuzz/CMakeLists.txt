@@ -72,7 +72,7 @@ set_target_properties(grpc_messages replica_messages wire_messages journal_messa
 file(GLOB VECEXT_GRPC_SOURCES CONFIGURE_DEPENDS ${cluster}/api/grpc/decode*.cpp)
 add_library(vecext_grpc OBJECT)
 unity_sources(vecext_grpc grpc ${VECEXT_GRPC_SOURCES} ${cluster}/api/grpc/encode_payload.cpp
-            ${cluster}/api/grpc/method.cpp ${cluster}/api/grpc/place.cpp)
+            ${cluster}/api/grpc/method.cpp ${cluster}/api/grpc/place.cpp ${cluster}/api/grpc/unknown_numbers.cpp)
 target_compile_options(vecext_grpc PUBLIC -Wno-deprecated-declarations)
 target_link_libraries(vecext_grpc PUBLIC vecext_rest grpc_messages)
 

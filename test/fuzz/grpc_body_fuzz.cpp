@@ -4,7 +4,6 @@
  * reads back as it is. The seeds are made of the messages in corpus/grpc_body, each of
  * the type that its name tells.
  */
-#include <google/protobuf/io/zero_copy_stream_impl_lite.h>
 #include <google/protobuf/stubs/logging.h>
 #include <google/protobuf/util/message_differencer.h>
 
@@ -25,9 +24,14 @@ namespace {
 
 template <class Message> bool parses(const uint8_t *data, size_t size, Message *message)
 {
-	google::protobuf::io::ArrayInputStream in(data, static_cast<int>(size));
+	const std::string_view bytes(reinterpret_cast<const char *>(data), size);
 	try {
-		parse(*message, in);
+		parse(*message, bytes);
+		bool has_found = false;
+		find_unknown_numbers(known_numbers(*Message::descriptor()), bytes,
+							 [&](const std::string &) { has_found = true; });
+		require(has_found || Message::GetReflection()->GetUnknownFields(*message).empty(),
+				"a field that the parser does not know is found");
 		return true;
 	} catch (const model::Error &error) {
 		require(error.what()[0] != '\0', "an error says something");

@@ -18,10 +18,11 @@ constexpr int kMaxDepth = 3 * 256;
 
 } /* namespace */
 
-void parse(google::protobuf::Message &message, google::protobuf::io::ZeroCopyInputStream &in)
+void parse(google::protobuf::Message &message, std::string_view bytes)
 {
 	const tracing::Span span("decode");
-	google::protobuf::io::CodedInputStream coded(&in);
+	google::protobuf::io::CodedInputStream coded(reinterpret_cast<const uint8_t *>(bytes.data()),
+												 static_cast<int>(bytes.size()));
 	coded.SetRecursionLimit(kMaxDepth);
 	/* No field is required. The full check would refuse a map entry that leaves out its empty value,
 	 * as Rust's clients do, in messages that are read by reflection. */

@@ -8,7 +8,6 @@
 #pragma once
 
 #include <google/protobuf/arena.h>
-#include <google/protobuf/io/zero_copy_stream.h>
 #include <google/protobuf/message.h>
 
 #include <chrono>
@@ -16,6 +15,7 @@
 #include <string>
 #include <string_view>
 
+#include "api/common/unknown_fields.h"
 #include "api/grpc/unknown_numbers.h"
 #include "auth/access.h"
 #include "model/query.h"
@@ -35,13 +35,11 @@ struct Call {
 struct Method {
 	std::string_view name; /* "/qdrant.Points/Upsert"; static storage */
 	auth::Need need;       /* about the field collection_name where there is one */
-	std::function<const google::protobuf::Message *(const Call &, google::protobuf::io::ZeroCopyInputStream &,
-													google::protobuf::Arena &)>
-		handle;
+	std::function<const google::protobuf::Message *(const Call &, std::string_view, google::protobuf::Arena &)> handle;
 };
 
 /* Throws kMalformed. */
-void parse(google::protobuf::Message &message, google::protobuf::io::ZeroCopyInputStream &in);
+void parse(google::protobuf::Message &message, std::string_view bytes);
 
 /* Throws kValidation for a name that no collection can have. */
 void check_collection_name(std::string_view name);
@@ -50,11 +48,11 @@ void check_collection_name(std::string_view name);
 template <class Request, class Response, class Work> Method unary(std::string_view name, auth::Need need, Work work)
 {
 	return {name, need,
-			[name, need, work](const Call &call, google::protobuf::io::ZeroCopyInputStream &in,
+			[name, need, work](const Call &call, std::string_view bytes,
 							   google::protobuf::Arena &arena) -> const google::protobuf::Message * {
 				auto *request = google::protobuf::Arena::CreateMessage<Request>(&arena);
 				auto *response = google::protobuf::Arena::CreateMessage<Response>(&arena);
-				parse(*request, in);
+				parse(*request, bytes);
 				if (call.request)
 					*call.request = request;
 				if constexpr (requires { request->collection_name(); }) {
@@ -64,7 +62,9 @@ template <class Request, class Response, class Work> Method unary(std::string_vi
 				} else {
 					call.access.require(need);
 				}
-				note_unknown_numbers(*request, name);
+				static const KnownNumbers &known = known_numbers(*Request::descriptor());
+				find_unknown_numbers(known, bytes,
+									 [name](const std::string &field) { unknown_fields().note(field, name); });
 				work(call, *request, *response);
 				if constexpr (requires { response->set_time(0.0); })
 					response->set_time(

@@ -42,7 +42,7 @@ Router::Router(std::vector<Method> methods, std::shared_ptr<const auth::Authenti
 }
 
 Reply Router::handle(size_t method, const Metadata &metadata, const model::CallerPatience &patience,
-					 google::protobuf::io::ZeroCopyInputStream &in, google::protobuf::Arena &arena) const
+					 std::string_view bytes, google::protobuf::Arena &arena) const
 {
 	const auto start = Clock::now();
 	Reply reply;
@@ -50,7 +50,7 @@ Reply Router::handle(size_t method, const Metadata &metadata, const model::Calle
 	const google::protobuf::Message *request = nullptr;
 	tracing::Trace trace(metadata.trace);
 	try {
-		reply = answer(methods_[method], metadata, patience, in, arena, collection, &request);
+		reply = answer(methods_[method], metadata, patience, bytes, arena, collection, &request);
 	} catch (const model::Error &error) {
 		reply = failure(error, patience);
 	} catch (const std::exception &error) {
@@ -74,8 +74,8 @@ void Router::record(const Method &method, GrpcCode code, const std::string &coll
 }
 
 Reply Router::answer(const Method &method, const Metadata &metadata, const model::CallerPatience &patience,
-					 google::protobuf::io::ZeroCopyInputStream &in, google::protobuf::Arena &arena,
-					 std::string &collection, const google::protobuf::Message **request) const
+					 std::string_view bytes, google::protobuf::Arena &arena, std::string &collection,
+					 const google::protobuf::Message **request) const
 {
 	const auto start = Clock::now();
 	auth::Access access = auth::Access::full();
@@ -88,7 +88,7 @@ Reply Router::answer(const Method &method, const Metadata &metadata, const model
 	if (start >= patience.until)
 		throw model::Error(model::ErrorKind::kTimeout, "the deadline passed while the call waited");
 	return {GrpcCode::kOk, "", "",
-			method.handle({access, patience, start, collection, metadata.affinity, request}, in, arena)};
+			method.handle({access, patience, start, collection, metadata.affinity, request}, bytes, arena)};
 }
 
 } /* namespace vecext::api::grpc */

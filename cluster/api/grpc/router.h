@@ -39,13 +39,13 @@ public:
 	const std::vector<Method> &methods() const { return methods_; }
 
 	/* Never throws. `method` is a place in methods(). */
-	Reply handle(size_t method, const Metadata &metadata, const model::CallerPatience &patience,
-				 google::protobuf::io::ZeroCopyInputStream &in, google::protobuf::Arena &arena) const;
+	Reply handle(size_t method, const Metadata &metadata, const model::CallerPatience &patience, std::string_view bytes,
+				 google::protobuf::Arena &arena) const;
 
 private:
 	/* Writes the request, and the collection that it names, if it names one. */
 	Reply answer(const Method &method, const Metadata &metadata, const model::CallerPatience &patience,
-				 google::protobuf::io::ZeroCopyInputStream &in, google::protobuf::Arena &arena, std::string &collection,
+				 std::string_view bytes, google::protobuf::Arena &arena, std::string &collection,
 				 const google::protobuf::Message **request) const;
 	void record(const Method &method, GrpcCode code, const std::string &collection,
 				std::chrono::steady_clock::duration duration) const;

@@ -8,7 +8,6 @@
  */
 #include "api/grpc/server.h"
 
-#include <google/protobuf/io/zero_copy_stream_impl_lite.h>
 #include <google/protobuf/stubs/logging.h>
 #include <poll.h>
 #include <spdlog/spdlog.h>
@@ -308,8 +307,8 @@ private:
 		options.initial_block = block.get();
 		options.initial_block_size = kArenaBytes;
 		google::protobuf::Arena arena(options);
-		google::protobuf::io::ArrayInputStream in(request.message.data(), static_cast<int>(request.message.size()));
-		return outgoing_of(router_->handle(call.method, metadata_of(call), {call.deadline, &call.gone}, in, arena));
+		return outgoing_of(
+			router_->handle(call.method, metadata_of(call), {call.deadline, &call.gone}, request.message, arena));
 	}
 
 	/* ---- the thread in front ---- */

@@ -64,7 +64,7 @@ void restrict_to_recovery(std::vector<Method> &methods, const std::string &text)
 {
 	for (Method &method : methods)
 		if (!works_in_recovery(method.name))
-			method.handle = [text](const Call &, auto &, auto &) -> const google::protobuf::Message * {
+			method.handle = [text](const Call &, std::string_view, auto &) -> const google::protobuf::Message * {
 				throw model::internal(text);
 			};
 }

@@ -3,64 +3,92 @@
  */
 #include "api/grpc/unknown_numbers.h"
 
-#include <google/protobuf/unknown_field_set.h>
+#include <google/protobuf/io/coded_stream.h>
+#include <google/protobuf/wire_format_lite.h>
 
-#include <unordered_map>
+#include <algorithm>
+#include <map>
+#include <mutex>
 #include <vector>
 
-#include "api/common/unknown_fields.h"
 #include "api/grpc/messages.h"
 
 namespace vecext::api::grpc {
 
+struct KnownNumbers {
+	struct Field {
+		unsigned wire_types = 0; /* a bit for each that the parser accepts */
+		const KnownNumbers *inside = nullptr;
+	};
+
+	std::string name;
+	std::vector<Field> fields; /* by number */
+};
+
 namespace {
 
-using MessageFields = std::vector<const google::protobuf::FieldDescriptor *>;
+using WireFormat = google::protobuf::internal::WireFormatLite;
+using NumbersByType = std::map<const google::protobuf::Descriptor *, KnownNumbers>;
 
-/* Reflection would copy a map before it shows it, here with all its payloads or vectors. */
-bool holds_bulk(const google::protobuf::FieldDescriptor &field)
+/* A type that contains itself finds its own entry, which is not complete yet. */
+const KnownNumbers &collect_numbers(const google::protobuf::Descriptor &type, NumbersByType *all)
 {
-	if (!field.is_map())
-		return field.message_type() == pb::Value::descriptor();
-	const google::protobuf::Descriptor *value = field.message_type()->map_value()->message_type();
-	return !value || value == pb::Value::descriptor() || value == pb::Vector::descriptor();
+	const auto [place, is_new] = all->try_emplace(&type);
+	KnownNumbers &known = place->second;
+	if (!is_new)
+		return known;
+	known.name = type.full_name();
+	for (int i = 0; i < type.field_count(); i++) {
+		const google::protobuf::FieldDescriptor &defined = *type.field(i);
+		KnownNumbers::Field field;
+		field.wire_types = 1U << WireFormat::WireTypeForFieldType(static_cast<WireFormat::FieldType>(defined.type()));
+		if (defined.is_packable())
+			field.wire_types |= 1U << WireFormat::WIRETYPE_LENGTH_DELIMITED;
+		if (defined.message_type() && defined.message_type() != pb::Value::descriptor())
+			field.inside = &collect_numbers(*defined.message_type(), all);
+		const auto number = static_cast<size_t>(defined.number());
+		known.fields.resize(std::max(known.fields.size(), number + 1));
+		known.fields[number] = field;
+	}
+	return known;
 }
 
-const MessageFields &fields_to_enter(const google::protobuf::Descriptor &type)
+void read_numbers_in(const KnownNumbers &known, google::protobuf::io::CodedInputStream &in,
+					 const std::function<void(const std::string &)> &found)
 {
-	thread_local std::unordered_map<const google::protobuf::Descriptor *, MessageFields> known;
-	const auto [place, is_new] = known.try_emplace(&type);
-	for (int i = 0; is_new && i < type.field_count(); i++)
-		if (type.field(i)->message_type() && !holds_bulk(*type.field(i)))
-			place->second.push_back(type.field(i));
-	return place->second;
-}
-
-void note_numbers_below(const google::protobuf::Message &message, const google::protobuf::FieldDescriptor *field,
-						std::string_view method)
-{
-	const google::protobuf::Reflection &values = *message.GetReflection();
-	if (field->is_repeated()) {
-		for (int i = 0, size = values.FieldSize(message, field); i < size; i++)
-			note_unknown_numbers(values.GetRepeatedMessage(message, field, i), method);
-	} else if (values.HasField(message, field)) {
-		note_unknown_numbers(values.GetMessage(message, field), method);
+	while (const uint32_t tag = in.ReadTag()) {
+		const auto number = static_cast<size_t>(WireFormat::GetTagFieldNumber(tag));
+		const KnownNumbers::Field field = number < known.fields.size() ? known.fields[number] : KnownNumbers::Field();
+		const bool is_known = (field.wire_types >> WireFormat::GetTagWireType(tag) & 1U) != 0;
+		if (!is_known)
+			found(known.name + " #" + std::to_string(number));
+		if (is_known && field.inside) {
+			const google::protobuf::io::CodedInputStream::Limit outer = in.ReadLengthAndPushLimit();
+			read_numbers_in(*field.inside, in, found);
+			in.Skip(in.BytesUntilLimit()); /* what it could not skip, such as deeply nested groups */
+			in.PopLimit(outer);
+		} else if (!WireFormat::SkipField(&in, tag)) {
+			return;
+		}
 	}
 }
 
 } /* namespace */
 
-void note_unknown_numbers(const google::protobuf::Message &request, std::string_view method)
+const KnownNumbers &known_numbers(const google::protobuf::Descriptor &type)
 {
-	const google::protobuf::Descriptor &type = *request.GetDescriptor();
-	const google::protobuf::UnknownFieldSet &unknown = request.GetReflection()->GetUnknownFields(request);
-	for (int i = 0; i < unknown.field_count(); i++)
-		unknown_fields().note(type.full_name() + " #" + std::to_string(unknown.field(i).number()), method);
-	for (const google::protobuf::FieldDescriptor *field : fields_to_enter(type))
-		note_numbers_below(request, field, method);
-	if (&type == pb::NamedVectors::descriptor())
-		for (const auto &named : static_cast<const pb::NamedVectors &>(request).vectors())
-			note_unknown_numbers(named.second, method);
+	static std::mutex mutex;
+	static auto *const all = new NumbersByType();
+	const std::lock_guard lock(mutex);
+	return collect_numbers(type, all);
+}
+
+void find_unknown_numbers(const KnownNumbers &known, std::string_view message,
+						  const std::function<void(const std::string &)> &found)
+{
+	google::protobuf::io::CodedInputStream in(reinterpret_cast<const uint8_t *>(message.data()),
+											  static_cast<int>(message.size()));
+	read_numbers_in(known, in, found);
 }
 
 } /* namespace vecext::api::grpc */

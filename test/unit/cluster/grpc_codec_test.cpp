@@ -2,7 +2,6 @@
  * grpc_codec_test.cpp: messages of the gRPC API, written as text, to model types and
  * back.
  */
-#include <google/protobuf/io/zero_copy_stream_impl_lite.h>
 #include <google/protobuf/text_format.h>
 #include <gtest/gtest.h>
 
@@ -70,11 +69,36 @@ TEST(GrpcCodec, PointIds)
 TEST(GrpcCodec, AMapEntryMayLeaveOutItsValue)
 {
 	const char entry[] = {0x0a, 3, 0x0a, 1, 'v'};
-	google::protobuf::io::ArrayInputStream bytes(entry, sizeof entry);
 	pb::VectorParamsDiffMap diffs;
-	parse(diffs, bytes);
+	parse(diffs, {entry, sizeof entry});
 	ASSERT_TRUE(diffs.map().contains("v"));
 	EXPECT_EQ(text(diffs.map().at("v")), "");
+}
+
+std::vector<std::string> unknown_numbers_in(const google::protobuf::Message &request)
+{
+	std::vector<std::string> names;
+	find_unknown_numbers(known_numbers(*request.GetDescriptor()), request.SerializeAsString(),
+						 [&](const std::string &name) { names.push_back(name); });
+	return names;
+}
+
+TEST(GrpcCodec, FindsUnknownNumbersOutsidePayloads)
+{
+	using Names = std::vector<std::string>;
+	auto upsert = message<pb::UpsertPoints>(R"(points { id { num: 1 } payload { key: "k" value { integer_value: 1 } }
+		vectors { vectors { vectors { key: "v" value { dense { data: [1, 2] } } } } } })");
+	pb::PointStruct &point = *upsert.mutable_points(0);
+	ASSERT_TRUE(point.mutable_payload()->at("k").MergeFromString("\xf8\x07\x01"));
+	EXPECT_EQ(unknown_numbers_in(upsert), Names{});
+	ASSERT_TRUE(point.mutable_vectors()->mutable_vectors()->mutable_vectors()->at("v").MergeFromString("\xf0\x07\x01"));
+	ASSERT_TRUE(upsert.MergeFromString("\x18\x01")); /* the number of the points, but an integer */
+	EXPECT_EQ(unknown_numbers_in(upsert), (Names{"qdrant.Vector #126", "qdrant.UpsertPoints #3"}));
+
+	auto query = message<pb::QueryPoints>("prefetch { prefetch { params { exact: true } } } limit: 3");
+	EXPECT_EQ(unknown_numbers_in(query), Names{});
+	ASSERT_TRUE(query.mutable_prefetch(0)->mutable_prefetch(0)->mutable_params()->MergeFromString("\xfa\x07\x01x"));
+	EXPECT_EQ(unknown_numbers_in(query), Names{"qdrant.SearchParams #127"});
 }
 
 TEST(GrpcCodec, Vectors)
