@@ -38,7 +38,7 @@ public:
 	void apply(const float *in, float *out) const noexcept;
 
 	/* x[padded()] = R^-1 x, in place: lengths are kept, and apply() undone up to
-	 * rounding. Portable code: about a microsecond for a thousand dimensions. */
+	 * rounding. */
 	void undo(float *x) const noexcept;
 
 	/* After the memory that init() allocated was moved by `bytes`. */

@@ -281,7 +281,7 @@ int64_t scan_row(const CodeQuery &query, const uint8_t *code) noexcept
 } /* namespace */
 
 const CodeKernels kAvx2CodeKernels = {
-	rotate<Lanes>, prepare, scan_block, scan_row, encode<Lanes>, table_bytes,
+	rotate<Lanes>, rotate_back<Lanes>, prepare, scan_block, scan_row, encode<Lanes>, table_bytes,
 };
 
 } /* namespace vecext */

@@ -165,7 +165,7 @@ size_t no_tables(uint32_t, int) noexcept
 } /* namespace */
 
 const CodeKernels kAvx512CodeKernels = {
-	rotate<Lanes>, prepare_query<Lanes>, scan_block, scan_row, encode<Lanes>, no_tables,
+	rotate<Lanes>, rotate_back<Lanes>, prepare_query<Lanes>, scan_block, scan_row, encode<Lanes>, no_tables,
 };
 
 } /* namespace vecext */

@@ -23,6 +23,7 @@ namespace vecext {
 struct CodeKernels {
 	/* All rounds of vecext/rotation.h on x[padded], in place. */
 	void (*rotate)(const uint32_t *signs, uint32_t padded, float *x) noexcept;
+	void (*rotate_back)(const uint32_t *signs, uint32_t padded, float *x) noexcept;
 
 	/* Fills planes, step and offset, and what else the set's scans need. */
 	void (*prepare)(CodeQuery &query, const float *rotated) noexcept;

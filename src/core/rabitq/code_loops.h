@@ -41,12 +41,13 @@ template <class Lanes> float max_lane(const Lanes &lanes)
 
 /* ------------------------------------------------------------- rotation */
 
-/* Stages 1 to 32 of a Hadamard transform on 64 values, after sign flips. */
-template <class Lanes> void hadamard_64(const uint32_t *signs, const Lanes &factor, float *x)
+/* Stages 1 to 32 of a Hadamard transform on 64 values, after sign flips if `kFlips`. */
+template <class Lanes, bool kFlips> void hadamard_64(const uint32_t *signs, const Lanes &factor, float *x)
 {
 	Lanes v[4];
 	for (int i = 0; i < 4; i++) {
-		v[i] = Lanes::load(x + 16 * i).flip(signs + 16 * i) * factor;
+		v[i] = Lanes::load(x + 16 * i);
+		v[i] = (kFlips ? v[i].flip(signs + 16 * i) : v[i]) * factor;
 		v[i] = v[i].template butterfly<1>();
 		v[i] = v[i].template butterfly<2>();
 		v[i] = v[i].template butterfly<4>();
@@ -84,12 +85,13 @@ template <class Lanes> void sum_and_difference(float *x, uint32_t h)
 	}
 }
 
-/* Sign flips, then the orthonormal Hadamard transform; n >= 64, a power of two. */
-template <class Lanes> void signed_hadamard(const uint32_t *signs, float factor, float *x, uint32_t n)
+/* Sign flips if `kFlips`, then the orthonormal Hadamard transform; n >= 64, a power of two. */
+template <class Lanes, bool kFlips = true>
+void signed_hadamard(const uint32_t *signs, float factor, float *x, uint32_t n)
 {
 	const Lanes factors = Lanes::set1(factor);
 	for (uint32_t i = 0; i < n; i += 64)
-		hadamard_64<Lanes>(signs + i, factors, x + i);
+		hadamard_64<Lanes, kFlips>(signs + i, factors, x + i);
 	uint32_t h = 64;
 	for (; 2 * h < n; h *= 4)
 		hadamard_two_stages<Lanes>(x, n, h);
@@ -119,6 +121,15 @@ HadamardWindow hadamard_window(uint32_t padded)
 	return {size, factor};
 }
 
+/* By sqrt(1/2) for each of the four butterflies. */
+template <class Lanes> void scale_after_butterflies(float *x, uint32_t padded)
+{
+	static_assert(Rotation::kRounds == 4);
+	const Lanes quarter = Lanes::set1(0.25f);
+	for (uint32_t i = 0; i < padded; i += 16)
+		(Lanes::load(x + i) * quarter).store(x + i);
+}
+
 template <class Lanes> void rotate(const uint32_t *signs, uint32_t padded, float *x) noexcept
 {
 	const HadamardWindow window = hadamard_window(padded);
@@ -131,12 +142,23 @@ template <class Lanes> void rotate(const uint32_t *signs, uint32_t padded, float
 		if (outside)
 			sum_and_difference<Lanes>(x, padded / 2);
 	}
-	if (outside == 0)
-		return;
-	static_assert(Rotation::kRounds == 4);
-	const Lanes quarter = Lanes::set1(0.25f); /* sqrt(1/2) for each of the four butterflies */
-	for (uint32_t i = 0; i < padded; i += 16)
-		(Lanes::load(x + i) * quarter).store(x + i);
+	if (outside)
+		scale_after_butterflies<Lanes>(x, padded);
+}
+
+/* Every step of rotate() is its own inverse up to a factor. */
+template <class Lanes> void rotate_back(const uint32_t *signs, uint32_t padded, float *x) noexcept
+{
+	const HadamardWindow window = hadamard_window(padded);
+	const uint32_t outside = padded - window.size;
+	for (uint32_t round = Rotation::kRounds; round-- > 0;) {
+		if (outside)
+			sum_and_difference<Lanes>(x, padded / 2);
+		signed_hadamard<Lanes, false>(signs, window.factor, x + (round % 2 ? outside : 0), window.size);
+		flip_signs<Lanes>(signs + size_t{padded} * round, x, padded);
+	}
+	if (outside)
+		scale_after_butterflies<Lanes>(x, padded);
 }
 
 /* ---------------------------------------------------------------- query */

@@ -260,7 +260,7 @@ int64_t scan_row(const CodeQuery &query, const uint8_t *code) noexcept
 } /* namespace */
 
 constinit const CodeKernels kNeonCodeKernels = {
-	rotate<Lanes>, prepare, scan_block, scan_row, encode<Lanes>, table_bytes,
+	rotate<Lanes>, rotate_back<Lanes>, prepare, scan_block, scan_row, encode<Lanes>, table_bytes,
 };
 
 } /* namespace vecext */

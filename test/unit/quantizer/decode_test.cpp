@@ -10,6 +10,8 @@
 
 #include <gtest/gtest.h>
 
+#include "code_sets.h"
+
 namespace vecext {
 namespace {
 
@@ -86,10 +88,12 @@ TEST(Decode, UndoesRotation)
 		for (uint32_t i = 0; i < dims; i++)
 			x[i] = static_cast<float>(i % 7) - 3.5f;
 		original = x;
-		rotation.apply(x.data(), x.data());
-		rotation.undo(x.data());
-		for (uint32_t i = 0; i < rotation.padded(); i++)
-			EXPECT_NEAR(x[i], original[i], 1e-4) << dims << " dimensions, " << i;
+		test::for_each_set([&] {
+			rotation.apply(original.data(), x.data());
+			rotation.undo(x.data());
+			for (uint32_t i = 0; i < rotation.padded(); i++)
+				EXPECT_NEAR(x[i], original[i], 1e-4) << dims << " dimensions, " << i;
+		});
 	}
 }
 
