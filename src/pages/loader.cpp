@@ -132,11 +132,14 @@ BlockNumber within_room(BlockNumber wanted, int64 room)
 void report_misfit(Relation index, const PlacedFile &placed)
 {
 	const bool is_pinned = placed.placement == Placement::kPinned;
-	ereport(LOG, (errmsg("%s index \"%s\" does not fit: %u of its %u pages are %s", placement_name(placed.placement),
-						 RelationGetRelationName(index), is_pinned ? placed.pinned : placed.cached, placed.blocks,
-						 is_pinned ? "kept in shared buffers" : "loaded"),
-				  errhint(is_pinned ? "Pinned indexes share three quarters of shared_buffers."
-									: "Cached and pinned indexes share effective_cache_size.")));
+	ereport(
+		LOG,
+		(errmsg("%s index \"%s\" does not fit: %u of its %u pages are %s", placement_name(placed.placement),
+				RelationGetRelationName(index), is_pinned ? placed.pinned : placed.cached, placed.blocks,
+				is_pinned ? "kept in shared buffers" : "loaded"),
+		 errhint(is_pinned
+					 ? "Pinned indexes share vecext.pinned_memory, which is at most three quarters of shared_buffers."
+					 : "Cached and pinned indexes share effective_cache_size.")));
 }
 
 /* Gives the index the room that others leave, and finds out what is still to be read. */
@@ -150,7 +153,7 @@ void begin_load(Relation index, Load *load)
 			return;
 		before = *placed;
 		placed->pinned = placed->cached = 0;
-		int64 pinned_room = int64{NBuffers} / 4 * 3, cached_room = Max(effective_cache_size, NBuffers);
+		int64 pinned_room = list.pinned_room, cached_room = Max(effective_cache_size, NBuffers);
 		for (const PlacedFile &other : list.all()) {
 			pinned_room -= other.pinned;
 			cached_room -= other.cached;
@@ -218,6 +221,9 @@ TurnEnd load_while_locked(Relation index, Load *load)
 	InvalidateCatalogSnapshot(); /* it would hold back VACUUM */
 	if (!load->has_begun)
 		begin_load(index, load);
+	/* The operator may have lowered vecext.pinned_memory since the last turn. */
+	if (PlacedFile now = {}; find_placed_file(load->placed.index, &now) && now.pinned < load->pinned)
+		load->pinned = load->first_cached = now.pinned;
 	const TimestampTz until = TimestampTzPlusMilliseconds(GetCurrentTimestamp(), kMillisecondsPerLock);
 	while (load_step(index, load)) {
 		CHECK_FOR_INTERRUPTS();

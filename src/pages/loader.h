@@ -1,7 +1,7 @@
 /*
  * loader.h: the worker that visits one database, lists its placed indexes and reads them.
  *
- * Pinned blocks go to shared buffers, of which all pinned indexes together get three quarters.
+ * Pinned blocks go to shared buffers, of which all pinned indexes together get vecext.pinned_memory.
  * Other blocks take only free buffers, and else go to the kernel's cache, so they evict nothing that
  * is in use. All indexes together load no more than effective_cache_size.
  *

@@ -59,6 +59,7 @@ void create_list()
 	dsm_pin_segment(segment);
 	dsm_pin_mapping(segment);
 	attached_list = static_cast<PlacedFiles *>(dsm_segment_address(segment));
+	attached_list->pinned_room = 0;
 	attached_list->count = 0;
 	LWLockInitialize(&attached_list->lock, LWLockNewTrancheId());
 	const dsm_handle handle = dsm_segment_handle(segment);

@@ -57,6 +57,7 @@ struct PlacedFile {
 
 struct PlacedFiles {
 	LWLock lock;
+	BlockNumber pinned_room; /* for all files. The keeper sets it, so a loader never goes by an older setting. */
 	uint32 count;
 	PlacedFile files[kMostPlacedFiles];
 

@@ -1,6 +1,8 @@
 /*
  * placement.cpp: see placement.h.
  */
+#include <climits>
+
 #include "pages/placement.h"
 
 extern "C" {
@@ -9,6 +11,7 @@ extern "C" {
 #include "access/xact.h"
 #include "catalog/objectaccess.h"
 #include "optimizer/plancat.h"
+#include "utils/guc.h"
 #include "utils/timestamp.h"
 }
 
@@ -26,6 +29,9 @@ relopt_enum_elt_def placement_choices[] = {
 	{"pinned", static_cast<int>(Placement::kPinned)},
 	{nullptr, 0},
 };
+
+constexpr int kPinnedMemoryAuto = -1;
+int pinned_memory = kPinnedMemoryAuto; /* megabytes */
 
 const IndexMethod *placed_methods[2];
 bool visits_at_commit;
@@ -93,6 +99,21 @@ void note_planned_indexes(PlannerInfo *root, Oid table, bool is_parent, RelOptIn
 }
 
 } /* namespace */
+
+void define_pinned_memory()
+{
+	DefineCustomIntVariable("vecext.pinned_memory", "Sets the shared buffers that all pinned indexes may keep.",
+							"-1 means three quarters of shared_buffers, which is also the most. "
+							"0 means that pinned indexes are only cached.",
+							&pinned_memory, kPinnedMemoryAuto, kPinnedMemoryAuto, INT_MAX, PGC_SIGHUP, GUC_UNIT_MB,
+							nullptr, nullptr, nullptr);
+}
+
+BlockNumber pinned_room_by_setting()
+{
+	const int64 most = int64{NBuffers} / 4 * 3, wanted = int64{pinned_memory} * (1024 * 1024 / BLCKSZ);
+	return static_cast<BlockNumber>(pinned_memory == kPinnedMemoryAuto ? most : Min(wanted, most));
+}
 
 void define_placement(const IndexMethod &first, const IndexMethod &second)
 {

@@ -22,8 +22,12 @@ struct PlacedOptions {
 };
 
 /* In _PG_init. */
+void define_pinned_memory();
 void define_placement(const IndexMethod &first, const IndexMethod &second);
 void add_placement_option(bits32 kinds);
+
+/* The shared buffers that vecext.pinned_memory gives to all pinned indexes together. */
+BlockNumber pinned_room_by_setting();
 
 /* Whether the indexes of an access method have the option. */
 bool has_placement(const IndexAmRoutine *routine);

@@ -59,6 +59,14 @@ bool has_passed(TimestampTz since, int milliseconds)
 	return std::abs(GetCurrentTimestamp() - since) >= int64{milliseconds} * 1000;
 }
 
+/* Frees the list. */
+void request_visits_to(List *databases)
+{
+	for (int i = 0; i < list_length(databases); i++)
+		request_visit(list_nth_oid(databases, i));
+	list_free(databases);
+}
+
 /* ---- pinned pages ---- */
 
 struct PinnedFile {
@@ -115,9 +123,7 @@ void refresh_pinned_pages()
 			}
 		}
 	});
-	for (int i = 0; i < list_length(databases); i++)
-		request_visit(list_nth_oid(databases, i));
-	list_free(databases);
+	request_visits_to(databases);
 }
 
 /* True if buffers were evicted since the last call. */
@@ -130,6 +136,32 @@ bool follow_clock(Keeper &keeper)
 		refresh_pinned_pages();
 	}
 	return keeper.clock != before;
+}
+
+/* Less room applies at once, also to indexes that the loader cannot lock. Visits hand out more room. */
+void follow_pinned_memory()
+{
+	const BlockNumber room = pinned_room_by_setting();
+	if (placed_files()->pinned_room == room)
+		return;
+	List *databases = NIL;
+	BlockNumber left = room, released = 0;
+	change_placed_files([&](PlacedFiles &list) {
+		list.pinned_room = room;
+		for (PlacedFile &placed : list.all()) {
+			const BlockNumber kept = Min(placed.pinned, left);
+			released += placed.pinned - kept;
+			left -= kept;
+			placed.pinned = kept;
+			if (placed.placement == Placement::kPinned)
+				databases = list_append_unique_oid(databases, placed.file.database);
+		}
+	});
+	if (released > 0)
+		ereport(LOG,
+				(errmsg("pinned indexes exceed vecext.pinned_memory: %u pages are no longer kept in shared buffers",
+						released)));
+	request_visits_to(databases);
 }
 
 /* ---- visits ---- */
@@ -242,9 +274,7 @@ void review_databases(Keeper &keeper)
 			if (placed.state == LoadState::kDue || (has_changed && placed.placement == Placement::kPinned))
 				databases = list_append_unique_oid(databases, placed.file.database);
 	});
-	for (int i = 0; i < list_length(databases); i++)
-		request_visit(list_nth_oid(databases, i));
-	list_free(databases);
+	request_visits_to(databases);
 }
 
 /* Replay may have pushed out what was loaded at the standby's start. */
@@ -283,6 +313,7 @@ void keep_placements()
 			ConfigReloadPending = false;
 			ProcessConfigFile(PGC_SIGHUP);
 		}
+		follow_pinned_memory();
 		if (keeper.is_standby && !RecoveryInProgress())
 			reload_after_promotion(keeper);
 		if (has_passed(keeper.last_review, kBetweenReviews))

@@ -35,6 +35,7 @@ void _PG_init(void)
 	vecext::pg::define_settings();
 	vecext::search::define_filtered_scan();
 	vecext::hnsw::define_copies();
+	vecext::pages::define_pinned_memory();
 	MarkGUCPrefixReserved("vecext");
 	vecext::hnsw::define_hnsw_options();
 	vecext::hnsw::define_column_guard();

@@ -159,5 +159,30 @@ at_least "$(kept_after "SELECT hnsw_check('large_v')")" 0.95 "nor hnsw_check"
 sql "DELETE FROM large WHERE id % 20 = 0"
 at_least "$(kept_after "VACUUM large")" 0.95 "nor VACUUM"
 is "$(sql "SELECT count(*) FROM hnsw_check('large_v') WHERE level = 'error'")" 0 "which leaves a sound index"
+
+# ---- the operator's limit ----
+
+limit_pins() { sql -c "LOAD 'vecext'" -c "ALTER SYSTEM SET vecext.pinned_memory = '$1'" "SELECT pg_reload_conf()" >/dev/null; }
+logged() { becomes "SELECT strpos(pg_read_file('$(server_log main)'), '$1') > 0" t "$2"; }
+is "$(sqlstate "SET vecext.pinned_memory = -1")" 55P02 "no session can change vecext.pinned_memory"
+limit_pins 1MB
+becomes "SHOW vecext.pinned_memory" 1MB "a reload can"
+sql "ALTER INDEX large_v SET (placement = pinned)"
+logged '"large_v" does not fit: 128 of its' "a pinned index gets that much"
+becomes "SELECT placement_state FROM relation_memory('large_v')" "does not fit" "its state says so"
+flood 10
+at_most "$(buffered large_v)" $((1024 * 1024)) "a flood evicts the rest"
+limit_pins 1TB
+becomes "SELECT placement_state, buffered_bytes >= $pinned_room FROM relation_memory('large_v')" "does not fit|t" \
+	"a higher limit pins more"
+limit_pins 0
+logged "vecext.pinned_memory: 768 pages are no longer kept" "0 releases all, which was three quarters of shared buffers"
+sql "DROP INDEX large_v; ALTER INDEX small_v SET (placement = pinned)"
+becomes "SELECT placement_state, buffered_bytes + cached_bytes = bytes FROM relation_memory('small_v')" "does not fit|t" \
+	"a pinned index is then only cached"
+flood 10
+is "$(buffered small_v)" 0 "so a flood evicts it"
+limit_pins -1
+is_loaded small_v "until the limit is lifted"
 is "$(cat "$(server_log main)" "$(server_log standby)" | grep -cE 'PANIC|TRAP|signal [0-9]+|WARNING')" 0 "no process died or warned"
 done_testing
