@@ -197,6 +197,7 @@ void Collection::build_index(Connection &connection, const std::string &suffix)
 		lock.unlock();
 		if (!build_on(connection, **next, suffix, index->second.definition))
 			return;
+		place_indexes(); /* searches use this index already, and the other shards can take hours */
 		done.push_back(*next);
 	}
 }

@@ -76,8 +76,7 @@ std::map<std::string, Memory> index_placements(const StoredCollection &stored, M
 {
 	std::map<std::string, Memory> placements;
 	for (const StoredVector &vector : stored.vectors)
-		if (!vector.index.empty())
-			placements[vector.column] = std::min(most, of_vector(stored.config, vector_column(stored.config, vector)));
+		placements[vector.column] = std::min(most, of_vector(stored.config, vector_column(stored.config, vector)));
 	for (const auto &field : stored.payload_indexes)
 		if (const shard::PayloadIndex &index = field.second; index.schema.text.scoring)
 			placements[index.suffix + shard::kScoringIndex] =

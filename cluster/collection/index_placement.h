@@ -10,7 +10,8 @@
 
 namespace vecext::collection {
 
-/* By the suffixes of the indexes that have the option. None is above `most`. */
+/* By the suffixes of the indexes that can have the option. None is above `most`. A vector without an index is
+ * listed too, because some shards have its first index before the catalog knows. */
 std::map<std::string, model::Memory> index_placements(const StoredCollection &stored, model::Memory most);
 
 /* Whether a change may leave an index without its placement: it has another one, or was built anew. */

@@ -130,4 +130,27 @@ at_most "$(kept_after_snapshots)" 0.5 "without reuse_buffers they do"
 sql "ALTER EXTENSION vecext DROP FUNCTION relation_memory; DROP FUNCTION relation_memory"
 is "$(answer moved/memory "$(part index,disk_bytes) > 0, $(part index,ram_bytes)")" "t|0" "without the functions there are still sizes"
 like "$(call POST moved/snapshots)" '"status":"ok"' "and snapshots"
+
+# ---- several shards ----
+
+call PUT sharded '{"vectors": {"size": 32, "distance": "Dot"}, "shard_number": 2, "hnsw_config": {"m": 0, "memory": "pinned"}}' >/dev/null
+first=$(index sharded "")
+second=${first/_s0_/_s1_}
+has_options() { sql "SELECT count(*) FROM pg_class WHERE oid = to_regclass('$1') AND reloptions @> '{placement=pinned,$2}'"; }
+# A lock on the second shard stops the build there. Its holder has no snapshot, for which the first shard would wait.
+while read -r option change; do
+	exec 8> >(PGAPPNAME=holder psql -Xq)
+	echo "BEGIN; LOCK ${second%_*} IN SHARE UPDATE EXCLUSIVE MODE;" >&8
+	becomes 1 "the second shard is locked" sql "SELECT count(*) FROM pg_stat_activity
+		WHERE application_name = 'holder' AND state = 'idle in transaction' AND query LIKE 'LOCK%'"
+	call PATCH sharded "$change" >/dev/null
+	becomes 1 "$option: the first shard's new index has its placement" has_options "$first" "$option"
+	is "$(has_options "$second" "$option")" 0 "$option: while the second shard waits"
+	exec 8>&-
+	becomes green "$option: the build ends" answer sharded "r ->> 'status'"
+	is "$(has_options "$second" "$option")" 1 "$option: the second shard has the placement too"
+done <<'CHANGES'
+m=16 {"hnsw_config": {"m": 16}}
+exact=heap {"vectors": {"": {"on_disk": true}}}
+CHANGES
 done_testing
