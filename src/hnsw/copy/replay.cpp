@@ -26,9 +26,6 @@ namespace {
 /* What the keeper reads at a time, and the most that a search reads. */
 constexpr uint64 kWalBytesAtOnce = uint64{256} << 10;
 
-/* Apart from those of find_copy(), so that reading WAL leaves the caller's copy attached. */
-AttachedCopies copies_to_notify;
-
 /* Replay has finished the records up to `done`, and has begun those up to `begun`. */
 struct ReplayPosition {
 	XLogRecPtr done, begun;
@@ -106,7 +103,7 @@ void queue_blocks_of(const DecodedXLogRecord &record)
 		const DecodedBkpBlock &block = record.blocks[i];
 		if (!block.in_use || block.forknum != MAIN_FORKNUM)
 			continue;
-		const SharedCopy *copy = copies_to_notify.find(find_entry(pg::file_of_block(block)));
+		const SharedCopy *copy = find_copy_to_notify(find_entry(pg::file_of_block(block)));
 		if (copy != nullptr && copy->follows_replay())
 			queue_replayed_block(*copy, block.blkno, may_change_slots(block) ? kBlockSlotsChanged : 0);
 	}
@@ -218,7 +215,7 @@ void read_portion_if_free()
 
 bool read_replayed_wal()
 {
-	copies_to_notify.detach_dropped();
+	detach_dropped_copies();
 	if (!RecoveryInProgress() || TEST_SETTING("keeper_skips_wal", 0) != 0)
 		return false;
 	const std::atomic<XLogRecPtr> &read = copy_directory()->wal_read;

@@ -11,7 +11,7 @@ namespace vecext::hnsw {
 
 namespace {
 
-AttachedCopies attached_copies;
+AttachedCopies attached_copies, copies_to_notify;
 
 uint64 changed_offset(const packed::Shape &shape)
 {
@@ -88,6 +88,7 @@ const SharedCopy *AttachedCopies::find(const EntryRef &ref)
 {
 	if (ref.entry == nullptr)
 		return nullptr;
+	was_used_ = true;
 	detach_dropped();
 	if (ref.state() < CopyState::kBuilding)
 		return nullptr;
@@ -102,6 +103,8 @@ const SharedCopy *AttachedCopies::find(const EntryRef &ref)
 
 void AttachedCopies::detach_dropped()
 {
+	if (!was_used_) /* there may be no directory */
+		return;
 	const uint32 drops = copy_directory()->drops;
 	if (drops_seen_ == drops)
 		return;
@@ -119,6 +122,17 @@ const SharedCopy *find_copy(const EntryRef &ref)
 const SharedCopy *find_copy(Relation index)
 {
 	return find_copy(find_entry(index));
+}
+
+const SharedCopy *find_copy_to_notify(const EntryRef &ref)
+{
+	return copies_to_notify.find(ref);
+}
+
+void detach_dropped_copies()
+{
+	attached_copies.detach_dropped();
+	copies_to_notify.detach_dropped();
 }
 
 } /* namespace vecext::hnsw */

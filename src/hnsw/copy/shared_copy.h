@@ -71,10 +71,18 @@ public:
 private:
 	SharedCopy copies_[kMostCopies]; /* by the number of their entry */
 	uint32 drops_seen_;
+	bool was_used_;
 };
 
-/* AttachedCopies::find() for searches and writers. The pointer does not last across SQL that a user wrote. */
+/* AttachedCopies::find() for searches and writers. The pointer does not last across SQL that a user wrote,
+ * or beyond its transaction. */
 const SharedCopy *find_copy(const EntryRef &ref);
 const SharedCopy *find_copy(Relation index);
+
+/* AttachedCopies::find() for the reader of WAL. It leaves the pointer of find_copy() valid. */
+const SharedCopy *find_copy_to_notify(const EntryRef &ref);
+
+/* Ends the pointers of both. A dropped copy's segment and its header exist until every process has done this. */
+void detach_dropped_copies();
 
 } /* namespace vecext::hnsw */

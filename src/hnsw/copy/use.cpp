@@ -54,6 +54,13 @@ bool is_copy_due(Relation index, const MetaPage &meta, CopyEntry &entry, uint64 
 		   (entry.keep || entry.state != CopyState::kAbsent || read >= estimated_nodes(index, meta));
 }
 
+/* A session of a pool may never come back to the index whose copy was dropped. */
+void detach_at_transaction_end(XactEvent event, void *)
+{
+	if (event == XACT_EVENT_COMMIT || event == XACT_EVENT_ABORT)
+		detach_dropped_copies();
+}
+
 } /* namespace */
 
 const char *graph_way_text(GraphWay way)
@@ -155,6 +162,7 @@ void define_copies()
 							&copy_memory, kCopyMemoryAuto, kCopyMemoryAuto, INT_MAX, PGC_SIGHUP, GUC_UNIT_MB, nullptr,
 							nullptr, nullptr);
 	change_observer = &kCopyObserver;
+	RegisterXactCallback(detach_at_transaction_end, nullptr);
 }
 
 } /* namespace vecext::hnsw */
