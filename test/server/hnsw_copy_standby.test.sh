@@ -14,8 +14,10 @@ export STAGE_BIN
 . "$hnsw_dir/pauses.sh"
 
 behind="pages (copy behind replay)"
+# Threads would build another graph each time, and a checkpoint would swell the WAL of a few changes.
 settings=(fsync=off jit=off shared_buffers=64MB wal_sender_timeout=0 wal_receiver_timeout=0 max_standby_streaming_delay=-1
-	wal_retrieve_retry_interval=100ms max_logical_replication_workers=0)
+	wal_retrieve_retry_interval=100ms max_logical_replication_workers=0 max_parallel_maintenance_workers=0
+	checkpoint_timeout=1d)
 # The keeper takes the only worker slot, so at first no follower runs.
 server_start primary "${settings[@]}" max_worker_processes=1 wal_keep_size=256MB
 hnsw_prepare
@@ -52,12 +54,17 @@ layout coded
 replayed hnsw_table 200 "pending_limit = 0"
 is "$(graph_way)" "pages (copy not built)" "a standby begins without a copy"
 prewarm
-is "$(graph_way)" copy "hnsw_prewarm builds one"
+is "$(copy_state)" ready "hnsw_prewarm builds one"
+# Any WAL record can send one search to pages, if the keeper is just reading it.
+eventually copy graph_way "searches use it"
 
 # The keeper stands still, so only searches read the WAL.
 reload vecext_test.keeper_skips_wal 1
 replayed insert 201 201
-is "$(finds 201 201)" t "the first search finds a row that entered the graph directly"
+# This session stays, as in a pool. It attaches the copy both to read the WAL and to search.
+exec 8> >(psql -XAtq >"$tap_work/pooled" 2>&1)
+echo "SET enable_sort = off; SELECT 201 = ANY ((nearest(201, 3)).ids);" >&8
+eventually t "cat '$tap_work/pooled'" "the first search finds a row that entered the graph directly"
 copy_has_followed "a search applies a few changes itself"
 replayed sql "INSERT INTO items VALUES (202, 0, 7, new_value(7))"
 is "$(finds 202 7)" t "the first search finds a row that joined a node"
@@ -70,7 +77,8 @@ eventually copy graph_way "the keeper reads it, and other tables change nothing"
 sql "SELECT pg_wal_replay_pause()" >/dev/null
 eventually paused "sql 'SELECT pg_get_wal_replay_pause_state()'" "replay is paused"
 (use primary && insert 203 203)
-is "$(graph_way):$(finds 203 203)" copy:f "the copy serves while replay is paused"
+eventually copy graph_way "the copy serves while replay is paused"
+is "$(finds 203 203)" f "without the new row"
 sql "SELECT pg_wal_replay_resume()" >/dev/null
 replayed true
 is "$(finds 203 203)" t "and the row is found after it"
@@ -87,12 +95,17 @@ replayed insert 204 400
 is "$(graph_way):$(missed_rows)" "$behind:0" "after many changes searches read pages, and miss no row"
 
 remove_wal() { sql -c "SELECT pg_switch_wal()" -c CHECKPOINT -c "SELECT pg_switch_wal()" CHECKPOINT >/dev/null; }
+pid=$(keeper)
 reload vecext_test.keeper_skips_wal 1
 replayed remove_wal
 sql CHECKPOINT
 reload vecext_test.keeper_skips_wal 0
 eventually "not built" copy_state "a restart point that removes unread WAL drops the copy"
-like "$(<"$(server_log standby)")" "The replayed WAL at [0-9A-F/]+ cannot be read" "the log says so"
+# The next keeper needs the slot, which is free once the postmaster has reaped this one.
+eventually "" "ps -o pid= -p $pid" "the keeper ends"
+like "$(<"$(server_log standby)")" "The replayed WAL at [0-9A-F/]+ cannot be read" "the log says why"
+eventually 0 "echo 'SELECT 1;' >&8; segments $pid" "a session that stays lets go of the dropped copy"
+exec 8>&-
 prewarm
 replayed sql -c "SELECT pg_switch_wal()" -c "INSERT INTO items VALUES (401, 0, 401, new_value(401))" CHECKPOINT >/dev/null
 copy_has_followed "in the next WAL file"
@@ -137,10 +150,13 @@ replayed hnsw_table 300 "pending_limit = 0"
 replayed sql "DELETE FROM items WHERE id > 100"
 prewarm
 eventually 0 followers "an idle follower ends"
+# The search must get to refresh the copy, so the keeper must not be reading the WAL just then.
+reload vecext_test.keeper_skips_wal 1
 replayed insert 301 301
 nearest="SELECT id FROM items ORDER BY v <-> new_value(301) LIMIT 15"
 expected=$(sql "SET enable_indexscan = off; SET vecext.enable_filtered_scan = off; $nearest")
 stop_at "copy step" search "$nearest" "SET vecext.enable_filtered_scan = off; SET enable_sort = off"
+reload vecext_test.keeper_skips_wal 0
 replayed refill
 resume
 is "$(<"${tap_work:?}/stopped")" "$expected" "a search that stood in its refresh returns the nearest rows of its snapshot"
@@ -156,7 +172,7 @@ load_begin "$(scaled 2)" 1 merge vacuum
 use standby
 load_begin "$(scaled 2)" 2 search_standby
 load_end "no client has an error"
-replayed true
+replayed merge # or a merge worker could change pages under the check
 eventually copy graph_way "after the load searches use the copy"
 is "$(errors)" "" "and it equals the pages"
 
@@ -178,6 +194,7 @@ is "$(sql "SELECT sum(conflicts) FROM pg_stat_database")" 0 "replay has cancelle
 
 replayed hnsw_table 200 "copy = keep"
 server_standby cascade standby "${settings[@]}" shared_preload_libraries=vecext
+wait_for_replay primary cascade
 copy_has_followed "a cascading standby"
 use standby
 prewarm
