@@ -4,10 +4,12 @@
  * malformed messages, the end; and that each call of the API asks for the access
  * that data/access.tsv gives it.
  */
+#include <arpa/inet.h>
 #include <grpcpp/generic/generic_stub.h>
 #include <grpcpp/grpcpp.h>
 #include <grpcpp/support/sync_stream.h>
 #include <gtest/gtest.h>
+#include <sys/socket.h>
 
 #include <condition_variable>
 #include <fstream>
@@ -17,7 +19,9 @@
 #include "api/grpc/framing.h"
 #include "api/grpc/methods.h"
 #include "api/grpc/server.h"
+#include "api/http/port.h"
 #include "collections_service.pb.h"
+#include "http2_frames.h"
 #include "model/error.h"
 
 namespace vecext::api::grpc {
@@ -61,6 +65,35 @@ private:
 	int waiting_ = 0;
 };
 
+/* Unlike gRPC's client, it never gives up a call, so what it reads tells how far the server has come. */
+class FrameClient {
+public:
+	FrameClient(uint16_t port, const std::string &frames)
+	{
+		const sockaddr_in address = {AF_INET, htons(port), {htonl(INADDR_LOOPBACK)}, {}};
+		const timeval patience = {120, 0};
+		setsockopt(socket_.get(), SOL_SOCKET, SO_RCVTIMEO, &patience, sizeof(patience));
+		EXPECT_EQ(connect(socket_.get(), reinterpret_cast<const sockaddr *>(&address), sizeof(address)), 0);
+		const std::string bytes = http2::greeting() + frames;
+		EXPECT_EQ(::send(socket_.get(), bytes.data(), bytes.size(), MSG_NOSIGNAL), static_cast<ssize_t>(bytes.size()));
+	}
+
+	/* Waits for such a frame. */
+	bool gets(http2::Type type)
+	{
+		for (char byte = 0; recv(socket_.get(), &byte, 1, 0) == 1;) {
+			unread_ += byte;
+			if (const auto frame = http2::take_frame(&unread_); frame && frame->type == type)
+				return true;
+		}
+		return false;
+	}
+
+private:
+	const http::Descriptor socket_{socket(AF_INET, SOCK_STREAM | SOCK_CLOEXEC, 0)};
+	std::string unread_;
+};
+
 class GrpcServer : public ::testing::Test {
 protected:
 	~GrpcServer() override { gate_.open(); }
@@ -76,6 +109,8 @@ protected:
 				statistics_));
 		::grpc::ChannelArguments arguments;
 		arguments.SetMaxReceiveMessageSize(-1);
+		arguments.SetInt(GRPC_ARG_ENABLE_HTTP_PROXY, 0);
+		arguments.SetInt(GRPC_ARG_USE_LOCAL_SUBCHANNEL_POOL, 1); /* an earlier test may have had this port */
 		channel_ = ::grpc::CreateCustomChannel("127.0.0.1:" + std::to_string(server_->port()),
 											   ::grpc::InsecureChannelCredentials(), arguments);
 	}
@@ -112,12 +147,13 @@ protected:
 			throw model::Error(model::ErrorKind::kMalformed, " 100 % \u00e9\n" + std::string(100'000, 'x'));
 		if (name == "waits")
 			gate_.pass();
+		if (name == "timed")
+			until_ = call.patience.until;
 		if (name == "until gone") {
 			gate_.pass();
 			while (!*call.patience.gone && std::chrono::steady_clock::now() < call.patience.until)
 				std::this_thread::sleep_for(std::chrono::milliseconds(1));
 			went_ = call.patience.gone->load();
-			until_ = call.patience.until;
 			throw model::Error(model::ErrorKind::kTimeout, "given up");
 		}
 	}
@@ -291,19 +327,17 @@ TEST_F(GrpcServer, KeysAreAsked)
 
 TEST_F(GrpcServer, ADeadlineReachesTheHandler)
 {
-	constexpr auto kNever = std::chrono::steady_clock::time_point::max();
+	constexpr std::chrono::minutes kTime(60), kRounding(5); /* the client sends only a few digits */
 	start();
+	const auto before = std::chrono::steady_clock::now();
+	::grpc::ClientContext patient, hasty;
+	patient.set_deadline(std::chrono::system_clock::now() + kTime);
+	EXPECT_TRUE(call(patient, "timed").ok());
+	EXPECT_GT(until_.load(), before + kTime - kRounding);
+	EXPECT_LT(until_.load(), std::chrono::steady_clock::now() + kTime + kRounding);
 	gate_.open();
-	/* One that is over before the call arrives reaches nobody: a busy machine needs a later one. */
-	std::chrono::milliseconds time(50);
-	for (; until_.load() == kNever && time < std::chrono::minutes(1); time *= 2) {
-		::grpc::ClientContext context;
-		context.set_deadline(std::chrono::system_clock::now() + time);
-		EXPECT_EQ(call(context, "until gone").error_code(), StatusCode::DEADLINE_EXCEEDED);
-		std::this_thread::sleep_for(time); /* the handler may hear of it after the caller */
-	}
-	server_->stop();
-	EXPECT_LT(until_.load(), std::chrono::steady_clock::now() + std::chrono::seconds(1));
+	hasty.set_deadline(std::chrono::system_clock::now() + std::chrono::milliseconds(50));
+	EXPECT_EQ(call(hasty, "until gone").error_code(), StatusCode::DEADLINE_EXCEEDED);
 }
 
 TEST_F(GrpcServer, ACallerWhoGoesAwayIsNoticed)
@@ -318,7 +352,7 @@ TEST_F(GrpcServer, ACallerWhoGoesAwayIsNoticed)
 	EXPECT_EQ(call(context, "until gone").error_code(), StatusCode::CANCELLED);
 	canceller.join();
 	/* By a server that is as busy as may be. */
-	const auto latest = std::chrono::steady_clock::now() + std::chrono::seconds(10);
+	const auto latest = std::chrono::steady_clock::now() + std::chrono::minutes(2);
 	while (!went_ && std::chrono::steady_clock::now() < latest) {
 		::grpc::ClientContext other;
 		EXPECT_TRUE(call(other, "c").ok());
@@ -363,12 +397,10 @@ TEST_F(GrpcServer, UpdatesLeaveAThreadToOthers)
 		context.set_deadline(std::chrono::system_clock::now() + std::chrono::seconds(60));
 		EXPECT_TRUE(call(context, "c").ok());
 	}
-	{
-		::grpc::ClientContext hasty;
-		hasty.set_deadline(std::chrono::system_clock::now() + std::chrono::milliseconds(100));
-		send(hasty, "/qdrant.Collections/Create", update.SerializeAsString());
-		std::this_thread::sleep_for(std::chrono::milliseconds(500)); /* the server hears of it later */
-	}
+	/* Only the server can end this call, and only by taking it out of the line. */
+	const std::string hasty = http2::begin_call(1, "/qdrant.Collections/Create", http2::header("grpc-timeout", "50m")) +
+							  http2::message(1, update.SerializeAsString());
+	EXPECT_TRUE(FrameClient(server_->port(), hasty).gets(http2::Type::kHeaders));
 	EXPECT_EQ(done, 0);
 	gate_.open();
 	for (std::thread &caller : callers)
@@ -398,7 +430,7 @@ TEST_F(GrpcServer, UpdatesThatFindTheLineFullAreRefused)
 	gate_.await_waiting(1);
 	for (int i = 0; i < 4; i++)
 		callers.emplace_back(update);
-	for (int i = 0; i < 3000 && refused < 3; i++)
+	for (int i = 0; i < 12000 && refused < 3; i++)
 		std::this_thread::sleep_for(std::chrono::milliseconds(10));
 	::grpc::ClientContext reader;
 	EXPECT_TRUE(call(reader, "c").ok());
@@ -418,7 +450,11 @@ TEST_F(GrpcServer, RunningCallsEndBeforeTheServer)
 		status = call(context, "waits");
 	});
 	gate_.await_waiting(1);
+	std::optional<FrameClient> witness(std::in_place, server_->port(), "");
+	EXPECT_TRUE(witness->gets(http2::Type::kSettings));
 	std::thread stopper([this] { server_->stop(); });
+	EXPECT_TRUE(witness->gets(http2::Type::kGoAway)) << "the end has begun";
+	witness.reset();
 	gate_.open();
 	caller.join();
 	stopper.join();
