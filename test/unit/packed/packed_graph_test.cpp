@@ -160,6 +160,27 @@ TEST(PackedWriter, FollowsChangesAndUsesRecordsAgain)
 			  mirror.graph.shape.row_slots() - 60);
 }
 
+/* A standby can read a page whose edge leads to a node that its copy gets only later. */
+TEST(PackedWriter, KeepsAnEdgeUntilItsReplacementHasARecord)
+{
+	Mirror mirror(Metric::kL2, 64, 20, 8, 2);
+	const Graph &graph = mirror.graph;
+	const auto target = [&](uint32_t slot) { return graph.edges(graph.head(graph.record_of(1)), 0).targets[slot]; };
+	uint32_t *ids = mirror.record(1).ids();
+	const uint32_t old = ids[0], late = ids[7];
+	mirror.writer.remove(late);
+	ids[0] = late;
+	ids[7] = hnsw::kNoNode;
+	mirror.writer.link(1, mirror.source(1), Writer::Unknown::kKeep);
+	EXPECT_EQ(target(0), graph.record_of(old));
+	EXPECT_EQ(target(7), kNoRecord) << "an edge without a replacement goes";
+	mirror.writer.link(1, mirror.source(1), Writer::Unknown::kFree);
+	EXPECT_EQ(target(0), kNoRecord);
+	mirror.writer.add(late, mirror.source(late).header(), mirror.value(mirror.vectors[late]));
+	mirror.writer.link(1, mirror.source(1), Writer::Unknown::kKeep);
+	EXPECT_STREQ(mirror.writer.difference(1, mirror.source(1), mirror.value(mirror.vectors[1])), nullptr);
+}
+
 TEST(PackedWriter, NamesEachKindOfDifference)
 {
 	Mirror mirror(Metric::kL2, 64, 20, 8, 2);
