@@ -44,8 +44,8 @@ protected:
 		std::string bytes(1 << 20, '\0');
 		bytes.resize(std::max<ssize_t>(recv(client.get(), bytes.data(), bytes.size(), 0), 0));
 		size_t count = 0;
-		while (const auto frame = http2::take_frame(&bytes))
-			count += frame->type == type ? 1 : 0;
+		for (http2::Frame frame; http2::take_frame(&bytes, &frame);)
+			count += frame.type == type ? 1 : 0;
 		return count;
 	}
 

@@ -79,11 +79,11 @@ public:
 	}
 
 	/* Waits for such a frame. */
-	bool gets(http2::Type type)
+	bool receives(http2::Type type)
 	{
 		for (char byte = 0; recv(socket_.get(), &byte, 1, 0) == 1;) {
 			unread_ += byte;
-			if (const auto frame = http2::take_frame(&unread_); frame && frame->type == type)
+			if (http2::Frame frame; http2::take_frame(&unread_, &frame) && frame.type == type)
 				return true;
 		}
 		return false;
@@ -400,7 +400,7 @@ TEST_F(GrpcServer, UpdatesLeaveAThreadToOthers)
 	/* Only the server can end this call, and only by taking it out of the line. */
 	const std::string hasty = http2::begin_call(1, "/qdrant.Collections/Create", http2::header("grpc-timeout", "50m")) +
 							  http2::message(1, update.SerializeAsString());
-	EXPECT_TRUE(FrameClient(server_->port(), hasty).gets(http2::Type::kHeaders));
+	EXPECT_TRUE(FrameClient(server_->port(), hasty).receives(http2::Type::kHeaders));
 	EXPECT_EQ(done, 0);
 	gate_.open();
 	for (std::thread &caller : callers)
@@ -451,9 +451,9 @@ TEST_F(GrpcServer, RunningCallsEndBeforeTheServer)
 	});
 	gate_.await_waiting(1);
 	std::optional<FrameClient> witness(std::in_place, server_->port(), "");
-	EXPECT_TRUE(witness->gets(http2::Type::kSettings));
+	EXPECT_TRUE(witness->receives(http2::Type::kSettings));
 	std::thread stopper([this] { server_->stop(); });
-	EXPECT_TRUE(witness->gets(http2::Type::kGoAway)) << "the end has begun";
+	EXPECT_TRUE(witness->receives(http2::Type::kGoAway)) << "the end has begun";
 	witness.reset();
 	gate_.open();
 	caller.join();

@@ -4,7 +4,6 @@
 #pragma once
 
 #include <cstdint>
-#include <optional>
 #include <string>
 #include <string_view>
 
@@ -46,17 +45,17 @@ inline std::string bytes_of(const Frame &frame)
 }
 
 /* Removes the first frame from `bytes`, if it is whole. */
-inline std::optional<Frame> take_frame(std::string *bytes)
+inline bool take_frame(std::string *bytes, Frame *frame)
 {
 	constexpr size_t kHeadBytes = 9;
 	const std::string_view all = *bytes;
 	const size_t length = number_in(all.substr(0, 3));
 	if (all.size() < kHeadBytes + length)
-		return std::nullopt;
-	Frame frame = {static_cast<Type>(all[3]), static_cast<uint8_t>(all[4]), number_in(all.substr(5, 4)),
-				   std::string(all.substr(kHeadBytes, length))};
+		return false;
+	*frame = {static_cast<Type>(all[3]), static_cast<uint8_t>(all[4]), number_in(all.substr(5, 4)),
+			  std::string(all.substr(kHeadBytes, length))};
 	bytes->erase(0, kHeadBytes + length);
-	return frame;
+	return true;
 }
 
 inline std::string greeting()
