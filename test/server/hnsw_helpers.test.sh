@@ -92,7 +92,8 @@ merger="FROM pg_stat_activity WHERE application_name = 'merger'"
 PGAPPNAME=merger psql -Xq -c "$by_hand" -c "SELECT pg_sleep(600)" >/dev/null 2>&1 &
 session=$!
 helpers_work "a long merge has helpers"
-is "$(sql "SELECT count(backend_xmin) $helpers")" 0 "they hold back no VACUUM"
+# A helper has a snapshot while it connects and opens the index.
+eventually "t|0" "sql \"SELECT bool_or(state = 'active'), count(backend_xmin) $helpers\"" "they hold back no VACUUM"
 sql "SELECT pg_cancel_backend(pid) $merger" >/dev/null
 helpers_end "helpers end when the merge is cancelled"
 is "$(sql "SELECT count(*) $merger")" 1 "while its session goes on"

@@ -36,13 +36,14 @@ flood() { sql "SELECT pg_prewarm('filler') FROM generate_series(1, $1)" >/dev/nu
 
 server_start main "${settings[@]}"
 sql "CREATE EXTENSION vecext; CREATE EXTENSION pg_prewarm; CREATE EXTENSION pg_buffercache;
+	SELECT FROM setseed(0.5);
 	CREATE FUNCTION any_vector(dims int) RETURNS vector VOLATILE LANGUAGE sql
 		RETURN ARRAY(SELECT random() FROM generate_series(1, dims))::real[]::vector;
 	CREATE TABLE filler AS SELECT repeat('x', 1000) FROM generate_series(1, 14000);
 	CREATE TABLE small AS SELECT any_vector(32)::vector(32) AS v, any_vector(32)::sparsevec(32) AS s FROM generate_series(1, 1000);
 	CREATE TABLE large AS SELECT id, any_vector(600)::vector(600) AS v FROM generate_series(1, 3000) id;
 	CREATE INDEX small_v ON small USING hnsw (v vector_l2_ops);
-	CREATE INDEX large_v ON large USING hnsw (v vector_l2_ops) WITH (ef_construction = 32)" || bail_out "no tables"
+	CREATE INDEX large_v ON large USING hnsw (v vector_l2_ops) WITH (ef_construction = 32)" >/dev/null || bail_out "no tables"
 
 # ---- the option, without preloading ----
 
@@ -62,6 +63,7 @@ restart "${settings[@]}"
 is "$(sql "SELECT placement_state, buffered_bytes FROM relation_memory('small_v')")" "waiting|0" "after a start it waits"
 sql "SELECT FROM small ORDER BY v <-> (SELECT any_vector(32)) LIMIT 1" >/dev/null
 is_loaded small_v "until its first use"
+is_loaded small_s "which loads the database's other indexes too"
 
 # ---- what the functions see ----
 
@@ -81,6 +83,8 @@ is "$(sqlstate "SET ROLE stranger; SELECT reuse_buffers('large')")" 42501 "only 
 
 # ---- more than fits ----
 
+# The loader takes all free buffers. So the checks below read the catalog pages that they need now.
+sql "SELECT placement_state, buffered_bytes + cached_bytes = bytes FROM relation_memory('large_v')" >/dev/null
 sql "ALTER INDEX large_v SET (placement = cached)"
 becomes "SELECT placement_state, buffered_bytes + cached_bytes = bytes FROM relation_memory('large_v')" "loaded|t" \
 	"what shared buffers cannot hold goes to the kernel's cache"
@@ -120,12 +124,14 @@ is_loaded small_v "a start loads a pinned index"
 is_loaded small_s "and a cached one"
 keeper="FROM pg_stat_activity WHERE backend_type = 'vecext placement keeper'"
 for time in first second; do
-	old=$(sql "SELECT pid $keeper")
+	# A spare keeper may show up for a moment, and end by itself.
+	old=$(sql "SELECT pid $keeper ORDER BY backend_start LIMIT 1")
 	sql "SELECT pg_terminate_backend($old)" >/dev/null
 	becomes "SELECT count(*) $keeper AND pid <> $old" 1 "the $time keeper that is terminated gets a successor"
 done
 server_standby standby main "${preloaded[@]}"
-is_loaded small_v "so does a standby's"
+is_loaded small_v "a standby's start loads a pinned index"
+is_loaded small_s "and a cached one"
 use main
 sql "REINDEX INDEX small_v"
 wait_for_replay main standby
@@ -150,10 +156,13 @@ kept_after() {
 	sql "$1" >/dev/null
 	sql "SELECT buffered_bytes::float8 / bytes FROM relation_memory('small_v')"
 }
-at_most "$(kept_after "COPY (SELECT vector_norm(v) FROM large
-	UNION ALL SELECT vector_norm(v) FROM large) TO STDOUT")" 0.1 "plain reads of TOAST evict searched pages"
-at_least "$(kept_after "COPY (SELECT vector_norm(v) FROM large WHERE reuse_buffers('large')
-	UNION ALL SELECT vector_norm(v) FROM large WHERE reuse_buffers('large')) TO STDOUT")" 0.95 "with reuse_buffers they do not"
+# Searched pages outlive five turns of the clock, and this causes many more.
+read_often() { # CONDITION
+	local scan="SELECT vector_norm(v) FROM large WHERE $1"
+	echo "COPY ($scan UNION ALL $scan UNION ALL $scan UNION ALL $scan) TO STDOUT"
+}
+at_most "$(kept_after "$(read_often true)")" 0.1 "plain reads of TOAST evict searched pages"
+at_least "$(kept_after "$(read_often "reuse_buffers('large')")")" 0.95 "with reuse_buffers they do not"
 at_least "$(kept_after "SELECT hnsw_stats('large_v')")" 0.95 "nor does hnsw_stats"
 at_least "$(kept_after "SELECT hnsw_check('large_v')")" 0.95 "nor hnsw_check"
 sql "DELETE FROM large WHERE id % 20 = 0"

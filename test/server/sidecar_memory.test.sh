@@ -41,7 +41,7 @@ placement() { sql "SELECT placement FROM relation_memory('$(index "$1" "$2")')";
 layout() { sql "SELECT layout, exact, quantization, code_bits FROM hnsw_stats('$(index "$1" "$2")')"; }
 # fill COLLECTION POINTS DIMENSIONS
 fill() {
-	sql "SELECT json_build_object('points', json_agg(json_build_object('id', id, 'vector',
+	sql "SELECT FROM setseed(0.5); SELECT json_build_object('points', json_agg(json_build_object('id', id, 'vector',
 		ARRAY(SELECT round(random() * 99) FROM generate_series(1, $3) WHERE id > 0)))) FROM generate_series(1, $2) id" >"$tap_work/points"
 	call PUT "$1/points?wait=true" "@$tap_work/points" >/dev/null
 }
@@ -97,7 +97,8 @@ call PATCH moved '{"hnsw_config": {"memory": "cold"}}' >/dev/null
 is "$(placement moved "") $(file) $(answer moved "r ->> 'status'")" "cold $before green" "a new placement builds nothing"
 call PATCH moved '{"vectors": {"": {"on_disk": true}}, "hnsw_config": {"memory": "pinned"}}' >/dev/null
 becomes green "vectors move to disk" answer moved "r ->> 'status'"
-is "$(layout moved "") $(placement moved "")" "compact|heap|rabitq|4 pinned" "and the new index has its placement"
+is "$(layout moved "")" "compact|heap|rabitq|4" "the new index is compact"
+becomes pinned "and it gets its placement" placement moved ""
 like "$(call POST moved/points/query '{"query": 7, "limit": 3}')" '"points":\[\{"id"' "it is searched"
 
 # ---- the report ----

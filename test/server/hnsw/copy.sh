@@ -7,8 +7,10 @@ prewarm() { sql "SELECT hnsw_prewarm('items_v')" >/dev/null; }
 
 data_directory() { sql "SHOW data_directory"; }
 # A keeper has no database, so pg_stat_activity does not list it.
-keeper() { pgrep -P "$(head -n 1 "$(data_directory)/postmaster.pid")" -f 'vecext copy keeper'; }
-keepers() { keeper | wc -l; }
+find_keepers() { pgrep "$1" -P "$(head -n 1 "$(data_directory)/postmaster.pid")" -f 'vecext copy keeper'; }
+# An older one may still be on its way out.
+keeper() { find_keepers --newest; }
+keepers() { find_keepers --count || true; }
 # segments PID: how many segments that process has made still exist.
 segments() { awk -v pid="$1" '$5 == pid' /proc/sysvipc/shm | wc -l; }
 # The postmaster signals all its children before it starts a session with the new value.
