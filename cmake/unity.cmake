@@ -1,11 +1,12 @@
 # unity.cmake: compiles many sources as few translation units (see unity.py).
 #
-# It is on in the default build type, unless -DVECEXT_UNITY=OFF is given or Python is missing.
+# It is on in the default build type and in that of the suite "sanitize", unless
+# -DVECEXT_UNITY=OFF is given or Python is missing.
 
 option(VECEXT_UNITY "Compile several sources as one translation unit" ON)
 find_program(VECEXT_PYTHON python3)
 set(VECEXT_USE_UNITY OFF)
-if(VECEXT_UNITY AND VECEXT_PYTHON AND "${CMAKE_BUILD_TYPE}" MATCHES "^(RelWithDebInfo)?$")
+if(VECEXT_UNITY AND VECEXT_PYTHON AND "${CMAKE_BUILD_TYPE}" MATCHES "^(RelWithDebInfo|Sanitize)?$")
   set(VECEXT_USE_UNITY ON)
 endif()
 

@@ -33,12 +33,21 @@ installed_client() {
 	return 1
 }
 
-# python_client LANGUAGE [REQUIREMENTS]
+# python_client LANGUAGE [REQUIREMENTS]: also sets pip, a command that installs packages for it.
+# All environments share one pip, because a new one takes six seconds.
 python_client() {
 	local requirements=${2:-$repo/test/e2e/$1/requirements.txt}
 	missing="python3-venv is not installed, or the Python package registry cannot be reached"
-	installed_client "$1" "$requirements" sh -c 'python3 -m venv . && bin/pip install -q --disable-pip-version-check -r "$0"' \
-		"$requirements"
+	installed_client pip /dev/null python3 -m venv . || return 1
+	pip=("$client_dir/bin/pip" --python "$repo/build/clients/$1/bin/python" install -q --disable-pip-version-check)
+	installed_client "$1" "$requirements" sh -c 'python3 -m venv --without-pip . && "$@"' sh "${pip[@]}" -r "$requirements"
+}
+
+# older_python_clients LANGUAGE PACKAGE: after python_client. Each version in the file versions.txt of
+# test/e2e/LANGUAGE gets a folder in client_dir.
+older_python_clients() {
+	installed_client "$1" versions.txt xargs -a "$repo/test/e2e/$1/versions.txt" -I VERSION \
+		"${pip[@]}" --no-deps --target VERSION "$2==VERSION"
 }
 
 npm_client() {
@@ -78,12 +87,6 @@ rust_client() {
 }
 
 # ---- the sidecar ----
-
-# build_sidecar: unless VECEXTD names one.
-build_sidecar() {
-	[ -z "${VECEXTD:-}" ] || return 0
-	make -s -C "$repo" cluster >"$tap_work/build.log" 2>&1 || { tail -n 40 "$tap_work/build.log"; bail_out "the sidecar does not build"; }
-}
 
 # client_sidecar [VARIABLE=VALUE ...]: starts a sidecar and the proxy before it. Sets url,
 # which leads through the proxy, and grpc_port, which does not.
@@ -132,10 +135,4 @@ documented() {
 	awk -v fence="\`\`\`$1" '$0 == fence { shown = 1; next } /^```$/ { shown = 0 } shown' "$repo/${2:-docs/clients.md}" |
 		sed "s|http://localhost:6333|$rest|; s|http://localhost:6334|http://127.0.0.1:$grpc|
 			s|(\"localhost\", 6334|(\"localhost\", $grpc|; s|Port: 6334|Port: $grpc|"
-}
-
-# skip NAME REASON: a case that cannot be had here; counted apart, never silently.
-skip() {
-	tap_cases=$((tap_cases + 1))
-	echo "ok $tap_cases - $1 # SKIP $2"
 }

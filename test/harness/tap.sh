@@ -124,6 +124,12 @@ adopt() {
 diag() { printf '%s\n' "$*" | sed 's/^/#   /'; }
 note() { printf '%s\n' "$*" | sed 's/^/# /'; }
 
+# skip NAME REASON: a case that cannot be had here; counted apart, never silently.
+skip() {
+	tap_cases=$((tap_cases + 1))
+	echo "ok $tap_cases - $1 # SKIP $2"
+}
+
 skip_all() {
 	echo "1..0 # SKIP $*"
 	tap_finished=yes
@@ -144,7 +150,20 @@ done_testing() {
 # scaled N: N times the scale of this run.
 scaled() { echo $(($1 * ${VECEXT_TEST_SCALE:-1})); }
 
+# in_long_run NAME: true in `make check-long`. Otherwise it counts NAME as skipped.
+in_long_run() {
+	[ "$(scaled 1)" = 1 ] || return 0
+	skip "$1" "part of make check-long"
+	return 1
+}
+
 # ---- servers ----
+
+# build_sidecar: unless VECEXTD names one, or run_all has built it.
+build_sidecar() {
+	[ -z "${VECEXTD:-}${VECEXTD_BUILT:-}" ] || return 0
+	make -s -C "$repo" cluster >"$tap_work/build.log" 2>&1 || { tail -n 40 "$tap_work/build.log"; bail_out "the sidecar does not build"; }
+}
 
 # server_start NAME [setting=value ...]: a new server, or one stopped before in
 # this script. Without autovacuum, unless told: what it has done by now depends on the

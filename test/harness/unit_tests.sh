@@ -1,13 +1,13 @@
 #!/usr/bin/env bash
 # unit_tests.sh: builds unit tests with CMake and prints ctest's results as TAP.
 #
-# usage: [UNIT_SOURCE=test/unit] [UNIT_TARGET=all] unit_tests.sh BUILD_DIR [cmake options]
+# usage: [UNIT_SOURCE=test/unit] [UNIT_TARGET=all] [UNIT_EXCLUDE=REGEX] unit_tests.sh BUILD_DIR [cmake options]
 set -euo pipefail
 cd "$(dirname "$0")/../.."
 build=$1
 shift
 cmake/build.sh "${UNIT_SOURCE:-test/unit}" "$build" "${UNIT_TARGET:-all}" "$@"
-ctest --test-dir "$build" --parallel "$(nproc)" --output-on-failure --timeout 900 | awk '
+ctest --test-dir "$build" --parallel "$(nproc)" --output-on-failure --timeout 900 ${UNIT_EXCLUDE:+--exclude-regex "$UNIT_EXCLUDE"} | awk '
 	{ print "# " $0 }
 	/^ *[0-9]+\/[0-9]+ +Test +#/ {
 		match($0, /#[0-9]+: [^ ]+/)

@@ -6,7 +6,7 @@
 . "$(dirname "$0")/../harness/clients.sh"
 
 python_client python || skip_all "qdrant-client: $missing"
-make -s -C "$repo" cluster >"$tap_work/build.log" 2>&1 || { tail -n 40 "$tap_work/build.log"; bail_out "the sidecar does not build"; }
+build_sidecar
 port=$(free_port)
 grpc_port=$((port + 10000))
 trap end_clients EXIT

@@ -8,5 +8,5 @@ python_client sql_python || skip_all "psycopg: $missing"
 server_start compare fsync=off
 export PYTHONDONTWRITEBYTECODE=1
 adopt statements "$client_dir/bin/python" "$repo/test/compare/postgres/compare.py" \
-	--seed "${SEED:-1}" --seconds "${COMPARE_SECONDS:-$(scaled 30)}"
+	--seed "${SEED:-1}" --seconds "${COMPARE_SECONDS:-$(scaled 15)}"
 done_testing

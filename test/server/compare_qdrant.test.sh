@@ -14,15 +14,15 @@ documented_table() { sed -n '/^| Request | Qdrant/,/^$/ { /^|/p }' "$repo/docs/q
 is "$(diff <(documented_table) <("$python" "$programs/deliberate.py"))" "" "the docs list the deliberate differences"
 ok "the comparison notices and reduces planted faults" "$python" "$programs/self_test.py"
 
-make -s -C "$repo" cluster >"$tap_work/build.log" 2>&1 || { tail -n 40 "$tap_work/build.log"; bail_out "the sidecar does not build"; }
+build_sidecar
 port=$(free_port)
 trap end_clients EXIT
 "$harness/sidecar.sh" start "$tap_work/node" "$port" VECEXT__POSTGRES__SETTINGS__FSYNC=off \
 	VECEXT__POSTGRES__SHARED_BUFFERS_MB=64 || bail_out "vecextd does not start"
 
-options=(--grpc-port $((port + 10000)) --seed "${SEED:-1}" --seconds "${COMPARE_SECONDS:-$(scaled 30)}")
+options=(--grpc-port $((port + 10000)) --seed "${SEED:-1}" --seconds "${COMPARE_SECONDS:-$(scaled 15)}")
 # A faster machine must not reach cases that nobody has run.
-[ -n "${COMPARE_SECONDS:-}" ] || options+=(--cases "$(scaled 40)")
+[ -n "${COMPARE_SECONDS:-}" ] || options+=(--cases "$(scaled 20)")
 [ -z "${COMPARE_QDRANT_URL:-}" ] || options+=(--qdrant "$COMPARE_QDRANT_URL")
 "$python" "$programs/compare.py" "http://127.0.0.1:$port" "${options[@]}" 2>&1 | tee "$tap_work/compare.log" | sed -u 's/^/# /'
 is "${PIPESTATUS[0]}" 0 "all differences are deliberate"

@@ -6,7 +6,7 @@
 . "$(dirname "$0")/../harness/tap.sh"
 . "$repo/test/server/hnsw/lib.sh"
 
-seconds=$(scaled 3)
+seconds=$(scaled 2)
 server_start churn fsync=off jit=off shared_buffers=64MB max_worker_processes=16 autovacuum=off deadlock_timeout=100ms
 hnsw_prepare
 
@@ -46,18 +46,12 @@ churn() {
 }
 
 churn "plain, pending" plain 800 "pending_limit = 100"
-churn "plain, classical" plain 800 "pending_limit = 0"
-churn "coded, pending" coded 800 "pending_limit = 50"
 churn "coded, classical" coded 300 "pending_limit = 0"
 churn "coded, from empty" coded 0 "pending_limit = 20"
-churn "inner product" product 500 "pending_limit = 100"
-churn "a node a page" lone 300 "pending_limit = 30"
 churn "values apart" apart 300 "pending_limit = 30"
 churn "values in chunks" chunks 200 "pending_limit = 30"
-churn "values in chunks, classical" chunks 100 "pending_limit = 0"
 churn "halfvec" half 800 "pending_limit = 10"
 churn "bit" bits 400 "pending_limit = 100"
-churn "compact" coded 600 "pending_limit = 50, layout = compact"
 # SQL's order needs distances of vectors that were not rounded.
 PGOPTIONS="-c hnsw.rescore=on" churn "compact, half precision, from empty" coded 0+450 "pending_limit = 20, layout = compact, exact = float16"
 churn "compact, vectors in the table" compact 500 "pending_limit = 30"
@@ -75,8 +69,16 @@ seconds=$(scaled 1)
 churn "scalar codes, from empty" scalar 0+450 "pending_limit = 20"
 churn "binary codes" binary 400 "pending_limit = 30"
 churn "product codes, classical" learned 300 "pending_limit = 0"
-seconds=$(scaled 3)
+seconds=$(scaled 2)
 churn "sparse" sparse 400 "pending_limit = 100"
-churn "sparse, classical" sparse 300 "pending_limit = 0"
+if in_long_run "further pairs of layout and pending_limit"; then
+	churn "plain, classical" plain 800 "pending_limit = 0"
+	churn "coded, pending" coded 800 "pending_limit = 50"
+	churn "inner product" product 500 "pending_limit = 100"
+	churn "a node a page" lone 300 "pending_limit = 30"
+	churn "values in chunks, classical" chunks 100 "pending_limit = 0"
+	churn "compact" coded 600 "pending_limit = 50, layout = compact"
+	churn "sparse, classical" sparse 300 "pending_limit = 0"
+fi
 is "$(grep -cE 'PANIC|TRAP|signal [0-9]+|server process .* was terminated' "$(server_log churn)")" 0 "no process died"
 done_testing

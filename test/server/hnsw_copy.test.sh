@@ -33,8 +33,10 @@ copy_is_true "after the worker's merge" 10001
 
 # ---- it follows the index, in every layout ----
 
-for variant in coded product lone apart chunks half scalar binary "coded:m = 40, ef_construction = 80" "coded:m = 3" \
-	"coded:pending_limit = 0" "coded:layout = compact, exact = float16"; do
+variants=(product lone chunks scalar binary "coded:m = 40, ef_construction = 80" "coded:pending_limit = 0"
+	"coded:layout = compact, exact = float16")
+! in_long_run "further layouts" || variants+=(coded apart half "coded:m = 3")
+for variant in "${variants[@]}"; do
 	layout "${variant%%:*}"
 	hnsw_table 450 "$(sed -n 's/.*://p' <<<"$variant")"
 	prewarm

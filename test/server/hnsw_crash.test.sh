@@ -121,22 +121,21 @@ for layout in coded apart compact; do
 done
 
 crashes=0
-# Kinds of codes differ in how codes are made, not in how pages are written: once each.
-for layout in coded lone apart sparse large compact scalar binary learned; do
-	layout $layout
-	limits="40 0"
-	case $layout in scalar | learned) limits=40 ;; binary) limits=0 ;; esac
-	for limit in $limits; do
-		hnsw_table 100 "pending_limit = $limit"
-		rm -f "$tap_work"/acknowledged.*
-		for ((i = 0; i < (rounds + 1) / 2; i++)); do
-			crash "$layout, pending_limit $limit, crash $((i + 1))"
-			crashes=$((crashes + 1))
-		done
-		sql "SELECT hnsw_merge('items_v')" >/dev/null
-		sql "VACUUM (INDEX_CLEANUP on) items"
-		hnsw_clean "$layout, pending_limit $limit, merged and vacuumed"
+# Each is a layout and a pending_limit. Kinds of codes differ in how codes are made, not in how pages are written.
+variants="coded:40 coded:0 lone:40 apart:0 sparse:40 large:40 compact:40 binary:0"
+! in_long_run "further layouts and limits" || variants+=" lone:0 apart:40 sparse:0 large:0 compact:0 scalar:40 learned:40"
+for variant in $variants; do
+	layout=${variant%:*} limit=${variant#*:}
+	layout "$layout"
+	hnsw_table 100 "pending_limit = $limit"
+	rm -f "$tap_work"/acknowledged.*
+	for ((i = 0; i < (rounds + 1) / 2; i++)); do
+		crash "$layout, pending_limit $limit, crash $((i + 1))"
+		crashes=$((crashes + 1))
 	done
+	sql "SELECT hnsw_merge('items_v')" >/dev/null
+	sql "VACUUM (INDEX_CLEANUP on) items"
+	hnsw_clean "$layout, pending_limit $limit, merged and vacuumed"
 done
 note "$crashes crashes"
 done_testing

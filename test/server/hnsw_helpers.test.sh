@@ -38,7 +38,7 @@ fill() {
 }
 
 names="coded compact"
-[ "$(scaled 1)" = 1 ] || names+=" plain product lone apart scalar half bits sparse"
+! in_long_run "further layouts" || names+=" plain product lone apart scalar half bits sparse"
 for name in $names; do
 	layout "$name"
 	fill

@@ -205,7 +205,9 @@ insert_near() {
 	sql "INSERT INTO items (id, seed, v) SELECT 100000 + i, 7 + 20 * i, new_value(7 + 20 * i) FROM generate_series(1001, 1200) AS i"
 }
 
-for name in coded plain scalar; do
+layouts=coded
+! in_long_run "cancelled VACUUM in further layouts" || layouts+=" plain scalar"
+for name in $layouts; do
 	layout $name
 	for deleted in "id > 0" "seed % 20 = 7"; do
 		for limit in 0 100000; do

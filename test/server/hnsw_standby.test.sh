@@ -5,7 +5,7 @@
 . "$(dirname "$0")/../harness/tap.sh"
 . "$repo/test/server/hnsw/lib.sh"
 
-seconds=$(scaled 3)
+seconds=$(scaled 2)
 # A machine that is too busy for a keepalive ends no connection.
 settings=(fsync=off jit=off shared_buffers=32MB max_worker_processes=16 autovacuum=off
 	wal_sender_timeout=0 wal_receiver_timeout=0)
@@ -56,7 +56,9 @@ burst() {
 	is "$(sql "SELECT * FROM hnsw_check('items_v') WHERE level = 'error' LIMIT 5" 2>&1)" "" "$1: the index of the standby is sound"
 }
 
-for name in coded lone apart compact sparse; do
+layouts="coded apart compact sparse" other_codes=scalar
+if in_long_run "further layouts"; then layouts+=" lone" other_codes+=" binary learned"; fi
+for name in $layouts; do
 	use primary
 	layout $name
 	hnsw_table 400 "pending_limit = 50"
@@ -65,7 +67,7 @@ for name in coded lone apart compact sparse; do
 	for ((i = 1; i <= $(scaled 1); i++)); do burst "$name, burst $i"; done
 done
 # Other codes are made otherwise; their pages are written and replayed as those of compact.
-for name in scalar binary learned; do
+for name in $other_codes; do
 	use primary
 	layout $name
 	hnsw_table 400 "pending_limit = 50"

@@ -4,7 +4,7 @@
 # drop connections, finds what differs, and writes into nothing it did not make.
 . "$(dirname "$0")/../harness/tap.sh"
 
-make -s -C "$repo" cluster >"$tap_work/build.log" 2>&1 || { tail -n 40 "$tap_work/build.log"; bail_out "the sidecar does not build"; }
+build_sidecar
 port=$(free_port)
 from=http://127.0.0.1:$port to=http://127.0.0.1:$((port + 1)) weary=http://127.0.0.1:$((port + 2))
 data=$repo/test/e2e/python/migration_data.py

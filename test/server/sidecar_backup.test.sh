@@ -5,7 +5,7 @@
 # the sidecar that it came from.
 . "$(dirname "$0")/../harness/tap.sh"
 
-make -s -C "$repo" cluster >"$tap_work/build.log" 2>&1 || { tail -n 40 "$tap_work/build.log"; bail_out "the sidecar does not build"; }
+build_sidecar
 port=$(free_port)
 before=http://127.0.0.1:$port after=http://127.0.0.1:$((port + 1))
 end_all() {

@@ -4,7 +4,7 @@
 # waited or not, the number of points is right, and the index is whole.
 . "$(dirname "$0")/../harness/tap.sh"
 
-make -s -C "$repo" cluster >"$tap_work/build.log" 2>&1 || { tail -n 40 "$tap_work/build.log"; bail_out "the sidecar does not build"; }
+build_sidecar
 port=$(free_port) node=$tap_work/node log=$tap_work/acknowledged
 url=http://127.0.0.1:$port
 rm -f "$log"

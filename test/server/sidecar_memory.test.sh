@@ -4,7 +4,7 @@
 # shellcheck source=test/harness/tap.sh
 . "$(dirname "$0")/../harness/tap.sh"
 
-make -s -C "$repo" cluster >"$tap_work/build.log" 2>&1 || { tail -n 40 "$tap_work/build.log"; bail_out "the sidecar does not build"; }
+build_sidecar
 server_start existing fsync=off jit=off shared_buffers=8MB shared_preload_libraries=vecext
 trap '"$harness/sidecar.sh" stop "$tap_work/node"; tap_cleanup' EXIT
 

@@ -3,7 +3,7 @@
 # and starts on what a package's upgrade or a database's owner has left.
 . "$(dirname "$0")/../harness/tap.sh"
 
-make -s -C "$repo" cluster >"$tap_work/build.log" 2>&1 || { tail -n 40 "$tap_work/build.log"; bail_out "the sidecar does not build"; }
+build_sidecar
 port=$(free_port)
 url=http://127.0.0.1:$port
 node=$tap_work/node

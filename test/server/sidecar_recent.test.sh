@@ -11,10 +11,7 @@
 scripts=$repo/test/e2e/recent
 python_client recent || skip_all "qdrant-client and qdrant-edge-py: $missing"
 python=$client_dir/bin/python
-# shellcheck disable=SC2016 # the inner shell expands them
-installed_client recent/older versions.txt sh -c \
-	'for v in $(cat "$1"); do "$0" -m pip install -q --disable-pip-version-check --no-deps --target "$v" "qdrant-client==$v" || exit; done' \
-	"$python" "$scripts/older/versions.txt" || bail_out "the older versions of qdrant-client cannot be installed"
+older_python_clients recent/older qdrant-client || bail_out "the older versions of qdrant-client cannot be installed"
 export OLDER_CLIENTS=$client_dir
 client_sidecar
 PGHOST=$("$harness/sidecar.sh" socket "$tap_work/node")

@@ -9,12 +9,9 @@
 scripts=$repo/test/e2e/snapshots
 python_client snapshots || skip_all "qdrant-client, qdrant-edge-py and moto: $missing"
 python=$client_dir/bin/python
-# shellcheck disable=SC2016 # the inner shell expands them
-installed_client snapshots/engines versions.txt sh -c \
-	'for v in $(cat "$1"); do "$0" -m pip install -q --disable-pip-version-check --no-deps --target "$v" "qdrant-edge-py==$v" || exit; done' \
-	"$python" "$scripts/engines/versions.txt" || bail_out "the older versions of qdrant-edge-py cannot be installed"
+older_python_clients snapshots/engines qdrant-edge-py || bail_out "the older versions of qdrant-edge-py cannot be installed"
 
-make -s -C "$repo" cluster >"$tap_work/build.log" 2>&1 || { tail -n 40 "$tap_work/build.log"; bail_out "the sidecar does not build"; }
+build_sidecar
 export PYTHONPATH=$repo/test/e2e/cluster:$repo/test/e2e/python PYTHONDONTWRITEBYTECODE=1 NO_PROXY=127.0.0.1,localhost
 export no_proxy=$NO_PROXY
 unset "${!AWS_@}"

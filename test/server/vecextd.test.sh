@@ -383,11 +383,13 @@ ok "updates wait for it" wait_until is_waiting
 sleep 2
 is "$(get "$url/healthz")" "healthz check passed" "the sidecar is healthy meanwhile"
 is "$(status -X POST "$url/collections/there/points/query" -d '{"query":[1,2]}')" 200 "and searches"
+unlock() { sql "SELECT pg_terminate_backend(pid) FROM pg_stat_activity WHERE query LIKE '%pg_sleep(600)' AND pid <> pg_backend_pid()" >/dev/null; }
 kill -TERM "$pid"
-ok "it ends though updates wait" wait_until gone "$pid"
+in_long_run "it gives up waiting updates after 30 seconds" || unlock
+ok "it ends on a signal while updates wait" wait_until gone "$pid"
 wait "$pid"
 is $? 0 "with status 0, and leaves that PostgreSQL alone"
-sql "SELECT pg_terminate_backend(pid) FROM pg_stat_activity WHERE query LIKE '%pg_sleep(600)' AND pid <> pg_backend_pid()" >/dev/null
+unlock
 is "$(sql 'SELECT 1')" 1 "which runs on"
 launch starting
 wait_until grep -q 'starting PostgreSQL' starting.log

@@ -349,6 +349,9 @@ SCENES = {
     "the leader is removed by force": leader_is_removed,  # last, because it leaves two peers
 }
 
+# Other scenes have the same fault, or have it on the leader.
+VARIANTS = (disk_of_follower_fills, target_of_repair_is_killed, follower_is_killed)
+
 
 def play(scene, peers):
     wait_for_agreement(peers)
@@ -368,6 +371,8 @@ def main():
         peers = []
         for name, scene in SCENES.items():
             if os.environ.get("SCENES", "") not in name:
+                continue
+            if scene in VARIANTS and "SCENES" not in os.environ and not tap.in_long_run(name):
                 continue
             if obstacle := obstacles.get(scene):
                 tap.skip(name, obstacle)

@@ -195,7 +195,8 @@ def main():
             ("a collection is split", operator.split),
             ("a tenant gets a shard", operator.promote),
         ):
-            cluster.case(name, recipe)
+            if recipe != operator.restore_into_new_cluster or tap.in_long_run(name):
+                cluster.case(name, recipe)
     tap.finish()
 
 

@@ -3,11 +3,12 @@
 #
 #     exec "$(dirname "$0")/../e2e/cluster/run.sh" NAME.py
 #
-# It builds vecextd unless VECEXTD names one, and stages PostgreSQL unless STAGE_BIN names one.
+# It builds vecextd unless VECEXTD names one or run_all has built it. It stages PostgreSQL unless
+# STAGE_BIN names one.
 set -euo pipefail
 repo=$(cd "$(dirname "$0")/../../.." && pwd)
 
-if [ -z "${VECEXTD:-}" ] && ! output=$(make -s -C "$repo" cluster 2>&1); then
+if [ -z "${VECEXTD:-}${VECEXTD_BUILT:-}" ] && ! output=$(make -s -C "$repo" cluster 2>&1); then
 	tail -n 40 <<<"$output"
 	echo "Bail out! the sidecar does not build"
 	exit 1

@@ -1,6 +1,7 @@
 # tap.py: Test Anything Protocol for the scenario scripts: each case prints one line, a
 # failed one its traceback as comments, and the end prints the plan.
 
+import os
 import sys
 import traceback
 
@@ -29,6 +30,14 @@ def skip(name, reason):
     global _count
     _count += 1
     print(f"ok {_count} - {name} # SKIP {reason}", flush=True)
+
+
+def in_long_run(name):
+    """True in `make check-long`. Otherwise it counts the name as skipped."""
+    is_long = os.environ.get("VECEXT_TEST_SCALE", "1") != "1"
+    if not is_long:
+        skip(name, "part of make check-long")
+    return is_long
 
 
 def finish():

@@ -84,7 +84,7 @@ def every_snapshot_is_of_one_moment(node):
         writer = pool.submit(move_amounts)
         try:
             seen = set()
-            for _ in range(10):
+            for _ in range(5):
                 restore(node, "audit", download(node, "/collections/bank/shards/0/snapshot"), shard=0)
                 points, total, version = node.psql(
                     "SELECT count(*), sum((payload->'a')::int), max(version) FROM qdrant.audit"

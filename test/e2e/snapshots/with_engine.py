@@ -188,10 +188,14 @@ with Cluster() as cluster:
     work = cluster.directory / "engines"
     for path in ["", *sys.argv[1:]]:
         version = Engine(path, work)
+        if version.name not in ("newest", "0.3.0") and not tap.in_long_run(f"version {version.name}"):
+            continue
         cases = [its_shard_is_restored, updates_in_its_log_are_applied, it_loads_and_changes_our_shard]
         if not path:
-            cases += [it_reads_vectors_and_payloads_across_files, shards_of_a_collection_are_its_shards]
-            cases += [a_frozen_segment_brings_no_point_back, it_reads_multivectors_of_the_small_datatypes]
+            cases += [shards_of_a_collection_are_its_shards, a_frozen_segment_brings_no_point_back]
+            cases += [it_reads_multivectors_of_the_small_datatypes]
+            if tap.in_long_run("vectors and payloads across files"):
+                cases += [it_reads_vectors_and_payloads_across_files]
         for function in cases:
             work.mkdir()
             cluster.case(f"{version.name}: {function.__name__.replace('_', ' ')}", function, single, version)
