@@ -51,6 +51,7 @@ struct Keeper {
 	TimestampTz last_round = 0, last_review = GetCurrentTimestamp();
 	XLogRecPtr reviewed_wal = InvalidXLogRecPtr;
 	uint64 clock = 0, refreshed_clock = 0;
+	bool has_turned_during_visits = false; /* the clock; it may have evicted what the loader had just read */
 	bool is_standby = RecoveryInProgress();
 };
 
@@ -131,7 +132,10 @@ bool follow_clock(Keeper &keeper)
 {
 	const uint64 before = keeper.clock;
 	keeper.clock = pg::clock_position();
-	if (keeper.clock - keeper.refreshed_clock >= static_cast<uint64>(NBuffers)) {
+	const bool has_turned = keeper.clock - keeper.refreshed_clock >= static_cast<uint64>(NBuffers);
+	const bool is_visiting = keeper.loader != nullptr || keeper.round != NIL;
+	if (has_turned || (keeper.has_turned_during_visits && !is_visiting)) {
+		keeper.has_turned_during_visits = is_visiting;
 		keeper.refreshed_clock = keeper.clock;
 		refresh_pinned_pages();
 	}
