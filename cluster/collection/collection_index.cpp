@@ -24,6 +24,17 @@ using postgres::kNoDeadline;
 
 namespace {
 
+/* The end of a build places all indexes again, and reports what fails. */
+void try_placing(Connection &connection, const std::string &script)
+{
+	try {
+		if (!script.empty())
+			connection.command(script);
+	} catch (const postgres::SqlError &error) {
+		spdlog::debug("a new index has no placement yet: {}", error.what());
+	}
+}
+
 std::string in_storage(const std::string &name)
 {
 	return std::string(shard::kStorageSchema) + "." + name;
@@ -197,8 +208,10 @@ void Collection::build_index(Connection &connection, const std::string &suffix)
 		lock.unlock();
 		if (!build_on(connection, **next, suffix, index->second.definition))
 			return;
-		place_indexes(); /* searches use this index already, and the other shards can take hours */
 		done.push_back(*next);
+		/* Searches use this index already, and the other shards can take hours. */
+		const std::lock_guard placing(placing_);
+		try_placing(connection, placing_script(state()->stored, context_.settings.most_memory, (*next)->id()));
 	}
 }
 

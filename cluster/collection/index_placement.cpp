@@ -90,14 +90,15 @@ bool needs_placing(const StoredCollection &before, const StoredCollection &after
 		   index_placements(before, Memory::kPinned) != index_placements(after, Memory::kPinned);
 }
 
-std::string placing_script(const StoredCollection &stored, Memory most)
+std::string placing_script(const StoredCollection &stored, Memory most, std::optional<model::ShardId> only)
 {
 	std::string rows;
 	for (const auto &index : index_placements(stored, most))
 		for (const shard::ShardState &shard : stored.shards)
-			rows +=
-				fmt::format("{}('{}_{}', '{}')", rows.empty() ? "" : ", ",
-							shard::shard_table(stored.number, shard.shard), index.first, model::word_of(index.second));
+			if (only.value_or(shard.shard) == shard.shard)
+				rows += fmt::format("{}('{}_{}', '{}')", rows.empty() ? "" : ", ",
+									shard::shard_table(stored.number, shard.shard), index.first,
+									model::word_of(index.second));
 	return rows.empty() ? "" : fmt::format(kPlacingScript, rows);
 }
 

@@ -19,6 +19,7 @@ bool needs_placing(const StoredCollection &before, const StoredCollection &after
 
 /* Alters those local indexes that have another placement. It blocks neither searches nor updates,
  * and gives up on a locked index before PostgreSQL would look for a deadlock. "" if there is no index. */
-std::string placing_script(const StoredCollection &stored, model::Memory most);
+std::string placing_script(const StoredCollection &stored, model::Memory most,
+						   std::optional<model::ShardId> only = std::nullopt);
 
 } /* namespace vecext::collection */
