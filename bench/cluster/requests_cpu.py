@@ -6,8 +6,9 @@ Prints records as bench/report/records.h does. VECEXTD_BEFORE and STAGE_BIN_BEFO
 sidecar and a PostgreSQL with its extension. Both nodes have the product's defaults, and take turns.
 
 The CPU time is that of vecextd and all processes of its PostgreSQL, with the kernel's work for
-them. The client has one connection, and its time is not counted. Upserts wait until they are
-durable. After each turn their rows are merged, so that one node does not slow the other.
+them. The client has one connection, and its time is not counted. Searches use a bare socket for
+both protocols, and also grpcio for gRPC. Upserts wait until they are durable.
+After each turn their rows are merged, so that one node does not slow the other.
 """
 
 import json
@@ -17,10 +18,12 @@ import sys
 import time
 from collections import defaultdict
 from collections.abc import Callable, Iterable, Sequence
+from functools import partial
 from typing import Any, NamedTuple
 
 import grpc
 import numpy as np
+from bare_grpc import time_calls
 from measure import BATCH, ROUNDS, finish_index, time_requests
 from peers import HOST, Cluster, Peer, process_tree, wait_until
 from qdrant_client import grpc as messages
@@ -117,8 +120,9 @@ def grpc_sender(method: str) -> Callable[[Peer, Sequence[bytes]], list[float]]:
 
 APIS = (
     Api("REST", rest_upsert, rest_search, time_requests, time_requests),
-    Api("gRPC", grpc_upsert, grpc_search, grpc_sender("Upsert"), grpc_sender("Query")),
+    Api("gRPC", grpc_upsert, grpc_search, grpc_sender("Upsert"), partial(time_calls, "/qdrant.Points/Query")),
 )
+SEARCH_APIS = (*APIS, APIS[1]._replace(name="gRPC from grpcio", send_searches=grpc_sender("Query")))
 
 
 def in_turns(nodes: Sequence[Peer], turn: int) -> Iterable[Peer]:
@@ -185,7 +189,7 @@ def measure_searches(nodes: Sequence[Peer], base: Any, queries: Any) -> None:
         warm_up(node, queries)
     recalls = {node: recalls_of(node, queries, nearest) for node in nodes}
     efs = dict.fromkeys(ef for own in recalls.values() for ef in own)
-    requests = {(api, ef): [api.search(query, ef) for query in queries] for api in APIS for ef in efs}
+    requests = {(api, ef): [api.search(query, ef) for query in queries] for api in SEARCH_APIS for ef in efs}
     costs = defaultdict(list)
     for turn, first in enumerate(list(range(0, len(queries), SEARCHES_PER_TURN)) * ROUNDS):
         for (api, ef), own in requests.items():
@@ -193,12 +197,13 @@ def measure_searches(nodes: Sequence[Peer], base: Any, queries: Any) -> None:
                 if ef in recalls[node]:
                     costs[node, api, ef].append(microseconds_each(node, api, own[first : first + SEARCHES_PER_TURN]))
     for node in nodes:
-        medians = [{ef: statistics.median(costs[node, api, ef]) for ef in recalls[node]} for api in APIS]
-        for api, own_costs in zip(APIS, medians, strict=True):
+        medians = [{ef: statistics.median(costs[node, api, ef]) for ef in recalls[node]} for api in SEARCH_APIS]
+        for api, own_costs in zip(SEARCH_APIS, medians, strict=True):
             record_costs(node, api.name, recalls[node], own_costs)
         record(node.name, "recall with the default hnsw_ef", recalls[node][None])
-        ratios = [medians[1][ef] / medians[0][ef] for ef in recalls[node]]
-        record(node.name, "CPU per search, gRPC : REST", statistics.fmean(ratios))
+        for api, own_costs in zip(SEARCH_APIS[1:], medians[1:], strict=True):
+            ratios = [own_costs[ef] / medians[0][ef] for ef in recalls[node]]
+            record(node.name, f"CPU per search, {api.name} : REST", statistics.fmean(ratios))
 
 
 def warm_up(node: Peer, queries: Any) -> None:
