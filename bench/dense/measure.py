@@ -7,10 +7,10 @@ import argparse
 import math
 import os
 import sys
+import statistics
 import tempfile
 import time
 from collections.abc import Mapping, Sequence
-from concurrent.futures import ThreadPoolExecutor
 from contextlib import closing
 from itertools import pairwise
 from pathlib import Path
@@ -23,6 +23,7 @@ COPY, PAGES, CORE, FLOOR, SYMPHONY, QDRANT = "vecext", "pages", "core", "floor",
 COMPACT = "compact, "
 EFS = (10, 14, 20, 28, 40, 56, 80, 112, 160, 224, 320, 448, 640, 900)
 DEFAULT_EF, RECALLS, WRITTEN_ROWS = 40, (0.95, 0.99), 5_000
+TURNS_BESIDE_OTHERS = 21  # single turns differ by a fifth on a virtual machine
 # In a larger set, Qdrant's index and the compact one are left out unless they are asked for. They take minutes.
 MOST_ROWS_FOR_ALL = 100_000
 
@@ -153,21 +154,21 @@ class Run:
         self.copy.run("ALTER INDEX nearest SET (pending_limit = 0)")
         self.pin({min(self.cores)})
         os.sched_setaffinity(self.pages.pid, {max(self.cores)})
-        alone = [search() for _ in range(self.rounds)]
-        with ThreadPoolExecutor(1) as pool:
-            writer = pool.submit(self.write, 0)
-            beside = [search() for _ in range(self.rounds)]
-            if writer.done():
-                raise SystemExit("the writer ended before the searches")
-            writer.result()
-        alone += [search() for _ in range(self.rounds)]
-        record(COPY, "CPU per query beside a writer : alone", min(beside) / min(alone))
+        ratios: dict[str, list[float]] = {"a writer": [], "a reader of pages": []}
+        for _ in range(TURNS_BESIDE_OTHERS):
+            for name, other in zip(ratios, (self.pages.writing, self.pages.reading), strict=True):
+                before = search()
+                with other():
+                    beside = search()
+                ratios[name].append(2 * beside / (before + search()))
+        for name, own in ratios.items():
+            record(COPY, f"CPU per query beside {name} : alone", statistics.median(own))
         self.pin(self.cores)
         self.copy.run("ALTER INDEX nearest SET (pending_limit = 1000000)")
-        record(COPY, "inserted and merged rows", self.write(1), "1/s")
+        record(COPY, "inserted and merged rows", self.write(0), "1/s")
         self.copy.run("ALTER INDEX nearest SET (copy = off)")
         search()
-        record(PAGES, "inserted and merged rows", self.write(2), "1/s")
+        record(PAGES, "inserted and merged rows", self.write(1), "1/s")
 
 
 def main() -> None:
@@ -182,8 +183,8 @@ def main() -> None:
     base, queries = read_matrix(options.base), read_matrix(options.queries)
     if options.metric == "cosine":  # then the peers' Euclidean distance gives the same order
         base, queries = normalized(base), normalized(queries)
-    if len(base) <= 3 * WRITTEN_ROWS:
-        parser.error(f"the set needs more than {3 * WRITTEN_ROWS} rows")
+    if len(base) <= 2 * WRITTEN_ROWS:
+        parser.error(f"the set needs more than {2 * WRITTEN_ROWS} rows")
     if options.peers == "auto":
         options.peers = "core symphonyqg" + (" qdrant compact" if len(base) <= MOST_ROWS_FOR_ALL else "")
 

@@ -7,6 +7,8 @@ system's own process or thread, and the ids for each query.
 import ctypes
 import struct
 import time
+from collections.abc import Iterator
+from contextlib import AbstractContextManager, contextmanager
 from pathlib import Path
 from typing import Any, NamedTuple
 
@@ -18,6 +20,7 @@ from matrices import Ids, Matrix
 
 ONE_INS = (2, 10, 100)
 BINARY = psycopg.pq.Format.BINARY
+QUERY_CANCELED = b"57014"
 
 
 class Request(NamedTuple):
@@ -66,11 +69,36 @@ class Table:
         self.run("DROP INDEX IF EXISTS nearest")
         self.run(f"CREATE INDEX nearest ON items USING hnsw (v vector_{self.metric}_ops) WITH ({options})")
 
+    def operator(self) -> str:
+        return {"l2": "<->", "cosine": "<=>", "ip": "<#>"}[self.metric]
+
+    @contextmanager
+    def repeating(self, statement: str) -> Iterator[None]:
+        """Meanwhile the backend runs a PL/pgSQL statement for each row `a` and the next row `b` of a sample."""
+        sample = "SELECT id, v FROM items TABLESAMPLE SYSTEM (20)"
+        loop = f"FOR a IN {sample} LOOP IF b.v IS NOT NULL THEN {statement}; COMMIT; END IF; b := a; END LOOP"
+        libpq = self.connection.pgconn
+        libpq.send_query(f"DO $$ DECLARE a items; b items; BEGIN LOOP {loop}; END LOOP; END $$".encode())
+        time.sleep(0.05)
+        try:
+            yield
+        finally:
+            self.connection.cancel()
+        for result in list(iter(libpq.get_result, None)):
+            if result.error_field(psycopg.pq.DiagnosticField.SQLSTATE) != QUERY_CANCELED:
+                raise SystemExit(f"the other session failed: {result.error_message!r}")
+
+    def reading(self) -> AbstractContextManager[None]:
+        return self.repeating(f"PERFORM FROM items ORDER BY v {self.operator()} a.v LIMIT 10")
+
+    def writing(self) -> AbstractContextManager[None]:
+        """Each transaction inserts a point between two rows."""
+        return self.repeating("INSERT INTO items (id, v) SELECT -1, avg(v) FROM (VALUES (a.v), (b.v)) two (v)")
+
     def search(self, queries: Matrix, request: Request) -> tuple[float, Ids]:
-        operator = {"l2": "<->", "cosine": "<=>", "ip": "<#>"}[self.metric]
         where = f"WHERE mod{request.one_in} = 0" if request.one_in > 1 else ""
         self.run(f"SET hnsw.ef_search = {request.ef}")
-        return self.repeat(f"SELECT id FROM items {where} ORDER BY v {operator} $1 LIMIT {request.k}", queries)
+        return self.repeat(f"SELECT id FROM items {where} ORDER BY v {self.operator()} $1 LIMIT {request.k}", queries)
 
     def repeat(self, sql: str, queries: Matrix) -> tuple[float, Ids]:
         """Calls libpq directly, so that little runs between two statements."""
