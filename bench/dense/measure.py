@@ -6,8 +6,8 @@ Prints the records of bench/report/records.h. The systems take turns on one core
 import argparse
 import math
 import os
-import sys
 import statistics
+import sys
 import tempfile
 import time
 from collections.abc import Mapping, Sequence
