@@ -71,6 +71,16 @@ public:
 			throw files::system_failure("rename a new snapshot to", path);
 	}
 
+	/* Another node may use the folder too. A file system without hard links leaves a moment for a race. */
+	void publish_as(const std::string &path) const
+	{
+		if (link(path_.c_str(), path.c_str()) == 0)
+			return;
+		if (errno == EEXIST || access(path.c_str(), F_OK) == 0)
+			throw model::Error(model::ErrorKind::kUnavailable, "another node has just stored " + path + ". Try again");
+		rename_to(path);
+	}
+
 private:
 	std::string path_;
 	std::shared_ptr<files::File> file_;
@@ -93,7 +103,7 @@ public:
 			file.write_behind();
 	}
 
-	/* A crash between the two renames leaves a whole snapshot whose checksum is unknown. */
+	/* A crash between the two files leaves a whole snapshot whose checksum is unknown. */
 	Description commit(const std::string &checksum) override
 	{
 		checksum_.file().append(checksum);
@@ -101,7 +111,7 @@ public:
 		archive_.file().sync();
 		const std::string directory = root_ + folder_;
 		files::create_directories(directory);
-		archive_.rename_to(directory + name_);
+		archive_.publish_as(directory + name_);
 		checksum_.rename_to(directory + name_ + std::string(kChecksumSuffix));
 		for (size_t slash = root_.size() - 1; slash != std::string::npos; slash = directory.find('/', slash + 1))
 			files::sync_directory(directory.substr(0, slash + 1));

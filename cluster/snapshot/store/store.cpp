@@ -16,8 +16,10 @@ bool is_snapshot_name(std::string_view name)
 		   name.find_first_of(std::string_view("/\0", 2)) == std::string_view::npos;
 }
 
-std::string snapshot_name(const Scope &scope, model::PeerId peer, const std::string &stamp)
+std::string snapshot_name(const Scope &scope, model::PeerId peer, const std::string &stamp, bool is_shared)
 {
+	if (is_shared && (scope.collection.empty() || scope.shard))
+		return snapshot_name(scope, peer, stamp + "-" + std::to_string(peer));
 	if (scope.collection.empty())
 		return "full-snapshot-" + stamp + std::string(kSnapshotSuffix);
 	const std::string owner = scope.shard ? "shard-" + std::to_string(*scope.shard) : std::to_string(peer);

@@ -73,8 +73,9 @@ inline constexpr size_t kMaxSnapshotNameBytes = 255 - kChecksumSuffix.size();
 /* A file name that ends in .snapshot, and no path. */
 bool is_snapshot_name(std::string_view name);
 
-/* Qdrant's name for a new snapshot. A collection's name that is too long for it is cut, and gets a hash. */
-std::string snapshot_name(const Scope &scope, model::PeerId peer, const std::string &stamp);
+/* Qdrant's name for a new snapshot. A collection's name that is too long for it is cut, and gets a hash.
+ * Qdrant names the peer only in a collection's snapshot. If the store `is_shared`, the others get it at their end. */
+std::string snapshot_name(const Scope &scope, model::PeerId peer, const std::string &stamp, bool is_shared = false);
 
 /* "" or a relative path with a slash at its end. It stays inside the store whatever the collection's name. */
 std::string folder_of(const Scope &scope);

@@ -73,6 +73,7 @@ def snapshots_lie_in_the_bucket(node, service):
     for owner, folder in [("", ""), (owner_path(name), f"{name}/"), (owner_path(name, 0), f"{name}/shards/0/")]:
         service.failures = 2
         made = node.post(f"{owner}/snapshots")
+        assert f"-{node.get(f'{owner_path(name)}/cluster')['peer_id']}" in made["name"], "nodes may share a bucket"
         same(node.get(f"{owner}/snapshots"), [made])
         same(service.stored(), [f"snapshots/{folder}{made['name']}{end}" for end in ("", ".checksum")])
         path = f"{owner}/snapshots/{quote(made['name'])}"
