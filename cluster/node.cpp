@@ -348,7 +348,8 @@ void Node::start_snapshots()
 		.state = [=] { return cluster->store().state(); },
 		.apply = [=](const auto &change) { cluster->apply(change, timeout); },
 		.change_shards = [=](const auto &name, const auto &change) { cluster->change_shards(name, change, timeout); },
-		.lead_shard = std::bind_front(&dispatch::Cluster::lead_shard, cluster)};
+		.lead_shard = std::bind_front(&dispatch::Cluster::lead_shard, cluster),
+		.confirm_tables = std::bind_front(&dispatch::Cluster::confirm_tables, cluster)};
 	snapshots_ = std::make_shared<snapshot::Snapshots>(
 		snapshot::Context{.toc = toc_,
 						  .pool = pool_,
@@ -412,6 +413,8 @@ void Node::stop()
 			toc_->end_calls(); /* a recovery may be waiting for an index build */
 		snapshots_.reset();
 	}
+	if (cluster_)
+		cluster_->prepare_stop();
 	if (replication_)
 		replication_->end_calls();
 	if (store_)

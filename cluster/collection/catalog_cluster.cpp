@@ -92,6 +92,22 @@ void Catalog::enter_successor(const std::string &cluster_id)
 		"::text) WHERE name = 'cluster'");
 }
 
+uint64_t Catalog::load_mark()
+{
+	const postgres::Result rows = read("SELECT value::text FROM qdrant_storage.settings WHERE name = 'mark'");
+	return rows.rows() == 0 ? 0 : std::stoull(rows.text(0, 0));
+}
+
+/* A crash must not take back a mark that the cluster knows. */
+void Catalog::save_mark(uint64_t mark)
+{
+	run(fmt::format(
+		"SELECT set_config('synchronous_commit', 'local', true) WHERE current_setting('synchronous_commit') = 'off';"
+		" INSERT INTO qdrant_storage.settings VALUES ('mark', '{}')"
+		" ON CONFLICT (name) DO UPDATE SET value = excluded.value",
+		mark));
+}
+
 void Catalog::watch_timeline(std::function<void()> on_change)
 {
 	const auto check = [pool = pool_.get(), id = node_id_, on_change = std::move(on_change),

@@ -53,6 +53,7 @@ public:
 	ChangeRules rules() const;
 	model::PeerId peer_id() const { return context_.settings.peer_id; }
 	Catalog &catalog() const { return *context_.catalog; }
+	postgres::Pool &pool() const { return *context_.pool; }
 
 	std::vector<std::string> names() const;
 	bool exists(const std::string &name) const; /* aliases count */

@@ -12,6 +12,7 @@
 
 #include "consensus/join.h"
 #include "consensus/leader_duties.h"
+#include "consensus/lost_log.h"
 #include "consensus/roll_call.h"
 #include "consensus/startup.h"
 
@@ -103,11 +104,13 @@ template <class Step> void EtcdStore::Parts::keep_doing(Step step)
 void EtcdStore::Parts::observe()
 {
 	Time next_audit = from_now(kAuditPeriod);
+	LostLog lost_log(*this);
 	keep_doing([&] {
 		if (monitor.refresh().answers && Clock::now() >= next_audit) {
 			next_audit = from_now(kAuditPeriod);
 			mirror.audit();
 		}
+		lost_log.check();
 		return false;
 	});
 	if (!was_removed())
@@ -216,6 +219,7 @@ std::optional<model::PeerId> EtcdStore::stored_peer_id(const std::string &direct
 EtcdStore::EtcdStore(Options options, peer::Network &network)
 	: parts_(std::make_unique<Parts>(std::move(options), network))
 {
+	LostLog::serve(*parts_);
 	serve_joins(*parts_);
 	serve_roll_calls(*parts_);
 }

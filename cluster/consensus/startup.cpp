@@ -341,8 +341,7 @@ void Startup::announce(const Identity &identity)
 	if (context_.saved.exists() && !context_.was_removed())
 		own.boot = call_the_roll(context_, identity.cluster, own);
 	if (own.boot > last.boot)
-		spdlog::warn("this storage is an older copy, and its shards lack the updates since it was made; to repair "
-					 "them, start it once with --reinit and --bootstrap");
+		spdlog::warn("this storage is an older copy, and its shards lack the updates since it was made");
 	own.boot = std::max<uint64_t>(own.boot, 1) + 1; /* a crash may have kept the first boot out of the book */
 	try {
 		context_.announce(own);

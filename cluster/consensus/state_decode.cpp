@@ -54,7 +54,8 @@ model::PeerMetadata peer_from(element json)
 			.level = number_from<uint32_t>(json["level"]),
 			.joined = flag_from(json["joined"]),
 			.leaving = flag_from(json["leaving"]),
-			.is_listener = optional_member(json, "listener") && flag_from(json["listener"])};
+			.is_listener = optional_member(json, "listener") && flag_from(json["listener"]),
+			.mark = optional_member(json, "mark") ? number_from(json["mark"]) : 0};
 }
 
 model::RingVersion ring_from(element json)

@@ -45,6 +45,7 @@ std::string peer_json(const model::PeerMetadata &peer)
 	JsonObject out;
 	out.text("uri", peer.uri).number("boot", peer.boot).text("member", peer.member).text("version", peer.version);
 	out.number("level", peer.level).flag("joined", peer.joined).flag("leaving", peer.leaving);
+	out.unless_empty("mark", std::to_string(peer.mark));
 	return out.unless_empty("listener", peer.is_listener ? "true" : "false").str();
 }
 

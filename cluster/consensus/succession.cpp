@@ -47,15 +47,23 @@ bool has_other_source(const model::ClusterState &state, const model::ShardPlacem
 
 void distrust_replica(const model::ClusterState &state, model::ShardPlacement *shard, model::PeerId peer)
 {
-	if (!shard->replicas.contains(peer) || shard->has(peer, ReplicaState::kInitializing))
+	/* An initializing replica gets updates too, but only from an active one. */
+	if (!shard->replicas.contains(peer) ||
+		(shard->has(peer, ReplicaState::kInitializing) && !has_other_source(state, *shard, peer)))
 		return;
 	if (shard->has(peer, ReplicaState::kActive) && !has_other_source(state, *shard, peer)) {
 		shard->epoch++; /* an older copy would number operations for a second time */
 		return;
 	}
+	/* The other source may be lost for good. These rows are then the best that is left. */
+	const bool was_in_sync = shard->has(peer, ReplicaState::kActive) || shard->distrusted.contains(peer);
+	if (const auto transfer = shard->transfers.find(peer); was_in_sync && transfer != shard->transfers.end())
+		transfer->second.adds_replica = false; /* or the failure of a move would drop them */
 	shard->fail_transfer(peer);
 	if (shard->replicas.contains(peer))
 		shard->set_aside(peer, ReplicaState::kDead);
+	if (was_in_sync)
+		shard->distrusted.insert(peer);
 }
 
 void doubt_relays(model::CollectionMetadata *collection, model::ShardId shard)
@@ -76,6 +84,14 @@ std::shared_ptr<const model::CollectionMetadata> with_distrust(
 			doubt_relays(collection.get(), shard.first);
 	}
 	return collection->shards == old->shards ? old : collection;
+}
+
+/* With another routing, the old rows may belong to other shards. */
+bool can_revive(const model::ShardPlacement &shard, const model::ShardPlacement &stored, model::PeerId peer)
+{
+	const auto is_dead = [](const auto &replica) { return replica.second == ReplicaState::kDead; };
+	return stored.has(peer, ReplicaState::kActive) && !shard.replicas.contains(peer) &&
+		   shard.routing == stored.routing && std::ranges::all_of(shard.replicas, is_dead);
 }
 
 } /* namespace */
@@ -122,6 +138,30 @@ void check_continues(const model::ClusterState &state, const Past &past)
 			", but the cluster was reinitialized from revision " + std::to_string(ancestor->second) +
 			". A return could overwrite newer points. Start this peer with --reinit alone to get at its data, or "
 			"join with an empty storage");
+}
+
+bool revive_lost_shards(model::ClusterState *state, const model::ClusterState &stored, model::PeerId peer)
+{
+	bool has_changed = false;
+	for (auto &named : state->collections) {
+		const auto own = stored.collections.find(named.first);
+		if (own == stored.collections.end() || own->second->number != named.second->number)
+			continue;
+		for (const auto &old : own->second->shards) {
+			const auto present = named.second->shards.find(old.first);
+			if (present == named.second->shards.end() || !can_revive(present->second, old.second, peer))
+				continue;
+			const auto collection = std::make_shared<model::CollectionMetadata>(*named.second);
+			model::ShardPlacement &shard = collection->shards.at(old.first);
+			shard.replicas[peer] = ReplicaState::kActive;
+			shard.tables[peer] = old.second.table_of(peer);
+			shard.leader = peer;
+			shard.epoch++;
+			named.second = collection;
+			has_changed = true;
+		}
+	}
+	return has_changed;
 }
 
 void distrust_replicas(model::ClusterState *state, model::PeerId peer)

@@ -28,6 +28,10 @@ model::ClusterState successor_of(const model::ClusterState &old, model::PeerId s
 /* Throws kBadRequest if `state` does not continue `past`. */
 void check_continues(const model::ClusterState &state, const Past &past);
 
+/* A peer that was removed by force may return with the last rows of a shard. They serve again instead of being
+ * dropped. `stored` is what its database has followed. Returns whether there are any. */
+bool revive_lost_shards(model::ClusterState *state, const model::ClusterState &stored, model::PeerId peer);
+
 /* A returning peer may be an older copy. So its replicas are repaired wherever a member can do that.
  * A migration that relies on one of its other replicas is aborted. */
 void distrust_replicas(model::ClusterState *state, model::PeerId peer);

@@ -28,6 +28,17 @@ template <class Edit> const Edit *edit_of(const MetadataChange &change)
 	return request ? std::get_if<Edit>(&request->edit) : nullptr;
 }
 
+/* No request can use the name of a collection before it is created. But a new shard key may have had a fallback,
+ * and a peer may still have a deleted vector with the name of a new one. */
+bool changes_meaning_of_names(const MetadataChange &change)
+{
+	if (const auto *shards = std::get_if<collection::ChangeShards>(&change))
+		return std::holds_alternative<model::CreateShardKey>(shards->operation) ||
+			   std::holds_alternative<model::DropShardKey>(shards->operation);
+	return std::holds_alternative<collection::DropCollection>(change) ||
+		   std::holds_alternative<collection::ChangeAliases>(change) || edit_of<collection::CreateVectorName>(change);
+}
+
 template <class Message> Message answer_of(rpc::Pending &call)
 {
 	Message message;
@@ -84,7 +95,7 @@ void undo(const MetadataChange &change, const model::CollectionMetadata &result,
 
 Cluster::Cluster(collection::TableOfContent &toc, consensus::Store &store, peer::Network &network,
 				 replication::Replication &replication)
-	: toc_(toc), store_(store), network_(network), local_(toc, store, network, replication)
+	: toc_(toc), store_(store), network_(network), replication_(replication), local_(toc, store, network, replication)
 {
 }
 
@@ -97,7 +108,7 @@ collection::ChangeOutcome Cluster::apply(const MetadataChange &change, std::chro
 	collection::ChangeRules rules = toc_.rules();
 	if (collection::places_new_shards(change))
 		rules.unreachable = unreachable_peers();
-	const Clock::time_point until = Clock::now() + timeout;
+	Clock::time_point until = Clock::now() + timeout;
 	const bool adds =
 		std::holds_alternative<collection::AddCollection>(change) || edit_of<collection::CreateVectorName>(change);
 	collection::ChangeOutcome outcome;
@@ -107,6 +118,11 @@ collection::ChangeOutcome Cluster::apply(const MetadataChange &change, std::chro
 		grown = adds && outcome.changed ? state->collections.at(outcome.collection) : nullptr;
 	};
 	const model::Revision revision = store_.change(edit, timeout);
+	if (changes_meaning_of_names(change)) {
+		const Clock::time_point committed = Clock::now();
+		local_.names().announce(revision, committed + timeout);
+		until += Clock::now() - committed;
+	}
 	try {
 		const Round round = await_change(change, outcome.collection, revision, until);
 		outcome.is_late = !round.waiting.empty();
@@ -292,6 +308,13 @@ void Cluster::require_membership() const
 {
 	if (is_removed())
 		throw model::internal(fmt::format("peer {} was removed from the cluster and takes no changes", toc_.peer_id()));
+}
+
+std::shared_ptr<collection::Collection> Cluster::find_current(const std::string &name, const NameLease::Keys &keys,
+															  std::optional<uint64_t> timeout_seconds)
+{
+	require_membership();
+	return local_.names().find(name, keys, timeout_seconds);
 }
 
 /* An older peer cannot report, so it is asked something else to see whether it runs. */

@@ -36,6 +36,17 @@ public:
 	 * transferred first. If the shard has no active replica at all, it starts again here, empty. */
 	void lead_shard(const std::string &name, model::ShardId shard, const std::atomic<bool> &stop);
 
+	/* As NameLease::find(). Throws on a removed peer. */
+	std::shared_ptr<collection::Collection> find_current(const std::string &name, const NameLease::Keys &keys,
+														 std::optional<uint64_t> timeout_seconds);
+
+	/* For a snapshot of a shard, a collection, or all collections if the name is empty. Returns when this peer's
+	 * tables know truly which of them have all acknowledged updates. Throws kUnavailable if that is unsure. */
+	void confirm_tables(const std::string &name, std::optional<model::ShardId> shard);
+
+	/* Lets the cluster recognize any copy of this storage that is older than its stop. */
+	void prepare_stop() { local_.rollback_guard().mark_now(std::chrono::seconds(1)); }
+
 	/* Neither fails if a peer does not answer. */
 	void catch_up_relays(const std::string &name, model::ShardId shard);
 	void add_progress(const std::string &name, model::CollectionClusterInfo *info);
@@ -68,6 +79,8 @@ private:
 	std::set<model::PeerId> members() const;
 	std::set<model::PeerId> unreachable_peers();
 	void check_beforehand(const collection::MetadataChange &change);
+	void require_running_source(const std::string &name, const model::ShardOperation &operation);
+	void confirm_as_leader(const std::string &name, std::optional<model::ShardId> shard);
 	void refuse_if_depended_on(const std::string &name);
 	std::shared_ptr<const model::CollectionMetadata> watch(
 		const std::string &name, const std::function<bool(const model::CollectionMetadata &)> &condition,
@@ -85,6 +98,7 @@ private:
 	collection::TableOfContent &toc_;
 	consensus::Store &store_;
 	peer::Network &network_;
+	replication::Replication &replication_;
 	LocalPeer local_;
 };
 

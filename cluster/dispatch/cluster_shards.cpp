@@ -15,6 +15,7 @@
 #include "dispatch/peer_report.h"
 #include "peer/network.h"
 #include "progress.pb.h"
+#include "replication/courier.h"
 #include "shard/routing/replica_set.h"
 
 namespace vecext::dispatch {
@@ -26,6 +27,7 @@ namespace {
 
 constexpr std::chrono::milliseconds kWatchPeriod{5}, kClaimPeriod{100};
 constexpr std::chrono::seconds kWaitForProgress{1}, kWaitForRelays{3}, kWaitForSize{10}, kClaimTimeout{10};
+constexpr std::chrono::seconds kWaitForSource{3};
 
 template <class... Kinds> bool is_one_of(const model::ShardOperation &operation)
 {
@@ -66,6 +68,22 @@ void require_effect(const model::ShardOperation &operation, const CollectionMeta
 						   fmt::format("the replica stays, since no other one of shard {} answers", drop->shard));
 }
 
+/* The replica whose rows the operation would replace or drop, if it exists. */
+std::optional<model::DropReplica> replica_at_stake(const model::ShardOperation &operation)
+{
+	return std::visit(
+		[]<class Request>(const Request &request) -> std::optional<model::DropReplica> {
+			if constexpr (std::is_same_v<Request, model::DropReplica>)
+				return request;
+			else if constexpr (std::is_base_of_v<model::TransferRequest, Request> &&
+							   !std::is_same_v<Request, model::AbortTransfer>)
+				if (request.to_shard.value_or(request.shard) == request.shard)
+					return model::DropReplica{request.shard, request.to};
+			return std::nullopt;
+		},
+		operation);
+}
+
 bool is_ready_to_switch(const CollectionMetadata &collection)
 {
 	const std::optional<model::Migration> &migration = collection.sharding.migration;
@@ -104,9 +122,42 @@ std::shared_ptr<const CollectionMetadata> Cluster::watch(
 	}
 }
 
+/* An idle replica stays active while its peer is down, so the placement cannot tell whether a source is left. */
+void Cluster::require_running_source(const std::string &name, const model::ShardOperation &operation)
+{
+	const std::optional<model::DropReplica> stake = replica_at_stake(operation);
+	if (!stake)
+		return;
+	const model::DropReplica target = *stake;
+	const consensus::StatePtr state = store_.state();
+	CollectionMetadata collection = *collection::collection_named(*state, name);
+	const model::ShardPlacement shard = collection::shard_in(&collection, target.shard);
+	std::set<model::PeerId> sources;
+	for (const auto &replica : shard.replicas)
+		if (replica.first != target.peer && shard.is_readable(replica.first))
+			sources.insert(replica.first);
+	if (!shard.replicas.contains(target.peer) || sources.empty() || sources.contains(toc_.peer_id()))
+		return;
+	collection::apply_shard_operation(operation, toc_.rules(), *state, &collection); /* its refusals come first */
+	for (const auto &call : start_calls(sources, replication::kHealthMethod, "", Clock::now() + kWaitForSource)) {
+		try {
+			call.second->await();
+			return;
+		} catch (const model::Error &error) {
+			spdlog::debug("peer {} is no source for shard {}: {}", call.first, target.shard, error.what());
+		}
+	}
+	throw model::Error(model::ErrorKind::kUnavailable,
+					   fmt::format("the replica stays, since no other one of shard {} answers. If peer {} is lost, "
+								   "drop its replica, or remove it with force=true",
+								   target.shard, *sources.begin()));
+}
+
 bool Cluster::change_shards(const std::string &name, const model::ShardOperation &operation,
 							std::chrono::seconds timeout)
 {
+	require_membership();
+	require_running_source(name, operation);
 	const bool switches = is_one_of<model::CommitReadHashRing>(operation);
 	if (switches || is_one_of<model::FinishMigratingPoints>(operation))
 		watch(name, is_ready_to_switch, Clock::now() + timeout);

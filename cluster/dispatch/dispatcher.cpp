@@ -65,6 +65,21 @@ Filters filters_of(const std::vector<model::QueryRequest> &requests)
 	return filters;
 }
 
+/* Unset if an operation goes to all shards. */
+NameLease::Keys shard_keys_in(const std::vector<model::UpdateOperation> &operations)
+{
+	std::vector<model::ShardKey> keys;
+	for (const model::UpdateOperation &operation : operations) {
+		const auto selector = std::visit([](const auto &request) { return request.shard_key; }, operation);
+		if (!selector)
+			return std::nullopt;
+		keys.insert(keys.end(), selector->keys.begin(), selector->keys.end());
+		if (const std::optional<model::ShardKey> &fallback = selector->fallback)
+			keys.push_back(*fallback);
+	}
+	return keys;
+}
+
 /* Reads, counts the usage, and reports a read that took long, one that timed out, too. */
 template <class Request, class Read> auto watched(Collection &collection, const Request &request, const Read &read)
 {
@@ -168,11 +183,10 @@ std::vector<model::UpdateResult> Dispatcher::update_batch(const std::string &nam
 														  std::vector<model::UpdateOperation> operations,
 														  const model::UpdateParams &params)
 {
-	if (cluster_)
-		cluster_->require_membership();
-	const auto found = toc_->get(name);
-	if (std::ranges::any_of(operations, collection::adds_data))
+	if (toc_->exists(name) && std::ranges::any_of(operations, collection::adds_data))
 		toc_->write_gate().require_open();
+	const auto found =
+		cluster_ ? cluster_->find_current(name, shard_keys_in(operations), params.timeout_seconds) : toc_->get(name);
 	return found->update(std::move(operations), params);
 }
 
@@ -181,7 +195,7 @@ std::vector<model::UpdateResult> Dispatcher::update_batch(const std::string &nam
 std::vector<model::Record> Dispatcher::retrieve(const std::string &name, const model::RetrieveRequest &request,
 												const model::ReadParams &params)
 {
-	const auto collection = toc_->get(name);
+	const auto collection = find_for_read(name, params);
 	prepare_scope(name, params);
 	return watched(*collection, request, [&] { return collection->retrieve(request, params); });
 }
@@ -189,14 +203,14 @@ std::vector<model::Record> Dispatcher::retrieve(const std::string &name, const m
 model::ScrollResult Dispatcher::scroll(const std::string &name, const model::ScrollRequest &request,
 									   const model::ReadParams &params)
 {
-	const auto collection = toc_->get(name);
+	const auto collection = find_for_read(name, params);
 	prepare_scope(name, params);
 	return watched(*collection, request, [&] { return collection->scroll(request, params); });
 }
 
 uint64_t Dispatcher::count(const std::string &name, const model::CountRequest &request, const model::ReadParams &params)
 {
-	const auto collection = toc_->get(name);
+	const auto collection = find_for_read(name, params);
 	prepare_scope(name, params);
 	return watched(*collection, request, [&] { return collection->count(request, params); });
 }
@@ -209,7 +223,7 @@ bool Dispatcher::has_point(const std::string &name, const model::Filter &filter)
 std::vector<model::FacetHit> Dispatcher::facet(const std::string &name, const model::FacetRequest &request,
 											   const model::ReadParams &params)
 {
-	const auto collection = toc_->get(name);
+	const auto collection = find_for_read(name, params);
 	return watched(*collection, request, [&] { return collection->facet(request, params); });
 }
 
@@ -222,18 +236,18 @@ std::vector<model::ScoredPoint> Dispatcher::query(const std::string &name, const
 std::vector<model::QueryOutcome> Dispatcher::query_batch(const std::string &name, const model::QueryBatch &batch,
 														 const model::ReadParams &params)
 {
-	const auto collection = toc_->get(name);
-	return watched(*collection, batch.requests, [&] { return collection->query(batch, finder(), params); });
+	const auto collection = find_for_read(name, params);
+	return watched(*collection, batch.requests, [&] { return collection->query(batch, finder(params), params); });
 }
 
 std::vector<model::PointGroup> Dispatcher::query_groups(const std::string &name,
 														const model::QueryGroupsRequest &request,
 														const model::ReadParams &params)
 {
-	const auto collection = toc_->get(name);
-	const auto other = request.with_lookup ? finder()(request.with_lookup->collection) : nullptr;
+	const auto collection = find_for_read(name, params);
+	const auto other = request.with_lookup ? finder(params)(request.with_lookup->collection) : nullptr;
 	std::vector<model::PointGroup> groups =
-		watched(*collection, request, [&] { return collection->query_groups(request, finder(), params); });
+		watched(*collection, request, [&] { return collection->query_groups(request, finder(params), params); });
 	if (!other)
 		return groups;
 	model::RetrieveRequest lookup;
@@ -254,7 +268,7 @@ std::vector<model::PointGroup> Dispatcher::query_groups(const std::string &name,
 std::vector<model::MatrixRow> Dispatcher::search_matrix(const std::string &name, const model::MatrixRequest &request,
 														const model::ReadParams &params)
 {
-	const auto collection = toc_->get(name);
+	const auto collection = find_for_read(name, params);
 	return watched(*collection, request, [&] { return collection->search_matrix(request, params); });
 }
 
@@ -272,13 +286,21 @@ model::RecallReport Dispatcher::measure_recall(const std::string &name, const mo
 }
 
 /* Finds what a request names beside its own collection. */
-std::function<std::shared_ptr<collection::Collection>(const std::string &)> Dispatcher::finder() const
+std::function<std::shared_ptr<collection::Collection>(const std::string &)> Dispatcher::finder(
+	const model::ReadParams &params) const
 {
-	return [this](const std::string &name) {
+	return [this, &params](const std::string &name) {
 		if (!toc_->exists(name))
 			throw model::not_found("Collection " + name + " not found");
-		return toc_->get(name);
+		return find_for_read(name, params);
 	};
+}
+
+std::shared_ptr<Collection> Dispatcher::find_for_read(const std::string &name, const model::ReadParams &params) const
+{
+	if (cluster_ && params.consistency && params.consistency->kind == model::ReadConsistency::kAll)
+		return cluster_->find_current(name, std::nullopt, params.timeout_seconds);
+	return toc_->get(name);
 }
 
 /* ---- the node ---- */

@@ -148,7 +148,10 @@ public:
 	void end_calls();
 
 private:
-	std::function<std::shared_ptr<collection::Collection>(const std::string &)> finder() const;
+	std::function<std::shared_ptr<collection::Collection>(const std::string &)> finder(
+		const model::ReadParams &params) const;
+	std::shared_ptr<collection::Collection> find_for_read(const std::string &name,
+														  const model::ReadParams &params) const;
 	void prepare_scope(const std::string &name, const model::ReadParams &params);
 
 	std::shared_ptr<collection::TableOfContent> toc_;

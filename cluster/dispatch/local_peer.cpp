@@ -23,7 +23,7 @@ using model::ClusterState;
 
 namespace {
 
-constexpr std::chrono::seconds kWaitAtStart{10}, kActivationTimeout{10}, kActivationPause{1};
+constexpr std::chrono::seconds kWaitAtStart{10}, kActivationTimeout{10}, kActivationPause{1}, kWaitForFirstMark{3};
 /* All are short, since a waiting call holds one of the network's threads. */
 constexpr std::chrono::seconds kWaitForGoal{1}, kWaitForCatchUp{2}, kWaitForTables{5};
 constexpr std::chrono::milliseconds kBuildPollPeriod{5};
@@ -61,9 +61,7 @@ void distrust_tables(consensus::Store &store, model::PeerId self)
 	spdlog::warn("PostgreSQL has failed over or was restored, and may lack commits; this peer's replicas are compared "
 				 "with the others before they serve again");
 	try {
-		for (std::optional<std::string> from = "", next; from; from = next)
-			store.change([&](ClusterState *state) { next = consensus::distrust_some_replicas(state, self, *from); },
-						 kActivationTimeout);
+		distrust_own_replicas(store, self);
 	} catch (const model::Error &error) {
 		throw model::Error(model::ErrorKind::kUnavailable,
 						   fmt::format("PostgreSQL has failed over, and this peer needs a majority of the cluster "
@@ -76,7 +74,15 @@ Adoption::StatePtr claimed_state(const TableOfContent &toc, consensus::Store &st
 {
 	claim_database(toc, *store.state());
 	toc.catalog().watch_timeline([&store, self = toc.peer_id()] { distrust_tables(store, self); });
-	return std::make_shared<const ClusterState>(stored_state(toc));
+	auto stored = std::make_shared<const ClusterState>(stored_state(toc));
+	const auto revive = [&](ClusterState *state) {
+		return consensus::revive_lost_shards(state, *stored, toc.peer_id());
+	};
+	if (ClusterState known = *store.state(); known.revision >= stored->revision && revive(&known)) {
+		store.change(revive, kActivationTimeout);
+		spdlog::warn("this peer has the last points of shards that were lost with its removal, and serves them again");
+	}
+	return stored;
 }
 
 std::optional<model::WriteLock> write_lock_from(const progress::Goal::WriteLock &message)
@@ -115,23 +121,28 @@ LocalPeer::LocalPeer(TableOfContent &toc, consensus::Store &store, peer::Network
 	  revision_at_start_(store.state()->revision), jobs_(toc, store),
 	  steward_(store, network, toc.rules().transfer_method),
 	  adoption_(claimed_state(toc, store), [this](const auto &name, const auto &state) { adopt(name, state); }),
+	  rollback_guard_(toc, store, replication), names_(toc, store, network, rollback_guard_),
 	  activator_([this](const std::stop_token &stop) { activate_replicas(stop); })
 {
 	const auto open_storage = [&toc](const shard::ShardAddress &address, model::Stamp stamp) {
 		const auto found = toc.find(address.name);
 		return found && found->number() == address.collection ? found->replica_storage(address.shard, stamp) : nullptr;
 	};
+	names_.try_renewal(); /* the other peers know this one's mark, even if its etcd does not run */
 	replication_.start(open_storage, toc.make_probe());
 	write_lock_revision_ = stored_state(toc).revision;
 	store_.watch([this](const consensus::StatePtr &state) {
 		if (!collection::is_member(*state, toc_.peer_id())) /* a removed peer keeps what it has */
 			return;
 		enforce_write_lock(state->revision, state->write_lock);
+		rollback_guard_.hear(state->peers.at(toc_.peer_id()).mark);
 		replication_.see(state);
-		steward_.see(state);
+		if (!replication_.is_suspended()) /* or another replica could be dropped in favour of this peer's */
+			steward_.see(state);
 		adoption_.see(state);
 	});
 	serve(network);
+	rollback_guard_.mark_now(kWaitForFirstMark);
 	adoption_.await_all(revision_at_start_, Clock::now() + kWaitAtStart);
 }
 
@@ -142,6 +153,8 @@ LocalPeer::~LocalPeer()
 
 bool LocalPeer::has_caught_up()
 {
+	if (replication_.is_suspended())
+		return false;
 	/* A later repair leaves the peer ready, since it can read from other replicas meanwhile. */
 	if (!was_in_sync_ && !replication_.is_recovering())
 		was_in_sync_ = true;

@@ -9,6 +9,8 @@
 #include "collection/adoption.h"
 #include "collection/metadata_change.h"
 #include "consensus/store.h"
+#include "dispatch/name_lease.h"
+#include "dispatch/rollback_guard.h"
 #include "migration/shard_jobs.h"
 #include "migration/steward.h"
 
@@ -69,6 +71,8 @@ public:
 
 	bool has_caught_up(); /* with the state and the updates that it missed before its start */
 	model::ClusterStatus status();
+	NameLease &names() { return names_; }
+	RollbackGuard &rollback_guard() { return rollback_guard_; }
 
 private:
 	void serve(peer::Network &network);
@@ -96,7 +100,9 @@ private:
 
 	migration::ShardJobs jobs_;
 	migration::Steward steward_;
-	collection::Adoption adoption_; /* these two run threads that use the other members */
+	collection::Adoption adoption_; /* its threads and the activator use the members above */
+	RollbackGuard rollback_guard_;
+	NameLease names_;
 	std::jthread activator_;
 };
 

@@ -65,7 +65,10 @@ struct PeerMetadata {
 	bool joined = false;      /* its join is complete, so it may get shards */
 	bool leaving = false;     /* its removal has begun, so it gets no shards */
 	bool is_listener = false; /* storage.node_type; it gets new shards last */
+	uint64_t mark = 0;        /* its database has stored this one; see dispatch/rollback_guard.h */
 
+	/* Version 0.2.0 neither confirms names nor rewrites replicas. The cluster's level stays, so a peer can go back. */
+	bool is_version_0_2() const { return version.starts_with("0.2."); }
 	bool takes_shards() const { return joined && !leaving && !is_listener; }
 	bool operator==(const PeerMetadata &) const = default;
 };

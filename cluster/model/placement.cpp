@@ -39,6 +39,12 @@ bool ShardPlacement::has(PeerId peer, ReplicaState state) const
 	return found != replicas.end() && found->second == state;
 }
 
+bool ShardPlacement::is_rewritten(PeerId peer) const
+{
+	const auto transfer = transfers.find(peer);
+	return transfer != transfers.end() && transfer->second.rewrites && has(peer, ReplicaState::kActive);
+}
+
 bool ShardPlacement::lasts(PeerId peer) const
 {
 	const auto transfer = transfers.find(peer);
@@ -51,6 +57,7 @@ void ShardPlacement::set_aside(PeerId peer, ReplicaState state)
 {
 	replicas[peer] = state;
 	full_copies.erase(peer);
+	distrusted.erase(peer);
 	if (std::ranges::none_of(replicas, [this](const auto &replica) { return is_readable(replica.first); }))
 		keep_leaving_replicas();
 	if (leader != peer)
@@ -75,6 +82,11 @@ void ShardPlacement::drop(PeerId peer)
 	for (auto &replica : replicas)
 		if (replica.second != ReplicaState::kInitializing)
 			replica.second = ReplicaState::kDead;
+	if (distrusted.empty())
+		return;
+	leader = distrusted.extract(distrusted.begin()).value();
+	replicas[leader] = ReplicaState::kActive;
+	epoch++;
 }
 
 void ShardPlacement::keep_leaving_replicas()
@@ -88,7 +100,8 @@ void ShardPlacement::complete_transfer(PeerId target)
 	const auto found = transfers.find(target);
 	if (found == transfers.end())
 		return;
-	const Transfer &transfer = found->second;
+	Transfer &transfer = found->second;
+	transfer.rewrites = false;
 	if (transfer.keeps_source || !replicas.contains(transfer.from) || !has(target, ReplicaState::kActive))
 		transfers.erase(found);
 	else

@@ -56,6 +56,7 @@ struct Transfer {
 	TransferMethod method = TransferMethod::kSnapshot;
 	bool keeps_source = true;
 	bool adds_replica = true; /* the target had none */
+	bool rewrites = false;    /* the target stays active, and its rows are being overwritten in place */
 	bool operator==(const Transfer &) const = default;
 };
 
@@ -68,19 +69,21 @@ struct ShardPlacement {
 	std::set<PeerId> leaving{};              /* they stay in sync but are not read, and will be dropped */
 	std::map<PeerId, Stamp> tables{};        /* a replica whose stamp changes starts with an empty table */
 	std::optional<ShardKey> key{};
-	bool is_filling = false; /* its key was created as Partial, and serves no requests yet */
-	Stamp routing = 0;       /* changes when requests must be routed in another way */
+	bool is_filling = false;       /* its key was created as Partial, and serves no requests yet */
+	Stamp routing = 0;             /* changes when requests must be routed in another way */
+	std::set<PeerId> distrusted{}; /* they are dead only because their storage may have lost commits */
 
 	Stamp table_of(PeerId peer) const;
 	bool has(PeerId peer, ReplicaState state) const;
 	bool is_readable(PeerId peer) const { return has(peer, ReplicaState::kActive) && !leaving.contains(peer); }
+	bool is_rewritten(PeerId peer) const; /* by a transfer that is under way */
 
 	/* Whether clients may count on this replica: it is not new and unfinished, leaving, or a listener. */
 	bool lasts(PeerId peer) const;
 
 	/* Takes a replica out of the in-sync set. If it led, another one leads a new epoch. */
 	void set_aside(PeerId peer, ReplicaState state);
-	void drop(PeerId peer);
+	void drop(PeerId peer);       /* a distrusted replica takes the place of the last active one */
 	void keep_leaving_replicas(); /* when no other could serve; a finished move then counts as a copy */
 
 	/* The end of the transfer to this peer, if there is one. After a success, the source of a move is

@@ -79,13 +79,15 @@ std::string transfer_json(const Transfer &transfer)
 {
 	JsonObject out;
 	out.number("from", transfer.from).text("method", name_of(transfer.method));
+	out.unless_empty("rewrites", transfer.rewrites ? "true" : "false");
 	return out.flag("sync", transfer.keeps_source).flag("adds", transfer.adds_replica).str();
 }
 
 Transfer transfer_from(element json)
 {
 	return {number_from(json["from"]), enum_from<TransferMethod>(json["method"], kTransferMethodNames, "method"),
-			flag_from(json["sync"]), flag_from(json["adds"])};
+			flag_from(json["sync"]), flag_from(json["adds"]),
+			optional_member(json, "rewrites") && flag_from(json["rewrites"])};
 }
 
 ReplicaState state_from(element json)
@@ -99,6 +101,7 @@ ShardPlacement read_placement(element json)
 						 number_from(json["epoch"])};
 	shard.full_copies = numbers_in<PeerId>(json, "full_copies");
 	shard.leaving = numbers_in<PeerId>(json, "leaving");
+	shard.distrusted = numbers_in<PeerId>(json, "distrusted");
 	shard.key = key_in(json);
 	if (const std::optional<element> transfers = optional_member(json, "transfers"))
 		shard.transfers = by_peer_from(*transfers, transfer_from);
@@ -204,6 +207,7 @@ std::string to_stored_json(const ShardPlacement &shard)
 	out.unless_empty("full_copies", numbers_json(shard.full_copies));
 	out.unless_empty("transfers", by_peer_json(shard.transfers, transfer_json));
 	out.unless_empty("leaving", numbers_json(shard.leaving));
+	out.unless_empty("distrusted", numbers_json(shard.distrusted));
 	out.unless_empty("tables", by_peer_json(shard.tables, [](Stamp stamp) { return std::to_string(stamp); }));
 	add_key(shard.key, &out);
 	out.unless_empty("filling", shard.is_filling ? "true" : "false");

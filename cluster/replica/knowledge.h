@@ -14,6 +14,7 @@ struct Knowledge {
 	model::ShardPlacement placement{};
 	uint32_t write_consistency_factor = 1;
 	Status own{};
+	Epoch begun_epoch = 0;    /* the last one that a proposal of this process has begun */
 	bool is_listener = false; /* this peer wants to serve no client */
 	unsigned clients = 0;     /* that are waiting */
 	Time now{};

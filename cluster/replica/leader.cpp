@@ -72,6 +72,11 @@ void Leader::answered(const Call &call, const Reply &reply)
 	}
 	if (kind == Request::kRepair)
 		follower->pace.note_step(reply.status);
+	/* If another request had come between, the patch would have been ignored. */
+	if (call.patch_for && call.patch_for->rewrite_from && reply.token == call.request.token + 1) {
+		const std::string &next = call.request.patch.rewrite_next;
+		follower->rewrite_from = next.empty() ? std::nullopt : std::optional(next);
+	}
 	if (kind == Request::kFetch && is_ahead(*follower)) {
 		if (reply.patch.completes)
 			fetched_ = reply.patch;
@@ -172,8 +177,18 @@ uint64_t Leader::journal_needed_after() const
 	return operation;
 }
 
+/* Rule W9. An earlier process may have led this epoch, and the storage may have lost its last commits since.
+ * Settling finds those that a member has, but not those of any other replica. */
+bool Leader::needs_own_epoch() const
+{
+	return !has_settled_ && known_.begun_epoch != known_.placement.epoch &&
+		   std::ranges::any_of(followers_, [](const auto &entry) { return !entry.second.is_awaited(); });
+}
+
 void Leader::acknowledge()
 {
+	if (needs_own_epoch())
+		return;
 	uint64_t everywhere = known_.last_operation();
 	for (const auto &entry : followers_) {
 		const Follower &follower = entry.second;
@@ -221,6 +236,11 @@ std::optional<Call> Leader::next_call(PeerId peer, Follower &follower)
 		Call call = known_.new_call(peer, Request::kFetch);
 		call.request.history = known_.own.history;
 		return call;
+	}
+	if (has_settled_ && follower.rewrite_from && known_.placement.is_rewritten(peer)) {
+		Status target = status;
+		target.rewrite_from = follower.rewrite_from;
+		return repair_call(peer, follower, std::move(target));
 	}
 	std::vector<Change> changes;
 	if (!has(follower, known_.last_operation())) {
@@ -316,12 +336,39 @@ std::optional<Proposal> Leader::proposal() const
 	for (const auto &entry : followers_)
 		if (entry.second.is_lost && may_evict(entry.second))
 			return change_of(entry.first, ReplicaState::kDead, entry.second.evidence.last().text);
+	if (needs_own_epoch()) {
+		Proposal change{known_.placement, known_.placement, "it begins to lead while a replica is out of sync"};
+		change.to.epoch++;
+		return change;
+	}
+	if (std::optional<Proposal> change = end_of_rewrite())
+		return change;
 	/* A new repair may have to wait for those that run, so it must not stand in their way. */
 	for (const bool is_dead : {false, true})
 		for (const auto &entry : followers_)
 			if ((entry.second.state == ReplicaState::kDead) == is_dead)
 				if (std::optional<Proposal> change = promotion(entry.first, entry.second))
 					return change;
+	return std::nullopt;
+}
+
+/* A rewrite that cannot go on leaves both replicas as they are. */
+std::optional<Proposal> Leader::end_of_rewrite() const
+{
+	for (const auto &transfer : known_.placement.transfers) {
+		const PeerId peer = transfer.first;
+		if (!known_.placement.is_rewritten(peer))
+			continue;
+		const Follower *target = peer == known_.self ? nullptr : &followers_.at(peer);
+		if (target && !target->rewrite_from)
+			return change_of(peer, ReplicaState::kActive, "it has all rows");
+		if (target && !target->evidence.is_conclusive())
+			continue;
+		Proposal change{known_.placement, known_.placement,
+						"it is aborted: " + (target ? target->evidence.last().text : "its source does not lead")};
+		change.to.transfers.erase(peer);
+		return change;
+	}
 	return std::nullopt;
 }
 
@@ -368,6 +415,7 @@ Proposal Leader::change_of(PeerId peer, ReplicaState state, std::string reason) 
 {
 	Proposal change{known_.placement, known_.placement, std::move(reason)};
 	model::ShardPlacement &to = change.to;
+	to.distrusted.erase(peer);
 	if (state == ReplicaState::kDead && to.transfers.contains(peer))
 		to.fail_transfer(peer);
 	else if (state == ReplicaState::kDead || state == ReplicaState::kListener)

@@ -67,7 +67,8 @@ private:
 		bool is_close = false; /* its last reply had all that was committed before the call */
 		uint64_t needs_journal_after = UINT64_MAX;
 		RepairPace pace;
-		std::string over_quota; /* from its last reply */
+		std::string over_quota;                       /* from its last reply */
+		std::optional<std::string> rewrite_from = ""; /* unset when a rewrite has sent all rows */
 
 		bool is_member() const;
 		bool is_awaited() const { return is_member() || state == model::ReplicaState::kPartial; }
@@ -77,6 +78,7 @@ private:
 	bool has(const Follower &follower, uint64_t operation) const;
 	bool is_ahead(const Follower &follower) const;
 	bool needs_full_copy(const Status &status) const;
+	bool needs_own_epoch() const;
 	void acknowledge();
 	std::optional<Call> next_call(PeerId peer, Follower &follower);
 	bool is_look_due(const Follower &follower);
@@ -87,6 +89,7 @@ private:
 	bool may_evict(const Follower &follower) const;
 	std::string need_for(PeerId peer, const std::string &problem) const;
 	Proposal change_of(PeerId peer, model::ReplicaState state, std::string reason) const;
+	std::optional<Proposal> end_of_rewrite() const;
 	std::optional<Proposal> promotion(PeerId peer, const Follower &follower) const;
 	std::optional<Proposal> end_of_repair(PeerId peer, const Follower &follower) const;
 

@@ -105,8 +105,10 @@ void Machine::failed(const Call &call, const Failure &failure)
 	}
 }
 
-void Machine::proposed()
+void Machine::proposed(bool is_committed)
 {
+	if (is_committed && proposed_epoch_ > proposed_from_.epoch)
+		known_.begun_epoch = proposed_epoch_;
 	is_proposing_ = false;
 	next_proposal_ = known_.now + kProposalPause;
 }
@@ -143,6 +145,7 @@ Actions Machine::advance()
 	if (actions.proposal) {
 		is_proposing_ = true;
 		proposed_from_ = known_.placement;
+		proposed_epoch_ = actions.proposal->to.epoch;
 	}
 	if (is_pleading_ || !known_.is_due(next_plea_))
 		return actions;
@@ -188,6 +191,7 @@ std::optional<Proposal> Machine::takeover()
 std::optional<Call> Machine::next_plea()
 {
 	if (leader_) {
+		has_reported_start_ = true;
 		if (const std::optional<PeerId> peer = leader_->better_leader())
 			return known_.new_call(*peer, Request::kTakeOver);
 		const bool gives_way = std::exchange(resigns_, false) || !is_in_sync() || known_.is_listener;
@@ -195,9 +199,16 @@ std::optional<Call> Machine::next_plea()
 	}
 	const ReplicaState state = state_in(known_.placement, known_.self);
 	const ReplicaState goal = known_.is_listener ? ReplicaState::kListener : ReplicaState::kActive;
-	if (state == goal || state == ReplicaState::kInitializing || !is_certain_)
+	if (!is_certain_)
+		return std::nullopt;
+	/* An idle leader would not notice that this storage has lost commits. */
+	const bool has_started = !std::exchange(has_reported_start_, true);
+	const bool needs_leader = has_started || known_.placement.is_rewritten(known_.self);
+	if (state == ReplicaState::kInitializing || (state == goal && !needs_leader))
 		return std::nullopt;
 	const bool has_leader = known_.is_active(known_.placement.leader);
+	if (has_started && state == goal && !has_leader)
+		return std::nullopt;
 	if (!has_leader || leader_failures_.is_conclusive())
 		if (std::optional<Call> plea = plea_for_takeover())
 			return plea;

@@ -1,5 +1,5 @@
 /*
- * machine.h: the decisions of one replica of one shard. README.md has the rules W1 to W8.
+ * machine.h: the decisions of one replica of one shard. README.md has the rules W1 to W9.
  *
  * It has no thread, clock, network or disk. Its driver sets the time, reports events, calls
  * advance(), and carries out the actions. It is not thread-safe.
@@ -45,7 +45,7 @@ public:
 
 	void answered(const Call &call, const Reply &reply);
 	void failed(const Call &call, const Failure &failure);
-	void proposed(); /* whatever the outcome; see() tells it */
+	void proposed(bool is_committed); /* false also if the outcome is unknown; see() tells it */
 
 	void asked_to_recover(PeerId peer);
 	void asked_to_take_over(Epoch epoch, const std::string &reason);
@@ -113,11 +113,13 @@ private:
 	bool is_proposing_ = false;
 	Time next_proposal_ = Time::min();
 	model::ShardPlacement proposed_from_;
+	Epoch proposed_epoch_ = 0;
 	Takeover takeover_;
 	Time next_takeover_ = Time::min();
 
 	/* A plea is a call of the kind kRecover or kTakeOver. */
 	bool is_pleading_ = false, resigns_ = false;
+	bool has_reported_start_ = false;
 	Time next_plea_ = Time::min();
 	size_t takeover_pleas_ = 0;
 	unsigned failed_repairs_ = 0;

@@ -36,6 +36,8 @@ struct Status {
 	uint64_t backlog = 0; /* single ids */
 	bool is_copying = false;
 	std::string wanted{}; /* for make_patch(): the cursor, and the first ids of the backlog */
+	/* A leader sets this for make_patch() to rewrite a whole replica: "" at first, then Patch::rewrite_next. */
+	std::optional<std::string> rewrite_from{};
 
 	bool is_whole() const { return backlog == 0 && !is_copying; }
 };
@@ -50,6 +52,7 @@ struct Patch {
 	/* Only the source knows these. */
 	uint64_t rows = 0;              /* that it covers */
 	std::optional<Status> leaves{}; /* of the target, if only more of a full copy is then missing */
+	std::string rewrite_next{};     /* empty when a rewrite has reached the end of the table */
 };
 
 class Storage {
@@ -66,7 +69,8 @@ public:
 	virtual void append(std::span<const Change> changes, uint64_t acknowledged) = 0;
 
 	/* This replica is whole. The rows take about `budget` bytes at most, but there is at least one.
-	 * Without a common position, the patch begins a full copy. A copy advances with every patch. */
+	 * Without a common position, the patch begins a full copy. A copy advances with every patch.
+	 * A rewrite adds one small range of rows, which leaves the target whole. */
 	virtual Patch make_patch(const Status &target, size_t budget) = 0;
 
 	/* The replica is at patch.from. The ids of both journals after the common position join the

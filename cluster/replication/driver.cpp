@@ -25,7 +25,8 @@ uint64_t random_token()
 
 bool is_filled(const model::ShardPlacement &placement, model::PeerId peer)
 {
-	return placement.has(peer, model::ReplicaState::kRecovery) || placement.has(peer, model::ReplicaState::kPartial);
+	return placement.has(peer, model::ReplicaState::kRecovery) || placement.has(peer, model::ReplicaState::kPartial) ||
+		   placement.is_rewritten(peer);
 }
 
 } /* namespace */
@@ -44,7 +45,9 @@ Driver::Driver(const Services &services, shard::ShardAddress address, model::Sta
 void Driver::see(const model::ShardPlacement &placement, uint32_t write_consistency_factor)
 {
 	tell([&] {
-		is_alone_ = placement.replicas.size() - placement.transfers.size() <= 1;
+		is_alone_ = std::ranges::count_if(placement.replicas, [&](const auto &replica) {
+						return !placement.transfers.contains(replica.first) || placement.is_rewritten(replica.first);
+					}) <= 1;
 		log_changes(machine_.placement(), placement);
 		const model::ShardPlacement &before = machine_.placement();
 		if (placement.routing != before.routing)
@@ -100,6 +103,9 @@ void Driver::log_changes(const model::ShardPlacement &before, const model::Shard
 			spdlog::info("{}: a {} from peer {} to peer {} begins, by {}", title_,
 						 transfer.second.keeps_source ? "copy" : "move", transfer.second.from, transfer.first,
 						 name_of(transfer.second.method));
+	for (const auto &transfer : before.transfers)
+		if (before.is_rewritten(transfer.first) && !after.is_rewritten(transfer.first))
+			spdlog::info("{}: the rewrite of the replica on peer {} ends: {}", title_, transfer.first, reason);
 	for (const auto &replica : before.replicas)
 		if (!after.replicas.contains(replica.first))
 			spdlog::info("{}: the replica on peer {} is dropped{}", title_, replica.first,
@@ -128,9 +134,9 @@ void Driver::advance()
 		start(std::move(call));
 	if (actions.proposal) {
 		last_proposal_ = *actions.proposal;
-		services_.proposals.submit(address_, last_proposal_, [weak = weak_from_this()] {
+		services_.proposals.submit(address_, last_proposal_, [weak = weak_from_this()](bool is_committed) {
 			if (const auto self = weak.lock())
-				self->tell([&] { self->machine_.proposed(); });
+				self->tell([&] { self->machine_.proposed(is_committed); });
 		});
 	}
 	set_timer(machine_.wake_at());
@@ -184,7 +190,7 @@ Outcome Driver::outcome_of(Call *call, replica::Time since)
 		return *std::move(failure);
 	try {
 		if (call->peer == self_)
-			return accept(call->request);
+			return call->request.is_for_acceptor() ? accept(call->request) : serve(call->request, self_);
 		const std::future<void> next_patch = read_ahead_.begin(*call);
 		return deliver(services_.network, call->peer,
 					   {address_.collection, address_.name, address_.shard, call->request}, since, is_closed_);

@@ -41,7 +41,7 @@ std::shared_ptr<const model::ShardPlacement> find_placement(const model::Cluster
 	return {collection->second, &shard->second};
 }
 
-void Proposals::submit(shard::ShardAddress address, replica::Proposal proposal, std::function<void()> ended)
+void Proposals::submit(shard::ShardAddress address, replica::Proposal proposal, std::function<void(bool)> ended)
 {
 	const std::lock_guard lock(mutex_);
 	waiting_.push_back({std::move(address), std::move(proposal), std::move(ended)});
@@ -69,13 +69,13 @@ void Proposals::commit_batch()
 			spdlog::warn("this peer cannot change the states of replicas, and keeps trying: {}", error.what());
 	}
 	for (const Waiting &waiting : batch)
-		waiting.ended();
+		waiting.ended(waiting.is_applied && !is_failing_);
 }
 
 bool Proposals::applies(const Waiting &waiting, const model::ClusterState &state) const
 {
 	const auto placement = find_placement(state, waiting.address);
-	if (!placement || *placement != waiting.proposal.from)
+	if (is_suspended_ || !placement || *placement != waiting.proposal.from)
 		return false;
 	const std::optional<model::PeerId> target = repair_begun_by(waiting.proposal);
 	const model::Placement &shards = state.collections.at(waiting.address.name)->shards;
@@ -96,11 +96,12 @@ bool Proposals::has_room_for_repair(const model::Placement &shards, model::PeerI
 	return outgoing < options_.outgoing_transfers && incoming < options_.incoming_transfers;
 }
 
-void Proposals::apply(const std::vector<Waiting> &batch, model::ClusterState *state) const
+void Proposals::apply(std::vector<Waiting> &batch, model::ClusterState *state) const
 {
 	std::map<uint64_t, std::shared_ptr<model::CollectionMetadata>> copies;
-	for (const Waiting &waiting : batch) {
-		if (!applies(waiting, *state))
+	for (Waiting &waiting : batch) {
+		waiting.is_applied = applies(waiting, *state);
+		if (!waiting.is_applied)
 			continue;
 		auto &collection = state->collections.at(waiting.address.name);
 		auto &copy = copies[waiting.address.collection];

@@ -29,25 +29,31 @@ public:
 	{
 	}
 
-	/* Never waits. Another thread calls `ended`, whatever the outcome. */
-	void submit(shard::ShardAddress address, replica::Proposal proposal, std::function<void()> ended);
+	/* Never waits. Another thread calls `ended`, with true if the proposal is known to be committed. */
+	void submit(shard::ShardAddress address, replica::Proposal proposal, std::function<void(bool)> ended);
+
+	/* No proposal is committed while this is set. */
+	void suspend(bool suspends) { is_suspended_ = suspends; }
+	bool is_suspended() const { return is_suspended_; }
 
 private:
 	struct Waiting {
 		shard::ShardAddress address;
 		replica::Proposal proposal;
-		std::function<void()> ended;
+		std::function<void(bool)> ended;
+		bool is_applied = false; /* by the last edit */
 	};
 
 	void commit_batch();
 	bool applies(const Waiting &waiting, const model::ClusterState &state) const;
 	bool has_room_for_repair(const model::Placement &shards, model::PeerId from, model::PeerId to) const;
-	void apply(const std::vector<Waiting> &batch, model::ClusterState *state) const;
+	void apply(std::vector<Waiting> &batch, model::ClusterState *state) const;
 
 	consensus::Store &store_;
 	peer::Network &network_;
 	Scheduler &scheduler_;
 	const Options options_;
+	std::atomic<bool> is_suspended_ = false;
 	std::mutex mutex_;
 	std::deque<Waiting> waiting_;
 	bool is_failing_ = false; /* only the lane's thread uses it */

@@ -15,6 +15,8 @@ using shard::ShardAddress;
 
 namespace {
 
+constexpr char kOlderDatabase[] = "its database is an older copy";
+
 const model::CollectionMetadata *collection_in(const model::ClusterState &state, const std::string &name)
 {
 	const auto found = state.collections.find(name);
@@ -61,6 +63,8 @@ void Replication::start(OpenStorage open_storage, DatabaseWatch::Probe probe)
 	const auto check_health = [this](std::string_view, const peer::Caller &) {
 		if (database_.is_down())
 			throw model::internal("its PostgreSQL does not answer");
+		if (is_suspended())
+			throw model::internal(kOlderDatabase);
 		return std::string();
 	};
 	const auto serve = [this, check_health](std::string_view bytes, const peer::Caller &caller) {
@@ -191,6 +195,9 @@ std::shared_ptr<Driver> Replication::find(const ShardAddress &address) const
 
 std::shared_ptr<Driver> Replication::get(const ShardAddress &address) const
 {
+	if (is_suspended())
+		throw model::Error(model::ErrorKind::kUnavailable,
+						   "peer " + std::to_string(self_) + " cannot serve: " + kOlderDatabase);
 	if (auto driver = find(address))
 		return driver;
 	throw shard::NotLeader("peer " + std::to_string(self_) + " has no table for shard " +
@@ -222,7 +229,7 @@ std::shared_ptr<const model::ShardPlacement> Replication::placement(const ShardA
 bool Replication::is_readable(const ShardAddress &address) const
 {
 	const auto driver = find(address);
-	return driver && driver->is_readable();
+	return driver && driver->is_readable() && !is_suspended();
 }
 
 shard::UpdateOutcome Replication::update(const ShardAddress &address, const shard::LeaderCall &call,

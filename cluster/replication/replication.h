@@ -42,6 +42,10 @@ public:
 	void see(const consensus::StatePtr &state);
 	void see_tables(const std::string &collection);
 
+	/* For a database that has lost commits. While this is set, its replicas serve nobody and propose nothing. */
+	void suspend(bool suspends) { proposals_.suspend(suspends); }
+	bool is_suspended() const { return proposals_.is_suspended(); }
+
 	/* Whether a replica here is out of sync, and another one could repair it. */
 	bool is_recovering() const;
 
@@ -65,7 +69,7 @@ private:
 
 	consensus::StatePtr state() const;
 	std::shared_ptr<Driver> find(const shard::ShardAddress &address) const;
-	std::shared_ptr<Driver> get(const shard::ShardAddress &address) const; /* throws NotLeader */
+	std::shared_ptr<Driver> get(const shard::ShardAddress &address) const; /* throws NotLeader or kUnavailable */
 	void resign_all() const;
 
 	/* With changing_ held. */

@@ -16,7 +16,7 @@ public:
 		sent_ += request.patch.rows;
 		has_measured_ = has_measured_ || request.kind != replica::Request::kPromise;
 		backlog_ = reply.status.backlog;
-		is_copying_ = reply.status.is_copying;
+		is_copying_ = reply.status.is_copying || !request.patch.rewrite_next.empty();
 		is_indexing_ = has_measured_ && reply.status.is_whole() && reply.standing == replica::Standing::kIndexing;
 	}
 

@@ -15,6 +15,9 @@ using postgres::Statement;
 
 namespace {
 
+/* Updates wait for each step of a rewrite. */
+constexpr size_t kRewriteBytes = size_t{1} << 20;
+
 /* PostgreSQL knows only the compressed size of a row. So rows are read in growing batches, and
  * measured as they arrive. */
 class RowBudget {
@@ -59,11 +62,20 @@ public:
 		}
 		if (!wanted.copy_from().empty())
 			read_range(wanted.copy_from(), RowBudget(budget - std::min(budget / 2, patch_.rows().ByteSizeLong())));
+		std::optional<replica::Status> leaves = completes ? status_in_copy() : std::nullopt;
+		completes = completes && patch_.range().before().empty();
+		if (target.rewrite_from && !patch_.has_range()) {
+			read_range(target.rewrite_from->empty() ? std::string(kLowestId) : *target.rewrite_from,
+					   RowBudget(kRewriteBytes));
+			patch_.set_rewrites(true);
+		}
 		connection_.command("COMMIT");
-		return {target.history.last(), completes && patch_.range().before().empty(),
+		return {target.history.last(),
+				completes,
 				std::make_shared<const std::string>(patch_.SerializeAsString()),
 				count_ids(patch_.covered()) + count_ids(patch_.range().rows().ids()),
-				completes ? status_in_copy() : std::nullopt};
+				std::move(leaves),
+				patch_.rewrites() ? patch_.range().before() : ""};
 	}
 
 private:

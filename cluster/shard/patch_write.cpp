@@ -47,7 +47,6 @@ Statement restart_journal(const ReplicaTables &tables, const journal::Position &
 	return restart;
 }
 
-/* At the table's end, the cursor waits at the highest id until the backlog is empty. */
 void write_range(const ReplicaTables &tables, const AdoptedSchema &adopted, const journal::Patch::Range &range,
 				 Statements *out)
 {
@@ -56,10 +55,16 @@ void write_range(const ReplicaTables &tables, const AdoptedSchema &adopted, cons
 	if (!range.before().empty())
 		scope.sql += " AND id < " + add_id(&scope.parameters, range.before());
 	replace_rows(tables, adopted, std::move(scope), range.rows(), out);
-	Statement &cursor = out->emplace_back();
+}
+
+/* At the table's end, the cursor waits at the highest id until the backlog is empty. */
+Statement move_copy_cursor(const ReplicaTables &tables, const journal::Patch::Range &range)
+{
+	Statement cursor;
 	cursor.sql =
 		fmt::format("UPDATE qdrant_storage.shards SET copy_from = {} WHERE {}",
 					add_id(&cursor.parameters, range.before().empty() ? kHighestId : range.before()), tables.own);
+	return cursor;
 }
 
 /* The count is copied too, since a wrong one may have been the reason for the copy. */
@@ -90,8 +95,12 @@ void write_patch(const ReplicaTables &tables, const AdoptedSchema &adopted, cons
 	Statement covered;
 	covered.sql = "id = ANY (" + add_list(&covered.parameters, patch.covered(), "point_id") + ")";
 	replace_rows(tables, adopted, std::move(covered), patch.rows(), out);
-	if (patch.has_range() && patch.range().from() == copy_from) {
+	if (patch.has_range() && patch.rewrites() && copy_from.empty()) {
 		write_range(tables, adopted, patch.range(), out);
+		out->push_back(end_full_copy(tables, patch.points()));
+	} else if (patch.has_range() && patch.range().from() == copy_from) {
+		write_range(tables, adopted, patch.range(), out);
+		out->push_back(move_copy_cursor(tables, patch.range()));
 		if (patch.range().before().empty())
 			out->push_back(end_full_copy(tables, patch.points()));
 	}

@@ -54,6 +54,13 @@ std::map<std::string, uint64_t> collection_numbers(const collection::TableOfCont
 	return numbers;
 }
 
+/* A peer that is cut off would write an old replica as if it were active. */
+void confirm_tables(const Context &context, const Scope &scope)
+{
+	if (context.cluster)
+		context.cluster->confirm_tables(scope.collection, scope.shard);
+}
+
 } /* namespace */
 
 model::Error recovery_in_cluster()
@@ -116,6 +123,7 @@ Scope Snapshots::resolved(const Scope &scope) const
 
 std::optional<Description> Snapshots::create(const Scope &scope, Wait wait)
 {
+	confirm_tables(context_, scope);
 	const Scope own = resolved(scope);
 	require_no_migration(context_, own.collection);
 	store();
@@ -137,7 +145,7 @@ Description Snapshots::create_stored(const Scope &scope, Task &task)
 	for (;; std::this_thread::sleep_for(std::chrono::milliseconds(200))) {
 		task.require_wanted();
 		stamp = current_stamp();
-		name = snapshot_name(scope, context_.toc->peer_id(), stamp);
+		name = snapshot_name(scope, context_.toc->peer_id(), stamp, context_.settings.storage == "s3");
 		if (!store().open(scope, name))
 			break;
 	}
@@ -176,6 +184,7 @@ void Snapshots::remove(const Scope &scope, const std::string &name)
 
 Snapshots::Stream Snapshots::stream(const Scope &scope)
 {
+	confirm_tables(context_, scope);
 	const Scope own = resolved(scope);
 	const std::shared_ptr<collection::Collection> collection = context_.toc->get(own.collection);
 	require_no_migration(context_, own.collection);

@@ -5,6 +5,8 @@
 
 #include <fmt/core.h>
 
+#include <algorithm>
+
 #include "collection/sharding/migration_steps.h"
 #include "collection/sharding/shard_keys.h"
 #include "collection/sharding/transfers.h"
@@ -131,12 +133,28 @@ struct ShardEditor {
 	}
 };
 
+/* An older leader would never end a rewrite, and an older target would ignore its rows. */
+void check_new_rewrites(const model::ClusterState &state, const model::Placement &before, const model::Placement &after)
+{
+	const auto older = std::ranges::find_if(state.peers, [](const auto &peer) { return peer.second.is_version_0_2(); });
+	if (older == state.peers.end())
+		return;
+	for (const auto &[id, shard] : after)
+		for (const auto &transfer : shard.transfers)
+			if (shard.is_rewritten(transfer.first) && !before.at(id).is_rewritten(transfer.first))
+				throw model::bad_request(fmt::format(
+					"Shard {} is already active on peer {}. To copy it anew, first upgrade peer {} from version {}", id,
+					transfer.first, older->first, older->second.version));
+}
+
 } /* namespace */
 
 void apply_shard_operation(const model::ShardOperation &operation, const ChangeRules &rules,
 						   const model::ClusterState &state, model::CollectionMetadata *collection)
 {
+	const model::Placement before = collection->shards;
 	std::visit(ShardEditor{rules, state, collection}, operation);
+	check_new_rewrites(state, before, collection->shards);
 }
 
 void edit_collection(model::ClusterState *state, const model::CollectionMetadata &known,

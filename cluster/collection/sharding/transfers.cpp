@@ -52,6 +52,19 @@ void check_transfer(const CollectionMetadata &collection, ShardId id, PeerId sou
 			"Shard {} is already active on peer {}, and write_consistency_factor {} needs it", id, target, needed));
 }
 
+/* The other replicas may be lost already, so the target must not leave the in-sync set. The source leads a new
+ * epoch, which makes its rows the ones that are sent. */
+void start_rewrite(ShardPlacement *shard, PeerId target, model::Transfer transfer)
+{
+	transfer.rewrites = true;
+	shard->transfers[target] = transfer;
+	if (transfer.method == TransferMethod::kWalDelta)
+		return shard->complete_transfer(target);
+	if (shard->is_readable(transfer.from))
+		shard->leader = transfer.from;
+	shard->epoch++;
+}
+
 } /* namespace */
 
 ShardPlacement &shard_in(CollectionMetadata *collection, ShardId shard)
@@ -78,6 +91,8 @@ void start_transfer(CollectionMetadata *collection, ShardId shard, PeerId target
 	ShardPlacement &placement = shard_in(collection, shard);
 	check_transfer(*collection, shard, transfer.from, target);
 	transfer.adds_replica = !placement.replicas.contains(target);
+	if (placement.has(target, ReplicaState::kActive))
+		return start_rewrite(&placement, target, transfer);
 	if (transfer.adds_replica && transfer.method == TransferMethod::kWalDelta)
 		transfer.method = TransferMethod::kSnapshot;
 	if (transfer.method != TransferMethod::kWalDelta)
@@ -108,7 +123,7 @@ void abort_transfer(CollectionMetadata *collection, const model::TransferRequest
 		shard.transfers[request.to] = transfer;
 		return shard.fail_transfer(request.to);
 	}
-	/* Only the source of a move has yet to go. The target serves reads, so it leaves as any other does. */
+	/* The target serves reads. If the transfer has added it, it leaves as any other does. */
 	shard.transfers.erase(request.to);
 	shard.leaving.erase(request.from);
 	if (transfer.adds_replica && shard.is_readable(request.from))
@@ -123,7 +138,9 @@ void restart_transfer(CollectionMetadata *collection, const model::TransferReque
 	shard_in(collection, request.shard).leaving.erase(request.to);
 	transfer.method = request.method.value_or(transfer.method);
 	start_transfer(collection, request.shard, request.to, transfer);
-	shard_in(collection, request.shard).transfers[request.to].adds_replica = adds_replica;
+	auto &transfers = shard_in(collection, request.shard).transfers;
+	if (const auto restarted = transfers.find(request.to); restarted != transfers.end())
+		restarted->second.adds_replica = adds_replica;
 }
 
 /* Peers that have not heard of the drop would serve stale reads from an active replica. */

@@ -15,7 +15,8 @@ void require_peer(const model::ClusterState &state, model::PeerId peer);
 /* Gives the peer's replica a new, empty table. */
 void renew_table(model::CollectionMetadata *collection, model::ShardPlacement *shard, model::PeerId peer);
 
-/* It sets transfer.adds_replica. The source need not be active, but some replica must. */
+/* It sets transfer.adds_replica. The source need not be active, but some replica must. An active
+ * target keeps its table and stays active. Any other gets a new table, unless the method is wal_delta. */
 void start_transfer(model::CollectionMetadata *collection, model::ShardId shard, model::PeerId target,
 					model::Transfer transfer);
 

@@ -189,6 +189,7 @@ def lost_peers_are_removed():
 
 
 def a_removed_peer():
+    before = count(b, spread)
     a.delete(f"/cluster/peer/{b.id}?force=true&timeout=60")
     wait_until(lambda: "was removed from the cluster" in b.log(), "the news")
     copy = cluster.peer()
@@ -198,6 +199,7 @@ def a_removed_peer():
     copy.stop()
     wait_for_agreement([a, b.start("--reinit")])
     same(count(b, copied), 100)
+    same(count(a, spread), before, "the points, with those that only the removed peer had")
 
 
 with Cluster() as cluster:

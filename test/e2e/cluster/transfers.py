@@ -122,6 +122,18 @@ def copy_anew(peers):
     refused(shards.ask("replicate_shard", **route(leader, follower)), 400, "write_consistency_factor")
 
 
+def rewrite_in_many_steps(peers):
+    """The damaged replica leads. It lacks some rows, and has others that it should not have."""
+    shards, points, damaged, good, _ = one_shard(peers, replication_factor=2)
+    points.upsert(good, range(200, 260), os.urandom(25_000).hex())
+    damaged.psql(f"""
+        UPDATE {shards.table()} SET id = '999999999' WHERE id = '201';
+        DELETE FROM {shards.table()} WHERE id IN ('202', '259')""")
+    shards.do("replicate_shard", **route(good, damaged))
+    shards.check(points)
+    same(shards.events()["evictions"], 0)
+
+
 def drop_replicas(peers):
     shards, points, leader, follower, last = one_shard(peers, replication_factor=3)
     with points.load(style="fast"):
@@ -374,6 +386,7 @@ def two_repairs_of_one_shard(peers):
         first.kill()
         points.touch_gated(leader)
         gate.wait_for_row(first.launch().wait_ready("/livez"))
+        shards.do("drop_replica", leader, shard_id=0, peer_id=waiting.id)
         with held(shards, "replicate_shard", leader, waiting):
             abort = functools.partial(shards.do, "abort_transfer", **route(leader, waiting))
             gate.open_during(abort, lambda: shards.states(through=leader)[waiting] == "Dead", waiting)
@@ -454,6 +467,27 @@ def source_is_removed(peers):
     shards.check(points)
 
 
+def source_is_lost_before(peers):
+    shards, points, lost, last, other, *_ = one_shard(peers, replication_factor=2)
+    lost.kill()
+    for operation, method, through in itertools.product(
+        ("move_shard", "replicate_shard"), ("snapshot", "stream_records", "wal_delta"), (last, other)
+    ):
+        refused(shards.ask(operation, through, **route(lost, last, method=method)), 503, "the replica stays")
+    remove_by_force(peers, lost, shards)
+    shards.check(points)
+
+
+def source_is_lost_during_a_rewrite(peers):
+    shards, points, lost, last, *_ = one_shard(peers, replication_factor=2)
+    with held(shards, "move_shard", lost, last):
+        same((shards.states(), shards.transfers()), (active(lost, last), [listed(lost, last)]))
+        lost.kill()
+    shards.wait_until_still()
+    remove_by_force(peers, lost, shards)
+    shards.check(points)
+
+
 SCENES = {
     **{
         f"{method} moves a shard during {style} updates": functools.partial(scene, style)
@@ -467,6 +501,7 @@ SCENES = {
     "every peer shows a copy's progress, and refuses a second transfer": progress,
     "snapshot builds the indexes before the target becomes active": indexes_come_last,
     "an existing replica is copied anew, if write_consistency_factor allows": copy_anew,
+    "a rewrite repairs a damaged leader, which stays active": rewrite_in_many_steps,
     "a follower and the leader are dropped during updates": drop_replicas,
     "a shard moves in a chain over all peers": chain,
     "wal_delta falls back to snapshot without a replica": no_replica_for_difference,
@@ -490,6 +525,8 @@ SCENES = {
     "neither side of a transfer is removed without force": removal_without_force,
     "a transfer ends when its target is removed by force": target_is_removed,
     "no point is lost when the source of a transfer is removed by force": source_is_removed,
+    "a transfer from a lost peer leaves the last replica alone": source_is_lost_before,
+    "an active target keeps its points when its source is lost midway": source_is_lost_during_a_rewrite,
 }
 
 if __name__ == "__main__":

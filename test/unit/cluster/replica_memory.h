@@ -65,10 +65,16 @@ public:
 		unsigned outdated = touched_after(step.common) | (common && target.backlog > 0 ? target.wanted[0] : 0);
 		for (int room = budget == Acceptor::kWholeBudget ? 4 : 2; room > 0; room--, outdated &= outdated - 1)
 			step.covered |= outdated & -outdated;
+		std::string next;
+		if (target.rewrite_from && common) {
+			const int row = target.rewrite_from->empty() ? 0 : target.rewrite_from->front();
+			step.covered |= 3U << row;
+			next.assign(row + 2 < kRows ? 1 : 0, static_cast<char>(row + 2));
+		}
 		std::string body = bytes_of(step);
 		body.append(reinterpret_cast<const char *>(log.data()), log.size() * sizeof(Write));
 		const bool completes = common == target.history.last() && outdated == 0 && step.copy_to == kRows;
-		return {target.history.last(), completes, std::make_shared<const std::string>(std::move(body))};
+		return {target.history.last(), completes, std::make_shared<const std::string>(std::move(body)), 0, {}, next};
 	}
 
 	void apply_patch(const Patch &patch) override

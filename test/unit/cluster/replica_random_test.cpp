@@ -86,10 +86,23 @@ private:
 			{verb_named("abort"), &Schedule::any_peer, 0, 1},
 			{verb_named("drop"), &Schedule::any_peer, 0, 1},
 			{verb_named("drop-leaving"), &Schedule::any_peer, 0, 4},
+			{verb_named("restart-transfer"), &Schedule::any_transfer, 0, 1},
+		};
+		/* These stop most updates, so only one schedule in four has them. */
+		static const Choice mishaps[] = {
+			{verb_named("claim"), &Schedule::any_peer, 0, 2},
+			{verb_named("destroy"), &Schedule::any_peer, 0, 2},
+			{verb_named("remove-by-force"), &Schedule::any_peer, 1, 6},
+			{verb_named("back-up"), &Schedule::any_peer, 1, 4},
+			{verb_named("restore"), &Schedule::any_peer, 0, 4},
 		};
 		std::vector<const Choice *> lots;
-		for (const Choice &choice : choices)
+		const auto draw = [&](const Choice &choice) {
 			lots.insert(lots.end(), choice.fewest_lots + below(choice.most_lots - choice.fewest_lots + 1), &choice);
+		};
+		std::ranges::for_each(choices, draw);
+		if (below(4) == 0)
+			std::ranges::for_each(mishaps, draw);
 		return lots;
 	}
 
@@ -210,6 +223,16 @@ TEST(ReplicaMistakes, ForgettingTheBacklogIsFound)
 TEST(ReplicaMistakes, AnsweringFromAReplacedTableIsFound)
 {
 	expect_found(Mistake::kAnyTable);
+}
+
+TEST(ReplicaMistakes, EmptyingAnActiveTargetIsFound)
+{
+	expect_found(Mistake::kEmptiedTarget);
+}
+
+TEST(ReplicaMistakes, TrustingAnOlderDiskIsFound)
+{
+	expect_found(Mistake::kTrustedCopy);
 }
 
 TEST(ReplicaMistakes, ReadingWithoutConfirmationIsFound)

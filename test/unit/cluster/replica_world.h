@@ -9,6 +9,7 @@
 #include <list>
 
 #include "collection/sharding/transfers.h"
+#include "consensus/succession.h"
 #include "model/cluster_status.h"
 #include "model/error.h"
 #include "replica/machine.h"
@@ -24,7 +25,9 @@ enum class Mistake : uint8_t {
 	kForgetPromises, /* W7 */
 	kForgetBacklog,  /* W8 */
 	kUnconfirmedReads,
-	kAnyTable, /* a table that is about to be replaced answers for its successor */
+	kAnyTable,      /* a table that is about to be replaced answers for its successor */
+	kEmptiedTarget, /* a transfer gives an active replica a new table */
+	kTrustedCopy,   /* a peer notices an older disk, but only warns */
 };
 
 class World {
@@ -46,6 +49,10 @@ public:
 		size_t late_revision = 0;
 		std::vector<Client> clients;
 		bool is_wanted = false;
+		bool is_destroyed = false;  /* with its disk, until it is removed by force */
+		bool is_older_copy = false; /* its next start notices that */
+		MemoryStorage backup;
+		model::Stamp backup_table = 0;
 	};
 
 	struct Flight {
@@ -78,7 +85,7 @@ public:
 		if (!peer.machine || peer.unreported || !peer.machine->takes_updates())
 			return;
 		const Change change = peer.disk.execute(peer.machine->placement().epoch, row, value);
-		require(numbered_.insert(change.position).second, "a position was given twice");
+		require(numbered_.insert(change.position).second || has_lost_commits_, "a position was given twice");
 		peer.unreported = change;
 	}
 
@@ -195,7 +202,37 @@ public:
 			if (from != to && placements.back().has(from, model::ReplicaState::kActive))
 				collection::start_transfer(collection, 0, to,
 										   {from, static_cast<model::TransferMethod>(method), keeps_source});
+			if (mistake == Mistake::kEmptiedTarget && collection->shards[0].is_rewritten(to)) {
+				collection::renew_table(collection, &collection->shards[0], to);
+				collection->shards[0].set_aside(to, model::ReplicaState::kRecovery);
+			}
 		});
+	}
+
+	void restart_transfers(int method)
+	{
+		for (const model::TransferInfo &shown : model::transfers_of({{0, placements.back()}}, std::nullopt))
+			operate([&](auto *collection) {
+				collection::restart_transfer(collection,
+											 {0, {}, shown.from, shown.to, static_cast<model::TransferMethod>(method)});
+			});
+	}
+
+	/* As the recovery of a snapshot begins. */
+	void claim(PeerId id)
+	{
+		operate([&](auto *collection) { collection::claim_shard(collection, 0, id); });
+	}
+
+	/* An empty peer takes the place of a destroyed one. */
+	void remove_by_force(PeerId id)
+	{
+		if (!peers.at(id).is_destroyed)
+			return;
+		if (placements.back().replicas.contains(id))
+			operate([&](auto *collection) { collection->shards[0].drop(id); });
+		peers[id] = Peer();
+		peers[id].revision = placements.size() - 1;
 	}
 
 	void abort_transfers()
@@ -212,8 +249,18 @@ public:
 	/* The steward's step. */
 	void drop_leaving()
 	{
+		const auto step = [this](model::CollectionMetadata *collection) {
+			model::ShardPlacement &shard = collection->shards[0];
+			const auto is_heir = [&](const auto &one) {
+				return shard.is_readable(one.first) && peers[one.first].machine;
+			};
+			if (std::ranges::any_of(shard.replicas, is_heir))
+				shard.drop(*shard.leaving.begin());
+			else
+				shard.keep_leaving_replicas();
+		};
 		while (!placements.back().leaving.empty())
-			operate([](auto *collection) { collection->shards[0].drop(*collection->shards[0].leaving.begin()); });
+			operate(step);
 	}
 
 	/* Ends the peer's proposal. Without `commits` it times out, and commit_late() may follow. */
@@ -224,11 +271,13 @@ public:
 			return;
 		peer.late_proposal = std::exchange(peer.proposal, std::nullopt);
 		peer.late_revision = placements.size();
+		bool is_committed = false;
 		if (commits && !cuts.contains({id, 0})) {
 			commit_late(id);
+			is_committed = placements.size() > peer.late_revision;
 			see(id);
 		}
-		tell(id, [](Machine &machine) { machine.proposed(); });
+		tell(id, [&](Machine &machine) { machine.proposed(is_committed); });
 	}
 
 	void commit_late(PeerId id)
@@ -247,13 +296,44 @@ public:
 
 	model::ReplicaState state_of(PeerId id) const { return placements.back().replicas.at(id); }
 
+	/* ---- disks; the last one that has all acknowledged writes is spared ---- */
+
+	void destroy(PeerId id)
+	{
+		if (!has_intact_member_besides(id))
+			return;
+		switch_off(id);
+		peers[id].is_destroyed = true;
+	}
+
+	void back_up(PeerId id)
+	{
+		Peer &peer = peers.at(id);
+		peer.backup = peer.disk;
+		peer.backup_table = placements[peer.revision].table_of(id);
+	}
+
+	/* A copy that is too recent to be noticed may lose acknowledged writes. The replicas must still become equal. */
+	void restore(PeerId id, bool is_noticed)
+	{
+		Peer &peer = peers.at(id);
+		if (!has_intact_member_besides(id) || peer.backup_table != placements[peer.revision].table_of(id))
+			return;
+		switch_off(id);
+		peer.disk = peer.backup;
+		peer.is_older_copy = peer.is_older_copy || is_noticed;
+		has_lost_commits_ = has_lost_commits_ || !is_noticed;
+	}
+
 	/* ---- processes and time ---- */
 
 	void start(PeerId id)
 	{
 		Peer &peer = peers.at(id);
-		if (peer.machine)
+		if (peer.machine || peer.is_destroyed)
 			return;
+		if (std::exchange(peer.is_older_copy, false) && mistake != Mistake::kTrustedCopy)
+			distrust(id);
 		peer.machine = std::make_unique<Machine>(id);
 		peer.acceptor = std::make_unique<Acceptor>(peer.disk, ++starts_ << 32);
 		peer.machine->set_time(now_);
@@ -313,9 +393,10 @@ public:
 
 	void check_members() const
 	{
+		require(has_intact_member_besides(0), "no intact replica is active");
 		for (const auto &replica : placements.back().replicas) {
 			const MemoryStorage &disk = peers[replica.first].disk;
-			if (replica.second != model::ReplicaState::kActive)
+			if (!is_intact_member(replica.first) || has_lost_commits_)
 				continue;
 			require(disk.is_whole(), "an active replica is half repaired");
 			require(safe.empty() || (disk.log.size() >= safe.size() && disk.log[safe.size() - 1] == safe.back()),
@@ -327,15 +408,17 @@ public:
 	void settle()
 	{
 		cuts.clear();
-		for (PeerId id = 1; id < peers.size(); id++)
+		for (PeerId id = 1; id < peers.size(); id++) {
+			remove_by_force(id);
 			start(id);
+		}
 		for (int seconds = 0; !is_settled(); seconds++) {
 			drop_leaving();
 			require(seconds < 60, "the replicas do not settle");
 			run(1);
 		}
 		const Log &log = peers[placements.back().leader].disk.log;
-		require(log.size() >= safe.size() && std::equal(safe.begin(), safe.end(), log.begin()),
+		require(has_lost_commits_ || (log.size() >= safe.size() && std::equal(safe.begin(), safe.end(), log.begin())),
 				"an acknowledged write is lost");
 		Rows rows{};
 		for (const Write &write : log)
@@ -360,6 +443,43 @@ private:
 	{
 		return std::find_if(flights.begin(), flights.end(),
 							[&](const Flight &flight) { return flight.from == from && flight.call.peer == to; });
+	}
+
+	bool is_intact_member(PeerId id) const
+	{
+		return placements.back().has(id, model::ReplicaState::kActive) && !peers[id].is_destroyed &&
+			   !peers[id].is_older_copy;
+	}
+
+	bool has_intact_member_besides(PeerId id) const
+	{
+		return std::ranges::any_of(placements.back().replicas,
+								   [&](const auto &one) { return one.first != id && is_intact_member(one.first); });
+	}
+
+	/* Work on a disk takes longer than any message or proposal lives. */
+	void switch_off(PeerId id)
+	{
+		stop(id);
+		peers[id].late_proposal.reset();
+		late.clear();
+	}
+
+	/* As dispatch::RollbackGuard does before the replica serves. */
+	void distrust(PeerId id)
+	{
+		operate([&](model::CollectionMetadata *collection) {
+			model::ClusterState state;
+			for (PeerId each = 1; each < peers.size(); each++)
+				state.peers[each].joined = true;
+			state.collections[""] = std::make_shared<model::CollectionMetadata>(*collection);
+			consensus::distrust_replicas(&state, id);
+			*collection = *state.collections[""];
+		});
+		Peer &peer = peers[id];
+		if (placements.back().table_of(id) != placements[peer.revision].table_of(id))
+			peer.disk = {};
+		peer.revision = placements.size() - 1;
 	}
 
 	/* A request that the rules refuse does nothing. */
@@ -399,6 +519,8 @@ private:
 
 	void answer(const Client &client)
 	{
+		if (has_lost_commits_)
+			return;
 		const size_t shared = std::min(safe.size(), client.seen.size());
 		require(shared == 0 || safe[shared - 1] == client.seen[shared - 1],
 				"two clients were told different histories");
@@ -480,9 +602,10 @@ private:
 			if (const Peer &peer = peers[replica.first]; !placements.back().is_readable(replica.first) ||
 														 !peer.clients.empty() || peer.disk.log != leader.disk.log)
 				return false;
-		return leader.machine->takes_updates();
+		return leader.machine->takes_updates() && placements.back().transfers.empty();
 	}
 
+	bool has_lost_commits_ = false; /* unnoticed */
 	uint32_t factor_ = 1;
 	uint64_t starts_ = 0;
 	model::Stamp last_stamp_ = 0;

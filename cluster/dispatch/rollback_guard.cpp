@@ -1,0 +1,120 @@
+/*
+ * rollback_guard.cpp: see rollback_guard.h.
+ */
+#include "dispatch/rollback_guard.h"
+
+#include <spdlog/spdlog.h>
+
+#include "collection/table_of_content.h"
+#include "consensus/succession.h"
+#include "replication/replication.h"
+#include "shard/local_shard.h"
+
+namespace vecext::dispatch {
+
+namespace {
+
+/* Every peer stores each change of the state. So this is the interval for the whole cluster, not for one peer. */
+constexpr std::chrono::milliseconds kMarkInterval{5000}, kMarkRetryPause{500};
+constexpr std::chrono::seconds kMarkTimeout{3}, kDistrustTimeout{10};
+
+RollbackGuard::Operations local_operations(const collection::TableOfContent &toc)
+{
+	RollbackGuard::Operations operations;
+	for (const std::string &name : toc.names())
+		if (const auto found = toc.find(name))
+			for (const auto state = found->state(); const auto &shard : state->shards.local())
+				operations.emplace_back(found->number(), shard->operations());
+	return operations;
+}
+
+} /* namespace */
+
+void distrust_own_replicas(consensus::Store &store, model::PeerId self)
+{
+	std::string from, next;
+	const auto edit = [&](model::ClusterState *state) {
+		next = consensus::distrust_some_replicas(state, self, from).value_or("");
+	};
+	do {
+		from = next;
+		store.change(edit, kDistrustTimeout);
+	} while (!next.empty());
+}
+
+RollbackGuard::RollbackGuard(collection::TableOfContent &toc, consensus::Store &store,
+							 replication::Replication &replication)
+	: toc_(toc), store_(store), replication_(replication), own_(toc.catalog().load_mark()),
+	  thread_([this](const std::stop_token &stop) { work(stop); })
+{
+}
+
+void RollbackGuard::hear(uint64_t mark)
+{
+	const std::lock_guard lock(mutex_);
+	if (mark <= std::max(own_, heard_))
+		return;
+	spdlog::warn("this database is an older copy: it has mark {}, but the cluster knows mark {}; its replicas are "
+				 "repaired before they serve again, wherever another one is active",
+				 own_, mark);
+	heard_ = mark;
+	replication_.suspend(true);
+}
+
+void RollbackGuard::mark_now(std::chrono::seconds patience)
+{
+	std::unique_lock lock(mutex_);
+	const uint64_t request = ++requests_;
+	changed_.notify_all();
+	changed_.wait_for(lock, patience, [&] { return attempted_ >= request; });
+}
+
+void RollbackGuard::work(const std::stop_token &stop)
+{
+	std::unique_lock lock(mutex_);
+	const auto is_asked = [this] { return requests_ > attempted_; };
+	changed_.wait(lock, stop, is_asked);
+	while (!stop.stop_requested()) {
+		const uint64_t request = requests_;
+		lock.unlock();
+		const auto peers = static_cast<int>(store_.state()->peers.size());
+		const std::chrono::milliseconds pause = try_to_mark() ? kMarkInterval * peers : kMarkRetryPause;
+		lock.lock();
+		attempted_ = request;
+		changed_.notify_all();
+		changed_.wait_for(lock, stop, pause, is_asked);
+	}
+}
+
+bool RollbackGuard::try_to_mark()
+{
+	try {
+		const Operations operations = local_operations(toc_);
+		if (operations == marked_operations_ && !replication_.is_suspended())
+			return true;
+		if (!store_.status().leader)
+			return false;
+		const uint64_t mark = compare_with_cluster();
+		toc_.catalog().save_mark(mark);
+		store_.change([&](model::ClusterState *state) { state->peers.at(toc_.peer_id()).mark = mark; }, kMarkTimeout);
+		marked_operations_ = operations;
+		return true;
+	} catch (const std::exception &error) {
+		spdlog::debug("the mark of this peer's database is raised later: {}", error.what());
+		return false;
+	}
+}
+
+/* Returns the next mark. If it rose without a comparison, an older copy could catch up unnoticed. */
+uint64_t RollbackGuard::compare_with_cluster()
+{
+	store_.change([this](model::ClusterState *state) { hear(state->peers.at(toc_.peer_id()).mark); }, kMarkTimeout);
+	if (replication_.is_suspended())
+		distrust_own_replicas(store_, toc_.peer_id());
+	const std::lock_guard lock(mutex_);
+	replication_.suspend(false);
+	own_ = std::max(own_, heard_) + 1;
+	return own_;
+}
+
+} /* namespace vecext::dispatch */
