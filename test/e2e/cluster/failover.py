@@ -151,10 +151,14 @@ def read_causes_takeover(shard, leader, follower, _):
 
 
 def leader_wakes_with_own_operation(shard, leader, follower, other):
-    follower.kill()
-    other.kill()
-    answer = shard.attempt(leader, [1, 2, 5000], "unacknowledged", "wait=true&timeout=3")
-    assert not is_completed(answer), answer
+    """The update must begin while the others run, since a peer alone refuses it."""
+    shard.check_indexes()  # the lock would wait for an index build
+    with ThreadPoolExecutor() as pool, open_transaction(leader, f"LOCK {shard.table()} IN EXCLUSIVE MODE"):
+        answer = pool.submit(shard.attempt, leader, [1, 2, 5000], "unacknowledged", "wait=true&timeout=8")
+        wait_for_blocked_statement(leader)
+        follower.kill()
+        other.kill()
+    assert not is_completed(answer.result()), answer.result()
     wait_until(lambda: shard.row(leader, 5000) == "unacknowledged", "the leader's own operation")
     leader.freeze()
     for peer in [follower.launch(), other.launch()]:
