@@ -3,10 +3,15 @@
  */
 #include "collection/catalog.h"
 
+#include <spdlog/spdlog.h>
+
 #include <chrono>
+#include <set>
 #include <thread>
 
+#include "collection/catalog_presence.h"
 #include "collection/catalog_script.h"
+#include "collection/catalog_views.h"
 #include "collection/storage_upgrade.h"
 #include "model/error.h"
 #include "model/stored_json.h"
@@ -107,20 +112,25 @@ CREATE OR REPLACE VIEW collection_indexes AS
 
 /* ---- who uses the database ---- */
 
-/* A session of one, if there is any: its PID, name and database. Poolers may append to a
- * name what differs from session to session. */
-Result other_sidecar(Connection &connection)
+/* What shows that there is one, or "". Poolers may append to a name what differs from session to session. */
+std::string other_sidecar(Connection &connection)
 {
-	return connection.command("SELECT pid, application_name, datname FROM pg_stat_activity"
-							  " WHERE datname = current_database() AND application_name LIKE 'vecextd node %'"
-							  " AND substring(application_name FROM '^vecextd node [0-9]+') IS DISTINCT FROM"
-							  " substring(current_setting('application_name') FROM '^vecextd node [0-9]+') LIMIT 1");
+	if (Presence::is_noted(connection))
+		return "through a pooler";
+	const Result sessions =
+		connection.command("SELECT pid FROM pg_stat_activity"
+						   " WHERE datname = current_database() AND application_name LIKE 'vecextd node %'"
+						   " AND substring(application_name FROM '^vecextd node [0-9]+') IS DISTINCT FROM"
+						   " substring(current_setting('application_name') FROM '^vecextd node [0-9]+') LIMIT 1");
+	return sessions.rows() == 0 ? "" : "session with PID " + sessions.text(0, 0);
 }
 
-model::Error in_use(const Result &others)
+void require_no_other_sidecar(Connection &connection)
 {
-	return model::Error(model::ErrorKind::kStorageLocked, "another vecextd uses the database \"" + others.text(0, 2) +
-															  "\" (session with PID " + others.text(0, 0) + ")");
+	if (const std::string sign = other_sidecar(connection); !sign.empty())
+		throw model::Error(model::ErrorKind::kStorageLocked,
+						   fmt::format("another vecextd uses the database \"{}\" ({})",
+									   connection.command("SELECT current_database()").text(0, 0), sign));
 }
 
 /* ---- rows ---- */
@@ -178,37 +188,42 @@ void Catalog::refuse_other_sidecars()
 {
 	constexpr auto kPatience = std::chrono::seconds(10);
 	const auto give_up = std::chrono::steady_clock::now() + kPatience;
-	for (;;) {
-		const Result others = pool_->run(kNoDeadline, [](Connection &connection) { return other_sidecar(connection); });
-		if (others.rows() == 0)
-			return;
+	while (!pool_->run(kNoDeadline, other_sidecar).empty()) {
 		if (std::chrono::steady_clock::now() > give_up)
-			throw in_use(others);
+			return pool_->run(kNoDeadline, require_no_other_sidecar);
 		std::this_thread::sleep_for(std::chrono::milliseconds(200));
 	}
 }
 
 void require_ownership(Connection &connection, const std::string &node_id, postgres::Deadline deadline)
 {
-	const Result own =
-		connection.command("SELECT FROM qdrant_storage.owner WHERE node_id = " + quote_literal(node_id), deadline);
-	if (own.rows() == 0)
+	const std::string own = "SELECT FROM qdrant_storage.owner WHERE node_id = " + quote_literal(node_id);
+	if (connection.command(own, deadline).rows() == 0)
 		throw model::Error(model::ErrorKind::kStorageLocked,
 						   "another vecextd has taken over the database; this one is to be ended");
+	connection.guard("EXISTS (" + own + ")");
 }
 
 /* A session of another that comes while the table is locked is seen here, one that comes
  * later sees the new owner. */
 void Catalog::take_ownership()
 {
-	postgres::run_once(*pool_, [this](Connection &connection) {
+	bool is_pooled = false;
+	postgres::run_once(*pool_, [&](Connection &connection) {
 		connection.command("LOCK TABLE qdrant_storage.owner IN ACCESS EXCLUSIVE MODE");
-		if (const Result others = other_sidecar(connection); others.rows() > 0)
-			throw in_use(others);
+		require_no_other_sidecar(connection);
 		connection.command("DELETE FROM qdrant_storage.owner; INSERT INTO qdrant_storage.owner VALUES (" +
 						   quote_literal(node_id_) + ")");
+		is_pooled = connection.is_pooled();
+		if (is_pooled)
+			Presence::note(connection);
 	});
 	pool_->check_sessions([id = node_id_](Connection &connection) { require_ownership(connection, id); });
+	if (!is_pooled)
+		return;
+	spdlog::info("PostgreSQL is behind a pooler: statements are not prepared, and settings last for one transaction");
+	pool_->drop_idle(); /* they lack the guard */
+	presence_ = std::make_shared<Presence>(pool_->conninfo(), node_id_);
 }
 
 void Catalog::install()
@@ -216,6 +231,30 @@ void Catalog::install()
 	pool_->run(kNoDeadline, [](Connection &connection) { return connection.command(kInstall); });
 	pool_->drop_idle();
 	upgrade_storage(*pool_);
+}
+
+/* A transaction for each collection, since the locks of all may not fit the lock table. A view that a
+ * user has altered must not keep the API from starting. */
+void Catalog::mend_views()
+{
+	if (load_identity() && read("SELECT to_regproc('qdrant_cluster.require_whole')").is_null(0, 0))
+		run(view_check_script());
+	const Result rows = read(outdated_views_query());
+	std::set<uint64_t> outdated;
+	for (int row = 0; row < rows.rows(); row++)
+		outdated.insert(std::stoull(rows.text(row, 0)));
+	if (outdated.empty())
+		return;
+	spdlog::info("replacing the SQL views of {} collections; this waits for their readers", outdated.size());
+	for (const StoredCollection &collection : load()) {
+		try {
+			if (outdated.contains(collection.number))
+				run(views_script(collection, collection));
+		} catch (const postgres::SqlError &error) {
+			spdlog::error("collection {}: its SQL views stay those of an older version: {}", collection.name,
+						  error.what());
+		}
+	}
 }
 
 /* ---- collections ---- */
@@ -305,7 +344,7 @@ void Catalog::alter(const StoredCollection &before, const StoredCollection &afte
 
 void Catalog::drop(const StoredCollection &collection, const std::string &successor_script)
 {
-	run(drop_script(collection) + ";\n" + successor_script);
+	run(drop_script(collection, successor_script));
 }
 
 void Catalog::check_payload_index(const std::string &path, const model::PayloadFieldSchema &schema)

@@ -32,6 +32,8 @@ struct ClusterIdentity {
 	model::Revision revision = 0; /* of the peers, aliases and quota that are stored */
 };
 
+class Presence;
+
 class Catalog {
 public:
 	/* `node_id`: by which it is known as the database's owner. */
@@ -40,13 +42,16 @@ public:
 	/* Creates the extension and the catalog where they are missing, and upgrades both. */
 	void install();
 
-	/* Throws kStorageLocked while sessions of another sidecar are in the database:
+	/* Throws kStorageLocked while another sidecar has sessions or a Presence in the database:
 	 * two would count each other's operations and points wrongly. Waits a while
 	 * for those of one that has just died. */
 	void refuse_other_sidecars();
 
 	/* After install(). From now on every new session of the pool is checked. */
 	void take_ownership();
+
+	/* After take_ownership(). Replaces the views that an older version has written, also after a downgrade. */
+	void mend_views();
 
 	/* Before any change. A peer repeats a change, so it need not queue reads behind a long wait for a lock. */
 	void limit_lock_waits() { lock_limit_ = kPeerLockLimit; }
@@ -105,6 +110,7 @@ private:
 	std::shared_ptr<postgres::Pool> pool_;
 	std::string node_id_;
 	std::string lock_limit_;
+	std::shared_ptr<Presence> presence_; /* behind a pooler */
 };
 
 /* A change that throws may have been committed all the same, as when PostgreSQL was away for too
@@ -119,7 +125,8 @@ template <class Change> void doubting(std::atomic<bool> *in_doubt, const Change 
 	}
 }
 
-/* Throws kStorageLocked when the database is another node's. */
+/* Throws kStorageLocked when the database is another node's. Behind a pooler, another can take it
+ * while the connection lives, so each later transaction checks again. */
 void require_ownership(postgres::Connection &connection, const std::string &node_id,
 					   postgres::Deadline deadline = postgres::kNoDeadline);
 

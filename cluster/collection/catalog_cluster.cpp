@@ -7,6 +7,7 @@
 #include <mutex>
 
 #include "collection/catalog.h"
+#include "collection/catalog_views.h"
 #include "model/error.h"
 #include "postgres/sql_text.h"
 
@@ -81,9 +82,10 @@ std::optional<ClusterIdentity> Catalog::load_identity()
 
 void Catalog::enter_cluster(const ClusterIdentity &identity)
 {
-	run(kClusterViews + fmt::format("INSERT INTO qdrant_storage.settings VALUES ('cluster',"
-									" jsonb_build_object('id', {}, 'peer', {}, 'revision', {}))",
-									quote_literal(identity.cluster_id), identity.peer, identity.revision));
+	run(kClusterViews + view_check_script() +
+		fmt::format("INSERT INTO qdrant_storage.settings VALUES ('cluster',"
+					" jsonb_build_object('id', {}, 'peer', {}, 'revision', {}))",
+					quote_literal(identity.cluster_id), identity.peer, identity.revision));
 }
 
 void Catalog::enter_successor(const std::string &cluster_id)

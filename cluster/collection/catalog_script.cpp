@@ -8,8 +8,8 @@
 #include <fmt/core.h>
 
 #include <algorithm>
-#include <set>
 
+#include "collection/catalog_views.h"
 #include "model/stored_json.h"
 #include "model/stored_sharding.h"
 #include "postgres/nul_escape.h"
@@ -20,22 +20,11 @@ namespace vecext::collection {
 
 using postgres::bounded_name;
 using postgres::json_literal;
-using postgres::quote_identifier;
 using postgres::quote_literal;
 
 namespace {
 
 /* ---- tables ---- */
-
-std::vector<std::string> local_tables(const StoredCollection &collection, const StagedTables &staged = {})
-{
-	std::vector<std::string> tables;
-	tables.reserve(collection.shards.size());
-	for (const shard::ShardState &shard : collection.shards)
-		tables.push_back(staged.contains(shard.shard) ? staged.at(shard.shard).name
-													  : shard::shard_table(collection.number, shard.shard));
-	return tables;
-}
 
 std::string sql_type(const StoredCollection &collection, const StoredVector &vector)
 {
@@ -72,10 +61,11 @@ std::string drop_table_sql(const shard::ShardState &shard)
 					   shard::shard_table(shard.collection, shard.shard), shard.collection, shard.shard);
 }
 
-/* `collection` with only those tables that `other` has too. */
-StoredCollection with_common_tables(StoredCollection collection, const StoredCollection &other)
+/* `collection` with only those tables and columns that `other` has too. */
+StoredCollection with_common_parts(StoredCollection collection, const StoredCollection &other)
 {
 	std::erase_if(collection.shards, [&](const auto &shard) { return !find_table(other, shard.shard, shard.stamp); });
+	std::erase_if(collection.vectors, [&](const auto &vector) { return !find_column(other, vector.column); });
 	return collection;
 }
 
@@ -122,90 +112,6 @@ bool have_same_columns(const StoredCollection &a, const StoredCollection &b)
 {
 	return std::equal(a.vectors.begin(), a.vectors.end(), b.vectors.begin(), b.vectors.end(),
 					  [](const StoredVector &x, const StoredVector &y) { return x.column == y.column; });
-}
-
-/* ---- views ---- */
-
-std::string view_name(const StoredCollection &collection)
-{
-	return quote_identifier(bounded_name(collection.name));
-}
-
-/* The view's columns, each written as `pattern`: {0} is the table's column, {1} the view's, and
- * {2} the type. The default vector is shown as "vector"; no name may hide another column. */
-std::string view_columns(const StoredCollection &collection, const char *pattern)
-{
-	std::set<std::string> taken;
-	std::string list;
-	const auto add = [&](const std::string &column, std::string name, const std::string &type) {
-		while (!taken.insert(name).second)
-			name = bounded_name(fmt::format("vector {}", name));
-		list += list.empty() ? "" : ", ";
-		list += fmt::format(fmt::runtime(pattern), column, quote_identifier(name), type);
-	};
-	add("id", "id", "point_id");
-	add("version", "version", "bigint");
-	add("payload", "payload", "jsonb");
-	for (const StoredVector &vector : collection.vectors)
-		add(vector.column, bounded_name(vector.name.empty() ? "vector" : vector.name), sql_type(collection, vector));
-	return list;
-}
-
-std::string select_local_points(const StoredCollection &collection, const StagedTables &staged = {})
-{
-	if (collection.shards.empty())
-		return "SELECT " + view_columns(collection, "NULL::{2} AS {1}") + " WHERE false";
-	const std::string columns = view_columns(collection, "{0} AS {1}");
-	std::string sql;
-	for (const std::string &table : local_tables(collection, staged))
-		sql += fmt::format("{}SELECT {} FROM qdrant_storage.{}", sql.empty() ? "" : " UNION ALL ", columns, table);
-	return sql;
-}
-
-/* Where shards are missing, a function is the source of the rows. The planner could drop a mere
- * condition together with the scan, and the query would return nothing instead of the error. */
-std::string select_all_points(const StoredCollection &collection, const StagedTables &staged)
-{
-	if (collection.shards.size() >= collection.placement.size())
-		return select_local_points(collection, staged);
-	return fmt::format("SELECT * FROM qdrant_cluster.refuse_part({}, {}, {}) AS part ({})",
-					   quote_literal(bounded_name(collection.name)), collection.shards.size(),
-					   collection.placement.size(), view_columns(collection, "{1} {2}"));
-}
-
-/* A collection with custom sharding gets its views with its first key. */
-bool has_local_view(const StoredCollection &collection)
-{
-	return !collection.placement.empty() || collection.sharding.last_shard > 0;
-}
-
-bool has_whole_view(const StoredCollection &collection)
-{
-	return has_local_view(collection) || !collection.shards.empty();
-}
-
-/* The views that `before` has are replaced in place, so the users' own views on them stay. The others are
- * created, which fails if a user's object has their name. */
-std::string views_sql(const StoredCollection &before, const StoredCollection &after, const StagedTables &staged = {})
-{
-	const auto view = [&](bool exists, const char *schema, const std::string &select) {
-		return fmt::format("CREATE {}VIEW {}.{} AS {};\n", exists ? "OR REPLACE " : "", schema, view_name(after),
-						   select);
-	};
-	std::string sql;
-	if (has_whole_view(after))
-		sql = view(has_whole_view(before), "qdrant", select_all_points(after, staged));
-	if (has_local_view(after))
-		sql += view(has_local_view(before), "qdrant_local", select_local_points(after, staged));
-	return sql;
-}
-
-std::string drop_views_sql(const StoredCollection &collection)
-{
-	std::string sql = "DROP VIEW IF EXISTS qdrant." + view_name(collection) + ";\n";
-	if (has_local_view(collection))
-		sql += "DROP VIEW IF EXISTS qdrant_local." + view_name(collection) + ";\n";
-	return sql;
 }
 
 /* ---- rows of the catalog ---- */
@@ -326,7 +232,8 @@ std::string create_script(const StoredCollection &collection)
 	return create_from_staged_script(collection, {});
 }
 
-std::string create_from_staged_script(const StoredCollection &collection, const StagedTables &staged)
+std::string create_from_staged_script(const StoredCollection &collection, const StagedTables &staged,
+									  const StoredCollection &predecessor)
 {
 	std::string sql = fmt::format("SELECT setval('qdrant_storage.collection_numbers', greatest(last_value, {0})) FROM "
 								  "qdrant_storage.collection_numbers;\n"
@@ -343,7 +250,7 @@ std::string create_from_staged_script(const StoredCollection &collection, const 
 	for (const shard::ShardState &shard : collection.shards)
 		sql += staged.contains(shard.shard) ? enter_staged_sql(collection, shard.shard, staged.at(shard.shard))
 											: create_table_sql(collection, shard);
-	return sql + views_sql({}, collection);
+	return sql + views_script(predecessor, collection);
 }
 
 /* The staged tables are locked first. Autovacuum may hold them for a second, and no search waits for them. */
@@ -354,7 +261,7 @@ std::string replace_shards_script(const StoredCollection &before, const StoredCo
 	for (const auto &table : staged)
 		sql += fmt::format("LOCK TABLE qdrant_storage.{};\n", table.second.name);
 	if (!staged.empty())
-		sql += views_sql(before, after, staged);
+		sql += views_script(before, after, staged);
 	for (const auto &[shard, table] : staged)
 		sql += fmt::format("DROP TABLE qdrant_storage.{};\n", shard::shard_table(after.number, shard)) +
 			   enter_staged_sql(after, shard, table);
@@ -387,20 +294,14 @@ std::string aliases_script(const std::map<std::string, std::optional<uint64_t>> 
 
 std::string alter_script(const StoredCollection &before, const StoredCollection &after)
 {
-	const bool keeps_views = have_same_columns(before, after);
-	const bool loses_tables = drops_tables(before, after);
-	/* A view must let go of a table before that is dropped. */
-	const StoredCollection between = loses_tables ? with_common_tables(after, before) : before;
-	std::string sql;
-	if (!keeps_views)
-		sql = drop_views_sql(before);
-	else if (loses_tables)
-		sql = views_sql(before, between);
+	/* A view must let go of a table or a column before that is dropped. Before one is added, this takes its lock. */
+	const bool views_go_first = !have_same_columns(before, after) || drops_tables(before, after);
+	const StoredCollection between = views_go_first ? with_common_parts(after, before) : before;
+	std::string sql = views_go_first ? views_script(before, between) : "";
 	sql += change_tables_sql(before, after);
-	if (!keeps_views)
-		sql += views_sql({}, after);
-	else if (between.shards.size() != after.shards.size() || between.placement.size() != after.placement.size())
-		sql += views_sql(between, after);
+	if (!have_same_columns(between, after) || between.shards.size() != after.shards.size() ||
+		between.placement.size() != after.placement.size())
+		sql += views_script(between, after);
 	sql += placement_rows_sql(after.number, before.placement, after.placement);
 	for (const auto rows_sql : kRowScripts)
 		if (const std::string rows = rows_sql(after); rows != rows_sql(before))
@@ -414,12 +315,15 @@ bool alters_tables(const StoredCollection &before, const StoredCollection &after
 	return !alter_table_sql(before, after, "").empty() || drops_tables(before, after);
 }
 
-std::string drop_script(const StoredCollection &collection)
+std::string drop_script(const StoredCollection &collection, const std::string &successor_script)
 {
-	std::string sql = drop_views_sql(collection);
-	for (const std::string &table : local_tables(collection))
-		sql += fmt::format("DROP TABLE IF EXISTS qdrant_storage.{};\n", table);
-	return sql + fmt::format("DELETE FROM qdrant_storage.collections WHERE number = {}", collection.number);
+	std::string tables;
+	for (const shard::ShardState &shard : collection.shards)
+		tables += fmt::format("DROP TABLE IF EXISTS qdrant_storage.{};\n",
+							  shard::shard_table(collection.number, shard.shard));
+	const std::string row =
+		fmt::format("DELETE FROM qdrant_storage.collections WHERE number = {};\n", collection.number);
+	return successor_script.empty() ? drop_views_script(collection) + tables + row : row + successor_script + tables;
 }
 
 } /* namespace vecext::collection */

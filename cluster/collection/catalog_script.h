@@ -20,7 +20,8 @@ std::string alter_script(const StoredCollection &before, const StoredCollection 
 /* Whether alter_script() locks the shards' tables. */
 bool alters_tables(const StoredCollection &before, const StoredCollection &after);
 
-std::string drop_script(const StoredCollection &collection);
+/* A successor, of create_from_staged_script(), takes the name and the views over. */
+std::string drop_script(const StoredCollection &collection, const std::string &successor_script);
 
 /* Points each alias at the collection of that number, or deletes it. */
 std::string aliases_script(const std::map<std::string, std::optional<uint64_t>> &changes);
@@ -39,7 +40,8 @@ struct StagedTable {
 using StagedTables = std::map<model::ShardId, StagedTable>;
 
 /* As create_script(), on a single node. Shards without a staged table are empty. */
-std::string create_from_staged_script(const StoredCollection &collection, const StagedTables &staged);
+std::string create_from_staged_script(const StoredCollection &collection, const StagedTables &staged,
+									  const StoredCollection &predecessor = {});
 
 /* `after` may differ in its ring and in added payload indexes. The view stays the same object, with
  * its privileges and all that depends on it. */

@@ -45,6 +45,25 @@ std::string index_name(uint64_t collection, const shard::LocalShard &shard, cons
 	return shard::shard_table(collection, shard.id()) + "_" + suffix;
 }
 
+/* An index's definition for a statement that has no search_path. PostgreSQL writes it, for an empty table. */
+std::string with_schemas(Connection &connection, const std::string &table, const std::string &definition)
+{
+	connection.command("BEGIN");
+	std::string statement;
+	try {
+		const std::string trial = fmt::format(
+			"CREATE TABLE {0}_trial (LIKE {0}); CREATE INDEX ON {0}_trial {1}; SET LOCAL search_path = pg_catalog;"
+			" SELECT pg_get_indexdef(indexrelid) FROM pg_index WHERE indrelid = '{0}_trial'::regclass",
+			table, definition);
+		statement = connection.command(trial).text(0, 0);
+	} catch (const postgres::SqlError &) {
+		connection.command("ROLLBACK");
+		throw;
+	}
+	connection.command("ROLLBACK");
+	return statement.substr(statement.find("USING "));
+}
+
 } /* namespace */
 
 /* ---- at once ---- */
@@ -282,7 +301,8 @@ void Collection::replace_index(Connection &connection, const shard::LocalShard &
 		return;
 	}
 	try {
-		connection.command("CREATE INDEX CONCURRENTLY " + next + " ON " + shard.table() + " " + definition);
+		connection.command("CREATE INDEX CONCURRENTLY " + next + " ON " + shard.table() + " " +
+						   (connection.is_pooled() ? with_schemas(connection, shard.table(), definition) : definition));
 		connection.command("DROP INDEX IF EXISTS " + in_storage(name) + "; ALTER INDEX " + in_storage(next) +
 						   " RENAME TO " + name);
 	} catch (const postgres::SqlError &) {
@@ -297,12 +317,11 @@ void Collection::replace_index(Connection &connection, const shard::LocalShard &
 void Collection::drop_unfinished_index(Connection &connection, const std::string &index)
 {
 	try {
-		connection.command("SET lock_timeout = '10s'");
-		connection.command("DROP INDEX CONCURRENTLY IF EXISTS " + in_storage(index));
+		connection.command("DROP INDEX CONCURRENTLY IF EXISTS " + in_storage(index),
+						   std::chrono::steady_clock::now() + std::chrono::seconds(10));
 	} catch (const postgres::SqlError &error) {
 		spdlog::warn("collection {}: the invalid index {} stays: {}", name_, in_storage(index), error.what());
 	}
-	connection.command("RESET lock_timeout");
 }
 
 model::Optimizations Collection::optimizations()

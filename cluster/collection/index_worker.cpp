@@ -77,7 +77,11 @@ void IndexWorker::run(const Job &job)
 	for (;;) {
 		try {
 			Connection connection(conninfo_, kNoDeadline, &stopping_);
-			connection.command("SET application_name = 'vecextd index builds'");
+			connection.configure({{"application_name", "vecextd index builds"}});
+			{
+				const std::lock_guard lock(mutex_);
+				cancel_pooled_ = connection.is_pooled() ? connection.canceller() : nullptr;
+			}
 			job(connection);
 			return;
 		} catch (const postgres::ConnectionLost &) {
@@ -90,9 +94,12 @@ void IndexWorker::run(const Job &job)
 	}
 }
 
-/* From a connection of its own; without a server there is nothing to cancel. */
+/* From a connection of its own; without a server there is nothing to cancel. Behind a pooler,
+ * a session that we have found may serve another client a moment later. */
 void IndexWorker::cancel_statement()
 {
+	if (cancel_pooled_)
+		return cancel_pooled_();
 	try {
 		Connection connection(conninfo_, std::chrono::steady_clock::now() + kRetryPause);
 		connection.command("SELECT pg_cancel_backend(pid) FROM pg_stat_activity WHERE application_name = "

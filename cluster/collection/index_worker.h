@@ -51,9 +51,10 @@ private:
 		Job job;
 	};
 	std::deque<Owned> jobs_;
-	const void *running_ = nullptr;      /* whose job runs */
-	std::atomic<bool> stopping_ = false; /* changed under mutex_ */
-	std::thread thread_;                 /* last: it uses the others */
+	const void *running_ = nullptr;       /* whose job runs */
+	std::function<void()> cancel_pooled_; /* set if its connection is behind a pooler */
+	std::atomic<bool> stopping_ = false;  /* changed under mutex_ */
+	std::thread thread_;                  /* last: it uses the others */
 };
 
 } /* namespace vecext::collection */

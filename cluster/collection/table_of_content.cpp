@@ -25,6 +25,7 @@ TableOfContent::TableOfContent(std::shared_ptr<postgres::Pool> pool, NodeSetting
 		throw model::wrong_input(std::string("the database") + kBelongsToCluster);
 	context_.catalog->take_ownership();
 	drop_abandoned_tables(*pool);
+	context_.catalog->mend_views();
 	if (network)
 		context_.catalog->limit_lock_waits();
 	context_.network = std::move(network);
@@ -201,8 +202,11 @@ void TableOfContent::create_from(const StagedShards &staged, const AddCollection
 	for (const model::AliasDescription &alias : aliases())
 		if (alias.collection == added.name)
 			kept_aliases[alias.alias] = stored.number;
-	const std::string script = create_from_staged_script(stored, staged.tables()) + aliases_script(kept_aliases);
-	if (const std::shared_ptr<Collection> old = opened(added.name)) {
+	const std::shared_ptr<Collection> old = opened(added.name);
+	const StoredCollection predecessor = old ? new_collection(*old->metadata(), peer_id()) : StoredCollection{};
+	const std::string script =
+		create_from_staged_script(stored, staged.tables(), predecessor) + aliases_script(kept_aliases);
+	if (old) {
 		old->drop(script);
 		const std::lock_guard changing(changing_);
 		const std::unique_lock writing(mutex_);

@@ -4,6 +4,7 @@
  */
 #include "postgres/connection.h"
 
+#include <fmt/core.h>
 #include <poll.h>
 
 #include <algorithm>
@@ -26,16 +27,17 @@ constexpr size_t kMaxStatementBytes = 512 * 1024; /* of all texts; a backend tak
 constexpr size_t kLongestPrepared = 16 * 1024;    /* longer texts hardly come again */
 constexpr auto kCancelPatience = std::chrono::seconds(5);
 
-/* What every session has; types are looked up where the extension lies. */
-constexpr char kSessionSettings[] = "SET standard_conforming_strings = on; SET plan_cache_mode = force_generic_plan; "
-									"SET jit = off; SET client_encoding = 'UTF8'; SET bytea_output = 'hex'; "
-									"SET default_transaction_isolation = 'read committed'";
-constexpr char kSearchPath[] =
-	"SELECT set_config('search_path', 'qdrant_storage, ' || quote_ident(n.nspname) || ', pg_catalog', false), "
-	"quote_ident(n.nspname) || '.point_id', quote_ident(n.nspname) || '.vector', "
-	"quote_ident(n.nspname) || '.sparsevec', quote_ident(n.nspname) || '.multivec' "
-	"FROM pg_extension e JOIN pg_namespace n ON n.oid = e.extnamespace "
-	"WHERE e.extname IN ('vecext', 'vector') ORDER BY e.extname = 'vecext' DESC LIMIT 1";
+constexpr char kServerStart[] = "extract(epoch FROM pg_postmaster_start_time())";
+
+/* A pooler tells its clients a process id of its own making, since it has to route their cancels.
+ * It keeps the three settings here apart for each client. But our name would stay on its idle
+ * sessions, where the next start would take it for a running sidecar. */
+constexpr char kGreeting[] = R"(SET standard_conforming_strings = on; SET client_encoding = 'UTF8';
+SELECT CASE WHEN pg_backend_pid() <> {} THEN set_config('application_name', '', false) END, {}, home,
+	to_regtype(home || '.point_id')::oid, to_regtype(home || '.vector')::oid,
+	to_regtype(home || '.sparsevec')::oid, to_regtype(home || '.multivec')::oid
+FROM (SELECT) AS always LEFT JOIN (SELECT extnamespace::regnamespace::text AS home FROM pg_extension
+	WHERE extname IN ('vecext', 'vector') ORDER BY extname = 'vecext' DESC LIMIT 1) AS extension ON true)";
 
 /* How often a call looks whether it is still wanted: seldom enough to cost nothing. */
 constexpr int64_t kGlanceMilliseconds = 30;
@@ -62,9 +64,9 @@ Connection::Connection(const std::string &conninfo, Deadline deadline, const std
 {
 	const tracing::Within hidden({}); /* the pool counts this as a wait */
 	open(conninfo, deadline);
-	prepare_session(deadline);
 	if (const char *name = PQparameterStatus(connection_.get(), "application_name"))
 		own_name_ = name;
+	prepare_session(deadline);
 }
 
 void Connection::open(const std::string &conninfo, Deadline deadline)
@@ -87,18 +89,44 @@ void Connection::open(const std::string &conninfo, Deadline deadline)
 
 void Connection::prepare_session(Deadline deadline)
 {
-	command(kSessionSettings, deadline);
-	const Result found = command(kSearchPath, deadline);
-	if (found.rows() == 0)
-		return;
+	const Result found = command(fmt::format(kGreeting, backend(), kServerStart), deadline);
+	is_pooled_ = !found.is_null(0, 0);
+	guard(fmt::format("{} = {}", kServerStart, found.text(0, 1)));
 	const auto oid = [&](int column) {
-		return "coalesce(to_regtype(" + quote_literal(found.text(0, column)) + ")::oid, 0)";
+		return found.is_null(0, column) ? 0 : static_cast<uint32_t>(std::stoul(found.text(0, column)));
 	};
-	const Result oids = command("SELECT " + oid(1) + ", " + oid(2) + ", " + oid(3) + ", " + oid(4), deadline);
-	types_.point_id = static_cast<uint32_t>(std::stoul(oids.text(0, 0)));
-	types_.vector = static_cast<uint32_t>(std::stoul(oids.text(0, 1)));
-	types_.sparsevec = static_cast<uint32_t>(std::stoul(oids.text(0, 2)));
-	types_.multivec = static_cast<uint32_t>(std::stoul(oids.text(0, 3)));
+	types_.point_id = oid(3);
+	types_.vector = oid(4);
+	types_.sparsevec = oid(5);
+	types_.multivec = oid(6);
+	Settings settings = {{"plan_cache_mode", "force_generic_plan"}, {"jit", "off"}, {"bytea_output", "hex"}};
+	if (!found.is_null(0, 2))
+		settings["search_path"] = "qdrant_storage, " + found.text(0, 2) + ", pg_catalog";
+	if (is_pooled_) /* quoting must not depend on a pooler's care */
+		settings.insert({{"standard_conforming_strings", "on"}, {"client_encoding", "UTF8"}});
+	else
+		settings["default_transaction_isolation"] = "read committed";
+	configure(settings, deadline);
+	if (is_pooled_)
+		require_transactions(deadline);
+}
+
+/* SET would take a quoted search_path for one name. */
+std::string Connection::assignments(const char *verb, const Settings &settings)
+{
+	std::string sql;
+	for (const auto &[name, value] : settings)
+		sql += fmt::format("{} {} = {};", verb, name, name == "search_path" ? value : quote_literal(value));
+	return sql;
+}
+
+void Connection::configure(const Settings &settings, Deadline deadline)
+{
+	if (is_pooled_)
+		for (const auto &[name, value] : settings)
+			configured_[name] = value;
+	else
+		command(assignments("SET", settings), deadline);
 }
 
 Result Connection::execute(const std::string &sql, const Parameters &parameters, Deadline deadline)
@@ -131,7 +159,7 @@ Result Connection::execute_all(std::span<const Statement> statements, Deadline d
 /* The server reports the name whenever it changes, so a SET that was rolled back is noticed. */
 std::string Connection::renaming()
 {
-	if (!is_renamed_ && !tracing::trace_for_postgres())
+	if (is_pooled_ || (!is_renamed_ && !tracing::trace_for_postgres()))
 		return "";
 	const char *present = PQparameterStatus(connection_.get(), "application_name");
 	if (!present)
@@ -148,8 +176,11 @@ void Connection::begin_pipeline(Deadline deadline)
 	queued_ = 0;
 	preparing_.clear();
 	has_statement_ = false;
+	const bool needs_transaction = is_pooled_ && is_idle();
 	if (!PQenterPipelineMode(connection_.get()))
 		lost();
+	if (needs_transaction)
+		queue_own_transaction();
 	for (const std::string &command : waiting_commands_)
 		queue_command(command);
 	waiting_commands_.clear();
@@ -163,7 +194,7 @@ void Connection::set(const std::string &setting, const std::string &value)
 	if (known == value)
 		return;
 	known = value;
-	waiting_commands_.push_back("SET " + setting + " = " + quote_literal(value));
+	waiting_commands_.push_back((is_pooled_ ? "SET LOCAL " : "SET ") + setting + " = " + quote_literal(value));
 }
 
 bool Connection::is_usable()
@@ -225,7 +256,7 @@ void Connection::send(const std::string &sql, const Parameters &parameters)
 		lengths[i] = static_cast<int>(parameters.value(i).size());
 	}
 	const auto count = static_cast<int>(n);
-	const bool is_sent = sql.size() > kLongestPrepared
+	const bool is_sent = is_pooled_ || sql.size() > kLongestPrepared
 							 ? PQsendQueryParams(connection_.get(), sql.c_str(), count, nullptr, values.data(),
 												 lengths.data(), formats.data(), 1)
 							 : PQsendQueryPrepared(connection_.get(), prepared_name(sql).c_str(), count, values.data(),
@@ -240,6 +271,9 @@ void Connection::send(const std::string &sql, const Parameters &parameters)
  * failure is thrown. */
 Result Connection::receive_pipeline()
 {
+	const size_t wanted = queued_;
+	if (has_own_transaction_)
+		queue_command("COMMIT");
 	if (!PQpipelineSync(connection_.get()))
 		lost();
 	flush();
@@ -254,14 +288,16 @@ Result Connection::receive_pipeline()
 				drop_statement(prepared.mapped());
 			if (is_failure(result.get()) && !failure.get())
 				failure = std::move(result);
-			else
+			else if (command == wanted)
 				last = std::move(result);
 		}
 	}
 	if (Result commit = receive_sync(); !failure.get())
 		failure = std::move(commit);
-	if (!failure.get())
+	if (!failure.get()) {
+		has_own_transaction_ = false;
 		return last;
+	}
 	settings_.clear(); /* rolled back */
 	throw_error(failure.get());
 }
@@ -286,14 +322,19 @@ Result Connection::command(const std::string &sql, Deadline deadline)
 	deadline_ = deadline;
 	cancelled_ = sql.empty(); /* it has nothing to cancel, and a frozen server would block the attempt */
 	const CommandSpan span(sql, backend());
+	if (is_pooled_ && is_idle())
+		return pooled_command(sql);
 	/* On its own, since some commands refuse to share a transaction. */
 	if (const std::string rename = is_idle() && !sql.empty() ? renaming() : ""; !rename.empty()) {
-		if (!PQsendQuery(connection_.get(), rename.c_str()))
-			lost();
-		receive_command();
+		exchange(rename);
 		if (std::exchange(cancelled_, false))
 			deadline_ = deadline;
 	}
+	return exchange(sql);
+}
+
+Result Connection::exchange(const std::string &sql)
+{
 	if (!PQsendQuery(connection_.get(), sql.c_str()))
 		lost();
 	return receive_command();
@@ -320,6 +361,8 @@ void Connection::begin_copy(const std::string &sql)
 {
 	deadline_ = kNoDeadline;
 	cancelled_ = false;
+	if (is_pooled_ && is_idle())
+		begin_own_transaction();
 	if (!PQsendQuery(connection_.get(), sql.c_str()))
 		lost();
 	flush();
@@ -353,6 +396,7 @@ void Connection::end_copy_in()
 	receive_command();
 	if (!is_sent)
 		lost();
+	commit_own_transaction();
 }
 
 std::string_view Connection::receive_copy_data()
@@ -366,6 +410,7 @@ std::string_view Connection::receive_copy_data()
 			return {data, static_cast<size_t>(length)};
 		if (length == -1) {
 			receive_command();
+			commit_own_transaction();
 			return {};
 		}
 		if (length == 0 && !wait_for(POLLIN, deadline_))
@@ -387,6 +432,11 @@ void Connection::throw_error(const PGresult *result)
 	if (is_connection_failure(sqlstate)) {
 		connection_.reset();
 		throw ConnectionLost(text);
+	}
+	abort_own_transaction();
+	if (is_guard_alarm(sqlstate, text)) {
+		connection_.reset();
+		throw ConnectionLost("the server behind the pooler, or the owner of its database, has changed");
 	}
 	const char *hint = PQresultErrorField(result, PG_DIAG_MESSAGE_HINT);
 	throw sql_error(sqlstate, text, hint ? hint : "");
@@ -432,10 +482,16 @@ void Connection::on_timeout()
 	}
 	cancelled_ = true;
 	deadline_ = Deadline(Clock::now() + kCancelPatience);
-	const std::unique_ptr<PGcancel, void (*)(PGcancel *)> cancel(PQgetCancel(connection_.get()), PQfreeCancel);
-	char message[256];
-	if (cancel)
-		PQcancel(cancel.get(), message, sizeof(message));
+	canceller()();
+}
+
+std::function<void()> Connection::canceller() const
+{
+	return [cancel = std::shared_ptr<PGcancel>(PQgetCancel(connection_.get()), PQfreeCancel)] {
+		char message[256];
+		if (cancel)
+			PQcancel(cancel.get(), message, sizeof(message));
+	};
 }
 
 /* False when the deadline is over first. */

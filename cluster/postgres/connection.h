@@ -8,6 +8,11 @@
  * so that a call is one round trip. A call that passes its deadline, or that nobody
  * waits for any more, is cancelled on the server and throws kTimeout. Errors are
  * SqlError and ConnectionLost. Each call is a span of the thread's trace (statement_span.h).
+ *
+ * Behind a pooler, each transaction may get another session, which other clients use too. There
+ * nothing is prepared, and each transaction begins by making the settings for itself and checking
+ * the guards. So callers must leave nothing in a session: no plain SET, PREPARE, temporary table or
+ * session lock may outlive its transaction.
  */
 #pragma once
 
@@ -16,6 +21,7 @@
 #include <algorithm>
 #include <atomic>
 #include <chrono>
+#include <functional>
 #include <list>
 #include <map>
 #include <memory>
@@ -71,6 +77,8 @@ struct Statement {
 
 class Connection {
 public:
+	using Settings = std::map<std::string, std::string>;
+
 	/* Throws ConnectionLost. Once `ending`, if given, is set, by any thread, calls that
 	 * take long are cancelled as if their deadline had passed; it outlives the connection. */
 	Connection(const std::string &conninfo, Deadline deadline, const std::atomic<bool> *ending = nullptr);
@@ -84,7 +92,8 @@ public:
 	Result execute_all(std::span<const Statement> statements, Deadline deadline);
 
 	/* Statements that cannot be prepared or run in a transaction; several may be
-	 * separated by semicolons. Results are in text. */
+	 * separated by semicolons. Results are in text. A BEGIN must come first in its text. Behind a
+	 * pooler, VACUUM and what is done CONCURRENTLY get no settings, not even the search_path. */
 	Result command(const std::string &sql, Deadline deadline = kNoDeadline);
 
 	/* The steps of COPY; copy.h uses them. After an error, the connection is of no further use. */
@@ -97,6 +106,19 @@ public:
 	/* The session's setting for the calls that follow; sent with the next when it changes. */
 	void set(const std::string &setting, const std::string &value);
 
+	/* Settings for the rest of its life, also for commands. Not within a transaction. */
+	void configure(const Settings &settings, Deadline deadline = kNoDeadline);
+
+	/* Whether a pooler or a proxy stands between. Its mode cannot be known, so the worst is assumed. */
+	bool is_pooled() const { return is_pooled_; }
+
+	/* Names an SQL condition that stays true while a session lives. Behind a pooler, a transaction that
+	 * finds it false has no effect and throws ConnectionLost. That the server is the same is one. */
+	void guard(const std::string &condition);
+
+	/* Any thread may call the result at any time, to cancel the statement that runs then. */
+	std::function<void()> canceller() const;
+
 	/* False once a call has lost the connection. */
 	bool is_open() const { return connection_ && PQstatus(connection_.get()) == CONNECTION_OK; }
 
@@ -108,8 +130,8 @@ public:
 
 	const TypeOids &types() const { return types_; }
 
-	/* The process that serves it, on the server's machine. */
-	int backend() const { return PQbackendPID(connection_.get()); }
+	/* The process that serves it, on the server's machine. 0 behind a pooler. */
+	int backend() const { return is_pooled_ ? 0 : PQbackendPID(connection_.get()); }
 
 private:
 	struct Prepared {
@@ -118,6 +140,7 @@ private:
 
 	void open(const std::string &conninfo, Deadline deadline);
 	void prepare_session(Deadline deadline);
+	static std::string assignments(const char *verb, const Settings &settings);
 	std::string renaming(); /* the SET that the calling thread's trace needs, or "" */
 	void begin_pipeline(Deadline deadline);
 	void make_room(size_t bytes);
@@ -127,6 +150,7 @@ private:
 	void send(const std::string &sql, const Parameters &parameters);
 	Result receive_pipeline();
 	Result receive_sync();
+	Result exchange(const std::string &sql);
 	Result receive_command();
 	bool wait_for(short events, Deadline deadline);
 	void flush();
@@ -136,11 +160,23 @@ private:
 	[[noreturn]] void throw_error(const PGresult *result);
 	[[noreturn]] void lost();
 
+	/* In connection_pooled.cpp. An own transaction surrounds a call that comes outside of any. */
+	void require_transactions(Deadline deadline);
+	std::string guard_query() const;
+	bool is_guard_alarm(std::string_view sqlstate, std::string_view message) const;
+	Settings transaction_settings() const;
+	void queue_own_transaction();
+	void begin_own_transaction();
+	void commit_own_transaction();
+	void abort_own_transaction();
+	Result begin_callers_transaction(const std::string &sql);
+	Result pooled_command(const std::string &sql);
+
 	std::unique_ptr<PGconn, void (*)(PGconn *)> connection_;
 	TypeOids types_;
 	std::list<Prepared> statements_; /* most recently used first */
 	std::unordered_map<std::string_view, std::list<Prepared>::iterator> by_sql_;
-	std::map<std::string, std::string> settings_;
+	Settings settings_; /* of set() */
 	std::vector<std::string> waiting_commands_;
 	std::string own_name_;       /* its application_name without a trace */
 	bool is_renamed_ = false;    /* perhaps */
@@ -148,12 +184,16 @@ private:
 	uint64_t next_statement_ = 0;
 	const std::atomic<bool> *const ending_;
 
+	bool is_pooled_ = false;
+	Settings configured_; /* only then */
+	std::string guards_;
+
 	/* Of the call that is going on. */
 	Deadline deadline_ = kNoDeadline;
 	bool cancelled_ = false;
 	size_t queued_ = 0;                                         /* commands of the pipeline */
 	std::map<size_t, std::list<Prepared>::iterator> preparing_; /* by their commands, from 1 */
-	bool has_statement_ = false;
+	bool has_statement_ = false, has_own_transaction_ = false;
 	std::unique_ptr<char, void (*)(void *)> copy_data_{nullptr, PQfreemem};
 };
 

@@ -12,7 +12,6 @@
 
 #include "postgres/impatience.h"
 #include "postgres/sql_error.h"
-#include "postgres/sql_text.h"
 #include "tracing/span.h"
 
 namespace vecext::postgres {
@@ -322,10 +321,13 @@ std::shared_ptr<Connection> Pool::connect_for_long_work(const std::string &appli
 {
 	std::unique_ptr<Connection> connection =
 		checked_connection(until_patience_ends({Deadline::Time::max(), stop}), stop);
-	connection->command("SET application_name = " + quote_literal(application) +
-						"; SET client_connection_check_interval = '1s'; SELECT set_config(name, '0', false) FROM "
-						"pg_settings WHERE name IN ('statement_timeout', 'lock_timeout', 'transaction_timeout', "
-						"'idle_in_transaction_session_timeout', 'idle_session_timeout')");
+	Connection::Settings settings = {{"application_name", application}, {"client_connection_check_interval", "1s"}};
+	const Result timeouts = connection->command(
+		"SELECT name FROM pg_settings WHERE name IN ('statement_timeout', 'lock_timeout', 'transaction_timeout', "
+		"'idle_in_transaction_session_timeout', 'idle_session_timeout')");
+	for (int row = 0; row < timeouts.rows(); row++)
+		settings[timeouts.text(row, 0)] = "0";
+	connection->configure(settings);
 	const int niceness = updates().niceness_;
 	for (int attempt = 0; niceness > 0 && attempt < 10 && !lower_priority(connection->backend(), niceness); attempt++)
 		std::this_thread::sleep_for(kRetryPause);

@@ -49,6 +49,10 @@ std::string arguments_of(Connection &connection, const std::string &name, const 
 std::string plan_of(Connection &connection, const std::string &sql, const Parameters &parameters, Deadline deadline)
 {
 	const std::string name = "explained_" + tracing::hex_of(tracing::random_id()); /* a cancel may leave one behind */
+	/* Only a transaction keeps a pooler to one session. */
+	const std::string clean_up = (connection.is_pooled() ? "ROLLBACK; DEALLOCATE " : "DEALLOCATE ") + name;
+	if (connection.is_pooled())
+		connection.command("BEGIN", deadline);
 	connection.command("PREPARE " + name + " AS " + sql, deadline);
 	std::string plan;
 	try {
@@ -56,10 +60,10 @@ std::string plan_of(Connection &connection, const std::string &sql, const Parame
 		plan = connection.command("EXPLAIN (ANALYZE, BUFFERS, FORMAT JSON) " + call, deadline).text(0, 0);
 	} catch (const model::Error &) {
 		if (connection.is_open())
-			connection.command("DEALLOCATE " + name);
+			connection.command(clean_up);
 		throw;
 	}
-	connection.command("DEALLOCATE " + name);
+	connection.command(clean_up);
 	return plan;
 }
 
@@ -68,7 +72,8 @@ std::string plan_of(Connection &connection, const std::string &sql, const Parame
 CommandSpan::CommandSpan(std::string_view sql, int backend) : Span(first_word(sql), tracing::Kind::kClient)
 {
 	set_text(tracing::kDbSystem, "postgresql");
-	set_number(tracing::kBackendKey, backend);
+	if (backend != 0)
+		set_number(tracing::kBackendKey, backend);
 	running_command = *this;
 }
 

@@ -103,7 +103,12 @@ def no_view_passes_a_part_off_as_the_whole(a, b, c):
 def refused_changes_leave_nothing(a, b, c):
     b.psql("CREATE TABLE qdrant.taken ()")
     assert "already exists" in c.request("PUT", "/collections/taken", {"vectors": DOT}).error
-    assert "depend on it" in c.request("PUT", "/collections/old/vectors/w", {"dense": DOT}).error
+    a.psql("ALTER TABLE qdrant_storage.c1_s0 ADD v2 integer")
+    b.psql("CREATE VIEW part AS SELECT id FROM qdrant_local.old")  # it must not hinder taking the vector back
+    assert "already exists" in c.request("PUT", "/collections/old/vectors/w", {"dense": DOT}).error
+    wait_for_equal_catalogs([a, b, c])
+    a.psql("ALTER TABLE qdrant_storage.c1_s0 DROP v2")
+    b.psql("DROP VIEW part")
     for path in ("/collections/old", "/collections/live/vectors/v"):
         assert f"view mine in the database of peer {a.id}" in c.request("DELETE", path).error
     long_path = random.Random(0).randbytes(3000).hex()

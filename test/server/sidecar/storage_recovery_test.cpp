@@ -51,7 +51,8 @@ TEST_F(Recovery, TextsOfFormat1ReadBackUnchanged)
 	const std::string path = "\"k\uFDD0\"", text = "\uFDD0\uFDD1\uFDD2", json = "{" + path + ": \"" + text + "\"}";
 	dispatcher_.create_collection("old", {});
 	dispatcher_.update("old", upsert({point(uint64_t(1), {})}), kWait);
-	command("UPDATE qdrant.old SET payload = '" + json + "'");
+	command("DO $$ BEGIN EXECUTE (SELECT format('UPDATE qdrant_storage.%I SET payload = %L', table_name, '" + json +
+			"') FROM qdrant_storage.collection_sizes WHERE name = 'old'); END $$");
 	command("UPDATE qdrant_storage.collections SET config = jsonb_set(config, '{metadata}', '" + json + "')");
 	command("UPDATE qdrant_storage.format SET version = 1");
 	model::ScrollRequest request;
