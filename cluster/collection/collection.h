@@ -165,7 +165,7 @@ public:
 	std::vector<model::QueryOutcome> query(const model::QueryBatch &batch, const CollectionFinder &find,
 										   const model::ReadParams &params);
 
-	/* The groups without what with_lookup asks for. */
+	/* with_lookup finds only points under the request's shard keys. */
 	std::vector<model::PointGroup> query_groups(const model::QueryGroupsRequest &request, const CollectionFinder &find,
 												const model::ReadParams &params);
 

@@ -6,6 +6,7 @@
 
 #include "collection/collection.h"
 #include "collection/collection_template.h"
+#include "collection/grouping/group_lookup.h"
 #include "collection/grouping/group_search.h"
 #include "collection/query/execute.h"
 #include "model/error.h"
@@ -110,22 +111,15 @@ QueryRequest sample_of(const model::MatrixRequest &request)
 	return sample;
 }
 
-/* For each point of a sample, its nearest among the others. */
+/* For each point of a sample, its nearest but for itself. */
 std::vector<QueryRequest> neighbours_of(const std::vector<ScoredPoint> &points, const model::MatrixRequest &request)
 {
-	model::HasIdCondition sample;
-	for (const ScoredPoint &point : points)
-		sample.ids.push_back(point.id);
-	model::Filter among;
-	among.must.push_back(std::move(sample));
-	const auto shared = std::make_shared<const model::Filter>(std::move(among));
 	std::vector<QueryRequest> requests;
 	for (const ScoredPoint &point : points) {
 		QueryRequest &neighbours = requests.emplace_back();
 		neighbours.query = model::NearestQuery{point.vectors->front().second, std::nullopt};
 		neighbours.using_vector = request.using_vector;
 		neighbours.filter.emplace();
-		neighbours.filter->must.push_back(shared);
 		neighbours.filter->must_not.push_back(model::HasIdCondition{{point.id}});
 		neighbours.params.emplace().exact = true;
 		neighbours.limit = request.limit;
@@ -146,7 +140,7 @@ model::MatrixRow row_of(const model::PointId &id, const std::vector<ScoredPoint>
 std::vector<model::PointGroup> Collection::query_groups(const model::QueryGroupsRequest &request,
 														const CollectionFinder &find, const model::ReadParams &params)
 {
-	return admitted(&request, params, [&](const State &state) {
+	const auto search = [&](const State &state) {
 		const ShardReads reads = client_reads(state, request.query.shard_key, params);
 		const queries::QueryInputs inputs({request.query}, lookup(find, reads.options()));
 		const auto plain_query = [&](const QueryRequest &plain, const shard::Sieve &sieve) {
@@ -158,7 +152,18 @@ std::vector<model::PointGroup> Collection::query_groups(const model::QueryGroups
 			search_groups(request, order_of(request.query, state.schema), plain_query, walks(request.query, reads));
 		select(reads, {request.query.with_payload, request.query.with_vectors}, &groups);
 		return groups;
+	};
+	if (!request.with_lookup)
+		return admitted(&request, params, search);
+	const model::WithLookup &with_lookup = *request.with_lookup;
+	const std::shared_ptr<Collection> other = find(with_lookup.collection);
+	std::vector<model::PointGroup> groups = admitted(&request, params, search);
+	const model::RetrieveRequest wanted = lookup_request(with_lookup, groups);
+	other->admitted(&wanted, params, [&](const State &state) {
+		const shard::Selector keys = state.shards.layout().inherited(request.query.shard_key);
+		add_lookups(other->client_reads(state, keys, params), wanted, &groups);
 	});
+	return groups;
 }
 
 std::vector<model::MatrixRow> Collection::search_matrix(const model::MatrixRequest &request,
@@ -167,17 +172,18 @@ std::vector<model::MatrixRow> Collection::search_matrix(const model::MatrixReque
 	return admitted(&request, params, [&](const State &state) {
 		const ShardReads reads = client_reads(state, request.shard_key, params);
 		state.schema.vector(request.using_vector); /* throws for what is none */
-		const auto run = [&](const std::vector<QueryRequest> &requests) {
+		const auto run = [&](const ShardReads &shards, const std::vector<QueryRequest> &requests) {
 			const queries::QueryInputs inputs(requests, {});
-			return queries::execute(queries::plan_queries(requests, inputs, state.schema), reads,
+			return queries::execute(queries::plan_queries(requests, inputs, state.schema), shards,
 									context_.pool->size());
 		};
-		std::vector<ScoredPoint> points = std::move(run({sample_of(request)}).front());
+		auto sample = run(reads, {sample_of(request)});
+		std::vector<ScoredPoint> &points = sample.front();
 		std::vector<model::MatrixRow> rows;
 		if (points.size() < 2)
 			return rows;
 		std::sort(points.begin(), points.end(), [](const auto &a, const auto &b) { return a.id < b.id; });
-		const auto nearest = run(neighbours_of(points, request));
+		const auto nearest = run(reads.among(sample), neighbours_of(points, request));
 		for (size_t i = 0; i < points.size(); i++)
 			rows.push_back(row_of(points[i].id, nearest[i]));
 		return rows;

@@ -59,8 +59,9 @@ queries::PointVectors Collection::stored_vectors(const std::string &vector, cons
 					vectors[record.id] = std::move(record.vectors->front().second);
 			}
 		};
-		look_in(keys.first);
-		if (!missing.empty() && keys.then_all)
+		const shard::Selector first = keys.then_all ? state.shards.layout().inherited(keys.first) : keys.first;
+		look_in(first);
+		if (!missing.empty() && first && keys.then_all)
 			look_in({});
 		if (!missing.empty())
 			throw queries::MissingPoint(*missing.begin());

@@ -152,6 +152,24 @@ ShardReads::ShardReads(const shard::ShardHolder &shards, const shard::ShardSchem
 		throw shard::Rerouted("the collection is switching its shards");
 }
 
+ShardReads ShardReads::among(const std::vector<std::vector<ScoredPoint>> &lists) const
+{
+	std::map<std::optional<model::ShardKey>, std::set<PointId>> ids;
+	for (const std::vector<ScoredPoint> &list : lists)
+		for (const ScoredPoint &point : list)
+			ids[point.shard_key].insert(point.id);
+	std::vector<shard::ReadPart> parts;
+	for (const shard::ReadPart &part : parts_) {
+		const auto own = ids.find(part.group ? part.group->key : std::nullopt);
+		if (own == ids.end())
+			continue;
+		auto filter = std::make_shared<model::Filter>();
+		filter->must.emplace_back(model::HasIdCondition{{own->second.begin(), own->second.end()}});
+		parts.emplace_back(part).own_points = shard::both(part.own_points, filter);
+	}
+	return {shards_, schema_, options_, std::move(parts)};
+}
+
 bool ShardReads::sees_all_rows() const
 {
 	return std::ranges::none_of(parts_, [](const shard::ReadPart &part) { return part.own_points != nullptr; });

@@ -62,6 +62,12 @@ public:
 	/* Sums over the shards. They count points that belong elsewhere too, unless sees_all_rows(). */
 	shard::ShardStatus status(const shard::StatusRead &read) const;
 
+	/* Then an id alone does not name a point. */
+	bool has_several_keys() const { return !parts_.empty() && parts_.front().group != parts_.back().group; }
+
+	/* Its searches see only these points, each under its own shard key. */
+	ShardReads among(const std::vector<std::vector<model::ScoredPoint>> &lists) const;
+
 	bool sees_all_rows() const;
 	bool are_of_one_shard() const { return parts_.size() == 1; }
 
@@ -72,7 +78,6 @@ public:
 private:
 	uint64_t recent_points() const;
 
-	bool has_several_keys() const { return !parts_.empty() && parts_.front().group != parts_.back().group; }
 	template <class T, class Before>
 	std::vector<T> merged(std::vector<std::vector<T>> lists, uint64_t limit, Before before) const;
 

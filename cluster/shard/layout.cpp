@@ -175,7 +175,7 @@ const ShardGroup &Layout::with_fallback(const model::ShardKeySelector &selector)
 
 std::vector<const ShardGroup *> Layout::named_by(const model::ShardKeySelector &selector, ErrorKind kind) const
 {
-	if (has_keys_ && selector.fallback && selector.keys.size() > 1)
+	if (has_keys_ && selector.fallback && selector.keys.size() != 1)
 		throw model::wrong_input("A fallback needs exactly one shard key, but " + std::to_string(selector.keys.size()) +
 								 " are given");
 	if (has_keys_ && selector.fallback)
@@ -200,7 +200,7 @@ std::vector<ReadPart> Layout::for_read(const Selector &selector) const
 								 group.mixed.contains(id) ? shared(owned_by(id, group.ring.shards())) : nullptr,
 								 is_paused});
 	};
-	if (selector && !selector->keys.empty())
+	if (selector && (has_keys_ || !selector->keys.empty())) /* a list of no tenants must not mean all */
 		for (const ShardGroup *group : named_by(*selector, ErrorKind::kBadRequest))
 			add(*group);
 	else
@@ -208,6 +208,17 @@ std::vector<ReadPart> Layout::for_read(const Selector &selector) const
 			if (!entry.second.is_filling)
 				add(entry.second);
 	return parts;
+}
+
+Selector Layout::inherited(const Selector &searched) const
+{
+	if (!searched || !has_keys_)
+		return std::nullopt;
+	if (searched->fallback && find(searched->fallback))
+		return searched;
+	std::vector<model::ShardKey> keys = searched->keys;
+	std::erase_if(keys, [this](const model::ShardKey &key) { return !find(key); });
+	return model::ShardKeySelector{std::move(keys), std::nullopt};
 }
 
 ReadPart Layout::for_scope(const model::ShardScope &scope) const

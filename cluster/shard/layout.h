@@ -56,6 +56,10 @@ public:
 	std::vector<ReadPart> for_read(const Selector &selector) const;
 	ReadPart for_scope(const model::ShardScope &scope) const;
 
+	/* What a search's selector means for its lookups in this collection. Keys that the collection lacks
+	 * select nothing. A collection without custom sharding is shared by all keys. */
+	Selector inherited(const Selector &searched) const;
+
 	/* Both throw what split() would. */
 	void check_keys(const model::UpdateOperation &operation) const { for_update(operation); }
 	bool is_paused(const model::UpdateOperation &operation) const;

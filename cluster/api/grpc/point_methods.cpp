@@ -1,6 +1,8 @@
 /*
  * point_methods.cpp: points: updates and reads.
  */
+#include <algorithm>
+
 #include "api/grpc/decode.h"
 #include "api/grpc/encode.h"
 #include "api/grpc/methods.h"
@@ -133,6 +135,39 @@ Method query(const DispatcherPtr &dispatcher, std::string_view name,
 		});
 }
 
+template <class Request> const auto &searches_in(const Request &batch)
+{
+	if constexpr (requires { batch.query_points(); })
+		return batch.query_points();
+	else if constexpr (requires { batch.search_points(); })
+		return batch.search_points();
+	else if constexpr (requires { batch.recommend_points(); })
+		return batch.recommend_points();
+	else
+		return batch.discover_points();
+}
+
+/* Factors and shares of replicas have no order, but `all` satisfies any two. */
+void demand_too(const std::optional<model::ReadConsistency> &wanted, std::optional<model::ReadConsistency> &level)
+{
+	if (!level)
+		level = wanted;
+	else if (wanted && wanted->kind == level->kind)
+		level->factor = std::max(level->factor, wanted->factor);
+	else if (wanted)
+		level->kind = model::ReadConsistency::kAll;
+}
+
+/* A batch is read at one consistency: its own, or else one that satisfies each of its searches. */
+template <class Request> model::ReadParams batch_params(const Call &call, const Request &batch)
+{
+	model::ReadParams params = read_params(call, batch);
+	for (const auto &search : searches_in(batch))
+		if (search.has_read_consistency() && !batch.has_read_consistency())
+			demand_too(decoded(search.read_consistency(), decode_consistency), params.consistency);
+	return params;
+}
+
 /* `Batch` is a QueryBatch, or the list of requests of an older call. */
 template <class Request, class Response, class Batch>
 Method query_batch(const DispatcherPtr &dispatcher, std::string_view name,
@@ -143,7 +178,7 @@ Method query_batch(const DispatcherPtr &dispatcher, std::string_view name,
 			const model::QueryBatch batch{decoded(request, decode)};
 			for (const model::QueryRequest &query : batch.requests)
 				require_lookups(call.access, query);
-			encode_found(dispatcher->query_batch(request.collection_name(), batch, read_params(call, request)),
+			encode_found(dispatcher->query_batch(request.collection_name(), batch, batch_params(call, request)),
 						 response.mutable_result());
 		});
 }

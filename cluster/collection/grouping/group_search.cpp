@@ -7,6 +7,7 @@
 #include <bit>
 #include <iterator>
 
+#include "collection/page.h"
 #include "model/payload_path.h"
 
 namespace vecext::collection {
@@ -16,12 +17,6 @@ using model::Filter;
 using model::GroupId;
 
 namespace {
-
-uint64_t saturating_product(uint64_t a, uint64_t b)
-{
-	uint64_t product;
-	return __builtin_mul_overflow(a, b, &product) ? UINT64_MAX : product;
-}
 
 template <class Values> Values values_of(const std::vector<GroupId> &groups)
 {
@@ -54,14 +49,6 @@ template <class Values> std::vector<Condition> match_groups(const std::string &k
 	return conditions;
 }
 
-void multiply_limits(std::vector<model::Prefetch> *prefetches, uint64_t factor)
-{
-	for (model::Prefetch &prefetch : *prefetches) {
-		prefetch.limit = saturating_product(prefetch.limit, factor);
-		multiply_limits(&prefetch.prefetch, factor);
-	}
-}
-
 /* How many points a query asks for to find so many of groups: more, since the nearest
  * points are not spread evenly over groups, and a larger limit costs less than a
  * further query; but not many more than `enough`. */
@@ -76,21 +63,32 @@ uint64_t helping(uint64_t points, uint64_t factor)
  * groups by name; and of the only one, by ranks. */
 constexpr uint64_t kFirstFactor = 2, kNextFactor = 4, kLookFactors[] = {16, 40}, kFillFactor = 3, kRankedFactor = 40;
 
-template <class Level> bool is_diverse(const Level &level)
+template <class Kind> const Kind *query_as(const model::QueryRequest &request)
 {
-	const auto *nearest = level.query ? std::get_if<model::NearestQuery>(&*level.query) : nullptr;
+	return request.query ? std::get_if<Kind>(&*request.query) : nullptr;
+}
+
+bool is_diverse(const model::QueryRequest &request)
+{
+	const auto *nearest = query_as<model::NearestQuery>(request);
 	return nearest && nearest->mmr;
 }
 
-/* Whether scores follow from the ranks among all that a query finds, so that those of
- * another query cannot be compared with them. */
-template <class Level> bool has_ranks(const Level &level)
+/* Whether each hit depends on the others, so that a second query cannot continue the first. */
+bool has_ranks(const model::QueryRequest &request)
 {
-	if (level.query && (std::holds_alternative<model::FusionQuery>(*level.query) ||
-						std::holds_alternative<model::SampleQuery>(*level.query)))
-		return true;
-	return is_diverse(level) || std::any_of(level.prefetch.begin(), level.prefetch.end(),
-											[](const model::Prefetch &prefetch) { return has_ranks(prefetch); });
+	return is_diverse(request) || query_as<model::SampleQuery>(request);
+}
+
+/* A limit that cuts off nothing of what the prefetches find. */
+uint64_t limit_for_all_candidates(const model::QueryRequest &request)
+{
+	if (query_as<model::OrderByQuery>(request))
+		return UINT64_MAX; /* a point comes once for each of its values */
+	uint64_t sum = 0;
+	for (const model::Prefetch &prefetch : request.prefetch)
+		sum = saturating_sum(sum, prefetch.limit);
+	return sum;
 }
 
 /* The query that the plain queries are variants of. */
@@ -101,7 +99,6 @@ model::QueryRequest plain_query(const model::QueryGroupsRequest &request)
 	plain.offset = 0;
 	plain.with_payload = {model::PayloadSelection::kInclude, {model::included_path(request.group_by)}};
 	plain.with_vectors = {};
-	multiply_limits(&plain.prefetch, request.query.limit);
 	return plain;
 }
 
@@ -116,6 +113,8 @@ public:
 
 	std::vector<model::PointGroup> run()
 	{
+		if (!plain_.prefetch.empty())
+			return group_candidates();
 		bool more = has_ranks(plain_) ? find_ranked() : find_groups();
 		for (int i = 1; more && i <= kMostGroupQueries; i++) {
 			const std::vector<GroupId> unfilled = collector_.unfilled_best_groups();
@@ -130,6 +129,16 @@ public:
 	}
 
 private:
+	/* A condition of ours would reach the prefetches, and so change the candidates and their scores. */
+	std::vector<model::PointGroup> group_candidates()
+	{
+		model::QueryRequest query = plain_;
+		if (!is_diverse(query))
+			query.limit = limit_for_all_candidates(query);
+		collector_.add(query_(query, {}));
+		return collector_.best_groups();
+	}
+
 	/* Until there are enough groups; whether there may be more points than came. The
 	 * first query has no condition of ours, so that without a filter it is a plain
 	 * search, the fastest there is. */
@@ -151,9 +160,8 @@ private:
 	}
 
 	/* By the one query that there is for ranks. A point without a group would take the
-	 * place of one that has it in every list. Most of the ranking is taken, for it is
-	 * there at no cost; but what diverse points are chosen from grows with their number.
-	 * There is nothing more to find. */
+	 * place of one that has it. A larger sample costs little, but what diverse points are
+	 * chosen from grows with their number. There is nothing more to find. */
 	bool find_ranked()
 	{
 		model::QueryRequest query = plain_;

@@ -11,8 +11,9 @@
  *
  * There are at most kMostGroupQueries of the first kind and as many of the second, so
  * that a group may stay smaller than it could be; after one that finds less than its
- * limit there is nothing more to find. What is scored by ranks (fusion, MMR, a sample)
- * is asked for once: scores of a second query would not compare with the first's.
+ * limit there is nothing more to find. MMR and a sample are asked for once.
+ *
+ * So is a query with prefetches. Its candidates and scores are the same as without groups.
  */
 #pragma once
 

@@ -5,7 +5,6 @@
 
 #include <algorithm>
 #include <atomic>
-#include <set>
 #include <utility>
 
 #include "collection/page.h"
@@ -28,15 +27,6 @@ bool selects_nothing(const shard::Selection &selection)
 {
 	return selection.payload.kind == model::PayloadSelection::kNone &&
 		   selection.vectors.kind == model::VectorSelection::kNone;
-}
-
-std::vector<PointId> ids_of(const std::vector<ScoredList> &lists)
-{
-	std::set<PointId> ids;
-	for (const ScoredList &list : lists)
-		for (const model::ScoredPoint &point : list)
-			ids.insert(point.id);
-	return {ids.begin(), ids.end()};
 }
 
 /* Scores that a stage computed here: the threshold itself is kept, then the page. */
@@ -65,8 +55,7 @@ ScoredList run_stage(const ShardReads &reads, const Stage &stage, const std::vec
 		return with_selection(reads, stage.selection, page_of(stage, fused(*fusion, sources)));
 	if (const auto *step = std::get_if<FormulaStep>(&stage.step))
 		return with_selection(reads, stage.selection, page_of(stage, rescored(*step->formula, sources, reads)));
-	ScoredList found =
-		stage.sources.empty() ? search_shards(reads, stage) : search_among(reads, stage, ids_of(sources));
+	ScoredList found = stage.sources.empty() ? search_shards(reads, stage) : search_among(reads, stage, sources);
 	if (const auto *mmr = std::get_if<MmrStep>(&stage.step))
 		return diverse(reads, stage, *mmr, std::move(found));
 	return found;

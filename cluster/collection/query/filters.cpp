@@ -3,8 +3,6 @@
  */
 #include "collection/query/filters.h"
 
-#include <algorithm>
-
 namespace vecext::collection::queries {
 
 using model::Condition;
@@ -17,16 +15,15 @@ void append(std::vector<Condition> *to, const std::vector<Condition> &from)
 	to->insert(to->end(), from.begin(), from.end());
 }
 
-void merge_counts(std::optional<model::MinShould> *to, const std::optional<model::MinShould> &from)
+/* Joining two lists of alternatives would let a match in one stand for the other. */
+void require_alternatives(Filter *all, const Filter &filter)
 {
-	if (!from)
+	if (filter.should.empty() && !filter.min_should)
 		return;
-	if (!*to) {
-		*to = from;
-		return;
-	}
-	append(&(*to)->conditions, from->conditions);
-	(*to)->min_count = std::max((*to)->min_count, from->min_count);
+	Filter alternatives;
+	alternatives.should = filter.should;
+	alternatives.min_should = filter.min_should;
+	all->must.emplace_back(std::make_shared<const Filter>(std::move(alternatives)));
 }
 
 } /* namespace */
@@ -45,9 +42,8 @@ std::shared_ptr<const Filter> merged(const SharedFilters &filters)
 	auto all = std::make_shared<Filter>(*filters.front());
 	for (size_t i = 1; i < filters.size(); i++) {
 		append(&all->must, filters[i]->must);
-		append(&all->should, filters[i]->should);
 		append(&all->must_not, filters[i]->must_not);
-		merge_counts(&all->min_should, filters[i]->min_should);
+		require_alternatives(all.get(), *filters[i]);
 	}
 	return all;
 }

@@ -17,9 +17,7 @@ using SharedFilters = std::vector<std::shared_ptr<const model::Filter>>;
 /* With that of the next level below, if it has one. */
 SharedFilters with_filter(SharedFilters above, std::optional<model::Filter> own);
 
-/* The filters as one, null for none. Clause by clause, as Qdrant does it: all lists of
- * `must` and of `must_not` hold, `should` needs one of them all, `min_should` the
- * largest of the counts among all lists. */
+/* A filter that a point passes only if it passes each of these. Null for none. */
 std::shared_ptr<const model::Filter> merged(const SharedFilters &filters);
 
 /* None of the ids; no ids: the filter as it is. */

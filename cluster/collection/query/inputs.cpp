@@ -93,19 +93,20 @@ QueryInputs::QueryInputs(const std::vector<model::QueryRequest> &requests, const
 QueryInputs::Place QueryInputs::place_of(const std::optional<model::LookupLocation> &lookup_from,
 										 const std::string &using_vector) const
 {
+	LookupKeys keys{searched_keys_, searched_keys_.has_value()};
 	if (!lookup_from)
-		return {"", using_vector, {searched_keys_, searched_keys_.has_value()}};
+		return {"", using_vector, std::move(keys)};
+	if (lookup_from->shard_key)
+		keys = {lookup_from->shard_key};
 	const bool is_searched = is_searched_(lookup_from->collection);
-	return {is_searched ? "" : lookup_from->collection,
-			lookup_from->vector.value_or(using_vector),
-			{lookup_from->shard_key}};
+	return {is_searched ? "" : lookup_from->collection, lookup_from->vector.value_or(using_vector), std::move(keys)};
 }
 
 template <class Level> void QueryInputs::collect(const Level &level, std::map<Place, std::vector<PointId>> *ids) const
 {
 	const std::vector<PointId> named = ids_in(level.query);
 	const Place place = place_of(level.lookup_from, level.using_vector); /* its collection must exist, ids or not */
-	if (!named.empty() || (level.lookup_from && place.keys.first)) {     /* and so must its shard keys */
+	if (!named.empty() || (place.keys.first && !place.keys.then_all)) {  /* and so must its shard keys */
 		std::vector<PointId> &list = (*ids)[place];
 		list.insert(list.end(), named.begin(), named.end());
 	}

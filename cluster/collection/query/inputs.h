@@ -22,7 +22,7 @@ using PointVectors = std::map<model::PointId, model::Vector>;
 /* The shard keys under which an id is looked up. */
 struct LookupKeys {
 	std::optional<model::ShardKeySelector> first{};
-	bool then_all = false; /* an example may lie outside of the keys that are searched */
+	bool then_all = false; /* `first` are the searched keys, and an example may lie outside of them */
 	auto operator<=>(const LookupKeys &) const = default;
 };
 

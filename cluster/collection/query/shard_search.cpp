@@ -4,6 +4,7 @@
 #include "collection/query/shard_search.h"
 
 #include <algorithm>
+#include <set>
 
 #include "collection/page.h"
 #include "collection/query/filters.h"
@@ -58,6 +59,15 @@ uint64_t ef_of(const model::SearchParams &params, const shard::VectorColumn &vec
 	if (vector.params.multivector)
 		return params.hnsw_ef.value_or(std::max(vector.hnsw.ef_construct, kUsualEf));
 	return std::max(params.hnsw_ef.value_or(vector.hnsw.ef_construct), sought);
+}
+
+std::vector<model::PointId> ids_of(const std::vector<ScoredList> &lists)
+{
+	std::set<model::PointId> ids;
+	for (const ScoredList &list : lists)
+		for (const model::ScoredPoint &point : list)
+			ids.insert(point.id);
+	return {ids.begin(), ids.end()};
 }
 
 /* A stage's step against the shards; `filter` may be null. */
@@ -149,8 +159,11 @@ ScoredList search_shards(const ShardReads &reads, const Stage &stage)
 	return std::visit(OnShards{reads, stage, merged(stage.filters), false}, stage.step);
 }
 
-ScoredList search_among(const ShardReads &reads, const Stage &stage, std::vector<model::PointId> ids)
+ScoredList search_among(const ShardReads &reads, const Stage &stage, const std::vector<ScoredList> &candidates)
 {
+	if (reads.has_several_keys())
+		return std::visit(OnShards{reads.among(candidates), stage, merged(stage.filters), true}, stage.step);
+	std::vector<model::PointId> ids = ids_of(candidates);
 	/* An order without its index is an error, whatever the prefetches have found. */
 	if (ids.empty() && !std::holds_alternative<model::OrderByQuery>(stage.step))
 		return {};

@@ -11,7 +11,7 @@ namespace vecext::collection::queries {
 /* An MmrStep gives its candidates, with the vector it compares and nothing else. */
 ScoredList search_shards(const ShardReads &reads, const Stage &stage);
 
-/* Only points with these ids, all of them compared. */
-ScoredList search_among(const ShardReads &reads, const Stage &stage, std::vector<model::PointId> ids);
+/* Only these points, all of them compared. */
+ScoredList search_among(const ShardReads &reads, const Stage &stage, const std::vector<ScoredList> &candidates);
 
 } /* namespace vecext::collection::queries */

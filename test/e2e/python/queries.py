@@ -53,12 +53,14 @@ def fill(distance):
 
 
 def without(chosen, ids):
-    """For the in-process mode, which excludes a prefetch's examples from that prefetch only."""
-    if not ids:
-        return chosen
-    chosen = (chosen or models.Filter()).model_copy(deep=True)
-    chosen.must_not = [*(chosen.must_not or []), models.HasIdCondition(has_id=sorted(ids))]
-    return chosen
+    """For the in-process mode, which excludes a prefetch's examples from that prefetch only.
+
+    It also joins the `should` lists of a query and its prefetches, unless one lies within `must`.
+    """
+    if not chosen and not ids:
+        return None
+    examples = [models.HasIdCondition(has_id=sorted(ids))] if ids else None
+    return models.Filter(must=[chosen] if chosen else None, must_not=examples)
 
 
 # ---- comparing

@@ -281,8 +281,7 @@ TEST_F(StorageGroups, ByAnIndexKeepFiltersAndThresholds)
 		std::is_sorted(hits.begin(), hits.end(), [](const auto &a, const auto &b) { return a.score < b.score; }));
 }
 
-/* A fusion of the nearest of two vectors among the points that have the field: the
- * others take no place in its lists, which are longer by the number of groups. */
+/* The groups are those of the same fusion without groups. */
 TEST_F(StorageGroups, FollowAFusion)
 {
 	fill("items", 1, 300);
@@ -291,16 +290,13 @@ TEST_F(StorageGroups, FollowAFusion)
 	for (const uint64_t near : {3, 40}) {
 		model::Prefetch &source = request.query.prefetch.emplace_back();
 		source.query = model::NearestQuery{vector(row(near)), {}};
-		source.limit = 12;
+		source.limit = 60;
 	}
 	request.query.limit = 5;
 	request.group_by = "word";
 	request.group_size = 3;
 	model::QueryRequest plain = request.query;
 	plain.limit = 300;
-	plain.filter.emplace().must_not.push_back(model::IsEmptyCondition{"word"});
-	for (model::Prefetch &source : plain.prefetch)
-		source.limit = 60;
 	std::vector<uint64_t> ranking;
 	for (const model::ScoredPoint &point : dispatcher_.query("items", plain, kRead))
 		ranking.push_back(std::get<uint64_t>(point.id));

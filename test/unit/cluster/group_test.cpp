@@ -334,15 +334,14 @@ struct Ranked {
 	std::string groups;
 };
 
-TEST(Groups, AskOnceForWhatIsScoredByRanks)
+TEST(Groups, LeavePrefetchesAsTheyAre)
 {
 	const Ranked fusion{model::FusionQuery()};
 	EXPECT_EQ(fusion.groups, "\"a\": 1; \"b\": 2; ");
 	ASSERT_EQ(fusion.asked.size(), 1u);
-	EXPECT_EQ(fusion.asked[0].limit, 160u) << "more of the ranking than would do";
-	EXPECT_EQ(fusion.asked[0].prefetch[0].limit, 14u);
-	ASSERT_EQ(fusion.asked[0].filter->must_not.size(), 1u);
-	EXPECT_EQ(std::get<model::IsEmptyCondition>(fusion.asked[0].filter->must_not[0]).key, "g");
+	EXPECT_EQ(fusion.asked[0].limit, 17u) << "all candidates";
+	EXPECT_EQ(fusion.asked[0].prefetch[0].limit, 7u);
+	EXPECT_FALSE(fusion.asked[0].filter.has_value());
 	const Ranked diverse{model::NearestQuery{PointId(uint64_t(1)), model::Mmr()}};
 	ASSERT_EQ(diverse.asked.size(), 1u);
 	EXPECT_EQ(diverse.asked[0].limit, 4u);

@@ -306,18 +306,22 @@ TEST(QueryPlan, BoundsTheStagesOfACall)
 			  "Wrong input: Validation failed: 16385 queries and prefetches in one call exceed the maximum of 16384");
 }
 
-TEST(QueryPlan, MergesFiltersClauseByClause)
+TEST(QueryPlan, KeepsTheAlternativesOfEachFilterApart)
 {
 	using collection::queries::merged;
 	using collection::queries::with_filter;
 	model::Filter above{{equals("a")}, {equals("b")}, {equals("c")}, model::MinShould{{equals("d")}, 1}};
 	model::Filter own{{equals("e")}, {equals("f")}, {}, model::MinShould{{equals("g"), equals("h")}, 2}};
 	const auto both = merged(with_filter(with_filter({}, above), own));
-	EXPECT_EQ(both->must.size(), 2u);
-	EXPECT_EQ(both->should.size(), 2u);
+	ASSERT_EQ(both->must.size(), 3u);
+	EXPECT_EQ(both->should.size(), 1u);
 	EXPECT_EQ(both->must_not.size(), 1u);
-	EXPECT_EQ(both->min_should->conditions.size(), 3u);
-	EXPECT_EQ(both->min_should->min_count, 2u);
+	EXPECT_EQ(both->min_should->conditions.size(), 1u);
+	EXPECT_EQ(both->min_should->min_count, 1u);
+	const auto &inner = std::get<std::shared_ptr<const model::Filter>>(both->must.back());
+	EXPECT_EQ(inner->should.size(), 1u);
+	EXPECT_EQ(inner->min_should->conditions.size(), 2u);
+	EXPECT_EQ(inner->min_should->min_count, 2u);
 	EXPECT_FALSE(merged(with_filter({}, {})));
 	EXPECT_EQ(merged(with_filter({}, own))->must.size(), 1u);
 }
