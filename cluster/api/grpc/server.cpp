@@ -40,6 +40,9 @@ constexpr uint64_t kCallBytes = 16 << 10;
 /* Of each thread, for the messages of the call it runs. */
 constexpr size_t kArenaBytes = 64 << 10;
 
+/* A health check names one service at most. */
+constexpr size_t kProbeBytes = 1024;
+
 constexpr int kWatchMilliseconds = 100;
 
 /* What an event of the epoll names. */
@@ -241,9 +244,18 @@ private:
 
 	bool is_update(const Job &job) const { return auth::is_change(router_->methods()[job.call->method].need); }
 
+	/* Only health checks need no access, and they never block. */
+	bool is_probe(const Job &job) const
+	{
+		return router_->methods()[job.call->method].need == auth::Need::kNothing &&
+			   job.call->framed.size() <= kProbeBytes;
+	}
+
 	/* An update that finds room in the line may be as large as a message may be. */
 	void line_up(std::unique_ptr<Job> job)
 	{
+		if (is_probe(*job))
+			return carry_out(*job);
 		if (is_update(*job)) {
 			const uint64_t bytes = job->call->framed.size() + kCallBytes;
 			const bool has_room = waiting_bytes_.fetch_add(bytes) < max_waiting_bytes_;

@@ -4,8 +4,8 @@
  * Threads: `threads` workers wait for sockets, as those of the HTTP server do. The one that
  * reads a call also runs it and writes its answer. At most `threads - 1` run handlers, and
  * three in four of those may run updates (update_turns.h). Further calls wait in order, so
- * one worker always sees connections and callers who go away. One more thread accepts
- * connections and watches deadlines.
+ * one worker always sees connections and callers who go away, and answers health checks.
+ * One more thread accepts connections and watches deadlines.
  *
  * HTTP/2 comes from nghttp2 (connection.h). The server of gRPC's own library would
  * double the CPU time that this process spends on a search.

@@ -8,6 +8,7 @@
 
 #include <algorithm>
 #include <limits>
+#include <utility>
 
 #include "api/common/json_text.h"
 #include "api/error_status.h"
@@ -167,6 +168,7 @@ Response too_large(std::optional<uint64_t> length, uint64_t limit)
 struct RequestReader::Parser {
 	std::optional<BeastParser> beast;
 	bool is_refused = false;
+	bool awaits_admission = false; /* of its body */
 };
 
 RequestReader::RequestReader(uint64_t max_body_bytes, const UploadGate &upload_gate)
@@ -203,14 +205,17 @@ size_t RequestReader::parse(std::string_view bytes)
 	Error error;
 	size_t done = 0;
 	try {
-		while (done < bytes.size() && !beast.is_done() && !parser_->is_refused) {
+		while (!beast.is_done()) {
+			if (!holds_bodies_ && std::exchange(parser_->awaits_admission, false))
+				admit_body();
+			if (done == bytes.size() || parser_->is_refused || parser_->awaits_admission)
+				break;
 			const bool had_header = beast.is_header_done();
 			const size_t taken = beast.put(asio::const_buffer(bytes.data() + done, bytes.size() - done), error);
 			done += taken;
 			if (error || taken == 0)
 				break;
-			if (!had_header && beast.is_header_done() && !beast.is_done())
-				admit_body();
+			parser_->awaits_admission = !had_header && beast.is_header_done() && !beast.is_done();
 		}
 	} catch (const model::Error &failure) { /* of the upload's file */
 		refuse(refusal(http_status(failure.kind()), failure.what()));
@@ -245,7 +250,7 @@ RequestReader::State RequestReader::state_after(std::string_view rest) const
 	if (parser_->beast->is_done())
 		return State::kComplete;
 	if (parser_->beast->is_header_done())
-		return State::kBody;
+		return parser_->awaits_admission ? State::kHeld : State::kBody;
 	return rest.empty() && !parser_->beast->got_some() ? State::kNothing : State::kHeader;
 }
 

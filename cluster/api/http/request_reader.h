@@ -27,12 +27,16 @@ public:
 	enum class State : uint8_t {
 		kNothing, /* not a byte of the next request */
 		kHeader,
+		kHeld,     /* the header announces a body, and bodies are held: feed() again when they are not */
 		kBody,     /* the header is there, the body not yet */
 		kComplete, /* take() it */
 		kRefused,  /* this is no request: answer with refusal_of() and close */
 	};
 
 	State state() const { return state_; }
+
+	/* While bodies are held, none is begun. So neither the upload gate nor a file can block. */
+	void hold_bodies(bool hold) { holds_bodies_ = hold; }
 
 	/* Takes bytes in. What lies behind the request's end is kept for the next. */
 	State feed(std::string_view bytes);
@@ -68,6 +72,7 @@ private:
 	std::unique_ptr<Parser> parser_;
 	std::string waiting_; /* bytes that are not parsed yet */
 	State state_ = State::kNothing;
+	bool holds_bodies_ = false;
 	Response refusal_;
 };
 

@@ -5,6 +5,9 @@
  * the session again when it can go no further. So nothing in a session is locked
  * but what the watching thread looks at, and a request costs one wake-up, or none while
  * others wait: the gate (gate.h) lets only as many workers look for events as have cores.
+ *
+ * While no worker is free, the thread in front takes the events, in order to find the probes.
+ * It puts the other sessions into a line, which workers serve first.
  */
 #include "api/http/server.h"
 
@@ -26,6 +29,7 @@
 #include "turns/gate.h"
 #include "api/http/port.h"
 #include "api/http/session.h"
+#include "api/http/session_line.h"
 #include "api/http/tls.h"
 
 namespace vecext::api::http {
@@ -35,6 +39,9 @@ namespace {
 using Clock = std::chrono::steady_clock;
 
 constexpr int kWatchMilliseconds = 100;
+
+/* Not at each event: most requests of a busy server should still go straight to a worker. */
+constexpr int kStandInMilliseconds = 25;
 
 /* A bound port and what is done with its connections. */
 struct Door {
@@ -71,10 +78,10 @@ public:
 			session->watch(now);
 	}
 
-	bool empty() const
+	size_t count() const
 	{
 		const std::lock_guard lock(mutex_);
-		return sessions_.empty();
+		return sessions_.size();
 	}
 
 	bool wait_until_empty(Clock::duration timeout)
@@ -107,9 +114,11 @@ struct Server::Impl {
 	{
 		epoll_event event{EPOLLIN, {nullptr}};
 		epoll_ctl(epoll.get(), EPOLL_CTL_ADD, end.get(), &event);
+		epoll_ctl(epoll.get(), EPOLL_CTL_ADD, for_workers.descriptor(), &event);
 		for (unsigned i = 0; i < workers_of(options); i++)
 			workers.emplace_back([this, i] { work(i); });
 		front = std::thread([this] { watch(); });
+		readiness = std::thread([this] { answer_readiness(); });
 	}
 
 	/* ---- a worker ---- */
@@ -120,15 +129,28 @@ struct Server::Impl {
 	{
 		position = {&gate, worker};
 		while (gate.enter(worker)) {
-			epoll_event event{};
-			while (epoll_wait(epoll.get(), &event, 1, -1) < 1) /* interrupted */
-				;
-			if (!event.data.ptr)
-				return; /* `end` */
+			Session *session = next_session();
+			if (!session)
+				return;
+			busy++;
 			gate.begin(worker);
-			serve(static_cast<Session *>(event.data.ptr));
+			serve(session);
 			gate.end(worker);
+			busy--;
 		}
+	}
+
+	/* Null at the end. The events of `end` and of the line name no session. */
+	Session *next_session()
+	{
+		while (!ended) {
+			if (Session *session = for_workers.pop())
+				return session;
+			epoll_event event{};
+			if (epoll_wait(epoll.get(), &event, 1, -1) == 1 && event.data.ptr)
+				return static_cast<Session *>(event.data.ptr);
+		}
+		return nullptr;
 	}
 
 	/* And, after an update, sessions whose updates have waited for it. */
@@ -143,7 +165,7 @@ struct Server::Impl {
 		}
 	}
 
-	/* Afterwards the session is another worker's, unless it waits for its turn. */
+	/* Afterwards the session is another thread's, unless it waits for its turn. */
 	Session::Wait go_on(Session *session, Session::Turn turn)
 	{
 		Session::Wait wait = Session::Wait::kOver;
@@ -152,7 +174,11 @@ struct Server::Impl {
 		} catch (const std::exception &error) {
 			spdlog::error("a connection failed: {}", error.what());
 		}
-		if (wait == Session::Wait::kOver || (wait != Session::Wait::kTurn && !arm(session, wait, EPOLL_CTL_MOD)))
+		if (wait == Session::Wait::kWorker)
+			for_workers.push(session);
+		else if (wait == Session::Wait::kReadiness)
+			for_readiness.push(session);
+		else if (wait == Session::Wait::kOver || (wait != Session::Wait::kTurn && !arm(session, wait, EPOLL_CTL_MOD)))
 			sessions.destroy(session);
 		return wait;
 	}
@@ -163,6 +189,29 @@ struct Server::Impl {
 		event.events = EPOLLONESHOT | (wait == Session::Wait::kWrite ? EPOLLOUT : EPOLLIN);
 		event.data.ptr = session;
 		return epoll_ctl(epoll.get(), operation, session->descriptor(), &event) == 0;
+	}
+
+	/* ---- probes, while no worker is free ---- */
+
+	bool lacks_workers() const { return busy == workers_of(options) || for_workers.has_sessions(); }
+
+	void stand_in()
+	{
+		std::vector<epoll_event> events(sessions.count() + 2); /* with `end` and the line */
+		const int count = epoll_wait(epoll.get(), events.data(), static_cast<int>(events.size()), 0);
+		for (int i = 0; i < count; i++)
+			if (auto *session = static_cast<Session *>(events[i].data.ptr))
+				go_on(session, Session::Turn::kLiveness);
+	}
+
+	void answer_readiness()
+	{
+		while (!ended) {
+			pollfd sources[] = {{end.get(), POLLIN, 0}, {for_readiness.descriptor(), POLLIN, 0}};
+			poll(sources, std::size(sources), -1);
+			if (Session *session = for_readiness.pop())
+				go_on(session, Session::Turn::kReadiness);
+		}
 	}
 
 	/* ---- the thread in front ---- */
@@ -177,12 +226,15 @@ struct Server::Impl {
 					if (door->socket.get() >= 0)
 						sockets.push_back({door->socket.get(), POLLIN, 0});
 			}
-			poll(sockets.data(), sockets.size(), needs_watch() ? kWatchMilliseconds : -1);
+			const int pause = lacks_workers() ? kStandInMilliseconds : kWatchMilliseconds;
+			poll(sockets.data(), sockets.size(), needs_watch() ? pause : -1);
 			uint64_t ignored;
 			[[maybe_unused]] const ssize_t got = read(change.get(), &ignored, sizeof(ignored));
 			const std::lock_guard lock(doors_mutex);
 			for (const auto &door : doors)
 				attend(*door);
+			if (lacks_workers())
+				stand_in();
 			sessions.watch();
 			refuse_late_updates();
 		}
@@ -199,7 +251,7 @@ struct Server::Impl {
 	bool needs_watch()
 	{
 		const std::lock_guard lock(doors_mutex);
-		return !sessions.empty() ||
+		return sessions.count() > 0 ||
 			   std::any_of(doors.begin(), doors.end(), [](const auto &door) { return door->tls != nullptr; });
 	}
 
@@ -228,7 +280,7 @@ struct Server::Impl {
 	uint16_t listen(const Listener &listener)
 	{
 		auto door = std::make_unique<Door>();
-		door->service = {listener.handler, listener.update_patience, listener.upload_gate};
+		door->service = {listener.handler, listener.update_patience, listener.upload_gate, listener.has_probes};
 		if (listener.tls)
 			door->tls = std::make_unique<TlsContext>(*listener.tls);
 		door->socket = bound_socket(listener.host, listener.port);
@@ -257,6 +309,7 @@ struct Server::Impl {
 		wake(end);
 		gate.close();
 		front.join();
+		readiness.join();
 		for (std::thread &worker : workers)
 			worker.join();
 		workers.clear();
@@ -271,8 +324,10 @@ struct Server::Impl {
 	std::mutex doors_mutex;
 	std::vector<std::unique_ptr<Door>> doors; /* stay until the end: sessions use the handlers */
 	SessionList sessions;
+	SessionLine for_workers, for_readiness;
+	std::atomic<unsigned> busy{0}; /* workers */
 	std::vector<std::thread> workers;
-	std::thread front;
+	std::thread front, readiness;
 };
 
 Server::Server(const ServerOptions &options) : impl_(std::make_unique<Impl>(options)) {}

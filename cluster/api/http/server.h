@@ -3,12 +3,14 @@
  * writes the answers.
  *
  * Threads: `threads` workers wait for sockets to become ready. The one that the
- * kernel wakes for a request reads, handles and answers it: no request changes
- * threads. Handlers may block; while all workers are busy, further requests wait, and
+ * kernel wakes for a request reads, handles and answers it: it normally stays on one
+ * thread. Handlers may block; while all workers are busy, further requests wait, and
  * updates already while three in four are busy with updates (update_turns.h): those
  * that wait for longer than they may are answered with 408, those for which there is no
  * room in the line with 503.
- * One more thread accepts connections and watches deadlines.
+ * One more thread accepts connections and watches deadlines. While all workers are busy, it
+ * also does handshakes, reads headers and answers /livez and /healthz. /readyz may wait for
+ * PostgreSQL, so it then gets a thread of its own.
  *
  * It takes care of keep-alive and pipelining (answers in order), request bodies in
  * gzip or deflate, response compression, CORS, the size limit, timeouts of slow or
@@ -49,6 +51,7 @@ struct Listener {
 	const TlsFiles *tls = nullptr;    /* copied; none: plain HTTP */
 	UpdatePatience update_patience{}; /* none: there are no updates */
 	UploadGate upload_gate{};         /* none: there are no uploads */
+	bool has_probes = false;          /* the handler serves /readyz, and never blocks in /livez and /healthz */
 };
 
 class Server {

@@ -24,6 +24,7 @@ constexpr size_t kPlainPadding = 64;    /* simdjson reads that far behind a text
 constexpr size_t kTogether = 16 * 1024; /* a smaller body is sent with its header */
 constexpr uint64_t kMostAwaited = 512 * 1024;
 constexpr size_t kLingerBytes = 64 << 20;
+constexpr unsigned kStandInSteps = 16; /* enough for a probe; then other connections get their share */
 constexpr auto kNever = std::numeric_limits<Session::Clock::rep>::max();
 
 /* What a worker reads into: a session that waits holds no buffer. */
@@ -72,6 +73,12 @@ Response preflight(const Request &request)
 	return response;
 }
 
+bool asks_for(const Request &request, std::string_view path)
+{
+	return (request.method == Method::kGet || request.method == Method::kHead) && request.path.starts_with(path) &&
+		   request.path.find_first_not_of('/', path.size()) == std::string::npos;
+}
+
 bool has_body(unsigned status)
 {
 	return status >= 200 && status != 204 && status != 304;
@@ -107,10 +114,14 @@ Session::~Session()
 
 Session::Wait Session::go_on(Turn turn)
 {
+	const bool stands_in = turn == Turn::kLiveness || turn == Turn::kReadiness;
+	reader_.hold_bodies(stands_in);
 	Next next;
-	while (!next) {
+	for (unsigned steps = 0; !next; steps++) {
 		if (expired_)
 			return Wait::kOver;
+		if (const Next other = stands_in ? hand_over(turn, steps) : Next())
+			return *other;
 		switch (phase_) {
 		case Phase::kHandshake:
 			next = shake_hands();
@@ -130,6 +141,25 @@ Session::Wait Session::go_on(Turn turn)
 		}
 	}
 	return *next;
+}
+
+/* Bodies stay in the kernel until a worker is free, so waiting requests take little memory. */
+Session::Next Session::hand_over(Turn turn, unsigned steps) const
+{
+	using State = RequestReader::State;
+	if (phase_ == Phase::kReading && (reader_.state() == State::kHeld || reader_.state() == State::kBody))
+		return Wait::kWorker;
+	if (phase_ == Phase::kReading && steps >= kStandInSteps)
+		return Wait::kRead;
+	if (phase_ == Phase::kWriting && source_)
+		return Wait::kWorker;
+	if (phase_ != Phase::kHandling)
+		return std::nullopt;
+	if (!service_.has_probes)
+		return Wait::kWorker;
+	if (asks_for(request_, "/readyz"))
+		return turn == Turn::kReadiness ? Next() : Wait::kReadiness;
+	return asks_for(request_, "/livez") || asks_for(request_, "/healthz") ? Next() : Wait::kWorker;
 }
 
 Session::Next Session::shake_hands()
@@ -156,6 +186,10 @@ Session::Next Session::read()
 {
 	if (reader_.state() == RequestReader::State::kNothing && draining_) {
 		begin_end();
+		return std::nullopt;
+	}
+	if (reader_.state() == RequestReader::State::kHeld) {
+		on_bytes({});
 		return std::nullopt;
 	}
 	auto &buffer = read_buffer();
@@ -193,6 +227,8 @@ void Session::on_bytes(std::string_view bytes)
 		refuse();
 	else if (state == State::kBody)
 		await_body();
+	else if (state == State::kHeld)
+		clear_deadline();
 	else if (before != State::kHeader)
 		set_deadline(options_.header_timeout);
 }
@@ -258,7 +294,8 @@ Session::Next Session::handle(Turn *turn)
 			turn_until_ = request_.waits_since + *patience;
 			return Wait::kTurn;
 		}
-	*turn = Turn::kNone;
+	if (*turn == Turn::kUpdate)
+		*turn = Turn::kNone;
 	Request request = std::exchange(request_, {});
 	Response response =
 		is_refused ? refusal(408, "Timeout: the update waited for others for too long") : answer(request);

@@ -1,7 +1,7 @@
 /*
  * session.h: one connection: reads requests, has them handled, writes the answers.
  *
- * One worker at a time calls go_on(), whenever the socket is ready for what the
+ * One thread at a time calls go_on(), whenever the socket is ready for what the
  * session waits for. Another thread watches its deadline: what it calls is marked.
  */
 #pragma once
@@ -28,6 +28,7 @@ public:
 		Handler handler;
 		UpdatePatience update_patience;
 		UploadGate upload_gate;
+		bool has_probes = false;
 	};
 
 	/* What it is given by reference outlives the session. While `draining`, each answer is
@@ -44,9 +45,13 @@ public:
 
 	/* As far as it goes without waiting for the other side. What to wait for next; kTurn:
 	 * that an update may begin, for which go_on() is called with kUpdate; kOver: the
-	 * session is to be destroyed. */
-	enum class Wait : uint8_t { kRead, kWrite, kTurn, kOver };
-	enum class Turn : uint8_t { kNone, kUpdate };
+	 * session is to be destroyed.
+	 *
+	 * Threads that stand in for busy workers pass kLiveness, which never blocks, or kReadiness,
+	 * which blocks only in /readyz. They answer nothing but probes. They may get kReadiness or
+	 * kWorker: that thread is to go on, without waiting for the socket. */
+	enum class Wait : uint8_t { kRead, kWrite, kTurn, kReadiness, kWorker, kOver };
+	enum class Turn : uint8_t { kNone, kUpdate, kLiveness, kReadiness };
 	Wait go_on(Turn turn = Turn::kNone);
 
 	/* While it waits for a turn: whether it has done so for too long, or for nobody. Then go_on() refuses
@@ -61,6 +66,7 @@ private:
 	enum class Phase : uint8_t { kHandshake, kReading, kHandling, kWriting, kLingering };
 	using Next = std::optional<Wait>; /* unset: the next phase goes on at once */
 
+	Next hand_over(Turn turn, unsigned steps) const;
 	Next shake_hands();
 	Next read();
 	Wait before_waiting(Wait wait);
