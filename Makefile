@@ -73,7 +73,7 @@ quickstart: ## Build, start PostgreSQL and sidecar in ./storage, load data and s
 	@docs/quickstart/run.sh
 
 .PHONY: cluster-demo
-cluster-demo: ## Build, start three peers in ./storage/cluster-demo, load data and search it
+cluster-demo: ## Build, start three peers in ./storage/cluster-demo, and search and write while one is killed
 	@.ci/deps.sh packages-build.txt packages-cluster.txt
 	@docs/cluster-demo/run.sh
 

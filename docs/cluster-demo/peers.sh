@@ -74,6 +74,13 @@ start_peers() {
 	done
 }
 
+# Its PostgreSQL and its etcd end with it.
+kill_peer() {
+	echo "peer $1: kill -9 $(pid_of "$1")"
+	kill -KILL "$(pid_of "$1")"
+	while is_running "$1"; do sleep 0.1; done
+}
+
 stop_peers() {
 	local peer deadline=$((SECONDS + 120))
 	for peer in 1 2 3; do

@@ -1,7 +1,7 @@
 #!/usr/bin/env bash
 # run.sh: `make cluster-demo`. Starts three peers on this machine, each with its own PostgreSQL,
-# spreads a collection over them, and searches it through each. It may be run again, and
-# beside the quickstart. It drops nothing.
+# and spreads a collection with two replicas over them. It kills a peer, searches and writes
+# without it, and brings it back. It may be run again, and beside the quickstart. It drops nothing.
 #
 # usage: run.sh          all of it
 #        run.sh stop     part of `make stop`
@@ -18,12 +18,18 @@ storage=${VECEXT_STORAGE:-$PWD/storage}/cluster-demo
 
 step() { printf '\n== %s\n' "$*"; }
 
-# call PEER METHOD PATH: sends standard input and prints the answer.
+# call PEER METHOD PATH: sends standard input and prints the answer. As any client of a cluster
+# should, it repeats a request that gets a 5xx status.
 call() {
-	local answer
-	answer=$(curl -sS --noproxy '*' --fail-with-body -m 120 -X "$2" "$(url_of "$1")$3" \
-		-H 'Content-Type: application/json' --data-binary @-) || fail "$2 $3: $answer"
-	echo "$answer"
+	local body answer deadline=$((SECONDS + 120))
+	body=$(cat)
+	until answer=$(printf %s "$body" | curl -s --noproxy '*' --fail-with-body -m 120 -w ' %{http_code}' \
+		-X "$2" "$(url_of "$1")$3" -H 'Content-Type: application/json' --data-binary @-); do
+		[[ ${answer##* } = 5* && $SECONDS -lt $deadline ]] || fail "$2 $(url_of "$1")$3 failed: $answer"
+		echo "Repeating $2 $3 after status ${answer##* }." >&2
+		sleep 1
+	done
+	echo "${answer% *}"
 }
 
 # sql PEER [psql's arguments]
@@ -42,15 +48,46 @@ build() {
 	STAGE_BIN=$(test/harness/stage.sh "$where/postgresql")
 }
 
+# has_all_replicas PEER: in its view, each shard has two active replicas or more, and no others.
+has_all_replicas() {
+	[ "$(sql "$1" -At -c "SELECT bool_and(active_replicas >= greatest(replicas, 2))
+		FROM qdrant_cluster.shards WHERE collection = 'catalog'")" = t ]
+}
+
+await_replicas() {
+	local deadline=$((SECONDS + 300))
+	until has_all_replicas 1 && has_all_replicas 2 && has_all_replicas 3; do
+		((SECONDS < deadline)) || fail "Some replicas are not active; see $(url_of 1)/collections/catalog/cluster."
+		sleep 0.2
+	done
+}
+
+create() {
+	if [[ $(call 1 GET /collections/catalog/exists </dev/null) != *'"exists":true'* ]]; then
+		call 1 PUT '/collections/catalog?timeout=60' >/dev/null \
+			<<<'{"vectors": {"size": 384, "distance": "Cosine"}, "shard_number": 3, "replication_factor": 2}'
+	elif [ "$(sql 1 -At -c "SELECT min(replicas) FROM qdrant_cluster.shards WHERE collection = 'catalog'")" = 1 ]; then
+		echo "The collection exists, but lacks replicas. Adding them."
+		call 1 PATCH '/collections/catalog?timeout=60' >/dev/null <<<'{"params": {"replication_factor": 2}}'
+		[[ $(call 1 GET /cluster/rebalance </dev/null) = *'"status":"running"'* ]] ||
+			call 1 POST /cluster/rebalance >/dev/null <<<'{"restore_replicas": true}'
+		while [[ $(call 1 GET /cluster/rebalance </dev/null) = *'"status":"running"'* ]]; do sleep 0.2; done
+	fi
+	await_replicas
+}
+
 load() {
 	local batch
-	if [[ $(call 1 GET /collections/catalog/exists </dev/null) != *'"exists":true'* ]]; then
-		call 1 PUT '/collections/catalog?timeout=60' >/dev/null <<<'{"vectors": {"size": 384, "distance": "Cosine"}, "shard_number": 3}'
-	fi
 	sql 1 -At -f docs/cluster-demo/points.sql | while IFS= read -r batch; do
 		call 1 PUT '/collections/catalog/points?wait=true' <<<"$batch" >/dev/null
 	done
 	call 3 POST /collections/catalog/points/count <<<'{}' | sed 's/.*"count":\([0-9]*\).*/Peer 3 counts \1 points./'
+}
+
+# write_notes PEER: twenty points, so that each shard gets some.
+write_notes() {
+	sql "$1" -At -f docs/cluster-demo/notes.sql | call "$1" PUT '/collections/catalog/points?wait=true' |
+		sed "s|^|PUT $(url_of "$1")/collections/catalog/points: |"
 }
 
 # search PEER TEXT
@@ -73,22 +110,35 @@ fi
 read_ports
 where=$(place "$storage")
 
-step "1 of 5: build the sidecar and the extension (minutes the first time; logs in build/)"
+step "1 of 7: build the sidecar and the extension (minutes the first time; logs in build/)"
 build
 
-step "2 of 5: start three peers in ${where#"$PWD"/}"
+step "2 of 7: start three peers in ${where#"$PWD"/}"
 stop_peers
 start_peers
 
-step "3 of 5: create a collection with three shards, and load PostgreSQL's function descriptions through peer 1"
+step "3 of 7: create three shards with two replicas each, and load PostgreSQL's function descriptions"
+create
 load
 
-step "4 of 5: search through each peer"
+step "4 of 7: search through each peer"
 for peer in 1 2 3; do
 	search $peer 'remove spaces from both ends'
 done
 
-step "5 of 5: look at the cluster from psql"
+step "5 of 7: kill peer 3; searches and writes go on"
+kill_peer 3
+search 1 'remove spaces from both ends'
+write_notes 1
+search 2 'written while peer 3 was down'
+
+step "6 of 7: start peer 3 again; it catches up"
+launch_peer 3
+await_peer 3
+await_replicas
+search 3 'written while peer 3 was down'
+
+step "7 of 7: look at the cluster from psql"
 show_sql 1 'SELECT * FROM qdrant_cluster.peers'
 show_sql 1 'SELECT * FROM qdrant_cluster.replicas'
 for peer in 1 2 3; do
