@@ -356,6 +356,5 @@ CREATE OPERATOR CLASS vector_equal_ops FOR TYPE vector USING hnsw AS
 	OPERATOR 3 = (vector, vector),
 	FUNCTION 1 hnsw_vector_l2_traits(internal);
 ALTER TABLE exclusive ADD EXCLUDE USING hnsw (v vector_equal_ops WITH =);
-INSERT INTO exclusive VALUES ('[1,2]');
 DROP TABLE exclusive;
 DROP OPERATOR FAMILY vector_equal_ops USING hnsw;

@@ -29,6 +29,7 @@ extern "C" {
 #include <utility>
 
 #include "pages/bulk_pages.h"
+#include "pages/opclass_guard.h"
 #include "pages/toast_values.h"
 #include "hnsw/copy/directory.h"
 #include "hnsw/pages/bulk_values.h"
@@ -679,6 +680,7 @@ IndexBuildResult *hnsw_build(Relation heap, Relation index, IndexInfo *index_inf
 {
 	if (RelationGetNumberOfBlocks(index) != 0)
 		elog(ERROR, "index \"%s\" already contains data", RelationGetRelationName(index));
+	pages::require_sound_opclass(index, kMethod.name);
 	pages::place_at_commit(pages::placement_of(index));
 	if (is_ivfflat(index))
 		ereport(NOTICE, (errmsg("index \"%s\" is built as hnsw", RelationGetRelationName(index)),

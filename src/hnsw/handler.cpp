@@ -12,6 +12,7 @@ extern "C" {
 }
 
 #include "hnsw/pages/options.h"
+#include "pages/opclass_guard.h"
 #include "pages/validate.h"
 
 namespace vecext::hnsw {
@@ -79,6 +80,7 @@ IndexAmRoutine *make_routine(amoptions_function parse_options)
 	routine->amproperty = answer_property;
 	routine->ambuildphasename = hnsw_build_phase_name;
 	routine->amvalidate = hnsw_validate;
+	routine->amadjustmembers = pages::require_sound_members;
 	routine->ambeginscan = hnsw_begin_scan;
 	routine->amrescan = hnsw_rescan;
 	routine->amgettuple = hnsw_get_tuple;

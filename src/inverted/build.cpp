@@ -17,6 +17,7 @@ extern "C" {
 #include "inverted/write/bulk_writer.h"
 #include "inverted/write/scratch_pages.h"
 #include "inverted/write/segment_builder.h"
+#include "pages/opclass_guard.h"
 #include "pages/placement.h"
 #include "pg/arena.h"
 #include "pg/error.h"
@@ -179,6 +180,7 @@ IndexBuildResult *inverted_build(Relation heap, Relation index, IndexInfo *index
 {
 	if (RelationGetNumberOfBlocks(index) != 0)
 		elog(ERROR, "index \"%s\" already contains data", RelationGetRelationName(index));
+	pages::require_sound_opclass(index, kMethod.name);
 	pages::place_at_commit(pages::placement_of(index));
 	auto *result = static_cast<IndexBuildResult *>(palloc0(sizeof(IndexBuildResult)));
 	MemoryContext context = AllocSetContextCreate(CurrentMemoryContext, "inverted build", ALLOCSET_DEFAULT_SIZES);

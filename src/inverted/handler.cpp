@@ -5,6 +5,7 @@
 
 #include "inverted/pages/options.h"
 #include "inverted/search/scan.h"
+#include "pages/opclass_guard.h"
 #include "pages/validate.h"
 
 namespace vecext::inverted {
@@ -51,6 +52,7 @@ VECEXT_FUNCTION(invertedhandler)
 	routine->amoptions = inverted_parse_options;
 	routine->amproperty = inverted_property;
 	routine->amvalidate = inverted_validate;
+	routine->amadjustmembers = vecext::pages::require_sound_members;
 	set_scan_callbacks(routine);
 	PG_RETURN_POINTER(routine);
 }

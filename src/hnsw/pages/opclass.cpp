@@ -16,6 +16,7 @@ extern "C" {
 }
 
 #include "hnsw/pages/options.h"
+#include "pages/opclass_guard.h"
 
 namespace vecext::hnsw {
 
@@ -61,6 +62,7 @@ VECEXT_FUNCTION(pgvector_type_support)
 
 const OpclassTraits &opclass_traits(Relation index)
 {
+	pages::checked_traits_function(index_getprocid(index, 1, kTraitsProc), "hnsw");
 	FmgrInfo *support = index_getprocinfo(index, 1, kTraitsProc);
 	return *reinterpret_cast<const OpclassTraits *>(DatumGetPointer(FunctionCall1(support, PointerGetDatum(nullptr))));
 }

@@ -9,6 +9,7 @@ extern "C" {
 #include "utils/lsyscache.h"
 }
 
+#include "pages/opclass_guard.h"
 #include "pages/placement.h"
 
 namespace vecext::inverted {
@@ -91,6 +92,7 @@ uint64 option_pending_limit(Relation index)
 OpclassTraits opclass_traits(Relation index)
 {
 	OpclassTraits traits = {};
+	pages::checked_traits_function(index_getprocid(index, 1, kTraitsProc), "inverted");
 	FunctionCall1(index_getprocinfo(index, 1, kTraitsProc), PointerGetDatum(&traits));
 	return traits;
 }
@@ -99,7 +101,8 @@ OpclassTraits opclass_traits(const IndexOptInfo *index)
 {
 	OpclassTraits traits = {};
 	const Oid type = index->opcintype[0];
-	OidFunctionCall1(get_opfamily_proc(index->opfamily[0], type, type, kTraitsProc), PointerGetDatum(&traits));
+	const Oid function = get_opfamily_proc(index->opfamily[0], type, type, kTraitsProc);
+	OidFunctionCall1(pages::checked_traits_function(function, "inverted"), PointerGetDatum(&traits));
 	return traits;
 }
 
