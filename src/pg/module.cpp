@@ -19,6 +19,7 @@ extern "C" {
 #include "hnsw/pages/options.h"
 #include "inverted/access_method.h"
 #include "inverted/pages/options.h"
+#include "pages/index_references.h"
 #include "pages/merge_launcher.h"
 #include "pages/merge_worker.h"
 #include "pages/placement.h"
@@ -44,6 +45,7 @@ void _PG_init(void)
 	vecext::pages::register_merges(vecext::hnsw::kMethod);
 	vecext::pages::define_merge_launcher();
 	vecext::pages::define_placement(vecext::hnsw::kMethod, vecext::inverted::kMethod);
+	vecext::pages::define_index_references();
 	vecext::search::define_unread_distance();
 	vecext::payload::define_outdated_indexes();
 }

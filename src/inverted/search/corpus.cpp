@@ -31,9 +31,8 @@ struct CorpusPart {
 {
 	const char *name = get_rel_name(relation);
 	if (name == nullptr)
-		ereport(ERROR,
-				(errcode(ERRCODE_UNDEFINED_TABLE), errmsg("there is no relation with OID %u", relation),
-				 errhint("REINDEX CONCURRENTLY changes the OID of an index. In a view, cast its name to text.")));
+		ereport(ERROR, (errcode(ERRCODE_UNDEFINED_TABLE), errmsg("there is no relation with OID %u", relation),
+						errhint("REINDEX CONCURRENTLY changes the OID of an index. Name the index again.")));
 	ereport(ERROR, (errcode(ERRCODE_WRONG_OBJECT_TYPE), errmsg("\"%s\" is not an inverted index", name)));
 }
 
