@@ -62,4 +62,24 @@ bool sweep_pays(const IndexReader &reader, const ScanProgress &progress)
 	return RelationGetNumberOfBlocks(reader.index) <= kPagesPerNode * progress.tuples_visited;
 }
 
+bool has_more_nodes(const IndexReader &reader, BlockNumber blocks, uint64 count)
+{
+	const IndexFormat &format = reader.handle->format;
+	uint64 nodes = 0;
+	for (BlockNumber block = kMetaBlock + 1; block < blocks && nodes <= count; block++) {
+		CHECK_FOR_INTERRUPTS();
+		const Buffer buffer = ReadBuffer(reader.index, block);
+		LockBuffer(buffer, BUFFER_LOCK_SHARE);
+		const Page page = BufferGetPage(buffer);
+		const uint32 slots = is_page_of_kind(page, PageKind::kNode) ? format.slots_per_page[0] : 0;
+		for (uint32 slot = 0; slot < slots; slot++) {
+			const ConstNodeRecord record = reader.graph.locate(page, node_id(format, block, slot));
+			if (record.bytes != nullptr && record.header().state != NodeState::kFree)
+				nodes++;
+		}
+		UnlockReleaseBuffer(buffer);
+	}
+	return nodes > count;
+}
+
 } /* namespace vecext::hnsw */

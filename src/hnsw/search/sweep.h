@@ -14,4 +14,7 @@ void sweep(IndexReader &reader, PreparedQuery &query, LayerSearch &layer, ScanPr
 /* Whether to sweep when no way leads on. Not through an index that is mostly empty. */
 bool sweep_pays(const IndexReader &reader, const ScanProgress &progress);
 
+/* Whether the first `blocks` pages have more than `count` nodes, live or deleted. */
+bool has_more_nodes(const IndexReader &reader, BlockNumber blocks, uint64 count);
+
 } /* namespace vecext::hnsw */

@@ -10,13 +10,24 @@ extern "C" {
 }
 
 #include "search/plan/query_level.h"
+#include "search/plan/reorder_path.h"
+#include "search/plan/rows_wanted.h"
 #include "search/plan/vector_plan.h"
+#include "search/run/reorder.h"
 
 namespace vecext::search {
 
 namespace {
 
 create_upper_paths_hook_type previous_hook;
+
+/* The paths of a query's only table have got its result columns by now. */
+Path *below_projections(Path *path)
+{
+	if (IsA(path, ProjectionPath))
+		return below_projections(castNode(ProjectionPath, path)->subpath);
+	return IsA(path, ProjectSetPath) ? below_projections(castNode(ProjectSetPath, path)->subpath) : path;
+}
 
 bool has_ordered_search(const PlannerInfo *root)
 {
@@ -25,7 +36,7 @@ bool has_ordered_search(const PlannerInfo *root)
 		const List *paths = rel != nullptr ? rel->pathlist : NIL;
 		ListCell *cell;
 		foreach (cell, paths)
-			if (is_ordered_graph_path(static_cast<const Path *>(lfirst(cell))))
+			if (is_ordered_graph_path(below_projections(static_cast<Path *>(lfirst(cell)))))
 				return true;
 	}
 	return false;
@@ -41,38 +52,80 @@ bool is_sorted_whole(Path *path)
 	return IsA(path, SortPath);
 }
 
+bool has_join(const PlannerInfo *root)
+{
+	return bms_membership(root->all_baserels) == BMS_MULTIPLE;
+}
+
+bool may_reject_rows(const PlannerInfo *root)
+{
+	const Query *query = root->parse;
+	ListCell *cell;
+	foreach (cell, query->rowMarks)
+		if (lfirst_node(RowMarkClause, cell)->waitPolicy == LockWaitSkip)
+			return true;
+	return has_join(root) || query->distinctClause != NIL || query->groupClause != NIL || query->hasTargetSRFs;
+}
+
+bool sorts_after_limit(const PlannerInfo *root)
+{
+	const Query *query = root->parse;
+	if (!has_limit(query) || root->sort_pathkeys == NIL || !may_reject_rows(root) || would_lose_late_rows(root))
+		return false;
+	/* Under FOR UPDATE, the current row of a cursor is the one that was locked last. */
+	const bool may_move_cursor = query->rowMarks != NIL && root->parent_root == nullptr;
+	return enable_sort && !query->hasWindowFuncs && !query->hasAggs && !query->hasTargetSRFs &&
+		   query->groupClause == NIL && query->distinctClause == NIL && !may_move_cursor &&
+		   query->limitOption != LIMIT_OPTION_WITH_TIES;
+}
+
 void add_sorts(PlannerInfo *root, UpperRelationKind stage, RelOptInfo *input, RelOptInfo *output, void *extra)
 {
 	if (previous_hook != nullptr)
 		previous_hook(root, stage, input, output, extra);
-	if (stage != UPPERREL_FINAL || !sorts_after_limit(root) || !has_ordered_search(root))
+	if (stage != UPPERREL_FINAL || !may_reject_rows(root) || !has_ordered_search(root))
+		return;
+	const bool sorts = sorts_after_limit(root);
+	if (!sorts && (would_lose_late_rows(root) || !reads_first_rows(root)))
 		return;
 	ListCell *cell;
 	foreach (cell, output->pathlist) {
 		auto *path = static_cast<Path *>(lfirst(cell));
-		if (!is_sorted_whole(path))
+		if (!sorts)
+			lfirst(cell) = with_reorder(root, output, path);
+		else if (!is_sorted_whole(path))
 			lfirst(cell) = create_sort_path(root, output, path, root->sort_pathkeys, -1);
 	}
 }
 
 } /* namespace */
 
-bool sorts_after_limit(const PlannerInfo *root)
+bool would_lose_late_rows(const PlannerInfo *root)
 {
-	const Query *query = root->parse;
-	if (!has_limit(query) || root->sort_pathkeys == NIL || bms_membership(root->all_baserels) != BMS_MULTIPLE)
+	if (root->query_pathkeys == NIL)
 		return false;
-	const bool may_merge_by_key =
-		bms_membership(linitial_node(PathKey, root->sort_pathkeys)->pk_eclass->ec_relids) != BMS_SINGLETON;
-	/* Under FOR UPDATE, the current row of a cursor is the one that was locked last. */
-	const bool may_move_cursor = query->rowMarks != NIL && root->parent_root == nullptr;
-	return enable_sort && !may_merge_by_key && !query->hasWindowFuncs && !query->hasAggs && !query->hasTargetSRFs &&
-		   query->groupClause == NIL && query->distinctClause == NIL && !may_move_cursor &&
-		   query->limitOption != LIMIT_OPTION_WITH_TIES;
+	const Query *query = root->parse;
+	const EquivalenceClass *key = linitial_node(PathKey, root->query_pathkeys)->pk_eclass;
+	const bool may_merge_by_key = bms_membership(key->ec_relids) == BMS_MULTIPLE;
+	const bool groups_each_partition =
+		query->groupClause != NIL && enable_partitionwise_aggregate && root->append_rel_list != NIL;
+	return may_merge_by_key || groups_each_partition || query->havingQual != nullptr;
+}
+
+bool places_late_rows(PlannerInfo *root)
+{
+	if (!may_reject_rows(root))
+		return false;
+	ListCell *cell;
+	foreach (cell, fetch_upper_rel(root, UPPERREL_FINAL, nullptr)->pathlist)
+		if (has_reorder(static_cast<Path *>(lfirst(cell))))
+			return true;
+	return sorts_after_limit(root);
 }
 
 void define_late_rows()
 {
+	RegisterCustomScanMethods(&reorder_methods);
 	previous_hook = create_upper_paths_hook;
 	create_upper_paths_hook = add_sorts;
 }

@@ -1,10 +1,10 @@
 /*
- * late_rows.h: keeps the rows that a search finds late, where a join filters its rows.
+ * late_rows.h: keeps the rows that a search finds late, where a node above it rejects rows.
  *
- * A join reads more rows than LIMIT has, so the search is repeated for more. It may then
- * find a row nearer than one it has returned. To leave that row out could make the result
- * too short. So the node returns it out of order, and the rows are sorted once more above
- * the LIMIT.
+ * A join, DISTINCT or SKIP LOCKED reads more rows than LIMIT has, so the search is repeated for more.
+ * It may then find a row nearer than one it has returned. To leave that row out could make the result
+ * too short. So the search returns it out of order, and another node puts it in its place. That is a
+ * Sort above the LIMIT, or Vector Reorder (reorder_path.h) where a node before the LIMIT needs the order.
  */
 #pragma once
 
@@ -12,11 +12,14 @@
 
 namespace vecext::search {
 
-/* Whether this level sorts again after its LIMIT if a search gives its order. Nothing but
- * joins may stand between the two, since other nodes rely on the order. */
-bool sorts_after_limit(const PlannerInfo *root);
+/* Whether rows may be rejected by a node that needs their order before it can be restored. Only an
+ * exact order is right then. */
+bool would_lose_late_rows(const PlannerInfo *root);
 
-/* Sets the planner hook that adds the sort. Once, at load. */
+/* Whether a node of this level puts late rows in their places. Ask once its paths are complete. */
+bool places_late_rows(PlannerInfo *root);
+
+/* Sets the planner hook that adds those nodes. Once, at load. */
 void define_late_rows();
 
 } /* namespace vecext::search */

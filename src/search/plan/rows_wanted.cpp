@@ -5,6 +5,8 @@
 
 extern "C" {
 #include "catalog/pg_opfamily.h"
+#include "catalog/pg_type_d.h"
+#include "nodes/makefuncs.h"
 #include "optimizer/clauses.h"
 #include "optimizer/optimizer.h"
 #include "optimizer/tlist.h"
@@ -146,6 +148,19 @@ const Query *limiting_query(PlannerInfo *root)
 	return nullptr;
 }
 
+/* OFFSET NULL skips no row. One that cannot be asked may skip any number. */
+void *rows_skipped_by(Node *offset)
+{
+	if (!can_be_asked(offset))
+		return makeNullConst(INT8OID, -1, InvalidOid);
+	Const *zero = makeConst(INT8OID, -1, InvalidOid, sizeof(int64), Int64GetDatum(0), false, FLOAT8PASSBYVAL);
+	CoalesceExpr *rows = makeNode(CoalesceExpr);
+	rows->coalescetype = INT8OID;
+	rows->args = list_make2(offset, zero);
+	rows->location = -1;
+	return rows;
+}
+
 bool is_rank(Node *expression)
 {
 	if (!IsA(expression, WindowFunc))
@@ -208,6 +223,16 @@ List *late_limit(PlannerInfo *root)
 	if (IsA(count, Const) && (offset == nullptr || IsA(offset, Const)) && rows_wanted(root) > 0)
 		return NIL;
 	return offset != nullptr && can_be_asked(offset) ? list_make2(count, offset) : list_make1(count);
+}
+
+List *counts_of_limit(PlannerInfo *root)
+{
+	for (List *counts = NIL;; root = root->parent_root) {
+		if (root->parse->limitOffset != nullptr)
+			counts = lappend(counts, rows_skipped_by(root->parse->limitOffset));
+		if (has_limit(root->parse))
+			return lappend(counts, root->parse->limitCount);
+	}
 }
 
 bool aggregates_all_rows(const PlannerInfo *root)

@@ -19,6 +19,10 @@ bool reads_first_rows(PlannerInfo *root);
  * prepared statement), or the LIMIT ALL of this level; else empty. */
 List *late_limit(PlannerInfo *root);
 
+/* Expressions whose sum is the number of rows that this LIMIT and the OFFSETs up to it take. One is NULL if
+ * that may be all rows. Requires reads_first_rows(). */
+List *counts_of_limit(PlannerInfo *root);
+
 /* Whether an aggregate of this level, or a window function of this level or around it, looks
  * at all rows before the first is returned, as array_agg(id ORDER BY v <-> q), count(*) OVER ()
  * and percent_rank() do. Then no setting makes a search of the graph right. */

@@ -74,7 +74,7 @@ Ordering ordering_of(PlannerInfo *root, const RelOptInfo *rel)
 	if (is_missed_by_joins(root, rel) || aggregates_all_rows(root))
 		return Ordering::kExact;
 	if (reads_first_rows(root))
-		return Ordering::kNearest;
+		return would_lose_late_rows(root) ? Ordering::kExact : Ordering::kNearest;
 	return forced ? Ordering::kForced : Ordering::kExact;
 }
 

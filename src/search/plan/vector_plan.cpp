@@ -151,7 +151,7 @@ SearchSpec spec_of(PlannerInfo *root, const RelOptInfo *rel, const SearchGoal &g
 		.offset = goal.ranged ? goal.range.form.offset : 0,
 		.all_rows = goal.all_rows,
 		.may_miss = goal.may_miss,
-		.sorted_above = sorts_after_limit(root),
+		.sorted_above = places_late_rows(root),
 		.function = get_opcode(goal.form.ordering),
 	};
 }

@@ -119,8 +119,6 @@ void start_scan(const Scan &scan, const ScanQuery &query, const hnsw::MetaPage &
 				const hnsw::RowFilter *filter)
 {
 	hnsw::IndexSearch *index = scan.plan.index;
-	index->table.heap = scan.plan.heap;
-	index->table.snapshot = scan.plan.snapshot;
 	const hnsw::ScanWants wants = {static_cast<uint32>(scan_ef(scan.choice, scan.batch)), iteration, false,
 								   scan.batch.streams ? 0 : scan.choice.sought, filter};
 	scan.counters.ef = wants.ef;

@@ -6,6 +6,7 @@
 
 #include "search/run/strategy_run.h"
 
+#include "hnsw/search/sweep.h"
 #include "search/run/exact_search.h"
 #include "search/run/filtered_walk.h"
 #include "search/run/index_scan.h"
@@ -20,7 +21,17 @@ namespace {
 bool met_all(const SearchPlan &plan, const Attempt &walk)
 {
 	const hnsw::IndexState state = hnsw::read_meta(plan.index->reader.index).state;
-	return state.unindexed == 0 && walk.within >= state.node_count + state.deleted_count;
+	if (state.unindexed != 0 || walk.within < state.node_count + state.deleted_count)
+		return false;
+	if (state.entry_point == hnsw::kNoNode)
+		return true;
+	/* Those counts lack direct inserts and merges that did not end, so only the pages can confirm it. If
+	 * most of them are empty, reading the table costs less. */
+	constexpr uint64 kFewPages = 256, kPagesPerNode = 8;
+	const hnsw::IndexReader &reader = plan.index->reader;
+	const BlockNumber blocks = RelationGetNumberOfBlocks(reader.index);
+	return blocks <= kFewPages + kPagesPerNode * walk.within + RelationGetNumberOfBlocks(plan.heap) &&
+		   !hnsw::has_more_nodes(reader, blocks, walk.within);
 }
 
 /* Whether there are no more rows than a walk found that has run out of them. It cannot find rows that the
@@ -77,6 +88,8 @@ bool search_graph(const SearchPlan &plan, const ScanQuery &query, const hnsw::Me
 				  Batch &batch, FilteredCounters &counters, Attempt *attempt)
 {
 	constexpr uint32 kUpperEf = 16;
+	plan.index->table.heap = plan.heap;
+	plan.index->table.snapshot = plan.snapshot;
 	batch.streams = is_stream(query, choice, batch);
 	if (batch.streams) {
 		start_index_scan(plan, query, meta, choice, batch, counters);

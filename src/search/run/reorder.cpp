@@ -1,0 +1,238 @@
+/*
+ * reorder.cpp: see reorder.h.
+ */
+#include <algorithm>
+#include <limits>
+
+#include "search/run/reorder.h"
+
+extern "C" {
+#include "common/hashfn.h"
+#include "executor/executor.h"
+#include "utils/hsearch.h"
+#include "utils/sortsupport.h"
+#include "utils/tuplesort.h"
+#include "utils/tuplestore.h"
+}
+
+namespace vecext::search {
+
+namespace {
+
+enum class ReorderStage { kUnread, kSorted, kPassing };
+
+struct ReorderState {
+	CustomScanState css; /* first */
+	ReorderPlan plan;
+	List *counts; /* of ExprState */
+	SortSupportData order;
+	TupleTableSlot *stored;
+
+	/* Until the next rescan. */
+	ReorderStage stage;
+	bool input_ended;
+	Tuplesortstate *first_rows;
+	Tuplestorestate *late_rows; /* null until there is one */
+	NullableDatum last_key;
+};
+static_assert(FLOAT8PASSBYVAL, "last_key outlives its row");
+
+ReorderPlan decode_reorder(const List *encoded)
+{
+	const auto *numbers = static_cast<const List *>(linitial(encoded));
+	return {
+		.key = static_cast<AttrNumber>(linitial_int(numbers)),
+		.sort_operator = static_cast<Oid>(lsecond_int(numbers)),
+		.nulls_first = lthird_int(numbers) != 0,
+		.keeps_all = lfourth_int(numbers) != 0,
+		.group_columns = static_cast<List *>(lsecond(encoded)),
+		.hash_functions = static_cast<List *>(lthird(encoded)),
+	};
+}
+
+double rows_to_sort(const ReorderState &state)
+{
+	double rows = 0;
+	ListCell *cell;
+	foreach (cell, state.counts) {
+		bool is_null = false;
+		const Datum count =
+			ExecEvalExprSwitchContext(static_cast<ExprState *>(lfirst(cell)), state.css.ss.ps.ps_ExprContext, &is_null);
+		if (is_null)
+			return std::numeric_limits<double>::infinity();
+		rows += static_cast<double>(DatumGetInt64(count));
+	}
+	return std::max(rows, 1.0);
+}
+
+/* A plan that has ended must not be asked again. */
+TupleTableSlot *next_input(ReorderState &state)
+{
+	TupleTableSlot *row = state.input_ended ? nullptr : ExecProcNode(outerPlanState(&state));
+	state.input_ended = TupIsNull(row);
+	return state.input_ended ? nullptr : row;
+}
+
+HTAB *create_group_hashes()
+{
+	HASHCTL control = {};
+	control.keysize = control.entrysize = sizeof(uint32);
+	control.hcxt = CurrentMemoryContext;
+	return hash_create("reordered groups", 64, &control, HASH_ELEM | HASH_BLOBS | HASH_CONTEXT);
+}
+
+/* If two groups have one hash, a few more rows are read. */
+bool begins_group(const ReorderState &state, TupleTableSlot *row, HTAB *hashes)
+{
+	ExprContext *scratch = state.css.ss.ps.ps_ExprContext;
+	ResetExprContext(scratch);
+	MemoryContext caller = MemoryContextSwitchTo(scratch->ecxt_per_tuple_memory);
+	uint32 hash = 0;
+	for (int i = 0; i < list_length(state.plan.group_columns); i++) {
+		const int column = list_nth_int(state.plan.group_columns, i);
+		const Oid function = list_nth_oid(state.plan.hash_functions, i);
+		const Oid collation = TupleDescAttr(state.stored->tts_tupleDescriptor, column - 1)->attcollation;
+		bool is_null = false;
+		const Datum value = slot_getattr(row, column, &is_null);
+		hash = hash_combine(hash, is_null ? 0 : DatumGetUInt32(OidFunctionCall1Coll(function, collation, value)));
+	}
+	MemoryContextSwitchTo(caller);
+	bool known = false;
+	hash_search(hashes, &hash, HASH_ENTER, &known);
+	return !known;
+}
+
+void sort_first_rows(ReorderState &state)
+{
+	Oid collation = InvalidOid;
+	state.first_rows =
+		tuplesort_begin_heap(state.stored->tts_tupleDescriptor, 1, &state.plan.key, &state.plan.sort_operator,
+							 &collation, &state.plan.nulls_first, work_mem, nullptr, TUPLESORT_NONE);
+	HTAB *groups = state.plan.group_columns != NIL ? create_group_hashes() : nullptr;
+	double missing = rows_to_sort(state);
+	while (TupleTableSlot *row = missing > 0 ? next_input(state) : nullptr) {
+		CHECK_FOR_INTERRUPTS();
+		if (groups == nullptr || begins_group(state, row, groups))
+			missing--;
+		tuplesort_puttupleslot(state.first_rows, row);
+	}
+	hash_destroy(groups);
+	tuplesort_performsort(state.first_rows);
+}
+
+TupleTableSlot *next_in_order(ReorderState &state)
+{
+	while (TupleTableSlot *row = next_input(state)) {
+		CHECK_FOR_INTERRUPTS();
+		bool is_null = false;
+		const Datum key = slot_getattr(row, state.plan.key, &is_null);
+		if (ApplySortComparator(key, is_null, state.last_key.value, state.last_key.isnull, &state.order) >= 0)
+			return row;
+		if (!state.plan.keeps_all)
+			continue;
+		if (state.late_rows == nullptr)
+			state.late_rows = tuplestore_begin_heap(false, false, work_mem);
+		tuplestore_puttupleslot(state.late_rows, row);
+	}
+	return nullptr;
+}
+
+TupleTableSlot *next_reordered(ReorderState &state)
+{
+	if (state.stage == ReorderStage::kUnread) {
+		sort_first_rows(state);
+		state.stage = ReorderStage::kSorted;
+	}
+	if (state.stage == ReorderStage::kSorted) {
+		if (tuplesort_gettupleslot(state.first_rows, true, false, state.stored, nullptr))
+			return state.stored;
+		state.stage = ReorderStage::kPassing;
+	}
+	if (TupleTableSlot *row = next_in_order(state))
+		return row;
+	const bool has_late =
+		state.late_rows != nullptr && tuplestore_gettupleslot(state.late_rows, true, false, state.stored);
+	return has_late ? state.stored : nullptr;
+}
+
+/* The parent expects a virtual slot. The plan's projection would take two calls of random() for one column. */
+TupleTableSlot *exec_reorder(CustomScanState *node)
+{
+	auto &state = *reinterpret_cast<ReorderState *>(node);
+	TupleTableSlot *result = ExecClearTuple(node->ss.ps.ps_ResultTupleSlot);
+	if (TupleTableSlot *row = next_reordered(state)) {
+		ExecCopySlot(result, row);
+		state.last_key.value = slot_getattr(result, state.plan.key, &state.last_key.isnull);
+	}
+	return result;
+}
+
+void begin_reorder(CustomScanState *node, EState *estate, int flags)
+{
+	auto &state = *reinterpret_cast<ReorderState *>(node);
+	const auto *plan = castNode(CustomScan, node->ss.ps.plan);
+	outerPlanState(node) = ExecInitNode(outerPlan(plan), estate, flags);
+	state.plan = decode_reorder(plan->custom_private);
+	state.counts = ExecInitExprList(plan->custom_exprs, &node->ss.ps);
+	state.stored = ExecInitExtraTupleSlot(estate, ExecGetResultType(outerPlanState(node)), &TTSOpsMinimalTuple);
+	state.order.ssup_cxt = CurrentMemoryContext;
+	state.order.ssup_nulls_first = state.plan.nulls_first;
+	PrepareSortSupportFromOrderingOp(state.plan.sort_operator, &state.order);
+}
+
+void forget_reordered(CustomScanState *node)
+{
+	auto &state = *reinterpret_cast<ReorderState *>(node);
+	ExecClearTuple(state.stored);
+	if (state.first_rows != nullptr)
+		tuplesort_end(state.first_rows);
+	if (state.late_rows != nullptr)
+		tuplestore_end(state.late_rows);
+	state.first_rows = nullptr;
+	state.late_rows = nullptr;
+	state.stage = ReorderStage::kUnread;
+	state.input_ended = false;
+}
+
+void end_reorder(CustomScanState *node)
+{
+	forget_reordered(node);
+	ExecEndNode(outerPlanState(node));
+}
+
+void rescan_reorder(CustomScanState *node)
+{
+	forget_reordered(node);
+	if (outerPlanState(node)->chgParam == nullptr) /* else its next call does it */
+		ExecReScan(outerPlanState(node));
+}
+
+constexpr CustomExecMethods kReorderExecution = [] {
+	CustomExecMethods methods = {};
+	methods.CustomName = "Vector Reorder";
+	methods.BeginCustomScan = begin_reorder;
+	methods.ExecCustomScan = exec_reorder;
+	methods.EndCustomScan = end_reorder;
+	methods.ReScanCustomScan = rescan_reorder;
+	return methods;
+}();
+
+Node *create_reorder(CustomScan *)
+{
+	auto *state = static_cast<ReorderState *>(palloc0(sizeof(ReorderState)));
+	NodeSetTag(state, T_CustomScanState);
+	state->css.methods = &kReorderExecution;
+	return reinterpret_cast<Node *>(state);
+}
+
+} /* namespace */
+
+const CustomScanMethods reorder_methods = {kReorderExecution.CustomName, create_reorder};
+
+List *encode_reorder(const ReorderPlan &plan)
+{
+	List *numbers = list_make4_int(plan.key, static_cast<int>(plan.sort_operator), plan.nulls_first, plan.keeps_all);
+	return list_make3(numbers, plan.group_columns, plan.hash_functions);
+}
+
+} /* namespace vecext::search */

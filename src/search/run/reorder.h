@@ -1,0 +1,34 @@
+/*
+ * reorder.h: the plan node Vector Reorder, which puts late rows in their places (search/plan/late_rows.h).
+ *
+ * Its input is nearly sorted by a distance. It reads as many rows as the LIMIT above needs, and sorts
+ * them. Further rows pass as they come, unless they are too late for the order.
+ */
+#pragma once
+
+#include "pg/compat.h"
+
+extern "C" {
+#include "nodes/extensible.h"
+}
+
+namespace vecext::search {
+
+/* The plan's input is its outer plan, which has the same columns. The sum of its custom_exprs is the number
+ * of rows that are needed; NULL means all. Its custom_private is an encoded ReorderPlan. */
+struct ReorderPlan {
+	AttrNumber key; /* a float8 */
+	Oid sort_operator;
+	bool nulls_first;
+	/* Rows that are too late come last instead of never. For row locks, which reject an unknown number of
+	 * rows, and under which PostgreSQL itself may return rows out of order. */
+	bool keeps_all;
+	/* Unless empty, rows that are equal in these columns count once. */
+	List *group_columns, *hash_functions;
+};
+
+List *encode_reorder(const ReorderPlan &plan);
+
+extern const CustomScanMethods reorder_methods;
+
+} /* namespace vecext::search */
