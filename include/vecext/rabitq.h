@@ -91,6 +91,12 @@ void scan_code_block(const CodeQuery &query, const uint64_t *codes, const float 
 void scan_code_rows(const CodeQuery &query, const uint8_t *entries, size_t stride, size_t factors_offset,
 					size_t code_offset, uint32_t count, float *out) noexcept;
 
+/* Corrects what scan_code_block() gave for the first `count` slots. The query's rounding error grows with its
+ * distance from the centre, so among near copies it exceeds the distances themselves. The edges that it
+ * would blur are estimated again, by q' itself. */
+void refine_short_edges(const CodeQuery &query, const uint64_t *codes, const float *add, const float *scale,
+						uint32_t count, float *estimates) noexcept;
+
 /* Encodes residual = R(o - p) (padded values). reference = p' = R(p - c), null
  * when p is the centre. residual_dot_reference = <o - p, p>, used by
  * kInnerProduct only. Writes bits * padded / 64 words to `code`, plane after

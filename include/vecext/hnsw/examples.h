@@ -34,7 +34,11 @@ namespace vecext::hnsw {
 struct NodeEstimator {
 	float (*function)(const void *query, const void *code) noexcept = nullptr;
 	const void *query = nullptr;
+	/* Codes cannot tell the query's near copies apart. A search measures the nodes whose estimates lie
+	 * between these two by their values. */
+	float blurred_from = 0, blurred_to = std::numeric_limits<float>::lowest();
 
+	bool is_blurred(float estimate) const { return estimate < blurred_to && estimate > blurred_from; }
 	float operator()(const void *code) const { return function(query, code); }
 	explicit operator bool() const { return function != nullptr; }
 };

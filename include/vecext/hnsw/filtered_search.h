@@ -325,6 +325,8 @@ void score_filtered_plain(Graph &graph, const SearchQuery &query, FilteredLayerS
 			distance = query.score({value, node.norm});
 		}))
 		return;
+	if (query.estimator.is_blurred(distance))
+		measure_apart(graph, query, header, search.counters, &distance);
 	const bool matches = judge(query, search, id, header, distance, accept);
 	if (search.follows(matches, astray, distance) && distance <= search.threshold())
 		search.candidates.push({distance, id, steps_astray(matches, astray)});

@@ -14,6 +14,7 @@
  *           it. A node counts as visited once scored.
  *   compact plain, with estimates by the nodes' own codes in place of the exact
  *           distances. So are those that `found` gets, and its `value` is a code.
+ *           Only near copies of the query get exact distances (NodeEstimator).
  *
  * The graph is a template parameter, so that the same search runs over an
  * array in memory and over pages behind a buffer manager:
@@ -65,6 +66,9 @@ struct SearchQuery {
 	CodeQuery code;                         /* coded layouts only */
 	NodeEstimator estimator;                /* compact layouts only */
 	const ExampleQuery *examples = nullptr; /* in place of `value`, `code` and `estimator` */
+	/* Compact graphs without values: gives the exact distance of a row, or false. No record is held. */
+	bool (*measure_row)(void *table, const RowId &row, float *distance) = nullptr;
+	void *table = nullptr;
 
 	bool by_codes() const { return examples != nullptr ? examples->estimators != nullptr : bool(estimator); }
 
@@ -294,15 +298,49 @@ void expand_coded(Graph &graph, const SearchQuery &query, LayerSearch &search, C
 	search.fit_beam(node.distance, base);
 }
 
-/* A plain node that was met: its distance, for the caller and for the beam. */
+/* A plain node that was met: its distance, for the caller and for the beam. False if its code is too
+ * coarse for that: then call take_measure() once no record is held. */
 template <class Found>
-void take_score(const SearchQuery &query, LayerSearch &search, uint32_t id, const NodeHeader &header, const void *value,
+bool take_score(const SearchQuery &query, LayerSearch &search, uint32_t id, const NodeHeader &header, const void *value,
 				Found &found, float at_most)
 {
 	const float distance = query.score({value, header.norm});
-	found(id, header, distance, value);
 	(query.by_codes() ? search.counters.estimates : search.counters.exact_distances)++;
+	if (query.estimator.is_blurred(distance))
+		return false;
+	found(id, header, distance, value);
 	search.offer(std::min(distance, at_most), id);
+	return true;
+}
+
+/* The exact distance of a compact node; false when its value is gone. */
+template <class Graph>
+bool measure_apart(Graph &graph, const SearchQuery &query, const NodeHeader &header, SearchCounters &counters,
+				   float *distance)
+{
+	counters.exact_distances++;
+	if (query.measure_row != nullptr)
+		return header.level == 0 && std::any_of(header.rows, header.rows + header.row_count, [&](const RowId &row) {
+				   return query.measure_row(query.table, row, distance);
+			   });
+	return graph.visit_value(header, [&](const void *value) { *distance = query.exact({value, header.norm}); });
+}
+
+template <class Graph, class Found>
+[[gnu::cold]] void take_measure(Graph &graph, const SearchQuery &query, LayerSearch &search, uint32_t id, Found &found,
+								float at_most)
+{
+	NodeHeader header;
+	float distance = 0;
+	if (!graph.visit(id, [&](ConstNodeRecord record) { header = record.header(); }))
+		return;
+	const bool measured = measure_apart(graph, query, header, search.counters, &distance);
+	graph.visit(id, [&](ConstNodeRecord record) {
+		if (!measured)
+			distance = query.estimator(record.value());
+		found(id, record.header(), distance, record.value());
+		search.offer(std::min(distance, at_most), id);
+	});
 }
 
 template <class Graph, class Found>
@@ -310,9 +348,12 @@ void score_plain(Graph &graph, const SearchQuery &query, LayerSearch &search, ui
 				 float at_most = std::numeric_limits<float>::infinity())
 {
 	search.counters.nodes_visited++;
+	bool blurred = false;
 	visit_scored(graph, id, [&](const NodeHeader &header, const void *value) {
-		take_score(query, search, id, header, value, found, at_most);
+		blurred = !take_score(query, search, id, header, value, found, at_most);
 	});
+	if (blurred)
+		take_measure(graph, query, search, id, found, at_most);
 }
 
 template <class Graph, class Found>
@@ -320,13 +361,17 @@ void score_each(Graph &graph, const SearchQuery &query, LayerSearch &search, uin
 				Found &found)
 {
 	constexpr float kAny = std::numeric_limits<float>::infinity();
+	uint32_t blurred[LayerSearch::kMaxSlots], blurred_count = 0;
 	auto score = [&](uint32_t id, ConstNodeRecord record) {
-		take_score(query, search, id, record.header(), record.value(), found, kAny);
+		if (!take_score(query, search, id, record.header(), record.value(), found, kAny))
+			blurred[blurred_count++] = id;
 	};
 	if constexpr (requires { graph.visit_each(ids, count, score); }) {
 		if (graph.layout().inline_value()) {
 			search.counters.nodes_visited += count;
 			graph.visit_each(ids, count, score);
+			for (uint32_t j = 0; j < blurred_count; j++)
+				take_measure(graph, query, search, blurred[j], found, kAny);
 			return;
 		}
 	}

@@ -97,9 +97,13 @@ int free_slot(ConstNodeRecord record) noexcept
 void scan_neighbours(const CodeQuery &query, ConstNodeRecord record, float *out) noexcept
 {
 	const uint32_t used = record.header().slots_used, slots = record.layout->slots;
-	for (uint32_t start = 0; start < used; start += kBlockSlots)
-		query.kernels->scan_block(query, record.codes(start / kBlockSlots), record.add() + start,
-								  record.scale() + start, std::min(used - start, kBlockSlots), out + start);
+	for (uint32_t start = 0; start < used; start += kBlockSlots) {
+		const uint64_t *codes = record.codes(start / kBlockSlots);
+		const float *add = record.add() + start, *scale = record.scale() + start;
+		const uint32_t count = std::min(used - start, kBlockSlots);
+		query.kernels->scan_block(query, codes, add, scale, count, out + start);
+		refine_short_edges(query, codes, add, scale, count, out + start);
+	}
 	std::fill(out + used, out + slots, std::numeric_limits<float>::infinity());
 }
 

@@ -140,6 +140,10 @@ WalkEnd Walk::settle(const Graph &graph, const EndRule &rule)
 		return end;
 	if (measured_.empty())
 		return WalkEnd::kBroken;
+	/* A product errs by the query's length, however near the node is. */
+	constexpr float kLeastProductErrors = 2;
+	if (query_->by_product && spread() < kLeastProductErrors * recent_error_ * std::sqrt(query_->norm_squared))
+		return WalkEnd::kTooCoarse;
 	return kLeastErrors * recent_error_ < std::sqrt(std::max(spread(), 0.0f)) ? end : WalkEnd::kTooCoarse;
 }
 

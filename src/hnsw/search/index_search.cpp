@@ -59,8 +59,19 @@ bool search_layer_from(void *state, const uint32 *entries, uint32 count)
 	return arrived;
 }
 
+bool measure_in_table(void *state, const RowId &row, float *distance)
+{
+	auto *search = static_cast<IndexSearch *>(state);
+	FoundRow found = {};
+	found.row = row;
+	return exact_distance(search->reader, search->table, search->query, found, distance);
+}
+
 void prepare_beam(IndexSearch *search, const MetaPage &meta, uint32 ef)
 {
+	const bool has_table = meta.format.exact_in_heap() && search->table.heap != nullptr;
+	search->query.core.measure_row = has_table ? measure_in_table : nullptr;
+	search->query.core.table = search;
 	search->layer.init(pg::context_arena(search->reader.context), ef, search->reader.handle->layouts[0]);
 	prepare_node_codes(search->reader, search->query, meta);
 }

@@ -4,6 +4,7 @@
 #include "hnsw/search/prepared_query.h"
 
 #include "hnsw/pages/indexed_value.h"
+#include "hnsw/pages/near_copies.h"
 
 namespace vecext::hnsw {
 
@@ -60,6 +61,8 @@ void prepare_codes(const IndexReader &reader, PreparedQuery &query, const MetaPa
 		return; /* then the graph is empty: see current_entry_point() */
 	query.coder.prepare(query.core.value.data);
 	query.core.estimator = query.coder.estimator();
+	if (query.rescore != RescoreFrom::kNothing)
+		measure_near_copies(*reader.handle, query.projection, &query.core);
 }
 
 /* The query's place in the space of codes. */

@@ -126,6 +126,15 @@ void collect_nodes(const Round &round, std::span<const packed::Measured> nodes)
 		round.found.met.push_back(row_key(round.found.rows[i].row));
 }
 
+/* If most nodes of a walk may be among the nearest, rounding errors have steered it. That happens among
+ * near copies of each other, however far they are from the query. */
+bool walked_blindly(Proposals &proposals)
+{
+	constexpr uint64 kLeastPerRank = 4;
+	return !proposals.last && proposals.proposed > kLeastPerRank * proposals.rank &&
+		   proposals.proposed > proposals.walk.measured().size() / 2;
+}
+
 bool run_round(const Round &round, const SharedCopy &copy, uint32 steps_before, uint64 estimates_before)
 {
 	Proposals &proposals = round.proposals;
@@ -137,6 +146,10 @@ bool run_round(const Round &round, const SharedCopy &copy, uint32 steps_before, 
 	proposals.last |= proposals.walk.measured().size() < proposals.rank;
 	proposals.horizon = horizon_of(proposals);
 	const std::span<const packed::Measured> nodes = next_nodes(proposals, proposals.horizon);
+	if (walked_blindly(proposals)) {
+		proposals.way = GraphWay::kTooCoarse;
+		return false;
+	}
 	for (size_t first = 0; first < nodes.size(); first += RowFilter::kMostRows) {
 		CHECK_FOR_INTERRUPTS();
 		collect_nodes(round, nodes.subspan(first, Min(nodes.size() - first, size_t{RowFilter::kMostRows})));

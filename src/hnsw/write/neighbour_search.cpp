@@ -4,6 +4,7 @@
  */
 #include "hnsw/write/neighbour_search.h"
 
+#include "hnsw/pages/near_copies.h"
 #include "vecext/hnsw/select.h"
 
 namespace vecext::hnsw {
@@ -55,6 +56,11 @@ void NeighbourSearch::set_point(const IndexedValue &value)
 		coder_.prepare(value.value.data);
 		coder_.encode(value.value.data, own_code_);
 		point_.query.estimator = coder_.estimator();
+		if (handle_->has_space()) {
+			auto *projection = memory().allocate<float>(handle_->space.padded);
+			handle_->space.project(value.value, projection);
+			measure_near_copies(*handle_, projection, &point_.query);
+		}
 	}
 	if (!handle_->coded())
 		return;
