@@ -1,4 +1,4 @@
-# sandbox.py: a cluster whose links can be cut and whose disks can fill.
+# sandbox.py: a cluster whose links can be cut and whose disks can fill, be emptied and go back to a copy.
 #
 # enter() runs the script again in its own mount, network, IPC and PID namespaces. There each peer
 # gets a network namespace on a bridge and a tmpfs. The host sees none of this, and the kernel
@@ -124,6 +124,21 @@ class SandboxCluster(Cluster):
     def free_disk(self, peer):
         (peer.storage / "ballast").unlink()
         self._resize(peer, DISK_BYTES)
+
+    @staticmethod
+    def copy_disk(peer):
+        """The peer must be down or frozen. The copy replaces the one before."""
+        shutil.rmtree(peer.directory / "copy", ignore_errors=True)
+        _run("cp", "-a", peer.storage, peer.directory / "copy")
+
+    @staticmethod
+    def empty_disk(peer):
+        assert not peer.is_running, f"{peer} is running"
+        _run("find", peer.storage, "-mindepth", "1", "-delete")
+
+    def restore_disk(self, peer):
+        self.empty_disk(peer)
+        _run("cp", "-aT", peer.directory / "copy", peer.storage)
 
     @staticmethod
     def _resize(peer, size):

@@ -2,8 +2,10 @@
 
 import os
 import random
+import re
 import signal
 import time
+from pathlib import Path
 
 from peers import send_signal, wait_until
 
@@ -43,21 +45,36 @@ def draw_script(seed, impossible):
     return lines
 
 
+def read_script(path):
+    """The file is a script, or the output of an earlier run."""
+    text = Path(path).read_text()
+    lines = re.findall(r"# script: (.*)", text) or text.splitlines()
+    return [steps for line in lines if (steps := line.partition("#")[0].strip())]
+
+
 class Nemesis:
     """Each step of a script is a method. Roles are those in shard 0 of the first collection."""
+
+    STEPS = (*FAULTS, "sleep", "evicted", "heal", "active")
 
     def __init__(self, cluster, collections):
         self._cluster, self._collections = cluster, collections
         self._roles, self._remedies = {}, []
 
     def run(self, line):
-        roles = self._roles = dict(zip(ROLES, self._collections[0].roles(), strict=True))
+        roles = self._roles = dict(zip(ROLES, self._cast(), strict=True))
         print(f"# script: {line}  # {time.strftime('%T', time.gmtime())}, roles: {list(roles.values())}", flush=True)
         peers = roles | {peer.name: peer for peer in self._cluster.peers}
         for name, *arguments in map(str.split, line.split(";")):
-            assert name in (*FAULTS, "sleep", "evicted", "heal", "active"), f"unknown step {name!r}"
+            assert name in self.STEPS, f"unknown step {name!r}"
             if name not in impossible_faults(self._cluster):
-                getattr(self, name.replace("-", "_"))(*(peers.get(word) or float(word) for word in arguments))
+                self._take(name, [peers.get(word) or float(word) for word in arguments])
+
+    def _take(self, step, arguments):
+        getattr(self, step.replace("-", "_"))(*arguments)
+
+    def _cast(self):
+        return self._collections[0].roles()
 
     def sleep(self, seconds):
         time.sleep(seconds)

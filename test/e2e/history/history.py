@@ -3,16 +3,14 @@
 import contextlib
 import itertools
 import os
-import re
 import shutil
 import time
 from collections import Counter
-from pathlib import Path
 
 import sandbox
 import tap
 import verdicts
-from faults import Nemesis, draw_script, impossible_faults
+from faults import Nemesis, draw_script, impossible_faults, read_script
 from moves import Operator
 from peers import REPO, wait_for_agreement, wait_until
 from protocols import Failed, Rest, content
@@ -24,13 +22,6 @@ SECONDS = int(os.environ.get("HISTORY_SECONDS") or (0 if SCALE == 1 else 360 * S
 SEED = int(os.environ.get("SEED", "1"))
 SCRIPT = os.environ.get("HISTORY_SCRIPT")
 EVIDENCE = REPO / "build/check/cluster_history/round"
-
-
-def read_script(path):
-    """The file is a script, or the output of an earlier run."""
-    text = Path(path).read_text()
-    lines = re.findall(r"# script: (.*)", text) or text.splitlines()
-    return [steps for line in lines if (steps := line.partition("#")[0].strip())]
 
 
 class Round:
