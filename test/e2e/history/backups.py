@@ -6,7 +6,7 @@ import uuid
 from pathlib import PurePath
 from typing import NamedTuple
 
-from desk import DONE
+from desk import AT_LENGTH, DONE
 from peers import wait_until
 
 EVERYTHING = {"limit": 100_000, "with_payload": False}
@@ -31,7 +31,7 @@ class Backup(NamedTuple):
     @classmethod
     def take(cls, desk, peer, collection):
         """None if the peer refuses or has no shard."""
-        reply = desk.send(peer, "POST", f"{collection.path}/snapshots", seconds=desk.patience(peer))
+        reply = desk.send(peer, "POST", f"{collection.path}/snapshots", seconds=AT_LENGTH)
         if reply.outcome != DONE:
             return None
         file, inventory = peer.directory / "snapshots" / collection.name / reply.result["name"], collection.inventory

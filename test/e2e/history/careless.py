@@ -23,7 +23,7 @@ EVIDENCE = Path(os.environ.get("CARELESS_EVIDENCE", REPO / "build/check/cluster_
 IS_SHORT = not (SECONDS or SCRIPT or "SEED" in os.environ)
 
 SHORT_SCRIPT = ["stop peer2; work; isolate peer2; start peer2; work; heal"]
-SHORT_HABITS = ["plain", "transfers", "alias", "recreation", "backups"]
+SHORT_HABITS = ["plain", "transfers", "alias", "recreation", "backups", "backups", "evacuation"]
 ALL_HABITS = [*HABITS, "evacuation", "evacuation", "recreation", "backups"]
 
 

@@ -12,6 +12,7 @@ from replicated import read_etcd
 from subjects import Subject, side_by_side
 
 HARMS = ("empty-disk", "restore-disk", "remove", "force-out", "reinit")
+COPY_STEPS = ("copy-disk", "copy-running-disk", "marked")
 START_SECONDS = 15  # a peer that is cut off or harmed need not open its port
 
 
@@ -41,13 +42,15 @@ def draw_script(seed):
         [either("", f"kill {a}", f"isolate {a}"), f"remove {a}", f"force-out {a}", "work"],
         [either("", "begin-work", f"stop {b}"), f"reinit {a}", "work"],
     )
+    if harm[0].startswith("copy-running-disk") and harm[-3]:  # an obstacle may hide the replicas that know better
+        harm.insert(1, f"marked {a}")
     return ["; ".join(filter(None, steps)) for steps in ([busy, *passing, "heal"], ["write", *harm, "heal"])]
 
 
 class Mishaps(Nemesis):
     """Only one peer may come to harm between two heals. The other two must then be well, except for `reinit`."""
 
-    STEPS = (*FAULTS, *HARMS, "sleep", "heal", "start", "copy-disk", "copy-running-disk", "write", "work", "begin-work")
+    STEPS = (*FAULTS, *HARMS, *COPY_STEPS, "sleep", "heal", "start", "write", "work", "begin-work")
 
     def __init__(self, cluster, desk, subjects, seed):
         super().__init__(cluster, [collection for subject in subjects for collection in subject.collections])
@@ -118,6 +121,18 @@ class Mishaps(Nemesis):
         self._cluster.copy_disk(peer.freeze())
         peer.thaw()
 
+    def marked(self, peer):
+        """Waits until the cluster can tell the peer's disk from all copies so far. Only writes raise the mark."""
+
+        def has_risen():
+            self.write()
+            self.sleep(2)
+            return read_etcd(peer, "peers/")[0][str(peer.id)].get("mark", 0) > mark
+
+        mark = int(peer.psql("SELECT value FROM qdrant_storage.settings WHERE name = 'mark'") or 0)
+        self._unlock()
+        wait_until(has_risen, f"a higher mark of {peer}")
+
     def restore_disk(self, peer):
         self._lose_disk(peer)
         self._cluster.restore_disk(peer)
@@ -177,6 +192,9 @@ class Mishaps(Nemesis):
             cure(peer)
         wait_for_agreement(self._cluster.peers)
         self._desk.troubled.clear()
+        self._unlock()
+
+    def _unlock(self):
         wait_until(lambda: self._desk.demand(self._cluster.peers[0], "POST", "/locks", {"write": False}), "unlocking")
 
     def _join(self, peer, *flags):

@@ -237,6 +237,8 @@ class Subject:
         wait_until(all_peers_answer)
         if is_whole:
             collection.wait_until_equal()
+            if "back_up" in self._acts:  # all earlier ones may have been refused
+                wait_until(lambda: self.back_up() == DONE, "a snapshot")
         self._desk.count("checked collections")
 
     def _comes_to_rest(self, peer, collection):
