@@ -3,6 +3,9 @@
  */
 #include "config/cluster.h"
 
+#include <algorithm>
+#include <sstream>
+
 #include "config/reader.h"
 #include "model/peer_uri.h"
 
@@ -45,6 +48,7 @@ void read_cluster_keys(const Reader &reader, ClusterSettings &out)
 	reader.read_duration("cluster.grpc_timeout_ms", out.grpc_timeout, 1);
 	reader.read_duration("cluster.connection_timeout_ms", out.connection_timeout, 1);
 	reader.read_duration("cluster.replica_timeout_ms", out.replica_timeout, kShortestReplicaTimeoutMs);
+	reader.read_duration("cluster.compare_replicas_sec", out.compare_replicas);
 	reader.read("cluster.etcd_bin", out.etcd_bin);
 	std::optional<bool> enforces;
 	reader.read("service.enforce_internal_auth", enforces);
@@ -117,6 +121,16 @@ std::string normal_uri(const GivenAddress &given, const ClusterSettings &cluster
 	}
 }
 
+void read_peers(Layers &layers, ClusterSettings &out)
+{
+	std::string list;
+	Reader(layers).read("cluster.peers", list);
+	std::ranges::replace(list, ',', ' ');
+	std::istringstream addresses(list);
+	for (std::string address; addresses >> address;)
+		out.peers.push_back(normal_uri({"cluster.peers", address}, out));
+}
+
 } /* namespace */
 
 void read_cluster(Layers &layers, const Flags &flags, const char *const *environment, Loaded &loaded)
@@ -142,6 +156,7 @@ void read_cluster(Layers &layers, const Flags &flags, const char *const *environ
 		return;
 	}
 	read_cluster_keys(Reader(layers), cluster);
+	read_peers(layers, cluster);
 	read_resharding(Reader(layers), cluster);
 	warn_of_other_cluster_keys(layers, loaded.warnings);
 	refuse_shared_port(cluster.p2p_port, loaded.settings.service);

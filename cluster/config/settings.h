@@ -113,6 +113,7 @@ struct ClusterSettings {
 	bool enabled = false;
 	std::optional<uint64_t> peer_id; /* unset: the stored one, else a random one */
 	std::string uri, bootstrap;      /* "http://host:6335/"; "" when unset */
+	std::vector<std::string> peers;  /* in the same form; whom a founder asks first */
 	bool reinit = false;
 	uint16_t p2p_port = 6335;
 	bool enable_tls = false;
@@ -121,7 +122,8 @@ struct ClusterSettings {
 	std::chrono::milliseconds tick_period{100}, grpc_timeout{60000}, connection_timeout{2000};
 	std::chrono::milliseconds replica_timeout{5000}; /* a silent peer delays an update so long at most */
 	std::chrono::seconds bootstrap_timeout{15};
-	std::string etcd_bin; /* "": looked for */
+	std::chrono::seconds compare_replicas{86400}; /* the period; 0: only on request */
+	std::string etcd_bin;                         /* "": looked for */
 	bool resharding_enabled = false, drive_resharding = false;
 	/* Their keys are below `storage`. */
 	bool is_listener = false;

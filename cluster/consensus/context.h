@@ -44,7 +44,8 @@ struct Context {
 
 	const Options options;
 	peer::Network &network;
-	std::atomic<uint64_t> member{0}; /* the number in our identity */
+	std::atomic<uint64_t> member{0};        /* the number in our identity */
+	std::atomic<bool> started_apart{false}; /* without the newest state, although other peers had a leader */
 	Waits waits;
 	const Directory directory{options.directory, process::unprivileged_user(options.user, "etcd")};
 	EtcdServer server{options, directory};

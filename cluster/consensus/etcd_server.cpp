@@ -12,6 +12,7 @@
 #include <filesystem>
 #include <sstream>
 
+#include "consensus/bolt_file.h"
 #include "consensus/etcd_names.h"
 #include "logging/log.h"
 
@@ -23,6 +24,8 @@ using std::chrono::steady_clock;
 
 constexpr std::chrono::milliseconds kFirstRestartPause{100}, kLongestRestartPause{30000};
 constexpr std::chrono::seconds kLastingRun{3};
+constexpr uintmax_t kRoomToStart = 128 << 20; /* two files of its log */
+constexpr char kVersionFile[] = "etcd-version";
 
 bool is_program(const std::string &path)
 {
@@ -42,6 +45,16 @@ std::string find_etcd(const std::string &wanted)
 		if (directory.starts_with('/') && is_program(directory + "/etcd"))
 			return directory + "/etcd";
 	throw std::runtime_error("a cluster needs etcd: install the package etcd-server, or set cluster.etcd_bin");
+}
+
+/* Nothing of our environment: etcd would obey ETCD_* and the proxy variables. */
+std::vector<std::string> etcd_environment()
+{
+#ifdef __aarch64__
+	return {"ETCD_UNSUPPORTED_ARCH=arm64"}; /* version 3.4 refuses to run without it */
+#else
+	return {};
+#endif
 }
 
 /* Keeps the line that best explains an end of the process. */
@@ -92,6 +105,7 @@ private:
 EtcdServer::EtcdServer(const Options &options, const Directory &directory)
 	: directory_(directory), program_(find_etcd(options.etcd_bin)), tick_(options.tick)
 {
+	require_fit({});
 }
 
 EtcdServer::~EtcdServer()
@@ -126,6 +140,52 @@ EtcdServer::Failures EtcdServer::failures() const
 {
 	const std::lock_guard lock(mutex_);
 	return pid_ > 0 && steady_clock::now() - began_ > kLastingRun ? Failures{} : failures_;
+}
+
+bool EtcdServer::lacks_room() const
+{
+	std::error_code unknown;
+	return std::filesystem::space(directory_.path(), unknown).available < kRoomToStart;
+}
+
+EtcdVersion EtcdServer::installed_version()
+{
+	const std::lock_guard lock(versions_);
+	const auto time = std::filesystem::last_write_time(program_);
+	if (time != program_time_ || !installed_.is_known()) {
+		const std::string output =
+			process::run({{program_, "--version"}, "/", directory_.user(), SIGKILL, etcd_environment()}).output;
+		installed_ = EtcdVersion::found_in(output.substr(std::min(output.size(), output.find("etcd Version:"))));
+		program_time_ = time;
+	}
+	return installed_;
+}
+
+void EtcdServer::require_fit(const EtcdPast &past)
+{
+	const EtcdVersion version = installed_version();
+	if (const std::optional<std::string> obstacle = obstacle_to(version, past))
+		throw std::runtime_error(fmt::format("etcd {} ({}) is refused, and has not touched the data: {}",
+											 version.text(), program_, *obstacle));
+}
+
+void EtcdServer::check_version()
+{
+	const std::string agreed = read_bolt_value(directory_.path_of("data/member/snap/db"), "cluster", "clusterVersion");
+	const std::string last_run = directory_.has(kVersionFile) ? directory_.read(kVersionFile) : "";
+	require_fit({EtcdVersion::found_in(agreed), EtcdVersion::found_in(last_run)});
+}
+
+void EtcdServer::record_version()
+{
+	const std::lock_guard lock(versions_);
+	try {
+		if (recorded_ != installed_)
+			directory_.replace(kVersionFile, installed_.text() + "\n");
+		recorded_ = installed_;
+	} catch (const std::runtime_error &error) {
+		spdlog::debug("etcd's version is not recorded yet: {}", error.what());
+	}
 }
 
 bool EtcdServer::has_log() const
@@ -165,6 +225,9 @@ void EtcdServer::supervise(const std::string &member, const Members &members)
 /* Returns how it ended. */
 std::string EtcdServer::run_once(const std::string &member, const std::vector<std::string> &members)
 {
+	check_version();
+	if (!has_log()) /* this version makes the data */
+		record_version();
 	directory_.remove(socket_file(kClientName));
 	directory_.remove(socket_file(member));
 	EtcdLog log;
@@ -221,13 +284,7 @@ process::ChildSpec EtcdServer::child_spec(const std::string &member, const std::
 		"--log-outputs=stderr",
 		"--log-level=warn",
 	};
-	/* Nothing of our environment: etcd would obey ETCD_* and the proxy variables. Without this one,
-	 * version 3.4 refuses to run on ARM. */
-	std::vector<std::string> environment;
-#ifdef __aarch64__
-	environment.emplace_back("ETCD_UNSUPPORTED_ARCH=arm64");
-#endif
-	return {std::move(arguments), directory_.path(), directory_.user(), SIGKILL, std::move(environment)};
+	return {std::move(arguments), directory_.path(), directory_.user(), SIGKILL, etcd_environment()};
 }
 
 } /* namespace vecext::consensus */

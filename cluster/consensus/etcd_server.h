@@ -7,10 +7,12 @@
 #pragma once
 
 #include <condition_variable>
+#include <filesystem>
 #include <mutex>
 #include <thread>
 
 #include "consensus/directory.h"
+#include "consensus/etcd_version.h"
 #include "consensus/options.h"
 
 namespace vecext::consensus {
@@ -26,7 +28,7 @@ public:
 		std::string last{};
 	};
 
-	/* Throws std::runtime_error if etcd is not installed. */
+	/* Throws std::runtime_error if etcd is not installed, or too old. */
 	EtcdServer(const Options &options, const Directory &directory);
 	~EtcdServer(); /* stops */
 
@@ -35,12 +37,21 @@ public:
 	void stop();
 
 	Failures failures() const;
+	bool lacks_room() const; /* on its disk, to start */
+
+	/* While it is stopped. Throws std::runtime_error if the installed etcd must not open the data. Each run
+	 * checks this too, since a package manager can replace the program at any time. */
+	void check_version();
+	/* Notes on disk that the running version works with the data. Cheap to repeat, and does not throw. */
+	void record_version();
 
 	/* Whether the member has a Raft log. One that lost its log must never vote again. */
 	bool has_log() const;
 	void discard_data() const; /* while it is stopped */
 
 private:
+	EtcdVersion installed_version();
+	void require_fit(const EtcdPast &past);
 	void supervise(const std::string &member, const Members &members);
 	std::string run_once(const std::string &member, const std::vector<std::string> &members);
 	process::ChildSpec child_spec(const std::string &member, const std::vector<std::string> &members) const;
@@ -48,6 +59,10 @@ private:
 	const Directory &directory_;
 	const std::string program_;
 	const std::chrono::milliseconds tick_;
+
+	std::mutex versions_; /* guards the next three */
+	std::filesystem::file_time_type program_time_;
+	EtcdVersion installed_, recorded_;
 
 	std::mutex control_; /* held by start() and stop() */
 	mutable std::mutex mutex_;

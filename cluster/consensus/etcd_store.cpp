@@ -10,6 +10,7 @@
 
 #include <tuple>
 
+#include "consensus/founding.h"
 #include "consensus/join.h"
 #include "consensus/leader_duties.h"
 #include "consensus/roll_call.h"
@@ -47,6 +48,7 @@ public:
 private:
 	template <class Step> void keep_doing(Step step);
 	void observe();
+	void watch_for_rival();
 	void work();
 	void update_own_key();
 	void remove_member(const model::ClusterState &before, model::PeerId peer, bool force, const Timeout &timeout);
@@ -63,8 +65,9 @@ void EtcdStore::Parts::start(const LocalCatalog &local)
 		enter_cluster(*this, local);
 	if (waits.stopped())
 		throw std::runtime_error("stopped while consensus was starting");
-	if (mirror.has_loaded())
-		monitor.refresh();
+	yield_to_rival(*this);
+	if (mirror.has_loaded() && monitor.refresh().leader)
+		server.record_version();
 	observer_ = std::thread([this] { observe(); });
 	worker_ = std::thread([this] { work(); });
 }
@@ -104,7 +107,11 @@ void EtcdStore::Parts::observe()
 {
 	Time next_audit = from_now(kAuditPeriod);
 	keep_doing([&] {
-		if (monitor.refresh().answers && Clock::now() >= next_audit) {
+		watch_for_rival();
+		const RaftView view = monitor.refresh();
+		if (view.leader)
+			server.record_version();
+		if (view.answers && Clock::now() >= next_audit) {
 			next_audit = from_now(kAuditPeriod);
 			mirror.audit();
 		}
@@ -122,6 +129,15 @@ void EtcdStore::Parts::observe()
 			"it with an empty storage, or once with --reinit and --bootstrap");
 	waits.stop();
 	server.stop();
+}
+
+void EtcdStore::Parts::watch_for_rival()
+{
+	try {
+		yield_to_rival(*this);
+	} catch (const JoinRefused &refusal) {
+		options.on_refusal(refusal);
+	}
 }
 
 void EtcdStore::Parts::work()
@@ -285,6 +301,14 @@ model::ClusterStatus EtcdStore::status() const
 		status.state = model::ConsensusState::kStoppedWithError;
 	status.send_failures = parts_->network.send_failures();
 	return status;
+}
+
+/* An etcd that has worked may crash once. A peer with a full disk must stay in service for reads and deletions. */
+bool EtcdStore::is_fit() const
+{
+	const unsigned failures = parts_->server.failures().count;
+	const bool fails = parts_->mirror.has_loaded() ? failures > 1 : failures > 0 || parts_->started_apart;
+	return !fails || parts_->was_removed() || parts_->server.lacks_room();
 }
 
 model::Revision EtcdStore::remove_peer(model::PeerId peer, bool force, std::chrono::seconds timeout)

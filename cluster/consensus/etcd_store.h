@@ -41,6 +41,7 @@ public:
 	void watch(std::function<void(const StatePtr &)> listener) override;
 	model::Revision change(const Edit &edit, std::chrono::seconds timeout) override;
 	model::ClusterStatus status() const override;
+	bool is_fit() const override;
 	model::Revision remove_peer(model::PeerId peer, bool force, std::chrono::seconds timeout) override;
 	void reload() override;
 

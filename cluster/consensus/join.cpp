@@ -17,7 +17,7 @@ using namespace std::chrono_literals;
 namespace {
 
 /* A return has its own method, because an older peer would ignore the past. */
-constexpr char kJoinMethod[] = "Peers/Join", kReturnMethod[] = "Peers/Return";
+constexpr char kReturnMethod[] = "Peers/Return";
 constexpr auto kJoinStepTime = 3s; /* the serving peer takes three steps */
 constexpr auto kJoinPause = 100ms;
 constexpr auto kLongestJoinLine = 5min;

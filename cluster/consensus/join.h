@@ -8,6 +8,8 @@
 
 namespace vecext::consensus {
 
+inline constexpr char kJoinMethod[] = "Peers/Join";
+
 struct Admission {
 	Identity identity;
 	std::vector<peer::Address> addresses; /* the newcomer's own too */

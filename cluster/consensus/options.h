@@ -7,10 +7,13 @@
 #include <functional>
 #include <stdexcept>
 #include <string>
+#include <vector>
 
 #include "model/cluster_state.h"
 
 namespace vecext::consensus {
+
+class JoinRefused;
 
 struct Options {
 	std::string directory; /* STORAGE/consensus */
@@ -25,15 +28,20 @@ struct Options {
 	bool reinit = false; /* leave the old membership behind, and keep the data (reinit.h) */
 	std::chrono::milliseconds tick{100};
 	std::chrono::seconds bootstrap_timeout{15}; /* for the bootstrap peer to come up and accept us */
+	std::vector<std::string> peers{};           /* URIs that a founder asks first; they may include `uri` */
+	/* Called from another thread if this peer must not serve although it has started (founding.h). */
+	std::function<void(const JoinRefused &)> on_refusal = [](const JoinRefused &) {};
 };
 
 /* Waits for PostgreSQL and returns the local catalog: the cluster id stored there ("" if none),
  * the collections with their shards on this peer, the aliases, the quota and next_collection. */
 using LocalCatalog = std::function<model::ClusterState()>;
 
-/* This peer may not join, and trying again cannot help. The program ends with status 101. */
+/* This peer may not join, and trying again cannot help. */
 class JoinRefused : public std::runtime_error {
 public:
+	static constexpr int kExitStatus = 101; /* of the program */
+
 	using std::runtime_error::runtime_error;
 };
 

@@ -37,7 +37,7 @@ std::string answer_roll_call(const Context &context, std::string_view, const pee
 	return response.SerializeAsString();
 }
 
-/* Asks all at once, and keeps the answers of the members of `cluster`. */
+/* Asks all at once, and keeps the answers of the members of `cluster`, or for "" of any cluster. */
 Roll ask_who_runs(Context &context, const std::string &cluster, const std::set<std::string> &uris)
 {
 	std::map<std::string, std::future<std::string>> calls;
@@ -49,7 +49,8 @@ Roll ask_who_runs(Context &context, const std::string &cluster, const std::set<s
 	for (auto &[uri, call] : calls) {
 		try {
 			message::RollCallResponse answer;
-			if (answer.ParseFromString(call.get()) && answer.cluster_id() == cluster)
+			if (answer.ParseFromString(call.get()) && !answer.cluster_id().empty() &&
+				(cluster.empty() || answer.cluster_id() == cluster))
 				roll[uri] = std::move(answer);
 		} catch (const model::Error &error) {
 			spdlog::trace("no answer to the roll call: {}", error.what());
@@ -124,6 +125,12 @@ void check_succession(Context &context, const model::ClusterState &saved, const 
 										  "give --reinit to that peer instead",
 										  entry.second.peer(), entry.first, entry.second.last_collection_change(),
 										  saved.revision));
+}
+
+std::optional<std::string> find_member(Context &context, const std::set<std::string> &uris)
+{
+	const Roll roll = ask_who_runs(context, "", uris);
+	return roll.empty() ? std::nullopt : std::optional(roll.begin()->first);
 }
 
 void serve_roll_calls(Context &context)

@@ -18,6 +18,9 @@ uint64_t call_the_roll(Context &context, const std::string &cluster, const peer:
  * that can go on, or if a running peer knows more. */
 void check_succession(Context &context, const model::ClusterState &saved, const peer::Address &own);
 
+/* One of the URIs at which a member of any cluster answers. */
+std::optional<std::string> find_member(Context &context, const std::set<std::string> &uris);
+
 /* Registers the method. */
 void serve_roll_calls(Context &context);
 

@@ -7,6 +7,7 @@
 
 #include <algorithm>
 
+#include "consensus/founding.h"
 #include "consensus/join.h"
 #include "consensus/leader_duties.h"
 #include "consensus/roll_call.h"
@@ -79,7 +80,6 @@ private:
 	void pause_or_fail(Time end, const std::string &awaited);
 
 	const model::ClusterState &local();
-	void check_address_is_free() const;
 	void check_catalog_is_free();
 	void check_catalog_id(const Identity &identity);
 	void check_catalog_fits(const model::ClusterState &state);
@@ -125,8 +125,9 @@ void Startup::found()
 {
 	if (options_.uri.empty())
 		throw std::runtime_error("the first peer of a cluster needs --uri; any other peer needs --bootstrap");
-	if (context_.server.has_log())
+	if (context_.server.has_log() || !options_.peers.empty())
 		check_catalog_is_free();
+	await_fellow_founders(context_);
 	context_.server.discard_data();
 	const Identity identity{model::random_uuid(), options_.peer_id, 1};
 	start_etcd(identity);
@@ -147,8 +148,9 @@ void Startup::found_with(model::ClusterState state, const Identity &identity, co
 		pause_or_fail(end, "etcd to start");
 	context_.proposer.write_first_state(state, Timeout(kLongestStart));
 
+	forget_claim(context_);
 	if (state.ancestors.empty()) /* the peers of an ancestor may still call */
-		check_address_is_free();
+		claim_address(context_);
 	become(identity);
 	successor_.remove();
 	context_.publisher.expect_cluster(identity.cluster);
@@ -252,6 +254,7 @@ void Startup::rejoin()
 
 void Startup::enter(const Admission &admission)
 {
+	forget_claim(context_);
 	become(admission.identity);
 	context_.publisher.expect_cluster(admission.identity.cluster);
 	context_.network.learn(admission.addresses);
@@ -286,6 +289,9 @@ void Startup::resume_join(const Identity &identity)
 
 void Startup::return_to(const Identity &identity)
 {
+	check_has_not_yielded(context_);
+	if (!context_.was_removed())
+		context_.server.check_version();
 	context_.publisher.expect_cluster(identity.cluster);
 	if (std::optional<Snapshot> saved = context_.saved.load()) {
 		context_.mirror.restore(std::move(*saved));
@@ -379,8 +385,11 @@ void Startup::await_newest_state()
 	for (const peer::Address &address : context_.network.addresses())
 		if (!address.removed)
 			members.insert(address.peer);
-	if (healthy && 2 * context_.monitor.probe(members, 1s).running.size() > members.size() && wait_for(kCatchUpWait))
-		return;
+	if (healthy && 2 * context_.monitor.probe(members, 1s).running.size() > members.size()) {
+		if (wait_for(kCatchUpWait))
+			return;
+		context_.started_apart = !context_.monitor.probe(members, 1s).following.empty();
+	}
 	spdlog::warn("etcd has no majority or does not run; this peer starts with its saved state of revision {}",
 				 context_.publisher.state()->revision);
 }
@@ -402,17 +411,6 @@ const model::ClusterState &Startup::local()
 	if (!local_)
 		local_ = std::make_shared<const model::ClusterState>(read_local_());
 	return *local_;
-}
-
-/* A first peer that has lost its storage gets its usual command line, and would serve an empty
- * cluster beside the real one. The others' etcds have been calling it ten times a second. */
-void Startup::check_address_is_free() const
-{
-	if (const std::optional<model::PeerId> expected = context_.network.expected_peer())
-		throw JoinRefused(
-			fmt::format("a running cluster expects its peer {} at {}, but this storage is not that peer's; join that "
-						"cluster with --bootstrap, or stop it before you start a new one here",
-						*expected, options_.uri));
 }
 
 void Startup::check_catalog_is_free()

@@ -38,6 +38,10 @@ public:
 	/* Never waits. The caller fills in pending_operations. */
 	virtual model::ClusterStatus status() const = 0;
 
+	/* False while this peer cannot vote through a fault of its own, so that a rolling restart must not go on.
+	 * The lack of a majority is no such fault. Never waits. */
+	virtual bool is_fit() const { return true; }
+
 	/* Throws kBadRequest while the peer has replicas, unless `force` drops them with it. An
 	 * unknown peer is no error. Returns as change() does. */
 	virtual model::Revision remove_peer(model::PeerId peer, bool force, std::chrono::seconds timeout) = 0;

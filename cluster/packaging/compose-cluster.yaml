@@ -14,6 +14,8 @@ x-peer: &peer
     QDRANT__CLUSTER__ENABLED: "true"
     # With an empty volume, this peer founds a cluster. Name another before you replace its volume.
     QDRANT_BOOTSTRAP: http://${VECEXT_BOOTSTRAP_PEER:-peer1}:6335
+    # It founds none if one of these is in a cluster already.
+    VECEXT__CLUSTER__PEERS: peer1,peer2,peer3
     QDRANT__SERVICE__API_KEY: ${VECEXT_API_KEY:-}
     # By default each peer would take a quarter of the machine's memory.
     VECEXT__POSTGRES__SHARED_BUFFERS_MB: ${VECEXT_SHARED_BUFFERS_MB:-512}

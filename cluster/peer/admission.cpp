@@ -5,6 +5,7 @@
 
 #include <openssl/crypto.h>
 #include <openssl/sha.h>
+#include <spdlog/spdlog.h>
 
 #include <algorithm>
 
@@ -61,6 +62,40 @@ std::optional<PeerId> Admission::expected_peer() const
 	return expected_peer_;
 }
 
+size_t Admission::early_callers(const std::string &path) const
+{
+	const std::lock_guard lock(mutex_);
+	const auto found = early_callers_.find(path);
+	return found == early_callers_.end() ? 0 : found->second.size();
+}
+
+std::optional<Rival> Admission::rival() const
+{
+	const std::lock_guard lock(mutex_);
+	return rival_;
+}
+
+void Admission::note_early_call(const Introduction &caller, std::string_view path)
+{
+	const std::lock_guard lock(mutex_);
+	if (caller.intended_peer)
+		expected_peer_ = caller.intended_peer;
+	else if (caller.cluster.empty())
+		early_callers_[std::string(path)].insert(caller.peer);
+}
+
+void Admission::note_rival(const Introduction &caller)
+{
+	const std::lock_guard lock(mutex_);
+	if (rival_ || !caller.intended_peer)
+		return;
+	const PeerId expected = *caller.intended_peer;
+	rival_ = Rival{caller.cluster, expected};
+	spdlog::warn("peer {} of cluster {} expects its peer {} at this address, but this is cluster {}; make sure that "
+				 "clients reach only one of the two",
+				 caller.peer, caller.cluster, expected, cluster_id_);
+}
+
 std::string Admission::introduce(std::optional<PeerId> intended_peer) const
 {
 	const std::optional<Address> own = book_.find(options_.peer_id);
@@ -73,7 +108,7 @@ std::string Admission::introduce(std::optional<PeerId> intended_peer) const
 								.levels = levels()});
 }
 
-Introduction Admission::check(std::string_view header)
+Introduction Admission::check(std::string_view header, std::string_view path)
 {
 	if (header.empty())
 		throw rpc::Failure(rpc::Code::kUnauthenticated,
@@ -82,14 +117,14 @@ Introduction Admission::check(std::string_view header)
 	check_key(caller.key_digest); /* first, since the other refusals tell about this peer */
 	check_levels(caller);
 	const std::string cluster = cluster_id();
-	if (cluster.empty() && caller.intended_peer) {
-		const std::lock_guard lock(mutex_);
-		expected_peer_ = caller.intended_peer;
-	}
-	if (cluster.empty())
+	if (cluster.empty()) {
+		note_early_call(caller, path);
 		throw rpc::Failure(rpc::Code::kAborted, "it has not joined a cluster yet");
-	if (!caller.cluster.empty() && caller.cluster != cluster)
+	}
+	if (!caller.cluster.empty() && caller.cluster != cluster) {
+		note_rival(caller);
 		deny("it belongs to another cluster: " + cluster + ", not " + caller.cluster);
+	}
 	if (caller.intended_peer && *caller.intended_peer != options_.peer_id)
 		deny("the address now belongs to peer " + std::to_string(options_.peer_id));
 	return caller;

@@ -7,6 +7,8 @@
  */
 #pragma once
 
+#include <set>
+
 #include "peer/address_book.h"
 #include "peer/messages.h"
 
@@ -22,13 +24,16 @@ public:
 	void require_level(uint32_t level) { cluster_level_ = level; }
 	bool wants_key() const { return options_.enforce_internal_auth && !key_digests_.empty(); }
 
-	std::optional<PeerId> expected_peer() const; /* as in Network */
+	/* As in Network. */
+	std::optional<PeerId> expected_peer() const;
+	size_t early_callers(const std::string &path) const;
+	std::optional<Rival> rival() const;
 
 	/* The header for a call. */
 	std::string introduce(std::optional<PeerId> intended_peer) const;
 
 	/* Checks the key, the level, the cluster and the intended peer. */
-	Introduction check(std::string_view header);
+	Introduction check(std::string_view header, std::string_view path);
 
 	/* Refuses newcomers and removed peers. */
 	void check_member(const Introduction &caller) const;
@@ -36,6 +41,8 @@ public:
 
 private:
 	Levels levels() const;
+	void note_early_call(const Introduction &caller, std::string_view path);
+	void note_rival(const Introduction &caller);
 	void check_key(const std::string &digest) const;
 	void check_levels(const Introduction &caller) const;
 
@@ -46,6 +53,8 @@ private:
 	mutable std::mutex mutex_;
 	std::string cluster_id_;
 	std::optional<PeerId> expected_peer_;
+	std::map<std::string, std::set<PeerId>> early_callers_; /* by the method's path */
+	std::optional<Rival> rival_;
 };
 
 } /* namespace vecext::peer */

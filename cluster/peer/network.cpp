@@ -104,7 +104,7 @@ public:
 
 	rpc::Route route(const rpc::Arrival &arrival)
 	{
-		const Introduction from = admission.check(arrival.header);
+		const Introduction from = admission.check(arrival.header, arrival.method);
 		if (arrival.method == hello_path_) {
 			Admission::check_not_newcomer(from); /* a removed peer may ask, and so learns of its removal */
 			return {kHelloPool, [this](std::string_view request) { return answer_hello(request); }};
@@ -300,6 +300,16 @@ void Network::require_level(uint32_t level)
 std::optional<PeerId> Network::expected_peer() const
 {
 	return parts_->admission.expected_peer();
+}
+
+size_t Network::early_callers(std::string_view method) const
+{
+	return parts_->admission.early_callers(path_of(method));
+}
+
+std::optional<Rival> Network::rival() const
+{
+	return parts_->admission.rival();
 }
 
 std::string Network::call(PeerId peer, std::string_view method, std::string request, Deadline deadline)

@@ -67,6 +67,12 @@ struct Caller {
 	Deadline deadline{}; /* `gone` is valid until the handler returns */
 };
 
+/* Another cluster, which takes this peer's address for that of its own peer `expected`. */
+struct Rival {
+	std::string cluster;
+	PeerId expected = 0;
+};
+
 /* The caller gets a model::Error as it was thrown, and any other exception as kInternal. */
 using Handler = std::function<std::string(std::string_view request, const Caller &caller)>;
 
@@ -130,6 +136,10 @@ public:
 
 	/* Whom the members of a cluster tried to reach here while this peer was a newcomer. */
 	std::optional<PeerId> expected_peer() const;
+	/* How many other newcomers called this method in that time. */
+	size_t early_callers(std::string_view method) const;
+	/* The first that has called since then. */
+	std::optional<Rival> rival() const;
 
 	/* Throws the handler's model::Error, or a TransportError. */
 	std::string call(PeerId peer, std::string_view method, std::string request, Deadline deadline = {});

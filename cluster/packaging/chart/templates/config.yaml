@@ -11,6 +11,10 @@ metadata:
 data:
   config.yaml: {{ toYaml .Values.config | quote }}
   bootstrap: {{ include "vecext.address" (list . (printf "%s-%d" .Release.Name (int .Values.bootstrapPeer))) }}
+  peers: >-
+    {{- range until (int .Values.peers) }}
+    {{ include "vecext.address" (list $ (printf "%s-%d" $.Release.Name .)) }}
+    {{- end }}
   {{- range .Values.reinitPeers }}
   reinit-{{ $.Release.Name }}-{{ . }}: ""
   {{- end }}

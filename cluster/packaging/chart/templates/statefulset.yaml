@@ -59,6 +59,9 @@ spec:
             - name: QDRANT_BOOTSTRAP
               valueFrom:
                 configMapKeyRef: {name: {{ .Release.Name }}, key: bootstrap}
+            - name: VECEXT__CLUSTER__PEERS
+              valueFrom:
+                configMapKeyRef: {name: {{ .Release.Name }}, key: peers}
             # Below the volume's root, which belongs to the user root.
             - {name: QDRANT__STORAGE__STORAGE_PATH, value: /var/lib/vecextd/storage/peer}
             {{- if not (dig "storage" "snapshots_path" "" .Values.config) }}
