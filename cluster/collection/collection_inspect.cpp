@@ -1,5 +1,5 @@
 /*
- * collection_inspect.cpp: the health and the recall of a collection's indexes.
+ * collection_inspect.cpp: the health and the recall of a collection's indexes, and the digests of its rows.
  *
  * A peer inspects its replicas one after the other, so that an inspection takes only one
  * connection away from searches.
@@ -11,6 +11,7 @@
 #include "collection/collection_template.h"
 #include "collection/replica_reports.h"
 #include "shard/index_probes.h"
+#include "shard/row_digests.h"
 #include "shard/text_sql.h"
 
 namespace vecext::collection {
@@ -187,6 +188,10 @@ model::ReplicaReport Collection::inspect_table(const State &state, model::ShardI
 	const std::string &table = local->table();
 	model::ReplicaReport report;
 	report.points = local->points();
+	if (const auto *digests = std::get_if<model::DigestRequest>(&request)) {
+		report.digests = shard::read_row_digests(*context_.pool, number_, *local, state.schema, *digests, deadline);
+		return report;
+	}
 	if (const auto *recall = std::get_if<model::RecallRequest>(&request)) {
 		const shard::VectorColumn &vector = indexed_vector(state.schema, recall->vector);
 		report.recall =

@@ -35,7 +35,9 @@ ReplicaReports reports_or_errors(const ReportsOfPeer &get, size_t count)
 		return get();
 	} catch (const model::Error &error) {
 		model::ReplicaReport failed;
-		failed.error = error;
+		const bool is_older = std::string_view(error.what()).find(shard::kUnknownInspection) != std::string_view::npos;
+		failed.error =
+			is_older ? model::internal("the peer runs an older version, which lacks this inspection") : error;
 		return {count, failed};
 	}
 }

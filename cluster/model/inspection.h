@@ -1,6 +1,6 @@
 /*
- * inspection.h: the health and the recall of a collection's indexes. Each replica builds its own
- * indexes, so each has its own report.
+ * inspection.h: the health and the recall of a collection's indexes, and the digests of its rows.
+ * Each replica has its own report.
  */
 #pragma once
 
@@ -11,6 +11,7 @@
 
 #include "model/error.h"
 #include "model/placement.h"
+#include "model/point_id.h"
 
 namespace vecext::model {
 
@@ -27,7 +28,30 @@ struct RecallRequest {
 	std::vector<uint32_t> efs = {16, 32, 64, 128, 256};
 };
 
-using Inspection = std::variant<IndexesRequest, RecallRequest>;
+/* A replica's last operation. */
+struct HistoryPosition {
+	uint64_t epoch = 0, operation = 0;
+	auto operator<=>(const HistoryPosition &) const = default;
+};
+
+/* Asks for the rows with `ids`, or without any for the next page. */
+struct DigestRequest {
+	static constexpr size_t kPage = 1024; /* rows of an answer, at most */
+
+	std::vector<std::string> columns{}; /* of the vectors */
+	std::optional<PointId> after{};
+	std::vector<PointId> ids{};
+	HistoryPosition since{};
+};
+
+struct RowDigests {
+	HistoryPosition position{};
+	Stamp stamp = 0; /* of the table */
+	std::map<PointId, uint64_t> rows{};
+	std::vector<PointId> touched{}; /* those of the request's ids that may have been updated after `since` */
+};
+
+using Inspection = std::variant<IndexesRequest, RecallRequest, DigestRequest>;
 
 /* Peers exchange both enums by number, so new values go at the end. */
 enum class IndexKind : uint8_t { kDense, kMultivector, kSparse, kPayload, kBm25 };
@@ -82,6 +106,7 @@ struct ReplicaReport {
 	uint64_t table_bytes = 0;
 	std::vector<IndexHealth> indexes;
 	std::vector<double> recall; /* for each ef; NaN if no point has the vector */
+	RowDigests digests{};
 };
 
 struct RecallReport {

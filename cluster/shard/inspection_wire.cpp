@@ -69,6 +69,54 @@ model::IndexHealth decode_health(const inspection::Index &message)
 	return index;
 }
 
+void encode_history_position(model::HistoryPosition position, inspection::Position *message)
+{
+	message->set_epoch(position.epoch);
+	message->set_operation(position.operation);
+}
+
+void encode_digest_request(const model::DigestRequest &request, inspection::Call::Digests *message)
+{
+	wire::encode_list(request.columns, message->mutable_columns());
+	if (request.after)
+		message->set_after(wire::encode_id(*request.after));
+	message->set_ids(wire::encode_ids(request.ids));
+	encode_history_position(request.since, message->mutable_since());
+}
+
+model::DigestRequest decode_digest_request(const inspection::Call::Digests &message)
+{
+	return {wire::decode_list(message.columns()),
+			message.has_after() ? std::optional(wire::decode_id(message.after())) : std::nullopt,
+			wire::decode_ids(message.ids()),
+			{message.since().epoch(), message.since().operation()}};
+}
+
+void encode_row_digests(const model::RowDigests &digests, inspection::RowDigests *message)
+{
+	encode_history_position(digests.position, message->mutable_position());
+	message->set_stamp(digests.stamp);
+	std::vector<model::PointId> ids;
+	for (const auto &row : digests.rows) {
+		ids.push_back(row.first);
+		message->add_digests(row.second);
+	}
+	message->set_ids(wire::encode_ids(ids));
+	message->set_touched(wire::encode_ids(digests.touched));
+}
+
+model::RowDigests decode_row_digests(const inspection::RowDigests &message)
+{
+	const std::vector<model::PointId> ids = wire::decode_ids(message.ids());
+	if (ids.size() != static_cast<size_t>(message.digests_size()))
+		throw wire::malformed("unequal numbers of ids and digests");
+	model::RowDigests digests{{message.position().epoch(), message.position().operation()}, message.stamp()};
+	for (size_t i = 0; i < ids.size(); i++)
+		digests.rows.emplace_hint(digests.rows.end(), ids[i], message.digests(static_cast<int>(i)));
+	digests.touched = wire::decode_ids(message.touched());
+	return digests;
+}
+
 void encode_report(const model::ReplicaReport &report, inspection::Replica *message)
 {
 	if (report.error)
@@ -78,6 +126,7 @@ void encode_report(const model::ReplicaReport &report, inspection::Replica *mess
 	message->set_table_bytes(report.table_bytes);
 	wire::encode_each(report.indexes, message->mutable_indexes(), encode_health);
 	wire::encode_list(report.recall, message->mutable_recall());
+	encode_row_digests(report.digests, message->mutable_digests());
 }
 
 model::ReplicaReport decode_report(const inspection::Replica &message)
@@ -90,6 +139,7 @@ model::ReplicaReport decode_report(const inspection::Replica &message)
 	report.table_bytes = message.table_bytes();
 	report.indexes = wire::decode_each(message.indexes(), decode_health);
 	report.recall = wire::decode_list(message.recall());
+	report.digests = decode_row_digests(message.digests());
 	return report;
 }
 
@@ -97,8 +147,10 @@ model::Inspection decode_inspection(const inspection::Call &message)
 {
 	if (message.has_indexes())
 		return model::IndexesRequest{message.indexes().with_stats()};
+	if (message.has_digests())
+		return decode_digest_request(message.digests());
 	if (!message.has_recall())
-		throw wire::malformed("an unknown inspection");
+		throw wire::malformed(kUnknownInspection);
 	const inspection::Call::Recall &recall = message.recall();
 	return model::RecallRequest{recall.vector(), recall.sample(), recall.limit(), wire::decode_list(recall.efs())};
 }
@@ -117,6 +169,8 @@ std::string encode_inspection_call(const InspectionCall &call)
 		message.mutable_recall()->set_sample(recall->sample);
 		message.mutable_recall()->set_limit(recall->limit);
 		wire::encode_list(recall->efs, message.mutable_recall()->mutable_efs());
+	} else if (const auto *digests = std::get_if<model::DigestRequest>(&call.request)) {
+		encode_digest_request(*digests, message.mutable_digests());
 	} else {
 		message.mutable_indexes()->set_with_stats(std::get<model::IndexesRequest>(call.request).with_stats);
 	}

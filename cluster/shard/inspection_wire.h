@@ -1,5 +1,5 @@
 /*
- * inspection_wire.h: the call that asks a peer about the indexes of its replicas, as bytes.
+ * inspection_wire.h: the call that asks a peer about the indexes or the rows of its replicas, as bytes.
  *
  * Decoders throw kInternal for what no encoder writes.
  */
@@ -11,6 +11,9 @@
 namespace vecext::shard {
 
 inline constexpr char kInspectMethod[] = "Shards/Inspect";
+
+/* Part of the error with which a peer refuses a request that is newer than its version. */
+inline constexpr char kUnknownInspection[] = "an unknown inspection";
 
 struct InspectionCall {
 	uint64_t collection = 0; /* its number */

@@ -1,10 +1,12 @@
 /*
- * inspect_routes.cpp: the health and the recall of indexes, which Qdrant's API has no routes for.
- * The plans of a query are in profiler_routes.cpp.
+ * inspect_routes.cpp: the health and the recall of indexes, and the comparison of replicas.
+ * Qdrant's API has no such routes. The plans of a query are in profiler_routes.cpp.
  */
+#include "api/rest/encode_comparison.h"
 #include "api/rest/handler.h"
 #include "api/rest/parameters.h"
 #include "api/rest/service_routes.h"
+#include "dispatch/replica_audit.h"
 
 namespace vecext::api::rest {
 
@@ -172,6 +174,22 @@ Answer inspect_recall(const Service &service, const Call &call)
 	return result(out);
 }
 
+/* It reads every row of every replica, whatever strict mode says. Its route asks for less, as the one above does. */
+Answer inspect_replicas(const Service &service, const Call &call)
+{
+	using Request = model::ComparisonRequest;
+	call.access.require(auth::Need::kManage, collection_of(call));
+	const Request request{query_integer(call, "shard_id", 0),
+						  query_integer(call, "limit", 0).value_or(Request::kDefaultLimit)};
+	if (request.limit > Request::kMaxLimit)
+		throw model::Error(model::ErrorKind::kValidation, "Validation error in query parameters: [limit: value " +
+															  std::to_string(request.limit) + " invalid, must be " +
+															  std::to_string(Request::kMaxLimit) + " or smaller]");
+	JsonWriter out;
+	write_comparison(out, service.audit->compare(collection_of(call), request, read_params(call)));
+	return result(out);
+}
+
 } /* namespace */
 
 std::vector<Route> inspect_routes(const std::shared_ptr<const Service> &service)
@@ -181,6 +199,8 @@ std::vector<Route> inspect_routes(const std::shared_ptr<const Service> &service)
 		 [service](const Call &call) { return inspect_indexes(*service, call); }},
 		{http::Method::kPost, "/collections/{collection_name}/inspect/recall", auth::Need::kRead,
 		 [service](const Call &call) { return inspect_recall(*service, call); }},
+		{http::Method::kGet, "/collections/{collection_name}/inspect/replicas", auth::Need::kRead,
+		 [service](const Call &call) { return inspect_replicas(*service, call); }},
 	};
 }
 

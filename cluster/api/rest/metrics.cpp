@@ -15,6 +15,7 @@
 #include "api/common/cluster_answers.h"
 #include "api/rest/database_metrics.h"
 #include "api/rest/service.h"
+#include "dispatch/replica_audit.h"
 #include "model/error.h"
 #include "telemetry/process.h"
 #include "telemetry/prometheus.h"
@@ -242,6 +243,12 @@ Families leader_families(const std::vector<CollectionFigures> &all)
 	return {shards, points};
 }
 
+Families audit_families(const std::vector<CollectionFigures> &all, const dispatch::ReplicaAudit &audit)
+{
+	return {by_id(gauges("collection_differing_points", "points in which this peer has found replicas to differ"), all,
+				  [&](const CollectionFigures &one) { return audit.differing_points(one.name); })};
+}
+
 Families movement_families(const std::vector<CollectionFigures> &all, const std::optional<model::Rebalance> &rebalance)
 {
 	const bool is_running = rebalance && rebalance->status == model::RebalanceStatus::kRunning;
@@ -404,6 +411,7 @@ public:
 		append(families, snapshot_families(collections, service_.snapshot_activity()));
 		if (service_.settings.cluster.enabled) {
 			append(families, leader_families(collections));
+			append(families, audit_families(collections, *service_.audit));
 			append(families, movement_families(collections, service_.dispatcher->rebalance_status()));
 		}
 		append(families, request_families("rest", reported(*service_.requests, Api::kRest, per_collection_)));

@@ -15,6 +15,10 @@
 #include "snapshot/activity.h"
 #include "telemetry/request_statistics.h"
 
+namespace vecext::dispatch {
+class ReplicaAudit;
+}
+
 namespace vecext::telemetry {
 class Traces;
 }
@@ -30,6 +34,7 @@ struct Service {
 	std::function<snapshot::Activity()> snapshot_activity = [] { return snapshot::Activity(); };
 	std::function<model::DatabaseFigures()> database_figures = [] { return model::DatabaseFigures(); };
 	const telemetry::Traces *traces = nullptr; /* outlives the routes, which need it */
+	std::shared_ptr<dispatch::ReplicaAudit> audit{};
 	std::chrono::system_clock::time_point started = std::chrono::system_clock::now();
 };
 

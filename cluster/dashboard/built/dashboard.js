@@ -1930,6 +1930,7 @@ ${end}`);
     "/collections/{collection}/inspect/indexes": "GET",
     "/collections/{collection}/inspect/query": "POST",
     "/collections/{collection}/inspect/recall": "POST",
+    "/collections/{collection}/inspect/replicas": "GET",
     "/collections/{collection}/memory": "GET",
     "/collections/{collection}/optimizations": "GET",
     "/collections/{collection}/points": "PUT POST",

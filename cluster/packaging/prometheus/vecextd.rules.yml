@@ -110,6 +110,13 @@ groups:
         annotations:
           summary: "Replicas of {{ $labels.job }} are dead or under repair: {{ $value }}."
 
+      # Only the peers that have compared a shard know of its difference.
+      - alert: ReplicasDiffer
+        expr: max by (job, id) (collection_differing_points) > 0
+        labels: {severity: critical}
+        annotations:
+          summary: "The replicas of {{ $labels.id }} in {{ $labels.job }} have different points."
+
       - alert: ShardWithoutReplica
         expr: min by (job) (collection_active_replicas_min) == 0
         for: 5m

@@ -174,6 +174,20 @@ tests:
           - exp_labels: {severity: warning, job: bad}
             exp_annotations: {summary: "Replicas of bad are dead or under repair: 2."}
 
+  # One peer finds a difference in "docs", which is then repaired.
+  - interval: 1m
+    input_series:
+      - {series: 'collection_differing_points{job="bad", instance="a", id="docs"}', values: 0 3 3 0}
+      - {series: 'collection_differing_points{job="bad", instance="b", id="docs"}', values: 0x3}
+      - {series: 'collection_differing_points{job="bad", instance="a", id="good"}', values: 0x3}
+    alert_rule_test:
+      - alertname: ReplicasDiffer
+        eval_time: 1m
+        exp_alerts:
+          - exp_labels: {severity: critical, job: bad, id: docs}
+            exp_annotations: {summary: The replicas of docs in bad have different points.}
+      - {alertname: ReplicasDiffer, eval_time: 3m}
+
   # "bad" has four peers. One is absent, and another has stopped. "good" has two of three.
   - interval: 1m
     input_series:

@@ -1,0 +1,13 @@
+/*
+ * encode_comparison.h: the answer of inspect/replicas.
+ */
+#pragma once
+
+#include "api/rest/json_writer.h"
+#include "model/replica_comparison.h"
+
+namespace vecext::api::rest {
+
+void write_comparison(JsonWriter &out, const std::vector<model::ShardComparison> &shards);
+
+} /* namespace vecext::api::rest */
