@@ -199,6 +199,15 @@ def dead_peer():
     same(named(compare(leader, docs)), [12])
 
 
+def single_node():
+    node = cluster.single({"service.api_key": "all", "service.read_only_api_key": "read"}).start()
+    node.put(docs.path, {"vectors": {"v": {"size": 2, "distance": "Dot"}}})
+    upsert(node, docs, range(3))
+    shard = compare(node, docs)
+    same((shard["status"], list(by_peer(shard, "points").values())), ("equal", [3]))
+    same(node.request("GET", f"{docs.path}/inspect/replicas", headers={"api-key": "read"}).status, 403)
+
+
 # No replica is evicted while a case holds a lock.
 with Cluster({"cluster.replica_timeout_ms": 60000}) as cluster:
     a, b, c = peers = cluster.start(3)
@@ -218,4 +227,5 @@ with Cluster({"cluster.replica_timeout_ms": 60000}) as cluster:
     else:
         tap.skip("an older peer is reported as such", "VECEXTD_BEFORE is not set")
     cluster.case("a dead peer is reported, and its damage is not forgotten", dead_peer)
+    cluster.case("a single node answers too, but not to a read-only key", single_node)
 tap.finish()

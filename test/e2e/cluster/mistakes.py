@@ -68,7 +68,8 @@ def copy_beside_its_original(a, b, c, spare):
 def copy_beside_its_frozen_original(a, b, c, spare):
     c.process.send_signal(signal.SIGSTOP)
     try:
-        assert "this storage is an older copy" in spare.start().log()
+        spare.launch().wait_ready("/livez")  # it is not ready while its etcd fails on the older log
+        assert "this storage is an older copy" in spare.log()
     finally:
         c.process.send_signal(signal.SIGCONT)
     wait_until(lambda: f"a copy of this peer's storage was started at {spare.uri}" in c.log(), "the news")
