@@ -6,6 +6,7 @@
  */
 #include <malloc.h>
 #include <signal.h>
+#include <sys/wait.h>
 #include <unistd.h>
 
 #include <cstdlib>
@@ -19,6 +20,7 @@
 #include "config/load.h"
 #include "config/version.h"
 #include "consensus/options.h"
+#include "logging/failures.h"
 #include "logging/log.h"
 #include "node.h"
 
@@ -104,11 +106,30 @@ private:
 	std::jthread thread_;
 };
 
+sigset_t with_child_signal(sigset_t signals)
+{
+	sigaddset(&signals, SIGCHLD);
+	return signals;
+}
+
+/* As process 1 of a container, the main thread inherits all orphans. PostgreSQL and etcd are
+ * children of other threads, which wait for them. */
+void reap_orphans()
+{
+	while (waitpid(-1, nullptr, WNOHANG | __WNOTHREAD) > 0) {
+	}
+}
+
 /* A second signal, while requests end, ends the process at once. */
 int await_signal(const sigset_t &signals)
 {
+	const sigset_t awaited = with_child_signal(signals);
 	int received = 0;
-	sigwait(&signals, &received);
+	while (sigwait(&awaited, &received) == 0 && received == SIGCHLD)
+		reap_orphans();
+	if (getpid() == 1) /* it gets only the signals that it handles */
+		for (const int ending : {SIGTERM, SIGINT})
+			signal(ending, [](int number) { _exit(128 + number); });
 	pthread_sigmask(SIG_UNBLOCK, &signals, nullptr);
 	return received;
 }
@@ -137,12 +158,13 @@ int run(int argc, char **argv)
 	name_sessions();
 	resolve_names_as_the_system_does();
 
-	const sigset_t signals = ending_signals();
-	pthread_sigmask(SIG_BLOCK, &signals, nullptr);
+	const sigset_t signals = ending_signals(), blocked = with_child_signal(signals);
+	pthread_sigmask(SIG_BLOCK, &blocked, nullptr);
 	signal(SIGPIPE, SIG_IGN);
 
 	const config::Loaded loaded = config::load(flags, environ);
 	logging::set_up(loaded.settings.logger);
+	logging::explain_termination();
 	warn_of_ignored(loaded);
 	refuse_unsupported(flags);
 	serve(loaded.settings, signals);

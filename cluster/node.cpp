@@ -28,8 +28,10 @@
 #include "consensus/etcd_store.h"
 #include "config/version.h"
 #include "dispatch/cluster.h"
+#include "files/headroom.h"
 #include "model/random_uuid.h"
 #include "peer/network.h"
+#include "postgres/disk_guard.h"
 #include "postgres/extension_update.h"
 #include "postgres/statement_span.h"
 #include "replication/replication.h"
@@ -182,6 +184,16 @@ model::QuotaUsage measured_usage(const std::string &storage_path)
 			percent_of(disk.total - disk.free, disk.total)};
 }
 
+/* Files may use a little of the headroom, so that a full node can still send a snapshot elsewhere. */
+std::unique_ptr<postgres::DiskGuard> guard_disk(const Settings &settings)
+{
+	if (!settings.postgres.url.empty())
+		return nullptr;
+	const std::string &storage = settings.storage.storage_path;
+	files::keep_headroom(storage, postgres::DiskSpace::at(storage).headroom() / 8 * 7);
+	return std::make_unique<postgres::DiskGuard>(storage);
+}
+
 collection::NodeSettings node_settings(const config::StorageSettings &storage)
 {
 	collection::NodeSettings settings;
@@ -294,7 +306,8 @@ consensus::Options consensus_options(const Settings &settings, model::PeerId sel
 } /* namespace */
 
 Node::Node(const Settings &settings)
-	: settings_(settings), lock_(settings.storage.storage_path), peer_id_(own_peer_id(settings)),
+	: settings_(settings), lock_(settings.storage.storage_path), disk_(guard_disk(settings)),
+	  peer_id_(own_peer_id(settings)),
 	  traces_(std::make_unique<telemetry::Traces>(
 		  settings.tracing, std::chrono::duration<double>(settings.service.slow_query_secs), std::to_string(peer_id_))),
 	  requests_(std::make_shared<telemetry::RequestStatistics>())
@@ -422,6 +435,8 @@ void Node::stop()
 		toc_->end_calls(); /* an adoption may be waiting for a lock */
 	if (replication_)
 		replication_->stop();
+	if (disk_)
+		disk_->stop();
 	precedence_.reset();
 	dispatcher_.reset();
 	authenticator_.reset();
@@ -451,6 +466,7 @@ std::string Node::start_postgres()
 						pool_size(settings_), postgres.settings};
 	postgres_ = std::make_unique<postgres::EmbeddedServer>(std::move(options));
 	const std::string conninfo = postgres_->start();
+	disk_->watch(*postgres_, conninfo);
 	postgres::update_extension(conninfo);
 	return conninfo;
 }

@@ -24,6 +24,9 @@ class EtcdStore;
 namespace peer {
 class Network;
 }
+namespace postgres {
+class DiskGuard;
+}
 namespace replication {
 class Replication;
 }
@@ -61,6 +64,7 @@ private:
 
 	const config::Settings &settings_;
 	postgres::StorageLock lock_;
+	const std::unique_ptr<postgres::DiskGuard> disk_; /* with our own server only; outlives all that writes */
 	const model::PeerId peer_id_;
 	std::unique_ptr<telemetry::Traces> traces_; /* outlives all that records */
 	std::unique_ptr<postgres::EmbeddedServer> postgres_;

@@ -6,6 +6,7 @@
 #include "collection/collection.h"
 #include "collection/update_checks.h"
 #include "model/error.h"
+#include "postgres/disk_room.h"
 #include "shard/journaled_shard.h"
 
 namespace vecext::collection {
@@ -35,11 +36,17 @@ std::shared_ptr<shard::ReplicaStorage> Collection::replica_storage(model::ShardI
 		bool has_room(uint8_t free_percent) override
 		{
 			const model::QuotaExceeded exceeded = quota_->exceeded();
+			/* The guard counts bytes. A few percent of a large disk are plenty. */
 			return !exceeded.disk_usage && !exceeded.resident_memory &&
-				   quota_->usage().disk_usage_percent.value_or(0) + free_percent <= 100;
+				   (postgres::is_disk_guarded() ||
+					quota_->usage().disk_usage_percent.value_or(0) + free_percent <= 100);
 		}
 
 		bool adds_data(const model::UpdateOperation &operation) override { return collection::adds_data(operation); }
+		uint64_t added_bytes(const model::UpdateOperation &operation) override
+		{
+			return collection::added_bytes(operation);
+		}
 		bool is_indexed() override { return !alive()->is_bare(*table_); }
 		void build_indexes() override { alive()->submit_table_build(table_); }
 		void require_alive() override { alive(); }

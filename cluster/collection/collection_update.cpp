@@ -13,6 +13,7 @@
 #include "collection/strict_mode.h"
 #include "collection/update_checks.h"
 #include "model/error.h"
+#include "postgres/disk_room.h"
 #include "shard/local_shard.h"
 #include "shard/vector_sql.h"
 
@@ -207,6 +208,7 @@ std::vector<shard::UpdateOutcome> Collection::update_tables(const State &state, 
 	wait.end();
 	if (!columns)
 		throw waited_too_long(params);
+	const postgres::RoomClaim room(added_bytes(operation));
 	const StatePtr now = this->state(); /* a recovery may have changed the ring */
 	const auto parts = now->shards.layout().split(std::move(operation));
 	ShardCalls<shard::UpdateOutcome> calls;

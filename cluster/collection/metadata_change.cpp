@@ -249,6 +249,7 @@ struct StateEditor {
 	{
 		if (!change.value)
 			return {.changed = state.metadata.erase(change.key) > 0};
+		rules.check_growth();
 		state.metadata[change.key] = std::make_shared<const model::JsonText>(*change.value);
 		return {};
 	}

@@ -6,6 +6,7 @@
 #include <string>
 
 #include "model/error.h"
+#include "postgres/disk_room.h"
 
 namespace vecext::collection {
 
@@ -70,15 +71,17 @@ model::QuotaUsage Quota::usage()
 
 model::QuotaExceeded Quota::exceeded()
 {
+	const bool is_disk_full = postgres::is_disk_full();
 	if (!enabled_)
-		return {};
+		return {.disk_usage = is_disk_full};
 	const std::lock_guard lock(mutex_);
 	refresh();
-	return exceeded_;
+	return {exceeded_.resident_memory, exceeded_.disk_usage || is_disk_full};
 }
 
 void Quota::check_growth()
 {
+	postgres::require_disk_room();
 	if (!enabled_)
 		return;
 	const std::lock_guard lock(mutex_);

@@ -3,6 +3,9 @@
  */
 #include "collection/update_checks.h"
 
+#include <algorithm>
+
+#include "collection/usage_meter.h"
 #include "shard/vector_sql.h"
 
 namespace vecext::collection {
@@ -24,6 +27,22 @@ bool adds_data(const model::UpdateOperation &operation)
 		   std::holds_alternative<model::UpdateVectors>(operation) ||
 		   std::holds_alternative<model::SetPayload>(operation) ||
 		   std::holds_alternative<model::OverwritePayload>(operation);
+}
+
+uint64_t added_bytes(const model::UpdateOperation &operation)
+{
+	constexpr uint64_t kRowBytes = 64;
+	if (!adds_data(operation))
+		return 0;
+	return std::visit(
+		[](const auto &request) -> uint64_t {
+			const Traffic traffic = traffic_of(request);
+			if constexpr (requires { request.points; })
+				return traffic.payload_bytes + traffic.vector_bytes + request.points.size() * kRowBytes;
+			else
+				return (traffic.payload_bytes + kRowBytes) * std::max<uint64_t>(request.selection.ids.size(), 1);
+		},
+		operation);
 }
 
 void check_prepared(const shard::ShardSchema &schema, const shard::Columns &known,

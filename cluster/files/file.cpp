@@ -12,6 +12,8 @@
 #include <filesystem>
 #include <system_error>
 
+#include "files/headroom.h"
+
 namespace vecext::files {
 
 model::Error system_failure(const char *verb, const std::string &object)
@@ -88,6 +90,11 @@ void File::read(uint64_t offset, std::span<char> out) const
 
 void File::append(std::string_view bytes)
 {
+	constexpr uint64_t kBytesBetweenChecks = 256 << 10;
+	const uint64_t end = size_ + bytes.size();
+	if ((size_ == 0 || end / kBytesBetweenChecks != size_ / kBytesBetweenChecks) && !leaves_headroom(descriptor_, end))
+		throw model::Error(model::ErrorKind::kInsufficientStorage,
+						   "cannot write " + name_ + ": The disk is almost full, and the database needs the rest");
 	while (!bytes.empty()) {
 		const ssize_t written = pwrite(descriptor_, bytes.data(), bytes.size(), static_cast<off_t>(size_));
 		if (written < 0 && errno == EINTR)

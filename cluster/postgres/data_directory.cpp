@@ -19,6 +19,8 @@
 #include <thread>
 #include <vector>
 
+#include "postgres/disk_reserve.h"
+
 namespace vecext::postgres {
 
 namespace {
@@ -75,6 +77,18 @@ std::map<std::string, std::string> settings_by_memory(const ServerSettings &sett
 			{"effective_cache_size", megabytes(std::max<uint64_t>(memory_mb / 4 * 3, 128))}};
 }
 
+/* A small log must be recycled as fast as it is written, so its checkpoints are not spread out. */
+std::map<std::string, std::string> settings_by_disk(const ServerSettings &settings)
+{
+	constexpr uint64_t kSmallWalMegabytes = 256, kUsualMinWalMegabytes = 80;
+	std::map<std::string, std::string> all{{"max_wal_size", megabytes(settings.max_wal_mb)}};
+	if (settings.max_wal_mb <= kSmallWalMegabytes)
+		all.insert({{"min_wal_size", megabytes(std::min(settings.max_wal_mb, kUsualMinWalMegabytes))},
+					{"checkpoint_completion_target", "0"},
+					{"checkpoint_warning", "0"}});
+	return all;
+}
+
 /* Searches and updates have a pool each; PostgreSQL keeps three for superusers, and
  * somebody may want to look in. */
 constexpr uint64_t kOtherConnections = 10;
@@ -92,6 +106,7 @@ std::map<std::string, std::string> all_settings(const ServerSettings &settings)
 {
 	const unsigned cores = std::max(std::thread::hardware_concurrency(), 1u);
 	std::map<std::string, std::string> all = settings_by_memory(settings);
+	all.merge(settings_by_disk(settings));
 	all.insert({
 		{"shared_preload_libraries", "vecext"}, /* the launcher of merges */
 		{"max_connections",
@@ -99,7 +114,6 @@ std::map<std::string, std::string> all_settings(const ServerSettings &settings)
 		{"max_locks_per_transaction", "256"}, /* a collection of many shards is made in one transaction */
 		{"max_worker_processes", std::to_string(8 + cores)},
 		{"max_parallel_maintenance_workers", std::to_string(std::max(cores / 2, 1u))},
-		{"max_wal_size", "4GB"},
 		{"checkpoint_timeout", "15min"},
 		{"wal_init_zero", "off"}, /* a load writes its log once, not twice */
 		{"random_page_cost", "1.1"},
@@ -177,6 +191,7 @@ DataDirectory::DataDirectory(const std::string &directory, const Installation &i
 	if (!fs::exists(data_ + "/PG_VERSION", error))
 		make(installation, base);
 	check_version(installation);
+	mend_mode();
 	if (socket_.size() + strlen(kSocketName) > kLongestSocketPath)
 		socket_ = "/tmp/vecext-" + std::to_string(user_ ? user_->uid : getuid()) + "-" +
 				  std::to_string(std::hash<std::string>()(data_));
@@ -194,11 +209,12 @@ void DataDirectory::make(const Installation &installation, const std::string &di
 	/* A name of our own: an initdb of a killed process may still be tidying up. */
 	const std::string fresh = data_ + kUnfinished + std::to_string(getpid());
 	std::error_code error;
-	const process::Outcome outcome =
-		process::run({{installation.bin_dir + "/initdb", "--pgdata=" + fresh, "--username=postgres", "--auth=trust",
-					   "--encoding=UTF8", "--locale=C.UTF-8", "--data-checksums"},
-					  directory,
-					  user_});
+	const uint64_t segment = wal_segment_megabytes(DiskSpace::at(directory).total);
+	const process::Outcome outcome = process::run(
+		{{installation.bin_dir + "/initdb", "--pgdata=" + fresh, "--username=postgres", "--auth=trust",
+		  "--encoding=UTF8", "--locale=C.UTF-8", "--data-checksums", "--wal-segsize=" + std::to_string(segment)},
+		 directory,
+		 user_});
 	if (outcome.status != 0)
 		fail("initdb ended with " + process::describe_status(outcome.status) + ":\n" + outcome.output);
 	fs::rename(fresh, data_, error);
@@ -212,6 +228,14 @@ void DataDirectory::check_version(const Installation &installation) const
 	if (version != installation.version)
 		fail(data_ + " was made by PostgreSQL " + version + ", but " + installation.bin_dir + " has PostgreSQL " +
 			 installation.version + "; set postgres.bin_dir, or upgrade with pg_upgrade");
+}
+
+/* PostgreSQL accepts only 0700 and 0750. Kubernetes makes a volume writable for its fsGroup. */
+void DataDirectory::mend_mode() const
+{
+	struct stat found {};
+	if (lstat(data_.c_str(), &found) == 0 && S_ISDIR(found.st_mode) && (found.st_mode & (S_IWGRP | S_IRWXO)) != 0)
+		make_private(data_);
 }
 
 /* For the server's user alone. */
@@ -243,9 +267,10 @@ void DataDirectory::write_settings(const ServerSettings &settings) const
 	for (const auto &[name, value] : all_settings(settings))
 		file << name << " = " << quoted_setting(value) << '\n';
 	file.close();
+	if (file)
+		own(path + ".new");
 	if (!file || rename((path + ".new").c_str(), path.c_str()) != 0)
-		fail(path + " cannot be written");
-	own(path);
+		fail(path + " cannot be written: " + strerror(errno));
 	include_settings(data_ + "/postgresql.conf");
 }
 
@@ -259,6 +284,21 @@ void DataDirectory::end_orphans() const
 		return;
 	for (const pid_t pid : processes)
 		kill(pid, SIGQUIT);
+}
+
+void DataDirectory::remove_stale_locks() const
+{
+	const std::string of_data = data_ + "/postmaster.pid", of_socket = socket_ + kSocketName + ".lock";
+	if (!fs::exists(of_data) && !fs::exists(of_socket))
+		return;
+	/* Without CAP_SYS_PTRACE, even root cannot see where another user's process runs. */
+	const std::string holder = "/proc/" + first_word(of_data);
+	const bool may_hide =
+		first_word(holder + "/comm") == "postgres" && access((holder + "/cwd").c_str(), F_OK) != 0 && errno == EACCES;
+	if (may_hide || !server_processes(data_).empty())
+		return;
+	fs::remove(of_data);
+	fs::remove(of_socket);
 }
 
 void DataDirectory::await_former_server() const

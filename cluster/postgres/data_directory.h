@@ -18,6 +18,7 @@
 
 #include "process/child.h"
 #include "postgres/installation.h"
+#include "postgres/wal_files.h"
 
 namespace vecext::postgres {
 
@@ -26,6 +27,7 @@ struct ServerSettings {
 	uint64_t memory_bytes = 0;                                   /* that we may use in all */
 	uint32_t connections = 0;                                    /* for reads, and as many for updates */
 	std::map<std::string, std::string> others;                   /* go before all else here */
+	uint64_t max_wal_mb = kMostWalMegabytes;
 };
 
 class DataDirectory {
@@ -49,6 +51,10 @@ public:
 	 * Throws std::runtime_error when it stays. */
 	void await_former_server() const;
 
+	/* Removes the lock files of a server that is gone. PostgreSQL takes any process or thread with
+	 * the id in them for that server, and a container hands out the same ids at each start. */
+	void remove_stale_locks() const;
+
 	/* Tells processes of a server whose postmaster is gone to end at once. */
 	void end_orphans() const;
 
@@ -58,6 +64,7 @@ public:
 private:
 	void make(const Installation &installation, const std::string &directory) const;
 	void check_version(const Installation &installation) const;
+	void mend_mode() const;
 	void make_private(const std::string &directory) const;
 	void own(const std::string &path) const;
 

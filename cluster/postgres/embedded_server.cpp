@@ -14,7 +14,9 @@
 #include <fstream>
 #include <stdexcept>
 
+#include "logging/failures.h"
 #include "logging/log.h"
+#include "postgres/disk_room.h"
 
 namespace vecext::postgres {
 
@@ -27,6 +29,8 @@ constexpr milliseconds kFirstPause{100}, kLongestPause{10000};
 constexpr std::chrono::seconds kFastShutdownTime{120};
 constexpr int kStartingPollMs = 20, kRunningPollMs = 200;
 constexpr size_t kKeptLog = 4000;
+constexpr int kStartsOnFullDisk = 4; /* each gets more of the reserve */
+constexpr std::string_view kNoSpace = "No space left on device";
 
 struct LogPrefix {
 	std::string_view word;
@@ -103,6 +107,8 @@ std::string EmbeddedServer::start()
 	user_ = process::unprivileged_user(options_.user, "PostgreSQL");
 	files_ = std::make_unique<DataDirectory>(options_.directory, *installation_, user_);
 	files_->await_former_server();
+	make_disk_room();
+	options_.settings.max_wal_mb = WalFiles(files_->data()).fitting_megabytes();
 	files_->write_settings(options_.settings);
 	conninfo_ = "host=" + quoted_value(files_->socket()) + " port=5432 user=postgres dbname=postgres";
 
@@ -119,6 +125,7 @@ std::string EmbeddedServer::start()
 
 void EmbeddedServer::stop()
 {
+	make_disk_room(); /* for the last checkpoint */
 	std::unique_lock lock(mutex_);
 	stopping_ = true;
 	if (pid_ > 0)
@@ -145,13 +152,28 @@ pid_t EmbeddedServer::process() const
 	return pid_;
 }
 
+uint64_t EmbeddedServer::fit_wal_to_disk()
+{
+	const uint64_t fitting = WalFiles(files_->data()).fitting_megabytes(options_.settings.max_wal_mb);
+	const std::lock_guard lock(mutex_);
+	/* SIGHUP would end a server that has not installed its handlers yet. */
+	if (fitting != options_.settings.max_wal_mb && state_ == State::kReady && pid_ > 0) {
+		ServerSettings next = options_.settings;
+		next.max_wal_mb = fitting;
+		files_->write_settings(next);
+		options_.settings = std::move(next);
+		kill(pid_, SIGHUP);
+	}
+	return options_.settings.max_wal_mb;
+}
+
 /* Runs the server again and again, the longer apart the oftener it fails. A first
- * run that never gets ready is the last: start() reports it. */
+ * run that never gets ready is the last, unless it lacked space: start() reports it. */
 void EmbeddedServer::watch()
 {
 	milliseconds wait = kFirstPause;
 	bool was_ready = false;
-	for (;;) {
+	for (int starts = 1;; starts++) {
 		const auto began = Clock::now();
 		const bool ready = run_once();
 		was_ready = was_ready || ready;
@@ -159,6 +181,8 @@ void EmbeddedServer::watch()
 			const std::lock_guard lock(mutex_);
 			if (stopping_)
 				break;
+			if (!was_ready && starts < kStartsOnFullDisk && last_log_.find(kNoSpace) != std::string::npos)
+				continue;
 		}
 		set_state(State::kDown);
 		if (!was_ready)
@@ -173,6 +197,7 @@ void EmbeddedServer::watch()
 /* From fork to the end of the server; whether it got ready in between. */
 bool EmbeddedServer::run_once()
 {
+	make_disk_room();
 	process::Child child;
 	{
 		/* Under the lock, so that stop() finds either no server or its pid. */
@@ -181,6 +206,7 @@ bool EmbeddedServer::run_once()
 		if (stopping_)
 			return false;
 		try {
+			files_->remove_stale_locks();
 			child =
 				process::spawn({{installation_->bin_dir + "/postgres", "-D", files_->data(), "-c",
 								 "listen_addresses=", "-c", "port=5432", "-c",
@@ -203,13 +229,14 @@ bool EmbeddedServer::run_once()
 
 void EmbeddedServer::await_end(Watch &watch)
 {
+	logging::Chore reading("reading PostgreSQL's log"), ending("ending what is left of PostgreSQL");
 	while (!watch.exited || watch.output >= 0) {
 		pollfd waiting{watch.output, POLLIN, 0};
 		poll(&waiting, watch.output >= 0 ? 1 : 0, watch.ready ? kRunningPollMs : kStartingPollMs);
 		if (waiting.revents != 0)
-			read_log(watch);
+			reading.attempt([&] { read_log(watch); });
 		if (watch.exited)
-			files_->end_orphans();
+			ending.attempt([this] { files_->end_orphans(); });
 		if (!watch.ready && !watch.exited && is_ready(watch.pid)) {
 			watch.ready = true;
 			set_state(State::kReady);
@@ -243,6 +270,8 @@ void EmbeddedServer::read_log(Watch &watch)
 	while ((end = watch.unfinished_line.find('\n')) != std::string::npos) {
 		const std::string line = watch.unfinished_line.substr(0, end);
 		watch.unfinished_line.erase(0, end + 1);
+		if (line.ends_with(kNoSpace))
+			note_disk_shortage();
 		watch.log_level = log_line(line, watch.log_level);
 		const std::lock_guard lock(mutex_);
 		last_log_ += line + "\n";

@@ -4,8 +4,9 @@
 #include "postgres/precedence.h"
 
 #include <fstream>
-#include <iterator>
 #include <string>
+
+#include "logging/failures.h"
 
 namespace vecext::postgres {
 
@@ -27,10 +28,13 @@ std::set<pid_t> children_of(pid_t pid)
 	return children;
 }
 
+/* Empty if the process has gone. Unlike an iterator, getline() does not throw when a read fails. */
 std::string title_of(pid_t pid)
 {
 	std::ifstream file("/proc/" + std::to_string(pid) + "/cmdline");
-	return std::string(std::istreambuf_iterator<char>(file), {});
+	std::string title;
+	std::getline(file, title);
+	return title;
 }
 
 /* By the names that PostgreSQL gives its processes: those of sessions, which here come
@@ -65,9 +69,10 @@ Precedence::~Precedence()
 
 void Precedence::work()
 {
+	logging::Chore looking("giving searches precedence");
 	std::unique_lock lock(mutex_);
 	while (!ended_.wait_for(lock, kLook, [this] { return ending_; }))
-		look(Clock::now());
+		looking.attempt([this] { look(Clock::now()); });
 	let_back();
 }
 

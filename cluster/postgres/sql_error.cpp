@@ -5,6 +5,8 @@
 
 #include <string_view>
 
+#include "postgres/disk_room.h"
+
 namespace vecext::postgres {
 
 namespace {
@@ -60,6 +62,10 @@ SqlError sql_error(const std::string &sqlstate, const std::string &message, std:
 			std::string("PostgreSQL's table of locks is full. A change of all shards of a collection takes some for "
 						"each shard, and for each vector and index of it. Raise PostgreSQL's setting ") +
 				kLockSetting + ", for the embedded server postgres.settings." + kLockSetting};
+	/* PostgreSQL does not say who has cancelled a statement. */
+	if (sqlstate == "57014" && had_disk_shortage(std::chrono::seconds(5)))
+		return {"53100", "The disk is almost full, so the work was stopped. Help: Delete collections or snapshots, or "
+						 "enlarge the disk."};
 	return {sqlstate, message};
 }
 

@@ -47,7 +47,8 @@ StorageLock::StorageLock(const std::string &directory)
 		fail_to_lock(directory, "is in use by " + holder(path));
 	}
 	const std::string pid = std::to_string(getpid()) + "\n";
-	if (ftruncate(file_, 0) != 0 || write(file_, pid.data(), pid.size()) != static_cast<ssize_t>(pid.size()))
+	/* The id only serves the message above, so a full disk is no reason to give up. */
+	if ((ftruncate(file_, 0) != 0 || write(file_, pid.data(), pid.size()) < 0) && errno != ENOSPC)
 		fail_to_lock(path, strerror(errno));
 }
 

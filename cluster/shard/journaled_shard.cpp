@@ -7,6 +7,7 @@
 #include <array>
 #include <atomic>
 
+#include "postgres/disk_room.h"
 #include "postgres/sql_error.h"
 #include "shard/journal.h"
 #include "shard/leader_statement.h"
@@ -159,6 +160,7 @@ Executed JournaledShard::commit_operation(const ShardSchema &schema, const Updat
 	if (adds_data)
 		host_->check_growth();
 	host_->check_prepared(schema, request);
+	const postgres::RoomClaim room(host_->added_bytes(request.operation));
 	const Position before = whole_position(), next{leadership.epoch, before.operation + 1};
 	if (next.epoch < before.epoch)
 		throw replica_busy(fmt::format("the replica is in epoch {}, not {}", before.epoch, next.epoch));
@@ -200,6 +202,10 @@ void JournaledShard::commit_changes(const AdoptedSchema &adopted, std::span<cons
 		return;
 	if (std::ranges::any_of(decoded, &journal::Change::adds_data))
 		host_->check_growth();
+	uint64_t added_bytes = 0;
+	for (const journal::Change &change : decoded)
+		added_bytes += change.adds_data() ? change.ByteSizeLong() : 0;
+	const postgres::RoomClaim room(added_bytes);
 	std::vector<const journal::Entry *> entries;
 	entries.reserve(decoded.size());
 	for (const journal::Change &change : decoded)
@@ -257,6 +263,8 @@ void JournaledShard::apply_patch(const replica::Patch &patch)
 		if (status.history.last() != patch.from ||
 			(decoded.has_common() && status.history.at(common.operation) != common))
 			return;
+		/* A whole replica may be a member that must stay. Its refusal would block deletions too. */
+		const postgres::RoomClaim room(status.is_whole() ? 0 : patch.body->size());
 		Journal::Transaction transaction = journal_.begin(status.is_whole() ? 0 : common.operation);
 		write_patch(tables_, adopted, status, decoded, &transaction.statements);
 		journal_.commit(transaction);

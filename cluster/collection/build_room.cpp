@@ -1,0 +1,39 @@
+/*
+ * build_room.cpp: see build_room.h.
+ */
+#include "collection/build_room.h"
+
+#include "collection/collection.h"
+#include "model/error.h"
+#include "postgres/disk_room.h"
+#include "postgres/sql_text.h"
+
+namespace vecext::collection {
+
+/* A build that loses its connection runs again. If it has crashed the server, it would do so for ever. */
+void require_room_for_build(postgres::Connection &connection, const std::string &index)
+{
+	const bool had_shortage = postgres::had_disk_shortage(std::chrono::minutes(1));
+	if (!had_shortage && !postgres::is_disk_full())
+		return;
+	if (!connection.command("SELECT to_regclass(" + postgres::quote_literal(index) + ")").is_null(0, 0)) {
+		connection.command("DROP INDEX CONCURRENTLY IF EXISTS " + index);
+		if (had_shortage)
+			throw model::Error(model::ErrorKind::kInsufficientStorage,
+							   "The disk is almost full, so the index does not fit.");
+	}
+	postgres::require_disk_room();
+}
+
+void retry_with_more_room(const std::exception &failure, const std::weak_ptr<Collection> &collection)
+{
+	const auto *error = dynamic_cast<const model::Error *>(&failure);
+	if (!error || error->kind() != model::ErrorKind::kInsufficientStorage)
+		return;
+	postgres::when_disk_room_grows([collection] {
+		if (const auto alive = collection.lock(); alive && !alive->is_dropped())
+			alive->resume_index_builds();
+	});
+}
+
+} /* namespace vecext::collection */

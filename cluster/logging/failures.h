@@ -1,0 +1,29 @@
+/*
+ * failures.h: what becomes of an exception that no request is there to report.
+ *
+ * A background thread runs a step that can be repeated through a Chore. Any other exception leaves
+ * the thread's state unknown, so it ends the process, and the log says why.
+ */
+#pragma once
+
+#include <functional>
+#include <string>
+
+namespace vecext::logging {
+
+/* For one thread at a time. */
+class Chore {
+public:
+	explicit Chore(std::string name) : name_(std::move(name)) {}
+
+	/* Logs what `step` throws, unless the last step failed in the same way. */
+	void attempt(const std::function<void()> &step) noexcept;
+
+private:
+	std::string name_, last_failure_;
+};
+
+/* From now on, std::terminate logs the exception and the stack of its thread before it aborts. */
+void explain_termination();
+
+} /* namespace vecext::logging */

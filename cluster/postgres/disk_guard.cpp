@@ -1,0 +1,292 @@
+/*
+ * disk_guard.cpp: see disk_guard.h and disk_room.h.
+ */
+#include "postgres/disk_guard.h"
+
+#include <spdlog/spdlog.h>
+
+#include <algorithm>
+#include <condition_variable>
+#include <utility>
+
+#include "model/error.h"
+#include "postgres/connection.h"
+#include "postgres/disk_room.h"
+
+namespace vecext::postgres {
+
+namespace {
+
+using namespace std::chrono_literals;
+using std::chrono::steady_clock;
+
+constexpr uint64_t kPlentyBytes = uint64_t{8} << 30;
+constexpr uint64_t kFastestBytesPerMillisecond = 2 << 20;
+constexpr uint64_t kCopiesOfData = 3; /* the table, an index and the log */
+
+/* Index builds, loads of snapshots, and all updates of points except their deletion. */
+constexpr char kCancelGrowth[] =
+	"SELECT pg_cancel_backend(pid) FROM pg_stat_activity WHERE state = 'active' AND backend_type = 'client backend' "
+	"AND (pid IN (SELECT pid FROM pg_stat_progress_create_index UNION ALL "
+	"SELECT pid FROM pg_stat_progress_copy WHERE command = 'COPY FROM') "
+	"OR query ~ '(INSERT INTO|UPDATE) qdrant_storage[.][a-z0-9_]+ AS t ')";
+
+DiskGuard *the_guard = nullptr;
+
+} /* namespace */
+
+DiskGuard::DiskGuard(std::string storage)
+	: storage_(std::move(storage)), wal_(storage_ + "/postgres/data"), reserve_(storage_ + "/.reserve")
+{
+	make_room();
+	the_guard = this;
+}
+
+DiskGuard::~DiskGuard()
+{
+	stop();
+	the_guard = nullptr;
+}
+
+void DiskGuard::watch(EmbeddedServer &server, std::string conninfo)
+{
+	server_ = &server;
+	conninfo_ = std::move(conninfo);
+	thread_ = std::jthread([this](const std::stop_token &stop) { work(stop); });
+}
+
+void DiskGuard::stop()
+{
+	thread_ = {};
+	sending_ = {};
+	has_plenty_ = false;
+}
+
+/* ---- writers ---- */
+
+/* Space that the reserve has given up is not for new data. */
+uint64_t DiskGuard::room_of(const DiskSpace &disk) const
+{
+	return disk.free - std::min(disk.free, reserve_.size() - reserve_.held());
+}
+
+/* After a refusal near the limit, writes need a margin. Otherwise each checkpoint would let a few in. */
+uint64_t DiskGuard::needed_room(const DiskSpace &disk, uint64_t bytes)
+{
+	if (disk.total == 0)
+		return 0;
+	const uint64_t room = room_of(disk), least = disk.headroom() + bytes, with_margin = disk.headroom() / 4 * 5;
+	const bool was_full = std::exchange(is_full_, room < with_margin && (is_full_ || room < least));
+	if (is_full_ && !was_full)
+		spdlog::warn("the disk of {} is almost full; new data is refused", storage_);
+	else if (was_full && !is_full_)
+		spdlog::info("the disk of {} has room again", storage_);
+	return is_full_ ? std::max(least, with_margin) : least;
+}
+
+void DiskGuard::claim(uint64_t bytes)
+{
+	if (has_plenty_) {
+		claimed_ += bytes;
+		return;
+	}
+	const std::lock_guard lock(mutex_);
+	const DiskSpace disk = DiskSpace::at(storage_);
+	const uint64_t room = room_of(disk), needed = needed_room(disk, bytes > 0 ? claimed_ + bytes : 0);
+	if (room < needed)
+		throw model::Error(model::ErrorKind::kInsufficientStorage,
+						   fmt::format("The disk is almost full: {} MB are available, but this request needs {} MB, "
+									   "including room for deletions and recovery. Help: Delete collections or "
+									   "snapshots, or enlarge the disk.",
+									   room >> 20, ((needed - 1) >> 20) + 1));
+	claimed_ += bytes;
+}
+
+bool DiskGuard::is_full()
+{
+	if (has_plenty_)
+		return false;
+	const std::lock_guard lock(mutex_);
+	const DiskSpace disk = DiskSpace::at(storage_);
+	return room_of(disk) < needed_room(disk, 0);
+}
+
+void DiskGuard::make_room()
+{
+	if (has_plenty_)
+		return;
+	const std::lock_guard lock(mutex_);
+	if (reserve_.is_needed(DiskSpace::at(storage_)))
+		reserve_.release();
+}
+
+bool DiskGuard::had_shortage(std::chrono::seconds within) const
+{
+	return last_shortage_.load() > steady_clock::now() - within;
+}
+
+/* The log counts as room. It shrinks after each failed attempt, which must not cause the next. */
+void DiskGuard::when_room_grows(std::function<void()> retry)
+{
+	const std::lock_guard lock(mutex_);
+	const DiskSpace disk = DiskSpace::at(storage_);
+	retries_.emplace(std::max(room_of(disk), disk.headroom()) + disk.headroom() / 2 + wal_.bytes(), std::move(retry));
+}
+
+/* ---- the thread ---- */
+
+/* It looks again before the fastest writer can have taken half of what is free. */
+void DiskGuard::work(const std::stop_token &stop)
+{
+	std::mutex mutex;
+	std::condition_variable_any stopped;
+	std::unique_lock lock(mutex);
+	while (!stop.stop_requested()) {
+		const DiskSpace disk = DiskSpace::at(storage_);
+		if (disk.total > 0)
+			looking_.attempt([&] { look(disk); });
+		const uint64_t free = disk.total > 0 ? disk.free : kPlentyBytes;
+		const std::chrono::milliseconds pause(free / 2 / kFastestBytesPerMillisecond);
+		stopped.wait_for(lock, stop, std::clamp(pause, 5ms, 1000ms), [] { return false; });
+	}
+}
+
+void DiskGuard::look(const DiskSpace &disk)
+{
+	has_plenty_ = disk.free >= kPlentyBytes && !is_full();
+	draw_on_reserve(disk);
+	cancel_growth(disk);
+	if (steady_clock::now() < next_tending_)
+		return;
+	next_tending_ = steady_clock::now() + 100ms;
+	refilling_.attempt([&] {
+		const std::lock_guard lock(mutex_);
+		reserve_.refill(disk);
+	});
+	run_retries(DiskSpace::at(storage_));
+	tend_wal(disk);
+}
+
+/* Only while the space shrinks. On a disk that stays full, payloads and vectors can be deleted. */
+void DiskGuard::cancel_growth(const DiskSpace &disk)
+{
+	const uint64_t step = disk.headroom() / 8;
+	most_free_ = std::max(most_free_, disk.free);
+	if (disk.free >= 6 * step || disk.free + step > most_free_)
+		return;
+	note_shortage();
+	if (send(kCancelGrowth))
+		most_free_ = disk.free;
+}
+
+/* Another program that is filling the disk would take the space at once. So it gets time to fail,
+ * unless our own log grows. The last quarter is kept for make_room(). */
+void DiskGuard::draw_on_reserve(const DiskSpace &disk)
+{
+	const std::lock_guard lock(mutex_);
+	if (!reserve_.is_needed(disk) || reserve_.held() <= reserve_.size() / 4) {
+		empty_since_ = Time::max();
+	} else if (empty_since_ == Time::max()) {
+		empty_since_ = steady_clock::now();
+		wal_when_empty_ = wal_.bytes();
+	} else if (steady_clock::now() - empty_since_ > 100ms || wal_.bytes() > wal_when_empty_) {
+		reserve_.release();
+		empty_since_ = Time::max();
+	}
+}
+
+/* Only a checkpoint removes segments, and none comes soon while writes are refused. */
+void DiskGuard::tend_wal(const DiskSpace &disk)
+{
+	if (!has_plenty_)
+		wal_.allocate();
+	const uint64_t limit = server_->fit_wal_to_disk() << 20;
+	const bool can_checkpoint = disk.free > (1 << 20) && steady_clock::now() >= next_checkpoint_;
+	if (is_full() && can_checkpoint && wal_.bytes() > 2 * limit && send("CHECKPOINT"))
+		next_checkpoint_ = steady_clock::now() + 10s;
+}
+
+void DiskGuard::run_retries(const DiskSpace &disk)
+{
+	std::unique_lock lock(mutex_);
+	if (retries_.empty() || is_full_ || retries_.begin()->first > room_of(disk) + wal_.bytes())
+		return;
+	const auto due = retries_.extract(retries_.begin());
+	lock.unlock();
+	due.mapped()();
+}
+
+/* In another thread, since the server may be slow now. False while the last statement runs.
+ * A checkpoint goes on after its statement's deadline. */
+bool DiskGuard::send(const char *sql)
+{
+	if (sending_.valid() && sending_.wait_for(0s) != std::future_status::ready)
+		return false;
+	sending_ = std::async(std::launch::async, [this, sql] {
+		try {
+			const Deadline deadline = steady_clock::now() + 2s;
+			Connection(conninfo_, deadline).command(sql, deadline);
+		} catch (const std::exception &error) {
+			spdlog::debug("the guard of the disk got no answer from PostgreSQL: {}", error.what());
+		}
+	});
+	return true;
+}
+
+/* ---- disk_room.h ---- */
+
+RoomClaim::RoomClaim(uint64_t bytes) : bytes_(kCopiesOfData * bytes)
+{
+	if (bytes_ == 0)
+		make_disk_room();
+	else if (the_guard)
+		the_guard->claim(bytes_);
+}
+
+RoomClaim::~RoomClaim()
+{
+	if (the_guard)
+		the_guard->end_claim(bytes_);
+}
+
+bool is_disk_guarded()
+{
+	return the_guard != nullptr;
+}
+
+bool is_disk_full()
+{
+	return the_guard && the_guard->is_full();
+}
+
+void require_disk_room()
+{
+	if (the_guard)
+		the_guard->claim(0);
+}
+
+void make_disk_room()
+{
+	if (the_guard)
+		the_guard->make_room();
+}
+
+void note_disk_shortage()
+{
+	if (the_guard)
+		the_guard->note_shortage();
+	make_disk_room();
+}
+
+bool had_disk_shortage(std::chrono::seconds within)
+{
+	return the_guard && the_guard->had_shortage(within);
+}
+
+void when_disk_room_grows(std::function<void()> retry)
+{
+	if (the_guard)
+		the_guard->when_room_grows(std::move(retry));
+}
+
+} /* namespace vecext::postgres */

@@ -1,0 +1,82 @@
+/*
+ * disk_guard.h: keeps the embedded server alive while its disk fills. As the free space shrinks:
+ *
+ *  1. The write-ahead log gets a lower limit (wal_files.h).
+ *  2. New data is refused, so that the headroom stays free (disk_room.h).
+ *  3. Statements that still add data are cancelled. Their size was not known when they began.
+ *  4. The reserve is given up (disk_reserve.h).
+ */
+#pragma once
+
+#include <atomic>
+#include <future>
+#include <map>
+#include <mutex>
+#include <thread>
+
+#include "logging/failures.h"
+#include "postgres/disk_reserve.h"
+#include "postgres/embedded_server.h"
+
+namespace vecext::postgres {
+
+class DiskGuard {
+public:
+	/* Makes room for a start. It must outlive all threads that use disk_room.h. */
+	explicit DiskGuard(std::string storage);
+	~DiskGuard();
+
+	DiskGuard(const DiskGuard &) = delete;
+	DiskGuard &operator=(const DiskGuard &) = delete;
+
+	/* Starts the thread that takes steps 1, 3 and 4. It uses the server until stop(). */
+	void watch(EmbeddedServer &server, std::string conninfo);
+	void stop();
+
+	/* See disk_room.h. */
+	void claim(uint64_t bytes);
+	void end_claim(uint64_t bytes) { claimed_ -= bytes; }
+	bool is_full();
+	void make_room();
+	void note_shortage() { last_shortage_ = std::chrono::steady_clock::now(); }
+	bool had_shortage(std::chrono::seconds within) const;
+	void when_room_grows(std::function<void()> retry);
+
+private:
+	using Time = std::chrono::steady_clock::time_point;
+
+	/* With mutex_ held. */
+	uint64_t room_of(const DiskSpace &disk) const;
+	uint64_t needed_room(const DiskSpace &disk, uint64_t bytes);
+
+	void work(const std::stop_token &stop);
+	void look(const DiskSpace &disk);
+	void cancel_growth(const DiskSpace &disk);
+	void draw_on_reserve(const DiskSpace &disk);
+	void tend_wal(const DiskSpace &disk);
+	void run_retries(const DiskSpace &disk);
+	bool send(const char *sql);
+
+	const std::string storage_;
+	const WalFiles wal_;
+	std::atomic<bool> has_plenty_ = false; /* so much at the last look that writers need not measure */
+	std::atomic<uint64_t> claimed_ = 0;
+	std::atomic<Time> last_shortage_ = Time::min();
+
+	std::mutex mutex_;
+	DiskReserve reserve_;
+	bool is_full_ = false;
+	std::multimap<uint64_t, std::function<void()>> retries_; /* by the room, with the log, that they wait for */
+
+	/* The thread's own. */
+	EmbeddedServer *server_ = nullptr;
+	std::string conninfo_;
+	uint64_t most_free_ = 0; /* since the last cancellation */
+	uint64_t wal_when_empty_ = 0;
+	Time empty_since_ = Time::max(), next_tending_{}, next_checkpoint_{};
+	logging::Chore looking_{"watching the disk"}, refilling_{"reserving disk space"};
+	std::future<void> sending_;
+	std::jthread thread_; /* last: it uses the others */
+};
+
+} /* namespace vecext::postgres */

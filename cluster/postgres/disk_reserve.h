@@ -1,0 +1,43 @@
+/*
+ * disk_reserve.h: a file that holds disk space back, and gives it up when the disk is full.
+ *
+ * PostgreSQL cannot start, delete or even read for long without writing a little. The file stays
+ * when the process ends, because a disk can also fill between two starts. Not for several threads.
+ */
+#pragma once
+
+#include <cstdint>
+#include <string>
+
+namespace vecext::postgres {
+
+struct DiskSpace {
+	uint64_t total = 0, free = 0; /* both 0 if the file system does not tell */
+
+	static DiskSpace at(const std::string &path);
+
+	/* What new data must leave free, for deletions and their write-ahead log. */
+	uint64_t headroom() const;
+};
+
+class DiskReserve {
+public:
+	explicit DiskReserve(std::string path);
+
+	uint64_t size() const { return size_; } /* when it is whole */
+	uint64_t held() const { return held_; }
+
+	bool is_needed(const DiskSpace &disk) const;
+
+	/* Gives up half, so that something is left if another program takes that space too. */
+	void release();
+
+	/* Takes as much as the disk can spare. Throws std::system_error. */
+	void refill(const DiskSpace &disk);
+
+private:
+	const std::string path_;
+	uint64_t held_, size_;
+};
+
+} /* namespace vecext::postgres */

@@ -1,0 +1,82 @@
+/*
+ * wal_files.cpp: see wal_files.h.
+ */
+#include "postgres/wal_files.h"
+
+#include <fcntl.h>
+#include <sys/stat.h>
+#include <unistd.h>
+
+#include <algorithm>
+#include <bit>
+#include <filesystem>
+
+#include "postgres/disk_reserve.h"
+
+namespace vecext::postgres {
+
+namespace {
+
+constexpr size_t kSegmentNameLength = 24;
+constexpr uint64_t kUsualSegmentMegabytes = 16, kTinyDiskBytes = 512 << 20;
+constexpr uint64_t kRoomPerWalByte = 4; /* max_wal_size is a soft limit */
+
+template <class Visit> void for_each_segment(const std::string &folder, const Visit &visit)
+{
+	std::error_code error;
+	for (std::filesystem::directory_iterator entry(folder, error), end; entry != end; entry.increment(error)) {
+		struct stat file {};
+		const std::filesystem::path &path = entry->path();
+		if (path.filename().native().size() == kSegmentNameLength && lstat(path.c_str(), &file) == 0 &&
+			S_ISREG(file.st_mode))
+			visit(path, file);
+	}
+}
+
+} /* namespace */
+
+uint64_t wal_segment_megabytes(uint64_t disk_bytes)
+{
+	return disk_bytes > 0 && disk_bytes <= kTinyDiskBytes ? 2 : kUsualSegmentMegabytes;
+}
+
+uint64_t WalFiles::bytes() const
+{
+	uint64_t sum = 0;
+	for_each_segment(folder_, [&](const auto &, const struct stat &file) { sum += file.st_blocks * S_BLKSIZE; });
+	return sum;
+}
+
+uint64_t WalFiles::fitting_megabytes(uint64_t current) const
+{
+	const DiskSpace disk = DiskSpace::at(folder_);
+	if (disk.total == 0 || (disk.free >> 20) >= 2 * kRoomPerWalByte * kMostWalMegabytes)
+		return kMostWalMegabytes;
+	uint64_t segment = 0;
+	for_each_segment(folder_, [&](const auto &, const struct stat &file) {
+		segment = std::max<uint64_t>(segment, file.st_size >> 20);
+	});
+	const uint64_t least = 2 * (segment > 0 ? segment : kUsualSegmentMegabytes); /* PostgreSQL demands it */
+	const auto limit_for = [&](uint64_t room) {
+		return std::max(least, std::min(std::bit_floor((room >> 20) / kRoomPerWalByte), kMostWalMegabytes));
+	};
+	const uint64_t room = disk.free + bytes();
+	return std::clamp(current, limit_for(room - room / 4), limit_for(room));
+}
+
+void WalFiles::allocate() const
+{
+	for_each_segment(folder_, [&](const std::filesystem::path &path, const struct stat &file) {
+		const int64_t missing = file.st_size - file.st_blocks * S_BLKSIZE;
+		if (missing <= 0 || DiskSpace::at(folder_).free < 2 * static_cast<uint64_t>(missing))
+			return;
+		const int descriptor = open(path.c_str(), O_WRONLY | O_CLOEXEC | O_NOFOLLOW | O_NONBLOCK);
+		if (descriptor < 0)
+			return;
+		/* Not posix_fallocate(), which may write, and so race with the server. */
+		fallocate(descriptor, FALLOC_FL_KEEP_SIZE, 0, file.st_size);
+		close(descriptor);
+	});
+}
+
+} /* namespace vecext::postgres */

@@ -1,0 +1,283 @@
+# full_disk.py: a node or peer with a full disk refuses new data, and does everything else.
+#
+# Each scene has another last writer. SCENES selects them by a part of their names.
+
+import errno
+import os
+import random
+import shutil
+import subprocess
+from concurrent.futures import ThreadPoolExecutor
+
+import sandbox
+import tap
+from peers import Cluster, wait_for_agreement, wait_until
+
+MB = 1 << 20
+BATCH = 100
+VECTOR = random.Random(1).choices(range(1, 10), k=1024)
+
+
+def run(*command):
+    subprocess.run(command, check=True, capture_output=True)
+
+
+def on_disk(node, megabytes):
+    node.storage.mkdir()
+    run("mount", "-t", "tmpfs", "-o", f"size={megabytes}m,mode=755", "disk", node.storage)
+    node.settings["storage.snapshots_path"] = node.storage / "snapshots"
+    return node
+
+
+def enlarge(node):
+    run("mount", "-o", "remount,size=1g", node.storage)
+
+
+def take_space(node, leaving=0):
+    """As another program would."""
+    with (node.storage / "foreign").open("ab", buffering=0) as file:
+        try:
+            if (most := shutil.disk_usage(node.storage).free - max(leaving, 8 * MB)) > 0:
+                os.posix_fallocate(file.fileno(), file.tell(), most)
+            while not leaving:
+                file.write(bytes(1 << 16))
+        except OSError as error:
+            if error.errno != errno.ENOSPC:
+                raise
+
+
+def upsert(node, name, batch):
+    ids = list(range(batch * BATCH, (batch + 1) * BATCH))
+    vectors = [[n, *VECTOR[n % 1000 + 1 :], *VECTOR[: n % 1000]] for n in ids]
+    return node.request("PUT", f"/collections/{name}/points?wait=true", {"batch": {"ids": ids, "vectors": vectors}})
+
+
+def create(node, name, batches=0, **config):
+    vectors = {"size": len(VECTOR), "distance": "Euclid"}
+    node.put(f"/collections/{name}", {"vectors": vectors, "hnsw_config": {"m": 4, "ef_construct": 8}} | config)
+    for batch in range(batches):
+        tap.same(upsert(node, name, batch).status, 200)
+
+
+def count(node, name):
+    return node.post(f"/collections/{name}/points/count", {"exact": True})["count"]
+
+
+def refused(answer):
+    assert answer.status == 507, answer
+
+
+def load_until_refused(node, name, first=0):
+    """Returns the number of acknowledged points."""
+    for batch in range(1000):
+        if (answer := upsert(node, name, first + batch)).status != 200:
+            refused(answer)
+            assert "disk is almost full" in answer.error, answer
+            return batch * BATCH
+    raise AssertionError("the disk does not fill")
+
+
+def reads_and_deletes(node):
+    before = count(node, "kept")
+    (found,) = node.post("/collections/kept/points/query", {"query": VECTOR, "limit": 1})["points"]
+    node.post("/collections/kept/points/delete?wait=true", {"points": [found["id"]]})
+    tap.same(count(node, "kept"), before - 1)
+
+
+def never_crashed(node):
+    assert "terminated by signal" not in node.log()
+
+
+def writes_resume(node):
+    wait_until(lambda: upsert(node, "kept", 1).status == 200, "room for new points")
+
+
+def small_node(cluster):
+    node = on_disk(cluster.single(), 128).start()
+    create(node, "kept", 1)
+    return node
+
+
+def upserts(cluster):
+    node = small_node(cluster)
+    create(node, "large")
+    with ThreadPoolExecutor() as pool:
+        points = sum(pool.map(lambda n: load_until_refused(node, "large", 1000 * n), range(3)))
+    points += load_until_refused(node, "large", 3000)
+    print(f"# 128 MB took {points} points")
+    assert points >= 3000
+    reads_and_deletes(node)
+    reads_and_deletes(node.kill().start())
+    tap.same(count(node, "large"), points)
+    never_crashed(node)
+    node.post("/collections/large/points/delete?wait=true", {"filter": {}})
+    tap.same(count(node, "large"), 0)
+    node.delete("/collections/large")
+    writes_resume(node)
+
+
+def outlasts_foreign_file(node):
+    create(node, "other", 1)
+    take_space(node)
+    refused(upsert(node, "other", 1))
+    assert 'quota_exceeded{resource="disk_usage"} 1' in node.get("/metrics")
+    reads_and_deletes(node)
+    for end in (node.stop, node.kill):
+        take_space(end())
+        reads_and_deletes(node.start())
+    refused(upsert(node, "other", 1))
+    node.delete("/collections/other")
+    (node.storage / "foreign").unlink()
+    writes_resume(node)
+    wait_until(lambda: (node.storage / ".reserve").stat().st_size >= 12 * MB, "the whole reserve")
+
+
+def foreign_file(cluster):
+    outlasts_foreign_file(small_node(cluster))
+
+
+def snapshots_and_builds(cluster):
+    node = small_node(cluster)
+    create(node, "large", 60, hnsw_config={"m": 0})
+    take_space(node, leaving=22 * MB)
+    refused(node.request("POST", "/collections/large/snapshots"))
+    tap.same(node.get("/collections/large/snapshots"), [])
+    never_crashed(node)
+
+    node.patch("/collections/large", {"hnsw_config": {"m": 4, "ef_construct": 8}})
+    wait_until(lambda: node.get("/collections/large")["status"] == "red", "the end of the build")
+    assert "Insufficient storage" in node.get("/collections/large")["optimizer_status"]["error"]
+    reads_and_deletes(node)
+    writes_resume(node)
+    enlarge(node)
+    wait_until(lambda: node.get("/collections/large")["status"] == "green", "another build")
+
+
+def update_by_filter(cluster):
+    node = small_node(cluster)
+    create(node, "large", 30, hnsw_config={"m": 0})
+    change = {"filter": {}, "payload": {"text": os.urandom(20_000).hex()}}
+    refused(node.request("POST", "/collections/large/points/payload?wait=true", change))
+    reads_and_deletes(node)
+    node.delete("/collections/large")
+    writes_resume(node)
+
+
+def large_disk(cluster):
+    node = cluster.single()
+    node.storage.mkdir()
+    image = node.directory / "image"
+    run("mkfs.ext4", "-m0", "-Tlargefile4", "-O^has_journal", image, "200G")
+    run("mount", "-o", "loop,noinit_itable", image, node.storage)
+    take_space(node, leaving=5000 * MB)
+    create(node.start(), "kept", 1)
+    tap.same(node.psql("SHOW max_wal_size"), "1GB")
+    take_space(node, leaving=700 * MB)
+    wait_until(lambda: node.psql("SHOW max_wal_size") == "128MB", "a smaller log")
+    outlasts_foreign_file(node)
+    wait_until(lambda: node.psql("SHOW max_wal_size") == "4GB", "the usual log")
+
+
+def two_peers(cluster, *megabytes):
+    first = on_disk(cluster.peer(), megabytes[0]).start()
+    second = on_disk(cluster.peer(bootstrap=first), megabytes[1]).start()
+    wait_for_agreement([first, second])
+    return first, second
+
+
+def states(peer, name):
+    shards = peer.get(f"/collections/{name}/cluster")
+    return sorted(shard["state"] for shard in shards["local_shards"] + shards["remote_shards"])
+
+
+def all_peers(cluster):
+    first, second = peers = two_peers(cluster, 256, 256)
+    create(first, "kept", 1, shard_number=1, replication_factor=2, write_consistency_factor=2)
+    create(first, "large", shard_number=1, replication_factor=2)
+    points = load_until_refused(first, "large")
+    for peer in peers:
+        reads_and_deletes(peer)
+        never_crashed(peer)
+    for peer in peers:
+        take_space(peer.kill())
+    for peer in peers:
+        peer.launch()
+    wait_for_agreement(peers)
+    wait_until(lambda: count(second, "large") == points, "all points")
+    reads_and_deletes(second)
+    second.delete("/collections/large")
+    for peer in peers:
+        (peer.storage / "foreign").unlink()
+    writes_resume(first)
+
+
+def transfer(cluster):
+    source = on_disk(cluster.peer(), 512).start()
+    create(source, "large", 60)
+    target = on_disk(cluster.peer(bootstrap=source), 220).start()
+    wait_for_agreement([source, target])
+    create(source, "kept", 1, shard_number=1, replication_factor=2)
+    copy = {"replicate_shard": {"shard_id": 0, "from_peer_id": source.id, "to_peer_id": target.id}}
+    source.post("/collections/large/cluster", copy)
+    wait_until(lambda: "disk is almost full" in source.log(), "the target's refusal")
+    reads_and_deletes(target)
+    tap.same(count(target, "large"), 60 * BATCH)
+    never_crashed(target)
+    enlarge(target)
+    source.request("POST", "/collections/large/cluster", copy)
+    wait_until(lambda: states(source, "large") == ["Active", "Active"], "the copy")
+
+
+def etcd(cluster):
+    """Its log takes 64 MB at a time."""
+    peer = on_disk(cluster.peer(), 256).start()
+    create(peer, "kept", 1)
+    create(peer, "other", 1)
+    answers = (peer.request("PUT", "/cluster/metadata/keys/k?wait=true", os.urandom(400_000).hex()) for _ in range(300))
+    refused(next(answer for answer in answers if answer.status != 200))
+    reads_and_deletes(peer)
+    reads_and_deletes(peer.restart())
+    peer.delete("/collections/other")
+    enlarge(peer)
+    writes_resume(peer)
+
+
+def play(name, scene):
+    with Cluster() as cluster:
+        cluster.case(name, scene, cluster)
+        for peer in cluster.peers:
+            if peer.is_running:
+                peer.kill()
+            if peer.storage.is_mount():
+                run("umount", "--lazy", peer.storage)
+
+
+SCENES = {
+    "upserts fill the disk": upserts,
+    "a foreign file fills the disk": foreign_file,
+    "a snapshot and an index build do not fit": snapshots_and_builds,
+    "the disks of all peers fill": all_peers,
+}
+LONG_SCENES = {
+    "an update by a filter does not fit": update_by_filter,
+    "a large disk takes writes until little is left": large_disk,
+    "a transfer does not fit": transfer,
+    "etcd fills the disk": etcd,
+}
+
+
+def main():
+    obstacle = sandbox.enter()
+    for name, scene in (SCENES | LONG_SCENES).items():
+        if os.environ.get("SCENES", "") not in name:
+            continue
+        if obstacle:
+            tap.skip(name, obstacle)
+        elif scene is large_disk and not (os.path.exists("/dev/loop-control") and shutil.which("mkfs.ext4")):
+            tap.skip(name, "needs loop devices and mkfs.ext4")
+        elif name in SCENES or tap.in_long_run(name):
+            play(name, scene)
+    tap.finish()
+
+
+main()
