@@ -78,10 +78,11 @@ std::map<std::string, std::string> settings_by_memory(const ServerSettings &sett
 }
 
 /* A small log must be recycled as fast as it is written, so its checkpoints are not spread out. */
-std::map<std::string, std::string> settings_by_disk(const ServerSettings &settings)
+std::map<std::string, std::string> settings_by_disk(const ServerSettings &settings, const DiskSpace &disk)
 {
 	constexpr uint64_t kSmallWalMegabytes = 256, kUsualMinWalMegabytes = 80;
-	std::map<std::string, std::string> all{{"max_wal_size", megabytes(settings.max_wal_mb)}};
+	std::map<std::string, std::string> all{{"max_wal_size", megabytes(settings.max_wal_mb)},
+										   {"vecext.merge_min_free_space", megabytes(disk.headroom() >> 20)}};
 	if (settings.max_wal_mb <= kSmallWalMegabytes)
 		all.insert({{"min_wal_size", megabytes(std::min(settings.max_wal_mb, kUsualMinWalMegabytes))},
 					{"checkpoint_completion_target", "0"},
@@ -102,11 +103,11 @@ void check_connections(const ServerSettings &settings, const std::string &most)
 			 ": so many for searches, as many for updates, and " + std::to_string(kOtherConnections) + " others");
 }
 
-std::map<std::string, std::string> all_settings(const ServerSettings &settings)
+std::map<std::string, std::string> all_settings(const ServerSettings &settings, const DiskSpace &disk)
 {
 	const unsigned cores = std::max(std::thread::hardware_concurrency(), 1u);
 	std::map<std::string, std::string> all = settings_by_memory(settings);
-	all.merge(settings_by_disk(settings));
+	all.merge(settings_by_disk(settings, disk));
 	all.insert({
 		{"shared_preload_libraries", "vecext"}, /* the launcher of merges */
 		{"max_connections",
@@ -264,7 +265,7 @@ void DataDirectory::write_settings(const ServerSettings &settings) const
 	std::ofstream file(path + ".new", std::ios::trunc);
 	file << "# Written by vecextd at each start. Use postgres.settings of its configuration,\n"
 			"# or ALTER SYSTEM, which goes before this file.\n";
-	for (const auto &[name, value] : all_settings(settings))
+	for (const auto &[name, value] : all_settings(settings, DiskSpace::at(data_)))
 		file << name << " = " << quoted_setting(value) << '\n';
 	file.close();
 	if (file)

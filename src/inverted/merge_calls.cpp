@@ -15,6 +15,7 @@ extern "C" {
 #include "inverted/write/merge.h"
 #include "pages/inspect.h"
 #include "pages/locks.h"
+#include "pages/merge_room.h"
 #include "pages/merge_worker.h"
 
 namespace vecext::inverted {
@@ -71,7 +72,7 @@ bool merge_in_background(Relation index)
 	InvalidateCatalogSnapshot();
 	compact_segments(index, CompactionGoal::kBalance, give_way);
 	UnlockPage(index, pages::kWriterLock, ExclusiveLock);
-	return is_flush_due(index);
+	return is_flush_due(index) && pages::has_room_to_merge();
 }
 
 } /* namespace vecext::inverted */

@@ -9,6 +9,7 @@
 #include "inverted/write/free_pages.h"
 #include "inverted/write/scratch_pages.h"
 #include "inverted/write/segment_builder.h"
+#include "pages/merge_room.h"
 #include "pg/arena.h"
 #include "pg/injection.h"
 
@@ -203,7 +204,7 @@ uint64 flush_beside(Relation index, const SegmentList &claimed)
 {
 	const uint64 rows = read_backlog(index).rows;
 	Flushed total;
-	while (total.read < rows)
+	while (total.read < rows && pages::has_room_to_merge())
 		in_merge_context([&] { flush_once(index, claimed, &total); });
 	return total.moved;
 }
@@ -222,7 +223,10 @@ void compact_segments(Relation index, CompactionGoal goal, void (*on_progress)(R
 		recover_pages(index);
 	for (uint32 round = 0; round < kMaxSegments; round++) {
 		const SegmentList segments = read_meta(index).segments, inputs = choose_for_compaction(segments, goal);
-		if (inputs.count == 0)
+		uint64 input_pages = 0;
+		for (const Segment &input : inputs.all())
+			input_pages += input.pages;
+		if (inputs.count == 0 || !pages::has_room_to_merge(input_pages))
 			return;
 		in_merge_context([&] {
 			CompactionWriter writer(index, inputs, on_progress);

@@ -4,7 +4,7 @@
  * A merge writes its segment on pages that no reader knows. One change of the metapage then puts
  * it in the place of its inputs. An error or a crash before that leaves the index as it was.
  *
- * The caller holds kWriterLock exclusively.
+ * The caller holds kWriterLock exclusively. Merges end early on an almost full disk (pages/merge_room.h).
  */
 #pragma once
 

@@ -106,6 +106,8 @@ def upserts(cluster):
     points += load_until_refused(node, "large", 3000)
     print(f"# 128 MB took {points} points")
     assert points >= 3000
+    node.psql("VACUUM qdrant_storage.c2_s0")  # merging all pending rows would fill the disk
+    tap.same((node.storage / ".reserve").stat().st_size, 12 * MB, "the reserve")
     reads_and_deletes(node)
     reads_and_deletes(node.kill().start())
     tap.same(count(node, "large"), points)
@@ -139,7 +141,8 @@ def foreign_file(cluster):
 def snapshots_and_builds(cluster):
     node = small_node(cluster)
     create(node, "large", 60, hnsw_config={"m": 0})
-    take_space(node, leaving=22 * MB)
+    node.psql("CHECKPOINT")  # or the log would give back much space later
+    take_space(node, leaving=26 * MB)
     refused(node.request("POST", "/collections/large/snapshots"))
     tap.same(node.get("/collections/large/snapshots"), [])
     never_crashed(node)
@@ -156,6 +159,7 @@ def snapshots_and_builds(cluster):
 def update_by_filter(cluster):
     node = small_node(cluster)
     create(node, "large", 30, hnsw_config={"m": 0})
+    take_space(node, leaving=24 * MB)
     change = {"filter": {}, "payload": {"text": os.urandom(20_000).hex()}}
     refused(node.request("POST", "/collections/large/points/payload?wait=true", change))
     reads_and_deletes(node)

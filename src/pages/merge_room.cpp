@@ -1,0 +1,40 @@
+/*
+ * merge_room.cpp: see merge_room.h.
+ */
+#include "pages/merge_room.h"
+
+#include <climits>
+#include <sys/statvfs.h>
+
+#include "pg/compat.h"
+
+extern "C" {
+#include "miscadmin.h"
+#include "utils/guc.h"
+}
+
+namespace vecext::pages {
+
+namespace {
+
+int merge_min_free_space = 0;
+
+} /* namespace */
+
+void define_merge_room()
+{
+	DefineCustomIntVariable("vecext.merge_min_free_space", "Sets the disk space that merges leave free.",
+							"With less on the disk of the data directory, rows stay pending. 0 turns this off.",
+							&merge_min_free_space, 0, 0, INT_MAX, PGC_SUSET, GUC_UNIT_MB, nullptr, nullptr, nullptr);
+}
+
+bool has_room_to_merge(uint64_t new_pages)
+{
+	struct statvfs disk = {};
+	if (merge_min_free_space == 0 || statvfs(DataDir, &disk) != 0 || disk.f_blocks == 0)
+		return true;
+	const uint64_t needed = (static_cast<uint64_t>(merge_min_free_space) << 20) + new_pages * BLCKSZ;
+	return uint64_t{disk.f_bavail} * disk.f_frsize >= needed;
+}
+
+} /* namespace vecext::pages */
