@@ -180,6 +180,8 @@ int main(int argc, char **argv)
 		return vecext::run(argc, argv);
 	} catch (const std::exception &error) {
 		std::cerr << "vecextd: " << error.what() << std::endl;
-		return dynamic_cast<const vecext::consensus::JoinRefused *>(&error) ? 101 : 1;
+		return dynamic_cast<const vecext::consensus::JoinRefused *>(&error)
+				   ? vecext::consensus::JoinRefused::kExitStatus
+				   : 1;
 	}
 }

@@ -29,6 +29,7 @@
 #include "config/version.h"
 #include "dispatch/cluster.h"
 #include "files/headroom.h"
+#include "dispatch/replica_audit.h"
 #include "model/random_uuid.h"
 #include "peer/network.h"
 #include "postgres/disk_guard.h"
@@ -286,6 +287,14 @@ replication::Options replication_options(const Settings &settings)
 			.incoming_transfers = settings.cluster.incoming_transfers_limit};
 }
 
+/* Nothing is drained, since each further answer would come from the wrong cluster. The kernel ends our children. */
+void end_as_refused(const consensus::JoinRefused &refusal)
+{
+	spdlog::critical("{}", refusal.what());
+	spdlog::default_logger()->flush();
+	std::_Exit(consensus::JoinRefused::kExitStatus);
+}
+
 consensus::Options consensus_options(const Settings &settings, model::PeerId self)
 {
 	const config::ClusterSettings &cluster = settings.cluster;
@@ -300,7 +309,9 @@ consensus::Options consensus_options(const Settings &settings, model::PeerId sel
 			.is_listener = cluster.is_listener || settings.storage.recovery_mode, /* both get new shards last */
 			.reinit = cluster.reinit,
 			.tick = cluster.tick_period,
-			.bootstrap_timeout = cluster.bootstrap_timeout};
+			.bootstrap_timeout = cluster.bootstrap_timeout,
+			.peers = cluster.peers,
+			.on_refusal = end_as_refused};
 }
 
 } /* namespace */
@@ -502,10 +513,12 @@ void Node::open_collections(const std::string &conninfo)
 
 void Node::start_http()
 {
+	const auto audit = std::make_shared<dispatch::ReplicaAudit>(
+		toc_, network_, settings_.storage.recovery_mode ? std::chrono::seconds(0) : settings_.cluster.compare_replicas);
 	const auto service = std::make_shared<const api::rest::Service>(
 		api::rest::Service{settings_, dispatcher_, requests_, model::random_uuid(), cores(), pool_size(settings_),
 						   [snapshots = snapshots_] { return snapshots->activity(); },
-						   database_figures(pool_, dispatcher_), traces_.get()});
+						   database_figures(pool_, dispatcher_), traces_.get(), audit});
 	std::vector<api::rest::Route> routes = api::rest::service_routes(service);
 	for (const auto &more : {api::rest::collection_routes(dispatcher_), api::rest::point_routes(dispatcher_),
 							 api::rest::snapshot_routes(snapshots_), api::rest::inspect_routes(service),
@@ -521,7 +534,8 @@ void Node::start_http()
 	const uint16_t port = http_->listen(
 		{settings.host, settings.http_port, rest_handler(router), settings.enable_tls ? &tls : nullptr,
 		 [router](const api::http::Request &request) { return router->change_patience(request); },
-		 [router](const api::http::Request &head, auto length) { return router->admit_upload(head, length); }});
+		 [router](const api::http::Request &head, auto length) { return router->admit_upload(head, length); },
+		 /* has_probes */ true});
 	spdlog::info("REST API listens on {}:{}{}", settings.host, port, settings.enable_tls ? " (TLS)" : "");
 	if (settings.metrics_port) {
 		const auto metrics =

@@ -9,6 +9,7 @@
 
 #include <algorithm>
 
+#include "collection/build_room.h"
 #include "collection/catalog_script.h"
 #include "collection/collection.h"
 #include "collection/collection_template.h"
@@ -186,6 +187,7 @@ void Collection::run_build(Connection &connection, uint64_t number, const std::s
 		} catch (const std::exception &failure) {
 			if (!is_ending())
 				error = failure.what();
+			retry_with_more_room(failure, weak_from_this());
 		}
 	} while (build_interrupted_.exchange(false) && error);
 	if (error)
@@ -295,6 +297,8 @@ void Collection::replace_index(Connection &connection, const shard::LocalShard &
 							   const std::string &definition)
 {
 	const std::string next = name + kNextIndex;
+	if (!definition.empty())
+		require_room_for_build(connection, in_storage(next));
 	connection.command("DROP INDEX CONCURRENTLY IF EXISTS " + in_storage(next));
 	if (definition.empty()) {
 		connection.command("DROP INDEX CONCURRENTLY IF EXISTS " + in_storage(name));

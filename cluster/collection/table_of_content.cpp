@@ -8,6 +8,7 @@
 #include "collection/catalog_script.h"
 #include "collection/placement.h"
 #include "model/error.h"
+#include "postgres/disk_room.h"
 #include "postgres/impatience.h"
 
 namespace vecext::collection {
@@ -120,6 +121,7 @@ ChangeOutcome TableOfContent::apply(const MetadataChange &change)
 
 void TableOfContent::adopt_collection(const std::string &name, const model::ClusterState &wanted)
 {
+	postgres::make_disk_room(); /* a drop must work on a full disk */
 	settle_doubts();
 	const auto found = wanted.collections.find(name);
 	const model::CollectionMetadata *metadata = found == wanted.collections.end() ? nullptr : found->second.get();

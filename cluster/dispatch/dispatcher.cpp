@@ -100,18 +100,6 @@ template <class Request, class Read> auto watched(Collection &collection, const 
 	}
 }
 
-/* The point that a group's id names; none for a text that is no UUID, or a negative number. */
-std::optional<model::PointId> point_of(const model::GroupId &group)
-{
-	if (const auto *text = std::get_if<std::string>(&group)) {
-		const auto uuid = model::parse_uuid(*text);
-		return uuid ? std::optional<model::PointId>(*uuid) : std::nullopt;
-	}
-	if (const auto *number = std::get_if<int64_t>(&group))
-		return *number < 0 ? std::nullopt : std::optional<model::PointId>(static_cast<uint64_t>(*number));
-	return model::PointId(std::get<uint64_t>(group));
-}
-
 } /* namespace */
 
 Dispatcher::Dispatcher(std::shared_ptr<collection::TableOfContent> toc, std::shared_ptr<Cluster> cluster)
@@ -245,24 +233,7 @@ std::vector<model::PointGroup> Dispatcher::query_groups(const std::string &name,
 														const model::ReadParams &params)
 {
 	const auto collection = find_for_read(name, params);
-	const auto other = request.with_lookup ? finder(params)(request.with_lookup->collection) : nullptr;
-	std::vector<model::PointGroup> groups =
-		watched(*collection, request, [&] { return collection->query_groups(request, finder(params), params); });
-	if (!other)
-		return groups;
-	model::RetrieveRequest lookup;
-	lookup.with_payload = request.with_lookup->with_payload;
-	lookup.with_vectors = request.with_lookup->with_vectors;
-	for (const model::PointGroup &group : groups)
-		if (const auto id = point_of(group.id))
-			lookup.ids.push_back(*id);
-	std::map<model::PointId, model::Record> found;
-	for (model::Record &record : other->retrieve(lookup, params))
-		found.emplace(record.id, std::move(record));
-	for (model::PointGroup &group : groups)
-		if (const auto id = point_of(group.id); id && found.contains(*id))
-			group.lookup = found.at(*id);
-	return groups;
+	return watched(*collection, request, [&] { return collection->query_groups(request, finder(params), params); });
 }
 
 std::vector<model::MatrixRow> Dispatcher::search_matrix(const std::string &name, const model::MatrixRequest &request,
@@ -342,7 +313,7 @@ bool Dispatcher::has_database()
 
 bool Dispatcher::is_ready()
 {
-	return has_database() && (!cluster_ || cluster_->has_caught_up());
+	return has_database() && (!cluster_ || (cluster_->has_caught_up() && cluster_->store().is_fit()));
 }
 
 void Dispatcher::end_calls()

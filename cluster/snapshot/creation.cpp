@@ -198,7 +198,8 @@ private:
 
 	void write_segments(Connection &first, const std::string &snapshot, TarWriter *archive)
 	{
-		const size_t most_readers = std::clamp<size_t>(context_.cores / 2, 1, kMaxConnections);
+		/* A pooler may have no second session for us until we give up the first. */
+		const size_t most_readers = first.is_pooled() ? 1 : std::clamp<size_t>(context_.cores / 2, 1, kMaxConnections);
 		const std::vector<PageRange> ranges = page_ranges(tables_, most_readers);
 		const size_t readers = std::min(most_readers, ranges.size());
 		EntryQueue queue(task_, context_.settings.temp_path, readers);

@@ -21,6 +21,7 @@ extern "C" {
 #include "inverted/pages/options.h"
 #include "pages/index_references.h"
 #include "pages/merge_launcher.h"
+#include "pages/merge_room.h"
 #include "pages/merge_worker.h"
 #include "pages/placement.h"
 #include "pg/settings.h"
@@ -37,6 +38,7 @@ void _PG_init(void)
 	vecext::search::define_filtered_scan();
 	vecext::hnsw::define_copies();
 	vecext::pages::define_pinned_memory();
+	vecext::pages::define_merge_room();
 	MarkGUCPrefixReserved("vecext");
 	vecext::hnsw::define_hnsw_options();
 	vecext::hnsw::define_column_guard();

@@ -18,6 +18,7 @@ extern "C" {
 #include "hnsw/pages/node_codes.h"
 #include "hnsw/pages/pending.h"
 #include "hnsw/pages/value_pages.h"
+#include "pages/merge_room.h"
 #include "pg/injection.h"
 
 namespace vecext::hnsw {
@@ -87,9 +88,12 @@ bool merge_entry(Merge &merge, BlockNumber block, const PendingCopy &copy, uint3
 	return inserted != Inserted::kNot;
 }
 
-/* One row at least, however long it took to learn codes. */
+/* One row at least, however long it took to learn codes, unless the disk is almost full. */
 bool has_done_enough(const Merge &merge)
 {
+	constexpr uint64 kRowsPerLookAtDisk = 32;
+	if (merge.merged % kRowsPerLookAtDisk == 0 && !pages::has_room_to_merge())
+		return true;
 	return merge.merged >= merge.max_rows || (merge.merged > 0 && GetCurrentTimestamp() > merge.until);
 }
 

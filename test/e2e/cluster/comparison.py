@@ -46,7 +46,8 @@ def metric(peer, collection):
 def repair(keep):
     page = (REPO / "docs/comparing-replicas.md").read_text()
     script = re.findall(r"```sh\n(.*?)```", page, re.DOTALL)[-1].replace("http://a:6333", a.url)
-    environment = os.environ | {"shard": "0", "keep": str(keep), "no_proxy": "*"}
+    damaged = " ".join(str(peer.id) for peer in peers if peer.id != keep)
+    environment = os.environ | {"shard": "0", "keep": str(keep), "damaged": damaged, "no_proxy": "*"}
     command = ["bash", "-c", script]
     return subprocess.run(command, env=environment, check=False, capture_output=True, text=True, timeout=PATIENCE)
 
@@ -131,7 +132,7 @@ def repaired_from_the_minority():
     heir.psql(f"DELETE FROM {docs.table()} WHERE id < '3000'")
     shard = compare(a, docs)
     assert shard["differing_points"] > 1500 and len(named(shard)) == 100, shard["differing_points"]
-    assert "no such active replica" in repair(1).stderr
+    assert "Peer 1 does not exist" in repair(1).stdout
     done = repair(keep.id)
     same(done.returncode, 0, done.stdout + done.stderr)
     docs.wait_until_equal()
