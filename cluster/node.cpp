@@ -373,7 +373,8 @@ void Node::start_snapshots()
 		.apply = [=](const auto &change) { cluster->apply(change, timeout); },
 		.change_shards = [=](const auto &name, const auto &change) { cluster->change_shards(name, change, timeout); },
 		.lead_shard = std::bind_front(&dispatch::Cluster::lead_shard, cluster),
-		.confirm_tables = std::bind_front(&dispatch::Cluster::confirm_tables, cluster)};
+		.confirm_tables = std::bind_front(&dispatch::Cluster::confirm_tables, cluster),
+		.confirm_name = [=](const auto &name) { cluster->find_current(name, std::nullopt, std::nullopt); }};
 	snapshots_ = std::make_shared<snapshot::Snapshots>(
 		snapshot::Context{.toc = toc_,
 						  .pool = pool_,

@@ -171,10 +171,13 @@ std::vector<model::UpdateResult> Dispatcher::update_batch(const std::string &nam
 														  std::vector<model::UpdateOperation> operations,
 														  const model::UpdateParams &params)
 {
-	if (toc_->exists(name) && std::ranges::any_of(operations, collection::adds_data))
+	const bool adds_data = std::ranges::any_of(operations, collection::adds_data);
+	if (adds_data && cluster_ && toc_->exists(name)) /* this refusal needs no other peer */
 		toc_->write_gate().require_open();
 	const auto found =
 		cluster_ ? cluster_->find_current(name, shard_keys_in(operations), params.timeout_seconds) : toc_->get(name);
+	if (adds_data)
+		toc_->write_gate().require_open();
 	return found->update(std::move(operations), params);
 }
 

@@ -36,6 +36,7 @@ struct ClusterCalls {
 	std::function<void(const std::string &collection, const model::ShardOperation &)> change_shards;
 	std::function<void(const std::string &collection, model::ShardId, const std::atomic<bool> &stop)> lead_shard;
 	std::function<void(const std::string &collection, std::optional<model::ShardId>)> confirm_tables;
+	std::function<void(const std::string &collection)> confirm_name;
 };
 
 struct Context {

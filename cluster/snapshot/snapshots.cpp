@@ -211,6 +211,8 @@ Scope Snapshots::recoverable(const Scope &scope) const
 {
 	context_.toc->write_gate().require_open();
 	if (scope.shard || context_.toc->exists(scope.collection)) {
+		if (context_.cluster) /* or the old target of an alias could be overwritten */
+			context_.cluster->confirm_name(scope.collection);
 		Scope own = resolved(scope);
 		require_no_migration(context_, own.collection);
 		return own;

@@ -166,6 +166,7 @@ def alias_is_switched(peers):
         point_alias_at(other, "new")
         refused(scroll(stale, "live"), 503, BEHIND)
         refused(attempt(stale, "live", 7), 503, BEHIND)
+        refused(stale.request("PUT", "/collections/live/snapshots/recover", {"location": "x.snapshot"}), 503, BEHIND)
         write(stale, "new", 8)
     same((ids(stale, "live"), ids(stale, "old")), ([1, 8], [0]))
 
