@@ -4,10 +4,9 @@ SET max_parallel_maintenance_workers = 0;
 SET jit = off;
 
 DO 'BEGIN PERFORM setseed(0.1); END';
-CREATE TABLE source AS SELECT i AS id, l2_normalize(ARRAY(SELECT sin(i % 2 * j * j + j)
-		+ 0.02 * (a * sin(j) + b * sin(2 * j) + c * sin(3 * j) + d * sin(5 * j) + e * sin(7 * j) + f * sin(11 * j)) * (j <= 128)::int
+CREATE TABLE source AS SELECT i AS id, l2_normalize(ARRAY(SELECT sin(i % 4 * j * j + j) + 0.025 * (random() - 0.5)
 	FROM generate_series(1, 256) j)::vector)::vector(256) AS v
-FROM (SELECT i, random() a, random() b, random() c, random() d, random() e, random() f FROM generate_series(1, 3000) i) r;
+FROM generate_series(1, 3000) i;
 CREATE TABLE shot (LIKE source);
 ALTER TABLE source ADD PRIMARY KEY (id);
 -- All three distances order unit vectors alike.
