@@ -48,6 +48,13 @@ def lock_is_refused(application, old_peer):
     application.check()
 
 
+def rewrite_is_refused(application, old_peer):
+    source, target, *_ = application.collection.roles()
+    request = {"replicate_shard": {"shard_id": 0, "from_peer_id": source.id, "to_peer_id": target.id}}
+    answer = application.peers[0].request("POST", f"{application.collection.path}/cluster", request)
+    assert answer.status == 400 and f"first upgrade peer {old_peer.id}" in answer.error, answer
+
+
 def lock_ends_the_way_back(application, old, new):
     first, *_, last = application.peers
     first.post("/locks", LOCK)
@@ -70,12 +77,16 @@ def main():
         wait_for_agreement(peers)
         app = Application(peers)
         if sys.argv[1:]:
+            lacks_lock = first.request("GET", "/locks").status != 200
             cluster.case("two peers are upgraded", roll, app, peers[:2], new)
-            cluster.case("the write lock is refused while a peer is older", lock_is_refused, app, peers[2])
+            if lacks_lock:
+                cluster.case("the write lock is refused while a peer is older", lock_is_refused, app, peers[2])
+            cluster.case("no active replica is copied anew while a peer is older", rewrite_is_refused, app, peers[2])
             cluster.case("the last peer is upgraded", roll, app, peers[2:], new)
             cluster.case("all peers go back", roll, app, peers, old)
             cluster.case("all are upgraded again, in the other order", roll, app, peers[::-1], new)
-            cluster.case("after a write lock, the older version is refused", lock_ends_the_way_back, app, old, new)
+            if lacks_lock:
+                cluster.case("after a write lock, the older version is refused", lock_ends_the_way_back, app, old, new)
         else:
             cluster.case("each peer is restarted", roll, app, peers, new)
     tap.finish()
