@@ -62,7 +62,7 @@ ModelClass model_of(Oid traits)
 {
 	ereport(ERROR, (errcode(ERRCODE_INVALID_OBJECT_DEFINITION),
 					errmsg("%s %s does not fit an operator class with support function %s", kind, name,
-						   format_procedure(model.traits)),
+						   format_procedure_qualified(model.traits)),
 					errhint("Use one of the extension's operator classes, or define yours like one of them.")));
 }
 
@@ -87,13 +87,13 @@ void require_operator(const ModelClass &model, Oid given, int strategy, Oid sort
 	}
 	ReleaseCatCacheList(originals);
 	if (!fits)
-		refuse_member(model, "operator", format_operator(given));
+		refuse_member(model, "operator", format_operator_qualified(given));
 }
 
 void require_options_function(const ModelClass &model, Oid given)
 {
 	if (OidIsValid(given) && given != get_opfamily_proc(model.family, model.type, model.type, kOptionsNumber))
-		refuse_member(model, "function", format_procedure(given));
+		refuse_member(model, "function", format_procedure_qualified(given));
 }
 
 } /* namespace */
@@ -109,9 +109,9 @@ Oid checked_traits_function(Oid function, const char *method)
 	}
 	if (!fits)
 		ereport(ERROR, (errcode(ERRCODE_INVALID_OBJECT_DEFINITION),
-						OidIsValid(function)
-							? errmsg("function %s cannot support this operator class", format_procedure(function))
-							: errmsg("operator class lacks support function 1"),
+						OidIsValid(function) ? errmsg("function %s cannot support this operator class",
+													  format_procedure_qualified(function))
+											 : errmsg("operator class lacks support function 1"),
 						errhint("Use one of the functions %s_*_traits as support function 1.", method)));
 	return function;
 }
@@ -121,7 +121,7 @@ void require_sound_opclass(Relation index, const char *method)
 	const Oid family = index->rd_opfamily[0], type = index->rd_opcintype[0];
 	const ModelClass model = model_of(checked_traits_function(index_getprocid(index, 1, kTraitsNumber), method));
 	if (!OidIsValid(model.type) || !IsBinaryCoercible(type, model.type))
-		refuse_member(model, "type", format_type_be(type));
+		refuse_member(model, "type", format_type_be_qualified(type));
 	require_options_function(model, get_opfamily_proc(family, type, type, kOptionsNumber));
 	CatCList *operators = SearchSysCacheList1(AMOPSTRATEGY, ObjectIdGetDatum(family));
 	for (int i = 0; i < operators->n_members; i++) {
