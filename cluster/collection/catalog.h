@@ -84,7 +84,7 @@ public:
 	/* Stores the identity and creates the schemas that only a peer has. */
 	void enter_cluster(const ClusterIdentity &identity);
 	void enter_successor(const std::string &cluster_id); /* after a --reinit */
-	/* A promoted standby or a point-in-time recovery may lack commits. From now on, no session of such a
+	/* A promoted standby or a restored copy may lack commits. From now on, no session of such a
 	 * server is used until `on_change` has returned once. This call checks too, and throws what that throws. */
 	void watch_timeline(std::function<void()> on_change);
 	void save_peers(const model::ClusterState &state); /* and the state's revision */
@@ -112,6 +112,8 @@ private:
 	std::shared_ptr<postgres::Pool> pool_;
 	std::string node_id_;
 	std::string lock_limit_;
+	/* The last one that was stored or read. The checks of sessions share it. */
+	const std::shared_ptr<std::atomic<uint64_t>> mark_ = std::make_shared<std::atomic<uint64_t>>(0);
 	std::shared_ptr<Presence> presence_; /* behind a pooler */
 };
 

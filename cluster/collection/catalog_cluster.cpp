@@ -56,10 +56,13 @@ constexpr std::chrono::seconds kWaitForFailover{2}; /* that another session deal
 /* The name of a WAL file begins with the timeline. Any role may ask for it. */
 constexpr char kTimeline[] = "to_jsonb(left(pg_walfile_name(pg_current_wal_lsn()), 8))";
 
-bool has_new_timeline(postgres::Connection &connection)
+/* A copy of the server's files keeps its timeline, but has an older mark. */
+bool may_lack_commits(postgres::Connection &connection, uint64_t mark)
 {
-	const std::string query = "SELECT FROM qdrant_storage.settings WHERE name = 'timeline' AND value <> ";
-	return connection.command(query + kTimeline).rows() > 0;
+	const std::string query = fmt::format(
+		"SELECT FROM qdrant_storage.settings WHERE name = 'timeline' AND value <> {} OR name = 'mark' AND value < '{}'",
+		kTimeline, mark);
+	return connection.command(query).rows() > 0;
 }
 
 const char *membership_of(const model::PeerMetadata &peer)
@@ -97,7 +100,8 @@ void Catalog::enter_successor(const std::string &cluster_id)
 uint64_t Catalog::load_mark()
 {
 	const postgres::Result rows = read("SELECT value::text FROM qdrant_storage.settings WHERE name = 'mark'");
-	return rows.rows() == 0 ? 0 : std::stoull(rows.text(0, 0));
+	*mark_ = rows.rows() == 0 ? 0 : std::stoull(rows.text(0, 0));
+	return *mark_;
 }
 
 /* A crash must not take back a mark that the cluster knows. */
@@ -108,26 +112,29 @@ void Catalog::save_mark(uint64_t mark)
 		" INSERT INTO qdrant_storage.settings VALUES ('mark', '{}')"
 		" ON CONFLICT (name) DO UPDATE SET value = excluded.value",
 		mark));
+	*mark_ = mark;
 }
 
 void Catalog::watch_timeline(std::function<void()> on_change)
 {
-	const auto check = [pool = pool_.get(), id = node_id_, on_change = std::move(on_change),
+	const auto check = [pool = pool_.get(), id = node_id_, mark = mark_, on_change = std::move(on_change),
 						turn = std::make_shared<std::timed_mutex>()](postgres::Connection &connection) {
 		require_ownership(connection, id);
-		if (!has_new_timeline(connection))
+		if (!may_lack_commits(connection, *mark))
 			return;
 		const std::unique_lock lock(*turn, kWaitForFailover);
 		if (!lock.owns_lock())
 			throw model::Error(model::ErrorKind::kUnavailable,
 							   "PostgreSQL has failed over, and this peer has not told the cluster yet");
-		if (!has_new_timeline(connection))
+		if (!may_lack_commits(connection, *mark))
 			return;
 		pool->note_failover();
 		pool->updates().note_failover();
 		on_change();
 		connection.command(
-			fmt::format("UPDATE qdrant_storage.settings SET value = {} WHERE name = 'timeline'", kTimeline));
+			fmt::format("UPDATE qdrant_storage.settings SET value = {} WHERE name = 'timeline';"
+						" UPDATE qdrant_storage.settings SET value = greatest(value, '{}') WHERE name = 'mark'",
+						kTimeline, mark->load()));
 	};
 	run(fmt::format("INSERT INTO qdrant_storage.settings VALUES ('timeline', {}) ON CONFLICT DO NOTHING", kTimeline));
 	pool_->check_sessions(check);

@@ -68,17 +68,17 @@ void require_effect(const model::ShardOperation &operation, const CollectionMeta
 						   fmt::format("the replica stays, since no other one of shard {} answers", drop->shard));
 }
 
-/* The replica whose rows the operation would replace or drop, if it exists. */
-std::optional<model::DropReplica> replica_at_stake(const model::ShardOperation &operation)
+/* The replica whose rows the operation would replace or drop, as `to`. A drop has no `from`. */
+std::optional<model::TransferRequest> replica_at_stake(const model::ShardOperation &operation)
 {
 	return std::visit(
-		[]<class Request>(const Request &request) -> std::optional<model::DropReplica> {
+		[]<class Request>(const Request &request) -> std::optional<model::TransferRequest> {
 			if constexpr (std::is_same_v<Request, model::DropReplica>)
-				return request;
+				return model::TransferRequest{.shard = request.shard, .to = request.peer};
 			else if constexpr (std::is_base_of_v<model::TransferRequest, Request> &&
 							   !std::is_same_v<Request, model::AbortTransfer>)
 				if (request.to_shard.value_or(request.shard) == request.shard)
-					return model::DropReplica{request.shard, request.to};
+					return request;
 			return std::nullopt;
 		},
 		operation);
@@ -125,18 +125,21 @@ std::shared_ptr<const CollectionMetadata> Cluster::watch(
 /* An idle replica stays active while its peer is down, so the placement cannot tell whether a source is left. */
 void Cluster::require_running_source(const std::string &name, const model::ShardOperation &operation)
 {
-	const std::optional<model::DropReplica> stake = replica_at_stake(operation);
+	const std::optional<model::TransferRequest> stake = replica_at_stake(operation);
 	if (!stake)
 		return;
-	const model::DropReplica target = *stake;
+	const model::TransferRequest target = *stake;
 	const consensus::StatePtr state = store_.state();
 	CollectionMetadata collection = *collection::collection_named(*state, name);
 	const model::ShardPlacement shard = collection::shard_in(&collection, target.shard);
 	std::set<model::PeerId> sources;
 	for (const auto &replica : shard.replicas)
-		if (replica.first != target.peer && shard.is_readable(replica.first))
+		if (replica.first != target.to && shard.is_readable(replica.first))
 			sources.insert(replica.first);
-	if (!shard.replicas.contains(target.peer) || sources.empty() || sources.contains(toc_.peer_id()))
+	const bool rewrites = shard.is_readable(target.to) && sources.contains(target.from);
+	if (rewrites)
+		sources = {target.from};
+	if (!shard.replicas.contains(target.to) || sources.empty() || sources.contains(toc_.peer_id()))
 		return;
 	collection::apply_shard_operation(operation, toc_.rules(), *state, &collection); /* its refusals come first */
 	for (const auto &call : start_calls(sources, replication::kHealthMethod, "", Clock::now() + kWaitForSource)) {
@@ -148,9 +151,9 @@ void Cluster::require_running_source(const std::string &name, const model::Shard
 		}
 	}
 	throw model::Error(model::ErrorKind::kUnavailable,
-					   fmt::format("the replica stays, since no other one of shard {} answers. If peer {} is lost, "
+					   fmt::format("the replica stays, since no {} of shard {} answers. If peer {} is lost, "
 								   "drop its replica, or remove it with force=true",
-								   target.shard, *sources.begin()));
+								   rewrites ? "source" : "other one", target.shard, *sources.begin()));
 }
 
 bool Cluster::change_shards(const std::string &name, const model::ShardOperation &operation,

@@ -264,9 +264,13 @@ std::function<std::shared_ptr<collection::Collection>(const std::string &)> Disp
 	const model::ReadParams &params) const
 {
 	return [this, &params](const std::string &name) {
-		if (!toc_->exists(name))
+		try {
+			return find_for_read(name, params);
+		} catch (const model::Error &error) {
+			if (error.kind() != model::ErrorKind::kNotFound)
+				throw;
 			throw model::not_found("Collection " + name + " not found");
-		return find_for_read(name, params);
+		}
 	};
 }
 

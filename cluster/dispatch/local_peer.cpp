@@ -128,7 +128,7 @@ LocalPeer::LocalPeer(TableOfContent &toc, consensus::Store &store, peer::Network
 		const auto found = toc.find(address.name);
 		return found && found->number() == address.collection ? found->replica_storage(address.shard, stamp) : nullptr;
 	};
-	names_.try_renewal(); /* the other peers know this one's mark, even if its etcd does not run */
+	names_.ask_for_mark(); /* the etcd of an older copy may not run */
 	replication_.start(open_storage, toc.make_probe());
 	write_lock_revision_ = stored_state(toc).revision;
 	store_.watch([this](const consensus::StatePtr &state) {

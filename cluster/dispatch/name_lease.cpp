@@ -121,6 +121,13 @@ public:
 			else
 				calls_.push_back(network.start_call(id, kNamesMethod, request.SerializeAsString()));
 		}
+		/* The address book knows of joins that an old state has missed. */
+		for (const peer::Address &address : network.addresses()) {
+			if (address.removed || state.peers.contains(address.peer))
+				continue;
+			total++;
+			calls_.push_back(network.start_call(address.peer, kNamesMethod, request.SerializeAsString()));
+		}
 	}
 
 	/* Whether so many have answered. It returns early when all other calls have failed. */
@@ -236,6 +243,14 @@ bool NameLease::try_renewal(Clock::time_point until)
 	names_ = std::make_shared<const progress::Names>(std::move(witnesses.newest));
 	asked_at_ = asked_at;
 	return true;
+}
+
+void NameLease::ask_for_mark()
+{
+	const consensus::StatePtr state = store_.state();
+	Witnesses witnesses(network_, *state, state->revision, false);
+	witnesses.await(witnesses.total, Clock::now() + kLength);
+	guard_.hear(witnesses.newest.your_mark());
 }
 
 void NameLease::announce(model::Revision revision, Clock::time_point until)

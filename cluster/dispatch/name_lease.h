@@ -49,8 +49,8 @@ public:
 	/* Returns when no peer's find() goes by an older revision. Throws kTimeout if no majority has it by `until`. */
 	void announce(model::Revision revision, Clock::time_point until);
 
-	/* One attempt. The answers also tell the guard this peer's mark. */
-	bool try_renewal(Clock::time_point until = Clock::now() + kLength);
+	/* Tells the guard which mark the other peers know of this one. Waits a second at most. */
+	void ask_for_mark();
 
 private:
 	static constexpr std::chrono::milliseconds kLength{1000};
@@ -60,6 +60,7 @@ private:
 	/* Both give answers to a question that was asked at `oldest` or later. */
 	NamesPtr held_since(Clock::time_point oldest); /* null if there are none */
 	NamesPtr acquire(Clock::time_point oldest, Clock::time_point until);
+	bool try_renewal(Clock::time_point until);
 	std::string answer(std::string_view bytes, model::PeerId caller);
 
 	collection::TableOfContent &toc_;

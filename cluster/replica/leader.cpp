@@ -227,6 +227,9 @@ std::optional<Call> Leader::next_call(PeerId peer, Follower &follower)
 {
 	if (follower.state == ReplicaState::kDead && (!follower.has_asked || follower.status))
 		return std::nullopt;
+	/* On an older disk the placement is old too. That replica may be a member by now, and a repair would rewind it. */
+	if (!follower.is_awaited() && needs_own_epoch())
+		return std::nullopt;
 	if (!follower.status)
 		return known_.new_call(peer, Request::kPromise);
 	const Status &status = *follower.status;
@@ -237,7 +240,8 @@ std::optional<Call> Leader::next_call(PeerId peer, Follower &follower)
 		call.request.history = known_.own.history;
 		return call;
 	}
-	if (has_settled_ && follower.rewrite_from && known_.placement.is_rewritten(peer)) {
+	if (has_settled_ && follower.rewrite_from && known_.placement.is_rewritten(peer) &&
+		known_.placement.transfers.at(peer).from == known_.self) {
 		Status target = status;
 		target.rewrite_from = follower.rewrite_from;
 		return repair_call(peer, follower, std::move(target));
@@ -359,7 +363,8 @@ std::optional<Proposal> Leader::end_of_rewrite() const
 		const PeerId peer = transfer.first;
 		if (!known_.placement.is_rewritten(peer))
 			continue;
-		const Follower *target = peer == known_.self ? nullptr : &followers_.at(peer);
+		const Follower *target =
+			transfer.second.from == known_.self && peer != known_.self ? &followers_.at(peer) : nullptr;
 		if (target && !target->rewrite_from)
 			return change_of(peer, ReplicaState::kActive, "it has all rows");
 		if (target && !target->evidence.is_conclusive())

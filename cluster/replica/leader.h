@@ -35,6 +35,7 @@ public:
 	std::optional<PeerId> better_leader() const;
 
 	bool has_settled() const { return has_settled_; }
+	bool needs_own_epoch() const;
 	bool takes_updates() const;
 	uint64_t acknowledged() const { return acknowledged_; }
 	uint64_t journal_needed_after() const;
@@ -78,7 +79,6 @@ private:
 	bool has(const Follower &follower, uint64_t operation) const;
 	bool is_ahead(const Follower &follower) const;
 	bool needs_full_copy(const Status &status) const;
-	bool needs_own_epoch() const;
 	void acknowledge();
 	std::optional<Call> next_call(PeerId peer, Follower &follower);
 	bool is_look_due(const Follower &follower);

@@ -109,6 +109,8 @@ void Machine::proposed(bool is_committed)
 {
 	if (is_committed && proposed_epoch_ > proposed_from_.epoch)
 		known_.begun_epoch = proposed_epoch_;
+	if (!is_committed && leader_ && leader_->needs_own_epoch() && known_.placement == proposed_from_)
+		resign(); /* another member may have consensus */
 	is_proposing_ = false;
 	next_proposal_ = known_.now + kProposalPause;
 }

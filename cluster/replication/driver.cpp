@@ -201,6 +201,8 @@ Outcome Driver::outcome_of(Call *call, replica::Time since)
 
 std::optional<Failure> Driver::prepare(Call *call)
 {
+	if (call->peer != self_ && services_.proposals.is_suspended())
+		return Failure{Failure::kUnsent, "this peer's database is an older copy"};
 	try {
 		if (call->request.kind == Request::kRecover && !storage_->has_room())
 			return Failure{Failure::kUnsent, "this peer has no room for a repair"};

@@ -3,11 +3,12 @@
 import contextlib
 import functools
 import shutil
+import signal
 import subprocess
 
 from api import refused
 from moving import Shards, play, remove_by_force
-from peers import wait_for_agreement, wait_until
+from peers import process_tree, send_signal, wait_for_agreement, wait_until
 from replicated import read_etcd
 from tap import same
 
@@ -67,8 +68,10 @@ def back_up(peer, part=""):
     return restore
 
 
-def mark_of(peer):
-    return read_etcd(peer, "peers/")[0][str(peer.id)]["mark"]
+def write_and_await_mark(leader, peer):
+    mark = int(peer.psql("SELECT value FROM qdrant_storage.settings WHERE name = 'mark'"))
+    write(leader, "c", 2)
+    wait_until(lambda: read_etcd(peer, "peers/")[0][str(peer.id)]["mark"] > mark, "a mark after the update")
 
 
 def start_older_leader(peers, part):
@@ -105,15 +108,29 @@ def copy_of_a_running_follower(peers):
     """No start lies between the copy and the loss. Raft's leader remembers a longer log of that peer."""
     shards, leader, follower, _ = pair(peers)
     restore, warnings = back_up(follower.freeze()), follower.log().count(OLDER)
-    mark = int(follower.thaw().psql("SELECT value FROM qdrant_storage.settings WHERE name = 'mark'"))
-    write(leader, "c", 2)
-    wait_until(lambda: mark_of(follower) > mark, "a mark after the update")
+    write_and_await_mark(leader, follower.thaw())
     follower.kill()
     restore()
     same(ids(follower.start(), "c", 1), [1, 2])
     assert follower.log().count(OLDER) > warnings
     wait_for_agreement(peers)
     shards.check()
+
+
+def database_goes_back_under_its_peer(peers):
+    shards, leader, follower, _ = pair(peers)
+    restore = back_up(follower.freeze(), "postgres/data")
+    write_and_await_mark(leader, follower.thaw())
+    server = process_tree(follower.postgres_pid())
+    follower.freeze()
+    try:
+        send_signal(server, signal.SIGKILL)
+        restore()
+    finally:
+        follower.thaw()
+    wait_until(lambda: shards.events()["evictions"], "the distrust of the older replica")
+    shards.check()
+    same(ids(follower, "c", 1), [1, 2])
 
 
 def restarts_raise_no_doubt(peers):
@@ -222,6 +239,7 @@ SCENES = {
     "a leader on an older disk waits for its follower": functools.partial(older_leader, ""),
     "so does a leader whose database alone is older": functools.partial(older_leader, "postgres"),
     "a copy of a running follower's disk is noticed and repaired": copy_of_a_running_follower,
+    "so is a database that goes back while its peer runs": database_goes_back_under_its_peer,
     "an older replica serves again when the newer one is removed by force": only_the_older_copy_is_left,
 }
 

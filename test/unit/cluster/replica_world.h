@@ -53,6 +53,7 @@ public:
 		bool is_older_copy = false; /* its next start notices that */
 		MemoryStorage backup;
 		model::Stamp backup_table = 0;
+		size_t backup_revision = 0;
 	};
 
 	struct Flight {
@@ -310,6 +311,7 @@ public:
 	{
 		Peer &peer = peers.at(id);
 		peer.backup = peer.disk;
+		peer.backup_revision = peer.revision;
 		peer.backup_table = placements[peer.revision].table_of(id);
 	}
 
@@ -321,6 +323,7 @@ public:
 			return;
 		switch_off(id);
 		peer.disk = peer.backup;
+		peer.revision = peer.backup_revision;
 		peer.is_older_copy = peer.is_older_copy || is_noticed;
 		has_lost_commits_ = has_lost_commits_ || !is_noticed;
 	}
