@@ -51,10 +51,11 @@ void distrust_replica(const model::ClusterState &state, model::ShardPlacement *s
 	if (!shard->replicas.contains(peer) ||
 		(shard->has(peer, ReplicaState::kInitializing) && !has_other_source(state, *shard, peer)))
 		return;
-	if (shard->has(peer, ReplicaState::kActive) && !has_other_source(state, *shard, peer)) {
-		shard->epoch++; /* an older copy would number operations for a second time */
+	/* An older copy would number operations for a second time. And another leader could admit it again for
+	 * what it had before. */
+	const uint64_t epoch = ++shard->epoch;
+	if (shard->has(peer, ReplicaState::kActive) && !has_other_source(state, *shard, peer))
 		return;
-	}
 	/* The other source may be lost for good. These rows are then the best that is left. */
 	const bool was_in_sync = shard->has(peer, ReplicaState::kActive) || shard->distrusted.contains(peer);
 	if (const auto transfer = shard->transfers.find(peer); was_in_sync && transfer != shard->transfers.end())
@@ -62,6 +63,7 @@ void distrust_replica(const model::ClusterState &state, model::ShardPlacement *s
 	shard->fail_transfer(peer);
 	if (shard->replicas.contains(peer))
 		shard->set_aside(peer, ReplicaState::kDead);
+	shard->epoch = epoch; /* a new leader needs no further one */
 	if (was_in_sync)
 		shard->distrusted.insert(peer);
 }
