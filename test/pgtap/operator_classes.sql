@@ -27,7 +27,7 @@ FROM unnest('{hnsw, ivfflat, inverted}'::text[]) method, (VALUES
 	('text', 'FUNCTION 1 inverted_text_traits(internal), FUNCTION 2 gtsvector_options(internal)')
 	) class (type, members);
 SELECT throws_ok('ALTER OPERATOR FAMILY vector_l2_ops USING hnsw ADD OPERATOR 1 <-> (vector, integer) FOR ORDER BY float_ops',
-	'42P17', 'operator public.<->(public.vector,integer) does not fit an operator class with support function public.hnsw_vector_l2_traits(internal)',
+	'42P17', 'operator public.<->(public.vector,integer) does not fit an operator class with support function public.hnsw_vector_l2_traits(pg_catalog.internal)',
 	'a family refuses such an operator later, too');
 
 SELECT lives_ok(indexing(method, type, members), format('%s of %s takes %s', method, type, members)) FROM (VALUES
