@@ -5,9 +5,9 @@
 
 #include <algorithm>
 
-#include "collection/catalog_script.h"
+#include "collection/catalog/catalog_script.h"
 #include "collection/open_shards.h"
-#include "collection/placement.h"
+#include "collection/metadata/placement.h"
 #include "model/error.h"
 #include "postgres/impatience.h"
 #include "postgres/sql_error.h"

@@ -12,27 +12,27 @@
 #include <mutex>
 #include <string>
 
-#include "collection/catalog.h"
-#include "collection/config_change.h"
+#include "collection/catalog/catalog.h"
+#include "collection/metadata/config_change.h"
 #include "collection/index_builds.h"
 #include "collection/index_worker.h"
 #include "collection/issues.h"
-#include "collection/metadata_change.h"
+#include "collection/metadata/metadata_change.h"
 #include "collection/query/inputs.h"
-#include "collection/quota.h"
-#include "collection/rate_limiter.h"
-#include "collection/read_admission.h"
-#include "collection/shard_reads.h"
-#include "collection/staged_shards.h"
+#include "collection/limits/quota.h"
+#include "collection/limits/rate_limiter.h"
+#include "collection/limits/read_admission.h"
+#include "collection/query/shard_reads.h"
+#include "collection/catalog/staged_shards.h"
 #include "collection/usage_meter.h"
 #include "model/collection_info.h"
 #include "model/inspection.h"
 #include "model/query.h"
 #include "model/update.h"
-#include "shard/shard_holder.h"
+#include "shard/routing/shard_holder.h"
 #include "shard/update_outcome.h"
-#include "turns/changes_first_mutex.h"
-#include "turns/table_turns.h"
+#include "base/scheduling/changes_first_mutex.h"
+#include "base/scheduling/table_turns.h"
 
 namespace vecext::peer {
 class Network;

@@ -3,7 +3,7 @@
  * a part again if the shards change meanwhile.
  */
 #include "collection/collection.h"
-#include "collection/shard_calls.h"
+#include "collection/query/shard_calls.h"
 #include "shard/routing/replica_set.h"
 
 namespace vecext::collection {

@@ -6,11 +6,11 @@
 
 #include "collection/collection.h"
 #include "collection/collection_template.h"
-#include "collection/grouping/group_lookup.h"
-#include "collection/grouping/group_search.h"
+#include "collection/query/grouping/group_lookup.h"
+#include "collection/query/grouping/group_search.h"
 #include "collection/query/execute.h"
 #include "model/error.h"
-#include "shard/vector_sql.h"
+#include "shard/sql/vector_sql.h"
 
 namespace vecext::collection {
 

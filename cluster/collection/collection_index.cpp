@@ -10,12 +10,12 @@
 #include <algorithm>
 
 #include "collection/build_room.h"
-#include "collection/catalog_script.h"
+#include "collection/catalog/catalog_script.h"
 #include "collection/collection.h"
 #include "collection/collection_template.h"
-#include "collection/index_placement.h"
+#include "collection/catalog/index_placement.h"
 #include "model/error.h"
-#include "shard/text_sql.h"
+#include "shard/sql/text_sql.h"
 #include "tracing/trace.h"
 
 namespace vecext::collection {

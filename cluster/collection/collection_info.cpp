@@ -6,12 +6,12 @@
 
 #include "collection/collection.h"
 #include "collection/collection_template.h"
-#include "collection/config_change.h"
-#include "collection/filter_indexes.h"
-#include "collection/relation_sizes.h"
-#include "shard/column_bytes.h"
+#include "collection/metadata/config_change.h"
+#include "collection/limits/filter_indexes.h"
+#include "collection/catalog/relation_sizes.h"
+#include "shard/sql/column_bytes.h"
 #include "shard/local_shard.h"
-#include "shard/vector_sql.h"
+#include "shard/sql/vector_sql.h"
 
 namespace vecext::collection {
 

@@ -6,13 +6,13 @@
  */
 #include <algorithm>
 
-#include "collection/catalog_script.h"
+#include "collection/catalog/catalog_script.h"
 #include "collection/collection.h"
 #include "collection/collection_template.h"
 #include "collection/replica_reports.h"
-#include "shard/index_probes.h"
+#include "shard/sql/index_probes.h"
 #include "shard/row_digests.h"
-#include "shard/text_sql.h"
+#include "shard/sql/text_sql.h"
 
 namespace vecext::collection {
 

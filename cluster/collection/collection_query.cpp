@@ -7,10 +7,10 @@
 
 #include "collection/collection.h"
 #include "collection/collection_template.h"
-#include "collection/page.h"
+#include "collection/query/page.h"
 #include "collection/query/execute.h"
 #include "collection/query/query_error.h"
-#include "collection/strict_mode.h"
+#include "collection/limits/strict_mode.h"
 #include "model/error.h"
 
 namespace vecext::collection {

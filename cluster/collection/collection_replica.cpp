@@ -4,10 +4,10 @@
 #include <shared_mutex>
 
 #include "collection/collection.h"
-#include "collection/update_checks.h"
+#include "collection/limits/update_checks.h"
 #include "model/error.h"
 #include "postgres/disk_room.h"
-#include "shard/journaled_shard.h"
+#include "shard/journal/journaled_shard.h"
 
 namespace vecext::collection {
 

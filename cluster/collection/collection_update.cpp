@@ -9,13 +9,13 @@
 
 #include "collection/collection.h"
 #include "collection/collection_template.h"
-#include "collection/shard_calls.h"
-#include "collection/strict_mode.h"
-#include "collection/update_checks.h"
+#include "collection/query/shard_calls.h"
+#include "collection/limits/strict_mode.h"
+#include "collection/limits/update_checks.h"
 #include "model/error.h"
 #include "postgres/disk_room.h"
 #include "shard/local_shard.h"
-#include "shard/vector_sql.h"
+#include "shard/sql/vector_sql.h"
 
 namespace vecext::collection {
 

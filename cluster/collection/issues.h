@@ -12,7 +12,7 @@
 #include <utility>
 #include <vector>
 
-#include "collection/filter_indexes.h"
+#include "collection/limits/filter_indexes.h"
 #include "model/issue.h"
 
 namespace vecext::collection {

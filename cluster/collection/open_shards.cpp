@@ -4,7 +4,7 @@
 #include "collection/open_shards.h"
 
 #include "collection/collection.h"
-#include "collection/placement.h"
+#include "collection/metadata/placement.h"
 #include "shard/local_shard.h"
 #include "shard/routing/replica_set.h"
 

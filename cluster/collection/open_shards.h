@@ -3,7 +3,7 @@
  */
 #pragma once
 
-#include "shard/shard_holder.h"
+#include "shard/routing/shard_holder.h"
 
 namespace vecext::collection {
 

@@ -7,8 +7,8 @@
 #include <cmath>
 #include <map>
 
-#include "collection/shard_calls.h"
-#include "collection/shard_reads.h"
+#include "collection/query/shard_calls.h"
+#include "collection/query/shard_reads.h"
 #include "peer/network.h"
 
 namespace vecext::collection {

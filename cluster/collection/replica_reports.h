@@ -6,7 +6,7 @@
 #include <functional>
 
 #include "postgres/connection.h"
-#include "shard/inspection_wire.h"
+#include "shard/wire/inspection_wire.h"
 #include "shard/shard_schema.h"
 
 namespace vecext::peer {

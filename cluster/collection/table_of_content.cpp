@@ -5,8 +5,8 @@
 
 #include <spdlog/spdlog.h>
 
-#include "collection/catalog_script.h"
-#include "collection/placement.h"
+#include "collection/catalog/catalog_script.h"
+#include "collection/metadata/placement.h"
 #include "model/error.h"
 #include "postgres/disk_room.h"
 #include "postgres/impatience.h"

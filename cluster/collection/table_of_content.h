@@ -15,7 +15,7 @@
 #include <vector>
 
 #include "collection/collection.h"
-#include "collection/write_gate.h"
+#include "collection/limits/write_gate.h"
 #include "postgres/heartbeat.h"
 
 namespace vecext::collection {

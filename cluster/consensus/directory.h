@@ -10,7 +10,7 @@
 #include <string_view>
 
 #include "model/cluster_state.h"
-#include "process/child.h"
+#include "base/process/child.h"
 
 namespace vecext::consensus {
 

@@ -12,7 +12,7 @@
 
 #include "consensus/entries.h"
 #include "consensus/waits.h"
-#include "rpc/client.h"
+#include "peer/rpc/client.h"
 
 namespace vecext::consensus {
 

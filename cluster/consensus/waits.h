@@ -7,7 +7,7 @@
 #include <condition_variable>
 #include <mutex>
 
-#include "rpc/call.h"
+#include "peer/rpc/call.h"
 
 namespace vecext::consensus {
 

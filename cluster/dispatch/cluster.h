@@ -7,10 +7,10 @@
  */
 #pragma once
 
-#include "collection/metadata_change.h"
+#include "collection/metadata/metadata_change.h"
 #include "dispatch/local_peer.h"
 #include "model/cluster_telemetry.h"
-#include "rpc/client.h"
+#include "peer/rpc/client.h"
 
 namespace vecext::dispatch {
 

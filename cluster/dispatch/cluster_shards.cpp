@@ -6,10 +6,10 @@
 
 #include <algorithm>
 
-#include "collection/sharding/migration_steps.h"
-#include "collection/sharding/rebalance.h"
-#include "collection/sharding/shard_changes.h"
-#include "collection/sharding/transfers.h"
+#include "collection/metadata/migration_steps.h"
+#include "collection/metadata/rebalance.h"
+#include "collection/metadata/shard_changes.h"
+#include "collection/metadata/transfers.h"
 #include "collection/table_of_content.h"
 #include "dispatch/cluster.h"
 #include "dispatch/peer_report.h"

@@ -6,7 +6,7 @@
 #include <algorithm>
 
 #include "collection/table_of_content.h"
-#include "collection/update_checks.h"
+#include "collection/limits/update_checks.h"
 #include "dispatch/cluster.h"
 
 namespace vecext::dispatch {

@@ -3,7 +3,7 @@
  */
 #include <algorithm>
 
-#include "collection/placement.h"
+#include "collection/metadata/placement.h"
 #include "collection/table_of_content.h"
 #include "dispatch/cluster.h"
 #include "dispatch/dispatcher.h"

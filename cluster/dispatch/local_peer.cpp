@@ -5,7 +5,7 @@
 
 #include <spdlog/spdlog.h>
 
-#include "collection/placement.h"
+#include "collection/metadata/placement.h"
 #include "collection/table_of_content.h"
 #include "consensus/succession.h"
 #include "dispatch/peer_report.h"

@@ -7,12 +7,12 @@
 #pragma once
 
 #include "collection/adoption.h"
-#include "collection/metadata_change.h"
+#include "collection/metadata/metadata_change.h"
 #include "consensus/store.h"
 #include "dispatch/name_lease.h"
 #include "dispatch/rollback_guard.h"
-#include "migration/shard_jobs.h"
-#include "migration/steward.h"
+#include "resharding/shard_jobs.h"
+#include "resharding/steward.h"
 
 namespace vecext::collection {
 class Collection;

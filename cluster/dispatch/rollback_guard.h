@@ -3,7 +3,7 @@
  *
  * The database holds a counter, the mark. The peer raises it there first, and then in consensus. So a
  * database with a lower mark than the cluster knows has lost commits. The mark rises at each start, and
- * after updates at intervals and at the stop. Rule W9 of replica/README.md covers a more recent copy.
+ * after updates at intervals and at the stop. Rule W9 of shard/replica/README.md covers a more recent copy.
  *
  * All calls may come from any thread.
  */

@@ -5,8 +5,8 @@
 
 #include "collection/collection.h"
 #include "peer/network.h"
-#include "shard/inspection_wire.h"
-#include "shard/shard_wire.h"
+#include "shard/wire/inspection_wire.h"
+#include "shard/wire/shard_wire.h"
 
 namespace vecext::dispatch {
 

@@ -3,7 +3,7 @@
  */
 #pragma once
 
-#include "migration/shard_jobs.h"
+#include "resharding/shard_jobs.h"
 #include "replication/transfer_meter.h"
 
 namespace vecext::dispatch {

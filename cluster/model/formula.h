@@ -3,7 +3,7 @@
  *
  * The codecs fill the tree and check paths and points on the earth; everything
  * else (names of variables, datetimes, parameters of decays, limits) is checked
- * where the formula is compiled: collection/formula/formula.h, which says what each
+ * where the formula is compiled: collection/query/formula/formula.h, which says what each
  * expression means.
  */
 #pragma once

@@ -1,6 +1,6 @@
 /*
  * migration.h: points on their way between shards, by resharding or by the promotion of a tenant.
- * cluster/migration/README.md explains the stages.
+ * cluster/resharding/README.md explains the stages.
  */
 #pragma once
 

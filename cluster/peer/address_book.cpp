@@ -10,7 +10,7 @@
 #include <tuple>
 
 #include "peer/messages.h"
-#include "rpc/descriptor.h"
+#include "peer/rpc/descriptor.h"
 
 namespace vecext::peer {
 

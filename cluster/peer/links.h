@@ -9,7 +9,7 @@
 #include <condition_variable>
 
 #include "peer/link.h"
-#include "rpc/threads.h"
+#include "peer/rpc/threads.h"
 
 namespace vecext::peer {
 

@@ -8,8 +8,8 @@
 #include "peer/admission.h"
 #include "peer/links.h"
 #include "peer/tunnel.h"
-#include "rpc/library.h"
-#include "rpc/server.h"
+#include "peer/rpc/library.h"
+#include "peer/rpc/server.h"
 #include "tracing/trace.h"
 
 namespace vecext::peer {

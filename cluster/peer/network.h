@@ -16,7 +16,7 @@
 #include "model/error.h"
 #include "model/levels.h"
 #include "peer/address.h"
-#include "rpc/client.h"
+#include "peer/rpc/client.h"
 
 namespace vecext::peer {
 

@@ -10,7 +10,7 @@
 
 #include <array>
 
-#include "rpc/descriptor.h"
+#include "peer/rpc/descriptor.h"
 
 namespace vecext::peer {
 

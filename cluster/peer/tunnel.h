@@ -14,8 +14,8 @@
 #include <vector>
 
 #include "peer/address.h"
-#include "rpc/call.h"
-#include "rpc/threads.h"
+#include "peer/rpc/call.h"
+#include "peer/rpc/threads.h"
 
 namespace vecext::peer {
 

@@ -16,7 +16,7 @@
 #include <optional>
 #include <string>
 
-#include "process/child.h"
+#include "base/process/child.h"
 #include "postgres/installation.h"
 #include "postgres/wal_files.h"
 

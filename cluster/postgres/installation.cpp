@@ -13,7 +13,7 @@
 #include <stdexcept>
 #include <vector>
 
-#include "process/child.h"
+#include "base/process/child.h"
 
 namespace vecext::postgres {
 

@@ -23,8 +23,8 @@
 #include "model/database_figures.h"
 #include "model/error.h"
 #include "postgres/connection.h"
-#include "turns/seats.h"
-#include "turns/waiting_line.h"
+#include "base/scheduling/seats.h"
+#include "base/scheduling/waiting_line.h"
 
 namespace vecext::postgres {
 

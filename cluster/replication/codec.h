@@ -6,7 +6,7 @@
 
 #include <string_view>
 
-#include "replica/messages.h"
+#include "shard/replica/messages.h"
 
 namespace vecext::replication {
 

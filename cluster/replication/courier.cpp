@@ -6,7 +6,7 @@
 #include <utility>
 
 #include "peer/messages.h"
-#include "replica/evidence.h"
+#include "shard/replica/evidence.h"
 
 namespace vecext::replication {
 

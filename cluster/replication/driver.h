@@ -7,8 +7,8 @@
  */
 #pragma once
 
-#include "replica/acceptor.h"
-#include "replica/machine.h"
+#include "shard/replica/acceptor.h"
+#include "shard/replica/machine.h"
 #include "replication/courier.h"
 #include "replication/database_watch.h"
 #include "replication/options.h"

@@ -11,7 +11,7 @@
 #include <map>
 #include <mutex>
 
-#include "replica/acceptor.h"
+#include "shard/replica/acceptor.h"
 
 namespace vecext::replication {
 

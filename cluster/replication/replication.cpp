@@ -6,7 +6,7 @@
 #include <algorithm>
 
 #include "replication/driver.h"
-#include "shard/shard_wire.h"
+#include "shard/wire/shard_wire.h"
 
 namespace vecext::replication {
 

@@ -11,8 +11,8 @@
 #include <deque>
 #include <map>
 
-#include "replica/messages.h"
-#include "rpc/threads.h"
+#include "shard/replica/messages.h"
+#include "peer/rpc/threads.h"
 
 namespace vecext::replication {
 

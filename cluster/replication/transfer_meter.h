@@ -3,7 +3,7 @@
  */
 #pragma once
 
-#include "replica/messages.h"
+#include "shard/replica/messages.h"
 
 namespace vecext::replication {
 

@@ -12,14 +12,14 @@
 #include <map>
 
 #include "postgres/nul_escape.h"
-#include "shard/changed_ids.h"
-#include "shard/column_bytes.h"
-#include "shard/filter_sql.h"
-#include "shard/point_columns.h"
-#include "shard/search_settings.h"
-#include "shard/sparse_sql.h"
-#include "shard/text_sql.h"
-#include "shard/vector_sql.h"
+#include "shard/journal/changed_ids.h"
+#include "shard/sql/column_bytes.h"
+#include "shard/sql/filter_sql.h"
+#include "shard/sql/point_columns.h"
+#include "shard/sql/search_settings.h"
+#include "shard/sql/sparse_sql.h"
+#include "shard/sql/text_sql.h"
+#include "shard/sql/vector_sql.h"
 #include "tracing/span.h"
 #include "vecext/filter/field_value.h"
 

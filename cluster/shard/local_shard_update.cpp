@@ -9,7 +9,7 @@
 #include "model/error.h"
 #include "postgres/transaction.h"
 #include "shard/local_shard.h"
-#include "shard/update_statement.h"
+#include "shard/sql/update_statement.h"
 #include "tracing/span.h"
 
 namespace vecext::shard {

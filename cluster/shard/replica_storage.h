@@ -1,11 +1,11 @@
 /*
  * replica_storage.h: a local shard as a replica: what followers need, and the leader's statement.
  *
- * The rules of replica/storage.h hold for all calls. Collection::replica_storage() makes one.
+ * The rules of shard/replica/storage.h hold for all calls. Collection::replica_storage() makes one.
  */
 #pragma once
 
-#include "replica/storage.h"
+#include "shard/replica/storage.h"
 #include "shard/local_replicas.h"
 
 namespace vecext::shard {

@@ -6,8 +6,8 @@
 
 #include <algorithm>
 
-#include "shard/replica_sql.h"
-#include "shard/vector_sql.h"
+#include "shard/journal/replica_sql.h"
+#include "shard/sql/vector_sql.h"
 
 namespace vecext::shard {
 

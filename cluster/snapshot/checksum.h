@@ -6,7 +6,7 @@
 #include <algorithm>
 #include <cctype>
 
-#include "files/bytes.h"
+#include "base/files/bytes.h"
 
 struct evp_md_ctx_st;
 

@@ -3,7 +3,7 @@
  */
 #pragma once
 
-#include "collection/stored_collection.h"
+#include "collection/catalog/stored_collection.h"
 #include "snapshot/contents.h"
 
 namespace vecext::snapshot {

@@ -7,7 +7,7 @@
 
 #include "model/config_fields.h"
 #include "model/names.h"
-#include "shard/vector_sql.h"
+#include "shard/sql/vector_sql.h"
 #include "snapshot/json_entry.h"
 #include "snapshot/manifest.h"
 

@@ -7,11 +7,11 @@
 #include <functional>
 #include <memory>
 
-#include "collection/metadata_change.h"
+#include "collection/metadata/metadata_change.h"
 #include "config/settings.h"
 #include "model/cluster_state.h"
 #include "snapshot/codec.h"
-#include "web/client.h"
+#include "base/http_client/client.h"
 
 namespace vecext::collection {
 class TableOfContent;

@@ -8,7 +8,7 @@
  */
 #pragma once
 
-#include "files/bytes.h"
+#include "base/files/bytes.h"
 #include "snapshot/context.h"
 #include "snapshot/task.h"
 

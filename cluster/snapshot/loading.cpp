@@ -8,7 +8,7 @@
 
 #include "collection/table_of_content.h"
 #include "postgres/sql_error.h"
-#include "shard/vector_sql.h"
+#include "shard/sql/vector_sql.h"
 #include "snapshot/replay.h"
 #include "snapshot/rows.h"
 

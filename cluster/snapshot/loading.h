@@ -3,7 +3,7 @@
  */
 #pragma once
 
-#include "collection/staged_shards.h"
+#include "collection/catalog/staged_shards.h"
 #include "snapshot/contents.h"
 #include "snapshot/context.h"
 #include "snapshot/task.h"

@@ -5,11 +5,11 @@
 
 #include <utility>
 
-#include "files/file.h"
+#include "base/files/file.h"
 #include "snapshot/checksum.h"
 #include "snapshot/refusals.h"
 #include "snapshot/store/local_paths.h"
-#include "web/fetch.h"
+#include "base/http_client/fetch.h"
 
 namespace vecext::snapshot {
 

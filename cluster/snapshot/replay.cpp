@@ -12,8 +12,8 @@
 #include <set>
 #include <utility>
 
-#include "shard/update_statement.h"
-#include "shard/vector_sql.h"
+#include "shard/sql/update_statement.h"
+#include "shard/sql/vector_sql.h"
 #include "snapshot/qdrant/update_log.h"
 #include "snapshot/refusals.h"
 

@@ -9,9 +9,9 @@
 #include <cmath>
 
 #include "model/config_fields.h"
-#include "shard/sparse_sql.h"
-#include "shard/vector_sql.h"
-#include "shard/wide_sql.h"
+#include "shard/sql/sparse_sql.h"
+#include "shard/sql/vector_sql.h"
+#include "shard/sql/wide_sql.h"
 #include "vecext/kernels.h"
 
 namespace vecext::snapshot {

@@ -1,7 +1,7 @@
 /*
  * rows.h: turns a segment's points into rows of COPY, and back.
  *
- * A row has id, version, payload and the schema's vectors, in this order. shard/vector_sql.h says
+ * A row has id, version, payload and the schema's vectors, in this order. shard/sql/vector_sql.h says
  * which type holds each datatype. A value that fits its column is copied bit for bit.
  */
 #pragma once

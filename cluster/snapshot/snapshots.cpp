@@ -8,7 +8,7 @@
 #include <ctime>
 
 #include "collection/table_of_content.h"
-#include "files/pipe.h"
+#include "base/files/pipe.h"
 #include "model/names.h"
 #include "snapshot/checksum.h"
 #include "snapshot/creation.h"

@@ -7,7 +7,7 @@
  */
 #pragma once
 
-#include "files/file.h"
+#include "base/files/file.h"
 #include "snapshot/context.h"
 #include "snapshot/last_successes.h"
 #include "snapshot/priority.h"

@@ -12,7 +12,7 @@
 #include <string>
 #include <vector>
 
-#include "files/bytes.h"
+#include "base/files/bytes.h"
 
 namespace vecext::snapshot {
 

@@ -5,7 +5,7 @@
 
 #include <ctime>
 
-#include "files/bytes.h"
+#include "base/files/bytes.h"
 
 namespace vecext::snapshot {
 

@@ -11,7 +11,7 @@
 
 #include "logging/log.h"
 #include "otlp.pb.h"
-#include "web/client.h"
+#include "base/http_client/client.h"
 
 namespace vecext::telemetry {
 

@@ -7,7 +7,7 @@
 
 #include "config/version.h"
 #include "logging/log.h"
-#include "web/client.h"
+#include "base/http_client/client.h"
 
 namespace vecext::telemetry {
 

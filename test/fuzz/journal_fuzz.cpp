@@ -3,7 +3,7 @@
  */
 #include "fuzz_target.h"
 #include "model/error.h"
-#include "shard/journal_codec.h"
+#include "shard/journal/journal_codec.h"
 
 using namespace vecext;
 using namespace vecext::shard;

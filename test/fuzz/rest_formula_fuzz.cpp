@@ -7,7 +7,7 @@
 #include <string>
 
 #include "api/rest/decode.h"
-#include "collection/formula/formula.h"
+#include "collection/query/formula/formula.h"
 #include "fuzz_target.h"
 #include "model/error.h"
 

@@ -4,8 +4,8 @@
  */
 #include "fuzz_target.h"
 #include "model/error.h"
-#include "shard/inspection_wire.h"
-#include "shard/shard_wire.h"
+#include "shard/wire/inspection_wire.h"
+#include "shard/wire/shard_wire.h"
 
 namespace {
 

@@ -3,7 +3,7 @@
  */
 #pragma once
 
-#include "rpc/tls_files.h"
+#include "peer/rpc/tls_files.h"
 
 namespace vecext::api {
 

@@ -25,8 +25,8 @@
 #include "api/grpc/framing.h"
 #include "api/http/port.h"
 #include "api/http/tls.h"
-#include "turns/gate.h"
-#include "turns/update_turns.h"
+#include "base/scheduling/gate.h"
+#include "base/scheduling/update_turns.h"
 
 namespace vecext::api::grpc {
 

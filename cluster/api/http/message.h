@@ -17,7 +17,7 @@
 #include <variant>
 #include <vector>
 
-#include "files/file.h"
+#include "base/files/file.h"
 
 namespace vecext::api::http {
 

@@ -3,7 +3,7 @@
  */
 #pragma once
 
-#include "files/bytes.h"
+#include "base/files/bytes.h"
 
 namespace vecext::api::http {
 

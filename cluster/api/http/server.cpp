@@ -25,8 +25,8 @@
 #include <thread>
 #include <unordered_map>
 
-#include "turns/update_turns.h"
-#include "turns/gate.h"
+#include "base/scheduling/update_turns.h"
+#include "base/scheduling/gate.h"
 #include "api/http/port.h"
 #include "api/http/session.h"
 #include "api/http/session_line.h"

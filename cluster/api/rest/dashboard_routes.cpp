@@ -10,7 +10,7 @@
 
 #include "api/http/static_file.h"
 #include "dashboard/files.h"
-#include "files/folder.h"
+#include "base/files/folder.h"
 
 namespace vecext::api::rest {
 

@@ -7,7 +7,7 @@
 #include <atomic>
 #include <utility>
 
-#include "collection/page.h"
+#include "collection/query/page.h"
 #include "collection/parallel.h"
 #include "collection/query/fusion.h"
 #include "collection/query/mmr.h"

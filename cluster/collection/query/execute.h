@@ -10,7 +10,7 @@
 #include <vector>
 
 #include "collection/query/plan.h"
-#include "collection/shard_reads.h"
+#include "collection/query/shard_reads.h"
 
 namespace vecext::collection::queries {
 

@@ -6,7 +6,7 @@
 #include <algorithm>
 #include <cmath>
 
-#include "collection/formula/number_text.h"
+#include "collection/query/formula/number_text.h"
 #include "collection/query/filters.h"
 #include "collection/query/scorer.h"
 #include "model/error.h"

@@ -17,7 +17,7 @@
 #include <variant>
 #include <vector>
 
-#include "collection/formula/formula.h"
+#include "collection/query/formula/formula.h"
 #include "collection/query/filters.h"
 #include "collection/query/inputs.h"
 #include "collection/query/text_step.h"

@@ -3,7 +3,7 @@
  */
 #pragma once
 
-#include "collection/formula/formula.h"
+#include "collection/query/formula/formula.h"
 #include "collection/query/execute.h"
 
 namespace vecext::collection::queries {

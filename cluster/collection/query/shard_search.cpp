@@ -6,11 +6,11 @@
 #include <algorithm>
 #include <set>
 
-#include "collection/page.h"
+#include "collection/query/page.h"
 #include "collection/query/filters.h"
 #include "collection/query/sparse_cut.h"
 #include "model/error.h"
-#include "shard/vector_sql.h"
+#include "shard/sql/vector_sql.h"
 
 namespace vecext::collection::queries {
 

@@ -11,7 +11,7 @@
 #include <deque>
 #include <exception>
 
-#include "rpc/client.h"
+#include "peer/rpc/client.h"
 #include "shard/routing/read_options.h"
 #include "shard/routing/replicas.h"
 

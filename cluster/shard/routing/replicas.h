@@ -8,7 +8,7 @@
 #include "shard/local_replicas.h"
 #include "shard/routing/observations.h"
 #include "shard/routing/read_options.h"
-#include "shard/shard_wire.h"
+#include "shard/wire/shard_wire.h"
 
 namespace vecext::peer {
 class Network;

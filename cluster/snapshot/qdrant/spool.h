@@ -6,7 +6,7 @@
  */
 #pragma once
 
-#include "files/file.h"
+#include "base/files/file.h"
 
 namespace vecext::snapshot::qdrant {
 

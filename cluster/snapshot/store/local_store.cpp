@@ -10,7 +10,7 @@
 #include <filesystem>
 #include <random>
 
-#include "files/file.h"
+#include "base/files/file.h"
 #include "snapshot/store/local_paths.h"
 #include "snapshot/store/store.h"
 

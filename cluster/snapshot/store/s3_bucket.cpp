@@ -9,7 +9,7 @@
 #include <ctime>
 
 #include "snapshot/refusals.h"
-#include "web/retries.h"
+#include "base/http_client/retries.h"
 
 namespace vecext::snapshot {
 

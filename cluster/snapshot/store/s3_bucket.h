@@ -7,7 +7,7 @@
 #include <chrono>
 
 #include "config/settings.h"
-#include "web/client.h"
+#include "base/http_client/client.h"
 
 namespace vecext::snapshot {
 

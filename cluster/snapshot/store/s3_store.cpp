@@ -12,7 +12,7 @@
 #include <mutex>
 #include <random>
 
-#include "files/file.h"
+#include "base/files/file.h"
 #include "snapshot/store/s3_bucket.h"
 #include "snapshot/store/store.h"
 

@@ -16,7 +16,7 @@
 #include <vector>
 
 #include "config/settings.h"
-#include "files/bytes.h"
+#include "base/files/bytes.h"
 #include "model/cluster_state.h"
 
 namespace vecext::snapshot {

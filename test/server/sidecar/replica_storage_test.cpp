@@ -1,12 +1,12 @@
 /*
- * replica_storage_test.cpp: what replica/storage.h and shard/replica_storage.h promise, case by case.
+ * replica_storage_test.cpp: what shard/replica/storage.h and shard/replica_storage.h promise, case by case.
  */
 #include <future>
 #include <thread>
 
-#include "collection/storage_upgrade.h"
+#include "collection/catalog/storage_upgrade.h"
 #include "replica_fixture.h"
-#include "shard/retention.h"
+#include "shard/journal/retention.h"
 
 namespace vecext {
 namespace {

@@ -2,7 +2,7 @@
  * storage_serve_test.cpp: a shard serves a peer whose schema is older than its own.
  */
 #include "replica_fixture.h"
-#include "shard/shard_wire.h"
+#include "shard/wire/shard_wire.h"
 
 namespace vecext {
 namespace {

@@ -1,7 +1,7 @@
 /*
  * changes_first_mutex_test.cpp: who waits to have the mutex alone is not passed by.
  */
-#include "turns/changes_first_mutex.h"
+#include "base/scheduling/changes_first_mutex.h"
 
 #include <gtest/gtest.h>
 

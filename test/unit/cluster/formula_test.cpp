@@ -8,7 +8,7 @@
 #include <sstream>
 
 #include "api/rest/decode.h"
-#include "collection/formula/formula.h"
+#include "collection/query/formula/formula.h"
 #include "model/error.h"
 
 namespace vecext {

@@ -2,7 +2,7 @@
  * gate_test.cpp: as many workers look for requests as the gate is wide; those whose
  * requests take long are replaced.
  */
-#include "turns/gate.h"
+#include "base/scheduling/gate.h"
 
 #include <gtest/gtest.h>
 

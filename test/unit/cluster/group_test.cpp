@@ -8,7 +8,7 @@
 #include <map>
 #include <random>
 
-#include "collection/grouping/group_search.h"
+#include "collection/query/grouping/group_search.h"
 #include "model/error.h"
 
 namespace vecext {

@@ -1,13 +1,13 @@
 /*
  * metadata_change_test.cpp: changes of metadata and the places of new shards, without a server.
  */
-#include "collection/metadata_change.h"
+#include "collection/metadata/metadata_change.h"
 
 #include <gtest/gtest.h>
 
 #include <algorithm>
 
-#include "collection/placement.h"
+#include "collection/metadata/placement.h"
 
 namespace vecext::collection {
 namespace {

@@ -13,10 +13,10 @@
 #include <list>
 #include <random>
 
-#include "collection/metadata_change.h"
-#include "collection/sharding/migration_steps.h"
-#include "migration/relay.h"
-#include "shard/layout.h"
+#include "collection/metadata/metadata_change.h"
+#include "collection/metadata/migration_steps.h"
+#include "resharding/relay.h"
+#include "shard/routing/layout.h"
 
 namespace vecext::migration::simulation {
 
@@ -26,7 +26,7 @@ using model::PointId;
 using model::ShardId;
 using Values = std::map<PointId, std::string>; /* the payloads */
 
-/* Each breaks one rule of cluster/migration/README.md. */
+/* Each breaks one rule of cluster/resharding/README.md. */
 enum class Mistake : uint8_t { kNone, kNoFence, kEarlyDrain, kSkippedJournal, kNoBarrier, kReadsInPause };
 
 inline void promise(bool holds, const char *what)

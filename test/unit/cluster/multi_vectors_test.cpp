@@ -5,7 +5,7 @@
 
 #include "collection/query/average.h"
 #include "model/error.h"
-#include "shard/vector_sql.h"
+#include "shard/sql/vector_sql.h"
 
 namespace vecext::shard {
 namespace {

@@ -16,7 +16,7 @@
 #include <thread>
 
 #include "peer/network.h"
-#include "rpc/descriptor.h"
+#include "peer/rpc/descriptor.h"
 
 namespace vecext::peer {
 namespace {

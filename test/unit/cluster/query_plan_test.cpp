@@ -13,9 +13,9 @@
 #include "collection/query/prefetch_scores.h"
 #include "collection/query/query_error.h"
 #include "collection/query/scorer.h"
-#include "collection/read_admission.h"
+#include "collection/limits/read_admission.h"
 #include "model/error.h"
-#include "shard/vector_sql.h"
+#include "shard/sql/vector_sql.h"
 
 namespace vecext {
 namespace {

@@ -1,7 +1,7 @@
 /*
  * quota_test.cpp: what the quota refuses, and when it lets go again.
  */
-#include "collection/quota.h"
+#include "collection/limits/quota.h"
 
 #include <gtest/gtest.h>
 

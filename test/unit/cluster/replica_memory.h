@@ -9,7 +9,7 @@
 #include <cstring>
 #include <stdexcept>
 
-#include "replica/acceptor.h"
+#include "shard/replica/acceptor.h"
 
 namespace vecext::replica::simulation {
 

@@ -8,11 +8,11 @@
 
 #include <list>
 
-#include "collection/sharding/transfers.h"
+#include "collection/metadata/transfers.h"
 #include "consensus/succession.h"
 #include "model/cluster_status.h"
 #include "model/error.h"
-#include "replica/machine.h"
+#include "shard/replica/machine.h"
 #include "replica_memory.h"
 
 namespace vecext::replica::simulation {

@@ -12,7 +12,7 @@
 #include <thread>
 
 #include "postgres/precedence.h"
-#include "turns/seats.h"
+#include "base/scheduling/seats.h"
 #include "postgres/sql_error.h"
 
 namespace vecext::turns {

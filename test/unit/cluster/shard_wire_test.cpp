@@ -11,7 +11,7 @@
 #include <random>
 
 #include "model/error.h"
-#include "shard/shard_wire.h"
+#include "shard/wire/shard_wire.h"
 #include "vecext/filter/filter.h"
 
 namespace vecext::shard {

@@ -7,13 +7,13 @@
 #include <algorithm>
 #include <random>
 
-#include "collection/metadata_change.h"
-#include "collection/sharding/migration_steps.h"
-#include "collection/sharding/rebalance.h"
-#include "collection/sharding/shard_changes.h"
+#include "collection/metadata/metadata_change.h"
+#include "collection/metadata/migration_steps.h"
+#include "collection/metadata/rebalance.h"
+#include "collection/metadata/shard_changes.h"
 #include "consensus/state_codec.h"
 #include "model/cluster_status.h"
-#include "shard/layout.h"
+#include "shard/routing/layout.h"
 
 namespace vecext::collection {
 namespace {

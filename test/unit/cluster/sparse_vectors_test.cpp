@@ -8,7 +8,7 @@
 
 #include "collection/query/average.h"
 #include "model/error.h"
-#include "shard/sparse_sql.h"
+#include "shard/sql/sparse_sql.h"
 
 namespace vecext::shard {
 namespace {

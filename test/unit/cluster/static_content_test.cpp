@@ -14,7 +14,7 @@
 #include "api/http/compression.h"
 #include "api/rest/dashboard_routes.h"
 #include "dashboard/files.h"
-#include "files/folder.h"
+#include "base/files/folder.h"
 
 namespace vecext::api::rest {
 namespace {

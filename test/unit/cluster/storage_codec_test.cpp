@@ -9,9 +9,9 @@
 #include "model/error.h"
 #include "model/stored_json.h"
 #include "postgres/sql_text.h"
-#include "shard/filter_sql.h"
-#include "shard/shard_holder.h"
-#include "shard/vector_sql.h"
+#include "shard/sql/filter_sql.h"
+#include "shard/routing/shard_holder.h"
+#include "shard/sql/vector_sql.h"
 
 namespace vecext {
 namespace {

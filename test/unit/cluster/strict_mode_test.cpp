@@ -4,7 +4,7 @@
  */
 #include <gtest/gtest.h>
 
-#include "collection/strict_mode.h"
+#include "collection/limits/strict_mode.h"
 #include "model/error.h"
 
 namespace vecext::collection {

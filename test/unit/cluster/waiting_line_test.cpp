@@ -2,7 +2,7 @@
  * waiting_line_test.cpp: those who wait are served in order, and passed by for a while
  * at most.
  */
-#include "turns/waiting_line.h"
+#include "base/scheduling/waiting_line.h"
 
 #include <gtest/gtest.h>
 

@@ -1,0 +1,230 @@
+/*
+ * child.cpp: fork and exec. Between the two only what is safe after a fork of a
+ * process with threads: system calls on memory prepared before.
+ */
+#include "base/process/child.h"
+
+#include <fcntl.h>
+#include <grp.h>
+#include <pwd.h>
+#include <signal.h>
+#include <sys/prctl.h>
+#include <sys/wait.h>
+#include <unistd.h>
+
+#include <array>
+#include <cerrno>
+#include <cstring>
+#include <stdexcept>
+#include <system_error>
+
+namespace vecext::process {
+
+namespace {
+
+/* What the child was about to do when it failed; sent through a pipe that the
+ * successful exec closes. */
+struct Failure {
+	enum Step : int { kGroups, kUser, kDirectory, kProgram };
+
+	Step step;
+	int error;
+};
+
+struct Pipe {
+	int read = -1, write = -1;
+
+	Pipe()
+	{
+		int ends[2];
+		if (pipe2(ends, O_CLOEXEC) != 0)
+			throw std::system_error(errno, std::generic_category(), "pipe");
+		read = ends[0];
+		write = ends[1];
+	}
+	~Pipe()
+	{
+		close_end(read);
+		close_end(write);
+	}
+	Pipe(const Pipe &) = delete;
+	Pipe &operator=(const Pipe &) = delete;
+
+	static void close_end(int &end)
+	{
+		if (end >= 0)
+			close(end);
+		end = -1;
+	}
+};
+
+[[noreturn]] void give_up(int report, Failure::Step step)
+{
+	const Failure failure{step, errno};
+	const ssize_t written = write(report, &failure, sizeof(failure));
+	_exit(written == sizeof(failure) ? 127 : 126);
+}
+
+void reset_signals()
+{
+	for (int signal_number = 1; signal_number < NSIG; signal_number++)
+		signal(signal_number, SIG_DFL);
+	sigset_t none;
+	sigemptyset(&none);
+	sigprocmask(SIG_SETMASK, &none, nullptr);
+}
+
+void take_user(const User &user, int report)
+{
+	if (setgroups(user.groups.size(), user.groups.data()) != 0 || setgid(user.gid) != 0)
+		give_up(report, Failure::kGroups);
+	if (setuid(user.uid) != 0)
+		give_up(report, Failure::kUser);
+}
+
+/* After the change of user, which clears the signal; and for the case that the
+ * parent went before it was set. */
+void die_with(pid_t parent, int death_signal)
+{
+	prctl(PR_SET_PDEATHSIG, death_signal);
+	if (getppid() != parent)
+		_exit(0);
+}
+
+[[noreturn]] void become(const ChildSpec &spec, char *const *arguments, char *const *environment, int output,
+						 int report, pid_t parent)
+{
+	setsid();
+	reset_signals();
+	if (spec.user)
+		take_user(*spec.user, report);
+	die_with(parent, spec.death_signal);
+	if (chdir(spec.directory.c_str()) != 0)
+		give_up(report, Failure::kDirectory);
+	const int nothing = open("/dev/null", O_RDONLY);
+	dup2(nothing, STDIN_FILENO);
+	dup2(output, STDOUT_FILENO);
+	dup2(output, STDERR_FILENO);
+	/* Libraries open some sockets without O_CLOEXEC; a child that kept one would keep its connection open. */
+	close_range(STDERR_FILENO + 1, ~0U, CLOSE_RANGE_CLOEXEC);
+	execve(arguments[0], arguments, environment);
+	give_up(report, Failure::kProgram);
+}
+
+std::string explain(const ChildSpec &spec, const Failure &failure)
+{
+	const std::string who = spec.user ? "user " + spec.user->name : "we";
+	const std::string why = std::string(": ") + strerror(failure.error);
+	switch (failure.step) {
+	case Failure::kGroups:
+	case Failure::kUser:
+		return "cannot become " + who + why;
+	case Failure::kDirectory:
+		return who + " cannot enter " + spec.directory + why;
+	case Failure::kProgram:
+		return who + " cannot run " + spec.arguments.front() + why;
+	}
+	return why;
+}
+
+/* Throws when the child reported a failure instead of running its program. */
+void await_exec(const ChildSpec &spec, pid_t pid, int report)
+{
+	Failure failure;
+	ssize_t got;
+	do
+		got = read(report, &failure, sizeof(failure));
+	while (got < 0 && errno == EINTR);
+	if (got != sizeof(failure))
+		return;
+	waitpid(pid, nullptr, 0);
+	throw std::runtime_error(explain(spec, failure));
+}
+
+/* Servers start side by side, so getpwnam() with its static result will not do. */
+std::optional<User> find_user(const std::string &name)
+{
+	passwd storage{}, *entry = nullptr;
+	std::vector<char> texts(65536);
+	getpwnam_r(name.c_str(), &storage, texts.data(), texts.size(), &entry);
+	if (!entry)
+		return std::nullopt;
+	User user{name, entry->pw_uid, entry->pw_gid, std::vector<gid_t>(64)};
+	int count = static_cast<int>(user.groups.size());
+	if (getgrouplist(name.c_str(), entry->pw_gid, user.groups.data(), &count) < 0) {
+		user.groups.resize(static_cast<size_t>(count));
+		getgrouplist(name.c_str(), entry->pw_gid, user.groups.data(), &count);
+	}
+	user.groups.resize(static_cast<size_t>(count));
+	return user;
+}
+
+std::vector<char *> pointers_to(const std::vector<std::string> &texts)
+{
+	std::vector<char *> pointers;
+	pointers.reserve(texts.size() + 1);
+	for (const std::string &text : texts)
+		pointers.push_back(const_cast<char *>(text.c_str()));
+	pointers.push_back(nullptr);
+	return pointers;
+}
+
+} /* namespace */
+
+std::optional<User> unprivileged_user(const std::string &wanted, const std::string &server)
+{
+	if (geteuid() != 0)
+		return std::nullopt;
+	const std::string name = !wanted.empty() ? wanted : find_user("postgres") ? "postgres" : "nobody";
+	std::optional<User> user = find_user(name);
+	if (!user)
+		throw std::runtime_error("there is no user " + name + " to run " + server + " as; set postgres.user");
+	return user;
+}
+
+Child spawn(const ChildSpec &spec)
+{
+	const std::vector<char *> arguments = pointers_to(spec.arguments);
+	const std::vector<char *> environment = spec.environment ? pointers_to(*spec.environment) : std::vector<char *>();
+
+	Pipe output, report;
+	const pid_t parent = getpid();
+	const pid_t pid = fork();
+	if (pid < 0)
+		throw std::system_error(errno, std::generic_category(), "fork");
+	if (pid == 0)
+		become(spec, arguments.data(), spec.environment ? environment.data() : environ, output.write, report.write,
+			   parent);
+	Pipe::close_end(report.write);
+	await_exec(spec, pid, report.read);
+	const Child child{pid, output.read};
+	output.read = -1;
+	return child;
+}
+
+Outcome run(const ChildSpec &spec)
+{
+	const Child child = spawn(spec);
+	Outcome outcome{};
+	std::array<char, 4096> chunk;
+	for (;;) {
+		const ssize_t got = read(child.output, chunk.data(), chunk.size());
+		if (got < 0 && errno == EINTR)
+			continue;
+		if (got <= 0)
+			break;
+		outcome.output.append(chunk.data(), static_cast<size_t>(got));
+	}
+	close(child.output);
+	waitpid(child.pid, &outcome.status, 0);
+	return outcome;
+}
+
+std::string describe_status(int status)
+{
+	if (WIFSIGNALED(status))
+		return "signal " + std::to_string(WTERMSIG(status));
+	return "exit status " + std::to_string(WEXITSTATUS(status));
+}
+
+} /* namespace vecext::process */

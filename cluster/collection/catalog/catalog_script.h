@@ -1,0 +1,55 @@
+/*
+ * catalog_script.h: the SQL that creates, changes and drops a collection: its rows in the catalog,
+ * its tables, indexes and views. All functions are pure; Catalog runs a script as one transaction.
+ */
+#pragma once
+
+#include "collection/catalog/stored_collection.h"
+
+namespace vecext::collection {
+
+/* Appended to the name of an index while it is built to replace another. */
+inline constexpr char kNextIndex[] = "_next";
+
+std::string create_script(const StoredCollection &collection);
+
+/* Leads from any earlier form of the collection to a later one. It builds only the indexes of new
+ * vectors and of new tables that are not bare; the caller builds the others. */
+std::string alter_script(const StoredCollection &before, const StoredCollection &after);
+
+/* Whether alter_script() locks the shards' tables. */
+bool alters_tables(const StoredCollection &before, const StoredCollection &after);
+
+/* A successor, of create_from_staged_script(), takes the name and the views over. */
+std::string drop_script(const StoredCollection &collection, const std::string &successor_script);
+
+/* Points each alias at the collection of that number, or deletes it. */
+std::string aliases_script(const std::map<std::string, std::optional<uint64_t>> &changes);
+
+/* The parts of a shard's table, each by itself. `table` is without its schema. */
+std::string columns_script(const StoredCollection &collection, const std::string &table);
+std::string payload_indexes_script(const StoredCollection &collection, const std::string &table);
+std::string vector_indexes_script(const StoredCollection &collection, const std::string &table);
+std::string primary_key_script(const std::string &table);
+
+/* A table that has all these parts and its points, but is not in the catalog yet. */
+struct StagedTable {
+	std::string name;
+	uint64_t operation = 0, points = 0;
+};
+using StagedTables = std::map<model::ShardId, StagedTable>;
+
+/* As create_script(), on a single node. Shards without a staged table are empty. */
+std::string create_from_staged_script(const StoredCollection &collection, const StagedTables &staged,
+									  const StoredCollection &predecessor = {});
+
+/* `after` may differ in its ring and in added payload indexes. The view stays the same object, with
+ * its privileges and all that depends on it. */
+std::string replace_shards_script(const StoredCollection &before, const StoredCollection &after,
+								  const StagedTables &staged);
+
+/* On a peer. The exchange is an operation of that epoch, and the journal begins after it. */
+std::string replace_replica_script(const StoredCollection &collection, model::ShardId shard, const StagedTable &staged,
+								   uint64_t epoch);
+
+} /* namespace vecext::collection */

@@ -1,0 +1,105 @@
+/*
+ * index_placement.cpp: see index_placement.h.
+ */
+#include "collection/catalog/index_placement.h"
+
+#include <fmt/core.h>
+
+#include <algorithm>
+
+#include "model/config_fields.h"
+#include "shard/sql/text_sql.h"
+
+namespace vecext::collection {
+
+using model::Memory;
+
+namespace {
+
+/* The next start repeats a change that a crash has lost, so the commit need not wait. */
+constexpr char kPlacingScript[] = R"(DO $$
+DECLARE
+	wanted record;
+BEGIN
+	SET LOCAL lock_timeout = '200ms';
+	SET LOCAL synchronous_commit = off;
+	FOR wanted IN SELECT c.oid::regclass AS index, placement FROM (VALUES {}) AS w (name, placement)
+		JOIN pg_class c ON c.oid = to_regclass('qdrant_storage.' || name)
+		WHERE placement <> coalesce(
+			(SELECT option_value FROM pg_options_to_table(c.reloptions) WHERE option_name = 'placement'), 'cold')
+	LOOP
+		EXECUTE format('ALTER INDEX %s SET (placement = %s)', wanted.index, wanted.placement);
+	END LOOP;
+END $$)";
+
+/* `memory` goes before the older flag. */
+template <class Settings> Memory asked_by(const Settings &settings, Memory not_on_disk, Memory unset)
+{
+	if (settings.memory)
+		return settings.memory.value_or(unset);
+	if (!settings.on_disk)
+		return unset;
+	return settings.on_disk.value_or(false) ? Memory::kCold : not_on_disk;
+}
+
+Memory of_codes(const model::QuantizationConfig &config)
+{
+	const auto asked = [](const auto &codes) {
+		return codes.memory.value_or(codes.always_ram.value_or(false) ? Memory::kPinned : Memory::kCold);
+	};
+	return std::visit(asked, config);
+}
+
+/* One index holds the graph, the codes and perhaps the vectors. The part that asks for most decides. */
+Memory of_vector(const model::CollectionConfig &config, const shard::VectorColumn &vector)
+{
+	if (vector.sparse)
+		return asked_by(vector.sparse->index.value_or(model::SparseIndexParams{}), Memory::kPinned, Memory::kCached);
+	const auto &codes = vector.params.quantization ? vector.params.quantization : config.quantization;
+	return std::max({asked_by(vector.hnsw, Memory::kCached, Memory::kCached),
+					 asked_by(vector.params, Memory::kCached, Memory::kCold),
+					 codes ? of_codes(*codes) : Memory::kCold});
+}
+
+bool have_same_indexes(const StoredCollection &a, const StoredCollection &b)
+{
+	const auto table = [](const shard::ShardState &shard) { return std::tie(shard.shard, shard.stamp, shard.is_bare); };
+	const auto keys = [](const auto &field) { return field.second.key_version; };
+	return std::ranges::equal(a.shards, b.shards, {}, table, table) &&
+		   std::ranges::equal(a.vectors, b.vectors, {}, &StoredVector::index, &StoredVector::index) &&
+		   std::ranges::equal(a.payload_indexes, b.payload_indexes, {}, keys, keys);
+}
+
+} /* namespace */
+
+std::map<std::string, Memory> index_placements(const StoredCollection &stored, Memory most)
+{
+	std::map<std::string, Memory> placements;
+	for (const StoredVector &vector : stored.vectors)
+		placements[vector.column] = std::min(most, of_vector(stored.config, vector_column(stored.config, vector)));
+	for (const auto &field : stored.payload_indexes)
+		if (const shard::PayloadIndex &index = field.second; index.schema.text.scoring)
+			placements[index.suffix + shard::kScoringIndex] =
+				std::min(most, asked_by(index.schema, Memory::kPinned, Memory::kCached));
+	return placements;
+}
+
+bool needs_placing(const StoredCollection &before, const StoredCollection &after)
+{
+	return !have_same_indexes(before, after) ||
+		   index_placements(before, Memory::kPinned) != index_placements(after, Memory::kPinned);
+}
+
+std::string placing_script(const StoredCollection &stored, Memory most, std::optional<model::ShardId> only)
+{
+	std::string rows;
+	for (const auto &index : index_placements(stored, most))
+		for (const shard::ShardState &shard : stored.shards)
+			if (only.value_or(shard.shard) == shard.shard)
+				rows += fmt::format("{}('{}_{}', '{}')", rows.empty() ? "" : ", ",
+									shard::shard_table(stored.number, shard.shard), index.first,
+									model::word_of(index.second));
+	return rows.empty() ? "" : fmt::format(kPlacingScript, rows);
+}
+
+} /* namespace vecext::collection */

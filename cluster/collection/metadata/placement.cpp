@@ -1,0 +1,92 @@
+/*
+ * placement.cpp: see placement.h.
+ */
+#include "collection/metadata/placement.h"
+
+#include <algorithm>
+#include <tuple>
+
+#include "model/error.h"
+
+namespace vecext::collection {
+
+using model::PeerId;
+
+uint32_t initial_shard_count(const model::CollectionConfig &config)
+{
+	return config.sharding_method == model::ShardingMethod::kCustom ? 0 : config.shard_number;
+}
+
+std::vector<PeerId> peers_for_shards(const model::ClusterState &state, const std::set<PeerId> &unreachable)
+{
+	std::vector<PeerId> peers;
+	for (const auto &[id, peer] : state.peers)
+		if (peer.takes_shards())
+			peers.push_back(id);
+	if (peers.empty())
+		throw model::internal("the cluster has no peer that can take a shard");
+	std::map<PeerId, size_t> replicas, led;
+	for (const auto &[name, collection] : state.collections)
+		for (const auto &[id, shard] : collection->shards)
+			for (const auto &replica : shard.replicas) {
+				replicas[replica.first]++;
+				led[replica.first] += replica.first == shard.leader;
+			}
+	const auto rank = [&](PeerId peer) { return std::tuple(unreachable.contains(peer), replicas[peer], led[peer]); };
+	std::stable_sort(peers.begin(), peers.end(), [&](PeerId a, PeerId b) { return rank(a) < rank(b); });
+	return peers;
+}
+
+model::Placement place_shards(uint32_t count, uint32_t factor, const std::vector<PeerId> &peers,
+							  const std::set<PeerId> &unreachable)
+{
+	const size_t copies = std::min<size_t>(factor, peers.size());
+	std::map<PeerId, size_t> led;
+	const auto rank = [&](PeerId peer) { return std::pair(unreachable.contains(peer), led[peer]); };
+	model::Placement shards;
+	for (model::ShardId id = 0; id < count; id++) {
+		model::ShardPlacement &shard = shards[id];
+		for (size_t copy = 0; copy < copies; copy++) {
+			const PeerId peer = peers[(id * copies + copy) % peers.size()];
+			shard.replicas[peer] = model::ReplicaState::kInitializing;
+			if (copy == 0 || rank(peer) < rank(shard.leader))
+				shard.leader = peer;
+		}
+		led[shard.leader]++;
+	}
+	return shards;
+}
+
+void add_listeners(const model::ClusterState &state, uint32_t factor, model::Placement *shards)
+{
+	for (auto &shard : *shards)
+		for (const auto &[id, peer] : state.peers)
+			if (peer.is_listener && peer.joined && !peer.leaving && shard.second.replicas.size() < factor)
+				shard.second.replicas.emplace(id, model::ReplicaState::kInitializing);
+}
+
+model::Placement placement_of(const model::CollectionMetadata &collection, PeerId self)
+{
+	if (!collection.shards.empty())
+		return collection.shards;
+	model::Placement shards;
+	for (model::ShardId id = 0; id < initial_shard_count(collection.config); id++)
+		shards[id] = {.replicas = {{self, model::ReplicaState::kActive}}, .leader = self};
+	return shards;
+}
+
+bool has_replica(const model::Placement &shards, PeerId peer, model::ReplicaState state)
+{
+	return std::any_of(shards.begin(), shards.end(), [&](const auto &shard) {
+		const auto found = shard.second.replicas.find(peer);
+		return found != shard.second.replicas.end() && found->second == state;
+	});
+}
+
+bool is_member(const model::ClusterState &state, PeerId peer)
+{
+	const auto found = state.peers.find(peer);
+	return found != state.peers.end() && !found->second.leaving;
+}
+
+} /* namespace vecext::collection */

@@ -1,0 +1,348 @@
+/*
+ * journaled_shard.cpp: see journaled_shard.h.
+ */
+#include "shard/journal/journaled_shard.h"
+
+#include <algorithm>
+#include <array>
+#include <atomic>
+
+#include "postgres/disk_room.h"
+#include "postgres/sql_error.h"
+#include "shard/journal/journal.h"
+#include "shard/journal/leader_statement.h"
+#include "shard/journal/patch.h"
+#include "shard/journal/replica_rows.h"
+
+namespace vecext::shard {
+
+using postgres::SqlError;
+using replica::Position;
+
+namespace {
+
+/* A larger effect fits no message. Its operation returns no change, so patches carry it. */
+constexpr size_t kLargestChange = size_t{512} << 20;
+
+bool is_storage_fault(const SqlError &error)
+{
+	const std::string &state = error.sqlstate();
+	return state.starts_with("53") || state.starts_with("58") || state.starts_with("XX");
+}
+
+class JournaledShard final : public ReplicaStorage {
+public:
+	JournaledShard(const std::shared_ptr<postgres::Pool> &pool, const ReplicaTables &tables,
+				   const std::shared_ptr<LocalShard> &shard, const model::WalConfig &wal,
+				   std::unique_ptr<ReplicaHost> host)
+		: pool_(pool), tables_(tables), host_(std::move(host)), journal_(pool, shard, tables, wal)
+	{
+	}
+
+	replica::Status status() override;
+	void promise(replica::Epoch epoch) override;
+	Executed execute(const UpdateRequest &request, const Leadership &leadership,
+					 postgres::Deadline begin_until) override;
+	void append(std::span<const replica::Change> changes, uint64_t acknowledged) override;
+	replica::Patch make_patch(const replica::Status &target, size_t budget) override;
+	void apply_patch(const replica::Patch &patch) override;
+
+	UpdateOutcome recall(const RequestId &request) override;
+	void forget_status() override { journal_.doubt(); }
+	bool is_indexed() override { return host_->is_indexed(); }
+	void build_indexes() override { host_->build_indexes(); }
+
+	/* The margin keeps a replica from filling its disk over and over. */
+	bool has_room() override { return host_->has_room(was_full_ ? 5 : 1); }
+	std::string over_quota() override;
+	bool adds_data(const model::UpdateOperation &operation) override { return host_->adds_data(operation); }
+
+private:
+	using Work = std::function<void(const AdoptedSchema &)>;
+
+	Executed execute_once(const ShardSchema &schema, const UpdateRequest &request, const Leadership &leadership);
+	Executed commit_operation(const ShardSchema &schema, const UpdateRequest &request, const Leadership &leadership,
+							  const RequestProgress &known);
+	void commit_changes(const AdoptedSchema &adopted, std::span<const replica::Change> changes, uint64_t acknowledged);
+	std::vector<journal::Change> new_changes(std::span<const replica::Change> changes);
+	Position whole_position();
+	void follow(const Work &write);
+	[[noreturn]] void give_up_rows(const SqlError &error);
+	void with_columns(const Work &work);
+	void classifying_errors(const std::function<void()> &work);
+
+	const std::shared_ptr<postgres::Pool> pool_;
+	const ReplicaTables tables_;
+	const std::unique_ptr<ReplicaHost> host_;
+	Journal journal_;
+	std::optional<RequestId> unfinished_; /* the last request that had more operations to come */
+	std::atomic<bool> was_full_ = false;  /* since the last operation that was committed here */
+};
+
+replica::Status JournaledShard::status()
+{
+	replica::Status status;
+	classifying_errors([&] { status = journal_.status(); });
+	return status;
+}
+
+void JournaledShard::promise(replica::Epoch epoch)
+{
+	classifying_errors([&] { journal_.promise(epoch); });
+}
+
+std::string JournaledShard::over_quota()
+{
+	try {
+		host_->check_growth();
+		return {};
+	} catch (const model::Error &error) {
+		return model::bare_text(error);
+	}
+}
+
+Executed JournaledShard::execute(const UpdateRequest &request, const Leadership &leadership,
+								 postgres::Deadline begin_until)
+{
+	Executed executed;
+	classifying_errors([&] {
+		host_->with_columns(begin_until.time, [&](const ShardSchema &schema, uint32_t) {
+			if (!begin_until.gone || !*begin_until.gone)
+				executed = execute_once(schema, request, leadership);
+		});
+	});
+	if (!executed.is_last)
+		unfinished_ = request.id;
+	return executed;
+}
+
+UpdateOutcome JournaledShard::recall(const RequestId &request)
+{
+	RequestProgress known;
+	classifying_errors([&] { known = journal_.progress_of(request); });
+	return known.resume ? UpdateOutcome() : known.outcome;
+}
+
+/* A request is taken to be new until its transaction says otherwise. Any other refusal may hide a
+ * repetition too: the quota or the columns can have changed since the request was applied. */
+Executed JournaledShard::execute_once(const ShardSchema &schema, const UpdateRequest &request,
+									  const Leadership &leadership)
+{
+	const Position before = whole_position();
+	RequestProgress known = unfinished_ == request.id ? journal_.progress_of(request.id) : RequestProgress();
+	for (bool is_first = true; !known.outcome.operation || known.resume; is_first = false) {
+		try {
+			return commit_operation(schema, request, leadership, known);
+		} catch (const postgres::ConnectionLost &) {
+			throw;
+		} catch (const model::Error &error) {
+			const auto *refusal = dynamic_cast<const SqlError *>(&error);
+			if (refusal && is_storage_fault(*refusal))
+				throw;
+			const Position now = whole_position();
+			known = journal_.progress_of(request.id);
+			if (now != before && known.outcome.operation != before.operation + 1)
+				throw model::internal(fmt::format("{} is at operation {} instead of {}", tables_.points, now.operation,
+												  before.operation));
+			if (now != before || (known.outcome.operation && !known.resume))
+				break;
+			if (!is_first || !refusal || refusal->sqlstate() != kStaleState)
+				throw;
+		}
+	}
+	return {known.outcome, std::nullopt, !known.resume};
+}
+
+Executed JournaledShard::commit_operation(const ShardSchema &schema, const UpdateRequest &request,
+										  const Leadership &leadership, const RequestProgress &known)
+{
+	const bool adds_data = host_->adds_data(request.operation);
+	if (adds_data)
+		host_->check_growth();
+	host_->check_prepared(schema, request);
+	const postgres::RoomClaim room(host_->added_bytes(request.operation));
+	const Position before = whole_position(), next{leadership.epoch, before.operation + 1};
+	if (next.epoch < before.epoch)
+		throw replica_busy(fmt::format("the replica is in epoch {}, not {}", before.epoch, next.epoch));
+
+	UpdateStatement update = update_statement(
+		{*pool_, tables_.points, schema, next.operation, known.resume, leadership.has_followers}, request.operation);
+	if (known.outcome.operation)
+		update.missing = known.outcome.missing;
+	Executed executed{{next.operation, update.missing}, std::nullopt, !update.resume};
+	Journal::Transaction transaction = journal_.begin_request(leadership.acknowledged, request.id, known);
+	LeaderStatement statement(tables_, schema, {request.id, next, leadership.has_followers, journal_.id_weight()},
+							  std::move(update), &transaction.statements);
+	const postgres::Result result = journal_.commit(transaction);
+
+	journal::Change change = statement.change(result);
+	change.set_previous_epoch(before.epoch);
+	change.set_adds_data(adds_data);
+	if (statement.overflowed(result))
+		transaction.pruned = next.operation;
+	journal_.advance(transaction, std::array{&change.entry()}, change.points());
+	was_full_ = false;
+	if (!leadership.has_followers)
+		executed.change = replica::Change{next, nullptr};
+	else if (change.ByteSizeLong() <= kLargestChange)
+		executed.change = replica::Change{next, std::make_shared<const std::string>(change.SerializeAsString())};
+	return executed;
+}
+
+void JournaledShard::append(std::span<const replica::Change> changes, uint64_t acknowledged)
+{
+	follow([&](const AdoptedSchema &adopted) { commit_changes(adopted, changes, acknowledged); });
+}
+
+void JournaledShard::commit_changes(const AdoptedSchema &adopted, std::span<const replica::Change> changes,
+									uint64_t acknowledged)
+{
+	std::vector<journal::Change> decoded = new_changes(changes);
+	if (decoded.empty())
+		return;
+	if (std::ranges::any_of(decoded, &journal::Change::adds_data))
+		host_->check_growth();
+	uint64_t added_bytes = 0;
+	for (const journal::Change &change : decoded)
+		added_bytes += change.adds_data() ? change.ByteSizeLong() : 0;
+	const postgres::RoomClaim room(added_bytes);
+	std::vector<const journal::Entry *> entries;
+	entries.reserve(decoded.size());
+	for (const journal::Change &change : decoded)
+		entries.push_back(&change.entry());
+
+	Journal::Transaction transaction = journal_.begin(acknowledged);
+	write_changes(tables_, adopted, decoded, &transaction.statements);
+	transaction.statements.push_back(insert_entries(tables_, entries));
+	transaction.statements.push_back(
+		arrive_at(tables_, decode_position(entries.back()->position()), decoded.back().points()));
+	journal_.commit(transaction);
+	journal_.advance(transaction, entries, decoded.back().points());
+	was_full_ = false;
+}
+
+/* Leaves out those that the journal has. */
+std::vector<journal::Change> JournaledShard::new_changes(std::span<const replica::Change> changes)
+{
+	std::vector<journal::Change> decoded;
+	Position last = whole_position();
+	for (const replica::Change &change : changes) {
+		if (journal_.status().history.at(change.position.operation) == change.position)
+			continue;
+		if (change.body)
+			decoded.push_back(decode_change(*change.body));
+		if (!change.body || decode_position(decoded.back().entry().position()) != change.position)
+			throw model::Error(model::ErrorKind::kMalformed,
+							   fmt::format("Operation {} lacks its body", change.position.operation));
+		if (last != Position{decoded.back().previous_epoch(), change.position.operation - 1})
+			throw replica_busy(fmt::format("operation {} does not follow operation {} of epoch {}",
+										   change.position.operation, last.operation, last.epoch));
+		last = change.position;
+	}
+	return decoded;
+}
+
+replica::Patch JournaledShard::make_patch(const replica::Status &target, size_t budget)
+{
+	replica::Patch patch;
+	with_columns([&](const AdoptedSchema &adopted) {
+		patch = pool_->updates().run(postgres::kNoDeadline, [&](postgres::Connection &connection) {
+			return read_patch(connection, tables_, adopted, target, budget);
+		});
+	});
+	return patch;
+}
+
+/* No other replica relies on the journal of one that is not whole, so a long repair may prune it. */
+void JournaledShard::apply_patch(const replica::Patch &patch)
+{
+	const journal::Patch decoded = decode_patch(*patch.body);
+	const Position common = decode_position(decoded.common());
+	follow([&](const AdoptedSchema &adopted) {
+		const replica::Status &status = journal_.status();
+		if (status.history.last() != patch.from ||
+			(decoded.has_common() && status.history.at(common.operation) != common))
+			return;
+		/* A whole replica may be a member that must stay. Its refusal would block deletions too. */
+		const postgres::RoomClaim room(status.is_whole() ? 0 : patch.body->size());
+		Journal::Transaction transaction = journal_.begin(status.is_whole() ? 0 : common.operation);
+		write_patch(tables_, adopted, status, decoded, &transaction.statements);
+		journal_.commit(transaction);
+		journal_.status(); /* for the shard's counters */
+	});
+}
+
+Position JournaledShard::whole_position()
+{
+	const replica::Status &status = journal_.status();
+	if (!status.is_whole())
+		throw replica_busy("the replica is being repaired");
+	return status.history.last();
+}
+
+/* A write is stale when the pool has sent it twice. The second call then finds it done. */
+void JournaledShard::follow(const Work &write)
+{
+	with_columns([&](const AdoptedSchema &adopted) {
+		for (bool is_first = true;; is_first = false) {
+			try {
+				return write(adopted);
+			} catch (const SqlError &error) {
+				if (error.sqlstate() == kRowsDiverged)
+					give_up_rows(error);
+				if (!is_first || error.sqlstate() != kStaleState)
+					throw;
+			}
+		}
+	});
+}
+
+void JournaledShard::give_up_rows(const SqlError &error)
+{
+	journal_.status();
+	Journal::Transaction transaction = journal_.begin(0);
+	transaction.statements.push_back(begin_full_copy(tables_));
+	journal_.commit(transaction);
+	throw model::internal(
+		fmt::format("{} has diverged and needs a full copy: {}", tables_.points, model::bare_text(error)));
+}
+
+void JournaledShard::with_columns(const Work &work)
+{
+	classifying_errors([&] {
+		const auto call = [&](const ShardSchema &schema, uint32_t last_column) { work({schema, last_column}); };
+		if (!host_->with_columns(std::chrono::steady_clock::now() + kLockPatience, call))
+			throw replica_busy("the collection is changing its columns");
+	});
+}
+
+void JournaledShard::classifying_errors(const std::function<void()> &work)
+{
+	try {
+		work();
+	} catch (const SqlError &error) {
+		host_->require_alive();
+		if (error.kind() == model::ErrorKind::kInsufficientStorage)
+			was_full_ = true;
+		if (error.kind() == model::ErrorKind::kInternal && !is_storage_fault(error))
+			throw replica_busy(model::bare_text(error));
+		throw;
+	} catch (const model::Error &) {
+		host_->require_alive();
+		throw;
+	}
+}
+
+} /* namespace */
+
+std::shared_ptr<ReplicaStorage> open_journaled_shard(const std::shared_ptr<postgres::Pool> &pool, uint64_t collection,
+													 const std::shared_ptr<LocalShard> &shard,
+													 const model::WalConfig &wal, std::unique_ptr<ReplicaHost> host)
+{
+	const std::string own = fmt::format("collection = {} AND shard = {}", collection, shard->id());
+	const ReplicaTables tables{shard->table(), fmt::format("{}, {}", collection, shard->id()), own,
+							   fmt::format("{} AND stamp = {}", own, shard->stamp())};
+	return std::make_shared<JournaledShard>(pool, tables, shard, wal, std::move(host));
+}
+
+} /* namespace vecext::shard */

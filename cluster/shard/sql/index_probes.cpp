@@ -1,0 +1,141 @@
+/*
+ * index_probes.cpp: see index_probes.h.
+ */
+#include "shard/sql/index_probes.h"
+
+#include <fmt/core.h>
+
+#include <array>
+#include <cmath>
+
+#include "shard/sql/search_settings.h"
+
+namespace vecext::shard {
+
+namespace {
+
+/* A row for each name. Without names there is one row all the same, for the size of the table. */
+constexpr char kProbeSql[] = R"(SELECT pg_table_size({table}::regclass), a.amname::text, pg_get_indexdef(i.indexrelid),
+	pg_relation_size(i.indexrelid), pg_stat_get_numscans(i.indexrelid), i.indisvalid,
+	CASE WHEN i.indisvalid THEN CASE a.amname
+		WHEN 'hnsw' THEN hnsw_pending_rows(i.indexrelid)
+		WHEN 'inverted' THEN inverted_pending_rows(i.indexrelid) END END,
+	CASE WHEN i.indisvalid AND {with_stats} THEN CASE a.amname
+		WHEN 'hnsw' THEN to_json(hnsw_stats(i.indexrelid))::text
+		WHEN 'inverted' THEN to_json(inverted_stats(i.indexrelid))::text END END,
+	p.phase,
+	CASE WHEN p.tuples_total > 0 OR p.blocks_total = 0 THEN p.tuples_done ELSE p.blocks_done END,
+	CASE WHEN p.tuples_total > 0 THEN p.tuples_total ELSE p.blocks_total END
+FROM (SELECT) AS one
+LEFT JOIN unnest({names}) WITH ORDINALITY AS n (name, place) ON true
+LEFT JOIN pg_index i ON i.indexrelid = to_regclass(n.name)
+LEFT JOIN pg_class c ON c.oid = i.indexrelid
+LEFT JOIN pg_am a ON a.oid = c.relam
+LEFT JOIN pg_stat_progress_create_index p
+	ON p.datname = current_database() AND p.index_relid = to_regclass(n.name || {successor})
+ORDER BY n.place)";
+
+enum ProbeColumn : uint8_t {
+	kTableBytesColumn,
+	kMethodColumn,
+	kDefinitionColumn,
+	kBytesColumn,
+	kScansColumn,
+	kValidColumn,
+	kPendingColumn,
+	kStatsColumn,
+	kPhaseColumn,
+	kDoneColumn,
+	kTotalColumn,
+};
+
+uint64_t count_at(const postgres::Result &result, int row, ProbeColumn column)
+{
+	return result.is_null(row, column) ? 0 : static_cast<uint64_t>(std::max<int64_t>(result.integer(row, column), 0));
+}
+
+model::BuiltIndex built_index_at(const postgres::Result &result, int row, const std::string &name)
+{
+	model::BuiltIndex index;
+	index.name = name;
+	index.method = result.text(row, kMethodColumn);
+	index.definition = result.text(row, kDefinitionColumn);
+	index.bytes = count_at(result, row, kBytesColumn);
+	index.scans = count_at(result, row, kScansColumn);
+	index.is_valid = result.boolean(row, kValidColumn);
+	if (!result.is_null(row, kPendingColumn))
+		index.pending_rows = count_at(result, row, kPendingColumn);
+	if (!result.is_null(row, kStatsColumn))
+		index.stats = result.text(row, kStatsColumn);
+	return index;
+}
+
+ProbedIndex probed_index_at(const postgres::Result &result, int row, const std::string &name)
+{
+	ProbedIndex probed;
+	if (!result.is_null(row, kMethodColumn))
+		probed.built = built_index_at(result, row, name);
+	if (!result.is_null(row, kPhaseColumn))
+		probed.progress = {result.text(row, kPhaseColumn), count_at(result, row, kDoneColumn),
+						   count_at(result, row, kTotalColumn)};
+	return probed;
+}
+
+/* The first statement locks the table, so that no index is replaced between the lookup of its name and its use. */
+postgres::Result with_indexes_fixed(postgres::Connection &connection, const std::string &table,
+									const postgres::Statement &statement, postgres::Deadline deadline)
+{
+	const std::array statements{postgres::Statement{.sql = "SELECT FROM " + table + " LIMIT 0"}, statement};
+	return connection.execute_all(statements, deadline);
+}
+
+} /* namespace */
+
+ProbedTable probe_indexes(postgres::Pool &pool, const std::string &table, const std::vector<std::string> &names,
+						  const std::string &successor, const model::IndexesRequest &request,
+						  postgres::Deadline deadline)
+{
+	postgres::Statement probe{postgres::Parameters(pool.types())};
+	const std::string table_sql = probe.parameters.add_text(table), names_sql = probe.parameters.add_texts(names),
+					  successor_sql = probe.parameters.add_text(successor);
+	probe.sql = fmt::format(fmt::runtime(kProbeSql), fmt::arg("table", table_sql), fmt::arg("names", names_sql),
+							fmt::arg("successor", successor_sql), fmt::arg("with_stats", request.with_stats));
+	const postgres::Result result = pool.run(deadline, [&](postgres::Connection &connection) {
+		return with_indexes_fixed(connection, table, probe, deadline);
+	});
+	ProbedTable probed{count_at(result, 0, kTableBytesColumn), {}};
+	for (size_t i = 0; i < names.size(); i++)
+		probed.indexes.push_back(probed_index_at(result, static_cast<int>(i), names[i]));
+	return probed;
+}
+
+std::vector<double> probe_recall(postgres::Pool &pool, const std::string &table, const std::string &index,
+								 const VectorColumn &vector, const model::RecallRequest &request,
+								 postgres::Deadline deadline)
+{
+	postgres::Statement probe{postgres::Parameters(pool.types())};
+	probe.sql =
+		fmt::format("SELECT {}({}::regclass, {}, {})", vector.varies_in_size() ? "inverted_recall" : "hnsw_recall",
+					probe.parameters.add_text(index), request.sample, request.limit);
+	const auto measure = [&](uint32_t ef) {
+		VectorSearch search;
+		search.ef = ef;
+		const postgres::Result result = pool.run(deadline, [&](postgres::Connection &connection) {
+			apply_search_settings(vector, search, &connection);
+			return with_indexes_fixed(connection, table, probe, deadline);
+		});
+		return result.is_null(0, 0) ? std::nan("") : postgres::read_float8(result.bytes(0, 0));
+	};
+	/* Each measurement reads the whole table, so values that give the same search share one. */
+	std::map<uint32_t, double> measured;
+	std::vector<double> recall;
+	for (const uint32_t asked : request.efs) {
+		const uint32_t ef = vector.sparse ? request.limit : std::max(asked, request.limit);
+		if (!measured.contains(ef))
+			measured[ef] = measure(ef);
+		recall.push_back(measured[ef]);
+	}
+	return recall;
+}
+
+} /* namespace vecext::shard */

@@ -1,0 +1,48 @@
+/*
+ * search_settings.cpp: see search_settings.h.
+ */
+#include "shard/sql/search_settings.h"
+
+#include <fmt/format.h>
+
+#include <algorithm>
+
+namespace vecext::shard {
+
+namespace {
+
+constexpr uint64_t kMaxCandidates = 1'000'000'000; /* of inverted.candidates */
+constexpr double kDefaultOversampling = 2, kMaxOversampling = 100;
+
+/* Groups are full after a number of points that nobody knows: the search goes on until they are. */
+void set_search_parameters(const VectorSearch &search, postgres::Connection *connection)
+{
+	const bool goes_on = std::holds_alternative<GroupFill>(search.sieve);
+	connection->set("hnsw.iterative_scan", goes_on ? "relaxed_order" : "off");
+	connection->set("hnsw.ef_search", std::to_string(std::clamp(search.ef, kMinEf, kMaxEf)));
+	connection->set("hnsw.rescore", !search.rescore ? "auto" : *search.rescore ? "on" : "off");
+	connection->set("hnsw.oversampling",
+					fmt::to_string(std::min(search.oversampling.value_or(kDefaultOversampling), kMaxOversampling)));
+}
+
+/* Qdrant's default ef gives the default of the setting. As a number of candidates, a usual ef would be far too low. */
+void set_candidates(const VectorSearch &search, postgres::Connection *connection)
+{
+	constexpr uint64_t kPerEf = 10;
+	connection->set("inverted.candidates",
+					std::to_string(kPerEf * std::clamp(search.ef, kMinEf, kMaxCandidates / kPerEf)));
+}
+
+} /* namespace */
+
+void apply_search_settings(const VectorColumn &vector, const VectorSearch &search, postgres::Connection *connection)
+{
+	if (search.exact || vector.sparse)
+		return;
+	if (vector.params.multivector)
+		set_candidates(search, connection);
+	else
+		set_search_parameters(search, connection);
+}
+
+} /* namespace vecext::shard */

@@ -1,0 +1,309 @@
+/*
+ * update_statement.cpp: see update_statement.h.
+ */
+#include "shard/sql/update_statement.h"
+
+#include <algorithm>
+#include <functional>
+#include <map>
+#include <set>
+
+#include "shard/sql/filter_sql.h"
+#include "shard/sql/vector_rows.h"
+
+namespace vecext::shard {
+
+using model::Point;
+using model::PointId;
+using postgres::kNoDeadline;
+using postgres::Parameters;
+
+namespace {
+
+/* Qdrant changes points in chunks of so many ids and stops behind one in which an
+ * id is missing. */
+constexpr size_t kChunk = 32;
+
+constexpr int kPartPoints = 10'000;
+constexpr size_t kPartBytes = size_t{16} << 20; /* of payloads, as they are stored */
+
+/* The points by ascending id, each once: which is what one statement can take.
+ * Of equal ids the last counts. */
+template <class T> std::vector<const T *> unique_by_id(const std::vector<T> &points)
+{
+	std::map<PointId, const T *> by_id;
+	for (const T &point : points)
+		by_id[point.id] = &point;
+	std::vector<const T *> unique;
+	unique.reserve(by_id.size());
+	for (const auto &[id, point] : by_id)
+		unique.push_back(point);
+	return unique;
+}
+
+template <class T> std::string ids_sql(const std::vector<const T *> &points, Parameters *parameters)
+{
+	std::vector<PointId> ids;
+	ids.reserve(points.size());
+	for (const T *point : points)
+		ids.push_back(point->id);
+	return parameters->add_point_ids(ids);
+}
+
+/* The FROM item u (id, ..., row): `arrays` beside the ids, named `names`. */
+std::string unnest_sql(const std::string &arrays, const std::string &names)
+{
+	return "unnest(" + arrays + ") WITH ORDINALITY AS u (" + names + ", row)";
+}
+
+std::string version_sql(const UpdateTarget &target, Parameters *parameters)
+{
+	return parameters->add_integer(static_cast<int64_t>(target.version));
+}
+
+std::string unless_applied(const UpdateTarget &target, const std::string &condition, Parameters *parameters)
+{
+	return target.is_repeated ? "(" + condition + ") AND t.version < " + version_sql(target, parameters) : condition;
+}
+
+std::string upsert_sql(const UpdateTarget &target, const model::UpsertPoints &upsert, Parameters *parameters)
+{
+	const auto points = unique_by_id(upsert.points);
+	std::vector<const std::string *> payloads;
+	payloads.reserve(points.size());
+	for (const Point *point : points)
+		payloads.push_back(point->payload ? &*point->payload : nullptr);
+
+	std::string arrays = ids_sql(points, parameters) + ", " + parameters->add_jsonbs(payloads), names = "id, payload";
+	const std::string version = version_sql(target, parameters);
+	std::string columns = "id, version, payload", values = "u.id, " + version + ", coalesce(u.payload, '{}')";
+	std::string replaced = "version = " + version + ", payload = coalesce(u.payload, '{}')";
+	std::string excluded = "version = excluded.version, payload = excluded.payload";
+	for (const VectorColumn &vector : target.schema.vectors) {
+		const VectorRows rows = vector_rows(vector, points, parameters);
+		if (!rows.array.empty()) {
+			arrays += ", " + rows.array;
+			names += ", " + vector.column;
+		}
+		columns += ", " + vector.column;
+		values += ", " + rows.value;
+		replaced += ", " + vector.column + " = " + rows.value;
+		excluded += ", " + vector.column + " = excluded." + vector.column;
+	}
+	const std::string rows = unnest_sql(arrays, names);
+	const std::string insert =
+		"INSERT INTO " + target.table + " AS t (" + columns + ") SELECT " + values + " FROM " + rows;
+	const bool only_inserts = upsert.mode == model::UpdateMode::kInsertOnly;
+	if (only_inserts && !target.is_repeated)
+		return insert + " ON CONFLICT (id) DO NOTHING RETURNING 1 AS added";
+	std::string condition = only_inserts ? "false" : "true";
+	if (upsert.update_filter && !only_inserts)
+		condition = filter_sql(*upsert.update_filter, target.schema, parameters);
+	if (upsert.mode == model::UpdateMode::kUpdateOnly || target.is_repeated)
+		return "UPDATE " + target.table + " AS t SET " + replaced + " FROM " + rows + " WHERE t.id = u.id AND " +
+			   unless_applied(target, condition, parameters) + " RETURNING 0 AS added";
+	return insert + " ON CONFLICT (id) DO UPDATE SET " + excluded + " WHERE " + condition +
+		   " RETURNING (t.xmax = 0)::int AS added";
+}
+
+/* Of a point that is named twice, the vectors of both count. */
+std::vector<model::UpdateVectors::PointVectors> merged_vectors(const model::UpdateVectors &request, size_t count)
+{
+	std::vector<model::UpdateVectors::PointVectors> merged;
+	std::map<PointId, size_t> places;
+	for (size_t i = 0; i < count; i++) {
+		const auto &point = request.points[i];
+		const auto [place, is_new] = places.try_emplace(point.id, merged.size());
+		if (is_new)
+			merged.push_back({point.id, {}});
+		model::NamedVectors &vectors = merged[place->second].vectors;
+		vectors.insert(vectors.begin(), point.vectors.begin(), point.vectors.end());
+	}
+	return merged;
+}
+
+/* Visits an operation, and fills in `out`. */
+struct UpdateWriter {
+	using enum UpdateStatement::Effect;
+	using Condition = std::function<std::string(Parameters *)>;
+
+	const UpdateTarget &target;
+	UpdateStatement &out;
+	size_t growth = 0; /* bytes that each payload may gain */
+
+	void operator()(const model::UpsertPoints &upsert)
+	{
+		out.vectors = target.schema.columns();
+		out.sql = upsert_sql(target, upsert, &out.parameters);
+	}
+
+	void operator()(const model::DeletePoints &request)
+	{
+		const model::PointSelection &selection = request.selection;
+		const std::string condition = selection.filter && !selection.has_ids ? matching(*selection.filter)
+																			 : among(selection.ids, &out.parameters);
+		out.effect = kDeletion;
+		out.sql = "DELETE FROM " + target.table + " AS t WHERE " + unless_applied(target, condition, &out.parameters) +
+				  " RETURNING -1 AS added";
+	}
+
+	void operator()(const model::SetPayload &request)
+	{
+		growth = request.payload.size();
+		std::string value = "payload_set(t.payload, " + out.parameters.add_jsonb(request.payload);
+		if (request.key)
+			value += ", " + out.parameters.add_text(*request.key);
+		assign_payload(request.selection, value + ")");
+	}
+
+	void operator()(const model::OverwritePayload &request)
+	{
+		growth = request.payload.size();
+		assign_payload(request.selection, out.parameters.add_jsonb(request.payload));
+	}
+
+	void operator()(const model::DeletePayload &request)
+	{
+		assign_payload(request.selection, "payload_delete(t.payload, " + out.parameters.add_texts(request.keys) + ")");
+	}
+
+	void operator()(const model::ClearPayload &request) { assign_payload(request.selection, "'{}'"); }
+
+	void operator()(const model::UpdateVectors &request)
+	{
+		std::vector<PointId> ids;
+		ids.reserve(request.points.size());
+		for (const auto &point : request.points)
+			ids.push_back(point.id);
+		const auto merged = merged_vectors(request, reached(ids).size());
+		const auto points = unique_by_id(merged);
+
+		std::string arrays = ids_sql(points, &out.parameters), names = "id", set;
+		for (const VectorColumn &vector : target.schema.vectors) {
+			const auto names_it = [&](const auto *point) {
+				return find_vector(point->vectors, vector.name) != nullptr;
+			};
+			if (std::none_of(points.begin(), points.end(), names_it))
+				continue;
+			const VectorRows rows = vector_rows(vector, points, &out.parameters);
+			if (!rows.array.empty()) {
+				arrays += ", " + rows.array;
+				names += ", " + vector.column;
+			}
+			set += ", " + vector.column + " = coalesce(" + rows.value + ", t." + vector.column + ")";
+			out.vectors.push_back(vector.column);
+		}
+		std::string condition = "t.id = u.id";
+		if (request.update_filter)
+			condition += " AND " + filter_sql(*request.update_filter, target.schema, &out.parameters);
+		out.effect = kVectors;
+		update(set + " FROM " + unnest_sql(arrays, names), condition);
+	}
+
+	/* Only here do both the ids and the filter count. */
+	void operator()(const model::DeleteVectors &request)
+	{
+		std::string set;
+		for (const std::string &name : std::set(request.names.begin(), request.names.end())) {
+			out.vectors.push_back(target.schema.vector(name).column);
+			set += ", " + out.vectors.back() + " = NULL";
+		}
+		const model::PointSelection &selection = request.selection;
+		out.effect = kVectors;
+		update(set, selection.filter && selection.has_ids ? either(reached(selection.ids), *selection.filter)
+														  : selected(selection));
+	}
+
+	void assign_payload(const model::PointSelection &selection, const std::string &value)
+	{
+		out.effect = kPayloads;
+		update(", payload = " + value, selected(selection));
+	}
+
+	/* `set` follows the assignment of the version. */
+	void update(const std::string &set, const std::string &condition)
+	{
+		const std::string version = version_sql(target, &out.parameters);
+		out.sql = "UPDATE " + target.table + " AS t SET version = " + version + set + " WHERE " +
+				  unless_applied(target, condition, &out.parameters) + " RETURNING 0 AS added";
+	}
+
+	/* Ids go before the filter. */
+	std::string selected(const model::PointSelection &selection)
+	{
+		return selection.filter && !selection.has_ids ? matching(*selection.filter)
+													  : among(reached(selection.ids), &out.parameters);
+	}
+
+	static std::string among(std::span<const PointId> ids, Parameters *parameters)
+	{
+		return "t.id = ANY (" + parameters->add_point_ids(ids) + ")";
+	}
+
+	std::string matching(const model::Filter &filter)
+	{
+		return next_part([&](Parameters *parameters) { return filter_sql(filter, target.schema, parameters); });
+	}
+
+	std::string either(std::span<const PointId> ids, const model::Filter &filter)
+	{
+		return next_part([&](Parameters *parameters) {
+			const std::string by_id = among(ids, parameters);
+			return by_id + " OR " + filter_sql(filter, target.schema, parameters);
+		});
+	}
+
+	std::string not_done(const Condition &condition, Parameters *parameters) const
+	{
+		const std::string all = condition(parameters);
+		return target.from ? "(" + all + ") AND t.id >= " + parameters->add_point_id(*target.from) : all;
+	}
+
+	/* Most filters select few points. OFFSET 0 keeps their plan from walking the primary key. */
+	std::string next_part(const Condition &condition)
+	{
+		if (!target.in_parts)
+			return not_done(condition, &out.parameters);
+		Parameters parameters(target.pool.types());
+		const std::string sql = "SELECT * FROM (SELECT t.id, pg_column_size(t.payload)::bigint FROM " + target.table +
+								" AS t WHERE " + not_done(condition, &parameters) + (target.from ? "" : " OFFSET 0") +
+								") AS s ORDER BY id LIMIT " + std::to_string(kPartPoints + 1);
+		const postgres::Result found = target.pool.updates().execute(kNoDeadline, sql, parameters);
+		std::vector<PointId> ids;
+		int row = 0;
+		for (size_t bytes = 0; row < std::min(found.rows(), kPartPoints) && bytes < kPartBytes; row++) {
+			ids.push_back(postgres::read_point_id(found.bytes(row, 0)));
+			if (out.effect == kPayloads)
+				bytes += static_cast<size_t>(found.integer(row, 1)) + growth;
+		}
+		if (row < found.rows())
+			out.resume = postgres::read_point_id(found.bytes(row, 0));
+		return among(ids, &out.parameters);
+	}
+
+	/* The ids that a chunk-wise update reaches. Notes the first that is not there. */
+	std::span<const PointId> reached(std::span<const PointId> ids)
+	{
+		Parameters parameters(target.pool.types());
+		const std::string sql = "SELECT u.place FROM unnest(" + parameters.add_point_ids(ids) +
+								") WITH ORDINALITY AS u (id, place) WHERE NOT EXISTS (SELECT FROM " + target.table +
+								" AS t WHERE t.id = u.id) ORDER BY u.place LIMIT 1";
+		const postgres::Result result = target.pool.updates().execute(kNoDeadline, sql, parameters);
+		if (result.rows() == 0)
+			return ids;
+		const auto place = static_cast<size_t>(result.integer(0, 0)) - 1;
+		out.missing = ids[place];
+		return ids.first(std::min(ids.size(), (place / kChunk + 1) * kChunk));
+	}
+};
+
+} /* namespace */
+
+UpdateStatement update_statement(const UpdateTarget &target, const model::UpdateOperation &operation)
+{
+	UpdateStatement statement{Parameters(target.pool.types())};
+	std::visit(UpdateWriter{target, statement}, operation);
+	return statement;
+}
+
+} /* namespace vecext::shard */

@@ -1,0 +1,74 @@
+/*
+ * vector_rows.cpp: see vector_rows.h.
+ */
+#include "shard/sql/vector_rows.h"
+
+#include <algorithm>
+#include <span>
+
+#include "shard/sql/vector_sql.h"
+#include "shard/sql/wide_sql.h"
+
+namespace vecext::shard {
+
+using postgres::Parameters;
+
+namespace {
+
+VectorRows narrow_rows(const VectorColumn &vector, const std::vector<std::span<const float>> &rows,
+					   Parameters *parameters)
+{
+	return {parameters->add_vectors(rows), to_column(vector.params, "u." + vector.column)};
+}
+
+/* The pieces of all rows lie in one array, of which each row takes its slice. */
+VectorRows wide_rows(const VectorColumn &vector, const std::vector<std::span<const float>> &rows,
+					 Parameters *parameters)
+{
+	std::vector<std::span<const float>> all;
+	for (const auto &row : rows)
+		for (size_t piece = 0; piece < pieces_of(vector.params); piece++) {
+			const size_t at = piece * kPieceDimensions;
+			all.push_back(row.empty() ? row : row.subspan(at, std::min(kPieceDimensions, row.size() - at)));
+		}
+	const std::string array = "(" + parameters->add_vectors(all) + ")";
+	const std::string n = std::to_string(pieces_of(vector.params));
+	const std::string first = "(u.row - 1) * " + n + " + 1";
+	return {"", "CASE WHEN " + array + "[" + first + "] IS NOT NULL THEN " + array + "[" + first + " : u.row * " + n +
+					"] END"};
+}
+
+template <class Kind> std::vector<const Kind *> rows_as(const std::vector<const model::Vector *> &rows)
+{
+	std::vector<const Kind *> values;
+	values.reserve(rows.size());
+	for (const model::Vector *row : rows)
+		values.push_back(row ? &std::get<Kind>(*row) : nullptr);
+	return values;
+}
+
+} /* namespace */
+
+const model::Vector *find_vector(const model::NamedVectors &vectors, const std::string &name)
+{
+	for (const auto &[key, vector] : vectors)
+		if (key == name)
+			return &vector;
+	return nullptr;
+}
+
+VectorRows column_rows(const VectorColumn &vector, const std::vector<const model::Vector *> &rows,
+					   Parameters *parameters)
+{
+	if (vector.sparse)
+		return {parameters->add_sparse_vectors(rows_as<model::SparseVector>(rows)), "u." + vector.column};
+	if (vector.params.multivector)
+		return {parameters->add_multi_vectors(rows_as<model::MultiVector>(rows)), "u." + vector.column};
+	std::vector<std::span<const float>> dense(rows.size());
+	for (size_t i = 0; i < rows.size(); i++)
+		if (rows[i] != nullptr)
+			dense[i] = std::get<model::DenseVector>(*rows[i]);
+	return is_wide(vector.params) ? wide_rows(vector, dense, parameters) : narrow_rows(vector, dense, parameters);
+}
+
+} /* namespace vecext::shard */

@@ -1,0 +1,435 @@
+/*
+ * vector_sql.cpp: see vector_sql.h.
+ */
+#include "shard/sql/vector_sql.h"
+
+#include <algorithm>
+#include <cmath>
+#include <span>
+
+#include "model/error.h"
+#include "shard/sql/scorer_sql.h"
+#include "shard/sql/sparse_sql.h"
+#include "shard/sql/wide_sql.h"
+#include "vecext/kernels.h"
+
+namespace vecext::shard {
+
+using model::Datatype;
+using model::Distance;
+using model::VectorParams;
+
+namespace {
+
+Datatype datatype_of(const VectorParams &params)
+{
+	return params.datatype.value_or(Datatype::kFloat32);
+}
+
+/* turbo8 and turbo16 hold values beyond the range of halfvec. */
+bool is_half(const VectorParams &params)
+{
+	const Datatype datatype = datatype_of(params);
+	return datatype == Datatype::kFloat16 || datatype == Datatype::kUint8 || datatype == Datatype::kTurbo4;
+}
+
+const char *operator_of(const VectorParams &params)
+{
+	switch (params.distance) {
+	case Distance::kEuclid:
+		return "<->";
+	case Distance::kManhattan:
+		return "<+>";
+	case Distance::kDot:
+		return "<#>";
+	case Distance::kCosine:
+		return is_cosine_of_integers(params) ? "<=>" : "<#>";
+	}
+	return "<#>";
+}
+
+const char *opclass_of(const VectorParams &params)
+{
+	switch (params.distance) {
+	case Distance::kEuclid:
+		return "l2_ops";
+	case Distance::kManhattan:
+		return "l1_ops";
+	case Distance::kDot:
+		return "ip_ops";
+	case Distance::kCosine:
+		return is_cosine_of_integers(params) ? "cosine_ops" : "ip_ops";
+	}
+	return "ip_ops";
+}
+
+/* A double holds the square of every float, so only a vector of zeros has no direction. */
+void normalize(std::span<float> vector)
+{
+	double squared = 0;
+	for (const double x : vector)
+		squared += x * x;
+	const double length = std::sqrt(squared);
+	if (length == 0 || std::abs(length - 1) <= 1e-6)
+		return;
+	for (float &x : vector)
+		x = static_cast<float>(x / length);
+}
+
+/* Qdrant takes larger numbers and stores infinity, which halfvec does not have. */
+void clamp_to_float16(std::span<float> vector)
+{
+	constexpr float kLargest = 65504;
+	for (float &x : vector)
+		if (std::isfinite(x))
+			x = std::clamp(x, -kLargest, kLargest);
+}
+
+void make_storable(const VectorParams &params, std::span<float> vector)
+{
+	if (datatype_of(params) == Datatype::kUint8) {
+		for (float &x : vector)
+			x = std::trunc(std::clamp(x, 0.0f, 255.0f));
+	} else if (params.distance == Distance::kCosine) {
+		normalize(vector);
+	} else if (datatype_of(params) == Datatype::kFloat16 && !is_wide(params)) {
+		clamp_to_float16(vector);
+	}
+}
+
+/* The operators of multivec would take a query in single precision, but Qdrant rounds it. */
+void round_to_float16(std::span<float> values)
+{
+	clamp_to_float16(values);
+	std::vector<uint16_t> halves(values.size());
+	kernels().f32_to_f16(values.data(), halves.data(), values.size());
+	kernels().f16_to_f32(halves.data(), values.data(), values.size());
+}
+
+model::MultiVector stored_rows(const VectorParams &params, model::Vector vector)
+{
+	auto *dense = std::get_if<model::DenseVector>(&vector);
+	model::MultiVector multi = dense ? model::MultiVector{static_cast<uint32_t>(params.size), std::move(*dense)}
+									 : std::get<model::MultiVector>(std::move(vector));
+	for (size_t row = 0; row < multi.rows(); row++)
+		make_storable(params, std::span(multi.values).subspan(row * multi.dimension, multi.dimension));
+	if (is_half(params))
+		round_to_float16(multi.values);
+	return multi;
+}
+
+void check_rows_fit(const VectorColumn &column, const model::MultiVector &vector)
+{
+	if (!column.params.multivector)
+		throw model::wrong_input("Conversion between multi and regular vectors failed: vector `" + column.name +
+								 "` is not a multivector");
+	if (vector.dimension != column.params.size)
+		throw model::wrong_dimension(column.params.size, vector.dimension);
+	if (vector.values.size() >= model::kMultiVectorLimit)
+		throw model::wrong_input("Multivector `" + column.name + "` has " + std::to_string(vector.values.size()) +
+								 " values; the limit is " + std::to_string(model::kMultiVectorLimit - 1));
+}
+
+std::string dimensions(const VectorParams &params)
+{
+	return "(" + std::to_string(params.size) + ")";
+}
+
+/* Of one vector's code; beyond this a node with many links might not fit a page, and
+ * the index's own choice serves better. */
+constexpr uint64_t kMaxCodeBytes = 6000;
+
+uint64_t code_bytes(const model::QuantizationConfig &config, uint64_t dimensions)
+{
+	if (std::holds_alternative<model::ScalarQuantization>(config))
+		return dimensions;
+	if (const auto *product = std::get_if<model::ProductQuantization>(&config))
+		return 4 * dimensions / product->compression;
+	if (const auto *turbo = std::get_if<model::TurboQuantization>(&config); turbo && turbo->bits == turbo->kBits8)
+		return dimensions;
+	return dimensions / 2; /* at most 4 bits */
+}
+
+/* RaBitQ codes, which stand for turbo's, know no L1 distance. */
+bool has_codes(const model::QuantizationConfig &config, const VectorParams &params)
+{
+	const bool is_l1 = params.distance == Distance::kManhattan;
+	return code_bytes(config, params.size) <= kMaxCodeBytes &&
+		   !(is_l1 && std::holds_alternative<model::TurboQuantization>(config));
+}
+
+/* Options of an index, as they stand behind others, for each kind of quantization. */
+struct QuantizationOptions {
+	std::string operator()(const model::ScalarQuantization &scalar) const
+	{
+		std::string options = ", quantization = scalar";
+		if (scalar.quantile)
+			options += ", quantile = " + std::to_string(*scalar.quantile);
+		return options;
+	}
+
+	std::string operator()(const model::ProductQuantization &product) const
+	{
+		return ", quantization = product, compression = x" + std::to_string(product.compression);
+	}
+
+	std::string operator()(const model::BinaryQuantization &binary) const
+	{
+		constexpr const char *encodings[] = {"one_bit", "two_bits", "one_and_half_bits"};
+		constexpr const char *queries[] = {"", "binary", "scalar4", "scalar8"};
+		std::string options = ", quantization = binary";
+		if (binary.encoding)
+			options += std::string(", binary_encoding = ") + encodings[*binary.encoding];
+		if (binary.query_encoding.value_or(model::BinaryQuantization::kDefault) != model::BinaryQuantization::kDefault)
+			options += std::string(", binary_query_encoding = ") + queries[*binary.query_encoding];
+		return options;
+	}
+
+	std::string operator()(const model::TurboQuantization &turbo) const
+	{
+		constexpr const char *bits[] = {"1", "2", "2", "4", "8"};
+		return std::string(", code_bits = ") + bits[turbo.bits.value_or(model::TurboQuantization::kBits4)];
+	}
+};
+
+/* With fewer dimensions a code is no smaller than its vector. */
+bool leaves_vectors_on_disk(const VectorParams &params)
+{
+	constexpr uint64_t kFewestDimensions = 24;
+	const bool is_cold = params.memory ? params.memory == model::Memory::kCold : params.on_disk.value_or(false);
+	return is_cold && params.size >= kFewestDimensions;
+}
+
+/* Of an index that holds only codes and links. It cannot insert rows by binary codes, so these give
+ * way to RaBitQ codes of about their size. L1 has scalar codes by default, which may not fit a page. */
+std::optional<std::string> on_disk_options(const std::optional<model::QuantizationConfig> &config,
+										   const VectorParams &params)
+{
+	const std::string options = ", layout = compact, exact = heap";
+	const bool is_l1 = params.distance == Distance::kManhattan;
+	const auto *binary = config ? std::get_if<model::BinaryQuantization>(&*config) : nullptr;
+	if (config && !binary && has_codes(*config, params))
+		return options + std::visit(QuantizationOptions(), *config);
+	if (is_l1)
+		return params.size <= kMaxCodeBytes ? std::optional(options) : std::nullopt;
+	if (!binary)
+		return options;
+	return options + ", code_bits = " + (binary->encoding.value_or(binary->kOneBit) == binary->kOneBit ? "1" : "2");
+}
+
+struct DenseOperands {
+	static constexpr char kConstructorPrefix[] = "vecquery_";
+
+	postgres::Parameters *parameters;
+
+	std::string one(const model::Vector &vector) const
+	{
+		return parameters->add_vector(std::get<model::DenseVector>(vector));
+	}
+
+	std::string list(const std::vector<model::Vector> &vectors) const
+	{
+		std::vector<std::span<const float>> rows;
+		rows.reserve(vectors.size());
+		for (const model::Vector &vector : vectors)
+			rows.emplace_back(std::get<model::DenseVector>(vector));
+		return parameters->add_vectors(rows);
+	}
+};
+
+struct MultiOperands {
+	static constexpr char kConstructorPrefix[] = "vecquery_multi_";
+
+	postgres::Parameters *parameters;
+
+	std::string one(const model::Vector &vector) const
+	{
+		return parameters->add_multi_vector(std::get<model::MultiVector>(vector));
+	}
+
+	std::string list(const std::vector<model::Vector> &vectors) const
+	{
+		std::vector<const model::MultiVector *> examples;
+		examples.reserve(vectors.size());
+		for (const model::Vector &vector : vectors)
+			examples.push_back(&std::get<model::MultiVector>(vector));
+		return parameters->add_multi_vectors(examples);
+	}
+};
+
+size_t rows_of(const model::Vector &vector)
+{
+	const auto *multi = std::get_if<model::MultiVector>(&vector);
+	return multi ? multi->rows() : 1;
+}
+
+bool is_halfvec(const VectorParams &params)
+{
+	return is_half(params) && !is_wide(params) && !params.multivector;
+}
+
+} /* namespace */
+
+bool is_cosine_of_integers(const VectorParams &params)
+{
+	return params.distance == Distance::kCosine && datatype_of(params) == Datatype::kUint8;
+}
+
+bool is_wide(const VectorParams &params)
+{
+	return params.size > kPieceDimensions;
+}
+
+size_t pieces_of(const VectorParams &params)
+{
+	return (params.size + kPieceDimensions - 1) / kPieceDimensions;
+}
+
+std::string column_type(const VectorColumn &vector)
+{
+	if (vector.sparse)
+		return "sparsevec";
+	const VectorParams &params = vector.params;
+	if (params.multivector)
+		return "multivec(" + std::to_string(params.size) + (is_half(params) ? ", half)" : ")");
+	if (is_wide(params))
+		return "vector[]";
+	return (is_half(params) ? "halfvec" : "vector") + dimensions(params);
+}
+
+std::string to_column(const VectorParams &params, const std::string &vector)
+{
+	return is_halfvec(params) ? vector + "::halfvec" : vector;
+}
+
+std::string from_column(const VectorParams &params, const std::string &column)
+{
+	if (params.multivector && is_half(params))
+		return column + "::multivec" + dimensions(params);
+	return is_halfvec(params) ? column + "::vector" : column;
+}
+
+std::string distance_sql(const VectorParams &params, const std::string &column, const VectorScorer &scorer,
+						 Evaluated evaluated, postgres::Parameters *parameters)
+{
+	if (const auto *context = std::get_if<Context>(&scorer); context && context->positive.empty())
+		return "(CASE WHEN " + column + " IS NOT NULL THEN 0::float8 END)"; /* a sum over no pairs */
+	if (is_wide(params))
+		return wide_distance_sql(params, column, scorer, parameters);
+	std::string query = params.multivector ? std::visit(ScorerSql<MultiOperands>{{parameters}, parameters}, scorer)
+										   : std::visit(ScorerSql<DenseOperands>{{parameters}, parameters}, scorer);
+	if (std::holds_alternative<model::Vector>(scorer))
+		query = to_column(params, query);
+	else if (evaluated == Evaluated::kOnce)
+		query = "(SELECT " + query + ")";
+	return "(" + column + " " + operator_of(params) + " " + query + ")";
+}
+
+bool higher_is_better(Distance distance)
+{
+	return distance == Distance::kCosine || distance == Distance::kDot;
+}
+
+bool is_descending(const VectorParams &params, const VectorScorer &scorer)
+{
+	return !std::holds_alternative<model::Vector>(scorer) || higher_is_better(params.distance);
+}
+
+float score_of(const VectorParams &params, const VectorScorer &scorer, double distance)
+{
+	const auto *query = std::get_if<model::Vector>(&scorer);
+	if (!query)
+		return std::isnan(distance) ? 0 : static_cast<float>(0 - distance);
+	if (is_cosine_of_integers(params))
+		return std::isnan(distance) ? 0 : static_cast<float>(static_cast<double>(rows_of(*query)) - distance);
+	const auto value = static_cast<float>(distance);
+	return higher_is_better(params.distance) ? 0 - value : value; /* no negative zero */
+}
+
+model::DenseVector as_stored(const VectorParams &params, model::DenseVector vector)
+{
+	if (vector.size() != params.size)
+		throw model::wrong_dimension(params.size, vector.size());
+	make_storable(params, vector);
+	return vector;
+}
+
+void check_storable(const std::string &name, const VectorParams &params)
+{
+	if (params.multivector && is_wide(params))
+		throw model::wrong_input("Multivector `" + name + "` has rows of " + std::to_string(params.size) +
+								 " dimensions; the limit is " + std::to_string(kPieceDimensions));
+}
+
+void check_fits(const VectorColumn &column, const model::Vector &vector)
+{
+	if (std::holds_alternative<model::InferenceInput>(vector))
+		throw model::unsupported("Inference");
+	if (const auto *multi = std::get_if<model::MultiVector>(&vector))
+		return check_rows_fit(column, *multi);
+	if (std::holds_alternative<model::SparseVector>(vector) != column.sparse.has_value())
+		throw model::wrong_input("Conversion between sparse and regular vectors failed: vector `" + column.name +
+								 "` is " + (column.sparse ? "sparse" : "dense"));
+	if (const auto *dense = std::get_if<model::DenseVector>(&vector); dense && dense->size() != column.params.size)
+		throw model::wrong_dimension(column.params.size, dense->size());
+}
+
+model::Vector as_stored(const VectorColumn &column, model::Vector vector)
+{
+	check_fits(column, vector);
+	if (column.sparse)
+		return as_sparsevec(column.name, std::get<model::SparseVector>(std::move(vector)));
+	if (column.params.multivector)
+		return stored_rows(column.params, std::move(vector));
+	return as_stored(column.params, std::get<model::DenseVector>(std::move(vector)));
+}
+
+std::optional<std::string> index_sql(const VectorColumn &vector,
+									 const std::optional<model::QuantizationConfig> &quantization)
+{
+	if (vector.sparse)
+		return "USING inverted (" + vector.column + " sparsevec_ip_ops)";
+	if (vector.hnsw.m == 0 || is_wide(vector.params))
+		return std::nullopt;
+	if (vector.params.multivector) {
+		if (!higher_is_better(vector.params.distance))
+			return std::nullopt;
+		return "USING inverted (" + vector.column + " multivec_" + opclass_of(vector.params) + ")";
+	}
+	const uint64_t m = std::clamp<uint64_t>(vector.hnsw.m, 2, 100);
+	const uint64_t ef = std::clamp<uint64_t>(vector.hnsw.ef_construct, std::max<uint64_t>(4, 2 * m), 1000);
+	std::string sql = "USING hnsw (" + vector.column + " " + (is_half(vector.params) ? "halfvec_" : "vector_") +
+					  opclass_of(vector.params) + ") WITH (m = " + std::to_string(m) +
+					  ", ef_construction = " + std::to_string(ef);
+	const auto &config = vector.params.quantization ? vector.params.quantization : quantization;
+	if (const auto options =
+			leaves_vectors_on_disk(vector.params) ? on_disk_options(config, vector.params) : std::nullopt)
+		sql += *options;
+	else if (config && has_codes(*config, vector.params))
+		sql += std::visit(QuantizationOptions(), *config);
+	return sql + ")";
+}
+
+uint64_t bytes_of(const VectorParams &params)
+{
+	switch (datatype_of(params)) {
+	case Datatype::kFloat32:
+		return params.size * 4;
+	case Datatype::kFloat16:
+	case Datatype::kTurbo16:
+		return params.size * 2;
+	case Datatype::kUint8:
+	case Datatype::kTurbo8:
+		return params.size;
+	case Datatype::kTurbo4:
+		return (params.size + 1) / 2;
+	}
+	return params.size * 4;
+}
+
+uint64_t stored_bytes_of(const VectorParams &params)
+{
+	return bytes_of(params) + 8;
+}
+
+} /* namespace vecext::shard */
