@@ -62,7 +62,7 @@ constexpr std::chrono::seconds kCleanUpTime{10};
 /* That this process may use at a time. */
 unsigned cores()
 {
-	const size_t usable = turns::usable_cores().size();
+	const size_t usable = scheduling::usable_cores().size();
 	const unsigned all = std::max(usable > 0 ? static_cast<unsigned>(usable) : std::thread::hardware_concurrency(), 1u);
 	return std::min(all, telemetry::processor_limit().value_or(all));
 }
@@ -224,9 +224,9 @@ api::TlsFiles tls_files(const Settings &settings)
 }
 
 /* Nodes that share an authority can download each other's snapshots. */
-web::Certificates client_certificates(const Settings &settings)
+http_client::Certificates client_certificates(const Settings &settings)
 {
-	web::Certificates certificates;
+	http_client::Certificates certificates;
 	std::error_code absent;
 	if (settings.service.enable_tls && std::filesystem::is_regular_file(settings.tls.ca_cert, absent))
 		certificates.authority = settings.tls.ca_cert;
@@ -496,7 +496,7 @@ void Node::open_collections(const std::string &conninfo)
 		settings_of_pool.update_niceness = kUpdateNiceness;
 		settings_of_pool.before_update = api::http::Server::step_out;
 		if (settings_.postgres.keep_to_cores)
-			settings_of_pool.cores = turns::siblings_together(turns::usable_cores());
+			settings_of_pool.cores = scheduling::siblings_together(scheduling::usable_cores());
 	}
 	pool_ = std::make_shared<postgres::Pool>(settings_of_pool);
 	if (postgres_)

@@ -9,7 +9,7 @@
 #include "collection/open_shards.h"
 #include "collection/metadata/placement.h"
 #include "model/error.h"
-#include "postgres/impatience.h"
+#include "postgres/fail_fast.h"
 #include "postgres/sql_error.h"
 #include "shard/routing/replica_set.h"
 
@@ -78,7 +78,7 @@ void Collection::settle_doubts()
 	if (!context_.network)
 		return adopt_catalog();
 	try {
-		const postgres::Impatience impatience;
+		const postgres::FailFast fail_fast;
 		adopt_catalog();
 	} catch (const postgres::ConnectionLost &) {
 		/* Other replicas can serve the request, and adoption tries again. */
@@ -192,7 +192,7 @@ void Collection::follow(const model::CollectionMetadata &wanted)
 void Collection::store(StoredCollection next)
 {
 	const StatePtr before = state();
-	turns::TableTurns::Turn turn;
+	scheduling::TableTurns::Turn turn;
 	std::unique_lock columns(columns_, std::defer_lock);
 	if (alters_tables(before->stored, next)) {
 		turn = turn_for_change();
@@ -205,7 +205,7 @@ void Collection::store(StoredCollection next)
 }
 
 /* A peer cannot let a build finish first: other peers' requests wait for this change. */
-turns::TableTurns::Turn Collection::turn_for_change()
+scheduling::TableTurns::Turn Collection::turn_for_change()
 {
 	if (!context_.network)
 		return turns_.for_change();
@@ -220,7 +220,7 @@ void Collection::drop(const std::string &successor_script)
 {
 	dropped_ = true;
 	try {
-		const turns::TableTurns::Turn turn = turns_.for_change([this] {
+		const scheduling::TableTurns::Turn turn = turns_.for_change([this] {
 			interrupt_snapshot();
 			context_.worker->cancel(this);
 		});

@@ -208,7 +208,7 @@ private:
 	void adopt_catalog();
 	void follow(const model::CollectionMetadata &wanted);
 	void store(StoredCollection next);
-	turns::TableTurns::Turn turn_for_change();
+	scheduling::TableTurns::Turn turn_for_change();
 
 	/* collection_update.cpp */
 	void check(const State &state, const model::UpdateOperation &operation, postgres::Deadline until);
@@ -297,9 +297,9 @@ private:
 	std::atomic<bool> dropped_ = false;
 	std::atomic<bool> in_doubt_ = false; /* whether state_ is what the catalog says */
 
-	turns::TableTurns turns_;
-	std::mutex changing_;              /* held while the configuration changes */
-	turns::ChangesFirstMutex columns_; /* shared by local statements of updates, exclusive to changes of columns */
+	scheduling::TableTurns turns_;
+	std::mutex changing_;                   /* held while the configuration changes */
+	scheduling::ChangesFirstMutex columns_; /* shared by local statements of updates, exclusive to changes of columns */
 
 	IndexBuilds builds_;
 	std::atomic<bool> build_interrupted_ = false; /* by a change, so the build begins again */

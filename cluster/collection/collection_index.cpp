@@ -79,7 +79,7 @@ void Collection::build_at_once(const std::string &path, shard::PayloadIndex *ind
 		const std::string name = in_storage(index_name(number_, shard, index->suffix));
 		shard.change_table(limit + "DROP INDEX IF EXISTS " + name + ", " + name + shard::kScoringIndex);
 	};
-	const turns::TableTurns::Turn turn = turn_for_change();
+	const scheduling::TableTurns::Turn turn = turn_for_change();
 	try {
 		on_local_shards([&](shard::LocalShard &shard) {
 			drop(shard);
@@ -240,7 +240,7 @@ void Collection::build_index(Connection &connection, const std::string &suffix)
 bool Collection::build_on(Connection &connection, const shard::LocalShard &table, const std::string &suffix,
 						  const std::string &definition)
 {
-	const turns::TableTurns::Turn turn = turns_.for_build();
+	const scheduling::TableTurns::Turn turn = turns_.for_build();
 	const StatePtr now = state();
 	if (dropped_ || (!find_column(now->stored, suffix) && !find_payload_index(now->stored, suffix)))
 		return false;
@@ -281,7 +281,7 @@ void Collection::index_table(Connection &connection, const shard::LocalShard &ta
 		return;
 	for (const auto &index : table_indexes(state()->stored))
 		build_on(connection, table, index.first, index.second);
-	if (const turns::TableTurns::Turn turn = turns_.for_build(); !dropped_ && is_wanted())
+	if (const scheduling::TableTurns::Turn turn = turns_.for_build(); !dropped_ && is_wanted())
 		connection.command("ANALYZE " + table.table());
 	const std::lock_guard lock(changing_);
 	adopt_catalog();

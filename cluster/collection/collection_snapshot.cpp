@@ -13,7 +13,7 @@ namespace vecext::collection {
 void Collection::with_fixed_tables(std::atomic<bool> &stop, const std::function<void(const StoredCollection &)> &read)
 {
 	settle_doubts();
-	const turns::TableTurns::Turn turn = turns_.for_snapshot(stop);
+	const scheduling::TableTurns::Turn turn = turns_.for_snapshot(stop);
 	if (!turn)
 		throw model::Error(model::ErrorKind::kUnavailable, "the snapshot was stopped");
 	require_alive();
@@ -60,7 +60,7 @@ void Collection::replace_shards(const StagedShards &staged, const Amendment &ame
 		next = changed_collection(before->stored, wanted, context_.settings.peer_id);
 
 	/* A build may take hours, perhaps on a table that is about to go. It begins again by itself. */
-	const turns::TableTurns::Turn turn = turns_.for_change([this] {
+	const scheduling::TableTurns::Turn turn = turns_.for_change([this] {
 		build_interrupted_ = true;
 		context_.worker->cancel(this);
 	});
@@ -100,7 +100,7 @@ void Collection::replace_replica(const StagedShards &staged, model::ShardId shar
 		if (!staged.fit(new_collection(*now->metadata, context_.settings.peer_id)) || now->stored.sharding.migration)
 			throw model::bad_request("the vectors, indexes or shards of collection `" + name_ +
 									 "` were changed during the recovery. Try again");
-		const turns::TableTurns::Turn turn = turn_for_change();
+		const scheduling::TableTurns::Turn turn = turn_for_change();
 		context_.replicas->replace_rows(address, call(kWaitForTurn), [&](uint64_t epoch) {
 			const std::lock_guard columns(columns_);
 			context_.catalog->run(replace_replica_script(now->stored, shard, staged.tables().at(shard), epoch));

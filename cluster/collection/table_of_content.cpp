@@ -9,7 +9,7 @@
 #include "collection/metadata/placement.h"
 #include "model/error.h"
 #include "postgres/disk_room.h"
-#include "postgres/impatience.h"
+#include "postgres/fail_fast.h"
 
 namespace vecext::collection {
 
@@ -340,7 +340,7 @@ std::function<bool()> TableOfContent::make_probe() const
 	});
 	return [pool = std::move(own_pool)] {
 		const postgres::Deadline deadline(std::chrono::steady_clock::now() + patience);
-		const postgres::Impatience impatience;
+		const postgres::FailFast fail_fast;
 		try {
 			pool->run(deadline, [&](postgres::Connection &connection) { connection.command("", deadline); });
 			return true;

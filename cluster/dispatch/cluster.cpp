@@ -205,7 +205,7 @@ void Cluster::take_back(const MetadataChange &change, const model::CollectionMet
 void Cluster::remove_peer(PeerId peer, bool force, std::chrono::seconds timeout)
 {
 	const Clock::time_point until = Clock::now() + timeout;
-	progress::Goal goal = goal_of(collection::Adoption::kShared, store_.remove_peer(peer, force, timeout));
+	progress::Goal goal = goal_of(collection::Reconciler::kShared, store_.remove_peer(peer, force, timeout));
 	goal.set_all_collections(true);
 	if (!is_removed() && peer != toc_.peer_id())
 		await_peers(members(), goal, until);
@@ -225,7 +225,7 @@ Cluster::Round Cluster::await_change(const MetadataChange &change, const std::st
 	if (goal.active_replicas()) /* each has activated its own; now all learn of the others' */
 		await_peers(round.reached, goal_of(name, round.revision), until);
 	if (std::holds_alternative<collection::DropCollection>(change)) /* its aliases went with it */
-		await_peers(round.reached, goal_of(collection::Adoption::kShared, revision), until);
+		await_peers(round.reached, goal_of(collection::Reconciler::kShared, revision), until);
 	return round;
 }
 

@@ -1,6 +1,6 @@
 /*
  * cluster_shards.cpp: Cluster's requests about shards. Most only begin something that leaders and the
- * steward carry on, and then watch the state.
+ * controller carry on, and then watch the state.
  */
 #include <spdlog/spdlog.h>
 
@@ -54,7 +54,7 @@ bool has_settled(const model::ShardOperation &operation, const CollectionMetadat
 		   migration->stage < MigrationStage::kFinishing;
 }
 
-/* The steward takes these two back if a peer does not do its part. */
+/* The controller takes these two back if a peer does not do its part. */
 void require_effect(const model::ShardOperation &operation, const CollectionMetadata &collection)
 {
 	const std::optional<model::Migration> &migration = collection.sharding.migration;
@@ -257,7 +257,7 @@ model::Rebalance Cluster::rebalance(const model::RebalanceRequest &request, std:
 		collection::refuse_second_rebalance(*state);
 		state->rebalance = plan;
 	};
-	await_revision(collection::Adoption::kShared, store_.change(start, timeout), Clock::now() + timeout);
+	await_revision(collection::Reconciler::kShared, store_.change(start, timeout), Clock::now() + timeout);
 	spdlog::info("rebalance: {} moves are planned", plan.moves->size());
 	return plan;
 }
@@ -268,7 +268,7 @@ bool Cluster::stop_rebalance(std::chrono::seconds timeout)
 	bool was_running = false;
 	const model::Revision revision =
 		store_.change([&](model::ClusterState *state) { was_running = collection::stop_rebalance(state); }, timeout);
-	await_revision(collection::Adoption::kShared, revision, Clock::now() + timeout);
+	await_revision(collection::Reconciler::kShared, revision, Clock::now() + timeout);
 	if (was_running)
 		spdlog::info("rebalance: stopped on request");
 	return was_running;

@@ -17,7 +17,7 @@
 
 namespace vecext::dispatch {
 
-using collection::Adoption;
+using collection::Reconciler;
 using collection::TableOfContent;
 using model::ClusterState;
 
@@ -70,7 +70,7 @@ void distrust_tables(consensus::Store &store, model::PeerId self)
 	}
 }
 
-Adoption::StatePtr claimed_state(const TableOfContent &toc, consensus::Store &store)
+Reconciler::StatePtr claimed_state(const TableOfContent &toc, consensus::Store &store)
 {
 	claim_database(toc, *store.state());
 	toc.catalog().watch_timeline([&store, self = toc.peer_id()] { distrust_tables(store, self); });
@@ -119,8 +119,8 @@ LocalPeer::LocalPeer(TableOfContent &toc, consensus::Store &store, peer::Network
 	: toc_(toc), store_(store), replication_(replication),
 	  version_{network.options().version, network.options().levels.highest},
 	  revision_at_start_(store.state()->revision), jobs_(toc, store),
-	  steward_(store, network, toc.rules().transfer_method),
-	  adoption_(claimed_state(toc, store), [this](const auto &name, const auto &state) { adopt(name, state); }),
+	  controller_(store, network, toc.rules().transfer_method),
+	  reconciler_(claimed_state(toc, store), [this](const auto &name, const auto &state) { adopt(name, state); }),
 	  rollback_guard_(toc, store, replication), names_(toc, store, network, rollback_guard_),
 	  activator_([this](const std::stop_token &stop) { activate_replicas(stop); })
 {
@@ -138,12 +138,12 @@ LocalPeer::LocalPeer(TableOfContent &toc, consensus::Store &store, peer::Network
 		rollback_guard_.hear(state->peers.at(toc_.peer_id()).mark);
 		replication_.see(state);
 		if (!replication_.is_suspended()) /* or another replica could be dropped in favour of this peer's */
-			steward_.see(state);
-		adoption_.see(state);
+			controller_.see(state);
+		reconciler_.see(state);
 	});
 	serve(network);
 	rollback_guard_.mark_now(kWaitForFirstMark);
-	adoption_.await_all(revision_at_start_, Clock::now() + kWaitAtStart);
+	reconciler_.await_all(revision_at_start_, Clock::now() + kWaitAtStart);
 }
 
 LocalPeer::~LocalPeer()
@@ -158,14 +158,14 @@ bool LocalPeer::has_caught_up()
 	/* A later repair leaves the peer ready, since it can read from other replicas meanwhile. */
 	if (!was_in_sync_ && !replication_.is_recovering())
 		was_in_sync_ = true;
-	return (was_in_sync_ && adoption_.await_all(revision_at_start_, Clock::now())) ||
+	return (was_in_sync_ && reconciler_.await_all(revision_at_start_, Clock::now())) ||
 		   !collection::is_member(*store_.state(), toc_.peer_id());
 }
 
 model::ClusterStatus LocalPeer::status()
 {
 	model::ClusterStatus now = store_.status();
-	now.pending_operations = adoption_.pending_jobs();
+	now.pending_operations = reconciler_.pending_jobs();
 	const consensus::StatePtr state = store_.state();
 	now.level = state->level;
 	for (const auto &entry : now.peers) {
@@ -193,7 +193,7 @@ void LocalPeer::enforce_write_lock(model::Revision revision, const std::optional
 
 void LocalPeer::adopt(const std::string &name, const ClusterState &state)
 {
-	if (name == Adoption::kShared) {
+	if (name == Reconciler::kShared) {
 		toc_.adopt_shared(state);
 		return;
 	}
@@ -266,8 +266,9 @@ std::shared_ptr<collection::Collection> LocalPeer::collection_at(uint64_t number
 	if (found && found->number() == number && found->metadata()->revision >= revision)
 		return found;
 	/* While a change is blocked, the old tables serve on. The call names the columns that it may use. */
-	const bool has_attempted = adoption_.await_attempt(name, revision, std::min(until, Clock::now() + kWaitForTables));
-	const bool is_current = adoption_.is_done(name, revision);
+	const bool has_attempted =
+		reconciler_.await_attempt(name, revision, std::min(until, Clock::now() + kWaitForTables));
+	const bool is_current = reconciler_.is_done(name, revision);
 	found = toc_.find(name);
 	if ((has_attempted || is_current) && found && found->number() == number)
 		return found;
@@ -297,10 +298,10 @@ progress::Progress LocalPeer::await(const progress::Goal &goal)
 
 bool LocalPeer::await_tables(const progress::Goal &goal, Clock::time_point until)
 {
-	if (!adoption_.await(goal.collection(), goal.revision(), until))
+	if (!reconciler_.await(goal.collection(), goal.revision(), until))
 		return false;
 	if (goal.all_collections())
-		adoption_.await_all(goal.revision(), until);
+		reconciler_.await_all(goal.revision(), until);
 	if (const auto found = toc_.find(goal.collection()); found && goal.retry_builds())
 		found->resume_index_builds();
 	for (; !is_built(goal); std::this_thread::sleep_for(kBuildPollPeriod))
@@ -357,7 +358,7 @@ progress::Transfers LocalPeer::transfers(const std::string &name)
 	for (const model::LocalShardInfo &shard : found->local_shards())
 		for (const auto &meter : replication_.transfers({found->number(), found->name(), shard.shard_id}))
 			add({shard.shard_id, shard.shard_id}, meter.first, comment_on(meter.second, shard.points_count));
-	for (const migration::RelayProgress &relay : jobs_.progress(found->name()))
+	for (const resharding::RelayProgress &relay : jobs_.progress(found->name()))
 		add(relay.route, toc_.peer_id(), comment_on(relay));
 	return answer;
 }

@@ -6,13 +6,13 @@
  */
 #pragma once
 
-#include "collection/adoption.h"
+#include "collection/reconciler.h"
 #include "collection/metadata/metadata_change.h"
 #include "consensus/store.h"
 #include "dispatch/name_lease.h"
 #include "dispatch/rollback_guard.h"
 #include "resharding/shard_jobs.h"
-#include "resharding/steward.h"
+#include "resharding/controller.h"
 
 namespace vecext::collection {
 class Collection;
@@ -98,9 +98,9 @@ private:
 	std::condition_variable_any has_tables_;
 	std::map<uint64_t, collection::ActivateReplicas> to_activate_; /* by the collection's number */
 
-	migration::ShardJobs jobs_;
-	migration::Steward steward_;
-	collection::Adoption adoption_; /* its threads and the activator use the members above */
+	resharding::ShardJobs jobs_;
+	resharding::Controller controller_;
+	collection::Reconciler reconciler_; /* its threads and the activator use the members above */
 	RollbackGuard rollback_guard_;
 	NameLease names_;
 	std::jthread activator_;

@@ -35,7 +35,7 @@ std::string comment_on(const replication::TransferMeter &meter, uint64_t points)
 	return records_comment(seconds, meter.sent(), meter.sent(), meter.left(points));
 }
 
-std::string comment_on(const migration::RelayProgress &relay)
+std::string comment_on(const resharding::RelayProgress &relay)
 {
 	const uint64_t timed = relay.copied - std::min(relay.copied, relay.copied_before);
 	return records_comment(seconds_since(relay.begun), timed, relay.copied,

@@ -10,6 +10,6 @@ namespace vecext::dispatch {
 
 /* `points` is the size of the shard. */
 std::string comment_on(const replication::TransferMeter &meter, uint64_t points);
-std::string comment_on(const migration::RelayProgress &relay);
+std::string comment_on(const resharding::RelayProgress &relay);
 
 } /* namespace vecext::dispatch */

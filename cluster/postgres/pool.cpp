@@ -10,7 +10,7 @@
 #include <cstdio>
 #include <thread>
 
-#include "postgres/impatience.h"
+#include "postgres/fail_fast.h"
 #include "postgres/sql_error.h"
 #include "tracing/span.h"
 
@@ -52,7 +52,7 @@ bool lower_priority(pid_t backend, int niceness)
 
 bool ends_within_pause(Deadline deadline)
 {
-	return Impatience::holds() || deadline.is_over() || Clock::now() + kRetryPause >= deadline.time;
+	return FailFast::holds() || deadline.is_over() || Clock::now() + kRetryPause >= deadline.time;
 }
 
 } /* namespace */
@@ -215,12 +215,12 @@ void Pool::forget(pid_t backend)
 }
 
 /* Until there is a connection to be had and, where there are seats, one of them. */
-std::optional<turns::Seats::Seat> Pool::wait_for_place(std::unique_lock<std::mutex> &lock, Deadline deadline)
+std::optional<scheduling::Seats::Seat> Pool::wait_for_place(std::unique_lock<std::mutex> &lock, Deadline deadline)
 {
-	std::optional<turns::Seats::Seat> seat;
+	std::optional<scheduling::Seats::Seat> seat;
 	if (line_.lets_pass(Clock::now()) && take_place(&seat))
 		return seat;
-	turns::WaitingLine::Place place(&line_, Clock::now());
+	scheduling::WaitingLine::Place place(&line_, Clock::now());
 	while (!place.is_first() || !take_place(&seat)) {
 		refuse_at_end();
 		if (deadline.is_over())
@@ -233,7 +233,7 @@ std::optional<turns::Seats::Seat> Pool::wait_for_place(std::unique_lock<std::mut
 }
 
 /* Where there are no seats, or nobody is to take one, a connection is enough. */
-bool Pool::take_place(std::optional<turns::Seats::Seat> *seat)
+bool Pool::take_place(std::optional<scheduling::Seats::Seat> *seat)
 {
 	if (taken_ >= settings_.size)
 		return false;
@@ -248,7 +248,7 @@ bool Pool::take_place(std::optional<turns::Seats::Seat> *seat)
 }
 
 /* None when a new connection is to be made. */
-Pool::Member Pool::take_idle(const std::optional<turns::Seats::Seat> &seat)
+Pool::Member Pool::take_idle(const std::optional<scheduling::Seats::Seat> &seat)
 {
 	while (!idle_.empty()) {
 		const auto nearest = nearest_idle(seat);
@@ -267,7 +267,7 @@ Pool::Member Pool::take_idle(const std::optional<turns::Seats::Seat> &seat)
 
 /* The one that the calling thread used last, or whose backend keeps to the seat's core;
  * the end where such a one is yet to be made. */
-std::vector<Pool::Member>::iterator Pool::nearest_idle(const std::optional<turns::Seats::Seat> &seat)
+std::vector<Pool::Member>::iterator Pool::nearest_idle(const std::optional<scheduling::Seats::Seat> &seat)
 {
 	const auto is_near = [&](const Member &member) {
 		return seat ? member.core == seats_.core_of(*seat) : member.connection.get() == last_used;
@@ -372,7 +372,7 @@ void Pool::give_back(Taken taken)
 		line_.call_first();
 	}
 	if (!taken.stood.empty())
-		turns::Seats::stand_up(taken.stood);
+		scheduling::Seats::stand_up(taken.stood);
 }
 
 void Pool::pause_after_loss(const model::Error &error, Deadline give_up)

@@ -126,7 +126,7 @@ private:
 	/* A connection and, where there are seats, where its user sits. */
 	struct Taken {
 		Member member;
-		std::optional<turns::Seats::Seat> seat;
+		std::optional<scheduling::Seats::Seat> seat;
 		std::vector<int> stood; /* the thread that sits, before; empty: it does not */
 	};
 
@@ -146,10 +146,10 @@ private:
 
 	Deadline until_patience_ends(Deadline deadline) const;
 	Taken acquire(Deadline deadline, Deadline give_up);
-	std::optional<turns::Seats::Seat> wait_for_place(std::unique_lock<std::mutex> &lock, Deadline deadline);
-	bool take_place(std::optional<turns::Seats::Seat> *seat);
-	Member take_idle(const std::optional<turns::Seats::Seat> &seat);
-	std::vector<Member>::iterator nearest_idle(const std::optional<turns::Seats::Seat> &seat);
+	std::optional<scheduling::Seats::Seat> wait_for_place(std::unique_lock<std::mutex> &lock, Deadline deadline);
+	bool take_place(std::optional<scheduling::Seats::Seat> *seat);
+	Member take_idle(const std::optional<scheduling::Seats::Seat> &seat);
+	std::vector<Member>::iterator nearest_idle(const std::optional<scheduling::Seats::Seat> &seat);
 	Member connect(Deadline give_up);
 	std::unique_ptr<Connection> checked_connection(Deadline give_up, const std::atomic<bool> *ending);
 	void sit(Taken *taken);
@@ -163,9 +163,9 @@ private:
 	const int niceness_ = 0; /* of the backends */
 	std::unique_ptr<Pool> updates_;
 	std::mutex mutex_;
-	turns::WaitingLine line_;
+	scheduling::WaitingLine line_;
 	std::vector<Member> idle_;
-	turns::Seats seats_;
+	scheduling::Seats seats_;
 	std::set<pid_t> backends_; /* of all connections */
 	std::multiset<pid_t> long_workers_;
 	std::atomic<uint64_t> calls_{0}, failovers_{0};

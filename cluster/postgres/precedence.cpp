@@ -89,7 +89,7 @@ void Precedence::look(Clock::time_point now)
 	}
 	searches_go_on_ = now - last_search_ < kOver;
 	for (const pid_t worker : pool_->long_workers()) {
-		turns::keep_on(worker, searches_go_on_ ? aside_ : turns::usable_cores());
+		scheduling::keep_on(worker, searches_go_on_ ? aside_ : scheduling::usable_cores());
 		last_update_ = now;
 	}
 	pool_->prefer_first_cores(searches_go_on_ && now - last_update_ < kOver);
@@ -105,7 +105,7 @@ void Precedence::move_aside()
 	const std::set<pid_t> updating = pool_->updates().backends();
 	for (const pid_t process : server > 0 ? children_of(server) : std::set<pid_t>())
 		if (!moved_.contains(process) && (updating.contains(process) || serves_no_session(process))) {
-			turns::keep_on(process, aside_);
+			scheduling::keep_on(process, aside_);
 			moved_.insert(process);
 		}
 	std::erase_if(moved_, [](pid_t process) { return !title_of(process).starts_with("postgres: "); });
@@ -115,7 +115,7 @@ void Precedence::move_aside()
 void Precedence::let_back()
 {
 	for (const pid_t process : moved_)
-		turns::keep_on(process, turns::usable_cores());
+		scheduling::keep_on(process, scheduling::usable_cores());
 	moved_.clear();
 }
 
@@ -123,14 +123,14 @@ Precedence::StepAside::StepAside(const Precedence &precedence)
 {
 	if (!precedence.searches_go_on_)
 		return;
-	before_ = turns::usable_cores();
-	turns::keep_on(0, precedence.aside_);
+	before_ = scheduling::usable_cores();
+	scheduling::keep_on(0, precedence.aside_);
 }
 
 Precedence::StepAside::~StepAside()
 {
 	if (!before_.empty())
-		turns::keep_on(0, before_);
+		scheduling::keep_on(0, before_);
 }
 
 } /* namespace vecext::postgres */

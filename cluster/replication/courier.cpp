@@ -6,7 +6,7 @@
 #include <utility>
 
 #include "peer/messages.h"
-#include "shard/replica/evidence.h"
+#include "shard/replica/failure_detector.h"
 
 namespace vecext::replication {
 
@@ -68,7 +68,7 @@ Outcome deliver(peer::Network &network, model::PeerId peer, const AddressedReque
 	try {
 		std::string bytes = encode_request(request);
 		const auto patience =
-			replica::Evidence::kLongestBusy + std::chrono::seconds(bytes.size() / kSlowestBytesPerSecond);
+			replica::FailureDetector::kLongestBusy + std::chrono::seconds(bytes.size() / kSlowestBytesPerSecond);
 		const char *method = request.request.is_for_acceptor() ? kAcceptorMethod : kMachineMethod;
 		const peer::PendingCall call =
 			network.start_call(peer, method, std::move(bytes), {rpc::Clock::now() + patience, &cancelled});

@@ -12,7 +12,7 @@
 #include "collection/metadata/shard_changes.h"
 #include "shard/routing/replica_set.h"
 
-namespace vecext::migration {
+namespace vecext::resharding {
 
 using collection::Collection;
 using model::MigrationStage;
@@ -191,4 +191,4 @@ void CollectionJobs::report()
 					  kReportTimeout);
 }
 
-} /* namespace vecext::migration */
+} /* namespace vecext::resharding */

@@ -11,7 +11,7 @@
 #include "resharding/relay.h"
 #include "resharding/shard_jobs.h"
 
-namespace vecext::migration {
+namespace vecext::resharding {
 
 class CollectionJobs {
 public:
@@ -68,4 +68,4 @@ private:
 	Jobs jobs_;
 };
 
-} /* namespace vecext::migration */
+} /* namespace vecext::resharding */

@@ -9,7 +9,7 @@
 #include "model/error.h"
 #include "shard/routing/layout.h"
 
-namespace vecext::migration {
+namespace vecext::resharding {
 
 using model::PointId;
 using model::Record;
@@ -161,4 +161,4 @@ std::optional<PointId> clean_piece(LedShard &shard, const shard::SharedFilter &r
 	return next;
 }
 
-} /* namespace vecext::migration */
+} /* namespace vecext::resharding */

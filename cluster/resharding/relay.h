@@ -11,7 +11,7 @@
 #include "model/update.h"
 #include "shard/read_request.h"
 
-namespace vecext::migration {
+namespace vecext::resharding {
 
 /* A shard as its leader serves it. Reads are linearizable, and an update returns when it is
  * acknowledged. Both throw model::Error; an update may then have been applied, but not later. */
@@ -55,4 +55,4 @@ private:
 /* Deletes some of the rows that match, from this id on. Returns where to go on, unless that was all. */
 std::optional<model::PointId> clean_piece(LedShard &shard, const shard::SharedFilter &rows, model::PointId from);
 
-} /* namespace vecext::migration */
+} /* namespace vecext::resharding */

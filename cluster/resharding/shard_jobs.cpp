@@ -8,7 +8,7 @@
 #include "collection/table_of_content.h"
 #include "resharding/collection_jobs.h"
 
-namespace vecext::migration {
+namespace vecext::resharding {
 
 namespace {
 
@@ -97,4 +97,4 @@ void ShardJobs::work(Lane &lane)
 	changed_.notify_all();
 }
 
-} /* namespace vecext::migration */
+} /* namespace vecext::resharding */

@@ -15,7 +15,7 @@ namespace vecext::collection {
 class TableOfContent;
 }
 
-namespace vecext::migration {
+namespace vecext::resharding {
 
 struct RelayProgress {
 	model::RelayRoute route;
@@ -59,4 +59,4 @@ private:
 	std::list<Lane> lanes_; /* last: their threads use the other members */
 };
 
-} /* namespace vecext::migration */
+} /* namespace vecext::resharding */

@@ -48,8 +48,8 @@ struct Context {
 	bool has_own_postgres = false;               /* its data lies below storage_path */
 	std::shared_ptr<const ClusterCalls> cluster; /* null on a single node */
 	unsigned cores = 1;
-	size_t most_waiting = 1;        /* callers that wait for a task */
-	web::Certificates certificates; /* for downloads */
+	size_t most_waiting = 1;                /* callers that wait for a task */
+	http_client::Certificates certificates; /* for downloads */
 };
 
 } /* namespace vecext::snapshot */

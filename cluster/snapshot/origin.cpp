@@ -41,7 +41,7 @@ Origin file_origin(const Context &context, const std::string &path)
 	};
 }
 
-files::BytesPtr download(const Context &context, web::Fetch fetch, const std::string &shown, Task &task)
+files::BytesPtr download(const Context &context, http_client::Fetch fetch, const std::string &shown, Task &task)
 {
 	const std::shared_ptr<files::File> file = files::File::temporary(context.settings.temp_path);
 	uint64_t reported = 0;
@@ -54,7 +54,7 @@ files::BytesPtr download(const Context &context, web::Fetch fetch, const std::st
 		}
 		task.advance(done - std::exchange(reported, done));
 	};
-	web::fetch(fetch, file.get());
+	http_client::fetch(fetch, file.get());
 	return file;
 }
 
@@ -62,7 +62,7 @@ files::BytesPtr download(const Context &context, web::Fetch fetch, const std::st
 
 Origin url_origin(const Context &context, const std::string &location, const std::string &api_key)
 {
-	const std::optional<web::Url> url = web::parse_url(location);
+	const std::optional<http_client::Url> url = http_client::parse_url(location);
 	if (!url)
 		throw model::bad_request("The location is neither a URL such as https://HOST/PATH or file:///PATH, nor the "
 								 "name of a snapshot");
@@ -74,7 +74,7 @@ Origin url_origin(const Context &context, const std::string &location, const std
 	if (!context.settings.enable_url_recovery)
 		throw model::Error(model::ErrorKind::kForbidden,
 						   "Snapshot recovery from remote URLs is disabled in the configuration");
-	web::Fetch fetch{location, {}, context.certificates, nullptr, {}};
+	http_client::Fetch fetch{location, {}, context.certificates, nullptr, {}};
 	if (!api_key.empty())
 		fetch.secret_headers.push_back("api-key: " + api_key);
 	return [&context, fetch, shown](Task &task) { return download(context, fetch, shown, task); };

@@ -115,7 +115,7 @@ std::string gzipped(std::string plain)
 }
 
 /* 0 where it names no seconds. */
-milliseconds retry_after(const web::Response &response)
+milliseconds retry_after(const http_client::Response &response)
 {
 	const std::string text = response.header("retry-after");
 	uint32_t seconds = 0;
@@ -184,15 +184,15 @@ ExportFigures OtlpExporter::figures() const
 
 void OtlpExporter::work()
 {
-	std::unique_ptr<web::Client> client;
+	std::unique_ptr<http_client::Client> client;
 	for (std::vector<tracing::TraceRecord> batch = next_batch(); !batch.empty(); batch = next_batch()) {
 		uint64_t spans = 0, taken = 0;
 		for (const tracing::TraceRecord &trace : batch)
 			spans += trace.spans.size();
 		try {
 			if (!client)
-				client = std::make_unique<web::Client>(
-					web::Certificates{settings_.ca_cert, settings_.client_cert, settings_.client_key});
+				client = std::make_unique<http_client::Client>(
+					http_client::Certificates{settings_.ca_cert, settings_.client_cert, settings_.client_key});
 			std::string body = encode_batch(std::move(batch), settings_.resource);
 			taken = deliver(*client, settings_.compresses ? gzipped(std::move(body)) : std::move(body), spans);
 		} catch (const std::exception &error) {
@@ -223,7 +223,7 @@ std::vector<tracing::TraceRecord> OtlpExporter::next_batch()
 }
 
 /* Returns how many spans the collector took. */
-uint64_t OtlpExporter::deliver(web::Client &client, const std::string &body, uint64_t spans)
+uint64_t OtlpExporter::deliver(http_client::Client &client, const std::string &body, uint64_t spans)
 {
 	const auto give_up = std::chrono::steady_clock::now() + kTimeForRetries;
 	for (milliseconds pause = kFirstPause;; pause = std::min(2 * pause, kLongestPause)) {
@@ -243,28 +243,29 @@ uint64_t OtlpExporter::deliver(web::Client &client, const std::string &body, uin
 	}
 }
 
-OtlpExporter::Attempt OtlpExporter::post(web::Client &client, const std::string &body) const
+OtlpExporter::Attempt OtlpExporter::post(http_client::Client &client, const std::string &body) const
 {
-	web::Request request{.method = "POST",
-						 .url = settings_.url,
-						 .headers = settings_.headers,
-						 .body = files::bytes_of(body),
-						 .timeout = std::chrono::ceil<std::chrono::seconds>(milliseconds(settings_.timeout_ms)),
-						 .stop = &is_given_up_};
+	http_client::Request request{.method = "POST",
+								 .url = settings_.url,
+								 .headers = settings_.headers,
+								 .body = files::bytes_of(body),
+								 .timeout = std::chrono::ceil<std::chrono::seconds>(milliseconds(settings_.timeout_ms)),
+								 .stop = &is_given_up_};
 	request.headers.insert(request.headers.end(), {"Content-Type: application/x-protobuf", "Expect:"});
 	if (settings_.compresses)
 		request.headers.emplace_back("Content-Encoding: gzip");
 	std::string answer;
 	try {
-		const web::Response response = client.send(request, [&](const web::Response &, std::string_view part) {
-			answer.append(part.substr(0, kMaxAnswerBytes - answer.size()));
-		});
+		const http_client::Response response =
+			client.send(request, [&](const http_client::Response &, std::string_view part) {
+				answer.append(part.substr(0, kMaxAnswerBytes - answer.size()));
+			});
 		if (response.is_success())
 			return {.rejected = rejected_in(answer)};
 		const long status = response.status;
 		return {"the collector answers " + std::to_string(status), status == 429 || (status >= 502 && status <= 504),
 				retry_after(response)};
-	} catch (const web::TransferError &error) {
+	} catch (const http_client::TransferError &error) {
 		return {model::bare_text(error), true};
 	} catch (const model::Error &error) {
 		return {model::bare_text(error)};

@@ -16,7 +16,7 @@
 #include "config/settings.h"
 #include "tracing/recorder.h"
 
-namespace vecext::web {
+namespace vecext::http_client {
 class Client;
 }
 
@@ -40,8 +40,8 @@ private:
 
 	void work();
 	std::vector<tracing::TraceRecord> next_batch(); /* empty at the end */
-	uint64_t deliver(web::Client &client, const std::string &body, uint64_t spans);
-	Attempt post(web::Client &client, const std::string &body) const;
+	uint64_t deliver(http_client::Client &client, const std::string &body, uint64_t spans);
+	Attempt post(http_client::Client &client, const std::string &body) const;
 	void note(const Attempt &attempt);
 
 	const config::TracingSettings settings_;

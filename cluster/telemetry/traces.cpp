@@ -22,7 +22,7 @@ std::string host_name()
 
 std::string without_secrets(const std::string &url)
 {
-	return web::parse_url(url).value_or(web::Url{}).shown();
+	return http_client::parse_url(url).value_or(http_client::Url{}).shown();
 }
 
 /* A trace is not worth its request. */

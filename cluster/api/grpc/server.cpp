@@ -416,8 +416,8 @@ private:
 	std::unique_ptr<http::TlsContext> tls_; /* null: plain */
 	const http::Descriptor epoll_ = http::checked(epoll_create1(EPOLL_CLOEXEC), "epoll");
 	const http::Descriptor end_ = new_event(), more_ = new_event(), change_ = new_event();
-	turns::Gate gate_;
-	turns::UpdateTurns<Job> updates_; /* owns the jobs in its line */
+	scheduling::Gate gate_;
+	scheduling::UpdateTurns<Job> updates_; /* owns the jobs in its line */
 	std::atomic<uint64_t> waiting_bytes_ = 0;
 	std::atomic<bool> is_draining_ = false, has_ended_ = false;
 

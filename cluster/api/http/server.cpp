@@ -98,7 +98,7 @@ private:
 
 /* Where the calling thread works, if it is a server's worker. */
 struct Position {
-	turns::Gate *gate = nullptr;
+	scheduling::Gate *gate = nullptr;
 	unsigned worker = 0;
 };
 thread_local Position position;
@@ -316,8 +316,8 @@ struct Server::Impl {
 	}
 
 	const ServerOptions options;
-	turns::Gate gate;
-	turns::UpdateTurns<Session> updates;
+	scheduling::Gate gate;
+	scheduling::UpdateTurns<Session> updates;
 	std::atomic<bool> draining{false}, ended{false};
 	std::atomic<uint64_t> waiting_bytes{0}; /* of updates that wait for their turn */
 	Descriptor epoll, end, change;

@@ -10,7 +10,7 @@
 #include <cctype>
 #include <exception>
 
-namespace vecext::web {
+namespace vecext::http_client {
 
 namespace {
 
@@ -255,4 +255,4 @@ std::string percent_encoded(std::string_view text)
 	return encoded;
 }
 
-} /* namespace vecext::web */
+} /* namespace vecext::http_client */

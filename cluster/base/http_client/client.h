@@ -17,7 +17,7 @@
 #include "base/files/bytes.h"
 #include "model/error.h"
 
-namespace vecext::web {
+namespace vecext::http_client {
 
 /* Paths of PEM files; "" for none. The system's authorities are always trusted. */
 struct Certificates {
@@ -83,4 +83,4 @@ std::optional<Url> parse_url(const std::string &text);
 /* All but RFC 3986's unreserved characters. */
 std::string percent_encoded(std::string_view text);
 
-} /* namespace vecext::web */
+} /* namespace vecext::http_client */

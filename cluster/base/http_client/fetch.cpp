@@ -10,7 +10,7 @@
 
 #include "base/http_client/retries.h"
 
-namespace vecext::web {
+namespace vecext::http_client {
 
 namespace {
 
@@ -114,4 +114,4 @@ void fetch(const Fetch &wanted, files::File *into)
 	Fetcher(wanted, into).run();
 }
 
-} /* namespace vecext::web */
+} /* namespace vecext::http_client */

@@ -6,7 +6,7 @@
 #include "base/files/file.h"
 #include "base/http_client/client.h"
 
-namespace vecext::web {
+namespace vecext::http_client {
 
 struct Fetch {
 	std::string url;
@@ -21,4 +21,4 @@ struct Fetch {
  * file requires that. A status other than success is kBadRequest; its body is never shown. */
 void fetch(const Fetch &wanted, files::File *into);
 
-} /* namespace vecext::web */
+} /* namespace vecext::http_client */

@@ -8,7 +8,7 @@
 
 #include "base/http_client/client.h"
 
-namespace vecext::web {
+namespace vecext::http_client {
 
 /* Six attempts, with pauses that add up to about three seconds. */
 class Retries {
@@ -39,4 +39,4 @@ inline bool is_passing_status(long status)
 	return status == 429 || status == 500 || (status >= 502 && status <= 504);
 }
 
-} /* namespace vecext::web */
+} /* namespace vecext::http_client */

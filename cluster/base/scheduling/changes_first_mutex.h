@@ -12,7 +12,7 @@
 #include <condition_variable>
 #include <mutex>
 
-namespace vecext::turns {
+namespace vecext::scheduling {
 
 class ChangesFirstMutex {
 public:
@@ -56,4 +56,4 @@ private:
 	bool is_alone_ = false;
 };
 
-} /* namespace vecext::turns */
+} /* namespace vecext::scheduling */

@@ -12,7 +12,7 @@
 #include <stdexcept>
 #include <string>
 
-namespace vecext::turns {
+namespace vecext::scheduling {
 
 namespace {
 
@@ -156,4 +156,4 @@ void Gate::set_timer(std::chrono::nanoseconds from_now) const
 	timerfd_settime(timer_, 0, &when, nullptr);
 }
 
-} /* namespace vecext::turns */
+} /* namespace vecext::scheduling */

@@ -19,7 +19,7 @@
 
 #include "base/scheduling/slow_turns.h"
 
-namespace vecext::turns {
+namespace vecext::scheduling {
 
 class Gate {
 public:
@@ -70,4 +70,4 @@ private:
 	const int timer_;
 };
 
-} /* namespace vecext::turns */
+} /* namespace vecext::scheduling */

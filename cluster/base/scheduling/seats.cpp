@@ -10,7 +10,7 @@
 #include <fstream>
 #include <utility>
 
-namespace vecext::turns {
+namespace vecext::scheduling {
 
 namespace {
 
@@ -147,4 +147,4 @@ std::vector<int> Seats::sit(const Seat &seat) const
 	return before;
 }
 
-} /* namespace vecext::turns */
+} /* namespace vecext::scheduling */

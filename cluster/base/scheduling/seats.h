@@ -23,7 +23,7 @@
 
 #include "base/scheduling/slow_turns.h"
 
-namespace vecext::turns {
+namespace vecext::scheduling {
 
 /* The numbers of those that this process may run on. */
 std::vector<int> usable_cores();
@@ -102,4 +102,4 @@ private:
 	SlowTurns slow_;
 };
 
-} /* namespace vecext::turns */
+} /* namespace vecext::scheduling */

@@ -12,7 +12,7 @@
 #include <chrono>
 #include <cstdint>
 
-namespace vecext::turns {
+namespace vecext::scheduling {
 
 class SlowTurns {
 public:
@@ -47,4 +47,4 @@ private:
 	Time until_{};
 };
 
-} /* namespace vecext::turns */
+} /* namespace vecext::scheduling */

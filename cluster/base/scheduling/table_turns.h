@@ -15,7 +15,7 @@
 #include <mutex>
 #include <thread>
 
-namespace vecext::turns {
+namespace vecext::scheduling {
 
 class TableTurns {
 public:
@@ -63,4 +63,4 @@ private:
 	std::atomic<int> changes_waiting_ = 0;
 };
 
-} /* namespace vecext::turns */
+} /* namespace vecext::scheduling */

@@ -14,7 +14,7 @@
 #include <mutex>
 #include <vector>
 
-namespace vecext::turns {
+namespace vecext::scheduling {
 
 template <class Request> class UpdateTurns {
 public:
@@ -63,4 +63,4 @@ private:
 	std::deque<Request *> line_;
 };
 
-} /* namespace vecext::turns */
+} /* namespace vecext::scheduling */

@@ -3,7 +3,7 @@
  */
 #include "base/scheduling/waiting_line.h"
 
-namespace vecext::turns {
+namespace vecext::scheduling {
 
 WaitingLine::Place::Place(WaitingLine *line, Time now)
 	: line_(line), since_(now), at_(line->places_.insert(line->places_.end(), this))
@@ -25,4 +25,4 @@ void WaitingLine::call_first()
 		places_.front()->called_.notify_one();
 }
 
-} /* namespace vecext::turns */
+} /* namespace vecext::scheduling */

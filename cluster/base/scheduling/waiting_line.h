@@ -15,7 +15,7 @@
 #include <list>
 #include <mutex>
 
-namespace vecext::turns {
+namespace vecext::scheduling {
 
 class WaitingLine {
 public:
@@ -57,4 +57,4 @@ private:
 	std::list<Place *> places_;
 };
 
-} /* namespace vecext::turns */
+} /* namespace vecext::scheduling */

@@ -5,7 +5,7 @@
 
 #include <spdlog/spdlog.h>
 
-#include "postgres/impatience.h"
+#include "postgres/fail_fast.h"
 
 namespace vecext::collection {
 
@@ -25,7 +25,7 @@ WHERE pending > 0 GROUP BY name)";
 
 model::PendingPointCounts count_pending(postgres::Pool &pool)
 {
-	const postgres::Impatience impatience;
+	const postgres::FailFast fail_fast;
 	const postgres::Deadline deadline(std::chrono::steady_clock::now() + kPendingPatience);
 	const postgres::Result rows = pool.run(
 		deadline, [&](postgres::Connection &connection) { return connection.command(kCountPending, deadline); });

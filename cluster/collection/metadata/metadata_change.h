@@ -3,7 +3,7 @@
  *
  * Applying a change does no I/O: it checks the change and edits a state. A single node then
  * makes its tables follow at once (TableOfContent::apply). A cluster commits the new state,
- * and each peer follows it (adoption.h).
+ * and each peer follows it (reconciler.h).
  */
 #pragma once
 

@@ -66,8 +66,8 @@ void Leader::answered(const Call &call, const Reply &reply)
 	follower->confirmed_round = follower->round_at_call;
 	follower->is_close = has(*follower, follower->operation_at_call);
 	/* A replica that cannot write can still repeat its promise. */
-	if (kind != Request::kPromise || follower->is_close || follower->evidence.last().is_unreachable()) {
-		follower->evidence = {};
+	if (kind != Request::kPromise || follower->is_close || follower->failures.last().is_unreachable()) {
+		follower->failures = {};
 		follower->is_lost = false;
 	}
 	if (kind == Request::kRepair)
@@ -96,11 +96,11 @@ void Leader::failed(const Call &call, const Failure &failure)
 		return;
 	}
 	follower->pace = {};
-	follower->evidence.add(failure, known_.now);
+	follower->failures.add(failure, known_.now);
 	/* A member that nobody waits for stays, so that a restart in a quiet time changes nothing. */
 	const bool is_missed = known_.clients > 0 || (has_settled_ && acknowledged_ < known_.last_operation());
 	follower->is_lost =
-		follower->evidence.is_conclusive() && (is_missed || !follower->is_member() || failure.kind == Failure::kTooFar);
+		follower->failures.is_conclusive() && (is_missed || !follower->is_member() || failure.kind == Failure::kTooFar);
 }
 
 void Leader::asked_to_recover(PeerId peer)
@@ -112,8 +112,8 @@ void Leader::asked_to_recover(PeerId peer)
 	follower.has_asked = true;
 	/* The target of a transfer was busy until it had its table. */
 	if (follower.state == ReplicaState::kRecovery && !follower.has_answered &&
-		follower.evidence.last().kind == Failure::kBusy)
-		follower.evidence = {};
+		follower.failures.last().kind == Failure::kBusy)
+		follower.failures = {};
 }
 
 /* ---- where the followers are ---- */
@@ -210,7 +210,7 @@ void Leader::advance(std::vector<Call> *calls)
 	acknowledge();
 	for (auto &entry : followers_) {
 		Follower &follower = entry.second;
-		if (follower.call != 0 || !known_.is_due(follower.evidence.next_try(known_.clients > 0)))
+		if (follower.call != 0 || !known_.is_due(follower.failures.next_try(known_.clients > 0)))
 			continue;
 		if (std::optional<Call> call = next_call(entry.first, follower)) {
 			follower.call = call->id;
@@ -249,12 +249,12 @@ std::optional<Call> Leader::next_call(PeerId peer, Follower &follower)
 	std::vector<Change> changes;
 	if (!has(follower, known_.last_operation())) {
 		/* A quota refuses changes but not patches. A refusal by a member that must stay would block deletions too. */
-		const bool needs_patch = follower.evidence.last().kind == Failure::kBroken && !may_evict(follower);
+		const bool needs_patch = follower.failures.last().kind == Failure::kBroken && !may_evict(follower);
 		if (has(follower, 0) && !needs_patch)
 			changes = outbox_.after(status.history.last().operation);
 		if (changes.empty())
 			return repair_call(peer, follower, status);
-	} else if (follower.confirmed_round == round_ && follower.evidence.empty() && !is_look_due(follower)) {
+	} else if (follower.confirmed_round == round_ && follower.failures.empty() && !is_look_due(follower)) {
 		return std::nullopt;
 	}
 	Call call = known_.new_call(peer, Request::kAppend);
@@ -274,7 +274,7 @@ bool Leader::is_look_due(const Follower &follower)
 std::optional<Call> Leader::repair_call(PeerId peer, Follower &follower, Status status)
 {
 	if (follower.is_awaited() && needs_full_copy(status)) {
-		follower.evidence.add({Failure::kTooFar, "it needs a full copy"}, known_.now);
+		follower.failures.add({Failure::kTooFar, "it needs a full copy"}, known_.now);
 		follower.is_lost = true;
 		return std::nullopt;
 	}
@@ -308,15 +308,15 @@ size_t Leader::fewest_members() const
 /* A member that is too far behind must leave in any case, since only then can it be repaired. */
 bool Leader::may_evict(const Follower &follower) const
 {
-	return !follower.is_member() || members() > fewest_members() || follower.evidence.last().kind == Failure::kTooFar;
+	return !follower.is_member() || members() > fewest_members() || follower.failures.last().kind == Failure::kTooFar;
 }
 
 std::optional<std::string> Leader::obstacle(Time since) const
 {
 	for (const auto &entry : followers_) {
 		const Follower &follower = entry.second;
-		if (follower.is_lost && follower.evidence.has_failed_since(since) && !may_evict(follower))
-			return need_for(entry.first, follower.evidence.last().text);
+		if (follower.is_lost && follower.failures.has_failed_since(since) && !may_evict(follower))
+			return need_for(entry.first, follower.failures.last().text);
 	}
 	return std::nullopt;
 }
@@ -339,7 +339,7 @@ std::optional<Proposal> Leader::proposal() const
 {
 	for (const auto &entry : followers_)
 		if (entry.second.is_lost && may_evict(entry.second))
-			return change_of(entry.first, ReplicaState::kDead, entry.second.evidence.last().text);
+			return change_of(entry.first, ReplicaState::kDead, entry.second.failures.last().text);
 	if (needs_own_epoch()) {
 		Proposal change{known_.placement, known_.placement, "it begins to lead while a replica is out of sync"};
 		change.to.epoch++;
@@ -367,10 +367,10 @@ std::optional<Proposal> Leader::end_of_rewrite() const
 			transfer.second.from == known_.self && peer != known_.self ? &followers_.at(peer) : nullptr;
 		if (target && !target->rewrite_from)
 			return change_of(peer, ReplicaState::kActive, "it has all rows");
-		if (target && !target->evidence.is_conclusive())
+		if (target && !target->failures.is_conclusive())
 			continue;
 		Proposal change{known_.placement, known_.placement,
-						"it is aborted: " + (target ? target->evidence.last().text : "its source does not lead")};
+						"it is aborted: " + (target ? target->failures.last().text : "its source does not lead")};
 		change.to.transfers.erase(peer);
 		return change;
 	}
@@ -407,7 +407,7 @@ std::optional<Proposal> Leader::end_of_repair(PeerId peer, const Follower &follo
 		change.to.full_copies.insert(peer);
 		return change;
 	}
-	if ((!follower.is_close && !has(follower, known_.last_operation())) || !follower.evidence.empty())
+	if ((!follower.is_close && !has(follower, known_.last_operation())) || !follower.failures.empty())
 		return std::nullopt;
 	if (follower.standing == Standing::kReady)
 		return change_of(peer, ReplicaState::kPartial, "it has nearly caught up");

@@ -8,7 +8,7 @@
 
 #include <utility>
 
-#include "shard/replica/evidence.h"
+#include "shard/replica/failure_detector.h"
 #include "shard/replica/knowledge.h"
 #include "shard/replica/outbox.h"
 #include "shard/replica/repair_pace.h"
@@ -56,7 +56,7 @@ private:
 		uint64_t call = 0; /* under way; 0 for none */
 		uint64_t round_at_call = 0, operation_at_call = 0;
 		uint64_t confirmed_round = 0;
-		Evidence evidence;
+		FailureDetector failures;
 		bool is_lost = false;          /* to be evicted */
 		Time next_fetch = Time::min(); /* it is too far ahead for a patch, and should take over until then */
 		bool has_asked = false;        /* for a repair or another look, since the last call */

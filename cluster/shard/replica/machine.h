@@ -108,7 +108,7 @@ private:
 	bool is_certain_ = false; /* known_.own is what the disk has */
 	bool has_own_call_ = false;
 	uint64_t own_token_ = 0;
-	Evidence own_failures_;
+	FailureDetector own_failures_;
 
 	bool is_proposing_ = false;
 	Time next_proposal_ = Time::min();
@@ -123,7 +123,7 @@ private:
 	Time next_plea_ = Time::min();
 	size_t takeover_pleas_ = 0;
 	unsigned failed_repairs_ = 0;
-	Evidence leader_failures_;
+	FailureDetector leader_failures_;
 };
 
 } /* namespace vecext::replica */

@@ -5,7 +5,7 @@
 
 #include <thread>
 
-#include "postgres/impatience.h"
+#include "postgres/fail_fast.h"
 #include "postgres/sql_error.h"
 #include "shard/local_shard.h"
 
@@ -75,9 +75,9 @@ ReadAnswer Replicas::read_here(const ShardSchema &schema, const ReadRequest &req
 		before_wait();
 		std::this_thread::sleep_for(kReadablePollPeriod);
 	}
-	std::optional<postgres::Impatience> impatience;
+	std::optional<postgres::FailFast> fail_fast;
 	if (patience == Patience::kFailOver)
-		impatience.emplace();
+		fail_fast.emplace();
 	ReadAnswer answer = table->read(schema, request, deadline);
 	require_route(*this, routing);
 	if (!is_readable_here()) /* the statement may have seen half of a repair */

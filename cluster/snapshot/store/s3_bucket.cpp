@@ -26,7 +26,8 @@ pugi::xml_document parse_xml(const std::string &text)
 }
 
 /* A few calls report a failure in the body of a 200. */
-pugi::xml_document failure_in(const web::Request &request, const web::Response &head, const std::string &body)
+pugi::xml_document failure_in(const http_client::Request &request, const http_client::Response &head,
+							  const std::string &body)
 {
 	return parse_xml(!head.is_success() || request.method == "POST" ? body : "");
 }
@@ -42,7 +43,7 @@ std::string encoded_key(std::string_view key)
 	std::string path;
 	for (size_t at = 0; at < key.size();) {
 		const std::string_view part = key.substr(at, key.find('/', at) - at);
-		path += "/" + web::percent_encoded(part);
+		path += "/" + http_client::percent_encoded(part);
 		at += part.size() + 1;
 	}
 	return path;
@@ -62,35 +63,35 @@ S3Bucket::S3Bucket(config::S3Settings settings, const std::atomic<bool> *stop)
 }
 
 /* The bucket stands in the path, which every service with this API understands. */
-web::Request S3Bucket::request_for(const char *method, const std::string &key, const std::string &query) const
+http_client::Request S3Bucket::request_for(const char *method, const std::string &key, const std::string &query) const
 {
 	std::string endpoint =
 		settings_.endpoint_url.empty() ? "https://s3." + settings_.region + ".amazonaws.com" : settings_.endpoint_url;
 	endpoint.erase(endpoint.find_last_not_of('/') + 1);
-	web::Request request{.method = method,
-						 .url =
-							 endpoint + encoded_key(settings_.bucket + "/" + key) + (query.empty() ? "" : "?") + query,
-						 .headers = {"x-amz-content-sha256: UNSIGNED-PAYLOAD"},
-						 .signer = web::AwsSigner{settings_.region, "s3", settings_.access_key, settings_.secret_key},
-						 .stop = stop_};
+	http_client::Request request{
+		.method = method,
+		.url = endpoint + encoded_key(settings_.bucket + "/" + key) + (query.empty() ? "" : "?") + query,
+		.headers = {"x-amz-content-sha256: UNSIGNED-PAYLOAD"},
+		.signer = http_client::AwsSigner{settings_.region, "s3", settings_.access_key, settings_.secret_key},
+		.stop = stop_};
 	if (!settings_.session_token.empty())
 		request.headers.push_back("x-amz-security-token: " + settings_.session_token);
 	return request;
 }
 
-S3Bucket::Answer S3Bucket::attempt(const web::Request &request)
+S3Bucket::Answer S3Bucket::attempt(const http_client::Request &request)
 {
 	Answer answer;
-	answer.head = client_.send(request, [&](const web::Response &, std::string_view bytes) {
+	answer.head = client_.send(request, [&](const http_client::Response &, std::string_view bytes) {
 		if (answer.body.append(bytes).size() > kMaxAnswerBytes)
 			throw model::internal(fmt::format("an answer of S3 has more than {} bytes", kMaxAnswerBytes));
 	});
 	return answer;
 }
 
-S3Bucket::Answer S3Bucket::call(const web::Request &request, std::string_view tolerated)
+S3Bucket::Answer S3Bucket::call(const http_client::Request &request, std::string_view tolerated)
 {
-	web::Retries retries(stop_);
+	http_client::Retries retries(stop_);
 	const auto may_repeat = [&] { return request.timeout.count() == 0 && retries.pause(); };
 	for (;;) {
 		try {
@@ -99,12 +100,12 @@ S3Bucket::Answer S3Bucket::call(const web::Request &request, std::string_view to
 			const std::string_view code = failure.child("Error").child_value("Code");
 			if (code.empty() ? answer.head.is_success() : code == tolerated)
 				return answer;
-			if ((answer.head.is_success() || web::is_passing_status(answer.head.status)) && may_repeat())
+			if ((answer.head.is_success() || http_client::is_passing_status(answer.head.status)) && may_repeat())
 				continue;
 			throw model::internal(fmt::format("S3 refused {} in bucket {} with status {}: {} {}", request.method,
 											  settings_.bucket, answer.head.status, printable(code),
 											  printable(failure.child("Error").child_value("Message"))));
-		} catch (const web::TransferError &) {
+		} catch (const http_client::TransferError &) {
 			if (!may_repeat())
 				throw;
 		}
@@ -116,7 +117,7 @@ std::vector<S3Object> S3Bucket::list(const std::string &prefix)
 	std::vector<S3Object> objects;
 	std::string page;
 	do {
-		const std::string query = page + "delimiter=%2F&list-type=2&prefix=" + web::percent_encoded(prefix);
+		const std::string query = page + "delimiter=%2F&list-type=2&prefix=" + http_client::percent_encoded(prefix);
 		const pugi::xml_document document = parse_xml(call(request_for("GET", "", query)).body);
 		const pugi::xml_node result = document.child("ListBucketResult");
 		if (!result)
@@ -125,7 +126,7 @@ std::vector<S3Object> S3Bucket::list(const std::string &prefix)
 			objects.push_back({object.child_value("Key"), object.child("Size").text().as_ullong(),
 							   time_from(object.child_value("LastModified")), object.child_value("ETag")});
 		const std::string token = result.child_value("NextContinuationToken");
-		page = token.empty() ? "" : "continuation-token=" + web::percent_encoded(token) + "&";
+		page = token.empty() ? "" : "continuation-token=" + http_client::percent_encoded(token) + "&";
 	} while (!page.empty());
 	return objects;
 }
@@ -143,7 +144,7 @@ void S3Bucket::read(const S3Object &object, uint64_t offset, std::span<char> out
 {
 	if (out.empty())
 		return;
-	web::Request request = request_for("GET", object.key);
+	http_client::Request request = request_for("GET", object.key);
 	request.headers.push_back(fmt::format("Range: bytes={}-{}", offset, offset + out.size() - 1));
 	if (!object.tag.empty())
 		request.headers.push_back("If-Match: " + object.tag);
@@ -155,7 +156,7 @@ void S3Bucket::read(const S3Object &object, uint64_t offset, std::span<char> out
 
 void S3Bucket::put(const std::string &key, const std::string &text)
 {
-	web::Request request = request_for("PUT", key);
+	http_client::Request request = request_for("PUT", key);
 	request.body = files::bytes_of(text);
 	call(request);
 }
@@ -167,7 +168,7 @@ void S3Bucket::remove(const std::string &key)
 
 std::string S3Bucket::begin_upload(const std::string &key)
 {
-	web::Request request = request_for("POST", key, "uploads=");
+	http_client::Request request = request_for("POST", key, "uploads=");
 	request.body = files::bytes_of("");
 	std::string id = parse_xml(call(request).body).first_child().child_value("UploadId");
 	if (id.empty())
@@ -177,8 +178,8 @@ std::string S3Bucket::begin_upload(const std::string &key)
 
 std::string S3Bucket::put_part(const std::string &key, const std::string &upload, size_t number, files::BytesPtr part)
 {
-	web::Request request =
-		request_for("PUT", key, fmt::format("partNumber={}&uploadId={}", number, web::percent_encoded(upload)));
+	http_client::Request request =
+		request_for("PUT", key, fmt::format("partNumber={}&uploadId={}", number, http_client::percent_encoded(upload)));
 	request.body = std::move(part);
 	return call(request).head.header("etag");
 }
@@ -195,14 +196,14 @@ void S3Bucket::complete_upload(const std::string &key, const std::string &upload
 	}
 	XmlText xml;
 	document.save(xml, "", pugi::format_raw);
-	web::Request request = request_for("POST", key, "uploadId=" + web::percent_encoded(upload));
+	http_client::Request request = request_for("POST", key, "uploadId=" + http_client::percent_encoded(upload));
 	request.body = files::bytes_of(xml.text);
 	call(request, "NoSuchUpload");
 }
 
 void S3Bucket::abort_upload(const std::string &key, const std::string &upload)
 {
-	web::Request request = request_for("DELETE", key, "uploadId=" + web::percent_encoded(upload));
+	http_client::Request request = request_for("DELETE", key, "uploadId=" + http_client::percent_encoded(upload));
 	request.timeout = kAbortTimeout;
 	call(request, "NoSuchUpload");
 }

@@ -41,18 +41,18 @@ public:
 
 private:
 	struct Answer {
-		web::Response head;
+		http_client::Response head;
 		std::string body;
 	};
 
-	web::Request request_for(const char *method, const std::string &key, const std::string &query = "") const;
+	http_client::Request request_for(const char *method, const std::string &key, const std::string &query = "") const;
 	/* Throws for a failure, unless it has the code `tolerated`. A request with a timeout is not repeated. */
-	Answer call(const web::Request &request, std::string_view tolerated = "");
-	Answer attempt(const web::Request &request);
+	Answer call(const http_client::Request &request, std::string_view tolerated = "");
+	Answer attempt(const http_client::Request &request);
 
 	const config::S3Settings settings_;
 	const std::atomic<bool> *const stop_;
-	web::Client client_;
+	http_client::Client client_;
 };
 
 } /* namespace vecext::snapshot */

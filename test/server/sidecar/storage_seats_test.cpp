@@ -10,17 +10,17 @@ namespace {
 
 TEST(PoolSeats, ACoreGetsItsBackendBackAfterASlowStatement)
 {
-	const std::vector<int> cores = turns::usable_cores();
+	const std::vector<int> cores = scheduling::usable_cores();
 	if (cores.size() < 2)
 		GTEST_SKIP() << "needs two cores";
 	postgres::PoolSettings settings;
 	settings.cores = {cores[0], cores[1]};
 	postgres::Pool pool(settings);
 	const auto backend_on = [&](int core, bool is_slow = false) {
-		turns::keep_on(0, {core});
+		scheduling::keep_on(0, {core});
 		return pool.run(postgres::kNoDeadline, [&](postgres::Connection &connection) {
 			if (is_slow) {
-				std::this_thread::sleep_for(2 * turns::SlowTurns::kLong);
+				std::this_thread::sleep_for(2 * scheduling::SlowTurns::kLong);
 				pool.free_overdue_seats();
 			}
 			return connection.backend();
@@ -33,7 +33,7 @@ TEST(PoolSeats, ACoreGetsItsBackendBackAfterASlowStatement)
 		EXPECT_EQ(backend_on(cores[0]), first);
 		EXPECT_EQ(backend_on(cores[1]), second);
 	}
-	turns::keep_on(0, cores);
+	scheduling::keep_on(0, cores);
 }
 
 } /* namespace */

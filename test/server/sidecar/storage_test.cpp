@@ -675,7 +675,7 @@ TEST_F(Storage, WhoWaitsForAConnectionIsNotPassedByForLong)
 	std::jthread other;
 	pool->run(postgres::kNoDeadline, [&](postgres::Connection &) {
 		other = std::jthread([&] { call('w'); });
-		std::this_thread::sleep_for(10 * turns::WaitingLine::kMostPassedBy);
+		std::this_thread::sleep_for(10 * scheduling::WaitingLine::kMostPassedBy);
 	});
 	call('n');
 	other.join();

@@ -10,7 +10,7 @@
 #include <thread>
 #include <vector>
 
-namespace vecext::turns {
+namespace vecext::scheduling {
 namespace {
 
 using std::chrono::milliseconds;
@@ -57,4 +57,4 @@ TEST(ChangesFirstMutex, SharersWaitWhileAChangeDoes)
 }
 
 } /* namespace */
-} /* namespace vecext::turns */
+} /* namespace vecext::scheduling */

@@ -9,7 +9,7 @@
 #include <future>
 #include <thread>
 
-namespace vecext::turns {
+namespace vecext::scheduling {
 namespace {
 
 constexpr auto kShort = std::chrono::milliseconds(50), kEnough = std::chrono::milliseconds(20'000);
@@ -99,4 +99,4 @@ TEST(Gate, AllWaitingOnesLeaveWhenItIsClosed)
 }
 
 } /* namespace */
-} /* namespace vecext::turns */
+} /* namespace vecext::scheduling */

@@ -7,7 +7,7 @@
 
 #include "migration_world.h"
 
-namespace vecext::migration::simulation {
+namespace vecext::resharding::simulation {
 namespace {
 
 /* Returns what went wrong, or "". */
@@ -55,4 +55,4 @@ INSTANTIATE_TEST_SUITE_P(EachRule, MigrationMistakes,
 										 Mistake::kNoBarrier, Mistake::kReadsInPause));
 
 } /* namespace */
-} /* namespace vecext::migration::simulation */
+} /* namespace vecext::resharding::simulation */

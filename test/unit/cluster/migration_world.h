@@ -18,7 +18,7 @@
 #include "resharding/relay.h"
 #include "shard/routing/layout.h"
 
-namespace vecext::migration::simulation {
+namespace vecext::resharding::simulation {
 
 using model::CollectionMetadata;
 using model::MigrationStage;
@@ -221,7 +221,7 @@ private:
 		else if (lot < 25)
 			learn();
 		else if (lot < 28)
-			steward();
+			controller();
 		else if (lot == 28 && !is_calm_)
 			act_as_operator();
 		else if (below(8) == 0 && !is_calm_)
@@ -280,7 +280,7 @@ private:
 		}
 	}
 
-	void steward()
+	void controller()
 	{
 		const std::optional<model::Migration> &migration = newest().sharding.migration;
 		if (!migration)
@@ -465,4 +465,4 @@ private:
 	uint64_t values_ = 0;
 };
 
-} /* namespace vecext::migration::simulation */
+} /* namespace vecext::resharding::simulation */

@@ -247,7 +247,7 @@ public:
 		operate([&](auto *collection) { collection::drop_replica(collection, {0, id}); });
 	}
 
-	/* The steward's step. */
+	/* The controller's step. */
 	void drop_leaving()
 	{
 		const auto step = [this](model::CollectionMetadata *collection) {

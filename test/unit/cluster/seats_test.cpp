@@ -15,7 +15,7 @@
 #include "base/scheduling/seats.h"
 #include "postgres/sql_error.h"
 
-namespace vecext::turns {
+namespace vecext::scheduling {
 namespace {
 
 using postgres::ConnectionLost, postgres::kNoDeadline, postgres::Parameters, postgres::TypeOids, postgres::Pool,
@@ -255,4 +255,4 @@ TEST(Precedence, TheServersProcessesStepAsideWhileSearchesGoOn)
 }
 
 } /* namespace */
-} /* namespace vecext::turns */
+} /* namespace vecext::scheduling */

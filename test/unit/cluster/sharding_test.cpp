@@ -67,7 +67,7 @@ protected:
 		return "";
 	}
 
-	/* As a leader and the steward do. */
+	/* As a leader and the controller do. */
 	void complete_transfers()
 	{
 		const auto complete = [](model::CollectionMetadata *collection) {

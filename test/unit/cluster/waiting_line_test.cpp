@@ -10,7 +10,7 @@
 #include <thread>
 #include <vector>
 
-namespace vecext::turns {
+namespace vecext::scheduling {
 namespace {
 
 const WaitingLine::Time kStart = WaitingLine::Time() + std::chrono::hours(1);
@@ -60,4 +60,4 @@ TEST(WaitingLine, WhoLeavesCallsTheNext)
 }
 
 } /* namespace */
-} /* namespace vecext::turns */
+} /* namespace vecext::scheduling */

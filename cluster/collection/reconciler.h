@@ -1,5 +1,5 @@
 /*
- * adoption.h: makes a peer's tables follow the cluster's state.
+ * reconciler.h: makes a peer's tables follow the cluster's state.
  *
  * It asks what must be here, never what happened. So a restart, a long absence and a lost event
  * are the same case. Each collection name is a job of its own, and a failed job is repeated: a
@@ -19,7 +19,7 @@
 
 namespace vecext::collection {
 
-class Adoption {
+class Reconciler {
 public:
 	using Clock = std::chrono::steady_clock;
 	using StatePtr = std::shared_ptr<const model::ClusterState>;
@@ -32,8 +32,8 @@ public:
 	using Adopt = std::function<void(const std::string &name, const model::ClusterState &)>;
 
 	/* `stored` is what the catalog has. States older than its revision are ignored. */
-	Adoption(StatePtr stored, Adopt adopt);
-	~Adoption(); /* waits for the jobs that run */
+	Reconciler(StatePtr stored, Adopt adopt);
+	~Reconciler(); /* waits for the jobs that run */
 
 	void see(const StatePtr &state); /* never waits for a job */
 

@@ -1,7 +1,7 @@
 /*
- * steward.cpp: see steward.h.
+ * controller.cpp: see controller.h.
  */
-#include "resharding/steward.h"
+#include "resharding/controller.h"
 
 #include <spdlog/spdlog.h>
 
@@ -12,7 +12,7 @@
 #include "collection/metadata/shard_changes.h"
 #include "peer/network.h"
 
-namespace vecext::migration {
+namespace vecext::resharding {
 
 using model::CollectionMetadata;
 using model::MigrationStage;
@@ -58,7 +58,7 @@ void log_step(const CollectionMetadata &seen, const model::Migration &before,
 
 } /* namespace */
 
-Steward::Steward(consensus::Store &store, peer::Network &network, model::TransferMethod method)
+Controller::Controller(consensus::Store &store, peer::Network &network, model::TransferMethod method)
 	: store_(store), network_(network), method_(method), state_(std::make_shared<const model::ClusterState>()),
 	  thread_([this] { work(); })
 {
@@ -68,28 +68,28 @@ Steward::Steward(consensus::Store &store, peer::Network &network, model::Transfe
 	});
 }
 
-Steward::~Steward()
+Controller::~Controller()
 {
 	const std::lock_guard lock(mutex_);
 	is_stopping_ = true;
 	changed_.notify_all();
 }
 
-void Steward::see(const consensus::StatePtr &state)
+void Controller::see(const consensus::StatePtr &state)
 {
 	const std::lock_guard lock(mutex_);
 	state_ = state;
 	changed_.notify_all();
 }
 
-void Steward::await_revision(model::Revision revision)
+void Controller::await_revision(model::Revision revision)
 {
 	std::unique_lock lock(mutex_);
 	if (!changed_.wait_for(lock, kWaitAtBarrier / 2, [&] { return state_->revision >= revision; }))
 		throw model::Error(model::ErrorKind::kUnavailable, "this peer lacks revision " + std::to_string(revision));
 }
 
-void Steward::work()
+void Controller::work()
 {
 	std::unique_lock lock(mutex_);
 	while (!is_stopping_) {
@@ -105,8 +105,8 @@ void Steward::work()
 	}
 }
 
-/* Returns whether there is work for some steward. */
-bool Steward::tend(const model::ClusterState &state)
+/* Returns whether there is work for some controller. */
+bool Controller::tend(const model::ClusterState &state)
 {
 	if (!has_duties(state)) {
 		pauses_.clear();
@@ -131,7 +131,7 @@ bool Steward::tend(const model::ClusterState &state)
 }
 
 /* A replica stops serving reads when it learns that it is leaving. From then on, updates can do without it. */
-void Steward::drop_leaving(const CollectionMetadata &seen)
+void Controller::drop_leaving(const CollectionMetadata &seen)
 {
 	std::set<model::ShardId> shards;
 	for (const auto &shard : seen.shards)
@@ -158,7 +158,7 @@ void Steward::drop_leaving(const CollectionMetadata &seen)
 	store_.change([&](model::ClusterState *state) { collection::edit_collection(state, seen, edit); }, kStepTimeout);
 }
 
-void Steward::tend_migration(const CollectionMetadata &seen, const model::Migration &migration)
+void Controller::tend_migration(const CollectionMetadata &seen, const model::Migration &migration)
 {
 	CollectionMetadata next = seen;
 	if (replace_silent_leaders(migration, &next)) {
@@ -190,7 +190,7 @@ void Steward::tend_migration(const CollectionMetadata &seen, const model::Migrat
 }
 
 /* Jobs run at leaders, and no client may ever ask for a takeover in a shard that is being filled. */
-bool Steward::replace_silent_leaders(const model::Migration &migration, CollectionMetadata *collection) const
+bool Controller::replace_silent_leaders(const model::Migration &migration, CollectionMetadata *collection) const
 {
 	const std::set<model::ShardId> shards = collection::shards_in(migration);
 	bool has_changed = false;
@@ -213,7 +213,7 @@ bool Steward::replace_silent_leaders(const model::Migration &migration, Collecti
 }
 
 /* A peer in recovery mode answers, but leads nothing. It registers as a listener. */
-bool Steward::is_idle(PeerId peer) const
+bool Controller::is_idle(PeerId peer) const
 {
 	const consensus::StatePtr state = store_.state();
 	const auto found = state->peers.find(peer);
@@ -221,7 +221,7 @@ bool Steward::is_idle(PeerId peer) const
 }
 
 /* Each failed pause doubles the time until the next, so a dead target costs the clients little. */
-bool Steward::is_overdue(const CollectionMetadata &seen, const model::Migration &migration)
+bool Controller::is_overdue(const CollectionMetadata &seen, const model::Migration &migration)
 {
 	if (migration.stage != MigrationStage::kDraining)
 		return false;
@@ -235,7 +235,7 @@ bool Steward::is_overdue(const CollectionMetadata &seen, const model::Migration 
 	return Clock::now() >= pauses.until;
 }
 
-void Steward::tend_rebalance(const model::ClusterState &seen)
+void Controller::tend_rebalance(const model::ClusterState &seen)
 {
 	model::ClusterState next = seen;
 	std::string news = collection::advance_rebalance(&next, method_);
@@ -249,7 +249,7 @@ void Steward::tend_rebalance(const model::ClusterState &seen)
 
 /* Waits until the peers with replicas of these shards know the collection's revision. One that does not
  * answer is cut off, and may serve old data in any case. */
-Steward::Barrier Steward::barrier(const CollectionMetadata &seen, const std::set<model::ShardId> &shards)
+Controller::Barrier Controller::barrier(const CollectionMetadata &seen, const std::set<model::ShardId> &shards)
 {
 	const PeerId self = network_.options().peer_id;
 	std::map<PeerId, peer::PendingCall> calls;
@@ -274,4 +274,4 @@ Steward::Barrier Steward::barrier(const CollectionMetadata &seen, const std::set
 	return peers;
 }
 
-} /* namespace vecext::migration */
+} /* namespace vecext::resharding */

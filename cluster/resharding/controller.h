@@ -1,9 +1,9 @@
 /*
- * steward.h: takes the steps that belong to no single shard. It drops replicas that are leaving,
+ * controller.h: takes the steps that belong to no single shard. It drops replicas that are leaving,
  * and advances migrations and the rebalance.
  *
  * Every peer has one, and that of Raft's leader acts. Each step checks the state that it changes, so
- * two stewards at once do no harm. All calls may come from any thread.
+ * two controllers at once do no harm. All calls may come from any thread.
  */
 #pragma once
 
@@ -16,15 +16,15 @@ namespace vecext::peer {
 class Network;
 }
 
-namespace vecext::migration {
+namespace vecext::resharding {
 
-class Steward {
+class Controller {
 public:
 	using Clock = std::chrono::steady_clock;
 
 	/* Stop the store and the network before it ends. `method` is that of a rebalance's transfers. */
-	Steward(consensus::Store &store, peer::Network &network, model::TransferMethod method);
-	~Steward();
+	Controller(consensus::Store &store, peer::Network &network, model::TransferMethod method);
+	~Controller();
 
 	/* After this peer's replicas have seen the state. Never waits. */
 	void see(const consensus::StatePtr &state);
@@ -64,4 +64,4 @@ private:
 	std::jthread thread_; /* last: it uses the other members */
 };
 
-} /* namespace vecext::migration */
+} /* namespace vecext::resharding */

@@ -1,7 +1,7 @@
 /*
- * adoption_test.cpp: which states a peer follows, with a map in place of its tables.
+ * reconciler_test.cpp: which states a peer follows, with a map in place of its tables.
  */
-#include "collection/adoption.h"
+#include "collection/reconciler.h"
 
 #include <gtest/gtest.h>
 
@@ -15,10 +15,10 @@ class Adopting : public testing::Test {
 protected:
 	using Numbers = std::map<std::string, uint64_t>;
 
-	static Adoption::Clock::time_point soon() { return Adoption::Clock::now() + std::chrono::seconds(60); }
+	static Reconciler::Clock::time_point soon() { return Reconciler::Clock::now() + std::chrono::seconds(60); }
 
 	/* The next state, in which `name` is a new collection or none. */
-	Adoption::StatePtr next(const std::string &name, bool exists = true)
+	Reconciler::StatePtr next(const std::string &name, bool exists = true)
 	{
 		const auto collection = std::make_shared<model::CollectionMetadata>();
 		collection->number = ++state_.revision;
@@ -28,7 +28,7 @@ protected:
 		return std::make_shared<const model::ClusterState>(state_);
 	}
 
-	Adoption start()
+	Reconciler start()
 	{
 		return {std::make_shared<const model::ClusterState>(state_),
 				[this](const std::string &name, const model::ClusterState &state) {
@@ -49,27 +49,27 @@ protected:
 
 TEST_F(Adopting, AStateOlderThanTheTablesDropsNothing)
 {
-	const Adoption::StatePtr old = next("a");
+	const Reconciler::StatePtr old = next("a");
 	next("b");
 	tables_ = {{"a", 1}, {"b", 2}};
-	Adoption adoption = start();
-	adoption.see(old);
-	ASSERT_TRUE(adoption.await_all(old->revision, soon()));
+	Reconciler reconciler = start();
+	reconciler.see(old);
+	ASSERT_TRUE(reconciler.await_all(old->revision, soon()));
 	EXPECT_EQ(tables_, (Numbers{{"a", 1}, {"b", 2}}));
 }
 
 TEST_F(Adopting, AFailedJobIsReportedAndRepeatedAndStopsNoOther)
 {
-	Adoption adoption = start();
-	adoption.see(next("refused"));
-	adoption.see(next("other"));
-	EXPECT_THROW(adoption.await("refused", 1, soon()), model::Error);
-	EXPECT_TRUE(adoption.await("other", 2, soon()));
-	EXPECT_FALSE(adoption.await("other", 3, Adoption::Clock::now()));
-	EXPECT_TRUE(adoption.await_attempt("refused", 1, soon()));
-	EXPECT_TRUE(adoption.await_all(2, soon()));
+	Reconciler reconciler = start();
+	reconciler.see(next("refused"));
+	reconciler.see(next("other"));
+	EXPECT_THROW(reconciler.await("refused", 1, soon()), model::Error);
+	EXPECT_TRUE(reconciler.await("other", 2, soon()));
+	EXPECT_FALSE(reconciler.await("other", 3, Reconciler::Clock::now()));
+	EXPECT_TRUE(reconciler.await_attempt("refused", 1, soon()));
+	EXPECT_TRUE(reconciler.await_all(2, soon()));
 	refuses_ = false;
-	for (const auto until = soon(); adoption.pending_jobs() > 0 && Adoption::Clock::now() < until;)
+	for (const auto until = soon(); reconciler.pending_jobs() > 0 && Reconciler::Clock::now() < until;)
 		std::this_thread::sleep_for(std::chrono::milliseconds(5));
 	EXPECT_EQ(tables_, (Numbers{{"other", 2}, {"refused", 1}}));
 }
@@ -77,15 +77,15 @@ TEST_F(Adopting, AFailedJobIsReportedAndRepeatedAndStopsNoOther)
 TEST_F(Adopting, MissedStatesLeadToTheSameTables)
 {
 	std::mt19937 random(1);
-	Adoption adoption = start();
+	Reconciler reconciler = start();
 	for (int step = 1; step <= 2000; step++) {
 		const std::string name = std::to_string(random() % 6);
-		const Adoption::StatePtr state = next(name, random() % 3 != 0);
+		const Reconciler::StatePtr state = next(name, random() % 3 != 0);
 		if (step % 50 == 0 || random() % 2 == 0)
-			adoption.see(state);
+			reconciler.see(state);
 		if (step % 50 != 0)
 			continue;
-		ASSERT_TRUE(adoption.await_all(state->revision, soon()));
+		ASSERT_TRUE(reconciler.await_all(state->revision, soon()));
 		Numbers wanted;
 		for (const auto &[key, collection] : state->collections)
 			wanted[key] = collection->number;

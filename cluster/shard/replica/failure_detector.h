@@ -1,5 +1,5 @@
 /*
- * evidence.h: the failed calls to one replica since its last success. It decides when to call
+ * failure_detector.h: the failed calls to one replica since its last success. It decides when to call
  * again and when to give the replica up. These times affect delays, never safety.
  */
 #pragma once
@@ -8,7 +8,7 @@
 
 namespace vecext::replica {
 
-class Evidence {
+class FailureDetector {
 public:
 	static constexpr std::chrono::seconds kLongestBusy{60};
 

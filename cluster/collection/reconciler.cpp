@@ -1,7 +1,7 @@
 /*
- * adoption.cpp: see adoption.h.
+ * reconciler.cpp: see reconciler.h.
  */
-#include "collection/adoption.h"
+#include "collection/reconciler.h"
 
 #include <spdlog/spdlog.h>
 
@@ -14,8 +14,8 @@ using model::Revision;
 namespace {
 
 /* Each may hold a connection while it waits for a lock; the default pool has at least eight. */
-constexpr int kAdoptionThreads = 4;
-constexpr std::chrono::milliseconds kFirstAdoptionPause{100}, kLongestAdoptionPause{2000};
+constexpr int kReconcilerThreads = 4;
+constexpr std::chrono::milliseconds kFirstReconcilerPause{100}, kLongestReconcilerPause{2000};
 
 template <class Work> std::optional<model::Error> error_from(const Work &work)
 {
@@ -31,13 +31,13 @@ template <class Work> std::optional<model::Error> error_from(const Work &work)
 
 } /* namespace */
 
-Adoption::Adoption(StatePtr stored, Adopt adopt) : adopt_(std::move(adopt)), state_(std::move(stored))
+Reconciler::Reconciler(StatePtr stored, Adopt adopt) : adopt_(std::move(adopt)), state_(std::move(stored))
 {
-	for (int i = 0; i < kAdoptionThreads; i++)
+	for (int i = 0; i < kReconcilerThreads; i++)
 		threads_.emplace_back([this] { work(); });
 }
 
-Adoption::~Adoption()
+Reconciler::~Reconciler()
 {
 	const std::lock_guard lock(mutex_);
 	stopping_ = true;
@@ -46,7 +46,7 @@ Adoption::~Adoption()
 
 /* After a crash, etcd can be behind the tables until it has a majority again. Following such a
  * state would drop the newest collections and columns. */
-void Adoption::see(const StatePtr &state)
+void Reconciler::see(const StatePtr &state)
 {
 	const std::lock_guard lock(mutex_);
 	if (state->revision < state_->revision)
@@ -64,14 +64,14 @@ void Adoption::see(const StatePtr &state)
 	changed_.notify_all();
 }
 
-void Adoption::schedule(const std::string &name, Revision revision)
+void Reconciler::schedule(const std::string &name, Revision revision)
 {
 	Job &job = jobs_.try_emplace(name, Job{.done = seen_}).first->second;
 	job.wanted = revision;
 	job.not_before = {};
 }
 
-void Adoption::work()
+void Reconciler::work()
 {
 	std::unique_lock lock(mutex_);
 	for (auto job = wait_for_job(lock); job != jobs_.end(); job = wait_for_job(lock)) {
@@ -85,7 +85,7 @@ void Adoption::work()
 	}
 }
 
-Adoption::Jobs::iterator Adoption::wait_for_job(std::unique_lock<std::mutex> &lock)
+Reconciler::Jobs::iterator Reconciler::wait_for_job(std::unique_lock<std::mutex> &lock)
 {
 	while (!stopping_) {
 		auto first = jobs_.end(); /* new jobs go before repeated ones */
@@ -102,7 +102,7 @@ Adoption::Jobs::iterator Adoption::wait_for_job(std::unique_lock<std::mutex> &lo
 	return jobs_.end();
 }
 
-void Adoption::finish(Jobs::iterator place, Revision revision, const std::optional<model::Error> &error)
+void Reconciler::finish(Jobs::iterator place, Revision revision, const std::optional<model::Error> &error)
 {
 	const std::string &name = place->first;
 	Job &job = place->second;
@@ -118,7 +118,7 @@ void Adoption::finish(Jobs::iterator place, Revision revision, const std::option
 	if (!stopping_ && (job.pause.count() == 0 || (!is_delay && !job.failure)))
 		spdlog::warn("this peer cannot apply the cluster's change of {}, and keeps trying: {}",
 					 name == kShared ? "peers, aliases, quota or write lock" : "collection " + name, error->what());
-	job.pause = std::clamp<Clock::duration>(2 * job.pause, kFirstAdoptionPause, kLongestAdoptionPause);
+	job.pause = std::clamp<Clock::duration>(2 * job.pause, kFirstReconcilerPause, kLongestReconcilerPause);
 	job.not_before = Clock::now() + job.pause;
 	if (is_delay)
 		return;
@@ -126,7 +126,7 @@ void Adoption::finish(Jobs::iterator place, Revision revision, const std::option
 	job.failed = revision;
 }
 
-bool Adoption::await(const std::string &name, Revision revision, Clock::time_point until)
+bool Reconciler::await(const std::string &name, Revision revision, Clock::time_point until)
 {
 	std::unique_lock lock(mutex_);
 	return changed_.wait_until(lock, until, [&] {
@@ -140,7 +140,7 @@ bool Adoption::await(const std::string &name, Revision revision, Clock::time_poi
 	});
 }
 
-bool Adoption::await_attempt(const std::string &name, Revision revision, Clock::time_point until)
+bool Reconciler::await_attempt(const std::string &name, Revision revision, Clock::time_point until)
 {
 	std::unique_lock lock(mutex_);
 	return changed_.wait_until(lock, until, [&] {
@@ -149,7 +149,7 @@ bool Adoption::await_attempt(const std::string &name, Revision revision, Clock::
 	});
 }
 
-bool Adoption::await_all(Revision revision, Clock::time_point until)
+bool Reconciler::await_all(Revision revision, Clock::time_point until)
 {
 	const auto has_attempted = [&](const auto &job) { return job.second.has_attempted(revision); };
 	std::unique_lock lock(mutex_);
@@ -157,14 +157,14 @@ bool Adoption::await_all(Revision revision, Clock::time_point until)
 		   state_->revision >= revision;
 }
 
-bool Adoption::is_done(const std::string &name, Revision revision)
+bool Reconciler::is_done(const std::string &name, Revision revision)
 {
 	const std::lock_guard lock(mutex_);
 	const auto job = jobs_.find(name);
 	return (job == jobs_.end() ? seen_ : job->second.done) >= revision;
 }
 
-size_t Adoption::pending_jobs()
+size_t Reconciler::pending_jobs()
 {
 	const std::lock_guard lock(mutex_);
 	return jobs_.size();

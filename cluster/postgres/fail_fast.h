@@ -1,5 +1,5 @@
 /*
- * impatience.h: for callers that can turn elsewhere while PostgreSQL restarts.
+ * fail_fast.h: for callers that can turn elsewhere while PostgreSQL restarts.
  */
 #pragma once
 
@@ -7,13 +7,13 @@ namespace vecext::postgres {
 
 /* While one lives, this thread's calls of a Pool do not wait for a lost server. They throw
  * ConnectionLost at once. */
-class Impatience {
+class FailFast {
 public:
-	Impatience() { depth_++; }
-	~Impatience() { depth_--; }
+	FailFast() { depth_++; }
+	~FailFast() { depth_--; }
 
-	Impatience(const Impatience &) = delete;
-	Impatience &operator=(const Impatience &) = delete;
+	FailFast(const FailFast &) = delete;
+	FailFast &operator=(const FailFast &) = delete;
 
 	static bool holds() { return depth_ > 0; }
 
