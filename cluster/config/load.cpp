@@ -1,5 +1,5 @@
 /*
- * load.cpp: the table of keys, in the order of docs/sidecar.md.
+ * load.cpp: the table of keys, in the order of docs/reference/configuration.md.
  */
 #include "config/load.h"
 

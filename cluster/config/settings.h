@@ -1,7 +1,7 @@
 /*
  * settings.h: how this node is set up, defaults filled in.
  *
- * The keys, their layers and their meaning stand in docs/sidecar.md; load.h fills
+ * The keys, their layers and their meaning stand in docs/reference/configuration.md; load.h fills
  * the struct. After start it does not change, except that log levels may be set
  * through the API (logging/log.h).
  */

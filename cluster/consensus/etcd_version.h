@@ -1,5 +1,5 @@
 /*
- * etcd_version.h: which version of etcd may open a member's data. docs/etcd.md has the steps for operators.
+ * etcd_version.h: which version of etcd may open a member's data. docs/cluster/etcd.md has the steps for operators.
  */
 #pragma once
 

@@ -1,5 +1,5 @@
 /*
- * filter.h: a filter as the APIs send it (behaviour: docs/filters.md).
+ * filter.h: a filter as the APIs send it (behaviour: docs/sql/filters.md).
  *
  * The codecs have checked paths, bounds and rings; shard/ renders the tree as
  * SQL. What a condition means depends on the index of its field.

@@ -5,7 +5,7 @@
  * All vectors are as_stored(), so they are of the column's kind.
  * Similarity is the distance's raw one: cosine and dot
  * as they are, minus the squared Euclidean distance, minus the Manhattan distance.
- * The functions are those of docs/sidecar.md, "Queries".
+ * The functions are those of docs/server/queries.md.
  */
 #pragma once
 

@@ -40,7 +40,7 @@ COMMENT ON OPERATOR @~@ (jsonb, jsonb) IS 'what ~@ becomes where an index of a p
 CREATE OPERATOR FAMILY payload_implication USING btree;
 ALTER OPERATOR FAMILY payload_implication USING btree ADD OPERATOR 1 @~@ (jsonb, jsonb), OPERATOR 2 ~@ (jsonb, jsonb);
 
--- single conditions with an open value: docs/filters.md
+-- single conditions with an open value: docs/sql/filters.md
 
 CREATE FUNCTION payload_test(payload jsonb, path text, test text, value jsonb DEFAULT 'true', field_schema jsonb DEFAULT NULL) RETURNS boolean
 	AS 'MODULE_PATHNAME', 'vecext_payload_test' LANGUAGE C IMMUTABLE PARALLEL SAFE COST 10 SUPPORT payload_support;

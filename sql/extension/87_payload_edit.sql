@@ -1,4 +1,4 @@
--- changing payloads and selecting from them: docs/filters.md
+-- changing payloads and selecting from them: docs/sql/filters.md
 
 CREATE FUNCTION payload_set(payload jsonb, patch jsonb, path text DEFAULT NULL) RETURNS jsonb
 	AS 'MODULE_PATHNAME', 'vecext_payload_set' LANGUAGE C IMMUTABLE PARALLEL SAFE;

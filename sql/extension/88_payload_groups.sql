@@ -1,4 +1,4 @@
--- searches in groups: docs/filters.md
+-- searches in groups: docs/sql/filters.md
 
 CREATE FUNCTION payload_fills_group(payload jsonb, path text, groups integer, group_size integer) RETURNS boolean
 	AS 'MODULE_PATHNAME', 'vecext_payload_fills_group' LANGUAGE C VOLATILE STRICT PARALLEL RESTRICTED;

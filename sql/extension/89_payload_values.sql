@@ -1,4 +1,4 @@
--- the values that an index of a field holds: docs/filters.md
+-- the values that an index of a field holds: docs/sql/filters.md
 
 CREATE FUNCTION payload_distinct_integers(payload jsonb, path text) RETURNS bigint[]
 	AS 'MODULE_PATHNAME', 'vecext_payload_distinct_integers' LANGUAGE C IMMUTABLE STRICT PARALLEL SAFE;

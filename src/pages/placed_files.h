@@ -81,7 +81,7 @@ template <class F> void change_placed_files(F f)
 bool find_placed_file(Oid index, PlacedFile *copy);
 bool are_placed_files_full();
 
-/* How far the placement of an index is carried out, in the words of docs/memory.md. Null if it is cold. */
+/* How far the placement of an index is carried out, in the words of docs/operations/memory.md. Null if it is cold. */
 const char *placement_state(Relation index);
 
 } /* namespace vecext::pages */

@@ -129,7 +129,7 @@ check_responses() {
 # ---- documents ----
 
 # documented INFO [DOCUMENT]: the code in fences of that language and kind (of
-# docs/clients.md), with the addresses of the sidecar, if there is one.
+# docs/server/clients.md), with the addresses of the sidecar, if there is one.
 documented() {
 	local rest=${url-} grpc=${grpc_port-}
 	awk -v fence="\`\`\`$1" '$0 == fence { shown = 1; next } /^```$/ { shown = 0 } shown' "$repo/${2:-docs/clients.md}" |

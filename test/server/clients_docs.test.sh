@@ -1,5 +1,5 @@
 #!/usr/bin/env bash
-# clients_docs.test.sh: the examples of docs/clients.md, and README.md's, run as they stand there, with
+# clients_docs.test.sh: the examples of docs/server/clients.md, and README.md's, run as they stand there, with
 # unmodified clients, LangChain and LlamaIndex; those for SQL are in clients_sql.
 . "$(dirname "$0")/../harness/tap.sh"
 . "$(dirname "$0")/../harness/clients.sh"
@@ -7,7 +7,7 @@
 # example INFO PROGRAM COMMAND...: the code is in the document, and runs from the file PROGRAM.
 example() {
 	documented "$1" >"$2"
-	at_least "$(grep -c . "$2")" 5 "docs/clients.md has $1"
+	at_least "$(grep -c . "$2")" 5 "docs/server/clients.md has $1"
 	ok "which runs" "${@:3}"
 }
 

@@ -10,14 +10,14 @@ if python_client sql_python; then
 	adopt psycopg "$client_dir/bin/python" "$repo/test/e2e/sql_python/psycopg_scenario.py"
 	adopt sqlalchemy "$client_dir/bin/python" "$repo/test/e2e/sql_python/sqlalchemy_scenario.py"
 	documented "python sql" >"$tap_work/documented.py"
-	ok "the SQL in Python of docs/clients.md runs" "$client_dir/bin/python" "$tap_work/documented.py"
+	ok "the SQL in Python of docs/server/clients.md runs" "$client_dir/bin/python" "$tap_work/documented.py"
 else
 	skip "pgvector for Python" "$missing"
 fi
 if npm_client sql_js; then
 	adopt node node "$client_dir/scenario.js"
 	documented "js sql" >"$client_dir/documented.js"
-	ok "the SQL in JavaScript of docs/clients.md runs" node "$client_dir/documented.js"
+	ok "the SQL in JavaScript of docs/server/clients.md runs" node "$client_dir/documented.js"
 else
 	skip "pgvector for Node" "$missing"
 fi

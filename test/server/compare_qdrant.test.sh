@@ -10,7 +10,7 @@ export PYTHONDONTWRITEBYTECODE=1 NO_PROXY=127.0.0.1
 python_client ../compare/qdrant || skip_all "qdrant-edge-py: $missing"
 python=$client_dir/bin/python
 
-documented_table() { sed -n '/^| Request | Qdrant/,/^$/ { /^|/p }' "$repo/docs/qdrant-compatibility.md"; }
+documented_table() { sed -n '/^| Request | Qdrant/,/^$/ { /^|/p }' "$repo/docs/reference/qdrant-compatibility.md"; }
 is "$(diff <(documented_table) <("$python" "$programs/deliberate.py"))" "" "the docs list the deliberate differences"
 ok "the comparison notices and reduces planted faults" "$python" "$programs/self_test.py"
 

@@ -20,24 +20,24 @@ runs() {
 	ok "which runs" psql -Xq -o /dev/null -d "$database" -v ON_ERROR_STOP=1 -f "$examples"
 }
 runs README.md 10
-runs docs/ranking.md 12
-reranked=$(sed -n '/^WITH candidates/,/;$/p' "$repo/docs/ranking.md")
+runs docs/sql/ranking.md 12
+reranked=$(sed -n '/^WITH candidates/,/;$/p' "$repo/docs/sql/ranking.md")
 is "$(sql -d ranking "$reranked" | head -n 1 | cut -d '|' -f 1)" 41 "late interaction ranks the best match first"
-runs docs/filtered-search.md 20
-runs docs/filters.md 8
-runs docs/hnsw.md 5
-runs docs/memory.md 4
-runs docs/multivectors.md 11
-runs docs/sparse.md 17
-runs docs/text-search.md 15
-hybrid=$(sed -n '/^WITH lexical/,/;$/p' "$repo/docs/text-search.md")
+runs docs/sql/filtered-search.md 20
+runs docs/sql/filters.md 8
+runs docs/sql/hnsw.md 5
+runs docs/operations/memory.md 4
+runs docs/sql/multivectors.md 11
+runs docs/sql/sparse.md 17
+runs docs/sql/text-search.md 15
+hybrid=$(sed -n '/^WITH lexical/,/;$/p' "$repo/docs/sql/text-search.md")
 is "$(sql -d text_search "$hybrid" | cut -d '|' -f 1 | xargs)" "2 3 1" "the hybrid search ranks the best match first"
 is "$(sql -d text_search "SET enable_seqscan = off; EXPLAIN $hybrid" | grep -c 'Vector Search')" 2 "and can use both indexes"
 runs docs/operations.md 4
 # operation FIRST LAST: the statement there from one line to another.
 operation() { sed -n "/^$1/,/$2\$/p" "$repo/docs/operations.md"; }
 is "$(operation 'SELECT c.oid::regclass AS index' ';' | psql -XAtqd operations | cut -d '|' -f 1,2 | sort)" $'items_hnsw|0\nitems_ivfflat|0' "all indexes that can be asked are shown at a glance"
-runs docs/settings.md 7
+runs docs/reference/settings.md 7
 runs docs/troubleshooting.md 1
 
 # preload FIRST: what the server preloads after that statement and a restart.

@@ -1,6 +1,6 @@
 #!/usr/bin/env bash
 # sidecar_multivectors.test.sh: multivectors over REST and gRPC (test/e2e/multivectors), and the
-# Python of docs/ranking.md.
+# Python of docs/sql/ranking.md.
 # shellcheck source=test/harness/tap.sh
 . "$(dirname "$0")/../harness/tap.sh"
 # shellcheck source=test/harness/clients.sh
@@ -17,7 +17,7 @@ for script in scores updates; do
 	adopt "$script over gRPC" "$python" "$repo/test/e2e/multivectors/$script.py" "$url" "$grpc_port"
 done
 adopt index "$python" "$repo/test/e2e/multivectors/index.py" "$url"
-is "$(documented python docs/ranking.md | "$python" - 2>&1)" "$(documented text docs/ranking.md)" \
-	"the hybrid search of docs/ranking.md prints what the page shows"
+is "$(documented python docs/sql/ranking.md | "$python" - 2>&1)" "$(documented text docs/sql/ranking.md)" \
+	"the hybrid search of docs/sql/ranking.md prints what the page shows"
 check_responses 10
 done_testing

@@ -1,7 +1,7 @@
 /*
  * catalog.h: what PostgreSQL knows of collections: the tables of schema
  * qdrant_storage, and a view for each collection in schema qdrant.
- * docs/sidecar-storage.md describes both.
+ * docs/server/storage.md describes both.
  *
  * A change of the catalog and of the tables that it speaks of is one transaction, carried
  * out once though its connection is lost (postgres/transaction.h), and only by the sidecar

@@ -2,7 +2,7 @@
  * index_placement.h: turns Qdrant's settings about memory into the index option `placement`.
  *
  * A placement is no part of an index's stored definition. So a change of it builds nothing, and
- * older sidecars see the definitions that they know. docs/memory.md has the rules.
+ * older sidecars see the definitions that they know. docs/operations/memory.md has the rules.
  */
 #pragma once
 

@@ -1,4 +1,4 @@
-# docs/deployment.md explains how to run and maintain the cluster.
+# docs/cluster/deployment.md explains how to run and maintain the cluster.
 
 # The number of peers, from 1 to 32. Remove a peer from the cluster before you lower it.
 peers: 3

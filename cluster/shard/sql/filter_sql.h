@@ -2,7 +2,7 @@
  * filter_sql.h: filters as SQL conditions on a shard's table, named t.
  *
  * The text depends on the structure of the filter and its paths only, values are
- * parameters (docs/filters.md, "Rendering a filter as SQL"), so that one prepared
+ * parameters (docs/sql/filters.md, "Rendering a filter as SQL"), so that one prepared
  * statement serves all filters of a shape.
  */
 #pragma once

@@ -64,7 +64,7 @@ model::Vector as_stored(const VectorColumn &column, model::Vector vector);
 model::DenseVector as_stored(const model::VectorParams &params, model::DenseVector vector);
 
 /* What CREATE INDEX ... ON table takes; none where m is 0 or no index can hold the
- * column. docs/sidecar-storage.md has the table. */
+ * column. docs/server/storage.md has the table. */
 std::optional<std::string> index_sql(const VectorColumn &vector,
 									 const std::optional<model::QuantizationConfig> &quantization);
 

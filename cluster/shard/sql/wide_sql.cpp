@@ -1,5 +1,5 @@
 /*
- * wide_sql.cpp: see wide_sql.h. The functions of scores are those of docs/sidecar.md,
+ * wide_sql.cpp: see wide_sql.h. The functions of scores are those of docs/server/queries.md,
  * "Queries", as type vecquery computes them for vectors that an index can hold.
  */
 #include "shard/sql/wide_sql.h"

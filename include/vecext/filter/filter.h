@@ -4,7 +4,7 @@
  * A filter is a tree: inner nodes combine conditions, leaves test the values that
  * a path finds in a payload. compile_filter() checks everything that can be
  * checked without a payload, so that evaluation (evaluate.h) cannot fail. The
- * semantics are Qdrant's; docs/filters.md has them as tables.
+ * semantics are Qdrant's; docs/sql/filters.md has them as tables.
  *
  * What full-text conditions mean depends on the field: on one that the field
  * schema calls a text field they compare its tokens, on any other words. All texts

@@ -1,7 +1,7 @@
 /*
  * leaf.h: a single condition, given as the path of a field, the name of a test
  * and a value, so that a prepared statement can hold the first two and leave the
- * third open. docs/filters.md has the table of tests.
+ * third open. docs/sql/filters.md has the table of tests.
  *
  * The value is the JSON that stands in a filter under the test: the string of
  * {"match": {"value": ...}} for match_keyword, {"gt": 1} for range. A test's name

@@ -19,7 +19,7 @@ namespace vecext::hnsw {
 namespace {
 
 /* Bits of RaBitQ codes that nodes are known by. A choice, not a measured optimum:
- * errors of estimates grow as dimensions get fewer (docs/quantization.md has
+ * errors of estimates grow as dimensions get fewer (docs/sql/quantization.md has
  * figures), so vectors that are small anyway get more bits. */
 int default_rabitq_bits(uint32 dims)
 {

@@ -12,7 +12,7 @@ namespace {
 /* The best rows by one of several examples are near it. By sums and signs they may be
  * anywhere, many are alike, and estimates tell them less well apart: a search for these
  * looks at more nodes; most where a node costs least, with one scan of codes for a sum
- * (docs/ranking.md has the recall). */
+ * (docs/sql/ranking.md has the recall). */
 uint32 nodes_wanted(ScorerKind kind, uint32 ef)
 {
 	constexpr uint32 kMoreForSigns = 2, kMoreForFeedback = 4, kMoreForSums = 6, kEnough = 1000;

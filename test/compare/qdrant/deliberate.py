@@ -1,6 +1,6 @@
 # deliberate.py: the list of deliberate differences from Qdrant, with their reasons.
 #
-# Run as a program, it prints the table that docs/qdrant-compatibility.md must have.
+# Run as a program, it prints the table that docs/reference/qdrant-compatibility.md must have.
 import re
 from collections.abc import Callable
 from dataclasses import dataclass

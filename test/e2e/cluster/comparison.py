@@ -1,5 +1,5 @@
 # comparison.py: inspect/replicas finds what is changed in a replica's table, and nothing else.
-# The repair runs as docs/comparing-replicas.md prints it.
+# The repair runs as docs/cluster/comparing-replicas.md prints it.
 
 import contextlib
 import os
@@ -44,7 +44,7 @@ def metric(peer, collection):
 
 
 def repair(keep):
-    page = (REPO / "docs/comparing-replicas.md").read_text()
+    page = (REPO / "docs/cluster/comparing-replicas.md").read_text()
     script = re.findall(r"```sh\n(.*?)```", page, re.DOTALL)[-1].replace("http://a:6333", a.url)
     damaged = " ".join(str(peer.id) for peer in peers if peer.id != keep)
     environment = os.environ | {"shard": "0", "keep": str(keep), "damaged": damaged, "no_proxy": "*"}

@@ -1,6 +1,6 @@
 # external_postgres.py: each peer uses an existing PostgreSQL server, which restarts and fails over.
 #
-# A peer connects as an ordinary role, with the connection string of docs/deployment.md.
+# A peer connects as an ordinary role, with the connection string of docs/cluster/deployment.md.
 
 import os
 import subprocess

@@ -1,4 +1,4 @@
-# manual.py: follows docs/cluster.md as a new operator would, from empty machines through every recipe.
+# manual.py: follows docs/cluster/setup.md as a new operator would, from empty machines through every recipe.
 #
 # The commands run as they are printed. curl is sent to each peer's real port, and ssh restarts the
 # peer. Only the addresses between peers are replaced. The suite "packages" covers apt-get.
@@ -13,7 +13,7 @@ from peers import HOST, PATIENCE, REPO, Cluster, wait_for_agreement
 from rebalancing import counts
 from tap import same
 
-PAGE = (REPO / "docs/cluster.md").read_text()
+PAGE = (REPO / "docs/cluster/setup.md").read_text()
 PRELUDE = """set -eo pipefail
 sleep() { command sleep 0.1; }
 ssh() { echo; echo "ssh $1"; read -r; }

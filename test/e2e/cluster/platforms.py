@@ -50,7 +50,7 @@ def _http_check(port, path):
 
 
 def systemd(**more):
-    """With the /etc/default/vecextd of docs/cluster.md, and more variables."""
+    """With the /etc/default/vecextd of docs/cluster/setup.md, and more variables."""
     unit = dict(re.findall(r"^(\w+)=(.*)$", (PACKAGING / "vecextd.service").read_text(), re.MULTILINE))
 
     def service(host):

@@ -1,4 +1,4 @@
-# upgrade.py: the peers are restarted one at a time, as docs/cluster.md says, while clients work.
+# upgrade.py: the peers are restarted one at a time, as docs/cluster/setup.md says, while clients work.
 #
 # usage: upgrade.py                    each peer returns as the same build
 #        upgrade.py VECEXTD STAGE_BIN  the cluster begins as that older build

@@ -38,7 +38,7 @@ def console(browser, node):
 
 
 def console_knows_all_routes():
-    table = (REPO / "docs/qdrant-compatibility.md").read_text().replace("{collection_name}", "{collection}")
+    table = (REPO / "docs/reference/qdrant-compatibility.md").read_text().replace("{collection_name}", "{collection}")
     rows = re.findall(r"^\| `(\w+)` \| `(/(?!dashboard)[^`]*)` \| (\w+)", table, re.MULTILINE)
     served = {(method, path) for method, path, word in rows if word in ("yes", "differs")}
     source = (REPO / "cluster/dashboard/source/console/routes.ts").read_text()

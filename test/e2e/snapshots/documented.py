@@ -37,7 +37,7 @@ def the_commands_work(qdrant, ours):
     run("docs/migration.md", 1, qdrant, ours)
     same_points(all_points(qdrant, "docs"), wanted)
     qdrant.delete("/collections/docs")
-    run("docs/snapshots.md", 0, qdrant, ours)
+    run("docs/server/snapshots.md", 0, qdrant, ours)
     same_points(all_points(ours, "restored"), wanted)
 
 

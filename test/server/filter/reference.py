@@ -1,5 +1,5 @@
 # reference.py: Qdrant's filter semantics once more, slowly and plainly, as
-# docs/filters.md and Qdrant's documentation describe them; written without a look
+# docs/sql/filters.md and Qdrant's documentation describe them; written without a look
 # at the C++ evaluator, which filter_property.test.sh compares with it.
 #
 # Payloads and filters are JSON trees as Python reads them (int, float and bool are

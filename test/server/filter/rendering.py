@@ -1,4 +1,4 @@
-# rendering.py: a filter as SQL with parameters, by the rules of docs/filters.md
+# rendering.py: a filter as SQL with parameters, by the rules of docs/sql/filters.md
 # ("Rendering a filter as SQL"). Field schemas are given as JSON.
 
 import json

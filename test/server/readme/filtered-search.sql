@@ -1,4 +1,4 @@
--- filtered-search.sql: the tables that the examples of docs/filtered-search.md speak of.
+-- filtered-search.sql: the tables that the examples of docs/sql/filtered-search.md speak of.
 CREATE EXTENSION vecext;
 CREATE TABLE items (id int PRIMARY KEY, category int, price int, tenant_id int, tags text[], doc jsonb, body text,
 	location point, created_at timestamptz, embedding vector(3));

@@ -1,2 +1,2 @@
--- hnsw.sql: what docs/hnsw.md expects: an installed extension.
+-- hnsw.sql: what docs/sql/hnsw.md expects: an installed extension.
 CREATE EXTENSION vecext;

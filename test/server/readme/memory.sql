@@ -1,4 +1,4 @@
--- The table that docs/memory.md expects.
+-- The table that docs/operations/memory.md expects.
 CREATE EXTENSION vecext;
 CREATE TABLE items (id int, embedding vector(3));
 INSERT INTO items VALUES (1, '[1,2,3]');

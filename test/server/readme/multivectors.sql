@@ -1,2 +1,2 @@
--- The table of docs/multivectors.md is made by its examples.
+-- The table of docs/sql/multivectors.md is made by its examples.
 CREATE EXTENSION vecext;

@@ -1,2 +1,2 @@
--- The tables of docs/sparse.md are made by its examples.
+-- The tables of docs/sql/sparse.md are made by its examples.
 CREATE EXTENSION vecext;

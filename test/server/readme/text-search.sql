@@ -1,2 +1,2 @@
--- The tables of docs/text-search.md are made by its examples.
+-- The tables of docs/sql/text-search.md are made by its examples.
 CREATE EXTENSION vecext;

@@ -1,4 +1,4 @@
-# documented.py: the objects that docs/sql-reference.md lists, one a line, spelled as
+# documented.py: the objects that docs/reference/sql.md lists, one a line, spelled as
 # catalog.sql spells them.
 #
 # usage: documented.py FILE

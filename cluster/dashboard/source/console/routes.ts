@@ -1,4 +1,4 @@
-// routes.ts: the routes that the console completes. The browser test compares them with docs/qdrant-compatibility.md.
+// routes.ts: the routes that the console completes. The browser test compares them with docs/reference/qdrant-compatibility.md.
 
 const METHODS: Record<string, string> = {
 	"/": "GET",

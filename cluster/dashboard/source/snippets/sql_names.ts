@@ -1,4 +1,4 @@
-// sql_names.ts: quoting, and the names of a collection's view and columns. See docs/sidecar-storage.md.
+// sql_names.ts: quoting, and the names of a collection's view and columns. See docs/server/storage.md.
 import { stringify } from "../data/json";
 
 /** PostgreSQL cannot hold U+0000, so the server stores it escaped. */

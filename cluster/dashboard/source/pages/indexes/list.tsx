@@ -20,7 +20,7 @@ const STATES: [IndexHealth["state"], Tone, string][] = [
 	["none", "plain", "No index"],
 	["ready", "good", "Ready"],
 ];
-/** docs/quantization.md advises a rebuild above this. */
+/** docs/sql/quantization.md advises a rebuild above this. */
 const WORN_ERROR_RATIO = 2;
 
 function copiesByIndex(replicas: ReplicaHealth[]) {
