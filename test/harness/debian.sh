@@ -15,7 +15,6 @@
 #     service_end          ends it by SIGTERM, which is a case of the test
 . "$harness/place.sh"
 
-[ "${VECEXT_TEST_SCALE:-1}" -gt 1 ] || skip_all "needs a download: part of make check-long"
 [ "$(id -u)" = 0 ] || skip_all "a chroot needs root"
 command -v debootstrap >/dev/null || skip_all "debootstrap is not installed: .ci/deps.sh packages-deb.txt"
 

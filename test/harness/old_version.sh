@@ -6,7 +6,6 @@
 # shellcheck disable=SC2034 # the suite reads both variables
 build_old_version() {
 	local tree=${repo:?}/build/released/$1 log=${tap_work:?}/build.log
-	[ "${VECEXT_TEST_SCALE:-1}" -gt 1 ] || skip_all "builds an older version: part of make check-long"
 	git -C "$repo" cat-file -e "$1^{commit}" 2>/dev/null || skip_all "the git history lacks $1"
 	mkdir -p "$tree"
 	if ! { git -C "$repo" archive "$1" | tar -x -C "$tree" && make -s -C "$tree" all cluster; } >"$log" 2>&1; then

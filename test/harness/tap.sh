@@ -20,8 +20,8 @@
 # removed when the script ends. The server that was started last is the one that
 # sql talks to; `use NAME` turns to another.
 #
-# VECEXT_TEST_SCALE (1 in `make check`, 20 in `make check-long`) multiplies the
-# length of soaks: see scaled().
+# VECEXT_TEST_SCALE multiplies the length of soaks: see scaled(). VECEXT_TEST_LONG=yes
+# adds the slow variants of cases: see in_long_run().
 set -uo pipefail
 
 tap_script=$(basename "$0" .test.sh)
@@ -29,6 +29,8 @@ repo=$(cd "$(dirname "${BASH_SOURCE[0]}")/../.." && pwd)
 harness=$repo/test/harness
 tap_work=$repo/build/check/$tap_script
 . "$harness/ports.sh"
+. "$harness/cache.sh"
+. "$harness/wait.sh"
 tap_cases=0
 tap_failures=0
 tap_finished=no
@@ -150,10 +152,10 @@ done_testing() {
 # scaled N: N times the scale of this run.
 scaled() { echo $(($1 * ${VECEXT_TEST_SCALE:-1})); }
 
-# in_long_run NAME: true in `make check-long`. Otherwise it counts NAME as skipped.
+# in_long_run NAME: true if the slow variants of cases are to run.
 in_long_run() {
-	[ "$(scaled 1)" = 1 ] || return 0
-	skip "$1" "part of make check-long"
+	[ -z "${VECEXT_TEST_LONG:-}" ] || return 0
+	note "left to make check-long: $1"
 	return 1
 }
 

@@ -7,7 +7,6 @@
 . "$(dirname "$0")/../harness/tap.sh"
 . "$harness/place.sh"
 
-[ "${VECEXT_TEST_SCALE:-1}" -gt 1 ] || skip_all "needs a download: part of make check-long"
 [ "$(uname -m)" = x86_64 ] || skip_all "it compares ARM with x86-64, and this machine is $(uname -m)"
 for tool in aarch64-linux-gnu-g++ qemu-aarch64; do
 	command -v $tool >/dev/null || skip_all "$tool is not installed: .ci/deps.sh packages-arm64.txt"

@@ -3,7 +3,6 @@
 # shellcheck source=test/harness/tap.sh
 . "$(dirname "$0")/../harness/tap.sh"
 
-[ "${VECEXT_TEST_SCALE:-1}" -gt 1 ] || skip_all "starts three clusters: part of make check-long"
 # shellcheck source=test/harness/release_tools.sh
 . "$harness/release_tools.sh"
 hash helm docker-compose 2>/dev/null || skip_all "helm and docker-compose are not installed, and micromamba did not provide them"

@@ -4,7 +4,6 @@
 # shellcheck source=test/harness/tap.sh
 . "$(dirname "$0")/../harness/tap.sh"
 
-[ "${VECEXT_TEST_SCALE:-1}" -gt 1 ] || skip_all "creates 1,000 collections: part of make check-long"
 
 # measure KIND SMALL LARGE
 measure() {

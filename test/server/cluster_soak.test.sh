@@ -5,7 +5,6 @@
 # shellcheck source=test/harness/clients.sh
 . "$(dirname "$0")/../harness/clients.sh"
 
-[ "${VECEXT_TEST_SCALE:-1}" -gt 1 ] || [ -n "${SOAK_SECONDS:-}" ] || skip_all "takes two hours: part of make check-long"
 python_client python || skip_all "qdrant-client: $missing"
 
 # Over hours, other work on the machine may stall a peer for minutes.

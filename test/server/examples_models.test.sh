@@ -6,7 +6,6 @@
 # shellcheck source=test/e2e/examples/run.sh
 . "$repo/test/e2e/examples/run.sh"
 
-[ "${VECEXT_TEST_SCALE:-1}" -gt 1 ] || skip_all "needs a download: part of make check-long"
 cat "$repo/docs/examples/requirements.txt" "$repo/docs/examples/requirements-models.txt" >"$tap_work/requirements.txt"
 python_client examples_models "$tap_work/requirements.txt" || skip_all "the examples' packages: $missing"
 export HF_HOME=${HF_HOME:-$repo/build/models}

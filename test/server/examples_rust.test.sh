@@ -6,7 +6,6 @@
 # shellcheck source=test/e2e/examples/run.sh
 . "$repo/test/e2e/examples/run.sh"
 
-[ "${VECEXT_TEST_SCALE:-1}" -gt 1 ] || skip_all "needs a long build: part of make check-long"
 rust_client rust || skip_all "qdrant-client, the crate: $missing"
 python_client examples "$repo/docs/examples/requirements.txt" || skip_all "the examples' packages: $missing"
 ok "the example compiles" cargo build --quiet --locked --manifest-path "$repo/docs/examples/rust/Cargo.toml"

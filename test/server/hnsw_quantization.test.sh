@@ -24,7 +24,7 @@ index_of() {
 # Vectors of many dimensions take long to make.
 most_rows=(400 150)
 large_rows=("${most_rows[@]}")
-[ "${VECEXT_TEST_SCALE:-1}" -gt 1 ] || large_rows=(150 60)
+in_long_run "more large rows" || large_rows=(150 60)
 
 # quantized NAME LAYOUT RECALL OPTIONS
 quantized() {

@@ -8,7 +8,6 @@
 # Part of `make check-long` only: it downloads the package, and takes minutes.
 . "$(dirname "$0")/../harness/tap.sh"
 . "$harness/place.sh"
-[ "${VECEXT_TEST_SCALE:-1}" -gt 1 ] || skip_all "needs a download: part of make check-long"
 perl -MIPC::Run -e 1 2>/dev/null || skip_all "Perl's IPC::Run is not installed: .ci/deps.sh packages-deb.txt"
 
 version=0.8.6

@@ -4,7 +4,6 @@
 # it compiles the sidecar once more; the suite sanitize has the unit tests.
 . "$(dirname "$0")/../harness/tap.sh"
 
-[ "${VECEXT_TEST_SCALE:-1}" -gt 1 ] || skip_all "in make check-long only"
 build=$repo/build/cluster-sanitize
 { cmake -S "$repo/cluster" -B "$build" -DVECEXT_SANITIZE=address,undefined && cmake --build "$build" -j "$(nproc)" --target vecextd; } \
 	>"$tap_work/build.log" 2>&1 || { tail -n 40 "$tap_work/build.log"; bail_out "the sidecar does not build"; }

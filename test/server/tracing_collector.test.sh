@@ -6,7 +6,6 @@
 # shellcheck source=test/harness/clients.sh
 . "$harness/clients.sh"
 
-[ "${VECEXT_TEST_SCALE:-1}" -gt 1 ] || skip_all "needs a download: part of make check-long"
 go_client collector || skip_all "the collector needs Go 1.26: $missing"
 ok "the collector compiles" go build -C "$repo/test/e2e/collector" -o "$client_dir/collector" .
 build_sidecar

@@ -22,7 +22,7 @@ from peers import Cluster, Peer, wait_for_agreement, wait_until
 from replicated import Replicated
 from tap import same
 
-LONG = os.environ.get("VECEXT_TEST_SCALE", "1") != "1"
+LONG = bool(os.environ.get("VECEXT_TEST_LONG"))
 ALL = 100_000  # a limit that no scroll reaches
 DOT = {"size": 4, "distance": "Dot"}
 NO_GRAPH = {"hnsw_config": {"m": 0}}

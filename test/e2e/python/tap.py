@@ -33,10 +33,10 @@ def skip(name, reason):
 
 
 def in_long_run(name):
-    """True in `make check-long`. Otherwise it counts the name as skipped."""
-    is_long = os.environ.get("VECEXT_TEST_SCALE", "1") != "1"
+    """True if the slow variants of cases are to run."""
+    is_long = bool(os.environ.get("VECEXT_TEST_LONG"))
     if not is_long:
-        skip(name, "part of make check-long")
+        print(f"# left to make check-long: {name}", flush=True)
     return is_long
 
 
