@@ -32,8 +32,8 @@ has_tools() {
 download() {
 	local log=${tap_work:?}/install.log
 	("${@:2}") >"$log" 2>&1 && return
-	diag "$(tail -n 20 "$log")"
-	grep -qE "$no_network" "$log" || bail_out "the installation of $1 failed"
+	grep -qE "$no_network" "$log" || bail_out "the installation of $1 failed$(echo && diag "$(tail -n 20 "$log")")"
+	diag "$(tail -n 5 "$log")"
 	lacks "$1 cannot be downloaded without a network"
 }
 

@@ -15,5 +15,5 @@ END {
 	empty = seen == 0 && !skipped_whole
 	if (bailed || !planned || plan != seen || empty || (rc != 0 && failed == 0))
 		failed++
-	print passed + 0, failed + 0, skipped + 0
+	print passed + 0, failed + 0, skipped + skipped_whole
 }

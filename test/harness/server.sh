@@ -6,6 +6,7 @@
 #        server.sh stop DIR [fast|immediate]
 #        server.sh clone DIR FROM   base backup of the running FROM, a standby
 #        server.sh remove DIR       stop at once and delete everything
+#        server.sh finish DIR       the same, but fail if the log shows a crash
 #        server.sh env DIR          prints PGHOST=... PGPORT=... PATH=... to eval
 #        server.sh where DIR        prints where the files are
 #        server.sh as DIR CMD...    runs CMD as the server's user
@@ -16,7 +17,8 @@
 # number means nothing and no other server is in the way.
 set -euo pipefail
 . "$(dirname "$0")/place.sh"
-cmd=${1:?usage: server.sh start|stop|clone|remove|env|where|as DIR}; wanted=${2:?directory}; shift 2
+. "$(dirname "$0")/faults.sh"
+cmd=${1:?usage: server.sh start|stop|clone|remove|finish|env|where|as DIR}; wanted=${2:?directory}; shift 2
 dir=$(place "$wanted")
 bin=${STAGE_BIN:-$(pg_config --bindir)}
 port=${VECEXT_TEST_PORT:-5432}
@@ -80,8 +82,14 @@ remove() {
 	rm -rf "$dir" "$wanted"
 }
 
+finish() {
+	trap remove EXIT
+	stop immediate
+	check_log "$dir/log"
+}
+
 case $cmd in
-start | stop | clone | remove) "$cmd" "$@" ;;
+start | stop | clone | remove | finish) "$cmd" "$@" ;;
 env) echo "export PGHOST='$(socket_dir "$dir")' PGPORT=$port PGUSER=postgres PGDATABASE=postgres PATH='$bin':\"\$PATH\"" ;;
 where) echo "$dir" ;;
 as) cd "$dir"; as_server "$@" ;;

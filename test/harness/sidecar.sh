@@ -3,7 +3,7 @@
 #
 # usage: sidecar.sh start DIR PORT [VARIABLE=VALUE ...]   waits until it is ready; gRPC
 #                                                         is served on PORT + 10000
-#        sidecar.sh stop DIR                              and removes DIR
+#        sidecar.sh stop DIR                              and removes DIR; fails after a crash
 #        sidecar.sh pid DIR                               the sidecar's process
 #        sidecar.sh log DIR                               the file of its log
 #        sidecar.sh socket DIR                            the PostgreSQL's directory for psql -h
@@ -14,6 +14,8 @@
 # is ready with SCHEME=https, and with CERTIFICATE and KEY where it wants to know its clients.
 set -euo pipefail
 . "$(dirname "$0")/place.sh"
+. "$(dirname "$0")/faults.sh"
+. "$(dirname "$0")/wait.sh"
 repo=$(cd "$(dirname "$0")/../.." && pwd)
 command=$1
 dir=$(place "$2")
@@ -24,34 +26,45 @@ is_ready() {
 	[ "$(curl -sk -m 5 ${identity[@]+"${identity[@]}"} -o /dev/null -w '%{http_code}' "${SCHEME:-http}://127.0.0.1:$1/readyz")" = 200 ]
 }
 
+# check_end ALLOWED: the last process has ended with a status that matches this expression, and without
+# a crash in its log. It has no status if it was killed together with its parent.
+check_end() {
+	local status
+	[ -e "$dir/parent" ] || return 0
+	if ! wait_until 120 has_ended "$(<"$dir/parent")"; then
+		kill -KILL "$(<"$dir/pid")"
+		report_fault "vecextd in $dir did not end" "$(tail -n 20 "$dir/vecextd.log")" || return
+	fi
+	rm "$dir/parent"
+	status=$(cat "$dir/status" 2>/dev/null) || status=0
+	check_log "$dir/vecextd.log" || return
+	[[ $status =~ ^($1)$ ]] || report_fault "vecextd in $dir ended with status $status" "$(tail -n 20 "$dir/vecextd.log")"
+}
+
 start() {
-	local port=$1 pid
+	local port=$1 parent
 	shift
 	chmod 755 "$dir"
 	cd "$dir"
+	check_end '0|137' # a test may have killed it to restart it
+	rm -f status
 	env VECEXT__POSTGRES__BIN_DIR="$STAGE_BIN" QDRANT__SERVICE__HOST=127.0.0.1 QDRANT__SERVICE__HTTP_PORT="$port" \
-		QDRANT__SERVICE__GRPC_PORT="$((port + 10000))" "$@" setsid "${VECEXTD:-$repo/build/cluster/vecextd}" >"$dir/vecextd.log" 2>&1 </dev/null &
-	pid=$!
-	echo "$pid" >"$dir/pid"
-	for _ in $(seq 3000); do
-		! is_ready "$port" || return 0
-		kill -0 "$pid" 2>/dev/null || break
-		sleep 0.1
-	done
+		QDRANT__SERVICE__GRPC_PORT="$((port + 10000))" "$@" setsid bash -c '"$0" & echo $! >pid; wait $!; echo $? >status' \
+		"${VECEXTD:-$repo/build/cluster/vecextd}" >"$dir/vecextd.log" 2>&1 </dev/null &
+	parent=$!
+	echo "$parent" >parent
+	wait_until 300 ended_or "$parent" is_ready "$port" && [ ! -e status ] && return
 	echo "sidecar.sh: vecextd did not become ready" >&2
 	tail -n 20 "$dir/vecextd.log" >&2
+	[ ! -e status ] || check_end '1|101' # a test may expect a refusal
 	return 1
 }
 
 stop() {
-	local pid
-	pid=$(cat "$dir/pid" 2>/dev/null) || return 0
-	kill -TERM "$pid" 2>/dev/null || true
-	for _ in $(seq 300); do
-		kill -0 "$pid" 2>/dev/null || break
-		sleep 0.1
-	done
-	rm -rf "$dir"
+	[ -e "$dir/pid" ] || return 0
+	trap 'rm -rf "$dir"' EXIT
+	[ -e "$dir/status" ] || kill -TERM "$(<"$dir/pid")" 2>/dev/null || true
+	check_end 0
 }
 
 case $command in

@@ -14,34 +14,39 @@ pg_config=${PG_CONFIG:-pg_config}
 repo=$(cd "$(dirname "$0")/../.." && pwd)
 bindir=$($pg_config --bindir) pkglib=$($pg_config --pkglibdir) share=$($pg_config --sharedir)
 
+# Suites may stage at the same time, and while servers run. So files that are current stay untouched.
+exec 7<"$stage"
+flock 7
+
 rel() { realpath -m --relative-to=/ "$1"; }
-mkdir -p "$stage/$(rel "$bindir")" "$stage/$(rel "$pkglib")" "$stage/$(rel "$share")/extension"
-for f in "$bindir"/*; do
-	to="$stage/$(rel "$bindir")/$(basename "$f")"
-	[ "$to" -nt "$f" ] || cp -L "$f" "$to"
-done
-for f in "$pkglib"/*; do ln -sfn "$f" "$stage/$(rel "$pkglib")/$(basename "$f")"; done
-for f in "$share"/*; do
-	[ "$(basename "$f")" = extension ] || ln -sfn "$f" "$stage/$(rel "$share")/$(basename "$f")"
-done
-for f in "$share"/extension/*; do ln -sfn "$f" "$stage/$(rel "$share")/extension/$(basename "$f")"; done
+programs=$stage/$(rel "$bindir") libraries=$stage/$(rel "$pkglib") shared=$stage/$(rel "$share")
+mkdir -p "$programs" "$libraries" "$shared/extension"
+cp -Lu "$bindir"/* "$programs"
+
+link_missing() { # FROM TO
+	local file missing=()
+	for file in "$1"/*; do [ -e "$2/${file##*/}" ] || missing+=("$file"); done
+	[ ${#missing[@]} = 0 ] || ln -sf -t "$2" "${missing[@]}"
+}
+link_missing "$pkglib" "$libraries"
+link_missing "$share" "$shared"
+link_missing "$share/extension" "$shared/extension"
 
 # conda's programs do not look relative to themselves. Their paths are padded with zeros
 # so that an installer can write others in their place, which this does in the copies.
-if [ "$("$stage/$(rel "$bindir")/pg_config" --sharedir)" = "$share" ]; then
+if [ "$("$programs/pg_config" --sharedir)" = "$share" ]; then
 	for dir in "$share" "$pkglib"; do
 		DIR=$dir STAGE=$stage perl -0777 -pi -e '$room = "\0" x length $ENV{STAGE}; s/\Q$ENV{DIR}\E$room\0/$ENV{STAGE}$ENV{DIR}\0/g' \
-			"$stage/$(rel "$bindir")"/{postgres,pg_config}
+			"$programs"/{postgres,pg_config}
 	done
 fi
 
-# A new file each time: a server may have the old library mapped.
-rm -f "$stage/$(rel "$pkglib")/vecext.so" "$stage/$(rel "$share")"/extension/vecext*
-install -m 755 "$repo/vecext.so" "$stage/$(rel "$pkglib")/vecext.so"
-install -m 644 "$repo"/vecext.control "$repo"/vecext--*.sql "$stage/$(rel "$share")/extension/"
-for f in "$repo"/sql/released/*.sql "$repo"/sql/alias/vector.control "$repo"/vector--*.sql; do
-	[ -e "$f" ] || continue
-	rm -f "$stage/$(rel "$share")/extension/$(basename "$f")"
-	install -m 644 "$f" "$stage/$(rel "$share")/extension/"
+# install replaces a changed file by a new one: a server may have the old library mapped.
+for file in "$shared"/extension/vecext*; do
+	[ -e "$repo/${file##*/}" ] || [ -e "$repo/sql/released/${file##*/}" ] || rm -f "$file"
 done
-echo "$stage/$(rel "$bindir")"
+install -C -m 755 "$repo/vecext.so" "$libraries"
+shopt -s nullglob
+install -C -m 644 "$repo"/sql/released/*.sql "$repo"/sql/alias/*.control "$repo"/vecext.control "$shared/extension"
+install -C -m 644 "$repo"/{vecext,vector}--*.sql "$shared/extension"
+echo "$programs"

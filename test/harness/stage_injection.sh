@@ -10,6 +10,8 @@ cd "$(dirname "$0")/../.."
 copy=build/injection
 [ -e vecext.so ] || { echo "stage_injection.sh: run make all before" >&2; exit 1; }
 mkdir -p "$copy/build/core" "$copy/test"
+exec 8<"$copy"
+flock 8
 # Sources that the tree no longer has would be linked.
 [ ! -d "$copy/src" ] || (cd "$copy" && find src include -type f -name '*.[ch]*') | while read -r file; do
 	[ -e "$file" ] || rm -f "$copy/$file"
@@ -25,8 +27,8 @@ for dependencies in $(grep -rls --include='*.d' 'pg/injection.h' src build/exten
 	object=${dependencies%.d}.o
 	! cmp -s "$object" "$copy/$object" || rm -f "$copy/$object"
 done
-# A private make: not part of the one that may have called this.
-MAKEFLAGS='' make -C "$copy" --no-print-directory -f extension.mk INJECTION=yes -j "$(nproc)" vecext.so >"$copy/build/make.log" 2>&1 || {
+# A private make: not part of the one that may have called this. It keeps the variables of run_with.
+MAKEFLAGS=$(sed -E 's/(^| )(-j[0-9]*|--jobserver-[^ ]*)//g' <<<"${MAKEFLAGS:-}") make -C "$copy" --no-print-directory -f extension.mk INJECTION=yes -j "$(nproc)" vecext.so >"$copy/build/make.log" 2>&1 || {
 	tail -20 "$copy/build/make.log" >&2
 	exit 1
 }

@@ -2,7 +2,7 @@
 #
 # A test script is an executable file test/server/NAME.test.sh that prints TAP
 # (https://testanything.org): one "ok" or "not ok" line for each case and a plan
-# at the end. test/harness/run_all finds it by its name, runs it under a time
+# at the end. test/harness/run_all runs it, as test/suites.tsv says, under a time
 # limit and counts the lines; a script that dies before its plan counts as one
 # more failure. Run alone: `make all && test/server/NAME.test.sh`. An outline:
 #
@@ -18,7 +18,7 @@
 #
 # Servers live in build/check/SCRIPT/NAME, are made afresh for each run, and are
 # removed when the script ends. The server that was started last is the one that
-# sql talks to; `use NAME` turns to another.
+# sql talks to; `use NAME` turns to another. A crash in a server's log fails the script.
 #
 # VECEXT_TEST_SCALE multiplies the length of soaks: see scaled(). VECEXT_TEST_LONG=yes
 # adds the slow variants of cases: see in_long_run().
@@ -31,6 +31,7 @@ tap_work=$repo/build/check/$tap_script
 . "$harness/ports.sh"
 . "$harness/cache.sh"
 . "$harness/wait.sh"
+. "$harness/faults.sh"
 tap_cases=0
 tap_failures=0
 tap_finished=no
@@ -41,6 +42,9 @@ if [ -z "${STAGE_BIN:-}" ]; then
 	export STAGE_BIN
 fi
 mkdir -p "$tap_work"
+export TAP_FAULTS=$tap_work/faults
+rm -f "$TAP_FAULTS"
+tap_stderr=$(stat -L -c %d:%i /proc/self/fd/2)
 trap tap_cleanup EXIT
 
 tap_cleanup() {
@@ -49,8 +53,9 @@ tap_cleanup() {
 		if [ "$tap_failures" != 0 ] || [ "$tap_finished" = no ]; then
 			tail -n 50 "$(server_log "$name")" 2>/dev/null | sed "s/^/# $name: /"
 		fi
-		"$harness/server.sh" remove "$tap_work/$name"
+		"$harness/server.sh" finish "$tap_work/$name"
 	done
+	[ ! -s "$TAP_FAULTS" ] || { cat "$TAP_FAULTS"; exit 1; }
 }
 
 # ---- cases ----
@@ -86,6 +91,27 @@ is() {
 	if [ "$1" = "$2" ]; then tap_case pass "$3"; else tap_case fail "$3"; diag "got:  $1"; diag "want: $2"; fi
 }
 
+# no_rows [psql options] STATEMENT NAME: the statement succeeds, and returns no row.
+no_rows() {
+	local rows
+	rows=$(sql "${@:1:$#-1}" && echo end) || rows="the statement failed"
+	is "${rows%end}" "" "${*: -1}"
+}
+
+# becomes WANT NAME COMMAND...: passes once the command prints that, within a minute. It must not fail before.
+becomes() {
+	local got
+	wait_until 60 has_settled "$1" "${@:3}"
+	is "$got" "$1" "$2"
+}
+has_settled() { got=$("${@:2}") || { got="failure: $got"; return 0; }; [ "$got" = "$1" ]; }
+
+# builds NAME COMMAND...: a case that ends the script if it fails.
+builds() {
+	"${@:2}" >"$tap_work/build.log" 2>&1 || bail_out "$1 does not build$(echo && diag "$(tail -n 28 "$tap_work/build.log")")"
+	tap_case pass "$1 builds"
+}
+
 # like GOT REGEX NAME: REGEX is bash's extended one.
 like() {
 	if [[ $1 =~ $2 ]]; then tap_case pass "$3"; else tap_case fail "$3"; diag "got:  $1"; diag "want: $2"; fi
@@ -110,17 +136,20 @@ command_not_found_handle() {
 
 # adopt NAME COMMAND...: a program that prints TAP; its cases become ours.
 adopt() {
-	local name=$1 line output=$tap_work/$1.log
+	local name=$1 line output=$tap_work/$1.log status failures=$tap_failures
 	"${@:2}" >"$output" 2>&1
+	status=$?
 	while IFS= read -r line; do
 		case $line in
 		"ok "*) tap_case pass "$name: ${line#*- }" ;;
 		"not ok "*) tap_case fail "$name: ${line#*- }" ;;
+		"Bail out!"*) tap_case fail "$name: $line" ;;
 		"1.."*) continue ;;
 		*) echo "# ${line#\# }" ;;
 		esac
 	done <"$output"
-	is "$(grep -c '^1\.\.[1-9]' "$output")" 1 "$name ran to its end"
+	[ "$failures" = "$tap_failures" ] || status=0 # its failed cases explain it
+	is "$(grep -c -m 1 '^1\.\.[1-9]' "$output") plan, status $status" "1 plan, status 0" "$name ran to its end"
 }
 
 diag() { printf '%s\n' "$*" | sed 's/^/#   /'; }
@@ -167,6 +196,9 @@ build_sidecar() {
 	make -s -C "$repo" cluster >"$tap_work/build.log" 2>&1 || { tail -n 40 "$tap_work/build.log"; bail_out "the sidecar does not build"; }
 }
 
+# own_stage: a PostgreSQL for this script alone, whose files it may change.
+own_stage() { STAGE_BIN=$("$harness/stage.sh" "$tap_work/pg") || bail_out "PostgreSQL cannot be staged"; }
+
 # server_start NAME [setting=value ...]: a new server, or one stopped before in
 # this script. Without autovacuum, unless told: what it has done by now depends on the
 # machine's speed.
@@ -185,6 +217,7 @@ server_start() {
 server_standby() {
 	local name=$1 of=$2
 	shift 2
+	[[ " ${tap_servers[*]-} " != *" $name "* ]] || check_log "$(server_log "$name")"
 	"$harness/server.sh" remove "$tap_work/$name"
 	tap_servers+=("$name")
 	"$harness/server.sh" clone "$tap_work/$name" "$tap_work/$of" || bail_out "cannot clone $of"
@@ -197,8 +230,14 @@ server_data() { echo "$("$harness/server.sh" where "$tap_work/$1")/data"; }
 server_log() { echo "$("$harness/server.sh" where "$tap_work/$1")/log"; }
 use() { eval "$("$harness/server.sh" env "$tap_work/$1")"; }
 
-# sql [psql options] STATEMENT: unaligned rows, stops at the first error.
-sql() { psql -XAtq -v ON_ERROR_STOP=1 "${@:1:$#-1}" -c "${@: -1}"; }
+# sql [psql options] STATEMENT: unaligned rows, stops at the first error. An error fails the script,
+# unless the caller shows that it expects one by redirecting the standard error.
+sql() {
+	psql -XAtq -v ON_ERROR_STOP=1 "${@:1:$#-1}" -c "${@: -1}" && return
+	local status=$?
+	[ "$(stat -L -c %d:%i /proc/self/fd/2)" != "$tap_stderr" ] || report_fault "a statement failed" "${*: -1}"
+	return $status
+}
 
 # sqlstate STATEMENT: prints 00000, or the SQLSTATE of its error.
 sqlstate() {
@@ -212,9 +251,5 @@ wait_for_replay() {
 	use "$1"
 	lsn=$(sql "SELECT pg_current_wal_lsn()")
 	use "$2"
-	for _ in $(seq 3000); do
-		[ "$(sql "SELECT pg_last_wal_replay_lsn() >= '$lsn'")" != t ] || return 0
-		sleep 0.1
-	done
-	bail_out "standby $2 does not reach $lsn"
+	wait_until 300 prints t sql "SELECT pg_last_wal_replay_lsn() >= '$lsn'" || bail_out "standby $2 does not reach $lsn"
 }

@@ -7,7 +7,10 @@ cd "$(dirname "$0")/../.."
 build=$1
 shift
 cmake/build.sh "${UNIT_SOURCE:-test/unit}" "$build" "${UNIT_TARGET:-all}" "$@"
-ctest --test-dir "$build" --parallel "$(nproc)" --output-on-failure --timeout 900 ${UNIT_EXCLUDE:+--exclude-regex "$UNIT_EXCLUDE"} | awk '
+# One test needs a locale with a decimal comma, which few systems have generated.
+mkdir -p "$build/locales"
+[ -d "$build/locales/de_DE.UTF-8" ] || localedef -i de_DE -f UTF-8 "$build/locales/de_DE.UTF-8" || true
+LOCPATH=$(realpath "$build/locales"):/usr/lib/locale ctest --test-dir "$build" --parallel "$(nproc)" --output-on-failure --timeout 900 ${UNIT_EXCLUDE:+--exclude-regex "$UNIT_EXCLUDE"} | awk '
 	{ print "# " $0 }
 	/^ *[0-9]+\/[0-9]+ +Test +#/ {
 		match($0, /#[0-9]+: [^ ]+/)

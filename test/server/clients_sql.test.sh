@@ -6,7 +6,7 @@
 
 server_start sql fsync=off
 export PYTHONDONTWRITEBYTECODE=1 PYTHONPATH=$repo/test/e2e/python
-if python_client sql_python; then
+if python_client python; then
 	adopt psycopg "$client_dir/bin/python" "$repo/test/e2e/sql_python/psycopg_scenario.py"
 	adopt sqlalchemy "$client_dir/bin/python" "$repo/test/e2e/sql_python/sqlalchemy_scenario.py"
 	documented "python sql" >"$tap_work/documented.py"

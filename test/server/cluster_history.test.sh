@@ -8,8 +8,7 @@
 module=$repo/test/e2e/history/checker
 export CHECKER=$tap_work/checker
 
-command -v go >/dev/null || skip_all "Porcupine: go is not installed"
-env -C "$module" timeout 900 go mod download || skip_all "Porcupine: the proxy of Go modules cannot be reached"
+go_client history/checker || skip_all "Porcupine: $missing"
 env -C "$module" go build -buildvcs=false -o "$CHECKER" . || bail_out "the checker does not build"
 python_client python || skip_all "qdrant-client: $missing"
 

@@ -4,7 +4,7 @@
 . "$(dirname "$0")/../harness/tap.sh"
 . "$(dirname "$0")/../harness/clients.sh"
 
-python_client sql_python || skip_all "psycopg: $missing"
+python_client python || skip_all "psycopg: $missing"
 server_start compare fsync=off
 export PYTHONDONTWRITEBYTECODE=1
 adopt statements "$client_dir/bin/python" "$repo/test/compare/postgres/compare.py" \

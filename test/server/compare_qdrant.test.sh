@@ -7,7 +7,7 @@
 
 programs=$repo/test/compare/qdrant
 export PYTHONDONTWRITEBYTECODE=1 NO_PROXY=127.0.0.1
-python_client ../compare/qdrant || skip_all "qdrant-edge-py: $missing"
+python_client python || skip_all "qdrant-edge-py: $missing"
 python=$client_dir/bin/python
 
 documented_table() { sed -n '/^| Request | Qdrant/,/^$/ { /^|/p }' "$repo/docs/reference/qdrant-compatibility.md"; }

@@ -7,12 +7,9 @@
 # shellcheck source=test/harness/clients.sh
 . "$(dirname "$0")/../harness/clients.sh"
 
-for program in chromium chromedriver; do
-	command -v "$program" >/dev/null || skip_all "$program is not installed; run .ci/deps.sh packages-dashboard.txt"
-done
+has_tools chromium chromedriver || skip_all "$missing; run .ci/deps.sh packages-dashboard.txt"
 python_client python || skip_all "qdrant-client: $missing"
 export CLIENT_PYTHON=$client_dir/bin/python
-python_client dashboard || skip_all "selenium: $missing"
 build_sidecar
 export PYTHONPATH=$repo/test/e2e/cluster:$repo/test/e2e/python PYTHONDONTWRITEBYTECODE=1 NO_PROXY=127.0.0.1,localhost
 export no_proxy=$NO_PROXY

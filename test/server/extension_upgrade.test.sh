@@ -5,6 +5,7 @@
 # with a version played for it: the present one less a function, in the staged copy of
 # PostgreSQL only.
 . "$(dirname "$0")/../harness/tap.sh"
+own_stage
 
 export LC_ALL=C
 version=$(sed -n "s/^default_version = '\(.*\)'/\1/p" "$repo/vecext.control")

@@ -120,7 +120,7 @@ sql "UPDATE plain SET c = c || 'x' WHERE id % 5 = 0; UPDATE coded SET c = c || '
 sql -c "VACUUM plain" -c "VACUUM coded" "UPDATE coded SET c = c || 'y' WHERE id % 97 = 0" >/dev/null
 sql "SELECT setseed(0.5); SELECT try_cases('plain', 8, $(scaled 60)), try_cases('coded', 32, $(scaled 60))" >/dev/null ||
 	bail_out "the queries fail"
-is "$(sql "SELECT problem FROM cases WHERE problem IS NOT NULL LIMIT 10")" "" "rows are complete, pass, and come in order"
+no_rows "SELECT problem FROM cases WHERE problem IS NOT NULL LIMIT 10" "rows are complete, pass, and come in order"
 for name in plain coded pending merged; do
 	at_least "$(sql "SELECT round(sum(hits)::numeric / sum(expected), 4) FROM cases WHERE name = '$name'")" 0.98 "recall on $name"
 done

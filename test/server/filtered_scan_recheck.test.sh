@@ -23,10 +23,7 @@ beside() {
 	read -r _ <&"${holder[0]}"
 	sql "$2" >"$output" &
 	waiting=$!
-	while kill -0 "$waiting" 2>/dev/null; do
-		[ "$(sql "SELECT count(*) FROM pg_stat_activity WHERE wait_event_type = 'Lock'")" = 0 ] || break
-		sleep 0.1
-	done
+	wait_until 300 ended_or "$waiting" differs_from 0 sql "SELECT count(*) FROM pg_stat_activity WHERE wait_event_type = 'Lock'"
 	echo "COMMIT; \\q" >&"${holder[1]}"
 	wait "$waiting" "$holder_PID" 2>/dev/null
 	tr '\n' ' ' <"$output"
@@ -101,7 +98,7 @@ echo "BEGIN; LOCK t IN ACCESS SHARE MODE; \\echo locked" >&"${reader[1]}"
 read -r _ <&"${reader[0]}"
 sql "REINDEX INDEX CONCURRENTLY t_words_idx" &
 rebuild=$!
-while kill -0 "$rebuild" && [ "$(sql "SELECT indisvalid FROM pg_index WHERE indexrelid = $old")" = t ]; do sleep 0.1; done
+wait_until 300 ended_or "$rebuild" differs_from t sql "SELECT indisvalid FROM pg_index WHERE indexrelid = $old"
 echo "SELECT sparsevec_idf('{1:1}/3', $old);" >&"${reader[1]}"
 read -r answer <&"${reader[0]}"
 echo "\\q" >&"${reader[1]}"

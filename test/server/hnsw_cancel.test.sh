@@ -33,10 +33,7 @@ progress() { sql "SELECT coalesce(max($1), 0) FROM pg_stat_progress_create_index
 
 psql -Xq -c "$build" 2>"$tap_work/build" &
 builder=$!
-for _ in $(seq 300); do
-	[ "$(progress tuples_done)" = 0 ] || break
-	sleep 0.05
-done
+wait_until 30 differs_from 0 progress tuples_done
 like "$(sql "SELECT phase FROM pg_stat_progress_create_index")" "building index: building graph" "the phase of a build"
 is "$(progress tuples_total)" 24101 "progress knows the total"
 at_least "$(progress tuples_done)" 1 "and what is done"
@@ -51,10 +48,7 @@ at_most $(($(cpu) - before)) $((threads * 1500 + 1000)) "within a second of work
 is "$(sql "SELECT count(*) FROM pg_class WHERE relname = 'items_v'")" 0 "no index stays behind"
 psql -Xq -c "$build" 2>"$tap_work/build" &
 builder=$!
-for _ in $(seq 300); do
-	[ "$(progress tuples_done)" = 0 ] || break
-	sleep 0.05
-done
+wait_until 30 differs_from 0 progress tuples_done
 before=$(cpu)
 sql "SELECT pg_terminate_backend(pid) FROM pg_stat_progress_create_index" >/dev/null
 wait $builder

@@ -258,7 +258,7 @@ done
 wait
 is "$found" "" "no error is found beside writers"
 at_least $rounds 3 "checks beside writers"
-is "$(sql "SELECT message FROM hnsw_check('busy_idx', exclusive => true) WHERE level = 'error'")" "" "nor after them"
+no_rows "SELECT message FROM hnsw_check('busy_idx', exclusive => true) WHERE level = 'error'" "nor after them"
 
 server_stop primary
 data=$(server_data primary)
@@ -285,7 +285,7 @@ for name in version features; do
 	like "$(sql "SET enable_seqscan = off; $near" 2>&1)" "$hint" "$name: a search is refused, with a hint"
 	like "$(sql "INSERT INTO $name SELECT 101, val FROM $name WHERE id = 7" 2>&1)" "$hint" "$name: so is an insert"
 	sql "REINDEX INDEX ${name}_idx"
-	is "$(sql "SELECT * FROM hnsw_check('${name}_idx', exclusive => true)")" "" "$name: clean after REINDEX"
+	no_rows "SELECT * FROM hnsw_check('${name}_idx', exclusive => true)" "$name: clean after REINDEX"
 	is "$(sql "SET enable_seqscan = off; $near")" 7 "$name: and searched again"
 done
 like "$(sql "SET client_min_messages = error; SELECT block || ' ' || slot FROM hnsw_check('itself_idx') LIMIT 1")" '^[1-9][0-9]* 3$' \

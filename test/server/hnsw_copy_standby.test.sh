@@ -84,9 +84,9 @@ replayed true
 is "$(finds 203 203)" t "and the row is found after it"
 
 PGAPPNAME=holder sql "BEGIN; LOCK other IN ACCESS SHARE MODE; SELECT pg_sleep(600)" >/dev/null 2>&1 &
-wait_until "SELECT count(*) FROM pg_locks WHERE relation = 'other'::regclass"
+wait_for_query "SELECT count(*) FROM pg_locks WHERE relation = 'other'::regclass"
 (use primary && sql "DROP TABLE other")
-wait_until "SELECT count(*) FROM pg_locks WHERE NOT granted"
+wait_for_query "SELECT count(*) FROM pg_locks WHERE NOT granted"
 eventually copy graph_way "the copy serves while replay waits for a lock"
 sql "SELECT pg_terminate_backend(pid) FROM pg_stat_activity WHERE application_name = 'holder'" >/dev/null
 wait $!

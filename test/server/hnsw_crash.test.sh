@@ -70,11 +70,9 @@ latest_missed() {
 # A busy machine may need longer to start the writers than the time until a crash.
 first_row() {
 	local _
-	for _ in $(seq 600); do
-		! grep -qs '^+' "$tap_work"/acknowledged.* || return 0
-		sleep 0.05
-	done
+	wait_until 60 has_acknowledged
 }
+has_acknowledged() { grep -qs '^+' "$tap_work"/acknowledged.*; }
 
 # crash NAME: load, kill, restart, check.
 crash() {
@@ -97,7 +95,7 @@ crash() {
 	sql "TRUNCATE known, recalls"
 	psql -Xq -c "\\copy known FROM '$tap_work/known'"
 	at_least "$(sql "SELECT count(*) FROM known")" 1 "$1: rows were acknowledged"
-	is "$(sql "SELECT id FROM known LEFT JOIN items USING (id, seed) WHERE v IS NULL LIMIT 5")" "" "$1: no acknowledged row is lost"
+	no_rows "SELECT id FROM known LEFT JOIN items USING (id, seed) WHERE v IS NULL LIMIT 5" "$1: no acknowledged row is lost"
 	is "$(rows_out_of_reach)" "" "$1: each is met by a walk through the index"
 	is "$(latest_missed)" "" "$1: the latest are found by searches for them"
 	hnsw_sound "$1" # a node just written waits as a pending row for its edges

@@ -44,13 +44,10 @@ sql "INSERT INTO documents SELECT 'streamed ' || i, ARRAY[i, 2, 2], ARRAY[2, i, 
 	UPDATE documents SET v = v + '[0,0,5]' WHERE title LIKE '% 1_';
 	DELETE FROM documents WHERE title LIKE '% 2_'"
 content="SELECT count(*), md5(string_agg(d::text, ';' ORDER BY title)) FROM documents d"
-for _ in $(seq 600); do
-	[ "$(sql -d copy "$content")" != "$(sql "$content")" ] || break
-	sleep 0.1
-done
+wait_until 60 prints "$(sql "$content")" sql -d copy "$content"
 is "$(sql -d copy "$content")" "$(sql "$content")" "a subscriber gets what is inserted, updated and deleted"
 for index in documents_v documents_h; do
-	is "$(sql -d copy "SELECT * FROM hnsw_check('$index', exclusive => true) WHERE level = 'error'")" "" "$index: the subscriber's index is clean"
+	no_rows -d copy "SELECT * FROM hnsw_check('$index', exclusive => true) WHERE level = 'error'" "$index: the subscriber's index is clean"
 done
 is "$(sql -d copy "SET enable_seqscan = off; SELECT title FROM documents ORDER BY v <-> '[15,2,7]' LIMIT 1")" "streamed 15" "and finds an updated row"
 sql -d copy "ALTER SUBSCRIPTION subscribed DISABLE; ALTER SUBSCRIPTION subscribed SET (slot_name = NONE); DROP SUBSCRIPTION subscribed" 2>/dev/null

@@ -151,7 +151,7 @@ for name in coded lone apart; do
 			else
 				vacuum 2>"$tap_work/vacuum" &
 				beside=$!
-				wait_until "SELECT count(*) FROM pg_locks WHERE locktype = 'page' AND NOT granted" $beside || tap_case fail "$stopped_name: VACUUM waits"
+				wait_for_query "SELECT count(*) FROM pg_locks WHERE locktype = 'page' AND NOT granted" $beside || tap_case fail "$stopped_name: VACUUM waits"
 				resume
 				ended_well $beside "$stopped_name: then VACUUM goes on"
 			fi
@@ -185,7 +185,7 @@ for point in "rows removed" "records marked" repair repair:20 repaired connected
 		else
 			merge &
 			beside=$!
-			wait_until "SELECT count(*) FROM pg_stat_activity WHERE query LIKE '%hnsw_merge(%' AND wait_event_type = 'Extension'" $beside || tap_case fail "$stopped_name: a merge waits"
+			wait_for_query "SELECT count(*) FROM pg_stat_activity WHERE query LIKE '%hnsw_merge(%' AND wait_event_type = 'Extension'" $beside || tap_case fail "$stopped_name: a merge waits"
 			resume
 			ended_well $beside "$stopped_name: then the merge goes on"
 		fi
@@ -290,7 +290,7 @@ for name in coded apart compact; do
 	stop_at "chain page" "$name, check" "$check"
 	PGAPPNAME=merger psql -XAtq -c "SET vecext_test.pause_at = 'page dropped'" -c "SELECT hnsw_merge('items_v')" >/dev/null 2>&1 &
 	beside=$!
-	wait_until "SELECT (count(*) = 2)::int FROM pg_locks WHERE locktype = 'advisory' AND NOT granted" $beside ||
+	wait_for_query "SELECT (count(*) = 2)::int FROM pg_locks WHERE locktype = 'advisory' AND NOT granted" $beside ||
 		tap_case fail "$stopped_name: a merge drops the head"
 	insert 2001 2003
 	is "$(number_at 0 108)" "$head" "$stopped_name: the head comes back as the tail"

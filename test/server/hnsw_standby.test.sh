@@ -32,7 +32,7 @@ replay() {
 	at_least "$searches" 1 "$1: searches on the standby"
 	wait_for_replay primary standby
 	is "$(sql "SELECT id FROM items ORDER BY id" | cksum)" "$(use primary; sql "SELECT id FROM items ORDER BY id" | cksum)" "$1: the same rows"
-	is "$(sql "SELECT * FROM hnsw_check('items_v') WHERE level = 'error' LIMIT 5" 2>&1)" "" "$1: the index of the standby is sound"
+	no_rows "SELECT * FROM hnsw_check('items_v') WHERE level = 'error' LIMIT 5" "$1: the index of the standby is sound"
 	is "$(sql "SET hnsw.ef_search = 400; SELECT count(*) FROM generate_series(1, 3000, 100) AS query,
 		search(query, 5) AS approximate WHERE array_length(ids, 1) < 5")" 0 "$1: searches find as many as asked"
 }
@@ -53,7 +53,7 @@ burst() {
 	sql "SELECT pg_wal_replay_resume()" >/dev/null
 	load_end "$1: searches while replay catches up"
 	wait_for_replay primary standby
-	is "$(sql "SELECT * FROM hnsw_check('items_v') WHERE level = 'error' LIMIT 5" 2>&1)" "" "$1: the index of the standby is sound"
+	no_rows "SELECT * FROM hnsw_check('items_v') WHERE level = 'error' LIMIT 5" "$1: the index of the standby is sound"
 }
 
 layouts="coded apart compact sparse" other_codes=scalar

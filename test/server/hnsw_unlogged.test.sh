@@ -17,7 +17,7 @@ for name in coded sparse; do
 	server_start unlogged "${settings[@]}"
 	is "$(sql "SELECT count(*) FROM items")" 0 "$name: the table is empty after a crash"
 	is "$(sql "SELECT nodes, pending_rows, index_bytes FROM hnsw_stats('items_v')")" "0|0|8192" "$name: and the index"
-	is "$(sql "SELECT ids FROM search(1, 10)")" "" "$name: a search finds nothing"
+	no_rows "SELECT unnest(ids) FROM search(1, 10)" "$name: a search finds nothing"
 	sql "INSERT INTO items (id, seed, v) SELECT seed, seed, new_value(seed) FROM generate_series(1, 150) AS seed;
 		SELECT hnsw_merge('items_v'); INSERT INTO items (id, seed, v) SELECT seed, seed, new_value(seed) FROM generate_series(151, 200) AS seed" >/dev/null
 	is "$(sql "SET hnsw.ef_search = 200; SELECT array_length(ids, 1) FROM search(7, 100)")" 100 "$name: it fills again"

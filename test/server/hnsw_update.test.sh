@@ -20,7 +20,7 @@ for options in "pending_limit = 100000" "pending_limit = 0"; do
 		for i in 1 2 3; do sql "UPDATE items SET note = note + 1"; done
 		sql "SELECT hnsw_merge('items_v')" >/dev/null
 		is "$(sql "SELECT rows FROM hnsw_stats('items_v')")" 800 "$name, $options: all rows are there"
-		is "$(sql "SELECT message FROM hnsw_check('items_v', exclusive => true) WHERE message LIKE '%not in use%'")" "" "$name, $options: no value without a row"
+		no_rows "SELECT message FROM hnsw_check('items_v', exclusive => true) WHERE message LIKE '%not in use%'" "$name, $options: no value without a row"
 		# The node with the equal value is found by a search, which may miss it.
 		at_most "$(sql "SELECT nodes FROM hnsw_stats('items_v')")" $((nodes * 105 / 100)) "$name, $options: rows join their nodes"
 		sql "VACUUM (INDEX_CLEANUP on) items"
@@ -72,11 +72,8 @@ done
 layout coded
 hnsw_table 0 "pending_limit = 50"
 sql "INSERT INTO items (id, seed, v) SELECT seed, seed, new_value(seed) FROM generate_series(1, 1000) AS seed"
-for _ in $(seq 3000); do
-	pending=$(sql "SELECT pending_rows FROM hnsw_stats('items_v')")
-	[ "$pending" -ge 100 ] || break
-	sleep 0.1
-done
+wait_until 300 prints t sql "SELECT pending_rows < 100 FROM hnsw_stats('items_v')"
+pending=$(sql "SELECT pending_rows FROM hnsw_stats('items_v')")
 at_least $((100 - pending)) 0 "a worker merges beyond the limit without being asked"
 sql "CREATE ROLE stranger; GRANT ALL ON items TO stranger"
 is "$(sqlstate "SET ROLE stranger; SELECT hnsw_merge('items_v')")" 42501 "only its owner merges an index"

@@ -18,21 +18,15 @@ insert() { # DATABASE TABLE FIRST LAST
 pending() { sql -d "$1" "SELECT hnsw_pending_rows('$2_v')"; }
 # until_at_most LIMIT DATABASE TABLE: waits until no more rows are pending.
 until_at_most() {
-	local _
-	for _ in $(seq 600); do
-		[ "$(pending "$2" "$3")" -gt "$1" ] || break
-		sleep 0.05
-	done
+	wait_until 40 has_at_most "$@"
 	at_most "$(pending "$2" "$3")" "$1" "$mode: $2.$3 is merged"
 }
+has_at_most() { [ "$(pending "$2" "$3")" -le "$1" ]; }
 
 # busy_worker: a worker that has minutes to work in database busy.
 busy_worker() {
 	insert busy slow "$1" "$1"
-	for _ in $(seq 600); do
-		[ "$(sql "SELECT count(*) $workers AND datname = 'busy'")" = 0 ] || break
-		sleep 0.05
-	done
+	wait_until 40 differs_from 0 sql "SELECT count(*) $workers AND datname = 'busy'"
 	is "$(sql "SELECT count(*) $workers AND datname = 'busy'")" 1 "$mode: a worker merges rows of busy"
 	at_least "$(pending busy slow)" 1000 "$mode: and has many left"
 }
@@ -85,10 +79,7 @@ for mode in "by inserters" preloaded; do
 		\! psql -Xq -d postgres -c 'ALTER DATABASE closed ALLOW_CONNECTIONS false'
 		INSERT INTO a SELECT i, array_fill(i, ARRAY[32])::vector FROM generate_series(1, 55) i;
 	SQL
-	for _ in $(seq 200); do
-		[ "$(refused)" = "$before" ] || break
-		sleep 0.05
-	done
+	wait_until 10 differs_from "$before" refused
 	sleep 1
 	at_least $(($(refused) - before)) 1 "$mode: a worker is started for a closed database"
 	at_most $(($(refused) - before)) 3 "$mode: once for each request"

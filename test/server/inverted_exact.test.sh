@@ -25,7 +25,7 @@ compare() {
 			"$count" "$1: $count searches of $kind vectors"
 	done
 	is "$(sed 's/; /\n/g' "$tap_work"/*.cases | sort -u | grep -c .)" 5 "$1: all strategies ran"
-	is "$(sql "SELECT * FROM $kinds, unnest('{_ip,_cosine}'::text[]) AS class, inverted_check(kind || class)" 2>&1)" "" \
+	no_rows "SELECT * FROM $kinds, unnest('{_ip,_cosine}'::text[]) AS class, inverted_check(kind || class)" \
 		"$1: the checker finds nothing"
 }
 

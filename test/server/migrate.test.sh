@@ -42,10 +42,8 @@ ok "the source is filled" python3 "$data" load "$from" "$points"
 # Batches of two make it slow enough to be met in the middle.
 "$repo/cluster/migrate/vecext-migrate" --state "$state" "$from" "$to" --collection plain --batch 2 >"$tap_work/killed.log" 2>&1 &
 pid=$!
-for _ in $(seq 2000); do
-	[ "$(copied)" ] && [ "$(copied)" -ge 20 ] && break
-	sleep 0.01
-done
+has_copied_some() { [ "$(copied)" ] && [ "$(copied)" -ge 20 ]; }
+wait_until 120 has_copied_some
 kill -9 "$pid"
 wait "$pid"
 is $? 137 "a run is killed in the middle"

@@ -7,26 +7,20 @@
 . "$harness/clients.sh"
 
 # Debian's package is only unpacked, because installing it would start a service.
-unpack_prometheus() {
-	local tools=$repo/build/prometheus
-	PATH=$PATH:$tools/usr/bin
-	! hash prometheus promtool 2>/dev/null || return 0
-	rm -rf "$tools" "$tools.new"
-	mkdir -p "$tools.new"
-	(cd "$tools.new" && download prometheus && dpkg -x ./*.deb . && rm ./*.deb) && mv "$tools.new" "$tools"
-}
+unpack_prometheus() { fetch_package prometheus && dpkg -x ./*.deb . && rm ./*.deb; }
 
-# download PACKAGE: with package lists of its own if the system's are absent or old. Needs no root.
-download() {
+# fetch_package PACKAGE: with package lists of its own if the system's are absent or old. Needs no root.
+fetch_package() {
 	local own=(-o "Dir::State::Lists=$PWD/lists" -o "Dir::Cache=$PWD/lists")
 	apt-get -q download "$1" && return
 	mkdir -p lists/partial
 	apt-get -q "${own[@]}" update && apt-get -q "${own[@]}" download "$1" && rm -r lists
 }
 
-if ! unpack_prometheus >"$tap_work/install.log" 2>&1; then
-	diag "$(tail -n 5 "$tap_work/install.log")"
-	skip_all "Prometheus is not installed, and Debian's archive cannot be reached"
+if ! hash prometheus promtool 2>/dev/null; then
+	has_tools apt-get || skip_all "Prometheus: $missing"
+	cached prometheus "$(</etc/os-release)" unpack_prometheus || skip_all "$missing"
+	PATH=$PATH:$cached_dir/usr/bin
 fi
 rules=$repo/cluster/packaging/prometheus/vecextd.rules.yml
 tests=$repo/test/e2e/monitoring/alerts.yml

@@ -8,17 +8,8 @@ settings=(fsync=off jit=off shared_buffers=8MB max_parallel_workers_per_gather=0
 preloaded=("${settings[@]}" shared_preload_libraries=vecext)
 pinned_room=$((8 * 1024 * 1024 * 3 / 4))
 
-# becomes QUERY WANT NAME
-becomes() {
-	local got _
-	for _ in $(seq 600); do
-		got=$(sql "$1" 2>&1) || break
-		[ "$got" != "$2" ] || break
-		sleep 0.1
-	done
-	is "$got" "$2" "$3"
-}
-is_loaded() { becomes "SELECT placement_state, buffered_bytes = bytes FROM relation_memory('$1')" "loaded|t" "$2"; }
+answers() { becomes "$2" "$3" sql "$1"; } # QUERY WANT NAME
+is_loaded() { answers "SELECT placement_state, buffered_bytes = bytes FROM relation_memory('$1')" "loaded|t" "$2"; }
 buffered() { sql "SELECT buffered_bytes FROM relation_memory('$1')"; }
 workers="SELECT count(*) FROM pg_stat_activity WHERE backend_type IN ('vecext loader', 'vecext placement keeper')"
 
@@ -86,28 +77,28 @@ is "$(sqlstate "SET ROLE stranger; SELECT reuse_buffers('large')")" 42501 "only 
 # The loader takes all free buffers. So the checks below read the catalog pages that they need now.
 sql "SELECT placement_state, buffered_bytes + cached_bytes = bytes FROM relation_memory('large_v')" >/dev/null
 sql "ALTER INDEX large_v SET (placement = cached)"
-becomes "SELECT placement_state, buffered_bytes + cached_bytes = bytes FROM relation_memory('large_v')" "loaded|t" \
+answers "SELECT placement_state, buffered_bytes + cached_bytes = bytes FROM relation_memory('large_v')" "loaded|t" \
 	"what shared buffers cannot hold goes to the kernel's cache"
 is_loaded small_v "without evicting other pages"
 sql "ALTER INDEX large_v SET (placement = pinned)"
-becomes "SELECT placement_state, buffered_bytes >= $pinned_room FROM relation_memory('large_v')" "does not fit|t" \
+answers "SELECT placement_state, buffered_bytes >= $pinned_room FROM relation_memory('large_v')" "does not fit|t" \
 	"a pinned index gets three quarters of shared buffers"
 ok "and the log says so" grep -q 'pinned index "large_v" does not fit: 768 of its' "$(server_log main)"
 ok "other reads still get buffers" flood 1
 sql "ALTER INDEX small_v SET (placement = pinned)"
-becomes "SELECT placement_state FROM relation_memory('small_v')" "does not fit" "a second one finds no room"
+answers "SELECT placement_state FROM relation_memory('small_v')" "does not fit" "a second one finds no room"
 sql "ALTER INDEX large_v RESET (placement)"
 is_loaded small_v "until the first becomes cold"
 
 # ---- pinned ----
 
 flood 1
-becomes "SELECT min(usagecount) >= 4 FROM pg_buffercache WHERE relfilenode = pg_relation_filenode('small_v') AND relforknumber = 0" \
+answers "SELECT min(usagecount) >= 4 FROM pg_buffercache WHERE relfilenode = pg_relation_filenode('small_v') AND relforknumber = 0" \
 	t "pinned pages count as heavily used, though the clock has turned"
 flood 10
 is_loaded small_v "a pinned index is in shared buffers after a flood"
 is "$(buffered small_s)" 0 "which has evicted a cached one"
-becomes "SELECT count(*) FROM pg_stat_activity a LEFT JOIN pg_locks l USING (pid)
+answers "SELECT count(*) FROM pg_stat_activity a LEFT JOIN pg_locks l USING (pid)
 	WHERE backend_type LIKE 'vecext%' AND (backend_xmin IS NOT NULL OR l.pid IS NOT NULL)" 0 "it holds no lock and no xmin"
 createdb other
 sql -d other "CREATE EXTENSION vecext; CREATE TABLE t AS SELECT '[1,2]'::vector(2) AS v;
@@ -127,7 +118,7 @@ for time in first second; do
 	# A spare keeper may show up for a moment, and end by itself.
 	old=$(sql "SELECT pid $keeper ORDER BY backend_start LIMIT 1")
 	sql "SELECT pg_terminate_backend($old)" >/dev/null
-	becomes "SELECT count(*) $keeper AND pid <> $old" 1 "the $time keeper that is terminated gets a successor"
+	answers "SELECT count(*) $keeper AND pid <> $old" 1 "the $time keeper that is terminated gets a successor"
 done
 server_standby standby main "${preloaded[@]}"
 is_loaded small_v "a standby's start loads a pinned index"
@@ -141,11 +132,11 @@ flood 3
 forget standby small_s
 is "$(sql "SELECT buffered_bytes + cached_bytes FROM relation_memory('small_s')")" 0 "a cached index can leave its memory"
 sql "SELECT pg_promote()" >/dev/null
-becomes "SELECT buffered_bytes + cached_bytes = bytes FROM relation_memory('small_s')" t "promotion loads it again"
+answers "SELECT buffered_bytes + cached_bytes = bytes FROM relation_memory('small_s')" t "promotion loads it again"
 server_stop standby
 use main
 sql "DROP INDEX small_s; ALTER INDEX small_v SET (placement = cold)"
-becomes "$workers" 0 "the workers end when nothing is pinned"
+answers "$workers" 0 "the workers end when nothing is pinned"
 
 # ---- maintenance ----
 
@@ -172,22 +163,22 @@ is "$(sql "SELECT count(*) FROM hnsw_check('large_v') WHERE level = 'error'")" 0
 # ---- the operator's limit ----
 
 limit_pins() { sql -c "LOAD 'vecext'" -c "ALTER SYSTEM SET vecext.pinned_memory = '$1'" "SELECT pg_reload_conf()" >/dev/null; }
-logged() { becomes "SELECT strpos(pg_read_file('$(server_log main)'), '$1') > 0" t "$2"; }
+logged() { answers "SELECT strpos(pg_read_file('$(server_log main)'), '$1') > 0" t "$2"; }
 is "$(sqlstate "SET vecext.pinned_memory = -1")" 55P02 "no session can change vecext.pinned_memory"
 limit_pins 1MB
-becomes "SHOW vecext.pinned_memory" 1MB "a reload can"
+answers "SHOW vecext.pinned_memory" 1MB "a reload can"
 sql "ALTER INDEX large_v SET (placement = pinned)"
 logged '"large_v" does not fit: 128 of its' "a pinned index gets that much"
-becomes "SELECT placement_state FROM relation_memory('large_v')" "does not fit" "its state says so"
+answers "SELECT placement_state FROM relation_memory('large_v')" "does not fit" "its state says so"
 flood 10
 at_most "$(buffered large_v)" $((1024 * 1024)) "a flood evicts the rest"
 limit_pins 1TB
-becomes "SELECT placement_state, buffered_bytes >= $pinned_room FROM relation_memory('large_v')" "does not fit|t" \
+answers "SELECT placement_state, buffered_bytes >= $pinned_room FROM relation_memory('large_v')" "does not fit|t" \
 	"a higher limit pins more"
 limit_pins 0
 logged "vecext.pinned_memory: 768 pages are no longer kept" "0 releases all, which was three quarters of shared buffers"
 sql "DROP INDEX large_v; ALTER INDEX small_v SET (placement = pinned)"
-becomes "SELECT placement_state, buffered_bytes + cached_bytes = bytes FROM relation_memory('small_v')" "does not fit|t" \
+answers "SELECT placement_state, buffered_bytes + cached_bytes = bytes FROM relation_memory('small_v')" "does not fit|t" \
 	"a pinned index is then only cached"
 flood 10
 is "$(buffered small_v)" 0 "so a flood evicts it"

@@ -63,7 +63,7 @@ like "$(curl -s -m 30 -X DELETE "$before/collections/named")" '"result":true' "a
 documented_runs 2 "the service's own database takes the backup"
 process=$("$harness/sidecar.sh" pid "$tap_work/before")
 kill -TERM "$process"
-while kill -0 "$process" 2>/dev/null; do sleep 0.1; done
+wait_until 300 has_ended "$process"
 "$harness/sidecar.sh" start "$tap_work/before" "$port" VECEXT__POSTGRES__SETTINGS__FSYNC=off || bail_out "vecextd does not start again"
 same collections/named/points/scroll '{"limit": 7, "with_vector": true}' "what was lost"
 done_testing

@@ -28,7 +28,7 @@ round() {
 	victim=$("$2")
 	kill -9 "$victim"
 	if [ "$2" = sidecar ]; then
-		while kill -0 "$victim" 2>/dev/null; do sleep 0.05; done
+		wait_until 300 has_ended "$victim"
 		ok "round $1: it starts again" start
 	fi
 	wait "$writer"

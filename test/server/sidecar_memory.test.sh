@@ -22,16 +22,6 @@ call() {
 }
 # answer PATH SQL: an expression over the JSON `r` that a GET returns.
 answer() { sql "SELECT $2 FROM (SELECT \$\$$(call GET "$1")\$\$::jsonb -> 'result' AS r) q"; }
-# becomes WANT NAME COMMAND...
-becomes() {
-	local got _
-	for _ in $(seq 600); do
-		got=$("${@:3}") || break
-		[ "$got" != "$1" ] || break
-		sleep 0.1
-	done
-	is "$got" "$1" "$2"
-}
 # index COLLECTION VECTOR
 index() {
 	sql "SELECT format('qdrant_storage.c%s_s0_%s', number, v.column_name) FROM qdrant_storage.collections c

@@ -3,6 +3,7 @@
 # 0.1.0, under either name. It updates the extension, or says who has to.
 # shellcheck source=test/harness/tap.sh
 . "$(dirname "$0")/../harness/tap.sh"
+own_stage
 
 build_sidecar
 server_start existing fsync=off

@@ -2,6 +2,7 @@
 # sidecar_operation.test.sh: what operators rely on: vecextd tells the state that it is in,
 # and starts on what a package's upgrade or a database's owner has left.
 . "$(dirname "$0")/../harness/tap.sh"
+own_stage
 
 build_sidecar
 port=$(free_port)
@@ -21,13 +22,6 @@ inside() { PGHOST=$("$harness/sidecar.sh" socket "$node") PGPORT=5432 PGUSER=pos
 ask() { curl -s -m 20 "$@"; }
 status() { curl -s -m 20 -o /dev/null -w '%{http_code}' "$@"; }
 metric() { ask "$url/metrics" | awk -v name="$1" '$1 == name { print $2 }'; }
-wait_until() {
-	local end=$((SECONDS + 300))
-	until "$@" >/dev/null 2>&1; do
-		[ $SECONDS -lt $end ] || return 1
-		sleep 0.1
-	done
-}
 shows() { [ "$(metric "$1")" = "$2" ]; }
 is_ready() { [ "$(status "$url/readyz")" = "$1" ]; }
 
@@ -40,10 +34,10 @@ at_least "$(metric storage_free_bytes)" 1000000 "and how much room there is"
 data=$(dirname "$("$harness/sidecar.sh" socket "$node")")/data
 mv "$data/global/pg_control" "$data/away"
 kill -9 "$(head -n 1 "$data/postmaster.pid")"
-ok "without PostgreSQL it is not ready" wait_until is_ready 503
+ok "without PostgreSQL it is not ready" wait_until 300 quietly is_ready 503
 is "$(metric postgres_up)" 0 "which metrics say, too"
 mv "$data/away" "$data/global/pg_control"
-ok "with it, it is again" wait_until is_ready 200
+ok "with it, it is again" wait_until 300 quietly is_ready 200
 is "$(metric postgres_up)" 1 "so do metrics"
 
 # ---- metrics read no table ----
@@ -55,7 +49,7 @@ table=qdrant_storage.$(inside sql "SELECT table_name FROM qdrant_storage.collect
 # hold MODE: locks the table until release.
 hold() {
 	inside sql "SET application_name = 'holder'; BEGIN; LOCK TABLE $table IN $1 MODE; SELECT pg_sleep(600)" >/dev/null 2>&1 &
-	wait_until is_held
+	wait_until 300 quietly is_held
 }
 is_held() { [ "$(inside sql "SELECT count(*) FROM pg_locks WHERE relation = '$table'::regclass AND granted AND pid = (SELECT pid FROM pg_stat_activity WHERE application_name = 'holder')")" = 1 ]; }
 release() { inside sql "SELECT pg_terminate_backend(pid, 60000) FROM pg_stat_activity WHERE application_name = 'holder'" >/dev/null; }
@@ -72,14 +66,14 @@ is_building() { [ "$(invalid_indexes)" = 1 ]; }
 is "$(metric 'collection_failed_optimizations{id="c"}')" 0 "no build has failed"
 ok "a build that waits for a transaction" hold "ROW EXCLUSIVE"
 rebuild 24 >/dev/null
-ok "has begun" wait_until is_building
+ok "has begun" wait_until 300 quietly is_building
 inside sql "SELECT pg_cancel_backend(pid) FROM pg_stat_activity WHERE application_name = 'vecextd index builds'" >/dev/null
 release
-ok "when it fails, metrics say so" wait_until shows 'collection_failed_optimizations{id="c"}' 1
+ok "when it fails, metrics say so" wait_until 300 quietly shows 'collection_failed_optimizations{id="c"}' 1
 like "$(log)" 'ERROR.* collection c: the index of vector "" could not be built.*canceling statement' "and the log"
 is "$(invalid_indexes)" 0 "nothing of it is left"
 rebuild 32 >/dev/null
-ok "until another succeeds" wait_until shows 'collection_failed_optimizations{id="c"}' 0
+ok "until another succeeds" wait_until 300 quietly shows 'collection_failed_optimizations{id="c"}' 0
 
 # ---- the package of the extension was upgraded ----
 
@@ -87,14 +81,13 @@ version=$(sed -n "s/^default_version = '\(.*\)'/\1/p" "$repo/vecext.control")
 script=$("$STAGE_BIN/pg_config" --sharedir)/extension/vecext--0.0.9--$version.sql
 echo "COMMENT ON EXTENSION vecext IS 'updated';" >"$script"
 trap 'rm -f "$script"; end_all' EXIT
-is_gone() { ! kill -0 "$1"; }
 # restart_from VERSION: as if that one had made the SQL objects.
 restart_from() {
 	local pid
 	inside sql "UPDATE pg_extension SET extversion = '$1' WHERE extname = 'vecext'"
 	pid=$("$harness/sidecar.sh" pid "$node")
 	kill -TERM "$pid"
-	wait_until is_gone "$pid"
+	wait_until 300 has_ended "$pid"
 	start
 }
 extension() { inside sql "SELECT extversion, obj_description(oid) FROM pg_extension WHERE extname = 'vecext'"; }

@@ -9,9 +9,9 @@
 . "$(dirname "$0")/../harness/clients.sh"
 
 scripts=$repo/test/e2e/recent
-python_client recent || skip_all "qdrant-client and qdrant-edge-py: $missing"
+python_client python || skip_all "qdrant-client and qdrant-edge-py: $missing"
 python=$client_dir/bin/python
-older_python_clients recent/older qdrant-client || bail_out "the older versions of qdrant-client cannot be installed"
+older_python_clients recent/older qdrant-client || skip_all "$missing"
 export OLDER_CLIENTS=$client_dir
 client_sidecar
 PGHOST=$("$harness/sidecar.sh" socket "$tap_work/node")
@@ -29,7 +29,7 @@ restart=("http://127.0.0.1:$port" "$grpc_port" "$tap_work/kept.json")
 adopt "before a crash" "$python" "$scripts/restart.py" before "${restart[@]}"
 pid=$("$harness/sidecar.sh" pid "$tap_work/node")
 kill -KILL "$pid"
-while ps -o stat= -p "$pid" | grep -qv Z; do sleep 0.1; done
+wait_until 300 has_ended "$pid"
 "$harness/sidecar.sh" start "$tap_work/node" "$port" VECEXT__POSTGRES__SETTINGS__FSYNC=off VECEXT__POSTGRES__SHARED_BUFFERS_MB=64 \
 	VECEXT__SERVICE__REPORTED_VERSION=1.21.3 || bail_out "vecextd does not start again"
 adopt "after it" "$python" "$scripts/restart.py" after "${restart[@]}"

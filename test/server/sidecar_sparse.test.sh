@@ -18,7 +18,7 @@ check_responses 10
 
 pid=$("$harness/sidecar.sh" pid "$node")
 kill -KILL "$pid"
-while ps -o stat= -p "$pid" | grep -qv Z; do sleep 0.1; done
+wait_until 300 has_ended "$pid"
 port=$((grpc_port - 10000))
 "$harness/sidecar.sh" start "$node" "$port" VECEXT__POSTGRES__SETTINGS__FSYNC=off VECEXT__POSTGRES__SHARED_BUFFERS_MB=64 ||
 	bail_out "vecextd does not start again"

@@ -7,9 +7,9 @@
 . "$(dirname "$0")/../harness/clients.sh"
 
 scripts=$repo/test/e2e/snapshots
-python_client snapshots || skip_all "qdrant-client, qdrant-edge-py and moto: $missing"
+python_client python || skip_all "qdrant-client, qdrant-edge-py and moto: $missing"
 python=$client_dir/bin/python
-older_python_clients snapshots/engines qdrant-edge-py || bail_out "the older versions of qdrant-edge-py cannot be installed"
+older_python_clients snapshots/engines qdrant-edge-py || skip_all "$missing"
 
 build_sidecar
 export PYTHONPATH=$repo/test/e2e/cluster:$repo/test/e2e/python PYTHONDONTWRITEBYTECODE=1 NO_PROXY=127.0.0.1,localhost

@@ -14,7 +14,7 @@ merge="SELECT inverted_merge('docs_body'), inverted_merge('docs_parts')"
 
 agrees() {
 	ok "$1: scores are right" sql "$seed; CALL count_words(); CALL compare($(scaled "$2"))"
-	is "$(sql "SELECT * FROM inverted_check('docs_body') UNION ALL SELECT * FROM inverted_check('docs_parts')")" "" "$1: the indexes are clean"
+	no_rows "SELECT * FROM inverted_check('docs_body') UNION ALL SELECT * FROM inverted_check('docs_parts')" "$1: the indexes are clean"
 }
 
 must "$seed; CALL add_docs(500); $indexes; CALL add_docs(100); $merge; CALL add_docs(100)"

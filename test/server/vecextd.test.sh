@@ -4,8 +4,8 @@
 . "$(dirname "$0")/../harness/tap.sh"
 . "$(dirname "$0")/../harness/place.sh"
 
-[ -n "${VECEXTD_BUILT:-}" ] || make -s -C "$repo" cluster >"$tap_work/build.log" 2>&1 || { cat "$tap_work/build.log"; bail_out "the sidecar does not build"; }
-program=$repo/build/cluster/vecextd
+build_sidecar
+program=${VECEXTD:-$repo/build/cluster/vecextd}
 work=$(place "$tap_work")/run
 rm -rf "$work"
 mkdir -p "$work"
@@ -20,7 +20,8 @@ export NO_PROXY=127.0.0.1
 pids=()
 
 end_all() {
-	local pid
+	local pid log
+	for log in "$work"/*.log; do check_log "$log"; done
 	for pid in ${pids[@]+"${pids[@]}"}; do kill -9 "$pid" 2>/dev/null; done
 	[ "$tap_failures" = 0 ] || tail -n 40 "$work"/*.log | sed 's/^/# /'
 	tap_cleanup
@@ -32,15 +33,6 @@ launch() {
 	"$program" "${@:2}" >"$1.log" 2>&1 &
 	pid=$!
 	pids+=("$pid")
-}
-
-# wait_until COMMAND...: false after minutes, which no machine should be busy for.
-wait_until() {
-	local end=$((SECONDS + 300))
-	until "$@" >/dev/null 2>&1; do
-		[ $SECONDS -lt $end ] || return 1
-		sleep 0.05
-	done
 }
 
 get() { curl -s -m 20 "$@"; }
@@ -74,11 +66,11 @@ raw() {
 
 # Patient, since a request is to wait until PostgreSQL has recovered from a crash.
 VECEXT__POSTGRES__WAIT_FOR_SERVER_MS=60000 launch first
-wait_until ready || { cat first.log; bail_out "vecextd does not start"; }
+wait_until 300 quietly ready || { cat first.log; bail_out "vecextd does not start"; }
 is "$(get "$url/")" '{"title":"qdrant - vector search engine","version":"1.20.0"}' "the root tells title and version"
 is "$(get "$url/healthz")" "healthz check passed" "it is healthy"
 is "$(get "$url/readyz")" "all shards are ready" "it is ready"
-ok "start-up is marked by a file" wait_until test -e .qdrant-initialized
+ok "start-up is marked by a file" wait_until 300 quietly test -e .qdrant-initialized
 like "$(get "$url/cluster")" '"result":\{"status":"disabled"\},"status":"ok"' "there is no cluster"
 is "$(status "$url/nowhere")" 404 "an unknown route is 404"
 is "$(get "$url/nowhere")" "" "with an empty body"
@@ -213,7 +205,7 @@ former=$(postgres_pid)
 kill -9 "$former"
 is "$(count -m 90)" '"count":1' "a request waits for PostgreSQL to come back"
 restarted() { [ -n "$(postgres_pid)" ] && [ "$(postgres_pid)" != "$former" ] && [ -n "$(count)" ]; }
-ok "PostgreSQL is another process" wait_until restarted
+ok "PostgreSQL is another process" wait_until 300 quietly restarted
 ok "the sidecar lives" kill -0 "$pid"
 
 # ---- formulas, groups, matrices ----
@@ -259,10 +251,10 @@ at_least "$(on_one_core)" 1 "searches and their backends share cores"
 
 # ---- the sidecar dies: PostgreSQL goes with it ----
 
-ok "PostgreSQL runs" wait_until has_postgres
+ok "PostgreSQL runs" wait_until 300 quietly has_postgres
 kill -9 "$pid"
 wait "$pid" 2>/dev/null
-ok "no PostgreSQL outlives the sidecar" wait_until no_postgres
+ok "no PostgreSQL outlives the sidecar" wait_until 300 quietly no_postgres
 launch restart --config-path settings.yaml
 wait "$pid"
 is $? 1 "a configuration file that is named must exist"
@@ -283,7 +275,7 @@ cat >settings.yaml <<-END
 	  keep_to_cores: false
 END
 launch restart --config-path settings.yaml
-ok "it starts again after kill -9 of everything" wait_until ready
+ok "it starts again after kill -9 of everything" wait_until 300 quietly ready
 like "$(cat restart.log)" '"level":"WARN","fields":\{"message":"settings.yaml line 8: unknown setting service.unknown_key is ignored"\},"target":"vecextd"' "unknown settings are warned about, in JSON"
 is "$(get "$url/collections")" "Must provide an API key or an Authorization bearer token" "no key, no entry"
 is "$(status "$url/collections")" 401 "with 401"
@@ -300,15 +292,15 @@ mv storage/postgres/data/global/pg_control away
 kill -9 "$former"
 scroll() { get -w ' %{http_code}' -X POST -H 'api-key: secret' "$url/collections/c/points/scroll" -d '{}'; }
 is_unavailable() { [[ $(scroll) == *" 503" ]]; }
-ok "without a PostgreSQL that can start requests get 503" wait_until is_unavailable
+ok "without a PostgreSQL that can start requests get 503" wait_until 300 quietly is_unavailable
 like "$(scroll)" '^\{"status":\{"error":"Shard temporarily unavailable: .* 503$' "and are told why"
 is "$(status -X PUT -H 'api-key: secret' "$url/collections/c/points?wait=false" -d '{"points":[{"id":2,"vector":[1,2]}]}')" 503 "no update is acknowledged"
 is "$(get "$url/healthz")" "healthz check passed" "the sidecar lives"
 pauses() { sed -n 's/.*it is started again in \([0-9]*\) ms.*/\1/p' restart.log; }
-ok "it is tried again and again" wait_until eval '[ "$(pauses | wc -l)" -ge 3 ]'
+ok "it is tried again and again" wait_until 300 quietly eval '[ "$(pauses | wc -l)" -ge 3 ]'
 ok "each time later" sort -nuc <(pauses | head -n 3)
 mv away storage/postgres/data/global/pg_control
-ok "until it starts" wait_until eval '[ "$(count -H "api-key: secret")" = "\"count\":1" ] && [[ $(scroll) == *" 200" ]]'
+ok "until it starts" wait_until 300 quietly eval '[ "$(count -H "api-key: secret")" = "\"count\":1" ] && [[ $(scroll) == *" 200" ]]'
 # The server has read the header once it asks for the body, and has heard the signal once
 # it takes no connection more.
 exec 7<>"/dev/tcp/127.0.0.1/$port"
@@ -318,7 +310,7 @@ read -r -t 60 _ <&7
 like "$continued" ' 100 Continue' "a request has begun"
 kill -TERM "$pid"
 is_closed() { ! (exec 9<>"/dev/tcp/127.0.0.1/$port"); }
-ok "after SIGTERM no other is taken" wait_until is_closed
+ok "after SIGTERM no other is taken" wait_until 300 quietly is_closed
 printf '{}' >&7
 like "$(timeout 60 cat <&7)" '^HTTP/1.1 200.*"status":"ok"' "SIGTERM lets a request end"
 exec 7>&-
@@ -332,7 +324,7 @@ is "$(grep -c 'did not end in time' restart.log)" 0 "in time"
 # As pg_upgrade leaves it: without the line that reads our settings.
 sed -i '/^include_if_exists/d' storage/postgres/data/postgresql.conf
 VECEXT__POSTGRES__SETTINGS__MAX_LOCKS_PER_TRANSACTION=10 VECEXT__POSTGRES__POOL_SIZE=1 launch locks
-ok "it starts with the least number of locks" wait_until ready
+ok "it starts with the least number of locks" wait_until 300 quietly ready
 is "$(psql -XAtqh "$work/storage/postgres/socket" -U postgres -c "SHOW max_locks_per_transaction" postgres)" 10 "its settings are read"
 is "$(get -X PUT "$url/collections/few" -d '{"vectors":{"size":2,"distance":"Dot"}}' | grep -o '"status":"ok"')" '"status":"ok"' "a collection"
 clients=()
@@ -359,7 +351,7 @@ is $? 0 "it ends in order"
 
 server_start existing fsync=off
 launch existing --postgres-url "host=$PGHOST port=$PGPORT user=postgres dbname=postgres"
-ok "it uses an existing PostgreSQL" wait_until ready
+ok "it uses an existing PostgreSQL" wait_until 300 quietly ready
 is "$(status -X PUT "$url/collections/there" -d '{"vectors":{"size":2,"distance":"Dot"}}')" 200 "collections are made there"
 is "$(sql 'SELECT count(*) FROM qdrant.there')" 0 "and are seen in psql"
 ok "and no PostgreSQL of our own runs" no_postgres
@@ -374,29 +366,29 @@ pid=$first
 table=$(sql "SELECT table_name FROM qdrant_storage.collection_sizes WHERE name = 'there'")
 sql "BEGIN; LOCK TABLE qdrant_storage.$table IN SHARE MODE; SELECT pg_sleep(600)" >/dev/null 2>&1 &
 is_locked() { [ "$(sql "SELECT count(*) FROM pg_locks WHERE relation = 'qdrant_storage.$table'::regclass AND mode = 'ShareLock'")" = 1 ]; }
-ok "a table is locked" wait_until is_locked
+ok "a table is locked" wait_until 300 quietly is_locked
 for i in {1..40}; do
 	curl -s -m 300 -X PUT "$url/collections/there/points?wait=true" -d '{"points":[{"id":'"$i"',"vector":[1,2]}]}' >>waiting.answers &
 done
 is_waiting() { [ "$(sql 'SELECT count(*) FROM pg_locks WHERE NOT granted')" = 1 ]; }
-ok "updates wait for it" wait_until is_waiting
+ok "updates wait for it" wait_until 300 quietly is_waiting
 sleep 2
 is "$(get "$url/healthz")" "healthz check passed" "the sidecar is healthy meanwhile"
 is "$(status -X POST "$url/collections/there/points/query" -d '{"query":[1,2]}')" 200 "and searches"
 unlock() { sql "SELECT pg_terminate_backend(pid) FROM pg_stat_activity WHERE query LIKE '%pg_sleep(600)' AND pid <> pg_backend_pid()" >/dev/null; }
 kill -TERM "$pid"
 in_long_run "it gives up waiting updates after 30 seconds" || unlock
-ok "it ends on a signal while updates wait" wait_until gone "$pid"
+ok "it ends on a signal while updates wait" wait_until 300 quietly gone "$pid"
 wait "$pid"
 is $? 0 "with status 0, and leaves that PostgreSQL alone"
 unlock
 is "$(sql 'SELECT 1')" 1 "which runs on"
 launch starting
-wait_until grep -q 'starting PostgreSQL' starting.log
+wait_until 300 quietly grep -q 'starting PostgreSQL' starting.log
 kill -TERM "$pid"
 wait "$pid"
 is $? 0 "a signal during the start ends it"
-ok "with its PostgreSQL" wait_until no_postgres
+ok "with its PostgreSQL" wait_until 300 quietly no_postgres
 
 # ---- TLS ----
 
@@ -406,7 +398,7 @@ cp one.pem cert.pem
 export QDRANT__SERVICE__ENABLE_TLS=true QDRANT__TLS__CERT=cert.pem QDRANT__TLS__KEY=key.pem QDRANT__TLS__CERT_TTL=1
 secure=https://127.0.0.1:$port
 QDRANT__STORAGE__RECOVERY_MODE='too little memory' launch tls
-ok "it starts with TLS" wait_until curl -skf -m 5 "$secure/readyz"
+ok "it starts with TLS" wait_until 300 quietly curl -skf -m 5 "$secure/readyz"
 is "$(get -k "$secure/healthz")" "healthz check passed" "TLS is served"
 is "$(status "$url/healthz")" 000 "plain HTTP is not"
 like "$(get -k -w '%{http_code}' -X POST "$secure/collections/c/points/count" -d '{}')" 'too little memory.*500$' "in recovery mode points are out of reach"
@@ -416,14 +408,14 @@ serial() { openssl s_client -connect "127.0.0.1:$port" </dev/null 2>/dev/null | 
 before=$(serial)
 cp two.pem cert.pem
 new_certificate() { [ "$(serial)" = serial=1267 ]; }
-ok "a new certificate is taken" wait_until new_certificate
+ok "a new certificate is taken" wait_until 300 quietly new_certificate
 like "$before" '^serial=' "instead of the old one"
 kill -TERM "$pid"
 wait "$pid"
 is $? 0 "it ends with TLS, too"
 export QDRANT__SERVICE__VERIFY_HTTPS_CLIENT_CERTIFICATE=true QDRANT__TLS__CA_CERT=two.pem
 launch mtls
-ok "with client certificates" wait_until curl -skf -m 5 --cert two.pem --key key.pem "$secure/readyz"
+ok "with client certificates" wait_until 300 quietly curl -skf -m 5 --cert two.pem --key key.pem "$secure/readyz"
 is "$(status -k "$secure/healthz")" 000 "who has none is refused"
 kill -TERM "$pid"
 wait "$pid"

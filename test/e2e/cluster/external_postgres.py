@@ -63,11 +63,11 @@ class Database:
         return self
 
     def __exit__(self, *_):
-        self.primary.control("remove")
-        self.standby.control("remove")
+        self.primary.control("finish")
+        self.standby.control("finish")
 
     def add_standby(self):
-        self.standby.control("remove").control("clone", self.primary.directory).start()
+        self.standby.control("finish").control("clone", self.primary.directory).start()
 
     def add_synchronous_standby(self):
         self.add_standby()

@@ -8,29 +8,33 @@
 # STAGE_BIN names the PostgreSQL to use, and VECEXTD the program (default: build/cluster/vecextd).
 # Nothing is built here; run.sh does that for test/server/cluster_*.test.sh. Settings are given
 # by their keys in the configuration file, such as {"service.api_key": "secret"}.
+#
+# The script fails if a peer ends unexpectedly, or if its log shows a crash or a sanitizer's finding.
 
 import contextlib
 import http.client
 import json
 import os
-import random
+import re
 import shutil
 import signal
-import socket
 import ssl
 import subprocess
 import sys
 import tempfile
-import time
 from concurrent.futures import ThreadPoolExecutor
+from functools import partial
 from pathlib import Path
 from typing import Any, NamedTuple
 
 import tap
+import waiting
+from reserve_ports import reserve
+from waiting import PATIENCE
 
 REPO = Path(__file__).resolve().parents[3]
 HOST = "127.0.0.1"
-PATIENCE = int(os.environ.get("PATIENCE", "120"))  # seconds; tests wait for states, and the machine may be busy
+CRASH = re.compile("|".join((REPO / "test/harness/crash_patterns.txt").read_text().splitlines()))
 
 # Several servers share this machine. Without fsync, data still survives the death of a process.
 SMALL_NODE = {
@@ -41,19 +45,8 @@ SMALL_NODE = {
     "postgres.settings.fsync": "off",
 }
 
-
-def wait_until(condition, what="", seconds=PATIENCE):
-    """Returns the first true value of condition(). Failed assertions and connections count as false."""
-    deadline, pause = time.monotonic() + seconds, 0.02
-    while True:
-        try:
-            if last := condition():
-                return last
-        except (AssertionError, OSError, http.client.HTTPException) as error:
-            last = error
-        assert time.monotonic() < deadline, f"waited {seconds} s for {what or condition.__name__}; last: {last!r}"
-        time.sleep(pause)
-        pause = min(pause * 1.5, 0.2)
+# Failed assertions and connections count as false.
+wait_until = partial(waiting.wait_until, tolerated=(AssertionError, OSError, http.client.HTTPException))
 
 
 class Answer(NamedTuple):
@@ -98,6 +91,7 @@ class Peer:
     tells_uri     False: no --uri
     program       another vecextd
     launcher      a command that executes the program, such as nsenter
+    may_fill_disk True: its PostgreSQL may panic for lack of space
     """
 
     def __init__(self, cluster, name, settings, bootstrap):
@@ -111,6 +105,8 @@ class Peer:
         self.log_file = self.directory / "vecextd.log"
         self.log_file.touch()
         self.process = None
+        self.may_fill_disk = False
+        self._must_run = False  # from when it is ready until a test waits for its end
         self.id = None  # known once it has been ready in a cluster
         self.move()
 
@@ -136,6 +132,7 @@ class Peer:
     def launch(self, *flags):
         """Starts the process without waiting for it."""
         assert not self.is_running, f"{self} is running"
+        self.check_exit()
         command, environment = [*self.launcher, self.program, *flags], self._environment()
         for name, value in self._addresses().items():
             if self.by_variables:
@@ -169,12 +166,33 @@ class Peer:
     def wait_ready(self, path="/readyz"):
         wait_until(lambda: not self.is_running or self.request("GET", path).status == 200, f"{path} of {self}")
         assert self.is_running, f"{self} ended with status {self.process.returncode}"
+        self._must_run = True
         self.id = self.get("/cluster").get("peer_id")
         return self
 
     def wait_exit(self):
         """Returns the exit status, as after launch() of a peer that is refused."""
+        self._must_run = False
         return self.process.wait(PATIENCE)
+
+    def check_exit(self):
+        status = self.process and self.process.poll()
+        if status is not None and (self._must_run or (status < 0 and -status not in (signal.SIGKILL, signal.SIGTERM))):
+            tap.fail(f"{self} ended unexpectedly with status {status}", self.log().splitlines()[-30:])
+        self._must_run = False
+
+    def check_log(self):
+        lines, aborts = self.log().splitlines(), False
+        for number, line in enumerate(lines):
+            if self.may_fill_disk and re.search("PANIC: .*No space left", line):
+                aborts = True
+            elif CRASH.search(line) and not (aborts and "signal 6" in line):
+                tap.fail(f"the log of {self} shows a crash", lines[max(number - 3, 0) : number + 60])
+                return
+
+    def clear_log(self):
+        self.check_log()
+        self.log_file.write_text("")
 
     def stop(self):
         self._end(signal.SIGTERM)
@@ -187,6 +205,7 @@ class Peer:
         return self
 
     def _end(self, number):
+        self.check_exit()
         children, family = self._children(), process_tree(self.process.pid)
         self.process.send_signal(number)
         send_signal(family, signal.SIGCONT)  # a test may have paused them
@@ -342,8 +361,8 @@ class Cluster:
     def __exit__(self, kind, error, traceback):
         with self._held:
             for peer in self.peers:
-                if peer.is_running:
-                    self._held.callback(peer.kill)
+                self._held.callback(peer.check_log)
+                self._held.callback(peer.kill if peer.is_running else peer.check_exit)
             if error is not None and getattr(error, "code", None) != 0:
                 self.print_logs()
 
@@ -370,13 +389,8 @@ class Cluster:
         return Authority(self.directory / name)
 
     def free_port(self):
-        """Below the ports of test/harness/ports.sh. A socket name keeps other tests off it while its peer is down."""
-        for port in random.SystemRandom().sample(range(7000, 10000), 1000):
-            with contextlib.suppress(OSError), socket.socket() as probe:
-                self._held.enter_context(socket.socket(socket.AF_UNIX)).bind(f"\0vecext-test-port-{port}")
-                probe.bind((HOST, port))
-                return port
-        raise AssertionError("no free port between 7000 and 10000")
+        """Below the ports of test/harness/ports.sh."""
+        return reserve(self._held, range(7000, 10000))
 
     def case(self, name, function, *arguments):
         """A TAP case that shows the ends of the logs if it fails."""

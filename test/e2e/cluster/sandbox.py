@@ -107,6 +107,7 @@ class SandboxCluster(Cluster):
     def fill_disk(self, peer):
         """Shrinks the disk first, so that filling it takes little memory."""
         assert not self.cannot_fill, self.cannot_fill
+        peer.may_fill_disk = True
 
         def shrink():  # fails if the files have outgrown the new size meanwhile
             self._resize(peer, shutil.disk_usage(peer.storage).used + (1 << 20))

@@ -97,7 +97,7 @@ def run_rounds(cluster):
             passed = Round(cluster, seed, journal).run()
         for peer in cluster.peers:
             shutil.copy(peer.log_file, EVIDENCE / f"{peer}.log")
-            peer.log_file.write_text("")
+            peer.clear_log()
         if not passed:
             print(f"# The requests and the logs are in {EVIDENCE}.")
         if not passed or time.monotonic() >= deadline:

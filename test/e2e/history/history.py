@@ -130,7 +130,7 @@ class Round:
         for collection in self.collections:
             collection.drop()
         for peer in self.peers:
-            peer.log_file.write_text("")
+            peer.clear_log()
 
 
 def run_rounds(cluster):

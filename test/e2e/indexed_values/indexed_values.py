@@ -7,11 +7,11 @@
 
 import json
 import sys
-import time
 import urllib.error
 import urllib.request
 
 from tap import case, finish, same
+from waiting import wait_until
 
 UUID = "0a1b2c3d-0000-4000-8000-00000000abcd"
 BIG = 2**57
@@ -99,10 +99,8 @@ def write():
 
 
 def wait():
-    deadline = time.monotonic() + 120
-    while (status := call("GET", "indexed")["status"]) == "yellow" and time.monotonic() < deadline:
-        time.sleep(0.1)
-    same(status, "green")
+    settled = wait_until(lambda: {call("GET", "indexed")["status"]} - {"yellow"}, "the indexes")
+    same(settled, {"green"})
 
 
 def check_points():

@@ -1,11 +1,11 @@
 # index.py: when the index of a multivector is built and searched, and how much it finds.
 import random
-import time
 
 from common import client, create, multi, run
 from qdrant_client import models
 from statements import plan_of_last_search, psql
 from tap import same
+from waiting import wait_until
 
 POINTS = 3000
 VECTORS = {
@@ -94,10 +94,7 @@ def filters_and_groups_are_served():
 def m_drops_and_creates_it():
     for m in (0, 8):
         client.update_collection("docs", vectors_config={"unit": models.VectorParamsDiff(hnsw_config={"m": m})})
-        deadline = time.monotonic() + 120
-        while client.get_collection("docs").status != "green":
-            assert time.monotonic() < deadline, "the collection does not become green"
-            time.sleep(0.05)
+        wait_until(lambda: client.get_collection("docs").status == "green", "a green collection")
         same((bool(index_of("unit")), uses_index()), (m > 0, m > 0))
 
 

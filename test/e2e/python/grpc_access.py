@@ -24,6 +24,7 @@ from qdrant_client import grpc as messages
 from qdrant_client import models
 
 from tap import case, finish, same
+from waiting import wait_until
 
 rest_port, port, matrix, directory = int(sys.argv[1]), int(sys.argv[2]), sys.argv[3], sys.argv[4]
 authority = f"{directory}/ca.pem"
@@ -191,11 +192,7 @@ def a_new_certificate_is_taken():
     old = channel.unary_unary("/grpc.health.v1.Health/Check")
     same(old(b"", timeout=20), b"\x08\x01")
     shutil.copy(f"{directory}/new.pem", f"{directory}/cert.pem")
-    for _ in range(200):
-        if served() == certificate("new.pem"):
-            break
-        time.sleep(0.1)
-    same(served(), certificate("new.pem"))
+    wait_until(lambda: served() == certificate("new.pem"), "the new certificate", 20)
     same(old(b"", timeout=20), b"\x08\x01", "a connection that was there")
     same(secure_channel().unary_unary("/grpc.health.v1.Health/Check")(b"", timeout=20), b"\x08\x01", "a new one")
 

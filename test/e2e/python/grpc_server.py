@@ -8,7 +8,6 @@ import json
 import re
 import subprocess
 import sys
-import time
 import urllib.request
 
 import grpc
@@ -17,6 +16,7 @@ from qdrant_client import models
 
 from clients import connect
 from tap import case, finish, same
+from waiting import wait_until
 
 url, port, socket = sys.argv[1:4]
 NAME = "grpc_server"
@@ -29,14 +29,6 @@ WAITING = "SELECT count(*) FROM pg_stat_activity WHERE wait_event_type = 'Lock' 
 def psql(sql):
     command = ["psql", "-XAtq", "-h", socket, "-U", "postgres", "-d", "postgres", "-c", sql]
     return subprocess.run(command, check=True, capture_output=True, text=True).stdout.strip()
-
-
-def wait_for(condition, what):
-    for _ in range(400):
-        if condition():
-            return
-        time.sleep(0.05)
-    raise AssertionError(f"never: {what}")
 
 
 def code_of(call):
@@ -56,7 +48,7 @@ class LockedTable:
         command = ["psql", "-XAtq", "-h", socket, "-U", "postgres", "-d", "postgres", "-c", sql]
         self.session = subprocess.Popen(command, stdout=subprocess.DEVNULL, stderr=subprocess.DEVNULL)
         held = "SELECT count(*) FROM pg_locks WHERE mode = 'AccessExclusiveLock' AND granted AND relation = "
-        wait_for(lambda: psql(f"{held}'qdrant_storage.{table}'::regclass") == "1", "the table is locked")
+        wait_until(lambda: psql(f"{held}'qdrant_storage.{table}'::regclass") == "1", "the table is locked", 20)
 
     def __exit__(self, *_):
         psql("SELECT pg_terminate_backend(pid) FROM pg_stat_activity WHERE query LIKE '%pg_sleep(600)' AND pid <> pg_backend_pid()")
@@ -113,7 +105,7 @@ def a_deadline_ends_the_search_in_postgres():
     with LockedTable():
         request = messages.ScrollPoints(collection_name=NAME)
         same(code_of(lambda: points.Scroll(request, timeout=1)), "DEADLINE_EXCEEDED")
-        wait_for(lambda: psql(WAITING) == "0", "the search has ended")
+        wait_until(lambda: psql(WAITING) == "0", "the search has ended", 20)
     same(code_of(lambda: points.Scroll(messages.ScrollPoints(collection_name=NAME))), "OK")
 
 
@@ -126,16 +118,16 @@ def a_timeout_ends_it_too():
 def cancellation_ends_the_search_in_postgres():
     with LockedTable():
         call = points.Scroll.future(messages.ScrollPoints(collection_name=NAME))
-        wait_for(lambda: psql(WAITING) == "1", "the search waits")
+        wait_until(lambda: psql(WAITING) == "1", "the search waits", 20)
         call.cancel()
-        wait_for(lambda: psql(WAITING) == "0", "the search has ended")
+        wait_until(lambda: psql(WAITING) == "0", "the search has ended", 20)
 
 
 def many_waiting_calls_leave_the_server_alive():
     with LockedTable():
         calls = [points.Scroll.future(messages.ScrollPoints(collection_name=NAME), timeout=60) for _ in range(100)]
         check = channel.unary_unary("/grpc.health.v1.Health/Check")
-        wait_for(lambda: psql(WAITING) != "0", "searches wait")
+        wait_until(lambda: psql(WAITING) != "0", "searches wait", 20)
         for call in calls:
             call.cancel()
         same(check(b"", timeout=60), b"\x08\x01")

@@ -11,19 +11,22 @@ _failed = 0
 
 def case(name, function, *arguments):
     """Returns whether the case passed."""
-    global _count, _failed
-    _count += 1
+    global _count
     try:
         function(*arguments)
-        print(f"ok {_count} - {name}", flush=True)
-        return True
     except Exception:  # any failure of a case is reported and the next one runs
-        _failed += 1
-        print(f"not ok {_count} - {name}")
-        for line in traceback.format_exc().splitlines():
-            print(f"# {line}")
-        sys.stdout.flush()
+        fail(name, traceback.format_exc().splitlines())
         return False
+    _count += 1
+    print(f"ok {_count} - {name}", flush=True)
+    return True
+
+
+def fail(name, details):
+    global _count, _failed
+    _count += 1
+    _failed += 1
+    print(f"not ok {_count} - {name}", *details, sep="\n# ", flush=True)
 
 
 def skip(name, reason):

@@ -8,7 +8,6 @@ import shutil
 import subprocess
 import sys
 import tempfile
-import time
 from datetime import UTC, datetime, timedelta
 from pathlib import Path
 
@@ -19,6 +18,7 @@ from clients import connect
 from qdrant_client import grpc as pb
 from qdrant_client import models
 from tap import case, finish, raises, same
+from waiting import wait_until
 
 NAME = "settings"
 HERE = Path(__file__).resolve().parent
@@ -53,13 +53,6 @@ def sql(statement):
 def index_definitions():
     table = f"(SELECT 'c' || number || '_s0' FROM qdrant_storage.collections WHERE name = '{NAME}')"
     return sql(f"SELECT indexdef FROM pg_indexes WHERE tablename = {table}")
-
-
-def wait_for(is_reached):
-    deadline = time.monotonic() + 60
-    while not is_reached():
-        assert time.monotonic() < deadline, "it does not happen"
-        time.sleep(0.05)
 
 
 def through_a_snapshot():
@@ -248,10 +241,10 @@ def snapshots_over_grpc_need_not_be_waited_for():
         assert create_one(request).HasField("snapshot_description")
         for snapshot in listed():
             delete(snapshot.name)
-        wait_for(lambda: not listed())  # noqa: B023 (it is called at once)
+        wait_until(lambda: not listed(), seconds=60)  # noqa: B023 (it is called at once)
         request.wait = False
         assert not create_one(request).HasField("snapshot_description")
-        wait_for(listed)
+        wait_until(listed, seconds=60)
 
 
 def there_is_no_shared_indexing():
@@ -304,7 +297,7 @@ def the_log_names_each_unknown_field_once():
         grpc._client.grpc_points.Query(query)
         grpc._client.grpc_points.Upsert(upsert)
     wanted = ["hnsw_config.nested", r"vectors.v.a\x0a\x60\xc3\xa9", "points[].colour"]
-    wait_for(lambda: len(unknown_fields_in_the_log()) >= known + 5)
+    wait_until(lambda: len(unknown_fields_in_the_log()) >= known + 5, seconds=60)
     same(unknown_fields_in_the_log()[known:], [*wanted, "qdrant.SearchParams #127", "qdrant.Vector #126"])
 
 

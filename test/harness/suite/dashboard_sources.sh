@@ -6,13 +6,8 @@ STAGE_BIN=unused
 . "$(dirname "$0")/../tap.sh"
 sources=$repo/cluster/dashboard/source
 
-hash node npm 2>/dev/null || skip_all "node and npm are not installed"
-if ! output=$(timeout 900 make -s -C "$repo" dashboard-tools 2>&1); then
-	diag "$output"
-	! grep -qE 'code (ENOTFOUND|EAI_AGAIN|ECONN[A-Z]+|ENETUNREACH|ETIMEDOUT)' <<<"$output" ||
-		skip_all "the package registry of npm cannot be reached"
-	bail_out "npm ci fails"
-fi
+has_tools node npm || skip_all "$missing"
+download "the dashboard's tools" timeout 900 make -s -C "$repo" dashboard-tools || skip_all "$missing"
 
 run() { npm --prefix "$sources" --silent run "$1"; }
 

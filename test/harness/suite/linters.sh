@@ -2,9 +2,12 @@
 # linters.sh: suite "linters", standard linters on all files but those of test/lint/exempt.txt.
 #
 # usage: linters.sh [shell] [python] [go] [cpp]     all by default
-set -uo pipefail
-cd "$(dirname "$0")/../../.." || exit 1
-cases=0 status=0
+STAGE_BIN=unused
+# shellcheck source=test/harness/tap.sh
+. "$(dirname "$0")/../tap.sh"
+# shellcheck source=test/harness/installers.sh
+. "$harness/installers.sh"
+cd "$repo" || exit 1
 
 # files SUFFIX INTERPRETER: the files of a language, known by suffix or by first line.
 files() {
@@ -15,35 +18,18 @@ files() {
 
 # check NAME FILES COMMAND...: one case.
 check() {
-	local output
-	cases=$((cases + 1))
-	if [ -z "$2" ]; then
-		echo "ok $cases - $1 # SKIP no files to check"
-	elif output=$(xargs "${@:3}" <<<"$2" 2>&1); then
-		echo "ok $cases - $1"
-	else
-		status=1
-		echo "not ok $cases - $1"
-		printf '%s\n' "$output" | sed 's/^/#   /'
-	fi
+	[ -n "$2" ] || bail_out "$1 has no files to check"
+	ok "$1" xargs "${@:3}" <<<"$2"
 }
 
 lint_shell() {
 	check shellcheck "$(files sh 'sh|bash')" shellcheck --external-sources --source-path=SCRIPTDIR:test/harness:.
 }
 
-install_python_linters() {
-	cmp -s test/lint/requirements.txt "$1/installed" && return
-	python3 -m venv "$1" && "$1/bin/pip" install -q --disable-pip-version-check -r test/lint/requirements.txt &&
-		cp test/lint/requirements.txt "$1/installed"
-}
-
 lint_python() {
-	local tools=build/linters sources
-	if ! install_python_linters "$tools"; then
-		echo "ok $((++cases)) - ruff and mypy # SKIP they cannot be installed from the Python package registry"
-		return
-	fi
+	local tools sources
+	python_client linters "$repo/test/lint/requirements.txt" || { skip "ruff and mypy" "$missing" && return; }
+	tools=$client_dir
 	sources=$(files py python3)
 	check "ruff check" "$sources" "$tools/bin/ruff" check --output-format=concise
 	check "ruff format" "$sources" "$tools/bin/ruff" format --diff
@@ -54,10 +40,7 @@ lint_python() {
 # The Go client's scenario needs a newer Go than Debian 12 has, so only the checker is vetted.
 lint_go() {
 	local module=test/e2e/history/checker
-	if ! (cd "$module" && go mod download); then
-		echo "ok $((++cases)) - gofmt and go vet # SKIP go is not installed, or the proxy of Go modules cannot be reached"
-		return
-	fi
+	go_client history/checker || { skip "gofmt and go vet" "$missing" && return; }
 	check gofmt "$(files go none)" sh -c '! gofmt -d "$@" 2>&1 | grep .' gofmt
 	check "go vet" "$module" -I '{}' env -C '{}' go vet .
 }
@@ -75,23 +58,17 @@ tidy_units() {
 	done
 }
 
-# The check for empty optionals now and then runs forever on code that it passes in the next run.
-# A run is ended by SIGKILL after 6 CPU minutes and repeated. The last one has no limit.
-# shellcheck disable=SC2016 # the inner shell expands it
-again_if_hung='for _ in 1 2; do (ulimit -t 360; exec "$@"); status=$?; [ $status = 137 ] || exit $status; done; exec "$@"'
-
-# Without the static analyzer, which takes several times as long. A header is checked with
-# the sources that include it.
+# A header is checked with the sources that include it.
 lint_cpp() {
 	local work=build/linters-cpp proto units checked
 	mkdir -p "$work/messages"
 	while read -r proto; do
 		protoc --proto_path="${proto%/*}" --cpp_out="$work/messages" "$proto"
 	done < <(find cluster -name '*.proto')
-	units=$(tidy_units "$work") || { echo "Bail out! cmake/unity.py failed" && exit 1; }
+	units=$(tidy_units "$work") || bail_out "cmake/unity.py failed"
 	checked=$(files '(cpp|h)' none | paste -sd '|')
-	check clang-tidy "$units" -P "${JOBS:-$(nproc)}" -I '{}' sh -c "$again_if_hung" tidy \
-		clang-tidy-16 --quiet --checks='-clang-analyzer-*' --header-filter="(^|/)($checked)\$" '{}' -- -std=c++20 -w \
+	check clang-tidy "$units" -P "${JOBS:-$(nproc)}" -I '{}' \
+		nice test/lint/cached_tidy.sh "$test_cache/clang-tidy" "(^|/)($checked)\$" '{}' -std=c++20 -w \
 		-D_GNU_SOURCE -DSPDLOG_FMT_EXTERNAL -DSPDLOG_COMPILED_LIB -DVECEXT_TEST_DATA='"data"' \
 		-Isrc -Iinclude -Icluster -Ibench -Itest/unit -isystem "$work/messages" \
 		-isystem "$(pg_config --includedir)" -isystem "$(pg_config --includedir-server)"
@@ -104,8 +81,7 @@ for language in "$@"; do
 	python) lint_python ;;
 	go) lint_go ;;
 	cpp) lint_cpp ;;
-	*) echo "Bail out! no linter for $language" && exit 2 ;;
+	*) bail_out "no linter for $language" ;;
 	esac
 done
-echo "1..$cases"
-exit $status
+done_testing

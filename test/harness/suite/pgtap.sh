@@ -7,7 +7,7 @@ set -uo pipefail
 cd "$(dirname "$0")/../../.."
 dir=build/check/pgtap
 test/harness/server.sh remove "$dir"
-trap 'test/harness/server.sh remove "$dir"' EXIT
+trap 'test/harness/server.sh finish "$dir" || exit 1' EXIT
 test/harness/server.sh start "$dir" fsync=off autovacuum=off || exit 1
 eval "$(test/harness/server.sh env "$dir")"
 

@@ -8,7 +8,7 @@ cd "$(dirname "$0")/../../.."
 dir=build/check/regress
 output=$dir.output
 test/harness/server.sh remove "$dir"
-trap 'test/harness/server.sh remove "$dir"' EXIT
+trap 'test/harness/server.sh finish "$dir" || exit 1' EXIT
 test/harness/server.sh start "$dir" fsync=off autovacuum=off || exit 1
 
 rm -rf build/regress

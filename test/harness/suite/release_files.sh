@@ -1,5 +1,5 @@
 #!/usr/bin/env bash
-# release_files.sh: suite "release_files" checks the release workflow, the Helm chart, the compose
+# release_files.sh: suite "release_files" checks the workflows, the Helm chart, the compose
 # files and the systemd unit with their own tools. It starts nothing and publishes nothing.
 STAGE_BIN=unused
 # shellcheck source=test/harness/tap.sh
@@ -8,33 +8,30 @@ cd "$repo" || exit 1
 chart=cluster/packaging/chart
 # shellcheck source=test/harness/release_tools.sh
 . "$harness/release_tools.sh"
+# shellcheck source=test/harness/installers.sh
+. "$harness/installers.sh"
 
 # have TOOL: reports a skipped case if it is missing.
 have() {
-	command -v "$1" >/dev/null && return
-	tap_case pass "$1 # SKIP $1 is not installed"
+	has_tools "$1" && return
+	skip "$1" "$missing"
 	return 1
 }
 
 render() { helm template db "$chart" --namespace shop "$@" 2>&1; }
 
-# kubernetes-validate brings the schemas of Kubernetes with it. kubeconform would download them.
-validator=$repo/build/kubernetes-validate-1.37.0
-install_validator() {
-	[ -x "$validator/bin/kubernetes-validate" ] ||
-		{ python3 -m venv "$validator" && "$validator/bin/pip" install -q kubernetes-validate==1.37.0; } >&2
-}
-
 # fits_schemas VERSION MANIFESTS
 fits_schemas() {
 	echo "$2" >"$tap_work/manifests.yaml"
-	"$validator/bin/kubernetes-validate" --strict --kubernetes-version "$1" "$tap_work/manifests.yaml"
+	"$client_dir/bin/kubernetes-validate" --strict --kubernetes-version "$1" "$tap_work/manifests.yaml"
 }
 
 check_schemas() {
 	local version
-	if ! install_validator; then
-		tap_case pass "the schemas of Kubernetes # SKIP kubernetes-validate cannot be installed from the Python package registry"
+	# It brings the schemas of Kubernetes with it. kubeconform would download them.
+	echo kubernetes-validate==1.37.0 >"$tap_work/requirements.txt"
+	if ! python_client kubernetes-validate "$tap_work/requirements.txt"; then
+		skip "the schemas of Kubernetes" "$missing"
 		return
 	fi
 	for version in 1.25 1.37; do
@@ -45,7 +42,7 @@ check_schemas() {
 }
 
 if have actionlint; then
-	ok "the release workflow passes actionlint" actionlint .github/workflows/release.yml
+	ok "the workflows pass actionlint" actionlint .github/workflows/*.yml
 fi
 
 if have helm; then

@@ -1,13 +1,9 @@
 #!/usr/bin/env bash
-# sidecar_build.sh: suite "sidecar_build", builds the sidecar once for all later suites.
-set -uo pipefail
-cd "$(dirname "$0")/../../.." || exit 1
+# sidecar_build.sh: builds vecextd once for all later suites.
+STAGE_BIN=unused
+# shellcheck source=test/harness/tap.sh
+. "$(dirname "$0")/../tap.sh"
 
-echo "1..1"
-if output=$(make -s cluster 2>&1); then
-	echo "ok 1 - the sidecar builds"
-else
-	echo "not ok 1 - the sidecar builds"
-	tail -n 40 <<<"$output" | sed 's/^/#   /'
-	exit 1
-fi
+builds vecextd make -s -C "$repo" cluster
+touch "$repo/build/check/sidecar_built"
+done_testing

@@ -17,7 +17,7 @@ segments() { awk -v pid="$1" '$5 == pid' /proc/sysvipc/shm | wc -l; }
 reload() {
 	echo "$1 = '$2'" >>"$(data_directory)/postgresql.conf"
 	sql "SELECT pg_reload_conf()" >/dev/null
-	until [ "$(sql "LOAD 'vecext'; SELECT current_setting('$1', true)")" = "$2" ]; do sleep 0.05; done
+	wait_until 300 prints "$2" sql "LOAD 'vecext'; SELECT current_setting('$1', true)" || bail_out "$1 does not become $2"
 }
 searched_state() { sql "SELECT count(search(q, 10)) FROM generate_series(1, 50) AS q" >/dev/null && copy_state items_v; }
 # Rows that a search for their own vector misses, under a filter that half of the rows pass.
@@ -37,8 +37,8 @@ graph_way() {
 
 # eventually WANT COMMAND NAME: passes once the command prints that, within two minutes.
 eventually() {
-	local got end=$((SECONDS + 120))
-	while got=$(eval "$2"); [ "$got" != "$1" ] && ((SECONDS < end)); do sleep 0.1; done
+	local got
+	wait_until 120 has_settled "$1" eval "$2 || true"
 	is "$got" "$1" "$3"
 }
 

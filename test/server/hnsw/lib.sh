@@ -99,10 +99,7 @@ load_begin() {
 
 # load_connected CLIENTS: waits until so many clients have begun their work, or the load is over.
 load_connected() {
-	while kill -0 "${load_pids[-1]}" 2>/dev/null; do
-		[ "$(sql "SELECT count(*) >= $1 FROM pg_stat_activity WHERE application_name = 'pgbench' AND query <> ''")" != t ] || return 0
-		sleep 0.05
-	done
+	wait_until 300 ended_or "${load_pids[-1]}" prints t sql "SELECT count(*) >= $1 FROM pg_stat_activity WHERE application_name = 'pgbench' AND query <> ''"
 }
 
 # load_join: waits for all that were begun. More may begin before load_end, which reports
@@ -146,6 +143,6 @@ kill_server() {
 	kill -STOP "$postmaster" # or it could start another process now
 	pids="$postmaster $(ps -o pid= --ppid "$postmaster")"
 	kill -KILL $pids 2>/dev/null
-	while ps -o stat= -p "$(echo $pids | tr ' ' ',')" | grep -qv Z; do sleep 0.02; done
+	wait_until 300 has_ended "$(echo $pids | tr ' ' ',')"
 	rm "$(server_data "$1")/postmaster.pid" "$(server_data "$1")"/../socket/.s.PGSQL.*.lock
 }

@@ -5,17 +5,16 @@
 hold() {
 	PGAPPNAME=holder psql -Xq -c "SELECT pg_advisory_lock(1)" -c "SELECT pg_sleep(600)" >/dev/null 2>&1 &
 	holder=$!
-	wait_until "SELECT count(*) FROM pg_locks WHERE locktype = 'advisory' AND granted"
+	wait_for_query "SELECT count(*) FROM pg_locks WHERE locktype = 'advisory' AND granted"
 }
-# wait_until QUERY: until it says 1; false after minutes, or when job $2 ended.
-wait_until() {
-	local i
-	for ((i = 0; i < 10000; i++)); do
-		[ "$(sql "$1")" != 1 ] || return 0
-		[ -z "${2:-}" ] || kill -0 "$2" 2>/dev/null || return 1
-		sleep 0.02
-	done
-	return 1
+# wait_for_query QUERY: until it says 1; false after minutes, or when job $2 ended.
+wait_for_query() {
+	local said
+	wait_until 300 says_one_or_ended "$@" && [ "$said" = 1 ]
+}
+says_one_or_ended() {
+	said=$(sql "$1")
+	[ "$said" = 1 ] || ! kill -0 "${2:-$$}" 2>/dev/null
 }
 
 # stop_at POINT NAME STATEMENT: runs it in the background and returns when it stands
@@ -25,7 +24,7 @@ stop_at() {
 	hold
 	psql -XAtq -v ON_ERROR_STOP=1 -c "SET vecext_test.pause_at = '$1'; SET client_min_messages = warning; ${4:-}" -c "$3" >"${tap_work:?}/stopped" 2>&1 &
 	stopped=$!
-	wait_until "SELECT count(*) FROM pg_locks WHERE locktype = 'advisory' AND NOT granted" "$stopped" ||
+	wait_for_query "SELECT count(*) FROM pg_locks WHERE locktype = 'advisory' AND NOT granted" "$stopped" ||
 		tap_case fail "$stopped_name: it comes there" || diag "$(head -3 "$tap_work/stopped")"
 }
 # resume: lets it go on; a case that passes when it ends without an error.
