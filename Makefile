@@ -8,7 +8,7 @@
 BUILD = build
 export JOBS ?= $(shell nproc)
 EXTENSION_MAKE = $(MAKE) -f extension.mk
-# An empty list of suites means all of them; see test/harness/run_all.
+# An empty list of suites means a whole tier; see test/suites.tsv.
 SUITES ?=
 
 # Where ccache is installed, clones share what they compile: paths are relative to the
@@ -85,11 +85,15 @@ stop: ## Stop the servers of the quickstart and the cluster demo
 	@docs/quickstart/sidecar.sh stop "$$(test/harness/server.sh where "$${VECEXT_STORAGE:-storage}")"
 	@test/harness/server.sh stop "$${VECEXT_STORAGE:-storage}"
 
-.PHONY: check check-long
-check: deps ## Run all tests against throw-away servers (SUITES="lint unit ..." for some)
-	@test/harness/run_all $(SUITES)
-check-long: deps ## The same, with soaks and fuzzers at full length
-	@VECEXT_TEST_SCALE=20 test/harness/run_all $(SUITES)
+.PHONY: check check-more check-long
+check: ## Run the main tests against throw-away servers (SUITES="lint unit ..." for any others)
+	@.ci/deps.sh $(if $(SUITES),,packages-build.txt packages-cluster.txt packages.txt)
+	@test/harness/run_all --tier check $(SUITES)
+check-more: deps ## Run the other tests that CI runs
+	@test/harness/run_all --tier more $(SUITES)
+check-long: deps ## Run all tests at full length, for hours (PART=N for half an hour of them)
+	@.ci/deps.sh packages-deb.txt packages-arm64.txt || echo 'The suites that need those packages will be skipped.'
+	@test/harness/run_all --tier long $(if $(PART),--part $(PART)) $(SUITES)
 
 .PHONY: unit
 unit: ## Build and run the core's unit tests

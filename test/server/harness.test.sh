@@ -1,6 +1,6 @@
 #!/usr/bin/env bash
 # harness.test.sh: the harness itself: servers start, crash, recover, are cloned,
-# and the extension loads in them. Also the shortest example of a server test.
+# and the extension loads in them. Each kind of failure fails a run.
 . "$(dirname "$0")/../harness/tap.sh"
 
 server_start primary
@@ -39,4 +39,6 @@ places=$("$harness/server.sh" where "$closed/server"; "$harness/server.sh" where
 "$harness/server.sh" remove "$closed/pg"
 fails "removal leaves nothing" ls -d $places
 rm -rf "$closed"
+
+. "$repo/test/server/harness/failures.sh"
 done_testing

@@ -1,0 +1,69 @@
+# ci.yml: runs .ci/run for each change, and one part of the long suites each night.
+name: CI
+
+on:
+  push:
+    branches: [main]
+  pull_request:
+  schedule:
+    - cron: "17 2 * * *"
+  workflow_dispatch:
+    inputs:
+      part:
+        description: The part of the long suites to run
+        default: "0"
+
+permissions:
+  contents: read
+
+defaults:
+  run:
+    shell: bash
+
+jobs:
+  test:
+    runs-on: ubuntu-24.04
+    timeout-minutes: 90
+    container:
+      image: debian:12
+      # Tests make network namespaces, small disks and chroots.
+      options: --init --privileged --shm-size=2g
+    steps:
+      - run: apt-get -q update && apt-get -q -y --no-install-recommends install bzip2 ca-certificates curl default-jdk-headless git make maven systemd zstd
+      - uses: actions/checkout@v4
+        with:
+          fetch-depth: 0 # the upgrade tests build released commits
+          persist-credentials: false
+      - run: git config --global --add safe.directory "$PWD"
+
+      # Debian 12 lacks these tools, or has versions that are too old for Qdrant's clients.
+      - uses: actions/setup-go@v5
+        with:
+          go-version: stable
+          cache: false
+      - uses: actions/setup-node@v4
+        with:
+          node-version: 22
+      - uses: dtolnay/rust-toolchain@stable
+      - uses: mamba-org/setup-micromamba@v2
+
+      - uses: actions/cache@v4
+        with:
+          path: |
+            ~/.cache/ccache
+            ~/.cache/vecext-tests
+          key: tests-${{ github.sha }}
+          restore-keys: tests-
+
+      - if: github.event_name == 'push' || github.event_name == 'pull_request'
+        run: .ci/run
+      - if: github.event_name == 'schedule' || github.event_name == 'workflow_dispatch'
+        env:
+          PART: ${{ inputs.part }}
+        run: make check-long PART="${PART:-$(($(date +%s) / 86400))}"
+
+      - if: failure()
+        uses: actions/upload-artifact@v4
+        with:
+          name: logs
+          path: build/check/*.log

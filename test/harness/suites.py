@@ -1,0 +1,61 @@
+"""Reads test/suites.tsv, whose head explains the columns."""
+
+from collections.abc import Iterable
+from dataclasses import dataclass
+from pathlib import Path
+
+REPO = Path(__file__).resolve().parents[2]
+
+
+@dataclass(frozen=True)
+class Suite:
+    name: str
+    tier: str
+    seconds: int
+    part: int | None
+    needs: tuple[str, ...]
+    alone: bool
+
+
+def scripts() -> dict[str, Path]:
+    """The script of each suite in the tree, whether the table has it or not."""
+    paths = [*REPO.glob("test/harness/suite/*.sh"), *REPO.glob("test/server/*.test.sh")]
+    return {path.name.partition(".")[0]: path for path in paths}
+
+
+def read_row(line: str) -> Suite:
+    name, tier, seconds, part, needs = line.split()
+    if tier not in ("build", "check", "more", "long"):
+        raise ValueError(f"there is no tier {tier}")
+    words = needs.split(",")
+    builds = tuple(word for word in words if word not in ("-", "alone"))
+    return Suite(name, tier, int(seconds), None if part == "-" else int(part), builds, "alone" in words)
+
+
+def read_table() -> dict[str, Suite]:
+    table: dict[str, Suite] = {}
+    for number, line in enumerate((REPO / "test/suites.tsv").read_text(encoding="utf-8-sig").splitlines(), 1):
+        if not line.strip() or line.startswith("#"):
+            continue
+        try:
+            suite = read_row(line)
+            if suite.name in table:
+                raise ValueError(f"{suite.name} is listed twice")
+            if unknown := set(suite.needs) - set(table):
+                raise ValueError(f"no earlier row has {', '.join(sorted(unknown))}")
+        except ValueError as error:
+            raise SystemExit(f"test/suites.tsv:{number}: {error}") from error
+        table[suite.name] = suite
+    return table
+
+
+def with_prerequisites(table: dict[str, Suite], names: Iterable[str]) -> list[Suite]:
+    wanted = set(names)
+    for suite in reversed(table.values()):
+        if suite.name in wanted:
+            wanted.update(suite.needs)
+    return [suite for suite in table.values() if suite.name in wanted]
+
+
+def count_parts(table: dict[str, Suite]) -> int:
+    return 1 + max(suite.part or 0 for suite in table.values())
