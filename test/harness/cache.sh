@@ -45,7 +45,7 @@ cached() {
 }
 
 fill_cached_dir() {
-	mkdir -p "$test_cache" && exec 8>"$cached_dir.lock" && flock 8 || return
+	{ mkdir -p "$test_cache" && exec 8>"$cached_dir.lock" && flock 8; } || return
 	[ ! -e "$cached_dir.done" ] || [ ! -d "$cached_dir" ] || return 0
 	rm -rf "$cached_dir" "$cached_dir.done" && mkdir "$cached_dir" && cd "$cached_dir" && "$@" 8>&- && touch "$cached_dir.done"
 }

@@ -5,5 +5,7 @@ STAGE_BIN=unused
 . "$(dirname "$0")/../tap.sh"
 
 builds "the extension" make -s -C "$repo" -j "${JOBS:-$(nproc)}" all
-"$harness/stage.sh" "$repo/build/pg" >"$repo/build/check/stage_bin" || bail_out "PostgreSQL cannot be staged"
+STAGE_BIN=$("$harness/stage.sh" "$repo/build/pg") || bail_out "PostgreSQL cannot be staged"
+template=$(STAGE_BIN=$STAGE_BIN "$harness/server.sh" template "$tap_work/template") || bail_out "initdb fails"
+printf 'export STAGE_BIN=%q DATA_TEMPLATE=%q\n' "$STAGE_BIN" "$template" >>"$repo/build/check/environment"
 done_testing

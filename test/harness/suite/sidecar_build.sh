@@ -5,5 +5,5 @@ STAGE_BIN=unused
 . "$(dirname "$0")/../tap.sh"
 
 builds vecextd make -s -C "$repo" cluster
-touch "$repo/build/check/sidecar_built"
+echo "export VECEXTD_BUILT=yes" >>"$repo/build/check/environment"
 done_testing
