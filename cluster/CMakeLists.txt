@@ -1,5 +1,5 @@
-# The sidecar, vecextd. One static library for each layer, linked downwards only:
-# api -> dispatch, snapshot -> collection -> shard -> postgres; everyone may use model.
+# The sidecar, vecextd. One static library for each layer, linked downwards only.
+# test/lint/check_layers has their order.
 cmake_minimum_required(VERSION 3.25)
 project(vecextd CXX)
 
@@ -91,11 +91,11 @@ add_layer(model model simdjson::simdjson)
 add_layer(files base/files model)
 add_layer(http_client base/http_client files model spdlog::spdlog PkgConfig::CURL)
 add_layer(scheduling base/scheduling Threads::Threads)
-add_layer(process base/process logging Threads::Threads)
-add_layer(rpc peer/rpc scheduling model logging PkgConfig::GRPC OpenSSL::Crypto Threads::Threads)
+add_layer(process base/process Threads::Threads)
+add_layer(rpc peer/rpc files scheduling model logging PkgConfig::GRPC OpenSSL::Crypto Threads::Threads)
 add_layer(peer peer rpc tracing model logging OpenSSL::Crypto)
-add_layer(consensus consensus peer rpc process model logging simdjson::simdjson OpenSSL::Crypto)
-add_layer(postgres postgres process tracing scheduling model logging PkgConfig::PQ Threads::Threads)
+add_layer(consensus consensus peer rpc files process model logging simdjson::simdjson OpenSSL::Crypto)
+add_layer(postgres postgres files process tracing scheduling model logging PkgConfig::PQ Threads::Threads)
 add_layer(replica shard/replica model)
 add_layer(shard shard replica peer postgres model vecext_core simdjson::simdjson)
 add_layer(collection collection shard postgres model vecext_core)
@@ -107,7 +107,7 @@ add_layer(config config tracing model yaml-cpp)
 add_layer(logging logging config spdlog::spdlog)
 add_layer(telemetry telemetry tracing http_client logging ZLIB::ZLIB PkgConfig::PROMETHEUS)
 add_layer(auth auth model simdjson::simdjson PkgConfig::JWT OpenSSL::Crypto)
-add_layer(http api/http api_common files scheduling spdlog::spdlog OpenSSL::SSL OpenSSL::Crypto ZLIB::ZLIB Threads::Threads)
+add_layer(http api/http model files scheduling spdlog::spdlog OpenSSL::SSL OpenSSL::Crypto ZLIB::ZLIB Threads::Threads)
 add_layer(api_common api/common auth model vecext_core spdlog::spdlog)
 add_layer(api_rest api/rest api_common dashboard_files dispatch snapshot http auth config logging telemetry model vecext_core simdjson::simdjson)
 

@@ -23,12 +23,13 @@
 #include "api/rest/service_routes.h"
 #include "api/rest/snapshot_codec.h"
 #include "api/rest/snapshot_routes.h"
+#include "base/files/headroom.h"
+#include "base/files/small_file.h"
 #include "collection/catalog/pending_points.h"
 #include "collection/table_of_content.h"
 #include "consensus/etcd_store.h"
 #include "config/version.h"
 #include "dispatch/cluster.h"
-#include "base/files/headroom.h"
 #include "dispatch/replica_audit.h"
 #include "model/random_uuid.h"
 #include "peer/network.h"
@@ -99,7 +100,7 @@ uint64_t own_peer_id(const Settings &settings)
 	if (id != 0 || std::ifstream(path) >> id)
 		return id;
 	id = std::mt19937_64(std::random_device{}())() >> 11;
-	std::ofstream(path) << id << '\n';
+	files::replace_file(path, std::to_string(id) + "\n");
 	return id;
 }
 
@@ -217,7 +218,7 @@ auto database_figures(const std::shared_ptr<postgres::Pool> &pool,
 	};
 }
 
-api::TlsFiles tls_files(const Settings &settings)
+files::TlsFiles tls_files(const Settings &settings)
 {
 	const bool verify = settings.service.verify_https_client_certificate;
 	return {settings.tls.cert, settings.tls.key, verify ? settings.tls.ca_cert : std::string(), settings.tls.cert_ttl};
@@ -242,7 +243,7 @@ http_client::Certificates client_certificates(const Settings &settings)
 void try_api_ports(const Settings &settings)
 {
 	const config::ServiceSettings &service = settings.service;
-	const api::TlsFiles tls = tls_files(settings);
+	const files::TlsFiles tls = tls_files(settings);
 	const auto not_ready = [](const api::http::Request &) {
 		api::http::Response response;
 		response.status = 503;
@@ -530,7 +531,7 @@ void Node::start_http()
 
 	http_ = std::make_unique<api::http::Server>(http_options(settings_));
 	const config::ServiceSettings &settings = settings_.service;
-	const api::TlsFiles tls = tls_files(settings_);
+	const files::TlsFiles tls = tls_files(settings_);
 	const auto router = std::make_shared<const api::rest::Router>(std::move(routes), authenticator_);
 	const uint16_t port = http_->listen(
 		{settings.host, settings.http_port, rest_handler(router), settings.enable_tls ? &tls : nullptr,
@@ -555,7 +556,7 @@ void Node::start_grpc()
 	if (settings_.storage.recovery_mode)
 		api::grpc::restrict_to_recovery(methods, *settings_.storage.recovery_mode);
 
-	const api::TlsFiles tls = tls_files(settings_);
+	const files::TlsFiles tls = tls_files(settings_);
 	api::grpc::ServerOptions options;
 	options.host = settings_.service.host;
 	options.port = *settings_.service.grpc_port;

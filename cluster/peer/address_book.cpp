@@ -3,14 +3,11 @@
  */
 #include "peer/address_book.h"
 
-#include <cstdio>
 #include <filesystem>
-#include <fstream>
-#include <iterator>
 #include <tuple>
 
+#include "base/files/small_file.h"
 #include "peer/messages.h"
-#include "peer/rpc/descriptor.h"
 
 namespace vecext::peer {
 
@@ -21,17 +18,6 @@ bool is_newer(const Address &a, const Address &b)
 	return std::tie(a.member, a.removed, a.boot, a.uri) > std::tie(b.member, b.removed, b.boot, b.uri);
 }
 
-/* The directory may belong to another user, so we never write through a name that exists. */
-void write_new_file(const std::string &path, std::string_view text)
-{
-	::unlink(path.c_str());
-	const rpc::Descriptor file(
-		rpc::checked(::open(path.c_str(), O_WRONLY | O_CREAT | O_EXCL | O_CLOEXEC, 0644), "create", path));
-	while (!text.empty())
-		text.remove_prefix(rpc::checked(::write(file.get(), text.data(), text.size()), "write", path));
-	rpc::checked(::fsync(file.get()), "write", path);
-}
-
 } /* namespace */
 
 AddressBook::AddressBook(std::string directory) : directory_(std::move(directory)), path_(directory_ + "/peers")
@@ -39,10 +25,7 @@ AddressBook::AddressBook(std::string directory) : directory_(std::move(directory
 	if (directory_.empty() || !std::filesystem::exists(path_))
 		return;
 	try {
-		std::ifstream file(path_, std::ios::binary);
-		if (!file)
-			throw std::system_error(errno, std::generic_category());
-		merge(decode_book({std::istreambuf_iterator<char>(file), {}}));
+		merge(decode_book(files::read_file(path_)));
 	} catch (const std::runtime_error &error) {
 		throw std::runtime_error("cannot read the address book " + path_ + ": " + error.what());
 	}
@@ -72,11 +55,7 @@ void AddressBook::save()
 	std::vector<Address> addresses = all();
 	if (directory_.empty() || addresses == saved_)
 		return;
-	const rpc::Directory directory(directory_);
-	const std::string draft = path_ + ".new";
-	write_new_file(draft, encode_book(addresses));
-	rpc::checked(std::rename(draft.c_str(), path_.c_str()), "replace", path_);
-	rpc::checked(::fsync(directory.get()), "write", directory_);
+	files::replace_file(path_, encode_book(addresses));
 	saved_ = std::move(addresses);
 }
 

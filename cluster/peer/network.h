@@ -35,7 +35,7 @@ struct NetworkOptions {
 	 * the first learn(). "": the book stays in memory, and there is no tunnel. */
 	std::string directory{};
 	std::string bootstrap{}; /* one more URI to greet while a peer is unreachable */
-	std::optional<rpc::TlsFiles> tls{};
+	std::optional<files::TlsFiles> tls{};
 	std::string api_key{}, alt_api_key{};
 	bool enforce_internal_auth = true;
 	std::string version{}; /* of vecextd, for error messages */

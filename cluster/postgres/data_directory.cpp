@@ -19,6 +19,7 @@
 #include <thread>
 #include <vector>
 
+#include "base/files/small_file.h"
 #include "postgres/disk_reserve.h"
 
 namespace vecext::postgres {
@@ -262,16 +263,16 @@ void DataDirectory::own(const std::string &path) const
 void DataDirectory::write_settings(const ServerSettings &settings) const
 {
 	const std::string path = data_ + "/" + kSettingsFile;
-	std::ofstream file(path + ".new", std::ios::trunc);
-	file << "# Written by vecextd at each start. Use postgres.settings of its configuration,\n"
-			"# or ALTER SYSTEM, which goes before this file.\n";
+	std::string text = "# Written by vecextd at each start. Use postgres.settings of its configuration,\n"
+					   "# or ALTER SYSTEM, which goes before this file.\n";
 	for (const auto &[name, value] : all_settings(settings, DiskSpace::at(data_)))
-		file << name << " = " << quoted_setting(value) << '\n';
-	file.close();
-	if (file)
-		own(path + ".new");
-	if (!file || rename((path + ".new").c_str(), path.c_str()) != 0)
-		fail(path + " cannot be written: " + strerror(errno));
+		text.append(name).append(" = ").append(quoted_setting(value)).append("\n");
+	try {
+		files::replace_file(path, text);
+	} catch (const std::system_error &error) {
+		fail(path + " cannot be written: " + error.code().message());
+	}
+	own(path);
 	include_settings(data_ + "/postgresql.conf");
 }
 

@@ -13,6 +13,8 @@
 #include <cerrno>
 #include <system_error>
 
+#include "base/files/descriptor.h"
+
 namespace vecext::postgres {
 
 namespace {
@@ -55,16 +57,15 @@ bool DiskReserve::is_needed(const DiskSpace &disk) const
 
 void DiskReserve::release()
 {
-	const int file = open(path_.c_str(), kReserveFlags);
-	if (file < 0) {
+	const files::Descriptor file(open(path_.c_str(), kReserveFlags));
+	if (file.get() < 0) {
 		held_ = allocated_bytes(path_);
 		return;
 	}
-	if (ftruncate(file, static_cast<off_t>(held_ / 2)) == 0) {
+	if (ftruncate(file.get(), static_cast<off_t>(held_ / 2)) == 0) {
 		held_ /= 2;
 		spdlog::warn("the disk is full, so {} gives up {} kB", path_, held_ >> 10);
 	}
-	close(file);
 }
 
 void DiskReserve::refill(const DiskSpace &disk)
@@ -75,11 +76,10 @@ void DiskReserve::refill(const DiskSpace &disk)
 	if (held_ == size_ || disk.free <= size_)
 		return;
 	const uint64_t wanted = std::min(size_, held_ + disk.free - size_);
-	const int file = open(path_.c_str(), kReserveFlags | O_CREAT, 0644);
-	if (file < 0)
+	const files::Descriptor file(open(path_.c_str(), kReserveFlags | O_CREAT, 0644));
+	if (file.get() < 0)
 		throw std::system_error(errno, std::generic_category(), path_);
-	const int error = posix_fallocate(file, 0, static_cast<off_t>(wanted));
-	close(file);
+	const int error = posix_fallocate(file.get(), 0, static_cast<off_t>(wanted));
 	if (error != 0)
 		throw std::system_error(error, std::generic_category(), path_);
 	held_ = wanted;

@@ -39,22 +39,15 @@ StorageLock::StorageLock(const std::string &directory)
 	if (error)
 		fail_to_lock(directory, error.message());
 	const std::string path = directory + "/.lock";
-	file_ = open(path.c_str(), O_RDWR | O_CREAT | O_CLOEXEC, 0644);
-	if (file_ < 0)
+	file_ = files::Descriptor(open(path.c_str(), O_RDWR | O_CREAT | O_CLOEXEC, 0644));
+	if (file_.get() < 0)
 		fail_to_lock(path, strerror(errno));
-	if (flock(file_, LOCK_EX | LOCK_NB) != 0) {
-		close(file_);
+	if (flock(file_.get(), LOCK_EX | LOCK_NB) != 0)
 		fail_to_lock(directory, "is in use by " + holder(path));
-	}
 	const std::string pid = std::to_string(getpid()) + "\n";
 	/* The id only serves the message above, so a full disk is no reason to give up. */
-	if ((ftruncate(file_, 0) != 0 || write(file_, pid.data(), pid.size()) < 0) && errno != ENOSPC)
+	if ((ftruncate(file_.get(), 0) != 0 || write(file_.get(), pid.data(), pid.size()) < 0) && errno != ENOSPC)
 		fail_to_lock(path, strerror(errno));
-}
-
-StorageLock::~StorageLock()
-{
-	close(file_);
 }
 
 } /* namespace vecext::postgres */

@@ -5,6 +5,8 @@
 
 #include <string>
 
+#include "base/files/descriptor.h"
+
 namespace vecext::postgres {
 
 /* Holds a lock on DIRECTORY/.lock, which the kernel gives back when we end, however
@@ -14,13 +16,9 @@ public:
 	/* Makes the directory. Throws std::runtime_error when it cannot or when another
 	 * process has the lock, which it names. */
 	explicit StorageLock(const std::string &directory);
-	~StorageLock();
-
-	StorageLock(const StorageLock &) = delete;
-	StorageLock &operator=(const StorageLock &) = delete;
 
 private:
-	int file_ = -1;
+	files::Descriptor file_;
 };
 
 } /* namespace vecext::postgres */

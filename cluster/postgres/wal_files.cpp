@@ -11,6 +11,7 @@
 #include <bit>
 #include <filesystem>
 
+#include "base/files/descriptor.h"
 #include "postgres/disk_reserve.h"
 
 namespace vecext::postgres {
@@ -70,12 +71,10 @@ void WalFiles::allocate() const
 		const int64_t missing = file.st_size - file.st_blocks * S_BLKSIZE;
 		if (missing <= 0 || DiskSpace::at(folder_).free < 2 * static_cast<uint64_t>(missing))
 			return;
-		const int descriptor = open(path.c_str(), O_WRONLY | O_CLOEXEC | O_NOFOLLOW | O_NONBLOCK);
-		if (descriptor < 0)
-			return;
+		const files::Descriptor segment(open(path.c_str(), O_WRONLY | O_CLOEXEC | O_NOFOLLOW | O_NONBLOCK));
 		/* Not posix_fallocate(), which may write, and so race with the server. */
-		fallocate(descriptor, FALLOC_FL_KEEP_SIZE, 0, file.st_size);
-		close(descriptor);
+		if (segment.get() >= 0)
+			fallocate(segment.get(), FALLOC_FL_KEEP_SIZE, 0, file.st_size);
 	});
 }
 

@@ -5,8 +5,9 @@
 
 #include <spdlog/spdlog.h>
 
-#include <cstdio>
 #include <fstream>
+
+#include "base/files/small_file.h"
 
 namespace vecext::snapshot {
 
@@ -28,13 +29,16 @@ SuccessTimes read_success_times(const std::string &storage_path)
 
 void write_success_times(const std::string &storage_path, const SuccessTimes &times)
 {
-	const std::string path = storage_path + kSuccessFile, next = path + ".new";
-	std::ofstream file(next);
+	const std::string path = storage_path + kSuccessFile;
+	std::string lines;
 	for (const auto &entry : times)
-		file << entry.second << ' ' << entry.first << '\n';
-	file.close();
-	if (!file || std::rename(next.c_str(), path.c_str()) != 0)
-		spdlog::warn("{} cannot be written, so a restart forgets the time of the last snapshot", path);
+		lines += fmt::format("{} {}\n", entry.second, entry.first);
+	try {
+		files::replace_file(path, lines);
+	} catch (const std::system_error &error) {
+		spdlog::warn("{} cannot be written, so a restart forgets the time of the last snapshot: {}", path,
+					 error.code().message());
+	}
 }
 
 } /* namespace vecext::snapshot */

@@ -1,5 +1,5 @@
 /*
- * server.cpp: workers on one epoll.
+ * server.cpp: gRPC's part of a listener (api/http/listener.h).
  *
  * A connection stays in the epoll while its calls run, so other workers read its next calls and
  * notice a caller who goes away. An event names a connection by a number, because the connection
@@ -9,23 +9,16 @@
 #include "api/grpc/server.h"
 
 #include <google/protobuf/stubs/logging.h>
-#include <poll.h>
 #include <spdlog/spdlog.h>
-#include <sys/epoll.h>
-#include <sys/eventfd.h>
 
-#include <condition_variable>
 #include <deque>
 #include <mutex>
 #include <set>
 #include <stdexcept>
-#include <thread>
 
 #include "api/grpc/connection.h"
 #include "api/grpc/framing.h"
-#include "api/http/port.h"
-#include "api/http/tls.h"
-#include "base/scheduling/gate.h"
+#include "api/http/listener.h"
 #include "base/scheduling/update_turns.h"
 
 namespace vecext::api::grpc {
@@ -43,10 +36,8 @@ constexpr size_t kArenaBytes = 64 << 10;
 /* A health check names one service at most. */
 constexpr size_t kProbeBytes = 1024;
 
-constexpr int kWatchMilliseconds = 100;
-
 /* What an event of the epoll names. */
-constexpr uint64_t kEndEvent = 0, kMoreEvent = 1, kFirstConnection = 2;
+constexpr uint64_t kMoreEvent = 1, kFirstConnection = 2;
 
 constexpr uint32_t kHangUps = EPOLLRDHUP | EPOLLHUP | EPOLLERR;
 constexpr uint32_t kConnectionEvents = EPOLLIN | EPOLLOUT | EPOLLRDHUP | EPOLLET;
@@ -55,7 +46,7 @@ constexpr uint32_t kConnectionEvents = EPOLLIN | EPOLLOUT | EPOLLRDHUP | EPOLLET
 struct Job {
 	std::shared_ptr<Connection> connection;
 	std::shared_ptr<Incoming> call;
-	std::shared_ptr<void> place_in_line; /* of an update that has not begun */
+	scheduling::WaitingRoom::Place place_in_line; /* of an update that has not begun */
 };
 
 Offer offer_of(const Router &router, uint64_t max_message_bytes)
@@ -72,7 +63,7 @@ Offer offer_of(const Router &router, uint64_t max_message_bytes)
 }
 
 /* As in other gRPC servers, the wildcard of either version of IP stands for both. */
-std::vector<http::Descriptor> listening_sockets(const ServerOptions &options)
+std::vector<files::Descriptor> listening_sockets(const ServerOptions &options)
 {
 	if (options.host != "0.0.0.0" && options.host != "::")
 		return http::bound_sockets(options.host, options.port);
@@ -135,83 +126,43 @@ void send_answer(const Job &job, Outgoing outgoing)
 
 } /* namespace */
 
-class Server::Running {
+class Server::Running final : http::Listener::Protocol {
 public:
 	Running(const ServerOptions &options, std::shared_ptr<const Router> router)
 		: router_(std::move(router)), offer_(offer_of(*router_, options.max_message_bytes)),
-		  drain_timeout_(options.drain_timeout), most_(options.threads - 1),
-		  max_waiting_bytes_(options.max_waiting_bytes), sockets_(listening_sockets(options)),
-		  port_(http::port_of(sockets_.front().get())),
-		  gate_(options.threads, options.at_once ? options.at_once : options.threads), updates_(most_)
+		  drain_timeout_(options.drain_timeout), most_(options.threads - 1), room_(options.max_waiting_bytes),
+		  updates_(most_), listener_(*this, options.threads, options.at_once)
 	{
 		static std::once_flag once;
 		std::call_once(once, [] { google::protobuf::SetLogHandler(log_message_error); });
-		if (options.tls)
-			tls_ = std::make_unique<http::TlsContext>(*options.tls, http::TlsContext::Protocol::kHttp2);
-		if (!listen_to(end_.get(), kEndEvent, EPOLLIN, EPOLL_CTL_ADD) ||
-			!listen_to(more_.get(), kMoreEvent, EPOLLIN | EPOLLET, EPOLL_CTL_ADD))
+		if (!listener_.arm(EPOLL_CTL_ADD, more_.get(), {EPOLLIN | EPOLLET, {.u64 = kMoreEvent}}))
 			throw std::runtime_error("cannot wait for gRPC's events");
-		for (unsigned i = 0; i < options.threads; i++)
-			workers_.emplace_back([this, i] { work(i); });
-		front_ = std::thread([this] { watch(); });
+		const auto tls = options.tls
+							 ? std::make_shared<http::TlsContext>(*options.tls, http::TlsContext::Protocol::kHttp2)
+							 : nullptr;
+		port_ = listener_.listen(listening_sockets(options), tls, std::bind_front(&Running::welcome, this));
 	}
-
-	~Running() { stop(); }
 
 	uint16_t port() const { return port_; }
 
 	void stop()
 	{
-		if (workers_.empty())
-			return;
-		is_draining_ = true;
-		http::wake(change_);
-		{
-			std::unique_lock lock(mutex_);
-			if (!emptied_.wait_for(lock, drain_timeout_, [this] { return !is_listening_ && connections_.empty(); }))
-				spdlog::warn("some gRPC calls did not end in time");
-		}
-		has_ended_ = true;
-		http::wake(change_);
-		front_.join();
+		if (!listener_.drain(drain_timeout_))
+			spdlog::warn("some gRPC calls did not end in time");
 		for (const auto &connection : all_connections())
 			connection->close();
-		http::wake(end_);
-		gate_.close();
-		for (std::thread &worker : workers_)
-			worker.join();
-		workers_.clear();
+		listener_.stop();
 		drop_calls_given_up();
 	}
 
 private:
-	static http::Descriptor new_event() { return http::checked(eventfd(0, EFD_CLOEXEC | EFD_NONBLOCK), "eventfd"); }
-
-	bool listen_to(int descriptor, uint64_t name, uint32_t events, int operation) const
-	{
-		epoll_event event{};
-		event.events = events;
-		event.data.u64 = name;
-		return epoll_ctl(epoll_.get(), operation, descriptor, &event) == 0;
-	}
-
 	/* ---- a worker ---- */
 
-	void work(unsigned worker)
+	void serve(epoll_event event) override
 	{
-		while (gate_.enter(worker)) {
-			epoll_event event{};
-			while (epoll_wait(epoll_.get(), &event, 1, -1) < 1) /* interrupted */
-				;
-			const uint64_t name = event.data.u64;
-			if (name == kEndEvent)
-				return;
-			gate_.begin(worker);
-			if (const std::shared_ptr<Connection> connection = find_connection(name))
-				on_connection(*connection, [&] { attend(name, connection, event.events); });
-			run_next(worker);
-			gate_.end(worker);
-		}
+		if (const std::shared_ptr<Connection> connection = find_connection(event.data.u64))
+			on_connection(*connection, [&] { attend(event.data.u64, connection, event.events); });
+		run_next();
 	}
 
 	std::shared_ptr<Connection> find_connection(uint64_t name)
@@ -230,7 +181,7 @@ private:
 		if (progress == Connection::Progress::kOver)
 			return forget(name);
 		if (progress == Connection::Progress::kUnfinished) /* this makes a new event */
-			listen_to(connection->descriptor(), name, kConnectionEvents, EPOLL_CTL_MOD);
+			listener_.arm(EPOLL_CTL_MOD, connection->descriptor(), {kConnectionEvents, {.u64 = name}});
 		for (std::shared_ptr<Incoming> &call : calls)
 			line_up(std::make_unique<Job>(Job{connection, std::move(call), nullptr}));
 	}
@@ -239,7 +190,6 @@ private:
 	{
 		const std::lock_guard lock(mutex_);
 		connections_.erase(name);
-		emptied_.notify_all();
 	}
 
 	bool is_update(const Job &job) const { return auth::is_change(router_->methods()[job.call->method].need); }
@@ -251,25 +201,20 @@ private:
 			   job.call->framed.size() <= kProbeBytes;
 	}
 
-	/* An update that finds room in the line may be as large as a message may be. */
 	void line_up(std::unique_ptr<Job> job)
 	{
 		if (is_probe(*job))
 			return carry_out(*job);
 		if (is_update(*job)) {
-			const uint64_t bytes = job->call->framed.size() + kCallBytes;
-			const bool has_room = waiting_bytes_.fetch_add(bytes) < max_waiting_bytes_;
-			job->place_in_line = {nullptr, [this, bytes](void *) { waiting_bytes_ -= bytes; }};
-			if (!has_room) {
-				job->place_in_line.reset();
-				return send_answer(*job, {GrpcCode::kUnavailable, "Too many updates wait for others: try again later"});
-			}
+			job->place_in_line = room_.enter(job->call->framed.size() + kCallBytes);
+			if (!job->place_in_line)
+				return send_answer(*job, {GrpcCode::kUnavailable, scheduling::WaitingRoom::kRefusal});
 		}
 		const std::lock_guard lock(mutex_);
 		waiting_.push_back(std::move(job));
 	}
 
-	void run_next(unsigned worker)
+	void run_next()
 	{
 		std::unique_lock lock(mutex_);
 		if (!can_run_more())
@@ -279,7 +224,7 @@ private:
 		running_++;
 		call_for_more(lock);
 		if (is_update(*job)) {
-			gate_.step_out(worker);
+			http::Listener::step_out();
 			for (job.reset(updates_.begin(job.release())); job; job.reset(updates_.end()))
 				carry_out(*job);
 		} else {
@@ -298,7 +243,7 @@ private:
 		const bool is_needed = can_run_more();
 		lock.unlock();
 		if (is_needed)
-			http::wake(more_);
+			more_.raise();
 	}
 
 	void carry_out(Job &job) const
@@ -325,56 +270,33 @@ private:
 
 	/* ---- the thread in front ---- */
 
-	void watch()
+	Urgency watch(SteadyClock::time_point now) override
 	{
-		while (!has_ended_) {
-			std::vector<pollfd> sources = {{change_.get(), POLLIN, 0}};
-			for (const http::Descriptor &socket : sockets_)
-				sources.push_back({socket.get(), POLLIN, 0});
-			poll(sources.data(), sources.size(), needs_watch() ? kWatchMilliseconds : -1);
-			uint64_t ignored = 0;
-			[[maybe_unused]] const ssize_t got = read(change_.get(), &ignored, sizeof(ignored));
-			const SteadyClock::time_point now = SteadyClock::now();
-			if (tls_)
-				tls_->reload_if_due(now);
-			for (size_t i = 1; i < sources.size(); i++)
-				if (sources[i].revents)
-					http::accept_all(sources[i].fd, [this](int descriptor) { welcome(descriptor); });
-			if (is_draining_ && !sockets_.empty())
-				begin_draining();
-			for (const auto &connection : all_connections())
-				connection->watch(now);
-			drop_calls_given_up();
-		}
+		for (const auto &connection : all_connections())
+			connection->watch(now);
+		drop_calls_given_up();
+		return has_connections() || !room_.is_empty() ? Urgency::kUsual : Urgency::kIdle;
 	}
 
-	bool needs_watch()
+	bool has_connections() override
 	{
 		const std::lock_guard lock(mutex_);
-		return !connections_.empty() || waiting_bytes_ > 0;
+		return !connections_.empty();
 	}
 
-	void welcome(int descriptor)
+	void welcome(int descriptor, http::TlsContext::Context tls)
 	{
-		try {
-			auto connection = std::make_shared<Connection>(descriptor, tls_ ? tls_->current() : nullptr, offer_);
-			const std::lock_guard lock(mutex_);
-			const uint64_t name = next_name_++;
-			if (listen_to(descriptor, name, kConnectionEvents, EPOLL_CTL_ADD))
-				connections_.emplace(name, std::move(connection));
-		} catch (const std::exception &error) {
-			spdlog::error("a gRPC connection failed: {}", error.what());
-		}
+		auto connection = std::make_shared<Connection>(descriptor, std::move(tls), offer_);
+		const std::lock_guard lock(mutex_);
+		const uint64_t name = next_name_++;
+		if (listener_.arm(EPOLL_CTL_ADD, descriptor, {kConnectionEvents, {.u64 = name}}))
+			connections_.emplace(name, std::move(connection));
 	}
 
-	void begin_draining()
+	void begin_draining() override
 	{
-		sockets_.clear();
 		for (const auto &connection : all_connections())
 			on_connection(*connection, [&] { connection->drain(); });
-		const std::lock_guard lock(mutex_);
-		is_listening_ = false;
-		emptied_.notify_all();
 	}
 
 	std::vector<std::shared_ptr<Connection>> all_connections()
@@ -410,27 +332,18 @@ private:
 	const Offer offer_;
 	const std::chrono::seconds drain_timeout_;
 	const size_t most_; /* handlers at a time */
-	const uint64_t max_waiting_bytes_;
-	std::vector<http::Descriptor> sockets_; /* of the thread in front */
-	const uint16_t port_;
-	std::unique_ptr<http::TlsContext> tls_; /* null: plain */
-	const http::Descriptor epoll_ = http::checked(epoll_create1(EPOLL_CLOEXEC), "epoll");
-	const http::Descriptor end_ = new_event(), more_ = new_event(), change_ = new_event();
-	scheduling::Gate gate_;
+	uint16_t port_ = 0;
+	const http::Signal more_;
+	scheduling::WaitingRoom room_;
 	scheduling::UpdateTurns<Job> updates_; /* owns the jobs in its line */
-	std::atomic<uint64_t> waiting_bytes_ = 0;
-	std::atomic<bool> is_draining_ = false, has_ended_ = false;
 
 	std::mutex mutex_; /* never held together with a connection's */
-	std::condition_variable emptied_;
 	std::unordered_map<uint64_t, std::shared_ptr<Connection>> connections_;
 	uint64_t next_name_ = kFirstConnection;
-	bool is_listening_ = true;
 	std::deque<std::unique_ptr<Job>> waiting_;
 	size_t running_ = 0;
 
-	std::vector<std::thread> workers_;
-	std::thread front_;
+	http::Listener listener_; /* last: its threads use the others */
 };
 
 Server::Server(const ServerOptions &options, std::shared_ptr<const Router> router)
@@ -438,7 +351,10 @@ Server::Server(const ServerOptions &options, std::shared_ptr<const Router> route
 {
 }
 
-Server::~Server() = default;
+Server::~Server()
+{
+	stop();
+}
 
 uint16_t Server::port() const
 {

@@ -20,7 +20,7 @@
 #include <string>
 
 #include "api/grpc/router.h"
-#include "api/common/tls_files.h"
+#include "base/files/tls_files.h"
 
 namespace vecext::api::grpc {
 
@@ -31,7 +31,7 @@ struct ServerOptions {
 	unsigned at_once = 0;  /* calls that do not take long; 0: as many as threads */
 	uint64_t max_message_bytes = 32ull << 20;
 	uint64_t max_waiting_bytes = 256ull << 20; /* of updates; with so many in line, more are UNAVAILABLE */
-	const TlsFiles *tls = nullptr;             /* copied; none: plain */
+	const files::TlsFiles *tls = nullptr;      /* copied; none: plain */
 	std::chrono::seconds drain_timeout{30};    /* for running calls at the end */
 };
 

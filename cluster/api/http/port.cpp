@@ -52,32 +52,7 @@ Descriptor listen_at(const addrinfo &address)
 
 } /* namespace */
 
-Descriptor checked(int number, const char *what)
-{
-	if (number < 0)
-		throw std::runtime_error(std::string(what) + ": " + strerror(errno));
-	return Descriptor(number);
-}
-
-void wake(const Descriptor &event)
-{
-	const uint64_t one = 1;
-	[[maybe_unused]] const ssize_t written = write(event.get(), &one, sizeof(one));
-}
-
-Descriptor bound_socket(const std::string &host, uint16_t port)
-{
-	std::string error;
-	const AddressList addresses = addresses_of(host, port, error);
-	if (const addrinfo *address = addresses.get()) {
-		if (Descriptor socket = listen_at(*address); socket.get() >= 0)
-			return socket;
-		error = strerror(errno);
-	}
-	throw std::runtime_error("cannot listen on " + host + ":" + std::to_string(port) + ": " + error);
-}
-
-std::vector<Descriptor> bound_sockets(const std::string &host, uint16_t port)
+std::vector<Descriptor> bound_sockets(const std::string &host, uint16_t port, Addresses tried)
 {
 	std::string error;
 	std::vector<Descriptor> sockets;
@@ -88,6 +63,8 @@ std::vector<Descriptor> bound_sockets(const std::string &host, uint16_t port)
 			error = strerror(errno);
 		else if (port != 0 || sockets.empty())
 			sockets.push_back(std::move(socket));
+		if (tried == Addresses::kFirst)
+			break;
 	}
 	if (sockets.empty())
 		throw std::runtime_error("cannot listen on " + host + ":" + std::to_string(port) + ": " + error);

@@ -1,51 +1,38 @@
 /*
- * port.h: listening sockets, and the descriptors that a server owns.
+ * port.h: listening sockets, and events that wake a server's threads.
  */
 #pragma once
 
-#include <unistd.h>
+#include <sys/eventfd.h>
 
 #include <cstdint>
 #include <functional>
 #include <string>
-#include <utility>
 #include <vector>
+
+#include "base/files/descriptor.h"
 
 namespace vecext::api::http {
 
-/* A file descriptor that is closed with its owner. */
-class Descriptor {
+using files::Descriptor;
+
+/* It is readable from raise() until clear(). */
+class Signal : public Descriptor {
 public:
-	explicit Descriptor(int number = -1) : number_(number) {}
-	Descriptor(Descriptor &&other) noexcept : number_(std::exchange(other.number_, -1)) {}
-	Descriptor &operator=(Descriptor &&other) noexcept
-	{
-		std::swap(number_, other.number_);
-		return *this;
-	}
-	~Descriptor()
-	{
-		if (number_ >= 0)
-			close(number_);
-	}
+	Signal() : Descriptor(files::checked(eventfd(0, EFD_CLOEXEC | EFD_NONBLOCK), "create", "an eventfd")) {}
 
-	int get() const { return number_; }
-
-private:
-	int number_;
+	void raise() const { eventfd_write(get(), 1); }
+	void clear() const
+	{
+		eventfd_t ignored = 0;
+		eventfd_read(get(), &ignored);
+	}
 };
 
-/* Owns the result of a system call. Throws std::runtime_error, naming `what`, if the call failed. */
-Descriptor checked(int number, const char *what);
-
-/* Makes an eventfd ready. */
-void wake(const Descriptor &event);
-
-/* A non-blocking socket that listens. Throws std::runtime_error, naming the address. */
-Descriptor bound_socket(const std::string &host, uint16_t port);
-
-/* The same for all addresses of the host that can be bound, at least one. With port 0, only the first. */
-std::vector<Descriptor> bound_sockets(const std::string &host, uint16_t port);
+/* Non-blocking sockets that listen at those of the host's addresses that can be bound; with port 0, at
+ * only one. Throws std::runtime_error, naming the address, if there is none. */
+enum class Addresses : uint8_t { kFirst, kAll };
+std::vector<Descriptor> bound_sockets(const std::string &host, uint16_t port, Addresses tried = Addresses::kAll);
 
 uint16_t port_of(int socket);
 

@@ -1,10 +1,10 @@
 /*
- * server.cpp: workers on one epoll.
+ * server.cpp: HTTP's part of a listener (listener.h).
  *
  * A session is armed for one event (EPOLLONESHOT), which one worker takes; it arms
  * the session again when it can go no further. So nothing in a session is locked
  * but what the watching thread looks at, and a request costs one wake-up, or none while
- * others wait: the gate (gate.h) lets only as many workers look for events as have cores.
+ * others wait.
  *
  * While no worker is free, the thread in front takes the events, in order to find the probes.
  * It puts the other sessions into a line, which workers serve first.
@@ -13,42 +13,19 @@
 
 #include <poll.h>
 #include <spdlog/spdlog.h>
-#include <sys/epoll.h>
-#include <sys/eventfd.h>
-#include <unistd.h>
 
 #include <algorithm>
-#include <atomic>
-#include <condition_variable>
-#include <mutex>
-#include <stdexcept>
-#include <thread>
 #include <unordered_map>
 
-#include "base/scheduling/update_turns.h"
-#include "base/scheduling/gate.h"
-#include "api/http/port.h"
+#include "api/http/listener.h"
 #include "api/http/session.h"
 #include "api/http/session_line.h"
-#include "api/http/tls.h"
 
 namespace vecext::api::http {
 
 namespace {
 
 using Clock = std::chrono::steady_clock;
-
-constexpr int kWatchMilliseconds = 100;
-
-/* Not at each event: most requests of a busy server should still go straight to a worker. */
-constexpr int kStandInMilliseconds = 25;
-
-/* A bound port and what is done with its connections. */
-struct Door {
-	Session::Service service;
-	std::unique_ptr<TlsContext> tls; /* null: plain */
-	Descriptor socket;
-};
 
 /* The open sessions. They are watched and taken out under its lock. */
 class SessionList {
@@ -66,13 +43,10 @@ public:
 		std::unique_ptr<Session> ended; /* goes after the lock: to free a large upload takes long */
 		const std::lock_guard lock(mutex_);
 		ended = std::move(sessions_.extract(session).mapped());
-		if (sessions_.empty())
-			empty_.notify_all();
 	}
 
-	void watch()
+	void watch(Clock::time_point now)
 	{
-		const Clock::time_point now = Clock::now();
 		const std::lock_guard lock(mutex_);
 		for (const auto &[session, owner] : sessions_)
 			session->watch(now);
@@ -84,85 +58,60 @@ public:
 		return sessions_.size();
 	}
 
-	bool wait_until_empty(Clock::duration timeout)
-	{
-		std::unique_lock lock(mutex_);
-		return empty_.wait_for(lock, timeout, [this] { return sessions_.empty(); });
-	}
-
 private:
 	mutable std::mutex mutex_;
-	std::condition_variable empty_;
 	std::unordered_map<Session *, std::unique_ptr<Session>> sessions_;
 };
 
-/* Where the calling thread works, if it is a server's worker. */
-struct Position {
-	scheduling::Gate *gate = nullptr;
-	unsigned worker = 0;
-};
-thread_local Position position;
-
 } /* namespace */
 
-struct Server::Impl {
-	explicit Impl(const ServerOptions &given)
-		: options(given), gate(workers_of(given), given.at_once ? given.at_once : workers_of(given)),
-		  updates(workers_of(given)), epoll(checked(epoll_create1(EPOLL_CLOEXEC), "epoll")),
-		  end(checked(eventfd(0, EFD_CLOEXEC | EFD_NONBLOCK), "eventfd")),
-		  change(checked(eventfd(0, EFD_CLOEXEC | EFD_NONBLOCK), "eventfd"))
+class Server::Impl final : Listener::Protocol {
+public:
+	explicit Impl(const ServerOptions &given) : options(given)
 	{
-		epoll_event event{EPOLLIN, {nullptr}};
-		epoll_ctl(epoll.get(), EPOLL_CTL_ADD, end.get(), &event);
-		epoll_ctl(epoll.get(), EPOLL_CTL_ADD, for_workers.descriptor(), &event);
-		for (unsigned i = 0; i < workers_of(options); i++)
-			workers.emplace_back([this, i] { work(i); });
-		front = std::thread([this] { watch(); });
+		if (!listener.arm(EPOLL_CTL_ADD, for_workers.descriptor(), {EPOLLIN, {.u64 = 0}}))
+			throw std::runtime_error("cannot wait for HTTP's events");
 		readiness = std::thread([this] { answer_readiness(); });
 	}
 
+	uint16_t listen(const Endpoint &endpoint)
+	{
+		const auto tls = endpoint.tls ? std::make_shared<TlsContext>(*endpoint.tls) : nullptr;
+		const auto welcome = [this, kept = std::make_shared<Endpoint>(endpoint)](int client,
+																				 TlsContext::Context context) {
+			arm(sessions.add(std::make_unique<Session>(client, std::move(context), options, *kept, draining, room)),
+				Session::Wait::kRead, EPOLL_CTL_ADD);
+		};
+		return listener.listen(bound_sockets(endpoint.host, endpoint.port, Addresses::kFirst), tls, welcome);
+	}
+
+	void stop()
+	{
+		if (listener.has_stopped())
+			return;
+		if (!listener.drain(options.drain_timeout))
+			spdlog::warn("some requests did not end in time");
+		listener.stop();
+		for_readiness.push(nullptr); /* wakes its thread */
+		readiness.join();
+	}
+
+private:
 	/* ---- a worker ---- */
 
-	static unsigned workers_of(const ServerOptions &options) { return std::max(options.threads, 1u); }
-
-	void work(unsigned worker)
-	{
-		position = {&gate, worker};
-		while (gate.enter(worker)) {
-			Session *session = next_session();
-			if (!session)
-				return;
-			busy++;
-			gate.begin(worker);
-			serve(session);
-			gate.end(worker);
-			busy--;
-		}
-	}
-
-	/* Null at the end. The events of `end` and of the line name no session. */
-	Session *next_session()
-	{
-		while (!ended) {
-			if (Session *session = for_workers.pop())
-				return session;
-			epoll_event event{};
-			if (epoll_wait(epoll.get(), &event, 1, -1) == 1 && event.data.ptr)
-				return static_cast<Session *>(event.data.ptr);
-		}
-		return nullptr;
-	}
+	void *take_handed_over() override { return for_workers.pop(); }
 
 	/* And, after an update, sessions whose updates have waited for it. */
-	void serve(Session *session)
+	void serve(epoll_event event) override
 	{
-		if (go_on(session, Session::Turn::kNone) != Session::Wait::kTurn)
-			return;
-		session = updates.begin(session);
-		while (session && !ended) {
+		busy++;
+		auto *session = static_cast<Session *>(event.data.ptr);
+		session = go_on(session, Session::Turn::kNone) == Session::Wait::kTurn ? updates.begin(session) : nullptr;
+		while (session && !listener.has_stopped()) {
 			const bool has_next = go_on(session, Session::Turn::kUpdate) == Session::Wait::kTurn;
 			session = updates.end(has_next ? session : nullptr);
 		}
+		busy--;
 	}
 
 	/* Afterwards the session is another thread's, unless it waits for its turn. */
@@ -178,37 +127,38 @@ struct Server::Impl {
 			for_workers.push(session);
 		else if (wait == Session::Wait::kReadiness)
 			for_readiness.push(session);
-		else if (wait == Session::Wait::kOver || (wait != Session::Wait::kTurn && !arm(session, wait, EPOLL_CTL_MOD)))
+		else if (wait == Session::Wait::kOver)
 			sessions.destroy(session);
+		else if (wait != Session::Wait::kTurn)
+			arm(session, wait, EPOLL_CTL_MOD);
 		return wait;
 	}
 
-	bool arm(Session *session, Session::Wait wait, int operation)
+	/* Ends the session if that fails. */
+	void arm(Session *session, Session::Wait wait, int operation)
 	{
-		epoll_event event{};
-		event.events = EPOLLONESHOT | (wait == Session::Wait::kWrite ? EPOLLOUT : EPOLLIN);
-		event.data.ptr = session;
-		return epoll_ctl(epoll.get(), operation, session->descriptor(), &event) == 0;
+		const uint32_t events = EPOLLONESHOT | (wait == Session::Wait::kWrite ? EPOLLOUT : EPOLLIN);
+		if (!listener.arm(operation, session->descriptor(), {events, {session}}))
+			sessions.destroy(session);
 	}
 
 	/* ---- probes, while no worker is free ---- */
 
-	bool lacks_workers() const { return busy == workers_of(options) || for_workers.has_sessions(); }
+	bool lacks_workers() const { return busy == workers || for_workers.has_sessions(); }
 
 	void stand_in()
 	{
-		std::vector<epoll_event> events(sessions.count() + 2); /* with `end` and the line */
-		const int count = epoll_wait(epoll.get(), events.data(), static_cast<int>(events.size()), 0);
-		for (int i = 0; i < count; i++)
-			if (auto *session = static_cast<Session *>(events[i].data.ptr))
+		std::vector<epoll_event> events(sessions.count() + 2); /* with the listener's own and the line's */
+		for (const epoll_event &event : listener.take_events(events))
+			if (auto *session = static_cast<Session *>(event.data.ptr))
 				go_on(session, Session::Turn::kLiveness);
 	}
 
 	void answer_readiness()
 	{
-		while (!ended) {
-			pollfd sources[] = {{end.get(), POLLIN, 0}, {for_readiness.descriptor(), POLLIN, 0}};
-			poll(sources, std::size(sources), -1);
+		while (!listener.has_stopped()) {
+			pollfd line = {for_readiness.descriptor(), POLLIN, 0};
+			poll(&line, 1, -1);
 			if (Session *session = for_readiness.pop())
 				go_on(session, Session::Turn::kReadiness);
 		}
@@ -216,118 +166,32 @@ struct Server::Impl {
 
 	/* ---- the thread in front ---- */
 
-	void watch()
+	/* It does not stand in at each event: most requests of a busy server should still go straight to a worker. */
+	Urgency watch(Clock::time_point now) override
 	{
-		while (!ended) {
-			std::vector<pollfd> sockets{{change.get(), POLLIN, 0}};
-			{
-				const std::lock_guard lock(doors_mutex);
-				for (const auto &door : doors)
-					if (door->socket.get() >= 0)
-						sockets.push_back({door->socket.get(), POLLIN, 0});
-			}
-			const int pause = lacks_workers() ? kStandInMilliseconds : kWatchMilliseconds;
-			poll(sockets.data(), sockets.size(), needs_watch() ? pause : -1);
-			uint64_t ignored;
-			[[maybe_unused]] const ssize_t got = read(change.get(), &ignored, sizeof(ignored));
-			const std::lock_guard lock(doors_mutex);
-			for (const auto &door : doors)
-				attend(*door);
-			if (lacks_workers())
-				stand_in();
-			sessions.watch();
-			refuse_late_updates();
-		}
-	}
-
-	void refuse_late_updates()
-	{
-		const Clock::time_point now = Clock::now();
+		if (lacks_workers())
+			stand_in();
+		sessions.watch(now);
 		for (Session *late : updates.take_out([&](Session &session) { return session.gives_up_turn(now); }))
-			if (!arm(late, Session::Wait::kWrite, EPOLL_CTL_MOD))
-				sessions.destroy(late);
+			arm(late, Session::Wait::kWrite, EPOLL_CTL_MOD);
+		if (!has_connections())
+			return Urgency::kIdle;
+		return lacks_workers() ? Urgency::kSoon : Urgency::kUsual;
 	}
 
-	bool needs_watch()
-	{
-		const std::lock_guard lock(doors_mutex);
-		return sessions.count() > 0 ||
-			   std::any_of(doors.begin(), doors.end(), [](const auto &door) { return door->tls != nullptr; });
-	}
-
-	void attend(Door &door)
-	{
-		if (door.tls)
-			door.tls->reload_if_due(Clock::now());
-		if (door.socket.get() >= 0)
-			accept_all(door.socket.get(), [&](int connection) { welcome(door, connection); });
-	}
-
-	void welcome(const Door &door, int connection)
-	{
-		try {
-			Session *session = sessions.add(std::make_unique<Session>(
-				connection, door.tls ? door.tls->current() : nullptr, options, door.service, draining, waiting_bytes));
-			if (!arm(session, Session::Wait::kRead, EPOLL_CTL_ADD))
-				sessions.destroy(session);
-		} catch (const std::exception &error) {
-			spdlog::error("a connection failed: {}", error.what());
-		}
-	}
-
-	/* ---- begin and end ---- */
-
-	uint16_t listen(const Listener &listener)
-	{
-		auto door = std::make_unique<Door>();
-		door->service = {listener.handler, listener.update_patience, listener.upload_gate, listener.has_probes};
-		if (listener.tls)
-			door->tls = std::make_unique<TlsContext>(*listener.tls);
-		door->socket = bound_socket(listener.host, listener.port);
-		const uint16_t port = port_of(door->socket.get());
-		{
-			const std::lock_guard lock(doors_mutex);
-			doors.push_back(std::move(door));
-		}
-		wake(change);
-		return port;
-	}
-
-	void stop()
-	{
-		draining = true;
-		{
-			const std::lock_guard lock(doors_mutex);
-			for (const auto &door : doors)
-				door->socket = Descriptor();
-		}
-		wake(change);
-		if (!sessions.wait_until_empty(options.drain_timeout))
-			spdlog::warn("some requests did not end in time");
-		ended = true;
-		wake(change);
-		wake(end);
-		gate.close();
-		front.join();
-		readiness.join();
-		for (std::thread &worker : workers)
-			worker.join();
-		workers.clear();
-	}
+	void begin_draining() override { draining = true; }
+	bool has_connections() override { return sessions.count() > 0; }
 
 	const ServerOptions options;
-	scheduling::Gate gate;
-	scheduling::UpdateTurns<Session> updates;
-	std::atomic<bool> draining{false}, ended{false};
-	std::atomic<uint64_t> waiting_bytes{0}; /* of updates that wait for their turn */
-	Descriptor epoll, end, change;
-	std::mutex doors_mutex;
-	std::vector<std::unique_ptr<Door>> doors; /* stay until the end: sessions use the handlers */
+	const unsigned workers = std::max(options.threads, 1u);
+	scheduling::UpdateTurns<Session> updates{workers};
+	scheduling::WaitingRoom room{options.max_waiting_bytes};
+	std::atomic<bool> draining{false};
 	SessionList sessions;
 	SessionLine for_workers, for_readiness;
 	std::atomic<unsigned> busy{0}; /* workers */
-	std::vector<std::thread> workers;
-	std::thread front, readiness;
+	std::thread readiness;
+	Listener listener{*this, workers, options.at_once}; /* last: its threads use the others */
 };
 
 Server::Server(const ServerOptions &options) : impl_(std::make_unique<Impl>(options)) {}
@@ -337,21 +201,19 @@ Server::~Server()
 	stop();
 }
 
-uint16_t Server::listen(const Listener &listener)
+uint16_t Server::listen(const Endpoint &endpoint)
 {
-	return impl_->listen(listener);
+	return impl_->listen(endpoint);
 }
 
 void Server::step_out()
 {
-	if (position.gate)
-		position.gate->step_out(position.worker);
+	Listener::step_out();
 }
 
 void Server::stop()
 {
-	if (!impl_->workers.empty())
-		impl_->stop();
+	impl_->stop();
 }
 
 } /* namespace vecext::api::http */

@@ -25,8 +25,8 @@
 #include <string>
 #include <vector>
 
-#include "api/common/tls_files.h"
 #include "api/http/message.h"
+#include "base/files/tls_files.h"
 
 namespace vecext::api::http {
 
@@ -44,14 +44,14 @@ struct ServerOptions {
 	std::chrono::seconds drain_timeout{30};     /* for running requests at the end */
 };
 
-struct Listener {
+struct Endpoint {
 	std::string host;
 	uint16_t port; /* 0: any free one */
 	Handler handler;
-	const TlsFiles *tls = nullptr;    /* copied; none: plain HTTP */
-	UpdatePatience update_patience{}; /* none: there are no updates */
-	UploadGate upload_gate{};         /* none: there are no uploads */
-	bool has_probes = false;          /* the handler serves /readyz, and never blocks in /livez and /healthz */
+	const files::TlsFiles *tls = nullptr; /* copied; none: plain HTTP */
+	UpdatePatience update_patience{};     /* none: there are no updates */
+	UploadGate upload_gate{};             /* none: there are no uploads */
+	bool has_probes = false;              /* the handler serves /readyz, and never blocks in /livez and /healthz */
 };
 
 class Server {
@@ -61,7 +61,7 @@ public:
 
 	/* Binds and serves. Returns the port. Throws std::runtime_error, naming address
 	 * or file, when it cannot. */
-	uint16_t listen(const Listener &listener);
+	uint16_t listen(const Endpoint &endpoint);
 
 	/* Accepts no more, closes idle connections, waits for running requests (at most
 	 * drain_timeout), ends the threads. */
@@ -72,7 +72,7 @@ public:
 	static void step_out();
 
 private:
-	struct Impl;
+	class Impl;
 	std::unique_ptr<Impl> impl_;
 };
 

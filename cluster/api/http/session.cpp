@@ -97,19 +97,14 @@ bool is_ready(int descriptor, short events)
 
 } /* namespace */
 
-Session::Session(int descriptor, std::shared_ptr<SSL_CTX> tls, const ServerOptions &options, const Service &service,
-				 const std::atomic<bool> &draining, std::atomic<uint64_t> &waiting_bytes)
-	: options_(options), service_(service), draining_(draining), socket_(descriptor, std::move(tls)),
-	  reader_(options.max_body_bytes, service.upload_gate),
-	  phase_(socket_.has_tls() ? Phase::kHandshake : Phase::kReading), waiting_bytes_(waiting_bytes), deadline_(kNever)
+Session::Session(int descriptor, std::shared_ptr<SSL_CTX> tls, const ServerOptions &options, const Endpoint &endpoint,
+				 const std::atomic<bool> &draining, scheduling::WaitingRoom &room)
+	: options_(options), endpoint_(endpoint), draining_(draining), socket_(descriptor, std::move(tls)),
+	  reader_(options.max_body_bytes, endpoint.upload_gate),
+	  phase_(socket_.has_tls() ? Phase::kHandshake : Phase::kReading), room_(room), deadline_(kNever)
 {
 	set_deadline(options.header_timeout);
 	idle_ = phase_ == Phase::kReading;
-}
-
-Session::~Session()
-{
-	leave_line();
 }
 
 Session::Wait Session::go_on(Turn turn)
@@ -155,7 +150,7 @@ Session::Next Session::hand_over(Turn turn, unsigned steps) const
 		return Wait::kWorker;
 	if (phase_ != Phase::kHandling)
 		return std::nullopt;
-	if (!service_.has_probes)
+	if (!endpoint_.has_probes)
 		return Wait::kWorker;
 	if (asks_for(request_, "/readyz"))
 		return turn == Turn::kReadiness ? Next() : Wait::kReadiness;
@@ -281,13 +276,13 @@ void Session::take_request()
 /* A turn is for one update: the next of a pipeline needs its own. */
 Session::Next Session::handle(Turn *turn)
 {
-	leave_line();
+	place_.reset();
 	const bool is_refused = std::exchange(has_given_up_, false);
-	if (*turn == Turn::kNone && !is_refused && service_.update_patience)
-		if (const auto patience = service_.update_patience(request_)) {
-			if (!joins_line()) {
-				begin_answer(refusal(503, "Too many updates wait for others: try again later"),
-							 std::exchange(request_, {}));
+	if (*turn == Turn::kNone && !is_refused && endpoint_.update_patience)
+		if (const auto patience = endpoint_.update_patience(request_)) {
+			place_ = room_.enter(request_.body.size());
+			if (!place_) {
+				begin_answer(refusal(503, scheduling::WaitingRoom::kRefusal), std::exchange(request_, {}));
 				return std::nullopt;
 			}
 			request_.waits_since = Clock::now();
@@ -301,22 +296,6 @@ Session::Next Session::handle(Turn *turn)
 		is_refused ? refusal(408, "Timeout: the update waited for others for too long") : answer(request);
 	begin_answer(std::move(response), request);
 	return std::nullopt;
-}
-
-/* False when it is full; an update that finds room may be as large as a body may be. */
-bool Session::joins_line()
-{
-	counted_bytes_ = request_.body.size();
-	if (waiting_bytes_.fetch_add(counted_bytes_) < options_.max_waiting_bytes)
-		return true;
-	leave_line();
-	return false;
-}
-
-void Session::leave_line()
-{
-	if (counted_bytes_ > 0)
-		waiting_bytes_ -= std::exchange(counted_bytes_, 0);
 }
 
 bool Session::gives_up_turn(Clock::time_point now)
@@ -335,7 +314,7 @@ Response Session::answer(Request &request) const
 	try {
 		if (std::optional<Response> refused = decode_body(request, options_.max_body_bytes))
 			return *std::move(refused);
-		return service_.handler(request);
+		return endpoint_.handler(request);
 	} catch (const std::exception &error) {
 		spdlog::error("request {} failed: {}", request.path, error.what());
 		return refusal(500, "Service internal error");

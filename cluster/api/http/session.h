@@ -15,28 +15,21 @@
 #include "api/http/message.h"
 #include "api/http/request_reader.h"
 #include "api/http/socket.h"
+#include "base/scheduling/update_turns.h"
 
 namespace vecext::api::http {
 
+struct Endpoint;
 struct ServerOptions;
 
 class Session {
 public:
 	using Clock = std::chrono::steady_clock;
 
-	struct Service {
-		Handler handler;
-		UpdatePatience update_patience;
-		UploadGate upload_gate;
-		bool has_probes = false;
-	};
-
 	/* What it is given by reference outlives the session. While `draining`, each answer is
-	 * the connection's last. `waiting_bytes` counts those of all sessions' updates that wait
-	 * for their turn. */
-	Session(int descriptor, std::shared_ptr<SSL_CTX> tls, const ServerOptions &options, const Service &service,
-			const std::atomic<bool> &draining, std::atomic<uint64_t> &waiting_bytes);
-	~Session();
+	 * the connection's last. */
+	Session(int descriptor, std::shared_ptr<SSL_CTX> tls, const ServerOptions &options, const Endpoint &endpoint,
+			const std::atomic<bool> &draining, scheduling::WaitingRoom &room);
 
 	Session(const Session &) = delete;
 	Session &operator=(const Session &) = delete;
@@ -77,8 +70,6 @@ private:
 	void refuse();
 	void take_request();
 	Next handle(Turn *turn);
-	bool joins_line();
-	void leave_line();
 	Response answer(Request &request) const;
 	void begin_answer(Response response, const Request &request);
 	void compress_body(Response &response, const Request &request);
@@ -93,7 +84,7 @@ private:
 	void clear_deadline();
 
 	const ServerOptions &options_;
-	const Service &service_;
+	const Endpoint &endpoint_;
 	const std::atomic<bool> &draining_;
 	Socket socket_;
 	RequestReader reader_;
@@ -108,8 +99,8 @@ private:
 	bool keep_alive_ = false, continued_ = false;
 	Clock::time_point turn_until_; /* when it gives up to wait for a turn */
 	bool has_given_up_ = false;
-	std::atomic<uint64_t> &waiting_bytes_;
-	uint64_t counted_bytes_ = 0; /* of request_, within waiting_bytes_ */
+	scheduling::WaitingRoom &room_;
+	scheduling::WaitingRoom::Place place_; /* of request_, while it waits for its turn */
 
 	std::atomic<Clock::rep> deadline_;
 	std::atomic<bool> idle_ = false, writing_ = false, expired_ = false;

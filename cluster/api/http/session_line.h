@@ -3,8 +3,6 @@
  */
 #pragma once
 
-#include <sys/eventfd.h>
-
 #include <atomic>
 #include <deque>
 #include <mutex>
@@ -27,7 +25,7 @@ public:
 		const std::lock_guard lock(mutex_);
 		sessions_.push_back(session);
 		if (!has_sessions_.exchange(true))
-			wake(event_);
+			event_.raise();
 	}
 
 	/* Null if the line is empty. */
@@ -41,15 +39,14 @@ public:
 		Session *first = sessions_.front();
 		sessions_.pop_front();
 		if (sessions_.empty()) {
-			eventfd_t ignored = 0;
-			eventfd_read(event_.get(), &ignored);
+			event_.clear();
 			has_sessions_ = false;
 		}
 		return first;
 	}
 
 private:
-	const Descriptor event_ = checked(eventfd(0, EFD_CLOEXEC | EFD_NONBLOCK), "eventfd");
+	const Signal event_;
 	std::mutex mutex_;
 	std::deque<Session *> sessions_;
 	std::atomic<bool> has_sessions_ = false; /* spares most requests the lock */

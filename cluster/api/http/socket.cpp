@@ -5,7 +5,6 @@
 
 #include <openssl/err.h>
 #include <sys/socket.h>
-#include <unistd.h>
 
 #include <algorithm>
 #include <cerrno>
@@ -38,16 +37,8 @@ Socket::Socket(int descriptor, std::shared_ptr<SSL_CTX> tls)
 	if (!context_)
 		return;
 	ssl_.reset(SSL_new(context_.get()));
-	if (!ssl_ || SSL_set_fd(ssl_.get(), descriptor_) != 1) {
-		close(descriptor_);
+	if (!ssl_ || SSL_set_fd(ssl_.get(), descriptor) != 1)
 		throw std::bad_alloc();
-	}
-}
-
-Socket::~Socket()
-{
-	ssl_.reset();
-	close(descriptor_);
 }
 
 /* Call ERR_clear_error() before the call whose result this is. */
@@ -84,7 +75,7 @@ Socket::Transfer Socket::read(char *buffer, size_t size)
 Socket::Transfer Socket::write(std::string_view bytes, bool more_follows)
 {
 	if (!ssl_)
-		return transfer(send(descriptor_, bytes.data(), bytes.size(), MSG_NOSIGNAL | (more_follows ? MSG_MORE : 0)),
+		return transfer(send(descriptor(), bytes.data(), bytes.size(), MSG_NOSIGNAL | (more_follows ? MSG_MORE : 0)),
 						Status::kWantsWrite);
 	ERR_clear_error();
 	const int sent = SSL_write(ssl_.get(), bytes.data(), bounded(bytes.size()));
@@ -97,12 +88,12 @@ void Socket::end_writing()
 		SSL_shutdown(ssl_.get());
 		ERR_clear_error();
 	}
-	shutdown(descriptor_, SHUT_WR);
+	shutdown(descriptor(), SHUT_WR);
 }
 
 Socket::Transfer Socket::drain(char *buffer, size_t size)
 {
-	return transfer(recv(descriptor_, buffer, size, 0), Status::kWantsRead);
+	return transfer(recv(descriptor(), buffer, size, 0), Status::kWantsRead);
 }
 
 } /* namespace vecext::api::http */

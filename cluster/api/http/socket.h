@@ -9,18 +9,16 @@
 #include <memory>
 #include <string_view>
 
+#include "base/files/descriptor.h"
+
 namespace vecext::api::http {
 
 class Socket {
 public:
 	/* Owns the descriptor. `tls`: null for a plain socket. */
 	Socket(int descriptor, std::shared_ptr<SSL_CTX> tls);
-	~Socket();
 
-	Socket(const Socket &) = delete;
-	Socket &operator=(const Socket &) = delete;
-
-	int descriptor() const { return descriptor_; }
+	int descriptor() const { return descriptor_.get(); }
 	bool has_tls() const { return ssl_ != nullptr; }
 
 	enum class Status : uint8_t { kDone, kWantsRead, kWantsWrite, kEnd };
@@ -44,7 +42,7 @@ public:
 private:
 	Status tls_status(int result);
 
-	const int descriptor_;
+	const files::Descriptor descriptor_;
 	std::shared_ptr<SSL_CTX> context_; /* outlives ssl_ */
 	std::unique_ptr<SSL, void (*)(SSL *)> ssl_;
 };

@@ -51,15 +51,9 @@ int choose_http2(SSL *, const unsigned char **chosen, unsigned char *length, con
 
 } /* namespace */
 
-TlsContext::TlsContext(const TlsFiles &files, Protocol protocol)
+TlsContext::TlsContext(const files::TlsFiles &files, Protocol protocol)
 	: files_(files), protocol_(protocol), context_(read()), read_at_(std::chrono::steady_clock::now())
 {
-}
-
-TlsContext::Context TlsContext::current() const
-{
-	const std::lock_guard lock(mutex_);
-	return context_;
 }
 
 void TlsContext::reload_if_due(std::chrono::steady_clock::time_point now)
@@ -68,9 +62,7 @@ void TlsContext::reload_if_due(std::chrono::steady_clock::time_point now)
 		return;
 	read_at_ = now;
 	try {
-		Context fresh = read();
-		const std::lock_guard lock(mutex_);
-		context_ = std::move(fresh);
+		context_ = read();
 	} catch (const std::exception &error) {
 		/* A renewal may have replaced only one of the files so far. */
 		read_at_ -= std::max<std::chrono::seconds>(files_.reload_every - kRetryTime, {});

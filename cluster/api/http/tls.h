@@ -1,5 +1,5 @@
 /*
- * tls.h: the TLS settings of a listener, read from files and read again.
+ * tls.h: the TLS settings of a listener, read from files and read again. For one thread at a time.
  */
 #pragma once
 
@@ -8,9 +8,8 @@
 #include <chrono>
 #include <cstdint>
 #include <memory>
-#include <mutex>
 
-#include "api/common/tls_files.h"
+#include "base/files/tls_files.h"
 
 namespace vecext::api::http {
 
@@ -19,10 +18,10 @@ public:
 	enum class Protocol : uint8_t { kHttp1, kHttp2 };
 
 	/* Throws std::runtime_error, naming the file. */
-	explicit TlsContext(const TlsFiles &files, Protocol protocol = Protocol::kHttp1);
+	explicit TlsContext(const files::TlsFiles &files, Protocol protocol = Protocol::kHttp1);
 
 	using Context = std::shared_ptr<SSL_CTX>;
-	Context current() const;
+	Context current() const { return context_; }
 
 	/* Reads the files again when it is time. Keeps the old certificate, and says so
 	 * in the log, when the new one cannot be used. */
@@ -31,9 +30,8 @@ public:
 private:
 	Context read() const;
 
-	const TlsFiles files_;
+	const files::TlsFiles files_;
 	const Protocol protocol_;
-	mutable std::mutex mutex_;
 	Context context_;
 	std::chrono::steady_clock::time_point read_at_;
 };

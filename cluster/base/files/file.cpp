@@ -68,15 +68,10 @@ File::File(int descriptor, std::string name, uint64_t size)
 {
 }
 
-File::~File()
-{
-	close(descriptor_);
-}
-
 void File::read(uint64_t offset, std::span<char> out) const
 {
 	while (!out.empty()) {
-		const ssize_t got = pread(descriptor_, out.data(), out.size(), static_cast<off_t>(offset));
+		const ssize_t got = pread(descriptor_.get(), out.data(), out.size(), static_cast<off_t>(offset));
 		if (got < 0 && errno == EINTR)
 			continue;
 		if (got < 0)
@@ -92,11 +87,12 @@ void File::append(std::string_view bytes)
 {
 	constexpr uint64_t kBytesBetweenChecks = 256 << 10;
 	const uint64_t end = size_ + bytes.size();
-	if ((size_ == 0 || end / kBytesBetweenChecks != size_ / kBytesBetweenChecks) && !leaves_headroom(descriptor_, end))
+	if ((size_ == 0 || end / kBytesBetweenChecks != size_ / kBytesBetweenChecks) &&
+		!leaves_headroom(descriptor_.get(), end))
 		throw model::Error(model::ErrorKind::kInsufficientStorage,
 						   "cannot write " + name_ + ": The disk is almost full, and the database needs the rest");
 	while (!bytes.empty()) {
-		const ssize_t written = pwrite(descriptor_, bytes.data(), bytes.size(), static_cast<off_t>(size_));
+		const ssize_t written = pwrite(descriptor_.get(), bytes.data(), bytes.size(), static_cast<off_t>(size_));
 		if (written < 0 && errno == EINTR)
 			continue;
 		if (written < 0)
@@ -111,7 +107,7 @@ void File::write_behind()
 {
 	const auto sync_range = [this](unsigned flags) {
 		if (writing_to_ > writing_from_ &&
-			sync_file_range(descriptor_, static_cast<off_t>(writing_from_),
+			sync_file_range(descriptor_.get(), static_cast<off_t>(writing_from_),
 							static_cast<off_t>(writing_to_ - writing_from_), flags) < 0 &&
 			errno != ENOSYS && errno != EINVAL)
 			throw system_failure("write", name_);
@@ -124,7 +120,7 @@ void File::write_behind()
 
 void File::sync()
 {
-	if (fsync(descriptor_) < 0)
+	if (fsync(descriptor_.get()) < 0)
 		throw system_failure("flush", name_);
 }
 

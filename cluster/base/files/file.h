@@ -7,6 +7,7 @@
 #pragma once
 
 #include "base/files/bytes.h"
+#include "base/files/descriptor.h"
 #include "model/error.h"
 
 namespace vecext::files {
@@ -23,10 +24,6 @@ public:
 	static std::shared_ptr<File> temporary(const std::string &directory);
 
 	File(int descriptor, std::string name, uint64_t size); /* owns the descriptor; the name is for errors */
-	~File() override;
-
-	File(const File &) = delete;
-	File &operator=(const File &) = delete;
 
 	uint64_t size() const override { return size_; }
 	void read(uint64_t offset, std::span<char> out) const override;
@@ -40,7 +37,7 @@ public:
 	void sync();
 
 private:
-	const int descriptor_;
+	const Descriptor descriptor_;
 	const std::string name_;
 	uint64_t size_;
 	uint64_t writing_from_ = 0, writing_to_ = 0;

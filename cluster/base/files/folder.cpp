@@ -31,33 +31,7 @@ int or_errno(long descriptor)
 
 /* The folders from the root down to where a lookup stands. ".." goes back in this list, so a folder
  * that is moved away meanwhile does not lead to its new parent. */
-class Trail {
-public:
-	explicit Trail(int root) : folders_{root} {}
-	Trail(const Trail &) = delete;
-	Trail &operator=(const Trail &) = delete;
-	~Trail()
-	{
-		for (const int folder : folders_)
-			close(folder);
-	}
-
-	int here() const { return folders_.back(); }
-	void enter(int folder) { folders_.push_back(folder); }
-
-	/* False at the root. */
-	bool leave()
-	{
-		if (folders_.size() == 1)
-			return false;
-		close(here());
-		folders_.pop_back();
-		return true;
-	}
-
-private:
-	std::vector<int> folders_;
-};
+using Trail = std::vector<Descriptor>;
 
 /* "" if it is no symbolic link. */
 std::string link_target(int folder, const std::string &name)
@@ -76,7 +50,7 @@ int open_step_by_step(Trail *trail, std::string rest)
 		const size_t slash = rest.find('/');
 		const bool is_last = slash == std::string::npos;
 		const std::string name = rest.empty() ? "." : rest.substr(0, slash);
-		if (const std::string target = link_target(trail->here(), name); !target.empty()) {
+		if (const std::string target = link_target(trail->back().get(), name); !target.empty()) {
 			if (++links > kMostLinks)
 				return -ELOOP;
 			rest.replace(0, slash, target);
@@ -86,15 +60,16 @@ int open_step_by_step(Trail *trail, std::string rest)
 		if (name == "." && !is_last)
 			continue;
 		if (name == "..") {
-			if (!trail->leave())
+			if (trail->size() == 1)
 				return -EXDEV;
+			trail->pop_back();
 			continue;
 		}
 		const int opened =
-			or_errno(openat(trail->here(), name.c_str(), (is_last ? kReadFlags : kFolderFlags) | O_NOFOLLOW));
+			or_errno(openat(trail->back().get(), name.c_str(), (is_last ? kReadFlags : kFolderFlags) | O_NOFOLLOW));
 		if (is_last || opened < 0)
 			return opened;
-		trail->enter(opened);
+		trail->emplace_back(opened);
 	}
 }
 
@@ -113,7 +88,8 @@ int open_in(const std::string &folder, const std::string &name, Lookup lookup)
 	const int root = or_errno(open(folder.c_str(), kFolderFlags));
 	if (root < 0)
 		return root;
-	Trail trail(root);
+	Trail trail;
+	trail.emplace_back(root);
 	const int opened = lookup == Lookup::kByKernel ? open_by_kernel(root, name) : -ENOSYS;
 	/* EPERM comes from seccomp, and EAGAIN from a rename anywhere during a lookup of "..". */
 	if (opened == -ENOSYS || opened == -EPERM || opened == -EAGAIN)

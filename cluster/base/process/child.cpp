@@ -18,6 +18,8 @@
 #include <stdexcept>
 #include <system_error>
 
+#include "base/files/descriptor.h"
+
 namespace vecext::process {
 
 namespace {
@@ -32,31 +34,15 @@ struct Failure {
 };
 
 struct Pipe {
-	int read = -1, write = -1;
-
-	Pipe()
-	{
-		int ends[2];
-		if (pipe2(ends, O_CLOEXEC) != 0)
-			throw std::system_error(errno, std::generic_category(), "pipe");
-		read = ends[0];
-		write = ends[1];
-	}
-	~Pipe()
-	{
-		close_end(read);
-		close_end(write);
-	}
-	Pipe(const Pipe &) = delete;
-	Pipe &operator=(const Pipe &) = delete;
-
-	static void close_end(int &end)
-	{
-		if (end >= 0)
-			close(end);
-		end = -1;
-	}
+	files::Descriptor read, write;
 };
+
+Pipe new_pipe()
+{
+	int ends[2];
+	files::checked(pipe2(ends, O_CLOEXEC), "create", "a pipe");
+	return {files::Descriptor(ends[0]), files::Descriptor(ends[1])};
+}
 
 [[noreturn]] void give_up(int report, Failure::Step step)
 {
@@ -187,19 +173,17 @@ Child spawn(const ChildSpec &spec)
 	const std::vector<char *> arguments = pointers_to(spec.arguments);
 	const std::vector<char *> environment = spec.environment ? pointers_to(*spec.environment) : std::vector<char *>();
 
-	Pipe output, report;
+	Pipe output = new_pipe(), report = new_pipe();
 	const pid_t parent = getpid();
 	const pid_t pid = fork();
 	if (pid < 0)
 		throw std::system_error(errno, std::generic_category(), "fork");
 	if (pid == 0)
-		become(spec, arguments.data(), spec.environment ? environment.data() : environ, output.write, report.write,
-			   parent);
-	Pipe::close_end(report.write);
-	await_exec(spec, pid, report.read);
-	const Child child{pid, output.read};
-	output.read = -1;
-	return child;
+		become(spec, arguments.data(), spec.environment ? environment.data() : environ, output.write.get(),
+			   report.write.get(), parent);
+	report.write = files::Descriptor();
+	await_exec(spec, pid, report.read.get());
+	return {pid, output.read.release()};
 }
 
 Outcome run(const ChildSpec &spec)

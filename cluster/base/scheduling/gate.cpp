@@ -7,9 +7,6 @@
 #include <sys/timerfd.h>
 #include <unistd.h>
 
-#include <cerrno>
-#include <cstring>
-#include <stdexcept>
 #include <string>
 
 namespace vecext::scheduling {
@@ -26,15 +23,9 @@ int64_t now()
 } /* namespace */
 
 Gate::Gate(unsigned workers, unsigned width)
-	: width_(width), workers_(workers), timer_(timerfd_create(CLOCK_MONOTONIC, TFD_CLOEXEC))
+	: width_(width), workers_(workers),
+	  timer_(files::checked(timerfd_create(CLOCK_MONOTONIC, TFD_CLOEXEC), "create", "a timer"))
 {
-	if (timer_ < 0)
-		throw std::runtime_error(std::string("timer: ") + strerror(errno));
-}
-
-Gate::~Gate()
-{
-	::close(timer_);
 }
 
 bool Gate::enter(unsigned worker)
@@ -50,7 +41,7 @@ void Gate::wait_outside(unsigned worker)
 	const std::lock_guard lock(watching_);
 	while (!let_in(worker)) {
 		uint64_t ignored;
-		[[maybe_unused]] const ssize_t got = read(timer_, &ignored, sizeof(ignored));
+		[[maybe_unused]] const ssize_t got = read(timer_.get(), &ignored, sizeof(ignored));
 		is_set_ = false;
 		discount_slow();
 	}
@@ -153,7 +144,7 @@ void Gate::set_timer(std::chrono::nanoseconds from_now) const
 {
 	itimerspec when{};
 	when.it_value.tv_nsec = from_now.count();
-	timerfd_settime(timer_, 0, &when, nullptr);
+	timerfd_settime(timer_.get(), 0, &when, nullptr);
 }
 
 } /* namespace vecext::scheduling */

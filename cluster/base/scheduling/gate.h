@@ -17,6 +17,7 @@
 #include <mutex>
 #include <vector>
 
+#include "base/files/descriptor.h"
 #include "base/scheduling/slow_turns.h"
 
 namespace vecext::scheduling {
@@ -25,10 +26,6 @@ class Gate {
 public:
 	/* `workers`: their number, each named by its own below that. */
 	Gate(unsigned workers, unsigned width);
-	~Gate();
-
-	Gate(const Gate &) = delete;
-	Gate &operator=(const Gate &) = delete;
 
 	/* Returns when the worker may look for a request, or false once the gate is
 	 * closed. */
@@ -67,7 +64,7 @@ private:
 	SlowTurns slow_;
 	std::mutex watching_; /* held by the one of those outside who looks whether another is slow */
 	std::atomic<bool> is_set_{false}, closed_{false};
-	const int timer_;
+	const files::Descriptor timer_;
 };
 
 } /* namespace vecext::scheduling */

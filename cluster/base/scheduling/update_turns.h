@@ -10,11 +10,40 @@
 #pragma once
 
 #include <algorithm>
+#include <atomic>
 #include <deque>
+#include <memory>
 #include <mutex>
 #include <vector>
 
 namespace vecext::scheduling {
+
+/* Bounds the memory of the updates that wait. It outlives their places. */
+class WaitingRoom {
+	struct Leave {
+		uint64_t bytes;
+		void operator()(WaitingRoom *room) const { room->bytes_ -= bytes; }
+	};
+
+public:
+	using Place = std::unique_ptr<WaitingRoom, Leave>;
+	static constexpr char kRefusal[] = "Too many updates wait for others: try again later";
+
+	explicit WaitingRoom(uint64_t most_bytes) : most_bytes_(most_bytes) {}
+
+	/* Null if the room is full. An update that finds any room may be of any size. */
+	Place enter(uint64_t bytes)
+	{
+		Place place(this, {bytes});
+		return bytes_.fetch_add(bytes) < most_bytes_ ? std::move(place) : nullptr;
+	}
+
+	bool is_empty() const { return bytes_ == 0; }
+
+private:
+	const uint64_t most_bytes_;
+	std::atomic<uint64_t> bytes_ = 0;
+};
 
 template <class Request> class UpdateTurns {
 public:

@@ -14,9 +14,9 @@
 #include <mutex>
 #include <utility>
 
+#include "base/files/descriptor.h"
 #include "peer/rpc/batch.h"
 #include "peer/rpc/credentials.h"
-#include "peer/rpc/descriptor.h"
 
 namespace vecext::rpc {
 
@@ -35,7 +35,7 @@ struct Channel {
 	}
 
 	const Clock::time_point made = Clock::now();
-	std::optional<Directory> directory; /* of a Unix socket */
+	std::optional<files::Directory> directory; /* of a Unix socket */
 	Owned<grpc_channel> handle;
 };
 

@@ -12,15 +12,15 @@
 #include <memory>
 #include <string_view>
 
+#include "base/files/tls_files.h"
 #include "peer/rpc/call.h"
-#include "peer/rpc/tls_files.h"
 
 namespace vecext::rpc {
 
 struct ClientOptions {
-	std::string address{};         /* "host:6335" or "[::1]:6335" */
-	std::string socket_path{};     /* instead of an address; its directory may have any name and length */
-	std::optional<TlsFiles> tls{}; /* the server's certificate must name the host */
+	std::string address{};                /* "host:6335" or "[::1]:6335" */
+	std::string socket_path{};            /* instead of an address; its directory may have any name and length */
+	std::optional<files::TlsFiles> tls{}; /* the server's certificate must name the host */
 	unsigned connections = 1;
 	std::chrono::milliseconds connect_timeout{2000};
 	/* Calls fail when the server ignores an HTTP/2 ping for so long. 0: no pings, which etcd limits. */

@@ -10,10 +10,9 @@
 #include <spdlog/spdlog.h>
 
 #include <algorithm>
-#include <fstream>
-#include <sstream>
 #include <utility>
 
+#include "base/files/small_file.h"
 #include "peer/rpc/library.h"
 
 namespace vecext::rpc {
@@ -21,16 +20,6 @@ namespace vecext::rpc {
 namespace {
 
 constexpr std::chrono::seconds kRetryAfterBadFiles{10};
-
-std::string read_file(const std::string &path)
-{
-	std::ifstream file(path, std::ios::binary);
-	if (!file)
-		throw std::runtime_error("cannot read " + path);
-	std::ostringstream text;
-	text << file.rdbuf();
-	return text.str();
-}
 
 template <class Read, class Object> auto parse_pem(const std::string &text, Read read, void (*release)(Object *))
 {
@@ -50,9 +39,9 @@ void require_of_pem(bool holds, const std::string &otherwise)
 
 struct Credentials::Pem {
 	/* gRPC wants an authority even where no client is asked for a certificate. */
-	explicit Pem(const TlsFiles &files)
-		: key(read_file(files.key)), chain(read_file(files.certificate)),
-		  authority(files.client_ca.empty() ? chain : read_file(files.client_ca))
+	explicit Pem(const files::TlsFiles &files)
+		: key(files::read_file(files.key)), chain(files::read_file(files.certificate)),
+		  authority(files.client_ca.empty() ? chain : files::read_file(files.client_ca))
 	{
 		const auto own = parse_pem(chain, PEM_read_bio_X509_AUX, X509_free);
 		const auto secret = parse_pem(key, PEM_read_bio_PrivateKey, EVP_PKEY_free);
@@ -69,8 +58,8 @@ struct Credentials::Pem {
 	const std::string key, chain, authority;
 };
 
-Credentials::Credentials(const TlsFiles *files)
-	: has_tls_(files != nullptr), files_(files ? *files : TlsFiles()),
+Credentials::Credentials(const files::TlsFiles *files)
+	: has_tls_(files != nullptr), files_(files ? *files : files::TlsFiles()),
 	  pem_(files ? std::make_shared<Pem>(*files) : nullptr), next_read_(Clock::now() + files_.reload_every)
 {
 	set_up_library();

@@ -10,8 +10,8 @@
 #include <memory>
 #include <mutex>
 
+#include "base/files/tls_files.h"
 #include "peer/rpc/call.h"
-#include "peer/rpc/tls_files.h"
 
 struct grpc_server;
 struct grpc_channel_credentials;
@@ -21,7 +21,7 @@ namespace vecext::rpc {
 class Credentials {
 public:
 	/* Null: no TLS. Throws std::runtime_error, naming the file that cannot be used. */
-	explicit Credentials(const TlsFiles *files);
+	explicit Credentials(const files::TlsFiles *files);
 
 	/* Returns the port, or 0 on failure. Call it once. This object must outlive the server. */
 	int listen(grpc_server *server, const std::string &address);
@@ -34,7 +34,7 @@ private:
 	std::shared_ptr<const Pem> current();
 
 	const bool has_tls_;
-	const TlsFiles files_;
+	const files::TlsFiles files_;
 	std::mutex mutex_;
 	std::shared_ptr<const Pem> pem_, served_;
 	Clock::time_point next_read_;

@@ -16,15 +16,15 @@
 #include <variant>
 #include <vector>
 
+#include "base/files/tls_files.h"
 #include "peer/rpc/call.h"
-#include "peer/rpc/tls_files.h"
 
 namespace vecext::rpc {
 
 struct ServerOptions {
 	std::string host{};
 	uint16_t port = 0; /* 0: any free one */
-	std::optional<TlsFiles> tls{};
+	std::optional<files::TlsFiles> tls{};
 	std::vector<unsigned> pools{};                /* how many calls each runs at a time */
 	std::chrono::milliseconds silence_timeout{0}; /* as in ClientOptions */
 };

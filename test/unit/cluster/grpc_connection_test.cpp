@@ -9,7 +9,7 @@
 #include <array>
 
 #include "api/grpc/connection.h"
-#include "api/http/port.h"
+#include "base/files/descriptor.h"
 #include "http2_frames.h"
 
 namespace vecext::api::grpc {
@@ -27,7 +27,7 @@ protected:
 		const int buffer_bytes = 32 << 10; /* whatever the system's default is */
 		for (const int end : ends)
 			ASSERT_EQ(setsockopt(end, SOL_SOCKET, SO_SNDBUF, &buffer_bytes, sizeof(buffer_bytes)), 0);
-		client = http::Descriptor(ends[0]);
+		client = files::Descriptor(ends[0]);
 		connection = std::make_unique<Connection>(ends[1], nullptr, offer);
 		ASSERT_EQ(turn_after(http2::greeting()), Progress::kWaits);
 	}
@@ -50,7 +50,7 @@ protected:
 	}
 
 	const Offer offer{{{kMethod, 0}}, {"test.Service"}, 1 << 20};
-	http::Descriptor client;
+	files::Descriptor client;
 	std::unique_ptr<Connection> connection;
 	Connection::Calls arrived;
 };

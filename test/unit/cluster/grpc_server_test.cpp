@@ -19,7 +19,7 @@
 #include "api/grpc/framing.h"
 #include "api/grpc/methods.h"
 #include "api/grpc/server.h"
-#include "api/http/port.h"
+#include "base/files/descriptor.h"
 #include "collections_service.pb.h"
 #include "http2_frames.h"
 #include "model/error.h"
@@ -90,7 +90,7 @@ public:
 	}
 
 private:
-	const http::Descriptor socket_{socket(AF_INET, SOCK_STREAM | SOCK_CLOEXEC, 0)};
+	const files::Descriptor socket_{socket(AF_INET, SOCK_STREAM | SOCK_CLOEXEC, 0)};
 	std::string unread_;
 };
 

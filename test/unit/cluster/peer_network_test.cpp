@@ -15,8 +15,8 @@
 #include <future>
 #include <thread>
 
+#include "base/files/descriptor.h"
 #include "peer/network.h"
-#include "peer/rpc/descriptor.h"
 
 namespace vecext::peer {
 namespace {
@@ -159,8 +159,8 @@ protected:
 	}
 
 	/* Makes the authority if it is new. The files trust the authority "ours". */
-	rpc::TlsFiles certify(const std::string &name, const std::string &authority = "ours",
-						  const std::string &host = "IP:127.0.0.1") const
+	files::TlsFiles certify(const std::string &name, const std::string &authority = "ours",
+							const std::string &host = "IP:127.0.0.1") const
 	{
 		const auto make = [&](const std::string &file, const std::string &more) {
 			const std::string command =
@@ -301,7 +301,7 @@ TEST_F(PeerNetwork, ADeadPeerFailsFastAndIsUsableAsSoonAsItReturns)
 
 TEST_F(PeerNetwork, ASilentPortFailsAfterTheConnectionTimeout)
 {
-	const rpc::Descriptor silent(socket(AF_INET, SOCK_STREAM, 0));
+	const files::Descriptor silent(socket(AF_INET, SOCK_STREAM, 0));
 	sockaddr_in address{AF_INET, 0, {htonl(INADDR_LOOPBACK)}, {}};
 	socklen_t size = sizeof(address);
 	ASSERT_EQ(bind(silent.get(), reinterpret_cast<sockaddr *>(&address), size), 0);
@@ -345,7 +345,7 @@ TEST_F(PeerNetwork, DoesNotShareItsPort)
 
 TEST_F(PeerNetwork, SpeaksIpv6)
 {
-	const rpc::Descriptor probe(socket(AF_INET6, SOCK_STREAM, 0));
+	const files::Descriptor probe(socket(AF_INET6, SOCK_STREAM, 0));
 	const sockaddr_in6 loopback{AF_INET6, 0, 0, in6addr_loopback, 0};
 	if (bind(probe.get(), reinterpret_cast<const sockaddr *>(&loopback), sizeof(loopback)) != 0)
 		GTEST_SKIP() << "this machine has no IPv6";
@@ -428,10 +428,10 @@ TEST_F(PeerNetwork, RefusesAStrangerWithoutWaitingForItsMessage)
 
 TEST_F(PeerNetwork, TlsChecksBothSidesAndTheHostName)
 {
-	const rpc::TlsFiles good = certify("good");
+	const files::TlsFiles good = certify("good");
 	start_pair({.tls = good}, {.tls = good});
 	echo(a, 2, pattern(1 << 20));
-	for (const auto &bad : {std::optional(certify("foreign", "theirs")), std::optional<rpc::TlsFiles>()}) {
+	for (const auto &bad : {std::optional(certify("foreign", "theirs")), std::optional<files::TlsFiles>()}) {
 		start_pair({.tls = good}, {.tls = bad});
 		EXPECT_TRUE(fails(Delivery::kNotSent, "unavailable", [&] { echo(a, 2); }));
 		EXPECT_TRUE(fails(Delivery::kNotSent, "unavailable", [&] { echo(b, 1); }));
@@ -442,7 +442,7 @@ TEST_F(PeerNetwork, TlsChecksBothSidesAndTheHostName)
 
 TEST_F(PeerNetwork, TlsReadsRenewedFilesAndOutlivesBrokenOnes)
 {
-	const rpc::TlsFiles good = certify("good"), renewed = certify("renewed", "theirs");
+	const files::TlsFiles good = certify("good"), renewed = certify("renewed", "theirs");
 	start_pair({.tls = good}, {.tls = renewed});
 	ASSERT_TRUE(eventually([&] { return !a->send_failures().empty() && !b->send_failures().empty(); }));
 	certify("renewed");
@@ -520,7 +520,7 @@ protected:
 	template <class Action> int member_socket(PeerId at, Action action) const
 	{
 		const int made = socket(AF_UNIX, SOCK_STREAM, 0);
-		const rpc::Directory folder(directory(at));
+		const files::Directory folder(directory(at));
 		sockaddr_un address{AF_UNIX, {}};
 		folder.short_path("p2-2:1").copy(address.sun_path, sizeof(address.sun_path));
 		EXPECT_EQ(action(made, reinterpret_cast<sockaddr *>(&address), sizeof(address)), 0);
@@ -532,19 +532,19 @@ protected:
 
 	void start_etcd()
 	{
-		etcd = std::make_unique<rpc::Descriptor>(member_socket(2, bind));
+		etcd = std::make_unique<files::Descriptor>(member_socket(2, bind));
 		ASSERT_EQ(listen(etcd->get(), 8), 0);
 	}
 
 	/* Fewer bytes: the connection was closed. */
-	static std::string receive(const rpc::Descriptor &from, size_t most)
+	static std::string receive(const files::Descriptor &from, size_t most)
 	{
 		std::string bytes(most, '\0');
 		bytes.resize(std::max<ssize_t>(0, recv(from.get(), bytes.data(), most, MSG_WAITALL)));
 		return bytes;
 	}
 
-	std::unique_ptr<rpc::Descriptor> etcd;
+	std::unique_ptr<files::Descriptor> etcd;
 };
 
 TEST_F(PeerTunnel, DeliversEverythingBeforeItCloses)
@@ -554,7 +554,7 @@ TEST_F(PeerTunnel, DeliversEverythingBeforeItCloses)
 	b->drain();
 	const std::string bytes = pattern(12 << 20);
 	for (const int sender : {0, 1}) {
-		const std::array ends{rpc::Descriptor(dial()), rpc::Descriptor(pick_up())};
+		const std::array ends{files::Descriptor(dial()), files::Descriptor(pick_up())};
 		const std::jthread sending([&] {
 			send(ends[sender].get(), bytes.data(), bytes.size(), MSG_NOSIGNAL);
 			shutdown(ends[sender].get(), SHUT_RDWR);
@@ -566,16 +566,16 @@ TEST_F(PeerTunnel, DeliversEverythingBeforeItCloses)
 TEST_F(PeerTunnel, ClosesWhileTheFarEndIsDown)
 {
 	start_stored_pair();
-	EXPECT_EQ(receive(rpc::Descriptor(dial()), 1), "");
+	EXPECT_EQ(receive(files::Descriptor(dial()), 1), "");
 	b.reset();
-	EXPECT_EQ(receive(rpc::Descriptor(dial()), 1), "");
+	EXPECT_EQ(receive(files::Descriptor(dial()), 1), "");
 }
 
 TEST_F(PeerTunnel, StopsAlthoughEtcdReadsNothing)
 {
 	start_stored_pair();
 	start_etcd();
-	const rpc::Descriptor near(dial()), far(pick_up());
+	const files::Descriptor near(dial()), far(pick_up());
 	const std::string bytes = pattern(64 << 20);
 	auto sent =
 		std::async(std::launch::async, [&] { return send(near.get(), bytes.data(), bytes.size(), MSG_NOSIGNAL); });
@@ -588,12 +588,12 @@ TEST_F(PeerTunnel, DisconnectsARemovedPeer)
 {
 	start_stored_pair();
 	start_etcd();
-	const rpc::Descriptor near(dial()), far(pick_up());
+	const files::Descriptor near(dial()), far(pick_up());
 	ASSERT_EQ(send(far.get(), "x", 1, 0), 1);
 	EXPECT_EQ(receive(near, 1), "x");
 	b->forget(1);
 	EXPECT_EQ(receive(near, 1), "");
-	EXPECT_EQ(receive(rpc::Descriptor(dial()), 1), "");
+	EXPECT_EQ(receive(files::Descriptor(dial()), 1), "");
 	EXPECT_FALSE(fs::exists(directory(2) + "/p1-1:1"));
 }
 

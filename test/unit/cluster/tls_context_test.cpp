@@ -16,16 +16,16 @@ protected:
 	void SetUp() override { ASSERT_NE(mkdtemp(root.data()), nullptr); }
 	void TearDown() override { std::filesystem::remove_all(root); }
 
-	TlsFiles self_signed(const std::string &name, const std::string &key = "-nodes -newkey ed25519") const
+	files::TlsFiles self_signed(const std::string &name, const std::string &key = "-nodes -newkey ed25519") const
 	{
-		TlsFiles files = {root + "/" + name + ".pem", root + "/" + name + ".key", ""};
+		files::TlsFiles files = {root + "/" + name + ".pem", root + "/" + name + ".key", ""};
 		const std::string command = "openssl req -x509 -days 1 -subj /CN=" + name + " " + key + " -keyout '" +
 									files.key + "' -out '" + files.certificate + "' 2>/dev/null";
 		EXPECT_EQ(std::system(command.c_str()), 0) << command;
 		return files;
 	}
 
-	static std::string refusal_of(const TlsFiles &files)
+	static std::string refusal_of(const files::TlsFiles &files)
 	{
 		try {
 			const TlsContext context(files);
@@ -40,7 +40,7 @@ protected:
 
 TEST_F(ListenerTls, AKeyOfAnotherTypeIsRefused)
 {
-	TlsFiles files = self_signed("server");
+	files::TlsFiles files = self_signed("server");
 	EXPECT_EQ(refusal_of(files), "");
 	files.key = self_signed("other", "-nodes -newkey ed448").key;
 	EXPECT_TRUE(refusal_of(files).starts_with("TLS private key " + files.key)) << refusal_of(files);
@@ -50,13 +50,13 @@ TEST_F(ListenerTls, AnEncryptedKeyIsRefusedWithoutAQuestion)
 {
 	/* Without a callback, OpenSSL would make this test wait at the terminal. */
 	ASSERT_NE(SSL_CTX_get_default_passwd_cb(TlsContext(self_signed("plain")).current().get()), nullptr);
-	const TlsFiles files = self_signed("server", "-passout pass:secret -newkey ed25519");
+	const files::TlsFiles files = self_signed("server", "-passout pass:secret -newkey ed25519");
 	EXPECT_TRUE(refusal_of(files).starts_with("TLS private key " + files.key)) << refusal_of(files);
 }
 
 TEST_F(ListenerTls, ClientsLearnWhichAuthorityCounts)
 {
-	TlsFiles files = self_signed("server");
+	files::TlsFiles files = self_signed("server");
 	files.client_ca = self_signed("authority").certificate;
 	const TlsContext context(files);
 	const STACK_OF(X509_NAME) *names = SSL_CTX_get_client_CA_list(context.current().get());
@@ -67,7 +67,7 @@ TEST_F(ListenerTls, ClientsLearnWhichAuthorityCounts)
 
 TEST_F(ListenerTls, AHalfRenewedPairIsReadAgainSoon)
 {
-	const TlsFiles files = self_signed("server"), renewed = self_signed("renewed");
+	const files::TlsFiles files = self_signed("server"), renewed = self_signed("renewed");
 	TlsContext context(files);
 	const TlsContext::Context old = context.current();
 	const auto due = std::chrono::steady_clock::now() + files.reload_every;

@@ -9,8 +9,9 @@
 #include <cerrno>
 #include <string>
 #include <system_error>
+#include <utility>
 
-namespace vecext::rpc {
+namespace vecext::files {
 
 /* The result of a system call. If it is negative, throws std::system_error "cannot VERB OBJECT". */
 template <class Result> Result checked(Result result, const char *verb, const std::string &object)
@@ -21,18 +22,27 @@ template <class Result> Result checked(Result result, const char *verb, const st
 	throw std::system_error(error, std::generic_category(), std::string("cannot ") + verb + " " + object);
 }
 
+/* Closed with its owner. A negative number stands for none. */
 class Descriptor {
 public:
-	explicit Descriptor(int number) : number_(number) {}
-	~Descriptor() { ::close(number_); }
-
-	Descriptor(const Descriptor &) = delete;
-	Descriptor &operator=(const Descriptor &) = delete;
+	explicit Descriptor(int number = -1) : number_(number) {}
+	Descriptor(Descriptor &&other) noexcept : number_(other.release()) {}
+	Descriptor &operator=(Descriptor other) noexcept
+	{
+		std::swap(number_, other.number_);
+		return *this;
+	}
+	~Descriptor()
+	{
+		if (number_ >= 0)
+			::close(number_);
+	}
 
 	int get() const { return number_; }
+	int release() { return std::exchange(number_, -1); }
 
 private:
-	const int number_;
+	int number_;
 };
 
 class Directory : public Descriptor {
@@ -50,4 +60,4 @@ public:
 	}
 };
 
-} /* namespace vecext::rpc */
+} /* namespace vecext::files */

@@ -6,7 +6,7 @@
 #include <chrono>
 #include <string>
 
-namespace vecext::rpc {
+namespace vecext::files {
 
 struct TlsFiles {
 	std::string certificate, key;
@@ -14,4 +14,4 @@ struct TlsFiles {
 	std::chrono::seconds reload_every{3600}; /* 0: never */
 };
 
-} /* namespace vecext::rpc */
+} /* namespace vecext::files */
