@@ -31,25 +31,13 @@
 #include <unordered_map>
 #include <vector>
 
+#include "model/deadline.h"
 #include "postgres/binary.h"
 
 namespace vecext::postgres {
 
-/* When a call is to end at the latest, or as soon as nobody waits for it. */
-struct Deadline {
-	using Time = std::chrono::steady_clock::time_point;
-
-	constexpr Deadline() = default;
-	constexpr Deadline(Time at) : time(at) {}
-	constexpr Deadline(Time at, const std::atomic<bool> *flag) : time(at), gone(flag) {}
-
-	bool is_over() const { return (gone && *gone) || std::chrono::steady_clock::now() >= time; }
-	Deadline not_after(Time other) const { return {std::min(time, other), gone}; }
-
-	Time time = Time::max();
-	const std::atomic<bool> *gone = nullptr; /* may be null; outlives the call */
-};
-inline constexpr Deadline kNoDeadline;
+using model::Deadline;
+using model::kNoDeadline;
 
 class Result {
 public:

@@ -3,27 +3,18 @@
  */
 #pragma once
 
-#include <atomic>
 #include <chrono>
 #include <cstdint>
 #include <optional>
 #include <stdexcept>
 #include <string>
 
+#include "model/deadline.h"
+
 namespace vecext::rpc {
 
 using Clock = std::chrono::steady_clock;
-
-/* A call ends at `time`, or soon after `*gone` becomes true. */
-struct Deadline {
-	constexpr Deadline() = default;
-	constexpr Deadline(Clock::time_point at, const std::atomic<bool> *flag = nullptr) : time(at), gone(flag) {}
-
-	bool is_over() const { return (gone && *gone) || Clock::now() >= time; }
-
-	Clock::time_point time = Clock::time_point::max();
-	const std::atomic<bool> *gone = nullptr; /* may be null; outlives the call */
-};
+using model::Deadline;
 
 /* gRPC's status codes, with their numbers. */
 enum class Code : uint8_t {
