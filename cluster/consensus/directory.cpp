@@ -11,7 +11,7 @@
 
 #include "base/files/descriptor.h"
 #include "base/files/small_file.h"
-#include "model/json_object.h"
+#include "model/json_writer.h"
 
 namespace vecext::consensus {
 
@@ -62,10 +62,11 @@ std::optional<Identity> Directory::identity_in(const std::string &path)
 
 void Directory::set_identity(const Identity &identity) const
 {
-	model::JsonObject json;
-	json.number("format", identity.base > 0 ? kDirectoryFormat : kPlainFormat).text("cluster", identity.cluster);
-	json.number("peer", identity.peer).number("member", identity.member);
-	replace(kIdentityFile, json.unless_empty("base", std::to_string(identity.base)).str() + "\n");
+	model::JsonWriter json = model::json_object();
+	json.unsigned_integer("format", identity.base > 0 ? kDirectoryFormat : kPlainFormat)
+		.text("cluster", identity.cluster);
+	json.unsigned_integer("peer", identity.peer).unsigned_integer("member", identity.member);
+	replace(kIdentityFile, json.unless_empty("base", std::to_string(identity.base)).take_object() + "\n");
 }
 
 void Directory::remove_identity() const

@@ -8,7 +8,8 @@
 #include "consensus/state_codec.h"
 #include "consensus/state_keys.h"
 #include "model/error.h"
-#include "model/json_object.h"
+#include "model/json_writer.h"
+#include "model/stored_json.h"
 #include "model/stored_sharding.h"
 
 namespace vecext::consensus {
@@ -19,34 +20,38 @@ using model::ClusterState;
 using model::CollectionMetadata;
 using model::json_array;
 using model::json_bytes;
-using model::JsonObject;
+using model::json_object;
+using model::JsonWriter;
 
 std::string cluster_json(const ClusterState &state)
 {
-	JsonObject ancestors, out;
+	JsonWriter ancestors = json_object(), out = json_object();
 	for (const auto &ancestor : state.ancestors)
-		ancestors.number(ancestor.first, ancestor.second);
-	out.text("id", state.id).number("format", kStateFormat);
+		ancestors.unsigned_integer(ancestor.first, ancestor.second);
+	out.text("id", state.id).unsigned_integer("format", kStateFormat);
 	if (state.level != kUnstatedLevel)
-		out.number("level", state.level);
-	return out.unless_empty("ancestors", ancestors.str()).str();
+		out.unsigned_integer("level", state.level);
+	return out.unless_empty("ancestors", ancestors.take_object()).take_object();
 }
 
 std::string write_lock_json(const model::WriteLock &lock)
 {
-	JsonObject out;
+	JsonWriter out = json_object();
 	if (lock.message)
-		out.json("message", json_bytes(*lock.message));
-	return out.str();
+		out.raw("message", json_bytes(*lock.message));
+	return out.take_object();
 }
 
 std::string peer_json(const model::PeerMetadata &peer)
 {
-	JsonObject out;
-	out.text("uri", peer.uri).number("boot", peer.boot).text("member", peer.member).text("version", peer.version);
-	out.number("level", peer.level).flag("joined", peer.joined).flag("leaving", peer.leaving);
+	JsonWriter out = json_object();
+	out.text("uri", peer.uri)
+		.unsigned_integer("boot", peer.boot)
+		.text("member", peer.member)
+		.text("version", peer.version);
+	out.unsigned_integer("level", peer.level).boolean("joined", peer.joined).boolean("leaving", peer.leaving);
 	out.unless_empty("mark", std::to_string(peer.mark));
-	return out.unless_empty("listener", peer.is_listener ? "true" : "false").str();
+	return out.unless_empty("listener", peer.is_listener ? "true" : "false").take_object();
 }
 
 std::string shard_json(const model::ShardPlacement &shard)
@@ -56,27 +61,28 @@ std::string shard_json(const model::ShardPlacement &shard)
 
 std::string vector_json(const model::VectorMetadata &vector)
 {
-	return JsonObject().text("name", vector.name).text("column", vector.column).str();
+	return json_object().text("name", vector.name).text("column", vector.column).take_object();
 }
 
 std::string collection_json(const CollectionMetadata &collection)
 {
-	JsonObject fields, metadata, out;
+	JsonWriter fields = json_object(), metadata = json_object(), out = json_object();
 	for (const auto &[path, field] : collection.fields)
-		fields.json(path, JsonObject().json("schema", to_stored_json(field.schema)).text("suffix", field.suffix).str());
+		fields.raw(
+			path, json_object().raw("schema", to_stored_json(field.schema)).text("suffix", field.suffix).take_object());
 	/* The user's JSON goes into strings, where no parser rounds its numbers or limits its depth. */
 	model::CollectionConfig config = collection.config;
 	for (const auto &[key, text] : config.metadata)
 		metadata.text(key, text);
 	config.metadata.clear();
 
-	out.json("name", json_bytes(collection.name))
-		.json("config", to_stored_json(config))
-		.json("metadata", metadata.str());
-	out.json("vectors", json_array(collection.vectors, vector_json)).json("fields", fields.str());
-	out.number("last_column", collection.last_column).number("last_index", collection.last_index);
+	out.raw("name", json_bytes(collection.name))
+		.raw("config", to_stored_json(config))
+		.raw("metadata", metadata.take_object());
+	out.raw("vectors", json_array(collection.vectors, vector_json)).raw("fields", fields.take_object());
+	out.unsigned_integer("last_column", collection.last_column).unsigned_integer("last_index", collection.last_index);
 	out.unless_empty("sharding", to_stored_json(collection.sharding));
-	std::string json = out.number("ring", static_cast<uint64_t>(collection.ring)).str();
+	std::string json = out.unsigned_integer("ring", static_cast<uint64_t>(collection.ring)).take_object();
 	if (!simdjson::validate_utf8(json))
 		throw model::wrong_input("Collection `" + collection.name +
 								 "` has a vector, field or setting that is not UTF-8");
@@ -131,7 +137,7 @@ std::map<std::string_view, NameTarget> name_targets(const ClusterState &state)
 
 std::string name_json(const NameTarget &target)
 {
-	return JsonObject().number(target.first, target.second).str();
+	return json_object().unsigned_integer(target.first, target.second).take_object();
 }
 
 void write_collection(uint64_t number, const CollectionMetadata *from, const CollectionMetadata *to, Entries *out)
@@ -166,7 +172,10 @@ Entries difference(const ClusterState &from, const ClusterState &to)
 	if (from.id != to.id || from.level != to.level || from.ancestors != to.ancestors)
 		out[kClusterKey] = {cluster_json(to)};
 	if (from.next_collection != to.next_collection || from.next_member != to.next_member)
-		out[kNextKey] = {JsonObject().number("collection", to.next_collection).number("member", to.next_member).str()};
+		out[kNextKey] = {json_object()
+							 .unsigned_integer("collection", to.next_collection)
+							 .unsigned_integer("member", to.next_member)
+							 .take_object()};
 	if (from.quota != to.quota)
 		out[kQuotaKey] = to.quota ? Entry{to_stored_json(*to.quota)} : Entry{.deleted = true};
 	if (from.write_lock != to.write_lock)

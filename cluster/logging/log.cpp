@@ -16,6 +16,7 @@
 
 #include "config/load.h"
 #include "model/iso_time.h"
+#include "model/json_writer.h"
 
 namespace vecext::logging {
 
@@ -102,35 +103,15 @@ class JsonFormat final : public spdlog::formatter {
 public:
 	void format(const spdlog::details::log_msg &message, spdlog::memory_buf_t &out) override
 	{
-		append(out, "{\"timestamp\":\"");
-		append(out, model::iso_time(message.time));
-		append(out, "\",\"level\":\"");
-		append(out, level_name(message.level));
-		append(out, "\",\"fields\":{\"message\":\"");
-		append_escaped(out, {message.payload.data(), message.payload.size()});
-		append(out, "\"},\"target\":\"");
-		append_escaped(out, {message.logger_name.data(), message.logger_name.size()});
-		append(out, "\"}\n");
+		model::JsonWriter line = model::json_object();
+		line.text("timestamp", model::iso_time(message.time)).text("level", level_name(message.level));
+		line.begin_object("fields");
+		line.text("message", {message.payload.data(), message.payload.size()}).end_object();
+		line.text("target", {message.logger_name.data(), message.logger_name.size()});
+		append(out, line.take_object() + "\n");
 	}
 
 	std::unique_ptr<spdlog::formatter> clone() const override { return std::make_unique<JsonFormat>(); }
-
-private:
-	static void append_escaped(spdlog::memory_buf_t &out, std::string_view text)
-	{
-		for (const char c : text) {
-			if (c == '"' || c == '\\') {
-				out.push_back('\\');
-				out.push_back(c);
-			} else if (static_cast<unsigned char>(c) < 0x20) {
-				char escape[8];
-				snprintf(escape, sizeof(escape), "\\u%04x", c);
-				append(out, escape);
-			} else {
-				out.push_back(c);
-			}
-		}
-	}
 };
 
 std::unique_ptr<spdlog::formatter> make_format(config::LogFormat format, bool color)

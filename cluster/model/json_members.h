@@ -1,5 +1,5 @@
 /*
- * json_members.h: reads what json_object.h has written. All functions throw std::exception for a
+ * json_members.h: reads what json_writer.h has written. All functions throw std::exception for a
  * value of another form.
  */
 #pragma once

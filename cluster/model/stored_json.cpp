@@ -14,6 +14,7 @@
 
 #include "model/config_fields.h"
 #include "model/error.h"
+#include "model/json_writer.h"
 
 namespace vecext::model {
 
@@ -27,7 +28,7 @@ class Writer {
 public:
 	template <class T> void operator()(std::string_view name, T &value)
 	{
-		key(name);
+		out.name(name);
 		write(value);
 	}
 
@@ -50,13 +51,10 @@ public:
 
 	void texts(std::string_view name, Metadata &metadata)
 	{
-		key(name);
-		out += '{';
-		for (auto &[field, text] : metadata) {
-			key(field);
-			out += text;
-		}
-		out += '}';
+		out.begin_object(name);
+		for (auto &[field, text] : metadata)
+			out.raw(field, text);
+		out.end_object();
 	}
 
 	void stopwords(std::string_view name, std::optional<Stopwords> &value)
@@ -72,60 +70,55 @@ public:
 		if (!value)
 			return;
 		std::string type = value->none ? "none" : "snowball";
-		key(name);
-		out += '{';
+		out.begin_object(name);
 		(*this)("type", type);
 		if (!value->none)
 			(*this)("language", value->language);
-		out += '}';
+		out.end_object();
 	}
 
 	void scoring(std::string_view name, bool value)
 	{
-		if (!value)
-			return;
-		key(name);
-		out += R"({"type":"bm25"})";
+		if (value)
+			out.raw(name, R"({"type":"bm25"})");
 	}
 
 	template <class T> void write(T &value)
 	{
 		if constexpr (std::is_same_v<T, bool>)
-			out += value ? "true" : "false";
+			out.boolean(value);
 		else if constexpr (std::is_enum_v<T>)
-			append_json_string(&out, word_of(value));
+			out.text(word_of(value));
 		else if constexpr (std::is_integral_v<T>)
-			out += std::to_string(value);
+			out.raw(std::to_string(value));
 		else if constexpr (std::is_floating_point_v<T>)
 			write_real(value);
 		else if constexpr (std::is_same_v<T, std::string>)
-			append_json_string(&out, value);
+			out.text(value);
 		else {
-			out += '{';
+			out.begin_object();
 			describe(*this, value);
-			out += '}';
+			out.end_object();
 		}
 	}
 
 	template <class T> void write(std::map<std::string, T> &map)
 	{
-		out += '{';
+		out.begin_object();
 		for (auto &[name, value] : map)
 			(*this)(name, value);
-		out += '}';
+		out.end_object();
 	}
 
 	void write(std::vector<std::string> &list)
 	{
-		out += '[';
-		for (std::string &item : list) {
-			separate();
-			append_json_string(&out, item);
-		}
-		out += ']';
+		out.begin_array();
+		for (std::string &item : list)
+			out.text(item);
+		out.end_array();
 	}
 
-	std::string out;
+	JsonWriter out{JsonEscapes::kNumeric};
 
 private:
 	/* The parser takes digits alone for an integer, which has 64 bits and no negative zero. jsonb
@@ -133,22 +126,9 @@ private:
 	void write_real(double value)
 	{
 		if (std::abs(value) < 0x1p63)
-			return append_json_number(&out, value == 0 ? 0 : value);
+			return out.raw(json_number(value == 0 ? 0 : value));
 		char text[std::numeric_limits<double>::max_exponent10 + 8];
-		out.append(text, std::to_chars(text, text + sizeof(text), value, std::chars_format::fixed, 1).ptr);
-	}
-
-	void separate()
-	{
-		if (!out.empty() && out.back() != '{' && out.back() != '[')
-			out += ',';
-	}
-
-	void key(std::string_view name)
-	{
-		separate();
-		append_json_string(&out, name);
-		out += ':';
+		out.raw({text, std::to_chars(text, text + sizeof(text), value, std::chars_format::fixed, 1).ptr});
 	}
 };
 
@@ -285,7 +265,7 @@ template <class T> std::string written(T value)
 {
 	Writer writer;
 	writer.write(value);
-	return writer.out;
+	return writer.out.take();
 }
 
 template <class Integer> bool is_integer_beyond(std::string_view token)
@@ -368,31 +348,6 @@ std::string to_stored_json(const QuotaConfig &config)
 QuotaConfig quota_config_from(std::string_view json)
 {
 	return read_whole<QuotaConfig>(json);
-}
-
-void append_json_string(std::string *out, std::string_view text)
-{
-	constexpr char digits[] = "0123456789abcdef";
-	out->push_back('"');
-	for (const char c : text) {
-		if (c == '"' || c == '\\')
-			out->push_back('\\');
-		if (static_cast<unsigned char>(c) >= 0x20) {
-			out->push_back(c);
-			continue;
-		}
-		out->append("\\u00");
-		out->push_back(digits[c >> 4]);
-		out->push_back(digits[c & 15]);
-	}
-	out->push_back('"');
-}
-
-void append_json_number(std::string *out, double value)
-{
-	char text[32];
-	const auto end = std::to_chars(text, text + sizeof(text), value).ptr;
-	out->append(text, end);
 }
 
 } /* namespace vecext::model */

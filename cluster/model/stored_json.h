@@ -26,9 +26,4 @@ PayloadFieldSchema payload_field_schema_from(std::string_view json);
 std::string to_stored_json(const QuotaConfig &config);
 QuotaConfig quota_config_from(std::string_view json);
 
-/* Appends a JSON string. */
-void append_json_string(std::string *out, std::string_view text);
-/* Appends a finite number, shortest form. */
-void append_json_number(std::string *out, double value);
-
 } /* namespace vecext::model */

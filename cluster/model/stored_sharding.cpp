@@ -4,7 +4,7 @@
 #include "model/stored_sharding.h"
 
 #include "model/json_members.h"
-#include "model/json_object.h"
+#include "model/json_writer.h"
 
 namespace vecext::model {
 
@@ -43,10 +43,10 @@ template <class Number> std::set<Number> numbers_in(element json, std::string_vi
 
 template <class Value, class Print> std::string by_peer_json(const std::map<PeerId, Value> &values, const Print &print)
 {
-	JsonObject out;
+	JsonWriter out = json_object();
 	for (const auto &entry : values)
-		out.json(std::to_string(entry.first), print(entry.second));
-	return out.str();
+		out.raw(std::to_string(entry.first), print(entry.second));
+	return out.take_object();
 }
 
 template <class Read> auto by_peer_from(element json, const Read &read)
@@ -57,12 +57,12 @@ template <class Read> auto by_peer_from(element json, const Read &read)
 	return values;
 }
 
-void add_key(const std::optional<ShardKey> &key, JsonObject *out)
+void add_key(const std::optional<ShardKey> &key, JsonWriter *out)
 {
 	if (!key)
 		return;
 	const auto *name = std::get_if<std::string>(&*key);
-	out->json("key", name ? json_bytes(*name) : std::to_string(std::get<uint64_t>(*key)));
+	out->raw("key", name ? json_bytes(*name) : std::to_string(std::get<uint64_t>(*key)));
 }
 
 std::optional<ShardKey> key_in(element json)
@@ -77,10 +77,10 @@ std::optional<ShardKey> key_in(element json)
 
 std::string transfer_json(const Transfer &transfer)
 {
-	JsonObject out;
-	out.number("from", transfer.from).text("method", name_of(transfer.method));
+	JsonWriter out = json_object();
+	out.unsigned_integer("from", transfer.from).text("method", name_of(transfer.method));
 	out.unless_empty("rewrites", transfer.rewrites ? "true" : "false");
-	return out.flag("sync", transfer.keeps_source).flag("adds", transfer.adds_replica).str();
+	return out.boolean("sync", transfer.keeps_source).boolean("adds", transfer.adds_replica).take_object();
 }
 
 Transfer transfer_from(element json)
@@ -118,15 +118,17 @@ ShardPlacement read_placement(element json)
 
 std::string relay_json(const std::pair<const RelayRoute, RelayState> &relay)
 {
-	JsonObject out;
-	out.number("from", relay.first.from).number("to", relay.first.to).flag("drained", relay.second.is_drained);
+	JsonWriter out = json_object();
+	out.unsigned_integer("from", relay.first.from)
+		.unsigned_integer("to", relay.first.to)
+		.boolean("drained", relay.second.is_drained);
 	const std::optional<RelayCursor> &cursor = relay.second.cursor;
 	if (!cursor)
-		return out.str();
-	out.number("operation", cursor->operation).number("copied", cursor->copied);
+		return out.take_object();
+	out.unsigned_integer("operation", cursor->operation).unsigned_integer("copied", cursor->copied);
 	if (const std::optional<PointId> &from = cursor->copy_from)
 		out.text("copy_from", to_string(*from));
-	return out.str();
+	return out.take_object();
 }
 
 RelayState relay_from(element json)
@@ -145,14 +147,16 @@ RelayState relay_from(element json)
 
 std::string migration_json(const Migration &migration)
 {
-	JsonObject out;
+	JsonWriter out = json_object();
 	out.text("kind", kMigrationKindNames[static_cast<size_t>(migration.kind)]);
-	out.text("stage", name_of(migration.stage)).number("id", migration.id);
+	out.text("stage", name_of(migration.stage)).unsigned_integer("id", migration.id);
 	add_key(migration.key, &out);
-	out.number("shard", migration.shard).number("peer", migration.peer).flag("driven", migration.is_driven);
-	out.json("filter", json_bytes(migration.filter)).json("relays", json_array(migration.relays, relay_json));
+	out.unsigned_integer("shard", migration.shard)
+		.unsigned_integer("peer", migration.peer)
+		.boolean("driven", migration.is_driven);
+	out.raw("filter", json_bytes(migration.filter)).raw("relays", json_array(migration.relays, relay_json));
 	out.unless_empty("must_abort", migration.must_abort ? "true" : "false");
-	return out.unless_empty("cleaning", numbers_json(migration.cleaning)).str();
+	return out.unless_empty("cleaning", numbers_json(migration.cleaning)).take_object();
 }
 
 Migration migration_from(element json)
@@ -176,10 +180,10 @@ Migration migration_from(element json)
 
 std::string move_json(const PlannedMove &move)
 {
-	JsonObject out;
-	out.json("collection", json_bytes(move.collection)).number("shard", move.shard);
-	out.number("from", move.from).number("to", move.to).flag("sync", move.keeps_source);
-	return out.number("points", move.points).number("bytes", move.bytes).str();
+	JsonWriter out = json_object();
+	out.raw("collection", json_bytes(move.collection)).unsigned_integer("shard", move.shard);
+	out.unsigned_integer("from", move.from).unsigned_integer("to", move.to).boolean("sync", move.keeps_source);
+	return out.unsigned_integer("points", move.points).unsigned_integer("bytes", move.bytes).take_object();
 }
 
 PlannedMove move_from(element json)
@@ -192,18 +196,11 @@ PlannedMove move_from(element json)
 
 } /* namespace */
 
-std::string json_bytes(const std::string &bytes)
-{
-	if (simdjson::validate_utf8(bytes))
-		return json_string(bytes);
-	return json_array(bytes, [](char byte) { return std::to_string(static_cast<unsigned char>(byte)); });
-}
-
 std::string to_stored_json(const ShardPlacement &shard)
 {
-	JsonObject out;
-	out.json("replicas", by_peer_json(shard.replicas, [](ReplicaState state) { return json_string(name_of(state)); }));
-	out.number("leader", shard.leader).number("epoch", shard.epoch);
+	JsonWriter out = json_object();
+	out.raw("replicas", by_peer_json(shard.replicas, [](ReplicaState state) { return json_string(name_of(state)); }));
+	out.unsigned_integer("leader", shard.leader).unsigned_integer("epoch", shard.epoch);
 	out.unless_empty("full_copies", numbers_json(shard.full_copies));
 	out.unless_empty("transfers", by_peer_json(shard.transfers, transfer_json));
 	out.unless_empty("leaving", numbers_json(shard.leaving));
@@ -211,7 +208,7 @@ std::string to_stored_json(const ShardPlacement &shard)
 	out.unless_empty("tables", by_peer_json(shard.tables, [](Stamp stamp) { return std::to_string(stamp); }));
 	add_key(shard.key, &out);
 	out.unless_empty("filling", shard.is_filling ? "true" : "false");
-	return out.unless_empty("routing", std::to_string(shard.routing)).str();
+	return out.unless_empty("routing", std::to_string(shard.routing)).take_object();
 }
 
 ShardPlacement shard_placement_from(std::string_view json)
@@ -221,12 +218,12 @@ ShardPlacement shard_placement_from(std::string_view json)
 
 std::string to_stored_json(const Sharding &sharding)
 {
-	JsonObject out;
+	JsonWriter out = json_object();
 	out.unless_empty("last_shard", std::to_string(sharding.last_shard));
 	out.unless_empty("last_stamp", std::to_string(sharding.last_stamp));
 	if (sharding.migration)
-		out.json("migration", migration_json(*sharding.migration));
-	return out.str();
+		out.raw("migration", migration_json(*sharding.migration));
+	return out.take_object();
 }
 
 Sharding sharding_from(std::string_view json)
@@ -260,9 +257,10 @@ PlannedMoves planned_moves_from(std::string_view json)
 
 std::string to_stored_json(const Rebalance &progress)
 {
-	JsonObject out;
-	out.text("status", kRebalanceStatusNames[static_cast<size_t>(progress.status)]).number("done", progress.done);
-	return out.flag("begun", progress.has_begun).json("error", json_bytes(progress.error)).str();
+	JsonWriter out = json_object();
+	out.text("status", kRebalanceStatusNames[static_cast<size_t>(progress.status)])
+		.unsigned_integer("done", progress.done);
+	return out.boolean("begun", progress.has_begun).raw("error", json_bytes(progress.error)).take_object();
 }
 
 Rebalance rebalance_from(std::string_view json)

@@ -5,12 +5,14 @@
 
 #include <simdjson.h>
 
+#include "model/json_writer.h"
 #include "model/stored_json.h"
 #include "snapshot/refusals.h"
 #include "snapshot/tar_index.h"
 
 namespace vecext::snapshot {
 
+using model::json_string;
 using Json = simdjson::dom::element;
 
 /* Returns read(root). What simdjson throws in there becomes an error about the file. */
@@ -34,13 +36,6 @@ inline bool has_member(Json object, std::string_view name)
 inline std::string text_member(Json object, std::string_view name, std::string_view when_absent)
 {
 	return std::string(has_member(object, name) ? std::string_view(object[name]) : when_absent);
-}
-
-inline std::string json_string(std::string_view text)
-{
-	std::string json;
-	model::append_json_string(&json, text);
-	return json;
 }
 
 } /* namespace vecext::snapshot */

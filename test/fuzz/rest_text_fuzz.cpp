@@ -5,7 +5,6 @@
  */
 #include <simdjson.h>
 
-#include "api/common/json_text.h"
 #include "api/common/short_body.h"
 #include "api/rest/json_reader.h"
 #include "api/rest/json_syntax.h"
@@ -13,6 +12,7 @@
 #include "config/typos.h"
 #include "fuzz_target.h"
 #include "model/error.h"
+#include "model/json_writer.h"
 #include "model/peer_uri.h"
 #include "postgres/nul_escape.h"
 

@@ -11,8 +11,8 @@
 #include <cmath>
 #include <map>
 
-#include "api/common/json_text.h"
 #include "api/common/short_body.h"
+#include "model/json_writer.h"
 
 namespace vecext::api::grpc {
 
@@ -26,27 +26,21 @@ public:
 	std::string print(const Message &request)
 	{
 		write_message(request);
-		return short_body(out_);
+		return short_body(out_.take());
 	}
 
 private:
 	bool is_full() const { return out_.size() >= kShownBodyBytes; }
 
-	void write_name(std::string_view name)
-	{
-		out_.append(out_.ends_with('{') ? "" : ",");
-		write_text(name);
-		out_.push_back(':');
-	}
-
 	/* A little more than is shown, so that short_body() marks the cut. */
-	void write_text(std::string_view text) { append_quoted(out_, tracing::valid_text(text, kShownTextBytes + 4)); }
+	void write_name(std::string_view name) { out_.name(tracing::valid_text(name, kShownTextBytes + 4)); }
+	void write_text(std::string_view text) { out_.text(tracing::valid_text(text, kShownTextBytes + 4)); }
 
 	void write_message(const Message &message)
 	{
 		std::vector<const Field *> fields;
 		message.GetReflection()->ListFields(message, &fields);
-		out_.push_back('{');
+		out_.begin_object();
 		for (const Field *field : fields) {
 			if (is_full())
 				break;
@@ -58,7 +52,7 @@ private:
 			else
 				write_value(message, field, -1);
 		}
-		out_.push_back('}');
+		out_.end_object();
 	}
 
 	/* Sorted, so that equal requests look equal. The values of Qdrant's options are messages, and
@@ -73,7 +67,7 @@ private:
 			const bool is_text = key->cpp_type() == Field::CPPTYPE_STRING;
 			entries[is_text ? entry.GetReflection()->GetString(entry, key) : std::to_string(i)] = &entry;
 		}
-		out_.push_back('{');
+		out_.begin_object();
 		for (auto entry = entries.begin(); entry != entries.end() && !is_full(); ++entry) {
 			write_name(entry->first);
 			if (names_api_key(entry->first))
@@ -81,24 +75,22 @@ private:
 			else
 				write_value(*entry->second, field->message_type()->map_value(), -1);
 		}
-		out_.push_back('}');
+		out_.end_object();
 	}
 
 	void write_list(const Message &message, const Field *field)
 	{
 		const int size = message.GetReflection()->FieldSize(message, field);
 		const int shown = field->is_packable() ? std::min<int>(size, kShownNumbers) : size;
-		out_.push_back('[');
-		for (int i = 0; i < shown && !is_full(); i++) {
-			out_.append(i == 0 ? "" : ",");
+		out_.begin_array();
+		for (int i = 0; i < shown && !is_full(); i++)
 			write_value(message, field, i);
-		}
-		out_.push_back(']');
+		out_.end_array();
 	}
 
 	template <class Number> void write_number(Number number)
 	{
-		out_ += std::isfinite(static_cast<double>(number)) ? fmt::format("{}", number) : "null";
+		out_.raw(std::isfinite(static_cast<double>(number)) ? fmt::format("{}", number) : "null");
 	}
 
 	/* `i` is negative for a field that is no list. */
@@ -129,7 +121,7 @@ private:
 		}
 	}
 
-	std::string out_;
+	model::JsonWriter out_;
 };
 
 std::string_view profiled_kind_of(std::string_view method)

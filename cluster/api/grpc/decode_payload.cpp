@@ -5,66 +5,50 @@
 #include <cmath>
 
 #include "api/grpc/decode.h"
-#include "api/common/json_text.h"
+#include "model/json_writer.h"
 
 namespace vecext::api::grpc {
 
 namespace {
 
-void append_value(std::string &out, const pb::Value &value);
+void append_value(model::JsonWriter &out, const pb::Value &value);
 
-void append_object(std::string &out, const PayloadMap &fields)
+void append_object(model::JsonWriter &out, const PayloadMap &fields)
 {
-	out.push_back('{');
-	bool is_first = true;
+	out.begin_object();
 	for (const auto &[key, value] : fields) {
-		if (!is_first)
-			out.push_back(',');
-		is_first = false;
-		append_quoted(out, key);
-		out.push_back(':');
+		out.name(key);
 		append_value(out, value);
 	}
-	out.push_back('}');
+	out.end_object();
 }
 
-void append_list(std::string &out, const pb::ListValue &list)
-{
-	out.push_back('[');
-	for (int i = 0; i < list.values_size(); i++) {
-		if (i > 0)
-			out.push_back(',');
-		append_value(out, list.values(i));
-	}
-	out.push_back(']');
-}
-
-void append_value(std::string &out, const pb::Value &value)
+void append_value(model::JsonWriter &out, const pb::Value &value)
 {
 	switch (value.kind_case()) {
 	case pb::Value::kDoubleValue:
 		if (!std::isfinite(value.double_value()))
 			unconvertible("cannot convert to json number");
-		append_payload_float(out, value.double_value());
+		out.payload_float(value.double_value());
 		return;
 	case pb::Value::kIntegerValue:
-		out.append(std::to_string(value.integer_value()));
+		out.integer(value.integer_value());
 		return;
 	case pb::Value::kStringValue:
-		append_quoted(out, value.string_value());
+		out.text(value.string_value());
 		return;
 	case pb::Value::kBoolValue:
-		out.append(value.bool_value() ? "true" : "false");
+		out.boolean(value.bool_value());
 		return;
 	case pb::Value::kStructValue:
 		append_object(out, value.struct_value().fields());
 		return;
 	case pb::Value::kListValue:
-		append_list(out, value.list_value());
+		out.array(value.list_value().values(), append_value);
 		return;
 	case pb::Value::kNullValue:
 	case pb::Value::KIND_NOT_SET:
-		out.append("null");
+		out.null();
 	}
 }
 
@@ -72,16 +56,16 @@ void append_value(std::string &out, const pb::Value &value)
 
 model::Payload decode_payload(const PayloadMap &payload, const Place &)
 {
-	std::string text;
+	model::JsonWriter text;
 	append_object(text, payload);
-	return text;
+	return text.take();
 }
 
 model::JsonText decode_json(const pb::Value &value, const Place &)
 {
-	std::string text;
+	model::JsonWriter text;
 	append_value(text, value);
-	return text;
+	return text.take();
 }
 
 } /* namespace vecext::api::grpc */

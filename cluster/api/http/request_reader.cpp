@@ -10,8 +10,8 @@
 #include <limits>
 #include <utility>
 
-#include "api/common/json_text.h"
 #include "api/error_status.h"
+#include "model/json_writer.h"
 
 namespace vecext::api::http {
 
@@ -150,9 +150,11 @@ Response refusal(unsigned status, const std::string &text)
 	Response response;
 	response.status = status;
 	response.content_type = "application/json";
-	response.body = "{\"status\":{\"error\":";
-	append_quoted(response.body, text);
-	response.body += "},\"time\":0.0}";
+	model::JsonWriter out;
+	out.begin_object();
+	out.begin_object("status");
+	out.text("error", text).end_object();
+	response.body = out.number("time", 0).take_object();
 	return response;
 }
 

@@ -41,14 +41,12 @@ Answer list_collections(Dispatcher &dispatcher, const Call &call)
 {
 	JsonWriter out;
 	out.begin_object();
-	out.name("collections");
-	out.begin_array();
+	out.begin_array("collections");
 	for (const std::string &name : dispatcher.list_collections()) {
 		if (!call.access.sees(name))
 			continue;
 		out.begin_object();
-		out.name("name");
-		out.text(name);
+		out.text("name", name);
 		out.end_object();
 	}
 	out.end_array();
@@ -68,8 +66,7 @@ Answer exists(Dispatcher &dispatcher, const Call &call)
 {
 	JsonWriter out;
 	out.begin_object();
-	out.name("exists");
-	out.boolean(dispatcher.collection_exists(collection_of(call)));
+	out.boolean("exists", dispatcher.collection_exists(collection_of(call)));
 	out.end_object();
 	return result(out);
 }
@@ -148,8 +145,7 @@ void write_vector_sizes(JsonWriter &out, const model::StorageSizes &sizes, const
 			continue;
 		const auto index = sizes.vector_index_bytes.find(name);
 		out.begin_object();
-		out.name("name");
-		out.text(name);
+		out.text("name", name);
 		out.name("storage");
 		write_bytes(out, bytes);
 		out.name("index");
@@ -173,19 +169,16 @@ Answer memory(Dispatcher &dispatcher, const Call &call)
 	write_vector_sizes(out, sizes, is_sparse);
 	out.name("payload");
 	write_bytes(out, sizes.payload_bytes);
-	out.name("payload_index");
-	out.begin_array();
+	out.begin_array("payload_index");
 	for (const auto &[field, bytes] : sizes.payload_index_bytes) {
 		out.begin_object();
-		out.name("name");
-		out.text(field);
+		out.text("name", field);
 		out.name("index");
 		write_bytes(out, bytes);
 		out.end_object();
 	}
 	out.end_array();
-	out.name("other");
-	out.begin_object();
+	out.begin_object("other");
 	out.name("id_tracker");
 	write_bytes(out, sizes.id_index_bytes);
 	out.end_object();

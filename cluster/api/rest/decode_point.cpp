@@ -6,9 +6,9 @@
 
 #include "api/common/inference.h"
 #include "api/rest/decode.h"
-#include "api/rest/json_writer.h"
 #include "api/rest/lifted_vectors.h"
 #include "api/common/vector_rules.h"
+#include "model/json_writer.h"
 
 namespace vecext::api::rest {
 
@@ -96,36 +96,28 @@ std::optional<model::InferenceInput> decode_inference(const Node &node)
 	return input;
 }
 
-void append_value(const Node &node, std::string &out);
+void append_value(const Node &node, model::JsonWriter &out);
 
-void append_object(const Node &node, std::string &out)
+void append_object(const Node &node, model::JsonWriter &out)
 {
-	out.push_back('{');
-	bool first = true;
+	out.begin_object();
 	for (const auto &[key, value] : node.object()) {
-		if (!first)
-			out.push_back(',');
-		first = false;
-		append_quoted(out, key);
-		out.push_back(':');
+		out.name(key);
 		append_value(node.member(value, key), out);
 	}
-	out.push_back('}');
+	out.end_object();
 }
 
-void append_array(const Node &node, std::string &out)
+void append_array(const Node &node, model::JsonWriter &out)
 {
-	out.push_back('[');
+	out.begin_array();
 	int64_t i = 0;
-	for (const auto value : node.array()) {
-		if (i > 0)
-			out.push_back(',');
+	for (const auto value : node.array())
 		append_value(node.element(value, i++), out);
-	}
-	out.push_back(']');
+	out.end_array();
 }
 
-void append_value(const Node &node, std::string &out)
+void append_value(const Node &node, model::JsonWriter &out)
 {
 	switch (node.value().type()) {
 	case simdjson::dom::element_type::OBJECT:
@@ -135,22 +127,22 @@ void append_value(const Node &node, std::string &out)
 		append_array(node, out);
 		return;
 	case simdjson::dom::element_type::STRING:
-		append_quoted(out, node.text());
+		out.text(node.text());
 		return;
 	case simdjson::dom::element_type::INT64:
-		out.append(std::to_string(node.integer()));
+		out.integer(node.integer());
 		return;
 	case simdjson::dom::element_type::UINT64:
-		out.append(std::to_string(node.unsigned_integer()));
+		out.unsigned_integer(node.unsigned_integer());
 		return;
 	case simdjson::dom::element_type::DOUBLE:
-		append_payload_float(out, node.number());
+		out.payload_float(node.number());
 		return;
 	case simdjson::dom::element_type::BOOL:
-		out.append(node.boolean() ? "true" : "false");
+		out.boolean(node.boolean());
 		return;
 	case simdjson::dom::element_type::NULL_VALUE:
-		out.append("null");
+		out.null();
 	}
 }
 
@@ -212,9 +204,9 @@ model::NamedVectors decode_point_vectors(const Node &node)
 
 model::JsonText json_text(const Node &node)
 {
-	std::string text;
+	model::JsonWriter text;
 	append_value(node, text);
-	return text;
+	return text.take();
 }
 
 model::Payload decode_payload(const Node &node)

@@ -6,13 +6,15 @@
 #include <string>
 #include <vector>
 
-#include "api/rest/json_writer.h"
 #include "model/collection_info.h"
+#include "model/json_writer.h"
 #include "model/query.h"
 #include "model/quota.h"
 #include "model/update.h"
 
 namespace vecext::api::rest {
+
+using model::JsonWriter;
 
 void write_point_id(JsonWriter &out, const model::PointId &id);
 void write_shard_key(JsonWriter &out, const model::ShardKey &key);

@@ -20,8 +20,7 @@ enum class Whereabouts : uint8_t { kLocal, kRemote };
 
 void write_raft_info(JsonWriter &out, const model::ClusterStatus &status)
 {
-	out.name("raft_info");
-	out.begin_object();
+	out.begin_object("raft_info");
 	write_raft_state(out, status);
 	out.name("leader");
 	if (status.leader)
@@ -33,11 +32,9 @@ void write_raft_info(JsonWriter &out, const model::ClusterStatus &status)
 
 void write_send_failures(JsonWriter &out, const model::ClusterStatus &status)
 {
-	out.name("message_send_failures");
-	out.begin_object();
+	out.begin_object("message_send_failures");
 	for (const auto &[uri, failures] : status.send_failures) {
-		out.name(uri);
-		out.begin_object();
+		out.begin_object(uri);
 		out.unsigned_integer("count", failures.count);
 		out.text("latest_error", failures.latest_error);
 		out.text("latest_error_timestamp", model::iso_time(failures.latest_time));
@@ -166,10 +163,7 @@ void write_collection_cluster_info(JsonWriter &out, const model::CollectionClust
 
 void write_transfers(JsonWriter &out, const std::vector<model::TransferInfo> &transfers)
 {
-	out.begin_array();
-	for (const model::TransferInfo &transfer : transfers)
-		write_transfer(out, transfer);
-	out.end_array();
+	out.array(transfers, write_transfer);
 }
 
 void write_reshardings(JsonWriter &out, const model::Migration *resharding, ReshardingForm form)
@@ -194,8 +188,7 @@ void write_shard_keys(JsonWriter &out, const std::optional<std::vector<model::Sh
 {
 	out.begin_object();
 	if (keys) {
-		out.name("shard_keys");
-		out.begin_array();
+		out.begin_array("shard_keys");
 		for (const model::ShardKey &key : *keys) {
 			out.begin_object();
 			out.name("key");
@@ -220,8 +213,7 @@ void write_rebalance(JsonWriter &out, const model::Rebalance &rebalance)
 	out.unsigned_integer("bytes_total", bytes);
 	if (!rebalance.error.empty())
 		out.text("error", rebalance.error);
-	out.name("moves");
-	out.begin_array();
+	out.begin_array("moves");
 	for (size_t place = 0; place < moves.size(); place++)
 		write_move(out, moves[place], state_of_move(rebalance, place));
 	out.end_array();
@@ -230,11 +222,9 @@ void write_rebalance(JsonWriter &out, const model::Rebalance &rebalance)
 
 void write_peers(JsonWriter &out, const model::ClusterStatus &status)
 {
-	out.name("peers");
-	out.begin_object();
+	out.begin_object("peers");
 	for (const auto &[peer, uri] : status.peers) {
-		out.name(std::to_string(peer));
-		out.begin_object();
+		out.begin_object(std::to_string(peer));
 		out.text("uri", uri);
 		out.end_object();
 	}
@@ -263,8 +253,7 @@ void write_raft_state(JsonWriter &out, const model::ClusterStatus &status)
 
 void write_consensus_state(JsonWriter &out, const model::ClusterStatus &status)
 {
-	out.name("consensus_thread_status");
-	out.begin_object();
+	out.begin_object("consensus_thread_status");
 	out.text("consensus_thread_status", kConsensusStates[static_cast<size_t>(status.state)]);
 	if (status.state == model::ConsensusState::kWorking)
 		out.text("last_update", model::iso_time(status.last_update));

@@ -3,10 +3,12 @@
  */
 #pragma once
 
-#include "api/rest/json_writer.h"
 #include "model/cluster_status.h"
+#include "model/json_writer.h"
 
 namespace vecext::api::rest {
+
+using model::JsonWriter;
 
 void write_cluster_status(JsonWriter &out, const model::ClusterStatus &status);
 void write_collection_cluster_info(JsonWriter &out, const model::CollectionClusterInfo &info);

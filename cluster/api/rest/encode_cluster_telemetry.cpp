@@ -24,8 +24,7 @@ void write_replica_counts(JsonWriter &out, const model::CollectionConfig &config
 	out.unsigned_integer("total_optimized_points", points);
 	out.unsigned_integer("num_points", points);
 	out.unsigned_integer("num_vectors", points * vectors.size());
-	out.name("num_vectors_by_name");
-	out.begin_object();
+	out.begin_object("num_vectors_by_name");
 	for (const std::string &vector : vectors)
 		out.unsigned_integer(vector, points);
 	out.end_object();
@@ -54,8 +53,7 @@ void write_reported_shard(JsonWriter &out, const CollectionTelemetry &collection
 		out.name("key");
 		write_shard_key(out, *placement.key);
 	}
-	out.name("replicas");
-	out.begin_array();
+	out.begin_array("replicas");
 	for (const auto &replica : placement.replicas)
 		write_reported_replica(out, collection, shard, replica.first);
 	out.end_array();
@@ -67,8 +65,7 @@ void write_reported_collection(JsonWriter &out, const CollectionTelemetry &colle
 	out.begin_object();
 	out.text("id", collection.metadata->name);
 	if (parts.shards) {
-		out.name("shards");
-		out.begin_array();
+		out.begin_array("shards");
 		for (const auto &shard : collection.cluster.shards)
 			write_reported_shard(out, collection, shard.first);
 		out.end_array();
@@ -117,8 +114,7 @@ void write_reported_peers(JsonWriter &out, const ClusterTelemetry &all)
 	out.boolean("enabled", true);
 	out.unsigned_integer("number_of_peers", all.status.peers.size());
 	out.unsigned_integer("protocol_level", all.status.level);
-	out.name("peers");
-	out.begin_object();
+	out.begin_object("peers");
 	for (const auto &peer : all.status.peers) {
 		out.name(std::to_string(peer.first));
 		write_reported_peer(out, all, peer.first);
@@ -132,8 +128,7 @@ void write_reported_peers(JsonWriter &out, const ClusterTelemetry &all)
 void write_cluster_telemetry(JsonWriter &out, const ClusterTelemetry &all, ClusterTelemetryParts parts)
 {
 	out.begin_object();
-	out.name("collections");
-	out.begin_object();
+	out.begin_object("collections");
 	for (const CollectionTelemetry &collection : all.collections) {
 		out.name(collection.metadata->name);
 		write_reported_collection(out, collection, parts);

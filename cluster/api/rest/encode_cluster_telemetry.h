@@ -3,10 +3,12 @@
  */
 #pragma once
 
-#include "api/rest/json_writer.h"
 #include "model/cluster_telemetry.h"
+#include "model/json_writer.h"
 
 namespace vecext::api::rest {
+
+using model::JsonWriter;
 
 /* Besides the collections with their transfers and reshardings. */
 struct ClusterTelemetryParts {

@@ -65,8 +65,7 @@ public:
 	{
 		if (!comparator)
 			return;
-		out_.name("multivector_config");
-		out_.begin_object();
+		out_.begin_object("multivector_config");
 		(*this)("comparator", *comparator);
 		out_.end_object();
 	}
@@ -89,8 +88,7 @@ public:
 	{
 		if (!value)
 			return;
-		out_.name(name);
-		out_.begin_object();
+		out_.begin_object(name);
 		constant("type", value->none ? "none" : "snowball");
 		if (!value->none)
 			(*this)("language", value->language);
@@ -101,8 +99,7 @@ public:
 	{
 		if (!value)
 			return;
-		out_.name(name);
-		out_.raw(R"({"type":"bm25"})");
+		out_.raw(name, R"({"type":"bm25"})");
 	}
 
 	template <class T> void write(const T &value)
@@ -152,12 +149,9 @@ void write_metadata(JsonWriter &out, const model::CollectionConfig &config)
 {
 	if (config.metadata.empty() && !config.has_metadata)
 		return;
-	out.name("metadata");
-	out.begin_object();
-	for (const auto &[key, value] : config.metadata) {
-		out.name(key);
-		out.raw(value);
-	}
+	out.begin_object("metadata");
+	for (const auto &[key, value] : config.metadata)
+		out.raw(key, value);
 	out.end_object();
 }
 
@@ -184,8 +178,7 @@ void write_warnings(JsonWriter &out, const std::vector<std::string> &warnings)
 	if (warnings.empty())
 		return;
 	FieldWriter fields(out);
-	out.name("warnings");
-	out.begin_array();
+	out.begin_array("warnings");
 	for (const std::string &warning : warnings) {
 		out.begin_object();
 		fields("message", warning);
@@ -197,13 +190,10 @@ void write_warnings(JsonWriter &out, const std::vector<std::string> &warnings)
 void write_sparse_segment_config(JsonWriter &out, const model::SparseVectorsConfig &vectors)
 {
 	FieldWriter fields(out);
-	out.name("sparse_vector_data");
-	out.begin_object();
+	out.begin_object("sparse_vector_data");
 	for (const auto &vector : vectors) {
-		out.name(vector.first);
-		out.begin_object();
-		out.name("index");
-		out.begin_object();
+		out.begin_object(vector.first);
+		out.begin_object("index");
 		fields.constant("index_type", "Mmap");
 		out.end_object();
 		fields("modifier", vector.second.modifier);
@@ -288,15 +278,12 @@ void write_segment_config(JsonWriter &out, const model::CollectionConfig &config
 {
 	FieldWriter fields(out);
 	out.begin_object();
-	out.name("vector_data");
-	out.begin_object();
+	out.begin_object("vector_data");
 	for (const auto &[name, params] : config.vectors) {
-		out.name(name);
-		out.begin_object();
+		out.begin_object(name);
 		fields("size", params.size), fields("distance", params.distance);
 		fields.constant("storage_type", "Mmap");
-		out.name("index");
-		out.begin_object();
+		out.begin_object("index");
 		fields.constant("type", "hnsw");
 		fields("options", config.hnsw);
 		out.end_object();
@@ -307,8 +294,7 @@ void write_segment_config(JsonWriter &out, const model::CollectionConfig &config
 	out.end_object();
 	if (!config.sparse_vectors.empty())
 		write_sparse_segment_config(out, config.sparse_vectors);
-	out.name("payload_storage_type");
-	out.begin_object();
+	out.begin_object("payload_storage_type");
 	fields.constant("type", "mmap");
 	out.end_object();
 	out.end_object();
@@ -329,8 +315,7 @@ void write_collection_info(JsonWriter &out, const model::CollectionInfo &info)
 	write_collection_config(out, info.config, ConfigForm::kInfo);
 	out.name("payload_schema");
 	write_payload_schema(out, info);
-	out.name("update_queue");
-	out.begin_object();
+	out.begin_object("update_queue");
 	fields("length", info.update_queue_length);
 	out.end_object();
 	write_creation_time(out, info.config);
@@ -341,8 +326,7 @@ void write_aliases(JsonWriter &out, const std::vector<model::AliasDescription> &
 {
 	FieldWriter fields(out);
 	out.begin_object();
-	out.name("aliases");
-	out.begin_array();
+	out.begin_array("aliases");
 	for (const model::AliasDescription &alias : aliases) {
 		out.begin_object();
 		fields("alias_name", alias.alias);

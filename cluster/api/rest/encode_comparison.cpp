@@ -40,8 +40,7 @@ void write_point_difference(JsonWriter &out, const model::PointDifference &diffe
 	out.begin_object();
 	out.name("id");
 	write_point_id(out, difference.id);
-	out.name("digests");
-	out.begin_object();
+	out.begin_object("digests");
 	for (const auto &replica : difference.digests)
 		write_digest(out, std::to_string(replica.first), replica.second);
 	out.end_object();
@@ -54,23 +53,16 @@ void write_shard_comparison(JsonWriter &out, const model::ShardComparison &shard
 	out.unsigned_integer("shard_id", shard.shard);
 	out.text("status", model::kLikenessNames[static_cast<size_t>(shard.likeness)]);
 	out.unsigned_integer("leader", shard.leader);
-	out.name("replicas");
-	out.begin_array();
+	out.begin_array("replicas");
 	for (const auto &replica : shard.replicas)
 		write_compared_replica(out, replica.first, replica.second);
 	out.end_array();
 	out.unsigned_integer("differing_points", shard.differing);
 	out.name("differences");
-	out.begin_array();
-	for (const model::PointDifference &difference : shard.differences)
-		write_point_difference(out, difference);
-	out.end_array();
+	out.array(shard.differences, write_point_difference);
 	out.unsigned_integer("unsettled_points", shard.unsettled);
 	out.name("unsettled_ids");
-	out.begin_array();
-	for (const model::PointId &id : shard.unsettled_ids)
-		write_point_id(out, id);
-	out.end_array();
+	out.array(shard.unsettled_ids, write_point_id);
 	out.end_object();
 }
 
@@ -84,10 +76,7 @@ void write_comparison(JsonWriter &out, const std::vector<model::ShardComparison>
 	out.begin_object();
 	out.text("status", model::kLikenessNames[static_cast<size_t>(worst)]);
 	out.name("shards");
-	out.begin_array();
-	for (const model::ShardComparison &shard : shards)
-		write_shard_comparison(out, shard);
-	out.end_array();
+	out.array(shards, write_shard_comparison);
 	out.end_object();
 }
 

@@ -3,10 +3,12 @@
  */
 #pragma once
 
-#include "api/rest/json_writer.h"
+#include "model/json_writer.h"
 #include "model/replica_comparison.h"
 
 namespace vecext::api::rest {
+
+using model::JsonWriter;
 
 void write_comparison(JsonWriter &out, const std::vector<model::ShardComparison> &shards);
 

@@ -58,8 +58,7 @@ private:
 	void write_summary()
 	{
 		const size_t queued = all_.queued.size();
-		out_.name("summary");
-		out_.begin_object();
+		out_.begin_object("summary");
 		out_.unsigned_integer("queued_optimizations", queued);
 		out_.unsigned_integer("queued_segments", queued == 0 ? 0 : all_.shards.size());
 		out_.unsigned_integer("queued_points", queued == 0 ? 0 : points());
@@ -70,8 +69,7 @@ private:
 	void list(std::string_view name, const std::vector<Optimization> &optimizations, uint64_t limit,
 			  void (OptimizationsWriter::*write_one)(const Optimization &))
 	{
-		out_.name(name);
-		out_.begin_array();
+		out_.begin_array(name);
 		for (size_t i = 0; i < std::min<uint64_t>(limit, optimizations.size()); i++)
 			(this->*write_one)(optimizations[i]);
 		out_.end_array();
@@ -111,8 +109,7 @@ private:
 	/* All of them or none. */
 	void write_segments(std::string_view name, bool all)
 	{
-		out_.name(name);
-		out_.begin_array();
+		out_.begin_array(name);
 		for (const model::LocalShardInfo &shard : all_.shards) {
 			if (!all)
 				break;
@@ -126,14 +123,13 @@ private:
 
 	void write_progress(const Optimization &optimization)
 	{
-		out_.name("progress");
-		out_.begin_object();
+		out_.begin_object("progress");
 		out_.text("name", optimization.vector);
 		out_.text("started_at", model::iso_time(*optimization.started));
 		if (optimization.finished) {
 			out_.text("finished_at", model::iso_time(*optimization.finished));
-			out_.name("duration_sec");
-			out_.number(std::chrono::duration<double>(*optimization.finished - *optimization.started).count());
+			out_.number("duration_sec",
+						std::chrono::duration<double>(*optimization.finished - *optimization.started).count());
 		}
 		out_.unsigned_integer("done", optimization.done);
 		out_.unsigned_integer("total", optimization.total);

@@ -21,8 +21,7 @@ void write_dense(JsonWriter &out, const float *values, size_t size)
 void write_sparse(JsonWriter &out, const model::SparseVector &vector)
 {
 	out.begin_object();
-	out.name("indices");
-	out.begin_array();
+	out.begin_array("indices");
 	for (const uint32_t index : vector.indices)
 		out.unsigned_integer(index);
 	out.end_array();
@@ -75,10 +74,8 @@ void write_order_value(JsonWriter &out, const model::OrderValue &value)
 /* The members that records and scored points share. */
 template <class Point> void write_rest(JsonWriter &out, const Point &point)
 {
-	if (point.payload) {
-		out.name("payload");
-		out.raw(*point.payload);
-	}
+	if (point.payload)
+		out.raw("payload", *point.payload);
 	if (point.vectors) {
 		out.name("vector");
 		write_vectors(out, *point.vectors);
@@ -98,8 +95,7 @@ void write_prefetch_results(JsonWriter &out, const std::vector<model::PrefetchRe
 {
 	if (results.empty())
 		return;
-	out.name("prefetch");
-	out.begin_array();
+	out.begin_array("prefetch");
 	for (const model::PrefetchResult &result : results) {
 		if (!result.is_found) {
 			out.null();
@@ -121,10 +117,8 @@ void write_query_error(JsonWriter &out, const model::QueryError &error)
 {
 	constexpr std::string_view codes[] = {"other", "point_not_found", "not_found", "bad_request"};
 	out.begin_object();
-	out.name("code");
-	out.text(codes[error.code]);
-	out.name("message");
-	out.text(error.message);
+	out.text("code", codes[error.code]);
+	out.text("message", error.message);
 	if (error.point) {
 		out.name("point_id");
 		write_point_id(out, *error.point);
@@ -137,8 +131,7 @@ void write_scored_point(JsonWriter &out, const model::ScoredPoint &point)
 	out.begin_object();
 	out.name("id");
 	write_point_id(out, point.id);
-	out.name("version");
-	out.unsigned_integer(point.version);
+	out.unsigned_integer("version", point.version);
 	out.name("score");
 	out.number32(point.score);
 	write_rest(out, point);
@@ -195,10 +188,7 @@ void write_record(JsonWriter &out, const model::Record &record)
 
 void write_scored_points(JsonWriter &out, const std::vector<model::ScoredPoint> &points)
 {
-	out.begin_array();
-	for (const model::ScoredPoint &point : points)
-		write_scored_point(out, point);
-	out.end_array();
+	out.array(points, write_scored_point);
 }
 
 void write_query_outcome(JsonWriter &out, const model::QueryOutcome &outcome)
@@ -216,8 +206,7 @@ void write_query_outcome(JsonWriter &out, const model::QueryOutcome &outcome)
 void write_groups(JsonWriter &out, const std::vector<model::PointGroup> &groups)
 {
 	out.begin_object();
-	out.name("groups");
-	out.begin_array();
+	out.begin_array("groups");
 	for (const model::PointGroup &group : groups) {
 		out.begin_object();
 		out.name("hits");
@@ -238,10 +227,7 @@ void write_scroll_result(JsonWriter &out, const model::ScrollResult &result)
 {
 	out.begin_object();
 	out.name("points");
-	out.begin_array();
-	for (const model::Record &record : result.points)
-		write_record(out, record);
-	out.end_array();
+	out.array(result.points, write_record);
 	out.name("next_page_offset");
 	if (result.next_page_offset)
 		write_point_id(out, *result.next_page_offset);
@@ -253,14 +239,12 @@ void write_scroll_result(JsonWriter &out, const model::ScrollResult &result)
 void write_facet_hits(JsonWriter &out, const std::vector<model::FacetHit> &hits)
 {
 	out.begin_object();
-	out.name("hits");
-	out.begin_array();
+	out.begin_array("hits");
 	for (const model::FacetHit &hit : hits) {
 		out.begin_object();
 		out.name("value");
 		write_facet_value(out, hit.value);
-		out.name("count");
-		out.unsigned_integer(hit.count);
+		out.unsigned_integer("count", hit.count);
 		out.end_object();
 	}
 	out.end_array();
@@ -270,8 +254,7 @@ void write_facet_hits(JsonWriter &out, const std::vector<model::FacetHit> &hits)
 void write_matrix_pairs(JsonWriter &out, const std::vector<model::MatrixRow> &rows)
 {
 	out.begin_object();
-	out.name("pairs");
-	out.begin_array();
+	out.begin_array("pairs");
 	for (const model::MatrixRow &row : rows)
 		for (const auto &[id, score] : row.nearest) {
 			out.begin_object();
@@ -293,8 +276,7 @@ void write_matrix_offsets(JsonWriter &out, const std::vector<model::MatrixRow> &
 	for (const model::MatrixRow &row : rows)
 		places.emplace(row.id, places.size());
 	const auto write_each = [&](std::string_view name, auto write) {
-		out.name(name);
-		out.begin_array();
+		out.begin_array(name);
 		for (size_t i = 0; i < rows.size(); i++)
 			for (const auto &[id, score] : rows[i].nearest)
 				write(i, id, score);
@@ -304,8 +286,7 @@ void write_matrix_offsets(JsonWriter &out, const std::vector<model::MatrixRow> &
 	write_each("offsets_row", [&](size_t row, const auto &, float) { out.unsigned_integer(row); });
 	write_each("offsets_col", [&](size_t, const model::PointId &id, float) { out.unsigned_integer(places.at(id)); });
 	write_each("scores", [&](size_t, const auto &, float score) { out.number32(score); });
-	out.name("ids");
-	out.begin_array();
+	out.begin_array("ids");
 	for (const model::MatrixRow &row : rows)
 		write_point_id(out, row.id);
 	out.end_array();
@@ -316,12 +297,9 @@ void write_update_result(JsonWriter &out, const model::UpdateResult &result)
 {
 	constexpr std::string_view names[] = {"acknowledged", "completed", "wait_timeout"};
 	out.begin_object();
-	if (result.operation_id) {
-		out.name("operation_id");
-		out.unsigned_integer(*result.operation_id);
-	}
-	out.name("status");
-	out.text(names[static_cast<size_t>(result.status)]);
+	if (result.operation_id)
+		out.unsigned_integer("operation_id", *result.operation_id);
+	out.text("status", names[static_cast<size_t>(result.status)]);
 	out.end_object();
 }
 

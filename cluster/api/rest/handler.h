@@ -5,12 +5,14 @@
 
 #include "api/common/unknown_fields.h"
 #include "api/rest/json_reader.h"
-#include "api/rest/json_writer.h"
 #include "api/rest/lifted_vectors.h"
 #include "api/rest/route.h"
+#include "model/json_writer.h"
 #include "tracing/span.h"
 
 namespace vecext::api::rest {
+
+using model::JsonWriter;
 
 /* The request's body, decoded and checked. */
 template <class Decode> auto decoded(const Call &call, Decode decode)

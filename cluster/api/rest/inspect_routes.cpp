@@ -55,8 +55,7 @@ void write_built_index(JsonWriter &out, const model::BuiltIndex &index)
 	out.unsigned_integer("scans", index.scans);
 	out.name("pending_rows");
 	index.pending_rows ? out.unsigned_integer(*index.pending_rows) : out.null();
-	out.name("stats");
-	out.raw(index.stats.value_or("null"));
+	out.raw("stats", index.stats.value_or("null"));
 }
 
 void write_build_progress(JsonWriter &out, const model::BuildProgress &progress)
@@ -109,10 +108,7 @@ void write_replica_indexes(JsonWriter &out, const model::ReplicaReport &report)
 		out.unsigned_integer("table_bytes", report.table_bytes);
 	}
 	out.name("indexes");
-	out.begin_array();
-	for (const model::IndexHealth &index : report.indexes)
-		write_index_health(out, index);
-	out.end_array();
+	out.array(report.indexes, write_index_health);
 	out.end_object();
 }
 
@@ -120,8 +116,7 @@ void write_replica_recall(JsonWriter &out, const model::ReplicaReport &report)
 {
 	out.begin_object();
 	write_report_head(out, report);
-	out.name("recall");
-	out.begin_array();
+	out.begin_array("recall");
 	for (const double recall : report.recall)
 		out.number(recall);
 	out.end_array();
@@ -135,10 +130,7 @@ Answer inspect_indexes(const Service &service, const Call &call)
 	JsonWriter out;
 	out.begin_object();
 	out.name("replicas");
-	out.begin_array();
-	for (const model::ReplicaReport &report : reports)
-		write_replica_indexes(out, report);
-	out.end_array();
+	out.array(reports, write_replica_indexes);
 	out.end_object();
 	return result(out);
 }
@@ -155,21 +147,16 @@ Answer inspect_recall(const Service &service, const Call &call)
 	out.text("using", request.vector);
 	out.unsigned_integer("sample", request.sample);
 	out.unsigned_integer("limit", request.limit);
-	out.name("recall");
-	out.begin_array();
+	out.begin_array("recall");
 	for (size_t i = 0; i < request.efs.size(); i++) {
 		out.begin_object();
 		out.unsigned_integer("hnsw_ef", request.efs[i]);
-		out.name("recall");
-		out.number(report.recall[i]);
+		out.number("recall", report.recall[i]);
 		out.end_object();
 	}
 	out.end_array();
 	out.name("replicas");
-	out.begin_array();
-	for (const model::ReplicaReport &replica : report.replicas)
-		write_replica_recall(out, replica);
-	out.end_array();
+	out.array(report.replicas, write_replica_recall);
 	out.end_object();
 	return result(out);
 }

@@ -16,33 +16,23 @@ using auth::Need;
 using http::Method;
 using model::UnindexedField;
 
-void write_text_member(JsonWriter &out, std::string_view name, std::string_view value)
-{
-	out.name(name);
-	out.text(value);
-}
-
 /* The request that creates an index of one type. */
 void write_action(JsonWriter &out, const UnindexedField &field, std::string_view type)
 {
 	out.begin_object();
-	write_text_member(out, "message",
-					  "Create an index on field '" + field.field + "' of schema \"" + std::string(type) +
-						  "\" in collection '" + field.collection +
-						  "'. Check the documentation for more details: "
-						  "https://qdrant.tech/documentation/concepts/indexing/#payload-index");
-	out.name("action");
-	out.begin_object();
-	write_text_member(out, "method", "PUT");
-	write_text_member(out, "uri", "/collections/" + encode_percent(field.collection) + "/index");
-	out.name("headers");
-	out.begin_object();
-	write_text_member(out, "content-type", "application/json");
+	out.text("message", "Create an index on field '" + field.field + "' of schema \"" + std::string(type) +
+							"\" in collection '" + field.collection +
+							"'. Check the documentation for more details: "
+							"https://qdrant.tech/documentation/concepts/indexing/#payload-index");
+	out.begin_object("action");
+	out.text("method", "PUT");
+	out.text("uri", "/collections/" + encode_percent(field.collection) + "/index");
+	out.begin_object("headers");
+	out.text("content-type", "application/json");
 	out.end_object();
-	out.name("body");
-	out.begin_object();
-	write_text_member(out, "field_name", field.field);
-	write_text_member(out, "field_schema", type);
+	out.begin_object("body");
+	out.text("field_name", field.field);
+	out.text("field_schema", type);
 	out.end_object();
 	out.end_object();
 	out.end_object();
@@ -55,8 +45,7 @@ void write_solution(JsonWriter &out, const UnindexedField &field)
 		out.name("immediate");
 		write_action(out, field, model::word_of(field.types.front()));
 	} else {
-		out.name("immediate_choice");
-		out.begin_array();
+		out.begin_array("immediate_choice");
 		for (const model::PayloadFieldType type : field.types)
 			write_action(out, field, model::word_of(type));
 		out.end_array();
@@ -67,14 +56,13 @@ void write_solution(JsonWriter &out, const UnindexedField &field)
 void write_issue(JsonWriter &out, const UnindexedField &field)
 {
 	out.begin_object();
-	write_text_member(out, "id", "UNINDEXED_FIELD/" + field.collection + "/" + field.field);
-	write_text_member(out, "description",
-					  "Unindexed field '" + field.field + "' might be slowing queries down in collection '" +
-						  field.collection + "'");
+	out.text("id", "UNINDEXED_FIELD/" + field.collection + "/" + field.field);
+	out.text("description", "Unindexed field '" + field.field + "' might be slowing queries down in collection '" +
+								field.collection + "'");
 	out.name("solution");
 	write_solution(out, field);
-	write_text_member(out, "timestamp", model::iso_time(field.seen));
-	write_text_member(out, "related_collection", field.collection);
+	out.text("timestamp", model::iso_time(field.seen));
+	out.text("related_collection", field.collection);
 	out.end_object();
 }
 
@@ -82,8 +70,7 @@ Answer issues(dispatch::Dispatcher &dispatcher, const Call &call)
 {
 	JsonWriter out;
 	out.begin_object();
-	out.name("issues");
-	out.begin_array();
+	out.begin_array("issues");
 	for (const UnindexedField &field : dispatcher.issues())
 		if (call.access.sees(field.collection))
 			write_issue(out, field);

@@ -34,10 +34,8 @@ Answer update_batch(Dispatcher &dispatcher, const Call &call)
 {
 	auto operations = decoded(call, decode_update_batch);
 	JsonWriter out;
-	out.begin_array();
-	for (const auto &update : dispatcher.update_batch(collection_of(call), std::move(operations), update_params(call)))
-		write_update_result(out, update);
-	out.end_array();
+	out.array(dispatcher.update_batch(collection_of(call), std::move(operations), update_params(call)),
+			  write_update_result);
 	return result(out);
 }
 
@@ -65,10 +63,7 @@ Answer retrieve(Dispatcher &dispatcher, const Call &call)
 	const auto records = dispatcher.retrieve(collection_of(call), request, read_params(call));
 	const tracing::Span span("encode");
 	JsonWriter out;
-	out.begin_array();
-	for (const auto &record : records)
-		write_record(out, record);
-	out.end_array();
+	out.array(records, write_record);
 	return result(out);
 }
 
@@ -87,8 +82,7 @@ Answer count(Dispatcher &dispatcher, const Call &call)
 	const auto request = decoded(call, decode_count);
 	JsonWriter out;
 	out.begin_object();
-	out.name("count");
-	out.unsigned_integer(dispatcher.count(collection_of(call), request, read_params(call)));
+	out.unsigned_integer("count", dispatcher.count(collection_of(call), request, read_params(call)));
 	out.end_object();
 	return result(out);
 }

@@ -19,8 +19,7 @@ using http::Method;
 
 void write_attributes(JsonWriter &out, const tracing::SpanRecord &span)
 {
-	out.name("attributes");
-	out.begin_object();
+	out.begin_object("attributes");
 	for (const tracing::Attribute &attribute : span.attributes) {
 		if (attribute.key == tracing::kPlanKey)
 			continue;
@@ -41,19 +40,14 @@ void write_span(JsonWriter &out, const std::vector<tracing::SpanRecord> &spans, 
 	const tracing::SpanRecord &span = spans[place];
 	out.begin_object();
 	out.text("name", span.name);
-	out.name("start");
-	out.number(static_cast<double>(span.start - spans.front().start) / 1e9);
-	out.name("duration");
-	out.number(span.seconds());
+	out.number("start", static_cast<double>(span.start - spans.front().start) / 1e9);
+	out.number("duration", span.seconds());
 	write_attributes(out, span);
 	if (span.has_failed)
 		out.text("error", span.error);
-	if (const tracing::Attribute *plan = span.find(tracing::kPlanKey)) {
-		out.name("plan");
-		out.raw(plan->text);
-	}
-	out.name("children");
-	out.begin_array();
+	if (const tracing::Attribute *plan = span.find(tracing::kPlanKey))
+		out.raw("plan", plan->text);
+	out.begin_array("children");
 	for (size_t child = place + 1; child < spans.size(); child++)
 		if (spans[child].parent == place)
 			write_span(out, spans, child);
@@ -76,13 +70,11 @@ void write_slow_request(JsonWriter &out, const telemetry::SlowRequest &request)
 	const auto whole = std::chrono::floor<std::chrono::milliseconds>(nanoseconds(root.end - root.start));
 	out.begin_object();
 	out.text("collection_name", request.collection());
-	out.name("duration");
-	out.number(std::chrono::duration<double>(whole).count());
+	out.number("duration", std::chrono::duration<double>(whole).count());
 	out.text("datetime", model::iso_time(std::chrono::system_clock::time_point(nanoseconds(root.end))));
 	out.text("request_name", request.kind);
 	out.unsigned_integer("approx_count", request.count);
-	out.name("request_body");
-	out.raw(request.body);
+	out.raw("request_body", request.body);
 	write_trace_members(out, *request.trace);
 	out.end_object();
 }
@@ -95,10 +87,7 @@ Answer slow_requests(const Service &service, const Call &call)
 	JsonWriter out;
 	out.begin_object();
 	out.name("requests");
-	out.begin_array();
-	for (const telemetry::SlowRequest &request : service.traces->slow_requests().longest(limit, kind ? *kind : ""))
-		write_slow_request(out, request);
-	out.end_array();
+	out.array(service.traces->slow_requests().longest(limit, kind ? *kind : ""), write_slow_request);
 	out.end_object();
 	return result(out);
 }

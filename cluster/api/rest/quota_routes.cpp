@@ -46,11 +46,9 @@ void write_usage_by_peer(JsonWriter &out, const std::map<model::PeerId, model::P
 {
 	if (peers.empty())
 		return;
-	out.name("peers");
-	out.begin_object();
+	out.begin_object("peers");
 	for (const auto &[id, peer] : peers) {
-		out.name(std::to_string(id));
-		out.begin_object();
+		out.begin_object(std::to_string(id));
 		out.boolean("exceeded", peer.exceeded);
 		write_quota_usage(out, peer.usage);
 		out.end_object();
@@ -65,8 +63,7 @@ Answer quotas(dispatch::Dispatcher &dispatcher)
 	out.begin_object();
 	out.name("config");
 	write_quota_config(out, dispatcher.quota_config());
-	out.name("usage");
-	out.begin_object();
+	out.begin_object("usage");
 	write_quota_usage(out, usage);
 	out.end_object();
 	write_usage_by_peer(out, dispatcher.quota_usage_by_peer());
@@ -89,8 +86,7 @@ Answer change_quotas(dispatch::Dispatcher &dispatcher, const Call &call)
 void write_quota_config(JsonWriter &out, const model::QuotaConfig &config)
 {
 	out.begin_object();
-	out.name("enabled");
-	out.boolean(config.enabled);
+	out.boolean("enabled", config.enabled);
 	write_percent(out, "max_resident_memory_percent", config.max_resident_memory_percent);
 	write_percent(out, "max_disk_usage_percent", config.max_disk_usage_percent);
 	write_percent(out, "release_margin_percent", config.release_margin_percent);

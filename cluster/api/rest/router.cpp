@@ -5,15 +5,17 @@
 #include <charconv>
 
 #include "api/error_status.h"
-#include "api/rest/json_writer.h"
 #include "api/rest/route.h"
 #include "api/rest/url.h"
 #include "model/error.h"
+#include "model/json_writer.h"
 #include "model/names.h"
 #include "model/update.h"
 #include "tracing/span.h"
 
 namespace vecext::api::rest {
+
+using model::JsonWriter;
 
 namespace {
 
@@ -82,14 +84,10 @@ std::string envelope(const Answer &answer, Clock::time_point start)
 	JsonWriter out;
 	out.reserve(answer.text.size() + 80);
 	out.begin_object();
-	if (answer.kind == Answer::kResult) {
-		out.name("result");
-		out.raw(answer.text);
-	}
-	out.name("status");
-	out.text(answer.kind == Answer::kAccepted ? "accepted" : "ok");
-	out.name("time");
-	out.number(seconds_since(start));
+	if (answer.kind == Answer::kResult)
+		out.raw("result", answer.text);
+	out.text("status", answer.kind == Answer::kAccepted ? "accepted" : "ok");
+	out.number("time", seconds_since(start));
 	out.end_object();
 	return out.take();
 }
@@ -109,13 +107,10 @@ http::Response error_response(const model::Error &error, Clock::time_point start
 {
 	JsonWriter out;
 	out.begin_object();
-	out.name("status");
-	out.begin_object();
-	out.name("error");
-	out.text(error.what());
+	out.begin_object("status");
+	out.text("error", error.what());
 	out.end_object();
-	out.name("time");
-	out.number(seconds_since(start));
+	out.number("time", seconds_since(start));
 	out.end_object();
 	http::Response response;
 	response.status = http_status(error.kind());

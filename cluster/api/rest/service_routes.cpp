@@ -30,10 +30,8 @@ Answer version(const Service &service)
 {
 	JsonWriter out;
 	out.begin_object();
-	out.name("title");
-	out.text(config::kTitle);
-	out.name("version");
-	out.text(service.settings.service.reported_version);
+	out.text("title", config::kTitle);
+	out.text("version", service.settings.service.reported_version);
 	out.end_object();
 	return {Answer::kBare, out.take(), 200, "application/json"};
 }
@@ -68,20 +66,13 @@ Answer logger_config(const Call &)
 	const config::LoggerSettings settings = logging::current();
 	JsonWriter out;
 	out.begin_object();
-	out.name("log_level");
-	out.text(settings.log_level);
-	out.name("format");
-	out.text(format_name(settings.format));
-	out.name("on_disk");
-	out.begin_object();
-	out.name("enabled");
-	out.boolean(settings.on_disk.enabled);
-	out.name("log_file");
-	out.text(settings.on_disk.log_file);
-	out.name("log_level");
-	out.text(settings.on_disk.log_level.empty() ? settings.log_level : settings.on_disk.log_level);
-	out.name("format");
-	out.text(format_name(settings.on_disk.format));
+	out.text("log_level", settings.log_level);
+	out.text("format", format_name(settings.format));
+	out.begin_object("on_disk");
+	out.boolean("enabled", settings.on_disk.enabled);
+	out.text("log_file", settings.on_disk.log_file);
+	out.text("log_level", settings.on_disk.log_level.empty() ? settings.log_level : settings.on_disk.log_level);
+	out.text("format", format_name(settings.on_disk.format));
 	out.end_object();
 	out.end_object();
 	return result(out);

@@ -75,10 +75,7 @@ Answer retrieve_in_shard(Dispatcher &dispatcher, const Call &call)
 {
 	const auto read = shard_read(call, decode_retrieve);
 	JsonWriter out;
-	out.begin_array();
-	for (const auto &record : dispatcher.retrieve(collection_of(call), read.request, read.params))
-		write_record(out, record);
-	out.end_array();
+	out.array(dispatcher.retrieve(collection_of(call), read.request, read.params), write_record);
 	return result(out);
 }
 

@@ -76,10 +76,7 @@ Answer create_snapshot(Snapshots &snapshots, const Call &call)
 Answer list_snapshots(Snapshots &snapshots, const Call &call)
 {
 	JsonWriter out;
-	out.begin_array();
-	for (const snapshot::Description &description : snapshots.list(scope_of(call)))
-		write_description(out, description);
-	out.end_array();
+	out.array(snapshots.list(scope_of(call)), write_description);
 	return result(out);
 }
 

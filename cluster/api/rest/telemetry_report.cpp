@@ -10,10 +10,10 @@
 #include "api/common/vector_names.h"
 #include "api/rest/encode.h"
 #include "api/rest/encode_cluster.h"
-#include "api/rest/json_writer.h"
 #include "api/rest/service.h"
 #include "model/error.h"
 #include "model/iso_time.h"
+#include "model/json_writer.h"
 #include "telemetry/process.h"
 
 namespace vecext::api::rest {
@@ -57,14 +57,12 @@ private:
 	{
 		if (!options_.is_for_client_1_16)
 			return;
-		out_.name(name);
-		out_.raw(json);
+		out_.raw(name, json);
 	}
 
 	void write_app()
 	{
-		out_.name("app");
-		out_.begin_object();
+		out_.begin_object("app");
 		out_.text("name", "qdrant");
 		out_.text("version", service_.settings.service.reported_version);
 		if (at_least(1)) {
@@ -78,8 +76,7 @@ private:
 
 	void write_features()
 	{
-		out_.name("features");
-		out_.begin_object();
+		out_.begin_object("features");
 		for (const char *absent : {"debug", "service_debug_feature", "gpu", "rocksdb", "staging"})
 			out_.boolean(absent, false);
 		out_.boolean("recovery_mode", service_.settings.storage.recovery_mode.has_value());
@@ -88,8 +85,7 @@ private:
 
 	void write_system()
 	{
-		out_.name("system");
-		out_.begin_object();
+		out_.begin_object("system");
 		const std::string_view runtime = telemetry::container_runtime();
 		out_.boolean("is_docker", runtime == "docker");
 		out_.text("container_runtime", runtime);
@@ -104,14 +100,12 @@ private:
 	void write_collections()
 	{
 		const std::vector<std::string> names = visible_collections(service_, access_);
-		out_.name("collections");
-		out_.begin_object();
+		out_.begin_object("collections");
 		out_.unsigned_integer("number_of_collections", names.size());
 		if (service_.settings.storage.max_collections)
 			out_.unsigned_integer("max_collections", *service_.settings.storage.max_collections);
 		if (at_least(1)) {
-			out_.name("collections");
-			out_.begin_array();
+			out_.begin_array("collections");
 			for (const std::string &name : names)
 				write_collection(name);
 			out_.end_array();
@@ -130,8 +124,7 @@ private:
 		for (const snapshot::TaskStatus &task : activity.running)
 			if (!task.collection.empty() && access_.sees(task.collection))
 				names.insert(task.collection);
-		out_.name("snapshots");
-		out_.begin_array();
+		out_.begin_array("snapshots");
 		for (const std::string &name : names) {
 			out_.begin_object();
 			out_.text("id", shown(name));
@@ -165,8 +158,7 @@ private:
 		out_.begin_object();
 		if (at_least(2)) {
 			out_.text("id", shown(name));
-			out_.name("init_time_ms");
-			out_.raw(options_.is_for_client_1_16 ? "0" : "null");
+			out_.raw("init_time_ms", options_.is_for_client_1_16 ? "0" : "null");
 			out_.name("config");
 			write_collection_config(out_, info.config, ConfigForm::kTelemetry);
 			if (at_least(3))
@@ -184,8 +176,7 @@ private:
 	void write_shards(const model::CollectionClusterInfo &cluster, const model::CollectionInfo &info,
 					  const model::StorageSizes &sizes)
 	{
-		out_.name("shards");
-		out_.begin_array();
+		out_.begin_array("shards");
 		for (const auto &[id, placement] : cluster.shards) {
 			out_.begin_object();
 			out_.unsigned_integer("id", id);
@@ -222,8 +213,7 @@ private:
 	void write_replicas(const model::CollectionClusterInfo &cluster, model::ShardId shard,
 						const model::ShardPlacement &placement)
 	{
-		out_.name("remote");
-		out_.begin_array();
+		out_.begin_array("remote");
 		for (const auto &[peer, state] : placement.replicas) {
 			if (peer == cluster.peer_id)
 				continue;
@@ -235,8 +225,7 @@ private:
 			out_.end_object();
 		}
 		out_.end_array();
-		out_.name("replicate_states");
-		out_.begin_object();
+		out_.begin_object("replicate_states");
 		for (const auto &[peer, state] : placement.replicas)
 			out_.text(std::to_string(peer), cluster.shown_state(shard, peer));
 		out_.end_object();
@@ -251,18 +240,15 @@ private:
 		write_unmeasured("optimizations", R"({"status":"ok","optimizations":{"count":0}})");
 		out_.unsigned_integer("num_points", shard.points_count);
 		out_.unsigned_integer("num_vectors", shard.points_count * vector_names(info.config).size());
-		out_.name("num_vectors_by_name");
-		out_.begin_object();
+		out_.begin_object("num_vectors_by_name");
 		for (const std::string &vector : vector_names(info.config))
 			out_.unsigned_integer(vector, shard.points_count);
 		out_.end_object();
-		out_.name("update_queue");
-		out_.begin_object();
+		out_.begin_object("update_queue");
 		out_.unsigned_integer("length", info.update_queue_length);
 		out_.end_object();
 		if (at_least(4)) {
-			out_.name("segments");
-			out_.begin_array();
+			out_.begin_array("segments");
 			write_segment(shard, info, sizes);
 			out_.end_array();
 		}
@@ -282,8 +268,7 @@ private:
 		for (const auto &[vector, bytes] : sizes.vector_bytes)
 			vector_bytes += bytes.disk;
 		out_.begin_object();
-		out_.name("info");
-		out_.begin_object();
+		out_.begin_object("info");
 		out_.text("uuid", segment_uuid(shard.shard_id));
 		out_.text("segment_type", info.indexed_vectors_count > 0 ? "indexed" : "plain");
 		out_.unsigned_integer("num_vectors", shard.points_count * vector_names(info.config).size());
@@ -297,23 +282,19 @@ private:
 		out_.boolean("is_appendable", true);
 		out_.name("index_schema");
 		write_payload_schema(out_, info);
-		out_.name("vector_data");
-		out_.raw("{}");
+		out_.raw("vector_data", "{}");
 		out_.end_object();
 		out_.name("config");
 		write_segment_config(out_, info.config);
-		for (const char *none : {"vector_index_searches", "payload_field_indices"}) {
-			out_.name(none);
-			out_.raw("[]");
-		}
+		for (const char *none : {"vector_index_searches", "payload_field_indices"})
+			out_.raw(none, "[]");
 		out_.end_object();
 	}
 
 	void write_cluster()
 	{
 		const std::optional<model::ClusterStatus> status = service_.dispatcher->cluster_status();
-		out_.name("cluster");
-		out_.begin_object();
+		out_.begin_object("cluster");
 		out_.boolean("enabled", status.has_value());
 		if (status)
 			write_membership(*status);
@@ -341,15 +322,12 @@ private:
 
 	void write_cluster_config(const config::ClusterSettings &cluster)
 	{
-		out_.name("config");
-		out_.begin_object();
+		out_.begin_object("config");
 		out_.unsigned_integer("grpc_timeout_ms", cluster.grpc_timeout.count());
-		out_.name("p2p");
-		out_.begin_object();
+		out_.begin_object("p2p");
 		out_.unsigned_integer("connection_pool_size", cluster.connection_pool_size);
 		out_.end_object();
-		out_.name("consensus");
-		out_.begin_object();
+		out_.begin_object("consensus");
 		out_.unsigned_integer("max_message_queue_size", 0); /* clients require it, but there is no such queue */
 		out_.unsigned_integer("tick_period_ms", cluster.tick_period.count());
 		out_.unsigned_integer("bootstrap_timeout_sec", cluster.bootstrap_timeout.count());
@@ -362,22 +340,17 @@ private:
 		const std::vector<std::string> keys = service_.dispatcher->metadata_keys();
 		if (keys.empty())
 			return;
-		out_.name("metadata");
-		out_.begin_object();
-		for (const std::string &key : keys) {
-			out_.name(key);
-			out_.raw(service_.dispatcher->metadata_value(key).value_or("null"));
-		}
+		out_.begin_object("metadata");
+		for (const std::string &key : keys)
+			out_.raw(key, service_.dispatcher->metadata_value(key).value_or("null"));
 		out_.end_object();
 	}
 
 	void write_peer_versions(const model::ClusterStatus &status)
 	{
-		out_.name("peer_metadata");
-		out_.begin_object();
+		out_.begin_object("peer_metadata");
 		for (const auto &[peer, version] : status.versions) {
-			out_.name(std::to_string(peer));
-			out_.begin_object();
+			out_.begin_object(std::to_string(peer));
 			write_peer_version(out_, version);
 			out_.end_object();
 		}
@@ -387,8 +360,7 @@ private:
 	void write_peer_status(model::ClusterStatus status)
 	{
 		status.error = shown(status.error); /* it may name addresses and paths */
-		out_.name("status");
-		out_.begin_object();
+		out_.begin_object("status");
 		out_.unsigned_integer("number_of_peers", status.peers.size());
 		write_raft_state(out_, status);
 		if (!options_.anonymize)
@@ -400,16 +372,14 @@ private:
 	void write_whole_node()
 	{
 		write_memory();
-		out_.name("hardware");
-		out_.raw(R"({"collection_data":{}})");
+		out_.raw("hardware", R"({"collection_data":{}})");
 		write_search_pool();
 	}
 
 	/* One search runs on each core. Slow ones make room for more, up to one on each connection. */
 	void write_search_pool()
 	{
-		out_.name("search_pool");
-		out_.begin_object();
+		out_.begin_object("search_pool");
 		out_.text("mode", service_.settings.postgres.url.empty() ? "high_cpu" : "high_io");
 		out_.unsigned_integer("high_cpu_threads", service_.cores);
 		out_.unsigned_integer("high_io_threads", service_.connections);
@@ -419,12 +389,10 @@ private:
 	void write_quota()
 	{
 		const model::QuotaExceeded exceeded = service_.dispatcher->quota_exceeded();
-		out_.name("quota");
-		out_.begin_object();
+		out_.begin_object("quota");
 		out_.name("config");
 		write_quota_config(out_, service_.dispatcher->quota_config());
-		out_.name("exceeded");
-		out_.begin_object();
+		out_.begin_object("exceeded");
 		out_.boolean("resident_memory", exceeded.resident_memory);
 		out_.boolean("disk_usage", exceeded.disk_usage);
 		out_.end_object();
@@ -433,8 +401,7 @@ private:
 
 	void write_requests()
 	{
-		out_.name("requests");
-		out_.begin_object();
+		out_.begin_object("requests");
 		write_responses("rest", telemetry::Api::kRest);
 		write_responses("grpc", telemetry::Api::kGrpc);
 		out_.end_object();
@@ -444,10 +411,8 @@ private:
 	 * "/qdrant.Points/Search": {"0": {...}} */
 	void write_responses(std::string_view name, telemetry::Api api)
 	{
-		out_.name(name);
-		out_.begin_object();
-		out_.name("responses");
-		out_.begin_object();
+		out_.begin_object(name);
+		out_.begin_object("responses");
 		if (api == telemetry::Api::kGrpc && options_.is_for_client_1_16)
 			write_successes(service_.requests->snapshot(api));
 		else
@@ -475,8 +440,7 @@ private:
 			if (endpoint != open) {
 				if (!open.empty())
 					out_.end_object();
-				out_.name(endpoint);
-				out_.begin_object();
+				out_.begin_object(endpoint);
 				open = endpoint;
 			}
 			out_.name(std::to_string(kind.status));
@@ -491,12 +455,9 @@ private:
 		constexpr double kMicros = 1e6;
 		out_.begin_object();
 		out_.unsigned_integer("count", durations.count);
-		out_.name("avg_duration_micros");
-		out_.number(durations.total / static_cast<double>(durations.count) * kMicros);
-		out_.name("min_duration_micros");
-		out_.number(durations.least * kMicros);
-		out_.name("max_duration_micros");
-		out_.number(durations.most * kMicros);
+		out_.number("avg_duration_micros", durations.total / static_cast<double>(durations.count) * kMicros);
+		out_.number("min_duration_micros", durations.least * kMicros);
+		out_.number("max_duration_micros", durations.most * kMicros);
 		out_.unsigned_integer("total_duration_micros", static_cast<uint64_t>(durations.total * kMicros));
 		out_.text("last_responded", model::iso_time(durations.last));
 		out_.end_object();
@@ -505,8 +466,7 @@ private:
 	void write_memory()
 	{
 		const telemetry::MemoryFigures memory = telemetry::memory_figures();
-		out_.name("memory");
-		out_.begin_object();
+		out_.begin_object("memory");
 		out_.unsigned_integer("active_bytes", memory.active);
 		out_.unsigned_integer("allocated_bytes", memory.allocated);
 		out_.unsigned_integer("metadata_bytes", memory.metadata);

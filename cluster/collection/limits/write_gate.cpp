@@ -6,7 +6,7 @@
 #include <spdlog/spdlog.h>
 
 #include "model/error.h"
-#include "model/stored_json.h"
+#include "model/json_writer.h"
 
 namespace vecext::collection {
 
@@ -36,9 +36,8 @@ void WriteGate::set_lock(const std::optional<model::WriteLock> &lock)
 		spdlog::info("the write lock is lifted");
 		return;
 	}
-	std::string quoted; /* a line break would pass for another entry of the log */
-	model::append_json_string(&quoted, message_of(*lock));
-	spdlog::warn("the write lock is set, so requests that add data get 403: {}", quoted);
+	/* Quoted, because a line break would pass for another entry of the log. */
+	spdlog::warn("the write lock is set, so requests that add data get 403: {}", model::json_string(message_of(*lock)));
 }
 
 void WriteGate::require_open() const

@@ -8,51 +8,28 @@
 #include <map>
 #include <type_traits>
 
+#include "model/json_writer.h"
 #include "model/stored_json.h"
 #include "postgres/nul_escape.h"
 #include "vecext/filter/field_value.h"
 
 namespace vecext::shard {
 
-using model::append_json_number;
-using model::append_json_string;
+using model::json_object;
+using model::JsonWriter;
 
 namespace {
 
 /* ---- values as JSON ---- */
 
-class JsonObject {
-public:
-	JsonObject &key(std::string_view name)
-	{
-		text_ += text_.size() > 1 ? "," : "";
-		append_json_string(&text_, name);
-		text_ += ':';
-		return *this;
-	}
-	JsonObject &raw(std::string_view name, const std::string &json)
-	{
-		key(name).text_ += json;
-		return *this;
-	}
-	std::string done() { return text_ + "}"; }
-
-private:
-	std::string text_ = "{";
-};
-
 std::string json_of(const std::string &text)
 {
-	std::string json;
-	append_json_string(&json, text);
-	return json;
+	return model::json_string(text);
 }
 
 std::string json_of(double value)
 {
-	std::string json;
-	append_json_number(&json, value);
-	return json;
+	return model::json_number(value);
 }
 
 std::string json_of(int64_t value)
@@ -87,58 +64,53 @@ std::string json_of(bool value)
 
 std::string json_of(const model::GeoPoint &point)
 {
-	return JsonObject().raw("lon", json_of(point.lon)).raw("lat", json_of(point.lat)).done();
-}
-
-template <class T, class Render> std::string json_list(const std::vector<T> &items, Render &&render)
-{
-	std::string json = "[";
-	for (const T &item : items)
-		json += (json.size() > 1 ? "," : "") + render(item);
-	return json + "]";
+	return json_object().raw("lon", json_of(point.lon)).raw("lat", json_of(point.lat)).take_object();
 }
 
 template <class T> std::string json_list(const std::vector<T> &items)
 {
-	return json_list(items, [](const T &item) { return json_of(item); });
+	return model::json_array(items, [](const T &item) { return json_of(item); });
 }
 
 template <class T> std::string json_of(const model::Bounds<T> &bounds)
 {
-	JsonObject object;
+	JsonWriter object = json_object();
 	const std::pair<const char *, const std::optional<T> *> all[] = {
 		{"gt", &bounds.gt}, {"gte", &bounds.gte}, {"lt", &bounds.lt}, {"lte", &bounds.lte}};
 	for (const auto &[name, bound] : all)
 		if (*bound)
 			object.raw(name, json_of(**bound));
-	return object.done();
+	return object.take_object();
 }
 
 std::string json_of(const model::GeoBoundingBox &box)
 {
-	return JsonObject().raw("top_left", json_of(box.top_left)).raw("bottom_right", json_of(box.bottom_right)).done();
+	return json_object()
+		.raw("top_left", json_of(box.top_left))
+		.raw("bottom_right", json_of(box.bottom_right))
+		.take_object();
 }
 
 /* The extension refuses a negative radius. Like one of 0, it contains no point. */
 std::string json_of(const model::GeoRadius &circle)
 {
-	return JsonObject()
+	return json_object()
 		.raw("center", json_of(circle.center))
 		.raw("radius", json_of(std::max(circle.radius, 0.0)))
-		.done();
+		.take_object();
 }
 
 std::string ring(const std::vector<model::GeoPoint> &points)
 {
-	return JsonObject().raw("points", json_list(points)).done();
+	return json_object().raw("points", json_list(points)).take_object();
 }
 
 std::string json_of(const model::GeoPolygon &polygon)
 {
-	return JsonObject()
+	return json_object()
 		.raw("exterior", ring(polygon.exterior))
-		.raw("interiors", json_list(polygon.interiors, ring))
-		.done();
+		.raw("interiors", model::json_array(polygon.interiors, ring))
+		.take_object();
 }
 
 /* ---- tests of a field: the name of payload_test(), and the value ---- */
@@ -240,31 +212,31 @@ std::string condition_json(const model::Condition &condition);
 
 std::string conditions_json(const std::vector<model::Condition> &conditions)
 {
-	return json_list(conditions, condition_json);
+	return model::json_array(conditions, condition_json);
 }
 
 std::string field_json(const model::FieldCondition &condition)
 {
-	JsonObject object;
+	JsonWriter object = json_object();
 	object.raw("key", json_of(condition.key));
 	for (const Test &test : tests_of(condition, nullptr))
 		if (test.is_match)
-			object.raw("match", JsonObject().raw(test.key, test.value).done());
+			object.raw("match", json_object().raw(test.key, test.value).take_object());
 		else
 			object.raw(test.key, test.value);
-	return object.done();
+	return object.take_object();
 }
 
 std::string key_json(const char *test, const std::string &key)
 {
-	return JsonObject().raw(test, JsonObject().raw("key", json_of(key)).done()).done();
+	return json_object().raw(test, json_object().raw("key", json_of(key)).take_object()).take_object();
 }
 
 std::string nested_json(const model::NestedCondition &condition)
 {
 	const std::string inner =
-		JsonObject().raw("key", json_of(condition.key)).raw("filter", filter_json(*condition.filter)).done();
-	return JsonObject().raw("nested", inner).done();
+		json_object().raw("key", json_of(condition.key)).raw("filter", filter_json(*condition.filter)).take_object();
+	return json_object().raw("nested", inner).take_object();
 }
 
 /* The objects of an array are no points: has_id, has_vector and slice hold for none. */
@@ -322,7 +294,7 @@ public:
 	/* Empty if no index matters. */
 	std::string json() const
 	{
-		JsonObject object;
+		JsonWriter object = json_object();
 		bool any = false;
 		for (const auto &[path, field] : fields_) {
 			const bool changes_meaning = field.index->type == model::PayloadFieldType::kText || field.index->nested;
@@ -334,7 +306,7 @@ public:
 			object.raw(path, parameters);
 			any = true;
 		}
-		return any ? object.done() : "";
+		return any ? object.take_object() : "";
 	}
 
 private:
@@ -475,8 +447,10 @@ private:
 			return "";
 		const bool of_tokens = test == "text" || test == "text_any" || test == "phrase";
 		if (of_tokens || index->nested || index->lookup.has_value() || index->range.has_value())
-			return JsonObject().raw(path, schema_json(*index)).done();
-		return JsonObject().raw(path, json_of(std::string(vecext::filter::name_of(field_type(index->type))))).done();
+			return json_object().raw(path, schema_json(*index)).take_object();
+		return json_object()
+			.raw(path, json_of(std::string(vecext::filter::name_of(field_type(index->type)))))
+			.take_object();
 	}
 
 	std::string path_leaf(const std::string &path, const std::string &test) const
@@ -533,7 +507,7 @@ private:
 
 std::string filter_json(const model::Filter &filter)
 {
-	JsonObject object;
+	JsonWriter object = json_object();
 	if (!filter.must.empty())
 		object.raw("must", conditions_json(filter.must));
 	if (!filter.should.empty())
@@ -541,11 +515,11 @@ std::string filter_json(const model::Filter &filter)
 	if (!filter.must_not.empty())
 		object.raw("must_not", conditions_json(filter.must_not));
 	if (filter.min_should)
-		object.raw("min_should", JsonObject()
+		object.raw("min_should", json_object()
 									 .raw("conditions", conditions_json(filter.min_should->conditions))
 									 .raw("min_count", json_of(filter.min_should->min_count))
-									 .done());
-	return object.done();
+									 .take_object());
+	return object.take_object();
 }
 
 std::string filter_sql(const model::Filter &filter, const ShardSchema &schema, postgres::Parameters *parameters)

@@ -8,6 +8,7 @@
 
 #include <cmath>
 
+#include "model/json_writer.h"
 #include "model/point_id.h"
 #include "model/stored_json.h"
 #include "snapshot/qdrant/cursor.h"
@@ -55,7 +56,7 @@ template <class Number> void on_float(void *token, Number number)
 void on_text(void *token, cbor_data text, size_t length)
 {
 	static_cast<Token *>(token)->kind = Token::kText;
-	model::append_json_string(static_cast<Token *>(token)->json, {reinterpret_cast<const char *>(text), length});
+	*static_cast<Token *>(token)->json += model::json_string({reinterpret_cast<const char *>(text), length});
 }
 
 void on_byte_string(void *token, cbor_data bytes, size_t length)

@@ -346,16 +346,15 @@ TEST(RestCodec, WritesPointsAsClientsReadThem)
 
 TEST(RestCodec, WritesStringsThatReadBack)
 {
-	std::string text;
-	append_quoted(text, "a\"\\\n\x01ä");
-	EXPECT_EQ(text, "\"a\\\"\\\\\\n\\u0001ä\"");
-	std::string number;
-	append_payload_float(number, 1e300);
+	JsonWriter text, large, small;
+	text.text("a\"\\\n\x01ä");
+	EXPECT_EQ(text.take(), "\"a\\\"\\\\\\n\\u0001ä\"");
+	large.payload_float(1e300);
+	const std::string number = large.take();
 	EXPECT_EQ(number.size(), 303u);
 	EXPECT_EQ(strtod(number.c_str(), nullptr), 1e300);
-	number.clear();
-	append_payload_float(number, 5e-324);
-	EXPECT_EQ(strtod(number.c_str(), nullptr), 5e-324);
+	small.payload_float(5e-324);
+	EXPECT_EQ(strtod(small.take().c_str(), nullptr), 5e-324);
 }
 
 TEST(RestCodec, EchoesConfigurations)
