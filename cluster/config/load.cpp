@@ -13,6 +13,7 @@
 #include "config/layers.h"
 #include "config/reader.h"
 #include "config/tracing.h"
+#include "model/text.h"
 
 namespace vecext::config {
 
@@ -252,8 +253,7 @@ void read_snapshots(const Reader &reader, const char *const *environment, Settin
 	read_unless_empty("storage.snapshots_path", out.path);
 	read_unless_empty("storage.temp_path", out.temp_path);
 	read_unless_empty("storage.snapshots_config.snapshots_storage", out.storage);
-	std::transform(out.storage.begin(), out.storage.end(), out.storage.begin(),
-				   [](unsigned char c) { return std::tolower(c); });
+	out.storage = model::lower_case(out.storage);
 	read_s3(reader, environment, out.s3);
 	std::optional<bool> enabled;
 	reader.read("service.enable_snapshot_url_recovery", enabled);

@@ -7,6 +7,8 @@
 
 #include <algorithm>
 
+#include "model/text.h"
+
 namespace vecext::config {
 
 namespace {
@@ -17,16 +19,6 @@ bool is_any(const std::string &text, std::initializer_list<const char *> words)
 		if (strcasecmp(text.c_str(), word) == 0)
 			return true;
 	return false;
-}
-
-template <class Number> std::optional<Number> parse(const std::string &text)
-{
-	Number number{};
-	const char *end = text.data() + text.size();
-	const auto result = std::from_chars(text.data(), end, number);
-	if (result.ec != std::errc() || result.ptr != end)
-		return std::nullopt;
-	return number;
 }
 
 std::string shown(double number)
@@ -71,7 +63,7 @@ void Reader::read(const std::string &key, double &out, double low, double high) 
 	const Value *value = layers_.find(key);
 	if (!value)
 		return;
-	const std::optional<double> number = parse<double>(value->text);
+	const std::optional<double> number = model::parse_number<double>(value->text);
 	if (!number || !(*number >= low && *number <= high))
 		refuse(key, *value, "a number from " + shown(low) + " to " + shown(high));
 	out = *number;
@@ -79,7 +71,7 @@ void Reader::read(const std::string &key, double &out, double low, double high) 
 
 uint64_t Reader::integer(const std::string &key, const Value &value, uint64_t low, uint64_t high)
 {
-	const std::optional<uint64_t> number = parse<uint64_t>(value.text);
+	const std::optional<uint64_t> number = model::parse_number<uint64_t>(value.text);
 	if (!number || *number < low || *number > high)
 		refuse(key, value,
 			   high == std::numeric_limits<uint64_t>::max()

@@ -8,6 +8,8 @@
 #include <charconv>
 #include <cstdlib>
 
+#include "model/text.h"
+
 namespace vecext::config {
 
 namespace {
@@ -16,14 +18,7 @@ using Pairs = std::vector<std::pair<std::string, std::string>>;
 
 std::string stripped(std::string_view text)
 {
-	const size_t first = text.find_first_not_of(" \t");
-	return std::string(first == text.npos ? "" : text.substr(first, text.find_last_not_of(" \t") + 1 - first));
-}
-
-std::string in_lower_case(std::string text)
-{
-	std::transform(text.begin(), text.end(), text.begin(), [](unsigned char c) { return std::tolower(c); });
-	return text;
+	return std::string(model::trimmed(text));
 }
 
 bool has_control_character(std::string_view text)
@@ -69,7 +64,7 @@ public:
 	}
 
 	std::string text(const std::string &name) const { return stripped(variables_(name)); }
-	std::string word(const std::string &name) const { return in_lower_case(text(name)); }
+	std::string word(const std::string &name) const { return model::lower_case(text(name)); }
 
 	/* The variable for traces if it is set, else the one for all signals. */
 	std::string of_exporter(const std::string &option) const
@@ -84,9 +79,8 @@ public:
 	{
 		constexpr uint32_t most = 100'000'000;
 		const std::string given = text(name);
-		uint32_t value = 0;
-		const char *end = given.data() + given.size();
-		if (std::from_chars(given.data(), end, value).ptr == end && value >= 1 && value <= most)
+		const uint32_t value = model::parse_number<uint32_t>(given).value_or(0);
+		if (value >= 1 && value <= most)
 			return value;
 		if (!given.empty())
 			warn(name, "is ignored: it is not an integer from 1 to " + std::to_string(most));

@@ -17,6 +17,7 @@
 #include "config/load.h"
 #include "model/iso_time.h"
 #include "model/json_writer.h"
+#include "model/text.h"
 
 namespace vecext::logging {
 
@@ -59,7 +60,7 @@ const char *level_color(level_enum level)
 
 std::optional<level_enum> level_of(std::string word)
 {
-	std::transform(word.begin(), word.end(), word.begin(), [](unsigned char c) { return std::tolower(c); });
+	word = model::lower_case(word);
 	const std::pair<const char *, level_enum> words[] = {
 		{"trace", spdlog::level::trace}, {"debug", spdlog::level::debug}, {"info", spdlog::level::info},
 		{"warn", spdlog::level::warn},   {"error", spdlog::level::err},   {"off", spdlog::level::off},

@@ -130,4 +130,10 @@ struct Filter {
 	std::optional<MinShould> min_should;
 };
 
+inline bool has_test(const FieldCondition &field)
+{
+	return field.match || field.range || field.geo_bounding_box || field.geo_radius || field.geo_polygon ||
+		   field.values_count || field.is_empty || field.is_null;
+}
+
 } /* namespace vecext::model */

@@ -7,8 +7,9 @@
 
 #include <algorithm>
 #include <cctype>
-#include <charconv>
 #include <stdexcept>
+
+#include "model/text.h"
 
 namespace vecext::model {
 
@@ -24,12 +25,7 @@ void require_of_uri(bool holds, const char *problem)
 
 std::string trimmed_lower_case(std::string_view text)
 {
-	constexpr std::string_view blanks = " \t\r\n";
-	text.remove_prefix(std::min(text.size(), text.find_first_not_of(blanks)));
-	std::string lower(text.substr(0, text.find_last_not_of(blanks) + 1));
-	for (char &c : lower)
-		c = static_cast<char>(std::tolower(static_cast<unsigned char>(c)));
-	return lower;
+	return lower_case(trimmed(text, " \t\r\n"));
 }
 
 /* This and the next two remove their part from the front of `rest`. */
@@ -73,10 +69,8 @@ std::string take_host_name(std::string_view &rest)
 uint16_t port_after_colon(std::string_view rest)
 {
 	require_of_uri(rest.starts_with(':'), "a colon must separate host and port");
-	uint16_t port = 0;
-	const auto [end, error] = std::from_chars(rest.data() + 1, rest.data() + rest.size(), port);
-	require_of_uri(error == std::errc() && end == rest.data() + rest.size() && port != 0,
-				   "the port must be a number from 1 to 65535");
+	const uint16_t port = parse_number<uint16_t>(rest.substr(1)).value_or(0);
+	require_of_uri(port != 0, "the port must be a number from 1 to 65535");
 	return port;
 }
 

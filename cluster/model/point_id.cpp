@@ -3,22 +3,11 @@
  */
 #include "model/point_id.h"
 
-#include <charconv>
+#include "model/text.h"
 
 namespace vecext::model {
 
 namespace {
-
-int hex_digit(char c)
-{
-	if (c >= '0' && c <= '9')
-		return c - '0';
-	if (c >= 'a' && c <= 'f')
-		return c - 'a' + 10;
-	if (c >= 'A' && c <= 'F')
-		return c - 'A' + 10;
-	return -1;
-}
 
 bool is_hyphen_place(size_t place)
 {
@@ -62,10 +51,8 @@ std::optional<Uuid> parse_uuid(std::string_view text)
 
 std::optional<PointId> parse_point_id(std::string_view text)
 {
-	uint64_t number;
-	const auto [end, error] = std::from_chars(text.data(), text.data() + text.size(), number);
-	if (error == std::errc() && end == text.data() + text.size())
-		return PointId(number);
+	if (const auto number = parse_number<uint64_t>(text))
+		return PointId(*number);
 	if (const auto uuid = parse_uuid(text))
 		return PointId(*uuid);
 	return std::nullopt;

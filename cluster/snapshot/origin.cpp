@@ -6,6 +6,7 @@
 #include <utility>
 
 #include "base/files/file.h"
+#include "model/text.h"
 #include "snapshot/checksum.h"
 #include "snapshot/refusals.h"
 #include "snapshot/store/local_paths.h"
@@ -99,7 +100,7 @@ void verify_checksum(const files::BytesPtr &archive, std::string expected, Task 
 	Checksum checksum;
 	pass_on(archive, kHashedBlockBytes, &checksum, task);
 	const std::string found = checksum.finish();
-	std::transform(expected.begin(), expected.end(), expected.begin(), [](unsigned char c) { return std::tolower(c); });
+	expected = model::lower_case(expected);
 	if (found != expected)
 		throw model::wrong_input("Snapshot checksum mismatch: expected " + expected + ", got " + found);
 }

@@ -6,9 +6,9 @@
 #include <fmt/core.h>
 
 #include <algorithm>
-#include <charconv>
 #include <utility>
 
+#include "model/text.h"
 #include "snapshot/refusals.h"
 #include "snapshot/tar_format.h"
 
@@ -67,11 +67,8 @@ std::string_view before_nul(std::string_view text)
 
 std::optional<uint64_t> parse_unsigned(std::string_view digits, int base)
 {
-	uint64_t number = 0;
-	const auto parsed = std::from_chars(digits.data(), digits.data() + digits.size(), number, base);
-	if (parsed.ec != std::errc() || parsed.ptr != digits.data() + digits.size() || number > kMaxFileBytes)
-		return std::nullopt;
-	return number;
+	const auto number = model::parse_number<uint64_t>(digits, base);
+	return number && *number <= kMaxFileBytes ? number : std::nullopt;
 }
 
 std::optional<uint64_t> number_in(const tar::Block &block, tar::Field field)

@@ -113,12 +113,6 @@ model::GeoPolygon decode_polygon(const pb::GeoPolygon &message, const Place &pla
 	return polygon;
 }
 
-bool has_test(const model::FieldCondition &field)
-{
-	return field.match || field.range || field.geo_bounding_box || field.geo_radius || field.geo_polygon ||
-		   field.values_count || field.is_empty || field.is_null;
-}
-
 /* JSON, in which bounds travel on, has finite numbers only, and so have payloads: a
  * bound that all of these pass is left out, one that none passes (NaN, too) becomes
  * one beyond them. */

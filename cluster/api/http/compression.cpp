@@ -9,6 +9,8 @@
 #include <charconv>
 #include <stdexcept>
 
+#include "model/text.h"
+
 namespace vecext::api::http {
 
 namespace {
@@ -19,23 +21,6 @@ constexpr int kLevel = 1;
 constexpr int kGzipWindow = 15 + 16;
 constexpr int kZlibWindow = 15;
 constexpr int kRawWindow = -15;
-
-std::string_view trimmed(std::string_view text)
-{
-	const size_t first = text.find_first_not_of(" \t");
-	if (first == std::string_view::npos)
-		return {};
-	return text.substr(first, text.find_last_not_of(" \t") - first + 1);
-}
-
-std::string lower(std::string_view text)
-{
-	std::string out(text);
-	for (char &c : out)
-		if (c >= 'A' && c <= 'Z')
-			c += 'a' - 'A';
-	return out;
-}
 
 /* Whether ";q=0.000" or the like forbids a coding. */
 bool is_forbidden(std::string_view parameters)
@@ -101,7 +86,7 @@ bool looks_like_zlib(std::string_view text)
 
 std::optional<Coding> coding_of(std::string_view name)
 {
-	const std::string word = lower(trimmed(name));
+	const std::string word = model::lower_case(model::trimmed(name));
 	if (word.empty() || word == "identity")
 		return Coding::kIdentity;
 	if (word == "gzip" || word == "x-gzip")
@@ -119,7 +104,7 @@ Coding preferred_coding(std::string_view accept_encoding)
 		const std::string_view item = accept_encoding.substr(0, comma);
 		accept_encoding = comma == std::string_view::npos ? std::string_view() : accept_encoding.substr(comma + 1);
 		const size_t semicolon = item.find(';');
-		const std::string word = lower(trimmed(item.substr(0, semicolon)));
+		const std::string word = model::lower_case(model::trimmed(item.substr(0, semicolon)));
 		if (semicolon != std::string_view::npos && is_forbidden(item.substr(semicolon)))
 			continue;
 		if (word == "gzip" || word == "*")

@@ -9,6 +9,7 @@
 #include <optional>
 
 #include "model/error.h"
+#include "model/text.h"
 
 namespace vecext::api::http {
 
@@ -23,19 +24,6 @@ model::Error bad_form(const std::string &text)
 	return {model::ErrorKind::kMalformed, "Multipart error: " + text};
 }
 
-std::string in_lower_case(std::string_view text)
-{
-	std::string lower(text);
-	std::transform(lower.begin(), lower.end(), lower.begin(), [](unsigned char c) { return std::tolower(c); });
-	return lower;
-}
-
-std::string_view without_blanks(std::string_view text)
-{
-	text.remove_prefix(std::min(text.find_first_not_of(" \t"), text.size()));
-	return text.substr(0, text.find_last_not_of(" \t") + 1);
-}
-
 /* Of a header's value such as `form-data; filename="a;b"; name=c`. */
 std::optional<std::string> header_parameter(std::string_view value, std::string_view name)
 {
@@ -43,8 +31,8 @@ std::optional<std::string> header_parameter(std::string_view value, std::string_
 	bool is_quoted = false, has_key = false;
 	for (size_t i = 0; i <= value.size(); i++) {
 		if (i == value.size() || (value[i] == ';' && !is_quoted)) {
-			if (has_key && in_lower_case(without_blanks(key)) == name)
-				return std::string(without_blanks(text));
+			if (has_key && model::lower_case(model::trimmed(key)) == name)
+				return std::string(model::trimmed(text));
 			key.clear();
 			text.clear();
 			has_key = false;
@@ -75,7 +63,7 @@ uint64_t find_delimiter(const files::Bytes &body, uint64_t from, const std::stri
 bool names_field(std::string_view headers, std::string_view name)
 {
 	constexpr std::string_view field = "\r\ncontent-disposition:";
-	const size_t at = in_lower_case(headers).find(field);
+	const size_t at = model::lower_case(headers).find(field);
 	if (at == std::string::npos)
 		return false;
 	const std::string_view value = headers.substr(at + field.size());
@@ -87,7 +75,7 @@ bool names_field(std::string_view headers, std::string_view name)
 std::string boundary_of(std::string_view content_type)
 {
 	std::string boundary = header_parameter(content_type, "boundary").value_or("");
-	if (!in_lower_case(content_type).starts_with("multipart/form-data") || boundary.empty() ||
+	if (!model::lower_case(content_type).starts_with("multipart/form-data") || boundary.empty() ||
 		boundary.size() > kMaxBoundaryBytes)
 		throw bad_form("the body must be multipart/form-data with a boundary, as curl -F NAME=@FILE sends it");
 	return boundary;

@@ -12,6 +12,7 @@
 
 #include "api/error_status.h"
 #include "model/json_writer.h"
+#include "model/text.h"
 
 namespace vecext::api::http {
 
@@ -120,11 +121,8 @@ Request head_of(const WireRequest &from)
 	Request request;
 	request.method = method_of(from.method());
 	set_target(view(from.target()), request);
-	for (const auto &field : from) {
-		std::string name(view(field.name_string()));
-		std::transform(name.begin(), name.end(), name.begin(), [](unsigned char c) { return std::tolower(c); });
-		request.headers.emplace_back(std::move(name), view(field.value()));
-	}
+	for (const auto &field : from)
+		request.headers.emplace_back(model::lower_case(view(field.name_string())), view(field.value()));
 	return request;
 }
 

@@ -6,6 +6,8 @@
 #include <algorithm>
 #include <cctype>
 
+#include "model/text.h"
+
 namespace vecext::api::http {
 
 namespace {
@@ -45,8 +47,8 @@ constexpr std::pair<std::string_view, std::string_view> kMediaTypes[] = {
 std::string_view media_type_of(std::string_view name)
 {
 	const size_t mark = name.find_last_of("./");
-	std::string extension(mark != std::string_view::npos && name[mark] == '.' ? name.substr(mark + 1) : "");
-	std::ranges::transform(extension, extension.begin(), [](unsigned char c) { return std::tolower(c); });
+	const std::string extension =
+		model::lower_case(mark != std::string_view::npos && name[mark] == '.' ? name.substr(mark + 1) : "");
 	for (const auto &known : kMediaTypes)
 		if (known.first == extension)
 			return known.second;

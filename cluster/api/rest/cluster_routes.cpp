@@ -3,7 +3,6 @@
  *
  * A single node tells its status and settings, and answers the others with 405 whatever they ask.
  */
-#include <charconv>
 
 #include "api/common/cluster_answers.h"
 #include "api/rest/decode.h"
@@ -13,6 +12,7 @@
 #include "api/rest/parameters.h"
 #include "api/rest/service_routes.h"
 #include "api/rest/url.h"
+#include "model/text.h"
 
 namespace vecext::api::rest {
 
@@ -30,9 +30,7 @@ Answer cluster_status(Dispatcher &dispatcher)
 	const std::optional<model::ClusterStatus> status = dispatcher.cluster_status();
 	if (!status)
 		return {Answer::kResult, R"({"status":"disabled"})"};
-	JsonWriter out;
-	write_cluster_status(out, *status);
-	return result(out);
+	return result_of(write_cluster_status, *status);
 }
 
 Answer cluster_telemetry(const Service &service, const Call &call)
@@ -42,22 +40,17 @@ Answer cluster_telemetry(const Service &service, const Call &call)
 	const ClusterTelemetryParts parts{.shards = query_integer(call, "details_level", 0).value_or(0) >= 3,
 									  .peers = call.access.global() != auth::GlobalAccess::kNone};
 	const dispatch::Timeout timeout = query_integer(call, "timeout", 1);
-	JsonWriter out;
-	write_cluster_telemetry(
-		out, service.dispatcher->cluster_telemetry(visible_collections(service, call.access), timeout), parts);
-	return result(out);
+	return result_of(write_cluster_telemetry,
+					 service.dispatcher->cluster_telemetry(visible_collections(service, call.access), timeout), parts);
 }
 
 model::PeerId peer_in_path(const Call &call)
 {
 	const std::string &text = call.path("peer_id");
-	model::PeerId peer = 0;
-	const auto [end, error] = std::from_chars(text.data(), text.data() + text.size(), peer);
-	if (error != std::errc() || end != text.data() + text.size())
-		throw model::Error(model::ErrorKind::kMalformed,
-						   "Deserialize error in path parameters: peer_id: invalid value `" + encode_percent(text) +
-							   "`, expected an unsigned integer");
-	return peer;
+	if (const auto peer = model::parse_number<model::PeerId>(text))
+		return *peer;
+	throw model::Error(model::ErrorKind::kMalformed, "Deserialize error in path parameters: peer_id: invalid value `" +
+														 encode_percent(text) + "`, expected an unsigned integer");
 }
 
 Answer remove_peer(Dispatcher &dispatcher, const Call &call)

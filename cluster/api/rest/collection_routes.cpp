@@ -30,13 +30,6 @@ Answer flag(bool value)
 	return result(out);
 }
 
-Answer update_result(const model::UpdateResult &update)
-{
-	JsonWriter out;
-	write_update_result(out, update);
-	return result(out);
-}
-
 Answer list_collections(Dispatcher &dispatcher, const Call &call)
 {
 	JsonWriter out;
@@ -57,32 +50,23 @@ Answer list_collections(Dispatcher &dispatcher, const Call &call)
 Answer aliases_answer(const Call &call, std::vector<model::AliasDescription> aliases)
 {
 	std::erase_if(aliases, [&](const auto &alias) { return !sees_alias(call.access, alias); });
-	JsonWriter out;
-	write_aliases(out, aliases);
-	return result(out);
+	return result_of(write_aliases, aliases);
 }
 
 Answer exists(Dispatcher &dispatcher, const Call &call)
 {
-	JsonWriter out;
-	out.begin_object();
-	out.boolean("exists", dispatcher.collection_exists(collection_of(call)));
-	out.end_object();
-	return result(out);
+	return {Answer::kResult,
+			model::json_object().boolean("exists", dispatcher.collection_exists(collection_of(call))).take_object()};
 }
 
 Answer info(Dispatcher &dispatcher, const Call &call)
 {
-	JsonWriter out;
-	write_collection_info(out, dispatcher.collection_info(collection_of(call)));
-	return result(out);
+	return result_of(write_collection_info, dispatcher.collection_info(collection_of(call)));
 }
 
 Answer cluster_info(Dispatcher &dispatcher, const Call &call)
 {
-	JsonWriter out;
-	write_collection_cluster_info(out, dispatcher.collection_cluster_progress(collection_of(call)));
-	return result(out);
+	return result_of(write_collection_cluster_info, dispatcher.collection_cluster_progress(collection_of(call)));
 }
 
 /* Which of the optional lists a request wants. */
@@ -111,9 +95,7 @@ Answer optimizations(Dispatcher &dispatcher, const Call &call)
 	constexpr uint64_t default_limit = 16;
 	const auto lists = wanted_lists(call);
 	const uint64_t completed = query_integer(call, "completed_limit", 0).value_or(default_limit);
-	JsonWriter out;
-	write_optimizations(out, dispatcher.optimizations(collection_of(call)), lists, completed);
-	return result(out);
+	return result_of(write_optimizations, dispatcher.optimizations(collection_of(call)), lists, completed);
 }
 
 void write_bytes(JsonWriter &out, const model::StoredBytes &bytes)
@@ -189,14 +171,14 @@ Answer memory(Dispatcher &dispatcher, const Call &call)
 Answer create_index(Dispatcher &dispatcher, const Call &call)
 {
 	const auto create = decoded(call, decode_create_field_index);
-	return update_result(
-		dispatcher.create_field_index(collection_of(call), create.field, create.schema, update_params(call)));
+	return result_of(write_update_result, dispatcher.create_field_index(collection_of(call), create.field,
+																		create.schema, update_params(call)));
 }
 
 Answer delete_index(Dispatcher &dispatcher, const Call &call)
 {
-	return update_result(
-		dispatcher.delete_field_index(collection_of(call), call.path("field_name"), update_params(call)));
+	return result_of(write_update_result,
+					 dispatcher.delete_field_index(collection_of(call), call.path("field_name"), update_params(call)));
 }
 
 /* Of what is created; what exists may be asked for by any name. */
@@ -219,14 +201,15 @@ Answer create_collection(Dispatcher &dispatcher, const Call &call)
 Answer create_vector_name(Dispatcher &dispatcher, const Call &call)
 {
 	const auto config = decoded(call, decode_vector_name_config);
-	return update_result(dispatcher.create_vector_name(
-		collection_of(call), new_name(call, "vector_name", model::kMaxVectorName), config, update_params(call)));
+	return result_of(write_update_result, dispatcher.create_vector_name(
+											  collection_of(call), new_name(call, "vector_name", model::kMaxVectorName),
+											  config, update_params(call)));
 }
 
 Answer delete_vector_name(Dispatcher &dispatcher, const Call &call)
 {
-	return update_result(
-		dispatcher.delete_vector_name(collection_of(call), call.path("vector_name"), update_params(call)));
+	return result_of(write_update_result,
+					 dispatcher.delete_vector_name(collection_of(call), call.path("vector_name"), update_params(call)));
 }
 
 /* Updates are applied when they are acknowledged: there is nothing to drop. */

@@ -154,12 +154,6 @@ model::GeoPolygon decode_polygon(const Node &node)
 	return polygon;
 }
 
-bool has_test(const model::FieldCondition &field)
-{
-	return field.match || field.range || field.geo_bounding_box || field.geo_radius || field.geo_polygon ||
-		   field.values_count || field.is_empty || field.is_null;
-}
-
 model::FieldCondition decode_field_condition(const Node &node)
 {
 	model::FieldCondition field;

@@ -32,4 +32,12 @@ inline Answer result(JsonWriter &out)
 	return {Answer::kResult, out.take(), 200, "application/json"};
 }
 
+/* What write(out, values...) writes. */
+template <class Write, class... Values> Answer result_of(const Write &write, const Values &...values)
+{
+	JsonWriter out;
+	write(out, values...);
+	return result(out);
+}
+
 } /* namespace vecext::api::rest */

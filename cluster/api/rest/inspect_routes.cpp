@@ -172,9 +172,7 @@ Answer inspect_replicas(const Service &service, const Call &call)
 		throw model::Error(model::ErrorKind::kValidation, "Validation error in query parameters: [limit: value " +
 															  std::to_string(request.limit) + " invalid, must be " +
 															  std::to_string(Request::kMaxLimit) + " or smaller]");
-	JsonWriter out;
-	write_comparison(out, service.audit->compare(collection_of(call), request, read_params(call)));
-	return result(out);
+	return result_of(write_comparison, service.audit->compare(collection_of(call), request, read_params(call)));
 }
 
 } /* namespace */

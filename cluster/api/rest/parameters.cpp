@@ -3,9 +3,8 @@
  */
 #include "api/rest/parameters.h"
 
-#include <charconv>
-
 #include "model/error.h"
+#include "model/text.h"
 
 namespace vecext::api::rest {
 
@@ -33,9 +32,8 @@ std::optional<model::ReadConsistency> parse_consistency(const std::string &text)
 		return Consistency{Consistency::kQuorum, 0};
 	if (text == "all")
 		return Consistency{Consistency::kAll, 0};
-	uint64_t factor;
-	const auto [end, error] = std::from_chars(text.data(), text.data() + text.size(), factor);
-	if (error != std::errc() || end != text.data() + text.size() || factor == 0)
+	const uint64_t factor = model::parse_number<uint64_t>(text).value_or(0);
+	if (factor == 0)
 		malformed("failed to deserialize read consistency query parameter value '" + text + "'");
 	return Consistency{Consistency::kFactor, factor};
 }
@@ -70,11 +68,10 @@ std::optional<uint64_t> query_integer(const Call &call, std::string_view name, u
 	const std::string *value = call.query(name);
 	if (!value)
 		return std::nullopt;
-	uint64_t number;
-	const auto [end, error] = std::from_chars(value->data(), value->data() + value->size(), number);
-	if (error != std::errc() || end != value->data() + value->size())
+	const auto number = model::parse_number<uint64_t>(*value);
+	if (!number)
 		cannot_parse(name, *value, "an unsigned integer");
-	if (number < minimum)
+	if (*number < minimum)
 		throw model::Error(model::ErrorKind::kValidation,
 						   "Validation error in query parameters: [" + std::string(name) + ": value " + *value +
 							   " invalid, must be " + std::to_string(minimum) + " or larger]");

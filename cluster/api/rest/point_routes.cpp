@@ -24,9 +24,8 @@ template <class Decode> auto update(Decode decode)
 {
 	return [decode](Dispatcher &dispatcher, const Call &call) {
 		model::UpdateOperation operation = decoded(call, decode);
-		JsonWriter out;
-		write_update_result(out, dispatcher.update(collection_of(call), std::move(operation), update_params(call)));
-		return result(out);
+		return result_of(write_update_result,
+						 dispatcher.update(collection_of(call), std::move(operation), update_params(call)));
 	};
 }
 
@@ -52,9 +51,7 @@ Answer get_point(Dispatcher &dispatcher, const Call &call)
 	const auto records = dispatcher.retrieve(collection_of(call), request, read_params(call));
 	if (records.empty())
 		throw model::not_found("Point with id " + text + " does not exists!");
-	JsonWriter out;
-	write_record(out, records.front());
-	return result(out);
+	return result_of(write_record, records.front());
 }
 
 Answer retrieve(Dispatcher &dispatcher, const Call &call)
@@ -72,27 +69,22 @@ Answer scroll(Dispatcher &dispatcher, const Call &call)
 	const auto request = decoded(call, decode_scroll);
 	const model::ScrollResult page = dispatcher.scroll(collection_of(call), request, read_params(call));
 	const tracing::Span span("encode");
-	JsonWriter out;
-	write_scroll_result(out, page);
-	return result(out);
+	return result_of(write_scroll_result, page);
 }
 
 Answer count(Dispatcher &dispatcher, const Call &call)
 {
 	const auto request = decoded(call, decode_count);
-	JsonWriter out;
-	out.begin_object();
-	out.unsigned_integer("count", dispatcher.count(collection_of(call), request, read_params(call)));
-	out.end_object();
-	return result(out);
+	return {Answer::kResult,
+			model::json_object()
+				.unsigned_integer("count", dispatcher.count(collection_of(call), request, read_params(call)))
+				.take_object()};
 }
 
 Answer facet(Dispatcher &dispatcher, const Call &call)
 {
 	const auto request = decoded(call, decode_facet);
-	JsonWriter out;
-	write_facet_hits(out, dispatcher.facet(collection_of(call), request, read_params(call)));
-	return result(out);
+	return result_of(write_facet_hits, dispatcher.facet(collection_of(call), request, read_params(call)));
 }
 
 /* The universal query answers {"points": [...]}, the older calls a bare list. */
@@ -112,9 +104,7 @@ template <class Decode> auto search_route(Decode decode, Shape shape)
 	return [decode, shape](Dispatcher &dispatcher, const Call &call) {
 		const model::QueryRequest request = decoded(call, decode);
 		require_lookups(call.access, request);
-		JsonWriter out;
-		write_hits(out, {dispatcher.query(collection_of(call), request, read_params(call))}, shape);
-		return result(out);
+		return result_of(write_hits, {dispatcher.query(collection_of(call), request, read_params(call))}, shape);
 	};
 }
 
@@ -146,9 +136,7 @@ template <class Decode> auto groups(Decode decode)
 		require_lookups(call.access, request);
 		const auto found = dispatcher.query_groups(collection_of(call), request, read_params(call));
 		const tracing::Span span("encode");
-		JsonWriter out;
-		write_groups(out, found);
-		return result(out);
+		return result_of(write_groups, found);
 	};
 }
 

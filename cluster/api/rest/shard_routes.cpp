@@ -3,7 +3,6 @@
  *
  * A single node answers those that need a cluster with 405, whatever they ask.
  */
-#include <charconv>
 
 #include "api/common/cluster_answers.h"
 #include "api/rest/decode.h"
@@ -14,6 +13,7 @@
 #include "api/rest/parameters.h"
 #include "api/rest/service_routes.h"
 #include "api/rest/url.h"
+#include "model/text.h"
 
 namespace vecext::api::rest {
 
@@ -36,9 +36,7 @@ template <auto Decode> Answer change_shards(Dispatcher &dispatcher, const Call &
 
 Answer list_shard_keys(Dispatcher &dispatcher, const Call &call)
 {
-	JsonWriter out;
-	write_shard_keys(out, dispatcher.shard_keys(collection_of(call)));
-	return result(out);
+	return result_of(write_shard_keys, dispatcher.shard_keys(collection_of(call)));
 }
 
 /* ---- one shard ---- */
@@ -46,12 +44,10 @@ Answer list_shard_keys(Dispatcher &dispatcher, const Call &call)
 model::ShardId shard_in_path(const Call &call)
 {
 	const std::string &text = call.path("shard_id");
-	model::ShardId shard = 0;
-	const auto [end, error] = std::from_chars(text.data(), text.data() + text.size(), shard);
-	if (error != std::errc() || end != text.data() + text.size())
-		throw model::Error(model::ErrorKind::kMalformed,
-						   "Deserialize error in path: can not parse \"" + encode_percent(text) + "\" to a u32");
-	return shard;
+	if (const auto shard = model::parse_number<model::ShardId>(text))
+		return *shard;
+	throw model::Error(model::ErrorKind::kMalformed,
+					   "Deserialize error in path: can not parse \"" + encode_percent(text) + "\" to a u32");
 }
 
 template <class Request> struct ShardRead {
@@ -82,49 +78,37 @@ Answer retrieve_in_shard(Dispatcher &dispatcher, const Call &call)
 Answer scroll_shard(Dispatcher &dispatcher, const Call &call)
 {
 	const auto read = shard_read(call, decode_scroll);
-	JsonWriter out;
-	write_scroll_result(out, dispatcher.scroll(collection_of(call), read.request, read.params));
-	return result(out);
+	return result_of(write_scroll_result, dispatcher.scroll(collection_of(call), read.request, read.params));
 }
 
 Answer count_in_shard(Dispatcher &dispatcher, const Call &call)
 {
 	const auto read = shard_read(call, decode_count);
-	JsonWriter out;
-	out.begin_object();
-	out.unsigned_integer("count", dispatcher.count(collection_of(call), read.request, read.params));
-	out.end_object();
-	return result(out);
+	return {Answer::kResult,
+			model::json_object()
+				.unsigned_integer("count", dispatcher.count(collection_of(call), read.request, read.params))
+				.take_object()};
 }
 
 Answer clean_shard(Dispatcher &dispatcher, const Call &call)
 {
 	const model::ShardId shard = shard_in_path(call);
-	JsonWriter out;
-	write_update_result(out, dispatcher.clean_shard(collection_of(call), shard, update_params(call)));
-	return result(out);
+	return result_of(write_update_result, dispatcher.clean_shard(collection_of(call), shard, update_params(call)));
 }
 
 /* ---- rebalancing ---- */
-
-Answer rebalance_answer(const model::Rebalance &rebalance)
-{
-	JsonWriter out;
-	write_rebalance(out, rebalance);
-	return result(out);
-}
 
 Answer start_rebalance(Dispatcher &dispatcher, const Call &call)
 {
 	const dispatch::Timeout timeout = query_integer(call, "timeout", 1);
 	const auto request = call.request.body.empty() ? model::RebalanceRequest() : decoded(call, decode_rebalance);
-	return rebalance_answer(dispatcher.rebalance(request, timeout));
+	return result_of(write_rebalance, dispatcher.rebalance(request, timeout));
 }
 
 Answer last_rebalance(Dispatcher &dispatcher, const Call &)
 {
 	const std::optional<model::Rebalance> last = dispatcher.rebalance_status();
-	return last ? rebalance_answer(*last) : Answer{Answer::kResult, "null"};
+	return last ? result_of(write_rebalance, *last) : Answer{Answer::kResult, "null"};
 }
 
 Answer stop_rebalance(Dispatcher &dispatcher, const Call &call)

@@ -3,14 +3,13 @@
  */
 #include "api/rest/snapshot_routes.h"
 
-#include <charconv>
-
 #include "api/http/download.h"
 #include "api/http/multipart.h"
 #include "api/http/server.h"
 #include "api/rest/handler.h"
 #include "api/rest/parameters.h"
 #include "model/iso_time.h"
+#include "model/text.h"
 #include "snapshot/checksum.h"
 #include "snapshot/snapshots.h"
 
@@ -32,8 +31,8 @@ snapshot::Scope scope_of(const Call &call)
 			scope.collection = text;
 		if (parameter.first != "shard_id")
 			continue;
-		const auto parsed = std::from_chars(text.data(), text.data() + text.size(), scope.shard.emplace());
-		if (parsed.ec != std::errc() || parsed.ptr != text.data() + text.size())
+		scope.shard = model::parse_number<model::ShardId>(text);
+		if (!scope.shard)
 			throw model::Error(model::ErrorKind::kMalformed,
 							   "Deserialize error in path: can not parse \"" + text + "\" to a u32");
 	}
@@ -68,9 +67,7 @@ Answer create_snapshot(Snapshots &snapshots, const Call &call)
 	const std::optional<snapshot::Description> description = snapshots.create(scope_of(call), wait_of(call));
 	if (!description)
 		return success(snapshot::Wait::kNo);
-	JsonWriter out;
-	write_description(out, *description);
-	return result(out);
+	return result_of(write_description, *description);
 }
 
 Answer list_snapshots(Snapshots &snapshots, const Call &call)

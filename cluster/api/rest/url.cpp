@@ -5,25 +5,19 @@
 
 #include <algorithm>
 
+#include "model/text.h"
+
 namespace vecext::api::rest {
 
 namespace {
-
-int hex_digit(char c)
-{
-	if (c >= '0' && c <= '9')
-		return c - '0';
-	const char lower = static_cast<char>(c | 0x20);
-	return lower >= 'a' && lower <= 'f' ? lower - 'a' + 10 : -1;
-}
 
 std::string decode(std::string_view text, bool plus_is_blank)
 {
 	std::string out;
 	out.reserve(text.size());
 	for (size_t i = 0; i < text.size(); i++) {
-		const int high = i + 2 < text.size() ? hex_digit(text[i + 1]) : -1;
-		const int low = i + 2 < text.size() ? hex_digit(text[i + 2]) : -1;
+		const int high = i + 2 < text.size() ? model::hex_digit(text[i + 1]) : -1;
+		const int low = i + 2 < text.size() ? model::hex_digit(text[i + 2]) : -1;
 		if (text[i] == '%' && high >= 0 && low >= 0) {
 			out.push_back(static_cast<char>(high << 4 | low));
 			i += 2;

@@ -10,6 +10,8 @@
 #include <cctype>
 #include <exception>
 
+#include "model/text.h"
+
 namespace vecext::http_client {
 
 namespace {
@@ -110,9 +112,8 @@ struct Exchange {
 		if (colon == std::string_view::npos || begin == std::string_view::npos ||
 			response.headers.size() > most_headers)
 			return;
-		std::string name(line.substr(0, colon));
-		std::transform(name.begin(), name.end(), name.begin(), [](unsigned char c) { return std::tolower(c); });
-		response.headers[name] = line.substr(begin, line.find_last_not_of(" \t\r\n") + 1 - begin);
+		response.headers[model::lower_case(line.substr(0, colon))] =
+			line.substr(begin, line.find_last_not_of(" \t\r\n") + 1 - begin);
 	}
 };
 
