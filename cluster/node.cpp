@@ -244,11 +244,7 @@ void try_api_ports(const Settings &settings)
 {
 	const config::ServiceSettings &service = settings.service;
 	const files::TlsFiles tls = tls_files(settings);
-	const auto not_ready = [](const api::http::Request &) {
-		api::http::Response response;
-		response.status = 503;
-		return response;
-	};
+	const auto not_ready = [](const api::http::Request &) { return api::http::Response{.status = 503}; };
 	api::http::Server trial({.threads = 1});
 	for (const std::optional<uint16_t> port :
 		 {std::optional(service.http_port), service.grpc_port, service.metrics_port})

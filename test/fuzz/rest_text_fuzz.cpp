@@ -34,9 +34,9 @@ void check_syntax(const std::string &json)
 
 std::string as_json(std::string_view text)
 {
-	std::string json;
-	api::append_quoted(json, text);
-	return json;
+	model::JsonWriter json;
+	json.text(text);
+	return json.take();
 }
 
 void check_escape(const std::string &text)

@@ -45,4 +45,12 @@ std::string path_below(std::string path, std::string_view field, int64_t index)
 	return path;
 }
 
+std::string number_text(double value)
+{
+	std::string text = std::to_string(value);
+	while (text.back() == '0' && text[text.size() - 2] != '.')
+		text.pop_back();
+	return text;
+}
+
 } /* namespace vecext::api */

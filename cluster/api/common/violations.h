@@ -35,4 +35,26 @@ private:
 /* The path of a field, or of an element where `index` is not negative, below `path`. */
 std::string path_below(std::string path, std::string_view field, int64_t index);
 
+std::string number_text(double value);
+inline std::string number_text(uint64_t value)
+{
+	return std::to_string(value);
+}
+
+/* These return the value, and tell `place` of a violation. NaN is one. */
+template <class Place, class Number> Number not_below(const Place &place, Number value, Number minimum)
+{
+	if (!(value >= minimum))
+		place.violation("value " + number_text(value) + " invalid, must be " + number_text(minimum) + " or larger");
+	return value;
+}
+
+template <class Place, class Number> Number within(const Place &place, Number value, Number minimum, Number maximum)
+{
+	if (!(value >= minimum && value <= maximum))
+		place.violation("value " + number_text(value) + " invalid, must be from " + number_text(minimum) + " to " +
+						number_text(maximum));
+	return value;
+}
+
 } /* namespace vecext::api */

@@ -7,38 +7,6 @@
 
 namespace vecext::api::grpc {
 
-namespace {
-
-std::string text_of(uint64_t value)
-{
-	return std::to_string(value);
-}
-
-std::string text_of(double value)
-{
-	std::string text = std::to_string(value);
-	while (text.back() == '0' && text[text.size() - 2] != '.')
-		text.pop_back();
-	return text;
-}
-
-template <class Number> Number not_below(const Place &place, Number value, Number minimum)
-{
-	if (!(value >= minimum))
-		place.violation("value " + text_of(value) + " invalid, must be " + text_of(minimum) + " or larger");
-	return value;
-}
-
-template <class Number> Number within(const Place &place, Number value, Number minimum, Number maximum)
-{
-	if (!(value >= minimum && value <= maximum))
-		place.violation("value " + text_of(value) + " invalid, must be from " + text_of(minimum) + " to " +
-						text_of(maximum));
-	return value;
-}
-
-} /* namespace */
-
 void unconvertible(const std::string &text)
 {
 	throw model::Error(model::ErrorKind::kMalformed, text);

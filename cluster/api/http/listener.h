@@ -35,7 +35,7 @@ public:
 		/* In the thread in front. watch() returns how soon it needs the next call. */
 		enum class Urgency : uint8_t { kIdle, kUsual, kSoon };
 		virtual Urgency watch(Clock::time_point now) = 0;
-		virtual void begin_draining() = 0;
+		virtual void begin_draining() {} /* once the ports are closed */
 		virtual bool has_connections() = 0;
 	};
 

@@ -38,16 +38,16 @@ struct Request {
 
 struct Response {
 	unsigned status = 200;
-	std::string content_type; /* "" for an empty body */
-	std::string body;
+	std::string content_type{}; /* "" for an empty body */
+	std::string body{};
 	/* In place of `body`. Its destructor must not block. If it throws, the connection is cut, so that
 	 * the client sees an incomplete answer. Without a length it is sent in chunks. */
-	std::shared_ptr<files::Source> source;
-	std::optional<uint64_t> source_length;
-	std::vector<std::pair<std::string, std::string>> headers;
+	std::shared_ptr<files::Source> source{};
+	std::optional<uint64_t> source_length{};
+	std::vector<std::pair<std::string, std::string>> headers{};
 	/* For logs and metrics: the route's pattern ("/collections/{collection_name}"), "" when none matched. */
-	std::string_view endpoint;
-	std::string collection; /* that the route's path names; "" for none */
+	std::string_view endpoint{};
+	std::string collection{}; /* that the route's path names; "" for none */
 };
 
 /* "Not Found" for 404; "Status" for one that we never send. */

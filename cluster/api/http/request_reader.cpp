@@ -145,15 +145,11 @@ Response refusal_for(const Error &error, uint64_t limit)
 
 Response refusal(unsigned status, const std::string &text)
 {
-	Response response;
-	response.status = status;
-	response.content_type = "application/json";
 	model::JsonWriter out;
 	out.begin_object();
 	out.begin_object("status");
 	out.text("error", text).end_object();
-	response.body = out.number("time", 0).take_object();
-	return response;
+	return {status, "application/json", out.number("time", 0).take_object()};
 }
 
 Response too_large(std::optional<uint64_t> length, uint64_t limit)

@@ -87,7 +87,7 @@ public:
 
 	void stop()
 	{
-		if (listener.has_stopped())
+		if (draining.exchange(true))
 			return;
 		if (!listener.drain(options.drain_timeout))
 			spdlog::warn("some requests did not end in time");
@@ -179,7 +179,6 @@ private:
 		return lacks_workers() ? Urgency::kSoon : Urgency::kUsual;
 	}
 
-	void begin_draining() override { draining = true; }
 	bool has_connections() override { return sessions.count() > 0; }
 
 	const ServerOptions options;

@@ -85,13 +85,6 @@ bool is_public_name(const std::string &name)
 	return path.find("/.") == std::string::npos && path.find("//") == std::string::npos;
 }
 
-http::Response response_of_status(unsigned status)
-{
-	http::Response response;
-	response.status = status;
-	return response;
-}
-
 class Pages {
 public:
 	explicit Pages(std::string folder) : folder_(std::move(folder))
@@ -109,8 +102,8 @@ public:
 		if (request.path == "/dashboard/")
 			return secured(response_for(request, kStartPage));
 		if (request.path.ends_with('/'))
-			return secured(response_of_status(404));
-		http::Response redirect = response_of_status(302);
+			return secured({.status = 404});
+		http::Response redirect = {.status = 302};
 		redirect.headers.emplace_back("Location", "dashboard/");
 		return secured(std::move(redirect));
 	}
@@ -125,11 +118,10 @@ private:
 	{
 		if (folder_.empty()) {
 			const auto found = std::ranges::find(built_in_, name, &http::StaticFile::name);
-			return found == built_in_.end() ? response_of_status(404) : http::static_file_response(request, *found);
+			return found == built_in_.end() ? {.status = 404} : http::static_file_response(request, *found);
 		}
 		const files::FoundFile found = is_public_name(name) ? files::open_beneath(folder_, name) : files::FoundFile();
-		return found.file ? http::static_file_response(request, {name, found.file, found.version})
-						  : response_of_status(404);
+		return found.file ? http::static_file_response(request, {name, found.file, found.version}) : {.status = 404};
 	}
 
 	Answer secured(http::Response response) const

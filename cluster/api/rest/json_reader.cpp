@@ -42,14 +42,6 @@ std::string_view type_name(simdjson::dom::element value)
 	}
 }
 
-std::string number_text(double value)
-{
-	std::string text = std::to_string(value);
-	while (text.back() == '0' && text[text.size() - 2] != '.')
-		text.pop_back();
-	return text;
-}
-
 } /* namespace */
 
 Body::Body(const std::string &json)
@@ -226,36 +218,22 @@ float Node::number32() const
 
 uint64_t Node::at_least(uint64_t minimum) const
 {
-	const uint64_t value = unsigned_integer();
-	if (value < minimum)
-		violation("value " + std::to_string(value) + " invalid, must be " + std::to_string(minimum) + " or larger");
-	return value;
+	return not_below(*this, unsigned_integer(), minimum);
 }
 
 uint64_t Node::between(uint64_t minimum, uint64_t maximum) const
 {
-	const uint64_t value = unsigned_integer();
-	if (value < minimum || value > maximum)
-		violation("value " + std::to_string(value) + " invalid, must be from " + std::to_string(minimum) + " to " +
-				  std::to_string(maximum));
-	return value;
+	return within(*this, unsigned_integer(), minimum, maximum);
 }
 
 double Node::number_at_least(double minimum) const
 {
-	const double value = number();
-	if (!(value >= minimum))
-		violation("value " + number_text(value) + " invalid, must be " + number_text(minimum) + " or larger");
-	return value;
+	return not_below(*this, number(), minimum);
 }
 
 double Node::number_between(double minimum, double maximum) const
 {
-	const double value = number();
-	if (!(value >= minimum && value <= maximum))
-		violation("value " + number_text(value) + " invalid, must be from " + number_text(minimum) + " to " +
-				  number_text(maximum));
-	return value;
+	return within(*this, number(), minimum, maximum);
 }
 
 size_t Node::word_among(std::span<const std::string_view> words) const

@@ -132,13 +132,6 @@ http::Response plain_text(unsigned status, std::string text)
 	return response;
 }
 
-http::Response empty_response(unsigned status)
-{
-	http::Response response;
-	response.status = status;
-	return response;
-}
-
 /* "" where the route is about none. */
 std::string_view collection_in(const std::vector<std::pair<std::string_view, std::string>> &parameters)
 {
@@ -248,7 +241,7 @@ http::Response Router::authorized(const http::Request &request, const Match &mat
 			access = std::get<auth::Access>(authentication);
 		}
 		if (!match.route)
-			return empty_response(404);
+			return {.status = 404};
 		const Call call{request, access, match.parameters, parse_query_string(request.query)};
 		const std::string_view collection = collection_in(match.parameters);
 		if (!collection.empty())
