@@ -118,10 +118,12 @@ private:
 	{
 		if (folder_.empty()) {
 			const auto found = std::ranges::find(built_in_, name, &http::StaticFile::name);
-			return found == built_in_.end() ? {.status = 404} : http::static_file_response(request, *found);
+			return found == built_in_.end() ? http::Response{.status = 404}
+											: http::static_file_response(request, *found);
 		}
 		const files::FoundFile found = is_public_name(name) ? files::open_beneath(folder_, name) : files::FoundFile();
-		return found.file ? http::static_file_response(request, {name, found.file, found.version}) : {.status = 404};
+		return found.file ? http::static_file_response(request, {name, found.file, found.version})
+						  : http::Response{.status = 404};
 	}
 
 	Answer secured(http::Response response) const

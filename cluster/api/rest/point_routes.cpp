@@ -75,10 +75,8 @@ Answer scroll(Dispatcher &dispatcher, const Call &call)
 Answer count(Dispatcher &dispatcher, const Call &call)
 {
 	const auto request = decoded(call, decode_count);
-	return {Answer::kResult,
-			model::json_object()
-				.unsigned_integer("count", dispatcher.count(collection_of(call), request, read_params(call)))
-				.take_object()};
+	const uint64_t points = dispatcher.count(collection_of(call), request, read_params(call));
+	return {Answer::kResult, model::json_object().unsigned_integer("count", points).take_object()};
 }
 
 Answer facet(Dispatcher &dispatcher, const Call &call)
@@ -104,7 +102,8 @@ template <class Decode> auto search_route(Decode decode, Shape shape)
 	return [decode, shape](Dispatcher &dispatcher, const Call &call) {
 		const model::QueryRequest request = decoded(call, decode);
 		require_lookups(call.access, request);
-		return result_of(write_hits, {dispatcher.query(collection_of(call), request, read_params(call))}, shape);
+		return result_of(write_hits,
+						 model::QueryOutcome{dispatcher.query(collection_of(call), request, read_params(call))}, shape);
 	};
 }
 

@@ -84,10 +84,8 @@ Answer scroll_shard(Dispatcher &dispatcher, const Call &call)
 Answer count_in_shard(Dispatcher &dispatcher, const Call &call)
 {
 	const auto read = shard_read(call, decode_count);
-	return {Answer::kResult,
-			model::json_object()
-				.unsigned_integer("count", dispatcher.count(collection_of(call), read.request, read.params))
-				.take_object()};
+	const uint64_t points = dispatcher.count(collection_of(call), read.request, read.params);
+	return {Answer::kResult, model::json_object().unsigned_integer("count", points).take_object()};
 }
 
 Answer clean_shard(Dispatcher &dispatcher, const Call &call)
