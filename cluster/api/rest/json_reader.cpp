@@ -223,7 +223,7 @@ uint64_t Node::at_least(uint64_t minimum) const
 
 uint64_t Node::between(uint64_t minimum, uint64_t maximum) const
 {
-	return within(*this, unsigned_integer(), minimum, maximum);
+	return api::within(*this, unsigned_integer(), minimum, maximum);
 }
 
 double Node::number_at_least(double minimum) const
@@ -233,7 +233,7 @@ double Node::number_at_least(double minimum) const
 
 double Node::number_between(double minimum, double maximum) const
 {
-	return within(*this, number(), minimum, maximum);
+	return api::within(*this, number(), minimum, maximum);
 }
 
 size_t Node::word_among(std::span<const std::string_view> words) const
