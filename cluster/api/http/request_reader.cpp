@@ -10,8 +10,9 @@
 #include <limits>
 #include <utility>
 
-#include "api/common/json_text.h"
 #include "api/error_status.h"
+#include "model/json_writer.h"
+#include "model/text.h"
 
 namespace vecext::api::http {
 
@@ -120,11 +121,8 @@ Request head_of(const WireRequest &from)
 	Request request;
 	request.method = method_of(from.method());
 	set_target(view(from.target()), request);
-	for (const auto &field : from) {
-		std::string name(view(field.name_string()));
-		std::transform(name.begin(), name.end(), name.begin(), [](unsigned char c) { return std::tolower(c); });
-		request.headers.emplace_back(std::move(name), view(field.value()));
-	}
+	for (const auto &field : from)
+		request.headers.emplace_back(model::lower_case(view(field.name_string())), view(field.value()));
 	return request;
 }
 
@@ -147,13 +145,11 @@ Response refusal_for(const Error &error, uint64_t limit)
 
 Response refusal(unsigned status, const std::string &text)
 {
-	Response response;
-	response.status = status;
-	response.content_type = "application/json";
-	response.body = "{\"status\":{\"error\":";
-	append_quoted(response.body, text);
-	response.body += "},\"time\":0.0}";
-	return response;
+	model::JsonWriter out;
+	out.begin_object();
+	out.begin_object("status");
+	out.text("error", text).end_object();
+	return {status, "application/json", out.number("time", 0).take_object()};
 }
 
 Response too_large(std::optional<uint64_t> length, uint64_t limit)

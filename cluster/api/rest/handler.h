@@ -5,12 +5,14 @@
 
 #include "api/common/unknown_fields.h"
 #include "api/rest/json_reader.h"
-#include "api/rest/json_writer.h"
 #include "api/rest/lifted_vectors.h"
 #include "api/rest/route.h"
+#include "model/json_writer.h"
 #include "tracing/span.h"
 
 namespace vecext::api::rest {
+
+using model::JsonWriter;
 
 /* The request's body, decoded and checked. */
 template <class Decode> auto decoded(const Call &call, Decode decode)
@@ -28,6 +30,14 @@ inline const std::string &collection_of(const Call &call)
 inline Answer result(JsonWriter &out)
 {
 	return {Answer::kResult, out.take(), 200, "application/json"};
+}
+
+/* What write(out, values...) writes. */
+template <class Write, class... Values> Answer result_of(const Write &write, const Values &...values)
+{
+	JsonWriter out;
+	write(out, values...);
+	return result(out);
 }
 
 } /* namespace vecext::api::rest */
