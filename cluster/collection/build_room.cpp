@@ -3,7 +3,6 @@
  */
 #include "collection/build_room.h"
 
-#include "collection/collection.h"
 #include "model/error.h"
 #include "postgres/disk_room.h"
 #include "postgres/sql_text.h"
@@ -23,17 +22,6 @@ void require_room_for_build(postgres::Connection &connection, const std::string 
 							   "The disk is almost full, so the index does not fit.");
 	}
 	postgres::require_disk_room();
-}
-
-void retry_with_more_room(const std::exception &failure, const std::weak_ptr<Collection> &collection)
-{
-	const auto *error = dynamic_cast<const model::Error *>(&failure);
-	if (!error || error->kind() != model::ErrorKind::kInsufficientStorage)
-		return;
-	postgres::when_disk_room_grows([collection] {
-		if (const auto alive = collection.lock(); alive && !alive->is_dropped())
-			alive->resume_index_builds();
-	});
 }
 
 } /* namespace vecext::collection */

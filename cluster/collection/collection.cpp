@@ -3,11 +3,7 @@
  */
 #include "collection/collection.h"
 
-#include <algorithm>
-
 #include "collection/catalog/catalog_script.h"
-#include "collection/open_shards.h"
-#include "collection/metadata/placement.h"
 #include "model/error.h"
 #include "postgres/fail_fast.h"
 #include "postgres/sql_error.h"
@@ -26,36 +22,40 @@ constexpr uint64_t kFewPoints = 1000;
 
 Collection::Collection(CollectionContext context, StoredCollection stored)
 	: context_(std::move(context)), number_(stored.number), name_(stored.name),
-	  state_(make_state(std::move(stored), nullptr))
+	  state_(make_state(context_, std::move(stored), nullptr))
 {
 }
 
 /* ---- state ---- */
 
-Collection::StatePtr Collection::make_state(StoredCollection stored, const State *before) const
-{
-	shard::ShardSchema schema = schema_of(stored);
-	shard::ShardHolder shards = open_shards(context_, stored, before ? &before->shards : nullptr);
-	auto metadata = std::make_shared<const model::CollectionMetadata>(metadata_of(stored));
-	return std::make_shared<const State>(
-		State{std::move(metadata), std::move(stored), std::move(schema), std::move(shards)});
-}
-
-Collection::StatePtr Collection::state() const
+StatePtr Collection::state() const
 {
 	const std::lock_guard lock(state_mutex_);
 	return state_;
 }
 
+StatePtr Collection::live_state() const
+{
+	require_alive();
+	return state();
+}
+
+StatePtr Collection::settled_state()
+{
+	require_alive();
+	settle_doubts();
+	return state();
+}
+
 void Collection::set_state(StoredCollection stored)
 {
-	StatePtr next = make_state(std::move(stored), state().get());
+	StatePtr next = make_state(context_, std::move(stored), state().get());
 	const std::lock_guard lock(state_mutex_);
 	state_ = std::move(next);
 	has_new_state_.notify_all();
 }
 
-Collection::StatePtr Collection::await_newer_state(const StatePtr &known, Deadline until) const
+StatePtr Collection::await_newer_state(const StatePtr &known, Deadline until) const
 {
 	constexpr std::chrono::milliseconds kLookAtDeadline{50};
 	context_.pool->expect_update(); /* the worker needs no core meanwhile */
@@ -98,7 +98,7 @@ void Collection::adopt_catalog()
 			before->shards.find_local(shard.shard)->catch_up(shard);
 	set_state(*std::move(stored));
 	in_doubt_ = false;
-	update_builds(before->stored);
+	indexes_.follow_change(before->stored);
 }
 
 std::shared_ptr<const model::CollectionMetadata> Collection::metadata() const
@@ -106,46 +106,10 @@ std::shared_ptr<const model::CollectionMetadata> Collection::metadata() const
 	return state()->metadata;
 }
 
-model::Placement Collection::placement() const
-{
-	const StatePtr now = state();
-	model::Placement shards = placement_of(*now->metadata, context_.settings.peer_id);
-	for (const auto &[id, set] : now->shards.all())
-		shards[id] = *set->replicas().placement();
-	return shards;
-}
-
-uint64_t Collection::operation_id() const
-{
-	uint64_t last = 0;
-	const StatePtr now = state();
-	for (const auto &shard : now->shards.local())
-		last = std::max(last, shard->operations());
-	return last;
-}
-
 void Collection::require_alive() const
 {
 	if (dropped_)
 		throw model::collection_not_found(name_);
-}
-
-uint64_t Collection::timeout_seconds(const model::ReadParams &params) const
-{
-	constexpr uint64_t most = 1'000'000;
-	return std::min(params.timeout_seconds.value_or(context_.settings.search_timeout_seconds), most);
-}
-
-Deadline Collection::deadline(const model::ReadParams &params) const
-{
-	const Deadline patience(params.patience.until, params.patience.gone);
-	return patience.not_after(std::chrono::steady_clock::now() + std::chrono::seconds(timeout_seconds(params)));
-}
-
-model::Error Collection::timed_out(const std::string &operation, const model::ReadParams &params) const
-{
-	return model::Error(model::ErrorKind::kTimeout, "Timeout error: Operation '" + operation + "' timed out after " +
-														std::to_string(timeout_seconds(params)) + "s");
 }
 
 /* ---- changes ---- */
@@ -170,6 +134,14 @@ void Collection::adopt(const model::CollectionMetadata &wanted)
 		follow(wanted);
 }
 
+void Collection::amend(const Amend &change)
+{
+	const std::lock_guard lock(changing_);
+	adopt_catalog();
+	if (std::optional<StoredCollection> next = change(*state()))
+		store(*std::move(next));
+}
+
 void Collection::follow(const model::CollectionMetadata &wanted)
 {
 	const StatePtr before = state();
@@ -180,9 +152,9 @@ void Collection::follow(const model::CollectionMetadata &wanted)
 	for (const auto &[path, index] : next.payload_indexes)
 		if (!find_payload_index(before->stored, index.suffix))
 			new_fields.push_back(path);
-	if (!context_.network || (points() <= kFewPoints && !alters_tables(before->stored, next)))
+	if (!context_.network || (before->local_points() <= kFewPoints && !alters_tables(before->stored, next)))
 		for (const std::string &path : new_fields)
-			build_at_once(path, &next.payload_indexes.at(path));
+			indexes_.build_at_once(turn_for_change(), path, &next.payload_indexes.at(path));
 	store(std::move(next));
 	for (const std::string &path : new_fields)
 		context_.issues->resolve(name_, path);
@@ -201,7 +173,7 @@ void Collection::store(StoredCollection next)
 	require_alive();
 	doubting(&in_doubt_, [&] { context_.catalog->alter(before->stored, next); });
 	set_state(std::move(next));
-	update_builds(before->stored);
+	indexes_.follow_change(before->stored);
 }
 
 /* A peer cannot let a build finish first: other peers' requests wait for this change. */
@@ -211,8 +183,7 @@ scheduling::TableTurns::Turn Collection::turn_for_change()
 		return turns_.for_change();
 	return turns_.for_change([this] {
 		interrupt_snapshot();
-		build_interrupted_ = true;
-		context_.worker->cancel(this);
+		indexes_.interrupt();
 	});
 }
 
@@ -222,13 +193,13 @@ void Collection::drop(const std::string &successor_script)
 	try {
 		const scheduling::TableTurns::Turn turn = turns_.for_change([this] {
 			interrupt_snapshot();
-			context_.worker->cancel(this);
+			indexes_.cancel();
 		});
 		context_.catalog->drop(state()->stored, successor_script);
 	} catch (...) {
 		if (!context_.network) {
 			dropped_ = false;
-			update_builds({});
+			indexes_.follow_change({});
 		}
 		throw;
 	}

@@ -10,89 +10,53 @@
 #include <condition_variable>
 #include <memory>
 #include <mutex>
+#include <shared_mutex>
 #include <string>
 
-#include "collection/catalog/catalog.h"
-#include "collection/metadata/config_change.h"
-#include "collection/index_builds.h"
-#include "collection/index_worker.h"
-#include "collection/issues.h"
-#include "collection/metadata/metadata_change.h"
-#include "collection/query/inputs.h"
-#include "collection/limits/quota.h"
-#include "collection/limits/rate_limiter.h"
-#include "collection/limits/read_admission.h"
-#include "collection/query/shard_reads.h"
-#include "collection/catalog/staged_shards.h"
-#include "collection/usage_meter.h"
-#include "model/collection_info.h"
-#include "model/inspection.h"
-#include "model/query.h"
-#include "model/update.h"
-#include "shard/routing/shard_holder.h"
-#include "shard/update_outcome.h"
 #include "base/scheduling/changes_first_mutex.h"
 #include "base/scheduling/table_turns.h"
-
-namespace vecext::peer {
-class Network;
-}
-
-namespace vecext::shard {
-class LocalReplicas;
-class ReplicaStorage;
-struct InspectionCall;
-struct ReadCall;
-struct UpdateCall;
-}
+#include "collection/catalog/staged_shards.h"
+#include "collection/index_builder.h"
+#include "collection/limits/rate_limiter.h"
+#include "collection/limits/read_admission.h"
+#include "collection/metadata/config_change.h"
+#include "collection/metadata/metadata_change.h"
+#include "collection/query/inputs.h"
+#include "collection/query/shard_reads.h"
+#include "collection/usage_meter.h"
+#include "model/query.h"
+#include "model/update.h"
+#include "postgres/sql_error.h"
+#include "shard/local_replicas.h"
+#include "shard/update_outcome.h"
 
 namespace vecext::collection {
 
-struct NodeSettings {
-	model::CollectionDefaults defaults;
-	uint64_t search_timeout_seconds = 60;
-	std::optional<uint64_t> max_collections;
-	model::QuotaConfig quota; /* until the catalog has another */
-	Quota::Measure measure;   /* unset: nothing is known, no quota holds */
-	std::chrono::duration<double> slow_read{1.2};
-	std::string id; /* of the process, by which it is known as the database's owner */
-	model::PeerId peer_id = 0;
-	model::TransferMethod transfer_method = model::TransferMethod::kSnapshot;
-	bool resharding_enabled = false, drives_resharding = false;
-	model::Memory most_memory = model::Memory::kPinned; /* that an index gets */
-};
-
-/* What collections share. */
-struct CollectionContext {
-	std::shared_ptr<postgres::Pool> pool;
-	std::shared_ptr<Catalog> catalog;
-	IndexWorker *worker = nullptr; /* of the TableOfContent, which ends it before the collections */
-	std::shared_ptr<Quota> quota;
-	std::shared_ptr<Issues> issues;
-	std::shared_ptr<peer::Network> network;         /* null on a single node */
-	std::shared_ptr<shard::LocalReplicas> replicas; /* null on a single node */
-	NodeSettings settings;
-};
-
-class Collection : public std::enable_shared_from_this<Collection> {
+class Collection final : public IndexHost {
 public:
-	struct State {
-		std::shared_ptr<const model::CollectionMetadata> metadata;
-		StoredCollection stored;
-		shard::ShardSchema schema;
-		shard::ShardHolder shards;
-	};
-	using StatePtr = std::shared_ptr<const State>;
-
 	Collection(CollectionContext context, StoredCollection stored);
 
-	StatePtr state() const;
+	StatePtr state() const override;
+	StatePtr live_state() const; /* throws as require_alive() does */
+	StatePtr settled_state();    /* the same, after settle_doubts() */
+	void settle_doubts();        /* reads the catalog if a failed change may have been committed */
+
+	/* Returns work(state). Calls it again if the tables changed meanwhile. */
+	template <class Work> auto with_tables(const Work &work);
+	/* The same, and again if a shard says that the read is misrouted. */
+	template <class Work> auto with_state(const Work &work);
+	/* The same for a client. Strict mode and rate limits see the read once, however often it runs. */
+	template <class Work> auto admitted(ClientRead read, const model::ReadParams &params, const Work &work);
+
+	/* No column is added or dropped while this is held. Not locked if the time ends first. */
+	auto hold_columns(std::chrono::steady_clock::time_point until) { return std::shared_lock(columns_, until); }
 
 	uint64_t number() const { return number_; }
 	const std::string &name() const { return name_; }
 	std::shared_ptr<const model::CollectionMetadata> metadata() const; /* that the tables follow */
-	model::Placement placement() const;                                /* the newest that this node knows */
-	uint64_t operation_id() const;                                     /* the highest of the local shards */
+	const CollectionContext &context() const { return context_; }
+	IndexBuilder &indexes() { return indexes_; }
+	UsageMeter &usage() { return usage_; }
 
 	/* On a single node: applies the edit, with its payload index. False if nothing had to change. */
 	bool edit(const CollectionEdit &edit, const ChangeRules &rules);
@@ -100,20 +64,12 @@ public:
 	/* On a peer: makes the tables follow newer metadata. Large indexes are built in the background. */
 	void adopt(const model::CollectionMetadata &wanted);
 
-	/* Starts the builds that a restart interrupted or that failed. */
-	void resume_index_builds();
-
-	/* Gives the local indexes their placements. A failure is logged, and the next change tries again. */
-	void place_indexes();
-
-	/* Whether the field's index is still to be built here. Throws the error of a failed build. */
-	bool lacks_field_index(const std::string &path) const;
-
 	/* Drops its tables. From then on, and meanwhile, calls throw collection_not_found. If that
 	 * fails, a single node serves it again, but a peer does not. `successor_script` runs in the
 	 * same transaction. */
 	void drop(const std::string &successor_script = "");
-	bool is_dropped() const { return dropped_; }
+	bool is_dropped() const override { return dropped_; }
+	void require_alive() const; /* throws collection_not_found */
 
 	/* Calls `read` while no change alters the tables; updates go on. A change waits for the end, but
 	 * a drop, or a change in a cluster, sets `stop`. Throws if that is set before `read` begins. */
@@ -127,15 +83,6 @@ public:
 	 * operation. The other replicas are then marked dead, and get a full copy. Throws shard::NotLeader,
 	 * and kLockNotAvailable as replace_shards() does. Nothing has changed then. */
 	void replace_replica(const StagedShards &staged, model::ShardId shard);
-
-	model::CollectionInfo info(); /* of all shards, wherever they are */
-
-	/* Of the shards on this node. These never call a peer. */
-	model::CollectionInfo summary(); /* without payload_schema; asks PostgreSQL nothing */
-	model::Optimizations optimizations();
-	model::StorageSizes storage_sizes();
-	std::vector<model::LocalShardInfo> local_shards();
-	UsageMeter &usage() { return usage_; }
 
 	/* Updates: all are checked before the first is carried out. */
 	std::vector<model::UpdateResult> update(std::vector<model::UpdateOperation> operations,
@@ -151,13 +98,6 @@ public:
 	 * nothing about it. */
 	bool has_point(const model::Filter &filter);
 
-	/* Vectors of points by their ids. Throws point_not_found and unknown_vector. */
-	queries::PointVectors stored_vectors(const std::string &vector, const std::vector<model::PointId> &ids,
-										 const queries::LookupKeys &keys, const shard::ReadOptions &options);
-
-	/* After a read: where it was slow, unindexed fields of its filters become issues. */
-	void report_if_slow(std::chrono::duration<double> took, const std::vector<const model::Filter *> &filters);
-
 	/* The collection that a request's lookup_from names; throws not_found. */
 	using CollectionFinder = std::function<std::shared_ptr<Collection>(const std::string &name)>;
 
@@ -172,37 +112,10 @@ public:
 	/* By ascending id. */
 	std::vector<model::MatrixRow> search_matrix(const model::MatrixRequest &request, const model::ReadParams &params);
 
-	/* Both ask all peers that have a replica, and report those that fail. The first throws only if no
-	 * replica answers, the second if no replica of some shard does. */
-	std::vector<model::ReplicaReport> inspect_indexes(const model::IndexesRequest &request,
-													  const model::ReadParams &params);
-	model::RecallReport measure_recall(const model::RecallRequest &request, const model::ReadParams &params);
-
-	/* This node's part of either: a report for each shard of the call. */
-	std::vector<model::ReplicaReport> serve_inspection(const shard::InspectionCall &call, postgres::Deadline deadline);
-
-	/* Calls of another peer to a shard on this node. That peer has applied strict mode and rate
-	 * limits, and has prepared the request for the columns that it names. A vector deleted
-	 * since then is unknown_vector, even if its name is in use again. Only a leader calls peers. */
-	enum class ServedAs : uint8_t { kAnyReplica, kLeader };
-	template <class Result> struct Served {
-		Result result;
-		uint64_t points = 0; /* of the shard, afterwards */
-	};
-	Served<shard::ReadAnswer> serve_read(const shard::ReadCall &call, ServedAs role, postgres::Deadline deadline);
-	Served<shard::UpdateOutcome> serve_update(const shard::UpdateCall &call, postgres::Deadline begin_until);
-
-	/* On a peer, once for each local shard. Asks PostgreSQL nothing. Null if it has no such table here. */
-	std::shared_ptr<shard::ReplicaStorage> replica_storage(model::ShardId id, model::Stamp stamp);
-
 private:
-	StatePtr make_state(StoredCollection stored, const State *before) const;           /* `before` may be null */
 	StatePtr await_newer_state(const StatePtr &known, postgres::Deadline until) const; /* null at the deadline */
 	void set_state(StoredCollection stored);
-	void require_alive() const;
-	model::CollectionInfo summary(const State &state);
-	void describe_builds(model::CollectionInfo *info) const { builds_.describe(info); }
-	void settle_doubts();
+	void amend(const Amend &change) override;
 
 	/* With changing_ held. */
 	void adopt_catalog();
@@ -224,39 +137,11 @@ private:
 													  model::UpdateOperation operation, model::WriteOrdering ordering,
 													  postgres::Deadline until);
 
-	/* collection_index.cpp */
-	using Build = std::function<void(Collection &, postgres::Connection &)>;
-	void build_at_once(const std::string &path, shard::PayloadIndex *index); /* with changing_ held */
-	void update_builds(const StoredCollection &before);
-	void submit_build(const std::string &suffix, const MissingIndex &index);
-	void submit_build(const std::string &key, const std::string &task, const std::string &subject, Build build);
-	void run_build(postgres::Connection &connection, uint64_t number, const std::string &subject, const Build &build);
-	void build_index(postgres::Connection &connection, const std::string &suffix);
-	bool is_bare(const shard::LocalShard &table) const;
-	void submit_table_build(const std::shared_ptr<shard::LocalShard> &table);
-	void index_table(postgres::Connection &connection, const shard::LocalShard &table);
-	bool build_on(postgres::Connection &connection, const shard::LocalShard &table, const std::string &suffix,
-				  const std::string &definition);
-	/* With a turn for builds held. */
-	void replace_index(postgres::Connection &connection, const shard::LocalShard &shard, const std::string &name,
-					   const std::string &definition);
-	void drop_unfinished_index(postgres::Connection &connection, const std::string &index);
-	bool is_ending() const;
-	uint64_t points_indexed_so_far();
-
-	/* collection_inspect.cpp */
-	std::vector<model::ReplicaReport> inspect_replicas(const State &state, const model::Placement &replicas,
-													   const model::Inspection &request,
-													   const model::ReadParams &params);
-	model::ReplicaReport inspect_table(const State &state, model::ShardId id, const model::Inspection &request,
-									   postgres::Deadline deadline);
-
 	/* collection_snapshot.cpp */
 	std::atomic<bool> *exchange_snapshot_stop(std::atomic<bool> *stop);
 	void interrupt_snapshot();
 
 	/* collection_query.cpp */
-	template <class Work> auto admitted(ClientRead read, const model::ReadParams &params, const Work &work);
 	shard::ReadOptions read_options(const model::ReadParams &params) const;
 	ShardReads client_reads(const State &state, const shard::Selector &selector, const model::ReadParams &params) const;
 	std::vector<model::QueryOutcome> query_together(const State &state,
@@ -267,25 +152,10 @@ private:
 	std::vector<std::vector<model::ScoredPoint>> query_shards(const ShardReads &reads,
 															  const std::vector<model::QueryRequest> &requests,
 															  const CollectionFinder &find, size_t width);
+	/* Vectors of points by their ids. Throws point_not_found and unknown_vector. */
+	queries::PointVectors stored_vectors(const std::string &vector, const std::vector<model::PointId> &ids,
+										 const queries::LookupKeys &keys, const shard::ReadOptions &options);
 	queries::PointLookup lookup(const CollectionFinder &find, const shard::ReadOptions &options);
-
-	static ShardReads reads(const State &state, const shard::ReadOptions &options, const shard::Selector &selector = {})
-	{
-		return {state.shards, state.schema, options, state.shards.layout().for_read(selector)};
-	}
-
-	uint64_t points() const; /* on this node */
-	uint64_t timeout_seconds(const model::ReadParams &params) const;
-	postgres::Deadline deadline(const model::ReadParams &params) const;
-	model::Error timed_out(const std::string &operation, const model::ReadParams &params) const;
-
-	/* Calls work(shard) for every local shard, side by side. */
-	template <class Work> void on_local_shards(const Work &work);
-
-	/* With the state as it is; again when the tables changed meanwhile. */
-	template <class Work> auto with_tables(const Work &work);
-	/* The same, and again when a shard says that the read is misrouted. */
-	template <class Work> auto with_state(const Work &work);
 
 	const CollectionContext context_;
 	const uint64_t number_;
@@ -301,11 +171,7 @@ private:
 	std::mutex changing_;                   /* held while the configuration changes */
 	scheduling::ChangesFirstMutex columns_; /* shared by local statements of updates, exclusive to changes of columns */
 
-	IndexBuilds builds_;
-	std::atomic<bool> build_interrupted_ = false; /* by a change, so the build begins again */
-
-	std::mutex placing_;
-	std::atomic<bool> is_placed_ = false;
+	IndexBuilder indexes_{*this, context_, turns_};
 
 	std::mutex snapshot_mutex_;
 	std::atomic<bool> *snapshot_stop_ = nullptr; /* of the snapshot that has the turn, until it is interrupted */
@@ -313,5 +179,46 @@ private:
 	RateLimiter reads_, writes_;
 	UsageMeter usage_;
 };
+
+template <class Work> auto Collection::with_tables(const Work &work)
+{
+	for (;;) {
+		const StatePtr before = settled_state();
+		try {
+			return work(*before);
+		} catch (const postgres::SqlError &error) {
+			require_alive();
+			if (error.sqlstate() != postgres::kUndefinedTable && error.sqlstate() != postgres::kUndefinedColumn)
+				throw;
+			/* A change is committed a moment before its state is set. */
+			const std::shared_lock settled(columns_, context_.deadline({}).time);
+			if (state() == before)
+				throw;
+		}
+	}
+}
+
+template <class Work> auto Collection::with_state(const Work &work)
+{
+	constexpr std::chrono::seconds kWaitForRoute{10};
+	for (std::optional<postgres::Deadline> until;;) {
+		const StatePtr before = context_.network ? state() : nullptr;
+		try {
+			return with_tables(work);
+		} catch (const shard::Rerouted &) {
+			const postgres::Deadline end = until.value_or(std::chrono::steady_clock::now() + kWaitForRoute);
+			until = end;
+			if (!await_newer_state(before, end))
+				throw;
+		}
+	}
+}
+
+template <class Work> auto Collection::admitted(ClientRead read, const model::ReadParams &params, const Work &work)
+{
+	const StatePtr now = settled_state();
+	admit_read(read, params, StrictMode(now->stored.config, now->schema), &reads_);
+	return with_state(work);
+}
 
 } /* namespace vecext::collection */

@@ -20,7 +20,7 @@ struct SentPart {
 
 /* Each shard has a thread, so that those of a failed peer find new leaders at the same time. All are
  * awaited, even after an error. Otherwise the client's next update could overtake this one. */
-std::vector<PartOutcome> send_parts(const Collection::State &route, const shard::ShardSchema &schema,
+std::vector<PartOutcome> send_parts(const State &route, const shard::ShardSchema &schema,
 									const std::vector<SentPart> &parts, model::WriteOrdering ordering,
 									postgres::Deadline until)
 {

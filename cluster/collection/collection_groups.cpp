@@ -5,10 +5,9 @@
 #include <algorithm>
 
 #include "collection/collection.h"
-#include "collection/collection_template.h"
+#include "collection/query/execute.h"
 #include "collection/query/grouping/group_lookup.h"
 #include "collection/query/grouping/group_search.h"
-#include "collection/query/execute.h"
 #include "model/error.h"
 #include "shard/sql/vector_sql.h"
 
@@ -18,24 +17,6 @@ using model::QueryRequest;
 using model::ScoredPoint;
 
 namespace {
-
-/* By score, equal scores by id in the direction of the score. */
-HitOrder score_order(bool descending)
-{
-	return [descending](const ScoredPoint &a, const ScoredPoint &b) {
-		if (a.score != b.score)
-			return descending ? a.score > b.score : a.score < b.score;
-		return descending ? b.id < a.id : a.id < b.id;
-	};
-}
-
-HitOrder value_order(model::OrderDirection direction)
-{
-	return [ascending = direction == model::OrderDirection::kAscending](const ScoredPoint &a, const ScoredPoint &b) {
-		const auto left = std::tie(a.order_value, a.id), right = std::tie(b.order_value, b.id);
-		return ascending ? left < right : right < left;
-	};
-}
 
 /* Whether scores are distances of the vector, for which less may be better. */
 bool has_distances(const model::Query &query)

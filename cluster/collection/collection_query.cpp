@@ -5,12 +5,12 @@
 #include <algorithm>
 #include <atomic>
 
+#include "base/scheduling/parallel.h"
 #include "collection/collection.h"
-#include "collection/collection_template.h"
-#include "collection/query/page.h"
-#include "collection/query/execute.h"
-#include "collection/query/query_error.h"
 #include "collection/limits/strict_mode.h"
+#include "collection/query/execute.h"
+#include "collection/query/page.h"
+#include "collection/query/query_error.h"
 #include "model/error.h"
 
 namespace vecext::collection {
@@ -21,7 +21,7 @@ using model::ScoredPoint;
 
 shard::ReadOptions Collection::read_options(const model::ReadParams &params) const
 {
-	return {deadline(params), params.consistency.value_or(model::ReadConsistency()), params.affinity};
+	return {context_.deadline(params), params.consistency.value_or(model::ReadConsistency()), params.affinity};
 }
 
 ShardReads Collection::client_reads(const State &state, const shard::Selector &selector,
@@ -30,7 +30,7 @@ ShardReads Collection::client_reads(const State &state, const shard::Selector &s
 	const shard::ReadOptions options = read_options(params);
 	if (params.scope)
 		return {state.shards, state.schema, options, {state.shards.layout().for_scope(*params.scope)}};
-	return reads(state, options, selector);
+	return state.reads(options, selector);
 }
 
 /* ---- points ---- */
@@ -53,7 +53,7 @@ queries::PointVectors Collection::stored_vectors(const std::string &vector, cons
 		std::set<model::PointId> missing(ids.begin(), ids.end());
 		const auto look_in = [&](const shard::Selector &selector) {
 			for (Record &record :
-				 reads(state, options, selector).retrieve({missing.begin(), missing.end()}, selection)) {
+				 state.reads(options, selector).retrieve({missing.begin(), missing.end()}, selection)) {
 				missing.erase(record.id);
 				if (record.vectors && !record.vectors->empty())
 					vectors[record.id] = std::move(record.vectors->front().second);
@@ -106,7 +106,7 @@ uint64_t Collection::count(const model::CountRequest &request, const model::Read
 bool Collection::has_point(const model::Filter &filter)
 {
 	const auto shared = std::make_shared<const model::Filter>(filter);
-	return with_state([&](const State &state) { return reads(state, {deadline({})}).count(shared) > 0; });
+	return with_state([&](const State &state) { return state.reads({context_.deadline({})}).count(shared) > 0; });
 }
 
 std::vector<model::FacetHit> Collection::facet(const model::FacetRequest &request, const model::ReadParams &params)
@@ -128,7 +128,7 @@ std::vector<model::QueryOutcome> Collection::query(const model::QueryBatch &batc
 		return admitted(&batch.requests, params, run);
 	} catch (const model::Error &error) {
 		if (error.kind() == model::ErrorKind::kTimeout)
-			throw timed_out("query", params);
+			throw context_.timed_out("query", params);
 		throw;
 	}
 }
@@ -158,7 +158,7 @@ std::vector<model::QueryOutcome> Collection::query_together(const State &state,
 		std::vector<QueryRequest> some;
 		for (const size_t place : batch.second)
 			some.push_back(requests[place]);
-		run(reads(state, options, batch.first), some, batch.second);
+		run(state.reads(options, batch.first), some, batch.second);
 	}
 	return outcomes;
 }
@@ -172,14 +172,14 @@ std::vector<model::QueryOutcome> Collection::query_apart(const State &state, con
 	const size_t width = context_.pool->size();
 	std::vector<model::QueryOutcome> outcomes(requests.size());
 	std::atomic<bool> has_failed = false;
-	run_parallel(requests.size(), width, [&](size_t i) {
+	scheduling::run_parallel(requests.size(), width, [&](size_t i) {
 		if (has_failed)
 			return;
 		try {
 			outcomes[i] = queries::outcome_of([&] {
 				const size_t share = std::max<size_t>(1, width / requests.size());
 				return std::move(
-					query_shards(reads(state, options, requests[i].shard_key), {requests[i]}, find, share).front());
+					query_shards(state.reads(options, requests[i].shard_key), {requests[i]}, find, share).front());
 			});
 		} catch (...) {
 			has_failed = true;

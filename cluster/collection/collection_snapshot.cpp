@@ -16,8 +16,7 @@ void Collection::with_fixed_tables(std::atomic<bool> &stop, const std::function<
 	const scheduling::TableTurns::Turn turn = turns_.for_snapshot(stop);
 	if (!turn)
 		throw model::Error(model::ErrorKind::kUnavailable, "the snapshot was stopped");
-	require_alive();
-	const StatePtr now = state();
+	const StatePtr now = live_state();
 	exchange_snapshot_stop(&stop);
 	try {
 		read(now->stored);
@@ -60,10 +59,7 @@ void Collection::replace_shards(const StagedShards &staged, const Amendment &ame
 		next = changed_collection(before->stored, wanted, context_.settings.peer_id);
 
 	/* A build may take hours, perhaps on a table that is about to go. It begins again by itself. */
-	const scheduling::TableTurns::Turn turn = turns_.for_change([this] {
-		build_interrupted_ = true;
-		context_.worker->cancel(this);
-	});
+	const scheduling::TableTurns::Turn turn = turns_.for_change([this] { indexes_.interrupt(); });
 	const std::lock_guard columns(columns_);
 	require_alive();
 	const std::string script = kPeerLockLimit + replace_shards_script(before->stored, next, staged.tables());
@@ -73,8 +69,8 @@ void Collection::replace_shards(const StagedShards &staged, const Amendment &ame
 	for (const shard::ShardState &shard : staged.counters_after(next.shards))
 		before->shards.find_local(shard.shard)->catch_up(shard);
 	set_state(std::move(next));
-	is_placed_ = false;
-	update_builds(before->stored);
+	indexes_.forget_placements();
+	indexes_.follow_change(before->stored);
 	for (const auto &field : amendment.fields)
 		context_.issues->resolve(name_, field.first);
 }
@@ -106,7 +102,7 @@ void Collection::replace_replica(const StagedShards &staged, model::ShardId shar
 			context_.catalog->run(replace_replica_script(now->stored, shard, staged.tables().at(shard), epoch));
 		});
 	}
-	place_indexes();
+	indexes_.place();
 	try {
 		context_.replicas->read_confirmed(address, call(kWaitForFollowers), [] {});
 	} catch (const shard::NotLeader &) {

@@ -5,13 +5,10 @@
  * columns_ is held only around local statements. If it were held while a peer is awaited, two
  * peers that forward updates to each other while both adopt a new column would deadlock.
  */
-#include <shared_mutex>
-
 #include "collection/collection.h"
-#include "collection/collection_template.h"
-#include "collection/query/shard_calls.h"
 #include "collection/limits/strict_mode.h"
 #include "collection/limits/update_checks.h"
+#include "collection/query/shard_calls.h"
 #include "model/error.h"
 #include "postgres/disk_room.h"
 #include "shard/local_shard.h"
@@ -110,9 +107,7 @@ uint64_t last_operation(const std::vector<shard::UpdateOutcome> &outcomes, const
 std::vector<model::UpdateResult> Collection::update(std::vector<UpdateOperation> operations,
 													const model::UpdateParams &params)
 {
-	require_alive();
-	settle_doubts();
-	const StatePtr now = state();
+	const StatePtr now = settled_state();
 	for (const UpdateOperation &operation : operations)
 		check(*now, operation, end_of_patience(params));
 	take_writes(*now, operations, end_of_patience(params));
@@ -138,7 +133,7 @@ void Collection::check(const State &state, const UpdateOperation &operation, pos
 		if (strict.limits()->max_resident_memory_percent)
 			strict.check_memory(context_.quota->usage().resident_memory_percent);
 		strict.check_sizes(
-			operation, with_state([&](const State &now) { return sizes_for(*strict.limits(), reads(now, {until})); }));
+			operation, with_state([&](const State &now) { return sizes_for(*strict.limits(), now.reads({until})); }));
 	}
 }
 
@@ -150,7 +145,7 @@ void Collection::take_writes(const State &state, const std::vector<UpdateOperati
 		return;
 	const auto count = [&](const auto &request) {
 		return with_state([&](const State &now) {
-			return reads(now, {until}, request.shard_key).count(borrowed(request.selection.filter));
+			return now.reads({until}, request.shard_key).count(borrowed(request.selection.filter));
 		});
 	};
 	uint64_t cost = 0;
@@ -204,7 +199,7 @@ std::vector<shard::UpdateOutcome> Collection::update_tables(const State &state, 
 {
 	const auto until = end_of_patience(params);
 	tracing::Wait wait("change of the collection");
-	const std::shared_lock columns(columns_, until);
+	const auto columns = hold_columns(until);
 	wait.end();
 	if (!columns)
 		throw waited_too_long(params);

@@ -16,30 +16,26 @@ constexpr auto kRetryPause = std::chrono::seconds(1);
 
 } /* namespace */
 
-IndexWorker::IndexWorker(std::string conninfo) : conninfo_(std::move(conninfo)), thread_([this] { work(); }) {}
-
-IndexWorker::~IndexWorker()
+IndexWorker::IndexWorker(std::string conninfo)
+	: conninfo_(std::move(conninfo)), thread_({.limit = 1, .keeps_one = true})
 {
-	stop();
-	thread_.join();
 }
 
 void IndexWorker::stop()
 {
-	{
-		const std::lock_guard lock(mutex_);
-		stopping_ = true;
-	}
+	thread_.close();
+	const std::lock_guard lock(mutex_);
+	stopping_ = true;
 	changed_.notify_all();
 }
 
 void IndexWorker::submit(const void *owner, Job job)
 {
-	{
-		const std::lock_guard lock(mutex_);
-		jobs_.push_back({owner, std::move(job)});
-	}
-	changed_.notify_all();
+	thread_.post([this, owner, job = std::move(job)] {
+		set_running(owner);
+		run(job);
+		set_running(nullptr);
+	});
 }
 
 void IndexWorker::cancel(const void *owner)
@@ -49,27 +45,10 @@ void IndexWorker::cancel(const void *owner)
 		cancel_statement();
 }
 
-bool IndexWorker::is_stopping()
+void IndexWorker::set_running(const void *owner)
 {
 	const std::lock_guard lock(mutex_);
-	return stopping_;
-}
-
-void IndexWorker::work()
-{
-	std::unique_lock lock(mutex_);
-	for (;;) {
-		changed_.wait(lock, [this] { return stopping_ || !jobs_.empty(); });
-		if (stopping_)
-			return;
-		const Owned next = std::move(jobs_.front());
-		jobs_.pop_front();
-		running_ = next.owner;
-		lock.unlock();
-		run(next.job);
-		lock.lock();
-		running_ = nullptr;
-	}
+	running_ = owner;
 }
 
 void IndexWorker::run(const Job &job)

@@ -6,12 +6,11 @@
 
 #include <atomic>
 #include <condition_variable>
-#include <deque>
 #include <functional>
 #include <mutex>
 #include <string>
-#include <thread>
 
+#include "base/scheduling/thread_pool.h"
 #include "postgres/connection.h"
 
 namespace vecext::collection {
@@ -19,10 +18,7 @@ namespace vecext::collection {
 class IndexWorker {
 public:
 	explicit IndexWorker(std::string conninfo);
-	~IndexWorker(); /* not from a job; stops and waits for the thread */
-
-	IndexWorker(const IndexWorker &) = delete;
-	IndexWorker &operator=(const IndexWorker &) = delete;
+	~IndexWorker() { stop(); } /* not from a job; waits for the thread */
 
 	/* A job reports its errors itself; one that throws is dropped. A job that loses
 	 * its connection is run again. */
@@ -36,25 +32,20 @@ public:
 	void stop();
 
 	/* Whether it ends: what a job then fails with is no fault of its own. */
-	bool is_stopping();
+	bool is_stopping() const { return stopping_; }
 
 private:
-	void work();
+	void set_running(const void *owner);
 	void run(const Job &job);
 	void cancel_statement();
 
 	std::string conninfo_;
 	std::mutex mutex_;
 	std::condition_variable changed_;
-	struct Owned {
-		const void *owner;
-		Job job;
-	};
-	std::deque<Owned> jobs_;
 	const void *running_ = nullptr;       /* whose job runs */
 	std::function<void()> cancel_pooled_; /* set if its connection is behind a pooler */
 	std::atomic<bool> stopping_ = false;  /* changed under mutex_ */
-	std::thread thread_;                  /* last: it uses the others */
+	scheduling::ThreadPool thread_;       /* last: it uses the others */
 };
 
 } /* namespace vecext::collection */

@@ -15,7 +15,7 @@ namespace {
 
 /* Each may hold a connection while it waits for a lock; the default pool has at least eight. */
 constexpr int kReconcilerThreads = 4;
-constexpr std::chrono::milliseconds kFirstReconcilerPause{100}, kLongestReconcilerPause{2000};
+constexpr std::chrono::milliseconds kFirstJobPause{100}, kLongestJobPause{2000};
 
 template <class Work> std::optional<model::Error> error_from(const Work &work)
 {
@@ -34,7 +34,7 @@ template <class Work> std::optional<model::Error> error_from(const Work &work)
 Reconciler::Reconciler(StatePtr stored, Adopt adopt) : adopt_(std::move(adopt)), state_(std::move(stored))
 {
 	for (int i = 0; i < kReconcilerThreads; i++)
-		threads_.emplace_back([this] { work(); });
+		threads_.post([this] { work(); });
 }
 
 Reconciler::~Reconciler()
@@ -118,7 +118,7 @@ void Reconciler::finish(Jobs::iterator place, Revision revision, const std::opti
 	if (!stopping_ && (job.pause.count() == 0 || (!is_delay && !job.failure)))
 		spdlog::warn("this peer cannot apply the cluster's change of {}, and keeps trying: {}",
 					 name == kShared ? "peers, aliases, quota or write lock" : "collection " + name, error->what());
-	job.pause = std::clamp<Clock::duration>(2 * job.pause, kFirstReconcilerPause, kLongestReconcilerPause);
+	job.pause = std::clamp<Clock::duration>(2 * job.pause, kFirstJobPause, kLongestJobPause);
 	job.not_before = Clock::now() + job.pause;
 	if (is_delay)
 		return;

@@ -12,8 +12,8 @@
 #include <condition_variable>
 #include <functional>
 #include <mutex>
-#include <thread>
 
+#include "base/scheduling/thread_pool.h"
 #include "model/cluster_state.h"
 #include "model/error.h"
 
@@ -73,7 +73,7 @@ private:
 	model::Revision seen_ = 0; /* state_'s, once it is one from see() */
 	Jobs jobs_;
 	bool stopping_ = false;
-	std::vector<std::jthread> threads_; /* last: they use the other members */
+	scheduling::ThreadPool threads_; /* last: they use the other members */
 };
 
 } /* namespace vecext::collection */

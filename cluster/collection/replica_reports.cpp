@@ -76,9 +76,11 @@ void throw_error_of(const model::ReplicaReport &report)
 
 } /* namespace */
 
-ReplicaReports gather_reports(const Inspector &inspector, const model::Placement &placement,
-							  const shard::InspectionCall &call, postgres::Deadline deadline)
+ReplicaReports gather_reports(const State &state, peer::Network *network, const InspectHere &here,
+							  const model::Placement &placement, const model::Inspection &request,
+							  postgres::Deadline deadline)
 {
+	const shard::InspectionCall call{state.stored.number, state.stored.name, state.schema.revision, {}, request};
 	std::map<model::PeerId, shard::InspectionCall> calls;
 	for (const auto &shard : placement)
 		for (const auto &replica : shard.second.replicas)
@@ -87,9 +89,8 @@ ReplicaReports gather_reports(const Inspector &inspector, const model::Placement
 	ShardCalls<ReplicaReports> peers;
 	for (const auto &entry : calls) {
 		const shard::InspectionCall &own = entry.second;
-		const ReportsOfPeer get = entry.first == inspector.self
-									  ? ReportsOfPeer([&] { return inspector.inspect_here(own); })
-									  : ask_peer(*inspector.network, entry.first, own, deadline);
+		const ReportsOfPeer get = entry.first == state.self ? ReportsOfPeer([&] { return here(own, deadline); })
+															: ask_peer(*network, entry.first, own, deadline);
 		/* A call that needs a new connection is only sent once it is awaited, so each has a thread. */
 		peers.add_work([get, &own] { return reports_or_errors(get, own.shards.size()); });
 	}

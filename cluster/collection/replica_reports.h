@@ -5,28 +5,19 @@
 
 #include <functional>
 
-#include "postgres/connection.h"
+#include "collection/state.h"
 #include "shard/wire/inspection_wire.h"
-#include "shard/shard_schema.h"
-
-namespace vecext::peer {
-class Network;
-}
 
 namespace vecext::collection {
 
 using ReplicaReports = std::vector<model::ReplicaReport>;
+using InspectHere = std::function<ReplicaReports(const shard::InspectionCall &, postgres::Deadline)>;
 
-struct Inspector {
-	model::PeerId self = 0;
-	peer::Network *network = nullptr; /* null on a single node */
-	std::function<ReplicaReports(const shard::InspectionCall &)> inspect_here;
-};
-
-/* A report for each replica, by shard and then by peer. Each peer gets `call` with its own shards, and
- * all work at the same time. The error of a peer becomes that of its replicas. */
-ReplicaReports gather_reports(const Inspector &inspector, const model::Placement &placement,
-							  const shard::InspectionCall &call, postgres::Deadline deadline);
+/* A report for each replica, by shard and then by peer. All peers work at the same time. The error
+ * of a peer becomes that of its replicas. `network` is null on a single node. */
+ReplicaReports gather_reports(const State &state, peer::Network *network, const InspectHere &here,
+							  const model::Placement &placement, const model::Inspection &request,
+							  postgres::Deadline deadline);
 
 /* Sets is_searched, as for a search of all shards. */
 void mark_searched_indexes(const shard::ShardSchema &schema, ReplicaReports *reports);

@@ -53,8 +53,8 @@ void TableOfContent::open_collections()
 			continue;
 		const auto collection = std::make_shared<Collection>(context_, std::move(stored));
 		collections_[collection->name()] = collection;
-		collection->place_indexes();
-		collection->resume_index_builds();
+		collection->indexes().place();
+		collection->indexes().resume();
 	}
 	const std::map<std::string, uint64_t> aliases = context_.catalog->load_aliases();
 	const uint64_t next_number = context_.catalog->next_number();
@@ -105,7 +105,7 @@ ChangeOutcome TableOfContent::apply(const MetadataChange &change)
 		const std::shared_ptr<Collection> collection = get(request->name);
 		const bool changed = collection->edit(request->edit, rules());
 		if (retries_index_builds(change))
-			collection->resume_index_builds();
+			collection->indexes().resume();
 		return {.changed = changed, .collection = collection->name()};
 	}
 	const std::lock_guard lock(ordering_);
@@ -175,7 +175,7 @@ void TableOfContent::create(const model::CollectionMetadata &wanted)
 void TableOfContent::add_opened(StoredCollection stored)
 {
 	const auto collection = std::make_shared<Collection>(context_, std::move(stored));
-	collection->place_indexes();
+	collection->indexes().place();
 	const std::lock_guard lock(changing_);
 	const std::unique_lock writing(mutex_);
 	collections_.try_emplace(collection->name(), collection); /* settle_doubts() may have opened it */

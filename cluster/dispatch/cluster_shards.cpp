@@ -94,7 +94,7 @@ bool is_ready_to_switch(const CollectionMetadata &collection)
 void add_size(const collection::TableOfContent &toc, model::PlannedMove *move)
 {
 	try {
-		const collection::Collection::StatePtr state = toc.get(move->collection)->state();
+		const collection::StatePtr state = toc.get(move->collection)->state();
 		const shard::ReadOptions options{std::chrono::steady_clock::now() + kWaitForSize};
 		const shard::ShardStatus status =
 			collection::ShardReads(state->shards, state->schema, options, {{move->shard}}).status({{}, true});

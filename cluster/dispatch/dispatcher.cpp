@@ -5,64 +5,35 @@
 
 #include <algorithm>
 
-#include "collection/table_of_content.h"
+#include "collection/inspection.h"
 #include "collection/limits/update_checks.h"
+#include "collection/replica_service.h"
+#include "collection/reports.h"
+#include "collection/table_of_content.h"
 #include "dispatch/cluster.h"
 
 namespace vecext::dispatch {
 
 using collection::Collection;
+using collection::ReplicaService;
 
 namespace {
 
 using Filters = std::vector<const model::Filter *>;
 
-void add_filter(const std::optional<model::Filter> &filter, Filters *filters)
+/* Of a request or a batch, with those of its prefetches. */
+template <class Request> void add_filters(const Request &request, [[maybe_unused]] Filters *filters)
 {
-	if (filter)
-		filters->push_back(&*filter);
-}
-
-void add_prefetches(const std::vector<model::Prefetch> &prefetches, Filters *filters)
-{
-	for (const model::Prefetch &prefetch : prefetches) {
-		add_filter(prefetch.filter, filters);
-		add_prefetches(prefetch.prefetch, filters);
-	}
-}
-
-/* A scroll, a count, a facet, a matrix. */
-template <class Request> Filters filters_of(const Request &request)
-{
-	Filters filters;
-	add_filter(request.filter, &filters);
-	return filters;
-}
-
-Filters filters_of(const model::RetrieveRequest &)
-{
-	return {};
-}
-
-void add_filters(const model::QueryRequest &request, Filters *filters)
-{
-	add_filter(request.filter, filters);
-	add_prefetches(request.prefetch, filters);
-}
-
-Filters filters_of(const model::QueryGroupsRequest &request)
-{
-	Filters filters;
-	add_filters(request.query, &filters);
-	return filters;
-}
-
-Filters filters_of(const std::vector<model::QueryRequest> &requests)
-{
-	Filters filters;
-	for (const model::QueryRequest &request : requests)
-		add_filters(request, &filters);
-	return filters;
+	if constexpr (std::ranges::range<Request>)
+		for (const auto &part : request)
+			add_filters(part, filters);
+	if constexpr (std::is_same_v<Request, model::QueryGroupsRequest>)
+		add_filters(request.query, filters);
+	if constexpr (requires { request.filter; })
+		if (request.filter)
+			filters->push_back(&*request.filter);
+	if constexpr (requires { request.prefetch; })
+		add_filters(request.prefetch, filters);
 }
 
 /* Unset if an operation goes to all shards. */
@@ -85,8 +56,14 @@ template <class Request, class Read> auto watched(Collection &collection, const 
 {
 	const auto start = std::chrono::steady_clock::now();
 	const auto report = [&] {
-		const std::chrono::duration<double> took = std::chrono::steady_clock::now() - start;
-		collection.report_if_slow(took, filters_of(request));
+		const auto &context = collection.context();
+		if (std::chrono::steady_clock::now() - start <= context.settings.slow_read)
+			return;
+		Filters filters;
+		add_filters(request, &filters);
+		const auto fields = collection::unindexed_fields(*collection.state(), filters);
+		if (!collection.is_dropped())
+			context.issues->report(collection.name(), fields);
 	};
 	try {
 		auto result = read();
@@ -121,22 +98,28 @@ bool Dispatcher::collection_exists(const std::string &name)
 
 model::CollectionInfo Dispatcher::collection_info(const std::string &name)
 {
-	return toc_->get(name)->info();
+	const auto found = toc_->get(name);
+	return found->with_state([&](const collection::State &state) {
+		return collection::full_info(state, found->indexes().builds(), found->usage());
+	});
 }
 
 model::CollectionInfo Dispatcher::collection_summary(const std::string &name)
 {
-	return toc_->get(name)->summary();
+	const auto found = toc_->get(name);
+	return collection::local_info(*found->live_state(), found->indexes().builds(), found->usage());
 }
 
 model::Optimizations Dispatcher::optimizations(const std::string &name)
 {
-	return toc_->get(name)->optimizations();
+	const auto found = toc_->get(name);
+	return collection::optimizations(*found->live_state(), found->indexes().builds(), toc_->pool());
 }
 
 model::StorageSizes Dispatcher::storage_sizes(const std::string &name)
 {
-	return toc_->get(name)->storage_sizes();
+	return toc_->get(name)->with_state(
+		[&](const collection::State &state) { return collection::storage_sizes(state, toc_->pool()); });
 }
 
 std::string Dispatcher::resolve(const std::string &name)
@@ -250,13 +233,21 @@ std::vector<model::ReplicaReport> Dispatcher::inspect_indexes(const std::string 
 															  const model::IndexesRequest &request,
 															  const model::ReadParams &params)
 {
-	return toc_->get(name)->inspect_indexes(request, params);
+	const auto found = toc_->get(name);
+	return found->admitted(&request, params, [&](const collection::State &state) {
+		return collection::inspect_indexes(state, found->context(), ReplicaService(*found).inspector(), request,
+										   params);
+	});
 }
 
 model::RecallReport Dispatcher::measure_recall(const std::string &name, const model::RecallRequest &request,
 											   const model::ReadParams &params)
 {
-	return toc_->get(name)->measure_recall(request, params);
+	const auto found = toc_->get(name);
+	collection::indexed_vector(found->state()->schema, request.vector); /* before the rate limit takes tokens */
+	return found->admitted(&request, params, [&](const collection::State &state) {
+		return collection::measure_recall(state, found->context(), ReplicaService(*found).inspector(), request, params);
+	});
 }
 
 /* Finds what a request names beside its own collection. */

@@ -4,6 +4,7 @@
 #include <algorithm>
 
 #include "collection/metadata/placement.h"
+#include "collection/reports.h"
 #include "collection/table_of_content.h"
 #include "dispatch/cluster.h"
 #include "dispatch/dispatcher.h"
@@ -52,7 +53,7 @@ model::UpdateResult submit_edit(TableOfContent &toc, Cluster *cluster, const col
 	const auto until = Cluster::Clock::now() + bounded(params.timeout_seconds, model::kDefaultUpdateTimeout);
 	const collection::ChangeOutcome outcome = submit(toc, cluster, change, params.timeout_seconds);
 	const std::string &name = outcome.collection;
-	const uint64_t operation = toc.get(name)->operation_id();
+	const uint64_t operation = toc.get(name)->state()->operation_id();
 	if (!params.wait)
 		return {operation, model::UpdateStatus::kAcknowledged};
 	const auto *index = std::get_if<collection::CreateFieldIndex>(&change.edit);
@@ -151,7 +152,7 @@ model::CollectionClusterInfo Dispatcher::collection_cluster_info(const std::stri
 	model::CollectionClusterInfo info{
 		toc_->peer_id(), collection::placement_of(*metadata, toc_->peer_id()), {}, metadata->sharding.migration};
 	info.transfers = model::transfers_of(info.shards, info.migration);
-	for (const model::LocalShardInfo &shard : found->local_shards())
+	for (const model::LocalShardInfo &shard : collection::local_shards(*found->live_state()))
 		info.local_points[shard.shard_id] = shard.points_count;
 	return info;
 }

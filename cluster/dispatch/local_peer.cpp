@@ -6,6 +6,8 @@
 #include <spdlog/spdlog.h>
 
 #include "collection/metadata/placement.h"
+#include "collection/replica_service.h"
+#include "collection/reports.h"
 #include "collection/table_of_content.h"
 #include "consensus/succession.h"
 #include "dispatch/peer_report.h"
@@ -126,7 +128,9 @@ LocalPeer::LocalPeer(TableOfContent &toc, consensus::Store &store, peer::Network
 {
 	const auto open_storage = [&toc](const shard::ShardAddress &address, model::Stamp stamp) {
 		const auto found = toc.find(address.name);
-		return found && found->number() == address.collection ? found->replica_storage(address.shard, stamp) : nullptr;
+		return found && found->number() == address.collection
+				   ? collection::ReplicaService(*found).open_storage(address.shard, stamp)
+				   : nullptr;
 	};
 	names_.ask_for_mark(); /* the etcd of an older copy may not run */
 	replication_.start(open_storage, toc.make_probe());
@@ -303,7 +307,7 @@ bool LocalPeer::await_tables(const progress::Goal &goal, Clock::time_point until
 	if (goal.all_collections())
 		reconciler_.await_all(goal.revision(), until);
 	if (const auto found = toc_.find(goal.collection()); found && goal.retry_builds())
-		found->resume_index_builds();
+		found->indexes().resume();
 	for (; !is_built(goal); std::this_thread::sleep_for(kBuildPollPeriod))
 		if (Clock::now() >= until)
 			return false;
@@ -318,7 +322,7 @@ bool LocalPeer::is_built(const progress::Goal &goal)
 	if (goal.active_replicas() &&
 		collection::has_replica(found->metadata()->shards, toc_.peer_id(), model::ReplicaState::kInitializing))
 		return false;
-	return !goal.has_field() || !found->lacks_field_index(goal.field());
+	return !goal.has_field() || !found->indexes().lacks_field_index(goal.field());
 }
 
 void LocalPeer::catch_up_relays(const std::string &name)
@@ -333,7 +337,10 @@ progress::Report LocalPeer::report()
 	for (const std::string &name : toc_.names()) {
 		try {
 			const auto found = toc_.get(name);
-			progress::Report::Collection entry = collection_report(found->summary().status, found->local_shards());
+			model::CollectionInfo info;
+			found->indexes().builds().describe(&info);
+			progress::Report::Collection entry =
+				collection_report(info.status, collection::local_shards(*found->live_state()));
 			*entry.mutable_transfers() = transfers(name);
 			(*answer.mutable_collections())[found->number()] = std::move(entry);
 		} catch (const model::Error &error) {
@@ -355,7 +362,7 @@ progress::Transfers LocalPeer::transfers(const std::string &name)
 		transfer->set_comment(comment);
 	};
 	const auto found = toc_.get(name);
-	for (const model::LocalShardInfo &shard : found->local_shards())
+	for (const model::LocalShardInfo &shard : collection::local_shards(*found->live_state()))
 		for (const auto &meter : replication_.transfers({found->number(), found->name(), shard.shard_id}))
 			add({shard.shard_id, shard.shard_id}, meter.first, comment_on(meter.second, shard.points_count));
 	for (const resharding::RelayProgress &relay : jobs_.progress(found->name()))

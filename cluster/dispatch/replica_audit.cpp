@@ -8,6 +8,7 @@
 #include <algorithm>
 
 #include "collection/replica_reports.h"
+#include "collection/replica_service.h"
 #include "collection/shard_comparison.h"
 #include "collection/table_of_content.h"
 
@@ -22,7 +23,7 @@ constexpr int kRestPerWork = 9;
 
 model::Placement shards_to_compare(const collection::Collection &collection, const model::ComparisonRequest &request)
 {
-	model::Placement shards = collection.placement();
+	model::Placement shards = collection.state()->placement();
 	if (!request.shard)
 		return shards;
 	const uint64_t id = *request.shard;
@@ -87,10 +88,9 @@ model::ShardComparison ReplicaAudit::compare_one(collection::Collection &collect
 		const postgres::Deadline until = deadline.not_after(asked + kLongestPage);
 		const auto state = collection.state();
 		request.columns = state->schema.columns();
-		const auto here = [&](const shard::InspectionCall &call) { return collection.serve_inspection(call, until); };
-		collection::ReplicaReports reports = collection::gather_reports(
-			{toc_->peer_id(), network_.get(), here}, {{shard.first, replicas}},
-			{collection.number(), collection.name(), state->schema.revision, {}, std::move(request)}, until);
+		collection::ReplicaReports reports =
+			collection::gather_reports(*state, network_.get(), collection::ReplicaService(collection).inspector(),
+									   {{shard.first, replicas}}, std::move(request), until);
 		if (pace == Pace::kGentle)
 			rest(kRestPerWork * (Clock::now() - asked));
 		return reports;
@@ -141,7 +141,7 @@ void ReplicaAudit::compare_led_shards()
 {
 	for (const std::string &name : toc_->names()) {
 		const auto collection = toc_->find(name);
-		for (const auto &shard : collection ? collection->placement() : model::Placement()) {
+		for (const auto &shard : collection ? collection->state()->placement() : model::Placement()) {
 			if (stopping_ || shard.second.leader != toc_->peer_id() || shard.second.replicas.size() < 2)
 				continue;
 			compare_one(*collection, shard, 0, {Clock::time_point::max(), &stopping_}, Pace::kGentle);
@@ -158,8 +158,9 @@ void ReplicaAudit::review_findings()
 	for (const auto &entry : findings) {
 		const Finding &finding = entry.second;
 		const auto collection = toc_->find(finding.collection);
-		const model::Placement shards =
-			collection && collection->number() == entry.first.first ? collection->placement() : model::Placement();
+		const model::Placement shards = collection && collection->number() == entry.first.first
+											? collection->state()->placement()
+											: model::Placement();
 		const auto shard = shards.find(entry.first.second);
 		if (shard == shards.end() || shard->second.replicas.size() < 2) {
 			const std::lock_guard erasing(mutex_);

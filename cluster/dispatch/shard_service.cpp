@@ -3,7 +3,7 @@
  */
 #include "dispatch/shard_service.h"
 
-#include "collection/collection.h"
+#include "collection/replica_service.h"
 #include "peer/network.h"
 #include "shard/wire/inspection_wire.h"
 #include "shard/wire/shard_wire.h"
@@ -12,7 +12,8 @@ namespace vecext::dispatch {
 
 namespace {
 
-using ServedAs = collection::Collection::ServedAs;
+using collection::ReplicaService;
+using collection::ServedAs;
 
 std::string serve_shard_read(const CollectionAt &find, ServedAs role, std::string_view bytes,
 							 const peer::Caller &caller)
@@ -21,7 +22,7 @@ std::string serve_shard_read(const CollectionAt &find, ServedAs role, std::strin
 	const postgres::Deadline deadline(caller.deadline.time, caller.deadline.gone);
 	const auto collection = find(call.target.collection, call.target.name, call.target.revision, deadline);
 	try {
-		const auto served = collection->serve_read(call, role, deadline);
+		const auto served = ReplicaService(*collection).read(call, role, deadline);
 		return shard::encode_read_reply(served.result, served.points);
 	} catch (const shard::NotLeader &refusal) {
 		return shard::encode_not_leader(refusal);
@@ -36,7 +37,7 @@ std::string serve_shard_update(const CollectionAt &find, std::string_view bytes,
 	const postgres::Deadline begin_until(caller.deadline.time - call.grace, caller.deadline.gone);
 	const auto collection = find(call.target.collection, call.target.name, call.target.revision, begin_until);
 	try {
-		const auto served = collection->serve_update(call, begin_until);
+		const auto served = ReplicaService(*collection).update(call, begin_until);
 		return shard::encode_update_reply(served.result, served.points);
 	} catch (const shard::NotLeader &refusal) {
 		return shard::encode_not_leader(refusal);
@@ -50,7 +51,7 @@ std::string serve_inspection(const CollectionAt &find, std::string_view bytes, c
 	const shard::InspectionCall call = shard::decode_inspection_call(bytes);
 	const postgres::Deadline deadline(caller.deadline.time, caller.deadline.gone);
 	const auto collection = find(call.collection, call.name, call.revision, deadline);
-	return shard::encode_inspection_reply(collection->serve_inspection(call, deadline));
+	return shard::encode_inspection_reply(ReplicaService(*collection).inspect(call, deadline));
 }
 
 } /* namespace */

@@ -12,7 +12,7 @@ Links::Links(const NetworkOptions &options, Greet greet) : options_(options), gr
 	if (options.bootstrap.empty())
 		return;
 	bootstrap_ = std::make_shared<Link>(options, options.bootstrap, std::nullopt);
-	threads_.start([this] { keep_greeting(*bootstrap_); });
+	threads_.post([this] { keep_greeting(*bootstrap_); });
 }
 
 void Links::follow(const std::vector<Address> &book)
@@ -32,7 +32,7 @@ void Links::follow(const std::vector<Address> &book)
 			continue;
 		const auto link = std::make_shared<Link>(options_, address.uri, address.peer);
 		if (address.peer != options_.peer_id)
-			threads_.start([this, link] { keep_greeting(*link); });
+			threads_.post([this, link] { keep_greeting(*link); });
 		links_[address.peer] = link;
 	}
 }

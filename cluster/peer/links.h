@@ -8,8 +8,8 @@
 
 #include <condition_variable>
 
+#include "base/scheduling/thread_pool.h"
 #include "peer/link.h"
-#include "peer/rpc/threads.h"
 
 namespace vecext::peer {
 
@@ -45,7 +45,7 @@ private:
 	std::shared_ptr<Link> bootstrap_;
 	uint64_t round_ = 0; /* calls of greet_all() */
 	bool stopped_ = false;
-	rpc::Threads threads_;
+	scheduling::ThreadPool threads_;
 };
 
 } /* namespace vecext::peer */

@@ -180,7 +180,7 @@ void Tunnel::listen_on(const std::map<std::string, PeerId> &sockets)
 		if (listeners_.contains(name))
 			continue;
 		const auto listener = std::make_shared<Listener>(directory_, name);
-		threads_.start([this, listener, to = peer] { accept_all(*listener, to); });
+		threads_.post([this, listener, to = peer] { accept_all(*listener, to); });
 		listeners_[name] = listener;
 	}
 }
@@ -190,7 +190,7 @@ void Tunnel::accept_all(const Listener &listener, PeerId peer)
 	for (;;) {
 		try {
 			while (const auto socket = listener.accept())
-				threads_.start([this, socket, peer] { forward(socket->get(), peer); });
+				threads_.post([this, socket, peer] { forward(socket->get(), peer); });
 			return;
 		} catch (const std::exception &error) {
 			spdlog::warn("Tunnel to peer {}: {}", peer, error.what());

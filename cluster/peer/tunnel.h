@@ -13,9 +13,9 @@
 #include <set>
 #include <vector>
 
+#include "base/scheduling/thread_pool.h"
 #include "peer/address.h"
 #include "peer/rpc/call.h"
-#include "peer/rpc/threads.h"
 
 namespace vecext::peer {
 
@@ -53,7 +53,7 @@ private:
 	std::string own_socket_;
 	std::map<std::string, std::shared_ptr<Listener>> listeners_; /* by socket name */
 	std::set<const Connection *> connections_;
-	rpc::Threads threads_;
+	scheduling::ThreadPool threads_;
 };
 
 } /* namespace vecext::peer */

@@ -4,8 +4,6 @@
 #include "replication/scheduler.h"
 
 #include <spdlog/spdlog.h>
-#include <sys/resource.h>
-#include <unistd.h>
 
 #include <utility>
 
@@ -15,25 +13,37 @@ namespace {
 
 constexpr int kRepairNiceness = 10; /* as that of the statements that read its rows */
 constexpr size_t kThreadsForCalls = 16;
-constexpr std::chrono::seconds kLongestIdle{30}, kThreadRetryPause{1};
+constexpr std::chrono::seconds kThreadRetryPause{1};
 
 } /* namespace */
 
 Scheduler::Scheduler()
 {
-	threads_.start([this] { supervise(); });
+	timer_thread_.post([this] { run_timers(); });
 }
 
+/* The timers' thread starts all others, which would inherit the cores and the priority of the caller. */
 void Scheduler::post(Lane lane, Work work)
 {
 	std::unique_lock lock(mutex_);
 	if (stopped_)
 		return;
-	Queue &queue = queues_[lane];
-	queue.work.push_back(std::move(work));
-	std::condition_variable &to_wake = lacks_thread(lane, queue) ? needs_supervisor_ : queue.has_work;
+	const scheduling::ThreadPoolOptions options{.limit = lane.purpose == Lane::kCalls ? kThreadsForCalls : 1,
+												.niceness = lane.purpose == Lane::kRepairs ? kRepairNiceness : 0};
+	scheduling::ThreadPool &pool = pools_.try_emplace(lane, options).first->second;
 	lock.unlock();
-	to_wake.notify_one();
+	if (pool.enqueue(std::move(work)))
+		at({}, [this, &pool] { grow(pool); });
+}
+
+void Scheduler::grow(scheduling::ThreadPool &pool)
+{
+	try {
+		pool.grow();
+	} catch (const std::system_error &error) {
+		spdlog::warn("replication cannot start a thread: {}", error.what());
+		at(std::chrono::steady_clock::now() + kThreadRetryPause, [this, &pool] { grow(pool); });
+	}
 }
 
 void Scheduler::at(replica::Time time, Work work)
@@ -42,7 +52,7 @@ void Scheduler::at(replica::Time time, Work work)
 	if (stopped_)
 		return;
 	timers_.emplace(time, std::move(work));
-	needs_supervisor_.notify_one();
+	changed_.notify_one();
 }
 
 void Scheduler::stop()
@@ -50,32 +60,24 @@ void Scheduler::stop()
 	{
 		const std::lock_guard lock(mutex_);
 		stopped_ = true;
-		needs_supervisor_.notify_one();
-		for (auto &entry : queues_)
-			entry.second.has_work.notify_all();
+		changed_.notify_one();
+		for (auto &entry : pools_)
+			entry.second.close();
 	}
-	threads_.join();
-	for (auto &entry : queues_)
-		entry.second.work.clear();
+	timer_thread_.join();
+	for (auto &entry : pools_)
+		entry.second.join();
 	timers_.clear();
 }
 
-bool Scheduler::lacks_thread(Lane lane, const Queue &queue)
-{
-	const size_t most = lane.purpose == Lane::kCalls ? kThreadsForCalls : 1;
-	return queue.threads < std::min(most, queue.busy + queue.work.size());
-}
-
-/* It starts all other threads, which would inherit the cores and the priority of a request's thread. */
-void Scheduler::supervise()
+void Scheduler::run_timers()
 {
 	std::unique_lock lock(mutex_);
 	while (!stopped_) {
-		start_threads();
 		if (timers_.empty()) {
-			needs_supervisor_.wait(lock);
+			changed_.wait(lock);
 		} else if (const replica::Time due = timers_.begin()->first; due > std::chrono::steady_clock::now()) {
-			needs_supervisor_.wait_until(lock, due);
+			changed_.wait_until(lock, due);
 		} else {
 			Work work = std::move(timers_.extract(timers_.begin()).mapped());
 			lock.unlock();
@@ -83,36 +85,6 @@ void Scheduler::supervise()
 			lock.lock();
 		}
 	}
-}
-
-void Scheduler::start_threads()
-{
-	try {
-		for (auto &entry : queues_)
-			for (Queue &queue = entry.second; lacks_thread(entry.first, queue); queue.threads++)
-				threads_.start([this, lane = entry.first, &queue] { serve(lane, queue); });
-	} catch (const std::system_error &error) {
-		spdlog::warn("replication cannot start a thread: {}", error.what());
-		if (timers_.empty())
-			timers_.emplace(std::chrono::steady_clock::now() + kThreadRetryPause, [] {});
-	}
-}
-
-void Scheduler::serve(Lane lane, Queue &queue)
-{
-	if (lane.purpose == Lane::kRepairs)
-		setpriority(PRIO_PROCESS, static_cast<id_t>(gettid()), kRepairNiceness);
-	std::unique_lock lock(mutex_);
-	while (queue.has_work.wait_for(lock, kLongestIdle, [&] { return stopped_ || !queue.work.empty(); }) && !stopped_) {
-		Work work = std::move(queue.work.front());
-		queue.work.pop_front();
-		queue.busy++;
-		lock.unlock();
-		std::exchange(work, {})();
-		lock.lock();
-		queue.busy--;
-	}
-	queue.threads--;
 }
 
 } /* namespace vecext::replication */

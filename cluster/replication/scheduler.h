@@ -1,18 +1,16 @@
 /*
  * scheduler.h: the threads that all replicas of a peer share.
  *
- * Work runs in lanes. Each lane has threads of its own, so that calls to a frozen peer hold up
- * no others. Threads start on demand and end when they have been idle for a while. Work must not
- * throw. Safe to use from many threads; only stop() waits.
+ * Work runs in lanes. Each lane has its own pool, so that calls to a frozen peer hold up no others.
+ * Work must not throw. Safe to use from many threads; only stop() waits.
  */
 #pragma once
 
 #include <condition_variable>
-#include <deque>
 #include <map>
 
+#include "base/scheduling/thread_pool.h"
 #include "shard/replica/messages.h"
-#include "peer/rpc/threads.h"
 
 namespace vecext::replication {
 
@@ -43,23 +41,15 @@ public:
 	void stop();
 
 private:
-	struct Queue {
-		std::deque<Work> work;
-		size_t threads = 0, busy = 0;
-		std::condition_variable has_work;
-	};
-
-	static bool lacks_thread(Lane lane, const Queue &queue);
-	void supervise();
-	void start_threads();
-	void serve(Lane lane, Queue &queue);
+	void grow(scheduling::ThreadPool &pool);
+	void run_timers();
 
 	std::mutex mutex_;
-	std::condition_variable needs_supervisor_;
-	std::map<Lane, Queue> queues_;
+	std::condition_variable changed_;
+	std::map<Lane, scheduling::ThreadPool> pools_;
 	std::multimap<replica::Time, Work> timers_;
 	bool stopped_ = false;
-	rpc::Threads threads_;
+	scheduling::ThreadPool timer_thread_;
 };
 
 } /* namespace vecext::replication */

@@ -7,14 +7,14 @@
 
 #include <algorithm>
 
-#include "collection/parallel.h"
+#include "base/scheduling/parallel.h"
+#include "collection/metadata/metadata_change.h"
 #include "collection/metadata/migration_steps.h"
 #include "collection/metadata/shard_changes.h"
 #include "shard/routing/replica_set.h"
 
 namespace vecext::resharding {
 
-using collection::Collection;
 using model::MigrationStage;
 
 namespace {
@@ -25,7 +25,7 @@ constexpr std::chrono::seconds kCheckpointPeriod{5}, kCallTimeout{60}, kReportTi
 /* Calls carry the routing of one state. Updates are for the local leader in one epoch only. */
 class PinnedShard final : public LedShard {
 public:
-	PinnedShard(const Collection::State &state, model::ShardId id, const std::atomic<bool> &stop)
+	PinnedShard(const collection::State &state, model::ShardId id, const std::atomic<bool> &stop)
 		: schema_(state.schema), set_(state.shards.find(id)), stop_(stop)
 	{
 		if (!set_)
@@ -70,7 +70,7 @@ const model::Migration &CollectionJobs::migration() const
 	return *running;
 }
 
-CollectionJobs::Round CollectionJobs::run_round(Collection::StatePtr state)
+CollectionJobs::Round CollectionJobs::run_round(collection::StatePtr state)
 {
 	state_ = std::move(state);
 	try {
@@ -78,7 +78,7 @@ CollectionJobs::Round CollectionJobs::run_round(Collection::StatePtr state)
 		std::vector<Jobs::value_type *> jobs;
 		for (Jobs::value_type &job : jobs_)
 			jobs.push_back(&job);
-		collection::run_parallel(jobs.size(), kJobsAtOnce,
+		scheduling::run_parallel(jobs.size(), kJobsAtOnce,
 								 [&](size_t i) { step(jobs[i]->first.route, jobs[i]->second); });
 		report();
 	} catch (const std::exception &error) {

@@ -6,7 +6,7 @@
  */
 #pragma once
 
-#include "collection/collection.h"
+#include "collection/state.h"
 #include "consensus/store.h"
 #include "resharding/relay.h"
 #include "resharding/shard_jobs.h"
@@ -29,7 +29,7 @@ public:
 	}
 
 	/* Takes one step of each job. The state must have a migration. It logs its errors. */
-	Round run_round(collection::Collection::StatePtr state);
+	Round run_round(collection::StatePtr state);
 
 	std::vector<RelayProgress> progress() const;
 
@@ -64,7 +64,7 @@ private:
 	consensus::Store &store_;
 	const model::PeerId self_;
 	const std::atomic<bool> &stop_;
-	collection::Collection::StatePtr state_; /* of this round */
+	collection::StatePtr state_; /* of this round */
 	Jobs jobs_;
 };
 

@@ -60,19 +60,12 @@ void log_step(const CollectionMetadata &seen, const model::Migration &before,
 
 Controller::Controller(consensus::Store &store, peer::Network &network, model::TransferMethod method)
 	: store_(store), network_(network), method_(method), state_(std::make_shared<const model::ClusterState>()),
-	  thread_([this] { work(); })
+	  thread_([this](const std::stop_token &stop) { work(stop); })
 {
 	network.serve(kSeenMethod, peer::Pool::kQuick, [this](std::string_view revision, const peer::Caller &) {
 		await_revision(std::stoull(std::string(revision)));
 		return std::string();
 	});
-}
-
-Controller::~Controller()
-{
-	const std::lock_guard lock(mutex_);
-	is_stopping_ = true;
-	changed_.notify_all();
 }
 
 void Controller::see(const consensus::StatePtr &state)
@@ -89,19 +82,19 @@ void Controller::await_revision(model::Revision revision)
 		throw model::Error(model::ErrorKind::kUnavailable, "this peer lacks revision " + std::to_string(revision));
 }
 
-void Controller::work()
+void Controller::work(const std::stop_token &stop)
 {
 	std::unique_lock lock(mutex_);
-	while (!is_stopping_) {
+	while (!stop.stop_requested()) {
 		const consensus::StatePtr state = state_;
 		lock.unlock();
 		const bool is_busy = tend(*state);
 		lock.lock();
-		const auto has_news = [&] { return is_stopping_ || state_ != state; };
+		const auto has_news = [&] { return state_ != state; };
 		if (is_busy)
-			changed_.wait_for(lock, kTendPeriod, has_news);
+			changed_.wait_for(lock, stop, kTendPeriod, has_news);
 		else
-			changed_.wait(lock, has_news);
+			changed_.wait(lock, stop, has_news);
 	}
 }
 

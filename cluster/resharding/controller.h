@@ -24,7 +24,6 @@ public:
 
 	/* Stop the store and the network before it ends. `method` is that of a rebalance's transfers. */
 	Controller(consensus::Store &store, peer::Network &network, model::TransferMethod method);
-	~Controller();
 
 	/* After this peer's replicas have seen the state. Never waits. */
 	void see(const consensus::StatePtr &state);
@@ -41,7 +40,7 @@ private:
 		unsigned failed = 0;
 	};
 
-	void work();
+	void work(const std::stop_token &stop);
 	bool tend(const model::ClusterState &state);
 	void drop_leaving(const model::CollectionMetadata &seen);
 	void tend_migration(const model::CollectionMetadata &seen, const model::Migration &migration);
@@ -58,9 +57,8 @@ private:
 	std::map<uint64_t, Pauses> pauses_; /* by collection; only the thread uses them */
 
 	std::mutex mutex_;
-	std::condition_variable changed_;
+	std::condition_variable_any changed_;
 	consensus::StatePtr state_;
-	bool is_stopping_ = false;
 	std::jthread thread_; /* last: it uses the other members */
 };
 

@@ -3,8 +3,6 @@
  */
 #include "resharding/shard_jobs.h"
 
-#include <algorithm>
-
 #include "collection/table_of_content.h"
 #include "resharding/collection_jobs.h"
 
@@ -15,7 +13,7 @@ namespace {
 constexpr std::chrono::milliseconds kPollPeriod{100};
 
 /* Null without a migration. */
-collection::Collection::StatePtr migrating_state(const collection::TableOfContent &toc, const std::string &name)
+collection::StatePtr migrating_state(const collection::TableOfContent &toc, const std::string &name)
 {
 	const auto found = toc.find(name);
 	const auto state = found && found->name() == name ? found->state() : nullptr;
@@ -33,23 +31,19 @@ ShardJobs::~ShardJobs()
 
 ShardJobs::Lane *ShardJobs::find(const std::string &collection)
 {
-	const auto found = std::ranges::find_if(
-		lanes_, [&](const Lane &lane) { return lane.collection == collection && !lane.has_ended; });
-	return found == lanes_.end() ? nullptr : &*found;
+	const auto found = lanes_.find(collection);
+	return found == lanes_.end() ? nullptr : &found->second;
 }
 
 void ShardJobs::see_tables(const std::string &collection)
 {
 	const std::lock_guard lock(mutex_);
-	lanes_.remove_if([](const Lane &lane) { return lane.has_ended; });
 	if (Lane *lane = find(collection)) {
 		lane->is_woken = true;
 		changed_.notify_all();
 	} else if (migrating_state(toc_, collection)) {
-		std::list<Lane> added; /* so that no lane is left without its thread */
-		Lane &next = added.emplace_back(Lane{collection});
-		next.thread = std::jthread([this, &next] { work(next); });
-		lanes_.splice(lanes_.end(), added);
+		threads_.post([this, collection] { work(collection); }); /* first, so that no lane lacks its thread */
+		lanes_.try_emplace(collection);
 	}
 }
 
@@ -72,12 +66,13 @@ std::vector<RelayProgress> ShardJobs::progress(const std::string &collection)
 	return lane ? lane->progress : std::vector<RelayProgress>();
 }
 
-void ShardJobs::work(Lane &lane)
+void ShardJobs::work(const std::string &collection)
 {
 	using enum CollectionJobs::Round;
 	CollectionJobs jobs(store_, toc_.peer_id(), is_stopping_);
 	std::unique_lock lock(mutex_);
-	while (auto state = is_stopping_ ? nullptr : migrating_state(toc_, lane.collection)) {
+	Lane &lane = lanes_[collection];
+	while (auto state = is_stopping_ ? nullptr : migrating_state(toc_, collection)) {
 		const uint64_t number = ++rounds_;
 		lane.is_woken = false;
 		lock.unlock();
@@ -93,7 +88,7 @@ void ShardJobs::work(Lane &lane)
 		else if (round != kBusy)
 			changed_.wait_for(lock, kPollPeriod, is_wanted);
 	}
-	lane.has_ended = true;
+	lanes_.erase(collection);
 	changed_.notify_all();
 }
 

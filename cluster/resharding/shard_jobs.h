@@ -6,9 +6,9 @@
 
 #include <atomic>
 #include <condition_variable>
-#include <list>
-#include <thread>
+#include <map>
 
+#include "base/scheduling/thread_pool.h"
 #include "consensus/store.h"
 
 namespace vecext::collection {
@@ -40,15 +40,13 @@ public:
 
 private:
 	struct Lane {
-		std::string collection;
-		std::vector<RelayProgress> progress{};
+		std::vector<RelayProgress> progress;
 		uint64_t settled_round = 0; /* the last one in which all jobs had caught up */
-		bool is_woken = false, has_ended = false;
-		std::jthread thread{}; /* last: it uses the other members */
+		bool is_woken = false;
 	};
 
 	Lane *find(const std::string &collection); /* with mutex_ held; null if none runs */
-	void work(Lane &lane);
+	void work(const std::string &collection);
 
 	collection::TableOfContent &toc_;
 	consensus::Store &store_;
@@ -56,7 +54,8 @@ private:
 	std::condition_variable changed_;
 	uint64_t rounds_ = 0; /* that have begun, in all lanes */
 	std::atomic<bool> is_stopping_ = false;
-	std::list<Lane> lanes_; /* last: their threads use the other members */
+	std::map<std::string, Lane> lanes_;
+	scheduling::ThreadPool threads_; /* last: they use the other members */
 };
 
 } /* namespace vecext::resharding */

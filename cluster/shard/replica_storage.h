@@ -1,7 +1,7 @@
 /*
  * replica_storage.h: a local shard as a replica: what followers need, and the leader's statement.
  *
- * The rules of shard/replica/storage.h hold for all calls. Collection::replica_storage() makes one.
+ * The rules of shard/replica/storage.h hold for all calls. ReplicaService::open_storage() makes one.
  */
 #pragma once
 

@@ -319,7 +319,7 @@ void require_no_migration(const Context &context, const std::string &name)
 
 void require_active_replica(const Context &context, const collection::Collection &collection, model::ShardId shard)
 {
-	const model::Placement placement = collection.placement();
+	const model::Placement placement = collection.state()->placement();
 	const auto found = placement.find(shard);
 	if (found == placement.end() || !found->second.is_readable(context.toc->peer_id()))
 		throw no_active_replica(shard);
@@ -330,7 +330,7 @@ void write_snapshot(const Context &context, collection::Collection &collection, 
 {
 	TarWriter archive(sink);
 	collection.with_fixed_tables(*task.stop(), [&](const StoredCollection &stored) {
-		Creation(context, stored, shard, task).write(collection.placement(), &archive);
+		Creation(context, stored, shard, task).write(collection.state()->placement(), &archive);
 	});
 	archive.finish();
 }

@@ -120,7 +120,7 @@ void recover_shard(const Context &context, const Entry &archive, const std::stri
 				   Task &task)
 {
 	const std::shared_ptr<Collection> collection = context.toc->get(name);
-	if (!collection->placement().contains(shard))
+	if (!collection->state()->placement().contains(shard))
 		throw shard_not_found(shard);
 	ShardsContents shards;
 	shards.emplace(shard, shard_contents(Folder::of_archive(archive)));

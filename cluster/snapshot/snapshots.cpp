@@ -114,7 +114,7 @@ Scope Snapshots::resolved(const Scope &scope) const
 	if (scope.collection.empty())
 		return scope;
 	const std::shared_ptr<collection::Collection> collection = context_.toc->get(scope.collection);
-	if (scope.shard && !collection->placement().contains(*scope.shard))
+	if (scope.shard && !collection->state()->placement().contains(*scope.shard))
 		throw shard_not_found(*scope.shard);
 	return {collection->name(), scope.shard};
 }

@@ -6,8 +6,8 @@
 #include <spdlog/spdlog.h>
 
 #include <thread>
-#include <vector>
 
+#include "base/scheduling/thread_pool.h"
 #include "model/error.h"
 
 namespace vecext::snapshot {
@@ -55,12 +55,12 @@ void Task::run_threads(size_t count, const std::function<void(size_t)> &work)
 			*stop_ = true;
 		}
 	};
-	std::vector<std::jthread> threads;
+	scheduling::ThreadPool threads;
 	guarded([&] {
 		for (size_t i = 0; i < count; i++)
-			threads.emplace_back([&, i] { guarded([&] { work(i); }); });
+			threads.post([&, i] { guarded([&] { work(i); }); });
 	});
-	threads.clear();
+	threads.join();
 	if (failure)
 		std::rethrow_exception(failure);
 }

@@ -4,8 +4,6 @@
 #include "snapshot/task_queue.h"
 
 #include <spdlog/spdlog.h>
-#include <sys/resource.h>
-#include <unistd.h>
 
 #include <set>
 
@@ -37,13 +35,7 @@ std::exception_ptr run_logged(Task &task, const std::function<void(Task &)> &wor
 
 } /* namespace */
 
-TaskQueue::~TaskQueue()
-{
-	stop();
-	const std::lock_guard lock(mutex_);
-	is_ending_ = true;
-	changed_.notify_all();
-}
+TaskQueue::TaskQueue() : threads_({.limit = kThreads, .niceness = kTaskNiceness}) {}
 
 std::future<void> TaskQueue::submit(const std::shared_ptr<Task> &task, std::function<void(Task &)> work)
 {
@@ -52,12 +44,10 @@ std::future<void> TaskQueue::submit(const std::shared_ptr<Task> &task, std::func
 	if (tasks_.size() >= kMaxTasks)
 		throw model::Error(model::ErrorKind::kRateLimited,
 						   fmt::format("{} snapshots and recoveries are waiting. Try again later", kMaxTasks));
-	if (threads_.size() < std::min(kThreads, tasks_.size() + 1))
-		threads_.emplace_back([this] { serve(); });
+	threads_.post([this] { run_ready_tasks(); });
 	if (is_stopped_)
 		*task->stop() = true;
 	tasks_.push_back({task, {status.kind, status.collection}, std::move(work)});
-	changed_.notify_all();
 	return tasks_.back().outcome.get_future();
 }
 
@@ -70,16 +60,10 @@ std::list<TaskQueue::Queued>::iterator TaskQueue::next_to_run()
 }
 
 /* A task's files are closed, and it has left the list, before its caller goes on. */
-void TaskQueue::serve()
+void TaskQueue::run_ready_tasks()
 {
-	setpriority(PRIO_PROCESS, static_cast<id_t>(gettid()), kTaskNiceness);
 	std::unique_lock lock(mutex_);
-	while (!is_ending_ || !tasks_.empty()) {
-		const auto next = next_to_run();
-		if (next == tasks_.end()) {
-			changed_.wait(lock);
-			continue;
-		}
+	for (auto next = next_to_run(); next != tasks_.end(); next = next_to_run()) {
 		next->is_running = true;
 		lock.unlock();
 		const std::exception_ptr failure = run_logged(*next->task, next->work);

@@ -8,9 +8,9 @@
 #include <condition_variable>
 #include <future>
 #include <list>
-#include <thread>
 #include <vector>
 
+#include "base/scheduling/thread_pool.h"
 #include "snapshot/task.h"
 
 namespace vecext::snapshot {
@@ -19,11 +19,8 @@ class TaskQueue {
 public:
 	static constexpr size_t kThreads = 3, kMaxTasks = 1000;
 
-	TaskQueue() = default;
-	~TaskQueue(); /* stops all tasks and waits for them */
-
-	TaskQueue(const TaskQueue &) = delete;
-	TaskQueue &operator=(const TaskQueue &) = delete;
+	TaskQueue();
+	~TaskQueue() { stop(); } /* and waits for all tasks */
 
 	/* `work` is always called, though perhaps with the task stopped. Its end or failure is logged, and
 	 * goes to the future, which nobody need wait for. Throws kRateLimited if the queue is full. */
@@ -44,14 +41,14 @@ private:
 		bool is_running = false;
 	};
 
-	void serve();
+	void run_ready_tasks();
 	std::list<Queued>::iterator next_to_run(); /* with mutex_ held */
 
 	mutable std::mutex mutex_;
 	std::condition_variable changed_;
 	std::list<Queued> tasks_;
-	bool is_stopped_ = false, is_ending_ = false;
-	std::vector<std::jthread> threads_; /* started when they are needed; last, since they use the others */
+	bool is_stopped_ = false;
+	scheduling::ThreadPool threads_; /* last: they use the other members */
 };
 
 } /* namespace vecext::snapshot */

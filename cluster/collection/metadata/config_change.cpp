@@ -19,12 +19,9 @@ template <class To, class From> void take(To *to, const std::optional<From> &fro
 		*to = *from;
 }
 
-void merge(model::HnswConfig *config, const model::HnswConfigDiff &diff)
+template <class Config> void merge(Config *config, const model::HnswConfigDiff &diff)
 {
-	config->has_ef_construct = diff.ef_construct || !config->follows_effort();
 	take(&config->indexing_algorithm, diff.indexing_algorithm), take(&config->indexing_effort, diff.indexing_effort);
-	if (!config->has_ef_construct)
-		config->ef_construct = model::ef_construct_of(config->indexing_effort);
 	take(&config->m, diff.m), take(&config->ef_construct, diff.ef_construct);
 	take(&config->full_scan_threshold, diff.full_scan_threshold);
 	take(&config->max_indexing_threads, diff.max_indexing_threads), take(&config->payload_m, diff.payload_m);
@@ -32,14 +29,12 @@ void merge(model::HnswConfig *config, const model::HnswConfigDiff &diff)
 	take(&config->memory, diff.memory);
 }
 
-void merge(model::HnswConfigDiff *config, const model::HnswConfigDiff &diff)
+void merge(model::HnswConfig *config, const model::HnswConfigDiff &diff)
 {
-	take(&config->indexing_algorithm, diff.indexing_algorithm), take(&config->indexing_effort, diff.indexing_effort);
-	take(&config->m, diff.m), take(&config->ef_construct, diff.ef_construct);
-	take(&config->full_scan_threshold, diff.full_scan_threshold);
-	take(&config->max_indexing_threads, diff.max_indexing_threads), take(&config->payload_m, diff.payload_m);
-	take(&config->on_disk, diff.on_disk), take(&config->inline_storage, diff.inline_storage);
-	take(&config->memory, diff.memory);
+	config->has_ef_construct = diff.ef_construct || !config->follows_effort();
+	merge<model::HnswConfig>(config, diff);
+	if (!config->has_ef_construct)
+		config->ef_construct = model::ef_construct_of(config->indexing_effort);
 }
 
 void merge(model::OptimizersConfig *config, const model::OptimizersConfigDiff &diff)

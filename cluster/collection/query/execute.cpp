@@ -7,10 +7,10 @@
 #include <atomic>
 #include <utility>
 
-#include "collection/query/page.h"
-#include "collection/parallel.h"
+#include "base/scheduling/parallel.h"
 #include "collection/query/fusion.h"
 #include "collection/query/mmr.h"
+#include "collection/query/page.h"
 #include "collection/query/prefetch_scores.h"
 #include "collection/query/rescore.h"
 #include "collection/query/shard_search.h"
@@ -90,7 +90,7 @@ std::vector<ScoredList> execute(const Plan &plan, const ShardReads &reads, size_
 		span.set_number(tracing::kPointsKey, static_cast<int64_t>(results[place].size()));
 	};
 	for (const std::vector<size_t> &wave : waves_of(plan))
-		run_parallel(wave.size(), width, [&](size_t i) {
+		scheduling::run_parallel(wave.size(), width, [&](size_t i) {
 			if (failed)
 				return;
 			try {

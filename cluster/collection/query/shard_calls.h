@@ -13,7 +13,7 @@
 #include <utility>
 #include <vector>
 
-#include "collection/parallel.h"
+#include "base/scheduling/parallel.h"
 
 namespace vecext::collection {
 
@@ -35,7 +35,7 @@ public:
 	 * first error without waiting for later calls. */
 	std::vector<Result> results(size_t width = SIZE_MAX)
 	{
-		run_parallel(to_run_.size(), width, [this](size_t i) { calls_[to_run_[i]].finish(); });
+		scheduling::run_parallel(to_run_.size(), width, [this](size_t i) { calls_[to_run_[i]].finish(); });
 		std::vector<Result> all;
 		all.reserve(calls_.size());
 		for (Call &call : calls_) {

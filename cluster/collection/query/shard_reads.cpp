@@ -68,15 +68,6 @@ std::map<const shard::ReadPart *, std::vector<PointId>> owners_of(const std::vec
 	return owners;
 }
 
-auto merge_order(bool descending)
-{
-	return [descending](const ScoredPoint &a, const ScoredPoint &b) {
-		if (a.score != b.score)
-			return descending ? a.score > b.score : a.score < b.score;
-		return descending ? b.id < a.id : a.id < b.id;
-	};
-}
-
 model::PayloadFieldType order_type(const shard::ShardSchema &schema, const std::string &path)
 {
 	const model::PayloadFieldSchema *index = schema.payload_index(path);
@@ -268,11 +259,7 @@ std::vector<Record> ShardReads::scroll(const shard::ScrollPage &page) const
 std::vector<Record> ShardReads::ordered(shard::OrderedPage page) const
 {
 	page.type = order_type(schema_, page.order_by.key);
-	const bool ascending = page.order_by.direction == model::OrderDirection::kAscending;
-	return merged(ask_all(page), page.limit, [ascending](const Record &a, const Record &b) {
-		const auto left = std::tie(a.order_value, a.id), right = std::tie(b.order_value, b.id);
-		return ascending ? left < right : right < left;
-	});
+	return merged(ask_all(page), page.limit, value_order(page.order_by.direction));
 }
 
 /* Of each shard as many as are wanted of all, dealt out in turn. */
@@ -299,7 +286,7 @@ template <class Search> std::vector<ScoredPoint> ShardReads::best_of_all(Search 
 	search.limit = saturating_sum(search.limit, skipped_here);
 	const uint64_t limit = search.limit;
 	const bool fills_groups = std::holds_alternative<shard::GroupFill>(search.sieve);
-	const auto before = merge_order(descending);
+	const auto before = score_order(descending);
 	std::vector<ScoredPoint> points = merged(ask_all(std::move(search)), limit, before);
 	if (fills_groups)
 		std::stable_sort(points.begin(), points.end(), before); /* some come late */

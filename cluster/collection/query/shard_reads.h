@@ -96,6 +96,24 @@ private:
 	std::vector<shard::ReadPart> parts_; /* of shards that have a replica */
 };
 
+/* By score, equal scores by id in the direction of the score. */
+inline auto score_order(bool descending)
+{
+	return [descending](const auto &a, const auto &b) {
+		if (a.score != b.score)
+			return descending ? a.score > b.score : a.score < b.score;
+		return descending ? b.id < a.id : a.id < b.id;
+	};
+}
+
+inline auto value_order(model::OrderDirection direction)
+{
+	return [ascending = direction == model::OrderDirection::kAscending](const auto &a, const auto &b) {
+		const auto left = std::tie(a.order_value, a.id), right = std::tie(b.order_value, b.id);
+		return ascending ? left < right : right < left;
+	};
+}
+
 /* Whether the vectors count as indexed, which indexing_threshold alone decides. */
 bool counts_as_indexed(const shard::ShardSchema &schema, const shard::VectorColumn &vector, uint64_t points_per_shard);
 

@@ -14,10 +14,10 @@
 #include <deque>
 #include <set>
 
+#include "base/scheduling/thread_pool.h"
 #include "peer/rpc/batch.h"
 #include "peer/rpc/credentials.h"
 #include "peer/rpc/library.h"
-#include "peer/rpc/threads.h"
 
 namespace vecext::rpc {
 
@@ -207,7 +207,7 @@ private:
 	/* With mutex_ held. */
 	void add_thread()
 	{
-		threads_.start([this] { serve(); });
+		threads_.post([this] { serve(); });
 		free_threads_++;
 	}
 
@@ -337,7 +337,7 @@ private:
 	bool stopping_ = false, has_news_ = false;
 
 	std::jthread watcher_;
-	Threads threads_;
+	scheduling::ThreadPool threads_;
 };
 
 Server::Server(const ServerOptions &options, Admit admit)

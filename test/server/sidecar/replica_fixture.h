@@ -6,6 +6,8 @@
 #include <map>
 #include <random>
 
+#include "collection/replica_service.h"
+#include "collection/reports.h"
 #include "shard/replica_storage.h"
 #include "storage_fixture.h"
 
@@ -86,7 +88,7 @@ struct TestReplica {
 	TestReplica &operator=(const TestReplica &) = delete;
 	~TestReplica() { EXPECT_NO_THROW(node.toc->apply(collection::DropCollection{name})); }
 
-	void reopen() { storage = node.toc->get(name)->replica_storage(0, 0); }
+	void reopen() { storage = collection::ReplicaService(*node.toc->get(name)).open_storage(0, 0); }
 	void edit(const collection::CollectionEdit &change) const
 	{
 		node.toc->apply(collection::EditCollection{name, change});
@@ -141,8 +143,8 @@ struct TestReplica {
 
 	void expect_right_counters() const
 	{
-		EXPECT_EQ(node.toc->get(name)->local_shards().at(0).points_count, count(table));
-		EXPECT_EQ(node.toc->get(name)->operation_id(), position().operation);
+		EXPECT_EQ(collection::local_shards(*node.toc->get(name)->live_state()).at(0).points_count, count(table));
+		EXPECT_EQ(node.toc->get(name)->state()->operation_id(), position().operation);
 	}
 
 	void expect_equal_to(const TestReplica &other) const

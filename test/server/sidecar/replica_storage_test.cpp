@@ -195,7 +195,7 @@ TEST_F(Replicas, StatusWaitsForALingeringTransaction)
 	at_commit(leader_.table, "PERFORM pg_advisory_xact_lock(7)");
 	auto lingering = std::async(std::launch::async, [&] { leader_.lead(numbered_points(1, 1)); });
 	await_row("SELECT FROM pg_stat_activity WHERE wait_event = 'advisory'");
-	const auto restarted = node_.toc->get("leader")->replica_storage(0, 0);
+	const auto restarted = collection::ReplicaService(*node_.toc->get("leader")).open_storage(0, 0);
 	EXPECT_EQ(error_kind_of([&] { restarted->status(); }), model::ErrorKind::kTimeout);
 	gate.command("SELECT pg_advisory_unlock(7)");
 	lingering.get();

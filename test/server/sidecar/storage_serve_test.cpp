@@ -1,6 +1,7 @@
 /*
  * storage_serve_test.cpp: a shard serves a peer whose schema is older than its own.
  */
+#include "collection/replica_service.h"
 #include "replica_fixture.h"
 #include "shard/wire/shard_wire.h"
 
@@ -37,14 +38,16 @@ protected:
 	shard::ReadAnswer read(const shard::ReadRequest &request, model::ShardId shard = 0)
 	{
 		const shard::ReadCall call{{0, "served", shard, 0, known_}, request};
-		return toc_->get("served")->serve_read(call, collection::Collection::ServedAs::kAnyReplica, {}).result;
+		return collection::ReplicaService(*toc_->get("served"))
+			.read(call, collection::ServedAs::kAnyReplica, {})
+			.result;
 	}
 
 	shard::UpdateOutcome update(const model::UpdateOperation &operation)
 	{
 		const postgres::Deadline until(std::chrono::steady_clock::now() + std::chrono::minutes(1), &gone_);
-		return toc_->get("served")
-			->replica_storage(0, 0)
+		return collection::ReplicaService(*toc_->get("served"))
+			.open_storage(0, 0)
 			->execute({new_request(), known_, operation}, {.epoch = 1}, until)
 			.outcome;
 	}

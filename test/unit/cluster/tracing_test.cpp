@@ -6,7 +6,7 @@
 #include <thread>
 
 #include "api/common/short_body.h"
-#include "collection/parallel.h"
+#include "base/scheduling/parallel.h"
 #include "config/tracing.h"
 #include "peer/messages.h"
 #include "postgres/statement_span.h"
@@ -109,7 +109,7 @@ TEST(Spans, FollowRunParallelIntoItsThreads)
 	Trace trace({.traceparent = kSampledParent});
 	{
 		const Span outer("outer");
-		collection::run_parallel(40, 8, [](size_t i) {
+		scheduling::run_parallel(40, 8, [](size_t i) {
 			const Span piece("piece");
 			piece.set_number(kPointsKey, static_cast<int64_t>(i));
 			const Span inner("inner");

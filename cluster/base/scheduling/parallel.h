@@ -3,15 +3,19 @@
  */
 #pragma once
 
+#include <algorithm>
 #include <atomic>
 #include <exception>
+#include <functional>
 #include <mutex>
-#include <thread>
-#include <vector>
 
 #include "tracing/span.h"
 
-namespace vecext::collection {
+namespace vecext::scheduling {
+
+/* Calls `run`, which must not throw, here and in `helpers` other threads, or in as many as can be had.
+ * They have the caller's cores and priority. Calls may be nested. */
+void run_with_helpers(size_t helpers, const std::function<void()> &run);
 
 /* Calls work(0) .. work(n - 1), at most `width` at a time, the calling thread among
  * them. Throws the first exception, after all have ended. The caller's span is current in all. */
@@ -33,13 +37,12 @@ template <class Work> void run_parallel(size_t n, size_t width, const Work &work
 			}
 		}
 	};
-	std::vector<std::jthread> threads;
-	for (size_t i = 1; i < n && i < width; i++)
-		threads.emplace_back(run);
-	run();
-	threads.clear();
+	if (const size_t threads = std::min(n, width); threads > 1)
+		run_with_helpers(threads - 1, std::cref(run));
+	else
+		run();
 	if (failure)
 		std::rethrow_exception(failure);
 }
 
-} /* namespace vecext::collection */
+} /* namespace vecext::scheduling */

@@ -1,27 +1,26 @@
 /*
- * collection_index.cpp: builds of a collection's indexes on the local shards.
- *
- * A new payload index is built at once, while the shard's updates wait, on a single node and on a
- * peer with few points. All other builds run in the background, beside updates, while searches use
- * what was there before. So do those of a table that a transfer has filled without its indexes.
+ * index_builder.cpp: see index_builder.h.
  */
+#include "collection/index_builder.h"
+
 #include <spdlog/spdlog.h>
 
 #include <algorithm>
 
+#include "base/scheduling/parallel.h"
 #include "collection/build_room.h"
 #include "collection/catalog/catalog_script.h"
-#include "collection/collection.h"
-#include "collection/collection_template.h"
 #include "collection/catalog/index_placement.h"
 #include "model/error.h"
+#include "postgres/disk_room.h"
+#include "postgres/sql_error.h"
+#include "shard/local_shard.h"
 #include "shard/sql/text_sql.h"
 #include "tracing/trace.h"
 
 namespace vecext::collection {
 
 using postgres::Connection;
-using postgres::kNoDeadline;
 
 namespace {
 
@@ -65,27 +64,38 @@ std::string with_schemas(Connection &connection, const std::string &table, const
 	return statement.substr(statement.find("USING "));
 }
 
+std::shared_ptr<shard::LocalShard> next_table(const State &state, const shard::ShardHolder::LocalShards &done)
+{
+	for (const auto &table : state.shards.local())
+		if (!state.is_bare(*table) && std::ranges::find(done, table) == done.end())
+			return table;
+	return nullptr;
+}
+
 } /* namespace */
 
 /* ---- at once ---- */
 
 /* On all shards or, if that can be had, on none. The catalog is told last. An index that a crash
- * leaves behind has the name of the next one, which replaces it. Where a peer fails, it leaves the
- * index to the background. */
-void Collection::build_at_once(const std::string &path, shard::PayloadIndex *index)
+ * leaves behind has the name of the next one, which replaces it. */
+void IndexBuilder::build_at_once(const scheduling::TableTurns::Turn &, const std::string &path,
+								 shard::PayloadIndex *index)
 {
+	const StatePtr now = host_.state();
+	const auto on_local_shards = [&all = now->shards.local()](const auto &work) {
+		scheduling::run_parallel(all.size(), all.size(), [&](size_t i) { work(*all[i]); });
+	};
 	const std::string limit = context_.network ? kPeerLockLimit : "";
 	const auto drop = [&](shard::LocalShard &shard) {
-		const std::string name = in_storage(index_name(number_, shard, index->suffix));
+		const std::string name = in_storage(index_name(now->stored.number, shard, index->suffix));
 		shard.change_table(limit + "DROP INDEX IF EXISTS " + name + ", " + name + shard::kScoringIndex);
 	};
-	const scheduling::TableTurns::Turn turn = turn_for_change();
 	try {
 		on_local_shards([&](shard::LocalShard &shard) {
 			drop(shard);
 			for (const auto &part : field_indexes(path, *index))
-				shard.change_table(limit + "CREATE INDEX " + index_name(number_, shard, part.first) + " ON " +
-								   shard.table() + " " + part.second);
+				shard.change_table(limit + "CREATE INDEX " + index_name(now->stored.number, shard, part.first) +
+								   " ON " + shard.table() + " " + part.second);
 		});
 		index->key_version = shard::kKeyVersion;
 	} catch (const model::Error &) {
@@ -100,32 +110,31 @@ void Collection::build_at_once(const std::string &path, shard::PayloadIndex *ind
 
 /* ---- in the background ---- */
 
-void Collection::resume_index_builds()
+void IndexBuilder::resume()
 {
-	for (const auto &[suffix, index] : missing_indexes(state()->stored))
+	for (const auto &[suffix, index] : missing_indexes(host_.state()->stored))
 		if (builds_.unfinished(suffix) == 0)
 			submit_build(suffix, index);
 }
 
-/* After a change: a build for each index that is wanted in a new way, and the new placements. */
-void Collection::update_builds(const StoredCollection &before)
+void IndexBuilder::follow_change(const StoredCollection &before)
 {
-	const auto known = missing_indexes(before), missing = missing_indexes(state()->stored);
+	const auto known = missing_indexes(before), missing = missing_indexes(host_.state()->stored);
 	builds_.keep_errors_if([&](const std::string &suffix) { return missing.contains(suffix); });
 	for (const auto &[suffix, index] : missing)
 		if (const auto old = known.find(suffix); old == known.end() || old->second.definition != index.definition)
 			submit_build(suffix, index);
-	if (!is_placed_ || needs_placing(before, state()->stored))
-		place_indexes();
+	if (!is_placed_ || needs_placing(before, host_.state()->stored))
+		place();
 }
 
-void Collection::place_indexes()
+void IndexBuilder::place()
 {
 	constexpr std::chrono::seconds kPatience{10};
 	constexpr std::string_view kUnknownOption = "22023";
 	static std::atomic<bool> knows_of_old_library = false;
 	const std::lock_guard lock(placing_);
-	const std::string script = placing_script(state()->stored, context_.settings.most_memory);
+	const std::string script = placing_script(host_.state()->stored, context_.settings.most_memory);
 	is_placed_ = true;
 	if (script.empty())
 		return;
@@ -136,15 +145,16 @@ void Collection::place_indexes()
 		const auto *refusal = dynamic_cast<const postgres::SqlError *>(&error);
 		is_placed_ = refusal && refusal->sqlstate() == kUnknownOption;
 		if (!is_placed_)
-			spdlog::warn("collection {}: its indexes keep their placements for now: {}", name_, error.what());
+			spdlog::warn("collection {}: its indexes keep their placements for now: {}", host_.state()->stored.name,
+						 error.what());
 		else if (!knows_of_old_library.exchange(true))
 			spdlog::warn("all indexes stay cold, because the extension in PostgreSQL is older than this program");
 	}
 }
 
-bool Collection::lacks_field_index(const std::string &path) const
+bool IndexBuilder::lacks_field_index(const std::string &path) const
 {
-	const StatePtr now = state();
+	const StatePtr now = host_.state();
 	const auto found = now->stored.payload_indexes.find(path);
 	if (found == now->stored.payload_indexes.end())
 		return false;
@@ -156,97 +166,114 @@ bool Collection::lacks_field_index(const std::string &path) const
 	return found->second.key_version == kNotBuilt;
 }
 
-void Collection::submit_build(const std::string &suffix, const MissingIndex &index)
+void IndexBuilder::submit_build(const std::string &suffix, const MissingIndex &index)
 {
 	submit_build(suffix, index.task, index.subject,
-				 [suffix](Collection &self, Connection &connection) { self.build_index(connection, suffix); });
+				 [this, suffix](Connection &connection) { build_index(connection, suffix); });
 }
 
-void Collection::submit_build(const std::string &key, const std::string &task, const std::string &subject, Build build)
+void IndexBuilder::submit_build(const std::string &key, const std::string &task, const std::string &subject,
+								IndexWorker::Job build)
 {
 	const uint64_t number = builds_.add(key, task);
 	context_.worker->submit(
-		this, [self = weak_from_this(), number, subject, build = std::move(build)](Connection &connection) {
-			if (const auto collection = self.lock())
-				collection->run_build(connection, number, subject, build);
+		this, [this, host = host_.weak_from_this(), number, subject, build = std::move(build)](Connection &connection) {
+			if (const auto alive = host.lock())
+				run_build(connection, number, subject, build);
 		});
 }
 
-void Collection::run_build(Connection &connection, uint64_t number, const std::string &subject, const Build &build)
+void IndexBuilder::run_build(Connection &connection, uint64_t number, const std::string &subject,
+							 const IndexWorker::Job &build)
 {
-	tracing::Job job("index build", name_);
+	const std::string name = host_.state()->stored.name;
+	tracing::Job job("index build", name);
 	job.root().set_text(tracing::kSubjectKey, subject);
 	builds_.begin(number);
 	std::optional<std::string> error;
 	do {
 		error.reset();
 		try {
-			build(*this, connection);
+			build(connection);
 		} catch (const postgres::ConnectionLost &) {
 			throw; /* the worker runs the job again */
 		} catch (const std::exception &failure) {
 			if (!is_ending())
 				error = failure.what();
-			retry_with_more_room(failure, weak_from_this());
+			retry_with_more_room(failure);
 		}
 	} while (build_interrupted_.exchange(false) && error);
 	if (error)
-		spdlog::error("collection {}: the index of {} could not be built; searches use what was there before: {}",
-					  name_, subject, *error);
+		spdlog::error("collection {}: the index of {} could not be built; searches use what was there before: {}", name,
+					  subject, *error);
 	if (error)
 		job.root().fail(*error);
-	builds_.end(number, points(), error);
+	builds_.end(number, host_.state()->local_points(), error);
+}
+
+void IndexBuilder::retry_with_more_room(const std::exception &failure)
+{
+	const auto *error = dynamic_cast<const model::Error *>(&failure);
+	if (!error || error->kind() != model::ErrorKind::kInsufficientStorage)
+		return;
+	postgres::when_disk_room_grows([this, host = host_.weak_from_this()] {
+		if (const auto alive = host.lock(); alive && !alive->is_dropped())
+			resume();
+	});
+}
+
+void IndexBuilder::interrupt()
+{
+	build_interrupted_ = true;
+	cancel();
 }
 
 /* With the collection, or with the process, which cancels what is built. */
-bool Collection::is_ending() const
+bool IndexBuilder::is_ending() const
 {
-	return dropped_ || context_.worker->is_stopping();
+	return host_.is_dropped() || context_.worker->is_stopping();
 }
 
 /* As the metadata asks when the build begins; a later change has a build of its own. The catalog
  * is told last, so a crash makes the next start begin again. */
-void Collection::build_index(Connection &connection, const std::string &suffix)
+void IndexBuilder::build_index(Connection &connection, const std::string &suffix)
 {
-	const auto missing = missing_indexes(state()->stored);
+	const auto missing = missing_indexes(host_.state()->stored);
 	const auto index = missing.find(suffix);
 	if (index == missing.end())
 		return;
 	/* A table that arrives meanwhile has the old index. A bare one gets all its indexes later. */
 	shard::ShardHolder::LocalShards done;
 	for (;;) {
-		std::unique_lock lock(changing_);
-		adopt_catalog();
-		const StatePtr now = state();
-		const auto next = std::ranges::find_if(now->shards.local(), [&](const auto &table) {
-			return !is_bare(*table) && std::ranges::find(done, table) == done.end();
-		});
-		if (next == now->shards.local().end()) {
-			StoredCollection built = now->stored;
+		std::shared_ptr<shard::LocalShard> next;
+		host_.amend([&](const State &now) -> std::optional<StoredCollection> {
+			next = next_table(now, done);
+			if (next)
+				return std::nullopt;
+			StoredCollection built = now.stored;
 			mark_as_built(suffix, index->second, &built);
-			return store(std::move(built));
-		}
-		lock.unlock();
-		if (!build_on(connection, **next, suffix, index->second.definition))
+			return built;
+		});
+		if (!next || !build_on(connection, *next, suffix, index->second.definition))
 			return;
-		done.push_back(*next);
+		done.push_back(next);
 		/* Searches use this index already, and the other shards can take hours. */
 		const std::lock_guard placing(placing_);
-		try_placing(connection, placing_script(state()->stored, context_.settings.most_memory, (*next)->id()));
+		try_placing(connection, placing_script(host_.state()->stored, context_.settings.most_memory, next->id()));
 	}
 }
 
 /* False if the index is no longer wanted. A table that is gone needs none. */
-bool Collection::build_on(Connection &connection, const shard::LocalShard &table, const std::string &suffix,
-						  const std::string &definition)
+bool IndexBuilder::build_on(Connection &connection, const shard::LocalShard &table, const std::string &suffix,
+							const std::string &definition)
 {
 	const scheduling::TableTurns::Turn turn = turns_.for_build();
-	const StatePtr now = state();
-	if (dropped_ || (!find_column(now->stored, suffix) && !find_payload_index(now->stored, suffix)))
+	const StatePtr now = host_.state();
+	if (host_.is_dropped() || (!find_column(now->stored, suffix) && !find_payload_index(now->stored, suffix)))
 		return false;
 	if (!find_table(now->stored, table.id(), table.stamp()))
 		return true;
-	const std::string name = index_name(number_, table, suffix);
+	const std::string name = index_name(now->stored.number, table, suffix);
 	replace_index(connection, table, name, definition);
 	for (const auto &[path, index] : now->stored.payload_indexes)
 		if (index.suffix == suffix && index.schema.text.scoring)
@@ -255,46 +282,41 @@ bool Collection::build_on(Connection &connection, const shard::LocalShard &table
 	return true;
 }
 
-bool Collection::is_bare(const shard::LocalShard &table) const
-{
-	const StatePtr now = state();
-	const shard::ShardState *stored = find_table(now->stored, table.id(), table.stamp());
-	return !stored || stored->is_bare;
-}
-
 /* The error of a failed build ends the transfer. That is a change, after which it can be tried again. */
-void Collection::submit_table_build(const std::shared_ptr<shard::LocalShard> &table)
+void IndexBuilder::submit_table_build(const std::shared_ptr<shard::LocalShard> &table)
 {
 	const std::string name = "shard " + std::to_string(table->id()), key = fmt::format("{} {}", name, table->stamp());
 	if (const std::optional<std::string> error = builds_.error(key))
 		throw model::internal("it cannot build its indexes: " + *error);
 	if (builds_.unfinished(key) == 0)
 		submit_build(key, "indexes of " + name, name,
-					 [table](Collection &self, Connection &connection) { self.index_table(connection, *table); });
+					 [this, table](Connection &connection) { index_table(connection, *table); });
 }
 
 /* The replica follows its leader meanwhile. Without statistics, its first searches would get poor plans. */
-void Collection::index_table(Connection &connection, const shard::LocalShard &table)
+void IndexBuilder::index_table(Connection &connection, const shard::LocalShard &table)
 {
-	const auto is_wanted = [&] { return find_table(state()->stored, table.id(), table.stamp()) && is_bare(table); };
+	const auto is_wanted = [&] {
+		return find_table(host_.state()->stored, table.id(), table.stamp()) && host_.state()->is_bare(table);
+	};
 	if (!is_wanted())
 		return;
-	for (const auto &index : table_indexes(state()->stored))
+	for (const auto &index : table_indexes(host_.state()->stored))
 		build_on(connection, table, index.first, index.second);
-	if (const scheduling::TableTurns::Turn turn = turns_.for_build(); !dropped_ && is_wanted())
+	if (const scheduling::TableTurns::Turn turn = turns_.for_build(); !host_.is_dropped() && is_wanted())
 		connection.command("ANALYZE " + table.table());
-	const std::lock_guard lock(changing_);
-	adopt_catalog();
-	StoredCollection next = state()->stored;
-	for (shard::ShardState &shard : next.shards)
-		if (shard.shard == table.id() && shard.stamp == table.stamp())
-			shard.is_bare = false;
-	store(std::move(next));
+	host_.amend([&](const State &now) {
+		StoredCollection next = now.stored;
+		for (shard::ShardState &shard : next.shards)
+			if (shard.shard == table.id() && shard.stamp == table.stamp())
+				shard.is_bare = false;
+		return next;
+	});
 }
 
 /* The new index takes the name of the old in one transaction. */
-void Collection::replace_index(Connection &connection, const shard::LocalShard &shard, const std::string &name,
-							   const std::string &definition)
+void IndexBuilder::replace_index(Connection &connection, const shard::LocalShard &shard, const std::string &name,
+								 const std::string &definition)
 {
 	const std::string next = name + kNextIndex;
 	if (!definition.empty())
@@ -318,39 +340,15 @@ void Collection::replace_index(Connection &connection, const shard::LocalShard &
 
 /* PostgreSQL keeps an index whose build failed, and every update would go on filling it.
  * Who holds the table for long keeps us from dropping it: then the next build does. */
-void Collection::drop_unfinished_index(Connection &connection, const std::string &index)
+void IndexBuilder::drop_unfinished_index(Connection &connection, const std::string &index)
 {
 	try {
 		connection.command("DROP INDEX CONCURRENTLY IF EXISTS " + in_storage(index),
 						   std::chrono::steady_clock::now() + std::chrono::seconds(10));
 	} catch (const postgres::SqlError &error) {
-		spdlog::warn("collection {}: the invalid index {} stays: {}", name_, in_storage(index), error.what());
+		spdlog::warn("collection {}: the invalid index {} stays: {}", host_.state()->stored.name, in_storage(index),
+					 error.what());
 	}
-}
-
-model::Optimizations Collection::optimizations()
-{
-	require_alive();
-	model::Optimizations all = builds_.list();
-	all.shards = local_shards();
-	for (model::Optimization &task : all.running) {
-		task.total = points();
-		task.done = std::min(points_indexed_so_far(), task.total);
-	}
-	return all;
-}
-
-/* By the statement that builds an index now. The worker runs one at a time. */
-uint64_t Collection::points_indexed_so_far()
-{
-	postgres::Parameters none(context_.pool->types());
-	const postgres::Result progress = context_.pool->execute(
-		kNoDeadline,
-		"SELECT coalesce(sum(greatest(tuples_done, 0)), 0)::bigint FROM pg_stat_progress_create_index "
-		"JOIN pg_class r ON r.oid = relid WHERE datname = current_database() AND starts_with(r.relname, 'c" +
-			std::to_string(number_) + "_s')",
-		none);
-	return static_cast<uint64_t>(progress.integer(0, 0));
 }
 
 } /* namespace vecext::collection */

@@ -1,17 +1,14 @@
 /*
- * collection_inspect.cpp: the health and the recall of a collection's indexes, and the digests of its rows.
- *
- * A peer inspects its replicas one after the other, so that an inspection takes only one
- * connection away from searches.
+ * inspection.cpp: see inspection.h.
  */
+#include "collection/inspection.h"
+
 #include <algorithm>
 
 #include "collection/catalog/catalog_script.h"
-#include "collection/collection.h"
-#include "collection/collection_template.h"
-#include "collection/replica_reports.h"
-#include "shard/sql/index_probes.h"
+#include "shard/local_shard.h"
 #include "shard/row_digests.h"
+#include "shard/sql/index_probes.h"
 #include "shard/sql/text_sql.h"
 
 namespace vecext::collection {
@@ -85,14 +82,6 @@ model::IndexHealth index_health(const IndexSlot &slot, const shard::ProbedIndex 
 	return index;
 }
 
-const shard::VectorColumn &indexed_vector(const shard::ShardSchema &schema, const std::string &name)
-{
-	const shard::VectorColumn &vector = schema.vector(name);
-	if (!vector.has_index)
-		throw model::wrong_input("Vector `" + name + "` has no index, so its searches are exact");
-	return vector;
-}
-
 /* Only replicas that serve searches count. A shard without any replica reads as empty. */
 model::Placement searched_replicas(model::Placement placement)
 {
@@ -116,86 +105,64 @@ void require_some_answer(const ReplicaReports &reports)
 		throw model::Error(*error);
 }
 
-model::ReplicaReport failed_report(const std::string &why)
+ReplicaReports inspect_replicas(const State &state, const CollectionContext &context, const InspectHere &here,
+								const model::Placement &replicas, const model::Inspection &request,
+								const model::ReadParams &params)
 {
-	model::ReplicaReport report;
-	report.error = model::internal(why);
-	return report;
+	ReplicaReports reports =
+		gather_reports(state, context.network.get(), here, replicas, request, context.deadline(params));
+	for (model::ReplicaReport &report : reports)
+		if (report.error && report.error->kind() == model::ErrorKind::kTimeout)
+			report.error = context.timed_out("inspect", params);
+	return reports;
 }
 
 } /* namespace */
 
-std::vector<model::ReplicaReport> Collection::inspect_indexes(const model::IndexesRequest &request,
-															  const model::ReadParams &params)
+ReplicaReports inspect_indexes(const State &state, const CollectionContext &context, const InspectHere &here,
+							   const model::IndexesRequest &request, const model::ReadParams &params)
 {
-	return admitted(&request, params, [&](const State &state) {
-		ReplicaReports reports = inspect_replicas(state, placement(), request, params);
-		require_some_answer(reports);
-		mark_searched_indexes(state.schema, &reports);
-		return reports;
-	});
+	ReplicaReports reports = inspect_replicas(state, context, here, state.placement(), request, params);
+	require_some_answer(reports);
+	mark_searched_indexes(state.schema, &reports);
+	return reports;
 }
 
-model::RecallReport Collection::measure_recall(const model::RecallRequest &request, const model::ReadParams &params)
+model::RecallReport measure_recall(const State &state, const CollectionContext &context, const InspectHere &here,
+								   const model::RecallRequest &request, const model::ReadParams &params)
 {
-	indexed_vector(state()->schema, request.vector);
-	return admitted(&request, params, [&](const State &state) {
-		ReplicaReports reports = inspect_replicas(state, searched_replicas(placement()), request, params);
-		return model::RecallReport{mean_recall(reports, request.efs.size()), std::move(reports)};
-	});
-}
-
-std::vector<model::ReplicaReport> Collection::inspect_replicas(const State &state, const model::Placement &replicas,
-															   const model::Inspection &request,
-															   const model::ReadParams &params)
-{
-	const postgres::Deadline until = deadline(params);
-	const Inspector inspector{context_.settings.peer_id, context_.network.get(),
-							  [&](const shard::InspectionCall &call) { return serve_inspection(call, until); }};
 	ReplicaReports reports =
-		gather_reports(inspector, replicas, {number_, name_, state.schema.revision, {}, request}, until);
-	for (model::ReplicaReport &report : reports)
-		if (report.error && report.error->kind() == model::ErrorKind::kTimeout)
-			report.error = timed_out("inspect", params);
-	return reports;
+		inspect_replicas(state, context, here, searched_replicas(state.placement()), request, params);
+	return model::RecallReport{mean_recall(reports, request.efs.size()), std::move(reports)};
 }
 
-/* A damaged index is an error of its replica only. */
-std::vector<model::ReplicaReport> Collection::serve_inspection(const shard::InspectionCall &call,
-															   postgres::Deadline deadline)
+const shard::VectorColumn &indexed_vector(const shard::ShardSchema &schema, const std::string &name)
 {
-	ReplicaReports reports;
-	for (const model::ShardId id : call.shards) {
-		try {
-			reports.push_back(
-				with_tables([&](const State &state) { return inspect_table(state, id, call.request, deadline); }));
-		} catch (const postgres::SqlError &error) {
-			if (error.kind() == model::ErrorKind::kTimeout)
-				throw;
-			reports.push_back(failed_report("shard " + std::to_string(id) + ": " + model::bare_text(error)));
-		}
-	}
-	return reports;
+	const shard::VectorColumn &vector = schema.vector(name);
+	if (!vector.has_index)
+		throw model::wrong_input("Vector `" + name + "` has no index, so its searches are exact");
+	return vector;
 }
 
-model::ReplicaReport Collection::inspect_table(const State &state, model::ShardId id, const model::Inspection &request,
-											   postgres::Deadline deadline)
+model::ReplicaReport inspect_table(const State &state, const IndexBuilds &record, postgres::Pool &pool,
+								   model::ShardId id, const model::Inspection &request, postgres::Deadline deadline)
 {
 	const std::shared_ptr<shard::LocalShard> local = state.shards.find_local(id);
-	if (!local)
-		return failed_report("shard " + std::to_string(id) + " has no table on peer " +
-							 std::to_string(context_.settings.peer_id));
-	const std::string &table = local->table();
 	model::ReplicaReport report;
+	if (!local) {
+		report.error =
+			model::internal("shard " + std::to_string(id) + " has no table on peer " + std::to_string(state.self));
+		return report;
+	}
+	const std::string &table = local->table();
 	report.points = local->points();
 	if (const auto *digests = std::get_if<model::DigestRequest>(&request)) {
-		report.digests = shard::read_row_digests(*context_.pool, number_, *local, state.schema, *digests, deadline);
+		report.digests = shard::read_row_digests(pool, state.stored.number, *local, state.schema, *digests, deadline);
 		return report;
 	}
 	if (const auto *recall = std::get_if<model::RecallRequest>(&request)) {
 		const shard::VectorColumn &vector = indexed_vector(state.schema, recall->vector);
-		report.recall =
-			shard::probe_recall(*context_.pool, table, table + "_" + vector.column, vector, *recall, deadline);
+		report.recall = shard::probe_recall(pool, table, table + "_" + vector.column, vector, *recall, deadline);
 		return report;
 	}
 
@@ -204,9 +171,9 @@ model::ReplicaReport Collection::inspect_table(const State &state, model::ShardI
 	names.reserve(slots.size());
 	for (const IndexSlot &slot : slots)
 		names.push_back(table + "_" + slot.suffix);
-	const TableBuilds builds{builds_, missing_indexes(state.stored), is_bare(*local)};
-	const shard::ProbedTable probed = shard::probe_indexes(*context_.pool, table, names, kNextIndex,
-														   std::get<model::IndexesRequest>(request), deadline);
+	const TableBuilds builds{record, missing_indexes(state.stored), state.is_bare(*local)};
+	const shard::ProbedTable probed =
+		shard::probe_indexes(pool, table, names, kNextIndex, std::get<model::IndexesRequest>(request), deadline);
 	report.table = table;
 	report.table_bytes = probed.bytes;
 	for (size_t i = 0; i < slots.size(); i++)

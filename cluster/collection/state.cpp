@@ -1,9 +1,10 @@
 /*
- * open_shards.cpp: see open_shards.h.
+ * state.cpp: see state.h.
  */
-#include "collection/open_shards.h"
+#include "collection/state.h"
 
-#include "collection/collection.h"
+#include <algorithm>
+
 #include "collection/metadata/placement.h"
 #include "shard/local_shard.h"
 #include "shard/routing/replica_set.h"
@@ -40,17 +41,14 @@ void connect_replicas(const CollectionContext &context, const model::CollectionC
 	replicas->before_wait = [pool = context.pool] { pool->expect_update(); };
 }
 
-} /* namespace */
-
 shard::ShardHolder open_shards(const CollectionContext &context, const StoredCollection &stored,
-							   const shard::ShardHolder *before)
+							   const model::CollectionMetadata &metadata, const shard::ShardHolder *before)
 {
 	const model::PeerId self = context.settings.peer_id;
 	shard::ShardHolder::LocalShards local = open_local_shards(context, stored, before);
 	std::map<model::ShardId, std::shared_ptr<shard::LocalShard>> tables;
 	for (const auto &table : local)
 		tables[table->id()] = table;
-	const model::CollectionMetadata metadata = metadata_of(stored);
 	const model::Placement placement = placement_of(metadata, self);
 	shard::ShardHolder::Shards shards;
 	for (const auto &[id, place] : placement) {
@@ -66,6 +64,47 @@ shard::ShardHolder open_shards(const CollectionContext &context, const StoredCol
 		shards[id] = std::make_shared<const shard::ReplicaSet>(std::move(replicas));
 	}
 	return {shard::Layout(metadata, placement), std::move(shards), std::move(local)};
+}
+
+} /* namespace */
+
+StatePtr make_state(const CollectionContext &context, StoredCollection stored, const State *before)
+{
+	shard::ShardSchema schema = schema_of(stored);
+	auto metadata = std::make_shared<const model::CollectionMetadata>(metadata_of(stored));
+	shard::ShardHolder shards = open_shards(context, stored, *metadata, before ? &before->shards : nullptr);
+	return std::make_shared<const State>(
+		State{std::move(metadata), std::move(stored), std::move(schema), std::move(shards), context.settings.peer_id});
+}
+
+model::Placement State::placement() const
+{
+	model::Placement newest = placement_of(*metadata, self);
+	for (const auto &[id, set] : shards.all())
+		newest[id] = *set->replicas().placement();
+	return newest;
+}
+
+uint64_t State::operation_id() const
+{
+	uint64_t last = 0;
+	for (const auto &shard : shards.local())
+		last = std::max(last, shard->operations());
+	return last;
+}
+
+bool State::is_bare(const shard::LocalShard &table) const
+{
+	const shard::ShardState *found = find_table(stored, table.id(), table.stamp());
+	return !found || found->is_bare;
+}
+
+uint64_t State::local_points() const
+{
+	uint64_t points = 0;
+	for (const auto &shard : shards.local())
+		points += shard->points();
+	return points;
 }
 
 } /* namespace vecext::collection */

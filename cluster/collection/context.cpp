@@ -1,0 +1,28 @@
+/*
+ * context.cpp: see context.h.
+ */
+#include "collection/context.h"
+
+#include <algorithm>
+
+namespace vecext::collection {
+
+uint64_t CollectionContext::timeout_seconds(const model::ReadParams &params) const
+{
+	constexpr uint64_t most = 1'000'000;
+	return std::min(params.timeout_seconds.value_or(settings.search_timeout_seconds), most);
+}
+
+postgres::Deadline CollectionContext::deadline(const model::ReadParams &params) const
+{
+	const postgres::Deadline patience(params.patience.until, params.patience.gone);
+	return patience.not_after(std::chrono::steady_clock::now() + std::chrono::seconds(timeout_seconds(params)));
+}
+
+model::Error CollectionContext::timed_out(const std::string &operation, const model::ReadParams &params) const
+{
+	return model::Error(model::ErrorKind::kTimeout, "Timeout error: Operation '" + operation + "' timed out after " +
+														std::to_string(timeout_seconds(params)) + "s");
+}
+
+} /* namespace vecext::collection */
