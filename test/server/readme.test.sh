@@ -5,7 +5,8 @@
 . "$(dirname "$0")/../harness/tap.sh"
 
 server_start readme
-# runs DOCUMENT LEAST: has at least so many statements, and they run, in a database of their own.
+# runs DOCUMENT LEAST [TEMPLATE]: has at least so many statements, and they run, in a database of
+# their own. TEMPLATE is the database of an earlier page that this one continues.
 runs() {
 	local name database examples tables
 	name=$(basename "$1" .md)
@@ -15,28 +16,32 @@ runs() {
 		sed -E "s/(<[-=#]>) (\\\$1|'\[…\]')/\1 (SELECT embedding FROM items LIMIT 1)/g; s/ <= \\\$2/ <= 2/" >"$examples"
 	[ "$name" != filters ] || sed -i 's/FROM items/FROM shops/' "$examples"
 	at_least "$(grep -c ';' "$examples")" "$2" "$1 has SQL"
-	createdb "$database"
+	createdb -T "${3:-template1}" "$database"
 	[ ! -e "$tables" ] || ok "with its tables" psql -Xq -d "$database" -v ON_ERROR_STOP=1 -f "$tables"
 	ok "which runs" psql -Xq -o /dev/null -d "$database" -v ON_ERROR_STOP=1 -f "$examples"
 }
-runs README.md 10
+runs README.md 5
+runs docs/quickstart.md 7 readme
 runs docs/sql/ranking.md 12
 reranked=$(sed -n '/^WITH candidates/,/;$/p' "$repo/docs/sql/ranking.md")
 is "$(sql -d ranking "$reranked" | head -n 1 | cut -d '|' -f 1)" 41 "late interaction ranks the best match first"
 runs docs/sql/filtered-search.md 20
-runs docs/sql/filters.md 8
+runs docs/sql/filters.md 6
+runs docs/sql/payload-indexes.md 9 filters
 runs docs/sql/hnsw.md 5
-runs docs/operations/memory.md 4
+runs docs/operations/memory.md 6
 runs docs/sql/multivectors.md 11
 runs docs/sql/sparse.md 17
 runs docs/sql/text-search.md 15
 hybrid=$(sed -n '/^WITH lexical/,/;$/p' "$repo/docs/sql/text-search.md")
 is "$(sql -d text_search "$hybrid" | cut -d '|' -f 1 | xargs)" "2 3 1" "the hybrid search ranks the best match first"
 is "$(sql -d text_search "SET enable_seqscan = off; EXPLAIN $hybrid" | grep -c 'Vector Search')" 2 "and can use both indexes"
-runs docs/operations.md 4
-# operation FIRST LAST: the statement there from one line to another.
-operation() { sed -n "/^$1/,/$2\$/p" "$repo/docs/operations.md"; }
-is "$(operation 'SELECT c.oid::regclass AS index' ';' | psql -XAtqd operations | cut -d '|' -f 1,2 | sort)" $'items_hnsw|0\nitems_ivfflat|0' "all indexes that can be asked are shown at a glance"
+runs docs/server/running.md 2
+runs docs/operations/upgrade.md 1 readme
+runs docs/operations/monitoring.md 1
+# operation FIRST LAST: the statement of these pages from one line to another.
+operation() { sed -n "/^$1/,/$2\$/p" "$repo"/docs/{install,operations/monitoring}.md; }
+is "$(operation 'SELECT c.oid::regclass AS index' ';' | psql -XAtqd monitoring | cut -d '|' -f 1,2 | sort)" $'items_hnsw|0\nitems_ivfflat|0' "all indexes that can be asked are shown at a glance"
 runs docs/reference/settings.md 7
 runs docs/troubleshooting.md 1
 

@@ -1,5 +1,5 @@
 #!/usr/bin/env bash
-# sidecar_backup.test.sh: the commands of docs/operations.md for backups: pg_dump of a
+# sidecar_backup.test.sh: the commands of docs/operations/backup.md: pg_dump of a
 # running sidecar's database, restored into another PostgreSQL, is served by a sidecar
 # there, with the same answers, indexes and numbering of operations; and the way back into
 # the sidecar that it came from.
@@ -20,7 +20,7 @@ trap end_all EXIT
 # documented N: the N-th block of commands there, for the socket of this test, without
 # those that start the service.
 documented() {
-	sed -n '/^## Backup/,/^## Upgrade/p' "$repo/docs/operations.md" |
+	sed -n '/^## The database/,$p' "$repo/docs/operations/backup.md" |
 		awk -v block="$1" '/^```sh$/ { shown = ++n == block; next } /^```$/ { shown = 0 } shown' |
 		sed -E "/^(vecextd|sudo systemctl) /d; s|^sudo ||; s|/var/lib/vecextd/storage/postgres/socket|$socket|; s|backup.dump|$tap_work/backup.dump|"
 }

@@ -29,10 +29,8 @@ def run(document, number, qdrant, ours):
 def the_commands_work(qdrant, ours):
     samples.fill(qdrant, "docs", random.Random(1))
     wanted = all_points(qdrant, "docs")
-    for document in ("README.md", "docs/migration.md"):
-        ours.delete("/collections/docs")
-        run(document, 0, qdrant, ours)
-        same_points(all_points(ours, "docs"), wanted)
+    run("docs/migration.md", 0, qdrant, ours)
+    same_points(all_points(ours, "docs"), wanted)
     qdrant.delete("/collections/docs")
     run("docs/migration.md", 1, qdrant, ours)
     same_points(all_points(qdrant, "docs"), wanted)

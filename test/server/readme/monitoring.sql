@@ -1,4 +1,4 @@
--- operations.sql: what docs/operations.md expects: an installed extension and indexes,
+-- monitoring.sql: what docs/operations/monitoring.md expects: an installed extension and indexes,
 -- also such as cannot be asked: one that is not valid and one of another session.
 CREATE EXTENSION vecext;
 CREATE TABLE items (embedding vector(3));
