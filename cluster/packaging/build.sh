@@ -22,8 +22,8 @@ done
 chmod 755 "$tree/debian/rules"
 cp "$repo"/cluster/packaging/{vecextd.service,config.yaml,vecextd.8,vecext-migrate.1} "$tree/"
 cp "$repo"/cluster/packaging/{prometheus/vecextd.rules.yml,grafana/vecextd.json} "$tree/"
-# In /usr/share/doc it lies beside the pages of docs/.
-sed 's|](docs/|](|g' "$repo/README.md" >"$tree/README.md"
+# The manual keeps its folders, so that the links between its pages work.
+(cd "$repo" && cp --parents README.md docs/*.{md,png} docs/*/*.{md,svg} docs/examples/*.{py,txt} "$tree/")
 cat >"$tree/debian/changelog" <<END
 vecext ($version-1) unstable; urgency=medium
 
