@@ -32,8 +32,8 @@ has_tools() {
 download() {
 	local log=${tap_work:?}/install.log
 	("${@:2}") >"$log" 2>&1 && return
-	diag "$(tail -n 20 "$log")"
-	grep -qE "$no_network" "$log" || bail_out "the installation of $1 failed"
+	grep -qE "$no_network" "$log" || bail_out "the installation of $1 failed$(echo && diag "$(tail -n 20 "$log")")"
+	diag "$(tail -n 5 "$log")"
 	lacks "$1 cannot be downloaded without a network"
 }
 
@@ -45,7 +45,7 @@ cached() {
 }
 
 fill_cached_dir() {
-	mkdir -p "$test_cache" && exec 8>"$cached_dir.lock" && flock 8 || return
+	{ mkdir -p "$test_cache" && exec 8>"$cached_dir.lock" && flock 8; } || return
 	[ ! -e "$cached_dir.done" ] || [ ! -d "$cached_dir" ] || return 0
 	rm -rf "$cached_dir" "$cached_dir.done" && mkdir "$cached_dir" && cd "$cached_dir" && "$@" 8>&- && touch "$cached_dir.done"
 }

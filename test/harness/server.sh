@@ -6,6 +6,9 @@
 #        server.sh stop DIR [fast|immediate]
 #        server.sh clone DIR FROM   base backup of the running FROM, a standby
 #        server.sh remove DIR       stop at once and delete everything
+#        server.sh finish DIR       the same, but fail if the log shows a crash
+#        server.sh template DIR     only initdb; prints a value for DATA_TEMPLATE, which new
+#                                   servers of the same STAGE_BIN then copy in a tenth of the time
 #        server.sh env DIR          prints PGHOST=... PGPORT=... PATH=... to eval
 #        server.sh where DIR        prints where the files are
 #        server.sh as DIR CMD...    runs CMD as the server's user
@@ -16,7 +19,8 @@
 # number means nothing and no other server is in the way.
 set -euo pipefail
 . "$(dirname "$0")/place.sh"
-cmd=${1:?usage: server.sh start|stop|clone|remove|env|where|as DIR}; wanted=${2:?directory}; shift 2
+. "$(dirname "$0")/faults.sh"
+cmd=${1:?usage: server.sh start|stop|clone|remove|finish|template|env|where|as DIR}; wanted=${2:?directory}; shift 2
 dir=$(place "$wanted")
 bin=${STAGE_BIN:-$(pg_config --bindir)}
 port=${VECEXT_TEST_PORT:-5432}
@@ -45,14 +49,29 @@ running() {
 	[ -e "$dir/data/postmaster.pid" ] && (cd "$dir" && as_server "$bin/pg_ctl" -D "$dir/data" status >/dev/null 2>&1)
 }
 
+init() {
+	make_socket_dir
+	cd "$dir"
+	if [ -n "${DATA_TEMPLATE:-}" ] && [ "$(<"$DATA_TEMPLATE/bin")" = "$bin" ]; then
+		cp -aT "$DATA_TEMPLATE/data" "$dir/data"
+	else
+		as_server "$bin/initdb" -D "$dir/data" -U postgres -A trust --no-sync -E UTF8 --locale=C.UTF-8 --data-checksums >"$dir/initdb.log" 2>&1 ||
+			fail_with "$dir/initdb.log"
+	fi
+}
+
+template() {
+	rm -rf "$dir/data"
+	DATA_TEMPLATE='' init
+	echo "$bin" >"$dir/bin"
+	echo "$dir"
+}
+
 start() {
 	! running || return 0
 	make_socket_dir
 	cd "$dir"
-	if [ ! -e "$dir/data/PG_VERSION" ]; then
-		as_server "$bin/initdb" -D "$dir/data" -U postgres -A trust --no-sync -E UTF8 --locale=C.UTF-8 --data-checksums >"$dir/initdb.log" 2>&1 ||
-			fail_with "$dir/initdb.log"
-	fi
+	[ -e "$dir/data/PG_VERSION" ] || init
 	opts="-c listen_addresses='' -c unix_socket_directories='$(socket_dir "$dir")' -p $port"
 	for s in "$@"; do opts+=" -c '$s'"; done
 	as_server "$bin/pg_ctl" -D "$dir/data" -l "$dir/log" -w -t 300 -o "$opts" start >"$dir/start.log" 2>&1 ||
@@ -80,8 +99,14 @@ remove() {
 	rm -rf "$dir" "$wanted"
 }
 
+finish() {
+	trap remove EXIT
+	stop immediate
+	check_log "$dir/log"
+}
+
 case $cmd in
-start | stop | clone | remove) "$cmd" "$@" ;;
+start | stop | clone | remove | finish | template) "$cmd" "$@" ;;
 env) echo "export PGHOST='$(socket_dir "$dir")' PGPORT=$port PGUSER=postgres PGDATABASE=postgres PATH='$bin':\"\$PATH\"" ;;
 where) echo "$dir" ;;
 as) cd "$dir"; as_server "$@" ;;
