@@ -11,7 +11,7 @@
 
 namespace vecext::collection {
 
-using postgres::Deadline;
+using model::Deadline;
 
 namespace {
 

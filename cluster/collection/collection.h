@@ -113,7 +113,7 @@ public:
 	std::vector<model::MatrixRow> search_matrix(const model::MatrixRequest &request, const model::ReadParams &params);
 
 private:
-	StatePtr await_newer_state(const StatePtr &known, postgres::Deadline until) const; /* null at the deadline */
+	StatePtr await_newer_state(const StatePtr &known, model::Deadline until) const; /* null at the deadline */
 	void set_state(StoredCollection stored);
 	void amend(const Amend &change) override;
 
@@ -124,9 +124,8 @@ private:
 	scheduling::TableTurns::Turn turn_for_change();
 
 	/* collection_update.cpp */
-	void check(const State &state, const model::UpdateOperation &operation, postgres::Deadline until);
-	void take_writes(const State &state, const std::vector<model::UpdateOperation> &operations,
-					 postgres::Deadline until);
+	void check(const State &state, const model::UpdateOperation &operation, model::Deadline until);
+	void take_writes(const State &state, const std::vector<model::UpdateOperation> &operations, model::Deadline until);
 	void prepare(const State &state, model::UpdateOperation *operation) const;
 	model::UpdateResult apply(const State &state, model::UpdateOperation operation, const model::UpdateParams &params);
 	std::vector<shard::UpdateOutcome> update_tables(const State &state, model::UpdateOperation operation,
@@ -135,7 +134,7 @@ private:
 	/* collection_forward.cpp */
 	std::vector<shard::UpdateOutcome> update_replicas(const shard::ShardSchema &schema,
 													  model::UpdateOperation operation, model::WriteOrdering ordering,
-													  postgres::Deadline until);
+													  model::Deadline until);
 
 	/* collection_snapshot.cpp */
 	std::atomic<bool> *exchange_snapshot_stop(std::atomic<bool> *stop);
@@ -201,12 +200,12 @@ template <class Work> auto Collection::with_tables(const Work &work)
 template <class Work> auto Collection::with_state(const Work &work)
 {
 	constexpr std::chrono::seconds kWaitForRoute{10};
-	for (std::optional<postgres::Deadline> until;;) {
+	for (std::optional<model::Deadline> until;;) {
 		const StatePtr before = context_.network ? state() : nullptr;
 		try {
 			return with_tables(work);
 		} catch (const shard::Rerouted &) {
-			const postgres::Deadline end = until.value_or(std::chrono::steady_clock::now() + kWaitForRoute);
+			const model::Deadline end = until.value_or(std::chrono::steady_clock::now() + kWaitForRoute);
 			until = end;
 			if (!await_newer_state(before, end))
 				throw;

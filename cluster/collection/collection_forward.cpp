@@ -22,7 +22,7 @@ struct SentPart {
  * awaited, even after an error. Otherwise the client's next update could overtake this one. */
 std::vector<PartOutcome> send_parts(const State &route, const shard::ShardSchema &schema,
 									const std::vector<SentPart> &parts, model::WriteOrdering ordering,
-									postgres::Deadline until)
+									model::Deadline until)
 {
 	ShardCalls<PartOutcome> calls;
 	for (const SentPart &sent : parts) {
@@ -62,7 +62,7 @@ std::vector<SentPart> split_again(const shard::Layout &layout, std::vector<SentP
 
 std::vector<shard::UpdateOutcome> Collection::update_replicas(const shard::ShardSchema &schema,
 															  model::UpdateOperation operation,
-															  model::WriteOrdering ordering, postgres::Deadline until)
+															  model::WriteOrdering ordering, model::Deadline until)
 {
 	StatePtr route = state();
 	while (route && route->shards.layout().is_paused(operation))

@@ -123,7 +123,7 @@ std::vector<model::UpdateResult> Collection::update(std::vector<UpdateOperation>
 	return results;
 }
 
-void Collection::check(const State &state, const UpdateOperation &operation, postgres::Deadline until)
+void Collection::check(const State &state, const UpdateOperation &operation, model::Deadline until)
 {
 	if (adds_data(operation) && !context_.network) /* in a cluster, each replica checks its own peer's */
 		context_.quota->check_growth();
@@ -137,8 +137,7 @@ void Collection::check(const State &state, const UpdateOperation &operation, pos
 	}
 }
 
-void Collection::take_writes(const State &state, const std::vector<UpdateOperation> &operations,
-							 postgres::Deadline until)
+void Collection::take_writes(const State &state, const std::vector<UpdateOperation> &operations, model::Deadline until)
 {
 	const model::StrictModeConfig *limits = StrictMode(state.stored.config, state.schema).limits();
 	if (!limits || !limits->write_rate_limit)

@@ -13,9 +13,9 @@ uint64_t CollectionContext::timeout_seconds(const model::ReadParams &params) con
 	return std::min(params.timeout_seconds.value_or(settings.search_timeout_seconds), most);
 }
 
-postgres::Deadline CollectionContext::deadline(const model::ReadParams &params) const
+model::Deadline CollectionContext::deadline(const model::ReadParams &params) const
 {
-	const postgres::Deadline patience(params.patience.until, params.patience.gone);
+	const model::Deadline patience = params.patience;
 	return patience.not_after(std::chrono::steady_clock::now() + std::chrono::seconds(timeout_seconds(params)));
 }
 

@@ -45,7 +45,7 @@ struct CollectionContext {
 	NodeSettings settings;
 
 	uint64_t timeout_seconds(const model::ReadParams &params) const;
-	postgres::Deadline deadline(const model::ReadParams &params) const;
+	model::Deadline deadline(const model::ReadParams &params) const;
 	model::Error timed_out(const std::string &operation, const model::ReadParams &params) const;
 };
 

@@ -7,8 +7,8 @@
 
 namespace vecext::collection {
 
+using model::kNoDeadline;
 using postgres::Connection;
-using postgres::kNoDeadline;
 
 namespace {
 

@@ -145,7 +145,7 @@ const shard::VectorColumn &indexed_vector(const shard::ShardSchema &schema, cons
 }
 
 model::ReplicaReport inspect_table(const State &state, const IndexBuilds &record, postgres::Pool &pool,
-								   model::ShardId id, const model::Inspection &request, postgres::Deadline deadline)
+								   model::ShardId id, const model::Inspection &request, model::Deadline deadline)
 {
 	const std::shared_ptr<shard::LocalShard> local = state.shards.find_local(id);
 	model::ReplicaReport report;

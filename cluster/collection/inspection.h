@@ -21,6 +21,6 @@ const shard::VectorColumn &indexed_vector(const shard::ShardSchema &schema, cons
 
 /* Of this node's replica. If there is none, the report has an error. */
 model::ReplicaReport inspect_table(const State &state, const IndexBuilds &record, postgres::Pool &pool,
-								   model::ShardId id, const model::Inspection &request, postgres::Deadline deadline);
+								   model::ShardId id, const model::Inspection &request, model::Deadline deadline);
 
 } /* namespace vecext::collection */

@@ -19,13 +19,13 @@ using ReportsOfPeer = std::function<ReplicaReports()>;
 
 /* A silent peer is not asked, or each inspection would wait until that call has failed. */
 ReportsOfPeer ask_peer(peer::Network &network, model::PeerId peer, const shard::InspectionCall &call,
-					   postgres::Deadline deadline)
+					   model::Deadline deadline)
 {
 	if (network.is_silent(peer))
 		return
 			[peer]() -> ReplicaReports { throw model::internal("Peer " + std::to_string(peer) + " does not answer"); };
 	const std::shared_ptr<rpc::Pending> pending =
-		network.start_call(peer, shard::kInspectMethod, encode_inspection_call(call), {deadline.time, deadline.gone});
+		network.start_call(peer, shard::kInspectMethod, encode_inspection_call(call), deadline);
 	return [pending, &call] { return decode_inspection_reply(pending->await(), call); };
 }
 
@@ -78,7 +78,7 @@ void throw_error_of(const model::ReplicaReport &report)
 
 ReplicaReports gather_reports(const State &state, peer::Network *network, const InspectHere &here,
 							  const model::Placement &placement, const model::Inspection &request,
-							  postgres::Deadline deadline)
+							  model::Deadline deadline)
 {
 	const shard::InspectionCall call{state.stored.number, state.stored.name, state.schema.revision, {}, request};
 	std::map<model::PeerId, shard::InspectionCall> calls;

@@ -11,13 +11,13 @@
 namespace vecext::collection {
 
 using ReplicaReports = std::vector<model::ReplicaReport>;
-using InspectHere = std::function<ReplicaReports(const shard::InspectionCall &, postgres::Deadline)>;
+using InspectHere = std::function<ReplicaReports(const shard::InspectionCall &, model::Deadline)>;
 
 /* A report for each replica, by shard and then by peer. All peers work at the same time. The error
  * of a peer becomes that of its replicas. `network` is null on a single node. */
 ReplicaReports gather_reports(const State &state, peer::Network *network, const InspectHere &here,
 							  const model::Placement &placement, const model::Inspection &request,
-							  postgres::Deadline deadline);
+							  model::Deadline deadline);
 
 /* Sets is_searched, as for a search of all shards. */
 void mark_searched_indexes(const shard::ShardSchema &schema, ReplicaReports *reports);

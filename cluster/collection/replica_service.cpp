@@ -28,7 +28,7 @@ const shard::Replicas &served_replicas(const shard::ShardHolder &shards, const s
 	throw shard::Rerouted(why);
 }
 
-shard::LeaderCall leader_call(const shard::Target &target, postgres::Deadline deadline)
+shard::LeaderCall leader_call(const shard::Target &target, model::Deadline deadline)
 {
 	return {target.asking.epoch, target.asking.take_over, deadline, target.routing};
 }
@@ -94,7 +94,7 @@ private:
 } /* namespace */
 
 Served<shard::ReadAnswer> ReplicaService::read(const shard::ReadCall &call, ServedAs role,
-											   postgres::Deadline deadline) const
+											   model::Deadline deadline) const
 {
 	const shard::Target &target = call.target;
 	return collection_.with_tables([&](const State &state) {
@@ -117,7 +117,7 @@ Served<shard::ReadAnswer> ReplicaService::read(const shard::ReadCall &call, Serv
 	});
 }
 
-Served<shard::UpdateOutcome> ReplicaService::update(const shard::UpdateCall &call, postgres::Deadline begin_until) const
+Served<shard::UpdateOutcome> ReplicaService::update(const shard::UpdateCall &call, model::Deadline begin_until) const
 {
 	const StatePtr now = collection_.settled_state();
 	const shard::Replicas &replicas = served_replicas(now->shards, call.target, ServedAs::kLeader);
@@ -132,7 +132,7 @@ Served<shard::UpdateOutcome> ReplicaService::update(const shard::UpdateCall &cal
 }
 
 /* One replica after the other, so that an inspection takes only one connection away from searches. */
-ReplicaReports ReplicaService::inspect(const shard::InspectionCall &call, postgres::Deadline deadline) const
+ReplicaReports ReplicaService::inspect(const shard::InspectionCall &call, model::Deadline deadline) const
 {
 	const IndexBuilds &builds = collection_.indexes().builds();
 	ReplicaReports reports;

@@ -25,11 +25,11 @@ class ReplicaService {
 public:
 	explicit ReplicaService(Collection &collection) : collection_(collection) {}
 
-	Served<shard::ReadAnswer> read(const shard::ReadCall &call, ServedAs role, postgres::Deadline deadline) const;
-	Served<shard::UpdateOutcome> update(const shard::UpdateCall &call, postgres::Deadline begin_until) const;
+	Served<shard::ReadAnswer> read(const shard::ReadCall &call, ServedAs role, model::Deadline deadline) const;
+	Served<shard::UpdateOutcome> update(const shard::UpdateCall &call, model::Deadline begin_until) const;
 
 	/* A report for each shard of the call. A damaged index is an error of its replica only. */
-	ReplicaReports inspect(const shard::InspectionCall &call, postgres::Deadline deadline) const;
+	ReplicaReports inspect(const shard::InspectionCall &call, model::Deadline deadline) const;
 	InspectHere inspector() const { return std::bind_front(&ReplicaService::inspect, *this); }
 
 	/* Call it once for each local shard. Asks PostgreSQL nothing. Null if there is no such table here.

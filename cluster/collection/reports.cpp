@@ -45,7 +45,7 @@ uint64_t local_vector_bytes(postgres::Pool &pool, const shard::ShardHolder &shar
 	uint64_t bytes = 0;
 	for (const auto &shard : shards.local())
 		if (vector.varies_in_size())
-			bytes += shard::sampled_column_bytes(pool, shard->table(), vector, shard->points(), postgres::kNoDeadline);
+			bytes += shard::sampled_column_bytes(pool, shard->table(), vector, shard->points(), model::kNoDeadline);
 		else
 			bytes += shard->points() * shard::stored_bytes_of(vector.params);
 	return bytes;
@@ -80,7 +80,7 @@ uint64_t points_indexed_so_far(postgres::Pool &pool, uint64_t collection)
 {
 	postgres::Parameters none(pool.types());
 	const postgres::Result progress = pool.execute(
-		postgres::kNoDeadline,
+		model::kNoDeadline,
 		"SELECT coalesce(sum(greatest(tuples_done, 0)), 0)::bigint FROM pg_stat_progress_create_index "
 		"JOIN pg_class r ON r.oid = relid WHERE datname = current_database() AND starts_with(r.relname, 'c" +
 			std::to_string(collection) + "_s')",

@@ -15,7 +15,7 @@ namespace vecext::collection {
 
 TableOfContent::TableOfContent(std::shared_ptr<postgres::Pool> pool, NodeSettings settings,
 							   std::shared_ptr<peer::Network> network, std::shared_ptr<shard::LocalReplicas> replicas)
-	: heartbeat_(pool->conninfo(), [id = settings.id](postgres::Connection &connection, postgres::Deadline deadline) {
+	: heartbeat_(pool->conninfo(), [id = settings.id](postgres::Connection &connection, model::Deadline deadline) {
 		  require_ownership(connection, id, deadline);
 	  })
 {
@@ -330,7 +330,7 @@ std::function<bool()> TableOfContent::make_probe() const
 	auto own_pool = std::make_shared<postgres::Pool>(std::move(settings));
 	/* A new session may mean a failover, which only the main pool checks for. An idle peer would not use that. */
 	own_pool->check_sessions([main = std::weak_ptr(context_.pool)](postgres::Connection &) {
-		const postgres::Deadline deadline(std::chrono::steady_clock::now() + patience / 3);
+		const model::Deadline deadline(std::chrono::steady_clock::now() + patience / 3);
 		try {
 			if (const auto pool = main.lock())
 				pool->run(deadline, [&](postgres::Connection &connection) { connection.command("", deadline); });
@@ -339,7 +339,7 @@ std::function<bool()> TableOfContent::make_probe() const
 		}
 	});
 	return [pool = std::move(own_pool)] {
-		const postgres::Deadline deadline(std::chrono::steady_clock::now() + patience);
+		const model::Deadline deadline(std::chrono::steady_clock::now() + patience);
 		const postgres::FailFast fail_fast;
 		try {
 			pool->run(deadline, [&](postgres::Connection &connection) { connection.command("", deadline); });

@@ -109,7 +109,7 @@ std::optional<Admission> ask_once(Context &context, const std::optional<Past> &p
 		request.set_past_change(past->last_change);
 	}
 	const char *method = past ? kReturnMethod : kJoinMethod;
-	const rpc::Deadline deadline = context.waits.deadline(from_now(4 * kJoinStepTime));
+	const model::Deadline deadline = context.waits.deadline(from_now(4 * kJoinStepTime));
 	message::JoinResponse response;
 	if (!response.ParseFromString(
 			context.network.call_uri(options.bootstrap, method, request.SerializeAsString(), deadline)))

@@ -54,7 +54,7 @@ public:
 	bool stopped() const { return stopped_; }
 
 	/* For a call that stop() cancels. */
-	rpc::Deadline deadline(Time time) const { return {time, &stopped_}; }
+	model::Deadline deadline(Time time) const { return {time, &stopped_}; }
 
 private:
 	std::mutex mutex_;

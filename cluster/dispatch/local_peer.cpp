@@ -259,8 +259,9 @@ void LocalPeer::serve(peer::Network &network)
 	network.serve(kDependentsMethod, peer::Pool::kStorage,
 				  [this](std::string_view name, const peer::Caller &) { return dependent_object(std::string(name)); });
 	serve_shards(network,
-				 [this](uint64_t number, const std::string &name, model::Revision revision,
-						postgres::Deadline deadline) { return collection_at(number, name, revision, deadline.time); });
+				 [this](uint64_t number, const std::string &name, model::Revision revision, model::Deadline deadline) {
+					 return collection_at(number, name, revision, deadline.time);
+				 });
 }
 
 std::shared_ptr<collection::Collection> LocalPeer::collection_at(uint64_t number, const std::string &name,

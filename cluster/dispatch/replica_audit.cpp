@@ -56,7 +56,7 @@ std::vector<model::ShardComparison> ReplicaAudit::compare(const std::string &nam
 {
 	const std::chrono::seconds timeout(
 		std::min(params.timeout_seconds.value_or(kDefaultAuditSeconds), kMostAuditSeconds));
-	const postgres::Deadline deadline(Clock::now() + timeout, params.patience.gone);
+	const model::Deadline deadline(Clock::now() + timeout, params.patience.gone);
 	const auto collection = toc_->get(name);
 	std::vector<model::ShardComparison> results;
 	uint64_t limit = request.limit;
@@ -81,11 +81,11 @@ uint64_t ReplicaAudit::differing_points(const std::string &name) const
 
 model::ShardComparison ReplicaAudit::compare_one(collection::Collection &collection,
 												 const model::Placement::value_type &shard, uint64_t limit,
-												 postgres::Deadline deadline, Pace pace)
+												 model::Deadline deadline, Pace pace)
 {
 	const auto source = [&](const model::ShardPlacement &replicas, model::DigestRequest request) {
 		const Clock::time_point asked = Clock::now();
-		const postgres::Deadline until = deadline.not_after(asked + kLongestPage);
+		const model::Deadline until = deadline.not_after(asked + kLongestPage);
 		const auto state = collection.state();
 		request.columns = state->schema.columns();
 		collection::ReplicaReports reports =

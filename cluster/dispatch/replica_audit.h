@@ -53,7 +53,7 @@ private:
 	};
 
 	model::ShardComparison compare_one(collection::Collection &collection, const model::Placement::value_type &shard,
-									   uint64_t limit, postgres::Deadline deadline, Pace pace);
+									   uint64_t limit, model::Deadline deadline, Pace pace);
 	void remember(Shard shard, Finding finding, const model::ShardComparison &result);
 
 	void work();

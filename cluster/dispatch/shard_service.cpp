@@ -19,7 +19,7 @@ std::string serve_shard_read(const CollectionAt &find, ServedAs role, std::strin
 							 const peer::Caller &caller)
 {
 	const shard::ReadCall call = shard::decode_read_call(bytes);
-	const postgres::Deadline deadline(caller.deadline.time, caller.deadline.gone);
+	const model::Deadline deadline = caller.deadline;
 	const auto collection = find(call.target.collection, call.target.name, call.target.revision, deadline);
 	try {
 		const auto served = ReplicaService(*collection).read(call, role, deadline);
@@ -34,7 +34,7 @@ std::string serve_shard_read(const CollectionAt &find, ServedAs role, std::strin
 std::string serve_shard_update(const CollectionAt &find, std::string_view bytes, const peer::Caller &caller)
 {
 	const shard::UpdateCall call = shard::decode_update_call(bytes);
-	const postgres::Deadline begin_until(caller.deadline.time - call.grace, caller.deadline.gone);
+	const model::Deadline begin_until(caller.deadline.time - call.grace, caller.deadline.gone);
 	const auto collection = find(call.target.collection, call.target.name, call.target.revision, begin_until);
 	try {
 		const auto served = ReplicaService(*collection).update(call, begin_until);
@@ -49,7 +49,7 @@ std::string serve_shard_update(const CollectionAt &find, std::string_view bytes,
 std::string serve_inspection(const CollectionAt &find, std::string_view bytes, const peer::Caller &caller)
 {
 	const shard::InspectionCall call = shard::decode_inspection_call(bytes);
-	const postgres::Deadline deadline(caller.deadline.time, caller.deadline.gone);
+	const model::Deadline deadline = caller.deadline;
 	const auto collection = find(call.collection, call.name, call.revision, deadline);
 	return shard::encode_inspection_reply(ReplicaService(*collection).inspect(call, deadline));
 }

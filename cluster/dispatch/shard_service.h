@@ -27,7 +27,7 @@ namespace vecext::dispatch {
 /* Returns the collection once this peer has adopted the revision or a later one. Throws
  * collection_not_found if it has been deleted, and kTimeout at the deadline. */
 using CollectionAt = std::function<std::shared_ptr<collection::Collection>(
-	uint64_t collection_number, const std::string &name, model::Revision, postgres::Deadline)>;
+	uint64_t collection_number, const std::string &name, model::Revision, model::Deadline)>;
 
 /* `find` is called from many threads until the network is drained. */
 void serve_shards(peer::Network &network, CollectionAt find);

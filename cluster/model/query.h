@@ -4,7 +4,6 @@
  */
 #pragma once
 
-#include <atomic>
 #include <chrono>
 #include <cstdint>
 #include <memory>
@@ -13,6 +12,7 @@
 #include <variant>
 #include <vector>
 
+#include "model/deadline.h"
 #include "model/filter.h"
 #include "model/formula.h"
 #include "model/point.h"
@@ -26,12 +26,6 @@ struct ReadConsistency {
 	uint64_t factor = 1;
 };
 
-/* How long the caller waits, and whether it still does. */
-struct CallerPatience {
-	std::chrono::steady_clock::time_point until = std::chrono::steady_clock::time_point::max();
-	const std::atomic<bool> *gone = nullptr; /* set by another thread; outlives the call */
-};
-
 /* Of the routes below /collections/{c}/shards/{id}: the read sees all rows of this one shard. */
 struct ShardScope {
 	uint32_t shard = 0;
@@ -42,7 +36,7 @@ struct ShardScope {
 struct ReadParams {
 	std::optional<ReadConsistency> consistency;
 	std::optional<uint64_t> timeout_seconds; /* the node's search_timeout_sec when unset */
-	CallerPatience patience;
+	Deadline patience;
 	std::string affinity{}; /* reads with the same token go to the same replicas; "" for none */
 	std::optional<ShardScope> scope{};
 };

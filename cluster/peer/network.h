@@ -20,7 +20,7 @@
 
 namespace vecext::peer {
 
-using Deadline = rpc::Deadline;
+using model::Deadline;
 
 /* The levels of the peer protocol that a version speaks. Two peers need one in common. */
 struct Levels {

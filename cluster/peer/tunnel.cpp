@@ -10,7 +10,7 @@
 
 #include <array>
 
-#include "peer/rpc/descriptor.h"
+#include "base/files/descriptor.h"
 
 namespace vecext::peer {
 
@@ -23,11 +23,12 @@ constexpr auto kAcceptPause = std::chrono::milliseconds(500);
 
 int new_socket()
 {
-	return rpc::checked(::socket(AF_UNIX, SOCK_STREAM | SOCK_CLOEXEC, 0), "create", "a socket");
+	return files::checked(::socket(AF_UNIX, SOCK_STREAM | SOCK_CLOEXEC, 0), "create", "a socket");
 }
 
 /* `action` is bind or connect. */
-template <class Action> int at_name(Action action, int socket, const rpc::Directory &directory, const std::string &name)
+template <class Action>
+int at_name(Action action, int socket, const files::Directory &directory, const std::string &name)
 {
 	sockaddr_un address{AF_UNIX, {}};
 	directory.short_path(name).copy(address.sun_path, sizeof(address.sun_path) - 1);
@@ -54,22 +55,22 @@ public:
 	{
 		const std::string path = directory + "/" + name;
 		::unlinkat(directory_.get(), name.c_str(), 0); /* left by a crash */
-		rpc::checked(at_name(::bind, socket_.get(), directory_, name), "bind", path);
+		files::checked(at_name(::bind, socket_.get(), directory_, name), "bind", path);
 		struct stat owner {};
-		rpc::checked(::fstat(directory_.get(), &owner), "examine", directory);
+		files::checked(::fstat(directory_.get(), &owner), "examine", directory);
 		if (::geteuid() == 0) /* etcd then runs as another user */
-			rpc::checked(::fchownat(directory_.get(), name.c_str(), owner.st_uid, owner.st_gid, AT_SYMLINK_NOFOLLOW),
-						 "change the owner of", path);
-		rpc::checked(::listen(socket_.get(), SOMAXCONN), "listen on", path);
+			files::checked(::fchownat(directory_.get(), name.c_str(), owner.st_uid, owner.st_gid, AT_SYMLINK_NOFOLLOW),
+						   "change the owner of", path);
+		files::checked(::listen(socket_.get(), SOMAXCONN), "listen on", path);
 	}
 
 	/* Null once it is closed. */
-	std::shared_ptr<rpc::Descriptor> accept() const
+	std::shared_ptr<files::Descriptor> accept() const
 	{
 		const int socket = TEMP_FAILURE_RETRY(::accept4(socket_.get(), nullptr, nullptr, SOCK_CLOEXEC));
 		if (socket < 0 && closed_)
 			return nullptr;
-		return std::make_shared<rpc::Descriptor>(rpc::checked(socket, "accept a connection on", name_));
+		return std::make_shared<files::Descriptor>(files::checked(socket, "accept a connection on", name_));
 	}
 
 	void close()
@@ -80,9 +81,9 @@ public:
 	}
 
 private:
-	const rpc::Directory directory_;
+	const files::Directory directory_;
 	const std::string name_;
-	const rpc::Descriptor socket_;
+	const files::Descriptor socket_;
 	std::atomic<bool> closed_ = false;
 };
 
@@ -215,10 +216,10 @@ void Tunnel::serve(rpc::Stream &stream, PeerId caller)
 	std::unique_lock lock(mutex_);
 	const std::string name = own_socket_;
 	lock.unlock();
-	const rpc::Descriptor socket(new_socket());
+	const files::Descriptor socket(new_socket());
 	/* Connecting must not block on the full backlog of a frozen etcd. */
 	::fcntl(socket.get(), F_SETFL, O_NONBLOCK);
-	rpc::checked(at_name(::connect, socket.get(), rpc::Directory(directory_), name), "connect to", name);
+	files::checked(at_name(::connect, socket.get(), files::Directory(directory_), name), "connect to", name);
 	::fcntl(socket.get(), F_SETFL, 0);
 	Connection(*this, caller, socket.get(), stream).copy_both_ways();
 }

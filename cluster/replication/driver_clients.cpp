@@ -26,7 +26,7 @@ bool is_fault_of_storage(const model::Error &error)
 /* A request's stay at the leader. It holds the driver's mutex, except while it waits and in unlocked(). */
 class Driver::Client {
 public:
-	Client(Driver &driver, postgres::Deadline until)
+	Client(Driver &driver, model::Deadline until)
 		: deadline(until), driver_(driver), machine_(driver.machine_), lock_(driver.mutex_)
 	{
 		tell([this] { machine_.client_came(); });
@@ -143,7 +143,7 @@ public:
 								  has_written ? "may or may not have been applied" : "failed", why)};
 	}
 
-	postgres::Deadline deadline;
+	model::Deadline deadline;
 	replica::Epoch epoch = 0;
 	bool has_written = false;
 

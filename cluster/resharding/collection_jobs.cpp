@@ -48,7 +48,7 @@ public:
 	}
 
 private:
-	postgres::Deadline deadline() const { return {std::chrono::steady_clock::now() + kCallTimeout, &stop_}; }
+	model::Deadline deadline() const { return {std::chrono::steady_clock::now() + kCallTimeout, &stop_}; }
 
 	const shard::ShardSchema &schema_;
 	const std::shared_ptr<const shard::ReplicaSet> set_;

@@ -37,7 +37,7 @@ struct UpdateRequest {
 struct LeaderCall {
 	uint64_t epoch = 0;     /* that the caller knows; a replica that is behind waits a moment for it */
 	bool take_over = false; /* the caller cannot reach that epoch's leader */
-	postgres::Deadline deadline;
+	model::Deadline deadline;
 	model::Stamp routing = 0; /* of the placement that the request was routed by */
 	bool is_pinned = false;   /* a later epoch will not do */
 };

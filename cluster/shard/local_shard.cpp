@@ -25,7 +25,7 @@
 
 namespace vecext::shard {
 
-using postgres::Deadline;
+using model::Deadline;
 using postgres::Parameters;
 using postgres::Result;
 

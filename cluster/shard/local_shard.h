@@ -58,7 +58,7 @@ public:
 	model::Stamp stamp() const { return state_.stamp; }
 
 	/* The result holds the request's Answer type. */
-	ReadAnswer read(const ShardSchema &schema, const ReadRequest &request, postgres::Deadline deadline);
+	ReadAnswer read(const ShardSchema &schema, const ReadRequest &request, model::Deadline deadline);
 
 	/* On a single node. The operation gets one number and one commit, unless earlier ones last
 	 * beyond `begin_until`. Vectors are as_stored(). */
@@ -81,22 +81,21 @@ private:
 		Time keep_until;
 	};
 
-	std::vector<model::Record> answer(const ShardSchema &schema, const Retrieval &read, postgres::Deadline deadline);
-	std::vector<model::Record> answer(const ShardSchema &schema, const ScrollPage &page, postgres::Deadline deadline);
-	std::vector<model::Record> answer(const ShardSchema &schema, const OrderedPage &page, postgres::Deadline deadline);
-	std::vector<model::Record> answer(const ShardSchema &schema, const Sample &sample, postgres::Deadline deadline);
+	std::vector<model::Record> answer(const ShardSchema &schema, const Retrieval &read, model::Deadline deadline);
+	std::vector<model::Record> answer(const ShardSchema &schema, const ScrollPage &page, model::Deadline deadline);
+	std::vector<model::Record> answer(const ShardSchema &schema, const OrderedPage &page, model::Deadline deadline);
+	std::vector<model::Record> answer(const ShardSchema &schema, const Sample &sample, model::Deadline deadline);
 	std::vector<model::ScoredPoint> answer(const ShardSchema &schema, const VectorSearch &search,
-										   postgres::Deadline deadline);
+										   model::Deadline deadline);
 	std::vector<model::ScoredPoint> answer(const ShardSchema &schema, const TextSearch &search,
-										   postgres::Deadline deadline);
-	std::vector<PointFacts> answer(const ShardSchema &schema, const FactsRead &read, postgres::Deadline deadline);
-	std::vector<model::FacetHit> answer(const ShardSchema &schema, const FacetCount &facet,
-										postgres::Deadline deadline);
-	uint64_t answer(const ShardSchema &schema, const PointCount &count, postgres::Deadline deadline);
-	ShardStatus answer(const ShardSchema &schema, const StatusRead &read, postgres::Deadline deadline);
-	ChangedIds answer(const ShardSchema &schema, const ChangesRead &read, postgres::Deadline deadline);
-	uint64_t points_with_value(const IndexedField &field, postgres::Deadline deadline);
-	uint64_t select_number(const std::string &sql, postgres::Deadline deadline);
+										   model::Deadline deadline);
+	std::vector<PointFacts> answer(const ShardSchema &schema, const FactsRead &read, model::Deadline deadline);
+	std::vector<model::FacetHit> answer(const ShardSchema &schema, const FacetCount &facet, model::Deadline deadline);
+	uint64_t answer(const ShardSchema &schema, const PointCount &count, model::Deadline deadline);
+	ShardStatus answer(const ShardSchema &schema, const StatusRead &read, model::Deadline deadline);
+	ChangedIds answer(const ShardSchema &schema, const ChangesRead &read, model::Deadline deadline);
+	uint64_t points_with_value(const IndexedField &field, model::Deadline deadline);
+	uint64_t select_number(const std::string &sql, model::Deadline deadline);
 
 	std::string where(const model::Filter *filter, const ShardSchema &schema, postgres::Parameters *parameters) const;
 	std::string where(const Sieve &sieve, const ShardSchema &schema, postgres::Parameters *parameters) const;

@@ -28,7 +28,7 @@ UpdateOutcome LocalShard::update(const ShardSchema &schema, const model::UpdateO
 							", points = points + (SELECT coalesce(sum(added), 0) FROM changed) WHERE collection = " +
 							std::to_string(state_.collection) + " AND shard = " + std::to_string(state_.shard) +
 							" RETURNING points";
-	const postgres::Result result = pool_->updates().execute(postgres::kNoDeadline, sql, change.parameters);
+	const postgres::Result result = pool_->updates().execute(model::kNoDeadline, sql, change.parameters);
 	if (result.rows() != 1)
 		throw model::internal("the shard is not in the catalog");
 	set_counters(number, static_cast<uint64_t>(result.integer(0, 0)));

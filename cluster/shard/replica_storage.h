@@ -28,7 +28,7 @@ public:
 	 * filter has several, in the order of ids. What the journal has of the request is not done
 	 * again, whichever leader did it. */
 	virtual Executed execute(const UpdateRequest &request, const Leadership &leadership,
-							 postgres::Deadline begin_until) = 0;
+							 model::Deadline begin_until) = 0;
 
 	/* The outcome of a request whose operations are all in the journal. Otherwise it has no number. */
 	virtual UpdateOutcome recall(const RequestId &request) = 0;

@@ -72,7 +72,7 @@ model::RowDigests row_digests_in(const postgres::Result &result)
 
 model::RowDigests read_row_digests(postgres::Pool &pool, uint64_t collection, const LocalShard &shard,
 								   const ShardSchema &schema, const model::DigestRequest &request,
-								   postgres::Deadline deadline)
+								   model::Deadline deadline)
 {
 	postgres::Parameters parameters(pool.types());
 	const std::string own = fmt::format("collection = {} AND shard = {}", collection, shard.id());

@@ -11,6 +11,6 @@ namespace vecext::shard {
 /* Reads one snapshot. Throws kUnavailable if the replica is under repair or lacks a column of the request. */
 model::RowDigests read_row_digests(postgres::Pool &pool, uint64_t collection, const LocalShard &shard,
 								   const ShardSchema &schema, const model::DigestRequest &request,
-								   postgres::Deadline deadline);
+								   model::Deadline deadline);
 
 } /* namespace vecext::shard */

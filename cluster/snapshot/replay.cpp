@@ -87,7 +87,7 @@ private:
 		table.is_repeated = number < first_new_;
 		const shard::UpdateStatement statement = shard::update_statement(table, *operation);
 		target_.connection.execute("WITH changed AS (" + statement.sql + ") SELECT", statement.parameters,
-								   postgres::kNoDeadline);
+								   model::kNoDeadline);
 	}
 
 	/* False for an operation that did nothing. Qdrant logs an operation before it checks it. */

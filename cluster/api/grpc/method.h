@@ -25,7 +25,7 @@ namespace vecext::api::grpc {
 /* A request on its way through a handler. */
 struct Call {
 	const auth::Access &access;
-	model::CallerPatience patience;
+	model::Deadline patience;
 	std::chrono::steady_clock::time_point start;
 	std::string &collection; /* written here: what the request names, if anything */
 	std::string_view affinity{};

@@ -20,9 +20,9 @@ Reply refusal(const auth::Refusal &refusal)
 	return {is_known ? GrpcCode::kPermissionDenied : GrpcCode::kUnauthenticated, refusal.text, "", nullptr};
 }
 
-Reply failure(const model::Error &error, const model::CallerPatience &patience)
+Reply failure(const model::Error &error, const model::Deadline &patience)
 {
-	const bool is_late = Clock::now() >= patience.until;
+	const bool is_late = Clock::now() >= patience.time;
 	if (!is_late && patience.gone && *patience.gone)
 		return {GrpcCode::kCancelled, "the caller has gone away", "", nullptr};
 	if (http_status(error.kind()) >= 500)
@@ -41,8 +41,8 @@ Router::Router(std::vector<Method> methods, std::shared_ptr<const auth::Authenti
 {
 }
 
-Reply Router::handle(size_t method, const Metadata &metadata, const model::CallerPatience &patience,
-					 std::string_view bytes, google::protobuf::Arena &arena) const
+Reply Router::handle(size_t method, const Metadata &metadata, const model::Deadline &patience, std::string_view bytes,
+					 google::protobuf::Arena &arena) const
 {
 	const auto start = Clock::now();
 	Reply reply;
@@ -73,7 +73,7 @@ void Router::record(const Method &method, GrpcCode code, const std::string &coll
 					  tracing::hex_of(tracing::current().recorder->trace()));
 }
 
-Reply Router::answer(const Method &method, const Metadata &metadata, const model::CallerPatience &patience,
+Reply Router::answer(const Method &method, const Metadata &metadata, const model::Deadline &patience,
 					 std::string_view bytes, google::protobuf::Arena &arena, std::string &collection,
 					 const google::protobuf::Message **request) const
 {
@@ -85,7 +85,7 @@ Reply Router::answer(const Method &method, const Metadata &metadata, const model
 			return refusal(*refused);
 		access = std::get<auth::Access>(authentication);
 	}
-	if (start >= patience.until)
+	if (start >= patience.time)
 		throw model::Error(model::ErrorKind::kTimeout, "the deadline passed while the call waited");
 	return {GrpcCode::kOk, "", "",
 			method.handle({access, patience, start, collection, metadata.affinity, request}, bytes, arena)};

@@ -39,12 +39,12 @@ public:
 	const std::vector<Method> &methods() const { return methods_; }
 
 	/* Never throws. `method` is a place in methods(). */
-	Reply handle(size_t method, const Metadata &metadata, const model::CallerPatience &patience, std::string_view bytes,
+	Reply handle(size_t method, const Metadata &metadata, const model::Deadline &patience, std::string_view bytes,
 				 google::protobuf::Arena &arena) const;
 
 private:
 	/* Writes the request, and the collection that it names, if it names one. */
-	Reply answer(const Method &method, const Metadata &metadata, const model::CallerPatience &patience,
+	Reply answer(const Method &method, const Metadata &metadata, const model::Deadline &patience,
 				 std::string_view bytes, google::protobuf::Arena &arena, std::string &collection,
 				 const google::protobuf::Message **request) const;
 	void record(const Method &method, GrpcCode code, const std::string &collection,

@@ -23,8 +23,8 @@
 
 namespace vecext::collection {
 
+using model::kNoDeadline;
 using postgres::Connection;
-using postgres::kNoDeadline;
 using postgres::quote_literal;
 using postgres::Result;
 
@@ -195,7 +195,7 @@ void Catalog::refuse_other_sidecars()
 	}
 }
 
-void require_ownership(Connection &connection, const std::string &node_id, postgres::Deadline deadline)
+void require_ownership(Connection &connection, const std::string &node_id, model::Deadline deadline)
 {
 	const std::string own = "SELECT FROM qdrant_storage.owner WHERE node_id = " + quote_literal(node_id);
 	if (connection.command(own, deadline).rows() == 0)

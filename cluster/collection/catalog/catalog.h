@@ -132,6 +132,6 @@ template <class Change> void doubting(std::atomic<bool> *in_doubt, const Change 
 /* Throws kStorageLocked when the database is another node's. Behind a pooler, another can take it
  * while the connection lives, so each later transaction checks again. */
 void require_ownership(postgres::Connection &connection, const std::string &node_id,
-					   postgres::Deadline deadline = postgres::kNoDeadline);
+					   model::Deadline deadline = model::kNoDeadline);
 
 } /* namespace vecext::collection */

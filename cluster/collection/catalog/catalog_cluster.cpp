@@ -138,7 +138,7 @@ void Catalog::watch_timeline(std::function<void()> on_change)
 	};
 	run(fmt::format("INSERT INTO qdrant_storage.settings VALUES ('timeline', {}) ON CONFLICT DO NOTHING", kTimeline));
 	pool_->check_sessions(check);
-	pool_->run(postgres::kNoDeadline, [&](postgres::Connection &connection) {
+	pool_->run(model::kNoDeadline, [&](postgres::Connection &connection) {
 		check(connection);
 		return true;
 	});

@@ -28,7 +28,7 @@ Presence::Presence(std::string conninfo, std::string node_id)
 {
 }
 
-void Presence::note(postgres::Connection &connection, postgres::Deadline deadline)
+void Presence::note(postgres::Connection &connection, model::Deadline deadline)
 {
 	connection.command("INSERT INTO qdrant_storage.settings VALUES ('presence', to_jsonb(extract(epoch FROM"
 					   " clock_timestamp()))) ON CONFLICT (name) DO UPDATE SET value = excluded.value",
@@ -53,7 +53,7 @@ void Presence::work(const std::stop_token &stop)
 
 void Presence::tell(bool is_present)
 {
-	const postgres::Deadline deadline(std::chrono::steady_clock::now() + kRenewalPatience);
+	const model::Deadline deadline(std::chrono::steady_clock::now() + kRenewalPatience);
 	try {
 		if (!connection_) {
 			connection_ = std::make_unique<postgres::Connection>(conninfo_, deadline);

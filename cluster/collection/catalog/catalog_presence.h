@@ -20,7 +20,7 @@ public:
 	/* Renews the note while this node owns the database, and removes it at the end. */
 	Presence(std::string conninfo, std::string node_id);
 
-	static void note(postgres::Connection &connection, postgres::Deadline deadline = postgres::kNoDeadline);
+	static void note(postgres::Connection &connection, model::Deadline deadline = model::kNoDeadline);
 
 	/* Whether there is a recent note. The catalog need not exist. */
 	static bool is_noted(postgres::Connection &connection);

@@ -26,7 +26,7 @@ WHERE pending > 0 GROUP BY name)";
 model::PendingPointCounts count_pending(postgres::Pool &pool)
 {
 	const postgres::FailFast fail_fast;
-	const postgres::Deadline deadline(std::chrono::steady_clock::now() + kPendingPatience);
+	const model::Deadline deadline(std::chrono::steady_clock::now() + kPendingPatience);
 	const postgres::Result rows = pool.run(
 		deadline, [&](postgres::Connection &connection) { return connection.command(kCountPending, deadline); });
 	model::PendingPointCounts counts;

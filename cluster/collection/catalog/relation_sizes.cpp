@@ -20,7 +20,7 @@ postgres::Result ask_sizes(postgres::Pool &pool, const std::string &sql, const s
 {
 	postgres::Parameters parameters(pool.types());
 	const std::string placeholder = parameters.add_text(name);
-	return pool.execute(postgres::kNoDeadline, fmt::format(fmt::runtime(sql), placeholder), parameters);
+	return pool.execute(model::kNoDeadline, fmt::format(fmt::runtime(sql), placeholder), parameters);
 }
 
 } /* namespace */

@@ -19,7 +19,7 @@ namespace {
  * takes space, and the next start tries again. */
 void drop_staged_table(postgres::Pool &pool, const std::string &name)
 {
-	pool.run(postgres::kNoDeadline, [&](postgres::Connection &connection) {
+	pool.run(model::kNoDeadline, [&](postgres::Connection &connection) {
 		connection.command("SET LOCAL lock_timeout = '10s'; DROP TABLE IF EXISTS qdrant_storage." + name);
 	});
 }
@@ -131,7 +131,7 @@ std::vector<shard::ShardState> StagedShards::counters_after(std::vector<shard::S
 
 void drop_abandoned_tables(postgres::Pool &pool)
 {
-	const postgres::Result names = pool.run(postgres::kNoDeadline, [](postgres::Connection &connection) {
+	const postgres::Result names = pool.run(model::kNoDeadline, [](postgres::Connection &connection) {
 		return connection.command("SELECT relname FROM pg_class WHERE relnamespace = 'qdrant_storage'::regnamespace"
 								  " AND relkind = 'r' AND relname ~ '^staged_[0-9a-f]{16}_s[0-9]+$'");
 	});

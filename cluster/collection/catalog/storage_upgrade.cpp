@@ -185,7 +185,7 @@ int locked_format(Connection &connection)
 /* Safe to repeat after a lost connection: the format says what has been done. */
 void upgrade_storage(postgres::Pool &pool)
 {
-	pool.run(postgres::kNoDeadline, [](Connection &connection) {
+	pool.run(model::kNoDeadline, [](Connection &connection) {
 		connection.command("BEGIN; SET LOCAL client_min_messages = warning");
 		int format = locked_format(connection);
 		require_current_extension(connection);

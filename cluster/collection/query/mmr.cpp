@@ -80,7 +80,7 @@ float raw_similarity(Distance distance, const model::Vector &left, const model::
 /* Looks at the clock once in `between` calls. */
 class Timer {
 public:
-	Timer(postgres::Deadline deadline, uint64_t between) : deadline_(deadline), between_(between) {}
+	Timer(model::Deadline deadline, uint64_t between) : deadline_(deadline), between_(between) {}
 
 	bool has_passed()
 	{
@@ -90,14 +90,14 @@ public:
 	}
 
 private:
-	postgres::Deadline deadline_;
+	model::Deadline deadline_;
 	uint64_t between_, asked_ = 0;
 	bool passed_ = false;
 };
 
 } /* namespace */
 
-ScoredList chosen_by_mmr(const MmrStep &mmr, ScoredList candidates, uint64_t n, postgres::Deadline deadline)
+ScoredList chosen_by_mmr(const MmrStep &mmr, ScoredList candidates, uint64_t n, model::Deadline deadline)
 {
 	const Distance distance = mmr.search.vector->params.distance;
 	const auto &query = std::get<model::Vector>(mmr.search.scorer);

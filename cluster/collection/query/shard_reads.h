@@ -32,7 +32,7 @@ public:
 
 	const shard::ShardSchema &schema() const { return schema_; }
 	const shard::ReadOptions &options() const { return options_; }
-	postgres::Deadline deadline() const { return options_.deadline; }
+	model::Deadline deadline() const { return options_.deadline; }
 
 	/* In the order of the ids; those that are not there are left out, and so are
 	 * second mentions. */

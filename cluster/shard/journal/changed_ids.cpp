@@ -27,7 +27,7 @@ enum ChangesColumn : uint8_t { kNewest, kColumns, kEntry, kHasIds, kEntryIds };
 } /* namespace */
 
 ChangedIds read_changed_ids(postgres::Pool &pool, uint64_t collection, model::ShardId shard, const ChangesRead &read,
-							postgres::Deadline deadline)
+							model::Deadline deadline)
 {
 	postgres::Parameters parameters(pool.types());
 	const uint64_t after = std::min<uint64_t>(read.after.value_or(UINT64_MAX), INT64_MAX);

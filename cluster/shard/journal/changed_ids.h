@@ -10,6 +10,6 @@
 namespace vecext::shard {
 
 ChangedIds read_changed_ids(postgres::Pool &pool, uint64_t collection, model::ShardId shard, const ChangesRead &read,
-							postgres::Deadline deadline);
+							model::Deadline deadline);
 
 } /* namespace vecext::shard */

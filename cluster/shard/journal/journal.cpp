@@ -212,8 +212,8 @@ Result Journal::update_shard_row(Statement update)
 
 Result Journal::run(const Statements &statements)
 {
-	return pool_->updates().run(postgres::kNoDeadline, [&](postgres::Connection &connection) {
-		return connection.execute_all(statements, postgres::kNoDeadline);
+	return pool_->updates().run(model::kNoDeadline, [&](postgres::Connection &connection) {
+		return connection.execute_all(statements, model::kNoDeadline);
 	});
 }
 

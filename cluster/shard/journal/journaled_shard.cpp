@@ -41,8 +41,7 @@ public:
 
 	replica::Status status() override;
 	void promise(replica::Epoch epoch) override;
-	Executed execute(const UpdateRequest &request, const Leadership &leadership,
-					 postgres::Deadline begin_until) override;
+	Executed execute(const UpdateRequest &request, const Leadership &leadership, model::Deadline begin_until) override;
 	void append(std::span<const replica::Change> changes, uint64_t acknowledged) override;
 	replica::Patch make_patch(const replica::Status &target, size_t budget) override;
 	void apply_patch(const replica::Patch &patch) override;
@@ -102,7 +101,7 @@ std::string JournaledShard::over_quota()
 }
 
 Executed JournaledShard::execute(const UpdateRequest &request, const Leadership &leadership,
-								 postgres::Deadline begin_until)
+								 model::Deadline begin_until)
 {
 	Executed executed;
 	classifying_errors([&] {
@@ -246,7 +245,7 @@ replica::Patch JournaledShard::make_patch(const replica::Status &target, size_t 
 {
 	replica::Patch patch;
 	with_columns([&](const AdoptedSchema &adopted) {
-		patch = pool_->updates().run(postgres::kNoDeadline, [&](postgres::Connection &connection) {
+		patch = pool_->updates().run(model::kNoDeadline, [&](postgres::Connection &connection) {
 			return read_patch(connection, tables_, adopted, target, budget);
 		});
 	});

@@ -93,7 +93,7 @@ private:
 
 	Result select(const Statement &statement)
 	{
-		return connection_.execute(statement.sql, statement.parameters, postgres::kNoDeadline);
+		return connection_.execute(statement.sql, statement.parameters, model::kNoDeadline);
 	}
 
 	/* Also notes the position and the number of points. */

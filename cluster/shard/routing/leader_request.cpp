@@ -26,7 +26,7 @@ constexpr milliseconds kTimeToBreakSilence{300};
 
 class LeaderPursuit {
 public:
-	LeaderPursuit(const Replicas &replicas, const LeaderRequest &request, postgres::Deadline deadline)
+	LeaderPursuit(const Replicas &replicas, const LeaderRequest &request, model::Deadline deadline)
 		: replicas_(replicas), request_(request), deadline_(deadline)
 	{
 	}
@@ -172,7 +172,7 @@ private:
 
 	void pause(milliseconds time) const
 	{
-		const postgres::Deadline end = deadline_.not_after(Clock::now() + time);
+		const model::Deadline end = deadline_.not_after(Clock::now() + time);
 		while (!has_moved() && !end.is_over())
 			std::this_thread::sleep_for(kLookAtEpoch);
 	}
@@ -190,7 +190,7 @@ private:
 
 	const Replicas &replicas_;
 	const LeaderRequest &request_;
-	postgres::Deadline deadline_;
+	model::Deadline deadline_;
 	bool is_in_doubt_ = false; /* an attempt may have applied the update */
 	Clock::time_point asked_at_;
 	std::set<PeerId> unavailable_;
@@ -204,7 +204,7 @@ private:
 
 } /* namespace */
 
-void send_to_leader(const Replicas &replicas, const LeaderRequest &request, postgres::Deadline deadline)
+void send_to_leader(const Replicas &replicas, const LeaderRequest &request, model::Deadline deadline)
 {
 	replicas.before_wait();
 	LeaderPursuit(replicas, request, deadline).run();

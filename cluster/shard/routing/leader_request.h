@@ -23,6 +23,6 @@ struct LeaderRequest {
 
 /* Returns when a leader has carried the request out, or if it surely did not begin before the deadline.
  * The error of an update says whether it may have been applied. The caller holds no lock. */
-void send_to_leader(const Replicas &replicas, const LeaderRequest &request, postgres::Deadline deadline);
+void send_to_leader(const Replicas &replicas, const LeaderRequest &request, model::Deadline deadline);
 
 } /* namespace vecext::shard */

@@ -11,7 +11,7 @@
 namespace vecext::shard {
 
 struct ReadOptions {
-	postgres::Deadline deadline{};
+	model::Deadline deadline{};
 	model::ReadConsistency consistency{};
 	std::string_view affinity{}; /* as in model::ReadParams */
 

@@ -87,8 +87,8 @@ void ReadRace::start(std::deque<PeerId> *line, Patience patience)
 		return;
 	}
 	const Target target = replicas_.target(schema_, {.patience = patience});
-	auto pending = replicas_.network->start_call(peer, kReadMethod, encode_read_call(target, request_),
-												 {options_.deadline.time, options_.deadline.gone});
+	auto pending =
+		replicas_.network->start_call(peer, kReadMethod, encode_read_call(target, request_), options_.deadline);
 	calls_.push_back({peer, patience, std::move(pending), Clock::now()});
 	replicas_.seen->begin_read(peer);
 }

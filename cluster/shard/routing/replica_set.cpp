@@ -102,7 +102,7 @@ PendingRead ReplicaSet::read_placed(const ShardSchema &schema, const ReadRequest
 }
 
 ReadAnswer ReplicaSet::read_from_leader(const ShardSchema &schema, const ReadRequest &request,
-										postgres::Deadline deadline) const
+										model::Deadline deadline) const
 {
 	ReadAnswer answer;
 	LeaderRequest read;
@@ -139,7 +139,7 @@ void ReplicaSet::check_update(model::WriteOrdering ordering) const
 /* As on one node, an update that has begun in time may end late. A call outlasts `begin_until`, so
  * that its outcome is known. */
 UpdateOutcome ReplicaSet::update(const ShardSchema &schema, const model::UpdateOperation &operation,
-								 const RequestId &id, postgres::Deadline begin_until) const
+								 const RequestId &id, model::Deadline begin_until) const
 {
 	UpdateOutcome outcome;
 	LeaderRequest update;

@@ -39,13 +39,12 @@ public:
 
 	/* Only in a cluster. As LocalReplicas::update(), wherever the leader is. Vectors are as_stored(). */
 	UpdateOutcome update(const ShardSchema &schema, const model::UpdateOperation &operation, const RequestId &id,
-						 postgres::Deadline begin_until) const;
+						 model::Deadline begin_until) const;
 
 private:
 	ReadAnswer read_own_first(const ShardSchema &schema, const ReadRequest &request, const ReadOptions &options) const;
 	PendingRead read_placed(const ShardSchema &schema, const ReadRequest &request, const ReadOptions &options) const;
-	ReadAnswer read_from_leader(const ShardSchema &schema, const ReadRequest &request,
-								postgres::Deadline deadline) const;
+	ReadAnswer read_from_leader(const ShardSchema &schema, const ReadRequest &request, model::Deadline deadline) const;
 
 	const Replicas replicas_;
 };

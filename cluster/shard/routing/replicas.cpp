@@ -65,9 +65,9 @@ bool Replicas::is_readable_here() const
 }
 
 ReadAnswer Replicas::read_here(const ShardSchema &schema, const ReadRequest &request, model::Stamp routing,
-							   Patience patience, postgres::Deadline deadline) const
+							   Patience patience, model::Deadline deadline) const
 {
-	const postgres::Deadline give_up = deadline.not_after(std::chrono::steady_clock::now() + kWaitToBeReadable);
+	const model::Deadline give_up = deadline.not_after(std::chrono::steady_clock::now() + kWaitToBeReadable);
 	while (!is_readable_here()) {
 		require_route(*this, routing);
 		if (!table || patience == Patience::kFailOver || give_up.is_over())

@@ -56,7 +56,7 @@ struct Replicas {
 	/* Throws kUnavailable if the local replica is not in sync, or if PostgreSQL is down. Throws Rerouted if
 	 * it is leaving, or knows a newer routing than the one that the request has followed. */
 	ReadAnswer read_here(const ShardSchema &schema, const ReadRequest &request, model::Stamp routing, Patience patience,
-						 postgres::Deadline deadline) const;
+						 model::Deadline deadline) const;
 
 	/* As LocalReplicas::read_confirmed(). */
 	ReadAnswer read_as_leader(const ShardSchema &schema, const ReadRequest &request, const LeaderCall &call) const;

@@ -9,7 +9,7 @@
 namespace vecext::shard {
 
 uint64_t sampled_column_bytes(postgres::Pool &pool, const std::string &table, const VectorColumn &vector,
-							  uint64_t points, postgres::Deadline deadline)
+							  uint64_t points, model::Deadline deadline)
 {
 	constexpr double kSampledPoints = 2000;
 	const auto rows = static_cast<double>(points);

@@ -12,6 +12,6 @@ namespace vecext::shard {
 
 /* The bytes that the column takes in a table of `points` rows, estimated from a sample. */
 uint64_t sampled_column_bytes(postgres::Pool &pool, const std::string &table, const VectorColumn &vector,
-							  uint64_t points, postgres::Deadline deadline);
+							  uint64_t points, model::Deadline deadline);
 
 } /* namespace vecext::shard */

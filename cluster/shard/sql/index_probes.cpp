@@ -83,7 +83,7 @@ ProbedIndex probed_index_at(const postgres::Result &result, int row, const std::
 
 /* The first statement locks the table, so that no index is replaced between the lookup of its name and its use. */
 postgres::Result with_indexes_fixed(postgres::Connection &connection, const std::string &table,
-									const postgres::Statement &statement, postgres::Deadline deadline)
+									const postgres::Statement &statement, model::Deadline deadline)
 {
 	const std::array statements{postgres::Statement{.sql = "SELECT FROM " + table + " LIMIT 0"}, statement};
 	return connection.execute_all(statements, deadline);
@@ -92,8 +92,7 @@ postgres::Result with_indexes_fixed(postgres::Connection &connection, const std:
 } /* namespace */
 
 ProbedTable probe_indexes(postgres::Pool &pool, const std::string &table, const std::vector<std::string> &names,
-						  const std::string &successor, const model::IndexesRequest &request,
-						  postgres::Deadline deadline)
+						  const std::string &successor, const model::IndexesRequest &request, model::Deadline deadline)
 {
 	postgres::Statement probe{postgres::Parameters(pool.types())};
 	const std::string table_sql = probe.parameters.add_text(table), names_sql = probe.parameters.add_texts(names),
@@ -111,7 +110,7 @@ ProbedTable probe_indexes(postgres::Pool &pool, const std::string &table, const 
 
 std::vector<double> probe_recall(postgres::Pool &pool, const std::string &table, const std::string &index,
 								 const VectorColumn &vector, const model::RecallRequest &request,
-								 postgres::Deadline deadline)
+								 model::Deadline deadline)
 {
 	postgres::Statement probe{postgres::Parameters(pool.types())};
 	probe.sql =

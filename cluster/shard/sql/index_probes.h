@@ -23,12 +23,11 @@ struct ProbedTable {
 
 /* An index is built under its name followed by `successor`. */
 ProbedTable probe_indexes(postgres::Pool &pool, const std::string &table, const std::vector<std::string> &names,
-						  const std::string &successor, const model::IndexesRequest &request,
-						  postgres::Deadline deadline);
+						  const std::string &successor, const model::IndexesRequest &request, model::Deadline deadline);
 
 /* As model::ReplicaReport::recall. The index is searched with the settings of a client's search. */
 std::vector<double> probe_recall(postgres::Pool &pool, const std::string &table, const std::string &index,
 								 const VectorColumn &vector, const model::RecallRequest &request,
-								 postgres::Deadline deadline);
+								 model::Deadline deadline);
 
 } /* namespace vecext::shard */

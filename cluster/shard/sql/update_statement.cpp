@@ -13,9 +13,9 @@
 
 namespace vecext::shard {
 
+using model::kNoDeadline;
 using model::Point;
 using model::PointId;
-using postgres::kNoDeadline;
 using postgres::Parameters;
 
 namespace {

@@ -38,7 +38,7 @@ struct ReplicaNode {
 
 	postgres::Result sql(const std::string &text) const
 	{
-		return pool->run(postgres::kNoDeadline, [&](auto &connection) { return connection.command(text); });
+		return pool->run(model::kNoDeadline, [&](auto &connection) { return connection.command(text); });
 	}
 
 	std::string value(const std::string &select) const { return sql(select).text(0, 0); }
@@ -101,7 +101,7 @@ struct TestReplica {
 		shard::Columns known;
 		for (const auto &stored : node.toc->get(name)->metadata()->vectors)
 			known.push_back(stored.column);
-		return storage->execute({id, known, operation}, leadership, postgres::kNoDeadline);
+		return storage->execute({id, known, operation}, leadership, model::kNoDeadline);
 	}
 
 	replica::Change lead(const model::UpdateOperation &operation, const shard::RequestId &id = new_request()) const

@@ -190,7 +190,7 @@ TEST_F(Replicas, ACommitWhoseAnswerIsLostIsNotRepeated)
 
 TEST_F(Replicas, StatusWaitsForALingeringTransaction)
 {
-	postgres::Connection gate("application_name=vecextd", postgres::kNoDeadline);
+	postgres::Connection gate("application_name=vecextd", model::kNoDeadline);
 	gate.command("SELECT pg_advisory_lock(7)");
 	at_commit(leader_.table, "PERFORM pg_advisory_xact_lock(7)");
 	auto lingering = std::async(std::launch::async, [&] { leader_.lead(numbered_points(1, 1)); });
@@ -211,7 +211,7 @@ TEST_F(Replicas, StatusWaitsForALingeringTransaction)
 TEST_F(Replicas, ALockedTableIsBusyButCanPromise)
 {
 	const replica::Change change = leader_.lead(numbered_points(1, 1));
-	postgres::Connection user("application_name=vecextd", postgres::kNoDeadline);
+	postgres::Connection user("application_name=vecextd", model::kNoDeadline);
 	user.command("BEGIN; LOCK " + follower_.table);
 	EXPECT_EQ(error_kind_of([&] { follower_.append({change}); }), model::ErrorKind::kTimeout);
 	follower_.storage->promise(5);

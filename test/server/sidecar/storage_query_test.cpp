@@ -186,7 +186,7 @@ TEST_F(StorageQuery, LeavesOfAPrefetchTreeRunSideBySide)
 {
 	fill("items", dense(kDimensions, Distance::kDot), 1, 10);
 	postgres::Pool other(postgres::PoolSettings{});
-	other.run(postgres::kNoDeadline, [&](postgres::Connection &connection) {
+	other.run(model::kNoDeadline, [&](postgres::Connection &connection) {
 		connection.command("BEGIN; LOCK TABLE " + table(connection));
 		/* Two leaves below a fusion, one beside it: three statements, and no more yet. */
 		model::Prefetch inner = prefetch(model::FusionQuery{}, 5);
@@ -209,7 +209,7 @@ TEST_F(StorageQuery, TimeoutsCancelWhatPostgresqlDoes)
 	fill("items", dense(kDimensions, Distance::kDot), 1, 10);
 	postgres::PoolSettings settings;
 	postgres::Pool other(settings);
-	other.run(postgres::kNoDeadline, [&](postgres::Connection &connection) {
+	other.run(model::kNoDeadline, [&](postgres::Connection &connection) {
 		connection.command("BEGIN; LOCK TABLE " + table(connection));
 		QueryRequest fusion = request(model::FusionQuery{}, 5);
 		fusion.prefetch = {prefetch(model::NearestQuery{example(1), {}}, 5), prefetch(model::SampleQuery{}, 5)};

@@ -17,14 +17,13 @@ postgres::Result command(const std::string &sql)
 	postgres::PoolSettings settings;
 	settings.conninfo = "application_name=vecextd";
 	settings.patience = std::chrono::seconds(120);
-	return postgres::Pool(settings).run(postgres::kNoDeadline,
-										[&](auto &connection) { return connection.command(sql); });
+	return postgres::Pool(settings).run(model::kNoDeadline, [&](auto &connection) { return connection.command(sql); });
 }
 
 /* Returns once the server has ended all sessions and has recovered. */
 void crash_server(const postgres::Connection &victim)
 {
-	postgres::Connection witness("application_name=vecextd", postgres::kNoDeadline);
+	postgres::Connection witness("application_name=vecextd", model::kNoDeadline);
 	ASSERT_EQ(kill(victim.backend(), SIGKILL), 0);
 	EXPECT_THROW(witness.command("SELECT pg_sleep(120)"), postgres::ConnectionLost);
 	command("SELECT");

@@ -18,7 +18,7 @@ TEST(PoolSeats, ACoreGetsItsBackendBackAfterASlowStatement)
 	postgres::Pool pool(settings);
 	const auto backend_on = [&](int core, bool is_slow = false) {
 		scheduling::keep_on(0, {core});
-		return pool.run(postgres::kNoDeadline, [&](postgres::Connection &connection) {
+		return pool.run(model::kNoDeadline, [&](postgres::Connection &connection) {
 			if (is_slow) {
 				std::this_thread::sleep_for(2 * scheduling::SlowTurns::kLong);
 				pool.free_overdue_seats();

@@ -45,7 +45,7 @@ protected:
 
 	shard::UpdateOutcome update(const model::UpdateOperation &operation)
 	{
-		const postgres::Deadline until(std::chrono::steady_clock::now() + std::chrono::minutes(1), &gone_);
+		const model::Deadline until(std::chrono::steady_clock::now() + std::chrono::minutes(1), &gone_);
 		return collection::ReplicaService(*toc_->get("served"))
 			.open_storage(0, 0)
 			->execute({new_request(), known_, operation}, {.epoch = 1}, until)

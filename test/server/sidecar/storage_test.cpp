@@ -167,7 +167,7 @@ TEST_F(Storage, DeletingVectorsByIdsAndFilterIsOneOperation)
 	EXPECT_EQ(numbers(search(nearest(vector({0, 0}), "", 10))), (std::vector<uint64_t>{3, 5}));
 	const std::string changed = "SELECT count(*) || ' rows, ' || count(DISTINCT xmin::text) || ' commit, version ' || "
 								"max(version) FROM qdrant_storage.c";
-	open_pool()->run(postgres::kNoDeadline, [&](postgres::Connection &connection) {
+	open_pool()->run(model::kNoDeadline, [&](postgres::Connection &connection) {
 		const std::string number = connection.command("SELECT collection FROM qdrant_storage.shards").text(0, 0);
 		EXPECT_EQ(connection.command(changed + number + "_s0 WHERE v1 IS NULL").text(0, 0),
 				  "4 rows, 1 commit, version 2");
@@ -661,7 +661,7 @@ TEST_F(Storage, ALateAnswerIsATimeout)
 	const auto soon = std::chrono::steady_clock::now() + std::chrono::milliseconds(200);
 	postgres::Parameters none(pool->types());
 	EXPECT_EQ(error_of([&] { pool->execute(soon, "SELECT pg_sleep(20)", none); }).substr(0, 9), "Timeout: ");
-	EXPECT_EQ(pool->execute(postgres::kNoDeadline, "SELECT 1", none).rows(), 1); /* the connection lives on */
+	EXPECT_EQ(pool->execute(model::kNoDeadline, "SELECT 1", none).rows(), 1); /* the connection lives on */
 }
 
 /* By a thread that goes on from call to call, which needs no wake-up to be faster. */
@@ -670,10 +670,10 @@ TEST_F(Storage, WhoWaitsForAConnectionIsNotPassedByForLong)
 	const auto pool = open_pool(1);
 	std::string order;
 	const auto call = [&](char caller) {
-		pool->run(postgres::kNoDeadline, [&](postgres::Connection &) { order += caller; });
+		pool->run(model::kNoDeadline, [&](postgres::Connection &) { order += caller; });
 	};
 	std::jthread other;
-	pool->run(postgres::kNoDeadline, [&](postgres::Connection &) {
+	pool->run(model::kNoDeadline, [&](postgres::Connection &) {
 		other = std::jthread([&] { call('w'); });
 		std::this_thread::sleep_for(10 * scheduling::WaitingLine::kMostPassedBy);
 	});
@@ -689,7 +689,7 @@ TEST_F(Storage, ALostConnectionIsReplaced)
 	const auto pool = open_pool(1);
 	postgres::Parameters none(pool->types());
 	pool->execute(
-		postgres::kNoDeadline,
+		model::kNoDeadline,
 		"SELECT count(pg_terminate_backend(pid)) FROM pg_stat_activity WHERE application_name = 'vecextd' AND pid <> "
 		"pg_backend_pid()",
 		none);
@@ -709,13 +709,13 @@ TEST_F(Storage, FewBytesOfStatementsStayPrepared)
 	postgres::Parameters none(pool->types());
 	const auto run = [&](size_t bytes, int number) {
 		const std::string text = std::to_string(number) + std::string(bytes, 'x');
-		return pool->execute(postgres::kNoDeadline, "SELECT '" + text + "'::text", none).text(0, 0) == text;
+		return pool->execute(model::kNoDeadline, "SELECT '" + text + "'::text", none).text(0, 0) == text;
 	};
 	for (int i = 0; i < 100; i++)
 		EXPECT_TRUE(run(15'000, i));
 	EXPECT_TRUE(run(1'000'000, 0));
 	const auto kept =
-		pool->execute(postgres::kNoDeadline,
+		pool->execute(model::kNoDeadline,
 					  "SELECT count(*), coalesce(sum(length(statement)), 0)::bigint FROM pg_prepared_statements", none);
 	EXPECT_GT(kept.integer(0, 0), 20);
 	EXPECT_LE(kept.integer(0, 1), 512 * 1024);
@@ -727,7 +727,7 @@ TEST_F(Storage, UpdatesWaitForEachOtherUntilTheirTimeout)
 	create_items();
 	const auto pool = open_pool(1);
 	std::jthread first;
-	pool->run(postgres::kNoDeadline, [&](postgres::Connection &connection) {
+	pool->run(model::kNoDeadline, [&](postgres::Connection &connection) {
 		connection.command("BEGIN; LOCK TABLE qdrant_storage.shards IN SHARE MODE");
 		first = std::jthread([&] { fill(1); });
 		while (connection.command("SELECT FROM pg_locks WHERE NOT granted").rows() == 0)
@@ -767,7 +767,7 @@ TEST_F(Storage, ATransactionIsCarriedOutOnce)
 			  }),
 			  "Service internal error: table \"once\" does not exist");
 	postgres::Parameters none(pool->types());
-	EXPECT_EQ(pool->execute(postgres::kNoDeadline, "SELECT 1", none).rows(), 1) << "nothing is left open";
+	EXPECT_EQ(pool->execute(model::kNoDeadline, "SELECT 1", none).rows(), 1) << "nothing is left open";
 }
 
 /* As when the server has become a standby, which leaves the connection open. */
@@ -782,8 +782,8 @@ TEST_F(Storage, AConnectionInATransactionIsNotUsedAgain)
 	});
 	EXPECT_EQ(calls, 2);
 	const auto backend_after = [&](const std::string &sql) {
-		error_of([&] { pool->run(postgres::kNoDeadline, [&](auto &connection) { connection.command(sql); }); });
-		return pool->run(postgres::kNoDeadline, [](auto &connection) { return connection.backend(); });
+		error_of([&] { pool->run(model::kNoDeadline, [&](auto &connection) { connection.command(sql); }); });
+		return pool->run(model::kNoDeadline, [](auto &connection) { return connection.backend(); });
 	};
 	const int backend = backend_after("SELECT 1");
 	EXPECT_EQ(backend_after("SELECT 1/0"), backend);
@@ -798,7 +798,7 @@ TEST_F(Storage, AFailedChangeMayHaveBeenCommitted)
 	dispatch::Dispatcher other = open_dispatcher();
 	const auto pool = open_pool(1);
 	const auto command = [&](const std::string &sql) {
-		pool->run(postgres::kNoDeadline, [&](postgres::Connection &connection) { connection.command(sql); });
+		pool->run(model::kNoDeadline, [&](postgres::Connection &connection) { connection.command(sql); });
 	};
 	const model::VectorNameConfig config = dense(2, Distance::kDot);
 	model::CreateCollection request;
@@ -835,7 +835,7 @@ TEST_F(Storage, HasOneOwner)
 	std::optional<dispatch::Dispatcher> first = open("1");
 	const auto pool = open_pool(1);
 	postgres::Parameters none(pool->types());
-	pool->execute(postgres::kNoDeadline,
+	pool->execute(model::kNoDeadline,
 				  "SELECT count(pg_terminate_backend(pid, 10000)) FROM pg_stat_activity WHERE application_name = "
 				  "'url'",
 				  none);
@@ -867,7 +867,7 @@ TEST_F(Storage, EndsWhileAnIndexIsBuilt)
 	postgres::Parameters none(pool->types());
 	const auto builds = [&] {
 		return pool
-			->execute(postgres::kNoDeadline,
+			->execute(model::kNoDeadline,
 					  "SELECT FROM pg_stat_activity WHERE application_name = 'vecextd index builds' AND state = "
 					  "'active' AND query LIKE 'CREATE INDEX%'",
 					  none)
@@ -900,16 +900,16 @@ TEST_F(Storage, ViewsShowCollectionsInPsql)
 	const auto pool = open_pool(1);
 	postgres::Parameters none(pool->types());
 	const auto rows =
-		pool->execute(postgres::kNoDeadline,
+		pool->execute(model::kNoDeadline,
 					  "SELECT id::text, payload::text, vector::text, \"vector id\"::text FROM qdrant.\"my "
 					  "\"\"best\"\" collection\"",
 					  none);
 	ASSERT_EQ(rows.rows(), 1);
 	EXPECT_EQ(rows.text(0, 0) + rows.text(0, 1) + rows.text(0, 2), "7{\"a\": 1}[1,2]");
-	EXPECT_EQ(pool->execute(postgres::kNoDeadline, "SELECT FROM qdrant_storage.collection_indexes", none).rows(), 3);
-	EXPECT_EQ(pool->execute(postgres::kNoDeadline, "SELECT FROM qdrant_storage.collection_sizes WHERE points = 1", none)
-				  .rows(),
-			  1);
+	EXPECT_EQ(pool->execute(model::kNoDeadline, "SELECT FROM qdrant_storage.collection_indexes", none).rows(), 3);
+	EXPECT_EQ(
+		pool->execute(model::kNoDeadline, "SELECT FROM qdrant_storage.collection_sizes WHERE points = 1", none).rows(),
+		1);
 }
 
 } /* namespace */

@@ -148,10 +148,10 @@ protected:
 		if (name == "waits")
 			gate_.pass();
 		if (name == "timed")
-			until_ = call.patience.until;
+			until_ = call.patience.time;
 		if (name == "until gone") {
 			gate_.pass();
-			while (!*call.patience.gone && std::chrono::steady_clock::now() < call.patience.until)
+			while (!*call.patience.gone && std::chrono::steady_clock::now() < call.patience.time)
 				std::this_thread::sleep_for(std::chrono::milliseconds(1));
 			went_ = call.patience.gone->load();
 			throw model::Error(model::ErrorKind::kTimeout, "given up");

@@ -65,7 +65,7 @@ protected:
 	struct Arrival {
 		PeerId peer;
 		Asking asking;
-		peer::Deadline deadline;
+		model::Deadline deadline;
 
 		void hang() const
 		{

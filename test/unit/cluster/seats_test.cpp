@@ -18,7 +18,7 @@
 namespace vecext::scheduling {
 namespace {
 
-using postgres::ConnectionLost, postgres::kNoDeadline, postgres::Parameters, postgres::TypeOids, postgres::Pool,
+using postgres::ConnectionLost, model::kNoDeadline, postgres::Parameters, postgres::TypeOids, postgres::Pool,
 	postgres::PoolSettings, postgres::Precedence;
 using std::chrono::hours, std::chrono::microseconds, std::chrono::milliseconds, std::chrono::seconds;
 
