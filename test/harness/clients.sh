@@ -59,7 +59,7 @@ check_responses() {
 # docs/server/clients.md), with the addresses of the sidecar, if there is one.
 documented() {
 	local rest=${url-} grpc=${grpc_port-}
-	awk -v fence="\`\`\`$1" '$0 == fence { shown = 1; next } /^```$/ { shown = 0 } shown' "$repo/${2:-docs/clients.md}" |
+	awk -v fence="\`\`\`$1" '$0 == fence { shown = 1; next } /^```$/ { shown = 0 } shown' "$repo/${2:-docs/server/clients.md}" |
 		sed "s|http://localhost:6333|$rest|; s|http://localhost:6334|http://127.0.0.1:$grpc|
 			s|(\"localhost\", 6334|(\"localhost\", $grpc|; s|Port: 6334|Port: $grpc|"
 }
