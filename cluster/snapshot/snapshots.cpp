@@ -283,7 +283,8 @@ void Snapshots::recover_at_start(const config::StartupSnapshots &wanted)
 
 void Snapshots::count_created(const std::string &collection)
 {
-	const std::lock_guard lock(mutex_);
+	const std::lock_guard saving(saving_);
+	std::unique_lock lock(mutex_);
 	std::erase_if(created_, [this](const auto &count) { return !context_.toc->exists(count.first); });
 	if (!collection.empty())
 		created_[collection]++;
@@ -293,8 +294,9 @@ void Snapshots::count_created(const std::string &collection)
 			times[number] = std::time(nullptr);
 		else if (last_success_.contains(number))
 			times[number] = last_success_.at(number);
-	last_success_ = std::move(times);
-	write_success_times(context_.storage_path, last_success_);
+	last_success_ = times;
+	lock.unlock(); /* metrics must not wait for the disk */
+	write_success_times(context_.storage_path, times);
 }
 
 Activity Snapshots::activity() const

@@ -78,6 +78,7 @@ private:
 	mutable std::atomic<size_t> waiting_ = 0;
 	std::unique_ptr<Store> store_;
 	std::optional<model::Error> store_problem_; /* in place of store_ */
+	std::mutex saving_;                         /* of last_success_; taken before mutex_ */
 	mutable std::mutex mutex_;
 	std::map<std::string, uint64_t> created_;
 	SuccessTimes last_success_;

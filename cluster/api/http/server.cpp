@@ -15,6 +15,7 @@
 #include <spdlog/spdlog.h>
 
 #include <algorithm>
+#include <list>
 #include <unordered_map>
 
 #include "api/http/listener.h"
@@ -77,8 +78,7 @@ public:
 	uint16_t listen(const Endpoint &endpoint)
 	{
 		const auto tls = endpoint.tls ? std::make_shared<TlsContext>(*endpoint.tls) : nullptr;
-		const auto welcome = [this, kept = std::make_shared<Endpoint>(endpoint)](int client,
-																				 TlsContext::Context context) {
+		const auto welcome = [this, kept = &endpoints.emplace_back(endpoint)](int client, TlsContext::Context context) {
 			arm(sessions.add(std::make_unique<Session>(client, std::move(context), options, *kept, draining, room)),
 				Session::Wait::kRead, EPOLL_CTL_ADD);
 		};
@@ -186,6 +186,7 @@ private:
 	scheduling::UpdateTurns<Session> updates{workers};
 	scheduling::WaitingRoom room{options.max_waiting_bytes};
 	std::atomic<bool> draining{false};
+	std::list<Endpoint> endpoints; /* sessions refer to them */
 	SessionList sessions;
 	SessionLine for_workers, for_readiness;
 	std::atomic<unsigned> busy{0}; /* workers */
