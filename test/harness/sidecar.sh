@@ -26,6 +26,15 @@ is_ready() {
 	[ "$(curl -sk -m 5 ${identity[@]+"${identity[@]}"} -o /dev/null -w '%{http_code}' "${SCHEME:-http}://127.0.0.1:$1/readyz")" = 200 ]
 }
 
+# A run that was killed can leave its vecextd behind. That is no fault of this run.
+end_leftover() {
+	local pid
+	[ -e "$dir/parent" ] && [ "$(<"$dir/owner")" != "${TAP_PID:-}" ] || return 0
+	pid=$(<"$dir/pid")
+	[ ! "/proc/$pid/cwd" -ef "$dir" ] || { kill -TERM "$pid" && wait_until 120 has_ended "$(<"$dir/parent")"; }
+	find "$dir" -mindepth 1 -delete
+}
+
 # check_end ALLOWED: the last process has ended with a status that matches this expression, and without
 # a crash in its log. It has no status if it was killed together with its parent.
 check_end() {
@@ -46,8 +55,10 @@ start() {
 	shift
 	chmod 755 "$dir"
 	cd "$dir"
+	end_leftover
 	check_end '0|137' # a test may have killed it to restart it
 	rm -f status
+	echo "${TAP_PID:-}" >owner
 	env VECEXT__POSTGRES__BIN_DIR="$STAGE_BIN" QDRANT__SERVICE__HOST=127.0.0.1 QDRANT__SERVICE__HTTP_PORT="$port" \
 		QDRANT__SERVICE__GRPC_PORT="$((port + 10000))" "$@" setsid bash -c '"$0" & echo $! >pid; wait $!; echo $? >status' \
 		"${VECEXTD:-$repo/build/cluster/vecextd}" >"$dir/vecextd.log" 2>&1 </dev/null &
@@ -61,6 +72,7 @@ start() {
 }
 
 stop() {
+	end_leftover
 	[ -e "$dir/pid" ] || return 0
 	trap 'rm -rf "$dir"' EXIT
 	[ -e "$dir/status" ] || kill -TERM "$(<"$dir/pid")" 2>/dev/null || true

@@ -42,7 +42,7 @@ if [ -z "${STAGE_BIN:-}" ]; then
 	export STAGE_BIN
 fi
 mkdir -p "$tap_work"
-export TAP_FAULTS=$tap_work/faults
+export TAP_FAULTS=$tap_work/faults TAP_PID=$$
 rm -f "$TAP_FAULTS"
 tap_stderr=$(stat -L -c %d:%i /proc/self/fd/2)
 trap tap_cleanup EXIT

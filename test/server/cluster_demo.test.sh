@@ -6,9 +6,16 @@
 demo=$repo/docs/cluster-demo/run.sh
 VECEXT_STORAGE=$(mktemp -d /var/tmp/vecext-demo-XXXXXX)
 chmod 755 "$VECEXT_STORAGE"
-VECEXT_CLUSTER_PORTS=$(for _ in 1 2 3 4 5 6; do free_port; done | sort -u | head -n 3 | xargs)
+VECEXT_CLUSTER_PORTS="$(free_port) $(free_port) $(free_port)"
 export VECEXT_STORAGE VECEXT_CLUSTER_PORTS VECEXT__POSTGRES__SETTINGS__FSYNC=off
-trap '"$demo" stop; rm -rf "$VECEXT_STORAGE"' EXIT
+end_demo() {
+	local log
+	"$demo" stop
+	while read -r log; do check_log "$log"; done < <(find "$VECEXT_STORAGE" -name vecextd.log)
+	rm -rf "$VECEXT_STORAGE"
+	tap_cleanup
+}
+trap end_demo EXIT
 url=http://127.0.0.1:${VECEXT_CLUSTER_PORTS%% *}
 
 # The first row of each table whose heading matches.
