@@ -31,7 +31,7 @@ std::optional<std::chrono::nanoseconds> read_timeout(std::string_view text)
 		return std::nullopt;
 	int64_t count = 0;
 	const std::from_chars_result read = std::from_chars(text.data(), &text.back(), count);
-	if (read.ec != std::errc() || read.ptr != &text.back() || count < 0 || count > kYear / kLengths[unit])
+	if (read.ec != std::errc() || read.ptr != &text.back() || text[0] == '-' || count > kYear / kLengths[unit])
 		return std::nullopt;
 	return count * kLengths[unit];
 }
