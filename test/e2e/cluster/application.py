@@ -1,15 +1,14 @@
 # application.py: clients that go on working while an operator restarts peers.
 #
 # They update and search over REST and gRPC, and change metadata. A request goes to any peer, even
-# to one that is down. If it fails, it is sent once more to another peer. That attempt must succeed.
+# to one that is down. If the peer that restarts turns it away or drops it, it is sent once more to
+# another peer. Any other failure fails the test, and so does a request that hangs.
 
 import collections
 import contextlib
-import http.client
 import itertools
 import random
 import re
-import subprocess
 import threading
 import time
 from concurrent.futures import ThreadPoolExecutor
@@ -21,33 +20,30 @@ from tap import same
 
 FIXED = range(1000, 1100)  # ids of points that never change
 NEAREST = list(FIXED[:10])  # to the origin
-GRPC_MAY_PASS = {1, 4, 13, 14}  # CANCELLED, DEADLINE_EXCEEDED, INTERNAL, UNAVAILABLE
+HANG_SECONDS = PATIENCE // 2
+GRPC_UNAVAILABLE = 14
 
 
 class UnavailableError(Exception):
-    """A failure that is not the client's fault."""
+    """How a peer fails while it stops or starts."""
 
 
 def over_rest(peer, method, path, body=None, accepted=(200,)):
     try:
-        answer = peer.request(method, path, body)
-    except (OSError, http.client.HTTPException) as error:
+        answer = peer.request(method, path, body, seconds=HANG_SECONDS)
+    except TimeoutError:
+        raise AssertionError(f"{peer}> {method} {path} hangs for {HANG_SECONDS} s") from None
+    except OSError as error:
         raise UnavailableError(f"{peer}> {method} {path}: {error!r}") from None
-    if answer.status >= 500 or answer.status == 408:
+    if answer.status == 503:
         raise UnavailableError(f"{peer}> {method} {path}: {answer}")
     assert answer.status in accepted, f"{peer}> {method} {path}: {answer}"
     return answer.body.get("result")
 
 
 def over_grpc(peer, method, request):
-    try:
-        code, text = grpc_call(peer, method, request, "Points", seconds=PATIENCE // 4)
-    except subprocess.CalledProcessError as error:
-        assert error.cmd[0] == "curl", error.stderr
-        raise UnavailableError(f"{peer}> {method}: {error.stderr}") from None
-    except ConnectionError as error:
-        raise UnavailableError(f"{peer}> {method}: {error}") from None
-    if code in GRPC_MAY_PASS:
+    code, text = grpc_call(peer, method, request, "Points", seconds=HANG_SECONDS)
+    if code == GRPC_UNAVAILABLE:
         raise UnavailableError(f"{peer}> {method}: {code} {text}")
     same(code, 0, f"{peer}> {method}: {text}")
     return text
@@ -59,7 +55,7 @@ class Application:
     def __init__(self, peers, name="app", **config):
         self.peers = peers
         self.collection = Replicated(peers, name, **{"shard_number": 6, "replication_factor": 2} | config)
-        self.away = None  # the peer that a load balancer would not choose for a second attempt
+        self.away = None  # the peer that restarts; working() resets it at its end
         self._name, self._points = name, f"{self.collection.path}/points"
         self._serial = itertools.count(1)
         self._stored = dict.fromkeys(FIXED, 0)  # each point's payload "n"
@@ -89,11 +85,10 @@ class Application:
                 self.wait_for_progress()
             finally:
                 stopping.set()
+        self.away = None
         for future in self._clients.values():
             future.result()
-        answered = [
-            failure for failure in self._repeated if not re.search(r"Connection(Refused|Reset)|curl: \(7\)", failure)
-        ]
+        answered = [each for each in self._repeated if not re.search("Connection (refused|reset)", each)]
         print(f"# {len(self._repeated)} requests were repeated; the longest took {self._longest:.1f} s", flush=True)
         for failure in answered[:5]:
             print(f"# repeated after {failure}", flush=True)
@@ -131,10 +126,11 @@ class Application:
         return True
 
     def _send(self, protocol, *request):
-        first, began = random.choice(self.peers), time.monotonic()
+        first, was_away, began = random.choice(self.peers), self.away, time.monotonic()
         try:
             return protocol(first, *request)
         except UnavailableError as failure:
+            assert first in (was_away, self.away), f"no restart explains {failure}"
             self._repeated.append(str(failure))
             return protocol(random.choice([peer for peer in self.peers if peer not in (first, self.away)]), *request)
         finally:

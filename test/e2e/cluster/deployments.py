@@ -7,23 +7,36 @@ import itertools
 import os
 import shutil
 import subprocess
+from functools import partial
 from pathlib import Path
 
 import platforms
 import sandbox
 import tap
 from application import Application
-from peers import Authority, wait_until
+from peers import PATIENCE, Authority, Peer, wait_until
 from tap import same
 
 USER = "nobody"
 KEY = "a-key-from-a-secret"
+CONNECT_SECONDS = 5
 ADDRESSES = (f"{sandbox.SUBNET}.{number}" for number in itertools.count(100))
 
 
 def run(*command):
     done = subprocess.run(command, check=False, capture_output=True, text=True)
     assert done.returncode == 0, f"{command}: {done.stderr}"
+
+
+def connect(peer, seconds=PATIENCE):
+    """Nothing refuses a connection to an address that was just removed, so connecting has its own timeout."""
+    connection = Peer.connect(peer, CONNECT_SECONDS)
+    try:
+        connection.connect()
+    except TimeoutError:
+        raise ConnectionError(f"{connection.host} does not answer") from None
+    connection.sock.settimeout(seconds)
+    return connection
 
 
 class Site:
@@ -49,6 +62,7 @@ class Site:
         # The service's variables say all. Its command is the argument of env.
         peer.clustered, peer.program = False, "env"
         peer.http_port, peer.grpc_port = 6333, 6334
+        peer.connect = partial(connect, peer)
         peer.settings["service.api_key"] = service.variables.get("QDRANT__SERVICE__API_KEY", "")
         shutil.chown(peer.directory, USER)
         if service.volume_group:

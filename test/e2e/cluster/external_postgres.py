@@ -98,6 +98,7 @@ def ids_through(collection, peer):
 
 def restart(application, database):
     with application.working():
+        application.away = application.peers[-1]
         database.primary.control("stop").start()
     application.check()
 
@@ -109,6 +110,7 @@ def synchronous_failover(application, database):
     database.add_synchronous_standby()
     with application.working():
         write(alone, peers[0], range(30))
+        application.away = peers[-1]
         database.fail_over()
     application.check()
     write(alone, peers[0], range(30, 60))

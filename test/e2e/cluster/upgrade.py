@@ -34,7 +34,6 @@ def roll(application, peers, build):
                 application.wait_for_progress()
             finally:
                 build.install(peer).start()
-    application.away = None
     wait_for_agreement(application.peers)
     application.check()
 
