@@ -40,6 +40,10 @@ function(target_messages target)
   endif()
   # Generated code is not held to our warnings. What copies vectors is in the library, so -O1 is enough.
   set_source_files_properties(${sources} PROPERTIES COMPILE_OPTIONS "-w;-O1;-g0")
+  if(VECEXT_SANITIZER STREQUAL "address")
+    # That code is not under test. ThreadSanitizer, however, must see its atomics.
+    set_property(SOURCE ${sources} APPEND PROPERTY COMPILE_OPTIONS -O0 -fno-sanitize=all)
+  endif()
   target_sources(${target} PRIVATE ${sources})
   target_include_directories(${target} SYSTEM PUBLIC ${out})
   target_link_libraries(${target} PUBLIC protobuf::libprotobuf)

@@ -3,12 +3,14 @@
 #   cmake -S test/unit -B build/unit && cmake --build build/unit && ctest --test-dir build/unit
 #
 # Every *_test.cpp here or one folder below is compiled into one GoogleTest
-# binary, vecext_unit; ctest runs each of its tests by name. Add
-# -DVECEXT_SANITIZE=address,undefined for an instrumented build.
+# binary, vecext_unit; ctest runs each of its tests by name. They run in the repository's root,
+# because an absolute path to their data would keep clones from sharing ccache's entries.
 cmake_minimum_required(VERSION 3.25)
 project(vecext_unit LANGUAGES CXX)
 
-add_subdirectory(${CMAKE_CURRENT_SOURCE_DIR}/../../src/core core)
+if(NOT TARGET vecext_core)
+  add_subdirectory(${CMAKE_CURRENT_SOURCE_DIR}/../../src/core core)
+endif()
 
 set(CMAKE_CXX_STANDARD 20)
 set(CMAKE_CXX_STANDARD_REQUIRED ON)
@@ -36,11 +38,11 @@ unity_sources(vecext_unit ranking ${ranking_tests})
 unity_sources(vecext_unit unit ${VECEXT_UNIT_SOURCES})
 target_include_directories(vecext_unit PRIVATE ${CMAKE_CURRENT_SOURCE_DIR} ${CMAKE_CURRENT_SOURCE_DIR}/../../src ${VECEXT_BENCH})
 target_compile_options(vecext_unit PRIVATE -O1 -g1 -Wall -Wextra -Werror -ffp-contract=off)
-target_compile_definitions(vecext_unit PRIVATE VECEXT_TEST_DATA="${CMAKE_CURRENT_SOURCE_DIR}/data")
+target_compile_definitions(vecext_unit PRIVATE VECEXT_TEST_DATA="test/unit/data")
 target_link_libraries(vecext_unit PRIVATE vecext_core GTest::gtest_main)
-gtest_discover_tests(vecext_unit DISCOVERY_TIMEOUT 60)
+gtest_discover_tests(vecext_unit DISCOVERY_TIMEOUT 60 WORKING_DIRECTORY ${CMAKE_CURRENT_SOURCE_DIR}/../..)
 
-if(NOT VECEXT_SANITIZE)
+if(NOT VECEXT_SANITIZER)
   # Sanitizers add symbols of their own to every object file.
   add_test(NAME kernel_objects COMMAND ${CMAKE_CURRENT_SOURCE_DIR}/kernel_objects.sh $<TARGET_FILE:vecext_core>
            ${CMAKE_SYSTEM_PROCESSOR} ${CMAKE_NM} ${CMAKE_OBJDUMP})
