@@ -165,6 +165,19 @@ struct RequestReader::Parser {
 	std::optional<BeastParser> beast;
 	bool is_refused = false;
 	bool awaits_admission = false; /* of its body */
+	size_t header_bytes = 0;
+
+	/* Beast's own limit forgets the fields that earlier calls took. It has none for the lines around chunks. */
+	size_t put(std::string_view bytes, Error &error)
+	{
+		const bool in_header = !beast->is_header_done();
+		const size_t room = in_header ? kHeaderLimit - header_bytes : beast->chunked() ? kHeaderLimit : SIZE_MAX;
+		const size_t taken = beast->put(asio::const_buffer(bytes.data(), std::min(bytes.size(), room)), error);
+		header_bytes = beast->is_header_done() ? 0 : header_bytes + taken;
+		if (error == wire::error::need_more && bytes.size() >= room)
+			error = wire::error::header_limit;
+		return taken;
+	}
 };
 
 RequestReader::RequestReader(uint64_t max_body_bytes, const UploadGate &upload_gate)
@@ -207,7 +220,7 @@ size_t RequestReader::parse(std::string_view bytes)
 			if (done == bytes.size() || parser_->is_refused || parser_->awaits_admission)
 				break;
 			const bool had_header = beast.is_header_done();
-			const size_t taken = beast.put(asio::const_buffer(bytes.data() + done, bytes.size() - done), error);
+			const size_t taken = parser_->put(bytes.substr(done), error);
 			done += taken;
 			if (error || taken == 0)
 				break;
