@@ -17,14 +17,6 @@ if(NOT CMAKE_SYSTEM_PROCESSOR STREQUAL "x86_64")
 	# Fused multiplications would give scores and stored vectors other last bits than on x86-64.
 	add_compile_options(-ffp-contract=off)
 endif()
-# -DVECEXT_SANITIZE=address,undefined instruments the sidecar and the core. What it adds
-# makes g++ call values of Boost's uninitialized that are not (its manual says so of
-# -fsanitize); the plain build asks for that warning.
-set(VECEXT_SANITIZE "" CACHE STRING "Sanitizers for -fsanitize=, separated by commas; empty for none")
-if(VECEXT_SANITIZE)
-	add_compile_options(-fsanitize=${VECEXT_SANITIZE} -fno-omit-frame-pointer -O1 -g1 -Wno-maybe-uninitialized)
-	add_link_options(-fsanitize=${VECEXT_SANITIZE})
-endif()
 
 find_package(Threads REQUIRED)
 find_package(simdjson REQUIRED)
@@ -47,7 +39,7 @@ set(cmake_dir ${CMAKE_CURRENT_SOURCE_DIR}/../cmake)
 include(${cmake_dir}/unity.cmake)
 include(${cmake_dir}/messages.cmake)
 
-if(CMAKE_BUILD_TYPE STREQUAL "RelWithDebInfo" AND fmt_VERSION_MAJOR EQUAL 9)
+if(CMAKE_BUILD_TYPE MATCHES "^(RelWithDebInfo|Sanitize)$" AND fmt_VERSION_MAJOR EQUAL 9)
 	add_library(fmt_once STATIC ${cmake_dir}/fmt_once.cpp)
 	target_compile_options(fmt_once INTERFACE "SHELL:-include \"${cmake_dir}/fmt_once.h\"")
 	target_link_libraries(fmt_once PUBLIC fmt::fmt)
@@ -140,9 +132,9 @@ if(GTest_FOUND)
 	file(GLOB test_sources CONFIGURE_DEPENDS ${tests}/*_test.cpp)
 	add_executable(cluster_unit EXCLUDE_FROM_ALL)
 	unity_sources(cluster_unit cluster_unit ${test_sources})
-	target_compile_definitions(cluster_unit PRIVATE VECEXT_TEST_DATA="${tests}/data")
+	target_compile_definitions(cluster_unit PRIVATE VECEXT_TEST_DATA="test/unit/cluster/data")
 	target_link_libraries(cluster_unit PRIVATE api_rest api_grpc dispatch GTest::gtest_main)
-	gtest_discover_tests(cluster_unit DISCOVERY_TIMEOUT 60)
+	gtest_discover_tests(cluster_unit DISCOVERY_TIMEOUT 60 WORKING_DIRECTORY ${CMAKE_CURRENT_SOURCE_DIR}/..)
 
 	# The storage against a real PostgreSQL: test/server/sidecar_storage.test.sh.
 	file(GLOB storage_sources CONFIGURE_DEPENDS ${CMAKE_CURRENT_SOURCE_DIR}/../test/server/sidecar/*.cpp)

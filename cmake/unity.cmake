@@ -1,6 +1,6 @@
 # unity.cmake: compiles many sources as few translation units (see unity.py).
 #
-# It is on in the default build type and in that of the suite "sanitize", unless
+# It is on in the default build type and in that of test/sanitize, unless
 # -DVECEXT_UNITY=OFF is given or Python is missing.
 
 option(VECEXT_UNITY "Compile several sources as one translation unit" ON)

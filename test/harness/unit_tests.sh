@@ -1,7 +1,7 @@
 #!/usr/bin/env bash
 # unit_tests.sh: builds unit tests with CMake and prints ctest's results as TAP.
 #
-# usage: [UNIT_SOURCE=test/unit] [UNIT_TARGET=all] [UNIT_EXCLUDE=REGEX] unit_tests.sh BUILD_DIR [cmake options]
+# usage: [UNIT_SOURCE=test/unit] [UNIT_TARGET=all] [UNIT_FOLDER=.] [UNIT_EXCLUDE=REGEX] unit_tests.sh BUILD_DIR [cmake options]
 set -euo pipefail
 cd "$(dirname "$0")/../.."
 build=$1
@@ -10,7 +10,7 @@ cmake/build.sh "${UNIT_SOURCE:-test/unit}" "$build" "${UNIT_TARGET:-all}" "$@"
 # One test needs a locale with a decimal comma, which few systems have generated.
 mkdir -p "$build/locales"
 [ -d "$build/locales/de_DE.UTF-8" ] || localedef -i de_DE -f UTF-8 "$build/locales/de_DE.UTF-8" || true
-LOCPATH=$(realpath "$build/locales"):/usr/lib/locale ctest --test-dir "$build" --parallel "$(nproc)" --output-on-failure --timeout 900 ${UNIT_EXCLUDE:+--exclude-regex "$UNIT_EXCLUDE"} | awk '
+LOCPATH=$(realpath "$build/locales"):/usr/lib/locale ctest --test-dir "$build/${UNIT_FOLDER:-}" --parallel "$(nproc)" --output-on-failure --timeout 900 ${UNIT_EXCLUDE:+--exclude-regex "$UNIT_EXCLUDE"} | awk '
 	{ print "# " $0 }
 	/^ *[0-9]+\/[0-9]+ +Test +#/ {
 		match($0, /#[0-9]+: [^ ]+/)

@@ -34,5 +34,5 @@ is "$(sed -n 's/^### //p' "$repo/docs/operations/monitoring.md" | sort)" "$alert
 
 build_sidecar
 export PYTHONPATH=$repo/test/e2e/cluster:$repo/test/e2e/python PYTHONDONTWRITEBYTECODE=1
-adopt scraped python3 "$repo/test/e2e/monitoring/scraped.py"
+adopt scraped /usr/bin/python3 "$repo/test/e2e/monitoring/scraped.py"
 done_testing

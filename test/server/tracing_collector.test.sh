@@ -10,5 +10,5 @@ go_client collector || skip_all "the collector needs Go 1.26: $missing"
 ok "the collector compiles" go build -C "$repo/test/e2e/collector" -o "$client_dir/collector" .
 build_sidecar
 export PYTHONPATH=$repo/test/e2e/cluster:$repo/test/e2e/python PYTHONDONTWRITEBYTECODE=1
-adopt received python3 "$repo/test/e2e/collector/received.py" "$client_dir/collector"
+adopt received /usr/bin/python3 "$repo/test/e2e/collector/received.py" "$client_dir/collector"
 done_testing
