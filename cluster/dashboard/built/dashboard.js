@@ -9501,7 +9501,7 @@ ${end}`);
     ] });
   }
 
-  // pages/collection.tsx
+  // pages/collection_tabs.tsx
   var TABS = [
     ["points", "Points", Points],
     ["search", "Search", Search],

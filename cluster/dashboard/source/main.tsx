@@ -7,7 +7,7 @@ import { Console } from "./console/page";
 import { messageOf } from "./data/format";
 import { useLoad } from "./hooks";
 import { Cluster } from "./pages/cluster/page";
-import { CollectionPage } from "./pages/collection";
+import { CollectionPage } from "./pages/collection_tabs";
 import { Collections } from "./pages/collections/page";
 import { Jump } from "./pages/jump";
 import { Node } from "./pages/node/page";

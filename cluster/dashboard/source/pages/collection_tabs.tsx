@@ -1,4 +1,4 @@
-// collection.tsx: the head and the tabs of one collection.
+// collection_tabs.tsx: the head and the tabs of one collection.
 import { address, collectionLink } from "../address";
 import { get } from "../api";
 import { type Collection, pathOf } from "../data/collection";
