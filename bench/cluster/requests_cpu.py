@@ -19,6 +19,7 @@ import time
 from collections import defaultdict
 from collections.abc import Callable, Iterable, Sequence
 from functools import partial
+from pathlib import Path
 from typing import Any, NamedTuple
 
 import grpc
@@ -28,6 +29,9 @@ from measure import BATCH, ROUNDS, finish_index, time_requests
 from peers import HOST, Cluster, Peer, process_tree, wait_until
 from qdrant_client import grpc as messages
 from tracing import cpu_nanoseconds
+
+from bench.dense.matrices import read_matrix
+from bench.report.records import record
 
 K = 10
 EFS = (10, 20, 40, 80, 160, 320)
@@ -47,15 +51,6 @@ class Api(NamedTuple):
     search: Callable[[Any, int | None], bytes]
     send_upserts: Callable[[Peer, Sequence[bytes]], list[float]]
     send_searches: Callable[[Peer, Sequence[bytes]], list[float]]
-
-
-def record(system: str, measure: str, value: float, unit: str = "") -> None:
-    print(f"{system}\t{measure}\t{value:.6g}\t{unit}", flush=True)
-
-
-def read_vectors(path: str) -> Any:
-    rows, dimensions = np.fromfile(path, np.uint32, 2)
-    return np.fromfile(path, np.float32, offset=8).reshape(rows, dimensions)
 
 
 def json_vector(vector: Any) -> str:
@@ -216,7 +211,7 @@ def warm_up(node: Peer, queries: Any) -> None:
 
 
 def main() -> None:
-    base, queries = read_vectors(sys.argv[1]), read_vectors(sys.argv[2])
+    base, queries = read_matrix(Path(sys.argv[1])), read_matrix(Path(sys.argv[2]))
     with Cluster(DEFAULTS) as cluster:
         nodes = [cluster.single(name="vecext")]
         if program := os.environ.get("VECEXTD_BEFORE"):

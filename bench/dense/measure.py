@@ -1,96 +1,46 @@
 """Measures searches of the packed copy beside pages, SymphonyQG and Qdrant's engine, for `bench/run copy-SET`.
 
-Prints the records of bench/report/records.h. The systems take turns on one core, and each one's best round counts.
+Prints the records of bench/report/records.h.
 """
 
 import argparse
-import math
 import os
 import statistics
-import sys
 import tempfile
 import time
-from collections.abc import Mapping, Sequence
+from collections.abc import Mapping
 from contextlib import closing
-from itertools import pairwise
 from pathlib import Path
-from typing import NamedTuple
 
-from matrices import Ids, Matrix, exact_neighbours, normalized, read_matrix, recall
-from systems import ONE_INS, Core, Floor, Qdrant, Request, SymphonyQG, Table
+from matrices import Matrix, normalized, read_matrix
+from systems import ONE_INS, Core, Floor, Postgres, Qdrant, Request, SymphonyQG, encode
+from turns import RECALLS, Point, System, Turns, cost_at
+
+from bench.report.records import record, say
 
 COPY, PAGES, CORE, FLOOR, SYMPHONY, QDRANT = "vecext", "pages", "core", "floor", "SymphonyQG", "Qdrant"
 COMPACT = "compact, "
-EFS = (10, 14, 20, 28, 40, 56, 80, 112, 160, 224, 320, 448, 640, 900)
-DEFAULT_EF, RECALLS, WRITTEN_ROWS = 40, (0.95, 0.99), 5_000
+DEFAULT_EF, WRITTEN_ROWS = 40, 5_000
 TURNS_BESIDE_OTHERS = 21  # single turns differ by a fifth on a virtual machine
 # In a larger set, Qdrant's index and the compact one are left out unless they are asked for. They take minutes.
 MOST_ROWS_FOR_ALL = 100_000
 
-System = Table | Floor | Core | SymphonyQG | Qdrant
 
-
-class Point(NamedTuple):
-    recall: float
-    microseconds: float
-
-
-def record(system: str, measure: str, value: float, unit: str = "") -> None:
-    print(f"{system}\t{measure}\t{value:.6g}\t{unit}", flush=True)
-
-
-def cost_at(curve: Sequence[Point], wanted: float) -> float | None:
-    """Interpolates as bench/report/search_curve.h does. A first point above the recall counts as it is."""
-    if curve[0].recall >= wanted:
-        return curve[0].microseconds
-    for below, above in pairwise(curve):
-        if below.recall < wanted <= above.recall:
-            part = (wanted - below.recall) / (above.recall - below.recall)
-            return below.microseconds * math.pow(above.microseconds / below.microseconds, part)
-    return None
-
-
-class Run:
+class Run(Turns):
     def __init__(self, base: Matrix, queries: Matrix, metric: str, rounds: int) -> None:
-        self.base, self.queries, self.rounds = base, queries, rounds
-        self.copy, self.pages = Table(metric, use_copy=True), Table(metric, use_copy=False)
-        self.cores = os.sched_getaffinity(0)
-        self.truths: dict[tuple[int, int], Ids] = {}
+        self.copy, self.pages = (Postgres(metric, f"SET hnsw.use_copy = {use}") for use in ("on", "off"))
+        super().__init__(base, queries, rounds, (self.copy, self.pages))
         self.costs: dict[tuple[str, str, float], float] = {}  # by label, system and recall
 
-    def pin(self, cores: set[int]) -> None:
-        for task in (self.copy.pid, self.pages.pid, *(int(path.name) for path in Path("/proc/self/task").iterdir())):
-            os.sched_setaffinity(task, cores)
-
-    def point(self, system: System, request: Request) -> Point:
-        key = (request.k, request.one_in)
-        if key not in self.truths:
-            self.truths[key] = exact_neighbours(self.base, self.queries, *key)
-        seconds, found = system.search(self.queries, request)
-        return Point(recall(found, self.truths[key]), seconds / len(self.queries) * 1e6)
-
-    def in_turns(self, cells: Mapping[tuple[str, Request], System]) -> dict[tuple[str, Request], Point]:
-        self.pin({min(self.cores)})
-        rounds = [{key: self.point(system, key[1]) for key, system in cells.items()} for _ in range(self.rounds)]
-        self.pin(self.cores)
-        return {key: min((each[key] for each in rounds), key=lambda point: point.microseconds) for key in cells}
-
-    def efs_up_to(self, system: System, wanted: float, one_in: int = 1) -> Sequence[int]:
-        reached = (i for i, ef in enumerate(EFS) if self.point(system, Request(ef, one_in=one_in)).recall >= wanted)
-        return EFS[: next(reached, len(EFS)) + 1]
-
     def build(self, options: str, label: str) -> None:
-        print(f"== building the index with {options}", file=sys.stderr)
-        self.copy.index(options)
-        record(COPY, f"{label}index size", self.copy.value("SELECT pg_relation_size('nearest')") / 1e6, "MB")
+        say(f"building the index with {options}")
+        self.copy.build(options)
+        record(COPY, f"{label}index size", self.copy.megabytes(), "MB")
         self.copy.run("ALTER INDEX nearest SET (copy = off); SELECT hnsw_prewarm('nearest')")
         start = time.perf_counter()
         self.copy.run("ALTER INDEX nearest RESET (copy); SELECT hnsw_prewarm('nearest')")
         record(COPY, f"{label}time to build the copy", time.perf_counter() - start, "s")
-        if (state := self.copy.value("SELECT coalesce(reason, state) FROM hnsw_copy_stats('nearest')")) != "ready":
-            raise SystemExit(f"the index has no copy: {state}")
-        size = self.copy.value("SELECT bytes FROM hnsw_copy_stats('nearest')")
-        record(COPY, f"{label}size of the copy", size / 1e6, "MB")
+        record(COPY, f"{label}size of the copy", self.copy.packed_megabytes(), "MB")
 
     def curves(self, systems: Mapping[str, System], label: str) -> None:
         efs = {name: self.efs_up_to(system, max(RECALLS)) for name, system in systems.items()}
@@ -141,7 +91,7 @@ class Run:
         """Inserts and merges points halfway between two rows, and returns the rows per second."""
         rows = self.base[number * WRITTEN_ROWS :][: WRITTEN_ROWS + 1]
         start = time.perf_counter()
-        self.pages.insert((rows[1:] + rows[:-1]) / 2, len(self.base) + number * WRITTEN_ROWS)
+        self.pages.copy(map(encode, (rows[1:] + rows[:-1]) / 2))
         self.pages.run("SELECT hnsw_merge('nearest')")
         return (len(rows) - 1) / (time.perf_counter() - start)
 
@@ -189,7 +139,7 @@ def main() -> None:
         options.peers = "core symphonyqg" + (" qdrant compact" if len(base) <= MOST_ROWS_FOR_ALL else "")
 
     run = Run(base, queries, options.metric, options.rounds)
-    run.copy.create(base)
+    run.pages.load(base)
     systems: dict[str, System] = {COPY: run.copy, PAGES: run.pages}
     if "core" in options.peers:
         systems[CORE] = Core(options.core, base, options.m, options.ef_construction, options.threads)

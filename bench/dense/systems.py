@@ -1,4 +1,4 @@
-"""What `bench/run copy-SET` searches: a PostgreSQL table, the core alone, SymphonyQG and Qdrant's engine.
+"""What the dense benchmarks search: PostgreSQL, the core alone, SymphonyQG and Qdrant's engine.
 
 Row i has the id i. A filter of one row in n selects the multiples of n. `search` returns the CPU seconds of the
 system's own process or thread, and the ids for each query.
@@ -10,7 +10,7 @@ import time
 from collections.abc import Iterator
 from contextlib import AbstractContextManager, contextmanager
 from pathlib import Path
-from typing import Any, NamedTuple
+from typing import NamedTuple
 
 import numpy as np
 import psycopg
@@ -18,8 +18,9 @@ import qdrant_edge as edge
 import rabitqlib
 from matrices import Ids, Matrix
 
+from bench.client.table import Table, where
+
 ONE_INS = (2, 10, 100)
-BINARY = psycopg.pq.Format.BINARY
 QUERY_CANCELED = b"57014"
 
 
@@ -33,41 +34,24 @@ def encode(vector: Matrix) -> bytes:
     return struct.pack(">2h", len(vector), 0) + bytes(vector.astype(">f4").tobytes())
 
 
-class Table:
-    """The table `items` in the database that the PG* variables name."""
-
-    def __init__(self, metric: str, use_copy: bool) -> None:
-        self.connection = psycopg.connect(autocommit=True)
-        self.pid: int = self.connection.info.backend_pid
+class Postgres(Table):
+    def __init__(self, metric: str, settings: str, conninfo: str = "") -> None:
+        super().__init__(conninfo)
         self.metric = metric
-        self.run(f"CREATE EXTENSION IF NOT EXISTS vecext; SET hnsw.use_copy = {use_copy}; SET synchronous_commit = off")
+        self.run(f"SET plan_cache_mode = force_generic_plan; {settings}")
 
-    def run(self, sql: str) -> None:
-        self.connection.execute(sql)
-
-    def value(self, sql: str) -> Any:
-        return self.connection.execute(sql).fetchall()[0][0]
-
-    def cpu_seconds(self) -> float:
-        return int(Path(f"/proc/{self.pid}/schedstat").read_text().split()[0]) / 1e9
-
-    def create(self, base: Matrix) -> None:
-        columns = "".join(f", mod{n} int GENERATED ALWAYS AS (id % {n}) STORED" for n in ONE_INS)
-        self.run(f"DROP TABLE IF EXISTS items; CREATE TABLE items (id int, v vector({base.shape[1]}){columns})")
-        self.insert(base, 0)
-        self.run("".join(f"CREATE INDEX ON items (mod{n});" for n in ONE_INS))
+    def load(self, base: Matrix, extension: str = "vecext") -> None:
+        self.create(f"vector({base.shape[1]})", ONE_INS, extension)
+        self.copy(map(encode, base))
         self.run("VACUUM ANALYZE items")
 
-    def insert(self, vectors: Matrix, first_id: int) -> None:
-        with self.connection.cursor().copy("COPY items (id, v) FROM STDIN (FORMAT binary)") as copy:
-            copy.write(b"PGCOPY\n\xff\r\n\0" + bytes(8))
-            for row, value in enumerate(map(encode, vectors), first_id):
-                copy.write(struct.pack(">h3i", 2, 4, row, len(value)) + value)
-            copy.write(b"\xff\xff")
+    def build(self, options: str) -> float:
+        return self.index(f"hnsw (v vector_{self.metric}_ops) WITH ({options})")
 
-    def index(self, options: str) -> None:
-        self.run("DROP INDEX IF EXISTS nearest")
-        self.run(f"CREATE INDEX nearest ON items USING hnsw (v vector_{self.metric}_ops) WITH ({options})")
+    def packed_megabytes(self) -> float:
+        if (state := self.value("SELECT coalesce(reason, state) FROM hnsw_copy_stats('nearest')")) != "ready":
+            raise SystemExit(f"the index has no copy: {state}")
+        return int(self.value("SELECT bytes FROM hnsw_copy_stats('nearest')")) / 1e6
 
     def operator(self) -> str:
         return {"l2": "<->", "cosine": "<=>", "ip": "<#>"}[self.metric]
@@ -96,22 +80,9 @@ class Table:
         return self.repeating("INSERT INTO items (id, v) SELECT -1, avg(v) FROM (VALUES (a.v), (b.v)) two (v)")
 
     def search(self, queries: Matrix, request: Request) -> tuple[float, Ids]:
-        where = f"WHERE mod{request.one_in} = 0" if request.one_in > 1 else ""
         self.run(f"SET hnsw.ef_search = {request.ef}")
-        return self.repeat(f"SELECT id FROM items {where} ORDER BY v {self.operator()} $1 LIMIT {request.k}", queries)
-
-    def repeat(self, sql: str, queries: Matrix) -> tuple[float, Ids]:
-        """Calls libpq directly, so that little runs between two statements."""
-        self.run("SET plan_cache_mode = force_generic_plan")
-        libpq = self.connection.pgconn
-        libpq.prepare(b"", sql.encode())
-        values = [[encode(query)] for query in queries]
-        start = self.cpu_seconds()
-        results = [libpq.exec_prepared(b"", value, [BINARY], BINARY) for value in values]
-        seconds = self.cpu_seconds() - start
-        if any(result.status != psycopg.pq.ExecStatus.TUPLES_OK for result in results):
-            raise RuntimeError(f"a search failed: {libpq.error_message!r}")
-        return seconds, [[int.from_bytes(each.get_value(i, 0) or b"") for i in range(each.ntuples)] for each in results]
+        sql = f"SELECT id FROM items {where(request.one_in)} ORDER BY v {self.operator()} $1 LIMIT {request.k}"
+        return self.repeat(sql, map(encode, queries))
 
 
 class Floor(NamedTuple):
@@ -120,7 +91,8 @@ class Floor(NamedTuple):
     table: Table
 
     def search(self, queries: Matrix, request: Request) -> tuple[float, Ids]:
-        return self.table.repeat(f"SELECT id FROM items WHERE $1::vector IS NOT NULL LIMIT {request.k}", queries)
+        sql = f"SELECT id FROM items WHERE $1::vector IS NOT NULL LIMIT {request.k}"
+        return self.table.repeat(sql, map(encode, queries))
 
 
 class Core:

@@ -1,4 +1,4 @@
-"""Writes real embeddings for `bench/run copy-text384`: Debian's package descriptions by all-MiniLM-L6-v2.
+"""Writes real embeddings as the set text384: Debian's package descriptions by all-MiniLM-L6-v2.
 
 The descriptions come from apt's package lists, and the model (Apache 2.0) from Hugging Face.
 """

@@ -7,7 +7,6 @@ No query is timed twice, because its pages might still be cached.
 import argparse
 import os
 import shutil
-import sys
 import time
 from bisect import bisect_left
 from collections.abc import Iterator
@@ -22,6 +21,8 @@ from memory_group import MemoryGroup, cache, evict
 from searches import LIMIT
 from servers import Effort, Postgres, Qdrant
 
+from bench.report.records import record, say
+
 VECEXT, PGVECTOR, QDRANT = "vecext", "pgvector", "Qdrant"
 RECALL, KNOWN_QUERIES, MOST_IN_TURN, TURN_SECONDS = 0.95, 1000, 1000, 4
 EFS = sorted({round(10 * 1.08**step) for step in range(60)})
@@ -30,14 +31,6 @@ MB = 1 << 20
 COMMON_SETTINGS = ("autovacuum=off", "jit=off", "enable_seqscan=off", "max_connections=20", "wal_buffers=2MB")
 
 System = Postgres | Qdrant
-
-
-def record(system: str, measure: str, value: float, unit: str = "") -> None:
-    print(f"{system}\t{measure}\t{value:.6g}\t{unit}", flush=True)
-
-
-def say(text: str) -> None:
-    print(f"== {text}", file=sys.stderr)
 
 
 @contextmanager
@@ -192,8 +185,8 @@ def main() -> None:
         say("loading and building within the limit")
         build_vecext(vecext, base, f"{options.graph}, {options.codes}, placement = pinned", limit)
     vecext.settings = (*search_settings, "shared_preload_libraries=vecext")
-    with vecext.running():
-        record(VECEXT, "index size : vectors", vecext.number("SELECT pg_relation_size('nearest')") / base.nbytes)
+    with vecext.running(), closing(vecext.connect()) as table:
+        record(VECEXT, "index size : vectors", table.megabytes() * 1e6 / base.nbytes)
     if options.reuse_peer != "yes" or not qdrant.place.exists():
         say("building Qdrant's shard without a limit")
         build_qdrant(qdrant, base)

@@ -3,11 +3,10 @@
 import json
 import os
 import shlex
-import struct
 import subprocess
 import sys
 from collections.abc import Iterator, Sequence
-from contextlib import contextmanager
+from contextlib import closing, contextmanager
 from functools import partial
 from pathlib import Path
 from typing import NamedTuple
@@ -15,7 +14,9 @@ from typing import NamedTuple
 import psycopg
 from matrices import Matrix
 from searches import LIMIT, Searches, timed_searches
-from systems import BINARY, encode
+from systems import encode
+
+from bench.client.table import BINARY, Table, ids_of
 
 HARNESS = "test/harness/server.sh"
 
@@ -32,7 +33,7 @@ class Postgres:
         self.place, self.queries = place, queries
         self.environment = {**os.environ, "STAGE_BIN": programs}
         self.settings: Sequence[str] = ()
-        self.sessions: list[psycopg.Connection] = []
+        self.sessions: list[Table] = []
 
     def harness(self, command: str, *arguments: str, prefix: Sequence[str] = ()) -> str:
         line = [*prefix, HARNESS, command, str(self.place), *arguments]
@@ -51,43 +52,32 @@ class Postgres:
                 self.sessions.pop().close()
             self.harness("stop")
 
-    def connect(self) -> psycopg.Connection:
+    def connect(self) -> Table:
         variables = dict(each.split("=", 1) for each in shlex.split(self.harness("env"))[1:])
-        return psycopg.connect(host=variables["PGHOST"], port=variables["PGPORT"], user="postgres", autocommit=True)
-
-    def run(self, sql: str) -> None:
-        with self.connect() as connection:
-            connection.execute(sql)
-
-    def number(self, sql: str) -> float:
-        with self.connect() as connection:
-            return float(connection.execute(sql).fetchall()[0][0])
+        return Table(
+            psycopg.conninfo.make_conninfo(host=variables["PGHOST"], port=variables["PGPORT"], user="postgres")
+        )
 
     def load(self, extension: str, base: Matrix) -> None:
-        self.run(f"CREATE EXTENSION {extension}; CREATE TABLE items (id int, v vector({base.shape[1]}))")
-        with self.connect() as connection, connection.cursor().copy("COPY items FROM STDIN (FORMAT binary)") as copy:
-            copy.write(b"PGCOPY\n\xff\r\n\0" + bytes(8))
-            for row, value in enumerate(map(encode, base)):
-                copy.write(struct.pack(">h3i", 2, 4, row, len(value)) + value)
-            copy.write(b"\xff\xff")
-        self.run("VACUUM ANALYZE items")
+        with closing(self.connect()) as table:
+            table.create(f"vector({base.shape[1]})", extension=extension)
+            table.copy(map(encode, base))
+            table.run("VACUUM ANALYZE items")
 
     def index(self, options: str) -> None:
-        self.run(f"CREATE INDEX nearest ON items USING hnsw (v vector_cosine_ops) WITH ({options})")
+        with closing(self.connect()) as table:
+            table.index(f"hnsw (v vector_cosine_ops) WITH ({options})")
 
     def search(self, effort: Effort, queries: range, clients: int) -> Searches:
         """Sessions last, as in a pool. A new one spends a second on mapping shared buffers, page by page."""
 
-        def search(connection: psycopg.Connection, query: bytes) -> list[int]:
-            result = connection.pgconn.exec_prepared(b"", [query], [BINARY], BINARY)
-            if result.status != psycopg.pq.ExecStatus.TUPLES_OK:
-                raise RuntimeError(f"a search failed: {result.error_message!r}")
-            return [int.from_bytes(result.get_value(i, 0) or b"") for i in range(result.ntuples)]
+        def search(session: Table, query: bytes) -> list[int]:
+            return ids_of(session.connection.pgconn.exec_prepared(b"", [query], [BINARY], BINARY))
 
         self.sessions += [self.connect() for _ in range(clients - len(self.sessions))]
         for session in self.sessions:
-            session.execute(f"SET hnsw.ef_search = {effort.ef}; SET plan_cache_mode = force_generic_plan")
-            session.pgconn.prepare(b"", f"SELECT id FROM items ORDER BY v <=> $1 LIMIT {LIMIT}".encode())
+            session.run(f"SET hnsw.ef_search = {effort.ef}; SET plan_cache_mode = force_generic_plan")
+            session.connection.pgconn.prepare(b"", f"SELECT id FROM items ORDER BY v <=> $1 LIMIT {LIMIT}".encode())
         values = [encode(self.queries[i]) for i in queries]
         return timed_searches([partial(search, session) for session in self.sessions[:clients]], values)
 

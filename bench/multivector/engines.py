@@ -8,11 +8,11 @@ import struct
 import time
 from collections.abc import Sequence
 from pathlib import Path
-from typing import Any
 
-import psycopg
 import qdrant_edge as edge
 from tokens import DIMENSIONS, Multivectors, Rows
+
+from bench.client.table import Table, where
 
 K, BATCH = 10, 100
 ONE_INS = (10, 100)
@@ -24,55 +24,24 @@ def encode(rows: Rows) -> bytes:
     return struct.pack(">i2h", *rows.shape, 0) + bytes(rows.astype(">f4").tobytes())
 
 
-class Table:
-    """The table `pages` in the database that the PG* variables name."""
-
-    def __init__(self) -> None:
-        self.connection = psycopg.connect(autocommit=True)
-        self.run("CREATE EXTENSION IF NOT EXISTS vecext")
-        self.run("SET synchronous_commit = off; SET max_parallel_workers_per_gather = 0")
-
-    def run(self, sql: str) -> None:
-        self.connection.execute(sql)
-
-    def value(self, sql: str) -> Any:
-        return self.connection.execute(sql).fetchall()[0][0]
-
-    def cpu_seconds(self) -> float:
-        return int(Path(f"/proc/{self.connection.info.backend_pid}/schedstat").read_text().split()[0]) / 1e9
-
-    def create(self) -> None:
-        columns = "".join(f", mod{n} int GENERATED ALWAYS AS (id % {n}) STORED" for n in ONE_INS)
-        self.run(f"DROP TABLE IF EXISTS pages; CREATE TABLE pages (id int, tokens multivec({DIMENSIONS}){columns})")
-        self.run("".join(f"CREATE INDEX ON pages (mod{n});" for n in ONE_INS))
+class Postgres(Table):
+    def clear(self) -> None:
+        self.create(f"multivec({DIMENSIONS})", ONE_INS)
 
     def insert(self, points: Multivectors, count: int) -> None:
         """In batches, because libpq takes quadratic time when the server falls behind a long COPY."""
         for first in range(0, count, BATCH):
-            self.copy(points, range(first, min(first + BATCH, count)))
-
-    def copy(self, points: Multivectors, ids: range) -> None:
-        with self.connection.cursor().copy("COPY pages (id, tokens) FROM STDIN (FORMAT binary)") as copy:
-            copy.write(b"PGCOPY\n\xff\r\n\0" + bytes(8))
-            for point in ids:
-                value = encode(points[point])
-                copy.write(struct.pack(">h3i", 2, 4, point, len(value)) + value)
-            copy.write(b"\xff\xff")
+            self.copy(encode(points[point]) for point in range(first, min(first + BATCH, count)))
 
     def search(self, queries: Sequence[Rows], one_in: int, setting: str) -> Found:
         """`setting` is assignments such as "inverted.candidates = 100", or empty."""
-        where = f"WHERE mod{one_in} = 0" if one_in > 1 else ""
-        sql = f"SELECT id FROM pages {where} ORDER BY tokens <#> $1 LIMIT {K}".encode()
-        values = [[encode(query)] for query in queries]
+        sql = f"SELECT id FROM items {where(one_in)} ORDER BY v <#> $1 LIMIT {K}"
         with self.connection.transaction():
+            self.run("SET LOCAL plan_cache_mode = force_custom_plan")
             if setting:
                 self.run(f"SET LOCAL {setting}")
-            start = self.cpu_seconds()
-            results = [self.connection.pgconn.exec_params(sql, value, None, [1]) for value in values]
-            seconds = self.cpu_seconds() - start
-            if any(result.status != psycopg.pq.ExecStatus.TUPLES_OK for result in results):
-                raise RuntimeError(f"a search failed: {self.connection.pgconn.error_message!r}")
-        return seconds, [[int(each.get_value(i, 0) or b"") for i in range(each.ntuples)] for each in results]
+            found = self.repeat(sql, map(encode, queries))
+        return found
 
 
 class Shard:

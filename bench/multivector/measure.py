@@ -6,7 +6,6 @@ MaxSim, which takes too long for all of them, so both systems are then compared 
 
 import argparse
 import shutil
-import sys
 import time
 from collections.abc import Callable, Sequence
 from contextlib import closing
@@ -15,21 +14,18 @@ from pathlib import Path
 
 import numpy as np
 import tokens
-from engines import ONE_INS, Found, K, Shard, Table
+from engines import ONE_INS, Found, K, Postgres, Shard
 from tokens import Multivectors, Rows
 
+from bench.report.records import record, say
+
 OURS, CODES, SCAN, QDRANT = "vecext", "all codes", "no index", "Qdrant"
-CREATE_INDEX = "CREATE INDEX nearest ON pages USING inverted (tokens)"
+INDEX = "inverted (v)"
 SLOW_QUERIES, RECALL = 5, 0.95
 CANDIDATES = (25, 35, 50, 70, 100, 140, 200, 280, 400, 560, 800, 1100, 1600, 2200, 3200)
 EFS = (20, 28, 40, 56, 80, 112, 160, 224, 320, 448)
 
 Search = Callable[[Sequence[Rows]], Found]
-
-
-def report(system: str, measure: str, value: float, unit: str = "") -> None:
-    print(f"{system}\t{measure}\t{value:.6g}\t{unit}", flush=True)
-    print(f"== {system}: {measure}: {value:.4g} {unit}", file=sys.stderr)
 
 
 def exact_scores(points: Multivectors, queries: Sequence[Rows]) -> Rows:
@@ -44,7 +40,7 @@ class Run:
         self.points, self.rounds = points, rounds
         self.queries = [queries[i] for i in range(len(queries))]
         self.scores = exact_scores(points, self.queries)
-        self.table = Table()
+        self.table = Postgres()
         self.count = 0  # of the points in the table
 
     def recall(self, found: list[list[int]], one_in: int) -> float:
@@ -62,8 +58,8 @@ class Run:
 
     def report_search(self, system: str, name: str, search: Search, one_in: int = 1, slow: bool = False) -> None:
         milliseconds, recall = self.measure(search, one_in, slow)
-        report(system, f"{name}: CPU per query", milliseconds, "ms")
-        report(system, f"{name}: recall@10", recall)
+        record(system, f"{name}: CPU per query", milliseconds, "ms")
+        record(system, f"{name}: recall@10", recall)
 
     def cost_at_recall(self, searches: Sequence[Search]) -> float:
         """Of the first setting that reaches the recall."""
@@ -74,23 +70,22 @@ class Run:
 
     def report_at_recall(self) -> None:
         milliseconds = self.cost_at_recall([self.in_table(f"inverted.candidates = {n}") for n in CANDIDATES])
-        report(OURS, f"{self.count} points: CPU per query at recall {RECALL}", milliseconds, "ms")
+        record(OURS, f"{self.count} points: CPU per query at recall {RECALL}", milliseconds, "ms")
 
     def load(self, count: int) -> None:
+        say(f"{count} points")
         self.count = count
-        self.table.create()
+        self.table.clear()
         self.table.insert(self.points, count)
-        self.table.run("VACUUM ANALYZE pages")
-        start = self.table.cpu_seconds()
-        self.table.run(CREATE_INDEX)
-        report(OURS, f"{count} points: build, CPU", self.table.cpu_seconds() - start, "s")
+        self.table.run("VACUUM ANALYZE items")
+        record(OURS, f"{count} points: build, CPU", self.table.index(INDEX), "s")
         self.table.run("SELECT inverted_prewarm('nearest')")
 
     def measure_all_points(self) -> None:
         self.load(len(self.points))
         name = f"{self.count} points"
-        report(OURS, f"{name}: index size", self.table.value("SELECT pg_relation_size('nearest')") / 1e6, "MB")
-        report(SCAN, f"{name}: table size", self.table.value("SELECT pg_table_size('pages')") / 1e6, "MB")
+        record(OURS, f"{name}: index size", self.table.megabytes(), "MB")
+        record(SCAN, f"{name}: table size", self.table.value("SELECT pg_table_size('items')") / 1e6, "MB")
         for one_in in (1, *ONE_INS):
             label = name + (f", {100 // one_in} % pass" if one_in > 1 else "")
             self.report_search(OURS, label, self.in_table("", one_in), one_in)
@@ -103,31 +98,30 @@ class Run:
         if not (reuse and directory.exists()):
             shutil.rmtree(directory, ignore_errors=True)
             shutil.rmtree(unfinished := directory.with_suffix(".part"), ignore_errors=True)
-            report(QDRANT, f"{count} points: build, CPU", Shard.build(unfinished, self.points, count), "s")
+            record(QDRANT, f"{count} points: build, CPU", Shard.build(unfinished, self.points, count), "s")
             unfinished.rename(directory)
         self.load(count)
         self.report_at_recall()
         with closing(Shard(directory)) as shard:
             milliseconds = self.cost_at_recall([partial(shard.search, ef=ef) for ef in EFS])
-            report(QDRANT, f"{count} points: CPU per query at recall {RECALL}", milliseconds, "ms")
+            record(QDRANT, f"{count} points: CPU per query at recall {RECALL}", milliseconds, "ms")
             self.report_search(QDRANT, f"{count} points, exact", partial(shard.search, ef=None), slow=True)
         self.report_search(OURS, f"{count} points, exact", self.in_table("enable_indexscan = off"), slow=True)
 
     def measure_inserts(self, system: str) -> None:
         """Fills an empty table with as many points as it had. The time includes the merges."""
-        self.table.create()
+        self.table.clear()
         if system == OURS:
-            self.table.run(CREATE_INDEX)
-        position = "SELECT pg_current_wal_insert_lsn() - '0/0'"
-        start, logged = time.perf_counter(), self.table.value(position)
+            self.table.index(INDEX)
+        start, logged = time.perf_counter(), self.table.wal_bytes()
         self.table.insert(self.points, self.count)
         if system == OURS:
             self.table.run("SELECT inverted_merge('nearest')")
         name = f"{self.count} points, inserted"
-        report(system, f"{name}: points a second", self.count / (time.perf_counter() - start))
-        report(system, f"{name}: WAL per point", float(self.table.value(position) - logged) / self.count / 1e3, "kB")
+        record(system, f"{name}: points a second", self.count / (time.perf_counter() - start))
+        record(system, f"{name}: WAL per point", (self.table.wal_bytes() - logged) / self.count / 1e3, "kB")
         if system == OURS:
-            self.table.run("ANALYZE pages")
+            self.table.run("ANALYZE items")
             self.report_search(OURS, name, self.in_table())
 
 
@@ -145,7 +139,7 @@ def main() -> None:
     run.measure_beside_qdrant(options.peer_rows, shard, options.reuse_peer == "yes")
     for system in (OURS, SCAN):
         run.measure_inserts(system)
-    run.table.run("DROP TABLE pages")
+    run.table.run("DROP TABLE items")
 
 
 if __name__ == "__main__":

@@ -5,7 +5,6 @@ Prints the records of bench/report/records.h. It fails if the three disagree on 
 
 import argparse
 import os
-import sys
 import tempfile
 import time
 from collections.abc import Iterator, Sequence
@@ -15,49 +14,39 @@ from pathlib import Path
 
 import numpy as np
 from passages import LONG_QUERIES, PASSAGES, SHORT_QUERIES, Vector, generate
+from postgres import Postgres
 from shard import Shard
-from table import Table
+
+from bench.report.records import record, say
 
 OURS, QDRANT, SCAN = "vecext", "Qdrant", "no index"
 SCANNED_QUERIES = 2
-FILTER_INDEXES = "CREATE INDEX by_mod10 ON passages (mod10); CREATE INDEX by_mod100 ON passages (mod100)"
 LOAD_BATCH, INSERT_BATCH = 1_000, 100
 
 Scores = list[list[float]]
 
 
-def record(system: str, measure: str, value: float, unit: str) -> None:
-    print(f"{system}\t{measure}\t{value:.6g}\t{unit}", flush=True)
-
-
 @contextmanager
 def timed(system: str, measure: str) -> Iterator[None]:
-    print(f"== {system}: {measure}", file=sys.stderr)
+    say(f"{system}: {measure}")
     start = time.perf_counter()
     yield
     record(system, measure, time.perf_counter() - start, "s")
 
 
-def pin(table: Table, cores: set[int]) -> None:
-    """Moves the backend and all threads of this process, which include Qdrant's."""
-    for task in (table.pid, *(int(path.name) for path in Path("/proc/self/task").iterdir())):
-        os.sched_setaffinity(task, cores)
-
-
-def load(system: Table | Shard, vectors: Iterator[Vector]) -> None:
-    print(f"== loading the {type(system).__name__.lower()}", file=sys.stderr)
+def load(system: Postgres | Shard, vectors: Iterator[Vector]) -> None:
+    say(f"{type(system).__name__}: load")
     while batch := list(islice(vectors, LOAD_BATCH)):
         system.insert(batch)
 
 
-def build_table(table: Table, vectors: Iterator[Vector]) -> None:
+def build_table(table: Postgres, vectors: Iterator[Vector]) -> None:
     load(table, vectors)
-    table.run(FILTER_INDEXES)
-    table.run("VACUUM ANALYZE passages")
+    table.run("VACUUM ANALYZE items")
     with timed(OURS, "build"):
-        table.run("CREATE INDEX by_words ON passages USING inverted (words sparsevec_ip_ops)")
-    record(OURS, "index size", table.value("SELECT pg_relation_size('by_words')") / 1e6, "MB")
-    table.run("SELECT inverted_prewarm('by_words')")
+        table.index("inverted (v sparsevec_ip_ops)")
+    record(OURS, "index size", table.megabytes(), "MB")
+    table.run("SELECT inverted_prewarm('nearest')")
 
 
 def build_shard(directory: Path, vectors: Iterator[Vector]) -> None:
@@ -74,7 +63,7 @@ def build_shard(directory: Path, vectors: Iterator[Vector]) -> None:
         shard.directory.rename(directory)
 
 
-def search(system: Table | Shard, queries: Sequence[Vector], one_in: int) -> tuple[float, Scores]:
+def search(system: Postgres | Shard, queries: Sequence[Vector], one_in: int) -> tuple[float, Scores]:
     """Returns the CPU milliseconds of one search, and the scores of all."""
     searches = [system.prepare(query, one_in) for query in queries]
     start = system.cpu_seconds()
@@ -82,8 +71,8 @@ def search(system: Table | Shard, queries: Sequence[Vector], one_in: int) -> tup
     return (system.cpu_seconds() - start) * 1e3 / len(queries), scores
 
 
-def compare(table: Table, shard: Shard, measure: str, queries: Sequence[Vector], one_in: int, rounds: int) -> Scores:
-    print(f"== {measure}", file=sys.stderr)
+def compare(table: Postgres, shard: Shard, measure: str, queries: Sequence[Vector], one_in: int, rounds: int) -> Scores:
+    say(f"{measure}")
     ours, theirs = [], []
     for _ in range(rounds):
         ours.append(search(table, queries, one_in))
@@ -96,50 +85,50 @@ def compare(table: Table, shard: Shard, measure: str, queries: Sequence[Vector],
     return ours[0][1]
 
 
-def scan(table: Table, measure: str, queries: Sequence[Vector], one_in: int, expected: Scores) -> None:
+def scan(table: Postgres, measure: str, queries: Sequence[Vector], one_in: int, expected: Scores) -> None:
     with table.connection.transaction(force_rollback=True):
-        table.run("DROP INDEX by_words")
+        table.run("DROP INDEX nearest")
         milliseconds, scores = search(table, queries[:SCANNED_QUERIES], one_in)
     record(SCAN, measure, milliseconds, "ms")
     np.testing.assert_array_equal(scores, expected[:SCANNED_QUERIES])
 
 
-def measure_searches(table: Table, shard: Shard, queries: dict[str, list[Vector]], rounds: int) -> None:
+def measure_searches(table: Postgres, shard: Shard, queries: dict[str, list[Vector]], rounds: int) -> None:
     cores = os.sched_getaffinity(0)
-    pin(table, {min(cores)})
+    table.pin({min(cores)})
     for kind, one_in in (("short", 1), ("long", 1), ("short", 10), ("short", 100)):
         measure = f"CPU per {kind} query" + (f", {100 // one_in} % pass" if one_in > 1 else "")
         scan(table, measure, queries[kind], one_in, compare(table, shard, measure, queries[kind], one_in, rounds))
     with table.searching_on(cores - {min(cores)}, queries["long"]):
         for kind, vectors in queries.items():
             compare(table, shard, f"CPU per {kind} query, all cores busy", vectors, 1, rounds)
-    pin(table, cores)
+    table.pin(cores)
 
 
-def measure_inserts(name: str, system: Table | Shard, vectors: Sequence[Vector]) -> None:
+def measure_inserts(name: str, system: Postgres | Shard, vectors: Sequence[Vector]) -> None:
     start = time.perf_counter()
     for first in range(0, len(vectors), INSERT_BATCH):
         system.insert(vectors[first : first + INSERT_BATCH])
-    if isinstance(system, Table) and name == OURS:
-        system.run("SELECT inverted_merge('by_words')")
+    if isinstance(system, Postgres) and name == OURS:
+        system.run("SELECT inverted_merge('nearest')")
     record(name, f"insert, {INSERT_BATCH} rows at a time", len(vectors) / (time.perf_counter() - start), "rows/s")
 
 
-def measure_logged_inserts(name: str, table: Table, vectors: Sequence[Vector]) -> None:
+def measure_logged_inserts(name: str, table: Postgres, vectors: Sequence[Vector]) -> None:
     start = table.wal_bytes()
     measure_inserts(name, table, vectors)
     record(name, "WAL per inserted row", (table.wal_bytes() - start) / len(vectors), "bytes")
 
 
-def measure_writes(table: Table, shard: Shard, vectors: Sequence[Vector]) -> None:
-    print("== inserts", file=sys.stderr)
+def measure_writes(table: Postgres, shard: Shard, vectors: Sequence[Vector]) -> None:
+    say("inserts")
     measure_inserts(QDRANT, shard, vectors)
     measure_logged_inserts(OURS, table, vectors)
-    table.run("DROP INDEX by_mod10, by_mod100; DELETE FROM passages WHERE mod10 = 0")
+    table.run("DROP INDEX by_mod10, by_mod100; DELETE FROM items WHERE mod10 = 0")
     with timed(OURS, "VACUUM of a tenth of the rows"):
         seconds = table.vacuum()
     record(OURS, "VACUUM, the index's part", seconds, "s")
-    table.run(f"DROP INDEX by_words; TRUNCATE passages; {FILTER_INDEXES}")
+    table.clear()
     measure_logged_inserts(SCAN, table, vectors)
 
 
@@ -154,7 +143,7 @@ def main() -> None:
     kinds = {"short": SHORT_QUERIES, "long": LONG_QUERIES}
     queries = {name: list(generate(kind, options.queries, options.seed)) for name, kind in kinds.items()}
     passages = generate(PASSAGES, options.rows + options.insert_rows, options.seed)
-    table = Table()
+    table = Postgres()
     build_table(table, islice(passages, options.rows))
     kept = options.data / f"sparse-{options.rows}-s{options.seed}.qdrant"
     if options.reuse_peer == "no" or not kept.exists():
@@ -164,7 +153,7 @@ def main() -> None:
         measure_searches(table, shard, queries, options.rounds)
     with tempfile.TemporaryDirectory(dir=options.data) as scratch, closing(Shard(Path(scratch, "shard"))) as shard:
         measure_writes(table, shard, list(passages))
-    table.run("DROP TABLE passages")
+    table.run("DROP TABLE items")
 
 
 if __name__ == "__main__":

@@ -1,4 +1,4 @@
-"""The texts in a PostgreSQL table, in the database that the PG* variables name, and in Qdrant's engine."""
+"""The texts in PostgreSQL and in Qdrant's engine."""
 
 import time
 from collections.abc import Callable, Iterable
@@ -6,8 +6,9 @@ from itertools import islice
 from pathlib import Path
 from typing import Any
 
-import psycopg
 import qdrant_edge as edge
+
+from bench.client.table import Table
 
 BATCH_ROWS = 5_000
 
@@ -15,40 +16,16 @@ BATCH_ROWS = 5_000
 Search = Callable[[], list[float]]
 
 
-class Table:
-    def __init__(self, texts: Iterable[str]) -> None:
-        self.connection = psycopg.connect(autocommit=True)
-        self.run("SET max_parallel_workers_per_gather = 0; SET jit = off; CREATE EXTENSION IF NOT EXISTS vecext")
-        self.run("DROP TABLE IF EXISTS texts; CREATE TABLE texts (id int, body text)")
-        with self.connection.cursor().copy("COPY texts FROM STDIN") as copy:
-            for row in enumerate(texts):
-                copy.write_row(row)
-        self.run("VACUUM ANALYZE texts")
+def by_bm25(table: Table, query: str) -> Search:
+    operand = "to_textquery(%(query)s, 'nearest')"
+    return table.scoring(f"SELECT id, v <#> {operand} FROM items WHERE v @@ {operand} ORDER BY 2 LIMIT 10", query)
 
-    def run(self, sql: str) -> None:
-        self.connection.execute(sql)
 
-    def megabytes(self, index: str) -> float:
-        return int(self.connection.execute("SELECT pg_relation_size(%s)", [index]).fetchall()[0][0]) / 1e6
-
-    def cpu_seconds(self) -> float:
-        return int(Path(f"/proc/{self.connection.info.backend_pid}/schedstat").read_text().split()[0]) / 1e9
-
-    def search(self, sql: str, query: str) -> Search:
-        return lambda: [row[1] for row in self.connection.execute(sql, {"query": query}, prepare=True, binary=True)]
-
-    def by_bm25(self, query: str) -> Search:
-        operand = "to_textquery(%(query)s, 'texts_bm25')"
-        sql = (
-            f"SELECT id, -(body <#> {operand}) FROM texts WHERE body @@ {operand} ORDER BY body <#> {operand} LIMIT 10"
-        )
-        return self.search(sql, query)
-
-    def by_ts_rank(self, query: str) -> Search:
-        """Like BM25, it ranks the texts that have any of the words."""
-        operand = "to_tsquery('simple', %(query)s)"
-        sql = f"SELECT id, ts_rank_cd(words, {operand}) FROM lexemes WHERE words @@ {operand} ORDER BY 2 DESC LIMIT 10"
-        return self.search(sql, query.replace(" ", " | "))
+def by_ts_rank(table: Table, query: str) -> Search:
+    """Like BM25, it ranks the texts that have any of the words."""
+    operand = "to_tsquery('simple', %(query)s)"
+    sql = f"SELECT id, -ts_rank_cd(words, {operand}) FROM lexemes WHERE words @@ {operand} ORDER BY 2 LIMIT 10"
+    return table.scoring(sql, query.replace(" ", " | "))
 
 
 def config() -> Any:

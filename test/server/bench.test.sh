@@ -8,8 +8,8 @@ programs=$repo/build/bench
 data=$tap_work/data
 mkdir -p "$data"
 build() {
-	cmake -S "$repo/bench" -B "$programs" &&
-		cmake --build "$programs" -j "$(nproc)" --target vecext-bench-data vecext-bench-client
+	"$repo/cmake/build.sh" "$repo/bench" "$programs" vecext-bench-data &&
+		"$repo/cmake/build.sh" "$repo/bench" "$programs" vecext-bench-client
 }
 ok "the programs build" build
 
@@ -53,6 +53,15 @@ at_least "$(client scan --queries "$data/queries.fbin" | measured "SELECT max(id
 at_least "$(client fill --table filled --base "$data/base.fbin" | measured "WAL per row")" 100 "an indexed table is filled"
 is "$(sql "SELECT rows, pending_rows FROM hnsw_stats('filled_hnsw')")" "3000|0" "until no row is pending"
 fails "an unknown option is refused" client scan --queries "$data/queries.fbin" --round 5
+
+# ---- bench/run: its help and its scenarios agree ----
+
+listed=$("$repo/bench/run" --help | sed -n '/^Scenarios:/,$ s/^  \([a-z]\+\).*/\1/p' | grep -vx all | sort -u)
+at_least "$(wc -l <<<"$listed")" 20 "the help lists scenarios"
+is "$listed" "$(sed -n 's/^scenario_\([a-z]*\)().*/\1/p' "$repo"/bench/scenarios/*.sh | sort)" "exactly those that exist"
+for name in search scan-c128 search-text384 search-SET; do
+	is "$("$repo/bench/run" "$name" 2>&1)" "bench/run: unknown scenario $name" "$name is refused before anything runs"
+done
 
 # ---- plots: of records as the programs print them, by tables.awk ----
 

@@ -1,4 +1,4 @@
-"""The passages as a PostgreSQL table, in the database that the PG* variables name."""
+"""The passages in PostgreSQL."""
 
 import os
 import struct
@@ -6,20 +6,20 @@ import time
 from collections.abc import Callable, Iterator, Sequence
 from concurrent.futures import ThreadPoolExecutor
 from contextlib import ExitStack, contextmanager
-from pathlib import Path
-from typing import Any
 
 import psycopg
 from passages import VOCABULARY, Vector
 from psycopg.adapt import Dumper
 
-COPY_HEADER, COPY_TRAILER = b"PGCOPY\n\xff\r\n\0" + bytes(8), b"\xff\xff"
+from bench.client.table import BINARY, Table, where
+
+ONE_INS = (10, 100)
 
 
 class UntypedBytes(Dumper):  # type: ignore[misc, unused-ignore]
     """Sends bytes as the binary form of whatever type the statement expects."""
 
-    format = psycopg.pq.Format.BINARY
+    format = BINARY
 
     def dump(self, value: bytes) -> bytes:
         return value
@@ -32,44 +32,24 @@ def encode(vector: Vector) -> bytes:
 
 
 def nearest_sql(one_in: int, query: str) -> str:
-    where = f"WHERE mod{one_in} = 0" if one_in > 1 else ""
-    return f"SELECT id, words <#> {query} AS distance FROM passages {where} ORDER BY distance LIMIT 10"
+    return f"SELECT id, v <#> {query} AS distance FROM items {where(one_in)} ORDER BY distance LIMIT 10"
 
 
-class Table:
+class Postgres(Table):
     def __init__(self) -> None:
-        self.connection = psycopg.connect(autocommit=True)
+        super().__init__()
         self.connection.adapters.register_dumper(bytes, UntypedBytes)
-        self.pid: int = self.connection.info.backend_pid
-        self.rows = 0
-        self.run("SET synchronous_commit = off; SET max_parallel_workers_per_gather = 0")
-        self.run("CREATE EXTENSION IF NOT EXISTS vecext")
-        self.run(f"CREATE TABLE passages (id int, mod10 int, mod100 int, words sparsevec({VOCABULARY}))")
+        self.clear()
 
-    def run(self, sql: str) -> None:
-        self.connection.execute(sql)
-
-    def value(self, sql: str, *parameters: object) -> Any:
-        return self.connection.execute(sql, parameters).fetchall()[0][0]
-
-    def cpu_seconds(self) -> float:
-        return int(Path(f"/proc/{self.pid}/schedstat").read_text().split()[0]) / 1e9
-
-    def wal_bytes(self) -> int:
-        return int(self.value("SELECT pg_current_wal_insert_lsn() - '0/0'"))
+    def clear(self) -> None:
+        self.create(f"sparsevec({VOCABULARY})", ONE_INS)
 
     def insert(self, vectors: Sequence[Vector]) -> None:
-        parts = [COPY_HEADER]
-        for row, words in enumerate(map(encode, vectors), self.rows):
-            parts += struct.pack(">h7i", 4, 4, row, 4, row % 10, 4, row % 100, len(words)), words
-        with self.connection.cursor().copy("COPY passages FROM STDIN (FORMAT binary)") as copy:
-            copy.write(b"".join([*parts, COPY_TRAILER]))
-        self.rows += len(vectors)
+        self.copy(map(encode, vectors))
 
     def prepare(self, query: Vector, one_in: int) -> Callable[[], list[float]]:
         """Returns a search for the ten best scores among one row in `one_in`."""
-        sql, words = nearest_sql(one_in, "%(words)b::sparsevec"), {"words": encode(query)}
-        return lambda: [-row[1] for row in self.connection.execute(sql, words, prepare=True, binary=True)]
+        return self.scoring(nearest_sql(one_in, "%(query)b::sparsevec"), encode(query))
 
     @contextmanager
     def searching_on(self, cores: set[int], queries: Sequence[Vector]) -> Iterator[None]:
@@ -94,10 +74,10 @@ class Table:
 
     def vacuum(self) -> float:
         """Returns the seconds spent on the table's indexes, sampled from the progress view."""
-        sql = "SELECT FROM pg_stat_progress_vacuum WHERE relid = 'passages'::regclass AND phase ~ 'indexes'"
+        sql = "SELECT FROM pg_stat_progress_vacuum WHERE relid = 'items'::regclass AND phase ~ 'indexes'"
         seconds = 0.0
         with psycopg.connect(autocommit=True) as watcher, ThreadPoolExecutor(1) as pool:
-            vacuum = pool.submit(self.run, "VACUUM passages")
+            vacuum = pool.submit(self.run, "VACUUM items")
             while not vacuum.done():
                 start = time.perf_counter()
                 time.sleep(0.005)

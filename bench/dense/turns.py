@@ -1,0 +1,59 @@
+"""Times dense searches. The systems take turns on one core, and each one's best round counts."""
+
+import math
+import os
+from collections.abc import Mapping, Sequence
+from itertools import pairwise
+from typing import NamedTuple
+
+from matrices import Ids, Matrix, exact_neighbours, recall
+from systems import Core, Floor, Postgres, Qdrant, Request, SymphonyQG
+
+EFS = (10, 14, 20, 28, 40, 56, 80, 112, 160, 224, 320, 448, 640, 900)
+RECALLS = (0.95, 0.99)
+
+System = Postgres | Floor | Core | SymphonyQG | Qdrant
+
+
+class Point(NamedTuple):
+    recall: float
+    microseconds: float
+
+
+def cost_at(curve: Sequence[Point], wanted: float) -> float | None:
+    """Interpolates as bench/report/search_curve.h does. A first point above the recall counts as it is."""
+    if curve[0].recall >= wanted:
+        return curve[0].microseconds
+    for below, above in pairwise(curve):
+        if below.recall < wanted <= above.recall:
+            part = (wanted - below.recall) / (above.recall - below.recall)
+            return below.microseconds * math.pow(above.microseconds / below.microseconds, part)
+    return None
+
+
+class Turns:
+    def __init__(self, base: Matrix, queries: Matrix, rounds: int, sessions: Sequence[Postgres]) -> None:
+        self.base, self.queries, self.rounds, self.sessions = base, queries, rounds, sessions
+        self.cores = os.sched_getaffinity(0)
+        self.truths: dict[tuple[int, int], Ids] = {}
+
+    def pin(self, cores: set[int]) -> None:
+        for session in self.sessions:
+            session.pin(cores)
+
+    def point(self, system: System, request: Request) -> Point:
+        key = (request.k, request.one_in)
+        if key not in self.truths:
+            self.truths[key] = exact_neighbours(self.base, self.queries, *key)
+        seconds, found = system.search(self.queries, request)
+        return Point(recall(found, self.truths[key]), seconds / len(self.queries) * 1e6)
+
+    def in_turns(self, cells: Mapping[tuple[str, Request], System]) -> dict[tuple[str, Request], Point]:
+        self.pin({min(self.cores)})
+        rounds = [{key: self.point(system, key[1]) for key, system in cells.items()} for _ in range(self.rounds)]
+        self.pin(self.cores)
+        return {key: min((each[key] for each in rounds), key=lambda point: point.microseconds) for key in cells}
+
+    def efs_up_to(self, system: System, wanted: float, one_in: int = 1) -> Sequence[int]:
+        reached = (i for i, ef in enumerate(EFS) if self.point(system, Request(ef, one_in=one_in)).recall >= wanted)
+        return EFS[: next(reached, len(EFS)) + 1]

@@ -1,0 +1,83 @@
+# shellcheck shell=bash
+# servers.sh: the private PostgreSQL, and pgvector's in its chroot. Both have the same settings.
+
+server=build/bench-server
+chroot=build/pgvector
+
+start_server() {
+	local settings database
+	[ -z "${server_runs:-}" ] || return 0
+	say "building the extension and starting a server"
+	stage_extension
+	test/harness/server.sh remove "$server" 2>/dev/null || true
+	server_runs=yes
+	[ "$HUGE_PAGES" = no ] || reserve_huge_pages
+	mapfile -t settings < <(server_settings)
+	test/harness/server.sh start "$server" "${settings[@]}"
+	eval "$(test/harness/server.sh env "$server")"
+	for database in bench_vecext bench_pgvector; do psql -qc "CREATE DATABASE $database" postgres; done
+	[ "$PGVECTOR" != chroot ] || start_chroot
+}
+
+start_chroot() {
+	local address
+	say "starting pgvector's server in $chroot"
+	bench/peer/pgvector-chroot remove "$chroot"
+	address=$(peer_settings | xargs bench/peer/pgvector-chroot start "$chroot")
+	psql -qXd "$address dbname=postgres" -c "CREATE DATABASE bench_pgvector"
+	PGVECTOR_SERVER="$address dbname=bench_pgvector"
+}
+
+stop_servers() {
+	[ -n "${server_runs:-}" ] || return 0
+	test/harness/server.sh remove "$server"
+	[ "$PGVECTOR" != chroot ] || bench/peer/pgvector-chroot remove "$chroot"
+	[ -z "${huge_pages_before:-}" ] || echo "$huge_pages_before" >/proc/sys/vm/nr_hugepages
+}
+
+memory_mb() { awk '/^MemTotal/ { print int($2 / 1024) }' /proc/meminfo; }
+
+server_settings() {
+	local memory settings
+	memory=$(memory_mb)
+	settings=(shared_buffers="${SHARED_BUFFERS:-$((memory / 4))MB}" maintenance_work_mem="$((memory / 5))MB"
+		effective_cache_size="$((memory / 2))MB" max_wal_size=16GB checkpoint_timeout=1h
+		max_parallel_maintenance_workers="$THREADS" autovacuum=off jit=off hnsw.use_copy=off)
+	[ "$PRELOAD" = no ] || settings+=(shared_preload_libraries=vecext)
+	[ "$HUGE_PAGES" = no ] || settings+=(huge_pages=on)
+	printf '%s\n' "${settings[@]}"
+}
+
+# The same settings, but for our library.
+peer_settings() { server_settings | grep -v 'preload\|use_copy' | tr '\n' ' '; }
+
+# Enough for the shared memory of every server: a quarter of the memory each, and a
+# twentieth of that for the rest.
+reserve_huge_pages() {
+	local size count servers=1
+	! has_pgvector || servers=2
+	size=$(awk '/^Hugepagesize/ { print $2 / 1024 }' /proc/meminfo)
+	count=$(($(memory_mb) * servers * 21 / (4 * 20 * size)))
+	huge_pages_before=$(cat /proc/sys/vm/nr_hugepages)
+	echo "$count" >/proc/sys/vm/nr_hugepages || fail "HUGE_PAGES=yes needs root"
+	[ "$(cat /proc/sys/vm/nr_hugepages)" = "$count" ] || fail "the system has no $count free huge pages"
+}
+
+# Whether its server is ours to restart.
+can_restart() { [ "$1" = vecext ] || [ "$PGVECTOR" = chroot ] || [ -z "$PGVECTOR_SERVER" ]; }
+
+# Written out for the client, which calls it between two cold queries. With the
+# settings of the time of this call.
+restart_command() { # SYSTEM
+	local script=$RESULTS/restart-$1.sh stop start
+	if [ "$1" = pgvector ] && [ "$PGVECTOR" = chroot ]; then
+		stop="bench/peer/pgvector-chroot stop $chroot"
+		start="bench/peer/pgvector-chroot start $chroot $(peer_settings)"
+	else
+		stop="test/harness/server.sh stop $server"
+		start="test/harness/server.sh start $server $(server_settings | tr '\n' ' ')"
+	fi
+	printf '#!/bin/sh\nexport STAGE_BIN=%q\ncd %q && %s && %s >/dev/null\n' "$STAGE_BIN" "$PWD" "$stop" "$start" >"$script"
+	chmod +x "$script"
+	realpath "$script"
+}

@@ -1,0 +1,47 @@
+# shellcheck shell=bash
+# cluster.sh: the scripts of bench/cluster, which start their own nodes.
+
+## requests          CPU time of a search and wait for an upsert, by REST and gRPC; 50,000 x 768
+##                     STAGE_BIN_BEFORE=directory gives VECEXTD_BEFORE its own PostgreSQL
+scenario_requests() {
+	use_set c768 50000
+	make_vectors
+	install_requirements bench/cluster
+	measure_nodes requests_cpu.py "$BASE" "$QUERY_FILE"
+}
+
+## cluster           three peers: time until ready, idle CPU, a remote shard beside a local one; 10,000 x 128
+scenario_cluster() { measure_nodes measure.py; }
+
+## replicas          three peers beside one node: searches, upserts, delays after faults, catching up (root)
+scenario_replicas() { measure_nodes replicas.py; }
+
+## snapshots         creation and recovery beside COPY, CREATE INDEX and vecext-migrate; 50,000 x 768
+scenario_snapshots() { measure_nodes snapshots.py; }
+
+## transfer          a shard of 200,000 x 768 moves, beside COPY and CREATE INDEX; updates during resharding
+scenario_transfer() { measure_nodes transfer.py; }
+
+## tracing           CPU time of a search with spans exported; 10,000 x 128
+scenario_tracing() { measure_nodes tracing.py; }
+
+## sizing            bytes of table, index and packed copy for a point, by dimensions
+scenario_sizing() { measure_nodes sizing.py; }
+
+## scale-collections idling, changes of metadata, listings, failover and starts, up to 1,000 collections
+## scale-shards      the same up to 64 shards
+## scale-peers       the same up to 32 peers; SIZES="3 9" chooses other numbers for all three
+scenario_scale() { measure_nodes scale.py "$1"; }
+
+## dashboard         its size, the time to draw 100 points, searches beside an idle screen for TURN_SECONDS=15
+##                     needs Chromium; COMMIT_BEFORE=commit also compares that commit's quickstart with HEAD's
+scenario_dashboard() {
+	hash chromium chromedriver || fail "the browser is missing: .ci/deps.sh packages-dashboard.txt"
+	install_requirements bench/cluster
+	no_proxy=127.0.0.1,localhost measure_nodes dashboard.py
+}
+
+measure_nodes() { # SCRIPT ARGUMENT...
+	build_vecextd
+	PYTHONPATH=test/e2e/cluster:test/e2e/python:test/e2e/dashboard python "bench/cluster/$1" "${@:2}"
+}

@@ -1,0 +1,39 @@
+# shellcheck shell=bash
+# dense.sh: dense searches in turns with other systems. Of the SQL scenarios, only these use the packed copy.
+
+## pgvector-SET      CPU time of builds, searches and filtered searches beside pgvector
+## pgvector-text384  the same on 50,000 real embeddings
+scenario_pgvector() {
+	has_pgvector || fail "pgvector-SET needs pgvector (PGVECTOR or PGVECTOR_SERVER), and at most 2,000 dimensions"
+	start_server
+	measure_dense beside_pgvector.py --graph "$(graph_options)" --server "$(connection_of pgvector)"
+}
+
+## copy-SET          the packed copy beside pages, SymphonyQG and Qdrant's engine: searches, filters, a writer
+##                     BESIDE="core symphonyqg qdrant compact"; above 100,000 rows the default is the first two
+## copy-text384      the same on 50,000 real embeddings
+scenario_copy() {
+	[[ $BESIDE != auto && $BESIDE != *core* ]] || build_programs vecext-bench-core
+	start_server
+	measure_dense measure.py --with "$(index_options vecext)" --peers "$BESIDE" --reuse-peer "$REUSE_PEER" \
+		--core "$PROGRAMS/vecext-bench-core.so" --m "$M" --ef-construction "$EF_CONSTRUCTION" --threads "$THREADS"
+}
+
+measure_dense() { # SCRIPT OPTION...
+	install_requirements bench/dense
+	make_vectors
+	PGDATABASE=bench_vecext python "bench/dense/$1" --base "$BASE" --queries "$QUERY_FILE" --metric "$METRIC" --rounds "$ROUNDS" "${@:2}"
+}
+
+## disk-SET          500,000 rows with memory for a quarter of them, beside Qdrant's engine; cosine sets (root)
+##                     PGVECTOR_BIN=directory adds a PostgreSQL with pgvector; REUSE_INDEX=yes keeps vecext's data
+scenario_disk() {
+	[ "$METRIC" = cosine ] || fail "disk-SET needs a set with cosine distance"
+	install_requirements bench/dense
+	QUERIES=30000 use_set "$SET" 500000
+	QUERIES=30000 make_vectors
+	stage_extension
+	PYTHONPATH=bench/dense python bench/disk/measure.py --base "$BASE" --queries "$QUERY_FILE" --vecext "$STAGE_BIN" \
+		--pgvector "${PGVECTOR_BIN:-}" --graph "$(graph_options)" --codes "${VECEXT_WITH:-layout = compact, exact = heap, code_bits = 2}" \
+		--rounds "$ROUNDS" --clients "$CLIENTS" --reuse-peer "$REUSE_PEER" --reuse-index "$REUSE_INDEX"
+}

@@ -1,0 +1,27 @@
+# shellcheck shell=bash
+# inverted.sh: the inverted index beside Qdrant's engine.
+
+## sparse            1,000,000 sparse vectors; uses a fifth of QUERIES and a quarter of INSERT_ROWS
+scenario_sparse() {
+	install_requirements bench/sparse
+	measure_inverted sparse --rows "${N:-1000000}" --queries $(((QUERIES + 4) / 5)) --insert-rows $(((INSERT_ROWS + 3) / 4)) \
+		--reuse-peer "$REUSE_PEER"
+}
+
+## text              BM25 over 1,000,000 texts, also beside ts_rank_cd; uses a fifth of QUERIES
+scenario_text() {
+	install_requirements bench/text
+	measure_inverted text --rows "${N:-1000000}" --queries $(((QUERIES + 4) / 5))
+}
+
+## multivector       50,000 multivectors, of which Qdrant gets a fifth; uses a tenth of QUERIES
+scenario_multivector() {
+	local rows=${N:-50000}
+	install_requirements bench/dense
+	measure_inverted multivector --rows "$rows" --peer-rows $((rows / 5)) --queries $(((QUERIES + 9) / 10)) --reuse-peer "$REUSE_PEER"
+}
+
+measure_inverted() { # FOLDER OPTION...
+	start_server
+	PGDATABASE=bench_vecext python "bench/$1/measure.py" --seed "$SEED" --rounds "$ROUNDS" --data "$DATA" "${@:2}"
+}

@@ -1,0 +1,50 @@
+# shellcheck shell=bash
+# writes.sh: inserts through SQL, pending rows and their merges.
+
+## insert-SET        rows a second and WAL, with one row in each transaction, and then merged
+scenario_insert() {
+	local system count
+	for system in $(sql_systems); do
+		ensure_index "$system"
+		count=$INSERT_ROWS
+		[ "$system" = vecext ] || count=$PEER_INSERT_ROWS
+		client insert "$system" --base "$(more_rows "$count")"
+		forget_index "$system"
+	done
+}
+
+## pending-SET       searches beside PENDING_ROWS pending rows, and after their merge
+scenario_pending() {
+	local pending
+	ensure_index vecext
+	pending=$(more_rows "$PENDING_ROWS")
+	# shellcheck disable=SC2034 # make_truth and curve read it
+	TRUTH=$(file_of "$ROWS-and-$PENDING_ROWS" "q$QUERIES.gt")
+	make_truth --base "$BASE" --base "$pending"
+	psql -qXd bench_vecext -c "ALTER INDEX ${SET}_hnsw SET (pending_limit = $((PENDING_ROWS * 2)))"
+	client insert vecext --base "$pending" --merge no --first-rows 0 --label fill
+	curve client search vecext --label "$PENDING_ROWS rows pending"
+	client merge vecext
+	curve client search vecext --label merged
+	ratio_at_each_ef vecext "p50, pending : merged" "$PENDING_ROWS rows pending, " "merged, " p50
+	forget_index vecext
+}
+
+## merge-SET         COPY into an indexed table until nothing is pending, beside COPY and CREATE INDEX
+scenario_merge() {
+	local layout options system first
+	start_server
+	make_data
+	for layout in default "compact, table"; do
+		options=$(index_options vecext)
+		[ "$layout" = default ] || options+=", layout = compact, exact = heap"
+		for system in vecext "CREATE INDEX"; do
+			[ "$system" = vecext ] && first=yes || first=no
+			{
+				client fill vecext --system "$system" --index-first "$first" --with "$options" --base "$BASE"
+				EF_SEARCH=10,20,40,80 ROUNDS=1 curve client search vecext --system "$system"
+			} | awk -F'\t' -v OFS='\t' -v layout="$layout" '{ $2 = layout ($2 ~ /^ef / ? ", " : ": ") $2; print }'
+		done
+	done
+	forget_index vecext
+}
