@@ -4,7 +4,7 @@
 # usage: arm64_root.sh DIR
 #
 # It installs nothing and needs no root: apt works with lists of its own. DIR is kept until the
-# list of packages changes. DIR/pg_config describes the PostgreSQL in DIR.
+# list of packages changes, and may be copied. DIR/pg_config describes the PostgreSQL in DIR.
 set -euo pipefail
 repo=$(cd "$(dirname "$0")/../.." && pwd)
 root=$(realpath -m "${1:?usage: arm64_root.sh DIR}")
@@ -43,9 +43,13 @@ for package in "$work"/archives/{,partial/}*.deb; do
 done
 # An absolute link would lead out of the folder.
 find "$root" -lname '/*' -print0 | while IFS= read -r -d '' link; do
-	ln -sfn "$root$(readlink "$link")" "$link"
+	ln -sfn "$(realpath -ms --relative-to="${link%/*}" "$root$(readlink "$link")")" "$link"
 done
 
-printf '#!/bin/sh\nexec qemu-aarch64 -L "%s" "%s" "$@"\n' "$root" "$(echo "$root"/usr/lib/postgresql/*/bin/pg_config)" >"$root/pg_config"
+cat >"$root/pg_config" <<'END'
+#!/bin/sh
+root=$(dirname "$(realpath "$0")")
+exec qemu-aarch64 -L "$root" "$root"/usr/lib/postgresql/*/bin/pg_config "$@"
+END
 chmod +x "$root/pg_config"
 echo "$wanted" >"$root/packages"

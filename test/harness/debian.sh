@@ -1,24 +1,30 @@
 # debian.sh: clean Debian systems in chroots, for tests that install packages.
-# Sourced after tap.sh. It skips the script where that cannot be: outside of `make
-# check-long` (a download), without root or debootstrap. What runs in the system is
+# Sourced after tap.sh. It skips the script without root, debootstrap or a network. What runs in the system is
 # ended and the system removed when the script ends.
 #
 #     debian_start SUITE [PACKAGE...]   sets root, the directory of a new system with these
 #                          packages, mounts and network; nothing runs in it. A bare one
-#                          is kept in build/ for the next run
+#                          and what apt downloads are kept in the cache
 #     debian_packages      builds our packages and puts them into its /packages
 #     debian_sources DIR   puts there what a clone of the working tree would have
 #     debian_ccache        lets compilers there take from this machine's ccache what it has
+#     debian_pip           gives pip there this machine's index and certificates
 #     within COMMAND...    runs a command there as root; as USER COMMAND... as another
 #     service_start USER DIR [NAME=VALUE...] COMMAND...   vecextd there, on ports of the
 #                          test; sets url and returns when it is ready
 #     service_end          ends it by SIGTERM, which is a case of the test
 . "$harness/place.sh"
 
-[ "$(id -u)" = 0 ] || skip_all "a chroot needs root"
-command -v debootstrap >/dev/null || skip_all "debootstrap is not installed: .ci/deps.sh packages-deb.txt"
+[ "$(id -u)" = 0 ] || lacks "a chroot needs root" || skip_all "$missing"
+has_tools debootstrap || skip_all "$missing: .ci/deps.sh packages-deb.txt"
 
 root=$(place "$tap_work")/root
+archives=$test_cache/debian-archives
+mkdir -p "$archives"
+
+copy_archives() { # FROM TO
+	[ ! -d "$1" ] || flock "$archives" rsync -dt --include='*.deb' --exclude='*' "$1/" "$2/"
+}
 
 debian_unmount() {
 	local place
@@ -40,34 +46,29 @@ debian_end() {
 	for process in /proc/[0-9]*; do
 		[ "$(readlink "$process/root" 2>/dev/null)" != "$root" ] || kill -9 "${process#/proc/}" 2>/dev/null
 	done
+	copy_archives "$root/var/cache/apt/archives" "$archives"
 	debian_remove
 	tap_cleanup
 }
 
-debian_unpack() { # SUITE [PACKAGE...]
-	local suite=$1 base include script=/usr/share/debootstrap/scripts/$1 options=()
+debian_bootstrap() { # SUITE [PACKAGE...]
+	local include mirror=http://deb.debian.org/debian
 	include=$(IFS=, && echo "${*:2}")
-	base=$repo/build/debian-$suite-$(cksum <<<"$include" | cut -d ' ' -f 1).tar
-	if [ -e "$base" ]; then
-		mkdir -p "$root"
-		tar -C "$root" -xf "$base"
-		return
-	fi
-	[ -z "$include" ] || options+=(--include="$include")
-	[ -e "$script" ] || script=${script%/*}/sid # a release that is younger than debootstrap
-	if ! debootstrap --variant=minbase ${options[@]+"${options[@]}"} "$suite" "$root" "" "$script" >"$tap_work/debootstrap.log" 2>&1; then
-		tail -n 5 "$tap_work/debootstrap.log" | sed 's/^/# /'
-		skip_all "the archive of $suite cannot be reached"
-	fi
-	rm -f "$root"/var/cache/apt/archives/*.deb
-	tar -C "$root" -cf "$base.new" . && mv "$base.new" "$base"
+	# debootstrap does not say why a download has failed.
+	curl -sSfL -m 60 -o /dev/null "$mirror/dists/$1/Release" &&
+		debootstrap --variant=minbase ${include:+"--include=$include"} "$1" "$root" "$mirror" &&
+		tar -C "$root" --one-file-system --exclude='*.deb' -cf root.tar .
 }
 
 debian_start() {
 	debian_remove
 	trap debian_end EXIT
-	debian_unpack "$@"
-	cp /etc/resolv.conf "$root/etc/"
+	cached "debian-$1" "$* $(uname -m)" debian_bootstrap "$@" || skip_all "$missing"
+	debian_remove
+	mkdir -p "$root" && tar -C "$root" --numeric-owner -xf "$cached_dir/root.tar" || bail_out "Debian cannot be unpacked"
+	copy_archives "$archives" "$root/var/cache/apt/archives"
+	cp /etc/resolv.conf /etc/hosts "$root/etc/"
+	echo force-unsafe-io >"$root/etc/dpkg/dpkg.cfg.d/no-fsync"
 	case $1 in
 	bookworm | trixie) echo "deb http://deb.debian.org/debian-security $1-security main" >"$root/etc/apt/sources.list.d/security.list" ;;
 	esac
@@ -75,13 +76,16 @@ debian_start() {
 	printf '#!/bin/sh\nexit 101\n' >"$root/usr/sbin/policy-rc.d"
 	chmod 755 "$root/usr/sbin/policy-rc.d"
 	mount -t proc proc "$root/proc" && mount -t tmpfs tmpfs "$root/dev/shm" || bail_out "no mounts"
+	download "Debian's lists" within apt-get -q --error-on=any update || skip_all "$missing"
 }
 
+# `make deb` empties build/deb, so suites take turns.
 debian_packages() {
+	flock 7
 	[ -n "${VECEXT_DEB_BUILT:-}" ] || make -s -C "$repo" deb >"$tap_work/build.log" 2>&1 || { tail -n 40 "$tap_work/build.log"; bail_out "make deb fails"; }
 	mkdir -p "$root/packages"
 	cp "$repo"/build/deb/*.deb "$root/packages/"
-}
+} 7>"$repo/build/deb.lock"
 
 debian_sources() { # DIR
 	mkdir -p "$root/$1"
@@ -92,13 +96,32 @@ debian_sources() { # DIR
 debian_ccache() {
 	local place=$root/var/cache/ccache cache=${CCACHE_DIR:-$HOME/.cache/ccache}
 	[ -d "$cache" ] || return 0
-	within sh -c 'apt-get -q update && apt-get -q -y --no-install-recommends install ccache' >/dev/null 2>&1 || bail_out "no ccache"
+	within apt-get -q -y --no-install-recommends install ccache >/dev/null 2>&1 || bail_out "no ccache"
 	mkdir -p "$place"
 	mount --bind "$cache" "$place" && mount -o remount,ro,bind "$place" || bail_out "no mount of $cache"
-	variables=(CCACHE_DIR=/var/cache/ccache CCACHE_READONLY=1 CCACHE_TEMPDIR=/tmp CCACHE_SLOPPINESS="${CCACHE_SLOPPINESS:-}")
+	variables+=(CCACHE_DIR=/var/cache/ccache CCACHE_READONLY=1 CCACHE_TEMPDIR=/tmp CCACHE_SLOPPINESS="${CCACHE_SLOPPINESS:-}")
+}
+
+debian_pip() {
+	local file
+	for file in /etc/pip.conf ~/.pip/pip.conf "${XDG_CONFIG_HOME:-$HOME/.config}/pip/pip.conf" "${PIP_CONFIG_FILE:-}"; do
+		[ ! -f "$file" ] || install -m 644 "$file" "$root/etc/pip.conf"
+	done
+	file=${PIP_CERT:-$(python3 -m pip config get global.cert 2>/dev/null || echo "${SSL_CERT_FILE:-/etc/ssl/certs/ca-certificates.crt}")}
+	install -m 644 "$file" "$root/etc/pip-certificates.crt" || bail_out "no certificates for pip"
+	variables+=(PIP_CERT=/etc/pip-certificates.crt)
+	pass_on PIP_{INDEX_URL,EXTRA_INDEX_URL,TRUSTED_HOST,PROXY,DEFAULT_TIMEOUT}
+}
+
+pass_on() { # VARIABLE...
+	local name
+	for name; do
+		[ -z "${!name:-}" ] || variables+=("$name=${!name}")
+	done
 }
 
 variables=()
+pass_on {http,https,no}_proxy {HTTP,HTTPS,NO}_PROXY
 within() {
 	chroot "$root" /usr/bin/env -i PATH=/usr/sbin:/usr/bin:/sbin:/bin HOME=/root LANG=C.UTF-8 DEBIAN_FRONTEND=noninteractive \
 		${variables[@]+"${variables[@]}"} "$@"
@@ -114,10 +137,7 @@ service_start() {
 	(cd / && exec chroot "$root" /usr/bin/env -i PATH=/usr/bin:/bin QDRANT__SERVICE__HTTP_PORT="$port" QDRANT__SERVICE__GRPC_PORT="$((port + 1))" \
 		setpriv --reuid="$user" --regid="$user" --init-groups -- sh -c 'cd "$0" && exec env "$@"' "$directory" "$@") >"$tap_work/vecextd.log" 2>&1 &
 	service=$!
-	for _ in $(seq 600); do
-		[ "$(get -o /dev/null -w '%{http_code}' "$url/readyz")" != 200 ] || break
-		sleep 0.1
-	done
+	wait_until 60 get -f -o /dev/null "$url/readyz"
 	is "$(get "$url/readyz")" "all shards are ready" "the service serves"
 }
 

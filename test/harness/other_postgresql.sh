@@ -1,36 +1,64 @@
-# other_postgresql.sh: the extension in another version of PostgreSQL, as a Debian
-# release has it. In a chroot with that system it is built, installed, and tested by the
-# SQL regression tests, pgTAP where there are files for it, and the suites of
-# test/server that say most about planner, storage and recovery, which changed since 15.
-# Part of `make check-long` only: it downloads a Debian and needs root. Sourced by
-# test/server/postgresql_VERSION.test.sh, which calls
+# other_postgresql.sh: the extension in other installations of PostgreSQL. Source it after tap.sh.
 #
-#     test_in_postgresql VERSION SUITE    SUITE: the release that has it
-#     run_in_tree SCRIPT                  another of our suites there, after that
-. "$harness/debian.sh"
+#     conda_postgresql VERSION     sets prefix to conda-forge's build of that major version
+#     asserting_postgresql         sets prefix to Debian's version, built with assertions
+#     test_in_postgresql SUITE...  runs suites against prefix, and makes their cases ours
+. "$harness/place.sh"
 
-suites="alias filtered_scan filtered_scan_recheck hnsw_build hnsw_concurrently hnsw_crash hnsw_reads hnsw_standby hnsw_update inverted_churn inverted_recovery multivec_recovery payload_facet vecquery"
+# Those that depend most on the planner, storage and recovery, which change between versions.
+# SERVER_SUITES names others.
+server_suites=(regress pgtap alias compare_postgres extension_upgrade filtered_scan filtered_scan_recheck
+	hnsw_build hnsw_concurrently hnsw_copy_pauses hnsw_crash hnsw_helpers hnsw_reads hnsw_standby hnsw_update
+	inverted_churn inverted_pauses inverted_recovery multivec_recovery payload_facet text_recovery text_search vecquery)
+[ -z "${SERVER_SUITES:-}" ] || read -ra server_suites <<<"$SERVER_SUITES"
 
-in_tree() { within VECEXT_TEST_SCALE=1 sh -c "cd /vecext && $1"; }
-run_in_tree() { in_tree "STAGE_BIN=$stage $1"; }
+# cached_postgresql NAME KEY COMMAND...: like cached, where the server's user can read. Sets prefix.
+cached_postgresql() {
+	local readable
+	readable=$(place "$test_cache/postgresql") || bail_out "no place for PostgreSQL"
+	test_cache=$readable cached "$@" || skip_all "$missing"
+	prefix=$cached_dir/usr
+	add_pgtap || bail_out "pgTAP is not installed: make deps"
+}
 
-test_in_postgresql() { # VERSION SUITE
-	local version=$1 release=$2 suite
-	debian_start "$release" make g++ cmake libxsimd-dev libicu-dev libstemmer-dev libmurmurhash-dev python3 procps \
-		"postgresql-$version" "postgresql-server-dev-$version" "postgresql-$version-pgtap"
-	like "$(within pg_config --version)" "^PostgreSQL $version\\." "the system has PostgreSQL $version"
+conda_postgresql() { # VERSION [PACKAGE...]
+	has_tools micromamba || skip_all "$missing"
+	CONDA_PKGS_DIRS=$test_cache/conda cached_postgresql "conda-$1" "$*" \
+		micromamba create -q -y -p ./usr --override-channels -c conda-forge "postgresql=$1" "${@:2}"
+}
 
-	debian_sources /vecext
-	if ! in_tree 'make all install' >"$tap_work/make.log" 2>&1; then
-		grep -m 20 -A 3 'error:' "$tap_work/make.log"
-		bail_out "it does not build"
-	fi
-	is "$(grep -c 'warning:' "$tap_work/make.log")" 0 "it builds without a warning"
+asserting_postgresql() {
+	local options=(--enable-cassert --with-lz4 --without-readline CFLAGS=-Og)
+	has_tools apt-get bzip2 || skip_all "$missing"
+	cached_postgresql assert "$(pg_config --version) ${options[*]}" build_postgresql "${options[@]}"
+}
 
-	stage=$(in_tree 'test/harness/stage.sh build/pg')
-	adopt regress run_in_tree test/harness/suite/regress.sh
-	adopt pgtap run_in_tree test/harness/suite/pgtap.sh
-	for suite in $suites; do
-		adopt "$suite" run_in_tree "test/server/$suite.test.sh"
+build_postgresql() { # OPTION...
+	local target=$PWD/usr
+	unset MAKEFLAGS MAKELEVEL # PostgreSQL generates its headers only in the outermost make
+	"$harness/debian_source.sh" bookworm postgresql-15 source &&
+		(cd source && ./configure --prefix="$target" "$@" && make -s -j "${JOBS:-$(nproc)}" install-world-bin) &&
+		rm -r source
+}
+
+# pgTAP is plain SQL, so the system's copy serves every version.
+add_pgtap() {
+	local folder
+	folder=$("$prefix/bin/pg_config" --sharedir)/extension
+	flock "$prefix" cp -u "$(pg_config --sharedir)"/extension/pgtap* "$folder/"
+}
+
+test_in_postgresql() {
+	local copy=$repo/build/with/$tap_script suite
+	note "$("$prefix/bin/pg_config" --version)"
+	rm -f "$copy"/build/check/*.log
+	# The slow variants and long soaks run against the system's PostgreSQL only.
+	ok "the extension builds, and its suites pass" env -u VECEXT_TEST_LONG VECEXT_TEST_SCALE=1 \
+		COPY="$tap_script" OPTIMIZE="${OPTIMIZE:--O1}" "$harness/run_with" "$prefix" "$@"
+	for suite; do
+		adopt "$suite" with_one_plan "$copy/build/check/$suite.log"
 	done
 }
+
+# pgtap prints a plan for each of its files.
+with_one_plan() { awk '!/^1\.\./ || !plans++' "$1"; }

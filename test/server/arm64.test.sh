@@ -7,10 +7,8 @@
 . "$(dirname "$0")/../harness/tap.sh"
 . "$harness/place.sh"
 
-[ "$(uname -m)" = x86_64 ] || skip_all "it compares ARM with x86-64, and this machine is $(uname -m)"
-for tool in aarch64-linux-gnu-g++ qemu-aarch64; do
-	command -v $tool >/dev/null || skip_all "$tool is not installed: .ci/deps.sh packages-arm64.txt"
-done
+[ "$(uname -m)" = x86_64 ] || lacks "it compares ARM with x86-64, and this machine is $(uname -m)" || skip_all "$missing"
+has_tools aarch64-linux-gnu-g++ qemu-aarch64 || skip_all "$missing: .ci/deps.sh packages-arm64.txt"
 
 cd "$repo" || exit 1
 builds=$repo/build/arm64 optimize=${OPTIMIZE:--O0}
@@ -19,10 +17,9 @@ ARM64_ROOT=$(place "$builds")/root
 export ARM64_ROOT QEMU_CPU=neoverse-n1 # as in Graviton 2
 # qemu spends memory on each page that a program reserves. With this bound, a huge reservation fails instead.
 export QEMU_RESERVED_VA=64G
-if ! "$harness/arm64_root.sh" "$ARM64_ROOT" >"$tap_work/root.log" 2>&1; then
-	diag "$(tail -n 5 "$tap_work/root.log")"
-	skip_all "Debian's packages for arm64 cannot be fetched"
-fi
+cached arm64 "$(cat .ci/packages-build.txt "$harness/arm64_root.sh")" "$harness/arm64_root.sh" root || skip_all "$missing"
+# The extension is installed into this copy.
+rsync -a --delete "$cached_dir/root/" "$ARM64_ROOT/" || bail_out "the packages for arm64 cannot be copied"
 
 on_arm() { qemu-aarch64 -L "$ARM64_ROOT" "$@"; }
 

@@ -8,6 +8,6 @@
 
 cat "$repo/docs/examples/requirements.txt" "$repo/docs/examples/requirements-models.txt" >"$tap_work/requirements.txt"
 python_client examples_models "$tap_work/requirements.txt" || skip_all "the examples' packages: $missing"
-export HF_HOME=${HF_HOME:-$repo/build/models}
+export HF_HOME=${HF_HOME:-$test_cache/models}
 run_examples document_search image_search
 done_testing

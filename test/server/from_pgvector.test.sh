@@ -1,14 +1,19 @@
 #!/usr/bin/env bash
 # from_pgvector.test.sh: the commands of docs/migration.md that move a database from
 # pgvector, run as they stand there: under vecext's name, under the alias, by logical
-# replication, and back. "old" is a server of the installed PostgreSQL with its pgvector;
-# the suite postgresql_17 runs this where Debian has one.
+# replication, and back. "old" is a server of conda-forge's PostgreSQL with its pgvector.
 . "$(dirname "$0")/../harness/tap.sh"
 
-installed=$(pg_config --bindir)
-[ -e "$(pg_config --pkglibdir)/vector.so" ] || skip_all "PostgreSQL has no pgvector; make check-long SUITES=postgresql_17 runs this"
-version=$(sed -n "s/^default_version *= *'\(.*\)'/\1/p" "$(pg_config --sharedir)/extension/vector.control")
-[ "$(printf '%s\n' 0.7 "$version" | sort -V | head -n 1)" = 0.7 ] || skip_all "pgvector $version has no halfvec and sparsevec"
+# Dumps go both ways, so this script runs again with vecext in the same version of PostgreSQL.
+if [ -z "${PGVECTOR_BIN:-}" ]; then
+	. "$harness/other_postgresql.sh"
+	conda_postgresql 18 pgvector
+	export PGVECTOR_BIN=$prefix/bin
+	conda_postgresql 18
+	test_in_postgresql from_pgvector
+	done_testing
+	exit
+fi
 
 # commands N: the N-th block of commands, "old" being a socket.
 commands() {
@@ -32,7 +37,7 @@ SQL
 }
 extension() { psql -XAtq "$@" -c "SELECT extname FROM pg_extension WHERE extname IN ('vector', 'vecext')"; }
 
-STAGE_BIN=$installed server_start old fsync=off wal_level=logical
+STAGE_BIN=$PGVECTOR_BIN server_start old fsync=off wal_level=logical
 old=$PGHOST
 createdb shop
 sql -d shop "CREATE EXTENSION vector"
@@ -62,10 +67,7 @@ is "$(answers -d shop)" "$before" "with all of it"
 dropdb shop
 moves 3 "a subscription starts"
 sql -h "$old" -d shop "INSERT INTO items SELECT i, ARRAY[i - 260.25, i - 260, i], ARRAY[1, i], format('{1:1,2:%s}/7', i)::sparsevec, i::bit(8) FROM generate_series(301, 310) i; DELETE FROM items WHERE id <= 50"
-for _ in $(seq 600); do
-	[ "$(sql -d shop "SELECT count(*) FROM items WHERE id > 50")" != 260 ] || break
-	sleep 0.1
-done
+wait_until 60 prints 260 sql -d shop "SELECT count(*) FROM items WHERE id > 50"
 sql -h "$old" -d shop "VACUUM items" # pgvector's searches may find dead rows only
 is "$(answers -d shop)" "$(answers -h "$old" -d shop)" "and brings what is written meanwhile"
 sql -d shop "DROP SUBSCRIPTION move"

@@ -1,7 +1,7 @@
 #!/usr/bin/env bash
 # newcomer.test.sh: what README says to somebody with an empty Debian 12: git and make,
 # then `make quickstart` as a user with sudo, the lines that it prints, again, `make
-# stop`, the installation, and `make check`, of which some suites suffice here. Part of
+# stop`, the installation, and the whole `make check`, which may skip nothing. Part of
 # `make check-long` only: it downloads a Debian and compiles everything, except for what
 # a ccache has.
 . "$(dirname "$0")/../harness/tap.sh"
@@ -18,6 +18,7 @@ within useradd --create-home ada
 echo 'ada ALL=(ALL) NOPASSWD: ALL' >"$root/etc/sudoers.d/ada"
 home=$(within sh -c 'echo ~ada')
 debian_ccache
+debian_pip
 debian_sources "$home/vecext"
 within chown -R ada: "$home"
 as_ada() { within setpriv --reuid=ada --regid=ada --init-groups -- env HOME="$home" USER=ada VECEXT_PORT="$port" "$@"; }
@@ -49,14 +50,17 @@ fails "the sidecar does not answer any more" get -f "$url/"
 # ---- make install ----
 
 ok "the extension installs" eval "in_tree 'make deps all && sudo make install' >'$tap_work/install.log'"
-ok "into the system's PostgreSQL" within sh -c 'pg_createcluster 15 main && pg_ctlcluster 15 main start'
+ok "into the system's PostgreSQL" within sh -c "pg_createcluster -p $(free_port) 15 main && pg_ctlcluster 15 main start"
 ok "which has it then" as postgres psql -Xqc 'CREATE EXTENSION vecext'
 ok "that server ends" within pg_ctlcluster 15 main stop
 
 # ---- make check ----
 
-ok "make check runs" eval "in_tree 'make check SUITES=\"lint regress readme vecextd\"' >'$tap_work/check.log'"
-like "$(tail -n 1 "$tap_work/check.log")" '^[1-9][0-9]* passed, 0 failed' "and nothing fails"
+ok "make check runs" eval "in_tree 'env -u VECEXT_PORT make check' >'$tap_work/check.log'"
+like "$(tail -n 1 "$tap_work/check.log")" '^[1-9][0-9]* passed, 0 failed, 0 skipped$' "and nothing fails or is skipped"
+note "$(tail -n 2 "$tap_work/check.log")"
+# The system is removed at the end.
+rsync -dt --delete --include='*.log' --include=times --exclude='*' "$root$home/vecext/build/check/" "$tap_work/suites/"
 # As root, which README allows, too: servers then run as user postgres.
 ok "and as root" eval "within sh -c 'cd ~ada/vecext && git config --global --add safe.directory \"*\" && make check SUITES=\"regress\"' >'$tap_work/check-root.log' 2>&1"
 done_testing

@@ -8,7 +8,7 @@
 # Part of `make check-long` only: it downloads the package, and takes minutes.
 . "$(dirname "$0")/../harness/tap.sh"
 . "$harness/place.sh"
-perl -MIPC::Run -e 1 2>/dev/null || skip_all "Perl's IPC::Run is not installed: .ci/deps.sh packages-deb.txt"
+perl -MIPC::Run -e 1 2>/dev/null || lacks "Perl's IPC::Run is not installed: .ci/deps.sh packages-deb.txt" || skip_all "$missing"
 
 version=0.8.6
 digest=25c9b78cfdaa43c66788d7490246ac24e4fe1c86f19c4b60c089b723f84a4a0d
@@ -16,13 +16,14 @@ dir=$(place "$tap_work")/source
 rm -rf "$dir"
 mkdir -p "$dir"
 
-# From where this system has its packages.
-archive=$(apt-get indextargets --format '$(REPO_URI)' "Created-By: Packages" 2>/dev/null | grep -v security | head -n 1)
-tar=$tap_work/pgvector.tar.gz
-curl -sfL -m 60 -o "$tar" "${archive%/}/pool/main/p/pgvector/pgvector_$version.orig.tar.gz" ||
-	skip_all "Debian's archive has no pgvector $version, or cannot be reached"
-sha256sum -c --quiet <<<"$digest  $tar" || bail_out "what came is not pgvector $version"
-tar --no-same-owner -C "$dir" --strip-components=1 -xzf "$tar"
+# Debian's archive drops a version when the next one comes. Its snapshots keep each file, by its SHA-1.
+fetch_source() {
+	curl -sSfL -m 60 -o source.tar.gz "http://deb.debian.org/debian/pool/main/p/pgvector/pgvector_$version.orig.tar.gz" ||
+		curl -sSfL -m 60 -o source.tar.gz https://snapshot.debian.org/file/6ad8f9d7a6da16ca72f0035cd1685ee9e88598e5 || return
+	sha256sum -c <<<"$digest  source.tar.gz"
+}
+cached pgvector "$digest" fetch_source || skip_all "$missing"
+tar --no-same-owner -C "$dir" --strip-components=1 -xzf "$cached_dir/source.tar.gz"
 [ "$(id -u)" != 0 ] || chown -R "$server_user" "$dir"
 
 # ---- regression tests ----

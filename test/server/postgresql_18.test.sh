@@ -1,8 +1,10 @@
 #!/usr/bin/env bash
-# postgresql_18.test.sh: the extension in PostgreSQL 18, as Debian testing has it, see
-# test/harness/other_postgresql.sh. Part of `make check-long` only.
+# postgresql_18.test.sh: the extension in conda-forge's PostgreSQL 18.
+# shellcheck source=test/harness/tap.sh
 . "$(dirname "$0")/../harness/tap.sh"
+# shellcheck source=test/harness/other_postgresql.sh
 . "$harness/other_postgresql.sh"
 
-test_in_postgresql 18 forky
+conda_postgresql 18
+test_in_postgresql "${server_suites[@]}"
 done_testing

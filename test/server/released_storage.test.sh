@@ -19,15 +19,9 @@ start_node() {
 }
 
 # eventually COMMAND...
-eventually() {
-	for _ in $(seq 1200); do
-		! "$@" || return 0
-		sleep 0.1
-	done
-	bail_out "waited in vain for: $*"
-}
+eventually() { wait_until 120 "$@" || bail_out "waited in vain for: $*"; }
 
-has_ended() { ! ps -o stat= -p "$1" | grep -qv Z; }
+is_dead() { ! ps -o stat= -p "$1" | grep -qv Z; }
 holds() { [ "$(sql "SELECT $1")" = t ]; }
 scenario() { python3 "$repo/test/e2e/indexed_values/indexed_values.py" "http://127.0.0.1:$port" "$1"; }
 
@@ -36,7 +30,7 @@ end_node() {
 	local pid
 	pid=$("$harness/sidecar.sh" pid "$node")
 	kill "-$1" "$pid"
-	eventually has_ended "$pid"
+	eventually is_dead "$pid"
 }
 
 # check_tables WHEN USES_PARTIAL_INDEX
@@ -49,7 +43,7 @@ check_tables() {
 	is "$(sql -d own "SELECT sum(graph_faults(name)) FROM layouts")" 0 "$1: hnsw indexes are whole"
 }
 
-make -s -C "$repo" cluster >"$tap_work/build.log" 2>&1 || { tail -n 40 "$tap_work/build.log"; bail_out "the build failed"; }
+build_sidecar
 "$harness/sidecar.sh" stop "$node"
 trap '"$harness/sidecar.sh" stop "$node"; tap_cleanup' EXIT
 PGHOST=$("$harness/sidecar.sh" socket "$node")

@@ -225,8 +225,6 @@ with Cluster({"cluster.replica_timeout_ms": 60000}) as cluster:
     cluster.case("a leader finds damage without a request", in_the_background)
     if os.environ.get("VECEXTD_BEFORE"):
         cluster.case("an older peer is reported as such", older_peer)
-    else:
-        tap.skip("an older peer is reported as such", "VECEXTD_BEFORE is not set")
     cluster.case("a dead peer is reported, and its damage is not forgotten", dead_peer)
     cluster.case("a single node answers too, but not to a read-only key", single_node)
 tap.finish()

@@ -92,6 +92,4 @@ with Cluster() as cluster:
     name = "a cluster goes to the next series, and back by --reinit"
     if os.environ.get("NEXT_ETCD"):
         cluster.case(name, there_and_back, os.path.abspath(os.environ["NEXT_ETCD"]))
-    else:
-        tap.skip(name, "NEXT_ETCD is not set")
 tap.finish()

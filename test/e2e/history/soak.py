@@ -26,6 +26,7 @@ EVIDENCE = REPO / "build/check/cluster_soak/logs"
 FAULT_PERIOD, LONGEST_FAULT, LONGEST_STRETCH, MOVE_PAUSE = 20, 10, 600, 30  # seconds
 FATAL_FAULTS = ("kill", "stop", "kill-postgres", "kill-etcd", "fill-disk")  # they can end a process
 WARM_UP = 600  # seconds until pools and caches have their sizes
+SHORTEST = 2 * WARM_UP  # seconds that give each median of check_flat ten samples
 GROWTH = 1.2
 
 
@@ -48,13 +49,14 @@ class Gauges:
         return {name: round(values[-1]) for name, values in self._samples.items()}
 
     def check_flat(self):
-        """Compares the last quarter with the second. Medians ignore the peaks that faults cause."""
+        """Compares the last third after the warm-up with the first. Medians ignore the peaks that faults cause."""
         grown = []
         for name, values in self._samples.items():
-            ends = [len(values) * i // 4 for i in range(5)]
-            quarters = [statistics.median(values[first:last]) for first, last in itertools.pairwise(ends)]
-            print(f"# {name}, by quarter: {[round(each) for each in quarters]}, peak {max(values):.0f}")
-            if quarters[3] > GROWTH * quarters[1] + 8:  # small figures move in steps
+            warm = values[max(len(values) // 4, len(values) * WARM_UP // SECONDS) :]
+            ends = [len(warm) * i // 3 for i in range(4)]
+            thirds = [statistics.median(warm[first:last]) for first, last in itertools.pairwise(ends)]
+            print(f"# {name}, by third: {[round(each) for each in thirds]}, peak {max(values):.0f}")
+            if thirds[2] > GROWTH * thirds[0] + 8:  # small figures move in steps
                 grown.append(name)
         tap.same(grown, [], "what has grown")
 
@@ -94,10 +96,10 @@ class Soak:
                 return
         print(f"# in all: {dict(self.totals)}")
         name = f"the memory, threads, files and storage of {self.elder} stay flat"
-        if SECONDS >= 4 * WARM_UP:
+        if SECONDS >= SHORTEST:
             tap.case(name, self.gauges.check_flat)
         else:
-            tap.skip(name, f"needs SOAK_SECONDS={4 * WARM_UP} or more")
+            tap.skip(name, f"needs SOAK_SECONDS={SHORTEST} or more")
 
     def run_stretch(self, number, seconds):
         """Returns whether the cluster has recovered, so that the soak can go on."""

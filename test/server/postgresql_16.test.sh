@@ -1,0 +1,10 @@
+#!/usr/bin/env bash
+# postgresql_16.test.sh: the extension in conda-forge's PostgreSQL 16.
+# shellcheck source=test/harness/tap.sh
+. "$(dirname "$0")/../harness/tap.sh"
+# shellcheck source=test/harness/other_postgresql.sh
+. "$harness/other_postgresql.sh"
+
+conda_postgresql 16
+test_in_postgresql "${server_suites[@]}"
+done_testing

@@ -1,0 +1,11 @@
+#!/usr/bin/env bash
+# postgresql_assert.test.sh: the extension in a PostgreSQL that checks assertions and overwrites freed memory.
+# shellcheck source=test/harness/tap.sh
+. "$(dirname "$0")/../harness/tap.sh"
+# shellcheck source=test/harness/other_postgresql.sh
+. "$harness/other_postgresql.sh"
+
+asserting_postgresql
+like "$("$prefix/bin/pg_config" --configure)" --enable-cassert "the server has assertions"
+test_in_postgresql "${server_suites[@]}"
+done_testing
