@@ -56,9 +56,6 @@ test_in_postgresql() {
 	ok "the extension builds, and its suites pass" env -u VECEXT_TEST_LONG VECEXT_TEST_SCALE=1 \
 		COPY="$tap_script" OPTIMIZE="${OPTIMIZE:--O1}" "$harness/run_with" "$prefix" "$@"
 	for suite; do
-		adopt "$suite" with_one_plan "$copy/build/check/$suite.log"
+		adopt "$suite" cat "$copy/build/check/$suite.log"
 	done
 }
-
-# pgtap prints a plan for each of its files.
-with_one_plan() { awk '!/^1\.\./ || !plans++' "$1"; }
