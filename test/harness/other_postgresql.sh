@@ -24,7 +24,7 @@ cached_postgresql() {
 conda_postgresql() { # VERSION [PACKAGE...]
 	has_tools micromamba || skip_all "$missing"
 	CONDA_PKGS_DIRS=$test_cache/conda cached_postgresql "conda-$1" "$*" \
-		micromamba create -q -y -p ./usr --override-channels -c conda-forge "postgresql=$1" "${@:2}"
+		micromamba create -y -p ./usr --override-channels -c conda-forge "postgresql=$1" "${@:2}"
 }
 
 asserting_postgresql() {
@@ -36,7 +36,7 @@ asserting_postgresql() {
 build_postgresql() { # OPTION...
 	local target=$PWD/usr
 	unset MAKEFLAGS MAKELEVEL # PostgreSQL generates its headers only in the outermost make
-	"$harness/debian_source.sh" bookworm postgresql-15 source &&
+	"$harness/debian_unpack.sh" deb-src bookworm postgresql-15 source &&
 		(cd source && ./configure --prefix="$target" "$@" && make -s -j "${JOBS:-$(nproc)}" install-world-bin) &&
 		rm -r source
 }

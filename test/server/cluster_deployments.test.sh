@@ -5,5 +5,5 @@
 
 # shellcheck source=test/harness/release_tools.sh
 . "$harness/release_tools.sh"
-hash helm docker-compose 2>/dev/null || skip_all "helm and docker-compose are not installed, and micromamba did not provide them"
+hash helm docker-compose 2>/dev/null || skip_all "$missing"
 exec "$repo/test/e2e/cluster/run.sh" deployments.py

@@ -7,11 +7,11 @@
 . "$harness/place.sh"
 
 if [ -z "${NEXT_ETCD:-}" ] && in_long_run "the next series of etcd"; then
-	series=$(ETCD_UNSUPPORTED_ARCH=arm64 etcd --version | awk -F . '/^etcd Version/ { print "3." $2 + 1 }')
-	has_tools micromamba || skip_all "$missing"
-	cached etcd "$series" micromamba create -q -y -p ./usr --override-channels -c conda-forge "etcd=$series" || skip_all "$missing"
+	# Debian 12 has etcd 3.4, and Debian 13 has 3.5.
+	has_tools apt-get || skip_all "$missing"
+	cached etcd "trixie $(uname -m)" "$harness/debian_unpack.sh" deb trixie etcd-server root || skip_all "$missing"
 	NEXT_ETCD=$(place "$tap_work")/etcd
-	install "$cached_dir/usr/bin/etcd" "$NEXT_ETCD"
+	install "$cached_dir/root/usr/bin/etcd" "$NEXT_ETCD"
 	export NEXT_ETCD
 fi
 exec "$repo/test/e2e/cluster/run.sh" etcd_versions.py

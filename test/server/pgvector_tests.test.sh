@@ -54,16 +54,26 @@ server_stop upstream
 # pgvector's tests set this, too.
 printf '%s\n' "vecext.enable_filtered_scan = off" "wal_keep_size = 1GB" >"$dir/postgresql.conf"
 pgxs=$(dirname "$(dirname "$(pg_config --pgxs)")")/test
-perl_test() { # FILE
-	as_server env -C "$dir" PATH="$STAGE_BIN:$PATH" PGPORT=65432 PG_REGRESS="$pgxs/regress/pg_regress" TESTDIR="$dir" \
-		TEMP_CONFIG="$dir/postgresql.conf" LC_ALL=C.UTF-8 perl -I "$pgxs/perl" "$1"
+perl_test() { # NAME
+	as_server mkdir "$dir/$1"
+	as_server env -C "$dir" PATH="$STAGE_BIN:$PATH" PGPORT=65432 PG_REGRESS="$pgxs/regress/pg_regress" TESTDIR="$dir/$1" \
+		TEMP_CONFIG="$dir/postgresql.conf" LC_ALL=C.UTF-8 perl -I "$pgxs/perl" "test/t/$1.pl" >"$tap_work/$1.tap" 2>&1 ||
+		echo "not ok - it ends with status $?" >>"$tap_work/$1.tap"
+	rm -rf "${dir:?}/$1"
 }
 # Threads are no parallel workers, and the graph fits where pgvector's does not.
 sed -i '/like(\$stderr, qr\/\(using .* parallel workers\|hnsw graph no longer fits\)/d' "$dir"/test/t/*.pl
+# Some build graphs of 100,000 rows for minutes, so they run side by side.
+names=()
 for file in "$dir"/test/t/*.pl; do
 	name=$(basename "$file" .pl)
 	grep -qx "$name" <(sed -n '/^== perl$/,$p' "$repo/test/server/pgvector_tests/differences.txt") && continue
-	adopt "$name" perl_test "test/t/$name.pl"
-	rm -rf "$dir/tmp_check"
+	[ "$(jobs -pr | wc -l)" -lt "${JOBS:-$(nproc)}" ] || wait -n
+	perl_test "$name" &
+	names+=("$name")
+done
+wait
+for name in "${names[@]}"; do
+	adopt "$name" cat "$tap_work/$name.tap"
 done
 done_testing
