@@ -8,7 +8,7 @@
 # Part of `make check-long` only: it downloads the package, and takes minutes.
 . "$(dirname "$0")/../harness/tap.sh"
 . "$harness/place.sh"
-perl -MIPC::Run -e 1 2>/dev/null || skip_all "Perl's IPC::Run is not installed: .ci/deps.sh packages-deb.txt"
+perl -MIPC::Run -e 1 2>/dev/null || lacks "Perl's IPC::Run is not installed: .ci/deps.sh packages-deb.txt" || skip_all "$missing"
 
 version=0.8.6
 digest=25c9b78cfdaa43c66788d7490246ac24e4fe1c86f19c4b60c089b723f84a4a0d
@@ -16,13 +16,14 @@ dir=$(place "$tap_work")/source
 rm -rf "$dir"
 mkdir -p "$dir"
 
-# From where this system has its packages.
-archive=$(apt-get indextargets --format '$(REPO_URI)' "Created-By: Packages" 2>/dev/null | grep -v security | head -n 1)
-tar=$tap_work/pgvector.tar.gz
-curl -sfL -m 60 -o "$tar" "${archive%/}/pool/main/p/pgvector/pgvector_$version.orig.tar.gz" ||
-	skip_all "Debian's archive has no pgvector $version, or cannot be reached"
-sha256sum -c --quiet <<<"$digest  $tar" || bail_out "what came is not pgvector $version"
-tar --no-same-owner -C "$dir" --strip-components=1 -xzf "$tar"
+# Debian's archive drops a version when the next one comes. Its snapshots keep each file, by its SHA-1.
+fetch_source() {
+	curl -sSfL -m 60 -o source.tar.gz "http://deb.debian.org/debian/pool/main/p/pgvector/pgvector_$version.orig.tar.gz" ||
+		curl -sSfL -m 60 -o source.tar.gz https://snapshot.debian.org/file/6ad8f9d7a6da16ca72f0035cd1685ee9e88598e5 || return
+	sha256sum -c <<<"$digest  source.tar.gz"
+}
+cached pgvector "$digest" fetch_source || skip_all "$missing"
+tar --no-same-owner -C "$dir" --strip-components=1 -xzf "$cached_dir/source.tar.gz"
 [ "$(id -u)" != 0 ] || chown -R "$server_user" "$dir"
 
 # ---- regression tests ----
@@ -53,16 +54,26 @@ server_stop upstream
 # pgvector's tests set this, too.
 printf '%s\n' "vecext.enable_filtered_scan = off" "wal_keep_size = 1GB" >"$dir/postgresql.conf"
 pgxs=$(dirname "$(dirname "$(pg_config --pgxs)")")/test
-perl_test() { # FILE
-	as_server env -C "$dir" PATH="$STAGE_BIN:$PATH" PGPORT=65432 PG_REGRESS="$pgxs/regress/pg_regress" TESTDIR="$dir" \
-		TEMP_CONFIG="$dir/postgresql.conf" LC_ALL=C.UTF-8 perl -I "$pgxs/perl" "$1"
+perl_test() { # NAME
+	as_server mkdir "$dir/$1"
+	as_server env -C "$dir" PATH="$STAGE_BIN:$PATH" PGPORT=65432 PG_REGRESS="$pgxs/regress/pg_regress" TESTDIR="$dir/$1" \
+		TEMP_CONFIG="$dir/postgresql.conf" LC_ALL=C.UTF-8 perl -I "$pgxs/perl" "test/t/$1.pl" >"$tap_work/$1.tap" 2>&1 ||
+		echo "not ok - it ends with status $?" >>"$tap_work/$1.tap"
+	rm -rf "${dir:?}/$1"
 }
 # Threads are no parallel workers, and the graph fits where pgvector's does not.
 sed -i '/like(\$stderr, qr\/\(using .* parallel workers\|hnsw graph no longer fits\)/d' "$dir"/test/t/*.pl
+# Some build graphs of 100,000 rows for minutes, so they run side by side.
+names=()
 for file in "$dir"/test/t/*.pl; do
 	name=$(basename "$file" .pl)
 	grep -qx "$name" <(sed -n '/^== perl$/,$p' "$repo/test/server/pgvector_tests/differences.txt") && continue
-	adopt "$name" perl_test "test/t/$name.pl"
-	rm -rf "$dir/tmp_check"
+	[ "$(jobs -pr | wc -l)" -lt "${JOBS:-$(nproc)}" ] || wait -n
+	perl_test "$name" &
+	names+=("$name")
+done
+wait
+for name in "${names[@]}"; do
+	adopt "$name" cat "$tap_work/$name.tap"
 done
 done_testing
