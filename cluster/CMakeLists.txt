@@ -17,6 +17,12 @@ if(NOT CMAKE_SYSTEM_PROCESSOR STREQUAL "x86_64")
 	# Fused multiplications would give scores and stored vectors other last bits than on x86-64.
 	add_compile_options(-ffp-contract=off)
 endif()
+# -DVECEXT_SANITIZE=address,undefined instruments this build. g++ then wrongly suspects Boost's variables.
+set(VECEXT_SANITIZE "" CACHE STRING "Sanitizers for -fsanitize=, separated by commas; empty for none")
+if(VECEXT_SANITIZE)
+	add_compile_options(-fsanitize=${VECEXT_SANITIZE} -fno-omit-frame-pointer -O1 -g1 -Wno-maybe-uninitialized)
+	add_link_options(-fsanitize=${VECEXT_SANITIZE})
+endif()
 
 find_package(Threads REQUIRED)
 find_package(simdjson REQUIRED)

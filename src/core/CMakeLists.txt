@@ -4,6 +4,8 @@
 # A file named SET.cpp or ending in _SET.cpp is compiled for that instruction set: avx2,
 # avx512, neon or neon_dot. All others are compiled for the architecture's baseline.
 # See kernels/README.md for what such a file may contain.
+#
+#   -DVECEXT_SANITIZE=address,undefined   instrument the library and what links it
 cmake_minimum_required(VERSION 3.25)
 project(vecext_core LANGUAGES CXX)
 
@@ -15,6 +17,8 @@ if(NOT CMAKE_BUILD_TYPE)
 endif()
 # Lines and functions of backtraces suffice; all there is to know takes a fifth longer.
 set(CMAKE_CXX_FLAGS_RELWITHDEBINFO "-O3 -g1")
+
+set(VECEXT_SANITIZE "" CACHE STRING "Sanitizers for -fsanitize=, separated by commas; empty for none")
 
 find_package(OpenMP REQUIRED COMPONENTS CXX GLOBAL)
 find_package(ICU REQUIRED COMPONENTS uc GLOBAL)
@@ -30,7 +34,7 @@ set(libraries OpenMP::OpenMP_CXX ${VECEXT_STEMMER} ${VECEXT_MURMURHASH} ICU::uc)
 # build/core. Any other build compiles its own.
 get_filename_component(builds ${CMAKE_BINARY_DIR} DIRECTORY)
 if(NOT PROJECT_IS_TOP_LEVEL AND builds STREQUAL "${repo}/build" AND CMAKE_BUILD_TYPE STREQUAL "RelWithDebInfo"
-   AND CMAKE_CXX_COMPILER MATCHES "/c\\+\\+$" AND NOT CMAKE_CXX_FLAGS)
+   AND CMAKE_CXX_COMPILER MATCHES "/c\\+\\+$" AND NOT CMAKE_CXX_FLAGS AND NOT VECEXT_SANITIZE)
   set(archive ${builds}/core/libvecext_core.a)
   add_custom_target(vecext_shared_core COMMAND ${repo}/cmake/build.sh ${CMAKE_CURRENT_SOURCE_DIR} ${builds}/core
                     BYPRODUCTS ${archive} VERBATIM)
@@ -93,3 +97,8 @@ target_include_directories(vecext_core PUBLIC ${CMAKE_CURRENT_SOURCE_DIR}/../../
 target_compile_options(vecext_core PRIVATE -Wall -Wextra -Werror -fvisibility=hidden -ffp-contract=off)
 set_target_properties(vecext_core PROPERTIES POSITION_INDEPENDENT_CODE ON)
 target_link_libraries(vecext_core PUBLIC ${libraries})
+
+if(VECEXT_SANITIZE)
+  target_compile_options(vecext_core PUBLIC -fsanitize=${VECEXT_SANITIZE} -fno-sanitize-recover=all -fno-omit-frame-pointer)
+  target_link_options(vecext_core PUBLIC -fsanitize=${VECEXT_SANITIZE})
+endif()
