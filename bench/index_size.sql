@@ -1,6 +1,6 @@
 -- index_size.sql: sizes of hnsw indexes relative to the vectors, by layout and dimensions, and
 -- the share of the pages that searches walk. Random vectors; in a scratch database:
--- psql -f bench/index_size.sql. Figures: docs/operations.md.
+-- psql -f bench/index_size.sql. Figures: docs/operations/sizing.md.
 SET client_min_messages=warning;
 CREATE EXTENSION IF NOT EXISTS vecext;
 DO $$

@@ -1,7 +1,7 @@
 """The scenario `sizing` of bench/run: the bytes that one replica needs for a point, by dimensions and quantization.
 
 Points arrive over REST, and the index is built when the last has come. All figures are sizes, so
-other work on the machine does not change them. docs/cluster/setup.md derives its sizing table from them.
+other work on the machine does not change them. docs/operations/sizing.md derives its sizing table from them.
 """
 
 import os

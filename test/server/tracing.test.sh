@@ -6,7 +6,7 @@
 # shellcheck source=test/harness/clients.sh
 . "$(dirname "$0")/../harness/clients.sh"
 
-python_client tracing || skip_all "opentelemetry-proto: $missing"
+python_client python || skip_all "opentelemetry-proto: $missing"
 build_sidecar
 export PYTHONPATH=$repo/test/e2e/cluster:$repo/test/e2e/python PYTHONDONTWRITEBYTECODE=1 NO_PROXY=127.0.0.1,localhost
 export no_proxy=$NO_PROXY
