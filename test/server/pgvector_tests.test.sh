@@ -63,6 +63,9 @@ perl_test() { # NAME
 }
 # Threads are no parallel workers, and the graph fits where pgvector's does not.
 sed -i '/like(\$stderr, qr\/\(using .* parallel workers\|hnsw graph no longer fits\)/d' "$dir"/test/t/*.pl
+# Each of this soak's ten cycles takes over a minute. From scale 5 on, all of them run.
+cycles=$(scaled 2)
+((cycles >= 10)) || sed -i "s/(1 [.][.] 10)/(1 .. $cycles)/" "$dir/test/t/001_ivfflat_wal.pl"
 # Some build graphs of 100,000 rows for minutes, so they run side by side.
 names=()
 for file in "$dir"/test/t/*.pl; do
