@@ -2,7 +2,6 @@
 # run.sh: builds the fuzzers and runs each for a while; TAP, one case a target.
 #
 # usage: run.sh [TARGET ...]        FUZZ_SECONDS (5): time for each target
-#                                   FUZZ_RUNS (no limit): inputs for each target
 #        run.sh --build             only builds them
 #
 # What a run finds stays in build/fuzz/corpus for the next one; an input that
@@ -25,7 +24,7 @@ mkdir -p $build/crashes
 hang_seconds=10 blocked_seconds=300 timed_out=70
 
 fuzz_with_timeout() {
-	"$programs/${target}_fuzz" -max_total_time="$seconds" -runs="${FUZZ_RUNS:--1}" -max_len=8192 -rss_limit_mb=2048 \
+	"$programs/${target}_fuzz" -max_total_time="$seconds" -max_len=8192 -rss_limit_mb=2048 \
 		-timeout="$1" -timeout_exitcode=$timed_out -print_funcs=0 -print_final_stats=1 \
 		-artifact_prefix="$build/crashes/$target-" "$found" $seeds
 }

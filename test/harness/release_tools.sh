@@ -5,6 +5,6 @@ release_tools=(actionlint kubernetes-helm docker-compose)
 
 if ! hash actionlint helm docker-compose 2>/dev/null && has_tools micromamba &&
 	cached release-tools "${release_tools[*]}" \
-		timeout 600 micromamba create -q -y -p ./tools --override-channels -c conda-forge "${release_tools[@]}"; then
+		timeout 600 micromamba create -y -p ./tools --override-channels -c conda-forge "${release_tools[@]}"; then
 	PATH=${cached_dir:?}/tools/bin:$PATH
 fi

@@ -20,7 +20,7 @@ SECONDS = int(os.environ.get("CARELESS_SECONDS") or (0 if SCALE == 1 else 180 * 
 SEED = int(os.environ.get("SEED", "1"))
 SCRIPT = os.environ.get("CARELESS_SCRIPT")
 EVIDENCE = Path(os.environ.get("CARELESS_EVIDENCE", REPO / "build/check/cluster_careless/round"))
-IS_SHORT = not (SECONDS or SCRIPT or "SEED" in os.environ)
+IS_SHORT = not (SECONDS or SCRIPT or "SEED" in os.environ or tap.in_long_run("random scripts"))
 
 SHORT_SCRIPT = ["stop peer2; work; isolate peer2; start peer2; work; heal"]
 SHORT_HABITS = ["plain", "transfers", "alias", "recreation", "backups", "backups", "evacuation"]
@@ -110,8 +110,6 @@ def main():
         tap.case("the inventory accepts legal reads and rejects the others", inventory.check_examples)
         for fault, reason in impossible_faults(cluster).items():
             tap.skip(f"the fault {fault}", reason)
-        if IS_SHORT:
-            tap.skip("random scripts, with lost disks and removed peers", "part of make check-long")
         start_peers(cluster)
         run_rounds(cluster)
     tap.finish()
