@@ -41,7 +41,7 @@ download() {
 # working directory, once for each KEY. Put all that decides the contents into KEY.
 cached() {
 	cached_dir=$test_cache/$1-$(sha256sum <<<"$2" | cut -c 1-12)
-	[ -e "$cached_dir.done" ] && [ -d "$cached_dir" ] || download "$1" fill_cached_dir "${@:3}"
+	{ [ -e "$cached_dir.done" ] && [ -d "$cached_dir" ]; } || download "$1" fill_cached_dir "${@:3}"
 }
 
 fill_cached_dir() {

@@ -68,7 +68,7 @@ lint_cpp() {
 	units=$(tidy_units "$work") || bail_out "cmake/unity.py failed"
 	checked=$(files '(cpp|h)' none | paste -sd '|')
 	check clang-tidy "$units" -P "${JOBS:-$(nproc)}" -I '{}' \
-		nice test/lint/cached_tidy.sh "$test_cache/clang-tidy" "(^|/)($checked)\$" '{}' -std=c++20 -w \
+		test/lint/cached_tidy.sh "$test_cache/clang-tidy" "(^|/)($checked)\$" '{}' -std=c++20 -w \
 		-D_GNU_SOURCE -DSPDLOG_FMT_EXTERNAL -DSPDLOG_COMPILED_LIB -DVECEXT_TEST_DATA='"data"' \
 		-Isrc -Iinclude -Icluster -Ibench -Itest/unit -isystem "$work/messages" \
 		-isystem "$(pg_config --includedir)" -isystem "$(pg_config --includedir-server)"
