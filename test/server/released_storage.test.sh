@@ -54,8 +54,11 @@ ok "the released sidecar writes collections" scenario write
 sql "CREATE DATABASE own"
 ok "the released extension writes tables" psql -Xq -v ON_ERROR_STOP=1 -d own -f "$repo/test/server/released_storage/write.sql"
 at_least "$(sql -d own "SELECT count(*) FROM failed_tests")" 10 "its answers differ from today's"
-# A concurrent build waits for this transaction, which outlives restarts.
-sql "BEGIN; LOCK qdrant.behind_alias IN ROW EXCLUSIVE MODE; PREPARE TRANSACTION 'delay'"
+# A concurrent build waits for this transaction, which outlives restarts. It locks no view,
+# because the upgrade replaces views before it serves.
+tables=$(sql "SELECT string_agg(DISTINCT indrelid::regclass::text, ', ') FROM qdrant_storage.collection_indexes, pg_index
+	WHERE indexrelid = to_regclass('qdrant_storage.' || index_name) AND payload_field IS NOT NULL")
+sql "BEGIN; LOCK $tables IN ROW EXCLUSIVE MODE; PREPARE TRANSACTION 'delay'"
 files="SELECT pg_relation_filenode('qdrant_storage.' || index_name) FROM qdrant_storage.collection_indexes"
 old_files=$(sql "SELECT ARRAY($files WHERE payload_field IN ('u', 'd', 't'))")
 n_indexes=$(sql "SELECT count(*) FROM qdrant_storage.collection_indexes")
