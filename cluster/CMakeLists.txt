@@ -129,6 +129,8 @@ target_link_libraries(vecextd PRIVATE api_rest api_grpc)
 install(TARGETS vecextd RUNTIME)
 install(PROGRAMS migrate/vecext-migrate TYPE BIN)
 
+# `make check` installs GoogleTest after the quickstart has configured this build. The glob notices that.
+file(GLOB gtest_header CONFIGURE_DEPENDS /usr/include/gtest/gtest.h)
 find_package(GTest QUIET)
 if(GTest_FOUND)
 	# Unit tests of all layers: test/unit/cluster.
