@@ -6,6 +6,7 @@
 # pgvector itself is played by an extension of the same name that defines a type
 # vector and an access method hnsw out of PostgreSQL's own functions.
 . "$(dirname "$0")/../harness/tap.sh"
+. "$harness/place.sh"
 
 # within DATABASE [psql options] STATEMENT
 within() { PGDATABASE=$1 sql "${@:2}"; }
@@ -20,8 +21,6 @@ members_of() {
 		WHERE refclassid = 'pg_extension'::regclass AND deptype = 'e'
 		AND refobjid = (SELECT oid FROM pg_extension WHERE extname = '$2') ORDER BY 1"
 }
-
-extension_directory() { ls -d "$(dirname "$STAGE_BIN")"/../../../share/postgresql/*/extension; }
 
 # ---- one installation with the alias ----
 
@@ -162,7 +161,8 @@ is "$(find "$tap_work/root" -name 'vector*' -o -name 'vecext.so' | sed 's|.*/||'
 server_stop alias
 STAGE_BIN=$("$harness/stage.sh" "$tap_work/pg")
 export STAGE_BIN
-foreign=$(extension_directory)
+foreign=$("$STAGE_BIN/pg_config" --sharedir)/extension
+[[ $foreign == "$(place "$tap_work/pg")"/* ]] || bail_out "$foreign is not in the private copy of PostgreSQL"
 rm -f "$foreign"/vector*
 echo "default_version = '0.8.6'" >"$foreign/vector.control"
 cat >"$foreign/vector--0.8.6.sql" <<'SQL'
