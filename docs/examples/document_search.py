@@ -32,12 +32,12 @@ def store_sections() -> None:
 
 
 def sections() -> Iterator[dict[str, str]]:
-    for page in sorted(MANUAL.glob("*.md")):
+    for page in sorted(MANUAL.rglob("*.md")):
         prose = re.sub(r"(?ms)^```.*?^```", "", page.read_text(encoding="utf-8"))
         for section in re.split(r"(?m)^#+ ", prose)[1:]:
             heading, _, text = section.partition("\n")
             if text.strip():
-                yield {"page": page.name, "heading": heading, "text": text.strip()}
+                yield {"page": page.relative_to(MANUAL).as_posix(), "heading": heading, "text": text.strip()}
 
 
 if __name__ == "__main__":
