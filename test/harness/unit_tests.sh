@@ -7,10 +7,15 @@ cd "$(dirname "$0")/../.."
 build=$1
 shift
 cmake/build.sh "${UNIT_SOURCE:-test/unit}" "$build" "${UNIT_TARGET:-all}" "$@"
-# One test needs a locale with a decimal comma, which few systems have generated.
-mkdir -p "$build/locales"
-[ -d "$build/locales/de_DE.UTF-8" ] || localedef -i de_DE -f UTF-8 "$build/locales/de_DE.UTF-8" || true
-LOCPATH=$(realpath "$build/locales"):/usr/lib/locale ctest --test-dir "$build/${UNIT_FOLDER:-}" --parallel "$(nproc)" --output-on-failure --timeout 900 ${UNIT_EXCLUDE:+--exclude-regex "$UNIT_EXCLUDE"} | awk '
+# A test of the core needs a locale with a decimal comma, which few systems have generated.
+# With LOCPATH, glibc leaks a block while vecextd's libraries load, and LeakSanitizer reports that.
+if [ "${UNIT_TARGET:-}" != cluster_unit ]; then
+	mkdir -p "$build/locales"
+	[ -d "$build/locales/de_DE.UTF-8" ] || localedef -i de_DE -f UTF-8 "$build/locales/de_DE.UTF-8" || true
+	LOCPATH=$(realpath "$build/locales"):/usr/lib/locale
+	export LOCPATH
+fi
+ctest --test-dir "$build/${UNIT_FOLDER:-}" --parallel "$(nproc)" --output-on-failure --timeout 900 ${UNIT_EXCLUDE:+--exclude-regex "$UNIT_EXCLUDE"} | awk '
 	{ print "# " $0 }
 	/^ *[0-9]+\/[0-9]+ +Test +#/ {
 		match($0, /#[0-9]+: [^ ]+/)

@@ -31,6 +31,12 @@ add_subdirectory(${repo}/cluster cluster EXCLUDE_FROM_ALL)
 add_subdirectory(${repo}/test/unit unit)
 if(coverage)
   add_subdirectory(${repo}/test/fuzz fuzz)
+else()
+  add_library(hidden_synchronization OBJECT hidden_synchronization.cpp)
+  foreach(name pthread_mutex_clocklock epoll_ctl epoll_wait grpc_server_request_call grpc_completion_queue_next)
+    target_link_options(hidden_synchronization INTERFACE LINKER:--wrap=${name})
+  endforeach()
+  set_property(TARGET vecextd cluster_unit APPEND PROPERTY LINK_LIBRARIES hidden_synchronization)
 endif()
 
 # Only the core runs long enough to repay the optimizer. The ordinary build checks the warnings.

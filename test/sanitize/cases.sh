@@ -2,6 +2,8 @@
 # cases.sh: what the suites of an instrumented vecextd share. Source it after tap.sh.
 # shellcheck source=test/sanitize/options.sh
 . "${repo:?}/test/sanitize/options.sh"
+# shellcheck source=test/harness/clients.sh
+. "${harness:?}/clients.sh"
 
 # use_sanitizer address|thread: builds vecextd with it, and sets VECEXTD.
 use_sanitizer() {
@@ -18,6 +20,8 @@ run_cluster_unit() {
 # load_one_node: every route, REST and gRPC load together, and an orderly end without a finding.
 load_one_node() {
 	local port pid log grpc_load seconds=60
+	# When a deadline passes, Debian's grpcio may reset a stream that it never opened. HTTP/2 then ends the connection.
+	python_client python || skip_all "grpcio: $missing"
 	port=$(free_port)
 	# AddressSanitizer holds back freed memory. With its default of 256 MB, that would look like a leak.
 	"$harness/sidecar.sh" start "${tap_work:?}/node" "$port" ASAN_OPTIONS="$ASAN_OPTIONS:quarantine_size_mb=32" \
@@ -29,7 +33,8 @@ load_one_node() {
 
 	export PYTHONPATH=$repo/test/e2e/python PYTHONDONTWRITEBYTECODE=1
 	adopt walk python3 "$repo/test/e2e/schema/walk.py" "http://127.0.0.1:$port"
-	"$repo/test/e2e/cluster/run.sh" grpc_load.py $((port + 10000)) $seconds >"$tap_work/grpc.tap" 2>&1 &
+	PEERS_PYTHON=$client_dir/bin/python GRPC_ENABLE_FORK_SUPPORT=0 \
+		"$repo/test/e2e/cluster/run.sh" grpc_load.py $((port + 10000)) $seconds >"$tap_work/grpc.tap" 2>&1 &
 	grpc_load=$!
 	adopt soak python3 "$repo/test/e2e/soak/soak.py" "http://127.0.0.1:$port" "$pid" $seconds "${SEED:-1}"
 	wait $grpc_load

@@ -130,7 +130,7 @@ std::string refusal(const std::string &path, const std::string &body)
 {
 	const Access access = Access::collections({{"c", CollectionAccess::kRead}});
 	const Row row{"", "POST", "/collections/{collection_name}/points/" + path, {}};
-	const std::vector<Route> routes = point_routes(nullptr);
+	const std::vector<Route> routes = point_routes(std::make_shared<dispatch::Dispatcher>(nullptr));
 	http::Request request;
 	request.body = body;
 	try {

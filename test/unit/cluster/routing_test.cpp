@@ -131,6 +131,12 @@ protected:
 		return arrival;
 	}
 
+	size_t count_ids()
+	{
+		const std::lock_guard lock(mutex_);
+		return ids_.size();
+	}
+
 	/* The peers in the order of their calls. "!" marks a request to take over. */
 	std::string asked()
 	{
@@ -189,7 +195,7 @@ TEST_F(ShardRouting, TheHighestActiveReplicaSucceedsALeaderThatIsDown)
 	placement_->set_state(3, model::ReplicaState::kDead);
 	update();
 	EXPECT_EQ(asked(), "13!2!");
-	EXPECT_EQ(ids_.size(), 3u);
+	EXPECT_EQ(count_ids(), 3u);
 	peers_[2]->stop();
 	EXPECT_TRUE(fails_with("Service internal error: The update of shard 0 on peer 1", [&] { update(); }));
 }
@@ -205,7 +211,7 @@ TEST_F(ShardRouting, ASilentLeadersUpdateIsRepeatedUnderItsId)
 	placement_->set_state(2, model::ReplicaState::kDead);
 	EXPECT_EQ(update(), 3u);
 	EXPECT_EQ(asked(), "13!");
-	EXPECT_EQ(ids_.size(), 1u);
+	EXPECT_EQ(count_ids(), 1u);
 }
 
 TEST_F(ShardRouting, AnUnavailableLeaderIsReplacedIfItHasASuccessor)
@@ -216,7 +222,7 @@ TEST_F(ShardRouting, AnUnavailableLeaderIsReplacedIfItHasASuccessor)
 	start();
 	EXPECT_EQ(update(), 2u);
 	EXPECT_EQ(asked(), "13!2!");
-	EXPECT_EQ(ids_.size(), 1u);
+	EXPECT_EQ(count_ids(), 1u);
 	for (const PeerId id : {2, 3})
 		placement_->set_state(id, model::ReplicaState::kDead);
 	EXPECT_TRUE(fails_with("Shard temporarily unavailable: behind", [&] { update(); }));
