@@ -239,12 +239,13 @@ use primary
 
 # Beside writers: rows come and go, are merged and vacuumed meanwhile.
 sql "CREATE TABLE busy (id int, val vector(24)); CREATE INDEX busy_idx ON busy USING hnsw (val vector_l2_ops) WITH (pending_limit = 50)" >/dev/null
+# A writer that waited for the other's rows could deadlock with it.
 writer() {
 	local i
 	for i in $(seq $(scaled 40)); do
 		sql "INSERT INTO busy SELECT i, sample_vector($i * 1000 + i, 24) FROM generate_series(1, 100) i;
 			UPDATE busy SET val = sample_vector(id + $1, 24) WHERE id % 10 = $1;
-			DELETE FROM busy WHERE id % 50 = $i % 50" >/dev/null
+			DELETE FROM busy WHERE ctid IN (SELECT ctid FROM busy WHERE id % 50 = $i % 50 FOR UPDATE SKIP LOCKED)" >/dev/null
 		sql "VACUUM busy" >/dev/null
 	done
 }

@@ -26,7 +26,8 @@ again "UPDATE t SET payload = payload || jsonb_build_object('city', 'c' || (rand
 	"INSERT INTO t SELECT i, jsonb_build_object('city', 'n' || i % 50, 'kind', 9) FROM generate_series(1, 400) AS i" \
 	"BEGIN; DELETE FROM t WHERE id % 10 = 5; ROLLBACK" >"$tap_work/writer.log" 2>&1 &
 writer=$!
-again "DELETE FROM t WHERE $some" "VACUUM t" "SELECT gin_clean_pending_list('t_kind')" >"$tap_work/vacuum.log" 2>&1 &
+again "DELETE FROM t WHERE ctid IN (SELECT ctid FROM t WHERE $some FOR UPDATE SKIP LOCKED)" \
+	"VACUUM t" "SELECT gin_clean_pending_list('t_kind')" >"$tap_work/vacuum.log" 2>&1 &
 vacuum=$!
 rounds=0 wrong=
 while [ -z "$wrong" ] && { [ $SECONDS -lt $ends ] || [ $rounds -lt 5 ]; }; do
