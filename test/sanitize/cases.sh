@@ -21,7 +21,7 @@ run_cluster_unit() {
 load_one_node() {
 	local port pid log grpc_load seconds=60
 	# When a deadline passes, Debian's grpcio may reset a stream that it never opened. HTTP/2 then ends the connection.
-	python_client python || skip_all "grpcio: $missing"
+	python_client python || skip_all "grpcio: ${missing:?}"
 	port=$(free_port)
 	# AddressSanitizer holds back freed memory. With its default of 256 MB, that would look like a leak.
 	"$harness/sidecar.sh" start "${tap_work:?}/node" "$port" ASAN_OPTIONS="$ASAN_OPTIONS:quarantine_size_mb=32" \
@@ -33,7 +33,7 @@ load_one_node() {
 
 	export PYTHONPATH=$repo/test/e2e/python PYTHONDONTWRITEBYTECODE=1
 	adopt walk python3 "$repo/test/e2e/schema/walk.py" "http://127.0.0.1:$port"
-	PEERS_PYTHON=$client_dir/bin/python GRPC_ENABLE_FORK_SUPPORT=0 \
+	PEERS_PYTHON=${client_dir:?}/bin/python GRPC_ENABLE_FORK_SUPPORT=0 \
 		"$repo/test/e2e/cluster/run.sh" grpc_load.py $((port + 10000)) $seconds >"$tap_work/grpc.tap" 2>&1 &
 	grpc_load=$!
 	adopt soak python3 "$repo/test/e2e/soak/soak.py" "http://127.0.0.1:$port" "$pid" $seconds "${SEED:-1}"

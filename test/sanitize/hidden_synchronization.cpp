@@ -6,6 +6,8 @@
 #include <pthread.h>
 #include <sanitizer/tsan_interface.h>
 #include <sys/epoll.h>
+#include <sys/syscall.h>
+#include <unistd.h>
 
 #include <array>
 #include <cstdint>
@@ -43,9 +45,11 @@ int wrapped_pthread_mutex_clocklock(pthread_mutex_t *mutex, clockid_t clock, con
 /* Arming a descriptor hands its object to the thread that gets the event. The sanitizer misses EPOLL_CTL_MOD. */
 int wrapped_epoll_ctl(int epoll, int operation, int descriptor, epoll_event *event) noexcept
 {
-	if (operation == EPOLL_CTL_MOD)
-		__tsan_release(token_of(*event));
-	return real_epoll_ctl(epoll, operation, descriptor, event);
+	if (operation != EPOLL_CTL_MOD)
+		return real_epoll_ctl(epoll, operation, descriptor, event);
+	__tsan_release(token_of(*event));
+	/* The interceptor would record a use of the descriptor after the release. */
+	return static_cast<int>(syscall(SYS_epoll_ctl, epoll, operation, descriptor, event));
 }
 
 int wrapped_epoll_wait(int epoll, epoll_event *events, int room, int milliseconds)
