@@ -207,9 +207,10 @@ TEST_F(ShardRouting, ASilentLeadersUpdateIsRepeatedUnderItsId)
 			call.hang();
 		return call.peer;
 	};
-	start(2s);
+	/* ThreadSanitizer stops all threads for seconds while it looks up the symbols of a suppressed report. */
+	start(std::getenv("TSAN_OPTIONS") != nullptr ? 50s : 2s);
 	placement_->set_state(2, model::ReplicaState::kDead);
-	EXPECT_EQ(update(), 3u);
+	EXPECT_EQ(update(90s), 3u);
 	EXPECT_EQ(asked(), "13!");
 	EXPECT_EQ(count_ids(), 1u);
 }
