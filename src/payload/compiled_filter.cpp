@@ -67,6 +67,33 @@ static const filter::Condition *compile_or_raise(const filter::JsonValue &filter
 	return condition;
 }
 
+filter::PayloadPath read_path(const text *path, MemoryContext context)
+{
+	const MemoryContext before = MemoryContextSwitchTo(context);
+	const char *copy = text_to_cstring(path);
+	MemoryContextSwitchTo(before);
+	filter::PayloadPath steps;
+	pg::raise_if_error(pg::guarded([&]() -> Status {
+		const auto read = filter::parse_path(copy, pg::throwing_arena(context));
+		if (!read.is_ok())
+			return Status::error(ErrorKind::kInvalidParameter, "invalid payload path \"%s\"", copy)
+				.detail("%s", read.status().message());
+		steps = read.value();
+		return Status::ok();
+	}));
+	return steps;
+}
+
+filter::FieldType read_field_type(const text *name)
+{
+	if (const auto type = filter::field_type_named(view_of(name)))
+		return *type;
+	ereport(ERROR, errcode(ERRCODE_INVALID_PARAMETER_VALUE),
+			errmsg("invalid type of a payload field: \"%s\"", text_to_cstring(name)),
+			errdetail("A field's type is keyword, integer, float, bool, datetime, uuid, geo or text."));
+	pg_unreachable();
+}
+
 const filter::Condition *compile_filter(const Jsonb *filter, const Jsonb *schema, MemoryContext context)
 {
 	require_utf8();

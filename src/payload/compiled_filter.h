@@ -22,6 +22,10 @@ void require_utf8();
 /* The tree of a jsonb, in `context`. */
 const filter::JsonValue *json_of(const Jsonb *jsonb, MemoryContext context);
 
+/* Both raise an error that names the bad value. */
+filter::PayloadPath read_path(const text *path, MemoryContext context);
+filter::FieldType read_field_type(const text *name);
+
 /* `schema` may be null. Raises what compile_filter() and read_field_schema()
  * report. */
 const filter::Condition *compile_filter(const Jsonb *filter, const Jsonb *schema, MemoryContext context);

@@ -46,50 +46,15 @@ FacetState *new_state(FieldType type, uint32_t limit, MemoryContext context)
 	return state;
 }
 
-FieldType read_facet_type(const text *name)
-{
-	const auto type = filter::field_type_named(payload::view_of(name));
-	if (!type || !filter::has_facets(*type))
-		ereport(ERROR, errcode(ERRCODE_INVALID_PARAMETER_VALUE),
-				errmsg("invalid type of a facet: \"%s\"", text_to_cstring(name)),
-				errdetail("Values of type keyword, integer, bool and uuid can be counted."));
-	return *type;
-}
-
-filter::PayloadPath read_path(const text *path, MemoryContext context)
-{
-	const MemoryContext before = MemoryContextSwitchTo(context);
-	const char *copy = text_to_cstring(path);
-	MemoryContextSwitchTo(before);
-	filter::PayloadPath steps;
-	pg::raise_if_error(pg::guarded([&]() -> Status {
-		const auto read = filter::parse_path(copy, pg::throwing_arena(context));
-		if (!read.is_ok())
-			return Status::error(ErrorKind::kInvalidParameter, "invalid payload path \"%s\"", copy)
-				.detail("%s", read.status().message());
-		steps = read.value();
-		return Status::ok();
-	}));
-	return steps;
-}
-
-uint32_t read_limit(FunctionCallInfo fcinfo, int argument)
-{
-	const int32 limit = PG_ARGISNULL(argument) ? PG_INT32_MAX : PG_GETARG_INT32(argument);
-	if (limit < 0)
-		ereport(ERROR, errcode(ERRCODE_INVALID_PARAMETER_VALUE),
-				errmsg("the number of values of a facet must not be negative"));
-	return static_cast<uint32_t>(limit);
-}
-
 /* From the arguments of the first row. */
 FacetState *first_state(FunctionCallInfo fcinfo, MemoryContext context)
 {
 	payload::require_utf8();
 	if (PG_ARGISNULL(2) || PG_ARGISNULL(3))
 		ereport(ERROR, errcode(ERRCODE_NULL_VALUE_NOT_ALLOWED), errmsg("path and type of a facet must not be null"));
-	FacetState *state = new_state(read_facet_type(PG_GETARG_TEXT_PP(3)), read_limit(fcinfo, 4), context);
-	state->path = read_path(PG_GETARG_TEXT_PP(2), context);
+	FacetState *state =
+		new_state(payload::read_facet_type(PG_GETARG_TEXT_PP(3)), payload::read_facet_limit(fcinfo, 4), context);
+	state->path = payload::read_path(PG_GETARG_TEXT_PP(2), context);
 	return state;
 }
 
@@ -137,6 +102,25 @@ void add_all(const filter::FacetCounts &from, FacetState *state)
 }
 
 } /* namespace */
+
+FieldType payload::read_facet_type(const text *name)
+{
+	const auto type = filter::field_type_named(payload::view_of(name));
+	if (!type || !filter::has_facets(*type))
+		ereport(ERROR, errcode(ERRCODE_INVALID_PARAMETER_VALUE),
+				errmsg("invalid type of a facet: \"%s\"", text_to_cstring(name)),
+				errdetail("Values of type keyword, integer, bool and uuid can be counted."));
+	return *type;
+}
+
+uint32_t payload::read_facet_limit(FunctionCallInfo fcinfo, int argument)
+{
+	const int32 limit = PG_ARGISNULL(argument) ? PG_INT32_MAX : PG_GETARG_INT32(argument);
+	if (limit < 0)
+		ereport(ERROR, errcode(ERRCODE_INVALID_PARAMETER_VALUE),
+				errmsg("the number of values of a facet must not be negative"));
+	return static_cast<uint32_t>(limit);
+}
 
 Datum payload::facet_jsonb(const filter::FacetCounts &counts, uint32_t limit)
 {

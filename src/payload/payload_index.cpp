@@ -160,16 +160,6 @@ struct QueryKey {
 	bool takes_keyless;
 };
 
-filter::Lookup plan(const filter::FieldIndex &index, const filter::Condition &query)
-{
-	filter::Lookup lookup = {};
-	pg::raise_if_error(pg::guarded([&] {
-		lookup = filter::plan_lookup(index, query, pg::throwing_arena(CurrentMemoryContext));
-		return Status::ok();
-	}));
-	return lookup;
-}
-
 Datum extract_query(FunctionCallInfo fcinfo, FieldType type)
 {
 	auto *n_keys = reinterpret_cast<int32 *>(PG_GETARG_POINTER(1));
@@ -177,7 +167,7 @@ Datum extract_query(FunctionCallInfo fcinfo, FieldType type)
 	auto *extra = reinterpret_cast<Pointer **>(PG_GETARG_POINTER(4));
 	auto *mode = reinterpret_cast<int32 *>(PG_GETARG_POINTER(6));
 	const filter::Condition *query = payload::compile_query(PG_GETARG_JSONB_P(0), CurrentMemoryContext);
-	const filter::Lookup lookup = plan(field_of_call(fcinfo, type), *query);
+	const filter::Lookup lookup = payload::lookup_of(field_of_call(fcinfo, type), *query);
 	*n_keys = static_cast<int32>(lookup.size);
 	if (!lookup.possible) {
 		*n_keys = 0;
@@ -201,29 +191,10 @@ Datum extract_query(FunctionCallInfo fcinfo, FieldType type)
 	PG_RETURN_POINTER(datums);
 }
 
-const QueryKey &query_key(FunctionCallInfo fcinfo)
+Datum compare_partial(FunctionCallInfo fcinfo, FieldType type, const IndexKey &key)
 {
-	return *reinterpret_cast<const QueryKey *>(PG_GETARG_POINTER(3));
-}
-
-/* 0 when a key is in the range, 1 when it is above, -1 when it is the low end and
- * that does not belong. */
-template <class T> int32 compare_range(const QueryKey &query, T low, T high, T key)
-{
-	if (key > high || (key == high && !query.key.high_belongs))
-		return 1;
-	return key == low && !query.key.low_belongs ? -1 : 0;
-}
-
-/* As compare_range(), for the keys of all elements or of one slot. No string begins like the key of a slot. */
-int32 compare_substring(const LookupKey &query, std::string_view key)
-{
-	if (!key.starts_with(query.key.bytes))
-		return 1;
-	key.remove_prefix(query.key.bytes.size());
-	if (key.starts_with('\xff'))
-		return 1;
-	return filter::may_hold_substring(key, query.high.bytes) ? 0 : -1;
+	const auto *query = reinterpret_cast<const QueryKey *>(PG_GETARG_POINTER(3));
+	PG_RETURN_INT32(static_cast<int32>(filter::match_key(type, query->key, key)));
 }
 
 /* Whether a row with some of these keys passes. */
@@ -243,6 +214,16 @@ GinTernaryValue judge_keys(const GinTernaryValue *found, const Pointer *extra, i
 }
 
 } /* namespace */
+
+filter::Lookup payload::lookup_of(const filter::FieldIndex &index, const filter::Condition &query)
+{
+	filter::Lookup lookup = {};
+	pg::raise_if_error(pg::guarded([&] {
+		lookup = filter::plan_lookup(index, query, pg::throwing_arena(CurrentMemoryContext));
+		return Status::ok();
+	}));
+	return lookup;
+}
 
 const char *payload::path_of_index(bytea *options)
 {
@@ -266,7 +247,7 @@ bool payload::field_of_index(const char *opfamily, bytea *options, filter::Field
 bool payload::narrows_down(const char *opfamily, bytea *options, const filter::Condition &query)
 {
 	filter::FieldIndex index = {};
-	return field_of_index(opfamily, options, &index) && plan(index, query).possible;
+	return field_of_index(opfamily, options, &index) && lookup_of(index, query).possible;
 }
 
 bool payload::reads_all_keys(const char *opfamily, bytea *options, const filter::Condition &query)
@@ -274,7 +255,7 @@ bool payload::reads_all_keys(const char *opfamily, bytea *options, const filter:
 	filter::FieldIndex index = {};
 	if (!field_of_index(opfamily, options, &index) || index.type != FieldType::kKeyword)
 		return false;
-	const filter::Lookup lookup = plan(index, query);
+	const filter::Lookup lookup = lookup_of(index, query);
 	return std::any_of(lookup.keys, lookup.keys + lookup.size,
 					   [](const LookupKey &key) { return key.kind == LookupKey::kSubstring; });
 }
@@ -316,32 +297,19 @@ PAYLOAD_FIELD(uuid, FieldType::kUuid)
 PAYLOAD_FIELD(geo, FieldType::kGeo)
 PAYLOAD_FIELD(text, FieldType::kText)
 
-/* Keys that begin with the query's, that may hold its substring, or all outdated ones. */
 VECEXT_FUNCTION(vecext_payload_compare_bytes)
 {
-	const bytea *prefix = PG_GETARG_BYTEA_PP(0), *key = PG_GETARG_BYTEA_PP(1);
-	const std::string_view text(VARDATA_ANY(key), VARSIZE_ANY_EXHDR(key));
-	if (query_key(fcinfo).key.kind == LookupKey::kOutdated)
-		PG_RETURN_INT32(filter::is_outdated_key(text) ? 0 : 1);
-	if (query_key(fcinfo).key.kind == LookupKey::kSubstring)
-		PG_RETURN_INT32(compare_substring(query_key(fcinfo).key, text));
-	PG_RETURN_INT32(text.starts_with({VARDATA_ANY(prefix), VARSIZE_ANY_EXHDR(prefix)}) ? 0 : 1);
+	return compare_partial(fcinfo, FieldType::kKeyword, {payload::view_of(PG_GETARG_BYTEA_PP(1)), 0, 0});
 }
 
 VECEXT_FUNCTION(vecext_payload_compare_integers)
 {
-	const QueryKey &query = query_key(fcinfo);
-	const int64_t key = PG_GETARG_INT64(1);
-	const int32 order = compare_range(query, query.key.key.integer, query.key.high.integer, key);
-	if (order == 0 && query.key.kind == LookupKey::kWholeRange && !filter::is_in_whole_range(query.key, key))
-		PG_RETURN_INT32(-1);
-	PG_RETURN_INT32(order);
+	return compare_partial(fcinfo, FieldType::kInteger, {{}, PG_GETARG_INT64(1), 0});
 }
 
 VECEXT_FUNCTION(vecext_payload_compare_floats)
 {
-	const QueryKey &query = query_key(fcinfo);
-	PG_RETURN_INT32(compare_range(query, query.key.key.number, query.key.high.number, PG_GETARG_FLOAT8(1)));
+	return compare_partial(fcinfo, FieldType::kFloat, {{}, 0, PG_GETARG_FLOAT8(1)});
 }
 
 /* Whether a row with these keys passes. Without keys every row may. */

@@ -12,7 +12,10 @@ namespace vecext::payload {
  * operator class, of which it keeps views; false for an index of another kind. */
 bool field_of_index(const char *opfamily, bytea *options, filter::FieldIndex *index);
 
-/* Its path, as written. */
+/* filter::plan_lookup() in the current memory context. */
+filter::Lookup lookup_of(const filter::FieldIndex &index, const filter::Condition &query);
+
+/* The path of an index, as written. */
 const char *path_of_index(bytea *options);
 
 /* Whether an index with this operator family (by name, payload_*_ops) and these

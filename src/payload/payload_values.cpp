@@ -37,16 +37,6 @@ Field field_of(FunctionCallInfo fcinfo)
 			pg::value_or_raise(filter::parse_path(payload::view_of(PG_GETARG_TEXT_PP(1)), arena))};
 }
 
-FieldType read_type(const text *name)
-{
-	if (const auto type = filter::field_type_named(payload::view_of(name)))
-		return *type;
-	ereport(ERROR, errcode(ERRCODE_INVALID_PARAMETER_VALUE),
-			errmsg("invalid type of a payload field: \"%s\"", text_to_cstring(name)),
-			errdetail("A field's type is keyword, integer, float, bool, datetime, uuid, geo or text."));
-	pg_unreachable();
-}
-
 template <class T> ArenaVector<T> empty_list()
 {
 	ArenaVector<T> list;
@@ -130,6 +120,6 @@ VECEXT_FUNCTION(vecext_payload_distinct_datetimes)
 VECEXT_FUNCTION(vecext_payload_has_value)
 {
 	const Field field = field_of(fcinfo);
-	const FieldType type = read_type(PG_GETARG_TEXT_PP(2));
+	const FieldType type = payload::read_field_type(PG_GETARG_TEXT_PP(2));
 	PG_RETURN_BOOL(filter::any_indexed_value(type, field.path, field.payload, [](const FieldValue &) { return true; }));
 }

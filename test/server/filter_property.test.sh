@@ -92,6 +92,22 @@ done
 check "Vector Search in generic plans" "SET plan_cache_mode = force_generic_plan; SET enable_sort = off" \
 	"prepared('SELECT id FROM indexed WHERE ' || condition || ' $ordered', parameters)"
 
+query="jsonb_build_array(filter, field_schema)"
+for state in "before VACUUM" "after VACUUM"; do
+	check "payload_sample() of all matches, $state" "" \
+		"ARRAY(SELECT id FROM indexed WHERE ctid = ANY ((SELECT payload_sample('indexed', $query, 1000))::tid[]) ORDER BY id)"
+	no_rows "SELECT filter FROM filters WHERE payload_count('indexed', $query) <> cardinality(ids)" "payload_count(), $state"
+	no_rows "SELECT path, filter FROM filters, (VALUES ('city', 'keyword'), ('n', 'integer'), ('on', 'bool'), ('ref', 'uuid')) AS f (key, type),
+			unnest(ARRAY[key, 'offers[].' || key]) AS path
+		WHERE payload_count_values('indexed', $query, 999, path, type) <> (SELECT payload_facet(payload, path, type, 999) FROM plain WHERE id = ANY (ids))" \
+		"payload_count_values(), $state"
+	no_rows "SELECT path FROM (VALUES ('text', 'text'), ('n', 'integer'), ('at', 'geo'), ('ref', 'uuid')) AS f (key, type),
+			unnest(ARRAY[key, 'offers[].' || key]) AS path
+		WHERE payload_count_missing('indexed', path, type) <> (SELECT count(*) FROM plain WHERE NOT payload_has_value(payload, path, type))" \
+		"payload_count_missing(), $state"
+	sql "VACUUM indexed"
+done
+
 # the test is worth its time only if indexes and the node are used, and rows found
 sql "CREATE FUNCTION plans_with(pattern text, query text) RETURNS bigint LANGUAGE plpgsql AS \$\$
 	DECLARE f record; line text; n bigint := 0;

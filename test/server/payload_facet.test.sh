@@ -1,15 +1,16 @@
 #!/usr/bin/env bash
-# payload_facet.test.sh: payload_facet(index) beside sessions that insert, change and
-# delete, and VACUUM: in each snapshot it gives what the aggregate gives. Rows that
+# payload_facet.test.sh: reads of payload indexes beside sessions that insert, change and
+# delete, and VACUUM: in each snapshot they give what plain SQL gives. Rows that
 # VACUUM has not seen yet take no memory.
 . "$(dirname "$0")/../harness/tap.sh"
 
 server_start facet fsync=off autovacuum=off
 sql "CREATE EXTENSION vecext;
 	CREATE TABLE t (id int, payload jsonb) WITH (fillfactor = 70);
-	INSERT INTO t SELECT i, jsonb_build_object('city', 'c' || i % 300, 'kind', i % 3) FROM generate_series(1, 20000) AS i;
+	INSERT INTO t SELECT i, jsonb_build_object('city', 'c' || i % 300, 'kind', i % 3, 'n', random()) FROM generate_series(1, 20000) AS i;
 	CREATE INDEX t_id ON t (id);
 	CREATE INDEX t_city ON t USING gin (payload payload_keyword_ops (path = 'city')) WITH (fastupdate = off);
+	CREATE INDEX t_n ON t USING gin (payload payload_float_ops (path = 'n')) WITH (gin_pending_list_limit = 64);
 	CREATE INDEX t_kind ON t USING gin (payload payload_integer_ops (path = 'kind'))"
 sql "VACUUM ANALYZE t"
 ends=$((SECONDS + $(scaled 8)))
@@ -23,17 +24,21 @@ again() {
 }
 some="id % 97 = (SELECT (random() * 96)::int)"
 again "UPDATE t SET payload = payload || jsonb_build_object('city', 'c' || (random() * 400)::int, 'kind', (random() * 3)::int) WHERE $some" \
-	"INSERT INTO t SELECT i, jsonb_build_object('city', 'n' || i % 50, 'kind', 9) FROM generate_series(1, 400) AS i" \
+	"INSERT INTO t SELECT i, jsonb_build_object('city', 'n' || i % 50, 'kind', 9, 'n', random()) FROM generate_series(1, 400) AS i" \
 	"BEGIN; DELETE FROM t WHERE id % 10 = 5; ROLLBACK" >"$tap_work/writer.log" 2>&1 &
 writer=$!
 again "DELETE FROM t WHERE ctid IN (SELECT ctid FROM t WHERE $some FOR UPDATE SKIP LOCKED)" \
 	"VACUUM t" "SELECT gin_clean_pending_list('t_kind')" >"$tap_work/vacuum.log" 2>&1 &
 vacuum=$!
+one_kind='{"must": {"key": "kind", "match": {"value": 1}}}'
 rounds=0 wrong=
 while [ -z "$wrong" ] && { [ $SECONDS -lt $ends ] || [ $rounds -lt 5 ]; }; do
 	wrong=$(sql "BEGIN ISOLATION LEVEL REPEATABLE READ;
 		SELECT 'city' WHERE payload_facet('t_city', 100000) <> (SELECT payload_facet(payload, 'city', 'keyword', NULL) FROM t);
 		SELECT 'kind' WHERE payload_facet('t_kind', 100000) <> (SELECT payload_facet(payload, 'kind', 'integer', NULL) FROM t);
+		SELECT 'count' WHERE payload_count('t', '$one_kind') <> (SELECT count(*) FROM t WHERE payload->>'kind' = '1');
+		SELECT 'order' FROM unnest('{false, true}'::bool[]) AS descending
+			WHERE cardinality(payload_first_by_value('t', '{}', 10000000, 'n', 'float', descending)) <> (SELECT count(payload->'n') FROM t);
 		SELECT pg_sleep(0.05);
 		SELECT 'city later' WHERE payload_facet('t_city', 100000) <> (SELECT payload_facet(payload, 'city', 'keyword', NULL) FROM t);
 		COMMIT" 2>&1 | grep -v '^$')

@@ -118,6 +118,44 @@ KeyOwner owner_of_key(int64_t key, int64_t *integer) noexcept;
 /* Of a key between the ends of the range: whether it is of a whole number that is asked for. */
 bool is_in_whole_range(const LookupKey &range, int64_t key) noexcept;
 
+inline bool has_byte_keys(FieldType type)
+{
+	return type == FieldType::kKeyword || type == FieldType::kUuid || type == FieldType::kText;
+}
+
+/* The numbers are those of GIN's comparePartial. */
+enum class KeyMatch : int8_t { kSkip = -1, kMatch = 0, kBeyond = 1 };
+
+/* Whether a lookup asks for a key that is not below its own. After kBeyond, no greater key matches. */
+KeyMatch match_key(FieldType type, const LookupKey &lookup, const IndexKey &key) noexcept;
+
+/* The keys of version 1 in a datetime index, and the key of payloads without tokens in a text index. */
+extern const LookupKey kOutdatedTimesLookup, kTokenlessLookup;
+
+/* Whether a key is one of key_in_slot(). These follow all others. */
+bool is_slot_key(const FieldIndex &index, const IndexKey &key) noexcept;
+
+/* Where the values of a key stand in the order of an integer, float or datetime field. */
+struct KeyRank {
+	enum Kind : uint8_t {
+		kNoValue,     /* a fraction in an integer index, or an outdated key */
+		kOneValue,    /* exactly `value` */
+		kCloseValues, /* integers that a double cannot tell apart */
+		kUnknown,     /* at an end of the order; its rows may have no value */
+	};
+
+	Kind kind;
+	double value; /* never falls as keys rise */
+
+	/* Whether all its rows have a value at or after `start`, which may be a rounded integer. */
+	bool surely_follows(double start, bool descending) const noexcept;
+};
+
+KeyRank rank_of_key(const FieldIndex &index, const IndexKey &key) noexcept;
+
+/* No value at or after `start` has a key before this one, unless that key is outdated. */
+IndexKey first_key_from(const FieldIndex &index, double start, bool descending) noexcept;
+
 /* The place of a point on the curve. */
 int64_t geo_key(GeoPoint point) noexcept;
 

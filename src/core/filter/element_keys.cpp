@@ -13,7 +13,7 @@ namespace {
 
 static_assert(kElementSlots == 8, "The keys of stored indexes depend on it.");
 
-constexpr double kGreatestOrdinaryFloat = 0x1p1000;
+constexpr int64_t kFirstSlotInteger = INT64_C(15) << 59;
 
 std::string_view bytes_in_slot(std::string_view key, uint32_t slot, Arena arena)
 {
@@ -26,8 +26,8 @@ std::string_view bytes_in_slot(std::string_view key, uint32_t slot, Arena arena)
 
 int64_t integer_in_slot(int64_t key, uint32_t slot)
 {
-	constexpr int64_t kFirst = INT64_C(15) << 59, kHalfSlot = INT64_C(1) << 55;
-	return kFirst + (2 * int64_t{slot} + 1) * kHalfSlot + std::clamp(key, -kHalfSlot, kHalfSlot - 1);
+	constexpr int64_t kHalfSlot = INT64_C(1) << 55;
+	return kFirstSlotInteger + (2 * int64_t{slot} + 1) * kHalfSlot + std::clamp(key, -kHalfSlot, kHalfSlot - 1);
 }
 
 double float_in_slot(double key, uint32_t slot)
@@ -55,6 +55,12 @@ IndexKey key_in_slot(FieldType type, const IndexKey &key, uint32_t slot, Arena a
 	default:
 		return {{}, integer_in_slot(key.integer, slot), 0};
 	}
+}
+
+bool is_slot_key(const FieldIndex &index, const IndexKey &key) noexcept
+{
+	return index.nested.size > 0 && (key.bytes.starts_with("\xff\x03") || key.integer >= kFirstSlotInteger ||
+									 key.number > kGreatestOrdinaryFloat);
 }
 
 void keep_below_slots(ArenaVector<IndexKey> *keys) noexcept

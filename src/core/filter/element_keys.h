@@ -13,6 +13,8 @@
 
 namespace vecext::filter {
 
+inline constexpr double kGreatestOrdinaryFloat = 0x1p1000;
+
 /* Makes the keys of a lookup ask for the elements of one slot. */
 void move_lookup_to_slot(FieldType type, uint32_t slot, Arena arena, std::span<LookupKey> keys);
 

@@ -92,6 +92,37 @@ bool is_exact(double bound)
 	return std::fabs(bound) < 9007199254740992.0;
 }
 
+/* Beyond 2^53 an integer is compared by the double next to it, which may be
+ * up to 512 away. */
+constexpr double kSlack = 4096;
+
+int64_t low_key(double low, bool belongs)
+{
+	if (!is_exact(low))
+		return tagged_key(saturate(std::floor(low) - kSlack), kTagInteger);
+	const auto below = static_cast<int64_t>(std::floor(low));
+	const bool whole = std::floor(low) == low;
+	return tagged_key(below, whole && belongs ? kTagInteger : kTagFraction);
+}
+
+int64_t high_key(double high, bool belongs)
+{
+	if (!is_exact(high))
+		return tagged_key(saturate(std::ceil(high) + kSlack), kTagLast);
+	const auto below = static_cast<int64_t>(std::floor(high));
+	if (std::floor(high) < high)
+		return tagged_key(below, kTagFraction);
+	return belongs ? tagged_key(below, kTagWholeFloat) : tagged_key(below - 1, kTagLast);
+}
+
+/* The least integer of a key. */
+int64_t untagged_key(int64_t key)
+{
+	if (key >= 4 * kOwnKeys)
+		return kOwnKeys + 2 * (key - 4 * kOwnKeys);
+	return key < -4 * kOwnKeys ? 2 * (key + 4 * kOwnKeys) - kOwnKeys : key >> 2;
+}
+
 constexpr int kGeoBits = 26;
 
 int64_t interleave(uint32_t x, uint32_t y)
@@ -366,29 +397,6 @@ private:
 		key->high.integer = high;
 	}
 
-	/* Beyond 2^53 an integer is compared by the double next to it, which may be
-	 * up to 512 away. */
-	static constexpr double kSlack = 4096;
-
-	static int64_t low_key(double low, bool belongs)
-	{
-		if (!is_exact(low))
-			return tagged_key(saturate(std::floor(low) - kSlack), kTagInteger);
-		const auto below = static_cast<int64_t>(std::floor(low));
-		const bool whole = std::floor(low) == low;
-		return tagged_key(below, whole && belongs ? kTagInteger : kTagFraction);
-	}
-
-	static int64_t high_key(double high, bool belongs)
-	{
-		if (!is_exact(high))
-			return tagged_key(saturate(std::ceil(high) + kSlack), kTagLast);
-		const auto below = static_cast<int64_t>(std::floor(high));
-		if (std::floor(high) < high)
-			return tagged_key(below, kTagFraction);
-		return belongs ? tagged_key(below, kTagWholeFloat) : tagged_key(below - 1, kTagLast);
-	}
-
 	bool add_floats(const Test &test)
 	{
 		if (test.kind != TestKind::kNumberRange)
@@ -646,6 +654,45 @@ bool is_in_whole_range(const LookupKey &range, int64_t key) noexcept
 		   (range.integers.empty() || std::binary_search(range.integers.begin(), range.integers.end(), key >> 2));
 }
 
+const LookupKey kOutdatedTimesLookup = {
+	LookupKey::kRange, {{}, -kFarthestTime, 0}, {{}, kFarthestTime, 0}, true, true, false};
+const LookupKey kTokenlessLookup = {LookupKey::kEqual, {"\xff\x02\xff\x02", 0, 0}, {}, true, true, false};
+
+bool KeyRank::surely_follows(double start, bool descending) const noexcept
+{
+	const double ahead = descending ? start - value : value - start;
+	return kind != kUnknown && (kind == kOneValue ? ahead >= 0 : ahead > kSlack);
+}
+
+KeyRank rank_of_key(const FieldIndex &index, const IndexKey &key) noexcept
+{
+	const auto of_integer = [](int64_t integer) {
+		const auto value = static_cast<double>(integer);
+		return KeyRank{is_exact(value) ? KeyRank::kOneValue : KeyRank::kCloseValues, value};
+	};
+	if (index.type == FieldType::kFloat) {
+		const bool is_shared = index.nested.size > 0 && key.number >= kGreatestOrdinaryFloat;
+		return {is_shared ? KeyRank::kUnknown : KeyRank::kOneValue, key.number};
+	}
+	if (index.type == FieldType::kDatetime)
+		return key.integer <= kFarthestTime ? KeyRank{} : of_integer((key.integer - kKeyOf1970) >> 1);
+	if (key.integer <= tagged_key(INT64_MIN, kTagInteger) || key.integer >= tagged_key(INT64_MAX, kTagLast))
+		return {KeyRank::kUnknown, key.integer < 0 ? -HUGE_VAL : HUGE_VAL};
+	int64_t ignored;
+	return owner_of_key(key.integer, &ignored) == KeyOwner::kFractions ? KeyRank{}
+																	   : of_integer(untagged_key(key.integer));
+}
+
+IndexKey first_key_from(const FieldIndex &index, double start, bool descending) noexcept
+{
+	if (index.type == FieldType::kFloat)
+		return {{}, 0, index.nested.size > 0 ? std::min(start, kGreatestOrdinaryFloat) : start};
+	const int64_t key = descending ? high_key(start, true) : low_key(start, true);
+	if (index.type == FieldType::kInteger)
+		return {{}, key, 0};
+	return {{}, time_key({std::clamp(untagged_key(key), -kFarthestTime, kFarthestTime), 0}) + descending, 0};
+}
+
 int64_t geo_key(GeoPoint point) noexcept
 {
 	return interleave(cell_of(point.lon, 180, kGeoBits), cell_of(point.lat, 90, kGeoBits));
@@ -665,7 +712,7 @@ void mark_token_keys(const TextOptions &options, Arena arena, ArenaVector<IndexK
 	for (IndexKey &key : *keys)
 		key.bytes = marked_key(key.bytes, arena);
 	if (keys->empty())
-		keys->push_back({marked_key(kVersionMark, arena), 0, 0});
+		keys->push_back(kTokenlessLookup.key);
 }
 
 Lookup plan_lookup(const FieldIndex &index, const Condition &condition, Arena arena)

@@ -1,1 +1,0 @@
--- 0.3.0 has the SQL objects of 0.2.0. All its changes are in the library.

@@ -1,0 +1,26 @@
+/*
+ * candidates.h: what the payload indexes of a table know about the rows of a filter.
+ */
+#pragma once
+
+#include "payload/read/table.h"
+
+namespace vecext::payload {
+
+/* Every visible row that passes the filter is a candidate. */
+struct Candidates {
+	RowSet rows;
+	bool is_inverted = false; /* the candidates are all rows except these */
+
+	RowSet unsure;           /* candidates among these may fail the filter */
+	bool all_unsure = false; /* any candidate may */
+	RowSet unseen;           /* of `rows`, only these may be invisible */
+
+	bool is_cut_short = false; /* a greater budget may give fewer candidates */
+};
+
+/* A condition whose lookup would cost more than `budget` counts as one without an index.
+ * The result lies in the current memory context. */
+Candidates find_candidates(PayloadTable &table, const filter::Condition &condition, double budget);
+
+} /* namespace vecext::payload */

@@ -1,0 +1,353 @@
+/*
+ * gin_scan.cpp: see gin_scan.h.
+ *
+ * Pages of the entry tree are never deleted, and a split moves keys to the right. So a link stays good after
+ * its page is released. There are no left links: a backward scan descends again for each leaf.
+ * Pending pages and pages of posting trees can be deleted, so one stays locked until the next one is.
+ */
+#include <algorithm>
+#include <cmath>
+#include <utility>
+
+#include "payload/read/gin_scan.h"
+
+extern "C" {
+#include "pgstat.h"
+#include "storage/predicate.h"
+}
+
+namespace vecext::payload {
+
+namespace {
+
+IndexTuple tuple_at(Page page, OffsetNumber offset)
+{
+	return reinterpret_cast<IndexTuple>(PageGetItem(page, PageGetItemId(page, offset)));
+}
+
+template <class T> int three_way(T a, T b)
+{
+	return (a > b) - (a < b);
+}
+
+/* Seven bits a byte, the lowest first. */
+uint64 read_varbyte(const unsigned char *&at)
+{
+	constexpr int kLastShift = 42;
+	uint64 value = *at & 0x7f;
+	for (int shift = 7; (*at++ & 0x80) != 0 && shift <= kLastShift; shift += 7)
+		value |= uint64{*at & 0x7fU} << shift;
+	return value;
+}
+
+} /* namespace */
+
+GinScan::GinScan(PayloadTable &table, const PayloadIndex &index)
+	: table_(table), index_(index.relation), type_(index.field.type)
+{
+	keys_context_ = AllocSetContextCreate(CurrentMemoryContext, "payload keys", ALLOCSET_DEFAULT_SIZES);
+	leaf_keys_.reserve(BLCKSZ);
+	PredicateLockRelation(index_, GetActiveSnapshot());
+	pgstat_count_index_scan(index_);
+}
+
+void GinScan::end()
+{
+	leave_tree();
+	MemoryContextDelete(keys_context_);
+}
+
+/* ---- keys ---- */
+
+/* Keys are too short to be compressed. */
+GinScan::Key GinScan::key_at(Page page, OffsetNumber offset) const
+{
+	const IndexTupleData *tuple = tuple_at(page, offset);
+	const char *data = reinterpret_cast<const char *>(tuple) + IndexInfoFindDataOffset(tuple->t_info);
+	Key key;
+	if ((tuple->t_info & INDEX_NULL_MASK) != 0)
+		key.category = static_cast<GinNullCategory>(*data);
+	else if (filter::has_byte_keys(type_))
+		key.value.bytes = view_of(reinterpret_cast<const text *>(data));
+	else if (type_ == filter::FieldType::kFloat)
+		memcpy(&key.value.number, data, sizeof key.value.number);
+	else
+		memcpy(&key.value.integer, data, sizeof key.value.integer);
+	return key;
+}
+
+GinScan::Key GinScan::copy_of(Key key) const
+{
+	if (std::string_view &bytes = key.value.bytes; !bytes.empty()) {
+		auto *copy = static_cast<char *>(MemoryContextAlloc(keys_context_, bytes.size()));
+		bytes = {copy, bytes.copy(copy, bytes.size())};
+	}
+	return key;
+}
+
+int GinScan::compare(const Key &a, const Key &b) const
+{
+	if (a.category != GIN_CAT_NORM_KEY || b.category != GIN_CAT_NORM_KEY)
+		return three_way(a.category, b.category);
+	if (filter::has_byte_keys(type_))
+		return a.value.bytes.compare(b.value.bytes);
+	return type_ == filter::FieldType::kFloat ? three_way(a.value.number, b.value.number)
+											  : three_way(a.value.integer, b.value.integer);
+}
+
+/* For a key that does not come before the start. */
+filter::KeyMatch GinScan::match(const Key &key) const
+{
+	if (key.category != from_.category)
+		return filter::KeyMatch::kBeyond;
+	return lookup_ != nullptr ? filter::match_key(type_, *lookup_, key.value) : filter::KeyMatch::kMatch;
+}
+
+auto GinScan::pending_order() const
+{
+	return [this](const PendingEntry &a, const PendingEntry &b) {
+		const int order = in_scan_order(a.key, b.key);
+		return order != 0 ? order > 0 : a.posting.bits > b.posting.bits;
+	};
+}
+
+void GinScan::seek_first()
+{
+	seek_from({"", INT64_MIN, -HUGE_VAL}, false);
+}
+
+void GinScan::start(const Key &from, const filter::LookupKey *lookup, bool backward)
+{
+	CHECK_FOR_INTERRUPTS();
+	MemoryContextReset(keys_context_);
+	from_ = from;
+	lookup_ = lookup;
+	backward_ = backward;
+	has_more_leaves_ = true;
+	next_leaf_ = InvalidBlockNumber;
+	entries_.clear();
+	read_pending();
+}
+
+bool GinScan::next_key()
+{
+	leave_tree();
+	while (entries_.empty() && has_more_leaves_)
+		read_leaf();
+	if (entries_.empty() && pending_.empty())
+		return false;
+	if (pending_.empty() || (!entries_.empty() && in_scan_order(entries_.back().key, pending_[0].key) <= 0)) {
+		unread_ = entries_.back();
+		entries_.pop_back();
+	} else {
+		unread_ = {pending_[0].key, 0, 0, InvalidBlockNumber};
+	}
+	key_ = unread_.key;
+	pending_rows_.clear();
+	while (!pending_.empty() && compare(pending_[0].key, key_) == 0) {
+		pending_rows_.push_back(pending_[0].posting);
+		std::pop_heap(pending_.begin(), pending_.end(), pending_order());
+		pending_.pop_back();
+	}
+	gave_pending_ = pending_rows_.empty();
+	return true;
+}
+
+std::span<const Posting> GinScan::next_rows()
+{
+	if (!std::exchange(gave_pending_, true))
+		return {pending_rows_.begin(), pending_rows_.size()};
+	const auto was_pending = [this](Posting posting) {
+		return std::ranges::binary_search(pending_rows_, posting.row(), {}, &Posting::row);
+	};
+	for (;;) {
+		std::span<Posting> rows(leaf_rows_.begin() + unread_.first, unread_.end - unread_.first);
+		unread_.first = unread_.end;
+		if (unread_.tree != InvalidBlockNumber || tree_leaf_ != InvalidBuffer)
+			rows = read_tree_leaf();
+		if (!pending_rows_.empty() && !rows.empty() && rows.back().row() >= pending_rows_[0].row())
+			rows = {rows.begin(), std::remove_if(rows.begin(), rows.end(), was_pending)};
+		if (!rows.empty() || tree_leaf_ == InvalidBuffer)
+			return rows;
+	}
+}
+
+/* ---- the pending list and the entry tree ---- */
+
+Buffer GinScan::lock_page(BlockNumber block) const
+{
+	const Buffer buffer = ReadBuffer(index_, block);
+	LockBuffer(buffer, GIN_SHARE);
+	pg::check_page_age(index_, BufferGetPage(buffer), GetActiveSnapshot());
+	return buffer;
+}
+
+void GinScan::read_pending()
+{
+	pending_.clear();
+	Buffer buffer = lock_page(GIN_METAPAGE_BLKNO);
+	for (BlockNumber block = GinPageGetMeta(BufferGetPage(buffer))->head; block != InvalidBlockNumber;) {
+		UnlockReleaseBuffer(std::exchange(buffer, lock_page(block)));
+		Page page = BufferGetPage(buffer);
+		const OffsetNumber last = PageGetMaxOffsetNumber(page);
+		for (OffsetNumber offset = FirstOffsetNumber; offset <= last; offset++) {
+			const Key key = key_at(page, offset);
+			if (match(key) != filter::KeyMatch::kMatch || in_scan_order(key, from_) < 0)
+				continue;
+			const Row row = row_at(tuple_at(page, offset)->t_tid);
+			if (table_.may_have(row))
+				pending_.push_back({copy_of(key), {row << 1 | table_.is_all_visible(block_of(row))}});
+		}
+		cost_ += last * kPostingCost;
+		block = GinPageGetOpaque(page)->rightlink;
+	}
+	UnlockReleaseBuffer(buffer);
+	std::make_heap(pending_.begin(), pending_.end(), pending_order());
+}
+
+/* Returns `end` if all keys before that offset are below. */
+OffsetNumber GinScan::first_not_below(Page page, OffsetNumber end, const Key &key) const
+{
+	OffsetNumber low = FirstOffsetNumber;
+	while (low < end) {
+		const OffsetNumber middle = (low + end) / 2;
+		if (compare(key_at(page, middle), key) < 0)
+			low = middle + 1;
+		else
+			end = middle;
+	}
+	return low;
+}
+
+/* Returns the locked leaf of a key. A backward scan goes on from the greatest key to the left of it. */
+Buffer GinScan::descend(Key key)
+{
+	cost_ += kDescentCost;
+	has_more_leaves_ = false;
+	for (BlockNumber block = GIN_ROOT_BLKNO;;) {
+		const Buffer buffer = lock_page(block);
+		Page page = BufferGetPage(buffer);
+		OffsetNumber passed = PageGetMaxOffsetNumber(page);
+		if (!GinPageRightMost(page) && compare(key_at(page, passed), key) < 0) {
+			block = GinPageGetOpaque(page)->rightlink;
+		} else if (GinPageIsLeaf(page)) {
+			return buffer;
+		} else {
+			/* A downlink has its child's greatest key, except for the last one of a level. */
+			passed = first_not_below(page, passed, key) - 1;
+			block = GinGetDownlink(tuple_at(page, passed + 1));
+		}
+		if (backward_ && passed != InvalidOffsetNumber) {
+			from_ = copy_of(key_at(page, passed));
+			has_more_leaves_ = true;
+		}
+		UnlockReleaseBuffer(buffer);
+	}
+}
+
+void GinScan::read_leaf()
+{
+	CHECK_FOR_INTERRUPTS();
+	const Key from = from_;
+	const Buffer buffer = next_leaf_ != InvalidBlockNumber ? lock_page(next_leaf_) : descend(from);
+	Page page = BufferGetPage(buffer);
+	const OffsetNumber end = PageGetMaxOffsetNumber(page) + 1;
+	leaf_keys_.clear();
+	leaf_rows_.clear();
+	OffsetNumber offset = backward_ ? FirstOffsetNumber : first_not_below(page, end, from);
+	for (; offset < end; offset++) {
+		const Key key = key_at(page, offset);
+		const filter::KeyMatch found = match(key);
+		if (found == filter::KeyMatch::kBeyond || (backward_ && compare(key, from) > 0))
+			break;
+		if (found == filter::KeyMatch::kMatch)
+			add_entry(key, tuple_at(page, offset));
+		cost_ += kKeyCost;
+	}
+	if (!backward_) {
+		std::reverse(entries_.begin(), entries_.end());
+		next_leaf_ = GinPageGetOpaque(page)->rightlink;
+		has_more_leaves_ = offset == end && next_leaf_ != InvalidBlockNumber;
+	}
+	UnlockReleaseBuffer(buffer);
+}
+
+void GinScan::add_entry(const Key &key, IndexTuple tuple)
+{
+	Entry entry = {key, leaf_rows_.size(), 0, InvalidBlockNumber};
+	const size_t size = key.value.bytes.copy(leaf_keys_.end(), BLCKSZ - leaf_keys_.size());
+	entry.key.value.bytes = {leaf_keys_.end(), size};
+	leaf_keys_.resize(leaf_keys_.size() + size);
+	if (GinIsPostingTree(tuple))
+		entry.tree = GinGetPostingTree(tuple);
+	else if (GinGetNPosting(tuple) > 0)
+		decode(reinterpret_cast<const GinPostingList *>(GinGetPosting(tuple)), 0, leaf_rows_);
+	entry.end = leaf_rows_.size();
+	entries_.push_back(entry);
+}
+
+/* ---- rows ---- */
+
+/* A list has its first row, and then the differences. Its page must be locked. */
+void GinScan::decode(const GinPostingList *list, Row after, ArenaVector<Posting> &rows)
+{
+	if (const uint32 most = rows.size() + list->nbytes + 1; most > rows.capacity())
+		rows.reserve(2 * most);
+	Posting *out = rows.end();
+	const unsigned char *at = list->bytes, *end = at + list->nbytes;
+	for (Row row = row_at(list->first);; row += read_varbyte(at)) {
+		if (row > after && table_.may_have(row))
+			*out++ = {row << 1 | table_.is_all_visible(block_of(row))};
+		if (at >= end)
+			break;
+	}
+	cost_ += static_cast<double>(out - rows.end()) * kPostingCost;
+	rows.resize(out - rows.begin());
+}
+
+/* Locks the first leaf. The leftmost pages are never deleted. */
+void GinScan::enter_tree(BlockNumber root)
+{
+	last_of_tree_ = 0;
+	tree_leaf_ = lock_page(root);
+	while (!GinPageIsLeaf(BufferGetPage(tree_leaf_))) {
+		const BlockNumber child =
+			PostingItemGetBlockNumber(GinDataPageGetPostingItem(BufferGetPage(tree_leaf_), FirstOffsetNumber));
+		UnlockReleaseBuffer(tree_leaf_);
+		tree_leaf_ = lock_page(child);
+	}
+}
+
+/* A split may have moved rows of the last leaf to this one. They are skipped. */
+std::span<Posting> GinScan::read_tree_leaf()
+{
+	CHECK_FOR_INTERRUPTS();
+	if (tree_leaf_ == InvalidBuffer) {
+		enter_tree(std::exchange(unread_.tree, InvalidBlockNumber));
+	} else {
+		LockBuffer(tree_leaf_, GIN_SHARE);
+		tree_leaf_ = ginStepRight(tree_leaf_, index_, GIN_SHARE);
+	}
+	Page page = BufferGetPage(tree_leaf_);
+	pg::check_page_age(index_, page, GetActiveSnapshot());
+	tree_rows_.clear();
+	GinPostingList *list = GinDataLeafPageGetPostingList(page);
+	const char *end = reinterpret_cast<char *>(list) + GinDataLeafPageGetPostingListSize(page);
+	for (; !GinPageIsDeleted(page) && reinterpret_cast<char *>(list) < end; list = GinNextPostingListSegment(list))
+		decode(list, last_of_tree_, tree_rows_);
+	if (!tree_rows_.empty())
+		last_of_tree_ = tree_rows_.back().row();
+	const bool is_last = GinPageRightMost(page);
+	LockBuffer(tree_leaf_, GIN_UNLOCK);
+	if (is_last)
+		leave_tree();
+	return {tree_rows_.begin(), tree_rows_.size()};
+}
+
+void GinScan::leave_tree()
+{
+	if (tree_leaf_ != InvalidBuffer)
+		ReleaseBuffer(std::exchange(tree_leaf_, InvalidBuffer));
+}
+
+} /* namespace vecext::payload */

@@ -1,0 +1,113 @@
+/*
+ * gin_scan.h: reads the keys of a payload index in order, each with its rows.
+ *
+ * PostgreSQL's own scans of GIN give only a bitmap. This one reads the pages (src/backend/access/gin/README).
+ * It reads the pending list first, so it misses no row that moves into the tree meanwhile. A row comes once
+ * for each of its keys. No page is locked between calls.
+ */
+#pragma once
+
+#include "payload/read/table.h"
+
+extern "C" {
+#include "access/gin_private.h"
+}
+
+namespace vecext::payload {
+
+struct Posting {
+	uint64 bits;
+
+	Row row() const { return bits >> 1; }
+	bool is_visible() const { return (bits & 1) != 0; } /* if not, only the table knows */
+};
+
+class GinScan {
+public:
+	GinScan(PayloadTable &table, const PayloadIndex &index);
+
+	/* Each of these starts anew. Their arguments must outlive the scan. */
+	void seek(const filter::LookupKey &lookup) { start({lookup.key}, &lookup, false); }
+	void seek_from(const filter::IndexKey &key, bool backward) { start({key}, nullptr, backward); }
+	void seek_first();
+	void seek_keyless() { start({{}, GIN_CAT_EMPTY_ITEM}, nullptr, false); } /* payloads without any key */
+
+	bool next_key();
+	const filter::IndexKey &key() const { return key_.value; } /* valid until next_key() */
+
+	/* Some more rows of the key, until it returns none. They are valid until the next call. */
+	std::span<const Posting> next_rows();
+
+	template <class Visit> void for_each_row(Visit visit)
+	{
+		for (auto rows = next_rows(); !rows.empty(); rows = next_rows())
+			for (const Posting posting : rows)
+				visit(posting);
+	}
+
+	double cost() const { return cost_; } /* of all that it has read */
+	void end();
+
+private:
+	struct Key {
+		filter::IndexKey value = {};
+		GinNullCategory category = GIN_CAT_NORM_KEY;
+	};
+
+	struct Entry {
+		Key key;
+		uint32 first, end; /* in leaf_rows_ */
+		BlockNumber tree;  /* or invalid */
+	};
+
+	struct PendingEntry {
+		Key key;
+		Posting posting;
+	};
+
+	void start(const Key &from, const filter::LookupKey *lookup, bool backward);
+	Key key_at(Page page, OffsetNumber offset) const;
+	Key copy_of(Key key) const;
+	int compare(const Key &a, const Key &b) const;
+	int in_scan_order(const Key &a, const Key &b) const { return backward_ ? compare(b, a) : compare(a, b); }
+	filter::KeyMatch match(const Key &key) const;
+	auto pending_order() const;
+
+	Buffer lock_page(BlockNumber block) const;
+	void read_pending();
+	OffsetNumber first_not_below(Page page, OffsetNumber end, const Key &key) const;
+	Buffer descend(Key key);
+	void read_leaf();
+	void add_entry(const Key &key, IndexTuple tuple);
+	void decode(const GinPostingList *list, Row after, ArenaVector<Posting> &rows);
+	void enter_tree(BlockNumber root);
+	std::span<Posting> read_tree_leaf();
+	void leave_tree();
+
+	PayloadTable &table_;
+	Relation index_;
+	filter::FieldType type_;
+	MemoryContext keys_context_; /* lasts until the next seek */
+	double cost_ = 0;
+
+	Key from_; /* a backward scan moves it */
+	const filter::LookupKey *lookup_ = nullptr;
+	bool backward_ = false, has_more_leaves_ = false;
+	BlockNumber next_leaf_ = InvalidBlockNumber;                     /* invalid: descend to from_ */
+	ArenaVector<PendingEntry> pending_ = new_vector<PendingEntry>(); /* a heap */
+
+	/* Of the current leaf of the entry tree. */
+	ArenaVector<Entry> entries_ = new_vector<Entry>(); /* the next one is last */
+	ArenaVector<char> leaf_keys_ = new_vector<char>();
+	ArenaVector<Posting> leaf_rows_ = new_vector<Posting>();
+
+	/* Of the current key. */
+	Key key_;
+	Entry unread_ = {};
+	ArenaVector<Posting> pending_rows_ = new_vector<Posting>(), tree_rows_ = new_vector<Posting>();
+	bool gave_pending_ = false;
+	Buffer tree_leaf_ = InvalidBuffer; /* pinned */
+	Row last_of_tree_ = 0;
+};
+
+} /* namespace vecext::payload */

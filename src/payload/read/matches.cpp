@@ -1,0 +1,101 @@
+/*
+ * matches.cpp: see matches.h.
+ */
+#include <cmath>
+
+#include "payload/read/matches.h"
+
+namespace vecext::payload {
+
+namespace {
+
+/* About what the rest of a short statement costs. */
+constexpr double kFirstBudget = 300'000;
+constexpr double kBudgetGrowth = 4;
+
+} /* namespace */
+
+Matches::Matches(PayloadTable &table, const filter::Condition &condition, Need need)
+	: table_(table), condition_(condition), budget_(kFirstBudget)
+{
+	context_ = AllocSetContextCreate(CurrentMemoryContext, "payload matches", ALLOCSET_DEFAULT_SIZES);
+	/* Only under AND can a cheap lookup make a costly one needless. */
+	if (need == Need::kAll && condition.kind != filter::ConditionKind::kAll)
+		budget_ = HUGE_VAL;
+	look_up();
+	if (need == Need::kAll)
+		look_up_for_all();
+}
+
+void Matches::look_up()
+{
+	MemoryContextReset(context_);
+	MemoryContext caller = MemoryContextSwitchTo(context_);
+	known_ = find_candidates(table_, condition_, budget_);
+	MemoryContextSwitchTo(caller);
+	candidates_ = is_listed() ? static_cast<double>(known_.rows.count()) : HUGE_VAL;
+}
+
+void Matches::look_up_for_all()
+{
+	while (known_.is_cut_short && candidates_ * kPayloadCost > budget_ * kBudgetGrowth) {
+		budget_ = is_listed() ? candidates_ * kPayloadCost : budget_ * kBudgetGrowth;
+		look_up();
+	}
+}
+
+void Matches::spend(double cost)
+{
+	spent_ += cost;
+	if (known_.is_cut_short && spent_ > budget_ * kBudgetGrowth) {
+		budget_ = spent_;
+		look_up();
+	}
+}
+
+bool Matches::check(Row row)
+{
+	if (needs_test(row))
+		return table_.fetch(row) && table_.satisfies(condition_);
+	return (is_listed() && !known_.unseen.has(row)) || table_.fetch(row);
+}
+
+bool Matches::passes(Row row)
+{
+	if (!may_pass(row))
+		return false;
+	const bool passed = check(row);
+	spend(kPayloadCost);
+	return passed;
+}
+
+RowSet Matches::doubtful() const
+{
+	RowSet rows(table_.blocks());
+	rows.unite(known_.all_unsure ? known_.rows : known_.unsure);
+	rows.unite(known_.unseen);
+	rows.intersect(known_.rows);
+	return rows;
+}
+
+RowSet Matches::all()
+{
+	look_up_for_all();
+	RowSet rows(table_.blocks());
+	const auto add_if_passing = [&](Row row) {
+		if (may_pass(row) && check(row))
+			rows.add(row);
+	};
+	if (!is_listed()) {
+		table_.for_each(add_if_passing);
+		return rows;
+	}
+	RowSet open = doubtful();
+	rows.unite(known_.rows);
+	rows.subtract(open);
+	open.for_each(add_if_passing);
+	open.release();
+	return rows;
+}
+
+} /* namespace vecext::payload */

@@ -1,0 +1,104 @@
+/*
+ * row_set.h: a set of rows of a heap, as a bitmap.
+ *
+ * Unlike a TIDBitmap, it can be asked for one row, it can be subtracted, and it never becomes lossy.
+ * It takes 4 bytes for every 32 line pointers of a page, in chunks that exist only where there are members.
+ */
+#pragma once
+
+#include <bit>
+
+#include "pg/arena.h"
+
+namespace vecext::payload {
+
+/* The address that indexes have for a row, packed as in GIN's posting lists. */
+using Row = uint64;
+inline constexpr int kOffsetBits = 11;
+
+inline Row row_at(BlockNumber block, OffsetNumber offset)
+{
+	return Row{block} << kOffsetBits | offset;
+}
+
+inline Row row_at(const ItemPointerData &tid)
+{
+	return row_at(ItemPointerGetBlockNumberNoCheck(&tid), ItemPointerGetOffsetNumberNoCheck(&tid));
+}
+
+inline BlockNumber block_of(Row row)
+{
+	return static_cast<BlockNumber>(row >> kOffsetBits);
+}
+
+inline OffsetNumber offset_of(Row row)
+{
+	return row & ((1 << kOffsetBits) - 1);
+}
+
+/* Lives in the memory context that is current when it is made. Copies share their bits. */
+class RowSet {
+public:
+	RowSet() = default;
+	/* All rows that are added or asked for must lie within so many blocks. */
+	explicit RowSet(BlockNumber blocks);
+
+	void add(Row row)
+	{
+		uint32 *&chunk = chunks_[chunk_of(row)];
+		if (unlikely(chunk == nullptr))
+			chunk = new_chunk();
+		chunk[block_of(row) % kChunkBlocks] |= bit_of(row);
+	}
+
+	bool has(Row row) const
+	{
+		const uint32 *chunk = chunks_[chunk_of(row)];
+		return chunk != nullptr && (chunk[block_of(row) % kChunkBlocks] & bit_of(row)) != 0;
+	}
+
+	/* The other set must have as many blocks. */
+	void unite(const RowSet &other);
+	void intersect(const RowSet &other);
+	void subtract(const RowSet &other);
+
+	uint64 count() const;
+	void release();
+
+	/* In the order of the table. */
+	template <class Visit> void for_each(Visit visit) const
+	{
+		for (uint32 first = 0; first < size_; first += kPlanes) {
+			CHECK_FOR_INTERRUPTS();
+			uint32 planes = kPlanes;
+			while (planes > 0 && chunks_[first + planes - 1] == nullptr)
+				planes--;
+			for (uint32 i = 0; planes > 0 && i < kChunkBlocks; i++)
+				for (uint32 plane = 0; plane < planes; plane++) {
+					const uint32 *chunk = chunks_[first + plane];
+					for (uint32 bits = chunk ? chunk[i] : 0; bits != 0; bits &= bits - 1)
+						visit(row_at(first / kPlanes * kChunkBlocks + i, plane * kWordBits + std::countr_zero(bits)));
+				}
+		}
+	}
+
+private:
+	/* A chunk has one word for each of its blocks. A plane is 32 consecutive offsets. */
+	static constexpr uint32 kChunkBlocks = 512, kWordBits = 32, kPlanes = MaxHeapTuplesPerPage / kWordBits + 1;
+
+	static uint32 chunk_of(Row row) { return block_of(row) / kChunkBlocks * kPlanes + offset_of(row) / kWordBits; }
+	static uint32 bit_of(Row row) { return uint32{1} << row % kWordBits; }
+	uint32 *new_chunk() const;
+
+	uint32 **chunks_ = nullptr;
+	uint32 size_ = 0;
+};
+
+template <class T> ArenaVector<T> new_vector()
+{
+	ArenaVector<T> vector;
+	vector.init(pg::context_arena(CurrentMemoryContext), 0);
+	return vector;
+}
+
+} /* namespace vecext::payload */

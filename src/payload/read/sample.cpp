@@ -1,0 +1,123 @@
+/*
+ * sample.cpp: random rows, and counts that are estimated from them. See reads.h.
+ *
+ * Rows are drawn from the table until the indexes have listed the candidates, and then from that list.
+ */
+#include <algorithm>
+#include <cmath>
+
+#include "payload/read/reads.h"
+
+extern "C" {
+#include "common/pg_prng.h"
+}
+
+namespace vecext::payload {
+
+namespace {
+
+constexpr uint64 kHitsForEstimate = 256;
+
+/* Draws addresses with replacement. Pages count as equally long, so rows of short pages are not preferred. */
+class AddressDraws {
+public:
+	AddressDraws(PayloadTable &table, pg_prng_state *random) : table_(table), random_(random) {}
+
+	/* False once reading the whole table would have cost about as much. */
+	bool next(Row *row)
+	{
+		constexpr int kPagesForLength = 16, kDrawsPerScannedRow = 4;
+		if (table_.blocks() <= kPagesForLength)
+			return false;
+		for (int i = 0; draws_ == 0 && i < kPagesForLength; i++)
+			draw_block();
+		const BlockNumber block = draw_block();
+		*row = row_at(block, pg_prng_uint64_range(random_, FirstOffsetNumber, longest_));
+		return ++draws_ * kDrawsPerScannedRow < addresses();
+	}
+
+	double addresses() const { return static_cast<double>(table_.blocks()) * longest_; }
+	double draws() const { return draws_; }
+
+private:
+	BlockNumber draw_block()
+	{
+		const BlockNumber block = pg_prng_uint64_range(random_, 0, table_.blocks() - 1);
+		longest_ = std::max(longest_, table_.last_offset(block));
+		return block;
+	}
+
+	PayloadTable &table_;
+	pg_prng_state *random_;
+	OffsetNumber longest_ = FirstOffsetNumber;
+	double draws_ = 0;
+};
+
+/* Visits the rows in random order while `visit` returns true. The set may change meanwhile. */
+template <class Visit> void shuffle_rows(const RowSet &rows, pg_prng_state *random, Visit visit)
+{
+	auto left = new_vector<Row>();
+	left.reserve(rows.count());
+	rows.for_each([&](Row row) { left.push_back(row); });
+	for (; !left.empty(); left.pop_back()) {
+		CHECK_FOR_INTERRUPTS();
+		std::swap(left.back(), left[pg_prng_uint64_range(random, 0, left.size() - 1)]);
+		if (!visit(left.back()))
+			return;
+	}
+}
+
+uint64 estimate_listed(Matches &matches, pg_prng_state *random)
+{
+	const RowSet doubtful = matches.doubtful();
+	const auto open = static_cast<double>(doubtful.count());
+	const double sure = matches.candidates() - open;
+	double tried = 0, hits = 0;
+	shuffle_rows(doubtful, random, [&](Row row) {
+		tried++;
+		hits += matches.passes(row);
+		return hits <= kHitsForEstimate;
+	});
+	return std::llround(sure + open * hits / std::max(tried, 1.0));
+}
+
+} /* namespace */
+
+uint64 estimate_count(PayloadTable &table, const filter::Condition &condition)
+{
+	pg_prng_state random;
+	pg_prng_seed(&random, 0); /* the same rows give the same estimate */
+	Matches matches(table, condition, Matches::Need::kSome);
+	AddressDraws draws(table, &random);
+	uint64 hits = 0;
+	double sum = 0;
+	for (Row row; !matches.is_listed() && draws.next(&row);) {
+		if (!matches.passes(row))
+			continue;
+		sum += draws.addresses();
+		if (++hits > kHitsForEstimate)
+			return std::llround(sum / draws.draws());
+	}
+	return matches.is_listed() ? estimate_listed(matches, &random) : matches.all().count();
+}
+
+RowSet sample_rows(PayloadTable &table, const filter::Condition &condition, uint64 wanted)
+{
+	Matches matches(table, condition, Matches::Need::kSome);
+	RowSet taken(table.blocks());
+	const auto offer = [&](Row row) {
+		if (!taken.has(row) && matches.passes(row)) {
+			taken.add(row);
+			wanted--;
+		}
+		return wanted > 0;
+	};
+	AddressDraws draws(table, &pg_global_prng_state);
+	for (Row row; wanted > 0 && !matches.is_listed() && draws.next(&row);)
+		offer(row);
+	if (wanted > 0)
+		shuffle_rows(matches.is_listed() ? matches.listed() : matches.all(), &pg_global_prng_state, offer);
+	return taken;
+}
+
+} /* namespace vecext::payload */

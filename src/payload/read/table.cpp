@@ -1,0 +1,258 @@
+/*
+ * table.cpp: see table.h.
+ */
+#include "payload/read/table.h"
+
+extern "C" {
+#include "access/heapam.h"
+#include "access/visibilitymap.h"
+#include "catalog/index.h"
+#include "catalog/pg_am_d.h"
+#include "catalog/pg_type_d.h"
+#include "storage/predicate.h"
+#include "utils/array.h"
+#include "utils/lsyscache.h"
+#include "utils/rls.h"
+}
+
+#include "payload/jsonb_view.h"
+#include "payload/payload_catalog.h"
+#include "pg/error.h"
+
+namespace vecext::payload {
+
+namespace {
+
+PayloadIndex describe_index(Relation index)
+{
+	PayloadIndex described = {index, {}, nullptr};
+	if (index->rd_rel->relam != GIN_AM_OID || index->rd_index->indnatts != 1 || described.column() <= 0)
+		return described;
+	bytea **options = RelationGetIndexAttOptions(index, true);
+	if (options && field_of_index(opfamily_name(index->rd_opfamily[0]), options[0], &described.field))
+		described.path = path_of_index(options[0]);
+	return described;
+}
+
+bool has_all_rows(Relation index)
+{
+	return index->rd_index->indisvalid && RelationGetIndexPredicate(index) == NIL;
+}
+
+/* False if the index may describe newer versions of rows than the snapshot sees. */
+bool serves_snapshot(Relation index)
+{
+	return !index->rd_index->indcheckxmin ||
+		   TransactionIdPrecedes(HeapTupleHeaderGetXmin(index->rd_indextuple->t_data), TransactionXmin);
+}
+
+bool is_readable_heap(Relation table)
+{
+	return table->rd_tableam == GetHeapamTableAmRoutine() && RelationIsScannable(table) &&
+		   !RELATION_IS_OTHER_TEMP(table) && (RelationIsPermanent(table) || !RecoveryInProgress());
+}
+
+bool may_select(Oid table)
+{
+	return pg_class_aclcheck(table, GetUserId(), ACL_SELECT) == ACLCHECK_OK;
+}
+
+bool has_policy(Oid table)
+{
+	return check_enable_rls(table, InvalidOid, false) == RLS_ENABLED;
+}
+
+Relation open_readable(Oid oid)
+{
+	if (!may_select(oid))
+		aclcheck_error(ACLCHECK_NO_PRIV, OBJECT_TABLE, get_rel_name(oid));
+	Relation table = table_open(oid, AccessShareLock);
+	if (has_policy(oid))
+		ereport(ERROR, errcode(ERRCODE_INSUFFICIENT_PRIVILEGE),
+				errmsg("this function would bypass the row-level security of \"%s\"", RelationGetRelationName(table)),
+				errhint("Use payload_match() in an ordinary query."));
+	if (!is_readable_heap(table))
+		ereport(ERROR, errcode(ERRCODE_WRONG_OBJECT_TYPE),
+				errmsg("\"%s\" is not a heap table that this session can read", RelationGetRelationName(table)),
+				errhint("Use payload_match() in an ordinary query."));
+	return table;
+}
+
+} /* namespace */
+
+PayloadIndex open_payload_index(Oid oid)
+{
+	const char *name = get_rel_name(oid);
+	if (get_rel_relkind(oid) != RELKIND_INDEX)
+		ereport(ERROR, errcode(ERRCODE_WRONG_OBJECT_TYPE), errmsg("\"%s\" is not an index", name ? name : "-"));
+	LockRelationOid(IndexGetRelation(oid, false), AccessShareLock);
+	return describe_index(index_open(oid, AccessShareLock));
+}
+
+void require_all_rows(Relation index)
+{
+	if (!has_all_rows(index))
+		ereport(ERROR, errcode(ERRCODE_OBJECT_NOT_IN_PREREQUISITE_STATE),
+				errmsg("index \"%s\" does not have all rows", RelationGetRelationName(index)));
+}
+
+bool can_read_directly(Oid oid)
+{
+	Relation table = table_open(oid, AccessShareLock);
+	const bool readable = may_select(oid) && !has_policy(oid) && is_readable_heap(table);
+	table_close(table, NoLock);
+	return readable;
+}
+
+PayloadTable::PayloadTable(Oid table, const char *column)
+	: relation_(open_readable(table)), column_(get_attnum(table, column))
+{
+	if (column_ <= 0 || getBaseType(get_atttype(table, column_)) != JSONBOID)
+		ereport(ERROR, errcode(ERRCODE_UNDEFINED_COLUMN),
+				errmsg("\"%s\" has no jsonb column \"%s\"", RelationGetRelationName(relation_), column));
+	/* An insert that this lock does not catch lies within the blocks. */
+	PredicateLockRelation(relation_, snapshot_);
+	blocks_ = RelationGetNumberOfBlocks(relation_);
+	visible_ = RowSet(blocks_);
+	payload_context_ = AllocSetContextCreate(CurrentMemoryContext, "payload of a row", ALLOCSET_DEFAULT_SIZES);
+	open_indexes();
+}
+
+void PayloadTable::open_indexes()
+{
+	ListCell *cell;
+	foreach (cell, RelationGetIndexList(relation_)) {
+		Relation index = index_open(lfirst_oid(cell), AccessShareLock);
+		const PayloadIndex described = describe_index(index);
+		const bool is_key = index->rd_index->indisprimary && index->rd_index->indnkeyatts == 1;
+		const bool is_of_payload = described.path != nullptr && described.column() == column_;
+		if ((!is_key && !is_of_payload) || !has_all_rows(index) || !serves_snapshot(index))
+			index_close(index, NoLock);
+		else if (is_key)
+			primary_key_ = index;
+		else
+			indexes_.push_back(described);
+	}
+}
+
+void PayloadTable::close()
+{
+	for (const Buffer buffer : {buffer_, map_buffer_})
+		if (BufferIsValid(buffer))
+			ReleaseBuffer(buffer);
+	for (const PayloadIndex &index : indexes_)
+		index_close(index.relation, NoLock);
+	if (primary_key_ != nullptr)
+		index_close(primary_key_, NoLock);
+	table_close(relation_, NoLock);
+	MemoryContextDelete(payload_context_);
+}
+
+/* Like a sequential scan, it must not push everything else out of the buffers. */
+void PayloadTable::expect_full_scan()
+{
+	if (ring_ == nullptr && blocks_ > static_cast<BlockNumber>(NBuffers / 4))
+		ring_ = GetAccessStrategy(BAS_BULKREAD);
+}
+
+void PayloadTable::pin(BlockNumber block)
+{
+	CHECK_FOR_INTERRUPTS();
+	if (block == block_)
+		return;
+	if (BufferIsValid(buffer_))
+		ReleaseBuffer(buffer_);
+	buffer_ = ReadBufferExtended(relation_, MAIN_FORKNUM, block, RBM_NORMAL, ring_);
+	block_ = block;
+}
+
+/* The bits are read in place, because a call for each row would cost more than decoding it. */
+void PayloadTable::pin_map(BlockNumber block)
+{
+	static_assert(BITS_PER_HEAPBLOCK * kBlocksPerMapByte == BITS_PER_BYTE && VISIBILITYMAP_ALL_VISIBLE == 1);
+	map_blocks_ = (BLCKSZ - MAXALIGN(SizeOfPageHeaderData)) * kBlocksPerMapByte;
+	map_first_ = block - block % map_blocks_;
+	if (!pg::snapshots_expire())
+		visibilitymap_get_status(relation_, block, &map_buffer_);
+	map_ =
+		BufferIsValid(map_buffer_) ? reinterpret_cast<uint8 *>(PageGetContents(BufferGetPage(map_buffer_))) : nullptr;
+}
+
+OffsetNumber PayloadTable::last_offset(BlockNumber block)
+{
+	pin(block);
+	LockBuffer(buffer_, BUFFER_LOCK_SHARE);
+	pg::check_page_age(relation_, BufferGetPage(buffer_), snapshot_);
+	const OffsetNumber last = PageGetMaxOffsetNumber(BufferGetPage(buffer_));
+	LockBuffer(buffer_, BUFFER_LOCK_UNLOCK);
+	return Min(last, MaxHeapTuplesPerPage);
+}
+
+bool PayloadTable::fetch(Row row)
+{
+	ItemPointerData tid;
+	ItemPointerSet(&tid, block_of(row), offset_of(row));
+	pin(block_of(row));
+	LockBuffer(buffer_, BUFFER_LOCK_SHARE);
+	pg::check_page_age(relation_, BufferGetPage(buffer_), snapshot_);
+	const bool found = heap_hot_search_buffer(&tid, relation_, buffer_, snapshot_, &tuple_, nullptr, true);
+	LockBuffer(buffer_, BUFFER_LOCK_UNLOCK);
+	return found && !heap_attisnull(&tuple_, column_, RelationGetDescr(relation_));
+}
+
+const Jsonb *PayloadTable::payload()
+{
+	bool is_null;
+	MemoryContextReset(payload_context_);
+	MemoryContext caller = MemoryContextSwitchTo(payload_context_);
+	const Jsonb *payload = DatumGetJsonbP(pg::column_of_row(&tuple_, column_, RelationGetDescr(relation_), &is_null));
+	MemoryContextSwitchTo(caller);
+	return payload;
+}
+
+bool PayloadTable::satisfies(const filter::Condition &condition)
+{
+	const JsonbView view(payload());
+	bool result = false;
+	pg::raise_if_error(pg::guarded([&] {
+		result = filter::evaluate(condition, view);
+		return Status::ok();
+	}));
+	return result;
+}
+
+bool PayloadTable::is_visible(Row row)
+{
+	const BlockNumber block = block_of(row);
+	if (!visible_.has(row_at(block, 0))) {
+		visible_.add(row_at(block, 0));
+		for (OffsetNumber offset = last_offset(block); offset >= FirstOffsetNumber; offset--)
+			if (fetch(row_at(block, offset)))
+				visible_.add(row_at(block, offset));
+	}
+	return visible_.has(row);
+}
+
+Datum PayloadTable::tids_of(const RowSet &rows)
+{
+	auto tids = new_vector<ItemPointerData>();
+	rows.for_each([&](Row row) {
+		if (fetch(row))
+			tids.push_back(tuple_.t_self);
+	});
+	auto datums = new_vector<Datum>();
+	for (ItemPointerData &tid : tids)
+		datums.push_back(PointerGetDatum(&tid));
+	return PointerGetDatum(construct_array(datums.begin(), static_cast<int>(datums.size()), TIDOID,
+										   sizeof(ItemPointerData), false, TYPALIGN_SHORT));
+}
+
+const PayloadIndex *PayloadTable::index_of(const Field &field) const
+{
+	for (const PayloadIndex &index : indexes_)
+		if (index.field.type == field.type && index.field.path == field.path)
+			return &index;
+	return nullptr;
+}
+
+} /* namespace vecext::payload */
