@@ -143,7 +143,8 @@ IndexShape shape_of(PlannerInfo *root, const IndexOptInfo *info)
 		.value_pages = format.value_bytes != 0 ? 0 : std::ceil(bytes / kMaxChunkBytes),
 		.neighbours = static_cast<double>(format.slots[0]),
 		.m = std::max<double>(format.m, 2),
-		.ef = wants.everything ? rows : wants.ef,
+		/* An exact search costs no more than sorting the table, which the planner underestimates. */
+		.ef = wants.everything && !hnsw_exact_search ? rows : wants.ef,
 		.examples = 1,
 		.coded = coded,
 	};

@@ -96,7 +96,7 @@ struct State {
 	std::atomic<uint32_t> entry;       /* the record where searches begin */
 	std::atomic<float> typical_length; /* of vectors, for inner products */
 	std::atomic<uint32_t> removals;    /* counts removed records */
-	uint32_t highest;                  /* record number handed out so far */
+	std::atomic<uint32_t> highest;     /* record number handed out so far */
 	uint32_t free;                     /* records that may be used again */
 	uint32_t retired;                  /* removed records that edges may still name */
 	uint64_t added;

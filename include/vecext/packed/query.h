@@ -56,4 +56,9 @@ struct RowBound {
 /* Fills one bound for each row. Only the newest row of a node is found. */
 void bound_rows(const Graph &graph, const Query &query, std::span<const RowId> rows, RowBound *bounds) noexcept;
 
+/* Fills one bound for each record from `first` on. Only live nodes of level 0 are found.
+ * False if a record lies beyond the graph or keeps changing. */
+[[nodiscard]] bool bound_records(const Graph &graph, const Query &query, uint32_t first,
+								 std::span<RowBound> bounds) noexcept;
+
 } /* namespace vecext::packed */

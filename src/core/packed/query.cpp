@@ -78,21 +78,31 @@ uint32_t find_row(const Graph &graph, uint32_t hash)
 	return kNoRecord;
 }
 
-RowBound bound_row(const Graph &graph, const Query &query, const RowId &row, uint32_t record, uint32_t next)
+constexpr RowBound kUnknownRow = {-std::numeric_limits<float>::infinity(), hnsw::kNoNode};
+
+/* False if the record changed meanwhile. The vector of `next` is prefetched. */
+bool bound_record(const Graph &graph, const Query &query, uint32_t record, uint32_t next, Head *head, float *least)
 {
-	constexpr RowBound kUnknown = {-std::numeric_limits<float>::infinity(), hnsw::kNoNode};
 	Head &shared = graph.head(record), &ahead = graph.head(next);
-	Head head;
 	int32_t product = 0;
 	const auto read = [&] {
-		head = shared;
+		*head = shared;
 		product = walk_kernels().product(Graph::vector(shared), query.integers, query.dims, Graph::vector(ahead));
 	};
-	if (record == kNoRecord || !read_record(shared, read) || head.state != NodeState::kLive || head.row_count == 0 ||
-		!(head.row == row))
-		return kUnknown;
-	const float least = query.certain_bounds(head, query.score(head, product)).least;
-	return std::isfinite(least) ? RowBound{least, head.node} : kUnknown;
+	if (!read_record(shared, read))
+		return false;
+	*least = query.certain_bounds(*head, query.score(*head, product)).least;
+	return true;
+}
+
+RowBound bound_row(const Graph &graph, const Query &query, const RowId &row, uint32_t record, uint32_t next)
+{
+	Head head;
+	float least = 0;
+	if (record == kNoRecord || !bound_record(graph, query, record, next, &head, &least) ||
+		head.state != NodeState::kLive || head.row_count == 0 || !(head.row == row))
+		return kUnknownRow;
+	return std::isfinite(least) ? RowBound{least, head.node} : kUnknownRow;
 }
 
 } /* namespace */
@@ -152,6 +162,27 @@ void bound_rows(const Graph &graph, const Query &query, std::span<const RowId> r
 			bounds[first + i] =
 				bound_row(graph, query, rows[first + i], records[i], records[std::min(i + kAhead, count - 1)]);
 	}
+}
+
+bool bound_records(const Graph &graph, const Query &query, uint32_t first, std::span<RowBound> bounds) noexcept
+{
+	constexpr uint32_t kAhead = 4, kMostTries = 1000;
+	if (first + bounds.size() > graph.shape.records)
+		return false;
+	const auto end = static_cast<uint32_t>(first + bounds.size());
+	for (uint32_t record = first; record < end; record++) {
+		__builtin_prefetch(&graph.head(std::min(record + 4 * kAhead, end - 1)));
+		Head head;
+		float least = 0;
+		for (uint32_t tries = 0;
+			 !bound_record(graph, query, record, std::min(record + kAhead, end - 1), &head, &least);)
+			if (++tries == kMostTries)
+				return false;
+		const bool is_node = head.state == NodeState::kLive && head.level == 0;
+		bounds[record - first] = {std::isfinite(least) ? least : kUnknownRow.least,
+								  is_node ? head.node : hnsw::kNoNode};
+	}
+	return true;
 }
 
 } /* namespace vecext::packed */

@@ -22,6 +22,8 @@ namespace {
 
 /* A smaller index lies in the processor's caches, and is not worth a worker and a segment. */
 constexpr uint64 kFewestNodesForCopy = 10000;
+/* An exact search reads all nodes, so it gains much sooner. */
+constexpr uint64 kFewestNodesForExactSearch = 1000;
 /* So many pending rows cost a search about a tenth of its time. */
 constexpr uint64 kPendingRowsBesideCopy = 128;
 constexpr uint32 kSecondsBetweenRequests = 2;
@@ -123,8 +125,9 @@ void count_search(Relation index, const MetaPage &meta, GraphWay way, uint64 rec
 	if (way == GraphWay::kOtherIndex)
 		return;
 	const bool keep = option_copy(index) == CopyOption::kKeep;
-	const bool wants_copy = (way == GraphWay::kNotBuilt || way == GraphWay::kRefused) &&
-							(keep || estimated_nodes(index, meta) >= kFewestNodesForCopy);
+	const uint64 fewest = hnsw_exact_search ? kFewestNodesForExactSearch : kFewestNodesForCopy;
+	const bool wants_copy =
+		(way == GraphWay::kNotBuilt || way == GraphWay::kRefused) && (keep || estimated_nodes(index, meta) >= fewest);
 	const EntryRef ref = wants_copy ? find_or_add_entry(index) : find_entry(index);
 	if (ref.entry == nullptr)
 		return;

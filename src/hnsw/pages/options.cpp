@@ -28,6 +28,7 @@ int hnsw_max_scan_tuples = kDefaultMaxScanTuples;
 double hnsw_scan_mem_multiplier = 1;
 int hnsw_rescore = static_cast<int>(Rescore::kAuto);
 double hnsw_oversampling = 1;
+bool hnsw_exact_search = false;
 bool hnsw_use_copy = true;
 bool hnsw_debug_build_copy = false;
 bool hnsw_debug_build_on_pages = false;
@@ -193,6 +194,8 @@ void define_hnsw_settings()
 	DefineCustomRealVariable(
 		"hnsw.oversampling", "Sets how many candidates found by codes are measured exactly for each row returned",
 		nullptr, &hnsw_oversampling, 1, 1, 100, PGC_USERSET, GUC_EXPLAIN, nullptr, nullptr, nullptr);
+	DefineCustomBoolVariable("hnsw.exact_search", "Makes searches of an index find the true nearest rows", nullptr,
+							 &hnsw_exact_search, false, PGC_USERSET, GUC_EXPLAIN, nullptr, nullptr, nullptr);
 	DefineCustomBoolVariable("hnsw.use_copy", "Lets searches use the packed copy of an index", nullptr, &hnsw_use_copy,
 							 true, PGC_USERSET, GUC_EXPLAIN, nullptr, nullptr, nullptr);
 	DefineCustomBoolVariable("hnsw.debug_build_copy", "Makes a search build a missing packed copy first, for tests",
@@ -437,6 +440,8 @@ CopyOption option_copy(Relation index)
 ScanWants scan_wants(Relation index)
 {
 	ScanWants wants = {static_cast<uint32>(hnsw_ef_search), static_cast<IterativeScan>(hnsw_iterative_scan), false};
+	if (hnsw_exact_search)
+		return {wants.ef, IterativeScan::kOff, true};
 	if (!is_ivfflat(index))
 		return wants;
 	wants.ef = Max(wants.ef, Min(wants.ef * static_cast<uint32>(ivfflat_probes), kMostProbed));

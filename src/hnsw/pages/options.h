@@ -86,6 +86,9 @@ enum class Rescore : int { kAuto, kOn, kOff };
 extern int hnsw_rescore; /* Rescore */
 extern double hnsw_oversampling;
 
+/* hnsw.exact_search. */
+extern bool hnsw_exact_search;
+
 /* hnsw.use_copy, hnsw.debug_build_copy, hnsw.debug_build_on_pages. */
 extern bool hnsw_use_copy;
 extern bool hnsw_debug_build_copy;

@@ -99,21 +99,25 @@ bool distance_of_datum(TableValues &table, const PreparedQuery &query, Datum val
 	return !std::isnan(*distance);
 }
 
-bool distance_of_node(IndexReader &reader, const PreparedQuery &query, uint32 node, const RowId &row, float *distance)
+bool measure_node(IndexReader &reader, const PreparedQuery &query, uint32 node, NodeHeader *header, float *distance)
 {
-	if (node == kNoNode)
-		return false;
 	const bool apart = reader.handle->format.values_apart();
-	NodeHeader header = {};
-	bool has_row = false;
-	const auto measure = [&](const void *value) { *distance = query.core.exact({value, header.norm}); };
+	bool has_rows = false;
+	const auto measure = [&](const void *value) { *distance = query.core.exact({value, header->norm}); };
 	reader.graph.visit(node, [&](ConstNodeRecord record) {
-		header = record.header();
-		has_row = header.level == 0 && std::count(header.rows, header.rows + header.row_count, row) > 0;
-		if (has_row && !apart)
+		*header = record.header();
+		has_rows = header->state == NodeState::kLive && header->level == 0 && header->row_count > 0;
+		if (has_rows && !apart)
 			measure(record.value());
 	});
-	return has_row && (!apart || reader.graph.visit_value(header, measure));
+	return has_rows && (!apart || reader.graph.visit_value(*header, measure));
+}
+
+bool distance_of_node(IndexReader &reader, const PreparedQuery &query, uint32 node, const RowId &row, float *distance)
+{
+	NodeHeader header = {};
+	return node != kNoNode && measure_node(reader, query, node, &header, distance) &&
+		   std::count(header.rows, header.rows + header.row_count, row) > 0;
 }
 
 void read_exact_ahead(const IndexReader &reader, TableValues &table, const PreparedQuery &query,

@@ -35,6 +35,9 @@ float distance_bound(const IndexReader &reader, const PreparedQuery &query, floa
  * value has no distance. */
 bool distance_of_datum(TableValues &table, const PreparedQuery &query, Datum value, float *distance);
 
+/* A node's header, and the exact distance of its value in the index. False unless it has rows. */
+bool measure_node(IndexReader &reader, const PreparedQuery &query, uint32 node, NodeHeader *header, float *distance);
+
 /* The exact distance of a row from its node's value in the index. False unless that node has the row. */
 bool distance_of_node(IndexReader &reader, const PreparedQuery &query, uint32 node, const RowId &row, float *distance);
 

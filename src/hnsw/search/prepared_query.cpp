@@ -104,7 +104,7 @@ void prepare_examples(const IndexReader &reader, PreparedQuery &query, Datum dat
 RescoreFrom rescore_from(const IndexReader &reader)
 {
 	const IndexHandle *handle = reader.handle;
-	const auto rescore = static_cast<Rescore>(hnsw_rescore);
+	const auto rescore = hnsw_exact_search ? Rescore::kOn : static_cast<Rescore>(hnsw_rescore);
 	const bool rounded = handle->format.narrowed() && rescore == Rescore::kOn;
 	if (rescore == Rescore::kOff || !(handle->compact() || rounded))
 		return RescoreFrom::kNothing;

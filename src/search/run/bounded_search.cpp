@@ -6,6 +6,11 @@
 
 #include "search/run/bounded_search.h"
 
+extern "C" {
+#include "access/heaptoast.h"
+}
+
+#include "hnsw/search/exhaustive.h"
 #include "hnsw/search/query_arena.h"
 #include "hnsw/search/result_pages.h"
 #include "search/run/row_check.h"
@@ -102,7 +107,71 @@ bool comes_before(const FilteredRow &row, const BoundedMember &member)
 			(row.rank == DistanceRank::kNumber && row.distance < member.bound.least));
 }
 
+/* Adds a row to a max-heap of at most `sought`. False if one had to leave. */
+bool keep_nearest(ArenaVector<FilteredRow> &rows, const FilteredRow &row, uint32 sought)
+{
+	const auto is_nearer = [](const FilteredRow &a, const FilteredRow &b) { return is_farther(b, a); };
+	rows.push_back(row);
+	std::push_heap(rows.begin(), rows.end(), is_nearer);
+	if (rows.size() <= sought)
+		return true;
+	std::pop_heap(rows.begin(), rows.end(), is_nearer);
+	rows.pop_back();
+	return false;
+}
+
+struct NearestOfIndex {
+	const SearchPlan &plan;
+	FilteredCounters &counters;
+	ArenaVector<FilteredRow> &rows;
+	uint32 sought;
+
+	static float take(void *state, const hnsw::RowId &row, float distance)
+	{
+		auto &[plan, counters, rows, sought] = *static_cast<NearestOfIndex *>(state);
+		if (fetch_row(plan, row, plan.probe) && passes_filter(plan, counters, plan.probe))
+			keep_nearest(rows, {distance, hnsw::row_of(plan.probe->tts_tid), DistanceRank::kNumber}, sought);
+		return rows.size() < sought ? std::numeric_limits<float>::infinity() : static_cast<float>(rows[0].distance);
+	}
+};
+
+/* Whether the index has every row that can come first, with the table's distance. */
+bool index_has_order(const SearchPlan &plan, const ScanQuery &query, const hnsw::MetaPage &meta, const Batch &batch)
+{
+	return query.spec.ordered && query.by_operator == nullptr && batch.coverage.odd_query == 0 &&
+		   !batch.coverage.huge_rows && (meta.state.unindexed & query.spec.unindexed) == 0 &&
+		   hnsw::copy_serves(plan.index->reader);
+}
+
+bool has_toasted_vectors(const hnsw::IndexHandle &handle)
+{
+	return handle.element() != ElementType::kSparse && handle.value_bytes(nullptr) > TOAST_TUPLE_THRESHOLD;
+}
+
 } /* namespace */
+
+bool search_whole_index(const SearchPlan &plan, const ScanQuery &query, const hnsw::MetaPage &meta, uint32 sought,
+						Batch &batch, FilteredCounters &counters)
+{
+	hnsw::IndexSearch *index = plan.index;
+	const bool in_copy = batch.situation.has_copy;
+	if (!query.probing.everything || !index_has_order(plan, query, meta, batch) ||
+		!(in_copy || has_toasted_vectors(*index->reader.handle)))
+		return false;
+	hnsw::prepare_for_copy(index, meta, query.value, query.is_null);
+	NearestOfIndex nearest = {plan, counters, batch.rows, sought};
+	const bool ended = hnsw::search_exhaustively(index, meta, in_copy, {NearestOfIndex::take, &nearest});
+	counters.codes += index->layer.counters.estimates;
+	counters.nodes_visited += index->layer.counters.nodes_visited;
+	counters.distances += index->layer.counters.nodes_visited + index->pending_counters.exact_distances;
+	counters.pending_rows += index->pending_counters.entries;
+	batch.complete = batch.rows.size() < sought;
+	/* Only the table has the rows without a distance, which come last. */
+	if (ended && (!batch.complete || meta.state.unindexed == 0))
+		return true;
+	batch.rows.clear();
+	return false;
+}
 
 bool search_by_bounds(const SearchPlan &plan, const ScanQuery &query, const hnsw::MetaPage &meta,
 					  const MemberRows &members, uint32 sought, Batch &batch, FilteredCounters &counters)
@@ -127,7 +196,6 @@ bool search_by_bounds(const SearchPlan &plan, const ScanQuery &query, const hnsw
 	batch.complete = true;
 
 	ArenaVector<FilteredRow> &rows = batch.rows; /* a max-heap */
-	const auto is_nearer = [](const FilteredRow &a, const FilteredRow &b) { return is_farther(b, a); };
 	std::make_heap(waiting, waiting + count, is_read_later);
 	uint32 taken = 0; /* off the heap, and not read yet; never more than are still lacking, or one */
 	while (count > 0 && (rows.size() < sought || !comes_before(rows[0], waiting[0]))) {
@@ -138,15 +206,8 @@ bool search_by_bounds(const SearchPlan &plan, const ScanQuery &query, const hnsw
 		}
 		taken--;
 		FilteredRow row;
-		if (!read_member(plan, query, waiting[--count], counters, &row))
-			continue;
-		rows.push_back(row);
-		std::push_heap(rows.begin(), rows.end(), is_nearer);
-		if (rows.size() > sought) {
-			std::pop_heap(rows.begin(), rows.end(), is_nearer);
-			rows.pop_back();
+		if (read_member(plan, query, waiting[--count], counters, &row) && !keep_nearest(rows, row, sought))
 			batch.complete = false;
-		}
 	}
 	batch.complete = batch.complete && count == 0;
 	return true;

@@ -1,5 +1,5 @@
 /*
- * bounded_search.h: the exact strategy over a bitmap, with the packed copy.
+ * bounded_search.h: the exact strategies, with distances from the index.
  *
  * The copy gives a lower bound of each member's distance without touching the table. Members are read
  * in the order of their bounds until no other can be among the nearest, so the result stays exact.
@@ -17,5 +17,10 @@ namespace vecext::search {
  * False, with nothing done, where search_exactly() must read all members instead. */
 bool search_by_bounds(const SearchPlan &plan, const ScanQuery &query, const hnsw::MetaPage &meta,
 					  const MemberRows &members, uint32 sought, Batch &batch, FilteredCounters &counters);
+
+/* The same for all rows of the table, where a setting asks for an exact search. Without a copy, it reads
+ * long vectors from the index's pages instead of TOAST. */
+bool search_whole_index(const SearchPlan &plan, const ScanQuery &query, const hnsw::MetaPage &meta, uint32 sought,
+						Batch &batch, FilteredCounters &counters);
 
 } /* namespace vecext::search */

@@ -65,6 +65,8 @@ bool run_strategy(FilteredSearch *search, const hnsw::MetaPage &meta, Attempt *a
 	const MemberRows *members = choice.strategy == Strategy::kExact ? search->bitmap.members : nullptr;
 	if (members != nullptr && search_by_bounds(plan, query, meta, *members, choice.sought, batch, search->counters))
 		return true;
+	if (members == nullptr && search_whole_index(plan, query, meta, choice.sought, batch, search->counters))
+		return true;
 	leave_copy(batch);
 	hnsw::prepare_distances(plan.index->reader, plan.index->query, meta, query.value, query.is_null);
 	choice.sought = rows_to_keep(choice.sought);

@@ -1,0 +1,53 @@
+-- exact_search.sql: with hnsw.exact_search, a poor graph gives the rows of a sort, and a packed copy reads few of them.
+SELECT no_plan();
+
+DO 'BEGIN PERFORM setseed(0.25); END';
+CREATE TABLE source AS SELECT i AS id, ARRAY(SELECT random() - 0.5 FROM generate_series(1, 576) WHERE i > 0)::vector(576) AS v
+FROM generate_series(1, 1300) i;
+
+CREATE FUNCTION effort(statement text, figure text) RETURNS int LANGUAGE plpgsql AS $$
+DECLARE
+	plan jsonb;
+BEGIN
+	EXECUTE 'EXPLAIN (ANALYZE, FORMAT JSON) ' || statement INTO plan;
+	RETURN jsonb_path_query_first(plan, format('$.**."%s"', figure)::jsonpath);
+END $$;
+
+CREATE FUNCTION searches(opclass text, operator text, options text, has_copy bool) RETURNS SETOF text LANGUAGE plpgsql AS $$
+DECLARE
+	search text := 'SELECT id FROM spot WHERE %s ORDER BY (v ' || operator || ' (SELECT v FROM source WHERE id = %s)) %s, id LIMIT 20';
+	copy text;
+	c record;
+BEGIN
+	CREATE TABLE spot AS SELECT * FROM source WHERE id <= 1100 UNION ALL SELECT -i, v FROM source, generate_series(1, 30) i WHERE id = 7;
+	EXECUTE format('CREATE INDEX ON spot USING hnsw (v %s) WITH (m = 4, ef_construction = 8 %s)', opclass, options);
+	INSERT INTO spot SELECT * FROM source WHERE id BETWEEN 1101 AND 1200 UNION ALL VALUES (2000, NULL::vector);
+	DELETE FROM spot WHERE id % 10 = 3;
+	FOREACH copy IN ARRAY '{off, on}'::text[] LOOP
+		PERFORM set_config('hnsw.use_copy', copy, true);
+		FOR c IN SELECT * FROM (VALUES ('true', 1300, 'all rows'), ('true', 7, 'ties'), ('true', 1150, 'a pending row'),
+			('id % 5 > 2', 1299, 'a filter'), ('id % 200 < 1 AND id > 0', 1298, 'too few rows')) AS v (filter, query, name)
+		LOOP
+			RETURN NEXT results_eq(format(search, c.filter, c.query, ''), format(search, c.filter, c.query, '+ 0 * id'),
+				format('%s%s, copy %s: %s', opclass, options, copy, c.name));
+		END LOOP;
+	END LOOP;
+	IF has_copy THEN
+		RETURN NEXT cmp_ok(effort(format(search, 'true', 1300, ''), 'Distances Computed'), '<', 500, 'the copy spares most distances');
+	END IF;
+	DROP TABLE spot;
+END $$;
+
+SET hnsw.exact_search = on;
+SET hnsw.debug_build_copy = on;
+SET hnsw.rescore = off;
+SET enable_sort = off;
+SET jit = off;
+SELECT searches('vector_l2_ops', '<->', '', true);
+SELECT searches('vector_ip_ops', '<#>', '', true);
+SELECT searches('vector_cosine_ops', '<=>', ', layout = compact', true);
+SELECT searches('vector_l1_ops', '<+>', '', false);
+SELECT searches('vector_l2_ops', '<->', ', layout = compact, exact = float16', false);
+SELECT searches('vector_l2_ops', '<->', ', layout = compact, exact = heap', false);
+
+SELECT * FROM finish();
