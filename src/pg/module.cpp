@@ -11,6 +11,7 @@ extern "C" {
 }
 
 #include "payload/payload_outdated.h"
+#include "payload/read/listing.h"
 #include "search/plan/unread_distance.h"
 #include "search/plan/vector_path.h"
 #include "hnsw/access_method.h"
@@ -50,4 +51,5 @@ void _PG_init(void)
 	vecext::pages::define_index_references();
 	vecext::search::define_unread_distance();
 	vecext::payload::define_outdated_indexes();
+	vecext::pg::list_rows = vecext::payload::list_matching_rows;
 }

@@ -50,4 +50,11 @@ SELECT searches('vector_l1_ops', '<+>', '', false);
 SELECT searches('vector_l2_ops', '<->', ', layout = compact, exact = float16', false);
 SELECT searches('vector_l2_ops', '<->', ', layout = compact, exact = heap', false);
 
+-- Many nodes to a page, and a table that is larger than its index.
+CREATE TABLE wide AS SELECT id, subvector(v, 1, 4)::vector(4) AS v, repeat('x', 1000) AS pad FROM source;
+CREATE INDEX ON wide USING hnsw (v vector_l2_ops) WITH (m = 2, ef_construction = 4);
+PREPARE nearest AS SELECT id FROM wide ORDER BY v <-> '[0,0,0,0]' LIMIT 20;
+SELECT results_eq('nearest', $$SELECT id FROM wide ORDER BY vector_norm(v) LIMIT 20$$, 'short vectors');
+SELECT is(effort('EXECUTE nearest', 'Nodes Visited'), 1300, 'they are read from the index');
+
 SELECT * FROM finish();

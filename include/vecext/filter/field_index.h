@@ -95,6 +95,9 @@ void add_uuid_keys(const Uuid &uuid, std::string_view text, Arena arena, ArenaVe
 /* The 16 bytes in a key of either version; empty for a key that is about a spelling. */
 std::string_view uuid_of_key(std::string_view key) noexcept;
 
+/* Whether a key only says that a UUID has an unusual spelling. That UUID has its own key too. */
+bool is_mark_of_spelling(std::string_view key) noexcept;
+
 /* Datetimes lie within 2^58 microseconds of 1970. Their keys lie around this one. */
 inline constexpr int64_t kKeyOf1970 = INT64_C(1) << 61;
 

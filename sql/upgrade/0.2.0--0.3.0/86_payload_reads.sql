@@ -1,4 +1,4 @@
--- counts, pages and samples that read payload indexes directly: docs/sql/filters.md
+-- counts, pages and samples that read payload indexes directly: docs/sql/payload-indexes.md
 
 CREATE OR REPLACE FUNCTION payload_count(relation regclass, filter jsonb, exact boolean DEFAULT true, payload_column name DEFAULT 'payload') RETURNS bigint
 	AS 'MODULE_PATHNAME', 'vecext_payload_count' LANGUAGE C STABLE STRICT PARALLEL RESTRICTED COST 10000;

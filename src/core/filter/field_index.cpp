@@ -624,6 +624,11 @@ std::string_view uuid_of_key(std::string_view key) noexcept
 	return key.size() == sizeof(Uuid) ? key : std::string_view();
 }
 
+bool is_mark_of_spelling(std::string_view key) noexcept
+{
+	return key == kUnusualSpelling;
+}
+
 int64_t datetime_key(std::string_view text) noexcept
 {
 	Instant time = {};

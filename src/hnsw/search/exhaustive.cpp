@@ -61,11 +61,13 @@ public:
 
 	void read_pages()
 	{
-		const IndexFormat &format = reader_.handle->format;
 		const BlockNumber blocks = RelationGetNumberOfBlocks(reader_.index);
-		for (BlockNumber block = kMetaBlock + 1; block < blocks; block++)
-			for (uint32 slot = 0; slot < format.slots_per_page[0]; slot++)
-				read_node(node_id(format, block, slot));
+		uint32 nodes[kMostSlotsOfPage];
+		for (BlockNumber block = kMetaBlock + 1; block < blocks; block++) {
+			CHECK_FOR_INTERRUPTS();
+			for (const uint32 node : std::span(nodes, find_near_nodes(block, nodes)))
+				read_node(node);
+		}
 	}
 
 private:
@@ -73,6 +75,29 @@ private:
 	{
 		if (distance <= horizon_)
 			horizon_ = near_.take(near_.state, row, distance);
+	}
+
+	/* Under one lock, it rules out the nodes whose records hold a value beyond the horizon. */
+	uint32 find_near_nodes(BlockNumber block, uint32 *nodes)
+	{
+		const IndexFormat &format = reader_.handle->format;
+		const Buffer buffer = reader_.graph.read(block);
+		LockBuffer(buffer, BUFFER_LOCK_SHARE);
+		Page page = BufferGetPage(buffer);
+		const uint32 slots = is_page_of_kind(page, PageKind::kNode) ? format.slots_per_page[0] : 0;
+		uint32 count = 0;
+		for (uint32 slot = 0; slot < slots; slot++) {
+			const uint32 node = node_id(format, block, slot);
+			const ConstNodeRecord record = reader_.graph.locate(page, node);
+			if (record.bytes == nullptr || record.header().state != NodeState::kLive)
+				continue;
+			if (format.values_apart() || search_->query.core.exact({record.value(), record.header().norm}) <= horizon_)
+				nodes[count++] = node;
+			else
+				search_->layer.counters.nodes_visited++;
+		}
+		UnlockReleaseBuffer(buffer);
+		return count;
 	}
 
 	void read_nearest(std::span<packed::RowBound> bounds)

@@ -77,7 +77,7 @@ public:
 private:
 	bool is_affordable()
 	{
-		gave_up_ = scan_.cost() > budget_;
+		gave_up_ |= scan_.cost() + scan_.cost_ahead() > budget_;
 		return !gave_up_;
 	}
 

@@ -60,6 +60,8 @@ private:
 	{
 		GinScan scan(table_, index);
 		for (scan.seek_first(); scan.next_key() && !filter::is_slot_key(index.field, scan.key());) {
+			if (field_.type == filter::FieldType::kUuid && filter::is_mark_of_spelling(scan.key().bytes))
+				continue;
 			filter::FacetValue value = {};
 			uint64 count = 0;
 			if (read_key(scan.key(), &value))

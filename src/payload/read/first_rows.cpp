@@ -17,8 +17,8 @@ namespace vecext::payload {
 
 namespace {
 
-/* The caller fetches each row again. */
-constexpr double kSortedRowCost = 2 * kFetchCost;
+/* The caller fetches each row again, and sorts it. */
+constexpr double kSortedRowCost = 4 * kFetchCost;
 
 class FirstRows {
 public:

@@ -31,9 +31,16 @@ template <class T> int three_way(T a, T b)
 }
 
 /* Seven bits a byte, the lowest first. */
-uint64 read_varbyte(const unsigned char *&at)
+uint64 read_varbyte(const unsigned char *&at, const unsigned char *end)
 {
 	constexpr int kLastShift = 42;
+	/* Lengths vary at random, so the usual ones take no branch. */
+	if (end - at >= 3 && (at[0] & at[1] & at[2] & 0x80) == 0) {
+		const uint32 has_second = at[0] >> 7, has_third = has_second & at[1] >> 7;
+		const uint32 value = (at[0] & 0x7fU) | (at[1] & 0x7fU & -has_second) << 7 | (at[2] & -has_third) << 14;
+		at += 1 + has_second + has_third;
+		return value;
+	}
 	uint64 value = *at & 0x7f;
 	for (int shift = 7; (*at++ & 0x80) != 0 && shift <= kLastShift; shift += 7)
 		value |= uint64{*at & 0x7fU} << shift;
@@ -295,7 +302,7 @@ void GinScan::decode(const GinPostingList *list, Row after, ArenaVector<Posting>
 		rows.reserve(2 * most);
 	Posting *out = rows.end();
 	const unsigned char *at = list->bytes, *end = at + list->nbytes;
-	for (Row row = row_at(list->first);; row += read_varbyte(at)) {
+	for (Row row = row_at(list->first);; row += read_varbyte(at, end)) {
 		if (row > after && table_.may_have(row))
 			*out++ = {row << 1 | table_.is_all_visible(block_of(row))};
 		if (at >= end)
@@ -309,8 +316,10 @@ void GinScan::decode(const GinPostingList *list, Row after, ArenaVector<Posting>
 void GinScan::enter_tree(BlockNumber root)
 {
 	last_of_tree_ = 0;
+	leaves_ahead_ = 1;
 	tree_leaf_ = lock_page(root);
 	while (!GinPageIsLeaf(BufferGetPage(tree_leaf_))) {
+		leaves_ahead_ *= GinPageGetOpaque(BufferGetPage(tree_leaf_))->maxoff;
 		const BlockNumber child =
 			PostingItemGetBlockNumber(GinDataPageGetPostingItem(BufferGetPage(tree_leaf_), FirstOffsetNumber));
 		UnlockReleaseBuffer(tree_leaf_);
@@ -331,6 +340,7 @@ std::span<Posting> GinScan::read_tree_leaf()
 	Page page = BufferGetPage(tree_leaf_);
 	pg::check_page_age(index_, page, GetActiveSnapshot());
 	tree_rows_.clear();
+	leaves_ahead_--;
 	GinPostingList *list = GinDataLeafPageGetPostingList(page);
 	const char *end = reinterpret_cast<char *>(list) + GinDataLeafPageGetPostingListSize(page);
 	for (; !GinPageIsDeleted(page) && reinterpret_cast<char *>(list) < end; list = GinNextPostingListSegment(list))
@@ -342,6 +352,11 @@ std::span<Posting> GinScan::read_tree_leaf()
 	if (is_last)
 		leave_tree();
 	return {tree_rows_.begin(), tree_rows_.size()};
+}
+
+double GinScan::cost_ahead() const
+{
+	return tree_leaf_ != InvalidBuffer ? std::max(leaves_ahead_, 0.0) * tree_rows_.size() * kPostingCost : 0;
 }
 
 void GinScan::leave_tree()

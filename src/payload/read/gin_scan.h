@@ -46,6 +46,7 @@ public:
 	}
 
 	double cost() const { return cost_; } /* of all that it has read */
+	double cost_ahead() const;            /* expected for the rest of the key's rows */
 	void end();
 
 private:
@@ -108,6 +109,7 @@ private:
 	bool gave_pending_ = false;
 	Buffer tree_leaf_ = InvalidBuffer; /* pinned */
 	Row last_of_tree_ = 0;
+	double leaves_ahead_ = 0; /* by the fan-out on the way to the first */
 };
 
 } /* namespace vecext::payload */

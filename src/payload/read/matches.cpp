@@ -9,8 +9,8 @@ namespace vecext::payload {
 
 namespace {
 
-/* About what the rest of a short statement costs. */
-constexpr double kFirstBudget = 300'000;
+/* About what the rest of a page costs. */
+constexpr double kFirstBudget = 200 * kPayloadCost;
 constexpr double kBudgetGrowth = 4;
 
 } /* namespace */

@@ -1,6 +1,8 @@
 /*
  * row_set.cpp: see row_set.h.
  */
+#include <functional>
+
 #include "payload/read/row_set.h"
 
 extern "C" {
@@ -19,6 +21,24 @@ uint32 *RowSet::new_chunk() const
 	return static_cast<uint32 *>(MemoryContextAllocZero(GetMemoryChunkContext(chunks_), kChunkBlocks * sizeof(uint32)));
 }
 
+uint32 RowSet::find_filled(uint32 first, uint16 *filled, uint32 *planes) const
+{
+	*planes = kPlanes;
+	while (*planes > 0 && chunks_[first + *planes - 1] == nullptr)
+		--*planes;
+	if (*planes == 0)
+		return 0;
+	uint32 any[kChunkBlocks] = {}, count = 0;
+	for (const uint32 *chunk : std::span(chunks_ + first, *planes))
+		if (chunk != nullptr)
+			combine(any, chunk, std::bit_or());
+	for (uint32 i = 0; i < kChunkBlocks; i++) {
+		filled[count] = i;
+		count += any[i] != 0;
+	}
+	return count;
+}
+
 void RowSet::unite(const RowSet &other)
 {
 	for (uint32 c = 0; c < size_; c++) {
@@ -26,8 +46,7 @@ void RowSet::unite(const RowSet &other)
 			continue;
 		if (chunks_[c] == nullptr)
 			chunks_[c] = new_chunk();
-		for (uint32 i = 0; i < kChunkBlocks; i++)
-			chunks_[c][i] |= other.chunks_[c][i];
+		combine(chunks_[c], other.chunks_[c], std::bit_or());
 	}
 }
 
@@ -39,8 +58,7 @@ void RowSet::intersect(const RowSet &other)
 			chunks_[c] = nullptr;
 		}
 		if (chunks_[c] != nullptr)
-			for (uint32 i = 0; i < kChunkBlocks; i++)
-				chunks_[c][i] &= other.chunks_[c][i];
+			combine(chunks_[c], other.chunks_[c], std::bit_and());
 	}
 }
 
@@ -48,8 +66,7 @@ void RowSet::subtract(const RowSet &other)
 {
 	for (uint32 c = 0; c < size_; c++)
 		if (chunks_[c] != nullptr && other.chunks_[c] != nullptr)
-			for (uint32 i = 0; i < kChunkBlocks; i++)
-				chunks_[c][i] &= ~other.chunks_[c][i];
+			combine(chunks_[c], other.chunks_[c], [](uint32 a, uint32 b) { return a & ~b; });
 }
 
 uint64 RowSet::count() const

@@ -7,6 +7,7 @@
 #pragma once
 
 #include <bit>
+#include <span>
 
 #include "pg/arena.h"
 
@@ -70,10 +71,9 @@ public:
 	{
 		for (uint32 first = 0; first < size_; first += kPlanes) {
 			CHECK_FOR_INTERRUPTS();
-			uint32 planes = kPlanes;
-			while (planes > 0 && chunks_[first + planes - 1] == nullptr)
-				planes--;
-			for (uint32 i = 0; planes > 0 && i < kChunkBlocks; i++)
+			uint16 filled[kChunkBlocks];
+			uint32 planes = 0;
+			for (const uint16 i : std::span(filled, find_filled(first, filled, &planes)))
 				for (uint32 plane = 0; plane < planes; plane++) {
 					const uint32 *chunk = chunks_[first + plane];
 					for (uint32 bits = chunk ? chunk[i] : 0; bits != 0; bits &= bits - 1)
@@ -89,6 +89,15 @@ private:
 	static uint32 chunk_of(Row row) { return block_of(row) / kChunkBlocks * kPlanes + offset_of(row) / kWordBits; }
 	static uint32 bit_of(Row row) { return uint32{1} << row % kWordBits; }
 	uint32 *new_chunk() const;
+	/* Lists the blocks with members among those of chunk `first`, and counts them and their planes. */
+	uint32 find_filled(uint32 first, uint16 *filled, uint32 *planes) const;
+
+	/* Without aliasing, the compiler uses vector instructions. */
+	template <class Combine> static void combine(uint32 *__restrict into, const uint32 *__restrict other, Combine with)
+	{
+		for (uint32 i = 0; i < kChunkBlocks; i++)
+			into[i] = with(into[i], other[i]);
+	}
 
 	uint32 **chunks_ = nullptr;
 	uint32 size_ = 0;

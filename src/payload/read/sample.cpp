@@ -89,13 +89,14 @@ uint64 estimate_count(PayloadTable &table, const filter::Condition &condition)
 	pg_prng_seed(&random, 0); /* the same rows give the same estimate */
 	Matches matches(table, condition, Matches::Need::kSome);
 	AddressDraws draws(table, &random);
-	uint64 hits = 0;
-	double sum = 0;
+	double hits = 0, sum = 0;
 	for (Row row; !matches.is_listed() && draws.next(&row);) {
 		if (!matches.passes(row))
 			continue;
 		sum += draws.addresses();
-		if (++hits > kHitsForEstimate)
+		hits++;
+		/* The relative variance is the share of misses over the hits. */
+		if (hits > kHitsForEstimate * std::max(1 - hits / draws.draws(), 0.5))
 			return std::llround(sum / draws.draws());
 	}
 	return matches.is_listed() ? estimate_listed(matches, &random) : matches.all().count();

@@ -23,17 +23,6 @@ namespace vecext::payload {
 
 namespace {
 
-PayloadIndex describe_index(Relation index)
-{
-	PayloadIndex described = {index, {}, nullptr};
-	if (index->rd_rel->relam != GIN_AM_OID || index->rd_index->indnatts != 1 || described.column() <= 0)
-		return described;
-	bytea **options = RelationGetIndexAttOptions(index, true);
-	if (options && field_of_index(opfamily_name(index->rd_opfamily[0]), options[0], &described.field))
-		described.path = path_of_index(options[0]);
-	return described;
-}
-
 bool has_all_rows(Relation index)
 {
 	return index->rd_index->indisvalid && RelationGetIndexPredicate(index) == NIL;
@@ -79,6 +68,17 @@ Relation open_readable(Oid oid)
 }
 
 } /* namespace */
+
+PayloadIndex describe_index(Relation index)
+{
+	PayloadIndex described = {index, {}, nullptr};
+	if (index->rd_rel->relam != GIN_AM_OID || index->rd_index->indnatts != 1 || described.column() <= 0)
+		return described;
+	bytea **options = RelationGetIndexAttOptions(index, true);
+	if (options && field_of_index(opfamily_name(index->rd_opfamily[0]), options[0], &described.field))
+		described.path = path_of_index(options[0]);
+	return described;
+}
 
 PayloadIndex open_payload_index(Oid oid)
 {
@@ -178,26 +178,36 @@ void PayloadTable::pin_map(BlockNumber block)
 		BufferIsValid(map_buffer_) ? reinterpret_cast<uint8 *>(PageGetContents(BufferGetPage(map_buffer_))) : nullptr;
 }
 
-OffsetNumber PayloadTable::last_offset(BlockNumber block)
+/* Returns the last offset of the page. */
+OffsetNumber PayloadTable::lock(BlockNumber block)
 {
 	pin(block);
 	LockBuffer(buffer_, BUFFER_LOCK_SHARE);
 	pg::check_page_age(relation_, BufferGetPage(buffer_), snapshot_);
 	const OffsetNumber last = PageGetMaxOffsetNumber(BufferGetPage(buffer_));
-	LockBuffer(buffer_, BUFFER_LOCK_UNLOCK);
 	return Min(last, MaxHeapTuplesPerPage);
+}
+
+OffsetNumber PayloadTable::last_offset(BlockNumber block)
+{
+	const OffsetNumber last = lock(block);
+	LockBuffer(buffer_, BUFFER_LOCK_UNLOCK);
+	return last;
+}
+
+bool PayloadTable::fetch_locked(OffsetNumber offset)
+{
+	ItemPointerData tid;
+	ItemPointerSet(&tid, block_, offset);
+	return heap_hot_search_buffer(&tid, relation_, buffer_, snapshot_, &tuple_, nullptr, true) &&
+		   !heap_attisnull(&tuple_, column_, RelationGetDescr(relation_));
 }
 
 bool PayloadTable::fetch(Row row)
 {
-	ItemPointerData tid;
-	ItemPointerSet(&tid, block_of(row), offset_of(row));
-	pin(block_of(row));
-	LockBuffer(buffer_, BUFFER_LOCK_SHARE);
-	pg::check_page_age(relation_, BufferGetPage(buffer_), snapshot_);
-	const bool found = heap_hot_search_buffer(&tid, relation_, buffer_, snapshot_, &tuple_, nullptr, true);
+	const bool found = offset_of(row) <= lock(block_of(row)) && fetch_locked(offset_of(row));
 	LockBuffer(buffer_, BUFFER_LOCK_UNLOCK);
-	return found && !heap_attisnull(&tuple_, column_, RelationGetDescr(relation_));
+	return found;
 }
 
 const Jsonb *PayloadTable::payload()
@@ -226,9 +236,14 @@ bool PayloadTable::is_visible(Row row)
 	const BlockNumber block = block_of(row);
 	if (!visible_.has(row_at(block, 0))) {
 		visible_.add(row_at(block, 0));
-		for (OffsetNumber offset = last_offset(block); offset >= FirstOffsetNumber; offset--)
-			if (fetch(row_at(block, offset)))
+		const OffsetNumber last = lock(block);
+		Page page = BufferGetPage(buffer_);
+		for (OffsetNumber offset = FirstOffsetNumber; offset <= last; offset++)
+			__builtin_prefetch(page + ItemIdGetOffset(PageGetItemId(page, offset)));
+		for (OffsetNumber offset = FirstOffsetNumber; offset <= last; offset++)
+			if (fetch_locked(offset))
 				visible_.add(row_at(block, offset));
+		LockBuffer(buffer_, BUFFER_LOCK_UNLOCK);
 	}
 	return visible_.has(row);
 }

@@ -13,7 +13,7 @@
 namespace vecext::payload {
 
 /* Nanoseconds with all pages cached. Only their ratios matter. */
-inline constexpr double kPostingCost = 5, kKeyCost = 40, kDescentCost = 1500, kFetchCost = 400, kPayloadCost = 2500;
+inline constexpr double kPostingCost = 12, kKeyCost = 40, kDescentCost = 1500, kFetchCost = 400, kPayloadCost = 2500;
 
 struct Field {
 	filter::PayloadPath path;
@@ -28,8 +28,10 @@ struct PayloadIndex {
 	AttrNumber column() const { return relation->rd_index->indkey.values[0]; }
 };
 
-/* Locks the index and its table until the transaction ends. The caller closes `relation`.
- * `path` is null for another kind of index. Raises an error if it is no index at all. */
+/* `path` is null for another kind of index. */
+PayloadIndex describe_index(Relation index);
+
+/* Also locks its table. The caller closes `relation`. Raises an error if it is no index at all. */
 PayloadIndex open_payload_index(Oid oid);
 
 /* Raises an error for a partial or invalid index. */
@@ -90,6 +92,8 @@ private:
 	void open_indexes();
 	void expect_full_scan();
 	void pin(BlockNumber block);
+	OffsetNumber lock(BlockNumber block);
+	bool fetch_locked(OffsetNumber offset);
 	void pin_map(BlockNumber block);
 
 	Relation relation_, primary_key_ = nullptr;

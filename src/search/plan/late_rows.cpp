@@ -12,6 +12,7 @@ extern "C" {
 #include "search/plan/query_level.h"
 #include "search/plan/reorder_path.h"
 #include "search/plan/rows_wanted.h"
+#include "search/plan/selective_joins.h"
 #include "search/plan/vector_plan.h"
 #include "search/run/reorder.h"
 
@@ -83,6 +84,8 @@ void add_sorts(PlannerInfo *root, UpperRelationKind stage, RelOptInfo *input, Re
 {
 	if (previous_hook != nullptr)
 		previous_hook(root, stage, input, output, extra);
+	if (stage == UPPERREL_ORDERED)
+		prefer_sort_after_join(root, input, output);
 	if (stage != UPPERREL_FINAL || !may_reject_rows(root) || !has_ordered_search(root))
 		return;
 	const bool sorts = sorts_after_limit(root);

@@ -95,6 +95,20 @@ double share_wanted(PlannerInfo *root, const SearchGoal &goal, double rows)
 	return limit_of_goal(root, goal) != NIL ? 1 : 0;
 }
 
+/* PostgreSQL expects ten values in `= ANY ($1)`, so it would sort. With ten the node is about as fast, and with
+ * hundreds it spares most distances. */
+Cost saving_on_open_list(PlannerInfo *root, const Path *path, const SearchGoal &goal)
+{
+	constexpr double kLongerList = 10;
+	ListCell *cell;
+	foreach (cell, path->parent->baserestrictinfo) {
+		const auto *list = reinterpret_cast<const ScalarArrayOpExpr *>(lfirst_node(RestrictInfo, cell)->clause);
+		if (IsA(list, ScalarArrayOpExpr) && list->useOr && IsA(lsecond(list->args), Param) && is_hnsw(goal.form.index))
+			return kLongerList * path->rows * hnsw::uncounted_distance_cost(root, goal.form.index);
+	}
+	return 0;
+}
+
 void cost_search(PlannerInfo *root, Path *path, const SearchGoal &goal, const BitmapHeapPath *bitmap)
 {
 	const Path *plain = plain_scan(root, goal, path);
@@ -108,7 +122,8 @@ void cost_search(PlannerInfo *root, Path *path, const SearchGoal &goal, const Bi
 		return;
 	/* The planner interpolates between startup and total by the share of rows. */
 	const Cost limited = path->startup_cost + (path->total_cost - path->startup_cost) * share;
-	const Cost exact = exact_cost(bitmap->path.total_cost, path->rows);
+	const Cost reading = bitmap->path.total_cost;
+	const Cost exact = exact_cost(std::max(reading - saving_on_open_list(root, path, goal), 0.0), path->rows);
 	if (exact >= limited)
 		return;
 	path->startup_cost = std::min(path->startup_cost, exact);

@@ -253,11 +253,17 @@ CustomPath *make_vector_path(PlannerInfo *root, const SearchGoal &goal, BitmapHe
 	return custom;
 }
 
+IndexOptInfo *index_of_path(const Path *path)
+{
+	return static_cast<const SearchGoal *>(linitial(reinterpret_cast<const CustomPath *>(path)->custom_private))
+		->form.index;
+}
+
 bool is_ordered_graph_path(const Path *path)
 {
 	const auto *custom = reinterpret_cast<const CustomPath *>(path);
 	return IsA(path, CustomPath) && custom->methods == &path_methods && path->pathkeys != NIL &&
-		   is_approximate(static_cast<const SearchGoal *>(linitial(custom->custom_private))->form.index);
+		   is_approximate(index_of_path(path));
 }
 
 } /* namespace vecext::search */

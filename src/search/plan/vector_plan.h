@@ -12,4 +12,7 @@ CustomPath *make_vector_path(PlannerInfo *root, const SearchGoal &goal, BitmapHe
 
 bool is_ordered_graph_path(const Path *path);
 
+/* Of a path that make_vector_path() made. */
+IndexOptInfo *index_of_path(const Path *path);
+
 } /* namespace vecext::search */

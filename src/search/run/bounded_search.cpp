@@ -143,9 +143,14 @@ bool index_has_order(const SearchPlan &plan, const ScanQuery &query, const hnsw:
 		   hnsw::copy_serves(plan.index->reader);
 }
 
-bool has_toasted_vectors(const hnsw::IndexHandle &handle)
+/* The table is slower if its vectors lie in TOAST, or if other columns make it larger. */
+bool index_pages_pay(const SearchPlan &plan)
 {
-	return handle.element() != ElementType::kSparse && handle.value_bytes(nullptr) > TOAST_TUPLE_THRESHOLD;
+	const hnsw::IndexReader &reader = plan.index->reader;
+	if (reader.handle->element() == ElementType::kSparse)
+		return false;
+	return reader.handle->value_bytes(nullptr) > TOAST_TUPLE_THRESHOLD ||
+		   RelationGetNumberOfBlocks(reader.index) < RelationGetNumberOfBlocks(plan.heap);
 }
 
 } /* namespace */
@@ -155,8 +160,7 @@ bool search_whole_index(const SearchPlan &plan, const ScanQuery &query, const hn
 {
 	hnsw::IndexSearch *index = plan.index;
 	const bool in_copy = batch.situation.has_copy;
-	if (!query.probing.everything || !index_has_order(plan, query, meta, batch) ||
-		!(in_copy || has_toasted_vectors(*index->reader.handle)))
+	if (!query.probing.everything || !index_has_order(plan, query, meta, batch) || !(in_copy || index_pages_pay(plan)))
 		return false;
 	hnsw::prepare_for_copy(index, meta, query.value, query.is_null);
 	NearestOfIndex nearest = {plan, counters, batch.rows, sought};

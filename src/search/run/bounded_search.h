@@ -19,7 +19,7 @@ bool search_by_bounds(const SearchPlan &plan, const ScanQuery &query, const hnsw
 					  const MemberRows &members, uint32 sought, Batch &batch, FilteredCounters &counters);
 
 /* The same for all rows of the table, where a setting asks for an exact search. Without a copy, it reads
- * long vectors from the index's pages instead of TOAST. */
+ * the index's pages if that is faster than reading the table. */
 bool search_whole_index(const SearchPlan &plan, const ScanQuery &query, const hnsw::MetaPage &meta, uint32 sought,
 						Batch &batch, FilteredCounters &counters);
 

@@ -42,6 +42,8 @@ void explain_graph_effort(const FilteredSearch &search, ExplainState *es)
 	const FilteredCounters &counters = search.counters;
 	explain_ways(counters.ways, es);
 	explain_bitmap(counters, es);
+	if (search.bitmap.listed >= pg::Listed::kByPart)
+		ExplainPropertyText("Bitmap", "read directly from payload indexes", es);
 	explain_count("Nodes Visited", counters.nodes_visited, es);
 	if (counters.codes > 0)
 		explain_count("Codes Scored", counters.codes, es);

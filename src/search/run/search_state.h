@@ -13,6 +13,7 @@
 #include <limits>
 
 #include "hnsw/search/index_search.h"
+#include "pg/row_listing.h"
 #include "search/run/member_rows.h"
 #include "search/run/row_reader.h"
 #include "search/run/strategy_choice.h"
@@ -99,9 +100,11 @@ struct FilteredCounters {
 /* The rows that may pass, by other indexes. */
 struct PlanBitmap {
 	PlanState *source; /* null: there is none */
+	ScanState *scan;
 	Relation table;
 	MemoryContext context;
 	MemberRows *members; /* null until a choice asks for them */
+	pg::Listed listed;   /* whether payload indexes gave them without `source` */
 };
 
 /* What one (re)scan asks for. */

@@ -67,6 +67,8 @@ void make_members(Choice &choice, Probes &probes)
 {
 	if (!choice.has_members())
 		choice.members = probes.make_bitmap();
+	if (probes.bitmap_has_whole_filter())
+		choice.estimates.members = choice.estimates.matches;
 }
 
 Strategy forced_strategy(const Situation &situation, Choice &choice, Probes &probes)
@@ -109,16 +111,15 @@ void correct_estimates(const Situation &situation, Choice &choice, double share)
 	set_effort(situation, choice, choice.sought);
 }
 
-/* Whether there are not many more matches than estimated, since all are about to be
- * gone over: a generic plan goes by the average value of a column, and a query for the
- * most frequent one. Nodes are drawn for a small part of what is expected to be spent. */
-void look_for_more_matches(const Situation &situation, Choice &choice, Probes &probes)
+/* Whether there are not many more matches than estimated, since much is about to be
+ * spent: a generic plan goes by the average value of a column, and a query for the
+ * most frequent one. Nodes are drawn for about `budget`. */
+void look_for_more_matches(const Situation &situation, Choice &choice, Probes &probes, double budget)
 {
-	constexpr double kPart = 0.03, kLeastDraws = 10, kDraws = 64, kManyMore = 4;
+	constexpr double kLeastDraws = 10, kDraws = 64, kManyMore = 4;
 	constexpr uint32_t kNoChance = 4;
 	const double draw = situation.costs.record + situation.costs.fetch;
-	const double draws =
-		std::min(alternative_cost(situation, choice, outlook_of(situation, choice)) * kPart / draw, kDraws);
+	const double draws = std::min(budget / draw, kDraws);
 	if (situation.ranged || draws < kLeastDraws)
 		return;
 	SampleCounts sample = probes.draw(static_cast<uint32_t>(draws), 0);
@@ -132,11 +133,29 @@ void look_for_more_matches(const Situation &situation, Choice &choice, Probes &p
 /* What estimates alone say. */
 Strategy estimated_strategy(const Situation &situation, Choice &choice, Probes &probes)
 {
-	const Strategy first = first_strategy(situation.costs, outlook_of(situation, choice));
-	if (first == Strategy::kLazy)
-		return first;
-	look_for_more_matches(situation, choice, probes);
+	constexpr double kPart = 0.03;
+	const Outlook outlook = outlook_of(situation, choice);
+	if (first_strategy(situation.costs, outlook) != Strategy::kLazy)
+		look_for_more_matches(situation, choice, probes, kPart * alternative_cost(situation, choice, outlook));
+	else if (situation.has_copy) /* its first round goes as far as the estimate says */
+		look_for_more_matches(situation, choice, probes, kPart * lazy_cost(situation.costs, outlook));
 	return first_strategy(situation.costs, outlook_of(situation, choice));
+}
+
+/* False if the bitmap turns out so large that a walk needs none. Its cost rises with the matches and a walk's
+ * falls, so the two meet at a multiple of the root of the rows. */
+bool make_members_unless_many(const Situation &situation, Choice &choice, Probes &probes)
+{
+	constexpr double kPerRootOfRows = 1200;
+	const double budget = kPerRootOfRows * std::sqrt(choice.estimates.rows);
+	choice.members = probes.try_bitmap(budget);
+	if (!choice.has_members()) {
+		look_for_more_matches(situation, choice, probes, budget / 2);
+		if (first_strategy(situation.costs, outlook_of(situation, choice)) == Strategy::kLazy)
+			return false;
+	}
+	make_members(choice, probes);
+	return true;
 }
 
 /* A walk may cost several times what was expected. */
@@ -270,7 +289,8 @@ Strategy opening_strategy(const Situation &situation, Choice &choice, Probes &pr
 		const Strategy first = estimated_strategy(situation, choice, probes);
 		if (first != Strategy::kExact)
 			return first;
-		make_members(choice, probes);
+		if (!make_members_unless_many(situation, choice, probes))
+			return Strategy::kLazy;
 	}
 	return strategy_with_bitmap(situation.costs, outlook_of(situation, choice));
 }

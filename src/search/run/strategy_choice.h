@@ -82,6 +82,10 @@ class Probes {
 public:
 	/* Makes the bitmap and counts its rows. */
 	virtual double make_bitmap() = 0;
+	/* The same, but it may give up at a cost, and then returns a negative number. */
+	virtual double try_bitmap(double /* budget */) { return make_bitmap(); }
+	/* Whether the bitmap that was made applies all conditions, whatever the planner expected. */
+	virtual bool bitmap_has_whole_filter() const { return false; }
 	/* Draws nodes until `tries` are over, kSampleMatches match, or far fewer than `share` of them do.
 	 * Returns the sums of this batch. */
 	virtual SampleCounts draw(uint32_t tries, double share) = 0;

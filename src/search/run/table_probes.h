@@ -23,6 +23,8 @@ public:
 	double members() const { return bitmap_.members != nullptr ? bitmap_.members->count(page_rows_) : -1; }
 
 	double make_bitmap() override;
+	double try_bitmap(double budget) override;
+	bool bitmap_has_whole_filter() const override { return bitmap_.listed == pg::Listed::kByWholeFilter; }
 	SampleCounts draw(uint32 tries, double share) override;
 	double share_in_range() override;
 

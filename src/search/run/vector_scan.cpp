@@ -190,6 +190,7 @@ void begin_scan(CustomScanState *node, EState *estate, int eflags)
 	search->plan.reader = begin_row_reader(search->plan.heap);
 	search->plan.probe = table_slot_create(search->plan.heap, &estate->es_tupleTable);
 	search->plan.filter_context = CreateExprContext(estate);
+	search->bitmap.scan = &node->ss;
 	search->bitmap.table = search->plan.heap;
 	search->bitmap.context =
 		AllocSetContextCreate(CurrentMemoryContext, "vector search bitmap", ALLOCSET_DEFAULT_SIZES);
