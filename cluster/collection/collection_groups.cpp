@@ -39,8 +39,13 @@ HitOrder order_of(const QueryRequest &request, const shard::ShardSchema &schema)
 }
 
 /* Whether a query is one search of an index by distance, or one of each shard's. */
-Walks walks(const QueryRequest &request, const ShardReads &reads)
+Walks walks(const model::QueryGroupsRequest &groups, const ShardReads &reads)
 {
+	using enum model::PayloadFieldType;
+	const QueryRequest &request = groups.query;
+	const model::PayloadFieldSchema *index = reads.schema().payload_index(groups.group_by);
+	if (index && (index->type == kKeyword || index->type == kInteger || index->type == kUuid))
+		return Walks::kNo; /* the field's index finds the rest of a group sooner */
 	if (!request.query || !has_distances(*request.query) || !request.prefetch.empty())
 		return Walks::kNo;
 	const auto *nearest = std::get_if<model::NearestQuery>(&*request.query);
@@ -129,8 +134,7 @@ std::vector<model::PointGroup> Collection::query_groups(const model::QueryGroups
 			plan.stages[plan.roots.front()].sieve = sieve;
 			return queries::execute(plan, reads, context_.pool->size()).front();
 		};
-		auto groups =
-			search_groups(request, order_of(request.query, state.schema), plain_query, walks(request.query, reads));
+		auto groups = search_groups(request, order_of(request.query, state.schema), plain_query, walks(request, reads));
 		select(reads, {request.query.with_payload, request.query.with_vectors}, &groups);
 		return groups;
 	};

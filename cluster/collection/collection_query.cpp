@@ -99,7 +99,7 @@ model::ScrollResult Collection::scroll(const model::ScrollRequest &request, cons
 uint64_t Collection::count(const model::CountRequest &request, const model::ReadParams &params)
 {
 	return admitted(&request, params, [&](const State &state) {
-		return client_reads(state, request.shard_key, params).count(borrowed(request.filter));
+		return client_reads(state, request.shard_key, params).count(borrowed(request.filter), request.exact);
 	});
 }
 

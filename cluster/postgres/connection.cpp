@@ -35,7 +35,9 @@ constexpr char kServerStart[] = "extract(epoch FROM pg_postmaster_start_time())"
 constexpr char kGreeting[] = R"(SET standard_conforming_strings = on; SET client_encoding = 'UTF8';
 SELECT CASE WHEN pg_backend_pid() <> {} THEN set_config('application_name', '', false) END, {}, home,
 	to_regtype(home || '.point_id')::oid, to_regtype(home || '.vector')::oid,
-	to_regtype(home || '.sparsevec')::oid, to_regtype(home || '.multivec')::oid
+	to_regtype(home || '.sparsevec')::oid, to_regtype(home || '.multivec')::oid,
+	CASE current_setting('default_table_access_method') WHEN 'heap' THEN
+		to_regprocedure(home || '.payload_count(regclass, jsonb, boolean, name)')::oid END
 FROM (SELECT) AS always LEFT JOIN (SELECT extnamespace::regnamespace::text AS home FROM pg_extension
 	WHERE extname IN ('vecext', 'vector') ORDER BY extname = 'vecext' DESC LIMIT 1) AS extension ON true)";
 
@@ -99,6 +101,7 @@ void Connection::prepare_session(Deadline deadline)
 	types_.vector = oid(4);
 	types_.sparsevec = oid(5);
 	types_.multivec = oid(6);
+	types_.reads_indexes = oid(7) != 0;
 	Settings settings = {{"plan_cache_mode", "force_generic_plan"}, {"jit", "off"}, {"bytea_output", "hex"}};
 	if (!found.is_null(0, 2))
 		settings["search_path"] = "qdrant_storage, " + found.text(0, 2) + ", pg_catalog";

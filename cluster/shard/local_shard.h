@@ -29,6 +29,7 @@
 namespace vecext::shard {
 
 class PointColumns;
+struct PayloadQuery;
 struct SearchSql;
 
 /* The storage of points: their tables and the catalog's. */
@@ -74,11 +75,20 @@ public:
 	void set_counters(uint64_t operation, uint64_t points);
 
 private:
-	/* How many points had a value at an indexed path when they were last counted. */
-	struct FieldCount {
-		uint64_t points = 0, operation = 0;
-		model::PayloadFieldType type = {};
+	/* How many points had a value in each indexed field when they were last counted. */
+	struct FieldCounts {
+		std::string sql;
+		std::vector<uint64_t> points;
+		uint64_t operation = 0;
 		Time keep_until;
+	};
+
+	/* A call of a function of the extension that returns the addresses of rows. */
+	struct RowChoice {
+		const char *function;
+		SharedFilter filter;
+		uint64_t limit;
+		std::string arguments; /* those after the limit, each with its comma */
 	};
 
 	std::vector<model::Record> answer(const ShardSchema &schema, const Retrieval &read, model::Deadline deadline);
@@ -94,9 +104,15 @@ private:
 	uint64_t answer(const ShardSchema &schema, const PointCount &count, model::Deadline deadline);
 	ShardStatus answer(const ShardSchema &schema, const StatusRead &read, model::Deadline deadline);
 	ChangedIds answer(const ShardSchema &schema, const ChangesRead &read, model::Deadline deadline);
-	uint64_t points_with_value(const IndexedField &field, model::Deadline deadline);
+	std::vector<uint64_t> points_with_values(const std::vector<IndexedField> &fields, model::Deadline deadline);
 	uint64_t select_number(const std::string &sql, model::Deadline deadline);
 
+	static std::string limit_sql(uint64_t limit, uint64_t offset = 0);
+	std::string from_table() const;
+	std::optional<PayloadQuery> direct_query(const SharedFilter &filter, const ShardSchema &schema) const;
+	/* FROM and WHERE of matching rows, which include the chosen ones. */
+	std::string chosen_rows(const RowChoice &choice, const ShardSchema &schema, postgres::Parameters *parameters) const;
+	std::string field_counts_sql(const std::vector<IndexedField> &fields) const;
 	std::string where(const model::Filter *filter, const ShardSchema &schema, postgres::Parameters *parameters) const;
 	std::string where(const Sieve &sieve, const ShardSchema &schema, postgres::Parameters *parameters) const;
 	template <class Search>
@@ -111,7 +127,7 @@ private:
 	std::atomic<uint64_t> points_;
 
 	std::mutex counts_mutex_;
-	std::map<std::string, FieldCount> counts_; /* by path */
+	FieldCounts counts_;
 };
 
 } /* namespace vecext::shard */

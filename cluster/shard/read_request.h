@@ -135,6 +135,7 @@ struct PointCount {
 	using Answer = uint64_t;
 
 	SharedFilter filter;
+	bool exact = true;
 };
 
 struct IndexedField {

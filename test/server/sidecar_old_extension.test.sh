@@ -1,6 +1,6 @@
 #!/usr/bin/env bash
 # sidecar_old_extension.test.sh: vecextd on an existing server whose extension is that of
-# 0.1.0, under either name. It updates the extension, or says who has to.
+# 0.1.0, under either name. It updates the extension, or says who has to. It works on 0.2.0 as it is.
 # shellcheck source=test/harness/tap.sh
 . "$(dirname "$0")/../harness/tap.sh"
 own_stage
@@ -32,4 +32,15 @@ sql -d aliased "CREATE EXTENSION vector VERSION 'old'; ALTER EXTENSION vector UP
 ok "it starts on the old alias" starts aliased postgres
 is "$(sql -d aliased "SELECT payload_has_value('{}', 'a', 'geo'), extversion FROM pg_extension WHERE extname = 'vector'")" "f|0.8.6" \
 	"which gets the new functions and keeps its version"
+
+sql "CREATE DATABASE previous"
+sql -d previous "CREATE EXTENSION vecext VERSION '0.2.0'"
+port=$(free_port)
+ok "it starts on 0.2.0" "$harness/sidecar.sh" start "$tap_work/node" "$port" \
+	"VECEXT__POSTGRES__URL=host=$PGHOST port=$PGPORT dbname=previous user=postgres"
+export PYTHONPATH=$repo/test/e2e/python PYTHONDONTWRITEBYTECODE=1
+scenario=(python3 "$repo/test/e2e/indexed_values/indexed_values.py" "http://127.0.0.1:$port")
+ok "and writes collections" "${scenario[@]}" write
+adopt "on 0.2.0" "${scenario[@]}" read
+is "$(sql -d previous "SELECT extversion FROM pg_extension WHERE extname = 'vecext'")" 0.2.0 "without updating the extension"
 done_testing

@@ -3,6 +3,8 @@
  */
 #include "collection/catalog/storage_upgrade.h"
 
+#include <spdlog/spdlog.h>
+
 #include "model/error.h"
 #include "postgres/sql_error.h"
 
@@ -180,6 +182,22 @@ int locked_format(Connection &connection)
 	return format;
 }
 
+/* For the indexes of 0.2.0 and before. They work without it, so a failure is left to the next start. */
+void shorten_pending_lists(Connection &connection)
+{
+	const postgres::Result indexes = connection.command(
+		"SELECT c.oid::regclass FROM pg_class c JOIN pg_index i ON i.indexrelid = c.oid"
+		" JOIN pg_opclass o ON o.oid = i.indclass[0] WHERE c.relnamespace = 'qdrant_storage'::regnamespace"
+		" AND c.reloptions IS NULL AND starts_with(o.opcname, 'payload_') AND o.opcname <> 'payload_text_ops'");
+	try {
+		for (int row = 0; row < indexes.rows(); row++)
+			connection.command("SET LOCAL lock_timeout = '200ms'; SET LOCAL synchronous_commit = off; ALTER INDEX " +
+							   indexes.text(row, 0) + " SET " + kShortPendingList);
+	} catch (const postgres::SqlError &error) {
+		spdlog::warn("some payload indexes keep their long pending lists until the next start: {}", error.what());
+	}
+}
+
 } /* namespace */
 
 /* Safe to repeat after a lost connection: the format says what has been done. */
@@ -195,6 +213,7 @@ void upgrade_storage(postgres::Pool &pool)
 		}
 		return connection.command("COMMIT");
 	});
+	pool.run(model::kNoDeadline, shorten_pending_lists);
 }
 
 } /* namespace vecext::collection */

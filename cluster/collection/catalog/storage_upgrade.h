@@ -12,4 +12,8 @@ namespace vecext::collection {
  * marked as outdated; their collections rebuild them (collection_index.cpp). */
 void upgrade_storage(postgres::Pool &pool);
 
+/* The options of payload indexes. Every lookup reads GIN's whole pending list, and only the writes to a text index
+ * gain from a long one. */
+inline constexpr char kShortPendingList[] = "(gin_pending_list_limit = 64)";
+
 } /* namespace vecext::collection */

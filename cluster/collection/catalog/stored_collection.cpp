@@ -5,6 +5,7 @@
 
 #include <algorithm>
 
+#include "collection/catalog/storage_upgrade.h"
 #include "collection/metadata/config_change.h"
 #include "collection/metadata/placement.h"
 #include "model/error.h"
@@ -213,7 +214,9 @@ std::string payload_index_definition(const std::string &path, const model::Paylo
 	if (schema.type == model::PayloadFieldType::kText && schema.has_params)
 		options += ", parameters = " + postgres::json_literal(shard::token_parameters(schema));
 	const std::string type = filter::name_of(shard::field_type(schema.type));
-	return "USING gin (payload payload_" + type + "_ops (" + options + "))";
+	const std::string storage =
+		schema.type == model::PayloadFieldType::kText ? "" : std::string(" WITH ") + kShortPendingList;
+	return "USING gin (payload payload_" + type + "_ops (" + options + "))" + storage;
 }
 
 } /* namespace vecext::collection */

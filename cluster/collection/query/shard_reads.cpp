@@ -305,11 +305,11 @@ std::vector<ScoredPoint> ShardReads::search(shard::TextSearch search) const
 	return best_of_all(std::move(search), true);
 }
 
-uint64_t ShardReads::count(const shard::SharedFilter &filter) const
+uint64_t ShardReads::count(const shard::SharedFilter &filter, bool exact) const
 {
 	if (!filter && sees_all_rows())
 		return status({}).points;
-	const std::vector<uint64_t> counts = ask_all(shard::PointCount{filter});
+	const std::vector<uint64_t> counts = ask_all(shard::PointCount{filter, exact || !options_.trusts_one_replica()});
 	return std::accumulate(counts.begin(), counts.end(), uint64_t(0));
 }
 

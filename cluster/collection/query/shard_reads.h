@@ -54,7 +54,7 @@ public:
 	std::vector<model::ScoredPoint> search(shard::VectorSearch search) const;
 	std::vector<model::ScoredPoint> search(shard::TextSearch search) const;
 
-	uint64_t count(const shard::SharedFilter &filter) const;
+	uint64_t count(const shard::SharedFilter &filter, bool exact = true) const;
 
 	/* The most frequent values first. Throws wrong_input for a field without a suitable index. */
 	std::vector<model::FacetHit> facet(const model::FacetRequest &request) const;

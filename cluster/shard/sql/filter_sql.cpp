@@ -6,6 +6,7 @@
 #include <algorithm>
 #include <cmath>
 #include <map>
+#include <set>
 #include <type_traits>
 
 #include "model/json_writer.h"
@@ -364,6 +365,81 @@ private:
 	std::map<std::string, Field> fields_;
 };
 
+/* Finds out whether a filter is a PayloadQuery, and collects the indexed fields that it names. */
+class QueryFields {
+public:
+	explicit QueryFields(const ShardSchema &schema) : schema_(schema) {}
+
+	struct Scope {
+		std::string above; /* the path of nested objects, with its dot */
+		int depth = 0;
+		bool is_demanded = true;
+	};
+
+	bool add(const model::Filter &filter, const Scope &scope)
+	{
+		constexpr int kDeepest = 16;
+		const Scope inner{scope.above, scope.depth + 1, scope.is_demanded}, optional{scope.above, inner.depth, false};
+		const auto add_refused = [&](const model::Condition &condition) {
+			const auto *has_id = scope.is_demanded ? std::get_if<model::HasIdCondition>(&condition) : nullptr;
+			if (has_id)
+				excluded.insert(excluded.end(), has_id->ids.begin(), has_id->ids.end());
+			return has_id || add_all({&condition, 1}, optional);
+		};
+		return scope.depth < kDeepest && add_all(filter.must, inner) && add_all(filter.should, optional) &&
+			   std::ranges::all_of(filter.must_not, add_refused) &&
+			   (!filter.min_should || add_all(filter.min_should->conditions, optional));
+	}
+
+	std::string json() const
+	{
+		JsonWriter object = json_object();
+		for (const auto &[path, index] : schema_.payload_indexes)
+			if (named_.contains(&index.schema))
+				object.raw(path, schema_json(index.schema));
+		return object.take_object();
+	}
+
+	std::vector<model::PointId> excluded;
+
+private:
+	bool add_all(std::span<const model::Condition> conditions, const Scope &scope)
+	{
+		constexpr size_t kMostConditions = 10000;
+		conditions_ += conditions.size();
+		return conditions_ <= kMostConditions &&
+			   std::ranges::all_of(conditions, [&](const model::Condition &condition) {
+				   return std::visit([&](const auto &kind) { return this->add(kind, scope); }, condition);
+			   });
+	}
+
+	bool add(const std::shared_ptr<const model::Filter> &filter, const Scope &scope) { return add(*filter, scope); }
+
+	bool add(const model::NestedCondition &nested, const Scope &scope)
+	{
+		return add(*nested.filter, {scope.above + nested.key + "[].", scope.depth, false});
+	}
+
+	bool add(const model::FieldCondition &field, const Scope &scope)
+	{
+		return note(scope.above + field.key) && tests_of(field, nullptr).size() == 1;
+	}
+
+	bool add(const model::IsEmptyCondition &empty, const Scope &scope) { return note(scope.above + empty.key); }
+	bool add(const model::IsNullCondition &null, const Scope &scope) { return note(scope.above + null.key); }
+	bool add(const auto & /* about the point */, const Scope &) { return false; }
+
+	bool note(const std::string &path)
+	{
+		named_.insert(schema_.payload_index(path));
+		return true;
+	}
+
+	const ShardSchema &schema_;
+	std::set<const model::PayloadFieldSchema *> named_;
+	size_t conditions_ = 0;
+};
+
 class Renderer {
 public:
 	Renderer(const ShardSchema &schema, postgres::Parameters *parameters) : schema_(schema), parameters_(parameters) {}
@@ -401,10 +477,14 @@ private:
 		return text + ")";
 	}
 
+	/* Indexes serve AND and OR, but no sum. */
 	std::string at_least(const model::MinShould &min_should)
 	{
+		const std::vector<std::string> conditions = all(min_should.conditions);
+		if (!conditions.empty() && (min_should.min_count == 1 || min_should.min_count == conditions.size()))
+			return join(conditions, min_should.min_count == 1 ? " OR " : " AND ");
 		std::vector<std::string> counted;
-		for (const std::string &condition : all(min_should.conditions))
+		for (const std::string &condition : conditions)
 			counted.push_back("(" + condition + ")::int");
 		const std::string sum = counted.empty() ? "0" : join(counted, " + ");
 		return "(" + sum + " >= " + parameters_->add_integer(signed_count(min_should.min_count)) + ")";
@@ -520,6 +600,14 @@ std::string filter_json(const model::Filter &filter)
 									 .raw("min_count", json_of(filter.min_should->min_count))
 									 .take_object());
 	return object.take_object();
+}
+
+std::optional<PayloadQuery> payload_query(const model::Filter &filter, const ShardSchema &schema)
+{
+	QueryFields fields(schema);
+	if (!fields.add(filter, {}))
+		return std::nullopt;
+	return PayloadQuery{"[" + filter_json(filter) + "," + fields.json() + "]", std::move(fields.excluded)};
 }
 
 std::string filter_sql(const model::Filter &filter, const ShardSchema &schema, postgres::Parameters *parameters)

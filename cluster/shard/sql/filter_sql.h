@@ -18,6 +18,15 @@ namespace vecext::shard {
 /* "true" for a filter without conditions. */
 std::string filter_sql(const model::Filter &filter, const ShardSchema &schema, postgres::Parameters *parameters);
 
+/* A filter for the extension's functions that read payload indexes. */
+struct PayloadQuery {
+	std::string json;                     /* the filter and the types of its fields */
+	std::vector<model::PointId> excluded; /* by has_id under must_not; `json` lets them pass */
+};
+
+/* None if the filter has another condition that is not about the payload, or is very large. */
+std::optional<PayloadQuery> payload_query(const model::Filter &filter, const ShardSchema &schema);
+
 /* The filter of a nested condition, as the JSON of a request. */
 std::string filter_json(const model::Filter &filter);
 

@@ -74,4 +74,16 @@ std::optional<model::NamedVectors> PointColumns::vectors(const postgres::Result 
 	return vectors;
 }
 
+std::vector<model::Record> PointColumns::records(const postgres::Result &result) const
+{
+	std::vector<model::Record> records(static_cast<size_t>(result.rows()));
+	for (int row = 0; row < result.rows(); row++) {
+		model::Record &record = records[static_cast<size_t>(row)];
+		record.id = postgres::read_point_id(result.bytes(row, 0));
+		record.payload = payload(result, row, 1);
+		record.vectors = vectors(result, row, 1);
+	}
+	return records;
+}
+
 } /* namespace vecext::shard */

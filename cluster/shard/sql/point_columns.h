@@ -25,6 +25,9 @@ public:
 	std::optional<model::Payload> payload(const postgres::Result &result, int row, int first) const;
 	std::optional<model::NamedVectors> vectors(const postgres::Result &result, int row, int first) const;
 
+	/* Of rows that have the id and then the columns. */
+	std::vector<model::Record> records(const postgres::Result &result) const;
+
 private:
 	void add_payload(const model::PayloadSelection &payload, postgres::Parameters *parameters);
 

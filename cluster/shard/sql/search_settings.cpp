@@ -7,6 +7,8 @@
 
 #include <algorithm>
 
+#include "shard/sql/vector_sql.h"
+
 namespace vecext::shard {
 
 namespace {
@@ -35,8 +37,19 @@ void set_candidates(const VectorSearch &search, postgres::Connection *connection
 
 } /* namespace */
 
-void apply_search_settings(const VectorColumn &vector, const VectorSearch &search, postgres::Connection *connection)
+/* An index puts the NaN of a zero norm last, where Qdrant scores it as 0. */
+bool is_exact_in_index(const VectorColumn &vector, const VectorSearch &search, const postgres::TypeOids &extension)
 {
+	return search.exact && extension.reads_indexes && vector.has_index && !vector.sparse &&
+		   !vector.params.multivector && !is_cosine_of_integers(vector.params) &&
+		   std::holds_alternative<model::Vector>(search.scorer);
+}
+
+void apply_search_settings(const VectorColumn &vector, const VectorSearch &search, const postgres::TypeOids &extension,
+						   postgres::Connection *connection)
+{
+	if (extension.reads_indexes && !vector.sparse)
+		connection->set("hnsw.exact_search", search.exact ? "on" : "off");
 	if (search.exact || vector.sparse)
 		return;
 	if (vector.params.multivector)

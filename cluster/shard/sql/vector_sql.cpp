@@ -389,14 +389,16 @@ std::optional<std::string> index_sql(const VectorColumn &vector,
 {
 	if (vector.sparse)
 		return "USING inverted (" + vector.column + " sparsevec_ip_ops)";
-	if (vector.hnsw.m == 0 || is_wide(vector.params))
+	/* Where Qdrant builds a graph for each tenant, one graph serves them all. */
+	const uint64_t links = vector.hnsw.m > 0 ? vector.hnsw.m : vector.hnsw.payload_m.value_or(0);
+	if (links == 0 || is_wide(vector.params))
 		return std::nullopt;
 	if (vector.params.multivector) {
 		if (!higher_is_better(vector.params.distance))
 			return std::nullopt;
 		return "USING inverted (" + vector.column + " multivec_" + opclass_of(vector.params) + ")";
 	}
-	const uint64_t m = std::clamp<uint64_t>(vector.hnsw.m, 2, 100);
+	const uint64_t m = std::clamp<uint64_t>(links, 2, 100);
 	const uint64_t ef = std::clamp<uint64_t>(vector.hnsw.ef_construct, std::max<uint64_t>(4, 2 * m), 1000);
 	std::string sql = "USING hnsw (" + vector.column + " " + (is_half(vector.params) ? "halfvec_" : "vector_") +
 					  opclass_of(vector.params) + ") WITH (m = " + std::to_string(m) +

@@ -269,6 +269,16 @@ void decode_details(const pb::Read &message, FacetCount *facet)
 	facet->key = std::move(field.path);
 }
 
+void encode_details(const PointCount &count, pb::Read *message)
+{
+	message->set_may_estimate(!count.exact);
+}
+
+void decode_details(const pb::Read &message, PointCount *count)
+{
+	count->exact = !message.may_estimate();
+}
+
 void encode_details(const StatusRead &read, pb::Read *message)
 {
 	wire::encode_each(read.fields, message->mutable_fields(), encode_indexed_field);

@@ -42,7 +42,12 @@ TEST(FilterSql, ClausesAreAndOrNot)
 		"(payload_test(t.payload, 'a', 'match_integer', $1::jsonb) AND NOT payload_test(t.payload, 'd', "
 		"'match_keyword', $2::jsonb) AND (payload_test(t.payload, 'b', 'match_bool', $3::jsonb) OR "
 		"payload_test(t.payload, 'c', 'match_bool', $4::jsonb)))");
-	EXPECT_EQ(sql_of({{}, {}, {}, model::MinShould{{equals("a", true), model::HasVectorCondition{"v"}}, 1}}),
+	const auto at_least = [](uint64_t count) {
+		return sql_of({{}, {}, {}, model::MinShould{{equals("a", true), model::HasVectorCondition{"v"}}, count}});
+	};
+	EXPECT_EQ(at_least(1), "(payload_test(t.payload, 'a', 'match_bool', $1::jsonb) OR false)");
+	EXPECT_EQ(at_least(2), "(payload_test(t.payload, 'a', 'match_bool', $1::jsonb) AND false)");
+	EXPECT_EQ(at_least(3),
 			  "(((payload_test(t.payload, 'a', 'match_bool', $1::jsonb))::int + (false)::int) >= $2::bigint)");
 }
 

@@ -1,0 +1,235 @@
+/*
+ * local_shard_payload.cpp: the reads of a shard that need no vector: pages, samples, counts and facets.
+ *
+ * Generic plans cannot know how many rows a filter keeps. So the extension's functions read the payload indexes
+ * and decide as they go (src/payload/read). Filters on ids or vectors are left to the planner.
+ */
+#include <fmt/format.h>
+#include <simdjson.h>
+
+#include "postgres/nul_escape.h"
+#include "shard/local_shard.h"
+#include "shard/sql/filter_sql.h"
+#include "shard/sql/point_columns.h"
+#include "vecext/filter/field_value.h"
+
+namespace vecext::shard {
+
+using model::Deadline;
+using postgres::Parameters;
+using postgres::Result;
+
+namespace {
+
+struct OrderField {
+	std::string values; /* SQL of an array */
+	bool is_integer;
+};
+
+OrderField order_field(model::PayloadFieldType type, const std::string &path)
+{
+	const std::string arguments = "(t.payload, " + postgres::path_literal(path) + ")";
+	if (type == model::PayloadFieldType::kFloat)
+		return {"payload_distinct_floats" + arguments, false};
+	if (type == model::PayloadFieldType::kDatetime)
+		return {"payload_distinct_datetimes" + arguments, true};
+	return {"payload_distinct_integers" + arguments, true};
+}
+
+struct StartSql {
+	Parameters *parameters;
+
+	std::string operator()(int64_t value) const { return parameters->add_integer(value); }
+	std::string operator()(double value) const { return parameters->add_number(value); }
+	std::string operator()(const std::string &datetime) const
+	{
+		return "(payload_datetimes(jsonb_build_object('at', " + parameters->add_text(datetime) + "), 'at'))[1]";
+	}
+};
+
+model::OrderValue order_value(const Result &result, int row, int column, bool is_integer)
+{
+	if (is_integer)
+		return result.integer(row, column);
+	return postgres::read_float8(result.bytes(row, column));
+}
+
+model::FacetHit facet_hit(simdjson::dom::element hit)
+{
+	model::FacetHit read;
+	read.count = hit["count"].get_uint64();
+	const simdjson::dom::element value = hit["value"];
+	if (value.is_string())
+		read.value = std::string(std::string_view(value.get_string()));
+	else if (value.is_bool())
+		read.value = bool(value.get_bool());
+	else
+		read.value = int64_t(value.get_int64());
+	return read;
+}
+
+/* The arguments `path` and `type`. */
+std::string field_sql(const std::string &path, model::PayloadFieldType type)
+{
+	return fmt::format("{}, '{}'", postgres::path_literal(path), filter::name_of(field_type(type)));
+}
+
+/* One row, for a statement that names the table only in an argument. It locks the table, so PostgreSQL looks the
+ * name up again if a recovery has replaced it. */
+std::string from_lock_on(const std::string &table)
+{
+	return " FROM (SELECT count(*) FROM " + table + " WHERE false) AS locked";
+}
+
+} /* namespace */
+
+std::optional<PayloadQuery> LocalShard::direct_query(const SharedFilter &filter, const ShardSchema &schema) const
+{
+	static const model::Filter everything;
+	return pool_->types().reads_indexes ? payload_query(filter ? *filter : everything, schema) : std::nullopt;
+}
+
+/* OFFSET 0 keeps the planner from serving the order by a scan of the whole primary key. */
+std::string LocalShard::chosen_rows(const RowChoice &choice, const ShardSchema &schema, Parameters *parameters) const
+{
+	const std::optional<PayloadQuery> query = direct_query(choice.filter, schema);
+	if (!query)
+		return from_table() + where(choice.filter.get(), schema, parameters);
+	const uint64_t wanted = std::min<uint64_t>(choice.limit, INT64_MAX / 2) + query->excluded.size();
+	const std::string json = parameters->add_jsonb(query->json);
+	const std::string rows = fmt::format("{}('{}', {}, {}{})", choice.function, table_, json,
+										 parameters->add_integer(static_cast<int64_t>(wanted)), choice.arguments);
+	return fmt::format(
+		" FROM (SELECT *{} WHERE ctid = ANY ((SELECT {})::tid[]) OFFSET 0) AS t WHERE {}", from_table(), rows,
+		query->excluded.empty() ? "true" : "t.id <> ALL (" + parameters->add_point_ids(query->excluded) + ")");
+}
+
+/* Here and below, the outer query turns only the rows within the limit into text. */
+std::vector<model::Record> LocalShard::answer(const ShardSchema &schema, const ScrollPage &page, Deadline deadline)
+{
+	Parameters parameters(pool_->types());
+	const PointColumns columns(schema, page.selection.payload, page.selection.vectors, &parameters);
+	const std::string start = page.from ? parameters.add_point_id(*page.from) : "NULL::point_id";
+	const std::string rows =
+		page.filter ? chosen_rows({"payload_first_by_key", page.filter, page.limit, ", " + start}, schema, &parameters)
+					: from_table() + " WHERE true";
+	const std::string sql = fmt::format("SELECT t.id{} FROM (SELECT *{}{} ORDER BY t.id{}) AS t", columns.sql(), rows,
+										page.from ? " AND t.id >= " + start : "", limit_sql(page.limit));
+	return columns.records(pool_->execute(deadline, sql, parameters));
+}
+
+std::vector<model::Record> LocalShard::answer(const ShardSchema &schema, const OrderedPage &page, Deadline deadline)
+{
+	const model::OrderBy &order = page.order_by;
+	const OrderField field = order_field(page.type, order.key);
+	const bool descending = order.direction != model::OrderDirection::kAscending;
+	Parameters parameters(pool_->types());
+	const PointColumns columns(schema, page.selection.payload, page.selection.vectors, &parameters);
+	const std::string start = order.start_from ? std::visit(StartSql{&parameters}, *order.start_from) : "NULL";
+	const std::string arguments = fmt::format(", {}, {}, {}", field_sql(order.key, page.type), descending, start);
+	const std::string rows =
+		chosen_rows({"payload_first_by_value", page.filter, page.limit, arguments}, schema, &parameters);
+	const std::string sql =
+		fmt::format("SELECT t.id{0}, t.value FROM (SELECT * FROM (SELECT *, unnest({1}) AS value{2}) AS t{3}"
+					" ORDER BY t.value {4}, t.id {4}{5}) AS t",
+					columns.sql(), field.values, rows,
+					order.start_from ? fmt::format(" WHERE t.value {} {}", descending ? "<=" : ">=", start) : "",
+					descending ? "DESC" : "ASC", limit_sql(page.limit));
+	const Result result = pool_->execute(deadline, sql, parameters);
+	std::vector<model::Record> records = columns.records(result);
+	const int last = PQnfields(result.get()) - 1;
+	for (size_t row = 0; row < records.size(); row++)
+		records[row].order_value = order_value(result, static_cast<int>(row), last, field.is_integer);
+	return records;
+}
+
+std::vector<model::Record> LocalShard::answer(const ShardSchema &schema, const Sample &sample, Deadline deadline)
+{
+	Parameters parameters(pool_->types());
+	const PointColumns columns(schema, sample.selection.payload, sample.selection.vectors, &parameters);
+	const std::string sql = fmt::format(
+		"SELECT t.id{} FROM (SELECT *{} ORDER BY random(){}) AS t", columns.sql(),
+		chosen_rows({"payload_sample", sample.filter, sample.limit, ""}, schema, &parameters), limit_sql(sample.limit));
+	return columns.records(pool_->execute(deadline, sql, parameters));
+}
+
+uint64_t LocalShard::answer(const ShardSchema &schema, const PointCount &count, Deadline deadline)
+{
+	Parameters parameters(pool_->types());
+	const std::optional<PayloadQuery> query = count.filter ? direct_query(count.filter, schema) : std::nullopt;
+	const std::string sql = query && query->excluded.empty()
+								? fmt::format("SELECT payload_count('{}', {}, {})", table_,
+											  parameters.add_jsonb(query->json), count.exact) +
+									  from_lock_on(table_)
+								: "SELECT count(*)" + from_table() + where(count.filter.get(), schema, &parameters);
+	const auto points = static_cast<uint64_t>(pool_->execute(deadline, sql, parameters).integer(0, 0));
+	return count.exact ? points : std::min<uint64_t>(points, points_);
+}
+
+std::vector<model::FacetHit> LocalShard::answer(const ShardSchema &schema, const FacetCount &facet, Deadline deadline)
+{
+	Parameters parameters(pool_->types());
+	const uint64_t limit = std::min<uint64_t>(facet.limit, INT32_MAX);
+	const std::string field = field_sql(facet.key, facet.type);
+	const std::optional<PayloadQuery> query = direct_query(facet.filter, schema);
+	const std::string sql = query && query->excluded.empty()
+								? fmt::format("SELECT payload_count_values('{}', {}, {}, {})::text", table_,
+											  parameters.add_jsonb(query->json), limit, field) +
+									  from_lock_on(table_)
+								: fmt::format("SELECT payload_facet(t.payload, {}, {})::text{}{}", field, limit,
+											  from_table(), where(facet.filter.get(), schema, &parameters));
+	const Result result = pool_->execute(deadline, sql, parameters);
+	std::vector<model::FacetHit> hits;
+	if (result.is_null(0, 0))
+		return hits;
+	simdjson::dom::parser parser;
+	const simdjson::dom::array list = parser.parse(postgres::unescape_json(result.text(0, 0)));
+	for (const simdjson::dom::element hit : list)
+		hits.push_back(facet_hit(hit));
+	return hits;
+}
+
+/* The catalog's count of points belongs to the same snapshot. */
+std::string LocalShard::field_counts_sql(const std::vector<IndexedField> &fields) const
+{
+	constexpr uint64_t kFewPoints = 10000;
+	const bool is_direct = pool_->types().reads_indexes;
+	std::vector<std::string> counts;
+	for (const IndexedField &field : fields) {
+		const std::string arguments = field_sql(field.path, field.type);
+		counts.push_back(
+			is_direct
+				? fmt::format("points - payload_count_missing('{}', {}, points <= {})", table_, arguments, kFewPoints)
+				: fmt::format("count(*) FILTER (WHERE payload_has_value(t.payload, {}))", arguments));
+	}
+	return fmt::format("SELECT unnest(ARRAY[{}]){}", fmt::join(counts, ", "),
+					   is_direct
+						   ? from_lock_on(table_) + fmt::format(", {}.shards WHERE collection = {} AND shard = {}",
+																kStorageSchema, state_.collection, state_.shard)
+						   : from_table());
+}
+
+/* Counts are kept until the next operation. Slow ones are kept for at least twenty times as long as they took. */
+std::vector<uint64_t> LocalShard::points_with_values(const std::vector<IndexedField> &fields, Deadline deadline)
+{
+	using Clock = std::chrono::steady_clock;
+	constexpr int kKeep = 20;
+	constexpr std::chrono::milliseconds kQuickPerField{20};
+	const Time start = Clock::now();
+	FieldCounts counts{field_counts_sql(fields), std::vector<uint64_t>(fields.size()), operation_, start};
+	{
+		const std::lock_guard lock(counts_mutex_);
+		if (counts_.sql == counts.sql && (counts_.operation == counts.operation || start < counts_.keep_until))
+			return counts_.points;
+	}
+	const Result result = pool_->execute(deadline, counts.sql, Parameters(pool_->types()));
+	for (int row = 0; row < result.rows(); row++)
+		counts.points.at(row) = std::max<int64_t>(result.integer(row, 0), 0);
+	if (const Clock::duration took = Clock::now() - start; took > kQuickPerField * std::ssize(fields))
+		counts.keep_until = Clock::now() + kKeep * took;
+	const std::lock_guard lock(counts_mutex_);
+	counts_ = std::move(counts);
+	return counts_.points;
+}
+
+} /* namespace vecext::shard */

@@ -1,0 +1,128 @@
+# read_costs.py: the cost of a read follows its answer, before any VACUUM or ANALYZE, and right after a write.
+#
+# One collection grows, so plans that were made for few points are tested too.
+
+import random
+from concurrent.futures import ThreadPoolExecutor
+
+import tap
+from peers import Cluster, wait_until
+from tap import same
+
+SETTINGS = {
+    "postgres.settings.shared_preload_libraries": "vecext,pg_stat_statements",
+    "postgres.settings.autovacuum": "off",
+}
+C = "/collections/c"
+HALF = {"must": [{"key": "half", "match": {"value": "1"}}]}
+NEWEST = {"order_by": {"key": "at", "direction": "desc"}, "limit": 50}
+READS = {
+    "retrieval": ("/points", {"ids": list(range(50))}),
+    "scroll": ("/points/scroll", {"offset": 1000, "limit": 50}),
+    "filtered scroll": ("/points/scroll", {"filter": HALF, "offset": 1000, "limit": 50}),
+    "scroll without matches": ("/points/scroll", {"filter": {"must": [{"key": "half", "match": {"value": "2"}}]}}),
+    "ordered scroll": ("/points/scroll", NEWEST),
+    "next ordered page": ("/points/scroll", NEWEST | {"filter": HALF | {"must_not": [{"has_id": [1, 2]}]}}),
+    "scroll among ties": ("/points/scroll", {"order_by": "stars", "limit": 50}),
+    "sample": ("/points/query", {"query": {"sample": "random"}, "limit": 100}),
+    "approximate count": ("/points/count", {"filter": HALF, "exact": False}),
+    "collection info": ("", None),
+}
+
+
+def payload(i):
+    return {"half": str(i % 2), "stars": i % 5, "at": i * 7919 % 30011 / 4, "pad": "x" * 500}
+
+
+def load(node, ids):
+    for first in range(0, len(ids), 1000):
+        points = [{"id": i, "vector": {}, "payload": payload(i)} for i in ids[first : first + 1000]]
+        node.put(f"{C}/points?wait=true", {"points": points})
+
+
+def buffers(node, path, body):
+    """The least of two requests, because the first also fills PostgreSQL's catalog caches."""
+    counts = []
+    for _ in range(2):
+        load(node, [0])
+        node.psql("SELECT pg_stat_statements_reset()")
+        node.call("POST" if body else "GET", path, body)
+        total = "SELECT sum(shared_blks_hit + shared_blks_read) FROM pg_stat_statements"
+        counts.append(int(node.psql(f"{total} WHERE query ~ '^SELECT .*storage.c[0-9]'")))
+    return min(counts)
+
+
+def costs_after(node, ids):
+    load(node, ids)
+    return {name: buffers(node, C + path, body) for name, (path, body) in READS.items()}
+
+
+def stays_cheap(small, large):
+    assert 0 < large <= 2 * small + 30, f"{small} buffers became {large}"
+
+
+def answers_are_right(node):
+    newest = sorted(range(1, 30000, 2), key=lambda i: -payload(i)["at"])
+    page = node.post(f"{C}/points/scroll", NEWEST | {"filter": HALF | {"must_not": [{"has_id": newest[:20]}]}})
+    same([point["id"] for point in page["points"]], newest[20:70])
+    node.post(f"{C}/points/payload/delete?wait=true", {"points": [2, 4], "keys": ["stars"]})
+    node.post(f"{C}/points/delete?wait=true", {"filter": HALF})
+    same(node.post(f"{C}/points/count", {"filter": HALF, "exact": False})["count"], 0)
+    same(node.post(f"{C}/facet", {"key": "half"})["hits"], [{"value": "0", "count": 15000}])
+    node.restart()  # a slow machine may have kept older counts
+    same(node.get(C)["payload_schema"]["stars"]["points"], 14998)
+
+
+def stored_indexes_get_short_pending_lists(node):
+    node.psql("ALTER INDEX qdrant_storage.c1_s0_p1 RESET (gin_pending_list_limit)")
+    node.restart()
+    same(node.psql("SELECT reloptions FROM pg_class WHERE relname = 'c1_s0_p1'"), "{gin_pending_list_limit=64}")
+
+
+def reads_follow_a_replaced_table(node):
+    """A snapshot's recovery replaces a table in this way."""
+    table, count = "qdrant_storage.c1_s0", {"filter": {"must_not": HALF["must"]}}
+    same(node.post(f"{C}/points/count", count)["count"], 15000)
+    locks = f"SELECT count(*) > 0 FROM pg_locks WHERE relation = '{table}'::regclass AND"
+    replacement = f"""SET statement_timeout = '60s'; LOCK {table};
+        DO $$ BEGIN WHILE NOT ({locks} NOT granted) LOOP PERFORM pg_sleep(0.01); END LOOP; END $$;
+        ALTER TABLE {table} RENAME TO replaced; CREATE TABLE {table} AS TABLE qdrant_storage.replaced LIMIT 7"""
+    with ThreadPoolExecutor() as threads:
+        done = threads.submit(node.psql, replacement)
+        wait_until(lambda: node.psql(f"{locks} mode = 'AccessExclusiveLock'") == "t", "the lock")
+        same(node.post(f"{C}/points/count", count)["count"], 7)
+        done.result()
+
+
+def tenants_get_an_index(node):
+    lots, path = random.Random(1), "/collections/tenants"
+    node.put(path, {"vectors": {"size": 576, "distance": "Euclid"}, "hnsw_config": {"m": 0, "payload_m": 16}})
+    vectors = [[lots.randrange(100) for _ in range(576)] for _ in range(1500)]
+    node.put(f"{path}/points?wait=true", {"batch": {"ids": list(range(1500)), "vectors": vectors}})
+    node.psql("SELECT hnsw_merge('qdrant_storage.c2_s0_v1'), hnsw_prewarm('qdrant_storage.c2_s0_v1')")
+    query = {"query": vectors[0], "params": {"exact": True}}
+    nearest = sorted(range(1500), key=lambda i: sum((a - b) ** 2 for a, b in zip(vectors[0], vectors[i], strict=True)))
+    same([point["id"] for point in node.post(f"{path}/points/query", query)["points"]], nearest[:10])
+    cost = buffers(node, f"{path}/points/query", query)
+    assert cost < 750, f"an exact search of 1,500 points took {cost} buffers"
+
+
+def main():
+    with Cluster(SETTINGS) as cluster:
+        node = cluster.single().start()
+        node.psql("CREATE EXTENSION pg_stat_statements")
+        node.put(C, {"vectors": {}})
+        for name, kind in {"half": "keyword", "stars": "integer", "at": "float"}.items():
+            node.put(f"{C}/index?wait=true", {"field_name": name, "field_schema": kind})
+        _, small, large = (costs_after(node, ids) for ids in (range(5), range(5, 3000), range(3000, 30000)))
+        for name in READS:
+            tap.case(f"{name}: at most twice the buffers", stays_cheap, small[name], large[name])
+        cluster.case("pages and counts are right, also after deletions", answers_are_right, node)
+        cluster.case("a start shortens the pending lists", stored_indexes_get_short_pending_lists, node)
+        cluster.case("m = 0 with payload_m gives an index, which serves exact searches", tenants_get_an_index, node)
+        cluster.case("a count that waits for a lock reads the new table", reads_follow_a_replaced_table, node)
+    tap.finish()
+
+
+if __name__ == "__main__":
+    main()
