@@ -1,5 +1,5 @@
 # shellcheck shell=bash
-# cluster.sh: the scripts of bench/cluster, which start their own nodes.
+# cluster.sh: the scripts of bench/cluster and bench/qdrant, which start their own nodes.
 
 ## requests          CPU time of a search and wait for an upsert, by REST and gRPC; 50,000 x 768
 ##                     STAGE_BIN_BEFORE=directory gives VECEXTD_BEFORE its own PostgreSQL
@@ -8,6 +8,25 @@ scenario_requests() {
 	make_vectors
 	install_requirements bench/cluster
 	measure_nodes requests_cpu.py "$BASE" "$QUERY_FILE"
+}
+
+## qdrant            CPU time of each kind of read beside Qdrant's engine; 50,000 x 768 with payloads
+##                     QDRANT_URL=address QDRANT_PID=process compares with a server on this machine instead
+scenario_qdrant() {
+	use_set c768 50000
+	make_vectors
+	beside_qdrant measure.py "$BASE" "$QUERY_FILE"
+}
+
+## cliffs            the random reads of test/compare/qdrant that cost most beside Qdrant; 20,000 points
+scenario_cliffs() { SEED=$SEED beside_qdrant cliffs.py; }
+
+beside_qdrant() { # SCRIPT ARGUMENT...
+	[ -z "${QDRANT_URL:-}" ] || [ -d "/proc/${QDRANT_PID:-none}" ] || fail "QDRANT_URL needs QDRANT_PID, the server's process"
+	export QDRANT_URL QDRANT_PID
+	install_requirements bench/qdrant
+	build_vecextd
+	PYTHONPATH=test/e2e/cluster:test/e2e/python:test/compare/qdrant python "bench/qdrant/$1" "${@:2}"
 }
 
 ## cluster           three peers: time until ready, idle CPU, a remote shard beside a local one; 10,000 x 128

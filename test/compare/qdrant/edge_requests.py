@@ -143,7 +143,9 @@ def stage(body: Json) -> dict[str, Any]:
         query=lambda given: query(given, body.get("using")),
         prefetch=each(lambda given: edge.Prefetch(**stage(given))),
         filter=filter_of,
-        params=lambda given: edge.SearchParams(idf=edge.IdfParams(filter_of(given["idf"]["corpus"]))),
+        params=lambda given: edge.SearchParams(
+            **members(given, idf=lambda idf: edge.IdfParams(filter_of(idf["corpus"])))
+        ),
         with_payload=with_payload,
     )
     arguments.pop("using", None)
@@ -155,6 +157,8 @@ def query(body: Json, using: str | None) -> Any:
     match body:
         case {"fusion": "dbsf"}:
             return edge.Fusion.Dbsf()
+        case {"sample": "random"}:
+            return edge.Sample.Random
         case {"rrf": rrf}:
             return edge.Fusion.Rrf(rrf.get("k", 2), rrf.get("weights"))
         case {"order_by": order}:
