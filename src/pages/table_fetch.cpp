@@ -14,7 +14,7 @@ namespace vecext::pages {
 
 TableFetch begin_table_fetch(Relation table, Snapshot snapshot, int most_cached)
 {
-	const bool is_heap = table->rd_tableam == GetHeapamTableAmRoutine();
+	const bool is_heap = pg::is_heap(table);
 	const bool is_large = is_heap && RelationGetNumberOfBlocks(table) > static_cast<BlockNumber>(most_cached);
 	return {
 		.table = table,

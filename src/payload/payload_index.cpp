@@ -19,6 +19,7 @@ extern "C" {
 #include "access/gin.h"
 #include "access/reloptions.h"
 #include "access/stratnum.h"
+#include "catalog/pg_am_d.h"
 #include "utils/builtins.h"
 #include "utils/memutils.h"
 }
@@ -98,11 +99,15 @@ void read_field_or_raise(FieldType type, const FieldOptions *options, MemoryCont
 		pg::raise_if_error(pg::guarded([&] { return read_nested(nested, path, pg::throwing_arena(context), index); }));
 }
 
-const filter::FieldIndex &field_of_call(FunctionCallInfo fcinfo, FieldType type)
+bytea *options_of_call(FmgrInfo *flinfo)
 {
-	FmgrInfo *flinfo = fcinfo->flinfo;
+	return has_fn_opclass_options(flinfo) ? get_fn_opclass_options(flinfo) : nullptr;
+}
+
+const filter::FieldIndex &field_of_call(FmgrInfo *flinfo, FieldType type)
+{
 	if (!flinfo->fn_extra) {
-		auto *options = PG_HAS_OPCLASS_OPTIONS() ? reinterpret_cast<FieldOptions *>(PG_GET_OPCLASS_OPTIONS()) : nullptr;
+		const bytea *options = options_of_call(flinfo);
 		auto *index =
 			static_cast<filter::FieldIndex *>(MemoryContextAllocZero(flinfo->fn_mcxt, sizeof(filter::FieldIndex)));
 		/* The options live as long as the index is open; the field keeps views of them. */
@@ -135,7 +140,7 @@ Datum extract_value(FunctionCallInfo fcinfo, FieldType type)
 {
 	const Jsonb *payload = PG_GETARG_JSONB_P(0);
 	auto *n_keys = reinterpret_cast<int32 *>(PG_GETARG_POINTER(1));
-	const filter::FieldIndex &index = field_of_call(fcinfo, type);
+	const filter::FieldIndex &index = field_of_call(fcinfo->flinfo, type);
 	ArenaVector<IndexKey> keys;
 	pg::raise_if_error(pg::guarded([&] {
 		const Arena arena = pg::throwing_arena(CurrentMemoryContext);
@@ -167,7 +172,7 @@ Datum extract_query(FunctionCallInfo fcinfo, FieldType type)
 	auto *extra = reinterpret_cast<Pointer **>(PG_GETARG_POINTER(4));
 	auto *mode = reinterpret_cast<int32 *>(PG_GETARG_POINTER(6));
 	const filter::Condition *query = payload::compile_query(PG_GETARG_JSONB_P(0), CurrentMemoryContext);
-	const filter::Lookup lookup = payload::lookup_of(field_of_call(fcinfo, type), *query);
+	const filter::Lookup lookup = payload::lookup_of(field_of_call(fcinfo->flinfo, type), *query);
 	*n_keys = static_cast<int32>(lookup.size);
 	if (!lookup.possible) {
 		*n_keys = 0;
@@ -296,6 +301,23 @@ PAYLOAD_FIELD(datetime, FieldType::kDatetime)
 PAYLOAD_FIELD(uuid, FieldType::kUuid)
 PAYLOAD_FIELD(geo, FieldType::kGeo)
 PAYLOAD_FIELD(text, FieldType::kText)
+
+/* The relation cache keeps the support function's call, so a session reads the field only once. */
+payload::PayloadIndex payload::describe_index(Relation index)
+{
+	constexpr PGFunction kByType[] = {vecext_payload_keyword_value,  vecext_payload_integer_value,
+									  vecext_payload_float_value,    vecext_payload_bool_value,
+									  vecext_payload_datetime_value, vecext_payload_uuid_value,
+									  vecext_payload_geo_value,      vecext_payload_text_value};
+	const PayloadIndex other = {index, {}, nullptr};
+	if (index->rd_rel->relam != GIN_AM_OID || index->rd_index->indnatts != 1 || other.column() <= 0)
+		return other;
+	FmgrInfo *call = index_getprocinfo(index, 1, GIN_EXTRACTVALUE_PROC);
+	const PGFunction *ours = std::ranges::find(kByType, call->fn_addr);
+	if (ours == std::end(kByType))
+		return other;
+	return {index, field_of_call(call, static_cast<FieldType>(ours - kByType)), path_of_index(options_of_call(call))};
+}
 
 VECEXT_FUNCTION(vecext_payload_compare_bytes)
 {

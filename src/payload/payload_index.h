@@ -1,5 +1,5 @@
 /*
- * payload_index.h: what the planner's support function asks of an index.
+ * payload_index.h: what the planner and direct readers ask of an index.
  */
 #pragma once
 
@@ -7,6 +7,17 @@
 #include "vecext/filter/leaf.h"
 
 namespace vecext::payload {
+
+struct PayloadIndex {
+	Relation relation;
+	filter::FieldIndex field;
+	const char *path;
+
+	AttrNumber column() const { return relation->rd_index->indkey.values[0]; }
+};
+
+/* `path` is null for another kind of index. The result is valid while the index is open. */
+PayloadIndex describe_index(Relation index);
 
 /* The field of an index by its operator family (payload_*_ops) and the options of its
  * operator class, of which it keeps views; false for an index of another kind. */

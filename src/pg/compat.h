@@ -44,6 +44,7 @@ extern "C" {
 #include "access/htup_details.h"
 #include "access/relscan.h"
 #include "access/stratnum.h"
+#include "access/sysattr.h"
 #include "access/toast_internals.h"
 #include "access/xloginsert.h"
 #include "access/xlogreader.h"
@@ -65,6 +66,7 @@ extern "C" {
 #endif
 #include "utils/snapmgr.h"
 #include "utils/acl.h"
+#include "utils/fmgroids.h"
 #include "utils/guc.h"
 #include "utils/rel.h"
 }
@@ -186,6 +188,43 @@ inline Datum column_of_row(HeapTuple row, AttrNumber column, TupleDesc columns, 
 {
 	return column > static_cast<int>(HeapTupleHeaderGetNatts(row->t_data)) ? getmissingattr(columns, column, is_null)
 																		   : fastgetattr(row, column, columns, is_null);
+}
+
+/* Not by rd_tableam, which is a copy of heap's methods during some updates. */
+inline bool is_heap(Relation table)
+{
+	return table->rd_amhandler == F_HEAP_TABLEAM_HANDLER;
+}
+
+/* The columns whose change rules out a heap-only update, less FirstLowInvalidHeapAttributeNumber. */
+inline Bitmapset *hot_blocking_columns(Relation table)
+{
+#if PG_VERSION_NUM >= 160000
+	return RelationGetIndexAttrBitmap(table, INDEX_ATTR_BITMAP_HOT_BLOCKING);
+#else
+	return RelationGetIndexAttrBitmap(table, INDEX_ATTR_BITMAP_ALL);
+#endif
+}
+
+/* Where the session caches them. Null while it does not. */
+inline Bitmapset *&cached_hot_blocking_columns(Relation table)
+{
+#if PG_VERSION_NUM >= 160000
+	return table->rd_hotblockingattr;
+#else
+	return table->rd_indexattr;
+#endif
+}
+
+/* The next use computes them again. It cannot fail. */
+inline void forget_hot_blocking_columns(Relation table)
+{
+#if PG_VERSION_NUM >= 160000
+	table->rd_attrsvalid = false;
+#else
+	bms_free(table->rd_indexattr);
+	table->rd_indexattr = nullptr;
+#endif
 }
 
 /* Whether the current user owns a relation. */

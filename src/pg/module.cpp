@@ -10,6 +10,7 @@ extern "C" {
 #include "utils/guc.h"
 }
 
+#include "payload/hot_updates.h"
 #include "payload/payload_outdated.h"
 #include "payload/read/listing.h"
 #include "search/plan/unread_distance.h"
@@ -40,6 +41,7 @@ void _PG_init(void)
 	vecext::hnsw::define_copies();
 	vecext::pages::define_pinned_memory();
 	vecext::pages::define_merge_room();
+	vecext::payload::define_hot_updates();
 	MarkGUCPrefixReserved("vecext");
 	vecext::hnsw::define_hnsw_options();
 	vecext::hnsw::define_column_guard();

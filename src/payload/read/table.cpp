@@ -7,7 +7,6 @@ extern "C" {
 #include "access/heapam.h"
 #include "access/visibilitymap.h"
 #include "catalog/index.h"
-#include "catalog/pg_am_d.h"
 #include "catalog/pg_type_d.h"
 #include "storage/predicate.h"
 #include "utils/array.h"
@@ -16,7 +15,6 @@ extern "C" {
 }
 
 #include "payload/jsonb_view.h"
-#include "payload/payload_catalog.h"
 #include "pg/error.h"
 
 namespace vecext::payload {
@@ -37,8 +35,8 @@ bool serves_snapshot(Relation index)
 
 bool is_readable_heap(Relation table)
 {
-	return table->rd_tableam == GetHeapamTableAmRoutine() && RelationIsScannable(table) &&
-		   !RELATION_IS_OTHER_TEMP(table) && (RelationIsPermanent(table) || !RecoveryInProgress());
+	return pg::is_heap(table) && RelationIsScannable(table) && !RELATION_IS_OTHER_TEMP(table) &&
+		   (RelationIsPermanent(table) || !RecoveryInProgress());
 }
 
 bool may_select(Oid table)
@@ -68,17 +66,6 @@ Relation open_readable(Oid oid)
 }
 
 } /* namespace */
-
-PayloadIndex describe_index(Relation index)
-{
-	PayloadIndex described = {index, {}, nullptr};
-	if (index->rd_rel->relam != GIN_AM_OID || index->rd_index->indnatts != 1 || described.column() <= 0)
-		return described;
-	bytea **options = RelationGetIndexAttOptions(index, true);
-	if (options && field_of_index(opfamily_name(index->rd_opfamily[0]), options[0], &described.field))
-		described.path = path_of_index(options[0]);
-	return described;
-}
 
 PayloadIndex open_payload_index(Oid oid)
 {

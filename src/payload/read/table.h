@@ -20,17 +20,6 @@ struct Field {
 	filter::FieldType type;
 };
 
-struct PayloadIndex {
-	Relation relation;
-	filter::FieldIndex field;
-	const char *path;
-
-	AttrNumber column() const { return relation->rd_index->indkey.values[0]; }
-};
-
-/* `path` is null for another kind of index. */
-PayloadIndex describe_index(Relation index);
-
 /* Also locks its table. The caller closes `relation`. Raises an error if it is no index at all. */
 PayloadIndex open_payload_index(Oid oid);
 

@@ -123,7 +123,7 @@ int collect_visible(MemberScan *scan, const MemberPage &page, Buffer buffer)
 
 bool can_scan_members(Relation heap)
 {
-	return heap->rd_tableam == GetHeapamTableAmRoutine();
+	return pg::is_heap(heap);
 }
 
 MemberScan *begin_member_scan(Relation heap, Snapshot snapshot, const MemberRows *members)

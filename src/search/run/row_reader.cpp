@@ -66,7 +66,7 @@ RowReader *begin_row_reader(Relation table)
 {
 	auto *reader = static_cast<RowReader *>(palloc0(sizeof(RowReader)));
 	reader->table = table;
-	if (table->rd_tableam == GetHeapamTableAmRoutine())
+	if (pg::is_heap(table))
 		reader->recent = pg::recent_buffers(table);
 	else
 		reader->fetch = table_index_fetch_begin(table);

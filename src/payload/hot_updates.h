@@ -1,0 +1,15 @@
+/*
+ * hot_updates.h: the setting vecext.hot_payload_updates.
+ *
+ * PostgreSQL adds an updated row to all indexes if any indexed column differs. A payload is one column, so a change
+ * of any key would index the row's vectors and texts again. With the setting, the update is heap-only (HOT) if no
+ * indexed field differs and the page has room.
+ */
+#pragma once
+
+namespace vecext::payload {
+
+/* Once, when the library is loaded. */
+void define_hot_updates();
+
+} /* namespace vecext::payload */
