@@ -24,7 +24,6 @@ namespace vecext::postgres {
 /* Of the extension's types in one database. */
 struct TypeOids {
 	uint32_t point_id = 0, vector = 0, sparsevec = 0, multivec = 0;
-	bool reads_indexes = false; /* the extension has payload_count() and the rest of 0.3.0, and tables are heaps */
 };
 
 inline constexpr size_t kPointIdBytes = 17;

@@ -97,12 +97,10 @@ void Connection::prepare_session(Deadline deadline)
 	const auto oid = [&](int column) {
 		return found.is_null(0, column) ? 0 : static_cast<uint32_t>(std::stoul(found.text(0, column)));
 	};
-	types_.point_id = oid(3);
-	types_.vector = oid(4);
-	types_.sparsevec = oid(5);
-	types_.multivec = oid(6);
-	types_.reads_indexes = oid(7) != 0;
+	extension_ = {{.point_id = oid(3), .vector = oid(4), .sparsevec = oid(5), .multivec = oid(6)}, oid(7) != 0};
 	Settings settings = {{"plan_cache_mode", "force_generic_plan"}, {"jit", "off"}, {"bytea_output", "hex"}};
+	if (extension_.reads_indexes)
+		settings["vecext.hot_payload_updates"] = "on";
 	if (!found.is_null(0, 2))
 		settings["search_path"] = "qdrant_storage, " + found.text(0, 2) + ", pg_catalog";
 	if (is_pooled_) /* quoting must not depend on a pooler's care */

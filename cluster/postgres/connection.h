@@ -58,6 +58,12 @@ private:
 	std::unique_ptr<PGresult, void (*)(PGresult *)> result_;
 };
 
+/* What a database has of the extension. */
+struct Extension {
+	TypeOids types;
+	bool reads_indexes = false; /* it has payload_count() and the rest of 0.3.0, and tables are heaps */
+};
+
 struct Statement {
 	Parameters parameters{TypeOids()};
 	std::string sql{};
@@ -116,7 +122,8 @@ public:
 	/* Also false once the server has closed an idle connection. */
 	bool is_usable();
 
-	const TypeOids &types() const { return types_; }
+	const Extension &extension() const { return extension_; }
+	const TypeOids &types() const { return extension_.types; }
 
 	/* The process that serves it, on the server's machine. 0 behind a pooler. */
 	int backend() const { return is_pooled_ ? 0 : PQbackendPID(connection_.get()); }
@@ -161,7 +168,7 @@ private:
 	Result pooled_command(const std::string &sql);
 
 	std::unique_ptr<PGconn, void (*)(PGconn *)> connection_;
-	TypeOids types_;
+	Extension extension_;
 	std::list<Prepared> statements_; /* most recently used first */
 	std::unordered_map<std::string_view, std::list<Prepared>::iterator> by_sql_;
 	Settings settings_; /* of set() */

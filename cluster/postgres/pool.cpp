@@ -71,16 +71,16 @@ Result Pool::execute(Deadline deadline, const std::string &sql, const Parameters
 	return run(deadline, [&](Connection &connection) { return connection.execute(sql, parameters, deadline); });
 }
 
-TypeOids Pool::types()
+Extension Pool::extension()
 {
 	{
 		const std::lock_guard lock(mutex_);
-		if (types_.point_id)
-			return types_;
+		if (extension_.types.point_id)
+			return extension_;
 	}
-	const TypeOids types = run(kNoDeadline, [](Connection &connection) { return connection.types(); });
+	const Extension found = run(kNoDeadline, [](Connection &connection) { return connection.extension(); });
 	const std::lock_guard lock(mutex_);
-	return types_ = types;
+	return extension_ = found;
 }
 
 void Pool::drop_idle()
@@ -91,7 +91,7 @@ void Pool::drop_idle()
 	for (const Member &member : idle_)
 		forget(member.backend);
 	idle_.clear();
-	types_ = {};
+	extension_ = {};
 }
 
 void Pool::check_sessions(std::function<void(Connection &)> check)

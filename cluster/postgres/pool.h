@@ -71,8 +71,9 @@ public:
 	[[nodiscard]] std::shared_ptr<void> add_long_worker(pid_t worker);
 	std::set<pid_t> long_workers();
 
-	/* Of the extension, once it is installed. */
-	TypeOids types();
+	/* Once it is installed. */
+	Extension extension();
+	TypeOids types() { return extension().types; }
 
 	/* What updates run in: another pool, or this one. */
 	Pool &updates() { return updates_ ? *updates_ : *this; }
@@ -173,7 +174,7 @@ private:
 	std::function<void(Connection &)> check_; /* of check_sessions() */
 	std::atomic<bool> ending_{false};
 	std::vector<pid_t> to_lower_; /* backends that do not have niceness_ yet */
-	TypeOids types_;
+	Extension extension_;
 };
 
 } /* namespace vecext::postgres */

@@ -46,7 +46,7 @@ std::vector<model::ScoredPoint> read_scored(const Result &result, const PointCol
 }
 
 /* An exact search has a fixed order of equal scores. Unless the index is exact too, the order must not match it. */
-SearchSql dense_search_sql(const VectorColumn &vector, const VectorSearch &search, const postgres::TypeOids &extension,
+SearchSql dense_search_sql(const VectorColumn &vector, const VectorSearch &search, const postgres::Extension &extension,
 						   Parameters *parameters)
 {
 	const std::string column = "t." + vector.column;
@@ -174,8 +174,8 @@ std::vector<model::ScoredPoint> LocalShard::answer(const ShardSchema &schema, co
 												   Deadline deadline)
 {
 	const VectorColumn &vector = schema.vector(search.vector);
-	const postgres::TypeOids extension = pool_->types();
-	Parameters parameters(extension);
+	const postgres::Extension extension = pool_->extension();
+	Parameters parameters(extension.types);
 	const SearchSql parts = vector.sparse ? sparse_search_sql(schema, table_, search, &parameters)
 										  : dense_search_sql(vector, search, extension, &parameters);
 	const PointColumns columns(schema, search.selection.payload, search.selection.vectors, &parameters);

@@ -86,7 +86,7 @@ std::string from_lock_on(const std::string &table)
 std::optional<PayloadQuery> LocalShard::direct_query(const SharedFilter &filter, const ShardSchema &schema) const
 {
 	static const model::Filter everything;
-	return pool_->types().reads_indexes ? payload_query(filter ? *filter : everything, schema) : std::nullopt;
+	return pool_->extension().reads_indexes ? payload_query(filter ? *filter : everything, schema) : std::nullopt;
 }
 
 /* OFFSET 0 keeps the planner from serving the order by a scan of the whole primary key. */
@@ -193,7 +193,7 @@ std::vector<model::FacetHit> LocalShard::answer(const ShardSchema &schema, const
 std::string LocalShard::field_counts_sql(const std::vector<IndexedField> &fields) const
 {
 	constexpr uint64_t kFewPoints = 10000;
-	const bool is_direct = pool_->types().reads_indexes;
+	const bool is_direct = pool_->extension().reads_indexes;
 	std::vector<std::string> counts;
 	for (const IndexedField &field : fields) {
 		const std::string arguments = field_sql(field.path, field.type);

@@ -120,7 +120,7 @@ std::vector<double> probe_recall(postgres::Pool &pool, const std::string &table,
 		VectorSearch search;
 		search.ef = ef;
 		const postgres::Result result = pool.run(deadline, [&](postgres::Connection &connection) {
-			apply_search_settings(vector, search, connection.types(), &connection);
+			apply_search_settings(vector, search, connection.extension(), &connection);
 			return with_indexes_fixed(connection, table, probe, deadline);
 		});
 		return result.is_null(0, 0) ? std::nan("") : postgres::read_float8(result.bytes(0, 0));

@@ -38,14 +38,14 @@ void set_candidates(const VectorSearch &search, postgres::Connection *connection
 } /* namespace */
 
 /* An index puts the NaN of a zero norm last, where Qdrant scores it as 0. */
-bool is_exact_in_index(const VectorColumn &vector, const VectorSearch &search, const postgres::TypeOids &extension)
+bool is_exact_in_index(const VectorColumn &vector, const VectorSearch &search, const postgres::Extension &extension)
 {
 	return search.exact && extension.reads_indexes && vector.has_index && !vector.sparse &&
 		   !vector.params.multivector && !is_cosine_of_integers(vector.params) &&
 		   std::holds_alternative<model::Vector>(search.scorer);
 }
 
-void apply_search_settings(const VectorColumn &vector, const VectorSearch &search, const postgres::TypeOids &extension,
+void apply_search_settings(const VectorColumn &vector, const VectorSearch &search, const postgres::Extension &extension,
 						   postgres::Connection *connection)
 {
 	if (extension.reads_indexes && !vector.sparse)

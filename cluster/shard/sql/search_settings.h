@@ -12,10 +12,10 @@ namespace vecext::shard {
 inline constexpr uint64_t kMinEf = 1, kMaxEf = 1000; /* of hnsw.ef_search */
 
 /* They are sent with the next statement, and only where the connection's last search had others. */
-void apply_search_settings(const VectorColumn &vector, const VectorSearch &search, const postgres::TypeOids &extension,
+void apply_search_settings(const VectorColumn &vector, const VectorSearch &search, const postgres::Extension &extension,
 						   postgres::Connection *connection);
 
 /* Whether these settings make the vector's index answer an exact search. */
-bool is_exact_in_index(const VectorColumn &vector, const VectorSearch &search, const postgres::TypeOids &extension);
+bool is_exact_in_index(const VectorColumn &vector, const VectorSearch &search, const postgres::Extension &extension);
 
 } /* namespace vecext::shard */
