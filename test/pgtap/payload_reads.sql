@@ -46,9 +46,10 @@ SELECT is(payload_count('item', filter), n, 'count: ' || name) || E'\n' ||
 	ok(abs(payload_count('item', filter, false) - n) <= CASE WHEN n <= 256 THEN 0 ELSE 0.2 * n END, 'estimate: ' || name)
 FROM filters f, LATERAL (SELECT count(*) AS n FROM passing p WHERE p.name = f.name) c;
 
-SELECT is(payload_count_values('item', filter, 5000, path, type),
-	(SELECT payload_facet(payload, path, type, 5000) FROM passing p WHERE p.name = f.name), format('facet of %s: %s', path, name))
-FROM filters f, (VALUES ('tag', 'keyword'), ('stars', 'integer'), ('o[].n', 'integer'), ('plain', 'integer')) AS v (path, type);
+SELECT is(payload_count_values('item', filter, 5000, path, type, total),
+	(SELECT payload_facet(payload, path, type, 5000) FROM passing p WHERE p.name = f.name), format('facet of %s with total %s: %s', path, total, name))
+FROM filters f, unnest(ARRAY[-1, (SELECT count(payload) FROM item)]) total,
+	(VALUES ('tag', 'keyword'), ('stars', 'integer'), ('o[].n', 'integer'), ('plain', 'integer')) AS v (path, type);
 
 SELECT is(payload_count_missing('item', path, type), (SELECT count(*) FROM item WHERE NOT payload_has_value(payload, path, type)),
 	'missing: ' || path)
@@ -120,6 +121,22 @@ FROM filters, unnest(ARRAY[
 	$$payload_first_by_value(%L, %L, 50, 'price', 'float', true)$$, $$payload_first_by_value(%L, %L, 50, 'stars', 'integer')$$,
 	$$payload_count_missing(%L, 'price', 'float')$$]) call
 WHERE name IN ('all', 'half', 'none', 'not');
+
+SELECT is(ARRAY(SELECT id FROM large WHERE ctid = ANY ((SELECT payload_first_by_value('large', filter, 20, 'stars', 'integer', true))::tid[])
+		ORDER BY payload -> 'stars' DESC, id DESC LIMIT 20),
+	ARRAY(SELECT id FROM large WHERE payload_match(payload, filter) ORDER BY payload -> 'stars' DESC, id DESC LIMIT 20), 'first of very many ties: ' || name)
+FROM filters;
+
+CREATE FUNCTION check_stars(state text) RETURNS text RETURN (
+	SELECT is(payload_count_values('large', '{}', 5, 'stars', 'integer', count(*)), payload_facet(payload, 'stars', 'integer', 5), 'facet ' || state) || E'\n' ||
+		cmp_ok(buffers(format($$payload_count_values('large', '{}', 5, 'stars', 'integer', %s)$$, count(*))), '<', 150, 'buffers of a facet ' || state)
+	FROM large);
+INSERT INTO large VALUES (-1, '{}'), (-2, '{"stars": 7}');
+SELECT check_stars('of new rows');
+DELETE FROM large WHERE id = -2;
+SELECT check_stars('with a dead row at the end');
+INSERT INTO large VALUES (-3, '{"stars": [1, 2]}');
+SELECT check_stars('with an array');
 
 SELECT throws_ok($$SELECT payload_count('source', '{}')$$, '42809', NULL, 'a view is refused');
 SELECT throws_ok($$SELECT payload_count('item', '{}', payload_column => 'note')$$, '"item" has no jsonb column "note"');

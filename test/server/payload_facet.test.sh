@@ -4,7 +4,7 @@
 # VACUUM has not seen yet take no memory.
 . "$(dirname "$0")/../harness/tap.sh"
 
-server_start facet fsync=off autovacuum=off
+server_start facet fsync=off autovacuum=off vecext.hot_payload_updates=on
 sql "CREATE EXTENSION vecext;
 	CREATE TABLE t (id int, payload jsonb) WITH (fillfactor = 70);
 	INSERT INTO t SELECT i, jsonb_build_object('city', 'c' || i % 300, 'kind', i % 3, 'n', random()) FROM generate_series(1, 20000) AS i;
@@ -24,6 +24,7 @@ again() {
 }
 some="id % 97 = (SELECT (random() * 96)::int)"
 again "UPDATE t SET payload = payload || jsonb_build_object('city', 'c' || (random() * 400)::int, 'kind', (random() * 3)::int) WHERE $some" \
+	"UPDATE t SET payload = payload || jsonb_build_object('unindexed', random()) WHERE $some" \
 	"INSERT INTO t SELECT i, jsonb_build_object('city', 'n' || i % 50, 'kind', 9, 'n', random()) FROM generate_series(1, 400) AS i" \
 	"BEGIN; DELETE FROM t WHERE id % 10 = 5; ROLLBACK" >"$tap_work/writer.log" 2>&1 &
 writer=$!
@@ -36,6 +37,7 @@ while [ -z "$wrong" ] && { [ $SECONDS -lt $ends ] || [ $rounds -lt 5 ]; }; do
 	wrong=$(sql "BEGIN ISOLATION LEVEL REPEATABLE READ;
 		SELECT 'city' WHERE payload_facet('t_city', 100000) <> (SELECT payload_facet(payload, 'city', 'keyword', NULL) FROM t);
 		SELECT 'kind' WHERE payload_facet('t_kind', 100000) <> (SELECT payload_facet(payload, 'kind', 'integer', NULL) FROM t);
+		SELECT 'total' FROM t HAVING payload_count_values('t', '{}', 99, 'kind', 'integer', count(*)) <> payload_facet(payload, 'kind', 'integer', 99);
 		SELECT 'count' WHERE payload_count('t', '$one_kind') <> (SELECT count(*) FROM t WHERE payload->>'kind' = '1');
 		SELECT 'order' FROM unnest('{false, true}'::bool[]) AS descending
 			WHERE cardinality(payload_first_by_value('t', '{}', 10000000, 'n', 'float', descending)) <> (SELECT count(payload->'n') FROM t);
@@ -50,6 +52,17 @@ wait $writer; is "$?" 0 "the writer had no error"
 wait $vacuum; is "$?" 0 "VACUUM had no error"
 is "$(grep ERROR "$tap_work/writer.log" "$tap_work/vacuum.log")" "" "no error message"
 at_least "$rounds" 5 "rounds beside writers"
+
+# Against the version that it first saw, the second update changes no indexed field.
+sql "INSERT INTO t VALUES (-1, jsonb_build_object('city', 'first'))"
+sql "SET application_name = holder; UPDATE t SET payload = jsonb_build_object('city', 'second') WHERE id = -1;
+	DO 'BEGIN WHILE NOT EXISTS (SELECT FROM pg_locks WHERE NOT granted) LOOP PERFORM pg_sleep(0.01); END LOOP; END'" &
+holder=$!
+becomes 1 "an update holds a row" sql "SELECT count(*) FROM pg_stat_activity WHERE application_name = 'holder' AND wait_event = 'PgSleep'"
+sql "UPDATE t SET payload = jsonb_build_object('city', 'first', 'unindexed', 1) WHERE id = -1"
+wait $holder
+is "$(sql "SELECT payload_facet('t_city', 100000) = payload_facet(payload, 'city', 'keyword', NULL) FROM t")" t \
+	"an update that waited is compared with the row's newest version"
 
 # The session's greatest address space so far, in kB; the first count loads what any needs.
 sql "CREATE TABLE fresh AS SELECT '{\"city\": \"x\"}'::jsonb AS payload FROM generate_series(1, 600000);

@@ -72,6 +72,22 @@ public:
 		return !gave_up_;
 	}
 
+	/* The same for a condition that is_typed_except(). It tests every key. */
+	bool run(const filter::FieldIndex &index, const filter::Test &except)
+	{
+		using enum filter::KeyOwner;
+		for (scan_.seek_first(); is_affordable() && scan_.next_key() && !filter::is_slot_key(index, scan_.key());) {
+			filter::FieldValue value = {.text = scan_.key().bytes};
+			const bool is_one_value = index.type == filter::FieldType::kKeyword
+										  ? !filter::is_cut_key(value.text)
+										  : filter::owner_of_key(scan_.key().integer, &value.integer) == kInteger;
+			if (!is_one_value || filter::passes_indexed(except, value))
+				add_rows(rows, is_one_value);
+		}
+		scan_.end();
+		return !gave_up_;
+	}
+
 	RowSet rows, unsure;
 
 private:
@@ -84,14 +100,19 @@ private:
 	void add_found(RowSet &into, bool exact)
 	{
 		while (!gave_up_ && scan_.next_key())
-			for (auto found = scan_.next_rows(); !found.empty() && is_affordable(); found = scan_.next_rows())
-				for (const Posting posting : found) {
-					into.add(posting.row());
-					if (!exact)
-						unsure.add(posting.row());
-					if (!posting.is_visible())
-						unseen_.add(posting.row());
-				}
+			add_rows(into, exact);
+	}
+
+	void add_rows(RowSet &into, bool exact)
+	{
+		for (auto found = scan_.next_rows(); !found.empty() && is_affordable(); found = scan_.next_rows())
+			for (const Posting posting : found) {
+				into.add(posting.row());
+				if (!exact)
+					unsure.add(posting.row());
+				if (!posting.is_visible())
+					unseen_.add(posting.row());
+			}
 	}
 
 	void keep_found(bool exact)
@@ -117,6 +138,16 @@ filter::Lookup lookup_for(const filter::FieldIndex &index, const Condition &leaf
 		return {
 			.possible = true, .needs_all = false, .exact = false, .keys = nullptr, .size = 0, .takes_keyless = true};
 	return lookup_of(index, leaf);
+}
+
+/* Without a type, `except` also passes values that have no key. */
+bool is_typed_except(const filter::FieldIndex &index, const Condition &leaf)
+{
+	if (leaf.kind != ConditionKind::kField || leaf.n_tests != 1 || leaf.tests->indexed_as != index.type ||
+		leaf.path != index.path)
+		return false;
+	return (index.type == filter::FieldType::kKeyword && leaf.tests->kind == filter::TestKind::kExceptText) ||
+		   (index.type == filter::FieldType::kInteger && leaf.tests->kind == filter::TestKind::kExceptInteger);
 }
 
 bool is_empty_list(const Condition &leaf)
@@ -182,9 +213,10 @@ struct Finder {
 			if (!all.is_inverted && leaf.kind != ConditionKind::kNested)
 				break;
 			MemoryContext caller = MemoryContextSwitchTo(scratch);
-			if (const filter::Lookup lookup = lookup_for(index.field, leaf); lookup.possible) {
+			const filter::Lookup lookup = lookup_for(index.field, leaf);
+			if (lookup.possible || is_typed_except(index.field, leaf)) {
 				IndexLookup found(table, index, budget, result.unseen);
-				if (found.run(lookup))
+				if (lookup.possible ? found.run(lookup) : found.run(index.field, *leaf.tests))
 					narrow_by(found, upper, all);
 				else
 					result.is_cut_short |= budget == full_budget;

@@ -3,6 +3,8 @@
  *
  * Some keys do not stand for one value: cut strings, very large integers, and integers that are written as floats.
  * Rows with such a key are counted from their payloads.
+ *
+ * GIN has at least one entry for each payload. So if it has no more than there are visible payloads, all are visible.
  */
 #include "payload/read/reads.h"
 
@@ -40,6 +42,29 @@ public:
 		add_payloads(odd);
 	}
 
+	/* Needs neither rows nor the table. False, with nothing counted, unless each payload has just one entry. */
+	bool add_lengths(const PayloadIndex &index, uint64 total)
+	{
+		constexpr uint64 kLeastRowsPerKey = 32; /* with fewer it saves little, and may be in vain */
+		GinScan scan(table_, index, GinScan::Gives::kCounts);
+		scan.seek_keyless();
+		uint64 entries = scan.next_key() ? scan.count_entries() : 0;
+		bool works = index.field.nested.size == 0;
+		for (scan.seek_first(); works && scan.next_key();) {
+			filter::FacetValue value = {};
+			value.count = scan.count_entries();
+			entries += value.count;
+			works = read_key(scan.key(), &value) && entries <= total && counts.size() <= total / kLeastRowsPerKey;
+			if (works && value.count > 0)
+				change([&] { counts.add(value); });
+		}
+		scan.end();
+		if (works && entries == total)
+			return true;
+		clear();
+		return false;
+	}
+
 	filter::FacetCounts counts = {};
 
 private:
@@ -60,7 +85,7 @@ private:
 	{
 		GinScan scan(table_, index);
 		for (scan.seek_first(); scan.next_key() && !filter::is_slot_key(index.field, scan.key());) {
-			if (field_.type == filter::FieldType::kUuid && filter::is_mark_of_spelling(scan.key().bytes))
+			if (is_no_value(scan.key()))
 				continue;
 			filter::FacetValue value = {};
 			uint64 count = 0;
@@ -76,6 +101,14 @@ private:
 				change([&] { counts.add(value); });
 		}
 		scan.end();
+	}
+
+	bool is_no_value(const filter::IndexKey &key) const
+	{
+		int64_t ignored;
+		if (field_.type == filter::FieldType::kInteger)
+			return filter::owner_of_key(key.integer, &ignored) == filter::KeyOwner::kFractions;
+		return field_.type == filter::FieldType::kUuid && filter::is_mark_of_spelling(key.bytes);
 	}
 
 	/* False unless the key stands for exactly one value. */
@@ -100,14 +133,53 @@ private:
 	Field field_;
 };
 
-} /* namespace */
+void learn_visible_rows(PayloadTable &table, const PayloadIndex &index, uint64 total)
+{
+	RowSet rows(table.blocks()), doubtful(table.blocks());
+	GinScan scan(table, index);
+	const auto add_rows = [&] {
+		while (scan.next_key())
+			scan.for_each_row([&](Posting posting) { (posting.is_visible() ? rows : doubtful).add(posting.row()); });
+	};
+	scan.seek_first();
+	add_rows();
+	scan.seek_keyless();
+	add_rows();
+	scan.end();
+	rows.unite(doubtful);
+	if (const uint64 indexed = rows.count(); indexed >= total)
+		table.learn_visible(rows, doubtful, indexed - total);
+}
 
-filter::FacetCounts count_values(PayloadTable &table, const filter::Condition &condition, const Field &field)
+double cost_of_all_keys(const PayloadIndex &index)
 {
 	constexpr double kIndexPageCost = 1000 * kPostingCost;
+	return RelationGetNumberOfBlocks(index.relation) * kIndexPageCost;
+}
+
+/* Whether a further pass over the index is cheaper than asking the table which matches are visible. */
+bool total_pays(const PayloadTable &table, const PayloadIndex &index, const Matches &matches, uint64 total)
+{
+	const double unvacuumed = static_cast<double>(table.unvacuumed_blocks()) / Max(table.blocks(), 1);
+	const auto rows = static_cast<double>(total);
+	const double fetches = unvacuumed * Min(matches.candidates(), rows / 2);
+	return matches.is_decided_by_indexes() &&
+		   fetches * kFetchCost > 2 * Max(cost_of_all_keys(index), rows * kPostingCost);
+}
+
+} /* namespace */
+
+filter::FacetCounts count_values(PayloadTable &table, const filter::Condition &condition, const Field &field,
+								 std::optional<uint64> total)
+{
 	FacetCounter counter(table, field);
-	Matches matches(table, condition, Matches::Need::kAll);
 	const PayloadIndex *index = table.index_of(field);
+	const bool is_unfiltered = condition.kind == filter::ConditionKind::kAll && condition.n_children == 0;
+	if (index != nullptr && total && is_unfiltered && counter.add_lengths(*index, *total))
+		return counter.counts;
+	Matches matches(table, condition, Matches::kAll);
+	if (index != nullptr && total && total_pays(table, *index, matches, *total))
+		learn_visible_rows(table, *index, *total);
 	if (index != nullptr && !matches.is_listed() && matches.is_decided_by_indexes()) {
 		counter.add_index(*index, [&](Posting posting) {
 			const Row row = posting.row();
@@ -118,8 +190,7 @@ filter::FacetCounts count_values(PayloadTable &table, const filter::Condition &c
 		return counter.counts;
 	}
 	const RowSet rows = matches.all();
-	if (index != nullptr &&
-		RelationGetNumberOfBlocks(index->relation) * kIndexPageCost < static_cast<double>(rows.count()) * kPayloadCost)
+	if (index != nullptr && cost_of_all_keys(*index) < static_cast<double>(rows.count()) * kPayloadCost)
 		counter.add_index(*index, [&](Posting posting) { return rows.has(posting.row()); });
 	else
 		counter.add_payloads(rows);

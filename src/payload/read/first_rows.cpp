@@ -4,6 +4,7 @@
  * Both walk an index in order. They give up when the walk has cost as much as sorting all candidates would.
  */
 #include <cmath>
+#include <utility>
 
 #include "payload/read/reads.h"
 
@@ -11,6 +12,7 @@ extern "C" {
 #include "utils/lsyscache.h"
 }
 
+#include "payload/jsonb_view.h"
 #include "payload/read/gin_scan.h"
 
 namespace vecext::payload {
@@ -23,7 +25,7 @@ constexpr double kSortedRowCost = 4 * kFetchCost;
 class FirstRows {
 public:
 	FirstRows(PayloadTable &table, const filter::Condition &condition, uint64 wanted)
-		: table_(table), matches_(table, condition, Matches::Need::kSome), taken_(table.blocks()), wanted_(wanted)
+		: table_(table), matches_(table, condition, wanted), taken_(table.blocks()), wanted_(wanted)
 	{
 	}
 
@@ -68,14 +70,18 @@ private:
 		scan.for_each_row([&](Posting posting) { take(posting.row()); });
 	}
 
+	double primary_keys() const
+	{
+		constexpr double kKeysPerPage = 250;
+		return RelationGetNumberOfBlocks(table_.primary_key()) * kKeysPerPage;
+	}
+
 	/* Assumes that the candidates are spread evenly over the keys. */
 	bool walk_pays(double candidates) const
 	{
-		constexpr double kKeysPerPage = 250;
 		if (table_.primary_key() == nullptr || candidates <= 2 * static_cast<double>(wanted_))
 			return false;
-		const double keys = RelationGetNumberOfBlocks(table_.primary_key()) * kKeysPerPage;
-		return keys * static_cast<double>(wanted_) / candidates * kKeyCost < candidates * kSortedRowCost;
+		return primary_keys() * static_cast<double>(wanted_) / candidates * kKeyCost < candidates * kSortedRowCost;
 	}
 
 	IndexScanDesc scan_primary_key(NullableDatum start) const
@@ -130,15 +136,48 @@ private:
 			if (scan.cost() > matches_.candidates() * (kSortedRowCost + kPayloadCost))
 				return false;
 			if (rank.surely_follows(order.start, order.descending))
-				scan.for_each_row([&](Posting posting) {
-					if (matches_.may_pass(posting.row()))
-						ties_.push_back(posting.row());
-				});
+				collect_ties(scan, rank, order);
 			else
 				take_uncounted(scan);
 		}
 		take_ties(last, order.descending);
 		return true;
+	}
+
+	/* For a very frequent value, it is cheaper to look for it in the first rows than to list all that have it. */
+	void collect_ties(GinScan &scan, const filter::KeyRank &rank, const ValueOrder &order)
+	{
+		bool may_probe = rank.kind == filter::KeyRank::kOneValue && table_.primary_key() != nullptr;
+		for (auto rows = scan.next_rows(); !rows.empty(); rows = scan.next_rows()) {
+			if (scan.cost_ahead() > 0 && std::exchange(may_probe, false) &&
+				probe_for_value(rank.value, order, scan.cost_ahead() / kPostingCost))
+				return ties_.clear();
+			for (const Posting posting : rows)
+				if (matches_.may_pass(posting.row()))
+					ties_.push_back(posting.row());
+		}
+	}
+
+	/* False if it gives up. */
+	bool probe_for_value(double value, const ValueOrder &order, double rows)
+	{
+		const double affordable = 3 * rows * kPostingCost / kPayloadCost; /* a tie is decoded, listed and marked */
+		if (primary_keys() / rows * static_cast<double>(wanted_) > affordable)
+			return false;
+		const auto is_wanted = [&](const filter::FieldValue &found) {
+			return value ==
+				   (order.field.type == filter::FieldType::kFloat ? found.number : static_cast<double>(found.integer));
+		};
+		double probes = 0;
+		const auto has_value = [&](Row row) {
+			if (!matches_.may_pass(row))
+				return false;
+			probes++;
+			return table_.fetch(row) && filter::any_indexed_value(order.field.type, order.field.path,
+																  JsonbView(table_.payload()), is_wanted);
+		};
+		const auto candidates = [&] { return probes < 2 * affordable ? Min(rows, matches_.candidates()) : 0; };
+		return walk_primary_key({0, true}, order.descending, candidates, has_value);
 	}
 
 	void take_ties(const filter::KeyRank &rank, bool descending)

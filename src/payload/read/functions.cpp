@@ -94,7 +94,7 @@ Datum facet_by_index(const PayloadIndex &index, uint32 limit)
 	PayloadTable table(oid, get_attname(oid, index.column(), false));
 	filter::Condition always = {};
 	always.kind = filter::ConditionKind::kAll;
-	return closing(table, facet_jsonb(count_values(table, always, {index.field.path, index.field.type}), limit));
+	return closing(table, facet_jsonb(count_values(table, always, {index.field.path, index.field.type}, {}), limit));
 }
 
 } /* namespace */
@@ -104,8 +104,8 @@ VECEXT_FUNCTION(vecext_payload_count)
 {
 	const filter::Condition &condition = filter_argument(fcinfo);
 	PayloadTable table = table_argument(fcinfo);
-	const uint64 count = PG_GETARG_BOOL(2) ? Matches(table, condition, Matches::Need::kAll).all().count()
-										   : estimate_count(table, condition);
+	const uint64 count =
+		PG_GETARG_BOOL(2) ? Matches(table, condition, Matches::kAll).all().count() : estimate_count(table, condition);
 	return closing(table, UInt64GetDatum(count));
 }
 
@@ -117,13 +117,14 @@ VECEXT_FUNCTION(vecext_payload_count_missing)
 	return closing(table, UInt64GetDatum(count_missing(table, field, PG_GETARG_BOOL(3))));
 }
 
-/* payload_count_values(table, filter, max_values, path, type, column) */
+/* payload_count_values(table, filter, max_values, path, type, total, column) */
 VECEXT_FUNCTION(vecext_payload_count_values)
 {
 	const uint32 limit = read_facet_limit(fcinfo, 2);
 	const Field field = {read_path(PG_GETARG_TEXT_PP(3), CurrentMemoryContext), read_facet_type(PG_GETARG_TEXT_PP(4))};
 	PayloadTable table = table_argument(fcinfo);
-	return closing(table, facet_jsonb(count_values(table, filter_argument(fcinfo), field), limit));
+	const auto total = PG_GETARG_INT64(5) < 0 ? std::nullopt : std::optional<uint64>(PG_GETARG_INT64(5));
+	return closing(table, facet_jsonb(count_values(table, filter_argument(fcinfo), field, total), limit));
 }
 
 /* payload_facet(index, max_values) */

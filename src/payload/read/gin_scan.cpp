@@ -47,10 +47,24 @@ uint64 read_varbyte(const unsigned char *&at, const unsigned char *end)
 	return value;
 }
 
+/* The last byte of each difference lacks the high bit. */
+uint32 length_of_list(const GinPostingList *list)
+{
+	constexpr uint64 kLowBits = 0x0101010101010101;
+	uint32 length = 1, i = 0;
+	for (uint64 word; i + sizeof word <= list->nbytes; i += sizeof word) {
+		memcpy(&word, list->bytes + i, sizeof word);
+		length += (~word >> 7 & kLowBits) * kLowBits >> 56;
+	}
+	for (; i < list->nbytes; i++)
+		length += list->bytes[i] < 0x80;
+	return length;
+}
+
 } /* namespace */
 
-GinScan::GinScan(PayloadTable &table, const PayloadIndex &index)
-	: table_(table), index_(index.relation), type_(index.field.type)
+GinScan::GinScan(PayloadTable &table, const PayloadIndex &index, Gives gives)
+	: table_(table), index_(index.relation), type_(index.field.type), gives_(gives)
 {
 	keys_context_ = AllocSetContextCreate(CurrentMemoryContext, "payload keys", ALLOCSET_DEFAULT_SIZES);
 	leaf_keys_.reserve(BLCKSZ);
@@ -132,6 +146,7 @@ void GinScan::start(const Key &from, const filter::LookupKey *lookup, bool backw
 	backward_ = backward;
 	has_more_leaves_ = true;
 	next_leaf_ = InvalidBlockNumber;
+	key_leaves_ahead_ = 0;
 	entries_.clear();
 	read_pending();
 }
@@ -226,6 +241,15 @@ OffsetNumber GinScan::first_not_below(Page page, OffsetNumber end, const Key &ke
 	return low;
 }
 
+/* On an inner page: adds the children after this one that lie wholly within the lookup. */
+void GinScan::foresee_leaves(Page page, OffsetNumber child)
+{
+	const OffsetNumber last = PageGetMaxOffsetNumber(page);
+	key_leaves_ahead_ *= last;
+	while (++child < last && match(key_at(page, child)) != filter::KeyMatch::kBeyond)
+		key_leaves_ahead_++;
+}
+
 /* Returns the locked leaf of a key. A backward scan goes on from the greatest key to the left of it. */
 Buffer GinScan::descend(Key key)
 {
@@ -243,6 +267,8 @@ Buffer GinScan::descend(Key key)
 			/* A downlink has its child's greatest key, except for the last one of a level. */
 			passed = first_not_below(page, passed, key) - 1;
 			block = GinGetDownlink(tuple_at(page, passed + 1));
+			if (lookup_ != nullptr)
+				foresee_leaves(page, passed + 1);
 		}
 		if (backward_ && passed != InvalidOffsetNumber) {
 			from_ = copy_of(key_at(page, passed));
@@ -259,6 +285,7 @@ void GinScan::read_leaf()
 	const Buffer buffer = next_leaf_ != InvalidBlockNumber ? lock_page(next_leaf_) : descend(from);
 	Page page = BufferGetPage(buffer);
 	const OffsetNumber end = PageGetMaxOffsetNumber(page) + 1;
+	key_leaves_ahead_ = std::max(key_leaves_ahead_ - 1, 0.0);
 	leaf_keys_.clear();
 	leaf_rows_.clear();
 	OffsetNumber offset = backward_ ? FirstOffsetNumber : first_not_below(page, end, from);
@@ -287,9 +314,9 @@ void GinScan::add_entry(const Key &key, IndexTuple tuple)
 	leaf_keys_.resize(leaf_keys_.size() + size);
 	if (GinIsPostingTree(tuple))
 		entry.tree = GinGetPostingTree(tuple);
-	else if (GinGetNPosting(tuple) > 0)
+	else if (gives_ == Gives::kRows && GinGetNPosting(tuple) > 0)
 		decode(reinterpret_cast<const GinPostingList *>(GinGetPosting(tuple)), 0, leaf_rows_);
-	entry.end = leaf_rows_.size();
+	entry.end = gives_ == Gives::kCounts && !GinIsPostingTree(tuple) ? GinGetNPosting(tuple) : leaf_rows_.size();
 	entries_.push_back(entry);
 }
 
@@ -327,8 +354,8 @@ void GinScan::enter_tree(BlockNumber root)
 	}
 }
 
-/* A split may have moved rows of the last leaf to this one. They are skipped. */
-std::span<Posting> GinScan::read_tree_leaf()
+/* Visits the lists of the next leaf while it is locked. */
+template <class Visit> void GinScan::visit_tree_leaf(Visit visit)
 {
 	CHECK_FOR_INTERRUPTS();
 	if (tree_leaf_ == InvalidBuffer) {
@@ -339,24 +366,40 @@ std::span<Posting> GinScan::read_tree_leaf()
 	}
 	Page page = BufferGetPage(tree_leaf_);
 	pg::check_page_age(index_, page, GetActiveSnapshot());
-	tree_rows_.clear();
 	leaves_ahead_--;
 	GinPostingList *list = GinDataLeafPageGetPostingList(page);
 	const char *end = reinterpret_cast<char *>(list) + GinDataLeafPageGetPostingListSize(page);
 	for (; !GinPageIsDeleted(page) && reinterpret_cast<char *>(list) < end; list = GinNextPostingListSegment(list))
-		decode(list, last_of_tree_, tree_rows_);
-	if (!tree_rows_.empty())
-		last_of_tree_ = tree_rows_.back().row();
+		visit(list);
 	const bool is_last = GinPageRightMost(page);
 	LockBuffer(tree_leaf_, GIN_UNLOCK);
 	if (is_last)
 		leave_tree();
+}
+
+/* A split may have moved rows of the last leaf to this one. They are skipped. */
+std::span<Posting> GinScan::read_tree_leaf()
+{
+	tree_rows_.clear();
+	visit_tree_leaf([&](const GinPostingList *list) { decode(list, last_of_tree_, tree_rows_); });
+	if (!tree_rows_.empty())
+		last_of_tree_ = tree_rows_.back().row();
 	return {tree_rows_.begin(), tree_rows_.size()};
+}
+
+uint64 GinScan::count_entries()
+{
+	uint64 count = pending_rows_.size() + unread_.end - unread_.first;
+	while (unread_.tree != InvalidBlockNumber || tree_leaf_ != InvalidBuffer)
+		visit_tree_leaf([&](const GinPostingList *list) { count += length_of_list(list); });
+	return count;
 }
 
 double GinScan::cost_ahead() const
 {
-	return tree_leaf_ != InvalidBuffer ? std::max(leaves_ahead_, 0.0) * tree_rows_.size() * kPostingCost : 0;
+	constexpr double kKeyLeafCost = 200 * (kKeyCost + kPostingCost);
+	const double rows = tree_leaf_ != InvalidBuffer ? std::max(leaves_ahead_, 0.0) * tree_rows_.size() : 0;
+	return rows * kPostingCost + (has_more_leaves_ ? key_leaves_ahead_ * kKeyLeafCost : 0);
 }
 
 void GinScan::leave_tree()

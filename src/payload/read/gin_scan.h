@@ -24,7 +24,9 @@ struct Posting {
 
 class GinScan {
 public:
-	GinScan(PayloadTable &table, const PayloadIndex &index);
+	enum class Gives { kRows, kCounts };
+
+	GinScan(PayloadTable &table, const PayloadIndex &index, Gives gives = Gives::kRows);
 
 	/* Each of these starts anew. Their arguments must outlive the scan. */
 	void seek(const filter::LookupKey &lookup) { start({lookup.key}, &lookup, false); }
@@ -45,8 +47,11 @@ public:
 				visit(posting);
 	}
 
+	/* With kCounts, instead of the rows, and much faster. It includes invisible rows, and may count one twice. */
+	uint64 count_entries();
+
 	double cost() const { return cost_; } /* of all that it has read */
-	double cost_ahead() const;            /* expected for the rest of the key's rows */
+	double cost_ahead() const;            /* expected for the rest of the key's rows, and of a lookup's keys */
 	void end();
 
 private:
@@ -57,7 +62,7 @@ private:
 
 	struct Entry {
 		Key key;
-		uint32 first, end; /* in leaf_rows_ */
+		uint32 first, end; /* in leaf_rows_; with kCounts, only their difference matters */
 		BlockNumber tree;  /* or invalid */
 	};
 
@@ -77,22 +82,26 @@ private:
 	Buffer lock_page(BlockNumber block) const;
 	void read_pending();
 	OffsetNumber first_not_below(Page page, OffsetNumber end, const Key &key) const;
+	void foresee_leaves(Page page, OffsetNumber child);
 	Buffer descend(Key key);
 	void read_leaf();
 	void add_entry(const Key &key, IndexTuple tuple);
 	void decode(const GinPostingList *list, Row after, ArenaVector<Posting> &rows);
 	void enter_tree(BlockNumber root);
+	template <class Visit> void visit_tree_leaf(Visit visit);
 	std::span<Posting> read_tree_leaf();
 	void leave_tree();
 
 	PayloadTable &table_;
 	Relation index_;
 	filter::FieldType type_;
+	Gives gives_;
 	MemoryContext keys_context_; /* lasts until the next seek */
 	double cost_ = 0;
 
 	Key from_; /* a backward scan moves it */
 	const filter::LookupKey *lookup_ = nullptr;
+	double key_leaves_ahead_ = 0; /* of a lookup; rather too few */
 	bool backward_ = false, has_more_leaves_ = false;
 	BlockNumber next_leaf_ = InvalidBlockNumber;                     /* invalid: descend to from_ */
 	ArenaVector<PendingEntry> pending_ = new_vector<PendingEntry>(); /* a heap */

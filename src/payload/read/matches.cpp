@@ -1,6 +1,7 @@
 /*
  * matches.cpp: see matches.h.
  */
+#include <algorithm>
 #include <cmath>
 
 #include "payload/read/matches.h"
@@ -15,15 +16,15 @@ constexpr double kBudgetGrowth = 4;
 
 } /* namespace */
 
-Matches::Matches(PayloadTable &table, const filter::Condition &condition, Need need)
-	: table_(table), condition_(condition), budget_(kFirstBudget)
+Matches::Matches(PayloadTable &table, const filter::Condition &condition, uint64 wanted)
+	: table_(table), condition_(condition), budget_(kFirstBudget), wanted_(static_cast<double>(wanted))
 {
 	context_ = AllocSetContextCreate(CurrentMemoryContext, "payload matches", ALLOCSET_DEFAULT_SIZES);
 	/* Only under AND can a cheap lookup make a costly one needless. */
-	if (need == Need::kAll && condition.kind != filter::ConditionKind::kAll)
+	if (wanted == kAll && condition.kind != filter::ConditionKind::kAll)
 		budget_ = HUGE_VAL;
 	look_up();
-	if (need == Need::kAll)
+	if (wanted == kAll)
 		look_up_for_all();
 }
 
@@ -44,11 +45,12 @@ void Matches::look_up_for_all()
 	}
 }
 
-void Matches::spend(double cost)
+/* Matches may come in runs. So the forecast stays within a factor of the work so far. */
+void Matches::reconsider()
 {
-	spent_ += cost;
-	if (known_.is_cut_short && spent_ > budget_ * kBudgetGrowth) {
-		budget_ = spent_;
+	const double worth = tests_ * kPayloadCost * std::clamp((wanted_ - hits_) / (hits_ + 1), 0.5, 16.0);
+	if (known_.is_cut_short && worth > 2 * budget_) {
+		budget_ = worth;
 		look_up();
 	}
 }
@@ -57,7 +59,7 @@ bool Matches::check(Row row)
 {
 	if (needs_test(row))
 		return table_.fetch(row) && table_.satisfies(condition_);
-	return (is_listed() && !known_.unseen.has(row)) || table_.fetch(row);
+	return (is_listed() && !known_.unseen.has(row)) || table_.has(row);
 }
 
 bool Matches::passes(Row row)
@@ -65,7 +67,9 @@ bool Matches::passes(Row row)
 	if (!may_pass(row))
 		return false;
 	const bool passed = check(row);
-	spend(kPayloadCost);
+	tests_++;
+	hits_ += passed;
+	reconsider();
 	return passed;
 }
 

@@ -1,9 +1,8 @@
 /*
  * matches.h: the visible rows of a table that pass a filter.
  *
- * It needs no statistics. Lookups in indexes begin with a small budget. When the work that they could have saved
- * reaches a greater budget, they are repeated with that. So a caller pays at most a small multiple of the cheaper
- * way, as in the ski rental problem.
+ * It needs no statistics. Lookups in indexes begin with a small budget. The rows that are tested meanwhile tell
+ * how much work is still ahead. If that is much more, the lookups are repeated with it as their budget.
  */
 #pragma once
 
@@ -13,18 +12,16 @@ namespace vecext::payload {
 
 class Matches {
 public:
-	enum class Need { kSome, kAll };
+	static constexpr uint64 kAll = UINT64_MAX;
 
-	Matches(PayloadTable &table, const filter::Condition &condition, Need need);
+	/* `wanted` is about how many matches the caller needs. */
+	Matches(PayloadTable &table, const filter::Condition &condition, uint64 wanted);
 
 	/* These two ask no page. A candidate that needs no test passes if it is visible. */
 	bool may_pass(Row row) const { return known_.rows.has(row) != known_.is_inverted; }
 	bool needs_test(Row row) const { return known_.all_unsure || known_.unsure.has(row); }
 
 	bool passes(Row row);
-
-	/* Tells of work that a list of the matches would have saved. */
-	void spend(double cost);
 
 	/* Infinite while the candidates are not listed. */
 	double candidates() const { return candidates_; }
@@ -33,20 +30,21 @@ public:
 
 	/* Listed candidates that only the table can decide. All others pass. */
 	RowSet doubtful() const;
-	const RowSet &listed() const { return known_.rows; } /* valid until passes() or spend() */
+	const RowSet &listed() const { return known_.rows; } /* valid until passes() */
 
 	RowSet all();
 
 private:
 	void look_up();
 	void look_up_for_all();
+	void reconsider();
 	bool check(Row row);
 
 	PayloadTable &table_;
 	const filter::Condition &condition_;
 	MemoryContext context_; /* of known_ */
 	Candidates known_;
-	double candidates_ = 0, budget_, spent_ = 0;
+	double candidates_ = 0, budget_, wanted_, tests_ = 0, hits_ = 0;
 };
 
 } /* namespace vecext::payload */

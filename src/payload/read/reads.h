@@ -5,6 +5,8 @@
  */
 #pragma once
 
+#include <optional>
+
 #include "payload/read/matches.h"
 #include "vecext/filter/facet.h"
 
@@ -20,8 +22,9 @@ RowSet sample_rows(PayloadTable &table, const filter::Condition &condition, uint
 
 /* ---- facet.cpp ---- */
 
-/* The field's type must have facets. */
-filter::FacetCounts count_values(PayloadTable &table, const filter::Condition &condition, const Field &field);
+/* The field's type must have facets. `total` is the number of visible payloads, if the caller knows it. */
+filter::FacetCounts count_values(PayloadTable &table, const filter::Condition &condition, const Field &field,
+								 std::optional<uint64> total);
 
 /* ---- missing.cpp ---- */
 

@@ -74,11 +74,16 @@ public:
 			uint16 filled[kChunkBlocks];
 			uint32 planes = 0;
 			for (const uint16 i : std::span(filled, find_filled(first, filled, &planes)))
-				for (uint32 plane = 0; plane < planes; plane++) {
-					const uint32 *chunk = chunks_[first + plane];
-					for (uint32 bits = chunk ? chunk[i] : 0; bits != 0; bits &= bits - 1)
-						visit(row_at(first / kPlanes * kChunkBlocks + i, plane * kWordBits + std::countr_zero(bits)));
-				}
+				for_each_of_block(first / kPlanes * kChunkBlocks + i, visit, planes);
+		}
+	}
+
+	template <class Visit> void for_each_of_block(BlockNumber block, Visit &&visit, uint32 planes = kPlanes) const
+	{
+		for (uint32 plane = 0; plane < planes; plane++) {
+			const uint32 *chunk = chunks_[chunk_of(row_at(block, 0)) + plane];
+			for (uint32 bits = chunk ? chunk[block % kChunkBlocks] : 0; bits != 0; bits &= bits - 1)
+				visit(row_at(block, plane * kWordBits + std::countr_zero(bits)));
 		}
 	}
 

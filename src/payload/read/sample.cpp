@@ -87,7 +87,7 @@ uint64 estimate_count(PayloadTable &table, const filter::Condition &condition)
 {
 	pg_prng_state random;
 	pg_prng_seed(&random, 0); /* the same rows give the same estimate */
-	Matches matches(table, condition, Matches::Need::kSome);
+	Matches matches(table, condition, kHitsForEstimate);
 	AddressDraws draws(table, &random);
 	double hits = 0, sum = 0;
 	for (Row row; !matches.is_listed() && draws.next(&row);) {
@@ -104,7 +104,7 @@ uint64 estimate_count(PayloadTable &table, const filter::Condition &condition)
 
 RowSet sample_rows(PayloadTable &table, const filter::Condition &condition, uint64 wanted)
 {
-	Matches matches(table, condition, Matches::Need::kSome);
+	Matches matches(table, condition, wanted);
 	RowSet taken(table.blocks());
 	const auto offer = [&](Row row) {
 		if (!taken.has(row) && matches.passes(row)) {

@@ -221,7 +221,7 @@ bool PayloadTable::satisfies(const filter::Condition &condition)
 bool PayloadTable::is_visible(Row row)
 {
 	const BlockNumber block = block_of(row);
-	if (!visible_.has(row_at(block, 0))) {
+	if (!knows_all_visible_ && !visible_.has(row_at(block, 0))) {
 		visible_.add(row_at(block, 0));
 		const OffsetNumber last = lock(block);
 		Page page = BufferGetPage(buffer_);
@@ -233,6 +233,28 @@ bool PayloadTable::is_visible(Row row)
 		LockBuffer(buffer_, BUFFER_LOCK_UNLOCK);
 	}
 	return visible_.has(row);
+}
+
+void PayloadTable::learn_visible(RowSet rows, const RowSet &doubtful, uint64 surplus)
+{
+	RowSet invisible(blocks_);
+	for (BlockNumber block = blocks_; block > 0 && surplus > 0; block--)
+		doubtful.for_each_of_block(block - 1, [&](Row row) {
+			if (surplus > 0 && !is_visible(row)) {
+				invisible.add(row);
+				surplus--;
+			}
+		});
+	rows.subtract(invisible);
+	visible_ = rows;
+	knows_all_visible_ = true;
+}
+
+BlockNumber PayloadTable::unvacuumed_blocks() const
+{
+	BlockNumber vacuumed = 0;
+	visibilitymap_count(relation_, &vacuumed, nullptr);
+	return blocks_ - Min(vacuumed, blocks_);
 }
 
 Datum PayloadTable::tids_of(const RowSet &rows)

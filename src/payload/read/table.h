@@ -63,6 +63,14 @@ public:
 	/* As fetch() answers, but it reads each page only once. For most rows of the table, in any order. */
 	bool is_visible(Row row);
 
+	/* The same for a few rows. */
+	bool has(Row row) { return knows_all_visible_ ? visible_.has(row) : fetch(row); }
+
+	/* Takes over a set that has every visible row, and `surplus` others, all among `doubtful`. It reads pages until it
+	 * has found those, the newest first. Then is_visible() and has() read no more. */
+	void learn_visible(RowSet rows, const RowSet &doubtful, uint64 surplus);
+	BlockNumber unvacuumed_blocks() const;
+
 	/* Every address that may have a row. */
 	template <class Visit> void for_each(Visit visit)
 	{
@@ -97,6 +105,7 @@ private:
 	HeapTupleData tuple_ = {};
 	MemoryContext payload_context_ = nullptr;
 	RowSet visible_; /* offset 0 marks the pages that were read */
+	bool knows_all_visible_ = false;
 
 	Buffer map_buffer_ = InvalidBuffer;
 	const volatile uint8 *map_ = nullptr;
