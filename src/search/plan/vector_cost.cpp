@@ -9,6 +9,7 @@ extern "C" {
 #include "optimizer/cost.h"
 #include "optimizer/optimizer.h"
 #include "optimizer/pathnode.h"
+#include "utils/plancache.h"
 #include "utils/selfuncs.h"
 }
 
@@ -109,6 +110,14 @@ Cost saving_on_open_list(PlannerInfo *root, const Path *path, const SearchGoal &
 	return 0;
 }
 
+/* During a load, pending rows can make a sort of the table look cheaper. A forced generic plan would go on sorting
+ * after their merge, so there the node costs no more than its own scan of the table. */
+bool outlasts_pending_rows(const PlannerInfo *root, const SearchGoal &goal)
+{
+	return plan_cache_mode == PLAN_CACHE_MODE_FORCE_GENERIC_PLAN && goal.ordered && is_hnsw(goal.form.index) &&
+		   bms_membership(root->all_baserels) == BMS_SINGLETON;
+}
+
 void cost_search(PlannerInfo *root, Path *path, const SearchGoal &goal, const BitmapHeapPath *bitmap)
 {
 	const Path *plain = plain_scan(root, goal, path);
@@ -118,11 +127,11 @@ void cost_search(PlannerInfo *root, Path *path, const SearchGoal &goal, const Bi
 	path->total_cost = path->startup_cost + (plain->total_cost - plain->startup_cost) * reach * kDiscount;
 	if (goal.ranged && share <= 0)
 		path->startup_cost = path->total_cost;
-	if (share <= 0 || bitmap == nullptr)
+	if (share <= 0 || (bitmap == nullptr && !outlasts_pending_rows(root, goal)))
 		return;
 	/* The planner interpolates between startup and total by the share of rows. */
 	const Cost limited = path->startup_cost + (path->total_cost - path->startup_cost) * share;
-	const Cost reading = bitmap->path.total_cost;
+	const Cost reading = bitmap != nullptr ? bitmap->path.total_cost : sequential_cost(root, path);
 	const Cost exact = exact_cost(std::max(reading - saving_on_open_list(root, path, goal), 0.0), path->rows);
 	if (exact >= limited)
 		return;
