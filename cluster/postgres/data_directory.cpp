@@ -78,7 +78,8 @@ std::map<std::string, std::string> settings_by_memory(const ServerSettings &sett
 			{"effective_cache_size", megabytes(std::max<uint64_t>(memory_mb / 4 * 3, 128))}};
 }
 
-/* A small log must be recycled as fast as it is written, so its checkpoints are not spread out. */
+/* A small log must be recycled as fast as it is written, so its checkpoints are not spread out.
+ * A large one is not recycled, because PostgreSQL never removes a segment that it keeps for the future. */
 std::map<std::string, std::string> settings_by_disk(const ServerSettings &settings, const DiskSpace &disk)
 {
 	constexpr uint64_t kSmallWalMegabytes = 256, kUsualMinWalMegabytes = 80;
@@ -88,6 +89,8 @@ std::map<std::string, std::string> settings_by_disk(const ServerSettings &settin
 		all.insert({{"min_wal_size", megabytes(std::min(settings.max_wal_mb, kUsualMinWalMegabytes))},
 					{"checkpoint_completion_target", "0"},
 					{"checkpoint_warning", "0"}});
+	else
+		all["wal_recycle"] = "off";
 	return all;
 }
 

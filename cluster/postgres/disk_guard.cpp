@@ -195,7 +195,7 @@ void DiskGuard::draw_on_reserve(const DiskSpace &disk)
 	}
 }
 
-/* Only a checkpoint removes segments, and none comes soon while writes are refused. */
+/* Only a checkpoint removes segments, and none comes soon while writes pause or are refused. */
 void DiskGuard::tend_wal(const DiskSpace &disk)
 {
 	if (!has_plenty_)
@@ -204,6 +204,10 @@ void DiskGuard::tend_wal(const DiskSpace &disk)
 	const bool can_checkpoint = disk.free > (1 << 20) && steady_clock::now() >= next_checkpoint_;
 	if (is_full() && can_checkpoint && wal_.bytes() > 2 * limit && send("CHECKPOINT"))
 		next_checkpoint_ = steady_clock::now() + 10s;
+	else if (can_checkpoint &&
+			 trimming_.is_due(steady_clock::now(), wal_.bytes(), [&] { return wal_.table_bytes(); }) &&
+			 send("CHECKPOINT"))
+		trimming_.note_checkpoint();
 }
 
 void DiskGuard::run_retries(const DiskSpace &disk)

@@ -5,6 +5,8 @@
  *  2. New data is refused, so that the headroom stays free (disk_room.h).
  *  3. Statements that still add data are cancelled. Their size was not known when they began.
  *  4. The reserve is given up (disk_reserve.h).
+ *
+ * On any disk, it has a long log removed when writes pause.
  */
 #pragma once
 
@@ -73,6 +75,7 @@ private:
 	std::string conninfo_;
 	uint64_t most_free_ = 0; /* since the last cancellation */
 	uint64_t wal_when_empty_ = 0;
+	WalTrimming trimming_;
 	Time empty_since_ = Time::max(), next_tending_{}, next_checkpoint_{};
 	logging::Chore looking_{"watching the disk"}, refilling_{"reserving disk space"};
 	std::future<void> sending_;

@@ -48,6 +48,16 @@ uint64_t WalFiles::bytes() const
 	return sum;
 }
 
+uint64_t WalFiles::table_bytes() const
+{
+	uint64_t sum = 0;
+	std::error_code error;
+	for (std::filesystem::recursive_directory_iterator entry(tables_, error), end; entry != end; entry.increment(error))
+		if (struct stat file{}; lstat(entry->path().c_str(), &file) == 0)
+			sum += file.st_size;
+	return sum;
+}
+
 uint64_t WalFiles::fitting_megabytes(uint64_t current) const
 {
 	const DiskSpace disk = DiskSpace::at(folder_);
@@ -76,6 +86,26 @@ void WalFiles::allocate() const
 		if (segment.get() >= 0)
 			fallocate(segment.get(), FALLOC_FL_KEEP_SIZE, 0, file.st_size);
 	});
+}
+
+/* After a checkpoint, each page is logged whole once more. So larger tables may keep a longer log,
+ * above all while the next burst of changes may follow. */
+bool WalTrimming::is_due(Time now, uint64_t wal_bytes, const std::function<uint64_t()> &table_bytes)
+{
+	constexpr uint64_t kTrickleBytes = 256 << 10, kKeptBytes = 64 << 20;
+	constexpr std::chrono::seconds kPause{3}, kLongPause{120}, kBetweenMeasurings{30};
+	least_ = std::min(least_, wal_bytes);
+	if (wal_bytes < at_last_write_ || wal_bytes > at_last_write_ + kTrickleBytes) {
+		at_last_write_ = wal_bytes;
+		last_write_ = now;
+	}
+	if (now - last_write_ < kPause || wal_bytes - least_ <= kKeptBytes)
+		return false;
+	if (now >= next_measuring_) {
+		tables_ = table_bytes();
+		next_measuring_ = now + kBetweenMeasurings;
+	}
+	return wal_bytes - least_ > tables_ / (now - last_write_ < kLongPause ? 3 : 8);
 }
 
 } /* namespace vecext::postgres */

@@ -5,7 +5,9 @@
  */
 #pragma once
 
+#include <chrono>
 #include <cstdint>
+#include <functional>
 #include <string>
 
 namespace vecext::postgres {
@@ -17,9 +19,10 @@ uint64_t wal_segment_megabytes(uint64_t disk_bytes);
 
 class WalFiles {
 public:
-	explicit WalFiles(const std::string &data) : folder_(data + "/pg_wal") {}
+	explicit WalFiles(const std::string &data) : folder_(data + "/pg_wal"), tables_(data + "/base") {}
 
 	uint64_t bytes() const;
+	uint64_t table_bytes() const; /* with indexes; it visits every file */
 
 	/* The max_wal_size that suits the free space. It stays `current` through small changes. */
 	uint64_t fitting_megabytes(uint64_t current = kMostWalMegabytes) const;
@@ -28,7 +31,22 @@ public:
 	void allocate() const;
 
 private:
-	std::string folder_;
+	std::string folder_, tables_;
+};
+
+/* A long log makes a load cheap, but afterwards it only takes space. This tells when a checkpoint should remove it.
+ * It looks at growth, since a replication slot or an archive may keep segments from being removed. */
+class WalTrimming {
+public:
+	using Time = std::chrono::steady_clock::time_point;
+
+	bool is_due(Time now, uint64_t wal_bytes, const std::function<uint64_t()> &table_bytes);
+	void note_checkpoint() { least_ = at_last_write_; }
+
+private:
+	uint64_t least_ = 0; /* since the last checkpoint of ours */
+	uint64_t at_last_write_ = 0, tables_ = 0;
+	Time last_write_{}, next_measuring_{};
 };
 
 } /* namespace vecext::postgres */
