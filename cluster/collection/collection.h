@@ -183,6 +183,7 @@ template <class Work> auto Collection::with_tables(const Work &work)
 {
 	for (;;) {
 		const StatePtr before = settled_state();
+		indexes_.follow_scans(*before);
 		try {
 			return work(*before);
 		} catch (const postgres::SqlError &error) {

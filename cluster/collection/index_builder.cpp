@@ -128,6 +128,30 @@ void IndexBuilder::follow_change(const StoredCollection &before)
 		place();
 }
 
+void IndexBuilder::follow_scans(const State &state)
+{
+	for (const shard::VectorColumn &vector : state.schema.vectors) {
+		const auto has_scanned = [&](const auto &table) { return table->take_scan(vector); };
+		if (vector.has_index || std::ranges::count_if(state.shards.local(), has_scanned) == 0 ||
+			missing_indexes(state.stored).contains(vector.column) || builds_.unfinished(vector.column) > 0 ||
+			postgres::is_disk_full())
+			continue;
+		/* On the worker, since a read must not wait for a change. */
+		submit_build(vector.column, vector.name, "vector \"" + vector.name + "\"",
+					 [this, column = vector.column](Connection &) { want_scan_index(column); });
+	}
+}
+
+void IndexBuilder::want_scan_index(const std::string &column)
+{
+	host_.amend([&](const State &now) {
+		StoredCollection next = now.stored;
+		for (StoredVector &vector : next.vectors)
+			vector.was_scanned |= vector.column == column;
+		return next;
+	});
+}
+
 void IndexBuilder::place()
 {
 	constexpr std::chrono::seconds kPatience{10};

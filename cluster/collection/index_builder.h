@@ -44,6 +44,8 @@ public:
 
 	/* After a change: starts a build for each index that is wanted in a new way, and sets the new placements. */
 	void follow_change(const StoredCollection &before);
+	/* Starts a build for each vector that an earlier search has scanned for lack of an index. */
+	void follow_scans(const State &state);
 	/* Starts the builds that a restart interrupted or that failed. */
 	void resume();
 	/* Starts to build all indexes of a bare table. Throws the error of an earlier attempt. */
@@ -63,6 +65,7 @@ private:
 					  IndexWorker::Job build);
 	void run_build(postgres::Connection &connection, uint64_t number, const std::string &subject,
 				   const IndexWorker::Job &build);
+	void want_scan_index(const std::string &column);
 	void retry_with_more_room(const std::exception &failure);
 	bool is_ending() const;
 	void build_index(postgres::Connection &connection, const std::string &suffix);

@@ -139,7 +139,7 @@ model::RecallReport measure_recall(const State &state, const CollectionContext &
 const shard::VectorColumn &indexed_vector(const shard::ShardSchema &schema, const std::string &name)
 {
 	const shard::VectorColumn &vector = schema.vector(name);
-	if (!vector.has_index)
+	if (!vector.has_graph())
 		throw model::wrong_input("Vector `" + name + "` has no index, so its searches are exact");
 	return vector;
 }

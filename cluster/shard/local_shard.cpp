@@ -60,6 +60,14 @@ SearchSql dense_search_sql(const VectorColumn &vector, const VectorSearch &searc
 			" ORDER BY " + order + (is_descending(vector.params, search.scorer) ? ", t.id DESC" : ", t.id")};
 }
 
+bool names_its_points(const model::Filter *filter)
+{
+	return filter && std::ranges::any_of(filter->must, [](const model::Condition &condition) {
+			   const auto *inner = std::get_if<SharedFilter>(&condition);
+			   return inner ? names_its_points(inner->get()) : std::holds_alternative<model::HasIdCondition>(condition);
+		   });
+}
+
 void describe_search(const VectorColumn &vector, const VectorSearch &search)
 {
 	const tracing::SpanRef span = tracing::own_span();
@@ -153,6 +161,21 @@ uint64_t LocalShard::select_number(const std::string &sql, Deadline deadline)
 	return static_cast<uint64_t>(pool_->execute(deadline, sql, none).integer(0, 0));
 }
 
+void LocalShard::note_scan(const VectorColumn &vector, const VectorSearch &search)
+{
+	if (points() * bytes_of(vector.params) / 1024 < kSmallShardKilobytes || names_its_points(search.filter.get()) ||
+		!scan_index_sql(vector))
+		return;
+	const std::lock_guard lock(scanned_mutex_);
+	scanned_.insert(vector.column);
+}
+
+bool LocalShard::take_scan(const VectorColumn &vector)
+{
+	const std::lock_guard lock(scanned_mutex_);
+	return scanned_.erase(vector.column) > 0;
+}
+
 template <class Search>
 std::string LocalShard::search_statement(const ShardSchema &schema, const Search &search, const SearchSql &parts,
 										 const PointColumns &columns, Parameters *parameters) const
@@ -181,6 +204,8 @@ std::vector<model::ScoredPoint> LocalShard::answer(const ShardSchema &schema, co
 	const PointColumns columns(schema, search.selection.payload, search.selection.vectors, &parameters);
 	const std::string sql = search_statement(schema, search, parts, columns, &parameters);
 	describe_search(vector, search);
+	if (!vector.has_index && extension.reads_indexes)
+		note_scan(vector, search);
 	const Result result = pool_->run(deadline, [&](postgres::Connection &connection) {
 		apply_search_settings(vector, search, extension, &connection);
 		return connection.execute(sql, parameters, deadline);

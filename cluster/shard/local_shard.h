@@ -16,6 +16,7 @@
 #include <memory>
 #include <mutex>
 #include <optional>
+#include <set>
 #include <string>
 
 #include "model/collection_info.h"
@@ -31,6 +32,7 @@ namespace vecext::shard {
 class PointColumns;
 struct PayloadQuery;
 struct SearchSql;
+struct SplitFilter;
 
 /* The storage of points: their tables and the catalog's. */
 inline constexpr char kStorageSchema[] = "qdrant_storage";
@@ -64,6 +66,9 @@ public:
 	/* On a single node. The operation gets one number and one commit, unless earlier ones last
 	 * beyond `begin_until`. Vectors are as_stored(). */
 	UpdateOutcome update(const ShardSchema &schema, const model::UpdateOperation &operation, Time begin_until);
+
+	/* Whether a search has read many of these vectors for lack of an index, since the last call. */
+	bool take_scan(const VectorColumn &vector);
 
 	/* Runs DDL while no update goes on. */
 	void change_table(const std::string &sql);
@@ -105,6 +110,9 @@ private:
 	ShardStatus answer(const ShardSchema &schema, const StatusRead &read, model::Deadline deadline);
 	ChangedIds answer(const ShardSchema &schema, const ChangesRead &read, model::Deadline deadline);
 	std::vector<uint64_t> points_with_values(const std::vector<IndexedField> &fields, model::Deadline deadline);
+	void note_scan(const VectorColumn &vector, const VectorSearch &search);
+	std::vector<model::Record> page_of(const ShardSchema &schema, const ScrollPage &page, const SplitFilter &filter,
+									   model::Deadline deadline);
 	uint64_t select_number(const std::string &sql, model::Deadline deadline);
 
 	static std::string limit_sql(uint64_t limit, uint64_t offset = 0);
@@ -112,6 +120,7 @@ private:
 	std::optional<PayloadQuery> direct_query(const SharedFilter &filter, const ShardSchema &schema) const;
 	/* FROM and WHERE of matching rows, which include the chosen ones. */
 	std::string chosen_rows(const RowChoice &choice, const ShardSchema &schema, postgres::Parameters *parameters) const;
+	std::string from_own_counters() const;
 	std::string field_counts_sql(const std::vector<IndexedField> &fields) const;
 	std::string where(const model::Filter *filter, const ShardSchema &schema, postgres::Parameters *parameters) const;
 	std::string where(const Sieve &sieve, const ShardSchema &schema, postgres::Parameters *parameters) const;
@@ -128,6 +137,9 @@ private:
 
 	std::mutex counts_mutex_;
 	FieldCounts counts_;
+
+	std::mutex scanned_mutex_;
+	std::set<std::string> scanned_; /* columns */
 };
 
 } /* namespace vecext::shard */

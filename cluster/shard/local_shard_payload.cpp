@@ -89,6 +89,13 @@ std::optional<PayloadQuery> LocalShard::direct_query(const SharedFilter &filter,
 	return pool_->extension().reads_indexes ? payload_query(filter ? *filter : everything, schema) : std::nullopt;
 }
 
+/* One row with `points`, which belongs to the same snapshot as the table's rows. */
+std::string LocalShard::from_own_counters() const
+{
+	return from_lock_on(table_) + fmt::format(", {}.shards WHERE collection = {} AND shard = {}", kStorageSchema,
+											  state_.collection, state_.shard);
+}
+
 /* OFFSET 0 keeps the planner from serving the order by a scan of the whole primary key. */
 std::string LocalShard::chosen_rows(const RowChoice &choice, const ShardSchema &schema, Parameters *parameters) const
 {
@@ -104,18 +111,34 @@ std::string LocalShard::chosen_rows(const RowChoice &choice, const ShardSchema &
 		query->excluded.empty() ? "true" : "t.id <> ALL (" + parameters->add_point_ids(query->excluded) + ")");
 }
 
-/* Here and below, the outer query turns only the rows within the limit into text. */
-std::vector<model::Record> LocalShard::answer(const ShardSchema &schema, const ScrollPage &page, Deadline deadline)
+/* The page among the first matches of `rest`. With wide conditions, it may be too short.
+ * Here and below, the outer query turns only the rows within the limit into text. */
+std::vector<model::Record> LocalShard::page_of(const ShardSchema &schema, const ScrollPage &page,
+											   const SplitFilter &filter, Deadline deadline)
 {
 	Parameters parameters(pool_->types());
 	const PointColumns columns(schema, page.selection.payload, page.selection.vectors, &parameters);
 	const std::string start = page.from ? parameters.add_point_id(*page.from) : "NULL::point_id";
-	const std::string rows =
-		page.filter ? chosen_rows({"payload_first_by_key", page.filter, page.limit, ", " + start}, schema, &parameters)
+	const bool is_whole = filter.wide.must.empty();
+	const uint64_t first = is_whole ? page.limit : (page.limit * 3 / 2 + 20) * filter.one_in;
+	std::string rows =
+		filter.rest ? chosen_rows({"payload_first_by_key", filter.rest, first, ", " + start}, schema, &parameters)
 					: from_table() + " WHERE true";
-	const std::string sql = fmt::format("SELECT t.id{} FROM (SELECT *{}{} ORDER BY t.id{}) AS t", columns.sql(), rows,
-										page.from ? " AND t.id >= " + start : "", limit_sql(page.limit));
+	rows += fmt::format("{} ORDER BY t.id{}", page.from ? " AND t.id >= " + start : "", limit_sql(first));
+	if (!is_whole)
+		rows = fmt::format(" FROM (SELECT *{}) AS t{} ORDER BY t.id{}", rows, where(&filter.wide, schema, &parameters),
+						   limit_sql(page.limit));
+	const std::string sql = fmt::format("SELECT t.id{} FROM (SELECT *{}) AS t", columns.sql(), rows);
 	return columns.records(pool_->execute(deadline, sql, parameters));
+}
+
+std::vector<model::Record> LocalShard::answer(const ShardSchema &schema, const ScrollPage &page, Deadline deadline)
+{
+	const SplitFilter split = page.filter ? split_off_wide_conditions(*page.filter) : SplitFilter{};
+	if (!split.wide.must.empty() && page.limit < points() / split.one_in / 4 && direct_query(split.rest, schema))
+		if (std::vector<model::Record> found = page_of(schema, page, split, deadline); found.size() == page.limit)
+			return found;
+	return page_of(schema, page, {page.filter}, deadline);
 }
 
 std::vector<model::Record> LocalShard::answer(const ShardSchema &schema, const OrderedPage &page, Deadline deadline)
@@ -173,9 +196,9 @@ std::vector<model::FacetHit> LocalShard::answer(const ShardSchema &schema, const
 	const std::string field = field_sql(facet.key, facet.type);
 	const std::optional<PayloadQuery> query = direct_query(facet.filter, schema);
 	const std::string sql = query && query->excluded.empty()
-								? fmt::format("SELECT payload_count_values('{}', {}, {}, {})::text", table_,
+								? fmt::format("SELECT payload_count_values('{}', {}, {}, {}, points)::text", table_,
 											  parameters.add_jsonb(query->json), limit, field) +
-									  from_lock_on(table_)
+									  from_own_counters()
 								: fmt::format("SELECT payload_facet(t.payload, {}, {})::text{}{}", field, limit,
 											  from_table(), where(facet.filter.get(), schema, &parameters));
 	const Result result = pool_->execute(deadline, sql, parameters);
@@ -189,7 +212,6 @@ std::vector<model::FacetHit> LocalShard::answer(const ShardSchema &schema, const
 	return hits;
 }
 
-/* The catalog's count of points belongs to the same snapshot. */
 std::string LocalShard::field_counts_sql(const std::vector<IndexedField> &fields) const
 {
 	constexpr uint64_t kFewPoints = 10000;
@@ -203,10 +225,7 @@ std::string LocalShard::field_counts_sql(const std::vector<IndexedField> &fields
 				: fmt::format("count(*) FILTER (WHERE payload_has_value(t.payload, {}))", arguments));
 	}
 	return fmt::format("SELECT unnest(ARRAY[{}]){}", fmt::join(counts, ", "),
-					   is_direct
-						   ? from_lock_on(table_) + fmt::format(", {}.shards WHERE collection = {} AND shard = {}",
-																kStorageSchema, state_.collection, state_.shard)
-						   : from_table());
+					   is_direct ? from_own_counters() : from_table());
 }
 
 /* Counts are kept until the next operation. Slow ones are kept for at least twenty times as long as they took. */

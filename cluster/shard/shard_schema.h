@@ -30,7 +30,9 @@ struct VectorColumn {
 	bool has_index = false;
 	model::HnswConfig hnsw; /* the collection's with the vector's own */
 	std::optional<model::SparseVectorParams> sparse;
+	bool is_scan_index = false; /* the index is that of scan_index_sql() */
 
+	bool has_graph() const { return has_index && !is_scan_index; }
 	bool varies_in_size() const { return sparse || params.multivector; }
 	bool uses_idf() const { return sparse && sparse->modifier == model::Modifier::kIdf; }
 };
@@ -51,10 +53,13 @@ struct PayloadIndex {
  * of the same name. */
 using Columns = std::vector<std::string>;
 
+/* Of a shard's vectors. Qdrant's default for both thresholds. */
+inline constexpr uint64_t kSmallShardKilobytes = 10000;
+
 struct ShardSchema {
 	std::vector<VectorColumn> vectors;
 	std::map<std::string, PayloadIndex> payload_indexes; /* by path */
-	uint64_t indexing_threshold_kb = 0;                  /* 0: indexes are not searched */
+	uint64_t indexing_threshold_kb = 0;                  /* 0: no vector counts as indexed */
 	model::Revision revision = 0;                        /* which a peer must have adopted to serve our calls */
 
 	Columns columns() const;

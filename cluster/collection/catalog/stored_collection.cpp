@@ -18,9 +18,12 @@ namespace vecext::collection {
 
 namespace {
 
+/* With m = 0, bulk loads and vectors for re-ranking pay for no index. A vector that is searched gets a light one. */
 std::string wanted_index(const model::CollectionConfig &config, const StoredVector &vector)
 {
-	return shard::index_sql(vector_column(config, vector), config.quantization).value_or("");
+	const shard::VectorColumn column = vector_column(config, vector);
+	const auto for_scans = vector.was_scanned || column.is_scan_index ? shard::scan_index_sql(column) : std::nullopt;
+	return shard::index_sql(column, config.quantization).value_or(for_scans.value_or(""));
 }
 
 std::vector<shard::ShardState> wanted_tables(const StoredCollection &before, const model::CollectionMetadata &wanted,
@@ -203,6 +206,7 @@ shard::VectorColumn vector_column(const model::CollectionConfig &config, const S
 	}
 	column.hnsw = merged(config.hnsw, column.params.hnsw);
 	column.has_index = !vector.index.empty();
+	column.is_scan_index = vector.index == shard::scan_index_sql(column);
 	return column;
 }
 

@@ -14,7 +14,8 @@ inline constexpr int kNotBuilt = 0;
 
 struct StoredVector {
 	std::string name, column;
-	std::string index; /* as index_sql() wrote the index that is there; "" for none */
+	std::string index;        /* as index_sql() wrote the index that is there; "" for none */
+	bool was_scanned = false; /* by a search, for lack of an index; not stored */
 };
 
 struct StoredCollection {

@@ -353,7 +353,7 @@ bool ShardReads::searches_exactly(const shard::VectorColumn &vector) const
 {
 	if (parts_.empty())
 		return true;
-	const bool depends_on_size = vector.has_index && !vector.sparse; /* finding it out can take a call */
+	const bool depends_on_size = vector.has_graph() && !vector.sparse; /* finding it out can take a call */
 	return collection::searches_exactly(schema_, vector, depends_on_size ? recent_points() / parts_.size() : 0);
 }
 
@@ -375,17 +375,20 @@ bool counts_as_indexed(const shard::ShardSchema &schema, const shard::VectorColu
 	if (vector.sparse)
 		return true;
 	const uint64_t threshold = schema.indexing_threshold_kb;
-	return vector.has_index && threshold > 0 && vector_kilobytes(vector, points_per_shard) >= threshold;
+	return vector.has_graph() && threshold > 0 && vector_kilobytes(vector, points_per_shard) >= threshold;
 }
 
 bool searches_exactly(const shard::ShardSchema &schema, const shard::VectorColumn &vector, uint64_t points_per_shard)
 {
-	if (!vector.has_index)
+	if (!vector.has_graph())
 		return true;
 	if (vector.sparse) /* its index is exact, so it serves at any size */
 		return false;
-	return !counts_as_indexed(schema, vector, points_per_shard) ||
-		   vector_kilobytes(vector, points_per_shard) < vector.hnsw.full_scan_threshold;
+	const uint64_t kilobytes = vector_kilobytes(vector, points_per_shard);
+	if (kilobytes < vector.hnsw.full_scan_threshold)
+		return true;
+	/* Bulk loads put indexing off with indexing_threshold, but our index has all points anyway. */
+	return !counts_as_indexed(schema, vector, points_per_shard) && kilobytes < shard::kSmallShardKilobytes;
 }
 
 } /* namespace vecext::collection */

@@ -90,13 +90,16 @@ std::string store_whole_sql(const ReplicaTables &tables, const AdoptedSchema &ad
 {
 	const RowSource source = row_source(adopted, rows, parameters);
 	Columns all = adopted.schema.columns();
+	std::string replaced = "excluded.version, excluded.payload";
+	for (const std::string &column : all)
+		replaced += ", " + replacement_sql(column, "excluded." + column);
 	all.insert(all.begin(), {"version", "payload"});
 	return fmt::format(
-		"INSERT INTO {0} AS t (id, {1}) SELECT u.id, {2} FROM {3} ON CONFLICT (id) DO UPDATE SET ({4}) = ({5})"
+		"INSERT INTO {0} AS t (id, {1}) SELECT u.id, {2} FROM {3} ON CONFLICT (id) DO UPDATE SET ({4}) = ({7})"
 		" WHERE t.version <> excluded.version OR record_image_ne(ROW({6}), ROW({5})) RETURNING (t.xmax = 0)::int AS "
 		"added",
 		tables.points, source.columns, source.values, source.from, prefixed_list("", all),
-		prefixed_list("excluded.", all), select_list(all));
+		prefixed_list("excluded.", all), select_list(all), replaced);
 }
 
 std::string store_rows_sql(const ReplicaTables &tables, const AdoptedSchema &adopted, const journal::Rows &rows,

@@ -610,6 +610,21 @@ std::optional<PayloadQuery> payload_query(const model::Filter &filter, const Sha
 	return PayloadQuery{"[" + filter_json(filter) + "," + fields.json() + "]", std::move(fields.excluded)};
 }
 
+SplitFilter split_off_wide_conditions(const model::Filter &filter)
+{
+	const auto rest = std::make_shared<model::Filter>(filter);
+	SplitFilter split{rest};
+	rest->must.clear();
+	for (const model::Condition &condition : filter.must) {
+		const auto *slice = std::get_if<model::SliceCondition>(&condition);
+		if (slice)
+			split.one_in = std::max<uint64_t>(split.one_in, slice->total);
+		const bool is_wide = slice || std::holds_alternative<model::HasVectorCondition>(condition);
+		(is_wide ? split.wide : *rest).must.push_back(condition);
+	}
+	return split;
+}
+
 std::string filter_sql(const model::Filter &filter, const ShardSchema &schema, postgres::Parameters *parameters)
 {
 	return Renderer(schema, parameters).filter(filter);

@@ -27,6 +27,15 @@ struct PayloadQuery {
 /* None if the filter has another condition that is not about the payload, or is very large. */
 std::optional<PayloadQuery> payload_query(const model::Filter &filter, const ShardSchema &schema);
 
+/* A filter as two that must both hold. */
+struct SplitFilter {
+	std::shared_ptr<const model::Filter> rest;
+	model::Filter wide{}; /* slice and has_vector, which no index knows */
+	uint64_t one_in = 1;  /* about so many points hold one that passes `wide` */
+};
+
+SplitFilter split_off_wide_conditions(const model::Filter &filter);
+
 /* The filter of a nested condition, as the JSON of a request. */
 std::string filter_json(const model::Filter &filter);
 

@@ -10,6 +10,7 @@
 
 #include "shard/sql/filter_sql.h"
 #include "shard/sql/vector_rows.h"
+#include "shard/sql/vector_sql.h"
 
 namespace vecext::shard {
 
@@ -88,7 +89,7 @@ std::string upsert_sql(const UpdateTarget &target, const model::UpsertPoints &up
 		columns += ", " + vector.column;
 		values += ", " + rows.value;
 		replaced += ", " + vector.column + " = " + rows.value;
-		excluded += ", " + vector.column + " = excluded." + vector.column;
+		excluded += ", " + vector.column + " = " + replacement_sql(vector.column, "excluded." + vector.column);
 	}
 	const std::string rows = unnest_sql(arrays, names);
 	const std::string insert =

@@ -3,6 +3,8 @@
  */
 #include "shard/sql/vector_sql.h"
 
+#include <fmt/core.h>
+
 #include <algorithm>
 #include <cmath>
 #include <span>
@@ -268,6 +270,12 @@ bool is_halfvec(const VectorParams &params)
 	return is_half(params) && !is_wide(params) && !params.multivector;
 }
 
+std::string hnsw_sql(const VectorColumn &vector)
+{
+	return fmt::format("USING hnsw ({} {}_{})", vector.column, is_half(vector.params) ? "halfvec" : "vector",
+					   opclass_of(vector.params));
+}
+
 } /* namespace */
 
 bool is_cosine_of_integers(const VectorParams &params)
@@ -384,6 +392,18 @@ model::Vector as_stored(const VectorColumn &column, model::Vector vector)
 	return as_stored(column.params, std::get<model::DenseVector>(std::move(vector)));
 }
 
+std::string replacement_sql(const std::string &column, const std::string &value)
+{
+	return fmt::format("CASE WHEN record_image_eq(ROW(t.{0}), ROW({1})) THEN t.{0} ELSE {1} END", column, value);
+}
+
+std::optional<std::string> scan_index_sql(const VectorColumn &vector)
+{
+	if (vector.varies_in_size() || is_wide(vector.params) || is_cosine_of_integers(vector.params))
+		return std::nullopt;
+	return hnsw_sql(vector) + " WITH (ef_construction = 8, m = 4)";
+}
+
 std::optional<std::string> index_sql(const VectorColumn &vector,
 									 const std::optional<model::QuantizationConfig> &quantization)
 {
@@ -400,9 +420,7 @@ std::optional<std::string> index_sql(const VectorColumn &vector,
 	}
 	const uint64_t m = std::clamp<uint64_t>(links, 2, 100);
 	const uint64_t ef = std::clamp<uint64_t>(vector.hnsw.ef_construct, std::max<uint64_t>(4, 2 * m), 1000);
-	std::string sql = "USING hnsw (" + vector.column + " " + (is_half(vector.params) ? "halfvec_" : "vector_") +
-					  opclass_of(vector.params) + ") WITH (m = " + std::to_string(m) +
-					  ", ef_construction = " + std::to_string(ef);
+	std::string sql = fmt::format("{} WITH (m = {}, ef_construction = {}", hnsw_sql(vector), m, ef);
 	const auto &config = vector.params.quantization ? vector.params.quantization : quantization;
 	if (const auto options =
 			leaves_vectors_on_disk(vector.params) ? on_disk_options(config, vector.params) : std::nullopt)

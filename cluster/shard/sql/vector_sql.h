@@ -63,6 +63,12 @@ void check_fits(const VectorColumn &column, const model::Vector &vector);
 model::Vector as_stored(const VectorColumn &column, model::Vector vector);
 model::DenseVector as_stored(const model::VectorParams &params, model::DenseVector vector);
 
+/* `value` for a column of the row t. An equal vector stays as it is stored, so it is neither written nor indexed. */
+std::string replacement_sql(const std::string &column, const std::string &value);
+
+/* An index that is cheap to keep, and serves only exact searches. It never equals one of index_sql(). */
+std::optional<std::string> scan_index_sql(const VectorColumn &vector);
+
 /* What CREATE INDEX ... ON table takes; none where m is 0 or no index can hold the
  * column. docs/server/storage.md has the table. */
 std::optional<std::string> index_sql(const VectorColumn &vector,

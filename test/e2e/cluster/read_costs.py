@@ -15,17 +15,23 @@ SETTINGS = {
 }
 C = "/collections/c"
 HALF = {"must": [{"key": "half", "match": {"value": "1"}}]}
+SLICE = {"must": [*HALF["must"], {"slice": {"total": 3, "index": 1}}]}
 NEWEST = {"order_by": {"key": "at", "direction": "desc"}, "limit": 50}
 READS = {
     "retrieval": ("/points", {"ids": list(range(50))}),
     "scroll": ("/points/scroll", {"offset": 1000, "limit": 50}),
     "filtered scroll": ("/points/scroll", {"filter": HALF, "offset": 1000, "limit": 50}),
     "scroll without matches": ("/points/scroll", {"filter": {"must": [{"key": "half", "match": {"value": "2"}}]}}),
+    "scroll in a range": ("/points/scroll", {"filter": {"must": [{"key": "at", "range": {"gt": 3000}}]}, "limit": 50}),
+    "scroll in a slice": ("/points/scroll", {"filter": SLICE, "limit": 50}),
+    "scroll with except": ("/points/scroll", {"filter": {"must": [{"key": "half", "match": {"except": ["0", "1"]}}]}}),
     "ordered scroll": ("/points/scroll", NEWEST),
     "next ordered page": ("/points/scroll", NEWEST | {"filter": HALF | {"must_not": [{"has_id": [1, 2]}]}}),
     "scroll among ties": ("/points/scroll", {"order_by": "stars", "limit": 50}),
     "sample": ("/points/query", {"query": {"sample": "random"}, "limit": 100}),
     "approximate count": ("/points/count", {"filter": HALF, "exact": False}),
+    "facet": ("/facet", {"key": "stars"}),
+    "filtered facet": ("/facet", {"key": "stars", "filter": HALF}),
     "collection info": ("", None),
 }
 
@@ -40,15 +46,19 @@ def load(node, ids):
         node.put(f"{C}/points?wait=true", {"points": points})
 
 
+def buffers_of_request(node, path, body):
+    node.psql("SELECT pg_stat_statements_reset()")
+    node.call("POST" if body else "GET", path, body)
+    total = "SELECT sum(shared_blks_hit + shared_blks_read) FROM pg_stat_statements"
+    return int(node.psql(f"{total} WHERE query ~ '^SELECT .*storage.c[0-9]'"))
+
+
 def buffers(node, path, body):
     """The least of two requests, because the first also fills PostgreSQL's catalog caches."""
     counts = []
     for _ in range(2):
         load(node, [0])
-        node.psql("SELECT pg_stat_statements_reset()")
-        node.call("POST" if body else "GET", path, body)
-        total = "SELECT sum(shared_blks_hit + shared_blks_read) FROM pg_stat_statements"
-        counts.append(int(node.psql(f"{total} WHERE query ~ '^SELECT .*storage.c[0-9]'")))
+        counts.append(buffers_of_request(node, path, body))
     return min(counts)
 
 
@@ -59,6 +69,18 @@ def costs_after(node, ids):
 
 def stays_cheap(small, large):
     assert 0 < large <= 2 * small + 30, f"{small} buffers became {large}"
+
+
+def pages_of_a_slice_are_complete(node):
+    def scroll(**body):
+        return node.post(f"{C}/points/scroll", {"filter": SLICE, "with_payload": False} | body)
+
+    points, offset = [], 0
+    while offset is not None:
+        page = scroll(offset=offset, limit=300)
+        points, offset = points + page["points"], page["next_page_offset"]
+    same(points, scroll(limit=30000)["points"])
+    same(len(points), node.post(f"{C}/points/count", {"filter": SLICE})["count"])
 
 
 def answers_are_right(node):
@@ -117,6 +139,7 @@ def main():
         _, small, large = (costs_after(node, ids) for ids in (range(5), range(5, 3000), range(3000, 30000)))
         for name in READS:
             tap.case(f"{name}: at most twice the buffers", stays_cheap, small[name], large[name])
+        cluster.case("the pages of a slice are complete", pages_of_a_slice_are_complete, node)
         cluster.case("pages and counts are right, also after deletions", answers_are_right, node)
         cluster.case("a start shortens the pending lists", stored_indexes_get_short_pending_lists, node)
         cluster.case("m = 0 with payload_m gives an index, which serves exact searches", tenants_get_an_index, node)
