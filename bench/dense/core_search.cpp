@@ -139,9 +139,9 @@ public:
 		distance_.init(kMetric, kElement, rows.dims, kernels());
 		Levels levels(builder);
 		const uint32_t groups = (builder.layout(0).slots + packed::kGroupSlots - 1) / packed::kGroupSlots;
-		const packed::Shape shape = {space_.padded, groups, levels.nodes() + 1, levels.nodes()};
+		const packed::Shape shape = {space_.padded, groups, levels.nodes() + 1, levels.nodes(), false};
 		block_ = std::make_unique<HugeBlock>(shape.bytes_for(shape.records));
-		graph_ = {shape, &state_, block_->data()};
+		graph_ = packed::Graph::view(shape, &state_, block_->data());
 		pack(levels);
 	}
 

@@ -7,21 +7,19 @@
  *
  * A record, for d padded dimensions:
  *
- *   offset     bytes   content
- *   0          64      Head
- *   64         d       the vector, centred and rotated (CodeSpace), as int8
- *   64 + d     320     Edges: targets and factors of 32 slots
- *   384 + d    4d      their codes
- *   ...                Edges and codes again, for each further 32 slots
+ *   bytes              content
+ *   64, 128, ...       Code, and its levels
+ *   64                 Head
+ *   128, 256, ...      the records that it leads to, 32 to a group; kNoRecord in a free slot
+ *   d, or 0 if lean    the vector, centred and rotated (CodeSpace), as int8
  *
- * An edge's code is the signs of its residual r = target - node (RaBitQ: Gao & Long, SIGMOD
- * 2024; on edges: SymphonyQG, Gou et al., SIGMOD 2025). Codes have FastScan's layout (Andre,
- * Kermarrec & Le Scouarnec, VLDB 2015): 16 bytes for every four dimensions. Of these, slot s
- * has half of byte s % 8 * 2 + s / 8 % 2: the low half for s < 16, else the high one.
+ * The code has a level of 1, 2 or 4 bits for each element of that vector (RaBitQ: Gao & Long,
+ * SIGMOD 2024). With n bytes of levels, element e has field e / n of byte e % n, counted from
+ * the lowest bits. So one shift and one mask unpack a whole register.
  *
  * One writer (writer.h) and any number of readers may work at once:
  *   1. Head::sequence is odd while a record changes. A reader uses what it has read only if
- *      the number was even and has stayed the same.
+ *      the number was even and has stayed the same. Codes are exempt: a torn one only misleads a step.
  *   2. Readers write nothing, and check every record number against the capacity.
  *   3. The memory behind State may turn into zeros at any time. Results are then useless,
  *      but neither a reader nor the writer leaves the block or loops for ever.
@@ -40,7 +38,7 @@ using hnsw::NodeState;
 using hnsw::RowId;
 
 inline constexpr uint32_t kNoRecord = 0;
-inline constexpr uint32_t kGroupSlots = 32;
+inline constexpr uint32_t kGroupSlots = 32, kMostSlots = 224;
 /* Beyond this the kernels' sums would overflow. */
 inline constexpr uint32_t kMostDims = 4096;
 inline constexpr size_t kCacheLine = 64;
@@ -55,20 +53,18 @@ struct alignas(kCacheLine) Head {
 	uint32_t down; /* the same node's record one level below */
 	NodeState state;
 	uint8_t level;
-	uint8_t groups; /* of 32 slots that may have edges */
+	uint8_t slots_used; /* those beyond are free */
 	uint8_t row_count;
 	RowId row; /* the node's newest row */
 	uint8_t linked;
 };
 static_assert(sizeof(Head) == kCacheLine);
 
-/* A neighbour's estimated score is the node's score + add + scale * <signs, query>. */
-struct alignas(kCacheLine) Edges {
-	uint32_t targets[kGroupSlots];
-	float add[kGroupSlots];      /* infinite in a free slot */
-	uint16_t scale[kGroupSlots]; /* the upper half of a float */
+/* A node's estimated score is |q|^2 + bias + scale * <2 * levels - the top level, q>. */
+struct Code {
+	float bias; /* as in Head */
+	float scale;
 };
-static_assert(sizeof(Edges) == 320);
 
 /* Fixed for the life of a graph. */
 struct Shape {
@@ -76,9 +72,16 @@ struct Shape {
 	uint32_t groups;  /* of each record */
 	uint32_t records; /* record numbers lie below this */
 	uint32_t nodes;   /* node ids lie below this */
+	bool lean;        /* records have no vectors, so a walk's caller measures the nodes */
 
-	size_t group_bytes() const { return sizeof(Edges) + size_t{dims} * 4; }
-	size_t record_bytes() const { return sizeof(Head) + dims + groups * group_bytes(); }
+	/* An estimate's error falls with the root of the dimensions, so fewer dimensions get more bits. */
+	uint32_t code_bits() const { return dims <= 192 ? 4 : dims <= 448 ? 2 : 1; }
+	size_t code_bytes() const
+	{
+		return (sizeof(Code) + dims / 8 * size_t{code_bits()} + kCacheLine - 1) / kCacheLine * kCacheLine;
+	}
+	uint32_t slots() const { return groups * kGroupSlots; }
+	size_t record_bytes() const { return code_bytes() + sizeof(Head) + slots() * sizeof(uint32_t) + (lean ? 0 : dims); }
 	/* The row table is at most two thirds full. */
 	size_t row_slots() const { return size_t{records} + records / 2 + 1; }
 	/* Of the tables that precede the records. */
@@ -108,21 +111,26 @@ struct Graph {
 	Shape shape;
 	State *state;
 	std::byte *memory;
+	std::byte *codes, *heads; /* of record 0 */
+	size_t stride;
+
+	static Graph view(const Shape &shape, State *state, std::byte *memory)
+	{
+		std::byte *first = memory + shape.table_bytes();
+		return {shape, state, memory, first, first + shape.code_bytes(), shape.record_bytes()};
+	}
 
 	/* Open addressing. An entry is the row's hash << 32 | its record; 0 is none. */
 	uint64_t *row_table() const { return reinterpret_cast<uint64_t *>(memory); }
 	uint32_t *records_of_nodes() const { return reinterpret_cast<uint32_t *>(row_table() + shape.row_slots()); }
 	uint32_t *free_records() const { return records_of_nodes() + shape.nodes; }
 
-	Head &head(uint32_t record) const { return *reinterpret_cast<Head *>(memory + shape.bytes_for(record)); }
 	uint32_t record_of(uint32_t node) const { return node < shape.nodes ? records_of_nodes()[node] : kNoRecord; }
 
-	static int8_t *vector(Head &head) { return reinterpret_cast<int8_t *>(&head + 1); }
-	Edges &edges(Head &head, uint32_t group) const
-	{
-		return *reinterpret_cast<Edges *>(vector(head) + shape.dims + group * shape.group_bytes());
-	}
-	static uint8_t *codes(Edges &edges) { return reinterpret_cast<uint8_t *>(&edges + 1); }
+	Code &code(uint32_t record) const { return *reinterpret_cast<Code *>(codes + record * stride); }
+	Head &head(uint32_t record) const { return *reinterpret_cast<Head *>(heads + record * stride); }
+	static uint32_t *targets(Head &head) { return reinterpret_cast<uint32_t *>(&head + 1); }
+	int8_t *vector(Head &head) const { return reinterpret_cast<int8_t *>(targets(head) + shape.slots()); }
 
 	static uint32_t hash(const RowId &row)
 	{

@@ -10,7 +10,7 @@
 #include <span>
 
 #include "vecext/hnsw/distance.h"
-#include "vecext/packed/graph.h"
+#include "vecext/packed/kernels.h"
 
 namespace vecext::packed {
 
@@ -23,8 +23,8 @@ struct Query {
 	uint32_t dims; /* padded */
 	bool by_product;
 	int16_t *integers;
-	uint8_t *tables; /* FastScan's: 16 entries for every four dimensions */
-	float unit, table_unit;
+	CodeWeights weights;
+	float unit;
 	float norm_squared, error; /* as in Head */
 	float to_distance, shift;  /* graph distance = (score + shift) * to_distance */
 	float magnitude;           /* of what exact distances are computed from, beyond q and x */
@@ -53,7 +53,7 @@ struct RowBound {
 	uint32_t node; /* hnsw::kNoNode if the row was not found */
 };
 
-/* Fills one bound for each row. Only the newest row of a node is found. */
+/* Fills one bound for each row. The graph is not lean, here and below. Only the newest row of a node is found. */
 void bound_rows(const Graph &graph, const Query &query, std::span<const RowId> rows, RowBound *bounds) noexcept;
 
 /* Fills one bound for each record from `first` on. Only live nodes of level 0 are found.

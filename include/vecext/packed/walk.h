@@ -1,10 +1,10 @@
 /*
  * walk.h: best-first search of a packed graph (graph.h).
  *
- * A step reads one record. It measures the node by its int8 vector and estimates the neighbours
- * by their codes. There is no beam. Instead the walk has an end rule: it stops when the best
- * estimate that waits lies a margin beyond the rank-th measured score. So easy queries end early,
- * and hard ones go on up to a ceiling. A walk can be resumed with a greater rank.
+ * A step measures one node by its int8 vector. If the node is near enough, the step expands it:
+ * it estimates the new neighbours by their codes. There is no beam. Instead the walk has an end rule:
+ * it stops when the best estimate that waits lies a margin beyond the rank-th measured score. So easy
+ * queries end early, and hard ones go on up to a ceiling. A walk can be resumed with a greater rank.
  *
  * A Walk keeps no pointer into the graph between calls, and is trivially destructible.
  */
@@ -19,7 +19,7 @@ struct EndRule {
 	uint32_t rank;        /* at least 1 */
 	float slack;          /* the margin, as a share of the squared distance at that rank */
 	uint32_t least_nodes; /* so many are measured even beyond the margin */
-	uint32_t most_steps;  /* a walk that still gets nearer to the query may take more */
+	uint32_t most_steps;  /* that expand; a walk that still gets nearer to the query may take more */
 };
 
 /* The rule that has about the recall of a beam of `ef` on pages, or more. */
@@ -41,10 +41,17 @@ enum class WalkEnd {
 	kBroken,    /* a record kept changing, or the way down is gone */
 };
 
+/* Measures the nodes of a lean graph, once each. It returns a graph distance, or NaN for a node that is gone.
+ * `next` is likely to follow. */
+struct NodeMeasure {
+	float (*distance)(void *state, uint32_t node, uint32_t next);
+	void *state;
+};
+
 class Walk {
 public:
 	/* Descends to level 0. `query` must outlive the walk. False means what kBroken does. */
-	[[nodiscard]] bool begin(Arena arena, const Graph &graph, const Query *query);
+	[[nodiscard]] bool begin(Arena arena, const Graph &graph, const Query *query, NodeMeasure measure = {});
 
 	/* Walks until the rule holds. Its rank must be no less than in the call before. */
 	[[nodiscard]] WalkEnd settle(const Graph &graph, const EndRule &rule);
@@ -52,18 +59,19 @@ public:
 	/* Grows with each call of settle(). The caller may reorder it. */
 	std::span<Measured> measured() { return {measured_.begin(), measured_.size()}; }
 	uint32_t steps() const { return steps_; }
-	uint64_t estimates() const { return uint64_t{scans_.size()} * kGroupSlots; }
+	uint32_t expanded() const { return expanded_; }
+	uint64_t estimates() const { return candidates_.estimated(); }
 
 private:
-	/* What a step read of one group of edges. Estimates beyond the margin wait here for a greater rank. */
-	struct Scan {
-		float estimates[kGroupSlots];
-		uint32_t targets[kGroupSlots];
-		uint32_t offered; /* a bit for each slot */
-	};
 	struct Reading {
 		Head head;
 		float score;
+		uint32_t targets[kMostSlots];
+	};
+	/* A record that was measured beyond the margin. A greater rank may still expand it. */
+	struct Deferred {
+		float score;
+		uint32_t record;
 	};
 
 	bool read(const Graph &graph, uint32_t record, uint32_t next, Reading *reading);
@@ -71,25 +79,28 @@ private:
 	WalkEnd walk_on(const Graph &graph, uint32_t pause);
 	bool step(const Graph &graph, uint32_t record, uint32_t next);
 	void note(const Reading &reading);
-	void offer(const Graph &graph, Scan &scan);
-	void raise_rank(const Graph &graph);
-	void offer_again(const Graph &graph);
+	void raise_rank();
+	void expand_deferred(const Graph &graph);
+	float code_error(float norm_squared, float spread) const;
+	void set_limits();
 	bool keep_score(float score);
-	float limit() const;
 	float spread() const;
 	bool at_ceiling() const;
 	uint32_t take_and_fetch(const Graph &graph);
 
 	const Query *query_ = nullptr;
 	const WalkKernels *kernels_ = nullptr;
+	NodeMeasure measure_{};
 	EndRule rule_{};
 	Candidates candidates_;
-	ArenaVector<Scan> scans_;
+	ArenaVector<Deferred> deferred_;
 	ArenaVector<Measured> measured_;
 	ArenaVector<float> nearest_; /* a max-heap of the `rank` best scores */
 	float best_ = 0;
-	float recent_spread_ = 0, recent_error_ = 0; /* means over the nodes that last became one of those */
-	uint32_t steps_ = 0, last_nearer_ = 0;
+	float recent_spread_ = 0, recent_error_ = 0,
+		  recent_norm_ = 0;                   /* means over the nodes that last became one of those */
+	float expand_below_ = 0, take_below_ = 0; /* scores, estimates */
+	uint32_t steps_ = 0, expanded_ = 0, last_nearer_ = 0;
 	bool fills_up_ = false; /* the margin has ended the walk before least_nodes */
 };
 

@@ -2,8 +2,7 @@
  * writer.h: makes a packed graph (graph.h) follow the graph that it mirrors.
  *
  * There is one writer at a time. It keeps its state in the graph, so another one can take over
- * between any two calls. Edges are coded from the int8 vectors, so all nodes that a record leads
- * to must be added before it is linked.
+ * between any two calls. All nodes that a record leads to must be added before it is linked.
  */
 #pragma once
 
@@ -33,7 +32,7 @@ public:
 	 * reused number would make an old edge look current. */
 	void reuse_removed() noexcept;
 
-	/* Makes the edges of a node's record those of `source`, slot by slot. Only changed edges are coded.
+	/* Makes the edges of a node's record those of `source`, slot by slot.
 	 * An edge to a node without a record frees its slot. With kKeep the slot stays as it is, for a source that
 	 * may be ahead of the graph: the old edge may be the only way until that node comes. */
 	enum class Unknown { kFree, kKeep };
@@ -43,24 +42,18 @@ public:
 	const char *difference(uint32_t node, hnsw::ConstNodeRecord source, const hnsw::Value &value) noexcept;
 
 private:
-	struct EdgeFactors {
-		float add;
-		uint16_t scale;
-	};
-
 	/* Leaves the int8 vector in integers_. */
 	Head round(const hnsw::Value &value) noexcept;
-	/* Leaves the code in nibbles_. */
-	EdgeFactors encode(Head &from, Head &to) noexcept;
-	void put_edge(Head &head, uint32_t slot, uint32_t target) noexcept;
-	bool has_edge(Head &head, uint32_t slot, uint32_t target) noexcept;
+	/* Codes that vector. Leaves the levels in levels_. */
+	Code encode(const Head &head) noexcept;
+	bool has_vector(uint32_t record, const hnsw::Value &value) noexcept;
 	uint32_t target_of(hnsw::ConstNodeRecord source, uint32_t slot) const noexcept;
 
 	Graph graph_{};
 	const hnsw::CodeSpace *space_ = nullptr;
 	float *floats_ = nullptr;
 	int8_t *integers_ = nullptr;
-	uint8_t *nibbles_ = nullptr;
+	uint8_t *levels_ = nullptr;
 };
 
 } /* namespace vecext::packed */

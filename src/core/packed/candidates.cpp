@@ -1,6 +1,7 @@
 /* candidates.cpp: see vecext/packed/candidates.h. */
 #include "vecext/packed/candidates.h"
 
+#include <algorithm>
 #include <bit>
 
 namespace vecext::packed {
@@ -15,6 +16,16 @@ template <class T> void enlarge(Arena arena, T *&array, uint32_t old_size, uint3
 	array = larger;
 }
 
+/* The record's slot, or the empty one where it belongs. One comparison tests for both, since a branch
+ * between them could not be predicted. */
+uint32_t &slot_in(uint32_t *set, uint32_t shift, uint32_t record)
+{
+	uint32_t at = record * 0x9e3779b1u >> shift;
+	while (std::min(set[at], set[at] ^ record) != 0)
+		at = (at + 1) & (UINT32_MAX >> shift);
+	return set[at];
+}
+
 } /* namespace */
 
 void Candidates::init(Arena arena, const WalkKernels *kernels)
@@ -23,40 +34,71 @@ void Candidates::init(Arena arena, const WalkKernels *kernels)
 	*this = {};
 	arena_ = arena;
 	kernels_ = kernels;
-	count_ = 1;
 	grow(kFirstCapacity);
 }
 
 void Candidates::grow(uint32_t capacity)
 {
-	enlarge(arena_, met_, capacity_, capacity, Met{});
-	enlarge(arena_, means_, capacity_, capacity, kTaken);
-	enlarge(arena_, floors_, capacity_ / kBlock, std::max(capacity / kBlock, kBlock), kTaken);
-	enlarge(arena_, places_, 0, 2 * capacity, 0u);
+	enlarge(arena_, records_, capacity_, capacity, kNoRecord);
+	enlarge(arena_, estimates_, capacity_, capacity, kTaken);
+	enlarge(arena_, floors_, capacity_ / kBlock, capacity / kBlock, kTaken);
+	enlarge(arena_, met_, 0, kSlotsPerRecord * capacity, kNoRecord);
 	capacity_ = capacity;
-	shift_ = std::countl_zero(capacity);
-	for (uint32_t place = 1; place < count_; place++)
-		slot_of(met_[place].record) = place;
+	shift_ = std::countl_zero(kSlotsPerRecord * capacity) + 1;
+	for (const uint32_t record : std::span(records_, count_))
+		slot_in(met_, shift_, record) = record;
+}
+
+void Candidates::meet(const Graph &graph, std::span<const uint32_t> records)
+{
+	if (count_ + records.size() > capacity_)
+		grow(capacity_ * 4);
+	const uint32_t end = graph.shape.records, shift = shift_;
+	uint32_t count = count_;
+	for (const uint32_t named : records) {
+		const uint32_t record = named < end ? named : kNoRecord;
+		uint32_t &slot = slot_in(met_, shift, record);
+		records_[count] = record;
+		count += slot != record;
+		slot = record;
+	}
+	count_ = count;
+}
+
+void Candidates::estimate(const Graph &graph, const CodeWeights &weights, uint32_t keep) noexcept
+{
+	for (; prefetched_ < std::min(count_, estimated_ + kCodesAhead); prefetched_++)
+		for (size_t at = 0; at < weights.bytes; at += kCacheLine)
+			__builtin_prefetch(reinterpret_cast<const char *>(&graph.code(records_[prefetched_])) + at);
+	const uint32_t first = estimated_, queued = count_ - first;
+	if (queued <= keep)
+		return;
+	kernels_->estimate(weights, {graph.codes, graph.stride, records_ + first, queued - keep, queued},
+					   estimates_ + first);
+	estimated_ = count_ - keep;
+	prefetched_ = std::min(count_, estimated_ + kCodesAhead);
+	for (uint32_t place = first; place < estimated_; place++)
+		floors_[place / kBlock] = std::min(floors_[place / kBlock], estimates_[place]);
 }
 
 uint32_t Candidates::take(float limit) noexcept
 {
-	const uint32_t blocks = (count_ + kBlock * kBlock - 1) / (kBlock * kBlock) * kBlock;
-	for (;;) {
-		const uint32_t block = kernels_->least(floors_, blocks);
-		if (!(floors_[block] < limit))
-			return kNoRecord;
-		float *means = means_ + block * kBlock;
-		const uint32_t at = kernels_->least(means, kBlock);
-		if (means[at] > floors_[block]) {
-			floors_[block] = means[at]; /* a later estimate has raised the least mean */
-			continue;
-		}
-		Met &met = met_[block * kBlock + at];
-		means[at] = met.sum = kTaken;
-		floors_[block] = means[kernels_->least(means, kBlock)];
-		return met.record;
-	}
+	const uint32_t blocks = std::max((estimated_ + kBlock * kBlock - 1) / (kBlock * kBlock), 1u) * kBlock;
+	const uint32_t block = kernels_->least(floors_, blocks);
+	if (!(floors_[block] < limit))
+		return kNoRecord;
+	float *estimates = estimates_ + size_t{block} * kBlock;
+	const uint32_t at = kernels_->least(estimates, kBlock);
+	estimates[at] = kTaken;
+	floors_[block] = estimates[kernels_->least(estimates, kBlock)];
+	return records_[block * kBlock + at];
+}
+
+void Candidates::dismiss_all() noexcept
+{
+	std::fill_n(estimates_, count_, kTaken);
+	std::fill_n(floors_, (count_ + kBlock - 1) / kBlock, kTaken);
+	estimated_ = prefetched_ = count_;
 }
 
 } /* namespace vecext::packed */

@@ -2,9 +2,9 @@
 #include "vecext/packed/query.h"
 
 #include <limits>
+#include <numeric>
 
 #include "core/packed/rounding.h"
-#include "vecext/packed/kernels.h"
 
 namespace vecext::packed {
 
@@ -45,12 +45,24 @@ const float *scale_for_product(Arena arena, const Graph &graph, const hnsw::Code
 	return scaled;
 }
 
-float largest_sum_of_four(const float *values, uint32_t dims)
+CodeWeights weigh_for_codes(Arena arena, const Shape &shape, const float *projection, float norm_squared)
 {
-	float largest = 1e-30f;
-	for (const float *v = values; v < values + dims; v += 4)
-		largest = std::max(largest, (std::fabs(v[0]) + std::fabs(v[1])) + (std::fabs(v[2]) + std::fabs(v[3])));
-	return largest;
+	const uint32_t bits = shape.code_bits(), fields = 8 / bits;
+	const size_t bytes = shape.code_bytes(), level_bytes = bytes - sizeof(Code);
+	auto *rounded = arena.allocate<int8_t>(fields * bytes);
+	const float unit = round_to_integers(projection, shape.dims, INT8_MAX, rounded).unit;
+	std::fill(rounded + shape.dims, rounded + fields * bytes, 0);
+	auto *elements = arena.allocate<int8_t>(fields * bytes + kCacheLine);
+	elements += -reinterpret_cast<uintptr_t>(elements) % kCacheLine;
+	for (size_t field = 0; field < fields; field++) {
+		const int8_t *from = rounded + field * level_bytes;
+		int8_t *to = elements + field * kCacheLine;
+		std::copy_n(from, kCacheLine - sizeof(Code), std::fill_n(to, sizeof(Code), 0));
+		for (size_t line = kCacheLine; line < bytes; line += kCacheLine)
+			std::copy_n(from + line - sizeof(Code), kCacheLine, to + line * fields);
+	}
+	const int32_t offset = ((1 << bits) - 1) * std::accumulate(rounded, rounded + shape.dims, 0);
+	return {bits, static_cast<uint32_t>(bytes), elements, offset, unit, norm_squared};
 }
 
 /* `share` is how much of the rounding errors' length points along the query: 1 at most. */
@@ -87,7 +99,7 @@ bool bound_record(const Graph &graph, const Query &query, uint32_t record, uint3
 	int32_t product = 0;
 	const auto read = [&] {
 		*head = shared;
-		product = walk_kernels().product(Graph::vector(shared), query.integers, query.dims, Graph::vector(ahead));
+		product = walk_kernels().product(graph.vector(shared), query.integers, query.dims, graph.vector(ahead));
 	};
 	if (!read_record(shared, read))
 		return false;
@@ -126,9 +138,7 @@ bool Query::prepare(Arena arena, const Graph &graph, const hnsw::CodeSpace &spac
 	error = rounded.error;
 	if (by_product)
 		shift -= norm_squared;
-	tables = arena.allocate<uint8_t>(size_t{dims} * 4);
-	table_unit = largest_sum_of_four(projection, dims) / (kTableTop / 2.0f);
-	walk_kernels().make_tables(projection, dims, 1 / table_unit, tables);
+	weights = weigh_for_codes(arena, graph.shape, projection, norm_squared);
 	return std::isfinite(shift) && std::isfinite(to_distance);
 }
 

@@ -1,8 +1,9 @@
 /* walk.cpp: see vecext/packed/walk.h. */
 #include "vecext/packed/walk.h"
 
-#include <bit>
+#include <algorithm>
 #include <cmath>
+#include <cstring>
 
 namespace vecext::packed {
 
@@ -10,12 +11,20 @@ namespace {
 
 constexpr float kFar = std::numeric_limits<float>::infinity();
 
-/* Of the first group only: few records use more. */
+void prefetch_lines(const Head &from, size_t bytes)
+{
+	for (size_t at = 0; at < bytes; at += kCacheLine)
+		__builtin_prefetch(reinterpret_cast<const char *>(&from) + at, 0, kIntoSecondCache);
+}
+
 void prefetch_record(const Graph &graph, uint32_t record)
 {
-	const auto *bytes = reinterpret_cast<const char *>(&graph.head(record));
-	for (size_t at = 0; at < sizeof(Head) + graph.shape.dims + graph.shape.group_bytes(); at += kCacheLine)
-		__builtin_prefetch(bytes + at, 0, kIntoSecondCache);
+	prefetch_lines(graph.head(record), graph.stride - (graph.heads - graph.codes));
+}
+
+uint32_t slots_in(const Graph &graph, const Head &head)
+{
+	return std::min<uint32_t>(head.slots_used, graph.shape.slots());
 }
 
 bool is_record(const Graph &graph, uint32_t record)
@@ -41,14 +50,15 @@ EndRule end_rule(uint32_t rank, uint32_t ef) noexcept
 	};
 }
 
-bool Walk::begin(Arena arena, const Graph &graph, const Query *query)
+bool Walk::begin(Arena arena, const Graph &graph, const Query *query, NodeMeasure measure)
 {
 	constexpr uint32_t kUsualSteps = 96;
 	*this = {};
 	query_ = query;
+	measure_ = measure;
 	kernels_ = &walk_kernels();
 	candidates_.init(arena, kernels_);
-	scans_.init(arena, kUsualSteps);
+	deferred_.init(arena, kUsualSteps);
 	measured_.init(arena, kUsualSteps);
 	nearest_.init(arena, kGroupSlots);
 	best_ = kFar;
@@ -59,66 +69,59 @@ bool Walk::begin(Arena arena, const Graph &graph, const Query *query)
 		record = descend_level(graph, record, level);
 	if (record == kNoRecord)
 		return false;
-	scans_.clear();
-	candidates_.offer(record, 0);
+	candidates_.meet(graph, {&record, 1});
 	return true;
 }
 
-/* Appends a Scan for each group of the record, and prefetches the record `next`. */
+/* Also prefetches the record `next`. */
 bool Walk::read(const Graph &graph, uint32_t record, uint32_t next, Reading *reading)
 {
 	constexpr int kTries = 3;
 	Head &shared = graph.head(record), &ahead = graph.head(next);
-	const uint32_t first = scans_.size();
-	if (scans_.capacity() < first + graph.shape.groups)
-		scans_.reserve(2 * (first + graph.shape.groups));
+	int32_t product = 0;
 	const auto read_all = [&] {
-		__builtin_prefetch(&ahead);
-		const Head &head = reading->head = shared;
-		reading->score = query_->score(
-			head, kernels_->product(Graph::vector(shared), query_->integers, query_->dims, Graph::vector(ahead)));
-		const uint32_t groups = std::min<uint32_t>(head.groups, graph.shape.groups);
-		scans_.resize(first + groups);
-		for (uint32_t group = 0; group < groups; group++) {
-			Scan &scan = scans_[first + group];
-			const Edges &edges = graph.edges(shared, group);
-			kernels_->scan(edges, query_->tables, query_->dims, {reading->score, query_->table_unit},
-						   &graph.edges(ahead, group), scan.estimates);
-			std::copy_n(edges.targets, kGroupSlots, scan.targets);
-			scan.offered = 0;
-		}
+		prefetch_lines(ahead, sizeof(Head) + kGroupSlots * sizeof(uint32_t));
+		reading->head = shared;
+		for (uint32_t slot = 0; slot < slots_in(graph, reading->head); slot += kGroupSlots)
+			memcpy(reading->targets + slot, Graph::targets(shared) + slot, kGroupSlots * sizeof(uint32_t));
+		if (!graph.shape.lean)
+			product = kernels_->product(graph.vector(shared), query_->integers, query_->dims, graph.vector(ahead));
 	};
 	steps_++;
-	for (int attempt = 0; attempt < kTries; attempt++)
-		if (read_record(shared, read_all))
-			return true;
-	return false;
+	for (int attempt = 1; !read_record(shared, read_all); attempt++)
+		if (attempt == kTries)
+			return false;
+	if (!graph.shape.lean)
+		reading->score = query_->score(reading->head, product);
+	else if (reading->head.state != NodeState::kFree)
+		reading->score =
+			measure_.distance(measure_.state, reading->head.node, ahead.node) / query_->to_distance - query_->shift;
+	else
+		reading->score = kFar;
+	return true;
 }
 
-/* Goes greedily to the best estimate, and returns the way down from the nearest node. */
+/* Expands each node that is the nearest so far, and returns the way down from the last one. */
 uint32_t Walk::descend_level(const Graph &graph, uint32_t record, uint32_t level)
 {
-	float best = kFar;
+	float best = kFar, limit = kFar;
 	uint32_t down = kNoRecord;
-	while (is_record(graph, record)) {
-		scans_.clear();
+	candidates_.meet(graph, {&record, 1});
+	candidates_.dismiss_all();
+	for (; record != kNoRecord; record = candidates_.take(limit)) {
+		prefetch_record(graph, record);
 		Reading reading;
-		if (!read(graph, record, record, &reading) || reading.head.state == NodeState::kFree ||
-			reading.head.level != level || !(reading.score < best))
-			break;
+		const Head &head = reading.head;
+		if (!read(graph, record, record, &reading) || head.state == NodeState::kFree || head.level != level ||
+			!(reading.score < best))
+			continue;
 		best = reading.score;
-		down = reading.head.down;
-		record = kNoRecord;
-		float least = best;
-		for (const Scan &scan : scans_)
-			for (uint32_t slots = kernels_->below(scan.estimates, least); slots != 0; slots &= slots - 1)
-				if (const int slot = std::countr_zero(slots); scan.estimates[slot] < least) {
-					least = scan.estimates[slot];
-					record = scan.targets[slot];
-				}
-		if (is_record(graph, record))
-			prefetch_record(graph, record);
+		limit = best + code_error(head.norm_squared, Query::spread(head, best)) / 2;
+		down = head.down;
+		candidates_.meet(graph, {reading.targets, slots_in(graph, head)});
+		candidates_.estimate(graph, query_->weights, 0);
 	}
+	candidates_.dismiss_all();
 	return is_record(graph, down) ? down : kNoRecord;
 }
 
@@ -129,11 +132,12 @@ WalkEnd Walk::settle(const Graph &graph, const EndRule &rule)
 	const uint32_t rank = rule_.rank, pause = steps_ + kStepsPerCall;
 	rule_ = rule;
 	if (rule.rank != rank)
-		raise_rank(graph);
+		raise_rank();
+	expand_deferred(graph);
 	WalkEnd end = walk_on(graph, pause);
-	if (end == WalkEnd::kSettled && measured_.size() < rule.least_nodes) {
+	if (end == WalkEnd::kSettled && std::min(expanded_, measured_.size()) < rule.least_nodes) {
 		fills_up_ = true;
-		offer_again(graph);
+		expand_deferred(graph);
 		end = walk_on(graph, pause);
 	}
 	if (end != WalkEnd::kSettled)
@@ -153,7 +157,7 @@ WalkEnd Walk::walk_on(const Graph &graph, uint32_t pause)
 	uint32_t current = take_and_fetch(graph);
 	while (current != kNoRecord) {
 		const bool pauses = steps_ >= pause;
-		const uint32_t next = pauses || at_ceiling() ? kNoRecord : candidates_.take(limit());
+		const uint32_t next = pauses || at_ceiling() ? kNoRecord : candidates_.take(take_below_);
 		if (!step(graph, current, next != kNoRecord ? next : current))
 			return WalkEnd::kBroken;
 		if (pauses)
@@ -165,7 +169,8 @@ WalkEnd Walk::walk_on(const Graph &graph, uint32_t pause)
 
 uint32_t Walk::take_and_fetch(const Graph &graph)
 {
-	const uint32_t record = at_ceiling() ? kNoRecord : candidates_.take(limit());
+	candidates_.estimate(graph, query_->weights, 0);
+	const uint32_t record = at_ceiling() ? kNoRecord : candidates_.take(take_below_);
 	if (record != kNoRecord)
 		prefetch_record(graph, record);
 	return record;
@@ -173,18 +178,21 @@ uint32_t Walk::take_and_fetch(const Graph &graph)
 
 bool Walk::step(const Graph &graph, uint32_t record, uint32_t next)
 {
-	const uint32_t first = scans_.size();
 	Reading reading;
 	if (!read(graph, record, next, &reading))
 		return false;
-	if (reading.head.state == NodeState::kFree || reading.head.level != 0 || !std::isfinite(reading.score)) {
-		scans_.resize(first); /* it was removed, or reused, after the edge to it was read */
-		return true;
+	if (reading.head.state == NodeState::kFree || reading.head.level != 0 || !std::isfinite(reading.score))
+		return true; /* it was removed, or reused, after the edge to it was read */
+	if (reading.score < expand_below_) {
+		expanded_++;
+		candidates_.meet(graph, {reading.targets, slots_in(graph, reading.head)});
+		candidates_.estimate(graph, query_->weights, kCodesAhead);
+	} else {
+		deferred_.push_back({reading.score, record});
 	}
 	if (reading.head.state == NodeState::kLive)
 		note(reading);
-	for (uint32_t i = first; i < scans_.size(); i++)
-		offer(graph, scans_[i]);
+	set_limits();
 	return true;
 }
 
@@ -197,13 +205,14 @@ void Walk::note(const Reading &reading)
 	measured_.push_back({reading.score, bounds, head.node, head.row, head.row_count});
 	if (reading.score < best_) {
 		best_ = reading.score;
-		last_nearer_ = steps_;
+		last_nearer_ = expanded_;
 	}
 	if (!keep_score(reading.score))
 		return;
 	constexpr uint32_t kRemembered = 4;
 	const float weight = 1.0f / static_cast<float>(std::min(measured_.size(), kRemembered));
 	recent_spread_ += (Query::spread(head, reading.score) - recent_spread_) * weight;
+	recent_norm_ += (head.norm_squared - recent_norm_) * weight;
 	recent_error_ += (head.error - recent_error_) * weight;
 }
 
@@ -221,30 +230,36 @@ bool Walk::keep_score(float score)
 	return true;
 }
 
-void Walk::offer(const Graph &graph, Scan &scan)
-{
-	uint32_t slots = kernels_->below(scan.estimates, limit()) & ~scan.offered;
-	scan.offered |= slots;
-	candidates_.reserve_group();
-	for (; slots != 0; slots &= slots - 1) {
-		const int slot = std::countr_zero(slots);
-		if (is_record(graph, scan.targets[slot]) && scan.estimates[slot] > -kFar)
-			candidates_.offer(scan.targets[slot], scan.estimates[slot]);
-	}
-}
-
-void Walk::raise_rank(const Graph &graph)
+void Walk::raise_rank()
 {
 	nearest_.clear();
 	for (const Measured &node : measured_)
 		keep_score(node.score);
-	offer_again(graph);
 }
 
-void Walk::offer_again(const Graph &graph)
+/* Any mixture of old and new edges will do, so a change of a record does not matter. */
+void Walk::expand_deferred(const Graph &graph)
 {
-	for (Scan &scan : scans_)
-		offer(graph, scan);
+	set_limits();
+	uint32_t kept = 0;
+	for (const Deferred node : deferred_) {
+		Head &head = graph.head(node.record);
+		if (node.score < expand_below_)
+			candidates_.meet(graph, {Graph::targets(head), slots_in(graph, head)});
+		else
+			deferred_[kept++] = node;
+	}
+	expanded_ += deferred_.size() - kept;
+	deferred_.resize(kept);
+}
+
+/* The standard deviation of an estimate. Only the part of the query across the node's vector errs. */
+float Walk::code_error(float norm_squared, float spread) const
+{
+	const uint32_t bits = query_->weights.bits;
+	const float distortion = bits == 1 ? 0.755f : bits == 2 ? 0.365f : 0.108f;
+	const float across = std::min(std::max(spread, 0.0f), query_->norm_squared);
+	return 2 * distortion * std::sqrt(norm_squared / static_cast<float>(query_->dims)) * std::sqrt(across);
 }
 
 float Walk::spread() const
@@ -252,10 +267,17 @@ float Walk::spread() const
 	return query_->by_product ? recent_spread_ : nearest_[0];
 }
 
-float Walk::limit() const
+/* In a tight cluster the codes err by more than the slack. More nodes are measured there, but no more expanded. */
+void Walk::set_limits()
 {
-	const bool lacks_nodes = nearest_.size() < rule_.rank || (fills_up_ && measured_.size() < rule_.least_nodes);
-	return lacks_nodes ? kFar : nearest_[0] + rule_.slack * spread();
+	constexpr float kMarginsToExpand = 2.5f, kErrors = 1.5f, kErrorsPerSlack = 6;
+	expand_below_ = take_below_ = kFar;
+	if (nearest_.size() < rule_.rank || (fills_up_ && std::min(expanded_, measured_.size()) < rule_.least_nodes))
+		return;
+	const float margin = rule_.slack * spread();
+	expand_below_ = nearest_[0] + kMarginsToExpand * margin;
+	const float error = (kErrors + kErrorsPerSlack * rule_.slack) * code_error(recent_norm_, spread());
+	take_below_ = nearest_[0] + std::max(margin, error) + std::min(margin, error) / 4;
 }
 
 bool Walk::at_ceiling() const
@@ -263,8 +285,8 @@ bool Walk::at_ceiling() const
 	/* Among deleted nodes a walk may never measure `rank` live ones. */
 	constexpr uint32_t kApproach = 16, kMoreAmongDeleted = 8;
 	if (nearest_.size() < rule_.rank)
-		return steps_ / kMoreAmongDeleted >= rule_.most_steps;
-	return steps_ >= rule_.most_steps && steps_ >= last_nearer_ + kApproach;
+		return expanded_ / kMoreAmongDeleted >= rule_.most_steps;
+	return expanded_ >= rule_.most_steps && expanded_ >= last_nearer_ + kApproach;
 }
 
 } /* namespace vecext::packed */

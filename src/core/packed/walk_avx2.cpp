@@ -8,19 +8,10 @@ struct Avx2Bytes {
 	using Register = __m256i;
 
 	static Register load(const void *from) { return _mm256_loadu_si256(static_cast<const Register *>(from)); }
-	static Register add_16(Register a, Register b) { return _mm256_add_epi16(a, b); }
-	template <int kBits> static Register shift_16(Register words) { return _mm256_srli_epi16(words, kBits); }
-	static Register add_entries(Register sums, Register table, Register codes)
-	{
-		return _mm256_add_epi8(sums, _mm256_shuffle_epi8(table, codes & _mm256_set1_epi8(15)));
-	}
 	static Register add_products(Register sums, const int8_t *vector, const int16_t *query)
 	{
-		return _mm256_add_epi32(sums, _mm256_madd_epi16(_mm256_cvtepi8_epi16(load_16_bytes(vector)), load(query)));
-	}
-	static __m128i fold_16(Register r)
-	{
-		return _mm_add_epi16(_mm256_castsi256_si128(r), _mm256_extracti128_si256(r, 1));
+		const __m128i bytes = _mm_loadu_si128(reinterpret_cast<const __m128i *>(vector));
+		return _mm256_add_epi32(sums, _mm256_madd_epi16(_mm256_cvtepi8_epi16(bytes), load(query)));
 	}
 	static __m128i fold_32(Register r)
 	{
@@ -28,8 +19,29 @@ struct Avx2Bytes {
 	}
 };
 
+/* The products of one register's fields add up within 16 bits. */
+struct LevelSums {
+	__m256i sums = {};
+
+	template <int kBits> void add(const uint8_t *line, const int8_t *weights)
+	{
+		for (size_t at = 0; at < kCacheLine; at += sizeof sums) {
+			__m256i words = {};
+#pragma GCC unroll 8
+			for (int field = 0; field < 8 / kBits; field++) {
+				const __m256i levels =
+					_mm256_srli_epi16(Avx2Bytes::load(line + at), field * kBits) & _mm256_set1_epi8((1 << kBits) - 1);
+				words = _mm256_add_epi16(
+					words, _mm256_maddubs_epi16(levels, Avx2Bytes::load(weights + field * kCacheLine + at)));
+			}
+			sums = _mm256_add_epi32(sums, _mm256_madd_epi16(words, _mm256_set1_epi16(1)));
+		}
+	}
+	int32_t total() const { return sum_of_lanes(Avx2Bytes::fold_32(sums)); }
+};
+
 } /* namespace */
 
-constinit const WalkKernels kAvx2WalkKernels = walk_kernels_of<Avx2Bytes>();
+constinit const WalkKernels kAvx2WalkKernels = walk_kernels_of<Avx2Bytes, LevelSums>();
 
 } /* namespace vecext::packed */

@@ -2,7 +2,7 @@
 #pragma once
 
 #include "core/kernels/neon_bytes.h"
-#include "vecext/packed/kernels.h"
+#include "core/packed/estimate_loop.h"
 
 namespace vecext::packed {
 namespace {
@@ -10,24 +10,6 @@ namespace {
 void prefetch_line(const void *base, size_t offset)
 {
 	__builtin_prefetch(static_cast<const char *>(base) + offset, 0, kIntoSecondCache);
-}
-
-uint16x8_t round_to_shorts(float32x4_t first, float32x4_t second)
-{
-	return vqmovun_high_s32(vqmovun_s32(vcvtnq_s32_f32(first)), vcvtnq_s32_f32(second));
-}
-
-void make_tables(const float *values, uint32_t dims, float factor, uint8_t *tables) noexcept
-{
-	const float32x4_t sign0 = float32x4_t{-1, 1, -1, 1} * factor, sign1 = float32x4_t{-1, -1, 1, 1} * factor;
-	for (const float *four = values; four < values + dims; four += 4, tables += 16) {
-		const float32x4_t two = vdupq_n_f32(kTableTop / 2.0F) + sign0 * four[0] + sign1 * four[1];
-		const float third = factor * four[2], last = factor * four[3];
-		const float32x4_t minus = two - third, plus = two + third;
-		const uint8x16_t bytes = vqmovn_high_u16(vqmovn_u16(round_to_shorts(minus - last, plus - last)),
-												 round_to_shorts(minus + last, plus + last));
-		vst1q_u8(tables, vminq_u8(bytes, vdupq_n_u8(kTableTop)));
-	}
 }
 
 /* Sums of the products of 16 bytes with 16 shorts. */
@@ -69,63 +51,29 @@ int32_t product(const int8_t *vector, const int16_t *query, uint32_t dims, const
 	return vaddvq_s32(sums[0].lanes() + sums[1].lanes() + sums[2].lanes() + sums[3].lanes());
 }
 
-/* Sums of 16 bytes, each in 16 bits. */
-struct ByteSums {
-	uint16x8_t front = {}, back = {};
+struct LevelSums {
+	int32x4_t sums[kCacheLine / 16] = {};
 
-	void add(uint8x16_t bytes)
+	template <int kBits> void add(const uint8_t *line, const int8_t *weights)
 	{
-		front = vaddw_u8(front, vget_low_u8(bytes));
-		back = vaddw_high_u8(back, bytes);
-	}
-	/* Slots have the even bytes first. */
-	void store_by_slot(uint16_t *sums) const
-	{
-		vst1q_u16(sums, vuzp1q_u16(front, back));
-		vst1q_u16(sums + 8, vuzp2q_u16(front, back));
-	}
-};
-
-void scan(const Edges &edges, const uint8_t *tables, uint32_t dims, ScanTerms terms, const void *ahead,
-		  float *estimates) noexcept
-{
-	const auto *codes = reinterpret_cast<const uint8_t *>(&edges + 1);
-	for (size_t at = 0; at < sizeof(Edges); at += kCacheLine)
-		prefetch_line(ahead, at);
-	ByteSums first, second;
-	for (size_t line = 0; line < size_t{dims} * 4; line += kCacheLine) {
-		prefetch_line(ahead, sizeof(Edges) + line);
-		uint8x16_t low = {}, high = {};
 #pragma GCC unroll 4
-		for (size_t part = 0; part < kCacheLine; part += 16) {
-			const uint8x16_t code = vld1q_u8(codes + line + part), table = vld1q_u8(tables + line + part);
-			low += vqtbl1q_u8(table, code & 15);
-			high += vqtbl1q_u8(table, code >> 4);
+		for (size_t part = 0; part < kCacheLine / 16; part++) {
+			uint8x16_t levels = vld1q_u8(line + 16 * part);
+#pragma GCC unroll 8
+			for (size_t field = 0; field < 8 / kBits; field++) {
+				const int8x16_t lowest = vreinterpretq_s8_u8(levels & vdupq_n_u8((1 << kBits) - 1));
+				sums[part] = add_products(sums[part], lowest, vld1q_s8(weights + field * kCacheLine + 16 * part));
+				levels = vshrq_n_u8(levels, kBits);
+			}
 		}
-		first.add(low);
-		second.add(high);
 	}
-	uint16_t sums[kGroupSlots];
-	first.store_by_slot(sums);
-	second.store_by_slot(sums + 16);
-	const float zero = kTableTop / 8.0F * static_cast<float>(dims);
-	for (size_t slot = 0; slot < kGroupSlots; slot += 4) {
-		const float32x4_t signed_sum = (vcvtq_f32_u32(vmovl_u16(vld1_u16(sums + slot))) - zero) * terms.table_unit;
-		const float32x4_t scale = vreinterpretq_f32_u32(vshll_n_u16(vld1_u16(edges.scale + slot), 16));
-		vst1q_f32(estimates + slot, (terms.score + vld1q_f32(edges.add + slot)) + scale * signed_sum);
-	}
-}
+	int32_t total() const { return vaddvq_s32(sums[0] + sums[1] + sums[2] + sums[3]); }
+};
 
 template <class Compare> uint32_t compare_16(const float *values, Compare compare)
 {
 	const auto mask = [&](size_t at) { return compare(vld1q_f32(values + at)); };
 	return bits_of_mask(low_bytes(mask(0), mask(4), mask(8), mask(12)));
-}
-
-uint32_t below(const float *values, float limit) noexcept
-{
-	const auto is_below = [=](float32x4_t four) { return vcltq_f32(four, vdupq_n_f32(limit)); };
-	return compare_16(values, is_below) | compare_16(values + 16, is_below) << 16;
 }
 
 uint32_t least(const float *values, uint32_t count) noexcept
@@ -142,7 +90,7 @@ uint32_t least(const float *values, uint32_t count) noexcept
 	return 0;
 }
 
-constexpr WalkKernels kNeonWalkLoops = {make_tables, product, scan, below, least};
+constexpr WalkKernels kNeonWalkLoops = {product, estimate<LevelSums>, least};
 
 } /* namespace */
 } /* namespace vecext::packed */

@@ -1,18 +1,13 @@
 /* writer.cpp: see vecext/packed/writer.h. */
 #include "vecext/packed/writer.h"
 
-#include <bit>
 #include <cstring>
-#include <limits>
 
 #include "core/packed/rounding.h"
 
 namespace vecext::packed {
 
 namespace {
-
-constexpr float kFreeSlot = std::numeric_limits<float>::infinity();
-constexpr uint32_t kCodeStride = 16;
 
 template <class Change> void change_record(Head &head, Change change)
 {
@@ -74,20 +69,14 @@ bool has_rows_of(const Head &head, const hnsw::NodeHeader &header)
 	return head.state == header.state && head.row_count == count && (count == 0 || head.row == header.rows[count - 1]);
 }
 
-/* ---- codes ---- */
-
-struct CodePlace {
-	uint32_t byte, shift;
-};
-
-CodePlace code_place(uint32_t slot)
+uint8_t slots_of(hnsw::ConstNodeRecord source, const Shape &shape)
 {
-	return {slot % 8 * 2 + slot / 8 % 2, slot / 16 % 2 * 4};
+	return std::min<uint32_t>(source.header().slots_used, shape.slots());
 }
 
-uint8_t groups_of(hnsw::ConstNodeRecord source, const Shape &shape)
+size_t level_bytes(const Shape &shape)
 {
-	return std::min((source.header().slots_used + kGroupSlots - 1) / kGroupSlots, shape.groups);
+	return shape.code_bytes() - sizeof(Code);
 }
 
 } /* namespace */
@@ -118,7 +107,7 @@ void Writer::init(Arena arena, const Graph &graph, const hnsw::CodeSpace *space)
 	space_ = space;
 	floats_ = arena.allocate<float>(graph.shape.dims);
 	integers_ = arena.allocate<int8_t>(graph.shape.dims);
-	nibbles_ = arena.allocate<uint8_t>(graph.shape.dims / 4);
+	levels_ = arena.allocate<uint8_t>(level_bytes(graph.shape));
 }
 
 uint32_t Writer::next_record() const noexcept
@@ -162,16 +151,17 @@ void Writer::add(uint32_t node, const hnsw::NodeHeader &header, const hnsw::Valu
 		state.highest = record;
 	}
 	Head made = round(value), &head = graph_.head(record);
+	const Code code = encode(made);
 	made.sequence = head.sequence | 1;
 	made.node = node;
 	made.level = header.level;
 	change_record(head, [&] {
 		head = made;
-		memcpy(Graph::vector(head), integers_, graph_.shape.dims);
-		for (uint32_t group = 0; group < graph_.shape.groups; group++) {
-			Edges &edges = graph_.edges(head, group) = {};
-			std::fill_n(edges.add, kGroupSlots, kFreeSlot);
-		}
+		graph_.code(record) = code;
+		memcpy(&graph_.code(record) + 1, levels_, level_bytes(graph_.shape));
+		std::fill_n(Graph::targets(head), graph_.shape.slots(), kNoRecord);
+		if (!graph_.shape.lean)
+			memcpy(graph_.vector(head), integers_, graph_.shape.dims);
 	});
 	graph_.records_of_nodes()[node] = record;
 	set_rows(graph_, node, header);
@@ -200,47 +190,31 @@ void Writer::reuse_removed() noexcept
 	graph_.state->retired = 0;
 }
 
-/* With x the signs of r, <q - p, r> is about <q - p, x> (r.r) / (x.r). `add` is made with `scale` as it
- * is stored, so rounding that costs next to nothing. */
-Writer::EdgeFactors Writer::encode(Head &from, Head &to) noexcept
+/* With y = 2 * levels - the top level, <q, x> is about <q, y> <x, x> / <x, y>. The levels have the width that
+ * suits a normal distribution best (Max, "Quantizing for minimum distortion", 1960). */
+Code Writer::encode(const Head &head) noexcept
 {
-	const uint32_t dims = graph_.shape.dims;
-	const int8_t *origins = Graph::vector(from), *ends = Graph::vector(to);
-	const float from_unit = from.unit, to_unit = to.unit;
-	auto *signs = reinterpret_cast<uint8_t *>(integers_);
-	float squares = 0, magnitudes = 0, signed_origin = 0;
-#pragma omp simd reduction(+ : squares, magnitudes, signed_origin)
-	for (uint32_t d = 0; d < dims; d++) {
-		const float origin = static_cast<float>(origins[d]) * from_unit;
-		const float residual = static_cast<float>(ends[d]) * to_unit - origin;
-		const uint32_t sign = std::bit_cast<uint32_t>(residual) & 0x80000000;
-		signs[d] = static_cast<uint8_t>(1 - (sign >> 31));
-		squares += residual * residual;
-		magnitudes += std::fabs(residual);
-		signed_origin += std::bit_cast<float>(std::bit_cast<uint32_t>(origin) ^ sign);
+	const uint32_t dims = graph_.shape.dims, bits = graph_.shape.code_bits();
+	const size_t bytes = level_bytes(graph_.shape);
+	const int top = (1 << bits) - 1;
+	const float deviation = std::sqrt(head.norm_squared / static_cast<float>(dims)) / head.unit;
+	const float factor = 1 / (std::max(1.0f, deviation) * (bits == 4 ? 0.335f : 0.996f));
+	const float middle = static_cast<float>(top + 1) / 2;
+	uint8_t *levels = levels_;
+	std::fill_n(levels, bytes, 0);
+	int32_t product = 0;
+	for (size_t first = 0, shift = 0; first < dims; first += bytes, shift += bits) {
+		const int8_t *elements = integers_ + first;
+		const size_t count = std::min(bytes, dims - first);
+#pragma omp simd reduction(+ : product)
+		for (size_t at = 0; at < count; at++) {
+			int level = static_cast<int>(static_cast<float>(elements[at]) * factor + middle);
+			level = level < 0 ? 0 : level > top ? top : level;
+			levels[at] |= level << static_cast<int>(shift);
+			product += (2 * level - top) * elements[at];
+		}
 	}
-	for (uint32_t d = 0; d < dims; d += 4)
-		nibbles_[d / 4] = signs[d] | signs[d + 1] << 1 | signs[d + 2] << 2 | signs[d + 3] << 3;
-	const uint32_t scale = (std::bit_cast<uint32_t>(squares > 0 ? -2 * squares / magnitudes : 0) + 0x8000) >> 16;
-	const float own_terms = (to.bias - to.norm_squared) - (from.bias - from.norm_squared);
-	return {squares + own_terms - std::bit_cast<float>(scale << 16) * signed_origin, static_cast<uint16_t>(scale)};
-}
-
-void Writer::put_edge(Head &head, uint32_t slot, uint32_t target) noexcept
-{
-	Edges &edges = graph_.edges(head, slot / kGroupSlots);
-	const EdgeFactors factors = target == kNoRecord ? EdgeFactors{kFreeSlot, 0} : encode(head, graph_.head(target));
-	const CodePlace place = code_place(slot);
-	const uint32_t count = target == kNoRecord ? 0 : graph_.shape.dims / 4;
-	const uint8_t *nibbles = nibbles_;
-	change_record(head, [&] {
-		edges.targets[slot % kGroupSlots] = target;
-		edges.add[slot % kGroupSlots] = factors.add;
-		edges.scale[slot % kGroupSlots] = factors.scale;
-		uint8_t *byte = Graph::codes(edges) + place.byte;
-		for (uint32_t i = 0; i < count; i++, byte += kCodeStride)
-			*byte = (*byte & ~(15 << place.shift)) | nibbles[i] << place.shift;
-	});
+	return {head.bias, product > 0 ? -2 * (head.norm_squared / head.unit) / static_cast<float>(product) : 0};
 }
 
 uint32_t Writer::target_of(hnsw::ConstNodeRecord source, uint32_t slot) const noexcept
@@ -254,42 +228,35 @@ void Writer::link(uint32_t node, hnsw::ConstNodeRecord source, Unknown unknown) 
 	if (record == kNoRecord)
 		return;
 	Head &head = graph_.head(record);
-	const auto changes = [&](uint32_t slot) {
+	uint32_t targets[kMostSlots];
+	for (uint32_t slot = 0; slot < graph_.shape.slots(); slot++) {
 		const uint32_t target = target_of(source, slot);
 		const bool waits = unknown == Unknown::kKeep && target == kNoRecord && slot < source.header().slots_used &&
 						   source.ids()[slot] != hnsw::kNoNode;
-		return !waits && graph_.edges(head, slot / kGroupSlots).targets[slot % kGroupSlots] != target;
-	};
-	const uint32_t slots = graph_.shape.groups * kGroupSlots;
-	for (uint32_t slot = 0; slot < slots; slot++) {
-		const auto *target = reinterpret_cast<const char *>(&graph_.head(target_of(source, slot)));
-		for (size_t at = 0; changes(slot) && at < sizeof(Head) + graph_.shape.dims; at += kCacheLine)
-			__builtin_prefetch(target + at, 0, 2);
+		targets[slot] = waits ? Graph::targets(head)[slot] : target;
 	}
-	for (uint32_t slot = 0; slot < slots; slot++)
-		if (changes(slot))
-			put_edge(head, slot, target_of(source, slot));
 	change_record(head, [&] {
-		head.groups = groups_of(source, graph_.shape);
+		std::copy_n(targets, graph_.shape.slots(), Graph::targets(head));
+		head.slots_used = slots_of(source, graph_.shape);
 		head.down = source.header().level > 0 ? graph_.record_of(source.header().down) : kNoRecord;
 		head.linked = 1;
 	});
 }
 
-bool Writer::has_edge(Head &head, uint32_t slot, uint32_t target) noexcept
+/* Another instruction set may round an element the other way, which can change its level too. */
+bool Writer::has_vector(uint32_t record, const hnsw::Value &value) noexcept
 {
-	Edges &edges = graph_.edges(head, slot / kGroupSlots);
-	const uint32_t at = slot % kGroupSlots;
-	if (edges.targets[at] != target)
-		return false;
-	if (target == kNoRecord)
-		return edges.add[at] == kFreeSlot;
-	const EdgeFactors factors = encode(head, graph_.head(target));
-	const CodePlace place = code_place(slot);
-	for (uint32_t i = 0; i < graph_.shape.dims / 4; i++)
-		if ((Graph::codes(edges)[i * kCodeStride + place.byte] >> place.shift & 15) != nibbles_[i])
+	constexpr uint32_t kMostOtherLevels = 2;
+	Head &head = graph_.head(record);
+	encode(round(value));
+	for (uint32_t d = 0; !graph_.shape.lean && d < graph_.shape.dims; d++)
+		if (std::fabs(floats_[d] - static_cast<float>(graph_.vector(head)[d]) * head.unit) > head.unit)
 			return false;
-	return edges.scale[at] == factors.scale && !(edges.add[at] < factors.add) && !(edges.add[at] > factors.add);
+	const auto *levels = reinterpret_cast<const uint8_t *>(&graph_.code(record) + 1);
+	uint32_t others = 0;
+	for (size_t at = 0; at < level_bytes(graph_.shape); at++)
+		others += levels[at] != levels_[at];
+	return others <= kMostOtherLevels;
 }
 
 const char *Writer::difference(uint32_t node, hnsw::ConstNodeRecord source, const hnsw::Value &value) noexcept
@@ -299,20 +266,17 @@ const char *Writer::difference(uint32_t node, hnsw::ConstNodeRecord source, cons
 		return "no record";
 	Head &head = graph_.head(record);
 	const hnsw::NodeHeader &header = source.header();
-	if (head.node != node || head.level != header.level || head.groups != groups_of(source, graph_.shape))
+	if (head.node != node || head.level != header.level || head.slots_used != slots_of(source, graph_.shape))
 		return "another header";
 	if (!has_rows_of(head, header))
 		return "other rows";
 	if (head.row_count > 0 && graph_.row_table()[find_entry(graph_, row_entry(head.row, record))] == 0)
 		return "no entry for the row";
-	/* Another instruction set may round an element the other way. */
-	round(value);
-	for (uint32_t d = 0; d < graph_.shape.dims; d++)
-		if (std::fabs(floats_[d] - static_cast<float>(Graph::vector(head)[d]) * head.unit) > head.unit)
-			return "another vector";
+	if (!has_vector(record, value))
+		return "another vector";
 	/* After an interrupted removal, a deleted node's edges may name slots that others have taken. */
-	for (uint32_t slot = 0; header.state == NodeState::kLive && slot < graph_.shape.groups * kGroupSlots; slot++)
-		if (!has_edge(head, slot, target_of(source, slot)))
+	for (uint32_t slot = 0; header.state == NodeState::kLive && slot < graph_.shape.slots(); slot++)
+		if (Graph::targets(head)[slot] != target_of(source, slot))
 			return "other edges";
 	return nullptr;
 }

@@ -36,6 +36,7 @@ packed::Shape shape_for(Relation index, const IndexFormat &format, uint64 record
 		.groups = (format.slots[0] + packed::kGroupSlots - 1) / packed::kGroupSlots,
 		.records = static_cast<uint32>(Min(2 * records + kLeastRoom, kMost)),
 		.nodes = static_cast<uint32>(Min((2 * blocks + kLeastRoom) << format.slot_bits, kMost)),
+		.lean = false,
 	};
 }
 

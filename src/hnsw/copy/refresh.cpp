@@ -1,5 +1,5 @@
 /*
- * refresh.cpp: see refresh.h. All vectors come first, because edges are coded from them. New records are
+ * refresh.cpp: see refresh.h. All records are added first, because edges name them. New records are
  * linked before old ones, so a search never follows an edge into a record without edges.
  */
 #include "hnsw/copy/refresh.h"

@@ -73,7 +73,7 @@ void attach_copy(const EntryRef &ref, SharedCopy &copy)
 		.marks = reinterpret_cast<uint8 *>(segment.memory + kSegmentHeaderBytes),
 		.changed = reinterpret_cast<uint32 *>(segment.memory + changed_offset(shape.graph)),
 		.replay = replay_tables(shape, segment.memory),
-		.graph = {shape.graph, &header->graph, segment.memory + graph_offset(shape)},
+		.graph = packed::Graph::view(shape.graph, &header->graph, segment.memory + graph_offset(shape)),
 	};
 }
 

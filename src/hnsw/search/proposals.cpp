@@ -132,7 +132,7 @@ bool walked_blindly(Proposals &proposals)
 {
 	constexpr uint64 kLeastPerRank = 4;
 	return !proposals.last && proposals.proposed > kLeastPerRank * proposals.rank &&
-		   proposals.proposed > proposals.walk.measured().size() / 2;
+		   proposals.proposed > Min(proposals.walk.measured().size(), proposals.walk.expanded()) / 2;
 }
 
 bool run_round(const Round &round, const SharedCopy &copy, uint32 steps_before, uint64 estimates_before)

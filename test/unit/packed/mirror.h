@@ -17,7 +17,7 @@ namespace vecext::packed {
 
 class Mirror {
 public:
-	Mirror(Metric metric, uint32_t dims, uint32_t count, uint32_t degree, uint32_t seed)
+	Mirror(Metric metric, uint32_t dims, uint32_t count, uint32_t degree, uint32_t seed, bool lean = false)
 		: layout(hnsw::make_node_layout(metric, ElementType::kFloat32, dims, 0, degree, 0)), random(seed)
 	{
 		for (uint32_t node = 0; node < count; node++)
@@ -25,9 +25,9 @@ public:
 		const std::vector<float> centre(dims, metric == Metric::kCosine ? 0.01f : 0.3f);
 		space.init(memory.arena(), metric, ElementType::kFloat32, dims, 1, seed, centre.data());
 		distance.init(metric, ElementType::kFloat32, dims, kernels());
-		const Shape shape = {space.padded, (degree + kGroupSlots - 1) / kGroupSlots, count + 9, count};
+		const Shape shape = {space.padded, (degree + kGroupSlots - 1) / kGroupSlots, count + 9, count, lean};
 		lines.resize(shape.bytes_for(shape.records) / sizeof(Head) + 1);
-		graph = {shape, &state, reinterpret_cast<std::byte *>(lines.data())};
+		graph = Graph::view(shape, &state, reinterpret_cast<std::byte *>(lines.data()));
 		writer.init(memory.arena(), graph, &space);
 		records.assign(count, std::vector<uint8_t>(layout.record_bytes));
 		for (uint32_t node = 0; node < count; node++) {

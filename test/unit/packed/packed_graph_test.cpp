@@ -87,6 +87,61 @@ TEST_P(PackedMetric, CertainBoundsHoldAtAnyLengthOfTheQueryAndAreNarrow)
 		}
 }
 
+TEST_P(PackedMetric, EstimatesHaveNoBiasAndTheExpectedError)
+{
+	for (const auto &[dims, distortion] :
+		 {std::pair(64u, 0.108), {192, 0.108}, {384, 0.365}, {768, 0.755}, {1536, 0.755}}) {
+		Mirror mirror(GetParam(), dims, 200, 4, dims);
+		const Graph &graph = mirror.graph;
+		double sum = 0, squares = 0;
+		for (uint32_t record = 1; record <= 200; record++) {
+			const MirrorSearch search(mirror, mirror.draw());
+			const Query &query = search.query;
+			Head &head = graph.head(record);
+			float estimate = 0;
+			walk_kernels().estimate(query.weights, {graph.codes, graph.stride, &record, 1, 1}, &estimate);
+			const float score =
+				query.score(head, walk_kernels().product(graph.vector(head), query.integers, dims, &head));
+			const double error = (estimate - score) /
+								 (2 * distortion * std::sqrt(double{head.norm_squared} * query.norm_squared / dims));
+			sum += error;
+			squares += error * error;
+		}
+		EXPECT_NEAR(sum / 200, 0, 0.25) << dims;
+		EXPECT_NEAR(std::sqrt(squares / 200), 1, 0.25) << dims;
+	}
+}
+
+TEST_P(PackedMetric, ALeanGraphHasItsCallerMeasureFewNodes)
+{
+	struct Caller {
+		Mirror mirror;
+		std::vector<float> vector;
+		std::set<uint32_t> asked;
+	} caller = {Mirror(GetParam(), 256, 600, 24, 1, true), {}, {}};
+	const auto distance = [](void *state, uint32_t node, uint32_t) {
+		auto &own = *static_cast<Caller *>(state);
+		EXPECT_TRUE(own.asked.insert(node).second);
+		return own.mirror.exact(own.vector, node);
+	};
+	size_t hits = 0, asked = 0;
+	for (int i = 0; i < 30; i++) {
+		caller.vector = caller.mirror.draw();
+		caller.asked.clear();
+		MallocArena memory;
+		Query query{};
+		Walk walk;
+		ASSERT_TRUE(caller.mirror.prepare(memory.arena(), caller.vector, &query));
+		ASSERT_TRUE(walk.begin(memory.arena(), caller.mirror.graph, &query, {distance, &caller}));
+		ASSERT_EQ(settle_fully(walk, caller.mirror.graph, kUsualRule), WalkEnd::kSettled);
+		const std::vector<uint32_t> order = caller.mirror.order(caller.vector);
+		hits += std::count_if(order.begin(), order.begin() + 10, [&](uint32_t n) { return caller.asked.count(n); });
+		asked += caller.asked.size();
+	}
+	EXPECT_GE(hits, 295u);
+	EXPECT_LT(asked, 30 * 100u);
+}
+
 INSTANTIATE_TEST_SUITE_P(Metrics, PackedMetric, testing::Values(Metric::kL2, Metric::kCosine, Metric::kInnerProduct));
 
 TEST(PackedWalk, KeepsToItsFloorAndCeiling)
@@ -94,11 +149,38 @@ TEST(PackedWalk, KeepsToItsFloorAndCeiling)
 	Mirror mirror(Metric::kL2, 64, 600, 16, 1);
 	MirrorSearch floor(mirror, mirror.draw()), ceiling(mirror, mirror.draw()), all(mirror, mirror.draw());
 	ASSERT_EQ(floor.settle({1, 0, 150, 400}), WalkEnd::kSettled);
-	EXPECT_NEAR(floor.walk.measured().size(), 151, 1);
+	EXPECT_NEAR(floor.walk.expanded(), 151, 1);
 	ASSERT_EQ(ceiling.settle({10, 100, 0, 80}), WalkEnd::kSettled);
 	EXPECT_NEAR(ceiling.walk.steps(), 81, 1);
 	ASSERT_EQ(all.settle({1000, 0, 0, 1000}), WalkEnd::kSettled);
 	EXPECT_EQ(measured_nodes(all.walk).size(), 600u);
+}
+
+TEST(PackedWalk, FindsTheNearestInAClusterThatCodesCannotResolve)
+{
+	Mirror mirror(Metric::kL2, 512, 600, 16, 1);
+	const auto shifted = [](std::vector<float> vector) {
+		for (float &element : vector)
+			element += 1.5f;
+		return vector;
+	};
+	for (uint32_t node = 0; node < 600; node++) {
+		mirror.vectors[node] = shifted(mirror.vectors[node]);
+		mirror.writer.remove(node);
+		mirror.writer.reuse_removed();
+		mirror.writer.add(node, mirror.source(node).header(), mirror.value(mirror.vectors[node]));
+		mirror.writer.link(node, mirror.source(node));
+	}
+	size_t hits = 0;
+	for (int i = 0; i < 30; i++) {
+		const std::vector<float> vector = shifted(mirror.draw());
+		const std::vector<uint32_t> order = mirror.order(vector);
+		MirrorSearch search(mirror, vector);
+		ASSERT_EQ(search.settle(kUsualRule), WalkEnd::kSettled);
+		const std::set<uint32_t> found = measured_nodes(search.walk);
+		hits += std::count_if(order.begin(), order.begin() + 10, [&](uint32_t n) { return found.count(n); });
+	}
+	EXPECT_GE(hits, 294u);
 }
 
 TEST(PackedWalk, RefusesWhatInt8CannotTellApart)
@@ -165,7 +247,7 @@ TEST(PackedWriter, KeepsAnEdgeUntilItsReplacementHasARecord)
 {
 	Mirror mirror(Metric::kL2, 64, 20, 8, 2);
 	const Graph &graph = mirror.graph;
-	const auto target = [&](uint32_t slot) { return graph.edges(graph.head(graph.record_of(1)), 0).targets[slot]; };
+	const auto target = [&](uint32_t slot) { return Graph::targets(graph.head(graph.record_of(1)))[slot]; };
 	uint32_t *ids = mirror.record(1).ids();
 	const uint32_t old = ids[0], late = ids[7];
 	mirror.writer.remove(late);
@@ -190,11 +272,11 @@ TEST(PackedWriter, NamesEachKindOfDifference)
 	mirror.vectors[1][0] += 1;
 	mirror.record(2).header().rows[0].offset++;
 	mirror.record(3).ids()[4] = hnsw::kNoNode;
-	Graph::codes(mirror.graph.edges(mirror.graph.head(mirror.graph.record_of(4)), 0))[0] ^= 1;
+	(&mirror.graph.code(mirror.graph.record_of(4)))[1] = {};
 	EXPECT_STREQ(difference(1), "another vector");
 	EXPECT_STREQ(difference(2), "other rows");
 	EXPECT_STREQ(difference(3), "other edges");
-	EXPECT_STREQ(difference(4), "other edges");
+	EXPECT_STREQ(difference(4), "another vector");
 	mirror.writer.remove(5);
 	EXPECT_STREQ(difference(5), "no record");
 }

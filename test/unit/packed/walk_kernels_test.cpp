@@ -2,9 +2,7 @@
 #include <gtest/gtest.h>
 
 #include <algorithm>
-#include <bit>
 #include <cmath>
-#include <numeric>
 #include <random>
 #include <vector>
 
@@ -30,27 +28,6 @@ protected:
 
 constexpr uint32_t kTestedDims[] = {64, 128, 192, 768, kMostDims};
 
-TEST_P(WalkKernelSet, TablesHoldTheSignedSums)
-{
-	for (const uint32_t dims : kTestedDims) {
-		std::vector<float> values(dims);
-		for (float &value : values)
-			value = std::uniform_real_distribution<float>(-1, 1)(random);
-		std::fill_n(values.begin(), 4, 1.0f);
-		const float factor = kTableTop / 8.0f;
-		std::vector<uint8_t> tables(size_t{dims} * 4), portable(tables.size());
-		tested->make_tables(values.data(), dims, factor, tables.data());
-		kPortableWalkKernels.make_tables(values.data(), dims, factor, portable.data());
-		ASSERT_EQ(tables, portable);
-		for (size_t entry = 0; entry < tables.size(); entry++) {
-			double sum = 0;
-			for (size_t i = 0; i < 4; i++)
-				sum += (entry >> i & 1 ? 1.0 : -1.0) * values[entry / 16 * 4 + i];
-			ASSERT_NEAR(tables[entry], kTableTop / 2.0 + sum * factor, 0.501);
-		}
-	}
-}
-
 TEST_P(WalkKernelSet, ProductsAreExactUpToTheLargest)
 {
 	for (const uint32_t dims : kTestedDims)
@@ -69,43 +46,43 @@ TEST_P(WalkKernelSet, ProductsAreExactUpToTheLargest)
 		}
 }
 
-TEST_P(WalkKernelSet, ScansSumTheEntriesThatCodesName)
+TEST_P(WalkKernelSet, EstimatesSumLevelsTimesWeights)
 {
-	for (const uint32_t dims : kTestedDims)
-		for (const bool largest : {false, true}) {
-			std::vector<Edges> group(2 + size_t{dims} * 4 / sizeof(Edges));
-			uint8_t *codes = Graph::codes(group[0]);
-			std::vector<uint8_t> tables(size_t{dims} * 4);
-			for (size_t i = 0; i < tables.size(); i++) {
-				codes[i] = static_cast<uint8_t>(random());
-				tables[i] = largest ? kTableTop : random() % (kTableTop + 1);
-			}
-			std::fill_n(group[0].scale, kGroupSlots, std::bit_cast<uint32_t>(-2.0f) >> 16);
-			std::iota(group[0].add, group[0].add + kGroupSlots, 1.0f);
-			float estimates[kGroupSlots];
-			tested->scan(group[0], tables.data(), dims, {5, 0.25f}, group.data(), estimates);
-			for (uint32_t slot = 0; slot < kGroupSlots; slot++) {
-				double sum = 0;
-				for (size_t at = 0; at < tables.size(); at += 16) {
-					const uint8_t byte = codes[at + slot % 8 * 2 + slot / 8 % 2];
-					sum += tables[at + (slot < 16 ? byte & 15 : byte >> 4)] - kTableTop / 2.0;
+	for (const uint32_t bits : {1, 2, 4})
+		for (const uint32_t bytes : {64, 128, 192, 576})
+			for (const bool largest : {false, true}) {
+				const size_t fields = 8 / bits;
+				std::vector<Code> code(bytes / sizeof(Code), {5, -2});
+				std::vector<int8_t> elements(bytes * fields);
+				int32_t sum = 0;
+				for (size_t at = sizeof(Code); at < bytes; at++) {
+					const uint8_t byte = reinterpret_cast<uint8_t *>(code.data())[at] = largest ? 255 : random();
+					for (size_t field = 0; field < fields; field++) {
+						const int weight =
+							largest ? -INT8_MAX : std::uniform_int_distribution(-INT8_MAX, INT8_MAX)(random);
+						elements[(at / 64 * fields + field) * 64 + at % 64] = static_cast<int8_t>(weight);
+						sum += (byte >> field * bits & ((1 << bits) - 1)) * weight;
+					}
 				}
-				ASSERT_EQ(estimates[slot], 5 + (slot + 1) - 2 * 0.25 * sum) << dims << " dimensions, slot " << slot;
+				const CodeWeights weights = {bits, bytes, elements.data(), 6, 0.25f, 3};
+				const uint32_t record = 0;
+				const CodeRun run = {reinterpret_cast<std::byte *>(code.data()), bytes, &record, 1, 1};
+				float estimate = 0;
+				tested->estimate(weights, run, &estimate);
+				ASSERT_EQ(estimate, 3 + 5 - 2 * 0.25 * (2 * sum - 6)) << bits << " bits, " << bytes << " bytes";
+				code[0].scale = NAN;
+				tested->estimate(weights, run, &estimate);
+				ASSERT_TRUE(std::isfinite(estimate));
 			}
-		}
 }
 
-TEST_P(WalkKernelSet, ComparisonsFindTheFirstLeastAndThoseBelow)
+TEST_P(WalkKernelSet, ComparisonsFindTheFirstLeast)
 {
 	for (uint32_t round = 0; round < 200; round++) {
 		std::vector<float> values(size_t{kGroupSlots} * (1 + round % 5));
 		for (float &value : values)
 			value = random() % 3 == 0 || round < 5 ? INFINITY : static_cast<float>(random() % 90) - 30;
 		ASSERT_EQ(tested->least(values.data(), values.size()), std::ranges::min_element(values) - values.begin());
-		values[round % kGroupSlots] = NAN;
-		const uint32_t bits = tested->below(values.data(), 10);
-		for (uint32_t i = 0; i < kGroupSlots; i++)
-			ASSERT_EQ((bits >> i & 1) != 0, values[i] < 10);
 	}
 }
 
