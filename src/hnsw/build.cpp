@@ -298,7 +298,11 @@ void write_values(Build *build, const uint32 *order, uint32 count, pages::BulkPa
 		const Value value = build->builder->value(order[k]);
 		const uint32 bytes =
 			value_size(static_cast<ElementType>(build->format.element), build->format.dims, value.data);
-		const ValueRef ref = values.add(record.header().rows[0], value.data, bytes);
+		MemoryContextReset(build->row_context);
+		MemoryContext caller = MemoryContextSwitchTo(build->row_context);
+		const std::span<const uint8> stored = stored_form(build->format, {value, bytes});
+		MemoryContextSwitchTo(caller);
+		const ValueRef ref = values.add(record.header().rows[0], stored.data(), stored.size());
 		for (int level = 0;; level++) {
 			record.header().value_block = ref.block;
 			record.header().value_item = ref.item;
@@ -640,7 +644,7 @@ void build_callback(Relation, ItemPointer tid, Datum *values, bool *isnull, bool
 	const IndexedValue value = value_from_datum(build->format, pages::detoasted(build->toast, values[0]));
 	const uint32 unindexed = unindexed_kind(build->format, value);
 	if (unindexed == 0) {
-		add_row(build, row_of(*tid), value.value);
+		add_row(build, row_of(*tid), value_in_index(build->format, value).value);
 		build->rows++;
 	} else {
 		build->unindexed |= unindexed;

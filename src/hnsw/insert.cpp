@@ -68,7 +68,8 @@ void insert_into_graph(Relation index, const MetaPage &meta, const RowId &row, c
  * looked at now and then. */
 bool is_early(const MetaPage &meta, uint64 pending)
 {
-	return waits_for_codes(meta, pending) || (waits_for_codes(meta, 0) && pending % (kFewestRowsToLearnFrom / 4) != 0);
+	const uint64 step = Max(rows_to_learn_from(meta) / 4, 1U);
+	return waits_for_codes(meta, pending) || (waits_for_codes(meta, 0) && pending % step != 0);
 }
 
 /* Until fewer rows are pending than our own made it, or it is our turn to merge some. Who
@@ -110,7 +111,7 @@ void merge_when_due(Relation index, const MetaPage &meta, uint64 pending, uint64
 		keep_pace(index, pending);
 	/* Ask at the limit, and again now and then should nobody have come. */
 	const uint64 step = Max(limit / 4, UINT64CONST(1));
-	if ((pending - limit) % step == 0 || waits_for_codes(meta, 0))
+	if ((pending - limit) % step == 0 || waits_for_codes(meta, 1))
 		pages::ask_for_merge(index);
 }
 
@@ -126,9 +127,10 @@ bool hnsw_insert(Relation index, Datum *values, bool *isnull, ItemPointer heap_t
 	MemoryContext context = AllocSetContextCreate(CurrentMemoryContext, "hnsw insert", ALLOCSET_DEFAULT_SIZES);
 	MemoryContext caller = MemoryContextSwitchTo(context);
 	const MetaPage meta = read_meta(index);
-	const IndexedValue value = value_from_datum(meta.format, values[0]);
-	const uint32 unindexed = unindexed_kind(meta.format, value);
+	const IndexedValue given = value_from_datum(meta.format, values[0]);
+	const uint32 unindexed = unindexed_kind(meta.format, given);
 	if (unindexed == 0) {
+		const IndexedValue value = value_in_index(meta.format, given);
 		const RowId row = row_of(*heap_tid);
 		const int limit = option_pending_limit(index, meta.format.pending_bits != 0);
 		if (limit == 0 && !waits_for_codes(meta, 0))

@@ -34,7 +34,7 @@ void report_waiting(Relation index)
 {
 	const MetaPage meta = read_meta(index);
 	const uint64 pending = pending_rows(index, meta.state, meta.format);
-	if (pending > 0 && meta.format.compact != 0 && meta.state.centre_version == 0)
+	if (pending > 0 && waits_for_codes(meta, 1))
 		ereport(NOTICE, (errmsg("rows of hnsw index \"%s\" stay pending", RelationGetRelationName(index)),
 						 errdetail("Nodes' codes are learned from %u rows; of %llu pending entries fewer are left.",
 								   kFewestRowsToLearnFrom, static_cast<unsigned long long>(pending))));

@@ -49,6 +49,7 @@ struct alignas(kCacheLine) Head {
 	float norm_squared; /* of the int8 vector */
 	float bias;         /* the node's own term of a score (query.h) */
 	float error;        /* length of the difference that rounding made */
+	float source_error; /* how far the rows' vectors may lie from the one that was rounded here */
 	uint32_t node;
 	uint32_t down; /* the same node's record one level below */
 	NodeState state;

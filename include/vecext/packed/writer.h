@@ -22,8 +22,9 @@ public:
 	/* The record that add() would use. It is shape.records if the graph is full. */
 	uint32_t next_record() const noexcept;
 
-	/* Gives a record without edges to a node that has none. Requires room, and node < shape.nodes. */
-	void add(uint32_t node, const hnsw::NodeHeader &header, const hnsw::Value &value) noexcept;
+	/* Gives a record without edges to a node that has none. Requires room, and node < shape.nodes.
+	 * `error` bounds the Euclidean distance of its rows' vectors from `value`. */
+	void add(uint32_t node, const hnsw::NodeHeader &header, const hnsw::Value &value, float error = 0) noexcept;
 
 	/* Takes a node's record away, if it has one. The record is not used again before reuse_removed(). */
 	void remove(uint32_t node) noexcept;

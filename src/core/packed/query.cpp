@@ -71,7 +71,9 @@ Bounds bounds_for(const Query &query, const Head &head, float score, float share
 	const float error = head.error + query.error;
 	const float lever = query.by_product ? std::sqrt(std::max(query.norm_squared, head.norm_squared))
 										 : std::sqrt(std::max(score, 0.0f));
-	const float margin = 2 * (share * lever + error) * error +
+	/* The source was not rotated before it was rounded, and its error changes the product with the centre too. */
+	const float source_lever = lever + error + head.source_error + (query.by_product ? std::sqrt(query.magnitude) : 0);
+	const float margin = 2 * (share * lever + error) * error + 3 * source_lever * head.source_error +
 						 kArithmeticLoss * (query.norm_squared + head.norm_squared + query.magnitude);
 	return {(score + query.shift - margin) * query.to_distance, (score + query.shift + margin) * query.to_distance};
 }

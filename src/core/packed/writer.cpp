@@ -140,7 +140,7 @@ Head Writer::round(const hnsw::Value &value) noexcept
 	return head;
 }
 
-void Writer::add(uint32_t node, const hnsw::NodeHeader &header, const hnsw::Value &value) noexcept
+void Writer::add(uint32_t node, const hnsw::NodeHeader &header, const hnsw::Value &value, float error) noexcept
 {
 	State &state = *graph_.state;
 	const uint32_t record = next_record();
@@ -153,6 +153,7 @@ void Writer::add(uint32_t node, const hnsw::NodeHeader &header, const hnsw::Valu
 	Head made = round(value), &head = graph_.head(record);
 	const Code code = encode(made);
 	made.sequence = head.sequence | 1;
+	made.source_error = space_->metric == Metric::kCosine ? error / value.norm : error;
 	made.node = node;
 	made.level = header.level;
 	change_record(head, [&] {

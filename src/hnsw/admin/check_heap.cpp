@@ -144,7 +144,7 @@ bool has_value(CheckRun &run, const IndexedRow &row, const IndexedValue &value)
 	if (row.value_hash == 0)
 		return true;
 	if (row.source == RowSource::kPending || !run.coder.ready() || !run.handle->format.exact_in_heap())
-		return row.value_hash == value_fingerprint(value.value.data, value.bytes);
+		return row.value_hash == value_fingerprint(value_in_index(run.handle->format, value).value.data, value.bytes);
 	run.coder.encode(value.value.data, run.node_code);
 	return row.value_hash == value_fingerprint(run.node_code, run.handle->format.value_bytes);
 }

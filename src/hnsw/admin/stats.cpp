@@ -170,6 +170,7 @@ void put_codes(StatsRow *row, const IndexFormat &format, const NodeCodeState &co
 			  : format.code_bits ? "rabitq"
 								 : "none");
 	row->text(format.exact_in_heap()           ? "heap"
+			  : format.rounded()               ? "int16"
 			  : exact == ElementType::kFloat32 ? "float32"
 			  : exact == ElementType::kFloat16 ? "float16"
 											   : "as is");

@@ -1,7 +1,7 @@
 /*
  * node_source.h: reads the nodes that a copy is made from, or compared with.
  *
- * It keeps a private image of one page, so no buffer is locked while edges are coded. The caller
+ * It keeps a private image of one page, so no buffer is locked while vectors are coded. The caller
  * holds kGraphLock for as long as it uses one. Memory comes from the current context.
  */
 #pragma once
@@ -40,6 +40,9 @@ public:
 			return {record.value(), header.norm};
 		return {graph_.read_value({header.value_block, header.value_item}, nullptr), header.norm};
 	}
+
+	/* Of that value. */
+	float rounding_error() const { return graph_.rounding_error(); }
 
 	/* Calls visit(node, record) for the nodes of a block, until it returns false. False then. */
 	template <class Visit> bool all_in_block(BlockNumber block, Visit visit)

@@ -93,7 +93,7 @@ bool add_to_copy(Refresh &refresh, uint32 node, ConstNodeRecord record)
 		return refresh.copy.follows_replay() || refresh.give_up(Refusal::kDamage);
 	if (refresh.copy.follows_replay())
 		refresh.copy.replay.fingerprints[next] = fingerprint_of(refresh, record, value);
-	refresh.writer.add(node, record.header(), value);
+	refresh.writer.add(node, record.header(), value, refresh.source.rounding_error());
 	return true;
 }
 

@@ -10,6 +10,7 @@ extern "C" {
 #include "hnsw/pages/node_codes.h"
 #include "hnsw/pages/options.h"
 #include "hnsw/pages/value_pages.h"
+#include "vecext/hnsw/rounded_value.h"
 
 namespace vecext::hnsw {
 
@@ -95,6 +96,29 @@ LayoutOption default_layout(const FormatRequest &request)
 	IndexFormat format;
 	return is_inline_bits(options.code_bits) && choose_inline(request, &format) ? LayoutOption::kInline
 																				: LayoutOption::kCompact;
+}
+
+/* Any option about codes or values leaves the choice to default_layout(). */
+bool rounds_values(const FormatRequest &request)
+{
+	/* Shorter vectors save less, and several of their inline records share a page. */
+	constexpr uint32 kFewestDimsByDefault = 256;
+	const HnswOptions &options = request.options;
+	const bool can_round = request.element == ElementType::kFloat32 && has_estimator(request.metric, request.element);
+	if (options.exact != ExactOption::kInt16)
+		return can_round && request.dims >= kFewestDimsByDefault && options.exact == ExactOption::kAuto &&
+			   options.layout == LayoutOption::kAuto && options.quantization == QuantizationOption::kAuto &&
+			   options.code_bits == kCodeBitsAuto;
+	if (!can_round)
+		refuse_for_class("exact", "int16", "It exists for vector with L2, inner product and cosine distance.");
+	if (options.quantization == QuantizationOption::kNone || options.code_bits == 0)
+		ereport(ERROR, (errcode(ERRCODE_INVALID_PARAMETER_VALUE), errmsg("exact = int16 needs codes"),
+						errhint("Leave quantization and code_bits out.")));
+	if (request.dims < kFewestRoundedDims)
+		ereport(ERROR,
+				(errcode(ERRCODE_INVALID_PARAMETER_VALUE),
+				 errmsg("exact = int16 needs at least %u dimensions, not %u", kFewestRoundedDims, request.dims)));
+	return true;
 }
 
 LayoutOption resolve_layout(const FormatRequest &request)
@@ -239,7 +263,8 @@ IndexFormat choose_format(const HnswOptions &options, Metric metric, ElementType
 	const ElementType element = exact_element(options, column);
 	const uint32 bytes = element == ElementType::kSparse ? 0 : value_size(element, dims, nullptr);
 	const FormatRequest request = {options, metric, element, dims, bytes};
-	const LayoutOption layout = resolve_layout(request);
+	const bool rounded = rounds_values(request);
+	const LayoutOption layout = rounded ? LayoutOption::kCompact : resolve_layout(request);
 	check_operator_class(request, layout);
 	IndexFormat format = {};
 	format.magic = kMetaMagic;
@@ -253,6 +278,10 @@ IndexFormat choose_format(const HnswOptions &options, Metric metric, ElementType
 	if (element != column) {
 		format.exact |= kExactNarrowed;
 		format.feature_flags |= kFeatureNarrowed;
+	}
+	if (rounded) {
+		format.exact |= kExactRounded;
+		format.feature_flags |= kFeatureRounded;
 	}
 	if (options.exact == ExactOption::kHeap)
 		format.exact |= kExactInHeap;

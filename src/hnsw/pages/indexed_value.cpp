@@ -8,6 +8,7 @@
 #include "types/halfvec.h"
 #include "types/sparsevec.h"
 #include "types/vector.h"
+#include "vecext/hnsw/rounded_value.h"
 
 namespace vecext::hnsw {
 
@@ -104,6 +105,27 @@ IndexedValue value_from_datum(const IndexFormat &format, Datum datum)
 	if (static_cast<Metric>(format.metric) == Metric::kCosine)
 		value.value.norm = value_norm(kernels(), element, format.dims, value.value.data);
 	return value;
+}
+
+IndexedValue value_in_index(const IndexFormat &format, const IndexedValue &value)
+{
+	if (!format.rounded())
+		return value;
+	auto *rounded = static_cast<float *>(palloc(value.bytes));
+	if (!round_elements(static_cast<const float *>(value.value.data), format.dims, rounded))
+		return value;
+	const bool has_norm = static_cast<Metric>(format.metric) == Metric::kCosine;
+	return {{rounded, has_norm ? value_norm(kernels(), ElementType::kFloat32, format.dims, rounded) : 0}, value.bytes};
+}
+
+std::span<const uint8> stored_form(const IndexFormat &format, const IndexedValue &value)
+{
+	if (format.rounded()) {
+		auto *stored = static_cast<uint8 *>(palloc(rounded_bytes(format.dims)));
+		if (pack_rounded(static_cast<const float *>(value.value.data), format.dims, stored))
+			return {stored, rounded_bytes(format.dims)};
+	}
+	return {static_cast<const uint8 *>(value.value.data), value.bytes};
 }
 
 float float_norm_squared(const IndexFormat &format, const Value &value)

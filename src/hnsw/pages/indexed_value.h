@@ -4,6 +4,8 @@
  */
 #pragma once
 
+#include <span>
+
 #include "hnsw/pages/index_handle.h"
 
 namespace vecext::hnsw {
@@ -17,6 +19,12 @@ struct IndexedValue {
  * detoasted datum or into memory of the current context. Raises an error on wrong
  * dimensions, or too many non-zero elements. */
 IndexedValue value_from_datum(const IndexFormat &format, Datum datum);
+
+/* A row's value as the index knows it: rounded, if the format says so. It must not be one that is left out. */
+IndexedValue value_in_index(const IndexFormat &format, const IndexedValue &value);
+
+/* What value pages hold of a value_in_index(). It lies in the value or in the current context. */
+std::span<const uint8> stored_form(const IndexFormat &format, const IndexedValue &value);
 
 /* Squared norm up to which values are indexed: sums and products of two such
  * values stay finite in float, so that distances in a graph are numbers. */

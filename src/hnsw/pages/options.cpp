@@ -92,11 +92,9 @@ relopt_enum_elt_def quantization_choices[] = {
 	{nullptr, 0},
 };
 relopt_enum_elt_def exact_choices[] = {
-	{"auto", static_cast<int>(ExactOption::kAuto)},
-	{"float32", static_cast<int>(ExactOption::kFloat32)},
-	{"float16", static_cast<int>(ExactOption::kFloat16)},
-	{"heap", static_cast<int>(ExactOption::kHeap)},
-	{nullptr, 0},
+	{"auto", static_cast<int>(ExactOption::kAuto)},       {"float32", static_cast<int>(ExactOption::kFloat32)},
+	{"float16", static_cast<int>(ExactOption::kFloat16)}, {"int16", static_cast<int>(ExactOption::kInt16)},
+	{"heap", static_cast<int>(ExactOption::kHeap)},       {nullptr, 0},
 };
 relopt_enum_elt_def copy_choices[] = {
 	{"auto", static_cast<int>(CopyOption::kAuto)},
@@ -135,9 +133,9 @@ void define_code_reloptions(bits32 kinds)
 					   static_cast<int>(QuantizationOption::kAuto),
 					   "Valid values are \"auto\", \"none\", \"scalar\", \"binary\", \"product\", and \"rabitq\".",
 					   AccessExclusiveLock);
-	add_enum_reloption(kinds, "exact", "Where exact vectors are kept", exact_choices,
-					   static_cast<int>(ExactOption::kAuto),
-					   "Valid values are \"auto\", \"float32\", \"float16\", and \"heap\".", AccessExclusiveLock);
+	add_enum_reloption(
+		kinds, "exact", "Where exact vectors are kept", exact_choices, static_cast<int>(ExactOption::kAuto),
+		"Valid values are \"auto\", \"float32\", \"float16\", \"int16\", and \"heap\".", AccessExclusiveLock);
 	add_real_reloption(kinds, "quantile", "Share of the values that scalar codes cover without clipping", 0, 0.5, 1,
 					   AccessExclusiveLock);
 	add_enum_reloption(kinds, "compression", "Size of vectors divided by that of product codes", compression_choices, 0,
@@ -329,6 +327,9 @@ void check_layout(const HnswOptions &options)
 		refuse("quantization", quantization, "layout", layout, "Use layout = plain.");
 	if (options.layout == LayoutOption::kPlain && node_codes)
 		refuse("quantization", quantization, "layout", layout, "Use layout = compact.");
+	if (options.exact == ExactOption::kInt16 &&
+		(options.layout == LayoutOption::kInline || options.layout == LayoutOption::kPlain))
+		refuse("exact", "int16", "layout", layout, "Use layout = compact.");
 	if (options.exact != ExactOption::kHeap)
 		return;
 	if (options.layout == LayoutOption::kInline || options.layout == LayoutOption::kPlain)

@@ -34,7 +34,7 @@ enum class LayoutOption : int { kAuto, kInline, kCompact, kPlain };
 enum class QuantizationOption : int { kAuto, kNone, kScalar, kBinary, kProduct, kRabitq };
 
 /* Where exact vectors are, and in which precision. */
-enum class ExactOption : int { kAuto, kFloat32, kFloat16, kHeap };
+enum class ExactOption : int { kAuto, kFloat32, kFloat16, kHeap, kInt16 };
 
 /* Whether the index gets a packed copy (hnsw/copy/README.md). */
 enum class CopyOption : int { kAuto, kOff, kKeep };

@@ -12,6 +12,7 @@ extern "C" {
 
 #include "hnsw/pages/value_pages.h"
 #include "pg/read_ahead.h"
+#include "vecext/hnsw/rounded_value.h"
 
 namespace vecext::hnsw {
 
@@ -26,6 +27,11 @@ void PageGraph::init(Relation index, const IndexHandle *handle, MemoryContext co
 	reads_ahead_ = false;
 	std::fill_n(asked_, kAskedBlocks, InvalidBlockNumber);
 	chunk_bytes_ = handle->element() == ElementType::kSparse ? 0 : handle->value_bytes(nullptr);
+	rounding_error_ = 0;
+	if (handle->format.rounded()) {
+		unpacked_ = static_cast<float *>(MemoryContextAlloc(context, chunk_bytes_));
+		chunk_bytes_ = rounded_bytes(handle->format.dims);
+	}
 	if (chunk_bytes_ > kMaxChunkBytes)
 		chunk_bytes_ = 0;
 }
@@ -77,6 +83,16 @@ bool PageGraph::copy_value_of_node(BlockNumber block, const RowId &row)
 	return value != nullptr;
 }
 
+const void *PageGraph::value_from(const void *stored, uint32 bytes)
+{
+	const IndexFormat &format = handle_->format;
+	rounding_error_ = 0;
+	if (!format.rounded() || bytes != rounded_bytes(format.dims))
+		return handle_->value_bytes(stored) == bytes ? stored : nullptr;
+	rounding_error_ = unpack_rounded(stored, format.dims, unpacked_);
+	return unpacked_;
+}
+
 const void *PageGraph::read_value(const ValueRef &ref, const RowId *row)
 {
 	PAUSE_POINT("value");
@@ -89,7 +105,7 @@ const void *PageGraph::read_value(const ValueRef &ref, const RowId *row)
 	if (row != nullptr && copy_value_of_node(ref.block, *row))
 		return scratch_;
 	if (copy_value(index_, ref, row, scratch_, scratch_bytes_, &bytes))
-		return handle_->value_bytes(scratch_) == bytes ? scratch_ : nullptr;
+		return value_from(scratch_, bytes);
 	if (handle_->element() != ElementType::kSparse)
 		return nullptr;
 	const uint32 needed = stored_value_bytes(index_, ref);
@@ -104,11 +120,13 @@ const void *PageGraph::read_value(const ValueRef &ref, const RowId *row)
 			   : nullptr;
 }
 
-const void *PageGraph::chunk_data(Page page, OffsetNumber item) const
+const void *PageGraph::chunk_data(Page page, OffsetNumber item)
 {
 	uint32 bytes;
 	const ValueChunk *chunk = chunk_at(page, item, &bytes);
-	return chunk != nullptr && chunk->total_bytes == chunk_bytes_ && bytes >= chunk_bytes_ ? chunk + 1 : nullptr;
+	return chunk != nullptr && chunk->total_bytes == chunk_bytes_ && bytes >= chunk_bytes_
+			   ? value_from(chunk + 1, chunk_bytes_)
+			   : nullptr;
 }
 
 namespace {

@@ -58,8 +58,10 @@ public:
 	 * there in one piece. */
 	template <class F> bool visit_value(const ValueRef &ref, F f)
 	{
-		if (chunk_bytes_ != 0)
-			return visit_chunk(ref, f);
+		if (chunk_bytes_ != 0 && visit_chunk(ref, f))
+			return true;
+		if (chunk_bytes_ != 0 && !handle_->format.rounded()) /* else it may have kept its floats */
+			return false;
 		const void *value = read_value(ref, nullptr);
 		if (value == nullptr)
 			return false;
@@ -82,6 +84,12 @@ public:
 	/* The value of a pending row on its page, which is locked, once that has become its
 	 * node's; else null. */
 	const void *value_of_node(const char *page, BlockNumber block, const RowId &row) const;
+
+	/* The value that has this stored form, or null if its size is wrong. Valid until the next value is read. */
+	const void *value_from(const void *stored, uint32 bytes);
+
+	/* Of the value that was read last: its greatest distance from the values of its rows. */
+	float rounding_error() const { return rounding_error_; }
 
 	/* For its expansion. */
 	void prefetch(uint32 id);
@@ -119,7 +127,7 @@ private:
 		return value != nullptr;
 	}
 	/* The value at `item` of a locked page; null when there is none of this index. */
-	const void *chunk_data(Page page, OffsetNumber item) const;
+	const void *chunk_data(Page page, OffsetNumber item);
 
 	Relation index_ = nullptr;
 	const IndexHandle *handle_ = nullptr;
@@ -127,6 +135,8 @@ private:
 	MemoryContext context_ = nullptr;
 	uint8 *scratch_ = nullptr;
 	uint32 scratch_bytes_ = 0;
+	float *unpacked_ = nullptr;
+	float rounding_error_ = 0;
 	uint32 chunk_bytes_ = 0; /* of a value, if each is one chunk; else 0 */
 
 	static constexpr uint32 kAskedBlocks = 64;

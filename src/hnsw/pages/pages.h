@@ -66,11 +66,12 @@ struct ValueRef {
 
 /* IndexFormat::exact. Narrowed: the column's elements are kFloat32, those of the
  * index's exact values, and of queries, kFloat16. In heap: nodes have no exact
- * values, the table has. */
-constexpr uint8 kExactNarrowed = 1, kExactInHeap = 2;
+ * values, the table has. Rounded: value pages hold kFloat32 values in 16 bits
+ * (vecext/hnsw/rounded_value.h), or as floats where that would lose too much; their size tells which. */
+constexpr uint8 kExactNarrowed = 1, kExactInHeap = 2, kExactRounded = 4;
 
 /* IndexFormat::feature_flags. */
-constexpr uint32 kFeatureCompact = 1, kFeatureNarrowed = 2, kKnownFeatures = 3;
+constexpr uint32 kFeatureCompact = 1, kFeatureNarrowed = 2, kFeatureRounded = 4, kKnownFeatures = 7;
 
 /* The part of the metapage that never changes after the build. */
 struct IndexFormat {
@@ -88,13 +89,14 @@ struct IndexFormat {
 	uint16 slots_per_page[2]; /* node pages, upper pages */
 	uint16 slot_bits;
 	uint8 compact;          /* 1: the value in a record is the node's code */
-	uint8 exact;            /* kExactNarrowed, kExactInHeap */
+	uint8 exact;            /* kExactNarrowed, kExactInHeap, kExactRounded */
 	uint32 value_bytes;     /* inside a record; 0: stored apart */
 	uint32 record_bytes[2]; /* as make_node_layout() computed them; checked at open */
 	uint32 pending_entry_bytes;
 	uint64 rotation_seed;
 
 	bool narrowed() const { return (exact & kExactNarrowed) != 0; }
+	bool rounded() const { return (exact & kExactRounded) != 0; }
 	bool exact_in_heap() const { return (exact & kExactInHeap) != 0; }
 	/* Whether nodes have values on value pages. */
 	bool values_apart() const { return compact ? !exact_in_heap() : value_bytes == 0; }

@@ -114,13 +114,13 @@ bool has_room(Page page, const IndexHandle *handle)
 
 /* Writes value and entry in one WAL record; both pages stay locked until then. */
 uint64 append_to(Relation index, const IndexHandle *handle, Buffer tail, const RowId &row, const IndexedValue &value,
-				 const PendingCode &code)
+				 std::span<const uint8> stored, const PendingCode &code)
 {
 	const BlockNumber hint = pending_header(BufferGetPage(tail))->value_tail;
 	const ValueWriter writer =
 		handle->format.values_become_nodes()
 			? begin_lone_value(index, row, value.value.data, value.bytes, handle->lone_value_offset())
-			: begin_value(index, false, row, value.value.data, value.bytes, hint);
+			: begin_value(index, false, row, stored.data(), stored.size(), hint);
 	PageChange change(index, false);
 	Page page = change.edit(tail);
 	const ValueRef ref = put_first_chunk(writer, change.edit(writer.place.buffer));
@@ -154,6 +154,7 @@ uint64 append_to(Relation index, const IndexHandle *handle, Buffer tail, const R
 
 uint64 append_pending(Relation index, const IndexHandle *handle, const RowId &row, const IndexedValue &value)
 {
+	const std::span<const uint8> stored = stored_form(handle->format, value);
 	PendingCode code = {};
 	if (handle->has_space())
 		code = encode_pending(handle, value.value);
@@ -166,7 +167,7 @@ uint64 append_pending(Relation index, const IndexHandle *handle, const RowId &ro
 		}
 		Buffer tail = lock_tail(index, meta.state.pending_tail);
 		if (BufferIsValid(tail) && has_room(BufferGetPage(tail), handle)) {
-			const uint64 number = append_to(index, handle, tail, row, value, code);
+			const uint64 number = append_to(index, handle, tail, row, value, stored, code);
 			UnlockReleaseBuffer(tail);
 			return number - meta.state.pending_head_number;
 		}
@@ -350,39 +351,38 @@ const void *value_on(const PendingScan &scan, Page page, const PendingCandidate 
 	uint32 room;
 	const ValueChunk *chunk = chunk_at(page, candidate.value.item, &room);
 	if (chunk == nullptr || chunk->next_block != InvalidBlockNumber || !(chunk->row == candidate.row) ||
-		chunk->total_bytes == 0 || chunk->total_bytes > room ||
-		scan.graph.handle().value_bytes(chunk + 1) != chunk->total_bytes)
+		chunk->total_bytes == 0 || chunk->total_bytes > room)
 		return nullptr;
-	return chunk + 1;
+	return scan.graph.value_from(chunk + 1, chunk->total_bytes);
 }
 
-enum class Outcome { kScored, kGone };
+struct Outcome {
+	bool is_gone;
+	float distance, rounding_error;
+};
+
+Outcome score_value(const PendingScan &scan, const PendingCandidate &candidate, const void *value)
+{
+	if (value == nullptr)
+		return {true, 0, 0};
+	return {false, scan.query.exact({value, candidate.norm}), scan.graph.rounding_error()};
+}
 
 /* The exact distances of candidates whose values lie on one page, which is locked
  * once; where a value is of several chunks, one by one. A row whose value is gone
  * has been merged. */
-void score_page(PendingScan &scan, const PendingCandidate *candidates, uint32 count, float *distances,
-				Outcome *outcomes)
+void score_page(PendingScan &scan, const PendingCandidate *candidates, uint32 count, Outcome *outcomes)
 {
 	PAUSE_POINT("value");
 	Buffer buffer = scan.graph.read(candidates[0].value.block);
 	LockBuffer(buffer, BUFFER_LOCK_SHARE);
-	for (uint32 i = 0; i < count; i++) {
-		const void *value = value_on(scan, BufferGetPage(buffer), candidates[i]);
-		outcomes[i] = value != nullptr ? Outcome::kScored : Outcome::kGone;
-		if (value != nullptr)
-			distances[i] = scan.query.exact({value, candidates[i].norm});
-	}
+	for (uint32 i = 0; i < count; i++)
+		outcomes[i] = score_value(scan, candidates[i], value_on(scan, BufferGetPage(buffer), candidates[i]));
 	UnlockReleaseBuffer(buffer);
-	for (uint32 i = 0; i < count; i++) {
-		if (outcomes[i] == Outcome::kScored)
-			continue;
-		const void *value = scan.graph.read_value(candidates[i].value, &candidates[i].row);
-		if (value == nullptr)
-			continue;
-		outcomes[i] = Outcome::kScored;
-		distances[i] = scan.query.exact({value, candidates[i].norm});
-	}
+	for (uint32 i = 0; i < count; i++)
+		if (outcomes[i].is_gone)
+			outcomes[i] =
+				score_value(scan, candidates[i], scan.graph.read_value(candidates[i].value, &candidates[i].row));
 	scan.counters->exact_distances += count;
 }
 
@@ -396,9 +396,10 @@ bool before_on_pages(const PendingCandidate &a, const PendingCandidate &b)
 	return a.value.block < b.value.block || (a.value.block == b.value.block && a.value.item < b.value.item);
 }
 
-void deliver(PendingSink &sink, const PendingCandidate &candidate, Outcome outcome, float distance)
+void deliver(PendingSink &sink, const PendingCandidate &candidate, const Outcome &outcome)
 {
-	if (outcome == Outcome::kGone) {
+	const float distance = outcome.distance;
+	if (outcome.is_gone) {
 		sink.complete = false;
 		return;
 	}
@@ -406,7 +407,8 @@ void deliver(PendingSink &sink, const PendingCandidate &candidate, Outcome outco
 		return;
 	if (sink.filter != nullptr && !sink.filter->accepts(sink.filter->state, candidate.row, distance))
 		return;
-	sink.results->push_back({distance, candidate.row, candidate.block, candidate.entry});
+	sink.results->push_back(
+		{distance, candidate.row, candidate.block, candidate.entry, candidate.norm, outcome.rounding_error});
 	sink.best.add(distance);
 }
 
@@ -424,10 +426,9 @@ void score_best(PendingScan &scan, PendingSink &sink)
 			break;
 		if (sink.filter != nullptr && !sink.filter->considers(sink.filter->state, candidate.row))
 			continue;
-		float distance = 0;
 		Outcome outcome;
-		score_page(scan, &candidate, 1, &distance, &outcome);
-		deliver(sink, candidate, outcome, distance);
+		score_page(scan, &candidate, 1, &outcome);
+		deliver(sink, candidate, outcome);
 	}
 }
 
@@ -435,7 +436,6 @@ void score_best(PendingScan &scan, PendingSink &sink)
 void score_all(PendingScan &scan, PendingSink &sink)
 {
 	constexpr uint32 kAtOnce = 256;
-	float distances[kAtOnce];
 	Outcome outcomes[kAtOnce];
 	ArenaVector<PendingCandidate> &all = scan.candidates;
 	if (sink.filter != nullptr) {
@@ -452,9 +452,9 @@ void score_all(PendingScan &scan, PendingSink &sink)
 		for (end = first + 1; end < all.size() && end < first + kAtOnce; end++)
 			if (all[end].value.block != all[first].value.block)
 				break;
-		score_page(scan, &all[first], end - first, distances, outcomes);
+		score_page(scan, &all[first], end - first, outcomes);
 		for (uint32 i = first; i < end; i++)
-			deliver(sink, all[i], outcomes[i - first], distances[i - first]);
+			deliver(sink, all[i], outcomes[i - first]);
 	}
 }
 

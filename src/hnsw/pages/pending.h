@@ -34,6 +34,7 @@ struct PendingResult {
 	RowId row;
 	BlockNumber block; /* where its entry is, for kill_prior_tuple */
 	uint32 entry;
+	float norm, rounding_error; /* of its value */
 };
 
 struct PendingScanCounters {

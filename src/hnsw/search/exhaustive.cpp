@@ -32,7 +32,7 @@ public:
 		for (const PendingResult &row : rows)
 			if (pending_.empty() || pending_.back() != row_key(row.row)) {
 				pending_.push_back(row_key(row.row));
-				offer(row.row, row.distance);
+				offer(row.row, index_distance(search_->query, row.distance, row.norm, row.rounding_error));
 			}
 	}
 
@@ -71,9 +71,9 @@ public:
 	}
 
 private:
-	void offer(const RowId &row, float distance)
+	void offer(const RowId &row, IndexDistance distance)
 	{
-		if (distance <= horizon_)
+		if (distance.least <= horizon_)
 			horizon_ = near_.take(near_.state, row, distance);
 	}
 
@@ -116,7 +116,7 @@ private:
 	{
 		CHECK_FOR_INTERRUPTS();
 		NodeHeader header;
-		float distance = 0;
+		IndexDistance distance = {};
 		if (!measure_node(reader_, search_->query, node, &header, &distance))
 			return;
 		search_->layer.counters.nodes_visited++;

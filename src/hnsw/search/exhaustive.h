@@ -12,7 +12,7 @@ namespace vecext::hnsw {
 
 struct NearRows {
 	/* Gets each row at most once, with no page locked. Returns the graph distance beyond which none is wanted. */
-	float (*take)(void *state, const RowId &row, float distance);
+	float (*take)(void *state, const RowId &row, IndexDistance distance);
 	void *state;
 };
 

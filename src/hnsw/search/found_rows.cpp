@@ -58,8 +58,9 @@ bool add_pending(FoundRows &found, const PendingScanCounters &pending_counters, 
 			.block = result.block,
 			.entry = result.entry,
 			.bound = result.distance,
-			.norm = 0,
+			.norm = result.norm,
 			.value = {InvalidBlockNumber, 0},
+			.rounding_error = result.rounding_error,
 		});
 		found.pending_keys.push_back(key);
 	}

@@ -62,9 +62,7 @@ bool search_layer_from(void *state, const uint32 *entries, uint32 count)
 bool measure_in_table(void *state, const RowId &row, float *distance)
 {
 	auto *search = static_cast<IndexSearch *>(state);
-	FoundRow found = {};
-	found.row = row;
-	return exact_distance(search->reader, search->table, search->query, found, distance);
+	return distance_in_table(search->reader, search->table, search->query, row, distance);
 }
 
 void prepare_beam(IndexSearch *search, const MetaPage &meta, uint32 ef)
@@ -259,6 +257,7 @@ void prepare_for_copy(IndexSearch *search, const MetaPage &meta, Datum datum, bo
 	search->found.pending_keys.init(arena, 0);
 	search->rescoring.waiting.init(arena, 0);
 	search->rescoring.ready.init(arena, 0);
+	search->rescoring.unmeasured.init(arena, 0);
 	prepare_estimates(search->reader, search->query, meta);
 }
 

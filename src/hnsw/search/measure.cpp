@@ -8,6 +8,7 @@
 #include "hnsw/search/measure.h"
 
 #include "pg/read_ahead.h"
+#include "vecext/hnsw/rounded_value.h"
 
 namespace vecext::hnsw {
 
@@ -52,19 +53,21 @@ pages::ToastValues *toast_values(TableValues &table)
 	return table.toast;
 }
 
-bool exact_from_table(const IndexReader &reader, TableValues &table, const PreparedQuery &query, const FoundRow &row,
-					  float *distance)
+IndexDistance measure_last_value(const IndexReader &reader, const PreparedQuery &query, const Value &value)
 {
-	Datum datum;
-	if (!pages::fetch_heap_value(heap_values(reader, table), tid_of(row.row), &datum))
-		return false;
-	MemoryContext caller = MemoryContextSwitchTo(heap_value_context(table.values));
-	const bool measured = distance_of_datum(table, query, datum, distance);
-	MemoryContextSwitchTo(caller);
-	return measured;
+	return index_distance(query, query.core.exact(value), value.norm, reader.graph.rounding_error());
 }
 
 } /* namespace */
+
+/* Only a query that is too long for any index has distances beyond float. */
+IndexDistance index_distance(const PreparedQuery &query, float distance, float norm, float rounding_error)
+{
+	const Metric metric = query.core.distance.metric();
+	const float margin =
+		rounding_margin(metric, distance, rounding_error, metric == Metric::kCosine ? norm : query.norm);
+	return std::isfinite(margin) ? IndexDistance{distance - margin, 2 * margin} : IndexDistance{distance, 0};
+}
 
 pages::HeapValues *heap_values(const IndexReader &reader, TableValues &table)
 {
@@ -84,7 +87,9 @@ float distance_bound(const IndexReader &reader, const PreparedQuery &query, floa
 		return -std::numeric_limits<float>::infinity();
 	if (!reader.handle->compact())
 		return bound_of_rounded(reader, query, distance, value);
-	return distance - kNodeCodeDeviations * query.coder.error(value, distance);
+	/* At the centre a code has no error, but its value may still be rounded. */
+	const float rounding = reader.handle->format.rounded() ? 1e-4f * std::fabs(distance) : 0;
+	return distance - rounding - kNodeCodeDeviations * query.coder.error(value, distance);
 }
 
 bool distance_of_datum(TableValues &table, const PreparedQuery &query, Datum value, float *distance)
@@ -99,11 +104,14 @@ bool distance_of_datum(TableValues &table, const PreparedQuery &query, Datum val
 	return !std::isnan(*distance);
 }
 
-bool measure_node(IndexReader &reader, const PreparedQuery &query, uint32 node, NodeHeader *header, float *distance)
+bool measure_node(IndexReader &reader, const PreparedQuery &query, uint32 node, NodeHeader *header,
+				  IndexDistance *distance)
 {
 	const bool apart = reader.handle->format.values_apart();
 	bool has_rows = false;
-	const auto measure = [&](const void *value) { *distance = query.core.exact({value, header->norm}); };
+	const auto measure = [&](const void *value) {
+		*distance = measure_last_value(reader, query, {value, header->norm});
+	};
 	reader.graph.visit(node, [&](ConstNodeRecord record) {
 		*header = record.header();
 		has_rows = header->state == NodeState::kLive && header->level == 0 && header->row_count > 0;
@@ -113,7 +121,8 @@ bool measure_node(IndexReader &reader, const PreparedQuery &query, uint32 node, 
 	return has_rows && (!apart || reader.graph.visit_value(*header, measure));
 }
 
-bool distance_of_node(IndexReader &reader, const PreparedQuery &query, uint32 node, const RowId &row, float *distance)
+bool distance_of_node(IndexReader &reader, const PreparedQuery &query, uint32 node, const RowId &row,
+					  IndexDistance *distance)
 {
 	NodeHeader header = {};
 	return node != kNoNode && measure_node(reader, query, node, &header, distance) &&
@@ -137,13 +146,26 @@ void read_exact_ahead(const IndexReader &reader, TableValues &table, const Prepa
 	pg::read_ahead(reader.index, {blocks, count}, nullptr);
 }
 
-bool exact_distance(IndexReader &reader, TableValues &table, const PreparedQuery &query, const FoundRow &row,
-					float *distance)
+bool distance_in_table(const IndexReader &reader, TableValues &table, const PreparedQuery &query, const RowId &row,
+					   float *distance)
 {
+	Datum datum;
+	if (!pages::fetch_heap_value(heap_values(reader, table), tid_of(row), &datum))
+		return false;
+	MemoryContext caller = MemoryContextSwitchTo(heap_value_context(table.values));
+	const bool measured = distance_of_datum(table, query, datum, distance);
+	MemoryContextSwitchTo(caller);
+	return measured;
+}
+
+bool exact_distance(IndexReader &reader, TableValues &table, const PreparedQuery &query, const FoundRow &row,
+					IndexDistance *distance)
+{
+	distance->doubt = 0;
 	if (query.rescore == RescoreFrom::kTable)
-		return exact_from_table(reader, table, query, row, distance);
+		return distance_in_table(reader, table, query, row.row, &distance->least);
 	return reader.graph.visit_value(row.value, [&](const void *value) {
-		*distance = query.core.exact({value, row.norm});
+		*distance = measure_last_value(reader, query, {value, row.norm});
 	});
 }
 

@@ -23,6 +23,16 @@ struct TableValues {
 	MemoryContext context;     /* of both */
 };
 
+/* Where the distance of a row certainly lies, by its value in the index. `doubt` is 0 unless that is rounded. */
+struct IndexDistance {
+	float least, doubt;
+
+	float most() const { return least + doubt; }
+};
+
+/* From the distance, the norm and the rounding error of the index's value. */
+IndexDistance index_distance(const PreparedQuery &query, float distance, float norm, float rounding_error);
+
 /* Opens table.values if need be. */
 pages::HeapValues *heap_values(const IndexReader &reader, TableValues &table);
 
@@ -35,11 +45,13 @@ float distance_bound(const IndexReader &reader, const PreparedQuery &query, floa
  * value has no distance. */
 bool distance_of_datum(TableValues &table, const PreparedQuery &query, Datum value, float *distance);
 
-/* A node's header, and the exact distance of its value in the index. False unless it has rows. */
-bool measure_node(IndexReader &reader, const PreparedQuery &query, uint32 node, NodeHeader *header, float *distance);
+/* A node's header, and the distance of its value in the index. False unless it has rows. */
+bool measure_node(IndexReader &reader, const PreparedQuery &query, uint32 node, NodeHeader *header,
+				  IndexDistance *distance);
 
-/* The exact distance of a row from its node's value in the index. False unless that node has the row. */
-bool distance_of_node(IndexReader &reader, const PreparedQuery &query, uint32 node, const RowId &row, float *distance);
+/* The distance of a row by its node's value in the index. False unless that node has the row. */
+bool distance_of_node(IndexReader &reader, const PreparedQuery &query, uint32 node, const RowId &row,
+					  IndexDistance *distance);
 
 /* Reads together what exact_distance() needs for these rows, at most pages::kMostRowsAhead. */
 void read_exact_ahead(const IndexReader &reader, TableValues &table, const PreparedQuery &query,
@@ -47,6 +59,8 @@ void read_exact_ahead(const IndexReader &reader, TableValues &table, const Prepa
 
 /* False when the row, or its value, is gone. */
 bool exact_distance(IndexReader &reader, TableValues &table, const PreparedQuery &query, const FoundRow &row,
-					float *distance);
+					IndexDistance *distance);
+bool distance_in_table(const IndexReader &reader, TableValues &table, const PreparedQuery &query, const RowId &row,
+					   float *distance);
 
 } /* namespace vecext::hnsw */

@@ -39,6 +39,8 @@ void prepare_heap_query(const IndexReader &reader, PreparedQuery &query, Datum d
 	query.heap_format = reader.handle->format;
 	query.heap_value = query.core.value;
 	query.heap_distance = query.core.distance;
+	if (query.heap_format.rounded() && reader.handle->metric() == Metric::kInnerProduct)
+		query.norm = value_norm(kernels(), ElementType::kFloat32, query.heap_format.dims, query.core.value.data);
 	if (query.rescore != RescoreFrom::kTable || !query.heap_format.narrowed() || !has_distance)
 		return;
 	query.norm = value_norm(kernels(), ElementType::kFloat16, query.heap_format.dims, query.core.value.data);
@@ -104,6 +106,8 @@ void prepare_examples(const IndexReader &reader, PreparedQuery &query, Datum dat
 RescoreFrom rescore_from(const IndexReader &reader)
 {
 	const IndexHandle *handle = reader.handle;
+	if (handle->format.rounded()) /* a score by examples has no bound on what rounding changes */
+		return reader.by_examples ? RescoreFrom::kTable : RescoreFrom::kIndex;
 	const auto rescore = hnsw_exact_search ? Rescore::kOn : static_cast<Rescore>(hnsw_rescore);
 	const bool rounded = handle->format.narrowed() && rescore == Rescore::kOn;
 	if (rescore == Rescore::kOff || !(handle->compact() || rounded))

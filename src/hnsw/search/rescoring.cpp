@@ -40,13 +40,15 @@ FoundRow pop(ArenaVector<FoundRow> &heap, bool (*below)(const FoundRow &, const 
 /* Whether the nearest row that is ready can be returned. */
 bool ready_to_return(const Rescoring &rescoring, const ScanProgress &progress)
 {
-	if (rescoring.ready.empty() || rescoring.ready[0].distance > progress.horizon)
+	if (rescoring.ready.empty())
+		return false;
+	const float most = rescoring.ready[0].distance + rescoring.ready[0].doubt;
+	if (most > progress.horizon)
 		return false;
 	if (rescoring.waiting.empty())
 		return true;
 	const auto wanted = static_cast<double>(progress.returned + 1) * hnsw_oversampling;
-	return static_cast<double>(rescoring.rescored) >= wanted &&
-		   rescoring.ready[0].distance <= rescoring.waiting[0].bound;
+	return static_cast<double>(rescoring.rescored) >= wanted && most <= rescoring.waiting[0].bound;
 }
 
 /* The k-th least of the distances that it was told, for k up to pages::kMostRowsAhead. */
@@ -104,11 +106,13 @@ bool measure_next(Rescoring &rescoring, IndexReader &reader, TableValues &table,
 	rescoring.ahead -= rescoring.ahead > 0;
 	FoundRow row = pop(rescoring.waiting, greater_bound);
 	rescoring.rescored++;
-	if (!exact_distance(reader, table, query, row, distance)) {
+	IndexDistance measured = {};
+	if (!exact_distance(reader, table, query, row, &measured)) {
 		rescoring.gone++;
 		return false;
 	}
-	row.distance = *distance;
+	row.distance = *distance = measured.least;
+	row.doubt = measured.doubt;
 	push(rescoring.ready, row, farther);
 	return true;
 }
@@ -127,6 +131,44 @@ void measure_all_wanted(Rescoring &rescoring, IndexReader &reader, TableValues &
 	}
 }
 
+/* Whether only the table can tell where a row belongs that was just taken from `ready`. */
+bool is_near_tie(const Rescoring &rescoring, const ScanProgress &progress, const FoundRow &row)
+{
+	return row.doubt > 0 && ((progress.returned > 0 && row.distance < rescoring.farthest) ||
+							 (!rescoring.ready.empty() && rescoring.ready[0].distance <= row.distance + row.doubt));
+}
+
+/* A caller that sorts the rows can place a late one, but not within another's interval. */
+bool comes_too_late(const Rescoring &rescoring, const ScanProgress &progress, float distance)
+{
+	if (progress.wants.iteration == IterativeScan::kRelaxed)
+		return false;
+	const IndexDistance *next = std::ranges::upper_bound(rescoring.unmeasured, distance, {}, &IndexDistance::most);
+	return distance < progress.last_distance || (next != rescoring.unmeasured.end() && next->least < distance);
+}
+
+/* Moves the nearest ready row to `next`. False if it is not to be returned, or not yet. */
+bool take_ready(Rescoring &rescoring, const IndexReader &reader, TableValues &table, const PreparedQuery &query,
+				const ScanProgress &progress)
+{
+	FoundRow &row = rescoring.next = pop(rescoring.ready, farther);
+	if (is_near_tie(rescoring, progress, row)) {
+		row.doubt = 0;
+		if (distance_in_table(reader, table, query, row.row, &row.distance))
+			push(rescoring.ready, row, farther);
+		else
+			rescoring.gone++;
+		return false;
+	}
+	if (comes_too_late(rescoring, progress, row.distance))
+		return false;
+	if (row.doubt > 0)
+		rescoring.unmeasured.push_back({row.distance, row.doubt});
+	row.distance += row.doubt;
+	rescoring.farthest = progress.returned > 0 ? std::max(rescoring.farthest, row.distance) : row.distance;
+	return true;
+}
+
 } /* namespace */
 
 float deviations_for(const MetaPage &meta, const PreparedQuery &query, const ScanWants &wants)
@@ -142,13 +184,17 @@ float deviations_for(const MetaPage &meta, const PreparedQuery &query, const Sca
 
 void begin_rescoring(Rescoring &rescoring, FoundRows &found, const IndexReader &reader, const PreparedQuery &query)
 {
-	const bool pending_exact = query.rescore != RescoreFrom::kTable || !reader.handle->format.narrowed();
+	const IndexFormat &format = reader.handle->format;
+	const bool pending_exact = query.rescore != RescoreFrom::kTable || !(format.narrowed() || format.rounded());
 	for (FoundRow &row : found.rows) {
 		if (row.node != kNoNode) {
 			if (rescoring.deviations > 0)
 				row.bound = row.distance - (row.distance - row.bound) * rescoring.deviations / kNodeCodeDeviations;
 			rescoring.waiting.push_back(row);
 		} else if (pending_exact) {
+			const IndexDistance measured = index_distance(query, row.distance, row.norm, row.rounding_error);
+			row.distance = measured.least;
+			row.doubt = measured.doubt;
 			push(rescoring.ready, row, farther);
 		} else {
 			row.bound = -std::numeric_limits<float>::infinity();
@@ -168,8 +214,7 @@ const FoundRow *next_rescored(Rescoring &rescoring, IndexReader &reader, TableVa
 	for (;;) {
 		CHECK_FOR_INTERRUPTS();
 		if (ready_to_return(rescoring, progress)) {
-			rescoring.next = pop(rescoring.ready, farther);
-			if (progress.wants.iteration != IterativeScan::kRelaxed && rescoring.next.distance < progress.last_distance)
+			if (!take_ready(rescoring, reader, table, query, progress))
 				continue;
 			return &rescoring.next;
 		}

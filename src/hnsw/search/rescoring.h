@@ -10,13 +10,18 @@ namespace vecext::hnsw {
 
 /* Rows whose distances are made exact one by one, as the caller asks for rows: the
  * nearest by their bounds first, until no bound of those waiting lies below what
- * is ready. Both are min-heaps. */
+ * is ready. Both are min-heaps.
+ *
+ * A rounded value gives only an interval. The table is read if that overlaps another row's. Otherwise the row is
+ * returned with the interval's upper end as its distance, so no row that is found later can wrongly follow it. */
 struct Rescoring {
-	ArenaVector<FoundRow> waiting; /* by bound */
-	ArenaVector<FoundRow> ready;   /* by distance, which is exact */
-	uint32 ahead;                  /* the first of `waiting` whose values were read ahead */
-	float deviations;              /* if not 0, estimates are trusted to so many, instead of kNodeCodeDeviations */
-	FoundRow next;                 /* returned last */
+	ArenaVector<FoundRow> waiting;         /* by bound */
+	ArenaVector<FoundRow> ready;           /* by distance, which is exact or the lower end of an interval */
+	ArenaVector<IndexDistance> unmeasured; /* of the rows that were returned with an interval, ascending */
+	float farthest;                        /* of all rows returned, if there are any */
+	uint32 ahead;                          /* the first of `waiting` whose values were read ahead */
+	float deviations; /* if not 0, estimates are trusted to so many, instead of kNodeCodeDeviations */
+	FoundRow next;    /* returned last */
 	uint64 rescored;
 	uint64 gone; /* of the rescored: not there for the snapshot, or without a value */
 };

@@ -85,8 +85,8 @@ ValueRef place_value(const Insertion &insertion, const ValueRef &stored)
 		return {InvalidBlockNumber, 0};
 	if (stored.block != InvalidBlockNumber)
 		return stored;
-	return write_value(insertion.graph().index(), false, insertion.row, insertion.value.value.data,
-					   insertion.value.bytes);
+	const std::span<const uint8> bytes = stored_form(insertion.handle().format, insertion.value);
+	return write_value(insertion.graph().index(), false, insertion.row, bytes.data(), bytes.size());
 }
 
 /* The record of the new node at a level, with its edges. */

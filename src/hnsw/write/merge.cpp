@@ -74,7 +74,7 @@ bool merge_entry(Merge &merge, BlockNumber block, const PendingCopy &copy, uint3
 	MemoryContextReset(merge.row_context);
 	MemoryContext old = MemoryContextSwitchTo(merge.row_context);
 	IndexedValue value;
-	if (!load_pending_value(merge.index, entry, &value))
+	if (!load_pending_value(merge.writer.graph(), entry, &value))
 		ereport(ERROR,
 				(errcode(ERRCODE_INDEX_CORRUPTED),
 				 errmsg("value of a pending row is missing in hnsw index \"%s\"", RelationGetRelationName(merge.index)),
@@ -222,7 +222,6 @@ struct PendingSample {
 	double *sum;
 	uint64 summed;
 	ReservoirSample choice;
-	void *value; /* scratch */
 	float *wide;
 };
 
@@ -241,16 +240,12 @@ void add_to_sample(PendingSample &sample, const void *value, float norm)
 	sample.summed++;
 }
 
-void add_page_to_sample(Relation index, const PendingCopy &copy, PendingSample &sample)
+void add_page_to_sample(PageGraph &graph, const PendingCopy &copy, PendingSample &sample)
 {
-	const uint32 capacity = sample.handle->value_bytes(nullptr);
-	for (uint32 i = 0; i < copy.count; i++) {
-		const PendingEntry &entry = copy.entries[i];
-		uint32 bytes;
-		if (is_waiting(entry) &&
-			copy_value(index, {entry.value_block, entry.value_item}, &entry.row, sample.value, capacity, &bytes))
-			add_to_sample(sample, sample.value, entry.norm);
-	}
+	for (const PendingEntry &entry : std::span(copy.entries, copy.count))
+		if (is_waiting(entry))
+			if (const void *value = graph.read_value({entry.value_block, entry.value_item}, &entry.row))
+				add_to_sample(sample, value, entry.norm);
 }
 
 /* Enough rows for the centre, and for the model if nodes have codes. */
@@ -267,15 +262,16 @@ PendingSample sample_pending(Relation index, const MetaPage &meta, const IndexHa
 		.sum = static_cast<double *>(palloc0(sizeof(double) * dims)),
 		.summed = 0,
 		.choice = ReservoirSample(static_cast<uint32>(rows), meta.format.rotation_seed),
-		.value = palloc(handle->value_bytes(nullptr)),
 		.wide = static_cast<float *>(palloc(sizeof(float) * dims)),
 	};
+	PageGraph graph;
+	graph.init(index, handle, CurrentMemoryContext);
 	PendingCopy copy = make_pending_copy(meta.format);
 	for (BlockNumber block = meta.state.pending_head; block != InvalidBlockNumber && sample.choice.seen() < enough;
 		 block = copy.next) {
 		if (!copy_pending_page(meta.format, index, block, &copy))
 			break;
-		add_page_to_sample(index, copy, sample);
+		add_page_to_sample(graph, copy, sample);
 		CHECK_FOR_INTERRUPTS();
 	}
 	return sample;
@@ -291,10 +287,9 @@ const float *mean_of(const PendingSample &sample)
 }
 
 /* Of the rows left, that is: the chain has entries of rows that died, too. */
-bool has_enough_rows(const PendingSample &sample, uint64 pending)
+bool has_enough_rows(const MetaPage &meta, const PendingSample &sample, uint64 pending)
 {
-	return !sample.handle->compact() || sample.choice.seen() >= kFewestRowsToLearnFrom ||
-		   pending >= kMostAwaited * kFewestRowsToLearnFrom;
+	return sample.choice.seen() >= rows_to_learn_from(meta) || pending >= kMostAwaited * kFewestRowsToLearnFrom;
 }
 
 /* Before the first row enters an empty graph: the mean of the pending rows
@@ -306,7 +301,7 @@ bool learn_codes(Relation index, const MetaPage &meta, const IndexHandle *handle
 	const PendingSample sample = sample_pending(index, meta, handle);
 	if (sample.summed == 0)
 		return true;
-	if (!has_enough_rows(sample, pending_rows(index, meta.state, meta.format)))
+	if (!has_enough_rows(meta, sample, pending_rows(index, meta.state, meta.format)))
 		return false;
 	const ValueRef centre =
 		write_centre(index, false, handle->has_space() ? mean_of(sample) : nullptr, meta.format.dims);
@@ -396,9 +391,18 @@ uint64 merge_within(Relation index, const MergeLimits &limits)
 
 } /* namespace */
 
+/* The default format never keeps rows waiting. Its codes need only a centre. */
+uint32 rows_to_learn_from(const MetaPage &meta)
+{
+	if (meta.format.compact == 0)
+		return 0;
+	const bool is_rabitq = static_cast<QuantizerKind>(meta.codes.kind) == QuantizerKind::kRabitq;
+	return meta.format.rounded() && is_rabitq ? 1 : kFewestRowsToLearnFrom;
+}
+
 bool waits_for_codes(const MetaPage &meta, uint64 pending)
 {
-	return meta.format.compact != 0 && meta.state.centre_version == 0 && pending < kFewestRowsToLearnFrom;
+	return meta.state.centre_version == 0 && pending < rows_to_learn_from(meta);
 }
 
 uint64 merge_pending_locked(Relation index, uint64 max_rows, TimestampTz until)

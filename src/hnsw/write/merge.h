@@ -22,6 +22,9 @@ extern "C" {
 
 namespace vecext::hnsw {
 
+/* The rows that an empty graph needs for its nodes' codes; 0 if they have none. */
+uint32 rows_to_learn_from(const MetaPage &meta);
+
 /* Whether rows stay pending although there are `pending` of them. */
 bool waits_for_codes(const MetaPage &meta, uint64 pending);
 

@@ -3,8 +3,6 @@
  */
 #include "hnsw/write/pending_copy.h"
 
-#include "hnsw/pages/value_pages.h"
-
 namespace vecext::hnsw {
 
 PendingCopy make_pending_copy(const IndexFormat &format)
@@ -31,17 +29,13 @@ bool copy_pending_page(const IndexFormat &format, Relation index, BlockNumber bl
 	return pending;
 }
 
-bool load_pending_value(Relation index, const PendingEntry &entry, IndexedValue *value)
+bool load_pending_value(PageGraph &graph, const PendingEntry &entry, IndexedValue *value)
 {
-	const ValueRef ref = {entry.value_block, entry.value_item};
-	const uint32 bytes = stored_value_bytes(index, ref);
-	if (bytes == 0)
+	const void *read = graph.read_value({entry.value_block, entry.value_item}, &entry.row);
+	if (read == nullptr)
 		return false;
-	void *data = palloc(bytes);
-	uint32 copied = 0;
-	if (!copy_value(index, ref, &entry.row, data, bytes, &copied))
-		return false;
-	*value = {{data, entry.norm}, copied};
+	const uint32 bytes = graph.handle().value_bytes(read);
+	*value = {{memcpy(palloc(bytes), read, bytes), entry.norm}, bytes};
 	return true;
 }
 

@@ -4,6 +4,7 @@
 #pragma once
 
 #include "hnsw/pages/indexed_value.h"
+#include "hnsw/pages/page_graph.h"
 
 namespace vecext::hnsw {
 
@@ -22,6 +23,6 @@ PendingCopy make_pending_copy(const IndexFormat &format);
 bool copy_pending_page(const IndexFormat &format, Relation index, BlockNumber block, PendingCopy *copy);
 
 /* Reads the value of an entry into the current context. False if it is not there any more. */
-bool load_pending_value(Relation index, const PendingEntry &entry, IndexedValue *value);
+bool load_pending_value(PageGraph &graph, const PendingEntry &entry, IndexedValue *value);
 
 } /* namespace vecext::hnsw */

@@ -18,7 +18,7 @@ void make_shortlist(NeighbourSearch &search, const PendingEntry &entry, Shortlis
 	shortlist->count = 0;
 	shortlist->reach = std::numeric_limits<float>::infinity();
 	IndexedValue value = {};
-	if (!load_pending_value(search.graph().index(), entry, &value))
+	if (!load_pending_value(search.graph(), entry, &value))
 		return;
 	search.begin(value);
 	FoundNode *nodes = nullptr;

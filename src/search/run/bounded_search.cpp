@@ -2,7 +2,6 @@
  * bounded_search.cpp: see bounded_search.h.
  */
 #include <algorithm>
-#include <limits>
 
 #include "search/run/bounded_search.h"
 
@@ -13,6 +12,7 @@ extern "C" {
 #include "hnsw/search/exhaustive.h"
 #include "hnsw/search/query_arena.h"
 #include "hnsw/search/result_pages.h"
+#include "search/run/best_rows.h"
 #include "search/run/row_check.h"
 
 namespace vecext::search {
@@ -75,63 +75,31 @@ void take_members(const SearchPlan &plan, BoundedMember *heap, uint32 size, uint
 	hnsw::announce_node_pages(plan.index->reader, {nodes, known});
 }
 
-/* The index's value is the table's, and needs no detoasting. False if the row fails or is invisible. */
-bool read_member(const SearchPlan &plan, const ScanQuery &query, const BoundedMember &member,
-				 FilteredCounters &counters, FilteredRow *row)
+/* The index's value needs no detoasting. */
+void read_member(const SearchPlan &plan, const BoundedMember &member, FilteredCounters &counters, BestRows &best)
 {
 	if (!fetch_row(plan, member.row, plan.probe) ||
 		!passes(plan, counters, member.recheck ? plan.quals : plan.rest, plan.probe))
-		return false;
-	float distance = 0;
-	*row = {std::numeric_limits<double>::infinity(), hnsw::row_of(plan.probe->tts_tid), DistanceRank::kNumber};
+		return;
 	counters.distances++;
-	if (hnsw::distance_of_node(plan.index->reader, plan.index->query, member.bound.node, member.row, &distance)) {
-		row->distance = distance;
-		return true;
-	}
-	double measured = 0;
-	MemoryContext caller = MemoryContextSwitchTo(plan.filter_context->ecxt_per_tuple_memory);
-	row->rank = distance_of_row(plan, query, plan.probe, &measured);
-	MemoryContextSwitchTo(caller);
-	ResetExprContext(plan.filter_context);
-	if (row->rank == DistanceRank::kNumber)
-		row->distance = measured;
-	return true;
-}
-
-/* Whether no member with this bound, or a greater one, can come before a row. */
-bool comes_before(const FilteredRow &row, const BoundedMember &member)
-{
-	return member.bound.node != hnsw::kNoNode &&
-		   (row.rank < DistanceRank::kNumber ||
-			(row.rank == DistanceRank::kNumber && row.distance < member.bound.least));
-}
-
-/* Adds a row to a max-heap of at most `sought`. False if one had to leave. */
-bool keep_nearest(ArenaVector<FilteredRow> &rows, const FilteredRow &row, uint32 sought)
-{
-	const auto is_nearer = [](const FilteredRow &a, const FilteredRow &b) { return is_farther(b, a); };
-	rows.push_back(row);
-	std::push_heap(rows.begin(), rows.end(), is_nearer);
-	if (rows.size() <= sought)
-		return true;
-	std::pop_heap(rows.begin(), rows.end(), is_nearer);
-	rows.pop_back();
-	return false;
+	hnsw::IndexDistance distance = {};
+	if (hnsw::distance_of_node(plan.index->reader, plan.index->query, member.bound.node, member.row, &distance))
+		best.add(distance);
+	else
+		best.add_from_table();
 }
 
 struct NearestOfIndex {
 	const SearchPlan &plan;
 	FilteredCounters &counters;
-	ArenaVector<FilteredRow> &rows;
-	uint32 sought;
+	BestRows best;
 
-	static float take(void *state, const hnsw::RowId &row, float distance)
+	static float take(void *state, const hnsw::RowId &row, hnsw::IndexDistance distance)
 	{
-		auto &[plan, counters, rows, sought] = *static_cast<NearestOfIndex *>(state);
+		auto &[plan, counters, best] = *static_cast<NearestOfIndex *>(state);
 		if (fetch_row(plan, row, plan.probe) && passes_filter(plan, counters, plan.probe))
-			keep_nearest(rows, {distance, hnsw::row_of(plan.probe->tts_tid), DistanceRank::kNumber}, sought);
-		return rows.size() < sought ? std::numeric_limits<float>::infinity() : static_cast<float>(rows[0].distance);
+			best.add(distance);
+		return best.horizon();
 	}
 };
 
@@ -163,18 +131,18 @@ bool search_whole_index(const SearchPlan &plan, const ScanQuery &query, const hn
 	if (!query.probing.everything || !index_has_order(plan, query, meta, batch) || !(in_copy || index_pages_pay(plan)))
 		return false;
 	hnsw::prepare_for_copy(index, meta, query.value, query.is_null);
-	NearestOfIndex nearest = {plan, counters, batch.rows, sought};
+	NearestOfIndex nearest = {plan, counters, {plan, query, sought}};
 	const bool ended = hnsw::search_exhaustively(index, meta, in_copy, {NearestOfIndex::take, &nearest});
 	counters.codes += index->layer.counters.estimates;
 	counters.nodes_visited += index->layer.counters.nodes_visited;
 	counters.distances += index->layer.counters.nodes_visited + index->pending_counters.exact_distances;
 	counters.pending_rows += index->pending_counters.entries;
-	batch.complete = batch.rows.size() < sought;
+	batch.complete = nearest.best.lacking() > 0;
 	/* Only the table has the rows without a distance, which come last. */
-	if (ended && (!batch.complete || meta.state.unindexed == 0))
-		return true;
-	batch.rows.clear();
-	return false;
+	if (!ended || (batch.complete && meta.state.unindexed != 0))
+		return false;
+	nearest.best.finish(batch.rows);
+	return true;
 }
 
 bool search_by_bounds(const SearchPlan &plan, const ScanQuery &query, const hnsw::MetaPage &meta,
@@ -197,23 +165,23 @@ bool search_by_bounds(const SearchPlan &plan, const ScanQuery &query, const hnsw
 		return false;
 	counters.codes += count;
 	batch.way = hnsw::GraphWay::kCopy;
-	batch.complete = true;
 
-	ArenaVector<FilteredRow> &rows = batch.rows; /* a max-heap */
+	const auto is_beyond_range = [&](const BoundedMember &member) { return member.bound.least > batch.coverage.range; };
+	count = std::remove_if(waiting, waiting + count, is_beyond_range) - waiting;
 	std::make_heap(waiting, waiting + count, is_read_later);
+	BestRows best(plan, query, sought);
 	uint32 taken = 0; /* off the heap, and not read yet; never more than are still lacking, or one */
-	while (count > 0 && (rows.size() < sought || !comes_before(rows[0], waiting[0]))) {
+	while (count > 0 && waiting[0].bound.least <= best.horizon()) {
 		CHECK_FOR_INTERRUPTS();
 		if (taken == 0) {
-			taken = std::clamp(sought - rows.size(), 1U, std::min(count, kMostAnnounced));
+			taken = std::clamp(best.lacking(), 1U, std::min(count, kMostAnnounced));
 			take_members(plan, waiting, count, taken);
 		}
 		taken--;
-		FilteredRow row;
-		if (read_member(plan, query, waiting[--count], counters, &row) && !keep_nearest(rows, row, sought))
-			batch.complete = false;
+		read_member(plan, waiting[--count], counters, best);
 	}
-	batch.complete = batch.complete && count == 0;
+	batch.complete = best.has_all() && count == 0;
+	best.finish(batch.rows);
 	return true;
 }
 
