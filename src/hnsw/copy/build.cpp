@@ -1,6 +1,8 @@
 /*
  * build.cpp: see build.h.
  */
+#include <algorithm>
+
 #include "hnsw/copy/build.h"
 
 extern "C" {
@@ -27,7 +29,7 @@ uint64 estimated_records(Relation index, const MetaPage &meta, const CopyEntry &
 }
 
 /* The index can double before its copy must be built anew. Unused capacity costs only its tables. */
-packed::Shape shape_for(Relation index, const IndexFormat &format, uint64 records)
+packed::Shape shape_for(Relation index, const IndexFormat &format, uint64 records, bool lean)
 {
 	constexpr uint64 kLeastRoom = 8192, kMost = PG_UINT32_MAX - 1;
 	const uint64 blocks = RelationGetNumberOfBlocks(index);
@@ -36,7 +38,7 @@ packed::Shape shape_for(Relation index, const IndexFormat &format, uint64 record
 		.groups = (format.slots[0] + packed::kGroupSlots - 1) / packed::kGroupSlots,
 		.records = static_cast<uint32>(Min(2 * records + kLeastRoom, kMost)),
 		.nodes = static_cast<uint32>(Min((2 * blocks + kLeastRoom) << format.slot_bits, kMost)),
-		.lean = false,
+		.lean = lean,
 	};
 }
 
@@ -44,16 +46,20 @@ void request_copy(Relation index, const EntryRef &ref, int level)
 {
 	const MetaPage meta = read_meta(index);
 	const uint64 records = estimated_records(index, meta, *ref.entry);
-	const packed::Shape graph = shape_for(index, meta.format, records);
-	const CopyShape shape = {graph, RecoveryInProgress() ? graph.nodes >> meta.format.slot_bits : 0};
+	/* A lean copy spares a compact index the pages of a node's neighbours. An inline one does not read those. */
+	const bool shrinks = ref.entry->shape.can_shrink && ref.entry->lacked_room();
+	const packed::Shape graph = shape_for(index, meta.format, records, meta.format.exact_in_heap() || shrinks);
+	const CopyShape shape = {graph, RecoveryInProgress() ? graph.nodes >> meta.format.slot_bits : 0,
+							 meta.format.compact != 0 && !graph.lean};
 	const uint64 bytes = copy_bytes(shape, static_cast<uint32>(Min(records, graph.records)));
 	request_segment(ref, shape, bytes);
 	const Refusal refusal = ref.entry->refusal;
 	if (!ref.is_current() && refusal != Refusal::kNone)
-		ereport(level, (errmsg("hnsw index \"%s\" gets no packed copy: %s", RelationGetRelationName(index),
-							   refusal_text(refusal)),
-						errdetail("The copy needs about %llu MB. Searches read the index's pages instead.",
-								  static_cast<unsigned long long>(bytes >> 20))));
+		ereport(level, (errmsg("hnsw index \"%s\" gets no %s copy: %s", RelationGetRelationName(index),
+							   shape.can_shrink ? "full packed" : "packed", refusal_text(refusal)),
+						errdetail("The copy needs about %llu MB. %s", static_cast<unsigned long long>(bytes >> 20),
+								  shape.can_shrink ? "A lean one is tried instead."
+												   : "Searches read the index's pages instead.")));
 }
 
 /* Inserts change the metapage without kGraphLock, so the stamp is taken under the page's lock. */
@@ -105,8 +111,7 @@ void take_turn(Relation index, CopyState state)
 
 bool can_have_copy(Relation index, const IndexFormat &format)
 {
-	return format.pending_bits != 0 && !format.exact_in_heap() && format.dims <= packed::kMostDims &&
-		   RelationIsPermanent(index);
+	return format.pending_bits != 0 && format.dims <= packed::kMostDims && RelationIsPermanent(index);
 }
 
 bool may_have_copy(Relation index)
@@ -121,11 +126,38 @@ uint64 estimated_nodes(Relation index, const MetaPage &meta)
 	return Max(meta.state.node_count, static_cast<uint64>(Max(index->rd_rel->reltuples, 0)));
 }
 
+bool is_worth_a_copy(Relation index, const IndexFormat &format, uint64 rows)
+{
+	/* A copy takes at least one extent, and an entry. A quarter of the entries stay for large indexes. */
+	constexpr uint64 kFewestRows = 1000, kFewestElements = kExtentBytes / sizeof(float);
+	if (rows >= kRowsOfLargeIndex || option_copy(index) == CopyOption::kKeep)
+		return true;
+	if (rows < kFewestRows || (rows * format.dims < kFewestElements && !hnsw_exact_search) ||
+		copy_directory() == nullptr)
+		return false;
+	const uint32 now = now_in_seconds();
+	const auto is_in_use = [&](const CopyEntry &entry) { return entry.has_segment() && !is_idle(entry, now); };
+	return std::ranges::count_if(copy_directory()->in_use(), is_in_use) < int64{kMostCopies} / 4 * 3;
+}
+
+bool drop_needlessly_lean(const EntryRef &ref, const IndexFormat &format)
+{
+	if (ref.state() != CopyState::kReady || !ref.entry->shape.graph.lean || format.exact_in_heap() ||
+		ref.entry->refused_under == copy_memory)
+		return false;
+	drop_copy(ref);
+	return true;
+}
+
 bool build_copy_for_a_while(Relation index, int level)
 {
 	const EntryRef ref = find_entry(index);
 	if (ref.state() == CopyState::kWanted || ref.state() == CopyState::kRequested)
 		request_copy(index, ref, level);
+	const auto shrinks = [&] { return !ref.is_current() && ref.entry->shape.can_shrink && ref.entry->lacked_room(); };
+	const auto want_another = [&] { return advance_entry(find_entry(index), CopyState::kAbsent, CopyState::kWanted); };
+	if (ref.entry != nullptr && shrinks())
+		return want_another();
 	if (ref.state() != CopyState::kBuilding || !pages::lock_writer_unless_vacuum(index))
 		return false;
 	const uint32 least_records = ref.entry->least_records;
@@ -133,8 +165,7 @@ bool build_copy_for_a_while(Relation index, int level)
 	take_turn(index, CopyState::kBuilding);
 	PAUSE_POINT("copy turn");
 	const bool too_small = !ref.is_current() && ref.entry->least_records > least_records;
-	return ref.state() == CopyState::kBuilding ||
-		   (too_small && advance_entry(find_entry(index), CopyState::kAbsent, CopyState::kWanted));
+	return ref.state() == CopyState::kBuilding || ((too_small || shrinks()) && want_another());
 }
 
 void follow_replay_for_a_while(Relation index)
@@ -148,6 +179,7 @@ void build_copy(Relation index, int level)
 	const MetaPage meta = read_meta(index);
 	if (!can_have_copy(index, meta.format) || !may_have_copy(index) || meta.state.entry_point == kNoNode)
 		return;
+	drop_needlessly_lean(find_entry(index), meta.format);
 	const EntryRef ref = find_or_add_entry(index);
 	if (ref.entry == nullptr)
 		return;

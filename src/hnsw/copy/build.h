@@ -17,6 +17,15 @@ bool may_have_copy(Relation index);
 /* The nodes of level 0. The metapage does not count those that were inserted directly. */
 uint64 estimated_nodes(Relation index, const MetaPage &meta);
 
+/* From so many rows on, the first search asks for a copy. */
+constexpr uint64 kRowsOfLargeIndex = 10000;
+
+/* Whether an index of so many rows gets a copy without hnsw_prewarm(). */
+bool is_worth_a_copy(Relation index, const IndexFormat &format, uint64 rows);
+
+/* Drops a copy that is lean for lack of room if vecext.copy_memory has changed since. True then. */
+bool drop_needlessly_lean(const EntryRef &ref, const IndexFormat &format);
+
 /* One turn, if a copy is wanted or half built. True if there is more to do. It leaves the index to a
  * running VACUUM. A refusal is reported at `level`. */
 bool build_copy_for_a_while(Relation index, int level);

@@ -10,6 +10,8 @@ extern "C" {
 #include "utils/timestamp.h"
 }
 
+#include "pg/injection.h"
+
 namespace vecext::hnsw {
 
 int copy_memory = kCopyMemoryAuto;
@@ -62,6 +64,20 @@ CopyEntry *entry_to_take(CopyDirectory &directory)
 	return oldest;
 }
 
+/* Drops an idle copy if all entries have one. */
+void free_an_entry(uint32 now)
+{
+	CopyEntry *idle = nullptr;
+	for (CopyEntry &entry : copy_directory()->entries) {
+		if (entry.state <= CopyState::kWanted)
+			return;
+		if (is_idle(entry, now))
+			idle = &entry;
+	}
+	if (idle != nullptr)
+		drop_copy({idle, idle->generation});
+}
+
 /* The generation changes before and after, so that find_entry() never pairs one with the wrong file. */
 void assign_entry(CopyEntry &entry, const pg::RelationFile &file, uint32 now)
 {
@@ -99,6 +115,22 @@ uint32 now_in_seconds()
 	return static_cast<uint32>(GetCurrentTimestamp() / USECS_PER_SEC);
 }
 
+bool is_idle(const CopyEntry &entry, uint32 now)
+{
+	constexpr uint32 kIdleSeconds = 600;
+	return !entry.keep && entry.last_used + TEST_SETTING("copy_idle_seconds", kIdleSeconds) <= now;
+}
+
+bool CopyEntry::is_refused(uint32 now) const
+{
+	return now < quiet_until && refused_under == copy_memory;
+}
+
+bool CopyEntry::lacked_room() const
+{
+	return (refusal == Refusal::kOverLimit || refusal == Refusal::kLowMemory) && refused_under == copy_memory;
+}
+
 EntryRef find_entry(const pg::RelationFile &file)
 {
 	CopyDirectory *directory = copy_directory();
@@ -124,6 +156,7 @@ EntryRef find_or_add_entry(Relation index)
 	if (ref.entry != nullptr || copy_directory() == nullptr)
 		return ref;
 	const uint32 now = now_in_seconds();
+	free_an_entry(now);
 	with_directory([&](CopyDirectory &directory) {
 		ref = find_entry(index);
 		CopyEntry *entry = ref.entry == nullptr ? entry_to_take(directory) : nullptr;
@@ -165,7 +198,7 @@ void drop_copy(const EntryRef &ref, Refusal refusal)
 		entry.records_read = 0;
 		entry.refusal = refusal;
 		entry.refused_under = copy_memory;
-		entry.quiet_until = quiet_until;
+		entry.quiet_until = entry.shape.can_shrink && entry.lacked_room() ? 0 : quiet_until;
 		directory.drops++;
 		keeper = directory.keeper;
 	});

@@ -39,12 +39,13 @@ enum class Refusal : uint8 { kNone, kOverLimit, kLowMemory, kNoKeeper, kNoSegmen
 struct CopyShape {
 	packed::Shape graph;
 	uint32 replayed_blocks; /* on a standby, block numbers lie below this; 0 on a primary */
+	bool can_shrink = false;        /* a lean copy can take its place */
 };
 
 struct CopyEntry {
 	std::atomic<Oid> file; /* with the next two: the index's file */
 	Oid tablespace, database;
-	std::atomic<Oid> index;         /* for the follower; invalid until a search on a standby has asked for it */
+	std::atomic<Oid> index;         /* for the follower; invalid until a search has asked for it */
 	std::atomic<uint32> generation; /* grows whenever a copy is dropped or the entry changes hands */
 	std::atomic<CopyState> state;
 	std::atomic<Refusal> refusal;
@@ -65,6 +66,8 @@ struct CopyEntry {
 	std::atomic<uint64> records_read; /* on pages, since the last copy */
 	std::atomic<uint64> copy_searches, page_searches;
 
+	bool is_refused(uint32 now) const;
+	bool lacked_room() const;
 	bool has_segment() const { return state >= CopyState::kBuilding; }
 };
 
@@ -86,7 +89,7 @@ struct CopyDirectory {
 	std::span<CopyEntry> in_use() { return {entries, used.load()}; }
 };
 
-/* vecext.copy_memory, in megabytes; kCopyMemoryAuto: as shared_buffers. */
+/* vecext.copy_memory, in megabytes; kCopyMemoryAuto: up to a quarter of the memory. */
 constexpr int kCopyMemoryAuto = -1;
 extern int copy_memory;
 
@@ -103,6 +106,9 @@ template <class Work> void with_directory(Work work)
 }
 
 uint32 now_in_seconds();
+
+/* Whether a copy gives way to another one. */
+bool is_idle(const CopyEntry &entry, uint32 now);
 
 /* An entry, for as long as its generation stays. */
 struct EntryRef {
@@ -121,14 +127,14 @@ struct EntryRef {
 EntryRef find_entry(const pg::RelationFile &file);
 EntryRef find_entry(Relation index);
 
-/* Makes an entry if there is none. It may take that of another index without a copy. */
+/* Makes an entry if there is none. It may take that of another index without a copy, or with an idle one. */
 EntryRef find_or_add_entry(Relation index);
 
 /* Moves an entry from one state to the next. False if it was not in the first. */
 bool advance_entry(const EntryRef &ref, CopyState from, CopyState to);
 
 /* Makes a copy absent at once, in whatever state it is. The keeper then frees its memory. After a
- * refusal, searches do not ask for it again for some minutes, unless vecext.copy_memory changes. */
+ * refusal, searches do not ask for it again for some minutes, unless vecext.copy_memory changes or it can shrink. */
 void drop_copy(const EntryRef &ref, Refusal refusal = Refusal::kNone);
 
 /* Accounts for a copy that is about to touch `more` bytes, `total` in all. */

@@ -28,7 +28,7 @@ namespace vecext::hnsw {
 namespace {
 
 constexpr long kFollowerNapMilliseconds = 5;
-constexpr int kFollowerIdleMilliseconds = 2000;
+constexpr int kFollowerIdleMilliseconds = 2000, kBuilderIdleMilliseconds = 50;
 /* A copy that was not searched for so long only collects its changes. */
 constexpr uint32 kFollowedSeconds = 60;
 
@@ -60,12 +60,15 @@ bool needs_follower(const EntryRef &ref)
 	if (state != CopyState::kReady)
 		return true;
 	const SharedCopy *copy = find_copy(ref);
-	return copy != nullptr && replay_backlog(*copy) > 0 && now_in_seconds() < ref.entry->last_used + kFollowedSeconds;
+	return copy != nullptr && copy->follows_replay() && replay_backlog(*copy) > 0 &&
+		   now_in_seconds() < ref.entry->last_used + kFollowedSeconds;
 }
 
-/* The caller has locked the entry's index, which may be gone or have another file by now. */
-void work_on_entry(const EntryRef &ref, Oid relid)
+/* The caller has locked the entry's index, which may be gone or have another file by now. False if VACUUM
+ * has the index; a later search asks again. */
+bool work_on_entry(const EntryRef &ref, Oid relid)
 {
+	bool worked = true;
 	Relation index = try_relation_open(relid, NoLock);
 	InvalidateCatalogSnapshot(); /* replay of a VACUUM would conflict with it */
 	if (index == nullptr || find_entry(index) != ref)
@@ -73,25 +76,27 @@ void work_on_entry(const EntryRef &ref, Oid relid)
 	else if (ref.state() == CopyState::kReady)
 		follow_replay_for_a_while(index);
 	else
-		build_copy_for_a_while(index, LOG);
+		worked = build_copy_for_a_while(index, LOG) || ref.state() != CopyState::kBuilding;
 	if (index != nullptr)
 		relation_close(index, NoLock);
+	return worked;
 }
 
-/* False if replay has locked the index, or waits to. */
+/* False also if replay or a session has locked the index, or waits to. */
 bool follow_in_transaction(const EntryRef &ref)
 {
 	const Oid relid = ref.entry->index;
 	SetCurrentStatementStartTimestamp();
 	StartTransactionCommand();
-	const bool locked = relid != InvalidOid && ConditionalLockRelationOid(relid, AccessShareLock);
-	if (locked) {
+	const bool may_stay = RecoveryInProgress() || !pages::database_is_claimed();
+	bool worked = may_stay && relid != InvalidOid && ConditionalLockRelationOid(relid, AccessShareLock);
+	if (worked) {
 		pgstat_report_activity(STATE_RUNNING, "updating the packed copy of an hnsw index");
-		work_on_entry(ref, relid);
+		worked = work_on_entry(ref, relid);
 	}
 	CommitTransactionCommand();
 	pgstat_report_activity(STATE_IDLE, nullptr);
-	return locked;
+	return worked;
 }
 
 /* One turn for each copy that needs it. False if none had one. */
@@ -100,7 +105,7 @@ bool follow_each_copy()
 	bool worked = false;
 	for (CopyEntry &entry : copy_directory()->in_use()) {
 		const EntryRef ref = {&entry, entry.generation};
-		if (RecoveryInProgress() && needs_follower(ref) && follow_in_transaction(ref))
+		if (needs_follower(ref) && follow_in_transaction(ref))
 			worked = true;
 	}
 	return worked;
@@ -108,9 +113,9 @@ bool follow_each_copy()
 
 void follow_copies()
 {
+	const int patience = RecoveryInProgress() ? kFollowerIdleMilliseconds : kBuilderIdleMilliseconds;
 	TimestampTz worked_at = GetCurrentTimestamp();
-	while (RecoveryInProgress() &&
-		   !TimestampDifferenceExceeds(worked_at, GetCurrentTimestamp(), kFollowerIdleMilliseconds)) {
+	while (!TimestampDifferenceExceeds(worked_at, GetCurrentTimestamp(), patience)) {
 		if (ConfigReloadPending != 0) {
 			ConfigReloadPending = 0;
 			ProcessConfigFile(PGC_SIGHUP);

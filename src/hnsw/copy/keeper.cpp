@@ -27,8 +27,6 @@ namespace vecext::hnsw {
 namespace {
 
 constexpr long kKeeperNapMilliseconds = 1000, kMillisecondsBetweenWalReads = 20;
-/* A copy that was searched more recently never gives way to another. */
-constexpr uint32 kIdleSeconds = 600;
 /* Copies grow only while a fifth of the memory stays available. Below a tenth they are dropped. */
 constexpr uint64 kReserveDivisor = 5, kShortageDivisor = 10;
 
@@ -45,7 +43,9 @@ uint64 copy_limit(const MachineMemory &memory)
 {
 	if (copy_memory != kCopyMemoryAuto)
 		return static_cast<uint64>(copy_memory) << 20;
-	return Min(static_cast<uint64>(NBuffers) * BLCKSZ, memory.total / 4);
+	/* Shared buffers look like available memory until they are first used. */
+	const uint64 promised = static_cast<uint64>(NBuffers) * BLCKSZ + memory.total / kReserveDivisor;
+	return Min(memory.total / 4, memory.total - Min(promised, memory.total));
 }
 
 void free_dropped_copies()
@@ -141,8 +141,7 @@ uint64 idle_bytes()
 	const uint32 now = now_in_seconds();
 	uint64 bytes = 0;
 	for (const HeldCopy &held : held_copies)
-		if (held.ref.is_current() && !held.ref.entry->keep &&
-			held.ref.entry->last_used + TEST_SETTING("copy_idle_seconds", kIdleSeconds) <= now)
+		if (held.ref.is_current() && is_idle(*held.ref.entry, now))
 			bytes += held.ref.entry->reserved;
 	return bytes;
 }

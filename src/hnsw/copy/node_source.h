@@ -6,6 +6,7 @@
  */
 #pragma once
 
+#include "hnsw/pages/node_codes.h"
 #include "hnsw/pages/page_graph.h"
 #include "pages/inspect.h"
 
@@ -17,6 +18,12 @@ public:
 	NodeSource(PageGraph &graph, BufferAccessStrategy strategy)
 		: graph_(graph), strategy_(strategy), image_(static_cast<char *>(palloc(BLCKSZ)))
 	{
+		const IndexHandle &handle = graph.handle();
+		if (!handle.format.exact_in_heap())
+			return;
+		const Quantizer *model = hold_quantizer(graph.index(), read_meta(graph.index()), CurrentMemoryContext);
+		coder_.init(handle.format, model, CurrentMemoryContext);
+		decoded_ = palloc(handle.value_bytes(nullptr));
 	}
 
 	/* Its bytes are null if there is no such node. They are valid until the next call. */
@@ -36,6 +43,8 @@ public:
 	Value value(ConstNodeRecord record)
 	{
 		const NodeHeader &header = record.header();
+		if (decoded_ != nullptr) /* only the table has it, so the code stands in */
+			return {decoded_, coder_.decode(record.value(), decoded_)};
 		if (!graph_.handle().format.values_apart())
 			return {record.value(), header.norm};
 		return {graph_.read_value({header.value_block, header.value_item}, nullptr), header.norm};
@@ -61,6 +70,8 @@ private:
 	PageGraph &graph_;
 	BufferAccessStrategy strategy_;
 	char *image_;
+	NodeCoder coder_;
+	void *decoded_ = nullptr;
 	BlockNumber block_ = InvalidBlockNumber;
 };
 

@@ -20,10 +20,6 @@ namespace vecext::hnsw {
 
 namespace {
 
-/* A smaller index lies in the processor's caches, and is not worth a worker and a segment. */
-constexpr uint64 kFewestNodesForCopy = 10000;
-/* An exact search reads all nodes, so it gains much sooner. */
-constexpr uint64 kFewestNodesForExactSearch = 1000;
 /* So many pending rows cost a search about a tenth of its time. */
 constexpr uint64 kPendingRowsBesideCopy = 128;
 constexpr uint32 kSecondsBetweenRequests = 2;
@@ -43,17 +39,16 @@ bool has_current_stamp(Relation index, const CopyEntry &entry)
 bool is_turn_to_ask(CopyEntry &entry, uint32 now)
 {
 	uint32 asked_at = entry.asked_at;
-	const bool is_refused = now < entry.quiet_until && entry.refused_under == copy_memory;
-	return !is_refused && now >= asked_at + kSecondsBetweenRequests &&
+	return !entry.is_refused(now) && now >= asked_at + kSecondsBetweenRequests &&
 		   entry.asked_at.compare_exchange_strong(asked_at, now);
 }
 
-/* Searches have read as many records on pages as a build would. */
-bool is_copy_due(Relation index, const MetaPage &meta, CopyEntry &entry, uint64 records)
+/* In a small index, searches must have read some times as many records as a build would. */
+bool is_copy_due(CopyEntry &entry, uint64 rows, uint64 records)
 {
+	constexpr uint64 kReadsPerRow = 4;
 	const uint64 read = entry.records_read += records;
-	return meta.state.entry_point != kNoNode &&
-		   (entry.keep || entry.state != CopyState::kAbsent || read >= estimated_nodes(index, meta));
+	return entry.keep || entry.state != CopyState::kAbsent || rows >= kRowsOfLargeIndex || read >= kReadsPerRow * rows;
 }
 
 /* A session of a pool may never come back to the index whose copy was dropped. */
@@ -70,6 +65,8 @@ const char *graph_way_text(GraphWay way)
 	switch (way) {
 	case GraphWay::kCopy:
 		return "copy";
+	case GraphWay::kLeanCopy:
+		return "lean copy";
 	case GraphWay::kOff:
 		return "pages (copy is off)";
 	case GraphWay::kOtherIndex:
@@ -113,11 +110,13 @@ OpenCopy open_copy(Relation index, const IndexHandle &handle, bool serves_search
 		drop_copy(copy->ref);
 		return {GraphWay::kNotBuilt, nullptr};
 	}
+	if (drop_needlessly_lean(copy->ref, handle.format))
+		return {GraphWay::kNotBuilt, nullptr};
 	if (copy->header->centre_version != handle.centre_version)
 		return {GraphWay::kChanged, nullptr};
 	if (!keep_up_with_replay(index, handle, *copy))
 		return {copy->ref.is_current() ? GraphWay::kBehind : GraphWay::kNotBuilt, nullptr};
-	return {GraphWay::kCopy, copy};
+	return {copy->graph.shape.lean ? GraphWay::kLeanCopy : GraphWay::kCopy, copy};
 }
 
 void count_search(Relation index, const MetaPage &meta, GraphWay way, uint64 records, uint64 pending)
@@ -125,45 +124,49 @@ void count_search(Relation index, const MetaPage &meta, GraphWay way, uint64 rec
 	if (way == GraphWay::kOtherIndex)
 		return;
 	const bool keep = option_copy(index) == CopyOption::kKeep;
-	const uint64 fewest = hnsw_exact_search ? kFewestNodesForExactSearch : kFewestNodesForCopy;
+	const uint64 rows = estimated_nodes(index, meta) + pending;
+	const bool used_copy = way == GraphWay::kCopy || way == GraphWay::kLeanCopy;
 	const bool wants_copy =
-		(way == GraphWay::kNotBuilt || way == GraphWay::kRefused) && (keep || estimated_nodes(index, meta) >= fewest);
+		(way == GraphWay::kNotBuilt || way == GraphWay::kRefused) && is_worth_a_copy(index, meta.format, rows);
 	const EntryRef ref = wants_copy ? find_or_add_entry(index) : find_entry(index);
 	if (ref.entry == nullptr)
 		return;
 	CopyEntry &entry = *ref.entry;
-	(way == GraphWay::kCopy ? entry.copy_searches : entry.page_searches)++;
-	if (way != GraphWay::kCopy && way != GraphWay::kBehind && !wants_copy)
+	(used_copy ? entry.copy_searches : entry.page_searches)++;
+	if (!used_copy && way != GraphWay::kBehind && !wants_copy)
 		return;
 	const uint32 now = now_in_seconds();
 	if (entry.last_used != now || entry.keep != keep) {
 		entry.last_used = now;
 		entry.keep = keep;
 	}
-	const bool needs_worker = wants_copy ? is_copy_due(index, meta, entry, records)
-										 : way == GraphWay::kBehind || merges_early(index, pending);
-	if (!needs_worker || !is_turn_to_ask(entry, now))
+	if (wants_copy && !is_copy_due(entry, rows, records + pending))
 		return;
-	if (wants_copy)
+	const bool builds = wants_copy && meta.state.entry_point != kNoNode, merges = merges_early(index, pending);
+	if (!(builds || merges || way == GraphWay::kBehind) || !is_turn_to_ask(entry, now))
+		return;
+	if (builds)
 		advance_entry(ref, CopyState::kAbsent, CopyState::kWanted);
-	if (RecoveryInProgress())
+	if (builds || way == GraphWay::kBehind)
 		ask_for_follower(index, entry);
-	else
+	if (merges)
 		pages::ask_for_merge(index);
 }
 
 bool merges_early(Relation index, uint64 pending)
 {
-	return pending >= kPendingRowsBesideCopy && options_of(index).pending_limit == kPendingLimitAuto &&
-		   !RecoveryInProgress() && find_entry(index).state() == CopyState::kReady;
+	if (pending < kPendingRowsBesideCopy || options_of(index).pending_limit != kPendingLimitAuto ||
+		RecoveryInProgress())
+		return false;
+	const EntryRef ref = find_entry(index);
+	return ref.state() == CopyState::kReady || (ref.is_current() && ref.entry->records_read > 0);
 }
 
 void define_copies()
 {
 	DefineCustomIntVariable("vecext.copy_memory", "Sets the memory for the packed copies of all hnsw indexes.",
-							"-1 means as much as shared_buffers, up to a quarter of the memory. 0 means no copies.",
-							&copy_memory, kCopyMemoryAuto, kCopyMemoryAuto, INT_MAX, PGC_SIGHUP, GUC_UNIT_MB, nullptr,
-							nullptr, nullptr);
+							"-1 means up to a quarter of the memory. 0 means no copies.", &copy_memory, kCopyMemoryAuto,
+							kCopyMemoryAuto, INT_MAX, PGC_SIGHUP, GUC_UNIT_MB, nullptr, nullptr, nullptr);
 	change_observer = &kCopyObserver;
 	RegisterXactCallback(detach_at_transaction_end, nullptr);
 }

@@ -11,6 +11,7 @@ namespace vecext::hnsw {
 /* Which way a search went: through the copy, or through pages and why. */
 enum class GraphWay : uint8 {
 	kCopy,
+	kLeanCopy, /* it steered, and each step read a page */
 	kOff,
 	kOtherIndex,  /* this kind of index has no copy */
 	kOtherSearch, /* the copy does not serve this kind of search */
@@ -26,7 +27,7 @@ const char *graph_way_text(GraphWay way);
 
 struct OpenCopy {
 	GraphWay way;
-	const SharedCopy *copy; /* for kCopy; valid as find_copy() says */
+	const SharedCopy *copy; /* for kCopy and kLeanCopy; valid as find_copy() says */
 };
 
 /* Call it after reading the pending rows: every row that has left them is then in the copy. What was read

@@ -41,8 +41,9 @@ public:
 		constexpr uint32 kAtOnce = 16384;
 		const SharedCopy *copy = open_copy(reader_.index, *reader_.handle, true).copy;
 		packed::Query query = {};
-		if (copy == nullptr || !query.prepare(arena_, copy->graph, reader_.handle->space, search_->query.core.value,
-											  search_->query.projection))
+		if (copy == nullptr || copy->graph.shape.lean ||
+			!query.prepare(arena_, copy->graph, reader_.handle->space, search_->query.core.value,
+						   search_->query.projection))
 			return false;
 		const EntryRef source = copy->ref;
 		const uint32 end = copy->graph.state->highest + 1;

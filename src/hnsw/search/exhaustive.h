@@ -16,7 +16,7 @@ struct NearRows {
 	void *state;
 };
 
-/* Call it after prepare_for_copy(), and only if copy_serves(). Its effort goes to the search's counters.
+/* Call it after prepare_for_copy(), and only if orders_by_index_values(). Its effort goes to the search's counters.
  * False if the copy is absent or fails: the rows taken so far are then not all. */
 bool search_exhaustively(IndexSearch *search, const MetaPage &meta, bool in_copy, const NearRows &near);
 

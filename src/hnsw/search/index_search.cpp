@@ -12,6 +12,7 @@
 #include "hnsw/search/collect_rows.h"
 #include "hnsw/search/dead_rows.h"
 #include "hnsw/search/descent.h"
+#include "hnsw/search/lean_search.h"
 #include "hnsw/search/query_arena.h"
 #include "hnsw/search/sweep.h"
 #include "pg/injection.h"
@@ -65,13 +66,18 @@ bool measure_in_table(void *state, const RowId &row, float *distance)
 	return distance_in_table(search->reader, search->table, search->query, row, distance);
 }
 
-void prepare_beam(IndexSearch *search, const MetaPage &meta, uint32 ef)
+void prepare_codes_of_nodes(IndexSearch *search, const MetaPage &meta)
 {
 	const bool has_table = meta.format.exact_in_heap() && search->table.heap != nullptr;
 	search->query.core.measure_row = has_table ? measure_in_table : nullptr;
 	search->query.core.table = search;
-	search->layer.init(pg::context_arena(search->reader.context), ef, search->reader.handle->layouts[0]);
 	prepare_node_codes(search->reader, search->query, meta);
+}
+
+void prepare_beam(IndexSearch *search, const MetaPage &meta, uint32 ef)
+{
+	search->layer.init(pg::context_arena(search->reader.context), ef, search->reader.handle->layouts[0]);
+	prepare_codes_of_nodes(search, meta);
 }
 
 void search_beam(IndexSearch *search, const MetaPage &meta)
@@ -82,8 +88,19 @@ void search_beam(IndexSearch *search, const MetaPage &meta)
 
 bool search_copy(IndexSearch *search)
 {
-	return propose_first(search->proposals, search->reader, search->query, search->progress, search->found,
-						 search->layer.counters);
+	IndexReader &reader = search->reader;
+	const bool served = search->progress.wants.iteration == IterativeScan::kOff && copy_serves(reader);
+	const OpenCopy open = open_copy(reader.index, *reader.handle, served);
+	Proposals &proposals = search->proposals = {};
+	proposals.way = open.way;
+	if (open.way == GraphWay::kCopy)
+		return propose_first(proposals, *open.copy, reader, search->query, search->progress, search->found,
+							 search->layer.counters);
+	if (open.way == GraphWay::kLeanCopy) {
+		prepare_codes_of_nodes(search, read_meta(reader.index));
+		proposals.way = search_lean_copy(search, *open.copy);
+	}
+	return proposals.way == GraphWay::kLeanCopy;
 }
 
 /* Distances that pending rows must beat. Of the nodes that the copy measured, only the best gave rows. */

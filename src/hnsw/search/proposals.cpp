@@ -15,9 +15,6 @@ namespace vecext::hnsw {
 
 namespace {
 
-/* The very best scores are outliers, and say little about where the nearest rows end. */
-constexpr uint32 kLeastRank = 10;
-
 struct Round {
 	Proposals &proposals;
 	IndexReader &reader;
@@ -171,25 +168,23 @@ uint32 next_rank(const Proposals &proposals, const ScanProgress &progress)
 
 } /* namespace */
 
-/* Bounds in the copy are about the index's own exact values, so other distances cannot be held against them. */
-bool copy_serves(const IndexReader &reader)
+bool orders_by_index_values(const IndexReader &reader)
 {
 	const RescoreFrom own = reader.handle->compact() ? RescoreFrom::kIndex : RescoreFrom::kNothing;
 	return !reader.by_examples && rescore_from(reader) == own;
 }
 
-bool propose_first(Proposals &proposals, IndexReader &reader, const PreparedQuery &query, ScanProgress &progress,
-				   FoundRows &found, SearchCounters &counters)
+bool copy_serves(const IndexReader &reader)
+{
+	return reader.handle->format.exact_in_heap() ? !reader.by_examples : orders_by_index_values(reader);
+}
+
+bool propose_first(Proposals &proposals, const SharedCopy &copy, IndexReader &reader, const PreparedQuery &query,
+				   ScanProgress &progress, FoundRows &found, SearchCounters &counters)
 {
 	const ScanWants &wants = progress.wants;
-	const OpenCopy open =
-		open_copy(reader.index, *reader.handle, wants.iteration == IterativeScan::kOff && copy_serves(reader));
-	proposals = {};
-	proposals.way = open.way;
-	if (open.copy == nullptr)
-		return false;
 	const Arena arena = query_arena(reader.context);
-	const packed::Graph &graph = open.copy->graph;
+	const packed::Graph &graph = copy.graph;
 	proposals.way = GraphWay::kOtherSearch;
 	if (!proposals.query.prepare(arena, graph, reader.handle->space, query.core.value, query.projection))
 		return false;
@@ -197,10 +192,10 @@ bool propose_first(Proposals &proposals, IndexReader &reader, const PreparedQuer
 	proposals.removals = graph.state->removals;
 	if (!proposals.walk.begin(arena, graph, &proposals.query))
 		return false;
-	proposals.source = open.copy->ref;
+	proposals.source = copy.ref;
 	proposals.nodes.init(arena, 0);
 	proposals.rank = Max(wants.filter != nullptr ? wants.filter->expected_reach : wants.rows, kLeastRank);
-	return run_round({proposals, reader, query, progress, found, counters}, *open.copy, 0, 0);
+	return run_round({proposals, reader, query, progress, found, counters}, copy, 0, 0);
 }
 
 /* The last round comes after the rank has reached the width that a beam on pages would have. */

@@ -13,6 +13,9 @@
 
 namespace vecext::hnsw {
 
+/* The very best scores are outliers, and say little about where the nearest rows end. */
+constexpr uint32 kLeastRank = 10;
+
 struct Proposals {
 	GraphWay way = GraphWay::kOtherSearch;
 	bool last = false; /* the last round has added all nodes that the walk measured */
@@ -29,12 +32,15 @@ struct Proposals {
 	bool goes_on() const { return way == GraphWay::kCopy && !last; }
 };
 
+/* Whether the distances of a scan are those of the index's own values. The bounds of a full copy are about these. */
+bool orders_by_index_values(const IndexReader &reader);
+
 /* Whether the copy serves the kind of query and the settings of a scan. */
 bool copy_serves(const IndexReader &reader);
 
-/* The first round. False if the search must read pages instead; proposals.way says why. */
-bool propose_first(Proposals &proposals, IndexReader &reader, const PreparedQuery &query, ScanProgress &progress,
-				   FoundRows &found, SearchCounters &counters);
+/* The first round, in a full copy. False if the search must read pages instead; proposals.way says why. */
+bool propose_first(Proposals &proposals, const SharedCopy &copy, IndexReader &reader, const PreparedQuery &query,
+				   ScanProgress &progress, FoundRows &found, SearchCounters &counters);
 
 /* The next round, while goes_on(). After false, found.met has the rows that the copy led to. */
 bool propose_more(Proposals &proposals, IndexReader &reader, const PreparedQuery &query, ScanProgress &progress,

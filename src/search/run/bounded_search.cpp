@@ -93,13 +93,14 @@ struct NearestOfIndex {
 	const SearchPlan &plan;
 	FilteredCounters &counters;
 	BestRows best;
+	float range;
 
 	static float take(void *state, const hnsw::RowId &row, hnsw::IndexDistance distance)
 	{
-		auto &[plan, counters, best] = *static_cast<NearestOfIndex *>(state);
+		auto &[plan, counters, best, range] = *static_cast<NearestOfIndex *>(state);
 		if (fetch_row(plan, row, plan.probe) && passes_filter(plan, counters, plan.probe))
 			best.add(distance);
-		return best.horizon();
+		return std::min(best.horizon(), range);
 	}
 };
 
@@ -108,7 +109,7 @@ bool index_has_order(const SearchPlan &plan, const ScanQuery &query, const hnsw:
 {
 	return query.spec.ordered && query.by_operator == nullptr && batch.coverage.odd_query == 0 &&
 		   !batch.coverage.huge_rows && (meta.state.unindexed & query.spec.unindexed) == 0 &&
-		   hnsw::copy_serves(plan.index->reader);
+		   hnsw::orders_by_index_values(plan.index->reader);
 }
 
 /* The table is slower if its vectors lie in TOAST, or if other columns make it larger. */
@@ -131,7 +132,7 @@ bool search_whole_index(const SearchPlan &plan, const ScanQuery &query, const hn
 	if (!query.probing.everything || !index_has_order(plan, query, meta, batch) || !(in_copy || index_pages_pay(plan)))
 		return false;
 	hnsw::prepare_for_copy(index, meta, query.value, query.is_null);
-	NearestOfIndex nearest = {plan, counters, {plan, query, sought}};
+	NearestOfIndex nearest = {plan, counters, {plan, query, sought}, batch.coverage.range};
 	const bool ended = hnsw::search_exhaustively(index, meta, in_copy, {NearestOfIndex::take, &nearest});
 	counters.codes += index->layer.counters.estimates;
 	counters.nodes_visited += index->layer.counters.nodes_visited;
@@ -158,7 +159,7 @@ bool search_by_bounds(const SearchPlan &plan, const ScanQuery &query, const hnsw
 	const Arena arena = hnsw::query_arena(index->reader.context);
 	auto *waiting = arena.allocate<BoundedMember>(count);
 	packed::Query packed_query = {};
-	if (open.copy == nullptr ||
+	if (open.way != hnsw::GraphWay::kCopy ||
 		!packed_query.prepare(arena, open.copy->graph, index->reader.handle->space, index->query.core.value,
 							  index->query.projection) ||
 		!bound_members(*open.copy, packed_query, members, waiting))

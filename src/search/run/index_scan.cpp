@@ -75,11 +75,22 @@ uint32 failing_rows(void *state, const hnsw::RowId *rows, uint32 count)
 	return failing;
 }
 
-bool matches_lie_elsewhere(void *state)
+/* What is within a range lies near the query. */
+bool matches_lie_elsewhere(const Scan &scan)
+{
+	return scan.plan.filter != nullptr && !scan.batch.situation.ranged && !is_forced(scan.batch.situation) &&
+		   too_few_match(scan.choice, scan.batch, static_cast<double>(scan.met()));
+}
+
+bool has_left_range(const Scan &scan)
+{
+	return scan.plan.index->proposals.horizon > scan.batch.coverage.range;
+}
+
+bool gives_up(void *state)
 {
 	const Scan &scan = *static_cast<Scan *>(state);
-	return scan.plan.filter != nullptr && !is_forced(scan.batch.situation) &&
-		   too_few_match(scan.choice, scan.batch, static_cast<double>(scan.met()));
+	return has_left_range(scan) || matches_lie_elsewhere(scan);
 }
 
 /* Rows that a scan gives beyond the width of its beam, which it does where dead ones
@@ -104,11 +115,13 @@ ScanEnd take_rows(Scan &scan)
 		if (scan.taken % kMostAnnounced == 0)
 			announce_found(scan.plan);
 		/* The copy rejects a round's rows before it gives those that pass, so it asks between rounds. */
-		if (scan.plan.index->proposals.rejected == 0 && matches_lie_elsewhere(&scan))
+		if (scan.plan.index->proposals.rejected == 0 && matches_lie_elsewhere(scan))
 			return ScanEnd::kElsewhere;
 		const hnsw::FoundRow *found = hnsw::next_found(scan.plan.index);
+		if (found == nullptr && !scan.plan.index->proposals.goes_on())
+			return ScanEnd::kTooFew;
 		if (found == nullptr)
-			return scan.plan.index->proposals.goes_on() ? ScanEnd::kElsewhere : ScanEnd::kTooFew;
+			return has_left_range(scan) ? ScanEnd::kAllInRange : ScanEnd::kElsewhere;
 		scan.taken++;
 		accept_found(scan.plan, scan.batch, scan.counters, *found);
 	}
@@ -143,8 +156,10 @@ ScanEnd scan_index(const SearchPlan &plan, const ScanQuery &query, const hnsw::M
 				   Batch &batch, FilteredCounters &counters, uint64 *met)
 {
 	Scan scan = {plan, choice, batch, counters};
-	const double reach = choice.sought / std::clamp(batch.expected_share, 1e-9, 1.0);
-	const hnsw::RowFilter filter = {failing_rows, matches_lie_elsewhere, &scan,
+	double reach = choice.sought / std::clamp(batch.expected_share, 1e-9, 1.0);
+	if (batch.situation.range_ends_walk)
+		reach = std::min(reach, choice.estimates.reach);
+	const hnsw::RowFilter filter = {failing_rows, gives_up, &scan,
 									static_cast<uint32>(std::min(reach, kMostReachInCopy))};
 	start_scan(scan, query, meta, hnsw::IterativeScan::kOff, plan.filter != nullptr ? &filter : nullptr);
 	const ScanEnd end = take_rows(scan);

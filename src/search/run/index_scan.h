@@ -18,9 +18,10 @@ bool begins_with_scan(const Choice &choice, const Batch &batch);
 
 /* What became of a scan. */
 enum class ScanEnd {
-	kEnough,    /* as many rows passed as are sought, the nearest */
-	kTooFew,    /* there may be more, or nearer ones */
-	kElsewhere, /* so few passed that the matches must lie elsewhere */
+	kEnough,     /* as many rows passed as are sought, the nearest */
+	kAllInRange, /* fewer passed, and the other rows lie beyond the range */
+	kTooFew,     /* there may be more, or nearer ones */
+	kElsewhere,  /* so few passed that the matches must lie elsewhere */
 };
 
 /* Leaves the rows that pass in batch.rows. *met counts the rows that it looked at. */

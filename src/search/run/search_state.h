@@ -177,7 +177,7 @@ struct Batch {
 /* Notes that a batch goes on by a strategy that reads pages. */
 inline void leave_copy(Batch &batch)
 {
-	if (batch.way == hnsw::GraphWay::kCopy)
+	if (batch.way == hnsw::GraphWay::kCopy || batch.way == hnsw::GraphWay::kLeanCopy)
 		batch.way = hnsw::GraphWay::kOtherSearch;
 }
 

@@ -49,8 +49,7 @@ double table_pages(const SearchPlan &plan, const ScanQuery &query)
 hnsw::GraphWay expected_way(const SearchPlan &plan, const ScanQuery &query)
 {
 	const hnsw::IndexReader &reader = plan.index->reader;
-	const bool served =
-		query.spec.ordered && !query.spec.ranged && !query.spec.all_rows && !query.is_null && hnsw::copy_serves(reader);
+	const bool served = query.spec.ordered && !query.spec.all_rows && !query.is_null && hnsw::copy_serves(reader);
 	return hnsw::open_copy(reader.index, *reader.handle, served).way;
 }
 

@@ -106,11 +106,11 @@ bool search_graph(const SearchPlan &plan, const ScanQuery &query, const hnsw::Me
 		counters.ef = choice.ef;
 		*attempt = walk_graph(plan, query, choice, batch, counters);
 	} else {
-		*attempt = {.ended = end == ScanEnd::kEnough, .found = batch.rows.size(), .met = met, .within = 0};
+		*attempt = {.ended = end != ScanEnd::kElsewhere, .found = batch.rows.size(), .met = met, .within = 0};
 	}
 	if (!attempt->ended)
 		return false;
-	batch.complete = end == ScanEnd::kTooFew && batch.rows.size() < choice.wanted && finds_all(plan, batch, *attempt);
+	batch.complete = end != ScanEnd::kEnough && batch.rows.size() < choice.wanted && finds_all(plan, batch, *attempt);
 	return !fell_short(plan, choice, batch);
 }
 
