@@ -64,9 +64,11 @@ bool merge_for_a_while(Relation index)
 	return merged > 0 && is_merge_due(index);
 }
 
-/* Merges and builds take turns. A worker that came for a copy merges only what is due. */
+/* Merges and builds take turns. With a copy, the worker merges only what is due. */
 bool work_for_a_while(Relation index)
 {
+	const MetaPage meta = read_meta(index);
+	want_copy_for_changes(index, pending_rows(index, meta.state, meta.format));
 	const CopyState copy = find_entry(index).state();
 	const bool merges = (copy < CopyState::kWanted || is_merge_due(index)) && merge_for_a_while(index);
 	if (!merges)

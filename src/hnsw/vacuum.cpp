@@ -33,6 +33,7 @@ extern "C" {
 #include "utils/memutils.h"
 }
 
+#include "hnsw/copy/build.h"
 #include "hnsw/copy/refresh.h"
 #include "hnsw/write/connect.h"
 #include "hnsw/write/graph_repair.h"
@@ -58,8 +59,9 @@ struct Vacuum {
 	IndexBulkDeleteCallback callback; /* null: only finish what an earlier VACUUM began */
 	void *callback_state;
 	const IndexHandle *handle;
-	BlockNumber blocks; /* at the start; what comes later holds no dead rows */
-	IdSet deleted;      /* of all levels */
+	BlockNumber blocks;  /* at the start; what comes later holds no dead rows */
+	IdSet deleted;       /* of all levels */
+	IdSet without_nodes; /* blocks that the later passes need not read */
 	uint64 deleted_nodes, deleted_uppers, live_nodes;
 	uint32 best_entry, best_level;
 	uint32 highest, highest_level; /* a live node that rises above all others */
@@ -244,6 +246,8 @@ void mark_upper_records(Vacuum &vacuum)
 	begin_phase(vacuum.index, VacuumPhase::kMark, vacuum.blocks);
 	const IndexFormat &format = vacuum.handle->format;
 	for (BlockNumber block = kMetaBlock + 1; block < vacuum.blocks; block++) {
+		if (vacuum.without_nodes.contains(block))
+			continue;
 		Buffer buffer = read_page(vacuum, block);
 		LockBuffer(buffer, BUFFER_LOCK_SHARE);
 		Page page = BufferGetPage(buffer);
@@ -291,6 +295,8 @@ void remove_rows(Vacuum &vacuum)
 		Buffer buffer = read_page(vacuum, block);
 		LockBuffer(buffer, BUFFER_LOCK_SHARE);
 		Page page = BufferGetPage(buffer);
+		if (!is_node_page(page))
+			vacuum.without_nodes.add(block);
 		const bool free = PageIsNew(page) || is_page_of_kind(page, PageKind::kFree);
 		if (is_page_of_kind(page, PageKind::kNode))
 			remove_from_node_page(vacuum, buffer, block);
@@ -354,6 +360,7 @@ void merge_meanwhile(Vacuum &vacuum)
 			Max(2 * vacuum.left_pending, static_cast<uint64>(Max(limit, 1))))
 		return;
 	merge_during_repair(vacuum.index);
+	vacuum.without_nodes.ids = 0; /* any free page may have got nodes */
 	const MetaPage merged = read_meta(vacuum.index);
 	vacuum.live_nodes += merged.state.node_count - meta.state.node_count;
 	vacuum.left_pending = pending_rows(vacuum.index, merged.state, merged.format);
@@ -409,7 +416,8 @@ void repair_graph(Vacuum &vacuum)
 	auto *damaged = static_cast<Damaged *>(palloc(
 		sizeof(Damaged) * Max(vacuum.handle->format.slots_per_page[0], vacuum.handle->format.slots_per_page[1])));
 	for (BlockNumber block = kMetaBlock + 1; block < vacuum.blocks; block++)
-		repair_page(vacuum, block, damaged);
+		if (!vacuum.without_nodes.contains(block))
+			repair_page(vacuum, block, damaged);
 	pfree(damaged);
 	move_entry_point(vacuum);
 }
@@ -475,6 +483,8 @@ void free_deleted(Vacuum &vacuum)
 	begin_phase(vacuum.index, VacuumPhase::kFree, vacuum.blocks);
 	auto *values = static_cast<ValueRef *>(palloc(sizeof(ValueRef) * (BLCKSZ / sizeof(NodeHeader))));
 	for (BlockNumber block = kMetaBlock + 1; block < vacuum.blocks; block++) {
+		if (vacuum.without_nodes.contains(block))
+			continue;
 		Buffer buffer = read_page(vacuum, block);
 		LockBuffer(buffer, BUFFER_LOCK_SHARE);
 		const bool found = has_deleted(vacuum, BufferGetPage(buffer), block);
@@ -483,8 +493,7 @@ void free_deleted(Vacuum &vacuum)
 		ReleaseBuffer(buffer);
 		if (found)
 			PAUSE_POINT("page freed");
-		for (uint32 i = 0; i < count; i++)
-			free_value(vacuum.index, values[i]);
+		free_values(vacuum.index, vacuum.handle->format, values, count);
 	}
 	pfree(values);
 }
@@ -513,6 +522,7 @@ IndexBulkDeleteResult *vacuum_graph(IndexVacuumInfo *info, IndexBulkDeleteResult
 	vacuum->best_entry = vacuum->highest = kNoNode;
 	const Size ids = Size{vacuum->blocks} << vacuum->handle->format.slot_bits;
 	vacuum->deleted.init(ids);
+	vacuum->without_nodes.init(vacuum->blocks);
 	vacuum->writer.init(index, vacuum->handle, context);
 	stats->num_index_tuples = 0;
 	stats->estimated_count = false;
@@ -521,10 +531,13 @@ IndexBulkDeleteResult *vacuum_graph(IndexVacuumInfo *info, IndexBulkDeleteResult
 	remove_rows(*vacuum);
 	if (vacuum->deleted_nodes + vacuum->deleted_uppers > 0) {
 		PAUSE_POINT("records marked");
+		if (want_copy_for_changes(index, vacuum->deleted_nodes))
+			build_copy(index, LOG);
 		repair_graph(*vacuum);
 		PAUSE_POINT("repaired");
 		begin_phase(index, VacuumPhase::kConnect, 0);
-		connect_graph(vacuum->writer, RelationGetNumberOfBlocks(index), info->strategy, vacuum->reuse);
+		connect_graph(vacuum->writer, RelationGetNumberOfBlocks(index), vacuum->without_nodes, info->strategy,
+					  vacuum->reuse);
 		PAUSE_POINT("connected");
 		free_deleted(*vacuum);
 	}

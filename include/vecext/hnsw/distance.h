@@ -40,7 +40,11 @@ float value_norm(const Kernels &kernels, ElementType element, uint32_t dims, con
  * once; copy it freely. */
 class GraphDistance {
 public:
+	using Function = float (*)(const GraphDistance &, const Value &, const Value &) noexcept;
+
 	void init(Metric metric, ElementType element, uint32_t dims, const Kernels &kernels) noexcept;
+	/* After init(), for values of another form. */
+	void replace(Function function) noexcept { function_ = function; }
 	/* Whether values of this type have this distance; init() requires it. */
 	static bool exists(Metric metric, ElementType element) noexcept;
 	float operator()(const Value &a, const Value &b) const noexcept { return function_(*this, a, b); }
@@ -50,7 +54,6 @@ public:
 	const Kernels &kernels() const noexcept { return *kernels_; }
 
 private:
-	using Function = float (*)(const GraphDistance &, const Value &, const Value &) noexcept;
 	friend struct GraphDistanceFunctions; /* src/core/hnsw/distance.cpp */
 
 	Function function_ = nullptr;

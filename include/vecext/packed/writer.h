@@ -14,6 +14,9 @@ namespace vecext::packed {
 /* Copies a node's state and rows to its record, if it has one. Needs no memory and cannot fail. */
 void set_rows(const Graph &graph, uint32_t node, const hnsw::NodeHeader &header) noexcept;
 
+/* Fills the numbers of a Head, the projection and the int8 vector. Both arrays have space.padded elements. */
+Head round_vector(const hnsw::CodeSpace &space, const hnsw::Value &value, float *floats, int8_t *integers) noexcept;
+
 class Writer {
 public:
 	/* `space` must outlive the writer. */
@@ -43,9 +46,7 @@ public:
 	const char *difference(uint32_t node, hnsw::ConstNodeRecord source, const hnsw::Value &value) noexcept;
 
 private:
-	/* Leaves the int8 vector in integers_. */
-	Head round(const hnsw::Value &value) noexcept;
-	/* Codes that vector. Leaves the levels in levels_. */
+	/* Codes the vector in integers_. Leaves the levels in levels_. */
 	Code encode(const Head &head) noexcept;
 	bool has_vector(uint32_t record, const hnsw::Value &value) noexcept;
 	uint32_t target_of(hnsw::ConstNodeRecord source, uint32_t slot) const noexcept;

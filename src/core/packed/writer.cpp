@@ -101,6 +101,31 @@ void set_rows(const Graph &graph, uint32_t node, const hnsw::NodeHeader &header)
 	}
 }
 
+Head round_vector(const hnsw::CodeSpace &space, const hnsw::Value &value, float *floats, int8_t *integers) noexcept
+{
+	Head head = {};
+	if (space.metric == Metric::kInnerProduct) {
+		const auto *elements = static_cast<const float *>(value.data);
+		if (space.element == ElementType::kFloat16) {
+			kernels().f16_to_f32(static_cast<const uint16_t *>(value.data), floats, space.dims);
+			elements = floats;
+		}
+		double product = 0;
+#pragma omp simd reduction(+ : product)
+		for (uint32_t d = 0; d < space.dims; d++)
+			product += double{space.centre[d]} * (elements[d] - space.centre[d]);
+		head.bias = static_cast<float>(-2 * product);
+	}
+	space.project(value, floats);
+	const Rounded rounded = round_to_integers(floats, space.padded, INT8_MAX, integers);
+	head.unit = rounded.unit;
+	head.norm_squared = rounded.norm_squared;
+	head.error = rounded.error;
+	if (space.metric != Metric::kInnerProduct)
+		head.bias = rounded.norm_squared;
+	return head;
+}
+
 void Writer::init(Arena arena, const Graph &graph, const hnsw::CodeSpace *space)
 {
 	graph_ = graph;
@@ -116,30 +141,6 @@ uint32_t Writer::next_record() const noexcept
 	return state.free > 0 ? graph_.free_records()[state.free - 1] : state.highest + 1;
 }
 
-Head Writer::round(const hnsw::Value &value) noexcept
-{
-	Head head = {};
-	if (space_->metric == Metric::kInnerProduct) {
-		const auto *elements = static_cast<const float *>(value.data);
-		if (space_->element == ElementType::kFloat16) {
-			kernels().f16_to_f32(static_cast<const uint16_t *>(value.data), floats_, space_->dims);
-			elements = floats_;
-		}
-		double product = 0;
-		for (uint32_t d = 0; d < space_->dims; d++)
-			product += double{space_->centre[d]} * (elements[d] - space_->centre[d]);
-		head.bias = static_cast<float>(-2 * product);
-	}
-	space_->project(value, floats_);
-	const Rounded rounded = round_to_integers(floats_, graph_.shape.dims, INT8_MAX, integers_);
-	head.unit = rounded.unit;
-	head.norm_squared = rounded.norm_squared;
-	head.error = rounded.error;
-	if (space_->metric != Metric::kInnerProduct)
-		head.bias = rounded.norm_squared;
-	return head;
-}
-
 void Writer::add(uint32_t node, const hnsw::NodeHeader &header, const hnsw::Value &value, float error) noexcept
 {
 	State &state = *graph_.state;
@@ -150,7 +151,7 @@ void Writer::add(uint32_t node, const hnsw::NodeHeader &header, const hnsw::Valu
 	} else {
 		state.highest = record;
 	}
-	Head made = round(value), &head = graph_.head(record);
+	Head made = round_vector(*space_, value, floats_, integers_), &head = graph_.head(record);
 	const Code code = encode(made);
 	made.sequence = head.sequence | 1;
 	made.source_error = space_->metric == Metric::kCosine ? error / value.norm : error;
@@ -249,7 +250,7 @@ bool Writer::has_vector(uint32_t record, const hnsw::Value &value) noexcept
 {
 	constexpr uint32_t kMostOtherLevels = 2;
 	Head &head = graph_.head(record);
-	encode(round(value));
+	encode(round_vector(*space_, value, floats_, integers_));
 	for (uint32_t d = 0; !graph_.shape.lean && d < graph_.shape.dims; d++)
 		if (std::fabs(floats_[d] - static_cast<float>(graph_.vector(head)[d]) * head.unit) > head.unit)
 			return false;

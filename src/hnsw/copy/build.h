@@ -37,6 +37,10 @@ void follow_replay_for_a_while(Relation index);
 /* Builds the copy now, if the index can and may have one, whatever was refused before. */
 void build_copy(Relation index, int level);
 
+/* Asks for a copy if the index has the default format, and so many rows are about to be merged or removed that
+ * the copy repays its build. True if there is one to build, by build_copy_for_a_while(). */
+bool want_copy_for_changes(Relation index, uint64 rows);
+
 /* For users: "no room in vecext.copy_memory". */
 const char *refusal_text(Refusal refusal);
 

@@ -38,8 +38,8 @@ enum class Refusal : uint8 { kNone, kOverLimit, kLowMemory, kNoKeeper, kNoSegmen
 /* What a segment has room for. */
 struct CopyShape {
 	packed::Shape graph;
-	uint32 replayed_blocks; /* on a standby, block numbers lie below this; 0 on a primary */
-	bool can_shrink = false;        /* a lean copy can take its place */
+	uint32 replayed_blocks;  /* on a standby, block numbers lie below this; 0 on a primary */
+	bool can_shrink = false; /* a lean copy can take its place */
 };
 
 struct CopyEntry {

@@ -245,7 +245,11 @@ bool complete_copy(PageGraph &graph, const SharedCopy &copy, BufferAccessStrateg
 void refresh_copy(PageGraph &graph)
 {
 	const SharedCopy *copy = find_copy(graph.index());
-	if (copy != nullptr && copy->ref.state() == CopyState::kReady)
+	if (copy == nullptr || copy->ref.state() != CopyState::kReady)
+		return;
+	const packed::Graph &packed = copy->graph;
+	if (copy->header->changed_count > 0 ||
+		packed.state->entry != packed.record_of(read_meta(graph.index()).state.entry_point))
 		complete_copy(graph, *copy, nullptr, DT_NOEND);
 }
 

@@ -6,8 +6,6 @@
  */
 #include "hnsw/write/connect.h"
 
-#include "hnsw/pages/id_set.h"
-
 namespace vecext::hnsw {
 
 namespace {
@@ -15,6 +13,7 @@ namespace {
 struct Connection {
 	EdgeWriter &writer;
 	BlockNumber blocks;
+	const IdSet &skipped;
 	BufferAccessStrategy strategy;
 	pages::BufferReuse *reuse;
 	uint32 starts[kMaxLevel + 1]; /* the entry point's records by level, or kNoNode */
@@ -29,6 +28,8 @@ struct Connection {
 /* Calls f(record, id) for the live records of a page, under its lock. */
 template <class F> void visit_live_records(Connection &connection, BlockNumber block, F f)
 {
+	if (connection.skipped.contains(block))
+		return;
 	pg::vacuum_delay();
 	pages::reuse_buffers(connection.reuse);
 	const IndexFormat &format = connection.format();
@@ -206,9 +207,10 @@ void lead_back_all(Connection &connection)
 
 } /* namespace */
 
-void connect_graph(EdgeWriter &writer, BlockNumber blocks, BufferAccessStrategy strategy, pages::BufferReuse *reuse)
+void connect_graph(EdgeWriter &writer, BlockNumber blocks, const IdSet &skipped, BufferAccessStrategy strategy,
+				   pages::BufferReuse *reuse)
 {
-	Connection connection = {writer, blocks, strategy, reuse, {}, {}, {}, {}, {}};
+	Connection connection = {writer, blocks, skipped, strategy, reuse, {}, {}, {}, {}, {}};
 	const Size ids = Size{blocks} << connection.format().slot_bits;
 	connection.reached.init(ids);
 	connection.returns.init(ids);

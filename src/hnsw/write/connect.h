@@ -10,14 +10,16 @@
  */
 #pragma once
 
+#include "hnsw/pages/id_set.h"
 #include "hnsw/write/edge_writer.h"
 #include "pages/buffer_reuse.h"
 
 namespace vecext::hnsw {
 
-/* The caller holds kGraphLock. Looks at the first `blocks` blocks, which hold all
+/* The caller holds kGraphLock. Looks at the first `blocks` blocks but the `skipped` ones. They hold all
  * records; `strategy` as VACUUM has it. No edge leads to a deleted record. Memory:
  * two bits for each node id and up to 8 bytes a node, from the current context. */
-void connect_graph(EdgeWriter &writer, BlockNumber blocks, BufferAccessStrategy strategy, pages::BufferReuse *reuse);
+void connect_graph(EdgeWriter &writer, BlockNumber blocks, const IdSet &skipped, BufferAccessStrategy strategy,
+				   pages::BufferReuse *reuse);
 
 } /* namespace vecext::hnsw */

@@ -178,14 +178,16 @@ bool EdgeWriter::is_full(uint32 id, uint32 to, bool *present)
 /* Chooses a full list anew, from what it holds and the point, by the heuristic and
  * by exact distances as a build does: it gets shorter and has room for later edges.
  * Only those give way whose ends are reached otherwise. *taken: the point has an
- * edge. False when the list is to change in another way: without codes, where it is
- * exact anyway; when nothing gives way. */
+ * edge. False when the list is to change in another way: in other than the default
+ * formats with codes; when nothing gives way. */
 bool EdgeWriter::choose_anew(const FoundNode &from, const ProjectedValue &projected, uint32 to, bool *taken)
 {
-	if (!handle_->coded())
+	if (!handle_->coded() && !handle_->format.rounded())
 		return false;
 	FoundNode *nodes;
 	const uint32 count = load_list(from, to, &nodes);
+	if (search_.is_too_rough(from.value, {nodes, count}))
+		return false;
 	auto *candidates = search_.memory().allocate<Candidate>(count);
 	auto *kept = search_.memory().allocate<uint32>(count + 1);
 	for (uint32 i = 0; i < count; i++)
@@ -214,6 +216,7 @@ uint32 EdgeWriter::load_list(const FoundNode &from, uint32 to, FoundNode **list)
 {
 	uint32 ids[LayerSearch::kMaxSlots];
 	const uint32 count = search_.copy_ids(from.id, ids);
+	search_.announce({ids, count});
 	ArenaVector<FoundNode> nodes;
 	nodes.init(search_.memory(), count + 1);
 	nodes.push_back(search_.as_node(to, from.distance));
@@ -250,7 +253,8 @@ int EdgeWriter::pick_slot(const FoundNode &from, const ProjectedValue &projected
 	});
 	if (!full || handle_->coded())
 		return slot;
-	return handle_->compact() ? pick_slot_by_codes(from, ids, count) : pick_slot_plain(from, ids, count);
+	return handle_->compact() && !search_.is_rough() ? pick_slot_by_codes(from, ids, count)
+													 : pick_slot_plain(from, ids, count);
 }
 
 int EdgeWriter::pick_slot_coded(const ConstNodeRecord &record, const ProjectedValue &projected, float distance)
@@ -282,12 +286,12 @@ int EdgeWriter::pick_slot_plain(const FoundNode &from, const uint32 *ids, uint32
 int EdgeWriter::pick_slot_by_codes(const FoundNode &from, const uint32 *ids, uint32 count)
 {
 	neighbour_coder_.prepare(from.value.data);
-	const NodeEstimator to_node = neighbour_coder_.estimator();
+	const NodeEstimator to_node = neighbour_coder_.estimator(), to_new = search_.query().estimator;
 	for (uint32 j = 0; j < count; j++) {
 		to_node_[j] = to_new_[j] = std::numeric_limits<float>::infinity();
 		graph().visit(ids[j], [&](ConstNodeRecord record) {
 			to_node_[j] = to_node(record.value());
-			to_new_[j] = search_.query().estimator(record.value());
+			to_new_[j] = to_new(record.value());
 		});
 	}
 	return choose_replacement(to_node_, to_new_, count, from.distance);

@@ -38,7 +38,7 @@ struct Insertion {
 
 void search_levels(Insertion &insertion)
 {
-	const int lowest = insertion.shortlisted ? 1 : 0;
+	const int lowest = insertion.near[0].met > 0 ? 1 : 0;
 	if (insertion.linked < lowest)
 		return;
 	uint32 entry = insertion.search().descend(insertion.state.entry_point, insertion.linked);
@@ -53,6 +53,20 @@ void search_levels(Insertion &insertion)
 		insertion.graph().visit(nearest, [&](ConstNodeRecord record) { down = record.header().down; });
 		entry = down;
 	}
+}
+
+void find_near_nodes(Insertion &insertion, const Shortlist *shortlist, Precision precision)
+{
+	NeighbourSearch &search = insertion.search();
+	search.begin(insertion.value, precision);
+	std::ranges::fill(insertion.near, LevelNodes{});
+	LevelNodes &ground = insertion.near[0];
+	if (shortlist != nullptr && insertion.linked >= 0)
+		ground.met = load_shortlist(search, *shortlist, &ground.nodes);
+	insertion.shortlisted = ground.met > 0;
+	if (!insertion.shortlisted && search.is_rough())
+		ground.met = search.search_ground(&ground.nodes);
+	search_levels(insertion);
 }
 
 bool join_equal_node(const Insertion &insertion)
@@ -181,18 +195,14 @@ InsertedRow insert_row(EdgeWriter &writer, const RowId &row, const IndexedValue 
 {
 	/* The row may join a node, and stops being pending at once then. So that node must be in the copy. */
 	refresh_copy(writer.graph());
-	writer.search().begin(value);
 	const IndexState state = read_meta(writer.graph().index()).state;
 	const int level = Min(level_of_row(row, writer.graph().handle().format.m), kMaxLevel);
 	const bool empty = state.entry_point == kNoNode;
 	const int linked = empty ? -1 : Min(level, static_cast<int>(state.entry_level));
 	Insertion insertion = {writer, row, value, source, state, level, linked, {}, false, kNoNode};
-	if (shortlist != nullptr && !empty) {
-		LevelNodes &ground = insertion.near[0];
-		ground.met = load_shortlist(writer.search(), *shortlist, &ground.nodes);
-		insertion.shortlisted = ground.met > 0;
-	}
-	search_levels(insertion);
+	find_near_nodes(insertion, shortlist, Precision::kRough);
+	if (writer.search().is_too_rough(writer.search().value(), {insertion.near[0].nodes, insertion.near[0].met}))
+		find_near_nodes(insertion, shortlist, Precision::kExact);
 	if (join_equal_node(insertion))
 		return {Inserted::kIntoNode, kNoNode};
 	if (linked >= 0 && writer.search().is_among_deleted())
@@ -201,6 +211,8 @@ InsertedRow insert_row(EdgeWriter &writer, const RowId &row, const IndexedValue 
 	const uint32 highest = place_node(insertion, stored);
 	if (empty || level > static_cast<int>(state.entry_level))
 		set_entry_point(writer.graph().index(), highest, level);
+	if (writer.search().is_rough()) /* helpers that begin after this row must find it in the copy */
+		refresh_copy(writer.graph());
 	return {Inserted::kAsNode, insertion.node};
 }
 

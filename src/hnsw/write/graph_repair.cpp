@@ -92,24 +92,21 @@ struct Repair {
 	}
 };
 
+/* The search must be at the record. */
+void load_kept(Repair &repair)
+{
+	FoundNode *kept;
+	repair.count = repair.kept_count = repair.search().load_neighbours(repair.id, &kept);
+	repair.neighbours = repair.search().memory().allocate<FoundNode>(2 * Size{repair.handle().format.slots[0]} + 1);
+	std::copy_n(kept, repair.count, repair.neighbours);
+}
+
 Repair begin_repair(EdgeWriter &writer, Remainder &remainder, uint32 id, int level, const uint32 *lost,
 					uint32 lost_count)
 {
-	FoundNode *kept;
-	const uint32 kept_count = writer.search().load_neighbours(id, &kept);
-	auto *neighbours = writer.search().memory().allocate<FoundNode>(2 * LayerSearch::kMaxSlots);
-	std::copy(kept, kept + kept_count, neighbours);
-	return {
-		.writer = writer,
-		.remainder = remainder,
-		.id = id,
-		.level = level,
-		.lost = lost,
-		.lost_count = lost_count,
-		.neighbours = neighbours,
-		.kept_count = kept_count,
-		.count = kept_count,
-	};
+	Repair repair = {writer, remainder, id, level, lost, lost_count, nullptr, 0, 0};
+	load_kept(repair);
+	return repair;
 }
 
 /* Writes edges to the added neighbours and from them. */
@@ -127,7 +124,7 @@ void finish_repair(const Repair &repair, uint32 cleared)
 void add_unshielded(Repair &repair, const FoundNode *found, uint32 count, uint32 limit)
 {
 	const GraphDistance &distance = repair.search().distance();
-	const float own = comparable(distance, repair.search().query().value);
+	const float own = comparable(distance, repair.search().value());
 	const uint32 fewest = Min(limit, repair.search().neighbours_at_first(repair.level) / 2);
 	auto shielded = [&](const FoundNode &candidate) {
 		return std::any_of(repair.neighbours, repair.neighbours + repair.count, [&](const FoundNode &n) {
@@ -169,6 +166,17 @@ void add_found(Repair &repair)
 void collect_around(Repair &repair, uint32 id, ArenaVector<Candidate> *around)
 {
 	NeighbourSearch &search = repair.search();
+	if (search.is_rough()) {
+		uint32 ids[LayerSearch::kMaxSlots];
+		const std::span<const uint32> next(ids, search.copy_ids(id, ids));
+		search.announce(next);
+		for (const uint32 other : next)
+			if (other != kNoNode && !repair.has(other))
+				search.visit_exact(other, [&](const NodeHeader &, const void *value) {
+					around->push_back({search.distance_to({value, 0}), other});
+				});
+		return;
+	}
 	float base = 0;
 	search.visit_exact(id, [&](const NodeHeader &header, const void *value) {
 		base = search.distance_to({value, header.norm});
@@ -201,9 +209,11 @@ void add_from_around(Repair &repair)
 		collect_around(repair, repair.lost[i], &around);
 	std::sort(around.begin(), around.end(),
 			  [](const Candidate &a, const Candidate &b) { return a.distance < b.distance; });
+	const bool is_unranked = repair.handle().format.rounded() && !search.is_rough();
+	const uint32 most = is_unranked ? around.size() : read * kCandidatesPerLost;
 	ArenaVector<FoundNode> nodes;
 	nodes.init(search.memory(), 64);
-	for (uint32 i = 0; i < around.size() && nodes.size() < read * kCandidatesPerLost; i++) {
+	for (uint32 i = 0; i < around.size() && nodes.size() < most; i++) {
 		FoundNode node;
 		NodeHeader header;
 		if (!met.insert(around[i].id) || repair.has(around[i].id) || !search.load_node(around[i].id, &node, &header) ||
@@ -228,6 +238,7 @@ Remainder::Heir find_heir(NeighbourSearch &search, uint32 deleted)
 		return heir;
 	uint32 ids[LayerSearch::kMaxSlots];
 	const uint32 count = search.copy_ids(deleted, ids);
+	search.announce({ids, count});
 	for (uint32 j = 0; j < count; j++)
 		if (ids[j] != kNoNode)
 			search.visit_exact(ids[j], [&](const NodeHeader &neighbour, const void *value) {
@@ -282,20 +293,19 @@ void add_heirs(Repair &repair)
 {
 	repair.remainder.marks.reset();
 	repair.remainder.marks.insert(repair.id);
-	for (uint32 k = 0; k < repair.count; k++)
-		cover(repair, repair.neighbours[k].id);
+	uint32 covered = 0;
 	for (uint32 i = 0; i < repair.lost_count; i++) {
 		const Remainder::Heir heir = heir_of(repair.search(), repair.remainder, repair.lost[i]);
 		FoundNode &added = repair.neighbours[repair.count];
 		NodeHeader header;
-		if (heir.id == kNoNode || touches_covered(repair, heir.id) ||
-			!repair.search().load_node(heir.id, &added, &header))
+		if (heir.id == kNoNode || repair.has(heir.id) || !repair.search().load_node(heir.id, &added, &header))
 			continue;
 		added.distance = repair.search().distance_to(added.value);
 		if (!leads_far(repair, added, heir))
 			continue;
-		repair.count++;
-		cover(repair, heir.id);
+		for (; covered < repair.count; covered++)
+			cover(repair, repair.neighbours[covered].id);
+		repair.count += !touches_covered(repair, heir.id);
 	}
 }
 
@@ -304,9 +314,16 @@ void add_heirs(Repair &repair)
 void repair_record(EdgeWriter &writer, Remainder &remainder, uint32 id, const uint32 *lost, uint32 lost_count)
 {
 	NodeHeader header;
-	if (!writer.search().begin_at(id, &header))
+	if (!writer.search().begin_at(id, &header, Precision::kRough))
 		return;
 	Repair repair = begin_repair(writer, remainder, id, header.level, lost, lost_count);
+	NeighbourSearch &search = writer.search();
+	if (search.is_rough() &&
+		(lost_count > repair.kept_count || search.is_too_rough(search.value(), {repair.neighbours, repair.count}))) {
+		if (!search.begin_at(id, &header))
+			return;
+		load_kept(repair);
+	}
 	if (lost_count > repair.kept_count)
 		add_found(repair);
 	if (lost_count <= repair.kept_count || repair.count == 0) {
@@ -321,7 +338,7 @@ void pass_on_edges(EdgeWriter &writer, Remainder &remainder, uint32 deleted, con
 	writer.search().forget();
 	NodeHeader header;
 	const uint32 id = heir_of(writer.search(), remainder, deleted).id;
-	if (id == kNoNode || !writer.search().begin_at(id, &header))
+	if (id == kNoNode || !writer.search().begin_at(id, &header, Precision::kRough))
 		return;
 	Repair repair = begin_repair(writer, remainder, id, header.level, lost, lost_count);
 	add_heirs(repair);

@@ -62,9 +62,10 @@ const Shortlist *Lookahead::shortlist_for(uint64 row_number, const Value &value)
 
 void Lookahead::add_recent_nodes(uint64 seen_until, const Value &value)
 {
+	const GraphDistance distance = search_->graph().handle().distance();
 	for (const RecentNode &node : std::span(recent_, board_->window()))
 		if (node.value.data != nullptr && node.row_number >= seen_until &&
-			search_->distance()(value, node.value) <= shortlist_.reach)
+			distance(value, node.value) <= shortlist_.reach)
 			shortlist_.add(node.id);
 }
 

@@ -7,10 +7,12 @@
 
 extern "C" {
 #include "miscadmin.h"
+#include "storage/freespace.h"
 #include "storage/lmgr.h"
 #include "utils/memutils.h"
 }
 
+#include "hnsw/copy/build.h"
 #include "hnsw/copy/refresh.h"
 #include "hnsw/write/graph_insert.h"
 #include "hnsw/write/lookahead.h"
@@ -199,7 +201,7 @@ bool merge_page(Merge &merge, BlockNumber block, PendingCopy *copy, ValueRef *re
 	const uint32 unreferenced = unreferenced_values(*copy, refs);
 	if (drop_page(merge, block, count)) {
 		PAUSE_POINT("page dropped");
-		free_values(merge.index, refs, unreferenced);
+		free_values(merge.index, format, refs, unreferenced);
 	}
 	return true;
 }
@@ -417,6 +419,9 @@ void merge_during_repair(Relation index)
 
 uint64 merge_pending(Relation index, uint64 max_rows, TimestampTz until)
 {
+	const MetaPage meta = read_meta(index);
+	if (want_copy_for_changes(index, pending_rows(index, meta.state, meta.format)))
+		build_copy(index, LOG);
 	pages::lock_writer_after_vacuum(index, ExclusiveLock);
 	const bool called = call_helpers(index);
 	const uint64 merged = merge_pending_locked(index, max_rows, until);
@@ -432,7 +437,7 @@ namespace {
 
 /* Frees the first chunks of `count` values, all on `block`, whose places in `refs` get
  * those of the second ones. */
-void free_first_chunks(Relation index, BlockNumber block, ValueRef *refs, uint32 count)
+void free_first_chunks(Relation index, const IndexFormat &format, BlockNumber block, ValueRef *refs, uint32 count)
 {
 	Buffer buffer = lock_for_change(index, block);
 	PageChange change(index, false);
@@ -442,32 +447,38 @@ void free_first_chunks(Relation index, BlockNumber block, ValueRef *refs, uint32
 		const ValueChunk *chunk = chunk_at(page, refs[i].item, &bytes);
 		const OffsetNumber item = refs[i].item;
 		refs[i] = chunk != nullptr ? ValueRef{chunk->next_block, chunk->next_item} : ValueRef{InvalidBlockNumber, 0};
-		if (chunk != nullptr)
+		/* Closing the gap moves, and so logs, what stays. Among pending values alone, the page is soon empty. */
+		if (chunk != nullptr && format.values_apart()) {
+			PageIndexTupleDeleteNoCompact(page, item);
+			PageSetHasFreeLinePointers(page);
+		} else if (chunk != nullptr) {
 			ItemIdSetUnused(PageGetItemId(page, item));
+		}
 	}
 	bool empty = true;
 	for (OffsetNumber item = FirstOffsetNumber; item <= PageGetMaxOffsetNumber(page); item++)
 		empty = empty && !ItemIdIsUsed(PageGetItemId(page, item));
-	/* Compacting would move, and so log, what stays: the room comes back when the
-	 * page is empty. */
 	if (empty)
 		init_page(page, PageKind::kFree);
 	change.finish();
+	const Size room = PageGetExactFreeSpace(BufferGetPage(buffer));
 	UnlockReleaseBuffer(buffer);
 	if (empty)
 		record_free_page(index, block);
+	else if (format.values_apart())
+		RecordPageWithFreeSpace(index, block, room);
 }
 
 } /* namespace */
 
-void free_values(Relation index, ValueRef *refs, uint32 count)
+void free_values(Relation index, const IndexFormat &format, ValueRef *refs, uint32 count)
 {
 	std::sort(refs, refs + count, [](const ValueRef &a, const ValueRef &b) { return a.block < b.block; });
 	for (uint32 first = 0, i = 0; i < count; first = i) {
 		while (i < count && refs[i].block == refs[first].block)
 			i++;
 		if (refs[first].block != InvalidBlockNumber)
-			free_first_chunks(index, refs[first].block, refs + first, i - first);
+			free_first_chunks(index, format, refs[first].block, refs + first, i - first);
 	}
 	for (uint32 i = 0; i < count; i++)
 		free_value(index, refs[i]);

@@ -43,6 +43,6 @@ void merge_during_repair(Relation index);
 
 /* Frees values that no entry refers to any more, page by page: a page left
  * without values is freed as a whole. */
-void free_values(Relation index, ValueRef *refs, uint32 count);
+void free_values(Relation index, const IndexFormat &format, ValueRef *refs, uint32 count);
 
 } /* namespace vecext::hnsw */

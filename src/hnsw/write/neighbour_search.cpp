@@ -2,6 +2,8 @@
  * neighbour_search.cpp: see neighbour_search.h. Search and selection are the core's
  * (include/vecext/hnsw).
  */
+#include <utility>
+
 #include "hnsw/write/neighbour_search.h"
 
 #include "hnsw/pages/near_copies.h"
@@ -12,11 +14,15 @@ namespace vecext::hnsw {
 void NeighbourSearch::init(Relation index, const IndexHandle *handle, const Quantizer *quantizer, MemoryContext context)
 {
 	handle_ = handle;
-	work_ = AllocSetContextCreate(context, "hnsw neighbour search", ALLOCSET_DEFAULT_SIZES);
+	/* The first block outlasts a reset, so most points need no malloc. */
+	constexpr Size kFirstBlock = Size{120} * 1024;
+	work_ = AllocSetContextCreate(context, "hnsw neighbour search", 0, kFirstBlock, ALLOCSET_DEFAULT_MAXSIZE);
 	graph_.init(index, handle, context);
 	const Arena arena = pg::context_arena(context);
 	candidates_ = candidates_for(handle->layouts[0], handle->format.m, handle->format.ef_construction);
 	search_.init(arena, candidates_, handle->layouts[0]);
+	points_.init(index, handle, arena);
+	is_rough_ = false;
 	point_.query.distance = handle->distance();
 	if (handle->compact()) {
 		coder_.init(handle->format, quantizer, context);
@@ -29,15 +35,19 @@ void NeighbourSearch::init(Relation index, const IndexHandle *handle, const Quan
 
 /* ---- the point ---- */
 
-void NeighbourSearch::begin(const IndexedValue &value)
+void NeighbourSearch::begin(const IndexedValue &value, Precision precision)
 {
 	forget();
+	is_rough_ = precision == Precision::kRough && points_.open();
 	set_point(value);
+	if (is_rough_)
+		point_.value = points_.round(memory(), value.value);
 }
 
-bool NeighbourSearch::begin_at(uint32 id, NodeHeader *header)
+bool NeighbourSearch::begin_at(uint32 id, NodeHeader *header, Precision precision)
 {
 	forget();
+	is_rough_ = precision == Precision::kRough && points_.open();
 	FoundNode node;
 	if (!load_node(id, &node, header))
 		return false;
@@ -45,25 +55,46 @@ bool NeighbourSearch::begin_at(uint32 id, NodeHeader *header)
 	return true;
 }
 
+/* One such node is no harm: it is the nearest anyway. */
+bool NeighbourSearch::is_too_rough(const Value &value, std::span<const FoundNode> nodes) const
+{
+	return is_rough_ && nodes.size() > 1 && packed::are_blurred(distance(), value, nodes[1].value);
+}
+
+/* A point that only the copy's vectors are compared with needs neither this nor code(). */
+const SearchQuery &NeighbourSearch::query()
+{
+	SearchQuery &query = point_.query;
+	if (!handle_->compact() || query.by_codes())
+		return query;
+	coder_.prepare(query.value.data);
+	query.estimator = coder_.estimator();
+	if (handle_->has_space()) {
+		auto *projection = memory().allocate<float>(handle_->space.padded);
+		handle_->space.project(query.value, projection);
+		measure_near_copies(*handle_, projection, &query);
+	}
+	return query;
+}
+
+const uint8 *NeighbourSearch::code()
+{
+	if (!std::exchange(point_.has_code, true))
+		coder_.encode(point_.query.value.data, own_code_);
+	return own_code_;
+}
+
 void NeighbourSearch::set_point(const IndexedValue &value)
 {
-	point_.query.value = value.value;
+	point_.value = point_.query.value = value.value;
+	point_.query.estimator = {};
+	point_.has_code = false;
 	point_.bytes = value.bytes;
 	point_.projected = {value.value, nullptr, 0};
-	if (handle_->metric() == Metric::kInnerProduct)
-		point_.projected.norm_squared = -distance()(value.value, value.value);
-	if (handle_->compact()) {
-		coder_.prepare(value.value.data);
-		coder_.encode(value.value.data, own_code_);
-		point_.query.estimator = coder_.estimator();
-		if (handle_->has_space()) {
-			auto *projection = memory().allocate<float>(handle_->space.padded);
-			handle_->space.project(value.value, projection);
-			measure_near_copies(*handle_, projection, &point_.query);
-		}
-	}
 	if (!handle_->coded())
 		return;
+	if (handle_->metric() == Metric::kInnerProduct)
+		point_.projected.norm_squared = -distance()(value.value, value.value);
 	handle_->space.project(value.value, point_.query.code.rotated);
 	point_.query.code.prepare(point_.query.code.rotated);
 	point_.projected.projection = point_.query.code.rotated;
@@ -78,7 +109,18 @@ uint32 NeighbourSearch::search_level(uint32 entry, FoundNode **found)
 
 uint32 NeighbourSearch::search_ground(FoundNode **found)
 {
-	const uint32 entry_point = read_meta(graph_.index()).state.entry_point;
+	const IndexState state = read_meta(graph_.index()).state;
+	/* A walk in the copy does not tell of deleted nodes. */
+	if (is_rough_ && state.deleted_count == 0) {
+		ArenaVector<MetNode> met;
+		met.init(memory(), 2 * candidates_);
+		for (const packed::Measured &node : points_.search(memory(), point_.query.value, candidates_))
+			met.push_back({node.score, node.node});
+		met_ = met_deleted_ = 0;
+		if (!met.empty())
+			return load_nearest(met, found);
+	}
+	const uint32 entry_point = state.entry_point;
 	const uint32 entry = entry_point == kNoNode ? kNoNode : descend(entry_point, 0);
 	return entry == kNoNode ? 0 : search_level(entry, found);
 }
@@ -123,7 +165,7 @@ uint32 NeighbourSearch::choose_neighbours(FoundNode *found, uint32 count, int le
 		nodes[found[i].id != skip ? n++ : --last] = found[i];
 	for (uint32 i = 0; i < n; i++)
 		candidates[i] = {nodes[i].distance, nodes[i].id};
-	const uint32 total = select_neighbours(distance(), point_.query.value, candidates, n, limit, kept,
+	const uint32 total = select_neighbours(distance(), point_.value, candidates, n, limit, kept,
 										   [&](uint32 i) { return nodes[i].value; });
 	uint32 chosen = 0, other = total;
 	for (uint32 i = 0; i < count; i++)
@@ -135,23 +177,34 @@ uint32 NeighbourSearch::choose_neighbours(FoundNode *found, uint32 count, int le
 
 bool NeighbourSearch::load_node(uint32 id, FoundNode *node, NodeHeader *header)
 {
-	bool present = false;
-	visit_exact(id, [&](const NodeHeader &h, const void *value) {
+	*header = {};
+	if (Value point = {}; is_rough_ && points_.read(memory(), id, &point, header)) {
+		*node = {0, id, header->row_count, point, 0};
+		return true;
+	}
+	const bool present = visit_on_pages(id, [&](const NodeHeader &h, const void *value) {
 		*header = h;
 		*node = copy_node(id, h, 0, value);
-		present = true;
 	});
+	if (present && is_rough_)
+		node->value = points_.round(memory(), node->value);
 	return present;
 }
 
 bool NeighbourSearch::has_same_value(const FoundNode &node)
 {
-	if (!handle_->format.exact_in_heap())
-		return node.value_bytes == point_.bytes && memcmp(node.value.data, point_.query.value.data, point_.bytes) == 0;
+	const auto is_same = [&](const void *value) { return memcmp(value, point_.query.value.data, point_.bytes) == 0; };
 	bool same = false;
-	graph_.visit(node.id, [&](ConstNodeRecord record) {
-		same = memcmp(record.value(), own_code_, record.layout->value_bytes) == 0;
-	});
+	if (handle_->format.exact_in_heap()) {
+		const uint8 *own = code();
+		graph_.visit(node.id, [&](ConstNodeRecord record) {
+			same = memcmp(record.value(), own, record.layout->value_bytes) == 0;
+		});
+	} else if (!is_rough_) {
+		same = node.value_bytes == point_.bytes && is_same(node.value.data);
+	} else if (packed::are_blurred(distance(), point_.value, node.value)) {
+		visit_on_pages(node.id, [&](const NodeHeader &, const void *value) { same = is_same(value); });
+	}
 	return same;
 }
 
@@ -159,6 +212,7 @@ uint32 NeighbourSearch::load_neighbours(uint32 id, FoundNode **found)
 {
 	uint32 ids[LayerSearch::kMaxSlots];
 	const uint32 count = copy_ids(id, ids);
+	announce({ids, count});
 	ArenaVector<FoundNode> nodes;
 	nodes.init(memory(), count + 1);
 	for (uint32 k = 0; k < count; k++) {

@@ -7,6 +7,9 @@
  * distances, with copies of their exact values. In compact indexes whose exact values
  * only the table has, what a code decodes to stands for these (README.md, section 1).
  *
+ * With Precision::kRough, and a compact index that has a full packed copy, the copy's vectors stand for
+ * all values (copy_points.h). Only distance() can compare these.
+ *
  * Pages are only read, one at a time under a share lock (page_graph.h). What was read
  * stays true for as long as the caller holds kGraphLock.
  */
@@ -17,6 +20,7 @@
 #include "hnsw/pages/indexed_value.h"
 #include "hnsw/pages/node_codes.h"
 #include "hnsw/pages/page_graph.h"
+#include "hnsw/write/copy_points.h"
 
 #include "vecext/hnsw/build.h"
 
@@ -43,15 +47,22 @@ inline int class_of_level(int level)
 	return level > 0 ? 1 : 0;
 }
 
+enum class Precision { kExact, kRough };
+
 class NeighbourSearch {
 public:
 	/* `handle` must outlive the search. `quantizer`: of a compact index, once it has one. */
 	void init(Relation index, const IndexHandle *handle, const Quantizer *quantizer, MemoryContext context);
 
 	/* Begins with another point: a value, or a node and its value. False when there is no
-	 * such node; *header is set if there is. */
-	void begin(const IndexedValue &value);
-	bool begin_at(uint32 id, NodeHeader *header);
+	 * such node; *header is set if there is. No search can follow a rough begin_at(). */
+	void begin(const IndexedValue &value, Precision precision);
+	bool begin_at(uint32 id, NodeHeader *header, Precision precision = Precision::kExact);
+
+	/* Whether rough values cannot order the first of these nodes, which are sorted by their distances from
+	 * `value`. The caller should begin again with exact ones then. */
+	bool is_too_rough(const Value &value, std::span<const FoundNode> nodes) const;
+	bool is_rough() const { return is_rough_; }
 
 	/* Frees what was found, as does beginning with another point. */
 	void forget() { MemoryContextReset(work_); }
@@ -59,17 +70,18 @@ public:
 	/* For what is needed until then. What is found lies there, too. */
 	Arena memory() const { return pg::context_arena(work_); }
 
-	const SearchQuery &query() const { return point_.query; }
+	const SearchQuery &query();
 	const ProjectedValue &projected() const { return point_.projected; }
-	const uint8 *code() const { return own_code_; } /* compact: the point's */
+	const Value &value() const { return point_.value; }
+	const uint8 *code(); /* compact: the point's */
 	/* The point as node `id`, at a distance from another one. */
-	FoundNode as_node(uint32 id, float distance) const { return {distance, id, 0, point_.query.value, point_.bytes}; }
+	FoundNode as_node(uint32 id, float distance) const { return {distance, id, 0, point_.value, point_.bytes}; }
 
-	const GraphDistance &distance() const { return point_.query.distance; }
-	float distance_to(const Value &value) const { return distance()(point_.query.value, value); }
+	const GraphDistance &distance() const { return is_rough_ ? points_.distance() : point_.query.distance; }
+	float distance_to(const Value &value) const { return distance()(point_.value, value); }
 
 	/* The record at `level` from which to search it, coming from `entry`; or kNoNode. */
-	uint32 descend(uint32 entry, int level) { return hnsw::descend(graph_, point_.query, search_, entry, level); }
+	uint32 descend(uint32 entry, int level) { return hnsw::descend(graph_, query(), search_, entry, level); }
 
 	/* Searches the level of `entry` from there; the live nodes met, nearest first. */
 	uint32 search_level(uint32 entry, FoundNode **found);
@@ -127,6 +139,13 @@ public:
 	/* Reads a node with a copy of its value, live or not; its distance is left at 0. */
 	bool load_node(uint32 id, FoundNode *node, NodeHeader *header);
 
+	/* Before these nodes are loaded. kNoNode may be among them. */
+	void announce(std::span<const uint32> ids) const
+	{
+		if (is_rough_)
+			points_.prefetch(ids);
+	}
+
 	/* Calls f(header, value) with the exact value of a node, or what comes nearest to
 	 * it when only the table has it. */
 	template <class F> bool visit_exact(uint32 id, F f);
@@ -147,8 +166,10 @@ public:
 private:
 	struct Point {
 		SearchQuery query; /* with the code of the value */
+		Value value;       /* exact or rough */
 		ProjectedValue projected;
 		uint32 bytes;
+		bool has_code;
 	};
 	/* Compact indexes: a node met by its code, its exact value not read yet. */
 	struct MetNode {
@@ -164,6 +185,7 @@ private:
 		memcpy(copy, value, bytes);
 		return {distance, id, header.row_count, {copy, header.norm}, bytes};
 	}
+	template <class F> bool visit_on_pages(uint32 id, F f);
 	uint32 load_nearest(ArenaVector<MetNode> &met, FoundNode **found);
 	template <class Graph> uint32 search_from(Graph &graph, const uint32 *entries, uint32 count, FoundNode **found);
 	template <class Graph, class F> void collect_nodes(Graph &graph, const uint32 *entries, uint32 count, F f);
@@ -174,6 +196,8 @@ private:
 	PageGraph graph_;
 	LayerSearch search_;
 	Point point_;
+	CopyPoints points_;
+	bool is_rough_ = false;
 	NodeCoder coder_; /* compact: of the point */
 	uint8 *own_code_; /* of the point */
 	uint8 *decoded_;  /* exact values in the heap: what a code says of one */
@@ -182,6 +206,18 @@ private:
 };
 
 template <class F> bool NeighbourSearch::visit_exact(uint32 id, F f)
+{
+	if (!is_rough_)
+		return visit_on_pages(id, f);
+	FoundNode node;
+	NodeHeader header;
+	if (!load_node(id, &node, &header))
+		return false;
+	f(header, node.value.data);
+	return true;
+}
+
+template <class F> bool NeighbourSearch::visit_on_pages(uint32 id, F f)
 {
 	if (!handle_->compact())
 		return detail::visit_scored(graph_, id, f);
@@ -213,7 +249,7 @@ void NeighbourSearch::collect_nodes(Graph &graph, const uint32 *entries, uint32 
 		f(id, header, distance, value);
 		met_++;
 	};
-	search_layer(graph, point_.query, search_, entries, count, ef, found);
+	search_layer(graph, query(), search_, entries, count, ef, found);
 	/* Nodes that the graph passes over may have taken places in the beam. */
 	while (search_.keep_discarded && met_ < ef && continue_layer(graph, point_.query, search_, ef, found)) {
 	}

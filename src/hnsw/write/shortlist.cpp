@@ -20,9 +20,13 @@ void make_shortlist(NeighbourSearch &search, const PendingEntry &entry, Shortlis
 	IndexedValue value = {};
 	if (!load_pending_value(search.graph(), entry, &value))
 		return;
-	search.begin(value);
+	search.begin(value, Precision::kRough);
 	FoundNode *nodes = nullptr;
-	const uint32 met = search.search_ground(&nodes);
+	uint32 met = search.search_ground(&nodes);
+	if (search.is_too_rough(search.value(), {nodes, met})) {
+		search.begin(value, Precision::kExact);
+		met = search.search_ground(&nodes);
+	}
 	if (met == 0)
 		return;
 	if (met == search.candidates())
@@ -35,6 +39,7 @@ void make_shortlist(NeighbourSearch &search, const PendingEntry &entry, Shortlis
 
 uint32 load_shortlist(NeighbourSearch &search, const Shortlist &shortlist, FoundNode **found)
 {
+	search.announce(shortlist.nodes());
 	for (const uint32 id : shortlist.nodes())
 		search.graph().prefetch(id);
 	auto *nodes = search.memory().allocate<FoundNode>(shortlist.count + 1);
