@@ -19,6 +19,14 @@ scenario_copy() {
 		--core "$PROGRAMS/vecext-bench-core.so" --m "$M" --ef-construction "$EF_CONSTRUCTION" --threads "$THREADS"
 }
 
+## life-SET          one index with default settings: size, searches, filters, VACUUM of a tenth, inserts
+##                     SERVER_BEFORE=conninfo adds a running server with another build, whose table items it replaces
+## life-text384      the same on 50,000 real embeddings
+scenario_life() {
+	start_server
+	measure_dense life.py --index "$(index_options vecext)" --before "${SERVER_BEFORE:-}"
+}
+
 measure_dense() { # SCRIPT OPTION...
 	install_requirements bench/dense
 	make_vectors

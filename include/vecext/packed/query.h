@@ -53,10 +53,10 @@ struct RowBound {
 	uint32_t node; /* hnsw::kNoNode if the row was not found */
 };
 
-/* Fills one bound for each row. The graph is not lean, here and below. Only the newest row of a node is found. */
+/* Fills one bound for each row. Only the newest row of a node is found. A lean graph gives only the nodes. */
 void bound_rows(const Graph &graph, const Query &query, std::span<const RowId> rows, RowBound *bounds) noexcept;
 
-/* Fills one bound for each record from `first` on. Only live nodes of level 0 are found.
+/* Fills one bound for each record from `first` on. Only live nodes of level 0 are found. The graph is not lean.
  * False if a record lies beyond the graph or keeps changing. */
 [[nodiscard]] bool bound_records(const Graph &graph, const Query &query, uint32_t first,
 								 std::span<RowBound> bounds) noexcept;

@@ -101,6 +101,7 @@ bool bound_record(const Graph &graph, const Query &query, uint32_t record, uint3
 	int32_t product = 0;
 	const auto read = [&] {
 		*head = shared;
+		if (!graph.shape.lean)
 		product = walk_kernels().product(graph.vector(shared), query.integers, query.dims, graph.vector(ahead));
 	};
 	if (!read_record(shared, read))
@@ -116,6 +117,8 @@ RowBound bound_row(const Graph &graph, const Query &query, const RowId &row, uin
 	if (record == kNoRecord || !bound_record(graph, query, record, next, &head, &least) ||
 		head.state != NodeState::kLive || head.row_count == 0 || !(head.row == row))
 		return kUnknownRow;
+	if (graph.shape.lean)
+		return {kUnknownRow.least, head.node};
 	return std::isfinite(least) ? RowBound{least, head.node} : kUnknownRow;
 }
 

@@ -27,6 +27,11 @@ bool have_same_edges(const NodeHeader &a, const NodeHeader &b)
 	return a.slots_used == b.slots_used && memcmp(&a + 1, &b + 1, a.slots_used * sizeof(uint32)) == 0;
 }
 
+bool have_same_rows(const NodeHeader &a, const NodeHeader &b)
+{
+	return a.state == b.state && a.row_count == b.row_count && memcmp(a.rows, b.rows, sizeof a.rows) == 0;
+}
+
 void mark_node(const SharedCopy &copy, uint32 node, uint8 mark)
 {
 	if (node >= copy.graph.shape.nodes || copy.header->changed_count >= copy.graph.shape.nodes) {
@@ -52,7 +57,7 @@ void note_node_page(Relation index, BlockNumber block, Page before, Page after)
 		if (old == nullptr || now == nullptr)
 			continue;
 		/* A record that waits to be replaced still has the former node's vector. */
-		if (node < copy->graph.shape.nodes && (copy->marks[node] & kNodeReplaced) == 0)
+		if (!have_same_rows(*old, *now) && node < copy->graph.shape.nodes && (copy->marks[node] & kNodeReplaced) == 0)
 			packed::set_rows(copy->graph, node, *now);
 		if (!have_same_edges(*old, *now))
 			mark_node(*copy, node, 0);

@@ -26,6 +26,8 @@ public:
 		decoded_ = palloc(handle.value_bytes(nullptr));
 	}
 
+	PageGraph &graph() { return graph_; }
+
 	/* Its bytes are null if there is no such node. They are valid until the next call. */
 	ConstNodeRecord read(uint32 node)
 	{

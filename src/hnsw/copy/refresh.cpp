@@ -101,6 +101,10 @@ void link_in_copy(Refresh &refresh, uint32 node)
 {
 	if (refresh.copy.graph.record_of(node) == packed::kNoRecord)
 		return;
+	if (refresh.until == DT_NOEND) { /* the writer has just changed these pages, one node on each */
+		refresh.source.graph().visit(node, [&](ConstNodeRecord record) { refresh.writer.link(node, record); });
+		return;
+	}
 	const ConstNodeRecord record = refresh.source.read(node);
 	if (record.bytes == nullptr)
 		return;

@@ -1,6 +1,8 @@
 /*
  * lean_search.cpp: see lean_search.h.
  */
+#include <algorithm>
+#include <cmath>
 #include <limits>
 
 #include "hnsw/search/lean_search.h"
@@ -78,6 +80,21 @@ GraphWay search_lean_copy(IndexSearch *search, const SharedCopy &copy)
 	if (way != GraphWay::kLeanCopy)
 		search->found.rows.resize(known);
 	return way;
+}
+
+void bound_by_codes(IndexSearch *search, std::span<const RowId> rows, packed::RowBound *bounds)
+{
+	constexpr size_t kAhead = 8;
+	for (size_t i = 0; i < rows.size(); i++) {
+		if (i + kAhead < rows.size() && bounds[i + kAhead].node != kNoNode)
+			search->reader.graph.prefetch_scored(&bounds[i + kAhead].node, 1);
+		const auto bound = [&](uint32, const NodeHeader &header, float distance, const void *code) {
+			if (std::count(header.rows, header.rows + header.row_count, rows[i]) > 0)
+				bounds[i].least = std::fmax(bounds[i].least, distance_bound(search->reader, search->query, distance, code));
+		};
+		if (bounds[i].node != kNoNode)
+			score_nodes(search->reader.graph, search->query.core, search->layer.counters, &bounds[i].node, 1, bound);
+	}
 }
 
 } /* namespace vecext::hnsw */

@@ -34,6 +34,8 @@ void EdgeWriter::init(Relation index, const IndexHandle *handle, MemoryContext c
 bool EdgeWriter::add_edges_to(uint32 id, const FoundNode *neighbours, uint32 count)
 {
 	bool any = false;
+	for (uint32 k = 0; search_.is_rough() && k < count; k++)
+		graph().prefetch(neighbours[k].id);
 	for (uint32 k = 0; k < count; k++) {
 		any = add_edge(neighbours[k], id) || any;
 		CHECK_FOR_INTERRUPTS();

@@ -265,23 +265,22 @@ bool leads_far(const Repair &repair, const FoundNode &node, const Remainder::Hei
 	return repair.handle().metric() == Metric::kInnerProduct || heir.distance < node.distance / 2;
 }
 
-/* Notes a node and what it leads to as being near the record under repair. */
-void cover(Repair &repair, uint32 id)
+/* Whether a node, or one that it leads to, lies within two edges of the record. The nearest neighbours mostly tell. */
+bool touches_neighbourhood(const Repair &repair, uint32 id)
 {
 	uint32 ids[LayerSearch::kMaxSlots];
-	const uint32 count = repair.search().copy_ids(id, ids);
-	repair.remainder.marks.insert(id);
-	for (uint32 j = 0; j < count; j++)
-		repair.remainder.marks.insert(ids[j]);
-}
-
-bool touches_covered(const Repair &repair, uint32 id)
-{
-	uint32 ids[LayerSearch::kMaxSlots];
-	const uint32 count = repair.search().copy_ids(id, ids);
-	const VisitedSet &covered = repair.remainder.marks;
-	return covered.contains(id) ||
-		   std::any_of(ids, ids + count, [&](uint32 to) { return to != kNoNode && covered.contains(to); });
+	VisitedSet &around = repair.remainder.marks;
+	around.reset();
+	around.insert(id);
+	for (const uint32 next : std::span(ids, repair.search().copy_ids(id, ids))) {
+		if (repair.has(next))
+			return true;
+		around.insert(next);
+	}
+	const auto is_around = [&](uint32 node) { return node != kNoNode && around.contains(node); };
+	return std::any_of(repair.neighbours, repair.neighbours + repair.count, [&](const FoundNode &neighbour) {
+		return std::any_of(ids, ids + repair.search().copy_ids(neighbour.id, ids), is_around);
+	});
 }
 
 /* Passes edges that lead far on to the heirs of the lost nodes, except to those whose
@@ -291,9 +290,6 @@ bool touches_covered(const Repair &repair, uint32 id)
  * the end no node does. */
 void add_heirs(Repair &repair)
 {
-	repair.remainder.marks.reset();
-	repair.remainder.marks.insert(repair.id);
-	uint32 covered = 0;
 	for (uint32 i = 0; i < repair.lost_count; i++) {
 		const Remainder::Heir heir = heir_of(repair.search(), repair.remainder, repair.lost[i]);
 		FoundNode &added = repair.neighbours[repair.count];
@@ -303,9 +299,7 @@ void add_heirs(Repair &repair)
 		added.distance = repair.search().distance_to(added.value);
 		if (!leads_far(repair, added, heir))
 			continue;
-		for (; covered < repair.count; covered++)
-			cover(repair, repair.neighbours[covered].id);
-		repair.count += !touches_covered(repair, heir.id);
+		repair.count += !touches_neighbourhood(repair, heir.id);
 	}
 }
 
@@ -313,6 +307,8 @@ void add_heirs(Repair &repair)
 
 void repair_record(EdgeWriter &writer, Remainder &remainder, uint32 id, const uint32 *lost, uint32 lost_count)
 {
+	for (const uint32 node : std::span(lost, lost_count))
+		writer.graph().prefetch(node);
 	NodeHeader header;
 	if (!writer.search().begin_at(id, &header, Precision::kRough))
 		return;

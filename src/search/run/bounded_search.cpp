@@ -10,6 +10,7 @@ extern "C" {
 }
 
 #include "hnsw/search/exhaustive.h"
+#include "hnsw/search/lean_search.h"
 #include "hnsw/search/query_arena.h"
 #include "hnsw/search/result_pages.h"
 #include "search/run/best_rows.h"
@@ -36,7 +37,7 @@ constexpr auto is_read_later = [](const BoundedMember &a, const BoundedMember &b
 };
 
 /* False if the copy was dropped meanwhile. */
-bool bound_members(const hnsw::SharedCopy &copy, const packed::Query &query, const MemberRows &members,
+bool bound_members(hnsw::IndexSearch *index, const hnsw::SharedCopy &copy, const packed::Query &query, const MemberRows &members,
 				   BoundedMember *bounded)
 {
 	constexpr uint32 kAtOnce = 1024;
@@ -53,6 +54,8 @@ bool bound_members(const hnsw::SharedCopy &copy, const packed::Query &query, con
 		packed::RowBound bounds[kAtOnce];
 		std::transform(bounded + first, bounded + first + size, rows, [](const BoundedMember &m) { return m.row; });
 		packed::bound_rows(copy.graph, query, {rows, size}, bounds);
+		if (copy.graph.shape.lean)
+			hnsw::bound_by_codes(index, {rows, size}, bounds);
 		for (uint32 i = 0; i < size; i++)
 			bounded[first + i].bound = bounds[i];
 	}
@@ -83,7 +86,7 @@ void read_member(const SearchPlan &plan, const BoundedMember &member, FilteredCo
 		return;
 	counters.distances++;
 	hnsw::IndexDistance distance = {};
-	if (hnsw::distance_of_node(plan.index->reader, plan.index->query, member.bound.node, member.row, &distance))
+	if (!plan.index->reader.handle->format.exact_in_heap() && hnsw::distance_of_node(plan.index->reader, plan.index->query, member.bound.node, member.row, &distance))
 		best.add(distance);
 	else
 		best.add_from_table();
@@ -110,6 +113,13 @@ bool index_has_order(const SearchPlan &plan, const ScanQuery &query, const hnsw:
 	return query.spec.ordered && query.by_operator == nullptr && batch.coverage.odd_query == 0 &&
 		   !batch.coverage.huge_rows && (meta.state.unindexed & query.spec.unindexed) == 0 &&
 		   hnsw::orders_by_index_values(plan.index->reader);
+}
+
+/* With a lean copy the bounds are only likely ones, so they must not serve where exactness was asked for. */
+bool trusts_codes(const hnsw::MetaPage &meta, const Batch &batch)
+{
+	return batch.way == hnsw::GraphWay::kLeanCopy && !batch.coverage.exact_only && !is_forced(batch.situation) &&
+		   meta.state.centre_version > 0 && static_cast<QuantizerKind>(meta.codes.kind) == QuantizerKind::kRabitq;
 }
 
 /* The table is slower if its vectors lie in TOAST, or if other columns make it larger. */
@@ -150,22 +160,25 @@ bool search_by_bounds(const SearchPlan &plan, const ScanQuery &query, const hnsw
 					  const MemberRows &members, uint32 sought, Batch &batch, FilteredCounters &counters)
 {
 	uint32 count = members.offsets.size();
-	if (!batch.situation.has_copy || batch.coverage.odd_query != 0 || query.by_operator != nullptr ||
+	const bool by_codes = trusts_codes(meta, batch);
+	if (!(batch.situation.has_copy || by_codes) || batch.coverage.odd_query != 0 || query.by_operator != nullptr ||
 		members.lossy_pages > 0 || count < kLeastMembersPerSought * sought)
 		return false;
 	hnsw::IndexSearch *index = plan.index;
 	hnsw::prepare_for_copy(index, meta, query.value, query.is_null);
+	if (by_codes)
+		hnsw::prepare_node_codes(index->reader, index->query, meta);
 	const hnsw::OpenCopy open = hnsw::open_copy(index->reader.index, *index->reader.handle, true);
 	const Arena arena = hnsw::query_arena(index->reader.context);
 	auto *waiting = arena.allocate<BoundedMember>(count);
 	packed::Query packed_query = {};
-	if (open.way != hnsw::GraphWay::kCopy ||
+	if (open.way != (by_codes ? hnsw::GraphWay::kLeanCopy : hnsw::GraphWay::kCopy) ||
 		!packed_query.prepare(arena, open.copy->graph, index->reader.handle->space, index->query.core.value,
 							  index->query.projection) ||
-		!bound_members(*open.copy, packed_query, members, waiting))
+		!bound_members(index, *open.copy, packed_query, members, waiting))
 		return false;
 	counters.codes += count;
-	batch.way = hnsw::GraphWay::kCopy;
+	batch.way = open.way;
 
 	const auto is_beyond_range = [&](const BoundedMember &member) { return member.bound.least > batch.coverage.range; };
 	count = std::remove_if(waiting, waiting + count, is_beyond_range) - waiting;

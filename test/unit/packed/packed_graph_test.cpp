@@ -87,11 +87,11 @@ TEST_P(PackedMetric, CertainBoundsHoldAtAnyLengthOfTheQueryAndAreNarrow)
 		}
 }
 
-TEST_P(PackedMetric, EstimatesHaveNoBiasAndTheExpectedError)
+TEST(PackedCodes, EstimatesOfCentredVectorsHaveNoBiasAndTheExpectedError)
 {
 	for (const auto &[dims, distortion] :
 		 {std::pair(64u, 0.108), {192, 0.108}, {384, 0.365}, {768, 0.755}, {1536, 0.755}}) {
-		Mirror mirror(GetParam(), dims, 200, 4, dims);
+		Mirror mirror(Metric::kL2, dims, 200, 4, dims);
 		const Graph &graph = mirror.graph;
 		double sum = 0, squares = 0;
 		for (uint32_t record = 1; record <= 200; record++) {
