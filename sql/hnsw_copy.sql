@@ -32,7 +32,7 @@ SELECT count(hnsw_prewarm(index)) FROM unnest('{copied_l2,copied_ip,copied_cosin
 SELECT copy_lines('SELECT id FROM copied ORDER BY v <-> copy_vector(0) LIMIT 5');
 SELECT state, reason, bytes > 0 AS has_bytes, copy_searches, page_searches FROM hnsw_copy_stats('copied_l2');
 
--- Searches that the copy does not serve.
+-- The copy serves a bound on the distance, but no examples.
 SELECT copy_lines($$SELECT id FROM copied WHERE v <-> copy_vector(0) < 0.3 ORDER BY v <-> copy_vector(0) LIMIT 5$$);
 SELECT copy_lines($$SELECT id FROM copied ORDER BY v <-> vecquery_best_score(ARRAY[copy_vector(0)], '{}') LIMIT 5$$);
 

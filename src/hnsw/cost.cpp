@@ -132,7 +132,8 @@ IndexShape shape_of(PlannerInfo *root, const IndexOptInfo *info)
 
 	const IndexFormat &format = meta.format;
 	const double bytes = value_bytes(root, info, format);
-	const bool coded = format.code_bits != 0;
+	/* The default format is searched through its packed copy, which also reads one record a step. */
+	const bool coded = format.code_bits != 0 || format.rounded();
 	return {
 		.rows = rows,
 		.pages = pages,

@@ -44,6 +44,7 @@ SET hnsw.rescore = off;
 SET enable_sort = off;
 SET jit = off;
 SELECT searches('vector_l2_ops', '<->', '', true);
+SELECT searches('vector_l2_ops', '<->', ', layout = inline', true);
 SELECT searches('vector_ip_ops', '<#>', '', true);
 SELECT searches('vector_cosine_ops', '<=>', ', layout = compact', true);
 SELECT searches('vector_l1_ops', '<+>', '', false);

@@ -63,7 +63,8 @@ with_copy() {
 with_copy "from empty" coded 0 "pending_limit = 20"
 with_copy "inner product, classical" product 300 "pending_limit = 0"
 with_copy "a node a page" lone 300 "pending_limit = 30"
-with_copy "compact" coded 600 "pending_limit = 50, layout = compact"
+with_copy "rounded" rounded 600 "pending_limit = 50"
+with_copy "lean" coded 600 "pending_limit = 50, exact = heap"
 # What differs among kinds of codes is how they are made, not how pages are written.
 seconds=$(scaled 1)
 churn "scalar codes, from empty" scalar 0+450 "pending_limit = 20"

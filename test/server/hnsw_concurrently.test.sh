@@ -36,7 +36,7 @@ done
 # ---- cursors ----
 
 sql "CREATE FUNCTION beside(statement text) RETURNS void LANGUAGE plpgsql AS \$\$ BEGIN END \$\$" >/dev/null
-for name in coded apart sparse; do
+for name in coded rounded sparse; do
 	layout $name
 	hnsw_table 400 "pending_limit = 1000000"
 	sql "INSERT INTO items (id, seed, v) SELECT seed, seed, new_value(seed) FROM generate_series(401, 600) AS seed"

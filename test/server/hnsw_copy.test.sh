@@ -19,11 +19,10 @@ hnsw_prepare
 layout half
 hnsw_table 10000
 is "$(graph_way)" "pages (copy not built)" "the first search reads pages"
-is "$(copy_state):$(keepers)" "not built:0" "one search starts nothing"
-eventually ready searched_state "many searches make a worker build the copy"
+eventually ready copy_state "and makes a worker build the copy"
 is "$(graph_way)" copy "the next search uses it"
 is "$(graph_way "SET hnsw.use_copy = off")" "pages (copy is off)" "a session can do without"
-is "$(sql "SELECT bytes BETWEEN 10000 * 704 AND 2 * 10000 * 704, copy_searches > 0, page_searches > 50
+is "$(sql "SELECT bytes BETWEEN 10000 * 320 AND 2 * 10000 * 320, copy_searches > 0, page_searches = 2
 	FROM hnsw_copy_stats('items_v')")" "t|t|t" "the statistics have its size and both kinds of search"
 at_least "$(sql "SELECT hnsw_recall('items_v')")" 0.95 "recall"
 insert 10001 10300
@@ -31,9 +30,15 @@ searched_pending() { searched_state >/dev/null && sql "SELECT hnsw_pending_rows(
 eventually t searched_pending "searches of the copy have pending rows merged early"
 copy_is_true "after the worker's merge" 10001
 
+layout lone
+hnsw_table 0
+insert 1 1200
+is "$(graph_way):$(sql "SELECT hnsw_pending_rows('items_v')")" "pages (copy not built):1200" "one search of a small index starts nothing"
+eventually ready searched_state "many have its rows merged and copied"
+
 # ---- it follows the index, in every layout ----
 
-variants=(product lone chunks scalar binary "coded:m = 40, ef_construction = 80" "coded:pending_limit = 0"
+variants=(product lone chunks scalar binary rounded compact "rounded:pending_limit = 0" "coded:m = 40, ef_construction = 80" "coded:pending_limit = 0"
 	"coded:layout = compact, exact = float16")
 ! in_long_run "further layouts" || variants+=(coded apart half "coded:m = 3")
 for variant in "${variants[@]}"; do
@@ -50,7 +55,7 @@ for variant in "${variants[@]}"; do
 	merge
 	copy_is_true "$variant" 400
 done
-for name in plain compact bits sparse; do
+for name in plain bits sparse; do
 	layout $name
 	hnsw_table 450
 	prewarm
@@ -105,13 +110,14 @@ copy_is_true "an index whose metapage counts too few nodes" 8800
 
 # ---- memory ----
 
-reload vecext.copy_memory 4MB
+reload vecext.copy_memory 2MB
 eventually "no room in vecext.copy_memory" copy_state "a lower limit drops a copy"
 is "$(graph_way)" "pages (no room for a copy)" "EXPLAIN says why"
 like "$(sql "SELECT hnsw_prewarm('items_v')" 2>&1)" "gets no packed copy: no room in vecext.copy_memory.*needs about [0-9]+ MB" \
 	"hnsw_prewarm says what the copy needs"
-layout coded
-hnsw_table 1500 "copy = keep"
+reload vecext.copy_memory 4MB
+layout lone
+hnsw_table 1500 "copy = keep, ef_construction = 32"
 prewarm
 insert 1501 4500
 merge
@@ -130,6 +136,17 @@ reload vecext_test.copy_idle_seconds 0
 eventually ready second_state "an idle one does"
 is "$(copy_state)" "not built" "and is gone"
 sql "DROP TABLE second"
+
+sql "DROP INDEX items_v; CREATE INDEX items_v ON items USING hnsw (v vector_l2_ops) WITH (ef_construction = 32)"
+reload vecext.copy_memory 4MB
+like "$(sql "SELECT hnsw_prewarm('items_v')" 2>&1)" "gets no full packed copy.*A lean one" "a compact index without room says so"
+is "$(graph_way)" "lean copy" "and gets a lean copy"
+copy_is_true "lean" 4300
+reload vecext.copy_memory 16MB
+searched_way() { searched_state >/dev/null && graph_way; }
+eventually copy searched_way "with more room it gets a full one"
+reload vecext.copy_memory 4MB
+eventually "lean copy" searched_way "and with less a lean one again"
 
 reload vecext.copy_memory 0
 eventually off copy_state "vecext.copy_memory = 0 turns copies off"
@@ -165,8 +182,8 @@ limited_group() {
 	mock "$stat" "shmem 0" "$6 $((500 * mb))"
 	is "$(prewarmed_state)" ready "$name: the page cache counts as free"
 	mock "$usage" 0
-	mock "$limit" $((12 * mb))
-	eventually "no room in vecext.copy_memory" copy_state "$name: the default is a quarter of the limit"
+	mock "$limit" $((161 * mb))
+	eventually "no room in vecext.copy_memory" copy_state "$name: the default leaves room for shared buffers"
 	mock "$limit" "$7"
 	is "$(prewarmed_state)" ready "$name: without a limit there is room"
 }

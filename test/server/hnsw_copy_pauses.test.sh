@@ -105,7 +105,7 @@ is "$(missed_rows):$(graph_way)" 0:copy "the next copy finds each row"
 
 # ---- a search stands after a walk, or between two rounds, and the copy changes or goes ----
 
-for name in coded scalar; do
+for name in coded scalar rounded; do
 	layout $name
 	for point in "copy walked" "copy walked:1"; do
 		for event in drop churn; do

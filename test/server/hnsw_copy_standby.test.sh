@@ -36,7 +36,7 @@ errors() { sql "SELECT message FROM hnsw_check('items_v') WHERE level = 'error' 
 followers() { sql "SELECT count(*) FROM pg_stat_activity WHERE backend_type = 'vecext copy follower'"; }
 # copy_has_followed NAME: searches come back to the copy, which equals the pages.
 copy_has_followed() {
-	eventually copy graph_way "$1: searches use the copy"
+	eventually "$([[ $1 != *heap* ]] || echo "lean ")copy" graph_way "$1: searches use the copy"
 	is "$(errors):$(missed_rows)" :0 "$1: it equals the pages, and each row is found"
 }
 # New rows take the slots of freed nodes, and the row ids of their rows. The last ones join a node.
@@ -120,8 +120,8 @@ replayed sql "ALTER INDEX items_v SET (copy = keep)"
 is "$(graph_way)" "pages (copy not built)" "after the crash searches read pages"
 copy_has_followed "a search has the follower build the copy"
 
-variants=(lone scalar)
-(($(scaled 1) == 1)) || variants+=(apart "coded:pending_limit = 0")
+variants=("coded:exact = heap" lone rounded)
+(($(scaled 1) == 1)) || variants+=(apart scalar "coded:pending_limit = 0")
 for variant in "${variants[@]}"; do
 	layout "${variant%%:*}"
 	replayed hnsw_table 300 "$(sed -n 's/.*://p' <<<"$variant")"

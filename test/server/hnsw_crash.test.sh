@@ -102,7 +102,7 @@ crash() {
 }
 
 # What a build wrote past shared buffers, a checkpoint begun meanwhile or not.
-for layout in coded apart compact; do
+for layout in coded apart compact rounded; do
 	layout $layout
 	for checkpoints in no yes; do
 		name="$layout, checkpoints meanwhile: $checkpoints, killed after a build"
@@ -120,8 +120,8 @@ done
 
 crashes=0
 # Each is a layout and a pending_limit. Kinds of codes differ in how codes are made, not in how pages are written.
-variants="coded:40 coded:0 lone:40 apart:0 sparse:40 large:40 compact:40 binary:0"
-! in_long_run "further layouts and limits" || variants+=" lone:0 apart:40 sparse:0 large:0 compact:0 scalar:40 learned:40"
+variants="coded:40 coded:0 lone:40 apart:0 sparse:40 rounded:40 large:40 compact:40 binary:0"
+! in_long_run "further layouts and limits" || variants+=" rounded:0 lone:0 apart:40 sparse:0 large:0 compact:0 scalar:40 learned:40"
 for variant in $variants; do
 	layout=${variant%:*} limit=${variant#*:}
 	layout "$layout"

@@ -37,7 +37,7 @@ fill() {
 		ORDER BY id"
 }
 
-names="coded compact"
+names="coded compact rounded"
 ! in_long_run "further layouts" || names+=" plain product lone apart scalar half bits sparse"
 for name in $names; do
 	layout "$name"

@@ -63,7 +63,7 @@ done
 
 # ---- a scan stands among pending rows, a merge moves them ----
 
-for name in coded lone apart plain; do
+for name in coded lone apart plain rounded; do
 	layout $name
 	for point in "pending page" "pending page:1" "pending read" visit:2 value; do
 		[ $name != plain ] || [ "$point" != value ] || continue
@@ -240,7 +240,7 @@ done
 
 # ---- rows come while VACUUM has the graph ----
 
-for name in coded lone apart compact; do
+for name in coded lone apart compact rounded; do
 	layout $name
 	hnsw_table 400 "pending_limit = 100000"
 	sql "DELETE FROM items WHERE id % 3 = 0"

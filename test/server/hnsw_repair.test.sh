@@ -53,4 +53,8 @@ thin plain 4000 8
 thin coded 4000 8 "layout = compact"
 thin product 4000 8
 turn_over coded 2000 9
+
+# VACUUM builds a packed copy of these, and chooses edges by it.
+thin rounded 4000 8
+turn_over rounded 3000 5
 done_testing

@@ -56,8 +56,8 @@ burst() {
 	no_rows "SELECT * FROM hnsw_check('items_v') WHERE level = 'error' LIMIT 5" "$1: the index of the standby is sound"
 }
 
-layouts="coded apart compact sparse" other_codes=scalar
-if in_long_run "further layouts"; then layouts+=" lone" other_codes+=" binary learned"; fi
+layouts="coded rounded compact sparse" other_codes=scalar
+if in_long_run "further layouts"; then layouts+=" lone apart" other_codes+=" binary learned"; fi
 for name in $layouts; do
 	use primary
 	layout $name

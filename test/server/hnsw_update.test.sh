@@ -12,7 +12,7 @@ hnsw_prepare
 # ---- updates that do not change the value ----
 
 for options in "pending_limit = 100000" "pending_limit = 0"; do
-	for name in coded apart chunks sparse; do
+	for name in coded apart rounded chunks sparse; do
 		layout $name
 		hnsw_table 200 "$options"
 		sql "CREATE INDEX items_note ON items (note)" # so that no update is HOT

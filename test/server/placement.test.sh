@@ -34,7 +34,7 @@ sql "CREATE EXTENSION vecext; CREATE EXTENSION pg_prewarm; CREATE EXTENSION pg_b
 	CREATE TABLE small AS SELECT any_vector(32)::vector(32) AS v, any_vector(32)::sparsevec(32) AS s FROM generate_series(1, 1000);
 	CREATE TABLE large AS SELECT id, any_vector(600)::vector(600) AS v FROM generate_series(1, 3000) id;
 	CREATE INDEX small_v ON small USING hnsw (v vector_l2_ops);
-	CREATE INDEX large_v ON large USING hnsw (v vector_l2_ops) WITH (ef_construction = 32)" >/dev/null || bail_out "no tables"
+	CREATE INDEX large_v ON large USING hnsw (v vector_l2_ops) WITH (ef_construction = 32, layout = inline)" >/dev/null || bail_out "no tables"
 
 # ---- the option, without preloading ----
 

@@ -140,15 +140,6 @@ bool is_worth_a_copy(Relation index, const IndexFormat &format, uint64 rows)
 	return std::ranges::count_if(copy_directory()->in_use(), is_in_use) < int64{kMostCopies} / 4 * 3;
 }
 
-bool drop_needlessly_lean(const EntryRef &ref, const IndexFormat &format)
-{
-	if (ref.state() != CopyState::kReady || !ref.entry->shape.graph.lean || format.exact_in_heap() ||
-		ref.entry->refused_under == copy_memory)
-		return false;
-	drop_copy(ref);
-	return true;
-}
-
 bool build_copy_for_a_while(Relation index, int level)
 {
 	const EntryRef ref = find_entry(index);
@@ -179,7 +170,7 @@ void build_copy(Relation index, int level)
 	const MetaPage meta = read_meta(index);
 	if (!can_have_copy(index, meta.format) || !may_have_copy(index) || meta.state.entry_point == kNoNode)
 		return;
-	drop_needlessly_lean(find_entry(index), meta.format);
+	drop_needlessly_lean(find_entry(index));
 	const EntryRef ref = find_or_add_entry(index);
 	if (ref.entry == nullptr)
 		return;

@@ -23,9 +23,6 @@ constexpr uint64 kRowsOfLargeIndex = 10000;
 /* Whether an index of so many rows gets a copy without hnsw_prewarm(). */
 bool is_worth_a_copy(Relation index, const IndexFormat &format, uint64 rows);
 
-/* Drops a copy that is lean for lack of room if vecext.copy_memory has changed since. True then. */
-bool drop_needlessly_lean(const EntryRef &ref, const IndexFormat &format);
-
 /* One turn, if a copy is wanted or half built. True if there is more to do. It leaves the index to a
  * running VACUUM. A refusal is reported at `level`. */
 bool build_copy_for_a_while(Relation index, int level);

@@ -10,6 +10,7 @@ extern "C" {
 #include "utils/timestamp.h"
 }
 
+#include "hnsw/copy/segment.h"
 #include "pg/injection.h"
 
 namespace vecext::hnsw {
@@ -91,6 +92,7 @@ void assign_entry(CopyEntry &entry, const pg::RelationFile &file, uint32 now)
 	entry.refusal = Refusal::kNone;
 	entry.keep = false;
 	entry.least_records = 0;
+	entry.full_bytes = 0;
 	entry.last_used = now;
 	entry.asked_at = entry.quiet_until = 0;
 	entry.records_read = entry.copy_searches = entry.page_searches = 0;
@@ -194,16 +196,34 @@ void drop_copy(const EntryRef &ref, Refusal refusal)
 		CopyEntry &entry = *ref.entry;
 		entry.state = CopyState::kAbsent;
 		entry.generation++;
-		entry.reserved = 0;
 		entry.records_read = 0;
 		entry.refusal = refusal;
 		entry.refused_under = copy_memory;
-		entry.quiet_until = entry.shape.can_shrink && entry.lacked_room() ? 0 : quiet_until;
+		entry.quiet_until = quiet_until;
+		if (entry.shape.can_shrink && entry.lacked_room()) {
+			entry.quiet_until = 0;
+			entry.full_bytes = entry.reserved;
+		}
+		entry.reserved = 0;
 		directory.drops++;
 		keeper = directory.keeper;
 	});
 	if (keeper != nullptr)
 		SetLatch(keeper);
+}
+
+/* The margin keeps a growing index from changing back and forth. */
+void drop_needlessly_lean(const EntryRef &ref)
+{
+	if (ref.state() != CopyState::kReady || !ref.entry->shape.graph.lean || ref.entry->full_bytes == 0)
+		return;
+	bool fits = false;
+	with_directory([&](CopyDirectory &directory) {
+		const uint64 needed = ref.entry->full_bytes + Max(ref.entry->full_bytes / 8, kExtentBytes);
+		fits = needed <= directory.spare && reserved_bytes(directory) + needed <= directory.limit + ref.entry->reserved;
+	});
+	if (fits)
+		drop_copy(ref);
 }
 
 uint64 reserved_bytes(CopyDirectory &directory)

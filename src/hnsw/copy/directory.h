@@ -58,6 +58,7 @@ struct CopyEntry {
 	/* The metapage's LSN as a primary's copy knows it. Read and written under that page's lock. */
 	std::atomic<XLogRecPtr> stamp;
 
+	uint64 full_bytes; /* what a full copy needed when it last had no room; else 0 */
 	uint32 least_records;             /* the capacity that the last copy outgrew */
 	std::atomic<int> refused_under;   /* vecext.copy_memory at the last refusal */
 	std::atomic<uint32> last_used;    /* seconds, as now_in_seconds() counts them */
@@ -136,6 +137,9 @@ bool advance_entry(const EntryRef &ref, CopyState from, CopyState to);
 /* Makes a copy absent at once, in whatever state it is. The keeper then frees its memory. After a
  * refusal, searches do not ask for it again for some minutes, unless vecext.copy_memory changes or it can shrink. */
 void drop_copy(const EntryRef &ref, Refusal refusal = Refusal::kNone);
+
+/* Drops a copy that is lean for lack of room, if the full one would fit now. */
+void drop_needlessly_lean(const EntryRef &ref);
 
 /* Accounts for a copy that is about to touch `more` bytes, `total` in all. */
 Refusal reserve_copy_memory(const EntryRef &ref, uint64 total, uint64 more);

@@ -110,8 +110,6 @@ OpenCopy open_copy(Relation index, const IndexHandle &handle, bool serves_search
 		drop_copy(copy->ref);
 		return {GraphWay::kNotBuilt, nullptr};
 	}
-	if (drop_needlessly_lean(copy->ref, handle.format))
-		return {GraphWay::kNotBuilt, nullptr};
 	if (copy->header->centre_version != handle.centre_version)
 		return {GraphWay::kChanged, nullptr};
 	if (!keep_up_with_replay(index, handle, *copy))
@@ -139,6 +137,7 @@ void count_search(Relation index, const MetaPage &meta, GraphWay way, uint64 rec
 	if (entry.last_used != now || entry.keep != keep) {
 		entry.last_used = now;
 		entry.keep = keep;
+		drop_needlessly_lean(ref);
 	}
 	if (wants_copy && !is_copy_due(entry, rows, records + pending))
 		return;

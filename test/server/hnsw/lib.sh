@@ -13,6 +13,7 @@ coded    vector(128)      vector_l2_ops         <->  make_vector(seed,128)
 product  vector(96)       vector_ip_ops         <#>  make_vector(seed,96)
 lone     vector(600)      vector_l2_ops         <->  make_vector(seed,600)
 apart    vector(1000)     vector_cosine_ops     <=>  make_vector(seed,1000)
+rounded  vector(256)      vector_l2_ops         <->  make_vector(seed,256)
 large    vector(2000)     vector_l2_ops         <->  make_vector(seed,2000)
 chunks   vector(2100)     vector_l2_ops         <->  make_vector(seed,2100)
 compact  vector(96)       vector_ip_ops         <#>  make_vector(seed,96)
@@ -30,7 +31,8 @@ layout() {
 	local line
 	index_options= column_storage=PLAIN
 	case $1 in
-	chunks) column_storage=EXTERNAL ;;
+	lone | apart) index_options="quantization = rabitq" ;; # inline, unless further options say otherwise
+	chunks) index_options="exact = float32" column_storage=EXTERNAL ;;
 	compact) index_options="layout = compact, exact = heap" ;;
 	scalar) index_options="quantization = scalar" ;;
 	binary) index_options="quantization = binary, binary_encoding = two_bits" ;;

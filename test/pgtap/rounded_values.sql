@@ -1,0 +1,115 @@
+-- rounded_values.sql: the default index of long vectors is small, and returns rows in the order of the table's
+-- vectors although it stores them in 16 bits.
+SELECT no_plan();
+SET jit = off;
+SET enable_sort = off;
+SET max_parallel_maintenance_workers = 0;
+DO 'BEGIN PERFORM setseed(0.5); END';
+
+-- The first element makes the unit 2^-12. Siblings differ by less than that, in the elements that decide their
+-- order. Some of them round to one vector. Every tenth family is too spiky to be rounded.
+CREATE FUNCTION member(family int, nudge float8) RETURNS vector LANGUAGE sql IMMUTABLE AS $$
+	SELECT array_agg(CASE WHEN d = 1 THEN 4.5 WHEN d < 10 THEN x + nudge * d
+		ELSE x * CASE WHEN family % 10 = 0 THEN 0.001 ELSE 0.2 END END)::real[]::vector
+	FROM generate_series(1, 256) AS d, float8(hashint4(family * 256 + d) / 2e9) AS x $$;
+CREATE TABLE kin_source AS
+SELECT i AS id, i % 7 AS tenant, member(i % 300, random() * 3e-5)::vector(256) AS v FROM generate_series(1, 1200) i;
+CREATE TABLE kin_query AS SELECT member(i, 0) AS q FROM generate_series(1001, 1012) i;
+
+-- Distances that differ from a sort's at the same rank, by more than the arithmetic of floats.
+CREATE FUNCTION misplaced(operator text, filter text, k int) RETURNS bigint LANGUAGE plpgsql AS $$
+DECLARE
+	search text := format('ARRAY(SELECT (v %s $1) %%s FROM kin WHERE %s ORDER BY 1 LIMIT %s)', operator, filter, k);
+	query vector;
+	wrong bigint;
+	total bigint := 0;
+BEGIN
+	FOR query IN TABLE kin_query LOOP
+		EXECUTE format('SELECT count(*) FROM unnest(%s, %s) AS ranks (found, sorted)
+			WHERE (abs(found - sorted) < 2.5e-7 * (1 + abs(sorted))) IS NOT TRUE', format(search, ''), format(search, '+ 0 * id'))
+		INTO wrong USING query;
+		total := total + wrong;
+	END LOOP;
+	RETURN total;
+END $$;
+
+CREATE FUNCTION orders(opclass text, operator text, bound text) RETURNS SETOF text LANGUAGE plpgsql SET hnsw.ef_search = 600 AS $$
+DECLARE
+	c record;
+BEGIN
+	CREATE TABLE kin AS SELECT * FROM kin_source WHERE id <= 700;
+	CREATE INDEX ON kin (tenant);
+	EXECUTE format('CREATE INDEX kin_v ON kin USING hnsw (v %s) WITH (pending_limit = 9999)', opclass);
+	PERFORM hnsw_prewarm('kin_v');
+	INSERT INTO kin SELECT * FROM kin_source WHERE id BETWEEN 701 AND 1100;
+	PERFORM hnsw_merge('kin_v');
+	INSERT INTO kin SELECT * FROM kin_source WHERE id > 1100;
+	DELETE FROM kin WHERE id % 11 = 0;
+	ANALYZE kin;
+	FOR c IN SELECT * FROM unnest('{on, off}'::text[]) AS copy, (VALUES
+		('vecext.enable_filtered_scan', 'on', 'true'), ('vecext.enable_filtered_scan', 'off', 'true'),
+		('hnsw.rescore', 'off', 'true'), ('hnsw.exact_search', 'on', 'true'),
+		('vecext.filter_strategy', 'lazy', 'tenant < 4'), ('vecext.filter_strategy', 'exact', 'tenant < 4'),
+		('vecext.filter_strategy', 'lazy', format('v %s $1 < %s', operator, bound)),
+		('vecext.filter_strategy', 'exact', format('tenant < 4 AND v %s $1 < %s', operator, bound))) AS v (name, value, filter)
+	LOOP
+		PERFORM set_config('hnsw.use_copy', c.copy, true), set_config(c.name, c.value, true);
+		RETURN NEXT is(misplaced(operator, c.filter, 25), 0::bigint, format('%s, %s', opclass, c));
+		EXECUTE 'RESET ' || c.name;
+	END LOOP;
+	RESET hnsw.use_copy;
+	RETURN NEXT is_empty($q$SELECT * FROM hnsw_check('kin_v', exclusive => true) WHERE level = 'error'$q$, opclass || ' is sound');
+	DROP TABLE kin;
+END $$;
+SELECT orders('vector_l2_ops', '<->', '2.7');
+SELECT orders('vector_ip_ops', '<#>', '-22.4');
+SELECT orders('vector_cosine_ops', '<=>', '0.14');
+
+CREATE TABLE kin AS TABLE kin_source;
+CREATE INDEX ON kin USING hnsw (v vector_l2_ops) WITH (exact = float16);
+SELECT cmp_ok(misplaced('<->', 'true', 25), '>', 50::bigint, 'an order by rounded vectors would be noticed');
+
+-- Size, and the reads of TOAST.
+CREATE TABLE long AS SELECT i AS id, i % 5 AS tenant,
+	ARRAY(SELECT (random() - 0.5) * CASE WHEN d < 20 THEN 5 ELSE 1 END FROM generate_series(1, 768) d WHERE i > 0)::vector(768) AS v
+FROM generate_series(1, 2000) i;
+CREATE INDEX long_v ON long USING hnsw (v vector_cosine_ops);
+SELECT cmp_ok(pg_relation_size('long_v') / (2000 * 3072.0), '<', 0.8, 'the index is smaller than its vectors');
+
+CREATE FUNCTION vectors_read(filter text) RETURNS bigint LANGUAGE plpgsql AS $$
+DECLARE
+	toast_index oid := (SELECT indexrelid FROM pg_index JOIN pg_class ON indrelid = reltoastrelid WHERE relname = 'long');
+	query vector := (SELECT avg(v) FROM long WHERE id <= 3);
+	before bigint := pg_stat_get_xact_numscans(toast_index);
+BEGIN
+	EXECUTE format('SELECT id FROM long WHERE %s ORDER BY v <=> $1 LIMIT 10', filter) USING query;
+	RETURN pg_stat_get_xact_numscans(toast_index) - before;
+END $$;
+SELECT cmp_ok(vectors_read('true'), '<=', 4::bigint, 'only near ties are read from the table');
+
+DROP INDEX long_v;
+CREATE INDEX long_v ON long USING hnsw (v vector_cosine_ops) WITH (exact = heap);
+CREATE INDEX ON long (id);
+ANALYZE long;
+SELECT cmp_ok(vectors_read('id <= 100'), '>=', 100::bigint, 'without a copy, a selective filter reads all its vectors');
+DO $$ BEGIN PERFORM hnsw_prewarm('long_v'); END $$;
+SELECT cmp_ok(vectors_read('id <= 100'), '<=', 50::bigint, 'with a lean copy, only those that can win');
+
+-- Near copies, built and merged beside a packed copy that cannot tell them apart.
+CREATE TABLE frame_source AS SELECT i AS id, ARRAY(SELECT sin(i % 5 * j * j + j)
+		+ 0.003 * (a * sin(j) + b * sin(2 * j) + c * sin(3 * j) + d * sin(5 * j) + e * sin(7 * j))
+	FROM generate_series(1, 256) j)::vector(256) AS v
+FROM (SELECT i, random() a, random() b, random() c, random() d, random() e FROM generate_series(1, 3000) i) r;
+CREATE TABLE frame AS SELECT * FROM frame_source WHERE id <= 1000;
+CREATE INDEX frame_v ON frame USING hnsw (v vector_l2_ops);
+DO $$ BEGIN PERFORM hnsw_prewarm('frame_v'); END $$;
+INSERT INTO frame SELECT * FROM frame_source WHERE id > 1000;
+DO $$ BEGIN PERFORM hnsw_merge('frame_v'); END $$;
+SELECT cmp_ok(hnsw_recall('frame_v')::numeric, '>=', 0.98, 'near copies are found');
+
+CREATE TABLE single (v vector(256));
+CREATE INDEX single_v ON single USING hnsw (v vector_l2_ops);
+INSERT INTO single VALUES (member(1, 0));
+SELECT is(hnsw_merge('single_v'), 1::bigint, 'an empty index needs no sample');
+
+SELECT * FROM finish();
