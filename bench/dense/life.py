@@ -23,7 +23,8 @@ def build(name: str, system: Postgres, base: Matrix, options: str) -> None:
     say(f"{name}: loading and building")
     system.load(base)
     record(name, "build CPU", system.build(options), "s")
-    system.run("VACUUM (FREEZE) items")  # or the measured one would log hints for the whole table
+    system.run("CHECKPOINT")
+    system.run("VACUUM items")  # or the measured one would mark the whole table as visible
     record(name, "index : vectors", system.megabytes() * 1e6 / base.nbytes)
     record(name, "hnsw_prewarm CPU", system.cpu_seconds_of("SELECT hnsw_prewarm('nearest')"), "s")
     record(name, "copy : vectors", system.value("SELECT bytes FROM hnsw_copy_stats('nearest')") / base.nbytes)

@@ -80,7 +80,8 @@ TEST_F(RoundedValue, MarginsHoldAgainstTheWorstQuery)
 			}
 			const float error = store_and_read(values), found = distance(with_norm(query), with_norm(rounded));
 			const float norm = with_norm(metric == Metric::kCosine ? rounded : query).norm;
-			EXPECT_NEAR(distance(with_norm(query), with_norm(values)), found, rounding_margin(metric, found, error, norm));
+			EXPECT_NEAR(distance(with_norm(query), with_norm(values)), found,
+						rounding_margin(metric, found, error, norm));
 		}
 }
 

@@ -102,7 +102,7 @@ bool bound_record(const Graph &graph, const Query &query, uint32_t record, uint3
 	const auto read = [&] {
 		*head = shared;
 		if (!graph.shape.lean)
-		product = walk_kernels().product(graph.vector(shared), query.integers, query.dims, graph.vector(ahead));
+			product = walk_kernels().product(graph.vector(shared), query.integers, query.dims, graph.vector(ahead));
 	};
 	if (!read_record(shared, read))
 		return false;

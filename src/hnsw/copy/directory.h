@@ -58,7 +58,7 @@ struct CopyEntry {
 	/* The metapage's LSN as a primary's copy knows it. Read and written under that page's lock. */
 	std::atomic<XLogRecPtr> stamp;
 
-	uint64 full_bytes; /* what a full copy needed when it last had no room; else 0 */
+	uint64 full_bytes;                /* what a full copy needed when it last had no room; else 0 */
 	uint32 least_records;             /* the capacity that the last copy outgrew */
 	std::atomic<int> refused_under;   /* vecext.copy_memory at the last refusal */
 	std::atomic<uint32> last_used;    /* seconds, as now_in_seconds() counts them */

@@ -52,14 +52,15 @@ bool search_layer_from(void *state, const uint32 *entries, uint32 count)
 					 search->progress.wants.iteration == IterativeScan::kOff ? known : ArenaVector<uint64>{});
 	const IndexFormat &format = search->reader.handle->format;
 	/* A compact search scores ten times the nodes of its beam. Under 4-bit codes, the others cannot win. */
-	const bool keeps_all = search->layer.keep_discarded || search->query.examples != nullptr || !format.rounded() || format.value_bytes < format.dims / 2;
+	const bool keeps_all = search->layer.keep_discarded || search->query.examples != nullptr || !format.rounded() ||
+						   format.value_bytes < format.dims / 2;
 	stretch_beam(search->layer, search->query, search->progress);
 	search_layer(search->reader.graph, search->query.core, search->layer, entries, count,
 				 beam_width(search->query, search->progress, count),
 				 [&](uint32 id, const NodeHeader &header, float distance, const void *value) {
 					 arrived = true;
 					 if (keeps_all || distance <= search->layer.beam.threshold())
-					 collect(id, header, distance, value);
+						 collect(id, header, distance, value);
 				 });
 	return arrived;
 }

@@ -90,7 +90,8 @@ void bound_by_codes(IndexSearch *search, std::span<const RowId> rows, packed::Ro
 			search->reader.graph.prefetch_scored(&bounds[i + kAhead].node, 1);
 		const auto bound = [&](uint32, const NodeHeader &header, float distance, const void *code) {
 			if (std::count(header.rows, header.rows + header.row_count, rows[i]) > 0)
-				bounds[i].least = std::fmax(bounds[i].least, distance_bound(search->reader, search->query, distance, code));
+				bounds[i].least =
+					std::fmax(bounds[i].least, distance_bound(search->reader, search->query, distance, code));
 		};
 		if (bounds[i].node != kNoNode)
 			score_nodes(search->reader.graph, search->query.core, search->layer.counters, &bounds[i].node, 1, bound);

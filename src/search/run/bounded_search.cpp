@@ -37,8 +37,8 @@ constexpr auto is_read_later = [](const BoundedMember &a, const BoundedMember &b
 };
 
 /* False if the copy was dropped meanwhile. */
-bool bound_members(hnsw::IndexSearch *index, const hnsw::SharedCopy &copy, const packed::Query &query, const MemberRows &members,
-				   BoundedMember *bounded)
+bool bound_members(hnsw::IndexSearch *index, const hnsw::SharedCopy &copy, const packed::Query &query,
+				   const MemberRows &members, BoundedMember *bounded)
 {
 	constexpr uint32 kAtOnce = 1024;
 	const uint32 count = members.offsets.size();
@@ -86,7 +86,8 @@ void read_member(const SearchPlan &plan, const BoundedMember &member, FilteredCo
 		return;
 	counters.distances++;
 	hnsw::IndexDistance distance = {};
-	if (!plan.index->reader.handle->format.exact_in_heap() && hnsw::distance_of_node(plan.index->reader, plan.index->query, member.bound.node, member.row, &distance))
+	if (!plan.index->reader.handle->format.exact_in_heap() &&
+		hnsw::distance_of_node(plan.index->reader, plan.index->query, member.bound.node, member.row, &distance))
 		best.add(distance);
 	else
 		best.add_from_table();
