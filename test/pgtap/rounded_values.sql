@@ -107,6 +107,43 @@ INSERT INTO frame SELECT * FROM frame_source WHERE id > 1000;
 DO $$ BEGIN PERFORM hnsw_merge('frame_v'); END $$;
 SELECT cmp_ok(hnsw_recall('frame_v')::numeric, '>=', 0.98, 'near copies are found');
 
+-- Groups that codes cannot order, searched from within and from outside, and vectors of many lengths.
+CREATE FUNCTION noise(seed int, scale float8) RETURNS vector LANGUAGE sql IMMUTABLE AS $$
+	SELECT array_agg(scale * hashint4(seed * 256 + d) / 2.147e9)::real[]::vector FROM generate_series(1, 256) d $$;
+CREATE FUNCTION share_found(search text) RETURNS numeric LANGUAGE plpgsql AS $$
+DECLARE
+	share numeric;
+BEGIN
+	EXECUTE format('SELECT count(*) FILTER (WHERE id = ANY (found)) / count(*)::numeric
+		FROM (SELECT ARRAY(%s) AS found, ARRAY(%s) AS sorted FROM kin_query OFFSET 0) AS both_ways, unnest(sorted) AS id',
+		format(search, '(v <-> q)'), format(search, '(v <-> q) + 0 * id')) INTO share;
+	RETURN share;
+END $$;
+CREATE FUNCTION finds(name text, value text, query text, search text, least_share numeric) RETURNS SETOF text LANGUAGE plpgsql AS $$
+DECLARE
+	copy text;
+BEGIN
+	DROP TABLE kin, kin_query;
+	EXECUTE format('CREATE TABLE kin AS SELECT i AS id, (%s)::vector(256) AS v FROM generate_series(1, 3000) i', value);
+	EXECUTE format('CREATE TABLE kin_query AS SELECT %s AS q FROM generate_series(1, 20) i', query);
+	CREATE INDEX kin_v ON kin USING hnsw (v vector_l2_ops);
+	PERFORM hnsw_prewarm('kin_v');
+	FOREACH copy IN ARRAY '{off, on}'::text[] LOOP
+		PERFORM set_config('hnsw.use_copy', copy, true);
+		RETURN NEXT cmp_ok(share, '>=', least_share, format('%s, copy %s: %s', name, copy, round(share, 2))) FROM share_found(search) AS share;
+	END LOOP;
+END $$;
+SELECT finds('within a tight group', 'noise(-(i % 3), 1) + noise(i, 0.15)', 'noise(-(i % 3), 1) + noise(i + 5000, 0.15)',
+	'SELECT id FROM kin ORDER BY %s LIMIT 10', 0.9);
+SELECT finds('beside a tight group', 'noise(-(i % 3), 1) + noise(i, 0.03)', 'noise(-(i % 3), 1) + noise(i + 5000, 0.7)',
+	'SELECT id FROM kin ORDER BY %s LIMIT 10', 0.88);
+SET vecext.filter_strategy = lazy;
+SELECT finds('matches in another group', 'noise(-(i % 3), 1) + noise(i, 0.02)', 'noise(-1, 1) + noise(i + 5000, 0.02)',
+	'SELECT id FROM kin WHERE id %% 3 = 0 ORDER BY %s LIMIT 10', 0.8);
+SELECT finds('an equal vector', own, own, 'SELECT id FROM kin WHERE %1$s <= 1e-6 ORDER BY %1$s LIMIT 1', 1)
+FROM text('noise(-(i % 20), 1 + i % 7) + noise(i, 0.5 * (1 + i % 7))') AS own;
+RESET vecext.filter_strategy;
+
 CREATE TABLE single (v vector(256));
 CREATE INDEX single_v ON single USING hnsw (v vector_l2_ops);
 INSERT INTO single VALUES (member(1, 0));

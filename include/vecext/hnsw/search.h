@@ -157,11 +157,18 @@ struct LayerSearch {
 	/* Takes the best candidate that waits for its expansion. */
 	bool take(Candidate *best)
 	{
-		if (!beam.pop(best))
-			return false;
-		if (coded)
-			estimates.set(best->id, EstimateTable::kExpanded);
-		return true;
+		while (beam.pop(best)) {
+			if (!coded)
+				return true;
+			/* A node can be discarded twice with one estimate, and come back twice. */
+			bool known = false;
+			float &estimate = *estimates.at(best->id, &known);
+			const bool waits = !known || !keep_discarded || estimate != EstimateTable::kExpanded;
+			estimate = EstimateTable::kExpanded;
+			if (waits)
+				return true;
+		}
+		return false;
 	}
 	/* Fits a stretched beam to the error, after a node was measured. */
 	void fit_beam(float estimate, float exact)

@@ -101,7 +101,8 @@ private:
 		  recent_norm_ = 0;                   /* means over the nodes that last became one of those */
 	float expand_below_ = 0, take_below_ = 0; /* scores, estimates */
 	uint32_t steps_ = 0, expanded_ = 0, last_nearer_ = 0;
-	bool fills_up_ = false; /* the margin has ended the walk before least_nodes */
+	uint32_t last_ranked_ = 0; /* the step that last found one of the `rank` best */
+	bool fills_up_ = false;    /* the margin has ended the walk before least_nodes */
 };
 
 } /* namespace vecext::packed */

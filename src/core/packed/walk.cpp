@@ -157,7 +157,7 @@ WalkEnd Walk::walk_on(const Graph &graph, uint32_t pause)
 	uint32_t current = take_and_fetch(graph);
 	while (current != kNoRecord) {
 		const bool pauses = steps_ >= pause;
-		const uint32_t next = pauses || at_ceiling() ? kNoRecord : candidates_.take(take_below_);
+		const uint32_t next = pauses ? kNoRecord : candidates_.take(take_below_);
 		if (!step(graph, current, next != kNoRecord ? next : current))
 			return WalkEnd::kBroken;
 		if (pauses)
@@ -170,7 +170,7 @@ WalkEnd Walk::walk_on(const Graph &graph, uint32_t pause)
 uint32_t Walk::take_and_fetch(const Graph &graph)
 {
 	candidates_.estimate(graph, query_->weights, 0);
-	const uint32_t record = at_ceiling() ? kNoRecord : candidates_.take(take_below_);
+	const uint32_t record = candidates_.take(take_below_);
 	if (record != kNoRecord)
 		prefetch_record(graph, record);
 	return record;
@@ -209,6 +209,7 @@ void Walk::note(const Reading &reading)
 	}
 	if (!keep_score(reading.score))
 		return;
+	last_ranked_ = steps_;
 	constexpr uint32_t kRemembered = 4;
 	const float weight = 1.0f / static_cast<float>(std::min(measured_.size(), kRemembered));
 	recent_spread_ += (Query::spread(head, reading.score) - recent_spread_) * weight;
@@ -232,6 +233,7 @@ bool Walk::keep_score(float score)
 
 void Walk::raise_rank()
 {
+	last_ranked_ = steps_;
 	nearest_.clear();
 	for (const Measured &node : measured_)
 		keep_score(node.score);
@@ -251,6 +253,7 @@ void Walk::expand_deferred(const Graph &graph)
 	}
 	expanded_ += deferred_.size() - kept;
 	deferred_.resize(kept);
+	set_limits();
 }
 
 /* The standard deviation of an estimate. Only the part of the query across the node's vector errs. */
@@ -267,17 +270,21 @@ float Walk::spread() const
 	return query_->by_product ? recent_spread_ : nearest_[0];
 }
 
-/* In a tight cluster the codes err by more than the slack. More nodes are measured there, but no more expanded. */
+/* In a tight cluster the codes err by more than the slack. More nodes are measured there, but no more expanded.
+ * That goes on beyond the ceiling, for as long as it finds some of the nearest. */
 void Walk::set_limits()
 {
 	constexpr float kMarginsToExpand = 2.5f, kErrors = 1.5f, kErrorsPerSlack = 6;
-	expand_below_ = take_below_ = kFar;
-	if (nearest_.size() < rule_.rank || (fills_up_ && std::min(expanded_, measured_.size()) < rule_.least_nodes))
+	if (nearest_.size() < rule_.rank || (fills_up_ && std::min(expanded_, measured_.size()) < rule_.least_nodes)) {
+		expand_below_ = take_below_ = at_ceiling() ? -kFar : kFar;
 		return;
-	const float margin = rule_.slack * spread();
-	expand_below_ = nearest_[0] + kMarginsToExpand * margin;
+	}
+	const float margin = at_ceiling() ? 0 : rule_.slack * spread();
 	const float error = (kErrors + kErrorsPerSlack * rule_.slack) * code_error(recent_norm_, spread());
+	expand_below_ = nearest_[0] + kMarginsToExpand * margin;
 	take_below_ = nearest_[0] + std::max(margin, error) + std::min(margin, error) / 4;
+	if (at_ceiling() && (steps_ - last_ranked_) / 2 >= rule_.most_steps)
+		take_below_ = -kFar;
 }
 
 bool Walk::at_ceiling() const

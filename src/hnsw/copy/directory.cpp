@@ -217,10 +217,15 @@ void drop_needlessly_lean(const EntryRef &ref)
 {
 	if (ref.state() != CopyState::kReady || !ref.entry->shape.graph.lean || ref.entry->full_bytes == 0)
 		return;
+	const uint32 now = now_in_seconds();
+	uint64 freed = 0;
+	for (const CopyEntry &entry : copy_directory()->in_use())
+		if (entry.has_segment() && (&entry == ref.entry || is_idle(entry, now)))
+			freed += entry.reserved;
 	bool fits = false;
 	with_directory([&](CopyDirectory &directory) {
 		const uint64 needed = ref.entry->full_bytes + Max(ref.entry->full_bytes / 8, kExtentBytes);
-		fits = needed <= directory.spare && reserved_bytes(directory) + needed <= directory.limit + ref.entry->reserved;
+		fits = needed <= directory.spare && reserved_bytes(directory) + needed <= directory.limit + freed;
 	});
 	if (fits)
 		drop_copy(ref);

@@ -121,6 +121,7 @@ bool add_all_blocks(Refresh &refresh)
 		return true;
 	const auto add = [&](uint32 node, ConstNodeRecord record) { return add_to_copy(refresh, node, record); };
 	for (const BlockNumber blocks = RelationGetNumberOfBlocks(refresh.index); block < blocks; block++) {
+		pg::vacuum_delay(); /* if VACUUM is the builder */
 		if (block + kReadAhead < blocks)
 			PrefetchBuffer(refresh.index, MAIN_FORKNUM, block + kReadAhead);
 		if (!refresh.may_go_on() || !refresh.source.all_in_block(block, add))

@@ -39,4 +39,17 @@ inline void measure_near_copies(const IndexHandle &handle, const float *projecti
 	}
 }
 
+/* Whether a search is repeated by values if its best nodes lie too near to each other for their codes. Coarser
+ * codes than the default format's would cause that too often. */
+inline bool measures_tight_groups(const IndexHandle &handle, const SearchQuery &query)
+{
+	return handle.format.rounded() && handle.format.value_bytes >= handle.format.dims / 2 && query.examples == nullptr;
+}
+
+inline void measure_up_to(float estimate, NodeEstimator *estimator)
+{
+	estimator->blurred_from = std::numeric_limits<float>::lowest();
+	estimator->blurred_to = std::max(estimator->blurred_to, estimate);
+}
+
 } /* namespace vecext::hnsw */

@@ -9,6 +9,7 @@
  */
 #include "hnsw/search/index_search.h"
 
+#include "hnsw/pages/near_copies.h"
 #include "hnsw/search/collect_rows.h"
 #include "hnsw/search/dead_rows.h"
 #include "hnsw/search/descent.h"
@@ -50,17 +51,12 @@ bool search_layer_from(void *state, const uint32 *entries, uint32 count)
 	auto collect =
 		collect_rows(search->reader, search->query, search->progress, search->found,
 					 search->progress.wants.iteration == IterativeScan::kOff ? known : ArenaVector<uint64>{});
-	const IndexFormat &format = search->reader.handle->format;
-	/* A compact search scores ten times the nodes of its beam. Under 4-bit codes, the others cannot win. */
-	const bool keeps_all = search->layer.keep_discarded || search->query.examples != nullptr || !format.rounded() ||
-						   format.value_bytes < format.dims / 2;
 	stretch_beam(search->layer, search->query, search->progress);
 	search_layer(search->reader.graph, search->query.core, search->layer, entries, count,
 				 beam_width(search->query, search->progress, count),
 				 [&](uint32 id, const NodeHeader &header, float distance, const void *value) {
 					 arrived = true;
-					 if (keeps_all || distance <= search->layer.beam.threshold())
-						 collect(id, header, distance, value);
+					 collect(id, header, distance, value);
 				 });
 	return arrived;
 }
@@ -85,9 +81,40 @@ void prepare_beam(IndexSearch *search, const MetaPage &meta, uint32 ef)
 	prepare_codes_of_nodes(search, meta);
 }
 
+/* Nodes that lie near each other, however far from the query, can fill the beam in no useful order. Then this
+ * makes the next search measure all that may belong there, and returns true. */
+bool blur_unordered_beam(IndexSearch *search, std::span<const FoundRow> rows)
+{
+	if (rows.empty() || !measures_tight_groups(*search->reader.handle, search->query.core))
+		return false;
+	NodeEstimator &estimator = search->query.core.estimator;
+	const float last = search->layer.beam.threshold();
+	if (std::isinf(last) || estimator.is_blurred(last))
+		return false;
+	uint32 clearly_nearer = 0;
+	float widest = 0;
+	for (const FoundRow &row : rows)
+		if (row.distance <= last) {
+			widest = std::max(widest, row.distance - row.bound);
+			clearly_nearer += last - row.distance > (row.distance - row.bound) / 2;
+		}
+	if (clearly_nearer >= Min(kLeastRank, search->layer.beam.size() / 8))
+		return false;
+	measure_up_to(last + 2 * widest, &estimator);
+	return true;
+}
+
 void search_beam(IndexSearch *search, const MetaPage &meta)
 {
 	prepare_beam(search, meta, search->progress.wants.ef);
+	FoundRows &found = search->found;
+	const uint32 rows = found.rows.size(), met = found.met.size();
+	search_from_top(search->reader, search->query, search->layer, meta.state.entry_point, search_layer_from, search);
+	if (!blur_unordered_beam(search, {found.rows.begin() + rows, found.rows.end()}))
+		return;
+	found.rows.resize(rows);
+	found.met.resize(met);
+	search->progress.tuples_visited = 0;
 	search_from_top(search->reader, search->query, search->layer, meta.state.entry_point, search_layer_from, search);
 }
 

@@ -8,10 +8,12 @@
 
 #include "search/run/filtered_walk.h"
 
+#include "hnsw/pages/near_copies.h"
 #include "hnsw/search/descent.h"
 #include "search/run/node_sample.h"
 #include "search/run/row_check.h"
 #include "vecext/hnsw/filtered_search.h"
+#include "vecext/hnsw/rounded_value.h"
 
 namespace vecext::search {
 
@@ -28,6 +30,8 @@ struct Walk {
 	double spent_limit = 0;    /* in the unit of SearchCosts */
 	float estimated_range = 0; /* the range for estimates by nodes' codes, which err */
 	uint64 checked_before = 0; /* counters.rows_checked when it began */
+	double squared_errors = 0; /* of the estimates of the rows in the batch */
+	uint32 widening = 1;       /* of the rows wanted */
 	bool ended = true;         /* by itself */
 	hnsw::FilteredLayerSearch layer = {};
 };
@@ -56,8 +60,10 @@ bool accept_row(Walk &walk, const hnsw::RowId &row, double distance)
 		return false;
 	const bool measures =
 		walk.plan.index->query.rescore != hnsw::RescoreFrom::kNothing || walk.query.by_operator != nullptr;
+	const double estimate = distance;
 	if (measures && !measure(walk.plan, walk.query, walk.counters, walk.plan.probe, &distance))
 		return false;
+	walk.squared_errors += (distance - estimate) * (distance - estimate);
 	walk.batch.rows.push_back({distance, hnsw::row_of(walk.plan.probe->tts_tid), DistanceRank::kNumber});
 	return true;
 }
@@ -206,6 +212,26 @@ float rounding_slack(const hnsw::IndexSearch *index, float range)
 	return (squared + std::fabs(range)) / 512;
 }
 
+/* How far beyond the range the code or the rounded value of a node within it may lie. Such a node is near the
+ * query, which bounds its length and its distance from the centre. By inner product that is only a guess. */
+float slack_near_query(const hnsw::IndexSearch *index, float range)
+{
+	constexpr float kDistortionWithoutBits = 2.5f, kLengthsPerProduct = 3;
+	const hnsw::IndexHandle &handle = *index->reader.handle;
+	const auto dims = static_cast<float>(handle.format.dims);
+	const auto bits = static_cast<int>(std::min(8 * handle.format.value_bytes / handle.space.padded, 4U));
+	const float deviations = hnsw::kNodeCodeDeviations * std::ldexp(kDistortionWithoutBits, -bits) / std::sqrt(dims);
+	const float unit_error = std::sqrt(dims) / INT16_MAX, radius = std::sqrt(std::max(range, 0.0f));
+	const float length =
+		hnsw::value_norm(kernels(), handle.element(), handle.format.dims, index->query.core.value.data);
+	if (handle.metric() == Metric::kInnerProduct)
+		return (deviations + unit_error) * kLengthsPerProduct * std::fabs(range) + unit_error * length * length;
+	const float from_centre = std::sqrt(kernels().norm_squared_f32(index->query.projection, handle.space.padded));
+	const float error = unit_error * (handle.metric() == Metric::kCosine ? 1 : length + radius);
+	return 2 * deviations * (from_centre + radius) * std::min(from_centre, radius) +
+		   hnsw::rounding_margin(handle.metric(), range, error, 1);
+}
+
 /* Estimates of rows within the range, and distances of rounded vectors, may lie as
  * far beyond it as their errors reach; those of one node's code stand for all. */
 float range_of_estimates(const SearchPlan &plan, const Batch &batch)
@@ -219,6 +245,8 @@ float range_of_estimates(const SearchPlan &plan, const Batch &batch)
 		index->reader.graph.visit(top, [&](hnsw::ConstNodeRecord record) {
 			slack += hnsw::kNodeCodeDeviations * index->query.coder.error(record.value(), batch.coverage.range);
 		});
+	if (index->reader.handle->format.rounded() && !std::isinf(batch.coverage.range))
+		slack = std::max(slack, slack_near_query(index, batch.coverage.range));
 	return batch.coverage.range + slack;
 }
 
@@ -240,22 +268,19 @@ void begin_walk(Walk &walk)
 	walk.layer.init(
 		pg::context_arena(index->reader.context), index->reader.handle->layouts[0], walk.choice.ef,
 		among ? static_cast<uint32>(effort_among(walk.choice.wanted, walk.choice.ef, walk.batch.expected_share))
-			  : walk.choice.wanted,
+			  : walk.choice.wanted * walk.widening,
 		walk.estimated_range, among ? way_among(walk.batch) : hnsw::WalkThrough::kAllNodes);
 	walk_pending(walk, hnsw::read_meta(index->reader.index).state);
 }
 
-} /* namespace */
-
-Attempt walk_graph(const SearchPlan &plan, const ScanQuery &query, const Choice &choice, Batch &batch,
-				   FilteredCounters &counters)
+void walk_once(Walk &walk)
 {
-	hnsw::IndexSearch *index = plan.index;
-	Walk walk = {plan, query, choice, batch, counters};
-	walk.spent_limit = effort_limit(batch.situation, choice);
+	hnsw::IndexSearch *index = walk.plan.index;
+	FilteredCounters &counters = walk.counters;
+	walk.spent_limit = effort_limit(walk.batch.situation, walk.choice);
 	begin_walk(walk);
 	const uint32 top = hnsw::current_entry_point(index->reader, index->query);
-	if (choice.strategy == Strategy::kAmong) {
+	if (walk.choice.strategy == Strategy::kAmong) {
 		enter_matches(walk);
 		run_walk(walk);
 	} else {
@@ -266,7 +291,43 @@ Attempt walk_graph(const SearchPlan &plan, const ScanQuery &query, const Choice 
 	counters.distances += walked.exact_distances + descended.exact_distances;
 	counters.codes += walked.estimates + descended.estimates;
 	index->layer.counters = {};
-	return {.ended = walk.ended, .found = batch.rows.size(), .met = walked.nodes_visited, .within = walk.layer.within};
+}
+
+/* If the nearest rows lie within the error of their estimates, this makes the next walk measure such nodes. */
+bool blur_unordered_matches(Walk &walk)
+{
+	constexpr double kErrorsApart = 1.5, kErrorsMeasured = 8;
+	hnsw::IndexSearch *index = walk.plan.index;
+	ArenaVector<FilteredRow> &rows = walk.batch.rows;
+	if (!walk.ended || rows.size() < std::max(walk.choice.wanted, 1U) ||
+		!hnsw::measures_tight_groups(*index->reader.handle, index->query.core))
+		return false;
+	const float last = walk.layer.matching.threshold();
+	const double error = std::sqrt(walk.squared_errors / rows.size());
+	FilteredRow *middle = rows.begin() + std::min(walk.choice.sought, rows.size()) / 2;
+	std::ranges::nth_element(rows, middle, {}, &FilteredRow::distance);
+	if (!(last - middle->distance < kErrorsApart * error) || index->query.core.estimator.is_blurred(last))
+		return false;
+	hnsw::measure_up_to(last + static_cast<float>(kErrorsMeasured * error), &index->query.core.estimator);
+	return true;
+}
+
+} /* namespace */
+
+Attempt walk_graph(const SearchPlan &plan, const ScanQuery &query, const Choice &choice, Batch &batch,
+				   FilteredCounters &counters)
+{
+	Walk walk = {plan, query, choice, batch, counters};
+	walk_once(walk);
+	if (blur_unordered_matches(walk)) {
+		walk.layer = {};
+		walk.widening = 3; /* rows that are nearly equally far steer a walk poorly */
+		walk_once(walk);
+	}
+	return {.ended = walk.ended,
+			.found = batch.rows.size(),
+			.met = walk.layer.counters.nodes_visited,
+			.within = walk.layer.within};
 }
 
 } /* namespace vecext::search */

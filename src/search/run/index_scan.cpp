@@ -84,7 +84,9 @@ bool matches_lie_elsewhere(const Scan &scan)
 
 bool has_left_range(const Scan &scan)
 {
-	return scan.plan.index->proposals.horizon > scan.batch.coverage.range;
+	const ArenaVector<hnsw::FoundRow> &held_back = scan.plan.index->rescoring.ready;
+	const float range = scan.batch.coverage.range;
+	return scan.plan.index->proposals.horizon > range && (held_back.empty() || held_back[0].distance > range);
 }
 
 bool gives_up(void *state)

@@ -151,7 +151,7 @@ TEST(PackedWalk, KeepsToItsFloorAndCeiling)
 	ASSERT_EQ(floor.settle({1, 0, 150, 400}), WalkEnd::kSettled);
 	EXPECT_NEAR(floor.walk.expanded(), 151, 1);
 	ASSERT_EQ(ceiling.settle({10, 100, 0, 80}), WalkEnd::kSettled);
-	EXPECT_NEAR(ceiling.walk.steps(), 81, 1);
+	EXPECT_NEAR(ceiling.walk.expanded(), 81, 1);
 	ASSERT_EQ(all.settle({1000, 0, 0, 1000}), WalkEnd::kSettled);
 	EXPECT_EQ(measured_nodes(all.walk).size(), 600u);
 }
