@@ -100,6 +100,11 @@ OpenCopy open_copy(Relation index, const IndexHandle &handle, bool serves_search
 		return {hnsw_use_copy ? GraphWay::kOtherSearch : GraphWay::kOff, nullptr};
 	if (hnsw_debug_build_copy && !IsInParallelMode())
 		build_copy(index, LOG);
+	return open_ready_copy(index, handle);
+}
+
+OpenCopy open_ready_copy(Relation index, const IndexHandle &handle)
+{
 	const SharedCopy *copy = find_copy(index);
 	if (copy == nullptr || copy->ref.state() != CopyState::kReady) {
 		const EntryRef ref = find_entry(index);

@@ -34,6 +34,9 @@ struct OpenCopy {
  * from the copy counts only if its entry is still current afterwards. No buffer may be locked. */
 OpenCopy open_copy(Relation index, const IndexHandle &handle, bool serves_search);
 
+/* The same, whatever the settings of searches say. */
+OpenCopy open_ready_copy(Relation index, const IndexHandle &handle);
+
 /* Counts a search that read so many records on pages and so many pending rows. Asks for a worker when a
  * copy is due or behind, or when pending rows slow a search of the copy down. */
 void count_search(Relation index, const MetaPage &meta, GraphWay way, uint64 records, uint64 pending);

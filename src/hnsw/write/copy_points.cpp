@@ -26,7 +26,7 @@ bool CopyPoints::open()
 		return true;
 	if (handle_ == nullptr || find_entry(index_).state() != CopyState::kReady)
 		return false;
-	const OpenCopy opened = open_copy(index_, *handle_, true);
+	const OpenCopy opened = open_ready_copy(index_, *handle_);
 	if (opened.way != GraphWay::kCopy)
 		return false;
 	source_ = opened.copy->ref;
