@@ -247,7 +247,7 @@ void clear_stale_marks(Relation index, BufferAccessStrategy strategy)
 	if (marks == 0 || pg::snapshots_expire())
 		return;
 	Relation table = table_open(index->rd_index->indrelid, AccessShareLock);
-	if (table->rd_tableam == GetHeapamTableAmRoutine() && !runs_user_code(index)) {
+	if (pg::is_heap(table) && !runs_user_code(index)) {
 		change_marks(index, [marks](uint32 bits) { return bits | marks << kDoubtShift; });
 		const uint32 stale = marks_without_rows(table, index, marks, strategy);
 		PAUSE_POINT("marks reviewed");

@@ -384,11 +384,8 @@ bool searches_exactly(const shard::ShardSchema &schema, const shard::VectorColum
 		return true;
 	if (vector.sparse) /* its index is exact, so it serves at any size */
 		return false;
-	const uint64_t kilobytes = vector_kilobytes(vector, points_per_shard);
-	if (kilobytes < vector.hnsw.full_scan_threshold)
-		return true;
-	/* Bulk loads put indexing off with indexing_threshold, but our index has all points anyway. */
-	return !counts_as_indexed(schema, vector, points_per_shard) && kilobytes < shard::kSmallShardKilobytes;
+	return !counts_as_indexed(schema, vector, points_per_shard) ||
+		   vector_kilobytes(vector, points_per_shard) < vector.hnsw.full_scan_threshold;
 }
 
 } /* namespace vecext::collection */

@@ -20,8 +20,8 @@ TUNINGS = {
     "tenants": TENANTS,
     "tenants on disk": TENANTS | ON_DISK | SCALAR,
     "indexing put off": DEFERRED,
-    "indexing put off, on disk": DEFERRED | ON_DISK | SCALAR,
-    "a high threshold": ON_DISK | {"optimizers_config": {"indexing_threshold": 10**9, "memmap_threshold": 20000}},
+    "indexing put off, quantized": DEFERRED | SCALAR,
+    "a high threshold": {"optimizers_config": {"indexing_threshold": 10**9, "memmap_threshold": 20000}},
     "no graph, on disk": NO_GRAPH | DEFERRED | ON_DISK | SCALAR,
     "all on disk": ON_DISK
     | {"hnsw_config": {"on_disk": True, "inline_storage": True}, "quantization_config": {"binary": {}}},
