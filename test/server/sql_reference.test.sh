@@ -29,7 +29,7 @@ is "$(sed -n 's/^## `\([^`]*\)`.*/\1/p' "$repo/docs/reference/settings.md")" "$t
 # Options are in no catalog: the documented ones are set, others refused.
 sql "CREATE TABLE t (v vector(64))"
 options=$(sed -n '/^## Options/,/^## Building/ s/^| `\([a-z_]*\)`.*/\1/p' "$repo/docs/sql/hnsw.md")
-defined=$(grep -hoE '_reloption\((kinds|both), "[a-z_]+"' "$repo"/src/hnsw/pages/options.cpp | sed 's/.*"\(.*\)"/\1/')
+defined=$(tr -d '\n\t' <"$repo"/src/hnsw/pages/options.cpp | grep -oE '_reloption\((kinds|both), "[a-z_]+"' | sed 's/.*"\(.*\)"/\1/')
 defined+=$'\n'$(sed -n 's/.*kPlacementOption\[\] = "\(.*\)";/\1/p' "$repo/src/pages/placement.h")
 is "$(sort <<<"$options")" "$(sort <<<"$defined")" "every option of an index is documented"
 fails "an option that is not is refused" sql "CREATE INDEX ON t USING hnsw (v vector_l2_ops) WITH (undocumented = 1)"
