@@ -15,10 +15,13 @@
 #include "pg/compat.h"
 
 extern "C" {
+#include "catalog/pg_type.h"
 #include "common/hashfn.h"
 #include "libpq/pqformat.h"
 #include "utils/array.h"
+#include "utils/lsyscache.h"
 #include "utils/sortsupport.h"
+#include "utils/uuid.h"
 }
 
 #include "vecext/filter/field_index.h"
@@ -114,6 +117,82 @@ int compare_for_sort(Datum a, Datum b, SortSupport)
 	return memcmp(DatumGetPointer(a), DatumGetPointer(b), kBytes);
 }
 
+/* ---- integers and uuid ---- */
+
+/* A negative number keeps its sign in the upper half, so it equals no id. */
+PointId key_of_number(int64 number)
+{
+	PointId key{kNumber, {}};
+	memset(key.bytes, number < 0 ? 0xFF : 0, sizeof(key.bytes));
+	set_number(&key, number);
+	return key;
+}
+
+PointId key_of_uuid(Datum uuid)
+{
+	PointId key{kUuid, {}};
+	memcpy(key.bytes, DatumGetUUIDP(uuid)->data, UUID_LEN);
+	return key;
+}
+
+Datum id_datum(const PointId &id)
+{
+	return PointerGetDatum(memcpy(palloc(kBytes), &id, kBytes));
+}
+
+char *id_text(const PointId &id)
+{
+	if (id.tag == kUuid)
+		return uuid_text(id);
+	return id.bytes[0] ? psprintf(INT64_FORMAT, static_cast<int64>(number_of(id)))
+					   : psprintf(UINT64_FORMAT, number_of(id));
+}
+
+Datum id_of_number(int64 number)
+{
+	if (number < 0)
+		ereport(ERROR, (errcode(ERRCODE_NUMERIC_VALUE_OUT_OF_RANGE),
+						errmsg("value \"" INT64_FORMAT "\" is out of range for type point_id", number)));
+	return id_datum(key_of_number(number));
+}
+
+bool is_number_up_to(const PointId &id, uint64 most)
+{
+	return id.tag == kNumber && number_of(id) <= most;
+}
+
+int64 checked_number(const PointId &id, uint64 most, const char *type)
+{
+	if (!is_number_up_to(id, most))
+		ereport(ERROR, (errcode(ERRCODE_NUMERIC_VALUE_OUT_OF_RANGE),
+						errmsg("id \"%s\" is out of range for type %s", id_text(id), type)));
+	return static_cast<int64>(number_of(id));
+}
+
+Datum uuid_of(const PointId &id)
+{
+	if (id.tag != kUuid)
+		ereport(ERROR, (errcode(ERRCODE_INVALID_TEXT_REPRESENTATION), errmsg("id \"%s\" is not a UUID", id_text(id))));
+	return PointerGetDatum(memcpy(palloc(UUID_LEN), id.bytes, UUID_LEN));
+}
+
+/* One argument is an id, and the other a bigint or a uuid. The planner replaces most such calls. */
+bool equals_other(FunctionCallInfo fcinfo)
+{
+	auto *types = static_cast<Oid *>(fcinfo->flinfo->fn_extra);
+	if (!types) {
+		MemoryContext before = MemoryContextSwitchTo(fcinfo->flinfo->fn_mcxt);
+		int count;
+		get_func_signature(fcinfo->flinfo->fn_oid, &types, &count);
+		fcinfo->flinfo->fn_extra = types;
+		MemoryContextSwitchTo(before);
+	}
+	const int other = types[0] == INT8OID || types[0] == UUIDOID ? 0 : 1;
+	const PointId key =
+		types[other] == INT8OID ? key_of_number(PG_GETARG_INT64(other)) : key_of_uuid(PG_GETARG_DATUM(other));
+	return memcmp(argument(fcinfo, 1 - other), &key, kBytes) == 0;
+}
+
 /* ---- the ring of shards ---- */
 
 constexpr int kMostRingShards = 4096;
@@ -186,8 +265,7 @@ VECEXT_FUNCTION(vecext_point_id_in)
 
 VECEXT_FUNCTION(vecext_point_id_out)
 {
-	const PointId *id = argument(fcinfo, 0);
-	PG_RETURN_CSTRING(id->tag == kNumber ? psprintf(UINT64_FORMAT, number_of(*id)) : uuid_text(*id));
+	PG_RETURN_CSTRING(id_text(*argument(fcinfo, 0)));
 }
 
 VECEXT_FUNCTION(vecext_point_id_recv)
@@ -258,6 +336,71 @@ VECEXT_FUNCTION(vecext_point_id_hash)
 VECEXT_FUNCTION(vecext_point_id_hash_extended)
 {
 	return hash_any_extended(reinterpret_cast<const unsigned char *>(argument(fcinfo, 0)), kBytes, PG_GETARG_INT64(1));
+}
+
+VECEXT_FUNCTION(vecext_point_id_eq_other)
+{
+	PG_RETURN_BOOL(equals_other(fcinfo));
+}
+
+VECEXT_FUNCTION(vecext_point_id_ne_other)
+{
+	PG_RETURN_BOOL(!equals_other(fcinfo));
+}
+
+VECEXT_FUNCTION(vecext_point_id_key_int8)
+{
+	return id_datum(key_of_number(PG_GETARG_INT64(0)));
+}
+
+VECEXT_FUNCTION(vecext_int2_to_point_id)
+{
+	return id_of_number(PG_GETARG_INT16(0));
+}
+
+VECEXT_FUNCTION(vecext_int4_to_point_id)
+{
+	return id_of_number(PG_GETARG_INT32(0));
+}
+
+VECEXT_FUNCTION(vecext_int8_to_point_id)
+{
+	return id_of_number(PG_GETARG_INT64(0));
+}
+
+VECEXT_FUNCTION(vecext_uuid_to_point_id)
+{
+	return id_datum(key_of_uuid(PG_GETARG_DATUM(0)));
+}
+
+VECEXT_FUNCTION(vecext_point_id_to_int4)
+{
+	PG_RETURN_INT32(static_cast<int32>(checked_number(*argument(fcinfo, 0), INT32_MAX, "integer")));
+}
+
+VECEXT_FUNCTION(vecext_point_id_to_int8)
+{
+	PG_RETURN_INT64(checked_number(*argument(fcinfo, 0), INT64_MAX, "bigint"));
+}
+
+VECEXT_FUNCTION(vecext_point_id_to_uuid)
+{
+	return uuid_of(*argument(fcinfo, 0));
+}
+
+VECEXT_FUNCTION(vecext_point_number)
+{
+	const PointId &id = *argument(fcinfo, 0);
+	if (!is_number_up_to(id, id.bytes[0] ? UINT64_MAX : INT64_MAX)) /* the key of a negative number passes */
+		PG_RETURN_NULL();
+	PG_RETURN_INT64(static_cast<int64>(number_of(id)));
+}
+
+VECEXT_FUNCTION(vecext_point_uuid)
+{
+	if (argument(fcinfo, 0)->tag != kUuid)
+		PG_RETURN_NULL();
+	return uuid_of(*argument(fcinfo, 0));
 }
 
 /* point_slice(id, total): the slice, 0 to total - 1, that the point belongs to. */

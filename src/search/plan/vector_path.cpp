@@ -17,6 +17,7 @@ extern "C" {
 }
 
 #include "search/plan/bitmap_path.h"
+#include "search/plan/id_conditions.h"
 #include "search/plan/late_rows.h"
 #include "search/plan/missed_rows.h"
 #include "search/plan/range_estimate.h"
@@ -382,6 +383,7 @@ void add_paths(PlannerInfo *root, RelOptInfo *rel, Index rti, RangeTblEntry *rte
 		previous_hook(root, rel, rti, rte);
 	if (!is_plain_table(rel, rte) || IS_DUMMY_REL(rel))
 		return;
+	add_id_paths(root, rel);
 	if (const List *indexes = usable_indexes(rel, is_approximate))
 		add_graph_paths(root, rel, indexes);
 	if (const List *indexes = usable_indexes(rel, is_exact_inverted))
