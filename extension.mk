@@ -14,7 +14,7 @@ CORE_LIB = $(BUILD)/core/libvecext_core.a
 
 SOURCES = $(sort $(wildcard src/pg/*.cpp src/types/*.cpp src/payload/*.cpp src/payload/*/*.cpp \
 	src/pages/*.cpp src/hnsw/*.cpp src/hnsw/*/*.cpp \
-	src/inverted/*.cpp src/inverted/*/*.cpp src/search/*/*.cpp))
+	src/inverted/*.cpp src/inverted/*/*.cpp src/search/*/*.cpp src/foreign/*.cpp))
 # Most sources are compiled in groups (cmake/unity.py), unless UNITY=no is given or Python is
 # missing. Graph walks stay apart, so that other code cannot change what is inlined in them.
 UNITY ?= yes
@@ -30,9 +30,13 @@ upgrade_parts = $(foreach folder,$(1),$(sort $(wildcard $(folder)/*.sql)))
 UPGRADE_SCRIPTS = $(UPGRADES:sql/upgrade/%=$(EXTENSION)--%.sql)
 DATA_built = $(EXTENSION)--$(EXTVERSION).sql $(UPGRADE_SCRIPTS)
 DATA = $(wildcard sql/released/$(EXTENSION)--*.sql)
+# The extension vecext_fdw needs libcurl. Without it, only vecext is built.
+TRANSPORT = src/foreign/http/transport
+WRAPPER := $(shell command -v curl-config >/dev/null && echo vecext_fdw.so)
+DATA += $(if $(WRAPPER),$(wildcard sql/fdw/vecext_fdw*))
 # The extension vector, vecext under pgvector's name (docs/compatibility.md).
 ALIAS_SCRIPTS = vector--0.8.6.sql vector--0.8.6--latest.sql vector--latest--0.8.6.sql
-EXTRA_CLEAN = $(SOURCES:.cpp=.o) $(SOURCES:.cpp=.d) $(BUILD)/extension $(ALIAS_SCRIPTS)
+EXTRA_CLEAN = $(SOURCES:.cpp=.o) $(SOURCES:.cpp=.d) $(BUILD)/extension $(ALIAS_SCRIPTS) vecext_fdw.so $(TRANSPORT).[od]
 
 REGRESS = $(sort $(patsubst sql/%.sql,%,$(wildcard sql/*.sql)))
 REGRESS_OPTS = --inputdir=. --outputdir=$(BUILD)/regress --load-extension=vecext
@@ -58,9 +62,21 @@ CXX := $(CMAKE_CXX_COMPILER_LAUNCHER) $(CXX)
 # UNITY=no keeps both warnings.
 $(BUILD)/extension/%.o: override CXXFLAGS += $(if $(findstring clang,$(CXX)),,-Wno-subobject-linkage -Wno-maybe-uninitialized)
 
--include $(OBJS:.o=.d)
+-include $(OBJS:.o=.d) $(TRANSPORT).d
 
 $(shlib): $(CORE_LIB)
+
+all: $(WRAPPER)
+vecext_fdw.so: $(TRANSPORT).o
+	$(CXX) -shared -o $@ $< $(LDFLAGS) -lcurl
+
+.PHONY: install-wrapper uninstall-wrapper
+install: install-wrapper
+install-wrapper: $(WRAPPER) installdirs-lib
+	$(if $(WRAPPER),$(INSTALL_SHLIB) $(WRAPPER) '$(DESTDIR)$(pkglibdir)/',@echo 'vecext_fdw is left out, because libcurl is missing.')
+uninstall: uninstall-wrapper
+uninstall-wrapper:
+	rm -f '$(DESTDIR)$(pkglibdir)/vecext_fdw.so'
 
 .PHONY: core
 core $(CORE_LIB): $(shell find src/core include -type f)
@@ -88,7 +104,7 @@ uninstall-alias:
 # For the quickstart's progress bar.
 .PHONY: count-objects
 count-objects:
-	@echo $(words $(OBJS))
+	@echo $(words $(OBJS) $(WRAPPER))
 
 installcheck: | $(BUILD)/regress
 $(BUILD)/regress:

@@ -55,10 +55,12 @@ extern "C" {
 #include "commands/explain_state.h"
 #endif
 #include "commands/vacuum.h"
+#include "executor/executor.h"
 #include "nodes/nodeFuncs.h"
 #include "nodes/pathnodes.h"
 #include "nodes/tidbitmap.h"
 #include "optimizer/paths.h"
+#include "parser/parse_relation.h"
 #include "storage/bufmgr.h"
 #include "storage/lmgr.h"
 #if PG_VERSION_NUM >= 170000
@@ -234,6 +236,27 @@ inline bool object_ownercheck_relation(Oid relid)
 	return object_ownercheck(RelationRelationId, relid, GetUserId());
 #else
 	return pg_class_ownercheck(relid, GetUserId());
+#endif
+}
+
+/* The user whose privileges a write needs, such as a view's owner. InvalidOid stands for the current one. */
+inline Oid writing_user(ResultRelInfo *result, EState *state)
+{
+#if PG_VERSION_NUM >= 160000
+	return ExecGetResultRelCheckAsUser(result, state);
+#else
+	const ResultRelInfo *named = result->ri_RangeTableIndex ? result : result->ri_RootResultRelInfo;
+	return exec_rt_fetch(named->ri_RangeTableIndex, state)->checkAsUser;
+#endif
+}
+
+/* Makes the executor check one more privilege on a table of the query. */
+inline void require_privilege([[maybe_unused]] Query *query, RangeTblEntry *table, AclMode privilege)
+{
+#if PG_VERSION_NUM >= 160000
+	getRTEPermissionInfo(query->rteperminfos, table)->requiredPerms |= privilege;
+#else
+	table->requiredPerms |= privilege;
 #endif
 }
 

@@ -10,6 +10,9 @@ extern "C" {
 #include "utils/guc.h"
 }
 
+#include "foreign/local_reads.h"
+#include "foreign/options.h"
+#include "foreign/paths.h"
 #include "payload/hot_updates.h"
 #include "payload/payload_outdated.h"
 #include "payload/read/listing.h"
@@ -42,6 +45,7 @@ void _PG_init(void)
 	vecext::pages::define_pinned_memory();
 	vecext::pages::define_merge_room();
 	vecext::payload::define_hot_updates();
+	vecext::foreign::define_read_consistency();
 	MarkGUCPrefixReserved("vecext");
 	vecext::hnsw::define_hnsw_options();
 	vecext::hnsw::define_column_guard();
@@ -53,5 +57,7 @@ void _PG_init(void)
 	vecext::pages::define_index_references();
 	vecext::search::define_unread_distance();
 	vecext::payload::define_outdated_indexes();
+	vecext::foreign::define_local_reads();
+	vecext::foreign::define_id_statistics();
 	vecext::pg::list_rows = vecext::payload::list_matching_rows;
 }

@@ -43,10 +43,10 @@ fi
 
 # install replaces a changed file by a new one: a server may have the old library mapped.
 for file in "$shared"/extension/vecext*; do
-	[ -e "$repo/${file##*/}" ] || [ -e "$repo/sql/released/${file##*/}" ] || rm -f "$file"
+	[ -e "$repo/${file##*/}" ] || [ -e "$repo/sql/released/${file##*/}" ] || [ -e "$repo/sql/fdw/${file##*/}" ] || rm -f "$file"
 done
-install -C -m 755 "$repo/vecext.so" "$libraries"
+install -C -m 755 "$repo"/vecext*.so "$libraries"
 shopt -s nullglob
 install -C -m 644 "$repo"/sql/released/*.sql "$repo"/sql/alias/*.control "$repo"/vecext.control "$shared/extension"
-install -C -m 644 "$repo"/{vecext,vector}--*.sql "$shared/extension"
+install -C -m 644 "$repo"/{vecext,vector}--*.sql "$repo"/sql/fdw/vecext_fdw* "$shared/extension"
 echo "$programs"

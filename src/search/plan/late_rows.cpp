@@ -30,14 +30,30 @@ Path *below_projections(Path *path)
 	return IsA(path, ProjectSetPath) ? below_projections(castNode(ProjectSetPath, path)->subpath) : path;
 }
 
-bool has_ordered_search(const PlannerInfo *root)
+bool is_remote_search(const Path *path, bool rejects_rows)
+{
+	const List *kept = IsA(path, ForeignPath) ? reinterpret_cast<const ForeignPath *>(path)->fdw_private : NIL;
+	return kept != NIL && IsA(kept, List) && linitial(kept) == remote_search_mark(rejects_rows);
+}
+
+bool is_rejecting_search(const Path *path)
+{
+	return is_remote_search(path, true);
+}
+
+bool is_ordered_search(const Path *path)
+{
+	return is_ordered_graph_path(path) || is_remote_search(path, false) || is_rejecting_search(path);
+}
+
+bool has_path(const PlannerInfo *root, bool (*is_wanted)(const Path *))
 {
 	for (int i = 1; i < root->simple_rel_array_size; i++) {
 		const RelOptInfo *rel = root->simple_rel_array[i];
 		const List *paths = rel != nullptr ? rel->pathlist : NIL;
 		ListCell *cell;
 		foreach (cell, paths)
-			if (is_ordered_graph_path(below_projections(static_cast<Path *>(lfirst(cell)))))
+			if (is_wanted(below_projections(static_cast<Path *>(lfirst(cell)))))
 				return true;
 	}
 	return false;
@@ -65,7 +81,8 @@ bool may_reject_rows(const PlannerInfo *root)
 	foreach (cell, query->rowMarks)
 		if (lfirst_node(RowMarkClause, cell)->waitPolicy == LockWaitSkip)
 			return true;
-	return has_join(root) || query->distinctClause != NIL || query->groupClause != NIL || query->hasTargetSRFs;
+	return has_join(root) || query->distinctClause != NIL || query->groupClause != NIL || query->hasTargetSRFs ||
+		   has_path(root, is_rejecting_search);
 }
 
 bool sorts_after_limit(const PlannerInfo *root)
@@ -86,7 +103,7 @@ void add_sorts(PlannerInfo *root, UpperRelationKind stage, RelOptInfo *input, Re
 		previous_hook(root, stage, input, output, extra);
 	if (stage == UPPERREL_ORDERED)
 		prefer_sort_after_join(root, input, output);
-	if (stage != UPPERREL_FINAL || !may_reject_rows(root) || !has_ordered_search(root))
+	if (stage != UPPERREL_FINAL || !may_reject_rows(root) || !has_path(root, is_ordered_search))
 		return;
 	const bool sorts = sorts_after_limit(root);
 	if (!sorts && (would_lose_late_rows(root) || !reads_first_rows(root)))
@@ -124,6 +141,12 @@ bool places_late_rows(PlannerInfo *root)
 		if (has_reorder(static_cast<Path *>(lfirst(cell))))
 			return true;
 	return sorts_after_limit(root);
+}
+
+void *remote_search_mark(bool rejects_rows)
+{
+	static Boolean marks[] = {{T_Boolean, false}, {T_Boolean, true}};
+	return &marks[rejects_rows];
 }
 
 void define_late_rows()

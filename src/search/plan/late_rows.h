@@ -19,6 +19,10 @@ bool would_lose_late_rows(const PlannerInfo *root);
 /* Whether a node of this level puts late rows in their places. Ask once its paths are complete. */
 bool places_late_rows(PlannerInfo *root);
 
+/* A ForeignPath that is such a search has this first in its fdw_private. `rejects_rows`: it has conditions that are
+ * tested after the search. */
+void *remote_search_mark(bool rejects_rows);
+
 /* Sets the planner hook that adds those nodes. Once, at load. */
 void define_late_rows();
 

@@ -1,0 +1,164 @@
+/*
+ * row_format.h: the messages of the routes /collections/{c}/rows, which vecext_fdw sends to vecextd.
+ *
+ * A number is an unsigned LEB128. A field is its length plus one and then its bytes; 0 stands for NULL. A list is
+ * its length and then its items. Values have PostgreSQL's binary form, with texts in UTF-8.
+ *
+ *   column   field name, field type
+ *   value    field type, field bytes. The bytes of an array are its elements as fields.
+ *   tree     number Node, and then: kColumn a column; kValue nothing, as it is the next value;
+ *            else field name, list of trees
+ *
+ *   read     kVersion, list of values, list of columns, number limit, field cursor, the five numbers of Settings,
+ *            number Read, number has_key, list of at most one order, list of conditions, number descending,
+ *            number nulls_first
+ *   answer   number count, field cursor (NULL after the last page), and rows up to the end:
+ *            field id, number stamp, number hash of the shard key, field distance, a field for each column
+ *   write    kVersion, number Write, list of columns, and rows up to the end:
+ *            field id, field shard key, number version, number stamp, a field for each column
+ *
+ * Nothing here throws or allocates by itself.
+ */
+#pragma once
+
+#include <algorithm>
+#include <cmath>
+#include <cstdint>
+#include <optional>
+#include <span>
+#include <string_view>
+
+namespace vecext::rows {
+
+inline constexpr uint64_t kVersion = 1;
+
+enum class Read : uint8_t { kScan, kNearest, kCount };
+enum class Write : uint8_t { kInsert, kUpdate, kDelete };
+
+/* kAny and kAll name their operator, and kCast its type. */
+enum class Node : uint8_t { kColumn, kValue, kAnd, kOr, kNot, kIsNull, kOperator, kAny, kAll, kFunction, kCast };
+
+inline constexpr int kMaxDepth = 64, kMaxNodes = 30'000; /* of all trees of a read together */
+inline constexpr uint64_t kMaxLimit = 16'384;
+inline constexpr size_t kIdBytes = 17;
+inline constexpr int kStampBits = 48; /* a stamp fits a ctid */
+inline constexpr char kJsonbVersion = 1;
+
+/* All that a tree may name. */
+inline constexpr std::string_view kDistances[] = {"<->", "<#>", "<=>", "<+>"};
+inline constexpr std::string_view kArithmetic[] = {"+", "-", "*", "/", "%"};
+inline constexpr std::string_view kOrderings[] = {"<", "<=", ">", ">="};
+inline constexpr std::string_view kOtherOperators[] = {"=",  "<>", "~~", "!~~", "->", "->>", "#>", "#>>",
+													   "@>", "<@", "?",  "?|",  "?&", "~@",  "&&"};
+inline constexpr std::string_view kFunctions[] = {"payload_match", "payload_test", "jsonb_typeof"};
+inline constexpr std::string_view kOwnTypes[] = {"point_id", "vector", "halfvec", "sparsevec", "multivec", "vecquery"};
+
+struct BuiltinType {
+	std::string_view name;
+	uint32_t oid;
+	bool is_cast_to;
+};
+inline constexpr BuiltinType kBuiltinTypes[] = {{"bool", 16, true},      {"int2", 21, true},    {"int4", 23, true},
+												{"int8", 20, true},      {"float4", 700, true}, {"float8", 701, true},
+												{"numeric", 1700, true}, {"text", 25, false},   {"jsonb", 3802, false}};
+
+inline bool is_among(std::string_view name, std::span<const std::string_view> names)
+{
+	return std::ranges::find(names, name) != names.end();
+}
+
+inline bool is_operator(std::string_view name)
+{
+	return is_among(name, kDistances) || is_among(name, kArithmetic) || is_among(name, kOrderings) ||
+		   is_among(name, kOtherOperators);
+}
+
+/* The session's settings of the same names. */
+struct Settings {
+	uint64_t ef_search = 0, candidates = 0;
+	uint64_t rescore = 0;    /* its place in kRescoreNames */
+	double oversampling = 0; /* sent as its bits */
+	bool exact_search = false;
+};
+inline constexpr std::string_view kRescoreNames[] = {"auto", "on", "off"};
+
+/* PostgreSQL's order of float8, in which NaN is the highest number. */
+struct Direction {
+	bool descending = false, nulls_first = false;
+
+	bool precedes(std::optional<double> a, std::optional<double> b) const
+	{
+		if (!a || !b)
+			return a.has_value() != b.has_value() && b.has_value() == nulls_first;
+		const double low = descending ? *b : *a, high = descending ? *a : *b;
+		return !std::isnan(low) && (std::isnan(high) || low < high);
+	}
+};
+
+using Field = std::optional<std::string_view>;
+
+/* `Out` has append(const char *, size_t). */
+template <class Out> void put_number(Out &out, uint64_t number)
+{
+	char bytes[10];
+	size_t size = 0;
+	for (; number >= 0x80; number >>= 7)
+		bytes[size++] = static_cast<char>(number | 0x80);
+	bytes[size++] = static_cast<char>(number);
+	out.append(bytes, size);
+}
+
+template <class Out> void put_field(Out &out, Field field)
+{
+	put_number(out, field ? field->size() + 1 : 0);
+	if (field)
+		out.append(field->data(), field->size());
+}
+
+/* After a failure it is at the end, and returns only zeros and NULL. Fields point into the message. */
+class Reader {
+public:
+	Reader() = default;
+	explicit Reader(std::string_view message) : rest_(message) {}
+
+	bool has_failed() const { return has_failed_; }
+	std::string_view rest() const { return rest_; }
+
+	uint64_t number(uint64_t most = UINT64_MAX)
+	{
+		uint64_t value = 0;
+		for (int shift = 0; shift < 64 && !rest_.empty(); shift += 7) {
+			const auto byte = static_cast<unsigned char>(rest_.front());
+			rest_.remove_prefix(1);
+			value |= uint64_t{byte & 0x7FU} << shift;
+			if (byte < 0x80)
+				return value <= most ? value : fail();
+		}
+		return fail();
+	}
+
+	Field field()
+	{
+		const uint64_t mark = number();
+		if (mark > rest_.size() + 1)
+			fail();
+		if (mark == 0 || has_failed_)
+			return std::nullopt;
+		const std::string_view bytes = rest_.substr(0, mark - 1);
+		rest_.remove_prefix(bytes.size());
+		return bytes;
+	}
+
+private:
+	uint64_t fail()
+	{
+		has_failed_ = true;
+		rest_ = {};
+		return 0;
+	}
+
+	std::string_view rest_;
+	bool has_failed_ = false;
+};
+
+} /* namespace vecext::rows */

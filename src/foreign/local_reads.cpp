@@ -1,0 +1,252 @@
+/*
+ * local_reads.cpp: see local_reads.h.
+ */
+#include "foreign/local_reads.h"
+
+#include "foreign/modify.h"
+
+extern "C" {
+#include "catalog/namespace.h"
+#include "catalog/pg_type.h"
+#include "executor/functions.h"
+#include "nodes/makefuncs.h"
+#include "optimizer/clauses.h"
+#include "optimizer/optimizer.h"
+#include "optimizer/planner.h"
+#include "parser/analyze.h"
+#include "parser/parse_relation.h"
+#include "parser/parsetree.h"
+#include "utils/builtins.h"
+#include "utils/inval.h"
+#include "utils/lsyscache.h"
+#include "utils/plancache.h"
+}
+
+#include "foreign/options.h"
+#include "foreign/pending_writes.h"
+
+namespace vecext::foreign {
+
+/* The state has changed since the plan was made. The next plan reads through the wrapper. */
+VECEXT_FUNCTION(vecext_fdw_read_locally)
+{
+	if (!PG_ARGISNULL(1)) {
+		ResetPlanCache();
+		ereport(ERROR, (errcode(ERRCODE_OBJECT_NOT_IN_PREREQUISITE_STATE),
+						errmsg("this peer can no longer read the collection from its own tables: %s",
+							   text_to_cstring(PG_GETARG_TEXT_PP(1))),
+						errhint("Repeat the statement.")));
+	}
+	if (!PG_ARGISNULL(0))
+		refuse_read_after_write(PG_GETARG_OID(0), GetActiveSnapshot());
+	PG_RETURN_BOOL(true);
+}
+
+VECEXT_FUNCTION(vecext_fdw_replan)
+{
+	if (!pg::object_ownercheck_relation(PG_GETARG_OID(0)))
+		aclcheck_error(ACLCHECK_NOT_OWNER, OBJECT_FOREIGN_TABLE, get_rel_name(PG_GETARG_OID(0)));
+	CacheInvalidateRelcacheByRelid(PG_GETARG_OID(0));
+	PG_RETURN_VOID();
+}
+
+namespace {
+
+planner_hook_type previous_planner;
+
+struct ViewChoices {
+	PlannerInfo *inliner; /* it collects what inlined functions depend on */
+	int local = 0;
+	bool has_obstacle = false;
+};
+
+Query *query_of_sublink(void *expression, SubLinkType type)
+{
+	const auto *link = static_cast<const SubLink *>(expression);
+	return link && IsA(link, SubLink) && link->subLinkType == type ? castNode(Query, link->subselect) : nullptr;
+}
+
+/* Its place in the range table, or 0. */
+int only_source(const Query *query)
+{
+	const List *sources = query->jointree ? query->jointree->fromlist : NIL;
+	return list_length(sources) == 1 && IsA(linitial(sources), RangeTblRef)
+			   ? linitial_node(RangeTblRef, sources)->rtindex
+			   : 0;
+}
+
+bool has_same_columns(const Query *view, const Query *local)
+{
+	if (list_length(view->targetList) != list_length(local->targetList))
+		return false;
+	ListCell *own, *other;
+	forboth(own, view->targetList, other, local->targetList)
+	{
+		const auto *column = reinterpret_cast<const Var *>(lfirst_node(TargetEntry, own)->expr);
+		const auto *entry = lfirst_node(TargetEntry, other);
+		if (!IsA(column, Var) || column->varlevelsup != 0 || column->varno != only_source(view) || entry->resjunk ||
+			column->vartype != exprType(reinterpret_cast<Node *>(entry->expr)))
+			return false;
+	}
+	return true;
+}
+
+/* Null unless the query has the form of such a view. Anyone can write that form, so nothing is assumed. */
+Query *local_query(const Query *view)
+{
+	const int source = only_source(view);
+	if (view->commandType != CMD_SELECT || source == 0 ||
+		rt_fetch(source, view->rtable)->relkind != RELKIND_FOREIGN_TABLE || view->havingQual || view->groupClause ||
+		!is_orclause(view->jointree->quals))
+		return nullptr;
+	Query *local = query_of_sublink(llast(castNode(BoolExpr, view->jointree->quals)->args), EXISTS_SUBLINK);
+	return local && has_same_columns(view, local) && !contain_vars_of_level(reinterpret_cast<Node *>(local), 1)
+			   ? local
+			   : nullptr;
+}
+
+bool needs_executor(Node *node, void *)
+{
+	if (!node || IsA(node, Const))
+		return false;
+	return (!IsA(node, FuncExpr) && !IsA(node, ArrayExpr) && !IsA(node, List)) ||
+		   pg::walk_expression(node, needs_executor, nullptr);
+}
+
+/* The second argument of read_locally(), or null. */
+Expr *obstacle_of(const Query *local)
+{
+	const Query *check = query_of_sublink(local->jointree->quals, EXPR_SUBLINK);
+	auto *call = check ? reinterpret_cast<Node *>(linitial_node(TargetEntry, check->targetList)->expr) : nullptr;
+	if (!is_funcclause(call) || needs_executor(call, nullptr))
+		return nullptr;
+	FmgrInfo function;
+	fmgr_info(castNode(FuncExpr, call)->funcid, &function);
+	return function.fn_addr == vecext_fdw_read_locally
+			   ? expression_planner(static_cast<Expr *>(lsecond(castNode(FuncExpr, call)->args)))
+			   : nullptr;
+}
+
+/* As the rewriter does for the tables of a view. */
+void lock_rows(Query *query, const RowMarkClause *mark)
+{
+	const int source = only_source(query);
+	RangeTblEntry *entry = source ? rt_fetch(source, query->rtable) : nullptr;
+	if (!entry || (entry->rtekind != RTE_SUBQUERY && entry->rtekind != RTE_RELATION))
+		return;
+	applyLockingClause(query, source, mark->strength, mark->waitPolicy, true);
+	if (entry->rtekind == RTE_SUBQUERY)
+		return lock_rows(entry->subquery, mark);
+	pg::require_privilege(query, entry, ACL_SELECT_FOR_UPDATE);
+	entry->rellockmode = RowShareLock;
+	LockRelationOid(entry->relid, RowShareLock);
+}
+
+void read_instead(Query *view, Query *local)
+{
+	const int source = only_source(view);
+	RangeTblEntry *entry = makeNode(RangeTblEntry);
+	entry->rtekind = RTE_SUBQUERY;
+	entry->subquery = local;
+	entry->inFromCl = true;
+	entry->eref = makeAlias("local_points", NIL);
+	ListCell *cell;
+	foreach (cell, view->targetList) {
+		const auto *column = lfirst_node(TargetEntry, cell);
+		castNode(Var, column->expr)->varattno = castNode(Var, column->expr)->varattnosyn = column->resno;
+		entry->eref->colnames =
+			lappend(entry->eref->colnames, makeString(pstrdup(column->resname ? column->resname : "?column?")));
+	}
+	lfirst(list_nth_cell(view->rtable, source - 1)) = entry;
+	view->jointree->quals = nullptr;
+	if (const RowMarkClause *mark = get_parse_rowmark(view, source))
+		lock_rows(local, mark);
+}
+
+void choose_source(Query *view, ViewChoices *choices)
+{
+	Query *local = *read_consistency ? nullptr : local_query(view);
+	Expr *obstacle = local ? obstacle_of(local) : nullptr;
+	if (!obstacle)
+		return;
+	if (ActiveSnapshotSet() && !castNode(Const, evaluate_expr(obstacle, TEXTOID, -1, InvalidOid))->constisnull) {
+		choices->has_obstacle = true;
+		return;
+	}
+	read_instead(view, local);
+	choices->local++;
+}
+
+bool choose_sources(Node *node, void *context);
+
+/* The planner would inline an SQL function after this hook, and read its views through the wrapper. */
+void choose_in_function(RangeTblEntry *entry, ViewChoices *choices)
+{
+	auto *copy = static_cast<RangeTblEntry *>(copyObjectImpl(entry));
+	copy->functions =
+		castNode(List, eval_const_expressions(choices->inliner, reinterpret_cast<Node *>(copy->functions)));
+	Query *body = inline_set_returning_function(choices->inliner, copy);
+	const int before = choices->local;
+	choose_sources(reinterpret_cast<Node *>(body), choices);
+	if (choices->local == before)
+		return;
+	entry->rtekind = RTE_SUBQUERY;
+	entry->subquery = body;
+	entry->functions = NIL;
+}
+
+bool calls_sql_function(const RangeTblEntry *entry)
+{
+	const Node *call =
+		entry->rtekind == RTE_FUNCTION ? linitial_node(RangeTblFunction, entry->functions)->funcexpr : nullptr;
+	if (!is_funcclause(call))
+		return false;
+	FmgrInfo function;
+	fmgr_info(reinterpret_cast<const FuncExpr *>(call)->funcid, &function);
+	return function.fn_addr == fmgr_sql && function.fn_retset;
+}
+
+bool choose_sources(Node *node, void *context)
+{
+	auto *choices = static_cast<ViewChoices *>(context);
+	if (!node || !IsA(node, Query))
+		return node && pg::walk_expression(node, choose_sources, context);
+	Query *query = castNode(Query, node);
+	check_view_insert(query);
+	pg::walk_query(query, choose_sources, context, 0);
+	choose_source(query, choices);
+	ListCell *cell;
+	foreach (cell, query->rtable) {
+		choices->inliner->parse = query;
+		if (calls_sql_function(lfirst_node(RangeTblEntry, cell)))
+			choose_in_function(lfirst_node(RangeTblEntry, cell), choices);
+	}
+	return false;
+}
+
+/* vecextd renews plans when a replica's state changes. An obstacle may also end without that, with the transaction. */
+PlannedStmt *plan_with_local_reads(Query *query, const char *text, int options, ParamListInfo parameters)
+{
+	const planner_hook_type plan = previous_planner ? previous_planner : standard_planner;
+	if (!OidIsValid(get_namespace_oid(kRemoteSchema, true)))
+		return plan(query, text, options, parameters);
+	ViewChoices choices{makeNode(PlannerInfo)};
+	PlannerGlobal *inlined = choices.inliner->glob = makeNode(PlannerGlobal);
+	inlined->boundParams = parameters;
+	choose_sources(reinterpret_cast<Node *>(query), &choices);
+	PlannedStmt *statement = plan(query, text, options, parameters);
+	statement->invalItems = list_concat(statement->invalItems, inlined->invalItems);
+	statement->dependsOnRole |= inlined->dependsOnRole;
+	statement->transientPlan |= choices.has_obstacle;
+	return statement;
+}
+
+} /* namespace */
+
+void define_local_reads()
+{
+	previous_planner = planner_hook;
+	planner_hook = plan_with_local_reads;
+}
+
+} /* namespace vecext::foreign */

@@ -1,0 +1,36 @@
+/*
+ * options.h: the options of servers, user mappings and tables, and the setting vecext.read_consistency.
+ *
+ * Results are allocated in the current memory context.
+ */
+#pragma once
+
+#include "pg/compat.h"
+
+namespace vecext::foreign {
+
+/* How a user reaches a foreign server. Absent options are null. */
+struct Endpoint {
+	Oid server;
+	const char *name;
+	List *urls; /* of char *, without a slash at their ends; never empty */
+	const char *socket, *key_header, *ca_file, *cert_file, *key_file;
+	int timeout; /* in seconds */
+};
+
+/* A user needs no mapping. InvalidOid stands for the current one. */
+Endpoint endpoint_of(Oid server, Oid user);
+
+struct RemoteTable {
+	Endpoint endpoint;
+	const char *collection;
+};
+
+RemoteTable remote_table(Oid table, Oid user);
+
+extern char *read_consistency; /* "" when unset */
+
+/* Once, at load. */
+void define_read_consistency();
+
+} /* namespace vecext::foreign */
