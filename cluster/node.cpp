@@ -20,6 +20,7 @@
 #include "api/rest/dashboard_routes.h"
 #include "api/rest/point_routes.h"
 #include "api/rest/request_trace.h"
+#include "api/rest/row_routes.h"
 #include "api/rest/service_routes.h"
 #include "api/rest/snapshot_codec.h"
 #include "api/rest/snapshot_routes.h"
@@ -506,6 +507,7 @@ void Node::open_collections(const std::string &conninfo)
 	settings.transfer_method = settings_.cluster.transfer_method.value_or(settings.transfer_method);
 	settings.resharding_enabled = settings_.cluster.resharding_enabled;
 	settings.drives_resharding = settings_.cluster.drive_resharding;
+	settings.sql = {settings_.postgres.cluster_sql, postgres_ ? postgres_->api_socket() : ""};
 	toc_ = std::make_shared<collection::TableOfContent>(pool_, std::move(settings), network_, replication_);
 }
 
@@ -519,8 +521,8 @@ void Node::start_http()
 						   database_figures(pool_, dispatcher_), traces_.get(), audit});
 	std::vector<api::rest::Route> routes = api::rest::service_routes(service);
 	for (const auto &more : {api::rest::collection_routes(dispatcher_), api::rest::point_routes(dispatcher_),
-							 api::rest::snapshot_routes(snapshots_), api::rest::inspect_routes(service),
-							 api::rest::dashboard_routes(settings_)})
+							 api::rest::row_routes(dispatcher_), api::rest::snapshot_routes(snapshots_),
+							 api::rest::inspect_routes(service), api::rest::dashboard_routes(settings_)})
 		routes.insert(routes.end(), more.begin(), more.end());
 	if (settings_.storage.recovery_mode)
 		api::rest::restrict_to_recovery(routes, *settings_.storage.recovery_mode);
@@ -528,6 +530,8 @@ void Node::start_http()
 	http_ = std::make_unique<api::http::Server>(http_options(settings_));
 	const config::ServiceSettings &settings = settings_.service;
 	const files::TlsFiles tls = tls_files(settings_);
+	if (postgres_ && settings_.postgres.cluster_sql)
+		listen_for_sql(routes);
 	const auto router = std::make_shared<const api::rest::Router>(std::move(routes), authenticator_);
 	const uint16_t port = http_->listen(
 		{settings.host, settings.http_port, rest_handler(router), settings.enable_tls ? &tls : nullptr,
@@ -541,6 +545,17 @@ void Node::start_http()
 		http_->listen({settings.host, *settings.metrics_port, rest_handler(metrics)});
 		spdlog::info("metrics are served on {}:{}", settings.host, *settings.metrics_port);
 	}
+}
+
+/* It needs no key. Whoever can reach this socket can also log in to PostgreSQL as its superuser. */
+void Node::listen_for_sql(const std::vector<api::rest::Route> &routes)
+{
+	const auto router =
+		std::make_shared<const api::rest::Router>(routes, std::make_shared<auth::Authenticator>(auth::Keys(), nullptr));
+	api::http::Endpoint endpoint{"", 0, rest_handler(router)};
+	endpoint.update_patience = [router](const api::http::Request &request) { return router->change_patience(request); };
+	endpoint.socket_file = postgres_->api_socket();
+	http_->listen(endpoint);
 }
 
 void Node::start_grpc()

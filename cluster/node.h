@@ -58,6 +58,7 @@ private:
 	std::string start_postgres();
 	void open_collections(const std::string &conninfo);
 	void start_http();
+	void listen_for_sql(const std::vector<api::rest::Route> &routes);
 	void start_grpc();
 	void stop_apis();
 	api::http::Handler rest_handler(std::shared_ptr<const api::rest::Router> router) const;

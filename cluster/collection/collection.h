@@ -30,6 +30,12 @@
 #include "shard/local_replicas.h"
 #include "shard/update_outcome.h"
 
+namespace vecext::model {
+struct RowQuery;
+struct RowWrites;
+struct RowsDescription;
+}
+
 namespace vecext::collection {
 
 class Collection final : public IndexHost {
@@ -112,6 +118,11 @@ public:
 	/* By ascending id. */
 	std::vector<model::MatrixRow> search_matrix(const model::MatrixRequest &request, const model::ReadParams &params);
 
+	/* As a table of SQL (model/rows.h). A failed write has changed nothing, unless its error has kPartlyWritten. */
+	model::RowsDescription describe_rows();
+	std::string read_rows(const std::shared_ptr<const model::RowQuery> &query, const model::ReadParams &params);
+	void write_rows(const model::RowWrites &writes, const model::UpdateParams &params);
+
 private:
 	StatePtr await_newer_state(const StatePtr &known, model::Deadline until) const; /* null at the deadline */
 	void set_state(StoredCollection stored);
@@ -128,6 +139,8 @@ private:
 	void take_writes(const State &state, const std::vector<model::UpdateOperation> &operations, model::Deadline until);
 	void prepare(const State &state, model::UpdateOperation *operation) const;
 	model::UpdateResult apply(const State &state, model::UpdateOperation operation, const model::UpdateParams &params);
+	std::vector<shard::UpdateOutcome> update_shards(const State &state, model::UpdateOperation operation,
+													const model::UpdateParams &params);
 	std::vector<shard::UpdateOutcome> update_tables(const State &state, model::UpdateOperation operation,
 													const model::UpdateParams &params);
 
@@ -135,6 +148,10 @@ private:
 	std::vector<shard::UpdateOutcome> update_replicas(const shard::ShardSchema &schema,
 													  model::UpdateOperation operation, model::WriteOrdering ordering,
 													  model::Deadline until);
+
+	/* collection_rows.cpp */
+	std::vector<model::UpdateOperation> checked_rows(const State &state, const model::RowWrites &writes,
+													 model::Deadline until);
 
 	/* collection_snapshot.cpp */
 	std::atomic<bool> *exchange_snapshot_stop(std::atomic<bool> *stop);

@@ -4,6 +4,7 @@
  */
 #include "collection/collection.h"
 #include "collection/query/shard_calls.h"
+#include "collection/rows/reads.h"
 #include "shard/routing/replica_set.h"
 
 namespace vecext::collection {
@@ -31,7 +32,9 @@ std::vector<PartOutcome> send_parts(const State &route, const shard::ShardSchema
 			throw model::internal("Shard " + std::to_string(sent.part.shard) + " of collection `" + route.stored.name +
 								  "` has no replica, because its peer was removed. The operation was not applied");
 		set->check_update(ordering);
-		const auto update = [set, &schema, &sent, until]() -> PartOutcome {
+		const auto update = [set, &route, &schema, &sent, until]() -> PartOutcome {
+			if (const auto moved = first_rerouted(route, sent.part))
+				return shard::UpdateOutcome{0, moved};
 			try {
 				return set->update(schema, sent.part.operation, sent.id, until);
 			} catch (const shard::Rerouted &) {

@@ -91,11 +91,8 @@ CollectionSizes sizes_for(const model::StrictModeConfig &limits, const ShardRead
 uint64_t last_operation(const std::vector<shard::UpdateOutcome> &outcomes, const model::UpdateParams &params)
 {
 	uint64_t last = 0;
-	for (const shard::UpdateOutcome &outcome : outcomes) {
-		if (!outcome.operation)
-			throw waited_too_long(params);
+	for (const shard::UpdateOutcome &outcome : outcomes)
 		last = std::max(last, *outcome.operation);
-	}
 	for (const shard::UpdateOutcome &outcome : outcomes)
 		if (outcome.missing && params.wait)
 			throw model::point_not_found(model::to_string(*outcome.missing));
@@ -175,21 +172,30 @@ model::UpdateResult Collection::apply(const State &state, UpdateOperation operat
 {
 	const auto until = end_of_patience(params);
 	model::UpdateResult result;
-	try {
-		context_.pool->expect_update();
-		const auto outcomes = context_.network
-								  ? update_replicas(state.schema, std::move(operation), params.ordering, until)
-								  : update_tables(state, std::move(operation), params);
-		result.operation_id = last_operation(outcomes, params);
-	} catch (const model::Error &) {
-		require_alive();
-		throw;
-	}
+	result.operation_id = last_operation(update_shards(state, std::move(operation), params), params);
 	if (!params.wait)
 		result.status = model::UpdateStatus::kAcknowledged;
 	else if (std::chrono::steady_clock::now() > until)
 		result.status = model::UpdateStatus::kWaitTimeout;
 	return result;
+}
+
+/* Each outcome has its operation. */
+std::vector<shard::UpdateOutcome> Collection::update_shards(const State &state, UpdateOperation operation,
+															const model::UpdateParams &params)
+{
+	try {
+		context_.pool->expect_update();
+		auto outcomes = context_.network ? update_replicas(state.schema, std::move(operation), params.ordering,
+														   end_of_patience(params))
+										 : update_tables(state, std::move(operation), params);
+		if (std::ranges::any_of(outcomes, [](const shard::UpdateOutcome &outcome) { return !outcome.operation; }))
+			throw waited_too_long(params);
+		return outcomes;
+	} catch (const model::Error &) {
+		require_alive();
+		throw;
+	}
 }
 
 /* On a single node. */

@@ -32,6 +32,7 @@ struct NodeSettings {
 	model::TransferMethod transfer_method = model::TransferMethod::kSnapshot;
 	bool resharding_enabled = false, drives_resharding = false;
 	model::Memory most_memory = model::Memory::kPinned; /* that an index gets */
+	SqlAccess sql;
 };
 
 struct CollectionContext {

@@ -26,7 +26,7 @@ TableOfContent::TableOfContent(std::shared_ptr<postgres::Pool> pool, NodeSetting
 		throw model::wrong_input(std::string("the database") + kBelongsToCluster);
 	context_.catalog->take_ownership();
 	drop_abandoned_tables(*pool);
-	context_.catalog->mend_views();
+	context_.catalog->set_up_sql(settings.sql, network != nullptr);
 	if (network)
 		context_.catalog->limit_lock_waits();
 	context_.network = std::move(network);

@@ -209,6 +209,7 @@ void read_postgres(const Reader &reader, Layers &layers, PostgresSettings &out)
 {
 	reader.read("postgres.url", out.url);
 	reader.read("postgres.pool_size", out.pool_size, 0, 1000);
+	reader.read("postgres.cluster_sql", out.cluster_sql);
 	reader.read("postgres.keep_to_cores", out.keep_to_cores);
 	reader.read("postgres.bin_dir", out.bin_dir);
 	reader.read("postgres.user", out.user);

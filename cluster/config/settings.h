@@ -101,6 +101,7 @@ struct PostgresSettings {
 	std::string url;                      /* "": an embedded server */
 	uint32_t pool_size = 0;               /* 0: by the number of cores */
 	bool keep_to_cores = true;            /* searches and updates, with the embedded server */
+	bool cluster_sql = true;              /* SQL reaches this node through vecext_fdw */
 	std::string bin_dir;                  /* "": looked for */
 	std::string user;                     /* of the embedded server when we are root; "": postgres, else nobody */
 	uint64_t shared_buffers_mb = 0;       /* 0: a quarter of the memory */

@@ -11,6 +11,7 @@
 #include "collection/reports.h"
 #include "collection/table_of_content.h"
 #include "dispatch/cluster.h"
+#include "model/rows.h"
 
 namespace vecext::dispatch {
 
@@ -270,6 +271,33 @@ std::shared_ptr<Collection> Dispatcher::find_for_read(const std::string &name, c
 	if (cluster_ && params.consistency && params.consistency->kind == model::ReadConsistency::kAll)
 		return cluster_->find_current(name, std::nullopt, params.timeout_seconds);
 	return toc_->get(name);
+}
+
+/* ---- rows ---- */
+
+bool Dispatcher::is_strict(const std::string &name)
+{
+	const collection::StatePtr state = toc_->get(name)->state();
+	return collection::StrictMode(state->stored.config, state->schema).limits() != nullptr;
+}
+
+model::RowsDescription Dispatcher::describe_rows(const std::string &name)
+{
+	return toc_->get(name)->describe_rows();
+}
+
+std::string Dispatcher::read_rows(const std::string &name, const model::SharedRowQuery &query,
+								  const model::ReadParams &params)
+{
+	return find_for_read(name, params)->read_rows(query, params);
+}
+
+void Dispatcher::write_rows(const std::string &name, const model::RowWrites &writes, const model::UpdateParams &params)
+{
+	const auto found = cluster_ ? cluster_->find_current(name, std::nullopt, params.timeout_seconds) : toc_->get(name);
+	if (writes.kind != rows::Write::kDelete)
+		toc_->write_gate().require_open();
+	found->write_rows(writes, params);
 }
 
 /* ---- the node ---- */

@@ -28,6 +28,12 @@
 #include "model/shard_operation.h"
 #include "model/update.h"
 
+namespace vecext::model {
+struct RowQuery;
+struct RowWrites;
+struct RowsDescription;
+}
+
 namespace vecext::collection {
 class Collection;
 class TableOfContent;
@@ -99,6 +105,13 @@ public:
 												const model::ReadParams &params);
 	std::vector<model::MatrixRow> search_matrix(const std::string &name, const model::MatrixRequest &request,
 												const model::ReadParams &params);
+
+	/* A collection as a table of SQL (model/rows.h). */
+	bool is_strict(const std::string &name);
+	model::RowsDescription describe_rows(const std::string &name);
+	std::string read_rows(const std::string &name, const std::shared_ptr<const model::RowQuery> &query,
+						  const model::ReadParams &params);
+	void write_rows(const std::string &name, const model::RowWrites &writes, const model::UpdateParams &params);
 
 	/* The indexes of all replicas. */
 	std::vector<model::ReplicaReport> inspect_indexes(const std::string &name, const model::IndexesRequest &request,

@@ -58,6 +58,13 @@ Error::Error(ErrorKind kind, const std::string &text)
 {
 }
 
+Error Error::with_sqlstate(std::string sqlstate) const
+{
+	Error copy = *this;
+	copy.sqlstate_ = std::move(sqlstate);
+	return copy;
+}
+
 std::string bare_text(const Error &error)
 {
 	return error.what() + std::string_view(Error(error.kind(), "").what()).size();

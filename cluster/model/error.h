@@ -43,11 +43,16 @@ public:
 
 	ErrorKind kind() const { return kind_; }
 
+	/* What PostgreSQL has reported, or what a caller from SQL should get. Mostly empty. */
+	const std::string &sqlstate() const { return sqlstate_; }
+	Error with_sqlstate(std::string sqlstate) const;
+
 	/* Of kRateLimited: when to try again; unset when trying again cannot help. */
 	std::optional<double> retry_after_seconds;
 
 private:
 	ErrorKind kind_;
+	std::string sqlstate_;
 };
 
 std::string bare_text(const Error &error); /* without the prefix of its kind */

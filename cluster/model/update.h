@@ -4,6 +4,7 @@
 #pragma once
 
 #include <cstdint>
+#include <map>
 #include <memory>
 #include <optional>
 #include <string>
@@ -41,16 +42,32 @@ struct PointSelection {
 	bool has_ids = false; /* an empty list was sent */
 };
 
+/* Of an UPDATE or DELETE from SQL. A shard changes nothing unless all of its points are as they were read, and
+ * reports one that is not as missing. The parts of an operation share the guard. */
+struct RowGuard {
+	struct Seen {
+		uint64_t version = 0, stamp = 0;
+		bool operator==(const Seen &) const = default;
+	};
+	std::map<PointId, Seen> read;
+
+	/* An upsert replaces only these. */
+	bool sets_payload = false;
+	std::vector<std::string> vectors;
+};
+
 struct UpsertPoints {
 	std::vector<Point> points;
 	std::optional<Filter> update_filter;
 	UpdateMode mode = UpdateMode::kUpsert;
 	std::optional<ShardKeySelector> shard_key;
+	std::shared_ptr<const RowGuard> guard{};
 };
 
 struct DeletePoints {
 	PointSelection selection;
 	std::optional<ShardKeySelector> shard_key;
+	std::shared_ptr<const RowGuard> guard{};
 };
 
 struct SetPayload {
@@ -95,5 +112,8 @@ struct DeleteVectors {
 
 using UpdateOperation = std::variant<UpsertPoints, DeletePoints, SetPayload, OverwritePayload, DeletePayload,
 									 ClearPayload, UpdateVectors, DeleteVectors>;
+
+const RowGuard *guard_of(const UpdateOperation &operation); /* null without one */
+std::vector<PointId> named_ids(const UpdateOperation &operation);
 
 } /* namespace vecext::model */

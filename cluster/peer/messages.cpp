@@ -61,7 +61,7 @@ model::Error error_of(const HandlerError &message)
 					   message.text());
 	if (message.has_retry_after_seconds())
 		error.retry_after_seconds = message.retry_after_seconds();
-	return error;
+	return error.with_sqlstate(message.sqlstate());
 }
 
 void encode_span(const tracing::SpanRecord &span, Spans::Span *out)
@@ -189,6 +189,7 @@ std::string encode_error(const model::Error &error)
 	HandlerError message;
 	message.set_kind(static_cast<uint32_t>(error.kind()));
 	message.set_text(model::bare_text(error));
+	message.set_sqlstate(error.sqlstate());
 	if (error.retry_after_seconds)
 		message.set_retry_after_seconds(*error.retry_after_seconds);
 	return message.SerializeAsString() + kErrorMark;

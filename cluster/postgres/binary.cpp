@@ -129,6 +129,17 @@ std::string Parameters::add(std::string value, std::string_view type)
 	return placeholder.append(type);
 }
 
+std::string Parameters::add_array(std::span<const std::optional<std::string_view>> elements, std::string_view type,
+								  uint32_t oid)
+{
+	std::string bytes = array_head(oid, elements.size());
+	for (const auto &element : elements) {
+		put<int32_t>(&bytes, element ? static_cast<int32_t>(element->size()) : -1);
+		bytes.append(element.value_or(""));
+	}
+	return add(std::move(bytes), type) + "[]";
+}
+
 std::string Parameters::add_text(std::string_view text)
 {
 	return add(escape_text(text), "text");

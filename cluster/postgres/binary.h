@@ -34,6 +34,8 @@ public:
 
 	/* A value that is already in binary form. Nothing is escaped. */
 	std::string add(std::string value, std::string_view type);
+	std::string add_array(std::span<const std::optional<std::string_view>> elements, std::string_view type,
+						  uint32_t oid);
 
 	std::string add_text(std::string_view text);
 	std::string add_integer(int64_t value);
@@ -55,6 +57,7 @@ public:
 	/* An empty vector is NULL. */
 	std::string add_vectors(std::span<const std::span<const float>> vectors);
 
+	const TypeOids &types() const { return types_; }
 	size_t size() const { return values_.size(); }
 	const std::string &value(size_t i) const { return values_[i]; }
 

@@ -427,7 +427,9 @@ void Connection::throw_error(const PGresult *result)
 {
 	const char *state = PQresultErrorField(result, PG_DIAG_SQLSTATE);
 	const char *message = PQresultErrorField(result, PG_DIAG_MESSAGE_PRIMARY);
-	const std::string sqlstate = state ? state : "08006"; /* libpq's own errors: the connection */
+	std::string sqlstate = state ? state : "08006"; /* libpq's own errors: the connection */
+	if (sqlstate == "08P01" && PQresultErrorField(result, PG_DIAG_CONTEXT))
+		sqlstate = "22P03"; /* a parameter is too short, which is no fault of the connection */
 	const std::string text = message ? message : PQresultErrorMessage(result);
 	note_sqlstate(sqlstate);
 	if (is_connection_failure(sqlstate)) {

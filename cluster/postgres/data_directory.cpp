@@ -113,7 +113,8 @@ std::map<std::string, std::string> all_settings(const ServerSettings &settings, 
 	std::map<std::string, std::string> all = settings_by_memory(settings);
 	all.merge(settings_by_disk(settings, disk));
 	all.insert({
-		{"shared_preload_libraries", "vecext"}, /* the launcher of merges */
+		{"shared_preload_libraries", "vecext"},  /* the launcher of merges */
+		{"session_preload_libraries", "vecext"}, /* local reads need it, also if that list is replaced */
 		{"max_connections",
 		 std::to_string(std::max<uint64_t>(100, 2 * uint64_t{settings.connections} + 2 * kOtherConnections))},
 		{"max_locks_per_transaction", "256"}, /* a collection of many shards is made in one transaction */

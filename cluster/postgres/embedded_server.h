@@ -50,6 +50,9 @@ public:
 
 	State state() const;
 
+	/* After start(): a path for vecextd's own socket. Only the server's user can reach it. */
+	std::string api_socket() const { return files_->socket() + "/vecextd.sock"; }
+
 	/* The process whose children serve; -1 while none runs. */
 	pid_t process() const;
 

@@ -44,13 +44,13 @@ bool is_table_of_locks_full(const std::string &sqlstate, std::string_view hint)
 
 } /* namespace */
 
-SqlError::SqlError(std::string sqlstate, const std::string &message)
-	: Error(kind_of(sqlstate), message), sqlstate_(std::move(sqlstate))
+SqlError::SqlError(const std::string &sqlstate, const std::string &message)
+	: SqlError(sqlstate, kind_of(sqlstate), message)
 {
 }
 
 SqlError::SqlError(std::string sqlstate, model::ErrorKind kind, const std::string &message)
-	: Error(kind, message), sqlstate_(std::move(sqlstate))
+	: Error(Error(kind, message).with_sqlstate(std::move(sqlstate)))
 {
 }
 

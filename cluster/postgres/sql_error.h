@@ -16,13 +16,8 @@ namespace vecext::postgres {
 
 class SqlError : public model::Error {
 public:
-	SqlError(std::string sqlstate, const std::string &message);
+	SqlError(const std::string &sqlstate, const std::string &message);
 	SqlError(std::string sqlstate, model::ErrorKind kind, const std::string &message);
-
-	const std::string &sqlstate() const { return sqlstate_; }
-
-private:
-	std::string sqlstate_;
 };
 
 /* What the server reports; where only its HINT tells the cause, the text says it. */

@@ -108,6 +108,7 @@ private:
 	std::vector<model::FacetHit> answer(const ShardSchema &schema, const FacetCount &facet, model::Deadline deadline);
 	uint64_t answer(const ShardSchema &schema, const PointCount &count, model::Deadline deadline);
 	ShardStatus answer(const ShardSchema &schema, const StatusRead &read, model::Deadline deadline);
+	Rows answer(const ShardSchema &schema, const RowRead &read, model::Deadline deadline);
 	ChangedIds answer(const ShardSchema &schema, const ChangesRead &read, model::Deadline deadline);
 	std::vector<uint64_t> points_with_values(const std::vector<IndexedField> &fields, model::Deadline deadline);
 	void note_scan(const VectorColumn &vector, const VectorSearch &search);

@@ -17,6 +17,10 @@
 #include "model/query.h"
 #include "shard/vector_scorer.h"
 
+namespace vecext::model {
+struct RowQuery;
+}
+
 namespace vecext::shard {
 
 /* Null means no filter. Filters can be large, so the reads of a request share them. */
@@ -176,10 +180,31 @@ struct ChangesRead {
 	std::optional<uint64_t> after;
 };
 
+struct Row {
+	model::PointId id;
+	std::string fields; /* of vecext/row_format.h: the distance, and the query's columns */
+};
+
+struct Rows {
+	std::vector<Row> rows;
+	uint64_t count = 0; /* if the query counts */
+};
+
+/* A shard's part of a read from SQL, in the order of the query. */
+struct RowRead {
+	using Answer = Rows;
+
+	std::shared_ptr<const model::RowQuery> query;
+	SharedFilter filter;
+	model::JsonText key;                /* the shard's; "" for none */
+	std::optional<model::PointId> from; /* inclusive */
+	uint64_t limit = 0;
+};
+
 using ReadRequest = std::variant<Retrieval, ScrollPage, OrderedPage, VectorSearch, Sample, FactsRead, FacetCount,
-								 PointCount, StatusRead, ChangesRead, TextSearch>;
+								 PointCount, StatusRead, ChangesRead, TextSearch, RowRead>;
 
 using ReadAnswer = std::variant<std::vector<model::Record>, std::vector<model::ScoredPoint>, std::vector<PointFacts>,
-								std::vector<model::FacetHit>, uint64_t, ShardStatus, ChangedIds>;
+								std::vector<model::FacetHit>, uint64_t, ShardStatus, ChangedIds, Rows>;
 
 } /* namespace vecext::shard */

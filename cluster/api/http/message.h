@@ -7,6 +7,7 @@
  */
 #pragma once
 
+#include <atomic>
 #include <chrono>
 #include <functional>
 #include <memory>
@@ -23,6 +24,18 @@ namespace vecext::api::http {
 
 enum class Method : uint8_t { kGet, kHead, kPost, kPut, kPatch, kDelete, kOptions, kOther };
 
+/* Tells a handler that its client has gone. It must ask for that, since some clients close their half of the
+ * connection and still read the answer. */
+struct HangUp {
+	std::atomic<bool> is_watched = false, has_happened = false;
+
+	const std::atomic<bool> *watch()
+	{
+		is_watched = true;
+		return &has_happened;
+	}
+};
+
 struct Request {
 	Method method = Method::kGet;
 	std::string path;  /* as sent, percent-encoded, without the query string */
@@ -31,6 +44,7 @@ struct Request {
 	std::vector<std::pair<std::string, std::string>> headers; /* names in lower case */
 	std::shared_ptr<files::File> upload;                      /* in place of `body`; see UploadGate */
 	std::chrono::steady_clock::time_point waits_since{};      /* of an update, for its turn */
+	HangUp *hang_up = nullptr;                                /* the connection's */
 
 	/* "" when absent. */
 	std::string_view header(std::string_view name) const;

@@ -8,6 +8,9 @@
 #include <netinet/tcp.h>
 #include <spdlog/spdlog.h>
 #include <sys/socket.h>
+#include <sys/stat.h>
+#include <sys/un.h>
+#include <unistd.h>
 
 #include <cerrno>
 #include <chrono>
@@ -71,6 +74,25 @@ std::vector<Descriptor> bound_sockets(const std::string &host, uint16_t port, Ad
 	return sockets;
 }
 
+std::vector<Descriptor> unix_socket(const std::string &path)
+{
+	sockaddr_un file{AF_UNIX, {}};
+	if (path.copy(file.sun_path, sizeof(file.sun_path) - 1) < path.size())
+		throw std::runtime_error("cannot listen on " + path + ": the path is too long");
+	addrinfo address{};
+	address.ai_family = AF_UNIX;
+	address.ai_addr = reinterpret_cast<sockaddr *>(&file);
+	address.ai_addrlen = sizeof(file);
+	unlink(path.c_str());
+	std::vector<Descriptor> sockets;
+	struct stat folder {};
+	if (sockets.emplace_back(listen_at(address)).get() < 0 ||
+		stat(path.substr(0, path.rfind('/')).c_str(), &folder) != 0 ||
+		lchown(path.c_str(), folder.st_uid, static_cast<gid_t>(-1)) != 0)
+		throw std::runtime_error("cannot listen on " + path + ": " + strerror(errno));
+	return sockets;
+}
+
 uint16_t port_of(int socket)
 {
 	sockaddr_storage address{};
@@ -78,7 +100,7 @@ uint16_t port_of(int socket)
 	getsockname(socket, reinterpret_cast<sockaddr *>(&address), &length);
 	if (address.ss_family == AF_INET6)
 		return ntohs(reinterpret_cast<const sockaddr_in6 &>(address).sin6_port);
-	return ntohs(reinterpret_cast<const sockaddr_in &>(address).sin_port);
+	return address.ss_family == AF_INET ? ntohs(reinterpret_cast<const sockaddr_in &>(address).sin_port) : 0;
 }
 
 void accept_all(int socket, const std::function<void(int)> &welcome)

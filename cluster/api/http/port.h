@@ -34,7 +34,10 @@ public:
 enum class Addresses : uint8_t { kFirst, kAll };
 std::vector<Descriptor> bound_sockets(const std::string &host, uint16_t port, Addresses tried = Addresses::kAll);
 
-uint16_t port_of(int socket);
+/* The same for one Unix socket. It replaces the file, which then belongs to the owner of its folder. */
+std::vector<Descriptor> unix_socket(const std::string &path);
+
+uint16_t port_of(int socket); /* 0 for a Unix socket */
 
 /* Accepts all connections that wait. `welcome` owns each: a non-blocking socket that sends without delay.
  * If the system refuses, this logs why and pauses briefly. */

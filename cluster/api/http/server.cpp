@@ -13,6 +13,7 @@
 
 #include <poll.h>
 #include <spdlog/spdlog.h>
+#include <unistd.h>
 
 #include <algorithm>
 #include <list>
@@ -82,6 +83,8 @@ public:
 			arm(sessions.add(std::make_unique<Session>(client, std::move(context), options, *kept, draining, room)),
 				Session::Wait::kRead, EPOLL_CTL_ADD);
 		};
+		if (!endpoint.socket_file.empty())
+			return listener.listen(unix_socket(endpoint.socket_file), tls, welcome);
 		return listener.listen(bound_sockets(endpoint.host, endpoint.port, Addresses::kFirst), tls, welcome);
 	}
 
@@ -92,6 +95,9 @@ public:
 		if (!listener.drain(options.drain_timeout))
 			spdlog::warn("some requests did not end in time");
 		listener.stop();
+		for (const Endpoint &endpoint : endpoints)
+			if (!endpoint.socket_file.empty())
+				unlink(endpoint.socket_file.c_str());
 		for_readiness.push(nullptr); /* wakes its thread */
 		readiness.join();
 	}

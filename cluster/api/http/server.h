@@ -52,6 +52,7 @@ struct Endpoint {
 	UpdatePatience update_patience{};     /* none: there are no updates */
 	UploadGate upload_gate{};             /* none: there are no uploads */
 	bool has_probes = false;              /* the handler serves /readyz, and never blocks in /livez and /healthz */
+	std::string socket_file{};            /* a Unix socket in place of host and port; stop() removes it */
 };
 
 class Server {

@@ -292,8 +292,10 @@ Session::Next Session::handle(Turn *turn)
 	if (*turn == Turn::kUpdate)
 		*turn = Turn::kNone;
 	Request request = std::exchange(request_, {});
+	request.hang_up = &hang_up_;
 	Response response =
 		is_refused ? refusal(408, "Timeout: the update waited for others for too long") : answer(request);
+	hang_up_.is_watched = false;
 	begin_answer(std::move(response), request);
 	return std::nullopt;
 }
@@ -481,6 +483,8 @@ void Session::clear_deadline()
  * say, which may be at it again. */
 void Session::watch(Clock::time_point now)
 {
+	if (hang_up_.is_watched && is_ready(descriptor(), POLLRDHUP))
+		hang_up_.has_happened = true;
 	const auto is_silent = [this] { return !is_ready(descriptor(), writing_ ? POLLOUT : POLLIN); };
 	if (now.time_since_epoch().count() >= deadline_ && waits_for_many_ && is_silent())
 		become_ready_at(1);

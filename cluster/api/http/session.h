@@ -102,6 +102,7 @@ private:
 	scheduling::WaitingRoom &room_;
 	scheduling::WaitingRoom::Place place_; /* of request_, while it waits for its turn */
 
+	HangUp hang_up_;
 	std::atomic<Clock::rep> deadline_;
 	std::atomic<bool> idle_ = false, writing_ = false, expired_ = false;
 	std::atomic<bool> waits_for_many_ = false; /* the socket is not ready for less than wait_for_bytes() asked for */

@@ -118,6 +118,8 @@ http::Response error_response(const model::Error &error, Clock::time_point start
 		tracing::current().fail(error.what());
 	response.content_type = "application/json";
 	response.body = out.take();
+	if (error.sqlstate().size() == 5)
+		response.headers.emplace_back("X-Sqlstate", error.sqlstate());
 	if (error.retry_after_seconds)
 		response.headers.emplace_back("Retry-After", retry_after_header(*error.retry_after_seconds));
 	return response;

@@ -6,12 +6,10 @@
 #include <spdlog/spdlog.h>
 
 #include <chrono>
-#include <set>
 #include <thread>
 
 #include "collection/catalog/catalog_presence.h"
 #include "collection/catalog/catalog_script.h"
-#include "collection/catalog/catalog_views.h"
 #include "collection/catalog/storage_upgrade.h"
 #include "model/error.h"
 #include "model/stored_json.h"
@@ -231,30 +229,6 @@ void Catalog::install()
 	pool_->run(kNoDeadline, [](Connection &connection) { return connection.command(kInstall); });
 	pool_->drop_idle();
 	upgrade_storage(*pool_);
-}
-
-/* A transaction for each collection, since the locks of all may not fit the lock table. A view that a
- * user has altered must not keep the API from starting. */
-void Catalog::mend_views()
-{
-	if (load_identity() && read("SELECT to_regproc('qdrant_cluster.require_whole')").is_null(0, 0))
-		run(view_check_script());
-	const Result rows = read(outdated_views_query());
-	std::set<uint64_t> outdated;
-	for (int row = 0; row < rows.rows(); row++)
-		outdated.insert(std::stoull(rows.text(row, 0)));
-	if (outdated.empty())
-		return;
-	spdlog::info("replacing the SQL views of {} collections; this waits for their readers", outdated.size());
-	for (const StoredCollection &collection : load()) {
-		try {
-			if (outdated.contains(collection.number))
-				run(views_script(collection, collection));
-		} catch (const postgres::SqlError &error) {
-			spdlog::error("collection {}: its SQL views stay those of an older version: {}", collection.name,
-						  error.what());
-		}
-	}
 }
 
 /* ---- collections ---- */

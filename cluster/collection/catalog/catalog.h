@@ -32,6 +32,12 @@ struct ClusterIdentity {
 	model::Revision revision = 0; /* of the peers, aliases and quota that are stored */
 };
 
+/* How SQL reaches this node. */
+struct SqlAccess {
+	bool is_enabled = true;
+	std::string socket; /* with the embedded server. On another one, a superuser creates the foreign server. */
+};
+
 class Presence;
 
 class Catalog {
@@ -50,8 +56,9 @@ public:
 	/* After install(). From now on every new session of the pool is checked. */
 	void take_ownership();
 
-	/* After take_ownership(). Replaces the views that an older version has written, also after a downgrade. */
-	void mend_views();
+	/* After take_ownership(). Sets up or removes the wrapper. Replaces the views that were written with another
+	 * setting or by an older version, also after a downgrade. */
+	void set_up_sql(const SqlAccess &access, bool is_peer);
 
 	/* Before any change. A peer repeats a change, so it need not queue reads behind a long wait for a lock. */
 	void limit_lock_waits() { lock_limit_ = kPeerLockLimit; }
@@ -105,6 +112,11 @@ private:
 	Tables read_tables();
 
 	postgres::Result read(const std::string &sql);
+
+	/* catalog_wrapper.cpp */
+	void mend_views();
+	bool has(const char *kind, const char *name);                       /* by to_regclass() and its like */
+	void try_to(const std::string &purpose, const std::string &script); /* logs a refusal */
 
 	using Work = std::function<void(postgres::Connection &)>;
 	void change(const Work &work);

@@ -21,7 +21,8 @@ constexpr char kClusterViews[] = R"(
 CREATE SCHEMA qdrant_local;
 COMMENT ON SCHEMA qdrant_local IS
 	'The replicas that this peer stores. Other peers may have the same points. Only Active replicas are up to date';
-CREATE SCHEMA qdrant_cluster;
+SET LOCAL client_min_messages = warning;
+CREATE SCHEMA IF NOT EXISTS qdrant_cluster;
 COMMENT ON SCHEMA qdrant_cluster IS 'The cluster as this peer knows it';
 
 CREATE VIEW qdrant_cluster.peers AS
@@ -152,7 +153,9 @@ std::optional<std::string> Catalog::dependent_object(const std::string &name)
 		FROM pg_class v JOIN pg_depend d ON d.deptype = 'n'
 				AND (d.refclassid, d.refobjid) IN (('pg_class'::regclass, v.oid), ('pg_type'::regclass, v.reltype))
 			LEFT JOIN pg_rewrite r ON d.classid = 'pg_rewrite'::regclass AND r.oid = d.objid
-		WHERE v.relnamespace IN ('qdrant'::regnamespace, 'qdrant_local'::regnamespace)
+		WHERE v.relnamespace IN ('qdrant'::regnamespace, 'qdrant_local'::regnamespace, to_regnamespace('qdrant_remote'))
+			AND NOT EXISTS (SELECT FROM pg_class own
+				WHERE (own.oid, own.relnamespace, own.relname) = (r.ev_class, 'qdrant'::regnamespace, v.relname))
 			AND r.ev_class IS DISTINCT FROM v.oid AND v.relname = )" +
 									   quote_literal(postgres::bounded_name(name)));
 	return rows.rows() == 0 ? std::nullopt : std::optional(rows.text(0, 0));

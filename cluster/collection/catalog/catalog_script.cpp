@@ -297,11 +297,20 @@ std::string alter_script(const StoredCollection &before, const StoredCollection 
 	/* A view must let go of a table or a column before that is dropped. Before one is added, this takes its lock. */
 	const bool views_go_first = !have_same_columns(before, after) || drops_tables(before, after);
 	const StoredCollection between = views_go_first ? with_common_parts(after, before) : before;
-	std::string sql = views_go_first ? views_script(before, between) : "";
+	const bool ends_migration =
+		before.sharding.migration &&
+		(!after.sharding.migration || after.sharding.migration->id != before.sharding.migration->id);
+	const bool views_go_last = ends_migration || !have_same_columns(between, after) ||
+							   between.shards.size() != after.shards.size() ||
+							   between.placement.size() != after.placement.size();
+	std::string sql =
+		views_go_first ? views_script(before, between, {}, views_go_last ? Views::kInterim : Views::kFinal) : "";
 	sql += change_tables_sql(before, after);
-	if (!have_same_columns(between, after) || between.shards.size() != after.shards.size() ||
-		between.placement.size() != after.placement.size())
+	if (views_go_last)
 		sql += views_script(between, after);
+	if (before.placement != after.placement ||
+		before.sharding.migration.has_value() != after.sharding.migration.has_value())
+		sql += replan_script(after);
 	sql += placement_rows_sql(after.number, before.placement, after.placement);
 	for (const auto rows_sql : kRowScripts)
 		if (const std::string rows = rows_sql(after); rows != rows_sql(before))

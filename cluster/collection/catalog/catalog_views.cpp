@@ -6,10 +6,10 @@
 #include <fmt/format.h>
 
 #include <algorithm>
-#include <set>
 
+#include "postgres/nul_escape.h"
 #include "postgres/sql_text.h"
-#include "shard/sql/vector_sql.h"
+#include "shard/sql/row_columns.h"
 
 namespace vecext::collection {
 
@@ -21,12 +21,13 @@ namespace {
 
 /* PostgreSQL does not write through a view of a subquery, but plans its reads in the same way. */
 constexpr char kSubquery[] = "read_only_points";
+constexpr char kRemoteAlias[] = "all_points";
 
 /* It reads the catalog in the query's snapshot, so the states fit the rows. Replacing the view at each
  * change of a state would make a failover wait for readers. Updates wait for an initializing replica,
  * so that lacks none. The stored JSON is searched as text, since a shard key may hold U+0000. */
 constexpr char kViewCheck[] = R"sql(
-CREATE FUNCTION qdrant_cluster.require_whole(wanted bigint, view_name text, tables regclass[]) RETURNS boolean
+CREATE OR REPLACE FUNCTION qdrant_cluster.why_not_whole(wanted bigint, tables regclass[]) RETURNS text
 LANGUAGE plpgsql STABLE PARALLEL SAFE SECURITY DEFINER
 SET search_path = pg_catalog, pg_temp SET plan_cache_mode = force_generic_plan AS $$
 DECLARE
@@ -49,6 +50,13 @@ BEGIN
 					WHERE b.collection = wanted AND b.shard = s.shard) THEN 'being repaired' END) AS found (fault)
 		WHERE collection = wanted AND r.peer = self AND fault IS NOT NULL;
 	END IF;
+	RETURN reason;
+END $$;
+CREATE OR REPLACE FUNCTION qdrant_cluster.require_whole(wanted bigint, view_name text, tables regclass[]) RETURNS boolean
+LANGUAGE plpgsql STABLE PARALLEL SAFE SECURITY DEFINER SET search_path = pg_catalog, pg_temp AS $$
+DECLARE
+	reason text := qdrant_cluster.why_not_whole(wanted, tables);
+BEGIN
 	IF reason IS NULL THEN
 		RETURN true;
 	END IF;
@@ -56,34 +64,30 @@ BEGIN
 		MESSAGE = format('this peer cannot show collection "%s" now: %s', view_name, reason),
 		HINT = format('Try again later, or use the API. qdrant_local.%I shows this peer''s rows as they are.', view_name);
 END $$;
-GRANT EXECUTE ON FUNCTION qdrant_cluster.require_whole TO PUBLIC;
+GRANT EXECUTE ON FUNCTION qdrant_cluster.require_whole, qdrant_cluster.why_not_whole TO PUBLIC;
 DO $$ BEGIN
-	EXECUTE format('ALTER FUNCTION qdrant_cluster.require_whole OWNER TO %s',
+	EXECUTE format('ALTER FUNCTION qdrant_cluster.require_whole OWNER TO %1$s;'
+		'ALTER FUNCTION qdrant_cluster.why_not_whole OWNER TO %1$s',
 		(SELECT relowner::regrole FROM pg_class WHERE oid = 'qdrant_storage.collections'::regclass));
 END $$;
 )sql";
 
-/* The head of the two blocks below. CREATE OR REPLACE alone would reset options such as security_invoker. */
-constexpr char kViewVariables[] = R"sql(
-DECLARE
-	target text := {};
+/* A block that gives a view its query. CREATE OR REPLACE alone would reset options such as security_invoker.
+ * A view cannot lose a column. Then a new one takes its name and all that users have attached to it. */
+constexpr char kReplaceView[] = R"sql(
+<<replacement>> DECLARE
+	target text := {target};
 	former oid := to_regclass(target);
 	creation text := format('CREATE OR REPLACE VIEW %s %s AS %s', target,
-		(SELECT 'WITH (' || array_to_string(reloptions, ', ') || ')' FROM pg_class WHERE oid = former), {});
-)sql";
-
-constexpr char kReplaceView[] = "BEGIN EXECUTE creation; END";
-
-/* A view cannot lose a column. So a new one takes its name and all that users have attached to it. */
-constexpr char kExchangeView[] = R"sql(
+		(SELECT 'WITH (' || array_to_string(reloptions, ', ') || ')' FROM pg_class WHERE oid = former), {query});
 	dependents text;
 	triggers text;
 	successor oid;
 	step text;
 BEGIN
-	IF former IS NULL THEN
+	IF former IS NULL OR {keeps_columns} THEN
 		EXECUTE creation;
-		RETURN;
+		EXIT replacement;
 	END IF;
 	SELECT coalesce(string_agg(format('CREATE OR REPLACE VIEW %s.%I %s AS %s', relnamespace::regnamespace, relname,
 		'WITH (' || array_to_string(reloptions, ', ') || ')', pg_get_viewdef(oid)), ';' ORDER BY oid DESC), '') INTO dependents
@@ -118,6 +122,54 @@ EXCEPTION WHEN dependent_objects_still_exist OR undefined_column THEN
 		MESSAGE = format('cannot drop a column of view %s because other objects depend on it', target);
 END)sql";
 
+/* Surrounds that block for a peer's view in qdrant. An unchanged view is left alone, so that moves
+ * need not wait for its readers. It gains the shard key when the peer first lacks a shard, and then keeps it. */
+constexpr char kPeerView[] = R"sql(
+DECLARE
+	own text := 'qdrant.' || {name};
+	remote text := 'qdrant_remote.' || {name};
+	is_remote boolean := to_regnamespace('qdrant_remote') IS NOT NULL;
+	had_key boolean := EXISTS (SELECT FROM pg_attribute
+		WHERE attrelid = to_regclass(own) AND attnum > 3 AND atttypid = 'jsonb'::regtype);
+	has_key boolean := is_remote AND (had_key OR {gains_key});
+	names text[] := ARRAY[{names}];
+	types text[] := ARRAY[{types}];
+	change text;
+BEGIN
+	IF is_remote AND {is_unchanged} AND has_key = had_key AND EXISTS (SELECT FROM pg_rewrite r JOIN pg_depend d
+			ON (d.classid, d.objid, d.refobjid) = ('pg_rewrite'::regclass, r.oid, to_regclass(remote))
+			WHERE r.ev_class = to_regclass(own)) THEN
+		RETURN;
+	END IF;
+	SET LOCAL client_min_messages = warning;
+	IF to_regclass(own) IS NOT NULL THEN
+		EXECUTE format('DROP TRIGGER IF EXISTS vecext_insert ON %s', own); -- locks the view before its table
+	END IF;
+	IF is_remote THEN
+		EXECUTE format('CREATE FOREIGN TABLE IF NOT EXISTS %s () SERVER vecextd OPTIONS (collection %L)', remote, {collection});
+		FOR change IN
+			WITH wanted AS (SELECT * FROM unnest(names, types) WITH ORDINALITY AS w (name, type, place))
+			SELECT step FROM (SELECT * FROM pg_attribute WHERE attrelid = remote::regclass AND attnum > 0 AND NOT attisdropped) a
+				FULL JOIN wanted ON name = attname AND replace(type, ' ', '') = replace(format_type(atttypid, atttypmod), ' ', ''),
+				LATERAL (SELECT CASE WHEN name IS NULL THEN format('RENAME %I TO %I', attname, 'former/' || attnum)
+					WHEN attnum IS NULL THEN format('ADD %I %s', name, type) END) AS needed (step)
+			WHERE step IS NOT NULL ORDER BY place NULLS FIRST
+		LOOP
+			EXECUTE format('ALTER FOREIGN TABLE %s %s', remote, change);
+		END LOOP;
+	END IF;
+	{replacement};
+	IF is_remote THEN
+		FOR change IN SELECT attname FROM pg_attribute
+			WHERE attrelid = remote::regclass AND attnum > 0 AND NOT attisdropped AND attname <> ALL (names)
+		LOOP
+			EXECUTE format('ALTER FOREIGN TABLE %s DROP %I', remote, change);
+		END LOOP;
+		EXECUTE format('CREATE TRIGGER vecext_insert INSTEAD OF INSERT ON %s FOR EACH ROW'
+			' EXECUTE FUNCTION qdrant_admin.insert_remote()', own);
+	END IF;
+END)sql";
+
 std::vector<std::string> viewed_tables(const StoredCollection &collection, const StagedTables &staged)
 {
 	std::vector<std::string> tables;
@@ -139,36 +191,74 @@ std::string view_name(const StoredCollection &collection)
 	return quote_identifier(bounded_name(collection.name));
 }
 
-/* The view's columns, each written as `pattern`: {0} is the table's column, {1} the view's, and
- * {2} the type. The default vector is shown as "vector"; no name may hide another column. */
-std::string view_columns(const StoredCollection &collection, const char *pattern)
+enum class KeyColumn : uint8_t { kWithout, kIfAny };
+
+bool has_key_column(const StoredCollection &collection)
 {
-	std::set<std::string> taken;
+	return collection.config.sharding_method == model::ShardingMethod::kCustom;
+}
+
+/* The view's columns, each written as `pattern`. {0} is the table's column, or `key`. {1} is the view's column, {2} its
+ * type, and {3} its name as a constant. */
+std::string view_columns(const StoredCollection &collection, const char *pattern, KeyColumn with = KeyColumn::kWithout,
+						 const std::string &key = "")
+{
+	const shard::ShardSchema schema = schema_of(collection);
 	std::string list;
-	const auto add = [&](const std::string &column, std::string name, const std::string &type) {
-		while (!taken.insert(name).second)
-			name = bounded_name(fmt::format("vector {}", name));
+	for (const auto &column : shard::table_columns(schema, with == KeyColumn::kIfAny && has_key_column(collection))) {
 		list += list.empty() ? "" : ", ";
-		list += fmt::format(fmt::runtime(pattern), column, quote_identifier(name), type);
-	};
-	add("id", "id", "point_id");
-	add("version", "version", "bigint");
-	add("payload", "payload", "jsonb");
-	for (const StoredVector &vector : collection.vectors)
-		add(vector.column, bounded_name(vector.name.empty() ? "vector" : vector.name),
-			shard::column_type(vector_column(collection.config, vector)));
+		list += fmt::format(fmt::runtime(pattern), column.stored.empty() ? key : column.stored,
+							quote_identifier(column.name), column.type, quote_literal(column.name));
+	}
 	return list;
 }
 
-std::string select_local_points(const StoredCollection &collection, const StagedTables &staged)
+std::string key_constant(const StoredCollection &collection, model::ShardId shard)
+{
+	const auto place = collection.placement.find(shard);
+	if (place == collection.placement.end() || !place->second.key)
+		return "NULL::jsonb";
+	return postgres::json_literal(shard::key_json(*place->second.key)) + "::jsonb";
+}
+
+std::string select_local_points(const StoredCollection &collection, const StagedTables &staged,
+								KeyColumn with = KeyColumn::kWithout)
 {
 	if (collection.shards.empty())
-		return read_only("SELECT " + view_columns(collection, "NULL::{2} AS {1}") + " WHERE false");
-	const std::string columns = view_columns(collection, "{0} AS {1}");
+		return read_only("SELECT " + view_columns(collection, "NULL::{2} AS {1}", with) + " WHERE false");
 	std::string sql;
+	auto shard = collection.shards.begin();
 	for (const std::string &table : viewed_tables(collection, staged))
-		sql += fmt::format("{}SELECT {} FROM {}", sql.empty() ? "" : " UNION ALL ", columns, table);
+		sql +=
+			fmt::format("{}SELECT {} FROM {}", sql.empty() ? "" : " UNION ALL ",
+						view_columns(collection, "{0} AS {1}", with, key_constant(collection, shard++->shard)), table);
 	return read_only(sql);
+}
+
+bool lacks_shards(const StoredCollection &collection)
+{
+	return collection.shards.size() < collection.placement.size();
+}
+
+std::string table_array(const StoredCollection &collection, const StagedTables &staged)
+{
+	if (collection.shards.empty())
+		return "ARRAY[]::regclass[]";
+	return fmt::format("ARRAY['{}']::regclass[]", fmt::join(viewed_tables(collection, staged), "', '"));
+}
+
+/* The condition is always true. It carries the query that src/foreign/local_reads.h reads instead. */
+std::string select_remote_points(const StoredCollection &collection, const StagedTables &staged, KeyColumn with)
+{
+	const std::string table = "qdrant_remote." + view_name(collection);
+	std::string sql =
+		fmt::format("SELECT {} FROM {} AS {}", view_columns(collection, "{1}", with), table, kRemoteAlias);
+	if (lacks_shards(collection))
+		return sql;
+	return fmt::format("{} WHERE true OR EXISTS ({} WHERE (SELECT qdrant_admin.read_locally({}, "
+					   "qdrant_cluster.why_not_whole({}, {}))))",
+					   sql, select_local_points(collection, staged, with), quote_literal(table), collection.number,
+					   table_array(collection, staged));
 }
 
 /* Where shards are missing, a function is the source of the rows. The planner could drop a mere
@@ -178,14 +268,14 @@ std::string select_all_points(const StoredCollection &collection, const StagedTa
 	if (collection.placement.empty())
 		return select_local_points(collection, staged);
 	const std::string name = quote_literal(bounded_name(collection.name));
-	if (collection.shards.size() < collection.placement.size())
+	if (lacks_shards(collection))
 		return fmt::format("SELECT * FROM qdrant_cluster.refuse_part({}, {}, {}) AS {} ({})", name,
 						   collection.shards.size(), collection.placement.size(), kSubquery,
 						   view_columns(collection, "{1} {2}"));
 	/* As a subquery, the check runs once for all shards and rescans. */
-	return fmt::format("{} WHERE (SELECT qdrant_cluster.require_whole({}, {}, ARRAY['{}']::regclass[]))",
+	return fmt::format("{} WHERE (SELECT qdrant_cluster.require_whole({}, {}, {}))",
 					   select_local_points(collection, staged), collection.number, name,
-					   fmt::join(viewed_tables(collection, staged), "', '"));
+					   table_array(collection, staged));
 }
 
 /* A collection with custom sharding gets its views with its first key. */
@@ -199,34 +289,99 @@ bool has_whole_view(const StoredCollection &collection)
 	return has_local_view(collection) || !collection.shards.empty();
 }
 
+bool keeps_columns(const StoredCollection &before, const StoredCollection &after)
+{
+	return before.number == after.number && std::ranges::all_of(before.vectors, [&](const StoredVector &vector) {
+			   return find_column(after, vector.column) != nullptr;
+		   });
+}
+
+/* `query` and `keeps` are expressions. */
+std::string replacement_block(const std::string &view, const std::string &query, const std::string &keeps)
+{
+	return fmt::format(fmt::runtime(kReplaceView), fmt::arg("target", quote_literal(view)), fmt::arg("query", query),
+					   fmt::arg("keeps_columns", keeps));
+}
+
+std::string do_block(const std::string &block)
+{
+	return fmt::format("DO {};\n", quote_literal(block));
+}
+
+/* A resharding adds a shard and changes the routing in one step. A statement that holds the view may be waiting for
+ * that routing, so the view takes the shard only at the end. It reads no local table until then. */
+StoredCollection without_coming_shard(StoredCollection collection)
+{
+	if (const auto &migration = collection.sharding.migration;
+		migration && migration->kind == model::MigrationKind::kUp) {
+		collection.placement.erase(migration->shard);
+		std::erase_if(collection.shards, [&](const auto &shard) { return shard.shard == migration->shard; });
+	}
+	return collection;
+}
+
+/* The shard key stays the last column, so a new vector takes its place. */
+std::string peer_view_script(const StoredCollection &before, const StoredCollection &after, const StagedTables &staged,
+							 Views stage)
+{
+	using fmt::arg;
+	const bool keeps = keeps_columns(before, after) || !has_whole_view(before);
+	const bool is_same = keeps && before.vectors.size() == after.vectors.size();
+	const std::string query = fmt::format(
+		"CASE WHEN has_key THEN {} WHEN is_remote THEN {} ELSE {} END",
+		has_key_column(after) ? quote_literal(select_remote_points(after, staged, KeyColumn::kIfAny)) : "NULL",
+		quote_literal(select_remote_points(after, staged, KeyColumn::kWithout)),
+		quote_literal(select_all_points(after, staged)));
+	const std::string replacement = replacement_block(
+		"qdrant." + view_name(after), query, fmt::format("{} AND (NOT had_key OR has_key AND {})", keeps, is_same));
+	return do_block(
+		fmt::format(fmt::runtime(kPeerView), arg("name", quote_literal(view_name(after))),
+					arg("collection", quote_literal(after.name)),
+					arg("gains_key", has_key_column(after) && lacks_shards(after) && stage == Views::kFinal),
+					arg("names", view_columns(after, "{3}", KeyColumn::kIfAny)),
+					arg("types", view_columns(after, "'{2}'", KeyColumn::kIfAny)),
+					arg("is_unchanged", is_same && select_remote_points(before, {}, KeyColumn::kWithout) ==
+													   select_remote_points(after, staged, KeyColumn::kWithout)),
+					arg("replacement", replacement)));
+}
+
 } /* namespace */
 
-std::string views_script(const StoredCollection &before, const StoredCollection &after, const StagedTables &staged)
+std::string views_script(const StoredCollection &before, const StoredCollection &after, const StagedTables &staged,
+						 Views stage)
 {
-	const bool keeps_columns =
-		before.number == after.number && std::ranges::all_of(before.vectors, [&](const StoredVector &vector) {
-			return find_column(after, vector.column) != nullptr;
-		});
-	const auto view = [&](bool exists, const char *schema, const std::string &select) {
+	const auto local_view = [&](bool exists, const char *schema) {
 		const std::string name = fmt::format("{}.{}", schema, view_name(after));
-		if (!exists)
-			return fmt::format("CREATE VIEW {} AS {};\n", name, select);
-		const std::string variables = fmt::format(kViewVariables, quote_literal(name), quote_literal(select));
-		return fmt::format("DO {};\n", quote_literal(variables + (keeps_columns ? kReplaceView : kExchangeView)));
+		const std::string select = select_local_points(after, staged);
+		return exists ? do_block(replacement_block(name, quote_literal(select),
+												   fmt::to_string(keeps_columns(before, after))))
+					  : fmt::format("CREATE VIEW {} AS {};\n", name, select);
 	};
-	std::string sql;
-	if (has_whole_view(after))
-		sql = view(has_whole_view(before), "qdrant", select_all_points(after, staged));
-	if (has_local_view(after))
-		sql += view(has_local_view(before), "qdrant_local", select_local_points(after, staged));
-	return sql;
+	if (!has_local_view(after))
+		return has_whole_view(after) ? local_view(has_whole_view(before), "qdrant") : "";
+	/* This fails if a user's object has the name. */
+	const std::string claim =
+		has_whole_view(before) ? "" : fmt::format("CREATE VIEW qdrant.{} AS SELECT;\n", view_name(after));
+	return claim + peer_view_script(without_coming_shard(before), without_coming_shard(after), staged, stage) +
+		   local_view(has_local_view(before), "qdrant_local");
+}
+
+std::string replan_script(const StoredCollection &collection)
+{
+	if (lacks_shards(without_coming_shard(collection)))
+		return "";
+	return do_block(
+		fmt::format("BEGIN IF to_regclass({0}) IS NOT NULL THEN PERFORM qdrant_admin.replan({0}); END IF; END",
+					quote_literal("qdrant_remote." + view_name(collection))));
 }
 
 std::string drop_views_script(const StoredCollection &collection)
 {
 	std::string sql = "DROP VIEW IF EXISTS qdrant." + view_name(collection) + ";\n";
 	if (has_local_view(collection))
-		sql += "DROP VIEW IF EXISTS qdrant_local." + view_name(collection) + ";\n";
+		sql += fmt::format("SET LOCAL client_min_messages = warning; DROP VIEW IF EXISTS qdrant_local.{0};"
+						   " DROP FOREIGN TABLE IF EXISTS qdrant_remote.{0};\n",
+						   view_name(collection));
 	return sql;
 }
 
@@ -241,9 +396,15 @@ std::string outdated_views_query()
 	return fmt::format(
 		"SELECT c.number FROM qdrant_storage.collections c JOIN pg_class v ON v.relname = c.view_name::name"
 		" AND v.relnamespace IN (to_regnamespace('qdrant'), to_regnamespace('qdrant_local'))"
-		" WHERE (SELECT strpos(ev_action::text, ':aliasname {} ') = 0 FROM pg_rewrite"
+		" WHERE (SELECT CASE WHEN v.relnamespace = 'qdrant'::regnamespace AND to_regnamespace('qdrant_remote') IS NOT "
+		"NULL"
+		" AND to_regclass(format('qdrant_local.%I', v.relname)) IS NOT NULL"
+		" THEN NOT is_remote OR to_regclass(format('qdrant_remote.%I', v.relname)) IS NULL"
+		" ELSE is_remote OR strpos(ev_action::text, ':aliasname {} ') = 0 END"
+		" FROM pg_rewrite, LATERAL (SELECT strpos(ev_action::text, ':alias {{ALIAS :aliasname {} ') > 0) AS form "
+		"(is_remote)"
 		" WHERE ev_class = v.oid AND rulename = '_RETURN')",
-		kSubquery);
+		kSubquery, kRemoteAlias);
 }
 
 } /* namespace vecext::collection */

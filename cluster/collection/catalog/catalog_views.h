@@ -1,7 +1,8 @@
 /*
  * catalog_views.h: the SQL of a collection's views in the schemas qdrant and qdrant_local. All functions are pure.
  *
- * No view takes writes. One in qdrant shows each point once, or raises SQLSTATE 55000.
+ * A view in qdrant shows each point once, or raises an error. On a peer with the schema qdrant_remote, it reads and
+ * writes the foreign table there (src/foreign/README.md). No other view takes writes.
  */
 #pragma once
 
@@ -9,17 +10,24 @@
 
 namespace vecext::collection {
 
+/* Interim views are replaced again in the same transaction. */
+enum class Views : uint8_t { kInterim, kFinal };
+
 /* Replaces the views that `before` has. They keep their grants, their options and the users' views on them.
  * It fails if a user's object needs a column that goes, or has the name of a new view. */
-std::string views_script(const StoredCollection &before, const StoredCollection &after,
-						 const StagedTables &staged = {});
+std::string views_script(const StoredCollection &before, const StoredCollection &after, const StagedTables &staged = {},
+						 Views stage = Views::kFinal);
+
+/* Makes sessions choose again between the local tables and the wrapper. It waits for no reader. */
+std::string replan_script(const StoredCollection &collection);
 
 std::string drop_views_script(const StoredCollection &collection);
 
-/* Creates the function that a peer's views call. */
+/* Creates the functions that a peer's views call. */
 std::string view_check_script();
 
-/* The numbers of the collections with a view that a version before 0.3.0 has written. */
+/* The numbers of the collections with a view that a version before 0.3.0 has written, or that does not fit
+ * the presence of qdrant_remote. */
 std::string outdated_views_query();
 
 } /* namespace vecext::collection */

@@ -14,6 +14,8 @@
 #include <vector>
 
 #include "base/scheduling/parallel.h"
+#include "shard/routing/replica_set.h"
+#include "tracing/recorder.h"
 
 namespace vecext::collection {
 
@@ -69,5 +71,19 @@ private:
 	std::vector<Call> calls_;
 	std::vector<size_t> to_run_;
 };
+
+/* `begin` returns the PendingRead. It may call a peer, so it belongs to the shard's span too. */
+template <class Begin> void add_read(model::ShardId shard, const Begin &begin, ShardCalls<shard::ReadAnswer> *calls)
+{
+	const tracing::SpanRef span = tracing::begin_shard(shard);
+	const tracing::Within within(span ? span : tracing::current());
+	shard::PendingRead read = begin();
+	if (span && read.is_under_way)
+		span.recorder->end_with_children(span.index);
+	if (read.is_under_way)
+		calls->add_under_way(std::move(read.finish), span);
+	else
+		calls->add_work(std::move(read.finish), span);
+}
 
 } /* namespace vecext::collection */

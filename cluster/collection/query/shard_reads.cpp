@@ -15,7 +15,6 @@
 #include "model/error.h"
 #include "shard/routing/replica_set.h"
 #include "shard/sql/vector_sql.h"
-#include "tracing/recorder.h"
 
 namespace vecext::collection {
 
@@ -102,20 +101,6 @@ constexpr uint64_t kAssumedRows = 32;
 uint64_t vector_kilobytes(const shard::VectorColumn &vector, uint64_t points)
 {
 	return points * (vector.params.multivector ? kAssumedRows : 1) * shard::bytes_of(vector.params) / 1024;
-}
-
-/* `begin` returns the PendingRead. It may call a peer, so it belongs to the shard's span too. */
-template <class Begin> void add_read(model::ShardId shard, const Begin &begin, ShardCalls<shard::ReadAnswer> *calls)
-{
-	const tracing::SpanRef span = tracing::begin_shard(shard);
-	const tracing::Within within(span ? span : tracing::current());
-	shard::PendingRead read = begin();
-	if (span && read.is_under_way)
-		span.recorder->end_with_children(span.index);
-	if (read.is_under_way)
-		calls->add_under_way(std::move(read.finish), span);
-	else
-		calls->add_work(std::move(read.finish), span);
 }
 
 } /* namespace */

@@ -13,8 +13,7 @@ namespace vecext::shard {
 
 namespace {
 
-constexpr uint64_t kMaxCandidates = 1'000'000'000; /* of inverted.candidates */
-constexpr double kDefaultOversampling = 2, kMaxOversampling = 100;
+constexpr double kDefaultOversampling = 2;
 
 /* Groups are full after a number of points that nobody knows: the search goes on until they are. */
 void set_search_parameters(const VectorSearch &search, postgres::Connection *connection)

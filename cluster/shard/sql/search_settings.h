@@ -9,7 +9,9 @@
 
 namespace vecext::shard {
 
-inline constexpr uint64_t kMinEf = 1, kMaxEf = 1000; /* of hnsw.ef_search */
+inline constexpr uint64_t kMinEf = 1, kMaxEf = 1000;      /* of hnsw.ef_search */
+inline constexpr uint64_t kMaxCandidates = 1'000'000'000; /* of inverted.candidates */
+inline constexpr double kMaxOversampling = 100;
 
 /* They are sent with the next statement, and only where the connection's last search had others. */
 void apply_search_settings(const VectorColumn &vector, const VectorSearch &search, const postgres::Extension &extension,

@@ -51,6 +51,15 @@ template <class T> std::string ids_sql(const std::vector<const T *> &points, Par
 	return parameters->add_point_ids(ids);
 }
 
+std::string payloads_sql(const std::vector<const Point *> &points, Parameters *parameters)
+{
+	std::vector<const std::string *> payloads;
+	payloads.reserve(points.size());
+	for (const Point *point : points)
+		payloads.push_back(point->payload ? &*point->payload : nullptr);
+	return parameters->add_jsonbs(payloads);
+}
+
 /* The FROM item u (id, ..., row): `arrays` beside the ids, named `names`. */
 std::string unnest_sql(const std::string &arrays, const std::string &names)
 {
@@ -70,12 +79,7 @@ std::string unless_applied(const UpdateTarget &target, const std::string &condit
 std::string upsert_sql(const UpdateTarget &target, const model::UpsertPoints &upsert, Parameters *parameters)
 {
 	const auto points = unique_by_id(upsert.points);
-	std::vector<const std::string *> payloads;
-	payloads.reserve(points.size());
-	for (const Point *point : points)
-		payloads.push_back(point->payload ? &*point->payload : nullptr);
-
-	std::string arrays = ids_sql(points, parameters) + ", " + parameters->add_jsonbs(payloads), names = "id, payload";
+	std::string arrays = ids_sql(points, parameters) + ", " + payloads_sql(points, parameters), names = "id, payload";
 	const std::string version = version_sql(target, parameters);
 	std::string columns = "id, version, payload", values = "u.id, " + version + ", coalesce(u.payload, '{}')";
 	std::string replaced = "version = " + version + ", payload = coalesce(u.payload, '{}')";
@@ -134,8 +138,31 @@ struct UpdateWriter {
 
 	void operator()(const model::UpsertPoints &upsert)
 	{
+		if (upsert.guard)
+			return assign_columns(unique_by_id(upsert.points), *upsert.guard);
 		out.vectors = target.schema.columns();
 		out.sql = upsert_sql(target, upsert, &out.parameters);
+	}
+
+	void assign_columns(const std::vector<const Point *> &points, const model::RowGuard &guard)
+	{
+		std::string arrays = ids_sql(points, &out.parameters), names = "id, payload";
+		arrays += ", " + payloads_sql(points, &out.parameters);
+		std::string set = guard.sets_payload ? ", payload = coalesce(u.payload, '{}')" : "";
+		for (const std::string &name : guard.vectors) {
+			const VectorColumn &vector = target.schema.vector(name);
+			const VectorRows rows = vector_rows(vector, points, &out.parameters);
+			if (!rows.array.empty()) {
+				arrays += ", " + rows.array;
+				names += ", " + vector.column;
+			}
+			set += ", " + vector.column + " = " + rows.value;
+			out.vectors.push_back(vector.column);
+		}
+		out.effect = guard.vectors.empty() ? kPayloads : guard.sets_payload ? kRows : kVectors;
+		if (out.effect == kRows)
+			out.vectors = target.schema.columns();
+		update(set + " FROM " + unnest_sql(arrays, names), "t.id = u.id");
 	}
 
 	void operator()(const model::DeletePoints &request)
@@ -298,12 +325,32 @@ struct UpdateWriter {
 	}
 };
 
+std::optional<PointId> first_outdated(const UpdateTarget &target, const std::vector<PointId> &ids,
+									  const model::RowGuard &guard)
+{
+	Parameters parameters(target.pool.types());
+	const std::string sql = "SELECT (SELECT t.version FROM " + target.table + " AS t WHERE t.id = u.id) FROM " +
+							unnest_sql(parameters.add_point_ids(ids), "id") + " ORDER BY u.row";
+	const postgres::Result versions = target.pool.updates().execute(kNoDeadline, sql, parameters);
+	for (int row = 0; row < versions.rows(); row++)
+		if (versions.is_null(row, 0) ||
+			static_cast<uint64_t>(versions.integer(row, 0)) != guard.read.at(ids[row]).version)
+			return ids[row];
+	return std::nullopt;
+}
+
 } /* namespace */
 
 UpdateStatement update_statement(const UpdateTarget &target, const model::UpdateOperation &operation)
 {
 	UpdateStatement statement{Parameters(target.pool.types())};
-	std::visit(UpdateWriter{target, statement}, operation);
+	if (const model::RowGuard *guard = model::guard_of(operation))
+		statement.missing = first_outdated(target, model::named_ids(operation), *guard);
+	/* A refusal is an operation too, so that a repeated request gets the same outcome. */
+	if (statement.missing)
+		UpdateWriter{target, statement}(model::DeletePoints());
+	else
+		std::visit(UpdateWriter{target, statement}, operation);
 	return statement;
 }
 

@@ -122,11 +122,38 @@ template <class Request> Request decode_operation_as(const pb::Operation &messag
 	return request;
 }
 
+/* The coordinator has compared the stamps. */
+void encode_guard(const model::UpdateOperation &operation, const model::RowGuard &guard, pb::Operation *message)
+{
+	const bool deletes = std::holds_alternative<model::DeletePoints>(operation);
+	message->set_kind(deletes ? pb::Operation::DELETE_ROWS : pb::Operation::UPDATE_ROWS);
+	for (const model::PointId &id : model::named_ids(operation))
+		message->add_versions(guard.read.at(id).version);
+	message->set_sets_payload(guard.sets_payload);
+	encode_list(guard.vectors, message->mutable_names());
+}
+
+template <class Request> model::UpdateOperation decode_guarded(const pb::Operation &message)
+{
+	model::UpdateOperation operation = decode_operation_as<Request>(message);
+	const std::vector<model::PointId> ids = model::named_ids(operation);
+	if (ids.size() != static_cast<size_t>(message.versions_size()))
+		throw malformed(std::to_string(message.versions_size()) + " versions of " + std::to_string(ids.size()) +
+						" points");
+	model::RowGuard guard{{}, message.sets_payload(), decode_list(message.names())};
+	for (int i = 0; i < message.versions_size(); i++)
+		guard.read[ids[i]].version = message.versions(i);
+	std::get<Request>(operation).guard = std::make_shared<const model::RowGuard>(std::move(guard));
+	return operation;
+}
+
 } /* namespace */
 
 void encode_operation(const model::UpdateOperation &operation, pb::Operation *message)
 {
 	std::visit(OperationEncoder{message}, operation);
+	if (const model::RowGuard *guard = model::guard_of(operation))
+		encode_guard(operation, *guard, message);
 }
 
 model::UpdateOperation decode_operation(const pb::Operation &message)
@@ -148,6 +175,10 @@ model::UpdateOperation decode_operation(const pb::Operation &message)
 		return decode_operation_as<model::UpdateVectors>(message);
 	case pb::Operation::DELETE_VECTORS:
 		return decode_operation_as<model::DeleteVectors>(message);
+	case pb::Operation::UPDATE_ROWS:
+		return decode_guarded<model::UpsertPoints>(message);
+	case pb::Operation::DELETE_ROWS:
+		return decode_guarded<model::DeletePoints>(message);
 	default:
 		throw malformed("unknown operation " + std::to_string(message.kind()));
 	}

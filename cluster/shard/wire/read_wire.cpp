@@ -3,6 +3,7 @@
  */
 #include "shard/wire/read_wire.h"
 
+#include "model/rows.h"
 #include "shard/wire/filter.h"
 
 namespace vecext::shard {
@@ -24,9 +25,9 @@ constexpr std::array kFieldTypes{PayloadFieldType::kKeyword,  PayloadFieldType::
 /* In the order of the variants' alternatives. */
 constexpr std::array kScorerKinds{pb::Scorer::NEAREST,   pb::Scorer::BEST_SCORE, pb::Scorer::SUM_SCORES,
 								  pb::Scorer::DISCOVERY, pb::Scorer::CONTEXT,    pb::Scorer::FEEDBACK};
-constexpr std::array kReadKinds{pb::Read::RETRIEVE, pb::Read::SCROLL,  pb::Read::ORDERED,    pb::Read::SEARCH,
-								pb::Read::SAMPLE,   pb::Read::FACTS,   pb::Read::FACET,      pb::Read::COUNT,
-								pb::Read::STATUS,   pb::Read::CHANGES, pb::Read::TEXT_SEARCH};
+constexpr std::array kReadKinds{pb::Read::RETRIEVE, pb::Read::SCROLL,  pb::Read::ORDERED,     pb::Read::SEARCH,
+								pb::Read::SAMPLE,   pb::Read::FACTS,   pb::Read::FACET,       pb::Read::COUNT,
+								pb::Read::STATUS,   pb::Read::CHANGES, pb::Read::TEXT_SEARCH, pb::Read::ROWS};
 static_assert(kScorerKinds.size() == std::variant_size_v<VectorScorer>);
 static_assert(kReadKinds.size() == std::variant_size_v<ReadRequest>);
 
@@ -303,6 +304,26 @@ void decode_details(const pb::Read &message, ChangesRead *read)
 		read->after = message.after();
 }
 
+void encode_details(const RowRead &read, pb::Read *message)
+{
+	message->set_row_query(read.query->message);
+	message->set_shard_key(read.key);
+	if (read.from)
+		message->set_from_id(wire::encode_id(*read.from));
+}
+
+void decode_details(const pb::Read &message, RowRead *read)
+{
+	try {
+		read->query = std::make_shared<const model::RowQuery>(message.row_query());
+	} catch (const model::Error &error) {
+		throw wire::malformed(error.what());
+	}
+	read->key = message.shard_key();
+	if (message.has_from_id())
+		read->from = wire::decode_id(message.from_id());
+}
+
 template <class Read> void encode_read_as(const Read &read, pb::Read *message)
 {
 	if constexpr (requires { read.filter; })
@@ -368,6 +389,8 @@ ReadRequest decode_read(const pb::Read &message)
 		return decode_read_as<ChangesRead>(message);
 	case pb::Read::TEXT_SEARCH:
 		return decode_read_as<TextSearch>(message);
+	case pb::Read::ROWS:
+		return decode_read_as<RowRead>(message);
 	default:
 		throw wire::malformed("unknown read " + std::to_string(message.kind()));
 	}

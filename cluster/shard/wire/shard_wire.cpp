@@ -8,6 +8,7 @@
 #include "shard/wire/read_wire.h"
 #include "shard/wire/filter.h"
 #include "shard/wire/operation.h"
+#include "vecext/row_format.h"
 
 namespace vecext::shard {
 
@@ -136,6 +137,15 @@ struct AnswerEncoder {
 		out->set_last_column(changes.last_column);
 	}
 
+	void operator()(const Rows &found) const
+	{
+		message->set_count(found.count);
+		for (const Row &row : found.rows) {
+			rows::put_field(*message->mutable_rows(), wire::encode_id(row.id));
+			rows::put_field(*message->mutable_rows(), row.fields);
+		}
+	}
+
 	template <class Found> void operator()(const std::vector<Found> &points) const
 	{
 		wire::encode_each(points, message->mutable_points(), encode_found<Found>);
@@ -174,6 +184,17 @@ struct AnswerDecoder {
 		const pb::ReadReply::Changes &changes = message.changes();
 		return ChangedIds{changes.operation(), wire::decode_ids(changes.ids()), changes.has_more(), changes.is_lost(),
 						  changes.last_column()};
+	}
+
+	ReadAnswer operator()(const RowRead &) const
+	{
+		Rows found{{}, message.count()};
+		rows::Reader in(message.rows());
+		while (!in.rest().empty())
+			found.rows.push_back({wire::decode_id(in.field().value_or("")), std::string(in.field().value_or(""))});
+		if (in.has_failed())
+			throw wire::malformed("a row is cut short");
+		return found;
 	}
 
 	ReadAnswer operator()(const FactsRead &read) const

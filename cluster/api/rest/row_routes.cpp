@@ -1,0 +1,89 @@
+/*
+ * row_routes.cpp: see row_routes.h.
+ */
+#include "api/rest/row_routes.h"
+
+#include "api/rest/decode.h"
+#include "api/rest/handler.h"
+#include "api/rest/parameters.h"
+#include "model/rows.h"
+
+namespace vecext::api::rest {
+
+namespace {
+
+Answer describe_rows(dispatch::Dispatcher &dispatcher, const Call &call)
+{
+	const model::RowsDescription description = dispatcher.describe_rows(collection_of(call));
+	JsonWriter out;
+	out.begin_object();
+	out.name("columns");
+	out.array(description.columns, [](JsonWriter &list, const model::RowColumn &column) {
+		list.begin_object();
+		list.text("name", column.name).text("type", column.type).end_object();
+	});
+	out.raw("points", description.points ? std::to_string(*description.points) : "null").end_object();
+	return result(out);
+}
+
+Answer read_rows(dispatch::Dispatcher &dispatcher, const Call &call)
+{
+	model::ReadParams params = read_params(call);
+	params.patience.gone = call.request.hang_up ? call.request.hang_up->watch() : nullptr;
+	const auto query = std::make_shared<const model::RowQuery>(call.request.body);
+	return {Answer::kBare, dispatcher.read_rows(collection_of(call), query, params), 200, "application/octet-stream"};
+}
+
+/* The API must be able to read what SQL has written. */
+model::Payload checked_payload(std::string_view jsonb)
+{
+	constexpr size_t kShownBytes = 60;
+	const std::string json(jsonb.substr(jsonb.starts_with(rows::kJsonbVersion) ? 1 : 0));
+	try {
+		return decode_payload(Body(json).root());
+	} catch (const model::Error &error) {
+		size_t end = std::min(json.size(), kShownBytes);
+		while (end > 0 && (json[end] & 0xC0) == 0x80)
+			end--;
+		throw model::wrong_input("The payload that begins with " + model::json_bytes(json.substr(0, end)) +
+								 " cannot be stored. " + error.what());
+	}
+}
+
+Answer write_rows(dispatch::Dispatcher &dispatcher, const Call &call)
+{
+	model::RowWrites writes(call.request.body);
+	writes.only_checks = query_flag(call, "dry_run", false);
+	for (model::RowWrites::Row &row : writes.rows) {
+		rows::Reader values(row.values);
+		for (const model::RowColumn &column : writes.columns)
+			if (const rows::Field bytes = values.field(); bytes && column.name == "payload" && column.type == "jsonb")
+				row.payload = checked_payload(*bytes);
+	}
+	dispatcher.write_rows(collection_of(call), writes, update_params(call));
+	return {Answer::kResult, "true"};
+}
+
+} /* namespace */
+
+std::vector<Route> row_routes(const std::shared_ptr<dispatch::Dispatcher> &dispatcher)
+{
+	using auth::Need;
+	using http::Method;
+	/* Strict mode cannot judge the conditions of SQL. */
+	const auto with = [dispatcher](auto handler) {
+		return [dispatcher, handler](const Call &call) {
+			if (call.access.global() != auth::GlobalAccess::kManage && dispatcher->is_strict(collection_of(call)))
+				throw model::Error(model::ErrorKind::kForbidden, "Collection `" + collection_of(call) +
+																	 "` is in strict mode, so SQL needs manage access");
+			return handler(*dispatcher, call);
+		};
+	};
+	return {
+		{Method::kGet, "/collections/{collection_name}/rows", Need::kRead, with(describe_rows)},
+		{Method::kPost, "/collections/{collection_name}/rows", Need::kRead, with(read_rows)},
+		{Method::kPut, "/collections/{collection_name}/rows", Need::kPointsWrite, with(write_rows)},
+	};
+}
+
+} /* namespace vecext::api::rest */

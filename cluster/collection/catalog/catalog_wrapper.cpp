@@ -1,0 +1,121 @@
+/*
+ * catalog_wrapper.cpp: sets up SQL's way to this node (docs/cluster/sql.md), and brings the views into line with it.
+ *
+ * A peer's views use the wrapper exactly if the schema qdrant_remote exists. No failure here keeps the API from
+ * starting.
+ */
+#include <spdlog/spdlog.h>
+
+#include <set>
+
+#include "collection/catalog/catalog.h"
+#include "collection/catalog/catalog_views.h"
+#include "postgres/sql_error.h"
+#include "postgres/sql_text.h"
+
+namespace vecext::collection {
+
+namespace {
+
+/* The storage may have moved since the last start. */
+constexpr char kOwnServer[] = R"sql(
+SET LOCAL client_min_messages = warning;
+CREATE EXTENSION IF NOT EXISTS vecext_fdw;
+CREATE SERVER IF NOT EXISTS vecextd FOREIGN DATA WRAPPER vecext_fdw OPTIONS (socket {0});
+ALTER SERVER vecextd OPTIONS (SET socket {0}))sql";
+
+constexpr char kUsableServer[] = R"sql(
+SELECT FROM pg_foreign_server s JOIN pg_foreign_data_wrapper w ON w.oid = srvfdw, pg_options_to_table(srvoptions)
+WHERE (srvname, fdwname) = ('vecextd', 'vecext_fdw') AND has_server_privilege(s.oid, 'USAGE')
+	AND (option_name = 'url' OR (option_name, option_value) = ('socket', {})))sql";
+
+/* Anyone may select from them, because qdrant_admin.get() checks the caller's privilege. */
+constexpr char kStateViews[] = R"sql(
+SET LOCAL client_min_messages = warning;
+CREATE SCHEMA IF NOT EXISTS qdrant_cluster;
+CREATE OR REPLACE VIEW qdrant_cluster.collections AS
+	SELECT name, info ->> 'status' AS status, (info ->> 'points_count')::bigint AS points, info -> 'config' AS config
+	FROM qdrant_admin.collection_names() name, qdrant_admin.get_of(name, '') info;
+CREATE OR REPLACE VIEW qdrant_cluster.aliases (alias, collection) AS
+	SELECT * FROM jsonb_to_recordset(qdrant_admin.get('/aliases') -> 'aliases') AS (alias_name text, collection_name text);
+CREATE OR REPLACE VIEW qdrant_cluster.snapshots AS
+	SELECT collection, name, size, creation_time AT TIME ZONE 'UTC' AS created
+	FROM qdrant_admin.collection_names() collection,
+		jsonb_to_recordset(qdrant_admin.get_of(collection, '/snapshots')) AS (name text, size bigint, creation_time timestamp);
+CREATE OR REPLACE VIEW qdrant_cluster.transfers (collection, shard_id, from_peer, to_peer, progress) AS
+	SELECT * FROM qdrant_admin.collection_names() collection,
+		jsonb_to_recordset(qdrant_admin.get_of(collection, '/cluster') -> 'shard_transfers')
+			AS (shard_id integer, "from" numeric, "to" numeric, comment text);
+GRANT USAGE ON SCHEMA qdrant_cluster TO PUBLIC;
+GRANT SELECT ON {} TO PUBLIC)sql";
+
+constexpr char kStateViewNames[] =
+	"qdrant_cluster.collections, qdrant_cluster.aliases, qdrant_cluster.snapshots, qdrant_cluster.transfers";
+
+/* Those of collections that an older version has dropped, and all that are switched off. */
+constexpr char kUnusedTables[] = R"sql(
+SELECT oid::regclass FROM pg_class WHERE relkind = 'f' AND (relnamespace = to_regnamespace('qdrant_remote_former')
+	OR relnamespace = to_regnamespace('qdrant_remote') AND relname NOT IN (SELECT view_name FROM qdrant_storage.collections)))sql";
+
+} /* namespace */
+
+void Catalog::try_to(const std::string &purpose, const std::string &script)
+{
+	try {
+		run(script);
+	} catch (const postgres::SqlError &error) {
+		spdlog::warn("cannot {}: {}", purpose, model::bare_text(error));
+	}
+}
+
+bool Catalog::has(const char *kind, const char *name)
+{
+	return !read(fmt::format("SELECT to_reg{}('{}')", kind, name)).is_null(0, 0);
+}
+
+void Catalog::set_up_sql(const SqlAccess &access, bool is_peer)
+{
+	const std::string socket = postgres::quote_literal(access.socket);
+	const auto has_server = [&] { return read(fmt::format(kUsableServer, socket)).rows() > 0; };
+	if (access.is_enabled && !access.socket.empty() && !has_server())
+		try_to("set up vecext_fdw", fmt::format(kOwnServer, socket));
+	const bool is_on = access.is_enabled && has_server();
+	if (is_on && !has("class", "qdrant_cluster.transfers"))
+		try_to("create the views of qdrant_cluster", fmt::format(kStateViews, kStateViewNames));
+	if (is_peer && is_on != has("namespace", "qdrant_remote"))
+		try_to("switch the SQL views",
+			   is_on ? "CREATE SCHEMA qdrant_remote" : "ALTER SCHEMA qdrant_remote RENAME TO qdrant_remote_former");
+	mend_views();
+
+	const postgres::Result unused = read(kUnusedTables);
+	for (int row = 0; row < unused.rows(); row++)
+		try_to("drop an unused foreign table", "DROP FOREIGN TABLE " + unused.text(row, 0));
+	if (has("namespace", "qdrant_remote_former"))
+		try_to("drop the schema of the foreign tables", "DROP SCHEMA qdrant_remote_former");
+	if (!is_on && has("class", "qdrant_cluster.transfers"))
+		try_to("drop the views of qdrant_cluster",
+			   fmt::format("DROP VIEW {}; {}", kStateViewNames, is_peer ? "" : "DROP SCHEMA qdrant_cluster"));
+	if (!access.is_enabled && !access.socket.empty() && has("namespace", "qdrant_admin"))
+		try_to("remove vecext_fdw",
+			   "DROP SERVER IF EXISTS vecextd; DROP EXTENSION IF EXISTS vecext_fdw; DROP SCHEMA qdrant_admin");
+}
+
+/* A transaction for each collection, since the locks of all may not fit the lock table. */
+void Catalog::mend_views()
+{
+	if (load_identity() &&
+		!(has("proc", "qdrant_cluster.require_whole") && has("proc", "qdrant_cluster.why_not_whole")))
+		run(view_check_script());
+	const postgres::Result rows = read(outdated_views_query());
+	std::set<uint64_t> outdated;
+	for (int row = 0; row < rows.rows(); row++)
+		outdated.insert(std::stoull(rows.text(row, 0)));
+	if (outdated.empty())
+		return;
+	spdlog::info("replacing the SQL views of {} collections; this waits for their readers", outdated.size());
+	for (const StoredCollection &collection : load())
+		if (outdated.contains(collection.number))
+			try_to("replace the SQL views of collection " + collection.name, views_script(collection, collection));
+}
+
+} /* namespace vecext::collection */

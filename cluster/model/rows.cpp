@@ -1,0 +1,216 @@
+/*
+ * rows.cpp: see rows.h.
+ */
+#include "model/rows.h"
+
+#include <bit>
+
+#include "model/error.h"
+#include "model/json_writer.h"
+
+namespace vecext::model {
+
+using rows::Node;
+
+namespace {
+
+constexpr uint64_t kMaxRowColumns = 1600; /* of a table in PostgreSQL */
+
+[[noreturn]] void malformed_rows(const std::string &problem)
+{
+	throw Error(ErrorKind::kMalformed, "Format error in rows: " + problem);
+}
+
+std::string shown(std::string_view name)
+{
+	return json_bytes(name.substr(0, 64));
+}
+
+void require_intact(const rows::Reader &in)
+{
+	if (in.has_failed())
+		malformed_rows("the message is cut short, or a number is out of range");
+}
+
+rows::Reader open_rows(std::string_view message)
+{
+	rows::Reader in(message);
+	if (const uint64_t version = in.number(); version != rows::kVersion)
+		malformed_rows("version " + std::to_string(version) + " is not known");
+	return in;
+}
+
+template <class Enum> Enum read_kind(rows::Reader &in, Enum last)
+{
+	return static_cast<Enum>(in.number(static_cast<uint64_t>(last)));
+}
+
+std::vector<RowColumn> read_columns(rows::Reader &in)
+{
+	std::vector<RowColumn> columns(in.number(kMaxRowColumns));
+	for (auto column = columns.begin(); column != columns.end(); column++) {
+		*column = {std::string(in.field().value_or("")), std::string(in.field().value_or(""))};
+		require_intact(in);
+		if (std::ranges::find(columns.begin(), column, column->name, &RowColumn::name) != column)
+			malformed_rows("column " + shown(column->name) + " is named twice");
+	}
+	return columns;
+}
+
+const rows::BuiltinType *builtin_type(std::string_view name)
+{
+	const auto *found = std::ranges::find(rows::kBuiltinTypes, name, &rows::BuiltinType::name);
+	return found == std::end(rows::kBuiltinTypes) ? nullptr : found;
+}
+
+RowValue read_row_value(rows::Reader &in)
+{
+	RowValue value{in.field().value_or(""), false, in.field()};
+	require_intact(in);
+	value.is_array = value.type.ends_with("[]");
+	value.type.remove_suffix(value.is_array ? 2 : 0);
+	const bool is_own = value.is_array ? value.type == "point_id" : rows::is_among(value.type, rows::kOwnTypes);
+	if (!is_own && !builtin_type(value.type))
+		malformed_rows("type " + shown(value.type) + " is not allowed");
+	return value;
+}
+
+bool is_allowed(const RowTree &tree)
+{
+	const size_t count = tree.arguments.size();
+	switch (tree.kind) {
+	case Node::kAnd:
+	case Node::kOr:
+		return count > 0 && tree.name.empty();
+	case Node::kNot:
+	case Node::kIsNull:
+		return count == 1 && tree.name.empty();
+	case Node::kFunction:
+		return count > 0 && rows::is_among(tree.name, rows::kFunctions);
+	case Node::kCast:
+		return count == 1 && builtin_type(tree.name) && builtin_type(tree.name)->is_cast_to;
+	default:
+		return rows::is_operator(tree.name) &&
+			   (count == 2 || (count == 1 && tree.kind == Node::kOperator && tree.name == "-"));
+	}
+}
+
+struct TreeReader {
+	rows::Reader &in;
+	const std::vector<RowValue> &values;
+	int nodes = 0;
+	size_t next_value = 0;
+
+	std::vector<RowTree> list(int depth)
+	{
+		std::vector<RowTree> trees;
+		for (uint64_t count = in.number(); count > 0; count--)
+			trees.push_back(tree(depth));
+		return trees;
+	}
+
+	/* Each value is used once, so that a statement is no larger than its message. */
+	RowTree tree(int depth)
+	{
+		if (depth > rows::kMaxDepth || ++nodes > rows::kMaxNodes)
+			malformed_rows("the conditions have more than " + std::to_string(rows::kMaxDepth) + " levels or " +
+						   std::to_string(rows::kMaxNodes) + " parts");
+		RowTree read;
+		read.kind = read_kind(in, Node::kCast);
+		if (read.kind == Node::kValue) {
+			if (next_value == values.size())
+				malformed_rows("a value is missing");
+			read.value = &values[next_value++];
+			return read;
+		}
+		read.name = in.field().value_or("");
+		if (read.kind == Node::kColumn)
+			read.type = in.field().value_or("");
+		else
+			read.arguments = list(depth + 1);
+		require_intact(in);
+		if (read.kind != Node::kColumn && !is_allowed(read))
+			malformed_rows(shown(read.name) + " with " + std::to_string(read.arguments.size()) +
+						   " arguments is not allowed");
+		return read;
+	}
+};
+
+} /* namespace */
+
+std::vector<rows::Field> RowValue::elements() const
+{
+	if (!is_array)
+		return {bytes};
+	std::vector<rows::Field> all;
+	rows::Reader in(bytes.value_or(""));
+	while (!in.rest().empty())
+		all.push_back(in.field());
+	require_intact(in);
+	return all;
+}
+
+RowQuery::RowQuery(std::string bytes) : message(std::move(bytes))
+{
+	rows::Reader in = open_rows(message);
+	for (uint64_t count = in.number(rows::kMaxNodes); count > 0; count--)
+		values.push_back(read_row_value(in));
+	columns = read_columns(in);
+	limit = in.number(rows::kMaxLimit);
+	cursor = in.field();
+	settings = {in.number(), in.number(), in.number(std::size(rows::kRescoreNames) - 1),
+				std::bit_cast<double>(in.number()), in.number(1) == 1};
+	kind = read_kind(in, rows::Read::kCount);
+	has_key = in.number(1) == 1;
+	TreeReader trees{in, values};
+	if (in.number(1) == 1)
+		distance = trees.tree(1);
+	conditions = trees.list(1);
+	direction = {in.number(1) == 1, in.number(1) == 1};
+	require_intact(in);
+	if (!in.rest().empty())
+		malformed_rows(std::to_string(in.rest().size()) + " bytes follow the message");
+	if (kind == rows::Read::kNearest && (!distance || !(settings.oversampling >= 1)))
+		malformed_rows("a search needs an order, and an oversampling of at least 1");
+}
+
+SharedRowQuery versions_query(std::string_view ids)
+{
+	std::string out;
+	const auto numbers = [&](auto... each) { (rows::put_number(out, static_cast<uint64_t>(each)), ...); };
+	const auto fields = [&](auto... each) { (rows::put_field(out, each), ...); };
+	numbers(rows::kVersion, 1), fields("point_id[]", ids);
+	numbers(1), fields("version", "bigint");
+	numbers(rows::kMaxLimit), fields(std::nullopt);
+	numbers(0, 0, 0, 0, 0, rows::Read::kScan, true, 0);
+	numbers(1, Node::kAny), fields("=");
+	numbers(2, Node::kColumn), fields("id", "point_id"), numbers(Node::kValue);
+	numbers(false, false);
+	return std::make_shared<const RowQuery>(std::move(out));
+}
+
+RowWrites::RowWrites(std::string_view message)
+{
+	rows::Reader in = open_rows(message);
+	kind = read_kind(in, rows::Write::kDelete);
+	columns = read_columns(in);
+	require_intact(in);
+	while (!in.rest().empty()) {
+		Row row{in.field().value_or(""), in.field(), in.number(), in.number(), in.rest()};
+		for (size_t i = 0; i < columns.size(); i++)
+			in.field();
+		require_intact(in);
+		if (!is_point_id(row.id))
+			malformed_rows("row " + std::to_string(rows.size() + 1) + " has no valid id");
+		row.values.remove_suffix(in.rest().size());
+		rows.push_back(std::move(row));
+	}
+}
+
+bool is_point_id(std::string_view bytes)
+{
+	constexpr size_t kZerosOfNumber = rows::kIdBytes - sizeof(uint64_t);
+	return bytes.size() == rows::kIdBytes && (bytes[0] == 1 || bytes.find_first_not_of('\0') >= kZerosOfNumber);
+}
+
+} /* namespace vecext::model */
