@@ -36,9 +36,11 @@ churn() {
 	load "$1: no client has an error"
 	at_least "$(sql "SELECT recall_so_far()")" 0.9 "$1: recall meanwhile"
 	note "$1: $load_transactions transactions, $(sql "SELECT count(*) FROM recalls") comparisons, $(sql "SELECT count(*) FROM items") rows"
-	hnsw_clean "$1"
+	hnsw_churned "$1"
 	sql "TRUNCATE recalls"
-	sql "VACUUM items"
+	# VACUUM connects the graph if it deletes a node, and before it merges.
+	sql "SELECT hnsw_merge('items_v'); DELETE FROM items WHERE seed % 23 = 0" >/dev/null
+	sql "VACUUM (INDEX_CLEANUP on) items"
 	hnsw_clean "$1, after VACUUM"
 	sql "BEGIN ISOLATION LEVEL REPEATABLE READ; SET LOCAL hnsw.ef_search = 200;
 		SELECT count(compare_searches(query, 10)) FROM generate_series(1, 3000, 60) AS query; COMMIT" >/dev/null

@@ -12,7 +12,7 @@ hnsw_prepare
 built() {
 	is "$(sql "SELECT indisvalid FROM pg_index WHERE indexrelid = 'items_v'::regclass")" t "$1: it is valid"
 	sql "VACUUM (INDEX_CLEANUP on) items"
-	hnsw_clean "$1"
+	hnsw_churned "$1"
 	is "$(sql "SELECT rows FROM hnsw_stats('items_v')")" "$(sql "SELECT count(*) FROM items")" "$1: it has each row once"
 }
 

@@ -133,7 +133,7 @@ for variant in $variants; do
 	done
 	sql "SELECT hnsw_merge('items_v')" >/dev/null
 	sql "VACUUM (INDEX_CLEANUP on) items"
-	hnsw_clean "$layout, pending_limit $limit, merged and vacuumed"
+	hnsw_churned "$layout, pending_limit $limit, merged and vacuumed"
 done
 note "$crashes crashes"
 done_testing

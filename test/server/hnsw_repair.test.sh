@@ -57,4 +57,10 @@ turn_over coded 2000 9
 # VACUUM builds a packed copy of these, and chooses edges by it.
 thin rounded 4000 8
 turn_over rounded 3000 5
+
+# Sparse vectors with few edges fill all lists, so most insertions push an edge out.
+layout sparse
+hnsw_table 400 "pending_limit = 0, m = 4"
+sql "INSERT INTO items (id, seed, v) SELECT i, i, new_value(i) FROM generate_series(401, 900) AS i"
+hnsw_clean "full lists, without VACUUM"
 done_testing

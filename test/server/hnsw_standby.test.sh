@@ -92,5 +92,5 @@ load_begin 2 1 merge
 load_begin 2 1 vacuum
 load_end "promoted: no client has an error"
 sql "VACUUM (INDEX_CLEANUP on) items"
-hnsw_clean promoted
+hnsw_churned promoted
 done_testing

@@ -76,10 +76,10 @@ bool EdgeWriter::use_free_slot(const FoundNode &from, uint32 to)
 	return present || (slot >= 0 && put_edge(from, search_.project(from), slot, to));
 }
 
-/* An edge in place of that to the farthest neighbour. */
+/* An edge in place of that to a far neighbour. */
 bool EdgeWriter::force_edge(const FoundNode &from, uint32 to)
 {
-	const int slot = farthest_slot(from);
+	const int slot = spare_slot(from);
 	return slot >= 0 && replace_edge(from, search_.project(from), slot, to);
 }
 
@@ -128,8 +128,8 @@ void EdgeWriter::lead_to(uint32 id, uint32 from)
 		present = find_edge(record, id) >= 0;
 		slot = free_slot(record);
 	});
-	if (slot < 0)
-		slot = farthest_slot(search_.as_node(from, 0));
+	if (slot < 0 && !present)
+		slot = spare_slot(search_.as_node(from, 0));
 	if (present || slot < 0)
 		return;
 	const float distance = search_.distance_to(node.value);
@@ -299,22 +299,23 @@ int EdgeWriter::pick_slot_by_codes(const FoundNode &from, const uint32 *ids, uin
 	return choose_replacement(to_node_, to_new_, count, from.distance);
 }
 
-int EdgeWriter::farthest_slot(const FoundNode &from)
+/* The slot of the farthest neighbour that another node leads to as well, or else of the farthest. */
+int EdgeWriter::spare_slot(const FoundNode &from)
 {
 	uint32 ids[LayerSearch::kMaxSlots];
 	const uint32 count = search_.copy_ids(from.id, ids);
-	int farthest = -1;
-	float distance = -std::numeric_limits<float>::infinity();
+	Candidate slots[LayerSearch::kMaxSlots];
+	uint32 used = 0;
 	for (uint32 j = 0; j < count; j++)
 		if (ids[j] != kNoNode)
 			search_.visit_exact(ids[j], [&](const NodeHeader &header, const void *value) {
-				const float d = search_.distance()(from.value, {value, header.norm});
-				if (d > distance) {
-					distance = d;
-					farthest = j;
-				}
+				slots[used++] = {search_.distance()(from.value, {value, header.norm}), j};
 			});
-	return farthest;
+	std::ranges::sort(slots, slots + used, std::greater(), &Candidate::distance);
+	for (const Candidate &slot : std::span(slots, used))
+		if (is_led_back_to(ids[slot.id], from.id))
+			return static_cast<int>(slot.id);
+	return used > 0 ? static_cast<int>(slots[0].id) : -1;
 }
 
 /* ---- writing ---- */

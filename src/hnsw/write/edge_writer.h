@@ -41,7 +41,7 @@ public:
 	void link_somewhere(uint32 id, const FoundNode *near, uint32 count);
 
 	/* An edge from the point, whose record is `from`, to another node, if need be in
-	 * place of the farthest. */
+	 * place of a far one. */
 	void lead_to(uint32 id, uint32 from);
 
 	/* Clears the edges from the point, whose record is `id`, to `lost` and puts new ones
@@ -61,7 +61,7 @@ private:
 	bool choose_anew(const FoundNode &from, const ProjectedValue &projected, uint32 to, bool *taken);
 	uint32 load_list(const FoundNode &from, uint32 to, FoundNode **list);
 
-	int farthest_slot(const FoundNode &from);
+	int spare_slot(const FoundNode &from);
 	int pick_slot(const FoundNode &from, const ProjectedValue &projected, uint32 to, bool *present);
 	int pick_slot_coded(const ConstNodeRecord &record, const ProjectedValue &projected, float distance);
 	int pick_slot_plain(const FoundNode &from, const uint32 *ids, uint32 count);

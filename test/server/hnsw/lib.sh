@@ -66,14 +66,18 @@ hnsw_table() {
 		bail_out "the table of this layout cannot be made"
 }
 
-# hnsw_clean NAME [INDEX]: the index has no error, looked at with nobody beside, and
-# at most one node of a thousand is out of reach. hnsw_sound: only the former.
+# hnsw_clean NAME [INDEX [SHARE]]: the index has no error, looked at with nobody beside, and
+# that share of the nodes is within reach, by default 0.999. hnsw_sound: only the former.
 hnsw_clean() {
 	local found
 	found=$(sql "SELECT * FROM hnsw_check('${2:-items_v}', exclusive => true)" 2>&1) || found="error|$found"
 	is "$(grep -m 10 '^error' <<<"$found")" "" "$1: the index is clean"
-	at_least "$(unreachable_nodes <<<"$found")" 0.999 "$1: nodes can be reached"
+	at_least "$(unreachable_nodes <<<"$found")" "${3:-0.999}" "$1: nodes can be reached"
 }
+
+# hnsw_churned NAME: the same for a graph that differs from run to run. Insertions may cut a few nodes off
+# ("Reach" in src/hnsw/README.md), even those of the merge that ends a VACUUM.
+hnsw_churned() { hnsw_clean "$1" items_v 0.99; }
 
 hnsw_sound() {
 	local found
