@@ -7,6 +7,8 @@
 
 extern "C" {
 #include "catalog/objectaccess.h"
+#include "utils/inval.h"
+#include "utils/lsyscache.h"
 }
 
 namespace vecext::hnsw {
@@ -27,12 +29,28 @@ void check_new_relation(Oid id)
 	RelationClose(relation);
 }
 
+/* Plans depend on the option `normalized`, but PostgreSQL ties them only to tables. */
+void invalidate_plans_of_index(Oid id)
+{
+	if (get_rel_relkind(id) != RELKIND_INDEX)
+		return;
+	Relation index = RelationIdGetRelation(id);
+	if (index == nullptr)
+		return;
+	if (index->rd_indam->ambuild == hnsw_build)
+		CacheInvalidateRelcacheByRelid(index->rd_index->indrelid);
+	RelationClose(index);
+}
+
 void on_object_access(ObjectAccessType access, Oid catalog, Oid id, int column, void *argument)
 {
 	if (previous_hook != nullptr)
 		previous_hook(access, catalog, id, column, argument);
 	if (access == OAT_POST_CREATE && catalog == RelationRelationId && column == 0)
 		check_new_relation(id);
+	if (access == OAT_POST_ALTER && catalog == RelationRelationId && column == 0 &&
+		!static_cast<const ObjectAccessPostAlter *>(argument)->is_internal)
+		invalidate_plans_of_index(id);
 }
 
 } /* namespace */

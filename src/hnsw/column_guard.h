@@ -4,6 +4,8 @@
  * A build checks the column. But when ALTER TABLE changes a column's type without rewriting
  * the table, it defines the index anew and keeps its files. A column could lose its
  * dimensions that way, and only REINDEX or the restore of a dump would fail.
+ *
+ * The same hook has a table's statements planned again when the options of its index change.
  */
 #pragma once
 

@@ -43,8 +43,13 @@ public:
 	using Function = float (*)(const GraphDistance &, const Value &, const Value &) noexcept;
 
 	void init(Metric metric, ElementType element, uint32_t dims, const Kernels &kernels) noexcept;
-	/* After init(), for values of another form. */
-	void replace(Function function) noexcept { function_ = function; }
+	/* After init(), for values of another form or another measure. The function may read state(). */
+	void replace(Function function, const void *state = nullptr) noexcept
+	{
+		function_ = function;
+		state_ = state;
+	}
+	const void *state() const noexcept { return state_; }
 	/* Whether values of this type have this distance; init() requires it. */
 	static bool exists(Metric metric, ElementType element) noexcept;
 	float operator()(const Value &a, const Value &b) const noexcept { return function_(*this, a, b); }
@@ -57,6 +62,7 @@ private:
 	friend struct GraphDistanceFunctions; /* src/core/hnsw/distance.cpp */
 
 	Function function_ = nullptr;
+	const void *state_ = nullptr;
 	const Kernels *kernels_ = nullptr;
 	uint32_t dims_ = 0;
 	Metric metric_ = Metric::kL2;

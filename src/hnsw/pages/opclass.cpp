@@ -69,6 +69,8 @@ const OpclassTraits &opclass_traits(Relation index)
 
 bool orders_by_examples(Oid ordering_operator, Oid family)
 {
+	if (!OidIsValid(get_op_opfamily_sortfamily(ordering_operator, family)))
+		return false;
 	int strategy;
 	Oid left, right;
 	get_op_opfamily_properties(ordering_operator, family, true, &strategy, &left, &right);

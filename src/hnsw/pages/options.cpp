@@ -166,6 +166,8 @@ void define_reloptions()
 	add_enum_reloption(both, "copy", "Whether the index gets a packed copy in shared memory", copy_choices,
 					   static_cast<int>(CopyOption::kAuto), "Valid values are \"auto\", \"off\", and \"keep\".",
 					   ShareUpdateExclusiveLock);
+	add_bool_reloption(both, "normalized", "Whether all vectors have length 1, so that inner products give cosines",
+					   false, ShareUpdateExclusiveLock);
 	pages::add_placement_option(both);
 	define_code_reloptions(both);
 	add_int_reloption(ivfflat_options_kind, "lists", "Number of inverted lists", kDefaultLists, kMinLists, kMaxLists,
@@ -252,6 +254,7 @@ const relopt_parse_elt option_fields[] = {
 	option_field("binary_encoding", RELOPT_TYPE_ENUM, offsetof(HnswOptions, binary_encoding)),
 	option_field("binary_query_encoding", RELOPT_TYPE_ENUM, offsetof(HnswOptions, binary_query_encoding)),
 	option_field("copy", RELOPT_TYPE_ENUM, offsetof(HnswOptions, copy)),
+	option_field("normalized", RELOPT_TYPE_BOOL, offsetof(HnswOptions, normalized)),
 	option_field("lists", RELOPT_TYPE_INT, offsetof(HnswOptions, lists)), /* last: hnsw does not have it */
 };
 
@@ -359,7 +362,7 @@ void announce_reindex()
 		foreach (option, castNode(List, command->def)) {
 			const char *name = lfirst_node(DefElem, option)->defname;
 			if (strcmp(name, "pending_limit") == 0 || strcmp(name, "copy") == 0 || strcmp(name, "lists") == 0 ||
-				strcmp(name, pages::kPlacementOption) == 0)
+				strcmp(name, "normalized") == 0 || strcmp(name, pages::kPlacementOption) == 0)
 				continue;
 			ereport(NOTICE, (errmsg("\"%s\" takes effect when the index is built again", name),
 							 errhint("Use REINDEX INDEX, or REINDEX INDEX CONCURRENTLY.")));

@@ -59,6 +59,7 @@ struct HnswOptions {
 	BinaryEncodingOption binary_encoding;
 	BinaryQueryOption binary_query_encoding;
 	CopyOption copy;
+	bool normalized;
 	int lists;
 };
 

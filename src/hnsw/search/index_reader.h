@@ -19,6 +19,7 @@ struct IndexReader {
 	PageGraph graph;       /* its scratch memory lies in `context` */
 	bool ignore_killed;    /* leave out rows known to be dead to everyone */
 	bool by_examples;      /* queries are values of vecquery */
+	bool by_cosine;        /* an inner-product index answers <=> (cosine_query.h) */
 };
 
 /* Makes sure that reader.handle is the index's. */

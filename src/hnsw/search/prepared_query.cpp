@@ -5,6 +5,7 @@
 
 #include "hnsw/pages/indexed_value.h"
 #include "hnsw/pages/near_copies.h"
+#include "hnsw/search/cosine_query.h"
 
 namespace vecext::hnsw {
 
@@ -81,12 +82,15 @@ void project_query(const IndexReader &reader, PreparedQuery &query)
 
 void prepare_vector(const IndexReader &reader, PreparedQuery &query, Datum datum, bool is_null)
 {
-	const IndexHandle *handle = reader.handle;
-	query.core.value = is_null ? any_value(handle->format) : value_from_datum(handle->format, datum).value;
-	const bool has_distance = !is_null && !(handle->metric() == Metric::kCosine && !(query.core.value.norm > 0));
+	const IndexFormat format = query_format(reader);
+	query.core.value = is_null ? any_value(format) : value_from_datum(format, datum).value;
+	const bool has_distance =
+		!is_null && !(static_cast<Metric>(format.metric) == Metric::kCosine && !(query.core.value.norm > 0));
 	if (!has_distance)
-		query.core.value = any_value(handle->format);
+		query.core.value = any_value(format);
 	prepare_heap_query(reader, query, datum, has_distance);
+	if (reader.by_cosine)
+		measure_by_cosine(reader, query);
 }
 
 void prepare_examples(const IndexReader &reader, PreparedQuery &query, Datum datum)

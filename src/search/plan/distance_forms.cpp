@@ -13,6 +13,8 @@ extern "C" {
 #include "utils/fmgroids.h"
 #include "utils/lsyscache.h"
 
+PGDLLEXPORT Datum vecext_vector_cosine_distance(PG_FUNCTION_ARGS);
+PGDLLEXPORT Datum vecext_halfvec_cosine_distance(PG_FUNCTION_ARGS);
 PGDLLEXPORT Datum vecext_sparsevec_overlaps(PG_FUNCTION_ARGS);
 PGDLLEXPORT Datum vecext_text_overlaps(PG_FUNCTION_ARGS);
 PGDLLEXPORT Datum vecext_text_array_overlaps(PG_FUNCTION_ARGS);
@@ -20,6 +22,7 @@ PGDLLEXPORT Datum vecext_text_array_overlaps(PG_FUNCTION_ARGS);
 
 #include "search/plan/query_level.h"
 #include "hnsw/access_method.h"
+#include "hnsw/search/cosine_query.h"
 
 namespace vecext::search {
 
@@ -45,6 +48,21 @@ bool take_apart(const Expr *expression, const OpExpr **op, Expr **left, Expr **r
 	return true;
 }
 
+bool is_cosine_of_normalized(const IndexOptInfo *info, Oid operator_id)
+{
+	const Oid function_id = get_opcode(operator_id);
+	if (!OidIsValid(function_id)) /* a commutator may be a shell */
+		return false;
+	FmgrInfo function;
+	fmgr_info(function_id, &function);
+	if (function.fn_addr != vecext_vector_cosine_distance && function.fn_addr != vecext_halfvec_cosine_distance)
+		return false;
+	Relation index = index_open(info->indexoid, NoLock); /* the planner holds a lock */
+	const bool serves = index->rd_indam->ambuild == hnsw::hnsw_build && hnsw::serves_cosine(index);
+	index_close(index, NoLock);
+	return serves;
+}
+
 bool match_distance(PlannerInfo *root, IndexOptInfo *index, Expr *expression, DistanceForm *form)
 {
 	const OpExpr *op;
@@ -57,8 +75,10 @@ bool match_distance(PlannerInfo *root, IndexOptInfo *index, Expr *expression, Di
 		operator_id = get_commutator(operator_id);
 	}
 	if (!OidIsValid(operator_id) || !match_index_to_operand(reinterpret_cast<Node *>(column), 0, index) ||
-		!OidIsValid(get_op_opfamily_sortfamily(operator_id, index->opfamily[0])) ||
 		!is_same_for_rows(root, index->rel, query))
+		return false;
+	const bool is_own = OidIsValid(get_op_opfamily_sortfamily(operator_id, index->opfamily[0]));
+	if (!is_own && !is_cosine_of_normalized(index, operator_id))
 		return false;
 	const bool examples = hnsw::orders_by_examples(operator_id, index->opfamily[0]);
 	*form = {
@@ -67,6 +87,7 @@ bool match_distance(PlannerInfo *root, IndexOptInfo *index, Expr *expression, Di
 		.query = query,
 		.ordering = operator_id,
 		.examples = examples,
+		.by_cosine = !is_own,
 		.scale = 1,
 		.offset = 0,
 		.steps = 0,

@@ -26,6 +26,7 @@ struct DistanceForm {
 	Expr *query;    /* the same for every row of the index's table */
 	Oid ordering;   /* the operator, with the column on its left */
 	bool examples;  /* the query is a vecquery */
+	bool by_cosine; /* it is <=>, and the index has the option `normalized` */
 	double scale, offset;
 	int steps; /* operations of arithmetic on the distance */
 };

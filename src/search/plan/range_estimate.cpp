@@ -39,7 +39,8 @@ double estimate_share(PlannerInfo *root, const DistanceRange &range)
 	const DistanceForm &form = range.form;
 	const double distance = (DatumGetFloat8(castNode(Const, bound)->constvalue) - form.offset) / form.scale;
 	/* A stable function is not called for the query: it may run an embedding model. */
-	return sample_index(form.index->indexoid, IsA(form.query, Const) ? castNode(Const, form.query) : nullptr, distance);
+	return sample_index(form.index->indexoid, form.by_cosine,
+						IsA(form.query, Const) ? castNode(Const, form.query) : nullptr, distance);
 }
 
 } /* namespace vecext::search */

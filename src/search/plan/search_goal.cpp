@@ -46,7 +46,8 @@ void add_range_of_order(PlannerInfo *root, SearchGoal *goal)
 	foreach (cell, order.index->rel->baserestrictinfo) {
 		RestrictInfo *condition = lfirst_node(RestrictInfo, cell);
 		DistanceRange range;
-		if (!match_usable_range(root, order.index, condition->clause, &range))
+		if (!match_usable_range(root, order.index, condition->clause, &range) ||
+			range.form.by_cosine != order.by_cosine)
 			continue;
 		const bool same = is_same_query(range.form.query, order.query);
 		if (!same && IsA(range.form.query, Const) && IsA(order.query, Const))

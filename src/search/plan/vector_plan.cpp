@@ -219,6 +219,7 @@ Plan *plan_vector_scan(PlannerInfo *root, RelOptInfo *rel, CustomPath *path, Lis
 		.index = goal.form.index->indexoid,
 		.inverted = !is_hnsw(goal.form.index),
 		.examples = goal.form.examples,
+		.by_cosine = goal.form.by_cosine,
 		.guarded = hides_rows(root),
 		.pages = std::max<double>(rel->pages, 1),
 		.estimates = estimates_of(root, goal, bitmap, list_difference_ptr(clauses, volatiles)),

@@ -26,7 +26,7 @@ BestRows::BestRows(const SearchPlan &plan, const ScanQuery &query, uint32 sought
 /* A later batch is compared with rows that were returned already, which takes true distances. */
 void BestRows::add(hnsw::IndexDistance distance)
 {
-	if (distance.doubt > 0 && query_.begun)
+	if ((distance.doubt > 0 && query_.begun) || lacks_cosine(plan_, plan_.probe, distance.least))
 		add_from_table();
 	else
 		keep({{distance.most(), hnsw::row_of(plan_.probe->tts_tid), DistanceRank::kNumber}, distance.least});

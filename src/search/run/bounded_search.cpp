@@ -9,6 +9,7 @@ extern "C" {
 #include "access/heaptoast.h"
 }
 
+#include "hnsw/search/cosine_query.h"
 #include "hnsw/search/exhaustive.h"
 #include "hnsw/search/lean_search.h"
 #include "hnsw/search/query_arena.h"
@@ -93,6 +94,18 @@ void read_member(const SearchPlan &plan, const BoundedMember &member, FilteredCo
 		best.add_from_table();
 }
 
+/* No row whose bound lies beyond this can be among the best. */
+float last_bound(const SearchPlan &plan, const BestRows &best)
+{
+	return best.horizon() + (plan.by_cosine ? hnsw::kUnitTolerance : 0);
+}
+
+/* Whether the result must have zero vectors that their bounds would hide: NaN is above all numbers. */
+bool needs_zero_vectors(const SearchPlan &plan, const ScanQuery &query, const Batch &batch)
+{
+	return plan.by_cosine && batch.coverage.exact_only && (query.spec.nan_first || query.spec.scale < 0);
+}
+
 struct NearestOfIndex {
 	const SearchPlan &plan;
 	FilteredCounters &counters;
@@ -104,7 +117,7 @@ struct NearestOfIndex {
 		auto &[plan, counters, best, range] = *static_cast<NearestOfIndex *>(state);
 		if (fetch_row(plan, row, plan.probe) && passes_filter(plan, counters, plan.probe))
 			best.add(distance);
-		return std::min(best.horizon(), range);
+		return std::min(last_bound(plan, best), range);
 	}
 };
 
@@ -113,7 +126,7 @@ bool index_has_order(const SearchPlan &plan, const ScanQuery &query, const hnsw:
 {
 	return query.spec.ordered && query.by_operator == nullptr && batch.coverage.odd_query == 0 &&
 		   !batch.coverage.huge_rows && (meta.state.unindexed & query.spec.unindexed) == 0 &&
-		   hnsw::orders_by_index_values(plan.index->reader);
+		   !needs_zero_vectors(plan, query, batch) && hnsw::orders_by_index_values(plan.index->reader);
 }
 
 /* With a lean copy the bounds are only likely ones, so they must not serve where exactness was asked for. */
@@ -163,7 +176,7 @@ bool search_by_bounds(const SearchPlan &plan, const ScanQuery &query, const hnsw
 	uint32 count = members.offsets.size();
 	const bool by_codes = trusts_codes(meta, batch);
 	if (!(batch.situation.has_copy || by_codes) || batch.coverage.odd_query != 0 || query.by_operator != nullptr ||
-		members.lossy_pages > 0 || count < kLeastMembersPerSought * sought)
+		members.lossy_pages > 0 || count < kLeastMembersPerSought * sought || needs_zero_vectors(plan, query, batch))
 		return false;
 	hnsw::IndexSearch *index = plan.index;
 	hnsw::prepare_for_copy(index, meta, query.value, query.is_null);
@@ -186,7 +199,7 @@ bool search_by_bounds(const SearchPlan &plan, const ScanQuery &query, const hnsw
 	std::make_heap(waiting, waiting + count, is_read_later);
 	BestRows best(plan, query, sought);
 	uint32 taken = 0; /* off the heap, and not read yet; never more than are still lacking, or one */
-	while (count > 0 && waiting[0].bound.least <= best.horizon()) {
+	while (count > 0 && waiting[0].bound.least <= last_bound(plan, best)) {
 		CHECK_FOR_INTERRUPTS();
 		if (taken == 0) {
 			taken = std::clamp(best.lacking(), 1U, std::min(count, kMostAnnounced));

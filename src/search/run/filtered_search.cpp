@@ -14,6 +14,7 @@ extern "C" {
 #include "utils/memutils.h"
 }
 
+#include "hnsw/search/cosine_query.h"
 #include "search/run/bounded_search.h"
 #include "search/run/exact_search.h"
 #include "search/run/index_scan.h"
@@ -167,6 +168,13 @@ void next_batch(FilteredSearch *search)
 
 /* ---- rows returned ---- */
 
+bool is_too_near(const FilteredRow &row, const ReturnedRows &returned)
+{
+	if (row.rank == DistanceRank::kNotANumberFirst)
+		return std::isfinite(returned.last_distance);
+	return row.rank == DistanceRank::kNumber && row.distance < returned.last_distance;
+}
+
 /* The next row of the batch. A row that a later batch finds nearer than what was
  * returned already comes too late for the order, if there is one. */
 bool next_of_batch(const SearchPlan &plan, const ScanQuery &query, const Choice &choice, Batch &batch,
@@ -179,8 +187,7 @@ bool next_of_batch(const SearchPlan &plan, const ScanQuery &query, const Choice 
 		const FilteredRow row = batch.rows.back();
 		batch.rows.pop_back();
 		batch.left--;
-		const bool too_near = row.rank == DistanceRank::kNumber && row.distance < returned.last_distance;
-		if ((strict && too_near) || !read_version(plan.reader, row.row, plan.snapshot, slot) ||
+		if ((strict && is_too_near(row, returned)) || !read_version(plan.reader, row.row, plan.snapshot, slot) ||
 			was_returned(returned, slot->tts_tid))
 			continue;
 		note_returned(returned, slot, row.rank, row.distance);
@@ -270,6 +277,8 @@ bool distance_of_returned(const SearchPlan &plan, const ScanQuery &query, const 
 		returned.current.rank != DistanceRank::kNumber || !std::isfinite(returned.current.distance))
 		return false;
 	const double measured = returned.current.distance;
+	if (plan.by_cosine)
+		return !handle->compact() && hnsw::recall_cosine_distance(plan.index->query, measured, distance);
 	*distance = metric == Metric::kL2 ? std::sqrt(measured) : measured;
 	return true;
 }

@@ -58,8 +58,8 @@ bool accept_row(Walk &walk, const hnsw::RowId &row, double distance)
 	if (distance > walk.layer.matching.threshold() || distance > walk.estimated_range ||
 		!fetch_row(walk.plan, row, walk.plan.probe) || !passes_filter(walk.plan, walk.counters, walk.plan.probe))
 		return false;
-	const bool measures =
-		walk.plan.index->query.rescore != hnsw::RescoreFrom::kNothing || walk.query.by_operator != nullptr;
+	const bool measures = walk.plan.index->query.rescore != hnsw::RescoreFrom::kNothing ||
+						  walk.query.by_operator != nullptr || lacks_cosine(walk.plan, walk.plan.probe, distance);
 	const double estimate = distance;
 	if (measures && !measure(walk.plan, walk.query, walk.counters, walk.plan.probe, &distance))
 		return false;

@@ -14,6 +14,7 @@ void begin_graph(FilteredSearch *search, Relation index)
 		elog(ERROR, "non-MVCC snapshots are not supported with hnsw");
 	search->plan.index = hnsw::create_search(index);
 	search->plan.index->reader.by_examples = search->plan.examples;
+	search->plan.index->reader.by_cosine = search->plan.by_cosine;
 }
 
 void end_graph(FilteredSearch *search)
@@ -23,6 +24,8 @@ void end_graph(FilteredSearch *search)
 
 bool distance_from_graph(const FilteredSearch &search, double *distance)
 {
+	if (search.plan.by_cosine && search.batch.coverage.odd_query != 0)
+		return false; /* the search may have used another query */
 	return distance_of_returned(search.plan, search.query, search.returned, distance);
 }
 

@@ -184,7 +184,7 @@ bool fetch_found(const SearchPlan &plan, const hnsw::FoundRow &found, TupleTable
 {
 	bool all_dead;
 	if (read_row(plan.reader, found.row, plan.snapshot, slot, &all_dead))
-		return true;
+		return !lacks_cosine(plan, slot, found.distance);
 	if (all_dead && plan.index->reader.ignore_killed)
 		hnsw::kill_found_row(plan.index, found);
 	return false;

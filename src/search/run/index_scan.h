@@ -32,7 +32,7 @@ ScanEnd scan_index(const SearchPlan &plan, const ScanQuery &query, const hnsw::M
 void start_index_scan(const SearchPlan &plan, const ScanQuery &query, const hnsw::MetaPage &meta, const Choice &choice,
 					  Batch &batch, FilteredCounters &counters);
 
-/* Puts a row that an index scan found into `slot`; false if it is not visible. */
+/* Puts a row that an index scan found into `slot`; false if it is not visible, or has no distance. */
 bool fetch_found(const SearchPlan &plan, const hnsw::FoundRow &found, TupleTableSlot *slot);
 
 /* Tells of the rows that come next; how many. */

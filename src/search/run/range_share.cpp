@@ -10,6 +10,7 @@ extern "C" {
 #include "access/table.h"
 }
 
+#include "hnsw/search/cosine_query.h"
 #include "search/run/node_sample.h"
 
 namespace vecext::search {
@@ -70,7 +71,6 @@ void measure_from_rows(RangeSample *sample, const hnsw::MetaPage &meta)
 		return;
 	Relation table = table_open(search->reader.index->rd_index->indrelid, NoLock); /* the query has locked it */
 	pages::HeapValues *values = pages::open_heap_values(table, search->reader.index, GetActiveSnapshot());
-	hnsw::hold_handle(search->reader, meta);
 	search->reader.graph.init(search->reader.index, search->reader.handle, search->reader.context);
 	for (uint32 i = 0, used = 0; i < kStandIns * kTriesPerNode && used < kStandIns; i++) {
 		hnsw::NodeHeader header;
@@ -88,11 +88,14 @@ void measure_from_rows(RangeSample *sample, const hnsw::MetaPage &meta)
 
 } /* namespace */
 
-float graph_distance(Metric metric, double distance)
+float graph_distance(const hnsw::IndexReader &reader, double distance)
 {
 	constexpr double kSlack = 1e-5;
 	if (std::isinf(distance))
 		return static_cast<float>(distance);
+	if (reader.by_cosine)
+		return static_cast<float>(distance - 1 + hnsw::kUnitTolerance);
+	const Metric metric = reader.handle->metric();
 	if (metric == Metric::kL2)
 		distance = distance < 0 ? -1 : distance * distance;
 	if (metric == Metric::kCosine)
@@ -107,13 +110,15 @@ double share_within(hnsw::IndexSearch *search, float range)
 	return share_of(sample);
 }
 
-double sample_index(Oid index_id, const Const *query, double distance)
+double sample_index(Oid index_id, bool by_cosine, const Const *query, double distance)
 {
 	Relation index = index_open(index_id, NoLock); /* the planner holds a lock */
 	hnsw::IndexSearch *search = hnsw::create_search(index);
 	MemoryContext caller = MemoryContextSwitchTo(search->reader.context);
 	const hnsw::MetaPage meta = hnsw::read_meta(index);
-	RangeSample sample = begin_sample(search, graph_distance(static_cast<Metric>(meta.format.metric), distance));
+	hnsw::hold_handle(search->reader, meta);
+	search->reader.by_cosine = by_cosine;
+	RangeSample sample = begin_sample(search, graph_distance(search->reader, distance));
 	if (query == nullptr) {
 		measure_from_rows(&sample, meta);
 	} else if (meta.state.entry_point != hnsw::kNoNode) {

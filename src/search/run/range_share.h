@@ -14,7 +14,7 @@ constexpr double kTightShare = 0.005;
 constexpr double kUnknownShare = -1;
 
 /* The graph distance of an SQL distance, plus what rounding may take away. */
-float graph_distance(Metric metric, double distance);
+float graph_distance(const hnsw::IndexReader &reader, double distance);
 
 /* For the executor, after prepare_search(). `range` is a graph distance. kUnknownShare if
  * the graph has too few nodes. */
@@ -22,6 +22,6 @@ double share_within(hnsw::IndexSearch *search, float range);
 
 /* For the planner, which holds a lock on the index. `distance` is an SQL distance. `query` is
  * null where it is not known. */
-double sample_index(Oid index_id, const Const *query, double distance);
+double sample_index(Oid index_id, bool by_cosine, const Const *query, double distance);
 
 } /* namespace vecext::search */

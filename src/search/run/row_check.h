@@ -96,6 +96,21 @@ inline DistanceRank distance_of_row(const SearchPlan &plan, const ScanQuery &que
 	return distance_of_value(plan, query, value_of_row(plan, slot), distance);
 }
 
+/* Whether the row in `slot`, which the index gave with this distance, has none (hnsw/search/cosine_query.h). */
+inline bool lacks_cosine(const SearchPlan &plan, TupleTableSlot *slot, double distance)
+{
+	if (!plan.by_cosine || distance != 0)
+		return false;
+	MemoryContext caller = MemoryContextSwitchTo(plan.filter_context->ecxt_per_tuple_memory);
+	const NullableDatum value = value_of_row(plan, slot);
+	float cosine = 0;
+	const bool lacks =
+		value.isnull || !hnsw::distance_of_datum(plan.index->table, plan.index->query, value.value, &cosine);
+	MemoryContextSwitchTo(caller);
+	ResetExprContext(plan.filter_context);
+	return lacks;
+}
+
 /* Whether far fewer of `nodes` met in order of distance match than matches are there:
  * they must lie elsewhere, or there are not as many. What comes instead can cost a
  * hundred times as much. */

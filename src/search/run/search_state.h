@@ -69,8 +69,8 @@ inline bool is_farther(const FilteredRow &a, const FilteredRow &b)
 
 /* What the plan node reads and tests rows with. */
 struct SearchPlan {
-	hnsw::IndexSearch *index; /* null over an inverted index */
-	bool examples, guarded;   /* see VectorScanPlan */
+	hnsw::IndexSearch *index;          /* null over an inverted index */
+	bool examples, by_cosine, guarded; /* see VectorScanPlan */
 	Relation heap;
 	double pages; /* of the table, as the planner saw it; at least 1 */
 	Snapshot snapshot;

@@ -21,7 +21,7 @@ namespace {
 bool met_all(const SearchPlan &plan, const Attempt &walk)
 {
 	const hnsw::IndexState state = hnsw::read_meta(plan.index->reader.index).state;
-	if (state.unindexed != 0 || walk.within < state.node_count + state.deleted_count)
+	if (state.unindexed != 0 || plan.by_cosine || walk.within < state.node_count + state.deleted_count)
 		return false;
 	if (state.entry_point == hnsw::kNoNode)
 		return true;

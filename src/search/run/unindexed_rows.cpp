@@ -6,6 +6,7 @@
 #include "search/run/unindexed_rows.h"
 
 #include "hnsw/pages/indexed_value.h"
+#include "hnsw/search/cosine_query.h"
 #include "search/run/range_share.h"
 
 namespace vecext::search {
@@ -50,7 +51,7 @@ bool needs_every_row(const SearchSpec &spec)
 void look_for_unindexed(Coverage &coverage, const SearchPlan &plan, const ScanQuery &query, const hnsw::MetaPage &meta)
 {
 	const uint32 unindexed = meta.state.unindexed;
-	coverage.odd_query = kind_of_query(plan, query, meta.format);
+	coverage.odd_query = kind_of_query(plan, query, hnsw::query_format(plan.index->reader));
 	coverage.huge_rows = (unindexed & hnsw::kUnindexedHuge) != 0;
 	coverage.nan_rows = (unindexed & hnsw::kUnindexedZeroNorm) != 0 && query.spec.ranged && query.spec.scale < 0;
 	coverage.exact_only = query.probing.everything || needs_every_row(query.spec) ||
@@ -82,7 +83,7 @@ void set_range(Coverage &coverage, const SearchPlan &plan, const ScanQuery &quer
 	if (std::isnan(query.bound) || coverage.odd_query != 0)
 		coverage.exact_only = true;
 	else
-		coverage.range = graph_distance(plan.index->reader.handle->metric(), bounding_distance(query));
+		coverage.range = graph_distance(plan.index->reader, bounding_distance(query));
 	if (coverage.huge_rows && !(coverage.range < no_huge_rows_below(plan.index->reader.handle->metric())))
 		coverage.exact_only = true;
 }

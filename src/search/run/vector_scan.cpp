@@ -186,6 +186,7 @@ void begin_scan(CustomScanState *node, EState *estate, int eflags)
 	search->plan.snapshot = estate->es_snapshot;
 	search->plan.pages = state->plan.pages;
 	search->plan.examples = state->plan.examples;
+	search->plan.by_cosine = state->plan.by_cosine;
 	search->plan.guarded = state->plan.guarded;
 	search->plan.reader = begin_row_reader(search->plan.heap);
 	search->plan.probe = table_slot_create(search->plan.heap, &estate->es_tupleTable);
@@ -476,7 +477,7 @@ List *encode_plan(const VectorScanPlan &plan)
 		list_make5_int(spec.ordered, spec.nulls_first, spec.nan_first, spec.ranged, static_cast<int>(spec.unindexed));
 	flags = list_concat(flags,
 						list_make5_int(plan.examples, plan.guarded, spec.all_rows, spec.may_miss, spec.sorted_above));
-	flags = lappend_int(lappend_int(flags, plan.inverted), spec.strict);
+	flags = list_concat(flags, list_make3_int(plan.inverted, spec.strict, plan.by_cosine));
 	return list_make4(list_make2_oid(plan.index, spec.function), numbers, flags, plan.tests);
 }
 
@@ -491,6 +492,7 @@ VectorScanPlan decode_plan(const List *custom_private)
 	plan.examples = list_nth_int(flags, 5) != 0;
 	plan.guarded = list_nth_int(flags, 6) != 0;
 	plan.inverted = list_nth_int(flags, 10) != 0;
+	plan.by_cosine = list_nth_int(flags, 12) != 0;
 	plan.pages = number_at(numbers, 11);
 	plan.estimates = {
 		.limit = number_at(numbers, 0),

@@ -32,10 +32,11 @@ constexpr int kTestOnTable = 1, kTestOnIndex = 2, kTestOnBitmap = 4, kTestOnce =
 
 struct VectorScanPlan {
 	Oid index;
-	bool inverted; /* else it is an hnsw index */
-	bool examples; /* the query is a vecquery */
-	bool guarded;  /* rows are hidden from the query: nothing may tell where they lie */
-	double pages;  /* of the table */
+	bool inverted;  /* else it is an hnsw index */
+	bool examples;  /* the query is a vecquery */
+	bool by_cosine; /* see DistanceForm */
+	bool guarded;   /* rows are hidden from the query: nothing may tell where they lie */
+	double pages;   /* of the table */
 	FilterEstimates estimates;
 	SearchSpec spec;
 	List *tests; /* kTest bits for each of plan.qual */
