@@ -32,9 +32,10 @@ namespace vecext::foreign {
 
 namespace {
 
-/* In units of cpu_tuple_cost. A search that goes on repeats its earlier batches on every shard. */
+/* In units of cpu_tuple_cost. A search that goes on repeats its earlier batches on every shard. It must still
+ * beat a scan for LIMIT $1, which the planner takes for a tenth of the rows. */
 constexpr double kRequestCost = 2500, kSearchCost = 5000, kTestedRowCost = 2, kFetchedRowCost = 25,
-				 kSearchedRowCost = 500;
+				 kSearchedRowCost = 200;
 
 constexpr double kAssumedPoints = 1e6;
 constexpr int kFirstPage = 256;

@@ -27,8 +27,10 @@ char *plain_type_name(Oid type, int32 modifier)
 	char *name = typeTypeName(tuple);
 	const Oid printer = reinterpret_cast<Form_pg_type>(GETSTRUCT(tuple))->typmodout;
 	ReleaseSysCache(tuple);
-	if (modifier < 0 || !OidIsValid(printer))
+	if (modifier < 0)
 		return name;
+	if (!OidIsValid(printer))
+		return psprintf("%s(%d)", name, modifier);
 	return psprintf("%s%s", name, DatumGetCString(OidFunctionCall1(printer, Int32GetDatum(modifier))));
 }
 

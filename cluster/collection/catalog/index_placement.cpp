@@ -9,6 +9,7 @@
 
 #include "model/config_fields.h"
 #include "shard/sql/text_sql.h"
+#include "shard/sql/vector_sql.h"
 
 namespace vecext::collection {
 
@@ -23,12 +24,13 @@ DECLARE
 BEGIN
 	SET LOCAL lock_timeout = '200ms';
 	SET LOCAL synchronous_commit = off;
-	FOR wanted IN SELECT c.oid::regclass AS index, placement FROM (VALUES {}) AS w (name, placement)
+	FOR wanted IN SELECT c.oid::regclass AS index, setting, value FROM (VALUES {}) AS w (name, setting, value)
 		JOIN pg_class c ON c.oid = to_regclass('qdrant_storage.' || name)
-		WHERE placement <> coalesce(
-			(SELECT option_value FROM pg_options_to_table(c.reloptions) WHERE option_name = 'placement'), 'cold')
+		WHERE value <> coalesce(
+				(SELECT option_value FROM pg_options_to_table(c.reloptions) WHERE option_name = setting), 'cold')
+			AND (setting = 'placement' OR to_regproc('point_id_key') IS NOT NULL) -- the extension has version 0.3.0
 	LOOP
-		EXECUTE format('ALTER INDEX %s SET (placement = %s)', wanted.index, wanted.placement);
+		EXECUTE format('ALTER INDEX %s SET (%s = %s)', wanted.index, wanted.setting, wanted.value);
 	END LOOP;
 END $$)";
 
@@ -93,12 +95,18 @@ bool needs_placing(const StoredCollection &before, const StoredCollection &after
 std::string placing_script(const StoredCollection &stored, Memory most, std::optional<model::ShardId> only)
 {
 	std::string rows;
-	for (const auto &index : index_placements(stored, most))
+	const auto set = [&](const std::string &suffix, const char *setting, std::string_view value) {
 		for (const shard::ShardState &shard : stored.shards)
 			if (only.value_or(shard.shard) == shard.shard)
-				rows += fmt::format("{}('{}_{}', '{}')", rows.empty() ? "" : ", ",
-									shard::shard_table(stored.number, shard.shard), index.first,
-									model::word_of(index.second));
+				rows += fmt::format("{}('{}_{}', '{}', '{}')", rows.empty() ? "" : ", ",
+									shard::shard_table(stored.number, shard.shard), suffix, setting, value);
+	};
+	for (const auto &index : index_placements(stored, most))
+		set(index.first, "placement", model::word_of(index.second));
+	for (const StoredVector &vector : stored.vectors)
+		if (const model::VectorParams params = vector_column(stored.config, vector).params;
+			params.distance == model::Distance::kCosine && !params.multivector && !shard::is_cosine_of_integers(params))
+			set(vector.column, "normalized", "on");
 	return rows.empty() ? "" : fmt::format(kPlacingScript, rows);
 }
 

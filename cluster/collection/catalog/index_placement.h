@@ -17,7 +17,7 @@ std::map<std::string, model::Memory> index_placements(const StoredCollection &st
 /* Whether a change may leave an index without its placement: it has another one, or was built anew. */
 bool needs_placing(const StoredCollection &before, const StoredCollection &after);
 
-/* Alters those local indexes that have another placement. It blocks neither searches nor updates,
+/* Alters those local indexes that have another placement, or lack the option `normalized`. It blocks neither searches nor updates,
  * and gives up on a locked index before PostgreSQL would look for a deadlock. "" if there is no index. */
 std::string placing_script(const StoredCollection &stored, model::Memory most,
 						   std::optional<model::ShardId> only = std::nullopt);

@@ -305,10 +305,13 @@ class Peer:
         assert done.returncode != 0, f"{self}> {statement}: no error, but {done.stdout}"
         return done.stderr
 
-    def _psql(self, statement):
+    @property
+    def conninfo(self):
         embedded = f"host={self.storage}/postgres/socket port=5432 user=postgres dbname=postgres"
-        database = self.settings.get("postgres.url") or embedded
-        command = [Path(os.environ["STAGE_BIN"], "psql"), "-XAtq", "-c", statement, database]
+        return self.settings.get("postgres.url") or embedded
+
+    def _psql(self, statement):
+        command = [Path(os.environ["STAGE_BIN"], "psql"), "-XAtq", "-c", statement, self.conninfo]
         return subprocess.run(command, check=False, capture_output=True, text=True, timeout=PATIENCE)
 
 

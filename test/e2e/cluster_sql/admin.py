@@ -1,0 +1,137 @@
+# admin.py: the procedures and views, and the setups in which they exist.
+
+import contextlib
+
+from external_postgres import Database
+from session import Session, application, fill
+from tap import same
+
+ODD = "it's ä%20 #$$;"
+
+
+def collections(node, *_):
+    sql = Session(node)
+    sql("CREATE ROLE operator; SET ROLE operator")
+    sql.refuses("42501", "TABLE qdrant_cluster.collections")
+    sql.refuses("42501", "CALL qdrant_admin.drop_collection('docs')")
+    sql("RESET ROLE; GRANT USAGE ON FOREIGN SERVER vecextd TO operator; SET ROLE operator")
+    sql.create(ODD)
+    sql("CALL qdrant_admin.alter_collection(%s, %s)", ODD, '{"hnsw_config": {"m": 32}}')
+    sql("CALL qdrant_admin.set_alias('odd', %s)", ODD)
+    sql("CALL qdrant_admin.create_index('odd', 'a.b[]', 'keyword')")
+    sql("""CALL qdrant_admin.create_index('odd', 'body', 'text', '{"lowercase": false}')""")
+    sql("CALL qdrant_admin.drop_index('odd', 'a.b[]')")
+    same(list(sql.one("SELECT qdrant_admin.get('/collections/odd') -> 'payload_schema'")), ["body"])
+    listed = "SELECT points, config #> '{hnsw_config,m}' FROM qdrant_cluster.collections WHERE name = %s"
+    same(sql(listed, ODD), [(0, 32)])
+    same(sql("SELECT * FROM qdrant_cluster.aliases WHERE alias = 'odd'"), [("odd", ODD)])
+    name = sql.one("CALL qdrant_admin.create_snapshot(%s)", ODD)
+    recent = "size > 0 AND created BETWEEN now() - interval '10 min' AND now()"
+    same(sql(f"SELECT collection, name FROM qdrant_cluster.snapshots WHERE {recent}"), [(ODD, name)])
+    same(sql("TABLE qdrant_cluster.transfers"), [])
+
+    quoted = ODD.replace("'", "''")
+    sql.refuses("42710", f"CALL qdrant_admin.create_collection('{quoted}', '{{}}')")
+    sql.refuses("22023", "CALL qdrant_admin.create_index('odd', 'x', 'colour')", "colour")
+    sql.refuses("22023", "CALL qdrant_admin.drop_collection(NULL)")
+    sql.refuses("22023", "SELECT qdrant_admin.get('cluster')")
+    sql.refuses("42704", "SELECT qdrant_admin.get('/no such route')")
+    sql.refuses("2D000", "BEGIN; CALL qdrant_admin.drop_alias('odd')")
+    sql("ROLLBACK; RESET ROLE")
+    sql("CALL qdrant_admin.drop_alias('odd')")
+    sql(f"""DO $do$ BEGIN PERFORM FROM qdrant."{ODD}"; CALL qdrant_admin.drop_collection('{quoted}'); END $do$""")
+    sql.refuses("42704", f"CALL qdrant_admin.drop_collection('{quoted}')")
+
+
+def moves(a, b, c):
+    sql = Session(a)
+    sql.create("moved", shard_number=3)
+    fill(sql, "moved", 3600)
+    places = "SELECT peer_id, shard_id FROM qdrant_cluster.replicas WHERE collection = 'moved'"
+    reader = Session(b)
+    reader("BEGIN; DECLARE scan CURSOR FOR SELECT id FROM qdrant.moved")
+    seen = reader("FETCH 10 FROM scan")
+    move = f"CALL qdrant_admin.move_shard('moved', shard_id => {dict(sql(places))[b.id]}, from_peer => {b.id}"
+    sql.refuses("22023", f"{move}, to_peer => {b.id})")
+    sql(f"{move}, to_peer => {a.id})")
+    same(len(a.get("/collections/moved/cluster")["local_shards"]), 2)
+    seen += reader("FETCH ALL FROM scan")
+    reader("COMMIT")
+    same((len(seen), len(set(seen))), (3600, 3600), "a scan during the move")
+    sql("CALL qdrant_admin.create_index('moved', 'city', 'keyword')")
+    same(sql.one("CALL qdrant_admin.rebalance()")["status"], "done")
+    same(len(b.get("/collections/moved/cluster")["local_shards"]), 1)
+
+
+def switching_off(a, b, c):
+    sql = Session(c)
+    sql("CREATE VIEW above AS SELECT id FROM qdrant.docs")
+    kept = "SELECT relacl::text, (SELECT count(attacl) FROM pg_attribute WHERE attrelid = oid), oid FROM pg_class"
+    before = sql(f"{kept} WHERE oid = 'qdrant.docs'::regclass")
+    c.stop().settings["postgres.cluster_sql"] = False
+    sql = Session(c.start())
+    sql.refuses("55000", "TABLE above", "of the 3 shards")
+    same(sql("SELECT nspname FROM pg_namespace WHERE nspname ~ 'qdrant_(admin|remote)'"), [])
+    c.stop().settings["postgres.cluster_sql"] = None
+    sql = Session(c.start())
+    same((sql.one("SELECT count(*) FROM above"), sql(f"{kept} WHERE oid = 'qdrant.docs'::regclass")), (3000, before))
+
+
+def lost_shards(a, b, c):
+    sql = Session(a)
+    here = sql.one("SELECT id FROM qdrant_local.docs LIMIT 1")
+    c.kill()
+    same(sql("SELECT points FROM qdrant_cluster.collections WHERE name = 'docs'"), [(None,)])
+    sql.refuses("40003", "INSERT INTO qdrant.docs (id) SELECT generate_series(1, 30)", "some points may be written")
+    for _ in range(2):
+        for read in ("count(*) FROM {}", "id FROM {}", "id FROM {} ORDER BY vector <=> '[1,1,1,1]' LIMIT 1"):
+            sql.refuses("58000", "SELECT " + read.format("qdrant.docs"))
+        same(sql.one("SELECT id FROM qdrant.docs WHERE id = %s", here), here)
+        a.request("DELETE", f"/cluster/peer/{c.id}?force=true&timeout=60")
+    sql.refuses("58000", "TABLE qdrant.docs", "was removed")
+
+
+def a_single_node(a, *_):
+    files = a.cluster.authority("sql").settings
+    node = a.cluster.single(files | {"service.enable_tls": True, "cluster.p2p.enable_tls": None}).start()
+    collections(node)
+    Session(node).refuses("0A000", "CALL qdrant_admin.rebalance()")
+    Session(node).create("alone", shard_number=2)
+    sql = application(node, "secure", f"url '{node.url}'")
+    sql("CREATE USER MAPPING FOR CURRENT_USER SERVER search OPTIONS (api_key 'secret')")
+    importing = "IMPORT FOREIGN SCHEMA qdrant FROM SERVER search INTO qdrant"
+    sql.refuses("58000", importing, "certificate")
+    sql(f"ALTER SERVER search OPTIONS (ca_file '{files['tls.ca_cert']}'); {importing}")
+    fill(sql, "alone", 20)
+    same((sql("DELETE FROM qdrant.alone WHERE id < '5'"), Session(node).count("alone")), (5, 15))
+    node.stop()
+
+
+def an_external_server(a, *_):
+    with Database(a.cluster.directory / "external") as database, contextlib.ExitStack() as running:
+        peer = a.cluster.peer({"postgres.url": database.url}).start()
+        running.callback(peer.kill)
+        peer.put("/collections/early", {"vectors": {"size": 4, "distance": "Dot"}})
+        Session(peer).refuses("55000", "DELETE FROM qdrant.early")
+        Session(peer, user="postgres")(f"""
+            CREATE EXTENSION vecext_fdw;
+            CREATE SERVER vecextd FOREIGN DATA WRAPPER vecext_fdw OPTIONS (url '{peer.url}');
+            CREATE USER MAPPING FOR PUBLIC SERVER vecextd OPTIONS (api_key 'secret');
+            GRANT USAGE ON FOREIGN SERVER vecextd TO vecextd;
+            ALTER DATABASE vectors SET session_preload_libraries = vecext""")
+        sql = Session(peer.restart())
+        sql.create("late")
+        fill(sql, "early", 10)
+        peer.stop()
+        same(Session(peer).count("early"), 10, "while vecextd is down")
+        sql.refuses("58000", "DELETE FROM qdrant.early")
+
+
+CASES = {
+    "procedures administer collections, for a role with USAGE": collections,
+    "procedures move shards, and an open scan goes on": moves,
+    "postgres.cluster_sql switches the views, which keep their grants": switching_off,
+    "a read gets all shards or an error": lost_shards,
+    "a single node has the procedures, and serves a foreign table over TLS": a_single_node,
+    "a peer on an external PostgreSQL uses the server that a superuser has made": an_external_server,
+}

@@ -1,0 +1,13 @@
+# features.py: the suite cluster_sql. Its cases run in order on one cluster, and use earlier collections.
+
+import admin
+import reads
+import tap
+import writes
+from peers import Cluster
+
+with Cluster({"service.api_key": "secret", "service.read_only_api_key": "reading"}) as cluster:
+    peers = cluster.start(3)
+    for name, case in (reads.CASES | writes.CASES | admin.CASES).items():
+        cluster.case(name, case, *peers)
+tap.finish()
