@@ -30,10 +30,10 @@ upgrade_parts = $(foreach folder,$(1),$(sort $(wildcard $(folder)/*.sql)))
 UPGRADE_SCRIPTS = $(UPGRADES:sql/upgrade/%=$(EXTENSION)--%.sql)
 DATA_built = $(EXTENSION)--$(EXTVERSION).sql $(UPGRADE_SCRIPTS)
 DATA = $(wildcard sql/released/$(EXTENSION)--*.sql)
-# The extension vecext_fdw needs libcurl. Without it, only vecext is built.
+# The extension vecext_fdw sends its requests by a library that needs libcurl. vecext builds without it.
 TRANSPORT = src/foreign/http/transport
 WRAPPER := $(shell command -v curl-config >/dev/null && echo vecext_fdw.so)
-DATA += $(if $(WRAPPER),$(wildcard sql/fdw/vecext_fdw*))
+DATA += $(wildcard sql/fdw/vecext_fdw*)
 # The extension vector, vecext under pgvector's name (docs/compatibility.md).
 ALIAS_SCRIPTS = vector--0.8.6.sql vector--0.8.6--latest.sql vector--latest--0.8.6.sql
 EXTRA_CLEAN = $(SOURCES:.cpp=.o) $(SOURCES:.cpp=.d) $(BUILD)/extension $(ALIAS_SCRIPTS) vecext_fdw.so $(TRANSPORT).[od]
@@ -73,7 +73,7 @@ vecext_fdw.so: $(TRANSPORT).o
 .PHONY: install-wrapper uninstall-wrapper
 install: install-wrapper
 install-wrapper: $(WRAPPER) installdirs-lib
-	$(if $(WRAPPER),$(INSTALL_SHLIB) $(WRAPPER) '$(DESTDIR)$(pkglibdir)/',@echo 'vecext_fdw is left out, because libcurl is missing.')
+	$(if $(WRAPPER),$(INSTALL_SHLIB) $(WRAPPER) '$(DESTDIR)$(pkglibdir)/',@echo 'vecext_fdw.so is left out, because libcurl is missing.')
 uninstall: uninstall-wrapper
 uninstall-wrapper:
 	rm -f '$(DESTDIR)$(pkglibdir)/vecext_fdw.so'

@@ -32,6 +32,12 @@ beside_qdrant() { # SCRIPT ARGUMENT...
 ## cluster           three peers: time until ready, idle CPU, a remote shard beside a local one; 10,000 x 128
 scenario_cluster() { measure_nodes measure.py; }
 
+## sql               three peers: searches, scans and COPY in SQL beside the same through REST; 30,000 x 128
+scenario_sql() {
+	install_requirements bench/cluster
+	measure_nodes sql.py
+}
+
 ## replicas          three peers beside one node: searches, upserts, delays after faults, catching up (root)
 scenario_replicas() { measure_nodes replicas.py; }
 

@@ -138,12 +138,15 @@ await_peer 3
 await_replicas
 search 3 'written while peer 3 was down'
 
-step "7 of 7: look at the cluster from psql"
+step "7 of 7: look at the cluster from psql, and join the collection with a table"
 show_sql 1 'SELECT * FROM qdrant_cluster.peers'
 show_sql 1 'SELECT * FROM qdrant_cluster.replicas'
 for peer in 1 2 3; do
 	show_sql $peer 'SELECT count(*) AS local_points FROM qdrant_local.catalog'
 done
+show_sql 2 "SELECT p.proname AS joined, pg_get_function_result(p.oid) AS result, d.payload->>'description' AS description
+    FROM qdrant.catalog d JOIN pg_proc p ON d.id = p.oid::bigint WHERE d.payload->>'name' LIKE '%trim'
+    ORDER BY d.vector <=> hash_embed('remove spaces from both ends', 384) LIMIT 3"
 
 cat <<END
 The three peers keep running. To go on:
@@ -151,7 +154,7 @@ The three peers keep running. To go on:
     curl $(url_of 1)/cluster
     curl $(url_of 2)/collections/catalog/cluster
     curl $(url_of 3)/collections/catalog/points/query -d '{"query": 885, "limit": 3, "with_payload": true}'
-    psql -h $(printf %q "$(socket_of 1)") -U postgres -c 'SELECT id, payload FROM qdrant_local.catalog LIMIT 3'
+    psql -h $(printf %q "$(socket_of 1)") -U postgres -c 'SELECT id, payload FROM qdrant.catalog LIMIT 3'
 
 Open the dashboard: $(url_of 1)/dashboard
 Stop them with: make stop      (make cluster-demo starts them again; their files: $where)

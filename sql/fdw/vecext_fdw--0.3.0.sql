@@ -2,6 +2,10 @@
 -- installed in any schema and under the name vector.
 \echo Use "CREATE EXTENSION vecext_fdw" to load this file. \quit
 
+-- The schema is a member, so that a dump does not create it again.
+CREATE SCHEMA qdrant_admin;
+SET LOCAL search_path = qdrant_admin, pg_temp;
+
 -- Each request checks USAGE on the server vecextd.
 GRANT USAGE ON SCHEMA qdrant_admin TO PUBLIC;
 

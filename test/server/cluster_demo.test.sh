@@ -31,6 +31,7 @@ points=$(sed -n 's/^Peer 3 counts \([0-9]*\) points.$/\1/p' <<<"$output")
 at_least "$points" 1500 "the functions are loaded"
 is "$(first_rows 'AS local_points' | awk '$1 > 0 { peers++; sum += $1 } END { print peers, sum }')" "3 $((2 * (points + 20)))" \
 	"psql shows a part on each peer, and every point twice"
+is "$(first_rows 'ORDER BY d.vector')" btrim "psql joins all shards with a table"
 is "$(grep -cw Active <<<"$output")" 6 "psql shows six active replicas"
 is "$(grep '^    curl' <<<"$output" | bash 2>/dev/null | grep -o '"status":"ok"' | wc -l)" 3 "the printed curl lines work"
 like "$(grep '^    psql' <<<"$output" | bash 2>&1)" '\(3 rows\)' "the printed psql line works"

@@ -52,6 +52,19 @@ GRANT SELECT ON {} TO PUBLIC)sql";
 constexpr char kStateViewNames[] =
 	"qdrant_cluster.collections, qdrant_cluster.aliases, qdrant_cluster.snapshots, qdrant_cluster.transfers";
 
+/* A dump leaves out the members of an extension. So that of a single node can be restored where these objects exist
+ * already, or by an ordinary role. A peer's own objects depend on them. */
+constexpr char kMembership[] = R"sql(
+ALTER EXTENSION vecext_fdw {0} SERVER vecextd;
+ALTER EXTENSION vecext_fdw {0} SCHEMA qdrant_cluster;
+ALTER EXTENSION vecext_fdw {0} VIEW qdrant_cluster.collections;
+ALTER EXTENSION vecext_fdw {0} VIEW qdrant_cluster.aliases;
+ALTER EXTENSION vecext_fdw {0} VIEW qdrant_cluster.snapshots;
+ALTER EXTENSION vecext_fdw {0} VIEW qdrant_cluster.transfers)sql";
+
+constexpr char kIsMember[] = R"sql(
+SELECT FROM pg_depend WHERE (classid, objid, deptype) = ('pg_namespace'::regclass, to_regnamespace('qdrant_cluster'), 'e'))sql";
+
 /* Those of collections that an older version has dropped, and all that are switched off. */
 constexpr char kUnusedTables[] = R"sql(
 SELECT oid::regclass FROM pg_class WHERE relkind = 'f' AND (relnamespace = to_regnamespace('qdrant_remote_former')
@@ -82,6 +95,8 @@ void Catalog::set_up_sql(const SqlAccess &access, bool is_peer)
 	const bool is_on = access.is_enabled && has_server();
 	if (is_on && !has("class", "qdrant_cluster.transfers"))
 		try_to("create the views of qdrant_cluster", fmt::format(kStateViews, kStateViewNames));
+	if (const bool hides = is_on && !is_peer && !access.socket.empty(); hides != (read(kIsMember).rows() > 0))
+		try_to("change the members of vecext_fdw", fmt::format(kMembership, hides ? "ADD" : "DROP"));
 	if (is_peer && is_on != has("namespace", "qdrant_remote"))
 		try_to("switch the SQL views",
 			   is_on ? "CREATE SCHEMA qdrant_remote" : "ALTER SCHEMA qdrant_remote RENAME TO qdrant_remote_former");
@@ -96,8 +111,7 @@ void Catalog::set_up_sql(const SqlAccess &access, bool is_peer)
 		try_to("drop the views of qdrant_cluster",
 			   fmt::format("DROP VIEW {}; {}", kStateViewNames, is_peer ? "" : "DROP SCHEMA qdrant_cluster"));
 	if (!access.is_enabled && !access.socket.empty() && has("namespace", "qdrant_admin"))
-		try_to("remove vecext_fdw",
-			   "DROP SERVER IF EXISTS vecextd; DROP EXTENSION IF EXISTS vecext_fdw; DROP SCHEMA qdrant_admin");
+		try_to("remove vecext_fdw", "DROP SERVER IF EXISTS vecextd; DROP EXTENSION IF EXISTS vecext_fdw");
 }
 
 /* A transaction for each collection, since the locks of all may not fit the lock table. */

@@ -91,12 +91,10 @@ def psql_shows_the_cluster(*peers):
 
 def no_view_passes_a_part_off_as_the_whole(a, b, c):
     for peer in (a, b, c):
-        for query in ("count(*) FROM {}", "id FROM {} WHERE id = '7'", "id FROM {} ORDER BY v <#> '[1,1]' LIMIT 1"):
-            error = peer.psql_error("SELECT " + query.format('qdrant."it\'s"'))
-            assert "only 1 of the 3 shards" in error and 'qdrant_local."it\'s"' in error, error
+        tap.same(peer.psql('SELECT count(*), count(DISTINCT id) FROM qdrant."it\'s"'), "60|60")
     ids = [int(i) for peer in (a, b, c) for i in peer.psql('SELECT id FROM qdrant_local."it\'s"').split()]
     tap.same(sorted(ids), list(range(60)), "the parts together")
-    assert "only 0 of the 3 shards" in b.psql_error("TABLE qdrant.old")
+    tap.same(b.psql("SELECT count(v) FROM qdrant.old"), "90")
     tap.same([peer.psql("SELECT count(v) FROM qdrant_local.old") for peer in (a, b)], ["90", "0"], "parts")
 
 

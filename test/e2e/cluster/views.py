@@ -1,4 +1,5 @@
 # views.py: the SQL views of collections refuse writes and wrong answers, and keep what users attach to them.
+# The wrapper is off here; test/e2e/cluster_sql has the views that use it.
 
 from concurrent.futures import ThreadPoolExecutor
 
@@ -143,7 +144,7 @@ def other_states(peer):
 
 
 def main():
-    with Cluster({"cluster.resharding_enabled": True}) as cluster:
+    with Cluster({"cluster.resharding_enabled": True, "postgres.cluster_sql": False}) as cluster:
         first = cluster.single().start()
         first.put("/collections/kept", {"vectors": {"v": DOT}})
         fill(first, "kept")

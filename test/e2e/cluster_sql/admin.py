@@ -1,8 +1,11 @@
 # admin.py: the procedures and views, and the setups in which they exist.
 
 import contextlib
+import os
+from pathlib import Path
 
-from external_postgres import Database
+from external_postgres import Database, run
+from pages import blocks
 from session import Session, application, fill
 from tap import same
 
@@ -104,7 +107,24 @@ def a_single_node(a, *_):
     sql(f"ALTER SERVER search OPTIONS (ca_file '{files['tls.ca_cert']}'); {importing}")
     fill(sql, "alone", 20)
     same((sql("DELETE FROM qdrant.alone WHERE id < '5'"), Session(node).count("alone")), (5, 15))
+    dumps_are_restored(node)
     node.stop()
+
+
+def dumps_are_restored(node):
+    """In both ways of docs/operations/backup.md."""
+    sql, dump, programs = Session(node), node.directory / "backup.dump", Path(os.environ["STAGE_BIN"])
+    run(programs / "pg_dump", "-Fc", "-f", dump, node.conninfo)
+    restore = (programs / "pg_restore", "--exit-on-error", dump, "-d")
+    sql("DROP SCHEMA qdrant, qdrant_storage CASCADE; DROP EXTENSION vecext")
+    run(*restore, node.conninfo)
+    sql = Session(node.restart())
+    same(sql("SELECT name, points FROM qdrant_cluster.collections"), [("alone", 15)])
+    sql("REVOKE USAGE ON FOREIGN SERVER vecextd FROM operator")
+    sql("CREATE DATABASE restored OWNER operator")
+    run(programs / "pg_dump", "-Fc", "-f", dump, node.conninfo)
+    run(*restore, f"{node.conninfo} dbname=restored", "--no-owner", "--role=operator")
+    same(Session(node, dbname="restored").count("alone"), 15)
 
 
 def an_external_server(a, *_):
@@ -113,12 +133,8 @@ def an_external_server(a, *_):
         running.callback(peer.kill)
         peer.put("/collections/early", {"vectors": {"size": 4, "distance": "Dot"}})
         Session(peer).refuses("55000", "DELETE FROM qdrant.early")
-        Session(peer, user="postgres")(f"""
-            CREATE EXTENSION vecext_fdw;
-            CREATE SERVER vecextd FOREIGN DATA WRAPPER vecext_fdw OPTIONS (url '{peer.url}');
-            CREATE USER MAPPING FOR PUBLIC SERVER vecextd OPTIONS (api_key 'secret');
-            GRANT USAGE ON FOREIGN SERVER vecextd TO vecextd;
-            ALTER DATABASE vectors SET session_preload_libraries = vecext""")
+        Session(peer).refuses("42501", blocks()[-1], "foreign-data wrapper")
+        Session(peer, user="postgres")(blocks()[-1].replace("http://a:6333", peer.url))
         sql = Session(peer.restart())
         sql.create("late")
         fill(sql, "early", 10)

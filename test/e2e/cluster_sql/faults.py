@@ -107,7 +107,7 @@ def transactions_span_a_resharding(twin):
     updater(f"BEGIN; UPDATE {twin.table} SET v = NULL WHERE id = (SELECT id FROM {twin.table} LIMIT 1)")
     reader(f"SET vecext.read_consistency = 1; BEGIN; DECLARE scan CURSOR FOR SELECT id FROM {twin.table}")
     seen = reader("FETCH 1 FROM scan")
-    twin.shards.do("start_resharding", direction="up")
+    twin.shards.do("start_resharding", direction="up", peer_id=peer.id)
     same(prepared.one("EXECUTE counted"), count)
     inserter("COMMIT")
     updater.refuses("40001", "COMMIT")

@@ -1,6 +1,7 @@
 # features.py: the suite cluster_sql. Its cases run in order on one cluster, and use earlier collections.
 
 import admin
+import pages
 import reads
 import tap
 import writes
@@ -8,6 +9,6 @@ from peers import Cluster
 
 with Cluster({"service.api_key": "secret", "service.read_only_api_key": "reading"}) as cluster:
     peers = cluster.start(3)
-    for name, case in (reads.CASES | writes.CASES | admin.CASES).items():
+    for name, case in (pages.CASES | reads.CASES | writes.CASES | admin.CASES).items():
         cluster.case(name, case, *peers)
 tap.finish()

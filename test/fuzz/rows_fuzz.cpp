@@ -1,0 +1,153 @@
+/*
+ * rows_fuzz.cpp: any read or write of rows is served or refused with an Error. Outside its quoted constants, the SQL of
+ * a read has only known words.
+ *
+ * Each input is tried as a whole message, and as the choices that make a well-formed one.
+ */
+#include <fuzzer/FuzzedDataProvider.h>
+
+#include <utility>
+
+#include "collection/rows/writes.h"
+#include "fuzz_target.h"
+#include "model/error.h"
+#include "shard/sql/row_columns.h"
+#include "shard/sql/row_sql.h"
+#include "shard/sql/vector_sql.h"
+
+using namespace vecext;
+using fuzz::require;
+
+namespace {
+
+shard::ShardSchema every_kind()
+{
+	shard::ShardSchema schema;
+	schema.vectors.resize(5);
+	for (size_t i = 0; i < schema.vectors.size(); i++) {
+		schema.vectors[i].name = std::to_string(i);
+		schema.vectors[i].column = "v" + std::to_string(i);
+		schema.vectors[i].params.size = 1;
+	}
+	schema.vectors[1].params.datatype = model::Datatype::kFloat16;
+	schema.vectors[2].params.multivector = true;
+	schema.vectors[3].params.size = 16001;
+	schema.vectors[4].sparse.emplace();
+	return schema;
+}
+
+const shard::ShardSchema kSchema = every_kind();
+const std::vector<shard::TableColumn> kColumns = shard::table_columns(kSchema, true);
+
+bool is_known_word(std::string_view word)
+{
+	constexpr std::string_view kWords[] = {"SELECT", "count", "t", "id", "version", "payload", "v", "NULL", "IS", "AND", "OR", "NOT", "ANY", "ALL", "coalesce", "true", "false", "bool", "int", "float", "numeric", "text", "jsonb", ""};
+	return rows::is_among(word, kWords) || rows::is_among(word, rows::kFunctions) || rows::is_among(word, rows::kOwnTypes);
+}
+
+void require_known_words(const std::string &sql)
+{
+	std::string bare, word;
+	bool is_quoted = false;
+	for (const char letter : sql + ' ') {
+		require(letter != '\0', "the statement is not cut short");
+		is_quoted = is_quoted != (letter == '\'');
+		if (!is_quoted)
+			bare += letter;
+	}
+	require(!is_quoted && bare.find_first_of(";\"\\") == bare.npos && bare.find("--") == bare.npos && bare.find("/*") == bare.npos, "it is one statement without comments");
+	for (const char letter : bare)
+		if (isalpha(static_cast<unsigned char>(letter)) || letter == '_')
+			word += letter;
+		else
+			require(is_known_word(std::exchange(word, "")), "each word is a known one");
+}
+
+struct Maker {
+	FuzzedDataProvider choices;
+	std::string values{}, trees{};
+	uint64_t value_count = 0;
+
+	std::string bytes() { return (choices.ConsumeBool() ? "\1" : "") + choices.ConsumeRandomLengthString(40); }
+
+	void column(std::string &out)
+	{
+		const shard::TableColumn &chosen = kColumns[choices.ConsumeIntegral<uint8_t>() % kColumns.size()];
+		rows::put_field(out, chosen.name);
+		rows::put_field(out, chosen.type);
+	}
+
+	void tree()
+	{
+		using enum rows::Node;
+		constexpr struct { rows::Node kind; const char *name; int arguments; } kShapes[] = {
+			{kColumn, "", 0}, {kValue, "", 0}, {kOr, "", 2}, {kNot, "", 1}, {kIsNull, "", 1}, {kOperator, "~@", 2}, {kOperator, "-", 1},
+			{kOperator, "*", 2}, {kOperator, "<=>", 2}, {kAny, "=", 2}, {kFunction, "payload_test", 4}, {kCast, "int4", 1}};
+		const auto shape = trees.size() < 500 ? choices.PickValueInArray(kShapes) : kShapes[0];
+		rows::put_number(trees, static_cast<uint64_t>(shape.kind));
+		if (shape.kind == kColumn)
+			return column(trees);
+		if (shape.kind == kValue) {
+			value_count++;
+			rows::put_field(values, choices.PickValueInArray({"text", "jsonb", "float8", "text[]", "point_id", "point_id[]"}));
+			return rows::put_field(values, bytes());
+		}
+		rows::put_field(trees, choices.ConsumeIntegral<uint8_t>() == 1 ? bytes() : shape.name);
+		rows::put_number(trees, shape.arguments);
+		for (int i = 0; i < shape.arguments; i++)
+			tree();
+	}
+
+	/* A scan with one condition. All other numbers are 0. */
+	std::string read()
+	{
+		tree();
+		std::string head = "\1";
+		rows::put_number(head, value_count);
+		return head + values + std::string(11, '\0') + '\1' + trees + std::string(2, '\0');
+	}
+
+	std::string write()
+	{
+		std::string out = {1, choices.ConsumeIntegralInRange<char>(0, 2), 1};
+		column(out);
+		rows::put_field(out, std::string(rows::kIdBytes, '\0'));
+		rows::put_field(out, choices.ConsumeBool() ? rows::Field(bytes()) : std::nullopt);
+		out.append(2, '\0');
+		rows::put_field(out, choices.ConsumeRemainingBytesAsString());
+		return out;
+	}
+};
+
+bool serves_read(const std::string &message)
+try {
+	postgres::Parameters parameters({});
+	const shard::RowSql sql = shard::row_sql(kSchema, {std::make_shared<model::RowQuery>(message), nullptr, "1", {}}, &parameters);
+	require_known_words(sql.select + sql.conditions);
+	return true;
+} catch (const model::Error &error) {
+	require(error.kind() != model::ErrorKind::kInternal, "a refusal blames the request");
+	return false;
+}
+
+void try_write(const std::string &message)
+try {
+	for (const auto &operation : collection::row_operations(kSchema, model::RowWrites(message), 2))
+		if (const auto *upsert = std::get_if<model::UpsertPoints>(&operation))
+			for (const auto &[name, vector] : upsert->points.front().vectors)
+				shard::as_stored(kSchema.vector(name), vector);
+} catch (const model::Error &error) {
+	require(error.kind() != model::ErrorKind::kInternal, "a refusal blames the request");
+}
+
+} /* namespace */
+
+extern "C" int LLVMFuzzerTestOneInput(const uint8_t *data, size_t size)
+{
+	const std::string message(reinterpret_cast<const char *>(data), size);
+	serves_read(message);
+	try_write(message);
+	require(serves_read(Maker{{data, size}}.read()) || size > 0, "the simplest choices make a valid read");
+	try_write(Maker{{data, size}}.write());
+	return 0;
+}
