@@ -16,7 +16,8 @@ from typing import Any
 import numpy as np
 import psycopg
 from peers import Cluster, Peer, process_tree
-from report.records import record
+
+from bench.report.records import record
 
 ROWS = int(os.environ.get("N") or 30_000)
 QUERIES = int(os.environ.get("QUERIES") or 1000)
@@ -141,7 +142,10 @@ def main() -> None:
             peer.psql("VACUUM ANALYZE")
         bench.searches()
         for columns in ("id, payload", "id, payload, vector"):
-            sides: dict[str, Work] = {"vecext": partial(bench.scan, columns), "REST": partial(bench.scroll, "vector" in columns)}
+            sides: dict[str, Work] = {
+                "vecext": partial(bench.scan, columns),
+                "REST": partial(bench.scroll, "vector" in columns),
+            }
             bench.compare(f"scan of {columns}: CPU", TURNS, sides)
         bench.memory()
 

@@ -30,7 +30,7 @@ shard::ShardSchema every_kind()
 		schema.vectors[i].params.size = 1;
 	}
 	schema.vectors[1].params.datatype = model::Datatype::kFloat16;
-	schema.vectors[2].params.multivector = true;
+	schema.vectors[2].params.multivector.emplace();
 	schema.vectors[3].params.size = 16001;
 	schema.vectors[4].sparse.emplace();
 	return schema;
@@ -41,8 +41,11 @@ const std::vector<shard::TableColumn> kColumns = shard::table_columns(kSchema, t
 
 bool is_known_word(std::string_view word)
 {
-	constexpr std::string_view kWords[] = {"SELECT", "count", "t", "id", "version", "payload", "v", "NULL", "IS", "AND", "OR", "NOT", "ANY", "ALL", "coalesce", "true", "false", "bool", "int", "float", "numeric", "text", "jsonb", ""};
-	return rows::is_among(word, kWords) || rows::is_among(word, rows::kFunctions) || rows::is_among(word, rows::kOwnTypes);
+	constexpr std::string_view kWords[] = {"SELECT", "count", "t",   "id",    "version", "payload", "v",        "NULL",
+										   "IS",     "AND",   "OR",  "NOT",   "ANY",     "ALL",     "coalesce", "true",
+										   "false",  "bool",  "int", "float", "numeric", "text",    "jsonb",    ""};
+	return rows::is_among(word, kWords) || rows::is_among(word, rows::kFunctions) ||
+		   rows::is_among(word, rows::kOwnTypes);
 }
 
 void require_known_words(const std::string &sql)
@@ -55,7 +58,9 @@ void require_known_words(const std::string &sql)
 		if (!is_quoted)
 			bare += letter;
 	}
-	require(!is_quoted && bare.find_first_of(";\"\\") == bare.npos && bare.find("--") == bare.npos && bare.find("/*") == bare.npos, "it is one statement without comments");
+	require(!is_quoted && bare.find_first_of(";\"\\") == bare.npos && bare.find("--") == bare.npos &&
+				bare.find("/*") == bare.npos,
+			"it is one statement without comments");
 	for (const char letter : bare)
 		if (isalpha(static_cast<unsigned char>(letter)) || letter == '_')
 			word += letter;
@@ -80,16 +85,30 @@ struct Maker {
 	void tree()
 	{
 		using enum rows::Node;
-		constexpr struct { rows::Node kind; const char *name; int arguments; } kShapes[] = {
-			{kColumn, "", 0}, {kValue, "", 0}, {kOr, "", 2}, {kNot, "", 1}, {kIsNull, "", 1}, {kOperator, "~@", 2}, {kOperator, "-", 1},
-			{kOperator, "*", 2}, {kOperator, "<=>", 2}, {kAny, "=", 2}, {kFunction, "payload_test", 4}, {kCast, "int4", 1}};
+		constexpr struct {
+			rows::Node kind;
+			const char *name;
+			int arguments;
+		} kShapes[] = {{kColumn, "", 0},
+					   {kValue, "", 0},
+					   {kOr, "", 2},
+					   {kNot, "", 1},
+					   {kIsNull, "", 1},
+					   {kOperator, "~@", 2},
+					   {kOperator, "-", 1},
+					   {kOperator, "*", 2},
+					   {kOperator, "<=>", 2},
+					   {kAny, "=", 2},
+					   {kFunction, "payload_test", 4},
+					   {kCast, "int4", 1}};
 		const auto shape = trees.size() < 500 ? choices.PickValueInArray(kShapes) : kShapes[0];
 		rows::put_number(trees, static_cast<uint64_t>(shape.kind));
 		if (shape.kind == kColumn)
 			return column(trees);
 		if (shape.kind == kValue) {
 			value_count++;
-			rows::put_field(values, choices.PickValueInArray({"text", "jsonb", "float8", "text[]", "point_id", "point_id[]"}));
+			rows::put_field(values,
+							choices.PickValueInArray({"text", "jsonb", "float8", "text[]", "point_id", "point_id[]"}));
 			return rows::put_field(values, bytes());
 		}
 		rows::put_field(trees, choices.ConsumeIntegral<uint8_t>() == 1 ? bytes() : shape.name);
@@ -122,7 +141,8 @@ struct Maker {
 bool serves_read(const std::string &message)
 try {
 	postgres::Parameters parameters({});
-	const shard::RowSql sql = shard::row_sql(kSchema, {std::make_shared<model::RowQuery>(message), nullptr, "1", {}}, &parameters);
+	const shard::RowSql sql =
+		shard::row_sql(kSchema, {std::make_shared<model::RowQuery>(message), nullptr, "1", {}}, &parameters);
 	require_known_words(sql.select + sql.conditions);
 	return true;
 } catch (const model::Error &error) {

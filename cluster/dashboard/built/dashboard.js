@@ -9167,7 +9167,7 @@ ${end}`);
     return /* @__PURE__ */ a4($, { children: [
       /* @__PURE__ */ a4(Code, { children: sql(realName, info, request) }),
       /* @__PURE__ */ a4("p", { class: "muted", children: [
-        "Run it with psql in the server's database. In a cluster, use a peer that has all shards.",
+        "Run it with psql in the server's database. In a cluster, BM25 needs a peer with all shards.",
         usesStatistics && " It reads all points for the frequencies of words. The API uses each shard's own, so with several shards the scores differ."
       ] })
     ] });

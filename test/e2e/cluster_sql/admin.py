@@ -5,9 +5,10 @@ import os
 from pathlib import Path
 
 from external_postgres import Database, run
-from pages import blocks
 from session import Session, application, fill
 from tap import same
+
+from pages import blocks
 
 ODD = "it's ä%20 #$$;"
 

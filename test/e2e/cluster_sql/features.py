@@ -1,11 +1,12 @@
 # features.py: the suite cluster_sql. Its cases run in order on one cluster, and use earlier collections.
 
 import admin
-import pages
 import reads
 import tap
 import writes
 from peers import Cluster
+
+import pages
 
 with Cluster({"service.api_key": "secret", "service.read_only_api_key": "reading"}) as cluster:
     peers = cluster.start(3)

@@ -96,7 +96,9 @@ def an_application_connects(a, b, c):
 
     Session(a)("CALL qdrant_admin.set_alias('live', 'docs')")
     table = "CREATE FOREIGN TABLE {} SERVER search OPTIONS (collection 'live')"
-    sql(table.format("narrow (gone int, payload jsonb, version bigint, id point_id)") + "; ALTER TABLE narrow DROP gone")
+    sql(
+        table.format("narrow (gone int, payload jsonb, version bigint, id point_id)") + "; ALTER TABLE narrow DROP gone"
+    )
     same(sql("""UPDATE narrow SET payload = '{"é": 1}' WHERE id IN (1, 2, 3, 4, 5)"""), 5)
     point = c.get("/collections/docs/points/5")
     same((point["payload"], len(point["vector"])), ({"é": 1}, 4))

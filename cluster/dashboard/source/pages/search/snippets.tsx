@@ -23,7 +23,7 @@ function Sql({ collection: { realName, info }, request }: Props) {
 		<>
 			<Code>{sql(realName, info, request)}</Code>
 			<p class="muted">
-				Run it with psql in the server's database. In a cluster, use a peer that has all shards.
+				Run it with psql in the server's database. In a cluster, BM25 needs a peer with all shards.
 				{usesStatistics &&
 					" It reads all points for the frequencies of words. The API uses each shard's own, so with several shards the scores differ."}
 			</p>
