@@ -9,6 +9,7 @@
 #include "hnsw/pages/node_codes.h"
 #include "hnsw/pages/page_graph.h"
 #include "pages/inspect.h"
+#include "pg/buffer_pool.h"
 
 namespace vecext::hnsw {
 
@@ -49,7 +50,7 @@ public:
 			return {decoded_, coder_.decode(record.value(), decoded_)};
 		if (!graph_.handle().format.values_apart())
 			return {record.value(), header.norm};
-		return {graph_.read_value({header.value_block, header.value_item}, nullptr), header.norm};
+		return {read_apart({header.value_block, header.value_item}), header.norm};
 	}
 
 	/* Of that value. */
@@ -69,6 +70,18 @@ public:
 	}
 
 private:
+	/* A page that the ring has read stays in it while this process pins it again. Free buffers are better,
+	 * because each page is needed for several values. */
+	const void *read_apart(const ValueRef &ref)
+	{
+		if (strategy_ == nullptr || ref.block == InvalidBlockNumber || pg::has_free_buffers())
+			return graph_.read_value(ref, nullptr);
+		const Buffer buffer = ReadBufferExtended(graph_.index(), MAIN_FORKNUM, ref.block, RBM_NORMAL, strategy_);
+		const void *value = graph_.read_value(ref, nullptr);
+		ReleaseBuffer(buffer);
+		return value;
+	}
+
 	PageGraph &graph_;
 	BufferAccessStrategy strategy_;
 	char *image_;

@@ -39,17 +39,33 @@ inline void measure_near_copies(const IndexHandle &handle, const float *projecti
 	}
 }
 
-/* Whether a search is repeated by values if its best nodes lie too near to each other for their codes. Coarser
- * codes than the default format's would cause that too often. */
-inline bool measures_tight_groups(const IndexHandle &handle, const SearchQuery &query)
+/* Whether the index has the default format's codes, or finer ones, and the query is one vector. */
+inline bool has_fine_codes(const IndexHandle &handle, const SearchQuery &query)
 {
 	return handle.format.rounded() && handle.format.value_bytes >= handle.format.dims / 2 && query.examples == nullptr;
 }
 
-inline void measure_up_to(float estimate, NodeEstimator *estimator)
+/* Of the nodes that a search has kept. */
+struct KeptNodes {
+	float near;  /* the distance of one of the first */
+	float last;  /* the estimate that others had to beat */
+	float error; /* the standard deviation of their estimates */
+};
+
+/* Nodes that are nearly equally far steer a search poorly, so it keeps more of them the second time. */
+constexpr uint32 kTightGroupWidening = 3;
+
+/* Nodes that lie near each other, however far from the query, can fill a search in no useful order. Then this
+ * makes the next search measure all that may belong there, and returns true. Call it only with has_fine_codes():
+ * coarser codes would repeat too many searches. */
+inline bool measure_tight_group(const KeptNodes &kept, NodeEstimator *estimator)
 {
+	constexpr float kErrorsApart = 2, kErrorsMeasured = 8;
+	if (!(kept.last - kept.near < kErrorsApart * kept.error) || estimator->is_blurred(kept.last))
+		return false;
 	estimator->blurred_from = std::numeric_limits<float>::lowest();
-	estimator->blurred_to = std::max(estimator->blurred_to, estimate);
+	estimator->blurred_to = std::max(estimator->blurred_to, kept.last + kErrorsMeasured * kept.error);
+	return true;
 }
 
 } /* namespace vecext::hnsw */

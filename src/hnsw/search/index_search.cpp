@@ -53,7 +53,7 @@ bool search_layer_from(void *state, const uint32 *entries, uint32 count)
 					 search->progress.wants.iteration == IterativeScan::kOff ? known : ArenaVector<uint64>{});
 	stretch_beam(search->layer, search->query, search->progress);
 	search_layer(search->reader.graph, search->query.core, search->layer, entries, count,
-				 beam_width(search->query, search->progress, count),
+				 beam_width(search->query, search->progress, count) * search->progress.widening,
 				 [&](uint32 id, const NodeHeader &header, float distance, const void *value) {
 					 arrived = true;
 					 collect(id, header, distance, value);
@@ -81,27 +81,16 @@ void prepare_beam(IndexSearch *search, const MetaPage &meta, uint32 ef)
 	prepare_codes_of_nodes(search, meta);
 }
 
-/* Nodes that lie near each other, however far from the query, can fill the beam in no useful order. Then this
- * makes the next search measure all that may belong there, and returns true. */
-bool blur_unordered_beam(IndexSearch *search, std::span<const FoundRow> rows)
+/* If the beam has ended in a tight group, this makes the next search measure it. It reorders the rows. */
+bool blur_unordered_beam(IndexSearch *search, std::span<FoundRow> rows)
 {
-	if (rows.empty() || !measures_tight_groups(*search->reader.handle, search->query.core))
+	const size_t rank = Min(kLeastRank, search->layer.beam.size() / 8);
+	if (rank == 0 || rows.size() < rank || !has_fine_codes(*search->reader.handle, search->query.core))
 		return false;
-	NodeEstimator &estimator = search->query.core.estimator;
-	const float last = search->layer.beam.threshold();
-	if (std::isinf(last) || estimator.is_blurred(last))
-		return false;
-	uint32 clearly_nearer = 0;
-	float widest = 0;
-	for (const FoundRow &row : rows)
-		if (row.distance <= last) {
-			widest = std::max(widest, row.distance - row.bound);
-			clearly_nearer += last - row.distance > (row.distance - row.bound) / 2;
-		}
-	if (clearly_nearer >= Min(kLeastRank, search->layer.beam.size() / 8))
-		return false;
-	measure_up_to(last + 2 * widest, &estimator);
-	return true;
+	const auto near = rows.begin() + static_cast<ptrdiff_t>(rank) - 1;
+	std::ranges::partial_sort(rows, near + 1, {}, &FoundRow::distance);
+	const float error = (near->distance - near->bound) / kNodeCodeDeviations;
+	return measure_tight_group({near->distance, search->layer.beam.threshold(), error}, &search->query.core.estimator);
 }
 
 void search_beam(IndexSearch *search, const MetaPage &meta)
@@ -115,6 +104,7 @@ void search_beam(IndexSearch *search, const MetaPage &meta)
 	found.rows.resize(rows);
 	found.met.resize(met);
 	search->progress.tuples_visited = 0;
+	search->progress.widening = kTightGroupWidening;
 	search_from_top(search->reader, search->query, search->layer, meta.state.entry_point, search_layer_from, search);
 }
 

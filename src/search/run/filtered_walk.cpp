@@ -296,20 +296,16 @@ void walk_once(Walk &walk)
 /* If the nearest rows lie within the error of their estimates, this makes the next walk measure such nodes. */
 bool blur_unordered_matches(Walk &walk)
 {
-	constexpr double kErrorsApart = 1.5, kErrorsMeasured = 8;
 	hnsw::IndexSearch *index = walk.plan.index;
 	ArenaVector<FilteredRow> &rows = walk.batch.rows;
 	if (!walk.ended || rows.size() < std::max(walk.choice.wanted, 1U) ||
-		!hnsw::measures_tight_groups(*index->reader.handle, index->query.core))
+		!hnsw::has_fine_codes(*index->reader.handle, index->query.core))
 		return false;
-	const float last = walk.layer.matching.threshold();
-	const double error = std::sqrt(walk.squared_errors / rows.size());
+	const auto error = static_cast<float>(std::sqrt(walk.squared_errors / rows.size()));
 	FilteredRow *middle = rows.begin() + std::min(walk.choice.sought, rows.size()) / 2;
 	std::ranges::nth_element(rows, middle, {}, &FilteredRow::distance);
-	if (!(last - middle->distance < kErrorsApart * error) || index->query.core.estimator.is_blurred(last))
-		return false;
-	hnsw::measure_up_to(last + static_cast<float>(kErrorsMeasured * error), &index->query.core.estimator);
-	return true;
+	return hnsw::measure_tight_group({static_cast<float>(middle->distance), walk.layer.matching.threshold(), error},
+									 &index->query.core.estimator);
 }
 
 } /* namespace */
@@ -321,7 +317,7 @@ Attempt walk_graph(const SearchPlan &plan, const ScanQuery &query, const Choice 
 	walk_once(walk);
 	if (blur_unordered_matches(walk)) {
 		walk.layer = {};
-		walk.widening = 3; /* rows that are nearly equally far steer a walk poorly */
+		walk.widening = hnsw::kTightGroupWidening;
 		walk_once(walk);
 	}
 	return {.ended = walk.ended,
