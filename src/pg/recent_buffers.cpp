@@ -11,6 +11,8 @@ extern "C" {
 #include "utils/memutils.h"
 }
 
+#include "pg/buffer_pool.h"
+
 namespace vecext::pg {
 
 namespace {
@@ -102,6 +104,18 @@ void touch_descriptor(Buffer buffer)
 bool seems_to_hold(Buffer buffer, BlockNumber block)
 {
 	return static_cast<const volatile BufferDesc *>(GetBufferDescriptor(buffer - 1))->tag.blockNum == block;
+}
+
+bool holds_page(Buffer buffer, Relation relation, BlockNumber block)
+{
+	BufferDesc *descriptor = GetBufferDescriptor(buffer - 1);
+	pg_read_barrier();
+	const auto page = std::bit_cast<FilePage>(descriptor->tag);
+	pg_read_barrier();
+	const bool is_valid = (pg_atomic_read_u32(&descriptor->state) & BM_VALID) != 0;
+	pg_read_barrier();
+	return is_valid && page.block == block && page.fork == MAIN_FORKNUM &&
+		   is_same_file(page.file, relation_file(relation));
 }
 
 } /* namespace vecext::pg */

@@ -84,4 +84,7 @@ void touch_descriptor(Buffer buffer);
 /* Whether a shared buffer has a block of that number. It takes no lock, so the answer is a hint. */
 bool seems_to_hold(Buffer buffer, BlockNumber block);
 
+/* Whether a shared buffer has that page, and has finished reading it. Without a pin it may be gone at once. */
+bool holds_page(Buffer buffer, Relation relation, BlockNumber block);
+
 } /* namespace vecext::pg */

@@ -122,4 +122,20 @@ for table in "${!files[@]}"; do
 done
 at_least "$(announced toasted "SET enable_sort = off; SET vecext.filter_strategy = exact; $(searches toasted 1 1 "id IN ($(seq -s , 1 9 2400))")")" 0.75 "so are those of an exact search under a filter"
 at_most "$(announced toasted "SET effective_io_concurrency = 0; $(searches toasted 1 8)")" 0 "effective_io_concurrency = 0 turns that off"
+
+# ---- codes that are read without a pin ----
+
+server_start unpinned "${settings[@]}" autovacuum=off max_parallel_maintenance_workers=0
+sql "CREATE EXTENSION vecext;
+	CREATE FUNCTION spot(seed int) RETURNS vector IMMUTABLE
+		RETURN ARRAY(SELECT hashint4(seed * 16 + d % 16) / 2e9 FROM generate_series(1, 256) d)::vector;
+	CREATE TABLE spots AS SELECT id, spot(id)::vector(256) AS v FROM generate_series(1, 3000) id;
+	CREATE INDEX ON spots USING hnsw (v vector_l2_ops)"
+# An oversampling search pins every node's page. The others do until their session has met the pages.
+nearest_spots() { sql "SET hnsw.oversampling = $1; SELECT ARRAY(SELECT id FROM spots ORDER BY v <-> q LIMIT 10) FROM generate_series(1, 100) i, spot(-i) q"; }
+is "$(nearest_spots 1)" "$(nearest_spots 1.01)" "passing over far nodes changes no result"
+sql "DELETE FROM spots WHERE id % 10 > 0"
+nearest_spots 1 >/dev/null # marks them as dead
+nearest_spots 1 >/dev/null
+is "$(nearest_spots 1)" "$(nearest_spots 1.01)" "nor where most rows are dead"
 done_testing

@@ -33,6 +33,9 @@
  *     // May be left out: calls f(id, ConstNodeRecord) for each of the ids that is
  *     // a node, in any order; sorts the ids as it likes.
  *     template <class F> void visit_each(uint32_t *ids, uint32_t count, F f);
+ *     // May be left out: removes ids whose codes is_far(code) rejects, if that costs less
+ *     // than a visit, and returns how many are left. is_far() must bear any bytes.
+ *     template <class F> uint32_t screen(uint32_t *ids, uint32_t count, F is_far);
  *     // May be left out: whether records come from a disk at present, and a hint to
  *     // start reading one. A search repeats its hints at every step.
  *     bool reads_ahead();
@@ -128,6 +131,8 @@ struct LayerSearch {
 	EstimateTable estimates; /* coded layouts */
 	DiscardedCandidates discarded;
 	BeamStretch stretch; /* for the next search_layer(), which clears it */
+	/* Compact layouts, if positive: found() may be left out for nodes that lie so far beyond the beam. */
+	float screen_margin = 0;
 	bool keep_discarded = false;
 	bool coded = false;
 	float *partial = nullptr; /* estimates of one record, kMaxSlots values */
@@ -140,6 +145,7 @@ struct LayerSearch {
 	{
 		coded = layout.coded();
 		stretch = {};
+		screen_margin = 0;
 		beam.init(arena);
 		visited.init(arena, layout.coded() ? 0 : ef * 32);
 		estimates.init(arena, layout.coded() ? ef * 8 : 0);
@@ -388,6 +394,25 @@ void score_each(Graph &graph, const SearchQuery &query, LayerSearch &search, uin
 		score_plain(graph, query, search, ids[j], found);
 }
 
+/* Of the first `count` of search.ids, keeps those that may matter, and returns how many. */
+template <class Graph>
+uint32_t screen_nodes(Graph &graph, const SearchQuery &query, LayerSearch &search, uint32_t count)
+{
+	const auto is_far = [&](const void *code) {
+		const float estimate = query.estimator(code);
+		return estimate > search.beam.threshold() + search.screen_margin && !query.estimator.is_blurred(estimate);
+	};
+	if constexpr (requires { graph.screen(search.ids, count, is_far); }) {
+		if (search.screen_margin > 0 && search.beam.is_full()) {
+			const uint32_t kept = graph.screen(search.ids, count, is_far);
+			search.counters.nodes_visited += count - kept;
+			search.counters.estimates += count - kept;
+			return kept;
+		}
+	}
+	return count;
+}
+
 template <class Graph, class Found>
 void expand_plain(Graph &graph, const SearchQuery &query, LayerSearch &search, uint32_t id, Found &found)
 {
@@ -402,7 +427,7 @@ void expand_plain(Graph &graph, const SearchQuery &query, LayerSearch &search, u
 	for (uint32_t j = 0; j < count; j++)
 		if (search.ids[j] != kNoNode && search.visited.insert(search.ids[j]))
 			search.ids[fresh++] = search.ids[j];
-	score_each(graph, query, search, search.ids, fresh, found);
+	score_each(graph, query, search, search.ids, screen_nodes(graph, query, search, fresh), found);
 }
 
 /* A plain search has read the records of its candidates when it scored them. A coded one overlaps the reads of
@@ -459,6 +484,7 @@ void search_layer(Graph &graph, const SearchQuery &query, LayerSearch &search, c
 	}
 	run_beam(graph, query, search, found);
 	search.stretch = {};
+	search.screen_margin = 0;
 }
 
 /* Goes on where search_layer or the last continue_layer stopped, with the best

@@ -30,7 +30,7 @@ uint32_t &slot_in(uint32_t *set, uint32_t shift, uint32_t record)
 
 void Candidates::init(Arena arena, const WalkKernels *kernels)
 {
-	constexpr uint32_t kFirstCapacity = 1024;
+	constexpr uint32_t kFirstCapacity = 2048;
 	*this = {};
 	arena_ = arena;
 	kernels_ = kernels;
@@ -62,6 +62,10 @@ void Candidates::meet(const Graph &graph, std::span<const uint32_t> records)
 		count += slot != record;
 		slot = record;
 	}
+	const size_t code_bytes = graph.heads - graph.codes;
+	for (const uint32_t record : std::span(records_ + count_, records_ + count))
+		for (size_t at = 0; at < code_bytes; at += kCacheLine)
+			__builtin_prefetch(reinterpret_cast<const char *>(&graph.code(record)) + at, 0, kIntoSecondCache);
 	count_ = count;
 }
 

@@ -131,11 +131,14 @@ const void *PageGraph::chunk_data(Page page, OffsetNumber item)
 
 namespace {
 
-void prefetch_bytes(const char *from, Size bytes)
+/* Localities. The first cache can wait for only a few lines at a time, and drops further prefetches. */
+constexpr int kFirstCache = 3, kSecondCache = 2;
+
+template <int kCache = kFirstCache> void prefetch_bytes(const char *from, Size bytes)
 {
 	const char *end = from + bytes;
 	for (from -= reinterpret_cast<uintptr_t>(from) % pg::kCacheLine; from < end; from += pg::kCacheLine)
-		__builtin_prefetch(from);
+		__builtin_prefetch(from, 0, kCache);
 }
 
 /* What pinning, locking and recognising a page touch. */
@@ -168,7 +171,7 @@ void PageGraph::prefetch_value(const NodeHeader &header)
 	prefetch_page(buffer);
 	__builtin_prefetch(page);
 	if (item * header.value_item <= end)
-		prefetch_bytes(page + end - item * header.value_item, item);
+		prefetch_bytes<kSecondCache>(page + end - item * header.value_item, item);
 }
 
 bool PageGraph::reads_ahead()
@@ -221,8 +224,33 @@ void PageGraph::prefetch_scored(const uint32 *ids, uint32 count)
 		touch_page(buffer);
 		pg::touch(record);
 		prefetch_bytes(record, sizeof(NodeHeader));
-		prefetch_bytes(record + layout.value_offset, layout.value_bytes);
+		prefetch_bytes<kSecondCache>(record + layout.value_offset, layout.value_bytes);
 	}
+}
+
+/* In two passes, so that the waits of each overlap. */
+void PageGraph::fetch_codes(const uint32 *ids, uint32 count, UnpinnedCode *codes) const
+{
+	for (uint32 i = 0; i < count; i++) {
+		const BlockNumber block = block_of(handle_->format, ids[i]);
+		const Buffer buffer = pg::expected_buffer(recent_, block);
+		const bool is_known = buffer > 0 && slot_of(handle_->format, ids[i]) < handle_->format.slots_per_page[0];
+		codes[i] = {buffer, block,
+					is_known ? record_in(buffer, handle_->format, ids[i]) + layout().value_offset : nullptr};
+	}
+	for (uint32 i = 0; i < count; i++)
+		if (codes[i].bytes != nullptr) {
+			prefetch_bytes<kSecondCache>(codes[i].bytes, layout().value_bytes);
+			pg::touch(GetBufferDescriptor(codes[i].buffer - 1));
+		}
+}
+
+void PageGraph::fetch_next_codes(const UnpinnedCode *codes, uint32 count, uint32 current) const
+{
+	constexpr uint32 kAhead = 3;
+	for (uint32 i = current > 0 ? current + kAhead : 0; i < Min(current + kAhead + 1, count); i++)
+		if (codes[i].bytes != nullptr)
+			prefetch_bytes(codes[i].bytes, layout().value_bytes);
 }
 
 void PageGraph::fetch_together(uint32 *ids, uint32 count)

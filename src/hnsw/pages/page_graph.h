@@ -54,6 +54,25 @@ public:
 		}
 	}
 
+	/* For nodes of level 0 in a compact index. It reads codes without pin or lock (README.md, section 3). While
+	 * pages come from a disk it keeps all nodes, because only pins tell PostgreSQL which pages are in use. */
+	template <class F> uint32 screen(uint32 *ids, uint32 count, F is_far)
+	{
+		if (reads_ahead_)
+			return count;
+		UnpinnedCode codes[LayerSearch::kMaxSlots];
+		fetch_codes(ids, count, codes);
+		uint32 kept = 0;
+		for (uint32 i = 0; i < count; i++) {
+			fetch_next_codes(codes, count, i);
+			const auto [buffer, block, code] = codes[i];
+			if (code == nullptr || !pg::holds_page(buffer, index_, block) || !is_far(code) ||
+				!pg::holds_page(buffer, index_, block))
+				ids[kept++] = ids[i];
+		}
+		return kept;
+	}
+
 	/* `f` gets the value where it lies on its page, under the page's lock, if it is
 	 * there in one piece. */
 	template <class F> bool visit_value(const ValueRef &ref, F f)
@@ -105,6 +124,14 @@ public:
 	ConstNodeRecord locate(const char *page, uint32 id) const;
 
 private:
+	struct UnpinnedCode {
+		Buffer buffer;
+		BlockNumber block;
+		const char *bytes; /* null if no buffer is known */
+	};
+
+	void fetch_codes(const uint32 *ids, uint32 count, UnpinnedCode *codes) const;
+	void fetch_next_codes(const UnpinnedCode *codes, uint32 count, uint32 current) const;
 	bool copy_value_of_node(BlockNumber block, const RowId &row);
 	/* Sorts the ids, so that those of a page follow each other, and prefetches what
 	 * scores them. */

@@ -42,6 +42,14 @@ void complete_pending(IndexSearch *search)
 	search->progress.pending_complete = true;
 }
 
+/* Whether rows far beyond the beam are never read. A plain index scan may return them all. */
+bool may_screen(const IndexSearch *search)
+{
+	const ScanWants &wants = search->progress.wants;
+	return wants.rows > 0 && wants.iteration == IterativeScan::kOff && hnsw_oversampling == 1 &&
+		   has_fine_codes(*search->reader.handle, search->query.core);
+}
+
 bool search_layer_from(void *state, const uint32 *entries, uint32 count)
 {
 	auto *search = static_cast<IndexSearch *>(state);
@@ -57,6 +65,10 @@ bool search_layer_from(void *state, const uint32 *entries, uint32 count)
 				 [&](uint32 id, const NodeHeader &header, float distance, const void *value) {
 					 arrived = true;
 					 collect(id, header, distance, value);
+					 if (search->progress.screens && !search->found.rows.empty()) {
+						 const FoundRow &row = search->found.rows.back();
+						 search->layer.screen_margin = Max(search->layer.screen_margin, (row.distance - row.bound) / 2);
+					 }
 				 });
 	return arrived;
 }
@@ -93,18 +105,30 @@ bool blur_unordered_beam(IndexSearch *search, std::span<FoundRow> rows)
 	return measure_tight_group({near->distance, search->layer.beam.threshold(), error}, &search->query.core.estimator);
 }
 
+/* If most nodes in the beam have lost their rows, the nearest rows may lie far beyond it. */
+bool is_beam_mostly_dead(const Beam &beam, std::span<const FoundRow> rows)
+{
+	return std::ranges::count_if(rows, [&](const FoundRow &row) { return row.distance <= beam.threshold(); }) <
+		   beam.size() / 2;
+}
+
 void search_beam(IndexSearch *search, const MetaPage &meta)
 {
-	prepare_beam(search, meta, search->progress.wants.ef);
+	ScanProgress &progress = search->progress;
+	prepare_beam(search, meta, progress.wants.ef);
 	FoundRows &found = search->found;
 	const uint32 rows = found.rows.size(), met = found.met.size();
+	progress.screens = may_screen(search);
 	search_from_top(search->reader, search->query, search->layer, meta.state.entry_point, search_layer_from, search);
-	if (!blur_unordered_beam(search, {found.rows.begin() + rows, found.rows.end()}))
+	const std::span<FoundRow> added = {found.rows.begin() + rows, found.rows.end()};
+	if (blur_unordered_beam(search, added))
+		progress.widening = kTightGroupWidening;
+	else if (!progress.screens || !is_beam_mostly_dead(search->layer.beam, added))
 		return;
 	found.rows.resize(rows);
 	found.met.resize(met);
-	search->progress.tuples_visited = 0;
-	search->progress.widening = kTightGroupWidening;
+	progress.tuples_visited = 0;
+	progress.screens = false;
 	search_from_top(search->reader, search->query, search->layer, meta.state.entry_point, search_layer_from, search);
 }
 

@@ -22,6 +22,7 @@ struct ScanProgress {
 	uint64 returned, returnable; /* rows; the latter before the search goes on */
 	uint64 tuples_visited;
 	uint32 widening = 1; /* of the beam on pages */
+	bool screens;        /* that beam passes over far nodes (LayerSearch::screen_margin) */
 	/* Rows beyond it wait for the next round in the copy. */
 	float horizon = std::numeric_limits<float>::infinity();
 	/* Of the row returned last; the caller's to set. */
