@@ -91,9 +91,27 @@ DROP INDEX long_v;
 CREATE INDEX long_v ON long USING hnsw (v vector_cosine_ops) WITH (exact = heap);
 CREATE INDEX ON long (id);
 ANALYZE long;
-SELECT cmp_ok(vectors_read('id <= 100'), '>=', 100::bigint, 'without a copy, a selective filter reads all its vectors');
+SELECT cmp_ok(vectors_read('id <= 100'), '>=', 100::bigint, 'without a copy, a selective filter reads all its vectors at first');
+SELECT cmp_ok(min(vectors_read('id <= 100')), '<=', 50::bigint, 'and later only those that can win') FROM generate_series(1, 5);
+REINDEX INDEX long_v;
 DO $$ BEGIN PERFORM hnsw_prewarm('long_v'); END $$;
 SELECT cmp_ok(vectors_read('id <= 100'), '<=', 50::bigint, 'with a lean copy, only those that can win');
+
+-- A session's hints grow stale: TRUNCATE keeps the file of a table that is as new as this.
+DROP INDEX long_v;
+CREATE INDEX long_v ON long USING hnsw (v vector_cosine_ops) WITH (copy = off);
+CREATE TABLE long_source AS TABLE long;
+CREATE FUNCTION wrong_results() RETURNS bigint LANGUAGE sql AS $$
+	SELECT count(*) FROM long_source q WHERE q.id BETWEEN 1001 AND 1020
+		AND ARRAY(SELECT id FROM long WHERE id <= 100 ORDER BY v <=> q.v LIMIT 10)
+		<> ARRAY(SELECT id FROM long WHERE id <= 100 ORDER BY (v <=> q.v) + 0 * id LIMIT 10) $$;
+SELECT is(wrong_results(), 0::bigint, 'a filter is exact while the nodes of rows are learned');
+SELECT cmp_ok(vectors_read('id <= 100'), '<=', 4::bigint, 'and then reads only near ties');
+TRUNCATE long;
+INSERT INTO long SELECT * FROM long_source WHERE id <= 900 ORDER BY id DESC;
+DO $$ BEGIN PERFORM hnsw_merge('long_v'); END $$;
+UPDATE long SET v = v * v WHERE id <= 10;
+SELECT is(wrong_results(), 0::bigint, 'also when other rows have their addresses, or are pending');
 
 -- Near copies, built and merged beside a packed copy that cannot tell them apart.
 CREATE TABLE frame_source AS SELECT i AS id, ARRAY(SELECT sin(i % 5 * j * j + j)
@@ -136,13 +154,21 @@ END $$;
 SELECT finds('within a tight group', 'noise(-(i % 3), 1) + noise(i, 0.15)', 'noise(-(i % 3), 1) + noise(i + 5000, 0.15)',
 	'SELECT id FROM kin ORDER BY %s LIMIT 10', 0.9);
 SELECT finds('beside a tight group', 'noise(-(i % 3), 1) + noise(i, 0.03)', 'noise(-(i % 3), 1) + noise(i + 5000, 0.7)',
-	'SELECT id FROM kin ORDER BY %s LIMIT 10', 0.88);
+	'SELECT id FROM kin ORDER BY %s LIMIT 10', 0.95);
 SET vecext.filter_strategy = lazy;
 SELECT finds('matches in another group', 'noise(-(i % 3), 1) + noise(i, 0.02)', 'noise(-1, 1) + noise(i + 5000, 0.02)',
 	'SELECT id FROM kin WHERE id %% 3 = 0 ORDER BY %s LIMIT 10', 0.8);
 SELECT finds('an equal vector', own, own, 'SELECT id FROM kin WHERE %1$s <= 1e-6 ORDER BY %1$s LIMIT 1', 1)
 FROM text('noise(-(i % 20), 1 + i % 7) + noise(i, 0.5 * (1 + i % 7))') AS own;
 RESET vecext.filter_strategy;
+
+-- Near copies get equal estimates, so an inline index can discard one twice.
+CREATE TABLE twins AS SELECT i AS id, (noise(200000 + i % 3, 1) + noise(i, 0.0005))::vector(256) AS v FROM generate_series(1, 900) i;
+CREATE INDEX ON twins USING hnsw (v vector_ip_ops) WITH (layout = inline);
+SET vecext.enable_filtered_scan = off;
+SET hnsw.iterative_scan = relaxed_order;
+SELECT is(count(DISTINCT (q.id, found.id)), 40 * 900::bigint, 'an iterative scan returns each row once')
+FROM twins q, LATERAL (SELECT id FROM twins ORDER BY v <#> q.v LIMIT 900) found WHERE q.id <= 40;
 
 CREATE TABLE single (v vector(256));
 CREATE INDEX single_v ON single USING hnsw (v vector_l2_ops);

@@ -159,6 +159,11 @@ at_least "$(kept_after "SELECT hnsw_check('large_v')")" 0.95 "nor hnsw_check"
 sql "DELETE FROM large WHERE id % 20 = 0"
 at_least "$(kept_after "VACUUM large")" 0.95 "nor VACUUM"
 is "$(sql "SELECT count(*) FROM hnsw_check('large_v') WHERE level = 'error'")" 0 "which leaves a sound index"
+sql "CREATE TABLE wide AS SELECT any_vector(1100)::vector(1100) AS v FROM generate_series(1, 4000);
+	CREATE INDEX wide_v ON wide USING hnsw (v vector_l2_ops) WITH (layout = compact, m = 4, ef_construction = 8)"
+at_least "$(kept_after "SET hnsw.debug_build_copy = on; SELECT FROM wide ORDER BY v <-> (SELECT any_vector(1100)) LIMIT 1")" 0.95 \
+	"the build of a packed copy evicts no searched pages"
+sql "DROP TABLE wide"
 
 # ---- the operator's limit ----
 

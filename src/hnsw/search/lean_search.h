@@ -14,7 +14,7 @@ namespace vecext::hnsw {
  * Call it with IndexReader::context current, after prepare_node_codes(). */
 GraphWay search_lean_copy(IndexSearch *search, const SharedCopy &copy);
 
-/* Gives rows, whose nodes the copy has named, the likely bounds of these nodes' codes. A row that its node does not
+/* Gives rows, whose nodes the copy or a hint has named, the likely bounds of these nodes' codes. A row that its node does not
  * have stays without one. Call it as search_lean_copy(). */
 void bound_by_codes(IndexSearch *search, std::span<const RowId> rows, packed::RowBound *bounds);
 

@@ -2,6 +2,7 @@
  * bounded_search.cpp: see bounded_search.h.
  */
 #include <algorithm>
+#include <cmath>
 
 #include "search/run/bounded_search.h"
 
@@ -9,11 +10,13 @@ extern "C" {
 #include "access/heaptoast.h"
 }
 
+#include "hnsw/copy/build.h"
 #include "hnsw/search/cosine_query.h"
 #include "hnsw/search/exhaustive.h"
 #include "hnsw/search/lean_search.h"
 #include "hnsw/search/query_arena.h"
 #include "hnsw/search/result_pages.h"
+#include "hnsw/search/row_nodes.h"
 #include "search/run/best_rows.h"
 #include "search/run/row_check.h"
 
@@ -37,9 +40,7 @@ constexpr auto is_read_later = [](const BoundedMember &a, const BoundedMember &b
 	return hnsw::row_key(a.row) > hnsw::row_key(b.row);
 };
 
-/* False if the copy was dropped meanwhile. */
-bool bound_members(hnsw::IndexSearch *index, const hnsw::SharedCopy &copy, const packed::Query &query,
-				   const MemberRows &members, BoundedMember *bounded)
+template <class BoundRows> void bound_members(const MemberRows &members, BoundedMember *bounded, BoundRows bound_rows)
 {
 	constexpr uint32 kAtOnce = 1024;
 	const uint32 count = members.offsets.size();
@@ -54,13 +55,45 @@ bool bound_members(hnsw::IndexSearch *index, const hnsw::SharedCopy &copy, const
 		hnsw::RowId rows[kAtOnce];
 		packed::RowBound bounds[kAtOnce];
 		std::transform(bounded + first, bounded + first + size, rows, [](const BoundedMember &m) { return m.row; });
-		packed::bound_rows(copy.graph, query, {rows, size}, bounds);
-		if (copy.graph.shape.lean)
-			hnsw::bound_by_codes(index, {rows, size}, bounds);
+		bound_rows(std::span<const hnsw::RowId>(rows, size), bounds);
 		for (uint32 i = 0; i < size; i++)
 			bounded[first + i].bound = bounds[i];
 	}
-	return copy.ref.is_current();
+}
+
+/* False unless the copy is of the expected kind, and lasts. */
+bool bound_in_copy(hnsw::IndexSearch *index, hnsw::GraphWay way, const MemberRows &members, BoundedMember *bounded)
+{
+	const hnsw::OpenCopy open = hnsw::open_copy(index->reader.index, *index->reader.handle, true);
+	packed::Query query = {};
+	if (open.way != way ||
+		!query.prepare(hnsw::query_arena(index->reader.context), open.copy->graph, index->reader.handle->space,
+					   index->query.core.value, index->query.projection))
+		return false;
+	bound_members(members, bounded, [&](std::span<const hnsw::RowId> rows, packed::RowBound *bounds) {
+		packed::bound_rows(open.copy->graph, query, rows, bounds);
+		if (way == hnsw::GraphWay::kLeanCopy)
+			hnsw::bound_by_codes(index, rows, bounds);
+	});
+	return open.copy->ref.is_current();
+}
+
+/* False while most members are unknown. They are read faster in the order of the table. */
+bool bound_by_hints(hnsw::IndexSearch *index, const hnsw::MetaPage &meta, const MemberRows &members,
+					BoundedMember *bounded)
+{
+	hnsw::RowNodes *hints = hnsw::open_row_nodes(index->reader.index, hnsw::estimated_nodes(index->reader.index, meta));
+	if (hints == nullptr)
+		return false;
+	bound_members(members, bounded, [&](std::span<const hnsw::RowId> rows, packed::RowBound *bounds) {
+		hnsw::find_row_nodes(*hints, meta.format, rows, bounds);
+		hnsw::bound_by_codes(index, rows, bounds);
+	});
+	const uint32 count = members.offsets.size();
+	const uint32 unknown = std::count_if(bounded, bounded + count,
+										 [](const BoundedMember &member) { return std::isinf(member.bound.least); });
+	hnsw::learn_row_nodes(*hints, index->reader, unknown);
+	return unknown <= count / 2;
 }
 
 /* Takes the next `count` members off the heap, and asks for their memory. They then follow its end. */
@@ -129,11 +162,19 @@ bool index_has_order(const SearchPlan &plan, const ScanQuery &query, const hnsw:
 		   !needs_zero_vectors(plan, query, batch) && hnsw::orders_by_index_values(plan.index->reader);
 }
 
-/* With a lean copy the bounds are only likely ones, so they must not serve where exactness was asked for. */
+/* The bounds of codes are only likely ones, so they must not serve where exactness was asked for. */
 bool trusts_codes(const hnsw::MetaPage &meta, const Batch &batch)
 {
-	return batch.way == hnsw::GraphWay::kLeanCopy && !batch.coverage.exact_only && !is_forced(batch.situation) &&
-		   meta.state.centre_version > 0 && static_cast<QuantizerKind>(meta.codes.kind) == QuantizerKind::kRabitq;
+	return !batch.coverage.exact_only && !is_forced(batch.situation) && meta.state.centre_version > 0 &&
+		   static_cast<QuantizerKind>(meta.codes.kind) == QuantizerKind::kRabitq;
+}
+
+/* A node's page costs less than a value in TOAST, but no less than one in its row. */
+bool hints_pay(const SearchPlan &plan, const ScanQuery &query)
+{
+	const hnsw::IndexReader &reader = plan.index->reader;
+	return query.spec.ordered && reader.handle->compact() && hnsw::copy_serves(reader) &&
+		   reader.handle->value_bytes(nullptr) > TOAST_TUPLE_THRESHOLD;
 }
 
 /* The table is slower if its vectors lie in TOAST, or if other columns make it larger. */
@@ -174,7 +215,8 @@ bool search_by_bounds(const SearchPlan &plan, const ScanQuery &query, const hnsw
 					  const MemberRows &members, uint32 sought, Batch &batch, FilteredCounters &counters)
 {
 	uint32 count = members.offsets.size();
-	const bool by_codes = trusts_codes(meta, batch);
+	const bool in_copy = batch.situation.has_copy || batch.way == hnsw::GraphWay::kLeanCopy;
+	const bool by_codes = !batch.situation.has_copy && (in_copy || hints_pay(plan, query)) && trusts_codes(meta, batch);
 	if (!(batch.situation.has_copy || by_codes) || batch.coverage.odd_query != 0 || query.by_operator != nullptr ||
 		members.lossy_pages > 0 || count < kLeastMembersPerSought * sought || needs_zero_vectors(plan, query, batch))
 		return false;
@@ -182,17 +224,15 @@ bool search_by_bounds(const SearchPlan &plan, const ScanQuery &query, const hnsw
 	hnsw::prepare_for_copy(index, meta, query.value, query.is_null);
 	if (by_codes)
 		hnsw::prepare_node_codes(index->reader, index->query, meta);
-	const hnsw::OpenCopy open = hnsw::open_copy(index->reader.index, *index->reader.handle, true);
-	const Arena arena = hnsw::query_arena(index->reader.context);
-	auto *waiting = arena.allocate<BoundedMember>(count);
-	packed::Query packed_query = {};
-	if (open.way != (by_codes ? hnsw::GraphWay::kLeanCopy : hnsw::GraphWay::kCopy) ||
-		!packed_query.prepare(arena, open.copy->graph, index->reader.handle->space, index->query.core.value,
-							  index->query.projection) ||
-		!bound_members(index, *open.copy, packed_query, members, waiting))
+	auto *waiting = hnsw::query_arena(index->reader.context).allocate<BoundedMember>(count);
+	const hnsw::GraphWay way = by_codes ? hnsw::GraphWay::kLeanCopy : hnsw::GraphWay::kCopy;
+	if (!(in_copy ? bound_in_copy(index, way, members, waiting) : bound_by_hints(index, meta, members, waiting)))
 		return false;
 	counters.codes += count;
-	batch.way = open.way;
+	if (in_copy)
+		batch.way = way;
+	else
+		counters.nodes_visited += count; /* these count towards building a copy */
 
 	const auto is_beyond_range = [&](const BoundedMember &member) { return member.bound.least > batch.coverage.range; };
 	count = std::remove_if(waiting, waiting + count, is_beyond_range) - waiting;

@@ -3,7 +3,8 @@
  *
  * The copy gives a lower bound of each member's distance without touching the table. Members are read
  * in the order of their bounds until no other can be among the nearest, so the result stays exact.
- * A lean copy only names the members' nodes, whose codes give likely bounds.
+ * A lean copy only names the members' nodes, whose codes give likely bounds. So do the hints of
+ * hnsw/search/row_nodes.h where there is no copy.
  * Members that the copy does not know, such as pending rows and NULLs, are always read.
  *
  * Call it with the index search's context current.
