@@ -1,14 +1,14 @@
-"""Measures builds and searches beside pgvector, for `bench/run pgvector-SET`.
+"""Measures builds, searches and inserts beside pgvector, for `bench/run pgvector-SET`.
 
 Prints the records of bench/report/records.h. All times are CPU times, so the machine need not be idle.
 """
 
 import argparse
 from collections.abc import Mapping
-from pathlib import Path
 
-from matrices import Matrix, normalized, read_matrix
-from systems import ONE_INS, Postgres, Request
+from arguments import read_arguments
+from matrices import Matrix
+from systems import ONE_INS, Postgres, Request, encode
 from turns import RECALLS, Turns, cost_at
 
 from bench.report.records import record, say
@@ -16,6 +16,7 @@ from bench.report.records import record, say
 OURS, PAGES, PGVECTOR, SORT = "vecext", "pages", "pgvector", "pgvector, sort"
 SMALL_LAYOUT = "layout = compact, exact = heap"
 FILTERED_QUERIES = 250  # the slower of pgvector's two plans takes long
+INSERTED_ROWS, INSERT_TURNS = 4000, 4
 
 
 def build(name: str, system: Postgres, options: str, label: str = "") -> None:
@@ -37,6 +38,20 @@ def compare(turns: Turns, systems: Mapping[str, Postgres], wanted: float, label:
             record(name, f"{label}ef {ef}: CPU per query", point.microseconds, "us")
         if (cost := cost_at(curve, wanted)) is not None:
             record(name, f"{label}CPU per query at recall {wanted}", cost, "us")
+
+
+def insert(ours: Postgres, theirs: Postgres, base: Matrix) -> None:
+    """Copies in points between two rows. The session merges them itself, so that this time counts."""
+    say("inserting")
+    rows = (0.7 * base[:INSERTED_ROWS] + 0.3 * base[::-1][:INSERTED_ROWS]).astype(base.dtype)
+    systems = {OURS: ours, PGVECTOR: theirs}
+    before = {name: system.cpu_seconds() for name, system in systems.items()}
+    for turn in range(INSERT_TURNS):
+        for system in systems.values():
+            system.copy(map(encode, rows[turn::INSERT_TURNS]))
+        ours.run("SELECT hnsw_merge('nearest')")
+    for name, system in systems.items():
+        record(name, "insert and merge: CPU per row", (system.cpu_seconds() - before[name]) / len(rows) * 1e6, "us")
 
 
 def measure(base: Matrix, queries: Matrix, options: argparse.Namespace) -> None:
@@ -61,23 +76,12 @@ def measure(base: Matrix, queries: Matrix, options: argparse.Namespace) -> None:
     theirs.run("RESET hnsw.iterative_scan")
     build(OURS, ours, f"{options.graph}, {SMALL_LAYOUT}", "small layout, ")
     compare(turns, {OURS: ours, PGVECTOR: theirs}, min(RECALLS), "small layout, ")
+    ours.build(f"{options.graph}, pending_limit = {INSERTED_ROWS}")
+    ours.run("SELECT hnsw_prewarm('nearest')")
+    insert(ours, theirs, base)
     for system in (ours, theirs):
         system.run("DROP TABLE items")
 
 
-def main() -> None:
-    parser = argparse.ArgumentParser(description=__doc__)
-    for option in ("--base", "--queries"):
-        parser.add_argument(option, type=Path, required=True)
-    for option in ("--metric", "--graph", "--server"):
-        parser.add_argument(option, required=True)
-    parser.add_argument("--rounds", type=int, required=True)
-    options = parser.parse_args()
-    base, queries = read_matrix(options.base), read_matrix(options.queries)
-    if options.metric == "cosine":  # the ground truth is by Euclidean distance
-        base, queries = normalized(base), normalized(queries)
-    measure(base, queries, options)
-
-
 if __name__ == "__main__":
-    main()
+    measure(*read_arguments(__doc__, {"graph": str, "server": str}))

@@ -6,9 +6,9 @@ Prints the records of bench/report/records.h. All work runs in one backend, whos
 import argparse
 from collections.abc import Callable, Mapping
 from functools import partial
-from pathlib import Path
 
-from matrices import Matrix, normalized, read_matrix
+from arguments import read_arguments
+from matrices import Matrix
 from systems import ONE_INS, Postgres, Request, encode
 from turns import Turns
 
@@ -85,19 +85,5 @@ def measure(base: Matrix, queries: Matrix, options: argparse.Namespace) -> None:
     search(turns, systems, "afterwards")
 
 
-def main() -> None:
-    parser = argparse.ArgumentParser(description=__doc__)
-    for option in ("--base", "--queries"):
-        parser.add_argument(option, type=Path, required=True)
-    for option in ("--metric", "--index", "--before"):
-        parser.add_argument(option, required=True)
-    parser.add_argument("--rounds", type=int, required=True)
-    options = parser.parse_args()
-    base, queries = read_matrix(options.base), read_matrix(options.queries)
-    if options.metric == "cosine":  # the ground truth is by Euclidean distance
-        base, queries = normalized(base), normalized(queries)
-    measure(base, queries, options)
-
-
 if __name__ == "__main__":
-    main()
+    measure(*read_arguments(__doc__, {"index": str, "before": str}))

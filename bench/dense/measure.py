@@ -3,7 +3,6 @@
 Prints the records of bench/report/records.h.
 """
 
-import argparse
 import os
 import statistics
 import tempfile
@@ -12,7 +11,8 @@ from collections.abc import Mapping
 from contextlib import closing
 from pathlib import Path
 
-from matrices import Matrix, normalized, read_matrix
+from arguments import OptionTypes, read_arguments
+from matrices import Matrix
 from systems import ONE_INS, Core, Floor, Postgres, Qdrant, Request, SymphonyQG, encode
 from turns import RECALLS, Point, System, Turns, cost_at
 
@@ -122,19 +122,11 @@ class Run(Turns):
 
 
 def main() -> None:
-    parser = argparse.ArgumentParser(description=__doc__)
-    for option in ("--base", "--queries", "--core"):
-        parser.add_argument(option, type=Path, required=True)
-    for option in ("--metric", "--with", "--peers", "--reuse-peer"):
-        parser.add_argument(option, required=True)
-    for option in ("--rounds", "--m", "--ef-construction", "--threads"):
-        parser.add_argument(option, type=int, required=True)
-    options = parser.parse_args()
-    base, queries = read_matrix(options.base), read_matrix(options.queries)
-    if options.metric == "cosine":  # then the peers' Euclidean distance gives the same order
-        base, queries = normalized(base), normalized(queries)
+    peers: OptionTypes = {"core": Path, "peers": str, "reuse-peer": str}
+    graph: OptionTypes = {"with": str, "m": int, "ef-construction": int, "threads": int}
+    base, queries, options = read_arguments(__doc__, peers | graph)
     if len(base) <= 2 * WRITTEN_ROWS:
-        parser.error(f"the set needs more than {2 * WRITTEN_ROWS} rows")
+        raise SystemExit(f"the set needs more than {2 * WRITTEN_ROWS} rows")
     if options.peers == "auto":
         options.peers = "core symphonyqg" + (" qdrant compact" if len(base) <= MOST_ROWS_FOR_ALL else "")
 

@@ -1,7 +1,7 @@
 # shellcheck shell=bash
 # dense.sh: dense searches in turns with other systems. Of the SQL scenarios, only these use the packed copy.
 
-## pgvector-SET      CPU time of builds, searches and filtered searches beside pgvector
+## pgvector-SET      CPU time of builds, searches, filtered searches and inserts beside pgvector
 ## pgvector-text384  the same on 50,000 real embeddings
 scenario_pgvector() {
 	has_pgvector || fail "pgvector-SET needs pgvector (PGVECTOR or PGVECTOR_SERVER), and at most 2,000 dimensions"
