@@ -145,7 +145,7 @@ IndexShape shape_of(PlannerInfo *root, const IndexOptInfo *info)
 		.neighbours = static_cast<double>(format.slots[0]),
 		.m = std::max<double>(format.m, 2),
 		/* An exact search costs no more than sorting the table, which the planner underestimates. */
-		.ef = wants.everything && !hnsw_exact_search ? rows : wants.ef,
+		.ef = wants.everything && !searches_exactly(index) ? rows : wants.ef,
 		.examples = 1,
 		.coded = coded,
 	};

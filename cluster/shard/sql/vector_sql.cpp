@@ -401,7 +401,7 @@ std::optional<std::string> scan_index_sql(const VectorColumn &vector)
 {
 	if (vector.varies_in_size() || is_wide(vector.params) || is_cosine_of_integers(vector.params))
 		return std::nullopt;
-	return hnsw_sql(vector) + " WITH (ef_construction = 8, m = 4)";
+	return hnsw_sql(vector) + " WITH (ef_construction = 8, m = 4, exact_search = on)";
 }
 
 std::optional<std::string> index_sql(const VectorColumn &vector,

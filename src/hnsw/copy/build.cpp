@@ -132,7 +132,7 @@ bool is_worth_a_copy(Relation index, const IndexFormat &format, uint64 rows)
 	constexpr uint64 kFewestRows = 1000, kFewestElements = kExtentBytes / sizeof(float);
 	if (rows >= kRowsOfLargeIndex || option_copy(index) == CopyOption::kKeep)
 		return true;
-	if (rows < kFewestRows || (rows * format.dims < kFewestElements && !hnsw_exact_search) ||
+	if (rows < kFewestRows || (rows * format.dims < kFewestElements && !searches_exactly(index)) ||
 		copy_directory() == nullptr)
 		return false;
 	const uint32 now = now_in_seconds();

@@ -168,6 +168,8 @@ void define_reloptions()
 					   ShareUpdateExclusiveLock);
 	add_bool_reloption(both, "normalized", "Whether all vectors have length 1, so that inner products give cosines",
 					   false, ShareUpdateExclusiveLock);
+	add_bool_reloption(both, "exact_search", "Whether all searches are exact, as with hnsw.exact_search", false,
+					   ShareUpdateExclusiveLock);
 	pages::add_placement_option(both);
 	define_code_reloptions(both);
 	add_int_reloption(ivfflat_options_kind, "lists", "Number of inverted lists", kDefaultLists, kMinLists, kMaxLists,
@@ -255,6 +257,7 @@ const relopt_parse_elt option_fields[] = {
 	option_field("binary_query_encoding", RELOPT_TYPE_ENUM, offsetof(HnswOptions, binary_query_encoding)),
 	option_field("copy", RELOPT_TYPE_ENUM, offsetof(HnswOptions, copy)),
 	option_field("normalized", RELOPT_TYPE_BOOL, offsetof(HnswOptions, normalized)),
+	option_field("exact_search", RELOPT_TYPE_BOOL, offsetof(HnswOptions, exact_search)),
 	option_field("lists", RELOPT_TYPE_INT, offsetof(HnswOptions, lists)), /* last: hnsw does not have it */
 };
 
@@ -362,7 +365,8 @@ void announce_reindex()
 		foreach (option, castNode(List, command->def)) {
 			const char *name = lfirst_node(DefElem, option)->defname;
 			if (strcmp(name, "pending_limit") == 0 || strcmp(name, "copy") == 0 || strcmp(name, "lists") == 0 ||
-				strcmp(name, "normalized") == 0 || strcmp(name, pages::kPlacementOption) == 0)
+				strcmp(name, "normalized") == 0 || strcmp(name, "exact_search") == 0 ||
+				strcmp(name, pages::kPlacementOption) == 0)
 				continue;
 			ereport(NOTICE, (errmsg("\"%s\" takes effect when the index is built again", name),
 							 errhint("Use REINDEX INDEX, or REINDEX INDEX CONCURRENTLY.")));
@@ -441,10 +445,16 @@ CopyOption option_copy(Relation index)
 	return options != nullptr ? options->copy : CopyOption::kAuto;
 }
 
+bool searches_exactly(Relation index)
+{
+	const HnswOptions *options = set_options(index);
+	return hnsw_exact_search || (options != nullptr && options->exact_search);
+}
+
 ScanWants scan_wants(Relation index)
 {
 	ScanWants wants = {static_cast<uint32>(hnsw_ef_search), static_cast<IterativeScan>(hnsw_iterative_scan), false};
-	if (hnsw_exact_search)
+	if (searches_exactly(index))
 		return {wants.ef, IterativeScan::kOff, true};
 	if (!is_ivfflat(index))
 		return wants;

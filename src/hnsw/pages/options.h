@@ -59,7 +59,7 @@ struct HnswOptions {
 	BinaryEncodingOption binary_encoding;
 	BinaryQueryOption binary_query_encoding;
 	CopyOption copy;
-	bool normalized;
+	bool normalized, exact_search;
 	int lists;
 };
 
@@ -120,6 +120,9 @@ struct ScanWants {
  * ivfflat.probes (kMostProbed at most), at everything when those are all lists, and
  * always goes on: pgvector's returns far more rows than hnsw.ef_search. */
 ScanWants scan_wants(Relation index);
+
+/* By the setting or by the option of that name. */
+bool searches_exactly(Relation index);
 constexpr uint32 kMostProbed = 10000;
 
 /* Registers reloptions and settings. Called once, from _PG_init. */

@@ -112,7 +112,7 @@ RescoreFrom rescore_from(const IndexReader &reader)
 	const IndexHandle *handle = reader.handle;
 	if (handle->format.rounded()) /* a score by examples has no bound on what rounding changes */
 		return reader.by_examples ? RescoreFrom::kTable : RescoreFrom::kIndex;
-	const auto rescore = hnsw_exact_search ? Rescore::kOn : static_cast<Rescore>(hnsw_rescore);
+	const auto rescore = searches_exactly(reader.index) ? Rescore::kOn : static_cast<Rescore>(hnsw_rescore);
 	const bool rounded = handle->format.narrowed() && rescore == Rescore::kOn;
 	if (rescore == Rescore::kOff || !(handle->compact() || rounded))
 		return RescoreFrom::kNothing;

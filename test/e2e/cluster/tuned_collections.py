@@ -77,6 +77,10 @@ def only_a_scan_brings_an_index(node):
     query = vector(7)
     nearest = sorted(range(POINTS), key=lambda i: round(math.dist(vector(i), query), 6))
     same([hit["id"] for hit in search(node, limit=100)], nearest[:100])
+    in_sql = node.psql(
+        f"SET enable_sort = off; SELECT id FROM qdrant.tuned ORDER BY vector <-> '{query}', id LIMIT 100"
+    )
+    same(list(map(int, in_sql.split())), nearest[:100], "through the view")
     node.patch(C, {"hnsw_config": {"m": 16}})
     same((settled_indexes(node), node.get(C)["indexed_vectors_count"]), (1, POINTS))
     node.patch(C, NO_GRAPH)
