@@ -25,7 +25,7 @@ model::RowsDescription Collection::describe_rows()
 	const StatePtr now = settled_state();
 	model::RowsDescription description;
 	for (const shard::TableColumn &column : shard::table_columns(now->schema, has_shard_keys(*now)))
-		description.columns.push_back({column.name, column.type});
+		description.columns.push_back({column.foreign_name, column.type});
 	try {
 		const model::Deadline soon = std::chrono::steady_clock::now() + std::chrono::seconds(1);
 		if (now->shards.all().size() >= now->stored.placement.size())
@@ -77,9 +77,10 @@ void Collection::write_rows(const model::RowWrites &writes, const model::UpdateP
 	if (writes.kind != rows::Write::kDelete && !now->shards.local().empty())
 		context_.quota->check_growth();
 	std::vector<model::UpdateOperation> operations = checked_rows(*now, writes, until);
+	if (!writes.was_checked)
+		take_writes(*now, operations, until);
 	if (writes.only_checks)
 		return;
-	take_writes(*now, operations, until);
 	const Traffic written = traffic_of(operations);
 	std::optional<model::PointId> refused;
 	bool has_written = false;

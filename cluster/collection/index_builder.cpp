@@ -158,7 +158,8 @@ void IndexBuilder::place()
 	constexpr std::string_view kUnknownOption = "22023";
 	static std::atomic<bool> knows_of_old_library = false;
 	const std::lock_guard lock(placing_);
-	const std::string script = placing_script(host_.state()->stored, context_.settings.most_memory);
+	const std::string script =
+		placing_script(host_.state()->stored, context_.settings.most_memory, context_.settings.sql.is_enabled);
 	is_placed_ = true;
 	if (script.empty())
 		return;
@@ -283,7 +284,8 @@ void IndexBuilder::build_index(Connection &connection, const std::string &suffix
 		done.push_back(next);
 		/* Searches use this index already, and the other shards can take hours. */
 		const std::lock_guard placing(placing_);
-		try_placing(connection, placing_script(host_.state()->stored, context_.settings.most_memory, next->id()));
+		try_placing(connection, placing_script(host_.state()->stored, context_.settings.most_memory,
+											   context_.settings.sql.is_enabled, next->id()));
 	}
 }
 

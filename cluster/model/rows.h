@@ -84,6 +84,7 @@ struct RowWrites {
 	std::vector<RowColumn> columns;
 	std::vector<Row> rows;
 	bool only_checks = false;
+	bool was_checked = false; /* by such a request, which has also paid the rate limit. Only a manager meets one. */
 };
 
 struct RowsDescription {

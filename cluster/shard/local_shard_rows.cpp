@@ -14,10 +14,10 @@ namespace vecext::shard {
 namespace {
 
 /* Each search of the API sets these for itself, so none is left behind. */
-void apply_session_settings(const rows::Settings &settings, bool is_exact, postgres::Connection &connection)
+void apply_session_settings(const rows::Settings &settings, postgres::Connection &connection)
 {
 	if (connection.extension().reads_indexes)
-		connection.set("hnsw.exact_search", is_exact ? "on" : "off");
+		connection.set("hnsw.exact_search", settings.exact_search ? "on" : "off");
 	connection.set("hnsw.iterative_scan", "off");
 	connection.set("hnsw.ef_search", std::to_string(std::clamp(settings.ef_search, kMinEf, kMaxEf)));
 	connection.set("hnsw.rescore", std::string(rows::kRescoreNames[settings.rescore]));
@@ -58,7 +58,7 @@ Rows LocalShard::answer(const ShardSchema &schema, const RowRead &read, model::D
 	try {
 		const postgres::Result result = pool_->run(deadline, [&](postgres::Connection &connection) {
 			if (query.kind == rows::Read::kNearest)
-				apply_session_settings(query.settings, query.settings.exact_search || parts.lacks_graph, connection);
+				apply_session_settings(query.settings, connection);
 			return connection.execute(sql, parameters, deadline);
 		});
 		return counts ? Rows{{}, static_cast<uint64_t>(result.integer(0, 0))} : Rows{rows_of_result(result)};

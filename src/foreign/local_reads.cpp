@@ -75,17 +75,26 @@ int only_source(const Query *query)
 			   : 0;
 }
 
+/* The local query's column of the same name and type, or 0. */
+AttrNumber local_column(const Query *local, const TargetEntry *wanted)
+{
+	ListCell *cell;
+	foreach (cell, local->targetList) {
+		const auto *entry = lfirst_node(TargetEntry, cell);
+		if (!entry->resjunk && !wanted->resjunk && strcmp(entry->resname, wanted->resname) == 0 &&
+			exprType(reinterpret_cast<Node *>(entry->expr)) == exprType(reinterpret_cast<Node *>(wanted->expr)))
+			return entry->resno;
+	}
+	return 0;
+}
+
 bool has_same_columns(const Query *view, const Query *local)
 {
-	if (list_length(view->targetList) != list_length(local->targetList))
-		return false;
-	ListCell *own, *other;
-	forboth(own, view->targetList, other, local->targetList)
-	{
-		const auto *column = reinterpret_cast<const Var *>(lfirst_node(TargetEntry, own)->expr);
-		const auto *entry = lfirst_node(TargetEntry, other);
-		if (!IsA(column, Var) || column->varlevelsup != 0 || column->varno != only_source(view) || entry->resjunk ||
-			column->vartype != exprType(reinterpret_cast<Node *>(entry->expr)))
+	ListCell *cell;
+	foreach (cell, view->targetList) {
+		const auto *column = reinterpret_cast<const Var *>(lfirst_node(TargetEntry, cell)->expr);
+		if (!IsA(column, Var) || column->varlevelsup != 0 || column->varno != only_source(view) ||
+			!local_column(local, lfirst_node(TargetEntry, cell)))
 			return false;
 	}
 	return true;
@@ -153,10 +162,11 @@ void read_instead(Query *view, Query *local)
 	ListCell *cell;
 	foreach (cell, view->targetList) {
 		const auto *column = lfirst_node(TargetEntry, cell);
-		castNode(Var, column->expr)->varattno = castNode(Var, column->expr)->varattnosyn = column->resno;
-		entry->eref->colnames =
-			lappend(entry->eref->colnames, makeString(pstrdup(column->resname ? column->resname : "?column?")));
+		castNode(Var, column->expr)->varattno = castNode(Var, column->expr)->varattnosyn = local_column(local, column);
 	}
+	foreach (cell, local->targetList)
+		if (const auto *column = lfirst_node(TargetEntry, cell); !column->resjunk)
+			entry->eref->colnames = lappend(entry->eref->colnames, makeString(column->resname));
 	lfirst(list_nth_cell(view->rtable, source - 1)) = entry;
 	view->jointree->quals = nullptr;
 	if (const RowMarkClause *mark = get_parse_rowmark(view, source))

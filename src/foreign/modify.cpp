@@ -14,9 +14,11 @@ extern "C" {
 #include "nodes/makefuncs.h"
 #include "optimizer/appendinfo.h"
 #include "parser/parsetree.h"
+#include "utils/builtins.h"
 #include "utils/lsyscache.h"
 }
 
+#include "foreign/options.h"
 #include "foreign/pending_writes.h"
 
 namespace vecext::foreign {
@@ -255,6 +257,11 @@ RowWriter *writer_for_view(Relation view)
 				(errcode(ERRCODE_UNDEFINED_TABLE), errmsg("view \"%s\" has no table in %s", name, kRemoteSchema)));
 	if (pg_class_aclcheck(table, user, ACL_INSERT) != ACLCHECK_OK)
 		aclcheck_error(ACLCHECK_NO_PRIV, OBJECT_FOREIGN_TABLE, name);
+	if (!SpecialColumns(RelationGetDescr(view)).key && get_atttype(table, get_attnum(table, "shard_key")) == JSONBOID)
+		ereport(ERROR, (errcode(ERRCODE_INVALID_PARAMETER_VALUE),
+						errmsg("a point of collection \"%s\" needs a shard key", name),
+						errhint("Insert into %s, which has the column shard_key.",
+								quote_qualified_identifier(kRemoteSchema, name))));
 	return new (palloc(sizeof(RowWriter))) RowWriter(table, user, view, rows::Write::kInsert, nullptr);
 }
 
@@ -296,7 +303,8 @@ VECEXT_FUNCTION(vecext_fdw_insert_remote)
 		MemoryContextSwitchTo(before);
 	}
 	static_cast<RowWriter *>(fcinfo->flinfo->fn_extra)->write(call->tg_trigslot, nullptr);
-	return PointerGetDatum(call->tg_trigtuple);
+	/* PostgreSQL frees its own tuple before the statement ends only if it gets another one back. */
+	return PointerGetDatum(heap_copytuple(call->tg_trigtuple));
 }
 
 } /* namespace vecext::foreign */

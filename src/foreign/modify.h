@@ -9,8 +9,6 @@
 
 namespace vecext::foreign {
 
-inline constexpr char kRemoteSchema[] = "qdrant_remote";
-
 void add_modify_methods(FdwRoutine *routine);
 
 /* Raises 0A000 if the statement has ON CONFLICT on such a view. PostgreSQL would ignore the clause. */

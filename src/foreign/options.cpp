@@ -9,6 +9,7 @@
 
 extern "C" {
 #include "access/reloptions.h"
+#include "access/xlog.h"
 #include "catalog/pg_foreign_server.h"
 #include "catalog/pg_foreign_table.h"
 #include "catalog/pg_user_mapping.h"
@@ -37,7 +38,8 @@ constexpr KnownOption kKnownOptions[] = {
 	{"url", ForeignServerRelationId, false},      {"timeout", ForeignServerRelationId, false},
 	{"socket", ForeignServerRelationId, true},    {"ca_file", ForeignServerRelationId, true},
 	{"cert_file", ForeignServerRelationId, true}, {"key_file", ForeignServerRelationId, true},
-	{"api_key", UserMappingRelationId, false},    {"collection", ForeignTableRelationId, false}};
+	{"home", ForeignServerRelationId, false},     {"api_key", UserMappingRelationId, false},
+	{"collection", ForeignTableRelationId, false}};
 
 const char *option_in(const List *options, std::string_view name)
 {
@@ -119,6 +121,17 @@ Endpoint server_options(const List *options)
 			parse_timeout(option_in(options, "timeout"))};
 }
 
+/* vecextd names the database of its own server. A restored dump must not change the original's collections. */
+void require_home(const ForeignServer *server)
+{
+	const char *home = option_in(server->options, "home");
+	if (home &&
+		strcmp(home, psprintf(INT64_FORMAT "/%u", static_cast<int64>(GetSystemIdentifier()), MyDatabaseId)) != 0)
+		ereport(ERROR, (errcode(ERRCODE_OBJECT_NOT_IN_PREREQUISITE_STATE),
+						errmsg("server \"%s\" was copied from another database", server->servername),
+						errhint("To reach the vecextd of that database, drop the server's option home.")));
+}
+
 bool has_mapping(Oid user, Oid server)
 {
 	return SearchSysCacheExists2(USERMAPPINGUSERSERVER, ObjectIdGetDatum(user), ObjectIdGetDatum(server));
@@ -147,6 +160,7 @@ void assign_consistency(const char *value, void *)
 Endpoint endpoint_of(Oid server, Oid user)
 {
 	const ForeignServer *found = GetForeignServer(server);
+	require_home(found);
 	Endpoint endpoint = server_options(found->options);
 	endpoint.server = server;
 	endpoint.name = found->servername;

@@ -9,6 +9,9 @@
 
 namespace vecext::foreign {
 
+/* Of a peer's views, and of the foreign tables with the same names. */
+inline constexpr char kViewSchema[] = "qdrant", kRemoteSchema[] = "qdrant_remote";
+
 /* How a user reaches a foreign server. Absent options are null. */
 struct Endpoint {
 	Oid server;

@@ -26,6 +26,7 @@ extern "C" {
 #include "search/plan/id_conditions.h"
 #include "search/plan/late_rows.h"
 #include "search/plan/missed_rows.h"
+#include "search/plan/query_level.h"
 #include "search/plan/rows_wanted.h"
 
 namespace vecext::foreign {
@@ -122,15 +123,20 @@ struct SplitConditions {
 			if (condition->pseudoconstant)
 				continue;
 			Expr *clause = search::as_id_list(root, condition->clause);
-			List *&side = restriction_is_securely_promotable(condition, rel) && trees.add(clause) ? sent : local;
-			side = lappend(side, clause);
+			if (restriction_is_securely_promotable(condition, rel) && trees.add(clause)) {
+				sent = lappend(sent, clause);
+				continue;
+			}
+			local = lappend(local, condition);
+			trees.keep_what_may_fail();
 		}
 	}
 
 	TreeWriter trees;
 	bool has_order;
 	size_t order_bytes;
-	List *sent = NIL, *local = NIL;
+	List *sent = NIL;  /* expressions */
+	List *local = NIL; /* RestrictInfos */
 };
 
 bool is_id(const RelOptInfo *rel, const void *expression)
@@ -215,6 +221,18 @@ void add_lookup_paths(PlannerInfo *root, RelOptInfo *rel)
 	}
 }
 
+/* The shards compute an order also for rows that a local condition rejects. Its error could even show a row that
+ * a policy hides. */
+bool suits_any_row(PlannerInfo *root, RelOptInfo *rel, Expr *order)
+{
+	if (search::hides_rows(root))
+		return IsA(order, OpExpr) && IsA(linitial(castNode(OpExpr, order)->args), Var) &&
+			   !bms_overlap(rel->relids, pull_varnos(root, static_cast<Node *>(llast(castNode(OpExpr, order)->args))));
+	TreeWriter trial(root, rel, remote_of(rel).columns);
+	trial.keep_what_may_fail();
+	return trial.add(order);
+}
+
 /* By the rules of Vector Search, since the shards may use a graph. */
 void add_search_path(PlannerInfo *root, RelOptInfo *rel)
 {
@@ -226,7 +244,7 @@ void add_search_path(PlannerInfo *root, RelOptInfo *rel)
 		search::would_lose_late_rows(root))
 		return;
 	const SplitConditions conditions(root, rel, rel->baserestrictinfo, key);
-	if (!conditions.has_order)
+	if (!conditions.has_order || (conditions.local && !suits_any_row(root, rel, key)))
 		return;
 	ForeignPath *path =
 		new_path(rel, get_baserel_parampathinfo(root, rel, rel->lateral_relids), kSearchCost, kSearchedRowCost);
@@ -244,15 +262,24 @@ void add_table_paths(PlannerInfo *root, RelOptInfo *rel, Oid)
 	add_search_path(root, rel);
 }
 
-/* Null unless count(*) is all that the result takes from the rows. */
-Aggref *only_count(const PathTarget *result)
+/* count(*), count(1) or count(id) */
+bool counts_rows(const RelOptInfo *rel, const Aggref *call)
+{
+	if (call->aggfilter || call->aggdistinct || call->aggfnoid != F_COUNT_ANY)
+		return call->aggfnoid == F_COUNT_ && !call->aggfilter;
+	Expr *counted = linitial_node(TargetEntry, call->args)->expr;
+	return is_id(rel, counted) || (IsA(counted, Const) && !castNode(Const, counted)->constisnull);
+}
+
+/* Null unless one such count is all that the result takes from the rows. */
+Aggref *only_count(const RelOptInfo *rel, const PathTarget *result)
 {
 	Aggref *count = nullptr;
 	ListCell *cell;
 	foreach (cell, pull_var_clause(reinterpret_cast<Node *>(result->exprs),
 								   PVC_INCLUDE_AGGREGATES | PVC_RECURSE_WINDOWFUNCS | PVC_INCLUDE_PLACEHOLDERS)) {
-		count = static_cast<Aggref *>(lfirst(cell));
-		if (!IsA(count, Aggref) || count->aggfnoid != F_COUNT_ || count->aggfilter)
+		count = count ? count : static_cast<Aggref *>(lfirst(cell));
+		if (!IsA(count, Aggref) || !equal(count, lfirst(cell)) || !counts_rows(rel, count))
 			return nullptr;
 	}
 	return count;
@@ -265,7 +292,7 @@ void add_count_path(PlannerInfo *root, UpperRelationKind stage, RelOptInfo *inpu
 		IS_DUMMY_REL(input) || remote_of(input).has_local_conditions || root->hasPseudoConstantQuals ||
 		root->hasHavingQual || query->groupClause || query->groupingSets)
 		return;
-	if (Aggref *count = only_count(output->reltarget)) {
+	if (Aggref *count = only_count(input, output->reltarget)) {
 		ForeignPath *path = new_path(output, nullptr, kRequestCost / 2, 0);
 		path->fdw_private = list_make2(input, count);
 		add_path(output, &path->path);
@@ -349,6 +376,7 @@ Const *request_tail(const RelOptInfo *rel, const SplitConditions &conditions, co
 	return bytes_constant(out.bytes());
 }
 
+/* The conditions keep their written order, as when the path was made. */
 ForeignScan *make_plan(PlannerInfo *root, RelOptInfo *planned, Oid, ForeignPath *path, List *result, List *clauses,
 					   Plan *outer)
 {
@@ -356,7 +384,11 @@ ForeignScan *make_plan(PlannerInfo *root, RelOptInfo *planned, Oid, ForeignPath 
 	auto *rel = counts ? static_cast<RelOptInfo *>(linitial(path->fdw_private)) : planned;
 	Expr *extra = path->fdw_private ? static_cast<Expr *>(lsecond(path->fdw_private)) : nullptr;
 	Expr *order = counts ? nullptr : extra;
-	const SplitConditions conditions(root, rel, counts ? rel->baserestrictinfo : clauses, order);
+	const SplitConditions conditions(root, rel,
+									 path->path.param_info
+										 ? list_concat_copy(path->path.param_info->ppi_clauses, rel->baserestrictinfo)
+										 : rel->baserestrictinfo,
+									 order);
 
 	ScanPlan plan{};
 	plan.kind = counts ? rows::Read::kCount : order ? rows::Read::kNearest : rows::Read::kScan;
@@ -370,14 +402,18 @@ ForeignScan *make_plan(PlannerInfo *root, RelOptInfo *planned, Oid, ForeignPath 
 	plan.conditions = list_length(conditions.sent);
 	List *expressions = list_concat(list_concat_copy(conditions.trees.values(), limits), conditions.sent);
 
+	List *local = NIL; /* in the planner's order, which puts policies first */
+	ListCell *cell;
+	foreach (cell, clauses)
+		if (list_member_ptr(conditions.local, lfirst(cell)))
+			local = lappend(local, lfirst_node(RestrictInfo, cell)->clause);
 	bool is_plain = true;
-	List *columns = counts ? NIL : needed_columns(rel, conditions.local, &is_plain);
+	List *columns = counts ? NIL : needed_columns(rel, local, &is_plain);
 	List *kept = list_make3(bytes_constant({reinterpret_cast<char *>(&plan), sizeof(plan)}),
 							request_tail(rel, conditions, plan), columns);
 	List *tuple = extra && is_plain && !path->path.param_info ? columns_and(rel, extra) : NIL;
-	return make_foreignscan(result, conditions.local, counts ? 0 : rel->relid,
-							order ? lappend(expressions, order) : expressions, kept, tuple,
-							is_plain ? NIL : conditions.sent, outer);
+	return make_foreignscan(result, local, counts ? 0 : rel->relid, order ? lappend(expressions, order) : expressions,
+							kept, tuple, is_plain ? NIL : conditions.sent, outer);
 }
 
 RowMarkType refuse_row_locks(RangeTblEntry *entry, LockClauseStrength strength)

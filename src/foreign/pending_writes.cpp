@@ -6,9 +6,14 @@
 #include "foreign/pending_writes.h"
 
 extern "C" {
+#include "access/relation.h"
 #include "access/xact.h"
+#include "catalog/namespace.h"
 #include "catalog/pg_type.h"
 #include "executor/tuptable.h"
+#include "rewrite/rewriteHandler.h"
+#include "storage/predicate.h"
+#include "utils/lsyscache.h"
 #include "utils/memutils.h"
 #include "utils/resowner.h"
 #include "utils/tuplestore.h"
@@ -89,13 +94,19 @@ template <class Send> void for_each_batch(const Send &send)
 		send(*target, batch.bytes(), is_only);
 }
 
-void send_batch(const WriteTarget &target, std::string_view batch, bool is_dry_run)
+enum class SendPass : uint8_t { kOnly, kDryRun, kChecked };
+
+void send_batch(const WriteTarget &target, std::string_view batch, SendPass pass)
 {
+	const bool is_dry_run = pass == SendPass::kDryRun;
 	MemoryContext memory = AllocSetContextCreate(CurrentMemoryContext, "vecext_fdw batch", ALLOCSET_SMALL_SIZES);
 	MemoryContext before = MemoryContextSwitchTo(memory);
 	const bool had_sent = pending.has_sent;
 	pending.has_sent = !is_dry_run;
-	const char *path = psprintf("%s&dry_run=%s", rows_path(target.remote), is_dry_run ? "true" : "false");
+	const char *path = psprintf("%s%s", rows_path(target.remote),
+								is_dry_run                   ? "&dry_run=true"
+								: pass == SendPass::kChecked ? "&checked=true"
+															 : "");
 	const Reply reply =
 		try_request(target.remote.endpoint, {.method = "PUT", .path = path, .body = batch, .changes = !is_dry_run});
 	if (reply.sqlstate != 0) {
@@ -105,6 +116,34 @@ void send_batch(const WriteTarget &target, std::string_view batch, bool is_dry_r
 	}
 	MemoryContextSwitchTo(before);
 	MemoryContextDelete(memory);
+}
+
+bool has_locked_table(Node *node, void *)
+{
+	if (node && IsA(node, RangeTblEntry))
+		return castNode(RangeTblEntry, node)->relkind == RELKIND_RELATION &&
+			   pg::holds_lock(castNode(RangeTblEntry, node)->relid, RowShareLock);
+	if (node && IsA(node, Query))
+		return pg::walk_query(castNode(Query, node), has_locked_table, nullptr, QTW_EXAMINE_RTES_BEFORE);
+	return node && pg::walk_expression(node, has_locked_table, nullptr);
+}
+
+/* A peer with all shards can lock their rows. vecextd would wait for this transaction, which waits for vecextd. */
+void refuse_own_locks(const WriteTarget &target)
+{
+	const char *name = get_rel_name(target.table);
+	if (!name || get_rel_namespace(target.table) != get_namespace_oid(kRemoteSchema, true))
+		return;
+	const Oid oid = get_relname_relid(name, get_namespace_oid(kViewSchema, true));
+	if (get_rel_relkind(oid) != RELKIND_VIEW)
+		return;
+	Relation view = relation_open(oid, AccessShareLock);
+	if (has_locked_table(reinterpret_cast<Node *>(get_view_query(view)), nullptr))
+		ereport(ERROR,
+				(errcode(ERRCODE_FEATURE_NOT_SUPPORTED),
+				 errmsg("a transaction cannot both lock and write collection \"%s\"", target.remote.collection),
+				 errhint("Leave out FOR UPDATE or LOCK. UPDATE and DELETE notice concurrent changes by themselves.")));
+	relation_close(view, AccessShareLock);
 }
 
 void tell_what_is_written(void *)
@@ -121,11 +160,18 @@ void send_pending()
 						errmsg("the rows for a collection were lost when their temporary file failed")));
 	ErrorContextCallback context = {error_context_stack, tell_what_is_written, nullptr};
 	error_context_stack = &context;
-	for_each_batch(
-		[](const WriteTarget &target, std::string_view batch, bool is_only) { send_batch(target, batch, !is_only); });
+	ListCell *cell;
+	foreach (cell, pending.targets)
+		refuse_own_locks(*static_cast<const WriteTarget *>(lfirst(cell)));
+	/* PostgreSQL would check after the rows are sent, and its 40001 would invite a second try. */
+	PreCommit_CheckForSerializationFailure();
+	for_each_batch([](const WriteTarget &target, std::string_view batch, bool is_only) {
+		send_batch(target, batch, is_only ? SendPass::kOnly : SendPass::kDryRun);
+	});
 	if (!pending.has_sent)
-		for_each_batch(
-			[](const WriteTarget &target, std::string_view batch, bool) { send_batch(target, batch, false); });
+		for_each_batch([](const WriteTarget &target, std::string_view batch, bool) {
+			send_batch(target, batch, SendPass::kChecked);
+		});
 	error_context_stack = context.previous;
 }
 

@@ -28,7 +28,7 @@ namespace vecext::foreign {
 namespace {
 
 constexpr uint64 kGrowth = 4;
-constexpr uint64 kMostSearched = 10'000, kFirstSortedPage = 256;
+constexpr uint64 kMostSearched = 10'000, kFirstSortedPage = 256, kLargestPage = 4096;
 constexpr size_t kPageBytes = 2 << 20, kSearchBytes = 64 << 20;
 
 static_assert(sizeof(ItemPointerData) * 8 == rows::kStampBits);
@@ -280,7 +280,7 @@ private:
 				return false;
 			fetch(rows::Read::kScan);
 			const uint64 fitting = kPageBytes / (pass_->batch.size() / std::max<uint64>(pass_->count, 1) + 1);
-			pass_->limit = std::clamp<uint64>(std::min(kGrowth * pass_->limit, fitting), 1, rows::kMaxLimit);
+			pass_->limit = std::clamp<uint64>(std::min(kGrowth * pass_->limit, fitting), 1, kLargestPage);
 		}
 		return true;
 	}

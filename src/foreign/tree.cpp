@@ -98,6 +98,8 @@ bool TreeWriter::write(Expr *expression, int depth)
 	}
 	case T_FuncExpr:
 		return write_function(castNode(FuncExpr, expression), depth);
+	case T_SubscriptingRef:
+		return write_subscripts(castNode(SubscriptingRef, expression), depth);
 	case T_CoerceViaIO: {
 		const auto *cast = castNode(CoerceViaIO, expression);
 		return type_of(cast->arg) == TEXTOID && is_number_or_boolean(cast->resulttype) &&
@@ -110,6 +112,8 @@ bool TreeWriter::write(Expr *expression, int depth)
 
 bool TreeWriter::write_node(rows::Node kind, const char *name, const List *arguments, int depth)
 {
+	if (!may_fail_ && (kind == rows::Node::kCast || *name == '/' || *name == '%'))
+		return false;
 	out_.number(kind);
 	out_.field(name);
 	out_.number(list_length(arguments));
@@ -133,6 +137,22 @@ bool TreeWriter::write_operator(rows::Node kind, Oid op, Oid collation, const Li
 		return false;
 	return (!OidIsValid(collation) || get_collation_isdeterministic(collation)) &&
 		   write_node(kind, name, arguments, depth);
+}
+
+/* payload['a']['b'] is payload #> '{a,b}'. */
+bool TreeWriter::write_subscripts(const SubscriptingRef *reference, int depth)
+{
+	ListCell *cell;
+	foreach (cell, reference->refupperindexpr)
+		if (type_of(lfirst(cell)) != TEXTOID)
+			return false;
+	ArrayExpr *path = makeNode(ArrayExpr);
+	path->element_typeid = TEXTOID;
+	path->array_typeid = TEXTARRAYOID;
+	path->elements = reference->refupperindexpr;
+	path->location = -1;
+	return reference->refcontainertype == JSONBOID && !reference->refassgnexpr &&
+		   write_node(rows::Node::kOperator, "#>", list_make2(reference->refexpr, path), depth);
 }
 
 /* A cast with a second argument applies a type modifier. */

@@ -17,6 +17,9 @@ public:
 	/* Appends its tree. Changes nothing and returns false if it must be computed here. */
 	bool add(Expr *expression);
 
+	/* From now on, casts and divisions are computed here. A condition that stays here may be meant to guard them. */
+	void keep_what_may_fail() { may_fail_ = false; }
+
 	std::string_view bytes() const { return out_.bytes(); }
 	List *values() const { return values_; }
 
@@ -24,6 +27,7 @@ private:
 	bool write(Expr *expression, int depth);
 	bool write_node(rows::Node kind, const char *name, const List *arguments, int depth);
 	bool write_operator(rows::Node kind, Oid op, Oid collation, const List *arguments, int depth);
+	bool write_subscripts(const SubscriptingRef *reference, int depth);
 	bool write_function(const FuncExpr *call, int depth);
 
 	PlannerInfo *root_;
@@ -32,6 +36,7 @@ private:
 	Message out_;
 	List *values_ = NIL;
 	int nodes_ = 0;
+	bool may_fail_ = true;
 };
 
 } /* namespace vecext::foreign */

@@ -250,6 +250,18 @@ inline Oid writing_user(ResultRelInfo *result, EState *state)
 #endif
 }
 
+/* Whether this session holds a lock on the relation in that mode or a stronger one. */
+inline bool holds_lock(Oid relation, LOCKMODE least)
+{
+	LOCKTAG tag;
+	SET_LOCKTAG_RELATION(tag, MyDatabaseId, relation);
+#if PG_VERSION_NUM >= 170000
+	return LockHeldByMe(&tag, least, true);
+#else
+	return least <= MaxLockMode && (LockHeldByMe(&tag, least) || holds_lock(relation, least + 1));
+#endif
+}
+
 /* Makes the executor check one more privilege on a table of the query. */
 inline void require_privilege([[maybe_unused]] Query *query, RangeTblEntry *table, AclMode privilege)
 {

@@ -54,6 +54,7 @@ Answer write_rows(dispatch::Dispatcher &dispatcher, const Call &call)
 {
 	model::RowWrites writes(call.request.body);
 	writes.only_checks = query_flag(call, "dry_run", false);
+	writes.was_checked = query_flag(call, "checked", false);
 	for (model::RowWrites::Row &row : writes.rows) {
 		rows::Reader values(row.values);
 		for (const model::RowColumn &column : writes.columns)

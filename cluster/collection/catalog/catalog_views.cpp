@@ -129,11 +129,17 @@ DECLARE
 	own text := 'qdrant.' || {name};
 	remote text := 'qdrant_remote.' || {name};
 	is_remote boolean := to_regnamespace('qdrant_remote') IS NOT NULL;
-	had_key boolean := EXISTS (SELECT FROM pg_attribute
+	key_place integer := (SELECT attnum FROM pg_attribute
 		WHERE attrelid = to_regclass(own) AND attnum > 3 AND atttypid = 'jsonb'::regtype);
+	had_key boolean := key_place IS NOT NULL;
 	has_key boolean := is_remote AND (had_key OR {gains_key});
 	names text[] := ARRAY[{names}];
 	types text[] := ARRAY[{types}];
+	shown text := (SELECT string_agg(format('%I AS %I', name, label), ', '
+			ORDER BY CASE WHEN is_key AND had_key THEN key_place - 0.5 ELSE place END)
+		FROM unnest(names, types, ARRAY[{labels}]) WITH ORDINALITY AS c (name, type, label, place),
+			LATERAL (SELECT place > 3 AND type = 'jsonb') AS k (is_key)
+		WHERE has_key OR NOT is_key);
 	change text;
 BEGIN
 	IF is_remote AND {is_unchanged} AND has_key = had_key AND EXISTS (SELECT FROM pg_rewrite r JOIN pg_depend d
@@ -164,6 +170,9 @@ BEGIN
 			WHERE attrelid = remote::regclass AND attnum > 0 AND NOT attisdropped AND attname <> ALL (names)
 		LOOP
 			EXECUTE format('ALTER FOREIGN TABLE %s DROP %I', remote, change);
+		END LOOP;
+		FOR change IN SELECT relowner::regrole FROM pg_class WHERE oid = own::regclass AND pg_get_userbyid(relowner) <> current_user LOOP
+			EXECUTE format('GRANT SELECT, INSERT, UPDATE, DELETE ON %s TO %s', remote, change);
 		END LOOP;
 		EXECUTE format('CREATE TRIGGER vecext_insert INSTEAD OF INSERT ON %s FOR EACH ROW'
 			' EXECUTE FUNCTION qdrant_admin.insert_remote()', own);
@@ -199,7 +208,7 @@ bool has_key_column(const StoredCollection &collection)
 }
 
 /* The view's columns, each written as `pattern`. {0} is the table's column, or `key`. {1} is the view's column, {2} its
- * type, and {3} its name as a constant. */
+ * type. {3} and {4} are its names in the view and in the foreign table, as constants. */
 std::string view_columns(const StoredCollection &collection, const char *pattern, KeyColumn with = KeyColumn::kWithout,
 						 const std::string &key = "")
 {
@@ -208,7 +217,8 @@ std::string view_columns(const StoredCollection &collection, const char *pattern
 	for (const auto &column : shard::table_columns(schema, with == KeyColumn::kIfAny && has_key_column(collection))) {
 		list += list.empty() ? "" : ", ";
 		list += fmt::format(fmt::runtime(pattern), column.stored.empty() ? key : column.stored,
-							quote_identifier(column.name), column.type, quote_literal(column.name));
+							quote_identifier(column.name), column.type, quote_literal(column.name),
+							quote_literal(column.foreign_name));
 	}
 	return list;
 }
@@ -248,17 +258,16 @@ std::string table_array(const StoredCollection &collection, const StagedTables &
 }
 
 /* The condition is always true. It carries the query that src/foreign/local_reads.h reads instead. */
-std::string select_remote_points(const StoredCollection &collection, const StagedTables &staged, KeyColumn with)
+std::string from_remote_points(const StoredCollection &collection, const StagedTables &staged)
 {
 	const std::string table = "qdrant_remote." + view_name(collection);
-	std::string sql =
-		fmt::format("SELECT {} FROM {} AS {}", view_columns(collection, "{1}", with), table, kRemoteAlias);
+	std::string sql = fmt::format(" FROM {} AS {}", table, kRemoteAlias);
 	if (lacks_shards(collection))
 		return sql;
 	return fmt::format("{} WHERE true OR EXISTS ({} WHERE (SELECT qdrant_admin.read_locally({}, "
 					   "qdrant_cluster.why_not_whole({}, {}))))",
-					   sql, select_local_points(collection, staged, with), quote_literal(table), collection.number,
-					   table_array(collection, staged));
+					   sql, select_local_points(collection, staged, KeyColumn::kIfAny), quote_literal(table),
+					   collection.number, table_array(collection, staged));
 }
 
 /* Where shards are missing, a function is the source of the rows. The planner could drop a mere
@@ -320,29 +329,25 @@ StoredCollection without_coming_shard(StoredCollection collection)
 	return collection;
 }
 
-/* The shard key stays the last column, so a new vector takes its place. */
 std::string peer_view_script(const StoredCollection &before, const StoredCollection &after, const StagedTables &staged,
 							 Views stage)
 {
 	using fmt::arg;
 	const bool keeps = keeps_columns(before, after) || !has_whole_view(before);
 	const bool is_same = keeps && before.vectors.size() == after.vectors.size();
-	const std::string query = fmt::format(
-		"CASE WHEN has_key THEN {} WHEN is_remote THEN {} ELSE {} END",
-		has_key_column(after) ? quote_literal(select_remote_points(after, staged, KeyColumn::kIfAny)) : "NULL",
-		quote_literal(select_remote_points(after, staged, KeyColumn::kWithout)),
-		quote_literal(select_all_points(after, staged)));
-	const std::string replacement = replacement_block(
-		"qdrant." + view_name(after), query, fmt::format("{} AND (NOT had_key OR has_key AND {})", keeps, is_same));
-	return do_block(
-		fmt::format(fmt::runtime(kPeerView), arg("name", quote_literal(view_name(after))),
-					arg("collection", quote_literal(after.name)),
-					arg("gains_key", has_key_column(after) && lacks_shards(after) && stage == Views::kFinal),
-					arg("names", view_columns(after, "{3}", KeyColumn::kIfAny)),
-					arg("types", view_columns(after, "'{2}'", KeyColumn::kIfAny)),
-					arg("is_unchanged", is_same && select_remote_points(before, {}, KeyColumn::kWithout) ==
-													   select_remote_points(after, staged, KeyColumn::kWithout)),
-					arg("replacement", replacement)));
+	const std::string remote = from_remote_points(after, staged);
+	const std::string query = fmt::format("CASE WHEN is_remote THEN 'SELECT ' || shown || {} ELSE {} END",
+										  quote_literal(remote), quote_literal(select_all_points(after, staged)));
+	const std::string replacement =
+		replacement_block("qdrant." + view_name(after), query, fmt::format("{} AND (NOT had_key OR has_key)", keeps));
+	return do_block(fmt::format(
+		fmt::runtime(kPeerView), arg("name", quote_literal(view_name(after))),
+		arg("collection", quote_literal(after.name)),
+		arg("gains_key", has_key_column(after) && lacks_shards(after) && stage == Views::kFinal),
+		arg("names", view_columns(after, "{4}", KeyColumn::kIfAny)),
+		arg("labels", view_columns(after, "{3}", KeyColumn::kIfAny)),
+		arg("types", view_columns(after, "'{2}'", KeyColumn::kIfAny)),
+		arg("is_unchanged", is_same && from_remote_points(before, {}) == remote), arg("replacement", replacement)));
 }
 
 } /* namespace */

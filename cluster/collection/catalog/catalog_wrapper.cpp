@@ -21,13 +21,16 @@ namespace {
 constexpr char kOwnServer[] = R"sql(
 SET LOCAL client_min_messages = warning;
 CREATE EXTENSION IF NOT EXISTS vecext_fdw;
-CREATE SERVER IF NOT EXISTS vecextd FOREIGN DATA WRAPPER vecext_fdw OPTIONS (socket {0});
-ALTER SERVER vecextd OPTIONS (SET socket {0}))sql";
+CREATE SERVER IF NOT EXISTS vecextd FOREIGN DATA WRAPPER vecext_fdw OPTIONS (socket {0}, home {1});
+ALTER SERVER vecextd OPTIONS (SET socket {0}, SET home {1}))sql";
+
+constexpr char kHome[] = R"sql(
+SELECT system_identifier || '/' || oid FROM pg_control_system(), pg_database WHERE datname = current_database())sql";
 
 constexpr char kUsableServer[] = R"sql(
 SELECT FROM pg_foreign_server s JOIN pg_foreign_data_wrapper w ON w.oid = srvfdw, pg_options_to_table(srvoptions)
 WHERE (srvname, fdwname) = ('vecextd', 'vecext_fdw') AND has_server_privilege(s.oid, 'USAGE')
-	AND (option_name = 'url' OR (option_name, option_value) = ('socket', {})))sql";
+	AND (option_name = 'url' OR srvoptions @> ARRAY['socket=' || {}, 'home=' || {}]))sql";
 
 /* Anyone may select from them, because qdrant_admin.get() checks the caller's privilege. */
 constexpr char kStateViews[] = R"sql(
@@ -70,6 +73,15 @@ constexpr char kUnusedTables[] = R"sql(
 SELECT oid::regclass FROM pg_class WHERE relkind = 'f' AND (relnamespace = to_regnamespace('qdrant_remote_former')
 	OR relnamespace = to_regnamespace('qdrant_remote') AND relname NOT IN (SELECT view_name FROM qdrant_storage.collections)))sql";
 
+/* An ordinary role may not read the lists of libraries, so this looks at a new session. */
+void warn_unless_preloaded(const std::string &conninfo)
+{
+	postgres::Connection session(conninfo, model::kNoDeadline);
+	if (session.command("SELECT FROM pg_settings WHERE name = 'vecext.read_consistency'").rows() == 0)
+		spdlog::warn("add vecext to session_preload_libraries; otherwise a session's first read of a collection may "
+					 "not use its transaction's snapshot");
+}
+
 } /* namespace */
 
 void Catalog::try_to(const std::string &purpose, const std::string &script)
@@ -89,9 +101,10 @@ bool Catalog::has(const char *kind, const char *name)
 void Catalog::set_up_sql(const SqlAccess &access, bool is_peer)
 {
 	const std::string socket = postgres::quote_literal(access.socket);
-	const auto has_server = [&] { return read(fmt::format(kUsableServer, socket)).rows() > 0; };
+	const std::string home = postgres::quote_literal(access.socket.empty() ? "" : read(kHome).text(0, 0));
+	const auto has_server = [&] { return read(fmt::format(kUsableServer, socket, home)).rows() > 0; };
 	if (access.is_enabled && !access.socket.empty() && !has_server())
-		try_to("set up vecext_fdw", fmt::format(kOwnServer, socket));
+		try_to("set up vecext_fdw", fmt::format(kOwnServer, socket, home));
 	const bool is_on = access.is_enabled && has_server();
 	if (is_on && !has("class", "qdrant_cluster.transfers"))
 		try_to("create the views of qdrant_cluster", fmt::format(kStateViews, kStateViewNames));
@@ -101,6 +114,8 @@ void Catalog::set_up_sql(const SqlAccess &access, bool is_peer)
 		try_to("switch the SQL views",
 			   is_on ? "CREATE SCHEMA qdrant_remote" : "ALTER SCHEMA qdrant_remote RENAME TO qdrant_remote_former");
 	mend_views();
+	if (is_on && is_peer && access.socket.empty())
+		warn_unless_preloaded(pool_->conninfo());
 
 	const postgres::Result unused = read(kUnusedTables);
 	for (int row = 0; row < unused.rows(); row++)

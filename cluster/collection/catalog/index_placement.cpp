@@ -27,10 +27,12 @@ BEGIN
 	FOR wanted IN SELECT c.oid::regclass AS index, setting, value FROM (VALUES {}) AS w (name, setting, value)
 		JOIN pg_class c ON c.oid = to_regclass('qdrant_storage.' || name)
 		WHERE value <> coalesce(
-				(SELECT option_value FROM pg_options_to_table(c.reloptions) WHERE option_name = setting), 'cold')
+				(SELECT option_value FROM pg_options_to_table(c.reloptions) WHERE option_name = setting),
+				CASE setting WHEN 'placement' THEN 'cold' ELSE '' END)
 			AND (setting = 'placement' OR to_regproc('point_id_key') IS NOT NULL) -- the extension has version 0.3.0
 	LOOP
-		EXECUTE format('ALTER INDEX %s SET (%s = %s)', wanted.index, wanted.setting, wanted.value);
+		EXECUTE format(CASE wanted.value WHEN '' THEN 'ALTER INDEX %s RESET (%s)' ELSE 'ALTER INDEX %s SET (%s = %s)' END,
+			wanted.index, wanted.setting, wanted.value);
 	END LOOP;
 END $$)";
 
@@ -92,7 +94,8 @@ bool needs_placing(const StoredCollection &before, const StoredCollection &after
 		   index_placements(before, Memory::kPinned) != index_placements(after, Memory::kPinned);
 }
 
-std::string placing_script(const StoredCollection &stored, Memory most, std::optional<model::ShardId> only)
+std::string placing_script(const StoredCollection &stored, Memory most, bool normalizes,
+						   std::optional<model::ShardId> only)
 {
 	std::string rows;
 	const auto set = [&](const std::string &suffix, const char *setting, std::string_view value) {
@@ -106,7 +109,7 @@ std::string placing_script(const StoredCollection &stored, Memory most, std::opt
 	for (const StoredVector &vector : stored.vectors)
 		if (const model::VectorParams params = vector_column(stored.config, vector).params;
 			params.distance == model::Distance::kCosine && !params.multivector && !shard::is_cosine_of_integers(params))
-			set(vector.column, "normalized", "on");
+			set(vector.column, "normalized", normalizes ? "on" : "");
 	return rows.empty() ? "" : fmt::format(kPlacingScript, rows);
 }
 

@@ -17,9 +17,10 @@ std::map<std::string, model::Memory> index_placements(const StoredCollection &st
 /* Whether a change may leave an index without its placement: it has another one, or was built anew. */
 bool needs_placing(const StoredCollection &before, const StoredCollection &after);
 
-/* Alters those local indexes that have another placement, or lack the option `normalized`. It blocks neither searches nor updates,
+/* Alters those local indexes that have another placement, or another option `normalized`. Version 0.2.0
+ * refuses that option, so it is removed unless `normalizes`. It blocks neither searches nor updates,
  * and gives up on a locked index before PostgreSQL would look for a deadlock. "" if there is no index. */
-std::string placing_script(const StoredCollection &stored, model::Memory most,
+std::string placing_script(const StoredCollection &stored, model::Memory most, bool normalizes,
 						   std::optional<model::ShardId> only = std::nullopt);
 
 } /* namespace vecext::collection */

@@ -148,7 +148,8 @@ public:
 	/* The ring spreads ids evenly, so each shard gives its share of the page and few rows are read twice. */
 	void scan(std::span<const ReadPart> parts)
 	{
-		constexpr uint64_t kLeastShare = 16;
+		constexpr uint64_t kLeastShare = 16, kMostBytes = 8 << 20;
+		uint64_t bytes = 0;
 		const RowCursor start = read_cursor();
 		for (auto first = parts.begin(), last = first; first != parts.end() && !next_; first = last) {
 			const shard::ShardGroup *group = first->group;
@@ -161,9 +162,14 @@ public:
 			}
 			const auto earlier = static_cast<ptrdiff_t>(rows_.size());
 			const uint64_t share = std::bit_ceil(std::max(query_->limit / (last - first), kLeastShare));
-			const auto end = ask({first, last}, share + 1, group->key == start.key ? start.from : std::nullopt);
+			auto end = ask({first, last}, share + 1, group->key == start.key ? start.from : std::nullopt);
 			const auto id_of = [](const ShardRow &found) { return found.row.id; };
 			std::ranges::sort(rows_.begin() + earlier, rows_.end(), {}, id_of);
+			const auto excess = std::find_if(rows_.begin() + earlier, rows_.end(), [&bytes](const ShardRow &found) {
+				return std::exchange(bytes, bytes + found.row.fields.size()) > kMostBytes;
+			});
+			if (excess != rows_.end() && (!end || excess->row.id < *end))
+				end = excess->row.id;
 			if (!end)
 				continue;
 			rows_.erase(std::ranges::lower_bound(rows_.begin() + earlier, rows_.end(), *end, {}, id_of), rows_.end());

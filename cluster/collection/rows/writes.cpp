@@ -124,6 +124,8 @@ std::vector<model::UpdateOperation> row_operations(const shard::ShardSchema &sch
 		columns.push_back(shard::fitting_column(all, column.name, column.type));
 		if (!columns.back().vector && column.name != "payload")
 			throw model::wrong_input("Column `" + column.name + "` cannot be assigned");
+		if (std::ranges::count(columns, columns.back().stored, &shard::TableColumn::stored) > 1)
+			throw model::wrong_input("Column `" + column.name + "` is assigned twice");
 	}
 	std::map<rows::Field, std::vector<const WrittenRow *>> by_key;
 	for (const WrittenRow &row : writes.rows)

@@ -43,12 +43,18 @@ std::vector<TableColumn> table_columns(const ShardSchema &schema, bool has_keys)
 		key += '_';
 	if (has_keys)
 		columns.push_back({key, "jsonb", ""});
+	constexpr std::string_view kSystemColumns[] = {"tableoid", "ctid", "xmin", "xmax", "cmin", "cmax"};
+	for (TableColumn &column : columns)
+		for (column.foreign_name = column.name;
+			 rows::is_among(column.name, kSystemColumns) && is_taken(column.foreign_name);)
+			column.foreign_name = postgres::bounded_name("vector " + column.foreign_name);
 	return columns;
 }
 
 const TableColumn &fitting_column(const std::vector<TableColumn> &columns, std::string_view name, std::string_view type)
 {
-	const auto found = std::ranges::find(columns, name, &TableColumn::name);
+	const auto found = std::ranges::find_if(
+		columns, [name](const TableColumn &column) { return column.name == name || column.foreign_name == name; });
 	if (found == columns.end())
 		throw model::wrong_input("The collection has no column " + model::json_bytes(name))
 			.with_sqlstate(model::kColumnMismatch);

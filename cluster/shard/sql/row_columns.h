@@ -11,12 +11,13 @@ struct TableColumn {
 	std::string name, type;
 	std::string stored;                   /* its name in a shard's table; "" for the shard key */
 	const VectorColumn *vector = nullptr; /* points into the schema */
+	std::string foreign_name{};           /* differs for "xmin" and other names that only a view can have */
 };
 
 /* The default vector is named "vector", and no name hides another column. The shard key comes last. */
 std::vector<TableColumn> table_columns(const ShardSchema &schema, bool has_keys);
 
-/* `type` may lack its modifier. Throws wrong_input with kColumnMismatch. */
+/* By either name. `type` may lack its modifier. Throws wrong_input with kColumnMismatch. */
 const TableColumn &fitting_column(const std::vector<TableColumn> &columns, std::string_view name,
 								  std::string_view type);
 

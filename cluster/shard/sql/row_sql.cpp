@@ -8,6 +8,8 @@
 #include "model/error.h"
 #include "model/rows.h"
 #include "postgres/sql_text.h"
+#include "shard/sql/filter_sql.h"
+#include "shard/sql/implied_filter.h"
 #include "shard/sql/row_columns.h"
 
 namespace vecext::shard {
@@ -56,12 +58,10 @@ struct TreeWriter {
 	const RowRead &read;
 	const std::vector<TableColumn> columns;
 	postgres::Parameters *parameters;
-	bool lacks_graph = false;
 
 	std::string column(std::string_view name, std::string_view type)
 	{
 		const TableColumn &found = fitting_column(columns, name, type);
-		lacks_graph = lacks_graph || (found.vector && found.vector->is_scan_index);
 		return found.stored.empty() ? parameters->add_jsonb(read.key) : "t." + found.stored;
 	}
 
@@ -131,13 +131,18 @@ struct TreeWriter {
 	}
 
 	/* A scan hides the conditions without an index from the planner. It would guess that few rows pass them, and
-	 * read the whole table for each page. It could also answer a bound on a distance from the graph. */
-	std::string conditions()
+	 * read the whole table for each page. It could also answer a bound on a distance from the graph.
+	 * A condition beside its implied filter is hidden so that it does not count twice. */
+	std::string conditions(const ShardSchema &schema)
 	{
 		std::string open, hidden;
-		for (const RowTree &condition : read.query->conditions)
-			(read.query->kind == rows::Read::kNearest || may_use_index(condition) ? open : hidden) +=
-				" AND " + sql(condition);
+		for (const RowTree &condition : read.query->conditions) {
+			const std::optional<model::Filter> implied = implied_filter(condition, schema);
+			if (implied)
+				open += " AND " + filter_sql(*implied, schema, parameters);
+			const bool is_open = !implied && (read.query->kind == rows::Read::kNearest || may_use_index(condition));
+			(is_open ? open : hidden) += " AND " + sql(condition);
+		}
 		if (read.from)
 			open += " AND t.id >= " + parameters->add_point_id(*read.from);
 		return hidden.empty() ? open : fmt::format("{} AND coalesce(true{}, false)", open, hidden);
@@ -150,11 +155,10 @@ RowSql row_sql(const ShardSchema &schema, const RowRead &read, postgres::Paramet
 {
 	const model::RowQuery &query = *read.query;
 	TreeWriter writer{read, table_columns(schema, !read.key.empty()), parameters};
-	RowSql out{"SELECT count(*)", writer.conditions(), ""};
+	RowSql out{"SELECT count(*)", writer.conditions(schema), ""};
 	if (query.kind == rows::Read::kCount)
 		return out;
 	out.select = fmt::format("SELECT t.id, {}::float8", query.distance ? writer.sql(*query.distance) : "NULL");
-	out.lacks_graph = writer.lacks_graph;
 	for (const model::RowColumn &column : query.columns)
 		out.select += ", " + writer.column(column.name, column.type);
 	out.order = query.kind == rows::Read::kScan

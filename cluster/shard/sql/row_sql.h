@@ -13,10 +13,9 @@
 namespace vecext::shard {
 
 struct RowSql {
-	std::string select;       /* a count; or the id, the distance and the query's columns */
-	std::string conditions;   /* each begins with AND */
-	std::string order;        /* empty for a count */
-	bool lacks_graph = false; /* it names a vector whose index serves only exact searches */
+	std::string select;     /* a count; or the id, the distance and the query's columns */
+	std::string conditions; /* each begins with AND */
+	std::string order;      /* empty for a count */
 };
 
 /* Throws wrong_input for a column or a value that does not fit. */

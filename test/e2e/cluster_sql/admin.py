@@ -8,7 +8,7 @@ from external_postgres import Database, run
 from session import Session, application, fill
 from tap import same
 
-from pages import blocks
+from pages import blocks, psql
 
 ODD = "it's ä%20 #$$;"
 
@@ -76,9 +76,17 @@ def switching_off(a, b, c):
     sql = Session(c.start())
     sql.refuses("55000", "TABLE above", "of the 3 shards")
     same(sql("SELECT nspname FROM pg_namespace WHERE nspname ~ 'qdrant_(admin|remote)'"), [])
+    same(sql("SELECT relname FROM pg_class WHERE reloptions::text ~ 'normalized'"), [])
     c.stop().settings["postgres.cluster_sql"] = None
     sql = Session(c.start())
     same((sql.one("SELECT count(*) FROM above"), sql(f"{kept} WHERE oid = 'qdrant.docs'::regclass")), (3000, before))
+
+
+def a_copy_is_cut_off(a, *_):
+    Session(a)("CREATE DATABASE copied")
+    psql(f"{a.conninfo} dbname=copied", run(Path(os.environ["STAGE_BIN"], "pg_dump"), "--schema-only", a.conninfo))
+    for statement in ("DELETE FROM qdrant.whole", "CALL qdrant_admin.drop_collection('docs')"):
+        Session(a, dbname="copied").refuses("55000", statement, "copied from another database")
 
 
 def lost_shards(a, b, c):
@@ -148,6 +156,7 @@ CASES = {
     "procedures administer collections, for a role with USAGE": collections,
     "procedures move shards, and an open scan goes on": moves,
     "postgres.cluster_sql switches the views, which keep their grants": switching_off,
+    "a restored dump cannot change the original": a_copy_is_cut_off,
     "a read gets all shards or an error": lost_shards,
     "a single node has the procedures, and serves a foreign table over TLS": a_single_node,
     "a peer on an external PostgreSQL uses the server that a superuser has made": an_external_server,

@@ -29,6 +29,7 @@ class Twin:
         self.copy, self.sessions = Session(peers[0]), [Session(peers[0]), Session(peers[1]), outside]
         self.copy(f"CREATE TEMP TABLE copy AS {ROWS.format(1, 0)}")
         self.copy("CALL qdrant_admin.create_index(%s, 'n', 'integer')", name)
+        self.copy("CALL qdrant_admin.create_index(%s, 'city', 'keyword')", name)
         for sql in (self.copy, *self.sessions):
             statements.prepare(sql)
         self.insert(outside, 700)

@@ -20,6 +20,7 @@ def work_goes_to_the_shards(a, b, c):
     search = f"SELECT id FROM qdrant.docs WHERE {BERLIN} {NEAREST} LIMIT 10"
     sql.shows(search, "Remote Filter", "'Berlin'", "Remote Order", "Remote Limit: 10\n", "Rows Fetched: 10\n", once)
     sql.shows(f"SELECT count(*) + 1 FROM qdrant.docs WHERE {BERLIN}", "Rows Fetched: 1\n")
+    sql.shows("SELECT count(id) FROM qdrant.docs WHERE payload['a']['b'] = 'true'", "Rows Fetched: 1\n")
     sql.shows("SELECT * FROM qdrant.docs WHERE id IN (1, 2, -3)", "Rows Fetched: 2\n", once)
     sql.shows("SELECT * FROM qdrant.docs WHERE id > '100' ORDER BY id LIMIT 5", once)
     sql("SET plan_cache_mode = force_generic_plan")
@@ -47,6 +48,9 @@ def errors_have_their_states(a, b, c):
     sql = Session(c)
     for i in range(1, 9):  # on every peer
         sql.refuses("22P02", f"SELECT FROM qdrant.docs WHERE id = {4 * i} AND (payload ->> 'city')::int = 1", "Berlin")
+    guarded = "SELECT FROM qdrant.docs WHERE payload ->> 'city' ~ '^[0-9]+$'"
+    assert not sql(f"{guarded} AND (payload ->> 'city')::int > 3")
+    assert not sql(f"{guarded} ORDER BY (payload ->> 'city')::float8 LIMIT 1")
     sql.refuses("22000", "SELECT id FROM qdrant.docs ORDER BY vector <=> '[1]' LIMIT 1", "dimensions")
     sql.refuses("22023", "SET vecext.read_consistency = 'some'", "some")
     sql.refuses("0A000", "SELECT id FROM qdrant.docs FOR UPDATE")
@@ -59,8 +63,10 @@ def errors_have_their_states(a, b, c):
         "TABLE qdrant_remote.docs",
         "DELETE FROM qdrant.docs",
         "INSERT INTO qdrant.docs (id) VALUES (1)",
-        "CREATE TEMP VIEW docs AS SELECT id FROM qdrant.docs; CREATE TRIGGER own INSTEAD OF INSERT ON docs"
-        " FOR EACH ROW EXECUTE FUNCTION qdrant_admin.insert_remote(); INSERT INTO docs VALUES (1)",
+        (
+            "CREATE TEMP VIEW docs AS SELECT id FROM qdrant.docs; CREATE TRIGGER own INSTEAD OF INSERT ON docs"
+            " FOR EACH ROW EXECUTE FUNCTION qdrant_admin.insert_remote(); INSERT INTO docs VALUES (1)"
+        ),
     ):
         sql.refuses("42501", statement)
     for body in (b"", b"\x02", b"\x01\x01\x09regclass\x01", b"\x01" + b"\xff" * 30):
@@ -137,11 +143,28 @@ def a_whole_peer_reads_locally(a, b, c):
     sql("INSERT INTO qdrant.whole (id) VALUES (2)")
     sql.refuses("0A000", "EXECUTE whole")
     sql("ROLLBACK")
+    for lock in ("TABLE qdrant.whole FOR SHARE", "LOCK qdrant.whole IN SHARE MODE"):
+        sql.refuses("0A000", f"BEGIN; {lock}; DELETE FROM qdrant.whole; COMMIT", "both lock and write")
     c.process.send_signal(signal.SIGSTOP)
     try:
         same(Session(c).count("whole"), 49, "without vecextd")
     finally:
         c.process.send_signal(signal.SIGCONT)
+
+
+def keyword_indexes_keep_the_meaning(a, b, c):
+    sql = Session(a)
+    sql.create("words", vectors={"xmin": DOT}, shard_number=3)
+    values = """'["x", ["x"], 1.5, "1.5", true, "true", "", " x", {"k": "x"}, [{"k": "x"}], null]'"""
+    sql(f"""INSERT INTO qdrant.words (id, payload, xmin) SELECT i, jsonb_build_object('k', value), '[1,2,3,4]'
+        FROM jsonb_array_elements({values}) WITH ORDINALITY AS v (value, i)""")
+    matches = f"""SELECT text, (SELECT count(xmin) FROM qdrant.words WHERE payload ->> 'k' = text),
+        (SELECT count(*) FROM qdrant.words WHERE payload -> 'k' ->> 'k' = ANY (ARRAY[text, 'y']))
+        FROM jsonb_array_elements_text({values}) text"""
+    before = sql(matches)
+    for field in ("k", "k.k"):
+        sql("CALL qdrant_admin.create_index('words', %s, 'keyword')", field)
+    same((sql(matches), before[0], before[2]), (before, ("x", 1, 1), ("1.5", 2, 0)))
 
 
 def shard_keys(a, b, c):
@@ -150,9 +173,12 @@ def shard_keys(a, b, c):
     columns = "SELECT string_agg(attname, ' ' ORDER BY attnum) FROM pg_attribute WHERE attrelid = %s::regclass"
     a.put("/collections/tenants/shards", {"shard_key": "it's", "placement": [a.id]})
     same(sql.one(columns, "qdrant.tenants"), "id version payload vector", "on a peer with all shards")
+    sql.refuses("22023", "INSERT INTO qdrant.tenants (id) VALUES (1)", "qdrant_remote.tenants")
     a.put("/collections/tenants/shards", {"shard_key": 1, "placement": [b.id]})
+    sql("CREATE MATERIALIZED VIEW tenant_ids AS SELECT id FROM qdrant.tenants")
     a.put("/collections/tenants/vectors/more?wait=true", {"dense": DOT})
-    same(sql.one(columns, "qdrant.tenants"), "id version payload vector more shard_key")
+    sql("DROP MATERIALIZED VIEW tenant_ids")
+    same(sql.one(columns, "qdrant.tenants"), "id version payload vector shard_key more")
     insert = "INSERT INTO qdrant.tenants (id, vector, shard_key) SELECT i, ARRAY[i, 1, 1, 1], key"
     insert += " FROM generate_series(1, 700) i, jsonb_array_elements('{}') key"
     for keys, naming in (('[1, "1"]', '"1"'), ("[1, -1]", "-1")):
@@ -167,6 +193,7 @@ def shard_keys(a, b, c):
     sql.refuses("0A000", "UPDATE qdrant.tenants SET shard_key = '1'")
     same(sql("DELETE FROM qdrant.tenants WHERE id = 7 AND shard_key = '1.0' RETURNING id, shard_key"), [("7", 1)])
     a.post("/collections/tenants/shards/delete", {"shard_key": 1})
+    same(sql("SELECT shard_key, more FROM qdrant.tenants WHERE id = 7"), [("it's", None)])
     a.delete("/collections/tenants/vectors/more?wait=true")
     same(sql("SELECT shard_key FROM qdrant.tenants WHERE id = 7"), [("it's",)], "the column stays")
 
@@ -177,5 +204,6 @@ CASES = {
     "cancelling stops the statement on another peer": cancelling_stops_the_shards,
     "an application's database imports collections, with keys and another encoding": an_application_connects,
     "a peer with all shards keeps snapshots and row locks": a_whole_peer_reads_locally,
+    "a keyword index changes no result of ->>, and a vector may be named xmin": keyword_indexes_keep_the_meaning,
     "an id under two shard keys is two rows": shard_keys,
 }

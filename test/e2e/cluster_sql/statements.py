@@ -70,10 +70,14 @@ def read(draw):
             f"SELECT rank() OVER (ORDER BY {by}), {by} FROM points d {where} ORDER BY 1 {limit}",
             f"SELECT id, number FROM points d JOIN orders o ON id = doc {where} AND {some} ORDER BY {by}, 1, 2 {limit}",
             f"SELECT number, id FROM orders o LEFT JOIN points d ON id = doc AND {where[6:]} WHERE {some} ORDER BY 1",
-            f"SELECT id FROM points d {where} AND id {draw.choice(['', 'NOT'])} IN (SELECT doc FROM orders o WHERE {some})"
-            " ORDER BY 1",
-            f"SELECT number, far FROM orders o, LATERAL (SELECT d.v <-> ARRAY[doc, 1, 2, 3]::vector AS far FROM points d"
-            f" {where} ORDER BY 1 LIMIT number) n WHERE number < 4 ORDER BY 1, 2",
+            (
+                f"SELECT id FROM points d {where} AND id {draw.choice(['', 'NOT'])} IN (SELECT doc FROM orders o WHERE {some})"
+                " ORDER BY 1"
+            ),
+            (
+                f"SELECT number, far FROM orders o, LATERAL (SELECT d.v <-> ARRAY[doc, 1, 2, 3]::vector AS far FROM points d"
+                f" {where} ORDER BY 1 LIMIT number) n WHERE number < 4 ORDER BY 1, 2"
+            ),
         ]
     )
 

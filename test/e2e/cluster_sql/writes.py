@@ -71,6 +71,9 @@ def bad_rows_leave_nothing(a, b, c):
     sql("""CALL qdrant_admin.request('POST', '/locks', '{"write": true, "error_message": "not now"}')""")
     sql.refuses("42501", many, "not now")
     a.post("/locks", {"write": False})
+    a.patch("/collections/notes", {"strict_mode_config": {"enabled": True, "write_rate_limit": 4200}})
+    sql.refuses("53400", many)
+    a.patch("/collections/notes", {"strict_mode_config": {"enabled": False}})
     same((sql.count("notes"), sql.one("SELECT count(*) FROM mine")), (0, 0))
     fill(sql, "notes", 12000)
     sql.refuses("0A000", "UPDATE qdrant.notes SET id = 1")
@@ -88,6 +91,14 @@ def conflicts(a, b, c):
             sql.refuses("40001", "COMMIT", "11998")
     same(sql.count("notes WHERE vector IS NOT NULL"), 12000)
 
+    rival, skew = Session(a), "BEGIN ISOLATION LEVEL SERIALIZABLE; TABLE skew; INSERT INTO skew SELECT;"
+    sql("CREATE TABLE skew ()")
+    sql(f"{skew} DELETE FROM qdrant.notes WHERE id = 1")
+    rival(f"{skew} COMMIT")
+    sql.refuses("40001", "COMMIT", "no point was written")
+    sql(f"{skew} UPDATE qdrant.notes SET payload = '{{}}' WHERE id = 1; COMMIT")
+    same(other.one("SELECT payload FROM qdrant.notes WHERE id = 1"), {})
+
     def add(peer):
         own, done = Session(peer), 0
         while done < 15:
@@ -103,8 +114,15 @@ def memory_is_bounded(a, b, c):
     sql = Session(a)
     used = "SELECT sum(total_bytes) FROM pg_backend_memory_contexts"
     sql("SET work_mem = 64; BEGIN; DECLARE scan NO SCROLL CURSOR FOR TABLE qdrant.notes; MOVE 11000 IN scan")
-    sql("INSERT INTO qdrant.notes (id, vector) SELECT generate_series(1, 300000), '[1,2,3,4]'")
-    assert sql.one(used) < 8 << 20, sql.one(used)
+    at_end = f"CASE WHEN id = 300000 THEN ({used}) END AS bytes"
+    insert = f"INSERT INTO qdrant.notes (id, vector) SELECT generate_series(1, 300000), '[1,2,3,4]' RETURNING {at_end}"
+    assert sql.one(f"WITH done AS ({insert}) SELECT max(bytes) FROM done") < 8 << 20
+    sql("ROLLBACK")
+    large = "jsonb_build_object('text', repeat('x', 200000))"
+    sql(f"INSERT INTO qdrant.notes (id, payload) SELECT generate_series(20001, 20150), {large}")
+    at_large = f"CASE WHEN id = 20001 THEN ({used}) END"
+    ((count, most),) = sql(f"SELECT count(payload), max({at_large}) FROM qdrant.notes")
+    same((count, most < 20 << 20), (12150, True), "a page of rows that are much larger than the earlier ones")
 
 
 CASES = {
@@ -112,5 +130,5 @@ CASES = {
     "rows are sent at COMMIT, in order, without those rolled back": transactions,
     "a bad last row leaves nothing written": bad_rows_leave_nothing,
     "no concurrent change is lost": conflicts,
-    "rows wait on disk": memory_is_bounded,
+    "writes and scans take bounded memory": memory_is_bounded,
 }
