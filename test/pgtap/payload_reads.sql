@@ -127,6 +127,28 @@ SELECT is(ARRAY(SELECT id FROM large WHERE ctid = ANY ((SELECT payload_first_by_
 	ARRAY(SELECT id FROM large WHERE payload_match(payload, filter) ORDER BY payload -> 'stars' DESC, id DESC LIMIT 20), 'first of very many ties: ' || name)
 FROM filters;
 
+-- Estimates ask the table about a few rows, whatever the share of matches.
+CREATE TABLE wide_filters (name, filter) AS SELECT * FROM filters WHERE name IN ('all', 'half', 'not') UNION ALL VALUES
+	('overlapping keys', '{"must": {"key": "tag", "match": {"any": ["half0", "half1", "rare1", "rare2"]}}}'::jsonb),
+	('floats', '{"must": {"key": "price", "range": {"gt": 20000, "lt": 30000}}}'),
+	('integers', '{"must": {"key": "stars", "range": {"gte": 1}}}');
+CREATE FUNCTION check_estimates(state text) RETURNS SETOF text BEGIN ATOMIC
+	SELECT ok(abs(payload_count('large', filter, false) - n) <= 0.25 * n, format('estimate %s: %s', state, name))
+	FROM wide_filters, payload_count('large', filter) n
+	UNION ALL
+	SELECT is((SELECT count(*) FROM jsonb_to_recordset(payload_count_values('large', filter, 999, path, type)) e (value text, count int)
+			FULL JOIN jsonb_to_recordset(payload_count_values('large', filter, 999, path, type, exact => false)) a (value text, count int) USING (value)
+			WHERE (abs(a.count - e.count) <= CASE WHEN e.count <= 256 THEN 0 ELSE 0.3 * e.count END) IS NOT TRUE),
+		0::bigint, format('estimated facet of %s %s: %s', path, state, name))
+	FROM wide_filters, (VALUES ('tag', 'keyword'), ('stars', 'integer')) AS v (path, type);
+END;
+SELECT check_estimates('after a load');
+SELECT cmp_ok(buffers(format(call, filter)), '<', 300, 'buffers of ' || format(call, name))
+FROM wide_filters, unnest(ARRAY[$$payload_count_values('large', %L, 1, 'tag', 'keyword', exact => false)$$,
+	$$payload_count_values('large', %L, 3, 'stars', 'integer', exact => false)$$]) call WHERE name IN ('all', 'half');
+SELECT cmp_ok(buffers(format($$payload_count('large', %L, false)$$, filter)), '<', 180, 'buffers of an estimate: ' || name)
+FROM wide_filters WHERE name IN ('half', 'overlapping keys', 'floats', 'integers');
+
 CREATE FUNCTION check_stars(state text) RETURNS text RETURN (
 	SELECT is(payload_count_values('large', '{}', 5, 'stars', 'integer', count(*)), payload_facet(payload, 'stars', 'integer', 5), 'facet ' || state) || E'\n' ||
 		cmp_ok(buffers(format($$payload_count_values('large', '{}', 5, 'stars', 'integer', %s)$$, count(*))), '<', 150, 'buffers of a facet ' || state)
@@ -137,6 +159,8 @@ DELETE FROM large WHERE id = -2;
 SELECT check_stars('with a dead row at the end');
 INSERT INTO large VALUES (-3, '{"stars": [1, 2]}');
 SELECT check_stars('with an array');
+DELETE FROM large WHERE id > 70000 OR payload -> 'stars' = '0';
+SELECT check_estimates('with dead rows');
 
 SELECT throws_ok($$SELECT payload_count('source', '{}')$$, '42809', NULL, 'a view is refused');
 SELECT throws_ok($$SELECT payload_count('item', '{}', payload_column => 'note')$$, '"item" has no jsonb column "note"');

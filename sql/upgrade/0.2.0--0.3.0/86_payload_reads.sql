@@ -10,10 +10,10 @@ CREATE OR REPLACE FUNCTION payload_count_missing(relation regclass, path text, t
 
 COMMENT ON FUNCTION payload_count_missing(regclass, text, text, boolean, name) IS 'the number of payloads without a value of the type at the path';
 
-CREATE OR REPLACE FUNCTION payload_count_values(relation regclass, filter jsonb, max_values integer, path text, type text, total bigint DEFAULT -1, payload_column name DEFAULT 'payload') RETURNS jsonb
+CREATE OR REPLACE FUNCTION payload_count_values(relation regclass, filter jsonb, max_values integer, path text, type text, total bigint DEFAULT -1, exact boolean DEFAULT true, payload_column name DEFAULT 'payload') RETURNS jsonb
 	AS 'MODULE_PATHNAME', 'vecext_payload_count_values' LANGUAGE C STABLE STRICT PARALLEL RESTRICTED COST 10000;
 
-COMMENT ON FUNCTION payload_count_values(regclass, jsonb, integer, text, text, bigint, name) IS 'the most frequent values of a field among the rows that pass a filter, with their counts';
+COMMENT ON FUNCTION payload_count_values(regclass, jsonb, integer, text, text, bigint, boolean, name) IS 'the most frequent values of a field among the rows that pass a filter, with their counts';
 
 CREATE OR REPLACE FUNCTION payload_sample(relation regclass, filter jsonb, wanted bigint, payload_column name DEFAULT 'payload') RETURNS tid[]
 	AS 'MODULE_PATHNAME', 'vecext_payload_sample' LANGUAGE C VOLATILE STRICT PARALLEL RESTRICTED COST 10000;

@@ -43,7 +43,7 @@ SignedSet intersection(SignedSet a, SignedSet b)
 /* One condition in one index. */
 class IndexLookup {
 public:
-	IndexLookup(PayloadTable &table, const PayloadIndex &index, double budget, RowSet &unseen)
+	IndexLookup(PayloadTable &table, const PayloadIndex &index, double budget, RowSet *unseen)
 		: rows(table.blocks()), unsure(table.blocks()), scan_(table, index), blocks_(table.blocks()), budget_(budget),
 		  unseen_(unseen)
 	{
@@ -110,8 +110,8 @@ private:
 				into.add(posting.row());
 				if (!exact)
 					unsure.add(posting.row());
-				if (!posting.is_visible())
-					unseen_.add(posting.row());
+				if (unseen_ != nullptr && !posting.is_visible())
+					unseen_->add(posting.row());
 			}
 	}
 
@@ -126,7 +126,7 @@ private:
 	GinScan scan_;
 	BlockNumber blocks_;
 	double budget_;
-	RowSet &unseen_;
+	RowSet *unseen_; /* or null */
 	bool gave_up_ = false;
 };
 
@@ -161,6 +161,7 @@ struct Finder {
 	Candidates &result;
 	MemoryContext scratch;
 	double full_budget;
+	Visibility visibility;
 
 	SignedSet everything() const { return {RowSet(table.blocks()), true}; }
 
@@ -215,7 +216,8 @@ struct Finder {
 			MemoryContext caller = MemoryContextSwitchTo(scratch);
 			const filter::Lookup lookup = lookup_for(index.field, leaf);
 			if (lookup.possible || is_typed_except(index.field, leaf)) {
-				IndexLookup found(table, index, budget, result.unseen);
+				IndexLookup found(table, index, budget,
+								  visibility == Visibility::kFromIndex ? &result.unseen : nullptr);
 				if (lookup.possible ? found.run(lookup) : found.run(index.field, *leaf.tests))
 					narrow_by(found, upper, all);
 				else
@@ -243,15 +245,17 @@ struct Finder {
 
 } /* namespace */
 
-Candidates find_candidates(PayloadTable &table, const Condition &condition, double budget)
+Candidates find_candidates(PayloadTable &table, const Condition &condition, double budget, Visibility visibility)
 {
 	Candidates result;
 	result.unsure = RowSet(table.blocks());
 	result.unseen = RowSet(table.blocks());
 	MemoryContext scratch = AllocSetContextCreate(CurrentMemoryContext, "payload lookup", ALLOCSET_DEFAULT_SIZES);
-	const SignedSet found = Finder{table, result, scratch, budget}.bound(condition, true, budget);
+	const SignedSet found = Finder{table, result, scratch, budget, visibility}.bound(condition, true, budget);
 	MemoryContextDelete(scratch);
 	result.rows = found.rows;
+	if (visibility == Visibility::kUnknown)
+		result.unseen = found.rows;
 	result.is_inverted = found.is_inverted;
 	return result;
 }

@@ -19,8 +19,12 @@ struct Candidates {
 	bool is_cut_short = false; /* a greater budget may give fewer candidates */
 };
 
+/* A caller that fetches its rows anyway need not learn from the index which are visible. */
+enum class Visibility { kFromIndex, kUnknown };
+
 /* A condition whose lookup would cost more than `budget` counts as one without an index.
  * The result lies in the current memory context. */
-Candidates find_candidates(PayloadTable &table, const filter::Condition &condition, double budget);
+Candidates find_candidates(PayloadTable &table, const filter::Condition &condition, double budget,
+						   Visibility visibility);
 
 } /* namespace vecext::payload */

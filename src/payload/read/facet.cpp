@@ -6,9 +6,12 @@
  *
  * GIN has at least one entry for each payload. So if it has no more than there are visible payloads, all are visible.
  */
+#include <cmath>
+
 #include "payload/read/reads.h"
 
 #include "payload/jsonb_view.h"
+#include "payload/read/frequent_keys.h"
 #include "payload/read/gin_scan.h"
 #include "pg/error.h"
 
@@ -63,6 +66,22 @@ public:
 			return true;
 		clear();
 		return false;
+	}
+
+	/* False, with nothing counted, where exact counts are needed or cost little more. */
+	bool add_estimates(const PayloadIndex &index, Matches &matches, uint32 limit)
+	{
+		const std::span<const KeyCount> keys = estimate_frequent_keys(table_, index, matches, limit);
+		for (const KeyCount &key : keys) {
+			filter::FacetValue value = {};
+			value.count = std::llround(key.count);
+			if (!read_key(key.key, &value)) {
+				clear();
+				return false;
+			}
+			change([&] { counts.add(value); });
+		}
+		return !keys.empty();
 	}
 
 	filter::FacetCounts counts = {};
@@ -170,14 +189,17 @@ bool total_pays(const PayloadTable &table, const PayloadIndex &index, const Matc
 } /* namespace */
 
 filter::FacetCounts count_values(PayloadTable &table, const filter::Condition &condition, const Field &field,
-								 std::optional<uint64> total)
+								 const FacetWants &wants)
 {
+	const std::optional<uint64> total = wants.total;
 	FacetCounter counter(table, field);
 	const PayloadIndex *index = table.index_of(field);
 	const bool is_unfiltered = condition.kind == filter::ConditionKind::kAll && condition.n_children == 0;
 	if (index != nullptr && total && is_unfiltered && counter.add_lengths(*index, *total))
 		return counter.counts;
 	Matches matches(table, condition, Matches::kAll);
+	if (index != nullptr && wants.estimated && counter.add_estimates(*index, matches, *wants.estimated))
+		return counter.counts;
 	if (index != nullptr && total && total_pays(table, *index, matches, *total))
 		learn_visible_rows(table, *index, *total);
 	if (index != nullptr && !matches.is_listed() && matches.is_decided_by_indexes()) {

@@ -25,7 +25,8 @@ constexpr double kSortedRowCost = 4 * kFetchCost;
 class FirstRows {
 public:
 	FirstRows(PayloadTable &table, const filter::Condition &condition, uint64 wanted)
-		: table_(table), matches_(table, condition, wanted), taken_(table.blocks()), wanted_(wanted)
+		: table_(table), matches_(table, condition, wanted, Visibility::kUnknown), taken_(table.blocks()),
+		  wanted_(wanted)
 	{
 	}
 

@@ -117,14 +117,15 @@ VECEXT_FUNCTION(vecext_payload_count_missing)
 	return closing(table, UInt64GetDatum(count_missing(table, field, PG_GETARG_BOOL(3))));
 }
 
-/* payload_count_values(table, filter, max_values, path, type, total, column) */
+/* payload_count_values(table, filter, max_values, path, type, total, exact, column) */
 VECEXT_FUNCTION(vecext_payload_count_values)
 {
 	const uint32 limit = read_facet_limit(fcinfo, 2);
 	const Field field = {read_path(PG_GETARG_TEXT_PP(3), CurrentMemoryContext), read_facet_type(PG_GETARG_TEXT_PP(4))};
 	PayloadTable table = table_argument(fcinfo);
 	const auto total = PG_GETARG_INT64(5) < 0 ? std::nullopt : std::optional<uint64>(PG_GETARG_INT64(5));
-	return closing(table, facet_jsonb(count_values(table, filter_argument(fcinfo), field, total), limit));
+	const FacetWants wants = {total, PG_GETARG_BOOL(6) ? std::nullopt : std::optional(limit)};
+	return closing(table, facet_jsonb(count_values(table, filter_argument(fcinfo), field, wants), limit));
 }
 
 /* payload_facet(index, max_values) */

@@ -47,14 +47,29 @@ uint64 read_varbyte(const unsigned char *&at, const unsigned char *end)
 	return value;
 }
 
+/* Both are sorted. */
+bool have_common_row(std::span<const Posting> few, std::span<const Posting> many)
+{
+	if (many.empty())
+		return false;
+	auto at = std::ranges::lower_bound(few, many.front().row(), {}, &Posting::row);
+	for (; at != few.end() && at->row() <= many.back().row(); ++at)
+		if (std::ranges::binary_search(many, at->row(), {}, &Posting::row))
+			return true;
+	return false;
+}
+
 /* The last byte of each difference lacks the high bit. */
 uint32 length_of_list(const GinPostingList *list)
 {
 	constexpr uint64 kLowBits = 0x0101010101010101;
 	uint32 length = 1, i = 0;
-	for (uint64 word; i + sizeof word <= list->nbytes; i += sizeof word) {
-		memcpy(&word, list->bytes + i, sizeof word);
-		length += (~word >> 7 & kLowBits) * kLowBits >> 56;
+	for (uint64 words[4]; i + sizeof words <= list->nbytes; i += sizeof words) {
+		memcpy(words, list->bytes + i, sizeof words);
+		uint64 ends = 0;
+		for (const uint64 word : words)
+			ends += ~word >> 7 & kLowBits;
+		length += ends * kLowBits >> 56;
 	}
 	for (; i < list->nbytes; i++)
 		length += list->bytes[i] < 0x80;
@@ -97,10 +112,10 @@ GinScan::Key GinScan::key_at(Page page, OffsetNumber offset) const
 	return key;
 }
 
-GinScan::Key GinScan::copy_of(Key key) const
+filter::IndexKey lasting_key(filter::IndexKey key, MemoryContext context)
 {
-	if (std::string_view &bytes = key.value.bytes; !bytes.empty()) {
-		auto *copy = static_cast<char *>(MemoryContextAlloc(keys_context_, bytes.size()));
+	if (std::string_view &bytes = key.bytes; !bytes.empty()) {
+		auto *copy = static_cast<char *>(MemoryContextAlloc(context, bytes.size()));
 		bytes = {copy, bytes.copy(copy, bytes.size())};
 	}
 	return key;
@@ -130,6 +145,21 @@ auto GinScan::pending_order() const
 		const int order = in_scan_order(a.key, b.key);
 		return order != 0 ? order > 0 : a.posting.bits > b.posting.bits;
 	};
+}
+
+uint32 GinScan::times_found(const filter::Lookup &lookup, std::span<filter::IndexKey> keys) const
+{
+	std::ranges::sort(keys, [this](const auto &a, const auto &b) { return compare({a}, {b}) < 0; });
+	uint32 times = 0;
+	for (size_t i = 0; i < keys.size(); i++) {
+		CHECK_FOR_INTERRUPTS();
+		if (i > 0 && compare({keys[i - 1]}, {keys[i]}) == 0)
+			continue;
+		for (const filter::LookupKey &sought : std::span(lookup.keys, lookup.size))
+			times += compare({keys[i]}, {sought.key}) >= 0 &&
+					 filter::match_key(type_, sought, keys[i]) == filter::KeyMatch::kMatch;
+	}
+	return times;
 }
 
 void GinScan::seek_first()
@@ -165,6 +195,7 @@ bool GinScan::next_key()
 		unread_ = {pending_[0].key, 0, 0, InvalidBlockNumber};
 	}
 	key_ = unread_.key;
+	weight_ = 1;
 	pending_rows_.clear();
 	while (!pending_.empty() && compare(pending_[0].key, key_) == 0) {
 		pending_rows_.push_back(pending_[0].posting);
@@ -185,9 +216,10 @@ std::span<const Posting> GinScan::next_rows()
 	for (;;) {
 		std::span<Posting> rows(leaf_rows_.begin() + unread_.first, unread_.end - unread_.first);
 		unread_.first = unread_.end;
+		weight_ = rows.empty() ? weight_ : unread_.weight;
 		if (unread_.tree != InvalidBlockNumber || tree_leaf_ != InvalidBuffer)
 			rows = read_tree_leaf();
-		if (!pending_rows_.empty() && !rows.empty() && rows.back().row() >= pending_rows_[0].row())
+		if (!pending_rows_.empty() && have_common_row({pending_rows_.begin(), pending_rows_.size()}, rows))
 			rows = {rows.begin(), std::remove_if(rows.begin(), rows.end(), was_pending)};
 		if (!rows.empty() || tree_leaf_ == InvalidBuffer)
 			return rows;
@@ -289,7 +321,12 @@ void GinScan::read_leaf()
 	leaf_keys_.clear();
 	leaf_rows_.clear();
 	OffsetNumber offset = backward_ ? FirstOffsetNumber : first_not_below(page, end, from);
+	const auto is_sought = [&](OffsetNumber at) { return match(key_at(page, at)) == filter::KeyMatch::kMatch; };
+	const bool thins = one_in_ > 1 && lookup_ != nullptr && lookup_->kind == filter::LookupKey::kRange &&
+					   offset < end && is_sought(offset) && is_sought(end - 1);
 	for (; offset < end; offset++) {
+		if (thins && offset + 1 < end && leave_out(tuple_at(page, offset), tuple_at(page, offset + 1)))
+			continue;
 		const Key key = key_at(page, offset);
 		const filter::KeyMatch found = match(key);
 		if (found == filter::KeyMatch::kBeyond || (backward_ && compare(key, from) > 0))
@@ -306,33 +343,47 @@ void GinScan::read_leaf()
 	UnlockReleaseBuffer(buffer);
 }
 
+/* The next key that is given stands for those that were left out, so it must have a list of its own. */
+bool GinScan::leave_out(IndexTuple tuple, IndexTuple next)
+{
+	if (GinIsPostingTree(tuple) || GinIsPostingTree(next) || GinGetNPosting(next) == 0 ||
+		left_out_ + GinGetNPosting(tuple) >= one_in_)
+		return false;
+	left_out_ += GinGetNPosting(tuple);
+	return true;
+}
+
 void GinScan::add_entry(const Key &key, IndexTuple tuple)
 {
 	Entry entry = {key, leaf_rows_.size(), 0, InvalidBlockNumber};
 	const size_t size = key.value.bytes.copy(leaf_keys_.end(), BLCKSZ - leaf_keys_.size());
 	entry.key.value.bytes = {leaf_keys_.end(), size};
 	leaf_keys_.resize(leaf_keys_.size() + size);
-	if (GinIsPostingTree(tuple))
+	if (GinIsPostingTree(tuple)) {
 		entry.tree = GinGetPostingTree(tuple);
-	else if (gives_ == Gives::kRows && GinGetNPosting(tuple) > 0)
-		decode(reinterpret_cast<const GinPostingList *>(GinGetPosting(tuple)), 0, leaf_rows_);
+	} else if (gives_ == Gives::kRows && GinGetNPosting(tuple) > 0) {
+		const auto *list = reinterpret_cast<const GinPostingList *>(GinGetPosting(tuple));
+		decode(list, list->nbytes, 0, leaf_rows_);
+		if (left_out_ > 0)
+			entry.weight += static_cast<double>(std::exchange(left_out_, 0)) / GinGetNPosting(tuple);
+	}
 	entry.end = gives_ == Gives::kCounts && !GinIsPostingTree(tuple) ? GinGetNPosting(tuple) : leaf_rows_.size();
 	entries_.push_back(entry);
 }
 
 /* ---- rows ---- */
 
-/* A list has its first row, and then the differences. Its page must be locked. */
-void GinScan::decode(const GinPostingList *list, Row after, ArenaVector<Posting> &rows)
+/* A list has its first row, and then the differences, of which about `bytes` are read. Its page must be locked. */
+void GinScan::decode(const GinPostingList *list, uint32 bytes, Row after, ArenaVector<Posting> &rows)
 {
 	if (const uint32 most = rows.size() + list->nbytes + 1; most > rows.capacity())
 		rows.reserve(2 * most);
 	Posting *out = rows.end();
-	const unsigned char *at = list->bytes, *end = at + list->nbytes;
+	const unsigned char *at = list->bytes, *end = at + list->nbytes, *enough = at + bytes;
 	for (Row row = row_at(list->first);; row += read_varbyte(at, end)) {
 		if (row > after && table_.may_have(row))
 			*out++ = {row << 1 | table_.is_all_visible(block_of(row))};
-		if (at >= end)
+		if (at >= enough)
 			break;
 	}
 	cost_ += static_cast<double>(out - rows.end()) * kPostingCost;
@@ -381,7 +432,12 @@ template <class Visit> void GinScan::visit_tree_leaf(Visit visit)
 std::span<Posting> GinScan::read_tree_leaf()
 {
 	tree_rows_.clear();
-	visit_tree_leaf([&](const GinPostingList *list) { decode(list, last_of_tree_, tree_rows_); });
+	double entries = 0;
+	visit_tree_leaf([&](const GinPostingList *list) {
+		decode(list, list->nbytes / one_in_, last_of_tree_, tree_rows_);
+		entries += one_in_ > 1 ? length_of_list(list) : 0;
+	});
+	weight_ = std::max(entries / std::max(tree_rows_.size(), 1U), 1.0);
 	if (!tree_rows_.empty())
 		last_of_tree_ = tree_rows_.back().row();
 	return {tree_rows_.begin(), tree_rows_.size()};

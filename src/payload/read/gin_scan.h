@@ -22,6 +22,9 @@ struct Posting {
 	bool is_visible() const { return (bits & 1) != 0; } /* if not, only the table knows */
 };
 
+/* A copy with its own bytes. */
+filter::IndexKey lasting_key(filter::IndexKey key, MemoryContext context = CurrentMemoryContext);
+
 class GinScan {
 public:
 	enum class Gives { kRows, kCounts };
@@ -33,6 +36,9 @@ public:
 	void seek_from(const filter::IndexKey &key, bool backward) { start({key}, nullptr, backward); }
 	void seek_first();
 	void seek_keyless() { start({{}, GIN_CAT_EMPTY_ITEM}, nullptr, false); } /* payloads without any key */
+
+	/* How often seeking all of a lookup would give a row with these keys, which it sorts. */
+	uint32 times_found(const filter::Lookup &lookup, std::span<filter::IndexKey> keys) const;
 
 	bool next_key();
 	const filter::IndexKey &key() const { return key_.value; } /* valid until next_key() */
@@ -46,6 +52,11 @@ public:
 			for (const Posting posting : rows)
 				visit(posting);
 	}
+
+	/* From now on, a frequent key gives only about one row in so many: the first ones of each short list.
+	 * A range also leaves out most of its rare keys. */
+	void thin_out(uint32 one_in) { one_in_ = Max(one_in, 1U); }
+	double weight() const { return weight_; } /* the entries for which each of the last rows stands */
 
 	/* With kCounts, instead of the rows, and much faster. It includes invisible rows, and may count one twice. */
 	uint64 count_entries();
@@ -64,6 +75,7 @@ private:
 		Key key;
 		uint32 first, end; /* in leaf_rows_; with kCounts, only their difference matters */
 		BlockNumber tree;  /* or invalid */
+		double weight = 1;
 	};
 
 	struct PendingEntry {
@@ -73,7 +85,7 @@ private:
 
 	void start(const Key &from, const filter::LookupKey *lookup, bool backward);
 	Key key_at(Page page, OffsetNumber offset) const;
-	Key copy_of(Key key) const;
+	Key copy_of(const Key &key) const { return {lasting_key(key.value, keys_context_), key.category}; }
 	int compare(const Key &a, const Key &b) const;
 	int in_scan_order(const Key &a, const Key &b) const { return backward_ ? compare(b, a) : compare(a, b); }
 	filter::KeyMatch match(const Key &key) const;
@@ -85,8 +97,9 @@ private:
 	void foresee_leaves(Page page, OffsetNumber child);
 	Buffer descend(Key key);
 	void read_leaf();
+	bool leave_out(IndexTuple tuple, IndexTuple next);
 	void add_entry(const Key &key, IndexTuple tuple);
-	void decode(const GinPostingList *list, Row after, ArenaVector<Posting> &rows);
+	void decode(const GinPostingList *list, uint32 bytes, Row after, ArenaVector<Posting> &rows);
 	void enter_tree(BlockNumber root);
 	template <class Visit> void visit_tree_leaf(Visit visit);
 	std::span<Posting> read_tree_leaf();
@@ -97,7 +110,8 @@ private:
 	filter::FieldType type_;
 	Gives gives_;
 	MemoryContext keys_context_; /* lasts until the next seek */
-	double cost_ = 0;
+	double cost_ = 0, weight_ = 1;
+	uint32 one_in_ = 1, left_out_ = 0; /* entries since the last key that was given */
 
 	Key from_; /* a backward scan moves it */
 	const filter::LookupKey *lookup_ = nullptr;

@@ -120,11 +120,11 @@ pg::Listed list_from(PayloadTable &table, const pg::RowListing &listing, QualRea
 	/* A cheap lookup may make a costly one needless. A further one pays if it spares enough rows. */
 	constexpr double kCheap = 1e6;
 	const double first = std::min(listing.budget, kCheap);
-	Candidates found = find_candidates(table, condition, first);
+	Candidates found = find_candidates(table, condition, first, Visibility::kUnknown);
 	if (found.is_cut_short) {
 		const double worth = found.is_inverted ? listing.budget : static_cast<double>(found.rows.count()) * kFetchCost;
 		if (worth > 2 * first || (found.is_inverted && worth > first))
-			found = find_candidates(table, condition, worth);
+			found = find_candidates(table, condition, worth, Visibility::kUnknown);
 	}
 	if (found.is_inverted)
 		return found.is_cut_short ? pg::Listed::kTooCostly : pg::Listed::kUnable;

@@ -16,8 +16,9 @@ constexpr double kBudgetGrowth = 4;
 
 } /* namespace */
 
-Matches::Matches(PayloadTable &table, const filter::Condition &condition, uint64 wanted)
-	: table_(table), condition_(condition), budget_(kFirstBudget), wanted_(static_cast<double>(wanted))
+Matches::Matches(PayloadTable &table, const filter::Condition &condition, uint64 wanted, Visibility visibility)
+	: table_(table), condition_(condition), visibility_(visibility), budget_(kFirstBudget),
+	  wanted_(static_cast<double>(wanted))
 {
 	context_ = AllocSetContextCreate(CurrentMemoryContext, "payload matches", ALLOCSET_DEFAULT_SIZES);
 	/* Only under AND can a cheap lookup make a costly one needless. */
@@ -32,7 +33,7 @@ void Matches::look_up()
 {
 	MemoryContextReset(context_);
 	MemoryContext caller = MemoryContextSwitchTo(context_);
-	known_ = find_candidates(table_, condition_, budget_);
+	known_ = find_candidates(table_, condition_, budget_, visibility_);
 	MemoryContextSwitchTo(caller);
 	candidates_ = is_listed() ? static_cast<double>(known_.rows.count()) : HUGE_VAL;
 }

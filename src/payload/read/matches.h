@@ -15,7 +15,8 @@ public:
 	static constexpr uint64 kAll = UINT64_MAX;
 
 	/* `wanted` is about how many matches the caller needs. */
-	Matches(PayloadTable &table, const filter::Condition &condition, uint64 wanted);
+	Matches(PayloadTable &table, const filter::Condition &condition, uint64 wanted,
+			Visibility visibility = Visibility::kFromIndex);
 
 	/* These two ask no page. A candidate that needs no test passes if it is visible. */
 	bool may_pass(Row row) const { return known_.rows.has(row) != known_.is_inverted; }
@@ -42,6 +43,7 @@ private:
 
 	PayloadTable &table_;
 	const filter::Condition &condition_;
+	Visibility visibility_;
 	MemoryContext context_; /* of known_ */
 	Candidates known_;
 	double candidates_ = 0, budget_, wanted_, tests_ = 0, hits_ = 0;

@@ -22,9 +22,14 @@ RowSet sample_rows(PayloadTable &table, const filter::Condition &condition, uint
 
 /* ---- facet.cpp ---- */
 
-/* The field's type must have facets. `total` is the number of visible payloads, if the caller knows it. */
+struct FacetWants {
+	std::optional<uint64> total;     /* the number of visible payloads, if the caller knows it */
+	std::optional<uint32> estimated; /* if set, estimates for so many of the most frequent values are enough */
+};
+
+/* The field's type must have facets. */
 filter::FacetCounts count_values(PayloadTable &table, const filter::Condition &condition, const Field &field,
-								 std::optional<uint64> total);
+								 const FacetWants &wants);
 
 /* ---- missing.cpp ---- */
 

@@ -2,21 +2,20 @@
  * sample.cpp: random rows, and counts that are estimated from them. See reads.h.
  *
  * Rows are drawn from the table until the indexes have listed the candidates, and then from that list.
+ * A single condition needs no list: its entries are counted.
  */
 #include <algorithm>
 #include <cmath>
 
 #include "payload/read/reads.h"
 
-extern "C" {
-#include "common/pg_prng.h"
-}
+#include "payload/jsonb_view.h"
+#include "payload/read/entry_sample.h"
+#include "pg/error.h"
 
 namespace vecext::payload {
 
 namespace {
-
-constexpr uint64 kHitsForEstimate = 256;
 
 /* Draws addresses with replacement. Pages count as equally long, so rows of short pages are not preferred. */
 class AddressDraws {
@@ -81,10 +80,71 @@ uint64 estimate_listed(Matches &matches, pg_prng_state *random)
 	return std::llround(sure + open * hits / std::max(tried, 1.0));
 }
 
+/* Of the row that was fetched last. */
+std::span<filter::IndexKey> keys_of_row(PayloadTable &table, const filter::FieldIndex &index)
+{
+	const JsonbView payload(table.payload());
+	ArenaVector<filter::IndexKey> keys;
+	pg::raise_if_error(pg::guarded([&] {
+		const Arena arena = pg::throwing_arena(CurrentMemoryContext);
+		keys.init(arena, 0);
+		filter::collect_keys(index, payload, arena, &keys);
+		return Status::ok();
+	}));
+	return {keys.begin(), keys.size()};
+}
+
+/* Its cost rises with the matches, and that of drawing from the table falls. The two meet at a multiple of the root
+ * of the index's size. */
+std::optional<double> estimate_by_entries(PayloadTable &table, const filter::Condition &leaf, const PayloadIndex &index,
+										  const filter::Lookup &lookup)
+{
+	constexpr uint32 kOneIn = 64;
+	const double budget = 80 * kPayloadCost * std::sqrt(RelationGetNumberOfBlocks(index.relation));
+	GinScan scan(table, index);
+	scan.thin_out(kOneIn);
+	EntrySample sample;
+	uint64 keys = 0;
+	bool is_exact = lookup.exact, pays = true;
+	for (uint32 i = 0; i < lookup.size && pays; i++)
+		for (scan.seek(lookup.keys[i]); pays && scan.next_key(); keys++) {
+			is_exact &= lookup.keys[i].exact && lookup.keys[i].kind != filter::LookupKey::kCaution;
+			sample.add_key(scan, [](Row) { return true; });
+			pays = scan.cost() + scan.cost_ahead() < budget;
+		}
+	const auto worth = [&](Posting posting) -> double {
+		if (is_exact && keys == 1)
+			return posting.is_visible() || table.fetch(posting.row());
+		if (!table.fetch(posting.row()) || (!is_exact && !table.satisfies(leaf)))
+			return 0;
+		return 1.0 / std::max(scan.times_found(lookup, keys_of_row(table, index.field)), 1U);
+	};
+	const std::optional<double> estimate = pays ? sample.estimate(worth) : std::nullopt;
+	scan.end();
+	return estimate;
+}
+
+std::optional<double> estimate_single_condition(PayloadTable &table, const filter::Condition &condition)
+{
+	using enum filter::ConditionKind;
+	if ((condition.kind == kAll || condition.kind == kAny) && condition.n_children == 1)
+		return estimate_single_condition(table, *condition.children);
+	for (const PayloadIndex &index : table.indexes()) {
+		if (condition.kind != kField || index.field.type == filter::FieldType::kText)
+			continue;
+		const filter::Lookup lookup = lookup_of(index.field, condition);
+		if (lookup.possible && !lookup.takes_keyless && (!lookup.needs_all || lookup.size == 1))
+			return estimate_by_entries(table, condition, index, lookup);
+	}
+	return std::nullopt;
+}
+
 } /* namespace */
 
 uint64 estimate_count(PayloadTable &table, const filter::Condition &condition)
 {
+	if (const std::optional<double> estimate = estimate_single_condition(table, condition))
+		return std::llround(*estimate);
 	pg_prng_state random;
 	pg_prng_seed(&random, 0); /* the same rows give the same estimate */
 	Matches matches(table, condition, kHitsForEstimate);
@@ -104,7 +164,7 @@ uint64 estimate_count(PayloadTable &table, const filter::Condition &condition)
 
 RowSet sample_rows(PayloadTable &table, const filter::Condition &condition, uint64 wanted)
 {
-	Matches matches(table, condition, wanted);
+	Matches matches(table, condition, wanted, Visibility::kUnknown);
 	RowSet taken(table.blocks());
 	const auto offer = [&](Row row) {
 		if (!taken.has(row) && matches.passes(row)) {
