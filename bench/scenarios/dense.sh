@@ -27,6 +27,13 @@ scenario_life() {
 	measure_dense life.py --index "$(index_options vecext)" --before "${SERVER_BEFORE:-}"
 }
 
+## statements        the random SQL of test/compare/postgres that an index slows down most; N=3600 statements
+scenario_statements() {
+	install_requirements bench/statements
+	start_server
+	SEED=$SEED PGDATABASE=bench_vecext PGOPTIONS="-c hnsw.use_copy=on" PYTHONPATH=test/compare/postgres python bench/statements/measure.py
+}
+
 measure_dense() { # SCRIPT OPTION...
 	install_requirements bench/dense
 	make_vectors

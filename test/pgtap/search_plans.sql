@@ -32,6 +32,9 @@ FROM (VALUES ('team = 3', false), ('team < 50', true)) AS t (teams, searches), u
 	'WHERE document IN (SELECT id FROM document WHERE %s)',
 	'WHERE EXISTS (SELECT FROM document d WHERE d.id = c.document AND %s)']) form;
 
+SELECT is(search_of('SELECT c.id FROM chunk c JOIN document d ON d.id = document WHERE team < 3 ORDER BY v <=> q() LIMIT (SELECT 50)'),
+	NULL, 'a narrow join is sorted also under an unknown LIMIT');
+
 SET plan_cache_mode = force_generic_plan;
 SET hnsw.debug_build_copy = on;
 PREPARE by_ids (int[]) AS SELECT id FROM chunk WHERE id = ANY ($1) ORDER BY v <=> q() LIMIT 5;
@@ -40,6 +43,12 @@ SELECT cmp_ok((search_of(format('EXECUTE by_ids (%L)', ARRAY(SELECT generate_ser
 
 SET enable_sort = off;
 SET jit = off;
+SET enable_seqscan = off;
+SET vecext.filter_strategy = 'table';
+PREPARE any_within (float8) AS SELECT id FROM chunk p WHERE id <= 3 AND EXISTS (SELECT FROM chunk c WHERE c.v <=> p.v < $1);
+SELECT is((search_of('EXECUTE any_within (2)')->>'Rows Checked')::int, 3, 'EXISTS ends a scan of the table at the first match');
+RESET vecext.filter_strategy;
+RESET enable_seqscan;
 PREPARE by_two (jsonb, jsonb) AS SELECT id FROM chunk
 WHERE payload_test(payload, 'tag', 'match_keyword', $1) AND NOT payload_test(payload, 'n', 'range', $2) ORDER BY v <=> q() LIMIT 5;
 SELECT is((search_of($$EXECUTE by_two ('"t3"', '{"gte": 30}')$$)->>'Rows in Bitmap')::bigint,

@@ -90,6 +90,17 @@ TEST_F(StrategyChoice, WithoutAFilterTheGraphIsSearchedUnlessMostRowsAreSought)
 	EXPECT_EQ(begin(500'000), Strategy::kTable);
 }
 
+TEST_F(StrategyChoice, ALaterBatchReadsASmallTable)
+{
+	situation.filtered = situation.has_bitmap = false;
+	situation.pages = 100;
+	given(1, 1);
+	choice.estimates.rows = choice.estimates.nodes = choice.estimates.reach = choice.estimates.matches = 1000;
+	EXPECT_EQ(begin(600), Strategy::kGraph);
+	situation.rows_returned = true;
+	EXPECT_EQ(begin(600), Strategy::kTable);
+}
+
 TEST_F(StrategyChoice, WithACopyMoreMatchesAreWorthABitmapOfAllOfThem)
 {
 	situation.has_copy = true;

@@ -61,18 +61,26 @@ Path *cheapest_sort(const List *paths)
 	return nullptr;
 }
 
+/* The LIMIT may be a parameter or a subquery. PostgreSQL then expects a tenth of the rows, however many. */
+double likely_rows_wanted(PlannerInfo *root, const RelOptInfo *joined)
+{
+	const double wanted = rows_wanted(root);
+	return wanted <= 0 && reads_first_rows(root) ? std::clamp(joined->rows / 10, 10.0, 100.0) : wanted;
+}
+
 } /* namespace */
 
 void prefer_sort_after_join(PlannerInfo *root, const RelOptInfo *joined, RelOptInfo *ordered)
 {
-	constexpr double kLeastRowsPerJoined = 4;
+	/* Below 3, because a third is what PostgreSQL expects of a condition that it cannot estimate. */
+	constexpr double kLeastRowsPerJoined = 2.5;
 	if (!IS_JOIN_REL(joined) || !enable_sort || !enable_seqscan)
 		return;
 	const SearchedRows searched = searched_rows(root);
 	Path *sort = cheapest_sort(ordered->pathlist);
 	if (sort == nullptr || searched.index == nullptr || searched.rows < kLeastRowsPerJoined * joined->rows)
 		return;
-	const double read = searched.rows * std::min(rows_wanted(root) / std::max(joined->rows, 1.0), 1.0);
+	const double read = searched.rows * std::min(likely_rows_wanted(root, joined) / std::max(joined->rows, 1.0), 1.0);
 	const Cost sorting = sort->total_cost + joined->rows * hnsw::uncounted_distance_cost(root, searched.index);
 	if (sorting < read * kOperatorsPerLateRow * cpu_operator_cost)
 		ordered->pathlist = list_make1(sort);

@@ -4,6 +4,7 @@
  */
 #include <algorithm>
 #include <cmath>
+#include <utility>
 
 #include "search/run/filtered_search.h"
 
@@ -68,6 +69,11 @@ bool run_strategy(FilteredSearch *search, const hnsw::MetaPage &meta, Attempt *a
 	if (members == nullptr && search_whole_index(plan, query, meta, choice.sought, batch, search->counters))
 		return true;
 	leave_copy(batch);
+	if (members == nullptr && !query.spec.ordered) {
+		batch.table_scan = table_beginscan(plan.heap, plan.snapshot, 0, nullptr);
+		batch.complete = true;
+		return true;
+	}
 	hnsw::prepare_distances(plan.index->reader, plan.index->query, meta, query.value, query.is_null);
 	choice.sought = rows_to_keep(choice.sought);
 	batch.complete = search_exactly(plan, query, members, choice.sought, batch.rows, search->counters);
@@ -210,6 +216,21 @@ bool next_of_stream(const SearchPlan &plan, Batch &batch, ReturnedRows &returned
 	return true;
 }
 
+/* Without an order, no row needs measuring or keeping, and EXISTS can end the scan early. */
+bool next_of_table(FilteredSearch *search, TupleTableSlot *slot)
+{
+	while (table_scan_getnextslot(search->batch.table_scan, ForwardScanDirection, slot)) {
+		CHECK_FOR_INTERRUPTS();
+		if (passes(search->plan, search->counters, search->plan.quals, slot) &&
+			!was_returned(search->returned, slot->tts_tid)) {
+			search->returned.current = {0, hnsw::row_of(slot->tts_tid), DistanceRank::kNull}; /* not measured */
+			return true;
+		}
+	}
+	end_table_scan(search);
+	return false;
+}
+
 void end_stream(FilteredSearch *search)
 {
 	if (search->batch.streams)
@@ -226,8 +247,15 @@ void count_stream(FilteredSearch *search)
 		count_scan(search->plan, search->counters);
 }
 
+void end_table_scan(FilteredSearch *search)
+{
+	if (search->batch.table_scan != nullptr)
+		table_endscan(std::exchange(search->batch.table_scan, nullptr));
+}
+
 void restart_search(FilteredSearch *search)
 {
+	end_table_scan(search);
 	end_stream(search);
 	hnsw::reset_search(search->plan.index);
 }
@@ -245,7 +273,7 @@ bool next_filtered_row(FilteredSearch *search, TupleTableSlot *slot)
 	}
 	while (!next_of_batch(search->plan, search->query, search->choice, search->batch, search->returned, slot)) {
 		if (search->batch.complete)
-			return false;
+			return search->batch.table_scan != nullptr && next_of_table(search, slot);
 		next_batch(search);
 	}
 	return true;

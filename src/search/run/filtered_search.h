@@ -51,6 +51,9 @@ bool next_filtered_row(FilteredSearch *search, TupleTableSlot *slot);
 /* Adds to the counters what a search that goes on has done by now. */
 void count_stream(FilteredSearch *search);
 
+/* Releases the scan that a batch without an order may still have open. */
+void end_table_scan(FilteredSearch *search);
+
 /* The distance of the row that was returned last, as the operator has it to the last
  * bit; false where only the operator can tell. */
 bool distance_of_returned(const SearchPlan &plan, const ScanQuery &query, const ReturnedRows &returned,

@@ -18,6 +18,7 @@ void begin_graph(FilteredSearch *search, Relation index)
 
 void end_graph(FilteredSearch *search)
 {
+	end_table_scan(search);
 	hnsw::destroy_search(search->plan.index);
 }
 

@@ -172,6 +172,7 @@ struct Batch {
 	bool complete;                 /* it holds every matching row */
 	bool streams;                  /* rows come from the index's scan as it goes on */
 	uint32 announced;              /* then: rows that will come and were announced */
+	TableScanDesc table_scan;      /* if not null, rows come from it as it goes on */
 };
 
 /* Notes that a batch goes on by a strategy that reads pages. */

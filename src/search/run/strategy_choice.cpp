@@ -244,10 +244,10 @@ bool prepare_retry(const Situation &situation, Choice &choice, const Attempt &at
 }
 
 /* Without a filter: whether so many rows are sought that reading all of them costs less. Up to the
- * greatest hnsw.ef_search, the planner has compared the two. */
+ * greatest hnsw.ef_search, the planner has compared the two for the first batch. */
 bool reading_all_pays(const Situation &situation, const Choice &choice)
 {
-	if (choice.ef <= situation.planned_ef || situation.forced != kChooseStrategy)
+	if ((choice.ef <= situation.planned_ef && !situation.rows_returned) || situation.forced != kChooseStrategy)
 		return false;
 	const Outlook outlook = outlook_of(situation, choice);
 	return alternative_cost(situation, choice, outlook) < lazy_cost(situation.costs, outlook);
