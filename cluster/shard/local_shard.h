@@ -113,6 +113,12 @@ private:
 	void note_scan(const VectorColumn &vector, const VectorSearch &search);
 	std::vector<model::Record> page_of(const ShardSchema &schema, const ScrollPage &page, const SplitFilter &filter,
 									   model::Deadline deadline);
+	std::vector<model::Record> page_of(const ShardSchema &schema, const OrderedPage &page, const SplitFilter &filter,
+									   model::Deadline deadline);
+	std::vector<model::Record> page_of(const ShardSchema &schema, const Sample &sample, const SplitFilter &filter,
+									   model::Deadline deadline);
+	template <class Page>
+	std::vector<model::Record> full_page(const ShardSchema &schema, const Page &page, model::Deadline deadline);
 	uint64_t select_number(const std::string &sql, model::Deadline deadline);
 
 	static std::string limit_sql(uint64_t limit, uint64_t offset = 0);

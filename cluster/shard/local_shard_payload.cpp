@@ -74,6 +74,31 @@ std::string field_sql(const std::string &path, model::PayloadFieldType type)
 	return fmt::format("{}, '{}'", postgres::path_literal(path), filter::name_of(field_type(type)));
 }
 
+/* The columns of a point, with a payload that is read from TOAST only once however often it is used. */
+std::string detoasted_columns(const ShardSchema &schema)
+{
+	std::string sql = "t.id, t.payload || '{}' AS payload";
+	for (const VectorColumn &vector : schema.vectors)
+		sql += ", t." + vector.column;
+	return sql;
+}
+
+/* So many matches of `rest` are likely to hold `limit` points that pass the wide conditions too. */
+uint64_t matches_to_try(const SplitFilter &filter, uint64_t limit)
+{
+	return filter.wide.must.empty() ? limit : (limit * 3 / 2 + 20) * filter.one_in;
+}
+
+/* Of `rows`, which is a FROM clause with an order and a limit, the first that pass the wide conditions. */
+std::string narrowed_rows(const std::string &rows, const SplitFilter &filter, const std::string &order_and_limit,
+						  const ShardSchema &schema, Parameters *parameters)
+{
+	if (filter.wide.must.empty())
+		return rows;
+	return fmt::format(" FROM (SELECT *{}) AS t WHERE {}{}", rows, filter_sql(filter.wide, schema, parameters),
+					   order_and_limit);
+}
+
 /* One row, for a statement that names the table only in an argument. It locks the table, so PostgreSQL looks the
  * name up again if a recovery has replaced it. */
 std::string from_lock_on(const std::string &table)
@@ -119,29 +144,18 @@ std::vector<model::Record> LocalShard::page_of(const ShardSchema &schema, const 
 	Parameters parameters(pool_->types());
 	const PointColumns columns(schema, page.selection.payload, page.selection.vectors, &parameters);
 	const std::string start = page.from ? parameters.add_point_id(*page.from) : "NULL::point_id";
-	const bool is_whole = filter.wide.must.empty();
-	const uint64_t first = is_whole ? page.limit : (page.limit * 3 / 2 + 20) * filter.one_in;
+	const uint64_t first = matches_to_try(filter, page.limit);
 	std::string rows =
 		filter.rest ? chosen_rows({"payload_first_by_key", filter.rest, first, ", " + start}, schema, &parameters)
 					: from_table() + " WHERE true";
 	rows += fmt::format("{} ORDER BY t.id{}", page.from ? " AND t.id >= " + start : "", limit_sql(first));
-	if (!is_whole)
-		rows = fmt::format(" FROM (SELECT *{}) AS t{} ORDER BY t.id{}", rows, where(&filter.wide, schema, &parameters),
-						   limit_sql(page.limit));
+	rows = narrowed_rows(rows, filter, " ORDER BY t.id" + limit_sql(page.limit), schema, &parameters);
 	const std::string sql = fmt::format("SELECT t.id{} FROM (SELECT *{}) AS t", columns.sql(), rows);
 	return columns.records(pool_->execute(deadline, sql, parameters));
 }
 
-std::vector<model::Record> LocalShard::answer(const ShardSchema &schema, const ScrollPage &page, Deadline deadline)
-{
-	const SplitFilter split = page.filter ? split_off_wide_conditions(*page.filter) : SplitFilter{};
-	if (!split.wide.must.empty() && page.limit < points() / split.one_in / 4 && direct_query(split.rest, schema))
-		if (std::vector<model::Record> found = page_of(schema, page, split, deadline); found.size() == page.limit)
-			return found;
-	return page_of(schema, page, {page.filter}, deadline);
-}
-
-std::vector<model::Record> LocalShard::answer(const ShardSchema &schema, const OrderedPage &page, Deadline deadline)
+std::vector<model::Record> LocalShard::page_of(const ShardSchema &schema, const OrderedPage &page,
+											   const SplitFilter &filter, Deadline deadline)
 {
 	const model::OrderBy &order = page.order_by;
 	const OrderField field = order_field(page.type, order.key);
@@ -150,14 +164,16 @@ std::vector<model::Record> LocalShard::answer(const ShardSchema &schema, const O
 	const PointColumns columns(schema, page.selection.payload, page.selection.vectors, &parameters);
 	const std::string start = order.start_from ? std::visit(StartSql{&parameters}, *order.start_from) : "NULL";
 	const std::string arguments = fmt::format(", {}, {}, {}", field_sql(order.key, page.type), descending, start);
-	const std::string rows =
-		chosen_rows({"payload_first_by_value", page.filter, page.limit, arguments}, schema, &parameters);
-	const std::string sql =
-		fmt::format("SELECT t.id{0}, t.value FROM (SELECT * FROM (SELECT *, unnest({1}) AS value{2}) AS t{3}"
-					" ORDER BY t.value {4}, t.id {4}{5}) AS t",
-					columns.sql(), field.values, rows,
+	const std::string order_sql = fmt::format(" ORDER BY t.value {0}, t.id {0}", descending ? "DESC" : "ASC");
+	const uint64_t first = matches_to_try(filter, page.limit);
+	std::string rows =
+		fmt::format(" FROM (SELECT *, unnest({}) AS value FROM (SELECT {}{} OFFSET 0) AS t) AS t{}{}{}", field.values,
+					detoasted_columns(schema),
+					chosen_rows({"payload_first_by_value", filter.rest, first, arguments}, schema, &parameters),
 					order.start_from ? fmt::format(" WHERE t.value {} {}", descending ? "<=" : ">=", start) : "",
-					descending ? "DESC" : "ASC", limit_sql(page.limit));
+					order_sql, limit_sql(first));
+	rows = narrowed_rows(rows, filter, order_sql + limit_sql(page.limit), schema, &parameters);
+	const std::string sql = fmt::format("SELECT t.id{}, t.value FROM (SELECT *{}) AS t", columns.sql(), rows);
 	const Result result = pool_->execute(deadline, sql, parameters);
 	std::vector<model::Record> records = columns.records(result);
 	const int last = PQnfields(result.get()) - 1;
@@ -166,14 +182,47 @@ std::vector<model::Record> LocalShard::answer(const ShardSchema &schema, const O
 	return records;
 }
 
-std::vector<model::Record> LocalShard::answer(const ShardSchema &schema, const Sample &sample, Deadline deadline)
+std::vector<model::Record> LocalShard::page_of(const ShardSchema &schema, const Sample &sample,
+											   const SplitFilter &filter, Deadline deadline)
 {
 	Parameters parameters(pool_->types());
 	const PointColumns columns(schema, sample.selection.payload, sample.selection.vectors, &parameters);
-	const std::string sql = fmt::format(
-		"SELECT t.id{} FROM (SELECT *{} ORDER BY random(){}) AS t", columns.sql(),
-		chosen_rows({"payload_sample", sample.filter, sample.limit, ""}, schema, &parameters), limit_sql(sample.limit));
+	const uint64_t first = matches_to_try(filter, sample.limit);
+	std::string rows = chosen_rows({"payload_sample", filter.rest, first, ""}, schema, &parameters);
+	rows = narrowed_rows(rows + " ORDER BY random()" + limit_sql(first), filter, limit_sql(sample.limit), schema,
+						 &parameters);
+	const std::string sql = fmt::format("SELECT t.id{} FROM (SELECT *{}) AS t", columns.sql(), rows);
 	return columns.records(pool_->execute(deadline, sql, parameters));
+}
+
+/* A page that comes out short is tried again among more matches, and at last with an ordinary plan. */
+template <class Page>
+std::vector<model::Record> LocalShard::full_page(const ShardSchema &schema, const Page &page, Deadline deadline)
+{
+	constexpr uint64_t kGrowth = 4, kTries = 3;
+	SplitFilter split = page.filter ? split_off_wide_conditions(*page.filter) : SplitFilter{};
+	const bool can_split = !split.wide.must.empty() && direct_query(split.rest, schema);
+	for (uint64_t i = 0; can_split && i < kTries && page.limit < points() / split.one_in / 4; i++) {
+		if (std::vector<model::Record> found = page_of(schema, page, split, deadline); found.size() == page.limit)
+			return found;
+		split.one_in *= kGrowth;
+	}
+	return page_of(schema, page, {page.filter}, deadline);
+}
+
+std::vector<model::Record> LocalShard::answer(const ShardSchema &schema, const ScrollPage &page, Deadline deadline)
+{
+	return full_page(schema, page, deadline);
+}
+
+std::vector<model::Record> LocalShard::answer(const ShardSchema &schema, const OrderedPage &page, Deadline deadline)
+{
+	return full_page(schema, page, deadline);
+}
+
+std::vector<model::Record> LocalShard::answer(const ShardSchema &schema, const Sample &sample, Deadline deadline)
+{
+	return full_page(schema, sample, deadline);
 }
 
 uint64_t LocalShard::answer(const ShardSchema &schema, const PointCount &count, Deadline deadline)

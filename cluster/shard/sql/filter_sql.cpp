@@ -480,13 +480,15 @@ private:
 	/* Indexes serve AND and OR, but no sum. */
 	std::string at_least(const model::MinShould &min_should)
 	{
+		if (min_should.min_count == 0 || min_should.min_count > min_should.conditions.size())
+			return min_should.min_count == 0 ? "true" : "false";
 		const std::vector<std::string> conditions = all(min_should.conditions);
-		if (!conditions.empty() && (min_should.min_count == 1 || min_should.min_count == conditions.size()))
+		if (min_should.min_count == 1 || min_should.min_count == conditions.size())
 			return join(conditions, min_should.min_count == 1 ? " OR " : " AND ");
 		std::vector<std::string> counted;
 		for (const std::string &condition : conditions)
 			counted.push_back("(" + condition + ")::int");
-		const std::string sum = counted.empty() ? "0" : join(counted, " + ");
+		const std::string sum = join(counted, " + ");
 		return "(" + sum + " >= " + parameters_->add_integer(signed_count(min_should.min_count)) + ")";
 	}
 
@@ -622,6 +624,12 @@ SplitFilter split_off_wide_conditions(const model::Filter &filter)
 		const bool is_wide = slice || std::holds_alternative<model::HasVectorCondition>(condition);
 		(is_wide ? split.wide : *rest).must.push_back(condition);
 	}
+	const auto lacking = std::make_shared<model::Filter>();
+	rest->must_not.clear();
+	for (const model::Condition &condition : filter.must_not)
+		(std::holds_alternative<model::HasVectorCondition>(condition) ? lacking : rest)->must_not.push_back(condition);
+	if (!lacking->must_not.empty())
+		split.wide.must.emplace_back(lacking);
 	return split;
 }
 

@@ -37,12 +37,13 @@ void set_candidates(const VectorSearch &search, postgres::Connection *connection
 
 } /* namespace */
 
-/* An index puts the NaN of a zero norm last, where Qdrant scores it as 0. */
+/* An index puts the NaN of a zero norm last, where Qdrant scores it as 0. By a context, most points tie
+ * and would be scored twice. */
 bool is_exact_in_index(const VectorColumn &vector, const VectorSearch &search, const postgres::Extension &extension)
 {
 	return search.exact && extension.reads_indexes && vector.has_index && !vector.sparse &&
 		   !vector.params.multivector && !is_cosine_of_integers(vector.params) &&
-		   std::holds_alternative<model::Vector>(search.scorer);
+		   !std::holds_alternative<Context>(search.scorer);
 }
 
 void apply_search_settings(const VectorColumn &vector, const VectorSearch &search, const postgres::Extension &extension,

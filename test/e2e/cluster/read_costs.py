@@ -17,6 +17,8 @@ C = "/collections/c"
 HALF = {"must": [{"key": "half", "match": {"value": "1"}}]}
 SLICE = {"must": [*HALF["must"], {"slice": {"total": 3, "index": 1}}]}
 NEWEST = {"order_by": {"key": "at", "direction": "desc"}, "limit": 50}
+UNEMBEDDED = HALF | {"must_not": [{"has_vector": "v"}]}
+IMPOSSIBLE = {"min_should": {"conditions": [*HALF["must"], {"has_id": [1]}], "min_count": 3}}
 READS = {
     "retrieval": ("/points", {"ids": list(range(50))}),
     "scroll": ("/points/scroll", {"offset": 1000, "limit": 50}),
@@ -29,6 +31,9 @@ READS = {
     "next ordered page": ("/points/scroll", NEWEST | {"filter": HALF | {"must_not": [{"has_id": [1, 2]}]}}),
     "scroll among ties": ("/points/scroll", {"order_by": "stars", "limit": 50}),
     "sample": ("/points/query", {"query": {"sample": "random"}, "limit": 100}),
+    "ordered scroll in a slice": ("/points/scroll", NEWEST | {"filter": SLICE}),
+    "ordered scroll without a vector": ("/points/scroll", NEWEST | {"filter": UNEMBEDDED}),
+    "sample without a vector": ("/points/query", {"query": {"sample": "random"}, "filter": UNEMBEDDED}),
     "approximate count": ("/points/count", {"filter": HALF, "exact": False}),
     "facet": ("/facet", {"key": "stars"}),
     "filtered facet": ("/facet", {"key": "stars", "filter": HALF}),
@@ -81,6 +86,15 @@ def pages_of_a_slice_are_complete(node):
         points, offset = points + page["points"], page["next_page_offset"]
     same(points, scroll(limit=30000)["points"])
     same(len(points), node.post(f"{C}/points/count", {"filter": SLICE})["count"])
+    newest = sorted((point["id"] for point in points), key=lambda i: -payload(i)["at"])
+    same([point["id"] for point in scroll(**NEWEST)["points"]], newest[:50])
+    sample = node.post(f"{C}/points/query", {"query": {"sample": "random"}, "filter": SLICE})["points"]
+    same(len({point["id"] for point in sample} & set(newest)), 10)
+
+
+def impossible_filters_read_nothing(node):
+    same(node.post(f"{C}/points/count", {"filter": IMPOSSIBLE})["count"], 0)
+    same(buffers(node, f"{C}/points/count", {"filter": IMPOSSIBLE}), 0)
 
 
 def answers_are_right(node):
@@ -127,19 +141,22 @@ def tenants_get_an_index(node):
     same([point["id"] for point in node.post(f"{path}/points/query", query)["points"]], nearest[:10])
     cost = buffers(node, f"{path}/points/query", query)
     assert cost < 750, f"an exact search of 1,500 points took {cost} buffers"
+    query["query"] = {"recommend": {"positive": vectors[:1], "strategy": "sum_scores"}}
+    same([point["id"] for point in node.post(f"{path}/points/query", query)["points"]], nearest[:10])
 
 
 def main():
     with Cluster(SETTINGS) as cluster:
         node = cluster.single().start()
         node.psql("CREATE EXTENSION pg_stat_statements")
-        node.put(C, {"vectors": {}})
+        node.put(C, {"vectors": {"v": {"size": 2, "distance": "Dot"}}})
         for name, kind in {"half": "keyword", "stars": "integer", "at": "float"}.items():
             node.put(f"{C}/index?wait=true", {"field_name": name, "field_schema": kind})
         _, small, large = (costs_after(node, ids) for ids in (range(5), range(5, 3000), range(3000, 30000)))
         for name in READS:
             tap.case(f"{name}: at most twice the buffers", stays_cheap, small[name], large[name])
         cluster.case("the pages of a slice are complete", pages_of_a_slice_are_complete, node)
+        cluster.case("an impossible min_should reads no page", impossible_filters_read_nothing, node)
         cluster.case("pages and counts are right, also after deletions", answers_are_right, node)
         cluster.case("a start shortens the pending lists", stored_indexes_get_short_pending_lists, node)
         cluster.case("m = 0 with payload_m gives an index, which serves exact searches", tenants_get_an_index, node)

@@ -26,6 +26,11 @@ TUNINGS = {
     "all on disk": ON_DISK
     | {"hnsw_config": {"on_disk": True, "inline_storage": True}, "quantization_config": {"binary": {}}},
 }
+WITHOUT_LIGHT_INDEX = {
+    "multivectors": {"size": 1024, "distance": "Dot", "multivector_config": {"comparator": "max_sim"}},
+    "wide vectors": {"size": 16001, "distance": "Dot"},
+    "cosine on uint8": {"size": 2048, "distance": "Cosine", "datatype": "uint8"},
+}
 TENANT_INDEX = {"type": "keyword", "is_tenant": True, "on_disk": True, "enable_hnsw": False}
 SEARCHES = (
     {},
@@ -83,6 +88,20 @@ def only_a_scan_brings_an_index(node):
     same(settled_indexes(node), 0)
 
 
+def a_tenant_bounds_the_scan(node, params):
+    """Tenant 7 has a fiftieth of the points."""
+    node.delete(C)
+    node.put(C, NO_GRAPH | {"vectors": params})
+    node.put(f"{C}/index?wait=true", {"field_name": "tenant", "field_schema": TENANT_INDEX})
+    row = random.Random(1).choices(range(10), k=params["size"])
+    value = [row] if "multivector_config" in params else row
+    points = [{"id": i, "vector": value, "payload": {"tenant": str(i % 50)}} for i in range(200)]
+    node.put(f"{C}/points?wait=true", {"points": points})
+    bodies = [{"query": value} | more for more in SEARCHES[:2]]
+    whole, tenant = (min(buffers_of_request(node, f"{C}/points/query", body) for _ in range(2)) for body in bodies)
+    assert tenant < whole / 5, f"a tenant took {tenant} buffers, and all points {whole}"
+
+
 def main():
     with Cluster(SETTINGS | {"postgres.shared_buffers_mb": 128}) as cluster:
         node = cluster.single().start()
@@ -90,6 +109,8 @@ def main():
         for name, tuning in TUNINGS.items():
             cluster.case(f"{name}: searches use an index", searches_use_an_index, node, tuning)
         cluster.case("with m = 0, only a scan brings an index, which is exact", only_a_scan_brings_an_index, node)
+        for name, params in WITHOUT_LIGHT_INDEX.items():
+            cluster.case(f"{name}: a tenant's search reads only its vectors", a_tenant_bounds_the_scan, node, params)
     tap.finish()
 
 
