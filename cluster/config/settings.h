@@ -103,7 +103,7 @@ struct PostgresSettings {
 	bool keep_to_cores = true;            /* searches and updates, with the embedded server */
 	std::string bin_dir;                  /* "": looked for */
 	std::string user;                     /* of the embedded server when we are root; "": postgres, else nobody */
-	uint64_t shared_buffers_mb = 0;       /* 0: a quarter of the memory */
+	uint64_t shared_buffers_mb = 0;       /* 0: by the data and the memory */
 	uint64_t maintenance_work_mem_mb = 0; /* 0: by the memory */
 	std::chrono::milliseconds wait_for_server{5000}; /* of a request while the server restarts */
 	std::map<std::string, std::string> settings;     /* further ones of the embedded server */

@@ -17,7 +17,7 @@ x-peer: &peer
     # It founds none if one of these is in a cluster already.
     VECEXT__CLUSTER__PEERS: peer1,peer2,peer3
     QDRANT__SERVICE__API_KEY: ${VECEXT_API_KEY:-}
-    # By default each peer would take a quarter of the machine's memory.
+    # By default each peer could take a quarter of the machine's memory.
     VECEXT__POSTGRES__SHARED_BUFFERS_MB: ${VECEXT_SHARED_BUFFERS_MB:-512}
   stop_grace_period: 2m
   shm_size: 256mb

@@ -20,6 +20,6 @@ service:
 
 # postgres:
 #   url: postgresql://vecextd@db.example.org/vectors   # instead of its own server
-#   shared_buffers_mb: 0           # 0: a quarter of the memory
+#   shared_buffers_mb: 0           # 0: by the data, up to a quarter of the memory
 #   settings:
 #     huge_pages: try

@@ -64,16 +64,13 @@ std::string megabytes(uint64_t count)
 	return std::to_string(count) + "MB";
 }
 
-/* A quarter of the memory for pages; for index builds an eighth, of which there is
- * seldom more than one at a time. */
+/* Index builds get an eighth of the memory, since there is seldom more than one at a time. */
 std::map<std::string, std::string> settings_by_memory(const ServerSettings &settings)
 {
 	const uint64_t memory_mb = settings.memory_bytes >> 20;
-	const uint64_t buffers =
-		settings.shared_buffers_mb ? settings.shared_buffers_mb : std::max<uint64_t>(memory_mb / 4, 64);
 	const uint64_t maintenance = settings.maintenance_work_mem_mb ? settings.maintenance_work_mem_mb
 																  : std::clamp<uint64_t>(memory_mb / 8, 64, 8192);
-	return {{"shared_buffers", megabytes(buffers)},
+	return {{"shared_buffers", megabytes(shared_buffer_megabytes(settings))},
 			{"maintenance_work_mem", megabytes(maintenance)},
 			{"effective_cache_size", megabytes(std::max<uint64_t>(memory_mb / 4 * 3, 128))}};
 }
@@ -178,6 +175,17 @@ std::vector<pid_t> server_processes(const std::string &data)
 }
 
 } /* namespace */
+
+/* Searches walk packed copies, and the kernel caches all pages anyway. So a new server needs few buffers.
+ * They cannot grow before the next start, and then leave room to pin the indexes that exist. */
+uint64_t shared_buffer_megabytes(const ServerSettings &settings)
+{
+	if (settings.shared_buffers_mb > 0)
+		return settings.shared_buffers_mb;
+	const uint64_t memory_mb = settings.memory_bytes >> 20;
+	const auto wanted = std::max<uint64_t>({settings.table_bytes >> 20, memory_mb / 32, 512});
+	return std::min(wanted, std::max<uint64_t>(memory_mb / 4, 64));
+}
 
 std::string DataDirectory::version_in(const std::string &directory)
 {

@@ -28,7 +28,10 @@ struct ServerSettings {
 	uint32_t connections = 0;                                    /* for reads, and as many for updates */
 	std::map<std::string, std::string> others;                   /* go before all else here */
 	uint64_t max_wal_mb = kMostWalMegabytes;
+	uint64_t table_bytes = 0; /* with indexes, at the start */
 };
+
+uint64_t shared_buffer_megabytes(const ServerSettings &settings);
 
 class DataDirectory {
 public:

@@ -109,6 +109,7 @@ std::string EmbeddedServer::start()
 	files_->await_former_server();
 	make_disk_room();
 	options_.settings.max_wal_mb = WalFiles(files_->data()).fitting_megabytes();
+	options_.settings.table_bytes = WalFiles(files_->data()).table_bytes();
 	files_->write_settings(options_.settings);
 	conninfo_ = "host=" + quoted_value(files_->socket()) + " port=5432 user=postgres dbname=postgres";
 
