@@ -21,7 +21,7 @@ from bench.report.records import record
 
 ROWS = int(os.environ.get("N") or 30_000)
 QUERIES = int(os.environ.get("QUERIES") or 1000)
-DIMENSIONS, BATCH, TURNS, EF = 128, 1000, 10, 100
+DIMENSIONS, BATCH, TURNS, EF = 128, 1000, 20, 100
 SETTINGS = {"postgres.shared_buffers_mb": 512, "postgres.settings.autovacuum": "off"}
 INDEXED = {"optimizers_config": {"indexing_threshold": 1}, "hnsw_config": {"full_scan_threshold": 10}}
 FILTER = {"must": [{"key": "city", "match": {"value": "city 3"}}]}

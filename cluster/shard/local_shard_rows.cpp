@@ -25,6 +25,14 @@ void apply_session_settings(const rows::Settings &settings, postgres::Connection
 	connection.set("inverted.candidates", std::to_string(std::clamp<uint64_t>(settings.candidates, 1, kMaxCandidates)));
 }
 
+bool lacks_an_id(const postgres::Result &result)
+{
+	for (int row = 0; row < result.rows(); row++)
+		if (result.is_null(row, 0))
+			return true;
+	return false;
+}
+
 std::vector<Row> rows_of_result(const postgres::Result &result)
 {
 	std::vector<Row> found(static_cast<size_t>(result.rows()));
@@ -51,16 +59,21 @@ Rows LocalShard::answer(const ShardSchema &schema, const RowRead &read, model::D
 	const bool counts = query.kind == rows::Read::kCount;
 	if (counts && query.conditions.empty() && !read.filter)
 		return {{}, points_};
-	postgres::Parameters parameters(pool_->types());
-	const RowSql parts = row_sql(schema, read, &parameters);
-	const std::string sql = parts.select + from_table() + where(read.filter.get(), schema, &parameters) +
-							parts.conditions + (counts ? "" : parts.order + limit_sql(read.limit));
-	try {
-		const postgres::Result result = pool_->run(deadline, [&](postgres::Connection &connection) {
+	const auto run = [&](Recheck recheck) {
+		postgres::Parameters parameters(pool_->types());
+		const RowSql parts = row_sql(schema, read, recheck, &parameters);
+		const std::string sql = parts.select + from_table() + where(read.filter.get(), schema, &parameters) +
+								parts.conditions + (counts ? "" : parts.order + limit_sql(read.limit));
+		return pool_->run(deadline, [&](postgres::Connection &connection) {
 			if (query.kind == rows::Read::kNearest)
 				apply_session_settings(query.settings, connection);
 			return connection.execute(sql, parameters, deadline);
 		});
+	};
+	try {
+		postgres::Result result = run(Recheck::kDeferred);
+		if (lacks_an_id(result))
+			result = run(Recheck::kInPlace);
 		return counts ? Rows{{}, static_cast<uint64_t>(result.integer(0, 0))} : Rows{rows_of_result(result)};
 	} catch (const postgres::SqlError &error) {
 		if (is_type_error(error.sqlstate()))

@@ -41,9 +41,10 @@ const std::vector<shard::TableColumn> kColumns = shard::table_columns(kSchema, t
 
 bool is_known_word(std::string_view word)
 {
-	constexpr std::string_view kWords[] = {"SELECT", "count", "t",   "id",    "version", "payload", "v",        "NULL",
-										   "IS",     "AND",   "OR",  "NOT",   "ANY",     "ALL",     "coalesce", "true",
-										   "false",  "bool",  "int", "float", "numeric", "text",    "jsonb",    ""};
+	constexpr std::string_view kWords[] = {"SELECT", "CASE",    "WHEN",    "THEN",    "END",      "count", "t",
+										   "id",     "version", "payload", "v",       "NULL",     "IS",    "AND",
+										   "OR",     "NOT",     "ANY",     "ALL",     "coalesce", "true",  "false",
+										   "bool",   "int",     "float",   "numeric", "text",     "jsonb", ""};
 	return rows::is_among(word, kWords) || rows::is_among(word, rows::kFunctions) ||
 		   rows::is_among(word, rows::kOwnTypes);
 }
@@ -141,8 +142,8 @@ struct Maker {
 bool serves_read(const std::string &message)
 try {
 	postgres::Parameters parameters({});
-	const shard::RowSql sql =
-		shard::row_sql(kSchema, {std::make_shared<model::RowQuery>(message), nullptr, "1", {}}, &parameters);
+	const shard::RowSql sql = shard::row_sql(kSchema, {std::make_shared<model::RowQuery>(message), nullptr, "1", {}},
+											 shard::Recheck::kDeferred, &parameters);
 	require_known_words(sql.select + sql.conditions);
 	return true;
 } catch (const model::Error &error) {

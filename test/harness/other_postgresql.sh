@@ -3,6 +3,7 @@
 #     conda_postgresql VERSION     sets prefix to conda-forge's build of that major version
 #     asserting_postgresql         sets prefix to Debian's version, built with assertions
 #     test_in_postgresql SUITE...  runs suites against prefix, and makes their cases ours
+#     test_wrapper_in_postgresql   afterwards, runs SQL over a cluster with that build
 . "$harness/place.sh"
 
 # Those that depend most on the planner, storage and recovery, which change between versions.
@@ -57,5 +58,13 @@ test_in_postgresql() {
 		COPY="$tap_script" OPTIMIZE="${OPTIMIZE:--O1}" "$harness/run_with" "$prefix" "$@"
 	for suite; do
 		adopt "$suite" cat "$copy/build/check/$suite.log"
+	done
+}
+
+test_wrapper_in_postgresql() {
+	local copy=$repo/build/with/$tap_script programs suite
+	programs=$(PG_CONFIG=$prefix/bin/pg_config "$copy/test/harness/stage.sh" "$copy/build/pg")
+	for suite in cluster_sql cluster_sql_faults; do
+		adopt "$suite" env -u VECEXT_TEST_LONG -u DATA_TEMPLATE STAGE_BIN="$programs" "$repo/test/server/$suite.test.sh"
 	done
 }

@@ -7,4 +7,5 @@
 
 conda_postgresql 18
 test_in_postgresql "${server_suites[@]}"
+test_wrapper_in_postgresql
 done_testing

@@ -36,6 +36,13 @@ bool may_use_index(const RowTree &condition)
 		   condition.contains([](const RowTree &part) { return is_payload_filter(part) || part.is_column("id"); });
 }
 
+/* An earlier condition may be meant to guard it. */
+bool may_fail(const RowTree &condition)
+{
+	return condition.contains(
+		[](const RowTree &part) { return part.kind == Node::kCast || part.name == "/" || part.name == "%"; });
+}
+
 bool equals_no_id(const RowTree &tree)
 {
 	const RowValue *value = tree.value;
@@ -58,6 +65,7 @@ struct TreeWriter {
 	const RowRead &read;
 	const std::vector<TableColumn> columns;
 	postgres::Parameters *parameters;
+	std::string deferred{};
 
 	std::string column(std::string_view name, std::string_view type)
 	{
@@ -133,14 +141,17 @@ struct TreeWriter {
 	/* A scan hides the conditions without an index from the planner. It would guess that few rows pass them, and
 	 * read the whole table for each page. It could also answer a bound on a distance from the graph.
 	 * A condition beside its implied filter is hidden so that it does not count twice. */
-	std::string conditions(const ShardSchema &schema)
+	std::string conditions(const ShardSchema &schema, bool may_defer)
 	{
 		std::string open, hidden;
 		for (const RowTree &condition : read.query->conditions) {
-			const std::optional<model::Filter> implied = implied_filter(condition, schema);
-			if (implied)
+			if (const std::optional<model::Filter> implied = implied_filter(condition, schema)) {
 				open += " AND " + filter_sql(*implied, schema, parameters);
-			const bool is_open = !implied && (read.query->kind == rows::Read::kNearest || may_use_index(condition));
+				(may_defer ? deferred : hidden) += " AND " + sql(condition);
+				continue;
+			}
+			const bool is_guarded = !hidden.empty() && may_fail(condition);
+			const bool is_open = !is_guarded && (read.query->kind == rows::Read::kNearest || may_use_index(condition));
 			(is_open ? open : hidden) += " AND " + sql(condition);
 		}
 		if (read.from)
@@ -151,14 +162,17 @@ struct TreeWriter {
 
 } /* namespace */
 
-RowSql row_sql(const ShardSchema &schema, const RowRead &read, postgres::Parameters *parameters)
+RowSql row_sql(const ShardSchema &schema, const RowRead &read, Recheck recheck, postgres::Parameters *parameters)
 {
 	const model::RowQuery &query = *read.query;
 	TreeWriter writer{read, table_columns(schema, !read.key.empty()), parameters};
-	RowSql out{"SELECT count(*)", writer.conditions(schema), ""};
+	const bool may_defer = recheck == Recheck::kDeferred && query.kind == rows::Read::kNearest &&
+						   !may_fail(*query.distance) && std::ranges::none_of(query.conditions, may_fail);
+	RowSql out{"SELECT count(*)", writer.conditions(schema, may_defer), ""};
 	if (query.kind == rows::Read::kCount)
 		return out;
-	out.select = fmt::format("SELECT t.id, {}::float8", query.distance ? writer.sql(*query.distance) : "NULL");
+	out.select = fmt::format("SELECT CASE WHEN true{} THEN t.id END, {}::float8", writer.deferred,
+							 query.distance ? writer.sql(*query.distance) : "NULL");
 	for (const model::RowColumn &column : query.columns)
 		out.select += ", " + writer.column(column.name, column.type);
 	out.order = query.kind == rows::Read::kScan

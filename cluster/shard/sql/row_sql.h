@@ -18,7 +18,11 @@ struct RowSql {
 	std::string order;      /* empty for a count */
 };
 
+/* A search is faster if an index decides its whole filter. So it may test a condition that has an implied_filter() only
+ * on the rows that it finds. A row that fails has no id, and the search must then run again with kInPlace. */
+enum class Recheck : uint8_t { kDeferred, kInPlace };
+
 /* Throws wrong_input for a column or a value that does not fit. */
-RowSql row_sql(const ShardSchema &schema, const RowRead &read, postgres::Parameters *parameters);
+RowSql row_sql(const ShardSchema &schema, const RowRead &read, Recheck recheck, postgres::Parameters *parameters);
 
 } /* namespace vecext::shard */

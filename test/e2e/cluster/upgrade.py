@@ -67,6 +67,28 @@ def lock_ends_the_way_back(application, old, new):
     application.check()
 
 
+def attach_views(peers):
+    """Every peer has all of one collection, and a third of the other."""
+    for name, config in (("whole", {"replication_factor": 3}), ("spread", {"shard_number": 3})):
+        peers[0].put(f"/collections/{name}?timeout=60", {"vectors": {"size": 1, "distance": "Cosine"}} | config)
+        peers[0].put(f"/collections/{name}/points?wait=true", {"points": [{"id": i, "vector": [1]} for i in range(30)]})
+    peers[
+        0
+    ].psql("""CREATE ROLE reader; CREATE VIEW spread AS TABLE qdrant.spread; GRANT USAGE ON SCHEMA qdrant TO reader;
+        GRANT SELECT ON qdrant.whole, spread TO reader""")
+
+
+def views_answer(peer, spread_error=None):
+    read = "SET ROLE reader; SELECT count(*) FROM "
+    same(wait_until(lambda: peer.psql(read + "qdrant.whole")), "30")
+    if spread_error:
+        error = peer.psql_error(read + "spread")
+        assert spread_error in error, error
+    else:
+        same(peer.psql(read + "spread"), "30")
+        peer.psql("UPDATE spread SET payload = '{}'")
+
+
 def main():
     with Cluster() as cluster:
         first = cluster.peer()
@@ -77,12 +99,19 @@ def main():
         app = Application(peers)
         if sys.argv[1:]:
             lacks_lock = first.request("GET", "/locks").status != 200
+            attach_views(peers)
             cluster.case("two peers are upgraded", roll, app, peers[:2], new)
+            cluster.case("SQL fails for a shard that only the older peer has", views_answer, first, str(peers[2].id))
             if lacks_lock:
                 cluster.case("the write lock is refused while a peer is older", lock_is_refused, app, peers[2])
             cluster.case("no active replica is copied anew while a peer is older", rewrite_is_refused, app, peers[2])
             cluster.case("the last peer is upgraded", roll, app, peers[2:], new)
+            cluster.case("grants and dependent views now reach all shards", views_answer, first)
+            first.settings["postgres.cluster_sql"] = False
+            cluster.case("one peer switches SQL over the cluster off", roll, app, [first], new)
+            first.settings["postgres.cluster_sql"] = None
             cluster.case("all peers go back", roll, app, peers, old)
+            cluster.case("that peer's views work in the older version", views_answer, first, "only 1 of the 3 shards")
             cluster.case("all are upgraded again, in the other order", roll, app, peers[::-1], new)
             if lacks_lock:
                 cluster.case("after a write lock, the older version is refused", lock_ends_the_way_back, app, old, new)

@@ -165,6 +165,9 @@ def keyword_indexes_keep_the_meaning(a, b, c):
     for field in ("k", "k.k"):
         sql("CALL qdrant_admin.create_index('words', %s, 'keyword')", field)
     same((sql(matches), before[0], before[2]), (before, ("x", 1, 1), ("1.5", 2, 0)))
+    search = "SELECT id FROM qdrant.words WHERE payload ->> 'k' = '{}' {} ORDER BY xmin <#> '[1,1,1,1]' LIMIT 5"
+    same(sql(search.format("x", "")), [("1",)], "not the array")
+    same(sql(search.format("absent", "AND (payload ->> 'k')::int > 0")), [], "a guarded cast")
 
 
 def shard_keys(a, b, c):

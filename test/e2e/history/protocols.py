@@ -1,9 +1,13 @@
-# protocols.py: the operations of a history as REST and gRPC requests. Nothing is retried here.
+# protocols.py: the operations of a history as REST and gRPC requests, and as SQL. Nothing is retried here.
 #
 # A value v is stored as the payload {"value": v} and as vector_of(v). checker/model.go says
 # what each kind of update does. An answer that no fault can explain fails an assertion.
 
 import http.client
+import json
+import os
+import subprocess
+from pathlib import Path
 
 import grpc
 from qdrant_client import grpc as messages
@@ -19,7 +23,7 @@ class Failed(Exception):
 
 
 class NotSent(Failed):
-    """The peer refused the connection."""
+    """The peer refused the connection, or says that nothing was written."""
 
 
 class Missing(Exception):
@@ -45,7 +49,7 @@ def content(record):
 
 
 class Rest:
-    name = "REST"
+    name, updates = "REST", UPDATES
 
     def __init__(self, peer):
         self.peer = peer
@@ -106,7 +110,7 @@ class Rest:
 
 
 class Grpc:
-    name = "gRPC"
+    name, updates = "gRPC", UPDATES
     FAULTS = ("CANCELLED", "DEADLINE_EXCEEDED", "INTERNAL", "RESOURCE_EXHAUSTED", "UNAVAILABLE")
     OPTIONS = (
         ("grpc.enable_http_proxy", 0),
@@ -169,3 +173,43 @@ class Grpc:
                 raise Missing from error
             assert error.code().name in self.FAULTS, f"{self.peer}> {request}: {error}"
             raise Failed(error.details()) from error
+
+
+class Sql:
+    name, updates = "SQL", ("upsert", "set_payload", "set_payload_if", "set_vector", "delete")
+
+    def __init__(self, peer):
+        self.peer = peer
+
+    def read(self, point, seconds):
+        found = self.call(f"SELECT payload, v FROM qdrant.{point.collection} WHERE id = {point.id}", seconds)
+        if not found:
+            return ABSENT
+        payload, vector = map(json.loads, found.split("|"))
+        return content({"payload": payload, "vector": {"v": vector}})
+
+    def update(self, point, seconds, kind, value, expected=0):
+        table, where = f"qdrant.{point.collection}", f"WHERE id = {point.id}"
+        payload, vector = f"jsonb_build_object('value', {value})", f"'{list(vector_of(value))}'"
+        statement = {
+            "upsert": f"INSERT INTO {table} (id, payload, v) VALUES ({point.id}, {payload}, {vector})",
+            "set_payload": f"UPDATE {table} SET payload = {payload} {where}",
+            "set_payload_if": f"UPDATE {table} SET payload = {payload} {where} AND payload -> 'value' = '{expected}'",
+            "set_vector": f"UPDATE {table} SET v = {vector} {where}",
+            "delete": f"DELETE FROM {table} {where}",
+        }[kind]
+        if not self.call(f"{statement} RETURNING id", seconds) and kind in ("set_payload", "set_vector"):
+            raise Missing
+
+    def call(self, statement, seconds):
+        command = [Path(os.environ["STAGE_BIN"], "psql"), "-XAtq", "-v", "VERBOSITY=verbose", self.peer.conninfo]
+        command += ["-c", f"SET vecext.read_consistency = 'all'; SET statement_timeout = '{seconds}s'; {statement}"]
+        try:
+            done = subprocess.run(command, check=False, capture_output=True, text=True, timeout=seconds + 1)
+        except subprocess.TimeoutExpired as error:
+            raise Failed from error
+        if done.returncode == 0:
+            return done.stdout.strip()
+        sqlstate = done.stderr.partition("ERROR:  ")[2][:5]
+        assert sqlstate[:2] in ("", "40", "53", "57", "58"), f"{self.peer}> {statement}: {done.stderr}"
+        raise (NotSent if sqlstate in ("40001", "53400", "58000") else Failed)(done.stderr)

@@ -6,15 +6,17 @@
 
 import dataclasses
 import itertools
+import os
 import random
 import threading
 import time
 import traceback
 from collections import Counter
 
-from protocols import UPDATES, Failed, Grpc, Missing, NotSent, Rest, rest_point
+from protocols import Failed, Grpc, Missing, NotSent, Rest, Sql, rest_point
 from replicated import Replicated
 
+PROTOCOLS = (Rest, Grpc, Sql) if os.environ.get("VECEXT_TEST_LONG") else (Rest, Grpc)  # psql takes much CPU
 POINTS_PER_COLLECTION = 3
 MEAN_PAUSE = 0.1  # seconds between the requests of a client
 TIMEOUTS = (1, 1, 1, 1, 1, 2, 10)  # seconds; only the last outlasts a silent peer
@@ -49,7 +51,7 @@ class Workload:
         self.points = list(self._current)
         self._lock, self._stopping = threading.Lock(), threading.Event()
         self._epoch = time.time_ns() - time.monotonic_ns()
-        clients = list(itertools.product((self._write, self._read), (Rest, Grpc), peers))
+        clients = list(itertools.product((self._write, self._read), PROTOCOLS, peers))
         clients += itertools.product((self._write_once, self._flood), (Rest,), peers)
         self._threads = [threading.Thread(target=self._run, args=(i, *each)) for i, each in enumerate(clients, 1)]
 
@@ -92,7 +94,7 @@ class Workload:
 
     def _write(self, client, connection, numbers):
         point = self._reserve(numbers.randrange(len(self._current)))
-        update = {"kind": numbers.choice(UPDATES), "value": next(self._values)}
+        update = {"kind": numbers.choice(connection.updates), "value": next(self._values)}
         if update["kind"].endswith("_if"):
             update["expected"] = point.likely_payload
         start, outcome = self._now(), "unknown"
@@ -139,7 +141,7 @@ class Workload:
 
     def shortfalls(self):
         """What has succeeded too rarely for the history to mean much."""
-        least = dict.fromkeys(itertools.product((Rest.name, Grpc.name), ("read", *UPDATES)), 10)
+        least = {(each.name, kind): 10 for each in PROTOCOLS for kind in ("read", *each.updates)}
         least |= dict.fromkeys([*self._peers, *self._collections], 200)
         few = {what: self.successes[what] for what, count in least.items() if self.successes[what] < count}
         return few | {(each, "written once"): len(ids) for each, ids in self.acknowledged.items() if len(ids) < 100}
