@@ -65,7 +65,8 @@ Path *cheapest_sort(const List *paths)
 double likely_rows_wanted(PlannerInfo *root, const RelOptInfo *joined)
 {
 	const double wanted = rows_wanted(root);
-	return wanted <= 0 && reads_first_rows(root) ? std::clamp(joined->rows / 10, 10.0, 100.0) : wanted;
+	const bool is_unknown = wanted <= 0 && rows_read(root) <= 0 && reads_first_rows(root);
+	return is_unknown ? std::clamp(joined->rows / 10, 10.0, 100.0) : wanted;
 }
 
 } /* namespace */
