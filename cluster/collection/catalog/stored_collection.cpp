@@ -23,6 +23,10 @@ std::string wanted_index(const model::CollectionConfig &config, const StoredVect
 {
 	const shard::VectorColumn column = vector_column(config, vector);
 	const auto for_scans = vector.was_scanned || column.is_scan_index ? shard::scan_index_sql(column) : std::nullopt;
+	/* Codes cannot serve the exact searches of indexing_threshold = 0. A graph that exists is too dear to give up. */
+	if (config.optimizers.indexing_threshold == 0U && shard::leaves_vectors_on_disk(column.params) &&
+		!column.has_graph() && shard::scan_index_sql(column))
+		return for_scans.value_or("");
 	return shard::index_sql(column, config.quantization).value_or(for_scans.value_or(""));
 }
 

@@ -194,14 +194,6 @@ struct QuantizationOptions {
 	}
 };
 
-/* With fewer dimensions a code is no smaller than its vector. */
-bool leaves_vectors_on_disk(const VectorParams &params)
-{
-	constexpr uint64_t kFewestDimensions = 24;
-	const bool is_cold = params.memory ? params.memory == model::Memory::kCold : params.on_disk.value_or(false);
-	return is_cold && params.size >= kFewestDimensions;
-}
-
 /* Of an index that holds only codes and links. It cannot insert rows by binary codes, so these give
  * way to RaBitQ codes of about their size. L1 has scalar codes by default, which may not fit a page. */
 std::optional<std::string> on_disk_options(const std::optional<model::QuantizationConfig> &config,
@@ -281,6 +273,14 @@ std::string hnsw_sql(const VectorColumn &vector)
 bool is_cosine_of_integers(const VectorParams &params)
 {
 	return params.distance == Distance::kCosine && datatype_of(params) == Datatype::kUint8;
+}
+
+/* With fewer dimensions a code is no smaller than its vector. */
+bool leaves_vectors_on_disk(const VectorParams &params)
+{
+	constexpr uint64_t kFewestDimensions = 24;
+	const bool is_cold = params.memory ? params.memory == model::Memory::kCold : params.on_disk.value_or(false);
+	return is_cold && params.size >= kFewestDimensions;
 }
 
 bool is_wide(const VectorParams &params)

@@ -66,6 +66,9 @@ model::DenseVector as_stored(const model::VectorParams &params, model::DenseVect
 /* `value` for a column of the row t. An equal vector stays as it is stored, so it is neither written nor indexed. */
 std::string replacement_sql(const std::string &column, const std::string &value);
 
+/* Whether the index of index_sql() is to hold only codes and links. */
+bool leaves_vectors_on_disk(const model::VectorParams &params);
+
 /* An index that is cheap to keep, and serves only exact searches. It never equals one of index_sql(). */
 std::optional<std::string> scan_index_sql(const VectorColumn &vector);
 

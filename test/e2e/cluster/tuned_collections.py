@@ -21,6 +21,7 @@ TUNINGS = {
     "tenants on disk": TENANTS | ON_DISK | SCALAR,
     "indexing put off": DEFERRED,
     "indexing put off, quantized": DEFERRED | SCALAR,
+    "indexing put off, on disk": DEFERRED | ON_DISK,
     "a high threshold": {"optimizers_config": {"indexing_threshold": 10**9, "memmap_threshold": 20000}},
     "no graph, on disk": NO_GRAPH | DEFERRED | ON_DISK | SCALAR,
     "all on disk": ON_DISK
@@ -92,6 +93,14 @@ def only_a_scan_brings_an_index(node):
     same(settled_indexes(node), 0)
 
 
+def a_threshold_brings_the_graph(node):
+    fill(node, DEFERRED | ON_DISK)
+    same(settled_indexes(node), 0)
+    for threshold in (10000, 0):
+        node.patch(C, {"optimizers_config": {"indexing_threshold": threshold}})
+        same((settled_indexes(node), node.psql(f"SELECT 'exact=heap' = ANY (reloptions) {GRAPHS}")), (1, "t"))
+
+
 def a_tenant_bounds_the_scan(node, params):
     """Tenant 7 has a fiftieth of the points."""
     node.delete(C)
@@ -113,6 +122,7 @@ def main():
         for name, tuning in TUNINGS.items():
             cluster.case(f"{name}: searches use an index", searches_use_an_index, node, tuning)
         cluster.case("with m = 0, only a scan brings an index, which is exact", only_a_scan_brings_an_index, node)
+        cluster.case("on disk, a threshold brings the graph, which then stays", a_threshold_brings_the_graph, node)
         for name, params in WITHOUT_LIGHT_INDEX.items():
             cluster.case(f"{name}: a tenant's search reads only its vectors", a_tenant_bounds_the_scan, node, params)
     tap.finish()
