@@ -101,7 +101,8 @@ void estimate_size(PlannerInfo *root, RelOptInfo *rel, Oid table)
 
 bool id_statistics(PlannerInfo *root, RangeTblEntry *entry, AttrNumber column, VariableStatData *statistics)
 {
-	const RelOptInfo *rel = statistics->rel;
+	/* The estimates of some indexes call this with `statistics` uninitialized. A foreign table has no index. */
+	const RelOptInfo *rel = entry->relkind == RELKIND_FOREIGN_TABLE ? statistics->rel : nullptr;
 	if (rel && IS_SIMPLE_REL(rel) && rel->fdwroutine && rel->fdwroutine->GetForeignRelSize == estimate_size &&
 		rel->fdw_private && column == remote_of(rel).special.id)
 		statistics->isunique = true;
