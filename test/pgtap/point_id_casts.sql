@@ -1,5 +1,6 @@
 -- point_id_casts.sql: ids compare with integers and uuids, and indexes on either side serve that.
 SELECT no_plan();
+SET random_page_cost = 1.1;
 
 CREATE TABLE cast_points (id point_id PRIMARY KEY);
 INSERT INTO cast_points SELECT generate_series(0, 4999);

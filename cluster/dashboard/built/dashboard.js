@@ -1957,6 +1957,7 @@ ${end}`);
     "/collections/{collection}/points/vectors": "PUT",
     "/collections/{collection}/points/vectors/delete": "POST",
     "/collections/{collection}/points/{id}": "GET",
+    "/collections/{collection}/rows": "GET POST PUT",
     "/collections/{collection}/shards": "GET PUT",
     "/collections/{collection}/shards/delete": "POST",
     "/collections/{collection}/shards/{shard_id}/cleanup": "POST",

@@ -11,6 +11,7 @@
 #include <random>
 
 #include "model/error.h"
+#include "model/rows.h"
 #include "shard/wire/shard_wire.h"
 #include "vecext/filter/filter.h"
 
@@ -65,6 +66,8 @@ template <class T> std::string spelled(const T &value)
 	std::string text;
 	if constexpr (std::is_same_v<T, std::string>)
 		text = value;
+	else if constexpr (std::is_same_v<T, model::RowQuery>)
+		text = value.message;
 	else if constexpr (std::is_floating_point_v<T>)
 		text = std::to_string(std::bit_cast<uint64_t>(static_cast<double>(value)));
 	else if constexpr (std::is_scalar_v<T>)
@@ -109,6 +112,18 @@ private:
 	void fill(model::OrderDirection &direction) { direction = static_cast<model::OrderDirection>(below(2)); }
 	void fill(Patience &patience) { patience = static_cast<Patience>(below(2)); }
 	void fill(model::UpdateMode &mode) { mode = static_cast<model::UpdateMode>(below(3)); }
+
+	void fill(model::SharedRowQuery &query) { query = model::versions_query(any<std::string>()); }
+	void fill(std::shared_ptr<const model::RowGuard> &) {} /* guard_sometimes() needs the ids first */
+
+	template <class Request> void guard_sometimes(Request &request)
+	{
+		model::RowGuard guard{{}, any<bool>(), any<std::vector<std::string>>()};
+		for (const model::PointId &id : model::named_ids(request))
+			fill(guard.read[id].version);
+		if (any<bool>())
+			request.guard = std::make_shared<const model::RowGuard>(guard);
+	}
 
 	void fill(std::string &text)
 	{
@@ -174,6 +189,8 @@ private:
 		with_members(value, [this](auto &...members) -> void { (this->fill(members), ...); });
 		if constexpr (std::is_same_v<T, Discovery> || std::is_same_v<T, Context>)
 			value.negative.resize(value.positive.size());
+		if constexpr (requires { value.guard; })
+			guard_sometimes(value);
 		if constexpr (std::is_same_v<T, Feedback>)
 			value.scores.resize(value.examples.size());
 		if constexpr (requires {
@@ -252,6 +269,7 @@ TEST(ShardWire, KeepsEveryMemberOfAnswers)
 		expect_answer_survives(VectorSearch(), values.any<VectorSearch::Answer>());
 		expect_answer_survives(FacetCount(), values.any<FacetCount::Answer>());
 		expect_answer_survives(PointCount(), values.any<PointCount::Answer>());
+		expect_answer_survives(RowRead(), values.any<RowRead::Answer>());
 		const auto status = values.any<ShardStatus>();
 		expect_answer_survives(StatusRead{std::vector<IndexedField>(status.field_points.size())}, status);
 		const auto facts = values.any<PointFacts>();

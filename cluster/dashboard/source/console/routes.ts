@@ -50,6 +50,7 @@ const METHODS: Record<string, string> = {
 	"/collections/{collection}/points/vectors": "PUT",
 	"/collections/{collection}/points/vectors/delete": "POST",
 	"/collections/{collection}/points/{id}": "GET",
+	"/collections/{collection}/rows": "GET POST PUT",
 	"/collections/{collection}/shards": "GET PUT",
 	"/collections/{collection}/shards/delete": "POST",
 	"/collections/{collection}/shards/{shard_id}/cleanup": "POST",
