@@ -43,7 +43,15 @@ std::string Collection::read_rows(const model::SharedRowQuery &query, const mode
 	if (const model::StrictModeConfig *limits = StrictMode(now->stored.config, now->schema).limits())
 		reads_.take("Read", limits->read_rate_limit, 1);
 	const shard::ReadOptions options = read_options(params);
-	std::string answer = with_state([&](const State &state) { return collection::read_rows(state, query, options); });
+	std::string answer;
+	try {
+		answer = with_state([&](const State &state) { return collection::read_rows(state, query, options); });
+	} catch (const model::Error &error) {
+		/* These are the words of 0.2.0. */
+		if (std::string_view(error.what()).find("Malformed message from a peer: unknown read") != std::string::npos)
+			throw model::bad_request("A shard is on a peer that is too old to answer SQL. Upgrade all peers");
+		throw;
+	}
 	usage_.add_read({}, start);
 	return answer;
 }

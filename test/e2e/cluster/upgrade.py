@@ -101,7 +101,7 @@ def main():
             lacks_lock = first.request("GET", "/locks").status != 200
             attach_views(peers)
             cluster.case("two peers are upgraded", roll, app, peers[:2], new)
-            cluster.case("SQL fails for a shard that only the older peer has", views_answer, first, str(peers[2].id))
+            cluster.case("SQL fails for a shard that only the older peer has", views_answer, first, "too old")
             if lacks_lock:
                 cluster.case("the write lock is refused while a peer is older", lock_is_refused, app, peers[2])
             cluster.case("no active replica is copied anew while a peer is older", rewrite_is_refused, app, peers[2])

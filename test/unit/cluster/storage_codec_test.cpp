@@ -47,8 +47,10 @@ TEST(FilterSql, ClausesAreAndOrNot)
 	};
 	EXPECT_EQ(at_least(1), "(payload_test(t.payload, 'a', 'match_bool', $1::jsonb) OR false)");
 	EXPECT_EQ(at_least(2), "(payload_test(t.payload, 'a', 'match_bool', $1::jsonb) AND false)");
-	EXPECT_EQ(at_least(3),
-			  "(((payload_test(t.payload, 'a', 'match_bool', $1::jsonb))::int + (false)::int) >= $2::bigint)");
+	EXPECT_EQ(at_least(3), "false");
+	const model::HasVectorCondition never{"v"};
+	EXPECT_EQ(sql_of({{}, {}, {}, model::MinShould{{never, never, never}, 2}}),
+			  "(((false)::int + (false)::int + (false)::int) >= $1::bigint)");
 }
 
 TEST(FilterSql, ValuesAreParametersAndPathsAreQuoted)
