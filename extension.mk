@@ -34,8 +34,6 @@ DATA = $(wildcard sql/released/$(EXTENSION)--*.sql)
 TRANSPORT = src/foreign/http/transport
 WRAPPER := $(shell command -v curl-config >/dev/null && echo vecext_fdw.so)
 DATA += $(wildcard sql/fdw/vecext_fdw*)
-# The extension vector, vecext under pgvector's name (docs/compatibility.md).
-ALIAS_SCRIPTS = vector--0.8.6.sql vector--0.8.6--latest.sql vector--latest--0.8.6.sql
 EXTRA_CLEAN = $(SOURCES:.cpp=.o) $(SOURCES:.cpp=.d) $(BUILD)/extension $(ALIAS_SCRIPTS) vecext_fdw.so $(TRANSPORT).[od]
 
 REGRESS = $(sort $(patsubst sql/%.sql,%,$(wildcard sql/*.sql)))
@@ -88,18 +86,7 @@ $(EXTENSION)--$(EXTVERSION).sql: $(SQL_PARTS)
 $(UPGRADE_SCRIPTS): $(EXTENSION)--%.sql: sql/upgrade/head.sql $(call upgrade_parts,$(UPGRADES))
 	cat $< $(call upgrade_parts,sql/upgrade/$*) >$@
 
-all: $(ALIAS_SCRIPTS)
-vector--0.8.6.sql: sql/alias/head.sql $(filter-out sql/extension/00_head.sql,$(SQL_PARTS))
-vector--0.8.6--latest.sql: sql/alias/upgrade_head.sql $(call upgrade_parts,$(UPGRADES))
-vector--latest--0.8.6.sql: sql/alias/upgrade_head.sql
-$(ALIAS_SCRIPTS):
-	cat $^ >$@
-
-.PHONY: install-alias uninstall-alias
-install-alias: install $(ALIAS_SCRIPTS)
-	sql/alias/install.sh install '$(DESTDIR)$(datadir)/extension'
-uninstall-alias:
-	sql/alias/install.sh uninstall '$(DESTDIR)$(datadir)/extension'
+include sql/alias/alias.mk
 
 # For the quickstart's progress bar.
 .PHONY: count-objects
