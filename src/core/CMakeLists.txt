@@ -6,8 +6,10 @@
 # See kernels/README.md for what such a file may contain.
 #
 #   -DVECEXT_SANITIZE=address,undefined   instrument the library and what links it
+#   -DVECEXT_PLATFORM=posix               use the portable form of vecext/platform.h on Linux too
 cmake_minimum_required(VERSION 3.25)
 project(vecext_core LANGUAGES CXX)
+include(${CMAKE_CURRENT_SOURCE_DIR}/../../cmake/warnings.cmake)
 
 set(CMAKE_CXX_STANDARD 20)
 set(CMAKE_CXX_STANDARD_REQUIRED ON)
@@ -19,13 +21,25 @@ endif()
 set(CMAKE_CXX_FLAGS_RELWITHDEBINFO "-O3 -g1")
 
 set(VECEXT_SANITIZE "" CACHE STRING "Sanitizers for -fsanitize=, separated by commas; empty for none")
+if(LINUX)
+  set(VECEXT_PLATFORM linux CACHE STRING "The form of vecext/platform.h: linux or posix")
+else()
+  set(VECEXT_PLATFORM posix)
+endif()
 
 find_package(OpenMP REQUIRED COMPONENTS CXX GLOBAL)
 find_package(ICU REQUIRED COMPONENTS uc GLOBAL)
-# Static, and hidden by what links it (extension.mk): PostgreSQL's own Snowball
-# dictionary exports functions of the same names, which work on its memory.
-find_library(VECEXT_STEMMER libstemmer.a REQUIRED)
-find_library(VECEXT_MURMURHASH libmurmurhash.a REQUIRED)
+# PostgreSQL's own Snowball dictionary exports functions with the names of libstemmer's inner ones,
+# and they work on its memory. So extension.mk hides those of the archive, and a shared library must hide its own.
+find_library(VECEXT_STEMMER NAMES libstemmer.a stemmer REQUIRED)
+find_library(VECEXT_MURMURHASH NAMES libmurmurhash.a murmurhash REQUIRED)
+if(NOT VECEXT_STEMMER MATCHES "\\.a$")
+  include(CheckLibraryExists)
+  check_library_exists(${VECEXT_STEMMER} SN_create_env "" VECEXT_STEMMER_CLASHES)
+  if(VECEXT_STEMMER_CLASHES)
+    message(FATAL_ERROR "${VECEXT_STEMMER} exports the same functions as PostgreSQL. Install libstemmer.a.")
+  endif()
+endif()
 
 get_filename_component(repo ${CMAKE_CURRENT_SOURCE_DIR}/../.. ABSOLUTE)
 set(libraries OpenMP::OpenMP_CXX ${VECEXT_STEMMER} ${VECEXT_MURMURHASH} ICU::uc)
@@ -47,6 +61,7 @@ if(NOT PROJECT_IS_TOP_LEVEL AND builds STREQUAL "${repo}/build" AND CMAKE_BUILD_
 endif()
 
 file(GLOB VECEXT_CORE_SOURCES CONFIGURE_DEPENDS ${CMAKE_CURRENT_SOURCE_DIR}/*.cpp ${CMAKE_CURRENT_SOURCE_DIR}/*/*.cpp)
+list(FILTER VECEXT_CORE_SOURCES EXCLUDE REGEX "/core/platform/[^/]*$")
 set(VECEXT_AVX2_SOURCES ${VECEXT_CORE_SOURCES})
 list(FILTER VECEXT_AVX2_SOURCES INCLUDE REGEX "[/_]avx2\\.cpp$")
 set(VECEXT_AVX512_SOURCES ${VECEXT_CORE_SOURCES})
@@ -90,11 +105,11 @@ set(postings ${VECEXT_CORE_SOURCES})
 list(FILTER postings INCLUDE REGEX "/core/(postings|multivector)/[^/]*$")
 list(REMOVE_ITEM VECEXT_CORE_SOURCES ${postings})
 include(${repo}/cmake/unity.cmake)
-add_library(vecext_core STATIC ${apart})
+add_library(vecext_core STATIC ${apart} platform/${VECEXT_PLATFORM}.cpp)
 unity_sources(vecext_core core ${VECEXT_CORE_SOURCES})
 unity_sources(vecext_core postings ${postings})
 target_include_directories(vecext_core PUBLIC ${CMAKE_CURRENT_SOURCE_DIR}/../../include PRIVATE ${CMAKE_CURRENT_SOURCE_DIR}/..)
-target_compile_options(vecext_core PRIVATE -Wall -Wextra -Werror -fvisibility=hidden -ffp-contract=off)
+target_compile_options(vecext_core PRIVATE ${VECEXT_WARNINGS} -fvisibility=hidden -ffp-contract=off)
 set_target_properties(vecext_core PROPERTIES POSITION_INDEPENDENT_CODE ON)
 target_link_libraries(vecext_core PUBLIC ${libraries})
 

@@ -5,6 +5,8 @@
 #include <sys/mman.h>
 #include <unistd.h>
 
+#include "vecext/platform.h"
+
 #include "pages/kernel_cache.h"
 
 extern "C" {
@@ -57,7 +59,7 @@ void find_cached_blocks(const FilePart &part, bool *cached)
 	void *mapping = mmap(nullptr, part.bytes, PROT_READ, MAP_SHARED, part.descriptor, 0);
 	if (mapping == MAP_FAILED)
 		fail_on_file(part.path);
-	const bool is_known = mincore(mapping, part.bytes, resident) == 0;
+	const bool is_known = platform::find_resident_pages(mapping, part.bytes, resident);
 	munmap(mapping, part.bytes);
 	if (!is_known)
 		fail_on_file(part.path);
@@ -97,7 +99,7 @@ void read_into_kernel_cache(const pg::RelationFile &file, BlockNumber first, Blo
 void drop_from_kernel_cache(const pg::RelationFile &file, BlockNumber first, BlockNumber end)
 {
 	for_each_part(file, first, end, [](const FilePart &part) {
-		(void)posix_fadvise(part.descriptor, part.offset, static_cast<off_t>(part.bytes), POSIX_FADV_DONTNEED);
+		platform::drop_cached({part.descriptor, static_cast<size_t>(part.offset), part.bytes});
 	});
 }
 

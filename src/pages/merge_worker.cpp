@@ -4,7 +4,8 @@
 #include "pages/merge_worker.h"
 
 #include <span>
-#include <sys/resource.h>
+
+#include "vecext/platform.h"
 
 extern "C" {
 #include "access/genam.h"
@@ -18,7 +19,6 @@ extern "C" {
 #include "commands/defrem.h"
 #include "pgstat.h"
 #include "postmaster/bgworker.h"
-#include "storage/fd.h"
 #include "storage/ipc.h"
 #include "storage/lmgr.h"
 #include "storage/pmsignal.h"
@@ -124,17 +124,9 @@ bool start_worker(const WorkerOrder &order, pid_t notify, BackgroundWorkerHandle
 
 } /* namespace */
 
-/* Where Linux's autogroups are on, the processes of a session are weighed together, and
- * each of PostgreSQL's is a session: there the group's value counts. Of processes without
- * rights, only one in a tenth of a second may change it. */
 bool lower_own_priority()
 {
-	setpriority(PRIO_PROCESS, 0, kNiceness);
-	FILE *group = AllocateFile("/proc/self/autogroup", "w");
-	if (group == nullptr)
-		return true;
-	fprintf(group, "%d", kNiceness);
-	return FreeFile(group) == 0 || errno != EAGAIN;
+	return platform::set_niceness(kNiceness);
 }
 
 BackgroundWorker database_worker(const char *type, const char *function, Oid database)

@@ -1,9 +1,6 @@
 /* mapped_bytes.cpp: reserve with PROT_NONE, grow with mprotect or by mapping more of a file. */
 #include "core/hnsw/mapped_bytes.h"
 
-#include <fcntl.h>
-#include <linux/fs.h>
-#include <sys/ioctl.h>
 #include <sys/mman.h>
 #include <sys/resource.h>
 #include <unistd.h>
@@ -13,6 +10,7 @@
 #include <cstring>
 #include <utility>
 
+#include "vecext/platform.h"
 #include "vecext/threads.h"
 
 namespace vecext::hnsw {
@@ -39,35 +37,10 @@ struct Step {
 /* A hint: where the kernel has no such call, pages come when they are touched. */
 void populate_part(void *context, int member) noexcept
 {
-#ifdef MADV_POPULATE_WRITE
 	const auto *step = static_cast<const Step *>(context);
 	const size_t part = round_up(step->bytes / step->threads, kHugePage), first = part * member;
 	if (first < step->bytes)
-		madvise(step->begin + first, std::min(part, step->bytes - first), MADV_POPULATE_WRITE);
-#endif
-}
-
-/* Where a changed page gets a place of its own (btrfs), disk space would not be certain
- * however it was allocated. A hint: most file systems have no such flag. */
-void avoid_copy_on_write(int file)
-{
-	int flags = 0;
-	if (ioctl(file, FS_IOC_GETFLAGS, &flags) != 0)
-		return;
-	flags |= FS_NOCOW_FL;
-	ioctl(file, FS_IOC_SETFLAGS, &flags);
-}
-
-/* Disk space for a part of a file: a mapped page that found none when it is written
- * would end the process (SIGBUS). */
-bool allocate(int file, size_t from, size_t bytes)
-{
-	int error;
-	do {
-		error = posix_fallocate(file, static_cast<off_t>(from), static_cast<off_t>(bytes));
-	} while (error == EINTR);
-	errno = error;
-	return error == 0;
+		platform::populate_pages(step->begin + first, std::min(part, step->bytes - first));
 }
 
 } /* namespace */
@@ -96,14 +69,14 @@ void MappedBytes::release() noexcept
 void MappedBytes::read_ahead(size_t from, size_t bytes) const noexcept
 {
 	if (in_file())
-		posix_fadvise(at_.file, static_cast<off_t>(from), static_cast<off_t>(bytes), POSIX_FADV_WILLNEED);
+		platform::read_ahead({at_.file, from, bytes});
 }
 
 bool MappedBytes::reserve(size_t limit, int threads) noexcept
 {
 	const size_t reserved = round_up(limit, kHugePage), bytes = reserved + kHugePage;
-	void *mapping = mmap(nullptr, bytes, PROT_NONE, MAP_PRIVATE | MAP_ANONYMOUS | MAP_NORESERVE, -1, 0);
-	if (mapping == MAP_FAILED)
+	void *mapping = platform::reserve_addresses(bytes);
+	if (mapping == nullptr)
 		return false;
 	at_ = {};
 	at_.threads = threads;
@@ -119,10 +92,11 @@ bool MappedBytes::make_usable(size_t from, size_t bytes) noexcept
 	uint8_t *begin = at_.data + from;
 	if (!in_file())
 		return mprotect(begin, bytes, PROT_READ | PROT_WRITE) == 0;
-	if (!allocate(at_.file, from, bytes) || mmap(begin, bytes, PROT_READ | PROT_WRITE, MAP_SHARED | MAP_FIXED, at_.file,
-												 static_cast<off_t>(from)) == MAP_FAILED)
+	if (!platform::allocate({at_.file, from, bytes}) ||
+		mmap(begin, bytes, PROT_READ | PROT_WRITE, MAP_SHARED | MAP_FIXED, at_.file, static_cast<off_t>(from)) ==
+			MAP_FAILED)
 		return false;
-	madvise(begin, bytes, MADV_RANDOM); /* a hint: to read ahead would fetch what nobody asks for */
+	posix_madvise(begin, bytes, POSIX_MADV_RANDOM); /* a hint: to read ahead would fetch what nobody asks for */
 	return true;
 }
 
@@ -143,7 +117,7 @@ bool MappedBytes::grow_to(size_t bytes) noexcept
 	if (in_file())
 		return true;
 	if (target >= 4 * kHugePage) /* a hint: failure changes nothing */
-		madvise(at_.data, target / kHugePage * kHugePage, MADV_HUGEPAGE);
+		platform::prefer_huge_pages(at_.data, target / kHugePage * kHugePage);
 	if (at_.threads > 1 && target - usable == kLargestStep) {
 		Step ahead = {at_.data + usable, kLargestStep, at_.threads};
 		run_on_threads(at_.threads, populate_part, &ahead);
@@ -153,7 +127,7 @@ bool MappedBytes::grow_to(size_t bytes) noexcept
 
 bool MappedBytes::move_to_file(int fd, const Interrupts &interrupts) noexcept
 {
-	avoid_copy_on_write(fd);
+	platform::avoid_copy_on_write(fd);
 	MappedBytes moved;
 	/* A quarter of the address space that there is, so that others find some, too. */
 	size_t limit = kLargestFile;
@@ -170,7 +144,7 @@ bool MappedBytes::move_to_file(int fd, const Interrupts &interrupts) noexcept
 		if (!moved.grow_to(done + part))
 			return false;
 		memcpy(moved.data() + done, data() + done, part);
-		madvise(data() + done, part, MADV_DONTNEED);
+		platform::discard_pages(data() + done, part);
 		if (interrupts.check()) {
 			errno = EINTR;
 			return false;

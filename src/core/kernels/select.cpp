@@ -8,6 +8,7 @@
  */
 #include "core/kernels/sets.h"
 #include "vecext/mixed_kernels.h"
+#include "vecext/platform.h"
 
 #include <atomic>
 #include <initializer_list>
@@ -15,8 +16,6 @@
 
 #if defined(__x86_64__)
 #include <cpuid.h>
-#elif defined(__aarch64__)
-#include <sys/auxv.h>
 #endif
 
 namespace vecext {
@@ -98,7 +97,7 @@ const Kernels *kernels_for(InstructionSet set) noexcept
 	case InstructionSet::kNeon:
 		return &kNeonKernels;
 	case InstructionSet::kNeonDot:
-		return (getauxval(AT_HWCAP) & HWCAP_ASIMDDP) != 0 ? &kNeonDotKernels : nullptr;
+		return platform::has_arm_dot_products() ? &kNeonDotKernels : nullptr;
 #endif
 	default:
 		return nullptr;

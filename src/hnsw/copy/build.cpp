@@ -116,7 +116,7 @@ bool can_have_copy(Relation index, const IndexFormat &format)
 
 bool may_have_copy(Relation index)
 {
-	return copy_memory != 0 && option_copy(index) != CopyOption::kOff;
+	return platform::has_segments() && copy_memory != 0 && option_copy(index) != CopyOption::kOff;
 }
 
 uint64 estimated_nodes(Relation index, const MetaPage &meta)
@@ -129,7 +129,7 @@ uint64 estimated_nodes(Relation index, const MetaPage &meta)
 bool is_worth_a_copy(Relation index, const IndexFormat &format, uint64 rows)
 {
 	/* A copy takes at least one extent, and an entry. A quarter of the entries stay for large indexes. */
-	constexpr uint64 kFewestRows = 1000, kFewestElements = kExtentBytes / sizeof(float);
+	constexpr uint64 kFewestRows = 1000, kFewestElements = platform::kExtentBytes / sizeof(float);
 	if (rows >= kRowsOfLargeIndex || option_copy(index) == CopyOption::kKeep)
 		return true;
 	if (rows < kFewestRows || (rows * format.dims < kFewestElements && !searches_exactly(index)) ||

@@ -11,7 +11,7 @@ namespace vecext::hnsw {
 /* Whether this kind of index can have a copy. */
 bool can_have_copy(Relation index, const IndexFormat &format);
 
-/* Whether vecext.copy_memory and the index's option allow one. */
+/* Whether the system, vecext.copy_memory and the index's option allow one. */
 bool may_have_copy(Relation index);
 
 /* The nodes of level 0. The metapage does not count those that were inserted directly. */

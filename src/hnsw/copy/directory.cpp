@@ -10,7 +10,7 @@ extern "C" {
 #include "utils/timestamp.h"
 }
 
-#include "hnsw/copy/segment.h"
+#include "vecext/platform.h"
 #include "pg/injection.h"
 
 namespace vecext::hnsw {
@@ -224,7 +224,7 @@ void drop_needlessly_lean(const EntryRef &ref)
 			freed += entry.reserved;
 	bool fits = false;
 	with_directory([&](CopyDirectory &directory) {
-		const uint64 needed = ref.entry->full_bytes + Max(ref.entry->full_bytes / 8, kExtentBytes);
+		const uint64 needed = ref.entry->full_bytes + Max(ref.entry->full_bytes / 8, platform::kExtentBytes);
 		fits = needed <= directory.spare && reserved_bytes(directory) + needed <= directory.limit + freed;
 	});
 	if (fits)

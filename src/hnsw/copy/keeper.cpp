@@ -32,7 +32,7 @@ constexpr uint64 kReserveDivisor = 5, kShortageDivisor = 10;
 
 struct HeldCopy {
 	EntryRef ref;
-	Segment segment;
+	platform::Segment segment;
 	bool follows_replay;
 };
 
@@ -52,8 +52,8 @@ void free_dropped_copies()
 {
 	for (HeldCopy &held : held_copies)
 		if (held.segment.memory != nullptr && !held.ref.is_current()) {
-			release_segment(held.segment);
-			detach_segment(held.segment);
+			platform::release_segment(held.segment);
+			platform::detach_segment(held.segment);
 			held = {};
 		}
 }
@@ -173,7 +173,7 @@ void serve_request(CopyEntry &entry, HeldCopy &held)
 		drop_copy(ref, refusal);
 		return;
 	}
-	const Segment segment = create_segment(copy_bytes(shape, shape.graph.records));
+	const platform::Segment segment = platform::create_segment(copy_bytes(shape, shape.graph.records));
 	if (segment.memory == nullptr) {
 		ereport(LOG, (errmsg("could not create a shared memory segment of %llu bytes for a packed copy: %m",
 							 static_cast<unsigned long long>(copy_bytes(shape, shape.graph.records)))));

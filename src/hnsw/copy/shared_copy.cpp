@@ -15,7 +15,7 @@ AttachedCopies attached_copies, copies_to_notify;
 
 uint64 changed_offset(const packed::Shape &shape)
 {
-	return kSegmentHeaderBytes + TYPEALIGN64(packed::kCacheLine, shape.nodes);
+	return platform::kSegmentHeaderBytes + TYPEALIGN64(packed::kCacheLine, shape.nodes);
 }
 
 uint64 replay_offset(const packed::Shape &shape)
@@ -35,7 +35,7 @@ uint64 graph_offset(const CopyShape &shape)
 void detach_copy(SharedCopy &copy)
 {
 	if (copy.segment.memory != nullptr)
-		detach_segment(copy.segment);
+		platform::detach_segment(copy.segment);
 	copy = {};
 }
 
@@ -60,7 +60,7 @@ void attach_copy(const EntryRef &ref, SharedCopy &copy)
 	});
 	if (id < 0)
 		return;
-	const Segment segment = attach_segment(id, copy_bytes(shape, shape.graph.records));
+	const platform::Segment segment = platform::attach_segment(id, copy_bytes(shape, shape.graph.records));
 	if (segment.memory == nullptr) {
 		drop_copy(ref, Refusal::kNoSegment);
 		return;
@@ -70,7 +70,7 @@ void attach_copy(const EntryRef &ref, SharedCopy &copy)
 		.ref = ref,
 		.segment = segment,
 		.header = header,
-		.marks = reinterpret_cast<uint8 *>(segment.memory + kSegmentHeaderBytes),
+		.marks = reinterpret_cast<uint8 *>(segment.memory + platform::kSegmentHeaderBytes),
 		.changed = reinterpret_cast<uint32 *>(segment.memory + changed_offset(shape.graph)),
 		.replay = replay_tables(shape, segment.memory),
 		.graph = packed::Graph::view(shape.graph, &header->graph, segment.memory + graph_offset(shape)),
@@ -81,7 +81,7 @@ void attach_copy(const EntryRef &ref, SharedCopy &copy)
 
 uint64 copy_bytes(const CopyShape &shape, uint32 records)
 {
-	return TYPEALIGN64(kExtentBytes, graph_offset(shape) + shape.graph.bytes_for(records));
+	return TYPEALIGN64(platform::kExtentBytes, graph_offset(shape) + shape.graph.bytes_for(records));
 }
 
 const SharedCopy *AttachedCopies::find(const EntryRef &ref)

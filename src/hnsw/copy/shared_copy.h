@@ -8,7 +8,7 @@
 #pragma once
 
 #include "hnsw/copy/directory.h"
-#include "hnsw/copy/segment.h"
+#include "vecext/platform.h"
 #include "hnsw/pages/pages.h"
 
 namespace vecext::hnsw {
@@ -34,7 +34,7 @@ struct CopyHeader {
 	/* On a standby: the blocks that were ever put into the queue, taken from it, and applied. */
 	std::atomic<uint64> queued, taken, applied;
 };
-static_assert(sizeof(CopyHeader) <= kSegmentHeaderBytes);
+static_assert(sizeof(CopyHeader) <= platform::kSegmentHeaderBytes);
 
 /* A standby's tables. The reader of WAL fills the queue, and the holder of kGraphLock empties it. */
 struct ReplayTables {
@@ -46,7 +46,7 @@ struct ReplayTables {
 
 struct SharedCopy {
 	EntryRef ref;
-	Segment segment;
+	platform::Segment segment;
 	CopyHeader *header;
 	uint8 *marks;
 	uint32 *changed;
