@@ -1,19 +1,21 @@
-# vecext: the commands. `make` lists them.
+# vecext: the commands. `make help` lists them.
 #
 # The extension itself is built by extension.mk (PGXS); the core library, the
 # unit tests, the fuzzers and the benchmarks by CMake, below $(BUILD).
 
-.DEFAULT_GOAL := help
+.DEFAULT_GOAL := all
 
 BUILD = build
-export JOBS ?= $(shell nproc)
-EXTENSION_MAKE = $(MAKE) -f extension.mk
+MACHINE_JOBS := $(shell cmake/jobs.sh)
+JOBS_FLAG = $(filter -j%,$(MAKEFLAGS))
+export JOBS ?= $(or $(JOBS_FLAG:-j%=%),$(MACHINE_JOBS))
+EXTENSION = --no-print-directory -f extension.mk
 # An empty list of suites means a whole tier; see test/suites.tsv.
 SUITES ?=
 
 # Where ccache is installed, clones share what they compile: paths are relative to the
 # clone. Its depend mode saves a run of the preprocessor for each file that it lacks.
-export CMAKE_CXX_COMPILER_LAUNCHER = $(shell { [ -z "$$HOME" ] || [ -w "$$HOME" ]; } && command -v ccache)
+export CMAKE_CXX_COMPILER_LAUNCHER := $(shell { [ -z "$$HOME" ] || [ -w "$$HOME" ]; } && command -v ccache)
 export CCACHE_BASEDIR = $(CURDIR)
 export CCACHE_NOHASHDIR = 1
 export CCACHE_DEPEND = 1
@@ -23,27 +25,30 @@ help: ## List the commands
 	@echo 'usage: make COMMAND'
 	@sed -n 's/^\([a-z][a-z-]*\):.*## \(.*\)/  \1\t\2/p' Makefile | expand -t 20
 
-.PHONY: deps
+.PHONY: deps deps-extension
 deps: ## Install what is needed to build and test (Debian packages; root or sudo)
 	@.ci/deps.sh
+deps-extension: ## Install only what is needed to build the extension
+	@.ci/deps.sh packages-extension.txt
 
 .PHONY: all core
-all: ## Build the extension
-	@$(EXTENSION_MAKE) all
-core:
-	@$(EXTENSION_MAKE) core
+all: ## Build the extension, on all cores (the default)
+	@cmake/prerequisites.sh
+	@$(MAKE) $(EXTENSION) $(if $(JOBS_FLAG:-j%=%),,-j $(JOBS)) all
+core: ## Build only the core library
+	@$(MAKE) $(EXTENSION) core
 
 .PHONY: install uninstall
 install: all ## Install the extension into the PostgreSQL that pg_config names
-	@$(EXTENSION_MAKE) install
-uninstall:
-	@$(EXTENSION_MAKE) uninstall
+	@$(MAKE) $(EXTENSION) install
+uninstall: ## Remove the extension from that PostgreSQL
+	@$(MAKE) $(EXTENSION) uninstall
 
 .PHONY: install-alias uninstall-alias
 install-alias: all ## Install it as extension vector, too, unless pgvector is there
-	@$(EXTENSION_MAKE) install-alias
-uninstall-alias:
-	@$(EXTENSION_MAKE) uninstall-alias
+	@$(MAKE) $(EXTENSION) install-alias
+uninstall-alias: ## Remove the alias
+	@$(MAKE) $(EXTENSION) uninstall-alias
 
 .PHONY: cluster install-cluster
 cluster: ## Build the sidecar, build/cluster/vecextd
@@ -55,7 +60,7 @@ install-cluster: cluster ## Install the sidecar below PREFIX (/usr/local)
 DASHBOARD = cluster/dashboard/source
 dashboard: dashboard-tools ## Renew cluster/dashboard/built after a change of its sources (needs Node)
 	@npm --prefix $(DASHBOARD) --silent run build
-dashboard-tools: $(DASHBOARD)/node_modules/.package-lock.json
+dashboard-tools: $(DASHBOARD)/node_modules/.package-lock.json ## Install the npm packages that the dashboard needs
 $(DASHBOARD)/node_modules/.package-lock.json: $(DASHBOARD)/package.json $(DASHBOARD)/package-lock.json
 	@command -v npm >/dev/null || { echo 'A change of the dashboard needs node and npm.' >&2; exit 1; }
 	@npm --prefix $(DASHBOARD) ci --ignore-scripts --no-audit --no-fund
@@ -63,7 +68,7 @@ $(DASHBOARD)/node_modules/.package-lock.json: $(DASHBOARD)/package.json $(DASHBO
 .PHONY: deb
 deb: ## Build Debian packages of the extension and the sidecar, build/deb/*.deb
 	@.ci/deps.sh packages-build.txt packages-deb.txt
-	@$(MAKE) --no-print-directory -j $(JOBS) all
+	@$(MAKE) --no-print-directory all
 	@$(MAKE) --no-print-directory cluster
 	@cluster/packaging/build.sh
 
@@ -102,7 +107,7 @@ unit: ## Build and run the core's unit tests
 
 .PHONY: installcheck
 installcheck: ## Run the SQL regression tests in an installed, running PostgreSQL
-	@$(EXTENSION_MAKE) installcheck
+	@$(MAKE) $(EXTENSION) installcheck
 
 .PHONY: bench
 bench: ## Measure speed beside peers (SCENARIOS="search-c128 ...", "--markdown all"; see bench/run)
@@ -115,7 +120,8 @@ fuzz: ## Fuzz every parser of the core (FUZZ_SECONDS each, 60 unless told)
 .PHONY: format lint tidy
 format: ## Format the C++ sources in place
 	@test/lint/sources.sh | xargs clang-format-16 -i
-lint: ## Run the checks of test/lint
+lint: ## Check the format, and run the checks of test/lint
+	@test/harness/suite/linters.sh format
 	@test/harness/run_all lint
 tidy: ## Run clang-tidy over the core (slow; not part of check)
 	cmake -S src/core -B $(BUILD)/tidy -DVECEXT_UNITY=OFF -DCMAKE_EXPORT_COMPILE_COMMANDS=ON >/dev/null
@@ -124,5 +130,5 @@ tidy: ## Run clang-tidy over the core (slow; not part of check)
 .PHONY: clean
 clean: ## Remove everything that was built (not ./storage)
 	@test/harness/stop_all.sh $(BUILD)
-	@! command -v pg_config >/dev/null || $(EXTENSION_MAKE) clean
+	@[ ! -e "$$($(or $(PG_CONFIG),pg_config) --pgxs 2>/dev/null)" ] || $(MAKE) $(EXTENSION) clean
 	rm -rf $(BUILD)

@@ -43,26 +43,44 @@ REGRESS_OPTS = --inputdir=. --outputdir=$(BUILD)/regress --load-extension=vecext
 PG_CPPFLAGS = $(if $(INJECTION),-DVECEXT_INJECTION) -Isrc -Iinclude -isystem $(shell $(PG_CONFIG) --includedir-server)
 # -g1 is enough for backtraces and compiles faster than PostgreSQL's -g.
 OPTIMIZE ?= -O2 -g1
-PG_CXXFLAGS = -std=c++20 $(OPTIMIZE) -Wall -Wextra -Werror -Wno-register -Wno-unused-parameter -fvisibility=hidden -ffp-contract=off -MD -MP -pthread
-# Symbols of static libraries stay hidden: see VECEXT_STEMMER in src/core.
-SHLIB_LINK = $(CORE_LIB) -l:libstemmer.a -l:libmurmurhash.a -licuuc -lstdc++ -lm -fopenmp -Wl,--exclude-libs,ALL
+PG_CXXFLAGS = -std=c++20 $(OPTIMIZE) -Wall -Wextra $(if $(filter yes 1,$(WERROR)),-Werror) -Wno-register -Wno-unused-parameter -fvisibility=hidden -ffp-contract=off -MD -MP -pthread
+# Archives are preferred, and their symbols stay hidden: see VECEXT_STEMMER in src/core.
+library = $(or $(wildcard $(shell $(CXX) -print-file-name=lib$(1).a)),-l$(1))
+HIDE_ARCHIVES = -Wl,--exclude-libs,ALL
+SHLIB_LINK = $(CORE_LIB) $(call library,stemmer) $(call library,murmurhash) -licuuc -fopenmp \
+	$(if $(filter darwin,$(PORTNAME)),,$(HIDE_ARCHIVES))
 
 # The kernels are dispatched at run time, so inlining them into JIT-compiled
 # expressions could only pin one instruction set: no bitcode is built.
 override with_llvm = no
 
+# The core and the extension must have one compiler, for the sake of OpenMP's runtime. That is CXX or
+# the system's, and not the one that built PostgreSQL, which may be missing here.
+COMPILER_CXX := $(if $(filter default,$(origin CXX)),c++,$(filter-out ccache %/ccache,$(CXX)))
+USER_CXXFLAGS := $(if $(filter environment,$(origin CXXFLAGS)),$(CXXFLAGS))
+IS_CLANG := $(findstring clang,$(shell $(COMPILER_CXX) --version))
+PG_CXXFLAGS += $(if $(IS_CLANG),-Wno-unknown-warning-option) $(USER_CXXFLAGS)
+
 PGXS := $(shell $(PG_CONFIG) --pgxs)
 include $(PGXS)
-CXX := $(CMAKE_CXX_COMPILER_LAUNCHER) $(CXX)
+override CXX := $(CMAKE_CXX_COMPILER_LAUNCHER) $(COMPILER_CXX)
+# PGXS links with this.
+COMPILER = $(CXX) $(CXXFLAGS)
 
 # GCC takes an included source for a header, where unnamed namespaces would be a mistake. It
 # also reports initialized variables as maybe uninitialized, depending on the grouping.
 # UNITY=no keeps both warnings.
-$(BUILD)/extension/%.o: override CXXFLAGS += $(if $(findstring clang,$(CXX)),,-Wno-subobject-linkage -Wno-maybe-uninitialized)
+$(BUILD)/extension/%.o: override CXXFLAGS += $(if $(IS_CLANG),,-Wno-subobject-linkage -Wno-maybe-uninitialized)
 
 -include $(OBJS:.o=.d) $(TRANSPORT).d
 
 $(shlib): $(CORE_LIB)
+
+# Objects for another PostgreSQL are compiled again. They wait for the core, whose build takes all cores.
+SERVER_STAMP = $(BUILD)/extension/postgresql-$(MAJORVERSION)
+$(OBJS) $(TRANSPORT).o: $(SERVER_STAMP) | $(CORE_LIB)
+$(SERVER_STAMP):
+	@mkdir -p $(@D) && rm -f $(@D)/postgresql-* && touch $@
 
 all: $(WRAPPER)
 vecext_fdw.so: $(TRANSPORT).o
@@ -78,7 +96,7 @@ uninstall-wrapper:
 
 .PHONY: core
 core $(CORE_LIB): $(shell find src/core include -type f)
-	cmake/build.sh src/core $(BUILD)/core all $(CMAKE_FLAGS)
+	CXX='$(COMPILER_CXX)' CXXFLAGS='$(USER_CXXFLAGS)' cmake/build.sh src/core $(BUILD)/core all $(CMAKE_FLAGS)
 
 $(EXTENSION)--$(EXTVERSION).sql: $(SQL_PARTS)
 	cat $(SQL_PARTS) >$@

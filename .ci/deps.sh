@@ -3,33 +3,34 @@
 # when all are there. New PostgreSQL and etcd packages would each start a server; here
 # they do not.
 #
-# usage: deps.sh [LIST...]     files beside this one; by default all that `make check` needs
+# usage: deps.sh [LIST...]     files beside this one; by default all that CI needs
 set -eu
 here=$(cd "$(dirname "$0")" && pwd)
-cd "$here"
-[ $# != 0 ] || set -- packages-build.txt packages-cluster.txt packages.txt packages-dashboard.txt
-packages=$(grep -hv '^#' "$@")
+[ $# != 0 ] || set -- packages-build.txt packages-cluster.txt packages.txt packages-more.txt packages-dashboard.txt
 
 if ! command -v dpkg-query >/dev/null; then
 	echo "deps: not a Debian system; install the equivalents of these lists in .ci yourself: $*" >&2
 	exit 0
 fi
 
-missing=
-for package in $packages; do
-	state=$(dpkg-query -W -f '${db:Status-Status}' "$package" 2>/dev/null || true)
-	[ "$state" = installed ] || missing="$missing $package"
-done
+find_missing() {
+	packages=$("$here/packages.sh" "$@")
+	missing=
+	for package in $packages; do
+		state=$(dpkg-query -W -f '${db:Status-Status}' "$package" 2>/dev/null || true)
+		[ "$state" = installed ] || missing="$missing $package"
+	done
+}
+find_missing "$@"
 if [ -z "$missing" ]; then
 	echo "deps: all packages are installed"
 	exit 0
 fi
-echo "deps: installing$missing"
 
 as_root=
 if [ "$(id -u)" != 0 ]; then
 	if ! command -v sudo >/dev/null; then
-		echo "deps: this needs root; run as root: apt-get install$missing" >&2
+		echo "deps: this needs root; run as root: $here/deps.sh $*" >&2
 		exit 1
 	fi
 	as_root=sudo
@@ -54,6 +55,8 @@ apt() {
 }
 echo "deps: apt-get update"
 apt update
+find_missing "$@"
+echo "deps: installing$missing"
 echo "deps: apt-get install (some minutes on a bare machine)"
 if ! ls /usr/lib/postgresql/*/bin/postgres >/dev/null 2>&1; then
 	no_server=/etc/postgresql-common/createcluster.d/vecext-deps.conf
@@ -67,6 +70,7 @@ if [ "${missing#*etcd-server}" != "$missing" ] && [ -d /run/systemd/system ] && 
 fi
 # shellcheck disable=SC2086 # a list of words
 apt install --no-install-recommends $missing
-[ -z "$no_server" ] || ! command -v pg_createcluster >/dev/null ||
-	echo "deps: PostgreSQL is installed, without a server; to have one: sudo pg_createcluster 15 main --start"
+server=$(echo "$packages" | sed -n 's/^postgresql-\([0-9]*\)$/\1/p')
+[ -z "$no_server" ] || [ -z "$server" ] ||
+	echo "deps: PostgreSQL is installed, without a server; to have one: sudo pg_createcluster $server main --start"
 echo "deps: done"

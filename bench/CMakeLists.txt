@@ -7,6 +7,7 @@
 # Parts whose libraries are missing are left out with a message.
 cmake_minimum_required(VERSION 3.25)
 project(vecext_bench LANGUAGES CXX)
+include(${CMAKE_CURRENT_SOURCE_DIR}/../cmake/warnings.cmake)
 
 set(CMAKE_CXX_STANDARD 20)
 set(CMAKE_CXX_STANDARD_REQUIRED ON)

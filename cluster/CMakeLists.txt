@@ -2,6 +2,7 @@
 # test/lint/check_layers has their order.
 cmake_minimum_required(VERSION 3.25)
 project(vecextd CXX)
+include(${CMAKE_CURRENT_SOURCE_DIR}/../cmake/warnings.cmake)
 
 set(CMAKE_CXX_STANDARD 20)
 set(CMAKE_CXX_STANDARD_REQUIRED ON)
@@ -12,7 +13,7 @@ endif()
 # Backtraces name functions. Line numbers (-DCMAKE_CXX_FLAGS=-g1) take a sixth longer to compile.
 set(VECEXT_OPTIMIZE -O2 CACHE STRING "Optimization of the sidecar, but not of the core")
 set(CMAKE_CXX_FLAGS_RELWITHDEBINFO "${VECEXT_OPTIMIZE} -DNDEBUG")
-add_compile_options(-Wall -Wextra -Werror)
+add_compile_options(${VECEXT_WARNINGS})
 if(NOT CMAKE_SYSTEM_PROCESSOR STREQUAL "x86_64")
 	# Fused multiplications would give scores and stored vectors other last bits than on x86-64.
 	add_compile_options(-ffp-contract=off)

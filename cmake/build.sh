@@ -8,11 +8,11 @@ source=$1 build=$2 target=${3:-all}
 shift $(($# < 3 ? $# : 3))
 mkdir -p "$build"
 exec 7>"$build/lock"
-flock 7
+! command -v flock >/dev/null || flock 7
 
 # The job server of a calling make is not passed on, and the inner make would warn of that.
 unset MAKEFLAGS MAKELEVEL
 if [ $# != 0 ] || [ ! -e "$build/cmake_install.cmake" ]; then
 	cmake -S "$source" -B "$build" "$@" >/dev/null
 fi
-cmake --build "$build" --target "$target" -j "${JOBS:-$(nproc)}"
+cmake --build "$build" --target "$target" -j "${JOBS:-$("$(dirname "$0")/jobs.sh")}"

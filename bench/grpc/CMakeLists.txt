@@ -20,5 +20,5 @@ target_include_directories(bench_grpc_messages SYSTEM PUBLIC ${CMAKE_CURRENT_BIN
 target_link_libraries(bench_grpc_messages PUBLIC protobuf::libprotobuf)
 
 add_executable(vecext-bench-grpc grpc_main.cpp grpc_connection.cpp grpc_load.cpp grpc_search.cpp)
-target_compile_options(vecext-bench-grpc PRIVATE -Wall -Wextra -Werror)
+target_compile_options(vecext-bench-grpc PRIVATE ${VECEXT_WARNINGS})
 target_link_libraries(vecext-bench-grpc PRIVATE bench_grpc_messages vecext_bench_report PkgConfig::GRPC)

@@ -15,10 +15,10 @@ add_peer(peer_hnswlib_avx hnswlib_kernels.cpp -Ofast -mavx2 -mfma -DPEER=hnswlib
 add_peer(peer_hnswlib_avx512 hnswlib_kernels.cpp -Ofast -mavx2 -mfma -mavx512f -DPEER=hnswlib_avx512)
 
 add_executable(kernels_bench kernels_bench.cpp ratio_table.cpp read_loop.cpp)
-target_compile_options(kernels_bench PRIVATE -O2 -Wall -Wextra -Werror)
+target_compile_options(kernels_bench PRIVATE -O2 ${VECEXT_WARNINGS})
 target_link_libraries(kernels_bench PRIVATE vecext_core peer_naive peer_naive_fast peer_hnswlib_avx peer_hnswlib_avx512
                       benchmark::benchmark)
 
 add_executable(quantizer_bench quantizer_bench.cpp ratio_table.cpp)
-target_compile_options(quantizer_bench PRIVATE -O2 -Wall -Wextra -Werror)
+target_compile_options(quantizer_bench PRIVATE -O2 ${VECEXT_WARNINGS})
 target_link_libraries(quantizer_bench PRIVATE vecext_core benchmark::benchmark)

@@ -8,5 +8,5 @@ endif()
 
 add_executable(vecext-bench-hnswlib hnswlib_main.cpp)
 target_include_directories(vecext-bench-hnswlib SYSTEM PRIVATE ${HNSWLIB_INCLUDE_DIR})
-target_compile_options(vecext-bench-hnswlib PRIVATE -Wall -Wextra -Werror -Ofast -march=native)
+target_compile_options(vecext-bench-hnswlib PRIVATE ${VECEXT_WARNINGS} -Ofast -march=native)
 target_link_libraries(vecext-bench-hnswlib PRIVATE vecext_bench_report)

@@ -4,7 +4,7 @@
 # makes of them in seeds/NAME.
 find_package(Protobuf REQUIRED)
 set(cluster ${repo}/cluster)
-add_compile_options(-Wall -Wextra -Werror -Wno-deprecated-declarations -ffp-contract=off)
+add_compile_options(${VECEXT_WARNINGS} -Wno-deprecated-declarations -ffp-contract=off)
 add_link_options(-fsanitize=fuzzer)
 
 add_custom_target(fuzzers)

@@ -11,7 +11,7 @@ set -uo pipefail
 cd "$(dirname "$0")/../.."
 build=build/fuzz programs=build/sanitize-address
 seconds=${FUZZ_SECONDS:-5}
-compiler=${FUZZ_CXX:-clang++-16}
+compiler=${FUZZ_CXX:-$(command -v clang++-16 || echo clang++)}
 command -v "$compiler" >/dev/null || { echo "1..0 # SKIP no $compiler"; exit 0; }
 
 wanted=("${@/%/_fuzz}")

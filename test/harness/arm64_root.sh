@@ -9,10 +9,10 @@ set -euo pipefail
 repo=$(cd "$(dirname "$0")/../.." && pwd)
 root=$(realpath -m "${1:?usage: arm64_root.sh DIR}")
 
-mapfile -t libraries < <(grep -E '^(lib.*|.*-dev)$' "$repo/.ci/packages-build.txt")
+mapfile -t libraries < <("$repo/.ci/packages.sh" packages-build.txt | grep -E '^(lib.*|.*-dev)$')
 libraries+=(libgtest-dev libgomp1 libpam0g libsystemd0 libxml2) # the last three are for the server
 # These come without their dependencies, among which is LLVM.
-mapfile -t postgresql < <(grep '^postgresql-' "$repo/.ci/packages-build.txt")
+mapfile -t postgresql < <("$repo/.ci/packages.sh" packages-build.txt | grep '^postgresql-')
 wanted="${libraries[*]} ${postgresql[*]}"
 [ "$(cat "$root/packages" 2>/dev/null)" != "$wanted" ] || exit 0
 if [ -e "$root" ] && [ ! -e "$root/packages" ]; then

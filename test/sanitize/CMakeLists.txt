@@ -11,6 +11,7 @@ set(CMAKE_CXX_STANDARD_REQUIRED ON)
 set(CMAKE_CXX_EXTENSIONS OFF)
 set(CMAKE_RUNTIME_OUTPUT_DIRECTORY ${CMAKE_BINARY_DIR})
 get_filename_component(repo ${CMAKE_CURRENT_SOURCE_DIR}/../.. ABSOLUTE)
+include(${repo}/cmake/warnings.cmake)
 
 set(VECEXT_SANITIZER address CACHE STRING "address, which includes undefined behaviour and the fuzzers, or thread")
 if(VECEXT_SANITIZER STREQUAL "address")

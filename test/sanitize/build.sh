@@ -14,7 +14,7 @@ fi
 
 for target in "${@:2}"; do
 	# Options make cmake/build.sh configure again, which takes seconds.
-	options=(-G Ninja -DCMAKE_CXX_COMPILER="${FUZZ_CXX:-clang++-16}" -DVECEXT_SANITIZER="$1")
+	options=(-G Ninja -DCMAKE_CXX_COMPILER="${FUZZ_CXX:-$(command -v clang++-16 || echo clang++)}" -DVECEXT_SANITIZER="$1")
 	[ ! -e "$build/build.ninja" ] || options=()
 	output=$(cmake/build.sh test/sanitize "$build" "$target" "${options[@]}" 2>&1) || {
 		tail -n 60 <<<"$output" >&2

@@ -17,7 +17,7 @@ ARM64_ROOT=$(place "$builds")/root
 export ARM64_ROOT QEMU_CPU=neoverse-n1 # as in Graviton 2
 # qemu spends memory on each page that a program reserves. With this bound, a huge reservation fails instead.
 export QEMU_RESERVED_VA=64G
-cached arm64 "$(cat .ci/packages-build.txt "$harness/arm64_root.sh")" "$harness/arm64_root.sh" root || skip_all "$missing"
+cached arm64 "$(.ci/packages.sh packages-build.txt && cat "$harness/arm64_root.sh")" "$harness/arm64_root.sh" root || skip_all "$missing"
 # The extension is installed into this copy.
 rsync -a --delete "$cached_dir/root/" "$ARM64_ROOT/" || bail_out "the packages for arm64 cannot be copied"
 

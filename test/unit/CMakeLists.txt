@@ -7,6 +7,7 @@
 # because an absolute path to their data would keep clones from sharing ccache's entries.
 cmake_minimum_required(VERSION 3.25)
 project(vecext_unit LANGUAGES CXX)
+include(${CMAKE_CURRENT_SOURCE_DIR}/../../cmake/warnings.cmake)
 
 if(NOT TARGET vecext_core)
   add_subdirectory(${CMAKE_CURRENT_SOURCE_DIR}/../../src/core core)
@@ -37,7 +38,7 @@ list(REMOVE_ITEM VECEXT_UNIT_SOURCES ${ranking_tests})
 unity_sources(vecext_unit ranking ${ranking_tests})
 unity_sources(vecext_unit unit ${VECEXT_UNIT_SOURCES})
 target_include_directories(vecext_unit PRIVATE ${CMAKE_CURRENT_SOURCE_DIR} ${CMAKE_CURRENT_SOURCE_DIR}/../../src ${VECEXT_BENCH})
-target_compile_options(vecext_unit PRIVATE -O1 -g1 -Wall -Wextra -Werror -ffp-contract=off)
+target_compile_options(vecext_unit PRIVATE -O1 -g1 ${VECEXT_WARNINGS} -ffp-contract=off)
 target_compile_definitions(vecext_unit PRIVATE VECEXT_TEST_DATA="test/unit/data")
 target_link_libraries(vecext_unit PRIVATE vecext_core GTest::gtest_main)
 gtest_discover_tests(vecext_unit DISCOVERY_TIMEOUT 60 WORKING_DIRECTORY ${CMAKE_CURRENT_SOURCE_DIR}/../..)

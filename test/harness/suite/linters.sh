@@ -1,7 +1,7 @@
 #!/usr/bin/env bash
 # linters.sh: suite "linters", standard linters on all files but those of test/lint/exempt.txt.
 #
-# usage: linters.sh [shell] [python] [go] [cpp]     all by default
+# usage: linters.sh [format] [shell] [python] [go] [cpp]     all by default
 STAGE_BIN=unused
 # shellcheck source=test/harness/tap.sh
 . "$(dirname "$0")/../tap.sh"
@@ -20,6 +20,12 @@ files() {
 check() {
 	[ -n "$2" ] || bail_out "$1 has no files to check"
 	ok "$1" xargs "${@:3}" <<<"$2"
+}
+
+# Each version of LLVM formats and warns differently, so only one can be the judge.
+lint_format() {
+	has_tools clang-format-16 || { skip clang-format "$missing" && return; }
+	check "clang-format (make format applies it)" "$(test/lint/sources.sh)" clang-format-16 --dry-run -Werror
 }
 
 lint_shell() {
@@ -61,6 +67,7 @@ tidy_units() {
 # A header is checked with the sources that include it.
 lint_cpp() {
 	local work=build/linters-cpp proto units checked
+	has_tools clang-tidy-16 || { skip clang-tidy "$missing" && return; }
 	mkdir -p "$work/messages"
 	while read -r proto; do
 		protoc --proto_path="${proto%/*}" --cpp_out="$work/messages" "$proto"
@@ -74,9 +81,10 @@ lint_cpp() {
 		-isystem "$(pg_config --includedir)" -isystem "$(pg_config --includedir-server)"
 }
 
-[ $# != 0 ] || set -- shell python go cpp
+[ $# != 0 ] || set -- format shell python go cpp
 for language in "$@"; do
 	case $language in
+	format) lint_format ;;
 	shell) lint_shell ;;
 	python) lint_python ;;
 	go) lint_go ;;
