@@ -84,7 +84,7 @@ debian_packages() {
 	flock 7
 	[ -n "${VECEXT_DEB_BUILT:-}" ] || make -s -C "$repo" deb >"$tap_work/build.log" 2>&1 || { tail -n 40 "$tap_work/build.log"; bail_out "make deb fails"; }
 	mkdir -p "$root/packages"
-	cp "$repo"/build/deb/*.deb "$root/packages/"
+	cp "${VECEXT_DEB_DIR:-$repo/build/deb}"/*.deb "$root/packages/"
 } 7>"$repo/build/deb.lock"
 
 debian_sources() { # DIR

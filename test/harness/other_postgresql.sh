@@ -3,7 +3,7 @@
 #     conda_postgresql VERSION     sets prefix to conda-forge's build of that major version
 #     asserting_postgresql         sets prefix to Debian's version, built with assertions
 #     test_in_postgresql SUITE...  runs suites against prefix, and makes their cases ours
-#     test_wrapper_in_postgresql   afterwards, runs SQL over a cluster with that build
+#     test_sidecar_in_postgresql   afterwards, runs vecextd, alone and as a cluster, with that build
 . "$harness/place.sh"
 
 # Those that depend most on the planner, storage and recovery, which change between versions.
@@ -12,6 +12,7 @@ server_suites=(regress pgtap alias compare_postgres extension_upgrade filtered_s
 	hnsw_build hnsw_concurrently hnsw_copy_pauses hnsw_crash hnsw_helpers hnsw_reads hnsw_standby hnsw_update
 	inverted_churn inverted_pauses inverted_recovery multivec_recovery payload_facet text_recovery text_search vecquery)
 [ -z "${SERVER_SUITES:-}" ] || read -ra server_suites <<<"$SERVER_SUITES"
+sidecar_suites=(compare_qdrant server_manual sidecar_backup sidecar_crash cluster_replicas cluster_sql cluster_sql_faults)
 
 # cached_postgresql NAME KEY COMMAND...: like cached, where the server's user can read. Sets prefix.
 cached_postgresql() {
@@ -37,7 +38,7 @@ asserting_postgresql() {
 build_postgresql() { # OPTION...
 	local target=$PWD/usr
 	unset MAKEFLAGS MAKELEVEL # PostgreSQL generates its headers only in the outermost make
-	"$harness/debian_unpack.sh" deb-src bookworm postgresql-15 source &&
+	"$harness/debian_unpack.sh" deb-src "$(. /etc/os-release && echo "$VERSION_CODENAME")" "postgresql-$(pg_config --bindir | tr -dc 0-9)" source &&
 		(cd source && ./configure --prefix="$target" "$@" && make -s -j "${JOBS:-$(nproc)}" install-world-bin) &&
 		rm -r source
 }
@@ -61,10 +62,10 @@ test_in_postgresql() {
 	done
 }
 
-test_wrapper_in_postgresql() {
+test_sidecar_in_postgresql() {
 	local copy=$repo/build/with/$tap_script programs suite
 	programs=$(PG_CONFIG=$prefix/bin/pg_config "$copy/test/harness/stage.sh" "$copy/build/pg")
-	for suite in cluster_sql cluster_sql_faults; do
+	for suite in "${sidecar_suites[@]}"; do
 		adopt "$suite" env -u VECEXT_TEST_LONG -u DATA_TEMPLATE STAGE_BIN="$programs" "$repo/test/server/$suite.test.sh"
 	done
 }

@@ -1,13 +1,12 @@
 #!/usr/bin/env bash
-# newcomer.test.sh: what README says to somebody with an empty Debian 12: git and make,
-# then `make quickstart` as a user with sudo, the lines that it prints, again, `make
-# stop`, the installation, and the whole `make check`, which may skip nothing. Part of
-# `make check-long` only: it downloads a Debian and compiles everything, except for what
-# a ccache has.
+# newcomer.test.sh: what README says to somebody with an empty Debian 12, git, make and sudo. In a
+# clone: the extension alone, `make quickstart` and the lines that it prints, `make deb` and its
+# packages on a second empty system, and the whole `make check`, which may skip nothing.
+# It compiles everything. DEBIAN names another release.
 . "$(dirname "$0")/../harness/tap.sh"
 . "$(dirname "$0")/../harness/debian.sh"
 
-debian_start bookworm
+debian_start "${DEBIAN:-bookworm}"
 port=$(free_port)
 url=http://127.0.0.1:$port
 
@@ -17,19 +16,27 @@ ok "sudo, git and make are there" within sh -c 'apt-get -q update && apt-get -q 
 within useradd --create-home ada
 echo 'ada ALL=(ALL) NOPASSWD: ALL' >"$root/etc/sudoers.d/ada"
 home=$(within sh -c 'echo ~ada')
-debian_ccache
 debian_pip
-debian_sources "$home/vecext"
+debian_sources "$home/origin"
 within chown -R ada: "$home"
 as_ada() { within setpriv --reuid=ada --regid=ada --init-groups -- env HOME="$home" USER=ada VECEXT_PORT="$port" "$@"; }
 in_tree() { as_ada sh -c "cd ~/vecext && $1" 2>&1; }
-in_tree 'git init -q && git config user.email ada@example.org && git config user.name Ada && git add -A && git commit -qm sources' >/dev/null
+ok "the sources are cloned" as_ada sh -c 'cd ~/origin && git init -q && git add -A &&
+	git -c user.name=Ada -c user.email=ada@example.org commit -qm sources && git clone -q "file://$PWD" ~/vecext'
+
+# ---- the extension alone ----
+
+like "$(in_tree make)" 'make deps-extension' "make says what to install"
+ok "the extension builds and installs" eval "in_tree 'make deps-extension && make && sudo make install' >'$tap_work/install.log'"
+is "$(grep -i warning "$tap_work/install.log")" "" "without a warning"
+is "$(in_tree 'find . -user root')" "" "root has written nothing into the clone"
+pg=$(within ls /usr/lib/postgresql)
 
 # ---- make quickstart ----
 
 ok "make quickstart succeeds" eval "in_tree 'make quickstart' >'$tap_work/quickstart.log'"
 output=$(cat "$tap_work/quickstart.log")
-like "$output" '^deps: installing .*postgresql-15' "it installs what is missing"
+like "$output" "^deps: installing .*postgresql-$pg" "it installs what is missing"
 like "$output" 'without a server' "and says that it made no server"
 is "$(within pg_lsclusters -h)$(ls "$root/etc/postgresql-common/createcluster.d")" "" "nor did it, and leaves no setting"
 like "$output" 'Custom Scan \(Vector Search\)' "searches by SQL"
@@ -47,12 +54,13 @@ like "$(cat "$tap_work/again.log")" '^deps: all packages are installed' "and ins
 ok "make stop succeeds" eval "in_tree 'make stop' >'$tap_work/stop.log'"
 fails "the sidecar does not answer any more" get -f "$url/"
 
-# ---- make install ----
+# ---- the installed extension, and the packages ----
 
-ok "the extension installs" eval "in_tree 'make deps all && sudo make install' >'$tap_work/install.log'"
-ok "into the system's PostgreSQL" within sh -c "pg_createcluster -p $(free_port) 15 main && pg_ctlcluster 15 main start"
-ok "which has it then" as postgres psql -Xqc 'CREATE EXTENSION vecext'
-ok "that server ends" within pg_ctlcluster 15 main stop
+ok "the system's PostgreSQL starts" within sh -c "pg_createcluster -p $(free_port) $pg main && pg_ctlcluster $pg main start"
+ok "and has the extension" as postgres psql -Xqc 'CREATE EXTENSION vecext'
+ok "that server ends" within pg_ctlcluster $pg main stop
+ok "make deb succeeds" eval "in_tree 'make deb' >'$tap_work/deb.log'"
+adopt packages env VECEXT_DEB_BUILT=yes VECEXT_DEB_DIR="$root$home/vecext/build/deb" "$repo/test/server/packages.test.sh"
 
 # ---- make check ----
 

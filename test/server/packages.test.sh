@@ -1,22 +1,25 @@
 #!/usr/bin/env bash
-# packages.test.sh: what `make deb` makes, installed in a clean Debian 12 and used as
+# packages.test.sh: what `make deb` makes, installed in a clean Debian and used as
 # a user would: CREATE EXTENSION and a search, the alias, the service's own command
 # line and a REST call, the migration program, removal. Part of `make check-long`
 # only: it downloads a Debian and needs root.
 . "$(dirname "$0")/../harness/tap.sh"
 . "$(dirname "$0")/../harness/debian.sh"
 
-debian_start bookworm
+# The newcomer suites run this too, with their own packages.
+exec 5>"$tap_work/lock" && flock 5
+debian_start "${DEBIAN:-$(. /etc/os-release && echo "$VERSION_CODENAME")}"
 debian_packages
+pg=$(ls "$root/packages" | sed -n 's/^postgresql-\([0-9]*\)-vecext_.*/\1/p')
 
 psql_as() { as postgres psql -XAtq -v ON_ERROR_STOP=1 "$@" 2>&1; }
 
 # Of pgvector's package what matters here: its name and its files.
 pgvector=$tap_work/pgvector
-rm -rf "$pgvector" && mkdir -p "$pgvector/DEBIAN" "$pgvector/usr/share/postgresql/15/extension"
-printf '%s\n' 'Package: postgresql-15-pgvector' 'Version: 0.8.0-1' 'Architecture: all' 'Maintainer: nobody <nobody@localhost>' \
+rm -rf "$pgvector" && mkdir -p "$pgvector/DEBIAN" "$pgvector/usr/share/postgresql/$pg/extension"
+printf '%s\n' "Package: postgresql-$pg-pgvector" 'Version: 0.8.0-1' 'Architecture: all' 'Maintainer: nobody <nobody@localhost>' \
 	'Description: played' >"$pgvector/DEBIAN/control"
-printf "default_version = '0.8.0'\nmodule_pathname = '\$libdir/vector'\n" >"$pgvector/usr/share/postgresql/15/extension/vector.control"
+printf "default_version = '0.8.0'\nmodule_pathname = '\$libdir/vector'\n" >"$pgvector/usr/share/postgresql/$pg/extension/vector.control"
 dpkg-deb --root-owner-group -b "$pgvector" "$root/pgvector.deb" >/dev/null
 state() { within dpkg-query -W -f '${db:Status-Status}' "$1"; }
 
@@ -26,12 +29,12 @@ ok "the package lists are read" within apt-get -q update
 ok "all packages install, with what they depend on" within sh -c 'apt-get -q -y --no-install-recommends install /packages/*.deb'
 is "$(within dpkg -l | grep -cE '^ii  (postgresql-[0-9]+-vecext(-alias)?|vecextd) ')" 3 "they are configured"
 is "$(within dpkg -V $(within dpkg-query -f '${Package}\n' -W '*vecext*'))" "" "with the files that they promise"
-is "$(within ldd /usr/bin/vecextd /usr/lib/postgresql/15/lib/vecext.so | grep -c 'not found')" 0 "and every library that these need"
+is "$(within ldd /usr/bin/vecextd /usr/lib/postgresql/$pg/lib/vecext.so | grep -c 'not found')" 0 "and every library that these need"
 ok "a second installation changes nothing" within sh -c 'apt-get -q -y --no-install-recommends --reinstall install /packages/*.deb'
 
 # ---- the extension ----
 
-ok "PostgreSQL starts" within pg_ctlcluster 15 main start
+ok "PostgreSQL starts" within pg_ctlcluster $pg main start
 psql_as -c "CREATE DATABASE shop" -c "CREATE DATABASE old" >/dev/null
 is "$(psql_as -d shop -c "CREATE EXTENSION vecext" -c "CREATE TABLE t (id int, v vector(3))" \
 	-c "INSERT INTO t SELECT i, ARRAY[i, i + 1, 2 * i] FROM generate_series(1, 500) i" \
@@ -71,7 +74,7 @@ is "$(find "$root/usr/share/doc" -path '*vecext*/sidecar.md*' | wc -l)" 2 "docum
 is "$(grep -l '^License: PostgreSQL' "$root"/usr/share/doc/*vecext*/copyright | wc -l)" 3 "each says its license"
 is "$(find "$root/usr/share/doc" -path '*vecext*/copyright.lib*' -size +1k | wc -l)" 6 "and those of the libraries that it contains"
 ok "the dashboard's libraries among them" cmp "$root/usr/share/doc/vecextd/copyright.dashboard" "$repo/cluster/dashboard/built/LICENSES"
-ok "the packages can be purged" within apt-get -q -y purge vecextd postgresql-15-vecext
+ok "the packages can be purged" within apt-get -q -y purge vecextd postgresql-$pg-vecext
 is "$(within dpkg -l | grep -cE '^i. .*vecext')" 0 "all of them"
 ok "but what was stored stays" test -d "$root/var/lib/vecextd/storage/postgres/data"
 fails "their configuration does not" test -e "$root/etc/vecextd/config.yaml"
@@ -79,10 +82,10 @@ fails "their configuration does not" test -e "$root/etc/vecextd/config.yaml"
 # ---- beside pgvector ----
 
 ok "pgvector's package installs then" within dpkg -i /pgvector.deb
-refusal=$(within sh -c 'apt-get -q -y --no-install-recommends install /packages/postgresql-15-vecext*.deb' 2>&1)
+refusal=$(within sh -c 'apt-get -q -y --no-install-recommends install /packages/postgresql-*-vecext*.deb' 2>&1)
 at_least $? 1 "the alias does not install over it"
 like "$refusal" 'Databases that use it would lose it[.] Dump them first' "and says why"
-is "$(state postgresql-15-pgvector)" installed "pgvector's package stays"
-is "$(within dpkg -V postgresql-15-pgvector)" "" "with its files"
-ok "the extension under its own name installs beside it" within sh -c 'apt-get -q -y --no-install-recommends install /packages/postgresql-15-vecext_*.deb'
+is "$(state postgresql-$pg-pgvector)" installed "pgvector's package stays"
+is "$(within dpkg -V postgresql-$pg-pgvector)" "" "with its files"
+ok "the extension under its own name installs beside it" within sh -c 'apt-get -q -y --no-install-recommends install /packages/postgresql-*-vecext_*.deb'
 done_testing

@@ -1,5 +1,5 @@
 #!/usr/bin/env bash
-# postgresql_16.test.sh: the extension in conda-forge's PostgreSQL 16.
+# postgresql_16.test.sh: the extension and vecextd in conda-forge's PostgreSQL 16.
 # shellcheck source=test/harness/tap.sh
 . "$(dirname "$0")/../harness/tap.sh"
 # shellcheck source=test/harness/other_postgresql.sh
@@ -7,4 +7,5 @@
 
 conda_postgresql 16
 test_in_postgresql "${server_suites[@]}"
+test_sidecar_in_postgresql
 done_testing

@@ -1,5 +1,5 @@
 #!/usr/bin/env bash
-# postgresql_18.test.sh: the extension in conda-forge's PostgreSQL 18.
+# postgresql_18.test.sh: the extension and vecextd in conda-forge's PostgreSQL 18.
 # shellcheck source=test/harness/tap.sh
 . "$(dirname "$0")/../harness/tap.sh"
 # shellcheck source=test/harness/other_postgresql.sh
@@ -7,5 +7,5 @@
 
 conda_postgresql 18
 test_in_postgresql "${server_suites[@]}"
-test_wrapper_in_postgresql
+test_sidecar_in_postgresql
 done_testing

@@ -8,5 +8,5 @@
 asserting_postgresql
 like "$("$prefix/bin/pg_config" --configure)" --enable-cassert "the server has assertions"
 test_in_postgresql "${server_suites[@]}"
-test_wrapper_in_postgresql
+test_sidecar_in_postgresql
 done_testing

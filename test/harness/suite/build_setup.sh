@@ -1,0 +1,38 @@
+#!/usr/bin/env bash
+# build_setup.sh: suite "build_setup". The package lists resolve on other systems, whose archives are played
+# by small lists, and make says what it lacks.
+STAGE_BIN=unused
+# shellcheck source=test/harness/tap.sh
+. "$(dirname "$0")/../tap.sh"
+cd "$repo" || exit 1
+unset MAKEFLAGS MAKELEVEL
+
+targets() { sed -n 's/^\.PHONY: //p' Makefile | xargs -n 1 | sort; }
+is "$(make help | awk 'NR > 1 { print $1 }' | sort)" "$(targets)" "make help lists every target"
+fails "make fails without PostgreSQL" make PG_CONFIG=/absent/pg_config
+like "$(make install PG_CONFIG=/absent/pg_config 2>&1)" '/absent/pg_config does not run' "make install names what is missing"
+like "$(make CXX=absent++ 2>&1)" 'absent[+]+ does not run' "so it does for the compiler"
+# shellcheck disable=SC2016 # make's variable
+werrors() { make -s -f extension.mk flags WERROR="$1" --eval 'flags: ; @echo $(PG_CXXFLAGS)' | grep -c -- -Werror; }
+is "$(werrors '') $(werrors yes)" "0 1" "warnings are errors only on request"
+
+has_tools apt-cache || { skip "package lists" "$missing" && done_testing && exit; }
+mkdir -p "$tap_work/empty"
+printf '%s\n' "Dir \"$tap_work/empty\";" "Dir::State::status \"$tap_work/archive\";" 'Dir::Cache "";' >"$tap_work/apt.conf"
+offer() { printf 'Package: %s\nStatus: install ok installed\nArchitecture: all\nVersion: 1\nDepends: %s\n\n' "$@" >"$tap_work/archive"; }
+# names PG_CONFIG: on a system where nothing is installed.
+names() {
+	APT_CONFIG=$tap_work/apt.conf DPKG_ADMINDIR=$tap_work/empty PG_CONFIG=$1 .ci/packages.sh packages-build.txt packages-more.txt 2>&1 |
+		grep -E '^(postgresql-[0-9]+|clang(-16)?)$|needs' | xargs
+}
+offer postgresql postgresql-16 postgresql-16 libc6 clang-16 libc6
+is "$(names absent)" "postgresql-16 clang-16" "the distribution decides without a pg_config"
+offer postgresql postgresql-17 postgresql-17 libc6
+is "$(names absent)" "postgresql-17 clang" "a missing version falls back to the default one"
+is "$(names /usr/lib/postgresql/18/bin/pg_config)" "postgresql-18 clang" "PG_CONFIG chooses a version before it is installed"
+printf '#!/bin/sh\necho "%s"\n' "$tap_work" | tee "$tap_work/postgres" >"$tap_work/pg_config"
+chmod +x "$tap_work/postgres" "$tap_work/pg_config"
+is "$(names "$tap_work/pg_config")" clang "a PostgreSQL from source needs no packages"
+offer postgresql postgresql-14 postgresql-14 libc6
+like "$(names absent)" "needs PostgreSQL 15 or later, not 14" "an older one is refused"
+done_testing
