@@ -21,6 +21,7 @@ extern "C" {
 #include "pages/placement.h"
 #include "pg/arena.h"
 #include "pg/error.h"
+#include "types/text_notices.h"
 
 namespace vecext::inverted {
 
@@ -52,6 +53,14 @@ void write_empty_index(Relation index, ForkNumber fork)
 	meta.blocks = kChainStart.block + 1;
 	meta.next_number = kFirstSegment + 1;
 	meta.head = meta.tail = meta.retired_head = kChainStart;
+	if (is_text(meta.kind())) {
+		const filter::TextOptions &tokens = types::token_options(text_parameters(index));
+		for (const filter::TextLibrary library : filter::kTextLibraries)
+			if (filter::uses_library(tokens, library))
+				meta.text_libraries[static_cast<size_t>(library)] = types::text_library_version(library);
+		if (fork == MAIN_FORKNUM)
+			types::notice_unfit_index(tokens, RelationGetRelationName(index));
+	}
 	PGAlignedBlock page;
 	init_page(page.data, kMetaPage, 0);
 	append_content(page.data, &meta, sizeof meta);

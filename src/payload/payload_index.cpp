@@ -25,6 +25,7 @@ extern "C" {
 }
 
 #include "payload/jsonb_view.h"
+#include "payload/library_keys.h"
 #include "payload/payload_index.h"
 #include "pg/error.h"
 
@@ -146,6 +147,8 @@ Datum extract_value(FunctionCallInfo fcinfo, FieldType type)
 		const Arena arena = pg::throwing_arena(CurrentMemoryContext);
 		keys.init(arena, 0);
 		filter::collect_keys(index, payload::JsonbView(payload), arena, &keys);
+		if (type == FieldType::kText)
+			payload::add_library_keys(*index.text, arena, &keys);
 		return Status::ok();
 	}));
 	*n_keys = static_cast<int32>(keys.size());
@@ -317,6 +320,14 @@ payload::PayloadIndex payload::describe_index(Relation index)
 	if (ours == std::end(kByType))
 		return other;
 	return {index, field_of_call(call, static_cast<FieldType>(ours - kByType)), path_of_index(options_of_call(call))};
+}
+
+const filter::TextOptions *payload::text_options_of(Relation index, AttrNumber column)
+{
+	if (index->rd_rel->relam != GIN_AM_OID)
+		return nullptr;
+	FmgrInfo *call = index_getprocinfo(index, column, GIN_EXTRACTVALUE_PROC);
+	return call->fn_addr == vecext_payload_text_value ? field_of_call(call, FieldType::kText).text : nullptr;
 }
 
 VECEXT_FUNCTION(vecext_payload_compare_bytes)

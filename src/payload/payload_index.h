@@ -19,6 +19,9 @@ struct PayloadIndex {
 /* `path` is null for another kind of index. The result is valid while the index is open. */
 PayloadIndex describe_index(Relation index);
 
+/* The tokenizer of a column of any index, or null unless it has payload_text_ops. Valid while the index is open. */
+const filter::TextOptions *text_options_of(Relation index, AttrNumber column);
+
 /* The field of an index by its operator family (payload_*_ops) and the options of its
  * operator class, of which it keeps views; false for an index of another kind. */
 bool field_of_index(const char *opfamily, bytea *options, filter::FieldIndex *index);

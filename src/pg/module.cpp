@@ -30,6 +30,7 @@ extern "C" {
 #include "pages/merge_worker.h"
 #include "pages/placement.h"
 #include "pg/settings.h"
+#include "versions/text_indexes.h"
 
 extern "C" {
 PG_MODULE_MAGIC;
@@ -57,6 +58,7 @@ void _PG_init(void)
 	vecext::pages::define_index_references();
 	vecext::search::define_unread_distance();
 	vecext::payload::define_outdated_indexes();
+	vecext::versions::define_text_index_warnings();
 	vecext::foreign::define_local_reads();
 	vecext::foreign::define_id_statistics();
 	vecext::pg::list_rows = vecext::payload::list_matching_rows;

@@ -15,6 +15,7 @@ extern "C" {
 #include "pg/error.h"
 #include "types/sparsevec.h"
 #include "types/text_input.h"
+#include "types/text_notices.h"
 #include "vecext/bm25.h"
 
 namespace vecext::types {
@@ -61,7 +62,10 @@ SparseVector *encode_bm25(FunctionCallInfo fcinfo, bm25::Role role)
 {
 	static_assert(std::is_trivially_destructible_v<bm25::Encoder>);
 	const bm25::Options &options = bm25_options_for(fcinfo->flinfo, PG_GETARG_JSONB_P(1));
-	bm25::Encoder encoder(options, role, utf8_of(PG_GETARG_TEXT_PP(0)), pg::throwing_arena(CurrentMemoryContext));
+	const std::string_view utf8 = utf8_of(PG_GETARG_TEXT_PP(0));
+	notice_unfit_tokenizer(options.tokens, role == bm25::Role::kQuery ? utf8 : "");
+	notice_other_stems(options.tokens);
+	bm25::Encoder encoder(options, role, utf8, pg::throwing_arena(CurrentMemoryContext));
 	while (!encoder.done()) {
 		CHECK_FOR_INTERRUPTS();
 		pg::raise_if_error(pg::guarded([&] { return encoder.advance(); }));

@@ -13,6 +13,7 @@ extern "C" {
 }
 
 #include "pg/arena.h"
+#include "types/text_notices.h"
 
 namespace vecext::types {
 
@@ -102,6 +103,7 @@ bm25::TextQuery cut_textquery(const text *words, std::string_view parameters, do
 	pg::raise_if_error(bm25::check_coefficients(k, b));
 	const filter::TextOptions &options = token_options(parameters);
 	const std::string_view utf8 = utf8_of(words);
+	notice_unfit_tokenizer(options, utf8);
 	const auto terms = made_by_core<std::span<bm25::WeightedToken>>(
 		[&](Arena arena) { return bm25::cut_query(options, utf8, arena); });
 	return {terms, k, b, 0, parameters};

@@ -37,6 +37,8 @@ hybrid=$(sed -n '/^WITH lexical/,/;$/p' "$repo/docs/sql/text-search.md")
 is "$(sql -d text_search "$hybrid" | cut -d '|' -f 1 | xargs)" "2 3 1" "the hybrid search ranks the best match first"
 is "$(sql -d text_search "SET enable_seqscan = off; EXPLAIN $hybrid" | grep -c 'Vector Search')" 2 "and can use both indexes"
 runs docs/server/running.md 2
+runs docs/sql/languages.md 5
+runs docs/operations/text-libraries.md 0 languages
 runs docs/operations/upgrade.md 1 readme
 runs docs/operations/monitoring.md 1
 # operation FIRST LAST: the statement of these pages from one line to another.

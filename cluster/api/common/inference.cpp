@@ -4,10 +4,14 @@
 #include "api/common/inference.h"
 
 #include <algorithm>
+#include <atomic>
 #include <cctype>
+
+#include <spdlog/spdlog.h>
 
 #include "model/error.h"
 #include "vecext/bm25.h"
+#include "vecext/filter/text_libraries.h"
 
 namespace vecext::api {
 
@@ -33,6 +37,14 @@ bm25::Options read_bm25_options(std::string_view json, Arena arena)
 {
 	bm25::Options options;
 	check_bm25(bm25::read_options(json, bm25::UnknownOptions::kIgnore, arena, &options));
+	static std::atomic_flag told_of_stems, told_of_version;
+	if (options.tokens.stemmer && filter::library_version(filter::TextLibrary::kSnowball) != filter::kSnowball22 &&
+		!told_of_stems.test_and_set())
+		spdlog::warn("this vecextd does not have Snowball 2.2, so some stems of Qdrant/bm25 differ; upsert points that "
+					 "come from another installation again");
+	if (options.tokens.needs_version_2 && !told_of_version.test_and_set())
+		spdlog::warn(
+			R"(Qdrant/bm25 misses words of a requested language; add "tokenizer_version": 2 to the options of both texts and queries)");
 	return options;
 }
 

@@ -198,6 +198,23 @@ void shorten_pending_lists(Connection &connection)
 	}
 }
 
+/* Another version of Snowball or ICU gives other tokens. Collections rebuild the indexes that have old keys. */
+void mark_changed_text_indexes(Connection &connection)
+{
+	if (connection.command("SELECT WHERE to_regproc('text_index_versions') IS NOT NULL").rows() == 0)
+		return;
+	const postgres::Result fields = connection.command(R"(
+UPDATE qdrant_storage.payload_indexes p SET key_version = least(key_version, 1)
+FROM text_index_versions() v, pg_class i, regexp_match(i.relname, '^c([0-9]+)_s[0-9]+_([^_]+)') part, qdrant_storage.collections c
+WHERE v.built_with <> v.installed AND i.oid = v.index AND i.relnamespace = 'qdrant_storage'::regnamespace
+	AND p.collection::text = part[1] AND p.index_suffix = part[2] AND c.number = p.collection
+RETURNING to_json(p.path), to_json(c.name), v.library, v.built_with, v.installed)");
+	for (int row = 0; row < fields.rows(); row++)
+		spdlog::warn("rebuilding the text index on {} of collection {}: {} has changed from {} to {}",
+					 fields.text(row, 0), fields.text(row, 1), fields.text(row, 2), fields.text(row, 3),
+					 fields.text(row, 4));
+}
+
 } /* namespace */
 
 /* Safe to repeat after a lost connection: the format says what has been done. */
@@ -214,6 +231,7 @@ void upgrade_storage(postgres::Pool &pool)
 		return connection.command("COMMIT");
 	});
 	pool.run(model::kNoDeadline, shorten_pending_lists);
+	pool.run(model::kNoDeadline, mark_changed_text_indexes);
 }
 
 } /* namespace vecext::collection */

@@ -9,6 +9,9 @@
  * see text_multilingual.h) or `code` (the parts of names, and their joined forms, see
  * text_code.h).
  *
+ * That is version 1, which is Qdrant's. Version 2 splits `word`, `multilingual` and `prefix` as in
+ * text_scripts.h. It normalizes words, knows Turkish capitals, and stems before it folds.
+ *
  * Functions that cut text may throw std::bad_alloc.
  */
 #pragma once
@@ -26,7 +29,9 @@ enum class Tokenizer : uint8_t { kWord, kWhitespace, kPrefix, kMultilingual, kCo
 
 struct TextOptions {
 	Tokenizer tokenizer = Tokenizer::kWord;
+	uint8_t version = 1;
 	bool lowercase = true;
+	bool turkic_case = false; /* version 2: I becomes ı */
 	bool ascii_folding = false;
 	uint32_t min_length = 0;
 	uint32_t max_length = UINT32_MAX;
@@ -37,23 +42,35 @@ struct TextOptions {
 	/* These two decide what matches, not what the tokens are. */
 	bool joins_texts = true;     /* the tokens of all strings of a field add up */
 	bool phrase_matching = true; /* false: no phrase is ever found */
+
+	bool needs_version_2 = false; /* version 1 cannot do what the parameters ask for; only for notices */
 };
 
 /* For a field that is not declared as text: words in lower case, each string alone. */
 inline constexpr TextOptions kUndeclaredText = {.joins_texts = false};
 
-/* Whose tokens are wanted. They differ only with Tokenizer::kPrefix and Tokenizer::kCode. */
+/* Whose tokens are wanted. They differ only with Tokenizer::kPrefix, Tokenizer::kCode and version 2. */
 enum class TextSide : uint8_t {
 	kDocument,      /* all tokens, joined forms too */
 	kDocumentWords, /* of each word of a document only the longest prefix */
 	kQuery,         /* no joined forms */
 	kQueryForms,    /* as kQuery, with joined forms: to score */
+	kPhrase,        /* those of kDocument that follow each other; for the phrase and for the document */
 };
 
 /* Called with each token; true stops. The token is valid during the call. */
 struct TokenVisitor {
 	bool (*visit)(void *context, std::string_view token);
 	void *context;
+	/* If set, it holds the part of the text that the token comes from. Such parts can overlap. */
+	std::string_view *source = nullptr;
+
+	bool operator()(std::string_view token, std::string_view origin) const
+	{
+		if (source != nullptr)
+			*source = origin;
+		return visit(context, token);
+	}
 };
 
 /* The parameters of a text index: {"type": "text", "tokenizer": ..., ...}. Error
@@ -65,6 +82,9 @@ bool operator==(const TextOptions &a, const TextOptions &b);
 
 /* Whether a document has the tokens that index keys of version 1 were made of. */
 bool has_first_version_tokens(const TextOptions &options);
+
+/* Whether the text has a script whose words these options of version 1 do not find. */
+bool has_unfit_script(const TextOptions &options, std::string_view text) noexcept;
 
 /* True when the visitor stopped. */
 bool visit_tokens(const TextOptions &options, std::string_view text, TextSide side, TokenVisitor visitor);

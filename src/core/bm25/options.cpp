@@ -39,8 +39,8 @@ Status read_coefficient(const JsonMember &option, bool (*allows)(double), const 
 
 bool is_token_option(std::string_view name)
 {
-	constexpr std::string_view kTokenOptions[] = {"tokenizer", "lowercase",     "ascii_folding",
-												  "stemmer",   "min_token_len", "max_token_len"};
+	constexpr std::string_view kTokenOptions[] = {"tokenizer", "tokenizer_version", "lowercase",    "ascii_folding",
+												  "stemmer",   "min_token_len",     "max_token_len"};
 	return std::ranges::find(kTokenOptions, name) != std::end(kTokenOptions);
 }
 
@@ -63,7 +63,7 @@ Status read_one_option(const JsonMember &option, UnknownOptions unknown, Options
 		return Status::ok();
 	return Status::error(ErrorKind::kInvalidParameter, "BM25 has no option \"%s\"", excerpt_of(option.key).c_str())
 		.hint("The options are k, b, avg_len, language, tokenizer, lowercase, ascii_folding, stopwords, stemmer, "
-			  "min_token_len and max_token_len.");
+			  "min_token_len, max_token_len and tokenizer_version.");
 }
 
 const JsonValue *given_option(const JsonValue &object, std::string_view name)
@@ -75,15 +75,24 @@ const JsonValue *given_option(const JsonValue &object, std::string_view name)
 /* The language supplies the stemmer and the stopwords that `object` leaves open. */
 Status apply_language(const JsonValue &object, const JsonValue &language, Arena arena, filter::TextOptions *tokens)
 {
+	/* No index of version 1 has one of these names, so they imply version 2. */
+	constexpr std::string_view kNewLanguages[] = {"ko", "korean", "ja", "hi", "hindi", "th", "thai"};
+	static constexpr char kHindiStemmer[] = "hindi";
 	const std::string_view name = language.kind() == JsonKind::kString ? language.text() : "";
-	const char *stemmer = filter::snowball_algorithm(name);
+	const bool is_new = std::ranges::find(kNewLanguages, name) != std::end(kNewLanguages);
+	if (is_new && !given_option(object, "tokenizer_version"))
+		tokens->version = 2;
+	if (name == "ja")
+		return apply_language(object, *filter::parse_json(R"("japanese")", arena).value(), arena, tokens);
+	const char *stemmer = name == "hi" || name == "hindi" ? kHindiStemmer : filter::snowball_algorithm(name);
 	const bool has_stopwords = !filter::stopwords_of(name).empty();
-	if (name.empty() || (!stemmer && !has_stopwords && name != "none"))
+	if (name.empty() || (!stemmer && !has_stopwords && !is_new && name != "none"))
 		return refuse_option({"language", language},
 							 R"(it must be "none" or a known language in lower case, such as "english" or "en")");
 
 	if (!given_option(object, "stemmer"))
 		tokens->stemmer = stemmer;
+	filter::adapt_to_language(name, tokens);
 	if (const JsonValue *stopwords = given_option(object, "stopwords"))
 		return with_option_named({"stopwords", *stopwords}, filter::read_stopwords(*stopwords, arena, tokens));
 	return has_stopwords ? filter::read_stopwords(language, arena, tokens) : Status::ok();

@@ -4,10 +4,15 @@
 #include "core/filter/letters.h"
 
 #include <algorithm>
+#include <new>
+#include <unicode/bytestream.h>
+#include <unicode/normalizer2.h>
+#include <unicode/ubrk.h>
 #include <unicode/ucasemap.h>
 #include <unicode/uchar.h>
 #include <unicode/unorm2.h>
 #include <unicode/uscript.h>
+#include <unicode/utext.h>
 
 #include "core/embed/words.h"
 
@@ -15,10 +20,15 @@ namespace vecext::filter {
 
 namespace {
 
-bool is_ascii(std::string_view text)
+/* ICU's data is linked in, so it fails only for lack of memory. */
+void check_icu(UErrorCode error)
 {
-	return std::all_of(text.begin(), text.end(), [](char c) { return static_cast<uint8_t>(c) < 0x80; });
+	if (U_FAILURE(error))
+		throw std::bad_alloc();
 }
+
+/* Making an iterator costs more than cutting a document. */
+thread_local UBreakIterator *word_breaks = nullptr;
 
 /* Characters whose ASCII form follows neither from their decomposition nor from their name. */
 bool append_listed(char32_t c, std::string *to)
@@ -168,6 +178,40 @@ void to_lower(std::string *token)
 		return;
 	lowered.resize(static_cast<size_t>(size));
 	token->swap(lowered);
+}
+
+bool is_ascii(std::string_view text) noexcept
+{
+	return std::all_of(text.begin(), text.end(), [](char c) { return static_cast<uint8_t>(c) < 0x80; });
+}
+
+std::string compatibility_form(std::string_view text, Marks marks)
+{
+	UErrorCode error = U_ZERO_ERROR;
+	const icu::Normalizer2 *form =
+		marks == Marks::kComposed ? icu::Normalizer2::getNFKCInstance(error) : icu::Normalizer2::getNFKDInstance(error);
+	check_icu(error);
+	std::string normalized;
+	icu::StringByteSink<std::string> sink(&normalized);
+	form->normalizeUTF8(0, {text.data(), static_cast<int32_t>(text.size())}, sink, nullptr, error);
+	check_icu(error);
+	return normalized;
+}
+
+void begin_dictionary_words(std::string_view text)
+{
+	UErrorCode error = U_ZERO_ERROR;
+	if (!word_breaks)
+		word_breaks = ubrk_open(UBRK_WORD, "", nullptr, 0, &error);
+	const icu::LocalUTextPointer input(utext_openUTF8(nullptr, text.data(), static_cast<int64_t>(text.size()), &error));
+	check_icu(error);
+	ubrk_setUText(word_breaks, input.getAlias(), &error); /* it keeps a shallow clone */
+	check_icu(error);
+}
+
+size_t next_dictionary_word_end() noexcept
+{
+	return static_cast<size_t>(std::max(ubrk_next(word_breaks), 0));
 }
 
 } /* namespace vecext::filter */

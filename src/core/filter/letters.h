@@ -29,4 +29,24 @@ void fold_to_ascii(std::string *token);
 /* Unicode's full lower case, the same in every locale. */
 void to_lower(std::string *token);
 
+bool is_ascii(std::string_view text) noexcept;
+
+/* NFKC or NFKD. */
+enum class Marks : bool { kComposed, kDecomposed };
+std::string compatibility_form(std::string_view text, Marks marks);
+
+/* A thread cuts one text at a time with ICU's dictionaries. The second function gives 0 after the last word. */
+void begin_dictionary_words(std::string_view text);
+size_t next_dictionary_word_end() noexcept;
+
+/* Calls stops(word) for each word, until it returns true. */
+template <class Stops> bool any_dictionary_word(std::string_view text, Stops stops)
+{
+	begin_dictionary_words(text);
+	for (size_t start = 0, end = 0; (end = next_dictionary_word_end()) != 0; start = end)
+		if (stops(text.substr(start, end - start)))
+			return true;
+	return false;
+}
+
 } /* namespace vecext::filter */

@@ -16,6 +16,7 @@
 #include "core/filter/letters.h"
 #include "core/filter/text_code.h"
 #include "core/filter/text_multilingual.h"
+#include "core/filter/text_scripts.h"
 
 namespace vecext::filter {
 
@@ -84,6 +85,8 @@ public:
 	bool push(std::string_view word)
 	{
 		token_.assign(word);
+		if (options_.version > 1)
+			return push_second_version();
 		if (options_.ascii_folding)
 			fold_to_ascii(&token_);
 		if (options_.lowercase)
@@ -92,13 +95,57 @@ public:
 			return false;
 		if (options_.stemmer)
 			stem(options_.stemmer, &token_);
-		if (options_.tokenizer != Tokenizer::kPrefix)
-			return visit_token(token_);
-		const std::string_view longest = leading(token_, options_.max_length);
-		return side_ == TextSide::kDocument ? visit_prefixes(options_, longest, visitor_) : visit_token(longest);
+		return visit_stem(token_);
+	}
+
+	/* The same for a word that is a part of the text. */
+	bool push_part(std::string_view word)
+	{
+		if (visitor_.source != nullptr)
+			*visitor_.source = word;
+		return push(word);
 	}
 
 private:
+	/* Stemmers need the accents. A word that is typed without them can have another stem, so that counts too. */
+	bool push_second_version()
+	{
+		normalize_word(options_, &token_);
+		if (is_stopword(token_))
+			return false;
+		std::string unaccented;
+		if (options_.stemmer && options_.ascii_folding && side_ != TextSide::kQuery && side_ != TextSide::kPhrase &&
+			!is_ascii(token_)) {
+			unaccented = token_;
+			fold_to_ascii(&unaccented);
+			stem_and_fold(&unaccented);
+		}
+		stem_and_fold(&token_);
+		return visit_stem(token_) || (!unaccented.empty() && unaccented != token_ && visit_stem(unaccented));
+	}
+
+	void stem_and_fold(std::string *word) const
+	{
+		if (options_.stemmer) {
+			/* This frequent ending has its accent only in the singular. */
+			if (options_.ascii_folding && word->ends_with("cion") && strcmp(options_.stemmer, "spanish") == 0)
+				word->replace(word->size() - 2, 1, "ó");
+			stem(options_.stemmer, word);
+		}
+		if (options_.ascii_folding)
+			fold_to_ascii(word);
+	}
+
+	bool visit_stem(std::string_view word)
+	{
+		if (options_.tokenizer != Tokenizer::kPrefix)
+			return visit_token(word);
+		const std::string_view longest = leading(word, options_.max_length);
+		/* In a phrase, all prefixes of a word stand before the next word. */
+		const bool wants_all = side_ == TextSide::kDocument || side_ == TextSide::kPhrase;
+		return wants_all ? visit_prefixes(options_, longest, visitor_) : visit_token(longest);
+	}
+
 	bool is_stopword(std::string_view token) const
 	{
 		/* Someone who has typed "the" may be on the way to "theory". */
@@ -129,12 +176,12 @@ template <class Separates> bool split(std::string_view text, TokenPipeline *pipe
 		if (!separates(take_character(text))) {
 			word = word ? word : at;
 		} else if (word) {
-			if (pipeline->push({word, static_cast<size_t>(at - word)}))
+			if (pipeline->push_part({word, static_cast<size_t>(at - word)}))
 				return true;
 			word = nullptr;
 		}
 	}
-	return word && pipeline->push({word, static_cast<size_t>(text.data() - word)});
+	return word && pipeline->push_part({word, static_cast<size_t>(text.data() - word)});
 }
 
 bool push_word(void *pipeline, std::string_view word)
@@ -142,16 +189,11 @@ bool push_word(void *pipeline, std::string_view word)
 	return static_cast<TokenPipeline *>(pipeline)->push(word);
 }
 
-/* A joined form unites spellings that differ in case, so it needs lower case. */
+/* A joined form unites spellings that differ in case, so it needs lower case. It has no neighbours. */
 CodeWords code_words(const TextOptions &options, TextSide side)
 {
-	return options.lowercase && side != TextSide::kQuery ? CodeWords::kPartsAndJoinedForms : CodeWords::kParts;
-}
-
-/* All prefixes of a word stand before the next word. A joined form has no neighbours. */
-TextSide phrase_side(const TextOptions &options)
-{
-	return options.tokenizer == Tokenizer::kCode ? TextSide::kQuery : TextSide::kDocument;
+	return options.lowercase && side != TextSide::kQuery && side != TextSide::kPhrase ? CodeWords::kPartsAndJoinedForms
+																					  : CodeWords::kParts;
 }
 
 struct TokenList {
@@ -199,13 +241,17 @@ const uint32_t *failure_table(const std::string_view *tokens, uint32_t size, Are
 bool visit_tokens(const TextOptions &options, std::string_view text, TextSide side, TokenVisitor visitor)
 {
 	TokenPipeline pipeline(options, side, visitor);
+	const TokenVisitor words = {push_word, &pipeline, visitor.source};
+	if (options.version > 1 && options.tokenizer != Tokenizer::kWhitespace && options.tokenizer != Tokenizer::kCode)
+		/* Callers take each token of kDocumentWords apart with visit_prefixes(), so grams must obey its limits. */
+		return visit_by_script(options, text, side, {words, options.tokenizer == Tokenizer::kPrefix ? words : visitor});
 	switch (options.tokenizer) {
 	case Tokenizer::kWhitespace:
 		return split(text, &pipeline, is_space);
 	case Tokenizer::kMultilingual:
-		return visit_multilingual_words(text, {push_word, &pipeline});
+		return visit_multilingual_words(text, words);
 	case Tokenizer::kCode:
-		return visit_code_words(text, code_words(options, side), {push_word, &pipeline});
+		return visit_code_words(text, code_words(options, side), words);
 	default:
 		return split(text, &pipeline, [](char32_t c) { return !is_alphanumeric(c); });
 	}
@@ -236,7 +282,7 @@ Result<TokenQuery> cut_token_set(const TextOptions &options, std::string_view te
 
 Result<TokenQuery> cut_phrase(const TextOptions &options, std::string_view text, Arena arena)
 {
-	const Result<TokenQuery> cut_query = cut(options, options.phrase_matching ? text : "", phrase_side(options), arena);
+	const Result<TokenQuery> cut_query = cut(options, options.phrase_matching ? text : "", TextSide::kPhrase, arena);
 	if (!cut_query.is_ok())
 		return cut_query;
 	TokenQuery query = cut_query.value();
@@ -272,15 +318,16 @@ bool TokenSearch::add(std::string_view text)
 {
 	matched_ = 0;
 	const auto visit = kind_ == kPhrase ? advance_phrase : mark_found;
-	const TextSide side = kind_ == kPhrase && query_.size > 1 ? phrase_side(*query_.options) : TextSide::kDocument;
+	const TextSide side = kind_ == kPhrase && query_.size > 1 ? TextSide::kPhrase : TextSide::kDocument;
 	return query_.size && visit_tokens(*query_.options, text, side, {visit, this});
 }
 
 bool operator==(const TextOptions &a, const TextOptions &b)
 {
 	const bool same_stemmer = a.stemmer == b.stemmer;
-	return a.tokenizer == b.tokenizer && a.lowercase == b.lowercase && a.ascii_folding == b.ascii_folding &&
-		   a.min_length == b.min_length && a.max_length == b.max_length && same_stemmer &&
+	return a.tokenizer == b.tokenizer && a.version == b.version && a.turkic_case == b.turkic_case &&
+		   a.lowercase == b.lowercase && a.ascii_folding == b.ascii_folding && a.min_length == b.min_length &&
+		   a.max_length == b.max_length && same_stemmer &&
 		   std::equal(a.stopwords, a.stopwords + a.n_stopwords, b.stopwords, b.stopwords + b.n_stopwords);
 }
 

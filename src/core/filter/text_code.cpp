@@ -97,10 +97,10 @@ private:
 	{
 		joined_.assign(name);
 		std::erase(joined_, '_');
-		return visit(joined_);
+		return visitor_(joined_, name);
 	}
 
-	bool visit(std::string_view word) { return visitor_.visit(visitor_.context, word); }
+	bool visit(std::string_view word) { return visitor_(word, word); }
 
 	bool joins_;
 	TokenVisitor visitor_;

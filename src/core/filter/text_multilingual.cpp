@@ -4,14 +4,9 @@
  */
 #include "core/filter/text_multilingual.h"
 
-#include <new>
 #include <string>
-#include <unicode/bytestream.h>
-#include <unicode/normalizer2.h>
-#include <unicode/ubrk.h>
 #include <unicode/uchar.h>
 #include <unicode/uscript.h>
-#include <unicode/utext.h>
 
 #include "core/embed/words.h"
 #include "core/filter/letters.h"
@@ -19,13 +14,6 @@
 namespace vecext::filter {
 
 namespace {
-
-/* ICU's data is linked in, so it fails only for lack of memory. */
-void check(UErrorCode error)
-{
-	if (U_FAILURE(error))
-		throw std::bad_alloc();
-}
 
 bool separates(char32_t c)
 {
@@ -102,23 +90,11 @@ void append_plain(char32_t c, std::string *to)
 	append_utf8(c, to);
 }
 
-/* Kana stay composed, as the Japanese stopwords are. */
-std::string compatibility_form(Run word)
-{
-	UErrorCode error = U_ZERO_ERROR;
-	const icu::Normalizer2 *form = word.script == USCRIPT_HAN ? icu::Normalizer2::getNFKCInstance(error)
-															  : icu::Normalizer2::getNFKDInstance(error);
-	check(error);
-	std::string text;
-	icu::StringByteSink<std::string> sink(&text);
-	form->normalizeUTF8(0, {word.text.data(), static_cast<int32_t>(word.text.size())}, sink, nullptr, error);
-	check(error);
-	return text;
-}
-
 bool visit_word(Run word, TokenVisitor visitor)
 {
-	const std::string text = compatibility_form(word);
+	/* Kana stay composed, as the Japanese stopwords are. */
+	const std::string text =
+		compatibility_form(word.text, word.script == USCRIPT_HAN ? Marks::kComposed : Marks::kDecomposed);
 	std::string token;
 	bool has_letter = false;
 	for (std::string_view rest = text; !rest.empty();) {
@@ -129,7 +105,7 @@ bool visit_word(Run word, TokenVisitor visitor)
 		has_letter = has_letter || u_isUAlphabetic(c);
 		append_plain(static_cast<char32_t>(u_tolower(c)), &token);
 	}
-	return has_letter && visitor.visit(visitor.context, token);
+	return has_letter && visitor(token, word.text);
 }
 
 /* The article is a form of alef, then lam. */
@@ -144,20 +120,9 @@ bool visit_arabic(Run run, TokenVisitor visitor)
 
 bool visit_by_dictionary(Run run, TokenVisitor visitor)
 {
-	/* Making an iterator costs more than cutting a document. */
-	static thread_local UBreakIterator *iterator = nullptr;
-	UErrorCode error = U_ZERO_ERROR;
-	if (!iterator)
-		iterator = ubrk_open(UBRK_WORD, "", nullptr, 0, &error);
-	const icu::LocalUTextPointer input(
-		utext_openUTF8(nullptr, run.text.data(), static_cast<int64_t>(run.text.size()), &error));
-	check(error);
-	ubrk_setUText(iterator, input.getAlias(), &error);
-	check(error);
-	for (int32_t start = 0, end; (end = ubrk_next(iterator)) != UBRK_DONE; start = end)
-		if (visit_word({{run.text.data() + start, run.text.data() + end}, run.script}, visitor))
-			return true;
-	return false;
+	return any_dictionary_word(run.text, [&](std::string_view word) {
+		return visit_word({word, run.script}, visitor);
+	});
 }
 
 bool visit_run(Run run, TokenVisitor visitor)

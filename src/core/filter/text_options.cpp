@@ -7,6 +7,7 @@
 
 #include "core/filter/letters.h"
 #include "core/filter/stopwords.h"
+#include "core/filter/text_scripts.h"
 
 namespace vecext::filter {
 
@@ -26,6 +27,14 @@ Status read_tokenizer(const JsonValue &value, Tokenizer *tokenizer)
 	if (found == std::end(kNames))
 		return refuse("tokenizer", "a tokenizer is \"word\", \"whitespace\", \"prefix\", \"multilingual\" or \"code\"");
 	*tokenizer = static_cast<Tokenizer>(found - kNames);
+	return Status::ok();
+}
+
+Status read_version(const JsonValue &value, uint8_t *version)
+{
+	if (value.kind() != JsonKind::kNumber || (value.number().value != 1 && value.number().value != 2))
+		return refuse("tokenizer_version", "the version of a tokenizer is 1 or 2");
+	*version = static_cast<uint8_t>(value.number().value);
 	return Status::ok();
 }
 
@@ -113,8 +122,11 @@ private:
 		std::string_view list = value.kind() == JsonKind::kString ? stopwords_of(value.text()) : std::string_view();
 		if (list.empty())
 			return refuse("stopwords", "there is no list of stopwords for a language of this name");
+		/* The longer Chinese stopwords include words that people search for, such as "task" and "today". */
+		const size_t longest =
+			options_.version > 1 && list.data() == stopwords_of("zh").data() ? sizeof "的" - 1 : list.npos;
 		for (size_t end; (end = list.find_first_of(" \n")) != list.npos; list.remove_prefix(end + 1))
-			if (end > 0)
+			if (end > 0 && end <= longest)
 				words_.push_back(list.substr(0, end));
 		return Status::ok();
 	}
@@ -125,7 +137,9 @@ private:
 			return refuse("stopwords", "\"custom\" is a list of strings");
 		/* Stopwords are not folded: "thé" would then take "the" with it. */
 		std::string word(value.text());
-		if (options_.lowercase)
+		if (options_.version > 1)
+			normalize_word(options_, &word);
+		else if (options_.lowercase)
 			to_lower(&word);
 		char *copy = arena_.allocate<char>(word.size() + 1);
 		words_.push_back({copy, word.copy(copy, word.size())});
@@ -152,6 +166,8 @@ Status read_text_parameter(const JsonMember &member, TextOptions *options)
 		return Status::ok();
 	if (member.key == "tokenizer")
 		return read_tokenizer(member.value, &options->tokenizer);
+	if (member.key == "tokenizer_version")
+		return read_version(member.value, &options->version);
 	if (member.key == "lowercase")
 		return read_flag(member.key, member.value, &options->lowercase);
 	if (member.key == "ascii_folding")
@@ -168,6 +184,23 @@ Status read_text_parameter(const JsonMember &member, TextOptions *options)
 	if (member.key == "stemmer")
 		return read_stemmer(member.value, &options->stemmer);
 	return refuse(member.key, "a text index has no such parameter");
+}
+
+void adapt_to_language(std::string_view language, TextOptions *options)
+{
+	const auto is_one_of = [language](std::initializer_list<std::string_view> names) {
+		return std::ranges::find(names, language) != names.end();
+	};
+	const bool is_turkic =
+		is_one_of({"tr", "turkish", "az", "azerbaijani"}) || options->stemmer == snowball_algorithm("tr");
+	const bool needs_script_rules = is_one_of({"zh", "chinese", "jp", "japanese", "ko", "korean", "th", "thai", "hi",
+											   "hindi", "bn", "bengali", "ne", "nepali", "ta", "tamil"});
+	const bool folds_before_stemming =
+		options->ascii_folding && options->stemmer && options->stemmer != snowball_algorithm("en");
+	options->turkic_case = options->version > 1 && is_turkic;
+	options->needs_version_2 =
+		options->version == 1 && ((is_turkic && options->lowercase) || folds_before_stemming ||
+								  (needs_script_rules && options->tokenizer != Tokenizer::kWhitespace));
 }
 
 Status read_stopwords(const JsonValue &value, Arena arena, TextOptions *options)
@@ -187,6 +220,7 @@ Result<const TextOptions *> read_text_options(const JsonValue &parameters, Arena
 		if (!status.is_ok())
 			return status;
 	}
+	adapt_to_language("", options);
 	const JsonValue *stopwords = parameters.find("stopwords");
 	if (stopwords && stopwords->kind() != JsonKind::kNull) {
 		Status status = read_stopwords(*stopwords, arena, options);

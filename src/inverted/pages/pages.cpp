@@ -100,6 +100,16 @@ MetaPage read_meta(Relation index)
 	return meta;
 }
 
+std::array<uint32, 2> read_text_libraries(Relation index)
+{
+	const Buffer buffer = ReadBuffer(index, kMetaBlock);
+	LockBuffer(buffer, BUFFER_LOCK_SHARE);
+	const MetaPage &meta = *content_of<MetaPage>(BufferGetPage(buffer));
+	const auto versions = meta.magic == kMetaMagic ? meta.text_libraries : std::array<uint32, 2>{};
+	UnlockReleaseBuffer(buffer);
+	return versions;
+}
+
 bool is_outdated(Relation index, const MetaPage &meta)
 {
 	const MetaPage now = read_meta(index);

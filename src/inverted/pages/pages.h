@@ -7,6 +7,7 @@
  */
 #pragma once
 
+#include <array>
 #include <span>
 
 #include "pages/page_change.h"
@@ -115,10 +116,12 @@ struct MetaPage {
 	PendingPlace retired_head;   /* `head` before the last merge, until the pages between them are freed */
 	SegmentList segments;        /* in the order in which they were finished */
 	SegmentList retired;         /* replaced by the last merge; kept for the scans that are under way */
+	std::array<uint32, 2>
+		text_libraries; /* versions at the build, by filter::TextLibrary; 0 if unused or built by 0.2.0 */
 
 	ValueKind kind() const { return static_cast<ValueKind>(feature_flags); }
 };
-static_assert(sizeof(MetaPage) == 4224);
+static_assert(sizeof(MetaPage) == 4232);
 
 inline PageStamp *stamp_of(Page page)
 {
@@ -175,6 +178,8 @@ public:
  * this library can read it. */
 Buffer lock_meta(Relation index, int mode);
 MetaPage read_meta(Relation index);
+/* Gives zeros for a damaged metapage, which must not stop the queries that do not use the index. */
+std::array<uint32, 2> read_text_libraries(Relation index);
 
 /* Calls edit(MetaPage &) under the exclusive lock, and logs what it changed. */
 template <class Edit> void change_meta(Relation index, Edit edit)

@@ -1,0 +1,77 @@
+#!/usr/bin/env bash
+# text_languages.test.sh: tokenizer version 2 finds the words of each language, and version 1 keeps its tokens.
+# shellcheck source=test/harness/tap.sh
+. "$(dirname "$0")/../harness/tap.sh"
+export PGCLIENTENCODING=UTF8
+server_start main
+sql "CREATE EXTENSION vecext"
+
+# Each case is asked of an inverted index, and of the sparse vectors of BM25.
+while IFS='|' read -r language more text query expected; do
+	parameters="{\"tokenizer_version\": 2, \"language\": \"$language\"${more:+, $more}}"
+	is "$(sql "CREATE TEMP TABLE t AS SELECT U&'$text' AS body; SET enable_seqscan = off;
+		CREATE INDEX i ON t USING inverted (body text_bm25_ops (parameters = '$parameters'));
+		SELECT EXISTS (SELECT FROM t WHERE body <#> to_textquery('$query', 'i') < 0),
+			bm25_document(body, '$parameters') && bm25_query('$query', '$parameters') FROM t" 2>&1)" \
+		"$expected|$expected" "$language $more: $query in $text"
+done <<'END'
+chinese||今天上海的天气很好|天气|t
+chinese||今天上海的天气很好|北京的天空|f
+chinese||请拨打12345热线|12345|t
+chinese||使用PostgreSQL数据库|postgresql|t
+chinese||价格是１２８元|128|t
+chinese||中华人民共和国|人民|t
+chinese||研究生命的起源|生命|t
+chinese||任务已经完成|定时任务|t
+chinese||我家的小猫|猫|t
+chinese||資料庫管理系統|資料庫|t
+chinese|"min_token_len": 3|今天天气很好|天气|t
+chinese|"tokenizer": "prefix"|安装nginx服务|ngi|t
+none|"tokenizer": "multilingual"|请拨打 12345 热线|12345|t
+japanese||東京タワーに行きました|東京|t
+japanese||東京タワーに行きました|タワー|t
+japanese||寿司を食べました|食べる|t
+japanese||データベースサーバーの設定|サーバ|t
+japanese||ﾃﾞｰﾀを保存|データ|t
+japanese||コンピューターの本|センター|f
+ja||2024年のiPhone|iphone|t
+korean||부산에서 만나요|부산|t
+korean||부산은 항구다|부산에서|t
+korean||서울에서 만나요|부산에서|f
+korean||삼성전자 Galaxy24를|galaxy24|t
+korean||\1107\116E\1109\1161\11AB|부산|t
+thai||วันนี้อากาศดีมาก|อากาศ|t
+none||नमस्ते|रास्ते|f
+hindi||लड़कियों की किताबें|किताब|t
+bengali||শক্তি|মুক্তি|f
+tamil||வணக்கம்|இயக்கம்|f
+turkish||İzmir|izmir|t
+turkish||ISPARTA|ısparta|t
+turkish|"ascii_folding": true|DİYARBAKIR|diyarbakir|t
+spanish|"ascii_folding": true|organizaciones|organización|t
+spanish|"ascii_folding": true|organizaciones|organizacion|t
+french|"ascii_folding": true|la sécurité|securite|t
+french|"ascii_folding": true|la securite|sécurité|t
+none||cafe\0301|café|t
+none||data\00ADbase|database|t
+english||The running foxes|run|t
+END
+
+sql "CREATE TABLE news AS SELECT id, body, jsonb_build_object('body', body) AS payload
+	FROM unnest('{预报说天气不好,明天的天气预报,天气很好的一天,气象台}'::text[]) WITH ORDINALITY t (body, id)"
+index() { sql "CREATE INDEX $1 ON news USING inverted (body text_bm25_ops (parameters = '$2'))" 2>&1; }
+is "$(index second '{"language": "zh", "tokenizer_version": 2}')$(index korean '{"language": "korean"}')" "" "version 2 gives no notice"
+is "$(sql "SELECT id FROM news WHERE body @@ to_textquery('天气预报', 'second') ORDER BY body <#> to_textquery('天气预报', 'second')" | xargs)" \
+	"2 1 3" "words side by side rank first"
+sql "CREATE INDEX ON news USING gin (payload payload_text_ops (path = 'body', parameters = '{\"tokenizer_version\": 2}'))"
+filtered() {
+	sql "SET enable_seqscan = off; SELECT id FROM news WHERE payload_match(payload, '{\"must\": {\"key\": \"body\", \"match\": {\"$1\": \"天气预报\"}}}',
+		'{\"body\": {\"type\": \"text\", \"tokenizer_version\": 2}}') ORDER BY id" | xargs
+}
+is "$(filtered text), $(filtered phrase)" "1 2, 2" "text filters find all words, or the phrase"
+
+like "$(index first '{"language": "chinese"}')" '"tokenizer_version": 2' "an index of version 1 gets a notice"
+is "$(sql "SELECT json_object_keys(to_textquery('天气预报', 'first')::text::json -> 'terms')" 2>/dev/null)" 天气预报 "and keeps its tokens"
+is "$(sql "SELECT count(plain_textquery(body)) FROM news" 2>&1 | grep -c NOTICE)" 1 "Chinese queries with default settings get one notice"
+like "$(index third '{"tokenizer_version": 3}')" '"tokenizer_version" cannot be 3' "an unknown version is refused"
+done_testing
