@@ -3,3 +3,8 @@
 -- complain if script is sourced in psql, rather than via ALTER EXTENSION
 \echo Use "ALTER EXTENSION vector UPDATE" to load this file. \quit
 
+-- The parts up to upgrade_end.sql form one string, which is skipped if vecext owns the objects.
+DO $update$
+DECLARE
+	statements pg_catalog.text := $statements$
+

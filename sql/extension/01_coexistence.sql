@@ -1,30 +1,47 @@
--- Another extension that defines the type vector (pgvector, or vecext under its
--- other name) cannot share a database with this one: both define the same types,
--- operators and access methods, and access methods have no schema to keep them
--- apart. This runs before anything of our own exists, so whatever it finds is
--- somebody else's.
+-- A database has one set of vector types and index methods, whatever the schemas. So pgvector
+-- is refused. Of our two names, vecext and vector, the first one owns all objects. The second
+-- one stays empty and requires the first, which gives dumps and pg_upgrade their order.
 DO $$
 DECLARE
-	other record;
+	script_path pg_catalog.text := pg_catalog.current_setting('search_path');
+	holder record;
+	second record;
 BEGIN
-	SELECT e.extname, p.probin IS NOT DISTINCT FROM 'MODULE_PATHNAME' AS is_vecext INTO other
+	-- This runs as a superuser, and others may have put operators into the target schema.
+	SET LOCAL search_path = pg_catalog, pg_temp;
+	SELECT e.*, p.probin IS NOT DISTINCT FROM 'MODULE_PATHNAME' AS is_vecext INTO holder
 	FROM pg_type AS t
 		JOIN pg_proc AS p ON p.oid = t.typinput
-		JOIN pg_depend AS d ON d.classid = 'pg_type'::regclass AND d.objid = t.oid AND d.deptype = 'e'
-		JOIN pg_extension AS e ON d.refclassid = 'pg_extension'::regclass AND d.refobjid = e.oid
+		JOIN pg_depend AS d ON (d.classid, d.objid, d.deptype) = (t.tableoid, t.oid, 'e')
+		JOIN pg_extension AS e ON e.oid = d.refobjid
 	WHERE t.typname = 'vector' AND t.typtype = 'b'
-	LIMIT 1;
+	ORDER BY is_vecext;
 
-	IF NOT FOUND THEN
-		RETURN;
-	END IF;
-	RAISE EXCEPTION 'extension "%" already defines the type vector in this database', other.extname
-		USING ERRCODE = 'duplicate_object',
+	IF NOT holder.is_vecext THEN
+		RAISE duplicate_object USING
+			MESSAGE = format('extension "%s" already defines the type vector in this database', holder.extname),
 			DETAIL = 'Both extensions define the same types, operators and index access methods.',
-			HINT = CASE WHEN other.is_vecext
-				THEN format('Extension "%s" provides vecext already: use it as it is.', other.extname)
-				ELSE format('Use a database without extension "%1$s", or move its tables over with pg_dump and the '
-					'alias extension: see docs/compatibility.md.', other.extname) END;
+			HINT = CASE holder.extname WHEN 'vector' THEN 'Run vecext-adopt on this database to replace pgvector.'
+				ELSE format('Use a database without extension "%s".', holder.extname) END;
+	ELSIF FOUND THEN
+		SELECT tableoid, * INTO STRICT second FROM pg_extension WHERE extname IN ('vecext', 'vector') AND oid <> holder.oid;
+		-- A control file cannot require another extension only sometimes.
+		INSERT INTO pg_depend VALUES (second.tableoid, second.oid, 0, second.tableoid, holder.oid, 0, 'n');
+		-- Clients look for the types in the schema of the extension that they know.
+		IF second.extnamespace <> holder.extnamespace THEN
+			RAISE WARNING 'extension "%" goes into schema %, where extension "%" has its objects',
+				second.extname, holder.extnamespace::regnamespace, holder.extname;
+			UPDATE pg_extension SET extnamespace = holder.extnamespace WHERE oid = second.oid;
+			UPDATE pg_depend SET refobjid = holder.extnamespace
+			WHERE (classid, objid, refclassid) = (second.tableoid, second.oid, 'pg_namespace'::regclass);
+		END IF;
+	END IF;
+	PERFORM set_config('search_path', script_path, true);
 END
 $$;
+
+-- The parts up to 99_end.sql form one string, so that the second name can skip them.
+DO $install$
+DECLARE
+	statements pg_catalog.text := $statements$;
 

@@ -22,6 +22,7 @@ extern "C" {
 #include "hnsw/column_guard.h"
 #include "hnsw/copy/use.h"
 #include "hnsw/pages/options.h"
+#include "hnsw/pages/pgvector_settings.h"
 #include "inverted/access_method.h"
 #include "inverted/pages/options.h"
 #include "pages/index_references.h"
@@ -39,6 +40,7 @@ PGDLLEXPORT void _PG_init(void);
 
 void _PG_init(void)
 {
+	vecext::hnsw::load_pgvector_first(); /* it can fail, so nothing is defined before */
 	vecext::pg::define_settings();
 	vecext::search::define_filtered_scan();
 	vecext::hnsw::define_copies();

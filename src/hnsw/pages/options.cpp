@@ -18,6 +18,7 @@ extern "C" {
 }
 
 #include "hnsw/pages/opclass.h"
+#include "hnsw/pages/pgvector_settings.h"
 #include "pages/page_change.h"
 
 namespace vecext::hnsw {
@@ -178,18 +179,22 @@ void define_reloptions()
 
 void define_hnsw_settings()
 {
-	DefineCustomIntVariable("hnsw.ef_search", "Sets the size of the dynamic candidate list for search",
-							"Valid range is 1..1000.", &hnsw_ef_search, kDefaultEfSearch, kMinEfSearch, kMaxEfSearch,
-							PGC_USERSET, GUC_EXPLAIN, nullptr, nullptr, nullptr);
-	DefineCustomEnumVariable("hnsw.iterative_scan", "Sets the mode for iterative scans", nullptr, &hnsw_iterative_scan,
-							 static_cast<int>(IterativeScan::kOff), hnsw_iterative_scan_choices, PGC_USERSET,
-							 GUC_EXPLAIN, nullptr, nullptr, nullptr);
-	DefineCustomIntVariable("hnsw.max_scan_tuples", "Sets the max number of tuples to visit for iterative scans",
-							nullptr, &hnsw_max_scan_tuples, kDefaultMaxScanTuples, 1, INT_MAX, PGC_USERSET, GUC_EXPLAIN,
-							nullptr, nullptr, nullptr);
-	DefineCustomRealVariable("hnsw.scan_mem_multiplier", "Sets the multiple of work_mem to use for iterative scans",
-							 nullptr, &hnsw_scan_mem_multiplier, 1, 1, 1000, PGC_USERSET, GUC_EXPLAIN, nullptr, nullptr,
-							 nullptr);
+	if (!follow_pgvector<hnsw_ef_search>("hnsw.ef_search"))
+		DefineCustomIntVariable("hnsw.ef_search", "Sets the size of the dynamic candidate list for search",
+								"Valid range is 1..1000.", &hnsw_ef_search, kDefaultEfSearch, kMinEfSearch,
+								kMaxEfSearch, PGC_USERSET, GUC_EXPLAIN, nullptr, nullptr, nullptr);
+	if (!follow_pgvector<hnsw_iterative_scan>("hnsw.iterative_scan"))
+		DefineCustomEnumVariable("hnsw.iterative_scan", "Sets the mode for iterative scans", nullptr,
+								 &hnsw_iterative_scan, static_cast<int>(IterativeScan::kOff),
+								 hnsw_iterative_scan_choices, PGC_USERSET, GUC_EXPLAIN, nullptr, nullptr, nullptr);
+	if (!follow_pgvector<hnsw_max_scan_tuples>("hnsw.max_scan_tuples"))
+		DefineCustomIntVariable("hnsw.max_scan_tuples", "Sets the max number of tuples to visit for iterative scans",
+								nullptr, &hnsw_max_scan_tuples, kDefaultMaxScanTuples, 1, INT_MAX, PGC_USERSET,
+								GUC_EXPLAIN, nullptr, nullptr, nullptr);
+	if (!follow_pgvector<hnsw_scan_mem_multiplier>("hnsw.scan_mem_multiplier"))
+		DefineCustomRealVariable("hnsw.scan_mem_multiplier", "Sets the multiple of work_mem to use for iterative scans",
+								 nullptr, &hnsw_scan_mem_multiplier, 1, 1, 1000, PGC_USERSET, GUC_EXPLAIN, nullptr,
+								 nullptr, nullptr);
 	DefineCustomEnumVariable("hnsw.rescore", "Sets whether results found by codes are ordered by exact distances",
 							 nullptr, &hnsw_rescore, static_cast<int>(Rescore::kAuto), hnsw_rescore_choices,
 							 PGC_USERSET, GUC_EXPLAIN, nullptr, nullptr, nullptr);
@@ -214,19 +219,23 @@ void define_hnsw_settings()
 
 void define_ivfflat_settings()
 {
-	DefineCustomIntVariable("ivfflat.probes", "Sets the number of probes",
-							"Each looks at hnsw.ef_search nodes; as many as the index has lists find exact results. "
-							"Valid range is 1..32768.",
-							&ivfflat_probes, 1, kMinLists, kMaxLists, PGC_USERSET, GUC_EXPLAIN, nullptr, nullptr,
-							nullptr);
-	DefineCustomEnumVariable("ivfflat.iterative_scan", "Sets the mode for iterative scans",
-							 "Scans of an index made as ivfflat continue until enough rows are found: in strict order "
-							 "when \"off\", else in relaxed order.",
-							 &ivfflat_iterative_scan, static_cast<int>(IterativeScan::kOff),
-							 ivfflat_iterative_scan_choices, PGC_USERSET, GUC_EXPLAIN, nullptr, nullptr, nullptr);
-	DefineCustomIntVariable("ivfflat.max_probes", "Sets the max number of probes for iterative scans",
-							"Accepted for compatibility; has no effect.", &ivfflat_max_probes, kMaxLists, kMinLists,
-							kMaxLists, PGC_USERSET, GUC_EXPLAIN, nullptr, nullptr, nullptr);
+	if (!follow_pgvector<ivfflat_probes>("ivfflat.probes"))
+		DefineCustomIntVariable(
+			"ivfflat.probes", "Sets the number of probes",
+			"Each looks at hnsw.ef_search nodes; as many as the index has lists find exact results. "
+			"Valid range is 1..32768.",
+			&ivfflat_probes, 1, kMinLists, kMaxLists, PGC_USERSET, GUC_EXPLAIN, nullptr, nullptr, nullptr);
+	if (!follow_pgvector<ivfflat_iterative_scan>("ivfflat.iterative_scan"))
+		DefineCustomEnumVariable(
+			"ivfflat.iterative_scan", "Sets the mode for iterative scans",
+			"Scans of an index made as ivfflat continue until enough rows are found: in strict order "
+			"when \"off\", else in relaxed order.",
+			&ivfflat_iterative_scan, static_cast<int>(IterativeScan::kOff), ivfflat_iterative_scan_choices, PGC_USERSET,
+			GUC_EXPLAIN, nullptr, nullptr, nullptr);
+	if (!follow_pgvector<ivfflat_max_probes>("ivfflat.max_probes"))
+		DefineCustomIntVariable("ivfflat.max_probes", "Sets the max number of probes for iterative scans",
+								"Accepted for compatibility; has no effect.", &ivfflat_max_probes, kMaxLists, kMinLists,
+								kMaxLists, PGC_USERSET, GUC_EXPLAIN, nullptr, nullptr, nullptr);
 	MarkGUCPrefixReserved("ivfflat");
 }
 
