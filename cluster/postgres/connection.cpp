@@ -38,8 +38,10 @@ SELECT CASE WHEN pg_backend_pid() <> {} THEN set_config('application_name', '', 
 	to_regtype(home || '.sparsevec')::oid, to_regtype(home || '.multivec')::oid,
 	CASE current_setting('default_table_access_method') WHEN 'heap' THEN
 		to_regprocedure(home || '.payload_count(regclass, jsonb, boolean, name)')::oid END
-FROM (SELECT) AS always LEFT JOIN (SELECT extnamespace::regnamespace::text AS home FROM pg_extension
-	WHERE extname IN ('vecext', 'vector') ORDER BY extname = 'vecext' DESC LIMIT 1) AS extension ON true)";
+FROM (SELECT) AS always LEFT JOIN (SELECT extnamespace::regnamespace::text AS home FROM pg_extension e
+	WHERE extname IN ('vecext', 'vector') -- the name that requires the other one has no objects
+	ORDER BY EXISTS (SELECT FROM pg_depend WHERE (classid, objid, refclassid) = (e.tableoid, e.oid, e.tableoid))
+	LIMIT 1) AS extension ON true)";
 
 /* How often a call looks whether it is still wanted: seldom enough to cost nothing. */
 constexpr int64_t kGlanceMilliseconds = 30;

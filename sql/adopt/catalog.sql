@@ -55,8 +55,8 @@ CREATE PROCEDURE pg_temp.require_known_version() LANGUAGE plpgsql AS $$
 DECLARE
 	version text := extversion FROM installed;
 BEGIN
-	IF version !~ '^0\.(4\.[0-4]|5\.[01]|6\.[0-2]|7\.[0-4]|8\.[0-6])$' THEN
-		RAISE 'pgvector % is unknown; versions 0.4.0 to 0.8.6 can be adopted', version
+	IF version !~ '^0\.(4\.[0-4]|5\.[01]|6\.[0-2]|7\.[0-4]|8\.[0-7])$' THEN
+		RAISE 'pgvector % is unknown; versions 0.4.0 to 0.8.7 can be adopted', version
 			USING HINT = 'Update an older pgvector first. For a newer one, update vecext or move the data with pg_dump.';
 	END IF;
 	IF NOT EXISTS (SELECT FROM pg_available_extensions AS e, pg_extension_update_paths(e.name)
@@ -98,7 +98,10 @@ BEGIN
 EXCEPTION WHEN undefined_file OR undefined_function OR object_not_in_prerequisite_state OR internal_error THEN
 	UPDATE pg_proc SET probin = '$libdir/vecext', prosrc = 'vecext_retired_handler'
 	WHERE oid IN (SELECT amhandler FROM old_method);
-	-- Older sessions may still have pgvector in memory. Without operators, they cannot search these indexes.
+	-- Older sessions may still have pgvector in memory and write these indexes. They find the library
+	-- by its full path even without the file. Without operators, they cannot search the indexes.
+	UPDATE pg_proc SET probin = (SELECT setting FROM pg_config WHERE name = 'PKGLIBDIR') || '/vector.so'
+	WHERE oid IN (SELECT oid FROM old_function EXCEPT SELECT amhandler FROM old_method);
 	WITH gone AS (DELETE FROM pg_amop WHERE amopmethod IN (SELECT oid FROM old_method) RETURNING tableoid, oid)
 	DELETE FROM pg_depend WHERE (classid, objid) IN (TABLE gone);
 END $$;

@@ -247,7 +247,8 @@ open_session() { # OID, or nothing for DATABASE
 	echo >&4
 	if [ -n "$1" ]; then
 		ask "SET search_path = pg_catalog; SET standard_conforming_strings = on;
-			SELECT 'dbname=' || regexp_replace(datname, '\\W', '\\\\\\&', 'g') AS target FROM pg_database WHERE oid = $1 \\gset
+			SELECT 'postgresql:///' || regexp_replace(encode(convert_to(datname, 'SQL_ASCII'), 'hex'), '..', '%\\&', 'g') AS target
+			FROM pg_database WHERE oid = $1 \\gset
 			\\connect -reuse-previous=on :target" || return
 	fi
 	# The owner of a database chooses its settings. Definitions of indexes must survive printing.

@@ -78,6 +78,8 @@ becomes t "the application writes" sql "SELECT count(*) > 104 FROM items"
 ok "the catalog alone is switched" vecext-adopt --no-rebuild live
 like "$(sql "$search")" 'Index Scan using items_v' "pgvector's index still serves new sessions"
 is "$(sql "LOAD 'vecext'; SET enable_seqscan = off; SET hnsw.ef_search = 9; $found")" 9 "also if they load vecext first"
+is "$(sql "SET enable_seqscan = off; INSERT INTO items (s) VALUES ('{1:900}/7');
+	SELECT s FROM (SELECT id, s FROM items ORDER BY s <#> '{1:1}/7' LIMIT 1 FOR UPDATE) AS found")" '{1:900}/7' "it finds new rows"
 is "$(held "EXECUTE found")" 7 "and the old session"
 is "$(sql "LOAD 'vecext'; SET parallel_setup_cost = 0; SET min_parallel_table_scan_size = 0; SET parallel_leader_participation = off;
 	SELECT count(*) FROM items WHERE v <-> '[1,1,1]' = 0")" 1 "parallel workers load both libraries"
@@ -101,13 +103,16 @@ becomes t "the application still writes" sql "SELECT count(*) > $rows + 4 FROM i
 is "$(grep -hi error "$tap_work"/application--*)" "" "and has seen no error"
 kill "${applications[@]}"
 wait "${applications[@]}"
+sql "VACUUM items"
 no_rows "SELECT * FROM hnsw_check('items_v') UNION ALL SELECT * FROM hnsw_check('own_name')" "the new indexes are sound"
 is "$(sql "SET enable_seqscan = off; SET hnsw.exact_search = on;
-	SELECT count(id) - (SELECT count(*) FROM items) FROM (SELECT id FROM items ORDER BY v <-> '[1,1,1]' LIMIT 99999) AS found")" 0 "and complete"
+	SELECT count(id) - (SELECT count(v) FROM items) FROM (SELECT id FROM items WHERE v IS NOT NULL ORDER BY v <-> '[1,1,1]' LIMIT 99999) AS found")" 0 "and complete"
 is "$(held "EXECUTE found")" "$(sql "SET enable_seqscan = off; SET hnsw.ef_search = 7; $found")" "the old session's statement runs on vecext"
-held "SET vecext.enable_filtered_scan = off"
-is "$(held "$found; BEGIN; SET LOCAL hnsw.ef_search = 12; $found; COMMIT; $found; SET hnsw.iterative_scan = strict_order; $found")" \
-	$'7\n12\n7\n90' "which follows its settings"
+changes="SET vecext.enable_filtered_scan = off; $found; BEGIN; SET LOCAL hnsw.ef_search = 30; $found; COMMIT; $found;
+	SET hnsw.iterative_scan = strict_order; $found"
+counts=$(held "$changes")
+is "$counts" "$(sql "SET enable_seqscan = off; SET hnsw.ef_search = 7; $changes")" "its settings act like a new session's"
+is "$(sort -u <<<"$counts" | wc -l)" 3 "and each has an effect"
 close_held
 sql "DROP TABLE late"
 is_like live fresh "dump and catalog are those of a new installation"
@@ -168,9 +173,13 @@ like "$(pg_dump -s failing)" 'CREATE EXTENSION IF NOT EXISTS vecext ' "under the
 copy halfway
 ok "an adoption begins with the library" vecext-adopt --no-rebuild halfway
 copy gone
+open_held
+is "$(held "SET enable_seqscan = off; PREPARE near AS TABLE near; EXECUTE near")" $'9\n10' "a session has the library in memory"
 remove_vector_files
 like "$(outcome --no-rebuild gone)" 'searches are exact.*status 0' "another one without any file of pgvector"
 is "$(sql "SET enable_seqscan = off; INSERT INTO items (v) VALUES ('[9.1,2,1]'); TABLE near")" $'101\n9' "writes and searches work at once"
+is "$(held "INSERT INTO items (v, s) VALUES ('[9.1,2,1.01]', '{3:1}/7'); EXECUTE near")" $'101\n102' "also in that session"
+close_held
 ok "so does maintenance" sql -c "DELETE FROM items WHERE id < 5" -c "VACUUM ANALYZE items" -c "TRUNCATE scratch" "REFRESH MATERIALIZED VIEW centres"
 
 install_alias

@@ -10,7 +10,8 @@ fi
 
 create() { # DATABASE
 	createdb "$1"
-	sql -d "$1" "CREATE EXTENSION vector; CREATE DOMAIN long AS vector; CREATE TABLE t (id int, v vector(3) UNIQUE, w long);
+	sql -d "$1" "SET client_min_messages = warning; CREATE EXTENSION vector;
+		CREATE DOMAIN long AS vector; CREATE TABLE t (id int, v vector(3) UNIQUE, w long);
 		INSERT INTO t SELECT i, ARRAY[i, 1, 2], array_fill(i, '{1000}')::vector FROM generate_series(1, 100) i;
 		CREATE INDEX t_lists ON t USING ivfflat (v) WITH (lists = 1);
 		CREATE VIEW near AS SELECT id, v - v AS zero, md5(w::text) FROM t ORDER BY v <-> '[7.1,1,2]' LIMIT 3"

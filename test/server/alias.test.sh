@@ -1,6 +1,6 @@
 #!/usr/bin/env bash
 # alias.test.sh: the extension vector as an alias of vecext: the same objects, a
-# pgvector dump restores into it, it shares no database with vecext or pgvector,
+# pgvector dump restores into it, it shares a database with vecext but not with pgvector,
 # and installing it never touches pgvector's files.
 #
 # pgvector itself is played by an extension of the same name that defines a type
@@ -8,12 +8,15 @@
 . "$(dirname "$0")/../harness/tap.sh"
 . "$harness/place.sh"
 
+# Servers put their copy first in PATH, which has no headers for make.
+PG_CONFIG=$(command -v "${PG_CONFIG:-pg_config}")
+export PG_CONFIG
+
 # within DATABASE [psql options] STATEMENT
 within() { PGDATABASE=$1 sql "${@:2}"; }
 
 # error_in DATABASE STATEMENT: the whole message, with DETAIL and HINT
 error_in() { PGDATABASE=$1 sql "$2" 2>&1; }
-sqlstate_in() { PGDATABASE=$1 sqlstate "$2"; }
 
 # What an extension consists of, one object a line.
 members_of() {
@@ -36,16 +39,45 @@ is "$(members_of vector vector)" "$(members_of vecext vecext)" "alias and vecext
 like "$(members_of vector vector)" "type sparsevec" "and there are some"
 is "$(within vector "SELECT DISTINCT probin FROM pg_proc WHERE probin LIKE '%vec%'")" '$libdir/vecext' "on vecext's library"
 
-# ---- not beside vecext ----
+# ---- beside vecext, in either order, as an ordinary user ----
 
-is "$(sqlstate_in vector "CREATE EXTENSION vecext")" 42710 "vecext beside the alias is refused"
-like "$(error_in vector "CREATE EXTENSION vecext")" 'HINT:  Extension "vector" provides vecext already' "with a hint"
-within vector "CREATE SCHEMA other"
-is "$(sqlstate_in vector "CREATE EXTENSION vecext SCHEMA other")" 42710 "vecext in a schema of its own, too"
-within vecext "CREATE SCHEMA other"
-is "$(sqlstate_in vecext "CREATE EXTENSION vector")" 42710 "the alias beside vecext is refused"
-is "$(sqlstate_in vecext "CREATE EXTENSION IF NOT EXISTS vector WITH SCHEMA other")" 42710 "also in a schema of its own"
-like "$(error_in vecext "CREATE EXTENSION vector")" 'HINT:  Extension "vecext" provides vecext already' "with a hint"
+# Each name with its schema, whether it has objects, and what it requires.
+names_in() {
+	within "$1" "SELECT extname, extnamespace::regnamespace, EXISTS (SELECT FROM pg_depend WHERE refobjid = e.oid AND deptype = 'e'),
+		(SELECT r.extname FROM pg_depend JOIN pg_extension r ON r.oid = refobjid WHERE objid = e.oid AND classid = e.tableoid)
+		FROM pg_extension e WHERE extname IN ('vecext', 'vector') ORDER BY 3 DESC"
+}
+sql "CREATE ROLE tenant LOGIN"
+for names in "vecext vector" "vector vecext"; do
+	read -r first second <<<"$names"
+	both=${first}_first pair="$first|home|t|"$'\n'"$second|home|f|$first"
+	createdb -O tenant "$both" && createdb -O tenant "${both}_restored"
+	PGUSER=tenant
+	within "$both" "CREATE SCHEMA home; CREATE EXTENSION $first SCHEMA home; CREATE TABLE t AS SELECT '[1,2]'::home.vector(2) AS v;
+		CREATE INDEX ON t USING hnsw (v home.vector_l2_ops)"
+	like "$(error_in "$both" "CREATE EXTENSION IF NOT EXISTS $second")" '^WARNING: .* goes into schema home' "$second follows $first into its schema"
+	is "$(names_in "$both")" "$pair" "it is empty and requires $first"
+	ok "both are updated" within "$both" "ALTER EXTENSION vecext UPDATE; ALTER EXTENSION vector UPDATE TO 'latest'; ALTER EXTENSION vector UPDATE"
+	ok "vecext_fdw joins them" within "$both" "CREATE EXTENSION vecext_fdw"
+	is "$(pg_dump -Fc "$both" | pg_restore -e -d "${both}_restored" 2>&1; names_in "${both}_restored")" "$pair" "a dump restores the same pair"
+	both+=_restored
+	like "$(error_in "$both" "DROP EXTENSION $first")" "extension $second depends on extension $first" "$first is not dropped alone"
+	is "$(within "$both" "DROP EXTENSION $second CASCADE; TABLE t")" '[1,2]' "dropping $second drops no data"
+	is "$(within "$both" "CREATE EXTENSION $second SCHEMA home; DROP TABLE t; DROP EXTENSION vecext, vector; DROP SCHEMA home;
+		SELECT count(*) FROM pg_am WHERE amname = 'hnsw'")" 0 "both are dropped together"
+	PGUSER=postgres
+	dropdb "$both"
+done
+
+if in_long_run pg_upgrade; then
+	pairs=$(names_in vecext_first && names_in vector_first)
+	server_stop alias && server_start upgraded && server_stop upgraded
+	ok "pg_upgrade moves both pairs" "$harness/server.sh" as "$tap_work/upgraded" env -u PGHOST "$STAGE_BIN/pg_upgrade" --no-sync -U postgres \
+		-b "$STAGE_BIN" -d "$(server_data alias)" -D "$(server_data upgraded)" -s "$PGHOST"
+	server_start upgraded
+	is "$(names_in vecext_first && names_in vector_first)" "$pairs" "as they were"
+	server_start alias fsync=off
+fi
 ok "creating the alias twice is a notice" within vector "CREATE EXTENSION IF NOT EXISTS vector WITH SCHEMA public"
 
 # ---- dump and restore ----
@@ -121,7 +153,7 @@ is "$(within renamed_elsewhere "SELECT extname, extnamespace::regnamespace FROM 
 
 # ---- ownership, schemas, removal ----
 
-sql "CREATE ROLE tenant LOGIN" && createdb -O tenant owned
+createdb -O tenant owned
 ok "the owner of a database may create it" env PGUSER=tenant PGDATABASE=owned psql -Xq -c "CREATE EXTENSION vector"
 ok "it moves to another schema" within owned "CREATE SCHEMA vectors; ALTER EXTENSION vector SET SCHEMA vectors"
 is "$(within owned "SELECT '{1:3}/2'::vectors.sparsevec OPERATOR(vectors.<->) '{2:4}/2'")" 5 "and works there"
@@ -153,8 +185,12 @@ echo "-- pgvector" >"$tap_work/extension/vector--0.7.4--0.8.0.sql"
 fails "nor beside an update script of pgvector's" "$install_alias" install "$tap_work/extension"
 rm "$tap_work/extension"/vector*
 ok "make install-alias does it" make -C "$repo" install-alias DESTDIR="$tap_work/root"
-is "$(find "$tap_work/root" -name 'vector*' -o -name 'vecext.so' | sed 's|.*/||' | LC_ALL=C sort)" \
-	$'vecext.so\n'"$alias_files" "with the library"
+is "$(find "$tap_work/root" -name 'vector*' -o -name 'vecext.so' -o -name 'vecext-adopt*' | sed 's|.*/||' | LC_ALL=C sort)" \
+	$'vecext-adopt\nvecext-adopt.1\nvecext.so\n'"$alias_files"$'\nvector.so' "with the libraries and vecext-adopt"
+make -C "$repo" uninstall-alias uninstall DESTDIR="$tap_work/root" >/dev/null
+is "$(find "$tap_work/root" -type f)" "" "and all of it is uninstalled"
+echo pgvector >"$tap_work/extension/vector.so"
+fails "pgvector's library is not replaced either" "$install_alias" install "$tap_work/extension" "$tap_work/extension"
 
 # ---- beside pgvector ----
 
@@ -176,7 +212,7 @@ server_start foreign fsync=off
 sql "CREATE EXTENSION vector"
 is "$(sqlstate "CREATE EXTENSION vecext")" 42710 "vecext beside pgvector is refused"
 like "$(sql "CREATE EXTENSION vecext" 2>&1)" \
-	'ERROR:  extension "vector" already defines the type vector.*HINT:  Use a database without extension "vector"' "with a hint"
+	'ERROR:  extension "vector" already defines the type vector.*HINT:  Run vecext-adopt' "with a hint"
 sql "CREATE SCHEMA other"
 is "$(sqlstate "CREATE EXTENSION vecext SCHEMA other")" 42710 "also in a schema of its own"
 is "$(sql "SELECT count(*) FROM pg_proc WHERE probin LIKE '%vecext%'")" 0 "nothing of it stays behind"

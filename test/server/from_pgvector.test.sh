@@ -2,6 +2,7 @@
 # from_pgvector.test.sh: the commands of docs/migration.md that move a database from
 # pgvector, run as they stand there: under vecext's name, under the alias, by logical
 # replication, and back. "old" is a server of conda-forge's PostgreSQL with its pgvector.
+# The suite adopt runs with that pgvector too.
 . "$(dirname "$0")/../harness/tap.sh"
 
 # Dumps go both ways, so this script runs again with vecext in the same version of PostgreSQL.
@@ -10,14 +11,14 @@ if [ -z "${PGVECTOR_BIN:-}" ]; then
 	conda_postgresql 18 pgvector
 	export PGVECTOR_BIN=$prefix/bin
 	conda_postgresql 18
-	test_in_postgresql from_pgvector
+	PGVECTOR=${PGVECTOR_BIN%/bin} test_in_postgresql from_pgvector adopt
 	done_testing
 	exit
 fi
 
 # commands N: the N-th block of commands, "old" being a socket.
 commands() {
-	sed -n '/^## From pgvector/,$p' "$repo/docs/migration.md" |
+	sed -n '/^### By dump/,$p' "$repo/docs/migration.md" |
 		awk -v block="$1" '/^```sh$/ { shown = ++n == block; next } /^```$/ { shown = 0 } shown' |
 		sed "s|-h old|-h $old|; s|host=old|host=$old|"
 }

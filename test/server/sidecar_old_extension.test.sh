@@ -29,9 +29,12 @@ like "$(starts named sidecar 2>&1)" "the storage has format 99" "storage of a la
 cp "$repo/sql/released/vecext--0.1.0.sql" "$scripts/vector--old.sql"
 echo "-- nothing" >"$scripts/vector--old--0.8.6.sql"
 sql -d aliased "CREATE EXTENSION vector VERSION 'old'; ALTER EXTENSION vector UPDATE"
+like "$(sql -d aliased "CREATE EXTENSION vecext" 2>&1)" "older vecext.*UPDATE TO 'latest'" "vecext cannot follow the old alias"
 ok "it starts on the old alias" starts aliased postgres
 is "$(sql -d aliased "SELECT payload_has_value('{}', 'a', 'geo'), extversion FROM pg_extension WHERE extname = 'vector'")" "f|0.8.6" \
 	"which gets the new functions and keeps its version"
+sql -d aliased "CREATE EXTENSION vecext; CREATE SCHEMA moved; ALTER EXTENSION vector SET SCHEMA moved"
+ok "it starts with both names, and finds the schema of the objects" starts aliased postgres
 
 sql "CREATE DATABASE previous"
 sql -d previous "CREATE EXTENSION vecext VERSION '0.2.0'"
