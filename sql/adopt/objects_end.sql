@@ -3,6 +3,10 @@
 -- their OIDs. Functions are replaced. Types, operators, casts and btree classes stay if the
 -- extension owns them. A user's object of the same name raises the usual error.
 $statements$;
+
+DO $$
+DECLARE
+	statements pg_catalog.text := pg_catalog.current_setting('vecext_script.statements');
 	extension oid := (SELECT oid FROM pg_catalog.pg_extension WHERE extname = 'vecext');
 	members text[] := ARRAY(SELECT pg_catalog.pg_describe_object(classid, objid, 0) FROM pg_catalog.pg_depend
 		WHERE refobjid = extension AND deptype = 'e');
@@ -42,4 +46,4 @@ BEGIN
 		END IF;
 	END LOOP;
 END
-$adopt$;
+$$;

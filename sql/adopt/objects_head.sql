@@ -4,7 +4,5 @@
 \echo Use vecext-adopt to load this file. \quit
 
 -- The parts of sql/extension form one string, which objects_end.sql runs.
-DO $adopt$
-DECLARE
-	statements pg_catalog.text := $statements$
+SET LOCAL vecext_script.statements = $statements$
 

@@ -34,7 +34,7 @@ TEXT
 
 readonly lock='4242, 100' progress_seconds=5
 # A wait for a lock has timed out or met a deadlock.
-readonly busy_states='^(55P03|57014|40P01)$'
+readonly busy_states=':  (55P03|57014|40P01): '
 all=no dry_run=no rebuild=yes name='' ask_password=no database=''
 psql=(psql -XAtqw -v SHOW_CONTEXT=never)
 
@@ -210,13 +210,17 @@ next_step() {
 		ask "SELECT :'description';" && step=$answer
 }
 
+# psql 18 keeps no SQLSTATE after \gexec, so it is read from the verbose message.
 run_step() {
-	try "SELECT unnest(:'statements'::text[]) \\gexec" && return
-	if [[ $step = swap* && $sqlstate =~ $busy_states ]]; then
+	try "\\set VERBOSITY verbose
+		SELECT unnest(:'statements'::text[]) \\gexec
+		\\set VERBOSITY default" && return
+	if [[ $step = swap* && $answer =~ $busy_states ]]; then
 		((refusals++ % 10)) || say "the table is in use; trying again"
 		sleep 1
 		return
 	fi
+	answer=${answer%$'\n'LOCATION:*}
 	report_error
 	# An invalid index may still receive writes, and fail them as it has failed its build.
 	try "SET search_path = pg_catalog, pg_temp;
@@ -272,15 +276,15 @@ close_session() {
 	session=''
 }
 
-# try SQL: sets `answer` to its output or error, and `sqlstate` to the code of its last error.
+# try SQL: sets `answer` to its output or error. Fails if any statement has failed.
 try() {
 	local line text='' end="end-$RANDOM$RANDOM$RANDOM"
-	is_running=yes sqlstate=08006
+	is_running=yes
 	printf '%s\n' '\set LAST_ERROR_SQLSTATE 00000' "$1" "\\echo $end :LAST_ERROR_SQLSTATE" >&4 2>/dev/null
 	while :; do
 		if IFS= read -r -t $progress_seconds -u 3 line; then
 			text+=$line
-			[[ $text != *"$end "????? ]] || { is_running=no sqlstate=${text: -5} && break; }
+			[[ $text != *"$end "* ]] || { is_running=no && break; }
 			text+=$'\n'
 		elif [ $? -gt 128 ]; then
 			text+=$line
@@ -290,7 +294,7 @@ try() {
 		fi
 	done
 	answer=${text%"$end "*} answer=${answer%$'\n'}
-	[ "$sqlstate" = 00000 ]
+	[[ $text = *"$end 00000" ]]
 }
 
 ask() { try "$1" || report_error; }

@@ -1,6 +1,10 @@
 
 -- upgrade_end.sql: ends the string that upgrade_head.sql began.
 $statements$;
+
+DO $$
+DECLARE
+	statements pg_catalog.text := pg_catalog.current_setting('vecext_script.statements');
 	holder record;
 	hint pg_catalog.text;
 BEGIN
@@ -25,4 +29,4 @@ EXCEPTION WHEN OTHERS THEN
 	GET STACKED DIAGNOSTICS hint = PG_EXCEPTION_HINT;
 	RAISE USING ERRCODE = SQLSTATE, MESSAGE = SQLERRM, HINT = coalesce(nullif(hint, ''), 'Nothing was updated.');
 END
-$update$;
+$$;

@@ -4,7 +4,5 @@
 \echo Use "ALTER EXTENSION vector UPDATE" to load this file. \quit
 
 -- The parts up to upgrade_end.sql form one string, which is skipped if vecext owns the objects.
-DO $update$
-DECLARE
-	statements pg_catalog.text := $statements$
+SET LOCAL vecext_script.statements = $statements$
 

@@ -41,7 +41,6 @@ END
 $$;
 
 -- The parts up to 99_end.sql form one string, so that the second name can skip them.
-DO $install$
-DECLARE
-	statements pg_catalog.text := $statements$;
+-- It stays outside the block that runs it, because errors in PostgreSQL 18 quote that block.
+SET LOCAL vecext_script.statements = $statements$;
 

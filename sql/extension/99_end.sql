@@ -1,6 +1,10 @@
 
 -- 99_end.sql: ends the string that 01_coexistence.sql began. The first of our two names runs it.
 $statements$;
+
+DO $$
+DECLARE
+	statements pg_catalog.text := pg_catalog.current_setting('vecext_script.statements');
 	holder pg_catalog.name;
 	detail pg_catalog.text;
 BEGIN
@@ -27,4 +31,4 @@ BEGIN
 			HINT = 'First run: ALTER EXTENSION vector UPDATE TO ''latest''; ALTER EXTENSION vector UPDATE;';
 	END IF;
 END
-$install$;
+$$;

@@ -13,7 +13,7 @@ copy() { createdb -T original "$1" && export PGDATABASE=$1; }
 outcome() { vecext-adopt "$@" 2>&1; echo "status $?"; }
 start_tool() { : >"$log"; setsid vecext-adopt "$@" >"$log" 2>&1 & tool=$!; }
 says() { ok "$2" wait_until 120 grep -q "$1" "$log"; }
-ends_well() { wait "$1"; is $? 0 "$2"; }
+ends_well() { wait_until 300 has_ended "$1" || kill "$1"; wait "$1"; is $? 0 "$2"; }
 search="SET enable_seqscan = off; EXPLAIN SELECT * FROM near"
 stored() {
 	sql "SELECT md5(string_agg(i::text, '' ORDER BY id)), 'vector'::regtype::oid, 'halfvec[]'::regtype::oid FROM items i;
@@ -78,8 +78,8 @@ becomes t "the application writes" sql "SELECT count(*) > 104 FROM items"
 ok "the catalog alone is switched" vecext-adopt --no-rebuild live
 like "$(sql "$search")" 'Index Scan using items_v' "pgvector's index still serves new sessions"
 is "$(sql "LOAD 'vecext'; SET enable_seqscan = off; SET hnsw.ef_search = 9; $found")" 9 "also if they load vecext first"
-is "$(sql "SET enable_seqscan = off; INSERT INTO items (s) VALUES ('{1:900}/7');
-	SELECT s FROM (SELECT id, s FROM items ORDER BY s <#> '{1:1}/7' LIMIT 1 FOR UPDATE) AS found")" '{1:900}/7' "it finds new rows"
+is "$(sql "SET enable_seqscan = off; INSERT INTO items (s) VALUES ('{2:101}/7');
+	SELECT s FROM (SELECT id, s FROM items ORDER BY s <#> '{2:1}/7' LIMIT 1 FOR UPDATE) AS found")" '{2:101}/7' "it finds new rows"
 is "$(held "EXECUTE found")" 7 "and the old session"
 is "$(sql "LOAD 'vecext'; SET parallel_setup_cost = 0; SET min_parallel_table_scan_size = 0; SET parallel_leader_participation = off;
 	SELECT count(*) FROM items WHERE v <-> '[1,1,1]' = 0")" 1 "parallel workers load both libraries"

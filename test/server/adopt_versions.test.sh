@@ -5,7 +5,8 @@
 . "$repo/test/server/adopt/pgvector.sh"
 read -ra builds <<<"${PGVECTORS:-}"
 if [ ${#builds[@]} = 0 ]; then
-	for version in 0.4.0 0.5.1; do conda_pgvector $version && builds+=("$pgvector"); done
+	conda_pgvector 0.5.1 # the last for PostgreSQL 15; the build of 0.4.0 needs AVX-512
+	builds=("$pgvector")
 fi
 
 create() { # DATABASE
