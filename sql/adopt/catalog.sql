@@ -172,6 +172,8 @@ CREATE PROCEDURE pg_temp.drop_old_methods() LANGUAGE plpgsql AS $$
 DECLARE
 	object text;
 BEGIN
+	-- A session that had a partitioned index open at its conversion has reloaded only a part of it.
+	UPDATE pg_class SET relam = relam WHERE relkind = 'I' AND ('pg_am'::regclass, relam) IN (TABLE member);
 	FOR object IN
 		SELECT type || ' ' || identity FROM (
 			SELECT 1, tableoid, oid FROM pg_opclass WHERE opcmethod IN (SELECT oid FROM old_method)

@@ -1,14 +1,13 @@
 -- indexes.sql: the steps of vecext-adopt that replace indexes. Names hold their state:
 -- vecext_adopt_new_OID will replace the index with that OID, and vecext_adopt_old_OID was replaced.
+-- No step takes more than SHARE UPDATE EXCLUSIVE on a table, so neither it nor its wait blocks a write.
 
 CREATE TEMP VIEW old_index AS
-SELECT c.oid, c.relname, c.relkind, c.relnamespace, c.reltablespace, c.relpersistence, i.indrelid, i.indisvalid, m.amname,
-	coalesce(pg_partition_root(c.oid), c.oid)::oid AS root,
-	(SELECT inhparent FROM pg_inherits WHERE inhrelid = c.oid) AS parent,
+SELECT c.oid, c.relname, c.relkind, c.relpersistence, i.indrelid,
 	'vecext_adopt_new_' || c.oid AS new_name,
 	(SELECT n.oid FROM pg_class AS n JOIN pg_index AS ni ON ni.indexrelid = n.oid
 		WHERE n.relname = ('vecext_adopt_new_' || c.oid)::name AND ni.indrelid = i.indrelid) AS replacement,
-	c.relname <> 'vecext_adopt_old_' || c.oid AND (i.indisvalid OR c.relispartition OR c.relkind = 'I') AS is_wanted
+	i.indisvalid OR c.relispartition AS is_wanted
 FROM pg_class AS c JOIN old_method AS m ON m.oid = c.relam JOIN pg_index AS i ON i.indexrelid = c.oid;
 
 -- From builds that were interrupted, or whose old index has been dropped since.
@@ -20,22 +19,23 @@ UNION ALL
 SELECT oid, indrelid FROM computed_index WHERE NOT indisvalid AND relname ~ '_cc(new|old)\d*$';
 
 -- What is left to do. The tool always takes the first step. It finishes one index before it builds
--- the next, to save disk space. `locked` is a table that the step needs for itself.
-CREATE TEMP VIEW step (turn, root, index, tbl, action, locked) AS
-SELECT 1, oid, oid, indrelid, 'drop unfinished', NULL::regclass FROM leftover
-UNION ALL
-SELECT 1, root, oid, indrelid, CASE WHEN relname ^@ 'vecext_adopt_old_' THEN 'drop' ELSE 'drop invalid' END, NULL
-FROM old_index WHERE NOT is_wanted AND relpersistence <> 't'
-UNION ALL
-SELECT 2, root, oid, indrelid, 'swap', CASE relkind WHEN 'I' THEN indrelid END FROM old_index
-WHERE oid = root AND is_wanted AND relpersistence <> 't'
-	AND root NOT IN (SELECT root FROM old_index WHERE relkind = 'i' AND replacement IS NULL)
-UNION ALL
-SELECT 3, oid, oid, indrelid, 'reindex', NULL FROM computed_index WHERE indisvalid AND oid IN (
-	SELECT unnest(obj_description(oid, 'pg_am')::oid[]) FROM old_method WHERE amname = 'pgvector_ivfflat')
-UNION ALL
-SELECT 4, root, oid, indrelid, 'rebuild', NULL FROM old_index
-WHERE relkind = 'i' AND is_wanted AND replacement IS NULL AND relpersistence <> 't';
+-- the next, to save disk space.
+CREATE TEMP VIEW step AS
+SELECT array_position('{drop unfinished, drop, drop invalid, convert, swap, reindex, rebuild}', action) AS turn, *
+FROM (
+	SELECT oid, indrelid, 'drop unfinished' FROM leftover
+	UNION ALL
+	SELECT oid, indrelid, CASE
+		WHEN relkind = 'I' THEN 'convert'
+		WHEN relname = 'vecext_adopt_old_' || oid THEN 'drop'
+		WHEN NOT is_wanted THEN 'drop invalid'
+		WHEN replacement IS NULL THEN 'rebuild'
+		ELSE 'swap' END
+	FROM old_index WHERE relpersistence <> 't'
+	UNION ALL
+	SELECT oid, indrelid, 'reindex' FROM computed_index WHERE indisvalid AND oid IN (
+		SELECT unnest(obj_description(oid, 'pg_am')::oid[]) FROM old_method WHERE amname = 'pgvector_ivfflat')
+) AS steps (index, tbl, action);
 
 CREATE FUNCTION pg_temp.describe(s step) RETURNS text
 RETURN format('%s index %s on %s', s.action, s.index::regclass, s.tbl::regclass);
@@ -43,21 +43,15 @@ RETURN format('%s index %s on %s', s.action, s.index::regclass, s.tbl::regclass)
 CREATE FUNCTION pg_temp.tablespace_of(index oid) RETURNS text
 RETURN coalesce((SELECT spcname FROM pg_class AS c JOIN pg_tablespace AS t ON t.oid = reltablespace WHERE c.oid = index), '');
 
--- Its caller sets default_tablespace. Names can contain anything, so the old head is cut off by its length.
-CREATE FUNCTION pg_temp.creation(o old_index) RETURNS text LANGUAGE sql AS $$
-	SELECT format('CREATE INDEX %s %I ON %s USING %s', CASE o.relkind WHEN 'i' THEN 'CONCURRENTLY' END, o.new_name, target,
-		substr(pg_get_indexdef(o.oid), 1 + length(format('CREATE INDEX %I ON %s USING pgvector_', o.relname, target))))
-	FROM concat(CASE o.relkind WHEN 'I' THEN 'ONLY ' END, o.indrelid::regclass) AS target
-$$;
+-- Names can contain anything, so the head of the old definition is cut off by its length.
+CREATE FUNCTION pg_temp.creation(o old_index) RETURNS text
+RETURN format('CREATE INDEX CONCURRENTLY %I ON %s USING %s', o.new_name, o.indrelid::regclass,
+	substr(pg_get_indexdef(o.oid), 1 + length(format('CREATE INDEX %I ON %s USING pgvector_', o.relname, o.indrelid::regclass))));
 
 -- The statements of a step, to be sent one by one. `path` is for the bodies of the user's functions.
 CREATE FUNCTION pg_temp.statements(s step, path text) RETURNS text[] LANGUAGE sql AS $$
 	SELECT CASE
-	WHEN s.locked IS NOT NULL THEN ARRAY[
-		-- lock_timeout would apply to each partition anew. A short deadlock_timeout makes autovacuum give way.
-		format('SET LOCAL deadlock_timeout = 100; SET LOCAL statement_timeout = 300; LOCK TABLE %s; '
-			'SET LOCAL statement_timeout = 0; SET LOCAL lock_timeout = 100; CALL pg_temp.swap(%s)', s.locked, s.index)]
-	WHEN s.action = 'swap' THEN ARRAY[format('CALL pg_temp.swap(%s)', s.index)]
+	WHEN s.action IN ('convert', 'swap') THEN ARRAY[format('CALL pg_temp.%s(%s)', s.action, s.index)]
 	WHEN s.action ^@ 'drop' THEN ARRAY[format('DROP INDEX CONCURRENTLY IF EXISTS %s', s.index::regclass)]
 	ELSE ARRAY[
 		format('SET default_tablespace = %L', pg_temp.tablespace_of(s.index)),
@@ -67,41 +61,41 @@ CREATE FUNCTION pg_temp.statements(s step, path text) RETURNS text[] LANGUAGE sq
 	END
 $$;
 
--- Gives the replacements of an index and its partitions their final names. A partitioned index
--- cannot be created or dropped concurrently, so both happen here, where they touch no data.
-CREATE PROCEDURE pg_temp.swap(top oid) LANGUAGE plpgsql AS $$
+-- Dropping a partitioned index would lock all partitions. It has no pages, so it changes its method instead.
+CREATE PROCEDURE pg_temp.convert(index oid) LANGUAGE plpgsql AS $$
 DECLARE
-	o old_index;
-	tree old_index[];
+	successor record;
 BEGIN
-	IF EXISTS (SELECT FROM old_index WHERE root = top AND relkind = 'i' AND replacement IS NULL) THEN
-		RETURN; -- a partition has been added
-	END IF;
-	FOR o IN SELECT * FROM old_index WHERE root = top AND relkind = 'I' LOOP
-		PERFORM set_config('default_tablespace', pg_temp.tablespace_of(o.oid), true);
-		EXECUTE pg_temp.creation(o);
-	END LOOP;
-	tree := ARRAY(SELECT i FROM old_index AS i WHERE root = top);
-	FOREACH o IN ARRAY tree LOOP
-		CALL pg_temp.pass_on_identity(o);
-		CONTINUE WHEN o.parent IS NULL;
-		EXECUTE format('ALTER INDEX %s ATTACH PARTITION %s',
-			(SELECT replacement::regclass FROM unnest(tree) WHERE oid = o.parent), o.replacement::regclass);
-	END LOOP;
-	-- ATTACH leaves the parent invalid if a partition is a foreign table.
-	UPDATE pg_index SET indisvalid = true
-	WHERE NOT indisvalid AND indexrelid IN (SELECT replacement FROM unnest(tree) WHERE relkind = 'I' AND indisvalid);
-	IF EXISTS (SELECT FROM unnest(tree) WHERE relkind = 'I') THEN
-		EXECUTE format('DROP INDEX %s', top::regclass);
-	END IF;
+	SELECT n.oid, n.opcmethod, i.indrelid INTO STRICT successor
+	FROM pg_index AS i
+		JOIN pg_opclass AS o ON o.oid = i.indclass[0]
+		JOIN old_method AS om ON om.oid = o.opcmethod
+		JOIN pg_am AS nm ON 'pgvector_' || nm.amname = om.amname
+		JOIN pg_opclass AS n ON (n.opcmethod, n.opcname, n.opcnamespace) = (nm.oid, o.opcname, o.opcnamespace)
+	WHERE i.indexrelid = index;
+	EXECUTE format('LOCK TABLE ONLY %s IN SHARE UPDATE EXCLUSIVE MODE', successor.indrelid::regclass);
+	WITH method AS (UPDATE pg_class SET relam = successor.opcmethod WHERE oid = index)
+	UPDATE pg_index SET indclass = successor.oid::text::oidvector WHERE indexrelid = index;
+	UPDATE pg_depend SET refobjid = successor.oid
+	WHERE classid = 'pg_class'::regclass AND objid = index AND refclassid = 'pg_opclass'::regclass;
 END $$;
 
-CREATE PROCEDURE pg_temp.pass_on_identity(o old_index) LANGUAGE plpgsql AS $$
+-- The replacement gets the name, comment, statistics target and parent, as in REINDEX CONCURRENTLY.
+-- Renaming comes first, because it locks both indexes against other DDL.
+CREATE PROCEDURE pg_temp.swap(index oid) LANGUAGE plpgsql AS $$
+DECLARE
+	o old_index;
 BEGIN
+	SELECT * INTO STRICT o FROM old_index WHERE oid = index;
 	EXECUTE format('ALTER INDEX %s RENAME TO %I', o.oid::regclass, 'vecext_adopt_old_' || o.oid);
 	EXECUTE format('ALTER INDEX %s RENAME TO %I', o.replacement::regclass, o.relname);
 	UPDATE pg_description SET objoid = o.replacement WHERE classoid = 'pg_class'::regclass AND objoid = o.oid;
-	UPDATE pg_depend SET objid = o.replacement WHERE classid = 'pg_class'::regclass AND objid = o.oid AND deptype = 'x';
 	UPDATE pg_attribute AS n SET attstattarget = a.attstattarget FROM pg_attribute AS a
 	WHERE n.attrelid = o.replacement AND a.attrelid = o.oid AND a.attstattarget >= 0;
+	UPDATE pg_depend SET objid = o.replacement
+	WHERE classid = 'pg_class'::regclass AND objid = o.oid AND deptype IN ('x', 'P', 'S');
+	UPDATE pg_inherits SET inhrelid = o.replacement WHERE inhrelid = o.oid;
+	IF FOUND THEN
+		UPDATE pg_class SET relispartition = (oid = o.replacement) WHERE oid IN (o.oid, o.replacement);
+	END IF;
 END $$;

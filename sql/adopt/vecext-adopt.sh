@@ -33,8 +33,6 @@ TEXT
 }
 
 readonly lock='4242, 100' progress_seconds=5
-# A wait for a lock has timed out or met a deadlock.
-readonly busy_states=':  (55P03|57014|40P01): '
 all=no dry_run=no rebuild=yes name='' ask_password=no database=''
 psql=(psql -XAtqw -v SHOW_CONTEXT=never)
 
@@ -170,7 +168,7 @@ begin_switch() {
 }
 
 rehearse() {
-	begin_switch && tell "SELECT 'would ' || pg_temp.describe(step) FROM step ORDER BY turn, root, index;" &&
+	begin_switch && tell "SELECT 'would ' || pg_temp.describe(step) FROM step ORDER BY turn, index;" &&
 		ask "ROLLBACK;" && say "it can be adopted; nothing was changed"
 }
 
@@ -205,23 +203,13 @@ next_step() {
 			CASE WHEN builder IS NULL THEN pg_temp.statements(s, :'user_path') ELSE '{SELECT pg_sleep(0.5)}' END AS statements
 		FROM (SELECT step AS s, CASE action WHEN 'rebuild' THEN format(' (%s to go)', count(*) OVER ()) ELSE '' END AS remaining,
 				(SELECT min(pid) FROM pg_stat_progress_create_index WHERE (datname, relid) = (current_database(), tbl)) AS builder
-			FROM step ORDER BY turn, root, index LIMIT 1) AS first
+			FROM step ORDER BY turn, index LIMIT 1) AS first
 		UNION ALL SELECT '', '{}' ORDER BY description DESC LIMIT 1 \\gset" &&
 		ask "SELECT :'description';" && step=$answer
 }
 
-# psql 18 keeps no SQLSTATE after \gexec, so it is read from the verbose message.
 run_step() {
-	try "\\set VERBOSITY verbose
-		SELECT unnest(:'statements'::text[]) \\gexec
-		\\set VERBOSITY default" && return
-	if [[ $step = swap* && $answer =~ $busy_states ]]; then
-		((refusals++ % 10)) || say "the table is in use; trying again"
-		sleep 1
-		return
-	fi
-	answer=${answer%$'\n'LOCATION:*}
-	report_error
+	ask "SELECT unnest(:'statements'::text[]) \\gexec" && return
 	# An invalid index may still receive writes, and fail them as it has failed its build.
 	try "SET search_path = pg_catalog, pg_temp;
 		SELECT format('DROP INDEX CONCURRENTLY %s', oid::regclass) FROM leftover \\gexec"
@@ -239,7 +227,7 @@ finish() {
 
 # ---- the session ----
 
-label='' backend='' session='' is_running=no refusals=0
+label='' backend='' session='' is_running=no
 
 open_session() { # OID, or nothing for DATABASE
 	close_session
@@ -277,6 +265,7 @@ close_session() {
 }
 
 # try SQL: sets `answer` to its output or error. Fails if any statement has failed.
+# psql 18 leaves the SQLSTATE empty after an error in \gexec.
 try() {
 	local line text='' end="end-$RANDOM$RANDOM$RANDOM"
 	is_running=yes

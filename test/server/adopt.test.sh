@@ -68,7 +68,7 @@ copy live
 sql "CREATE INDEX CONCURRENTLY broken ON items USING hnsw ((v::vector(2)) vector_l2_ops)" 2>/dev/null
 open_held
 found="SELECT count(id) FROM (SELECT id FROM items ORDER BY v <-> '[1,1,1]' LIMIT 90) AS found"
-is "$(held "SET enable_seqscan = off; SET hnsw.ef_search = 7; PREPARE found AS $found; EXECUTE found")" 7 "a session uses pgvector"
+is "$(held "SET enable_seqscan = off; SET hnsw.ef_search = 7; TABLE parts LIMIT 0; PREPARE found AS $found; EXECUTE found")" 7 "a session uses pgvector"
 applications=()
 for mode in --protocol=prepared --connect; do
 	pgbench -n "$mode" -R 10 -T 900 -f "$inputs/application.sql" >"$tap_work/application$mode" 2>&1 &
@@ -86,18 +86,18 @@ is "$(sql "LOAD 'vecext'; SET parallel_setup_cost = 0; SET min_parallel_table_sc
 
 held "BEGIN; LOCK low IN ACCESS SHARE MODE"
 start_tool live
-says 'in use; trying again' "a long transaction delays the swap of a partitioned index"
+says 'swap index public.own_name' "the tool reaches a partition that a long transaction uses"
 vecext-adopt live >"$log.2" 2>&1 &
 second=$!
 log=$log.2 says 'waiting for another run' "a second run waits"
-wait_until 60 prints t sql "SELECT count(*) > 0 FROM pg_locks WHERE relation = 'low'::regclass AND NOT granted"
-ok "a write behind the tool's lock waits less than a second" sql "SET lock_timeout = '1s'; INSERT INTO parts VALUES (1, '[999,9,9]')"
+wait_until 60 prints t sql "SELECT count(*) > 0 FROM pg_locks WHERE NOT granted"
+ok "writes pass while the tool waits" sql "SET lock_timeout = '900ms'; INSERT INTO parts VALUES (1, '[999,9,9]')"
 sql "CREATE TABLE late PARTITION OF parts FOR VALUES FROM (200) TO (300)"
 held "COMMIT"
 ends_well "$tool" "the first run ends"
 ends_well "$second" "the second one too"
 says 'drop invalid index public.broken' "an invalid index is dropped"
-says 'rebuild index public.late_v_idx' "a partition that came meanwhile is included"
+is "$(sql "SELECT count(*) FROM pg_indexes WHERE tablename = 'late' AND indexdef ~ 'USING hnsw'")" 2 "a partition that came meanwhile has its indexes"
 rows=$(sql "SELECT count(*) FROM items")
 becomes t "the application still writes" sql "SELECT count(*) > $rows + 4 FROM items"
 is "$(grep -hi error "$tap_work"/application--*)" "" "and has seen no error"
@@ -113,8 +113,9 @@ changes="SET vecext.enable_filtered_scan = off; $found; BEGIN; SET LOCAL hnsw.ef
 counts=$(held "$changes")
 is "$counts" "$(sql "SET enable_seqscan = off; SET hnsw.ef_search = 7; $changes")" "its settings act like a new session's"
 is "$(sort -u <<<"$counts" | wc -l)" 3 "and each has an effect"
+is "$(held "ALTER TABLE parts DETACH PARTITION late; ALTER TABLE parts ATTACH PARTITION late DEFAULT; REINDEX INDEX parts_v;
+	SELECT count(*) FROM pg_indexes WHERE tablename = 'late'; DROP TABLE late")" 2 "it can change the partitions"
 close_held
-sql "DROP TABLE late"
 is_like live fresh "dump and catalog are those of a new installation"
 like "$(outcome live)" 'nothing to do.status 0' "another run has nothing to do"
 
@@ -139,7 +140,7 @@ mkfifo "$tap_work/steps.$$"
 while ((kills++ < most)); do
 	setsid vecext-adopt killed >"$tap_work/steps.$$" 2>&1 &
 	tool=$!
-	seen=$({ grep -E -m $steps '(rebuild|reindex|swap) index|adopted|nothing to do'; kill -9 -- -"$tool"; } <"$tap_work/steps.$$")
+	seen=$({ grep -E -m $steps '(convert|rebuild|reindex|swap) index|adopted|nothing to do'; kill -9 -- -"$tool"; } <"$tap_work/steps.$$")
 	wait "$tool"
 	[[ ! $seen =~ adopted|nothing ]] || break
 	if [ "$seen" = "$previous" ]; then steps=$((steps + 1)); else steps=2; fi

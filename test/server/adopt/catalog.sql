@@ -7,4 +7,5 @@ FROM pg_shdepend JOIN pg_database AS d ON d.oid = dbid WHERE datname = current_d
 SELECT concat_ws(' ', oid::regprocedure, proowner::regrole, proacl) FROM pg_proc
 WHERE oid >= 16384 AND NOT pg_is_other_temp_schema(pronamespace);
 SELECT concat_ws(' ', indexrelid::regclass, 'is invalid') FROM pg_index WHERE NOT indisvalid;
+SELECT concat_ws(' ', oid::regclass, 'is a partition') FROM pg_class WHERE relispartition;
 SELECT concat_ws(' ', extname, extversion, extrelocatable) FROM pg_extension;
