@@ -2,7 +2,7 @@
  * main.cpp: vecextd. Reads the settings, runs a node until SIGTERM or SIGINT.
  *
  * Exit status: 0 after a signal, 1 when it cannot start, 2 for a wrong command line,
- * 101 when the cluster refuses it as a peer.
+ * 101 when the cluster refuses it as a peer. --health-check and --upgrade-postgres give 0 or 1.
  */
 #include <malloc.h>
 #include <signal.h>
@@ -10,7 +10,9 @@
 #include <unistd.h>
 
 #include <cstdlib>
+#include <filesystem>
 #include <fstream>
+#include <functional>
 #include <iostream>
 #include <optional>
 #include <random>
@@ -20,9 +22,13 @@
 #include "config/load.h"
 #include "config/version.h"
 #include "consensus/options.h"
+#include "health_check.h"
 #include "logging/failures.h"
 #include "logging/log.h"
 #include "node.h"
+#include "postgres/storage_owner.h"
+#include "postgres/upgrade/upgrade.h"
+#include "postgres/upgrade/workspace.h"
 
 extern char **environ;
 
@@ -79,25 +85,25 @@ void warn_of_ignored(const config::Loaded &loaded)
 		spdlog::warn("recovery mode: {}", *loaded.settings.storage.recovery_mode);
 }
 
-/* Tells supervisors that start-up has finished. */
+/* Tells supervisors that start-up has finished. The working directory may well be read-only. */
 void write_init_file()
 {
 	const char *path = getenv("QDRANT_INIT_FILE_PATH");
 	const std::string file = path ? path : ".qdrant-initialized";
-	if (!std::ofstream(file, std::ios::trunc))
+	if (!std::ofstream(file, std::ios::trunc) && path)
 		spdlog::warn("cannot write {}", file);
 }
 
-/* While it lives a signal ends the process at once, as a start may take minutes of
- * recovery. The kernel tells PostgreSQL. */
-class StartThatMayEnd {
+/* While it lives, a signal ends the process at once with the status that `last_step` returns.
+ * The kernel tells PostgreSQL. */
+class EndOnSignal {
 public:
-	explicit StartThatMayEnd(const sigset_t &signals)
-		: thread_([signals](const std::stop_token &stop) {
+	EndOnSignal(const sigset_t &signals, const std::function<int()> &last_step)
+		: thread_([signals, last_step](const std::stop_token &stop) {
 			  const timespec tick{0, 50'000'000};
 			  while (!stop.stop_requested())
 				  if (sigtimedwait(&signals, nullptr, &tick) > 0)
-					  _exit(0);
+					  _exit(last_step());
 		  })
 	{
 	}
@@ -136,7 +142,8 @@ int await_signal(const sigset_t &signals)
 
 void serve(const config::Settings &settings, const sigset_t &signals)
 {
-	std::optional<StartThatMayEnd> start(signals);
+	/* A start may take minutes of recovery. */
+	std::optional<EndOnSignal> start(std::in_place, signals, [] { return 0; });
 	Node node(settings);
 	start.reset();
 	write_init_file();
@@ -147,12 +154,35 @@ void serve(const config::Settings &settings, const sigset_t &signals)
 	spdlog::info("stopped");
 }
 
+void upgrade_postgres(const config::Settings &settings, const std::string &old_bin_dir, const sigset_t &signals)
+{
+	if (!settings.postgres.url.empty())
+		throw config::ConfigError("--upgrade-postgres is for the embedded server, but postgres.url names another");
+	const std::string &storage = settings.storage.storage_path;
+	const auto server = embedded_server_options(settings, postgres::storage_user(storage, settings.postgres.user));
+	const postgres::UpgradeWorkspace workspace(server.directory);
+	if (!std::filesystem::exists(workspace.base()))
+		throw config::ConfigError("there is no database in " + workspace.base() +
+								  "; use the server's --config-path, variables and working directory");
+	const postgres::StorageLock lock(storage);
+	const EndOnSignal interruption(signals, [&] {
+		std::cerr << "vecextd: the upgrade was interrupted; run it again" << std::endl;
+		workspace.end_marked_processes();
+		return 1;
+	});
+	postgres::upgrade_server(server, old_bin_dir);
+}
+
 int run(int argc, char **argv)
 {
 	std::optional<int> exit_status;
 	const config::Flags flags = config::parse_flags(argc, argv, exit_status);
 	if (exit_status)
 		return *exit_status;
+	if (flags.health_check) {
+		check_health(config::load(flags, environ).settings);
+		return 0;
+	}
 
 	bound_memory();
 	name_sessions();
@@ -167,7 +197,10 @@ int run(int argc, char **argv)
 	logging::explain_termination();
 	warn_of_ignored(loaded);
 	refuse_unsupported(flags);
-	serve(loaded.settings, signals);
+	if (flags.upgrade_postgres)
+		upgrade_postgres(loaded.settings, flags.old_bin_dir, signals);
+	else
+		serve(loaded.settings, signals);
 	return 0;
 }
 

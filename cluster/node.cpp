@@ -37,8 +37,11 @@
 #include "postgres/disk_guard.h"
 #include "postgres/extension_update.h"
 #include "postgres/statement_span.h"
+#include "postgres/storage_owner.h"
+#include "postgres/upgrade/workspace.h"
 #include "replication/replication.h"
 #include "snapshot/snapshots.h"
+#include "snapshot/takeover.h"
 #include "telemetry/process.h"
 #include "telemetry/traces.h"
 
@@ -293,7 +296,7 @@ void end_as_refused(const consensus::JoinRefused &refusal)
 	std::_Exit(consensus::JoinRefused::kExitStatus);
 }
 
-consensus::Options consensus_options(const Settings &settings, model::PeerId self)
+consensus::Options consensus_options(const Settings &settings, model::PeerId self, const std::string &user)
 {
 	const config::ClusterSettings &cluster = settings.cluster;
 	return {.directory = consensus_directory(settings),
@@ -301,7 +304,7 @@ consensus::Options consensus_options(const Settings &settings, model::PeerId sel
 			.uri = cluster.uri,
 			.bootstrap = cluster.bootstrap,
 			.p2p_port = cluster.p2p_port,
-			.user = settings.postgres.user,
+			.user = user,
 			.etcd_bin = cluster.etcd_bin,
 			.version = std::string(config::kVersion),
 			.is_listener = cluster.is_listener || settings.storage.recovery_mode, /* both get new shards last */
@@ -314,9 +317,24 @@ consensus::Options consensus_options(const Settings &settings, model::PeerId sel
 
 } /* namespace */
 
+postgres::EmbeddedServer::Options embedded_server_options(const Settings &settings, const std::string &user)
+{
+	const config::PostgresSettings &postgres = settings.postgres;
+	postgres::EmbeddedServer::Options options;
+	options.directory = settings.storage.storage_path + "/postgres";
+	options.bin_dir = postgres.bin_dir;
+	options.user = user;
+	options.settings = {postgres.shared_buffers_mb, postgres.maintenance_work_mem_mb, telemetry::memory_limit_bytes(),
+						pool_size(settings), postgres.settings};
+	options.tcp = {postgres.listen_host, postgres.listen_port, postgres.password};
+	if (!postgres.listen_host.empty() && settings.service.enable_tls)
+		options.tcp.tls = tls_files(settings);
+	return options;
+}
+
 Node::Node(const Settings &settings)
-	: settings_(settings), lock_(settings.storage.storage_path), disk_(guard_disk(settings)),
-	  peer_id_(own_peer_id(settings)),
+	: settings_(settings), user_(postgres::storage_user(settings.storage.storage_path, settings.postgres.user)),
+	  lock_(settings.storage.storage_path), disk_(guard_disk(settings)), peer_id_(own_peer_id(settings)),
 	  traces_(std::make_unique<telemetry::Traces>(
 		  settings.tracing, std::chrono::duration<double>(settings.service.slow_query_secs), std::to_string(peer_id_))),
 	  requests_(std::make_shared<telemetry::RequestStatistics>())
@@ -346,8 +364,11 @@ void Node::start_as_peer()
 {
 	if (!settings_.startup_snapshots.is_empty())
 		throw snapshot::recovery_in_cluster();
+	if (!consensus::EtcdStore::has_data(consensus_directory(settings_)) &&
+		snapshot::must_import_before_founding(settings_))
+		import_as_single_node();
 	network_ = std::make_shared<peer::Network>(network_options(settings_, peer_id_));
-	store_ = std::make_unique<consensus::EtcdStore>(consensus_options(settings_, peer_id_), *network_);
+	store_ = std::make_unique<consensus::EtcdStore>(consensus_options(settings_, peer_id_, user_), *network_);
 	replication_ = std::make_shared<replication::Replication>(*store_, *network_, replication_options(settings_));
 	network_->start();
 	if (settings_.cluster.reinit || !consensus::EtcdStore::has_data(consensus_directory(settings_)))
@@ -360,6 +381,17 @@ void Node::start_as_peer()
 	});
 	opening.get();
 	cluster_ = std::make_shared<dispatch::Cluster>(*toc_, *store_, *network_, *replication_);
+}
+
+/* PostgreSQL keeps running. The new cluster gets the collections as it gets those of any former single node. */
+void Node::import_as_single_node()
+{
+	open_collections(start_postgres());
+	start_snapshots();
+	snapshots_.reset();
+	precedence_.reset();
+	toc_.reset();
+	pool_.reset();
 }
 
 void Node::start_snapshots()
@@ -471,12 +503,10 @@ std::string Node::start_postgres()
 	const config::PostgresSettings &postgres = settings_.postgres;
 	if (!postgres.url.empty())
 		return postgres.url;
-	postgres::EmbeddedServer::Options options;
-	options.directory = settings_.storage.storage_path + "/postgres";
-	options.bin_dir = postgres.bin_dir;
-	options.user = postgres.user;
-	options.settings = {postgres.shared_buffers_mb, postgres.maintenance_work_mem_mb, telemetry::memory_limit_bytes(),
-						pool_size(settings_), postgres.settings};
+	if (postgres_)
+		return postgres_->conninfo();
+	postgres::EmbeddedServer::Options options = embedded_server_options(settings_, user_);
+	postgres::UpgradeWorkspace(options.directory).settle();
 	postgres_ = std::make_unique<postgres::EmbeddedServer>(std::move(options));
 	const std::string conninfo = postgres_->start();
 	disk_->watch(*postgres_, conninfo);

@@ -37,6 +37,9 @@ namespace telemetry {
 class Traces;
 }
 
+/* `user` is from postgres::storage_user(). */
+postgres::EmbeddedServer::Options embedded_server_options(const config::Settings &settings, const std::string &user);
+
 class Node {
 public:
 	/* Returns when requests are served. Throws std::exception saying what is in the
@@ -53,6 +56,7 @@ public:
 private:
 	void start_alone();
 	void start_as_peer();
+	void import_as_single_node();
 	void start_snapshots();
 	void start_apis();
 	std::string start_postgres();
@@ -64,6 +68,7 @@ private:
 	api::http::Handler rest_handler(std::shared_ptr<const api::rest::Router> router) const;
 
 	const config::Settings &settings_;
+	const std::string user_; /* of PostgreSQL and etcd */
 	postgres::StorageLock lock_;
 	const std::unique_ptr<postgres::DiskGuard> disk_; /* with our own server only; outlives all that writes */
 	const model::PeerId peer_id_;

@@ -57,6 +57,12 @@ Flags parse_flags(int argc, char **argv, std::optional<int> &exit_status)
 				   "Restore all collections and aliases of a full snapshot")
 		->check([](const std::string &text) { return std::string(text.empty() ? "the path is empty" : ""); });
 	app.add_flag("-f,--force-snapshot", flags.snapshots.force, "Let these snapshots replace existing collections");
+	app.add_flag("--health-check", flags.health_check, "Exit with 0 if the server with this configuration is ready");
+	app.add_flag("--upgrade-postgres", flags.upgrade_postgres,
+				 "Move the embedded database to a newer PostgreSQL, and exit")
+		->excludes("--health-check", "--reinit", "--snapshot", "--storage-snapshot");
+	app.add_option("--old-bin-dir", flags.old_bin_dir, "Programs of the PostgreSQL that made the data")
+		->needs("--upgrade-postgres");
 	app.add_flag("--stacktrace", ignored, "Show the stacks of a running server");
 	try {
 		app.parse(argc, argv);

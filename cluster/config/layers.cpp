@@ -3,9 +3,11 @@
  */
 #include "config/layers.h"
 
+#include <unistd.h>
 #include <yaml-cpp/yaml.h>
 
 #include <algorithm>
+#include <cerrno>
 #include <filesystem>
 #include <fstream>
 #include <sstream>
@@ -46,10 +48,21 @@ std::string read_file(const std::string &path)
 {
 	std::ifstream file(path, std::ios::binary);
 	if (!file || std::filesystem::is_directory(path))
-		throw ConfigError(path + ": the file cannot be read");
+		throw ConfigError(path + ": the file cannot be read" +
+						  (!file && errno == EACCES ? " by user id " + std::to_string(geteuid()) : ""));
 	std::ostringstream text;
 	text << file.rdbuf();
 	return text.str();
+}
+
+/* A dangling link or a closed folder may hide an API key. A closed working directory, as after sudo -u, is
+ * not meant to hold any configuration. */
+bool may_exist(const std::filesystem::path &path)
+{
+	std::error_code error;
+	if (std::filesystem::exists(std::filesystem::symlink_status(path, error)))
+		return true;
+	return error == std::errc::permission_denied && (path.is_absolute() || std::filesystem::exists("./.", error));
 }
 
 void refuse_typo(const std::string &path, const std::optional<Typo> &typo)
@@ -113,8 +126,7 @@ void Layers::add_file(const std::string &path)
 bool Layers::add_file_if_present(const std::string &stem)
 {
 	for (const char *extension : {".yaml", ".yml", ".json"}) {
-		std::error_code ignored;
-		if (std::filesystem::exists(stem + extension, ignored)) {
+		if (may_exist(stem + extension)) {
 			add_file(stem + extension);
 			return true;
 		}

@@ -5,7 +5,10 @@
 
 #include <algorithm>
 #include <array>
+#include <cerrno>
 #include <cstdlib>
+#include <cstring>
+#include <fstream>
 #include <string_view>
 
 #include "config/cluster.h"
@@ -220,6 +223,45 @@ void read_postgres(const Reader &reader, Layers &layers, PostgresSettings &out)
 		out.settings[name] = value->text;
 }
 
+std::string read_password_file(const std::string &path)
+{
+	std::ifstream file(path, std::ios::binary);
+	std::array<char, 1024> bytes{};
+	if (!file || file.read(bytes.data(), bytes.size()).bad())
+		throw ConfigError("postgres.password_file: " + path + " cannot be read: " + strerror(errno));
+	std::string password(bytes.data(), file.gcount());
+	password.erase(password.find_last_not_of("\r\n") + 1);
+	if (!file.eof() || password.empty() || password.find_first_of(std::string_view("\n\0", 2)) != password.npos)
+		throw ConfigError("postgres.password_file: " + path + " must hold one line of text, shorter than 1024 bytes");
+	return password;
+}
+
+void read_sql_port(const Reader &reader, Loaded &loaded)
+{
+	PostgresSettings &out = loaded.settings.postgres;
+	std::optional<std::string> host, password, file;
+	std::optional<uint16_t> port;
+	reader.read("postgres.listen_host", host);
+	reader.read("postgres.listen_port", port, 1, UINT16_MAX);
+	reader.read("postgres.password", password);
+	reader.read("postgres.password_file", file);
+	if (!host) {
+		if (port || password || file || out.settings.contains("listen_addresses"))
+			loaded.warnings.emplace_back(
+				"SQL has no TCP port and no password, because postgres.listen_host is not set");
+		return;
+	}
+	if (!out.url.empty())
+		throw ConfigError("postgres.listen_host is for the embedded server, but postgres.url names another");
+	if (password && file)
+		throw ConfigError("set only one of postgres.password and postgres.password_file");
+	out.listen_host = *host;
+	out.listen_port = port.value_or(out.listen_port);
+	out.password = file ? read_password_file(*file) : password.value_or("");
+	if (out.password.empty())
+		throw ConfigError("postgres.listen_host " + *host + " needs postgres.password or postgres.password_file");
+}
+
 /* Amazon's usual variables fill in what the settings leave out. */
 void read_s3(const Reader &reader, const char *const *environment, S3Settings &out)
 {
@@ -259,6 +301,8 @@ void read_snapshots(const Reader &reader, const char *const *environment, Settin
 	std::optional<bool> enabled;
 	reader.read("service.enable_snapshot_url_recovery", enabled);
 	out.enable_url_recovery = enabled.value_or(true);
+	constexpr std::string_view kUses[] = {"import", "ignore"};
+	out.imports_qdrant_files = reader.word_place("storage.qdrant_files", kUses).value_or(0) == 0;
 }
 
 void read_tracing(const Reader &reader, const char *const *environment, Loaded &loaded)
@@ -327,7 +371,8 @@ void warn_of_ignored(const Layers &layers, std::vector<std::string> &warnings)
 void add_files(Layers &layers, const Flags &flags, const std::string &mode, std::vector<std::string> &warnings)
 {
 	layers.add_file_if_present("config/config");
-	if (!layers.add_file_if_present("config/" + mode))
+	/* One is the default, and Qdrant's image sets the other. */
+	if (!layers.add_file_if_present("config/" + mode) && mode != "development" && mode != "production")
 		warnings.push_back("no configuration file config/" + mode);
 	layers.add_file_if_present("config/local");
 	layers.add_file_if_present("/etc/qdrant/config");
@@ -354,6 +399,7 @@ Loaded load(const Flags &flags, const char *const *environment)
 	loaded.settings.files = layers.files();
 	loaded.settings.startup_snapshots = flags.snapshots;
 	read_tracing(Reader(layers), environment, loaded);
+	read_sql_port(Reader(layers), loaded);
 	read_cluster(layers, flags, environment, loaded);
 	refuse_lost_api_key(layers, loaded.settings.service);
 	warn_of_ignored(layers, loaded.warnings);

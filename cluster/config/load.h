@@ -23,8 +23,8 @@ class ConfigError : public std::runtime_error {
 
 /* What the command line said; features of later versions are flags already. */
 struct Flags {
-	std::string config_path, postgres_url, uri, bootstrap;
-	bool reinit = false;
+	std::string config_path, postgres_url, uri, bootstrap, old_bin_dir;
+	bool reinit = false, health_check = false, upgrade_postgres = false;
 	StartupSnapshots snapshots;
 	std::vector<std::string> unsupported; /* the names of those given */
 };

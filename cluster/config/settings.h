@@ -60,6 +60,7 @@ struct SnapshotSettings {
 	std::string storage = "local"; /* or "s3"; another word fails each use, not the start */
 	S3Settings s3;
 	bool enable_url_recovery = true;
+	bool imports_qdrant_files = true; /* those in the storage folder */
 };
 
 /* What the command line asks to restore before the ports open. */
@@ -108,6 +109,10 @@ struct PostgresSettings {
 	uint64_t maintenance_work_mem_mb = 0; /* 0: by the memory */
 	std::chrono::milliseconds wait_for_server{5000}; /* of a request while the server restarts */
 	std::map<std::string, std::string> settings;     /* further ones of the embedded server */
+
+	std::string listen_host; /* "": the embedded server has no TCP port */
+	uint16_t listen_port = 5432;
+	std::string password; /* secret; never empty with a listen_host */
 };
 
 struct ClusterSettings {

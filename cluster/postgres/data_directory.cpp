@@ -20,6 +20,7 @@
 #include <vector>
 
 #include "base/files/small_file.h"
+#include "base/process/named_user.h"
 #include "postgres/disk_reserve.h"
 
 namespace vecext::postgres {
@@ -28,27 +29,14 @@ namespace {
 
 namespace fs = std::filesystem;
 
-constexpr char kSettingsFile[] = "vecext.conf";
 constexpr char kUnfinished[] = ".new-";
 constexpr size_t kLongestSocketPath = 107;
-constexpr char kSocketName[] = "/.s.PGSQL.5432";
 /* A server that was told to stop at once kills what is left of it after 5 s. */
 constexpr std::chrono::seconds kFormerServerTime{30};
 
 [[noreturn]] void fail(const std::string &text)
 {
 	throw std::runtime_error("embedded PostgreSQL: " + text);
-}
-
-std::string quoted_setting(const std::string &value)
-{
-	std::string out = "'";
-	for (const char c : value) {
-		if (c == '\'' || c == '\\')
-			out += c;
-		out += c;
-	}
-	return out + "'";
 }
 
 std::string first_word(const std::string &path)
@@ -137,12 +125,12 @@ std::map<std::string, std::string> all_settings(const ServerSettings &settings, 
 /* Each time, since pg_upgrade takes no settings over. */
 void include_settings(const std::string &path)
 {
-	const std::string include = std::string("include_if_exists = '") + kSettingsFile + "'";
+	const std::string include = settings_include();
 	std::ifstream file(path);
 	for (std::string line; std::getline(file, line);)
-		if (line == include)
+		if (line + "\n" == include)
 			return;
-	if (!(std::ofstream(path, std::ios::app) << '\n' << include << '\n').flush())
+	if (!(std::ofstream(path, std::ios::app) << '\n' << include).flush())
 		fail(path + " cannot be written");
 }
 
@@ -177,6 +165,22 @@ std::vector<pid_t> server_processes(const std::string &data)
 
 } /* namespace */
 
+std::string settings_include()
+{
+	return "include_if_exists = " + quote_option(kSettingsFile) + "\n";
+}
+
+std::string quote_option(const std::string &value)
+{
+	std::string out = "'";
+	for (const char c : value) {
+		if (c == '\'' || c == '\\')
+			out += '\\';
+		out += c;
+	}
+	return out + "'";
+}
+
 /* Searches walk packed copies, and the kernel caches all pages anyway. So a new server needs few buffers.
  * They cannot grow before the next start, and then leave room to pin the indexes that exist. */
 uint64_t shared_buffer_megabytes(const ServerSettings &settings)
@@ -194,19 +198,19 @@ std::string DataDirectory::version_in(const std::string &directory)
 }
 
 DataDirectory::DataDirectory(const std::string &directory, const Installation &installation,
-							 const std::optional<process::User> &user)
-	: user_(user)
+							 const std::optional<process::User> &user, uint16_t port, const DataFormat &format)
+	: socket_name_("/.s.PGSQL." + std::to_string(port)), user_(user)
 {
 	std::error_code error;
-	const std::string base = fs::weakly_canonical(fs::absolute(directory), error).string();
-	data_ = base + "/data";
-	socket_ = base + "/socket";
-	make_private(base);
+	base_ = fs::weakly_canonical(fs::absolute(directory), error).string();
+	data_ = base_ + "/data";
+	socket_ = base_ + "/socket";
+	make_private(base_);
 	if (!fs::exists(data_ + "/PG_VERSION", error))
-		make(installation, base);
+		make(installation, format);
 	check_version(installation);
 	mend_mode();
-	if (socket_.size() + strlen(kSocketName) > kLongestSocketPath)
+	if (socket_.size() + socket_name_.size() > kLongestSocketPath)
 		socket_ = "/tmp/vecext-" + std::to_string(user_ ? user_->uid : getuid()) + "-" +
 				  std::to_string(std::hash<std::string>()(data_));
 	make_private(socket_);
@@ -217,18 +221,22 @@ DataDirectory::~DataDirectory()
 	rmdir(socket_.c_str());
 }
 
-void DataDirectory::make(const Installation &installation, const std::string &directory) const
+void DataDirectory::make(const Installation &installation, const DataFormat &format) const
 {
-	remove_unfinished(directory);
+	remove_unfinished(base_);
 	/* A name of our own: an initdb of a killed process may still be tidying up. */
 	const std::string fresh = data_ + kUnfinished + std::to_string(getpid());
 	std::error_code error;
-	const uint64_t segment = wal_segment_megabytes(DiskSpace::at(directory).total);
-	const process::Outcome outcome = process::run(
-		{{installation.bin_dir + "/initdb", "--pgdata=" + fresh, "--username=postgres", "--auth=trust",
-		  "--encoding=UTF8", "--locale=C.UTF-8", "--data-checksums", "--wal-segsize=" + std::to_string(segment)},
-		 directory,
-		 user_});
+	const uint64_t segment =
+		format.wal_segment_mb ? format.wal_segment_mb : wal_segment_megabytes(DiskSpace::at(base_).total);
+	std::vector<std::string> command({installation.bin_dir + "/initdb", "--pgdata=" + fresh, "--username=postgres",
+									  "--auth=trust", "--encoding=UTF8", "--locale=C.UTF-8",
+									  "--wal-segsize=" + std::to_string(segment)});
+	if (format.has_checksums)
+		command.emplace_back("--data-checksums");
+	else if (is_newer(installation, "17"))
+		command.emplace_back("--no-data-checksums");
+	const process::Outcome outcome = process::run_with_user_name({command, base_, user_});
 	if (outcome.status != 0)
 		fail("initdb ended with " + process::describe_status(outcome.status) + ":\n" + outcome.output);
 	fs::rename(fresh, data_, error);
@@ -241,7 +249,10 @@ void DataDirectory::check_version(const Installation &installation) const
 	const std::string version = first_word(data_ + "/PG_VERSION");
 	if (version != installation.version)
 		fail(data_ + " was made by PostgreSQL " + version + ", but " + installation.bin_dir + " has PostgreSQL " +
-			 installation.version + "; set postgres.bin_dir, or upgrade with pg_upgrade");
+			 installation.version + "; install PostgreSQL " + version + " or name it in postgres.bin_dir" +
+			 (is_newer(installation, version)
+				  ? ". With both versions installed, `vecextd --upgrade-postgres` moves the data to the newer one"
+				  : ""));
 }
 
 /* PostgreSQL accepts only 0700 and 0750. Kubernetes makes a volume writable for its fsGroup. */
@@ -278,14 +289,19 @@ void DataDirectory::write_settings(const ServerSettings &settings) const
 	std::string text = "# Written by vecextd at each start. Use postgres.settings of its configuration,\n"
 					   "# or ALTER SYSTEM, which goes before this file.\n";
 	for (const auto &[name, value] : all_settings(settings, DiskSpace::at(data_)))
-		text.append(name).append(" = ").append(quoted_setting(value)).append("\n");
+		text.append(name).append(" = ").append(quote_option(value)).append("\n");
+	write_owned(path, text, 0644);
+	include_settings(data_ + "/postgresql.conf");
+}
+
+void DataDirectory::write_owned(const std::string &path, const std::string &text, mode_t mode) const
+{
 	try {
-		files::replace_file(path, text);
+		files::replace_file(path, text, mode);
 	} catch (const std::system_error &error) {
 		fail(path + " cannot be written: " + error.code().message());
 	}
 	own(path);
-	include_settings(data_ + "/postgresql.conf");
 }
 
 /* A postmaster that dies takes its backends with it as soon as they wait for
@@ -302,7 +318,7 @@ void DataDirectory::end_orphans() const
 
 void DataDirectory::remove_stale_locks() const
 {
-	const std::string of_data = data_ + "/postmaster.pid", of_socket = socket_ + kSocketName + ".lock";
+	const std::string of_data = data_ + "/postmaster.pid", of_socket = socket_ + socket_name_ + ".lock";
 	if (!fs::exists(of_data) && !fs::exists(of_socket))
 		return;
 	/* Without CAP_SYS_PTRACE, even root cannot see where another user's process runs. */

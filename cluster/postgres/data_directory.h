@@ -22,6 +22,21 @@
 
 namespace vecext::postgres {
 
+inline constexpr uint16_t kDefaultPort = 5432;
+inline constexpr char kSettingsFile[] = "vecext.conf";
+
+/* The line of postgresql.conf that reads that file, with its newline. */
+std::string settings_include();
+
+/* A value in a configuration file or a connection string. */
+std::string quote_option(const std::string &value);
+
+/* What initdb fixes. */
+struct DataFormat {
+	uint64_t wal_segment_mb = 0; /* 0: by the size of the disk */
+	bool has_checksums = true;
+};
+
 struct ServerSettings {
 	uint64_t shared_buffers_mb = 0, maintenance_work_mem_mb = 0; /* 0: by memory_bytes */
 	uint64_t memory_bytes = 0;                                   /* that we may use in all */
@@ -40,7 +55,7 @@ public:
 
 	/* Makes what is missing, initdb included. Throws std::runtime_error. */
 	DataDirectory(const std::string &directory, const Installation &installation,
-				  const std::optional<process::User> &user);
+				  const std::optional<process::User> &user, uint16_t port, const DataFormat &format = {});
 
 	/* Removes the directory of the socket, unless a server still has one in it. */
 	~DataDirectory();
@@ -49,6 +64,9 @@ public:
 	DataDirectory &operator=(const DataDirectory &) = delete;
 
 	void write_settings(const ServerSettings &settings) const;
+
+	/* Replaces a file by one that belongs to the server's user. */
+	void write_owned(const std::string &path, const std::string &text, mode_t mode = 0600) const;
 
 	/* Until the server of an earlier sidecar, which is on its way down, has gone.
 	 * Throws std::runtime_error when it stays. */
@@ -61,17 +79,19 @@ public:
 	/* Tells processes of a server whose postmaster is gone to end at once. */
 	void end_orphans() const;
 
+	const std::optional<process::User> &user() const { return user_; }
+	const std::string &base() const { return base_; } /* DIRECTORY, absolute */
 	const std::string &data() const { return data_; }
 	const std::string &socket() const { return socket_; }
 
 private:
-	void make(const Installation &installation, const std::string &directory) const;
+	void make(const Installation &installation, const DataFormat &format) const;
 	void check_version(const Installation &installation) const;
 	void mend_mode() const;
 	void make_private(const std::string &directory) const;
 	void own(const std::string &path) const;
 
-	std::string data_, socket_;
+	std::string base_, data_, socket_, socket_name_;
 	std::optional<process::User> user_;
 };
 

@@ -71,17 +71,6 @@ spdlog::level::level_enum log_line(std::string_view line, spdlog::level::level_e
 	return level;
 }
 
-std::string quoted_value(const std::string &value)
-{
-	std::string out = "'";
-	for (const char c : value) {
-		if (c == '\'' || c == '\\')
-			out += '\\';
-		out += c;
-	}
-	return out + "'";
-}
-
 } /* namespace */
 
 /* One run of the server, seen from the watching thread. */
@@ -105,23 +94,44 @@ std::string EmbeddedServer::start()
 {
 	installation_ = find_installation(options_.bin_dir, DataDirectory::version_in(options_.directory));
 	user_ = process::unprivileged_user(options_.user, "PostgreSQL");
-	files_ = std::make_unique<DataDirectory>(options_.directory, *installation_, user_);
+	files_ = std::make_unique<DataDirectory>(options_.directory, installation_, user_, options_.tcp.port);
 	files_->await_former_server();
 	make_disk_room();
 	options_.settings.max_wal_mb = WalFiles(files_->data()).fitting_megabytes();
 	options_.settings.table_bytes = WalFiles(files_->data()).table_bytes();
 	files_->write_settings(options_.settings);
-	conninfo_ = "host=" + quoted_value(files_->socket()) + " port=5432 user=postgres dbname=postgres";
+	tcp_ = std::make_unique<TcpAccess>(options_.tcp, *files_);
+	conninfo_ =
+		fmt::format("host={} port={} user=postgres dbname=postgres", quote_option(files_->socket()), options_.tcp.port);
 
 	watcher_ = std::thread([this] { watch(); });
 	std::unique_lock lock(mutex_);
 	changed_.wait(lock, [this] { return state_ != State::kStarting; });
-	if (state_ == State::kReady)
-		return conninfo_;
-	const std::string log = last_log_;
+	const bool has_started = state_ == State::kReady;
 	lock.unlock();
+	if (!has_started)
+		fail_to_start();
+	if (tcp_->admit(conninfo_))
+		reload();
+	return conninfo_;
+}
+
+void EmbeddedServer::fail_to_start()
+{
 	stop();
-	throw std::runtime_error("embedded PostgreSQL does not start:\n" + log);
+	std::string text = "embedded PostgreSQL does not start:\n" + last_log_;
+	if (text.find("access file \"vecext\"") != text.npos || text.find("/vecext.so\"") != text.npos)
+		text += fmt::format(
+			"PostgreSQL {} needs vecext's library to read the data, also for `vecextd --upgrade-postgres`. {}",
+			installation_.version, how_to_install_vecext(installation_));
+	throw std::runtime_error(text);
+}
+
+void EmbeddedServer::reload()
+{
+	const std::lock_guard lock(mutex_);
+	if (state_ == State::kReady && pid_ > 0)
+		kill(pid_, SIGHUP);
 }
 
 void EmbeddedServer::stop()
@@ -208,12 +218,11 @@ bool EmbeddedServer::run_once()
 			return false;
 		try {
 			files_->remove_stale_locks();
-			child =
-				process::spawn({{installation_->bin_dir + "/postgres", "-D", files_->data(), "-c",
-								 "listen_addresses=", "-c", "port=5432", "-c",
-								 "unix_socket_directories=" + files_->socket(), "-c", "unix_socket_permissions=0700"},
-								files_->data(),
-								user_});
+			std::vector<std::string> command = tcp_->arguments();
+			command.insert(command.begin(),
+						   {installation_.bin_dir + "/postgres", "-D", files_->data(), "-c",
+							"unix_socket_directories=" + files_->socket(), "-c", "unix_socket_permissions=0700"});
+			child = process::spawn({command, files_->data(), user_});
 		} catch (const std::exception &error) {
 			last_log_ = error.what();
 			spdlog::error("PostgreSQL: {}", error.what());
@@ -230,7 +239,8 @@ bool EmbeddedServer::run_once()
 
 void EmbeddedServer::await_end(Watch &watch)
 {
-	logging::Chore reading("reading PostgreSQL's log"), ending("ending what is left of PostgreSQL");
+	logging::Chore reading("reading PostgreSQL's log"), ending("ending what is left of PostgreSQL"),
+		renewing("renewing PostgreSQL's certificate");
 	while (!watch.exited || watch.output >= 0) {
 		pollfd waiting{watch.output, POLLIN, 0};
 		poll(&waiting, watch.output >= 0 ? 1 : 0, watch.ready ? kRunningPollMs : kStartingPollMs);
@@ -238,6 +248,11 @@ void EmbeddedServer::await_end(Watch &watch)
 			reading.attempt([&] { read_log(watch); });
 		if (watch.exited)
 			ending.attempt([this] { files_->end_orphans(); });
+		else if (watch.ready)
+			renewing.attempt([this] {
+				if (tcp_->renew_certificate())
+					reload();
+			});
 		if (!watch.ready && !watch.exited && is_ready(watch.pid)) {
 			watch.ready = true;
 			set_state(State::kReady);

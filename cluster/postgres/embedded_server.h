@@ -2,7 +2,8 @@
  * embedded_server.h: a PostgreSQL of our own below the storage path: made, started,
  * watched, restarted after a crash, stopped with us.
  *
- * It listens on a Unix socket only. Killed together with us it stops at once, by
+ * It listens on a Unix socket, and on TCP only as tcp_access.h says.
+ * Killed together with us it stops at once, by
  * PR_SET_PDEATHSIG, and recovers from its WAL at the next start. That signal follows
  * the thread that forked: one thread here does it all and lives from start() to
  * stop().
@@ -19,6 +20,7 @@
 #include <thread>
 
 #include "postgres/data_directory.h"
+#include "postgres/tcp_access.h"
 
 namespace vecext::postgres {
 
@@ -31,6 +33,7 @@ public:
 		std::string bin_dir;   /* "": looked for */
 		std::string user;      /* when we are root; "": postgres, else nobody */
 		ServerSettings settings;
+		TcpAccess::Options tcp;
 		std::function<void(State)> on_state = [](State) {}; /* from the watching thread */
 	};
 
@@ -50,6 +53,8 @@ public:
 
 	State state() const;
 
+	const std::string &conninfo() const { return conninfo_; } /* after start() */
+
 	/* After start(): a path for vecextd's own socket. Only the server's user can reach it. */
 	std::string api_socket() const { return files_->socket() + "/vecextd.sock"; }
 
@@ -62,6 +67,8 @@ public:
 private:
 	struct Watch;
 
+	[[noreturn]] void fail_to_start();
+	void reload();
 	void watch();
 	bool run_once();
 	void set_state(State state);
@@ -72,9 +79,10 @@ private:
 
 	Options options_;
 	std::string conninfo_;
-	std::optional<Installation> installation_;
+	Installation installation_;
 	std::optional<process::User> user_;
 	std::unique_ptr<DataDirectory> files_;
+	std::unique_ptr<TcpAccess> tcp_;
 
 	mutable std::mutex mutex_;
 	std::condition_variable changed_;

@@ -142,4 +142,46 @@ Installation find_installation(const std::string &bin_dir, const std::string &ve
 	return {directory, major_version(directory)};
 }
 
+Installation find_upgrade_target(const std::string &bin_dir, const std::string &version)
+{
+	std::vector<Installation> newer = bin_dir.empty() ? all_installations() : std::vector{find_installation(bin_dir)};
+	std::erase_if(newer, [&](const Installation &one) { return !is_newer(one, version); });
+	std::stable_sort(newer.begin(), newer.end(), [](const auto &a, const auto &b) { return is_newer(a, b.version); });
+	if (const auto found = std::find_if(newer.begin(), newer.end(), has_vecext); found != newer.end())
+		return *found;
+	if (!newer.empty())
+		throw std::runtime_error("PostgreSQL " + newer.front().version + " has no extension vecext. " +
+								 how_to_install_vecext(newer.front()));
+	Installation same = find_installation(bin_dir, version);
+	if (same.version != version)
+		throw std::runtime_error("the database has PostgreSQL " + version + ", and cannot move to the older version " +
+								 same.version + " in " + same.bin_dir);
+	return same;
+}
+
+Installation find_upgrade_source(const std::string &bin_dir, const std::string &version)
+{
+	if (!bin_dir.empty() && !has_server(bin_dir))
+		throw std::runtime_error("--old-bin-dir: there is no postgres and initdb in " + bin_dir);
+	for (const Installation &one : bin_dir.empty() ? all_installations() : std::vector{find_installation(bin_dir)})
+		if (one.version == version)
+			return one;
+	throw std::runtime_error(fmt::format("the upgrade needs PostgreSQL {0}, which made the data, but it is not {1}. "
+										 "Install postgresql-{0} and postgresql-{0}-vecext, or name the folder of its "
+										 "programs with --old-bin-dir",
+										 version, bin_dir.empty() ? "installed" : "in " + bin_dir));
+}
+
+bool is_newer(const Installation &installation, const std::string &version)
+{
+	return strtol(installation.version.c_str(), nullptr, 10) > strtol(version.c_str(), nullptr, 10);
+}
+
+std::string how_to_install_vecext(const Installation &installation)
+{
+	return fmt::format(
+		"Install the package postgresql-{}-vecext, or run `make install PG_CONFIG={}` in vecext's sources",
+		installation.version, process::shell_word(installation.bin_dir + "/pg_config"));
+}
+
 } /* namespace vecext::postgres */

@@ -22,6 +22,7 @@ struct ShardContents {
 	std::vector<qdrant::Segment> segments;
 	Folder wal;
 	std::optional<PayloadFields> fields{}; /* that its log's filters were read by; a shard's snapshot does not tell */
+	bool may_be_half_flushed = false;      /* Qdrant may have ended after it wrote only some segments */
 };
 
 using ShardsContents = std::map<model::ShardId, ShardContents>;

@@ -20,9 +20,9 @@ using Existing = collection::TableOfContent::Existing;
 
 namespace {
 
-CollectionContents contents_without_keys(const Context &context, const Entry &archive)
+CollectionContents contents_without_keys(const Context &context, const Folder &folder)
 {
-	CollectionContents contents = collection_contents(Folder::of_archive(archive), context.codec);
+	CollectionContents contents = collection_contents(folder, context.codec);
 	if (!contents.keys.empty())
 		throw model::wrong_input(fmt::format("The snapshot has shard keys, such as {}, and a single node cannot have "
 											 "any. Restore it on a peer of a cluster; one peer is enough",
@@ -105,11 +105,33 @@ void refuse_existing(const Context &context, const StorageContents &wanted)
 		refuse("Alias", alias.first);
 }
 
+/* open() gives the contents of one of storage.collections. */
+template <class Storage, class Open>
+void recover_all(const Context &context, const Storage &storage, Task &task, const Open &open)
+{
+	std::vector<NewCollection> collections;
+	collections.reserve(storage.collections.size());
+	for (const auto &one : storage.collections) {
+		try {
+			collections.emplace_back(context, open(one.second), one.first, Existing::kReplace);
+		} catch (const model::Error &error) {
+			throw with_context(error, "collection " + printable(one.first));
+		}
+	}
+	for (const NewCollection &collection : collections)
+		collection.recover(task);
+	collection::ChangeAliases change;
+	for (const auto &alias : storage.aliases)
+		change.actions.emplace_back(model::CreateAlias{alias.second, alias.first});
+	if (const std::optional<model::Error> error = context.toc->apply(change).error)
+		throw model::Error(*error);
+}
+
 } /* namespace */
 
 void recover_collection(const Context &context, const Entry &archive, const std::string &name, Task &task)
 {
-	CollectionContents contents = contents_without_keys(context, archive);
+	CollectionContents contents = contents_without_keys(context, Folder::of_archive(archive));
 	if (const std::shared_ptr<Collection> collection = context.toc->find(name))
 		recover_existing(context, contents, *collection, task);
 	else
@@ -139,23 +161,21 @@ void recover_at_start(const Context &context, const config::StartupSnapshots &wa
 			throw model::wrong_input("Two snapshots are given for collection " + one.name);
 	if (!wanted.force)
 		refuse_existing(context, contents);
-	std::vector<NewCollection> collections;
-	collections.reserve(contents.collections.size());
-	for (const auto &one : contents.collections) {
-		try {
-			collections.emplace_back(context, contents_without_keys(context, one.second), one.first,
-									 Existing::kReplace);
-		} catch (const model::Error &error) {
-			throw with_context(error, "collection " + printable(one.first));
-		}
-	}
-	for (const NewCollection &collection : collections)
-		collection.recover(task);
-	collection::ChangeAliases change;
-	for (const auto &alias : contents.aliases)
-		change.actions.emplace_back(model::CreateAlias{alias.second, alias.first});
-	if (const std::optional<model::Error> error = context.toc->apply(change).error)
-		throw model::Error(*error);
+	recover_all(context, contents, task,
+				[&](const Entry &archive) { return contents_without_keys(context, Folder::of_archive(archive)); });
+}
+
+void recover_qdrant_storage(const Context &context, const qdrant::Storage &storage, Task &task)
+{
+	recover_all(context, storage, task, [&](const Folder &folder) {
+		CollectionContents contents = contents_without_keys(context, folder);
+		if (contents.shards.size() != contents.shard_count())
+			throw model::wrong_input(
+				fmt::format("Only {} of {} shards are here", contents.shards.size(), contents.shard_count()));
+		for (auto &shard : contents.shards)
+			shard.second.may_be_half_flushed = true;
+		return contents;
+	});
 }
 
 } /* namespace vecext::snapshot */

@@ -7,6 +7,7 @@
 #pragma once
 
 #include "snapshot/context.h"
+#include "snapshot/qdrant/storage.h"
 #include "snapshot/tar_index.h"
 #include "snapshot/task.h"
 
@@ -22,5 +23,8 @@ void recover_shard(const Context &context, const Entry &archive, const std::stri
 /* What the command line asks for. It is checked as a whole before anything is restored. An existing
  * collection or alias is refused, or with `force` replaced together with its settings. */
 void recover_at_start(const Context &context, const config::StartupSnapshots &wanted, Task &task);
+
+/* Like that with `force`. Every collection must have all of its shards. */
+void recover_qdrant_storage(const Context &context, const qdrant::Storage &storage, Task &task);
 
 } /* namespace vecext::snapshot */

@@ -4,6 +4,9 @@
  * Together the segments have every point as of the newest one's version. But a segment that Qdrant was
  * optimizing is frozen at an earlier version, and still has the points that were deleted since. So the
  * operations in between are repeated, on the rows that are older than they are.
+ *
+ * In a storage folder, a segment may also lag because it was not flushed. There, repeated upserts add the
+ * points that are missing, and later operations bring those up to date.
  */
 #include "snapshot/replay.h"
 
@@ -44,14 +47,15 @@ shard::ShardSchema schema_of_log(const ShardContents &shard, shard::ShardSchema 
 class Replay {
 public:
 	Replay(const ShardContents &shard, const Codec &codec, const ReplayTarget &target)
-		: wal_(shard.wal), codec_(codec), target_(target), schema_(schema_of_log(shard, target.schema))
+		: wal_(shard.wal), codec_(codec), target_(target), schema_(schema_of_log(shard, target.schema)),
+		  may_lack_points_(shard.may_be_half_flushed)
 	{
 		std::set<uint64_t> versions;
 		for (const qdrant::Segment &segment : shard.segments)
 			if (segment.version)
 				versions.insert(*segment.version);
 		if (!versions.empty()) {
-			first_ = *versions.begin() + 1;
+			first_ = may_lack_points_ ? 0 : *versions.begin() + 1;
 			first_new_ = *versions.rbegin() + 1;
 		}
 	}
@@ -85,7 +89,18 @@ private:
 			return;
 		shard::UpdateTarget table{target_.pool, target_.table, schema_, number};
 		table.is_repeated = number < first_new_;
-		const shard::UpdateStatement statement = shard::update_statement(table, *operation);
+		execute(table, *operation);
+		auto *upsert = std::get_if<model::UpsertPoints>(&*operation);
+		if (may_lack_points_ && table.is_repeated && upsert && upsert->mode != model::UpdateMode::kUpdateOnly) {
+			upsert->mode = model::UpdateMode::kInsertOnly;
+			table.is_repeated = false;
+			execute(table, *operation);
+		}
+	}
+
+	void execute(const shard::UpdateTarget &table, const model::UpdateOperation &operation)
+	{
+		const shard::UpdateStatement statement = shard::update_statement(table, operation);
 		target_.connection.execute("WITH changed AS (" + statement.sql + ") SELECT", statement.parameters,
 								   model::kNoDeadline);
 	}
@@ -140,6 +155,7 @@ private:
 	const Codec &codec_;
 	const ReplayTarget &target_;
 	const shard::ShardSchema schema_;
+	const bool may_lack_points_;
 	uint64_t first_ = 0, first_new_ = 0;
 	bool knows_deletions_ = false;
 	std::map<std::string, uint64_t> deletions_; /* of vector names: the last operation of each */

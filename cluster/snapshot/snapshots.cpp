@@ -16,6 +16,7 @@
 #include "snapshot/peer_recovery.h"
 #include "snapshot/recovery.h"
 #include "snapshot/refusals.h"
+#include "snapshot/takeover.h"
 
 namespace vecext::snapshot {
 
@@ -273,6 +274,7 @@ void Snapshots::restore(const Entry &archive, const Scope &into, Priority priori
 
 void Snapshots::recover_at_start(const config::StartupSnapshots &wanted)
 {
+	take_over_qdrant_files(context_);
 	if (wanted.is_empty())
 		return;
 	const auto work = [&](Task &task) { snapshot::recover_at_start(context_, wanted, task); };

@@ -55,7 +55,7 @@ public:
 	std::shared_ptr<files::File> upload_file(const Scope &into, std::optional<uint64_t> length);
 	void recover(Recovery recovery, Wait wait);
 
-	/* On a single node. Returns when all is restored. */
+	/* Takes over Qdrant's files (takeover.h). Then restores `wanted`, which must be empty on a peer. */
 	void recover_at_start(const config::StartupSnapshots &wanted);
 
 	Activity activity() const;

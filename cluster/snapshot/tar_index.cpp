@@ -317,6 +317,11 @@ Folder::Folder(std::shared_ptr<const Files> files, std::string archive, std::str
 {
 }
 
+Folder Folder::of_files(const std::string &path, Files files)
+{
+	return {std::make_shared<const Files>(std::move(files)), path + "/", ""};
+}
+
 Folder Folder::of_archive(const Entry &archive)
 {
 	return {std::make_shared<const Files>(Scanner(archive).scan()), archive.path.empty() ? "" : archive.path + "/", ""};

@@ -28,6 +28,11 @@ struct Entry {
 
 class Folder {
 public:
+	using Files = std::map<std::string, files::BytesPtr>; /* "name/" and null for a folder */
+
+	/* Files that lie in no archive. The path is for errors. */
+	static Folder of_files(const std::string &path, Files files);
+
 	/* The top of an archive. The path of the outermost one is "". */
 	static Folder of_archive(const Entry &archive);
 
@@ -43,8 +48,6 @@ public:
 	std::vector<std::string> names() const;
 
 private:
-	using Files = std::map<std::string, files::BytesPtr>; /* "name/" and null for a folder */
-
 	Folder(std::shared_ptr<const Files> files, std::string archive, std::string prefix);
 
 	std::shared_ptr<const Files> files_;

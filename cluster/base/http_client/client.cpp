@@ -153,6 +153,11 @@ void set_request(CURL *handle, const Request &request)
 	curl_easy_setopt(handle, CURLOPT_URL, sendable(request.url).c_str());
 	curl_easy_setopt(handle, CURLOPT_CUSTOMREQUEST, request.method.c_str());
 	curl_easy_setopt(handle, CURLOPT_TIMEOUT, static_cast<long>(request.timeout.count()));
+	if (request.is_own_probe) {
+		curl_easy_setopt(handle, CURLOPT_PROXY, "");
+		curl_easy_setopt(handle, CURLOPT_SSL_VERIFYPEER, 0L);
+		curl_easy_setopt(handle, CURLOPT_SSL_VERIFYHOST, 0L);
+	}
 	if (request.body) {
 		curl_easy_setopt(handle, CURLOPT_UPLOAD, 1L);
 		curl_easy_setopt(handle, CURLOPT_INFILESIZE_LARGE, static_cast<curl_off_t>(request.body->size()));

@@ -38,6 +38,7 @@ struct Request {
 	std::optional<AwsSigner> signer{};
 	std::chrono::seconds timeout{0};         /* for all of it; 0 for none */
 	const std::atomic<bool> *stop = nullptr; /* ends the request within a second */
+	bool is_own_probe = false; /* to this node and without secrets: no proxy, and any certificate will do */
 };
 
 struct Response {

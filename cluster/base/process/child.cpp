@@ -12,8 +12,11 @@
 #include <sys/wait.h>
 #include <unistd.h>
 
+#include <algorithm>
 #include <array>
+#include <cctype>
 #include <cerrno>
+#include <charconv>
 #include <cstring>
 #include <stdexcept>
 #include <system_error>
@@ -127,6 +130,17 @@ void await_exec(const ChildSpec &spec, pid_t pid, int report)
 	throw std::runtime_error(explain(spec, failure));
 }
 
+std::optional<User> numbered_user(const std::string &ids)
+{
+	User user{ids, 0, 0, {}};
+	const char *end = ids.data() + ids.size();
+	const auto uid = std::from_chars(ids.data(), end, user.uid);
+	if (uid.ec != std::errc() || *uid.ptr != ':')
+		return std::nullopt;
+	const auto gid = std::from_chars(uid.ptr + 1, end, user.gid);
+	return gid.ec == std::errc() && gid.ptr == end ? std::optional(user) : std::nullopt;
+}
+
 /* Servers start side by side, so getpwnam() with its static result will not do. */
 std::optional<User> find_user(const std::string &name)
 {
@@ -134,7 +148,7 @@ std::optional<User> find_user(const std::string &name)
 	std::vector<char> texts(65536);
 	getpwnam_r(name.c_str(), &storage, texts.data(), texts.size(), &entry);
 	if (!entry)
-		return std::nullopt;
+		return numbered_user(name);
 	User user{name, entry->pw_uid, entry->pw_gid, std::vector<gid_t>(64)};
 	int count = static_cast<int>(user.groups.size());
 	if (getgrouplist(name.c_str(), entry->pw_gid, user.groups.data(), &count) < 0) {
@@ -156,6 +170,14 @@ std::vector<char *> pointers_to(const std::vector<std::string> &texts)
 }
 
 } /* namespace */
+
+std::optional<std::string> user_name(uid_t uid)
+{
+	passwd storage{}, *entry = nullptr;
+	std::vector<char> texts(65536);
+	getpwuid_r(uid, &storage, texts.data(), texts.size(), &entry);
+	return entry ? std::optional<std::string>(entry->pw_name) : std::nullopt;
+}
 
 std::optional<User> unprivileged_user(const std::string &wanted, const std::string &server)
 {
@@ -202,6 +224,17 @@ Outcome run(const ChildSpec &spec)
 	close(child.output);
 	waitpid(child.pid, &outcome.status, 0);
 	return outcome;
+}
+
+std::string shell_word(const std::string &text)
+{
+	const auto is_plain = [](unsigned char c) { return std::isalnum(c) || strchr("/._-", c); };
+	if (!text.empty() && std::all_of(text.begin(), text.end(), is_plain))
+		return text;
+	std::string word = "'";
+	for (const char c : text)
+		word += c == '\'' ? std::string("'\\''") : std::string(1, c);
+	return word + "'";
 }
 
 std::string describe_status(int status)

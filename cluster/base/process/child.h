@@ -23,8 +23,11 @@ struct User {
 	std::vector<gid_t> groups;
 };
 
-/* Whom a server runs as when we are root: `wanted`, or for "" postgres, else nobody. Unset when we
- * are not root. Throws std::runtime_error, naming `server`, for an unknown user. */
+/* Unset if the system does not know the id. */
+std::optional<std::string> user_name(uid_t uid);
+
+/* Whom a server runs as when we are root: `wanted` (a name or "UID:GID"), or for "" postgres, else nobody.
+ * Unset when we are not root. Throws std::runtime_error, naming `server`, for an unknown user. */
 std::optional<User> unprivileged_user(const std::string &wanted, const std::string &server);
 
 struct ChildSpec {
@@ -53,6 +56,9 @@ struct Outcome {
 
 /* Runs to the end. */
 Outcome run(const ChildSpec &spec);
+
+/* For a command that a message asks the reader to run. It has quotes only if it needs them. */
+std::string shell_word(const std::string &text);
 
 /* "exit status 1", "signal 9". */
 std::string describe_status(int status);

@@ -1,0 +1,155 @@
+# hosting.py: what a container asks of vecextd: any user id, a read-only root, a health check, and SQL over TCP.
+import os
+import re
+import shutil
+import subprocess
+from pathlib import Path
+
+import tap
+from commands import refusal, run
+from peers import Cluster, process_tree, wait_until
+from tap import same
+
+NAMELESS, OTHER = 1000680000, 1000690000
+PASSWORD = "it's a \\ pässword; $1"
+READ_ONLY_ROOT = 'mount --bind storage storage && mount -o remount,bind,ro / && exec "$@"'
+
+
+def as_user(uid):
+    return ["setpriv", f"--reuid={uid}", "--regid=0", "--clear-groups", "--pdeathsig=KILL", "env", "-u", "HOME"]
+
+
+def in_container(uid):
+    return ["unshare", "--pid", "--mount-proc", "--kill-child", "sh", "-c", READ_ONLY_ROOT, "sh", *as_user(uid)]
+
+
+def it_runs_as_a_nameless_process_1_on_a_read_only_root(peer):
+    peer.program = shutil.copy(peer.program, peer.directory)
+    peer.storage.mkdir()
+    peer.launcher = in_container(NAMELESS)
+    assert f"chown -R {NAMELESS}:0 {peer.storage}" in refusal(peer)
+    peer.storage.chmod(0o2775)
+    peer.start().put("/collections/kept", {"vectors": {"size": 2, "distance": "Dot"}})
+    same(re.findall(".*(?:config/|initialized).*", peer.log()), [])
+    peer.kill()
+
+
+def it_starts_after_fs_group_has_changed_all_modes(peer):
+    subprocess.run(["chmod", "-R", "g+rwXs", peer.storage], check=True)
+    peer.start().get("/collections/kept")
+    os.kill(process_tree(peer.process.pid)[1], 15)
+    same(peer.wait_exit(), 0)
+
+
+def root_uses_the_owner_and_another_user_gets_the_step(peer):
+    peer.launcher = []
+    same(Path(f"/proc/{peer.start().postgres_pid()}").stat().st_uid, NAMELESS)
+    peer.stop().launcher = as_user(OTHER)
+    text = refusal(peer)
+    assert f"Start vecextd as user id {NAMELESS}" in text, text
+    subprocess.run(["sh", "-c", re.search("chown -R .*", text)[0]], check=True)
+    peer.start().get("/collections/kept")
+    peer.stop()
+
+
+def unreadable_configuration_stops_the_start(peer):
+    file = peer.directory / "config/local.yaml"
+    file.parent.mkdir(mode=0o700)
+    assert f"cannot be read by user id {OTHER}" in refusal(peer)
+    file.parent.chmod(0o755)
+    for make in (lambda: file.touch(mode=0o600), lambda: file.symlink_to("absent"), file.mkdir):
+        file.unlink(missing_ok=True)
+        make()
+        assert "config/local.yaml: the file cannot be read" in refusal(peer)
+
+
+def over_tcp(node, password, options="", statement="SELECT 'admitted'"):
+    address = f"host={node.host} port={node.settings['postgres.listen_port']} user=postgres {options}"
+    command = [Path(os.environ["STAGE_BIN"], "psql"), "-XAtw", "-c", statement, address]
+    done = subprocess.run(command, env={"PGPASSWORD": password}, capture_output=True, text=True, check=False)
+    return (done.stdout + done.stderr).strip()
+
+
+def wrong_sql_settings_are_refused(node):
+    node.settings |= {"postgres.listen_host": node.host, "postgres.listen_port": node.cluster.free_port()}
+    for settings, wanted in (
+        ({}, "needs postgres.password"),
+        ({"postgres.password": ""}, "needs postgres.password"),
+        ({"postgres.password_file": "absent"}, "absent cannot be read"),
+        ({"postgres.password_file": "."}, "Is a directory"),
+        ({"postgres.password_file": "/dev/null"}, "must hold one line"),
+        ({"postgres.password_file": "/dev/zero"}, "must hold one line"),
+        ({"postgres.password_file": "a", "postgres.password": "b"}, "only one of"),
+        ({"postgres.listen_port": 65536}, "65536"),
+        ({"postgres.url": f"host={node.directory}"}, "for the embedded server"),
+    ):
+        assert wanted in refusal(node, settings=settings), settings
+
+
+def sql_needs_the_password_and_shows_it_nowhere(node):
+    node.settings |= {"postgres.password": PASSWORD, "postgres.settings.log_statement": "all", "log_level": "TRACE"}
+    node.settings["postgres.settings.password_encryption"] = "md5"
+    node.start().put("/collections/c", {"vectors": {"size": 2, "distance": "Dot"}})
+    same(over_tcp(node, PASSWORD, statement="SELECT name FROM qdrant_cluster.collections"), "c")
+    assert "no password supplied" in over_tcp(node, "")
+    assert "authentication failed" in over_tcp(node, "wrong")
+    commands = [Path(f"/proc/{pid}/cmdline").read_text() for pid in (node.process.pid, node.postgres_pid())]
+    for text in (node.log(), str(node.get("/telemetry?details_level=10")), *commands):
+        assert "pässword" not in text and "SCRAM-SHA-256$" not in text
+
+
+def the_health_check_follows_the_settings(node):
+    same(run(node, "--health-check")[0], 0)
+    assert str(node.http_port) in refusal(node.stop(), "--health-check")
+    node.settings |= node.cluster.authority("first").settings | {"tls.cert_ttl": 1, "service.api_key": "key"}
+    node.settings |= {"service.enable_tls": True, "service.verify_https_client_certificate": True}
+    (node.directory / "secret").write_text("second\r\n")
+    node.settings |= {"postgres.password": None, "postgres.password_file": "secret"}
+    node.launcher = ["env", "no_proxy=", "NO_PROXY=", f"https_proxy=http://{node.host}:{node.cluster.free_port()}"]
+    same(run(node.start(), "--health-check")[0], 0)
+    refusal(node, "--health-check", settings={"service.enable_tls": False})
+
+
+def sql_follows_a_new_password_and_the_certificates(node):
+    folder = node.settings["tls.cert"].parent
+    verified = f"sslmode=verify-full sslrootcert={folder}/cacert.pem"
+    identified = f"{verified} sslcert={folder}/cert.pem sslkey={folder}/key.pem"
+    same(over_tcp(node, "second", identified), "admitted")
+    assert "authentication failed" in over_tcp(node, PASSWORD, identified)
+    assert "no encryption" in over_tcp(node, "second", "sslmode=disable")
+    assert "client certificate" in over_tcp(node, "second", verified)
+    shutil.copytree(node.cluster.authority("renewed").settings["tls.cert"].parent, folder, dirs_exist_ok=True)
+    wait_until(lambda: over_tcp(node, "second", identified) == "admitted", "the renewed certificate")
+
+
+def the_port_and_the_password_go_with_the_setting(node):
+    node.settings["postgres.listen_host"] = None
+    assert "Connection refused" in over_tcp(node.restart(), "second")
+    same(node.psql("SELECT count(rolpassword) FROM pg_authid"), "0")
+    same(list(node.storage.glob("postgres/tcp_*")), [])
+
+
+AS_OTHER_USERS = (
+    it_runs_as_a_nameless_process_1_on_a_read_only_root,
+    it_starts_after_fs_group_has_changed_all_modes,
+    root_uses_the_owner_and_another_user_gets_the_step,
+    unreadable_configuration_stops_the_start,
+)
+FROM_OUTSIDE = (
+    wrong_sql_settings_are_refused,
+    sql_needs_the_password_and_shows_it_nowhere,
+    the_health_check_follows_the_settings,
+    sql_follows_a_new_password_and_the_certificates,
+    the_port_and_the_password_go_with_the_setting,
+)
+
+with Cluster() as cluster:
+    scenes = {cluster.single(): FROM_OUTSIDE}
+    if subprocess.run(["unshare", "-pf", "--mount-proc", "true"], capture_output=True, check=False).returncode == 0:
+        scenes[cluster.peer()] = AS_OTHER_USERS
+    else:
+        tap.skip("other user ids", "it needs root and namespaces")
+    for subject, cases in scenes.items():
+        for case in cases:
+            cluster.case(case.__name__.replace("_", " "), case, subject)
+tap.finish()
