@@ -54,7 +54,12 @@ std::string findings_in(const std::string &folder)
 					break;
 				}
 	}
-	return findings.substr(0, kMostFindingBytes);
+	findings.resize(std::min(findings.size(), kMostFindingBytes));
+	/* 15.20 writes this option of columns, and 18.6 does not know it yet. */
+	if (findings.find("unrecognized parameter \"pg_attver\"") != std::string::npos)
+		findings +=
+			"The old PostgreSQL has a fix that the new one lacks. Update the new one to its latest minor release.";
+	return findings;
 }
 
 bool is_plain_subfolder(const std::string &folder, const std::string &parent)
@@ -80,7 +85,7 @@ public:
 		workspace_.mark_children();
 		try {
 			const CarryOver carried = read_old_server();
-			copy_files(carried);
+			make_new_files(carried);
 			try_new_server(carried);
 		} catch (const std::exception &error) {
 			workspace_.settle();
@@ -137,7 +142,7 @@ private:
 		return CarryOver(server.start());
 	}
 
-	void copy_files(const CarryOver &carried) const
+	void make_new_files(const CarryOver &carried) const
 	{
 		spdlog::info("step 2 of 4: creating a database with PostgreSQL {} in {}", to_.version, to_.bin_dir);
 		const DataDirectory target(workspace_.path(), to_, process::unprivileged_user(server_.user, "PostgreSQL"),
@@ -146,15 +151,20 @@ private:
 		ServerSettings settings = server_.settings;
 		settings.max_wal_mb = WalFiles(target.data()).fitting_megabytes();
 		target.write_settings(settings);
+		run_pg_upgrade(target);
+	}
 
+	void run_pg_upgrade(const DataDirectory &target) const
+	{
 		spdlog::info("step 3 of 4: copying {} MB with pg_upgrade", WalFiles(workspace_.data()).table_bytes() >> 20);
 		const std::string port = std::to_string(kDefaultPort);
-		/* The new server's first log files have names that the archive already holds. */
+		/* Background workers must not touch half-moved indexes. The new server's first log files have names that
+		 * the archive already holds. */
 		const process::Outcome outcome = process::run_with_user_name(
 			{{to_.bin_dir + "/pg_upgrade", "--username=postgres", "--old-bindir=" + from_.bin_dir,
 			  "--new-bindir=" + to_.bin_dir, "--old-datadir=" + workspace_.data(), "--new-datadir=" + target.data(),
 			  "--socketdir=" + target.socket(), "--old-port=" + port, "--new-port=" + port,
-			  "--new-options=-c archive_mode=off"},
+			  "--old-options=-c max_worker_processes=0", "--new-options=-c max_worker_processes=0 -c archive_mode=off"},
 			 workspace_.path(),
 			 target.user(),
 			 SIGKILL});

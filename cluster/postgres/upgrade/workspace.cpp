@@ -4,6 +4,7 @@
 #include "postgres/upgrade/workspace.h"
 
 #include <spdlog/spdlog.h>
+#include <sys/stat.h>
 #include <unistd.h>
 
 #include <csignal>
@@ -12,6 +13,7 @@
 #include <fstream>
 #include <thread>
 
+#include "base/files/descriptor.h"
 #include "base/files/small_file.h"
 
 namespace vecext::postgres {
@@ -30,6 +32,14 @@ bool has_record(const fs::path &path, char separator, const std::string &wanted)
 		if (record == wanted)
 			return true;
 	return false;
+}
+
+/* A path alone may also be that of another container's storage. */
+std::string mark_of(const std::string &folder)
+{
+	struct stat found {};
+	files::checked(stat(folder.c_str(), &found), "examine", folder);
+	return fmt::format("{}:{}", found.st_dev, found.st_ino);
 }
 
 /* Returns one of them, or 0. After SIGQUIT, a postmaster ends its children and waits for them. */
@@ -73,7 +83,7 @@ UpgradeWorkspace::UpgradeWorkspace(const std::string &directory) : base_(fs::wea
 
 void UpgradeWorkspace::mark_children() const
 {
-	setenv(kMarkVariable, base_.c_str(), 1);
+	setenv(kMarkVariable, mark_of(base_).c_str(), 1);
 }
 
 void UpgradeWorkspace::end_marked_processes() const
@@ -81,7 +91,7 @@ void UpgradeWorkspace::end_marked_processes() const
 	const auto give_up = std::chrono::steady_clock::now() + kMarkedProcessTime;
 	/* One look can miss a process that is just starting a program. */
 	for (int quiet_looks = 0; quiet_looks < 2; std::this_thread::sleep_for(std::chrono::milliseconds(50))) {
-		const pid_t left = signal_marked(kMarkVariable + ("=" + base_));
+		const pid_t left = signal_marked(kMarkVariable + ("=" + mark_of(base_)));
 		quiet_looks = left == 0 ? quiet_looks + 1 : 0;
 		if (left != 0 && std::chrono::steady_clock::now() > give_up)
 			throw std::runtime_error(fmt::format("process {} of an upgrade in {} does not end", left, base_));

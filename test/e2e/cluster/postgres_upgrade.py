@@ -7,6 +7,7 @@ import shutil
 import signal
 import subprocess
 import sys
+import time
 from pathlib import Path
 
 import tap
@@ -18,6 +19,7 @@ OLD_BIN, NEW_BIN, BARE_BIN = os.environ["STAGE_BIN"], *sys.argv[1:]
 OLD = re.search(r"\d+", subprocess.check_output([f"{OLD_BIN}/pg_config", "--version"], text=True))[0]
 UPGRADE, NEWER = ("--upgrade-postgres", "--old-bin-dir", OLD_BIN), {"postgres.bin_dir": NEW_BIN}
 RESTORED = "failed over or was restored|is an older copy"
+LACKS_COLUMN_VERSIONS = b"pg_attver" not in Path(NEW_BIN, "postgres").read_bytes()
 
 TABLE = """
 CREATE TABLE t WITH (autovacuum_enabled = off) AS SELECT id, ARRAY[id, id % 7]::vector(2) AS d,
@@ -51,6 +53,13 @@ def upsert(node, ids):
     node.put("/collections/c/points?wait=true", {"points": points})
 
 
+def suit_new_version(node):
+    """conda-forge can be a minor release behind Debian, and 18.6 refuses this option of 15.20."""
+    if LACKS_COLUMN_VERSIONS:
+        node.psql("UPDATE pg_attribute SET attoptions = NULL WHERE attoptions::text ~ 'pg_attver'")
+    return node
+
+
 def fill(node, **settings):
     rows = {"size": 2, "distance": "Dot", "multivector_config": {"comparator": "max_sim"}}
     shape = {"vectors": {"dense": {"size": 2, "distance": "Dot"}, "rows": rows}, "sparse_vectors": {"sparse": {}}}
@@ -58,6 +67,7 @@ def fill(node, **settings):
     node.put("/collections/c/index?wait=true", {"field_name": "text", "field_schema": "text"})
     upsert(node, range(1, 300))
     node.psql(TABLE)
+    suit_new_version(node)
 
 
 def observe(node):
@@ -94,9 +104,10 @@ def run_tool(node, program, *arguments):
 
 def interrupt(node, is_due, number=signal.SIGKILL):
     twin = launch(node, *UPGRADE, settings=NEWER)
-    wait_until(lambda: is_due(twin.log()) or not twin.is_running, "the moment to interrupt")
+    while twin.is_running and not is_due(twin.log()):
+        time.sleep(0.005)  # wait_until could miss a short step
     twin.process.send_signal(number)
-    assert twin.wait_exit() in (0, -signal.SIGKILL) or "interrupted" in twin.log(), twin.log()
+    assert twin.wait_exit() == -signal.SIGKILL or "interrupted" in twin.log(), twin.log()
 
 
 def while_pg_upgrade_serves(node, folder):
@@ -162,7 +173,10 @@ def a_failure_tells_its_reason_and_leaves_nothing(node):
     node.psql("CREATE TABLE awkward (f regproc)")
     assert "public.awkward.f" in refusal(node.stop(), *UPGRADE, settings=NEWER)
     same([path.name for path in (node.storage / "postgres").iterdir()], ["data"])
-    node.start().psql("DROP TABLE awkward")
+    node.start().psql("DROP TABLE awkward; CREATE TABLE recent (n int)")
+    if LACKS_COLUMN_VERSIONS and node.psql("SELECT 1 FROM pg_attribute WHERE attoptions::text ~ 'pg_attver'"):
+        assert "latest minor release" in refusal(node.stop(), *UPGRADE, settings=NEWER)
+        suit_new_version(node.start())
 
 
 def writes_between_interrupted_attempts_are_kept(node):
@@ -194,12 +208,12 @@ def a_peer_counts_as_restored_only_if_it_was(cluster):
     move_to_timeline(second, 2)
     assert re.search(RESTORED, second.start().log())
     wait_until(lambda: second.psql("SELECT DISTINCT state FROM qdrant_cluster.replicas") == "Active", "the repair")
-    second.stop().clear_log()
+    suit_new_version(second).stop().clear_log()
     upgrade(second)
     second.start()
     wait_until(lambda: observe(second) == before, "the same answers")
     same(re.findall(RESTORED, second.log()), [])
-    move_to_timeline(first, 2)
+    move_to_timeline(suit_new_version(first), 2)
     upgrade(first)
     assert re.search(RESTORED, first.start().log())
     wait_until(lambda: first.psql("SELECT DISTINCT state FROM qdrant_cluster.replicas") == "Active", "the repair")
@@ -207,13 +221,17 @@ def a_peer_counts_as_restored_only_if_it_was(cluster):
 
 
 def a_nameless_user_upgrades_to_the_version_on_its_path(cluster):
-    node = cluster.single(name="with a space")
+    node = cluster.single()
+    spaced = node.directory / "with a space"
+    node.storage.symlink_to(spaced)
+    node.settings["storage.storage_path"] = spaced
     os.chown(node.directory, 54321, 0)
     node.program = shutil.copy(node.program, node.directory)
     variables = [f"PATH={OLD_BIN}:{NEW_BIN}:{os.defpath}", f"PGHOST={node.directory}", "PGSERVICE=absent"]
     node.launcher = ["setpriv", "--reuid=54321", "--clear-groups", "env", "-u", "HOME", variables[0]]
     node.settings["postgres.bin_dir"] = None
-    node.start().stop().launcher += variables
+    node.start()
+    suit_new_version(node).stop().launcher += variables
     status, output = run(node, "--upgrade-postgres")
     same((status, Path(node.storage, "postgres/data/PG_VERSION").read_text()), (0, "18\n"), output)
 
