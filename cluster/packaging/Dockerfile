@@ -1,32 +1,31 @@
-# Dockerfile: vecextd with a PostgreSQL that has vecext. Build it from the repository's
-# top: docker build -f cluster/packaging/Dockerfile -t vecextd .
-# The first stage makes the Debian packages, the second installs them.
+# Dockerfile: vecextd with its PostgreSQL, in the place of qdrant/qdrant (docs/containers.md).
+# Build it from the repository's top: docker build -f cluster/packaging/Dockerfile -t vecextd .
 
-FROM debian:12-slim AS build
+# bookworm has PostgreSQL 15, and trixie has 17.
+ARG DEBIAN=bookworm
+
+FROM debian:$DEBIAN-slim AS build
 WORKDIR /source
-COPY .ci/deps.sh .ci/packages-build.txt .ci/packages-deb.txt .ci/
+COPY .ci .ci
 RUN .ci/deps.sh packages-build.txt packages-deb.txt && rm -rf /var/lib/apt/lists/*
 COPY . .
 RUN make deb
 
-FROM debian:12-slim
-COPY --from=build /source/build/deb/*.deb /packages/
-# Without a server of its own: vecextd makes one below its storage. etcd comes last, so that
-# its user does not take the id that vecextd's files have in existing volumes.
-RUN apt-get update \
-	&& apt-get install -y --no-install-recommends postgresql-common \
-	&& echo 'create_main_cluster = false' >>/etc/postgresql-common/createcluster.conf \
-	&& rm -f /packages/*-alias_*.deb \
-	&& apt-get install -y --no-install-recommends /packages/*.deb \
-	&& apt-get install -y --no-install-recommends etcd-server \
-	&& rm -rf /var/lib/apt/lists/* /packages \
-	&& install -d -o vecextd -g vecextd -m 750 /var/lib/vecextd/storage
-USER vecextd
-WORKDIR /var/lib/vecextd
-ENV QDRANT__SERVICE__HOST=0.0.0.0
+FROM scratch AS packages
+COPY --from=build /source/build/deb/*.deb /
+
+FROM debian:$DEBIAN-slim
+COPY --from=packages / /packages/
+COPY cluster/packaging/image/install.sh /packages/
+RUN /packages/install.sh && rm -rf /packages
+COPY cluster/packaging/image/vecextd-entrypoint cluster/packaging/image/vecextd-health /usr/local/bin/
+# Root, as in Qdrant's image, because Docker gives a new bind mount to root.
+ARG USER_ID=0
+USER $USER_ID:$USER_ID
+WORKDIR /qdrant
+# Only for containers without /qdrant/storage. Compose passes an anonymous volume on while the image declares it.
 VOLUME /var/lib/vecextd/storage
 EXPOSE 6333 6334 6335
 STOPSIGNAL SIGTERM
-HEALTHCHECK --interval=10s --timeout=5s --start-period=60s \
-	CMD ["python3", "-c", "import urllib.request; urllib.request.urlopen('http://127.0.0.1:6333/readyz', timeout=4)"]
-ENTRYPOINT ["/usr/bin/vecextd", "--config-path", "/etc/vecextd/config.yaml"]
+HEALTHCHECK --interval=10s --timeout=10s --start-period=60s CMD ["vecextd-health"]
+ENTRYPOINT ["vecextd-entrypoint"]

@@ -2,6 +2,8 @@
 # build.sh: `make deb`. Makes Debian packages of what `make all cluster` built, for
 # the major version of PostgreSQL that pg_config names, below build/deb.
 #
+# usage: build.sh [extension]     with that word, it leaves out vecextd
+#
 # debhelper wants a folder debian/ at the top of a source tree; it gets one that is
 # made here from cluster/packaging/debian: @PG@ stands for the major version, @SERVER@ for
 # the whole one, and debian/changelog follows from vecext.control and the last commit.
@@ -12,6 +14,13 @@ tree=$repo/build/deb/tree
 server=$(${PG_CONFIG:-pg_config} --version | sed -E 's/^PostgreSQL ([0-9.]+).*/\1/')
 pg=${server%%.*}
 version=$(sed -n "s/^default_version = '\(.*\)'/\1/p" "$repo/vecext.control")
+# Such as debian12. The packages of each system need their own names, and a newer system's must win.
+system=$(. /etc/os-release && echo "$ID${VERSION_ID:-}" | tr -cd 'a-z0-9.')
+case ${1:-} in
+'') ;;
+extension) export DEB_BUILD_PROFILES=pkg.vecext.extension ;;
+*) echo "build.sh: expected no argument or \"extension\", not \"$1\"" >&2 && exit 2 ;;
+esac
 
 rm -rf "$repo/build/deb"
 mkdir -p "$tree/debian"
@@ -25,7 +34,7 @@ cp "$repo"/cluster/packaging/{prometheus/vecextd.rules.yml,grafana/vecextd.json}
 # The manual keeps its folders, so that the links between its pages work.
 (cd "$repo" && cp --parents README.md docs/*.{md,png} docs/*/*.{md,svg} docs/examples/*.{py,txt} "$tree/")
 cat >"$tree/debian/changelog" <<END
-vecext ($version-1) unstable; urgency=medium
+vecext ($version-1.$system) unstable; urgency=medium
 
   * See /usr/share/doc/postgresql-$pg-vecext/changelog.gz.
 

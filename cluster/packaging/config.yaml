@@ -1,4 +1,4 @@
-# vecextd's configuration. All keys: vecextd(8) and docs/sidecar.md. Variables
+# vecextd's configuration. All keys: vecextd(8) and docs/reference/configuration.md. Variables
 # such as QDRANT__SERVICE__API_KEY, in /etc/default/vecextd, go before this file.
 
 log_level: INFO

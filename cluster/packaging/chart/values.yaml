@@ -10,6 +10,9 @@ bootstrapPeer: 0
 # The numbers of the pods that get --reinit at each start. A change restarts no pod.
 reinitPeers: []
 
+# Lets each pod move its volume to the image's version of PostgreSQL before it starts.
+upgradePostgres: false
+
 image:
   # The release workflow puts the published image here.
   repository: vecextd
@@ -20,6 +23,9 @@ image:
 
 # The name of a Secret with the key "api-key". Without one, every client has full access.
 apiKeySecret: ""
+
+# The name of a Secret with the key "password". With one, the service offers SQL on port 5432.
+sqlPasswordSecret: ""
 
 # The name of a Secret with tls.crt, tls.key and ca.crt, for TLS between peers. The
 # certificate must serve as client and server for *.RELEASE-peers.NAMESPACE.svc.
@@ -46,6 +52,13 @@ resources:
   requests:
     cpu: "1"
     memory: 2Gi
+
+# Changes to the pods' security context, which meets the policy "restricted". Its ids are runAsUser: 101,
+# runAsGroup: 104 and fsGroup: 2000. An empty text removes a field, for platforms that assign the ids.
+podSecurityContext: {}
+
+# With true, every path in config must lie in the volume.
+readOnlyRootFilesystem: false
 
 podAnnotations: {}
 nodeSelector: {}

@@ -9,6 +9,9 @@ spec:
     matchLabels: {{- include "vecext.labels" . | nindent 6 }}
   ingress:
     - ports: [{port: 6333}, {port: 6334}]
+    {{- if .Values.sqlPasswordSecret }}
+    - ports: [{port: 5432}]
+    {{- end }}
     - ports: [{port: 6335}]
       from:
         - podSelector:

@@ -10,6 +10,9 @@ spec:
   ports:
     - {name: http, port: 6333, targetPort: http}
     - {name: grpc, port: 6334, targetPort: grpc}
+    {{- if .Values.sqlPasswordSecret }}
+    - {name: sql, port: 5432, targetPort: sql}
+    {{- end }}
 ---
 # Gives each peer a stable name. Peers must find each other before they are ready.
 apiVersion: v1

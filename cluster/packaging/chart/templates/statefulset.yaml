@@ -24,11 +24,7 @@ spec:
       automountServiceAccountToken: false
       enableServiceLinks: false
       terminationGracePeriodSeconds: 120
-      securityContext:
-        fsGroup: 2000
-        # Otherwise each mount makes the data group-writable, which PostgreSQL refuses.
-        fsGroupChangePolicy: OnRootMismatch
-        seccompProfile: {type: RuntimeDefault}
+      securityContext: {{ include "vecext.podSecurityContext" . }}
       imagePullSecrets: {{ toJson .Values.image.pullSecrets }}
       nodeSelector: {{ toJson .Values.nodeSelector }}
       tolerations: {{ toJson .Values.tolerations }}
@@ -44,10 +40,14 @@ spec:
         - name: vecextd
           image: "{{ .Values.image.repository }}:{{ .Values.image.tag | default .Chart.AppVersion }}"
           imagePullPolicy: {{ .Values.image.pullPolicy }}
+          workingDir: /var/lib/vecextd
           command:
             - sh
             - -c
             - |
+              {{- if .Values.upgradePostgres }}
+              /usr/bin/vecextd --config-path /etc/vecextd/config.yaml --upgrade-postgres || exit
+              {{- end }}
               if [ -e "/etc/vecextd/reinit-$POD_NAME" ]; then set -- --reinit; fi
               exec /usr/bin/vecextd --config-path /etc/vecextd/config.yaml "$@"
           env:
@@ -72,6 +72,12 @@ spec:
               valueFrom:
                 secretKeyRef: {name: {{ quote . }}, key: api-key}
             {{- end }}
+            {{- with .Values.sqlPasswordSecret }}
+            - {name: VECEXT__POSTGRES__LISTEN_HOST, value: 0.0.0.0}
+            - name: VECEXT__POSTGRES__PASSWORD
+              valueFrom:
+                secretKeyRef: {name: {{ quote . }}, key: password}
+            {{- end }}
             {{- if .Values.peerTlsSecret }}
             - {name: QDRANT__CLUSTER__P2P__ENABLE_TLS, value: "true"}
             - {name: QDRANT__TLS__CERT, value: /etc/vecextd-tls/tls.crt}
@@ -85,6 +91,9 @@ spec:
             - {name: http, containerPort: 6333}
             - {name: grpc, containerPort: 6334}
             - {name: p2p, containerPort: 6335}
+            {{- if .Values.sqlPasswordSecret }}
+            - {name: sql, containerPort: 5432}
+            {{- end }}
           # Crash recovery runs before the port opens. It gets an hour.
           startupProbe:
             httpGet: {path: /livez, port: http, scheme: {{ $probe }}}
@@ -106,6 +115,7 @@ spec:
           securityContext:
             allowPrivilegeEscalation: false
             capabilities: {drop: [ALL]}
+            readOnlyRootFilesystem: {{ .Values.readOnlyRootFilesystem | default false }}
           volumeMounts:
             - {name: storage, mountPath: /var/lib/vecextd/storage}
             - {name: config, mountPath: /etc/vecextd, readOnly: true}
