@@ -1,4 +1,4 @@
-# release.yml: a tag vVERSION publishes the Debian packages, the image and the Helm chart.
+# release.yml: a tag vVERSION publishes the Debian packages, the images, the Helm chart and the archive for PGXN.
 # Cosign signs them with this workflow's identity, so there is no key or secret to set up.
 name: Release
 
@@ -7,78 +7,110 @@ on:
     tags: ["v[0-9]*"]
 
 permissions:
-  contents: write
-  packages: write
-  id-token: write
+  contents: read
 
 defaults:
   run:
     shell: bash
 
+env:
+  REGISTRY: ${{ vars.REGISTRY }} # optional: the host of GitHub's container registry
+
 jobs:
-  release:
+  names:
     runs-on: ubuntu-24.04
+    outputs:
+      version: ${{ steps.names.outputs.version }}
+      images: ${{ steps.names.outputs.images }}
+    steps:
+      - uses: actions/checkout@v4
+        with:
+          persist-credentials: false
+      - name: Check the version
+        id: names
+        run: |
+          test/lint/check_versions
+          version=${GITHUB_REF_NAME#v}
+          grep -qxF "default_version = '$version'" vecext.control ||
+            { echo "::error::vecext.control does not have version $version"; exit 1; }
+          echo "version=$version" >>"$GITHUB_OUTPUT"
+          echo "images=${REGISTRY:+$REGISTRY/}${GITHUB_REPOSITORY,,}" >>"$GITHUB_OUTPUT"
+
+  build:
+    needs: names
+    strategy:
+      matrix:
+        product: [vecextd, pg15, pg16, pg17, pg18]
+        debian: [bookworm, trixie]
+        arch: [amd64, arm64]
+    runs-on: ${{ matrix.arch == 'arm64' && 'ubuntu-24.04-arm' || 'ubuntu-24.04' }}
     timeout-minutes: 90
     env:
-      REGISTRY: ${{ vars.REGISTRY }} # optional: the host of GitHub's container registry
+      VERSION: ${{ needs.names.outputs.version }}
+      IMAGES: ${{ needs.names.outputs.images }}
+    steps:
+      - uses: actions/checkout@v4
+        with:
+          persist-credentials: false
+      - name: Build the packages and the images, and try them
+        run: cluster/packaging/release/build.sh ${{ matrix.product }} ${{ matrix.debian }} ${{ matrix.arch }}
+      - uses: actions/upload-artifact@v4
+        with:
+          name: ${{ matrix.product }}-${{ matrix.debian }}-${{ matrix.arch }}
+          path: build/release
+          compression-level: 0
+          retention-days: 3
+
+  publish:
+    needs: [names, build]
+    runs-on: ubuntu-24.04
+    timeout-minutes: 90
+    permissions:
+      contents: write
+      packages: write
+      id-token: write
+    env:
+      VERSION: ${{ needs.names.outputs.version }}
+      IMAGES: ${{ needs.names.outputs.images }}
     steps:
       - uses: actions/checkout@v4
         with:
           persist-credentials: false
       - uses: sigstore/cosign-installer@v3
       - uses: azure/setup-helm@v4
+      - uses: actions/download-artifact@v4
+        with:
+          path: build/parts
 
-      - name: Check the version
+      # Where two jobs made one package, that of vecextd wins. It needs no newer PostgreSQL than Debian has.
+      - name: Collect the files
         run: |
-          test/lint/check_versions
-          version=${GITHUB_REF_NAME#v}
-          grep -qxF "default_version = '$version'" vecext.control ||
-            { echo "::error::vecext.control does not have version $version"; exit 1; }
-          {
-            echo "VERSION=$version"
-            echo "IMAGE=${REGISTRY:+$REGISTRY/}${GITHUB_REPOSITORY,,}/vecextd"
-            echo "CHARTS=$REGISTRY/${GITHUB_REPOSITORY,,}/charts"
-          } >>"$GITHUB_ENV"
-
-      - name: Build the packages and the image
-        run: |
-          docker build -f cluster/packaging/Dockerfile --target build -t packages .
-          docker build -f cluster/packaging/Dockerfile -t "$IMAGE:$VERSION" \
-            --label "org.opencontainers.image.source=$GITHUB_SERVER_URL/$GITHUB_REPOSITORY" .
-          mkdir -p build/release
-          docker run --rm -w /source/build/deb packages sh -c 'tar -c ./*.deb' | tar -x -C build/release
-          docker save "$IMAGE:$VERSION" | gzip >"build/release/vecextd-image-$VERSION.tgz"
-
-      - name: Try the image
-        run: |
-          docker run -d --name trial -p 127.0.0.1:6333:6333 "$IMAGE:$VERSION"
-          trap 'docker logs trial; docker rm -fv trial' EXIT
-          curl -fsS --retry 60 --retry-delay 1 --retry-all-errors http://127.0.0.1:6333/readyz
-          curl -fsS -X PUT http://127.0.0.1:6333/collections/trial --json '{"vectors": {"size": 2, "distance": "Dot"}}'
+          mkdir build/release
+          for part in build/parts/pg* build/parts/vecextd-*; do mv "$part"/* build/release; done
+          git archive --prefix "vecext-$VERSION/" --output "build/release/vecext-$VERSION.zip" HEAD
 
       - name: Build the chart
         run: |
-          sed -i "s|^  repository: .*|  repository: $IMAGE|" cluster/packaging/chart/values.yaml
+          sed -i "s|^  repository: .*|  repository: $IMAGES/vecextd|" cluster/packaging/chart/values.yaml
           helm lint --strict cluster/packaging/chart
           helm package cluster/packaging/chart --destination build/release
 
       - name: Sign the files
         working-directory: build/release
         run: |
-          sha256sum -- *.deb *.tgz >SHA256SUMS
+          sha256sum -- *.deb *.tgz *.zip >SHA256SUMS
           cosign sign-blob --yes --bundle SHA256SUMS.bundle SHA256SUMS
 
-      - name: Push and sign the image and the chart
+      - name: Push and sign the images and the chart
         if: env.REGISTRY != ''
         env:
           TOKEN: ${{ github.token }}
         run: |
           docker login "$REGISTRY" -u "$GITHUB_ACTOR" --password-stdin <<<"$TOKEN"
           helm registry login "$REGISTRY" -u "$GITHUB_ACTOR" --password-stdin <<<"$TOKEN"
-          docker push "$IMAGE:$VERSION"
-          cosign sign --yes "$(docker inspect --format '{{index .RepoDigests 0}}' "$IMAGE:$VERSION")"
-          helm push "build/release/vecext-$VERSION.tgz" "oci://$CHARTS" 2>&1 | tee build/push.log
-          cosign sign --yes "$CHARTS/vecext@$(sed -n 's/^Digest: //p' build/push.log)"
+          cluster/packaging/release/push.sh
+          helm push "build/release/vecext-$VERSION.tgz" "oci://$IMAGES/charts" 2>&1 | tee build/push.log
+          cosign sign --yes "$IMAGES/charts/vecext@$(sed -n 's/^Digest: //p' build/push.log)"
 
       - name: Publish the release
         env:

@@ -54,7 +54,7 @@ resources:
     memory: 2Gi
 
 # Changes to the pods' security context, which meets the policy "restricted". Its ids are runAsUser: 101,
-# runAsGroup: 104 and fsGroup: 2000. An empty text removes a field, for platforms that assign the ids.
+# runAsGroup: 103 and fsGroup: 2000. An empty text removes a field, for platforms that assign the ids.
 podSecurityContext: {}
 
 # With true, every path in config must lie in the volume.

@@ -7,8 +7,8 @@ export DEBIAN_FRONTEND=noninteractive
 add() { apt-get install -y --no-install-recommends "$@"; }
 
 # Existing volumes belong to these ids, and the chart names them.
-groupadd --system --gid 104 vecextd
-useradd --system --uid 101 --gid 104 --home-dir /var/lib/vecextd --shell /usr/sbin/nologin vecextd
+groupadd --system --gid 103 vecextd
+useradd --system --uid 101 --gid 103 --home-dir /var/lib/vecextd --shell /usr/sbin/nologin vecextd
 
 # A slim image would drop the licenses of the libraries inside our programs.
 echo 'path-include /usr/share/doc/*/copyright.*' >/etc/dpkg/dpkg.cfg.d/vecext

@@ -15,6 +15,7 @@ from peers import REPO
 
 PACKAGING = REPO / "cluster/packaging"
 CONFIG = "/etc/vecextd/config.yaml"
+SERVER = ("/usr/bin/vecextd", "--config-path", CONFIG)
 
 
 class Service(NamedTuple):
@@ -30,11 +31,6 @@ class Service(NamedTuple):
 
 def _output(*command, **variables):
     return subprocess.run(command, env=os.environ | variables, check=True, stdout=subprocess.PIPE, text=True).stdout
-
-
-def _image(instruction):
-    reader = REPO / "test/server/container_image/last_stage.py"
-    return _output("python3", reader, PACKAGING / "Dockerfile", instruction).splitlines()
 
 
 def _assignments(words):
@@ -63,16 +59,17 @@ def systemd(**more):
 
 
 def compose(**variables):
+    """With what the image's entry point chooses for these volumes. The suite container_image runs the real one."""
     file = PACKAGING / "compose-cluster.yaml"
     project = json.loads(_output("docker-compose", "-f", file, "config", "--format", "json", **variables))
     return [
         Service(
             host=name,
-            command=_image("ENTRYPOINT") + service["command"],
-            variables=_assignments(_image("ENV")) | service["environment"],
-            workdir=_image("WORKDIR")[0],
+            command=[*SERVER, *service["command"]],
+            variables={"QDRANT__SERVICE__HOST": "0.0.0.0"} | service["environment"],
+            workdir="/var/lib/vecextd",
             files=_packaged_config(),
-            health_checks=[_image("HEALTHCHECK")],
+            health_checks=[_http_check(6333, "/readyz")],
         )
         for name, service in project["services"].items()
     ]
@@ -95,8 +92,8 @@ def _pod(name, host, spec, sources):
     return Service(
         host=host,
         command=container["command"],
-        variables=_assignments(_image("ENV")) | _pod_variables(name, container["env"], sources),
-        workdir=_image("WORKDIR")[0],
+        variables=_pod_variables(name, container["env"], sources),
+        workdir=container["workingDir"],
         files=_mounted_files(container["volumeMounts"], spec["volumes"], sources),
         health_checks=[_http_check(ports[probe["port"]], probe["path"]) for probe in probes],
         before_stop=container["lifecycle"]["preStop"]["exec"]["command"],

@@ -1,6 +1,6 @@
 #!/usr/bin/env bash
 # release_files.sh: suite "release_files" checks the workflows, the Helm chart, the compose
-# files and the systemd unit with their own tools. It starts nothing and publishes nothing.
+# files and the systemd unit with their own tools, and META.json. It starts nothing and publishes nothing.
 STAGE_BIN=unused
 # shellcheck source=test/harness/tap.sh
 . "$(dirname "$0")/../tap.sh"
@@ -53,12 +53,20 @@ if have helm; then
 	like "$plain" 'QDRANT_URI, value: "http://[$][(]POD_NAME[)].db-peers.shop.svc:6335' "each has its own address"
 	like "$plain" 'bootstrap: http://db-0.db-peers.shop.svc:6335' "and joins the first"
 	full=$(render --set peers=32,apiKeySecret=keys,peerTlsSecret=certificates,storage.className=fast,podAnnotations.team=search \
+		--set sqlPasswordSecret=sql,upgradePostgres=true,readOnlyRootFilesystem=true,podSecurityContext.runAsUser=1000650000 \
 		--set 'reinitPeers={1},env[0].name=AWS_REGION,env[0].value=eu-west-1,tolerations[0].key=search')
 	like "$full" 'QDRANT__SERVICE__API_KEY.*name: "keys"' "the API key comes from a secret"
 	like "$full" 'QDRANT_URI, value: "https:.*P2P__ENABLE_TLS.*secretName: "certificates"' "peers can use TLS"
 	like "$full" 'team: search.*name: AWS_REGION' "annotations and variables reach the pods"
 	is "$(render -s templates/statefulset.yaml --set 'bootstrapPeer=1,reinitPeers={1}')" "$(render -s templates/statefulset.yaml)" \
 		"the values for repairs restart no pod"
+	like "$plain" '"runAsNonRoot":true,"runAsUser":101,.*"RuntimeDefault".*allowPrivilegeEscalation: false.*drop: .ALL' \
+		"the pods have the fields that the policy restricted demands"
+	is "$(render --set podSecurityContext=null,readOnlyRootFilesystem=null)" "$plain" "also with the values of an older release"
+	like "$full" '"runAsUser":1000650000' "their user can be chosen"
+	fails "or left to the platform" grep runAsUser <<<"$(render --set podSecurityContext.runAsUser=)"
+	fails "SQL is closed by default" grep 'ort: 5432' <<<"$plain"
+	like "$full" 'port: 5432.*targetPort: sql.*POSTGRES__PASSWORD.*name: "sql".*containerPort: 5432' "a password opens it"
 	check_schemas
 	like "$(render --set peers=33)" '^Error.*peers' "33 peers are refused"
 	like "$(render --set bootstrapPeer=3)" '^Error.*less than peers' "a pod that does not exist cannot be joined"
@@ -70,6 +78,10 @@ if have docker-compose; then
 		ok "$file is valid" docker-compose -f "$file" config --quiet
 	done
 fi
+
+ok "META.json has the keys that PGXN requires" jq -e \
+	'.name and .abstract and .version and .maintainer and .license and ."meta-spec".version and all(.provides[]; .version)' META.json
+ok "and names files that exist" xargs ls <<<"$(jq -r '.provides[] | .file, .docfile' META.json)"
 
 # The unit's program need not be installed here.
 if have systemd-analyze; then
