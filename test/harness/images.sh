@@ -8,7 +8,7 @@
 try_image() {
 	debian_start "$1"
 	debian_ccache
-	pass_on WERROR JOBS
+	pass_on JOBS WERROR LANG # the last two are part of ccache's key
 	rm -rf "${root:?}"/var/lib/apt/lists/*
 	# An overlay's layers cannot lie inside each other.
 	export IMAGE_ROOT=$root IMAGE_WORK=$root-images

@@ -14,7 +14,11 @@ from tap import same
 from waiting import wait_until
 
 DOCKERFILE = "cluster/packaging/postgres/Dockerfile"
-DATA, LIBRARIES, SCRIPTS = "/var/lib/postgresql/data", "/usr/lib/postgresql/15/lib", "/usr/share/postgresql/15/extension"
+DATA, LIBRARIES, SCRIPTS = (
+    "/var/lib/postgresql/data",
+    "/usr/lib/postgresql/15/lib",
+    "/usr/share/postgresql/15/extension",
+)
 OWNER, DATABASE = "shop owner", "it's a shop"
 ITEMS = """CREATE EXTENSION vector;
     CREATE TABLE items AS SELECT i AS id, ARRAY[i, 1]::vector(2) AS v FROM generate_series(1, 500) i;
@@ -52,7 +56,9 @@ def as_mounts(target, files):
 
 def pgvector_files():
     prefix = Path(os.environ["PGVECTOR"])
-    return as_mounts(LIBRARIES, prefix.glob("lib/vector.so")) | as_mounts(SCRIPTS, prefix.glob("share/extension/vector*"))
+    return as_mounts(LIBRARIES, prefix.glob("lib/vector.so")) | as_mounts(
+        SCRIPTS, prefix.glob("share/extension/vector*")
+    )
 
 
 def pgvector_volume(statement="SELECT"):
