@@ -83,8 +83,10 @@ def any_user():
     with serving(mounts, user="12345:0", restricted=True) as container:
         fill(container)
         check_snapshot_in(container, mounts[STORAGE] / "snapshots")
-    refuses(Container(IMAGE, mounts, user="777:777"), "chown -R")
-    with serving(mounts) as container:
+    refuses(Container(IMAGE, mounts, user="777:777"), "chown -R 777")
+    with Container(IMAGE, mounts, ["chown", "-R", "777:777", STORAGE]) as container:
+        same(container.wait(), 0)
+    with serving(mounts, user="777:777") as container:
         check_filled(container)
 
 
@@ -130,6 +132,16 @@ def qdrants_chart():
             same(call(container, "GET", "/cluster")["status"], "enabled")
         # As Kubernetes does for fsGroup.
         subprocess.run(["sh", "-c", 'chgrp -R 3000 "$0" && chmod -R g+rwX "$0"', mounts[STORAGE]], check=True)
+
+
+def qdrants_files():
+    """The suite snapshots tests the import itself."""
+    storage = folder({"raft_state.json": '{"peer_address_by_id": {"1": "a", "2": "b"}}'})
+    (storage / "collections/c").mkdir(parents=True)
+    (storage / "collections/c/config.json").write_text("{}")
+    files = {path: path.stat().st_ctime_ns for path in storage.rglob("*")}
+    refuses(Container(IMAGE, {STORAGE: storage}), "one of 2 peers")
+    same({path: path.stat().st_ctime_ns for path in files}, files)
 
 
 def peer_as_root():
@@ -198,6 +210,7 @@ if __name__ == "__main__":
     tap.case("an API key counts wherever Qdrant reads it", keys)
     tap.case("relative TLS paths work, the health check follows them, and SQL needs the password", tls_and_sql)
     tap.case("it runs with the command, the mounts and the user of Qdrant's chart", qdrants_chart)
+    tap.case("Qdrant's files stay untouched, and stop the start if they cannot be imported", qdrants_files)
     tap.case("root runs a peer by ./qdrant --uri", peer_as_root)
     tap.case("the paths and the user id of 0.2.0 work", old_paths)
     tap.case("it stops before it would ignore a volume or a key", refusals)
