@@ -29,15 +29,15 @@ UPDATE docs SET v = '{2:1}/4294967296' WHERE id = 1;
 VACUUM docs;
 :agrees;
 
--- A large one counts deleted rows until a merge drops them.
+-- A large one estimates deleted rows until VACUUM.
 INSERT INTO docs SELECT i, format('{%s:1}/4294967296', 1 + i % 5)::sparsevec FROM generate_series(10, 3000) i;
 REINDEX INDEX docs_v;
 INSERT INTO docs VALUES (6, '{2:1}/4294967296'), (7, NULL);
 :agrees;
-SELECT sparsevec_idf(:q, 'docs_v') AS before \gset
-DELETE FROM docs WHERE id > 2900;
-SELECT sparsevec_idf(:q, 'docs_v') = :'before';
+DELETE FROM docs WHERE id > 600 AND id % 5 = 1;
+SELECT sparsevec_idf(:q, 'docs_v') <-> sparsevec_corpus_idf(v, :q) < 0.5 FROM docs;
 VACUUM (INDEX_CLEANUP on) docs;
+:agrees;
 SELECT inverted_merge('docs_v', true) >= 0;
 :agrees;
 

@@ -14,6 +14,14 @@ scenario_text() {
 	measure_inverted text --rows "${N:-1000000}" --queries $(((QUERIES + 4) / 5))
 }
 
+## searchpage        top ten, phrases and counts in Debian's package descriptions, beside Tantivy and GIN
+scenario_searchpage() {
+	install_requirements bench/text
+	start_server
+	PGDATABASE=bench_vecext python bench/text/search_page.py --seed "$SEED" --rounds "$ROUNDS" --data "$DATA" \
+		--queries $(((QUERIES + 4) / 5))
+}
+
 ## multivector       50,000 multivectors, of which Qdrant gets a fifth; uses a tenth of QUERIES
 scenario_multivector() {
 	local rows=${N:-50000}

@@ -7,6 +7,7 @@
  */
 #include "collection/collection.h"
 #include "collection/limits/strict_mode.h"
+#include "collection/limits/text_limits.h"
 #include "collection/limits/update_checks.h"
 #include "collection/query/shard_calls.h"
 #include "model/error.h"
@@ -155,6 +156,7 @@ void Collection::prepare(const State &state, UpdateOperation *operation) const
 {
 	if (is_empty(*operation))
 		throw model::bad_request("Empty update request");
+	check_scored_texts(state.schema, *operation);
 	if (auto *upsert = std::get_if<model::UpsertPoints>(operation)) {
 		for (model::Point &point : upsert->points)
 			prepare_vectors(state.schema, &point.vectors);

@@ -7,6 +7,9 @@
  * A token occurs n times among the `length` tokens of the text, and in df of the N texts that have any.
  * The tokens are those of payload filters (filter/text.h).
  *
+ * A document may have several fields. A token then counts as often as its field's weight says, in n and in
+ * `length` (Robertson, Zaragoza and Taylor, 2004).
+ *
  * Texts are UTF-8. Nothing here has a destructor. Functions may throw std::bad_alloc.
  */
 #pragma once
@@ -16,25 +19,49 @@
 #include <string_view>
 
 #include "vecext/bm25.h"
+#include "vecext/postings/condition.h"
 #include "vecext/postings/text.h"
+#include "vecext/postings/words.h"
 
 namespace vecext::bm25 {
 
 inline constexpr size_t kMaxQueryBytes = size_t{1} << 20;
 inline constexpr uint32_t kMaxQueryTerms = 16'000;
+/* Phrases and prefixes together. Each takes a step for each token of a text. */
+inline constexpr uint32_t kMaxQueryPatterns = 256;
+inline constexpr uint32_t kMaxFields = 32, kMaxFieldWeight = 100;
+
+using postings::Condition;
+using postings::token_key;
+
+struct FieldWeights {
+	uint8_t count = 0; /* 0: each text is a document of its own */
+	uint8_t values[kMaxFields] = {};
+
+	uint32_t of(size_t field) const { return field < count ? values[field] : 1; }
+	bool operator==(const FieldWeights &) const = default;
+};
+
+/* Reads a JSON array. 22023 beyond the limits above. */
+Result<FieldWeights> parse_weights(std::string_view json, Arena arena);
 
 struct WeightedToken {
 	std::string_view token;
 	double idf;
 };
 
-/* All that a score depends on, except the text. */
+/* All that a score and a match depend on, except the text. */
 struct TextQuery {
 	std::span<WeightedToken> terms; /* distinct; by length, then by bytes */
 	double k = 1.2, b = 0.75;
 	double avg_len = 0;                 /* 0: lengths have no effect */
 	std::string_view parameters = "{}"; /* JSON, for read_parameters() */
+	FieldWeights weights = {};
+	const Condition *match = nullptr; /* null: any of the terms. It has no effect on scores. */
 };
+
+/* What a document must meet to match. It points into the query. */
+Condition condition_of(const TextQuery &query, Arena arena);
 
 /* The distinct tokens of a query, each with an idf of 1. 54000 beyond the limits above. */
 Result<std::span<WeightedToken>> cut_query(const filter::TextOptions &options, std::string_view text, Arena arena);
@@ -47,12 +74,9 @@ void apply_statistics(postings::TextTotals totals, const uint64_t *frequencies, 
 
 /* The form is {"terms": {"fox": 0.69}, "k": 1.2, "b": 0.75, "avg_len": 3.25, "parameters": {}}, and only
  * "terms" is required. The result points into `json` and the arena. Its parameters are not checked.
- * Errors are 22023 and 54000. */
+ * It may also have "weights" and "match" (src/core/bm25/condition_json.h). Errors are 22023 and 54000. */
 Result<TextQuery> parse_query(std::string_view json, Arena arena);
 std::string_view print_query(const TextQuery &query, Arena arena);
-
-/* The key of a token in an inverted index. Indexes store it, so it must never change. */
-uint32_t token_key(std::string_view token) noexcept;
 
 /* Scores one text after another. It allocates only when it is made. Both arguments must outlive it. */
 class TextScorer {
@@ -65,7 +89,7 @@ public:
 
 	void begin_text() noexcept;
 	/* Takes the text in the parts that take_step() gives. */
-	void add(std::string_view step);
+	void add(std::string_view step, uint32_t weight = 1);
 
 	/* These describe the text so far. The terms that it has are positions in the query. */
 	std::span<const uint32_t> common_terms() const { return {common_, common_count_}; }
@@ -73,7 +97,7 @@ public:
 	float score() noexcept;
 
 private:
-	void add_token(std::string_view token) noexcept;
+	void add_token(std::string_view token, uint32_t weight) noexcept;
 
 	std::span<const WeightedToken> terms_;
 	const filter::TextOptions *options_;
@@ -85,20 +109,76 @@ private:
 	uint32_t common_count_ = 0, length_ = 0;
 };
 
+/* Tests one document after another. It allocates only when it is made. The arguments must outlive it. */
+class TextMatcher {
+public:
+	TextMatcher(const TextQuery &query, const filter::TextOptions &options, Arena arena);
+
+	void begin_text() noexcept;
+	/* No phrase reaches from one field into the next. */
+	void begin_field() noexcept;
+	/* Takes a field in the parts that take_step() gives. */
+	void add(std::string_view step);
+	bool matches() const noexcept;
+
+private:
+	struct Leaf {
+		const Condition *condition;
+		uint32_t node;
+		const uint32_t *fallback; /* of a phrase: the failure table of Knuth, Morris and Pratt */
+		uint32_t matched;         /* of a phrase: its tokens that end the text so far */
+	};
+	/* The condition in preorder. */
+	struct Node {
+		Condition::Kind kind;
+		bool is_enough; /* the document matches if it has this leaf */
+		uint32_t end;   /* of its descendants */
+		uint64_t text;  /* the last one that had this leaf */
+	};
+
+	void compile(const Condition &condition, bool is_enough, Arena arena);
+	void add_word(std::string_view token) noexcept;
+	void advance_phrases(std::string_view token) noexcept;
+	void note(const Leaf &leaf) noexcept;
+	bool holds(uint32_t node) const noexcept;
+
+	const filter::TextOptions *options_;
+	ArenaVector<Node> nodes_;
+	ArenaVector<Leaf> tokens_, prefixes_, phrases_;
+	uint64_t text_ = 1;
+	bool is_plain_; /* each leaf is enough */
+	bool has_token_ = false, is_found_ = false;
+};
+
+/* Whether an index has keys for pairs of tokens (postings/text.h). */
+enum class Pairs : uint8_t { kOmitted, kStored };
+
+/* The same condition for an index that stores pairs. It is of no use to a TextMatcher. */
+Condition with_pairs(const Condition &condition, Arena arena);
+
 /* Turns one text into the vector that an index stores. */
 class TextVector {
 public:
-	TextVector(const filter::TextOptions &options, Arena arena) noexcept;
+	TextVector(const filter::TextOptions &options, Arena arena, Pairs pairs = Pairs::kOmitted) noexcept;
 
 	/* Takes the text in the parts that take_step() gives. Both give 54000 for more than
-	 * postings::kMaxTextTerms distinct tokens. */
-	Status add(std::string_view step);
+	 * postings::kMaxTextTerms distinct tokens. Only words() may follow finish(). */
+	Status add(std::string_view step, uint32_t weight = 1);
 	Status finish(postings::VectorView *vector);
+	/* Its packed spellings, in the arena. */
+	std::string_view words() const { return words_.packed(); }
 
 private:
+	void add_neighbour(std::string_view token);
+	void keep_distinct_pairs() noexcept;
+
 	const filter::TextOptions *options_;
 	Arena arena_;
-	TermCounts counts_;
+	postings::WordSet words_;
+	Pairs use_of_pairs_;
+	ArenaVector<uint32_t> pairs_;
+	uint32_t previous_key_ = 0; /* 0 before the first token */
+	bool follows_ideograph_ = false;
 };
 
 } /* namespace vecext::bm25 */

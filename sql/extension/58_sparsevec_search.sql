@@ -3,7 +3,6 @@
 CREATE FUNCTION sparsevec_overlaps(sparsevec, sparsevec) RETURNS boolean
 	AS 'MODULE_PATHNAME', 'vecext_sparsevec_overlaps' LANGUAGE C IMMUTABLE STRICT PARALLEL SAFE COST 5;
 
--- Without an estimator, the planner expects half of the rows. That suits queries of many terms.
 CREATE OPERATOR && (LEFTARG = sparsevec, RIGHTARG = sparsevec, FUNCTION = sparsevec_overlaps, COMMUTATOR = &&);
 
 COMMENT ON OPERATOR && (sparsevec, sparsevec) IS 'have a non-zero element at the same index';

@@ -48,8 +48,8 @@ CREATE OPERATOR @@ (LEFTARG = text, RIGHTARG = textquery, FUNCTION = textquery_o
 CREATE OPERATOR @@ (LEFTARG = text[], RIGHTARG = textquery, FUNCTION = textquery_overlaps);
 COMMENT ON OPERATOR <#> (text, textquery) IS 'negative BM25 score';
 COMMENT ON OPERATOR <#> (text[], textquery) IS 'negative BM25 score of the best element';
-COMMENT ON OPERATOR @@ (text, textquery) IS 'has a token of the query';
-COMMENT ON OPERATOR @@ (text[], textquery) IS 'some element has a token of the query';
+COMMENT ON OPERATOR @@ (text, textquery) IS 'matches the query';
+COMMENT ON OPERATOR @@ (text[], textquery) IS 'some element matches the query';
 
 CREATE FUNCTION textquery_corpus_accum(internal, text, textquery) RETURNS internal
 	AS 'MODULE_PATHNAME', 'vecext_text_corpus_accum' LANGUAGE C IMMUTABLE PARALLEL SAFE COST 200;

@@ -55,6 +55,7 @@ void write_empty_index(Relation index, ForkNumber fork)
 	meta.head = meta.tail = meta.retired_head = kChainStart;
 	if (is_text(meta.kind())) {
 		const filter::TextOptions &tokens = types::token_options(text_parameters(index));
+		meta.feature_flags |= kVocabularyFeature | (tokens.phrase_matching ? kPairsFeature : 0);
 		for (const filter::TextLibrary library : filter::kTextLibraries)
 			if (filter::uses_library(tokens, library))
 				meta.text_libraries[static_cast<size_t>(library)] = types::text_library_version(library);
@@ -84,7 +85,7 @@ public:
 	void add(postings::Row row, Datum datum, bool is_null)
 	{
 		MemoryContext caller = MemoryContextSwitchTo(row_context_);
-		const ArenaVector<IndexedValue> entries = maker_.entries_of(datum, is_null);
+		const ArenaVector<IndexedValue> entries = maker_.entries_of(row, datum, is_null);
 		MemoryContextSwitchTo(caller);
 		for (const IndexedValue &value : entries)
 			add_entry(row, value);
@@ -190,6 +191,10 @@ IndexBuildResult *inverted_build(Relation heap, Relation index, IndexInfo *index
 	if (RelationGetNumberOfBlocks(index) != 0)
 		elog(ERROR, "index \"%s\" already contains data", RelationGetRelationName(index));
 	pages::require_sound_opclass(index, kMethod.name);
+	if (index_info->ii_ExclusionOps != nullptr)
+		ereport(ERROR, (errcode(ERRCODE_FEATURE_NOT_SUPPORTED),
+						errmsg("access method \"inverted\" does not support exclusion constraints")));
+	check_field_weights(index);
 	pages::place_at_commit(pages::placement_of(index));
 	auto *result = static_cast<IndexBuildResult *>(palloc0(sizeof(IndexBuildResult)));
 	MemoryContext context = AllocSetContextCreate(CurrentMemoryContext, "inverted build", ALLOCSET_DEFAULT_SIZES);

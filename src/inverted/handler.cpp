@@ -25,7 +25,7 @@ bool inverted_property(Oid, int column, IndexAMProperty property, const char *, 
 
 bool inverted_validate(Oid opclass)
 {
-	return pages::validate_opclass(opclass, kMethod, kDistanceStrategy, kOptionsProc);
+	return pages::validate_opclass(opclass, kMethod, kDistanceStrategy, kOptionsProc, kOverlapStrategy);
 }
 
 } /* namespace */

@@ -69,7 +69,7 @@ bool inverted_insert(Relation index, Datum *values, bool *isnull, ItemPointer he
 {
 	MemoryContext context = AllocSetContextCreate(CurrentMemoryContext, "inverted insert", ALLOCSET_DEFAULT_SIZES);
 	MemoryContext caller = MemoryContextSwitchTo(context);
-	for (const IndexedValue &value : EntryMaker(index).entries_of(values[0], isnull[0])) {
+	for (const IndexedValue &value : EntryMaker(index).entries_of(row_of(*heap_tid), values[0], isnull[0])) {
 		CHECK_FOR_INTERRUPTS();
 		const BacklogChange backlog = append_row(index, storable_row(*heap_tid), value);
 		limit_backlog(index, backlog.before.size(), backlog.after.size());

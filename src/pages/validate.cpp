@@ -25,7 +25,7 @@ constexpr int kDistanceStrategy = 1, kTraitsProc = 1;
 struct CheckedClass {
 	const char *name;
 	const char *method;
-	int last_strategy, options_proc;
+	int last_strategy, options_proc, search_strategy;
 };
 
 bool report(const CheckedClass &opclass, const char *what, const char *object)
@@ -40,6 +40,9 @@ bool check_operator(const Form_pg_amop entry, const CheckedClass &opclass)
 {
 	const char *name = format_operator(entry->amopopr);
 	const Oid result = get_op_rettype(entry->amopopr);
+	if (entry->amopstrategy == opclass.search_strategy && entry->amoppurpose == AMOP_SEARCH)
+		return check_amop_signature(entry->amopopr, BOOLOID, entry->amoplefttype, entry->amoprighttype) ||
+			   report(opclass, "with wrong signature", name);
 	if (entry->amopstrategy < kDistanceStrategy || entry->amopstrategy > opclass.last_strategy)
 		return report(opclass, "with invalid strategy number", name);
 	if (entry->amoppurpose != AMOP_ORDER)
@@ -102,14 +105,15 @@ bool check_family(Oid family, Oid type, const CheckedClass &opclass)
 
 } /* namespace */
 
-bool validate_opclass(Oid opclass, const IndexMethod &method, int last_strategy, int options_proc)
+bool validate_opclass(Oid opclass, const IndexMethod &method, int last_strategy, int options_proc, int search_strategy)
 {
 	HeapTuple tuple = SearchSysCache1(CLAOID, ObjectIdGetDatum(opclass));
 	if (!HeapTupleIsValid(tuple))
 		elog(ERROR, "cache lookup failed for operator class %u", opclass);
 	const auto *form = reinterpret_cast<Form_pg_opclass>(GETSTRUCT(tuple));
-	const bool valid = check_family(form->opcfamily, form->opcintype,
-									{NameStr(form->opcname), method.name, last_strategy, options_proc});
+	const bool valid =
+		check_family(form->opcfamily, form->opcintype,
+					 {NameStr(form->opcname), method.name, last_strategy, options_proc, search_strategy});
 	ReleaseSysCache(tuple);
 	return valid;
 }

@@ -1,6 +1,7 @@
 /*
  * textquery.cpp: the values of the type textquery, their input and output, and plain_textquery().
  */
+#include <algorithm>
 #include <new>
 
 #include "types/textquery.h"
@@ -35,18 +36,6 @@ std::string_view copy_in(MemoryContext context, std::string_view text)
 {
 	char *copy = static_cast<char *>(MemoryContextAlloc(context, text.size()));
 	return {copy, text.copy(copy, text.size())};
-}
-
-/* `make` returns a Result, and gets an arena in the current memory context. */
-template <class T, class Make> T made_by_core(Make make)
-{
-	T value = {};
-	raise_if_utf8_error(pg::guarded([&] {
-		const Result<T> result = make(pg::throwing_arena(CurrentMemoryContext));
-		value = result.is_ok() ? result.value() : value;
-		return result.is_ok() ? Status::ok() : result.status();
-	}));
-	return value;
 }
 
 bm25::TextQuery parse_textquery(std::string_view json)
@@ -120,11 +109,10 @@ TextRanker::TextRanker(const bm25::TextQuery &query, const filter::TextOptions &
 {
 }
 
-void TextRanker::read(std::string_view text)
+void TextRanker::add_field(std::string_view text, uint32 weight)
 {
-	scorer_.begin_text();
-	in_steps(text, options_, [this](std::string_view step) {
-		scorer_.add(step);
+	in_steps(text, options_, [&](std::string_view step) {
+		scorer_.add(step, weight);
 		return Status::ok();
 	});
 }
@@ -132,11 +120,32 @@ void TextRanker::read(std::string_view text)
 TextMatch TextRanker::compare(Datum datum, TextForm form)
 {
 	TextMatch best = {0, false};
-	for_each_text(datum, form, [&](std::string_view text) {
-		read(text);
-		best = {Max(best.score, scorer_.score()), best.overlaps || !scorer_.common_terms().empty()};
+	read(datum, form, [&] {
+		best = {std::max(best.score, scorer_.score()), best.overlaps || !scorer_.common_terms().empty()};
 	});
 	return best;
+}
+
+bool TextRanker::matches(Datum datum, TextForm form)
+{
+	if (matcher_ == nullptr) {
+		const Arena arena = pg::context_arena(GetMemoryChunkContext(this));
+		matcher_ = new (arena.allocate<bm25::TextMatcher>(1)) bm25::TextMatcher(query_, options_, arena);
+	}
+	bool is_found = false;
+	const auto add = [&](std::string_view text, uint32) {
+		matcher_->begin_field();
+		in_steps(is_found ? "" : text, options_, [this](std::string_view step) {
+			matcher_->add(step);
+			return Status::ok();
+		});
+	};
+	matcher_->begin_text();
+	read_documents(datum, form, query_.weights, add, [&] {
+		is_found = is_found || matcher_->matches();
+		matcher_->begin_text();
+	});
+	return is_found;
 }
 
 VECEXT_FUNCTION(vecext_textquery_in)

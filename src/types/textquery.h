@@ -2,7 +2,8 @@
  * textquery.h: the type textquery, and the texts that it scores.
  *
  * A textquery is stored as the JSON of vecext/textquery.h, in UTF-8. The other operand is a text or an
- * array of texts. Each element of an array is a document of its own, and the best one counts.
+ * array of texts. Each element of an array is a document of its own, and the best one counts. If the query has
+ * weights, the elements are the fields of one document.
  */
 #pragma once
 
@@ -32,18 +33,39 @@ Datum textquery_datum(const bm25::TextQuery &query);
 /* A query without statistics, in the current memory context. It points to the parameters. */
 bm25::TextQuery cut_textquery(const text *words, std::string_view parameters, double k, double b);
 
-/* Calls visit(UTF-8) for the text, or for each element that is not NULL. It leaves garbage in the
- * current memory context. */
-template <class Visit> void for_each_text(Datum datum, TextForm form, Visit visit)
+/* `make` returns a Result, and gets an arena in the current memory context. */
+template <class T, class Make> T made_by_core(Make make)
 {
-	if (form == TextForm::kText)
-		return visit(utf8_of(DatumGetTextPP(datum)));
+	T value = {};
+	raise_if_utf8_error(pg::guarded([&] {
+		const Result<T> result = make(pg::throwing_arena(CurrentMemoryContext));
+		value = result.is_ok() ? result.value() : value;
+		return result.is_ok() ? Status::ok() : result.status();
+	}));
+	return value;
+}
+
+/* Calls add(UTF-8, weight) for each text that is not NULL, and end() after each document. It leaves garbage
+ * in the current memory context. */
+template <class Add, class End>
+void read_documents(Datum datum, TextForm form, const bm25::FieldWeights &weights, Add add, End end)
+{
+	if (form == TextForm::kText) {
+		add(utf8_of(DatumGetTextPP(datum)), weights.of(0));
+		return end();
+	}
 	ArrayIterator elements = array_create_iterator(DatumGetArrayTypeP(datum), 0, nullptr);
+	Datum element = 0;
 	bool is_null = false;
-	for (Datum element = 0; array_iterate(elements, &element, &is_null);)
+	for (size_t field = 0; array_iterate(elements, &element, &is_null); field++) {
 		if (!is_null)
-			visit(utf8_of(DatumGetTextPP(element)));
+			add(utf8_of(DatumGetTextPP(element)), weights.of(field));
+		if (!is_null && weights.count == 0)
+			end();
+	}
 	array_free_iterator(elements);
+	if (weights.count > 0)
+		end();
 }
 
 /* Calls add(step), which returns a Status and may throw, and handles interrupts between the steps. */
@@ -71,17 +93,29 @@ public:
 	const filter::TextOptions &options() const { return options_; }
 	const bm25::TextScorer &scorer() const { return scorer_; }
 
-	/* Afterwards scorer() describes this text. */
-	void read(std::string_view text);
-	/* It leaves garbage in the current memory context. */
+	/* The rest leaves garbage in the current memory context. */
 	TextMatch compare(Datum datum, TextForm form);
+	bool matches(Datum datum, TextForm form);
+	/* Calls visit() for each document, while scorer() describes it. */
+	template <class Visit> void read(Datum datum, TextForm form, Visit visit)
+	{
+		scorer_.begin_text();
+		read_documents(
+			datum, form, query_.weights, [this](std::string_view text, uint32 weight) { add_field(text, weight); },
+			[&] {
+				visit();
+				scorer_.begin_text();
+			});
+	}
 
 private:
 	TextRanker(const bm25::TextQuery &query, const filter::TextOptions &options);
+	void add_field(std::string_view text, uint32 weight);
 
 	bm25::TextQuery query_;
 	const filter::TextOptions &options_;
 	bm25::TextScorer scorer_;
+	bm25::TextMatcher *matcher_ = nullptr; /* until it is needed */
 };
 
 } /* namespace vecext::types */

@@ -1,14 +1,18 @@
 /*
- * textquery_score.cpp: the operators between texts and a textquery, and the aggregate textquery_corpus().
+ * textquery_score.cpp: the operators between texts and a textquery, textquery_corpus() and textquery_headline().
  */
 #include <new>
 
 #include "types/textquery.h"
 
 extern "C" {
+#include "mb/pg_wchar.h"
+#include "utils/builtins.h"
 #include "utils/datum.h"
 #include "utils/memutils.h"
 }
+
+#include "vecext/headline.h"
 
 namespace vecext::types {
 
@@ -38,7 +42,8 @@ KeptRanker empty_ranker(MemoryContext parent)
 	return {AllocSetContextCreate(parent, "text query", ALLOCSET_SMALL_SIZES), 0, nullptr};
 }
 
-TextMatch compare_arguments(FunctionCallInfo fcinfo, TextForm form)
+/* Of the second argument. */
+TextRanker &ranker_of_call(FunctionCallInfo fcinfo)
 {
 	FmgrInfo *function = fcinfo->flinfo;
 	if (function->fn_extra == nullptr)
@@ -47,7 +52,7 @@ TextMatch compare_arguments(FunctionCallInfo fcinfo, TextForm form)
 	auto *kept = static_cast<KeptRanker *>(function->fn_extra);
 	if (!kept->has(PG_GETARG_DATUM(1)))
 		kept->keep(PG_GETARG_DATUM(1));
-	return kept->ranker->compare(PG_GETARG_DATUM(0), form);
+	return *kept->ranker;
 }
 
 struct TextCorpus {
@@ -55,9 +60,8 @@ struct TextCorpus {
 	postings::TextTotals totals;
 	uint64_t *frequencies;
 
-	void count(std::string_view text)
+	void count_document()
 	{
-		kept.ranker->read(text);
 		const bm25::TextScorer &scorer = kept.ranker->scorer();
 		totals.documents += scorer.length() > 0 ? 1 : 0;
 		totals.tokens += scorer.length();
@@ -90,7 +94,7 @@ Datum add_to_text_corpus(FunctionCallInfo fcinfo, TextForm form)
 		ereport(ERROR, (errcode(ERRCODE_INVALID_PARAMETER_VALUE),
 						errmsg("the query of textquery_corpus must be the same in all rows")));
 	if (!PG_ARGISNULL(1))
-		for_each_text(PG_GETARG_DATUM(1), form, [corpus](std::string_view text) { corpus->count(text); });
+		corpus->kept.ranker->read(PG_GETARG_DATUM(1), form, [corpus] { corpus->count_document(); });
 	PG_RETURN_POINTER(corpus);
 }
 
@@ -98,22 +102,22 @@ Datum add_to_text_corpus(FunctionCallInfo fcinfo, TextForm form)
 
 VECEXT_FUNCTION(vecext_text_negative_bm25)
 {
-	PG_RETURN_FLOAT8(-compare_arguments(fcinfo, TextForm::kText).score);
+	PG_RETURN_FLOAT8(-ranker_of_call(fcinfo).compare(PG_GETARG_DATUM(0), TextForm::kText).score);
 }
 
 VECEXT_FUNCTION(vecext_text_array_negative_bm25)
 {
-	PG_RETURN_FLOAT8(-compare_arguments(fcinfo, TextForm::kArray).score);
+	PG_RETURN_FLOAT8(-ranker_of_call(fcinfo).compare(PG_GETARG_DATUM(0), TextForm::kArray).score);
 }
 
 VECEXT_FUNCTION(vecext_text_overlaps)
 {
-	PG_RETURN_BOOL(compare_arguments(fcinfo, TextForm::kText).overlaps);
+	PG_RETURN_BOOL(ranker_of_call(fcinfo).matches(PG_GETARG_DATUM(0), TextForm::kText));
 }
 
 VECEXT_FUNCTION(vecext_text_array_overlaps)
 {
-	PG_RETURN_BOOL(compare_arguments(fcinfo, TextForm::kArray).overlaps);
+	PG_RETURN_BOOL(ranker_of_call(fcinfo).matches(PG_GETARG_DATUM(0), TextForm::kArray));
 }
 
 VECEXT_FUNCTION(vecext_text_corpus_accum)
@@ -132,6 +136,26 @@ VECEXT_FUNCTION(vecext_text_corpus_final)
 	bm25::TextQuery query = textquery_from(corpus->kept.query);
 	bm25::apply_statistics(corpus->totals, corpus->frequencies, &query);
 	return textquery_datum(query);
+}
+
+/* textquery_headline(document, query, max_length, start_mark, stop_mark, ellipsis, escape_html) */
+VECEXT_FUNCTION(vecext_textquery_headline)
+{
+	if (PG_GETARG_INT32(2) < 1)
+		ereport(ERROR, (errcode(ERRCODE_INVALID_PARAMETER_VALUE),
+						errmsg("max_length of a headline must be at least 1, but is %d", PG_GETARG_INT32(2))));
+	const auto text_at = [fcinfo](int argument) { return utf8_of(PG_GETARG_TEXT_PP(argument)); };
+	const bm25::HeadlineStyle style = {PG_GETARG_UINT32(2), text_at(3), text_at(4), text_at(5), PG_GETARG_BOOL(6)};
+	const TextRanker &ranker = ranker_of_call(fcinfo);
+	const std::string_view document = text_at(0);
+	bm25::Headline headline(ranker.query(), ranker.options(), document, pg::throwing_arena(CurrentMemoryContext));
+	in_steps(document, ranker.options(), [&](std::string_view step) {
+		headline.add(step);
+		return Status::ok();
+	});
+	const auto utf8 = made_by_core<std::string_view>([&](Arena) { return headline.finish(style); });
+	return CStringGetTextDatum(
+		pg_any_to_server(pnstrdup(utf8.data(), utf8.size()), static_cast<int>(utf8.size()), PG_UTF8));
 }
 
 } /* namespace vecext::types */

@@ -36,6 +36,14 @@ runs docs/sql/text-search.md 15
 hybrid=$(sed -n '/^WITH lexical/,/;$/p' "$repo/docs/sql/text-search.md")
 is "$(sql -d text_search "$hybrid" | cut -d '|' -f 1 | xargs)" "2 3 1" "the hybrid search ranks the best match first"
 is "$(sql -d text_search "SET enable_seqscan = off; EXPLAIN $hybrid" | grep -c 'Vector Search')" 2 "and can use both indexes"
+runs docs/sql/search-page.md 12
+# page_query BEGINNING: that statement of the page.
+page_query() { awk -v start="$1" 'index($0, start) == 1 { shown = 1 } shown { print } /;$/ { shown = 0 }' "$repo/docs/sql/search-page.md"; }
+is "$(sql -d search_page "$(page_query 'SELECT id, title')")" \
+	"$(sed -nE 's/^\| ([0-9]) \| (.*) \| .(.*). \|$/\1|\2|\3/p' "$repo/docs/sql/search-page.md")" "its hits are those that it shows"
+is "$(sql -d search_page "$(page_query 'SELECT section')" | xargs)" "guides|2 news|1 |3" "it counts them"
+is "$(sql -d search_page "$(page_query 'SELECT * FROM search_posts')" | cut -d '|' -f 1 | xargs)" "1 2 3" "its hybrid search ranks them"
+is "$(sql -d search_page "SET enable_seqscan = off; EXPLAIN $(page_query 'SELECT * FROM search_posts')" | grep -c 'Vector Search')" 2 "by both indexes"
 runs docs/server/running.md 2
 runs docs/sql/languages.md 5
 runs docs/operations/text-libraries.md 0 languages

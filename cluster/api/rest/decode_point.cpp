@@ -164,7 +164,8 @@ model::PointId decode_point_id(const Node &node)
 			return *uuid;
 	const std::string given = node.is_string() ? std::string(node.text()) : std::string(simdjson::minify(node.value()));
 	node.malformed("value " + given +
-				   " is not a valid point ID, valid values are either an unsigned integer or a UUID");
+				   " is not a valid point ID, valid values are either an unsigned integer or a UUID" +
+				   (node.is_string() ? "; it was sent as a string" : ""));
 }
 
 std::vector<model::PointId> decode_point_ids(const Node &node)

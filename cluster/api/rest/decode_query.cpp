@@ -149,6 +149,11 @@ model::Query decode_keyed(const Node &node)
 		return decode_text_query(*text);
 	if (node.has("context")) /* null is no pairs */
 		return model::ContextQuery();
+	for (const char *kind :
+		 {"recommend", "discover", "order_by", "fusion", "rrf", "dbsf", "sample", "relevance_feedback", "text"})
+		if (node.has(kind))
+			node.malformed(std::string("data did not match any variant of untagged enum Query: `") + kind +
+						   "` is null");
 	node.malformed("data did not match any variant of untagged enum Query");
 }
 

@@ -32,9 +32,11 @@ std::string token_parameters(model::PayloadFieldSchema schema)
 
 std::string scoring_index_definition(const std::string &path, const model::PayloadFieldSchema &schema)
 {
+	model::PayloadFieldSchema tokens = schema;
+	tokens.text.phrase_matching = false; /* the GIN index answers phrases */
 	return "USING inverted (" + texts_of_field("payload", path, schema) +
 		   (schema.nested ? " text_array_bm25_ops" : " text_bm25_ops") +
-		   " (parameters = " + postgres::json_literal(token_parameters(schema)) + "))";
+		   " (parameters = " + postgres::json_literal(token_parameters(tokens)) + "))";
 }
 
 SearchSql text_search_sql(const ShardSchema &schema, const std::string &table, const TextSearch &search,

@@ -8,6 +8,7 @@
 
 #include <cstddef>
 #include <span>
+#include <string_view>
 
 #include "vecext/postings/segment.h"
 
@@ -23,6 +24,8 @@ public:
 	/* Takes the vector as the table has it, also for cosine. It may be empty. */
 	virtual void add(Row row, VectorView vector) = 0;
 	virtual void add_null(Row row) = 0;
+	/* Gives the segment a vocabulary. Call it for all texts or for none, with their packed spellings (words.h). */
+	virtual void add_words(std::string_view packed) = 0;
 	virtual uint32_t documents() const = 0;
 	/* If so, add nothing more. An empty builder is never full. */
 	virtual bool is_full() const = 0;
@@ -38,7 +41,8 @@ struct MergeInput {
 	Segment segment;
 };
 
-/* A merge takes this much memory for each input, 2 bits for each document and list, and 250 kB. */
+/* A merge takes this much memory for each input, 2 bits for each document and list, and 250 kB.
+ * A vocabulary adds up to 16 bytes for each term. */
 inline constexpr size_t kMergeBytesPerInput = 36 * 1024;
 
 /* ErrorKind::kLimitExceeded for more than kMaxDocuments. */

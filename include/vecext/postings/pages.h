@@ -38,6 +38,7 @@ enum class PageKind : uint16_t {
 	kSets = 8,
 	kCodes = 9,
 	kCentroids = 10,
+	kWords = 11, /* the vocabulary of texts */
 };
 
 class PageReader {

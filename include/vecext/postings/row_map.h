@@ -26,6 +26,7 @@ struct RowEntry {
 	bool is_null() const { return (bits & kNull) != 0; }
 	bool is_killed() const { return (bits & kKilled) != 0; }
 	bool is_removed() const { return (bits & kOffsetMask) == 0; }
+	bool has_elements() const { return !is_removed() && !is_null() && !is_empty(); }
 	bool is_live() const { return !is_killed() && !is_removed(); }
 };
 

@@ -17,6 +17,7 @@
 #include <limits>
 #include <span>
 
+#include "vecext/postings/condition.h"
 #include "vecext/postings/text.h"
 
 namespace vecext::postings {
@@ -35,6 +36,9 @@ struct Candidate {
 	uint64_t segment;
 	Block map_block;
 	uint32_t map_slot;
+
+	bool is_exact = false; /* of a text: it has a token of the query, and the bound is its distance */
+	bool is_match = false; /* it certainly meets the condition of restrict_to() */
 };
 
 struct SearchOptions {
@@ -71,6 +75,8 @@ public:
 	static Search *open(Arena arena, PageReader &reader, std::span<const Segment> segments, const TextScoring &scoring,
 						VectorView keys);
 
+	/* Leaves out the documents that cannot meet the condition. Call it before start(). A failure shows in status(). */
+	virtual void restrict_to(const Condition &condition) = 0;
 	/* How many postings one pass reads. */
 	virtual uint64_t postings() const = 0;
 	/* False if no document with elements can have a distance of NaN. */

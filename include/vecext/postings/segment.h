@@ -56,7 +56,12 @@ struct Segment {
 	Block row_map;    /* kNoBlock without documents */
 	uint16_t longest; /* no document has more elements */
 	uint8_t dictionary_height;
-	uint8_t has_extreme_norms; /* 1 if a norm may overflow or underflow in the cosine operator */
+	uint8_t flags;
+
+	static constexpr uint8_t kExtremeNorms = 1, kVocabulary = 2;
+	/* Whether a norm may overflow or underflow in the cosine operator. */
+	bool has_extreme_norms() const { return (flags & kExtremeNorms) != 0; }
+	bool has_vocabulary() const { return (flags & kVocabulary) != 0; }
 };
 static_assert(sizeof(Segment) == 64);
 

@@ -12,6 +12,7 @@
 
 #include <cstdint>
 #include <span>
+#include <string_view>
 
 #include "vecext/postings/segment.h"
 
@@ -20,8 +21,24 @@ namespace vecext::postings {
 /* Digit i of the length has the key i and stands for 255^i tokens. Digit 0 is never zero. */
 inline constexpr uint32_t kLengthKeys = 4;
 inline constexpr uint32_t kGreatestCount = 255;
+inline constexpr uint32_t kGreatestLength = 4'000'000'000;
 inline constexpr uint32_t kMaxTextTerms = 65'000;
-inline constexpr uint32_t kMaxTextElements = kMaxTextTerms + kLengthKeys;
+inline constexpr uint32_t kMaxTextElements = kMaxTextTerms + kLengthKeys + 1;
+
+/* A text may also have a key, with the value 1, for each two tokens side by side. Many pairs share one, so these keys
+ * only rule texts out for a phrase. A text with too many has kAnyPairKey instead. A token can have such a key too. */
+inline constexpr uint32_t kAnyPairKey = kLengthKeys, kPairKeys = 1 << 15;
+
+/* Of the keys of two tokens. Indexes store it, so it must never change. */
+constexpr uint32_t pair_key(uint32_t first, uint32_t second)
+{
+	return kAnyPairKey + 1 + ((first * 0x9e3779b1U >> 7) ^ second) % kPairKeys;
+}
+
+constexpr bool may_be_pair_key(uint32_t key)
+{
+	return key <= kAnyPairKey + kPairKeys;
+}
 
 constexpr uint32_t tokens_per_digit(uint32_t key)
 {
@@ -35,6 +52,7 @@ uint32_t length_of(VectorView text) noexcept;
 struct TextTerm {
 	uint32_t key;
 	float weight; /* idf (k + 1); positive */
+	std::string_view token = {};
 };
 
 /* A score is the sum of term_score() over the terms that a text has, added in their order. */
@@ -57,10 +75,5 @@ struct TextScoring {
 struct TextTotals {
 	uint64_t documents, tokens;
 };
-
-/* As add_document_frequencies(), and adds to the totals as well. If `counted` is not null, it has a
- * flag for each document, and the lists are read to count only those. */
-Status add_text_counts(PageReader &reader, const Segment &segment, std::span<const uint32_t> keys, const bool *counted,
-					   uint64_t *frequencies, TextTotals *totals);
 
 } /* namespace vecext::postings */

@@ -8,6 +8,7 @@
 #include <cstring>
 #include <string>
 
+#include "core/bm25/condition_json.h"
 #include "core/bm25/tokens.h"
 #include "vecext/textquery.h"
 
@@ -21,20 +22,9 @@ using filter::JsonMember;
 /* Between these, no score overflows or vanishes in a float. */
 constexpr double kLeastIdf = 1e-15, kGreatestIdf = 1e15;
 
-std::string_view copy_to(Arena arena, std::string_view text)
-{
-	char *copy = arena.allocate<char>(text.size());
-	return {copy, text.copy(copy, text.size())};
-}
-
 void sort_tokens(ArenaVector<WeightedToken> &terms)
 {
 	std::ranges::sort(terms, is_shorter_or_less, &WeightedToken::token);
-}
-
-Status too_many_tokens()
-{
-	return Status::error(ErrorKind::kLimitExceeded, "a text query cannot have more than %u tokens", kMaxQueryTerms);
 }
 
 Status refuse_member(const JsonMember &member, const char *rule)
@@ -75,6 +65,13 @@ Status read_query_member(const JsonMember &member, Arena arena, TextQuery *query
 {
 	if (member.key == "terms")
 		return read_terms(member, arena, query);
+	if (member.key == "match")
+		return read_match(member.value, arena, &query->match);
+	if (member.key == "weights") {
+		const Result<FieldWeights> weights = parse_weights(member.value.source(), arena);
+		query->weights = weights.is_ok() ? weights.value() : FieldWeights{};
+		return weights.is_ok() ? Status::ok() : weights.status();
+	}
 	if (member.key == "parameters") {
 		query->parameters = member.value.source();
 		return Status::ok();
@@ -86,7 +83,7 @@ Status read_query_member(const JsonMember &member, Arena arena, TextQuery *query
 	if (member.key != "k" && member.key != "b")
 		return Status::error(ErrorKind::kInvalidParameter, "a text query has no member \"%s\"",
 							 excerpt_of(member.key).c_str())
-			.hint("The members are terms, k, b, avg_len and parameters.");
+			.hint("The members are terms, match, k, b, avg_len, weights and parameters.");
 	(member.key == "k" ? query->k : query->b) = finite_number(member);
 	return std::isnan(finite_number(member)) ? refuse_member(member, "it must be a finite number") : Status::ok();
 }
@@ -97,29 +94,12 @@ void append_number(std::string &json, double number)
 	json.append(digits, std::to_chars(std::begin(digits), std::end(digits), number).ptr);
 }
 
-void append_string(std::string &json, std::string_view text)
-{
-	constexpr char kHexDigits[] = "0123456789abcdef";
-	json += '"';
-	for (const char c : text) {
-		const auto byte = static_cast<uint8_t>(c);
-		if (byte < ' ')
-			json += {'\\', 'u', '0', '0', kHexDigits[byte / 16], kHexDigits[byte % 16]};
-		else if (c == '"' || c == '\\')
-			json += {'\\', c};
-		else
-			json += c;
-	}
-	json += '"';
-}
-
 } /* namespace */
 
 Result<std::span<WeightedToken>> cut_query(const filter::TextOptions &options, std::string_view text, Arena arena)
 {
 	if (text.size() > kMaxQueryBytes)
-		return Status::error(ErrorKind::kLimitExceeded, "a text query cannot have %zu bytes; the limit is %zu",
-							 text.size(), kMaxQueryBytes);
+		return too_many_bytes(text.size());
 	ArenaVector<WeightedToken> terms;
 	terms.init(arena, 8);
 	const auto add = [&](std::string_view token) {
@@ -130,6 +110,26 @@ Result<std::span<WeightedToken>> cut_query(const filter::TextOptions &options, s
 		return too_many_tokens();
 	sort_tokens(terms);
 	return std::span(terms.begin(), std::ranges::unique(terms, {}, &WeightedToken::token).begin());
+}
+
+Result<FieldWeights> parse_weights(std::string_view json, Arena arena)
+{
+	const Result<const filter::JsonValue *> parsed = filter::parse_json(json, arena);
+	FieldWeights weights;
+	const auto refuses = [&](const filter::JsonValue &weight) {
+		const int64_t value =
+			weight.kind() == JsonKind::kNumber && weight.number().is_integer ? weight.number().integer : 0;
+		if (value < 1 || value > kMaxFieldWeight || weights.count == kMaxFields)
+			return true;
+		weights.values[weights.count++] = static_cast<uint8_t>(value);
+		return false;
+	};
+	if (parsed.is_ok() && parsed.value()->kind() == JsonKind::kArray && !parsed.value()->any_element(refuses) &&
+		weights.count > 0)
+		return weights;
+	return Status::error(ErrorKind::kInvalidParameter,
+						 "weights cannot be \"%s\": they must be 1 to %u integers from 1 to %u, such as [3, 1]",
+						 excerpt_of(json).c_str(), kMaxFields, kMaxFieldWeight);
 }
 
 Status check_coefficients(double k, double b) noexcept
@@ -176,10 +176,16 @@ std::string_view print_query(const TextQuery &query, Arena arena)
 		append_string(json, term.token);
 		append_number(json += ": ", term.idf);
 	}
-	append_number(json += R"(}, "k": )", query.k);
+	json += '}';
+	if (query.match != nullptr)
+		append_match(json += R"(, "match": )", *query.match);
+	append_number(json += R"(, "k": )", query.k);
 	append_number(json += R"(, "b": )", query.b);
 	if (query.avg_len > 0)
 		append_number(json += R"(, "avg_len": )", query.avg_len);
+	for (uint32_t i = 0; i < query.weights.count; i++)
+		append_number(json += i == 0 ? R"(, "weights": [)" : ", ", query.weights.of(i));
+	json += query.weights.count > 0 ? "]" : "";
 	json.append(R"(, "parameters": )").append(query.parameters).append("}");
 	return copy_to(arena, json);
 }

@@ -4,10 +4,12 @@
 #pragma once
 
 #include <cstdint>
+#include <new>
 #include <string>
 #include <string_view>
 
-#include "vecext/filter/text.h"
+#include "core/bm25/ascii_words.h"
+#include "vecext/textquery.h"
 
 namespace vecext::bm25 {
 
@@ -17,8 +19,43 @@ using filter::is_shorter_or_less;
 template <class Add>
 bool for_each_token(const filter::TextOptions &options, std::string_view text, filter::TextSide side, Add add)
 {
+	if (has_ascii_words(options, text))
+		return for_each_ascii_word(text, add);
 	const auto stops = [](void *context, std::string_view token) { return !(*static_cast<Add *>(context))(token); };
 	return !filter::visit_tokens(options, text, side, {stops, &add});
+}
+
+inline std::string_view copy_to(Arena arena, std::string_view text)
+{
+	char *copy = arena.allocate<char>(text.size());
+	return {copy, text.copy(copy, text.size())};
+}
+
+inline const Condition *kept_in(Arena arena, const Condition &condition)
+{
+	return new (arena.allocate<Condition>(1)) Condition(condition);
+}
+
+inline Condition token_condition(std::string_view token)
+{
+	return {Condition::kToken, token_key(token), token};
+}
+
+inline Status too_many_tokens()
+{
+	return Status::error(ErrorKind::kLimitExceeded, "a text query cannot have more than %u tokens", kMaxQueryTerms);
+}
+
+inline Status too_many_patterns()
+{
+	return Status::error(ErrorKind::kLimitExceeded, "a text query cannot have more than %u phrases and prefixes",
+						 kMaxQueryPatterns);
+}
+
+inline Status too_many_bytes(size_t bytes)
+{
+	return Status::error(ErrorKind::kLimitExceeded, "a text query cannot have %zu bytes; the limit is %zu", bytes,
+						 kMaxQueryBytes);
 }
 
 /* A text that fits into a message, cut between characters. */

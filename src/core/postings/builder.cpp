@@ -18,7 +18,7 @@ namespace {
 class CountingBuilder final : public Builder {
 public:
 	CountingBuilder(Arena arena, Similarity similarity, size_t memory_limit)
-		: arena_(arena), similarity_(similarity), memory_limit_(std::min(memory_limit, kMaxBytes))
+		: arena_(arena), similarity_(similarity), memory_limit_(std::min(memory_limit, kMaxBytes)), words_(arena)
 	{
 		documents_.init(arena, 0);
 		chunks_.init(arena, 0);
@@ -36,6 +36,13 @@ public:
 
 	void add_null(Row row) override { add_document(row, RowEntry::kNull, 0); }
 
+	void add_words(std::string_view packed) override
+	{
+		while (!packed.empty())
+			if (const std::string_view spelling = take_spelling(&packed); !spelling.empty())
+				words_.add(spelling, 1);
+	}
+
 	uint32_t documents() const override { return documents_.size(); }
 
 	bool is_full() const override
@@ -43,7 +50,8 @@ public:
 		/* An array that doubles needs three times its content while it is copied. */
 		const size_t bytes = elements_ * (sizeof(Element) + sizeof(Packed)) + 3 * sizeof(Document) * documents() +
 							 3 * (sizeof(OpenList) + 2 * sizeof *table_) * lists_.size();
-		return bytes > memory_limit_ || documents() == kMaxPackedDocuments;
+		return bytes + 2 * words_.memory() > memory_limit_ || words_.packed().size() > kMaxWordBytes ||
+			   documents() == kMaxPackedDocuments;
 	}
 
 	Segment write(PageWriter &pages, uint64_t number) override
@@ -51,6 +59,7 @@ public:
 		const Packed *postings = sort_postings(pages);
 		sort_lists(pages);
 		SegmentWriter &writer = SegmentWriter::create(arena_, pages, number);
+		VocabularyWriter *vocabulary = words_.entries().empty() ? nullptr : &writer.begin_vocabulary(arena_);
 		for (const Document &document : documents_)
 			writer.add_row({document.block, document.bits});
 		for (const OpenList &list : lists_) {
@@ -59,6 +68,8 @@ public:
 				writer.add_posting(postings[i] >> 8, static_cast<uint8_t>(postings[i]));
 			writer.end_list();
 		}
+		if (vocabulary != nullptr)
+			write_words(pages, *vocabulary);
 		return writer.finish(longest_, similarity_);
 	}
 
@@ -66,6 +77,7 @@ private:
 	using Packed = uint32_t; /* document << 8 | code */
 	static constexpr uint32_t kMaxPackedDocuments = 1 << 24;
 	static constexpr size_t kMaxBytes = size_t{16} << 30; /* keeps every count within 32 bits */
+	static constexpr size_t kMaxWordBytes = size_t{1} << 30;
 	static constexpr uint32_t kChunkElements = 4096;
 	static constexpr uint32_t kFreeSlot = UINT32_MAX;
 	static constexpr uint32_t kMaxProbes = 32;
@@ -181,6 +193,18 @@ private:
 		});
 	}
 
+	void write_words(PageWriter &pages, VocabularyWriter &vocabulary)
+	{
+		uint16_t comparisons = 0;
+		std::ranges::sort(words_.entries(), [&](const WordSet::Entry &a, const WordSet::Entry &b) {
+			if (++comparisons == 0)
+				pages.check_interrupts();
+			return words_.spelling(a) < words_.spelling(b);
+		});
+		for (const WordSet::Entry &entry : words_.entries())
+			vocabulary.add_spelling(words_.spelling(entry));
+	}
+
 	struct Chunk {
 		Element *elements;
 	};
@@ -188,6 +212,7 @@ private:
 	Arena arena_;
 	Similarity similarity_;
 	size_t memory_limit_;
+	WordSet words_;
 	ArenaVector<Document> documents_;
 	uint16_t longest_ = 0;
 	ArenaVector<Chunk> chunks_;

@@ -4,6 +4,7 @@
 #include <algorithm>
 #include <cmath>
 #include <cstdint>
+#include <span>
 
 #include "core/postings/format.h"
 #include "core/postings/source.h"
@@ -72,6 +73,26 @@ template <class Found> bool find_lists(Source &source, const uint32_t *keys, uin
 		});
 	};
 	return walk_tree(source, dictionary_tree(source.segment()), has_next_key, at_leaf, next_key);
+}
+
+/* The same, but it holds no page during use(i, list), which returns false on failure. */
+template <class Use> bool for_each_list_of(Source &source, std::span<const uint32_t> keys, const Use &use)
+{
+	constexpr size_t kKeysAtOnce = 64;
+	for (size_t first = 0; first < keys.size(); first += kKeysAtOnce) {
+		struct {
+			size_t term;
+			List list;
+		} found[kKeysAtOnce * kSigns];
+		size_t count = 0;
+		const auto keep = [&](uint32_t i, const List &list) { found[count++] = {first + i, list}; };
+		if (!find_lists(source, &keys[first], static_cast<uint32_t>(std::min(kKeysAtOnce, keys.size() - first)), keep))
+			return false;
+		for (size_t i = 0; i < count; i++)
+			if (!use(found[i].term, found[i].list))
+				return false;
+	}
+	return true;
 }
 
 } /* namespace vecext::postings */

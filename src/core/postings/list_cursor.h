@@ -15,6 +15,13 @@
 
 namespace vecext::postings {
 
+/* What a column's reader returns for a slice whose codes it does not need. */
+inline const uint8_t *end_of_codes(const ScoreKernels &kernels, const ColumnSlice &slice)
+{
+	const ptrdiff_t bits = slice.is_full ? slice.count * kWordBits : kernels.count_bits(slice.words, slice.count);
+	return slice.codes + std::min(bits, slice.codes_end - slice.codes + 1);
+}
+
 class ListCursor {
 public:
 	explicit ListCursor(const List &list)
@@ -59,6 +66,20 @@ public:
 		return read_runs(source, region, [&](Run run) {
 			for (uint32_t i = 0; i < run.count; i++)
 				use(run.places[i], run.codes[i]);
+		});
+	}
+
+	/* Sets a bit for each posting of the region. */
+	bool mark(Source &source, uint32_t region, uint64_t *words)
+	{
+		if (!is_column())
+			return read_postings(source, region, [words](uint32_t place, uint8_t) {
+				words[place / kWordBits] |= uint64_t{1} << place % kWordBits;
+			});
+		return read_column(source, region, [words](const ColumnSlice &slice, uint32_t first) {
+			for (size_t i = 0; i < slice.count; i++)
+				words[first + i] |= slice.words[i];
+			return end_of_codes(score_kernels(), slice);
 		});
 	}
 

@@ -62,6 +62,11 @@ public:
 		return ok && (++list_ != leaf_end_ || next_leaf());
 	}
 
+	/* After the last list. */
+	bool open_words() { return kept_ == 0 || !source_.segment().has_vocabulary() || words_.seek(source_, ""); }
+	const WordCursor &words() const { return words_; }
+	bool next_word() { return words_.advance(source_); }
+
 private:
 	struct Group {
 		static constexpr uint32_t kSize = 32;
@@ -99,6 +104,7 @@ private:
 	const List *list_ = nullptr, *leaf_end_ = nullptr;
 	CopyingReader copies_;
 	Source source_;
+	WordCursor words_;
 	Group *groups_ = nullptr;
 	uint32_t kept_ = 0;
 	ArenaVector<Subtree> leaves_;
@@ -147,6 +153,32 @@ bool merge_dictionaries(Arena arena, MergeCursor *cursors, uint32_t count, Segme
 	return true;
 }
 
+bool merge_vocabularies(Arena arena, std::span<MergeCursor> cursors, VocabularyWriter &writer)
+{
+	const auto is_later = [&](uint32_t a, uint32_t b) {
+		return cursors[a].words().entry() > cursors[b].words().entry();
+	};
+	uint32_t *const heap = arena.allocate<uint32_t>(cursors.size()), *end = heap;
+	for (uint32_t i = 0; i < cursors.size(); i++) {
+		if (!cursors[i].open_words())
+			return false;
+		if (cursors[i].words().has_spelling())
+			*end++ = i;
+	}
+	std::make_heap(heap, end, is_later);
+	while (end != heap) {
+		std::pop_heap(heap, end--, is_later);
+		MergeCursor &least = cursors[*end];
+		if (end == heap || is_later(heap[0], *end))
+			writer.add_spelling(least.words().entry());
+		if (!least.next_word())
+			return false;
+		if (least.words().has_spelling())
+			std::push_heap(heap, ++end, is_later);
+	}
+	return true;
+}
+
 } /* namespace */
 
 Status check_merged_documents(uint64_t documents)
@@ -171,11 +203,17 @@ Result<Segment> merge_segments(Arena arena, std::span<const MergeInput> inputs, 
 		return status;
 
 	SegmentWriter &writer = SegmentWriter::create(arena, pages, number);
+	const auto has_words = [](const MergeInput &input) {
+		return input.segment.terms == 0 || input.segment.has_vocabulary();
+	};
+	VocabularyWriter *vocabulary = std::ranges::all_of(inputs, has_words) ? &writer.begin_vocabulary(arena) : nullptr;
 	auto *cursors = arena.allocate<MergeCursor>(inputs.size());
 	for (size_t i = 0; i < inputs.size(); i++)
 		if (!(new (cursors + i) MergeCursor(inputs[i], status))->open(arena, writer))
 			return status;
 	if (!merge_dictionaries(arena, cursors, static_cast<uint32_t>(inputs.size()), writer))
+		return status;
+	if (vocabulary != nullptr && !merge_vocabularies(arena, {cursors, inputs.size()}, *vocabulary))
 		return status;
 	return writer.finish(longest, similarity);
 }

@@ -78,7 +78,7 @@ private:
 	bool offer(uint32_t place)
 	{
 		const Hit hit = hit_at(place, scores_[place]);
-		if (!batch_.covers(hit))
+		if (!batch_.covers(hit) || !query_->admits(hit.document))
 			return true;
 		RowEntry entry{};
 		if (plan_.rows != nullptr && !plan_.rows->find_next(*query_, hit.document, entry))

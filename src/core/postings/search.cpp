@@ -45,12 +45,19 @@ public:
 			texts_->open(arena_, queries_, scoring, keys);
 	}
 
+	void restrict_to(const Condition &condition) override
+	{
+		for (SegmentQuery &query : queries_)
+			if (status_.is_ok())
+				query.restrict_to(arena_, condition);
+	}
+
 	uint64_t postings() const override { return postings_; }
 
 	bool may_be_nan() const override
 	{
 		return has_extreme_norm_ || std::any_of(queries_.begin(), queries_.end(), [](const SegmentQuery &query) {
-				   return query.segment().has_extreme_norms != 0 || query.scale().may_overflow();
+				   return query.segment().has_extreme_norms() || query.scale().may_overflow();
 			   });
 	}
 
@@ -118,7 +125,7 @@ private:
 			if (rows_.is_wanted(entry)) {
 				returned_++;
 				candidate = candidate_of(hit, entry, Overlap::kCommon);
-				return true;
+				return texts_ == nullptr || texts_->has_exact_scores(hit.segment, candidate.is_exact);
 			}
 		}
 		return false;
@@ -186,22 +193,32 @@ private:
 	/* Moves walk_document_ to the segment's next wanted document of this phase. */
 	bool walk_to_row(SegmentQuery &query, RowEntry &entry)
 	{
-		if (walk_document_ == 0)
+		const uint64_t *possible = query.matches().possible;
+		const uint32_t documents = query.segment().documents;
+		if (walk_document_ == 0) {
 			query.rewind();
-		for (; walk_document_ < query.segment().documents; walk_document_++) {
-			if (phase_ == Phase::kDisjoint) {
-				const uint32_t place = walk_document_ % kRegionDocuments;
-				if (place == 0 && !query.mark(walk_document_ / kRegionDocuments, marks_))
-					return false;
-				if (marks_.has(place))
-					continue;
-			}
+			marked_regions_ = 0;
+		}
+		for (;; walk_document_++) {
+			if (possible != nullptr)
+				walk_document_ = phase_ == Phase::kDisjoint ? next_bit(possible, walk_document_, documents) : documents;
+			if (walk_document_ >= documents || !mark_walked_region(query))
+				return false;
+			if (phase_ == Phase::kDisjoint && marks_.has(walk_document_ % kRegionDocuments))
+				continue;
 			if (!rows_.find_next(query, walk_document_, entry))
 				return false;
-			if (phase_of(entry) == phase_ && rows_.is_wanted(entry))
+			if (phase_of(entry) == phase_ && (possible == nullptr || entry.has_elements()) && rows_.is_wanted(entry))
 				return true;
 		}
-		return false;
+	}
+
+	bool mark_walked_region(SegmentQuery &query)
+	{
+		while (phase_ == Phase::kDisjoint && marked_regions_ <= walk_document_ / kRegionDocuments)
+			if (!query.mark(marked_regions_++, marks_))
+				return false;
+		return true;
 	}
 
 	bool may_have_phase(const Segment &segment) const
@@ -223,7 +240,9 @@ private:
 	{
 		SegmentQuery &query = queries_[hit.segment];
 		const Block block = query.row_map_block(arena_, hit.document);
-		return {hit.bound, entry.row(), overlap, query.segment().number, block, hit.document % kRowsPerPage};
+		Candidate found = {hit.bound, entry.row(), overlap, query.segment().number, block, hit.document % kRowsPerPage};
+		found.is_match = query.matches().certain != nullptr && has_bit(query.matches().certain, hit.document);
+		return found;
 	}
 
 	Arena arena_;
@@ -239,7 +258,7 @@ private:
 	Batch batch_;
 	bool is_first_pass_ = true;
 	uint64_t taken_ = 0, returned_ = 0; /* hits, before and after the filter */
-	uint32_t walk_segment_ = 0, walk_document_ = 0;
+	uint32_t walk_segment_ = 0, walk_document_ = 0, marked_regions_ = 0;
 
 	RowFinder rows_;
 	Marks marks_;            /* no pass runs during the walk over disjoint documents, so both can use it */

@@ -4,12 +4,13 @@
 #include "core/postings/dictionary.h"
 #include "core/postings/source.h"
 #include "core/postings/tree.h"
+#include "core/postings/vocabulary.h"
 #include "vecext/postings/row_map.h"
 
 namespace vecext::postings {
 namespace {
 
-/* Run pages and column pages both begin with their link. */
+/* Pages of runs, columns and words all begin with their link. */
 bool visit_chain(Source &source, Block block, PageKind kind, PageVisitor &visitor)
 {
 	const auto follow = [&](const uint8_t *content) {
@@ -28,6 +29,10 @@ bool visit_chain(Source &source, Block block, PageKind kind, PageVisitor &visito
 
 bool visit_chains(Source &source, PageVisitor &visitor)
 {
+	Block words = kNoBlock;
+	if (source.segment().has_vocabulary() &&
+		!(find_word_leaf(source, "", words) && visit_chain(source, words, PageKind::kWords, visitor)))
+		return false;
 	bool runs_visited = false;
 	return for_each_list(source, [&](const List &list) {
 		if (list.layout == Layout::kColumn)

@@ -1,7 +1,6 @@
 /* segment_query.cpp: feeds the pages of a query's lists to the kernels. */
 #include "core/postings/segment_query.h"
 
-#include <bit>
 #include <cstring>
 #include <new>
 
@@ -16,19 +15,6 @@ Sign sign_of_product(Sign a, Sign b)
 	if (a == Sign::kUnbounded || b == Sign::kUnbounded)
 		return Sign::kUnbounded;
 	return a == b ? Sign::kPositive : Sign::kNegative;
-}
-
-bool mark_list(Source &source, ListCursor &cursor, uint32_t region, Marks &marks)
-{
-	if (!cursor.is_column())
-		return cursor.read_postings(source, region, [&](uint32_t place, uint8_t) { marks.set(place); });
-	return cursor.read_column(source, region, [&](ColumnSlice slice, uint32_t first) {
-		for (uint32_t i = 0; i < slice.count && slice.codes <= slice.codes_end; i++) {
-			marks.words[first + i] |= slice.words[i];
-			slice.codes += std::popcount(slice.words[i]);
-		}
-		return slice.codes;
-	});
 }
 
 } /* namespace */
@@ -122,7 +108,7 @@ bool SegmentQuery::mark(uint32_t region, Marks &marks)
 {
 	std::fill_n(marks.words, words_for(documents_in(region)), 0);
 	for (Reading &reading : readings_)
-		if (!mark_list(source_, region == scored_region_ ? reading.before : reading.cursor, region, marks))
+		if (!(region == scored_region_ ? reading.before : reading.cursor).mark(source_, region, marks.words))
 			return false;
 	return true;
 }

@@ -10,6 +10,7 @@
 #include <span>
 
 #include "core/postings/list_cursor.h"
+#include "core/postings/matches.h"
 #include "core/postings/scale.h"
 #include "core/postings/source.h"
 #include "vecext/arena.h"
@@ -40,6 +41,17 @@ public:
 		return std::min(kRegionDocuments, segment().documents - region * kRegionDocuments);
 	}
 
+	bool restrict_to(Arena arena, const Condition &condition)
+	{
+		return find_matches(arena, source_, condition, matches_);
+	}
+	/* Null pointers without a condition. */
+	const Matches &matches() const { return matches_; }
+	bool admits(uint32_t document) const
+	{
+		return matches_.possible == nullptr || has_bit(matches_.possible, document);
+	}
+
 	/* The block with a document's row, or kNoBlock after a failure. */
 	Block row_map_block(Arena arena, uint32_t document);
 	void prefetch_row(uint32_t document);
@@ -65,6 +77,7 @@ private:
 	Source source_;
 	const ScoreKernels *kernels_ = &score_kernels();
 	Scale scale_;
+	Matches matches_;
 	std::span<Reading> readings_;
 	uint64_t postings_ = 0;
 	uint32_t scored_region_ = kNoRegion;

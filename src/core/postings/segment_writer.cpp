@@ -40,6 +40,12 @@ void SegmentWriter::add_row(RowEntry entry)
 		write_row_page();
 }
 
+VocabularyWriter &SegmentWriter::begin_vocabulary(Arena arena)
+{
+	vocabulary_ = new (arena.allocate<VocabularyWriter>(1)) VocabularyWriter(arena, *pages_, segment_);
+	return *vocabulary_;
+}
+
 void SegmentWriter::begin_list(uint32_t key, Sign sign, float greatest, double expected)
 {
 	const bool is_dense = expected >= std::max(kColumnShare * segment_.documents, kLeastColumnPostings);
@@ -54,17 +60,22 @@ void SegmentWriter::end_list()
 	if (list_.layout == Layout::kColumn)
 		write_column_page(kNoBlock);
 	totals_.add(list_, segment_);
+	if (vocabulary_ != nullptr)
+		vocabulary_->add_key(list_.key);
 	append_to_dictionary();
 }
 
 Segment SegmentWriter::finish(uint16_t longest, Similarity similarity)
 {
 	write_run_page(kNoBlock);
+	link_ = vocabulary_ != nullptr ? vocabulary_->finish() : kNoBlock;
+	segment_.flags |= link_ != kNoBlock ? Segment::kVocabulary : 0;
 	if (dictionary_page_.count > 0)
 		write_dictionary_page();
 	if (segment_.documents % kRowsPerPage != 0)
 		write_row_page();
 	const Root dictionary = write_branches(dictionary_leaves_);
+	link_ = kNoBlock;
 	segment_.dictionary = dictionary.block;
 	segment_.dictionary_height = dictionary.height;
 	segment_.row_map = write_branches(row_leaves_).block;
@@ -198,6 +209,14 @@ SegmentWriter::Root SegmentWriter::write_branches(ArenaVector<Child> &level)
 
 Block SegmentWriter::write_page(Block block, PageKind kind, const void *content, size_t size)
 {
+	uint8_t linked[kPageBytes];
+	if (link_ != kNoBlock && kind != PageKind::kRowMap) {
+		memcpy(linked, content, size);
+		memset(linked + size, 0, kVocabularyLink - size);
+		memcpy(linked + kVocabularyLink, &link_, sizeof link_);
+		content = linked;
+		size = kPageBytes;
+	}
 	pages_->check_interrupts();
 	pages_->write(block, kind, static_cast<const uint8_t *>(content), size);
 	segment_.pages++;

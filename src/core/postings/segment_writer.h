@@ -8,7 +8,7 @@
 
 #include <cstdint>
 
-#include "core/postings/format.h"
+#include "core/postings/vocabulary_writer.h"
 #include "vecext/arena.h"
 #include "vecext/postings/row_map.h"
 
@@ -28,7 +28,7 @@ public:
 		frequency_ += list.documents;
 		segment.postings += list.documents;
 		segment.columns += list.layout == Layout::kColumn ? 1 : 0;
-		segment.has_extreme_norms |= list.sign == Sign::kUnbounded ? 1 : 0;
+		segment.flags |= list.sign == Sign::kUnbounded ? Segment::kExtremeNorms : 0;
 	}
 
 private:
@@ -42,6 +42,9 @@ public:
 
 	void add_row(RowEntry entry);
 	uint32_t documents() const { return segment_.documents; }
+
+	/* Call it before the first list, and add the spellings after the last. */
+	VocabularyWriter &begin_vocabulary(Arena arena);
 
 	/* The expected number of documents chooses the layout. A list that stays empty is left out. */
 	void begin_list(uint32_t key, Sign sign, float greatest, double expected);
@@ -89,6 +92,8 @@ private:
 	PageWriter *pages_;
 	Segment segment_{};
 	ListTotals totals_;
+	VocabularyWriter *vocabulary_ = nullptr;
+	Block link_ = kNoBlock; /* to the vocabulary, while the pages are written that may be the dictionary's root */
 	uint64_t tokens_ = 0;
 	ArenaVector<Child> row_leaves_, dictionary_leaves_;
 	uint8_t row_page_[kPageBytes];

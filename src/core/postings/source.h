@@ -20,6 +20,9 @@ public:
 	}
 
 	const Segment &segment() const { return segment_; }
+	PageReader &reader() const { return *reader_; }
+	/* The same segment and status with another reader. */
+	Source through(PageReader &reader) const { return {reader, segment_, *status_}; }
 	uint64_t pages_read() const { return pages_read_; }
 
 	/* Checks the counts that size loops and allocations. Call it first. */
@@ -55,7 +58,7 @@ private:
 };
 
 /* Serves copies of pages, so that its user may allocate and call back while it looks at them. A
- * copy lasts until the next page of its kind is read; branches and the row map count as one kind. */
+ * copy lasts until the next page of its kind is read; branches, row map and vocabulary count as one kind. */
 class CopyingReader final : public PageReader {
 public:
 	explicit CopyingReader(PageReader &reader) : reader_(&reader) {}

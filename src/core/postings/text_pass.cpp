@@ -8,18 +8,9 @@
 
 #include "core/postings/dictionary.h"
 #include "core/postings/text_lengths.h"
+#include "core/postings/vocabulary.h"
 
 namespace vecext::postings {
-namespace {
-
-/* What a column's reader returns for a slice whose codes it does not need. */
-const uint8_t *end_of_codes(const ScoreKernels &kernels, const ColumnSlice &slice)
-{
-	const ptrdiff_t bits = slice.is_full ? slice.count * kWordBits : kernels.count_bits(slice.words, slice.count);
-	return slice.codes + std::min(bits, slice.codes_end - slice.codes + 1);
-}
-
-} /* namespace */
 
 bool TextPass::open(Arena arena, std::span<SegmentQuery> queries, const TextScoring &scoring, VectorView keys)
 {
@@ -46,15 +37,15 @@ bool TextPass::find_readings(Arena arena, SegmentQuery &query, VectorView keys, 
 		return false;
 
 	Reading *const first = arena.allocate<Reading>(kLengthKeys + scoring_.terms.size()), *end = first;
-	const auto add = [&end](const List &list, float weight) {
+	const auto add = [&end](const List &list, const TextTerm &term) {
 		if (list.documents > 0)
-			new (end++) Reading{list, ListCursor(list), weight, 0};
+			new (end++) Reading{list, ListCursor(list), term.token, term.weight, 0};
 	};
 	for (const List &list : digits)
-		add(list, 0);
+		add(list, {});
 	lists.lengths = {first, end};
 	for (const TextTerm &term : scoring_.terms)
-		add(found[std::lower_bound(keys.keys, keys.keys + keys.count, term.key) - keys.keys], term.weight);
+		add(found[std::lower_bound(keys.keys, keys.keys + keys.count, term.key) - keys.keys], term);
 	lists.terms = {first + lists.lengths.size(), end};
 
 	/* A term scores most in a text that has nothing else. */
@@ -64,6 +55,19 @@ bool TextPass::find_readings(Arena arena, SegmentQuery &query, VectorView keys, 
 		reach += TextScoring::term_score(term->weight, count, scoring_.norm(whole_count(term->list.greatest)));
 		term->reach = reach * rounding_;
 	}
+	return true;
+}
+
+bool TextPass::has_exact_scores(uint32_t segment, bool &is_exact)
+{
+	SegmentLists &lists = lists_[segment];
+	for (; lists.is_exact && lists.checked_terms < lists.terms.size(); lists.checked_terms++) {
+		const Reading &term = lists.terms[lists.checked_terms];
+		lists.is_exact = term.list.greatest < kGreatestCount;
+		if (lists.is_exact && !owns_key(queries_[segment].source(), term.token, lists.is_exact))
+			return false;
+	}
+	is_exact = lists.is_exact;
 	return true;
 }
 
@@ -92,7 +96,7 @@ double TextPass::guess_least_score(uint32_t hits) const
 		const uint32_t texts = std::max(segment.documents - segment.nulls - segment.empties, 1U);
 		const float norm = scoring_.norm(static_cast<uint32_t>(segment.tokens / texts) + 1);
 		for (const Reading &term : lists_[i].terms)
-			if (term.list.documents / 4 >= hits)
+			if (term.list.documents / 4 >= hits && queries_[i].matches().possible == nullptr)
 				guess = std::max(guess, TextScoring::term_score(term.weight, 1, norm));
 	}
 	return guess / rounding_;
@@ -118,12 +122,8 @@ bool TextPass::search_segment()
 bool TextPass::search_region(size_t heavy_terms)
 {
 	const std::span<Reading> terms = lists_[segment_].terms;
-	*marks_ = {};
-	marked_ = 0;
-	std::ranges::fill(marked_words_, 0);
-	for (Reading &term : terms.first(heavy_terms))
-		if (!mark(term))
-			return false;
+	if (!mark_candidates(terms.first(heavy_terms)))
+		return false;
 	list_candidates();
 	if (!candidates_.empty() && !read_norms())
 		return false;
@@ -136,6 +136,31 @@ bool TextPass::search_region(size_t heavy_terms)
 			return false;
 	}
 	return offer_candidates();
+}
+
+/* If a condition leaves few documents, they are all candidates. */
+bool TextPass::mark_candidates(std::span<Reading> heavy_terms)
+{
+	constexpr uint32_t kFewMatches = 512;
+	const uint64_t *possible = queries_[segment_].matches().possible;
+	if (possible != nullptr) {
+		possible += size_t{region_} * kRegionWords;
+		marked_ = kernels_->count_bits(possible, kRegionWords);
+	}
+	std::ranges::fill(marked_words_, 0);
+	if (possible != nullptr && marked_ <= kFewMatches) {
+		std::copy_n(possible, kRegionWords, marks_->words);
+		std::ranges::fill(marked_words_, UINT64_MAX);
+		return true;
+	}
+	*marks_ = {};
+	marked_ = 0;
+	for (Reading &term : heavy_terms)
+		if (!mark(term))
+			return false;
+	for (uint32_t i = 0; possible != nullptr && i < kRegionWords; i++)
+		marks_->words[i] &= possible[i];
+	return true;
 }
 
 /* Passes over the regions in which the list was not needed. */
@@ -266,7 +291,7 @@ bool TextPass::offer_candidates()
 {
 	for (const Scored &candidate : candidates_) {
 		/* This also leaves out NaN, which only damaged pages give. */
-		if (!(candidate.score >= least_score()))
+		if (!(candidate.score >= least_score()) || candidate.score == 0)
 			continue;
 		const Hit hit = {-double{candidate.score}, segment_, region_ * kRegionDocuments + candidate.place};
 		if (hit.document >= source().segment().documents || !batch_->covers(hit))

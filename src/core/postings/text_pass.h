@@ -24,15 +24,21 @@ public:
 	/* A first pass may guess a cutoff. Its batch can then be empty without being the last. */
 	bool run(const PassPlan &plan, bool is_first, Marks &marks, Batch &batch);
 
+	/* Tells whether the segment's bounds are the operator's results. */
+	bool has_exact_scores(uint32_t segment, bool &is_exact);
+
 private:
 	struct Reading {
 		List list;
 		ListCursor cursor;
+		std::string_view token;
 		float weight;
 		double reach; /* no document gains more from this term and the later ones */
 	};
 	struct SegmentLists {
 		std::span<Reading> lengths, terms;
+		size_t checked_terms = 0;
+		bool is_exact = true; /* as far as these tell */
 	};
 	struct Scored {
 		uint32_t place;
@@ -47,6 +53,7 @@ private:
 	double guess_least_score(uint32_t hits) const;
 	bool search_segment();
 	bool search_region(size_t heavy_terms);
+	bool mark_candidates(std::span<Reading> heavy_terms);
 	bool seek(Reading &reading);
 	bool mark(Reading &reading);
 	void note_word(uint32_t word) { marked_words_[word / kWordBits] |= uint64_t{1} << word % kWordBits; }

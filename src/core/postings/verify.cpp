@@ -92,7 +92,7 @@ bool verify_lists(Source &source, Similarity similarity, PostingSums &sums)
 		similarity == Similarity::kBm25 ? sums.tokens() == segment.tokens : found.squares == segment.squares;
 	if (found.postings != segment.postings || !sum_matches)
 		return source.corrupt("the number of postings is wrong");
-	return found.has_extreme_norms == segment.has_extreme_norms ||
+	return found.flags == (segment.flags & ~Segment::kVocabulary) ||
 		   source.corrupt("the flag for extreme norms is wrong");
 }
 
@@ -135,7 +135,8 @@ Result<const Digest *> verify_segment(Arena arena, PageReader &reader, const Seg
 		return status;
 
 	auto *sums = new (arena.allocate<PostingSums>(1)) PostingSums(arena, segment.documents);
-	if (!verify_lists(source, similarity, *sums) || !verify_rows(source, *sums))
+	if (!verify_lists(source, similarity, *sums) || !verify_rows(source, *sums) ||
+		(segment.has_vocabulary() && !verify_vocabulary(arena, source)))
 		return status;
 	return sums;
 }

@@ -103,7 +103,7 @@ void on_visible_row(Relation, ItemPointer tid, Datum *values, bool *isnull, bool
 {
 	const auto &comparison = *static_cast<TableComparison *>(state);
 	MemoryContext caller = MemoryContextSwitchTo(comparison.row_context);
-	const ArenaVector<IndexedValue> entries = comparison.maker.entries_of(values[0], isnull[0]);
+	const ArenaVector<IndexedValue> entries = comparison.maker.entries_of(row_of(*tid), values[0], isnull[0]);
 	compare_visible_row(comparison.found, row_of(*tid), {entries.begin(), entries.end()});
 	MemoryContextSwitchTo(caller);
 	MemoryContextReset(comparison.row_context);

@@ -1,6 +1,7 @@
 /*
  * inventory.cpp: see inventory.h.
  */
+#include <algorithm>
 #include <cmath>
 
 #include "inverted/admin/inventory.h"
@@ -31,6 +32,16 @@ uint64 hash_of_value(ValueKind kind, const ValueContent &value)
 	return hash_bytes_extended(reinterpret_cast<const unsigned char *>(vector.values), bytes, seed);
 }
 
+bool has_spelled_keys(const PendingRow &row)
+{
+	for (std::string_view words = row.words; !words.empty();)
+		if (const std::string_view spelling = postings::take_spelling(&words);
+			!spelling.empty() && !std::binary_search(row.vector.keys, row.vector.keys + row.vector.count,
+													 postings::key_of_spelling(spelling)))
+			return false;
+	return true;
+}
+
 bool is_well_formed(const PendingRow &row)
 {
 	const postings::VectorView &vector = row.vector;
@@ -38,7 +49,7 @@ bool is_well_formed(const PendingRow &row)
 		if (!std::isfinite(vector.values[i]) || vector.values[i] == 0 ||
 			(i > 0 && vector.keys[i - 1] >= vector.keys[i]))
 			return false;
-	return multivector::are_valid_codes(row.codes) &&
+	return has_spelled_keys(row) && multivector::are_valid_codes(row.codes) &&
 		   row.entry.is_null() + row.entry.is_empty() + (vector.count > 0 || row.codes.rows > 0) == 1;
 }
 

@@ -15,6 +15,7 @@ namespace vecext::inverted {
 struct ValueContent {
 	postings::VectorView vector;
 	multivector::CodedRows codes;
+	std::string_view words = {}; /* the packed spellings of a text, if they are known */
 };
 
 struct IndexedValue : ValueContent {

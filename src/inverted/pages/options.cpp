@@ -23,14 +23,21 @@ struct InvertedOptions {
 	int32 vl_len_;
 	pages::Placement placement;
 	int pending_limit;
+	Sharing sharing;
 };
 static_assert(offsetof(InvertedOptions, placement) == offsetof(pages::PlacedOptions, placement));
 
 relopt_kind inverted_kind;
 
+relopt_enum_elt_def sharing_choices[] = {
+	{"off", static_cast<int>(Sharing::kOff)},       {"false", static_cast<int>(Sharing::kOff)},
+	{"on", static_cast<int>(Sharing::kReaders)},    {"true", static_cast<int>(Sharing::kReaders)},
+	{"public", static_cast<int>(Sharing::kPublic)}, {nullptr, 0},
+};
+
 struct TextClassOptions {
 	int32 vl_len_;
-	int parameters; /* the offset of a string, or 0 */
+	int parameters, weights; /* the offsets of strings, or 0 */
 };
 
 std::string_view parameters_in(const bytea *options)
@@ -43,6 +50,32 @@ void check_text_parameters(const char *parameters)
 {
 	if (parameters != nullptr)
 		types::token_options(types::utf8_of(parameters));
+}
+
+bm25::FieldWeights weights_from(const char *json)
+{
+	const std::string_view utf8 = types::utf8_of(json);
+	return types::made_by_core<bm25::FieldWeights>([utf8](Arena arena) { return bm25::parse_weights(utf8, arena); });
+}
+
+bm25::FieldWeights weights_in(const bytea *options)
+{
+	const int offset = options != nullptr ? reinterpret_cast<const TextClassOptions *>(options)->weights : 0;
+	return offset != 0 ? weights_from(reinterpret_cast<const char *>(options) + offset) : bm25::FieldWeights{};
+}
+
+void check_weights_option(const char *json)
+{
+	if (json != nullptr)
+		weights_from(json);
+}
+
+bool options_fit(const bytea *options, const bm25::TextQuery &query)
+{
+	const std::string_view parameters = parameters_in(options);
+	return weights_in(options) == query.weights &&
+		   (parameters == query.parameters ||
+			types::token_options(parameters) == types::token_options(query.parameters));
 }
 
 Datum tell_traits(FunctionCallInfo fcinfo, ValueKind kind, postings::Similarity similarity)
@@ -64,18 +97,24 @@ void define_inverted_options()
 	inverted_kind = add_reloption_kind();
 	add_int_reloption(inverted_kind, "pending_limit", "Number of rows that wait before they are merged into a segment",
 					  kDefaultBacklog, 0, kLargestBacklog, ShareUpdateExclusiveLock);
+	add_enum_reloption(inverted_kind, "share_statistics", "Who may use the statistics without seeing all rows",
+					   sharing_choices, static_cast<int>(Sharing::kOff),
+					   R"(Valid values are "off", "on" and "public".)", AccessExclusiveLock);
 	pages::add_placement_option(inverted_kind);
 }
 
 bytea *inverted_parse_options(Datum reloptions, bool validate)
 {
-	relopt_parse_elt fields[2] = {};
+	relopt_parse_elt fields[3] = {};
 	fields[0].optname = "pending_limit";
 	fields[0].opttype = RELOPT_TYPE_INT;
 	fields[0].offset = offsetof(InvertedOptions, pending_limit);
 	fields[1].optname = pages::kPlacementOption;
 	fields[1].opttype = RELOPT_TYPE_ENUM;
 	fields[1].offset = offsetof(InvertedOptions, placement);
+	fields[2].optname = "share_statistics";
+	fields[2].opttype = RELOPT_TYPE_ENUM;
+	fields[2].offset = offsetof(InvertedOptions, sharing);
 	auto *options = static_cast<InvertedOptions *>(
 		build_reloptions(reloptions, validate, inverted_kind, sizeof(InvertedOptions), fields, lengthof(fields)));
 	if (validate && options != nullptr)
@@ -87,6 +126,12 @@ uint64 option_pending_limit(Relation index)
 {
 	const auto *options = reinterpret_cast<const InvertedOptions *>(index->rd_options);
 	return options != nullptr ? options->pending_limit : kDefaultBacklog;
+}
+
+Sharing option_sharing(Relation index)
+{
+	const auto *options = reinterpret_cast<const InvertedOptions *>(index->rd_options);
+	return options != nullptr ? options->sharing : Sharing::kOff;
 }
 
 OpclassTraits opclass_traits(Relation index)
@@ -111,9 +156,27 @@ std::string_view text_parameters(Relation index)
 	return parameters_in(RelationGetIndexAttOptions(index, false)[0]);
 }
 
-std::string_view text_parameters(const IndexOptInfo *index)
+bm25::FieldWeights field_weights(Relation index)
 {
-	return parameters_in(index->opclassoptions != nullptr ? index->opclassoptions[0] : nullptr);
+	return weights_in(RelationGetIndexAttOptions(index, false)[0]);
+}
+
+void check_field_weights(Relation index)
+{
+	if (field_weights(index).count > 0 && opclass_traits(index).kind != ValueKind::kTextArray)
+		ereport(ERROR, (errcode(ERRCODE_INVALID_PARAMETER_VALUE),
+						errmsg("index \"%s\" has weights but only one field", RelationGetRelationName(index)),
+						errhint("Index an array, such as (ARRAY[title, body]), with text_array_bm25_ops.")));
+}
+
+bool fits_query(Relation index, const bm25::TextQuery &query)
+{
+	return options_fit(RelationGetIndexAttOptions(index, false)[0], query);
+}
+
+bool fits_query(const IndexOptInfo *index, const bm25::TextQuery &query)
+{
+	return options_fit(index->opclassoptions != nullptr ? index->opclassoptions[0] : nullptr, query);
 }
 
 VECEXT_FUNCTION(inverted_text_options)
@@ -122,6 +185,8 @@ VECEXT_FUNCTION(inverted_text_options)
 	init_local_reloptions(options, sizeof(TextClassOptions));
 	add_local_string_reloption(options, "parameters", "How texts are cut into tokens, as a JSON object", nullptr,
 							   check_text_parameters, nullptr, offsetof(TextClassOptions, parameters));
+	add_local_string_reloption(options, "weights", "How much each element of an array counts, as a JSON array", nullptr,
+							   check_weights_option, nullptr, offsetof(TextClassOptions, weights));
 	PG_RETURN_VOID();
 }
 

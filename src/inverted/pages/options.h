@@ -11,7 +11,7 @@
 
 namespace vecext::inverted {
 
-constexpr int kDistanceStrategy = 1;
+constexpr int kDistanceStrategy = 1, kOverlapStrategy = 2;
 /* This support function takes an OpclassTraits by pointer and sets it. */
 constexpr int kTraitsProc = 1;
 /* This one declares the options of a class, if it has any. */
@@ -34,13 +34,24 @@ bytea *inverted_parse_options(Datum reloptions, bool validate);
 /* The backlog at which a merge is due. With 0, each insertion merges its own row. */
 uint64 option_pending_limit(Relation index);
 
+/* Who may use the statistics, beside those who can read all rows. */
+enum class Sharing : int { kOff, kReaders, kPublic };
+Sharing option_sharing(Relation index);
+
 /* Neither reads a page. */
 OpclassTraits opclass_traits(Relation index);
 OpclassTraits opclass_traits(const IndexOptInfo *index);
 
 /* Of an index of texts: the JSON of its tokenizer, in UTF-8. It lies in the current memory context. */
 std::string_view text_parameters(Relation index);
-std::string_view text_parameters(const IndexOptInfo *index);
+/* Of any index. Without fields there are none. */
+bm25::FieldWeights field_weights(Relation index);
+/* Raises an error if the index has weights but no arrays. */
+void check_field_weights(Relation index);
+
+/* Whether an index of texts has the tokens and the weights of the query. */
+bool fits_query(Relation index, const bm25::TextQuery &query);
+bool fits_query(const IndexOptInfo *index, const bm25::TextQuery &query);
 
 inline types::TextForm text_form(ValueKind kind)
 {

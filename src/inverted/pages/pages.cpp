@@ -30,7 +30,7 @@ bool has_killed_rows(Relation, Page page)
 bool has_known_features(const MetaPage &meta)
 {
 	const ValueKind kind = meta.kind();
-	return meta.feature_flags == static_cast<uint32>(kind) &&
+	return (meta.feature_flags & ~(is_text(kind) ? kTextFeatures : 0)) == static_cast<uint32>(kind) &&
 		   (kind == ValueKind::kSparse || kind == ValueKind::kMultivector || is_text(kind));
 }
 

@@ -24,6 +24,9 @@ constexpr uint32 kMaxSegments = 32;
 /* What an index holds. The number is the metapage's feature flags, so older libraries refuse newer kinds. */
 enum class ValueKind : uint8 { kSparse = 0, kMultivector = 1, kText = 2, kTextArray = 6 };
 
+/* Further feature flags: texts come with their spellings, and with keys for pairs. Version 0.2.0 has neither. */
+constexpr uint32 kVocabularyFeature = 8, kPairsFeature = 16, kTextFeatures = kVocabularyFeature | kPairsFeature;
+
 inline bool is_text(ValueKind kind)
 {
 	return kind == ValueKind::kText || kind == ValueKind::kTextArray;
@@ -66,6 +69,9 @@ struct PendingPiece {
 	uint16 first; /* elements in earlier pieces */
 	uint16 total; /* elements of the row */
 
+	/* Pieces with this `total` come before the others of a text. They hold its packed spellings in place of
+	 * elements, and `first` numbers them. */
+	static constexpr uint16 kSpellings = 0xffff;
 	static constexpr Size kElementBytes = sizeof(uint32) + sizeof(float);
 	Size bytes() const { return sizeof *this + count * kElementBytes; }
 };
@@ -119,7 +125,9 @@ struct MetaPage {
 	std::array<uint32, 2>
 		text_libraries; /* versions at the build, by filter::TextLibrary; 0 if unused or built by 0.2.0 */
 
-	ValueKind kind() const { return static_cast<ValueKind>(feature_flags); }
+	ValueKind kind() const { return static_cast<ValueKind>(feature_flags & ~kTextFeatures); }
+	bool has_pairs() const { return (feature_flags & kPairsFeature) != 0; }
+	bool has_vocabulary() const { return (feature_flags & kVocabularyFeature) != 0; }
 };
 static_assert(sizeof(MetaPage) == 4232);
 

@@ -1,6 +1,8 @@
 /*
  * pending.cpp: see pending.h.
  */
+#include <bit>
+
 #include "inverted/pages/pending.h"
 
 #include "pages/inspect.h"
@@ -31,9 +33,10 @@ Status check_pending_page(Page page, const PendingPlace &place)
 
 PendingReader::PendingReader(Relation index, const MetaPage &meta)
 	: index_(index), context_(CurrentMemoryContext), kind_(meta.kind()), blocks_(meta.blocks), at_(meta.head),
-	  tail_(meta.tail)
+	  tail_(meta.tail), has_vocabulary_(meta.has_vocabulary())
 {
 	codes_.init(pg::context_arena(context_), 0);
+	words_.init(pg::context_arena(context_), 0);
 	load_page();
 }
 
@@ -43,8 +46,12 @@ bool PendingReader::next(PendingRow *row)
 		row->place = at_;
 		at_.offset += piece->bytes();
 		*static_cast<ValueContent *>(row) = {};
-		if (kind_ != ValueKind::kMultivector ? assemble(*piece, &row->vector) : assemble(*piece, row)) {
+		if (has_vocabulary_ && piece->total == PendingPiece::kSpellings) {
+			add_words(*piece, row->place);
+		} else if (kind_ != ValueKind::kMultivector ? assemble(*piece, &row->vector) : assemble(*piece, row)) {
 			row->entry = postings::read_row(piece->row, 0);
+			row->words = {words_.begin(), row->vector.count > 0 ? words_.size() : 0};
+			word_pieces_ = 0;
 			return true;
 		}
 	}
@@ -85,6 +92,10 @@ const PendingPiece *PendingReader::next_piece()
 
 bool PendingReader::is_valid_piece(const PendingPiece &piece) const
 {
+	if (has_vocabulary_ && piece.total == PendingPiece::kSpellings)
+		return piece.count > 0 && (piece.first == 0 || piece.first == word_pieces_);
+	if (has_vocabulary_ && piece.total > 0 && word_pieces_ == 0)
+		return false;
 	if (kind_ != ValueKind::kMultivector)
 		return piece.total <= most_elements(kind_) && piece.first + piece.count <= piece.total &&
 			   (piece.first == 0 || piece.first == assembled_);
@@ -127,7 +138,7 @@ bool PendingReader::assemble(const PendingPiece &piece, PendingRow *row)
 		return true;
 	const auto &part = *reinterpret_cast<const CodePiece *>(&piece + 1);
 	if (part.first == 0) {
-		codes_start_ = row->place;
+		row_start_ = row->place;
 		codes_.clear();
 		codes_.resize(part.total);
 	}
@@ -139,6 +150,19 @@ bool PendingReader::assemble(const PendingPiece &piece, PendingRow *row)
 	if (part.first + size < part.total)
 		assembled_bytes_ = part.first + size;
 	return assembled_bytes_ == 0;
+}
+
+void PendingReader::add_words(const PendingPiece &piece, const PendingPlace &place)
+{
+	if (piece.first == 0) {
+		row_start_ = place;
+		words_.clear();
+	}
+	word_pieces_ = piece.first + 1;
+	const uint32 before = words_.size(), size = piece.count * PendingPiece::kElementBytes;
+	words_.reserve(std::bit_ceil(before + size));
+	words_.resize(before + size);
+	memcpy(words_.begin() + before, &piece + 1, size);
 }
 
 Backlog read_backlog(Relation index)

@@ -24,8 +24,11 @@ public:
 	bool next(PendingRow *row);
 	/* postings::is_missing_page() holds if a page was reused. */
 	const Status &status() const { return status_; }
-	/* Behind the row that was read last, and before the pieces of an unfinished multivector. */
-	const PendingPlace &position() const { return status_.is_ok() && assembled_bytes_ > 0 ? codes_start_ : at_; }
+	/* Behind the row that was read last, and before the pieces of an unfinished multivector or text. */
+	const PendingPlace &position() const
+	{
+		return status_.is_ok() && (assembled_bytes_ > 0 || word_pieces_ > 0) ? row_start_ : at_;
+	}
 	/* At the end: the number of rows ever appended, as the last page has it. */
 	uint64 rows_appended() { return content_of<PendingHeader>(page_.data)->rows; }
 
@@ -35,6 +38,7 @@ private:
 	bool is_valid_piece(const PendingPiece &piece) const;
 	bool assemble(const PendingPiece &piece, postings::VectorView *vector);
 	bool assemble(const PendingPiece &piece, PendingRow *row);
+	void add_words(const PendingPiece &piece, const PendingPlace &place);
 
 	Relation index_;
 	MemoryContext context_;
@@ -47,7 +51,10 @@ private:
 	uint32 assembled_ = 0;
 	ArenaVector<uint8> codes_; /* of a multivector; it has the size of the whole row */
 	uint32 assembled_bytes_ = 0;
-	PendingPlace codes_start_ = {};
+	PendingPlace row_start_ = {};
+	bool has_vocabulary_;
+	ArenaVector<char> words_;
+	uint32 word_pieces_ = 0; /* of the next row */
 	PGAlignedBlock page_;
 };
 

@@ -44,10 +44,12 @@ void kill_candidate(Relation index, const Candidate &candidate)
 		kill_segment_row(index, candidate.number, candidate.block, candidate.position);
 }
 
-CandidateStream *CandidateStream::open(Relation index, Snapshot snapshot, NullableDatum query)
+CandidateStream *CandidateStream::open(Relation index, Snapshot snapshot, NullableDatum query, const Datum *operand)
 {
 	check_search_snapshot(snapshot);
 	auto *stream = new (palloc(sizeof(CandidateStream))) CandidateStream(index, snapshot, query);
+	if (operand != nullptr)
+		stream->restrict_to(*operand);
 	retry_after_merges(index, stream->meta_, stream->open_segments(), [stream] { return stream->open_segments(); });
 	return stream;
 }
@@ -61,6 +63,18 @@ CandidateStream::CandidateStream(Relation index, Snapshot snapshot, NullableDatu
 	taken_.init(pg::context_arena(CurrentMemoryContext), 64);
 }
 
+void CandidateStream::restrict_to(Datum operand)
+{
+	if (has_bounds_ && !query_.is_null())
+		operand_ = query_.relate(operand);
+	if (operand_ != OverlapOperand::kAllTerms)
+		condition_ = overlap_condition(index_, operand);
+	if (condition_ != nullptr && query_.repeats_rows()) {
+		matches_ = new (palloc(sizeof(MatchingRows))) MatchingRows;
+		matches_->collect(index_, std::exchange(condition_, nullptr));
+	}
+}
+
 Status CandidateStream::open_segments()
 {
 	counters_ = counters();
@@ -69,12 +83,15 @@ Status CandidateStream::open_segments()
 	auto *reader = new (arena.allocate<SegmentReader>(1)) SegmentReader(index_, meta_);
 	pending_.init(arena, 0);
 	search_ = query_.open_search(arena, *reader, meta_.segments.all());
+	if (condition_ != nullptr)
+		search_->restrict_to(*condition_);
 	return search_->status();
 }
 
 void CandidateStream::start(const postings::SearchOptions &options)
 {
 	options_ = options;
+	options_.only_common = operand_ != OverlapOperand::kOther;
 	options_.include_killed = TransactionStartedDuringRecovery();
 	options_.memory_limit = std::max(options.memory_limit, Size{1024} * work_mem);
 	taken_.clear();
@@ -89,7 +106,7 @@ void CandidateStream::start(const postings::SearchOptions &options)
 Status CandidateStream::start_sources()
 {
 	postings::SearchOptions options = options_;
-	if (taken_before_ > 0) {
+	if (taken_before_ > 0 || matches_ != nullptr) {
 		/* Batches keep growing, or a cursor beside merges would take quadratic time. */
 		options.wanted = std::max<uint64>(options.wanted, taken_before_);
 		options.accept = [](void *self, postings::Row row) {
@@ -105,6 +122,7 @@ Status CandidateStream::start_sources()
 bool CandidateStream::accepts(postings::Row row) const
 {
 	return (options_.accept == nullptr || options_.accept(options_.context, row)) &&
+		   (matches_ == nullptr || matches_->judge(row) != postings::Verdict::kNo) &&
 		   !std::binary_search(taken_.begin(), taken_.begin() + taken_before_, address_of(row));
 }
 
@@ -130,13 +148,17 @@ void CandidateStream::add_pending(const PendingRow &row)
 	const Comparison comparison = is_null ? Comparison{} : query_.estimate(row.vector);
 	if (options_.only_common && !comparison.overlaps)
 		return;
+	const auto verdict =
+		condition_ != nullptr ? postings::judge(*condition_, row.vector, row.words) : postings::Verdict::kMaybe;
+	if (verdict == postings::Verdict::kNo)
+		return;
 	pending_null_ |= is_null;
 	pending_nan_ |= std::isnan(comparison.distance);
 	const bool is_exact = is_null || (has_bounds_ && query_.is_estimate_exact());
 	const Distance bound = is_null || has_bounds_ ? Distance{comparison.distance, is_null} : kLeastDistance;
 	if (options_.max_distance == kInfinity || !(Distance{options_.max_distance} < bound))
-		pending_.push_back(
-			{bound, row.entry.row(), is_exact, true, row.place.number, row.place.block, row.place.offset});
+		pending_.push_back({bound, row.entry.row(), is_exact, true, row.place.number, row.place.block, row.place.offset,
+							verdict == postings::Verdict::kYes});
 }
 
 const Status &CandidateStream::read_document()
@@ -151,7 +173,10 @@ const Status &CandidateStream::read_document()
 	if (is_nan)
 		found.bound = std::numeric_limits<double>::quiet_NaN();
 	const Distance bound = is_null || has_bounds_ ? Distance{found.bound, is_null} : kLeastDistance;
-	document_ = {bound, found.row, is_null || is_nan, false, found.segment, found.map_block, found.map_slot};
+	const bool is_match = operand_ == OverlapOperand::kAllTerms ? found.is_exact : found.is_match;
+	document_ = {bound,          found.row,     is_null || is_nan || (has_bounds_ && found.is_exact),
+				 false,          found.segment, found.map_block,
+				 found.map_slot, is_match};
 	state_ = Document::kReady;
 	return search_->status();
 }
@@ -200,7 +225,9 @@ const Candidate *CandidateStream::peek_entry()
 
 Candidate CandidateStream::take()
 {
-	const Candidate candidate = take_entry();
+	Candidate candidate = take_entry();
+	if (matches_ != nullptr)
+		candidate.is_match = matches_->judge(candidate.row) == postings::Verdict::kYes;
 	taken_.push_back(address_of(candidate.row));
 	if (taken_set_ != nullptr)
 		hash_search(taken_set_, &taken_.back(), HASH_ENTER, nullptr);
@@ -224,13 +251,13 @@ Candidate CandidateStream::take_entry()
 bool CandidateStream::may_have_null() const
 {
 	const auto has_nulls = [](const Segment &segment) { return segment.nulls > 0; };
-	return pending_null_ || (!options_.only_common && std::ranges::any_of(meta_.segments.all(), has_nulls));
+	return pending_null_ || (!needs_elements() && std::ranges::any_of(meta_.segments.all(), has_nulls));
 }
 
 bool CandidateStream::may_have_nan() const
 {
 	const auto has_empties = [](const Segment &segment) { return segment.empties > 0; };
-	const bool empties_count = meta_.similarity == postings::Similarity::kCosine && !options_.only_common;
+	const bool empties_count = meta_.similarity == postings::Similarity::kCosine && !needs_elements();
 	return pending_nan_ || search_->may_be_nan() ||
 		   (empties_count && std::ranges::any_of(meta_.segments.all(), has_empties));
 }

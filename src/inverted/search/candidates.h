@@ -12,6 +12,7 @@
 
 #include "inverted/pages/pending.h"
 #include "inverted/search/distance.h"
+#include "inverted/search/matching_rows.h"
 #include "inverted/search/search_query.h"
 
 extern "C" {
@@ -29,6 +30,7 @@ struct Candidate {
 	uint64 number;
 	BlockNumber block;
 	uint32 position;
+	bool is_match; /* it certainly overlaps the operand */
 };
 
 /* Tells later scans that the row is dead to everyone. */
@@ -42,8 +44,10 @@ struct StreamCounters {
 class CandidateStream {
 public:
 	/* Looks up the query's terms. The stream lives in the current memory context. The query must
-	 * live as long, and may be NULL. Raises an error unless the snapshot is an MVCC one. */
-	static CandidateStream *open(Relation index, Snapshot snapshot, NullableDatum query);
+	 * live as long, and may be NULL. Raises an error unless the snapshot is an MVCC one.
+	 * With an `operand` of @@ or &&, it leaves out rows that cannot pass that condition. */
+	static CandidateStream *open(Relation index, Snapshot snapshot, NullableDatum query, const Datum *operand);
+	OverlapOperand operand() const { return operand_; }
 
 	/* See SearchQuery::has_bounds(). If it is false, all bounds are then the least. */
 	bool has_bounds() const { return has_bounds_; }
@@ -54,7 +58,7 @@ public:
 	double measuring_cost() const;
 
 	/* Scores the pending rows. Calling it again rewinds the stream. The stream sets
-	 * include_killed and memory_limit itself. */
+	 * only_common, include_killed and memory_limit itself. */
 	void start(const postings::SearchOptions &options);
 	/* After start(): whether a row may have such a distance, whatever max_distance is. */
 	bool may_have_null() const;
@@ -71,6 +75,7 @@ public:
 private:
 	CandidateStream(Relation index, Snapshot snapshot, NullableDatum query);
 
+	void restrict_to(Datum operand);
 	Status open_segments();
 	Status start_sources();
 	Status score_pending();
@@ -78,6 +83,7 @@ private:
 	const Status &read_document();
 	void recover(const Status &status);
 	bool accepts(postings::Row row) const;
+	bool needs_elements() const { return options_.only_common || condition_ != nullptr || matches_ != nullptr; }
 	bool pending_is_next() const;
 	const Candidate *peek_entry();
 	Candidate take_entry();
@@ -87,6 +93,10 @@ private:
 	SearchQuery query_;
 	MetaPage meta_;
 	bool has_bounds_;
+	OverlapOperand operand_ = OverlapOperand::kOther;
+	/* At most one is set. The best element of an array need not be the one that matches. */
+	const postings::Condition *condition_ = nullptr;
+	MatchingRows *matches_ = nullptr;
 	postings::SearchOptions options_;
 	StreamCounters counters_ = {}; /* without the passes of search_ */
 

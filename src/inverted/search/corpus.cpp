@@ -1,6 +1,9 @@
 /*
  * corpus.cpp: see corpus.h.
  */
+#include <algorithm>
+#include <utility>
+
 #include "inverted/search/corpus.h"
 
 extern "C" {
@@ -17,15 +20,14 @@ extern "C" {
 }
 
 #include "inverted/pages/options.h"
+#include "inverted/pages/pending.h"
+#include "inverted/pages/segment_reader.h"
 #include "inverted/search/cost.h"
+#include "inverted/search/retry.h"
 
 namespace vecext::inverted {
 
 namespace {
-
-struct CorpusPart {
-	Relation heap, index;
-};
 
 [[noreturn]] void raise_not_inverted(Oid relation)
 {
@@ -98,18 +100,6 @@ bool may_select_indexed(const CorpusPart &part)
 	return columns != nullptr;
 }
 
-void check_may_count(const CorpusPart &part, CorpusKind kind)
-{
-	if (!may_select_indexed(part))
-		aclcheck_error(ACLCHECK_NO_PRIV, OBJECT_TABLE, RelationGetRelationName(part.heap));
-	if (check_enable_rls(RelationGetRelid(part.heap), InvalidOid, true) == RLS_ENABLED)
-		ereport(ERROR, (errcode(ERRCODE_INSUFFICIENT_PRIVILEGE),
-						errmsg("index \"%s\" counts rows that row-level security may hide",
-							   RelationGetRelationName(part.index)),
-						errhint("Use the aggregate %s instead.",
-								kind == CorpusKind::kTexts ? "textquery_corpus" : "sparsevec_corpus_idf")));
-}
-
 void close_corpus_part(const CorpusPart &part)
 {
 	index_close(part.index, NoLock);
@@ -119,50 +109,121 @@ void close_corpus_part(const CorpusPart &part)
 /* PostgreSQL adopts a partition's index whatever the options of its operator class are. */
 void check_same_tokens(Relation parent, Relation child)
 {
-	if (types::token_options(text_parameters(parent)) != types::token_options(text_parameters(child)))
+	if (!fits_query(child, {.terms = {}, .parameters = text_parameters(parent), .weights = field_weights(parent)}))
 		ereport(ERROR, (errcode(ERRCODE_INVALID_OBJECT_DEFINITION),
 						errmsg("index \"%s\" has other parameters than its parent \"%s\"",
 							   RelationGetRelationName(child), RelationGetRelationName(parent)),
 						errhint("Drop the parent index and create it again.")));
 }
 
-/* Privileges on a partitioned table cover its partitions. */
-void count_and_close(const CorpusPart &part, CorpusKind kind, Snapshot snapshot, TermCensus *counts)
+/* Appends the part, or all that lie below it. Only these stay open. */
+void list_leaves(const CorpusPart &part, CorpusKind kind, ArenaVector<CorpusPart> &leaves)
 {
 	check_stack_depth();
-	if (part.index->rd_rel->relkind == RELKIND_PARTITIONED_INDEX) {
-		/* Locks the partitions, so that the indexes listed next stay. */
-		find_inheritance_children(RelationGetRelid(part.heap), AccessShareLock);
-		ListCell *cell;
-		foreach (cell, find_inheritance_children(RelationGetRelid(part.index), NoLock)) {
-			const CorpusPart child = open_corpus_part(lfirst_oid(cell), kind);
-			if (kind == CorpusKind::kTexts)
-				check_same_tokens(part.index, child.index);
-			count_and_close(child, kind, snapshot, counts);
-		}
-	} else {
-		PredicateLockRelation(part.index, snapshot);
-		add_frequencies(part.heap, part.index, snapshot, counts);
+	if (part.index->rd_rel->relkind != RELKIND_PARTITIONED_INDEX)
+		return leaves.push_back(part);
+	/* Locks the partitions, so that the indexes listed next stay. */
+	find_inheritance_children(RelationGetRelid(part.heap), AccessShareLock);
+	ListCell *cell;
+	foreach (cell, find_inheritance_children(RelationGetRelid(part.index), NoLock)) {
+		const CorpusPart child = open_corpus_part(lfirst_oid(cell), kind);
+		if (kind == CorpusKind::kTexts)
+			check_same_tokens(part.index, child.index);
+		list_leaves(child, kind, leaves);
 	}
 	close_corpus_part(part);
+}
+
+/* Calls use(leaves), and closes the part. */
+template <class Use> void with_leaves(const CorpusPart &part, CorpusKind kind, Use use)
+{
+	ArenaVector<CorpusPart> leaves;
+	leaves.init(pg::context_arena(CurrentMemoryContext), 1);
+	list_leaves(part, kind, leaves);
+	use(std::span<const CorpusPart>(leaves.begin(), leaves.size()));
+	std::ranges::for_each(leaves, close_corpus_part);
+}
+
+/* PostgreSQL cannot alter the options of a partitioned index, so its partitions decide. */
+Sharing sharing_of(Relation index, CorpusKind kind)
+{
+	Sharing least = option_sharing(index);
+	if (index->rd_rel->relkind == RELKIND_PARTITIONED_INDEX)
+		with_leaves(open_corpus_part(RelationGetRelid(index), kind), kind, [&](std::span<const CorpusPart> leaves) {
+			least = leaves.empty() ? least : Sharing::kPublic;
+			for (const CorpusPart &leaf : leaves)
+				least = std::min(least, option_sharing(leaf.index));
+		});
+	return least;
+}
+
+/* Privileges on a partitioned table cover its partitions. */
+CorpusPart open_permitted(Oid index, CorpusKind kind)
+{
+	const CorpusPart part = open_corpus_part(index, kind);
+	if (!may_select_indexed(part) && sharing_of(part.index, kind) != Sharing::kPublic)
+		aclcheck_error(ACLCHECK_NO_PRIV, OBJECT_TABLE, RelationGetRelationName(part.heap));
+	if (check_enable_rls(RelationGetRelid(part.heap), InvalidOid, true) == RLS_ENABLED &&
+		sharing_of(part.index, kind) == Sharing::kOff)
+		ereport(ERROR, (errcode(ERRCODE_INSUFFICIENT_PRIVILEGE),
+						errmsg("index \"%s\" counts rows that row-level security may hide",
+							   RelationGetRelationName(part.index)),
+						errhint("Use the aggregate %s, or have the owner set the index's option share_statistics.",
+								kind == CorpusKind::kTexts ? "textquery_corpus" : "sparsevec_corpus_idf")));
+	return part;
+}
+
+/* A restart counts some words twice, which only favours them a little. */
+Status find_index_words(Relation index, const MetaPage &meta, const postings::WordFilter &filter,
+						postings::WordSet *found)
+{
+	PendingReader pending(index, meta);
+	for (PendingRow row = {}; pending.next(&row);)
+		while (!row.words.empty() && !row.entry.is_removed())
+			if (const std::string_view spelling = postings::take_spelling(&row.words); filter.passes(spelling))
+				found->add(spelling, 1);
+	Status status = pending.status();
+	SegmentReader reader(index, meta);
+	for (const Segment &segment : meta.segments.all())
+		if (status.is_ok())
+			status = postings::find_words(pg::context_arena(CurrentMemoryContext), reader, segment, filter, found);
+	return status;
 }
 
 } /* namespace */
 
 void add_corpus_frequencies(Oid index, CorpusKind kind, Snapshot snapshot, TermCensus *counts)
 {
-	const CorpusPart part = open_corpus_part(index, kind);
-	check_may_count(part, kind);
-	count_and_close(part, kind, snapshot, counts);
+	with_leaves(open_permitted(index, kind), kind, [&](std::span<const CorpusPart> leaves) {
+		for (const CorpusPart &leaf : leaves)
+			PredicateLockRelation(leaf.index, snapshot);
+		add_frequencies(leaves, snapshot, counts);
+	});
 }
 
-std::string_view corpus_parameters(Oid index)
+void describe_corpus(Oid index, bm25::TextQuery *query)
 {
-	const CorpusPart part = open_corpus_part(index, CorpusKind::kTexts);
-	check_may_count(part, CorpusKind::kTexts);
-	const std::string_view parameters = text_parameters(part.index);
+	const CorpusPart part = open_permitted(index, CorpusKind::kTexts);
+	query->parameters = text_parameters(part.index);
+	query->weights = field_weights(part.index);
 	close_corpus_part(part);
-	return parameters;
+}
+
+void find_corpus_words(Oid index, const postings::WordFilter &filter, postings::WordSet *found)
+{
+	static Oid noticed = InvalidOid;
+	with_leaves(open_permitted(index, CorpusKind::kTexts), CorpusKind::kTexts, [&](std::span<const CorpusPart> leaves) {
+		for (const CorpusPart &leaf : leaves) {
+			MetaPage meta = read_meta(leaf.index);
+			if (!meta.has_vocabulary() && std::exchange(noticed, index) != index)
+				ereport(NOTICE,
+						(errmsg("index \"%s\" is too old to know its words", RelationGetRelationName(leaf.index)),
+						 errdetail("It corrects no typos, and it reads all rows for a prefix."),
+						 errhint("REINDEX it.")));
+			const auto read = [&] { return find_index_words(leaf.index, meta, filter, found); };
+			retry_after_merges(leaf.index, meta, read(), read);
+		}
+	});
 }
 
 } /* namespace vecext::inverted */

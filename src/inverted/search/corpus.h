@@ -6,6 +6,7 @@
 #include <string_view>
 
 #include "inverted/search/frequencies.h"
+#include "vecext/textquery.h"
 
 namespace vecext::inverted {
 
@@ -13,10 +14,14 @@ enum class CorpusKind : uint8 { kSparse, kTexts };
 
 /* As add_frequencies(), for an inverted index or for all partitions of one. The counts tell about
  * the rows. So the user needs SELECT on the columns that the index reads, and row-level security
- * must not apply to them. The locks stay until the transaction ends. */
+ * must not apply to them, unless the index shares its statistics. The locks
+ * stay until the transaction ends. */
 void add_corpus_frequencies(Oid index, CorpusKind kind, Snapshot snapshot, TermCensus *counts);
 
-/* As text_parameters(), after the same checks. */
-std::string_view corpus_parameters(Oid index);
+/* The rest makes the same checks. This sets the parameters and the weights. */
+void describe_corpus(Oid index, bm25::TextQuery *query);
+
+/* As postings::find_words(), with pending rows. It gives a notice about an index without a vocabulary. */
+void find_corpus_words(Oid index, const postings::WordFilter &filter, postings::WordSet *found);
 
 } /* namespace vecext::inverted */

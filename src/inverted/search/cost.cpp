@@ -10,6 +10,7 @@
  * Multivectors have their own estimate, cost_max_sim_scan().
  */
 #include <algorithm>
+#include <cmath>
 
 #include "inverted/search/cost.h"
 
@@ -22,9 +23,12 @@ extern "C" {
 #include "optimizer/cost.h"
 #include "optimizer/optimizer.h"
 #include "optimizer/paths.h"
+#include "parser/parsetree.h"
 #include "utils/builtins.h"
+#include "utils/selfuncs.h"
 
 PGDLLEXPORT Datum vecext_to_textquery(PG_FUNCTION_ARGS);
+PGDLLEXPORT Datum vecext_websearch_to_textquery(PG_FUNCTION_ARGS);
 PGDLLEXPORT Datum vecext_plain_textquery(PG_FUNCTION_ARGS);
 }
 
@@ -55,18 +59,9 @@ double elements_of_query(const IndexPath *path)
 	return -1;
 }
 
-PassSize size_of_pass(const IndexPath *path)
+PassSize size_of_sparse_pass(const MetaPage &meta, double elements)
 {
-	const IndexOptInfo *info = path->indexinfo;
-	if (info->hypothetical)
-		return {info->tuples, 1, 0};
-	Relation index = index_open(info->indexoid, NoLock); /* the planner holds a lock */
-	const MetaPage meta = read_meta(index);
-	PassSize size = {0, 0, static_cast<double>(read_backlog(index).rows)};
-	index_close(index, NoLock);
-	if (is_text(meta.kind()))
-		return {info->tuples / 10, 3.0 * meta.segments.count, size.pending_rows};
-	const double elements = elements_of_query(path);
+	PassSize size = {};
 	for (const Segment &segment : meta.segments.all()) {
 		if (segment.postings == 0)
 			continue;
@@ -78,7 +73,24 @@ PassSize size_of_pass(const IndexPath *path)
 	return size;
 }
 
-/* In both functions that make a query, only the second argument decides on the tokenizer. The
+/* Without an order, it reads the postings of so many matches. */
+PassSize size_of_pass(const IndexPath *path, double matches)
+{
+	const IndexOptInfo *info = path->indexinfo;
+	if (info->hypothetical)
+		return {info->tuples, 1, 0};
+	Relation index = index_open(info->indexoid, NoLock); /* the planner holds a lock */
+	const MetaPage meta = read_meta(index);
+	const auto pending_rows = static_cast<double>(read_backlog(index).rows);
+	index_close(index, NoLock);
+	if (path->indexorderbys == NIL || is_text(meta.kind()))
+		return {path->indexorderbys == NIL ? matches : info->tuples / 10, 3.0 * meta.segments.count, pending_rows};
+	PassSize size = size_of_sparse_pass(meta, elements_of_query(path));
+	size.pending_rows = pending_rows;
+	return size;
+}
+
+/* In the functions that make a query, only the second argument decides on the tokenizer. The
  * others become constants, so that a generic plan can compute the call too. */
 Node *without_words(Node *query)
 {
@@ -87,20 +99,24 @@ Node *without_words(Node *query)
 	FuncExpr call = *castNode(FuncExpr, query);
 	FmgrInfo function;
 	fmgr_info(call.funcid, &function);
-	if (function.fn_addr != vecext_to_textquery && function.fn_addr != vecext_plain_textquery)
+	const bool is_websearch = function.fn_addr == vecext_websearch_to_textquery;
+	if (!is_websearch && function.fn_addr != vecext_to_textquery && function.fn_addr != vecext_plain_textquery)
 		return query;
 	Const *words = makeConst(TEXTOID, -1, call.inputcollid, -1, CStringGetTextDatum(""), false, false);
 	Const *zero = makeConst(FLOAT8OID, -1, InvalidOid, sizeof(float8), Float8GetDatum(0), false, FLOAT8PASSBYVAL);
 	call.args = list_make4(words, lsecond(call.args), zero, zero);
+	for (int flag = 0; is_websearch && flag < 2; flag++)
+		call.args = list_insert_nth(call.args, 2, makeBoolConst(false, false));
 	return static_cast<Node *>(copyObjectImpl(&call));
 }
 
 /* An index of texts gives bounds only to queries with its own tokenizer. If a column has several, the
  * query is computed now to tell which that is. */
-bool is_query_for_other_index(PlannerInfo *root, const IndexPath *path)
+bool is_query_for_other_index(PlannerInfo *root, const IndexOptInfo *info, Expr *expression)
 {
-	const IndexOptInfo *info = path->indexinfo;
-	const List *operands = linitial_node(OpExpr, path->indexorderbys)->args;
+	if (!IsA(expression, OpExpr))
+		return false;
+	const List *operands = castNode(OpExpr, expression)->args;
 	bool has_rival = false;
 	ListCell *cell;
 	foreach (cell, info->rel->indexlist) {
@@ -110,12 +126,31 @@ bool is_query_for_other_index(PlannerInfo *root, const IndexPath *path)
 	}
 	if (!has_rival)
 		return false;
-	const Node *query = estimate_expression_value(root, without_words(static_cast<Node *>(lsecond(operands))));
+	const Node *query =
+		estimate_expression_value(root, without_words(resolved_operand(root, static_cast<Node *>(lsecond(operands)))));
 	if (!IsA(query, Const) || reinterpret_cast<const Const *>(query)->constisnull)
 		return false;
-	const std::string_view wanted =
-		types::textquery_from(reinterpret_cast<const Const *>(query)->constvalue).parameters;
-	return types::token_options(wanted) != types::token_options(text_parameters(info));
+	return !fits_query(info, types::textquery_from(reinterpret_cast<const Const *>(query)->constvalue));
+}
+
+/* Leaves out those that the index would answer with all of its rows. */
+List *served_conditions(PlannerInfo *root, const IndexPath *path, ValueKind kind)
+{
+	List *conditions = get_quals_from_indexclauses(path->indexclauses);
+	ListCell *cell;
+	foreach (cell, conditions)
+		if (is_text(kind) && is_query_for_other_index(root, path->indexinfo, lfirst_node(RestrictInfo, cell)->clause))
+			conditions = foreach_delete_current(conditions, cell);
+	return conditions;
+}
+
+/* PostgreSQL also offers scans with neither order nor condition, and scans that a second distance orders further. */
+bool is_useful_scan(PlannerInfo *root, const IndexPath *path, ValueKind kind, const List *conditions)
+{
+	if (list_length(path->indexorderbys) != 1)
+		return path->indexorderbys == NIL && conditions != NIL;
+	return !is_text(kind) ||
+		   !is_query_for_other_index(root, path->indexinfo, static_cast<Expr *>(linitial(path->indexorderbys)));
 }
 
 /* The distance operators of multivec cost 1,000 operators, and these steps are measured against that.
@@ -132,27 +167,52 @@ void cost_max_sim_scan(const IndexOptInfo *info, Cost *startup_cost, Cost *total
 
 } /* namespace */
 
+Node *resolved_operand(PlannerInfo *root, Node *operand)
+{
+	if (!IsA(operand, Var))
+		return operand;
+	const RangeTblEntry *source = planner_rt_fetch(castNode(Var, operand)->varno, root);
+	if (source->rtekind != RTE_FUNCTION || list_length(source->functions) != 1)
+		return operand;
+	Node *call = linitial_node(RangeTblFunction, source->functions)->funcexpr;
+	return exprType(call) == exprType(operand) && !expression_returns_set(call) ? call : operand;
+}
+
+double usual_overlap_share(Relation index)
+{
+	const MetaPage meta = read_meta(index);
+	double documents = 1;
+	for (const Segment &segment : meta.segments.all())
+		documents += segment.documents;
+	return -std::expm1(-(size_of_sparse_pass(meta, -1).postings + 1) / documents);
+}
+
 void inverted_cost_estimate(PlannerInfo *root, IndexPath *path, double, Cost *startup_cost, Cost *total_cost,
 							Selectivity *selectivity, double *correlation, double *pages)
 {
 	const IndexOptInfo *info = path->indexinfo;
 	*correlation = *pages = 0;
-	*selectivity = clauselist_selectivity(root, info->indpred, static_cast<int>(info->rel->relid), JOIN_INNER, nullptr);
-	/* PostgreSQL also offers scans without an order, and scans that a second distance orders further. */
-	if (list_length(path->indexorderbys) != 1 ||
-		(is_text(opclass_traits(info).kind) && is_query_for_other_index(root, path))) {
+	const ValueKind kind = opclass_traits(info).kind;
+	List *const conditions = served_conditions(root, path, kind);
+	*selectivity = clauselist_selectivity(root, list_concat_copy(info->indpred, conditions),
+										  static_cast<int>(info->rel->relid), JOIN_INNER, nullptr);
+	if (!is_useful_scan(root, path, kind, conditions)) {
 		*startup_cost = *total_cost = kProhibitiveCost;
 		pg::disable_index_path(path);
 		return;
 	}
-	if (opclass_traits(info).kind == ValueKind::kMultivector)
+	if (kind == ValueKind::kMultivector)
 		return cost_max_sim_scan(info, startup_cost, total_cost, pages);
-	const PassSize pass = size_of_pass(path);
+	const double rows = conditions == NIL ? info->tuples : *selectivity * info->rel->tuples;
+	const PassSize pass = size_of_pass(path, rows);
 	*pages = 2 * pass.lookups + pass.postings / kPostingsPerPage;
 	const double uncached = 1 - std::min(effective_cache_size / std::max<double>(info->pages, 1), 1.0);
 	const double operators = kOperatorsToOpen + *pages + pass.postings / kPostingsPerOperator + pass.pending_rows;
 	*startup_cost = operators * cpu_operator_cost + *pages * uncached * random_page_cost;
-	*total_cost = *startup_cost + info->tuples * kOperatorsPerRow * cpu_operator_cost;
+	if (path->indexorderbys == NIL)
+		*total_cost = *startup_cost += rows * cpu_operator_cost;
+	else
+		*total_cost = *startup_cost + rows * kOperatorsPerRow * cpu_operator_cost;
 }
 
 } /* namespace vecext::inverted */

@@ -2,147 +2,193 @@
  * frequencies.cpp: see frequencies.h.
  */
 #include <algorithm>
+#include <cmath>
+#include <new>
 
 #include "inverted/search/frequencies.h"
 
 #include "inverted/pages/pending.h"
-#include "inverted/pages/segment_reader.h"
+#include "inverted/search/live_share.h"
 #include "inverted/search/query_terms.h"
+#include "inverted/search/removed_rows.h"
 #include "inverted/search/retry.h"
-#include "pages/heap_values.h"
-
-extern "C" {
-#include "access/tableam.h"
-}
 
 namespace vecext::inverted {
 
 namespace {
 
-struct Census {
-	postings::VectorView query;
-	QueryTerms terms;
-	pages::HeapValues *table; /* null: invisible rows count too */
-	bool of_texts;
-	postings::TextTotals totals;
-	uint64_t *frequencies;
+/* How entries that the snapshot does not see are left out. */
+enum class DeadEntries { kNone, kTested, kSampled };
+
+struct CensusPlan {
+	Relation index;
+	DeadEntries dead;
+	RowVisibility *table; /* null with DeadEntries::kNone */
+	double importance;
+	const QueryTerms *terms;
 };
 
-void count_vector(Census &census, postings::VectorView vector)
-{
-	census.totals.documents += vector.count > 0;
-	census.totals.tokens += census.of_texts ? postings::length_of(vector) : 0;
-	census.terms.for_each_common(vector, [&](uint32, uint32 term) { census.frequencies[term]++; });
-}
+/* One attempt to count one index. */
+class IndexCensus {
+public:
+	IndexCensus(const CensusPlan &plan, const MetaPage &meta, postings::VectorView query)
+		: plan_(plan), meta_(meta), reader_(plan.index, meta), keys_(query.keys, query.count),
+		  frequencies_(new_counts(keys_.size()))
+	{
+		if (plan.dead != DeadEntries::kSampled)
+			return;
+		const Arena arena = pg::context_arena(CurrentMemoryContext);
+		pending_ = arena.allocate<ArenaVector<postings::RowEntry>>(keys_.size() + 1);
+		for (size_t i = 0; i <= keys_.size(); i++)
+			pending_[i].init(arena, 0);
+	}
 
-bool is_counted(const Census &census, postings::RowEntry entry)
-{
-	const pages::HeapValues *table = census.table;
-	if (entry.is_removed() || table == nullptr)
-		return !entry.is_removed();
-	return pages::fetch_version(table->rows, tid_of(entry.row()));
-}
+	/* Adds nothing if it fails. */
+	Status add_to(TermCensus *counts)
+	{
+		Status status = count_pending();
+		for (uint64 i = 0; i < meta_.segments.count && status.is_ok(); i++)
+			status = count_segment(i);
+		if (status.is_ok() && plan_.dead == DeadEntries::kSampled)
+			status = correct_by_samples();
+		if (!status.is_ok())
+			return status;
+		for (size_t i = 0; i < keys_.size(); i++)
+			counts->frequencies[i] += frequencies_[i];
+		counts->totals.documents += totals_.documents;
+		counts->totals.tokens += totals_.tokens;
+		return status;
+	}
 
-template <class Visit> Status visit_row_entries(SegmentReader &reader, const Segment &segment, Visit visit)
-{
-	return visit_row_map(reader, segment, [&](const RowMapPage &page) {
-		for (uint32 slot = 0; slot < page.count; slot++) {
-			CHECK_FOR_INTERRUPTS();
-			visit(postings::read_row(page.content, slot));
+private:
+	static uint64_t *new_counts(size_t count) { return static_cast<uint64_t *>(palloc0(count * sizeof(uint64_t))); }
+	static void scale(uint64_t &count, double share) { count = std::llround(static_cast<double>(count) * share); }
+
+	Status count_pending()
+	{
+		PendingReader reader(plan_.index, meta_);
+		for (PendingRow row = {}; reader.next(&row);) {
+			if (!row.entry.has_elements() || (plan_.dead == DeadEntries::kTested && !plan_.table->sees(row.entry)))
+				continue;
+			totals_.documents++;
+			totals_.tokens += is_text(meta_.kind()) ? postings::length_of(row.vector) : 0;
+			note_pending(keys_.size(), row.entry);
+			plan_.terms->for_each_common(row.vector, [&](uint32, uint32 term) {
+				frequencies_[term]++;
+				note_pending(term, row.entry);
+			});
 		}
-	});
-}
-
-Status count_from_table(Census &census, SegmentReader &reader, const Segment &segment)
-{
-	return visit_row_entries(reader, segment, [&](postings::RowEntry entry) {
-		Datum value = 0;
-		if (!entry.is_removed() && pages::fetch_heap_value(census.table, tid_of(entry.row()), &value))
-			count_vector(census, indexed_value(value, false).vector);
-	});
-}
-
-/* The postings of texts are exact, so the table only has to say which rows are visible. */
-Status count_texts(Census &census, SegmentReader &reader, const Segment &segment)
-{
-	bool *counted = nullptr;
-	if (census.table != nullptr) {
-		bool *next = counted = static_cast<bool *>(palloc(segment.documents));
-		const Status status =
-			visit_row_entries(reader, segment, [&](postings::RowEntry entry) { *next++ = is_counted(census, entry); });
-		if (!status.is_ok())
-			return status;
+		return reader.status();
 	}
-	return postings::add_text_counts(reader, segment, {census.query.keys, census.query.count}, counted,
-									 census.frequencies, &census.totals);
-}
 
-Status count_segment(Census &census, SegmentReader &reader, const Segment &segment)
-{
-	if (census.of_texts)
-		return count_texts(census, reader, segment);
-	if (census.table != nullptr) {
-		bool all_visible = true;
-		const Status status = visit_row_entries(
-			reader, segment, [&](postings::RowEntry entry) { all_visible = all_visible && is_counted(census, entry); });
-		if (!status.is_ok())
-			return status;
-		if (!all_visible)
-			return count_from_table(census, reader, segment);
+	void note_pending(size_t term, postings::RowEntry entry)
+	{
+		if (pending_ != nullptr)
+			pending_[term].push_back(entry);
 	}
-	census.totals.documents += segment.documents - segment.nulls - segment.empties;
-	return postings::add_document_frequencies(reader, segment, census.query.keys, census.query.count,
-											  census.frequencies);
-}
 
-Status take_census(Census &census, Relation index, const MetaPage &meta)
-{
-	census.totals = {};
-	std::fill_n(census.frequencies, census.query.count, 0);
-	PendingReader pending(index, meta);
-	for (PendingRow row = {}; pending.next(&row);) {
-		CHECK_FOR_INTERRUPTS();
-		if (is_counted(census, row.entry))
-			count_vector(census, row.vector);
+	Status find_omitted(const Segment &segment, OmittedRows *rows)
+	{
+		if (plan_.dead != DeadEntries::kTested)
+			return find_removed_rows(plan_.index, meta_, segment, rows);
+		rows->set = new_counts(postings::document_set_words(segment));
+		return find_omitted_rows(
+			reader_, segment, [this](postings::RowEntry entry) { return !plan_.table->sees(entry); }, rows);
 	}
-	Status status = pending.status();
-	SegmentReader reader(index, meta);
-	for (const Segment &segment : meta.segments.all())
+
+	Status count_segment(uint64 i)
+	{
+		const Segment &segment = meta_.segments.entries[i];
+		stored_[i] = new_counts(keys_.size());
+		OmittedRows omitted = {};
+		Status status = postings::add_document_frequencies(reader_, segment, keys_.data(), keys_.size(), stored_[i]);
 		if (status.is_ok())
-			status = count_segment(census, reader, segment);
-	return status;
-}
+			status = find_omitted(segment, &omitted);
+		totals_.documents += segment.documents - segment.nulls - segment.empties - omitted.totals.documents;
+		totals_.tokens += is_text(meta_.kind()) ? segment.tokens - omitted.totals.tokens : 0;
+		if (status.is_ok() && omitted.totals.documents > 0)
+			return postings::add_frequencies_without(reader_, segment, keys_, omitted.set, frequencies_);
+		for (size_t term = 0; term < keys_.size(); term++)
+			frequencies_[term] += stored_[i][term];
+		return status;
+	}
 
-bool is_counted_exactly(Relation index, const MetaPage &meta)
+	/* The number of terms stands for all entries. */
+	Result<double> live_share(size_t term, double usual)
+	{
+		const bool is_term = term < keys_.size();
+		EntryGroup group = {is_term ? &keys_[term] : nullptr, {}, {pending_[term].begin(), pending_[term].size()}};
+		for (uint64 i = 0; i < meta_.segments.count; i++)
+			group.stored[i] = is_term ? stored_[i][term] : meta_.segments.entries[i].documents;
+		return LiveSampler{&reader_, &meta_, plan_.table, plan_.importance}.live_share(group, usual);
+	}
+
+	Status correct_by_samples()
+	{
+		const Result<double> usual = live_share(keys_.size(), 0);
+		if (!usual.is_ok())
+			return usual.status();
+		for (size_t term = 0; term < keys_.size(); term++) {
+			/* The sample of all entries also speaks for a term that many of them have. */
+			const bool is_known = frequencies_[term] * (usual.value() == 1 ? 4 : 1) >= totals_.documents;
+			const Result<double> share = is_known || frequencies_[term] == 0 ? usual : live_share(term, usual.value());
+			if (!share.is_ok())
+				return share.status();
+			scale(frequencies_[term], share.value());
+		}
+		scale(totals_.documents, usual.value());
+		scale(totals_.tokens, usual.value());
+		return Status::ok();
+	}
+
+	const CensusPlan &plan_;
+	const MetaPage &meta_;
+	SegmentReader reader_;
+	std::span<const uint32> keys_;
+	uint64_t *frequencies_;
+	postings::TextTotals totals_ = {};
+	uint64_t *stored_[kMaxSegments] = {};
+	ArenaVector<postings::RowEntry> *pending_ = nullptr; /* of each term, and then of all */
+};
+
+double count_entries(Relation index)
 {
-	uint64 entries = 0;
+	const MetaPage meta = read_meta(index);
+	auto entries = static_cast<double>(read_backlog(index).rows);
 	for (const Segment &segment : meta.segments.all())
 		entries += segment.documents;
-	return entries <= kMostEntriesCountedExactly && entries + read_backlog(index).rows <= kMostEntriesCountedExactly;
+	return entries;
+}
+
+void take_census(const CensusPlan &plan, TermCensus *counts)
+{
+	MetaPage meta = read_meta(plan.index);
+	const auto read = [&] { return IndexCensus(plan, meta, counts->query).add_to(counts); };
+	retry_after_merges(plan.index, meta, read(), read);
 }
 
 } /* namespace */
 
-void add_frequencies(Relation heap, Relation index, Snapshot snapshot, TermCensus *counts)
+void add_frequencies(std::span<const CorpusPart> parts, Snapshot snapshot, TermCensus *counts)
 {
-	const postings::VectorView query = counts->query;
-	MetaPage meta = read_meta(index);
-	Census census = {
-		.query = query,
-		.terms = QueryTerms(query),
-		.table = is_counted_exactly(index, meta) ? pages::open_heap_values(heap, index, snapshot) : nullptr,
-		.of_texts = is_text(meta.kind()),
-		.totals = {},
-		.frequencies = static_cast<uint64_t *>(palloc(query.count * sizeof(uint64))),
-	};
-	const auto read = [&] { return take_census(census, index, meta); };
-	retry_after_merges(index, meta, read(), read);
-	if (census.table != nullptr)
-		pages::close_heap_values(census.table);
-	for (uint32 i = 0; i < query.count; i++)
-		counts->frequencies[i] += census.frequencies[i];
-	counts->totals.documents += census.totals.documents;
-	counts->totals.tokens += census.totals.tokens;
+	const QueryTerms terms(counts->query);
+	double entries = -1;
+	for (const CorpusPart &part : parts) {
+		if (is_all_visible(part.heap)) {
+			take_census({part.index, DeadEntries::kNone, nullptr, 0, &terms}, counts);
+			continue;
+		}
+		if (entries < 0) {
+			entries = 0;
+			for (const CorpusPart &other : parts)
+				entries += count_entries(other.index);
+		}
+		RowVisibility table(part.heap, snapshot);
+		const DeadEntries dead = entries <= kMostEntriesCountedExactly ? DeadEntries::kTested : DeadEntries::kSampled;
+		const double importance = parts.size() == 1 ? 1 : std::min(count_entries(part.index) / (entries + 1), 1.0);
+		take_census({part.index, dead, &table, importance, &terms}, counts);
+		table.close();
+	}
 }
 
 } /* namespace vecext::inverted */

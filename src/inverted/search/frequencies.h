@@ -8,9 +8,13 @@
 
 namespace vecext::inverted {
 
-/* In an index of at most this many entries, only the rows that the snapshot sees are counted. In a
- * larger one all entries are, because a few dead ones hardly change the ratios. */
+/* Up to this many entries in all partitions, each is tested against the snapshot. Beyond, those that VACUUM has not
+ * removed are counted, and samples correct that (live_share.h). */
 constexpr uint64 kMostEntriesCountedExactly = 2000;
+
+struct CorpusPart {
+	Relation heap, index;
+};
 
 struct TermCensus {
 	postings::VectorView query;
@@ -19,6 +23,6 @@ struct TermCensus {
 };
 
 /* Adds to the counts. It leaves garbage in the current memory context. */
-void add_frequencies(Relation heap, Relation index, Snapshot snapshot, TermCensus *counts);
+void add_frequencies(std::span<const CorpusPart> parts, Snapshot snapshot, TermCensus *counts);
 
 } /* namespace vecext::inverted */

@@ -1,5 +1,5 @@
 /*
- * idf.cpp: the SQL functions sparsevec_idf() and to_textquery().
+ * idf.cpp: the SQL functions sparsevec_idf(), to_textquery() and websearch_to_textquery().
  *
  * They are STABLE, but other sessions change the counts of an index at any time. A statement
  * may also call them in several places, and once for each row. So all calls of a statement share the
@@ -11,6 +11,8 @@
 #include "inverted/pages/indexed_value.h"
 #include "inverted/search/corpus.h"
 #include "types/sparsevec_idf.h"
+#include "types/text_notices.h"
+#include "vecext/websearch.h"
 
 extern "C" {
 #include "lib/ilist.h"
@@ -37,34 +39,54 @@ struct TermCount {
 	uint64 frequency;
 };
 
-/* A condition may call to_textquery() for each row, and a long query takes far longer than a row. */
-struct LatestQuery {
-	Datum words, result; /* both 0 until there is one */
+struct QueryForm {
+	bool is_websearch, all_words, typos;
 	double k, b;
 
-	bool is_for(FunctionCallInfo fcinfo) const
+	bool operator==(const QueryForm &) const = default;
+};
+
+/* A condition may ask for its queries again in each row, and a query takes far longer than a row. */
+class RecentQueries {
+public:
+	/* 0 if there is none. */
+	Datum find(const text *words, const QueryForm &form) const
 	{
-		return result != 0 && k == PG_GETARG_FLOAT8(2) && b == PG_GETARG_FLOAT8(3) &&
-			   datum_image_eq(words, PG_GETARG_DATUM(0), false, -1);
+		for (const Entry &entry : entries_)
+			if (entry.query != 0 && entry.form == form &&
+				datum_image_eq(entry.words, PointerGetDatum(words), false, -1))
+				return entry.query;
+		return 0;
 	}
 
-	void keep(FunctionCallInfo fcinfo, Datum query, MemoryContext context)
+	void keep(const text *words, const QueryForm &form, Datum query, MemoryContext context)
 	{
-		forget();
+		Entry &entry = entries_[next_++ % std::size(entries_)];
+		forget(entry);
 		MemoryContext caller = MemoryContextSwitchTo(context);
-		*this = {PointerGetDatum(PG_GETARG_TEXT_P_COPY(0)), datumCopy(query, false, -1), PG_GETARG_FLOAT8(2),
-				 PG_GETARG_FLOAT8(3)};
+		entry = {datumCopy(PointerGetDatum(words), false, -1), datumCopy(query, false, -1), form};
 		MemoryContextSwitchTo(caller);
 	}
 
-	void forget()
+	void clear() { std::ranges::for_each(entries_, forget); }
+
+private:
+	struct Entry {
+		Datum words, query;
+		QueryForm form;
+	};
+
+	static void forget(Entry &entry)
 	{
-		if (result == 0)
+		if (entry.query == 0)
 			return;
-		pfree(DatumGetPointer(words));
-		pfree(DatumGetPointer(result));
-		*this = {};
+		pfree(DatumGetPointer(entry.words));
+		pfree(DatumGetPointer(entry.query));
+		entry = {};
 	}
+
+	Entry entries_[8];
+	uint32 next_;
 };
 
 struct StatementCounts {
@@ -75,7 +97,8 @@ struct StatementCounts {
 	CorpusKind kind;
 	Viewpoint viewpoint;
 	char *parameters; /* of an index of texts; null until they were read */
-	LatestQuery latest;
+	bm25::FieldWeights weights;
+	RecentQueries recent;
 	postings::TextTotals totals;
 	HTAB *terms; /* of TermCount; null until the index was read */
 };
@@ -111,7 +134,7 @@ void drop_stale_counts(StatementCounts *counts, Snapshot snapshot)
 	if (counts->parameters != nullptr)
 		pfree(counts->parameters);
 	counts->parameters = nullptr;
-	counts->latest.forget();
+	counts->recent.clear();
 	counts->viewpoint = now;
 }
 
@@ -157,7 +180,7 @@ void read_counts(StatementCounts *counts, Snapshot snapshot, postings::VectorVie
 	}
 }
 
-/* The index is the second argument of both functions. */
+/* The index is the second argument of all functions. */
 StatementCounts *counts_of_call(FunctionCallInfo fcinfo, CorpusKind kind)
 {
 	StatementCounts *counts = find_statement_counts(fcinfo->flinfo->fn_mcxt, PG_GETARG_OID(1), kind);
@@ -188,6 +211,70 @@ const uint64_t *frequencies_of(StatementCounts *counts, std::span<const bm25::We
 	return frequencies;
 }
 
+void add_statistics(StatementCounts *counts, bm25::TextQuery *query)
+{
+	const uint64_t *frequencies = frequencies_of(counts, query->terms);
+	bm25::apply_statistics(counts->totals, frequencies, query);
+	query->weights = counts->weights;
+}
+
+template <class Work> void run_in_core(Work work)
+{
+	pg::raise_if_error(pg::guarded([&] {
+		work();
+		return Status::ok();
+	}));
+}
+
+bm25::TextQuery websearch_query(StatementCounts *counts, const text *words, const QueryForm &form)
+{
+	pg::raise_if_error(bm25::check_coefficients(form.k, form.b));
+	const filter::TextOptions &tokens = types::token_options(counts->parameters);
+	const std::string_view utf8 = types::utf8_of(words);
+	types::notice_unfit_tokenizer(tokens, utf8);
+	bm25::WebQuery web(tokens, {form.all_words, form.typos}, pg::throwing_arena(CurrentMemoryContext));
+	pg::raise_if_error(pg::guarded([&] { return web.parse(utf8); }));
+	for (bm25::OpenWord &word : web.open_words()) {
+		MemoryContext caller =
+			MemoryContextSwitchTo(AllocSetContextCreate(CurrentMemoryContext, "words", ALLOCSET_DEFAULT_SIZES));
+		postings::WordSet found(pg::context_arena(CurrentMemoryContext));
+		find_corpus_words(counts->index, word.filter(), &found);
+		run_in_core([&] { web.choose(word, found); });
+		MemoryContextDelete(MemoryContextSwitchTo(caller));
+	}
+	bm25::TextQuery query = {{}, form.k, form.b, 0, counts->parameters};
+	run_in_core([&] { web.finish(&query); });
+	add_statistics(counts, &query);
+	run_in_core([&] { web.weigh(&query); });
+	return query;
+}
+
+bm25::TextQuery any_word_query(StatementCounts *counts, const text *words, const QueryForm &form)
+{
+	bm25::TextQuery query = types::cut_textquery(words, counts->parameters, form.k, form.b);
+	add_statistics(counts, &query);
+	return query;
+}
+
+Datum query_of_call(FunctionCallInfo fcinfo, const QueryForm &form)
+{
+	StatementCounts *counts = counts_of_call(fcinfo, CorpusKind::kTexts);
+	const text *words = PG_GETARG_TEXT_PP(0);
+	if (const Datum known = counts->recent.find(words, form); known != 0)
+		return datumCopy(known, false, -1);
+	if (counts->parameters == nullptr) {
+		bm25::TextQuery model;
+		describe_corpus(counts->index, &model);
+		counts->weights = model.weights;
+		counts->parameters =
+			MemoryContextStrdup(counts->owner, pnstrdup(model.parameters.data(), model.parameters.size()));
+	}
+	const Datum query =
+		types::textquery_datum((form.is_websearch ? websearch_query : any_word_query)(counts, words, form));
+	counts->recent.keep(words, form, query, counts->owner);
+	return query;
+}
+
 } /* namespace */
 
 VECEXT_FUNCTION(vecext_sparsevec_idf)
@@ -201,20 +288,14 @@ VECEXT_FUNCTION(vecext_sparsevec_idf)
 /* to_textquery(query, index, k, b) */
 VECEXT_FUNCTION(vecext_to_textquery)
 {
-	StatementCounts *counts = counts_of_call(fcinfo, CorpusKind::kTexts);
-	if (counts->latest.is_for(fcinfo))
-		return datumCopy(counts->latest.result, false, -1);
-	if (counts->parameters == nullptr) {
-		const std::string_view parameters = corpus_parameters(counts->index);
-		counts->parameters = MemoryContextStrdup(counts->owner, pnstrdup(parameters.data(), parameters.size()));
-	}
-	bm25::TextQuery query =
-		types::cut_textquery(PG_GETARG_TEXT_PP(0), counts->parameters, PG_GETARG_FLOAT8(2), PG_GETARG_FLOAT8(3));
-	const uint64_t *frequencies = frequencies_of(counts, query.terms);
-	bm25::apply_statistics(counts->totals, frequencies, &query);
-	const Datum result = types::textquery_datum(query);
-	counts->latest.keep(fcinfo, result, counts->owner);
-	return result;
+	return query_of_call(fcinfo, {false, false, false, PG_GETARG_FLOAT8(2), PG_GETARG_FLOAT8(3)});
+}
+
+/* websearch_to_textquery(query, index, all_words, typos, k, b) */
+VECEXT_FUNCTION(vecext_websearch_to_textquery)
+{
+	return query_of_call(fcinfo,
+						 {true, PG_GETARG_BOOL(2), PG_GETARG_BOOL(3), PG_GETARG_FLOAT8(4), PG_GETARG_FLOAT8(5)});
 }
 
 } /* namespace vecext::inverted */

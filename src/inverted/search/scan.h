@@ -1,5 +1,5 @@
 /*
- * scan.h: the index scan for ORDER BY column <op> query.
+ * scan.h: the index scans for ORDER BY column <op> query, and for the conditions @@ and &&.
  *
  * Of sparse vectors and texts it returns every row, in the order of a sort. Of multivectors it may miss some.
  */

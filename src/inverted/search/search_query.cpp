@@ -5,6 +5,10 @@
 
 #include "inverted/search/search_query.h"
 
+extern "C" {
+#include "utils/datum.h"
+}
+
 #include "inverted/search/distance.h"
 
 namespace vecext::inverted {
@@ -16,13 +20,28 @@ OverlapOperand part_of(size_t some, size_t all)
 	return some == all ? OverlapOperand::kAllTerms : OverlapOperand::kSomeTerms;
 }
 
+bool needs_a_term(const postings::Condition &condition, std::span<const bm25::WeightedToken> terms)
+{
+	using postings::Condition;
+	const auto needs = [terms](const Condition &part) { return needs_a_term(part, terms); };
+	if (condition.kind == Condition::kToken)
+		return std::ranges::binary_search(terms, condition.word, filter::is_shorter_or_less,
+										  &bm25::WeightedToken::token);
+	if (condition.kind == Condition::kAny)
+		return std::ranges::all_of(condition.parts(), needs);
+	return condition.kind != Condition::kNot && std::ranges::any_of(condition.parts(), needs);
+}
+
 OverlapOperand relate_texts(const types::TextRanker &ranker, const bm25::TextQuery &operand)
 {
 	constexpr auto token = &bm25::WeightedToken::token;
-	const bool is_part =
-		types::token_options(operand.parameters) == ranker.options() &&
-		std::ranges::includes(ranker.query().terms, operand.terms, filter::is_shorter_or_less, token, token);
-	return is_part ? part_of(operand.terms.size(), ranker.query().terms.size()) : OverlapOperand::kOther;
+	const bm25::TextQuery &query = ranker.query();
+	if (operand.parameters != query.parameters && types::token_options(operand.parameters) != ranker.options())
+		return OverlapOperand::kOther;
+	if (operand.match != nullptr)
+		return needs_a_term(*operand.match, query.terms) ? OverlapOperand::kSomeTerms : OverlapOperand::kOther;
+	const bool is_part = std::ranges::includes(query.terms, operand.terms, filter::is_shorter_or_less, token, token);
+	return is_part ? part_of(operand.terms.size(), query.terms.size()) : OverlapOperand::kOther;
 }
 
 } /* namespace */
@@ -32,8 +51,8 @@ SearchQuery::SearchQuery(Relation index, NullableDatum query)
 	  ranker_(is_text(traits_.kind) && !query.isnull ? types::TextRanker::create(query.value) : nullptr),
 	  value_(ranker_ != nullptr ? IndexedValue{{ranker_->scorer().keys(), {}}, kTextDimensions}
 								: indexed_value(query.value, query.isnull)),
-	  terms_(value_.vector),
-	  has_other_tokens_(ranker_ != nullptr && ranker_->options() != types::token_options(text_parameters(index)))
+	  terms_(value_.vector), has_other_tokens_(ranker_ != nullptr && !fits_query(index, ranker_->query())),
+	  has_fields_(field_weights(index).count > 0), datum_(query.value)
 {
 }
 
@@ -72,13 +91,12 @@ Comparison SearchQuery::measure(Datum value) const
 }
 
 /* The operand may differ from the query in its weights, as it does with sparsevec_idf(). */
-OverlapOperand SearchQuery::relate(NullableDatum operand) const
+OverlapOperand SearchQuery::relate(Datum operand) const
 {
-	if (operand.isnull)
-		return OverlapOperand::kOther;
 	if (ranker_ != nullptr)
-		return relate_texts(*ranker_, types::textquery_from(operand.value));
-	const IndexedValue some = indexed_value(operand.value, false);
+		return relate_texts(*ranker_, datum_image_eq(operand, datum_, false, -1) ? ranker_->query()
+																				 : types::textquery_from(operand));
+	const IndexedValue some = indexed_value(operand, false);
 	const bool is_part = some.dimensions == value_.dimensions &&
 						 std::ranges::includes(std::span(value_.vector.keys, value_.vector.count),
 											   std::span(some.vector.keys, some.vector.count));

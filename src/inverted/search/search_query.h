@@ -12,7 +12,8 @@
 
 namespace vecext::inverted {
 
-/* How the operand of &&, or of @@ for texts, relates to the query. */
+/* How the operand of &&, or of @@ for texts, relates to the query. With kSomeTerms, each match has a term of the
+ * query. With kAllTerms, that is also enough. */
 enum class OverlapOperand : uint8 { kOther, kSomeTerms, kAllTerms };
 
 /* An error may jump over it. */
@@ -28,7 +29,7 @@ public:
 	/* Whether estimate() is the distance. For a text it is only a lower bound. */
 	bool is_estimate_exact() const { return !is_text(traits_.kind); }
 	/* Whether a row may have several entries. */
-	bool repeats_rows() const { return traits_.kind == ValueKind::kTextArray; }
+	bool repeats_rows() const { return traits_.kind == ValueKind::kTextArray && !has_fields_; }
 
 	postings::Search *open_search(Arena arena, SegmentReader &reader, std::span<const Segment> segments) const;
 
@@ -37,14 +38,15 @@ public:
 	/* This takes a detoasted value of the table, and leaves garbage in the current memory context.
 	 * A vector of other dimensions gets the least distance. */
 	Comparison measure(Datum value) const;
-	OverlapOperand relate(NullableDatum operand) const;
+	OverlapOperand relate(Datum operand) const;
 
 private:
 	OpclassTraits traits_;
 	types::TextRanker *ranker_; /* null for vectors and NULL */
 	IndexedValue value_;        /* of a textquery, its keys */
 	QueryTerms terms_;
-	bool has_other_tokens_;
+	bool has_other_tokens_, has_fields_;
+	Datum datum_;
 };
 
 } /* namespace vecext::inverted */

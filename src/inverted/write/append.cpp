@@ -20,7 +20,8 @@ constexpr Size kElementBytes = PendingPiece::kElementBytes;
 /* Cuts a row into the pieces that pending pages hold. */
 class RowCutter {
 public:
-	RowCutter(postings::Row row, const IndexedValue &value) : value_(value)
+	RowCutter(postings::Row row, const IndexedValue &value, const MetaPage &meta)
+		: value_(value), words_(meta.has_vocabulary() ? value.words : "")
 	{
 		using postings::RowEntry;
 		RowEntry entry = {row.block, row.offset};
@@ -31,12 +32,39 @@ public:
 	}
 
 	bool is_done() const { return is_done_; }
-	bool fits_whole(Page page) const { return sizeof piece_ + elements_left() * kElementBytes <= room_on(page); }
+	bool fits_whole(Page page) const
+	{
+		const Size words = words_.empty() ? 0 : sizeof piece_ + TYPEALIGN(kElementBytes, words_.size());
+		return words + sizeof piece_ + elements_left() * kElementBytes <= room_on(page);
+	}
 	/* A sparse vector is cut only if no page can hold it. Codes usually take a page or more, so they fill any gap. */
 	bool fits_next(Page page) const
 	{
-		const Size least = has_codes() ? 2 : Min(elements_left(), Size{kMostPieceElements});
+		const Size least = has_codes() || !words_.empty() ? 2 : Min(elements_left(), Size{kMostPieceElements});
 		return sizeof piece_ + least * kElementBytes <= room_on(page);
+	}
+
+	void fill(Page page)
+	{
+		if (!words_.empty())
+			put_words(page);
+		if (words_.empty() && fits_next(page))
+			put_next(page);
+	}
+
+private:
+	void put_words(Page page)
+	{
+		const Size room =
+			Min(TYPEALIGN(kElementBytes, words_.size()), TYPEALIGN_DOWN(kElementBytes, room_on(page) - sizeof piece_));
+		const Size size = Min(room, words_.size());
+		const PendingPiece piece = {
+			{}, static_cast<uint16>(room / kElementBytes), word_pieces_++, PendingPiece::kSpellings};
+		const uint8 zeros[kElementBytes] = {};
+		append_content(page, &piece, sizeof piece);
+		append_content(page, words_.data(), size);
+		append_content(page, zeros, room - size);
+		words_.remove_prefix(size);
 	}
 
 	void put_next(Page page)
@@ -53,7 +81,6 @@ public:
 			content_of<PendingHeader>(page)->rows++;
 	}
 
-private:
 	static Size room_on(Page page) { return postings::kPageBytes - content_size(page); }
 	bool has_codes() const { return value_.codes.rows > 0; }
 	Size elements_left() const
@@ -82,6 +109,8 @@ private:
 	}
 
 	const IndexedValue &value_;
+	std::string_view words_; /* not yet written */
+	uint16 word_pieces_ = 0;
 	PendingPiece piece_ = {};
 	uint32 code_bytes_ = 0; /* in earlier pieces */
 	bool is_done_ = false;
@@ -122,7 +151,7 @@ void note_dimensions(const ChainEnd &end, const IndexedValue &value)
 void put_on_tail(const ChainEnd &end, RowCutter &cutter)
 {
 	PageChange change(end.index);
-	cutter.put_next(change.edit(end.tail));
+	cutter.fill(change.edit(end.tail));
 	change.finish();
 }
 
@@ -136,7 +165,7 @@ void put_on_new_page(ChainEnd &end, RowCutter &cutter)
 	meta.tail.block = stamp_of(full)->next = BufferGetBlockNumber(buffer);
 	meta.blocks = Max(meta.blocks, uint64{meta.tail.block} + 1);
 	init_pending_page(page, meta.tail.number, content_of<PendingHeader>(full)->rows);
-	cutter.put_next(page);
+	cutter.fill(page);
 	change.finish();
 	UnlockReleaseBuffer(end.tail);
 	end.tail = buffer;
@@ -146,9 +175,9 @@ void put_on_new_page(ChainEnd &end, RowCutter &cutter)
 
 BacklogChange append_row(Relation index, postings::Row row, const IndexedValue &value)
 {
-	RowCutter cutter(row, value);
 	ChainEnd end = {index, InvalidBuffer, InvalidBuffer};
 	end.lock(BUFFER_LOCK_SHARE);
+	RowCutter cutter(row, value, end.meta());
 	if (!cutter.fits_whole(BufferGetPage(end.tail)) || !end.knows_dimensions(value)) {
 		end.unlock();
 		end.lock(BUFFER_LOCK_EXCLUSIVE);

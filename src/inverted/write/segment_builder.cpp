@@ -22,6 +22,8 @@ void SegmentBuilder::add(postings::Row row, const ValueContent &value, bool is_n
 		sparse_->add_null(row);
 	else
 		sparse_->add(row, value.vector);
+	if (!value.words.empty())
+		sparse_->add_words(value.words);
 }
 
 Segment SegmentBuilder::write(postings::PageWriter &writer, uint64 number, SegmentUse use)

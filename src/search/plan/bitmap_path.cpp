@@ -7,7 +7,10 @@
 
 extern "C" {
 #include "optimizer/cost.h"
+#include "optimizer/restrictinfo.h"
 }
+
+#include "search/plan/search_goal.h"
 
 namespace vecext::search {
 
@@ -27,23 +30,49 @@ BitmapHeapPath *cheapest_bitmap(List *paths)
 }
 
 /* One that the planner has kept. A copy: it is freed when a better path comes. */
-BitmapHeapPath *known_bitmap_path(const RelOptInfo *rel)
+BitmapHeapPath *known_bitmap_path(const RelOptInfo *rel, const List *indexes)
 {
 	const BitmapHeapPath *known = cheapest_bitmap(rel->pathlist);
-	if (known == nullptr)
+	if (known == nullptr || list_difference_ptr(indexes_of_path(&known->path), indexes) != NIL)
 		return nullptr;
 	BitmapHeapPath *copy = makeNode(BitmapHeapPath);
 	*copy = *known;
 	return copy;
 }
 
-/* The indexes that can give a bitmap. */
-List *bitmap_indexes(const RelOptInfo *rel)
+struct OverlapSearch {
+	PlannerInfo *root;
+	IndexOptInfo *index;
+};
+
+bool has_overlap(Node *node, void *context)
+{
+	const auto *search = static_cast<const OverlapSearch *>(context);
+	if (node == nullptr)
+		return false;
+	if (IsA(node, ScalarArrayOpExpr))
+		return is_overlap_operator(castNode(ScalarArrayOpExpr, node)->opno);
+	return match_overlap(search->root, search->index, reinterpret_cast<Expr *>(node)) != nullptr ||
+		   pg::walk_expression(node, has_overlap, context);
+}
+
+/* Without a condition, a partial inverted index would offer all of its rows. */
+bool gives_bitmap(PlannerInfo *root, IndexOptInfo *index, const RestrictInfo *served)
+{
+	if (!is_exact_inverted(index))
+		return index->amhasgetbitmap && !is_max_sim(index);
+	OverlapSearch search = {root, index};
+	return (served == nullptr || match_overlap(root, index, served->clause) == nullptr) &&
+		   has_overlap(reinterpret_cast<Node *>(extract_actual_clauses(index->rel->baserestrictinfo, false)), &search);
+}
+
+/* Inlined, its variables would live across the setjmp of PG_TRY. */
+pg_noinline List *bitmap_indexes(PlannerInfo *root, const RelOptInfo *rel, const RestrictInfo *served)
 {
 	List *indexes = NIL;
 	ListCell *cell;
 	foreach (cell, rel->indexlist)
-		if (static_cast<const IndexOptInfo *>(lfirst(cell))->amhasgetbitmap)
+		if (gives_bitmap(root, lfirst_node(IndexOptInfo, cell), served))
 			indexes = lappend(indexes, lfirst(cell));
 	return indexes;
 }
@@ -75,11 +104,12 @@ bool is_bitmap_of_use(const RelOptInfo *rel)
 
 } /* namespace */
 
-BitmapHeapPath *bitmap_path(PlannerInfo *root, RelOptInfo *rel)
+BitmapHeapPath *bitmap_path(PlannerInfo *root, RelOptInfo *rel, const RestrictInfo *served)
 {
 	if (!enable_bitmapscan || rel->baserestrictinfo == NIL || !is_bitmap_of_use(rel))
 		return nullptr;
-	if (BitmapHeapPath *known = known_bitmap_path(rel))
+	List *const usable = bitmap_indexes(root, rel, served);
+	if (BitmapHeapPath *known = known_bitmap_path(rel, usable))
 		return known;
 	List *const paths = rel->pathlist, *const partial_paths = rel->partial_pathlist, *const indexes = rel->indexlist;
 	const bool indexscan = enable_indexscan, indexonlyscan = enable_indexonlyscan;
@@ -87,7 +117,7 @@ BitmapHeapPath *bitmap_path(PlannerInfo *root, RelOptInfo *rel)
 	PG_TRY();
 	{
 		rel->pathlist = rel->partial_pathlist = NIL;
-		rel->indexlist = bitmap_indexes(rel);
+		rel->indexlist = usable;
 		enable_indexscan = enable_indexonlyscan = false;
 		create_index_paths(root, rel);
 		found = cheapest_bitmap(rel->pathlist);
@@ -102,6 +132,23 @@ BitmapHeapPath *bitmap_path(PlannerInfo *root, RelOptInfo *rel)
 	}
 	PG_END_TRY();
 	return found;
+}
+
+List *indexes_of_path(const Path *path)
+{
+	if (IsA(path, IndexPath))
+		return list_make1(reinterpret_cast<const IndexPath *>(path)->indexinfo);
+	if (IsA(path, BitmapHeapPath))
+		return indexes_of_path(reinterpret_cast<const BitmapHeapPath *>(path)->bitmapqual);
+	if (!IsA(path, BitmapAndPath) && !IsA(path, BitmapOrPath))
+		return NIL;
+	const List *parts = IsA(path, BitmapAndPath) ? reinterpret_cast<const BitmapAndPath *>(path)->bitmapquals
+												 : reinterpret_cast<const BitmapOrPath *>(path)->bitmapquals;
+	List *indexes = NIL;
+	ListCell *cell;
+	foreach (cell, parts)
+		indexes = list_concat(indexes, indexes_of_path(static_cast<const Path *>(lfirst(cell))));
+	return indexes;
 }
 
 double bitmap_rows(const RelOptInfo *rel, const BitmapHeapPath *bitmap)

@@ -14,8 +14,12 @@
 
 namespace vecext::search {
 
-/* PostgreSQL's own bitmap path for the relation's quals; null if none is of use. */
-BitmapHeapPath *bitmap_path(PlannerInfo *root, RelOptInfo *rel);
+/* PostgreSQL's own bitmap path for the relation's quals; null if none is of use. It leaves out the indexes for
+ * `served`, which is null or a condition @@ or && that the search answers itself. */
+BitmapHeapPath *bitmap_path(PlannerInfo *root, RelOptInfo *rel, const RestrictInfo *served);
+
+/* The IndexOptInfos that an index scan or a bitmap scan reads. */
+List *indexes_of_path(const Path *path);
 
 /* Rows that the bitmap is expected to have; -1 for null. */
 double bitmap_rows(const RelOptInfo *rel, const BitmapHeapPath *bitmap);

@@ -230,11 +230,15 @@ Expr *match_overlap(PlannerInfo *root, IndexOptInfo *index, Expr *condition)
 	if (!match_index_to_operand(reinterpret_cast<Node *>(column), 0, index) ||
 		!is_same_for_rows(root, index->rel, operand))
 		return nullptr;
+	return is_overlap_operator(op->opno) ? operand : nullptr;
+}
+
+bool is_overlap_operator(Oid operator_id)
+{
 	FmgrInfo function;
-	fmgr_info(get_opcode(op->opno), &function);
-	const bool is_overlap = function.fn_addr == vecext_sparsevec_overlaps || function.fn_addr == vecext_text_overlaps ||
-							function.fn_addr == vecext_text_array_overlaps;
-	return is_overlap ? operand : nullptr;
+	fmgr_info(get_opcode(operator_id), &function);
+	return function.fn_addr == vecext_sparsevec_overlaps || function.fn_addr == vecext_text_overlaps ||
+		   function.fn_addr == vecext_text_array_overlaps;
 }
 
 } /* namespace vecext::search */

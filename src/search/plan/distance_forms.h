@@ -45,6 +45,9 @@ struct DistanceRange {
 
 bool match_distance_range(PlannerInfo *root, IndexOptInfo *index, Expr *condition, DistanceRange *range);
 
+/* Whether it is && of sparse vectors or @@ of texts. */
+bool is_overlap_operator(Oid operator_id);
+
 /* The operand of the condition column && operand, or @@ for texts, if it is the same for every row; else null. */
 Expr *match_overlap(PlannerInfo *root, IndexOptInfo *index, Expr *condition);
 

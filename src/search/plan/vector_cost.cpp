@@ -14,6 +14,7 @@ extern "C" {
 }
 
 #include "hnsw/cost.h"
+#include "search/plan/bitmap_path.h"
 
 namespace vecext::search {
 
@@ -139,6 +140,19 @@ void cost_search(PlannerInfo *root, Path *path, const SearchGoal &goal, const Bi
 	path->total_cost = path->startup_cost + (exact - path->startup_cost) / share;
 }
 
+/* The node reads no more rows than a scan that answers @@ or && by the same index. */
+void undercut_overlap_scans(Path *path, const SearchGoal &goal)
+{
+	ListCell *cell;
+	foreach (cell, path->parent->pathlist) {
+		const auto *other = static_cast<const Path *>(lfirst(cell));
+		if (other->param_info != path->param_info || !list_member_ptr(indexes_of_path(other), goal.form.index))
+			continue;
+		path->startup_cost = std::min(path->startup_cost, other->startup_cost * kDiscount);
+		path->total_cost = std::min(path->total_cost, other->total_cost * kDiscount);
+	}
+}
+
 void cost_exact_order(PlannerInfo *root, Path *path, const BitmapHeapPath *bitmap)
 {
 	path->startup_cost =
@@ -176,6 +190,8 @@ void cost_vector_path(PlannerInfo *root, Path *path, const SearchGoal &goal, con
 		cost_exact_order(root, path, bitmap);
 	else
 		cost_search(root, path, goal, bitmap);
+	if (goal.overlap != nullptr)
+		undercut_overlap_scans(path, goal);
 }
 
 } /* namespace vecext::search */

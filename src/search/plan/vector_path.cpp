@@ -22,6 +22,7 @@ extern "C" {
 #include "search/plan/missed_rows.h"
 #include "search/plan/range_estimate.h"
 #include "search/plan/rows_wanted.h"
+#include "search/plan/shared_conditions.h"
 #include "search/plan/vector_cost.h"
 #include "search/plan/vector_plan.h"
 #include "search/plan/volatile_conditions.h"
@@ -315,10 +316,15 @@ List *allowed_goals(PlannerInfo *root, RelOptInfo *rel, const List *indexes, con
 
 List *paths_of(PlannerInfo *root, RelOptInfo *rel, const List *goals)
 {
-	BitmapHeapPath *bitmap = goals != NIL ? bitmap_path(root, rel) : nullptr;
+	BitmapHeapPath *bitmap = nullptr;
+	const RestrictInfo *served = nullptr;
 	List *paths = NIL;
 	ListCell *cell;
 	foreach (cell, goals) {
+		if (paths == NIL || served != goal_at(cell)->overlap) {
+			served = goal_at(cell)->overlap;
+			bitmap = bitmap_path(root, rel, served);
+		}
 		CustomPath *custom = make_vector_path(root, *goal_at(cell), bitmap);
 		cost_vector_path(root, &custom->path, *goal_at(cell), bitmap);
 		paths = lappend(paths, custom);
@@ -384,6 +390,7 @@ void add_paths(PlannerInfo *root, RelOptInfo *rel, Index rti, RangeTblEntry *rte
 	if (!is_plain_table(rel, rte) || IS_DUMMY_REL(rel))
 		return;
 	add_id_paths(root, rel);
+	add_shared_paths(root, rel);
 	if (const List *indexes = usable_indexes(rel, is_approximate))
 		add_graph_paths(root, rel, indexes);
 	if (const List *indexes = usable_indexes(rel, is_exact_inverted))

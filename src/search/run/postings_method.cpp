@@ -111,7 +111,6 @@ bool start_postings(FilteredSearch *search, Strategy strategy)
 	const PostingsOutlook outlook = postings_outlook(*search);
 	postings::SearchOptions options;
 	options.max_distance = rows.scope.max_distance;
-	options.only_common = rows.scope.only_common;
 	if (strategy == Strategy::kSteered) {
 		steer_by_bitmap(search->bitmap, options);
 		options.accepted_share = outlook.member_share();
@@ -151,7 +150,8 @@ void start_postings_query(FilteredSearch *search)
 	PredicateLockRelation(rows.index, search->plan.snapshot);
 	search->counters.searches++;
 	MemoryContext caller = MemoryContextSwitchTo(search->query_context);
-	rows.stream = inverted::CandidateStream::open(rows.index, search->plan.snapshot, {query.value, query.is_null});
+	rows.stream = inverted::CandidateStream::open(rows.index, search->plan.snapshot, {query.value, query.is_null},
+												  query.has_overlap ? &query.overlap.value : nullptr);
 	rows.scope = scope_of(query, *rows.stream);
 	MemoryContextSwitchTo(caller);
 	search->postings->exact.rows.init(pg::context_arena(search->query_context), 0);

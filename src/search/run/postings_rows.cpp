@@ -42,7 +42,8 @@ void examine_candidate(FilteredSearch *search, PostingsRows &rows, const inverte
 			inverted::kill_candidate(rows.index, candidate);
 		return;
 	}
-	if (!passes(plan, search->counters, conditions_on_candidates(*search, rows.scope), plan.probe))
+	if (!passes(plan, search->counters,
+				candidate.is_match ? plan.filter : conditions_on_candidates(*search, rows.scope), plan.probe))
 		return;
 	if (candidate.is_exact) {
 		rows.nearest.add({candidate.bound, plan.probe->tts_tid});

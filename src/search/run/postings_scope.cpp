@@ -34,11 +34,8 @@ PostingsScope scope_of(const ScanQuery &query, const inverted::CandidateStream &
 	scope.max_distance = inverted::kInfinity;
 	if (query.is_null)
 		return scope;
-	if (query.has_overlap) {
-		const inverted::OverlapOperand operand = stream.query().relate(query.overlap);
-		scope.only_common = operand != inverted::OverlapOperand::kOther;
-		scope.overlap_is_query = operand == inverted::OverlapOperand::kAllTerms;
-	}
+	scope.only_common = stream.operand() != inverted::OverlapOperand::kOther;
+	scope.overlap_is_query = stream.operand() == inverted::OverlapOperand::kAllTerms;
 	if (spec.ranged)
 		narrow_by_range(scope, query, stream.similarity());
 	scope.needs_null_early = (spec.unindexed & hnsw::kUnindexedNull) != 0;

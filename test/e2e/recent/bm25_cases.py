@@ -171,9 +171,11 @@ def searches_use_the_index():
 def limits():
     create({1: {"t": "a"}})
     REST.create_payload_index(NAME, "t", m.TextIndexParams(type="text", scoring=True))
-    tap.raises(
-        400, "more than 65000 distinct tokens", upsert, {2: {"t": "a"}, 3: {"t": " ".join(map(str, range(66000)))}}
-    )
+    long = {"t": " ".join(map(str, range(66000)))}
+    tap.raises(400, "`t` of point 3 has more than 65000 distinct tokens", upsert, {2: {"t": "a"}, 3: long})
+    for change in (REST.set_payload, REST.overwrite_payload):
+        tap.raises(400, "`t` of point 1 has more than 65000", change, NAME, long, [1])
+    REST.set_payload(NAME, long, [1], key="elsewhere")
     tap.same(list(scores(REST, "a")), [1], "the upsert is undone")
     for client in (REST, GRPC):
         tap.raises(400, "more than 16000 tokens", scores, client, "a " * 16001)

@@ -191,8 +191,9 @@ TEST(RestCodec, RefusesWhatHasAnotherShape)
 				 "vectors.size: invalid value: integer `-1`");
 	expect_error(R"({"vectors": {"size": 4, "distance": "dot"}})", decode_create_collection, Kind::kMalformed,
 				 "unknown variant `dot`");
-	expect_error(R"({"points": [{"id": "5", "vector": [1]}]})", decode_upsert, Kind::kMalformed,
-				 "is not a valid point ID");
+	expect_error(
+		R"({"points": [{"id": "5", "vector": [1]}]})", decode_upsert, Kind::kMalformed,
+		"is not a valid point ID, valid values are either an unsigned integer or a UUID; it was sent as a string");
 	expect_error(R"({"points": [{"id": 1, "vector": [1e300]}]})", decode_upsert, Kind::kMalformed, "32-bit float");
 	expect_error(R"({"filter": {"musst": []}})", decode_count, Kind::kMalformed, "unknown field `musst`");
 	expect_error(R"({"filter": {"must": {"key": "a..b", "match": {"value": 1}}}})", decode_count, Kind::kMalformed,

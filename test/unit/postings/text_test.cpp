@@ -5,7 +5,7 @@
 #include <set>
 
 #include "corpus.h"
-#include "vecext/postings/text.h"
+#include "vecext/postings/statistics.h"
 #include "vecext/postings/verify.h"
 
 namespace vecext::postings {
@@ -105,6 +105,25 @@ TEST(PostingsText, LengthsSurviveTheirDigits)
 	}
 }
 
+TEST(PostingsText, PositionsInAListLeadToTheirRows)
+{
+	std::mt19937 random(64);
+	Corpus corpus;
+	draw_texts(random, 70'000, corpus);
+	for (const uint32_t key : {kLengthKeys + 1, kLengthKeys + 100}) { /* a column, and runs */
+		std::vector<uint32_t> positions, expected;
+		for (uint32_t i = 0, position = 0; i < corpus.vectors.size(); i++)
+			if (std::ranges::count(corpus.vectors[i].keys, key) > 0 && position++ % 7 < 2) {
+				positions.push_back(position - 1);
+				expected.push_back(i);
+			}
+		std::vector<RowEntry> rows(positions.size());
+		ASSERT_TRUE(find_documents(corpus.store, corpus.segments[0], key, positions).is_ok());
+		ASSERT_TRUE(find_rows(corpus.store, corpus.segments[0], positions, rows.data()).is_ok());
+		EXPECT_TRUE(!rows.empty() && std::ranges::equal(rows, expected, {}, &RowEntry::block)) << key;
+	}
+}
+
 TEST(PostingsText, SearchesGiveExactScoresInOrder)
 {
 	std::mt19937 random(43);
@@ -164,15 +183,14 @@ TEST(PostingsText, MergesKeepCountsAndLengths)
 		expected.tokens += length_of(corpus.vectors[i].view());
 		frequency += std::ranges::count(corpus.vectors[i].keys, kKey);
 	}
-	bool all[9'050];
-	std::ranges::fill(all, true);
-	for (const bool *counted : {static_cast<bool *>(nullptr), all}) {
-		TextTotals totals{};
-		uint64_t found = 0;
-		ASSERT_TRUE(add_text_counts(corpus.store, merged, {&kKey, 1}, counted, &found, &totals).is_ok());
-		EXPECT_EQ(std::tuple(totals.documents, totals.tokens, found),
-				  std::tuple(expected.documents, expected.tokens, frequency));
-	}
+	const std::vector<uint64_t> none(document_set_words(merged)), all(none.size(), UINT64_MAX);
+	uint64_t found = 0;
+	for (const auto *omitted : {&none, &all})
+		ASSERT_TRUE(add_frequencies_without(corpus.store, merged, {&kKey, 1}, omitted->data(), &found).is_ok());
+	EXPECT_EQ(found, frequency);
+	EXPECT_EQ(merged.documents - merged.nulls - merged.empties, expected.documents);
+	EXPECT_EQ(merged.tokens, expected.tokens);
+	EXPECT_EQ(count_tokens(corpus.store, merged, all.data()).value(), expected.tokens);
 	expect_best_texts(corpus, DrawnQuery(random, 5), {}, SIZE_MAX);
 	EXPECT_TRUE(verify_segment(corpus.store.arena(), corpus.store, merged, Similarity::kBm25).is_ok());
 	merged.tokens++;

@@ -1,0 +1,81 @@
+/*
+ * words.h: the tokens behind the keys of a segment of texts.
+ *
+ * A segment's vocabulary lists the spellings of its tokens. It answers prefixes and typos. It also tells
+ * whether a key stands for one token only, and then no text has to be read to confirm a match.
+ */
+#pragma once
+
+#include <cstdint>
+#include <span>
+#include <string_view>
+
+#include "vecext/postings/segment.h"
+
+namespace vecext::postings {
+
+/* Indexes store the key of a token, so it must never change. */
+uint32_t token_key(std::string_view token) noexcept;
+
+/* A token of up to kWholeWordBytes is its own spelling. That of a longer one is so many bytes and its key. */
+inline constexpr size_t kWholeWordBytes = 64, kMaxSpellingBytes = kWholeWordBytes + sizeof(uint32_t);
+uint32_t key_of_spelling(std::string_view spelling) noexcept;
+
+/* In packed form, each spelling follows a byte with its size. This removes the first from a string that is not
+ * empty. Zero bytes are padding, and give an empty spelling. */
+inline std::string_view take_spelling(std::string_view *packed) noexcept
+{
+	const size_t size = static_cast<uint8_t>(packed->front());
+	const std::string_view spelling = packed->substr(1, size < kMaxSpellingBytes ? size : kMaxSpellingBytes);
+	packed->remove_prefix(1 + spelling.size());
+	return spelling;
+}
+
+/* Counts distinct spellings, of up to 2 GB together. Adding one ends all views into the set. */
+class WordSet {
+public:
+	struct Entry {
+		uint32_t offset, hash;
+		uint64_t count;
+	};
+
+	explicit WordSet(Arena arena) noexcept;
+
+	void add(std::string_view spelling, uint64_t count);
+	void add_token(std::string_view token, uint64_t count);
+
+	/* The caller may reorder them once all are added. */
+	std::span<Entry> entries() { return {entries_.begin(), entries_.size()}; }
+	std::string_view spelling(const Entry &entry) const
+	{
+		return {bytes_.begin() + entry.offset + 1, static_cast<uint8_t>(bytes_[entry.offset])};
+	}
+	std::string_view packed() const { return {bytes_.begin(), bytes_.size()}; }
+	/* Empties the set and frees most of its memory, but leaves packed() as it is. */
+	void keep_only_packed();
+	size_t memory() const { return bytes_.capacity() + slots_.size() * (sizeof(uint32_t) + sizeof(Entry) / 2); }
+
+private:
+	void grow();
+
+	Arena arena_;
+	ArenaVector<char> bytes_;
+	ArenaVector<Entry> entries_;
+	ArenaVector<uint32_t> slots_; /* 1 + a position in entries_, with linear probing */
+};
+
+struct WordFilter {
+	std::string_view prefix;
+	bool (*accept)(const void *context, std::string_view token);
+	const void *context;
+
+	bool passes(std::string_view spelling) const
+	{
+		return spelling.size() <= kWholeWordBytes && spelling.starts_with(prefix) && accept(context, spelling);
+	}
+};
+
+/* Adds the tokens that pass, each with its number of documents. A segment without a vocabulary has none. */
+Status find_words(Arena arena, PageReader &reader, const Segment &segment, const WordFilter &filter, WordSet *found);
+
+} /* namespace vecext::postings */

@@ -1,0 +1,114 @@
+/* words.cpp: keys, spellings and sets of them. See vecext/postings/words.h. */
+#include "vecext/postings/words.h"
+
+#include <algorithm>
+#include <bit>
+#include <chrono>
+#include <cstring>
+
+#include <murmurhash.h>
+
+#include "vecext/postings/text.h"
+
+namespace vecext::postings {
+namespace {
+
+uint32_t murmur_of(std::string_view bytes, uint32_t seed)
+{
+	uint32_t hash = 0;
+	lmmh_x86_32(bytes.data(), static_cast<unsigned>(bytes.size()), seed, &hash);
+	return hash;
+}
+
+/* Users can choose tokens with one key, so a set needs a hash that they do not know. */
+uint32_t seeded_hash(std::string_view bytes)
+{
+	static const auto seed = static_cast<uint64_t>(std::chrono::steady_clock::now().time_since_epoch().count());
+	uint64_t hash = seed;
+	for (const char byte : bytes)
+		hash = (std::rotl(hash, 23) ^ static_cast<uint8_t>(byte)) * 0x9e3779b97f4a7c15;
+	return static_cast<uint32_t>(hash >> 32);
+}
+
+} /* namespace */
+
+/* Only the ends of a long token count, or hashing all prefixes of a word would take quadratic time. */
+uint32_t token_key(std::string_view token) noexcept
+{
+	constexpr size_t kEndBytes = 128;
+	uint32_t hash = murmur_of(token.substr(0, kEndBytes), static_cast<uint32_t>(token.size()));
+	if (token.size() > kEndBytes)
+		hash = murmur_of(token.substr(token.size() - kEndBytes), hash);
+	return std::max(hash, kLengthKeys);
+}
+
+uint32_t key_of_spelling(std::string_view spelling) noexcept
+{
+	if (spelling.size() != kMaxSpellingBytes)
+		return token_key(spelling);
+	uint32_t key = 0;
+	memcpy(&key, spelling.data() + kWholeWordBytes, sizeof key);
+	return key;
+}
+
+WordSet::WordSet(Arena arena) noexcept : arena_(arena)
+{
+	bytes_.init(arena, 0);
+	entries_.init(arena, 0);
+	slots_.init(arena, 0);
+}
+
+void WordSet::add(std::string_view spelling, uint64_t count)
+{
+	if (2 * entries_.size() == slots_.size())
+		grow();
+	const uint32_t hash = seeded_hash(spelling), mask = slots_.size() - 1;
+	uint32_t slot = hash & mask;
+	for (; slots_[slot] != 0; slot = (slot + 1) & mask)
+		if (Entry &entry = entries_[slots_[slot] - 1]; entry.hash == hash && this->spelling(entry) == spelling) {
+			entry.count += count;
+			return;
+		}
+	const uint32_t offset = bytes_.size(), end = offset + 1 + static_cast<uint32_t>(spelling.size());
+	bytes_.reserve(std::bit_ceil(std::max(end, 32U)));
+	bytes_.resize(end);
+	bytes_[offset] = static_cast<char>(spelling.size());
+	spelling.copy(bytes_.begin() + offset + 1, spelling.size());
+	entries_.push_back({offset, hash, count});
+	slots_[slot] = entries_.size();
+}
+
+void WordSet::add_token(std::string_view token, uint64_t count)
+{
+	if (token.size() <= kWholeWordBytes)
+		return add(token, count);
+	char bytes[kMaxSpellingBytes];
+	const uint32_t key = token_key(token);
+	memcpy(bytes + token.copy(bytes, kWholeWordBytes), &key, sizeof key);
+	add({bytes, sizeof bytes}, count);
+}
+
+void WordSet::keep_only_packed()
+{
+	arena_.release(entries_.begin());
+	arena_.release(slots_.begin());
+	entries_.init(arena_, 0);
+	slots_.init(arena_, 0);
+}
+
+void WordSet::grow()
+{
+	const uint32_t size = std::max(2 * slots_.size(), 128U);
+	entries_.reserve(size / 2);
+	slots_.clear();
+	slots_.resize(size);
+	std::ranges::fill(slots_, 0);
+	for (uint32_t i = 0; i < entries_.size(); i++) {
+		uint32_t slot = entries_[i].hash & (size - 1);
+		while (slots_[slot] != 0)
+			slot = (slot + 1) & (size - 1);
+		slots_[slot] = i + 1;
+	}
+}
+
+} /* namespace vecext::postings */

@@ -1,0 +1,66 @@
+/*
+ * shared_conditions.cpp: see shared_conditions.h.
+ */
+#include "search/plan/shared_conditions.h"
+
+extern "C" {
+#include "optimizer/clauses.h"
+#include "optimizer/optimizer.h"
+}
+
+#include "inverted/pages/options.h"
+#include "search/plan/search_goal.h"
+
+namespace vecext::search {
+
+namespace {
+
+/* A recheck may come before the policy, so it must not fail on a hidden row. && fails on other dimensions. The
+ * expression of a partial index may fail on the other rows. */
+bool shares_matches(const IndexOptInfo *info)
+{
+	if (!is_exact_inverted(info) || info->hypothetical || !inverted::is_text(inverted::opclass_traits(info).kind) ||
+		(info->indpred != NIL && contain_leaked_vars(reinterpret_cast<Node *>(info->indexprs))))
+		return false;
+	Relation index = index_open(info->indexoid, NoLock); /* the planner holds a lock */
+	const bool shares = inverted::option_sharing(index) != inverted::Sharing::kOff;
+	index_close(index, NoLock);
+	return shares;
+}
+
+/* Each item is a RestrictInfo, or below OR an AND of them. True if any was marked. */
+bool trust_overlaps(PlannerInfo *root, IndexOptInfo *index, const List *conditions)
+{
+	check_stack_depth();
+	bool has_marked = false;
+	ListCell *cell;
+	foreach (cell, conditions) {
+		if (IsA(lfirst(cell), BoolExpr)) {
+			has_marked |= trust_overlaps(root, index, lfirst_node(BoolExpr, cell)->args);
+			continue;
+		}
+		RestrictInfo *condition = lfirst_node(RestrictInfo, cell);
+		if (condition->orclause != nullptr)
+			has_marked |= trust_overlaps(root, index, castNode(BoolExpr, condition->orclause)->args);
+		else if (match_overlap(root, index, condition->clause) != nullptr)
+			has_marked = condition->leakproof = true;
+	}
+	return has_marked;
+}
+
+} /* namespace */
+
+void add_shared_paths(PlannerInfo *root, RelOptInfo *rel)
+{
+	if (root->qual_security_level == 0)
+		return;
+	bool has_marked = false;
+	ListCell *cell;
+	foreach (cell, usable_indexes(rel, shares_matches))
+		has_marked |= trust_overlaps(root, lfirst_node(IndexOptInfo, cell),
+									 list_concat_copy(rel->baserestrictinfo, rel->joininfo));
+	if (has_marked)
+		create_index_paths(root, rel);
+}
+
+} /* namespace vecext::search */
