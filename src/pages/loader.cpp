@@ -308,7 +308,7 @@ BackgroundWorkerHandle *start_loader(Oid database)
 	worker.bgw_notify_pid = MyProcPid;
 	worker.bgw_main_arg = ObjectIdGetDatum(database);
 	BackgroundWorkerHandle *handle = nullptr;
-	return RegisterDynamicBackgroundWorker(&worker, &handle) ? handle : nullptr;
+	return !IsBinaryUpgrade && RegisterDynamicBackgroundWorker(&worker, &handle) ? handle : nullptr;
 }
 
 } /* namespace vecext::pages */

@@ -163,7 +163,8 @@ void define_merge_launcher()
 	snprintf(worker.bgw_function_name, sizeof worker.bgw_function_name, "vecext_merge_launcher_main");
 	snprintf(worker.bgw_name, BGW_MAXLEN, "vecext merge launcher");
 	snprintf(worker.bgw_type, BGW_MAXLEN, "vecext merge launcher");
-	RegisterBackgroundWorker(&worker);
+	if (!IsBinaryUpgrade) /* pg_upgrade drops databases and replaces files, so no worker may use them */
+		RegisterBackgroundWorker(&worker);
 }
 
 bool merge_launcher_runs()

@@ -119,7 +119,7 @@ bool start_worker(const WorkerOrder &order, pid_t notify, BackgroundWorkerHandle
 	BackgroundWorker worker = database_worker("vecext merge worker", "vecext_merge_worker_main", order.database);
 	worker.bgw_notify_pid = notify;
 	memcpy(worker.bgw_extra, &order, sizeof order);
-	return RegisterDynamicBackgroundWorker(&worker, handle);
+	return !IsBinaryUpgrade && RegisterDynamicBackgroundWorker(&worker, handle);
 }
 
 } /* namespace */

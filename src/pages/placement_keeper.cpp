@@ -353,14 +353,15 @@ void define_placement_keeper()
 	constexpr int kRestartSeconds = 5;
 	is_library_preloaded = process_shared_preload_libraries_in_progress;
 	BackgroundWorker worker = keeper_worker(kRestartSeconds);
-	if (is_library_preloaded)
+	if (is_library_preloaded && !IsBinaryUpgrade)
 		RegisterBackgroundWorker(&worker);
 }
 
 void start_placement_keeper()
 {
 	BackgroundWorker worker = keeper_worker(BGW_NEVER_RESTART);
-	RegisterDynamicBackgroundWorker(&worker, nullptr);
+	if (!IsBinaryUpgrade)
+		RegisterDynamicBackgroundWorker(&worker, nullptr);
 }
 
 } /* namespace vecext::pages */

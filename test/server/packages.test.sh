@@ -34,7 +34,7 @@ ok "a second installation changes nothing" within sh -c 'apt-get -q -y --no-inst
 
 # ---- the extension ----
 
-ok "PostgreSQL starts" within pg_ctlcluster $pg main start
+ok "PostgreSQL starts" within pg_createcluster -p "$(free_port)" "$pg" main --start
 psql_as -c "CREATE DATABASE shop" -c "CREATE DATABASE old" >/dev/null
 is "$(psql_as -d shop -c "CREATE EXTENSION vecext" -c "CREATE TABLE t (id int, v vector(3))" \
 	-c "INSERT INTO t SELECT i, ARRAY[i, i + 1, 2 * i] FROM generate_series(1, 500) i" \
@@ -43,6 +43,8 @@ is "$(psql_as -d shop -c "CREATE EXTENSION vecext" -c "CREATE TABLE t (id int, v
 is "$(psql_as -d old -c "CREATE EXTENSION vector" -c "SELECT extversion FROM pg_extension WHERE extname = 'vector'")" 0.8.6 "and is there under the other name"
 fails "pgvector's package does not install over it" within dpkg -i /pgvector.deb
 is "$(psql_as -d old -c "SELECT '[1,2]'::vector <-> '[1,4]'")" 2 "which still works"
+
+ok "vecext-adopt is on the PATH" as postgres vecext-adopt --dry-run old
 
 # ---- the sidecar ----
 
@@ -84,7 +86,7 @@ fails "their configuration does not" test -e "$root/etc/vecextd/config.yaml"
 ok "pgvector's package installs then" within dpkg -i /pgvector.deb
 refusal=$(within sh -c 'apt-get -q -y --no-install-recommends install /packages/postgresql-*-vecext*.deb' 2>&1)
 at_least $? 1 "the alias does not install over it"
-like "$refusal" 'Databases that use it would lose it[.] Dump them first' "and says why"
+like "$refusal" 'Databases that use it would lose it[.] Adopt' "and says why"
 is "$(state postgresql-$pg-pgvector)" installed "pgvector's package stays"
 is "$(within dpkg -V postgresql-$pg-pgvector)" "" "with its files"
 ok "the extension under its own name installs beside it" within sh -c 'apt-get -q -y --no-install-recommends install /packages/postgresql-*-vecext_*.deb'

@@ -35,8 +35,8 @@ is "$(indexes "(library, built_with, installed) = ('Snowball', '2.2', '2.2')")" 
 is "$(indexes "(library, built_with) = ('ICU', '$icu')")" '"Ranked one" columns part_body_idx pending' "and ICU"
 is "$(warnings)" "" "nothing warns while the versions agree"
 
+port=$(free_port)
 start_node() {
-	port=$(free_port)
 	"$harness/sidecar.sh" start "$tap_work/node" "$port" "VECEXT__POSTGRES__URL=host=$PGHOST port=$PGPORT dbname=api user=postgres"
 }
 request() { curl -sS --fail-with-body -X "$1" "http://127.0.0.1:$port/collections/docs$2" ${3:+--json "$3"}; }
