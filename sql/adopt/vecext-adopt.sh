@@ -101,7 +101,7 @@ adopt_all() {
 	for id in $databases; do
 		if rebuild=no adopt_database "$id"; then switched+=("$id"); else status=1; fi
 	done
-	[ $rebuild = yes ] && [ $dry_run = no ] || return $status
+	[ "$rebuild" = yes ] && [ $dry_run = no ] || return $status
 	for id in "${switched[@]}"; do
 		adopt_database "$id" || status=1
 	done
@@ -183,7 +183,7 @@ replace_indexes() {
 		if [ -z "$step" ]; then
 			finish
 			return
-		elif [ $rebuild = no ]; then
+		elif [ "$rebuild" = no ]; then
 			say "its indexes are still to be rebuilt"
 			return
 		fi

@@ -57,7 +57,8 @@ refuses "CREATE OPERATOR FAMILY mine USING hnsw" "DROP OPERATOR FAMILY mine USIN
 refuses 'CREATE TYPE "Vector s".point_id AS ()' "DROP TYPE point_id" '"point_id" already exists'
 refuses 'CREATE FUNCTION "Vector s".l2_norm(vector) RETURNS float8 RETURN 1' "DROP FUNCTION l2_norm(vector)" 'l2_norm.* not a member'
 refuses "CREATE FUNCTION mine(vector) RETURNS int LANGUAGE C AS 'vector', 'vector_dims'" "DROP FUNCTION mine" 'library: public.mine'
-like "$(PGHOST=$tap_work outcome --dry-run "host='$PGHOST' dbname=refused")" \
+conninfo="host='$PGHOST' dbname=refused"
+like "$(PGHOST=$tap_work outcome --dry-run "$conninfo")" \
 	'would reindex index public.items_norm.*would rebuild index public.items_v .*status 0' "a dry run lists the work"
 is_like refused original "none of this has changed anything"
 dropdb refused
