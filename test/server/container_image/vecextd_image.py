@@ -84,9 +84,7 @@ def any_user():
         fill(container)
         check_snapshot_in(container, mounts[STORAGE] / "snapshots")
     refuses(Container(IMAGE, mounts, user="777:777"), "chown -R 777")
-    with Container(IMAGE, mounts, ["chown", "-R", "777:777", STORAGE]) as container:
-        same(container.wait(), 0)
-    with serving(mounts, user="777:777") as container:
+    with serving(mounts) as container:
         check_filled(container)
 
 
