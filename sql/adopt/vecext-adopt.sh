@@ -33,8 +33,6 @@ TEXT
 }
 
 readonly lock='4242, 100' progress_seconds=5
-# A wait for a lock has timed out or met a deadlock.
-readonly busy_states='^(55P03|57014|40P01)$'
 all=no dry_run=no rebuild=yes name='' ask_password=no database=''
 psql=(psql -XAtqw -v SHOW_CONTEXT=never)
 
@@ -103,7 +101,7 @@ adopt_all() {
 	for id in $databases; do
 		if rebuild=no adopt_database "$id"; then switched+=("$id"); else status=1; fi
 	done
-	[ $rebuild = yes ] && [ $dry_run = no ] || return $status
+	[ "$rebuild" = yes ] && [ $dry_run = no ] || return $status
 	for id in "${switched[@]}"; do
 		adopt_database "$id" || status=1
 	done
@@ -170,7 +168,7 @@ begin_switch() {
 }
 
 rehearse() {
-	begin_switch && tell "SELECT 'would ' || pg_temp.describe(step) FROM step ORDER BY turn, root, index;" &&
+	begin_switch && tell "SELECT 'would ' || pg_temp.describe(step) FROM step ORDER BY turn, index;" &&
 		ask "ROLLBACK;" && say "it can be adopted; nothing was changed"
 }
 
@@ -185,7 +183,7 @@ replace_indexes() {
 		if [ -z "$step" ]; then
 			finish
 			return
-		elif [ $rebuild = no ]; then
+		elif [ "$rebuild" = no ]; then
 			say "its indexes are still to be rebuilt"
 			return
 		fi
@@ -205,19 +203,13 @@ next_step() {
 			CASE WHEN builder IS NULL THEN pg_temp.statements(s, :'user_path') ELSE '{SELECT pg_sleep(0.5)}' END AS statements
 		FROM (SELECT step AS s, CASE action WHEN 'rebuild' THEN format(' (%s to go)', count(*) OVER ()) ELSE '' END AS remaining,
 				(SELECT min(pid) FROM pg_stat_progress_create_index WHERE (datname, relid) = (current_database(), tbl)) AS builder
-			FROM step ORDER BY turn, root, index LIMIT 1) AS first
+			FROM step ORDER BY turn, index LIMIT 1) AS first
 		UNION ALL SELECT '', '{}' ORDER BY description DESC LIMIT 1 \\gset" &&
 		ask "SELECT :'description';" && step=$answer
 }
 
 run_step() {
-	try "SELECT unnest(:'statements'::text[]) \\gexec" && return
-	if [[ $step = swap* && $sqlstate =~ $busy_states ]]; then
-		((refusals++ % 10)) || say "the table is in use; trying again"
-		sleep 1
-		return
-	fi
-	report_error
+	ask "SELECT unnest(:'statements'::text[]) \\gexec" && return
 	# An invalid index may still receive writes, and fail them as it has failed its build.
 	try "SET search_path = pg_catalog, pg_temp;
 		SELECT format('DROP INDEX CONCURRENTLY %s', oid::regclass) FROM leftover \\gexec"
@@ -235,7 +227,7 @@ finish() {
 
 # ---- the session ----
 
-label='' backend='' session='' is_running=no refusals=0
+label='' backend='' session='' is_running=no
 
 open_session() { # OID, or nothing for DATABASE
 	close_session
@@ -272,15 +264,16 @@ close_session() {
 	session=''
 }
 
-# try SQL: sets `answer` to its output or error, and `sqlstate` to the code of its last error.
+# try SQL: sets `answer` to its output or error. Fails if any statement has failed.
+# psql 18 leaves the SQLSTATE empty after an error in \gexec.
 try() {
 	local line text='' end="end-$RANDOM$RANDOM$RANDOM"
-	is_running=yes sqlstate=08006
+	is_running=yes
 	printf '%s\n' '\set LAST_ERROR_SQLSTATE 00000' "$1" "\\echo $end :LAST_ERROR_SQLSTATE" >&4 2>/dev/null
 	while :; do
 		if IFS= read -r -t $progress_seconds -u 3 line; then
 			text+=$line
-			[[ $text != *"$end "????? ]] || { is_running=no sqlstate=${text: -5} && break; }
+			[[ $text != *"$end "* ]] || { is_running=no && break; }
 			text+=$'\n'
 		elif [ $? -gt 128 ]; then
 			text+=$line
@@ -290,7 +283,7 @@ try() {
 		fi
 	done
 	answer=${text%"$end "*} answer=${answer%$'\n'}
-	[ "$sqlstate" = 00000 ]
+	[[ $text = *"$end 00000" ]]
 }
 
 ask() { try "$1" || report_error; }
