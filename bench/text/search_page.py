@@ -62,7 +62,9 @@ def load(table: Table, texts: list[str], language: str) -> Engine:
     table.run("CREATE INDEX lexemes_gin ON lexemes USING gin (words)")
     table.create("text")
     table.copy(map(str.encode, texts))
-    table.index(f"""inverted (v text_bm25_ops (parameters = '{{"tokenizer_version": {1 if language == "en" else 2}}}'))""")
+    table.index(
+        f"""inverted (v text_bm25_ops (parameters = '{{"tokenizer_version": {1 if language == "en" else 2}}}'))"""
+    )
     table.run("VACUUM ANALYZE items, lexemes")
     return Engine(spaced)
 

@@ -5,7 +5,7 @@
 . "$(dirname "$0")/inverted/pauses.sh"
 
 for point in inverted_pending:2 inverted_read:1 inverted_read:25; do
-	for reader in "compare(30, 5000)" "verify()"; do
+	for reader in "compare(30, 5000)" "compare_matches(30)" "verify()"; do
 		segment_and_pending
 		stop_at $point "SELECT $reader"
 		reuse_pages

@@ -17,7 +17,7 @@ namespace {
 /* Empty if it is invalid. Others report that. */
 filter::PayloadPath steps_of_field(std::string_view text, Arena arena)
 {
-	const Result<filter::PayloadPath> path = filter::parse_path(text, arena);
+	const auto path = filter::parse_path(text, arena);
 	return path.is_ok() ? path.value() : filter::PayloadPath{};
 }
 
@@ -48,7 +48,7 @@ bool overflows_field(const std::string &payload, const std::string &key, const s
 	MallocArena memory;
 	const Arena arena = memory.arena();
 	const filter::PayloadPath path = steps_of_field(field, arena), head = steps_of_field(key, arena);
-	const Result<const filter::JsonValue *> parsed = filter::parse_json(payload, arena);
+	const auto parsed = filter::parse_json(payload, arena);
 	filter::TextOptions tokens;
 	if (!leads_to_field(head, path) || !parsed.is_ok() ||
 		!bm25::read_parameters(shard::token_parameters(schema), arena, &tokens).is_ok())

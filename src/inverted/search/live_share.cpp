@@ -19,7 +19,7 @@ namespace vecext::inverted {
 
 namespace {
 
-constexpr double kFirstProbes = 24, kLeastProbes = 2, kMostProbes = 16'384;
+constexpr double kFirstProbes = 24, kLeastProbes = 2, kMostProbes = 4096;
 /* The relative error of a share. It is also the error of an IDF, which is usually between 2 and 10. */
 constexpr double kShareError = 0.05;
 /* Below this share, the first sample is too small to confirm the usual one. */

@@ -45,6 +45,23 @@ BEGIN
 	END IF;
 END $$;
 
+-- The same for the bitmap of && or @@, which multivectors do not have.
+CREATE FUNCTION compare_matches(seed int) RETURNS void STABLE LANGUAGE plpgsql
+SET enable_seqscan = off SET enable_indexscan = off AS $$
+DECLARE
+	query pool.v%TYPE := coalesce(pooled(seed), pooled(1));
+	scans bigint := pg_stat_get_xact_numscans('items_v'::regclass);
+	same boolean;
+BEGIN
+	IF pg_typeof(query) <> 'multivec'::regtype THEN
+		EXECUTE format('SELECT ARRAY(SELECT id FROM items WHERE v %1$s (SELECT $1) ORDER BY id)
+				= ARRAY(SELECT id FROM items WHERE coalesce(v %1$s $1, false) ORDER BY id)',
+			CASE pg_typeof(query) WHEN 'sparsevec'::regtype THEN '&&' ELSE '@@' END) INTO same USING query_of(query);
+		ASSERT same, format('query %s has other matches', seed);
+		ASSERT pg_stat_get_xact_numscans('items_v'::regclass) > scans, 'the index was not used';
+	END IF;
+END $$;
+
 CREATE FUNCTION verify() RETURNS void LANGUAGE plpgsql AS $$
 DECLARE
 	fault text := (SELECT min(message) FROM inverted_check('items_v'));

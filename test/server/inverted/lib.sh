@@ -45,7 +45,7 @@ load() {
 
 mixed_load() {
 	load "$1" 20 "CALL churn(:client_id)" 2 "BEGIN; CALL churn(:client_id); ROLLBACK" \
-		8 "SELECT compare((random() * 500)::int, 20)" 2 "SELECT verify()" \
+		8 "SELECT compare((random() * 500)::int, 20)" 2 "SELECT verify()" 2 "SELECT compare_matches((random() * 500)::int)" \
 		2 "SELECT inverted_merge('items_v', random() < 0.5)" 2 "VACUUM items"
 }
 
