@@ -74,4 +74,16 @@ like "$(index first '{"language": "chinese"}')" '"tokenizer_version": 2' "an ind
 is "$(sql "SELECT json_object_keys(to_textquery('天气预报', 'first')::text::json -> 'terms')" 2>/dev/null)" 天气预报 "and keeps its tokens"
 is "$(sql "SELECT count(plain_textquery(body)) FROM news" 2>&1 | grep -c NOTICE)" 1 "Chinese queries with default settings get one notice"
 like "$(index third '{"tokenizer_version": 3}')" '"tokenizer_version" cannot be 3' "an unknown version is refused"
+
+second='{"tokenizer_version": 2}'
+ok "a letter with 400,000 marks takes linear time" \
+	sql "SET statement_timeout = '30s'; SELECT plain_textquery('a' || repeat(U&'\0301', 200000) || repeat(U&'\0316', 200000), '$second') IS NULL"
+like "$(sql "SELECT textquery_headline(repeat('上海很好', 20) || U&'天气\F900', plain_textquery('天气', '$second'), 20)")" \
+	'好<b>天气</b>' "a headline marks a word beside a character that is normalized"
+index french '{"tokenizer_version": 2, "language": "french", "ascii_folding": true}'
+sql "INSERT INTO news VALUES (5, 'la sécurité nationale'), (6, 'la securite nationale')"
+for phrase in 'securite nationale' 'sécurité nationale' sécurité; do
+	is "$(sql "SET enable_seqscan = off; SELECT count(*) FROM news WHERE body @@ websearch_to_textquery('\"$phrase\"', 'french')")" 2 \
+		"the phrase $phrase is found with and without accents"
+done
 done_testing

@@ -27,6 +27,18 @@ void check_icu(UErrorCode error)
 		throw std::bad_alloc();
 }
 
+/* ICU sorts the marks of a letter in quadratic time. So a piece ends after more marks than any language has. */
+std::string_view take_normalizable(const icu::Normalizer2 &form, std::string_view *text)
+{
+	constexpr size_t kMostMarks = 100;
+	const char *start = text->data();
+	if (text->size() <= kMostMarks)
+		text->remove_prefix(text->size());
+	for (size_t marks = 0; !text->empty() && marks < kMostMarks;)
+		marks = form.hasBoundaryBefore(static_cast<UChar32>(take_character(*text))) ? 0 : marks + 1;
+	return {start, text->data()};
+}
+
 /* Making an iterator costs more than cutting a document. */
 thread_local UBreakIterator *word_breaks = nullptr;
 
@@ -193,7 +205,10 @@ std::string compatibility_form(std::string_view text, Marks marks)
 	check_icu(error);
 	std::string normalized;
 	icu::StringByteSink<std::string> sink(&normalized);
-	form->normalizeUTF8(0, {text.data(), static_cast<int32_t>(text.size())}, sink, nullptr, error);
+	while (!text.empty()) {
+		const std::string_view piece = take_normalizable(*form, &text);
+		form->normalizeUTF8(0, {piece.data(), static_cast<int32_t>(piece.size())}, sink, nullptr, error);
+	}
 	check_icu(error);
 	return normalized;
 }

@@ -114,11 +114,12 @@ private:
 		if (is_stopword(token_))
 			return false;
 		std::string unaccented;
-		if (options_.stemmer && options_.ascii_folding && side_ != TextSide::kQuery && side_ != TextSide::kPhrase &&
-			!is_ascii(token_)) {
+		if (options_.stemmer && options_.ascii_folding && side_ != TextSide::kQuery && !is_ascii(token_)) {
 			unaccented = token_;
 			fold_to_ascii(&unaccented);
 			stem_and_fold(&unaccented);
+			if (side_ == TextSide::kPhrase) /* it has one token for each word, however that is typed */
+				return visit_stem(unaccented);
 		}
 		stem_and_fold(&token_);
 		return visit_stem(token_) || (!unaccented.empty() && unaccented != token_ && visit_stem(unaccented));

@@ -150,7 +150,18 @@ public:
 	}
 
 private:
-	std::string_view source_of(std::string_view part) const { return is_changed_ ? run_ : part; }
+	/* If normalizing has changed the run's length, this is the part in about the same place. */
+	std::string_view source_of(std::string_view part) const
+	{
+		if (!is_changed_)
+			return part;
+		const auto character_at = [this](const char *byte) {
+			const size_t at = static_cast<size_t>(byte - normalized_.data()) * run_.size() / normalized_.size();
+			return first_character({last_character(run_.substr(0, at + 1)).data(), run_.data() + run_.size()});
+		};
+		const std::string_view last = character_at(&part.back());
+		return {character_at(part.data()).data(), last.data() + last.size()};
+	}
 
 	bool visit_gram(std::string_view gram) const { return visitors_.grams(gram, source_of(gram)); }
 
