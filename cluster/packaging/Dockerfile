@@ -14,8 +14,20 @@ RUN make deb
 FROM scratch AS packages
 COPY --from=build /source/build/deb/*.deb /
 
+# Every image opens and upgrades the volumes of PostgreSQL 15, so it needs the extension for that version too.
+FROM debian:bookworm-slim AS pg15-for-trixie
+WORKDIR /source
+COPY .ci .ci
+RUN .ci/deps.sh packages-extension.txt packages-deb.txt && rm -rf /var/lib/apt/lists/*
+COPY . .
+RUN make && cluster/packaging/build.sh extension
+
+FROM build AS pg15-for-bookworm
+FROM pg15-for-$DEBIAN AS pg15
+
 FROM debian:$DEBIAN-slim
 COPY --from=packages / /packages/
+COPY --from=pg15 /source/build/deb/postgresql-15-vecext_*.deb /packages/pg15/
 COPY cluster/packaging/image/install.sh /packages/
 RUN /packages/install.sh && rm -rf /packages
 COPY cluster/packaging/image/vecextd-entrypoint cluster/packaging/image/vecextd-health /usr/local/bin/

@@ -19,10 +19,10 @@ add "$packages"/vecextd_*.deb "$packages"/postgresql-*-vecext_*.deb etcd-server 
 
 # --upgrade-postgres needs the programs that wrote the volume. Their libraries install beside the newer ones.
 if [ ! -d /usr/lib/postgresql/15 ]; then
-	echo 'deb [signed-by=/usr/share/keyrings/debian-archive-keyring.gpg] http://deb.debian.org/debian bookworm main' \
+	printf 'deb http://deb.debian.org/%s main\n' 'debian bookworm' 'debian-security bookworm-security' \
 		>/etc/apt/sources.list.d/bookworm.list
 	apt-get update
-	add postgresql-15
+	add "$packages"/pg15/*.deb
 	rm /etc/apt/sources.list.d/bookworm.list
 fi
 rm -rf /var/lib/apt/lists/*
