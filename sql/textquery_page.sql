@@ -59,6 +59,12 @@ SELECT reading(statement) FROM unnest(ARRAY[
 	$$SELECT id FROM mail WHERE body @@ q('case7*') ORDER BY place <-> '[0,0]' LIMIT 2$$,
 	$$SELECT id FROM mail WHERE '{8:1}/999' && tags$$,
 	'SELECT b.id FROM (SELECT tags FROM mail LIMIT 1) a JOIN mail b ON a.tags && b.tags']) statement;
+-- All rows have this word. A query in FROM still reads only the best.
+SELECT reading(format(form, $$SELECT id FROM mail JOIN to_textquery('see', 'mail_body') words ON body @@ words ORDER BY body <#> words LIMIT 5$$))
+FROM unnest(ARRAY['%s', '%s FOR UPDATE', 'WITH c AS MATERIALIZED (%s) TABLE c', 'SELECT ARRAY(%s)']) form;
+SELECT typed, hit.* FROM unnest('{case7,case8}'::text[]) typed, LATERAL (SELECT id, w::text::jsonb -> 'k'
+	FROM mail, websearch_to_textquery(typed, 'mail_body', k => 2) w (q) WHERE body @@ q ORDER BY body <#> q, id LIMIT 1) hit;
+SELECT count(*), count(words) FROM mail LEFT JOIN to_textquery('case7', 'mail_body') words ON body @@ words;
 SELECT words, estimate(format('SELECT FROM mail WHERE body @@ q(%L)', words)), (SELECT count(*) FROM mail WHERE body @@ q(words))
 FROM unnest(ARRAY['case7', 'case7 case8', 'see', 'see -case7', 'case7*', '"invoices case7"', 'unknown', '']) words;
 SELECT estimate($$SELECT FROM mail WHERE tags && '{8:1}/999'$$), estimate('SELECT FROM mail JOIN q() words ON body @@ words');

@@ -20,6 +20,7 @@ extern "C" {
 #include "search/plan/id_conditions.h"
 #include "search/plan/late_rows.h"
 #include "search/plan/missed_rows.h"
+#include "search/plan/named_queries.h"
 #include "search/plan/range_estimate.h"
 #include "search/plan/rows_wanted.h"
 #include "search/plan/shared_conditions.h"
@@ -409,6 +410,7 @@ void define_filtered_scan()
 							 kChooseStrategy, strategy_choices, PGC_USERSET, 0, nullptr, nullptr, nullptr);
 	register_vector_scan();
 	define_late_rows();
+	define_named_queries();
 	previous_hook = set_rel_pathlist_hook;
 	set_rel_pathlist_hook = add_paths;
 }
