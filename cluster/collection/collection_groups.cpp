@@ -106,7 +106,7 @@ std::vector<QueryRequest> neighbours_of(const std::vector<ScoredPoint> &points, 
 		neighbours.query = model::NearestQuery{point.vectors->front().second, std::nullopt};
 		neighbours.using_vector = request.using_vector;
 		neighbours.filter.emplace();
-		neighbours.filter->must_not.push_back(model::HasIdCondition{{point.id}});
+		neighbours.filter->must_not.emplace_back(model::HasIdCondition{{point.id}});
 		neighbours.params.emplace().exact = true;
 		neighbours.limit = request.limit;
 	}

@@ -8,6 +8,7 @@ import sys
 import tempfile
 from pathlib import Path
 
+import httpx
 import qdrant_edge as edge
 import tap
 from clients import connect
@@ -176,6 +177,12 @@ def limits():
     for change in (REST.set_payload, REST.overwrite_payload):
         tap.raises(400, "`t` of point 1 has more than 65000", change, NAME, long, [1])
     REST.set_payload(NAME, long, [1], key="elsewhere")
+    REST.create_payload_index(NAME, "o[].t", m.TextIndexParams(type="text", scoring=True, nested="o"))
+    halves = [{"t": " ".join(map(str, range(first, 66000, 2)))} for first in (0, 1)]
+    REST.set_payload(NAME, {"o": halves}, [1])
+    tap.raises(400, "of point 1 has more than 65000", REST.set_payload, NAME, long, [1], key="o[0]")
+    refusal = httpx.post(f"{URL}/collections/{NAME}/points/query", json={"query": {"text": None}}, timeout=60)
+    tap.same((refusal.status_code, "`text` is null" in refusal.text), (400, True), "a text query without a text")
     tap.same(list(scores(REST, "a")), [1], "the upsert is undone")
     for client in (REST, GRPC):
         tap.raises(400, "more than 16000 tokens", scores, client, "a " * 16001)
