@@ -31,9 +31,9 @@ COPY --from=pg15 /source/build/deb/postgresql-15-vecext_*.deb /packages/pg15/
 COPY cluster/packaging/image/install.sh /packages/
 RUN /packages/install.sh && rm -rf /packages
 COPY cluster/packaging/image/vecextd-entrypoint cluster/packaging/image/vecextd-health /usr/local/bin/
-# Root, as in Qdrant's image, because Docker gives a new bind mount to root.
-ARG USER_ID=0
-USER $USER_ID:$USER_ID
+# The user vecextd. Qdrant's image runs as 0:0, so its volumes need that. Its unprivileged one has 1000:1000.
+ARG RUN_AS=101:103
+USER $RUN_AS
 WORKDIR /qdrant
 # Only for containers without /qdrant/storage. Compose passes an anonymous volume on while the image declares it.
 VOLUME /var/lib/vecextd/storage

@@ -121,7 +121,7 @@ pass_on() { # VARIABLE...
 }
 
 variables=()
-pass_on {http,https,no}_proxy {HTTP,HTTPS,NO}_PROXY
+pass_on WERROR {http,https,no}_proxy {HTTP,HTTPS,NO}_PROXY
 within() {
 	chroot "$root" /usr/bin/env -i PATH=/usr/sbin:/usr/bin:/sbin:/bin HOME=/root LANG=C.UTF-8 DEBIAN_FRONTEND=noninteractive \
 		${variables[@]+"${variables[@]}"} "$@"

@@ -30,7 +30,8 @@ start_trial() { # RUN_FLAG READY_COMMAND...
 build_vecextd() {
 	flags+=(--file cluster/packaging/Dockerfile)
 	build_image "vecextd:${VERSION:?}-$debian"
-	build_image "vecextd:$VERSION-$debian-unprivileged" --build-arg USER_ID=1000
+	build_image "vecextd:$VERSION-$debian-unprivileged" --build-arg RUN_AS=1000:1000
+	build_image "vecextd:$VERSION-$debian-root" --build-arg RUN_AS=0:0
 	start_trial --volume=/qdrant/storage vecextd-health
 	docker exec "$trial" test -d /qdrant/storage/postgres
 }

@@ -18,7 +18,7 @@ KEY = "a-secret"
 WITH_KEY = f"service:\n  api_key: {KEY}\n"
 PACKAGED = (images.REPO / "cluster/packaging/config.yaml").read_text()
 PACKAGED_WITH_KEY = PACKAGED.replace("service:\n", WITH_KEY)
-IMAGE = images.build(DOCKERFILE)
+IMAGE = images.build(DOCKERFILE, RUN_AS="0:0")
 
 
 @contextmanager
@@ -193,8 +193,17 @@ def refusals():
 
 
 def unprivileged():
-    with serving({STORAGE: folder(owner=(1000, 1000))}, image=images.build(DOCKERFILE, USER_ID="1000")) as container:
+    image = images.build(DOCKERFILE, RUN_AS="1000:1000")
+    with serving({STORAGE: folder(owner=(1000, 1000))}, image=image) as container:
         same(container.run("stat", "-c", "%u", "/proc/1"), "1000")
+
+
+def default_user():
+    image = images.build(DOCKERFILE)
+    for mounts in ({OLD_STORAGE: folder(owner=OLD_IDS, mode=0o750)}, {STORAGE: volume(image, STORAGE)}):
+        with serving(mounts, image=image, restricted=True) as container:
+            fill(container)
+    refuses(Container(image, {STORAGE: folder()}), "--user 0:0")
 
 
 def unhealthy():
@@ -213,5 +222,6 @@ if __name__ == "__main__":
     tap.case("the paths and the user id of 0.2.0 work", old_paths)
     tap.case("it stops before it would ignore a volume or a key", refusals)
     tap.case("the unprivileged image has Qdrant's user id", unprivileged)
+    tap.case("the default image needs no capabilities, as that of 0.2.0", default_user)
     tap.case("the health check fails without a server", unhealthy)
     tap.finish()
