@@ -86,4 +86,6 @@ for phrase in 'securite nationale' 'sécurité nationale' sécurité; do
 	is "$(sql "SET enable_seqscan = off; SELECT count(*) FROM news WHERE body @@ websearch_to_textquery('\"$phrase\"', 'french')")" 2 \
 		"the phrase $phrase is found with and without accents"
 done
+sql "INSERT INTO news VALUES (7, 'ΚΟΣΜΟΣ'), (8, 'ΚΟΣ')"
+is "$(sql "SELECT count(*) FROM news WHERE body @@ websearch_to_textquery('ΚΟΣ*', 'second')")" 2 "a Greek prefix may end with a sigma"
 done_testing

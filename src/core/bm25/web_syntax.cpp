@@ -178,6 +178,8 @@ void WebQuery::add_prefix(const Item &item, Conditions &group)
 	filter::visit_tokens(literal, item.text, filter::TextSide::kQuery, {keep, &last, &last.current});
 	if (last.token.empty())
 		return;
+	if (constexpr std::string_view kFinalSigma = "ς"; last.token.ends_with(kFinalSigma))
+		last.token.replace(last.token.size() - kFinalSigma.size(), kFinalSigma.size(), "σ");
 	const std::string_view prefix = copy_to(arena_, last.token);
 	Conditions all = cut(*tokens_, {item.text.data(), last.source.data()}, filter::TextSide::kQuery), any = new_list();
 	any.push_back({.kind = Condition::kPrefix, .word = prefix});

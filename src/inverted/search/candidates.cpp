@@ -44,12 +44,13 @@ void kill_candidate(Relation index, const Candidate &candidate)
 		kill_segment_row(index, candidate.number, candidate.block, candidate.position);
 }
 
-CandidateStream *CandidateStream::open(Relation index, Snapshot snapshot, NullableDatum query, const Datum *operand)
+CandidateStream *CandidateStream::open(Relation index, Snapshot snapshot, NullableDatum query, const Datum *operand,
+									   bool hides_rows)
 {
 	check_search_snapshot(snapshot);
 	auto *stream = new (palloc(sizeof(CandidateStream))) CandidateStream(index, snapshot, query);
 	if (operand != nullptr)
-		stream->restrict_to(*operand);
+		stream->restrict_to(*operand, hides_rows);
 	retry_after_merges(index, stream->meta_, stream->open_segments(), [stream] { return stream->open_segments(); });
 	return stream;
 }
@@ -63,11 +64,11 @@ CandidateStream::CandidateStream(Relation index, Snapshot snapshot, NullableDatu
 	taken_.init(pg::context_arena(CurrentMemoryContext), 64);
 }
 
-void CandidateStream::restrict_to(Datum operand)
+void CandidateStream::restrict_to(Datum operand, bool hides_rows)
 {
 	if (has_bounds_ && !query_.is_null())
 		operand_ = query_.relate(operand);
-	if (operand_ != OverlapOperand::kAllTerms)
+	if (operand_ != OverlapOperand::kAllTerms && (!hides_rows || option_sharing(index_) != Sharing::kOff))
 		condition_ = overlap_condition(index_, operand);
 	if (condition_ != nullptr && query_.repeats_rows()) {
 		matches_ = new (palloc(sizeof(MatchingRows))) MatchingRows;

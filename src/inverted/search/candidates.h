@@ -45,8 +45,11 @@ class CandidateStream {
 public:
 	/* Looks up the query's terms. The stream lives in the current memory context. The query must
 	 * live as long, and may be NULL. Raises an error unless the snapshot is an MVCC one.
-	 * With an `operand` of @@ or &&, it leaves out rows that cannot pass that condition. */
-	static CandidateStream *open(Relation index, Snapshot snapshot, NullableDatum query, const Datum *operand);
+	 * With an `operand` of @@ or &&, it leaves out rows that cannot pass that condition. If the caller
+	 * `hides_rows`, it does so only where the owner shares the index: the buffers that a prefix reads would spell
+	 * out hidden words. */
+	static CandidateStream *open(Relation index, Snapshot snapshot, NullableDatum query, const Datum *operand,
+								 bool hides_rows = false);
 	OverlapOperand operand() const { return operand_; }
 
 	/* See SearchQuery::has_bounds(). If it is false, all bounds are then the least. */
@@ -75,7 +78,7 @@ public:
 private:
 	CandidateStream(Relation index, Snapshot snapshot, NullableDatum query);
 
-	void restrict_to(Datum operand);
+	void restrict_to(Datum operand, bool hides_rows);
 	Status open_segments();
 	Status start_sources();
 	Status score_pending();

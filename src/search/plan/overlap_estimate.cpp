@@ -109,6 +109,16 @@ double entries_per_row(const IndexOptInfo *info, Relation index)
 	return has_many ? Max(index->rd_rel->reltuples / Max(info->rel->tuples, 1), 1) : 1;
 }
 
+/* A partial index is taken as a sample of the table, unless words decide which rows it has. */
+double represented_share(PlannerInfo *root, IndexOptInfo *info)
+{
+	ListCell *cell;
+	foreach (cell, info->indpred)
+		if (match_overlap(root, info, static_cast<Expr *>(lfirst(cell))) != nullptr)
+			return Min(info->tuples / Max(info->rel->tuples, 1), 1);
+	return 1;
+}
+
 double share_of_column(PlannerInfo *root, Node *column, Node *operand)
 {
 	int relid = 0;
@@ -124,7 +134,7 @@ double share_of_column(PlannerInfo *root, Node *column, Node *operand)
 		const double share = share_by_index(root, info, index, operand), entries = entries_per_row(info, index);
 		index_close(index, NoLock);
 		if (share >= 0)
-			return 1 - std::pow(1 - share, entries);
+			return (1 - std::pow(1 - share, entries)) * represented_share(root, info);
 	}
 	return -1;
 }

@@ -28,6 +28,17 @@ bool shares_matches(const IndexOptInfo *info)
 	return shares;
 }
 
+/* The mark is on the condition, so it would open an unshared index of the same column too. */
+bool is_only_for_shared_indexes(PlannerInfo *root, RelOptInfo *rel, Expr *clause)
+{
+	ListCell *cell;
+	foreach (cell, rel->indexlist)
+		if (IndexOptInfo *index = lfirst_node(IndexOptInfo, cell);
+			is_exact_inverted(index) && match_overlap(root, index, clause) != nullptr && !shares_matches(index))
+			return false;
+	return true;
+}
+
 /* Each item is a RestrictInfo, or below OR an AND of them. True if any was marked. */
 bool trust_overlaps(PlannerInfo *root, IndexOptInfo *index, const List *conditions)
 {
@@ -42,7 +53,8 @@ bool trust_overlaps(PlannerInfo *root, IndexOptInfo *index, const List *conditio
 		RestrictInfo *condition = lfirst_node(RestrictInfo, cell);
 		if (condition->orclause != nullptr)
 			has_marked |= trust_overlaps(root, index, castNode(BoolExpr, condition->orclause)->args);
-		else if (match_overlap(root, index, condition->clause) != nullptr)
+		else if (match_overlap(root, index, condition->clause) != nullptr &&
+				 is_only_for_shared_indexes(root, index->rel, condition->clause))
 			has_marked = condition->leakproof = true;
 	}
 	return has_marked;

@@ -150,8 +150,9 @@ void start_postings_query(FilteredSearch *search)
 	PredicateLockRelation(rows.index, search->plan.snapshot);
 	search->counters.searches++;
 	MemoryContext caller = MemoryContextSwitchTo(search->query_context);
-	rows.stream = inverted::CandidateStream::open(rows.index, search->plan.snapshot, {query.value, query.is_null},
-												  query.has_overlap ? &query.overlap.value : nullptr);
+	rows.stream =
+		inverted::CandidateStream::open(rows.index, search->plan.snapshot, {query.value, query.is_null},
+										query.has_overlap ? &query.overlap.value : nullptr, search->plan.guarded);
 	rows.scope = scope_of(query, *rows.stream);
 	MemoryContextSwitchTo(caller);
 	search->postings->exact.rows.init(pg::context_arena(search->query_context), 0);
