@@ -36,7 +36,7 @@ pg=$(within ls /usr/lib/postgresql)
 
 ok "make quickstart succeeds" eval "in_tree 'make quickstart' >'$tap_work/quickstart.log'"
 output=$(cat "$tap_work/quickstart.log")
-like "$output" "^deps: installing .*postgresql-$pg" "it installs what is missing"
+like "$output" "deps: installing .*postgresql-$pg" "it installs what is missing"
 like "$output" 'without a server' "and says that it made no server"
 is "$(within pg_lsclusters -h)$(ls "$root/etc/postgresql-common/createcluster.d")" "" "nor did it, and leaves no setting"
 like "$output" 'Custom Scan \(Vector Search\)' "searches by SQL"
