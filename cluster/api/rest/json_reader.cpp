@@ -51,7 +51,8 @@ Body::Body(const std::string &json)
 		throw model::internal("out of memory for a JSON parser");
 	const bool copy = json.capacity() - json.size() < simdjson::SIMDJSON_PADDING;
 	const auto error = parser.parse(json.data(), json.size(), copy).get(root_);
-	if (error)
+	/* Qdrant refuses a byte order mark. Only newer versions of simdjson skip it. */
+	if (error || json.starts_with("\uFEFF"))
 		throw model::Error(model::ErrorKind::kMalformed,
 						   kFormatError +
 							   find_syntax_error(json, kMaxJsonDepth).value_or(simdjson::error_message(error)));

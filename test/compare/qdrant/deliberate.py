@@ -469,7 +469,7 @@ ENTRIES = [
     Entry(
         "a `text` query after points were deleted",
         "leaves them out of the statistics at once",
-        "counts them in a shard with more than 2,000 index entries, until VACUUM and a merge",
+        "estimates them by a sample in a shard with more than 2,000 index entries, until VACUUM",
         "PostgreSQL keeps old row versions in its indexes.",
     ),
     Entry(
@@ -523,7 +523,7 @@ ENTRIES = [
     Entry(
         "IDF after points were deleted",
         "still counts them",
-        "counts them only in a shard with more than 2,000 index entries, until a merge",
+        "leaves them out, by a sample in a shard with more than 2,000 index entries",
         "A few deleted points would distort a small collection.",
     ),
     Entry(
