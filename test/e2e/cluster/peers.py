@@ -66,7 +66,7 @@ class Authority:
         directory.mkdir()
         new = "openssl req -x509 -days 2 -nodes -newkey ec -pkeyopt ec_paramgen_curve:P-256"
         for arguments in (
-            f"-subj /CN={directory.name} -keyout cakey.pem -out cacert.pem",
+            f"-subj /CN={directory.name} -keyout cakey.pem -out cacert.pem -addext keyUsage=keyCertSign",
             (
                 "-subj /CN=peer -keyout key.pem -out cert.pem -CA cacert.pem -CAkey cakey.pem"
                 f" -addext subjectAltName={names} -addext basicConstraints=CA:FALSE"
