@@ -283,7 +283,8 @@ def use_of_the_index(client):
         )
         search(client, QUERY, using, **options)
         plan = plan_of_last_search()
-        tap.same(index in plan, is_used, plan)
+        # An exact search may take its matches from the index, but not their order.
+        tap.same(index in plan and "Sort Key: (COALESCE" not in plan, is_used, plan)
 
 
 def reports(client):
