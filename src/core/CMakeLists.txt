@@ -110,6 +110,8 @@ unity_sources(vecext_core core ${VECEXT_CORE_SOURCES})
 unity_sources(vecext_core postings ${postings})
 target_include_directories(vecext_core PUBLIC ${CMAKE_CURRENT_SOURCE_DIR}/../../include PRIVATE ${CMAKE_CURRENT_SOURCE_DIR}/..)
 target_compile_options(vecext_core PRIVATE ${VECEXT_WARNINGS} -fvisibility=hidden -ffp-contract=off)
+# Clang does not vectorize a maximum of floats, and reports that.
+target_compile_options(vecext_core PRIVATE $<$<CXX_COMPILER_ID:Clang,AppleClang>:-Wno-pass-failed>)
 set_target_properties(vecext_core PROPERTIES POSITION_INDEPENDENT_CODE ON)
 target_link_libraries(vecext_core PUBLIC ${libraries})
 
