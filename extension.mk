@@ -59,7 +59,9 @@ override with_llvm = no
 COMPILER_CXX := $(if $(filter default,$(origin CXX)),c++,$(filter-out ccache %/ccache,$(CXX)))
 USER_CXXFLAGS := $(if $(filter environment,$(origin CXXFLAGS)),$(CXXFLAGS))
 IS_CLANG := $(findstring clang,$(shell $(COMPILER_CXX) --version))
-PG_CXXFLAGS += $(if $(IS_CLANG),-Wno-unknown-warning-option) $(USER_CXXFLAGS)
+# Clang warns about the options and macros of a PostgreSQL that GCC has built.
+CLANG_QUIET = unknown-warning-option cast-function-type-strict ignored-attributes deprecated-volatile sign-compare
+PG_CXXFLAGS += $(if $(IS_CLANG),$(CLANG_QUIET:%=-Wno-%)) $(USER_CXXFLAGS)
 
 PGXS := $(shell $(PG_CONFIG) --pgxs)
 include $(PGXS)
