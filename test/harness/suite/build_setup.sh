@@ -18,7 +18,8 @@ is "$(werrors '') $(werrors yes)" "0 1" "warnings are errors only on request"
 
 has_tools apt-cache || { skip "package lists" "$missing" && done_testing && exit; }
 mkdir -p "$tap_work/empty"
-printf '%s\n' "Dir \"$tap_work/empty\";" "Dir::State::status \"$tap_work/archive\";" 'Dir::Cache "";' >"$tap_work/apt.conf"
+printf '%s\n' "Dir \"$tap_work/empty\";" "Dir::State::status \"$tap_work/archive\";" \
+	'Dir::Cache { pkgcache ""; srcpkgcache ""; };' >"$tap_work/apt.conf"
 offer() { printf 'Package: %s\nStatus: install ok installed\nArchitecture: all\nVersion: 1\nDepends: %s\n\n' "$@" >"$tap_work/archive"; }
 # names PG_CONFIG: on a system where nothing is installed.
 names() {
