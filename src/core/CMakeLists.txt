@@ -100,9 +100,9 @@ endif()
 set(apart ${VECEXT_CORE_SOURCES})
 list(FILTER apart INCLUDE REGEX "[/_](avx2|avx512|neon|neon_dot|portable|link)\\.cpp$")
 list(REMOVE_ITEM VECEXT_CORE_SOURCES ${apart})
-# The inverted index shares few headers with the rest, so it forms a group of its own.
+# The inverted index and the batch build share few headers with the rest, so they form a group of their own.
 set(postings ${VECEXT_CORE_SOURCES})
-list(FILTER postings INCLUDE REGEX "/core/(postings|multivector)/[^/]*$")
+list(FILTER postings INCLUDE REGEX "/core/(postings|multivector|batch)/[^/]*$")
 list(REMOVE_ITEM VECEXT_CORE_SOURCES ${postings})
 include(${repo}/cmake/unity.cmake)
 add_library(vecext_core STATIC ${apart} platform/${VECEXT_PLATFORM}.cpp)

@@ -215,11 +215,10 @@ void start_builder(Build *build)
 	options.dims = build->format.dims;
 	options.m = build->format.m;
 	options.ef_construction = build->format.ef_construction;
-	/* In memory compact records are as others with codes of neighbours, which make
-	 * a build several times as fast. */
 	const bool compact = build->format.compact != 0;
 	options.code_bits = compact ? build->format.pending_bits : build->format.code_bits;
-	options.value_bytes = compact ? value_size(options.element, options.dims, nullptr) : build->format.value_bytes;
+	options.value_bytes = compact ? 0 : build->format.value_bytes;
+	options.edge_codes = !compact;
 	options.seed = build->format.rotation_seed;
 	options.threads = build_threads();
 	options.memory_limit = static_cast<size_t>(maintenance_work_mem) * 1024;
@@ -260,11 +259,11 @@ uint32 translated(const Build *build, int level, uint32 id)
 }
 
 /* Copies header and edges, and makes the code. */
-void copy_to_compact(const NodeRecord &from, const NodeRecord &to, NodeCoder &coder)
+void copy_to_compact(const NodeRecord &from, const Value &value, const NodeRecord &to, NodeCoder &coder)
 {
 	to.header() = from.header();
 	memcpy(to.ids(), from.ids(), sizeof(uint32) * to.layout->slots);
-	coder.encode(from.value(), to.value());
+	coder.encode(value.data, to.value());
 }
 
 void copy_record(const Build *build, int level, uint32 id, uint8 *to, NodeCoder &coder)
@@ -273,10 +272,12 @@ void copy_record(const Build *build, int level, uint32 id, uint8 *to, NodeCoder 
 	const NodeLayout &layout = build->layouts[level > 0];
 	const NodeRecord record = {to, &layout};
 	if (layout.node_codes)
-		copy_to_compact(from, record, coder);
+		copy_to_compact(from, build->builder->value(build->builder->ground_id(level, id)), record, coder);
 	else
 		memcpy(to, from.bytes, layout.record_bytes);
 	NodeHeader &header = record.header();
+	if (!build->format.values_apart())
+		header.value_block = header.value_item = 0;
 	header.up = translated(build, level + 1, header.up);
 	header.down = level > 0 ? translated(build, level - 1, header.down) : kNoNode;
 	for (uint32 slot = 0; slot < header.slots_used; slot++)
@@ -292,7 +293,7 @@ void write_values(Build *build, const uint32 *order, uint32 count, pages::BulkPa
 	double done = 0;
 	for (uint32 k = 0; k < count; k++) {
 		if (count - k > kRecordsAhead)
-			build->builder->read_ahead(0, order[k + kRecordsAhead]);
+			build->builder->read_ahead(order[k + kRecordsAhead]);
 		NodeRecord record = build->builder->record(0, order[k]);
 		done += record.header().row_count;
 		const Value value = build->builder->value(order[k]);
@@ -392,7 +393,7 @@ void copy_nth(const RecordRun &run, uint32 position, uint8 *to, NodeCoder &coder
 	const Build *build = run.build;
 	if (run.level_class == 0) {
 		if (run.records - position > kRecordsAhead)
-			build->builder->read_ahead(0, run.order[position + kRecordsAhead]);
+			build->builder->read_ahead(run.order[position + kRecordsAhead]);
 		copy_record(build, 0, run.order[position], to, coder);
 		return;
 	}

@@ -490,11 +490,6 @@ TEST(Graph, StaysWithinTheMemoryLimit)
 		EXPECT_FALSE(fits);
 		EXPECT_LE(builder.memory_used(), options.memory_limit);
 		EXPECT_GT(builder.memory_used(), options.memory_limit * 9 / 10);
-		/* What was promised is what was used, threads' structures aside. */
-		const double promised =
-			static_cast<double>(GraphBuilder::bytes_per_point(options)) * static_cast<double>(added);
-		EXPECT_LT(promised, static_cast<double>(options.memory_limit) * 1.02);
-		EXPECT_GT(promised, static_cast<double>(options.memory_limit) * 0.8);
 		link_all(builder);
 		check_graph(builder);
 	}

@@ -1,16 +1,15 @@
 /*
  * build.h: building the graph in memory with several threads.
  *
- * Points are added by id (0, 1, 2, …); OpenMP threads insert them concurrently
- * into an array of records (node_layout.h), each record guarded by a spinlock.
- * Search during construction is the same template that answers queries
- * (search.h), with codes where the layout has them.
+ * Points are added by id (0, 1, 2, …) to an array of records (node_layout.h). Values that can have
+ * codes are linked all at once, by matrix products (src/core/batch). Threads insert the others
+ * concurrently, with the search that answers queries (search.h).
  *
  * The level of a point follows from its row id (level_of_row), so two builds
  * over the same heap make the same levels.
  *
  * A graph larger than its limit of memory goes on in files that the caller gives
- * (move_to_file). Then most points are linked in the order of where they belong, so
+ * (move_to_file). Then points are linked in the order of where they belong, so
  * that what is in use at a time is a small part of the graph, which memory holds.
  *
  * Errors: functions return kOutOfMemory, kDiskFull or, where interrupts ended the work,
@@ -23,6 +22,7 @@
 #include <cstddef>
 #include <cstdint>
 
+#include "vecext/batch/leaves.h"
 #include "vecext/hnsw/distance.h"
 #include "vecext/hnsw/node_layout.h"
 #include "vecext/interrupts.h"
@@ -44,11 +44,13 @@ struct BuildOptions {
 	uint32_t dims;
 	int m;
 	int ef_construction;
-	int code_bits;            /* 0: plain */
-	uint64_t seed;            /* of the rotation */
-	int threads;              /* >= 1 */
-	size_t memory_limit;      /* bytes for records, values and search structures */
-	uint32_t value_bytes = 0; /* inside a record, as for make_node_layout(); 0: stored apart */
+	int code_bits;                       /* 0: plain */
+	uint64_t seed;                       /* of the rotation */
+	int threads;                         /* >= 1 */
+	size_t memory_limit;                 /* bytes for records, values and search structures */
+	uint32_t value_bytes = 0;            /* inside a record, as for make_node_layout(); 0: stored apart */
+	bool edge_codes = true;              /* false: records have the slots of coded ones, but no codes */
+	batch::LeafDevice *device = nullptr; /* finds candidates in place of the CPU; it must outlive link_pending() */
 };
 
 class GraphBuilder {
@@ -73,6 +75,8 @@ public:
 	/* What the next call would move, and what is in files. */
 	size_t bytes_to_move() const noexcept;
 	size_t bytes_in_files() const noexcept;
+	/* The part of the files that linking reads again and again. */
+	size_t bytes_to_cache() const noexcept;
 
 	/* Inserts all points added so far into the graph, with all threads. The first
 	 * call fixes the centre: the mean of what was added until then (of a bounded
@@ -93,15 +97,13 @@ public:
 	uint32_t entry_point() const noexcept;              /* id at top_level() */
 	const NodeLayout &layout(int level) const noexcept; /* level 0, or any above */
 	NodeRecord record(int level, uint32_t id) noexcept;
-	/* A hint that the record is needed soon. Any thread may give it. */
-	void read_ahead(int level, uint32_t id) const noexcept;
+	/* A hint that a node of level 0 and its value are needed soon. Any thread may give it. */
+	void read_ahead(uint32_t id) const noexcept;
 	/* The value of a node of level 0, also when the layout stores it apart. */
 	Value value(uint32_t id) const noexcept;
-	const float *centre() const noexcept; /* dims values; null for plain layouts */
+	uint32_t ground_id(int level, uint32_t id) const noexcept; /* of a record's node */
+	const float *centre() const noexcept;                      /* dims values; null if code_bits is 0 */
 	size_t memory_used() const noexcept;
-
-	/* Bytes needed per point, for estimates before the build. */
-	static size_t bytes_per_point(const BuildOptions &options) noexcept;
 
 private:
 	struct State;

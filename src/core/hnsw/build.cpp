@@ -1,19 +1,8 @@
-/*
- * build.cpp: the interface of a build, and its team of threads.
- *
- * The team runs inside a PostgreSQL backend. Its threads are created with all
- * signals blocked, so that signal handlers run on the calling thread only, and
- * they call nothing of PostgreSQL. The calling thread works too and looks for
- * interrupts in between; it unblocks its own signals once the team exists, or a
- * cancel request would not be noticed.
- */
+/* build.cpp: the interface of a build, its memory, and the order in which points are inserted. */
 #include "vecext/hnsw/build.h"
-
-#include <omp.h>
 
 #include <algorithm>
 #include <cerrno>
-#include <chrono>
 #include <cmath>
 #include <cstring>
 #include <memory>
@@ -21,21 +10,20 @@
 #include <numeric>
 #include <vector>
 
+#include "core/hnsw/batch_link.h"
 #include "core/hnsw/connect.h"
 #include "core/hnsw/link.h"
 #include "core/hnsw/near_order.h"
-#include "vecext/threads.h"
 
 namespace vecext::hnsw {
 
 namespace {
 
 constexpr size_t kRecordUnit = 32;
-constexpr auto kLookPeriod = std::chrono::milliseconds(50);
 /* Points linked by one thread before others join: with nothing to find yet,
  * concurrent points would all link to the first. */
 constexpr uint32_t kSerialPoints = 256;
-constexpr uint32_t kCentreSample = 65536;
+constexpr uint32_t kCentreSample = 16384;
 
 size_t round_up(size_t n, size_t unit)
 {
@@ -72,8 +60,11 @@ Status cancelled()
 NodeLayout layout_of(const BuildOptions &options, int level)
 {
 	const int neighbours = level == 0 ? 2 * options.m : options.m;
-	return make_node_layout(options.metric, options.element, options.dims, options.code_bits,
-							static_cast<uint32_t>(neighbours), options.value_bytes);
+	const auto lay_out = [&](int code_bits, uint32_t slots) {
+		return make_node_layout(options.metric, options.element, options.dims, code_bits, slots, options.value_bytes);
+	};
+	const NodeLayout layout = lay_out(options.code_bits, static_cast<uint32_t>(neighbours));
+	return options.edge_codes ? layout : lay_out(0, layout.slots);
 }
 
 /* Bytes from one record to the next. */
@@ -103,86 +94,32 @@ Status check_options(const BuildOptions &options)
 	return Status::ok();
 }
 
-/* What the threads of a team share. */
-struct Team {
-	GraphState *state;
-	const Interrupts *interrupts;
-	std::vector<std::unique_ptr<Linker>> linkers;
-	std::atomic<uint32_t> next{0};
-	uint32_t end = 0;
-	std::atomic<bool> stop{false};
-	std::atomic<bool> failed{false}; /* out of memory */
-	long faults_at_start = major_faults();
+/* Inserts points, with a Linker for each member of the team. */
+struct Inserters {
+	GraphState &state;
+	Team &team;
+	std::atomic<uint64_t> &progress;
+	std::vector<std::unique_ptr<Linker>> linkers = std::vector<std::unique_ptr<Linker>>(team.threads());
 
-	Linker &linker(int member) const { return *linkers[static_cast<size_t>(member)]; }
-	/* A few faults may be the program's own. */
-	void look_at_disk() const
+	Linker &linker(int member)
 	{
-		constexpr long kFewFaults = 1000;
-		if (state->held_in_memory != kNoNode && !state->reads_ahead() && major_faults() - faults_at_start > kFewFaults)
-			state->waits_for_disk = true;
+		if (!linkers[member])
+			linkers[member] = std::make_unique<Linker>(state);
+		return *linkers[member];
+	}
+	void link(int member, uint32_t id, uint32_t place = kNoNode)
+	{
+		linker(member).link(id, place);
+		progress.fetch_add(state.levels[0].record(id).header().row_count, std::memory_order_relaxed);
 	}
 };
 
-/* Does job(linker, position) until no position is left or an interrupt is pending, for
- * which the first member looks. */
-template <class Job> void work(Team &team, int member, const Job &job) noexcept
+/* A few faults may be the program's own. */
+void look_at_disk(GraphState &state, long faults_at_start)
 {
-	auto next_look = std::chrono::steady_clock::now();
-	try {
-		while (!team.stop.load(std::memory_order_relaxed)) {
-			const uint32_t position = team.next.fetch_add(1, std::memory_order_relaxed);
-			if (position >= team.end)
-				break;
-			job(team.linker(member), position);
-			if (member == 0 && std::chrono::steady_clock::now() >= next_look) {
-				next_look = std::chrono::steady_clock::now() + kLookPeriod;
-				team.look_at_disk();
-				if (team.interrupts->are_pending())
-					team.stop = true;
-			}
-		}
-	} catch (const std::bad_alloc &) {
-		team.failed = true;
-		team.stop = true;
-	}
-}
-
-template <class Job> void work_together(Team &team, int threads, const Job &job)
-{
-	if (threads == 1) {
-		work(team, 0, job);
-		return;
-	}
-	SignalsBlocked signals;
-#pragma omp parallel num_threads(threads) default(none) shared(team, signals, job)
-	{
-		const int member = omp_get_thread_num();
-		if (member == 0)
-			signals.lift();
-		work(team, member, job);
-	}
-}
-
-/* The same by several threads, for positions from `begin` to `end`. False when interrupts
- * ended it. Whoever claims a position does it, also when all stop for an interrupt, after
- * which they go on exactly where they were. */
-template <class Job> bool run_team(Team &team, int threads, uint32_t begin, uint32_t end, const Job &job)
-{
-	while (static_cast<int>(team.linkers.size()) < threads)
-		team.linkers.push_back(std::make_unique<Linker>(*team.state));
-	team.next = begin;
-	team.end = end;
-	for (;;) {
-		team.stop = false;
-		work_together(team, threads, job);
-		if (team.failed)
-			throw std::bad_alloc();
-		if (team.next >= end)
-			return true;
-		if (team.interrupts->process(team.interrupts->context))
-			return false;
-	}
+	constexpr long kFewFaults = 1000;
+	if (state.held_in_memory != kNoNode && !state.reads_ahead() && major_faults() - faults_at_start > kFewFaults)
+		state.waits_for_disk = true;
 }
 
 /* ---- the order in which points are linked ---- */
@@ -227,22 +164,20 @@ std::vector<uint32_t> dealt_to_threads(const std::vector<uint32_t> &sorted, size
 }
 
 /* Orders a round by where a search for each point ends on level 1, so that points linked
- * one after the other need the same part of the graph. False when interrupts ended it. */
-bool order_by_place(Team &team, Round &round)
+ * one after the other need the same part of the graph. */
+void order_by_place(Inserters &inserters, Round &round)
 {
-	const GraphState &state = *team.state;
+	const GraphState &state = inserters.state;
 	const uint32_t count = round.end - round.begin;
 	std::vector<uint32_t> turns;
-	if (state.entry().level >= 1 && !number_by_nearness(state, 1, *team.interrupts, turns))
-		return false;
+	if (state.entry().level >= 1 && !number_by_nearness(state, 1, inserters.team.interrupts(), turns))
+		throw Team::Cancelled();
 	round.places.resize(count);
-	const bool placed = run_team(team, state.options.threads, 0, count, [&](Linker &linker, uint32_t i) {
+	inserters.team.run(count, [&](int member, uint32_t i) {
 		if (count - i > kRecordsAhead)
 			state.read_ahead(state.levels[0], round.begin + i + kRecordsAhead);
-		round.places[i] = linker.place_of(round.begin + i);
+		round.places[i] = inserters.linker(member).place_of(round.begin + i);
 	});
-	if (!placed)
-		return false;
 	/* Counting sort: where the next point of a place goes. */
 	const auto turn_of = [&](uint32_t place) { return place == kNoNode ? 0 : turns[place]; };
 	std::vector<uint32_t> next(turns.size() + 2), sorted(count);
@@ -252,29 +187,53 @@ bool order_by_place(Team &team, Round &round)
 	for (uint32_t i = 0; i < count; i++)
 		sorted[next[turn_of(round.places[i])]++] = round.begin + i;
 	round.ids = dealt_to_threads(sorted, state.options.threads);
-	return true;
 }
 
-/* False when interrupts ended it. */
-bool link_round(Team &team, std::atomic<uint64_t> *progress)
+void link_round(Inserters &inserters)
 {
-	GraphState &state = *team.state;
-	const bool serial = state.linked < kSerialPoints, ordered = !serial && state.linked >= state.held_in_memory;
+	GraphState &state = inserters.state;
 	Round round = {state.linked, end_of_round(state), {}, {}};
-	if (ordered && !order_by_place(team, round))
-		return false;
-	const int threads = serial ? 1 : state.options.threads;
-	const bool linked = run_team(team, threads, round.begin, round.end, [&](Linker &linker, uint32_t position) {
-		const uint32_t id = ordered ? round.ids[position - round.begin] : position;
-		if (ordered && round.end - position > kRecordsAhead)
-			state.read_ahead(state.levels[0], round.ids[position - round.begin + kRecordsAhead]);
-		linker.link(id, ordered ? round.places[id - round.begin] : kNoNode);
-		if (progress != nullptr)
-			progress->fetch_add(state.levels[0].record(id).header().row_count, std::memory_order_relaxed);
-	});
-	if (linked)
-		state.linked = round.end;
-	return linked;
+	const uint32_t count = round.end - round.begin;
+	if (state.linked < kSerialPoints) {
+		for (uint32_t id = round.begin; id < round.end; id++) {
+			inserters.link(0, id);
+			inserters.team.poll(0);
+		}
+	} else if (state.linked < state.held_in_memory) {
+		inserters.team.run(count, [&](int member, uint32_t i) { inserters.link(member, round.begin + i); });
+	} else {
+		order_by_place(inserters, round);
+		inserters.team.run(count, [&](int member, uint32_t i) {
+			if (count - i > kRecordsAhead)
+				state.read_ahead(state.levels[0], round.ids[i + kRecordsAhead]);
+			inserters.link(member, round.ids[i], round.places[round.ids[i] - round.begin]);
+		});
+	}
+	state.linked = round.end;
+}
+
+/* Batches get a share of the limit, or all that the arrays leave. */
+size_t memory_of_batches(const GraphState &state, size_t left = 0)
+{
+	constexpr size_t kShare = 8;
+	if (!state.links_by_batches())
+		return 0;
+	return std::min(std::max(state.options.memory_limit / kShare, left),
+					batch_thread_bytes(state.options, state.layouts[0], state.levels[0].count));
+}
+
+void link_all_at_once(Inserters &inserters)
+{
+	GraphState &state = inserters.state;
+	const size_t limit = state.options.memory_limit,
+				 bytes = memory_of_batches(state, limit - std::min(limit, state.memory_used()));
+	const std::vector<uint32_t> left = link_by_batches(state, inserters.team, bytes, inserters.progress);
+	state.workspace.release();
+	state.workspace_used = 0;
+	/* Near copies often follow each other in the table. */
+	const std::vector<uint32_t> dealt = dealt_to_threads(left, state.options.threads);
+	inserters.team.run(dealt.size(), [&](int member, size_t i) { inserters.link(member, dealt[i]); });
+	state.linked = state.levels[0].count;
 }
 
 /* ---- the centre ---- */
@@ -361,26 +320,26 @@ Status GraphBuilder::init(const BuildOptions &options) noexcept
 		if (!level.records.reserve((limit >> std::max(l - 1, 0)) + level.stride * 1024, options.threads))
 			return out_of_memory();
 	}
-	if (!state_->values.reserve(limit))
+	if (!state_->values.reserve(limit, options.threads))
+		return out_of_memory();
+	if (state_->links_by_batches() &&
+		!state_->workspace.reserve(limit + batch_workspace_bytes(options, state_->layouts[0], 1024)))
 		return out_of_memory();
 	return Status::ok();
-}
-
-size_t GraphBuilder::bytes_per_point(const BuildOptions &options) noexcept
-{
-	const double upper = 1.0 / (options.m - 1); /* records above level 0, per node */
-	const size_t apart = options.value_bytes == 0 && options.element != ElementType::kSparse
-							 ? round_up(value_size(options.element, options.dims, nullptr), 8)
-							 : 0;
-	return stride_of(layout_of(options, 0)) + static_cast<size_t>(upper * stride_of(layout_of(options, 1))) + apart +
-		   kBytesPerNode;
 }
 
 namespace {
 
 size_t memory_of_threads(const GraphState &state)
 {
-	return Linker::memory_needed(state.options, state.layouts[0]) * state.options.threads;
+	return Linker::memory_needed(state.options, state.layouts[0]) * state.options.threads + memory_of_batches(state);
+}
+
+size_t workspace_with_next_node(const GraphState &state)
+{
+	return state.links_by_batches()
+			   ? batch_workspace_bytes(state.options, state.layouts[0], size_t{state.levels[0].count} + 1)
+			   : state.workspace_used;
 }
 
 /* Beyond the limit there may be nothing left that is worth a file. */
@@ -392,6 +351,8 @@ bool fits_limit(GraphState &state, int level, size_t value_bytes)
 	size_t more = state.levels[0].stride + level * state.levels[1].stride + kBytesPerNode;
 	if (!state.layouts[0].inline_value())
 		more += round_up(value_bytes, 8);
+	if (!state.workspace.in_file())
+		more += workspace_with_next_node(state) - state.workspace_used;
 	return state.memory_used() + memory_of_threads(state) + more <= state.options.memory_limit ||
 		   state.largest_in_memory() == nullptr;
 }
@@ -470,7 +431,8 @@ Status GraphBuilder::add(const RowId &row, const Value &value, bool *fits) noexc
 	header.norm = value.norm;
 	header.spare = entry->node_plus_one; /* the twin to be linked to */
 	const uint32_t id = state.levels[0].count;
-	if (!append_records(state, header, value, bytes))
+	state.workspace_used = workspace_with_next_node(state);
+	if (!state.workspace.grow_to(state.workspace_used) || !append_records(state, header, value, bytes))
 		return no_room();
 	state.twins.set(entry, hash, id);
 	return Status::ok();
@@ -495,10 +457,18 @@ size_t GraphBuilder::bytes_to_move() const noexcept
 size_t GraphBuilder::bytes_in_files() const noexcept
 {
 	size_t bytes = state_->values.in_file() ? state_->values.usable() : 0;
+	if (state_->workspace.in_file())
+		bytes += state_->workspace.usable();
 	for (const Level &level : state_->levels)
 		if (level.records.in_file())
 			bytes += level.records.usable();
 	return bytes;
+}
+
+size_t GraphBuilder::bytes_to_cache() const noexcept
+{
+	const bool reads_values_once = state_->links_by_batches() && !state_->layouts[0].coded();
+	return bytes_in_files() - (reads_values_once && state_->values.in_file() ? state_->values.usable() : 0);
 }
 
 Status GraphBuilder::link_pending(const Interrupts &interrupts, std::atomic<uint64_t> *progress) noexcept
@@ -507,16 +477,19 @@ Status GraphBuilder::link_pending(const Interrupts &interrupts, std::atomic<uint
 	if (state.linked == state.levels[0].count)
 		return Status::ok();
 	try {
-		if (state.layouts[0].coded() && !state.has_centre && !fix_centre(state, interrupts))
+		if (state.options.code_bits != 0 && !state.has_centre && !fix_centre(state, interrupts))
 			return cancelled();
-		Team team;
-		team.state = &state;
-		team.interrupts = &interrupts;
+		Team team(state.options.threads, interrupts,
+				  [&state, faults = major_faults()] { look_at_disk(state, faults); });
+		std::atomic<uint64_t> unwatched{0};
+		Inserters inserters = {state, team, progress != nullptr ? *progress : unwatched};
+		if (state.links_by_batches())
+			link_all_at_once(inserters);
 		while (state.linked < state.levels[0].count)
-			if (!link_round(team, progress))
-				return cancelled();
-		Linker linker(state);
-		return connect_all(state, linker, interrupts) ? Status::ok() : cancelled();
+			link_round(inserters);
+		return connect_all(state, inserters.linker(0), interrupts) ? Status::ok() : cancelled();
+	} catch (const Team::Cancelled &) {
+		return cancelled();
 	} catch (const std::bad_alloc &) {
 		return out_of_memory();
 	}
@@ -556,14 +529,21 @@ NodeRecord GraphBuilder::record(int level, uint32_t id) noexcept
 {
 	return state_->levels[level].record(id);
 }
-void GraphBuilder::read_ahead(int level, uint32_t id) const noexcept
+void GraphBuilder::read_ahead(uint32_t id) const noexcept
 {
-	const Level &records = state_->levels[level];
-	records.records.read_ahead(id * records.stride, records.stride);
+	if (state_->reads_ahead() || state_->linked == 0)
+		state_->read_value_ahead(id);
 }
+/* A dense value is found by its id, so it outlasts the reference in its record. */
 Value GraphBuilder::value(uint32_t id) const noexcept
 {
-	return state_->value(0, id);
+	if (!state_->has_dense_values_apart())
+		return state_->value(0, id);
+	return {state_->values.data() + id * state_->value_stride(), state_->levels[0].record(id).header().norm};
+}
+uint32_t GraphBuilder::ground_id(int level, uint32_t id) const noexcept
+{
+	return state_->descend_to(0, level, id);
 }
 const float *GraphBuilder::centre() const noexcept
 {

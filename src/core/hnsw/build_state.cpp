@@ -48,11 +48,32 @@ bool Level::append() noexcept
 	return true;
 }
 
+void GraphState::read_value_ahead(uint32_t id) const
+{
+	levels[0].records.read_ahead(id * levels[0].stride, levels[0].stride);
+	if (has_dense_values_apart())
+		values.read_ahead(id * value_stride(), value_stride());
+}
+
+void GraphState::announce_value(int level, uint32_t id) const
+{
+	if (level == 0 && reads_ahead()) {
+		read_value_ahead(id);
+		return;
+	}
+	const NodeRecord record = levels[level].record(id);
+	__builtin_prefetch(record.bytes);
+	for (size_t offset = 0; offset < std::min<size_t>(record.layout->value_bytes, kPrefetchBytes); offset += 64)
+		__builtin_prefetch(record.value() + offset);
+}
+
 size_t GraphState::memory_used() const noexcept
 {
 	size_t bytes = size_t{levels[0].count} * kBytesPerNode;
 	if (!values.in_file())
 		bytes += values_used;
+	if (!workspace.in_file())
+		bytes += workspace_used;
 	for (const Level &level : levels)
 		if (!level.records.in_file())
 			bytes += size_t{level.count} * level.stride;
@@ -70,6 +91,7 @@ MappedBytes *GraphState::largest_in_memory() noexcept
 		most = bytes.usable();
 	};
 	see(values);
+	see(workspace);
 	for (Level &level : levels)
 		see(level.records);
 	return largest;

@@ -82,6 +82,8 @@ struct GraphState {
 	MappedBytes values; /* those stored apart, one after another, 8-byte aligned */
 	size_t values_used = 0;
 	TwinTable twins;
+	MappedBytes workspace; /* of batch_link.h; it grows with the nodes, but stays untouched until they are linked */
+	size_t workspace_used = 0;
 
 	uint32_t linked = 0;               /* points that are in the graph */
 	uint32_t held_in_memory = kNoNode; /* those that came before the first file was needed */
@@ -119,6 +121,19 @@ struct GraphState {
 		if (reads_ahead())
 			level.records.read_ahead(id * level.stride, std::min(bytes, level.stride));
 	}
+
+	/* Starts to read a node of level 0 with its value. */
+	void read_value_ahead(uint32_t id) const;
+	/* A hint to the CPU, or to the kernel if the build waits for the disk. For dense values. */
+	void announce_value(int level, uint32_t id) const;
+
+	/* Bytes from one dense value in `values` to the next. */
+	size_t value_stride() const { return (value_size(options.element, options.dims, nullptr) + 7) / 8 * 8; }
+	bool has_dense_values_apart() const
+	{
+		return !layouts[0].inline_value() && options.element != ElementType::kSparse;
+	}
+	bool links_by_batches() const { return options.code_bits != 0 && linked == 0 && levels[0].count < batch::kNoRow; }
 
 	Value value(int level, uint32_t id) const
 	{

@@ -16,7 +16,7 @@ uint32_t beam_of(const BuildOptions &options, const NodeLayout &layout)
 	constexpr uint32_t kManyDims = 256;
 	const uint32_t ef =
 		candidates_for(layout, static_cast<uint32_t>(options.m), static_cast<uint32_t>(options.ef_construction));
-	if (options.code_bits == 0)
+	if (!layout.coded())
 		return ef;
 	return options.dims >= kManyDims ? 2 * ef : ef + ef / 2;
 }

@@ -53,7 +53,7 @@ bool links_on_pages(Relation index, const IndexFormat &format, const GraphBuilde
 		return true;
 	const uint64 cache = read_machine_memory("").available;
 	const uint64 index_bytes = uint64{loaded.node_count()} / format.slots_per_page[0] * BLCKSZ;
-	return loaded.bytes_in_files() > cache && index_bytes <= Max(cache, uint64{BLCKSZ} * NBuffers);
+	return loaded.bytes_to_cache() > cache && index_bytes <= Max(cache, uint64{BLCKSZ} * NBuffers);
 }
 
 void insert_loaded(Relation index, GraphBuilder &loaded, uint32 step, uint64 rows_done)
@@ -71,7 +71,7 @@ void insert_loaded(Relation index, GraphBuilder &loaded, uint32 step, uint64 row
 			writer = make_writer(index);
 		}
 		if (count - id > kRecordsAhead)
-			loaded.read_ahead(0, id + kRecordsAhead);
+			loaded.read_ahead(id + kRecordsAhead);
 		if (id % step == 0)
 			continue;
 		nodes += insert_node(*writer, loaded, id, row_context);

@@ -1,7 +1,7 @@
 /*
  * insert_loaded.h: links a build's rows on the pages of the index, by their codes.
  *
- * A build's own records hold the vector and the codes of all neighbours. Where the kernel cannot cache them,
+ * A build works on two bytes for each element of a vector. Where the kernel cannot cache them,
  * each row waits for dozens of reads. An index without vectors is a small fraction of that size. So such a
  * build links only a sample with its threads, and inserts the other rows as a merge does.
  */
