@@ -13,7 +13,7 @@ namespace {
 constexpr uint32_t kCentresPerCell = 32;
 constexpr uint32_t kMostFlatCentres = 256;
 constexpr uint32_t kProbesForHome = 4;
-constexpr uint32_t kProbeShare = 50;
+constexpr double kUneven = 3; /* see train() */
 
 size_t bytes_per_panel(uint32_t dims)
 {
@@ -21,7 +21,8 @@ size_t bytes_per_panel(uint32_t dims)
 }
 
 /* The mean is stretched to the length of its rows. Short means would attract most rows. */
-void set_centre(const RoundedRows &rows, std::span<const uint32_t> members, const RoundedRows &centres, uint32_t cell)
+void set_centre(const RoundedRows &rows, std::span<const uint32_t> members, const RoundedRows &centres, uint32_t cell,
+				bool by_angle)
 {
 	std::vector<float> mean(rows.dims());
 	const float share = 1 / static_cast<float>(members.size());
@@ -38,6 +39,8 @@ void set_centre(const RoundedRows &rows, std::span<const uint32_t> members, cons
 	}
 	centres.set(cell, mean.data());
 	RowTail &tail = centres.tail(cell);
+	if (by_angle)
+		bias[kEuclidean] = 1;
 	if (const float stretch = std::sqrt(bias[kEuclidean] / tail.bias[kEuclidean]); std::isfinite(stretch))
 		tail.unit *= stretch;
 	std::ranges::copy(bias, tail.bias);
@@ -102,38 +105,59 @@ Cells::Cells(SearchTeam &team, Workspace &workspace, const RoundedRows &rows, ui
 	pack(team.team, workspace, rows);
 }
 
-/* Two steps of k-means on a sample, and one on all rows. */
+/* Where lengths differ much, the shortest centres attract most rows. Then cells are formed by angle. */
 void Cells::cluster(SearchTeam &team, Workspace &workspace, const RoundedRows &rows)
 {
-	constexpr uint32_t kSamplePerCell = 30;
-	const uint32_t size = panels_.rows / panels_.cells, sparse = std::max(size / kSamplePerCell, 1U);
-	std::iota(first_member_.begin(), first_member_.end(), 0);
-	for (uint32_t cell = 0; cell < panels_.cells; cell++)
-		members_[cell] = cell * size;
-	for (const uint32_t step : {sparse, sparse, 1U}) {
-		Workspace passing = workspace;
-		find_centres(team, passing, rows);
-		assign(team, passing, rows, step);
+	const std::span<uint32_t> all_cells = first_member_;
+	const auto train_anew = [&](bool by_angle) {
+		first_member_ = all_cells;
+		return train(team, workspace, rows, by_angle);
+	};
+	bool by_angle = false;
+	if (const double unevenness = train_anew(false); unevenness > kUneven) {
+		by_angle = train_anew(true) < unevenness;
+		if (!by_angle)
+			train_anew(false);
 	}
-	find_centres(team, workspace, rows);
+	assign(team, workspace, rows, 1, by_angle);
+	find_centres(team, workspace, rows, false);
+}
+
+/* Two steps of k-means on a sample. Returns how many times larger a row's cell is than if all were equal. */
+double Cells::train(SearchTeam &team, const Workspace &workspace, const RoundedRows &rows, bool by_angle)
+{
+	constexpr uint32_t kSamplePerCell = 30;
+	const auto cells = static_cast<uint32_t>(first_member_.size() - 1);
+	const uint32_t size = panels_.rows / cells;
+	std::iota(first_member_.begin(), first_member_.end(), 0);
+	for (uint32_t cell = 0; cell < cells; cell++)
+		members_[cell] = cell * size;
+	for (int step = 0; step < 2; step++)
+		assign(team, workspace, rows, std::max(size / kSamplePerCell, 1U), by_angle);
+	uint64_t pairs = 0;
+	for (uint32_t cell = 0; cell < panels_.cells; cell++)
+		pairs += members_of(cell).size() * members_of(cell).size();
+	return static_cast<double>(pairs) * cells / first_member_.back() / first_member_.back();
 }
 
 /* Drops empty cells. */
-void Cells::find_centres(SearchTeam &team, Workspace &workspace, const RoundedRows &rows)
+void Cells::find_centres(SearchTeam &team, Workspace &workspace, const RoundedRows &rows, bool by_angle)
 {
 	first_member_ = {first_member_.begin(), std::unique(first_member_.begin(), first_member_.end())};
 	panels_.cells = static_cast<uint32_t>(first_member_.size() - 1);
 	const RoundedRows centres(workspace, panels_.cells, rows.dims());
 	team.team.run(panels_.cells, [&](int, size_t cell) {
 		const std::span<const uint32_t> members = members_of(cell);
-		set_centre(rows, members.first(std::min(members.size(), kMostInPanels)), centres, static_cast<uint32_t>(cell));
+		set_centre(rows, members.first(std::min(members.size(), kMostInPanels)), centres, static_cast<uint32_t>(cell),
+				   by_angle);
 	});
 	centres_ = std::make_unique<Cells>(team, workspace, centres, panels_.cells, kMostFlatCentres, kCentresPerCell);
 }
 
-/* Puts every `step`-th row into the cell of its nearest centre. */
-void Cells::assign(SearchTeam &team, Workspace workspace, const RoundedRows &rows, uint32_t step)
+/* A step of k-means. It puts every `step`-th row into the cell of its nearest centre. */
+void Cells::assign(SearchTeam &team, Workspace workspace, const RoundedRows &rows, uint32_t step, bool by_angle)
 {
+	find_centres(team, workspace, rows, by_angle);
 	const std::span<uint32_t> homes = workspace.take<uint32_t>(panels_.rows / step);
 	std::ranges::fill(first_member_, 0);
 	team.run_batches(homes.size(), [&](LeafSearch &search, size_t first, size_t end) {
@@ -178,8 +202,7 @@ std::span<NearRow> Cells::nearest(LeafSearch &search, const RoundedRows &rows, s
 	const uint32_t probes = centres_ ? std::min(wanted.probes, panels_.cells) : panels_.cells;
 	std::span<const NearRow> near;
 	if (probes < panels_.cells)
-		near = centres_->nearest(search, rows, guests,
-								 {wanted.measure, probes, std::max(probes * kProbeShare / 100, kProbesForHome)});
+		near = centres_->nearest(search, rows, guests, {wanted.measure, probes, std::max(probes / 2, kProbesForHome)});
 	const std::span<uint32_t> cells = search.probes(guests.size() * probes);
 	std::ranges::transform(near, cells.begin(), &NearRow::row);
 	for (size_t first = near.size(); first < cells.size(); first += probes)

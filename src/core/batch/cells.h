@@ -66,8 +66,9 @@ private:
 		return members_.subspan(first_member_[cell], first_member_[cell + 1] - first_member_[cell]);
 	}
 	void cluster(SearchTeam &team, Workspace &workspace, const RoundedRows &rows);
-	void find_centres(SearchTeam &team, Workspace &workspace, const RoundedRows &rows);
-	void assign(SearchTeam &team, Workspace workspace, const RoundedRows &rows, uint32_t step);
+	double train(SearchTeam &team, const Workspace &workspace, const RoundedRows &rows, bool by_angle);
+	void find_centres(SearchTeam &team, Workspace &workspace, const RoundedRows &rows, bool by_angle);
+	void assign(SearchTeam &team, Workspace workspace, const RoundedRows &rows, uint32_t step, bool by_angle);
 	void pack(Team &team, Workspace &workspace, const RoundedRows &rows);
 
 	CellPanels panels_ = {};

@@ -12,9 +12,10 @@ namespace vecext::batch {
 namespace {
 
 constexpr uint32_t kMostGuests = 4096;
-constexpr uint32_t kBlur = 8;
-constexpr uint32_t kEarly = 200;
-constexpr uint32_t kLate = 150;
+
+/* A row is blurred if more than so many others lie within so many times its squared rounding error. */
+constexpr size_t kFewNearCopies = 8;
+constexpr float kBlur = 8;
 
 size_t bytes_per_guest(const ChoiceOptions &options)
 {
@@ -81,7 +82,7 @@ void Choice::run_round(uint32_t begin, uint32_t end, SearchTeam &team, const Mea
 	const Cells cells(team, workspace, rows_, end, probes * Cells::kRowsPerCell);
 	const bool on_device = means.device != nullptr && means.device->load(cells.panels(), team.searches[0].waiting());
 	/* Early rows make the long edges, so they get more candidates. */
-	const Wanted wanted = {kGraphMetric, probes * (end < stand_ins_.size() ? kEarly : kLate) / 100, probes, true};
+	const Wanted wanted = {kGraphMetric, end < stand_ins_.size() ? 2 * probes : probes + probes / 2, probes, true};
 	size_t placed = 0;
 	cells.for_each_row([&, last_packed = 0U](uint32_t row, bool is_crowded_out) mutable {
 		by_cell_[placed++] = row;
@@ -112,7 +113,6 @@ void Choice::run_round(uint32_t begin, uint32_t end, SearchTeam &team, const Mea
 
 void Choice::choose_among(uint32_t row, std::span<NearRow> near, std::vector<float> &scratch)
 {
-	constexpr size_t kFewNearCopies = 8;
 	for (const NearRow &other : near)
 		rows_.announce(other.row);
 	if (near.empty() && row > 0) {

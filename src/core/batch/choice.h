@@ -45,8 +45,9 @@ public:
 	bool is_blurred(uint32_t row) const { return stand_ins_[row] != row; }
 	std::span<const uint32_t> chosen(uint32_t row) const;
 
-	/* Replaces each choice of a blurred row by a row near it that is not blurred. */
+	/* Replaces each choice of a blurred row by its stand-in: an earlier row near it that is not blurred. */
 	void avoid_blurred(Team &team);
+	uint32_t stand_in(uint32_t row) const { return stand_ins_[row]; }
 
 	/* The rows of the last round, with near ones together. */
 	std::span<const uint32_t> rows_by_cell() const { return by_cell_; }

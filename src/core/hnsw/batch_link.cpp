@@ -16,19 +16,17 @@ namespace vecext::hnsw {
 
 namespace {
 
-using batch::kNoRow;
 using batch::NearRow;
 
 /* Full lists would make the first merges dear. */
 constexpr uint32_t kSlotsLeftFree = 4;
-constexpr uint32_t kEdgeShare = 125;
 constexpr uint32_t kRowsPerPoll = 4096;
 
 batch::ChoiceOptions choice_options(const BuildOptions &options, const NodeLayout &layout)
 {
 	const auto m = static_cast<uint32_t>(options.m);
 	return {padded_dims(options.dims), candidates_for(layout, m, static_cast<uint32_t>(options.ef_construction)),
-			neighbours_at_first(layout, m) * kEdgeShare / 100};
+			neighbours_at_first(layout, m) * 5 / 4};
 }
 
 /* For each row of a level, the rows that chose it. */
@@ -75,8 +73,7 @@ private:
 class BatchLinker {
 public:
 	BatchLinker(GraphState &state, Team &team)
-		: state_(state), team_(team), workspace_(state.workspace, &state.waits_for_disk),
-		  row_of_(workspace_.take<uint32_t>(state.levels[0].count)), records_(order_rows()),
+		: state_(state), team_(team), workspace_(state.workspace, &state.waits_for_disk), records_(order_rows()),
 		  choice_(choice_options(state.options, state.layouts[0]), state.space, workspace_,
 				  static_cast<uint32_t>(records_.size())),
 		  scratch_(team.threads())
@@ -87,17 +84,19 @@ public:
 		}
 	}
 
-	std::vector<uint32_t> link(size_t thread_bytes, std::atomic<uint64_t> &progress)
+	std::vector<UnlinkedNode> link(size_t thread_bytes, std::atomic<uint64_t> &progress)
 	{
 		round_rows();
 		choice_.choose(0, {team_, workspace_, thread_bytes, state_.options.device, &progress});
 		choice_.avoid_blurred(team_);
+		std::vector<UnlinkedNode> left;
+		for (uint32_t row = 0; row < records_.size(); row++)
+			if (choice_.is_blurred(row))
+				left.push_back({records_[row], records_[choice_.stand_in(row)]});
+		for (const uint32_t id : twins_)
+			left.push_back({id, kNoNode});
 		for (int level = 0; level <= kMaxLevel && state_.levels[level].count > 0; level++)
 			write_level(level, progress);
-		std::vector<uint32_t> left;
-		for (uint32_t id = 0; id < row_of_.size(); id++)
-			if (row_of_[id] == kNoRow || choice_.is_blurred(row_of_[id]))
-				left.push_back(id);
 		return left;
 	}
 
@@ -108,10 +107,10 @@ private:
 		std::vector<uint64_t> code;
 	};
 
-	/* Sets row_of_, and returns its inverse. The shuffle is spelled out, so that all libraries give the same. */
+	/* Returns the id of each row, and sets twins_. The shuffle is spelled out, so that all libraries give the same. */
 	std::span<uint32_t> order_rows()
 	{
-		const std::span<uint32_t> ids = workspace_.take<uint32_t>(row_of_.size());
+		const std::span<uint32_t> ids = workspace_.take<uint32_t>(state_.levels[0].count);
 		uint32_t placed[kMaxLevel + 1] = {}, count = 0;
 		std::mt19937_64 random(state_.options.seed);
 		for (uint32_t id = 0; id < ids.size(); id++) {
@@ -120,9 +119,10 @@ private:
 			if (ids.size() - id > kRecordsAhead)
 				state_.read_ahead(state_.levels[0], id + kRecordsAhead, sizeof(NodeHeader));
 			const NodeHeader &header = state_.levels[0].record(id).header();
-			row_of_[id] = kNoRow;
-			if (header.spare != 0)
+			if (header.spare != 0) {
+				ids[ids.size() - 1 - (id - count)] = id;
 				continue;
+			}
 			const int level = header.top_level;
 			uint32_t *peers = &ids[level == kMaxLevel ? 0 : state_.levels[level + 1].count];
 			const uint32_t last = placed[level]++;
@@ -130,7 +130,8 @@ private:
 			std::swap(peers[last], peers[random() % (last + 1)]);
 			count++;
 		}
-		team_.for_each(count, [&](int, size_t row) { row_of_[ids[row]] = static_cast<uint32_t>(row); });
+		twins_ = ids.subspan(count);
+		std::ranges::reverse(twins_);
 		return ids.first(count);
 	}
 
@@ -211,7 +212,7 @@ private:
 	GraphState &state_;
 	Team &team_;
 	batch::Workspace workspace_;
-	std::span<uint32_t> row_of_;  /* by id of level 0; kNoRow for twins */
+	std::span<uint32_t> twins_;
 	std::span<uint32_t> records_; /* by row: the id on the level that is being written */
 	batch::Choice choice_;
 	std::vector<Scratch> scratch_; /* by member */
@@ -222,7 +223,7 @@ private:
 size_t batch_workspace_bytes(const BuildOptions &options, const NodeLayout &layout, size_t nodes) noexcept
 {
 	const batch::ChoiceOptions choice = choice_options(options, layout);
-	return nodes * 2 * sizeof(uint32_t) + choice.bytes_kept(nodes) +
+	return nodes * sizeof(uint32_t) + choice.bytes_kept(nodes) +
 		   std::max(choice.bytes_passing(nodes), BackEdges::bytes_for(nodes, choice.edges));
 }
 
@@ -231,8 +232,8 @@ size_t batch_thread_bytes(const BuildOptions &options, const NodeLayout &layout,
 	return choice_options(options, layout).bytes_for_threads(nodes, options.threads);
 }
 
-std::vector<uint32_t> link_by_batches(GraphState &state, Team &team, size_t thread_bytes,
-									  std::atomic<uint64_t> &progress)
+std::vector<UnlinkedNode> link_by_batches(GraphState &state, Team &team, size_t thread_bytes,
+										  std::atomic<uint64_t> &progress)
 {
 	return BatchLinker(state, team).link(thread_bytes, progress);
 }

@@ -14,9 +14,14 @@ namespace vecext::hnsw {
 size_t batch_workspace_bytes(const BuildOptions &options, const NodeLayout &layout, size_t nodes) noexcept;
 size_t batch_thread_bytes(const BuildOptions &options, const NodeLayout &layout, size_t nodes) noexcept;
 
+struct UnlinkedNode {
+	uint32_t id;
+	uint32_t near; /* for Linker::link() */
+};
+
 /* Links all nodes but twins and blurred ones, and returns those for a Linker. The centre must be fixed.
  * `progress` counts rows. Throws std::bad_alloc and Team::Cancelled. */
-std::vector<uint32_t> link_by_batches(GraphState &state, Team &team, size_t thread_bytes,
-									  std::atomic<uint64_t> &progress);
+std::vector<UnlinkedNode> link_by_batches(GraphState &state, Team &team, size_t thread_bytes,
+										  std::atomic<uint64_t> &progress);
 
 } /* namespace vecext::hnsw */

@@ -107,9 +107,9 @@ struct Inserters {
 			linkers[member] = std::make_unique<Linker>(state);
 		return *linkers[member];
 	}
-	void link(int member, uint32_t id, uint32_t place = kNoNode)
+	void link(int member, uint32_t id, uint32_t place = kNoNode, uint32_t near = kNoNode)
 	{
-		linker(member).link(id, place);
+		linker(member).link(id, place, near);
 		progress.fetch_add(state.levels[0].record(id).header().row_count, std::memory_order_relaxed);
 	}
 };
@@ -227,12 +227,11 @@ void link_all_at_once(Inserters &inserters)
 	GraphState &state = inserters.state;
 	const size_t limit = state.options.memory_limit,
 				 bytes = memory_of_batches(state, limit - std::min(limit, state.memory_used()));
-	const std::vector<uint32_t> left = link_by_batches(state, inserters.team, bytes, inserters.progress);
+	const std::vector<UnlinkedNode> left = link_by_batches(state, inserters.team, bytes, inserters.progress);
 	state.workspace.release();
 	state.workspace_used = 0;
-	/* Near copies often follow each other in the table. */
-	const std::vector<uint32_t> dealt = dealt_to_threads(left, state.options.threads);
-	inserters.team.run(dealt.size(), [&](int member, size_t i) { inserters.link(member, dealt[i]); });
+	inserters.team.run(left.size(),
+					   [&](int member, size_t i) { inserters.link(member, left[i].id, kNoNode, left[i].near); });
 	state.linked = state.levels[0].count;
 }
 

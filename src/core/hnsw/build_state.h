@@ -154,6 +154,13 @@ struct GraphState {
 			id = levels[level].record(id).header().down;
 		return id;
 	}
+	/* The record at `to` of a node of level 0. */
+	uint32_t ascend_to(int to, uint32_t id) const
+	{
+		for (int level = 0; level < to; level++)
+			id = levels[level].record(id).header().up;
+		return id;
+	}
 	bool is_value_of(uint32_t id, const Value &value, size_t bytes) const
 	{
 		const Value other = this->value(0, id);

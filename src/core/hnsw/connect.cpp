@@ -60,8 +60,12 @@ private:
  * Returns that node. */
 uint32_t attach(Linker &linker, int level, uint32_t id, uint32_t start, const Walk &walk)
 {
+	linker.look_around(level, id);
+	uint32_t roomy = linker.nearest_with_room(level, walk.parents());
+	if (roomy != kNoNode && linker.lead_edge(level, roomy, id, walk.parents()))
+		return roomy;
 	const ArenaVector<Candidate> &near = linker.search_near(level, id, start);
-	const uint32_t roomy = linker.nearest_with_room(level, walk.parents());
+	roomy = linker.nearest_with_room(level, walk.parents());
 	if (roomy != kNoNode && linker.lead_edge(level, roomy, id, walk.parents()))
 		return roomy;
 	for (const Candidate &candidate : near)

@@ -16,7 +16,7 @@ uint32_t beam_of(const BuildOptions &options, const NodeLayout &layout)
 	constexpr uint32_t kManyDims = 256;
 	const uint32_t ef =
 		candidates_for(layout, static_cast<uint32_t>(options.m), static_cast<uint32_t>(options.ef_construction));
-	if (!layout.coded())
+	if (options.code_bits == 0)
 		return ef;
 	return options.dims >= kManyDims ? 2 * ef : ef + ef / 2;
 }
@@ -75,7 +75,7 @@ void Linker::prepare_query(const Value &value)
 		point_.norm_squared = -state_.distance(query_.value, query_.value);
 }
 
-void Linker::link(uint32_t id, uint32_t place)
+void Linker::link(uint32_t id, uint32_t place, uint32_t near)
 {
 	NodeHeader &header = state_.levels[0].record(id).header();
 	if (header.spare != 0) {
@@ -87,19 +87,15 @@ void Linker::link(uint32_t id, uint32_t place)
 	const int level = header.top_level;
 	EntryPoint entry = place != kNoNode && level <= 1 ? EntryPoint{1, place} : state_.entry();
 	if (level <= entry.level) {
-		link_below(entry, id, level);
+		link_below(entry, id, level, near);
 		return;
 	}
 	std::lock_guard raising(state_.raising);
 	entry = state_.entry();
 	if (entry.level >= 0)
-		link_below(entry, id, std::min(level, entry.level));
-	if (level > entry.level) {
-		uint32_t top = id;
-		for (int l = 0; l < level; l++)
-			top = state_.levels[l].record(top).header().up;
-		state_.set_entry({level, top});
-	}
+		link_below(entry, id, std::min(level, entry.level), kNoNode);
+	if (level > entry.level)
+		state_.set_entry({level, state_.ascend_to(level, id)});
 }
 
 /* A chain of twins: each but the first has edges to and from the one before. */
@@ -112,7 +108,7 @@ void Linker::link_twin(uint32_t id, uint32_t twin)
 }
 
 /* Links records of levels 0 to `level`, which is not above the entry point's. */
-void Linker::link_below(EntryPoint entry, uint32_t id, int level)
+void Linker::link_below(EntryPoint entry, uint32_t id, int level, uint32_t near)
 {
 	prepare_query(state_.value(0, id));
 	back_edges_.clear();
@@ -121,9 +117,10 @@ void Linker::link_below(EntryPoint entry, uint32_t id, int level)
 	for (int l = entry.level; l > level; l--)
 		from = state_.levels[l].record(search_upper(l, from)).header().down;
 
-	uint32_t record = id;
-	for (int l = 0; l < level; l++)
-		record = state_.levels[l].record(record).header().up;
+	if (near != kNoNode &&
+		state_.distance(query_.value, state_.value(0, near)) < state_.distance(query_.value, state_.value(level, from)))
+		from = state_.ascend_to(level, near);
+	uint32_t record = state_.ascend_to(level, id);
 	for (int l = level; l >= 0; l--) {
 		search(l, from, beam_);
 		const uint32_t nearest = found_[0].id;
@@ -297,6 +294,15 @@ const ArenaVector<Candidate> &Linker::search_near(int level, uint32_t id, uint32
 	prepare_query(state_.value(level, id));
 	search(level, entry, beam_);
 	return found_;
+}
+
+void Linker::look_around(int level, uint32_t id)
+{
+	prepare_query(state_.value(level, id));
+	const NodeRecord record = state_.levels[level].record(id);
+	found_.clear();
+	for (uint32_t j = 0; j < record.header().slots_used; j++)
+		found_.push_back({0, record.ids()[j]});
 }
 
 uint32_t Linker::nearest_with_room(int level, const uint32_t *parents)

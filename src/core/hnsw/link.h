@@ -18,8 +18,9 @@ public:
 	/* Throws std::bad_alloc, as do the others. */
 	explicit Linker(GraphState &state);
 
-	/* Inserts the point with this id of level 0. `place` is what place_of() gave for it, if that is known. */
-	void link(uint32_t id, uint32_t place = kNoNode);
+	/* Inserts the point with this id of level 0. `place` is what place_of() gave for it, if that is known.
+	 * `near` is a linked node of at least its level, where the search may begin. */
+	void link(uint32_t id, uint32_t place = kNoNode, uint32_t near = kNoNode);
 
 	/* The record of level 1 that a search for a point ends at, linked or not; kNoNode
 	 * when the graph has no such level. */
@@ -28,6 +29,9 @@ public:
 	/* The nodes that a search from `entry` finds near a record of a linked graph,
 	 * nearest first. Valid until the next call. */
 	const ArenaVector<Candidate> &search_near(int level, uint32_t id, uint32_t entry);
+
+	/* In place of search_near(): takes the record's own neighbours as what was found. */
+	void look_around(int level, uint32_t id);
 
 	/* Of the nodes that have a parent and a free slot, the nearest to the record that
 	 * search_near() was just asked for, as far as a walk from what it found meets them;
@@ -55,7 +59,7 @@ private:
 
 	void prepare_query(const Value &value);
 	void link_twin(uint32_t id, uint32_t twin);
-	void link_below(EntryPoint entry, uint32_t id, int level);
+	void link_below(EntryPoint entry, uint32_t id, int level, uint32_t near);
 	uint32_t search_upper(int level, uint32_t entry);
 	void search(int level, uint32_t entry, uint32_t ef);
 	void select(int level);
