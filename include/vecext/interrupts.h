@@ -10,7 +10,7 @@
 namespace vecext {
 
 struct Interrupts {
-	/* Whether there is something to do. Asked every 50 ms or so while threads are at work. */
+	/* Whether there is something to do. Asked at least every 50 ms while threads are at work. */
 	bool (*pending)(void *context) = nullptr;
 	/* Does it, while no other thread works; true ends the work. */
 	bool (*process)(void *context) = nullptr;

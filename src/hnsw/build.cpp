@@ -39,6 +39,7 @@ extern "C" {
 #include "hnsw/pages/options.h"
 #include "hnsw/pages/value_pages.h"
 #include "hnsw/write/insert_loaded.h"
+#include "pg/core_threads.h"
 #include "pg/error.h"
 #include "pg/injection.h"
 
@@ -143,7 +144,7 @@ void delete_builders(void *context)
 		ReleaseExternalFD();
 }
 
-/* Called about every 50 ms while threads build, so it must not raise errors. */
+/* Called about every 20 ms while threads build, so it must not raise errors. */
 bool look_for_interrupts(void *context)
 {
 	auto *build = static_cast<Build *>(context);
@@ -156,19 +157,7 @@ bool look_for_interrupts(void *context)
 bool process_interrupts(void *context)
 {
 	auto *build = static_cast<Build *>(context);
-	MemoryContext current = CurrentMemoryContext;
-	PG_TRY();
-	{
-		CHECK_FOR_INTERRUPTS();
-	}
-	PG_CATCH();
-	{
-		MemoryContextSwitchTo(build->context);
-		build->error = CopyErrorData();
-		FlushErrorState();
-	}
-	PG_END_TRY();
-	MemoryContextSwitchTo(current);
+	build->error = pg::catch_error([] { CHECK_FOR_INTERRUPTS(); });
 	return build->error != nullptr;
 }
 
@@ -189,12 +178,6 @@ void raise_if_failed(const Build *build, const Status &status)
 		pg::raise(
 			Status(status).hint("Set temp_tablespaces to where there is more room, or raise maintenance_work_mem."));
 	pg::raise_if_error(status);
-}
-
-int build_threads()
-{
-	const int cpus = static_cast<int>(sysconf(_SC_NPROCESSORS_ONLN));
-	return startable_threads(Max(1, Min(1 + max_parallel_maintenance_workers, cpus)));
 }
 
 /* Their memory is malloc's, so an error that leaves the build must free it too. */
@@ -220,7 +203,7 @@ void start_builder(Build *build)
 	options.value_bytes = compact ? 0 : build->format.value_bytes;
 	options.edge_codes = !compact;
 	options.seed = build->format.rotation_seed;
-	options.threads = build_threads();
+	options.threads = pg::maintenance_threads();
 	options.memory_limit = static_cast<size_t>(maintenance_work_mem) * 1024;
 	if (build->loaded != nullptr)
 		options.memory_limit -= Min(build->loaded->memory_used(), options.memory_limit * 7 / 8);
@@ -344,8 +327,8 @@ void train_model(Build *build, const uint32 *order, uint32 count)
 			memcpy(row, value, sizeof(float) * dims);
 		CHECK_FOR_INTERRUPTS();
 	}
-	build->codes.model =
-		write_model(build->index, true, format, build->codes, rows, sample, build_threads(), &build->codes.model_bytes);
+	build->codes.model = write_model(build->index, true, format, build->codes, rows, sample, pg::maintenance_threads(),
+									 &build->codes.model_bytes);
 	pfree(rows);
 }
 
@@ -430,31 +413,12 @@ struct WriteTeam {
 	ErrorData *error;
 };
 
-/* An error must not leave while other threads are at work. */
-ErrorData *append_or_catch(pages::BulkPages *pages, int half, uint32 count) noexcept
-{
-	MemoryContext context = CurrentMemoryContext;
-	ErrorData *volatile error = nullptr;
-	PG_TRY();
-	{
-		pages->append(half, count);
-	}
-	PG_CATCH();
-	{
-		MemoryContextSwitchTo(context);
-		error = CopyErrorData();
-		FlushErrorState();
-	}
-	PG_END_TRY();
-	return error;
-}
-
 /* The calling thread, member 0, writes; then it helps the others. */
 void write_and_fill(void *context, int member) noexcept
 {
 	auto *team = static_cast<WriteTeam *>(context);
 	if (member == 0 && team->filled > 0)
-		team->error = append_or_catch(team->pages, 1 - team->half, team->filled);
+		team->error = pg::catch_error([team] { team->pages->append(1 - team->half, team->filled); });
 	for (uint32 i; (i = team->next.fetch_add(1, std::memory_order_relaxed)) < team->count;)
 		fill_page(*team->run, team->first + i, team->pages->page(team->half, i), team->coders[member]);
 }
@@ -462,7 +426,7 @@ void write_and_fill(void *context, int member) noexcept
 void write_run(const RecordRun &run, pages::BulkPages *pages)
 {
 	const Build *build = run.build;
-	const int threads = build_threads();
+	const int threads = pg::maintenance_threads();
 	WriteTeam team = {
 		.run = &run,
 		.pages = pages,

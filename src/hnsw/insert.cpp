@@ -12,6 +12,7 @@ extern "C" {
 }
 
 #include "hnsw/copy/refresh.h"
+#include "hnsw/write/bulk_merge.h"
 #include "hnsw/write/graph_insert.h"
 #include "hnsw/write/merge.h"
 #include "pages/merge_worker.h"
@@ -73,13 +74,19 @@ bool is_early(const MetaPage &meta, uint64 pending)
 }
 
 /* Until fewer rows are pending than our own made it, or it is our turn to merge some. Who
- * waited for the lock itself could run into lock_timeout, or wait for VACUUM. */
-void keep_pace(Relation index, uint64 pending)
+ * waited for the lock itself could run into lock_timeout, or wait for VACUUM. A bulk merge shows no progress for
+ * seconds, so it only slows inserts down, until twice the `most` rows wait. */
+void keep_pace(Relation index, uint64 pending, uint64 most)
 {
 	constexpr long kNapMilliseconds = 5;
 	while (!ConditionalLockPage(index, kGraphLock, ExclusiveLock)) {
 		if (vacuum_goes_on(index))
 			return;
+		if (pending < 2 * most && bulk_merge_goes_on(index)) {
+			if (pending % kRowsPerInserter == 0)
+				nap(kNapMilliseconds);
+			return;
+		}
 		nap(kNapMilliseconds);
 		if (count_pending(index) < pending)
 			return;
@@ -107,8 +114,8 @@ void merge_when_due(Relation index, const MetaPage &meta, uint64 pending, uint64
 		merge_pending(index, PG_UINT64_MAX);
 		return;
 	}
-	if (pending >= most_pending(index, meta, limit))
-		keep_pace(index, pending);
+	if (const uint64 most = most_pending(index, meta, limit); pending >= most)
+		keep_pace(index, pending, most);
 	/* Ask at the limit, and again now and then should nobody have come. */
 	const uint64 step = Max(limit / 4, UINT64CONST(1));
 	if ((pending - limit) % step == 0 || waits_for_codes(meta, 1))

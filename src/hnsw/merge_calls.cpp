@@ -59,7 +59,7 @@ bool merge_for_a_while(Relation index)
 	if (call_helpers(index))
 		keep_helpers();
 	const TimestampTz until = TimestampTzPlusMilliseconds(GetCurrentTimestamp(), kMillisecondsPerTransaction);
-	const uint64 merged = merge_pending_locked(index, PG_UINT64_MAX, until);
+	const uint64 merged = merge_pending_locked(index, PG_UINT64_MAX, until, Bulk::kGivingWay);
 	UnlockPage(index, kGraphLock, ExclusiveLock);
 	return merged > 0 && is_merge_due(index);
 }
@@ -97,7 +97,7 @@ VECEXT_FUNCTION(hnsw_merge)
 		merged = merge_pending(index, kRowsAtOnce);
 		total += merged;
 		CHECK_FOR_INTERRUPTS();
-	} while (merged == kRowsAtOnce);
+	} while (merged >= kRowsAtOnce);
 	dismiss_helpers();
 	report_waiting(index);
 	relation_close(index, RowExclusiveLock);

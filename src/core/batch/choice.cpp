@@ -69,10 +69,11 @@ void Choice::choose(uint32_t first, const Means &means)
 	std::vector<uint32_t> ends = {static_cast<uint32_t>(stand_ins_.size())};
 	while (ends.back() > options_.probes * Cells::kRowsPerCell && ends.back() / kGrowth > first)
 		ends.push_back(ends.back() / kGrowth);
-	for (; !ends.empty(); ends.pop_back()) {
-		run_round(first, ends.back(), team, means);
-		first = ends.back();
+	for (uint32_t begin = first; !ends.empty(); ends.pop_back()) {
+		run_round(begin, ends.back(), team, means);
+		begin = ends.back();
 	}
+	avoid_blurred(first, means.team);
 }
 
 void Choice::run_round(uint32_t begin, uint32_t end, SearchTeam &team, const Means &means)
@@ -111,22 +112,28 @@ void Choice::run_round(uint32_t begin, uint32_t end, SearchTeam &team, const Mea
 	});
 }
 
+/* The row itself if it is not blurred. By inner product, its copies may be anywhere in the list. */
+uint32_t Choice::stand_in_among(uint32_t row, std::span<const NearRow> near, std::vector<float> &scratch) const
+{
+	if (near.empty())
+		return 0;
+	const size_t harmless = options_.has_equal_rows ? 0 : kFewNearCopies;
+	const bool anywhere = options_.has_equal_rows && space_.metric == Metric::kInnerProduct;
+	if (near.size() <= harmless)
+		return row;
+	scratch.resize(anywhere ? near.size() : 1);
+	rows_.measure(row, kEuclidean, near.subspan(harmless, scratch.size()), scratch.data());
+	const auto nearest = std::ranges::min_element(scratch);
+	return *nearest <= kBlur * rows_.rounding_error(row) ? near[nearest - scratch.begin()].row : row;
+}
+
 void Choice::choose_among(uint32_t row, std::span<NearRow> near, std::vector<float> &scratch)
 {
 	for (const NearRow &other : near)
 		rows_.announce(other.row);
-	if (near.empty() && row > 0) {
-		stand_ins_[row] = 0;
+	stand_ins_[row] = stand_in_among(row, near, scratch);
+	if (is_blurred(row))
 		return;
-	}
-	if (near.size() > kFewNearCopies) {
-		float distance = 0;
-		rows_.measure(row, kEuclidean, near.subspan(kFewNearCopies, 1), &distance);
-		if (distance <= kBlur * rows_.rounding_error(row)) {
-			stand_ins_[row] = near[0].row;
-			return;
-		}
-	}
 	const std::span<uint32_t> slots = slots_of(row);
 	std::ranges::fill(slots, kNoRow);
 	std::ranges::transform(near.first(select(row, near, slots.size(), scratch)), slots.begin(), &NearRow::row);
@@ -138,7 +145,7 @@ std::span<const uint32_t> Choice::chosen(uint32_t row) const
 	return {slots.begin(), is_blurred(row) ? slots.begin() : std::ranges::find(slots, kNoRow)};
 }
 
-void Choice::avoid_blurred(Team &team)
+void Choice::avoid_blurred(uint32_t first, Team &team)
 {
 	bool any = false;
 	for (uint32_t row = 0; row < stand_ins_.size(); row++)
@@ -146,7 +153,8 @@ void Choice::avoid_blurred(Team &team)
 			stand_ins_[row] = stand_ins_[stand_ins_[row]];
 			any = true;
 		}
-	team.for_each(any ? stand_ins_.size() : 0, [&](int, size_t row) {
+	team.for_each(any ? stand_ins_.size() - first : 0, [&](int, size_t i) {
+		const size_t row = first + i;
 		const std::span<uint32_t> slots = slots_of(row);
 		auto end = slots.begin();
 		for (const uint32_t other : chosen(static_cast<uint32_t>(row)))

@@ -12,9 +12,10 @@
 namespace vecext::batch {
 
 struct ChoiceOptions {
-	uint32_t dims;   /* padded */
-	uint32_t probes; /* cells that a row visits; the number of candidates follows from it */
-	uint32_t edges;  /* that a row chooses at most */
+	uint32_t dims;               /* padded */
+	uint32_t probes;             /* cells that a row visits; the number of candidates follows from it */
+	uint32_t edges;              /* that a row chooses at most */
+	bool has_equal_rows = false; /* then one near copy makes a row blurred */
 
 	/* What a Choice keeps of its workspace, and what choose() takes besides. */
 	size_t bytes_kept(size_t rows) const;
@@ -45,8 +46,7 @@ public:
 	bool is_blurred(uint32_t row) const { return stand_ins_[row] != row; }
 	std::span<const uint32_t> chosen(uint32_t row) const;
 
-	/* Replaces each choice of a blurred row by its stand-in: an earlier row near it that is not blurred. */
-	void avoid_blurred(Team &team);
+	/* An earlier row near a blurred one, which others choose in its place. It is not blurred itself. */
 	uint32_t stand_in(uint32_t row) const { return stand_ins_[row]; }
 
 	/* The rows of the last round, with near ones together. */
@@ -60,6 +60,8 @@ public:
 
 private:
 	void run_round(uint32_t begin, uint32_t end, SearchTeam &team, const Means &means);
+	void avoid_blurred(uint32_t first, Team &team);
+	uint32_t stand_in_among(uint32_t row, std::span<const NearRow> near, std::vector<float> &scratch) const;
 	void choose_among(uint32_t row, std::span<NearRow> near, std::vector<float> &scratch);
 	std::span<uint32_t> slots_of(size_t row) const { return chosen_.subspan(row * options_.edges, options_.edges); }
 

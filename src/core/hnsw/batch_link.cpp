@@ -88,7 +88,6 @@ public:
 	{
 		round_rows();
 		choice_.choose(0, {team_, workspace_, thread_bytes, state_.options.device, &progress});
-		choice_.avoid_blurred(team_);
 		std::vector<UnlinkedNode> left;
 		for (uint32_t row = 0; row < records_.size(); row++)
 			if (choice_.is_blurred(row))

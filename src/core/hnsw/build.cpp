@@ -114,11 +114,11 @@ struct Inserters {
 	}
 };
 
-/* A few faults may be the program's own. */
-void look_at_disk(GraphState &state, long faults_at_start)
+/* A few blocks may be the program's own. */
+void look_at_disk(GraphState &state, long blocks_at_start)
 {
-	constexpr long kFewFaults = 1000;
-	if (state.held_in_memory != kNoNode && !state.reads_ahead() && major_faults() - faults_at_start > kFewFaults)
+	constexpr long kFewBlocks = 16384;
+	if (state.held_in_memory != kNoNode && !state.reads_ahead() && blocks_read() - blocks_at_start > kFewBlocks)
 		state.waits_for_disk = true;
 }
 
@@ -478,8 +478,7 @@ Status GraphBuilder::link_pending(const Interrupts &interrupts, std::atomic<uint
 	try {
 		if (state.options.code_bits != 0 && !state.has_centre && !fix_centre(state, interrupts))
 			return cancelled();
-		Team team(state.options.threads, interrupts,
-				  [&state, faults = major_faults()] { look_at_disk(state, faults); });
+		Team team(state.options.threads, interrupts, [&state, blocks = blocks_read()] { look_at_disk(state, blocks); });
 		std::atomic<uint64_t> unwatched{0};
 		Inserters inserters = {state, team, progress != nullptr ? *progress : unwatched};
 		if (state.links_by_batches())
@@ -530,8 +529,7 @@ NodeRecord GraphBuilder::record(int level, uint32_t id) noexcept
 }
 void GraphBuilder::read_ahead(uint32_t id) const noexcept
 {
-	if (state_->reads_ahead() || state_->linked == 0)
-		state_->read_value_ahead(id);
+	state_->read_value_ahead(id);
 }
 /* A dense value is found by its id, so it outlasts the reference in its record. */
 Value GraphBuilder::value(uint32_t id) const noexcept

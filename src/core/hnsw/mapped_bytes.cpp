@@ -45,11 +45,11 @@ void populate_part(void *context, int member) noexcept
 
 } /* namespace */
 
-long major_faults() noexcept
+long blocks_read() noexcept
 {
 	rusage usage = {};
 	getrusage(RUSAGE_SELF, &usage);
-	return usage.ru_majflt;
+	return usage.ru_inblock;
 }
 
 MappedBytes::~MappedBytes()

@@ -18,8 +18,9 @@
 
 namespace vecext::hnsw {
 
-/* How often this process has touched a mapped page that the kernel had not cached. */
-long major_faults() noexcept;
+/* How many blocks of 512 bytes this process has read from disks. Major faults would also count a file's
+ * fresh pages. */
+long blocks_read() noexcept;
 
 class MappedBytes {
 public:

@@ -9,6 +9,7 @@
  *   2. kVacuumLock   VACUUM; others only test it, by vacuum_goes_on()
  *   3. kGraphLock    exclusive: the one writer of the graph, which is a merge, a direct
  *                    insertion or VACUUM, or whoever builds or refreshes a packed copy; shared: hnsw_check()
+ *      kBulkMergeLock  a bulk merge, under kGraphLock; others only test it, by bulk_merge_goes_on()
  *
  * Buffer content locks. A scan holds one at a time.
  *
@@ -32,6 +33,7 @@
 namespace vecext::hnsw {
 
 constexpr BlockNumber kGraphLock = pages::kWriterLock;
+constexpr BlockNumber kBulkMergeLock = 3;
 using pages::kVacuumLock;
 using pages::nap;
 using pages::vacuum_goes_on;

@@ -143,23 +143,27 @@ void link_to_record(const Insertion &insertion, int level, uint32 id)
 	insertion.writer.link_somewhere(id, near.nodes, near.met);
 }
 
+uint32 place_level(Insertion &insertion, int level, uint32 below, const ValueRef &stored, const ValueRef &apart)
+{
+	const uint8 *record = make_record(insertion, level, below, apart);
+	NodeSlot slot;
+	if (level > 0 || !take_value_page(insertion.graph(), stored, &slot))
+		slot = allocate_slot(insertion.graph(), class_of_level(level), insertion.state);
+	place_record(insertion.graph(), slot, &insertion.state, record, below, level == 0 ? insertion.source : kNoSource);
+	PAUSE_POINT(level == 0 ? "placed" : "placed above");
+	return slot.id;
+}
+
 /* Writes the records and the edges to them; returns the highest record. */
 uint32 place_node(Insertion &insertion, const ValueRef &stored)
 {
 	const ValueRef apart = place_value(insertion, stored);
 	uint32 below = kNoNode;
 	for (int level = 0; level <= insertion.level; level++) {
-		const uint8 *record = make_record(insertion, level, below, apart);
-		NodeSlot slot;
-		if (level > 0 || !take_value_page(insertion.graph(), stored, &slot))
-			slot = allocate_slot(insertion.graph(), class_of_level(level), insertion.state);
-		place_record(insertion.graph(), slot, &insertion.state, record, below,
-					 level == 0 ? insertion.source : kNoSource);
-		PAUSE_POINT(level == 0 ? "placed" : "placed above");
-		link_to_record(insertion, level, slot.id);
+		below = place_level(insertion, level, below, stored, apart);
+		link_to_record(insertion, level, below);
 		if (level == 0)
-			insertion.node = slot.id;
-		below = slot.id;
+			insertion.node = below;
 	}
 	return below;
 }
@@ -214,6 +218,20 @@ InsertedRow insert_row(EdgeWriter &writer, const RowId &row, const IndexedValue 
 	if (writer.search().is_rough()) /* helpers that begin after this row must find it in the copy */
 		refresh_copy(writer.graph());
 	return {Inserted::kAsNode, insertion.node};
+}
+
+uint32 place_row(EdgeWriter &writer, const RowId &row, const IndexedValue &value, const ValueRef &stored,
+				 const PendingSource &source, std::span<const uint32> neighbours)
+{
+	NeighbourSearch &search = writer.search();
+	Insertion insertion = {writer, row, value, source, read_meta(writer.graph().index()).state,
+						   0,      0,   {},    false,  kNoNode};
+	search.begin(value, Precision::kExact);
+	LevelNodes &near = insertion.near[0];
+	near.nodes = search.memory().allocate<FoundNode>(neighbours.size());
+	for (const uint32 id : neighbours)
+		near.nodes[near.chosen++] = search.end_of_edge(id);
+	return place_level(insertion, 0, kNoNode, stored, place_value(insertion, stored));
 }
 
 void relink(EdgeWriter &writer, uint32 id)

@@ -39,6 +39,10 @@ struct InsertedRow {
 InsertedRow insert_row(EdgeWriter &writer, const RowId &row, const IndexedValue &value, const ValueRef &stored,
 					   const PendingSource &source, const Shortlist *shortlist = nullptr);
 
+/* Step 1 alone, for a row of level 0 whose neighbours are known. Returns its node. */
+uint32 place_row(EdgeWriter &writer, const RowId &row, const IndexedValue &value, const ValueRef &stored,
+				 const PendingSource &source, std::span<const uint32> neighbours);
+
 /* Makes sure that searches find a node at level 0 that a crash left alone. */
 void relink(EdgeWriter &writer, uint32 id);
 

@@ -13,14 +13,11 @@ extern "C" {
 }
 
 #include "hnsw/copy/build.h"
-#include "hnsw/copy/refresh.h"
-#include "hnsw/write/graph_insert.h"
-#include "hnsw/write/lookahead.h"
+#include "hnsw/write/bulk_merge.h"
 #include "hnsw/write/merge_helpers.h"
 #include "hnsw/pages/node_codes.h"
 #include "hnsw/pages/pending.h"
 #include "hnsw/pages/value_pages.h"
-#include "pages/merge_room.h"
 #include "pg/injection.h"
 
 namespace vecext::hnsw {
@@ -33,178 +30,6 @@ constexpr uint32 kPendingRowsForCentre = 10000;
 /* Entries that are not waited beyond, in units of kFewestRowsToLearnFrom: of rows that
  * die as fast as they come there may never be enough, and scans read all entries. */
 constexpr uint64 kMostAwaited = 8;
-
-struct Merge {
-	Relation index;
-	const IndexHandle *handle;
-	MemoryContext context;
-	MemoryContext row_context; /* reset for each row */
-	EdgeWriter writer;
-	Lookahead *lookahead; /* null without helpers */
-	uint64 merged;
-	uint64 new_nodes;
-	uint64 max_rows;
-	TimestampTz until;
-	bool lacks_codes; /* there was nothing to learn them from: only entries of dead rows leave the chain */
-	bool postponed;   /* rows that lie among nodes which VACUUM is about to free */
-};
-
-/* Inserts a row, with a helper's shortlist if there is one. */
-Inserted insert_entry(Merge &merge, uint64 number, const PendingEntry &entry, const IndexedValue &value,
-					  const PendingSource &source)
-{
-	Lookahead *ahead = merge.lookahead;
-	const Shortlist *shortlist = ahead != nullptr ? ahead->shortlist_for(number, value.value) : nullptr;
-	const InsertedRow inserted =
-		insert_row(merge.writer, entry.row, value, {entry.value_block, entry.value_item}, source, shortlist);
-	if (ahead != nullptr && inserted.how == Inserted::kAsNode)
-		ahead->note_node(number, inserted.node, value);
-	return inserted.how;
-}
-
-/* False when the row has to wait. */
-bool merge_entry(Merge &merge, BlockNumber block, const PendingCopy &copy, uint32 i)
-{
-	const PendingEntry &entry = copy.entries[i];
-	const PendingSource source = {block, i};
-	if (entry.state == PendingState::kWritten) {
-		relink(merge.writer, entry.node);
-		merge.new_nodes++;
-		merge.merged++;
-		return true;
-	}
-	MemoryContextReset(merge.row_context);
-	MemoryContext old = MemoryContextSwitchTo(merge.row_context);
-	IndexedValue value;
-	if (!load_pending_value(merge.writer.graph(), entry, &value))
-		ereport(ERROR,
-				(errcode(ERRCODE_INDEX_CORRUPTED),
-				 errmsg("value of a pending row is missing in hnsw index \"%s\"", RelationGetRelationName(merge.index)),
-				 errdetail("Block %u, entry %u refers to block %u, item %u.", block, i, entry.value_block,
-						   entry.value_item),
-				 errhint("Please REINDEX it.")));
-	const Inserted inserted = insert_entry(merge, copy.header.first_number + i, entry, value, source);
-	MemoryContextSwitchTo(old);
-	merge.new_nodes += inserted == Inserted::kAsNode;
-	merge.merged += inserted != Inserted::kNot;
-	return inserted != Inserted::kNot;
-}
-
-/* One row at least, however long it took to learn codes, unless the disk is almost full. */
-bool has_done_enough(const Merge &merge)
-{
-	constexpr uint64 kRowsPerLookAtDisk = 32;
-	if (merge.merged % kRowsPerLookAtDisk == 0 && !pages::has_room_to_merge())
-		return true;
-	return merge.merged >= merge.max_rows || (merge.merged > 0 && GetCurrentTimestamp() > merge.until);
-}
-
-bool is_waiting(const PendingEntry &entry)
-{
-	return entry.state == PendingState::kPending || entry.state == PendingState::kWritten;
-}
-
-/* Marks all entries below `count` that are in the graph now as merged: from here
- * on scans find them through the graph only. */
-void mark_merged(Merge &merge, BlockNumber block, uint32 count)
-{
-	refresh_copy(merge.writer.graph());
-	Buffer buffer = lock_for_change(merge.index, block);
-	PageChange change(merge.index, false);
-	Page page = change.edit(buffer);
-	for (uint32 i = 0; i < count; i++) {
-		PendingEntry *entry = pending_entry(page, merge.handle->format, i);
-		if (entry->state == PendingState::kWritten)
-			entry->state = PendingState::kMerged;
-	}
-	change.finish();
-	UnlockReleaseBuffer(buffer);
-}
-
-/* Values that were copied into records, or whose rows died or joined another
- * node: nothing refers to them once the page is gone. */
-uint32 unreferenced_values(const PendingCopy &copy, ValueRef *refs)
-{
-	uint32 count = 0;
-	for (uint32 i = 0; i < copy.count; i++)
-		if (!copy.entries[i].value_taken)
-			refs[count++] = {copy.entries[i].value_block, copy.entries[i].value_item};
-	return count;
-}
-
-/* Takes the head page out of the chain, or empties it when it is the tail. False
- * when rows were appended to it meanwhile. */
-bool drop_page(Merge &merge, BlockNumber block, uint32 count)
-{
-	Buffer meta = lock_for_change(merge.index, kMetaBlock);
-	Buffer buffer = lock_for_change(merge.index, block);
-	Page old = BufferGetPage(buffer);
-	const bool is_tail = page_opaque(old)->next == InvalidBlockNumber;
-	const bool drained = pending_header(old)->count == count;
-	if (drained) {
-		PageChange change(merge.index, false);
-		IndexState &state = meta_page(change.edit(meta))->state;
-		Page page = change.edit(buffer);
-		PendingPageHeader *header = pending_header(page);
-		state.pending_head_number = header->first_number + header->count;
-		if (is_tail) {
-			header->sequence++;
-			header->first_number += header->count;
-			header->count = 0;
-			header->centre_version = state.centre_version;
-			header->value_tail = InvalidBlockNumber;
-		} else {
-			state.pending_head = page_opaque(page)->next;
-			init_page(page, PageKind::kFree);
-		}
-		change.finish();
-	}
-	UnlockReleaseBuffer(buffer);
-	UnlockReleaseBuffer(meta);
-	if (drained && !is_tail)
-		record_free_page(merge.index, block);
-	return drained;
-}
-
-/* Merges one page. False when there is no more to do. (A page within the chain is
- * empty when the centre was fixed just after it had been appended.) */
-bool merge_page(Merge &merge, BlockNumber block, PendingCopy *copy, ValueRef *refs)
-{
-	const IndexFormat &format = merge.handle->format;
-	if (!copy_pending_page(format, merge.index, block, copy) || (copy->count == 0 && copy->next == InvalidBlockNumber))
-		return false;
-	uint32 merged = 0, i = 0;
-	for (; i < copy->count && !has_done_enough(merge); i++) {
-		if (merge.lookahead != nullptr)
-			merge.lookahead->move_to(copy->header.first_number + i);
-		if (is_waiting(copy->entries[i])) {
-			/* It came after all before it had been found dead. */
-			if (merge.lacks_codes)
-				break;
-			if (merge_entry(merge, block, *copy, i))
-				merged++;
-			else
-				merge.postponed = true;
-		}
-		CHECK_FOR_INTERRUPTS();
-	}
-	PAUSE_POINT("page done");
-	if (merged > 0)
-		mark_merged(merge, block, i);
-	PAUSE_POINT("page marked");
-	if (i < copy->count || merge.postponed)
-		return false;
-	/* Now the entries tell whose value is whose. */
-	const uint32 count = copy->count;
-	copy_pending_page(format, merge.index, block, copy);
-	copy->count = count;
-	const uint32 unreferenced = unreferenced_values(*copy, refs);
-	if (drop_page(merge, block, count)) {
-		PAUSE_POINT("page dropped");
-		free_values(merge.index, format, refs, unreferenced);
-	}
-	return true;
-}
 
 void add_counts(Relation index, uint64 nodes)
 {
@@ -319,6 +144,7 @@ struct MergeLimits {
 	uint64 max_rows;
 	TimestampTz until;
 	bool during_repair;
+	Bulk bulk;
 };
 
 void begin_lookahead(Merge &merge, BlockNumber head)
@@ -359,23 +185,25 @@ uint64 merge_in_context(Relation index, const MergeLimits &limits, MemoryContext
 	merge->handle = copy_handle(cached_handle(index, meta), context);
 	merge->context = context;
 	merge->row_context = AllocSetContextCreate(context, "hnsw merge row", ALLOCSET_DEFAULT_SIZES);
-	merge->max_rows = limits.max_rows;
-	merge->until = limits.until;
 	merge->lacks_codes = waits_for_codes(meta, 0);
 	pg::refit_recent_buffers(index);
 	merge->writer.init(index, merge->handle, context);
+	merge->page = make_pending_copy(meta.format);
+	merge->refs = static_cast<ValueRef *>(palloc(sizeof(ValueRef) * pending_capacity(meta.format)));
+	if (limits.bulk != Bulk::kNo && !merge->lacks_codes && merge_in_bulk(*merge, limits.bulk == Bulk::kGivingWay))
+		meta = read_meta(index);
+	merge->max_rows = limits.max_rows;
+	merge->until = limits.until;
 	if (!limits.during_repair) {
 		merge->writer.search().count_deleted();
 		begin_lookahead(*merge, meta.state.pending_head);
 	}
-	PendingCopy copy = make_pending_copy(meta.format);
-	auto *refs = static_cast<ValueRef *>(palloc(sizeof(ValueRef) * pending_capacity(meta.format)));
 	while (meta.state.pending_head_number < end && merge->merged < limits.max_rows &&
-		   merge_page(*merge, meta.state.pending_head, &copy, refs))
+		   merge_page(*merge, meta.state.pending_head))
 		meta = read_meta(index);
 	/* Behind a page with rows that have to wait none can leave the chain, but rows can. */
-	while (merge->postponed && copy.next != InvalidBlockNumber && copy.header.first_number < end)
-		merge_page(*merge, copy.next, &copy, refs);
+	while (merge->postponed && merge->page.next != InvalidBlockNumber && merge->page.header.first_number < end)
+		merge_page(*merge, merge->page.next);
 	end_lookahead(*merge);
 	add_counts(index, merge->new_nodes);
 	return merge->merged;
@@ -407,14 +235,14 @@ bool waits_for_codes(const MetaPage &meta, uint64 pending)
 	return meta.state.centre_version == 0 && pending < rows_to_learn_from(meta);
 }
 
-uint64 merge_pending_locked(Relation index, uint64 max_rows, TimestampTz until)
+uint64 merge_pending_locked(Relation index, uint64 max_rows, TimestampTz until, Bulk bulk)
 {
-	return merge_within(index, {max_rows, until, false});
+	return merge_within(index, {max_rows, until, false, bulk});
 }
 
 void merge_during_repair(Relation index)
 {
-	merge_within(index, {PG_UINT64_MAX, DT_NOEND, true});
+	merge_within(index, {PG_UINT64_MAX, DT_NOEND, true, Bulk::kNo});
 }
 
 uint64 merge_pending(Relation index, uint64 max_rows, TimestampTz until)
@@ -424,7 +252,7 @@ uint64 merge_pending(Relation index, uint64 max_rows, TimestampTz until)
 		build_copy(index, LOG);
 	pages::lock_writer_after_vacuum(index, ExclusiveLock);
 	const bool called = call_helpers(index);
-	const uint64 merged = merge_pending_locked(index, max_rows, until);
+	const uint64 merged = merge_pending_locked(index, max_rows, until, Bulk::kYes);
 	if (called)
 		dismiss_helpers();
 	UnlockPage(index, kGraphLock, ExclusiveLock);

@@ -31,11 +31,14 @@ bool waits_for_codes(const MetaPage &meta, uint64 pending);
 /* Merges pending rows until none of those present at the call is left, about
  * `max_rows` are done, or it is later than `until`. The caller holds no lock but one
  * on the relation. Returns the number of rows moved. Calls helpers (merge_helpers.h) if many rows
- * are pending. */
+ * are pending. A bulk merge (bulk_merge.h) goes beyond both limits. */
 uint64 merge_pending(Relation index, uint64 max_rows, TimestampTz until = DT_NOEND);
 
+/* Whether a merge may be a bulk merge. One that gives way ends early when somebody waits for the index. */
+enum class Bulk { kNo, kYes, kGivingWay };
+
 /* The same for a caller that holds kGraphLock. Uses helpers only if the caller has called them. */
-uint64 merge_pending_locked(Relation index, uint64 max_rows, TimestampTz until = DT_NOEND);
+uint64 merge_pending_locked(Relation index, uint64 max_rows, TimestampTz until = DT_NOEND, Bulk bulk = Bulk::kNo);
 
 /* The same for VACUUM while it repairs the graph: no edge leads to a deleted node, and rows
  * that have hardly any others around them stay pending. */

@@ -191,6 +191,17 @@ bool NeighbourSearch::load_node(uint32 id, FoundNode *node, NodeHeader *header)
 	return present;
 }
 
+FoundNode NeighbourSearch::end_of_edge(uint32 id)
+{
+	FoundNode node = {0, id, 0, {}, 0};
+	if (!handle_->coded())
+		return node;
+	if (NodeHeader header = {}; !load_node(id, &node, &header))
+		elog(ERROR, "node %u is missing in hnsw index \"%s\"", id, RelationGetRelationName(graph_.index()));
+	node.distance = distance_to(node.value);
+	return node;
+}
+
 bool NeighbourSearch::has_same_value(const FoundNode &node)
 {
 	const auto is_same = [&](const void *value) { return memcmp(value, point_.query.value.data, point_.bytes) == 0; };

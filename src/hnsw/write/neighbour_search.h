@@ -139,6 +139,9 @@ public:
 	/* Reads a node with a copy of its value, live or not; its distance is left at 0. */
 	bool load_node(uint32 id, FoundNode *node, NodeHeader *header);
 
+	/* What EdgeWriter::set_edge() needs of a node that exists. Without codes on edges, no page is read. */
+	FoundNode end_of_edge(uint32 id);
+
 	/* Before these nodes are loaded. kNoNode may be among them. */
 	void announce(std::span<const uint32> ids) const
 	{

@@ -1,0 +1,23 @@
+/*
+ * bulk_merge.h: merges a backlog that is large beside the graph, with the neighbours that a build would choose.
+ *
+ *   1. The rows above level 0 are inserted as usual. They are a sample of all, and make the long edges.
+ *   2. A plan chooses the neighbours of the others (merge_plan.h).
+ *   3. Slice by slice, their records are placed, the edges to them are written (back_edges.h), and their pages
+ *      leave the chain. Rows without a plan are inserted as usual then.
+ *
+ * Every state on the way is one that an ordinary merge can leave, and can go on from.
+ */
+#pragma once
+
+#include "hnsw/write/merge_pages.h"
+
+namespace vecext::hnsw {
+
+/* The caller holds kGraphLock, and sets the limits of `merge` afterwards. False if the backlog does not suit. */
+bool merge_in_bulk(Merge &merge, bool gives_way);
+
+/* Whether a bulk merge is at work. The chain gets no shorter for seconds then. */
+bool bulk_merge_goes_on(Relation index);
+
+} /* namespace vecext::hnsw */
