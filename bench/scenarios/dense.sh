@@ -27,6 +27,15 @@ scenario_life() {
 	measure_dense life.py --index "$(index_options vecext)" --before "${SERVER_BEFORE:-}"
 }
 
+## build-SET         CREATE INDEX with one thread, two, 64 MB and a tenth of the rows; searches and merges afterwards
+##                     beside pgvector if there is one, and SERVER_BEFORE as for life-SET
+## build-text384     the same on 50,000 real embeddings
+scenario_build() {
+	start_server
+	measure_dense builds.py --graph "$(graph_options)" --before "${SERVER_BEFORE:-}" \
+		--pgvector "$(! has_pgvector || connection_of pgvector)"
+}
+
 ## statements        the random SQL of test/compare/postgres that an index slows down most; N=3600 statements
 scenario_statements() {
 	install_requirements bench/statements

@@ -130,7 +130,8 @@ steps() {
 }
 # Reading so few rows would be over before a busy machine looks.
 sql "CREATE FUNCTION slowly(v vector) RETURNS boolean LANGUAGE plpgsql IMMUTABLE AS 'BEGIN PERFORM pg_sleep(0.0002); RETURN true; END'"
-watch_build "CREATE INDEX items_v ON items USING hnsw (v $opclass) WITH (ef_construction = 1000) WHERE slowly(v)"
+# So would a batch build, which L1 does not get. hnsw_cancel watches a larger one.
+watch_build "CREATE INDEX items_v ON items USING hnsw (v vector_l1_ops) WITH (ef_construction = 1000) WHERE slowly(v)"
 at_least "$(steps "building graph" 4 5)" 5 "tuples are counted while the graph is built"
 is "$(grep "building graph" "$seen" | cut -d'|' -f5 | sort -u | tail -1)" 1800 "their total is that of the rows with a value"
 like "$(cut -d'|' -f1 "$seen" | uniq | grep -v initializing | tr '\n' ',')" "loading tuples,.*building graph,.*" "phases come in order"

@@ -26,7 +26,7 @@ hnsw_table 100
 sql "DROP INDEX items_v; INSERT INTO items (id, seed, v) SELECT i, i, ARRAY(SELECT random() FROM generate_series(1, 128) WHERE i > 0)::real[]::vector
 	FROM generate_series(1000, 25000) AS i"
 threads=2
-build="SET max_parallel_maintenance_workers = $((threads - 1)); CREATE INDEX items_v ON items USING hnsw (v vector_l2_ops) WITH (ef_construction = 500)"
+build="SET max_parallel_maintenance_workers = $((threads - 1)); CREATE INDEX items_v ON items USING hnsw (v vector_l2_ops) WITH (ef_construction = 1000)"
 
 # progress COLUMN: of the build that goes on.
 progress() { sql "SELECT coalesce(max($1), 0) FROM pg_stat_progress_create_index WHERE index_relid <> 0 OR relid <> 0"; }
@@ -43,8 +43,8 @@ wait $builder
 at_most $(($(cpu) - before)) 1000 "a cancelled build ends within a second of work"
 like "$(cat "$tap_work/build")" "canceling statement due to user request" "by that error"
 before=$(cpu)
-is "$(sqlstate "SET statement_timeout = '1500ms'; $build")" 57014 "a build is timed out"
-at_most $(($(cpu) - before)) $((threads * 1500 + 1000)) "within a second of work"
+is "$(sqlstate "SET statement_timeout = '500ms'; $build")" 57014 "a build is timed out"
+at_most $(($(cpu) - before)) $((threads * 500 + 1000)) "within a second of work"
 is "$(sql "SELECT count(*) FROM pg_class WHERE relname = 'items_v'")" 0 "no index stays behind"
 psql -Xq -c "$build" 2>"$tap_work/build" &
 builder=$!

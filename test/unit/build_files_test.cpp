@@ -127,8 +127,7 @@ TEST(BuildFiles, InterruptsEndEachStep)
 	const BuildOptions options = options_for_files(Metric::kL2, 1);
 	const Values values = clustered_values(ElementType::kFloat32, 32, 8000, 1);
 	std::vector<uint32_t> order(values.size());
-	/* 1 to 7: finding the centre; then for the points linked by one thread, by several as they
-	 * came, put in order, linked in order, and for what is unreachable. A thread that finds all
+	/* 1 to 7: finding the centre; then the steps of the batch build. A thread that finds all
 	 * work taken, as on a busy machine, does not look. */
 	for (int last : {0, 1, 8, 9, 10, 11, 12}) {
 		SCOPED_TRACE(last);
