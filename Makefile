@@ -56,6 +56,17 @@ cluster: ## Build the sidecar, build/cluster/vecextd
 install-cluster: cluster ## Install the sidecar below PREFIX (/usr/local)
 	@cmake --install $(BUILD)/cluster --prefix $(or $(PREFIX),/usr/local)
 
+.PHONY: deps-gpu gpu install-gpu uninstall-gpu
+SERVER_PROGRAMS = $(DESTDIR)$(or $(shell $(or $(PG_CONFIG),pg_config) --bindir),$(error pg_config does not run))
+deps-gpu: ## Install what is needed to build the GPU helper
+	@.ci/deps.sh packages-extension.txt packages-gpu.txt
+gpu: ## Build the optional helper for index builds on a GPU, build/gpu/vecext-gpu
+	@cmake/build.sh gpu $(BUILD)/gpu all $(CMAKE_FLAGS)
+install-gpu: gpu ## Install it into the PostgreSQL that pg_config names
+	install -D -m 755 $(BUILD)/gpu/vecext-gpu '$(SERVER_PROGRAMS)/vecext-gpu'
+uninstall-gpu: ## Remove the GPU helper
+	rm -f '$(SERVER_PROGRAMS)/vecext-gpu'
+
 .PHONY: dashboard dashboard-tools
 DASHBOARD = cluster/dashboard/source
 dashboard: dashboard-tools ## Renew cluster/dashboard/built after a change of its sources (needs Node)
@@ -66,10 +77,14 @@ $(DASHBOARD)/node_modules/.package-lock.json: $(DASHBOARD)/package.json $(DASHBO
 	@npm --prefix $(DASHBOARD) ci --ignore-scripts --no-audit --no-fund
 
 .PHONY: deb
-deb: ## Build Debian packages of the extension and the sidecar, build/deb/*.deb
+deb: ## Build Debian packages of the extension and the sidecar, build/deb/*.deb (GPU=yes adds the helper)
 	@.ci/deps.sh packages-build.txt packages-deb.txt
 	@$(MAKE) --no-print-directory all
 	@$(MAKE) --no-print-directory cluster
+ifeq ($(GPU),yes)
+	@.ci/deps.sh packages-gpu.txt
+	@$(MAKE) --no-print-directory gpu
+endif
 	@cluster/packaging/build.sh
 
 .PHONY: quickstart

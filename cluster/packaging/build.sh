@@ -3,6 +3,7 @@
 # the major version of PostgreSQL that pg_config names, below build/deb.
 #
 # usage: build.sh [extension]     with that word, it leaves out vecextd
+#        GPU=yes adds the package of what `make gpu` built.
 #
 # debhelper wants a folder debian/ at the top of a source tree; it gets one that is
 # made here from cluster/packaging/debian: @PG@ stands for the major version, @SERVER@ for
@@ -21,6 +22,7 @@ case ${1:-} in
 extension) export DEB_BUILD_PROFILES=pkg.vecext.extension ;;
 *) echo "build.sh: expected no argument or \"extension\", not \"$1\"" >&2 && exit 2 ;;
 esac
+[ "${GPU:-}" != yes ] || export DEB_BUILD_PROFILES="pkg.vecext.gpu ${DEB_BUILD_PROFILES:-}"
 
 rm -rf "$repo/build/deb"
 mkdir -p "$tree/debian"

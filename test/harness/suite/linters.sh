@@ -11,7 +11,7 @@ cd "$repo" || exit 1
 
 # files SUFFIX INTERPRETER: the files of a language, known by suffix or by first line.
 files() {
-	find .ci bench cluster cmake docs sql src test -name node_modules -prune -o -type f ! -name '*.[od]' ! -name '*.pyc' \
+	find .ci bench cluster cmake docs gpu sql src test -name node_modules -prune -o -type f ! -name '*.[od]' ! -name '*.pyc' \
 		-exec awk -v suffix="[.]$1\$" -v head="^#!.*[ /]($2)\$" 'FILENAME ~ suffix || $0 ~ head { print FILENAME } { nextfile }' {} + |
 		grep -vxFf test/lint/exempt.txt | sort
 }
@@ -58,7 +58,7 @@ tidy_units() {
 	local sources part parts=0
 	sources=$(files cpp none | grep -vE '[/_]neon(_dot)?\.cpp$') # the suite arm64 checks those
 	grep -E '(_fuzz|main|posix|stand_in)\.cpp$' <<<"$sources"
-	for part in src/core 'src/(?!core)' cluster test/unit/cluster 'test/unit/(?!cluster)' 'test/(?!unit)' bench cmake; do
+	for part in src/core 'src/(?!core)' cluster test/unit/cluster 'test/unit/(?!cluster)' 'test/(?!unit)' bench cmake gpu; do
 		parts=$((parts + 1))
 		grep -P "^$part" <<<"$sources" | grep -vE '(_fuzz|main|posix|stand_in)\.cpp$' | xargs -r cmake/unity.py "$1/$parts" ||
 			[ "${PIPESTATUS[2]}" = 0 ] || return 1
