@@ -21,6 +21,7 @@ extern "C" {
 #include "hnsw/access_method.h"
 #include "hnsw/column_guard.h"
 #include "hnsw/copy/use.h"
+#include "hnsw/gpu_helper.h"
 #include "hnsw/pages/options.h"
 #include "hnsw/pages/pgvector_settings.h"
 #include "inverted/access_method.h"
@@ -45,6 +46,7 @@ void _PG_init(void)
 	vecext::pg::define_settings();
 	vecext::search::define_filtered_scan();
 	vecext::hnsw::define_copies();
+	vecext::hnsw::define_gpu_setting();
 	vecext::pages::define_pinned_memory();
 	vecext::pages::define_merge_room();
 	vecext::payload::define_hot_updates();
