@@ -13,6 +13,7 @@
 
 #include "config/cluster.h"
 #include "config/field_reader.h"
+#include "config/gpu.h"
 #include "config/layers.h"
 #include "config/reader.h"
 #include "config/tracing.h"
@@ -44,7 +45,10 @@ constexpr std::array kWithoutEffect{
 	"inference",
 	"inference.",
 	"gpu",
-	"gpu.",
+	"gpu.devices",
+	"gpu.force_half_precision",
+	"gpu.groups_count",
+	"gpu.parallel_indexes",
 	"feature_flags",
 	"feature_flags.",
 	"debugger",
@@ -59,7 +63,10 @@ struct Missing {
 };
 constexpr std::array kMissing{
 	Missing{"audit.enabled", "false"},
-	Missing{"gpu.indexing", "false"},
+	Missing{"gpu.devices", "null"},
+	Missing{"gpu.force_half_precision", "false"},
+	Missing{"gpu.groups_count", "512"},
+	Missing{"gpu.parallel_indexes", "1"},
 	Missing{"inference", ""},
 	Missing{"inference.", ""},
 	Missing{"service.hardware_reporting", "false"},
@@ -400,6 +407,7 @@ Loaded load(const Flags &flags, const char *const *environment)
 	loaded.settings.startup_snapshots = flags.snapshots;
 	read_tracing(Reader(layers), environment, loaded);
 	read_sql_port(Reader(layers), loaded);
+	read_gpu(Reader(layers), loaded);
 	read_cluster(layers, flags, environment, loaded);
 	refuse_lost_api_key(layers, loaded.settings.service);
 	warn_of_ignored(layers, loaded.warnings);

@@ -257,11 +257,39 @@ TEST_F(Config, ANamedFileMustExist)
 
 TEST_F(Config, UnknownKeysAreWarnedAbout)
 {
-	write("config/development.yaml", "service: {htp_port: 1}\ngpu: {indexing: true}\naudit: {enabled: false}\n");
+	write("config/development.yaml", "service: {htp_port: 1}\ngpu: {devices: [1]}\naudit: {enabled: false}\n");
 	EXPECT_EQ(loaded().warnings,
 			  (std::vector<std::string>{
-				  "config/development.yaml line 2: gpu.indexing is ignored: this version of vecextd lacks the feature",
+				  "config/development.yaml line 2: gpu.devices is ignored: this version of vecextd lacks the feature",
 				  "config/development.yaml line 1: unknown setting service.htp_port is ignored"}));
+}
+
+TEST_F(Config, GpuKeysChooseTheDevicesOfTheEmbeddedServer)
+{
+	const char *on = "QDRANT__GPU__INDEXING=true";
+	write("config/config.yaml", "gpu: {indexing: false, force_half_precision: false, groups_count: 512, devices: null, "
+								"device_filter: '', parallel_indexes: 1, allow_emulated: false}\n");
+	EXPECT_FALSE(loaded().settings.postgres.settings.contains("vecext.gpu"));
+	EXPECT_TRUE(loaded().warnings.empty());
+	EXPECT_EQ(loaded({on}).settings.postgres.settings.at("vecext.gpu"), "[discrete], [virtual]");
+	EXPECT_EQ(loaded({on, "QDRANT__GPU__ALLOW_EMULATED=true"}).settings.postgres.settings.at("vecext.gpu"),
+			  "[discrete], [virtual], [software]");
+	EXPECT_EQ(loaded({on, "QDRANT__GPU__ALLOW_INTEGRATED=true"}).settings.postgres.settings.at("vecext.gpu"),
+			  "[discrete], [virtual], [integrated]");
+	EXPECT_EQ(loaded({on, "QDRANT__GPU__DEVICE_FILTER=rtx 40 ,, amd,"}).settings.postgres.settings.at("vecext.gpu"),
+			  "rtx 40 [discrete], rtx 40 [virtual], amd [discrete], amd [virtual]");
+}
+
+TEST_F(Config, NoGpuKeyIsIgnoredSilently)
+{
+	write("config/config.yaml", "gpu: {indexing: true}\n");
+	for (const char *variable :
+		 {"QDRANT__GPU__DEVICES=0", "QDRANT__GPU__FORCE_HALF_PRECISION=true", "QDRANT__GPU__GROUPS_COUNT=64",
+		  "QDRANT__GPU__PARALLEL_INDEXES=2", "QDRANT__GPU__INDEXNG=true", "VECEXT__POSTGRES__URL=dbname=other"})
+		EXPECT_EQ(loaded({variable}).warnings.size(), 1U) << variable;
+	write("config/local.yaml", "postgres: {settings: {vecext.gpu: auto}}\n");
+	EXPECT_EQ(loaded().warnings,
+			  std::vector<std::string>{"gpu.indexing is ignored, because postgres.settings has vecext.gpu"});
 }
 
 TEST_F(Config, AmazonsVariablesFillInTheSettingsOfS3)
