@@ -32,6 +32,7 @@ extern "C" {
 #include "pages/opclass_guard.h"
 #include "pages/toast_values.h"
 #include "hnsw/copy/directory.h"
+#include "hnsw/gpu_helper.h"
 #include "hnsw/pages/bulk_values.h"
 #include "hnsw/pages/index_handle.h"
 #include "hnsw/pages/indexed_value.h"
@@ -60,6 +61,7 @@ struct Build {
 	MemoryContext row_context;
 	pages::ToastValues *toast; /* while the table is read */
 	GraphBuilder *builder;
+	batch::LeafDevice *gpu;
 	GraphBuilder *loaded; /* all rows, if `builder` has only every `step`-th node of them; else null */
 	uint32 step;
 	std::atomic<uint64_t> linked; /* rows */
@@ -204,6 +206,7 @@ void start_builder(Build *build)
 	options.edge_codes = !compact;
 	options.seed = build->format.rotation_seed;
 	options.threads = pg::maintenance_threads();
+	options.device = build->gpu = open_gpu_helper(build->context);
 	options.memory_limit = static_cast<size_t>(maintenance_work_mem) * 1024;
 	if (build->loaded != nullptr)
 		options.memory_limit -= Min(build->loaded->memory_used(), options.memory_limit * 7 / 8);
@@ -217,6 +220,7 @@ void link_loaded(Build *build)
 {
 	begin_build_phase(kPhaseGraph, PROGRESS_CREATEIDX_TUPLES_TOTAL, build->rows);
 	raise_if_failed(build, build->builder->link_pending(interrupts_of(build), &build->linked));
+	finish_gpu_helper(build->gpu);
 	report_tuples(static_cast<double>(build->linked));
 }
 
