@@ -9,7 +9,7 @@ shift
 cmake/build.sh "${UNIT_SOURCE:-test/unit}" "$build" "${UNIT_TARGET:-all}" "$@"
 # A test of the core needs a locale with a decimal comma, which few systems have generated.
 # With LOCPATH, glibc leaks a block while vecextd's libraries load, and LeakSanitizer reports that.
-if [ "${UNIT_TARGET:-}" != cluster_unit ]; then
+if [[ ${UNIT_TARGET:-} != @(cluster|gpu)_unit ]]; then
 	mkdir -p "$build/locales"
 	[ -d "$build/locales/de_DE.UTF-8" ] || localedef -i de_DE -f UTF-8 "$build/locales/de_DE.UTF-8" || true
 	LOCPATH=$(realpath "$build/locales"):/usr/lib/locale
