@@ -106,7 +106,8 @@ def upserts(cluster):
     points += load_until_refused(node, "large", 3000)
     print(f"# 128 MB took {points} points")
     assert points >= 3000
-    node.psql("VACUUM qdrant_storage.c2_s0")  # merging all pending rows would fill the disk
+    # Merging all pending rows would fill the disk. TOAST is left out, because its page images may need the reserve.
+    node.psql("VACUUM (PROCESS_TOAST false) qdrant_storage.c2_s0")
     tap.same((node.storage / ".reserve").stat().st_size, 12 * MB, "the reserve")
     reads_and_deletes(node)
     reads_and_deletes(node.kill().start())
