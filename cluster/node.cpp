@@ -26,6 +26,7 @@
 #include "api/rest/snapshot_routes.h"
 #include "base/files/headroom.h"
 #include "base/files/small_file.h"
+#include "base/scheduling/caller.h"
 #include "collection/catalog/pending_points.h"
 #include "collection/table_of_content.h"
 #include "consensus/etcd_store.h"
@@ -34,6 +35,7 @@
 #include "dispatch/replica_audit.h"
 #include "model/random_uuid.h"
 #include "peer/network.h"
+#include "postgres/api_role.h"
 #include "postgres/disk_guard.h"
 #include "postgres/extension_update.h"
 #include "postgres/statement_span.h"
@@ -136,6 +138,7 @@ bool point_exists(dispatch::Dispatcher &dispatcher, const auth::ValueExists &cla
 		condition.match = *value;
 		filter.must.emplace_back(std::move(condition));
 	}
+	const scheduling::Caller caller(claim.claims);
 	return dispatcher.has_point(claim.collection, filter);
 }
 
@@ -511,6 +514,7 @@ std::string Node::start_postgres()
 	const std::string conninfo = postgres_->start();
 	disk_->watch(*postgres_, conninfo);
 	postgres::update_extension(conninfo);
+	postgres::create_api_role(conninfo);
 	return conninfo;
 }
 
@@ -538,6 +542,7 @@ void Node::open_collections(const std::string &conninfo)
 	settings.resharding_enabled = settings_.cluster.resharding_enabled;
 	settings.drives_resharding = settings_.cluster.drive_resharding;
 	settings.sql = {settings_.postgres.cluster_sql, postgres_ ? postgres_->api_socket() : ""};
+	settings.api_pool = postgres::make_api_pool(settings_of_pool, settings_.postgres.api_url);
 	toc_ = std::make_shared<collection::TableOfContent>(pool_, std::move(settings), network_, replication_);
 }
 

@@ -42,18 +42,19 @@ class Bench:
     def __init__(self, peers: Sequence[Peer]) -> None:
         self.peers, self.sql = peers, psycopg.connect(peers[0].conninfo, autocommit=True)
         self.http: http.client.HTTPConnection = peers[0].connect()
+        self.headers: dict[str, str] = {}
         draw = np.random.default_rng(1)
         centres = draw.normal(size=(100, DIMENSIONS))
         vectors = centres[draw.integers(100, size=ROWS + QUERIES)] + draw.normal(size=(ROWS + QUERIES, DIMENSIONS))
         self.vectors, self.queries = vectors[:ROWS].round(5).tolist(), vectors[ROWS:].round(5).tolist()
         for name in ("docs", "twin"):
-            config = {"vectors": {"size": DIMENSIONS, "distance": "Cosine"}, "shard_number": 3} | INDEXED
+            config = {"vectors": {"size": DIMENSIONS, "distance": "Cosine"}, "shard_number": len(peers)} | INDEXED
             peers[0].put(f"/collections/{name}", config)
             self.sql.execute("CALL qdrant_admin.create_index(%s, 'city', 'keyword')", [name])
         self.sql.execute(f"SET hnsw.ef_search = {EF}")
 
     def rest(self, method: str, path: str, body: object) -> Any:
-        self.http.request(method, f"/collections/{path}", json.dumps(body).encode())
+        self.http.request(method, f"/collections/{path}", json.dumps(body).encode(), self.headers)
         return json.load(self.http.getresponse())["result"]
 
     def compare(self, measure: str, count: int, sides: dict[str, Work], warms_up: bool = True) -> None:

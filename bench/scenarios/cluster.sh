@@ -38,6 +38,12 @@ scenario_sql() {
 	measure_nodes sql.py
 }
 
+## attached          an attached table beside a collection: searches, policies, writes; 30,000 x 128
+scenario_attached() {
+	install_requirements bench/cluster
+	measure_nodes attached.py
+}
+
 ## replicas          three peers beside one node: searches, upserts, delays after faults, catching up (root)
 scenario_replicas() { measure_nodes replicas.py; }
 

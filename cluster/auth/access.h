@@ -51,9 +51,14 @@ public:
 
 	GlobalAccess global() const { return global_; }
 
+	/* The verified token's payload as JSON; "" without a token. */
+	const std::string &claims() const { return claims_; }
+	void set_claims(const std::string &json) { claims_ = json; }
+
 private:
 	GlobalAccess global_ = GlobalAccess::kNone;
 	std::map<std::string, CollectionAccess, std::less<>> collections_;
+	std::string claims_;
 };
 
 } /* namespace vecext::auth */

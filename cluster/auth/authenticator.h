@@ -31,6 +31,7 @@ struct Refusal {
 struct ValueExists {
 	std::string collection;
 	std::vector<std::pair<std::string, std::string>> matches; /* key, value as JSON */
+	std::string claims{};                                     /* all of the token's, for row-level security */
 };
 
 class Authenticator {

@@ -118,7 +118,11 @@ std::optional<Claims> parse_claims(const std::string &json)
 	try {
 		element root;
 		demand(parser.parse(json).get(root) == simdjson::SUCCESS);
-		return claims_of(as<object>(root));
+		Claims claims = claims_of(as<object>(root));
+		claims.access.set_claims(json);
+		if (claims.value_exists)
+			claims.value_exists->claims = json;
+		return claims;
 	} catch (const BadClaim &) {
 		return std::nullopt;
 	}

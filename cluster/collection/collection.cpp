@@ -3,10 +3,12 @@
  */
 #include "collection/collection.h"
 
+#include "collection/attached/refusals.h"
 #include "collection/catalog/catalog_script.h"
 #include "model/error.h"
 #include "postgres/fail_fast.h"
 #include "postgres/sql_error.h"
+#include "shard/attached/table.h"
 #include "shard/routing/replica_set.h"
 
 namespace vecext::collection {
@@ -37,14 +39,21 @@ StatePtr Collection::state() const
 StatePtr Collection::live_state() const
 {
 	require_alive();
-	return state();
+	StatePtr now = state();
+	if (const auto &table = now->stored.attached; table && !table->problem.empty())
+		throw model::not_found("Collection `" + name_ + "` cannot be used: " + table->problem);
+	return now;
 }
 
 StatePtr Collection::settled_state()
 {
 	require_alive();
 	settle_doubts();
-	return state();
+	StatePtr now = state();
+	if (!now->stored.attached || now->stored.attached->problem.empty())
+		return now;
+	remap(); /* the table may be back */
+	return live_state();
 }
 
 void Collection::set_state(StoredCollection stored)
@@ -118,6 +127,8 @@ bool Collection::edit(const CollectionEdit &edit, const ChangeRules &rules)
 {
 	const std::lock_guard lock(changing_);
 	require_alive();
+	if (state()->stored.attached)
+		return edit_attachment(edit);
 	adopt_catalog();
 	model::CollectionMetadata wanted = *metadata();
 	if (!apply_edit(edit, rules, &wanted))
@@ -189,6 +200,7 @@ scheduling::TableTurns::Turn Collection::turn_for_change()
 
 void Collection::drop(const std::string &successor_script)
 {
+	refuse_drop_of_table(state()->stored);
 	dropped_ = true;
 	try {
 		const scheduling::TableTurns::Turn turn = turns_.for_change([this] {

@@ -43,7 +43,7 @@ public:
 	Collection(CollectionContext context, StoredCollection stored);
 
 	StatePtr state() const override;
-	StatePtr live_state() const; /* throws as require_alive() does */
+	StatePtr live_state() const; /* throws not_found after a drop, and for an attached table that is unusable */
 	StatePtr settled_state();    /* the same, after settle_doubts() */
 	void settle_doubts();        /* reads the catalog if a failed change may have been committed */
 
@@ -89,6 +89,9 @@ public:
 	 * operation. The other replicas are then marked dead, and get a full copy. Throws shard::NotLeader,
 	 * and kLockNotAvailable as replace_shards() does. Nothing has changed then. */
 	void replace_replica(const StagedShards &staged, model::ShardId shard);
+
+	/* Reads the mapping of an attached table again. A detached one counts as dropped from then on. */
+	void remap();
 
 	/* Updates: all are checked before the first is carried out. */
 	std::vector<model::UpdateResult> update(std::vector<model::UpdateOperation> operations,
@@ -143,6 +146,12 @@ private:
 													const model::UpdateParams &params);
 	std::vector<shard::UpdateOutcome> update_tables(const State &state, model::UpdateOperation operation,
 													const model::UpdateParams &params);
+
+	/* collection_attached.cpp */
+	void load_mapping(); /* with changing_ held */
+	void remap_or_throw(const StatePtr &used, const postgres::SqlError &error);
+	bool edit_attachment(const CollectionEdit &edit);
+	shard::UpdateOutcome update_attached(const model::UpdateOperation &operation, model::Deadline until);
 
 	/* collection_forward.cpp */
 	std::vector<shard::UpdateOutcome> update_replicas(const shard::ShardSchema &schema,
@@ -205,6 +214,10 @@ template <class Work> auto Collection::with_tables(const Work &work)
 			return work(*before);
 		} catch (const postgres::SqlError &error) {
 			require_alive();
+			if (before->stored.attached) {
+				remap_or_throw(before, error);
+				continue;
+			}
 			if (error.sqlstate() != postgres::kUndefinedTable && error.sqlstate() != postgres::kUndefinedColumn)
 				throw;
 			/* A change is committed a moment before its state is set. */

@@ -12,12 +12,24 @@
 #include "collection/query/page.h"
 #include "collection/query/query_error.h"
 #include "model/error.h"
+#include "shard/sql/vector_sql.h"
 
 namespace vecext::collection {
 
 using model::QueryRequest;
 using model::Record;
 using model::ScoredPoint;
+
+namespace {
+
+/* In an average by cosine, a long vector of an attached table must not outweigh the others. */
+model::Vector as_example(shard::VectorColumn column, model::Vector vector)
+{
+	return std::exchange(column.params.keeps_length, false) ? shard::as_stored(column, std::move(vector))
+															: std::move(vector);
+}
+
+} /* namespace */
 
 shard::ReadOptions Collection::read_options(const model::ReadParams &params) const
 {
@@ -56,7 +68,8 @@ queries::PointVectors Collection::stored_vectors(const std::string &vector, cons
 				 state.reads(options, selector).retrieve({missing.begin(), missing.end()}, selection)) {
 				missing.erase(record.id);
 				if (record.vectors && !record.vectors->empty())
-					vectors[record.id] = std::move(record.vectors->front().second);
+					vectors[record.id] =
+						as_example(state.schema.vector(vector), std::move(record.vectors->front().second));
 			}
 		};
 		const shard::Selector first = keys.then_all ? state.shards.layout().inherited(keys.first) : keys.first;

@@ -1,6 +1,7 @@
 /*
  * collection_rows.cpp: a collection as a table of SQL (rows/).
  */
+#include "collection/attached/refusals.h"
 #include "collection/collection.h"
 #include "collection/limits/strict_mode.h"
 #include "collection/rows/reads.h"
@@ -23,6 +24,7 @@ model::Error changed_since_read(const model::PointId &id)
 model::RowsDescription Collection::describe_rows()
 {
 	const StatePtr now = settled_state();
+	refuse_rows_of_table(now->stored);
 	model::RowsDescription description;
 	for (const shard::TableColumn &column : shard::table_columns(now->schema, has_shard_keys(*now)))
 		description.columns.push_back({column.foreign_name, column.type});
@@ -40,6 +42,7 @@ std::string Collection::read_rows(const model::SharedRowQuery &query, const mode
 {
 	const auto start = std::chrono::steady_clock::now();
 	const StatePtr now = settled_state();
+	refuse_rows_of_table(now->stored);
 	if (const model::StrictModeConfig *limits = StrictMode(now->stored.config, now->schema).limits())
 		reads_.take("Read", limits->read_rate_limit, 1);
 	const shard::ReadOptions options = read_options(params);
@@ -82,6 +85,7 @@ void Collection::write_rows(const model::RowWrites &writes, const model::UpdateP
 	const auto start = std::chrono::steady_clock::now();
 	const model::Deadline until = context_.deadline({});
 	const StatePtr now = settled_state();
+	refuse_rows_of_table(now->stored);
 	if (writes.kind != rows::Write::kDelete && !now->shards.local().empty())
 		context_.quota->check_growth();
 	std::vector<model::UpdateOperation> operations = checked_rows(*now, writes, until);

@@ -205,6 +205,8 @@ std::vector<shard::UpdateOutcome> Collection::update_tables(const State &state, 
 															const model::UpdateParams &params)
 {
 	const auto until = end_of_patience(params);
+	if (state.stored.attached)
+		return {update_attached(operation, until)};
 	tracing::Wait wait("change of the collection");
 	const auto columns = hold_columns(until);
 	wait.end();

@@ -33,10 +33,11 @@ struct NodeSettings {
 	bool resharding_enabled = false, drives_resharding = false;
 	model::Memory most_memory = model::Memory::kPinned; /* that an index gets */
 	SqlAccess sql;
+	std::shared_ptr<postgres::Pool> api_pool; /* of postgres/api_role.h; null: no table is attached */
 };
 
 struct CollectionContext {
-	std::shared_ptr<postgres::Pool> pool;
+	std::shared_ptr<postgres::Pool> pool; /* for an attached table, settings.api_pool */
 	std::shared_ptr<Catalog> catalog;
 	IndexWorker *worker = nullptr; /* of the TableOfContent, which ends it before the collections */
 	std::shared_ptr<Quota> quota;

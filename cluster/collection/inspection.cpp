@@ -5,7 +5,9 @@
 
 #include <algorithm>
 
+#include "collection/attached/refusals.h"
 #include "collection/catalog/catalog_script.h"
+#include "shard/attached/table.h"
 #include "shard/local_shard.h"
 #include "shard/row_digests.h"
 #include "shard/sql/index_probes.h"
@@ -46,6 +48,9 @@ std::vector<IndexSlot> index_slots(const shard::ShardSchema &schema)
 		if (field.second.schema.text.scoring)
 			slots.push_back({IndexKind::kBm25, field.first, suffix + shard::kScoringIndex, suffix, true});
 	}
+	if (schema.shape.attached)
+		for (IndexSlot &slot : slots)
+			slot.is_expected = !schema.shape.attached->index(slot.suffix).empty();
 	return slots;
 }
 
@@ -141,6 +146,9 @@ const shard::VectorColumn &indexed_vector(const shard::ShardSchema &schema, cons
 	const shard::VectorColumn &vector = schema.vector(name);
 	if (!vector.has_graph())
 		throw model::wrong_input("Vector `" + name + "` has no index, so its searches are exact");
+	if (schema.shape.attached && schema.shape.attached->index(vector.column).empty())
+		throw model::wrong_input("Vector `" + name +
+								 "` belongs to a view or a partitioned table. Use hnsw_recall() in SQL");
 	return vector;
 }
 
@@ -157,12 +165,14 @@ model::ReplicaReport inspect_table(const State &state, const IndexBuilds &record
 	const std::string &table = local->table();
 	report.points = local->points();
 	if (const auto *digests = std::get_if<model::DigestRequest>(&request)) {
+		refuse_rows_of_table(state.stored);
 		report.digests = shard::read_row_digests(pool, state.stored.number, *local, state.schema, *digests, deadline);
 		return report;
 	}
 	if (const auto *recall = std::get_if<model::RecallRequest>(&request)) {
 		const shard::VectorColumn &vector = indexed_vector(state.schema, recall->vector);
-		report.recall = shard::probe_recall(pool, table, table + "_" + vector.column, vector, *recall, deadline);
+		report.recall =
+			shard::probe_recall(pool, table, index_of(state.stored, table, vector.column), vector, *recall, deadline);
 		return report;
 	}
 
@@ -170,10 +180,10 @@ model::ReplicaReport inspect_table(const State &state, const IndexBuilds &record
 	std::vector<std::string> names;
 	names.reserve(slots.size());
 	for (const IndexSlot &slot : slots)
-		names.push_back(table + "_" + slot.suffix);
+		names.push_back(index_of(state.stored, table, slot.suffix));
 	const TableBuilds builds{record, missing_indexes(state.stored), state.is_bare(*local)};
-	const shard::ProbedTable probed =
-		shard::probe_indexes(pool, table, names, kNextIndex, std::get<model::IndexesRequest>(request), deadline);
+	const shard::ProbedTable probed = shard::probe_indexes(pool, table, names, state.stored.attached ? "" : kNextIndex,
+														   std::get<model::IndexesRequest>(request), deadline);
 	report.table = table;
 	report.table_bytes = probed.bytes;
 	for (size_t i = 0; i < slots.size(); i++)

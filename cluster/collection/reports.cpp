@@ -7,6 +7,7 @@
 
 #include "collection/catalog/relation_sizes.h"
 #include "collection/metadata/config_change.h"
+#include "shard/attached/table.h"
 #include "shard/local_shard.h"
 #include "shard/sql/column_bytes.h"
 #include "shard/sql/vector_sql.h"
@@ -112,6 +113,8 @@ model::CollectionInfo local_info(const State &state, const IndexBuilds &builds, 
 	model::CollectionInfo info;
 	info.config = state.stored.config;
 	info.warnings = warnings_of(info.config);
+	if (state.stored.attached)
+		info.attached_table = state.stored.attached->relation;
 	info.usage = usage.total();
 	describe_points(state.schema, state.local_points(), state.shards.local().size(), &info);
 	builds.describe(&info);
@@ -144,16 +147,17 @@ model::StorageSizes storage_sizes(const State &state, postgres::Pool &pool)
 	for (const auto &shard : state.shards.local()) {
 		const std::string &table = shard->table();
 		sizes.payload_bytes += relations.of_table(table);
-		sizes.id_index_bytes += relations.of_index(table + "_pkey");
+		sizes.id_index_bytes += relations.of_index(index_of(state.stored, table, "pkey"));
 		for (const StoredVector &vector : state.stored.vectors)
-			sizes.vector_index_bytes[vector.name] += relations.of_index(vector_index_name(table, vector));
+			sizes.vector_index_bytes[vector.name] += relations.of_index(index_of(state.stored, table, vector.column));
 		for (const auto &[path, index] : state.stored.payload_indexes)
 			for (const auto &part : field_indexes(path, index))
-				sizes.payload_index_bytes[path] += relations.of_index(table + "_" + part.first);
+				sizes.payload_index_bytes[path] += relations.of_index(index_of(state.stored, table, part.first));
 	}
 	for (const shard::VectorColumn &vector : state.schema.vectors) {
+		const bool is_known = !state.stored.attached || !vector.varies_in_size();
 		sizes.vector_bytes[vector.name] =
-			take_part(local_vector_bytes(pool, state.shards, vector), &sizes.payload_bytes);
+			take_part(is_known ? local_vector_bytes(pool, state.shards, vector) : 0, &sizes.payload_bytes);
 		if (vector.sparse)
 			sizes.sparse_vectors.insert(vector.name);
 	}

@@ -22,7 +22,9 @@ shard::ShardHolder::LocalShards open_local_shards(const CollectionContext &conte
 	for (const shard::ShardState &state : stored.shards) {
 		const auto known = before ? before->find_local(state.shard) : nullptr;
 		shards.push_back(
-			known && known->stamp() == state.stamp ? known : std::make_shared<shard::LocalShard>(context.pool, state));
+			known && known->stamp() == state.stamp
+				? known
+				: std::make_shared<shard::LocalShard>(context.pool, state, shard::TableShape{stored.attached}));
 	}
 	return shards;
 }
@@ -71,6 +73,7 @@ shard::ShardHolder open_shards(const CollectionContext &context, const StoredCol
 StatePtr make_state(const CollectionContext &context, StoredCollection stored, const State *before)
 {
 	shard::ShardSchema schema = schema_of(stored);
+	schema.shape.takes_sql_writes = !context.network;
 	auto metadata = std::make_shared<const model::CollectionMetadata>(metadata_of(stored));
 	shard::ShardHolder shards = open_shards(context, stored, *metadata, before ? &before->shards : nullptr);
 	return std::make_shared<const State>(

@@ -5,13 +5,39 @@
 
 #include <spdlog/spdlog.h>
 
+#include "collection/attached/mapping.h"
+#include "collection/attached/refusals.h"
 #include "collection/catalog/catalog_script.h"
 #include "collection/metadata/placement.h"
+#include "collection/sql_watch.h"
 #include "model/error.h"
 #include "postgres/disk_room.h"
 #include "postgres/fail_fast.h"
+#include "shard/attached/table.h"
 
 namespace vecext::collection {
+
+namespace {
+
+void refuse_attachments_on_peer(Catalog &catalog)
+{
+	const postgres::Result names = catalog.read("SELECT name FROM qdrant_storage.attachments ORDER BY name");
+	if (names.rows() > 0)
+		throw model::wrong_input(
+			"this node cannot become a peer, because collection `" + names.text(0, 0) +
+			"` is an attached table. Start it as a single node, and call qdrant_admin.detach_table()");
+}
+
+/* An attached table that does not fit keeps its name and aliases, but clients are not offered it. */
+bool is_offered(const std::shared_ptr<Collection> &collection)
+{
+	if (!collection)
+		return false;
+	const auto table = collection->state()->stored.attached;
+	return !table || (table->problem.empty() && !collection->is_dropped());
+}
+
+} /* namespace */
 
 TableOfContent::TableOfContent(std::shared_ptr<postgres::Pool> pool, NodeSettings settings,
 							   std::shared_ptr<peer::Network> network, std::shared_ptr<shard::LocalReplicas> replicas)
@@ -24,6 +50,8 @@ TableOfContent::TableOfContent(std::shared_ptr<postgres::Pool> pool, NodeSetting
 	context_.catalog->install();
 	if (!network && context_.catalog->load_identity())
 		throw model::wrong_input(std::string("the database") + kBelongsToCluster);
+	if (network && !context_.catalog->load_identity())
+		refuse_attachments_on_peer(*context_.catalog);
 	context_.catalog->take_ownership();
 	drop_abandoned_tables(*pool);
 	context_.catalog->set_up_sql(settings.sql, network != nullptr);
@@ -41,13 +69,13 @@ TableOfContent::TableOfContent(std::shared_ptr<postgres::Pool> pool, NodeSetting
 	open_collections();
 	for (const auto &[alias, name] : aliases_)
 		wanted_aliases_[alias] = opened(name)->metadata();
+	if (!context_.network && context_.settings.api_pool)
+		watch_ = std::make_shared<SqlWatch>(*this, context_.settings.id);
 }
 
 void TableOfContent::open_collections()
 {
-	std::map<uint64_t, std::string> names;
 	for (StoredCollection &stored : context_.catalog->load()) {
-		names[stored.number] = stored.name;
 		const std::unique_lock writing(mutex_);
 		if (collections_.contains(stored.name))
 			continue;
@@ -56,13 +84,56 @@ void TableOfContent::open_collections()
 		collection->indexes().place();
 		collection->indexes().resume();
 	}
+	open_attachments();
+	std::map<uint64_t, std::string> names;
+	for (const auto &[name, collection] : collections_)
+		names[collection->number()] = name;
 	const std::map<std::string, uint64_t> aliases = context_.catalog->load_aliases();
 	const uint64_t next_number = context_.catalog->next_number();
 	const std::unique_lock writing(mutex_);
 	next_number_ = next_number;
 	aliases_.clear();
 	for (const auto &[alias, number] : aliases)
-		aliases_[alias] = names.at(number);
+		if (names.contains(number))
+			aliases_[alias] = names.at(number);
+}
+
+/* One step replaces a table that was detached and attached again, so that no request misses it. */
+void TableOfContent::open_attachments()
+{
+	if (context_.network || !context_.settings.api_pool)
+		return;
+	CollectionContext context = context_;
+	context.pool = context_.settings.api_pool;
+	std::vector<StoredCollection> wanted = load_attachments(*context_.catalog, context_.settings.defaults);
+	const std::map<std::string, uint64_t> aliases = context_.catalog->load_aliases();
+	const std::unique_lock writing(mutex_);
+	std::erase_if(collections_, [&](const auto &entry) {
+		const Collection &open = *entry.second;
+		const bool is_wanted = std::ranges::find(wanted, open.number(), &StoredCollection::number) != wanted.end();
+		if (!open.state()->stored.attached || (is_wanted && !open.is_dropped()))
+			return false;
+		context_.issues->forget(entry.first);
+		std::erase_if(aliases_, [&](const auto &alias) { return alias.second == entry.first; });
+		return true;
+	});
+	for (StoredCollection &stored : wanted) {
+		const std::string name = stored.name;
+		if (collections_.contains(name) || aliases.contains(name))
+			continue;
+		if (!stored.attached->problem.empty())
+			spdlog::warn("collection {} cannot be used: {}", name, stored.attached->problem);
+		collections_[name] = std::make_shared<Collection>(context, std::move(stored));
+	}
+}
+
+void TableOfContent::follow_attachments()
+{
+	const std::unique_lock ordering(ordering_, std::try_to_lock);
+	if (!ordering)
+		return;
+	const std::lock_guard lock(changing_);
+	open_attachments();
 }
 
 void TableOfContent::settle_doubts()
@@ -110,6 +181,10 @@ ChangeOutcome TableOfContent::apply(const MetadataChange &change)
 	}
 	const std::lock_guard lock(ordering_);
 	settle_doubts();
+	if (std::holds_alternative<AddCollection>(change) || std::holds_alternative<ChangeAliases>(change)) {
+		const std::lock_guard changing(changing_);
+		open_attachments(); /* SQL may have taken or freed a name a moment ago */
+	}
 	model::ClusterState wanted = state();
 	ChangeOutcome outcome = apply_change(change, rules(), &wanted);
 	if (outcome.collection.empty())
@@ -185,6 +260,8 @@ void TableOfContent::add_opened(StoredCollection stored)
 /* The node's defaults stay out: the request has every setting that the collection had. */
 StoredCollection TableOfContent::plan(const AddCollection &added, const Amendment &amendment, Existing existing) const
 {
+	if (const std::shared_ptr<Collection> old = opened(added.name))
+		refuse_snapshot_of_table(old->state()->stored);
 	ChangeRules own = rules();
 	own.defaults = {};
 	model::ClusterState wanted = state();
@@ -266,7 +343,7 @@ std::vector<std::string> TableOfContent::names() const
 	const std::shared_lock reading(mutex_);
 	std::vector<std::string> names;
 	for (const auto &[name, collection] : collections_)
-		if (listed(name))
+		if (is_offered(listed(name)))
 			names.push_back(name);
 	return names;
 }
@@ -296,7 +373,7 @@ std::shared_ptr<Collection> TableOfContent::find(const std::string &name) const
 
 bool TableOfContent::exists(const std::string &name) const
 {
-	return find(name) != nullptr;
+	return is_offered(find(name));
 }
 
 std::shared_ptr<Collection> TableOfContent::get(const std::string &name) const
@@ -353,6 +430,8 @@ std::function<bool()> TableOfContent::make_probe() const
 void TableOfContent::end_calls()
 {
 	context_.pool->end_calls();
+	if (context_.settings.api_pool)
+		context_.settings.api_pool->end_calls();
 	worker_->stop();
 }
 

@@ -25,6 +25,8 @@ inline constexpr char kBelongsToCluster[] =
 	" belongs to a peer of a cluster and may hold only a part of each collection. "
 	"Set cluster.enabled, or copy the collections to a new single node with vecext-migrate";
 
+class SqlWatch;
+
 class TableOfContent {
 public:
 	/* `network` is null on a single node. Throws model::Error where PostgreSQL cannot be reached
@@ -47,6 +49,10 @@ public:
 	StoredCollection plan(const AddCollection &added, const Amendment &amendment, Existing existing) const;
 	void create_from(const StagedShards &staged, const AddCollection &added, const Amendment &amendment,
 					 Existing existing);
+
+	/* Lists the tables that SQL has attached, and no longer those that it has detached. It does nothing while
+	 * the list is being changed. */
+	void follow_attachments();
 
 	/* Collections, aliases, the next number and the write lock, as they are here. */
 	model::ClusterState state() const;
@@ -91,6 +97,7 @@ private:
 
 	/* With changing_ held. */
 	void open_collections(); /* of the catalog that are not open yet */
+	void open_attachments();
 	void link_aliases();
 
 	postgres::Heartbeat heartbeat_;
@@ -105,9 +112,10 @@ private:
 	/* On a peer, an alias may have to wait for its collection. */
 	std::map<std::string, std::shared_ptr<const model::CollectionMetadata>> wanted_aliases_;
 	uint64_t next_number_ = 1;
-	/* Last, so that it ends first: a job that runs may hold a collection, which must not
+	/* It ends before the collections: a job that runs may hold a collection, which must not
 	 * go in the worker's own thread. */
 	std::unique_ptr<IndexWorker> worker_;
+	std::shared_ptr<SqlWatch> watch_; /* on a single node; it uses all of the above */
 };
 
 } /* namespace vecext::collection */

@@ -211,6 +211,9 @@ void read_tls(const Reader &reader, TlsSettings &out)
 void read_postgres(const Reader &reader, Layers &layers, PostgresSettings &out)
 {
 	reader.read("postgres.url", out.url);
+	reader.read("postgres.api_url", out.api_url);
+	if (out.url.empty() && !out.api_url.empty())
+		throw ConfigError("postgres.api_url is for an external server, but postgres.url is not set");
 	reader.read("postgres.pool_size", out.pool_size, 0, 1000);
 	reader.read("postgres.cluster_sql", out.cluster_sql);
 	reader.read("postgres.keep_to_cores", out.keep_to_cores);

@@ -30,7 +30,8 @@ std::string shown(double number)
 /* Secrets do not belong into a log. */
 bool is_secret(const std::string &key)
 {
-	return key.find("api_key") != std::string::npos || key.find("secret") != std::string::npos || key == "postgres.url";
+	return key.find("api_key") != std::string::npos || key.find("secret") != std::string::npos ||
+		   key == "postgres.url" || key == "postgres.api_url";
 }
 
 } /* namespace */

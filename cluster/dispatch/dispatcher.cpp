@@ -12,6 +12,7 @@
 #include "collection/table_of_content.h"
 #include "dispatch/cluster.h"
 #include "model/rows.h"
+#include "shard/attached/table.h"
 
 namespace vecext::dispatch {
 
@@ -119,8 +120,18 @@ model::Optimizations Dispatcher::optimizations(const std::string &name)
 
 model::StorageSizes Dispatcher::storage_sizes(const std::string &name)
 {
-	return toc_->get(name)->with_state(
-		[&](const collection::State &state) { return collection::storage_sizes(state, toc_->pool()); });
+	const auto found = toc_->get(name);
+	return found->with_state(
+		[&](const collection::State &state) { return collection::storage_sizes(state, *found->context().pool); });
+}
+
+bool Dispatcher::hides_rows(const std::string &name)
+{
+	const auto found = toc_->find(name);
+	if (!found || !found->state()->stored.attached)
+		return false;
+	found->remap(); /* a policy may have come a moment ago */
+	return found->live_state()->stored.attached->hides_rows;
 }
 
 std::string Dispatcher::resolve(const std::string &name)

@@ -64,6 +64,9 @@ public:
 	model::Optimizations optimizations(const std::string &name);
 	model::StorageSizes storage_sizes(const std::string &name);
 
+	/* Whether it is an attached view, or a table with row-level security. Its sizes then tell of others' rows. */
+	bool hides_rows(const std::string &name);
+
 	/* Of a name or an alias, the collection; throws where there is neither. */
 	std::string resolve(const std::string &name);
 

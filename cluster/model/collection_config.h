@@ -113,6 +113,7 @@ struct VectorParams {
 	std::optional<Memory> memory;
 	std::optional<Datatype> datatype;
 	std::optional<MultiVectorComparator> multivector;
+	bool keeps_length = false; /* in an attached table: a cosine vector is not normalized */
 
 	bool operator==(const VectorParams &) const = default;
 };

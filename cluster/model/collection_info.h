@@ -41,6 +41,7 @@ struct CollectionInfo {
 	uint64_t update_queue_length = 0;
 	uint64_t running_builds = 0, failed_builds = 0; /* of indexes of vectors */
 	HardwareUsage usage;
+	std::optional<std::string> attached_table; /* as SQL names it */
 };
 
 struct AliasDescription {

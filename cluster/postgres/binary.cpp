@@ -68,11 +68,11 @@ size_t sparsevec_bytes(size_t elements)
 	return kSparseHeadBytes + elements * (sizeof(uint32_t) + sizeof(float));
 }
 
-void put_sparse_vector(std::string *out, const model::SparseVector &vector)
+void put_sparse_vector(std::string *out, const model::SparseVector &vector, uint32_t dimensions = 0)
 {
-	put<uint32_t>(out, 0);
+	put<uint32_t>(out, dimensions);
 	put<uint32_t>(out, static_cast<uint32_t>(vector.indices.size()));
-	put<uint32_t>(out, 1); /* with the first word: 2^32 dimensions */
+	put<uint32_t>(out, dimensions == 0 ? 1 : 0); /* with the first word: 2^32 dimensions */
 	for (const uint32_t index : vector.indices)
 		put<uint32_t>(out, index);
 	put_floats(out, vector.values);
@@ -176,9 +176,11 @@ std::string Parameters::add_vector(std::span<const float> vector)
 	return add(std::move(bytes), "vector");
 }
 
-std::string Parameters::add_sparse_vector(const model::SparseVector &vector)
+std::string Parameters::add_sparse_vector(const model::SparseVector &vector, uint32_t dimensions)
 {
-	return add(binary_sparse_vector(vector), "sparsevec");
+	std::string bytes;
+	put_sparse_vector(&bytes, vector, dimensions);
+	return add(std::move(bytes), "sparsevec");
 }
 
 std::string Parameters::add_multi_vector(const model::MultiVector &vector)
@@ -197,6 +199,36 @@ std::string Parameters::add_texts(std::span<const std::string> texts)
 		bytes.append(stored);
 	}
 	return add(std::move(bytes), "text[]");
+}
+
+std::string Parameters::add_time(int64_t microseconds, std::string_view type)
+{
+	constexpr int64_t kYear2000 = 946'684'800'000'000;
+	std::string bytes;
+	put<int64_t>(&bytes, microseconds - kYear2000);
+	return add(std::move(bytes), type);
+}
+
+std::string Parameters::add_integers(std::span<const int64_t> integers)
+{
+	constexpr uint32_t kBigintOid = 20;
+	std::string bytes = array_head(kBigintOid, integers.size());
+	for (const int64_t integer : integers) {
+		put<int32_t>(&bytes, sizeof(integer));
+		put<int64_t>(&bytes, integer);
+	}
+	return add(std::move(bytes), "bigint[]");
+}
+
+std::string Parameters::add_uuids(std::span<const model::Uuid> uuids)
+{
+	constexpr uint32_t kUuidOid = 2950;
+	std::string bytes = array_head(kUuidOid, uuids.size());
+	for (const model::Uuid &uuid : uuids) {
+		put<int32_t>(&bytes, sizeof(uuid.bytes));
+		bytes.append(uuid.bytes.begin(), uuid.bytes.end());
+	}
+	return add(std::move(bytes), "uuid[]");
 }
 
 std::string Parameters::add_numbers(std::span<const double> numbers)
@@ -241,7 +273,7 @@ std::string Parameters::add_vectors(std::span<const std::span<const float>> vect
 	return add(binary_vectors(types_, vectors), "vector[]");
 }
 
-std::string Parameters::add_sparse_vectors(std::span<const model::SparseVector *const> vectors)
+std::string Parameters::add_sparse_vectors(std::span<const model::SparseVector *const> vectors, uint32_t dimensions)
 {
 	std::string bytes = array_head(types_.sparsevec, vectors.size());
 	for (const model::SparseVector *vector : vectors) {
@@ -250,7 +282,7 @@ std::string Parameters::add_sparse_vectors(std::span<const model::SparseVector *
 			continue;
 		}
 		put<int32_t>(&bytes, static_cast<int32_t>(sparsevec_bytes(vector->indices.size())));
-		put_sparse_vector(&bytes, *vector);
+		put_sparse_vector(&bytes, *vector, dimensions);
 	}
 	return add(std::move(bytes), "sparsevec[]");
 }

@@ -39,20 +39,23 @@ public:
 
 	std::string add_text(std::string_view text);
 	std::string add_integer(int64_t value);
+	std::string add_time(int64_t microseconds, std::string_view type); /* since 1970; a timestamp or timestamptz */
 	std::string add_number(double value);
 	std::string add_jsonb(std::string_view json);
 	std::string add_point_id(const model::PointId &id);
 	std::string add_vector(std::span<const float> vector);
-	/* As a sparsevec of 2^32 dimensions. No value may be 0. */
-	std::string add_sparse_vector(const model::SparseVector &vector);
+	/* As a sparsevec of so many dimensions, where 0 means 2^32. No value may be 0. */
+	std::string add_sparse_vector(const model::SparseVector &vector, uint32_t dimensions = 0);
 	std::string add_multi_vector(const model::MultiVector &vector);
 
 	std::string add_texts(std::span<const std::string> texts);
+	std::string add_integers(std::span<const int64_t> integers);
+	std::string add_uuids(std::span<const model::Uuid> uuids);
 	std::string add_numbers(std::span<const double> numbers);
 	std::string add_point_ids(std::span<const model::PointId> ids);
 	/* A null pointer is NULL. */
 	std::string add_jsonbs(std::span<const std::string *const> texts);
-	std::string add_sparse_vectors(std::span<const model::SparseVector *const> vectors);
+	std::string add_sparse_vectors(std::span<const model::SparseVector *const> vectors, uint32_t dimensions = 0);
 	std::string add_multi_vectors(std::span<const model::MultiVector *const> vectors);
 	/* An empty vector is NULL. */
 	std::string add_vectors(std::span<const std::span<const float>> vectors);

@@ -11,6 +11,7 @@
 #include <cerrno>
 #include <utility>
 
+#include "base/scheduling/caller.h"
 #include "postgres/sql_error.h"
 #include "postgres/sql_text.h"
 #include "postgres/statement_span.h"
@@ -189,6 +190,18 @@ void Connection::begin_pipeline(Deadline deadline)
 	waiting_commands_.clear();
 	if (const std::string rename = renaming(); !rename.empty())
 		queue_command(rename);
+	if (passes_claims_ && !scheduling::Caller::claims().empty()) {
+		Parameters claims(types());
+		claims.add(std::string(scheduling::Caller::claims()), "text");
+		make_room(0);
+		send("SELECT FROM set_config('request.jwt.claims', $1::text, true)", claims);
+	}
+}
+
+void Connection::pass_claims()
+{
+	configure({{"request.jwt.claims", "{}"}});
+	passes_claims_ = true;
 }
 
 void Connection::set(const std::string &setting, const std::string &value)

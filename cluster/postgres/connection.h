@@ -103,6 +103,10 @@ public:
 	/* Settings for the rest of its life, also for commands. Not within a transaction. */
 	void configure(const Settings &settings, Deadline deadline = kNoDeadline);
 
+	/* From now on, execute() and execute_all() see the claims of the thread's caller (base/scheduling/caller.h)
+	 * in the setting request.jwt.claims. They end with the transaction. */
+	void pass_claims();
+
 	/* Whether a pooler or a proxy stands between. Its mode cannot be known, so the worst is assumed. */
 	bool is_pooled() const { return is_pooled_; }
 
@@ -179,6 +183,7 @@ private:
 	uint64_t next_statement_ = 0;
 	const std::atomic<bool> *const ending_;
 
+	bool passes_claims_ = false;
 	bool is_pooled_ = false;
 	Settings configured_; /* only then */
 	std::string guards_;

@@ -100,8 +100,8 @@ std::map<std::string, std::string> all_settings(const ServerSettings &settings, 
 	all.insert({
 		{"shared_preload_libraries", "vecext"},  /* the launcher of merges */
 		{"session_preload_libraries", "vecext"}, /* local reads need it, also if that list is replaced */
-		{"max_connections",
-		 std::to_string(std::max<uint64_t>(100, 2 * uint64_t{settings.connections} + 2 * kOtherConnections))},
+		{"max_connections",                      /* attached tables have two more pools */
+		 std::to_string(std::max<uint64_t>(100, 4 * uint64_t{settings.connections} + 2 * kOtherConnections))},
 		{"max_locks_per_transaction", "256"}, /* a collection of many shards is made in one transaction */
 		{"max_worker_processes", std::to_string(8 + cores)},
 		{"max_parallel_maintenance_workers", std::to_string(std::max(cores / 2, 1u))},

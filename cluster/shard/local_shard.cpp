@@ -10,6 +10,8 @@
 #include <bit>
 
 #include "postgres/nul_escape.h"
+#include "shard/attached/status.h"
+#include "shard/attached/table.h"
 #include "shard/journal/changed_ids.h"
 #include "shard/sql/column_bytes.h"
 #include "shard/sql/filter_sql.h"
@@ -18,6 +20,7 @@
 #include "shard/sql/sparse_sql.h"
 #include "shard/sql/text_sql.h"
 #include "shard/sql/vector_sql.h"
+#include "tracing/recorder.h"
 #include "tracing/span.h"
 
 namespace vecext::shard {
@@ -83,9 +86,10 @@ std::string shard_table(uint64_t collection, uint32_t shard)
 	return "c" + std::to_string(collection) + "_s" + std::to_string(shard);
 }
 
-LocalShard::LocalShard(std::shared_ptr<postgres::Pool> pool, const ShardState &state)
+LocalShard::LocalShard(std::shared_ptr<postgres::Pool> pool, const ShardState &state, const TableShape &shape)
 	: pool_(std::move(pool)), state_(state),
-	  table_(std::string(kStorageSchema) + "." + shard_table(state.collection, state.shard)),
+	  table_(shape.attached ? shape.attached->relation
+							: std::string(kStorageSchema) + "." + shard_table(state.collection, state.shard)),
 	  operation_(state.operation), points_(state.points)
 {
 }
@@ -99,9 +103,10 @@ std::string LocalShard::limit_sql(uint64_t limit, uint64_t offset)
 
 /* A prepared statement keeps its plan until the next ANALYZE, and a plan for few rows scans the table.
  * The comment makes it a new statement whenever the shard has doubled. */
-std::string LocalShard::from_table() const
+std::string LocalShard::from_table(const ShardSchema &schema) const
 {
-	return " FROM " + table_ + " AS t /* 2^" + std::to_string(std::bit_width(points())) + " */";
+	return " FROM " + (schema.shape.attached ? schema.shape.subquery() : table_) + " AS t /* 2^" +
+		   std::to_string(std::bit_width(points())) + " */";
 }
 
 std::string LocalShard::where(const model::Filter *filter, const ShardSchema &schema, Parameters *parameters) const
@@ -117,8 +122,9 @@ std::string LocalShard::where(const Sieve &sieve, const ShardSchema &schema, Par
 		return where(filter, schema, parameters);
 	const auto &fill = std::get<GroupFill>(sieve);
 	const auto number = [](uint64_t n) { return std::to_string(std::min<uint64_t>(n, INT32_MAX)); };
-	return " WHERE payload_fills_group(t.payload, " + postgres::path_literal(fill.path) + ", " + number(fill.groups) +
-		   ", " + number(fill.size) + ")" + limit_sql(fill.points);
+	return " WHERE payload_fills_group(" + schema.shape.payload_for(fill.path) + ", " +
+		   postgres::path_literal(fill.path) + ", " + number(fill.groups) + ", " + number(fill.size) + ")" +
+		   limit_sql(fill.points);
 }
 
 ReadAnswer LocalShard::read(const ShardSchema &schema, const ReadRequest &request, Deadline deadline)
@@ -130,13 +136,22 @@ std::vector<model::Record> LocalShard::answer(const ShardSchema &schema, const R
 {
 	Parameters parameters(pool_->types());
 	const PointColumns columns(schema, read.selection.payload, read.selection.vectors, &parameters);
-	const std::string sql =
-		"SELECT t.id" + columns.sql() + from_table() + " WHERE t.id = ANY (" + parameters.add_point_ids(read.ids) + ")";
+	const std::string sql = "SELECT " + schema.shape.point_id() + columns.sql() + from_table(schema) + " WHERE " +
+							schema.shape.has_id(read.ids, &parameters);
+	/* The plan of a lookup from another collection would count the rows that a policy hides. */
+	const tracing::SpanRef span = tracing::current();
+	const bool is_secret =
+		schema.shape.attached && schema.shape.attached->hides_rows && span && span.recorder->wants_plans();
+	std::optional<tracing::Within> hidden;
+	if (is_secret)
+		hidden.emplace(tracing::SpanRef());
 	return columns.records(pool_->execute(deadline, sql, parameters));
 }
 
 ShardStatus LocalShard::answer(const ShardSchema &schema, const StatusRead &read, Deadline deadline)
 {
+	if (schema.shape.attached)
+		return attached_status(*pool_, schema.shape, points_, read, deadline);
 	ShardStatus status;
 	status.points = points_;
 	if (read.with_bytes)
@@ -146,7 +161,7 @@ ShardStatus LocalShard::answer(const ShardSchema &schema, const StatusRead &read
 		if (read.with_bytes && vector.varies_in_size())
 			status.sampled_bytes += sampled_column_bytes(*pool_, table_, vector, status.points, deadline);
 	if (!read.fields.empty())
-		status.field_points = points_with_values(read.fields, deadline);
+		status.field_points = points_with_values(schema, read.fields, deadline);
 	return status;
 }
 
@@ -180,17 +195,17 @@ template <class Search>
 std::string LocalShard::search_statement(const ShardSchema &schema, const Search &search, const SearchSql &parts,
 										 const PointColumns &columns, Parameters *parameters) const
 {
-	std::string nearest = from_table() + where(search.filter.get(), schema, parameters);
+	std::string nearest = from_table(schema) + where(search.filter.get(), schema, parameters);
 	nearest += parts.condition + parts.order + limit_sql(search.limit, search.offset);
 	/* Below a sort, every row's payload would be turned into text. */
-	bool may_sort = false;
+	bool may_sort = schema.shape.attached != nullptr;
 	if constexpr (requires { search.exact; })
-		may_sort = search.exact && !columns.sql().empty();
+		may_sort |= search.exact && !columns.sql().empty();
 	if (std::holds_alternative<std::monostate>(search.sieve) && !may_sort)
 		return "SELECT t.id, t.version, " + parts.distance + columns.sql() + nearest;
 	/* A scan of a subquery keeps its order. */
-	return "SELECT t.id, t.version, t.distance" + columns.sql() + " FROM (SELECT t.*, " + parts.distance +
-		   " AS distance" + nearest + ") AS t" + where(search.sieve, schema, parameters);
+	return "SELECT " + schema.shape.point_id() + ", t.version, t.distance" + columns.sql() + " FROM (SELECT t.*, " +
+		   parts.distance + " AS distance" + nearest + ") AS t" + where(search.sieve, schema, parameters);
 }
 
 std::vector<model::ScoredPoint> LocalShard::answer(const ShardSchema &schema, const VectorSearch &search,
@@ -204,7 +219,7 @@ std::vector<model::ScoredPoint> LocalShard::answer(const ShardSchema &schema, co
 	const PointColumns columns(schema, search.selection.payload, search.selection.vectors, &parameters);
 	const std::string sql = search_statement(schema, search, parts, columns, &parameters);
 	describe_search(vector, search);
-	if (!vector.has_index && extension.reads_indexes)
+	if (!vector.has_index && extension.reads_indexes && !schema.shape.attached)
 		note_scan(vector, search);
 	const Result result = pool_->run(deadline, [&](postgres::Connection &connection) {
 		apply_search_settings(vector, search, extension, &connection);
@@ -230,10 +245,10 @@ std::vector<PointFacts> LocalShard::answer(const ShardSchema &schema, const Fact
 	Parameters parameters(pool_->types());
 	const auto kind = read.payload_paths.empty() ? model::PayloadSelection::kNone : model::PayloadSelection::kInclude;
 	const PointColumns columns(schema, {kind, read.payload_paths}, {}, &parameters);
-	std::string sql = "SELECT t.id" + columns.sql();
+	std::string sql = "SELECT " + schema.shape.point_id() + columns.sql();
 	for (const auto &condition : read.conditions)
 		sql += ", " + filter_sql({{*condition}, {}, {}, {}}, schema, &parameters);
-	sql += from_table() + " WHERE t.id = ANY (" + parameters.add_point_ids(read.ids) + ")";
+	sql += from_table(schema) + " WHERE " + schema.shape.has_id(read.ids, &parameters);
 	const Result result = pool_->execute(deadline, sql, parameters);
 	const int first = PQnfields(result.get()) - static_cast<int>(read.conditions.size());
 	std::vector<PointFacts> facts(static_cast<size_t>(result.rows()));

@@ -6,7 +6,7 @@
  * so one transaction that also records the operation's number and the number of
  * points in qdrant_storage.shards: what is acknowledged is durable and numbered. An
  * update whose connection is lost is repeated under the same number.
- * In a cluster, journaled_shard.h writes the table instead.
+ * In a cluster, journaled_shard.h writes the table instead. attached/update.h writes an attached table.
  */
 #pragma once
 
@@ -52,7 +52,7 @@ class LocalShard {
 public:
 	using Time = std::chrono::steady_clock::time_point;
 
-	LocalShard(std::shared_ptr<postgres::Pool> pool, const ShardState &state);
+	LocalShard(std::shared_ptr<postgres::Pool> pool, const ShardState &state, const TableShape &shape = {});
 
 	const std::string &table() const { return table_; } /* with its schema */
 	uint64_t points() const { return points_; }
@@ -63,9 +63,12 @@ public:
 	/* The result holds the request's Answer type. */
 	ReadAnswer read(const ShardSchema &schema, const ReadRequest &request, model::Deadline deadline);
 
-	/* On a single node. The operation gets one number and one commit, unless earlier ones last
-	 * beyond `begin_until`. Vectors are as_stored(). */
+	/* On a single node. The operation gets one number and one commit, unless earlier ones or a lock on
+	 * one of its rows last beyond `begin_until`. Vectors are as_stored(). */
 	UpdateOutcome update(const ShardSchema &schema, const model::UpdateOperation &operation, Time begin_until);
+
+	/* Adds what SQL has written to the counters, as one operation. Does nothing if the shard stays busy. */
+	void fold_sql_writes(Time begin_until);
 
 	/* Whether a search has read many of these vectors for lack of an index, since the last call. */
 	bool take_scan(const VectorColumn &vector);
@@ -76,7 +79,7 @@ public:
 	/* On a single node: takes the catalog's counters if they are ahead, as after a recovery. */
 	void catch_up(const ShardState &stored);
 
-	/* After journaled_shard.h has written the table. */
+	/* After journaled_shard.h has written the table. An attached table gets an estimate. */
 	void set_counters(uint64_t operation, uint64_t points);
 
 private:
@@ -110,7 +113,8 @@ private:
 	ShardStatus answer(const ShardSchema &schema, const StatusRead &read, model::Deadline deadline);
 	Rows answer(const ShardSchema &schema, const RowRead &read, model::Deadline deadline);
 	ChangedIds answer(const ShardSchema &schema, const ChangesRead &read, model::Deadline deadline);
-	std::vector<uint64_t> points_with_values(const std::vector<IndexedField> &fields, model::Deadline deadline);
+	std::vector<uint64_t> points_with_values(const ShardSchema &schema, const std::vector<IndexedField> &fields,
+											 model::Deadline deadline);
 	void note_scan(const VectorColumn &vector, const VectorSearch &search);
 	std::vector<model::Record> page_of(const ShardSchema &schema, const ScrollPage &page, const SplitFilter &filter,
 									   model::Deadline deadline);
@@ -120,15 +124,16 @@ private:
 									   model::Deadline deadline);
 	template <class Page>
 	std::vector<model::Record> full_page(const ShardSchema &schema, const Page &page, model::Deadline deadline);
+	void record(const std::string &change, postgres::Parameters *parameters); /* with writing_ held */
 	uint64_t select_number(const std::string &sql, model::Deadline deadline);
 
 	static std::string limit_sql(uint64_t limit, uint64_t offset = 0);
-	std::string from_table() const;
+	std::string from_table(const ShardSchema &schema) const;
 	std::optional<PayloadQuery> direct_query(const SharedFilter &filter, const ShardSchema &schema) const;
 	/* FROM and WHERE of matching rows, which include the chosen ones. */
 	std::string chosen_rows(const RowChoice &choice, const ShardSchema &schema, postgres::Parameters *parameters) const;
 	std::string from_own_counters() const;
-	std::string field_counts_sql(const std::vector<IndexedField> &fields) const;
+	std::string field_counts_sql(const ShardSchema &schema, const std::vector<IndexedField> &fields) const;
 	std::string where(const model::Filter *filter, const ShardSchema &schema, postgres::Parameters *parameters) const;
 	std::string where(const Sieve &sieve, const ShardSchema &schema, postgres::Parameters *parameters) const;
 	template <class Search>

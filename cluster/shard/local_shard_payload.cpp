@@ -8,6 +8,7 @@
 #include <simdjson.h>
 
 #include "postgres/nul_escape.h"
+#include "shard/attached/column_filter.h"
 #include "shard/local_shard.h"
 #include "shard/sql/filter_sql.h"
 #include "shard/sql/point_columns.h"
@@ -26,9 +27,9 @@ struct OrderField {
 	bool is_integer;
 };
 
-OrderField order_field(model::PayloadFieldType type, const std::string &path)
+OrderField order_field(const TableShape &shape, model::PayloadFieldType type, const std::string &path)
 {
-	const std::string arguments = "(t.payload, " + postgres::path_literal(path) + ")";
+	const std::string arguments = "(" + shape.payload_for(path) + ", " + postgres::path_literal(path) + ")";
 	if (type == model::PayloadFieldType::kFloat)
 		return {"payload_distinct_floats" + arguments, false};
 	if (type == model::PayloadFieldType::kDatetime)
@@ -77,6 +78,8 @@ std::string field_sql(const std::string &path, model::PayloadFieldType type)
 /* The columns of a point, with a payload that is read from TOAST only once however often it is used. */
 std::string detoasted_columns(const ShardSchema &schema)
 {
+	if (schema.shape.attached)
+		return "t.*";
 	std::string sql = "t.id, t.payload || '{}' AS payload";
 	for (const VectorColumn &vector : schema.vectors)
 		sql += ", t." + vector.column;
@@ -111,14 +114,19 @@ std::string from_lock_on(const std::string &table)
 std::optional<PayloadQuery> LocalShard::direct_query(const SharedFilter &filter, const ShardSchema &schema) const
 {
 	static const model::Filter everything;
-	return pool_->extension().reads_indexes ? payload_query(filter ? *filter : everything, schema) : std::nullopt;
+	return !schema.shape.attached && pool_->extension().reads_indexes
+			   ? payload_query(filter ? *filter : everything, schema)
+			   : std::nullopt;
 }
 
 /* One row with `points`, which belongs to the same snapshot as the table's rows. */
 std::string LocalShard::from_own_counters() const
 {
-	return from_lock_on(table_) + fmt::format(", {}.shards WHERE collection = {} AND shard = {}", kStorageSchema,
-											  state_.collection, state_.shard);
+	const std::string own = fmt::format("collection = {} AND shard = {}", state_.collection, state_.shard);
+	return from_lock_on(table_) +
+		   fmt::format(", (SELECT points + (SELECT coalesce(sum(added), 0) FROM {0}.sql_writes WHERE {1})"
+					   " AS points FROM {0}.shards WHERE {1} OFFSET 0) AS counters",
+					   kStorageSchema, own);
 }
 
 /* OFFSET 0 keeps the planner from serving the order by a scan of the whole primary key. */
@@ -126,13 +134,13 @@ std::string LocalShard::chosen_rows(const RowChoice &choice, const ShardSchema &
 {
 	const std::optional<PayloadQuery> query = direct_query(choice.filter, schema);
 	if (!query)
-		return from_table() + where(choice.filter.get(), schema, parameters);
+		return from_table(schema) + where(choice.filter.get(), schema, parameters);
 	const uint64_t wanted = std::min<uint64_t>(choice.limit, INT64_MAX / 2) + query->excluded.size();
 	const std::string json = parameters->add_jsonb(query->json);
 	const std::string rows = fmt::format("{}('{}', {}, {}{})", choice.function, table_, json,
 										 parameters->add_integer(static_cast<int64_t>(wanted)), choice.arguments);
 	return fmt::format(
-		" FROM (SELECT *{} WHERE ctid = ANY ((SELECT {})::tid[]) OFFSET 0) AS t WHERE {}", from_table(), rows,
+		" FROM (SELECT *{} WHERE ctid = ANY ((SELECT {})::tid[]) OFFSET 0) AS t WHERE {}", from_table(schema), rows,
 		query->excluded.empty() ? "true" : "t.id <> ALL (" + parameters->add_point_ids(query->excluded) + ")");
 }
 
@@ -143,14 +151,19 @@ std::vector<model::Record> LocalShard::page_of(const ShardSchema &schema, const 
 {
 	Parameters parameters(pool_->types());
 	const PointColumns columns(schema, page.selection.payload, page.selection.vectors, &parameters);
-	const std::string start = page.from ? parameters.add_point_id(*page.from) : "NULL::point_id";
+	const std::string start =
+		page.from && !schema.shape.attached ? parameters.add_point_id(*page.from) : "NULL::point_id";
 	const uint64_t first = matches_to_try(filter, page.limit);
 	std::string rows =
 		filter.rest ? chosen_rows({"payload_first_by_key", filter.rest, first, ", " + start}, schema, &parameters)
-					: from_table() + " WHERE true";
-	rows += fmt::format("{} ORDER BY t.id{}", page.from ? " AND t.id >= " + start : "", limit_sql(first));
+					: from_table(schema) + " WHERE true";
+	if (page.from)
+		rows +=
+			" AND " + (schema.shape.attached ? schema.shape.has_id_from(*page.from, &parameters) : "t.id >= " + start);
+	rows += " ORDER BY t.id" + limit_sql(first);
 	rows = narrowed_rows(rows, filter, " ORDER BY t.id" + limit_sql(page.limit), schema, &parameters);
-	const std::string sql = fmt::format("SELECT t.id{} FROM (SELECT *{}) AS t", columns.sql(), rows);
+	const std::string sql =
+		fmt::format("SELECT {}{} FROM (SELECT *{}) AS t", schema.shape.point_id(), columns.sql(), rows);
 	return columns.records(pool_->execute(deadline, sql, parameters));
 }
 
@@ -158,7 +171,7 @@ std::vector<model::Record> LocalShard::page_of(const ShardSchema &schema, const 
 											   const SplitFilter &filter, Deadline deadline)
 {
 	const model::OrderBy &order = page.order_by;
-	const OrderField field = order_field(page.type, order.key);
+	const OrderField field = order_field(schema.shape, page.type, order.key);
 	const bool descending = order.direction != model::OrderDirection::kAscending;
 	Parameters parameters(pool_->types());
 	const PointColumns columns(schema, page.selection.payload, page.selection.vectors, &parameters);
@@ -166,14 +179,18 @@ std::vector<model::Record> LocalShard::page_of(const ShardSchema &schema, const 
 	const std::string arguments = fmt::format(", {}, {}, {}", field_sql(order.key, page.type), descending, start);
 	const std::string order_sql = fmt::format(" ORDER BY t.value {0}, t.id {0}", descending ? "DESC" : "ASC");
 	const uint64_t first = matches_to_try(filter, page.limit);
-	std::string rows =
-		fmt::format(" FROM (SELECT *, unnest({}) AS value FROM (SELECT {}{} OFFSET 0) AS t) AS t{}{}{}", field.values,
-					detoasted_columns(schema),
-					chosen_rows({"payload_first_by_value", filter.rest, first, arguments}, schema, &parameters),
-					order.start_from ? fmt::format(" WHERE t.value {} {}", descending ? "<=" : ">=", start) : "",
-					order_sql, limit_sql(first));
+	const std::string from_start = fmt::format("{} {}", descending ? "<=" : ">=", start);
+	std::string rows = chosen_rows({"payload_first_by_value", filter.rest, first, arguments}, schema, &parameters);
+	if (const std::optional<std::string> column = ordered_column(schema.shape, order.key))
+		rows +=
+			fmt::format(" AND {0} IS NOT NULL AND ({1})[1] {2} ORDER BY {0} {3}, t.id {3}{4}", *column, field.values,
+						order.start_from ? from_start : "IS NOT NULL", descending ? "DESC" : "ASC", limit_sql(first));
+	rows = fmt::format(" FROM (SELECT *, unnest({}) AS value FROM (SELECT {}{} OFFSET 0) AS t) AS t{}{}{}",
+					   field.values, detoasted_columns(schema), rows,
+					   order.start_from ? " WHERE t.value " + from_start : "", order_sql, limit_sql(first));
 	rows = narrowed_rows(rows, filter, order_sql + limit_sql(page.limit), schema, &parameters);
-	const std::string sql = fmt::format("SELECT t.id{}, t.value FROM (SELECT *{}) AS t", columns.sql(), rows);
+	const std::string sql =
+		fmt::format("SELECT {}{}, t.value FROM (SELECT *{}) AS t", schema.shape.point_id(), columns.sql(), rows);
 	const Result result = pool_->execute(deadline, sql, parameters);
 	std::vector<model::Record> records = columns.records(result);
 	const int last = PQnfields(result.get()) - 1;
@@ -191,7 +208,8 @@ std::vector<model::Record> LocalShard::page_of(const ShardSchema &schema, const 
 	std::string rows = chosen_rows({"payload_sample", filter.rest, first, ""}, schema, &parameters);
 	rows = narrowed_rows(rows + " ORDER BY random()" + limit_sql(first), filter, limit_sql(sample.limit), schema,
 						 &parameters);
-	const std::string sql = fmt::format("SELECT t.id{} FROM (SELECT *{}) AS t", columns.sql(), rows);
+	const std::string sql =
+		fmt::format("SELECT {}{} FROM (SELECT *{}) AS t", schema.shape.point_id(), columns.sql(), rows);
 	return columns.records(pool_->execute(deadline, sql, parameters));
 }
 
@@ -227,15 +245,18 @@ std::vector<model::Record> LocalShard::answer(const ShardSchema &schema, const S
 
 uint64_t LocalShard::answer(const ShardSchema &schema, const PointCount &count, Deadline deadline)
 {
+	if (!count.filter && !schema.shape.attached && schema.shape.takes_sql_writes)
+		return select_number("SELECT coalesce(max(points), 0)" + from_own_counters(), deadline);
 	Parameters parameters(pool_->types());
 	const std::optional<PayloadQuery> query = count.filter ? direct_query(count.filter, schema) : std::nullopt;
-	const std::string sql = query && query->excluded.empty()
-								? fmt::format("SELECT payload_count('{}', {}, {})", table_,
-											  parameters.add_jsonb(query->json), count.exact) +
-									  from_lock_on(table_)
-								: "SELECT count(*)" + from_table() + where(count.filter.get(), schema, &parameters);
+	const std::string sql =
+		query && query->excluded.empty()
+			? fmt::format("SELECT payload_count('{}', {}, {})", table_, parameters.add_jsonb(query->json),
+						  count.exact) +
+				  from_lock_on(table_)
+			: "SELECT count(*)" + from_table(schema) + where(count.filter.get(), schema, &parameters);
 	const auto points = static_cast<uint64_t>(pool_->execute(deadline, sql, parameters).integer(0, 0));
-	return count.exact ? points : std::min<uint64_t>(points, points_);
+	return count.exact || schema.shape.attached ? points : std::min<uint64_t>(points, points_);
 }
 
 std::vector<model::FacetHit> LocalShard::answer(const ShardSchema &schema, const FacetCount &facet, Deadline deadline)
@@ -244,12 +265,13 @@ std::vector<model::FacetHit> LocalShard::answer(const ShardSchema &schema, const
 	const uint64_t limit = std::min<uint64_t>(facet.limit, INT32_MAX);
 	const std::string field = field_sql(facet.key, facet.type);
 	const std::optional<PayloadQuery> query = direct_query(facet.filter, schema);
-	const std::string sql = query && query->excluded.empty()
-								? fmt::format("SELECT payload_count_values('{}', {}, {}, {}, points)::text", table_,
-											  parameters.add_jsonb(query->json), limit, field) +
-									  from_own_counters()
-								: fmt::format("SELECT payload_facet(t.payload, {}, {})::text{}{}", field, limit,
-											  from_table(), where(facet.filter.get(), schema, &parameters));
+	const std::string sql =
+		query && query->excluded.empty()
+			? fmt::format("SELECT payload_count_values('{}', {}, {}, {}, points)::text", table_,
+						  parameters.add_jsonb(query->json), limit, field) +
+				  from_own_counters()
+			: fmt::format("SELECT payload_facet({}, {}, {})::text{}{}", schema.shape.payload_for(facet.key), field,
+						  limit, from_table(schema), where(facet.filter.get(), schema, &parameters));
 	const Result result = pool_->execute(deadline, sql, parameters);
 	std::vector<model::FacetHit> hits;
 	if (result.is_null(0, 0))
@@ -261,7 +283,7 @@ std::vector<model::FacetHit> LocalShard::answer(const ShardSchema &schema, const
 	return hits;
 }
 
-std::string LocalShard::field_counts_sql(const std::vector<IndexedField> &fields) const
+std::string LocalShard::field_counts_sql(const ShardSchema &schema, const std::vector<IndexedField> &fields) const
 {
 	constexpr uint64_t kFewPoints = 10000;
 	const bool is_direct = pool_->extension().reads_indexes;
@@ -274,17 +296,18 @@ std::string LocalShard::field_counts_sql(const std::vector<IndexedField> &fields
 				: fmt::format("count(*) FILTER (WHERE payload_has_value(t.payload, {}))", arguments));
 	}
 	return fmt::format("SELECT unnest(ARRAY[{}]){}", fmt::join(counts, ", "),
-					   is_direct ? from_own_counters() : from_table());
+					   is_direct ? from_own_counters() : from_table(schema));
 }
 
 /* Counts are kept until the next operation. Slow ones are kept for at least twenty times as long as they took. */
-std::vector<uint64_t> LocalShard::points_with_values(const std::vector<IndexedField> &fields, Deadline deadline)
+std::vector<uint64_t> LocalShard::points_with_values(const ShardSchema &schema, const std::vector<IndexedField> &fields,
+													 Deadline deadline)
 {
 	using Clock = std::chrono::steady_clock;
 	constexpr int kKeep = 20;
 	constexpr std::chrono::milliseconds kQuickPerField{20};
 	const Time start = Clock::now();
-	FieldCounts counts{field_counts_sql(fields), std::vector<uint64_t>(fields.size()), operation_, start};
+	FieldCounts counts{field_counts_sql(schema, fields), std::vector<uint64_t>(fields.size()), operation_, start};
 	{
 		const std::lock_guard lock(counts_mutex_);
 		if (counts_.sql == counts.sql && (counts_.operation == counts.operation || start < counts_.keep_until))

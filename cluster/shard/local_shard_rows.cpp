@@ -58,11 +58,11 @@ Rows LocalShard::answer(const ShardSchema &schema, const RowRead &read, model::D
 	const model::RowQuery &query = *read.query;
 	const bool counts = query.kind == rows::Read::kCount;
 	if (counts && query.conditions.empty() && !read.filter)
-		return {{}, points_};
+		return {{}, schema.shape.takes_sql_writes ? answer(schema, PointCount(), deadline) : points()};
 	const auto run = [&](Recheck recheck) {
 		postgres::Parameters parameters(pool_->types());
 		const RowSql parts = row_sql(schema, read, recheck, &parameters);
-		const std::string sql = parts.select + from_table() + where(read.filter.get(), schema, &parameters) +
+		const std::string sql = parts.select + from_table(schema) + where(read.filter.get(), schema, &parameters) +
 								parts.conditions + (counts ? "" : parts.order + limit_sql(read.limit));
 		return pool_->run(deadline, [&](postgres::Connection &connection) {
 			if (query.kind == rows::Read::kNearest)

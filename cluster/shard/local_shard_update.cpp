@@ -6,7 +6,12 @@
  * which records the operation in the same transaction. Since updates of a shard
  * follow one another, the statement sees all that came before it.
  */
+#include <fmt/core.h>
+
+#include <thread>
+
 #include "model/error.h"
+#include "postgres/sql_error.h"
 #include "postgres/transaction.h"
 #include "shard/local_shard.h"
 #include "shard/sql/update_statement.h"
@@ -14,25 +19,63 @@
 
 namespace vecext::shard {
 
+namespace {
+
+/* The condition runs before the change, and limits its waits for rows. The count is below 0 if the API deletes
+ * what SQL has written and the counter does not have yet. */
+constexpr char kRecordedChange[] = "WITH changed AS ({}) UPDATE {}.shards SET operation = {}, points = points + "
+								   "(SELECT coalesce(sum(added), 0) FROM changed)"
+								   " WHERE collection = {} AND shard = {} AND set_config('lock_timeout', '100ms', "
+								   "true) <> '' RETURNING greatest(points, 0)";
+
+} /* namespace */
+
+/* An application's transaction may hold a row for long. Other updates go on between the attempts. */
 UpdateOutcome LocalShard::update(const ShardSchema &schema, const model::UpdateOperation &operation, Time begin_until)
 {
-	tracing::Wait wait("earlier updates");
+	constexpr std::chrono::milliseconds kFirstPause{25}, kLongestPause{1000};
+	for (auto pause = kFirstPause;; pause = std::min(2 * pause, kLongestPause)) {
+		try {
+			tracing::Wait wait("earlier updates");
+			const std::unique_lock lock(writing_, begin_until);
+			wait.end();
+			if (!lock)
+				return {};
+			UpdateStatement change = update_statement({*pool_, table_, schema, operation_ + 1}, operation);
+			record(change.sql, &change.parameters);
+			return {operation_.load(), change.missing};
+		} catch (const postgres::SqlError &error) {
+			if (error.sqlstate() != postgres::kLockNotAvailable && error.sqlstate() != postgres::kDeadlockDetected)
+				throw;
+		}
+		const Time now = std::chrono::steady_clock::now();
+		if (now >= begin_until)
+			return {};
+		std::this_thread::sleep_until(std::min<Time>(now + pause, begin_until));
+	}
+}
+
+void LocalShard::fold_sql_writes(Time begin_until)
+{
 	const std::unique_lock lock(writing_, begin_until);
-	wait.end();
 	if (!lock)
-		return {};
+		return;
+	postgres::Parameters parameters(pool_->types());
+	record(fmt::format("DELETE FROM {}.sql_writes WHERE collection = {} AND shard = {} RETURNING added", kStorageSchema,
+					   state_.collection, state_.shard),
+		   &parameters);
+}
+
+void LocalShard::record(const std::string &change, postgres::Parameters *parameters)
+{
 	const uint64_t number = operation_ + 1;
-	UpdateStatement change = update_statement({*pool_, table_, schema, number}, operation);
-	const std::string sql = "WITH changed AS (" + change.sql + ") UPDATE " + kStorageSchema +
-							".shards SET operation = " + change.parameters.add_integer(static_cast<int64_t>(number)) +
-							", points = points + (SELECT coalesce(sum(added), 0) FROM changed) WHERE collection = " +
-							std::to_string(state_.collection) + " AND shard = " + std::to_string(state_.shard) +
-							" RETURNING points";
-	const postgres::Result result = pool_->updates().execute(model::kNoDeadline, sql, change.parameters);
+	const std::string sql =
+		fmt::format(kRecordedChange, change, kStorageSchema, parameters->add_integer(static_cast<int64_t>(number)),
+					state_.collection, state_.shard);
+	const postgres::Result result = pool_->updates().execute(model::kNoDeadline, sql, *parameters);
 	if (result.rows() != 1)
 		throw model::internal("the shard is not in the catalog");
 	set_counters(number, static_cast<uint64_t>(result.integer(0, 0)));
-	return {number, change.missing};
 }
 
 void LocalShard::change_table(const std::string &sql)

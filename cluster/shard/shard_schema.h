@@ -16,6 +16,7 @@
 #include "model/cluster_state.h"
 #include "model/collection_config.h"
 #include "model/payload_index.h"
+#include "shard/table_shape.h"
 
 namespace vecext::filter {
 enum class FieldType : uint8_t; /* vecext/filter/field_value.h */
@@ -30,7 +31,8 @@ struct VectorColumn {
 	bool has_index = false;
 	model::HnswConfig hnsw; /* the collection's with the vector's own */
 	std::optional<model::SparseVectorParams> sparse;
-	bool is_scan_index = false; /* the index is that of scan_index_sql() */
+	bool is_scan_index = false;     /* the index is that of scan_index_sql() */
+	uint32_t sparse_dimensions = 0; /* of an attached column; 0 means 2^32 */
 
 	bool has_graph() const { return has_index && !is_scan_index; }
 	bool varies_in_size() const { return sparse || params.multivector; }
@@ -61,6 +63,7 @@ struct ShardSchema {
 	std::map<std::string, PayloadIndex> payload_indexes; /* by path */
 	uint64_t indexing_threshold_kb = 0;                  /* 0: no vector counts as indexed */
 	model::Revision revision = 0;                        /* which a peer must have adopted to serve our calls */
+	TableShape shape{};
 
 	Columns columns() const;
 	/* Without the vectors that are newer than a request which was prepared for `known`. */

@@ -174,11 +174,11 @@ private:
 	ShardTable lock_table(Connection &connection, model::ShardId id) const
 	{
 		const std::string name = "qdrant_storage." + shard::shard_table(stored_.number, id);
-		const postgres::Result row = connection.command(
-			fmt::format("LOCK TABLE {0} IN ACCESS SHARE MODE; SELECT operation, points, pg_relation_size('{0}') / "
-						"current_setting('block_size')::int FROM qdrant_storage.shards WHERE {1} AND copy_from IS "
-						"NULL AND NOT EXISTS (SELECT FROM qdrant_storage.backlog WHERE {1})",
-						name, fmt::format("collection = {} AND shard = {}", stored_.number, id)));
+		const postgres::Result row = connection.command(fmt::format(
+			"LOCK TABLE {0} IN ACCESS SHARE MODE; SELECT operation, greatest(points, 0), pg_relation_size('{0}') / "
+			"current_setting('block_size')::int FROM qdrant_storage.shards WHERE {1} AND copy_from IS "
+			"NULL AND NOT EXISTS (SELECT FROM qdrant_storage.backlog WHERE {1})",
+			name, fmt::format("collection = {} AND shard = {}", stored_.number, id)));
 		if (row.rows() != 1)
 			throw not_active_now(id);
 		return {id, name, std::stoull(row.text(0, 0)), std::stoull(row.text(0, 1)), std::stoull(row.text(0, 2))};
@@ -344,6 +344,10 @@ void write_storage_snapshot(const Context &context, const std::string &stamp, Ta
 		const std::shared_ptr<collection::Collection> collection = context.toc->find(name);
 		if (!collection || collection->name() != name)
 			continue;
+		if (collection->state()->stored.attached) {
+			spdlog::warn("the snapshot leaves out collection {}, which is an attached table", name);
+			continue;
+		}
 		task.set_collection(name);
 		const std::shared_ptr<files::File> inner = files::File::temporary(context.settings.temp_path);
 		write_snapshot(context, *collection, std::nullopt, task, inner.get());

@@ -5,6 +5,7 @@
 
 #include <fmt/core.h>
 
+#include "collection/attached/refusals.h"
 #include "collection/table_of_content.h"
 #include "model/names.h"
 #include "snapshot/compatibility.h"
@@ -132,10 +133,12 @@ void recover_all(const Context &context, const Storage &storage, Task &task, con
 void recover_collection(const Context &context, const Entry &archive, const std::string &name, Task &task)
 {
 	CollectionContents contents = contents_without_keys(context, Folder::of_archive(archive));
-	if (const std::shared_ptr<Collection> collection = context.toc->find(name))
+	if (const std::shared_ptr<Collection> collection = context.toc->find(name)) {
+		collection::refuse_snapshot_of_table(collection->state()->stored);
 		recover_existing(context, contents, *collection, task);
-	else
+	} else {
 		NewCollection(context, std::move(contents), name, Existing::kRefuse).recover(task);
+	}
 }
 
 void recover_shard(const Context &context, const Entry &archive, const std::string &name, model::ShardId shard,

@@ -9,6 +9,7 @@
 
 #include "collection/table_of_content.h"
 #include "base/files/pipe.h"
+#include "collection/attached/refusals.h"
 #include "model/names.h"
 #include "snapshot/checksum.h"
 #include "snapshot/creation.h"
@@ -115,6 +116,7 @@ Scope Snapshots::resolved(const Scope &scope) const
 	if (scope.collection.empty())
 		return scope;
 	const std::shared_ptr<collection::Collection> collection = context_.toc->get(scope.collection);
+	collection::refuse_snapshot_of_table(collection->state()->stored);
 	if (scope.shard && !collection->state()->placement().contains(*scope.shard))
 		throw shard_not_found(*scope.shard);
 	return {collection->name(), scope.shard};

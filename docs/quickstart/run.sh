@@ -32,6 +32,8 @@ start_vecextd() {
 }
 
 how_to_go_on() {
+	local database
+	database=$(run_psql -At -c "SELECT datname FROM pg_database WHERE datname = 'api'")
 	cat <<END
 
 Both servers keep running. To go on:
@@ -43,7 +45,7 @@ Both servers keep running. To go on:
 
     curl $url/collections/catalog
     curl $url/collections/catalog/points/query -d '{"query": 1051, "limit": 3, "with_payload": true}'
-    psql -h $PGHOST -U postgres api -c 'SELECT id, payload FROM qdrant.catalog LIMIT 3'
+    psql -h $PGHOST -U postgres ${database:-demo} -c 'SELECT id, payload FROM qdrant.catalog LIMIT 3'
 
 Open the dashboard: $url/dashboard
 Stop them with: make stop      (make start starts them again; their files: $where)
@@ -79,6 +81,7 @@ step "5 of 6: build the sidecar, which serves Qdrant's API (minutes at the first
 compile build/cluster.log cluster
 start_vecextd
 
-step "6 of 6: load and search the same through the API"
+step "6 of 6: search the same table through the API, and load a collection"
+docs/quickstart/attach.sh "$url"
 docs/quickstart/api.sh "$url"
 how_to_go_on

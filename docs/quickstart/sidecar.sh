@@ -4,7 +4,8 @@
 # usage: sidecar.sh start STORAGE PORT    with PGHOST, PGPORT, PGUSER of the server
 #        sidecar.sh stop STORAGE
 #
-# Its collections are in the database "api". PID and log lie in STORAGE.
+# Its collections are in the database "demo", or in "api" if a version before 0.3.0 has made that.
+# PID and log lie in STORAGE.
 set -euo pipefail
 repo=$(cd "$(dirname "$0")/../.." && pwd)
 storage=$2
@@ -24,14 +25,14 @@ stop() {
 }
 
 start() {
-	local port=$1
+	local port=$1 database
 	stop
 	! ready "$port" || { echo "Port $port is in use; VECEXT_PORT=26333 make quickstart takes another." >&2; return 1; }
-	[ -n "$(psql -XAtc "SELECT 1 FROM pg_database WHERE datname = 'api'" postgres)" ] || createdb api
+	database=$(psql -XAtc "SELECT datname FROM pg_database WHERE datname = 'api'" postgres)
 	cd "$storage"
 	QDRANT__SERVICE__HOST=127.0.0.1 QDRANT__SERVICE__HTTP_PORT=$port \
 	QDRANT__SERVICE__GRPC_PORT=$((port + 1)) setsid "$repo/build/cluster/vecextd" \
-		--postgres-url "host=$PGHOST port=${PGPORT:-5432} user=${PGUSER:-postgres} dbname=api" \
+		--postgres-url "host=$PGHOST port=${PGPORT:-5432} user=${PGUSER:-postgres} dbname=${database:-demo}" \
 		>"$storage/vecextd.log" 2>&1 </dev/null &
 	echo $! >"$storage/vecextd.pid"
 	for _ in $(seq 3000); do

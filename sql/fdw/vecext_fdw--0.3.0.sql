@@ -120,6 +120,40 @@ BEGIN
 	name := result ->> 'name';
 END $$;
 
+-- attached tables: docs/server/attached-tables.md. vecextd installs the functions in qdrant_storage, and the caller
+-- needs the privilege to execute those. They belong to vecextd's role, which can therefore grant it.
+
+CREATE FUNCTION require_storage() RETURNS void LANGUAGE plpgsql STABLE AS $$
+BEGIN
+	IF to_regclass('qdrant_storage.attachments') IS NULL THEN
+		RAISE object_not_in_prerequisite_state USING MESSAGE = 'vecextd has not run on this database yet',
+			HINT = 'Start it with --postgres-url.';
+	END IF;
+END $$;
+
+CREATE FUNCTION attach_table(relation regclass, collection text DEFAULT NULL, id_column name DEFAULT NULL,
+	payload_column name DEFAULT NULL, distances jsonb DEFAULT NULL) RETURNS text LANGUAGE plpgsql AS $$
+BEGIN
+	PERFORM qdrant_admin.require_storage();
+	RETURN qdrant_storage.attach_table(relation, collection, id_column, payload_column, distances);
+END $$;
+
+CREATE FUNCTION detach_table(collection text) RETURNS void LANGUAGE plpgsql AS $$
+BEGIN
+	PERFORM qdrant_admin.require_storage();
+	PERFORM qdrant_storage.detach_table(collection);
+END $$;
+
+CREATE FUNCTION attached_tables() RETURNS TABLE (collection text, relation text, id_column name, payload_column name,
+	distances jsonb, problem text) LANGUAGE plpgsql STABLE AS $$
+BEGIN
+	PERFORM qdrant_admin.require_storage();
+	RETURN QUERY SELECT * FROM qdrant_storage.attached_tables();
+END $$;
+
+CREATE VIEW attached_tables AS SELECT * FROM attached_tables();
+GRANT SELECT ON attached_tables TO PUBLIC;
+
 -- shards. Each look at the progress commits, so that no index build waits for the caller's snapshot.
 
 CREATE PROCEDURE move_shard(collection text, shard_id integer, from_peer numeric, to_peer numeric) LANGUAGE plpgsql AS $$

@@ -22,6 +22,7 @@ at_least "$(awk '$1 == "function" && $2 == "|" { print $3; exit }' <<<"$output")
 
 is "$(curl -s "http://127.0.0.1:$VECEXT_PORT/collections/catalog" | grep -o '"status":"green"')" '"status":"green"' "the collection is there"
 is "$(grep -o '"name": *"[a-z]*trim[a-z]*"' <<<"$output" | head -n 1 | grep -c .)" 1 "the API's search finds a function that trims"
+like "$output" '"description": *"square root"' "the API searches the attached table"
 like "$(curl -sL "$(sed -n 's/^Open the dashboard: //p' <<<"$output")")" 'dashboard[.]js' "the printed address has the dashboard"
 line=$(sed -n 's/^ *\(psql -h .* demo\)$/\1/p' <<<"$output")
 is "$($line -XAtc "SELECT count(*) > 3500 FROM catalog_docs")" t "the printed psql line works"
@@ -38,6 +39,9 @@ readers_own() {
 }
 kept=$'1\n1|[1,2,3]\nt\n"name":"mine"'
 is "$(readers_own)" "$kept" "the reader makes a database, a table, a view and a point"
+
+$line -Xqo /dev/null -c "CREATE INDEX ON items USING hnsw (embedding vector_l2_ops)" -c "$(grep -A 1 '^GRANT SELECT' "$repo/README.md")"
+ok "README's two lines attach that table" wait_until 60 curl -sf "http://127.0.0.1:$VECEXT_PORT/collections/items/points/1"
 
 output=$("$repo/docs/quickstart/run.sh" 2>&1)
 is "$?" 0 "a second run succeeds beside the running server"

@@ -6,6 +6,7 @@
 #include <spdlog/spdlog.h>
 
 #include "api/grpc/call_trace.h"
+#include "base/scheduling/caller.h"
 #include "model/error.h"
 
 namespace vecext::api::grpc {
@@ -87,6 +88,7 @@ Reply Router::answer(const Method &method, const Metadata &metadata, const model
 	}
 	if (start >= patience.time)
 		throw model::Error(model::ErrorKind::kTimeout, "the deadline passed while the call waited");
+	const scheduling::Caller caller(access.claims());
 	return {GrpcCode::kOk, "", "",
 			method.handle({access, patience, start, collection, metadata.affinity, request}, bytes, arena)};
 }

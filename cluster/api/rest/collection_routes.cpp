@@ -139,6 +139,8 @@ void write_vector_sizes(JsonWriter &out, const model::StorageSizes &sizes, const
 
 Answer memory(Dispatcher &dispatcher, const Call &call)
 {
+	if (dispatcher.hides_rows(collection_of(call)))
+		call.access.require(auth::Need::kManage, collection_of(call));
 	const model::StorageSizes sizes = dispatcher.storage_sizes(collection_of(call));
 	const auto is_sparse = [&](const std::string &name) { return sizes.sparse_vectors.contains(name); };
 	JsonWriter out;

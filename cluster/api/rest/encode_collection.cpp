@@ -319,6 +319,8 @@ void write_collection_info(JsonWriter &out, const model::CollectionInfo &info)
 	fields("length", info.update_queue_length);
 	out.end_object();
 	write_creation_time(out, info.config);
+	if (info.attached_table)
+		out.text("attached_table", *info.attached_table);
 	out.end_object();
 }
 

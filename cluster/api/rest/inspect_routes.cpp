@@ -125,6 +125,8 @@ void write_replica_recall(JsonWriter &out, const model::ReplicaReport &report)
 
 Answer inspect_indexes(const Service &service, const Call &call)
 {
+	if (service.dispatcher->hides_rows(collection_of(call)))
+		call.access.require(auth::Need::kManage, collection_of(call));
 	const model::IndexesRequest request{query_flag(call, "full", false)};
 	const auto reports = service.dispatcher->inspect_indexes(collection_of(call), request, read_params(call));
 	JsonWriter out;
@@ -140,6 +142,8 @@ Answer inspect_indexes(const Service &service, const Call &call)
 Answer inspect_recall(const Service &service, const Call &call)
 {
 	call.access.require(auth::Need::kWrite, collection_of(call));
+	if (service.dispatcher->hides_rows(collection_of(call)))
+		call.access.require(auth::Need::kManage, collection_of(call));
 	const RecallRequest request = call.request.body.empty() ? RecallRequest() : decoded(call, decode_recall_request);
 	const auto report = service.dispatcher->measure_recall(collection_of(call), request, read_params(call));
 	JsonWriter out;

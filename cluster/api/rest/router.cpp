@@ -7,6 +7,7 @@
 #include "api/error_status.h"
 #include "api/rest/route.h"
 #include "api/rest/url.h"
+#include "base/scheduling/caller.h"
 #include "model/error.h"
 #include "model/json_writer.h"
 #include "model/names.h"
@@ -244,6 +245,7 @@ http::Response Router::authorized(const http::Request &request, const Match &mat
 		}
 		if (!match.route)
 			return {.status = 404};
+		const scheduling::Caller caller(access.claims());
 		const Call call{request, access, match.parameters, parse_query_string(request.query)};
 		const std::string_view collection = collection_in(match.parameters);
 		if (!collection.empty())

@@ -143,12 +143,14 @@ private:
 		model::CollectionClusterInfo cluster;
 		model::StorageSizes sizes;
 		try {
-			/* A peer reports its own shards, so that it can answer while others are down. */
-			info = service_.settings.cluster.enabled ? service_.dispatcher->collection_summary(name)
-													 : service_.dispatcher->collection_info(name);
+			/* A peer reports its own shards, so that it can answer while others are down. An application's
+			 * table is not read, since it may be locked. */
+			info = service_.dispatcher->collection_summary(name);
+			if (!service_.settings.cluster.enabled && !info.attached_table)
+				info = service_.dispatcher->collection_info(name);
 			if (at_least(3))
 				cluster = service_.dispatcher->collection_cluster_info(name);
-			if (at_least(4))
+			if (at_least(4) && !info.attached_table)
 				sizes = service_.dispatcher->storage_sizes(name);
 		} catch (const model::Error &error) {
 			if (error.kind() == model::ErrorKind::kNotFound) /* dropped meanwhile */

@@ -8,6 +8,7 @@
 
 #include <future>
 
+#include "base/scheduling/caller.h"
 #include "base/scheduling/seats.h"
 #include "base/scheduling/thread_pool.h"
 
@@ -23,7 +24,8 @@ void run_with_pool(ThreadPool &pool, size_t helpers, const std::function<void()>
 	try {
 		while (ends.size() < helpers) {
 			const auto end = std::make_shared<std::promise<void>>();
-			pool.post([&cores, &run, end] {
+			pool.post([&cores, &run, end, claims = Caller::claims()] {
+				const Caller caller(claims);
 				keep_on(0, cores);
 				run();
 				end->set_value();

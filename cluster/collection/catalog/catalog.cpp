@@ -8,6 +8,7 @@
 #include <chrono>
 #include <thread>
 
+#include "collection/attached/schema.h"
 #include "collection/catalog/catalog_presence.h"
 #include "collection/catalog/catalog_script.h"
 #include "collection/catalog/storage_upgrade.h"
@@ -91,6 +92,11 @@ CREATE TABLE IF NOT EXISTS owner (
 CREATE TABLE IF NOT EXISTS commits ( -- of postgres/transaction.h
 	token bigint PRIMARY KEY,
 	begun timestamptz NOT NULL DEFAULT now()
+);
+CREATE TABLE IF NOT EXISTS sql_writes ( -- of view_writes.h; a foreign key would lock the row in shards
+	collection bigint NOT NULL,
+	shard integer NOT NULL,
+	added integer NOT NULL
 );
 CREATE INDEX IF NOT EXISTS commits_begun ON commits (begun);
 CREATE OR REPLACE VIEW collection_sizes AS
@@ -229,6 +235,7 @@ void Catalog::install()
 	pool_->run(kNoDeadline, [](Connection &connection) { return connection.command(kInstall); });
 	pool_->drop_idle();
 	upgrade_storage(*pool_);
+	read("SELECT pg_advisory_xact_lock(4242, 1);" + attachments_script());
 }
 
 /* ---- collections ---- */
@@ -245,8 +252,9 @@ Catalog::Tables Catalog::read_tables()
 							   "ORDER BY substr(column_name, 2)::int"),
 			connection.command(
 				"SELECT collection, path, schema, index_suffix, key_version FROM qdrant_storage.payload_indexes"),
-			connection.command("SELECT collection, shard, operation, points, stamp, is_bare FROM qdrant_storage.shards "
-							   "ORDER BY collection, shard"),
+			connection.command(
+				"SELECT collection, shard, operation, greatest(points, 0), stamp, is_bare FROM qdrant_storage.shards "
+				"ORDER BY collection, shard"),
 			connection.command(
 				"SELECT collection, shard, leader, epoch, peer, state, details FROM qdrant_storage.placement "
 				"LEFT JOIN qdrant_storage.replicas USING (collection, shard)")};
@@ -331,7 +339,8 @@ void Catalog::check_payload_index(const std::string &path, const model::PayloadF
 
 std::map<std::string, uint64_t> Catalog::load_aliases()
 {
-	const Result rows = read("SELECT alias, collection FROM qdrant_storage.aliases");
+	const Result rows =
+		read("SELECT alias, collection FROM qdrant_storage.aliases UNION ALL TABLE qdrant_storage.attached_aliases");
 	std::map<std::string, uint64_t> aliases;
 	for (int row = 0; row < rows.rows(); row++)
 		aliases[rows.text(row, 0)] = std::stoull(rows.text(row, 1));

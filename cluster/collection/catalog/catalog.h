@@ -74,6 +74,8 @@ public:
 	void alter(const StoredCollection &before, const StoredCollection &after);
 	void drop(const StoredCollection &collection, const std::string &successor_script = "");
 
+	postgres::Result read(const std::string &sql);
+
 	/* A script of catalog_script.h. */
 	void run(const std::string &script);
 
@@ -111,9 +113,8 @@ private:
 	};
 	Tables read_tables();
 
-	postgres::Result read(const std::string &sql);
-
 	/* catalog_wrapper.cpp */
+	void set_up_view_writes(bool is_peer);
 	void mend_views();
 	bool has(const char *kind, const char *name);                       /* by to_regclass() and its like */
 	void try_to(const std::string &purpose, const std::string &script); /* logs a refusal */

@@ -9,7 +9,9 @@
 
 #include <algorithm>
 
+#include "collection/attached/schema.h"
 #include "collection/catalog/catalog_views.h"
+#include "collection/catalog/view_writes.h"
 #include "model/stored_json.h"
 #include "model/stored_sharding.h"
 #include "postgres/nul_escape.h"
@@ -83,6 +85,8 @@ std::string enter_staged_sql(const StoredCollection &collection, model::ShardId 
 	for (const std::string &suffix : suffixes)
 		sql += fmt::format("ALTER INDEX IF EXISTS qdrant_storage.{0}_{2} RENAME TO {1}_{2};\n", staged.name, table,
 						   suffix);
+	sql += fmt::format("DELETE FROM qdrant_storage.sql_writes WHERE collection = {} AND shard = {};\n",
+					   collection.number, shard);
 	return sql + fmt::format("UPDATE qdrant_storage.shards SET operation = greatest(operation + 1, {}), points = {}"
 							 " WHERE collection = {} AND shard = {};\n",
 							 staged.operation, staged.points, collection.number, shard);
@@ -285,9 +289,11 @@ std::string aliases_script(const std::map<std::string, std::optional<uint64_t>> 
 	std::string sql;
 	for (const auto &change : changes) {
 		const std::string alias = quote_literal(change.first);
-		sql += fmt::format("DELETE FROM qdrant_storage.aliases WHERE alias = {};\n", alias);
+		for (const char *table : {"aliases", "attached_aliases"})
+			sql += fmt::format("DELETE FROM qdrant_storage.{} WHERE alias = {};\n", table, alias);
 		if (const std::optional<uint64_t> &number = change.second)
-			sql += fmt::format("INSERT INTO qdrant_storage.aliases VALUES ({}, {});\n", alias, *number);
+			sql += fmt::format("INSERT INTO qdrant_storage.{} VALUES ({}, {});\n",
+							   *number < kFirstAttachment ? "aliases" : "attached_aliases", alias, *number);
 	}
 	return sql;
 }
@@ -330,6 +336,7 @@ std::string drop_script(const StoredCollection &collection, const std::string &s
 	for (const shard::ShardState &shard : collection.shards)
 		tables += fmt::format("DROP TABLE IF EXISTS qdrant_storage.{};\n",
 							  shard::shard_table(collection.number, shard.shard));
+	tables += drop_view_writes_script(collection.number);
 	const std::string row =
 		fmt::format("DELETE FROM qdrant_storage.collections WHERE number = {};\n", collection.number);
 	return successor_script.empty() ? drop_views_script(collection) + tables + row : row + successor_script + tables;

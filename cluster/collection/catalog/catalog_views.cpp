@@ -7,6 +7,7 @@
 
 #include <algorithm>
 
+#include "collection/catalog/view_writes.h"
 #include "postgres/nul_escape.h"
 #include "postgres/sql_text.h"
 #include "shard/sql/row_columns.h"
@@ -363,7 +364,7 @@ std::string views_script(const StoredCollection &before, const StoredCollection 
 					  : fmt::format("CREATE VIEW {} AS {};\n", name, select);
 	};
 	if (!has_local_view(after))
-		return has_whole_view(after) ? local_view(has_whole_view(before), "qdrant") : "";
+		return has_whole_view(after) ? local_view(has_whole_view(before), "qdrant") + view_writes_script(after) : "";
 	/* This fails if a user's object has the name. */
 	const std::string claim =
 		has_whole_view(before) ? "" : fmt::format("CREATE VIEW qdrant.{} AS SELECT;\n", view_name(after));

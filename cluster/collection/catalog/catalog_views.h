@@ -2,7 +2,7 @@
  * catalog_views.h: the SQL of a collection's views in the schemas qdrant and qdrant_local. All functions are pure.
  *
  * A view in qdrant shows each point once, or raises an error. On a peer with the schema qdrant_remote, it reads and
- * writes the foreign table there (src/foreign/README.md). No other view takes writes.
+ * writes the foreign table there (src/foreign/README.md). On a single node it takes writes by view_writes.h.
  */
 #pragma once
 

@@ -10,6 +10,7 @@
 
 #include "collection/catalog/catalog.h"
 #include "collection/catalog/catalog_views.h"
+#include "collection/catalog/view_writes.h"
 #include "postgres/sql_error.h"
 #include "postgres/sql_text.h"
 
@@ -105,6 +106,8 @@ void Catalog::set_up_sql(const SqlAccess &access, bool is_peer)
 	const auto has_server = [&] { return read(fmt::format(kUsableServer, socket, home)).rows() > 0; };
 	if (access.is_enabled && !access.socket.empty() && !has_server())
 		try_to("set up vecext_fdw", fmt::format(kOwnServer, socket, home));
+	if (access.is_enabled && access.socket.empty() && !is_peer && !has("namespace", "qdrant_admin"))
+		try_to("create vecext_fdw, which has qdrant_admin.attach_table()", "CREATE EXTENSION vecext_fdw");
 	const bool is_on = access.is_enabled && has_server();
 	if (is_on && !has("class", "qdrant_cluster.transfers"))
 		try_to("create the views of qdrant_cluster", fmt::format(kStateViews, kStateViewNames));
@@ -114,6 +117,7 @@ void Catalog::set_up_sql(const SqlAccess &access, bool is_peer)
 		try_to("switch the SQL views",
 			   is_on ? "CREATE SCHEMA qdrant_remote" : "ALTER SCHEMA qdrant_remote RENAME TO qdrant_remote_former");
 	mend_views();
+	set_up_view_writes(is_peer);
 	if (is_on && is_peer && access.socket.empty())
 		warn_unless_preloaded(pool_->conninfo());
 
@@ -127,6 +131,23 @@ void Catalog::set_up_sql(const SqlAccess &access, bool is_peer)
 			   fmt::format("DROP VIEW {}; {}", kStateViewNames, is_peer ? "" : "DROP SCHEMA qdrant_cluster"));
 	if (!access.is_enabled && !access.socket.empty() && has("namespace", "qdrant_admin"))
 		try_to("remove vecext_fdw", "DROP SERVER IF EXISTS vecextd; DROP EXTENSION IF EXISTS vecext_fdw");
+}
+
+/* On a peer, a write that bypasses the leader would reach one replica only. So a failure here ends the start. */
+void Catalog::set_up_view_writes(bool is_peer)
+{
+	const postgres::Result rows = read(is_peer ? writable_views_query() : unwritable_views_query());
+	std::set<uint64_t> numbers;
+	for (int row = 0; row < rows.rows(); row++)
+		numbers.insert(std::stoull(rows.text(row, 0)));
+	if (is_peer)
+		for (const uint64_t number : numbers)
+			run(end_view_writes_script(number));
+	else if (!numbers.empty())
+		for (const StoredCollection &collection : load())
+			if (numbers.contains(collection.number))
+				try_to("let SQL write collection " + collection.name, view_writes_script(collection));
+	read(fold_view_writes_script());
 }
 
 /* A transaction for each collection, since the locks of all may not fit the lock table. */

@@ -108,7 +108,7 @@ std::string placing_script(const StoredCollection &stored, Memory most, bool nor
 		set(index.first, "placement", model::word_of(index.second));
 	for (const StoredVector &vector : stored.vectors)
 		if (const model::VectorParams params = vector_column(stored.config, vector).params;
-			params.distance == model::Distance::kCosine && !params.multivector && !shard::is_cosine_of_integers(params))
+			params.distance == model::Distance::kCosine && !params.multivector && !shard::has_own_cosine(params))
 			set(vector.column, "normalized", normalizes ? "on" : "");
 	return rows.empty() ? "" : fmt::format(kPlacingScript, rows);
 }

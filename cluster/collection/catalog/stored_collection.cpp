@@ -10,6 +10,7 @@
 #include "collection/metadata/placement.h"
 #include "model/error.h"
 #include "postgres/nul_escape.h"
+#include "shard/attached/table.h"
 #include "shard/sql/text_sql.h"
 #include "shard/sql/vector_sql.h"
 #include "vecext/filter/field_value.h"
@@ -143,6 +144,8 @@ const shard::PayloadIndex *find_payload_index(const StoredCollection &stored, co
 std::map<std::string, MissingIndex> missing_indexes(const StoredCollection &stored)
 {
 	std::map<std::string, MissingIndex> missing;
+	if (stored.attached)
+		return missing;
 	for (const StoredVector &vector : stored.vectors)
 		if (const std::string wanted = wanted_index(stored.config, vector); vector.index != wanted)
 			missing[vector.column] = {vector.name, "vector \"" + vector.name + "\"", wanted};
@@ -186,6 +189,12 @@ std::string vector_index_name(const std::string &table, const StoredVector &vect
 	return table + "_" + vector.column;
 }
 
+std::string index_of(const StoredCollection &stored, const std::string &table, const std::string &suffix)
+{
+	const std::string name = stored.attached ? stored.attached->index(suffix) : table + "_" + suffix;
+	return name.empty() ? "pg_catalog.no_index" : name;
+}
+
 shard::ShardSchema schema_of(const StoredCollection &stored)
 {
 	shard::ShardSchema schema;
@@ -194,6 +203,10 @@ shard::ShardSchema schema_of(const StoredCollection &stored)
 	schema.payload_indexes = stored.payload_indexes;
 	schema.indexing_threshold_kb = stored.config.optimizers.indexing_threshold.value_or(0);
 	schema.revision = stored.revision;
+	schema.shape.attached = stored.attached;
+	for (shard::VectorColumn &vector : schema.vectors)
+		if (stored.attached && vector.sparse)
+			vector.sparse_dimensions = stored.attached->vector(vector.column).dimensions;
 	return schema;
 }
 

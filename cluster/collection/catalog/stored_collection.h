@@ -30,6 +30,7 @@ struct StoredCollection {
 	uint32_t last_column = 0, last_index = 0;
 	model::Revision revision = 0; /* of the metadata that the tables follow */
 	model::Sharding sharding{};
+	std::shared_ptr<const shard::AttachedTable> attached{}; /* null if the tables are our own */
 };
 
 model::CollectionMetadata metadata_of(const StoredCollection &stored);
@@ -70,6 +71,9 @@ std::map<std::string, std::string> field_indexes(const std::string &path, const 
 
 /* The name of the vector's index on a shard's table. */
 std::string vector_index_name(const std::string &table, const StoredVector &vector);
+
+/* The same for any index, also of an attached table. If that has none, it is a name that nothing has. */
+std::string index_of(const StoredCollection &stored, const std::string &table, const std::string &suffix);
 
 shard::ShardSchema schema_of(const StoredCollection &stored);
 

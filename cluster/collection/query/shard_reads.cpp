@@ -292,7 +292,7 @@ std::vector<ScoredPoint> ShardReads::search(shard::TextSearch search) const
 
 uint64_t ShardReads::count(const shard::SharedFilter &filter, bool exact) const
 {
-	if (!filter && sees_all_rows())
+	if (!filter && sees_all_rows() && !(exact && schema_.shape.takes_sql_writes))
 		return status({}).points;
 	const std::vector<uint64_t> counts = ask_all(shard::PointCount{filter, exact || !options_.trusts_one_replica()});
 	return std::accumulate(counts.begin(), counts.end(), uint64_t(0));
@@ -359,6 +359,8 @@ bool counts_as_indexed(const shard::ShardSchema &schema, const shard::VectorColu
 {
 	if (vector.sparse)
 		return true;
+	if (schema.shape.attached)
+		return vector.has_graph();
 	const uint64_t threshold = schema.indexing_threshold_kb;
 	return vector.has_graph() && threshold > 0 && vector_kilobytes(vector, points_per_shard) >= threshold;
 }
@@ -368,6 +370,8 @@ bool searches_exactly(const shard::ShardSchema &schema, const shard::VectorColum
 	if (!vector.has_graph())
 		return true;
 	if (vector.sparse) /* its index is exact, so it serves at any size */
+		return false;
+	if (schema.shape.attached) /* the planner decides */
 		return false;
 	return !counts_as_indexed(schema, vector, points_per_shard) ||
 		   vector_kilobytes(vector, points_per_shard) < vector.hnsw.full_scan_threshold;

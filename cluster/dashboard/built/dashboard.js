@@ -7781,6 +7781,7 @@ ${end}`);
     }
   );
   function DropIndexButton({ collection, field }) {
+    if (collection.info.attached_table) return null;
     const drop = () => confirm({
       title: "Drop the index?",
       verb: "Drop",
@@ -8008,7 +8009,7 @@ ${end}`);
         }
       ),
       /* @__PURE__ */ a4(Button, { isBusy: deep.isBusy, onClick: readAll, children: "Read statistics" }),
-      /* @__PURE__ */ a4(NewIndexButton, { collection })
+      !info.attached_table && /* @__PURE__ */ a4(NewIndexButton, { collection })
     ] });
     return /* @__PURE__ */ a4($, { children: [
       /* @__PURE__ */ a4(Totals, { health: health.data }),
@@ -9162,7 +9163,7 @@ ${end}`);
   // pages/search/snippets.tsx
   var language = stored("localStorage", "language", "curl");
   function Sql({ collection: { realName, info }, request }) {
-    const obstacle = sqlObstacle(request), { target } = request;
+    const obstacle = info.attached_table ? `This collection is your table ${info.attached_table}. The plan of the search shows its statement.` : sqlObstacle(request), { target } = request;
     if (obstacle) return /* @__PURE__ */ a4(Notice, { tone: "plain", children: obstacle });
     const usesStatistics = target.kind === "text" || target.kind === "sparse" && target.hasIdf;
     return /* @__PURE__ */ a4($, { children: [
@@ -9526,6 +9527,10 @@ ${end}`);
     return /* @__PURE__ */ a4($, { children: [
       /* @__PURE__ */ a4(Status, { info }),
       info.config.strict_mode_config?.enabled && /* @__PURE__ */ a4(Badge, { tone: "accent", children: "Strict mode" }),
+      info.attached_table && /* @__PURE__ */ a4(Badge, { tone: "accent", title: "SQL changes its columns and indexes", children: [
+        "Table ",
+        /* @__PURE__ */ a4(Name, { children: info.attached_table })
+      ] }),
       name !== realName && /* @__PURE__ */ a4("span", { children: [
         "Alias of ",
         /* @__PURE__ */ a4("bdi", { children: realName })
@@ -9546,7 +9551,8 @@ ${end}`);
       ({ info }) => info.status === "yellow" ? 3e3 : 0
     );
     const collection = loaded.data && { ...loaded.data, reload: loaded.reload };
-    const [shown, title, Page] = TABS.find(([id]) => id === tab) ?? TABS[0];
+    const tabs = TABS.filter(([id]) => id !== "snapshots" || !collection?.info.attached_table);
+    const [shown, title, Page] = tabs.find(([id]) => id === tab) ?? TABS[0];
     const { filter, shard, point, of } = address.value.parameters;
     useTitle(`${title} \xB7 ${name}`);
     return /* @__PURE__ */ a4($, { children: [
@@ -9557,7 +9563,7 @@ ${end}`);
           /* @__PURE__ */ a4(Name, { children: name })
         ] }),
         /* @__PURE__ */ a4("p", { class: "summary", children: collection && /* @__PURE__ */ a4(Summary, { collection }) }),
-        /* @__PURE__ */ a4("nav", { class: "tabs", "aria-label": "Collection", children: TABS.map(([id, label]) => /* @__PURE__ */ a4(
+        /* @__PURE__ */ a4("nav", { class: "tabs", "aria-label": "Collection", children: tabs.map(([id, label]) => /* @__PURE__ */ a4(
           "a",
           {
             href: collectionLink(name, id, { filter, shard }),
@@ -9733,7 +9739,10 @@ ${end}`);
   async function loadFigures(name, signal) {
     const [info, { replicas }] = await Promise.all([
       get(pathOf(name), signal),
-      get(`${pathOf(name)}/inspect/indexes`, signal)
+      get(`${pathOf(name)}/inspect/indexes`, signal).catch((error) => {
+        if (error instanceof ApiError && error.status === 403) return { replicas: [] };
+        throw error;
+      })
     ]);
     const indexes = replicas.flatMap((replica) => replica.indexes);
     const pendingByShard = /* @__PURE__ */ new Map();
@@ -9744,6 +9753,7 @@ ${end}`);
       );
     return {
       info,
+      hasSizes: replicas.length > 0 || !info.attached_table,
       size: sum(replicas.map((replica) => replica.table_bytes)) + sum(indexes.map((index) => index.bytes)),
       pending: sum([...pendingByShard.values()])
     };
@@ -9779,6 +9789,7 @@ ${end}`);
     return /* @__PURE__ */ a4("tr", { children: [
       /* @__PURE__ */ a4("td", { class: "main", children: /* @__PURE__ */ a4("div", { class: "line", children: [
         /* @__PURE__ */ a4("a", { class: "strong", href: collectionLink(name), children: /* @__PURE__ */ a4(Name, { children: name }) }),
+        data?.info.attached_table && /* @__PURE__ */ a4(Badge, { title: data.info.attached_table, children: "Table" }),
         aliases[0] && /* @__PURE__ */ a4(Badge, { title: `Aliases: ${aliases.join(", ")}`, children: [
           /* @__PURE__ */ a4(Name, { children: aliases[0] }),
           aliases.length > 1 && `+${aliases.length - 1}`
@@ -9787,8 +9798,8 @@ ${end}`);
       /* @__PURE__ */ a4("td", { children: error ? /* @__PURE__ */ a4(Badge, { tone: "bad", title: error, children: "Unavailable" }) : data ? /* @__PURE__ */ a4(Status, { info: data.info }) : /* @__PURE__ */ a4("i", { class: "pending", "aria-busy": "true" }) }),
       /* @__PURE__ */ a4("td", { class: "number wide", children: data && count(data.info.points_count) }),
       /* @__PURE__ */ a4("td", { class: "wide muted", children: data && /* @__PURE__ */ a4(VectorSummary, { info: data.info }) }),
-      /* @__PURE__ */ a4("td", { class: "number wide", children: data && bytes(data.size) }),
-      /* @__PURE__ */ a4("td", { class: "number wide", children: data && count(data.pending) }),
+      /* @__PURE__ */ a4("td", { class: "number wide", children: data?.hasSizes && bytes(data.size) }),
+      /* @__PURE__ */ a4("td", { class: "number wide", children: data?.hasSizes && count(data.pending) }),
       /* @__PURE__ */ a4("td", { class: "actions", children: [
         /* @__PURE__ */ a4(
           Button,
@@ -9800,7 +9811,7 @@ ${end}`);
             onClick: () => open(/* @__PURE__ */ a4(AliasDialog, { name, onChange }))
           }
         ),
-        /* @__PURE__ */ a4(Button, { kind: "quiet", icon: "trash", label: "Delete", blocked: lack("manage"), onClick: remove })
+        !data?.info.attached_table && /* @__PURE__ */ a4(Button, { kind: "quiet", icon: "trash", label: "Delete", blocked: lack("manage"), onClick: remove })
       ] })
     ] });
   }

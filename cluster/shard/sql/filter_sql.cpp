@@ -12,6 +12,8 @@
 #include "model/json_writer.h"
 #include "model/stored_json.h"
 #include "postgres/nul_escape.h"
+#include "shard/attached/column_filter.h"
+#include "shard/attached/table.h"
 #include "vecext/filter/field_value.h"
 
 namespace vecext::shard {
@@ -450,7 +452,7 @@ public:
 		for (const model::Condition &condition : filter.must)
 			clauses.push_back(this->condition(condition));
 		for (const model::Condition &condition : filter.must_not)
-			clauses.push_back("NOT " + this->condition(condition));
+			clauses.push_back("NOT " + never_null(this->condition(condition)));
 		if (!filter.should.empty())
 			clauses.push_back(join(all(filter.should), " OR "));
 		if (filter.min_should)
@@ -465,6 +467,11 @@ private:
 		for (const model::Condition &condition : conditions)
 			rendered.push_back(this->condition(condition));
 		return rendered;
+	}
+
+	std::string never_null(const std::string &condition) const
+	{
+		return schema_.shape.attached ? "((" + condition + ") IS TRUE)" : condition;
 	}
 
 	static std::string join(const std::vector<std::string> &parts, const char *separator)
@@ -487,7 +494,7 @@ private:
 			return join(conditions, min_should.min_count == 1 ? " OR " : " AND ");
 		std::vector<std::string> counted;
 		for (const std::string &condition : conditions)
-			counted.push_back("(" + condition + ")::int");
+			counted.push_back("(" + never_null(condition) + ")::int");
 		const std::string sum = join(counted, " + ");
 		return "(" + sum + " >= " + parameters_->add_integer(signed_count(min_should.min_count)) + ")";
 	}
@@ -502,17 +509,49 @@ private:
 	std::string render(const model::FieldCondition &field)
 	{
 		const model::PayloadFieldSchema *index = schema_.payload_index(field.key);
-		std::vector<std::string> tests;
-		for (const Test &test : tests_of(field, index))
-			tests.push_back(
-				leaf(field.key, test.name, parameters_->add_jsonb(test.value), schema_of(field.key, test.name)));
-		return tests.empty() ? "true" : join(tests, " OR ");
+		const std::vector<Test> tests = tests_of(field, index);
+		const auto as_json = [&] {
+			std::vector<std::string> leaves;
+			for (const Test &test : tests) {
+				const Source source = source_of(field.key, test.name);
+				leaves.push_back(leaf(source, test.name, parameters_->add_jsonb(test.value),
+									  schema_of(index, source.path, test.name)));
+			}
+			return leaves.empty() ? "true" : join(leaves, " OR ");
+		};
+		if (schema_.shape.attached && tests.size() == 1)
+			if (const auto plain = column_condition(schema_.shape, field, as_json, parameters_))
+				return "(" + *plain + ")";
+		return as_json();
 	}
 
-	static std::string leaf(const std::string &path, const std::string &test, const std::string &value,
-							const std::string &schema = "")
+	struct Source {
+		std::string json, path;
+	};
+
+	/* An index on a jsonb column serves only a test of that very column. The column may be NULL or no object, so the
+	 * test must be one that fails without a value. */
+	Source source_of(const std::string &path, const std::string &test) const
 	{
-		std::string text = "payload_test(t.payload, " + postgres::path_literal(path) + ", '" + test + "'";
+		const TableShape &shape = schema_.shape;
+		if (!shape.attached || test == "values_count" || test.ends_with("is_empty") || test.ends_with("is_null"))
+			return {shape.payload_for(path), path};
+		const auto [column, rest] = shape.attached->place_of(path);
+		if (!column && shape.attached->has_payload_column())
+			return {shape.value(shape.attached->payload), path};
+		const model::PayloadFieldSchema *index = schema_.payload_index(path);
+		const bool names_other_paths = test == "nested" || (index && index->nested);
+		if (column && column->type == ColumnType::kJsonb && !column->is_array && rest.starts_with('.') &&
+			!names_other_paths)
+			return {shape.value(*column), rest.substr(1)};
+		return {shape.payload_for(path), path};
+	}
+
+	static std::string leaf(const Source &source, const std::string &test, const std::string &value,
+							const std::string &schema)
+	{
+		std::string text =
+			"payload_test(" + source.json + ", " + postgres::path_literal(source.path) + ", '" + test + "'";
 		if (!value.empty())
 			text += ", " + value;
 		if (!schema.empty())
@@ -522,9 +561,9 @@ private:
 
 	/* Tells the extension that the field has an index, which changes what tests mean. The
 	 * parameters are left out where they do not matter: they are read for each statement. */
-	std::string schema_of(const std::string &path, const std::string &test) const
+	static std::string schema_of(const model::PayloadFieldSchema *index, const std::string &path,
+								 const std::string &test)
 	{
-		const model::PayloadFieldSchema *index = schema_.payload_index(path);
 		if (!index)
 			return "";
 		const bool of_tokens = test == "text" || test == "text_any" || test == "phrase";
@@ -537,8 +576,8 @@ private:
 
 	std::string path_leaf(const std::string &path, const std::string &test) const
 	{
-		const std::string schema = schema_of(path, test);
-		return leaf(path, test, schema.empty() ? "" : "'true'", schema);
+		const std::string schema = schema_of(schema_.payload_index(path), path, test);
+		return leaf(source_of(path, test), test, schema.empty() ? "" : "'true'", schema);
 	}
 
 	std::string render(const model::IsEmptyCondition &empty) { return path_leaf(empty.key, "is_empty"); }
@@ -546,18 +585,26 @@ private:
 
 	std::string render(const model::HasIdCondition &has_id)
 	{
-		return "(t.id = ANY (" + parameters_->add_point_ids(has_id.ids) + "))";
+		return "(" + schema_.shape.has_id(has_id.ids, parameters_) + ")";
 	}
 
 	std::string render(const model::HasVectorCondition &has_vector)
 	{
 		const VectorColumn *vector = schema_.find(has_vector.name);
-		return vector ? "(t." + vector->column + " IS NOT NULL)" : "false";
+		return vector ? "(" + schema_.shape.vector(vector->column) + " IS NOT NULL)" : "false";
+	}
+
+	/* Conditions run in any order, and a negative id has no cast. */
+	std::string hashed_id() const
+	{
+		const TableShape &shape = schema_.shape;
+		return shape.attached ? "CASE WHEN " + shape.is_point() + " THEN " + shape.point_id() + " END"
+							  : shape.point_id();
 	}
 
 	std::string render(const model::SliceCondition &slice)
 	{
-		return "(point_slice(t.id, " + parameters_->add_integer(static_cast<int64_t>(slice.total)) +
+		return "(point_slice(" + hashed_id() + ", " + parameters_->add_integer(static_cast<int64_t>(slice.total)) +
 			   ") = " + parameters_->add_integer(static_cast<int64_t>(slice.index)) + ")";
 	}
 
@@ -568,7 +615,7 @@ private:
 		std::string shards;
 		for (const uint32_t shard : ring.shards)
 			shards += (shards.empty() ? "" : ",") + std::to_string(shard);
-		return "coalesce(point_ring(t.id, " + std::to_string(ring.version) + ", '{" + shards +
+		return "coalesce(point_ring(" + hashed_id() + ", " + std::to_string(ring.version) + ", '{" + shards +
 			   "}') = " + parameters_->add_integer(ring.shard) + ", false)";
 	}
 
@@ -577,8 +624,8 @@ private:
 		/* The planner copies a parameter for each lookup in an index, but leaves a subquery to one index. */
 		constexpr size_t kLongFilter = 8192;
 		const std::string json = filter_json(*nested.filter), value = parameters_->add_jsonb(json);
-		return leaf(nested.key, "nested", json.size() > kLongFilter ? "(SELECT " + value + ")" : value,
-					NestedFields(schema_, nested).json());
+		return leaf(source_of(nested.key, "nested"), "nested",
+					json.size() > kLongFilter ? "(SELECT " + value + ")" : value, NestedFields(schema_, nested).json());
 	}
 
 	const ShardSchema &schema_;

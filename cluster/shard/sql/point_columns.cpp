@@ -5,6 +5,7 @@
 
 #include <algorithm>
 
+#include "shard/attached/wide_numbers.h"
 #include "shard/sql/vector_sql.h"
 #include "postgres/nul_escape.h"
 
@@ -29,7 +30,7 @@ model::Vector read_column(const VectorColumn &vector, std::string_view bytes)
 PointColumns::PointColumns(const ShardSchema &schema, const PayloadSelection &payload, const VectorSelection &vectors,
 						   postgres::Parameters *parameters)
 {
-	add_payload(payload, parameters);
+	add_payload(schema.shape, payload, parameters);
 	has_vectors_ = vectors.kind != VectorSelection::kNone;
 	for (const std::string &name : vectors.names)
 		schema.vector(name);
@@ -42,22 +43,25 @@ PointColumns::PointColumns(const ShardSchema &schema, const PayloadSelection &pa
 	}
 }
 
-void PointColumns::add_payload(const PayloadSelection &payload, postgres::Parameters *parameters)
+void PointColumns::add_payload(const TableShape &shape, const PayloadSelection &payload,
+							   postgres::Parameters *parameters)
 {
+	is_attached_ = shape.attached != nullptr;
 	has_payload_ = payload.kind != PayloadSelection::kNone;
 	if (payload.kind == PayloadSelection::kAll)
-		sql_ += ", t.payload::text";
+		sql_ += ", " + shape.payload() + "::text";
 	else if (payload.kind == PayloadSelection::kInclude)
-		sql_ += ", payload_include(t.payload, " + parameters->add_texts(payload.paths) + ")::text";
+		sql_ += ", payload_include(" + shape.payload() + ", " + parameters->add_texts(payload.paths) + ")::text";
 	else if (payload.kind == PayloadSelection::kExclude)
-		sql_ += ", payload_exclude(t.payload, " + parameters->add_texts(payload.paths) + ")::text";
+		sql_ += ", payload_exclude(" + shape.payload() + ", " + parameters->add_texts(payload.paths) + ")::text";
 }
 
 std::optional<model::Payload> PointColumns::payload(const postgres::Result &result, int row, int first) const
 {
 	if (!has_payload_)
 		return std::nullopt;
-	return postgres::unescape_json(result.bytes(row, first));
+	model::Payload payload = postgres::unescape_json(result.bytes(row, first));
+	return is_attached_ ? with_readable_numbers(std::move(payload)) : std::move(payload);
 }
 
 std::optional<model::NamedVectors> PointColumns::vectors(const postgres::Result &result, int row, int first) const

@@ -29,9 +29,9 @@ public:
 	std::vector<model::Record> records(const postgres::Result &result) const;
 
 private:
-	void add_payload(const model::PayloadSelection &payload, postgres::Parameters *parameters);
+	void add_payload(const TableShape &shape, const model::PayloadSelection &payload, postgres::Parameters *parameters);
 
-	bool has_payload_ = false, has_vectors_ = false;
+	bool has_payload_ = false, has_vectors_ = false, is_attached_ = false;
 	std::vector<const VectorColumn *> vectors_;
 	std::string sql_;
 };

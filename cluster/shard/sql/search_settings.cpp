@@ -41,7 +41,7 @@ void set_candidates(const VectorSearch &search, postgres::Connection *connection
 bool is_exact_in_index(const VectorColumn &vector, const VectorSearch &search, const postgres::Extension &extension)
 {
 	return search.exact && extension.reads_indexes && vector.has_index && !vector.sparse &&
-		   !vector.params.multivector && !is_cosine_of_integers(vector.params) &&
+		   !vector.params.multivector && !has_own_cosine(vector.params) &&
 		   !std::holds_alternative<Context>(search.scorer);
 }
 

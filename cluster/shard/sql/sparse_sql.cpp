@@ -43,7 +43,7 @@ struct SparseOperands {
 	std::string one(const model::Vector &query) const
 	{
 		const auto &sparse = std::get<model::SparseVector>(query);
-		return weighted(parameters->add_sparse_vector(sparse), {&sparse});
+		return weighted(parameters->add_sparse_vector(sparse, vector.sparse_dimensions), {&sparse});
 	}
 
 	std::string list(const std::vector<model::Vector> &queries) const
@@ -52,7 +52,7 @@ struct SparseOperands {
 		rows.reserve(queries.size());
 		for (const model::Vector &query : queries)
 			rows.push_back(&std::get<model::SparseVector>(query));
-		std::string array = parameters->add_sparse_vectors(rows);
+		std::string array = parameters->add_sparse_vectors(rows, vector.sparse_dimensions);
 		if (!vector.uses_idf())
 			return array;
 		return "ARRAY(SELECT " + weighted("e.query", rows) + " FROM unnest(" + array +
@@ -119,7 +119,7 @@ SearchSql sparse_search_sql(const ShardSchema &schema, const std::string &table,
 		operands.corpus = filter_sql(*search.idf_corpus, schema, parameters);
 	if (const auto *nearest = std::get_if<model::Vector>(&search.scorer)) {
 		const auto &sparse = std::get<model::SparseVector>(*nearest);
-		const std::string query = parameters->add_sparse_vector(sparse);
+		const std::string query = parameters->add_sparse_vector(sparse, vector.sparse_dimensions);
 		const std::string distance = "(" + column + " <#> " + operands.weighted(query, {&sparse}) + ")";
 		/* coalesce hides the operator from the index. */
 		return ranked_by(search.exact ? "coalesce(" + distance + ", 0)" : distance, column + " && " + query);

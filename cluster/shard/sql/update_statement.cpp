@@ -9,6 +9,7 @@
 #include <set>
 
 #include "shard/sql/filter_sql.h"
+#include "shard/sql/point_rows.h"
 #include "shard/sql/vector_rows.h"
 #include "shard/sql/vector_sql.h"
 
@@ -28,20 +29,6 @@ constexpr size_t kChunk = 32;
 constexpr int kPartPoints = 10'000;
 constexpr size_t kPartBytes = size_t{16} << 20; /* of payloads, as they are stored */
 
-/* The points by ascending id, each once: which is what one statement can take.
- * Of equal ids the last counts. */
-template <class T> std::vector<const T *> unique_by_id(const std::vector<T> &points)
-{
-	std::map<PointId, const T *> by_id;
-	for (const T &point : points)
-		by_id[point.id] = &point;
-	std::vector<const T *> unique;
-	unique.reserve(by_id.size());
-	for (const auto &[id, point] : by_id)
-		unique.push_back(point);
-	return unique;
-}
-
 template <class T> std::string ids_sql(const std::vector<const T *> &points, Parameters *parameters)
 {
 	std::vector<PointId> ids;
@@ -49,15 +36,6 @@ template <class T> std::string ids_sql(const std::vector<const T *> &points, Par
 	for (const T *point : points)
 		ids.push_back(point->id);
 	return parameters->add_point_ids(ids);
-}
-
-std::string payloads_sql(const std::vector<const Point *> &points, Parameters *parameters)
-{
-	std::vector<const std::string *> payloads;
-	payloads.reserve(points.size());
-	for (const Point *point : points)
-		payloads.push_back(point->payload ? &*point->payload : nullptr);
-	return parameters->add_jsonbs(payloads);
 }
 
 /* The FROM item u (id, ..., row): `arrays` beside the ids, named `names`. */
@@ -109,22 +87,6 @@ std::string upsert_sql(const UpdateTarget &target, const model::UpsertPoints &up
 			   unless_applied(target, condition, parameters) + " RETURNING 0 AS added";
 	return insert + " ON CONFLICT (id) DO UPDATE SET " + excluded + " WHERE " + condition +
 		   " RETURNING (t.xmax = 0)::int AS added";
-}
-
-/* Of a point that is named twice, the vectors of both count. */
-std::vector<model::UpdateVectors::PointVectors> merged_vectors(const model::UpdateVectors &request, size_t count)
-{
-	std::vector<model::UpdateVectors::PointVectors> merged;
-	std::map<PointId, size_t> places;
-	for (size_t i = 0; i < count; i++) {
-		const auto &point = request.points[i];
-		const auto [place, is_new] = places.try_emplace(point.id, merged.size());
-		if (is_new)
-			merged.push_back({point.id, {}});
-		model::NamedVectors &vectors = merged[place->second].vectors;
-		vectors.insert(vectors.begin(), point.vectors.begin(), point.vectors.end());
-	}
-	return merged;
 }
 
 /* Visits an operation, and fills in `out`. */

@@ -61,7 +61,8 @@ VectorRows column_rows(const VectorColumn &vector, const std::vector<const model
 					   Parameters *parameters)
 {
 	if (vector.sparse)
-		return {parameters->add_sparse_vectors(rows_as<model::SparseVector>(rows)), "u." + vector.column};
+		return {parameters->add_sparse_vectors(rows_as<model::SparseVector>(rows), vector.sparse_dimensions),
+				"u." + vector.column};
 	if (vector.params.multivector)
 		return {parameters->add_multi_vectors(rows_as<model::MultiVector>(rows)), "u." + vector.column};
 	std::vector<std::span<const float>> dense(rows.size());

@@ -45,7 +45,7 @@ const char *operator_of(const VectorParams &params)
 	case Distance::kDot:
 		return "<#>";
 	case Distance::kCosine:
-		return is_cosine_of_integers(params) ? "<=>" : "<#>";
+		return has_own_cosine(params) ? "<=>" : "<#>";
 	}
 	return "<#>";
 }
@@ -60,49 +60,15 @@ const char *opclass_of(const VectorParams &params)
 	case Distance::kDot:
 		return "ip_ops";
 	case Distance::kCosine:
-		return is_cosine_of_integers(params) ? "cosine_ops" : "ip_ops";
+		return has_own_cosine(params) ? "cosine_ops" : "ip_ops";
 	}
 	return "ip_ops";
-}
-
-/* A double holds the square of every float, so only a vector of zeros has no direction. */
-void normalize(std::span<float> vector)
-{
-	double squared = 0;
-	for (const double x : vector)
-		squared += x * x;
-	const double length = std::sqrt(squared);
-	if (length == 0 || std::abs(length - 1) <= 1e-6)
-		return;
-	for (float &x : vector)
-		x = static_cast<float>(x / length);
-}
-
-/* Qdrant takes larger numbers and stores infinity, which halfvec does not have. */
-void clamp_to_float16(std::span<float> vector)
-{
-	constexpr float kLargest = 65504;
-	for (float &x : vector)
-		if (std::isfinite(x))
-			x = std::clamp(x, -kLargest, kLargest);
-}
-
-void make_storable(const VectorParams &params, std::span<float> vector)
-{
-	if (datatype_of(params) == Datatype::kUint8) {
-		for (float &x : vector)
-			x = std::trunc(std::clamp(x, 0.0f, 255.0f));
-	} else if (params.distance == Distance::kCosine) {
-		normalize(vector);
-	} else if (datatype_of(params) == Datatype::kFloat16 && !is_wide(params)) {
-		clamp_to_float16(vector);
-	}
 }
 
 /* The operators of multivec would take a query in single precision, but Qdrant rounds it. */
 void round_to_float16(std::span<float> values)
 {
-	clamp_to_float16(values);
+	make_storable(StoredForm::kFloat16, values);
 	std::vector<uint16_t> halves(values.size());
 	kernels().f32_to_f16(values.data(), halves.data(), values.size());
 	kernels().f16_to_f32(halves.data(), values.data(), values.size());
@@ -114,7 +80,7 @@ model::MultiVector stored_rows(const VectorParams &params, model::Vector vector)
 	model::MultiVector multi = dense ? model::MultiVector{static_cast<uint32_t>(params.size), std::move(*dense)}
 									 : std::get<model::MultiVector>(std::move(vector));
 	for (size_t row = 0; row < multi.rows(); row++)
-		make_storable(params, std::span(multi.values).subspan(row * multi.dimension, multi.dimension));
+		make_storable(stored_form_of(params), std::span(multi.values).subspan(row * multi.dimension, multi.dimension));
 	if (is_half(params))
 		round_to_float16(multi.values);
 	return multi;
@@ -270,9 +236,18 @@ std::string hnsw_sql(const VectorColumn &vector)
 
 } /* namespace */
 
-bool is_cosine_of_integers(const VectorParams &params)
+bool has_own_cosine(const VectorParams &params)
 {
-	return params.distance == Distance::kCosine && datatype_of(params) == Datatype::kUint8;
+	return params.distance == Distance::kCosine && (params.keeps_length || datatype_of(params) == Datatype::kUint8);
+}
+
+StoredForm stored_form_of(const VectorParams &params)
+{
+	if (datatype_of(params) == Datatype::kUint8)
+		return StoredForm::kBytes;
+	if (params.distance == Distance::kCosine && !params.keeps_length)
+		return StoredForm::kUnit;
+	return datatype_of(params) == Datatype::kFloat16 && !is_wide(params) ? StoredForm::kFloat16 : StoredForm::kPlain;
 }
 
 /* With fewer dimensions a code is no smaller than its vector. */
@@ -348,7 +323,7 @@ float score_of(const VectorParams &params, const VectorScorer &scorer, double di
 	const auto *query = std::get_if<model::Vector>(&scorer);
 	if (!query)
 		return std::isnan(distance) ? 0 : static_cast<float>(0 - distance);
-	if (is_cosine_of_integers(params))
+	if (has_own_cosine(params))
 		return std::isnan(distance) ? 0 : static_cast<float>(static_cast<double>(rows_of(*query)) - distance);
 	const auto value = static_cast<float>(distance);
 	return higher_is_better(params.distance) ? 0 - value : value; /* no negative zero */
@@ -358,7 +333,7 @@ model::DenseVector as_stored(const VectorParams &params, model::DenseVector vect
 {
 	if (vector.size() != params.size)
 		throw model::wrong_dimension(params.size, vector.size());
-	make_storable(params, vector);
+	make_storable(stored_form_of(params), vector);
 	return vector;
 }
 
@@ -380,6 +355,11 @@ void check_fits(const VectorColumn &column, const model::Vector &vector)
 								 "` is " + (column.sparse ? "sparse" : "dense"));
 	if (const auto *dense = std::get_if<model::DenseVector>(&vector); dense && dense->size() != column.params.size)
 		throw model::wrong_dimension(column.params.size, dense->size());
+	const auto *sparse = std::get_if<model::SparseVector>(&vector);
+	if (sparse && column.sparse_dimensions > 0 && !sparse->indices.empty() &&
+		sparse->indices.back() >= column.sparse_dimensions)
+		throw model::wrong_input(fmt::format("Sparse vector `{}` has the index {}, but its column has {} dimensions",
+											 column.name, sparse->indices.back(), column.sparse_dimensions));
 }
 
 model::Vector as_stored(const VectorColumn &column, model::Vector vector)
@@ -399,7 +379,7 @@ std::string replacement_sql(const std::string &column, const std::string &value)
 
 std::optional<std::string> scan_index_sql(const VectorColumn &vector)
 {
-	if (vector.varies_in_size() || is_wide(vector.params) || is_cosine_of_integers(vector.params))
+	if (vector.varies_in_size() || is_wide(vector.params) || has_own_cosine(vector.params))
 		return std::nullopt;
 	return hnsw_sql(vector) + " WITH (ef_construction = 8, m = 4, exact_search = on)";
 }

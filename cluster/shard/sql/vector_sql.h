@@ -22,6 +22,7 @@
 #include "postgres/binary.h"
 #include "shard/shard_schema.h"
 #include "shard/vector_scorer.h"
+#include "vecext/stored_form.h"
 
 namespace vecext::shard {
 
@@ -31,7 +32,8 @@ bool is_wide(const model::VectorParams &params);     /* a vector[] */
 size_t pieces_of(const model::VectorParams &params); /* of a vector[] */
 
 /* Whether the column is searched by its own cosine: others are normalized when stored. */
-bool is_cosine_of_integers(const model::VectorParams &params);
+bool has_own_cosine(const model::VectorParams &params);
+StoredForm stored_form_of(const model::VectorParams &params);
 
 /* `vector`, SQL of type vector, as a value of the column. */
 std::string to_column(const model::VectorParams &params, const std::string &vector);

@@ -29,7 +29,7 @@ const char *similarity_of_pieces(const VectorParams &params)
 	case Distance::kDot:
 		break;
 	case Distance::kCosine:
-		if (is_cosine_of_integers(params)) /* that of a zero vector is 0 */
+		if (has_own_cosine(params)) /* that of a zero vector is 0 */
 			return "coalesce(sum(inner_product(a, b)) / "
 				   "nullif(sqrt(sum(inner_product(a, a)) * sum(inner_product(b, b))), 0), 0)";
 		break;
@@ -147,7 +147,7 @@ std::string distance_of(const VectorParams &params, const std::string &similarit
 {
 	if (params.distance == Distance::kEuclid)
 		return "sqrt(-" + similarity + ")";
-	return (is_cosine_of_integers(params) ? "1 - " : "-") + similarity;
+	return (has_own_cosine(params) ? "1 - " : "-") + similarity;
 }
 
 } /* namespace */

@@ -15,5 +15,6 @@ if [ -z "${VECEXTD:-}${VECEXTD_BUILT:-}" ] && ! output=$(make -s -C "$repo" clus
 fi
 STAGE_BIN=${STAGE_BIN:-$("$repo/test/harness/stage.sh" "$repo/build/pg")}
 export STAGE_BIN PYTHONPATH=$repo/test/e2e/cluster:$repo/test/e2e/python:$repo/test/e2e/schema PYTHONDONTWRITEBYTECODE=1
+PYTHONPATH+=${PEERS_MODULES:+:$PEERS_MODULES} # more folders with helpers
 # Debian's Python has grpcio. A script that needs more packages names its own.
 exec "${PEERS_PYTHON:-/usr/bin/python3}" "$repo/test/e2e/cluster/$1" "${@:2}"

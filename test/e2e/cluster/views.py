@@ -148,7 +148,6 @@ def main():
         first = cluster.single().start()
         first.put("/collections/kept", {"vectors": {"v": DOT}})
         fill(first, "kept")
-        cluster.case("a single node's view refuses writes", refuses_writes, first, "qdrant.kept")
         cluster.case("grants, options and dependent views stay", attachments_stay, first)
         first.stop().clustered = True
         first.start()

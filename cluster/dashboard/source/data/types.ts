@@ -25,6 +25,7 @@ export type CollectionInfo = {
 	status: "green" | "yellow" | "grey" | "red";
 	optimizer_status: "ok" | { error: string };
 	points_count: number;
+	attached_table?: string;
 	payload_schema: Record<string, PayloadIndex>;
 	config: {
 		params: {

@@ -41,6 +41,11 @@ function Summary({ collection: { name, realName, info } }: { collection: Collect
 		<>
 			<Status info={info} />
 			{info.config.strict_mode_config?.enabled && <Badge tone="accent">Strict mode</Badge>}
+			{info.attached_table && (
+				<Badge tone="accent" title="SQL changes its columns and indexes">
+					Table <Name>{info.attached_table}</Name>
+				</Badge>
+			)}
 			{name !== realName && (
 				<span>
 					Alias of <bdi>{realName}</bdi>
@@ -61,7 +66,8 @@ export function CollectionPage({ name, tab }: { name: string; tab: string }) {
 		({ info }) => (info.status === "yellow" ? 3000 : 0),
 	);
 	const collection = loaded.data && { ...loaded.data, reload: loaded.reload };
-	const [shown, title, Page] = TABS.find(([id]) => id === tab) ?? TABS[0];
+	const tabs = TABS.filter(([id]) => id !== "snapshots" || !collection?.info.attached_table);
+	const [shown, title, Page] = tabs.find(([id]) => id === tab) ?? TABS[0];
 	const { filter, shard, point, of } = address.value.parameters;
 	useTitle(`${title} · ${name}`);
 	return (
@@ -74,7 +80,7 @@ export function CollectionPage({ name, tab }: { name: string; tab: string }) {
 				</h1>
 				<p class="summary">{collection && <Summary collection={collection} />}</p>
 				<nav class="tabs" aria-label="Collection">
-					{TABS.map(([id, label]) => (
+					{tabs.map(([id, label]) => (
 						<a
 							key={id}
 							href={collectionLink(name, id, { filter, shard })}

@@ -2,7 +2,7 @@
 import { useEffect, useState } from "preact/hooks";
 import { lack } from "../../access";
 import { collectionLink } from "../../address";
-import { call, collectionNames, get } from "../../api";
+import { ApiError, call, collectionNames, get } from "../../api";
 import { pathOf } from "../../data/collection";
 import { bytes, count, plural, sum } from "../../data/format";
 import type { Alias, CollectionInfo, ReplicaHealth } from "../../data/types";
@@ -29,7 +29,11 @@ async function loadList(signal: AbortSignal) {
 async function loadFigures(name: string, signal: AbortSignal) {
 	const [info, { replicas }] = await Promise.all([
 		get<CollectionInfo>(pathOf(name), signal),
-		get<{ replicas: ReplicaHealth[] }>(`${pathOf(name)}/inspect/indexes`, signal),
+		get<{ replicas: ReplicaHealth[] }>(`${pathOf(name)}/inspect/indexes`, signal).catch((error) => {
+			// The size of a table with row-level security needs full access.
+			if (error instanceof ApiError && error.status === 403) return { replicas: [] };
+			throw error;
+		}),
 	]);
 	const indexes = replicas.flatMap((replica) => replica.indexes);
 	// A point counts once, however many indexes and replicas have yet to merge it.
@@ -41,6 +45,7 @@ async function loadFigures(name: string, signal: AbortSignal) {
 		);
 	return {
 		info,
+		hasSizes: replicas.length > 0 || !info.attached_table,
 		size: sum(replicas.map((replica) => replica.table_bytes)) + sum(indexes.map((index) => index.bytes)),
 		pending: sum([...pendingByShard.values()]),
 	};
@@ -86,6 +91,7 @@ function Row({
 					<a class="strong" href={collectionLink(name)}>
 						<Name>{name}</Name>
 					</a>
+					{data?.info.attached_table && <Badge title={data.info.attached_table}>Table</Badge>}
 					{aliases[0] && (
 						<Badge title={`Aliases: ${aliases.join(", ")}`}>
 							<Name>{aliases[0]}</Name>
@@ -107,8 +113,8 @@ function Row({
 			</td>
 			<td class="number wide">{data && count(data.info.points_count)}</td>
 			<td class="wide muted">{data && <VectorSummary info={data.info} />}</td>
-			<td class="number wide">{data && bytes(data.size)}</td>
-			<td class="number wide">{data && count(data.pending)}</td>
+			<td class="number wide">{data?.hasSizes && bytes(data.size)}</td>
+			<td class="number wide">{data?.hasSizes && count(data.pending)}</td>
 			<td class="actions">
 				<Button
 					kind="quiet"
@@ -117,7 +123,9 @@ function Row({
 					blocked={lack("manage")}
 					onClick={() => open(<AliasDialog name={name} onChange={onChange} />)}
 				/>
-				<Button kind="quiet" icon="trash" label="Delete" blocked={lack("manage")} onClick={remove} />
+				{!data?.info.attached_table && (
+					<Button kind="quiet" icon="trash" label="Delete" blocked={lack("manage")} onClick={remove} />
+				)}
 			</td>
 		</tr>
 	);

@@ -110,7 +110,7 @@ export function Indexes({ collection }: { collection: Collection }) {
 			<Button isBusy={deep.isBusy} onClick={readAll}>
 				Read statistics
 			</Button>
-			<NewIndexButton collection={collection} />
+			{!info.attached_table && <NewIndexButton collection={collection} />}
 		</>
 	);
 	return (

@@ -56,6 +56,7 @@ export const NewIndexButton = ({ collection }: Props) => (
 );
 
 export function DropIndexButton({ collection, field }: Props & { field: string }) {
+	if (collection.info.attached_table) return null;
 	const drop = () =>
 		confirm({
 			title: "Drop the index?",

@@ -15,7 +15,9 @@ const language = stored("localStorage", "language", "curl");
 type Props = { collection: Collection; request: SearchRequest };
 
 function Sql({ collection: { realName, info }, request }: Props) {
-	const obstacle = sqlObstacle(request),
+	const obstacle = info.attached_table
+			? `This collection is your table ${info.attached_table}. The plan of the search shows its statement.`
+			: sqlObstacle(request),
 		{ target } = request;
 	if (obstacle) return <Notice tone="plain">{obstacle}</Notice>;
 	const usesStatistics = target.kind === "text" || (target.kind === "sparse" && target.hasIdf);

@@ -1,0 +1,91 @@
+/*
+ * table.h: how the columns of an application's table form points (docs/server/attached-tables.md).
+ *
+ * It has only the columns that qdrant_api may select. It never changes: a migration gives a new one.
+ */
+#pragma once
+
+#include <cstdint>
+#include <map>
+#include <string>
+#include <vector>
+
+namespace vecext::shard {
+
+/* The types that statements treat in their own way. A domain counts as its base type. */
+enum class ColumnType : uint8_t {
+	kOther,
+	kText,
+	kVarchar,
+	kInt2,
+	kInt4,
+	kInt8,
+	kFloat4,
+	kFloat8,
+	kNumeric,
+	kBool,
+	kUuid,
+	kTimestamptz,
+	kTimestamp,
+	kDate,
+	kJson,
+	kJsonb,
+	kPointId,
+};
+
+constexpr bool is_integer(ColumnType type)
+{
+	return type >= ColumnType::kInt2 && type <= ColumnType::kInt8;
+}
+
+constexpr bool is_fraction(ColumnType type)
+{
+	return type >= ColumnType::kFloat4 && type <= ColumnType::kNumeric;
+}
+
+constexpr bool is_time(ColumnType type)
+{
+	return type >= ColumnType::kTimestamptz && type <= ColumnType::kDate;
+}
+
+constexpr int64_t largest_integer(ColumnType type)
+{
+	return type == ColumnType::kInt2 ? INT16_MAX : type == ColumnType::kInt4 ? INT32_MAX : INT64_MAX;
+}
+
+struct AttachedColumn {
+	std::string name;
+	std::string alias;                    /* in TableShape::subquery() */
+	std::string sql_type;                 /* of the base type, with its modifier */
+	ColumnType type = ColumnType::kOther; /* of an array, its elements' */
+	bool is_array = false, is_nullable = true, is_generated = false, may_update = false;
+	uint32_t dimensions = 0; /* of a vector */
+};
+
+/* Where the values of a payload path are. */
+struct FieldPlace {
+	const AttachedColumn *column = nullptr; /* null: in the payload column, if there is one */
+	std::string rest;                       /* of the path, behind the column's key: "", ".a" or "[].a" */
+};
+
+struct AttachedTable {
+	std::string relation;    /* quoted, with its schema */
+	std::string description; /* the catalog's JSON that all of this was read from */
+	size_t fingerprint = 0;  /* of the description */
+	std::string problem;     /* why it cannot be used */
+	bool is_view = false;    /* plain or materialized */
+	bool hides_rows = false; /* a plain view, or a table with row-level security */
+
+	AttachedColumn id;
+	std::vector<AttachedColumn> vectors, keys;
+	AttachedColumn payload;                     /* without a name if there is none */
+	std::map<std::string, std::string> indexes; /* names, by a vector's column or a payload index's suffix */
+
+	bool has_payload_column() const { return !payload.name.empty(); }
+	const AttachedColumn &vector(const std::string &alias) const;
+	std::string index(const std::string &suffix) const; /* "" for none, or a partitioned one */
+	const AttachedColumn *find_key(std::string_view name) const;
+	FieldPlace place_of(const std::string &path) const;
+};
+
+} /* namespace vecext::shard */

@@ -1,0 +1,161 @@
+# definitions.py: attaching, detaching, migrations, and what the API leaves to SQL.
+
+import re
+import threading
+from concurrent.futures import ThreadPoolExecutor
+
+import tap
+from peers import REPO, wait_until
+from session import Session
+from tables import EUCLID, Api, attach, equal, token
+from tap import same
+
+
+def create(sql, name):
+    sql(f"CREATE TABLE {name} (id int PRIMARY KEY, n int, v vector(2)); INSERT INTO {name} VALUES (1, 1, '[1,2]')")
+
+
+def manual(node, sql):
+    sql.create("docs", vectors={"size": 2, "distance": "Cosine"})
+    for page in ("attached-tables", "sql-writes"):
+        for block in re.findall("```sql\n(.*?)```", (REPO / f"docs/server/{page}.md").read_text(), re.DOTALL):
+            sql(block)
+    same(wait_until(Api(node, "products", token(tenant="north")).ids), [1])
+    same(Api(node, "docs").ids(), [7])
+
+
+def refusals(node, sql):
+    sql("""CREATE TABLE wrong (id int PRIMARY KEY, name text UNIQUE, n int, v vector(2), free vector);
+        CREATE TABLE bare (id int PRIMARY KEY); CREATE VIEW keyless AS TABLE wrong; CREATE ROLE visitor LOGIN""")
+    sql.refuses("42501", "SELECT qdrant_admin.attach_table('wrong')", "GRANT SELECT ON public.wrong")
+    sql("GRANT SELECT ON wrong, bare, keyless TO qdrant_api")
+    for naming, arguments in {
+        "needs a distance": "'wrong'",
+        "no vector column": "'bare'",
+        "no primary key": "'keyless'",
+        "cannot attach": "'wrong_pkey'",
+        "a/b": "'wrong', 'a/b'",
+        "type text": "'wrong', id_column => 'name'",
+        "not unique": "'wrong', id_column => 'n'",
+        "not jsonb": "'wrong', payload_column => 'n'",
+        '"cosine"': """'wrong', distances => '{"v": "cosine"}'""",
+        '"free"': """'wrong', distances => '{"free": "Dot"}'""",
+        '"typo"': """'wrong', distances => '{"typo": "Dot"}'""",
+    }.items():
+        sql.refuses("22023", f"SELECT qdrant_admin.attach_table({arguments})", naming)
+    sql.refuses("42704", "SELECT qdrant_admin.detach_table('wrong')")
+    visitor, call = Session(node, user="visitor"), f"SELECT qdrant_admin.attach_table('wrong', {EUCLID})"
+    sql("GRANT USAGE ON SCHEMA qdrant_storage TO visitor")
+    visitor.refuses("42501", call)
+    sql("GRANT EXECUTE ON FUNCTION qdrant_storage.attach_table TO visitor")
+    visitor(call)
+    sql.refuses("42710", call)
+    api = Api(node, "wrong")
+    api.refuses(409, "already exists", "PUT", "", {})
+    for naming, *request in [
+        ("detach_table('wrong')", "DELETE", ""),
+        ("CREATE INDEX", "PATCH", "", {"hnsw_config": {"m": 8}}),
+        ("ADD COLUMN", "PUT", "/index", {"field_name": "x", "field_schema": "keyword"}),
+        ("DROP INDEX", "DELETE", "/index/n"),
+        ("ALTER TABLE", "PUT", "/vectors/w", {"dense": {"size": 2, "distance": "Dot"}}),
+        ("pg_dump", "POST", "/snapshots"),
+        ("pg_dump", "PUT", "/snapshots/recover", {"location": f"file://{node.directory}/snapshots/none"}),
+    ]:
+        api.refuses(400, naming, *request)
+    api("/index", {"field_name": "n", "field_schema": "integer"}, "PUT")
+    node.post("/snapshots")
+    assert "leaves out collection wrong" in node.log()
+    sql("SELECT qdrant_admin.detach_table('wrong')")
+    wait_until(lambda: api.request("GET", "").status == 404)
+
+
+def odd_tables(node, sql):
+    many = ", ".join(f"c{i} int DEFAULT {i}" for i in range(60))
+    table = '''"My ""shop"""."it's {0} %s"'''
+    sql(f'''CREATE SCHEMA "My ""shop"""; GRANT USAGE ON SCHEMA "My ""shop""" TO qdrant_api;
+        CREATE TABLE {table} ("the id" point_id PRIMARY KEY, id text, payload text, t text, "a.b'{{}}" int, "q""\\" int,
+            {many}, "*/ v" vector(2)) PARTITION BY HASH ("the id");
+        CREATE TABLE part0 PARTITION OF {table} FOR VALUES WITH (MODULUS 2, REMAINDER 0);
+        CREATE TABLE part1 PARTITION OF {table} FOR VALUES WITH (MODULUS 2, REMAINDER 1);
+        CREATE INDEX ON {table} USING hnsw ("*/ v" vector_ip_ops)''')
+    api, payload = attach(node, sql, table, ""), {"id": "i", "payload": "p", "t": "t", "a.b'{}": 1, 'q"\\': 2}
+    api.upsert(*({"id": i, "vector": [i % 10, 1], "payload": payload} for i in (1, 2, 2**64 - 1)))
+    search = {"query": [1, 0], "filter": equal('''"a.b'{}"''', 1), "with_payload": True}
+    best = {"id": 2**64 - 1, "version": 0, "score": 5, "payload": payload | {f"c{i}": i for i in range(60)}}
+    same((api("/points/query", search)["points"][0], api.info()["attached_table"]), (best, table))
+    api("/inspect/indexes", method="GET")
+    sql("CREATE MATERIALIZED VIEW frozen AS SELECT 1 AS id, 1e400 AS huge, '[1,2]'::vector(2) AS v")
+    frozen = attach(node, sql, "frozen", f"id_column => 'id', {EUCLID}")
+    same(frozen.grpc().retrieve("frozen", [1])[0].payload, {"huge": str(10**400)})
+    frozen.refuses(400, "read-only", "POST", "/points/delete", {"points": [1]})
+
+
+def migrations(node, sql):
+    create(sql, "moving")
+    api = attach(node, sql, "moving")
+    same(api.ids(filter=equal("n", 1)), [1])
+    sql("ALTER TABLE moving ALTER n TYPE text, ALTER v TYPE halfvec(3) USING '[1,2,3]'")
+    same(api.point(1), {"id": 1, "payload": {"n": "1"}, "vector": [1, 2, 3]})
+    sql("ALTER TABLE moving RENAME n TO m")
+    same(api.ids(filter=equal("m", "1")), [1])
+    sql("ALTER TABLE moving ADD k int")
+    wait_until(lambda: api.point(1)["payload"] == {"m": "1", "k": None})
+    sql("REVOKE ALL ON moving FROM qdrant_api; GRANT SELECT (id, v) ON moving TO qdrant_api")
+    same(api.point(1)["payload"], {})
+    node.post("/collections/aliases", {"actions": [{"create_alias": {"alias_name": "m", "collection_name": "moving"}}]})
+    api("", {"strict_mode_config": {"enabled": True, "max_query_limit": 5}}, "PATCH")
+    sql("ALTER TABLE moving DROP v")
+    api.refuses(404, 'vector column "v"', "GET", "/points/1")
+    sql("DROP TABLE moving")
+    sql = Session(node.kill().start())
+    problem = sql.one("SELECT problem FROM qdrant_admin.attached_tables WHERE collection = 'moving'")
+    api.refuses(404, problem, "GET", "")
+    assert {"name": "moving"} not in node.get("/collections")["collections"]
+    create(sql, "moving")
+    sql("GRANT SELECT ON moving TO qdrant_api")
+    same(Api(node, "m").ids(limit=5), [1])
+    api.refuses(400, "limit", "POST", "/points/scroll", {"limit": 6})
+    with sql.connection.transaction():
+        sql("LOCK moving")
+        for path in ("/metrics", "/telemetry?details_level=10"):
+            same(node.request("GET", path, seconds=30).status, 200)
+
+
+def under_load(node, sql):
+    create(sql, "busy")
+    api, done = attach(node, sql, "busy"), threading.Event()
+    steps = [
+        "ALTER TABLE busy ADD extra int",
+        "ALTER TABLE busy ALTER v TYPE halfvec(2), ALTER id TYPE bigint",
+        """CREATE TABLE next (LIKE busy INCLUDING ALL); INSERT INTO next TABLE busy; GRANT ALL ON next TO qdrant_api;
+        DROP TABLE busy; ALTER TABLE next RENAME TO busy""",
+        "ALTER TABLE busy DROP extra, ALTER v TYPE vector(2), ALTER id TYPE int",
+    ]
+
+    def client(number):
+        n = 0
+        while not done.is_set():
+            n += 1
+            api.upsert({"id": number, "vector": [number, 0], "payload": {"n": n}})
+            best = api("/points/query", {"query": [number, 0], "with_payload": True, "with_vector": True})["points"][0]
+            same((best["payload"]["n"], best["vector"]), (n, [number, 0]))
+
+    with ThreadPoolExecutor() as pool:
+        clients = [pool.submit(client, number) for number in (2, 3, 4)]
+        try:
+            for step in steps * (200 if tap.in_long_run("more migrations") else 10):
+                sql(f"LOCK busy; {step}")
+                assert 1 in api.ids()
+        finally:
+            done.set()
+        for one in clients:
+            one.result()
+
+
+CASES = {
+    "the manual's statements run": manual,
+    "refusals name their fix": refusals,
+    "odd names, partitions and materialized views work": odd_tables,
+    "migrations are followed, also over a restart": migrations,
+    "no request fails during migrations": under_load,
+}

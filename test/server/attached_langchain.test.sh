@@ -1,0 +1,12 @@
+#!/usr/bin/env bash
+# attached_langchain.test.sh: Qdrant's client and the dashboard search the tables of langchain-postgres.
+# shellcheck source=test/harness/tap.sh
+. "$(dirname "$0")/../harness/tap.sh"
+# shellcheck source=test/harness/installers.sh
+. "$harness/installers.sh"
+
+has_tools chromium chromedriver || skip_all "$missing; run .ci/deps.sh packages-dashboard.txt"
+export no_proxy=127.0.0.1,localhost
+python_client attached || skip_all "langchain-postgres: $missing"
+export PEERS_MODULES=$e2e/cluster_sql:$e2e/dashboard
+PEERS_PYTHON=$client_dir/bin/python exec "$repo/test/e2e/cluster/run.sh" ../attached/from_langchain.py
