@@ -144,6 +144,9 @@ ReplicaReports ReplicaService::inspect(const shard::InspectionCall &call, model:
 		} catch (const postgres::SqlError &error) {
 			if (error.kind() == model::ErrorKind::kTimeout)
 				throw;
+			if (error.kind() == model::ErrorKind::kForbidden)
+				throw model::Error(error.kind(),
+								   "this reads an attached table's index. Run GRANT pg_read_all_stats TO qdrant_api");
 			reports.emplace_back().error =
 				model::internal("shard " + std::to_string(id) + ": " + model::bare_text(error));
 		}

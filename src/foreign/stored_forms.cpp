@@ -10,6 +10,7 @@
 
 extern "C" {
 #include "utils/array.h"
+#include "utils/builtins.h"
 #include "utils/jsonb.h"
 #include "utils/numeric.h"
 }
@@ -18,9 +19,9 @@ namespace vecext::foreign {
 
 namespace {
 
-StoredForm stored_form_from(Datum text)
+StoredForm stored_form_from(Datum form)
 {
-	const char *name = TextDatumGetCString(text);
+	const char *name = TextDatumGetCString(form);
 	const auto *found = std::ranges::find(kStoredFormNames, name);
 	if (found == std::end(kStoredFormNames))
 		ereport(ERROR, (errcode(ERRCODE_INVALID_PARAMETER_VALUE), errmsg("unknown form \"%s\"", name),

@@ -14,7 +14,8 @@ SELECT coalesce(sum(buffered_bytes), 0)::bigint, coalesce(sum(cached_bytes), 0):
 	coalesce(sum(bytes) FILTER (WHERE placement <> 'cold'), 0)::bigint
 FROM pg_class c LEFT JOIN pg_index i ON i.indrelid = c.reltoastrelid AND i.indisvalid,
 	unnest(ARRAY[c.oid, nullif(c.reltoastrelid, 0), i.indexrelid]) AS part, relation_memory(part)
-WHERE c.oid = named)";
+WHERE c.oid = named AND c.relkind NOT IN ('v', 'p')
+	AND (pg_has_role(c.relowner, 'USAGE') OR pg_has_role('pg_read_all_stats', 'USAGE')))";
 
 postgres::Result ask_sizes(postgres::Pool &pool, const std::string &sql, const std::string &name)
 {

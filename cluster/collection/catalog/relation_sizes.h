@@ -12,7 +12,7 @@ namespace vecext::collection {
 
 class RelationSizes {
 public:
-	/* Where the extension lacks relation_memory(), nothing counts as in memory. */
+	/* Where the extension lacks relation_memory(), or the role may not call it, nothing counts as in memory. */
 	explicit RelationSizes(postgres::Pool &pool);
 
 	/* Both read no page. A table includes its TOAST relation. A relation that does not exist has no bytes. */

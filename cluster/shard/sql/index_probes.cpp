@@ -17,10 +17,10 @@ namespace {
 /* A row for each name. Without names there is one row all the same, for the size of the table. */
 constexpr char kProbeSql[] = R"(SELECT pg_table_size({table}::regclass), a.amname::text, pg_get_indexdef(i.indexrelid),
 	pg_relation_size(i.indexrelid), pg_stat_get_numscans(i.indexrelid), i.indisvalid,
-	CASE WHEN i.indisvalid THEN CASE a.amname
+	CASE WHEN may_read THEN CASE a.amname
 		WHEN 'hnsw' THEN hnsw_pending_rows(i.indexrelid)
 		WHEN 'inverted' THEN inverted_pending_rows(i.indexrelid) END END,
-	CASE WHEN i.indisvalid AND {with_stats} THEN CASE a.amname
+	CASE WHEN may_read AND {with_stats} THEN CASE a.amname
 		WHEN 'hnsw' THEN to_json(hnsw_stats(i.indexrelid))::text
 		WHEN 'inverted' THEN to_json(inverted_stats(i.indexrelid))::text END END,
 	p.phase,
@@ -32,7 +32,8 @@ LEFT JOIN pg_index i ON i.indexrelid = to_regclass(n.name)
 LEFT JOIN pg_class c ON c.oid = i.indexrelid
 LEFT JOIN pg_am a ON a.oid = c.relam
 LEFT JOIN pg_stat_progress_create_index p
-	ON p.datname = current_database() AND p.index_relid = to_regclass(n.name || {successor})
+	ON p.datname = current_database() AND p.index_relid = to_regclass(n.name || {successor}),
+LATERAL (SELECT i.indisvalid AND (pg_has_role(c.relowner, 'USAGE') OR pg_has_role('pg_read_all_stats', 'USAGE'))) AS r (may_read)
 ORDER BY n.place)";
 
 enum ProbeColumn : uint8_t {

@@ -1,10 +1,13 @@
 # definitions.py: attaching, detaching, migrations, and what the API leaves to SQL.
 
+import os
 import re
 import threading
 from concurrent.futures import ThreadPoolExecutor
+from pathlib import Path
 
 import tap
+from external_postgres import run
 from peers import REPO, wait_until
 from session import Session
 from tables import EUCLID, Api, attach, equal, token
@@ -83,7 +86,8 @@ def odd_tables(node, sql):
     search = {"query": [1, 0], "filter": equal('''"a.b'{}"''', 1), "with_payload": True}
     best = {"id": 2**64 - 1, "version": 0, "score": 5, "payload": payload | {f"c{i}": i for i in range(60)}}
     same((api("/points/query", search)["points"][0], api.info()["attached_table"]), (best, table))
-    api("/inspect/indexes", method="GET")
+    for report in ("/inspect/indexes", "/memory", "/optimizations"):
+        api(report, method="GET")
     sql("CREATE MATERIALIZED VIEW frozen AS SELECT 1 AS id, 1e400 AS huge, '[1,2]'::vector(2) AS v")
     frozen = attach(node, sql, "frozen", f"id_column => 'id', {EUCLID}")
     same(frozen.grpc().retrieve("frozen", [1])[0].payload, {"huge": str(10**400)})
@@ -152,10 +156,30 @@ def under_load(node, sql):
             one.result()
 
 
+def restored(node, sql):
+    programs, dump = Path(os.environ["STAGE_BIN"]), node.directory / "app.dump"
+    for name in ("app", "restored"):
+        sql(f"CREATE DATABASE {name}")
+    sql = Session(node, dbname="app")
+    sql("CREATE EXTENSION vector")
+    create(sql, "kept")
+    other = node.cluster.single({"postgres.url": f"{node.conninfo} dbname=app"}).start()
+    api = attach(other, sql, "kept")
+    other.put("/collections/own", {})
+    other.stop()
+    sql("INSERT INTO qdrant.own (id) VALUES (1)")
+    run(programs / "pg_dump", "-Fc", "-f", dump, other.conninfo)
+    other.settings["postgres.url"] += " dbname=restored"
+    run(programs / "pg_restore", "--exit-on-error", dump, "-d", other.conninfo)
+    same((other.start().get("/collections/own")["points_count"], api.ids()), (1, [1]))
+    other.stop()
+
+
 CASES = {
     "the manual's statements run": manual,
     "refusals name their fix": refusals,
     "odd names, partitions and materialized views work": odd_tables,
     "migrations are followed, also over a restart": migrations,
+    "a dump keeps attachments and counts, with the extension named vector": restored,
     "no request fails during migrations": under_load,
 }

@@ -47,7 +47,7 @@ def apart(node, sql):
     node.put("/collections/beside", {"vectors": {"size": 2, "distance": "Dot"}})
     beside, lookup = Api(node, "beside", token(access="r", tenant="a")), {"lookup_from": {"collection": "notes"}}
     beside.refuses(404, "No point", "POST", "/points/query", lookup | {"query": 7})
-    assert "Rows Removed" not in json.dumps(beside("/inspect/query", lookup | {"query": 1}))
+    assert "on notes" not in json.dumps(beside("/inspect/query", lookup | {"query": 1}))
     exists = {"collection": "notes", "matches": [{"key": "tenant", "value": "a"}]}
     same([Api(node, "notes", token(tenant=t, value_exists=exists)).request("GET", "").status for t in "ac"], [200, 401])
 

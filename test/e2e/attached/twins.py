@@ -178,6 +178,8 @@ def own_indexes(node, sql):
     assert "large_price_idx" in json.dumps(api("/inspect/query", {"query": {"order_by": "price"}}))
     (replica,) = api("/inspect/indexes?full=true", method="GET")["replicas"]
     same([index["state"] for index in replica["indexes"]], ["ready"] * 6)
+    api.refuses(403, "pg_read_all_stats", "POST", "/inspect/recall", {})
+    sql("GRANT pg_read_all_stats TO qdrant_api")
     assert api("/inspect/recall", {"sample": 5})["recall"][-1]["recall"] > 0.5
 
 

@@ -1,6 +1,9 @@
 # view_writes.py: SQL writes the collections of a single node in its own transaction.
 
+import contextlib
+import random
 from concurrent.futures import ThreadPoolExecutor
+from http.client import HTTPException
 
 import psycopg
 from peers import wait_until
@@ -95,6 +98,33 @@ def locked_rows(node, sql):
     same(api.point(1)["payload"], {"n": 1})
 
 
+def counts_under_load(node, sql):
+    api = create(node, "churned", shard_number=2)
+
+    def churn(seed):
+        draw, own = random.Random(seed), Session(node)
+        steps = [
+            lambda i: own(f"INSERT INTO qdrant.churned (id) VALUES ({i}), ({i + 1})"),
+            lambda i: own(f"DELETE FROM qdrant.churned WHERE id = {i}"),
+            lambda i: api.upsert({"id": i, "vector": [1, 0]}, {"id": i + 1, "vector": {}}),
+            lambda i: api("/points/delete", {"points": [i, i + 1]}),
+        ]
+        with contextlib.suppress(OSError, HTTPException, psycopg.OperationalError):  # the kill
+            while True:
+                with contextlib.suppress(psycopg.errors.SerializationFailure, psycopg.errors.DeadlockDetected):
+                    draw.choice(steps)(draw.randrange(20))
+
+    with ThreadPoolExecutor() as pool:
+        writers = [pool.submit(churn, seed) for seed in range(3)]
+        try:
+            wait_until(lambda: sql("SELECT 1 FROM qdrant.churned WHERE version > 500"))
+        finally:
+            node.kill()
+    sql = Session(node.start())
+    same([writer.exception() for writer in writers], [None] * 3)
+    same({api.count(), api.info()["points_count"]}, {sql.count("churned")})
+
+
 def becoming_a_peer(node, sql):
     api = create(node, "older")
     sql("DROP TRIGGER vecext_write ON qdrant.older; CREATE TABLE last (id int PRIMARY KEY, v vector(2))")
@@ -115,5 +145,6 @@ CASES = {
     "SQL writes a collection in its transaction": transactions,
     "SQL stores the same vectors as the API": stored_forms,
     "a locked row stops no other, and no change is lost": locked_rows,
+    "counts stay right when SQL and the API write until a kill": counts_under_load,
     "a node becomes a peer with its counts, but not with attachments": becoming_a_peer,
 }
