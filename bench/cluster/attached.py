@@ -23,6 +23,7 @@ POLICY = """
     CREATE POLICY own ON other USING (city = (SELECT current_setting('request.jwt.claims')::jsonb ->> 'city'))"""
 CITY = {"filter": {"must": [{"key": "city", "match": {"value": "city 3"}}]}}
 FEW = {"filter": {"must": [{"key": "n", "range": {"gte": 0, "lt": ROWS // 100}}]}}
+HALF = {"filter": {"must": [{"key": "n", "range": {"gte": 0, "lt": ROWS // 2}}]}}
 
 
 def token(**claims: str) -> str:
@@ -71,7 +72,11 @@ class Attached(Bench):
             "search with payloads": shown,
             "the same, 10 % by a keyword": {**shown, **CITY},
             "the same, 1 % by a range": {**shown, **FEW},
+            "the same, 50 % by a range": {**shown, **HALF},
         }
+        for turn in range(TURNS):  # the first searches cause the packed copies
+            for side in ("items", "twin"):
+                self.search(side, {}, turn)
         for name, request in cases.items():
             table, collection = (partial(self.search, side, request) for side in ("items", "twin"))
             self.compare(f"{name}: CPU", QUERIES, {"vecext": table, "collection": collection})

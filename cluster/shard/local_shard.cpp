@@ -71,6 +71,17 @@ bool names_its_points(const model::Filter *filter)
 		   });
 }
 
+/* A generic plan expects 0.5 % of the rows in any range of a column, and would sort them however many they are.
+ * Vector Search chooses its strategy when it knows the values. */
+Result execute_without_sort(postgres::Connection &connection, const std::string &sql, const Parameters &parameters,
+							Deadline deadline)
+{
+	connection.set("enable_sort", "off");
+	Result result = connection.execute(sql, parameters, deadline);
+	connection.set("enable_sort", "on");
+	return result;
+}
+
 void describe_search(const VectorColumn &vector, const VectorSearch &search)
 {
 	const tracing::SpanRef span = tracing::own_span();
@@ -223,6 +234,8 @@ std::vector<model::ScoredPoint> LocalShard::answer(const ShardSchema &schema, co
 		note_scan(vector, search);
 	const Result result = pool_->run(deadline, [&](postgres::Connection &connection) {
 		apply_search_settings(vector, search, extension, &connection);
+		if (schema.shape.attached && search.filter && !search.exact && !vector.sparse)
+			return execute_without_sort(connection, sql, parameters, deadline);
 		return connection.execute(sql, parameters, deadline);
 	});
 	return read_scored(result, columns,

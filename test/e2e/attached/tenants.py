@@ -60,6 +60,15 @@ def apart(node, sql):
     same(sql("SELECT tenant, count(*) FROM notes GROUP BY 1"), [("it's b", 5)])
 
 
+def estimates(node, sql):
+    sql("""CREATE TABLE many WITH (autovacuum_enabled = off) AS SELECT generate_series(1, 110000) AS id, NULL::vector(2) AS v;
+        ALTER TABLE many ADD PRIMARY KEY (id); DELETE FROM many WHERE id = 1""")
+    api = attach(node, sql, "many")
+    same((api.info()["points_count"], api.count()), (110000, 109999))
+    sql("ALTER TABLE many ENABLE ROW LEVEL SECURITY; CREATE POLICY some_rows ON many USING (id > 90000)")
+    same(api.info()["points_count"], 20000)
+
+
 def behind_a_pooler(first, _):
     """No superuser runs vecextd, the extension is in an odd schema, and qdrant_api has one session."""
     with PooledDatabase(first.cluster.directory / "pooled") as database, contextlib.ExitStack() as running:
@@ -86,4 +95,8 @@ def behind_a_pooler(first, _):
         api.refuses(500, "role qdrant_api", "POST", "/points/count", {})
 
 
-CASES = {"tenants read and write only their own rows": apart, "tenants stay apart behind a pooler": behind_a_pooler}
+CASES = {
+    "tenants read and write only their own rows": apart,
+    "tenants stay apart behind a pooler": behind_a_pooler,
+    "a tenant gets no estimate of the whole table": estimates,
+}

@@ -174,7 +174,7 @@ def own_indexes(node, sql):
         "day_idx": {"key": "day", "range": {"gt": "2001-01-01", "lt": "2001-01-05"}},
     }.items():
         plan = json.dumps(api("/inspect/query", {"query": [5, 5], "filter": {"must": [condition]}}))
-        assert f"large_{index}" in plan, plan
+        assert f"large_{index}" in plan and "Vector Search" in plan, plan
     assert "large_price_idx" in json.dumps(api("/inspect/query", {"query": {"order_by": "price"}}))
     (replica,) = api("/inspect/indexes?full=true", method="GET")["replicas"]
     same([index["state"] for index in replica["indexes"]], ["ready"] * 6)
