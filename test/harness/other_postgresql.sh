@@ -12,7 +12,8 @@ server_suites=(regress pgtap alias compare_postgres extension_upgrade filtered_s
 	hnsw_build hnsw_concurrently hnsw_copy_pauses hnsw_crash hnsw_helpers hnsw_reads hnsw_standby hnsw_update
 	inverted_churn inverted_pauses inverted_recovery multivec_recovery payload_facet text_recovery text_search vecquery)
 [ -z "${SERVER_SUITES:-}" ] || read -ra server_suites <<<"$SERVER_SUITES"
-sidecar_suites=(compare_qdrant server_manual sidecar_backup sidecar_crash cluster_replicas cluster_sql cluster_sql_faults)
+sidecar_suites=(compare_qdrant server_manual sidecar_backup sidecar_crash cluster_replicas cluster_sql cluster_sql_faults
+	attached_tables)
 
 # cached_postgresql NAME KEY COMMAND...: like cached, where the server's user can read. Sets prefix.
 cached_postgresql() {

@@ -62,7 +62,7 @@ def apart(node, sql):
 
 def estimates(node, sql):
     sql("""CREATE TABLE many WITH (autovacuum_enabled = off) AS SELECT generate_series(1, 110000) AS id, NULL::vector(2) AS v;
-        ALTER TABLE many ADD PRIMARY KEY (id); DELETE FROM many WHERE id = 1""")
+        ALTER TABLE many ADD PRIMARY KEY (id); ANALYZE many; DELETE FROM many WHERE id = 1""")
     api = attach(node, sql, "many")
     same((api.info()["points_count"], api.count()), (110000, 109999))
     sql("ALTER TABLE many ENABLE ROW LEVEL SECURITY; CREATE POLICY some_rows ON many USING (id > 90000)")
