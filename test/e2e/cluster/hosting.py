@@ -35,7 +35,8 @@ def it_runs_as_a_nameless_process_1_on_a_read_only_root(peer):
 
 
 def it_starts_after_fs_group_has_changed_all_modes(peer):
-    subprocess.run(["chmod", "-R", "g+rwXs", peer.storage], check=True)
+    # The killed container's PostgreSQL may still be removing files.
+    wait_until(lambda: subprocess.run(["chmod", "-R", "g+rwXs", peer.storage], check=False).returncode == 0)
     peer.start().get("/collections/kept")
     os.kill(process_tree(peer.process.pid)[1], 15)
     same(peer.wait_exit(), 0)
