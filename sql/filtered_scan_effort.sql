@@ -76,3 +76,22 @@ SELECT compare('SELECT id FROM tickets WHERE 1 - (v <=> unit(5)) > 0.5 ORDER BY 
 SELECT id FROM tickets WHERE 1 - (v <=> unit(5)) > 0.9999 ORDER BY v <=> unit(5) LIMIT 10;
 DROP TABLE tickets, faces;
 DROP FUNCTION unit(int, int), run, compare;
+
+-- A generic plan expects a narrow range. The B-tree's scan stops early for a wide one.
+CREATE TABLE wide_range AS SELECT i AS id, ARRAY[hashint4(i) % 1000, hashint4(-i) % 1000]::vector(2) AS v FROM generate_series(1, 20000) i;
+CREATE INDEX ON wide_range (id);
+CREATE INDEX ON wide_range USING hnsw (v vector_l2_ops);
+ANALYZE wide_range;
+SET plan_cache_mode = force_generic_plan;
+SET enable_sort = off;
+PREPARE in_range(int, int) AS SELECT ARRAY(SELECT id FROM wide_range WHERE id BETWEEN $1 AND $2 ORDER BY v <-> '[0,0]' LIMIT 10);
+CREATE FUNCTION pg_temp.search_up_to(last int, OUT is_right bool, OUT stops_early bool) LANGUAGE plpgsql AS $$
+DECLARE plan jsonb; ids int[];
+BEGIN
+	EXECUTE format('EXECUTE in_range(1, %s)', last) INTO ids;
+	is_right := ids @> ARRAY(SELECT id FROM wide_range WHERE id <= last ORDER BY sqrt(v <-> '[0,0]') + id * 0 LIMIT 8);
+	EXECUTE format('EXPLAIN (ANALYZE, FORMAT JSON) EXECUTE in_range(1, %s)', last) INTO plan;
+	stops_early := jsonb_path_query_first(plan, '$.** ? (@."Node Type" == "Bitmap Index Scan")."Actual Rows"')::float8 < last / 4;
+END $$;
+SELECT * FROM unnest(ARRAY[100, 1100, 15000]) AS last, pg_temp.search_up_to(last);
+DROP TABLE wide_range;

@@ -55,10 +55,10 @@ void sort_row_keys(ArenaVector<uint64> &keys)
 	pfree(sorted.begin());
 }
 
-/* False if the scan has more rows than the list may hold. */
-bool list_rows(IndexScanDesc scan, ArenaVector<uint64> &keys)
+/* False if the scan has `most` rows or more. */
+bool list_rows(IndexScanDesc scan, ArenaVector<uint64> &keys, double most)
 {
-	for (const uint32 most = most_listed_rows(); keys.size() < most;) {
+	while (keys.size() < most) {
 		CHECK_FOR_INTERRUPTS();
 		const ItemPointerData *tid = index_getnext_tid(scan, ForwardScanDirection);
 		if (tid == nullptr)
@@ -95,7 +95,7 @@ bool is_small_btree_scan(const PlanState *source)
 		   source->plan->plan_rows < most_listed_rows();
 }
 
-MemberRows *read_btree_members(PlanState *source, Relation table, MemoryContext context)
+MemberRows *read_btree_members(PlanState *source, Relation table, MemoryContext context, double budget)
 {
 	auto *node = reinterpret_cast<BitmapIndexScanState *>(source);
 	if (source->chgParam != nullptr || (node->biss_NumRuntimeKeys > 0 && !node->biss_RuntimeKeysReady))
@@ -107,12 +107,21 @@ MemberRows *read_btree_members(PlanState *source, Relation table, MemoryContext 
 	scan->heapRelation = table;
 	ArenaVector<uint64> keys;
 	keys.init(pg::context_arena(context), 1024);
-	const bool listed = list_rows(scan, keys);
+	/* A generic plan expects 0.5 % of the rows in any range. A row's cost includes its use afterwards. */
+	constexpr double kFarMore = 8, kNanosecondsPerRow = 160;
+	const double too_many = std::max(kFarMore * source->plan->plan_rows, budget / kNanosecondsPerRow);
+	const bool listed = list_rows(scan, keys, std::min<double>(too_many, most_listed_rows()));
+	const bool gives_up = !listed && keys.size() >= too_many;
 	double rows = keys.size();
-	TIDBitmap *bitmap = listed ? nullptr : spill_rows(scan, keys, &rows);
+	TIDBitmap *bitmap = listed || gives_up ? nullptr : spill_rows(scan, keys, &rows);
 	scan->heapRelation = nullptr;
 	if (source->instrument != nullptr)
 		InstrStopNode(source->instrument, rows);
+	if (gives_up) {
+		pfree(keys.begin());
+		ExecReScan(source);
+		return nullptr;
+	}
 
 	MemoryContext caller = MemoryContextSwitchTo(context);
 	if (listed)

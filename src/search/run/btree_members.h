@@ -18,7 +18,8 @@ namespace vecext::search {
 bool is_small_btree_scan(const PlanState *source);
 
 /* Runs the plan in place of MultiExecProcNode(), with the same result and the same figures for EXPLAIN.
- * Call it with the executor's context current. The result lies in `context`. */
-MemberRows *read_btree_members(PlanState *source, Relation table, MemoryContext context);
+ * Call it with the executor's context current. The result lies in `context`.
+ * Null if the scan has far more rows than planned, and too many for `budget` nanoseconds. It can then run again. */
+MemberRows *read_btree_members(PlanState *source, Relation table, MemoryContext context, double budget);
 
 } /* namespace vecext::search */

@@ -55,12 +55,12 @@ void list_members(PlanBitmap &bitmap, double budget)
 
 } /* namespace */
 
-void fill_bitmap(PlanBitmap &bitmap)
+void fill_bitmap(PlanBitmap &bitmap, double budget)
 {
 	/* As the executor runs its nodes: what a scan keeps for its next run must last. */
 	MemoryContext caller = MemoryContextSwitchTo(bitmap.source->state->es_query_cxt);
 	bitmap.members = is_small_btree_scan(bitmap.source)
-						 ? read_btree_members(bitmap.source, bitmap.table, bitmap.context)
+						 ? read_btree_members(bitmap.source, bitmap.table, bitmap.context, budget)
 						 : read_bitmap_members(bitmap.source, bitmap.context);
 	MemoryContextSwitchTo(caller);
 }
@@ -77,9 +77,11 @@ double TableProbes::try_bitmap(double budget)
 	if (bitmap_.listed == pg::Listed::kTooCostly)
 		return -1;
 	if (bitmap_.listed == pg::Listed::kUnable)
-		fill_bitmap(bitmap_);
+		fill_bitmap(bitmap_, budget);
 	else if (batch_.situation.has_copy)
 		batch_.situation.costs.exact_pages = HUGE_VAL;
+	if (bitmap_.members == nullptr)
+		return -1;
 	if (bitmap_.members->lossy_pages > 0)
 		batch_.situation.costs.exact_pages = 0; /* BRIN's is lossy whatever work_mem says */
 	counters_.members = members();

@@ -4,12 +4,15 @@
  */
 #pragma once
 
+#include <cmath>
+
 #include "search/run/search_state.h"
 
 namespace vecext::search {
 
-/* Runs the plan below the node and sets bitmap.members. It needs no index search. */
-void fill_bitmap(PlanBitmap &bitmap);
+/* Runs the plan below the node and sets bitmap.members. It needs no index search. Beyond `budget`
+ * nanoseconds, it may leave them null. */
+void fill_bitmap(PlanBitmap &bitmap, double budget = HUGE_VAL);
 
 class TableProbes final : public Probes {
 public:
