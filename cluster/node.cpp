@@ -66,6 +66,9 @@ constexpr std::chrono::seconds kDrainTime{30};
 /* For stopped snapshots to drop their tables. */
 constexpr std::chrono::seconds kCleanUpTime{10};
 
+/* Of a backup or its restore. */
+constexpr std::chrono::seconds kWaitForMajority{10};
+
 /* That this process may use at a time. */
 unsigned cores()
 {
@@ -349,6 +352,8 @@ Node::Node(const Settings &settings)
 			start_alone();
 		start_snapshots();
 		start_apis();
+		if (!settings.storage.recovery_mode)
+			snapshots_->start_schedule();
 	} catch (...) {
 		stop();
 		throw;
@@ -407,7 +412,10 @@ void Node::start_snapshots()
 		.change_shards = [=](const auto &name, const auto &change) { cluster->change_shards(name, change, timeout); },
 		.lead_shard = std::bind_front(&dispatch::Cluster::lead_shard, cluster),
 		.confirm_tables = std::bind_front(&dispatch::Cluster::confirm_tables, cluster),
-		.confirm_name = [=](const auto &name) { cluster->find_current(name, std::nullopt, std::nullopt); }};
+		.confirm_name = [=](const auto &name) { cluster->find_current(name, std::nullopt, std::nullopt); },
+		.catch_up = [=] { cluster->store().change([](model::ClusterState *) {}, kWaitForMajority); },
+		.hold_updates = [this](auto until) { return replication_->holds().hold(until); },
+		.network = network_.get()};
 	snapshots_ = std::make_shared<snapshot::Snapshots>(
 		snapshot::Context{.toc = toc_,
 						  .pool = pool_,

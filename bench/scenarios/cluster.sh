@@ -38,6 +38,12 @@ scenario_sql() {
 	measure_nodes sql.py
 }
 
+## backup            a backup of three peers beside snapshots of the same shards; 50,000 x 768
+scenario_backup() {
+	install_requirements bench/cluster
+	measure_nodes backup.py
+}
+
 ## attached          an attached table beside a collection: searches, policies, writes; 30,000 x 128
 scenario_attached() {
 	install_requirements bench/cluster

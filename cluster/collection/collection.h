@@ -77,10 +77,6 @@ public:
 	bool is_dropped() const override { return dropped_; }
 	void require_alive() const; /* throws collection_not_found */
 
-	/* Calls `read` while no change alters the tables; updates go on. A change waits for the end, but
-	 * a drop, or a change in a cluster, sets `stop`. Throws if that is set before `read` begins. */
-	void with_fixed_tables(std::atomic<bool> &stop, const std::function<void(const StoredCollection &)> &read);
-
 	/* On a single node: the staged tables take the place of their shards, in one transaction. Throws
 	 * kLockNotAvailable after a short wait, and may then be called again. */
 	void replace_shards(const StagedShards &staged, const Amendment &amendment, const ChangeRules &rules);
@@ -163,6 +159,7 @@ private:
 													 model::Deadline until);
 
 	/* collection_snapshot.cpp */
+	friend class FixedTables;
 	std::atomic<bool> *exchange_snapshot_stop(std::atomic<bool> *stop);
 	void interrupt_snapshot();
 

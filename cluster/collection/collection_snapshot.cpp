@@ -4,30 +4,29 @@
  */
 #include <utility>
 
-#include "collection/collection.h"
+#include "collection/fixed_tables.h"
 #include "shard/routing/replica_set.h"
 
 namespace vecext::collection {
 
 /* A change that waited for the reader's locks in PostgreSQL would keep all searches waiting behind it. */
-void Collection::with_fixed_tables(std::atomic<bool> &stop, const std::function<void(const StoredCollection &)> &read)
+FixedTables::FixedTables(Collection &collection, std::atomic<bool> &stop) : collection_(collection)
 {
-	settle_doubts();
-	const scheduling::TableTurns::Turn turn = turns_.for_snapshot(stop);
-	if (!turn)
+	collection.settle_doubts();
+	turn_ = collection.turns_.for_snapshot(stop);
+	if (!turn_)
 		throw model::Error(model::ErrorKind::kUnavailable, "the snapshot was stopped");
-	const StatePtr now = live_state();
-	exchange_snapshot_stop(&stop);
-	try {
-		read(now->stored);
-	} catch (...) {
-		if (exchange_snapshot_stop(nullptr))
-			throw;
-		require_alive();
-		throw model::Error(model::ErrorKind::kUnavailable,
-						   "collection `" + name_ + "` was changed while its snapshot was made. Try again");
-	}
-	exchange_snapshot_stop(nullptr);
+	state_ = collection.live_state();
+	collection.exchange_snapshot_stop(&stop);
+}
+
+void FixedTables::explain_stop()
+{
+	if (collection_.exchange_snapshot_stop(nullptr))
+		return;
+	collection_.require_alive();
+	throw model::Error(model::ErrorKind::kUnavailable,
+					   "collection `" + collection_.name() + "` was changed while its snapshot was made. Try again");
 }
 
 std::atomic<bool> *Collection::exchange_snapshot_stop(std::atomic<bool> *stop)

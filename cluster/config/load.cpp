@@ -313,6 +313,9 @@ void read_snapshots(const Reader &reader, const char *const *environment, Settin
 	out.enable_url_recovery = enabled.value_or(true);
 	constexpr std::string_view kUses[] = {"import", "ignore"};
 	out.imports_qdrant_files = reader.word_place("storage.qdrant_files", kUses).value_or(0) == 0;
+	reader.read_duration("storage.backups.interval_sec", out.backups.interval);
+	reader.read_duration("storage.backups.offset_sec", out.backups.offset);
+	reader.read("storage.backups.keep", out.backups.keep, 1);
 }
 
 void read_tracing(const Reader &reader, const char *const *environment, Loaded &loaded)

@@ -54,6 +54,12 @@ struct S3Settings {
 	std::string endpoint_url; /* "": Amazon's, by the region */
 };
 
+/* Periods begin at `offset` plus multiples of `interval`, counted from midnight UTC of 1970-01-01. */
+struct BackupSettings {
+	std::chrono::seconds interval{0}, offset{0}; /* no interval: no schedule */
+	uint32_t keep = 7;
+};
+
 struct SnapshotSettings {
 	std::string path = "./snapshots";
 	std::string temp_path;
@@ -61,6 +67,7 @@ struct SnapshotSettings {
 	S3Settings s3;
 	bool enable_url_recovery = true;
 	bool imports_qdrant_files = true; /* those in the storage folder */
+	BackupSettings backups;
 };
 
 /* What the command line asks to restore before the ports open. */

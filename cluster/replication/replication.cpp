@@ -235,6 +235,7 @@ bool Replication::is_readable(const ShardAddress &address) const
 shard::UpdateOutcome Replication::update(const ShardAddress &address, const shard::LeaderCall &call,
 										 const shard::UpdateRequest &request)
 {
+	holds_.pass();
 	return get(address)->update(call, request);
 }
 

@@ -11,6 +11,7 @@
 #include "replication/database_watch.h"
 #include "replication/proposals.h"
 #include "replication/transfer_meter.h"
+#include "replication/update_holds.h"
 
 namespace vecext::peer {
 class Network;
@@ -52,6 +53,8 @@ public:
 	/* By target. Empty unless this peer leads the shard. */
 	std::map<model::PeerId, TransferMeter> transfers(const shard::ShardAddress &address) const;
 
+	UpdateHolds &holds() { return holds_; }
+
 	void end_calls(); /* fails the requests that wait, and all later ones */
 	void stop();      /* also waits for its threads, and lets go of the storages */
 
@@ -84,6 +87,7 @@ private:
 	Scheduler scheduler_;
 	Proposals proposals_;
 	DatabaseWatch database_;
+	UpdateHolds holds_;
 	std::atomic<bool> has_replicated_ = false; /* until then nobody could stand in, so nothing is probed */
 
 	std::mutex changing_;      /* keeps the placements of each driver in order */

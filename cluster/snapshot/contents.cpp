@@ -33,7 +33,7 @@ void require_kind(const Folder &archive, Kind wanted)
 	constexpr const char *kAdvice[] = {
 		"of one shard. Upload it to /collections/NAME/shards/SHARD/snapshots/upload",
 		"of a collection. Upload it to /collections/NAME/snapshots/upload, or pass it with --snapshot FILE:NAME",
-		"of a whole storage. Pass it with --storage-snapshot FILE, or unpack it with tar and restore each collection"};
+		"of a whole storage. Upload it to /cluster/snapshots/upload, or pass it with --storage-snapshot FILE"};
 	if (const Kind kind = kind_of(archive); kind != wanted)
 		throw model::wrong_input(std::string("This is a snapshot ") + kAdvice[static_cast<size_t>(kind)]);
 }

@@ -10,11 +10,16 @@
 #include "collection/metadata/metadata_change.h"
 #include "config/settings.h"
 #include "model/cluster_state.h"
+#include "model/deadline.h"
 #include "snapshot/codec.h"
 #include "base/http_client/client.h"
 
 namespace vecext::collection {
 class TableOfContent;
+}
+
+namespace vecext::peer {
+class Network;
 }
 
 namespace vecext::postgres {
@@ -37,6 +42,9 @@ struct ClusterCalls {
 	std::function<void(const std::string &collection, model::ShardId, const std::atomic<bool> &stop)> lead_shard;
 	std::function<void(const std::string &collection, std::optional<model::ShardId>)> confirm_tables;
 	std::function<void(const std::string &collection)> confirm_name;
+	std::function<void()> catch_up; /* state() then has all earlier changes; it needs a majority */
+	std::function<std::shared_ptr<void>(model::Deadline::Time until)> hold_updates; /* replication/update_holds.h */
+	peer::Network *network;
 };
 
 struct Context {

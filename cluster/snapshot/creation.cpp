@@ -8,6 +8,7 @@
 
 #include <utility>
 
+#include "collection/fixed_tables.h"
 #include "collection/table_of_content.h"
 #include "model/random_uuid.h"
 #include "postgres/sql_text.h"
@@ -106,48 +107,118 @@ std::string fields_json(const StoredCollection &stored)
 	return fmt::format(R"({{"schema":{{{}}}}})", fmt::join(fields, ","));
 }
 
-class Creation {
+/* The folders of an archive, and its files beside the segments. */
+class ArchiveLayout {
 public:
-	Creation(const Context &context, const StoredCollection &stored, std::optional<model::ShardId> only, Task &task)
-		: context_(context), stored_(stored), schema_(collection::schema_of(stored)), only_(only), task_(task),
+	ArchiveLayout(const Context &context, const StoredCollection &stored, std::optional<model::ShardId> only)
+		: context_(context), stored_(stored), only_(only),
 		  is_merged_(!only && stored.ring == model::RingVersion::kOriginal && stored.config.shard_number > 1 &&
 					 !has_custom_sharding())
 	{
 	}
 
-	void write(const model::Placement &placement, TarWriter *archive)
+	std::string folder_of_shard(model::ShardId shard) const
 	{
-		const std::shared_ptr<Connection> first = connect();
-		const std::string snapshot =
-			first->command(std::string(kBeginSnapshot) + "; SELECT pg_export_snapshot()").text(0, 0);
-		uint64_t points = 0;
-		for (const ShardTable &table : tables_ = lock_tables(*first, placement))
-			points += table.points;
-		require_no_migration(context_, stored_.name); /* one that begins later is not in the MVCC snapshot */
-		if (only_ && tables_.empty())
-			throw no_active_replica(only_.value_or(0));
-		task_.begin_step("reading", points, "points");
-		write_segments(*first, snapshot, archive);
+		return only_ ? "" : std::to_string(is_merged_ ? 0 : shard) + "/";
+	}
+
+	void finish(const model::Placement &placement, const WrittenSegments &written, TarWriter *archive) const
+	{
 		for (const auto &shard : placement)
 			if (only_.value_or(shard.first) == shard.first && (!is_merged_ || shard.first == 0))
-				write_shard_files(shard.first, shard.second, archive);
+				write_shard_files(shard.first, shard.second, written, archive);
 		if (!only_)
-			write_collection_files(placement, archive);
+			write_collection_files(placement, written, archive);
+		archive->finish();
 	}
 
 private:
 	bool has_custom_sharding() const { return stored_.config.sharding_method == model::ShardingMethod::kCustom; }
 
+	void write_shard_files(model::ShardId shard, const model::ShardPlacement &placement, const WrittenSegments &written,
+						   TarWriter *archive) const
+	{
+		const std::string folder = folder_of_shard(shard);
+		const auto version = written.versions.find(folder);
+		const bool is_local = version != written.versions.end();
+		if (is_local)
+			qdrant::write_empty_update_log(archive, folder + "wal", version->second + 1);
+		const model::PeerId peer = context_.toc->peer_id();
+		archive->add(folder + "replica_state.json",
+					 fmt::format(R"({{"is_local":{},"this_peer_id":{},"peers":{}}})", is_local, peer,
+								 replica_states_json(placement, peer, is_local)));
+		archive->add(folder + "shard_config.json", R"({"type":"ReplicaSet"})");
+	}
+
+	void write_collection_files(const model::Placement &placement, const WrittenSegments &written,
+								TarWriter *archive) const
+	{
+		Manifest manifest;
+		model::CollectionConfig config = stored_.config;
+		for (auto &vector : config.vectors) {
+			if (const auto datatype = vector.second.datatype; datatype && model::is_turbo(*datatype))
+				manifest.turbo[vector.first] = *datatype;
+			vector.second = as_written(vector.second);
+		}
+		manifest.ef_construct_follows_effort = config.hnsw.follows_effort();
+		if (is_merged_)
+			manifest.original_ring = {std::exchange(config.shard_number, 1), written.shards};
+		else if (has_custom_sharding() && stored_.ring == model::RingVersion::kOriginal)
+			manifest.original_ring = {config.shard_number, {}};
+		archive->add("version.info", kCollectionFormat);
+		archive->add("config.json", context_.codec.encode_config(config));
+		archive->add(kShardKeysFile, shard_keys_json(shard_keys_of(placement)));
+		archive->add("payload_index.json", fields_json(stored_));
+		archive->add(kManifestFile, manifest_json(manifest));
+	}
+
+	const Context &context_;
+	const StoredCollection &stored_;
+	const std::optional<model::ShardId> only_;
+	const bool is_merged_; /* see Manifest::OriginalRing */
+};
+
+class Creation {
+public:
+	Creation(const Context &context, const StoredCollection &stored, std::optional<model::ShardId> only, Task &task)
+		: context_(context), stored_(stored), schema_(collection::schema_of(stored)), only_(only), task_(task),
+		  layout_(context, stored, only)
+	{
+	}
+
+	void write(const model::Placement &placement, TarWriter *archive)
+	{
+		MvccSnapshot mvcc(context_, task_);
+		mvcc.take();
+		const std::vector<model::ShardId> shards = own_shards(placement);
+		require_no_migration(context_, stored_.name); /* one that begins later is not in the MVCC snapshot */
+		if (only_ && shards.empty())
+			throw no_active_replica(only_.value_or(0));
+		layout_.finish(placement, write_shards(shards, mvcc, archive), archive);
+	}
+
+	WrittenSegments write_shards(const std::vector<model::ShardId> &shards, const MvccSnapshot &mvcc,
+								 TarWriter *archive)
+	{
+		uint64_t points = 0;
+		for (const model::ShardId id : shards)
+			points += tables_.emplace_back(lock_table(*mvcc.connection, id)).points;
+		task_.begin_step("reading", points, "points");
+		write_segments(*mvcc.connection, mvcc.name, archive);
+		return written_;
+	}
+
+private:
 	std::shared_ptr<Connection> connect() const
 	{
 		return context_.pool->connect_for_long_work(kApplicationName, task_.stop().get());
 	}
 
 	/* A backup must not lack a shard unnoticed. */
-	std::vector<ShardTable> lock_tables(Connection &connection, const model::Placement &placement) const
+	std::vector<model::ShardId> own_shards(const model::Placement &placement) const
 	{
 		const model::PeerId self = context_.toc->peer_id();
-		std::vector<ShardTable> tables;
+		std::vector<model::ShardId> shards;
 		for (const auto &shard : placement) {
 			if (only_.value_or(shard.first) != shard.first || !shard.second.replicas.contains(self))
 				continue;
@@ -157,11 +228,11 @@ private:
 			else if (shard.second.has(self, model::ReplicaState::kListener))
 				throw no_active_replica(shard.first);
 			else if (shard.second.is_readable(self) && has_table(shard.first))
-				tables.push_back(lock_table(connection, shard.first));
+				shards.push_back(shard.first);
 			else
 				throw not_active_now(shard.first);
 		}
-		return tables;
+		return shards;
 	}
 
 	bool has_table(model::ShardId id) const
@@ -236,17 +307,13 @@ private:
 		end_segment(table, *segment);
 	}
 
-	std::string folder_of_shard(model::ShardId shard) const
-	{
-		return only_ ? "" : std::to_string(is_merged_ ? 0 : shard) + "/";
-	}
-
 	std::unique_ptr<RowWriter> begin_segment(model::ShardId shard, EntryQueue *queue)
 	{
 		const std::string name = model::random_uuid();
 		const std::lock_guard lock(mutex_);
-		segments_[name] = shard;
-		return std::make_unique<RowWriter>(queue, folder_of_shard(shard) + "segments/" + name + "/files", schema_);
+		written_.shards[name] = shard;
+		return std::make_unique<RowWriter>(queue, layout_.folder_of_shard(shard) + "segments/" + name + "/files",
+										   schema_);
 	}
 
 	void end_segment(const ShardTable &table, RowWriter &segment)
@@ -254,43 +321,8 @@ private:
 		const uint64_t version = segment.finish(table.operation);
 		task_.advance(segment.points() % kPointsBetweenReports);
 		const std::lock_guard lock(mutex_);
-		uint64_t &highest = versions_[folder_of_shard(table.id)];
+		uint64_t &highest = written_.versions[layout_.folder_of_shard(table.id)];
 		highest = std::max(highest, version);
-	}
-
-	void write_shard_files(model::ShardId shard, const model::ShardPlacement &placement, TarWriter *archive) const
-	{
-		const std::string folder = folder_of_shard(shard);
-		const auto version = versions_.find(folder);
-		const bool is_local = version != versions_.end();
-		if (is_local)
-			qdrant::write_empty_update_log(archive, folder + "wal", version->second + 1);
-		const model::PeerId peer = context_.toc->peer_id();
-		archive->add(folder + "replica_state.json",
-					 fmt::format(R"({{"is_local":{},"this_peer_id":{},"peers":{}}})", is_local, peer,
-								 replica_states_json(placement, peer, is_local)));
-		archive->add(folder + "shard_config.json", R"({"type":"ReplicaSet"})");
-	}
-
-	void write_collection_files(const model::Placement &placement, TarWriter *archive) const
-	{
-		Manifest manifest;
-		model::CollectionConfig config = stored_.config;
-		for (auto &vector : config.vectors) {
-			if (const auto datatype = vector.second.datatype; datatype && model::is_turbo(*datatype))
-				manifest.turbo[vector.first] = *datatype;
-			vector.second = as_written(vector.second);
-		}
-		manifest.ef_construct_follows_effort = config.hnsw.follows_effort();
-		if (is_merged_)
-			manifest.original_ring = {std::exchange(config.shard_number, 1), segments_};
-		else if (has_custom_sharding() && stored_.ring == model::RingVersion::kOriginal)
-			manifest.original_ring = {config.shard_number, {}};
-		archive->add("version.info", kCollectionFormat);
-		archive->add("config.json", context_.codec.encode_config(config));
-		archive->add(kShardKeysFile, shard_keys_json(shard_keys_of(placement)));
-		archive->add("payload_index.json", fields_json(stored_));
-		archive->add(kManifestFile, manifest_json(manifest));
 	}
 
 	const Context &context_;
@@ -298,12 +330,11 @@ private:
 	const shard::ShardSchema schema_;
 	const std::optional<model::ShardId> only_;
 	Task &task_;
-	const bool is_merged_; /* see Manifest::OriginalRing */
+	const ArchiveLayout layout_;
 	std::vector<ShardTable> tables_;
 
 	std::mutex mutex_;
-	std::map<std::string, model::ShardId> segments_;
-	std::map<std::string, uint64_t> versions_; /* the highest, by the shard's folder */
+	WrittenSegments written_;
 };
 
 } /* namespace */
@@ -329,17 +360,18 @@ void write_snapshot(const Context &context, collection::Collection &collection, 
 					Task &task, files::Sink *sink)
 {
 	TarWriter archive(sink);
-	collection.with_fixed_tables(*task.stop(), [&](const StoredCollection &stored) {
-		Creation(context, stored, shard, task).write(collection.state()->placement(), &archive);
-	});
-	archive.finish();
+	collection::FixedTables tables(collection, *task.stop());
+	try {
+		Creation(context, tables.stored(), shard, task).write(collection.state()->placement(), &archive);
+	} catch (...) {
+		tables.explain_stop();
+		throw;
+	}
 }
 
-/* An entry's header needs its size, so each inner snapshot is first written to a temporary file. */
 void write_storage_snapshot(const Context &context, const std::string &stamp, Task &task, files::Sink *sink)
 {
-	TarWriter archive(sink);
-	std::vector<std::string> mapping, aliases;
+	StorageWriter archive(context, stamp, sink);
 	for (const std::string &name : context.toc->names()) {
 		const std::shared_ptr<collection::Collection> collection = context.toc->find(name);
 		if (!collection || collection->name() != name)
@@ -349,19 +381,61 @@ void write_storage_snapshot(const Context &context, const std::string &stamp, Ta
 			continue;
 		}
 		task.set_collection(name);
-		const std::shared_ptr<files::File> inner = files::File::temporary(context.settings.temp_path);
-		write_snapshot(context, *collection, std::nullopt, task, inner.get());
-		const std::string file = snapshot_name({name}, context.toc->peer_id(), stamp);
-		archive.add(file, *inner, inner->size());
-		mapping.push_back(json_string(name) + ":" + json_string(file));
-		for (const model::AliasDescription &alias : context.toc->aliases())
-			if (alias.collection == name)
-				aliases.push_back(json_string(alias.alias) + ":" + json_string(name));
+		archive.add(name, [&](files::Sink *inner) { write_snapshot(context, *collection, std::nullopt, task, inner); });
 	}
 	task.set_collection("");
-	archive.add("config.json", fmt::format(R"({{"collections_mapping":{{{}}},"collections_aliases":{{{}}}}})",
-										   fmt::join(mapping, ","), fmt::join(aliases, ",")));
-	archive.finish();
+	archive.finish(context.toc->state().aliases);
+}
+
+MvccSnapshot::MvccSnapshot(const Context &context, const Task &task)
+	: connection(context.pool->connect_for_long_work(kApplicationName, task.stop().get()))
+{
+}
+
+void MvccSnapshot::take()
+{
+	name = connection->command(std::string(kBeginSnapshot) + "; SELECT pg_export_snapshot()").text(0, 0);
+}
+
+WrittenSegments write_segments(const Context &context, const StoredCollection &stored,
+							   const std::vector<model::ShardId> &shards, const MvccSnapshot &mvcc, Task &task,
+							   files::Sink *sink)
+{
+	TarWriter archive(sink);
+	mvcc.connection->command("SAVEPOINT unlocked");
+	WrittenSegments written = Creation(context, stored, std::nullopt, task).write_shards(shards, mvcc, &archive);
+	mvcc.connection->command("ROLLBACK TO unlocked; RELEASE unlocked");
+	return written;
+}
+
+void finish_snapshot(const Context &context, const StoredCollection &stored, const model::Placement &placement,
+					 const WrittenSegments &written, files::Sink *sink)
+{
+	TarWriter archive(sink);
+	ArchiveLayout(context, stored, std::nullopt).finish(placement, written, &archive);
+}
+
+/* An entry's header needs its size, so each inner snapshot is first written to a temporary file. */
+void StorageWriter::add(const std::string &collection, const std::function<void(files::Sink *)> &write)
+{
+	const std::shared_ptr<files::File> inner = files::File::temporary(context_.settings.temp_path);
+	write(inner.get());
+	files_[collection] = snapshot_name({collection}, context_.toc->peer_id(), stamp_);
+	archive_.add(files_[collection], *inner, inner->size());
+}
+
+void StorageWriter::finish(const std::map<std::string, std::string> &aliases)
+{
+	std::vector<std::string> mapping, kept;
+	mapping.reserve(files_.size());
+	for (const auto &[collection, file] : files_)
+		mapping.push_back(json_string(collection) + ":" + json_string(file));
+	for (const auto &[alias, collection] : aliases)
+		if (files_.contains(collection))
+			kept.push_back(json_string(alias) + ":" + json_string(collection));
+	archive_.add("config.json", fmt::format(R"({{"collections_mapping":{{{}}},"collections_aliases":{{{}}}}})",
+											fmt::join(mapping, ","), fmt::join(kept, ",")));
+	archive_.finish();
 }
 
 } /* namespace vecext::snapshot */

@@ -163,6 +163,11 @@ private:
 
 } /* namespace */
 
+void check_ids(const ShardsContents &shards, const StoredCollection &definition, Task &task)
+{
+	plan_loads(shards, definition, task);
+}
+
 void check_loadable(const Context &context, const ShardsContents &shards, const StoredCollection &definition,
 					Task &task)
 {

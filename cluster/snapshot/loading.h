@@ -10,7 +10,10 @@
 
 namespace vecext::snapshot {
 
-/* That each point belongs to its shard by the collection's ring, and that the disk has room. */
+/* That each point belongs to its shard by the collection's ring. */
+void check_ids(const ShardsContents &shards, const collection::StoredCollection &definition, Task &task);
+
+/* The same, and that the disk has room. */
 void check_loadable(const Context &context, const ShardsContents &shards,
 					const collection::StoredCollection &definition, Task &task);
 

@@ -43,13 +43,15 @@ public:
 	{
 	}
 
-	/* The collection as apply() would leave it. Throws what apply() would, and changes nothing. */
-	MetadataPtr preview() const
+	/* The collection as apply() would leave it. Throws what apply() would, and changes only `state`. */
+	collection::StoredCollection preview(model::ClusterState *state) const
 	{
-		model::ClusterState state = *context_.cluster->state();
-		for (const collection::MetadataChange &change : missing(state))
-			collection::apply_change(change, context_.toc->rules(), &state);
-		return find_metadata(state, name_);
+		for (const collection::MetadataChange &change : missing(*state))
+			collection::apply_change(change, context_.toc->rules(), state);
+		collection::StoredCollection planned =
+			collection::new_collection(*find_metadata(*state, name_), context_.toc->peer_id());
+		check_collection_segments(contents_, planned);
+		return planned;
 	}
 
 	void apply(const Task &task)
@@ -185,21 +187,28 @@ public:
 		return true;
 	}
 
-	/* The slow steps come first for all shards, so that the exchanges follow one another closely. */
 	void restore(const ShardsContents &shards)
 	{
 		if (shards.empty())
 			return;
+		const MetadataPtr before = replace(shards);
+		for (const auto &shard : shards)
+			drop_surplus(shard.first, before->shards.at(shard.first));
+	}
+
+	/* The slow steps come first for all shards, so that the exchanges follow one another closely.
+	 * Returns the collection as it was before those. */
+	MetadataPtr replace(const ShardsContents &shards)
+	{
 		const std::unique_ptr<collection::StagedShards> staged = load_shards(context_, shards, definition_, task_);
 		for (const auto &shard : shards) {
 			task_.begin_step(fmt::format("taking the lead of shard {}", shard.first));
 			lead(shard.first);
 		}
-		const MetadataPtr before = current();
+		MetadataPtr before = current();
 		for (const auto &shard : shards)
 			exchange(*staged, shard.first);
-		for (const auto &shard : shards)
-			drop_surplus(shard.first, before->shards.at(shard.first));
+		return before;
 	}
 
 private:
@@ -283,10 +292,8 @@ void recover_collection_on_peer(const Context &context, const Entry &archive, co
 {
 	CollectionContents contents = collection_contents(Folder::of_archive(archive), context.codec);
 	Preparation preparation(context, contents, name);
-	const collection::StoredCollection planned =
-		collection::new_collection(*preparation.preview(), context.toc->peer_id());
-	check_collection_segments(contents, planned);
-	check_loadable(context, contents.shards, planned, task);
+	model::ClusterState state = *context.cluster->state();
+	check_loadable(context, contents.shards, preparation.preview(&state), task);
 	task.begin_step("preparing the collection");
 	preparation.apply(task);
 
@@ -309,6 +316,28 @@ void recover_shard_on_peer(const Context &context, const Entry &archive, const s
 	check_shard_segments(shards, recovery.definition());
 	if (priority != Priority::kReplica || !recovery.keeps_replica(shard))
 		recovery.restore(shards);
+}
+
+void check_on_peer(const Context &context, const CollectionContents &contents, const std::string &name,
+				   model::ClusterState *state, Task &task)
+{
+	check_ids(contents.shards, Preparation(context, contents, name).preview(state), task);
+}
+
+void prepare_on_peer(const Context &context, const CollectionContents &contents, const std::string &name, Task &task)
+{
+	Preparation(context, contents, name).apply(task);
+}
+
+void replace_on_peer(const Context &context, const CollectionContents &contents, const std::string &name, Task &task)
+{
+	PeerRecovery recovery(context, name, task);
+	model::ClusterState state = *context.cluster->state();
+	Preparation(context, contents, name).preview(&state);
+	for (const auto &shard : contents.shards)
+		if (!recovery.definition().placement.contains(shard.first))
+			throw shard_not_found(shard.first);
+	recovery.replace(contents.shards);
 }
 
 } /* namespace vecext::snapshot */

@@ -8,6 +8,7 @@
  */
 #pragma once
 
+#include "snapshot/contents.h"
 #include "snapshot/context.h"
 #include "snapshot/priority.h"
 #include "snapshot/tar_index.h"
@@ -20,5 +21,12 @@ void recover_collection_on_peer(const Context &context, const Entry &archive, co
 								Priority priority, Task &task);
 void recover_shard_on_peer(const Context &context, const Entry &archive, const std::string &name, model::ShardId shard,
 						   Priority priority, Task &task);
+
+/* The single steps, for the restore of a backup. The check changes only `state`, as the preparation will change
+ * the cluster. The last step may run on another peer, and drops no replica. */
+void check_on_peer(const Context &context, const CollectionContents &contents, const std::string &name,
+				   model::ClusterState *state, Task &task);
+void prepare_on_peer(const Context &context, const CollectionContents &contents, const std::string &name, Task &task);
+void replace_on_peer(const Context &context, const CollectionContents &contents, const std::string &name, Task &task);
 
 } /* namespace vecext::snapshot */

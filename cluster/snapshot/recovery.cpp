@@ -141,6 +141,24 @@ void recover_collection(const Context &context, const Entry &archive, const std:
 	}
 }
 
+void check_recovery(const Context &context, const Entry &archive, const std::string &name, model::ClusterState *state,
+					Task &task)
+{
+	const CollectionContents contents = contents_without_keys(context, Folder::of_archive(archive));
+	if (const std::shared_ptr<Collection> existing = context.toc->find(name))
+		collection::refuse_snapshot_of_table(existing->state()->stored);
+	if (state->collections.contains(name))
+		check_settings(contents, state->collections.at(name)->config);
+	else
+		collection::apply_change(collection::AddCollection{name, contents.settings.request}, context.toc->rules(),
+								 state);
+	model::CollectionMetadata planned = *state->collections.at(name);
+	planned.ring = contents.ring;
+	const StoredCollection definition = collection::new_collection(planned, context.toc->peer_id());
+	check_collection_segments(contents, definition);
+	check_loadable(context, contents.shards, definition, task);
+}
+
 void recover_shard(const Context &context, const Entry &archive, const std::string &name, model::ShardId shard,
 				   Task &task)
 {

@@ -17,6 +17,10 @@ namespace vecext::snapshot {
  * It keeps its settings, and the shards that the snapshot lacks. `name` is not an alias. */
 void recover_collection(const Context &context, const Entry &archive, const std::string &name, Task &task);
 
+/* Throws what recover_collection() would refuse at once. Adds a missing collection to `state`. */
+void check_recovery(const Context &context, const Entry &archive, const std::string &name, model::ClusterState *state,
+					Task &task);
+
 void recover_shard(const Context &context, const Entry &archive, const std::string &name, model::ShardId shard,
 				   Task &task);
 

@@ -11,6 +11,8 @@
 #include "base/files/pipe.h"
 #include "collection/attached/refusals.h"
 #include "model/names.h"
+#include "snapshot/backup/coordinator.h"
+#include "snapshot/backup/schedule.h"
 #include "snapshot/checksum.h"
 #include "snapshot/creation.h"
 #include "snapshot/origin.h"
@@ -23,13 +25,7 @@ namespace vecext::snapshot {
 
 namespace {
 
-std::string current_stamp()
-{
-	const std::time_t now = std::time(nullptr);
-	std::tm parts{};
-	char text[32];
-	return {text, std::strftime(text, sizeof(text), "%Y-%m-%d-%H-%M-%S", gmtime_r(&now, &parts))};
-}
+constexpr int kBackupAttempts = 5;
 
 std::unique_ptr<Store> open_store(const Context &context, const std::shared_ptr<const std::atomic<bool>> &stop)
 {
@@ -67,12 +63,14 @@ void confirm_tables(const Context &context, const Scope &scope)
 
 model::Error recovery_in_cluster()
 {
-	return {model::ErrorKind::kUnsupported,
-			"--snapshot and --storage-snapshot are not supported in a cluster. Start the peer without them, and upload "
-			"each collection's snapshot to /collections/NAME/snapshots/upload"};
+	return {
+		model::ErrorKind::kUnsupported,
+		"--snapshot and --storage-snapshot are not supported in a cluster. Start the peer without them, and upload "
+		"each collection's snapshot to /collections/NAME/snapshots/upload, or a backup to /cluster/snapshots/upload"};
 }
 
-Snapshots::Snapshots(Context context) : context_(std::move(context))
+Snapshots::Snapshots(Context context)
+	: context_(std::move(context)), backups_(std::make_unique<backup::Service>(context_))
 {
 	last_success_ = read_success_times(context_.storage_path);
 	try {
@@ -82,6 +80,11 @@ Snapshots::Snapshots(Context context) : context_(std::move(context))
 		spdlog::warn("the store of snapshots cannot be used now: {}", error.what());
 		store_problem_ = error;
 	}
+}
+
+Snapshots::~Snapshots()
+{
+	stop();
 }
 
 Store &Snapshots::store() const
@@ -95,6 +98,12 @@ void Snapshots::stop()
 {
 	*is_stopped_ = true;
 	tasks_.stop();
+	backups_->tasks().stop();
+}
+
+bool Snapshots::wait_until_idle(std::chrono::seconds timeout)
+{
+	return tasks_.wait_until_empty(timeout) && backups_->tasks().wait_until_empty(timeout);
 }
 
 std::shared_ptr<void> Snapshots::place_to_wait() const
@@ -129,12 +138,62 @@ std::optional<Description> Snapshots::create(const Scope &scope, Wait wait)
 	confirm_tables(context_, scope);
 	const Scope own = resolved(scope);
 	require_no_migration(context_, own.collection);
+	const auto name_of = [this, own](const std::string &stamp) {
+		return snapshot_name(own, context_.toc->peer_id(), stamp, context_.settings.storage == "s3");
+	};
+	return submit_creation(own, wait, [this, own, name_of](Task &task) {
+		return create_stored(own, task, name_of, [&](const std::string &stamp, files::Sink *sink) {
+			if (own.collection.empty())
+				write_storage_snapshot(context_, stamp, task, sink);
+			else
+				write_snapshot(context_, *context_.toc->get(own.collection), resolved(own).shard, task, sink);
+		});
+	});
+}
+
+std::optional<Description> Snapshots::back_up(Wait wait, const std::string &prefix)
+{
+	for (const auto &named : backup::newest_state(context_).collections)
+		require_no_migration(context_, named.first);
+	const auto name_of = [this, prefix](const std::string &stamp) {
+		return fmt::format("{}{}-{}{}", prefix, stamp, context_.toc->peer_id(), kSnapshotSuffix);
+	};
+	return submit_creation({}, wait, [this, name_of](Task &task) {
+		const auto write = [&](const std::string &stamp, files::Sink *sink) {
+			backup::write(*backups_, stamp, task, sink);
+		};
+		for (int attempt = 1; attempt < kBackupAttempts; attempt++) {
+			try {
+				return create_stored({}, task, name_of, write);
+			} catch (const backup::Disturbed &error) {
+				spdlog::warn("the backup starts again: {}", error.what());
+			}
+			task.pause(std::chrono::seconds(attempt));
+		}
+		return create_stored({}, task, name_of, write);
+	});
+}
+
+void Snapshots::start_schedule()
+{
+	if (context_.settings.backups.interval.count() == 0)
+		return;
+	const auto make = [this](const std::string &prefix) {
+		return back_up(Wait::kUntilDone, prefix).value_or(Description()).name;
+	};
+	schedule_ =
+		std::make_unique<backup::Schedule>(context_, backup::Schedule::Actions{[this]() -> Store & { return store(); },
+																			   make, [this] { count_created(""); }});
+}
+
+std::optional<Description> Snapshots::submit_creation(const Scope &scope, Wait wait,
+													  const std::function<Description(Task &)> &work)
+{
 	store();
 	const std::shared_ptr<void> place = wait == Wait::kNo ? nullptr : place_to_wait();
 	const auto description = std::make_shared<Description>();
-	std::future<void> done =
-		tasks_.submit(std::make_shared<Task>(TaskKind::kCreation, own.collection),
-					  [this, own, description](Task &task) { *description = create_stored(own, task); });
+	std::future<void> done = tasks_.submit(std::make_shared<Task>(TaskKind::kCreation, scope.collection),
+										   [work, description](Task &task) { *description = work(task); });
 	if (wait == Wait::kNo)
 		return std::nullopt;
 	done.get();
@@ -142,22 +201,19 @@ std::optional<Description> Snapshots::create(const Scope &scope, Wait wait)
 }
 
 /* Names tell the time in seconds. A second snapshot within one waits, so that it replaces no other. */
-Description Snapshots::create_stored(const Scope &scope, Task &task)
+Description Snapshots::create_stored(const Scope &scope, Task &task, const NameOf &name_of, const Write &write)
 {
 	std::string stamp, name;
 	for (;; std::this_thread::sleep_for(std::chrono::milliseconds(200))) {
 		task.require_wanted();
-		stamp = current_stamp();
-		name = snapshot_name(scope, context_.toc->peer_id(), stamp, context_.settings.storage == "s3");
+		stamp = stamp_of(std::time(nullptr));
+		name = name_of(stamp);
 		if (!store().open(scope, name))
 			break;
 	}
 	const std::unique_ptr<NewSnapshot> file = store().create(scope, name, task.stop().get());
 	Checksum checksum(file.get());
-	if (scope.collection.empty())
-		write_storage_snapshot(context_, stamp, task, &checksum);
-	else
-		write_snapshot(context_, *context_.toc->get(scope.collection), resolved(scope).shard, task, &checksum);
+	write(stamp, &checksum);
 	task.begin_step("storing " + name);
 	Description description = file->commit(checksum.finish());
 	count_created(scope.collection);
@@ -204,7 +260,7 @@ Snapshots::Stream Snapshots::stream(const Scope &scope)
 		count_created(own.collection);
 		pipe->close(nullptr);
 	});
-	return {snapshot_name(own, context_.toc->peer_id(), current_stamp()), files::Pipe::reader_of(pipe)};
+	return {snapshot_name(own, context_.toc->peer_id(), stamp_of(std::time(nullptr))), files::Pipe::reader_of(pipe)};
 }
 
 /* ---- recovery ---- */
@@ -213,6 +269,8 @@ Snapshots::Stream Snapshots::stream(const Scope &scope)
 Scope Snapshots::recoverable(const Scope &scope) const
 {
 	context_.toc->write_gate().require_open();
+	if (scope.collection.empty())
+		return scope;
 	if (scope.shard || context_.toc->exists(scope.collection)) {
 		if (context_.cluster) /* or the old target of an alias could be overwritten */
 			context_.cluster->confirm_name(scope.collection);
@@ -238,6 +296,8 @@ std::shared_ptr<files::File> Snapshots::upload_file(const Scope &into, std::opti
 void Snapshots::recover(Recovery recovery, Wait wait)
 {
 	const Scope into = recoverable(recovery.into);
+	if (into.collection.empty() && recovery.priority == Priority::kReplica)
+		throw model::bad_request("A backup replaces the points of all replicas, so its priority cannot be `replica`");
 	const std::shared_ptr<void> place = wait == Wait::kNo || recovery.upload ? nullptr : place_to_wait();
 	Origin origin;
 	if (recovery.upload)
@@ -264,7 +324,9 @@ void Snapshots::recover(Recovery recovery, Wait wait)
 
 void Snapshots::restore(const Entry &archive, const Scope &into, Priority priority, Task &task) const
 {
-	if (context_.cluster && into.shard)
+	if (into.collection.empty())
+		backup::restore(*backups_, archive, task);
+	else if (context_.cluster && into.shard)
 		recover_shard_on_peer(context_, archive, into.collection, *into.shard, priority, task);
 	else if (context_.cluster)
 		recover_collection_on_peer(context_, archive, into.collection, priority, task);
@@ -306,6 +368,7 @@ void Snapshots::count_created(const std::string &collection)
 Activity Snapshots::activity() const
 {
 	Activity now{tasks_.running(), {}};
+	std::ranges::copy(backups_->tasks().running(), std::back_inserter(now.running));
 	const std::lock_guard lock(mutex_);
 	now.created = created_;
 	for (const auto &[name, number] : collection_numbers(*context_.toc))

@@ -17,8 +17,13 @@
 
 namespace vecext::snapshot {
 
+namespace backup {
+class Schedule;
+class Service;
+}
+
 struct Recovery {
-	Scope into;                              /* a collection or a shard */
+	Scope into;                              /* the whole storage for a backup */
 	files::BytesPtr upload{};                /* or else: */
 	std::string location{};                  /* a file, http or https URL, or the name of a stored snapshot of `into` */
 	std::string checksum{};                  /* "" for none; passes is_checksum() */
@@ -38,6 +43,11 @@ public:
 	/* Removes what a crash left unfinished. A store that cannot be used is a warning here, and an error
 	 * of the calls that need it. */
 	explicit Snapshots(Context context);
+	~Snapshots(); /* drain the network first */
+
+	/* All collections of all peers at one moment (backup/README.md). It is stored as a full snapshot. */
+	std::optional<Description> back_up(Wait wait, const std::string &prefix = "backup-");
+	void start_schedule(); /* once; it does nothing unless the settings have one */
 
 	std::optional<Description> create(const Scope &scope, Wait wait); /* unset with Wait::kNo */
 	std::vector<Description> list(const Scope &scope);
@@ -62,15 +72,20 @@ public:
 
 	/* For good. Tasks fail soon, and leave nothing behind. */
 	void stop();
-	bool wait_until_idle(std::chrono::seconds timeout) { return tasks_.wait_until_empty(timeout); }
+	bool wait_until_idle(std::chrono::seconds timeout);
 
 private:
+	using NameOf = std::function<std::string(const std::string &stamp)>;
+	using Write = std::function<void(const std::string &stamp, files::Sink *)>;
+
 	Store &store() const;
 	std::shared_ptr<void> place_to_wait() const;
 	Scope resolved(const Scope &scope) const;
 	Scope recoverable(const Scope &scope) const;
 	void restore(const Entry &archive, const Scope &into, Priority priority, Task &task) const;
-	Description create_stored(const Scope &scope, Task &task);
+	std::optional<Description> submit_creation(const Scope &scope, Wait wait,
+											   const std::function<Description(Task &)> &work);
+	Description create_stored(const Scope &scope, Task &task, const NameOf &name_of, const Write &write);
 	void count_created(const std::string &collection);
 
 	const Context context_;
@@ -82,7 +97,10 @@ private:
 	mutable std::mutex mutex_;
 	std::map<std::string, uint64_t> created_;
 	SuccessTimes last_success_;
-	TaskQueue tasks_; /* last: its tasks use the others */
+	/* Last: the threads of each use the members before it. */
+	const std::unique_ptr<backup::Service> backups_;
+	TaskQueue tasks_;
+	std::unique_ptr<backup::Schedule> schedule_;
 };
 
 } /* namespace vecext::snapshot */

@@ -120,6 +120,21 @@ BEGIN
 	name := result ->> 'name';
 END $$;
 
+CREATE PROCEDURE create_backup(INOUT name text DEFAULT NULL) LANGUAGE plpgsql AS $$
+DECLARE
+	result jsonb;
+BEGIN
+	CALL qdrant_admin.request('POST', '/cluster/snapshots?wait=true', NULL, result);
+	name := result ->> 'name';
+END $$;
+
+CREATE PROCEDURE restore_backup(location text) LANGUAGE plpgsql AS $$
+DECLARE
+	result jsonb;
+BEGIN
+	CALL qdrant_admin.request('PUT', '/cluster/snapshots/recover?wait=true', jsonb_build_object('location', location), result);
+END $$;
+
 -- attached tables: docs/server/attached-tables.md. vecextd installs the functions in qdrant_storage, and the caller
 -- needs the privilege to execute those. They belong to vecextd's role, which can therefore grant it.
 

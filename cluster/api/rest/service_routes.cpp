@@ -122,6 +122,8 @@ Answer change_logger(const Call &call)
 bool works_in_recovery(const Route &route)
 {
 	constexpr std::string_view collection = "/collections/{collection_name}";
+	if (route.pattern.starts_with("/cluster/snapshots"))
+		return false;
 	if (route.pattern == "/snapshots") /* a full snapshot reads every collection */
 		return route.method != Method::kPost;
 	if (!route.pattern.starts_with(collection) || route.pattern.ends_with("/exists") ||

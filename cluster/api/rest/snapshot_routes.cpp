@@ -62,12 +62,19 @@ void write_description(JsonWriter &out, const snapshot::Description &description
 	out.end_object();
 }
 
+Answer created(const std::optional<snapshot::Description> &description)
+{
+	return description ? result_of(write_description, *description) : success(snapshot::Wait::kNo);
+}
+
 Answer create_snapshot(Snapshots &snapshots, const Call &call)
 {
-	const std::optional<snapshot::Description> description = snapshots.create(scope_of(call), wait_of(call));
-	if (!description)
-		return success(snapshot::Wait::kNo);
-	return result_of(write_description, *description);
+	return created(snapshots.create(scope_of(call), wait_of(call)));
+}
+
+Answer create_backup(Snapshots &snapshots, const Call &call)
+{
+	return created(snapshots.back_up(wait_of(call)));
 }
 
 Answer list_snapshots(Snapshots &snapshots, const Call &call)
@@ -180,6 +187,10 @@ std::vector<Route> snapshot_routes(const std::shared_ptr<Snapshots> &snapshots)
 		return snapshots->upload_file(upload_recovery(call).into, length);
 	};
 	return {
+		{Method::kPost, "/cluster/snapshots", Need::kManage, with(create_backup)},
+		{Method::kPut, "/cluster/snapshots/recover", Need::kManage, with(recover_snapshot)},
+		{Method::kPost, "/cluster/snapshots/upload", Need::kManage, with(upload_snapshot), open_upload},
+
 		{Method::kGet, "/snapshots", Need::kGlobalRead, with(list_snapshots)},
 		{Method::kPost, "/snapshots", Need::kManage, with(create_snapshot)},
 		{Method::kGet, "/snapshots/{snapshot_name}", Need::kGlobalRead, with(download_snapshot)},

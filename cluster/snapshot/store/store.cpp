@@ -16,6 +16,13 @@ bool is_snapshot_name(std::string_view name)
 		   name.find_first_of(std::string_view("/\0", 2)) == std::string_view::npos;
 }
 
+std::string stamp_of(std::time_t time)
+{
+	std::tm parts{};
+	char text[32];
+	return {text, std::strftime(text, sizeof(text), "%Y-%m-%d-%H-%M-%S", gmtime_r(&time, &parts))};
+}
+
 std::string snapshot_name(const Scope &scope, model::PeerId peer, const std::string &stamp, bool is_shared)
 {
 	if (is_shared && (scope.collection.empty() || scope.shard))

@@ -73,6 +73,9 @@ inline constexpr size_t kMaxSnapshotNameBytes = 255 - kChecksumSuffix.size();
 /* A file name that ends in .snapshot, and no path. */
 bool is_snapshot_name(std::string_view name);
 
+/* The time in a name, in UTC. Later ones sort later. */
+std::string stamp_of(std::time_t time);
+
 /* Qdrant's name for a new snapshot. A collection's name that is too long for it is cut, and gets a hash.
  * Qdrant names the peer only in a collection's snapshot. If the store `is_shared`, the others get it at their end. */
 std::string snapshot_name(const Scope &scope, model::PeerId peer, const std::string &stamp, bool is_shared = false);

@@ -126,7 +126,7 @@ class Operator:
 
     def back_up(self):
         self.run(*blocks("Back up"))
-        same([peer.get("/collections/docs/snapshots") for peer in self.peers], [[], [], []], "snapshots left on peers")
+        same([peer.get("/snapshots") for peer in self.peers], [[], [], []], "snapshots left on peers")
 
     def restore(self):
         self.run(*blocks("Restore"))
@@ -187,7 +187,7 @@ def main():
         for name, recipe in (
             ("a dead node is replaced", operator.replace_node),
             ("the peers are upgraded", operator.upgrade),
-            ("a collection is backed up", operator.back_up),
+            ("the cluster is backed up", operator.back_up),
             ("it is restored after its points were deleted", operator.restore_after_mistake),
             ("it is restored into a new cluster", operator.restore_into_new_cluster),
             ("a node is added", operator.add_node),

@@ -1,0 +1,143 @@
+/*
+ * schedule.cpp: see schedule.h.
+ */
+#include "snapshot/backup/schedule.h"
+
+#include <spdlog/spdlog.h>
+
+#include "backups.pb.h"
+#include "collection/table_of_content.h"
+#include "peer/network.h"
+
+namespace vecext::snapshot::backup {
+
+namespace {
+
+constexpr char kScheduleMethod[] = "Backups/Schedule";
+constexpr std::chrono::seconds kClockGlance{1}, kWaitForSchedule{2}, kPauseForPeer{10}, kPauseAfterFailure{300};
+
+/* A new cluster in an old bucket must not remove the backups that it is about to be restored from. */
+std::string scheduled_prefix(const Context &context)
+{
+	constexpr size_t digits = 8;
+	return fmt::format("scheduled-backup-{}-", context.cluster ? context.cluster->state()->id.substr(0, digits)
+															   : std::to_string(context.toc->peer_id()));
+}
+
+/* Unset if the peer is down or has no schedule. */
+std::optional<pb::ScheduleStatus> schedule_of(peer::Network &network, model::PeerId peer)
+{
+	try {
+		pb::ScheduleStatus status;
+		const bool has_answered = !network.is_silent(peer) &&
+								  status.ParseFromString(network.call(
+									  peer, kScheduleMethod, "", std::chrono::steady_clock::now() + kWaitForSchedule));
+		return has_answered ? std::optional(status) : std::nullopt;
+	} catch (const model::Error &) {
+		return std::nullopt;
+	}
+}
+
+} /* namespace */
+
+Schedule::Schedule(const Context &context, Actions actions)
+	: context_(context), actions_(std::move(actions)), prefix_(scheduled_prefix(context))
+{
+	if (context.cluster)
+		context.cluster->network->serve(
+			kScheduleMethod, peer::Pool::kQuick, [this](std::string_view, const peer::Caller &) {
+				pb::ScheduleStatus status;
+				status.set_is_running(is_running_);
+				status.set_saved_period(saved_period_);
+				status.set_next_period(saved_period_ + context_.settings.backups.interval.count());
+				status.set_has_failed(has_failed_);
+				return status.SerializeAsString();
+			});
+	thread_ = std::jthread([this](const std::stop_token &stop) { run(stop); });
+}
+
+void Schedule::run(const std::stop_token &stop)
+{
+	const config::BackupSettings &settings = context_.settings.backups;
+	std::mutex mutex;
+	std::unique_lock lock(mutex);
+	std::condition_variable_any idle;
+	std::chrono::seconds pause = kClockGlance;
+	while (!idle.wait_for(lock, stop, std::min(pause, settings.interval), [&] { return stop.stop_requested(); })) {
+		const std::time_t now = std::time(nullptr);
+		const std::time_t period = now - (now - settings.offset.count()) % settings.interval.count();
+		has_failed_ = false;
+		try {
+			if (saved_period_ != period && complete(period))
+				saved_period_ = period;
+			pause = saved_period_ == period ? kClockGlance : kPauseForPeer;
+		} catch (const std::exception &error) {
+			spdlog::error("the scheduled backup failed: {}", error.what());
+			has_failed_ = true;
+			pause = kPauseAfterFailure;
+		}
+		is_running_ = false;
+	}
+}
+
+bool Schedule::complete(std::time_t period)
+{
+	if (context_.toc->names().empty())
+		return false;
+	const Turn turn = turn_in(period);
+	if (turn == Turn::kOver) {
+		actions_.note_backup_of_peer();
+		return true;
+	}
+	const std::string first = prefix_ + stamp_of(period);
+	const std::string end = prefix_ + stamp_of(period + context_.settings.backups.interval.count());
+	if (std::ranges::any_of(stored_names(), [&](const std::string &name) { return first <= name && name < end; }))
+		return true;
+	if (turn == Turn::kTheirs)
+		return false;
+	is_running_ = true;
+	remove_old(actions_.back_up(prefix_));
+	return true;
+}
+
+Schedule::Turn Schedule::turn_in(std::time_t period) const
+{
+	if (!context_.cluster)
+		return Turn::kOurs;
+	const model::PeerId self = context_.toc->peer_id();
+	const auto state = context_.cluster->state();
+	Turn turn = Turn::kOurs;
+	for (const auto &peer : state->peers) {
+		const auto status = peer.first == self ? std::nullopt : schedule_of(*context_.cluster->network, peer.first);
+		if (!status)
+			continue;
+		if (status->saved_period() == period)
+			return Turn::kOver;
+		const bool is_due_there = status->next_period() <= period && !status->has_failed();
+		if (status->is_running() || (peer.first < self && is_due_there))
+			turn = Turn::kTheirs;
+	}
+	return turn;
+}
+
+std::vector<std::string> Schedule::stored_names() const
+{
+	std::vector<std::string> names;
+	for (const Description &stored : actions_.store().list({}))
+		if (stored.name.starts_with(prefix_))
+			names.push_back(stored.name);
+	std::sort(names.begin(), names.end());
+	return names;
+}
+
+/* The new one stays even if the clock was set back. */
+void Schedule::remove_old(const std::string &newest) const
+{
+	std::vector<std::string> others = stored_names();
+	std::erase(others, newest);
+	for (size_t i = 0; i + context_.settings.backups.keep <= others.size(); i++)
+		if (actions_.store().remove({}, others[i]))
+			spdlog::info("deleted the old backup {}", others[i]);
+}
+
+} /* namespace vecext::snapshot::backup */
