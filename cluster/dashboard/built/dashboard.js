@@ -1319,6 +1319,7 @@ ${indent}}`;
       return void 0;
     }
   }
+  var isToken = () => claimedAccess(apiKey.value) !== void 0;
   async function probedAccess() {
     try {
       await get("/profiler/slow_requests?limit=1");
@@ -1398,6 +1399,7 @@ ${indent}}`;
     dateStyle: "medium",
     timeStyle: "medium"
   });
+  var shortId = (id) => typeof id === "string" ? `${id.slice(0, 4)}\u2026${id.slice(-4)}` : String(id);
   var messageOf = (error) => error instanceof Error ? error.message : String(error);
 
   // node_modules/preact/jsx-runtime/dist/jsxRuntime.mjs
@@ -1421,6 +1423,7 @@ ${indent}}`;
     cluster: "M9 3h6v6H9zM2 15h6v6H2zM16 15h6v6h-6zM12 9v3M5 15v-3h14v3",
     points: "M3 5h18v14H3zM3 10h18M9 10v9",
     indexes: "M12 3l9 5-9 5-9-5zM3 12l9 5 9-5M3 16l9 5 9-5",
+    settings: "M3 7h18M3 17h18M8 4v6M16 14v6",
     map: "M4 3v17h17M9 14h1v1H9zM12 8h1v1h-1zM17 12h1v1h-1zM18 5h1v1h-1z",
     plus: "M12 5v14M5 12h14",
     minus: "M5 12h14",
@@ -1473,7 +1476,7 @@ ${indent}}`;
   // hooks.ts
   var REST_FACTOR = 10;
   var RETRY_MS = 1e4;
-  function useLoad(load, inputs, pause) {
+  function useLoad(load2, inputs, pause) {
     const [state, setState] = s2({ isLoading: true });
     const [round2, setRound] = s2(0);
     d2(() => {
@@ -1482,7 +1485,7 @@ ${indent}}`;
         const start = performance.now();
         let wait = pause ? RETRY_MS : 0;
         try {
-          const data = await load(signal);
+          const data = await load2(signal);
           if (!signal.aborted) setState({ data, isLoading: false });
           wait = pause?.(data) ?? 0;
         } catch (error) {
@@ -1917,6 +1920,9 @@ ${end}`);
     "/cluster/rebalance": "GET POST DELETE",
     "/cluster/recover": "POST",
     "/cluster/settings/shared_indexing": "GET PUT",
+    "/cluster/snapshots": "POST",
+    "/cluster/snapshots/recover": "PUT",
+    "/cluster/snapshots/upload": "POST",
     "/cluster/telemetry": "GET",
     "/collections": "GET",
     "/collections/aliases": "POST",
@@ -2150,7 +2156,7 @@ ${end}`);
     );
     const [example, setExample] = s2(""), [reply, setReply] = s2(), action = useAction();
     const { method, path } = split(request.line), body = method !== "GET" && request.body.trim() ? request.body : void 0;
-    const send = () => {
+    const send2 = () => {
       remember({ line: `${method} ${path}`, body: body ?? "" });
       action.run(async (signal) => {
         const start = performance.now(), { status, text: text2 } = await exchange(method, path, body, signal);
@@ -2173,9 +2179,9 @@ ${end}`);
             /* @__PURE__ */ a4(Quoted, { children: `${method} ${path}` }),
             " can delete or replace data."
           ] }),
-          action: send
+          action: send2
         });
-      else send();
+      else send2();
     };
     const complete = ({ line, route }) => {
       const next = exampleOf(route) ? pretty(exampleOf(route)) : "";
@@ -2538,6 +2544,56 @@ ${end}`);
       /* @__PURE__ */ a4("td", { class: "number", children: duration(request.duration) })
     ] }, request.trace_id);
     return /* @__PURE__ */ a4(Card, { title: "Slowest requests", tools: !blocked && /* @__PURE__ */ a4(Button, { icon: "refresh", label: "Refresh", onClick: slow.reload }), children: /* @__PURE__ */ a4(Await, { of: slow, children: (requests) => requests.length === 0 ? /* @__PURE__ */ a4("p", { class: "body muted", children: blocked ?? "No request has taken 50 ms since the start." }) : /* @__PURE__ */ a4(Table, { heads: ["Request", "Collection", "~When", "~>Times", ">Duration"], children: requests.map(row) }) }) });
+  }
+
+  // features.ts
+  var useFeatures = () => useLoad((signal) => get("/telemetry?details_level=1", signal), []).data?.app ?? {};
+
+  // pages/node/token.tsx
+  var LEVELS = [
+    ["one r", "Read one collection"],
+    ["one prw", "Change the points of one collection"],
+    ["one rw", "Change one collection"],
+    ["all r", "Read everything"],
+    ["all m", "Full access"]
+  ];
+  var DAY_SECONDS = 86400;
+  var utf8 = (text2) => new TextEncoder().encode(text2);
+  var base64url = (octets) => btoa(String.fromCharCode(...octets)).replaceAll("+", "-").replaceAll("/", "_").replaceAll("=", "");
+  async function signed(claims) {
+    if (!isSecureContext) throw new Error("A browser signs only on a page from HTTPS or localhost.");
+    const text2 = [{ alg: "HS256", typ: "JWT" }, claims].map((part) => base64url(utf8(JSON.stringify(part)))).join(".");
+    const key = await crypto.subtle.importKey("raw", utf8(apiKey.value), { name: "HMAC", hash: "SHA-256" }, false, [
+      "sign"
+    ]);
+    return `${text2}.${base64url(new Uint8Array(await crypto.subtle.sign("HMAC", key, utf8(text2))))}`;
+  }
+  function TokenDialog() {
+    const [level, setLevel] = s2("one r"), [collection, setCollection] = s2(""), [days2, setDays] = s2("30"), [token, setToken] = s2("");
+    const [range, access2] = level.split(" "), action = useAction();
+    const submit = (event) => {
+      event.preventDefault();
+      const exp = days2 ? Math.floor(Date.now() / 1e3) + Number(days2) * DAY_SECONDS : void 0;
+      action.run(
+        async () => setToken(await signed({ access: range === "one" ? [{ collection, access: access2 }] : access2, exp }))
+      );
+    };
+    return /* @__PURE__ */ a4(Dialog, { title: "New token", onClose: closeDialog, children: /* @__PURE__ */ a4("form", { onSubmit: submit, onInput: () => setToken(""), children: [
+      /* @__PURE__ */ a4("div", { class: "body stack", children: [
+        /* @__PURE__ */ a4(Field, { label: "Access", children: /* @__PURE__ */ a4(Select, { value: level, options: LEVELS, onChange: setLevel }) }),
+        range === "one" && /* @__PURE__ */ a4(Field, { label: "Collection", children: /* @__PURE__ */ a4(Input, { required: true, value: collection, onChange: setCollection }) }),
+        /* @__PURE__ */ a4(Field, { label: "Days until it expires", hint: "Only a change of the API key ends it earlier.", children: /* @__PURE__ */ a4(NumberInput, { value: days2, max: 36500, placeholder: "never", onChange: setDays }) }),
+        /* @__PURE__ */ a4(Notice, { children: action.error }),
+        token && /* @__PURE__ */ a4(Code, { children: token })
+      ] }),
+      /* @__PURE__ */ a4("footer", { children: /* @__PURE__ */ a4(Button, { submits: true, kind: "primary", children: "Sign" }) })
+    ] }) });
+  }
+  function TokenButton() {
+    const { jwt_rbac, hide_jwt_dashboard } = useFeatures();
+    if (!jwt_rbac || hide_jwt_dashboard || !apiKey.value) return null;
+    const blocked = isToken() ? "A token cannot sign another. Sign in with the API key." : lack("manage");
+    return /* @__PURE__ */ a4(Button, { icon: "key", blocked, onClick: () => open(/* @__PURE__ */ a4(TokenDialog, {})), children: "New token" });
   }
 
   // node_modules/uplot/dist/uPlot.esm.js
@@ -6848,6 +6904,7 @@ ${end}`);
   // parts/chart.tsx
   var HEIGHT2 = 190;
   var LEAST_SECONDS = 30;
+  var spanOf = (first, last) => [Math.min(first, last - LEAST_SECONDS), last];
   var clock = (seconds) => new Date(seconds * 1e3).toLocaleTimeString(void 0, { hour12: false });
   function Chart({ times, lines, format }) {
     const box = _2(null), plot = _2(void 0);
@@ -6881,7 +6938,7 @@ ${end}`);
           padding: [12, 24, 0, 0],
           cursor: { y: false, drag: { x: false } },
           scales: {
-            x: { range: (_6, first, last) => [Math.min(first, last - LEAST_SECONDS), last] },
+            x: { range: (_6, first, last) => spanOf(first ?? Infinity, last ?? Date.now() / 1e3) },
             y: { range: (_6, __, most) => [0, (most || 1) * 1.15] }
           },
           axes: [
@@ -7026,7 +7083,10 @@ ${end}`);
         {
           title: "Node",
           about: app && `Running since ${moment(app.startup)}, with the API of Qdrant ${app.version}`,
-          children: /* @__PURE__ */ a4(Liveness, {})
+          children: [
+            /* @__PURE__ */ a4(TokenButton, {}),
+            /* @__PURE__ */ a4(Liveness, {})
+          ]
         }
       ),
       blocked ? /* @__PURE__ */ a4($, { children: [
@@ -7392,9 +7452,38 @@ ${end}`);
     ] });
   }
   function VectorSummary({ info }) {
-    const vectors = vectorsOf(info), [only] = vectors;
+    const vectors = vectorsOf(info), others = vectors.length - 2;
     const title = vectors.map((vector) => `${vector.name || "default"}: ${shapeOf(vector)}`).join("\n");
-    return /* @__PURE__ */ a4("span", { title, children: !only ? "No vectors" : vectors.length === 1 ? shapeOf(only) : `${vectors.length} named vectors` });
+    return /* @__PURE__ */ a4("span", { title, children: [
+      vectors.slice(0, 2).map(shapeOf).join(" + ") || "No vectors",
+      others > 0 && ` + ${others} more`
+    ] });
+  }
+
+  // data/payload.ts
+  var NESTING = "\0";
+  var DEEPEST = 3;
+  var WIDEST = 50;
+  var NAMING = /^(title|name)$/i;
+  var TEXTUAL = /^(text|content|page_content|document|body)$/i;
+  var labelOf = (key) => key.replaceAll(NESTING, ".");
+  var isMainKey = (key) => NAMING.test(key) || TEXTUAL.test(key);
+  function leavesOf(payload, depth = 1) {
+    return Object.entries(payload ?? {}).flatMap(([key, value]) => {
+      const inner = isObject(value) && depth < DEEPEST ? leavesOf(value, depth + 1) : [];
+      if (inner.length === 0 || inner.length > WIDEST) return [[key, value]];
+      return inner.map(([part, leaf]) => [key + NESTING + part, leaf]);
+    });
+  }
+  var valueAt = (payload, key) => key.split(NESTING).reduce((value, part) => isObject(value) ? value[part] : void 0, payload);
+  function gist(payload) {
+    const leaves = leavesOf(payload), texts = leaves.filter(([, value]) => typeof value === "string");
+    const main = texts.find(([key]) => NAMING.test(key)) ?? texts.find(([key]) => TEXTUAL.test(key)) ?? texts.sort((a5, b4) => String(b4[1]).length - String(a5[1]).length)[0];
+    const rest = leaves.filter((leaf) => leaf !== main).slice(0, 6);
+    return [
+      preview(main?.[1], 300),
+      rest.map(([key, value]) => `${key.split(NESTING).at(-1)}: ${preview(value, 100)}`).join(" \xB7 ")
+    ];
   }
 
   // filter/conditions.ts
@@ -7403,7 +7492,11 @@ ${end}`);
     const others = listOf(filter?.[clause]).filter((other) => stringify(other) !== stringify(condition));
     return { ...filter, [clause]: [...others, condition] };
   }
-  var pathOfKey = (key) => /^[\p{L}\p{N}_-]+$/u.test(key) ? key : /["\\]/.test(key) || !key ? void 0 : `"${key}"`;
+  var pathOfName = (key) => /^[\p{L}\p{N}_-]+$/u.test(key) ? key : /["\\]/.test(key) || !key ? void 0 : `"${key}"`;
+  function pathOfKey(key) {
+    const parts = key.split(NESTING).map(pathOfName);
+    return parts.every(Boolean) ? parts.join(".") : void 0;
+  }
   function equals(key, value, type) {
     if (value === null) return { is_null: { key } };
     if (typeof value === "boolean" || typeof value === "string" && value.length <= 256)
@@ -7738,6 +7831,207 @@ ${end}`);
     ] });
   }
 
+  // filter/bar.tsx
+  function ConditionDialog({ collection, paths = [] }) {
+    const schema = collection.info.payload_schema;
+    const [key, setKey] = s2(""), [test, setTest] = s2("is"), [text2, setText] = s2("");
+    const type = schema[key]?.data_type;
+    return /* @__PURE__ */ a4(FormDialog, { title: "Add a condition", verb: "Add", onSubmit: () => addCondition(...conditionOf(key, test, text2, type)), children: [
+      /* @__PURE__ */ a4(
+        Field,
+        {
+          label: "Field",
+          hint: !key ? "A key or a path, such as author.name." : type ? `It has an index of the type ${type}.` : "It has no index, so the filter reads every point.",
+          children: /* @__PURE__ */ a4(Input, { required: true, list: "paths", value: key, onChange: setKey })
+        }
+      ),
+      /* @__PURE__ */ a4("datalist", { id: "paths", children: [.../* @__PURE__ */ new Set([...Object.keys(schema), ...paths])].map((path) => /* @__PURE__ */ a4("option", { value: path }, path)) }),
+      /* @__PURE__ */ a4("div", { class: "fields", children: [
+        /* @__PURE__ */ a4(Field, { label: "Test", children: /* @__PURE__ */ a4(Select, { value: test, options: TESTS, onChange: setTest }) }),
+        !test.endsWith("empty") && /* @__PURE__ */ a4(Field, { label: "Value", children: /* @__PURE__ */ a4(Input, { value: text2, onChange: setText }) })
+      ] })
+    ] });
+  }
+  function JsonDialog() {
+    const [text2, setText] = s2(pretty(scope().filter ?? { must: [] }));
+    return /* @__PURE__ */ a4(
+      FormDialog,
+      {
+        title: "Filter as JSON",
+        kind: "broad",
+        verb: "Apply",
+        onSubmit: () => setFilter(text2.trim() ? parseObject(text2, "A filter") : {}),
+        children: [
+          /* @__PURE__ */ a4(Editor, { label: "Filter", rows: 12, value: text2, onChange: setText }),
+          /* @__PURE__ */ a4("p", { class: "muted", children: "Any of Qdrant's filters works here, with must, should and must_not." })
+        ]
+      }
+    );
+  }
+  var Chip = ({ text: text2, onRemove }) => /* @__PURE__ */ a4("span", { class: "chip", children: [
+    /* @__PURE__ */ a4(Name, { children: text2 }),
+    /* @__PURE__ */ a4("button", { type: "button", "aria-label": `Remove ${text2}`, onClick: onRemove, children: /* @__PURE__ */ a4(Icon, { name: "close" }) })
+  ] });
+  function chipsOf(clause, content) {
+    const replace = (rest) => setFilter({ ...currentFilter(), [clause]: rest });
+    const conditions = listOf(content);
+    if (clause !== "must" && clause !== "must_not")
+      return /* @__PURE__ */ a4(Chip, { text: conditions.map(describe).join(" or "), onRemove: () => replace() }, clause);
+    return conditions.map((condition, place) => /* @__PURE__ */ a4(
+      Chip,
+      {
+        text: (clause === "must" ? "" : "not ") + describe(condition),
+        onRemove: () => replace(conditions.filter((other) => other !== condition))
+      },
+      `${clause}${place}`
+    ));
+  }
+  function FilterBar(props) {
+    const { shardKeys } = props.collection, { shard = "", filter } = address.value.parameters;
+    const chips = Object.entries(currentFilter() ?? {}).flatMap(([clause, content]) => chipsOf(clause, content));
+    return /* @__PURE__ */ a4("div", { class: "row grow filters", children: [
+      shardKeys.length > 0 && /* @__PURE__ */ a4(
+        Select,
+        {
+          label: "Shard key",
+          value: shard,
+          options: [
+            ["", "All shard keys"],
+            ...shardKeys.map((key) => [stringify(key), `Shard key ${stringify(key)}`])
+          ],
+          onChange: (key) => change({ shard: key })
+        }
+      ),
+      /* @__PURE__ */ a4(Button, { icon: "filter", onClick: () => open(/* @__PURE__ */ a4(ConditionDialog, { ...props })), children: "Filter" }),
+      /* @__PURE__ */ a4(Button, { kind: "quiet", label: "Edit the filter as JSON", onClick: () => open(/* @__PURE__ */ a4(JsonDialog, {})), children: "JSON" }),
+      chips,
+      filter && chips.length !== 1 && /* @__PURE__ */ a4(Button, { kind: "quiet", onClick: () => setFilter(), children: "Clear" })
+    ] });
+  }
+
+  // pages/search/form.tsx
+  var MODES = {
+    dense: ["Point", "Vector"],
+    multi: ["Point", "Vector"],
+    sparse: ["Point", "Vector", "Text"],
+    text: ["Text"]
+  };
+  var isApproximate = (target) => "params" in target;
+  function exampleOf2(mode, text2, model) {
+    if (!text2.trim())
+      throw new Error(`Enter ${{ Point: "the id of a point", Vector: "a vector", Text: "some words" }[mode]} first.`);
+    if (mode === "Point") return { id: parseId(text2) };
+    return mode === "Text" ? { text: text2, model } : { vector: parse(/^\s*[[{]/.test(text2) ? text2 : `[${text2}]`) };
+  }
+  async function randomId({ path, info }, target) {
+    const { filter, shard_key } = scope(), must = [{ has_vector: target.name }, ...filter ? [filter] : []];
+    const request = {
+      query: { sample: "random" },
+      limit: 1,
+      filter: info.config.strict_mode_config?.enabled ? filter : { must },
+      shard_key
+    };
+    const [point] = (await read(`${path}/points/query${timeoutOf(info)}`, request)).result.points;
+    if (!point) throw new Error("No point here has this vector.");
+    return String(point.id);
+  }
+  function SearchForm({
+    collection,
+    first,
+    isBusy,
+    onAsk
+  }) {
+    const { like, using = "" } = address.value.parameters, targets = targetsOf(collection.info), limits = limitsOf(collection.info);
+    const [place, setPlace] = s2(
+      Math.max(
+        0,
+        targets.findIndex(({ name }) => name === using)
+      )
+    );
+    const [wanted, setMode] = s2("Point"), [texts, setTexts] = s2({ Point: like ?? "", Vector: "", Text: "" });
+    const [limit, setLimit] = s2(String(Math.min(10, limits.results))), [ef, setEf] = s2(""), [error, setError] = s2();
+    const models = useFeatures().inference_models, [typedModel, setModel] = s2();
+    const target = targets[place] ?? first, model = models && isApproximate(target) ? typedModel ?? models[0] ?? "" : void 0, modes = MODES[model === void 0 ? target.kind : "sparse"], mode = modes.includes(wanted) ? wanted : modes[0];
+    const setText = (text2) => setTexts({ ...texts, [mode]: text2 });
+    const ask = (text2) => {
+      try {
+        onAsk({
+          target,
+          example: exampleOf2(mode, text2, model),
+          limit: Number(limit),
+          ef: isApproximate(target) && Number(ef) || void 0
+        });
+        setError(void 0);
+      } catch (problem) {
+        setError(messageOf(problem));
+      }
+    };
+    const tryOne = async () => {
+      const text2 = mode === "Point" ? await randomId(collection, target) : stringify(randomVector(target));
+      setText(text2);
+      ask(text2);
+    };
+    y2(() => {
+      if (like) ask(like);
+    }, []);
+    return /* @__PURE__ */ a4(Card, { children: /* @__PURE__ */ a4(
+      "form",
+      {
+        class: "body stack",
+        onSubmit: (event) => {
+          event.preventDefault();
+          ask(texts[mode]);
+        },
+        children: [
+          /* @__PURE__ */ a4("div", { class: "fields search", children: [
+            /* @__PURE__ */ a4(Field, { label: "Using", children: /* @__PURE__ */ a4(
+              Select,
+              {
+                value: String(place),
+                options: targets.map((it, at) => [String(at), `${vectorLabel(it.name)} (${shapeOf(it)})`]),
+                onChange: (at) => setPlace(Number(at))
+              }
+            ) }),
+            /* @__PURE__ */ a4("div", { class: "field fixed", children: [
+              /* @__PURE__ */ a4("span", { children: "Search by" }),
+              /* @__PURE__ */ a4(Segments, { label: "Search by", value: mode, options: modes, onChange: setMode })
+            ] }),
+            mode !== "Vector" && /* @__PURE__ */ a4(Field, { label: mode === "Point" ? "Id of the point" : "Words", children: /* @__PURE__ */ a4(
+              Input,
+              {
+                value: texts[mode],
+                placeholder: mode === "Point" ? "A number or a UUID" : model === void 0 ? "Ranked by BM25" : "A sentence or a question",
+                onChange: setText
+              }
+            ) }),
+            mode === "Text" && model !== void 0 && /* @__PURE__ */ a4(Field, { label: "Model", children: [
+              /* @__PURE__ */ a4(Input, { required: true, list: "models", value: model, onChange: setModel }),
+              /* @__PURE__ */ a4("datalist", { id: "models", children: models?.map((name) => /* @__PURE__ */ a4("option", { value: name }, name)) })
+            ] }),
+            /* @__PURE__ */ a4(Field, { label: "Limit", children: /* @__PURE__ */ a4(NumberInput, { required: true, value: limit, max: Math.min(1e3, limits.results), onChange: setLimit }) }),
+            isApproximate(target) && /* @__PURE__ */ a4(Field, { label: "hnsw_ef", children: /* @__PURE__ */ a4(NumberInput, { value: ef, max: limits.ef, placeholder: "default", onChange: setEf }) })
+          ] }),
+          mode === "Vector" && /* @__PURE__ */ a4(
+            Editor,
+            {
+              label: "Vector",
+              rows: 3,
+              value: texts.Vector,
+              placeholder: target.kind === "sparse" ? '{"indices": [7, 42], "values": [0.5, 2]}' : target.kind === "multi" ? "[[0.1, 0.2, \u2026], [0.3, 0.4, \u2026]]" : "[0.1, 0.2, \u2026]",
+              onChange: setText
+            }
+          ),
+          /* @__PURE__ */ a4(Notice, { children: error }),
+          /* @__PURE__ */ a4("div", { class: "row", children: [
+            /* @__PURE__ */ a4(FilterBar, { collection }),
+            mode !== "Text" && /* @__PURE__ */ a4(Button, { onClick: tryOne, children: mode === "Point" ? "Random point" : "Random vector" }),
+            /* @__PURE__ */ a4(Button, { submits: true, kind: "primary", icon: "search", isBusy, children: "Search" })
+          ] })
+        ]
+      }
+    ) });
+  }
+
   // pages/search/plan.tsx
   function QueryPlan({ collection: { name, path, info }, body }) {
     const blocked = lack("readAll", name);
@@ -7963,9 +8257,12 @@ ${end}`);
   }
   function AnyPlan({ collection }) {
     const [vector] = vectorsOf(collection.info), action = useAction(), [body, setBody] = s2();
-    const [text2, setText] = s2(
-      () => pretty({ query: vector && randomVector(vector), using: vector?.name || void 0, limit: 10 })
-    );
+    const [typed, setText] = s2();
+    const example = useLoad(async () => {
+      const query2 = vector && await randomId(collection, vector).then(parseId, () => randomVector(vector));
+      return pretty({ query: query2, using: vector?.name || void 0, limit: Math.min(10, limitsOf(collection.info).results) });
+    }, []);
+    const text2 = typed ?? example.data ?? "";
     return /* @__PURE__ */ a4($, { children: [
       /* @__PURE__ */ a4(Card, { title: "Explain a query", tools: /* @__PURE__ */ a4("span", { class: "muted", children: "Any body of points/query" }), children: /* @__PURE__ */ a4(
         "form",
@@ -7978,7 +8275,7 @@ ${end}`);
           children: [
             /* @__PURE__ */ a4(Editor, { label: "Query", rows: 4, value: text2, onChange: setText }),
             /* @__PURE__ */ a4(Notice, { children: action.error }),
-            /* @__PURE__ */ a4("div", { class: "row", children: /* @__PURE__ */ a4(Button, { submits: true, icon: "play", children: "Explain" }) })
+            /* @__PURE__ */ a4("div", { class: "row", children: /* @__PURE__ */ a4(Button, { submits: true, icon: "play", disabled: !text2, children: "Explain" }) })
           ]
         }
       ) }),
@@ -8027,84 +8324,6 @@ ${end}`);
     ] });
   }
 
-  // filter/bar.tsx
-  function ConditionDialog({ collection, paths = [] }) {
-    const schema = collection.info.payload_schema;
-    const [key, setKey] = s2(""), [test, setTest] = s2("is"), [text2, setText] = s2("");
-    const type = schema[key]?.data_type;
-    return /* @__PURE__ */ a4(FormDialog, { title: "Add a condition", verb: "Add", onSubmit: () => addCondition(...conditionOf(key, test, text2, type)), children: [
-      /* @__PURE__ */ a4(
-        Field,
-        {
-          label: "Field",
-          hint: !key ? "A key or a path, such as author.name." : type ? `It has an index of the type ${type}.` : "It has no index, so the filter reads every point.",
-          children: /* @__PURE__ */ a4(Input, { required: true, list: "paths", value: key, onChange: setKey })
-        }
-      ),
-      /* @__PURE__ */ a4("datalist", { id: "paths", children: [.../* @__PURE__ */ new Set([...Object.keys(schema), ...paths])].map((path) => /* @__PURE__ */ a4("option", { value: path }, path)) }),
-      /* @__PURE__ */ a4("div", { class: "fields", children: [
-        /* @__PURE__ */ a4(Field, { label: "Test", children: /* @__PURE__ */ a4(Select, { value: test, options: TESTS, onChange: setTest }) }),
-        !test.endsWith("empty") && /* @__PURE__ */ a4(Field, { label: "Value", children: /* @__PURE__ */ a4(Input, { value: text2, onChange: setText }) })
-      ] })
-    ] });
-  }
-  function JsonDialog() {
-    const [text2, setText] = s2(pretty(scope().filter ?? { must: [] }));
-    return /* @__PURE__ */ a4(
-      FormDialog,
-      {
-        title: "Filter as JSON",
-        kind: "broad",
-        verb: "Apply",
-        onSubmit: () => setFilter(text2.trim() ? parseObject(text2, "A filter") : {}),
-        children: [
-          /* @__PURE__ */ a4(Editor, { label: "Filter", rows: 12, value: text2, onChange: setText }),
-          /* @__PURE__ */ a4("p", { class: "muted", children: "Any of Qdrant's filters works here, with must, should and must_not." })
-        ]
-      }
-    );
-  }
-  var Chip = ({ text: text2, onRemove }) => /* @__PURE__ */ a4("span", { class: "chip", children: [
-    /* @__PURE__ */ a4(Name, { children: text2 }),
-    /* @__PURE__ */ a4("button", { type: "button", "aria-label": `Remove ${text2}`, onClick: onRemove, children: /* @__PURE__ */ a4(Icon, { name: "close" }) })
-  ] });
-  function chipsOf(clause, content) {
-    const replace = (rest) => setFilter({ ...currentFilter(), [clause]: rest });
-    const conditions = listOf(content);
-    if (clause !== "must" && clause !== "must_not")
-      return /* @__PURE__ */ a4(Chip, { text: conditions.map(describe).join(" or "), onRemove: () => replace() }, clause);
-    return conditions.map((condition, place) => /* @__PURE__ */ a4(
-      Chip,
-      {
-        text: (clause === "must" ? "" : "not ") + describe(condition),
-        onRemove: () => replace(conditions.filter((other) => other !== condition))
-      },
-      `${clause}${place}`
-    ));
-  }
-  function FilterBar(props) {
-    const { shardKeys } = props.collection, { shard = "", filter } = address.value.parameters;
-    const chips = Object.entries(currentFilter() ?? {}).flatMap(([clause, content]) => chipsOf(clause, content));
-    return /* @__PURE__ */ a4("div", { class: "row grow filters", children: [
-      shardKeys.length > 0 && /* @__PURE__ */ a4(
-        Select,
-        {
-          label: "Shard key",
-          value: shard,
-          options: [
-            ["", "All shard keys"],
-            ...shardKeys.map((key) => [stringify(key), `Shard key ${stringify(key)}`])
-          ],
-          onChange: (key) => change({ shard: key })
-        }
-      ),
-      /* @__PURE__ */ a4(Button, { icon: "filter", onClick: () => open(/* @__PURE__ */ a4(ConditionDialog, { ...props })), children: "Filter" }),
-      /* @__PURE__ */ a4(Button, { kind: "quiet", label: "Edit the filter as JSON", onClick: () => open(/* @__PURE__ */ a4(JsonDialog, {})), children: "JSON" }),
-      chips,
-      filter && chips.length !== 1 && /* @__PURE__ */ a4(Button, { kind: "quiet", onClick: () => setFilter(), children: "Clear" })
-    ] });
-  }
-
   // pages/points/columns.tsx
   function useColumns(collection) {
     const text2 = A2(() => stored("localStorage", `columns.${collection}`), [collection]);
@@ -8115,8 +8334,8 @@ ${end}`);
   }
   function keysOf(points2) {
     const ranks = /* @__PURE__ */ new Map();
-    for (const key of points2.flatMap((point) => Object.keys(point.payload ?? {})))
-      ranks.set(key, (ranks.get(key) ?? (/^(title|name)$/i.test(key) ? 0.5 : 0)) + 1);
+    for (const [key] of points2.flatMap((point) => leavesOf(point.payload)))
+      ranks.set(key, (ranks.get(key) ?? (isMainKey(key) ? 0.5 : 0)) + 1);
     return [...ranks].sort((a5, b4) => b4[1] - a5[1]).map(([key]) => key);
   }
   async function sampleKeys({ path, info }, signal) {
@@ -8138,7 +8357,7 @@ ${end}`);
         {
           checked: keys.includes(key),
           onChange: (isOn) => setKeys(isOn ? [...keys, key] : keys.filter((other) => other !== key)),
-          children: key
+          children: labelOf(key)
         },
         key
       ))
@@ -8156,7 +8375,7 @@ ${end}`);
     });
     return places.map((place) => ({ x: toX?.(place) ?? 0, y: toY?.(place) ?? 0 }));
   }
-  function Canvas({ places, groups, labelOf, onOpen }) {
+  function Canvas({ places, groups, labelOf: labelOf2, onOpen }) {
     const canvas = _2(null), dragged = _2(0);
     const [size, setSize] = s2({ width: 0, height: 0 }), [view, setView] = s2(WHOLE), [chosen, setChosen] = s2();
     const unit = A2(() => centred(places), [places]), visible = A2(() => groups.flatMap((group) => group.members), [groups]);
@@ -8240,7 +8459,7 @@ ${end}`);
         {
           class: `mark ${mark.x > size.width / 2 ? "flipped" : ""}`,
           style: { left: `${mark.x}px`, top: `${mark.y}px` },
-          children: /* @__PURE__ */ a4("output", { children: labelOf(chosen) })
+          children: /* @__PURE__ */ a4("output", { children: labelOf2(chosen) })
         }
       ),
       /* @__PURE__ */ a4("div", { class: "zoom", children: [
@@ -8427,14 +8646,14 @@ ${end}`);
     const target = vectors.find(({ name }) => name === using) ?? vectors[0], within = stringify(scope());
     const sample = useLoad((signal) => loadSample(collection, target, Number(size), signal), [using, size, within]), ids = sample.data?.ids;
     const keys = (useLoad((signal) => sampleKeys(collection, signal), [within]).data ?? []).filter(pathOfKey);
-    const key = chosenKey ?? keys.find((it) => collection.info.payload_schema[it]?.data_type === "keyword") ?? "";
+    const key = chosenKey ?? keys.find((it) => collection.info.payload_schema[pathOfKey(it) ?? it]?.data_type === "keyword") ?? "";
     const values = useLoad(
       async (signal) => ids && key ? { ids, key, points: await loadPoints(collection, ids, { with_payload: [pathOfKey(key)] }, signal) } : void 0,
       [ids, key]
     );
-    const coloured2 = values.data?.ids === ids ? values.data : void 0, valueAt = (place) => coloured2?.points[place]?.payload?.[coloured2.key];
+    const coloured2 = values.data?.ids === ids ? values.data : void 0, valueOfPoint = (place) => coloured2 && valueAt(coloured2.points[place]?.payload, coloured2.key);
     const groups = A2(
-      () => coloured2 ? groupsOf(coloured2.points.map((_6, place) => valueAt(place))) : [{ label: "All", colour: "hue-1", members: [...(ids ?? []).keys()] }],
+      () => coloured2 ? groupsOf(coloured2.points.map((_6, place) => valueOfPoint(place))) : [{ label: "All", colour: "hue-1", members: [...(ids ?? []).keys()] }],
       [coloured2, ids]
     );
     const shown = A2(() => groups.filter((group) => !hidden.includes(group)), [groups, hidden]);
@@ -8456,7 +8675,7 @@ ${end}`);
         {
           label: "Colour",
           value: key,
-          options: [["", "One colour"], ...keys.map((it) => [it, `Colour by ${it}`])],
+          options: [["", "One colour"], ...keys.map((it) => [it, `Colour by ${labelOf(it)}`])],
           onChange: setKey
         }
       ),
@@ -8479,7 +8698,7 @@ ${end}`);
           {
             places,
             groups: shown,
-            labelOf: (place) => [String(pointAt(place).id), preview(valueAt(place), 60)].filter(Boolean).join(" \xB7 "),
+            labelOf: (place) => [String(pointAt(place).id), preview(valueOfPoint(place), 60)].filter(Boolean).join(" \xB7 "),
             onOpen: (place) => go(pointLink({ id: pointAt(place).id }))
           }
         ) : /* @__PURE__ */ a4(Empty, { icon: "map", title: "Finding neighbours", text: "Points that are similar will lie close together." })
@@ -8608,14 +8827,19 @@ ${end}`);
   function PointTable({ points: points2, columns: keys, schema, isStale }) {
     const hasShardKeys = points2[0]?.shard_key !== void 0;
     const columns = keys.map((key) => {
-      const path = pathOfKey(key), sample = points2.find((point) => point.payload?.[key] !== void 0)?.payload?.[key];
-      return { key, path, type: path && schema[path]?.data_type, align: isNumber(sample) ? "number" : "" };
+      const path = pathOfKey(key), sample = points2.map((point) => valueAt(point.payload, key)).find((value) => value !== void 0);
+      return {
+        key,
+        path,
+        type: path && schema[path]?.data_type,
+        align: isNumber(sample) ? "number" : isMainKey(key) ? "prose" : ""
+      };
     });
     const rows = A2(
       () => points2.map((point, place) => /* @__PURE__ */ a4("tr", { children: [
-        /* @__PURE__ */ a4("td", { class: "id", children: /* @__PURE__ */ a4("a", { href: pointLink(point), children: String(point.id) }) }),
+        /* @__PURE__ */ a4("td", { class: "id", children: /* @__PURE__ */ a4("a", { href: pointLink(point), title: String(point.id), children: shortId(point.id) }) }),
         hasShardKeys && /* @__PURE__ */ a4("td", { children: /* @__PURE__ */ a4(Name, { children: String(point.shard_key) }) }),
-        columns.map((column) => cell(column, point.payload?.[column.key]))
+        columns.map((column) => cell(column, valueAt(point.payload, column.key)))
       ] }, place)),
       [points2, JSON.stringify(columns), address.value]
     );
@@ -8623,7 +8847,7 @@ ${end}`);
       /* @__PURE__ */ a4("thead", { children: /* @__PURE__ */ a4("tr", { children: [
         /* @__PURE__ */ a4("th", { children: "Id" }),
         hasShardKeys && /* @__PURE__ */ a4("th", { children: "Shard key" }),
-        columns.map(({ key, align }) => /* @__PURE__ */ a4("th", { class: align, children: /* @__PURE__ */ a4(Name, { children: key }) }, key))
+        columns.map(({ key, align }) => /* @__PURE__ */ a4("th", { class: align, children: /* @__PURE__ */ a4(Name, { children: labelOf(key) }) }, key))
       ] }) }),
       /* @__PURE__ */ a4("tbody", { children: rows })
     ] }) });
@@ -8766,7 +8990,7 @@ ${end}`);
   function queryOf({ target, example }) {
     if ("id" in example) return example.id;
     if ("vector" in example) return example.vector;
-    return { text: example.text, model: target.kind === "text" ? void 0 : TEXT_MODEL };
+    return { text: example.text, model: target.kind === "text" ? void 0 : example.model ?? TEXT_MODEL };
   }
   function efOf({ target, exact, ef, limit }, info) {
     if (exact || !("params" in target)) return 0;
@@ -8790,122 +9014,18 @@ ${end}`);
     };
   }
 
-  // pages/search/form.tsx
-  var MODES = {
-    dense: ["Point", "Vector"],
-    multi: ["Point", "Vector"],
-    sparse: ["Point", "Vector", "Text"],
-    text: ["Text"]
-  };
-  var isApproximate = (target) => "params" in target;
-  function exampleOf2(mode, text2) {
-    if (!text2.trim())
-      throw new Error(`Enter ${{ Point: "the id of a point", Vector: "a vector", Text: "some words" }[mode]} first.`);
-    if (mode === "Point") return { id: parseId(text2) };
-    return mode === "Text" ? { text: text2 } : { vector: parse(/^\s*[[{]/.test(text2) ? text2 : `[${text2}]`) };
-  }
-  async function randomId({ path, info }, target) {
-    const { filter, shard_key } = scope(), must = [{ has_vector: target.name }, ...filter ? [filter] : []];
-    const request = {
-      query: { sample: "random" },
-      limit: 1,
-      filter: info.config.strict_mode_config?.enabled ? filter : { must },
-      shard_key
-    };
-    const [point] = (await read(`${path}/points/query${timeoutOf(info)}`, request)).result.points;
-    if (!point) throw new Error("No point here has this vector.");
-    return String(point.id);
-  }
-  function SearchForm({
-    collection,
-    first,
-    isBusy,
-    onAsk
-  }) {
-    const { like, using = "" } = address.value.parameters, targets = targetsOf(collection.info), limits = limitsOf(collection.info);
-    const [place, setPlace] = s2(
-      Math.max(
-        0,
-        targets.findIndex(({ name }) => name === using)
-      )
+  // pages/search/example.tsx
+  function ExampleText({ collection, request }) {
+    const { example, shard_key } = request;
+    const { data, error } = useLoad(
+      async (signal) => {
+        if (!("id" in example)) return "";
+        const body = { ids: [example.id], shard_key, with_payload: true };
+        return gist((await read(`${collection.path}/points`, body, signal)).result[0]?.payload)[0];
+      },
+      [request]
     );
-    const [wanted, setMode] = s2("Point"), [texts, setTexts] = s2({ Point: like ?? "", Vector: "", Text: "" });
-    const [limit, setLimit] = s2(String(Math.min(10, limits.results))), [ef, setEf] = s2(""), [error, setError] = s2();
-    const target = targets[place] ?? first, modes = MODES[target.kind], mode = modes.includes(wanted) ? wanted : modes[0];
-    const setText = (text2) => setTexts({ ...texts, [mode]: text2 });
-    const ask = (text2) => {
-      try {
-        onAsk({
-          target,
-          example: exampleOf2(mode, text2),
-          limit: Number(limit),
-          ef: isApproximate(target) && Number(ef) || void 0
-        });
-        setError(void 0);
-      } catch (problem) {
-        setError(messageOf(problem));
-      }
-    };
-    const tryOne = async () => {
-      const text2 = mode === "Point" ? await randomId(collection, target) : stringify(randomVector(target));
-      setText(text2);
-      ask(text2);
-    };
-    y2(() => {
-      if (like) ask(like);
-    }, []);
-    return /* @__PURE__ */ a4(Card, { children: /* @__PURE__ */ a4(
-      "form",
-      {
-        class: "body stack",
-        onSubmit: (event) => {
-          event.preventDefault();
-          ask(texts[mode]);
-        },
-        children: [
-          /* @__PURE__ */ a4("div", { class: "fields search", children: [
-            /* @__PURE__ */ a4(Field, { label: "Using", children: /* @__PURE__ */ a4(
-              Select,
-              {
-                value: String(place),
-                options: targets.map((it, at) => [String(at), `${vectorLabel(it.name)} (${shapeOf(it)})`]),
-                onChange: (at) => setPlace(Number(at))
-              }
-            ) }),
-            /* @__PURE__ */ a4("div", { class: "field fixed", children: [
-              /* @__PURE__ */ a4("span", { children: "Search by" }),
-              /* @__PURE__ */ a4(Segments, { label: "Search by", value: mode, options: modes, onChange: setMode })
-            ] }),
-            mode !== "Vector" && /* @__PURE__ */ a4(Field, { label: mode === "Point" ? "Id of the point" : "Words", children: /* @__PURE__ */ a4(
-              Input,
-              {
-                value: texts[mode],
-                placeholder: mode === "Point" ? "A number or a UUID" : "Ranked by BM25",
-                onChange: setText
-              }
-            ) }),
-            /* @__PURE__ */ a4(Field, { label: "Limit", children: /* @__PURE__ */ a4(NumberInput, { required: true, value: limit, max: Math.min(1e3, limits.results), onChange: setLimit }) }),
-            isApproximate(target) && /* @__PURE__ */ a4(Field, { label: "hnsw_ef", children: /* @__PURE__ */ a4(NumberInput, { value: ef, max: limits.ef, placeholder: "default", onChange: setEf }) })
-          ] }),
-          mode === "Vector" && /* @__PURE__ */ a4(
-            Editor,
-            {
-              label: "Vector",
-              rows: 3,
-              value: texts.Vector,
-              placeholder: target.kind === "sparse" ? '{"indices": [7, 42], "values": [0.5, 2]}' : target.kind === "multi" ? "[[0.1, 0.2, \u2026], [0.3, 0.4, \u2026]]" : "[0.1, 0.2, \u2026]",
-              onChange: setText
-            }
-          ),
-          /* @__PURE__ */ a4(Notice, { children: error }),
-          /* @__PURE__ */ a4("div", { class: "row", children: [
-            /* @__PURE__ */ a4(FilterBar, { collection }),
-            mode !== "Text" && /* @__PURE__ */ a4(Button, { onClick: tryOne, children: mode === "Point" ? "Random point" : "Random vector" }),
-            /* @__PURE__ */ a4(Button, { submits: true, kind: "primary", icon: "search", isBusy, children: "Search" })
-          ] })
-        ]
-      }
-    ) });
+    return /* @__PURE__ */ a4("span", { class: "example muted", children: data && !error && /* @__PURE__ */ a4(Name, { children: `Similar to: ${data}` }) });
   }
 
   // pages/search/recall.ts
@@ -8919,14 +9039,6 @@ ${end}`);
   }
 
   // pages/search/results.tsx
-  function gist(payload) {
-    const entries = Object.entries(payload ?? {}), texts = entries.filter(([, value]) => typeof value === "string");
-    const main = texts.find(([key]) => /^(title|name|text|content|body)$/i.test(key)) ?? texts[0];
-    return [
-      preview(main?.[1]),
-      entries.filter((entry) => entry !== main).slice(0, 6).map(([key, value]) => `${key}: ${preview(value, 40)}`).join(" \xB7 ")
-    ];
-  }
   function Hits({ points: points2, marked = [], mark }) {
     if (points2.length === 0)
       return /* @__PURE__ */ a4(Empty, { icon: "search", title: "Nothing was found", text: "Loosen the filter, or try another example." });
@@ -8935,11 +9047,12 @@ ${end}`);
       return /* @__PURE__ */ a4("li", { children: /* @__PURE__ */ a4("a", { href: pointLink(point), "data-id": String(point.id), children: [
         /* @__PURE__ */ a4("small", { class: "rank", children: place + 1 }),
         /* @__PURE__ */ a4("div", { children: [
-          /* @__PURE__ */ a4("div", { class: "line", children: [
-            /* @__PURE__ */ a4("span", { class: "id name", children: String(point.id) }),
-            /* @__PURE__ */ a4("bdi", { class: "name title", children: title })
-          ] }),
-          /* @__PURE__ */ a4("small", { class: "name", children: rest })
+          /* @__PURE__ */ a4("bdi", { class: "title", children: title }),
+          /* @__PURE__ */ a4("small", { class: "name", children: [
+            /* @__PURE__ */ a4("span", { class: "id", title: String(point.id), children: shortId(point.id) }),
+            " ",
+            rest
+          ] })
         ] }),
         marked.includes(point) && /* @__PURE__ */ a4(Badge, { tone: "warn", children: mark }),
         /* @__PURE__ */ a4("span", { class: "score", title: String(point.score), children: Number(point.score).toPrecision(4) })
@@ -8989,7 +9102,7 @@ ${end}`);
     if ("vector" in example)
       return isObject(example.vector) ? `models.SparseVector(**${literal(example.vector)})` : literal(example.vector);
     const text2 = literal(example.text);
-    return target.kind === "text" ? `models.TextQuery(text=${text2})` : `models.Document(text=${text2}, model=${literal(TEXT_MODEL)})`;
+    return target.kind === "text" ? `models.TextQuery(text=${text2})` : `models.Document(text=${text2}, model=${literal(example.model ?? TEXT_MODEL)})`;
   }
   function python(url, collection, request, hasKey) {
     const { target, example, filter, shard_key, limit, ef, exact } = request, { origin, pathname, port } = new URL(url);
@@ -8998,7 +9111,7 @@ ${end}`);
       !port && "port=None",
       pathname !== "/" && `prefix=${literal(pathname.slice(1))}`,
       hasKey && 'api_key=os.environ["QDRANT_API_KEY"]',
-      "text" in example && target.kind === "sparse" && "cloud_inference=True"
+      "text" in example && target.kind !== "text" && "cloud_inference=True"
     ];
     const parameters = [
       `collection_name=${literal(collection)}`,
@@ -9068,21 +9181,21 @@ ${end}`);
   // snippets/sql_filter.ts
   var CLAUSES = ["must", "should", "must_not", "min_should"];
   var isFilter = (node) => CLAUSES.some((clause) => clause in node);
-  function leavesOf(node) {
+  function leavesOf2(node) {
     if (!isObject(node)) return [];
     if (!isFilter(node)) return [node];
     const optional = isObject(node.min_should) ? node.min_should.conditions : null;
-    return [node.must, node.should, node.must_not, optional].flatMap(listOf).flatMap(leavesOf);
+    return [node.must, node.should, node.must_not, optional].flatMap(listOf).flatMap(leavesOf2);
   }
   function payloadMatch(filter, { schema }) {
-    const leaves = leavesOf(filter), keys = leaves.map((leaf) => [leaf.is_empty, leaf.is_null].find(isObject)?.key ?? leaf.key);
+    const leaves = leavesOf2(filter), keys = leaves.map((leaf) => [leaf.is_empty, leaf.is_null].find(isObject)?.key ?? leaf.key);
     const isTested = (path) => keys.includes(path) || leaves.some((leaf) => leaf.nested);
     const types = Object.entries(schema).filter(([path]) => isTested(path)).map(([path, index]) => [path, index.params ? { ...index.params, scoring: void 0 } : index.data_type]);
     return `payload_match(payload, ${jsonLiteral(filter)}${types.length > 0 ? `, ${jsonLiteral(Object.fromEntries(types))}` : ""})`;
   }
   function conditionSql(node, columns) {
     if (!isObject(node)) return "true";
-    if (leavesOf(node).every((leaf) => !("has_id" in leaf || "has_vector" in leaf || "slice" in leaf)))
+    if (leavesOf2(node).every((leaf) => !("has_id" in leaf || "has_vector" in leaf || "slice" in leaf)))
       return payloadMatch(isFilter(node) ? node : { must: [node] }, columns);
     if (Array.isArray(node.has_id))
       return node.has_id.length > 0 ? `id IN (${node.has_id.map((id) => literal2(String(id))).join(", ")})` : "false";
@@ -9132,7 +9245,9 @@ ${end}`);
     const distance = `${texts} <#> (SELECT textquery_corpus(${texts}, ${query2}) FROM ${view})`;
     return { distance, score: `-(${distance})`, condition: `${texts} @@ ${query2}` };
   }
-  function sqlObstacle({ target, shard_key }) {
+  function sqlObstacle({ target, example, shard_key }) {
+    if ("text" in example && example.model)
+      return "SQL cannot call the model. Search by a point or a vector to get a statement.";
     if (shard_key !== void 0)
       return "The view of a collection has no shard keys. Choose all shard keys to get a statement.";
     return "params" in target && target.params.size > MOST_DIMENSIONS ? "Vectors of more than 16,000 dimensions are stored in pieces, which no single operator compares." : void 0;
@@ -9246,7 +9361,7 @@ ${end}`);
       ) }) : /* @__PURE__ */ a4($, { children: [
         /* @__PURE__ */ a4("div", { class: "row", children: [
           /* @__PURE__ */ a4(Segments, { label: "View", value: view, options: ["Results", "Plan", "Code"], onChange: setView }),
-          /* @__PURE__ */ a4("span", { class: "grow" }),
+          /* @__PURE__ */ a4(ExampleText, { collection, request }),
           hasChoice && (allowsExact ? /* @__PURE__ */ a4(Select, { label: "Way of searching", value: way, options: WAYS, onChange: setWay }) : /* @__PURE__ */ a4("span", { class: "muted", children: "Strict mode forbids exact searches, so there is no recall." }))
         ] }),
         view === "Results" && /* @__PURE__ */ a4(Await, { of: main, rows: 8, children: (answer) => answer && (answer.way === "both" ? /* @__PURE__ */ a4(
@@ -9283,6 +9398,70 @@ ${end}`);
     return /* @__PURE__ */ a4(Searcher, { collection, first }, `${like} ${using}`);
   }
 
+  // pages/settings/memory.tsx
+  var partsOf = (report) => [
+    ["Total", report.total],
+    ...[...report.vectors, ...report.sparse_vectors].flatMap(({ name, storage, index }) => [
+      [`Vectors: ${vectorLabel(name)}`, storage],
+      [`Vector index: ${vectorLabel(name)}`, index]
+    ]),
+    ["Payloads", report.payload],
+    ...report.payload_index.map(({ name, index }) => [`Payload index: ${name}`, index]),
+    ["Index of ids", report.other.id_tracker]
+  ];
+  function Memory({ collection }) {
+    const report = useLoad((signal) => get(`${collection.path}/memory`, signal), [collection.info]);
+    const row = ([name, usage]) => /* @__PURE__ */ a4("tr", { children: [
+      /* @__PURE__ */ a4("td", { class: "main", children: /* @__PURE__ */ a4(Name, { children: name }) }),
+      /* @__PURE__ */ a4("td", { class: "number", children: bytes(usage.disk_bytes) }),
+      /* @__PURE__ */ a4("td", { class: "number", children: bytes(usage.ram_bytes) }),
+      /* @__PURE__ */ a4("td", { class: "number wide", children: bytes(usage.cached_bytes) })
+    ] }, name);
+    return /* @__PURE__ */ a4(Card, { title: "Memory", tools: /* @__PURE__ */ a4("span", { class: "muted", children: "of this node's shards" }), children: /* @__PURE__ */ a4(Await, { of: report, children: (data) => /* @__PURE__ */ a4(Table, { heads: ["Part", ">On disk", ">In memory", "~>Cached"], children: partsOf(data).map(row) }) }) });
+  }
+
+  // pages/settings/page.tsx
+  var GROUPS = [
+    ["Vectors and shards", "params", { params: { write_consistency_factor: 1 } }],
+    ["Vector index", "hnsw_config", { hnsw_config: { m: 32 } }],
+    ["Quantization", "quantization_config", { quantization_config: { scalar: { type: "int8" } } }],
+    ["Optimizer", "optimizer_config", { optimizers_config: { indexing_threshold: 1e4 } }],
+    ["Strict mode", "strict_mode_config", { strict_mode_config: { enabled: true, max_query_limit: 100 } }],
+    ["Metadata", "metadata", { metadata: { owner: "search team" } }]
+  ];
+  function ChangeDialog({ collection, example }) {
+    const [text2, setText] = s2(pretty(example));
+    const save2 = async () => {
+      await call("PATCH", collection.path, parseObject(text2, "A change"));
+      toast("The settings are saved.");
+      collection.reload();
+    };
+    return /* @__PURE__ */ a4(FormDialog, { title: "Change settings", verb: "Save", onSubmit: save2, children: [
+      /* @__PURE__ */ a4("p", { class: "muted", children: "Edit this example. Other settings stay as they are. A change of an index builds it again." }),
+      /* @__PURE__ */ a4(Editor, { label: "Change", value: text2, onChange: setText })
+    ] });
+  }
+  function Settings({ collection }) {
+    const card = ([title, member, example]) => {
+      const group = collection.info.config[member];
+      const facts2 = leavesOf(isObject(group) ? group : {}).filter(([, value]) => value !== null);
+      const change3 = () => open(/* @__PURE__ */ a4(ChangeDialog, { collection, example }));
+      return /* @__PURE__ */ a4(
+        Card,
+        {
+          title,
+          tools: /* @__PURE__ */ a4(Button, { kind: "quiet", icon: "edit", label: `Change: ${title}`, blocked: lack("manage"), onClick: change3 }),
+          children: /* @__PURE__ */ a4("div", { class: "body", children: facts2.length > 0 ? /* @__PURE__ */ a4(Facts, { of: facts2.map(([key, value]) => [labelOf(key), preview(value)]) }) : /* @__PURE__ */ a4("p", { class: "muted", children: "Not set" }) })
+        },
+        member
+      );
+    };
+    return /* @__PURE__ */ a4($, { children: [
+      /* @__PURE__ */ a4("div", { class: "pair", children: GROUPS.map(card) }),
+      /* @__PURE__ */ a4(Memory, { collection })
+    ] });
+  }
+
   // pages/snapshots/upload.tsx
   function TransferMeter({ done, total: total2, after }) {
     const isSent = total2 > 0 && done >= total2;
@@ -9301,21 +9480,45 @@ ${end}`);
       ...aliases.map((alias) => [alias.alias_name, alias.collection_name])
     ]);
   }
+  function send(path, file, setSent, signal) {
+    const form = new FormData();
+    form.append("snapshot", file);
+    setSent({ done: 0, total: file.size });
+    return transfer(path, form, (done, total2) => setSent({ done, total: total2 }), signal).finally(() => setSent(void 0));
+  }
+  function BackupDialog() {
+    const [file, setFile] = s2(), [hasAgreed, setAgreed] = s2(false), [sent, setSent] = s2();
+    const upload = async (signal) => {
+      if (!file) return;
+      await send("/cluster/snapshots/upload", file, setSent, signal);
+      toast("The backup is restored.");
+      if (!signal.aborted) go("#/collections");
+    };
+    return /* @__PURE__ */ a4(
+      FormDialog,
+      {
+        title: "Restore a backup",
+        verb: "Restore",
+        stops: sent && sent.done < sent.total,
+        isDangerous: true,
+        disabled: !file || !hasAgreed,
+        onSubmit: upload,
+        children: [
+          /* @__PURE__ */ a4(Field, { label: "Backup file", children: /* @__PURE__ */ a4("input", { type: "file", onChange: (event) => setFile(event.currentTarget.files?.[0]) }) }),
+          /* @__PURE__ */ a4(Check, { checked: hasAgreed, onChange: setAgreed, children: "Replace the points of every collection that is in the backup. This cannot be undone." }),
+          sent && /* @__PURE__ */ a4(TransferMeter, { ...sent, after: "The peers are loading the points and building their indexes." })
+        ]
+      }
+    );
+  }
+  var BackupUploadButton = () => /* @__PURE__ */ a4(Button, { icon: "upload", blocked: lack("manage"), onClick: () => open(/* @__PURE__ */ a4(BackupDialog, {})), children: "Restore from a file" });
   function UploadDialog({ into, onDone }) {
     const [file, setFile] = s2(), [typed, setTyped] = s2(into), [agreed, setAgreed] = s2(), [sent, setSent] = s2();
     const name = typed ?? file?.name.replace(/(-\d+-\d{4}(-\d\d){5})?\.snapshot$/, "") ?? "";
     const names = useLoad(loadTargets, []), replaced = names.data?.get(name), exists = replaced !== void 0;
     const upload = async (signal) => {
       if (!file) return;
-      const form = new FormData();
-      form.append("snapshot", file);
-      setSent({ done: 0, total: file.size });
-      await transfer(
-        `${pathOf(name)}/snapshots/upload?priority=snapshot`,
-        form,
-        (done, total2) => setSent({ done, total: total2 }),
-        signal
-      ).finally(() => setSent(void 0));
+      await send(`${pathOf(name)}/snapshots/upload?priority=snapshot`, file, setSent, signal);
       toast("The collection is recovered.");
       onDone?.();
       if (!signal.aborted) go(collectionLink(name));
@@ -9383,6 +9586,16 @@ ${end}`);
       collection.reload();
     }
   });
+  var askToRestore = ({ name, creation_time, checksum }) => confirm({
+    title: "Restore this backup?",
+    verb: "Restore",
+    word: "restore",
+    text: `This replaces the points of every collection in it with those of ${moment(creation_time)}, and sets its aliases. Later changes are lost. Other collections stay as they are.`,
+    action: async () => {
+      await call("PUT", "/cluster/snapshots/recover", { location: name, checksum });
+      toast("The backup is restored.");
+    }
+  });
   function SnapshotList({
     collection,
     title,
@@ -9397,7 +9610,7 @@ ${end}`);
     );
     const { shown, pager } = usePages(list.data ?? [], 20), pathTo = (name) => `${path}/${encodeURIComponent(name)}`;
     const make = () => making.run(async () => {
-      await call("POST", path);
+      await call("POST", collection ? path : "/cluster/snapshots");
       toast("The snapshot is made.");
       list.reload();
     });
@@ -9429,14 +9642,14 @@ ${end}`);
             onClick: () => download({ ...snapshot, path: pathTo(snapshot.name) })
           }
         ),
-        collection && /* @__PURE__ */ a4(
+        /* @__PURE__ */ a4(
           Button,
           {
             kind: "quiet",
             icon: "recover",
-            label: "Recover",
+            label: collection ? "Recover" : "Restore",
             blocked: lack("manage"),
-            onClick: () => askToRecover(collection, snapshot)
+            onClick: () => collection ? askToRecover(collection, snapshot) : askToRestore(snapshot)
           }
         ),
         /* @__PURE__ */ a4(Button, { kind: "quiet", icon: "trash", label: "Delete", blocked: unwritable, onClick: () => remove(snapshot.name) })
@@ -9448,7 +9661,7 @@ ${end}`);
         title,
         tools: /* @__PURE__ */ a4($, { children: [
           children,
-          /* @__PURE__ */ a4(Button, { kind: "primary", icon: "plus", blocked: unwritable, isBusy: making.isBusy, onClick: make, children: "Make a snapshot" })
+          /* @__PURE__ */ a4(Button, { kind: "primary", icon: "plus", blocked: unwritable, isBusy: making.isBusy, onClick: make, children: collection ? "Make a snapshot" : "Make a backup" })
         ] }),
         children: [
           making.isBusy && /* @__PURE__ */ a4("div", { class: "working", children: /* @__PURE__ */ a4(Meter, { label: "The snapshot is being made" }) }),
@@ -9496,8 +9709,9 @@ ${end}`);
       /* @__PURE__ */ a4(
         SnapshotList,
         {
-          title: "Of all collections at once",
-          about: "One file holds all collections and aliases. vecextd can restore it when it starts."
+          title: "Backups",
+          about: "One file holds all collections and aliases of all peers, as they were at one moment.",
+          children: /* @__PURE__ */ a4(BackupUploadButton, {})
         }
       )
     ] });
@@ -9509,7 +9723,8 @@ ${end}`);
     ["search", "Search", Search],
     ["indexes", "Indexes", Indexes],
     ["map", "Map", MapPage],
-    ["snapshots", "Snapshots", CollectionSnapshots]
+    ["snapshots", "Snapshots", CollectionSnapshots],
+    ["settings", "Settings", Settings]
   ];
   async function loadCollection(name, signal) {
     const path = pathOf(name);
@@ -9727,6 +9942,52 @@ ${end}`);
     ] });
   }
 
+  // pages/collections/sample.tsx
+  var NAME = "sample_recipes";
+  var DISHES = ["soup", "salad", "curry", "pie", "risotto", "stew"];
+  var BASES = ["Pumpkin", "Lentil", "Mushroom", "Spinach", "Tomato", "Chicken", "Salmon", "Potato"];
+  var FLAVOURS = ["ginger", "garlic", "lemon", "chili", "thyme"];
+  var OCCASIONS = [
+    "a cold evening",
+    "a quick lunch",
+    "a family dinner",
+    "a picnic",
+    "a day at the office",
+    "guests",
+    "a lazy Sunday"
+  ];
+  var oneHot = (choices, chosen, weight) => choices.map((choice) => choice === chosen ? weight : 0);
+  function recipes() {
+    const all = FLAVOURS.flatMap((flavour) => BASES.flatMap((base) => DISHES.map((dish) => ({ dish, base, flavour }))));
+    return all.map(({ dish, base, flavour }, place) => {
+      const minutes = 15 + place * 35 % 55, occasion = OCCASIONS[place % OCCASIONS.length];
+      return {
+        id: place + 1,
+        vector: [
+          ...oneHot(DISHES, dish, 1),
+          ...oneHot(BASES, base, 0.8),
+          ...oneHot(FLAVOURS, flavour, 0.5),
+          minutes / 100
+        ],
+        payload: {
+          text: `${base} ${dish} with ${flavour}. It takes ${minutes} minutes, and is good for ${occasion}.`,
+          dish,
+          minutes
+        }
+      };
+    });
+  }
+  async function load() {
+    const path = pathOf(NAME), points2 = recipes();
+    await call("PUT", path, { vectors: { size: points2[0]?.vector.length, distance: "Cosine" } });
+    const fields = { text: { type: "text", scoring: true }, dish: "keyword", minutes: "integer" };
+    for (const [field_name, field_schema] of Object.entries(fields))
+      await call("PUT", `${path}/index?wait=true`, { field_name, field_schema });
+    await call("PUT", `${path}/points?wait=true`, { points: points2 });
+    go(collectionLink(NAME));
+  }
+  var SampleButton = () => /* @__PURE__ */ a4(Button, { icon: "play", blocked: lack("manage"), onClick: load, children: "Load sample data" });
+
   // pages/collections/page.tsx
   var PAGE2 = 20;
   async function loadList(signal) {
@@ -9860,7 +10121,10 @@ ${end}`);
                 icon: "collections",
                 title: "No collections yet",
                 text: "Create one, or bring one over from Qdrant with its snapshot file.",
-                children: starters
+                children: [
+                  /* @__PURE__ */ a4(SampleButton, {}),
+                  starters
+                ]
               }
             ) : shown.length === 0 ? /* @__PURE__ */ a4(Empty, { icon: "search", title: "No collection has that name", text: "Try a shorter part of the name." }) : /* @__PURE__ */ a4("div", { class: "collections", children: /* @__PURE__ */ a4(Table, { heads: ["Name", "Status", "~>Points", "~Vectors", "~>Size", "~>Pending", ""], children: shown.map((entry) => /* @__PURE__ */ a4(Row2, { ...entry, round: round2, onChange: list.reload }, entry.name)) }) }) }),
             pager

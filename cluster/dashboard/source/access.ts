@@ -27,6 +27,8 @@ function claimedAccess(key: string): Access | undefined {
 	}
 }
 
+export const isToken = () => claimedAccess(apiKey.value) !== undefined;
+
 /** A plain key does not say what it is. This route changes nothing and needs full access. */
 async function probedAccess(): Promise<Access> {
 	try {

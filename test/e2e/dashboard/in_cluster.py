@@ -26,7 +26,7 @@ def token(access):
 
 def visit_all(browser):
     """The empty console after the case shows that no screen asked for what the key may not have."""
-    for name in ("Collections", "products", "Indexes", "Search", "Snapshots", "Console", "Node", "Cluster"):
+    for name in ("Collections", "products", "Indexes", "Search", "Settings", "Snapshots", "Console", "Node", "Cluster"):
         browser.click(name)
         browser.settle()
         tap.same(browser.texts("[role=alert]"), [], name)
@@ -175,6 +175,19 @@ def lost_peer(browser, a, c):
     wait_until(lambda: active() == 6, "the restored replicas")
 
 
+def new_token(browser, peer):
+    browser.sign_in(peer.url, KEY, "node")
+    browser.click("New token")
+    browser.type("Collection", "products")
+    browser.click("Sign")
+    headers = {"api-key": browser.find("pre").text}
+    browser.picture("token")
+    requests = (("GET", "/collections/products"), ("POST", "/collections/products/snapshots"), ("GET", "/cluster"))
+    tap.same([peer.request(*request, headers=headers).status for request in requests], [200, 403, 403])
+    browser.sign_in(peer.url, token("m"), "node")
+    assert browser.is_greyed("New token")
+
+
 def absent_peer(browser, a, b):
     browser.driver.get("about:blank")  # the last screen would poll the stopped peer
     b.kill()
@@ -195,6 +208,7 @@ with Cluster(settings) as cluster, Browser() as browser:
     samples.load_products(a, count=600, replication_factor=2)
     browser.case("a key is asked for, used and forgotten", signing_in, a)
     browser.case("points of two shard keys stay apart", shard_keys, a)
+    browser.case("the form makes a token with limited access", new_token, a)
     browser.case("a read-only key sees all, with greyed buttons", read_only, a)
     browser.case("a token sees one collection, and edits its points", one_collection, a)
     browser.case("a transfer is shown and aborted", transfers, a, b)

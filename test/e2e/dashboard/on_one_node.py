@@ -1,6 +1,7 @@
 # on_one_node.py: the walk through the dashboard of a single node without keys.
 
 import data_scenes as data
+import document_scenes as documents
 import node_scenes as operating
 import samples
 import search_scenes as searching
@@ -11,6 +12,9 @@ from peers import Cluster
 with Cluster(FILES) as cluster, Browser() as browser:
     node = cluster.single().start()
     browser.case("a newcomer creates, fills and deletes a collection", data.first_steps, node)
+    browser.case("sample data is loaded, and searched by words", documents.sample_data, node)
+    browser.case("chunks show their text, nested keys and settings", documents.chunks, node)
+    browser.case("chunks are backed up and restored", documents.backup, node)
     samples.load_all(node)
     for name, scene in {
         "the keyboard finds a collection": data.keyboard,

@@ -29,4 +29,7 @@ export const moment = (time: string) =>
 		timeStyle: "medium",
 	});
 
+/** A whole number, or both ends of a UUID. Those of version 7 begin alike. */
+export const shortId = (id: unknown) => (typeof id === "string" ? `${id.slice(0, 4)}…${id.slice(-4)}` : String(id));
+
 export const messageOf = (error: unknown) => (error instanceof Error ? error.message : String(error));

@@ -1,5 +1,7 @@
 // conditions.ts: builds and describes the conditions of Qdrant's filters.
+
 import { isInteger, isNumber, isObject, type Json, type JsonObject, parse, preview, stringify } from "../data/json";
+import { NESTING } from "../data/payload";
 
 export type Clause = "must" | "must_not";
 
@@ -12,9 +14,14 @@ export function withCondition(filter: JsonObject | undefined, clause: Clause, co
 	return { ...filter, [clause]: [...others, condition] };
 }
 
-/** A top-level key of a payload as a path. A key with a double quote or a backslash has none. */
-export const pathOfKey = (key: string) =>
+const pathOfName = (key: string) =>
 	/^[\p{L}\p{N}_-]+$/u.test(key) ? key : /["\\]/.test(key) || !key ? undefined : `"${key}"`;
+
+/** A key of a payload as a path. A key with a double quote or a backslash has none. */
+export function pathOfKey(key: string) {
+	const parts = key.split(NESTING).map(pathOfName);
+	return parts.every(Boolean) ? parts.join(".") : undefined;
+}
 
 /** The condition that finds this value, if there is a short one. `type` is that of the field's index. */
 export function equals(key: string, value: Json | undefined, type?: string): JsonObject | undefined {

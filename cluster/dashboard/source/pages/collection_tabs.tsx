@@ -1,4 +1,5 @@
 // collection_tabs.tsx: the head and the tabs of one collection.
+
 import { address, collectionLink } from "../address";
 import { get } from "../api";
 import { type Collection, pathOf } from "../data/collection";
@@ -13,6 +14,7 @@ import { MapPage } from "./map/page";
 import { PointDrawer } from "./points/drawer";
 import { Points } from "./points/page";
 import { Search } from "./search/page";
+import { Settings } from "./settings/page";
 import { CollectionSnapshots } from "./snapshots/page";
 
 const TABS = [
@@ -21,6 +23,7 @@ const TABS = [
 	["indexes", "Indexes", Indexes],
 	["map", "Map", MapPage],
 	["snapshots", "Snapshots", CollectionSnapshots],
+	["settings", "Settings", Settings],
 ] as const;
 
 async function loadCollection(name: string, signal: AbortSignal) {

@@ -6,6 +6,7 @@ import { colour, theme } from "../state";
 export type Line = { label: string; colour: string; values: (number | null)[] };
 const HEIGHT = 190,
 	LEAST_SECONDS = 30;
+const spanOf = (first: number, last: number): [number, number] => [Math.min(first, last - LEAST_SECONDS), last];
 const clock = (seconds: number) => new Date(seconds * 1000).toLocaleTimeString(undefined, { hour12: false });
 
 export function Chart({ times, lines, format }: { times: number[]; lines: Line[]; format: (value: number) => string }) {
@@ -41,7 +42,7 @@ export function Chart({ times, lines, format }: { times: number[]; lines: Line[]
 				padding: [12, 24, 0, 0],
 				cursor: { y: false, drag: { x: false } },
 				scales: {
-					x: { range: (_, first, last) => [Math.min(first, last - LEAST_SECONDS), last] },
+					x: { range: (_, first, last) => spanOf(first ?? Infinity, last ?? Date.now() / 1000) },
 					y: { range: (_, __, most) => [0, (most || 1) * 1.15] },
 				},
 				axes: [

@@ -9,6 +9,7 @@ const PATHS = {
 	cluster: "M9 3h6v6H9zM2 15h6v6H2zM16 15h6v6h-6zM12 9v3M5 15v-3h14v3",
 	points: "M3 5h18v14H3zM3 10h18M9 10v9",
 	indexes: "M12 3l9 5-9 5-9-5zM3 12l9 5 9-5M3 16l9 5 9-5",
+	settings: "M3 7h18M3 17h18M8 4v6M16 14v6",
 	map: "M4 3v17h17M9 14h1v1H9zM12 8h1v1h-1zM17 12h1v1h-1zM18 5h1v1h-1z",
 	plus: "M12 5v14M5 12h14",
 	minus: "M5 12h14",

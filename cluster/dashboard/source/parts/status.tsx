@@ -22,11 +22,12 @@ export function Status({ info }: { info: CollectionInfo }) {
 
 export function VectorSummary({ info }: { info: CollectionInfo }) {
 	const vectors = vectorsOf(info),
-		[only] = vectors;
+		others = vectors.length - 2;
 	const title = vectors.map((vector) => `${vector.name || "default"}: ${shapeOf(vector)}`).join("\n");
 	return (
 		<span title={title}>
-			{!only ? "No vectors" : vectors.length === 1 ? shapeOf(only) : `${vectors.length} named vectors`}
+			{vectors.slice(0, 2).map(shapeOf).join(" + ") || "No vectors"}
+			{others > 0 && ` + ${others} more`}
 		</span>
 	);
 }

@@ -17,7 +17,7 @@ function queryOf({ target, example }: SearchRequest): string {
 	const text = literal(example.text);
 	return target.kind === "text"
 		? `models.TextQuery(text=${text})`
-		: `models.Document(text=${text}, model=${literal(TEXT_MODEL)})`;
+		: `models.Document(text=${text}, model=${literal(example.model ?? TEXT_MODEL)})`;
 }
 
 export function python(url: string, collection: string, request: SearchRequest, hasKey: boolean): string {
@@ -28,7 +28,7 @@ export function python(url: string, collection: string, request: SearchRequest, 
 		!port && "port=None",
 		pathname !== "/" && `prefix=${literal(pathname.slice(1))}`,
 		hasKey && 'api_key=os.environ["QDRANT_API_KEY"]',
-		"text" in example && target.kind === "sparse" && "cloud_inference=True",
+		"text" in example && target.kind !== "text" && "cloud_inference=True",
 	];
 	const parameters = [
 		`collection_name=${literal(collection)}`,

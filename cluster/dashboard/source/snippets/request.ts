@@ -3,7 +3,7 @@ import type { Target } from "../data/collection";
 import type { Json } from "../data/json";
 import type { CollectionInfo, PointId } from "../data/types";
 
-export type Example = { id: PointId } | { vector: Json } | { text: string };
+export type Example = { id: PointId } | { vector: Json } | { text: string; model?: string };
 export type SearchRequest = {
 	target: Target;
 	example: Example;
@@ -20,7 +20,7 @@ export const TEXT_MODEL = "Qdrant/bm25";
 function queryOf({ target, example }: SearchRequest): Json {
 	if ("id" in example) return example.id;
 	if ("vector" in example) return example.vector;
-	return { text: example.text, model: target.kind === "text" ? undefined : TEXT_MODEL };
+	return { text: example.text, model: target.kind === "text" ? undefined : (example.model ?? TEXT_MODEL) };
 }
 
 /** The hnsw_ef that the server uses, or 0 if the search is exact. */

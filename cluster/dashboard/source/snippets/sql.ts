@@ -74,7 +74,9 @@ function textRanking({ target, example }: SearchRequest, info: CollectionInfo, {
 }
 
 /** Why there is no such statement, if there is none. */
-export function sqlObstacle({ target, shard_key }: SearchRequest): string | undefined {
+export function sqlObstacle({ target, example, shard_key }: SearchRequest): string | undefined {
+	if ("text" in example && example.model)
+		return "SQL cannot call the model. Search by a point or a vector to get a statement.";
 	if (shard_key !== undefined)
 		return "The view of a collection has no shard keys. Choose all shard keys to get a statement.";
 	return "params" in target && target.params.size > MOST_DIMENSIONS

@@ -1,9 +1,11 @@
 // units.js: tests of the parts that need no browser. The rest is tested in test/e2e/dashboard.
+
 import assert from "node:assert/strict";
 import test from "node:test";
 import { completions, isDestructive, split } from "../console/request";
 import { parseId } from "../data/collection";
 import { parse, pretty, preview, stringify } from "../data/json";
+import { gist, leavesOf, valueAt } from "../data/payload";
 import { conditionOf, pathOfKey } from "../filter/conditions";
 import { principalPlaces } from "../pages/map/axes";
 import { groupsOf } from "../pages/map/colours";
@@ -100,4 +102,11 @@ test("the console stays on its server, completes names and asks before deleting"
 			asks("POST /collections/a/points/batch", '{"delete": {}}'),
 	);
 	assert.ok(!asks("POST /collections/a/points/query", '{"delete": 1}') && !asks("/collections/delete"));
+});
+
+test("a nested key differs from a name with a dot", () => {
+	const payload = parse('{"a.b": 1, "a": {"b": 2, "c d": "x"}, "e": {}, "summary": "the longest"}');
+	const found = leavesOf(payload).map(([key]) => `${pathOfKey(key)}=${stringify(valueAt(payload, key))}`);
+	assert.deepEqual(found, ['"a.b"=1', "a.b=2", 'a."c d"="x"', "e={}", 'summary="the longest"']);
+	assert.equal(gist(payload)[0], "the longest");
 });

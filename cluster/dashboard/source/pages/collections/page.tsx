@@ -1,4 +1,5 @@
 // page.tsx: the list of collections. Only the rows on the screen ask for their figures.
+
 import { useEffect, useState } from "preact/hooks";
 import { lack } from "../../access";
 import { collectionLink } from "../../address";
@@ -15,6 +16,7 @@ import { toast } from "../../parts/toasts";
 import { UploadButton } from "../snapshots/upload";
 import { AliasDialog } from "./aliases";
 import { CreateDialog } from "./create";
+import { SampleButton } from "./sample";
 
 const PAGE = 20;
 
@@ -186,6 +188,7 @@ export function Collections() {
 								title="No collections yet"
 								text="Create one, or bring one over from Qdrant with its snapshot file."
 							>
+								<SampleButton />
 								{starters}
 							</Empty>
 						) : shown.length === 0 ? (

@@ -1,7 +1,8 @@
 // page.tsx: the health of a collection's indexes, their recall, and the plan of any query.
+
 import { useState } from "preact/hooks";
 import { get } from "../../api";
-import { type Collection, targetsOf, timeoutOf, vectorsOf } from "../../data/collection";
+import { type Collection, limitsOf, parseId, targetsOf, timeoutOf, vectorsOf } from "../../data/collection";
 import { bytes, count, plural, sum } from "../../data/format";
 import { type JsonObject, parseObject, pretty } from "../../data/json";
 import type { ReplicaHealth } from "../../data/types";
@@ -10,6 +11,7 @@ import { Code, Editor } from "../../parts/code";
 import { Button } from "../../parts/controls";
 import { Await, Card, Notice, Stat } from "../../parts/layout";
 import { randomVector } from "../points/add";
+import { randomId } from "../search/form";
 import { QueryPlan } from "../search/plan";
 import { IndexList } from "./list";
 import { NewIndexButton } from "./payload";
@@ -56,9 +58,13 @@ function AnyPlan({ collection }: { collection: Collection }) {
 	const [vector] = vectorsOf(collection.info),
 		action = useAction(),
 		[body, setBody] = useState<JsonObject>();
-	const [text, setText] = useState(() =>
-		pretty({ query: vector && randomVector(vector), using: vector?.name || undefined, limit: 10 }),
-	);
+	const [typed, setText] = useState<string>();
+	// A point's id is shorter than a vector, which is the fallback for a collection without points.
+	const example = useLoad(async () => {
+		const query = vector && (await randomId(collection, vector).then(parseId, () => randomVector(vector)));
+		return pretty({ query, using: vector?.name || undefined, limit: Math.min(10, limitsOf(collection.info).results) });
+	}, []);
+	const text = typed ?? example.data ?? "";
 	return (
 		<>
 			<Card title="Explain a query" tools={<span class="muted">Any body of points/query</span>}>
@@ -72,7 +78,7 @@ function AnyPlan({ collection }: { collection: Collection }) {
 					<Editor label="Query" rows={4} value={text} onChange={setText} />
 					<Notice>{action.error}</Notice>
 					<div class="row">
-						<Button submits icon="play">
+						<Button submits icon="play" disabled={!text}>
 							Explain
 						</Button>
 					</div>

@@ -1,9 +1,11 @@
 // page.tsx: a sample of the collection in two dimensions, coloured by a payload field.
+
 import { useMemo, useState } from "preact/hooks";
 import { go } from "../../address";
 import { type Collection, type Target, vectorLabel, vectorsOf } from "../../data/collection";
 import { count, plural } from "../../data/format";
 import { preview, stringify } from "../../data/json";
+import { labelOf, valueAt } from "../../data/payload";
 import { FilterBar } from "../../filter/bar";
 import { pathOfKey } from "../../filter/conditions";
 import { pointLink, scope } from "../../filter/scope";
@@ -42,7 +44,8 @@ function SampleMap({ collection, vectors }: { collection: Collection; vectors: [
 	const sample = useLoad((signal) => loadSample(collection, target, Number(size), signal), [using, size, within]),
 		ids = sample.data?.ids;
 	const keys = (useLoad((signal) => sampleKeys(collection, signal), [within]).data ?? []).filter(pathOfKey);
-	const key = chosenKey ?? keys.find((it) => collection.info.payload_schema[it]?.data_type === "keyword") ?? "";
+	const key =
+		chosenKey ?? keys.find((it) => collection.info.payload_schema[pathOfKey(it) ?? it]?.data_type === "keyword") ?? "";
 	const values = useLoad(
 		async (signal) =>
 			ids && key
@@ -51,11 +54,11 @@ function SampleMap({ collection, vectors }: { collection: Collection; vectors: [
 		[ids, key],
 	);
 	const coloured = values.data?.ids === ids ? values.data : undefined,
-		valueAt = (place: number) => coloured?.points[place]?.payload?.[coloured.key];
+		valueOfPoint = (place: number) => coloured && valueAt(coloured.points[place]?.payload, coloured.key);
 	const groups = useMemo(
 		() =>
 			coloured
-				? groupsOf(coloured.points.map((_, place) => valueAt(place)))
+				? groupsOf(coloured.points.map((_, place) => valueOfPoint(place)))
 				: [{ label: "All", colour: "hue-1", members: [...(ids ?? []).keys()] }],
 		[coloured, ids],
 	);
@@ -77,7 +80,7 @@ function SampleMap({ collection, vectors }: { collection: Collection; vectors: [
 			<Select
 				label="Colour"
 				value={key}
-				options={[["", "One colour"], ...keys.map((it) => [it, `Colour by ${it}`] as const)]}
+				options={[["", "One colour"], ...keys.map((it) => [it, `Colour by ${labelOf(it)}`] as const)]}
 				onChange={setKey}
 			/>
 			<Select label="Size of the sample" value={size} options={SIZES} onChange={setSize} />
@@ -101,7 +104,9 @@ function SampleMap({ collection, vectors }: { collection: Collection; vectors: [
 					<Canvas
 						places={places}
 						groups={shown}
-						labelOf={(place) => [String(pointAt(place).id), preview(valueAt(place), 60)].filter(Boolean).join(" · ")}
+						labelOf={(place) =>
+							[String(pointAt(place).id), preview(valueOfPoint(place), 60)].filter(Boolean).join(" · ")
+						}
 						onOpen={(place) => go(pointLink({ id: pointAt(place).id }))}
 					/>
 				) : (

@@ -1,4 +1,5 @@
 // page.tsx: how the node that serves this page is doing.
+
 import { lack } from "../../access";
 import { get } from "../../api";
 import { moment } from "../../data/format";
@@ -9,6 +10,7 @@ import { Issues } from "./issues";
 import { WriteLock } from "./lock";
 import { Quota } from "./quota";
 import { SlowRequests } from "./slow";
+import { TokenButton } from "./token";
 import { Traffic } from "./traffic";
 
 export const Liveness = () => (
@@ -30,6 +32,7 @@ export function Node() {
 				title="Node"
 				about={app && `Running since ${moment(app.startup)}, with the API of Qdrant ${app.version}`}
 			>
+				<TokenButton />
 				<Liveness />
 			</PageHead>
 			{blocked ? (

@@ -1,7 +1,9 @@
 // columns.tsx: the choice of payload columns, which the browser remembers for each collection.
+
 import { useMemo, useState } from "preact/hooks";
 import { read } from "../../api";
 import { type Collection, limitsOf, timeoutOf } from "../../data/collection";
+import { isMainKey, labelOf, leavesOf } from "../../data/payload";
 import type { Point } from "../../data/types";
 import { scope } from "../../filter/scope";
 import { useLoad } from "../../hooks";
@@ -17,11 +19,11 @@ export function useColumns(collection: string) {
 	return [text.value ? (JSON.parse(text.value) as string[]) : undefined, choose] as const;
 }
 
-/** The top-level keys of the payloads: the frequent ones first, and among equals those that name a point. */
+/** The keys of the payloads: the frequent ones first, and among equals those that name a point. */
 export function keysOf(points: Point[]): string[] {
 	const ranks = new Map<string, number>();
-	for (const key of points.flatMap((point) => Object.keys(point.payload ?? {})))
-		ranks.set(key, (ranks.get(key) ?? (/^(title|name)$/i.test(key) ? 0.5 : 0)) + 1);
+	for (const [key] of points.flatMap((point) => leavesOf(point.payload)))
+		ranks.set(key, (ranks.get(key) ?? (isMainKey(key) ? 0.5 : 0)) + 1);
 	return [...ranks].sort((a, b) => b[1] - a[1]).map(([key]) => key);
 }
 
@@ -55,7 +57,7 @@ export function ColumnDialog({ collection, known, chosen, onChoose }: Props) {
 					checked={keys.includes(key)}
 					onChange={(isOn) => setKeys(isOn ? [...keys, key] : keys.filter((other) => other !== key))}
 				>
-					{key}
+					{labelOf(key)}
 				</Check>
 			))}
 		</FormDialog>

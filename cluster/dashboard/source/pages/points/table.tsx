@@ -1,7 +1,10 @@
 // table.tsx: points as rows. A click on a value filters by it.
+
 import { useMemo } from "preact/hooks";
 import { address } from "../../address";
+import { shortId } from "../../data/format";
 import { isNumber, type Json, preview } from "../../data/json";
+import { isMainKey, labelOf, valueAt } from "../../data/payload";
 import type { PayloadIndex, Point } from "../../data/types";
 import { equals, pathOfKey } from "../../filter/conditions";
 import { addCondition, pointLink } from "../../filter/scope";
@@ -38,8 +41,13 @@ export function PointTable({ points, columns: keys, schema, isStale }: Props) {
 	const hasShardKeys = points[0]?.shard_key !== undefined;
 	const columns = keys.map((key): Column => {
 		const path = pathOfKey(key),
-			sample = points.find((point) => point.payload?.[key] !== undefined)?.payload?.[key];
-		return { key, path, type: path && schema[path]?.data_type, align: isNumber(sample) ? "number" : "" };
+			sample = points.map((point) => valueAt(point.payload, key)).find((value) => value !== undefined);
+		return {
+			key,
+			path,
+			type: path && schema[path]?.data_type,
+			align: isNumber(sample) ? "number" : isMainKey(key) ? "prose" : "",
+		};
 	});
 	// The rows are not drawn again while the next page loads.
 	const rows = useMemo(
@@ -47,14 +55,16 @@ export function PointTable({ points, columns: keys, schema, isStale }: Props) {
 			points.map((point, place) => (
 				<tr key={place}>
 					<td class="id">
-						<a href={pointLink(point)}>{String(point.id)}</a>
+						<a href={pointLink(point)} title={String(point.id)}>
+							{shortId(point.id)}
+						</a>
 					</td>
 					{hasShardKeys && (
 						<td>
 							<Name>{String(point.shard_key)}</Name>
 						</td>
 					)}
-					{columns.map((column) => cell(column, point.payload?.[column.key]))}
+					{columns.map((column) => cell(column, valueAt(point.payload, column.key)))}
 				</tr>
 			)),
 		[points, JSON.stringify(columns), address.value],
@@ -68,7 +78,7 @@ export function PointTable({ points, columns: keys, schema, isStale }: Props) {
 						{hasShardKeys && <th>Shard key</th>}
 						{columns.map(({ key, align }) => (
 							<th key={key} class={align}>
-								<Name>{key}</Name>
+								<Name>{labelOf(key)}</Name>
 							</th>
 						))}
 					</tr>

@@ -1,4 +1,5 @@
 // form.tsx: what to search for. It hands a complete request to the page.
+
 import { useEffect, useState } from "preact/hooks";
 import { address } from "../../address";
 import { read } from "../../api";
@@ -15,6 +16,7 @@ import {
 import { messageOf } from "../../data/format";
 import { parse, stringify } from "../../data/json";
 import type { Point } from "../../data/types";
+import { useFeatures } from "../../features";
 import { FilterBar } from "../../filter/bar";
 import { scope } from "../../filter/scope";
 import { Editor } from "../../parts/code";
@@ -34,14 +36,14 @@ const MODES: Record<Target["kind"], [Mode, ...Mode[]]> = {
 };
 export const isApproximate = (target: Target) => "params" in target;
 
-function exampleOf(mode: Mode, text: string): Example {
+function exampleOf(mode: Mode, text: string, model?: string): Example {
 	if (!text.trim())
 		throw new Error(`Enter ${{ Point: "the id of a point", Vector: "a vector", Text: "some words" }[mode]} first.`);
 	if (mode === "Point") return { id: parseId(text) };
-	return mode === "Text" ? { text } : { vector: parse(/^\s*[[{]/.test(text) ? text : `[${text}]`) };
+	return mode === "Text" ? { text, model } : { vector: parse(/^\s*[[{]/.test(text) ? text : `[${text}]`) };
 }
 
-async function randomId({ path, info }: Collection, target: Target): Promise<string> {
+export async function randomId({ path, info }: Collection, target: Target): Promise<string> {
 	const { filter, shard_key } = scope(),
 		must = [{ has_vector: target.name }, ...(filter ? [filter] : [])];
 	// Strict mode looks for a tenant only at the top of a filter.
@@ -81,15 +83,18 @@ export function SearchForm({
 	const [limit, setLimit] = useState(String(Math.min(10, limits.results))),
 		[ef, setEf] = useState(""),
 		[error, setError] = useState<string>();
+	const models = useFeatures().inference_models,
+		[typedModel, setModel] = useState<string>();
 	const target = targets[place] ?? first,
-		modes = MODES[target.kind],
+		model = models && isApproximate(target) ? (typedModel ?? models[0] ?? "") : undefined,
+		modes = MODES[model === undefined ? target.kind : "sparse"],
 		mode = modes.includes(wanted) ? wanted : modes[0];
 	const setText = (text: string) => setTexts({ ...texts, [mode]: text });
 	const ask = (text: string) => {
 		try {
 			onAsk({
 				target,
-				example: exampleOf(mode, text),
+				example: exampleOf(mode, text, model),
 				limit: Number(limit),
 				ef: (isApproximate(target) && Number(ef)) || undefined,
 			});
@@ -131,9 +136,25 @@ export function SearchForm({
 						<Field label={mode === "Point" ? "Id of the point" : "Words"}>
 							<Input
 								value={texts[mode]}
-								placeholder={mode === "Point" ? "A number or a UUID" : "Ranked by BM25"}
+								placeholder={
+									mode === "Point"
+										? "A number or a UUID"
+										: model === undefined
+											? "Ranked by BM25"
+											: "A sentence or a question"
+								}
 								onChange={setText}
 							/>
+						</Field>
+					)}
+					{mode === "Text" && model !== undefined && (
+						<Field label="Model">
+							<Input required list="models" value={model} onChange={setModel} />
+							<datalist id="models">
+								{models?.map((name) => (
+									<option key={name} value={name} />
+								))}
+							</datalist>
 						</Field>
 					)}
 					<Field label="Limit">

@@ -1,4 +1,5 @@
 // page.tsx: runs a search approximately, then exactly, and shows its results, plan and code.
+
 import { useMemo, useState } from "preact/hooks";
 import { address } from "../../address";
 import { read } from "../../api";
@@ -11,6 +12,7 @@ import { Segments, Select } from "../../parts/controls";
 import { Await, Card, Empty } from "../../parts/layout";
 import { bodyOf, efOf, type SearchRequest } from "../../snippets/request";
 import { pointChanges } from "../points/drawer";
+import { ExampleText } from "./example";
 import { isApproximate, type Question, SearchForm } from "./form";
 import { QueryPlan } from "./plan";
 import { Comparison, SingleResult } from "./results";
@@ -69,7 +71,7 @@ function Searcher({ collection, first }: { collection: Collection; first: Target
 				<>
 					<div class="row">
 						<Segments label="View" value={view} options={["Results", "Plan", "Code"]} onChange={setView} />
-						<span class="grow" />
+						<ExampleText collection={collection} request={request} />
 						{hasChoice &&
 							(allowsExact ? (
 								<Select label="Way of searching" value={way} options={WAYS} onChange={setWay} />

@@ -1,29 +1,14 @@
 // results.tsx: the approximate and the exact answer, side by side.
 
 import type { Answer } from "../../api";
-import { duration, percent } from "../../data/format";
-import { type JsonObject, preview } from "../../data/json";
+import { duration, percent, shortId } from "../../data/format";
+import { gist } from "../../data/payload";
 import type { Point } from "../../data/types";
 import { pointKey, pointLink } from "../../filter/scope";
 import { Badge, Card, Empty, Notice, Skeleton, Stat } from "../../parts/layout";
 import { compare } from "./recall";
 
 export type Found = Answer<{ points: Point[] }>;
-
-/** A text that names the point, and the rest of its payload. */
-export function gist(payload?: JsonObject | null): [string, string] {
-	const entries = Object.entries(payload ?? {}),
-		texts = entries.filter(([, value]) => typeof value === "string");
-	const main = texts.find(([key]) => /^(title|name|text|content|body)$/i.test(key)) ?? texts[0];
-	return [
-		preview(main?.[1]),
-		entries
-			.filter((entry) => entry !== main)
-			.slice(0, 6)
-			.map(([key, value]) => `${key}: ${preview(value, 40)}`)
-			.join(" · "),
-	];
-}
 
 function Hits({ points, marked = [], mark }: { points: Point[]; marked?: Point[]; mark?: string }) {
 	if (points.length === 0)
@@ -37,11 +22,13 @@ function Hits({ points, marked = [], mark }: { points: Point[]; marked?: Point[]
 						<a href={pointLink(point)} data-id={String(point.id)}>
 							<small class="rank">{place + 1}</small>
 							<div>
-								<div class="line">
-									<span class="id name">{String(point.id)}</span>
-									<bdi class="name title">{title}</bdi>
-								</div>
-								<small class="name">{rest}</small>
+								<bdi class="title">{title}</bdi>
+								<small class="name">
+									<span class="id" title={String(point.id)}>
+										{shortId(point.id)}
+									</span>{" "}
+									{rest}
+								</small>
 							</div>
 							{marked.includes(point) && <Badge tone="warn">{mark}</Badge>}
 							<span class="score" title={String(point.score)}>

@@ -36,6 +36,18 @@ const askToRecover = (collection: Collection, snapshot: Snapshot) =>
 		},
 	});
 
+const askToRestore = ({ name, creation_time, checksum }: Snapshot) =>
+	confirm({
+		title: "Restore this backup?",
+		verb: "Restore",
+		word: "restore",
+		text: `This replaces the points of every collection in it with those of ${moment(creation_time)}, and sets its aliases. Later changes are lost. Other collections stay as they are.`,
+		action: async () => {
+			await call("PUT", "/cluster/snapshots/recover", { location: name, checksum });
+			toast("The backup is restored.");
+		},
+	});
+
 export function SnapshotList({
 	collection,
 	title,
@@ -63,7 +75,7 @@ export function SnapshotList({
 		pathTo = (name: string) => `${path}/${encodeURIComponent(name)}`;
 	const make = () =>
 		making.run(async () => {
-			await call("POST", path);
+			await call("POST", collection ? path : "/cluster/snapshots");
 			toast("The snapshot is made.");
 			list.reload();
 		});
@@ -96,15 +108,13 @@ export function SnapshotList({
 					label="Download"
 					onClick={() => download({ ...snapshot, path: pathTo(snapshot.name) })}
 				/>
-				{collection && (
-					<Button
-						kind="quiet"
-						icon="recover"
-						label="Recover"
-						blocked={lack("manage")}
-						onClick={() => askToRecover(collection, snapshot)}
-					/>
-				)}
+				<Button
+					kind="quiet"
+					icon="recover"
+					label={collection ? "Recover" : "Restore"}
+					blocked={lack("manage")}
+					onClick={() => (collection ? askToRecover(collection, snapshot) : askToRestore(snapshot))}
+				/>
 				<Button kind="quiet" icon="trash" label="Delete" blocked={unwritable} onClick={() => remove(snapshot.name)} />
 			</td>
 		</tr>
@@ -116,7 +126,7 @@ export function SnapshotList({
 				<>
 					{children}
 					<Button kind="primary" icon="plus" blocked={unwritable} isBusy={making.isBusy} onClick={make}>
-						Make a snapshot
+						{collection ? "Make a snapshot" : "Make a backup"}
 					</Button>
 				</>
 			}

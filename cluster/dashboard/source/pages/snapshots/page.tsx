@@ -8,7 +8,7 @@ import { contains, Finder, usePages } from "../../parts/controls";
 import { Icon } from "../../parts/icon";
 import { Await, Card, Name, PageHead } from "../../parts/layout";
 import { SnapshotList } from "./list";
-import { UploadButton } from "./upload";
+import { BackupUploadButton, UploadButton } from "./upload";
 
 export function CollectionSnapshots({ collection }: { collection: Collection }) {
 	return (
@@ -54,9 +54,11 @@ export function Snapshots() {
 				{pager}
 			</Card>
 			<SnapshotList
-				title="Of all collections at once"
-				about="One file holds all collections and aliases. vecextd can restore it when it starts."
-			/>
+				title="Backups"
+				about="One file holds all collections and aliases of all peers, as they were at one moment."
+			>
+				<BackupUploadButton />
+			</SnapshotList>
 		</>
 	);
 }

@@ -1,4 +1,4 @@
-// upload.tsx: recovers a collection from a snapshot file of Qdrant or vecextd.
+// upload.tsx: recovers a collection or a backup from a snapshot file of Qdrant or vecextd.
 import { useState } from "preact/hooks";
 import { lack } from "../../access";
 import { collectionLink, go } from "../../address";
@@ -37,6 +37,49 @@ async function loadTargets(signal: AbortSignal) {
 	]);
 }
 
+function send(path: string, file: File, setSent: (sent?: Transferred) => void, signal: AbortSignal) {
+	const form = new FormData();
+	form.append("snapshot", file);
+	setSent({ done: 0, total: file.size });
+	return transfer(path, form, (done, total) => setSent({ done, total }), signal).finally(() => setSent(undefined));
+}
+
+function BackupDialog() {
+	const [file, setFile] = useState<File>(),
+		[hasAgreed, setAgreed] = useState(false),
+		[sent, setSent] = useState<Transferred>();
+	const upload = async (signal: AbortSignal) => {
+		if (!file) return;
+		await send("/cluster/snapshots/upload", file, setSent, signal);
+		toast("The backup is restored.");
+		if (!signal.aborted) go("#/collections");
+	};
+	return (
+		<FormDialog
+			title="Restore a backup"
+			verb="Restore"
+			stops={sent && sent.done < sent.total}
+			isDangerous
+			disabled={!file || !hasAgreed}
+			onSubmit={upload}
+		>
+			<Field label="Backup file">
+				<input type="file" onChange={(event) => setFile(event.currentTarget.files?.[0])} />
+			</Field>
+			<Check checked={hasAgreed} onChange={setAgreed}>
+				Replace the points of every collection that is in the backup. This cannot be undone.
+			</Check>
+			{sent && <TransferMeter {...sent} after="The peers are loading the points and building their indexes." />}
+		</FormDialog>
+	);
+}
+
+export const BackupUploadButton = () => (
+	<Button icon="upload" blocked={lack("manage")} onClick={() => open(<BackupDialog />)}>
+		Restore from a file
+	</Button>
+);
+
 function UploadDialog({ into, onDone }: Props) {
 	const [file, setFile] = useState<File>(),
 		[typed, setTyped] = useState(into),
@@ -48,15 +91,7 @@ function UploadDialog({ into, onDone }: Props) {
 		exists = replaced !== undefined;
 	const upload = async (signal: AbortSignal) => {
 		if (!file) return;
-		const form = new FormData();
-		form.append("snapshot", file);
-		setSent({ done: 0, total: file.size });
-		await transfer(
-			`${pathOf(name)}/snapshots/upload?priority=snapshot`,
-			form,
-			(done, total) => setSent({ done, total }),
-			signal,
-		).finally(() => setSent(undefined));
+		await send(`${pathOf(name)}/snapshots/upload?priority=snapshot`, file, setSent, signal);
 		toast("The collection is recovered.");
 		onDone?.();
 		if (!signal.aborted) go(collectionLink(name));
