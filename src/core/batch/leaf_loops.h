@@ -140,7 +140,7 @@ template <class Set> struct LeafLoops {
 			for (size_t i = 0; i < kAtOnce; i++)
 				row[i] = rows + others[first + i < count ? first + i : first].row * row_bytes;
 			Ints sums[kAtOnce] = {};
-			for (size_t d = 0; d < dims; d += kStep)
+			for (size_t d = 0; d < dims; d += kStep) {
 #pragma GCC unroll 4
 				for (size_t i = 0; i < kAtOnce; i++) {
 					Ints part = {};
@@ -148,6 +148,7 @@ template <class Set> struct LeafLoops {
 						part = Set::add_quads(part, with_offset(from + d + at), read_lanes<Ints>(row[i] + d + at));
 					sums[i] += widened(part);
 				}
+			}
 #pragma GCC unroll 4
 			for (size_t i = 0; i < kAtOnce; i++) {
 				const RowTail &tail = tail_of(row[i], dims);

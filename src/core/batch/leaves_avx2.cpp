@@ -28,7 +28,7 @@ struct Avx2Leaves {
 	static constexpr bool kShortSums = true;
 
 	/* With intrinsics, GCC 12 keeps each sum twice and runs out of registers. */
-	static Ints add_quads(Ints sums, Ints u, Ints s)
+	[[gnu::target("avx2")]] static Ints add_quads(Ints sums, Ints u, Ints s)
 	{
 		Ints products;
 		asm("vpmaddubsw %3, %2, %1\n\tvpaddw %1, %0, %0" : "+x"(sums), "=&x"(products) : "x"(u), "x"(s));

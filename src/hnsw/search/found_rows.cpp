@@ -125,7 +125,7 @@ void sort_nearest(FoundRows &found, const ScanProgress &progress, uint32 count)
 	ArenaVector<FoundRow> &rows = found.rows;
 	if (progress.wants.iteration == IterativeScan::kOff && count <= rows.size() / kRowsPerSorted) {
 		std::partial_sort(rows.begin(), rows.begin() + count, rows.end(),
-						  [](const FoundRow &a, const FoundRow &b) { return nearer(a, b); });
+						  [](const FoundRow &a, const FoundRow &b) { return is_nearer_row(a, b); });
 		found.sorted = count;
 	} else {
 		sort_found(rows);

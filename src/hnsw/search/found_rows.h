@@ -35,7 +35,7 @@ struct FoundRows {
 	ArenaVector<uint64> pending_keys; /* rows returned or waiting from the pending segment, sorted */
 };
 
-inline bool nearer(const FoundRow &a, const FoundRow &b)
+inline bool is_nearer_row(const FoundRow &a, const FoundRow &b)
 {
 	return a.distance < b.distance || (a.distance == b.distance && row_key(a.row) < row_key(b.row));
 }

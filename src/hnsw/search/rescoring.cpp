@@ -20,7 +20,7 @@ bool greater_bound(const FoundRow &a, const FoundRow &b)
 
 bool farther(const FoundRow &a, const FoundRow &b)
 {
-	return nearer(b, a);
+	return is_nearer_row(b, a);
 }
 
 void push(ArenaVector<FoundRow> &heap, const FoundRow &row, bool (*below)(const FoundRow &, const FoundRow &))
