@@ -2547,7 +2547,7 @@ ${end}`);
   }
 
   // features.ts
-  var useFeatures = () => useLoad((signal) => get("/telemetry?details_level=1", signal), []).data?.app ?? {};
+  var useFeatures = (level) => useLoad((signal) => get(`/telemetry?details_level=${level}`, signal), []).data?.app ?? {};
 
   // pages/node/token.tsx
   var LEVELS = [
@@ -2590,8 +2590,8 @@ ${end}`);
     ] }) });
   }
   function TokenButton() {
-    const { jwt_rbac, hide_jwt_dashboard } = useFeatures();
-    if (!jwt_rbac || hide_jwt_dashboard || !apiKey.value) return null;
+    const { jwt_rbac, hide_jwt_dashboard } = useFeatures(1);
+    if (!jwt_rbac || hide_jwt_dashboard) return null;
     const blocked = isToken() ? "A token cannot sign another. Sign in with the API key." : lack("manage");
     return /* @__PURE__ */ a4(Button, { icon: "key", blocked, onClick: () => open(/* @__PURE__ */ a4(TokenDialog, {})), children: "New token" });
   }
@@ -7084,7 +7084,7 @@ ${end}`);
           title: "Node",
           about: app && `Running since ${moment(app.startup)}, with the API of Qdrant ${app.version}`,
           children: [
-            /* @__PURE__ */ a4(TokenButton, {}),
+            apiKey.value && /* @__PURE__ */ a4(TokenButton, {}),
             /* @__PURE__ */ a4(Liveness, {})
           ]
         }
@@ -7950,7 +7950,7 @@ ${end}`);
     );
     const [wanted, setMode] = s2("Point"), [texts, setTexts] = s2({ Point: like ?? "", Vector: "", Text: "" });
     const [limit, setLimit] = s2(String(Math.min(10, limits.results))), [ef, setEf] = s2(""), [error, setError] = s2();
-    const models = useFeatures().inference_models, [typedModel, setModel] = s2();
+    const models = useFeatures(0).inference_models, [typedModel, setModel] = s2();
     const target = targets[place] ?? first, model = models && isApproximate(target) ? typedModel ?? models[0] ?? "" : void 0, modes = MODES[model === void 0 ? target.kind : "sparse"], mode = modes.includes(wanted) ? wanted : modes[0];
     const setText = (text2) => setTexts({ ...texts, [mode]: text2 });
     const ask = (text2) => {

@@ -5,7 +5,7 @@ import { get } from "../../api";
 import { moment } from "../../data/format";
 import { useLoad } from "../../hooks";
 import { Badge, Notice, PageHead } from "../../parts/layout";
-import { isWatched } from "../../state";
+import { apiKey, isWatched } from "../../state";
 import { Issues } from "./issues";
 import { WriteLock } from "./lock";
 import { Quota } from "./quota";
@@ -32,7 +32,7 @@ export function Node() {
 				title="Node"
 				about={app && `Running since ${moment(app.startup)}, with the API of Qdrant ${app.version}`}
 			>
-				<TokenButton />
+				{apiKey.value && <TokenButton />}
 				<Liveness />
 			</PageHead>
 			{blocked ? (

@@ -77,8 +77,8 @@ function TokenDialog() {
 }
 
 export function TokenButton() {
-	const { jwt_rbac, hide_jwt_dashboard } = useFeatures();
-	if (!jwt_rbac || hide_jwt_dashboard || !apiKey.value) return null;
+	const { jwt_rbac, hide_jwt_dashboard } = useFeatures(1);
+	if (!jwt_rbac || hide_jwt_dashboard) return null;
 	const blocked = isToken() ? "A token cannot sign another. Sign in with the API key." : lack("manage");
 	return (
 		<Button icon="key" blocked={blocked} onClick={() => open(<TokenDialog />)}>

@@ -83,7 +83,7 @@ export function SearchForm({
 	const [limit, setLimit] = useState(String(Math.min(10, limits.results))),
 		[ef, setEf] = useState(""),
 		[error, setError] = useState<string>();
-	const models = useFeatures().inference_models,
+	const models = useFeatures(0).inference_models,
 		[typedModel, setModel] = useState<string>();
 	const target = targets[place] ?? first,
 		model = models && isApproximate(target) ? (typedModel ?? models[0] ?? "") : undefined,
