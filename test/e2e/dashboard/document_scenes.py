@@ -31,6 +31,16 @@ def sample_data(browser, node):
     node.delete("/collections/sample_recipes")
 
 
+def vector_of(text):
+    draw = random.Random(text)
+    return [draw.random() for _ in range(384)]
+
+
+def embed(call):
+    """The answer of an OpenAI-compatible service."""
+    return 200, {"data": [{"index": i, "embedding": vector_of(text)} for i, text in enumerate(call.body["input"])]}
+
+
 def load_chunks(node):
     draw = random.Random(1)
     config = {"vectors": {"dense": {"size": 384, "distance": "Cosine"}}, "sparse_vectors": {"words": {}}}
@@ -38,7 +48,7 @@ def load_chunks(node):
     points = [
         {
             "id": str(uuid.UUID(int=draw.getrandbits(128))),
-            "vector": {"dense": [draw.random() for _ in range(384)]},
+            "vector": {"dense": vector_of(text_of(n))},
             "payload": {"page_content": text_of(n), "metadata": {"source": f"manual-{n % 3}.pdf", "page": n}},
         }
         for n in range(30)
@@ -60,6 +70,11 @@ def chunks(browser, node):
     browser.sees("nearest found")
     browser.picture("chunks-search")
     assert set(browser.texts(".hits .title")) < set(map(text_of, range(30)))
+    browser.click("Text")
+    browser.type("Words", text_of(0))
+    browser.press(Keys.ENTER)
+    browser.until(lambda: browser.texts(".hits .title")[:1] == [text_of(0)], "the hit of the sentence")
+    browser.picture("sentence")
     browser.click("Indexes")
     browser.until(lambda: 0 < len(browser.find("textarea", "Query").get_attribute("value")) < 100, "a short example")
 

@@ -7,10 +7,11 @@ import samples
 import search_scenes as searching
 import tap
 from browser import FILES, Browser
+from mock_server import MockServer
 from peers import Cluster
 
 with Cluster(FILES) as cluster, Browser() as browser:
-    node = cluster.single().start()
+    node = cluster.single({"inference.models.mock.url": MockServer(documents.embed).url}).start()
     browser.case("a newcomer creates, fills and deletes a collection", data.first_steps, node)
     browser.case("sample data is loaded, and searched by words", documents.sample_data, node)
     browser.case("chunks show their text, nested keys and settings", documents.chunks, node)
