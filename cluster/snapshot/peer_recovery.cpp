@@ -329,15 +329,18 @@ void prepare_on_peer(const Context &context, const CollectionContents &contents,
 	Preparation(context, contents, name).apply(task);
 }
 
-void replace_on_peer(const Context &context, const CollectionContents &contents, const std::string &name, Task &task)
+void replace_on_peer(const Context &context, const Entry &archive, const std::string &name,
+					 const std::vector<model::ShardId> &shards, Task &task)
 {
 	PeerRecovery recovery(context, name, task);
 	model::ClusterState state = *context.cluster->state();
+	CollectionContents contents = collection_contents(Folder::of_archive(archive), context.codec);
 	Preparation(context, contents, name).preview(&state);
-	for (const auto &shard : contents.shards)
-		if (!recovery.definition().placement.contains(shard.first))
-			throw shard_not_found(shard.first);
-	recovery.replace(contents.shards);
+	ShardsContents own;
+	for (const model::ShardId id : shards)
+		if (!recovery.definition().placement.contains(id) || !own.insert(contents.shards.extract(id)).inserted)
+			throw shard_not_found(id);
+	recovery.replace(own);
 }
 
 } /* namespace vecext::snapshot */

@@ -27,6 +27,7 @@ void recover_shard_on_peer(const Context &context, const Entry &archive, const s
 void check_on_peer(const Context &context, const CollectionContents &contents, const std::string &name,
 				   model::ClusterState *state, Task &task);
 void prepare_on_peer(const Context &context, const CollectionContents &contents, const std::string &name, Task &task);
-void replace_on_peer(const Context &context, const CollectionContents &contents, const std::string &name, Task &task);
+void replace_on_peer(const Context &context, const Entry &archive, const std::string &name,
+					 const std::vector<model::ShardId> &shards, Task &task);
 
 } /* namespace vecext::snapshot */

@@ -45,9 +45,7 @@ CREATE OR REPLACE VIEW qdrant_cluster.aliases (alias, collection) AS
 CREATE OR REPLACE VIEW qdrant_cluster.snapshots AS
 	SELECT collection, name, size, creation_time AT TIME ZONE 'UTC' AS created
 	FROM qdrant_admin.collection_names() collection,
-		jsonb_to_recordset(qdrant_admin.get_of(collection, '/snapshots')) AS (name text, size bigint, creation_time timestamp)
-	UNION ALL SELECT NULL, name, size, creation_time AT TIME ZONE 'UTC'
-	FROM jsonb_to_recordset(qdrant_admin.get('/snapshots')) AS (name text, size bigint, creation_time timestamp);
+		jsonb_to_recordset(qdrant_admin.get_of(collection, '/snapshots')) AS (name text, size bigint, creation_time timestamp);
 CREATE OR REPLACE VIEW qdrant_cluster.transfers (collection, shard_id, from_peer, to_peer, progress) AS
 	SELECT * FROM qdrant_admin.collection_names() collection,
 		jsonb_to_recordset(qdrant_admin.get_of(collection, '/cluster') -> 'shard_transfers')

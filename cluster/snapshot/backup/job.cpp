@@ -9,6 +9,7 @@
 #include "collection/table_of_content.h"
 #include "model/random_uuid.h"
 #include "peer/messages.h"
+#include "peer/network.h"
 #include "shard/routing/replica_set.h"
 #include "snapshot/creation.h"
 
@@ -30,6 +31,17 @@ void read_from_leaders(const collection::State &state, const Task &task)
 	options.consistency.kind = model::ReadConsistency::kAll;
 	scheduling::run_parallel(shards.size(), kLeadersAtOnce,
 							 [&](size_t i) { shards[i]->read(state.schema, request, options).finish(); });
+}
+
+bool is_restoring(Service &service, model::PeerId peer)
+{
+	pb::Request request;
+	request.set_job(kRestoreJob);
+	try {
+		return service.call(peer, Method::kWanted, request, Task::Clock::now() + kWaitForLeader).yes();
+	} catch (const model::Error &) {
+		return false;
+	}
 }
 
 } /* namespace */
@@ -68,6 +80,20 @@ void find_leaders(const Context &context, const std::string &name, const Task &t
 							   fmt::format("a shard of collection `{}` has no active replica that answers: {}", name,
 										   peer::bare_text(error)));
 	}
+}
+
+void require_no_restore(Service &service, std::optional<model::PeerId> except)
+{
+	const Context &context = service.context();
+	std::set<model::PeerId> peers = {context.toc->peer_id()};
+	if (const auto state = context.cluster ? context.cluster->state() : nullptr)
+		for (const auto &peer : state->peers)
+			if (!context.cluster->network->is_silent(peer.first))
+				peers.insert(peer.first);
+	for (const model::PeerId peer : peers)
+		if (peer != except && is_restoring(service, peer))
+			throw model::Error(model::ErrorKind::kUnavailable,
+							   fmt::format("peer {} is restoring a backup. Try again when it is done", peer));
 }
 
 Job::Job(Service &service, const Task &task, const files::BytesPtr &archive)

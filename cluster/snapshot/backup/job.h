@@ -22,6 +22,12 @@ model::ClusterState newest_state(const Context &context);
  * kBadRequest during a migration. */
 void find_leaders(const Context &context, const std::string &name, const Task &task);
 
+/* The coordinator of a restore offers a job of this name from its beginning to its end. */
+inline constexpr char kRestoreJob[] = "restore";
+
+/* Throws kUnavailable if a node that answers coordinates a restore. */
+void require_no_restore(Service &service, std::optional<model::PeerId> except = std::nullopt);
+
 class Job {
 public:
 	using Peers = std::set<model::PeerId>;

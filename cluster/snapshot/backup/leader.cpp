@@ -70,8 +70,11 @@ void save_shards(const Context &context, const pb::Request &request, Part &part)
 	Task &task = *part.task();
 	task.begin_step("waiting for index builds and the other peers");
 	Collections collections;
-	for (const pb::Collection &wanted : request.collections())
+	for (const pb::Collection &wanted : request.collections()) {
 		collections.push_back(adopted(context, wanted, task));
+		/* Waits for a long build without keeping the other collections waiting. */
+		const collection::FixedTables built(*collections.back(), *task.stop());
+	}
 	std::deque<collection::FixedTables> unsent;
 	try {
 		for (const auto &collection : collections)
@@ -100,10 +103,7 @@ void restore_shards(const Context &context, const pb::Collection &wanted, const 
 {
 	task.set_collection(wanted.name());
 	adopted(context, wanted, task);
-	CollectionContents contents = collection_contents(Folder::of_archive({"", archive}), context.codec);
-	const std::vector<model::ShardId> own = ids_of(wanted);
-	std::erase_if(contents.shards, [&](const auto &shard) { return !std::ranges::binary_search(own, shard.first); });
-	replace_on_peer(context, contents, wanted.name(), task);
+	replace_on_peer(context, {"", archive}, wanted.name(), ids_of(wanted), task);
 }
 
 } /* namespace vecext::snapshot::backup */

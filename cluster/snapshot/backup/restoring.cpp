@@ -125,6 +125,8 @@ void restore(Service &service, const Entry &archive, Task &task)
 {
 	const Context &context = service.context();
 	const StorageContents backup = storage_contents(Folder::of_archive(archive));
+	const std::shared_ptr<void> announced = service.offer(kRestoreJob, nullptr);
+	require_no_restore(service, context.toc->peer_id());
 	check_backup(context, backup, task);
 	if (!context.cluster) {
 		for (const auto &[name, inner] : backup.collections) {

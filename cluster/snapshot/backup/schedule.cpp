@@ -24,6 +24,15 @@ std::string scheduled_prefix(const Context &context)
 															   : std::to_string(context.toc->peer_id()));
 }
 
+/* Empty backups must not push out those from before an accident. */
+bool has_own_collection(const collection::TableOfContent &toc)
+{
+	return std::ranges::any_of(toc.names(), [&](const std::string &name) {
+		const auto found = toc.find(name);
+		return found && !found->state()->stored.attached;
+	});
+}
+
 /* Unset if the peer is down or has no schedule. */
 std::optional<pb::ScheduleStatus> schedule_of(peer::Network &network, model::PeerId peer)
 {
@@ -82,7 +91,7 @@ void Schedule::run(const std::stop_token &stop)
 
 bool Schedule::complete(std::time_t period)
 {
-	if (context_.toc->names().empty())
+	if (!has_own_collection(*context_.toc))
 		return false;
 	const Turn turn = turn_in(period);
 	if (turn == Turn::kOver) {

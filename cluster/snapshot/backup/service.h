@@ -9,7 +9,7 @@
 
 namespace vecext::snapshot::backup {
 
-/* The last two go from a leader to the coordinator. */
+/* The last two go to a coordinator. */
 enum class Method : uint8_t { kSave, kLoad, kAwait, kHold, kCut, kPull, kEnd, kWanted, kRead };
 
 class Service {

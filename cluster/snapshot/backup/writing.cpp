@@ -84,6 +84,7 @@ void write(Service &service, const std::string &stamp, Task &task, files::Sink *
 {
 	const Context &context = service.context();
 	task.begin_step("preparing the leaders for a backup");
+	require_no_restore(service);
 	for (const auto &named : newest_state(context).collections)
 		find_leaders(context, named.first, task);
 	const model::ClusterState state = saved_state(context);
@@ -97,6 +98,7 @@ void write(Service &service, const std::string &stamp, Task &task, files::Sink *
 	if (context.cluster)
 		job.call_all(Method::kHold);
 	job.call_all(Method::kCut);
+	require_no_restore(service);
 	require_same_state(state, saved_state(context));
 	job.await_all(pb::CONFIRMED);
 

@@ -114,7 +114,8 @@ def back_up_with_a_slow_leader(peers, acknowledged):
         wait_until(lambda: second.psql(SESSIONS), "the first leader to be ready")
         first.freeze(int(first.psql(SESSIONS)))
         last.thaw()
-        wait_until(lambda: second.psql(f"{SESSIONS} AND backend_xmin IS NOT NULL AND state != 'active'"), "the cut")
+        has_cut = f"{SESSIONS} AND backend_xmin IS NOT NULL AND state != 'active'"
+        wait_until(lambda: second.psql(has_cut) or "too slow" in second.log(), "the cut")
         wanted = len(acknowledged) + 60
         wait_until(lambda: len(acknowledged) > wanted, "writes after the hold")
     assert "too slow" in second.log()
@@ -158,7 +159,7 @@ def psql_restores_points_keys_and_aliases_in_place(peers, single):
     write(a, "keys", range(5), shard_key="x")
     set_alias(a, "live", "keys")
     name = b.psql("CALL qdrant_admin.create_backup()")
-    same(b.psql("SELECT name FROM qdrant_cluster.snapshots WHERE collection IS NULL"), name)
+    same(b.psql("SELECT qdrant_admin.get('/snapshots') -> 0 ->> 'name'"), name)
     before = replicas(b, "keys")
     write(a, "keys", [9], shard_key="x")
     create(a, "later", 3, shard_number=1)
@@ -230,6 +231,18 @@ def a_change_meanwhile_starts_the_backup_again(peers, single):
     same((names(single), ids_in(single, "a")), (["a"], list(range(30))))
 
 
+def a_restore_excludes_backups_and_other_restores(peers, _):
+    a, b, c = peers
+    create(a, "c", replication_factor=1)
+    data = back_up(a)
+    with ThreadPoolExecutor() as pool, open_transaction(b, "LOCK qdrant_local.c IN ACCESS SHARE MODE"):
+        restoring = pool.submit(restore, a, data)
+        wait_until(lambda: b.psql("SELECT 1 FROM pg_class WHERE relname LIKE 'staged%'"), "the load")
+        for answer in (a.request("POST", BACKUPS), c.request("POST", BACKUPS), upload(c, data)):
+            refused(answer, 503, "is restoring a backup")
+    restoring.result()
+
+
 def a_dead_peer_leaves_nothing_and_is_replaced(peers, single):
     a, b, c = peers
     create(a, "a", replication_factor=1)
@@ -293,6 +306,7 @@ with Cluster({"cluster.resharding_enabled": True}) as cluster:
         what_does_not_fit_changes_nothing,
         backups_of_all_peers_take_turns,
         a_change_meanwhile_starts_the_backup_again,
+        a_restore_excludes_backups_and_other_restores,
         a_dead_peer_leaves_nothing_and_is_replaced,
         the_schedule_keeps_the_newest_and_moves_to_another_peer,
     ):
