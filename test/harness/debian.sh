@@ -123,7 +123,7 @@ pass_on() { # VARIABLE...
 variables=()
 pass_on WERROR {http,https,no}_proxy {HTTP,HTTPS,NO}_PROXY
 within() {
-	chroot "$root" /usr/bin/env -i PATH=/usr/sbin:/usr/bin:/sbin:/bin HOME=/root LANG=C.UTF-8 DEBIAN_FRONTEND=noninteractive \
+	chroot "$root" /usr/bin/env -i AWS_EC2_METADATA_DISABLED=true PATH=/usr/sbin:/usr/bin:/sbin:/bin HOME=/root LANG=C.UTF-8 DEBIAN_FRONTEND=noninteractive \
 		${variables[@]+"${variables[@]}"} "$@"
 }
 as() { within setpriv --reuid="$1" --regid="$1" --init-groups -- "${@:2}"; }
@@ -134,7 +134,7 @@ service_start() {
 	port=$(free_port)
 	shift 2
 	url=http://127.0.0.1:$port
-	(cd / && exec chroot "$root" /usr/bin/env -i PATH=/usr/bin:/bin QDRANT__SERVICE__HTTP_PORT="$port" QDRANT__SERVICE__GRPC_PORT="$((port + 1))" \
+	(cd / && exec chroot "$root" /usr/bin/env -i AWS_EC2_METADATA_DISABLED=true PATH=/usr/bin:/bin QDRANT__SERVICE__HTTP_PORT="$port" QDRANT__SERVICE__GRPC_PORT="$((port + 1))" \
 		setpriv --reuid="$user" --regid="$user" --init-groups -- sh -c 'cd "$0" && exec env "$@"' "$directory" "$@") >"$tap_work/vecextd.log" 2>&1 &
 	service=$!
 	wait_until 60 get -f -o /dev/null "$url/readyz"

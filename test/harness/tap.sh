@@ -32,6 +32,7 @@ tap_work=$repo/build/check/$tap_script
 . "$harness/cache.sh"
 . "$harness/wait.sh"
 . "$harness/faults.sh"
+. "$harness/no_cloud.sh"
 tap_cases=0
 tap_failures=0
 tap_finished=no

@@ -45,6 +45,13 @@ SMALL_NODE = {
     "postgres.settings.fsync": "off",
 }
 
+# As test/harness/no_cloud.sh, for scripts that run without it.
+NO_CLOUD = {
+    "AWS_EC2_METADATA_DISABLED": "true",
+    "AWS_EC2_METADATA_SERVICE_ENDPOINT": "none://invalid",
+    "AWS_ENDPOINT_URL_STS": "none://invalid",
+}
+
 # Failed assertions and connections count as false.
 wait_until = partial(waiting.wait_until, tolerated=(AssertionError, OSError, http.client.HTTPException))
 
@@ -85,6 +92,7 @@ class Peer:
     """One vecextd with its storage. These attributes may be changed between two starts:
 
     settings      a value of None leaves its key out
+    variables     more of its environment
     clustered     False: a single node
     bootstrap     the Peer or URI to join; None for a first peer
     by_variables  True: QDRANT_URI and QDRANT_BOOTSTRAP instead of flags
@@ -98,7 +106,7 @@ class Peer:
         self.cluster, self.name, self.settings, self.bootstrap = cluster, name, settings, bootstrap
         self.clustered, self.by_variables, self.tells_uri = True, False, True
         self.program = os.path.abspath(os.environ.get("VECEXTD", REPO / "build/cluster/vecextd"))
-        self.host, self.launcher = HOST, []
+        self.host, self.launcher, self.variables = HOST, [], {}
         self.directory = cluster.directory / name
         self.directory.mkdir()
         self.storage = self.directory / "storage"
@@ -157,7 +165,8 @@ class Peer:
             "cluster.p2p.port": self.p2p_port,
             "cluster.enabled": self.clustered,
         } | self.settings
-        environment = {name: value for name, value in os.environ.items() if not name.startswith("QDRANT_")}
+        environment = {name: value for name, value in os.environ.items() if not name.startswith(("QDRANT_", "AWS_"))}
+        environment |= NO_CLOUD | self.variables
         for key, value in settings.items():
             if value is not None:
                 environment["QDRANT__" + key.upper().replace(".", "__")] = str(value)
