@@ -33,6 +33,7 @@
 #include "config/version.h"
 #include "dispatch/cluster.h"
 #include "dispatch/replica_audit.h"
+#include "inference/embedder.h"
 #include "model/random_uuid.h"
 #include "peer/network.h"
 #include "postgres/api_role.h"
@@ -425,7 +426,8 @@ void Node::start_snapshots()
 void Node::start_apis()
 {
 	const config::ServiceSettings &service = settings_.service;
-	dispatcher_ = std::make_shared<dispatch::Dispatcher>(toc_, cluster_);
+	dispatcher_ = std::make_shared<dispatch::Dispatcher>(toc_, cluster_,
+														 std::make_shared<inference::Embedder>(settings_.inference));
 	authenticator_ = std::make_shared<auth::Authenticator>(
 		auth::Keys{service.api_key, service.alt_api_key, service.read_only_api_key, service.jwt_rbac},
 		[dispatcher = dispatcher_](const auth::ValueExists &claim) { return point_exists(*dispatcher, claim); });
@@ -608,7 +610,7 @@ void Node::start_grpc()
 	options.port = *settings_.service.grpc_port;
 	options.threads = worker_threads(settings_);
 	options.at_once = http_options(settings_).at_once;
-	options.max_message_bytes = settings_.service.max_request_size_mb << 20;
+	options.max_message_bytes = settings_.service.max_grpc_message_size_mb << 20;
 	options.drain_timeout = kDrainTime;
 	options.tls = settings_.service.enable_tls ? &tls : nullptr;
 	grpc_ = std::make_unique<api::grpc::Server>(

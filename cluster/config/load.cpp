@@ -14,8 +14,10 @@
 #include "config/cluster.h"
 #include "config/field_reader.h"
 #include "config/gpu.h"
+#include "config/inference.h"
 #include "config/layers.h"
 #include "config/reader.h"
+#include "config/s3.h"
 #include "config/tracing.h"
 #include "model/text.h"
 
@@ -43,7 +45,6 @@ constexpr std::array kWithoutEffect{
 	"service.enforce_internal_auth",
 	"audit.",
 	"inference",
-	"inference.",
 	"gpu",
 	"gpu.devices",
 	"gpu.force_half_precision",
@@ -67,8 +68,6 @@ constexpr std::array kMissing{
 	Missing{"gpu.force_half_precision", "false"},
 	Missing{"gpu.groups_count", "512"},
 	Missing{"gpu.parallel_indexes", "1"},
-	Missing{"inference", ""},
-	Missing{"inference.", ""},
 	Missing{"service.hardware_reporting", "false"},
 	Missing{"storage.optimizers_overwrite.", ""},
 	Missing{"storage.performance.update_rate_limit", ""},
@@ -183,6 +182,8 @@ void read_storage(const Reader &reader, Layers &layers, StorageSettings &out)
 void read_service(const Reader &reader, ServiceSettings &out)
 {
 	reader.read("service.max_request_size_mb", out.max_request_size_mb, 1, 16384);
+	for (const char *key : {"service.max_request_size_mb", "service.max_grpc_message_size_mb"})
+		reader.read(key, out.max_grpc_message_size_mb, 1, 16384);
 	reader.read("service.max_workers", out.max_workers, 0, 10000);
 	reader.read("service.host", out.host);
 	reader.read("service.http_port", out.http_port);
@@ -272,27 +273,6 @@ void read_sql_port(const Reader &reader, Loaded &loaded)
 		throw ConfigError("postgres.listen_host " + *host + " needs postgres.password or postgres.password_file");
 }
 
-/* Amazon's usual variables fill in what the settings leave out. */
-void read_s3(const Reader &reader, const char *const *environment, S3Settings &out)
-{
-	const auto read = [&](const char *key, std::string &value, std::initializer_list<const char *> variables) {
-		reader.read(std::string("storage.snapshots_config.s3_config.") + key, value);
-		const bool is_set = !value.empty();
-		for (const char *name : variables)
-			if (value.empty())
-				value = variable_of(environment, name).value_or("");
-		return is_set;
-	};
-	read("bucket", out.bucket, {});
-	read("region", out.region, {"AWS_REGION", "AWS_DEFAULT_REGION"});
-	read("endpoint_url", out.endpoint_url, {"AWS_ENDPOINT_URL", "AWS_ENDPOINT"});
-	read("secret_key", out.secret_key, {"AWS_SECRET_ACCESS_KEY"});
-	if (!read("access_key", out.access_key, {"AWS_ACCESS_KEY_ID"}))
-		out.session_token = variable_of(environment, "AWS_SESSION_TOKEN").value_or("");
-	if (out.region.empty())
-		out.region = "us-east-1";
-}
-
 void read_snapshots(const Reader &reader, const char *const *environment, Settings &settings)
 {
 	const auto read_unless_empty = [&](const char *key, std::string &value) {
@@ -338,6 +318,7 @@ Settings settings_of(Layers &layers)
 	read_storage(reader, layers, settings.storage);
 	read_service(reader, settings.service);
 	read_tls(reader, settings.tls);
+	read_inference(layers, settings.inference);
 	read_postgres(reader, layers, settings.postgres);
 	if (settings.storage.most_memory != model::Memory::kPinned)
 		settings.postgres.settings.try_emplace("vecext.copy_memory", "0"); /* packed copies cannot be evicted */

@@ -48,10 +48,21 @@ struct StorageSettings {
 	model::QuotaConfig quotas; /* until PUT /quotas sets others */
 };
 
+/* Where temporary keys for S3 come from. */
+struct S3Role {
+	enum Kind : uint8_t { kNone, kWebIdentity, kContainer, kInstance };
+
+	Kind kind = kNone;
+	std::string url{};
+	std::string token_file{}, token{}; /* the file goes first */
+	std::string arn{}, session_name{}; /* of kWebIdentity */
+};
+
 struct S3Settings {
 	std::string bucket, region;
 	std::string access_key, secret_key, session_token;
 	std::string endpoint_url; /* "": Amazon's, by the region */
+	S3Role role;              /* kNone if a key is set */
 };
 
 struct SnapshotSettings {
@@ -78,6 +89,7 @@ struct StartupSnapshots {
 
 struct ServiceSettings {
 	uint64_t max_request_size_mb = 32;
+	uint64_t max_grpc_message_size_mb = 128;
 	uint64_t max_workers = 0; /* 0: by the number of cores */
 	std::string host = "0.0.0.0";
 	uint16_t http_port = 6333;
@@ -91,6 +103,22 @@ struct ServiceSettings {
 	std::string reported_version = kApiVersion;
 	double slow_query_secs = 1.2; /* a filtered search that takes longer is looked into for /issues */
 	std::chrono::seconds keep_alive_timeout{5}, client_request_timeout{5}, client_disconnect_timeout{5};
+};
+
+/* A model behind an OpenAI-compatible endpoint. */
+struct InferenceModel {
+	std::string name, remote_name; /* for clients, and for the service */
+	std::string url, api_key;      /* secret */
+	std::string query_prefix, document_prefix;
+	std::optional<uint32_t> dimensions;
+	uint32_t batch_size = 0;
+};
+
+struct InferenceSettings {
+	std::string address, token; /* of a service with Qdrant's protocol; secret; "" when unset */
+	std::vector<InferenceModel> models;
+	std::chrono::seconds timeout{30}; /* of one attempt */
+	uint32_t retries = 3, batch_size = 32;
 };
 
 struct TlsSettings {
@@ -154,6 +182,7 @@ struct Settings {
 	StorageSettings storage;
 	ServiceSettings service;
 	TlsSettings tls;
+	InferenceSettings inference;
 	PostgresSettings postgres;
 	ClusterSettings cluster;
 	SnapshotSettings snapshots;

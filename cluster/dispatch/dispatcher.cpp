@@ -11,6 +11,7 @@
 #include "collection/reports.h"
 #include "collection/table_of_content.h"
 #include "dispatch/cluster.h"
+#include "dispatch/embedding.h"
 #include "model/rows.h"
 #include "shard/attached/table.h"
 
@@ -81,8 +82,10 @@ template <class Request, class Read> auto watched(Collection &collection, const 
 
 } /* namespace */
 
-Dispatcher::Dispatcher(std::shared_ptr<collection::TableOfContent> toc, std::shared_ptr<Cluster> cluster)
-	: toc_(std::move(toc)), cluster_(std::move(cluster))
+Dispatcher::Dispatcher(std::shared_ptr<collection::TableOfContent> toc, std::shared_ptr<Cluster> cluster,
+					   std::shared_ptr<inference::Embedder> embedder)
+	: toc_(std::move(toc)), cluster_(std::move(cluster)),
+	  embedder_(embedder ? std::move(embedder) : std::make_shared<inference::Embedder>(config::InferenceSettings()))
 {
 }
 
@@ -173,6 +176,8 @@ std::vector<model::UpdateResult> Dispatcher::update_batch(const std::string &nam
 		cluster_ ? cluster_->find_current(name, shard_keys_in(operations), params.timeout_seconds) : toc_->get(name);
 	if (adds_data)
 		toc_->write_gate().require_open();
+	if (embed_updates(*embedder_, *found, &operations, params)) /* the name and the lock may have changed since */
+		return update_batch(name, std::move(operations), params);
 	return found->update(std::move(operations), params);
 }
 
@@ -222,8 +227,23 @@ std::vector<model::ScoredPoint> Dispatcher::query(const std::string &name, const
 std::vector<model::QueryOutcome> Dispatcher::query_batch(const std::string &name, const model::QueryBatch &batch,
 														 const model::ReadParams &params)
 {
+	if (std::ranges::any_of(batch.requests, inference::has_inputs))
+		return query_texts(name, batch, params);
 	const auto collection = find_for_read(name, params);
 	return watched(*collection, batch.requests, [&] { return collection->query(batch, finder(params), params); });
+}
+
+std::vector<model::QueryOutcome> Dispatcher::query_texts(const std::string &name, model::QueryBatch batch,
+														 model::ReadParams params)
+{
+	std::vector<model::QueryOutcome> outcomes =
+		embed_queries(*embedder_, *find_for_read(name, params), &batch, &params);
+	std::vector<model::QueryOutcome> answered = query_batch(name, batch, params);
+	size_t next = 0;
+	for (model::QueryOutcome &outcome : outcomes)
+		if (!outcome.error)
+			outcome = std::move(answered.at(next++));
+	return outcomes;
 }
 
 std::vector<model::PointGroup> Dispatcher::query_groups(const std::string &name,
@@ -231,6 +251,14 @@ std::vector<model::PointGroup> Dispatcher::query_groups(const std::string &name,
 														const model::ReadParams &params)
 {
 	const auto collection = find_for_read(name, params);
+	if (inference::has_inputs(request.query)) {
+		model::QueryBatch batch{{request.query}};
+		model::ReadParams rest = params;
+		embed_queries(*embedder_, *collection, &batch, &rest);
+		model::QueryGroupsRequest embedded = request;
+		embedded.query = std::move(batch.requests.front());
+		return query_groups(name, embedded, rest);
+	}
 	return watched(*collection, request, [&] { return collection->query_groups(request, finder(params), params); });
 }
 
@@ -355,6 +383,7 @@ bool Dispatcher::is_ready()
 
 void Dispatcher::end_calls()
 {
+	embedder_->stop();
 	toc_->end_calls();
 }
 

@@ -39,6 +39,10 @@ class Collection;
 class TableOfContent;
 }
 
+namespace vecext::inference {
+class Embedder;
+}
+
 namespace vecext::dispatch {
 
 class Cluster;
@@ -48,8 +52,9 @@ using Timeout = std::optional<uint64_t>;
 
 class Dispatcher {
 public:
-	/* `cluster` is null on a single node. */
-	explicit Dispatcher(std::shared_ptr<collection::TableOfContent> toc, std::shared_ptr<Cluster> cluster = nullptr);
+	/* `cluster` is null on a single node. Without an `embedder`, no service embeds texts. */
+	explicit Dispatcher(std::shared_ptr<collection::TableOfContent> toc, std::shared_ptr<Cluster> cluster = nullptr,
+						std::shared_ptr<inference::Embedder> embedder = nullptr);
 
 	/* Collections. The bool of each says whether something was changed. */
 	bool create_collection(const std::string &name, const model::CreateCollection &request, Timeout timeout = {});
@@ -168,10 +173,13 @@ private:
 		const model::ReadParams &params) const;
 	std::shared_ptr<collection::Collection> find_for_read(const std::string &name,
 														  const model::ReadParams &params) const;
+	std::vector<model::QueryOutcome> query_texts(const std::string &name, model::QueryBatch batch,
+												 model::ReadParams params);
 	void prepare_scope(const std::string &name, const model::ReadParams &params);
 
 	std::shared_ptr<collection::TableOfContent> toc_;
 	std::shared_ptr<Cluster> cluster_;
+	std::shared_ptr<inference::Embedder> embedder_;
 };
 
 } /* namespace vecext::dispatch */

@@ -8,6 +8,7 @@
  *   h  headers: a path, and then names and values, all separated by spaces
  *   d  data          m  data behind a message's prefix       z  the same, compressed
  *   r  a reset       f  any frame: type, flags and payload   others: the text as raw bytes
+ *   s  the server begins to shut down here, in a third run
  */
 #include <google/protobuf/stubs/logging.h>
 #include <nghttp2/nghttp2.h>
@@ -73,6 +74,7 @@ std::string message(char is_compressed, const std::string &bytes)
 struct Script {
 	std::string bytes = NGHTTP2_CLIENT_MAGIC + frame(NGHTTP2_SETTINGS, 0, 0, "");
 	bool may_close_windows = false;
+	size_t shutdown_at = 0; /* in `bytes`; 0 for never */
 
 	void add(unsigned char letter, size_t stream, const std::string &text)
 	{
@@ -84,6 +86,8 @@ struct Script {
 			bytes += frame(NGHTTP2_DATA, flags, stream, kind == 'd' ? text : message(0, text));
 		} else if (kind == 'z') {
 			bytes += frame(NGHTTP2_DATA, flags, stream, message(1, http::compress(text, http::Coding::kGzip)));
+		} else if (kind == 's') {
+			shutdown_at = bytes.size();
 		} else if (kind == 'r') {
 			bytes += frame(NGHTTP2_RST_STREAM, 0, stream, big_endian(NGHTTP2_CANCEL, 4));
 		} else {
@@ -104,6 +108,13 @@ public:
 		if (is_over_)
 			return;
 		require(send(ends_[1], piece.data(), piece.size(), MSG_NOSIGNAL) == std::ssize(piece), "the server reads");
+		settle();
+	}
+
+	void drain()
+	{
+		is_draining_ = true;
+		connection_.drain();
 		settle();
 	}
 
@@ -145,7 +156,8 @@ private:
 			return false;
 		received_.append(buffer, size);
 		while (received_.size() >= kFrameHeaderBytes + payload_size()) {
-			has_goaway_ |= received_[3] == NGHTTP2_GOAWAY;
+			has_goaway_ |= received_[3] == NGHTTP2_GOAWAY &&
+						   (!is_draining_ || number_of(received_.substr(kFrameHeaderBytes + 4, 4)) != NGHTTP2_NO_ERROR);
 			if (received_[3] == NGHTTP2_DATA)
 				data_[number_of(received_.substr(5, 4))].append(received_, kFrameHeaderBytes, payload_size());
 			received_.erase(0, kFrameHeaderBytes + payload_size());
@@ -160,7 +172,8 @@ private:
 	Connection::Calls calls_;
 	std::string received_;
 	std::map<size_t, std::string> data_; /* by stream */
-	bool is_over_ = false, has_goaway_ = false;
+	bool is_over_ = false, is_draining_ = false;
+	bool has_goaway_ = false; /* other than those of an orderly shutdown */
 };
 
 void check_call(const Incoming &call)
@@ -191,6 +204,15 @@ void play(const Script &script, const Pieces &pieces, Link &link)
 	}
 }
 
+void play_with_shutdown(const Script &script)
+{
+	Link link;
+	for (const std::vector<char> &piece : pieces_of(script.bytes.substr(0, script.shutdown_at), kLargestPiece))
+		link.deliver(piece);
+	link.drain();
+	play(script, pieces_of(script.bytes.substr(script.shutdown_at), kLargestPiece), link);
+}
+
 auto facts_of(const Incoming &call)
 {
 	const CallHeaders &headers = call.headers;
@@ -216,6 +238,8 @@ extern "C" int LLVMFuzzerTestOneInput(const uint8_t *data, size_t size)
 	for (std::string line; std::getline(lines, line);)
 		if (line.size() >= 2)
 			script.add(line[0], line[1] & 15, line.substr(2));
+	if (script.shutdown_at > 0)
+		play_with_shutdown(script);
 	Link whole, split;
 	play(script, pieces_of(script.bytes, kLargestPiece), whole);
 	play(script, small_pieces_of(script.bytes), split);

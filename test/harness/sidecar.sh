@@ -16,6 +16,7 @@ set -euo pipefail
 . "$(dirname "$0")/place.sh"
 . "$(dirname "$0")/faults.sh"
 . "$(dirname "$0")/wait.sh"
+. "$(dirname "$0")/no_cloud.sh"
 repo=$(cd "$(dirname "$0")/../.." && pwd)
 command=$1
 dir=$(place "$2")

@@ -118,7 +118,7 @@ refused 404 'Not found: Collection nowhere not found' '{"query":1,"using":"a","l
 refused 400 "$wrong Not existing vector name error: z" '{"query":1,"using":"a","lookup_from":{"collection":"q","vector":"z"}}'
 refused 400 "$wrong Conversion between sparse and regular vectors failed: vector \`a\` is dense" '{"query":{"indices":[1],"values":[1]},"using":"a"}'
 refused 400 "$wrong Conversion between multi and regular vectors failed: vector \`a\` is not a multivector" '{"query":[[1,2]],"using":"a"}'
-refused 400 "$wrong Inference is not supported by this version of vecext" '{"query":{"text":"x","model":"m"},"using":"a"}'
+refused 400 "$wrong Inference with model \`m\` is not configured. This server has Qdrant/bm25. The settings inference.models and inference.address add more" '{"query":{"text":"x","model":"m"},"using":"a"}'
 refused 422 'Validation error in JSON body: [internal.limit: value 0 invalid, must be 1 or larger]' '{"query":1,"limit":0}'
 refused 422 'Validation error in JSON body: [internal.query.mmr.candidates_limit: value 16385 invalid, must be 16384 or smaller]' '{"query":{"nearest":1,"mmr":{"candidates_limit":16385}}}'
 refused 422 'Validation error in JSON body: [search_request.limit: value 0 invalid, must be 1 or larger]' '{"vector":[1,2],"limit":0}' search

@@ -3,7 +3,7 @@
  *
  * The only model is BM25, named "Qdrant/bm25" or "bm25" in any case. It weighs the text of a
  * point differently from that of a query. Vectors pass unchanged. So do inputs for other
- * models, which the collection refuses.
+ * models, which the dispatcher sends to a service (inference/embedder.h).
  *
  * Both functions throw model::Error (kWrongInput) for bad options, for a text beyond the
  * limits of vecext/bm25.h, and for an image or an object.

@@ -40,6 +40,9 @@ constexpr auto kGreetingTime = std::chrono::seconds(120);
 /* A socket that is closed answers the client's next frame with a reset, which can destroy the last answer. */
 constexpr auto kLingerTime = std::chrono::seconds(1);
 
+constexpr auto kLongestRoundTrip = std::chrono::seconds(1);
+constexpr size_t kLeastPackedBytes = 1024;
+
 /* Builds a list of headers whose names and values outlive it. */
 class HeaderList {
 public:
@@ -48,11 +51,13 @@ public:
 		fields_.at(size_++) = {bytes_of(name), bytes_of(value), name.size(), value.size(), NGHTTP2_NV_FLAG_NONE};
 	}
 
-	void add_opening()
+	void add_opening(const Outgoing &outgoing)
 	{
-		add(":status", "200");
+		add(":status", outgoing.http_status);
 		add("content-type", "application/grpc");
 		add("grpc-accept-encoding", "identity, deflate, gzip");
+		if (!outgoing.framed.empty() && read_prefix(outgoing.framed).is_compressed)
+			add("grpc-encoding", "gzip");
 	}
 
 	/* `outgoing` has its text from status_message(). */
@@ -87,6 +92,7 @@ std::optional<std::string> *header_named(std::string_view name, CallHeaders &hea
 		{"content-type", &CallHeaders::content_type},
 		{"grpc-timeout", &CallHeaders::timeout},
 		{"grpc-encoding", &CallHeaders::encoding},
+		{"grpc-accept-encoding", &CallHeaders::accept_encoding},
 		{"api-key", &CallHeaders::api_key},
 		{"authorization", &CallHeaders::authorization},
 		{"x-qdrant-route-affinity", &CallHeaders::affinity},
@@ -141,6 +147,20 @@ Unpacked unpack(std::string_view framed, const CallHeaders &headers, uint64_t li
 	if (result == http::Inflate::kCorrupt)
 		return {{}, {GrpcCode::kInternal, "the compressed message is corrupt"}};
 	return {*buffer};
+}
+
+Outgoing packed(Outgoing outgoing, const CallHeaders &headers)
+{
+	if (outgoing.framed.size() < kLeastPackedBytes || headers.encoding != "gzip" ||
+		http::preferred_coding(headers.accept_encoding.value_or("")) != http::Coding::kGzip)
+		return outgoing;
+	const std::string message =
+		http::compress(std::string_view(outgoing.framed).substr(kPrefixBytes), http::Coding::kGzip);
+	if (kPrefixBytes + message.size() < outgoing.framed.size()) {
+		outgoing.framed = prefix_for(static_cast<uint32_t>(message.size())) + message;
+		outgoing.framed[0] = 1;
+	}
+	return outgoing;
 }
 
 struct Connection::Stream {
@@ -206,6 +226,8 @@ struct Connection::Callbacks {
 		return guarded(connection, [&](Connection &self) {
 			if (frame->hd.type == NGHTTP2_SETTINGS)
 				self.close_at_ = Time::max();
+			if (frame->hd.type == NGHTTP2_PING && (frame->hd.flags & NGHTTP2_FLAG_ACK))
+				self.refuse_new_calls();
 			Stream *stream = self.find(frame->hd.stream_id);
 			if (stream && frame->hd.type == NGHTTP2_HEADERS && stream->state == Stream::State::kHeaders)
 				self.begin_call(*stream);
@@ -214,9 +236,12 @@ struct Connection::Callbacks {
 		});
 	}
 
-	/* A client that is refused early need not send the rest. */
 	static int on_sent(nghttp2_session *session, const nghttp2_frame *frame, void *)
 	{
+		/* A ping that was submitted earlier would overtake the notice. */
+		if (frame->hd.type == NGHTTP2_GOAWAY && frame->goaway.last_stream_id == INT32_MAX)
+			nghttp2_submit_ping(session, NGHTTP2_FLAG_NONE, nullptr);
+		/* A client that is refused early need not send the rest. */
 		if (ends_stream(*frame) && nghttp2_session_get_stream_remote_close(session, frame->hd.stream_id) == 0)
 			nghttp2_submit_rst_stream(session, NGHTTP2_FLAG_NONE, frame->hd.stream_id, NGHTTP2_NO_ERROR);
 		return 0;
@@ -407,13 +432,26 @@ void Connection::drain()
 	const std::lock_guard lock(mutex_);
 	if (needs_handshake_)
 		return end();
-	nghttp2_submit_goaway(session_.get(), NGHTTP2_FLAG_NONE, nghttp2_session_get_last_proc_stream_id(session_.get()),
-						  NGHTTP2_NO_ERROR, nullptr, 0);
+	refuse_at_ = std::chrono::steady_clock::now() + kLongestRoundTrip;
+	require_memory(nghttp2_submit_shutdown_notice(session_.get()));
 	flush();
+}
+
+void Connection::refuse_new_calls()
+{
+	if (refuse_at_.exchange(Time::max()) == Time::max())
+		return;
+	const int32_t last = nghttp2_session_get_last_proc_stream_id(session_.get());
+	require_memory(nghttp2_submit_goaway(session_.get(), NGHTTP2_FLAG_NONE, last, NGHTTP2_NO_ERROR, nullptr, 0));
 }
 
 void Connection::watch(Time now)
 {
+	if (now >= refuse_at_.load()) {
+		const std::lock_guard lock(mutex_);
+		refuse_new_calls();
+		flush();
+	}
 	if (now >= close_at_.load())
 		close();
 }
@@ -440,7 +478,9 @@ void Connection::begin_call(Stream &stream)
 																  std::to_string(kMaxHeaderBytes) + " bytes"});
 	/* A browser sends other types to any site without asking it. */
 	if (!call.headers.content_type.value_or("").starts_with("application/grpc"))
-		return respond(stream, {GrpcCode::kInvalidArgument, "the content type is not application/grpc"});
+		return respond(stream, {.code = GrpcCode::kInvalidArgument,
+								.text = "the content type is not application/grpc",
+								.http_status = "415"});
 	const std::string path = std::move(call.headers.path).value_or("");
 	if (const auto method = offer_.methods.find(path); method != offer_.methods.end()) {
 		call.method = method->second;
@@ -515,7 +555,7 @@ void Connection::respond(Stream &stream, Outgoing outgoing)
 		return begin_response(stream);
 	stream.outgoing.text = status_message(stream.outgoing.text);
 	HeaderList headers;
-	headers.add_opening();
+	headers.add_opening(stream.outgoing);
 	headers.add_status(stream.outgoing);
 	require_memory(nghttp2_submit_response(session_.get(), stream.id, headers.data(), headers.size(), nullptr));
 }
@@ -523,7 +563,7 @@ void Connection::respond(Stream &stream, Outgoing outgoing)
 void Connection::begin_response(Stream &stream)
 {
 	HeaderList headers;
-	headers.add_opening();
+	headers.add_opening(stream.outgoing);
 	const nghttp2_data_provider provider{{}, Callbacks::provide};
 	require_memory(nghttp2_submit_response(session_.get(), stream.id, headers.data(), headers.size(), &provider));
 }

@@ -36,7 +36,7 @@ struct Offer {
 
 /* The headers that count. Of several with one name, the first counts. */
 struct CallHeaders {
-	std::optional<std::string> path, content_type, timeout, encoding;
+	std::optional<std::string> path, content_type, timeout, encoding, accept_encoding;
 	std::optional<std::string> api_key, authorization, affinity, traceparent, tracestate, request_id;
 };
 
@@ -54,8 +54,9 @@ struct Incoming {
 
 struct Outgoing {
 	GrpcCode code = GrpcCode::kOk;
-	std::string text{}, retry_after{}; /* of an error */
-	std::string framed{};              /* of a success */
+	std::string text{}, retry_after{};    /* of an error */
+	std::string framed{};                 /* of a success */
+	std::string_view http_status = "200"; /* static storage */
 };
 
 /* A call's message without prefix and compression: a view into `framed` or `buffer`. Else `refusal` says why. */
@@ -64,6 +65,10 @@ struct Unpacked {
 	Outgoing refusal{};
 };
 Unpacked unpack(std::string_view framed, const CallHeaders &headers, uint64_t limit, std::string *buffer);
+
+/* Compresses a success with gzip if the call uses and accepts that. Accepting alone is not enough,
+ * because most clients always do, and would pay for it with each search. */
+Outgoing packed(Outgoing outgoing, const CallHeaders &headers);
 
 class Connection {
 public:
@@ -88,7 +93,8 @@ public:
 	/* Does nothing if the caller has gone. */
 	void answer(const Incoming &call, Outgoing outgoing);
 
-	/* Tells the client that no new calls are taken. The connection ends after those that have begun. */
+	/* Tells the client to send no new calls. Those on their way are still taken, for a round trip or until
+	 * watch() finds that too long (RFC 9113, 6.8). The connection ends after all that were taken. */
 	void drain();
 
 	/* Closes it if it has been silent from its start, or if it has ended. Closing makes the socket ready. */
@@ -105,6 +111,7 @@ private:
 	void flush();
 	bool refill();
 	void end();
+	void refuse_new_calls();
 
 	Stream *find(int32_t id);
 	void begin_call(Stream &stream);
@@ -127,6 +134,7 @@ private:
 	bool needs_handshake_, is_over_ = false;
 	Time last_write_;
 	std::atomic<Time> close_at_;
+	std::atomic<Time> refuse_at_ = Time::max(); /* set between the two GOAWAY frames */
 };
 
 } /* namespace vecext::api::grpc */

@@ -264,8 +264,9 @@ private:
 		options.initial_block = block.get();
 		options.initial_block_size = kArenaBytes;
 		google::protobuf::Arena arena(options);
-		return outgoing_of(
-			router_->handle(call.method, metadata_of(call), {call.deadline, &call.gone}, request.message, arena));
+		Reply reply =
+			router_->handle(call.method, metadata_of(call), {call.deadline, &call.gone}, request.message, arena);
+		return packed(outgoing_of(std::move(reply)), call.headers);
 	}
 
 	/* ---- the thread in front ---- */
@@ -273,7 +274,7 @@ private:
 	Urgency watch(SteadyClock::time_point now) override
 	{
 		for (const auto &connection : all_connections())
-			connection->watch(now);
+			on_connection(*connection, [&] { connection->watch(now); });
 		drop_calls_given_up();
 		return has_connections() || !room_.is_empty() ? Urgency::kUsual : Urgency::kIdle;
 	}

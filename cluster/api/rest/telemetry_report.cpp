@@ -71,7 +71,19 @@ private:
 			out_.boolean("jwt_rbac", service_.settings.service.jwt_rbac);
 		}
 		out_.text("startup", model::iso_time(service_.started));
+		write_inference_models();
 		out_.end_object();
+	}
+
+	void write_inference_models()
+	{
+		const config::InferenceSettings &settings = service_.settings.inference;
+		if (settings.address.empty() && settings.models.empty())
+			return;
+		out_.begin_array("inference_models");
+		for (const config::InferenceModel &listed : settings.models)
+			out_.text(shown(listed.name));
+		out_.end_array();
 	}
 
 	void write_features()

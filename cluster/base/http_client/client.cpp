@@ -98,8 +98,8 @@ struct Exchange {
 
 	static int on_progress(void *self, curl_off_t, curl_off_t, curl_off_t, curl_off_t)
 	{
-		const std::atomic<bool> *stop = static_cast<Exchange *>(self)->request.stop;
-		return stop && *stop ? 1 : 0;
+		const Request &asked = static_cast<Exchange *>(self)->request;
+		return (asked.stop && *asked.stop) || asked.deadline.is_over() ? 1 : 0;
 	}
 
 	void take_header(std::string_view line)
@@ -148,13 +148,27 @@ void set_connection(CURL *handle, const Certificates &certificates)
 	}
 }
 
+/* 0 for none. */
+long timeout_ms(const Request &request)
+{
+	using std::chrono::milliseconds;
+	const milliseconds own = request.timeout;
+	if (request.deadline.time == model::kNoDeadline.time)
+		return own.count();
+	const auto left = std::chrono::ceil<milliseconds>(request.deadline.time - std::chrono::steady_clock::now());
+	return std::clamp<long>(left.count(), 1, own.count() > 0 ? own.count() : INT32_MAX);
+}
+
 void set_request(CURL *handle, const Request &request)
 {
 	curl_easy_setopt(handle, CURLOPT_URL, sendable(request.url).c_str());
 	curl_easy_setopt(handle, CURLOPT_CUSTOMREQUEST, request.method.c_str());
-	curl_easy_setopt(handle, CURLOPT_TIMEOUT, static_cast<long>(request.timeout.count()));
-	if (request.is_own_probe) {
+	curl_easy_setopt(handle, CURLOPT_TIMEOUT_MS, timeout_ms(request));
+	if (request.timeout.count() > 0) /* a model may be silent for longer than a minute */
+		curl_easy_setopt(handle, CURLOPT_LOW_SPEED_TIME, 0L);
+	if (request.avoids_proxy || request.is_own_probe)
 		curl_easy_setopt(handle, CURLOPT_PROXY, "");
+	if (request.is_own_probe) {
 		curl_easy_setopt(handle, CURLOPT_SSL_VERIFYPEER, 0L);
 		curl_easy_setopt(handle, CURLOPT_SSL_VERIFYHOST, 0L);
 	}
@@ -189,10 +203,9 @@ HeaderList header_list(const std::vector<std::string> &headers)
 
 bool may_pass(CURLcode code)
 {
-	constexpr CURLcode passing[] = {CURLE_COULDNT_RESOLVE_HOST, CURLE_COULDNT_CONNECT, CURLE_PARTIAL_FILE,
-									CURLE_OPERATION_TIMEDOUT,   CURLE_GOT_NOTHING,     CURLE_SEND_ERROR,
-									CURLE_RECV_ERROR,           CURLE_HTTP2,           CURLE_HTTP2_STREAM,
-									CURLE_SEND_FAIL_REWIND};
+	constexpr CURLcode passing[] = {
+		CURLE_COULDNT_RESOLVE_HOST, CURLE_COULDNT_CONNECT, CURLE_PARTIAL_FILE, CURLE_GOT_NOTHING,     CURLE_SEND_ERROR,
+		CURLE_RECV_ERROR,           CURLE_HTTP2,           CURLE_HTTP2_STREAM, CURLE_SEND_FAIL_REWIND};
 	return std::find(std::begin(passing), std::end(passing), code) != std::end(passing);
 }
 
@@ -232,9 +245,22 @@ Response Client::send(const Request &request, const Receiver &receive)
 		return std::move(exchange.response);
 	const std::string text = fmt::format("{} {} failed: {}", request.method,
 										 parse_url(request.url).value_or(Url{}).shown(), curl_easy_strerror(code));
+	if (code == CURLE_OPERATION_TIMEDOUT)
+		throw TimeoutError(text);
 	if (may_pass(code))
 		throw TransferError(text);
 	throw model::internal(text);
+}
+
+Answer Client::ask(const Request &request, size_t most_bytes)
+{
+	Answer answer;
+	answer.head = send(request, [&](const Response &, std::string_view bytes) {
+		if (answer.body.append(bytes).size() > most_bytes)
+			throw model::internal(fmt::format("an answer of {} has more than {} bytes",
+											  parse_url(request.url).value_or(Url{}).origin, most_bytes));
+	});
+	return answer;
 }
 
 std::optional<Url> parse_url(const std::string &text)

@@ -15,6 +15,7 @@
 #include <vector>
 
 #include "base/files/bytes.h"
+#include "model/deadline.h"
 #include "model/error.h"
 
 namespace vecext::http_client {
@@ -37,7 +38,9 @@ struct Request {
 	files::BytesPtr body{};
 	std::optional<AwsSigner> signer{};
 	std::chrono::seconds timeout{0};         /* for all of it; 0 for none */
+	model::Deadline deadline{};              /* its flag acts as `stop` does */
 	const std::atomic<bool> *stop = nullptr; /* ends the request within a second */
+	bool avoids_proxy = false;
 	bool is_own_probe = false; /* to this node and without secrets: no proxy, and any certificate will do */
 };
 
@@ -50,10 +53,20 @@ struct Response {
 	std::string header(const std::string &name) const; /* "" when absent */
 };
 
+struct Answer {
+	Response head;
+	std::string body;
+};
+
 /* The connection failed or went silent for a minute. Another attempt may succeed. */
 class TransferError : public model::Error {
 public:
 	explicit TransferError(const std::string &text) : Error(model::ErrorKind::kInternal, text) {}
+};
+
+class TimeoutError : public TransferError {
+public:
+	using TransferError::TransferError;
 };
 
 /* Keeps its connections between requests. For one thread at a time. */
@@ -64,6 +77,9 @@ public:
 	/* `receive` gets each part of the body. What it throws ends the request. */
 	using Receiver = std::function<void(const Response &, std::string_view)>;
 	Response send(const Request &request, const Receiver &receive);
+
+	/* For a body that fits into memory. Throws kInternal for a larger one. */
+	Answer ask(const Request &request, size_t most_bytes);
 
 private:
 	std::unique_ptr<void, void (*)(void *)> handle_;

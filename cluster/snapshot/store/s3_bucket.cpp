@@ -4,9 +4,11 @@
 #include "snapshot/store/s3_bucket.h"
 
 #include <fmt/core.h>
+#include <openssl/evp.h>
 #include <pugixml.hpp>
 
-#include <ctime>
+#include <array>
+#include <utility>
 
 #include "snapshot/refusals.h"
 #include "base/http_client/retries.h"
@@ -16,7 +18,8 @@ namespace vecext::snapshot {
 namespace {
 
 constexpr size_t kMaxAnswerBytes = 32 << 20;
-constexpr std::chrono::seconds kAbortTimeout{5};
+constexpr std::chrono::seconds kAbortTimeout{5}, kS3RetryTime{180};
+constexpr unsigned kS3Retries = 10;
 
 pugi::xml_document parse_xml(const std::string &text)
 {
@@ -32,10 +35,28 @@ pugi::xml_document failure_in(const http_client::Request &request, const http_cl
 	return parse_xml(!head.is_success() || request.method == "POST" ? body : "");
 }
 
-std::chrono::system_clock::time_point time_from(const char *iso)
+/* S3 checks the bytes against Content-MD5, and Object Lock demands it. OpenSSL in FIPS mode has no MD5. */
+void set_checked_body(files::BytesPtr body, http_client::Request *request)
 {
-	std::tm parts{};
-	return std::chrono::system_clock::from_time_t(strptime(iso, "%Y-%m-%dT%H:%M:%S", &parts) ? timegm(&parts) : 0);
+	constexpr size_t kDigestBlockBytes = 256 << 10;
+	request->body = std::move(body);
+	const std::unique_ptr<EVP_MD_CTX, void (*)(EVP_MD_CTX *)> context(EVP_MD_CTX_new(), EVP_MD_CTX_free);
+	if (!context || EVP_DigestInit_ex(context.get(), EVP_md5(), nullptr) != 1)
+		return;
+	const std::unique_ptr<files::Source> source = files::source_of(request->body, kDigestBlockBytes);
+	for (std::string block; source->next(&block);)
+		EVP_DigestUpdate(context.get(), block.data(), block.size());
+	std::array<unsigned char, EVP_MAX_MD_SIZE> digest{}, base64{};
+	unsigned size = 0;
+	EVP_DigestFinal_ex(context.get(), digest.data(), &size);
+	const int length = EVP_EncodeBlock(base64.data(), digest.data(), static_cast<int>(size));
+	request->headers.push_back("Content-MD5: " + std::string(base64.begin(), base64.begin() + length));
+}
+
+bool is_passing_failure(const http_client::Response &head, std::string_view code)
+{
+	return head.is_success() || http_client::is_passing_status(head.status) || code == "RequestTimeout" ||
+		   code == "BadDigest";
 }
 
 std::string encoded_key(std::string_view key)
@@ -57,8 +78,8 @@ struct XmlText final : pugi::xml_writer {
 
 } /* namespace */
 
-S3Bucket::S3Bucket(config::S3Settings settings, const std::atomic<bool> *stop)
-	: settings_(std::move(settings)), stop_(stop)
+S3Bucket::S3Bucket(S3AccountPtr account, const std::atomic<bool> *stop)
+	: account_(std::move(account)), settings_(account_->settings()), stop_(stop)
 {
 }
 
@@ -68,31 +89,30 @@ http_client::Request S3Bucket::request_for(const char *method, const std::string
 	std::string endpoint =
 		settings_.endpoint_url.empty() ? "https://s3." + settings_.region + ".amazonaws.com" : settings_.endpoint_url;
 	endpoint.erase(endpoint.find_last_not_of('/') + 1);
-	http_client::Request request{
-		.method = method,
-		.url = endpoint + encoded_key(settings_.bucket + "/" + key) + (query.empty() ? "" : "?") + query,
-		.headers = {"x-amz-content-sha256: UNSIGNED-PAYLOAD"},
-		.signer = http_client::AwsSigner{settings_.region, "s3", settings_.access_key, settings_.secret_key},
-		.stop = stop_};
-	if (!settings_.session_token.empty())
-		request.headers.push_back("x-amz-security-token: " + settings_.session_token);
-	return request;
+	return {.method = method,
+			.url = endpoint + encoded_key(settings_.bucket + "/" + key) + (query.empty() ? "" : "?") + query,
+			.headers = {"x-amz-content-sha256: UNSIGNED-PAYLOAD"},
+			.stop = stop_};
 }
 
-S3Bucket::Answer S3Bucket::attempt(const http_client::Request &request)
+/* A role's keys may change between two attempts. */
+S3Bucket::Answer S3Bucket::attempt(http_client::Request request)
 {
-	Answer answer;
-	answer.head = client_.send(request, [&](const http_client::Response &, std::string_view bytes) {
-		if (answer.body.append(bytes).size() > kMaxAnswerBytes)
-			throw model::internal(fmt::format("an answer of S3 has more than {} bytes", kMaxAnswerBytes));
-	});
+	const S3Keys keys = account_->keys(stop_);
+	request.signer = http_client::AwsSigner{settings_.region, "s3", keys.access_key, keys.secret_key};
+	if (!keys.session_token.empty())
+		request.headers.push_back("x-amz-security-token: " + keys.session_token);
+	Answer answer = client_.ask(request, kMaxAnswerBytes);
+	has_answered_ = true;
 	return answer;
 }
 
 S3Bucket::Answer S3Bucket::call(const http_client::Request &request, std::string_view tolerated)
 {
-	http_client::Retries retries(stop_);
-	const auto may_repeat = [&] { return request.timeout.count() == 0 && retries.pause(); };
+	/* An address that has never answered is probably wrong, which should be reported soon. */
+	http_client::Retries brief(stop_), patient(stop_, kS3Retries, std::chrono::steady_clock::now() + kS3RetryTime);
+	const auto may_repeat = [&] { return request.timeout.count() == 0 && (has_answered_ ? patient : brief).pause(); };
+	bool has_renewed = false;
 	for (;;) {
 		try {
 			Answer answer = attempt(request);
@@ -100,7 +120,11 @@ S3Bucket::Answer S3Bucket::call(const http_client::Request &request, std::string
 			const std::string_view code = failure.child("Error").child_value("Code");
 			if (code.empty() ? answer.head.is_success() : code == tolerated)
 				return answer;
-			if ((answer.head.is_success() || http_client::is_passing_status(answer.head.status)) && may_repeat())
+			if (code == "ExpiredToken" && !std::exchange(has_renewed, true)) {
+				account_->forget_keys();
+				continue;
+			}
+			if (is_passing_failure(answer.head, code) && may_repeat())
 				continue;
 			throw model::internal(fmt::format("S3 refused {} in bucket {} with status {}: {} {}", request.method,
 											  settings_.bucket, answer.head.status, printable(code),
@@ -124,7 +148,7 @@ std::vector<S3Object> S3Bucket::list(const std::string &prefix)
 			throw model::internal("the answer of " + settings_.endpoint_url + " is not a listing of S3");
 		for (const pugi::xml_node object : result.children("Contents"))
 			objects.push_back({object.child_value("Key"), object.child("Size").text().as_ullong(),
-							   time_from(object.child_value("LastModified")), object.child_value("ETag")});
+							   aws_time(object.child_value("LastModified")), object.child_value("ETag")});
 		const std::string token = result.child_value("NextContinuationToken");
 		page = token.empty() ? "" : "continuation-token=" + http_client::percent_encoded(token) + "&";
 	} while (!page.empty());
@@ -157,7 +181,7 @@ void S3Bucket::read(const S3Object &object, uint64_t offset, std::span<char> out
 void S3Bucket::put(const std::string &key, const std::string &text)
 {
 	http_client::Request request = request_for("PUT", key);
-	request.body = files::bytes_of(text);
+	set_checked_body(files::bytes_of(text), &request);
 	call(request);
 }
 
@@ -180,7 +204,7 @@ std::string S3Bucket::put_part(const std::string &key, const std::string &upload
 {
 	http_client::Request request =
 		request_for("PUT", key, fmt::format("partNumber={}&uploadId={}", number, http_client::percent_encoded(upload)));
-	request.body = std::move(part);
+	set_checked_body(std::move(part), &request);
 	return call(request).head.header("etag");
 }
 

@@ -6,8 +6,8 @@
 
 #include <chrono>
 
-#include "config/settings.h"
 #include "base/http_client/client.h"
+#include "snapshot/store/s3_account.h"
 
 namespace vecext::snapshot {
 
@@ -21,7 +21,7 @@ struct S3Object {
 class S3Bucket {
 public:
 	/* `stop` may be null, and outlives the bucket. */
-	explicit S3Bucket(config::S3Settings settings, const std::atomic<bool> *stop = nullptr);
+	explicit S3Bucket(S3AccountPtr account, const std::atomic<bool> *stop = nullptr);
 
 	/* The objects whose keys begin with `prefix` and have no further slash. */
 	std::vector<S3Object> list(const std::string &prefix);
@@ -40,19 +40,18 @@ public:
 	void abort_upload(const std::string &key, const std::string &upload);
 
 private:
-	struct Answer {
-		http_client::Response head;
-		std::string body;
-	};
+	using Answer = http_client::Answer;
 
 	http_client::Request request_for(const char *method, const std::string &key, const std::string &query = "") const;
 	/* Throws for a failure, unless it has the code `tolerated`. A request with a timeout is not repeated. */
 	Answer call(const http_client::Request &request, std::string_view tolerated = "");
-	Answer attempt(const http_client::Request &request);
+	Answer attempt(http_client::Request request);
 
-	const config::S3Settings settings_;
+	const S3AccountPtr account_;
+	const config::S3Settings &settings_;
 	const std::atomic<bool> *const stop_;
 	http_client::Client client_;
+	bool has_answered_ = false;
 };
 
 } /* namespace vecext::snapshot */

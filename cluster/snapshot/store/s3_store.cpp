@@ -20,8 +20,8 @@ namespace vecext::snapshot {
 
 namespace {
 
-/* S3 takes 10,000 parts. With this growth they hold 3.5 TB. */
-constexpr uint64_t kFirstPartBytes = 64 << 20, kPartsOfOneSize = 1000;
+/* Cloudflare R2 demands equal parts, but S3 takes only 10,000. So they grow late, and then hold 3.5 TB. */
+constexpr uint64_t kPartBytes = 64 << 20, kEqualParts = 5000, kLatePartBytes = 10 * kPartBytes;
 constexpr size_t kRemoteBlockBytes = 8 << 20;
 constexpr std::string_view kNotePrefix = "s3-upload-";
 
@@ -38,8 +38,8 @@ std::string key_prefix(const std::string &snapshots_path)
 
 class RemoteBytes final : public files::Bytes {
 public:
-	RemoteBytes(const config::S3Settings &settings, S3Object object, StopFlag stop)
-		: stop_(std::move(stop)), bucket_(settings, stop_.get()), object_(std::move(object))
+	RemoteBytes(const S3AccountPtr &account, S3Object object, StopFlag stop)
+		: stop_(std::move(stop)), bucket_(account, stop_.get()), object_(std::move(object))
 	{
 	}
 
@@ -59,21 +59,21 @@ private:
 };
 
 /* A note is the upload's id, a newline, and its key. */
-void abort_noted_upload(const config::S3Settings &settings, const std::string &path)
+void abort_noted_upload(const S3AccountPtr &account, const std::string &path)
 {
 	const std::shared_ptr<files::File> file = files::File::open(path);
 	const std::string note = file ? files::text_at(*file, 0, file->size()) : "";
 	if (const size_t end = note.find('\n'); end != std::string::npos)
-		S3Bucket(settings).abort_upload(note.substr(end + 1), note.substr(0, end));
+		S3Bucket(account).abort_upload(note.substr(end + 1), note.substr(0, end));
 	unlink(path.c_str());
 }
 
 class NewS3Snapshot final : public NewSnapshot {
 public:
-	NewS3Snapshot(const config::SnapshotSettings &settings, const std::string &notes_path, const std::string &folder,
-				  std::string name, const std::atomic<bool> *stop)
-		: settings_(settings.s3), bucket_(settings.s3, stop), name_(std::move(name)), key_(folder + name_),
-		  part_(files::File::temporary(settings.temp_path))
+	NewS3Snapshot(S3AccountPtr account, const std::string &temp_path, const std::string &notes_path,
+				  const std::string &folder, std::string name, const std::atomic<bool> *stop)
+		: account_(std::move(account)), bucket_(account_, stop), name_(std::move(name)), key_(folder + name_),
+		  part_(files::File::temporary(temp_path))
 	{
 		std::random_device random;
 		note_path_ = fmt::format("{}/{}{:08x}{:08x}", notes_path, kNotePrefix, random(), random());
@@ -85,7 +85,7 @@ public:
 	~NewS3Snapshot() override
 	{
 		try {
-			abort_noted_upload(settings_, note_path_);
+			abort_noted_upload(account_, note_path_);
 		} catch (const std::exception &error) {
 			spdlog::warn("the unfinished upload of {} stays until the next start: {}", key_, error.what());
 		}
@@ -96,9 +96,13 @@ public:
 
 	void append(std::string_view bytes) override
 	{
-		if (part_->size() >= kFirstPartBytes * (1 + tags_.size() / kPartsOfOneSize))
-			send_part();
-		part_->append(bytes);
+		while (!bytes.empty()) {
+			if (room_in_part() == 0)
+				send_part();
+			const std::string_view piece = bytes.substr(0, room_in_part());
+			part_->append(piece);
+			bytes.remove_prefix(piece.size());
+		}
 	}
 
 	Description commit(const std::string &checksum) override
@@ -118,13 +122,15 @@ public:
 	}
 
 private:
+	uint64_t room_in_part() const { return (tags_.size() < kEqualParts ? kPartBytes : kLatePartBytes) - part_->size(); }
+
 	void send_part()
 	{
 		tags_.push_back(bucket_.put_part(key_, upload_, tags_.size() + 1, part_));
 		part_->rewind();
 	}
 
-	const config::S3Settings settings_;
+	const S3AccountPtr account_;
 	S3Bucket bucket_;
 	const std::string name_, key_;
 	const std::shared_ptr<files::File> part_;
@@ -135,14 +141,14 @@ private:
 class S3Store final : public Store {
 public:
 	S3Store(const config::SnapshotSettings &settings, std::string notes_path, StopFlag stop)
-		: settings_(settings), notes_path_(std::move(notes_path)), prefix_(key_prefix(settings.path)),
-		  stop_(std::move(stop))
+		: account_(std::make_shared<S3Account>(settings.s3)), temp_path_(settings.temp_path),
+		  notes_path_(std::move(notes_path)), prefix_(key_prefix(settings.path)), stop_(std::move(stop))
 	{
 	}
 
 	std::vector<Description> list(const Scope &scope) override
 	{
-		S3Bucket bucket(settings_.s3, stop_.get());
+		S3Bucket bucket(account_, stop_.get());
 		const std::string folder = prefix_ + folder_of(scope);
 		std::map<std::string, S3Object> objects;
 		for (const S3Object &object : bucket.list(folder))
@@ -164,19 +170,18 @@ public:
 
 	std::optional<StoredSnapshot> open(const Scope &scope, const std::string &name) override
 	{
-		const std::optional<S3Object> object =
-			S3Bucket(settings_.s3, stop_.get()).find(prefix_ + folder_of(scope) + name);
+		const std::optional<S3Object> object = S3Bucket(account_, stop_.get()).find(prefix_ + folder_of(scope) + name);
 		if (!object)
 			return std::nullopt;
 		std::string version = object->tag;
 		std::erase_if(version, [](unsigned char c) { return !std::isalnum(c) && c != '-'; });
-		return StoredSnapshot{std::make_shared<const RemoteBytes>(settings_.s3, *object, stop_),
+		return StoredSnapshot{std::make_shared<const RemoteBytes>(account_, *object, stop_),
 							  fmt::format("{:x}-{}", object->size, version), kRemoteBlockBytes, true};
 	}
 
 	bool remove(const Scope &scope, const std::string &name) override
 	{
-		S3Bucket bucket(settings_.s3, stop_.get());
+		S3Bucket bucket(account_, stop_.get());
 		const std::string key = prefix_ + folder_of(scope) + name;
 		if (!bucket.find(key))
 			return false;
@@ -188,7 +193,8 @@ public:
 	std::unique_ptr<NewSnapshot> create(const Scope &scope, const std::string &name,
 										const std::atomic<bool> *stop) override
 	{
-		return std::make_unique<NewS3Snapshot>(settings_, notes_path_, prefix_ + folder_of(scope), name, stop);
+		return std::make_unique<NewS3Snapshot>(account_, temp_path_, notes_path_, prefix_ + folder_of(scope), name,
+											   stop);
 	}
 
 	void remove_unfinished() override
@@ -196,12 +202,12 @@ public:
 		std::error_code absent;
 		for (const std::filesystem::path &note : std::filesystem::directory_iterator(notes_path_, absent))
 			if (note.filename().string().starts_with(kNotePrefix))
-				abort_noted_upload(settings_.s3, note);
+				abort_noted_upload(account_, note);
 	}
 
 private:
-	const config::SnapshotSettings settings_;
-	const std::string notes_path_, prefix_;
+	const S3AccountPtr account_;
+	const std::string temp_path_, notes_path_, prefix_;
 	const StopFlag stop_;
 };
 
@@ -214,8 +220,10 @@ std::unique_ptr<Store> s3_store(const config::SnapshotSettings &settings, const 
 			throw model::internal("snapshots in S3 need storage.snapshots_config.s3_config." + setting);
 	};
 	require(settings.s3.bucket, "bucket");
-	require(settings.s3.access_key, "access_key, or AWS_ACCESS_KEY_ID");
-	require(settings.s3.secret_key, "secret_key, or AWS_SECRET_ACCESS_KEY");
+	if (settings.s3.role.kind == config::S3Role::kNone) {
+		require(settings.s3.access_key, "access_key, or AWS_ACCESS_KEY_ID");
+		require(settings.s3.secret_key, "secret_key, or AWS_SECRET_ACCESS_KEY");
+	}
 	return std::make_unique<S3Store>(settings, notes_path, std::move(stop));
 }
 

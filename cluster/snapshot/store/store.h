@@ -85,8 +85,8 @@ std::optional<std::string> checksum_in(std::string_view text);
 
 /* Neither does any I/O. Several nodes may share a store; `peer` tells their unfinished files apart. */
 std::unique_ptr<Store> local_store(const std::string &path, model::PeerId peer);
-/* Throws kInternal, naming the setting, if the bucket or a key is missing. It notes its unfinished
- * uploads in `notes_path`. Calls other than create() end when `stop` is set. */
+/* Throws kInternal, naming the setting, if the bucket is missing, or a key without a role. It notes its
+ * unfinished uploads in `notes_path`. Calls other than create() end when `stop` is set. */
 std::unique_ptr<Store> s3_store(const config::SnapshotSettings &settings, const std::string &notes_path,
 								std::shared_ptr<const std::atomic<bool>> stop);
 

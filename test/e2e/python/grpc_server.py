@@ -4,6 +4,7 @@
 #
 # usage: grpc_server.py URL GRPC_PORT SOCKET       SOCKET: the PostgreSQL's directory for psql
 
+import gzip
 import json
 import re
 import subprocess
@@ -133,8 +134,36 @@ def many_waiting_calls_leave_the_server_alive():
         same(check(b"", timeout=60), b"\x08\x01")
 
 
+def an_upsert_may_be_larger_than_over_rest():
+    client.upsert(NAME, [models.PointStruct(id=100 + i, vector=[1, 2], payload={"a": "x" * (1 << 20)}) for i in range(40)])
+    same(len(client.retrieve(NAME, [139])[0].payload["a"]), 1 << 20)
+    client.delete(NAME, list(range(100, 140)))
+
+
+def bare_call(message, *headers):
+    """Returns the head and the body of the answer to Points/Get."""
+    command = ["curl", "-si", "--noproxy", "*", "--http2-prior-knowledge", "--data-binary", "@-"]
+    command += [*(f"-H{header}" for header in headers), f"http://127.0.0.1:{port}/qdrant.Points/Get"]
+    return subprocess.run(command, input=message, capture_output=True).stdout.split(b"\r\n\r\n", 1)
+
+
+def another_content_type_gets_415():
+    same(bare_call(b"", "content-type: text/plain")[0].split()[1], b"415")
+
+
+def a_caller_who_compresses_gets_compressed_answers():
+    client.upsert(NAME, [models.PointStruct(id=99, vector=[1, 2], payload={"a": "x" * 5000})])
+    request = messages.GetPoints(collection_name=NAME, ids=[{"num": 99}], with_payload={"enable": True})
+    same(points.Get(request, compression=grpc.Compression.Gzip).result, points.Get(request).result)
+    call = request.ByteSize().to_bytes(5, "big") + request.SerializeToString(), "content-type: application/grpc"
+    headers = "grpc-encoding: gzip", "grpc-accept-encoding: identity,gzip"
+    same([bare_call(*call, header)[1][0] for header in headers], [0, 0])
+    body = bare_call(*call, *headers)[1]
+    assert body[0] == 1 and b"x" * 5000 in gzip.decompress(body[5 : 5 + int.from_bytes(body[1:5], "big")])
+
+
 def messages_too_large_are_refused():
-    request = messages.ScrollPoints(collection_name="x" * (33 << 20))
+    request = messages.ScrollPoints(collection_name="x" * (129 << 20))
     same(code_of(lambda: points.Scroll(request)), "RESOURCE_EXHAUSTED")
 
 
@@ -142,7 +171,7 @@ def messages_too_large_once_unpacked_are_refused():
     packed = grpc.insecure_channel(f"127.0.0.1:{port}", compression=grpc.Compression.Gzip)
     scroll = messages.PointsStub(packed).Scroll
     same(code_of(lambda: scroll(messages.ScrollPoints(collection_name=NAME))), "OK")
-    same(code_of(lambda: scroll(messages.ScrollPoints(collection_name="x" * (33 << 20)))), "RESOURCE_EXHAUSTED")
+    same(code_of(lambda: scroll(messages.ScrollPoints(collection_name="x" * (129 << 20)))), "RESOURCE_EXHAUSTED")
 
 
 def bytes_that_are_no_message_are_refused():
@@ -218,6 +247,9 @@ for function in (
     a_timeout_ends_it_too,
     cancellation_ends_the_search_in_postgres,
     many_waiting_calls_leave_the_server_alive,
+    an_upsert_may_be_larger_than_over_rest,
+    another_content_type_gets_415,
+    a_caller_who_compresses_gets_compressed_answers,
     messages_too_large_are_refused,
     messages_too_large_once_unpacked_are_refused,
     bytes_that_are_no_message_are_refused,

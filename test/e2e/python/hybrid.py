@@ -140,8 +140,7 @@ def errors():
 def names_of_models():
     client.cloud_inference = True  # or the client looks for other models on its own machine
     same(ids(models.Document(text="sky", model="BM25"), "words"), [4])
-    unsupported = 501 if sys.argv[2:] else 400  # gRPC has its own code for it
-    raises(unsupported, "Inference", hits, models.Document(text="sky", model="Qdrant/bm42"), "words")
+    raises(400, "is not configured", hits, models.Document(text="sky", model="Qdrant/bm42"), "words")
     raises(400, "takes only text", hits, models.Image(image="sky", model="Qdrant/bm25"), "words")
 
 

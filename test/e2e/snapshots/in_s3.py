@@ -1,5 +1,7 @@
 # in_s3.py: snapshots in a bucket of moto, which runs here on loopback and checks every signature.
+import base64
 import hashlib
+import io
 import json
 import logging
 import random
@@ -9,6 +11,7 @@ from urllib.parse import quote
 import boto3
 import samples
 import tap
+from mock_server import MockServer
 from moto import settings as moto_settings
 from moto.server import DomainDispatcherApplication, create_backend_app
 from peers import Cluster, wait_until
@@ -21,10 +24,11 @@ BUCKET = "backups"
 
 
 class Service:
-    """moto behind a gate. A part of an upload waits while `held` is clear, and the next `failures` calls get 503."""
+    """moto behind a gate. A part of an upload waits while `held` is clear, and the next calls get `failures`."""
 
     def __init__(self):
-        self.moto, self.held, self.failures = DomainDispatcherApplication(create_backend_app), threading.Event(), 0
+        self.moto, self.held, self.failures = DomainDispatcherApplication(create_backend_app), threading.Event(), []
+        self.sizes = []
         self.held.set()
         logging.getLogger("werkzeug").setLevel(logging.CRITICAL)
         server = make_server("127.0.0.1", 0, self, threaded=True)
@@ -35,18 +39,28 @@ class Service:
         iam.create_user(UserName="u")
         policy = {"Version": "2012-10-17", "Statement": [{"Effect": "Allow", "Action": "s3:*", "Resource": "*"}]}
         iam.put_user_policy(UserName="u", PolicyName="p", PolicyDocument=json.dumps(policy))
+        arn = iam.create_role(RoleName="r", AssumeRolePolicyDocument="{}")["Role"]["Arn"]
+        iam.put_role_policy(RoleName="r", PolicyName="p", PolicyDocument=json.dumps(policy))
+        self.role = self.client("sts").assume_role(RoleArn=arn, RoleSessionName="test")["Credentials"]
         self.keys = iam.create_access_key(UserName="u")["AccessKey"]
         self.s3 = self.client("s3")
         self.s3.create_bucket(Bucket=BUCKET)
         moto_settings.INITIAL_NO_AUTH_ACTION_COUNT = 0
 
     def __call__(self, environment, start_response):
+        if environment["REQUEST_METHOD"] == "PUT" and environment["HTTP_USER_AGENT"] == "vecextd":
+            body = environment["wsgi.input"].read(int(environment["CONTENT_LENGTH"]))
+            environment["wsgi.input"] = io.BytesIO(body)
+            self.sizes.append(len(body))
+            if base64.b64decode(environment.get("HTTP_CONTENT_MD5", "")) != hashlib.md5(body).digest():
+                start_response("400 No Checksum", [])  # as with Object Lock
+                return []
         if "partNumber" in environment["QUERY_STRING"]:
             self.held.wait()
-        if self.failures > 0:
-            self.failures -= 1
-            start_response("503 Slow Down", [])
-            return []
+        if self.failures:
+            code = self.failures.pop()
+            start_response("503 Slow Down" if code == "SlowDown" else "400 Bad Request", [])
+            return [f"<Error><Code>{code}</Code></Error>".encode()]
         return self.moto(environment, start_response)
 
     def client(self, name):
@@ -71,7 +85,7 @@ def snapshots_lie_in_the_bucket(node, service):
     samples.fill(node, quote(name), random.Random(1))
     wanted = all_points(node, quote(name))
     for owner, folder in [("", ""), (owner_path(name), f"{name}/"), (owner_path(name, 0), f"{name}/shards/0/")]:
-        service.failures = 2
+        service.failures = ["SlowDown", "RequestTimeout"]
         made = node.post(f"{owner}/snapshots")
         assert f"-{node.get(f'{owner_path(name)}/cluster')['peer_id']}" in made["name"], "nodes may share a bucket"
         same(node.get(f"{owner}/snapshots"), [made])
@@ -95,7 +109,10 @@ def a_large_one_goes_in_parts(node, service):
     table = node.psql("SELECT table_name FROM qdrant_storage.collection_sizes WHERE name = 'large'")
     rows = "n::text::point_id, 1, '{}', array_fill(n, '{16000}')::vector FROM generate_series(1, 1100) n"
     node.psql(f"INSERT INTO qdrant_storage.{table} SELECT {rows}")
+    service.sizes.clear()
+    service.failures = ["SlowDown"] * (7 if tap.in_long_run("12 s of SlowDown") else 1)
     made = node.post("/collections/large/snapshots")
+    same(service.sizes[:2], [64 << 20, made["size"] - (64 << 20)])
     assert service.s3.head_object(Bucket=BUCKET, Key=service.stored()[0])["ETag"].endswith('-2"')
     node.put("/collections/large/snapshots/recover", {"location": made["name"], "checksum": made["checksum"]})
     same(node.get("/collections/large")["points_count"], 1100)
@@ -116,6 +133,14 @@ def an_interrupted_upload_is_aborted(node, service):
     wait_until(lambda: require_no_leftovers(node) is None, "no leftovers")
 
 
+def a_roles_keys_are_accepted(node, service):
+    issuer = MockServer((200, service.role | {"Token": service.role["SessionToken"], "Expiration": "2100-01-01T00:00:00Z"}))
+    node.variables = {"AWS_CONTAINER_CREDENTIALS_FULL_URI": issuer.url}
+    node.settings |= service.settings(access_key=None, secret_key=None)
+    made = node.restart().post("/collections/small/snapshots")
+    same((node.get("/collections/small/snapshots"), len(issuer.calls)), ([made], 1))
+
+
 def wrong_settings_are_named(node, service):
     for change, words in [
         ({"secret_key": "wrong"}, "SignatureDoesNotMatch"),
@@ -133,6 +158,7 @@ with Cluster() as cluster:
         snapshots_lie_in_the_bucket,
         a_large_one_goes_in_parts,
         an_interrupted_upload_is_aborted,
+        a_roles_keys_are_accepted,
         wrong_settings_are_named,
     ):
         cluster.case(function.__name__.replace("_", " "), function, single, moto)

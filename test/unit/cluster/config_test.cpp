@@ -292,6 +292,47 @@ TEST_F(Config, NoGpuKeyIsIgnoredSilently)
 			  std::vector<std::string>{"gpu.indexing is ignored, because postgres.settings has vecext.gpu"});
 }
 
+TEST_F(Config, ModelsOfInference)
+{
+	write("config/config.yaml",
+		  "inference: {timeout: null, models: {BAAI/bge-v1.5: {url: 'http://a/embeddings?v=1'}}}");
+	const Loaded both = loaded({"QDRANT__INFERENCE__MODELS__M__URL=http://embeddings"});
+	EXPECT_TRUE(both.warnings.empty());
+	const std::vector<InferenceModel> &models = both.settings.inference.models;
+	EXPECT_EQ(models.at(0).remote_name, "BAAI/bge-v1.5");
+	EXPECT_EQ(models.at(0).url, "http://a/embeddings?v=1");
+	EXPECT_EQ(models.at(1).url, "http://embeddings/embeddings");
+	EXPECT_EQ(loaded({"QDRANT__INFERENCE__ADRESS=http://a"}).warnings.size(), 1U);
+	for (const auto &wrong : std::map<std::string, std::string>{
+			 {"{address: 'a:80'}", "inference.address must be"},
+			 {"{models: [a]}", "a list"},
+			 {"{models: {m: {ur: 'http://a'}}}", "inference.models.m.url must be"},
+			 {"{models: {m: {url: 'http://a', name: BM25}}}", "already has the name BM25"},
+			 {"{batch_size: 0}", "inference.batch_size"}}) {
+		write("config/config.yaml", "inference: " + wrong.first);
+		EXPECT_NE(error().find(wrong.second), std::string::npos) << error();
+	}
+}
+
+TEST_F(Config, ALimitOnRequestsHoldsForGrpcUnlessThatHasItsOwn)
+{
+	EXPECT_EQ(settings().service.max_grpc_message_size_mb, 128U);
+	write("config/config.yaml", "service: {max_request_size_mb: 2}");
+	EXPECT_EQ(settings().service.max_grpc_message_size_mb, 2U);
+	EXPECT_EQ(settings({"QDRANT__SERVICE__MAX_GRPC_MESSAGE_SIZE_MB=9"}).service.max_grpc_message_size_mb, 9U);
+}
+
+/* Loading settings opens no connection. */
+TEST_F(Config, KeysGoBeforeRoles)
+{
+	const char *container = "AWS_CONTAINER_CREDENTIALS_RELATIVE_URI=/a", *web = "AWS_WEB_IDENTITY_TOKEN_FILE=f";
+	EXPECT_EQ(settings().snapshots.s3.role.kind, S3Role::kInstance);
+	EXPECT_EQ(settings({"AWS_EC2_METADATA_DISABLED=True"}).snapshots.s3.role.kind, S3Role::kNone);
+	EXPECT_EQ(settings({container}).snapshots.s3.role.kind, S3Role::kContainer);
+	EXPECT_EQ(settings({container, web}).snapshots.s3.role.kind, S3Role::kWebIdentity);
+	EXPECT_EQ(settings({container, web, "AWS_ACCESS_KEY_ID=a"}).snapshots.s3.role.kind, S3Role::kNone);
+}
+
 TEST_F(Config, AmazonsVariablesFillInTheSettingsOfS3)
 {
 	write("config/config.yaml", "storage: {storage_path: s, temp_path: null, snapshots_config: "

@@ -39,15 +39,17 @@ protected:
 	}
 
 	/* Reads what the server has sent since the last call. */
-	size_t frames_of(http2::Type type) const
+	std::vector<http2::Frame> frames() const
 	{
 		std::string bytes(1 << 20, '\0');
 		bytes.resize(std::max<ssize_t>(recv(client.get(), bytes.data(), bytes.size(), 0), 0));
-		size_t count = 0;
+		std::vector<http2::Frame> all;
 		for (http2::Frame frame; http2::take_frame(&bytes, &frame);)
-			count += frame.type == type ? 1 : 0;
-		return count;
+			all.push_back(frame);
+		return all;
 	}
+
+	size_t frames_of(http2::Type type) const { return std::ranges::count(frames(), type, &http2::Frame::type); }
 
 	const Offer offer{{{kMethod, 0}}, {"test.Service"}, 1 << 20};
 	files::Descriptor client;
@@ -92,6 +94,35 @@ TEST_F(GrpcConnection, AnswersReflectionInShortTurns)
 	}
 	EXPECT_EQ(progress, Progress::kWaits);
 	EXPECT_EQ(answers, kRequests);
+}
+
+TEST_F(GrpcConnection, TakesCallsThatCrossItsFirstGoAway)
+{
+	frames();
+	connection->drain();
+	const std::vector<http2::Frame> notice = frames();
+	ASSERT_EQ(notice.size(), 2U);
+	EXPECT_EQ(notice[0].type, http2::Type::kGoAway);
+	EXPECT_EQ(http2::number_in(notice[0].payload.substr(0, 4)), uint32_t{INT32_MAX});
+	EXPECT_EQ(notice[1].type, http2::Type::kPing);
+	turn_after(http2::begin_call(1, kMethod) + http2::message(1, "") +
+			   http2::bytes_of({http2::Type::kPing, http2::kAck, 0, notice[1].payload}));
+	const std::shared_ptr<Incoming> crossing = arrived.at(0);
+	const http2::Frame last = frames().at(0);
+	EXPECT_EQ(last.type, http2::Type::kGoAway);
+	EXPECT_EQ(http2::number_in(last.payload.substr(0, 4)), 1U);
+	turn_after(http2::begin_call(3, kMethod) + http2::message(3, ""));
+	EXPECT_TRUE(arrived.empty());
+	connection->answer(*crossing, {.framed = prefix_for(0)});
+	EXPECT_EQ(frames_of(http2::Type::kData), 1U);
+}
+
+TEST_F(GrpcConnection, DrainsWithoutItsClientsHelp)
+{
+	connection->drain();
+	connection->watch(std::chrono::steady_clock::now() + std::chrono::seconds(2));
+	EXPECT_EQ(frames_of(http2::Type::kGoAway), 2U);
+	EXPECT_EQ(connection->go_on(Connection::Event::kReady, &arrived), Progress::kOver);
 }
 
 } /* namespace */

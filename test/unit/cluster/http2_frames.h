@@ -11,9 +11,9 @@
 
 namespace vecext::http2 {
 
-enum class Type : uint8_t { kData = 0, kHeaders = 1, kReset = 3, kSettings = 4, kGoAway = 7 };
+enum class Type : uint8_t { kData = 0, kHeaders = 1, kReset = 3, kSettings = 4, kPing = 6, kGoAway = 7 };
 
-inline constexpr uint8_t kEndStream = 1, kEndHeaders = 4;
+inline constexpr uint8_t kEndStream = 1, kAck = 1, kEndHeaders = 4;
 
 struct Frame {
 	Type type = Type::kData;

@@ -1,0 +1,277 @@
+# with_mock.py: texts that a service embeds. The mock speaks both protocols, and reads a text as its vector's JSON.
+import json
+import threading
+import time
+from concurrent.futures import ThreadPoolExecutor
+
+import tap
+from grpc_call import grpc_call
+from mock_server import MockServer
+from peers import Cluster, wait_until
+from tap import same
+
+C, KEY = "/collections/c", "sk-secret"
+
+
+def embed(call):
+    if call.path == "/qdrant":
+        inputs = call.body["inputs"]
+        return 200, {"embeddings": [json.loads(i["data"]) if i["data_type"] == "text" else [7, 7] for i in inputs]}
+    texts = enumerate(call.body["input"])
+    data = [{"index": i, "embedding": json.loads(content.partition(": ")[2])} for i, content in texts]
+    return 200, {"data": data[::-1], "usage": {"total_tokens": 5}}
+
+
+def text(vector, model="listed"):
+    return {"text": json.dumps(vector), "model": model}
+
+
+def points(*inputs, name="dense"):
+    return {"points": [{"id": i, "vector": {name: given}, "payload": {"g": i % 2}} for i, given in enumerate(inputs)]}
+
+
+def upsert(*inputs, name="dense", query="", headers=None):
+    return node.request("PUT", f"{C}/points{query}", points(*inputs, name=name), headers)
+
+
+def stored(name="dense"):
+    page = node.post(f"{C}/points/scroll", {"with_vector": True, "limit": 100})
+    return [point["vector"][name] for point in page["points"]]
+
+
+def nearest(query):
+    return {"query": query, "using": "dense"}
+
+
+def refused(answer, status, words):
+    assert answer.status == status and words in answer.error, answer
+    assert KEY not in answer.error and "127.0.0.1" not in answer.error, answer
+
+
+def hold_next_call():
+    release = threading.Event()
+    service.planned = [lambda call: release.wait() and embed(call)]
+    return release
+
+
+def texts_go_in_batches_over_one_connection():
+    vectors = [[i % 10, 1] for i in range(15)]
+    same(upsert(*map(text, vectors), [5, 5]).status, 200)
+    same(stored(), [*vectors, [5, 5]])
+    calls = service.take_calls()
+    same([len(call.body["input"]) for call in calls], [4, 4, 2], "equal texts go once")
+    same(calls[2].body, {"model": "remote:v1", "input": ["passage: [8, 1]", "passage: [9, 1]"], "dimensions": 2})
+    same({(c.path, c.headers["authorization"], c.port) for c in calls}, {("/v1/embeddings", f"Bearer {KEY}", calls[0].port)})
+    same(upsert(*({"text": f"[{i}, 1]" + " " * 600_000, "model": "LISTED"} for i in range(2))).status, 200)
+    same(len(service.take_calls()), 2, "long texts go alone")
+    node.put(f"{C}/points/vectors", {"points": [{"id": 0, "vector": {"dense": text([3, 4])}}]})
+    same(stored()[0], [3, 4])
+
+
+def other_models_go_to_qdrants_address():
+    odd = 'a "b"\n\\ é'
+    given = [text([1, 2], odd) | {"options": {"x": 1}}, {"image": odd, "model": odd}, {"object": {"a": 1}, "model": odd}]
+    same(upsert(*given, text([3, 4])).status, 200)
+    same(stored(), [[1, 2], [7, 7], [7, 7], [3, 4]])
+    sent = [("[1, 2]", "text", {"x": 1}), (odd, "image", None), ({"a": 1}, "object", None)]
+    inputs = [{"data": data, "data_type": kind, "model": odd, "options": options} for data, kind, options in sent]
+    same(service.take_calls()[0].body, {"inputs": inputs, "inference": "update", "token": KEY})
+    node.post(f"{C}/points/query", nearest(text([1, 2], "m")))
+    same(service.take_calls()[0].body["inference"], "search")
+
+
+def it_may_return_sparse_vectors_and_multivectors():
+    upsert(text({"indices": [9, 2], "values": [1, 3]}, "m"), name="sparse")
+    same(stored("sparse"), [{"indices": [2, 9], "values": [3, 1]}])
+    upsert(text([[1, 2], [3, 4]], "m"), name="multi")
+    same(stored("multi"), [[[1, 2], [3, 4]]])
+    same(upsert({"text": "sky", "model": "Qdrant/bm25"}, name="sparse").status, 200)
+    same(len(service.calls), 2, "BM25 stays local")
+
+
+def all_searches(a, b):
+    pairs, naive = [{"positive": a, "negative": b}], {"naive": {"a": 1, "b": 1, "c": 1}}
+    feedback = [{"example": a, "score": 1}, {"example": b, "score": 0}]
+    queries = [
+        a,
+        {"recommend": {"positive": [a, 1], "negative": [b]}},
+        {"discover": {"target": b, "context": pairs}},
+        {"context": pairs},
+        {"relevance_feedback": {"target": a, "feedback": feedback, "strategy": naive}},
+    ]
+    nested = nearest([1, 1]) | {"prefetch": nearest([1, 2]) | {"prefetch": nearest(b) | {"limit": 2}}}
+    return [
+        node.post(f"{C}/points/query/batch", {"searches": [*map(nearest, queries), nested]}),
+        node.post(f"{C}/points/query/groups", nearest(a) | {"group_by": "g"}),
+        node.post(f"{C}/inspect/query", nearest(a))["points"],
+    ]
+
+
+def a_text_finds_what_its_vector_finds():
+    upsert(*([i, 9 - i * i] for i in range(6)))
+    same(all_searches(text([1, 0]), text([0, 1])), all_searches([1, 0], [0, 1]))
+    same([call.body["input"] for call in service.calls], [["query: [0, 1]", "query: [1, 0]"], *[["query: [1, 0]"]] * 2])
+    spans = json.dumps(node.post(f"{C}/inspect/query", nearest(text([1, 0])))["spans"])
+    assert '"gen_ai.usage.input_tokens": 5' in spans, spans
+
+
+def a_refused_input_can_fail_only_its_query():
+    upsert([1, 2])
+    image = nearest({"image": "x", "model": "listed"})
+    batch = {"searches": [image, nearest(text([1, 1]))]}
+    refused(node.request("POST", f"{C}/points/query/batch", batch), 400, "takes only text")
+    bad, good = node.post(f"{C}/points/query/batch", batch | {"on_error": "fail_query"})
+    assert "takes only text" in str(bad["error"]) and good["points"][0]["score"] == 3, (bad, good)
+    same(node.post(f"{C}/points/query/batch", {"searches": [image], "on_error": "fail_query"}), [bad])
+
+
+def grpc_embeds_too():
+    for model in ("listed", "m"):
+        document = f'document {{ text: "[{len(model)}, 0]" model: "{model}" }}'
+        vectors = f'vectors {{ vectors {{ vectors {{ key: "dense" value {{ {document} }} }} }} }}'
+        update = f'collection_name: "c" points {{ id {{ num: 1 }} {vectors} }}'
+        same(grpc_call(node, "Upsert", update, "Points", {"api-key": "reader"})[0], 7)
+        same(service.take_calls(), [])
+        same(grpc_call(node, "Upsert", update, "Points")[0], 0)
+        query = f'collection_name: "c" using: "dense" query {{ nearest {{ {document} }} }}'
+        assert f"score: {len(model) ** 2} " in grpc_call(node, "Query", query, "Points")[1]
+        service.planned = [(400, {"error": "too long"})]
+        same(grpc_call(node, "Query", query, "Points")[0], 3)
+        same(len(service.take_calls()), 3)
+
+
+def passing_failures_are_retried():
+    service.planned, start = [None, (429, "", ("Retry-After", 1))], time.monotonic()
+    same(upsert(text([1, 2])).status, 200)
+    assert time.monotonic() - start >= 1
+    same((stored(), len(service.calls)), ([[1, 2]], 3))
+
+
+def a_failure_writes_nothing():
+    def answer(*vectors, index=0):
+        return [(200, {"data": [{"index": index, "embedding": vector} for vector in vectors]})]
+
+    operations = [{"upsert": points([1, 1])}, {"upsert": points(*(text([i, 1]) for i in range(5)))}]
+    for failures, status, words in [
+        ([(503, "")] * 3, 500, "status 503"),
+        ([(429, "", ("Retry-After", 3600))], 429, "too many requests"),
+        ([(401, {"error": {"message": f"wrong key {KEY}"}})], 500, "status 401"),
+        ([(400, {"error": {"message": f"too\nlong for {KEY} " + "é" * 999}})], 400, "too long for ***"),
+        ([(307, "", ("Location", service.url + "/elsewhere"))], 500, "status 307"),
+        ([(200, "<html>")], 500, "not JSON"),
+        (answer(), 500, "0 vectors for 1 inputs"),
+        (answer([1, 2], index=1), 500, "index is too large"),
+        (answer([1, 1e300]), 500, "number is too large"),
+        (answer([1, None]), 500, "unusable answer"),
+        (answer([1, 2, 3]), 400, "expected dim: 2, got 3"),
+    ]:
+        service.planned = [embed, *failures]
+        refused(node.request("POST", f"{C}/points/batch", {"operations": operations}), status, words)
+        same((stored(), len(service.take_calls())), ([], 1 + len(failures)), words)
+    service.planned = [None] * 9
+    refused(upsert(text([1, 2])), 500, "gave no answer")
+    assert "wrong key ***" in node.log() and KEY not in node.log()
+
+
+def a_requests_timeout_ends_the_wait():
+    service.planned = [lambda _: threading.Event().wait()] * 2
+    refused(upsert(text([1, 2]), query="?timeout=1"), 408, "did not answer in time")
+    refused(node.request("POST", f"{C}/points/query?timeout=1", nearest(text([1, 2]))), 408, "did not answer in time")
+    same(stored(), [])
+
+
+def a_lock_that_comes_meanwhile_holds():
+    release = hold_next_call()
+    with ThreadPoolExecutor() as pool:
+        waiting = pool.submit(upsert, text([1, 2]))
+        wait_until(service.take_calls, "the call")
+        node.post("/locks", {"write": True})
+        release.set()
+    statuses = waiting.result().status, upsert(text([1, 2])).status
+    node.post("/locks", {"write": False})
+    same((statuses, stored(), service.calls), ((403, 403), [], []))
+
+
+def refused_requests_cost_no_call():
+    one = text([1, 2])
+    same(node.request("POST", f"{C}/points/query", nearest(one), {}).status, 401)
+    same(upsert(one, headers={"api-key": "reader"}).status, 403)
+    same(node.request("PUT", "/collections/absent/points", points(one)).status, 404)
+    refused(upsert(one, name="absent"), 400, "absent")
+    refused(upsert(*[one] * 10_001), 400, "10001 inputs")
+    node.patch(C, {"strict_mode_config": {"enabled": True, "upsert_max_batchsize": 1}})
+    answer = upsert(one, one)
+    node.patch(C, {"strict_mode_config": {"enabled": False}})
+    refused(answer, 400, "upsert limit")
+    same(service.calls, [])
+
+
+def a_client_cannot_choose_the_address():
+    other = MockServer(embed)
+    options = {"options": dict.fromkeys(["url", "address", "base_url", "model"], other.url)}
+    same(upsert(text([1, 2], other.url) | options, text([1, 2]) | options).status, 200)
+    same((other.calls, [call.path for call in service.calls]), ([], ["/qdrant", "/v1/embeddings"]))
+    assert other.url not in str(service.calls[1].body)
+    assert all("manager" not in f"{call.headers} {call.body}" for call in service.calls), "the client's key stays here"
+
+
+def concurrent_requests_get_their_own_vectors():
+    upsert([1, 0])
+    with ThreadPoolExecutor(8) as pool:
+        answers = pool.map(lambda i: node.post(f"{C}/points/query", nearest(text([i, 0]))), range(40))
+    same([answer["points"][0]["score"] for answer in answers], list(range(40)))
+
+
+def telemetry_names_the_models():
+    same(node.get("/telemetry")["app"]["inference_models"], ["listed"])
+    report = str(node.get("/telemetry?details_level=9"))
+    assert KEY not in report and service.url not in report
+    node.settings |= {key: None for key in node.settings if key.startswith("inference.models")}
+    node.settings |= {"inference.timeout": 1, "inference.retries": 10}  # for the next case
+    same(node.restart().get("/telemetry")["app"]["inference_models"], [])
+
+
+def a_silent_attempt_is_repeated():
+    hold_next_call()
+    same((upsert(text([1, 2])).status, stored()), (200, [[1, 2]]))
+
+
+def without_a_service_the_error_names_the_settings():
+    node.settings["inference.address"] = None
+    assert "inference_models" not in node.restart().get("/telemetry")["app"]
+    refused(upsert(text([1, 2])), 400, "inference.models")
+
+
+service = MockServer(embed)
+LISTED = {"url": service.url + "/v1/", "api_key": KEY + "\n", "model": "remote:v1", "dimensions": 2}
+LISTED |= {"query_prefix": "query: ", "document_prefix": "passage: "}
+SECTION = {"address": service.url + "/qdrant", "token": KEY, "batch_size": 4, "retries": 2}
+SECTION |= {f"models.listed.{key}": value for key, value in LISTED.items()}
+DENSE = {"size": 2, "distance": "Dot"}
+VECTORS = {"dense": DENSE, "multi": DENSE | {"multivector_config": {"comparator": "max_sim"}}}
+
+with Cluster({"service.api_key": "manager", "service.read_only_api_key": "reader"}) as cluster:
+    node = cluster.single({f"inference.{key}": value for key, value in SECTION.items()}).start()
+    node.put(C, {"vectors": VECTORS, "sparse_vectors": {"sparse": {}}})
+    for function in (
+        texts_go_in_batches_over_one_connection,
+        other_models_go_to_qdrants_address,
+        it_may_return_sparse_vectors_and_multivectors,
+        a_text_finds_what_its_vector_finds,
+        a_refused_input_can_fail_only_its_query,
+        grpc_embeds_too,
+        passing_failures_are_retried,
+        a_failure_writes_nothing,
+        a_lock_that_comes_meanwhile_holds,
+        refused_requests_cost_no_call,
+        a_client_cannot_choose_the_address,
+        concurrent_requests_get_their_own_vectors,
+        a_requests_timeout_ends_the_wait,
+        telemetry_names_the_models,
+        a_silent_attempt_is_repeated,
+        without_a_service_the_error_names_the_settings,
+    ):
+        service.planned, service.calls = [], []
+        node.post(f"{C}/points/delete", {"filter": {}})
+        cluster.case(function.__name__.replace("_", " "), function)
+tap.finish()
