@@ -54,9 +54,9 @@ void Embedder::embed(const std::vector<Slot> &slots, Purpose purpose, model::Dea
 	for (Batch rest = distinct; !rest.empty();) {
 		const Batch batch = rest.first(batch_length(rest));
 		const tracing::Span span("embed", tracing::Kind::kClient);
-		span.set_text("gen_ai.request.model", batch.front()->model);
+		span.set_text(tracing::kEmbeddingModel, batch.front()->model);
 		const Embeddings embeddings = embed_batch(batch, purpose, deadline);
-		span.set_number("gen_ai.usage.input_tokens", static_cast<int64_t>(embeddings.tokens));
+		span.set_number(tracing::kEmbeddingTokens, static_cast<int64_t>(embeddings.tokens));
 		for (size_t i = 0; i < batch.size(); i++)
 			for (model::Vector *target : targets.at(*batch[i]))
 				*target = embeddings.vectors[i];

@@ -18,7 +18,7 @@ namespace vecext::model {
 
 struct Point {
 	PointId id;
-	NamedVectors vectors; /* no InferenceInput below the codecs' inference step */
+	NamedVectors vectors; /* no InferenceInput below the dispatcher */
 	std::optional<Payload> payload;
 };
 

@@ -14,6 +14,9 @@ inline constexpr char kRpcService[] = "rpc.service";
 inline constexpr char kRpcMethod[] = "rpc.method";
 inline constexpr char kRpcStatus[] = "rpc.grpc.status_code";
 
+inline constexpr char kEmbeddingModel[] = "gen_ai.request.model";
+inline constexpr char kEmbeddingTokens[] = "gen_ai.usage.input_tokens";
+
 inline constexpr char kDbSystem[] = "db.system.name";
 inline constexpr char kDbCollection[] = "db.collection.name";
 inline constexpr char kDbQuery[] = "db.query.text"; /* with placeholders, never with values */

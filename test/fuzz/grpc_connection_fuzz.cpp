@@ -118,6 +118,13 @@ public:
 		settle();
 	}
 
+	/* After a client's own GOAWAY, the server stops reading, but closes only a moment later. */
+	void let_time_pass()
+	{
+		connection_.watch(std::chrono::steady_clock::now() + std::chrono::seconds(2));
+		settle();
+	}
+
 	void echo(const Incoming &call)
 	{
 		connection_.answer(call, {.framed = call.framed});
@@ -202,6 +209,7 @@ void play(const Script &script, const Pieces &pieces, Link &link)
 		else
 			require(answer == call->framed, "a caller gets its whole answer");
 	}
+	link.let_time_pass();
 }
 
 void play_with_shutdown(const Script &script)

@@ -92,6 +92,7 @@ class Site:
             file.write_text(self._moved(peer, text))
         variables = service.variables | {
             "PATH": "/usr/bin:/bin",
+            "AWS_EC2_METADATA_DISABLED": "true",
             "VECEXT__POSTGRES__BIN_DIR": os.environ["STAGE_BIN"],
             "VECEXT__POSTGRES__SETTINGS__MAX_WAL_SIZE": "128MB",
         }

@@ -61,7 +61,10 @@ def texts_go_in_batches_over_one_connection():
     calls = service.take_calls()
     same([len(call.body["input"]) for call in calls], [4, 4, 2], "equal texts go once")
     same(calls[2].body, {"model": "remote:v1", "input": ["passage: [8, 1]", "passage: [9, 1]"], "dimensions": 2})
-    same({(c.path, c.headers["authorization"], c.port) for c in calls}, {("/v1/embeddings", f"Bearer {KEY}", calls[0].port)})
+    same(
+        {(c.path, c.headers["authorization"], c.port) for c in calls},
+        {("/v1/embeddings", f"Bearer {KEY}", calls[0].port)},
+    )
     same(upsert(*({"text": f"[{i}, 1]" + " " * 600_000, "model": "LISTED"} for i in range(2))).status, 200)
     same(len(service.take_calls()), 2, "long texts go alone")
     node.put(f"{C}/points/vectors", {"points": [{"id": 0, "vector": {"dense": text([3, 4])}}]})
@@ -70,7 +73,11 @@ def texts_go_in_batches_over_one_connection():
 
 def other_models_go_to_qdrants_address():
     odd = 'a "b"\n\\ é'
-    given = [text([1, 2], odd) | {"options": {"x": 1}}, {"image": odd, "model": odd}, {"object": {"a": 1}, "model": odd}]
+    given = [
+        text([1, 2], odd) | {"options": {"x": 1}},
+        {"image": odd, "model": odd},
+        {"object": {"a": 1}, "model": odd},
+    ]
     same(upsert(*given, text([3, 4])).status, 200)
     same(stored(), [[1, 2], [7, 7], [7, 7], [3, 4]])
     sent = [("[1, 2]", "text", {"x": 1}), (odd, "image", None), ({"a": 1}, "object", None)]

@@ -1,5 +1,6 @@
 # with_model.py: docs/server/inference.md on two peers, with all-MiniLM-L6-v2 behind both protocols.
 import re
+import runpy
 
 import numpy as np
 import onnxruntime
@@ -47,9 +48,9 @@ def documented(language):
 
 
 def the_manuals_example_runs():
-    names = {}
-    exec(documented("python").replace("http://localhost:6333", peers[0].url), names)
-    same(names["hits"][0].id, 1)
+    script = cluster.directory / "example.py"
+    script.write_text(documented("python").replace("http://localhost:6333", peers[0].url))
+    same(runpy.run_path(str(script))["hits"][0].id, 1)
 
 
 def questions_find_their_answers(model, protocol):
@@ -58,7 +59,9 @@ def questions_find_their_answers(model, protocol):
     name, vectors = model + protocol, models.VectorParams(size=384, distance="Cosine")
     writer.create_collection(name, vectors, shard_number=2, replication_factor=2)
     service.take_calls()
-    writer.upsert(name, [models.PointStruct(id=i, vector=models.Document(text=t, model=model)) for i, t in enumerate(TEXTS)])
+    writer.upsert(
+        name, [models.PointStruct(id=i, vector=models.Document(text=t, model=model)) for i, t in enumerate(TEXTS)]
+    )
     same(len(service.calls), 3, "batches, whatever the shards and replicas")
     stored = [point.vector for point in reader.scroll(name, limit=100, with_vectors=True)[0]]
     np.testing.assert_allclose(stored, [vector_of(text) for text in TEXTS], atol=1e-6)

@@ -134,7 +134,9 @@ def an_interrupted_upload_is_aborted(node, service):
 
 
 def a_roles_keys_are_accepted(node, service):
-    issuer = MockServer((200, service.role | {"Token": service.role["SessionToken"], "Expiration": "2100-01-01T00:00:00Z"}))
+    issuer = MockServer(
+        (200, service.role | {"Token": service.role["SessionToken"], "Expiration": "2100-01-01T00:00:00Z"})
+    )
     node.variables = {"AWS_CONTAINER_CREDENTIALS_FULL_URI": issuer.url}
     node.settings |= service.settings(access_key=None, secret_key=None)
     made = node.restart().post("/collections/small/snapshots")

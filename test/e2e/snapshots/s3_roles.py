@@ -35,7 +35,10 @@ def signs_with(name, *answers):
     issuer.planned = list(answers)
     same(node.get("/snapshots"), [])
     headers = s3.take_calls()[-1].headers
-    same((re.search(r"Credential=(\w+)", headers["authorization"])[1], headers["x-amz-security-token"]), (name, f"{name}+/="))
+    same(
+        (re.search(r"Credential=(\w+)", headers["authorization"])[1], headers["x-amz-security-token"]),
+        (name, f"{name}+/="),
+    )
     same(len(issuer.calls), len(answers), "calls for keys")
     return issuer.take_calls()
 
