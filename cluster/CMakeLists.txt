@@ -106,9 +106,16 @@ add_layer(config config tracing model yaml-cpp)
 add_layer(logging logging config spdlog::spdlog)
 add_layer(telemetry telemetry tracing http_client logging ZLIB::ZLIB PkgConfig::PROMETHEUS)
 add_layer(auth auth model simdjson::simdjson PkgConfig::JWT OpenSSL::Crypto)
+add_layer(audit audit peer files model vecext_core spdlog::spdlog)
 add_layer(http api/http model files scheduling spdlog::spdlog OpenSSL::SSL OpenSSL::Crypto ZLIB::ZLIB Threads::Threads)
-add_layer(api_common api/common auth model vecext_core spdlog::spdlog)
+add_layer(api_common api/common audit auth model vecext_core spdlog::spdlog)
 add_layer(api_rest api/rest api_common dashboard_files dispatch snapshot http auth config logging telemetry model vecext_core simdjson::simdjson)
+
+set(commit_source ${CMAKE_CURRENT_BINARY_DIR}/commit.cpp)
+add_custom_target(commit BYPRODUCTS ${commit_source} COMMENT "Reading the commit" VERBATIM
+	COMMAND ${CMAKE_COMMAND} -DROOT=${cmake_dir}/.. -DOUTPUT=${commit_source} -P ${cmake_dir}/commit.cmake)
+target_sources(config PRIVATE ${commit_source})
+add_dependencies(config commit)
 
 take_files(protos api/grpc/proto proto)
 add_library(grpc_messages STATIC)

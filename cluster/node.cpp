@@ -16,6 +16,7 @@
 #include <thread>
 
 #include "api/grpc/methods.h"
+#include "api/rest/audit_route.h"
 #include "api/rest/collection_routes.h"
 #include "api/rest/dashboard_routes.h"
 #include "api/rest/point_routes.h"
@@ -24,11 +25,15 @@
 #include "api/rest/service_routes.h"
 #include "api/rest/snapshot_codec.h"
 #include "api/rest/snapshot_routes.h"
+#include "audit/log.h"
+#include "audit/peers.h"
 #include "base/files/headroom.h"
 #include "base/files/small_file.h"
 #include "base/scheduling/caller.h"
 #include "collection/catalog/pending_points.h"
+#include "collection/metadata/optimizers.h"
 #include "collection/table_of_content.h"
+#include "config/cpu.h"
 #include "consensus/etcd_store.h"
 #include "config/version.h"
 #include "dispatch/cluster.h"
@@ -67,23 +72,24 @@ constexpr std::chrono::seconds kDrainTime{30};
 constexpr std::chrono::seconds kCleanUpTime{10};
 
 /* That this process may use at a time. */
-unsigned cores()
+unsigned cores(const Settings &settings)
 {
 	const size_t usable = scheduling::usable_cores().size();
 	const unsigned all = std::max(usable > 0 ? static_cast<unsigned>(usable) : std::thread::hardware_concurrency(), 1u);
-	return std::min(all, telemetry::processor_limit().value_or(all));
+	const unsigned wanted = settings.storage.cpu.cores;
+	return std::min({all, telemetry::processor_limit().value_or(all), wanted > 0 ? wanted : all});
 }
 
 /* Handlers wait for PostgreSQL most of their time. */
 unsigned worker_threads(const Settings &settings)
 {
 	return settings.service.max_workers ? static_cast<unsigned>(settings.service.max_workers)
-										: std::max(16u, 4 * cores());
+										: std::max(16u, 4 * cores(settings));
 }
 
 uint32_t pool_size(const Settings &settings)
 {
-	return settings.postgres.pool_size ? settings.postgres.pool_size : std::max(8u, 2 * cores() + 2);
+	return settings.postgres.pool_size ? settings.postgres.pool_size : std::max(8u, 2 * cores(settings) + 2);
 }
 
 std::string consensus_directory(const Settings &settings)
@@ -142,34 +148,12 @@ bool point_exists(dispatch::Dispatcher &dispatcher, const auth::ValueExists &cla
 	return dispatcher.has_point(claim.collection, filter);
 }
 
-std::string_view method_name(api::http::Method method)
-{
-	using api::http::Method;
-	switch (method) {
-	case Method::kGet:
-	case Method::kHead:
-		return "GET";
-	case Method::kPost:
-		return "POST";
-	case Method::kPut:
-		return "PUT";
-	case Method::kPatch:
-		return "PATCH";
-	case Method::kDelete:
-		return "DELETE";
-	case Method::kOptions:
-	case Method::kOther:
-		break;
-	}
-	return "OTHER";
-}
-
 api::http::ServerOptions http_options(const Settings &settings)
 {
 	api::http::ServerOptions options;
 	options.threads = worker_threads(settings);
 	if (settings.postgres.url.empty())
-		options.at_once = std::min(options.threads, cores());
+		options.at_once = std::min(options.threads, cores(settings));
 	options.max_body_bytes = settings.service.max_request_size_mb << 20;
 	options.cors = settings.service.enable_cors;
 	options.idle_timeout = settings.service.keep_alive_timeout;
@@ -203,6 +187,11 @@ std::unique_ptr<postgres::DiskGuard> guard_disk(const Settings &settings)
 	return std::make_unique<postgres::DiskGuard>(storage);
 }
 
+std::shared_ptr<scheduling::Permits> permits_for(uint32_t limit)
+{
+	return limit > 0 ? std::make_shared<scheduling::Permits>(limit) : nullptr;
+}
+
 collection::NodeSettings node_settings(const config::StorageSettings &storage)
 {
 	collection::NodeSettings settings;
@@ -210,6 +199,7 @@ collection::NodeSettings node_settings(const config::StorageSettings &storage)
 	settings.search_timeout_seconds = storage.search_timeout_sec;
 	settings.most_memory = storage.most_memory;
 	settings.max_collections = storage.max_collections;
+	settings.updates = permits_for(storage.cpu.updates);
 	settings.quota = storage.quotas;
 	settings.measure = [path = storage.storage_path] { return measured_usage(path); };
 	return settings;
@@ -329,6 +319,8 @@ postgres::EmbeddedServer::Options embedded_server_options(const Settings &settin
 	options.user = user;
 	options.settings = {postgres.shared_buffers_mb, postgres.maintenance_work_mem_mb, telemetry::memory_limit_bytes(),
 						pool_size(settings), postgres.settings};
+	if (const auto workers = config::maintenance_workers(settings.storage.cpu, static_cast<int>(cores(settings))))
+		options.settings.others.try_emplace("max_parallel_maintenance_workers", std::to_string(*workers));
 	options.tcp = {postgres.listen_host, postgres.listen_port, postgres.password};
 	if (!postgres.listen_host.empty() && settings.service.enable_tls)
 		options.tcp.tls = tls_files(settings);
@@ -342,6 +334,9 @@ Node::Node(const Settings &settings)
 		  settings.tracing, std::chrono::duration<double>(settings.service.slow_query_secs), std::to_string(peer_id_))),
 	  requests_(std::make_shared<telemetry::RequestStatistics>())
 {
+	collection::overwrite_optimizers(settings.storage.optimizers_overwrite);
+	if (settings.audit.enabled)
+		audit_log_ = std::make_shared<audit::Log>(settings.audit, settings.cluster.enabled ? peer_id_ : 0);
 	try {
 		if (settings.cluster.enabled)
 			start_as_peer();
@@ -373,6 +368,7 @@ void Node::start_as_peer()
 	network_ = std::make_shared<peer::Network>(network_options(settings_, peer_id_));
 	store_ = std::make_unique<consensus::EtcdStore>(consensus_options(settings_, peer_id_, user_), *network_);
 	replication_ = std::make_shared<replication::Replication>(*store_, *network_, replication_options(settings_));
+	audit::serve_entries(*network_, settings_.audit);
 	network_->start();
 	if (settings_.cluster.reinit || !consensus::EtcdStore::has_data(consensus_directory(settings_)))
 		try_api_ports(settings_);
@@ -416,7 +412,7 @@ void Node::start_snapshots()
 						  .storage_path = settings_.storage.storage_path,
 						  .has_own_postgres = postgres_ != nullptr,
 						  .cluster = cluster ? std::make_shared<snapshot::ClusterCalls>(calls) : nullptr,
-						  .cores = cores(),
+						  .cores = cores(settings_),
 						  .most_waiting = std::max(worker_threads(settings_) / 2, 2u),
 						  .certificates = client_certificates(settings_)});
 	snapshots_->recover_at_start(settings_.startup_snapshots);
@@ -523,6 +519,7 @@ void Node::open_collections(const std::string &conninfo)
 	postgres::PoolSettings settings_of_pool;
 	settings_of_pool.conninfo = conninfo;
 	settings_of_pool.size = pool_size(settings_);
+	settings_of_pool.searches = permits_for(settings_.storage.cpu.searches);
 	settings_of_pool.patience = settings_.postgres.wait_for_server;
 	if (postgres_) {
 		settings_of_pool.update_niceness = kUpdateNiceness;
@@ -536,6 +533,7 @@ void Node::open_collections(const std::string &conninfo)
 															 [server = postgres_.get()] { return server->process(); });
 	collection::NodeSettings settings = node_settings(settings_.storage);
 	settings.slow_read = std::chrono::duration<double>(settings_.service.slow_query_secs);
+	settings.reports_usage = settings_.service.hardware_reporting;
 	settings.id = model::random_uuid();
 	settings.peer_id = peer_id_;
 	settings.transfer_method = settings_.cluster.transfer_method.value_or(settings.transfer_method);
@@ -551,14 +549,15 @@ void Node::start_http()
 	const auto audit = std::make_shared<dispatch::ReplicaAudit>(
 		toc_, network_, settings_.storage.recovery_mode ? std::chrono::seconds(0) : settings_.cluster.compare_replicas);
 	const auto service = std::make_shared<const api::rest::Service>(
-		api::rest::Service{settings_, dispatcher_, requests_, model::random_uuid(), cores(), pool_size(settings_),
-						   [snapshots = snapshots_] { return snapshots->activity(); },
+		api::rest::Service{settings_, dispatcher_, requests_, model::random_uuid(), cores(settings_),
+						   pool_size(settings_), [snapshots = snapshots_] { return snapshots->activity(); },
 						   database_figures(pool_, dispatcher_), traces_.get(), audit});
 	std::vector<api::rest::Route> routes = api::rest::service_routes(service);
 	for (const auto &more : {api::rest::collection_routes(dispatcher_), api::rest::point_routes(dispatcher_),
 							 api::rest::row_routes(dispatcher_), api::rest::snapshot_routes(snapshots_),
 							 api::rest::inspect_routes(service), api::rest::dashboard_routes(settings_)})
 		routes.insert(routes.end(), more.begin(), more.end());
+	routes.push_back(api::rest::audit_route(settings_.audit, network_));
 	if (settings_.storage.recovery_mode)
 		api::rest::restrict_to_recovery(routes, *settings_.storage.recovery_mode);
 
@@ -567,7 +566,7 @@ void Node::start_http()
 	const files::TlsFiles tls = tls_files(settings_);
 	if (postgres_ && settings_.postgres.cluster_sql)
 		listen_for_sql(routes);
-	const auto router = std::make_shared<const api::rest::Router>(std::move(routes), authenticator_);
+	const auto router = std::make_shared<const api::rest::Router>(std::move(routes), authenticator_, audit_log_);
 	const uint16_t port = http_->listen(
 		{settings.host, settings.http_port, rest_handler(router), settings.enable_tls ? &tls : nullptr,
 		 [router](const api::http::Request &request) { return router->change_patience(request); },
@@ -576,7 +575,7 @@ void Node::start_http()
 	spdlog::info("REST API listens on {}:{}{}", settings.host, port, settings.enable_tls ? " (TLS)" : "");
 	if (settings.metrics_port) {
 		const auto metrics =
-			std::make_shared<const api::rest::Router>(api::rest::metrics_routes(service), authenticator_);
+			std::make_shared<const api::rest::Router>(api::rest::metrics_routes(service), authenticator_, audit_log_);
 		http_->listen({settings.host, *settings.metrics_port, rest_handler(metrics)});
 		spdlog::info("metrics are served on {}:{}", settings.host, *settings.metrics_port);
 	}
@@ -585,8 +584,8 @@ void Node::start_http()
 /* It needs no key. Whoever can reach this socket can also log in to PostgreSQL as its superuser. */
 void Node::listen_for_sql(const std::vector<api::rest::Route> &routes)
 {
-	const auto router =
-		std::make_shared<const api::rest::Router>(routes, std::make_shared<auth::Authenticator>(auth::Keys(), nullptr));
+	const auto router = std::make_shared<const api::rest::Router>(
+		routes, std::make_shared<auth::Authenticator>(auth::Keys(), nullptr), audit_log_);
 	api::http::Endpoint endpoint{"", 0, rest_handler(router)};
 	endpoint.update_patience = [router](const api::http::Request &request) { return router->change_patience(request); };
 	endpoint.socket_file = postgres_->api_socket();
@@ -612,7 +611,7 @@ void Node::start_grpc()
 	options.drain_timeout = kDrainTime;
 	options.tls = settings_.service.enable_tls ? &tls : nullptr;
 	grpc_ = std::make_unique<api::grpc::Server>(
-		options, std::make_shared<const api::grpc::Router>(std::move(methods), authenticator_, requests_));
+		options, std::make_shared<const api::grpc::Router>(std::move(methods), authenticator_, requests_, audit_log_));
 	spdlog::info("gRPC API listens on {}:{}{}", options.host, grpc_->port(), options.tls ? " (TLS)" : "");
 }
 

@@ -84,6 +84,7 @@ private:
 	std::shared_ptr<dispatch::Dispatcher> dispatcher_;
 	std::shared_ptr<snapshot::Snapshots> snapshots_;
 	std::shared_ptr<const auth::Authenticator> authenticator_;
+	std::shared_ptr<audit::Log> audit_log_; /* null unless it is enabled */
 	std::shared_ptr<telemetry::RequestStatistics> requests_;
 	std::unique_ptr<api::http::Server> http_;
 	std::unique_ptr<api::grpc::Server> grpc_;

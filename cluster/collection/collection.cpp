@@ -157,6 +157,7 @@ void Collection::follow(const model::CollectionMetadata &wanted)
 {
 	const StatePtr before = state();
 	StoredCollection next = changed_collection(before->stored, wanted, context_.settings.peer_id);
+	put_off_new_indexes(before->stored, &next);
 	if (context_.network)
 		refuse_lost_tables(before->stored, wanted, context_.settings.peer_id);
 	std::vector<std::string> new_fields;

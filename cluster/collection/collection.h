@@ -11,6 +11,7 @@
 #include <memory>
 #include <mutex>
 #include <shared_mutex>
+#include <span>
 #include <string>
 
 #include "base/scheduling/changes_first_mutex.h"
@@ -140,6 +141,7 @@ private:
 	/* collection_update.cpp */
 	void check(const State &state, const model::UpdateOperation &operation, model::Deadline until);
 	void take_writes(const State &state, const std::vector<model::UpdateOperation> &operations, model::Deadline until);
+	scheduling::Permit update_permit(const model::UpdateParams &params) const;
 	void prepare(const State &state, model::UpdateOperation *operation) const;
 	model::UpdateResult apply(const State &state, model::UpdateOperation operation, const model::UpdateParams &params);
 	std::vector<shard::UpdateOutcome> update_shards(const State &state, model::UpdateOperation operation,
@@ -167,6 +169,8 @@ private:
 	void interrupt_snapshot();
 
 	/* collection_query.cpp */
+	void admit_queries(ClientRead read, std::span<const model::QueryRequest> requests, const CollectionFinder &find,
+					   const model::ReadParams &params);
 	shard::ReadOptions read_options(const model::ReadParams &params) const;
 	ShardReads client_reads(const State &state, const shard::Selector &selector, const model::ReadParams &params) const;
 	std::vector<model::QueryOutcome> query_together(const State &state,
@@ -202,7 +206,7 @@ private:
 	std::atomic<bool> *snapshot_stop_ = nullptr; /* of the snapshot that has the turn, until it is interrupted */
 
 	RateLimiter reads_, writes_;
-	UsageMeter usage_;
+	UsageMeter usage_{context_.settings.reports_usage};
 };
 
 template <class Work> auto Collection::with_tables(const Work &work)

@@ -138,12 +138,12 @@ std::vector<model::PointGroup> Collection::query_groups(const model::QueryGroups
 		select(reads, {request.query.with_payload, request.query.with_vectors}, &groups);
 		return groups;
 	};
+	const std::shared_ptr<Collection> other = request.with_lookup ? find(request.with_lookup->collection) : nullptr;
+	admit_queries(&request, {&request.query, 1}, find, params);
+	std::vector<model::PointGroup> groups = with_state(search);
 	if (!request.with_lookup)
-		return admitted(&request, params, search);
-	const model::WithLookup &with_lookup = *request.with_lookup;
-	const std::shared_ptr<Collection> other = find(with_lookup.collection);
-	std::vector<model::PointGroup> groups = admitted(&request, params, search);
-	const model::RetrieveRequest wanted = lookup_request(with_lookup, groups);
+		return groups;
+	const model::RetrieveRequest wanted = lookup_request(*request.with_lookup, groups);
 	other->admitted(&wanted, params, [&](const State &state) {
 		const shard::Selector keys = state.shards.layout().inherited(request.query.shard_key);
 		add_lookups(other->client_reads(state, keys, params), wanted, &groups);

@@ -7,6 +7,7 @@
 
 #include "base/scheduling/parallel.h"
 #include "collection/collection.h"
+#include "collection/limits/read_cost.h"
 #include "collection/limits/strict_mode.h"
 #include "collection/query/execute.h"
 #include "collection/query/page.h"
@@ -27,6 +28,19 @@ model::Vector as_example(shard::VectorColumn column, model::Vector vector)
 {
 	return std::exchange(column.params.keeps_length, false) ? shard::as_stored(column, std::move(vector))
 															: std::move(vector);
+}
+
+/* A query reports a wrong example itself, perhaps without failing its batch. */
+uint64_t cost_with_examples(const QueryRequest &request, const queries::PointLookup &lookup)
+{
+	try {
+		const queries::QueryInputs inputs({request}, lookup);
+		return query_cost(request, &inputs);
+	} catch (const model::Error &error) {
+		if (error.kind() == model::ErrorKind::kTimeout)
+			throw;
+		return query_cost(request);
+	}
 }
 
 } /* namespace */
@@ -60,7 +74,9 @@ queries::PointVectors Collection::stored_vectors(const std::string &vector, cons
 {
 	return with_state([&](const State &state) {
 		shard::Selection selection;
-		selection.vectors = {model::VectorSelection::kNamed, {vector}};
+		const bool is_unknown = !ids.empty() && !state.schema.find(vector); /* a missing point is reported first */
+		if (!is_unknown)
+			selection.vectors = {model::VectorSelection::kNamed, {vector}};
 		queries::PointVectors vectors;
 		std::set<model::PointId> missing(ids.begin(), ids.end());
 		const auto look_in = [&](const shard::Selector &selector) {
@@ -78,6 +94,8 @@ queries::PointVectors Collection::stored_vectors(const std::string &vector, cons
 			look_in({});
 		if (!missing.empty())
 			throw queries::MissingPoint(*missing.begin());
+		if (is_unknown)
+			throw model::unknown_vector(vector);
 		return vectors;
 	});
 }
@@ -138,11 +156,34 @@ std::vector<model::QueryOutcome> Collection::query(const model::QueryBatch &batc
 															   : query_together(state, batch.requests, find, params);
 	};
 	try {
-		return admitted(&batch.requests, params, run);
+		admit_queries(&batch.requests, batch.requests, find, params);
+		return with_state(run);
 	} catch (const model::Error &error) {
 		if (error.kind() == model::ErrorKind::kTimeout)
 			throw context_.timed_out("query", params);
 		throw;
+	}
+}
+
+/* The cost of a stored example is known only when it has been read. That read needs the tokens of a dense one. */
+void Collection::admit_queries(ClientRead read, std::span<const QueryRequest> requests, const CollectionFinder &find,
+							   const model::ReadParams &params)
+{
+	const StatePtr now = settled_state();
+	const StrictMode strict(now->stored.config, now->schema);
+	admit_read(read, params, strict, &reads_);
+	if (!strict.limits() || !strict.limits()->read_rate_limit ||
+		std::ranges::none_of(now->schema.vectors, &shard::VectorColumn::varies_in_size))
+		return;
+	const queries::PointLookup examples = lookup(find, read_options(params));
+	uint64_t paid = 0, due = 0;
+	for (const QueryRequest &request : requests) {
+		paid += query_cost(request);
+		due += cost_with_examples(request, examples);
+	}
+	if (due > paid) {
+		reads_.give_back(paid);
+		reads_.take("Read", strict.limits()->read_rate_limit, due);
 	}
 }
 

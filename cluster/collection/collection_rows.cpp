@@ -82,6 +82,7 @@ std::vector<model::UpdateOperation> Collection::checked_rows(const State &state,
 
 void Collection::write_rows(const model::RowWrites &writes, const model::UpdateParams &params)
 {
+	const scheduling::Permit permit = update_permit(params);
 	const auto start = std::chrono::steady_clock::now();
 	const model::Deadline until = context_.deadline({});
 	const StatePtr now = settled_state();

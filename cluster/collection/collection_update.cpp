@@ -80,12 +80,8 @@ CollectionSizes sizes_for(const model::StrictModeConfig &limits, const ShardRead
 	if (!read.with_bytes && !limits.max_points_count)
 		return {};
 	const shard::ShardStatus status = reads.status(read);
-	CollectionSizes sizes{status.sampled_bytes, 0, status.points};
-	for (const shard::VectorColumn &vector : reads.schema().vectors)
-		if (!vector.varies_in_size())
-			sizes.vector_bytes += status.points * shard::stored_bytes_of(vector.params);
-	sizes.payload_bytes = status.table_bytes - std::min(sizes.vector_bytes, status.table_bytes);
-	return sizes;
+	const shard::LiveBytes bytes = status.live.value_or(shard::LiveBytes());
+	return {bytes.vectors, bytes.payloads, status.points};
 }
 
 /* A missing point is an error only for a client that waits. */
@@ -105,6 +101,7 @@ uint64_t last_operation(const std::vector<shard::UpdateOutcome> &outcomes, const
 std::vector<model::UpdateResult> Collection::update(std::vector<UpdateOperation> operations,
 													const model::UpdateParams &params)
 {
+	const scheduling::Permit permit = update_permit(params);
 	const StatePtr now = settled_state();
 	for (const UpdateOperation &operation : operations)
 		check(*now, operation, end_of_patience(params));
@@ -119,6 +116,16 @@ std::vector<model::UpdateResult> Collection::update(std::vector<UpdateOperation>
 		usage_.add_write(written, start);
 	}
 	return results;
+}
+
+scheduling::Permit Collection::update_permit(const model::UpdateParams &params) const
+{
+	if (!context_.settings.updates)
+		return nullptr;
+	context_.pool->expect_update();
+	if (scheduling::Permit permit = context_.settings.updates->take(end_of_patience(params)))
+		return permit;
+	throw waited_too_long(params);
 }
 
 void Collection::check(const State &state, const UpdateOperation &operation, model::Deadline until)

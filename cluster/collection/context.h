@@ -24,6 +24,8 @@ struct NodeSettings {
 	model::CollectionDefaults defaults;
 	uint64_t search_timeout_seconds = 60;
 	std::optional<uint64_t> max_collections;
+	std::shared_ptr<scheduling::Permits> updates; /* of clients; null: no limit */
+	bool reports_usage = false;
 	model::QuotaConfig quota; /* until the catalog has another */
 	Quota::Measure measure;   /* unset: nothing is known, no quota holds */
 	std::chrono::duration<double> slow_read{1.2};

@@ -64,6 +64,16 @@ std::string with_schemas(Connection &connection, const std::string &table, const
 	return statement.substr(statement.find("USING "));
 }
 
+/* A collection may ask for fewer threads than the server allows, but not for more. */
+void limit_threads(Connection &connection, const model::HnswConfig &config)
+{
+	if (connection.is_pooled()) /* the setting would stay with the pooler's next client */
+		return;
+	connection.command(fmt::format("SELECT set_config(name, least(reset_val::int, nullif({}, 0) - 1)::text, false)"
+								   " FROM pg_settings WHERE name = 'max_parallel_maintenance_workers'",
+								   config.max_indexing_threads));
+}
+
 std::shared_ptr<shard::LocalShard> next_table(const State &state, const shard::ShardHolder::LocalShards &done)
 {
 	for (const auto &table : state.shards.local())
@@ -300,6 +310,8 @@ bool IndexBuilder::build_on(Connection &connection, const shard::LocalShard &tab
 	if (!find_table(now->stored, table.id(), table.stamp()))
 		return true;
 	const std::string name = index_name(now->stored.number, table, suffix);
+	const StoredVector *vector = find_column(now->stored, suffix);
+	limit_threads(connection, vector ? vector_column(now->stored.config, *vector).hnsw : now->stored.config.hnsw);
 	replace_index(connection, table, name, definition);
 	for (const auto &[path, index] : now->stored.payload_indexes)
 		if (index.suffix == suffix && index.schema.text.scoring)

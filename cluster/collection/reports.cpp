@@ -7,10 +7,10 @@
 
 #include "collection/catalog/relation_sizes.h"
 #include "collection/metadata/config_change.h"
+#include "collection/metadata/optimizers.h"
 #include "shard/attached/table.h"
 #include "shard/local_shard.h"
 #include "shard/sql/column_bytes.h"
-#include "shard/sql/vector_sql.h"
 
 namespace vecext::collection {
 
@@ -23,7 +23,7 @@ bool ignores_inline_storage(const model::CollectionConfig &config, const model::
 
 std::vector<std::string> warnings_of(const model::CollectionConfig &config)
 {
-	std::vector<std::string> warnings;
+	std::vector<std::string> warnings = ignored_optimizer_options(config.optimizers);
 	for (const auto &[name, params] : config.vectors)
 		if (ignores_inline_storage(config, params))
 			warnings.push_back("The `hnsw_config.inline_storage` option for vector '" + name +
@@ -41,15 +41,17 @@ void describe_points(const shard::ShardSchema &schema, uint64_t points, size_t s
 			info->indexed_vectors_count += points;
 }
 
-uint64_t local_vector_bytes(postgres::Pool &pool, const shard::ShardHolder &shards, const shard::VectorColumn &vector)
+shard::ColumnBytes local_column_bytes(postgres::Pool &pool, const State &state)
 {
-	uint64_t bytes = 0;
-	for (const auto &shard : shards.local())
-		if (vector.varies_in_size())
-			bytes += shard::sampled_column_bytes(pool, shard->table(), vector, shard->points(), model::kNoDeadline);
-		else
-			bytes += shard->points() * shard::stored_bytes_of(vector.params);
-	return bytes;
+	shard::ColumnBytes sum;
+	for (const auto &shard : state.shards.local()) {
+		const shard::ColumnBytes bytes =
+			shard::sampled_column_bytes(pool, shard->table(), state.schema, shard->points(), model::kNoDeadline);
+		sum.payloads += bytes.payloads;
+		for (const auto &vector : bytes.stored)
+			sum.stored[vector.first] += vector.second;
+	}
+	return sum;
 }
 
 /* Vectors and payloads share pages, so each gets the same share of what is in memory as of the table. */
@@ -125,7 +127,7 @@ std::vector<model::LocalShardInfo> local_shards(const State &state)
 {
 	std::vector<model::LocalShardInfo> all;
 	for (const auto &shard : state.shards.local())
-		all.push_back({shard->id(), shard->points()});
+		all.push_back({shard->id(), shard->points(), shard->operations()});
 	return all;
 }
 
@@ -146,7 +148,7 @@ model::StorageSizes storage_sizes(const State &state, postgres::Pool &pool)
 	model::StorageSizes sizes;
 	for (const auto &shard : state.shards.local()) {
 		const std::string &table = shard->table();
-		sizes.payload_bytes += relations.of_table(table);
+		sizes.overhead_bytes += relations.of_table(table);
 		sizes.id_index_bytes += relations.of_index(index_of(state.stored, table, "pkey"));
 		for (const StoredVector &vector : state.stored.vectors)
 			sizes.vector_index_bytes[vector.name] += relations.of_index(index_of(state.stored, table, vector.column));
@@ -154,10 +156,10 @@ model::StorageSizes storage_sizes(const State &state, postgres::Pool &pool)
 			for (const auto &part : field_indexes(path, index))
 				sizes.payload_index_bytes[path] += relations.of_index(index_of(state.stored, table, part.first));
 	}
+	shard::ColumnBytes columns = local_column_bytes(pool, state);
+	sizes.payload_bytes = take_part(columns.payloads, &sizes.overhead_bytes);
 	for (const shard::VectorColumn &vector : state.schema.vectors) {
-		const bool is_known = !state.stored.attached || !vector.varies_in_size();
-		sizes.vector_bytes[vector.name] =
-			take_part(is_known ? local_vector_bytes(pool, state.shards, vector) : 0, &sizes.payload_bytes);
+		sizes.vector_bytes[vector.name] = take_part(columns.stored[vector.name], &sizes.overhead_bytes);
 		if (vector.sparse)
 			sizes.sparse_vectors.insert(vector.name);
 	}

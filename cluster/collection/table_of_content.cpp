@@ -243,6 +243,7 @@ void TableOfContent::create(const model::CollectionMetadata &wanted)
 {
 	refuse_lost_tables({}, wanted, peer_id());
 	StoredCollection stored = new_collection(wanted, peer_id());
+	put_off_new_indexes({}, &stored);
 	doubting(&in_doubt_, [&] { context_.catalog->create(stored); });
 	add_opened(std::move(stored));
 }

@@ -16,18 +16,24 @@ uint64_t microseconds_since(UsageMeter::Time start)
 
 void UsageMeter::add_read(const Traffic &traffic, Time start)
 {
-	const std::lock_guard lock(mutex_);
-	total_.microseconds += microseconds_since(start);
-	total_.payload_bytes_read += traffic.payload_bytes;
-	total_.vector_bytes_read += traffic.vector_bytes;
+	add({.microseconds = microseconds_since(start),
+		 .payload_bytes_read = traffic.payload_bytes,
+		 .vector_bytes_read = traffic.vector_bytes});
 }
 
 void UsageMeter::add_write(const Traffic &traffic, Time start)
 {
+	add({.microseconds = microseconds_since(start),
+		 .payload_bytes_written = traffic.payload_bytes,
+		 .vector_bytes_written = traffic.vector_bytes});
+}
+
+void UsageMeter::add(const model::HardwareUsage &used)
+{
+	if (reports_to_request_)
+		model::RequestUsage::report(used);
 	const std::lock_guard lock(mutex_);
-	total_.microseconds += microseconds_since(start);
-	total_.payload_bytes_written += traffic.payload_bytes;
-	total_.vector_bytes_written += traffic.vector_bytes;
+	total_ += used;
 }
 
 model::HardwareUsage UsageMeter::total() const

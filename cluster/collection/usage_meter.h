@@ -1,6 +1,6 @@
 /*
  * usage_meter.h: counts the time and the bytes of a collection's successful requests, for
- * /metrics. Bytes are those of the payloads and vectors that requests write
+ * /metrics and for `usage` in answers. Bytes are those of the payloads and vectors that requests write
  * and return, not PostgreSQL's disk access. Safe to use from many threads.
  */
 #pragma once
@@ -71,6 +71,8 @@ class UsageMeter {
 public:
 	using Time = std::chrono::steady_clock::time_point;
 
+	explicit UsageMeter(bool reports_to_request) : reports_to_request_(reports_to_request) {}
+
 	/* Of a request that began at `start` and ends now. */
 	void add_read(const Traffic &traffic, Time start);
 	void add_write(const Traffic &traffic, Time start);
@@ -78,6 +80,9 @@ public:
 	model::HardwareUsage total() const;
 
 private:
+	void add(const model::HardwareUsage &used);
+
+	const bool reports_to_request_;
 	mutable std::mutex mutex_;
 	model::HardwareUsage total_;
 };

@@ -50,7 +50,8 @@ Flags parse_flags(int argc, char **argv, std::optional<int> &exit_status)
 		->check(not_empty);
 	app.add_flag("--reinit", flags.reinit,
 				 "Once: continue a cluster that has lost its majority, or return to one with --bootstrap");
-	app.add_option("--snapshot", snapshots, "PATH:NAME restores a collection from a snapshot; may be repeated")
+	app.add_option("--snapshot,--collection-snapshot", snapshots,
+				   "PATH:NAME restores a collection from a snapshot; may be repeated")
 		->check(
 			[](const std::string &text) { return snapshot_of_flag(text) ? "" : "expected PATH:NAME, not " + text; });
 	app.add_option("--storage-snapshot", flags.snapshots.storage,

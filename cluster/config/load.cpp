@@ -12,8 +12,10 @@
 #include <string_view>
 
 #include "config/cluster.h"
+#include "config/cpu.h"
 #include "config/field_reader.h"
 #include "config/gpu.h"
+#include "config/ignored.h"
 #include "config/layers.h"
 #include "config/reader.h"
 #include "config/tracing.h"
@@ -23,82 +25,19 @@ namespace vecext::config {
 
 namespace {
 
-/* Keys of Qdrant's that change nothing here: PostgreSQL does that work, it is how
- * Qdrant's own storage is laid out, or the feature is missing. Accepted silently; one ending in "." stands
- * for all below it. */
-constexpr std::array kWithoutEffect{
-	"telemetry_disabled", /* nothing is ever sent anywhere */
-	"logger.span_events",
-	"logger.on_disk.buffer_size_bytes",
-	"storage.update_concurrency",
-	"storage.update_queue_size",
-	"storage.performance.",
-	"storage.optimizers_overwrite.",
-	"storage.handle_collection_load_errors",
-	"storage.mmap_advice",
-	"storage.hnsw_global_config.",
-	"service.hide_jwt_dashboard",
-	"service.hardware_reporting",
-	"cluster.", /* this and the next on a single node; see cluster.cpp */
-	"service.enforce_internal_auth",
-	"audit.",
-	"inference",
-	"inference.",
-	"gpu",
-	"gpu.devices",
-	"gpu.force_half_precision",
-	"gpu.groups_count",
-	"gpu.parallel_indexes",
-	"feature_flags",
-	"feature_flags.",
-	"debugger",
-	"debugger.",
-};
-
-/* Of those, what somebody who sets it counts on: ignored, but not silently. With the
- * value that asks for nothing. */
-struct Missing {
-	std::string_view key;
-	const char *harmless;
-};
-constexpr std::array kMissing{
-	Missing{"audit.enabled", "false"},
-	Missing{"gpu.devices", "null"},
-	Missing{"gpu.force_half_precision", "false"},
-	Missing{"gpu.groups_count", "512"},
-	Missing{"gpu.parallel_indexes", "1"},
-	Missing{"inference", ""},
-	Missing{"inference.", ""},
-	Missing{"service.hardware_reporting", "false"},
-	Missing{"storage.optimizers_overwrite.", ""},
-	Missing{"storage.performance.update_rate_limit", ""},
-};
-
-bool covers(std::string_view known, std::string_view key)
-{
-	return key == known || (known.ends_with('.') && key.starts_with(known));
-}
-
-bool has_no_effect(const std::string &key)
-{
-	return std::any_of(kWithoutEffect.begin(), kWithoutEffect.end(),
-					   [&](std::string_view known) { return covers(known, key); });
-}
-
-bool is_missed(const std::string &key, const Value &value)
-{
-	if (value.kind == Value::kNull || (value.kind == Value::kScalar && value.text.empty()))
-		return false;
-	return std::any_of(kMissing.begin(), kMissing.end(), [&](const Missing &missing) {
-		return covers(missing.key, key) && !Reader::same_word(value.text, missing.harmless);
-	});
-}
-
 void read_format(const Reader &reader, const std::string &key, LogFormat &format)
 {
 	constexpr std::string_view words[] = {"text", "json"};
 	if (const auto place = reader.word_place(key, words))
 		format = static_cast<LogFormat>(*place);
+}
+
+/* Null keeps the default. */
+void read_switch(const Reader &reader, const std::string &key, bool &out)
+{
+	std::optional<bool> value;
+	reader.read(key, value);
+	out = value.value_or(out);
 }
 
 void read_logger(const Reader &reader, LoggerSettings &logger)
@@ -157,6 +96,7 @@ void read_collection(const Reader &reader, Layers &layers, model::CollectionDefa
 	read_field(model::kReplicationFactorField, out.replication_factor);
 	read_field(model::kWriteConsistencyField, out.write_consistency_factor);
 	reader.read(at + "shard_number_per_node", out.shard_number_per_node, 1, model::kMaxShards);
+	reader.read(at + "shard_number", out.shard_number, 1, model::kMaxShards);
 	reader.read(at + "vectors.on_disk", out.vectors_on_disk);
 	out.vectors_memory = storage_memory(reader, at + "vectors.memory");
 	if (const auto memory = storage_memory(reader, "storage.payload.memory"))
@@ -195,6 +135,8 @@ void read_service(const Reader &reader, ServiceSettings &out)
 	reader.read("service.alt_api_key", out.alt_api_key);
 	reader.read("service.read_only_api_key", out.read_only_api_key);
 	reader.read("service.jwt_rbac", out.jwt_rbac);
+	read_switch(reader, "service.hide_jwt_dashboard", out.hide_jwt_dashboard);
+	read_switch(reader, "service.hardware_reporting", out.hardware_reporting);
 	reader.read("service.enable_static_content", out.enable_static_content);
 	reader.read("service.static_content_dir", out.static_content_dir);
 	reader.read("service.metrics_prefix", out.metrics_prefix);
@@ -205,6 +147,19 @@ void read_service(const Reader &reader, ServiceSettings &out)
 	reader.read_duration("service.http_client_disconnect_timeout_sec", out.client_disconnect_timeout);
 	if (out.jwt_rbac && out.api_key.empty() && out.alt_api_key.empty())
 		throw ConfigError("service.jwt_rbac needs service.api_key, which signs the tokens");
+}
+
+void read_audit(const Reader &reader, const std::string &storage_path, AuditSettings &out)
+{
+	read_switch(reader, "audit.enabled", out.enabled);
+	reader.read("audit.dir", out.dir);
+	if (out.dir.empty())
+		out.dir = storage_path + "/audit";
+	constexpr std::string_view kRotations[] = {"daily", "hourly"};
+	out.is_hourly = reader.word_place("audit.rotation", kRotations) == 1U;
+	reader.read("audit.max_log_files", out.max_log_files, 1);
+	read_switch(reader, "audit.trust_forwarded_headers", out.trust_forwarded_headers);
+	read_switch(reader, "audit.log_api", out.log_api);
 }
 
 void read_tls(const Reader &reader, TlsSettings &out)
@@ -337,6 +292,7 @@ Settings settings_of(Layers &layers)
 	read_logger(reader, settings.logger);
 	read_storage(reader, layers, settings.storage);
 	read_service(reader, settings.service);
+	read_audit(reader, settings.storage.storage_path, settings.audit);
 	read_tls(reader, settings.tls);
 	read_postgres(reader, layers, settings.postgres);
 	if (settings.storage.most_memory != model::Memory::kPinned)
@@ -367,15 +323,6 @@ void refuse_lost_api_key(const Layers &layers, const ServiceSettings &service)
 		if (value.is_of_file && !value.seen && !value.is_unset() && !has_no_effect(key) && resembles_api_key(key))
 			throw ConfigError(value.source + ": unknown setting " + key +
 							  " would leave the server without a key; the setting is service.api_key");
-}
-
-void warn_of_ignored(const Layers &layers, std::vector<std::string> &warnings)
-{
-	for (const auto &[key, value] : layers.values())
-		if (is_missed(key, value))
-			warnings.push_back(value.source + ": " + key + " is ignored: this version of vecextd lacks the feature");
-		else if (!value.seen && !has_no_effect(key))
-			warnings.push_back(value.source + ": unknown setting " + key + " is ignored");
 }
 
 void add_files(Layers &layers, const Flags &flags, const std::string &mode, std::vector<std::string> &warnings)
@@ -410,10 +357,11 @@ Loaded load(const Flags &flags, const char *const *environment)
 	loaded.settings.startup_snapshots = flags.snapshots;
 	read_tracing(Reader(layers), environment, loaded);
 	read_sql_port(Reader(layers), loaded);
+	read_cpu_limits(layers, environment, loaded);
 	read_gpu(Reader(layers), loaded);
 	read_cluster(layers, flags, environment, loaded);
 	refuse_lost_api_key(layers, loaded.settings.service);
-	warn_of_ignored(layers, loaded.warnings);
+	warn_of_ignored(layers, environment, loaded.warnings);
 	return loaded;
 }
 

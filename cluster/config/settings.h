@@ -38,6 +38,13 @@ struct LoggerSettings {
 	OnDisk on_disk;
 };
 
+/* Limits on the use of the CPU. 0 means none. */
+struct CpuSettings {
+	uint32_t cores = 0;                 /* QDRANT_NUM_CPUS */
+	uint32_t searches = 0, updates = 0; /* at a time */
+	int32_t build_threads = 0;          /* below 0: so many fewer than the cores */
+};
+
 struct StorageSettings {
 	std::string storage_path = "./storage";
 	std::optional<std::string> recovery_mode;
@@ -45,6 +52,8 @@ struct StorageSettings {
 	uint64_t search_timeout_sec = 60;
 	model::Memory most_memory = model::Memory::kPinned; /* that an index gets, by low_memory_mode */
 	model::CollectionDefaults collection;
+	model::OptimizersOverwrite optimizers_overwrite;
+	CpuSettings cpu;
 	model::QuotaConfig quotas; /* until PUT /quotas sets others */
 };
 
@@ -84,13 +93,22 @@ struct ServiceSettings {
 	std::optional<uint16_t> grpc_port = 6334, metrics_port;
 	bool enable_cors = true, enable_tls = false, verify_https_client_certificate = false;
 	std::string api_key, alt_api_key, read_only_api_key; /* "" when unset */
-	bool jwt_rbac = false;
+	bool jwt_rbac = false, hide_jwt_dashboard = false;
+	bool hardware_reporting = false;
 	bool enable_static_content = true;
 	std::string static_content_dir; /* "": the built-in dashboard */
 	std::string metrics_prefix;
 	std::string reported_version = kApiVersion;
 	double slow_query_secs = 1.2; /* a filtered search that takes longer is looked into for /issues */
 	std::chrono::seconds keep_alive_timeout{5}, client_request_timeout{5}, client_disconnect_timeout{5};
+};
+
+struct AuditSettings {
+	bool enabled = false;
+	std::string dir;
+	bool is_hourly = false; /* else there is a file for each day */
+	uint32_t max_log_files = 7;
+	bool trust_forwarded_headers = false, log_api = true;
 };
 
 struct TlsSettings {
@@ -153,6 +171,7 @@ struct Settings {
 	LoggerSettings logger;
 	StorageSettings storage;
 	ServiceSettings service;
+	AuditSettings audit;
 	TlsSettings tls;
 	PostgresSettings postgres;
 	ClusterSettings cluster;

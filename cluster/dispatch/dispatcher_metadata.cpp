@@ -152,8 +152,10 @@ model::CollectionClusterInfo Dispatcher::collection_cluster_info(const std::stri
 	model::CollectionClusterInfo info{
 		toc_->peer_id(), collection::placement_of(*metadata, toc_->peer_id()), {}, metadata->sharding.migration};
 	info.transfers = model::transfers_of(info.shards, info.migration);
-	for (const model::LocalShardInfo &shard : collection::local_shards(*found->live_state()))
+	for (const model::LocalShardInfo &shard : collection::local_shards(*found->live_state())) {
 		info.local_points[shard.shard_id] = shard.points_count;
+		info.local_operations[shard.shard_id] = shard.operation;
+	}
 	return info;
 }
 

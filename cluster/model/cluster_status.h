@@ -57,6 +57,7 @@ struct CollectionClusterInfo {
 	std::map<ShardId, uint64_t> local_points; /* of the shards that have a table here */
 	std::optional<Migration> migration{};
 	std::vector<TransferInfo> transfers{};
+	std::map<ShardId, uint64_t> local_operations{}; /* the last one of each table here */
 
 	/* Qdrant's name for the state of a replica that exists. Beside kReplicaStateNames, it can be
 	 * "Resharding" or "ReshardingScaleDown". */

@@ -162,6 +162,11 @@ struct OptimizersConfig {
 	std::optional<bool> prevent_unoptimized;
 };
 
+/* A node's values for all its collections, in place of their own. They are not stored. */
+struct OptimizersOverwrite {
+	std::optional<uint64_t> indexing_threshold, max_optimization_threads;
+};
+
 struct WalConfigDiff {
 	std::optional<uint64_t> wal_capacity_mb, wal_segments_ahead, wal_retain_closed;
 };
@@ -222,6 +227,7 @@ struct CreateCollection {
 	std::optional<IdTrackerParams> id_tracker{};
 	std::optional<RescoringStrategy> rescoring_strategy{};
 	std::optional<uint64_t> created_at_micros{}; /* from a snapshot; unset: now */
+	bool has_sparse_vectors = false;             /* the member was sent, perhaps empty */
 };
 
 struct CollectionParamsDiff {
@@ -261,7 +267,7 @@ struct CollectionConfig {
 	std::optional<StrictModeConfig> strict_mode;
 	Metadata metadata;
 	bool has_metadata = false;       /* a request has set it, so it is shown even when empty */
-	bool had_sparse_vectors = false; /* one was deleted, so they are shown even when none is left */
+	bool had_sparse_vectors = false; /* they are shown even when there is none */
 	std::optional<IdTrackerParams> id_tracker{};
 	std::optional<RescoringStrategy> rescoring_strategy{}; /* never kAuto: that is unset */
 	std::optional<uint64_t> created_at_micros{};           /* since 1970; older collections lack it */
@@ -279,6 +285,7 @@ struct CollectionDefaults {
 	std::optional<PayloadStorageParams> payload;
 	bool on_disk_payload = true;
 	uint32_t shard_number_per_node = 1, replication_factor = 1, write_consistency_factor = 1;
+	std::optional<uint32_t> shard_number{}; /* goes before shard_number_per_node */
 };
 
 /* PUT /collections/{c}/vectors/{name} */

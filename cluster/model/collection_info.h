@@ -14,6 +14,7 @@
 
 #include "model/collection_config.h"
 #include "model/payload_index.h"
+#include "model/usage.h"
 
 namespace vecext::model {
 
@@ -22,13 +23,6 @@ enum class CollectionStatus : uint8_t { kGreen, kYellow, kGrey, kRed };
 struct PayloadIndexInfo {
 	PayloadFieldSchema schema;
 	uint64_t points = 0; /* with an indexable value */
-};
-
-/* What the requests on a collection's points have used since the start. */
-struct HardwareUsage {
-	uint64_t microseconds = 0;
-	uint64_t payload_bytes_read = 0, payload_bytes_written = 0;
-	uint64_t vector_bytes_read = 0, vector_bytes_written = 0;
 };
 
 struct CollectionInfo {
@@ -65,6 +59,7 @@ using AliasAction = std::variant<CreateAlias, DeleteAlias, RenameAlias>;
 struct LocalShardInfo {
 	uint32_t shard_id = 0;
 	uint64_t points_count = 0;
+	uint64_t operation = 0; /* the number of its last one */
 };
 
 /* An index of a vector that is built, on all shards. */
@@ -100,6 +95,7 @@ struct StoredBytes {
 struct StorageSizes {
 	std::map<std::string, StoredBytes> vector_bytes, vector_index_bytes, payload_index_bytes;
 	StoredBytes payload_bytes, id_index_bytes;
+	StoredBytes overhead_bytes;           /* of the tables: ids, headers, dead rows and free space */
 	std::set<std::string> sparse_vectors; /* which of the vectors are sparse */
 };
 

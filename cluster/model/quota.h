@@ -16,7 +16,7 @@ struct QuotaConfig {
 	bool enabled = false;
 	std::optional<uint8_t> max_resident_memory_percent, max_disk_usage_percent;
 	/* A resource that was exceeded is free again so far below its maximum. */
-	std::optional<uint8_t> release_margin_percent = kDefaultReleaseMargin;
+	std::optional<uint8_t> release_margin_percent;
 
 	bool operator==(const QuotaConfig &) const = default;
 };

@@ -71,6 +71,16 @@ Result Pool::execute(Deadline deadline, const std::string &sql, const Parameters
 	return run(deadline, [&](Connection &connection) { return connection.execute(sql, parameters, deadline); });
 }
 
+scheduling::Permit Pool::search_permit(Deadline deadline) const
+{
+	if (!settings_.searches)
+		return nullptr;
+	const tracing::Wait wait("connection");
+	if (scheduling::Permit permit = settings_.searches->take(deadline))
+		return permit;
+	throw model::Error(model::ErrorKind::kTimeout, "none of the max_search_threads became free in time");
+}
+
 Extension Pool::extension()
 {
 	{

@@ -23,6 +23,7 @@
 #include "model/database_figures.h"
 #include "model/error.h"
 #include "postgres/connection.h"
+#include "base/scheduling/permits.h"
 #include "base/scheduling/seats.h"
 #include "base/scheduling/waiting_line.h"
 
@@ -37,7 +38,8 @@ struct PoolSettings {
 	int update_niceness = 0;
 	/* Where searches and their backends sit, under the same condition; none: anywhere. */
 	std::vector<int> cores;
-	std::function<void()> before_update; /* expect_update(); may be empty */
+	std::function<void()> before_update;             /* expect_update(); may be empty */
+	std::shared_ptr<scheduling::Permits> searches{}; /* null: no limit */
 };
 
 class Pool {
@@ -74,6 +76,9 @@ public:
 	/* Once it is installed. */
 	Extension extension();
 	TypeOids types() { return extension().types; }
+
+	/* To be held during a read of points. Throws kTimeout. */
+	[[nodiscard]] scheduling::Permit search_permit(Deadline deadline) const;
 
 	/* What updates run in: another pool, or this one. */
 	Pool &updates() { return updates_ ? *updates_ : *this; }

@@ -140,6 +140,9 @@ std::string LocalShard::where(const Sieve &sieve, const ShardSchema &schema, Par
 
 ReadAnswer LocalShard::read(const ShardSchema &schema, const ReadRequest &request, Deadline deadline)
 {
+	/* Updates wait for these two, and must not wait for searches. */
+	const bool is_exempt = std::holds_alternative<StatusRead>(request) || std::holds_alternative<ChangesRead>(request);
+	const scheduling::Permit permit = is_exempt ? nullptr : pool_->search_permit(deadline);
 	return std::visit([&](const auto &kind) -> ReadAnswer { return answer(schema, kind, deadline); }, request);
 }
 
@@ -161,16 +164,25 @@ std::vector<model::Record> LocalShard::answer(const ShardSchema &schema, const R
 
 ShardStatus LocalShard::answer(const ShardSchema &schema, const StatusRead &read, Deadline deadline)
 {
-	if (schema.shape.attached)
-		return attached_status(*pool_, schema.shape, points_, read, deadline);
+	ShardStatus status = schema.shape.attached ? attached_status(*pool_, schema.shape, points_, read, deadline)
+											   : table_status(schema, read, deadline);
+	if (!read.with_bytes)
+		return status;
+	const ColumnBytes bytes = sampled_column_bytes(*pool_, table_, schema, status.points, deadline);
+	status.live = LiveBytes{bytes.elements, bytes.payloads};
+	for (const VectorColumn &vector : schema.vectors)
+		if (vector.varies_in_size())
+			status.sampled_bytes += bytes.stored.at(vector.name);
+	return status;
+}
+
+ShardStatus LocalShard::table_status(const ShardSchema &schema, const StatusRead &read, Deadline deadline)
+{
 	ShardStatus status;
 	status.points = points_;
 	if (read.with_bytes)
 		status.table_bytes =
 			select_number("SELECT coalesce(pg_table_size(to_regclass('" + table_ + "')), 0)::bigint", deadline);
-	for (const VectorColumn &vector : schema.vectors)
-		if (read.with_bytes && vector.varies_in_size())
-			status.sampled_bytes += sampled_column_bytes(*pool_, table_, vector, status.points, deadline);
 	if (!read.fields.empty())
 		status.field_points = points_with_values(schema, read.fields, deadline);
 	return status;

@@ -113,6 +113,7 @@ private:
 	ShardStatus answer(const ShardSchema &schema, const StatusRead &read, model::Deadline deadline);
 	Rows answer(const ShardSchema &schema, const RowRead &read, model::Deadline deadline);
 	ChangedIds answer(const ShardSchema &schema, const ChangesRead &read, model::Deadline deadline);
+	ShardStatus table_status(const ShardSchema &schema, const StatusRead &read, model::Deadline deadline);
 	std::vector<uint64_t> points_with_values(const ShardSchema &schema, const std::vector<IndexedField> &fields,
 											 model::Deadline deadline);
 	void note_scan(const VectorColumn &vector, const VectorSearch &search);

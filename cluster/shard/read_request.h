@@ -147,10 +147,16 @@ struct IndexedField {
 	model::PayloadFieldType type = model::PayloadFieldType::kKeyword;
 };
 
+/* Of live points, as strict mode counts them. */
+struct LiveBytes {
+	uint64_t vectors = 0, payloads = 0;
+};
+
 struct ShardStatus {
 	uint64_t points = 0;
 	uint64_t table_bytes = 0;           /* without indexes */
 	uint64_t sampled_bytes = 0;         /* the share of vectors that vary in size in table_bytes */
+	std::optional<LiveBytes> live;      /* a peer of version 0.2.0 tells only the two above */
 	std::vector<uint64_t> field_points; /* for each field, the points with a value that its index holds */
 	/* Of the collection's index builds on the peer. Only remote shards report them. */
 	bool is_building = false;

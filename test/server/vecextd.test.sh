@@ -67,7 +67,7 @@ raw() {
 # Patient, since a request is to wait until PostgreSQL has recovered from a crash.
 VECEXT__POSTGRES__WAIT_FOR_SERVER_MS=60000 launch first
 wait_until 300 quietly ready || { cat first.log; bail_out "vecextd does not start"; }
-is "$(get "$url/")" '{"title":"qdrant - vector search engine","version":"1.20.0"}' "the root tells title and version"
+like "$(get "$url/")" '^\{"title":"qdrant - vector search engine","version":"1.20.0"(,"commit":"[0-9a-f]{40}")?\}$' "the root tells title and version"
 is "$(get "$url/healthz")" "healthz check passed" "it is healthy"
 is "$(get "$url/readyz")" "all shards are ready" "it is ready"
 ok "start-up is marked by a file" wait_until 300 quietly test -e .qdrant-initialized

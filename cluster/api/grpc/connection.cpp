@@ -93,6 +93,8 @@ std::optional<std::string> *header_named(std::string_view name, CallHeaders &hea
 		{"traceparent", &CallHeaders::traceparent},
 		{"tracestate", &CallHeaders::tracestate},
 		{"x-request-id", &CallHeaders::request_id},
+		{"x-tracing-id", &CallHeaders::tracing_id},
+		{"x-forwarded-for", &CallHeaders::forwarded_for},
 	};
 	for (const auto &known : kKnown)
 		if (known.first == name)
@@ -444,6 +446,7 @@ void Connection::begin_call(Stream &stream)
 	const std::string path = std::move(call.headers.path).value_or("");
 	if (const auto method = offer_.methods.find(path); method != offer_.methods.end()) {
 		call.method = method->second;
+		call.remote = socket_.remote();
 		stream.state = Stream::State::kMessage;
 	} else if (is_reflection(path)) {
 		stream.state = Stream::State::kReflection;

@@ -38,6 +38,7 @@ struct Offer {
 struct CallHeaders {
 	std::optional<std::string> path, content_type, timeout, encoding;
 	std::optional<std::string> api_key, authorization, affinity, traceparent, tracestate, request_id;
+	std::optional<std::string> tracing_id, forwarded_for;
 };
 
 /* A call that has arrived whole. Only `gone` changes afterwards. */
@@ -47,6 +48,7 @@ struct Incoming {
 	int32_t stream = 0;
 	size_t method = 0;
 	CallHeaders headers;
+	std::string remote; /* the client's IP address */
 	std::string framed; /* one message behind its prefix */
 	Time since, deadline = Time::max();
 	std::atomic<bool> gone = false; /* its caller */

@@ -229,6 +229,7 @@ model::CreateCollection decode_create_collection(const pb::CreateCollection &mes
 	refuse(model::name_problem(message.collection_name(), model::kMaxCollectionName), place.in("collection_name"));
 	if (message.has_vectors_config())
 		request.vectors = decode_vectors(message.vectors_config(), place.in("vectors_config"));
+	request.has_sparse_vectors = message.has_sparse_vectors_config();
 	read(model::kShardNumberField, request.shard_number);
 	read("sharding_method", request.sharding_method);
 	decode_factors(message, place, request);

@@ -36,6 +36,7 @@ model::Point decode_point(const pb::PointStruct &point, const Place &place)
 	demand(point.has_id(), "Empty ID is not allowed");
 	model::Point decoded{decode_point_id(point.id(), place.in("id")),
 						 decode_point_vectors(point.vectors(), place.in("vectors")), std::nullopt};
+	check_not_empty(decoded.vectors, place.in("vectors"));
 	if (!point.payload().empty())
 		decoded.payload = decode_payload(point.payload(), place.in("payload"));
 	return decoded;
@@ -73,6 +74,8 @@ template <class Request> model::UpdateVectors update_vectors(const Request &requ
 			{decode_point_id(point.id(), here.in("id")), decode_point_vectors(point.vectors(), here.in("vectors"))});
 		if (are_empty(update.points.back().vectors))
 			here.in("vectors").violation("must specify vectors to update for point");
+		else
+			check_not_empty(update.points.back().vectors, here.in("vectors"));
 	}
 	if (update.points.empty())
 		place.in("points").violation("length must be 1 or larger");

@@ -30,8 +30,8 @@ std::vector<Method> snapshot_methods(const std::shared_ptr<snapshot::Snapshots> 
 /* qdrant.Qdrant and grpc.health.v1.Health */
 std::vector<Method> service_methods(const std::string &version = config::kApiVersion);
 
-/* With recovery_mode set: collections are listed and can be deleted, all else about
- * them fails with the text. */
+/* With recovery_mode set: collections can be listed, configured and deleted, and show their shards and
+ * snapshots. All else about them fails with the text. */
 void restrict_to_recovery(std::vector<Method> &methods, const std::string &text);
 
 } /* namespace vecext::api::grpc */

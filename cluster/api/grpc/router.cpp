@@ -37,8 +37,9 @@ Reply failure(const model::Error &error, const model::Deadline &patience)
 } /* namespace */
 
 Router::Router(std::vector<Method> methods, std::shared_ptr<const auth::Authenticator> authenticator,
-			   std::shared_ptr<telemetry::RequestStatistics> statistics)
-	: methods_(std::move(methods)), authenticator_(std::move(authenticator)), statistics_(std::move(statistics))
+			   std::shared_ptr<telemetry::RequestStatistics> statistics, std::shared_ptr<audit::Log> audit_log)
+	: methods_(std::move(methods)), authenticator_(std::move(authenticator)), statistics_(std::move(statistics)),
+	  audit_log_(std::move(audit_log))
 {
 }
 
@@ -80,17 +81,28 @@ Reply Router::answer(const Method &method, const Metadata &metadata, const model
 {
 	const auto start = Clock::now();
 	auth::Access access = auth::Access::full();
+	audit::Visit visit(method.need == auth::Need::kNothing ? nullptr : audit_log_.get(), {"", method.name, method.name},
+					   metadata.origin);
 	if (method.need != auth::Need::kNothing) {
 		auto authentication = authenticator_->authenticate(metadata.api_key, metadata.authorization);
-		if (const auto *refused = std::get_if<auth::Refusal>(&authentication))
+		if (const auto *refused = std::get_if<auth::Refusal>(&authentication)) {
+			visit.deny("", refused->text);
 			return refusal(*refused);
+		}
 		access = std::get<auth::Access>(authentication);
+		if (!authenticator_->is_open())
+			visit.identify(access.claims());
 	}
 	if (start >= patience.time)
 		throw model::Error(model::ErrorKind::kTimeout, "the deadline passed while the call waited");
 	const scheduling::Caller caller(access.claims());
-	return {GrpcCode::kOk, "", "",
-			method.handle({access, patience, start, collection, metadata.affinity, request}, bytes, arena)};
+	const Call call{access, patience, start, collection, metadata.affinity, request, &visit};
+	try {
+		return {GrpcCode::kOk, "", "", method.handle(call, bytes, arena)};
+	} catch (const model::Error &error) {
+		visit.fail(collection, error);
+		throw;
+	}
 }
 
 } /* namespace vecext::api::grpc */

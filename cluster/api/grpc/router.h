@@ -22,6 +22,7 @@ namespace vecext::api::grpc {
 struct Metadata {
 	std::string_view api_key, authorization, affinity;
 	tracing::Arrival trace{};
+	audit::Origin origin{};
 };
 
 struct Reply {
@@ -34,7 +35,7 @@ struct Reply {
 class Router {
 public:
 	Router(std::vector<Method> methods, std::shared_ptr<const auth::Authenticator> authenticator,
-		   std::shared_ptr<telemetry::RequestStatistics> statistics);
+		   std::shared_ptr<telemetry::RequestStatistics> statistics, std::shared_ptr<audit::Log> audit_log = nullptr);
 
 	const std::vector<Method> &methods() const { return methods_; }
 
@@ -53,6 +54,7 @@ private:
 	const std::vector<Method> methods_;
 	const std::shared_ptr<const auth::Authenticator> authenticator_;
 	const std::shared_ptr<telemetry::RequestStatistics> statistics_;
+	const std::shared_ptr<audit::Log> audit_log_; /* may be null */
 };
 
 } /* namespace vecext::api::grpc */

@@ -86,7 +86,10 @@ Metadata metadata_of(const Incoming &call)
 	return {or_empty(headers.api_key),
 			headers.api_key ? std::string_view() : or_empty(headers.authorization),
 			or_empty(headers.affinity),
-			{or_empty(headers.traceparent), or_empty(headers.tracestate), or_empty(headers.request_id), call.since}};
+			{or_empty(headers.traceparent), or_empty(headers.tracestate), or_empty(headers.request_id), call.since},
+			{call.remote,
+			 or_empty(headers.forwarded_for),
+			 {or_empty(headers.request_id), or_empty(headers.tracing_id), or_empty(headers.traceparent)}}};
 }
 
 Outgoing outgoing_of(Reply reply)

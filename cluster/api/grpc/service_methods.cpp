@@ -3,6 +3,7 @@
  */
 #include "api/grpc/methods.h"
 #include "collections_service.pb.h"
+#include "config/commit.h"
 #include "config/version.h"
 #include "health_check.pb.h"
 #include "model/error.h"
@@ -31,6 +32,8 @@ void tell_version(const std::string &version, pb::HealthCheckReply &response)
 {
 	response.set_title(config::kTitle);
 	response.set_version(version);
+	if (!config::commit().empty())
+		response.set_commit(std::string(config::commit()));
 }
 
 bool works_in_recovery(std::string_view name)
@@ -38,7 +41,9 @@ bool works_in_recovery(std::string_view name)
 	constexpr std::string_view working[] = {
 		"/qdrant.Collections/List",          "/qdrant.Collections/Delete",
 		"/qdrant.Collections/UpdateAliases", "/qdrant.Collections/CollectionExists",
-		"/qdrant.Collections/ListAliases",   "/qdrant.Collections/ListCollectionAliases"};
+		"/qdrant.Collections/ListAliases",   "/qdrant.Collections/ListCollectionAliases",
+		"/qdrant.Collections/Update",        "/qdrant.Collections/CollectionClusterInfo",
+		"/qdrant.Collections/ListShardKeys"};
 	for (const std::string_view one : working)
 		if (name == one)
 			return true;

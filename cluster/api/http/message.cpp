@@ -13,6 +13,27 @@ std::string_view Request::header(std::string_view name) const
 	return {};
 }
 
+std::string_view method_name(Method method)
+{
+	switch (method) {
+	case Method::kGet:
+	case Method::kHead:
+		return "GET";
+	case Method::kPost:
+		return "POST";
+	case Method::kPut:
+		return "PUT";
+	case Method::kPatch:
+		return "PATCH";
+	case Method::kDelete:
+		return "DELETE";
+	case Method::kOptions:
+	case Method::kOther:
+		break;
+	}
+	return "OTHER";
+}
+
 std::string_view status_text(unsigned status)
 {
 	switch (status) {

@@ -45,6 +45,7 @@ struct Request {
 	std::shared_ptr<files::File> upload;                      /* in place of `body`; see UploadGate */
 	std::chrono::steady_clock::time_point waits_since{};      /* of an update, for its turn */
 	HangUp *hang_up = nullptr;                                /* the connection's */
+	std::string_view remote{};                                /* Socket::remote() of the connection */
 
 	/* "" when absent. */
 	std::string_view header(std::string_view name) const;
@@ -63,6 +64,9 @@ struct Response {
 	std::string_view endpoint{};
 	std::string collection{}; /* that the route's path names; "" for none */
 };
+
+/* For logs and metrics. HEAD counts as GET. */
+std::string_view method_name(Method method);
 
 /* "Not Found" for 404; "Status" for one that we never send. */
 std::string_view status_text(unsigned status);

@@ -180,8 +180,8 @@ struct RequestReader::Parser {
 	}
 };
 
-RequestReader::RequestReader(uint64_t max_body_bytes, const UploadGate &upload_gate)
-	: max_body_bytes_(max_body_bytes), upload_gate_(upload_gate), parser_(std::make_unique<Parser>())
+RequestReader::RequestReader(uint64_t max_body_bytes, const UploadGate &upload_gate, std::string_view remote)
+	: max_body_bytes_(max_body_bytes), upload_gate_(upload_gate), remote_(remote), parser_(std::make_unique<Parser>())
 {
 	start();
 }
@@ -240,7 +240,9 @@ void RequestReader::admit_body()
 	const std::optional<uint64_t> length = beast.chunked() ? std::nullopt : std::optional(missing());
 	const bool is_large = length > max_body_bytes_;
 	if (upload_gate_ && (is_large || is_multipart(beast.get()))) {
-		UploadDecision decision = upload_gate_(head_of(beast.get()), length);
+		Request head = head_of(beast.get());
+		head.remote = remote_;
+		UploadDecision decision = upload_gate_(head, length);
 		if (auto *refused = std::get_if<Response>(&decision))
 			return refuse(std::move(*refused));
 		beast.get().body().file = std::get<std::shared_ptr<files::File>>(decision);

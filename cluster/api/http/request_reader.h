@@ -20,8 +20,8 @@ Response too_large(std::optional<uint64_t> length, uint64_t limit);
 
 class RequestReader {
 public:
-	/* `upload_gate` may be empty, and outlives the reader. */
-	RequestReader(uint64_t max_body_bytes, const UploadGate &upload_gate);
+	/* `upload_gate` may be empty. It and `remote`, which it is told, outlive the reader. */
+	RequestReader(uint64_t max_body_bytes, const UploadGate &upload_gate, std::string_view remote = {});
 	~RequestReader();
 
 	enum class State : uint8_t {
@@ -69,6 +69,7 @@ private:
 
 	const uint64_t max_body_bytes_;
 	const UploadGate &upload_gate_;
+	const std::string_view remote_;
 	std::unique_ptr<Parser> parser_;
 	std::string waiting_; /* bytes that are not parsed yet */
 	State state_ = State::kNothing;

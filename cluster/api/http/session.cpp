@@ -100,7 +100,7 @@ bool is_ready(int descriptor, short events)
 Session::Session(int descriptor, std::shared_ptr<SSL_CTX> tls, const ServerOptions &options, const Endpoint &endpoint,
 				 const std::atomic<bool> &draining, scheduling::WaitingRoom &room)
 	: options_(options), endpoint_(endpoint), draining_(draining), socket_(descriptor, std::move(tls)),
-	  reader_(options.max_body_bytes, endpoint.upload_gate),
+	  reader_(options.max_body_bytes, endpoint.upload_gate, socket_.remote()),
 	  phase_(socket_.has_tls() ? Phase::kHandshake : Phase::kReading), room_(room), deadline_(kNever)
 {
 	set_deadline(options.header_timeout);
@@ -293,6 +293,7 @@ Session::Next Session::handle(Turn *turn)
 		*turn = Turn::kNone;
 	Request request = std::exchange(request_, {});
 	request.hang_up = &hang_up_;
+	request.remote = socket_.remote();
 	Response response =
 		is_refused ? refusal(408, "Timeout: the update waited for others for too long") : answer(request);
 	hang_up_.is_watched = false;

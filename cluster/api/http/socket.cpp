@@ -3,6 +3,7 @@
  */
 #include "api/http/socket.h"
 
+#include <netdb.h>
 #include <openssl/err.h>
 #include <sys/socket.h>
 
@@ -24,6 +25,18 @@ Socket::Transfer transfer(ssize_t result, Socket::Status when_blocked)
 	return {Socket::Status::kEnd};
 }
 
+std::string remote_address(int descriptor)
+{
+	sockaddr_storage storage{};
+	socklen_t size = sizeof(storage);
+	auto *address = reinterpret_cast<sockaddr *>(&storage);
+	char text[NI_MAXHOST];
+	if (getpeername(descriptor, address, &size) < 0 || storage.ss_family == AF_UNIX ||
+		getnameinfo(address, size, text, sizeof(text), nullptr, 0, NI_NUMERICHOST) != 0)
+		return "";
+	return text;
+}
+
 int bounded(size_t size)
 {
 	return static_cast<int>(std::min<size_t>(size, INT_MAX));
@@ -32,7 +45,7 @@ int bounded(size_t size)
 } /* namespace */
 
 Socket::Socket(int descriptor, std::shared_ptr<SSL_CTX> tls)
-	: descriptor_(descriptor), context_(std::move(tls)), ssl_(nullptr, SSL_free)
+	: descriptor_(descriptor), remote_(remote_address(descriptor)), context_(std::move(tls)), ssl_(nullptr, SSL_free)
 {
 	if (!context_)
 		return;

@@ -20,6 +20,7 @@ public:
 
 	int descriptor() const { return descriptor_.get(); }
 	bool has_tls() const { return ssl_ != nullptr; }
+	const std::string &remote() const { return remote_; } /* the client's IP address; "" on a Unix socket */
 
 	enum class Status : uint8_t { kDone, kWantsRead, kWantsWrite, kEnd };
 	struct Transfer {
@@ -43,6 +44,7 @@ private:
 	Status tls_status(int result);
 
 	const files::Descriptor descriptor_;
+	const std::string remote_;
 	std::shared_ptr<SSL_CTX> context_; /* outlives ssl_ */
 	std::unique_ptr<SSL, void (*)(SSL *)> ssl_;
 };

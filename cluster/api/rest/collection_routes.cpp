@@ -112,6 +112,7 @@ model::StoredBytes total_of(const model::StorageSizes &sizes)
 {
 	model::StoredBytes total = sizes.payload_bytes;
 	total += sizes.id_index_bytes;
+	total += sizes.overhead_bytes;
 	for (const auto *parts : {&sizes.vector_bytes, &sizes.vector_index_bytes, &sizes.payload_index_bytes})
 		for (const auto &part : *parts)
 			total += part.second;
@@ -157,14 +158,18 @@ Answer memory(Dispatcher &dispatcher, const Call &call)
 	for (const auto &[field, bytes] : sizes.payload_index_bytes) {
 		out.begin_object();
 		out.text("name", field);
-		out.name("index");
-		write_bytes(out, bytes);
+		for (const char *member : {"usage", "index"}) { /* Qdrant's name, and that of version 0.2.0 */
+			out.name(member);
+			write_bytes(out, bytes);
+		}
 		out.end_object();
 	}
 	out.end_array();
 	out.begin_object("other");
 	out.name("id_tracker");
 	write_bytes(out, sizes.id_index_bytes);
+	out.name("table_overhead");
+	write_bytes(out, sizes.overhead_bytes);
 	out.end_object();
 	out.end_object();
 	return result(out);

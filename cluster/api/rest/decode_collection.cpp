@@ -33,9 +33,7 @@ void refuse_pinned(const Node &node, const std::optional<model::Memory> &memory)
 model::VectorParams decode_vector_params(const Node &node)
 {
 	model::VectorParams params;
-	const Node size = node.required("size");
-	if (size.unsigned_integer() == 0)
-		size.malformed("invalid value: integer `0`, expected a nonzero u64");
+	node.required("size");
 	const FieldReader read(node);
 	read(model::kVectorSizeField, params.size);
 	params.distance = decode_word<model::Distance>(node.required("distance"));
@@ -50,6 +48,14 @@ model::VectorParams decode_vector_params(const Node &node)
 	return params;
 }
 
+/* In a new collection, Qdrant takes the size 0 for a wrong type. Elsewhere it is out of bounds. */
+model::VectorParams decode_initial_vector(const Node &node)
+{
+	if (const Node size = node.required("size"); size.unsigned_integer() == 0)
+		size.malformed("invalid value: integer `0`, expected a nonzero u64");
+	return decode_vector_params(node);
+}
+
 /* One vector's parameters, or a map of names: a map has no `size` that is a number. */
 void check_vector_name(const Node &node, std::string_view name)
 {
@@ -61,11 +67,11 @@ model::VectorsConfig decode_vectors(const Node &node)
 {
 	const auto size = node.field("size");
 	if (size && !size->is_object())
-		return {{"", decode_vector_params(node)}};
+		return {{"", decode_initial_vector(node)}};
 	model::VectorsConfig vectors;
 	for (const auto &[name, value] : node.object()) {
 		check_vector_name(node, name);
-		vectors[std::string(name)] = decode_vector_params(node.member(value, name));
+		vectors[std::string(name)] = decode_initial_vector(node.member(value, name));
 	}
 	return vectors;
 }
@@ -182,6 +188,7 @@ model::CreateCollection decode_create_collection(const Node &node)
 	if (const auto vectors = node.field("vectors"))
 		request.vectors = decode_vectors(*vectors);
 	request.sparse_vectors = optional_sparse_vectors(node);
+	request.has_sparse_vectors = node.field("sparse_vectors").has_value();
 	read(model::kShardNumberField, request.shard_number);
 	read(model::kReplicationFactorField, request.replication_factor);
 	read(model::kWriteConsistencyField, request.write_consistency_factor);

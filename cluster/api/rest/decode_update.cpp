@@ -39,6 +39,7 @@ std::vector<model::Point> decode_points(const Node &node)
 		const Node item = node.element(value, static_cast<int64_t>(points.size()));
 		points.push_back({decode_point_id(item.required("id")),
 						  decode_point_vectors(item.required("vector", "vectors")), optional_payload(item)});
+		check_not_empty(points.back().vectors, item.within("vector"));
 	}
 	return points;
 }
@@ -91,6 +92,8 @@ std::vector<model::Point> decode_columns(const Node &node)
 	else
 		for (const auto &[name, value] : vectors.object())
 			take_vectors(vectors.member(value, name), name, points);
+	for (size_t i = 0; i < points.size(); i++)
+		check_not_empty(points[i].vectors, vectors.element(vectors.value(), static_cast<int64_t>(i)));
 	if (const auto payloads = node.field("payloads"))
 		take_payloads(*payloads, points);
 	return points;
@@ -185,6 +188,8 @@ model::UpdateVectors decode_update_vectors(const Node &node)
 			{decode_point_id(item.required("id")), decode_point_vectors(item.required("vector", "vectors"))});
 		if (are_empty(update.points.back().vectors))
 			item.within("vector").violation("must specify vectors to update for point");
+		else
+			check_not_empty(update.points.back().vectors, item.within("vector"));
 	}
 	if (update.points.empty())
 		points.violation("length must be 1 or larger");

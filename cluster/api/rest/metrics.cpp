@@ -15,6 +15,7 @@
 #include "api/common/cluster_answers.h"
 #include "api/rest/database_metrics.h"
 #include "api/rest/service.h"
+#include "audit/log_files.h"
 #include "dispatch/replica_audit.h"
 #include "model/error.h"
 #include "telemetry/process.h"
@@ -406,6 +407,9 @@ public:
 			append(families, link_families(*status));
 		}
 		append(families, storage_families(service_));
+		if (const config::AuditSettings &log = service_.settings.audit; log.enabled)
+			families.push_back(
+				gauge("audit_log_dir_size_bytes", "size of the audit log", audit::bytes_of_files(log.dir)));
 		const std::vector<CollectionFigures> collections = collection_figures(*service_.dispatcher);
 		append(families, collection_families(collections));
 		append(families, snapshot_families(collections, service_.snapshot_activity()));

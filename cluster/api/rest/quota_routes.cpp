@@ -27,11 +27,7 @@ void write_percent(JsonWriter &out, std::string_view name, const Percent &percen
 model::QuotaConfig decode_quota(const Node &root)
 {
 	model::QuotaConfig config;
-	const auto read = [&root](const model::ConfigField &field, auto &member) {
-		if (root.has(field.name())) /* null clears the default */
-			member = {};
-		FieldReader{root}(field, member);
-	};
+	const FieldReader read(root);
 	describe(read, config);
 	return config;
 }
@@ -87,9 +83,13 @@ void write_quota_config(JsonWriter &out, const model::QuotaConfig &config)
 {
 	out.begin_object();
 	out.boolean("enabled", config.enabled);
-	write_percent(out, "max_resident_memory_percent", config.max_resident_memory_percent);
-	write_percent(out, "max_disk_usage_percent", config.max_disk_usage_percent);
-	write_percent(out, "release_margin_percent", config.release_margin_percent);
+	const auto write_if_set = [&out](std::string_view name, const Percent &percent) {
+		if (percent)
+			out.unsigned_integer(name, *percent);
+	};
+	write_if_set("max_resident_memory_percent", config.max_resident_memory_percent);
+	write_if_set("max_disk_usage_percent", config.max_disk_usage_percent);
+	write_if_set("release_margin_percent", config.release_margin_percent);
 	out.end_object();
 }
 

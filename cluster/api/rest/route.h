@@ -20,6 +20,7 @@
 #include <vector>
 
 #include "api/http/message.h"
+#include "audit/visit.h"
 #include "auth/access.h"
 #include "auth/authenticator.h"
 
@@ -62,7 +63,8 @@ struct Route {
 
 class Router {
 public:
-	Router(std::vector<Route> routes, std::shared_ptr<const auth::Authenticator> authenticator);
+	Router(std::vector<Route> routes, std::shared_ptr<const auth::Authenticator> authenticator,
+		   std::shared_ptr<audit::Log> audit_log = nullptr);
 
 	/* Never throws. */
 	http::Response handle(const http::Request &request) const;
@@ -88,6 +90,7 @@ private:
 	std::vector<Route> routes_;
 	std::vector<std::vector<std::string_view>> patterns_; /* of the routes, by segments */
 	std::shared_ptr<const auth::Authenticator> authenticator_;
+	std::shared_ptr<audit::Log> audit_log_; /* may be null */
 };
 
 } /* namespace vecext::api::rest */

@@ -5,6 +5,7 @@
 #include <charconv>
 
 #include "api/error_status.h"
+#include "api/rest/encode_usage.h"
 #include "api/rest/route.h"
 #include "api/rest/url.h"
 #include "base/scheduling/caller.h"
@@ -80,7 +81,7 @@ double seconds_since(Clock::time_point start)
 	return std::chrono::duration<double>(Clock::now() - start).count();
 }
 
-std::string envelope(const Answer &answer, Clock::time_point start)
+std::string envelope(const Answer &answer, const model::RequestUsage &usage, Clock::time_point start)
 {
 	JsonWriter out;
 	out.reserve(answer.text.size() + 80);
@@ -89,18 +90,19 @@ std::string envelope(const Answer &answer, Clock::time_point start)
 		out.raw("result", answer.text);
 	out.text("status", answer.kind == Answer::kAccepted ? "accepted" : "ok");
 	out.number("time", seconds_since(start));
+	write_request_usage(out, usage);
 	out.end_object();
 	return out.take();
 }
 
-http::Response to_response(Answer &&answer, Clock::time_point start)
+http::Response to_response(Answer &&answer, const model::RequestUsage &usage, Clock::time_point start)
 {
 	if (answer.file)
 		return *std::move(answer.file);
 	http::Response response;
 	response.status = answer.kind == Answer::kAccepted ? 202 : answer.status;
 	response.content_type = std::move(answer.content_type);
-	response.body = answer.kind == Answer::kBare ? std::move(answer.text) : envelope(answer, start);
+	response.body = answer.kind == Answer::kBare ? std::move(answer.text) : envelope(answer, usage, start);
 	return response;
 }
 
@@ -157,6 +159,17 @@ std::string_view authorization_of(const http::Request &request)
 	return request.header("authorization");
 }
 
+audit::Visit visit_of(audit::Log *log, const http::Request &request, const Route *route)
+{
+	if (!log || (route && route->need == auth::Need::kNothing))
+		return {nullptr, {}, {}};
+	return {log,
+			{http::method_name(request.method), route ? route->pattern : "", request.path},
+			{request.remote,
+			 request.header("x-forwarded-for"),
+			 {request.header("x-request-id"), request.header("x-tracing-id"), request.header("traceparent")}}};
+}
+
 } /* namespace */
 
 const std::string &Call::path(std::string_view name) const
@@ -175,8 +188,9 @@ const std::string *Call::query(std::string_view name) const
 	return nullptr;
 }
 
-Router::Router(std::vector<Route> routes, std::shared_ptr<const auth::Authenticator> authenticator)
-	: routes_(std::move(routes)), authenticator_(std::move(authenticator))
+Router::Router(std::vector<Route> routes, std::shared_ptr<const auth::Authenticator> authenticator,
+			   std::shared_ptr<audit::Log> audit_log)
+	: routes_(std::move(routes)), authenticator_(std::move(authenticator)), audit_log_(std::move(audit_log))
 {
 	for (const Route &route : routes_)
 		patterns_.push_back(segments_of(route.pattern));
@@ -233,29 +247,39 @@ http::Response Router::authorized(const http::Request &request, const Match &mat
 								  const std::function<Answer(const Call &)> &act) const
 {
 	const auto start = Clock::now();
+	audit::Visit visit = visit_of(audit_log_.get(), request, match.route);
+	std::string_view collection;
 	try {
 		/* Who may not come in does not learn which routes there are. */
 		const auth::Need need = match.route ? match.route->need : auth::Need::kAnyAccess;
 		auth::Access access = auth::Access::full();
 		if (need != auth::Need::kNothing) {
 			auto authentication = authenticator_->authenticate(request.header("api-key"), authorization_of(request));
-			if (auto *refusal = std::get_if<auth::Refusal>(&authentication))
+			if (auto *refusal = std::get_if<auth::Refusal>(&authentication)) {
+				visit.deny("", refusal->text);
 				return plain_text(refusal->http_status, refusal->text);
+			}
 			access = std::get<auth::Access>(authentication);
+			if (!authenticator_->is_open())
+				visit.identify(access.claims());
 		}
 		if (!match.route)
 			return {.status = 404};
 		const scheduling::Caller caller(access.claims());
 		const Call call{request, access, match.parameters, parse_query_string(request.query)};
-		const std::string_view collection = collection_in(match.parameters);
+		collection = collection_in(match.parameters);
 		if (!collection.empty())
 			tracing::current().set_text(tracing::kDbCollection, collection);
 		access.require(need, collection);
-		http::Response response = to_response(act(call), start);
+		if (!request.upload) /* admit_upload() has recorded that */
+			visit.allow(collection);
+		model::RequestUsage usage;
+		http::Response response = to_response(act(call), usage, start);
 		response.endpoint = match.route->pattern;
 		response.collection = collection;
 		return response;
 	} catch (const model::Error &error) {
+		visit.fail(collection, error);
 		http::Response response = error_response(error, start);
 		response.endpoint = match.route ? match.route->pattern : std::string_view();
 		return response;

@@ -5,6 +5,7 @@
 
 #include "api/rest/handler.h"
 #include "api/rest/parameters.h"
+#include "config/commit.h"
 #include "config/load.h"
 #include "config/version.h"
 #include "logging/log.h"
@@ -32,6 +33,8 @@ Answer version(const Service &service)
 	out.begin_object();
 	out.text("title", config::kTitle);
 	out.text("version", service.settings.service.reported_version);
+	if (!config::commit().empty())
+		out.text("commit", config::commit());
 	out.end_object();
 	return {Answer::kBare, out.take(), 200, "application/json"};
 }
@@ -124,10 +127,15 @@ bool works_in_recovery(const Route &route)
 	constexpr std::string_view collection = "/collections/{collection_name}";
 	if (route.pattern == "/snapshots") /* a full snapshot reads every collection */
 		return route.method != Method::kPost;
-	if (!route.pattern.starts_with(collection) || route.pattern.ends_with("/exists") ||
-		route.pattern.ends_with("/aliases"))
+	if (!route.pattern.starts_with(collection))
 		return true;
-	return route.pattern == collection && route.method == Method::kDelete;
+	const std::string_view rest = route.pattern.substr(collection.size());
+	if (rest.empty())
+		return route.method == Method::kDelete || route.method == Method::kPatch;
+	if (rest.ends_with("/snapshots") || rest.ends_with("/{snapshot_name}"))
+		return route.method == Method::kGet || route.method == Method::kDelete;
+	return route.method == Method::kGet &&
+		   (rest == "/exists" || rest == "/aliases" || rest == "/cluster" || rest == "/shards");
 }
 
 } /* namespace */

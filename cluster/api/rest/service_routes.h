@@ -27,11 +27,11 @@ std::vector<Route> inspect_routes(const std::shared_ptr<const Service> &service)
 /* Changes of shards, shard keys, reads of one shard, and /cluster/rebalance. */
 std::vector<Route> shard_routes(const std::shared_ptr<const Service> &service);
 
-/* Partial snapshots, audit log and debugging: each answers that it is not supported. */
+/* Partial snapshots and debugging: each answers that it is not supported. */
 std::vector<Route> unsupported_routes();
 
-/* With recovery_mode set: collections are listed and can be deleted, all else about
- * them fails with the text. */
+/* With recovery_mode set: collections can be listed, configured and deleted, and show their shards and
+ * snapshots. All else about them fails with the text. */
 void restrict_to_recovery(std::vector<Route> &routes, const std::string &text);
 
 } /* namespace vecext::api::rest */

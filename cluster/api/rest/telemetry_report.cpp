@@ -10,7 +10,9 @@
 #include "api/common/vector_names.h"
 #include "api/rest/encode.h"
 #include "api/rest/encode_cluster.h"
+#include "api/rest/encode_usage.h"
 #include "api/rest/service.h"
+#include "audit/log_files.h"
 #include "model/error.h"
 #include "model/iso_time.h"
 #include "model/json_writer.h"
@@ -69,8 +71,26 @@ private:
 			write_features();
 			write_system();
 			out_.boolean("jwt_rbac", service_.settings.service.jwt_rbac);
+			out_.boolean("hide_jwt_dashboard", service_.settings.service.hide_jwt_dashboard);
+			write_audit(service_.settings.audit);
 		}
 		out_.text("startup", model::iso_time(service_.started));
+		out_.end_object();
+	}
+
+	void write_audit(const config::AuditSettings &settings)
+	{
+		if (!settings.enabled || access_.global() == auth::GlobalAccess::kNone)
+			return;
+		out_.begin_object("audit");
+		out_.text("output", "file");
+		out_.text("dir", shown(settings.dir));
+		out_.text("rotation", settings.is_hourly ? "hourly" : "daily");
+		out_.unsigned_integer("max_log_files", settings.max_log_files);
+		out_.boolean("trust_forwarded_headers", settings.trust_forwarded_headers);
+		out_.boolean("log_api", settings.log_api);
+		if (at_least(3))
+			out_.unsigned_integer("dir_size_bytes", audit::bytes_of_files(settings.dir));
 		out_.end_object();
 	}
 
@@ -157,6 +177,7 @@ private:
 				return;
 			throw;
 		}
+		usage_[name] = info.usage;
 		out_.begin_object();
 		if (at_least(2)) {
 			out_.text("id", shown(name));
@@ -185,7 +206,7 @@ private:
 			write_key(placement.key);
 			out_.name("local");
 			if (const auto local = cluster.local_points.find(id); local != cluster.local_points.end())
-				write_local_shard({id, local->second}, info, sizes);
+				write_local_shard({id, local->second, cluster.local_operations.at(id)}, info, sizes);
 			else
 				out_.null();
 			write_replicas(cluster, id, names_peers() ? placement : model::ShardPlacement());
@@ -248,6 +269,7 @@ private:
 		out_.end_object();
 		out_.begin_object("update_queue");
 		out_.unsigned_integer("length", info.update_queue_length);
+		out_.unsigned_integer("op_num", shard.operation);
 		out_.end_object();
 		if (at_least(4)) {
 			out_.begin_array("segments");
@@ -280,7 +302,8 @@ private:
 		out_.unsigned_integer("vectors_size_bytes", part_of(vector_bytes));
 		out_.unsigned_integer("payloads_size_bytes", part_of(sizes.payload_bytes.disk));
 		out_.unsigned_integer("ram_usage_bytes", 0); /* PostgreSQL's cache is nobody's own */
-		out_.unsigned_integer("disk_usage_bytes", part_of(vector_bytes + sizes.payload_bytes.disk));
+		out_.unsigned_integer("disk_usage_bytes",
+							  part_of(vector_bytes + sizes.payload_bytes.disk + sizes.overhead_bytes.disk));
 		out_.boolean("is_appendable", true);
 		out_.name("index_schema");
 		write_payload_schema(out_, info);
@@ -374,8 +397,20 @@ private:
 	void write_whole_node()
 	{
 		write_memory();
-		out_.raw("hardware", R"({"collection_data":{}})");
+		write_hardware();
 		write_search_pool();
+	}
+
+	void write_hardware()
+	{
+		out_.begin_object("hardware");
+		out_.begin_object("collection_data");
+		for (const auto &collection : usage_) {
+			out_.name(shown(collection.first));
+			write_hardware_usage(out_, collection.second);
+		}
+		out_.end_object();
+		out_.end_object();
 	}
 
 	/* One search runs on each core. Slow ones make room for more, up to one on each connection. */
@@ -480,6 +515,7 @@ private:
 	const Service &service_;
 	const auth::Access &access_;
 	const TelemetryOptions options_;
+	std::map<std::string, model::HardwareUsage> usage_; /* of the collections that have been written */
 	JsonWriter out_;
 };
 

@@ -12,15 +12,13 @@ namespace {
 using auth::Need;
 using http::Method;
 
-enum class Why : uint8_t { kPartialSnapshots, kAudit, kDebugging };
+enum class Why : uint8_t { kPartialSnapshots, kDebugging };
 
 model::Error refusal_for(Why why)
 {
 	switch (why) {
 	case Why::kPartialSnapshots:
 		return model::unsupported("A partial snapshot");
-	case Why::kAudit:
-		return model::unsupported("The audit log");
 	case Why::kDebugging:
 		break;
 	}
@@ -43,7 +41,6 @@ constexpr Refused kRefused[] = {
 	 Why::kPartialSnapshots},
 	{Method::kPost, "/collections/{collection_name}/shards/{shard_id}/snapshot/partial/recover_from", Need::kManage,
 	 Why::kPartialSnapshots},
-	{Method::kPost, "/audit/logs", Need::kManage, Why::kAudit},
 	{Method::kGet, "/stacktrace", Need::kManage, Why::kDebugging},
 	{Method::kGet, "/debugger", Need::kManage, Why::kDebugging},
 	{Method::kPatch, "/debugger", Need::kManage, Why::kDebugging},

@@ -7,6 +7,7 @@
 
 #include "collection/catalog/storage_upgrade.h"
 #include "collection/metadata/config_change.h"
+#include "collection/metadata/optimizers.h"
 #include "collection/metadata/placement.h"
 #include "model/error.h"
 #include "postgres/nul_escape.h"
@@ -25,10 +26,21 @@ std::string wanted_index(const model::CollectionConfig &config, const StoredVect
 	const shard::VectorColumn column = vector_column(config, vector);
 	const auto for_scans = vector.was_scanned || column.is_scan_index ? shard::scan_index_sql(column) : std::nullopt;
 	/* Codes cannot serve the exact searches of indexing_threshold = 0. A graph that exists is too dear to give up. */
-	if (config.optimizers.indexing_threshold == 0U && shard::leaves_vectors_on_disk(column.params) &&
-		!column.has_graph() && shard::scan_index_sql(column))
+	if (indexing_threshold(config) == 0U && shard::leaves_vectors_on_disk(column.params) && !column.has_graph() &&
+		shard::scan_index_sql(column))
 		return for_scans.value_or("");
 	return shard::index_sql(column, config.quantization).value_or(for_scans.value_or(""));
+}
+
+/* While indexing is paused, no graph is built or replaced. Sparse searches need their index. */
+std::string due_index(const model::CollectionConfig &config, const StoredVector &vector)
+{
+	std::string wanted = wanted_index(config, vector);
+	if (!is_indexing_paused(config) || config.sparse_vectors.contains(vector.name) || wanted.empty())
+		return wanted;
+	if (vector.index.empty() && vector.was_scanned)
+		return shard::scan_index_sql(vector_column(config, vector)).value_or("");
+	return vector.index;
 }
 
 std::vector<shard::ShardState> wanted_tables(const StoredCollection &before, const model::CollectionMetadata &wanted,
@@ -109,6 +121,13 @@ StoredCollection changed_collection(const StoredCollection &before, const model:
 	return after;
 }
 
+void put_off_new_indexes(const StoredCollection &before, StoredCollection *after)
+{
+	for (StoredVector &vector : after->vectors)
+		if (!find_column(before, vector.column))
+			vector.index = due_index(after->config, {vector.name, vector.column, ""});
+}
+
 void refuse_lost_tables(const StoredCollection &before, const model::CollectionMetadata &wanted, model::PeerId self)
 {
 	for (const auto &entry : wanted.shards)
@@ -147,7 +166,7 @@ std::map<std::string, MissingIndex> missing_indexes(const StoredCollection &stor
 	if (stored.attached)
 		return missing;
 	for (const StoredVector &vector : stored.vectors)
-		if (const std::string wanted = wanted_index(stored.config, vector); vector.index != wanted)
+		if (const std::string wanted = due_index(stored.config, vector); vector.index != wanted)
 			missing[vector.column] = {vector.name, "vector \"" + vector.name + "\"", wanted};
 	for (const auto &[path, index] : stored.payload_indexes)
 		if (index.key_version < shard::kKeyVersion)
@@ -201,7 +220,7 @@ shard::ShardSchema schema_of(const StoredCollection &stored)
 	for (const StoredVector &vector : stored.vectors)
 		schema.vectors.push_back(vector_column(stored.config, vector));
 	schema.payload_indexes = stored.payload_indexes;
-	schema.indexing_threshold_kb = stored.config.optimizers.indexing_threshold.value_or(0);
+	schema.indexing_threshold_kb = indexing_threshold(stored.config).value_or(0);
 	schema.revision = stored.revision;
 	schema.shape.attached = stored.attached;
 	for (shard::VectorColumn &vector : schema.vectors)

@@ -1,6 +1,6 @@
 /*
  * stored_collection.h: a collection as this node stores it: its metadata, the shards that have
- * a table here, and the indexes that are built. All functions are pure.
+ * a table here, and the indexes that are built. No function does I/O.
  */
 #pragma once
 
@@ -42,6 +42,10 @@ StoredCollection new_collection(const model::CollectionMetadata &wanted, model::
  * its index, and a new payload index is kNotBuilt. Tables come and go with the replicas of `self`. */
 StoredCollection changed_collection(const StoredCollection &before, const model::CollectionMetadata &wanted,
 									model::PeerId self);
+
+/* While indexing is paused, takes the graphs from the vectors that `before` lacks. Not for a recovery,
+ * whose tables must have the graphs that the other shards may have. */
+void put_off_new_indexes(const StoredCollection &before, StoredCollection *after);
 
 /* Throws if `self` lacks the table of an active replica. An empty one would pass for the lost one. */
 void refuse_lost_tables(const StoredCollection &before, const model::CollectionMetadata &wanted, model::PeerId self);

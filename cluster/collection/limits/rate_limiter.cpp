@@ -24,6 +24,12 @@ void RateLimiter::refill(double per_minute)
 	last_ = now;
 }
 
+void RateLimiter::give_back(uint64_t cost)
+{
+	const std::lock_guard lock(mutex_);
+	tokens_ = std::min(capacity_, tokens_ + static_cast<double>(cost));
+}
+
 void RateLimiter::take(const char *kind, std::optional<uint64_t> per_minute, uint64_t cost)
 {
 	if (!per_minute)

@@ -16,6 +16,9 @@ public:
 	 * Without a limit everything passes. */
 	void take(const char *kind, std::optional<uint64_t> per_minute, uint64_t cost);
 
+	/* Of a request that turns out to cost more. It then takes its whole cost, or nothing. */
+	void give_back(uint64_t cost);
+
 private:
 	void refill(double per_minute);
 

@@ -169,12 +169,13 @@ model::CollectionConfig new_config(const model::CreateCollection &request, const
 	model::CollectionConfig config;
 	config.vectors = request.vectors;
 	config.sparse_vectors = request.sparse_vectors;
+	config.had_sparse_vectors = request.has_sparse_vectors && request.sparse_vectors.empty();
 	for (auto &[name, params] : config.vectors)
 		if (!params.on_disk && !params.memory) {
 			params.on_disk = defaults.vectors_on_disk;
 			params.memory = defaults.vectors_memory;
 		}
-	config.shard_number = request.shard_number.value_or(defaults.shard_number_per_node);
+	config.shard_number = request.shard_number.value_or(defaults.shard_number.value_or(defaults.shard_number_per_node));
 	if (config.shard_number > model::kMaxShards)
 		throw model::wrong_input("shard_number " + std::to_string(config.shard_number) + " is larger than " +
 								 std::to_string(model::kMaxShards) + ", the most shards that a collection can have");

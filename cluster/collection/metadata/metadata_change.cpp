@@ -121,7 +121,7 @@ struct CollectionEditor {
 		if (collection.config.sparse_vectors.erase(request.vector) > 0)
 			collection.config.had_sparse_vectors = true;
 		else if (collection.config.vectors.erase(request.vector) == 0)
-			throw model::unknown_vector(request.vector);
+			return false;
 		std::erase_if(collection.vectors, [&](const auto &vector) { return vector.name == request.vector; });
 		return true;
 	}
@@ -190,7 +190,7 @@ struct StateEditor {
 			give_column(vector.first, &collection);
 		if (rules.in_cluster) {
 			const std::vector<model::PeerId> peers = peers_for_shards(state, rules.unreachable);
-			if (!change.request.shard_number)
+			if (!change.request.shard_number && !(change.takes_defaults && rules.defaults.shard_number))
 				config.shard_number = std::min<size_t>(config.shard_number * peers.size(), model::kMaxShards);
 			collection.shards =
 				place_shards(initial_shard_count(config), config.replication_factor, peers, rules.unreachable);

@@ -60,12 +60,9 @@ template <class Visit> struct EachExample {
 std::vector<PointId> ids_in(const std::optional<model::Query> &query)
 {
 	std::vector<PointId> ids;
-	const auto visit = [&](const VectorInput &input) {
-		if (const auto *id = std::get_if<PointId>(&input))
+	for (const VectorInput *example : examples_of(query))
+		if (const auto *id = std::get_if<PointId>(example))
 			ids.push_back(*id);
-	};
-	if (query)
-		std::visit(EachExample<decltype(visit)>{visit}, *query);
 	return ids;
 }
 
@@ -76,6 +73,15 @@ void make_unique(std::vector<PointId> *ids)
 }
 
 } /* namespace */
+
+std::vector<const VectorInput *> examples_of(const std::optional<model::Query> &query)
+{
+	std::vector<const VectorInput *> examples;
+	const auto visit = [&](const VectorInput &input) { examples.push_back(&input); };
+	if (query)
+		std::visit(EachExample<decltype(visit)>{visit}, *query);
+	return examples;
+}
 
 QueryInputs::QueryInputs(const std::vector<model::QueryRequest> &requests, const PointLookup &lookup)
 	: is_searched_(lookup.is_searched), searched_keys_(requests.empty() ? std::nullopt : requests.front().shard_key)

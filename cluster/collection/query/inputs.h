@@ -36,6 +36,9 @@ struct PointLookup {
 	std::function<bool(const std::string &collection)> is_searched;
 };
 
+/* They point into the query. */
+std::vector<const model::VectorInput *> examples_of(const std::optional<model::Query> &query);
+
 class QueryInputs {
 public:
 	/* Reads all vectors that are named. The requests have the same shard keys. */

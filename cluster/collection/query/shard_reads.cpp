@@ -103,6 +103,16 @@ uint64_t vector_kilobytes(const shard::VectorColumn &vector, uint64_t points)
 	return points * (vector.params.multivector ? kAssumedRows : 1) * shard::bytes_of(vector.params) / 1024;
 }
 
+/* For a peer that does not measure them. */
+shard::LiveBytes estimated_bytes(const shard::ShardStatus &status, const shard::ShardSchema &schema)
+{
+	uint64_t vectors = status.sampled_bytes;
+	for (const shard::VectorColumn &vector : schema.vectors)
+		if (!vector.varies_in_size())
+			vectors += status.points * shard::bytes_of(vector.params);
+	return {vectors, status.table_bytes - std::min(vectors, status.table_bytes)};
+}
+
 } /* namespace */
 
 shard::SharedFilter borrowed(const std::optional<model::Filter> &filter)
@@ -320,11 +330,14 @@ std::vector<model::FacetHit> ShardReads::facet(const model::FacetRequest &reques
 shard::ShardStatus ShardReads::status(const shard::StatusRead &read) const
 {
 	shard::ShardStatus sum;
+	shard::LiveBytes &bytes = sum.live.emplace();
 	sum.field_points.resize(read.fields.size());
 	for (const shard::ShardStatus &status : ask_all(read, options_.trusts_one_replica() ? 1 : SIZE_MAX)) {
 		sum.points += status.points;
 		sum.table_bytes += status.table_bytes;
-		sum.sampled_bytes += status.sampled_bytes;
+		const shard::LiveBytes live = status.live.value_or(estimated_bytes(status, schema_));
+		bytes.vectors += live.vectors;
+		bytes.payloads += live.payloads;
 		for (size_t i = 0; i < read.fields.size(); i++)
 			sum.field_points[i] += status.field_points.at(i);
 		sum.is_building |= status.is_building;

@@ -1,8 +1,11 @@
 /*
- * column_bytes.h: the size of a column whose vectors vary in size.
+ * column_bytes.h: how large the payloads and vectors of a shard's live points are.
+ *
+ * It reads about 2,000 rows, and no value from TOAST. Of an attached table it reads the first 200 rows whole.
  */
 #pragma once
 
+#include <map>
 #include <string>
 
 #include "postgres/pool.h"
@@ -10,8 +13,13 @@
 
 namespace vecext::shard {
 
-/* The bytes that the column takes in a table of `points` rows, estimated from a sample. */
-uint64_t sampled_column_bytes(postgres::Pool &pool, const std::string &table, const VectorColumn &vector,
-							  uint64_t points, model::Deadline deadline);
+struct ColumnBytes {
+	uint64_t payloads = 0;                  /* as stored, so perhaps compressed; an empty one has none */
+	uint64_t elements = 0;                  /* of all vectors, in the widths of their datatypes */
+	std::map<std::string, uint64_t> stored; /* of each vector by its name, with headers */
+};
+
+ColumnBytes sampled_column_bytes(postgres::Pool &pool, const std::string &table, const ShardSchema &schema,
+								 uint64_t points, model::Deadline deadline);
 
 } /* namespace vecext::shard */

@@ -228,6 +228,17 @@ bool is_halfvec(const VectorParams &params)
 	return is_half(params) && !is_wide(params) && !params.multivector;
 }
 
+/* Clamping, as for float16, would turn a vector that Qdrant keeps. */
+void check_turbo4_range(const model::DenseVector &vector)
+{
+	constexpr float kRoundsToInfinity = 65520;
+	for (const float value : vector)
+		if (std::isfinite(value) && std::abs(value) >= kRoundsToInfinity)
+			throw model::wrong_input(fmt::format("The value {} is out of range for the datatype turbo4, which holds "
+												 "-65504 to 65504. Scale the vectors, or use turbo8",
+												 value));
+}
+
 std::string hnsw_sql(const VectorColumn &vector)
 {
 	return fmt::format("USING hnsw ({} {}_{})", vector.column, is_half(vector.params) ? "halfvec" : "vector",
@@ -334,6 +345,8 @@ model::DenseVector as_stored(const VectorParams &params, model::DenseVector vect
 	if (vector.size() != params.size)
 		throw model::wrong_dimension(params.size, vector.size());
 	make_storable(stored_form_of(params), vector);
+	if (params.datatype == Datatype::kTurbo4 && is_halfvec(params))
+		check_turbo4_range(vector);
 	return vector;
 }
 
@@ -429,7 +442,7 @@ uint64_t bytes_of(const VectorParams &params)
 
 uint64_t stored_bytes_of(const VectorParams &params)
 {
-	return bytes_of(params) + 8;
+	return params.size * (is_half(params) && !is_wide(params) ? 2 : 4);
 }
 
 } /* namespace vecext::shard */

@@ -81,6 +81,6 @@ std::optional<std::string> index_sql(const VectorColumn &vector,
 
 /* Of a dense vector, or of one row of a multivector. */
 uint64_t bytes_of(const model::VectorParams &params);
-uint64_t stored_bytes_of(const model::VectorParams &params); /* with the header of its value */
+uint64_t stored_bytes_of(const model::VectorParams &params); /* in its column, without headers */
 
 } /* namespace vecext::shard */

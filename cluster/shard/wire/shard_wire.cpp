@@ -121,6 +121,10 @@ struct AnswerEncoder {
 		message->set_count(status.points);
 		message->set_table_bytes(status.table_bytes);
 		message->set_sampled_bytes(status.sampled_bytes);
+		if (status.live) {
+			message->set_vector_bytes(status.live->vectors);
+			message->set_payload_bytes(status.live->payloads);
+		}
 		wire::encode_list(status.field_points, message->mutable_field_points());
 		message->set_is_building(status.is_building);
 		if (status.build_error)
@@ -172,6 +176,8 @@ struct AnswerDecoder {
 		status.points = message.count();
 		status.table_bytes = message.table_bytes();
 		status.sampled_bytes = message.sampled_bytes();
+		if (message.has_vector_bytes())
+			status.live = LiveBytes{message.vector_bytes(), message.payload_bytes()};
 		status.field_points = wire::decode_list(message.field_points());
 		status.is_building = message.is_building();
 		if (message.has_build_error())

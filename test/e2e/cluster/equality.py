@@ -235,7 +235,7 @@ def vector_names(sides):
 
 
 def sparse_vectors(sides):
-    limits = {"enabled": True, "max_collection_vector_size_bytes": 5000}
+    limits = {"enabled": True, "max_collection_vector_size_bytes": 3200}
     twins = Twins(*sides, "sparse", {"sparse_vectors": {"s": {"modifier": "idf"}}, "strict_mode_config": limits})
     points = [p | {"vector": {"s": {"indices": [p["id"] % 5, 2**32 - 1], "values": [1, -0.5]}}} for p in items(200)]
     twins.upsert(points)
@@ -298,8 +298,8 @@ def strict_limits(sides):
     points = [point | {"payload": {"text": "x" * 1000}} for point in items(600)]
     for limit, value in (
         ("max_points_count", 600),
-        ("max_collection_vector_size_bytes", 14_000),
-        ("max_collection_payload_size_bytes", 650_000),
+        ("max_collection_vector_size_bytes", 9600),
+        ("max_collection_payload_size_bytes", 600_000),
     ):
         twins = filled(sides, limit, 1, strict_mode_config={"enabled": True, limit: value})
         twins.upsert(points)

@@ -1,6 +1,7 @@
 # recovery_mode.py: a peer in recovery mode votes and deletes collections, but does not touch its points.
 
 import tap
+from grpc_call import grpc_call
 from peers import Cluster, wait_for_agreement, wait_until
 from replicated import Replicated
 from tap import same
@@ -24,6 +25,16 @@ def errors_say_why():
     for peer in (ailing, a):
         answer = peer.request("POST", f"{spread.path}/points/count?timeout=10", {})
         assert answer.status == 500 and TEXT in answer.error, answer
+
+
+def metadata_is_in_reach():
+    same([shard["state"] for shard in ailing.get(f"{spread.path}/cluster")["local_shards"]], ["Active"])
+    same(ailing.get(f"{spread.path}/shards"), a.get(f"{spread.path}/shards"))
+    same(ailing.get(f"{spread.path}/snapshots"), [])
+    ailing.patch(f"{copied.path}?timeout=60", {"metadata": {"by": "ailing"}})
+    wait_until(lambda: a.get(copied.path)["config"].get("metadata") == {"by": "ailing"}, "the change")
+    for method, more in (("CollectionClusterInfo", ""), ("ListShardKeys", ""), ("Update", "timeout: 60")):
+        same(grpc_call(ailing, method, f'collection_name: "spread" {more}')[0], 0, method)
 
 
 def new_shards_go_elsewhere():
@@ -56,6 +67,7 @@ with Cluster() as cluster:
     wait_for_agreement(peers)
     cluster.case("the other replicas go on, and the peer's table stays as it was", others_go_on)
     cluster.case("a request that needs the peer fails with its text", errors_say_why)
+    cluster.case("the peer shows replicas and changes settings", metadata_is_in_reach)
     cluster.case("a new collection gets no shard there", new_shards_go_elsewhere)
     cluster.case("the peer votes, and deletes a collection", votes_and_deletes)
     cluster.case("after an ordinary start, its replicas are repaired", is_repaired_afterwards)

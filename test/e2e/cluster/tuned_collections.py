@@ -14,12 +14,13 @@ C = "/collections/tuned"
 POINTS, DIMENSIONS = 3400, 768  # just above the default thresholds
 ON_DISK = {"vectors": {"on_disk": True}, "on_disk_payload": True}
 NO_GRAPH, TENANTS = {"hnsw_config": {"m": 0}}, {"hnsw_config": {"m": 0, "payload_m": 16}}
-DEFERRED = {"optimizers_config": {"indexing_threshold": 0, "max_optimization_threads": 0}}
+DEFERRED = {"optimizers_config": {"indexing_threshold": 0}}
 SCALAR = {"quantization_config": {"scalar": {"type": "int8", "always_ram": True}}}
 TUNINGS = {
     "tenants": TENANTS,
     "tenants on disk": TENANTS | ON_DISK | SCALAR,
     "indexing put off": DEFERRED,
+    "indexing paused": {"optimizers_config": {"max_optimization_threads": 0}},
     "indexing put off, quantized": DEFERRED | SCALAR,
     "indexing put off, on disk": DEFERRED | ON_DISK,
     "a high threshold": {"optimizers_config": {"indexing_threshold": 10**9, "memmap_threshold": 20000}},

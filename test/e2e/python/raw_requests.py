@@ -96,7 +96,7 @@ def metrics_and_telemetry():
     telemetry = http.get("/telemetry?details_level=3").json()["result"]
     assert telemetry["search_pool"]["high_io_threads"] >= 8
     (own,) = [one for one in telemetry["collections"]["collections"] if one["id"] == NAME]
-    same(own["shards"][0]["local"]["update_queue"], {"length": 0})
+    same(own["shards"][0]["local"]["update_queue"], {"length": 0, "op_num": 1})
 
 
 for test in (

@@ -72,13 +72,14 @@ def node():
     quota = {"enabled": True, "max_disk_usage_percent": 100, "release_margin_percent": 1}
     call("PUT", "/quotas?wait=true", quota)
     answer = call("GET", "/quotas")
-    assert answer["config"] == {"max_resident_memory_percent": None, **quota}, answer
+    assert answer["config"] == quota, answer
     call("PUT", "/quotas", {"max_disk_usage_percent": 101}, 422)
     if answer["usage"]["disk_usage_percent"] > 1:
         call("PUT", "/quotas", {**quota, "max_disk_usage_percent": 1, "release_margin_percent": 0})
         call("PUT", f"{C}/points?wait=true", {"points": [{"id": 1, "vector": [1, 1, 1, 1]}]}, 507)
         call("POST", f"{C}/points/delete?wait=true", {"points": [1000]})
     call("PUT", "/quotas", {})
+    assert call("GET", "/quotas")["config"] == {"enabled": False}
     call("POST", "/locks", {"write": True, "error_message": "closed"})
     call("PUT", f"{C}/points?wait=true", {"points": [{"id": 1, "vector": [1, 1, 1, 1]}]}, 403)
     assert call("POST", "/locks", {"write": False}) == {"write": True, "error_message": "closed"}
@@ -157,7 +158,7 @@ def configurations():
     assert call("GET", FULL)["config"]["quantization_config"] is None
     call("PUT", f"{FULL}/vectors/e", {"dense": {"size": 2, "distance": "Dot"}})
     call("DELETE", f"{FULL}/vectors/e?wait=true")
-    call("DELETE", f"{FULL}/vectors/none", status=400)
+    call("DELETE", f"{FULL}/vectors/none")
     vectors = {"a": [0.5] * 8, "b": [1] * 8}
     call("PUT", f"{FULL}/points?wait=true", {"points": [{"id": i, "vector": vectors} for i in range(5)]})
     call("POST", f"{FULL}/points/query", {"query": [1] * 8, "using": "b", "with_vector": True})
@@ -302,13 +303,13 @@ def refusals():
         ("POST", f"{C}/cluster"),
         ("PUT", f"{C}/shards"),
         ("POST", f"{C}/shards/delete"),
-        ("POST", "/audit/logs"),
         ("GET", "/debugger"),
         ("GET", "/stacktrace"),
         ("GET", "/profiler/slow_requests"),
     ):
         may_refuse(method, path, None if method == "GET" else "{}")
     call("PUT", "/cluster/settings/shared_indexing", {"enabled": True}, 400)
+    call("POST", "/audit/logs", {}, 400)
 
 
 def ends():

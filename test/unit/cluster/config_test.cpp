@@ -7,6 +7,7 @@
 #include <filesystem>
 #include <fstream>
 
+#include "config/cpu.h"
 #include "config/load.h"
 
 namespace vecext::config {
@@ -306,17 +307,39 @@ TEST_F(Config, AmazonsVariablesFillInTheSettingsOfS3)
 	EXPECT_EQ(snapshots.s3.region, "us-east-1");
 }
 
-TEST_F(Config, FeaturesThatAreMissingAreWarnedAbout)
+TEST_F(Config, NoSettingIsIgnoredSilently)
 {
 	write("config/config.yaml",
-		  "audit: {enabled: true, dir: x}\nservice: {hardware_reporting: false}\ninference: null\n");
-	write("config/local.yaml", "storage: {snapshots_config: {snapshots_storage: local}, node_type: Normal}\n");
-	const std::string lacks = " is ignored: this version of vecextd lacks the feature";
-	EXPECT_EQ(loaded({"RUN_MODE=local", "QDRANT__STORAGE__OPTIMIZERS_OVERWRITE__MAX_SEGMENT_SIZE_KB=1"}).warnings,
-			  (std::vector<std::string>{"config/config.yaml line 1: audit.enabled" + lacks,
-										"QDRANT__STORAGE__OPTIMIZERS_OVERWRITE__MAX_SEGMENT_SIZE_KB: "
-										"storage.optimizers_overwrite.max_segment_size_kb" +
-											lacks}));
+		  "audit: null\ninference: null\ntelemetry_disabled: true\n"
+		  "storage: {handle_collection_load_errors: false, optimizers: {deleted_threshold: 0.2}}\n");
+	EXPECT_EQ(loaded().warnings, std::vector<std::string>());
+	for (const std::string variable :
+		 {"QDRANT__STORAGE__OPTIMIZERS_OVERWRITE__MAX_SEGMENT_SIZE_KB=1",
+		  "QDRANT__STORAGE__OPTIMIZERS__DELETED_THRESHOLD=0.5", "QDRANT__STORAGE__HANDLE_COLLECTION_LOAD_ERRORS=true",
+		  "QDRANT__STORAGE__PERFORMANCE__ASYNC_SCORER=true", "QDRANT__STORAGE__PERFORMANCE__MAX_SERCH_THREADS=1",
+		  "QDRANT__AUDIT__ENABLE=true", "QDRANT__FEATURE_FLAGS__ALL=true",
+		  "QDRANT__CLUSTER__CONSENSUS__COMPACT_WAL_ENTRIES=1", "QDRANT_ALLOW_RECOVERY_MODE=true",
+		  "QDRANT_NUM_CPUS=500m"}) {
+		const std::vector<std::string> warnings = loaded({variable.c_str()}).warnings;
+		ASSERT_EQ(warnings.size(), 1U) << variable;
+		EXPECT_TRUE(warnings[0].starts_with(variable.substr(0, variable.find('=')))) << warnings[0];
+	}
+}
+
+TEST_F(Config, TheBudgetGivesTheThreadsOfABuild)
+{
+	const auto workers = [&](const std::string &budget) {
+		const std::string variable = "QDRANT__STORAGE__PERFORMANCE__OPTIMIZER_CPU_BUDGET=" + budget;
+		return maintenance_workers(settings({variable.c_str()}).storage.cpu, 8);
+	};
+	EXPECT_EQ(workers("0"), std::nullopt);
+	EXPECT_EQ(workers("3"), 2);
+	EXPECT_EQ(workers("-2"), 5);
+	EXPECT_EQ(workers("-20"), 0);
+	EXPECT_THROW(workers("half"), ConfigError);
+	EXPECT_EQ(
+		loaded({"QDRANT__STORAGE__PERFORMANCE__OPTIMIZER_CPU_BUDGET=1", "VECEXT__POSTGRES__URL=x"}).warnings.size(),
+		1U);
 }
 
 TEST_F(Config, PlacementOfVectorsAndPayloads)
@@ -411,7 +434,7 @@ TEST_F(Config, ReadsTheKeysOfACluster)
 		  "cluster:\n  enabled: true\n  peer_id: 1\n  grpc_timeout_ms: 2\n"
 		  "  connection_timeout_ms: 3\n  etcd_bin: /e\n  resharding_enabled: false\n"
 		  "  p2p: {port: 4, connection_pool_size: 5, tls: true}\n"
-		  "  consensus: {tick_period_ms: 6, bootstrap_timeout_sec: 7, compact_wal_entries: 8}\n"
+		  "  consensus: {tick_period_ms: 6, bootstrap_timeout_sec: 7, compact_wal_entries: 128}\n"
 		  "service: {enforce_internal_auth: false}\n");
 	const Loaded all = loaded({"QDRANT_URI=a:6333"});
 	const ClusterSettings &cluster = all.settings.cluster;

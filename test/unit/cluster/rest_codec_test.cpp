@@ -228,9 +228,7 @@ TEST(RestCodec, UpsertsListsAndColumns)
 	EXPECT_EQ(sparse.indices, (std::vector<uint32_t>{1, 5}));
 	EXPECT_EQ(sparse.values, (std::vector<float>{1, 0.5}));
 	EXPECT_EQ(std::get<model::MultiVector>(list.points[1].vectors[1].second).dimension, 2u);
-	/* of no dimension that a collection can have, which is what the error says then */
-	const auto empty = decode_text(R"({"points": [{"id": 7, "vector": []}]})", decode_upsert);
-	EXPECT_TRUE(std::get<model::DenseVector>(empty.points[0].vectors[0].second).empty());
+	EXPECT_THROW(decode_text(R"({"points": [{"id": 7, "vector": []}]})", decode_upsert), model::Error);
 
 	const auto columns = decode_text(
 		R"({"batch": {"ids": [1, 2], "vectors": {"a": [[1], [2]]}, "payloads": [null, {"x": true}]}})", decode_upsert);

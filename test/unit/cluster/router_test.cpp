@@ -7,6 +7,7 @@
 #include "api/common/alias_access.h"
 #include "api/rest/parameters.h"
 #include "api/rest/route.h"
+#include "model/usage.h"
 
 namespace vecext::api::rest {
 namespace {
@@ -65,6 +66,22 @@ TEST(Router, GivesTheRestOfAPathToALastParameter)
 	EXPECT_EQ(get("/pages/s/a%20b//c/d.js/").body, "s a b//c/d.js");
 	for (const char *path : {"", "/", "/pages/s", "/pages/s/", "/pages/s//a", "/other/s/a/b"})
 		EXPECT_EQ(get(path).status, 404u) << path;
+}
+
+TEST(Router, AddsUpTheTokensOfOneRequest)
+{
+	const auto embed = [](const Call &) {
+		model::RequestUsage::report_tokens("mine", 3);
+		model::RequestUsage::report_tokens("mine", 4);
+		model::RequestUsage::report_tokens("silent", 0);
+		return Answer{Answer::kResult, "true"};
+	};
+	const Router embedding({{Method::kGet, "/", auth::Need::kNothing, embed}}, nullptr);
+	http::Request request;
+	request.path = "/";
+	for (int i = 0; i < 2; i++)
+		EXPECT_TRUE(
+			embedding.handle(request).body.ends_with(R"("usage":{"inference":{"models":{"mine":{"tokens":7}}}}})"));
 }
 
 TEST(Router, BoundsTheNameOfAnyCollection)

@@ -1,0 +1,19 @@
+/*
+ * optimizers.h: what a collection's optimizers_config means on this node.
+ */
+#pragma once
+
+#include "model/collection_config.h"
+
+namespace vecext::collection {
+
+/* For the whole process. Call it before any collection is opened. */
+void overwrite_optimizers(const model::OptimizersOverwrite &overwrite);
+
+std::optional<uint64_t> indexing_threshold(const model::CollectionConfig &config);
+bool is_indexing_paused(const model::CollectionConfig &config);
+
+/* A warning for each option that asks for something and has no effect. */
+std::vector<std::string> ignored_optimizer_options(const model::OptimizersConfig &config);
+
+} /* namespace vecext::collection */

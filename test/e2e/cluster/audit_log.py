@@ -1,0 +1,151 @@
+# audit_log.py: the audit log of two peers, over REST and gRPC.
+
+import base64
+import hmac
+import json
+import shutil
+
+import tap
+from grpc_call import grpc_call
+from peers import HOST, Cluster
+from tap import same
+
+KEY, C = "the-full-key", "/collections/c"
+SETTINGS = {
+    "service.api_key": KEY,
+    "service.jwt_rbac": True,
+    "audit.enabled": True,
+    "storage.collection.shard_number": 3,
+}
+
+
+def token(**claims):
+    def encode(data):
+        return base64.urlsafe_b64encode(data).rstrip(b"=")
+
+    text = encode(b'{"alg":"HS256","typ":"JWT"}') + b"." + encode(json.dumps(claims).encode())
+    return (text + b"." + encode(hmac.digest(KEY.encode(), text, "sha256"))).decode()
+
+
+READER = {"api-key": token(sub="ada", access=[{"collection": "c", "access": "r"}])}
+
+
+def entries(peer=None, query="", **body):
+    return (peer or a).post(f"/audit/logs{query}", body)["entries"]
+
+
+def traced(tracing_id, *fields):
+    return [tuple(map(entry.get, fields)) for entry in entries(filters={"tracing_id": tracing_id})]
+
+
+def files(peer):
+    return sorted((peer.storage / "audit").iterdir())
+
+
+def both_apis_of_all_peers_are_recorded():
+    a.put(f"{C}?timeout=60", {"vectors": {"size": 2, "distance": "Dot"}})
+    same(a.get(C)["config"]["params"]["shard_number"], 3)
+    headers = READER | {"x-tracing-id": "counts", "x-forwarded-for": "192.0.2.1, 192.0.2.2"}
+    for peer in (a, b):
+        same(peer.request("POST", f"{C}/points/count", {}, headers).status, 200)
+        same(grpc_call(peer, "Count", 'collection_name: "c"', "Points", headers)[0], 0)
+    same(
+        traced("counts", "method", "auth_type", "subject", "collection", "result"),
+        [("count", "Jwt", "ada", "c", "ok")] * 4,
+    )
+    of_a = [(a.id, "192.0.2.1", api) for api in ("/qdrant.Points/Count", f"{C}/points/count")]
+    same(traced("counts", "peer_id", "remote", "api")[2:], of_a)
+    same(traced("counts", "peer_id", "remote")[:2], [(b.id, HOST)] * 2)
+    same([entry["auth_type"] for entry in entries(b, filters={"method": "create_collection"})], ["ApiKey"])
+    same(entries(filters={"api": "/readyz"}), [])
+
+
+def refusals_are_recorded():
+    reader, stranger = (key | {"x-request-id": "no"} for key in (READER, {"api-key": "a-wrong-key"}))
+    for headers in (reader, stranger):
+        a.request("DELETE", C, None, headers)
+        grpc_call(a, "Delete", 'collection_name: "c"', metadata=headers)
+    refused = [("None", "Invalid API key or JWT")] * 2 + [("Jwt", "Forbidden: Global access is required")] * 2
+    same(traced("no", "auth_type", "error"), refused)
+    lookup = {"query": 1, "lookup_from": {"collection": "secret"}}
+    a.request("POST", f"{C}/points/query", lookup, READER | {"x-request-id": "lookup"})
+    same(traced("lookup", "result"), [("denied",), ("ok",)])
+    upload = {"content-type": "multipart/form-data; boundary=b", "x-request-id": "upload"}
+    for key in (READER, {"api-key": KEY}):
+        a.request("POST", f"{C}/snapshots/upload", b"--b--", upload | key)
+    same(traced("upload", "result", "remote"), [("ok", HOST), ("denied", HOST)])
+    same(a.request("POST", "/audit/logs", {}, {"api-key": token(access="r")}).status, 403)
+    text = "".join(file.read_text() for file in files(a))
+    assert not any(secret in text for secret in (KEY, "a-wrong-key", READER["api-key"]))
+
+
+def odd_bytes_leave_the_entry_readable():
+    for sent, kept in ((b'\xff"\\', '?"\\'), (("x" + "é" * 500).encode(), "x" + "é" * 127)):
+        a.request("GET", "/collections/" + "n" * 5000, None, {"x-request-id": sent})
+        same([len(api) for (api,) in traced(kept, "api")], [1024])
+    with files(a)[-1].open("a") as file:
+        file.write('{"half')
+    a.request("GET", C, None, {"x-request-id": "after half a line"})
+    same(traced("after half a line", "result"), [("denied",)])
+
+
+def old_files_are_searched_by_time():
+    times = [f"2020-01-02T03:{second // 60:02}:{second % 60:02}Z" for second in range(3600)]
+    (b.storage / "audit/audit.2020-01-02.log").write_text("".join(f'{{"timestamp":"{time}"}}\n' for time in times))
+    for body, wanted in (
+        ({"time_to": "2021-01-01T00:00:00Z", "limit": 10000}, times),
+        ({"time_to": times[500]}, times[400:500]),
+        ({"time_from": "2020-01-02T04:00:05+01:00", "time_to": times[7]}, times[5:7]),
+    ):
+        same([entry["timestamp"] for entry in entries(**body)], wanted[::-1])
+    for body, part in (({"limit": 0}, "value 0"), ({"time_to": "noon"}, "`noon`"), ({"filters": {"user": ""}}, "user")):
+        assert part in a.request("POST", "/audit/logs", body).error
+    assert b.get("/telemetry?details_level=3")["app"]["audit"]["dir_size_bytes"] > 100_000
+    assert "\naudit_log_dir_size_bytes " in b.get("/metrics")
+
+
+def requests_outlive_a_broken_directory():
+    directory = a.storage / "audit"
+    shutil.rmtree(directory)
+    directory.touch()
+    for _ in range(2):
+        a.get("/collections")
+    directory.unlink()
+    same([entry["method"] for entry in entries(query="?local=true")], ["get_audit_logs"])
+    same((a.log().count("the audit log loses entries"), a.log().count("lacks 2 entries")), (1, 1))
+
+
+def a_missing_peer_is_named():
+    b.stop()
+    assert f"peer {b.id} cannot be read" in a.request("POST", "/audit/logs", {}).error
+    same(len(entries(query="?local=true", limit=1)), 1)
+
+
+def a_new_file_removes_the_oldest():
+    b.settings["audit.dir"] = b.log_file / "audit"
+    same(b.launch().wait_exit(), 1)
+    assert f"audit.dir {b.log_file}/audit cannot be written" in b.log()
+    for name in ("audit.2019-01-01.log", "audit.2019-01-01-05.log", "audit.notes.log"):
+        (b.storage / "audit" / name).touch()
+    b.settings |= {"audit.dir": None, "audit.rotation": "hourly", "audit.max_log_files": 2, "audit.log_api": False}
+    (newest,) = entries(b.start(), "?local=true", limit=1)
+    names = {file.name for file in files(b)}
+    assert len(names) == 3 and names > {f"audit.{newest['timestamp'][:13].replace('T', '-')}.log", "audit.notes.log"}, (
+        names
+    )
+    same((entries(b, "?local=true", time_to="2021-01-01"), newest.get("api")), ([], None))
+
+
+with Cluster(SETTINGS) as cluster:
+    a, b = cluster.start(2, {"audit.trust_forwarded_headers": True})
+    for case in (
+        both_apis_of_all_peers_are_recorded,
+        refusals_are_recorded,
+        odd_bytes_leave_the_entry_readable,
+        old_files_are_searched_by_time,
+        requests_outlive_a_broken_directory,
+        a_missing_peer_is_named,
+        a_new_file_removes_the_oldest,
+    ):
+        cluster.case(case.__name__.replace("_", " "), case)
+tap.finish()
