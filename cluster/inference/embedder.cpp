@@ -6,6 +6,7 @@
 #include <fmt/core.h>
 
 #include "model/text.h"
+#include "model/usage.h"
 #include "tracing/span.h"
 
 namespace vecext::inference {
@@ -57,6 +58,7 @@ void Embedder::embed(const std::vector<Slot> &slots, Purpose purpose, model::Dea
 		span.set_text(tracing::kEmbeddingModel, batch.front()->model);
 		const Embeddings embeddings = embed_batch(batch, purpose, deadline);
 		span.set_number(tracing::kEmbeddingTokens, static_cast<int64_t>(embeddings.tokens));
+		model::RequestUsage::report_tokens(batch.front()->model, embeddings.tokens);
 		for (size_t i = 0; i < batch.size(); i++)
 			for (model::Vector *target : targets.at(*batch[i]))
 				*target = embeddings.vectors[i];

@@ -2435,7 +2435,7 @@ ${end}`);
             {
               label: "Memory",
               used: usage.resident_memory_percent,
-              limit: config.enabled ? config.max_resident_memory_percent : null
+              limit: config.enabled ? config.max_resident_memory_percent ?? null : null
             }
           ),
           /* @__PURE__ */ a4(
@@ -2443,7 +2443,7 @@ ${end}`);
             {
               label: "Disk",
               used: usage.disk_usage_percent,
-              limit: config.enabled ? config.max_disk_usage_percent : null
+              limit: config.enabled ? config.max_disk_usage_percent ?? null : null
             }
           )
         ] }) })
@@ -9407,7 +9407,8 @@ ${end}`);
     ]),
     ["Payloads", report.payload],
     ...report.payload_index.map(({ name, index }) => [`Payload index: ${name}`, index]),
-    ["Index of ids", report.other.id_tracker]
+    ["Index of ids", report.other.id_tracker],
+    ["Row headers and free space", report.other.table_overhead]
   ];
   function Memory({ collection }) {
     const report = useLoad((signal) => get(`${collection.path}/memory`, signal), [collection.info]);

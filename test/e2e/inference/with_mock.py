@@ -69,6 +69,7 @@ def texts_go_in_batches_over_one_connection():
     same(len(service.take_calls()), 2, "long texts go alone")
     node.put(f"{C}/points/vectors", {"points": [{"id": 0, "vector": {"dense": text([3, 4])}}]})
     same(stored()[0], [3, 4])
+    same(upsert(text([1, 2])).body["usage"]["inference"], {"models": {"listed": {"tokens": 5}}})
 
 
 def other_models_go_to_qdrants_address():

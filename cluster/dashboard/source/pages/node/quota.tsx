@@ -8,7 +8,7 @@ import { FormDialog, open } from "../../parts/dialog";
 import { Await, Card, Meter } from "../../parts/layout";
 import { toast } from "../../parts/toasts";
 
-type Limits = { enabled: boolean; max_resident_memory_percent: number | null; max_disk_usage_percent: number | null };
+type Limits = { enabled: boolean; max_resident_memory_percent?: number; max_disk_usage_percent?: number };
 type Quotas = { config: Limits; usage: { resident_memory_percent: number | null; disk_usage_percent: number | null } };
 
 function LimitDialog({ limits, onSaved }: { limits: Limits; onSaved: () => void }) {
@@ -81,12 +81,12 @@ export function Quota() {
 						<Usage
 							label="Memory"
 							used={usage.resident_memory_percent}
-							limit={config.enabled ? config.max_resident_memory_percent : null}
+							limit={config.enabled ? (config.max_resident_memory_percent ?? null) : null}
 						/>
 						<Usage
 							label="Disk"
 							used={usage.disk_usage_percent}
-							limit={config.enabled ? config.max_disk_usage_percent : null}
+							limit={config.enabled ? (config.max_disk_usage_percent ?? null) : null}
 						/>
 					</div>
 				)}

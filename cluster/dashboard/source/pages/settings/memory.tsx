@@ -13,7 +13,7 @@ type Report = {
 	sparse_vectors: Vector[];
 	payload: Usage;
 	payload_index: { name: string; index: Usage }[];
-	other: { id_tracker: Usage };
+	other: { id_tracker: Usage; table_overhead: Usage };
 };
 type Part = [string, Usage];
 
@@ -26,6 +26,7 @@ const partsOf = (report: Report): Part[] => [
 	["Payloads", report.payload],
 	...report.payload_index.map(({ name, index }): Part => [`Payload index: ${name}`, index]),
 	["Index of ids", report.other.id_tracker],
+	["Row headers and free space", report.other.table_overhead],
 ];
 
 export function Memory({ collection }: { collection: Collection }) {
