@@ -311,6 +311,7 @@ consensus::Options consensus_options(const Settings &settings, model::PeerId sel
 			.etcd_bin = cluster.etcd_bin,
 			.version = std::string(config::kVersion),
 			.is_listener = cluster.is_listener || settings.storage.recovery_mode, /* both get new shards last */
+			.zone = cluster.zone,
 			.reinit = cluster.reinit,
 			.tick = cluster.tick_period,
 			.bootstrap_timeout = cluster.bootstrap_timeout,
@@ -541,6 +542,7 @@ void Node::open_collections(const std::string &conninfo)
 	settings.transfer_method = settings_.cluster.transfer_method.value_or(settings.transfer_method);
 	settings.resharding_enabled = settings_.cluster.resharding_enabled;
 	settings.drives_resharding = settings_.cluster.drive_resharding;
+	settings.upkeep = {settings_.cluster.auto_heal_after, settings_.cluster.auto_rebalance};
 	settings.sql = {settings_.postgres.cluster_sql, postgres_ ? postgres_->api_socket() : ""};
 	settings.api_pool = postgres::make_api_pool(settings_of_pool, settings_.postgres.api_url);
 	toc_ = std::make_shared<collection::TableOfContent>(pool_, std::move(settings), network_, replication_);

@@ -31,6 +31,7 @@ struct NodeSettings {
 	model::PeerId peer_id = 0;
 	model::TransferMethod transfer_method = model::TransferMethod::kSnapshot;
 	bool resharding_enabled = false, drives_resharding = false;
+	model::UpkeepSettings upkeep;
 	model::Memory most_memory = model::Memory::kPinned; /* that an index gets */
 	SqlAccess sql;
 	std::shared_ptr<postgres::Pool> api_pool; /* of postgres/api_role.h; null: no table is attached */

@@ -4,6 +4,7 @@
 #include "config/cluster.h"
 
 #include <algorithm>
+#include <cctype>
 #include <sstream>
 
 #include "config/reader.h"
@@ -16,6 +17,7 @@ namespace {
 constexpr uint64_t kLargestPeerId = (uint64_t{1} << 53) - 1; /* readers of JSON round larger ones */
 constexpr uint64_t kLongestTickMs = 5000;                    /* an election takes 10 ticks, and etcd allows 50 s */
 constexpr uint64_t kShortestReplicaTimeoutMs = 2000;         /* an election of etcd takes so long */
+constexpr size_t kLongestZone = 63;
 
 /* They tune Qdrant's own Raft. */
 constexpr const char *kRaftKeys[] = {"cluster.consensus.compact_wal_entries",
@@ -62,6 +64,29 @@ void read_resharding(const Reader &reader, ClusterSettings &out)
 	reader.read("cluster.drive_resharding", is_driven);
 	out.drive_resharding = is_driven.value_or(false);
 	out.resharding_enabled = out.drive_resharding || is_enabled.value_or(false);
+}
+
+/* The names are those that a label of Kubernetes may have. A stray space would silently make another zone. */
+void read_zone(Layers &layers, ClusterSettings &out)
+{
+	Reader(layers).read("cluster.zone", out.zone);
+	const auto is_plain = [](unsigned char c) { return std::isalnum(c) || c == '-' || c == '_' || c == '.'; };
+	if (out.zone.size() > kLongestZone || !std::ranges::all_of(out.zone, is_plain))
+		Reader::refuse("cluster.zone", *layers.find("cluster.zone"), "at most 63 letters, digits, `-`, `_` and `.`");
+}
+
+void read_upkeep(const Reader &reader, ClusterSettings &out)
+{
+	std::optional<uint32_t> seconds;
+	std::optional<bool> balances;
+	reader.read("cluster.auto_heal_after_sec", seconds);
+	reader.read("cluster.auto_rebalance", balances);
+	out.auto_heal_after = std::chrono::seconds(seconds.value_or(0));
+	out.auto_rebalance = balances.value_or(false);
+	if (out.auto_heal_after.count() > 0 && out.auto_heal_after < out.replica_timeout)
+		throw ConfigError("cluster.auto_heal_after_sec is " + std::to_string(out.auto_heal_after.count()) +
+						  ", which is shorter than cluster.replica_timeout_ms of " +
+						  std::to_string(out.replica_timeout.count()) + "; choose a time that outlasts a restart");
 }
 
 /* Null lifts the limit. */
@@ -158,6 +183,8 @@ void read_cluster(Layers &layers, const Flags &flags, const char *const *environ
 	read_cluster_keys(Reader(layers), cluster);
 	read_peers(layers, cluster);
 	read_resharding(Reader(layers), cluster);
+	read_zone(layers, cluster);
+	read_upkeep(Reader(layers), cluster);
 	warn_of_other_cluster_keys(layers, loaded.warnings);
 	refuse_shared_port(cluster.p2p_port, loaded.settings.service);
 	cluster.uri = normal_uri(uri, cluster);

@@ -132,6 +132,9 @@ struct ClusterSettings {
 	std::chrono::seconds compare_replicas{86400}; /* the period; 0: only on request */
 	std::string etcd_bin;                         /* "": looked for */
 	bool resharding_enabled = false, drive_resharding = false;
+	std::string zone;
+	std::chrono::seconds auto_heal_after{0}; /* 0: never */
+	bool auto_rebalance = false;
 	/* Their keys are below `storage`. */
 	bool is_listener = false;
 	std::optional<model::TransferMethod> transfer_method;

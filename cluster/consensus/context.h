@@ -6,8 +6,11 @@
 
 #include "consensus/etcd_server.h"
 #include "consensus/monitor.h"
+#include "consensus/own_seat.h"
 #include "consensus/proposer.h"
 #include "consensus/publisher.h"
+#include "consensus/seats.h"
+#include "consensus/voter_link.h"
 
 namespace vecext::consensus {
 
@@ -21,6 +24,23 @@ struct Context {
 			if (address.peer == options.peer_id)
 				return address;
 		return {};
+	}
+
+	/* From the book, which knows of joins and removals that a saved state has missed. */
+	PeerSet known_peers() const
+	{
+		PeerSet peers;
+		for (const peer::Address &address : network.addresses())
+			if (!address.removed)
+				peers.insert(address.peer);
+		return peers;
+	}
+
+	PeerSet likely_voters(const model::ClusterState &state) const
+	{
+		PeerSet voters = known_peers();
+		std::erase_if(voters, [&](model::PeerId peer) { return seat_of(state, peer) != model::Seat::kVoter; });
+		return voters;
 	}
 
 	/* Also if another storage has since taken this peer's place. */
@@ -49,12 +69,14 @@ struct Context {
 	Waits waits;
 	const Directory directory{options.directory, process::unprivileged_user(options.user, "etcd")};
 	EtcdServer server{options, directory};
-	EtcdClient etcd{directory.path(), waits};
+	VoterLink voter_link{*this};
+	EtcdClient etcd{directory.path(), waits, voter_link};
 	SavedState saved{directory};
 	Publisher publisher{network, saved};
 	Mirror mirror{etcd, waits, std::bind_front(&Publisher::take, &publisher)};
 	Proposer proposer{options.peer_id, etcd, mirror, waits};
 	Monitor monitor{etcd, mirror, network, waits};
+	OwnSeat seat{*this};
 
 private:
 	mutable std::mutex announcing_;

@@ -3,6 +3,8 @@
  */
 #include "consensus/etcd_client.h"
 
+#include <algorithm>
+
 #include "consensus/etcd_names.h"
 #include "etcd.pb.h"
 
@@ -64,9 +66,21 @@ std::string transaction_request(const Transaction &transaction, model::Revision 
 	return request.SerializeAsString();
 }
 
-} /* namespace */
+class OwnWatch final : public Watch {
+public:
+	OwnWatch(std::unique_ptr<rpc::Stream> stream, model::Revision after, model::Revision base);
 
-Watch::Watch(std::unique_ptr<rpc::Stream> stream, model::Revision after, model::Revision base)
+	Entries next() override;
+	model::Revision revision() const override { return revision_; }
+	void cancel() override { stream_->cancel(); }
+
+private:
+	std::unique_ptr<rpc::Stream> stream_;
+	model::Revision revision_;
+	const model::Revision base_;
+};
+
+OwnWatch::OwnWatch(std::unique_ptr<rpc::Stream> stream, model::Revision after, model::Revision base)
 	: stream_(std::move(stream)), revision_(after), base_(base)
 {
 	etcd::WatchRequest request;
@@ -75,7 +89,7 @@ Watch::Watch(std::unique_ptr<rpc::Stream> stream, model::Revision after, model::
 	stream_->write(request.SerializeAsString());
 }
 
-Entries Watch::next()
+Entries OwnWatch::next()
 {
 	Entries changes;
 	while (changes.empty()) {
@@ -97,8 +111,10 @@ Entries Watch::next()
 	return changes;
 }
 
-EtcdClient::EtcdClient(const std::string &directory, const Waits &waits)
-	: client_({.socket_path = directory + "/" + socket_file(kClientName)}), waits_(waits)
+} /* namespace */
+
+EtcdClient::EtcdClient(const std::string &directory, const Waits &waits, const Detour &detour)
+	: client_({.socket_path = directory + "/" + socket_file(kClientName)}), waits_(waits), detour_(detour)
 {
 }
 
@@ -126,12 +142,36 @@ TransactionResult EtcdClient::commit(const Transaction &transaction, Time deadli
 
 std::shared_ptr<Watch> EtcdClient::watch(model::Revision after, Time deadline) const
 {
-	return std::make_shared<Watch>(client_.open("/etcdserverpb.Watch/Watch", waits_.deadline(deadline)), after, base());
+	if (is_remote())
+		return detour_.watch(after);
+	return std::make_shared<OwnWatch>(client_.open("/etcdserverpb.Watch/Watch", waits_.deadline(deadline)), after,
+									  base());
 }
 
 void EtcdClient::compact(model::Revision revision, Time deadline) const
 {
-	call("KV/Compact", number_request(without_base(revision, base())), deadline);
+	etcd::CompactRequest request;
+	request.set_revision(without_base(revision, base()));
+	request.set_physical(true);
+	call("KV/Compact", request.SerializeAsString(), deadline);
+}
+
+void EtcdClient::defragment(Time deadline) const
+{
+	call_own("Maintenance/Defragment", "", deadline);
+}
+
+void EtcdClient::disarm_space_alarms(Time deadline) const
+{
+	constexpr uint32_t no_space = 1;
+	const auto raised = etcd_response<etcd::AlarmResponse>(call("Maintenance/Alarm", "", deadline));
+	for (const auto &alarm : raised.alarms()) {
+		etcd::AlarmRequest request;
+		request.set_action(etcd::AlarmRequest::DEACTIVATE);
+		request.set_member(alarm.member());
+		request.set_alarm(no_space);
+		call("Maintenance/Alarm", request.SerializeAsString(), deadline);
+	}
 }
 
 EtcdClient::KeyCount EtcdClient::count_keys(Time deadline) const
@@ -147,8 +187,11 @@ EtcdClient::KeyCount EtcdClient::count_keys(Time deadline) const
 EtcdStatus EtcdClient::status(Time deadline) const
 {
 	const auto response = etcd_response<etcd::StatusResponse>(call("Maintenance/Status", "", deadline));
-	return {response.header().member_id(), response.leader(), response.raft_term(), response.raft_index(),
-			response.db_size_in_use()};
+	const auto names_space = [](const std::string &error) { return error.find("NOSPACE") != std::string::npos; };
+	return {
+		response.header().member_id(), response.leader(),
+		response.raft_term(),          response.raft_index(),
+		response.db_size_in_use(),     std::any_of(response.errors().begin(), response.errors().end(), names_space)};
 }
 
 /* etcd knows a member's name only once that member has started, but its URL from the beginning. */
@@ -182,10 +225,16 @@ void EtcdClient::remove(uint64_t member, Time deadline) const
 
 void EtcdClient::move_leader(uint64_t member, Time deadline) const
 {
-	call("Maintenance/MoveLeader", number_request(member), deadline);
+	call_own("Maintenance/MoveLeader", number_request(member), deadline);
 }
 
 std::string EtcdClient::call(const std::string &method, std::string request, Time deadline) const
+{
+	return is_remote() ? detour_.call(method, std::move(request), deadline)
+					   : call_own(method, std::move(request), deadline);
+}
+
+std::string EtcdClient::call_own(const std::string &method, std::string request, Time deadline) const
 {
 	return client_.call("/etcdserverpb." + method, std::move(request), waits_.deadline(deadline));
 }

@@ -1,5 +1,5 @@
 /*
- * etcd_client.h: calls to this peer's own etcd member.
+ * etcd_client.h: calls to this peer's own etcd member, or to a voter's if it has none.
  *
  * Each call is sent once and throws rpc::Failure. Safe to use from many threads.
  *
@@ -39,6 +39,7 @@ struct Member {
 struct EtcdStatus {
 	uint64_t member = 0, leader = 0; /* ids of members; 0: none */
 	uint64_t term = 0, commit = 0, used_bytes = 0;
+	bool lacks_space = false; /* some member has raised that alarm, so all refuse writes */
 
 	bool leads() const { return leader != 0 && leader == member; }
 };
@@ -46,18 +47,21 @@ struct EtcdStatus {
 /* The changes of all keys, revision after revision. */
 class Watch {
 public:
-	Watch(std::unique_ptr<rpc::Stream> stream, model::Revision after, model::Revision base);
+	virtual ~Watch() = default;
 
 	/* Waits for one or more whole revisions. Empty: the watch has ended or has missed a revision. */
-	Entries next();
-	model::Revision revision() const { return revision_; }
+	virtual Entries next() = 0;
+	virtual model::Revision revision() const = 0;
+	virtual void cancel() = 0; /* from any thread */
+};
 
-	void cancel() { stream_->cancel(); } /* from any thread */
+/* The way to another peer's etcd. */
+class Detour {
+public:
+	virtual ~Detour() = default;
 
-private:
-	std::unique_ptr<rpc::Stream> stream_;
-	model::Revision revision_;
-	const model::Revision base_;
+	virtual std::string call(const std::string &method, std::string request, Time deadline) const = 0;
+	virtual std::shared_ptr<Watch> watch(model::Revision after) const = 0;
 };
 
 class EtcdClient {
@@ -67,7 +71,12 @@ public:
 		model::Revision revision = 0;
 	};
 
-	EtcdClient(const std::string &directory, const Waits &waits);
+	EtcdClient(const std::string &directory, const Waits &waits, const Detour &detour);
+
+	/* Whether calls take the detour. */
+	void set_remote(bool is_remote) { is_remote_ = is_remote; }
+	bool is_remote() const { return is_remote_; }
+	std::string call_own(const std::string &method, std::string request, Time deadline) const;
 
 	void set_base(model::Revision base) { base_ = base; } /* before the first call */
 	model::Revision base() const { return base_; }
@@ -77,6 +86,8 @@ public:
 	TransactionResult commit(const Transaction &transaction, Time deadline) const;
 	std::shared_ptr<Watch> watch(model::Revision after, Time deadline) const;
 	void compact(model::Revision revision, Time deadline) const;
+	void defragment(Time deadline) const; /* shrinks the own member's file, which answers nobody meanwhile */
+	void disarm_space_alarms(Time deadline) const;
 
 	/* The member answers these three alone. */
 	KeyCount count_keys(Time deadline) const;
@@ -93,6 +104,8 @@ private:
 
 	rpc::Client client_;
 	const Waits &waits_;
+	const Detour &detour_;
+	std::atomic<bool> is_remote_ = false;
 	std::atomic<model::Revision> base_ = 0;
 };
 

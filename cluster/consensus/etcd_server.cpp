@@ -136,6 +136,12 @@ void EtcdServer::stop()
 		supervisor_.join();
 }
 
+bool EtcdServer::is_started()
+{
+	const std::lock_guard control(control_);
+	return supervisor_.joinable();
+}
+
 EtcdServer::Failures EtcdServer::failures() const
 {
 	const std::lock_guard lock(mutex_);

@@ -35,6 +35,7 @@ public:
 	/* Does not wait. It may follow stop(). */
 	void start(const std::string &member, Members members);
 	void stop();
+	bool is_started();
 
 	Failures failures() const;
 	bool lacks_room() const; /* on its disk, to start */

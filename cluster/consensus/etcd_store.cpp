@@ -28,6 +28,7 @@ constexpr auto kAuditPeriod = 10s;
 constexpr auto kHandOverTime = 600ms;
 constexpr auto kLongestSilence = 5s;
 constexpr auto kReloadTime = 10s;
+constexpr auto kReclaimPause = 10s, kReclaimTime = 120s;
 
 model::Error peer_was_removed()
 {
@@ -52,10 +53,12 @@ private:
 	void watch_for_rival();
 	void work();
 	void update_own_key();
+	void reclaim_space();
 	void remove_member(const model::ClusterState &before, model::PeerId peer, bool force, const Timeout &timeout);
 	PeerSet working_among(const PeerSet &peers, Clock::duration time);
 
 	std::mutex life_; /* held by start() and stop() */
+	Time next_reclaim_{};
 	std::thread observer_, worker_;
 };
 
@@ -147,13 +150,33 @@ void EtcdStore::Parts::work()
 {
 	LeaderDuties duties(*this);
 	keep_doing([&] {
+		seat.follow();
 		const RaftView view = monitor.view();
 		if (!view.leader)
 			return false;
+		if (view.etcd.lacks_space && !etcd.is_remote() && Clock::now() >= next_reclaim_)
+			reclaim_space();
 		if (mirror.failure().empty())
 			update_own_key();
 		return view.etcd.leads() && duties.step(view.etcd);
 	});
+}
+
+/* The alarm stops all changes, and so all failovers. Each voter shrinks its own file. One that is still too
+ * large raises the alarm again. */
+void EtcdStore::Parts::reclaim_space()
+{
+	next_reclaim_ = from_now(kReclaimPause);
+	spdlog::warn("etcd has raised its alarm NOSPACE; its history is dropped, and its file is rewritten");
+	try {
+		etcd.compact(mirror.state()->revision, from_now(kReclaimTime));
+	} catch (const rpc::Failure &failure) {
+		if (failure.code() != rpc::Code::kOutOfRange) /* another voter was first */
+			throw;
+	}
+	etcd.defragment(from_now(kReclaimTime));
+	etcd.disarm_space_alarms(from_now(kReclaimTime));
+	next_reclaim_ = from_now(kReclaimPause);
 }
 
 void EtcdStore::Parts::update_own_key()
@@ -164,7 +187,8 @@ void EtcdStore::Parts::update_own_key()
 			return false;
 		const model::PeerMetadata &known = state.peers.at(own.peer);
 		const auto stored = std::tie(known.boot, known.uri), present = std::tie(own.boot, own.uri);
-		return stored < present || (stored == present && known.is_listener != options.is_listener);
+		return stored < present ||
+			   (stored == present && (known.is_listener != options.is_listener || known.zone != options.zone));
 	};
 	const auto update = [&](model::ClusterState *state) {
 		if (!is_outdated(*state))
@@ -174,6 +198,7 @@ void EtcdStore::Parts::update_own_key()
 		peer.boot = own.boot;
 		peer.version = options.version;
 		peer.is_listener = options.is_listener;
+		peer.zone = options.zone;
 		peer.level = network.options().levels.highest;
 	};
 	if (is_outdated(*mirror.state()))
@@ -213,7 +238,7 @@ void EtcdStore::Parts::remove_member(const model::ClusterState &before, model::P
 									 const Timeout &timeout)
 {
 	const peer::Address leaving = parse_member(before.peers.at(peer).member);
-	PeerSet others = full_members(before);
+	PeerSet others = members_with(before, model::Seat::kVoter);
 	others.erase(peer);
 	const PeerSet running = working_among(others, std::min<Clock::duration>(2s, (timeout.end - Clock::now()) / 2));
 	proposer.change([&](model::ClusterState *state) { begin_removal(state, peer, force, running); }, timeout);
@@ -236,6 +261,7 @@ EtcdStore::EtcdStore(Options options, peer::Network &network)
 	: parts_(std::make_unique<Parts>(std::move(options), network))
 {
 	LostLog::serve(*parts_);
+	VoterLink::serve(*parts_);
 	serve_joins(*parts_);
 	serve_roll_calls(*parts_);
 }
@@ -296,9 +322,10 @@ model::ClusterStatus EtcdStore::status() const
 	status.leader = view.leader;
 	if (view.leader)
 		status.role = view.etcd.leads() ? model::RaftRole::kLeader : model::RaftRole::kFollower;
-	status.is_voter = is_full_member(*known, status.peer_id);
-	status.error = view.answers ? parts_->mirror.failure() : parts_->server.failures().last;
-	if (status.error.empty() && !view.answers && parts_->mirror.has_loaded() &&
+	status.is_voter = is_full_member(*known, status.peer_id) && seat_of(*known, status.peer_id) == model::Seat::kVoter;
+	const bool is_mute = !view.answers && !parts_->etcd.is_remote();
+	status.error = !is_mute ? parts_->mirror.failure() : parts_->server.failures().last;
+	if (status.error.empty() && is_mute && parts_->mirror.has_loaded() &&
 		std::chrono::system_clock::now() - view.last_answer > kLongestSilence)
 		status.error = fmt::format("etcd has not answered for more than {} s", kLongestSilence.count());
 	if (!status.error.empty())
@@ -312,7 +339,7 @@ bool EtcdStore::is_fit() const
 {
 	const unsigned failures = parts_->server.failures().count;
 	const bool fails = parts_->mirror.has_loaded() ? failures > 1 : failures > 0 || parts_->started_apart;
-	return !fails || parts_->was_removed() || parts_->server.lacks_room();
+	return !fails || parts_->etcd.is_remote() || parts_->was_removed() || parts_->server.lacks_room();
 }
 
 model::Revision EtcdStore::remove_peer(model::PeerId peer, bool force, std::chrono::seconds timeout)

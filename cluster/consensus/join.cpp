@@ -9,6 +9,7 @@
 #include <utility>
 
 #include "consensus.pb.h"
+#include "consensus/seats.h"
 
 namespace vecext::consensus {
 
@@ -33,6 +34,7 @@ Newcomer newcomer_from(std::string_view bytes, const peer::Caller &caller, const
 		uri = fmt::format("{}://{}:{}/", network.tls ? "https" : "http", host, request.port());
 	}
 	Newcomer newcomer{caller.peer, uri, request.version(), request.level()};
+	newcomer.zone = request.zone();
 	if (!request.past_cluster().empty())
 		newcomer.past = Past{request.past_cluster(), request.past_change()};
 	return newcomer;
@@ -81,7 +83,9 @@ std::string answer_join(Context &context, std::string_view request, const peer::
 	response.set_member(commit_admission(context, newcomer));
 	if (response.member() == 0)
 		return response.SerializeAsString();
-	await_learner(context, peer::member_name(newcomer.id, response.member()));
+	response.set_without_seat(seat_of(*context.mirror.state(), newcomer.id) != model::Seat::kVoter);
+	if (!response.without_seat())
+		await_learner(context, peer::member_name(newcomer.id, response.member()));
 	response.set_cluster_id(context.mirror.state()->id);
 	response.set_base(context.etcd.base());
 	for (const peer::Address &address : context.network.addresses()) {
@@ -102,6 +106,7 @@ std::optional<Admission> ask_once(Context &context, const std::optional<Past> &p
 	message::JoinRequest request;
 	request.set_uri(options.uri);
 	request.set_port(options.p2p_port);
+	request.set_zone(options.zone);
 	request.set_version(options.version);
 	request.set_level(context.network.options().levels.highest);
 	if (past) {
@@ -116,7 +121,8 @@ std::optional<Admission> ask_once(Context &context, const std::optional<Past> &p
 		throw model::internal("The answer is malformed");
 	if (response.cluster_id().empty())
 		return std::nullopt;
-	Admission admission{{response.cluster_id(), options.peer_id, response.member(), response.base()}, {}};
+	Admission admission{
+		{response.cluster_id(), options.peer_id, response.member(), response.base()}, {}, !response.without_seat()};
 	for (const auto &entry : response.addresses())
 		admission.addresses.push_back({entry.peer(), entry.member(), entry.boot(), entry.uri(), entry.removed()});
 	return admission;

@@ -13,6 +13,7 @@ inline constexpr char kJoinMethod[] = "Peers/Join";
 struct Admission {
 	Identity identity;
 	std::vector<peer::Address> addresses; /* the newcomer's own too */
+	bool has_seat = true;
 };
 
 /* Asks the bootstrap peer until it answers. Throws JoinRefused, or std::runtime_error after the

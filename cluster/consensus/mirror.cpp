@@ -11,6 +11,8 @@ namespace vecext::consensus {
 
 using namespace std::chrono_literals;
 
+constexpr size_t kRecentSteps = 64;
+
 Mirror::Mirror(const EtcdClient &etcd, Waits &waits, Sink sink) : etcd_(etcd), waits_(waits), sink_(std::move(sink)) {}
 
 void Mirror::restore(Snapshot saved)
@@ -42,6 +44,24 @@ StatePtr Mirror::state() const
 bool Mirror::await(model::Revision revision, Time deadline) const
 {
 	return waits_.until(deadline, [&] { return state()->revision >= revision; });
+}
+
+std::optional<Snapshot> Mirror::changes_after(model::Revision revision) const
+{
+	const std::lock_guard lock(mutex_);
+	Snapshot changes{{}, keys_.revision};
+	model::Revision covered = keys_.revision;
+	for (auto step = recent_.rbegin(); step != recent_.rend() && covered > revision; ++step) {
+		covered = step->first;
+		for (const std::string &key : step->second) {
+			const auto found = keys_.entries.find(key);
+			if (found == keys_.entries.end())
+				changes.entries[key] = {"", keys_.revision, true};
+			else if (found->second.revision > revision)
+				changes.entries.insert(*found);
+		}
+	}
+	return covered > revision ? std::nullopt : std::optional(std::move(changes));
 }
 
 std::string Mirror::failure() const
@@ -96,7 +116,7 @@ void Mirror::load()
 			fmt::format("etcd is at revision {}, but this peer has seen {}; its data was replaced by an older copy",
 						fresh.revision, keys_.revision));
 	if (Entries changes = keys_.changes_to(fresh); !changes.empty() || fresh.revision > keys_.revision)
-		advance(std::move(changes), fresh.revision);
+		advance(std::move(changes), fresh.revision, Source::kLoad);
 	set_failure("");
 	loads_done_ = wanted;
 	waits_.wake();
@@ -114,16 +134,23 @@ void Mirror::follow()
 		Entries changes = watch->next();
 		if (changes.empty())
 			return;
-		advance(std::move(changes), watch->revision());
+		advance(std::move(changes), watch->revision(), Source::kWatch);
 	}
 }
 
-void Mirror::advance(Entries changes, model::Revision revision)
+void Mirror::advance(Entries changes, model::Revision revision, Source source)
 {
 	const auto next = std::make_shared<const model::ClusterState>(with_changes(*state_, changes, revision));
 	sink_(next, keys_, changes);
 	{
 		const std::lock_guard lock(mutex_);
+		recent_.emplace_back().first = keys_.revision;
+		for (const auto &change : changes)
+			recent_.back().second.push_back(change.first);
+		if (source == Source::kLoad) /* it has not seen the keys that came and went */
+			recent_.clear();
+		if (recent_.size() > kRecentSteps)
+			recent_.pop_front();
 		keys_.advance(std::move(changes), revision);
 		state_ = next;
 	}

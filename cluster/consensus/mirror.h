@@ -6,6 +6,7 @@
  */
 #pragma once
 
+#include <deque>
 #include <thread>
 
 #include "consensus/etcd_client.h"
@@ -28,6 +29,9 @@ public:
 	StatePtr state() const;
 	bool await(model::Revision revision, Time deadline) const;
 
+	/* All that has changed after a revision, with deleted keys. Unset if that was too long ago. */
+	std::optional<Snapshot> changes_after(model::Revision revision) const;
+
 	/* Whether it has read etcd, with a majority, since the start. */
 	bool has_loaded() const { return loads_done_ > 0; }
 
@@ -44,7 +48,8 @@ private:
 	void run();
 	void load();
 	void follow();
-	void advance(Entries changes, model::Revision revision);
+	enum class Source : uint8_t { kLoad, kWatch };
+	void advance(Entries changes, model::Revision revision, Source source);
 	void cancel_watch();
 	void set_failure(const std::string &text);
 
@@ -53,8 +58,9 @@ private:
 	const Sink sink_;
 	std::atomic<uint64_t> loads_wanted_{1}, loads_done_{0};
 
-	mutable std::mutex mutex_; /* for the next four; only the thread writes them */
+	mutable std::mutex mutex_; /* for the next five; only the thread writes them */
 	Snapshot keys_;
+	std::deque<std::pair<model::Revision, std::vector<std::string>>> recent_; /* keys that changed after a revision */
 	StatePtr state_ = std::make_shared<const model::ClusterState>();
 	std::shared_ptr<Watch> watch_;
 	std::string failure_;

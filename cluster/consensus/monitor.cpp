@@ -8,6 +8,7 @@
 #include <future>
 
 #include "consensus.pb.h"
+#include "consensus/seats.h"
 
 namespace vecext::consensus {
 
@@ -29,9 +30,11 @@ std::optional<model::PeerId> peer_of_member(const std::vector<Member> &members, 
 Monitor::Monitor(const EtcdClient &etcd, const Mirror &mirror, peer::Network &network, const Waits &waits)
 	: etcd_(etcd), network_(network), waits_(waits)
 {
-	network.serve(kProbeMethod, peer::Pool::kQuick, [this, &mirror](std::string_view, const peer::Caller &) {
+	network.serve(kProbeMethod, peer::Pool::kQuick, [this, &mirror](std::string_view, const peer::Caller &caller) {
 		message::ProbeResponse response;
 		response.set_follows(view().leader.has_value() && mirror.failure().empty());
+		if (const StatePtr state = mirror.state(); seat_of(*state, caller.peer) != model::Seat::kVoter)
+			response.set_you_are_unseated_at(state->revision);
 		return response.SerializeAsString();
 	});
 }
@@ -41,10 +44,13 @@ RaftView Monitor::refresh()
 	const std::lock_guard refreshing(refreshing_);
 	RaftView next = view();
 	try {
+		const bool was_remote = etcd_.is_remote();
 		const EtcdStatus status = etcd_.status(from_now(kStatusTime));
 		if (!next.leader || status.leader != next.etcd.leader)
 			next.leader = peer_of_member(etcd_.members(from_now(kStatusTime)), status.leader);
 		next = {status, next.leader, true};
+		if (was_remote || etcd_.is_remote()) /* a member can be elected while its peer takes or leaves its seat */
+			next.etcd.member = next.leader == network_.options().peer_id ? status.leader : 0;
 	} catch (const rpc::Failure &) {
 		next.etcd.leader = 0;
 		next.leader.reset();
@@ -79,6 +85,7 @@ Probe Monitor::probe(const PeerSet &peers, Clock::duration time) const
 			if (response.ParseFromString(call.get()) && response.follows())
 				result.following.insert(peer);
 			result.running.insert(peer);
+			result.unseated_at = std::max(result.unseated_at, response.you_are_unseated_at());
 		} catch (const model::Error &error) {
 			spdlog::trace("peer {} does not answer a probe: {}", peer, error.what());
 		}

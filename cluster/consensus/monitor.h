@@ -18,7 +18,8 @@ struct RaftView {
 
 struct Probe {
 	PeerSet running{};
-	PeerSet following{}; /* the other peers whose etcd knows a leader and whose mirror works */
+	PeerSet following{};             /* the other peers whose etcd knows a leader and whose mirror works */
+	model::Revision unseated_at = 0; /* the newest revision at which one of them knows that this peer has no vote */
 };
 
 class Monitor {

@@ -25,10 +25,12 @@ struct Options {
 	std::string etcd_bin;  /* "": looked for */
 	std::string version;   /* of vecextd */
 	bool is_listener = false;
+	std::string zone{};
 	bool reinit = false; /* leave the old membership behind, and keep the data (reinit.h) */
 	std::chrono::milliseconds tick{100};
 	std::chrono::seconds bootstrap_timeout{15}; /* for the bootstrap peer to come up and accept us */
 	std::vector<std::string> peers{};           /* URIs that a founder asks first; they may include `uri` */
+	std::chrono::seconds longest_absence{60};   /* of a voter, if another peer can take its seat */
 	/* Called from another thread if this peer must not serve although it has started (founding.h). */
 	std::function<void(const JoinRefused &)> on_refusal = [](const JoinRefused &) {};
 };

@@ -6,6 +6,7 @@
 #include <algorithm>
 #include <sstream>
 
+#include "consensus/seats.h"
 #include "model/error.h"
 
 namespace vecext::consensus {
@@ -60,6 +61,7 @@ uint64_t enter(model::ClusterState *state, const Newcomer &newcomer)
 	const uint64_t member = state->next_member++;
 	state->peers[newcomer.id] = {newcomer.uri, 1, peer::member_name(newcomer.id, member), newcomer.version,
 								 newcomer.level};
+	state->peers[newcomer.id].zone = newcomer.zone;
 	return member;
 }
 
@@ -167,6 +169,7 @@ uint64_t admit(model::ClusterState *state, const Newcomer &newcomer, const PeerS
 	if (state->peers.size() - replaced >= kMaxPeers)
 		throw model::unsupported("A cluster of more than " + std::to_string(kMaxPeers) + " peers");
 	const uint64_t member = enter(state, newcomer);
+	choose_first_seat(state, newcomer.id);
 	if (newcomer.past) {
 		model::require_level(state, model::kLevelReinit, "--reinit");
 		distrust_replicas(state, newcomer.id);
@@ -181,10 +184,11 @@ void begin_removal(model::ClusterState *state, model::PeerId peer, bool force, c
 		return;
 	if (!force && has_shards(*state, peer))
 		throw cannot_remove(peer, "there are shards on it");
-	PeerSet staying = full_members(*state);
+	PeerSet staying = members_with(*state, model::Seat::kVoter);
 	staying.erase(peer);
 	if (staying.empty())
-		throw cannot_remove(peer, "it is the last peer of the cluster");
+		throw cannot_remove(peer, full_members(*state).size() > 1 ? "no other peer votes yet"
+																  : "it is the last peer of the cluster");
 	PeerSet silent = staying;
 	std::erase_if(silent, [&](model::PeerId id) { return running.contains(id); });
 	if (2 * silent.size() >= staying.size())

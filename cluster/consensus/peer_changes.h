@@ -1,7 +1,7 @@
 /*
  * peer_changes.h: the rules of joining and leaving, as edits of a state. No I/O.
  *
- *   absent -> admitted (a learner) -> joined (a voter) -> leaving -> absent
+ *   absent -> admitted -> joined -> leaving -> absent
  *
  * An absent peer can have replicas: after a --reinit, and when its return was given up.
  */
@@ -16,14 +16,15 @@ namespace vecext::consensus {
 
 using PeerSet = std::set<model::PeerId>;
 
-/* Every peer votes, and has a connection to every other. */
-inline constexpr size_t kMaxPeers = 32;
+/* Every peer has a connection to every other. Below kLevelGrowth, all of them vote too. */
+inline constexpr size_t kMaxPeers = 100, kMaxOlderPeers = 32;
 
 struct Newcomer {
 	model::PeerId id = 0;
 	std::string uri{}, version{};
 	uint32_t level = model::kHighestLevel;
 	std::optional<Past> past{}; /* set if it returns with its tables */
+	std::string zone{};
 };
 
 /* The peer and the number in a member's name; zeros for a name that is not ours. */
@@ -53,7 +54,7 @@ uint64_t admit_first(model::ClusterState *state, const Newcomer &newcomer);
 uint64_t admit(model::ClusterState *state, const Newcomer &newcomer, const PeerSet &running);
 
 /* Marks the peer as leaving. Throws kBadRequest if it has shards without `force`, or if the
- * `running` peers would be no majority of those that stay. */
+ * `running` peers would be no majority of the voters that stay. */
 void begin_removal(model::ClusterState *state, model::PeerId peer, bool force, const PeerSet &running);
 
 /* Drops as many replicas of a leaving peer as fit a transaction, and the peer with the last one.

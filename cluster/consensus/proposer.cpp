@@ -23,11 +23,21 @@ constexpr auto kLongestTurn = 2s;
 /* etcd would wait 7 s for a proposal that went to a dead leader. */
 constexpr auto kFirstTry = 500ms;
 
-void check_size(const Entries &writes)
+/* See pad_log(). */
+constexpr size_t kBytesPerLogEntry = 16 << 10;
+constexpr char kPaddingKey[] = "/v1/padding";
+
+size_t bytes_in(const Entries &writes)
 {
 	size_t bytes = 0;
 	for (const auto &[key, entry] : writes)
 		bytes += key.size() + entry.value.size();
+	return bytes;
+}
+
+void check_size(const Entries &writes)
+{
+	const size_t bytes = bytes_in(writes);
 	if (writes.size() > kMaxChangedKeys)
 		throw model::bad_request(
 			fmt::format("The change touches {} keys of the cluster's metadata, but the limit is {}", writes.size(),
@@ -165,6 +175,7 @@ std::optional<model::Revision> Proposer::try_change(const Store::Edit &edit, con
 	const model::Revision revision = result.committed ? result.revision : result.read.revision;
 	if (!mirror_.await(revision, timeout.end))
 		throw expired(timeout);
+	pad_log(transaction.writes, timeout);
 	return revision;
 }
 
@@ -224,6 +235,18 @@ void Proposer::leave_queue()
 TransactionResult Proposer::commit(const Transaction &transaction, const Timeout &timeout) const
 {
 	return repeat(timeout, [&](Time end) { return etcd_.commit(transaction, end); });
+}
+
+/* etcd keeps its last 5,000 to 10,000 entries in memory, whatever their size. Entries that change nothing
+ * therefore follow a large one, and bound the mean size. */
+void Proposer::pad_log(const Entries &writes, const Timeout &timeout) const
+{
+	try {
+		for (size_t left = bytes_in(writes) / kBytesPerLogEntry; left > 0; left--)
+			etcd_.commit({.writes = {{kPaddingKey, {.deleted = true}}}}, std::min(timeout.end, from_now(kLongestTurn)));
+	} catch (const rpc::Failure &failure) {
+		spdlog::debug("etcd's log is not padded: {}", failure.what());
+	}
 }
 
 /* The cluster's key comes last. It guards all pieces, so that a late repetition changes nothing. */

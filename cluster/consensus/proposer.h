@@ -48,6 +48,7 @@ private:
 	void enter_queue(const Timeout &timeout);
 	void leave_queue();
 	TransactionResult commit(const Transaction &transaction, const Timeout &timeout) const;
+	void pad_log(const Entries &writes, const Timeout &timeout) const;
 	template <class Call> auto repeat(const Timeout &timeout, Call call) const;
 
 	const std::string last_key_, waiting_key_;

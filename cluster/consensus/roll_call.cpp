@@ -9,6 +9,7 @@
 #include <future>
 
 #include "consensus.pb.h"
+#include "consensus/seats.h"
 
 namespace vecext::consensus {
 
@@ -113,12 +114,13 @@ void check_succession(Context &context, const model::ClusterState &saved, const 
 	PeerSet running{own.peer};
 	for (const auto &entry : roll)
 		running.insert(entry.second.peer());
-	const std::vector<peer::Address> book = context.network.addresses();
-	const auto members = static_cast<size_t>(std::ranges::count(book, false, &peer::Address::removed));
-	if (running.size() > 1 && 2 * running.size() > members)
-		throw JoinRefused(fmt::format("--reinit would split the cluster: with this peer, {} of its {} peers are "
+	std::erase_if(running, [&](model::PeerId peer) { return seat_of(saved, peer) != model::Seat::kVoter; });
+	const size_t members = context.likely_voters(saved).size();
+	if (!roll.empty() && 2 * running.size() > members)
+		throw JoinRefused(fmt::format("--reinit would split the cluster: with this peer, {} of its {} {} are "
 									  "running, which is a majority; start it without --reinit",
-									  running.size(), members));
+									  running.size(), members,
+									  members_with(saved, model::Seat::kNone).empty() ? "peers" : "voters"));
 	for (const auto &entry : roll)
 		if (entry.second.last_collection_change() > saved.revision)
 			throw JoinRefused(fmt::format("peer {} at {} knows changes up to revision {}, but this peer only up to {}; "

@@ -143,7 +143,9 @@ void Startup::found()
 
 void Startup::found_with(model::ClusterState state, const Identity &identity, const std::string &uri)
 {
-	admit_first(&state, {identity.peer, uri, options_.version, context_.network.options().levels.highest});
+	context_.seat.use_own_etcd();
+	admit_first(&state,
+				{identity.peer, uri, options_.version, context_.network.options().levels.highest, {}, options_.zone});
 	for (const Time end = from_now(kLongestStart); !context_.monitor.refresh().leader;)
 		pause_or_fail(end, "etcd to start");
 	context_.proposer.write_first_state(state, Timeout(kLongestStart));
@@ -255,6 +257,7 @@ void Startup::rejoin()
 void Startup::enter(const Admission &admission)
 {
 	forget_claim(context_);
+	admission.has_seat ? context_.seat.use_own_etcd() : context_.seat.use_voters();
 	become(admission.identity);
 	context_.publisher.expect_cluster(admission.identity.cluster);
 	context_.network.learn(admission.addresses);
@@ -272,7 +275,7 @@ void Startup::enter(const Admission &admission)
 void Startup::resume_join(const Identity &identity)
 {
 	check_catalog_id(identity);
-	if (context_.server.has_log() && !context_.was_removed()) {
+	if ((context_.seat.resume_unseated() || context_.server.has_log()) && !context_.was_removed()) {
 		announce(identity);
 		start_etcd(identity);
 		if (await_state())
@@ -298,7 +301,7 @@ void Startup::return_to(const Identity &identity)
 		context_.publisher.restore(context_.mirror.state());
 	} else
 		spdlog::warn("the saved state in {} is damaged, so this start needs a majority", context_.directory.path());
-	if (!context_.was_removed() && !context_.server.has_log())
+	if (!context_.seat.resume_unseated() && !context_.was_removed() && !context_.server.has_log())
 		throw std::runtime_error(context_.directory.path() + " has lost etcd's data; " + kReturnAnew);
 	announce(identity);
 	if (!context_.was_removed()) {
@@ -327,6 +330,8 @@ void Startup::become(const Identity &identity)
 /* Only a storage without an identity may begin a new etcd cluster. */
 void Startup::start_etcd(const Identity &identity)
 {
+	if (context_.etcd.is_remote() && !context_.server.has_log())
+		return;
 	const std::string name = peer::member_name(identity.peer, identity.member);
 	context_.server.start(name, [&context = context_, name] {
 		if (context.saved.exists() && !context.server.has_log())
@@ -379,12 +384,12 @@ void Startup::await_newest_state()
 	};
 	if (wait_for(kElectionWait))
 		return;
-	const bool healthy = context_.server.failures().count == 0 && context_.mirror.failure().empty();
-	PeerSet members; /* the book knows of joins and removals that the saved state has missed */
-	for (const peer::Address &address : context_.network.addresses())
-		if (!address.removed)
-			members.insert(address.peer);
-	if (healthy && 2 * context_.monitor.probe(members, 1s).running.size() > members.size()) {
+	context_.seat.ask_whether_unseated();
+	const bool healthy =
+		(context_.etcd.is_remote() || context_.server.failures().count == 0) && context_.mirror.failure().empty();
+	const PeerSet members = context_.likely_voters(*context_.mirror.state());
+	const size_t bystanders = members.contains(options_.peer_id) ? 0 : 1; /* a probe counts this peer */
+	if (healthy && 2 * (context_.monitor.probe(members, 1s).running.size() - bystanders) > members.size()) {
 		if (wait_for(kCatchUpWait))
 			return;
 		context_.started_apart = !context_.monitor.probe(members, 1s).following.empty();

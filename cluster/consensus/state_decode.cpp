@@ -55,7 +55,11 @@ model::PeerMetadata peer_from(element json)
 			.joined = flag_from(json["joined"]),
 			.leaving = flag_from(json["leaving"]),
 			.is_listener = optional_member(json, "listener") && flag_from(json["listener"]),
-			.mark = optional_member(json, "mark") ? number_from(json["mark"]) : 0};
+			.mark = optional_member(json, "mark") ? number_from(json["mark"]) : 0,
+			.zone = optional_member(json, "zone") ? text_from(json["zone"]) : "",
+			.is_drained = optional_member(json, "drained") && flag_from(json["drained"]),
+			.seat = optional_member(json, "seat") ? enum_from<model::Seat>(json["seat"], model::kSeatNames, "seat")
+												  : model::Seat::kVoter};
 }
 
 model::RingVersion ring_from(element json)

@@ -51,6 +51,11 @@ std::string peer_json(const model::PeerMetadata &peer)
 		.text("version", peer.version);
 	out.unsigned_integer("level", peer.level).boolean("joined", peer.joined).boolean("leaving", peer.leaving);
 	out.unless_empty("mark", std::to_string(peer.mark));
+	if (!peer.zone.empty())
+		out.text("zone", peer.zone);
+	if (peer.seat != model::Seat::kVoter)
+		out.text("seat", model::kSeatNames[static_cast<size_t>(peer.seat)]);
+	out.unless_empty("drained", peer.is_drained ? "true" : "false");
 	return out.unless_empty("listener", peer.is_listener ? "true" : "false").take_object();
 }
 

@@ -177,7 +177,7 @@ std::optional<std::string> distrust_some_replicas(model::ClusterState *state, mo
 {
 	size_t shards = 0;
 	for (auto named = state->collections.lower_bound(from); named != state->collections.end(); ++named) {
-		if (shards > kMaxChangedKeys / 2)
+		if (shards > 0 && shards + named->second->shards.size() > kMaxChangedKeys / 2)
 			return named->first;
 		shards += named->second->shards.size();
 		named->second = with_distrust(*state, named->second, peer);

@@ -256,6 +256,8 @@ model::Rebalance Cluster::rebalance(const model::RebalanceRequest &request, std:
 	const auto start = [&](model::ClusterState *state) {
 		collection::refuse_second_rebalance(*state);
 		state->rebalance = plan;
+		for (auto &peer : state->peers)
+			peer.second.is_drained = request.drain.contains(peer.first);
 	};
 	await_revision(collection::Reconciler::kShared, store_.change(start, timeout), Clock::now() + timeout);
 	spdlog::info("rebalance: {} moves are planned", plan.moves->size());

@@ -25,7 +25,7 @@ using model::ClusterState;
 
 namespace {
 
-constexpr std::chrono::seconds kWaitAtStart{10}, kActivationTimeout{10}, kActivationPause{1}, kWaitForFirstMark{3};
+constexpr std::chrono::seconds kWaitAtStart{10}, kActivationTimeout{10}, kWaitForFirstMark{3};
 /* All are short, since a waiting call holds one of the network's threads. */
 constexpr std::chrono::seconds kWaitForGoal{1}, kWaitForCatchUp{2}, kWaitForTables{5};
 constexpr std::chrono::milliseconds kBuildPollPeriod{5};
@@ -121,10 +121,10 @@ LocalPeer::LocalPeer(TableOfContent &toc, consensus::Store &store, peer::Network
 	: toc_(toc), store_(store), replication_(replication),
 	  version_{network.options().version, network.options().levels.highest},
 	  revision_at_start_(store.state()->revision), jobs_(toc, store),
-	  controller_(store, network, toc.rules().transfer_method),
+	  controller_(store, network, toc.rules().transfer_method), activator_(store, network),
 	  reconciler_(claimed_state(toc, store), [this](const auto &name, const auto &state) { adopt(name, state); }),
 	  rollback_guard_(toc, store, replication), names_(toc, store, network, rollback_guard_),
-	  activator_([this](const std::stop_token &stop) { activate_replicas(stop); })
+	  caretaker_(toc, store, network)
 {
 	const auto open_storage = [&toc](const shard::ShardAddress &address, model::Stamp stamp) {
 		const auto found = toc.find(address.name);
@@ -178,6 +178,8 @@ model::ClusterStatus LocalPeer::status()
 			version = version_;
 		else if (const auto peer = state->peers.find(entry.first); peer != state->peers.end())
 			version = {peer->second.version, peer->second.level};
+		if (const auto peer = state->peers.find(entry.first); peer != state->peers.end())
+			version.zone = peer->second.zone;
 	}
 	return now;
 }
@@ -208,31 +210,8 @@ void LocalPeer::adopt(const std::string &name, const ClusterState &state)
 	if (found == state.collections.end() ||
 		!collection::has_replica(found->second->shards, toc_.peer_id(), model::ReplicaState::kInitializing))
 		return;
-	const std::lock_guard lock(mutex_);
 	const model::CollectionMetadata &adopted = *found->second;
-	to_activate_[adopted.number] = {toc_.peer_id(), name, adopted.number, adopted.sharding.last_stamp};
-	has_tables_.notify_one();
-}
-
-/* It has its own thread, since it waits for a majority and adoption must not. */
-void LocalPeer::activate_replicas(const std::stop_token &stop)
-{
-	std::unique_lock lock(mutex_);
-	while (has_tables_.wait(lock, stop, [this] { return !to_activate_.empty(); }) && !stop.stop_requested()) {
-		const collection::ActivateReplicas change = to_activate_.begin()->second;
-		lock.unlock();
-		try {
-			store_.change([&](ClusterState *state) { collection::apply_change(change, {}, state); },
-						  kActivationTimeout);
-			lock.lock();
-			if (to_activate_.at(change.number).last_stamp == change.last_stamp)
-				to_activate_.erase(change.number);
-		} catch (const std::exception &error) {
-			spdlog::debug("collection {}: its replicas here are not active yet: {}", change.name, error.what());
-			lock.lock();
-			has_tables_.wait_for(lock, stop, kActivationPause, [] { return false; });
-		}
-	}
+	activator_.add({toc_.peer_id(), name, adopted.number, adopted.sharding.last_stamp});
 }
 
 /* ---- answers to peers ---- */

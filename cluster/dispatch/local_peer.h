@@ -9,6 +9,8 @@
 #include "collection/reconciler.h"
 #include "collection/metadata/metadata_change.h"
 #include "consensus/store.h"
+#include "dispatch/activator.h"
+#include "dispatch/caretaker.h"
 #include "dispatch/name_lease.h"
 #include "dispatch/rollback_guard.h"
 #include "resharding/shard_jobs.h"
@@ -78,7 +80,6 @@ private:
 	void serve(peer::Network &network);
 	void adopt(const std::string &name, const model::ClusterState &state);
 	void enforce_write_lock(model::Revision revision, const std::optional<model::WriteLock> &lock);
-	void activate_replicas(const std::stop_token &stop);
 	bool await_tables(const progress::Goal &goal, Clock::time_point until);
 	bool is_built(const progress::Goal &goal);
 	std::shared_ptr<collection::Collection> collection_at(uint64_t number, const std::string &name,
@@ -94,16 +95,13 @@ private:
 	std::mutex write_lock_mutex_;
 	model::Revision write_lock_revision_ = 0; /* whose lock is enforced */
 
-	std::mutex mutex_;
-	std::condition_variable_any has_tables_;
-	std::map<uint64_t, collection::ActivateReplicas> to_activate_; /* by the collection's number */
-
 	resharding::ShardJobs jobs_;
 	resharding::Controller controller_;
-	collection::Reconciler reconciler_; /* its threads and the activator use the members above */
+	Activator activator_;
+	collection::Reconciler reconciler_; /* its threads use the members above */
 	RollbackGuard rollback_guard_;
 	NameLease names_;
-	std::jthread activator_;
+	Caretaker caretaker_;
 };
 
 } /* namespace vecext::dispatch */

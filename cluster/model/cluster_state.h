@@ -56,6 +56,10 @@ struct CollectionMetadata {
 	Sharding sharding{};
 };
 
+/* A peer's place in etcd. It changes in this order, in a circle; see consensus/seats.h. */
+enum class Seat : uint8_t { kVoter, kRetiring, kNone, kLearner };
+inline constexpr std::string_view kSeatNames[] = {"voter", "retiring", "none", "learner"};
+
 struct PeerMetadata {
 	std::string uri;          /* "http://host:6335/" */
 	uint64_t boot = 0;        /* starts so far; the address with the higher count is the newer */
@@ -66,6 +70,9 @@ struct PeerMetadata {
 	bool leaving = false;     /* its removal has begun, so it gets no shards */
 	bool is_listener = false; /* storage.node_type; it gets new shards last */
 	uint64_t mark = 0;        /* its database has stored this one; see dispatch/rollback_guard.h */
+	std::string zone{};       /* cluster.zone; "" shares a zone with nobody */
+	bool is_drained = false;  /* by the last requested rebalance, so automatic ones give it nothing */
+	Seat seat = Seat::kVoter;
 
 	/* Version 0.2.0 neither confirms names nor rewrites replicas. The cluster's level stays, so a peer can go back. */
 	bool is_version_0_2() const { return version.starts_with("0.2."); }

@@ -22,6 +22,7 @@ struct SendFailures {
 struct PeerVersion {
 	std::string version; /* of vecextd */
 	uint32_t level = 0;  /* the highest level of the peer protocol that it speaks */
+	std::string zone{};
 };
 
 /* GET /cluster */

@@ -204,7 +204,7 @@ struct IdTrackerParams {
 };
 
 /* Of a collection; each is a table with its indexes, made in one transaction. */
-inline constexpr uint32_t kMaxShards = 256;
+inline constexpr uint32_t kMaxShards = 2000;
 
 struct CreateCollection {
 	VectorsConfig vectors;

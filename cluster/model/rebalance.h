@@ -3,6 +3,7 @@
  */
 #pragma once
 
+#include <chrono>
 #include <memory>
 #include <string>
 #include <vector>
@@ -10,6 +11,12 @@
 #include "model/placement.h"
 
 namespace vecext::model {
+
+/* Which rebalances the cluster starts by itself. */
+struct UpkeepSettings {
+	std::chrono::seconds heal_after{0}; /* 0: never */
+	bool balances = false;
+};
 
 struct RebalanceRequest {
 	bool dry_run = false;
@@ -31,12 +38,16 @@ using PlannedMoves = std::vector<PlannedMove>;
 enum class RebalanceStatus : uint8_t { kPlanned, kRunning, kDone, kStopped, kFailed };
 inline constexpr std::string_view kRebalanceStatusNames[] = {"planned", "running", "done", "stopped", "failed"};
 
+enum class RebalanceCause : uint8_t { kRequest, kHealing, kBalancing };
+inline constexpr std::string_view kRebalanceCauseNames[] = {"request", "auto_heal", "auto_rebalance"};
+
 struct Rebalance {
 	RebalanceStatus status = RebalanceStatus::kPlanned;
 	std::shared_ptr<const PlannedMoves> moves = std::make_shared<const PlannedMoves>(); /* never null */
 	uint64_t done = 0;      /* the moves before this one have ended */
 	bool has_begun = false; /* the transfer of the next move */
 	std::string error{};    /* with kFailed */
+	RebalanceCause cause = RebalanceCause::kRequest;
 };
 
 } /* namespace vecext::model */

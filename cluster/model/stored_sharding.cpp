@@ -260,6 +260,8 @@ std::string to_stored_json(const Rebalance &progress)
 	JsonWriter out = json_object();
 	out.text("status", kRebalanceStatusNames[static_cast<size_t>(progress.status)])
 		.unsigned_integer("done", progress.done);
+	if (progress.cause != RebalanceCause::kRequest)
+		out.text("cause", kRebalanceCauseNames[static_cast<size_t>(progress.cause)]);
 	return out.boolean("begun", progress.has_begun).raw("error", json_bytes(progress.error)).take_object();
 }
 
@@ -269,7 +271,10 @@ Rebalance rebalance_from(std::string_view json)
 		return Rebalance{.status = enum_from<RebalanceStatus>(stored["status"], kRebalanceStatusNames, "status"),
 						 .done = number_from(stored["done"]),
 						 .has_begun = flag_from(stored["begun"]),
-						 .error = bytes_from(stored["error"])};
+						 .error = bytes_from(stored["error"]),
+						 .cause = optional_member(stored, "cause")
+									  ? enum_from<RebalanceCause>(stored["cause"], kRebalanceCauseNames, "cause")
+									  : RebalanceCause::kRequest};
 	});
 }
 

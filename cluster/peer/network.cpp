@@ -18,10 +18,11 @@ namespace {
 
 constexpr std::string_view kHello = "Peers/Hello", kRaft = "Peers/Raft";
 
-/* Greetings and the tunnel have their own pools after the four of Pool, so neither load nor
+/* Greetings and the tunnel have their own pools after the five of Pool, so neither load nor
  * drain() holds them up. */
-constexpr size_t kHandlerPools = 4, kHelloPool = 4, kRaftPool = 5;
+constexpr size_t kHandlerPools = 5, kHelloPool = 5, kRaftPool = 6;
 constexpr unsigned kHelloThreads = 4, kRaftStreams = 512;
+constexpr unsigned kEtcdThreads = 256; /* each peer without a vote keeps one waiting */
 
 class Unaddressed final : public rpc::Pending {
 public:
@@ -251,7 +252,7 @@ void Network::start()
 		.host = own.host,
 		.port = own.port,
 		.tls = own.tls,
-		.pools = {own.threads, own.threads, own.threads, own.threads, kHelloThreads, kRaftStreams},
+		.pools = {own.threads, kEtcdThreads, own.threads, own.threads, own.threads, kHelloThreads, kRaftStreams},
 		.silence_timeout = own.silence_timeout};
 	parts_->learn({}); /* opens the tunnel's sockets for the stored book */
 	const std::lock_guard lock(parts_->server_mutex);

@@ -53,6 +53,7 @@ struct NetworkOptions {
  * busy peers could wait for each other for ever. */
 enum class Pool : uint8_t {
 	kQuick,       /* this peer, for two seconds at most */
+	kEtcd,        /* this peer's etcd, on behalf of a peer without one */
 	kReplication, /* this peer's PostgreSQL, on behalf of a shard's leader */
 	kStorage,     /* this peer's PostgreSQL */
 	kPeers,       /* other peers or consensus */

@@ -133,8 +133,8 @@ refused 400 "$bad Shard key \\\"k\\\" not found" '{"using":"a","shard_key":"k"}'
 refused 400 "$bad Shard key \\\"k\\\" not found" '{"query":[1,2],"using":"a","group_by":"g","shard_key":"k"}' query/groups
 refused 400 "$bad Shard key \\\"k\\\" not found" '{"ids":[1],"shard_key":"k"}' '?'
 refused 400 "$wrong Shard key \\\"k\\\" not found" '{"points":[1],"shard_key":"k"}' delete
-like "$(get -w '%{http_code}' -X PUT "$url/collections/many" -d '{"shard_number":257}')" 'shard_number 257 is larger than 256, the most shards.*400$' "a collection of too many shards is refused"
-is "$(status -m 120 -X PUT "$url/collections/many" -d '{"vectors":{"size":2,"distance":"Dot"},"shard_number":256}')" 200 "one of the most is made"
+like "$(get -w '%{http_code}' -X PUT "$url/collections/many" -d '{"shard_number":2001}')" 'shard_number 2001 is larger than 2000, the most shards.*400$' "a collection of too many shards is refused"
+is "$(status -m 120 -X PUT "$url/collections/many" -d '{"vectors":{"size":2,"distance":"Dot"},"shard_number":256}')" 200 "one of many shards is made"
 is "$(status -m 120 -X DELETE "$url/collections/many")" 200 "and dropped"
 refused 400 "Deserialize error in query parameters: invalid value: integer \`0\`, expected a nonzero u64" '{}' 'scroll?timeout=0'
 refused 400 "$bad Empty update request" '{"points":[]}' delete

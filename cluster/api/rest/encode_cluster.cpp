@@ -208,6 +208,8 @@ void write_rebalance(JsonWriter &out, const model::Rebalance &rebalance)
 		bytes += move.bytes;
 	out.begin_object();
 	out.text("status", model::kRebalanceStatusNames[static_cast<size_t>(rebalance.status)]);
+	if (rebalance.cause != model::RebalanceCause::kRequest)
+		out.text("cause", model::kRebalanceCauseNames[static_cast<size_t>(rebalance.cause)]);
 	out.unsigned_integer("moves_total", moves.size());
 	out.unsigned_integer("moves_done", rebalance.done);
 	out.unsigned_integer("bytes_total", bytes);
@@ -235,6 +237,8 @@ void write_peer_version(JsonWriter &out, const model::PeerVersion &peer)
 {
 	out.text("version", peer.version);
 	out.unsigned_integer("protocol_level", peer.level);
+	if (!peer.zone.empty())
+		out.text("zone", peer.zone);
 }
 
 void write_raft_role(JsonWriter &out, const model::ClusterStatus &status)

@@ -5,6 +5,7 @@
 #include <fmt/core.h>
 
 #include <mutex>
+#include <utility>
 
 #include "collection/catalog/catalog.h"
 #include "collection/catalog/catalog_views.h"
@@ -164,10 +165,11 @@ std::optional<std::string> Catalog::dependent_object(const std::string &name)
 void Catalog::save_peers(const model::ClusterState &state)
 {
 	std::string sql = "DELETE FROM qdrant_storage.peers;\n";
+	const char *lead = "INSERT INTO qdrant_storage.peers VALUES";
 	for (const auto &[id, peer] : state.peers)
-		sql += fmt::format("INSERT INTO qdrant_storage.peers VALUES ({}, {}, '{}', {});\n", id, quote_literal(peer.uri),
+		sql += fmt::format("{} ({}, {}, '{}', {})", std::exchange(lead, ","), id, quote_literal(peer.uri),
 						   membership_of(peer), quote_literal(peer.version));
-	run(sql + fmt::format("UPDATE qdrant_storage.settings SET value['revision'] = '{}' WHERE name = 'cluster'",
+	run(sql + fmt::format("; UPDATE qdrant_storage.settings SET value['revision'] = '{}' WHERE name = 'cluster'",
 						  state.revision));
 }
 

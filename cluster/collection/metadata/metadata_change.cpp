@@ -193,7 +193,7 @@ struct StateEditor {
 			if (!change.request.shard_number)
 				config.shard_number = std::min<size_t>(config.shard_number * peers.size(), model::kMaxShards);
 			collection.shards =
-				place_shards(initial_shard_count(config), config.replication_factor, peers, rules.unreachable);
+				place_shards(state, initial_shard_count(config), config.replication_factor, peers, rules.unreachable);
 			add_listeners(state, config.replication_factor, &collection.shards);
 		}
 		collection.number = state.next_collection++;
@@ -269,6 +269,9 @@ struct StateEditor {
 
 	ChangeOutcome put(CollectionMetadata collection) const
 	{
+		constexpr size_t most_below_level = 256;
+		if (rules.in_cluster && collection.shards.size() > most_below_level)
+			model::require_level(&state, model::kLevelGrowth, "A collection of more than 256 shards");
 		const std::string name = collection.name;
 		state.collections[name] = std::make_shared<const CollectionMetadata>(std::move(collection));
 		return {.collection = name};

@@ -102,7 +102,7 @@ model::ShardPlacement place_new_shard(const model::ClusterState &state, const mo
 		std::erase(peers, *peer);
 		peers.insert(peers.begin(), *peer);
 	}
-	model::Placement shards = place_shards(1, rules.is_driven ? factor : 1, peers, rules.unreachable);
+	model::Placement shards = place_shards(state, 1, rules.is_driven ? factor : 1, peers, rules.unreachable);
 	add_listeners(state, rules.is_driven ? factor : 1, &shards);
 	shards.at(0).key = request.key;
 	return shards.at(0);

@@ -37,17 +37,41 @@ std::vector<PeerId> peers_for_shards(const model::ClusterState &state, const std
 	return peers;
 }
 
-model::Placement place_shards(uint32_t count, uint32_t factor, const std::vector<PeerId> &peers,
-							  const std::set<PeerId> &unreachable)
+size_t zone_mates(const model::ClusterState &state, const std::set<PeerId> &holders, PeerId peer)
+{
+	const auto zone_of = [&](PeerId id) {
+		const auto found = state.peers.find(id);
+		return found == state.peers.end() ? std::string_view() : found->second.zone;
+	};
+	const std::string_view zone = zone_of(peer);
+	if (zone.empty())
+		return 0;
+	return std::ranges::count_if(holders, [&](PeerId other) { return other != peer && zone_of(other) == zone; });
+}
+
+int added_zone_pairs(const model::ClusterState &state, std::set<PeerId> holders, PeerId from, PeerId to)
+{
+	holders.erase(from);
+	return static_cast<int>(zone_mates(state, holders, to)) - static_cast<int>(zone_mates(state, holders, from));
+}
+
+model::Placement place_shards(const model::ClusterState &state, uint32_t count, uint32_t factor,
+							  const std::vector<PeerId> &peers, const std::set<PeerId> &unreachable)
 {
 	const size_t copies = std::min<size_t>(factor, peers.size());
-	std::map<PeerId, size_t> led;
+	std::map<PeerId, size_t> dealt, led;
 	const auto rank = [&](PeerId peer) { return std::pair(unreachable.contains(peer), led[peer]); };
 	model::Placement shards;
 	for (model::ShardId id = 0; id < count; id++) {
 		model::ShardPlacement &shard = shards[id];
+		std::set<PeerId> holders;
+		const auto turn = [&](PeerId peer) {
+			return std::tuple(holders.contains(peer), zone_mates(state, holders, peer), dealt[peer]);
+		};
 		for (size_t copy = 0; copy < copies; copy++) {
-			const PeerId peer = peers[(id * copies + copy) % peers.size()];
+			const PeerId peer = std::ranges::min(peers, {}, turn);
+			holders.insert(peer);
+			dealt[peer]++;
 			shard.replicas[peer] = model::ReplicaState::kInitializing;
 			if (copy == 0 || rank(peer) < rank(shard.leader))
 				shard.leader = peer;

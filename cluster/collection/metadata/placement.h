@@ -17,10 +17,18 @@ uint32_t initial_shard_count(const model::CollectionConfig &config);
 std::vector<model::PeerId> peers_for_shards(const model::ClusterState &state,
 											const std::set<model::PeerId> &unreachable);
 
+/* How many of `holders`, other than `peer`, are in its zone. */
+size_t zone_mates(const model::ClusterState &state, const std::set<model::PeerId> &holders, model::PeerId peer);
+
+/* How many more pairs of a shard's replicas share a zone after this move. */
+int added_zone_pairs(const model::ClusterState &state, std::set<model::PeerId> holders, model::PeerId from,
+					 model::PeerId to);
+
 /* Deals initializing replicas to the peers in turn, `factor` for each shard but at most one for each
- * peer. Of a shard's reachable peers, the one that leads the fewest so far leads it. */
-model::Placement place_shards(uint32_t count, uint32_t factor, const std::vector<model::PeerId> &peers,
-							  const std::set<model::PeerId> &unreachable);
+ * peer. A peer loses its turn to one whose zone has fewer of the shard's replicas.
+ * Of a shard's reachable peers, the one that leads the fewest so far leads it. */
+model::Placement place_shards(const model::ClusterState &state, uint32_t count, uint32_t factor,
+							  const std::vector<model::PeerId> &peers, const std::set<model::PeerId> &unreachable);
 
 /* Gives listeners the replicas of new shards that the other peers were too few for. */
 void add_listeners(const model::ClusterState &state, uint32_t factor, model::Placement *shards);

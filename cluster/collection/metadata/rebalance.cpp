@@ -8,6 +8,7 @@
 #include <algorithm>
 #include <utility>
 
+#include "collection/metadata/placement.h"
 #include "collection/metadata/shard_changes.h"
 #include "collection/metadata/transfers.h"
 #include "model/error.h"
@@ -27,7 +28,7 @@ using Peers = std::set<PeerId>;
 /* Finds the final places first, so that the moves are only the difference. */
 class RebalancePlanner {
 public:
-	RebalancePlanner(const model::ClusterState &state, Peers takers) : takers_(std::move(takers))
+	RebalancePlanner(const model::ClusterState &state, Peers takers) : state_(state), takers_(std::move(takers))
 	{
 		for (const auto &named : state.collections) {
 			Spread &spread = spreads_.emplace_back(Spread{named.second.get()});
@@ -43,12 +44,12 @@ public:
 			for (const auto &shard : spread.places) {
 				if (!shard.second.contains(peer))
 					continue;
+				take(spread, shard.first, peer);
 				if (!add_replica(spread, shard.first))
 					throw model::bad_request(fmt::format(
 						"Peer {} cannot be drained: no other running peer lacks shard {} of collection {}. Add a "
 						"peer, or use drop_replica",
 						peer, shard.first, spread.collection->name));
-				take(spread, shard.first, peer);
 			}
 	}
 
@@ -61,17 +62,34 @@ public:
 						break;
 	}
 
+	void separate_zones()
+	{
+		for (Spread &spread : spreads_)
+			for (const auto &shard : spread.places)
+				for (const PeerId peer : Peers(shard.second)) {
+					const auto helps = [&](PeerId to) {
+						return !shard.second.contains(to) && added_zone_pairs(state_, shard.second, peer, to) < 0;
+					};
+					if (!takers_.contains(peer) || zone_mates(state_, shard.second, peer) == 0 ||
+						std::ranges::none_of(takers_, helps))
+						continue;
+					take(spread, shard.first, peer);
+					add_replica(spread, shard.first);
+				}
+	}
+
 	/* A move from the fuller peer within a collection keeps that collection even. */
 	void even_out()
 	{
 		for (Spread &spread : spreads_)
 			while (even_out_once(spread))
 				;
-		for (bool has_moved = true; has_moved;) {
-			const auto ends = std::ranges::minmax(takers_, {}, [this](PeerId peer) { return totals_[peer]; });
-			has_moved = totals_[ends.max] > totals_[ends.min] + 1 &&
-						std::ranges::any_of(spreads_, [&](Spread &spread) { return move(spread, ends.max, ends.min); });
-		}
+		const auto move_any = [this](PeerId from, PeerId to) {
+			return totals_[from] > totals_[to] + 1 &&
+				   std::ranges::any_of(spreads_, [&](Spread &spread) { return move(spread, from, to); });
+		};
+		while (try_pairs([this](PeerId peer) { return totals_[peer]; }, move_any))
+			;
 	}
 
 	model::PlannedMoves moves() const
@@ -113,15 +131,31 @@ private:
 	{
 		Peers free = takers_;
 		std::erase_if(free, [&](PeerId peer) { return spread.places[shard].contains(peer); });
+		const auto rank = [&](PeerId peer) {
+			return std::pair(zone_mates(state_, spread.places[shard], peer), load_in(spread)(peer));
+		};
 		if (!free.empty())
-			put(spread, shard, std::ranges::min(free, {}, load_in(spread)));
+			put(spread, shard, std::ranges::min(free, {}, rank));
 		return !free.empty();
+	}
+
+	/* From the fullest and the emptiest peer inwards, because zones can forbid a pair. */
+	template <class Load, class Move> bool try_pairs(Load load, Move try_move)
+	{
+		std::vector<PeerId> peers(takers_.begin(), takers_.end());
+		std::ranges::stable_sort(peers, {}, load);
+		for (size_t from = peers.size(); from-- > 0;)
+			for (size_t to = 0; to < from; to++)
+				if (try_move(peers[from], peers[to]))
+					return true;
+		return false;
 	}
 
 	bool even_out_once(Spread &spread)
 	{
-		const auto ends = std::ranges::minmax(takers_, {}, load_in(spread));
-		return spread.counts[ends.max] > spread.counts[ends.min] + 1 && move(spread, ends.max, ends.min);
+		return try_pairs(load_in(spread), [&](PeerId from, PeerId to) {
+			return spread.counts[from] > spread.counts[to] + 1 && move(spread, from, to);
+		});
 	}
 
 	/* A replica that is only planned there costs nothing to send elsewhere. */
@@ -129,16 +163,19 @@ private:
 	{
 		if (spread.counts[from] <= spread.counts[to])
 			return false;
-		ShardId chosen = 0;
+		std::optional<ShardId> chosen;
 		for (const auto &shard : spread.places) {
-			if (!shard.second.contains(from) || shard.second.contains(to))
+			if (!shard.second.contains(from) || shard.second.contains(to) ||
+				added_zone_pairs(state_, shard.second, from, to) > 0)
 				continue;
 			chosen = shard.first;
-			if (!spread.collection->shards.at(chosen).replicas.contains(from))
+			if (!spread.collection->shards.at(shard.first).replicas.contains(from))
 				break;
 		}
-		take(spread, chosen, from);
-		put(spread, chosen, to);
+		if (!chosen)
+			return false;
+		take(spread, *chosen, from);
+		put(spread, *chosen, to);
 		return true;
 	}
 
@@ -159,6 +196,7 @@ private:
 		}
 	}
 
+	const model::ClusterState &state_;
 	const Peers takers_;
 	std::vector<Spread> spreads_;
 	std::map<PeerId, size_t> totals_;
@@ -185,15 +223,6 @@ std::string title_of(const PlannedMove &move)
 {
 	return fmt::format("the {} of shard {} of collection `{}` from peer {} to peer {}",
 					   move.keeps_source ? "copy" : "move", move.shard, move.collection, move.from, move.to);
-}
-
-const model::ShardPlacement *placement_for(const model::ClusterState &state, const PlannedMove &move)
-{
-	const auto collection = state.collections.find(move.collection);
-	if (collection == state.collections.end())
-		return nullptr;
-	const auto shard = collection->second->shards.find(move.shard);
-	return shard == collection->second->shards.end() ? nullptr : &shard->second;
 }
 
 void begin_move(model::ClusterState *state, const PlannedMove &move, model::TransferMethod method)
@@ -229,6 +258,15 @@ std::string advance_move(model::ClusterState *state, model::Rebalance *rebalance
 
 } /* namespace */
 
+const model::ShardPlacement *placement_for(const model::ClusterState &state, const PlannedMove &move)
+{
+	const auto collection = state.collections.find(move.collection);
+	if (collection == state.collections.end())
+		return nullptr;
+	const auto shard = collection->second->shards.find(move.shard);
+	return shard == collection->second->shards.end() ? nullptr : &shard->second;
+}
+
 model::PlannedMoves plan_rebalance(const model::ClusterState &state, const model::RebalanceRequest &request,
 								   const Peers &unreachable)
 {
@@ -246,6 +284,7 @@ model::PlannedMoves plan_rebalance(const model::ClusterState &state, const model
 		planner.drain(peer);
 	if (request.restore_replicas)
 		planner.restore_replicas();
+	planner.separate_zones();
 	planner.even_out();
 	return planner.moves();
 }

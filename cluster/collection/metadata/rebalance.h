@@ -8,7 +8,11 @@
 
 namespace vecext::collection {
 
-/* Afterwards the numbers of replicas on two peers differ by at most one, in each collection and over
+/* Null if the shard is gone. */
+const model::ShardPlacement *placement_for(const model::ClusterState &state, const model::PlannedMove &move);
+
+/* Zones come first: a shard's replicas are spread over them. Where they leave the choice, this holds.
+ * Afterwards the numbers of replicas on two peers differ by at most one, in each collection and over
  * all. No replica moves twice. Unreachable peers and listeners get nothing, and keep what they have
  * unless they are drained. The moves have no sizes. Throws bad_request. */
 model::PlannedMoves plan_rebalance(const model::ClusterState &state, const model::RebalanceRequest &request,

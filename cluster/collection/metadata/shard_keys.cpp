@@ -98,7 +98,8 @@ void create_shard_key(const model::ClusterState &state, const model::CreateShard
 										   : static_cast<uint32_t>(request.ids.size());
 	require_room_for(*collection, count);
 	const uint32_t factor = request.is_partial ? 1 : request.replication_factor.value_or(config.replication_factor);
-	model::Placement shards = place_shards(count, factor, peers_for_key(state, request, unreachable), unreachable);
+	model::Placement shards =
+		place_shards(state, count, factor, peers_for_key(state, request, unreachable), unreachable);
 	if (!request.placement)
 		add_listeners(state, factor, &shards);
 	for (auto &placed : shards) {

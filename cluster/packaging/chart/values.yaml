@@ -1,6 +1,6 @@
 # docs/cluster/deployment.md explains how to run and maintain the cluster.
 
-# The number of peers, from 1 to 32. Remove a peer from the cluster before you lower it.
+# The number of peers, from 1 to 100. Remove a peer from the cluster before you lower it.
 peers: 3
 
 # The number of the pod that new peers join. With an empty volume, that pod founds a cluster.
@@ -33,9 +33,16 @@ peerTlsSecret: ""
 
 # vecextd's configuration file. The chart sets the addresses and the storage path.
 config:
+  # See docs/cluster/healing.md. Both are off by default.
+  # cluster:
+  #   auto_heal_after_sec: 600
+  #   auto_rebalance: true
   postgres:
     # About a quarter of a peer's memory.
     shared_buffers_mb: 512
+
+# The label of a pod that names its zone. Without that label, the peer has none. Empty leaves it to config.
+zoneLabel: topology.kubernetes.io/zone
 
 # More variables, as in a pod's specification. They override config, and may use $(POD_NAME).
 env: []

@@ -93,19 +93,20 @@ Layout::Layout(const model::CollectionMetadata &collection, const model::Placeme
 	: version_(collection.ring), has_keys_(collection.config.sharding_method == model::ShardingMethod::kCustom),
 	  migration_(collection.sharding.migration)
 {
-	for (const auto &shard : shards)
+	for (const auto &shard : shards) {
 		keys_[shard.first] = shard.second.key;
-	for (const auto &shard : shards)
-		if (!groups_.contains(shard.second.key))
-			add_group(shard.second.key, shards);
+		members_[shard.second.key].push_back(shard.first);
+	}
+	for (const auto &entry : members_)
+		add_group(entry.first, shards);
 }
 
 void Layout::add_group(const std::optional<model::ShardKey> &key, const model::Placement &shards)
 {
 	const model::Migration *migration = migration_ && migration_->key == key ? &*migration_ : nullptr;
 	const bool has_switched = migration && migration->has_switched();
-	const auto member = std::ranges::find_if(keys_, [&](const auto &entry) { return entry.second == key; });
-	ShardGroup group{key, {version_, ring_of(member->first, has_switched ? RingTime::kAfter : RingTime::kBefore)}};
+	const ShardId member = members_.at(key).front();
+	ShardGroup group{key, {version_, ring_of(member, has_switched ? RingTime::kAfter : RingTime::kBefore)}};
 	group.is_paused = migration && migration->pauses_updates();
 	/* Splitting leaves points behind. Merging brings them early. */
 	const bool is_mixed = migration && migration->kind == (has_switched ? MigrationKind::kUp : MigrationKind::kDown);
@@ -125,11 +126,9 @@ void Layout::add_group(const std::optional<model::ShardKey> &key, const model::P
 std::vector<ShardId> Layout::ring_of(ShardId member, RingTime time) const
 {
 	const MigrationKind lacks_it = time == RingTime::kBefore ? MigrationKind::kUp : MigrationKind::kDown;
-	const std::optional<model::ShardKey> &key = keys_.at(member);
-	std::vector<ShardId> ring;
-	for (const auto &entry : keys_)
-		if (entry.second == key && !(migration_ && migration_->kind == lacks_it && migration_->shard == entry.first))
-			ring.push_back(entry.first);
+	std::vector<ShardId> ring = members_.at(keys_.at(member));
+	if (migration_ && migration_->kind == lacks_it)
+		std::erase(ring, migration_->shard);
 	return ring;
 }
 
@@ -229,7 +228,8 @@ ReadPart Layout::for_scope(const model::ShardScope &scope) const
 	if (!scope.expected_shard)
 		return {scope.shard};
 	const ShardId expected = *scope.expected_shard;
-	return {scope.shard, nullptr, shared(owned_by(expected, ring_of(expected, RingTime::kAfter)))};
+	/* The ring with more shards, so that the shard that comes or goes selects the moving points. */
+	return {scope.shard, nullptr, shared(owned_by(expected, members_.at(keys_.at(expected))))};
 }
 
 /* ---- updates ---- */

@@ -94,6 +94,7 @@ private:
 	bool has_keys_;
 	std::optional<model::Migration> migration_;
 	std::map<model::ShardId, std::optional<model::ShardKey>> keys_;
+	std::map<std::optional<model::ShardKey>, std::vector<model::ShardId>> members_; /* the inverse */
 	std::map<std::optional<model::ShardKey>, ShardGroup> groups_;
 };
 

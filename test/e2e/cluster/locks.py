@@ -148,7 +148,7 @@ def into_a_cluster(a, b, c):
     wait_for_agreement([a, *(peer.wait_ready() for peer in (b.launch(), c.launch()))])
     all_locked(a, b, c)
     cluster = a.get("/cluster/telemetry")["cluster"]
-    same(cluster["protocol_level"], cluster["peers"][str(a.id)]["protocol_level"], "older peers must be refused")
+    same(cluster["protocol_level"], 5, "older peers must be refused")
     same(c.post("/locks", OPEN), LOCKED)
     all_open(a, b, c)
 

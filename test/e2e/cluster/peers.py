@@ -34,6 +34,7 @@ from waiting import PATIENCE
 
 REPO = Path(__file__).resolve().parents[3]
 HOST = "127.0.0.1"
+VOTERS = 7  # at most
 CRASH = re.compile("|".join((REPO / "test/harness/crash_patterns.txt").read_text().splitlines()))
 
 # Several servers share this machine. Without fsync, data still survives the death of a process.
@@ -370,7 +371,7 @@ class Cluster:
                 self.print_logs()
 
     def start(self, count, settings_of_first=None):
-        """Starts a first peer and others that join it. Returns them when all are voters."""
+        """Starts a first peer and others that join it. Returns them when all agree."""
         first = self.peer(settings_of_first).start()
         others = [self.peer(bootstrap=first).launch() for _ in range(count - 1)]
         peers = [first, *(peer.wait_ready() for peer in others)]
@@ -428,14 +429,15 @@ def open_transaction(peer, statement):
 
 
 def wait_for_agreement(peers):
-    """Waits until these are the cluster's peers, all vote, and all have applied the same changes."""
+    """Waits until these are the cluster's peers, all seats are taken, and all have applied the same changes."""
 
     def agreement():
         views = [peer.get("/cluster") for peer in peers]
         for view in views:
             tap.same(view["peers"], {str(peer.id): {"uri": peer.uri} for peer in peers}, "peers")
             raft = view["raft_info"]
-            assert raft["is_voter"] and raft["leader"] is not None and raft["pending_operations"] == 0, raft
+            assert raft["leader"] is not None and raft["pending_operations"] == 0, raft
+        tap.same(sum(view["raft_info"]["is_voter"] for view in views), min(len(peers), VOTERS), "voters")
         return len({(view["raft_info"]["leader"], view["raft_info"]["commit"]) for view in views}) == 1
 
     wait_until(agreement)

@@ -109,6 +109,8 @@ def _pod_variables(pod, entries, sources):
                 value = re.sub(r"\$\((\w+)\)", lambda match: variables[match[1]], text)
             case {"valueFrom": {"fieldRef": {"fieldPath": "metadata.name"}}}:
                 value = pod
+            case {"valueFrom": {"fieldRef": {"fieldPath": path}}} if path.startswith("metadata.labels["):
+                value = ""  # no node has given these pods a zone
             case {"valueFrom": {"secretKeyRef": source} | {"configMapKeyRef": source}}:
                 value = sources[source["name"]][source["key"]]
             case _:

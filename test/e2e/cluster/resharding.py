@@ -43,7 +43,7 @@ class Resharding:
     @contextlib.contextmanager
     def held_change(self):
         """After the copy, the relays get a change that they cannot deliver."""
-        moving = {i for source in self.sources for target in self.targets for i in self.shards.rows(source, target)}
+        moving = {i for source in self.sources for i in self.shards.rows(source, 2)}
         with gate.closed(self.peers, self.targets):
             self.points.touch_gated(self.peers[0], moving)
             gate.wait_for_row(*self.peers)
@@ -160,7 +160,9 @@ def forwarding(direction, peers):
     for target in change.targets:
         found = shards.rows(target)
         same(found, {i: wanted.get(i) for i in found})
-        assert all(shards.rows(source, target).keys() <= found.keys() for source in change.sources)
+    moving = {i for source in change.sources for i in shards.rows(source, 2)}
+    assert moving, "the filter selects the points that move, in both directions"
+    same({i for target in change.targets for i in shards.rows(target, 2)}, moving)
 
 
 def cleanup(peers):

@@ -179,7 +179,7 @@ def mistakes(peers):
         (shards, {"shard_key": "x"}, 'Sharding key "x" already exists for collection c'),
         (shards, {"shard_key": "y", "placement": [5]}, "Peer 5 does not exist"),
         (shards, {"shard_key": "y", "initial_state": "Dead"}, ""),
-        (shards, {"shard_key": "y", "shards_number": 256}, "256"),
+        (shards, {"shard_key": "y", "shards_number": 2000}, "2000"),
     ):
         refused(peers[0].request("PUT", f"{collection.path}/shards", request), 400, text)
     refused(peers[0].request("POST", f"{shards.path}/shards/delete", {"shard_key": "y"}), 400, '"y"')

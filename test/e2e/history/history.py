@@ -21,7 +21,11 @@ SCALE = int(os.environ.get("VECEXT_TEST_SCALE", "1"))
 SECONDS = int(os.environ.get("HISTORY_SECONDS") or (0 if SCALE == 1 else 360 * SCALE))  # no round starts later
 SEED = int(os.environ.get("SEED", "1"))
 SCRIPT = os.environ.get("HISTORY_SCRIPT")
-EVIDENCE = REPO / "build/check/cluster_history/round"
+UPKEEP = bool(os.environ.get("HISTORY_UPKEEP"))  # the cluster moves shards by itself too
+SETTINGS = {"cluster.resharding_enabled": True} | (
+    {"cluster.auto_heal_after_sec": 5, "cluster.auto_rebalance": True} if UPKEEP else {}
+)
+EVIDENCE = REPO / "build/check" / ("cluster_history_upkeep" if UPKEEP else "cluster_history") / "round"
 
 
 class Round:
@@ -64,12 +68,26 @@ class Round:
 
         nemesis = Nemesis(self.cluster, self.still)
         with self.workload, self.operator:
+            if UPKEEP:
+                self.outlast_a_peer(nemesis)
             for line in read_script(SCRIPT) if SCRIPT else draw_script(self.seed, impossible_faults(self.cluster)):
                 nemesis.run(line)
             nemesis.heal()
             wait_until(enough_successes)
             with contextlib.suppress(AssertionError):  # check_moves reports it
                 wait_until(lambda: self.operator.surprises or not self.operator.missing(), "every kind of move")
+
+    def outlast_a_peer(self, nemesis):
+        """Its replicas are rebuilt while it still runs, if links can be cut. Afterwards it gets its share again."""
+        pairs, lost = self.collections[1], self.peers[self.seed % 3]
+
+        def has_replicas():
+            return any(str(lost.id) in shard["replicas"] for shard in pairs.placements(avoid=lost).values())
+
+        nemesis.run(f"{'freeze' if self.cluster.cannot_cut else 'isolate'} {lost}")
+        wait_until(lambda: not has_replicas(), "the healing", 300)
+        nemesis.heal()
+        wait_until(has_replicas, "the rebalancing", 300)
 
     def converge(self):
         self.operator.finish()
@@ -149,7 +167,7 @@ def run_rounds(cluster):
 
 
 def main():
-    with sandbox.SandboxCluster(sandbox.enter(), {"cluster.resharding_enabled": True}) as cluster:
+    with sandbox.SandboxCluster(sandbox.enter(), SETTINGS) as cluster:
         shutil.rmtree(EVIDENCE, ignore_errors=True)
         EVIDENCE.mkdir(parents=True)
         for name, verdict in {

@@ -443,6 +443,16 @@ TEST_F(Config, DrivingReshardingEnablesIt)
 	EXPECT_TRUE(driven.resharding_enabled && driven.drive_resharding);
 }
 
+TEST_F(Config, ReadsTheKeysOfUpkeep)
+{
+	flags_.uri = "a";
+	const ClusterSettings plain = settings({"QDRANT__CLUSTER__ZONE="}).cluster;
+	EXPECT_FALSE(plain.auto_rebalance || plain.auto_heal_after.count() > 0 || !plain.zone.empty());
+	EXPECT_EQ(settings({"QDRANT__CLUSTER__ZONE=eu-1a"}).cluster.zone, "eu-1a");
+	EXPECT_TRUE(error({"QDRANT__CLUSTER__ZONE=eu 1"}).ends_with("at most 63 letters, digits, `-`, `_` and `.`"));
+	EXPECT_TRUE(error({"QDRANT__CLUSTER__AUTO_HEAL_AFTER_SEC=1"}).starts_with("cluster.auto_heal_after_sec is 1,"));
+}
+
 TEST_F(Config, ReadsTheKeysOfReplicas)
 {
 	flags_.uri = "a";

@@ -10,6 +10,7 @@
 
 #include "consensus/peer_changes.h"
 #include "consensus/saved_state.h"
+#include "consensus/seats.h"
 #include "consensus/state_codec.h"
 #include "model/error.h"
 #include "model/stored_json.h"
@@ -265,13 +266,61 @@ TEST(StoredJson, ReadsHugeRealsThatJsonbTurnedIntoIntegers)
 		EXPECT_THROW(model::collection_config_from(damaged), model::Error) << damaged;
 }
 
-TEST(PeerChanges, AdmitsOneAtATimeAnd32AtMost)
+TEST(PeerChanges, AdmitsOneAtATimeAnd100AtMost)
 {
-	ClusterState state = cluster_of(31);
-	EXPECT_EQ(admit(&state, newcomer_at(70, 70), {}), 32u);
-	EXPECT_EQ(admit(&state, newcomer_at(80, 80), {}), 0u);
-	state.peers.at(70).joined = true;
-	expect_refusal([&] { admit(&state, newcomer_at(80, 80), {}); }, "A cluster of more than 32 peers is not supported");
+	ClusterState state = cluster_of(99);
+	EXPECT_EQ(admit(&state, newcomer_at(170, 170), {}), 100u);
+	EXPECT_EQ(admit(&state, newcomer_at(180, 180), {}), 0u);
+	state.peers.at(170).joined = true;
+	expect_refusal([&] { admit(&state, newcomer_at(180, 180), {}); },
+				   "A cluster of more than 100 peers is not supported");
+}
+
+TEST(EtcdSeats, AllVoteWhileAPeerIsOlder)
+{
+	ClusterState state = cluster_of(7);
+	state.peers.at(1).level = model::kLevelGrowth - 1;
+	for (model::PeerId id = 8; id <= kMaxOlderPeers; id++) {
+		admit(&state, newcomer_at(id, id), {});
+		state.peers.at(id).joined = true;
+	}
+	EXPECT_EQ(members_with(state, model::Seat::kVoter).size(), kMaxOlderPeers);
+	ClusterState refused = state;
+	expect_refusal([&] { admit(&refused, newcomer_at(80, 80), {}); }, "more than 32 peers needs protocol level");
+
+	state.peers.at(1).level = model::kLevelGrowth;
+	EXPECT_FALSE(next_seat_change(state, {1, full_members(state)})) << "the upgrade can still be taken back";
+	state.level = model::kLevelGrowth;
+	EXPECT_EQ(next_seat_change(state, {1, full_members(state)}), (SeatChange{2, model::Seat::kRetiring}));
+}
+
+TEST(EtcdSeats, SevenOfAHundredVoteInAllZonesAndAreReplaced)
+{
+	using enum model::Seat;
+	ClusterState state = cluster_of(100);
+	for (auto &peer : state.peers)
+		peer.second.zone = std::to_string(peer.first / 34);
+	Attendance attendance{1, full_members(state)};
+	const auto settle = [&] {
+		while (const std::optional<SeatChange> change = next_seat_change(state, attendance)) {
+			state.peers.at(change->peer).seat = change->seat;
+			EXPECT_FALSE(next_seat_change(state, attendance)) << "one at a time";
+			EXPECT_EQ(with_changes({}, difference({}, state), 1).peers, state.peers);
+			state.peers.at(change->peer).seat = change->seat == kLearner ? kVoter : kNone;
+		}
+		std::string zones;
+		for (const model::PeerId voter : members_with(state, kVoter))
+			zones += state.peers.at(voter).zone;
+		return zones;
+	};
+	attendance.ready.erase(2);
+	EXPECT_EQ(settle(), "0000000") << "a voter is restarting";
+	attendance.ready.insert(2);
+	EXPECT_EQ(settle(), "0001122");
+	for (model::PeerId id = 68; id <= 100; id++)
+		attendance.away.insert(attendance.ready.extract(id));
+	EXPECT_EQ(settle(), "0000111");
+	expect_refusal([&] { begin_removal(&state, 1, true, members_with(state, kNone)); }, "no majority");
 }
 
 TEST(PeerChanges, ReplacesOnlyASilentPeerWithoutShards)

@@ -10,6 +10,7 @@
 #include <thread>
 
 #include "consensus/etcd_store.h"
+#include "consensus/seats.h"
 #include "peer/network.h"
 
 namespace vecext::consensus {
@@ -71,7 +72,7 @@ ClusterState catalog_of(int collections, const std::string &id = "")
 		const auto collection = std::make_shared<model::CollectionMetadata>();
 		collection->number = catalog.next_collection++;
 		collection->name = "c" + std::to_string(i);
-		for (model::ShardId shard = 0; shard < model::kMaxShards; shard++)
+		for (model::ShardId shard = 0; shard < 256; shard++)
 			collection->shards[shard] = {{{1, model::ReplicaState::kActive}}, 1, 1};
 		catalog.collections[collection->name] = collection;
 	}
@@ -87,6 +88,15 @@ void expect_failure(const std::function<void()> &work, const std::string &part)
 	} catch (const Error &error) {
 		EXPECT_NE(std::string(error.what()).find(part), std::string::npos) << error.what();
 	}
+}
+
+bool comes_true(const std::function<bool()> &condition)
+{
+	for (const auto end = std::chrono::steady_clock::now() + kStorePatience; !condition();
+		 std::this_thread::sleep_for(20ms))
+		if (std::chrono::steady_clock::now() > end)
+			return false;
+	return true;
 }
 
 class RealEtcd : public testing::Test {
@@ -151,7 +161,7 @@ TEST_F(RealEtcd, TakesInMoreThanOneChangeMayHold)
 	Store &store = *peer->store;
 	const StatePtr before = store.state();
 	ASSERT_EQ(before->collections.size(), 17u);
-	EXPECT_EQ(before->collections.at("c8")->shards.size(), model::kMaxShards);
+	EXPECT_EQ(before->collections.at("c8")->shards.size(), 256u);
 
 	const auto drop_all = [](ClusterState *state) { state->collections.clear(); };
 	const auto fill = [](ClusterState *state) {
@@ -164,6 +174,38 @@ TEST_F(RealEtcd, TakesInMoreThanOneChangeMayHold)
 	store.reload();
 	EXPECT_EQ(store.state()->collections, before->collections);
 	expect_failure<JoinRefused>([&] { start(2, catalog_of(1), peer.get()); }, "vecext-migrate");
+}
+
+TEST_F(RealEtcd, PadsTheLogAfterALargeChange)
+{
+	options.tick = 10ms;
+	const auto peer = start(1);
+	const model::Revision revision = peer->store->change(
+		[](ClusterState *state) { state->metadata["k"] = std::make_shared<const std::string>(1 << 20, '1'); },
+		kStorePatience);
+	EXPECT_TRUE(comes_true([&] { return peer->store->status().commit > 64; }));
+	EXPECT_EQ(peer->store->change(increment, kStorePatience), revision + 1);
+}
+
+TEST_F(RealEtcd, AnEighthPeerWorksWithoutEtcdUntilASeatIsFree)
+{
+	std::map<model::PeerId, std::unique_ptr<StorePeer>> peers;
+	peers[1] = start(1);
+	for (model::PeerId id = 2; id <= 8; id++)
+		peers[id] = start(id, {}, peers[1].get());
+	Store &last = *peers[8]->store;
+	last.change(increment, kStorePatience);
+	peers[1]->store->change(increment, kStorePatience);
+	EXPECT_TRUE(comes_true([&] { return counter_in(*last.state()) == 2; }));
+	EXPECT_EQ(members_with(*last.state(), model::Seat::kNone), PeerSet{8});
+	EXPECT_FALSE(last.status().is_voter || peers[8]->kill_etcd());
+
+	last.remove_peer(7, false, kStorePatience);
+	ASSERT_TRUE(comes_true([&] { return last.status().is_voter; }));
+	for (const model::PeerId id : {4, 5, 6})
+		peers.erase(id);
+	last.change(increment, kStorePatience); /* needs its vote */
+	EXPECT_EQ(counter_in(*last.state()), 3);
 }
 
 TEST_F(RealEtcd, RefusesADatabaseThatIsNotItsOwn)

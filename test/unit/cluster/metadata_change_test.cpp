@@ -51,7 +51,10 @@ TEST_F(MetadataChanges, ShardsGoToThePeersWithTheFewest)
 	state_.peers[4].joined = false;
 	rules_.defaults.shard_number_per_node = 2;
 	EXPECT_EQ(add("members"), "2323");
-	rules_.defaults.shard_number_per_node = 200;
+	rules_.defaults.shard_number_per_node = 1200;
+	EXPECT_THROW(add("most"), model::Error) << "older peers know only 256 shards";
+	for (auto &peer : state_.peers)
+		peer.second.level = model::kLevelGrowth;
 	EXPECT_EQ(add("most").size(), model::kMaxShards);
 }
 
@@ -148,7 +151,7 @@ TEST(ShardPlacing, SpreadsReplicasAndLeadersEvenly)
 	for (std::vector<model::PeerId> peers{0}; peers.size() <= 7; peers.push_back(peers.size()))
 		for (uint32_t factor = 1; factor <= peers.size(); factor++) {
 			std::vector<int> held(peers.size()), led(peers.size());
-			for (const auto &[id, shard] : place_shards(20, factor, peers, {})) {
+			for (const auto &[id, shard] : place_shards({}, 20, factor, peers, {})) {
 				ASSERT_EQ(shard.replicas.size(), factor);
 				ASSERT_TRUE(shard.replicas.contains(shard.leader));
 				led[shard.leader]++;

@@ -11,6 +11,7 @@
 #include "collection/metadata/migration_steps.h"
 #include "collection/metadata/rebalance.h"
 #include "collection/metadata/shard_changes.h"
+#include "collection/metadata/upkeep.h"
 #include "consensus/state_codec.h"
 #include "model/cluster_status.h"
 #include "shard/routing/layout.h"
@@ -84,9 +85,11 @@ protected:
 			edit_collection(&state_, *collection.second, complete);
 	}
 
-	size_t rebalance(const model::RebalanceRequest &request)
+	size_t rebalance(const model::RebalanceRequest &request) { return carry_out(plan_rebalance(state_, request, {})); }
+
+	size_t carry_out(const model::PlannedMoves &planned)
 	{
-		const auto moves = std::make_shared<const model::PlannedMoves>(plan_rebalance(state_, request, {}));
+		const auto moves = std::make_shared<const model::PlannedMoves>(planned);
 		state_.rebalance = model::Rebalance{model::RebalanceStatus::kRunning, moves};
 		while (!advance_rebalance(&state_, TransferMethod::kSnapshot).empty())
 			complete_transfers();
@@ -129,6 +132,134 @@ protected:
 	ChangeRules rules_;
 	model::ClusterState state_;
 };
+
+class Upkeep : public Sharding {
+protected:
+	/* Neighbours share a zone, so dealing shards in turn would be wrong. */
+	void join_zones(PeerId last, PeerId zones)
+	{
+		join(last);
+		for (auto &peer : state_.peers) {
+			peer.second.zone = zones == 0 ? "" : std::to_string((peer.first - 1) / 2 % zones);
+			survey_.roomy.insert(peer.first);
+		}
+	}
+
+	size_t settle()
+	{
+		for (size_t moves = 0, more = 0;; moves += more) {
+			const model::PlannedMoves healing = plan_healing(state_, survey_);
+			more = carry_out(healing.empty() ? plan_balancing(state_, survey_) : healing);
+			if (more == 0)
+				return moves;
+		}
+	}
+
+	size_t shards_with_shared_zone() const
+	{
+		return std::ranges::count_if(named("c").shards, [&](const auto &shard) {
+			std::set<std::string> zones;
+			for (const auto &replica : shard.second.replicas)
+				zones.insert(state_.peers.at(replica.first).zone);
+			return zones.size() < shard.second.replicas.size();
+		});
+	}
+
+	uint64_t gigabytes_on(PeerId peer)
+	{
+		uint64_t bytes = 0;
+		for (const auto &shard : named("c").shards)
+			bytes += shard.second.replicas.count(peer) * survey_.sizes[{1, shard.first}].bytes;
+		return bytes >> 30;
+	}
+
+	void begin(const model::PlannedMoves &moves, model::RebalanceCause cause)
+	{
+		state_.rebalance = {.status = model::RebalanceStatus::kRunning,
+							.moves = std::make_shared<const model::PlannedMoves>(moves),
+							.cause = cause};
+		advance_rebalance(&state_, TransferMethod::kSnapshot);
+	}
+
+	Survey survey_;
+};
+
+TEST_F(Upkeep, AHundredPeersShareTheBytesAndOutliveAZone)
+{
+	join_zones(80, 3);
+	add("c", 256, 3);
+	EXPECT_EQ(shards_with_shared_zone(), 0u);
+	for (model::ShardId id = 0; id < 256; id++)
+		survey_.sizes[{1, id}].bytes = uint64_t{1 + id * 7 % 10} << 30;
+	const auto expect_even = [&] {
+		for (PeerId peer = 1; peer <= 100; peer++)
+			EXPECT_NEAR(gigabytes_on(peer), 42, 10) << "peer " << peer;
+		EXPECT_EQ(shards_with_shared_zone(), 0u);
+	};
+	join_zones(100, 3);
+	EXPECT_LT(settle(), 256u);
+	expect_even();
+
+	for (const auto &peer : state_.peers)
+		if (peer.second.zone == "1")
+			survey_.silent.insert(peer.first);
+	EXPECT_EQ(settle(), 0u) << "they may only be restarting";
+	survey_.away = survey_.silent;
+	settle();
+	for (const auto &shard : named("c").shards)
+		EXPECT_EQ(shard.second.replicas.size(), 3u);
+	for (const PeerId peer : survey_.away)
+		EXPECT_EQ(gigabytes_on(peer), 0u);
+
+	survey_.away = survey_.silent = {};
+	settle();
+	expect_even();
+}
+
+TEST_F(Upkeep, ARequestedRebalanceKeepsZonesApart)
+{
+	join(4);
+	add("c", 8, 2);
+	join_zones(5, 2);
+	EXPECT_EQ(shards_with_shared_zone(), 8u);
+	for (const std::set<PeerId> &drain : {std::set<PeerId>{}, {3}}) {
+		rebalance({.drain = drain});
+		EXPECT_EQ(shards_with_shared_zone(), 0u);
+		EXPECT_LE(unevenness("c", {1, 2, 5}), 1u);
+	}
+}
+
+TEST_F(Upkeep, DrainedFullAndListeningPeersGetNothing)
+{
+	add("c", 6, 3);
+	join_zones(6, 0);
+	state_.peers[4].is_drained = state_.peers[5].is_listener = true;
+	survey_.roomy.erase(6);
+	EXPECT_EQ(settle(), 0u);
+	survey_.away = survey_.silent = {1};
+	EXPECT_EQ(settle(), 0u);
+	survey_.roomy.insert(6);
+	EXPECT_EQ(settle(), 6u);
+}
+
+TEST_F(Upkeep, ARunningPlanGivesWay)
+{
+	add("c", 6, 2);
+	join_zones(4, 0);
+	const model::PlannedMoves balancing = plan_balancing(state_, survey_);
+	begin(balancing, model::RebalanceCause::kBalancing);
+	EXPECT_EQ(revise_rebalance(&state_, survey_), "");
+	survey_.away = survey_.silent = {1};
+	EXPECT_TRUE(revise_rebalance(&state_, survey_).starts_with("it has given way"));
+	EXPECT_TRUE(shard(balancing.front().shard).transfers.empty());
+
+	begin(plan_healing(state_, survey_), model::RebalanceCause::kHealing);
+	EXPECT_EQ(revise_rebalance(&state_, survey_), "");
+	EXPECT_TRUE(revise_rebalance(&state_, {}).starts_with("3 moves are no longer needed"));
+	survey_.away = survey_.silent = {1, 2, 3};
+	EXPECT_TRUE(revise_rebalance(&state_, survey_).starts_with("all active replicas"));
+	EXPECT_EQ(settle(), 0u);
+}
 
 TEST_F(Sharding, TheTargetOfAMoveInheritsTheLeadership)
 {
@@ -220,7 +351,7 @@ TEST_F(Sharding, KeysChooseTheirShards)
 	EXPECT_EQ(shards_for({{{"x"}, "y"}}), "Not found: Neither shard key \"x\" nor its fallback \"y\" exists");
 	EXPECT_TRUE(shards_for({{{"x"}, "new"}}).starts_with("Shard temporarily unavailable"));
 	EXPECT_EQ(ask(model::CreateShardKey{"many", UINT32_MAX}),
-			  "Bad request: Collection c has 5 shards and cannot get 4294967295 more; the limit is 256");
+			  "Bad request: Collection c has 5 shards and cannot get 4294967295 more; the limit is 2000");
 }
 
 TEST_F(Sharding, APromotionEndsWithItsTargetButKeepsItsSource)

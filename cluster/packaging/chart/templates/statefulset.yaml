@@ -62,6 +62,11 @@ spec:
             - name: VECEXT__CLUSTER__PEERS
               valueFrom:
                 configMapKeyRef: {name: {{ .Release.Name }}, key: peers}
+            {{- with .Values.zoneLabel }}
+            - name: VECEXT__CLUSTER__ZONE
+              valueFrom:
+                fieldRef: {fieldPath: "metadata.labels['{{ . }}']"}
+            {{- end }}
             # Below the volume's root, which belongs to the user root.
             - {name: QDRANT__STORAGE__STORAGE_PATH, value: /var/lib/vecextd/storage/peer}
             {{- if not (dig "storage" "snapshots_path" "" .Values.config) }}

@@ -1,0 +1,38 @@
+/*
+ * upkeep.h: plans the rebalances that nobody has asked for. All functions are pure.
+ *
+ * A plan has only moves, so each replica stays until its replacement is active. It names a shard once,
+ * and may leave work for the next plan.
+ */
+#pragma once
+
+#include "model/cluster_state.h"
+
+namespace vecext::collection {
+
+struct ShardSize {
+	uint64_t bytes = 0, points = 0; /* the bytes are without indexes */
+};
+
+using ShardSizes = std::map<std::pair<uint64_t, model::ShardId>, ShardSize>; /* by the collection's number */
+
+/* What the planning peer has found out about the others. */
+struct Survey {
+	std::set<model::PeerId> silent{};
+	std::set<model::PeerId> away{};  /* those that have been silent for too long */
+	std::set<model::PeerId> roomy{}; /* they have told their sizes, and are within their quota */
+	ShardSizes sizes{};
+};
+
+/* Moves the replicas of the peers that are away, first those of the shards with the fewest running ones.
+ * It leaves a replica that has no running source, or nowhere to go. */
+model::PlannedMoves plan_healing(const model::ClusterState &state, const Survey &survey);
+
+/* Separates replicas that share a zone, and then evens out the peers' bytes. It moves only healthy shards. */
+model::PlannedMoves plan_balancing(const model::ClusterState &state, const Survey &survey);
+
+/* Ends the running rebalance if it stands in the way, or shortens a healing whose peer is back. Returns what
+ * happened, or "" for nothing. It needs no sizes. */
+std::string revise_rebalance(model::ClusterState *state, const Survey &survey);
+
+} /* namespace vecext::collection */

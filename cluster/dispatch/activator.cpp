@@ -1,0 +1,131 @@
+/*
+ * activator.cpp: see activator.h.
+ */
+#include "dispatch/activator.h"
+
+#include <spdlog/spdlog.h>
+
+#include <algorithm>
+#include <utility>
+
+#include "peer/network.h"
+#include "progress.pb.h"
+
+namespace vecext::dispatch {
+
+namespace {
+
+constexpr char kActivateMethod[] = "Peers/Activate";
+constexpr size_t kMostLoneActivations = 3;
+constexpr std::chrono::milliseconds kReportPoll{20}, kWaitForReports{500}, kWaitForLeader{2000}, kReportRetry{1000};
+constexpr std::chrono::seconds kReportTimeout{10};
+
+/* Unset if the state lacks the collection, or is older than the report. */
+std::optional<std::set<model::PeerId>> initializing_peers(const model::ClusterState &state,
+														  const collection::ActivateReplicas &change)
+{
+	const auto found = state.collections.find(change.name);
+	if (found == state.collections.end() || found->second->number != change.number ||
+		found->second->sharding.last_stamp < change.last_stamp)
+		return std::nullopt;
+	std::set<model::PeerId> peers;
+	for (const auto &shard : found->second->shards)
+		for (const auto &replica : shard.second.replicas)
+			if (replica.second == model::ReplicaState::kInitializing)
+				peers.insert(replica.first);
+	return peers;
+}
+
+} /* namespace */
+
+Activator::Activator(consensus::Store &store, peer::Network &network)
+	: store_(store), network_(network), thread_([this](const std::stop_token &stop) { work(stop); })
+{
+	network.serve(kActivateMethod, peer::Pool::kQuick, [this](std::string_view bytes, const peer::Caller &caller) {
+		progress::Activation report;
+		if (!report.ParseFromString(std::string(bytes)))
+			throw model::internal(std::string("a peer sent a malformed request for ") + kActivateMethod);
+		add({caller.peer, report.name(), report.collection(), report.last_stamp()});
+		return std::string();
+	});
+}
+
+void Activator::add(const collection::ActivateReplicas &change)
+{
+	const std::lock_guard lock(mutex_);
+	arrivals_.push_back(change);
+	arrived_.notify_one();
+}
+
+void Activator::work(const std::stop_token &stop)
+{
+	std::map<uint64_t, Reports> open; /* by the collection's number */
+	const auto has_news = [this] { return !arrivals_.empty(); };
+	for (auto pause = kReportPoll; !stop.stop_requested();) {
+		std::unique_lock lock(mutex_);
+		if (open.empty())
+			arrived_.wait(lock, stop, has_news);
+		else
+			arrived_.wait_for(lock, stop, pause, has_news);
+		for (const collection::ActivateReplicas &change : std::exchange(arrivals_, {}))
+			open[change.number].by_peer[change.peer] = change;
+		lock.unlock();
+		try {
+			for (auto entry = open.begin(); entry != open.end() && !stop.stop_requested();)
+				entry = advance(&entry->second) ? open.erase(entry) : std::next(entry);
+			pause = kReportPoll;
+		} catch (const std::exception &error) {
+			spdlog::debug("new replicas are not active yet: {}", error.what());
+			pause = kReportRetry;
+		}
+	}
+}
+
+/* Returns whether these reports are dealt with. */
+bool Activator::advance(Reports *reports)
+{
+	const model::PeerId self = network_.options().peer_id;
+	const Clock::duration age = Clock::now() - reports->since;
+	auto &changes = reports->by_peer;
+	if (age > kWaitForLeader) /* the others see to their own by now, and may have lost those tables since */
+		std::erase_if(changes, [&](const auto &entry) { return entry.first != self; });
+	if (changes.empty())
+		return true;
+	const collection::ActivateReplicas &first = changes.begin()->second;
+	const bool is_own = changes.size() == 1 && first.peer == self;
+	const auto known = initializing_peers(*store_.state(), first);
+	if (is_own && known && !known->contains(self))
+		return true;
+	if (known && age < kWaitForLeader && (!is_own || reports->is_handed_over || known->size() > kMostLoneActivations)) {
+		const model::PeerId leader = store_.status().leader.value_or(self);
+		if (is_own && leader != self && !reports->is_handed_over)
+			reports->is_handed_over = hand_over(leader, first);
+		const auto is_due = [&](model::PeerId peer) { return !changes.contains(peer) && !network_.is_silent(peer); };
+		if (reports->is_handed_over || (leader == self && age < kWaitForReports && std::ranges::any_of(*known, is_due)))
+			return false;
+	}
+	const auto edit = [&](model::ClusterState *state) {
+		for (const auto &entry : changes)
+			collection::apply_change(entry.second, {}, state);
+	};
+	store_.change(edit, kReportTimeout);
+	return true;
+}
+
+/* Version 0.2.0 lacks the method. */
+bool Activator::hand_over(model::PeerId leader, const collection::ActivateReplicas &change)
+{
+	progress::Activation report;
+	report.set_name(change.name);
+	report.set_collection(change.number);
+	report.set_last_stamp(change.last_stamp);
+	try {
+		network_.call(leader, kActivateMethod, report.SerializeAsString(), Clock::now() + kWaitForReports);
+		return true;
+	} catch (const model::Error &error) {
+		spdlog::debug("peer {} does not activate the replicas of collection {}: {}", leader, change.name, error.what());
+		return false;
+	}
+}
+
+} /* namespace vecext::dispatch */

@@ -1,0 +1,54 @@
+/*
+ * activator.h: tells the cluster that this peer has made the tables of its new replicas.
+ *
+ * Every change of the state costs work on every peer. So if many peers get replicas, they report to Raft's
+ * leader, which commits their reports together. A peer whose report has no effect commits it itself.
+ *
+ * It has its own thread, since it waits for a majority and adoption must not.
+ */
+#pragma once
+
+#include <condition_variable>
+#include <thread>
+
+#include "collection/metadata/metadata_change.h"
+#include "consensus/store.h"
+
+namespace vecext::peer {
+class Network;
+}
+
+namespace vecext::dispatch {
+
+class Activator {
+public:
+	/* Stop the store and the network before it ends. */
+	Activator(consensus::Store &store, peer::Network &network);
+
+	/* From any thread. Never waits. */
+	void add(const collection::ActivateReplicas &change);
+
+private:
+	using Clock = std::chrono::steady_clock;
+
+	/* Of one collection. */
+	struct Reports {
+		std::map<model::PeerId, collection::ActivateReplicas> by_peer;
+		Clock::time_point since = Clock::now();
+		bool is_handed_over = false;
+	};
+
+	void work(const std::stop_token &stop);
+	bool advance(Reports *reports);
+	bool hand_over(model::PeerId leader, const collection::ActivateReplicas &change);
+
+	consensus::Store &store_;
+	peer::Network &network_;
+
+	std::mutex mutex_;
+	std::condition_variable_any arrived_;
+	std::vector<collection::ActivateReplicas> arrivals_;
+	std::jthread thread_; /* last: it uses the other members */
+};
+
+} /* namespace vecext::dispatch */

@@ -1,0 +1,241 @@
+/*
+ * caretaker.cpp: see caretaker.h.
+ */
+#include "dispatch/caretaker.h"
+
+#include <spdlog/spdlog.h>
+
+#include <algorithm>
+#include <condition_variable>
+#include <utility>
+
+#include "collection/metadata/rebalance.h"
+#include "collection/table_of_content.h"
+#include "consensus/peer_changes.h"
+#include "peer/network.h"
+#include "progress.pb.h"
+
+namespace vecext::dispatch {
+
+using model::RebalanceCause;
+using model::RebalanceStatus;
+
+namespace {
+
+constexpr char kSizesMethod[] = "Peers/Sizes";
+constexpr char kSizesQuery[] = R"(
+SELECT collection::bigint, shard::bigint, points::bigint,
+	coalesce(pg_table_size(to_regclass(format('qdrant_storage.c%s_s%s', collection, shard))), 0)
+FROM qdrant_storage.shards)";
+
+constexpr std::chrono::milliseconds kUpkeepTick{500};
+constexpr std::chrono::seconds kUpkeepTimeout{5}, kPlanPeriod{60}, kShortPlanPause{5}, kPauseAfterStop{600};
+constexpr unsigned kMostPlanDoublings = 7;
+
+size_t replicas_on(const model::ClusterState &state, const std::set<model::PeerId> &peers)
+{
+	size_t count = 0;
+	for (const auto &named : state.collections)
+		for (const auto &shard : named.second->shards)
+			for (const auto &replica : shard.second.replicas)
+				count += peers.contains(replica.first);
+	return count;
+}
+
+/* Of the active replicas the smallest counts, since a copy has no dead rows. */
+void take_sizes(const model::ClusterState &state, model::PeerId peer, const progress::Sizes &answer,
+				collection::ShardSizes *sizes)
+{
+	std::map<uint64_t, const model::Placement *> placements;
+	for (const auto &named : state.collections)
+		placements[named.second->number] = &named.second->shards;
+	for (const progress::Sizes::Shard &told : answer.shards()) {
+		const model::Placement *shards = placements[told.collection()];
+		if (!shards || !shards->contains(told.shard()) || !shards->at(told.shard()).is_readable(peer))
+			continue;
+		const auto known = sizes->try_emplace({told.collection(), told.shard()});
+		if (known.second || told.bytes() < known.first->second.bytes)
+			known.first->second = {told.bytes(), told.points()};
+	}
+}
+
+} /* namespace */
+
+Caretaker::Caretaker(collection::TableOfContent &toc, consensus::Store &store, peer::Network &network)
+	: toc_(toc), store_(store), network_(network)
+{
+	network.serve(kSizesMethod, peer::Pool::kStorage,
+				  [this](std::string_view, const peer::Caller &) { return own_sizes(); });
+	if (toc.upkeep().balances || toc.upkeep().heal_after.count() > 0)
+		thread_ = std::jthread([this](const std::stop_token &stop) { work(stop); });
+}
+
+void Caretaker::work(const std::stop_token &stop)
+{
+	std::mutex mutex;
+	std::condition_variable_any stopped;
+	std::unique_lock lock(mutex);
+	while (!stopped.wait_for(lock, stop, kUpkeepTick, [&] { return stop.stop_requested(); })) {
+		try {
+			step();
+		} catch (const std::exception &error) {
+			spdlog::debug("rebalance: an automatic step will be repeated: {}", error.what());
+		}
+	}
+}
+
+void Caretaker::step()
+{
+	const consensus::StatePtr state = store_.state();
+	note_end(*state);
+	if (store_.status().role != model::RaftRole::kLeader)
+		led_since_ = Clock::now();
+	/* A peer that was cut off itself must hear the others again before it judges them. */
+	if (Clock::now() < led_since_ + network_.options().silence_timeout)
+		return;
+	const collection::Survey survey = survey_silence(*state);
+	if (2 * survey.roomy.size() <= consensus::full_members(*state).size())
+		return;
+	if (state->rebalance && state->rebalance->status == RebalanceStatus::kRunning)
+		return revise(*state, survey);
+	const bool has_news = survey.away != planned_for_.away || survey.roomy != planned_for_.roomy;
+	if (Clock::now() >= paused_until_ && (has_news || Clock::now() >= next_plan_))
+		plan(*state, survey);
+}
+
+/* Followers do this too, so that a pause outlasts a change of the leader. */
+void Caretaker::note_end(const model::ClusterState &state)
+{
+	const std::optional<model::Rebalance> &last = state.rebalance;
+	if (!last || last->status == RebalanceStatus::kRunning) {
+		ended_ = nullptr;
+		return;
+	}
+	if (std::exchange(ended_, last->moves) == last->moves)
+		return;
+	next_plan_ = paused_until_ = Clock::now();
+	if (last->status == RebalanceStatus::kDone || last->done > 0)
+		failures_ = 0;
+	if (last->status == RebalanceStatus::kFailed)
+		paused_until_ += kShortPlanPause * (1 << std::min(failures_++, kMostPlanDoublings));
+	else if (last->status == RebalanceStatus::kStopped && last->cause != RebalanceCause::kRequest)
+		paused_until_ += kPauseAfterStop;
+}
+
+/* All members that answer count as roomy. An absent peer has no address, so its silence counts from our start. */
+collection::Survey Caretaker::survey_silence(const model::ClusterState &state) const
+{
+	const std::chrono::seconds limit = toc_.upkeep().heal_after;
+	const bool may_heal = limit.count() > 0 && Clock::now() - started_ >= limit;
+	collection::Survey survey{.silent = consensus::absent_peers(state)};
+	if (may_heal)
+		survey.away = survey.silent;
+	for (const model::PeerId peer : consensus::full_members(state)) {
+		if (may_heal && network_.silence(peer) >= limit)
+			survey.away.insert(peer);
+		(survey.away.contains(peer) || network_.is_silent(peer) ? survey.silent : survey.roomy).insert(peer);
+	}
+	return survey;
+}
+
+void Caretaker::revise(const model::ClusterState &seen, const collection::Survey &survey)
+{
+	collection::Survey known = survey;
+	std::erase_if(known.roomy, [this](model::PeerId peer) { return full_.contains(peer); });
+	model::ClusterState next = seen;
+	std::string news = collection::revise_rebalance(&next, known);
+	if (!news.empty())
+		store_.change([&](model::ClusterState *state) { news = collection::revise_rebalance(state, known); },
+					  kUpkeepTimeout);
+	if (!news.empty())
+		spdlog::info("rebalance: {}", news);
+}
+
+void Caretaker::plan(const model::ClusterState &seen, collection::Survey survey)
+{
+	planned_for_ = survey;
+	next_plan_ = Clock::now() + kShortPlanPause;
+	const size_t missing = replicas_on(seen, survey.away);
+	if (missing == 0 && !toc_.upkeep().balances)
+		return;
+	const bool is_complete = add_sizes(seen, &survey);
+	if (model::PlannedMoves moves = collection::plan_healing(seen, survey); !moves.empty())
+		return start(std::move(moves), RebalanceCause::kHealing);
+	if (!is_complete)
+		return;
+	if (missing > 0)
+		spdlog::warn(
+			"rebalance: {} replicas of peers that are away cannot be rebuilt now; each needs an active replica "
+			"that runs, and another peer with room",
+			missing);
+	/* During a rolling restart, the loads of the running peers say little. */
+	if (toc_.upkeep().balances && replicas_on(seen, survey.silent) == missing)
+		if (model::PlannedMoves moves = collection::plan_balancing(seen, survey); !moves.empty())
+			return start(std::move(moves), RebalanceCause::kBalancing);
+	/* Repairs and transfers may have been in the way, so only a cluster at rest waits long. */
+	if (std::exchange(planned_at_, consensus::last_collection_change(seen)) == consensus::last_collection_change(seen))
+		next_plan_ = Clock::now() + kPlanPeriod;
+}
+
+/* Returns whether all running peers have answered. */
+bool Caretaker::add_sizes(const model::ClusterState &state, collection::Survey *survey)
+{
+	std::map<model::PeerId, peer::PendingCall> calls;
+	full_ = std::exchange(survey->roomy, {});
+	for (const model::PeerId peer : full_)
+		calls[peer] = peer == toc_.peer_id()
+						  ? nullptr
+						  : network_.start_call(peer, kSizesMethod, "", Clock::now() + kUpkeepTimeout);
+	size_t answers = 0;
+	for (const auto &call : calls) {
+		try {
+			progress::Sizes answer;
+			if (!answer.ParseFromString(call.second ? call.second->await() : own_sizes()))
+				throw model::internal("the answer is malformed");
+			take_sizes(state, call.first, answer, &survey->sizes);
+			if (answer.has_room())
+				survey->roomy.insert(full_.extract(call.first));
+			answers++;
+		} catch (const model::Error &error) {
+			spdlog::debug("peer {} did not tell the sizes of its shards: {}", call.first, error.what());
+		}
+	}
+	return answers == calls.size();
+}
+
+std::string Caretaker::own_sizes() const
+{
+	const postgres::Parameters none(toc_.pool().types());
+	const postgres::Result rows = toc_.pool().execute(Clock::now() + kUpkeepTimeout, kSizesQuery, none);
+	const model::QuotaExceeded exceeded = toc_.quota()->exceeded();
+	progress::Sizes answer;
+	answer.set_has_room(!exceeded.resident_memory && !exceeded.disk_usage);
+	for (int row = 0; row < rows.rows(); row++) {
+		progress::Sizes::Shard *shard = answer.add_shards();
+		shard->set_collection(rows.integer(row, 0));
+		shard->set_shard(rows.integer(row, 1));
+		shard->set_points(rows.integer(row, 2));
+		shard->set_bytes(rows.integer(row, 3));
+	}
+	return answer.SerializeAsString();
+}
+
+void Caretaker::start(model::PlannedMoves moves, RebalanceCause cause)
+{
+	const model::Rebalance rebalance{.status = RebalanceStatus::kRunning,
+									 .moves = std::make_shared<const model::PlannedMoves>(std::move(moves)),
+									 .cause = cause};
+	const auto edit = [&](model::ClusterState *state) {
+		collection::refuse_second_rebalance(*state);
+		for (const model::PlannedMove &move : *rebalance.moves)
+			if (!state->peers.contains(move.to) || state->peers.at(move.to).is_drained)
+				throw model::internal(fmt::format("peer {} was drained meanwhile", move.to));
+		state->rebalance = rebalance;
+	};
+	store_.change(edit, kUpkeepTimeout);
+	ended_ = nullptr;
+	spdlog::info("rebalance: {} has planned {} moves", model::kRebalanceCauseNames[static_cast<size_t>(cause)],
+				 rebalance.moves->size());
+}
+
+} /* namespace vecext::dispatch */
