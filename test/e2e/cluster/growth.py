@@ -1,12 +1,13 @@
 # growth.py: a cluster with more peers than voters, and a collection with the most shards.
 #
-# usage: [PEERS=9] growth.py [peers] [shards]
+# usage: [PEERS=9] growth.py [peers] [shards] [values]
 
 import os
 import shutil
 import sys
 
 import tap
+import usage
 from api import refused
 from peers import VOTERS, Cluster, wait_for_agreement, wait_until
 from replicated import call_etcd, read_etcd
@@ -134,6 +135,17 @@ def most_shards(cluster):
     slowly(a, "DELETE", "")
 
 
+def large_values(cluster):
+    """Without the empty entries in its log, etcd would keep all 600 MB, and take twice as much."""
+    (peer,), peak = cluster.start(1), 0
+    for number in range(600):
+        peer.put("/cluster/metadata/keys/k", f"{number:1000000}")
+        if number % 20 == 19:
+            peak = max(peak, usage.private_mb([peer.etcd_pid()]))
+    print(f"# etcd took at most {peak:.0f} MB")
+    assert peak < 600, peak
+
+
 CASES = {
     f"seven of {PEERS} peers vote, and all serve": joins,
     "a lost leader's seat goes to another peer, and it returns without one": lost_voter,
@@ -144,7 +156,7 @@ CASES = {
 }
 
 if __name__ == "__main__":
-    parts = sys.argv[1:] or ["peers", "shards"]
+    parts = sys.argv[1:] or ["peers", "shards", "values"]
     if "peers" in parts:
         with Cluster() as cluster:
             members = []
@@ -152,4 +164,7 @@ if __name__ == "__main__":
     if "shards" in parts:
         with Cluster() as cluster:
             cluster.case("a collection has 2,000 shards", most_shards, cluster)
+    if "values" in parts:
+        with Cluster() as cluster:
+            cluster.case("large metadata values do not fill etcd's memory", large_values, cluster)
     tap.finish()

@@ -27,6 +27,8 @@ class Story:
         gate.install(*self.peers)
         self.shards = Shards(self.peers, shard_number=2, replication_factor=2, write_consistency_factor=2)
         self.points = Points(self.shards)
+        leaders = [self.shards.roles(shard)[0] for shard in (0, 1)]
+        self.peers[1:] = self.shards.peers[1:] = sorted(self.peers[1:], key=leaders.count)
 
     def wait_for(self, wanted):
         def is_reached():
@@ -41,7 +43,7 @@ class Story:
         same([told[str(peer.id)]["zone"] for peer in self.peers], ["b", "a", "a"])
 
     def healing(self):
-        """Nobody writes, so the lost replica stays active."""
+        """Nobody writes, so the lost replica stays active and leads."""
         first, heir, lost = self.peers
         with gate.closed([heir], [0, 1]):
             lost.kill()
@@ -100,6 +102,17 @@ class Story:
         home.start()
         lone.check(points)
 
+    def stop(self):
+        first, heir, lost, _ = self.peers
+        with gate.closed([heir], [0, 1]):
+            lost.kill()
+            gate.wait_for_row(heir)
+            gate.open_during(lambda: first.delete(PATH), lambda: first.get(PATH)["status"] == "stopped", heir)
+        time.sleep(2 * HEAL_AFTER)  # nothing may happen
+        same((first.get(PATH)["status"], counts(self.shards)), ("stopped", [2, 1, 1, 0]))
+        first.post(PATH)
+        self.wait_for([1, 2, 0, 1])
+
 
 CASES = {
     "the replicas of a new shard are in different zones": Story.zones,
@@ -112,6 +125,7 @@ LONG_CASES = {
     "nothing moves until there is a majority": Story.no_majority,
     "a drained peer stays empty": Story.drain,
     "a shard's only replica waits for its peer": Story.only_replica,
+    "a stopped healing pauses until the next request": Story.stop,
 }
 
 if __name__ == "__main__":
