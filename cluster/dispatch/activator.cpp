@@ -17,7 +17,8 @@ namespace {
 
 constexpr char kActivateMethod[] = "Peers/Activate";
 constexpr size_t kMostLoneActivations = 3;
-constexpr std::chrono::milliseconds kReportPoll{20}, kWaitForReports{500}, kWaitForLeader{2000}, kReportRetry{1000};
+constexpr std::chrono::milliseconds kReportPoll{20}, kReportRetry{1000};
+constexpr std::chrono::milliseconds kWaitPerReport{125}, kWaitForReports{2000}, kWaitForLeader{5000};
 constexpr std::chrono::seconds kReportTimeout{10};
 
 /* Unset if the state lacks the collection, or is older than the report. */
@@ -101,7 +102,8 @@ bool Activator::advance(Reports *reports)
 		if (is_own && leader != self && !reports->is_handed_over)
 			reports->is_handed_over = hand_over(leader, first);
 		const auto is_due = [&](model::PeerId peer) { return !changes.contains(peer) && !network_.is_silent(peer); };
-		if (reports->is_handed_over || (leader == self && age < kWaitForReports && std::ranges::any_of(*known, is_due)))
+		const auto patience = std::min(kWaitPerReport * std::ssize(*known), kWaitForReports);
+		if (reports->is_handed_over || (leader == self && age < patience && std::ranges::any_of(*known, is_due)))
 			return false;
 	}
 	const auto edit = [&](model::ClusterState *state) {
