@@ -68,7 +68,7 @@ if have helm; then
 	fails "SQL is closed by default" grep 'ort: 5432' <<<"$plain"
 	like "$full" 'port: 5432.*targetPort: sql.*POSTGRES__PASSWORD.*name: "sql".*containerPort: 5432' "a password opens it"
 	check_schemas
-	like "$(render --set peers=33)" '^Error.*peers' "33 peers are refused"
+	like "$(render --set peers=101)" '^Error.*peers' "101 peers are refused"
 	like "$(render --set bootstrapPeer=3)" '^Error.*less than peers' "a pod that does not exist cannot be joined"
 	like "$(render --set replicas=3)" '^Error.*replicas' "an unknown value is refused"
 fi
