@@ -1913,6 +1913,7 @@ ${end}`);
   var METHODS = {
     "/": "GET",
     "/aliases": "GET",
+    "/audit/logs": "POST",
     "/cluster": "GET",
     "/cluster/metadata/keys": "GET",
     "/cluster/metadata/keys/{key}": "GET PUT DELETE",

@@ -3,6 +3,7 @@
 const METHODS: Record<string, string> = {
 	"/": "GET",
 	"/aliases": "GET",
+	"/audit/logs": "POST",
 	"/cluster": "GET",
 	"/cluster/metadata/keys": "GET",
 	"/cluster/metadata/keys/{key}": "GET PUT DELETE",
