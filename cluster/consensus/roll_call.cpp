@@ -26,7 +26,12 @@ std::string answer_roll_call(const Context &context, std::string_view, const pee
 	if (!context.was_removed())
 		response.set_cluster_id(context.mirror.state()->id);
 	response.set_peer(context.options.peer_id);
-	response.set_last_collection_change(last_collection_change(*context.mirror.state()));
+	const StatePtr state = context.mirror.state();
+	response.set_last_collection_change(last_collection_change(*state));
+	response.set_revision(state->revision);
+	if (!members_with(*state, model::Seat::kNone).empty())
+		for (const model::PeerId voter : members_with(*state, model::Seat::kVoter))
+			response.add_voters(voter);
 	for (const peer::Address &address : context.network.addresses()) {
 		if (address.peer == caller.peer) {
 			response.set_your_member(address.member);
@@ -95,6 +100,21 @@ uint64_t highest_boot(const Roll &roll, const peer::Address &own)
 	return boot;
 }
 
+/* Seats may have moved since this peer saved its state. */
+void refuse_beside_newer_voters(const Roll &roll, model::Revision saved, const PeerSet &running)
+{
+	const auto newest = std::ranges::max_element(roll, {}, [](const auto &entry) { return entry.second.revision(); });
+	if (newest == roll.end() || newest->second.revision() <= saved)
+		return;
+	const auto &voters = newest->second.voters();
+	const auto count =
+		std::count_if(voters.begin(), voters.end(), [&](model::PeerId peer) { return running.contains(peer); });
+	if (2 * count > voters.size())
+		throw JoinRefused(fmt::format("--reinit would split the cluster: {} of its {} voters are running, which is a "
+									  "majority; start it without --reinit",
+									  count, voters.size()));
+}
+
 } /* namespace */
 
 uint64_t call_the_roll(Context &context, const std::string &cluster, const peer::Address &own)
@@ -114,6 +134,7 @@ void check_succession(Context &context, const model::ClusterState &saved, const 
 	PeerSet running{own.peer};
 	for (const auto &entry : roll)
 		running.insert(entry.second.peer());
+	refuse_beside_newer_voters(roll, saved.revision, running);
 	std::erase_if(running, [&](model::PeerId peer) { return seat_of(saved, peer) != model::Seat::kVoter; });
 	const size_t members = context.likely_voters(saved).size();
 	if (!roll.empty() && 2 * running.size() > members)

@@ -114,6 +114,29 @@ def reinit(_, peers):
     check(peers)
 
 
+def reinit_with_old_seats(_, peers):
+    """Of the voters that the founder remembers, only a minority runs."""
+    founder, *others = voters(peers)
+    for peer in (founder, others[0]):
+        peer.kill()
+    wait_until(lambda: len(voters(peers)) == VOTERS, "two other voters", 180)
+    for peer in others[1:4]:
+        peer.kill()
+    founder.bootstrap = None
+    same(founder.launch("--reinit").wait_exit(), 101)
+    for peer in [peer.launch() for peer in peers if not peer.is_running]:
+        peer.wait_ready()
+    check(peers)
+
+
+def backup(_, peers):
+    asked = spares(peers)[0]
+    name = asked.post("/cluster/snapshots")["name"]
+    asked.delete(f"{PATH}?{SLOWLY}")
+    asked.put("/cluster/snapshots/recover", {"location": name})
+    check(peers)
+
+
 def most_shards(cluster):
     a, b = cluster.start(2)
 
@@ -132,6 +155,7 @@ def most_shards(cluster):
     same([hit["id"] for hit in slowly(b, "POST", "/points/query", {"query": [1, 0], "limit": 2})["points"]], [99, 98])
     same(slowly(a, "GET", "")["points_count"], 100)
     same(sum(int(peer.psql("SELECT count(*) FROM qdrant_local.c")) for peer in (a, b)), 100)
+    same(a.request("POST", "/cluster/snapshots", seconds=300).status, 200)
     slowly(a, "DELETE", "")
 
 
@@ -151,6 +175,8 @@ CASES = {
     "a lost leader's seat goes to another peer, and it returns without one": lost_voter,
     "a new zone gets a voter, which an older copy of its storage does not break": other_zone_and_older_copy,
     "all peers restart, and one without a vote comes first": restart,
+    "a peer without a vote backs up and restores all": backup,
+    "--reinit is refused beside voters that the peer has not heard of": reinit_with_old_seats,
     "--reinit works with peers that have no vote": reinit,
     "a voter and another peer are removed": removal,
 }
