@@ -74,7 +74,8 @@ void Log::write(const std::string &timestamp, std::string line)
 	/* A crash or a full disk may have left half a line. */
 	if (char last = 0; size > 0 && pread(file.get(), &last, 1, size - 1) == 1 && last != '\n')
 		line.insert(0, 1, '\n');
-	if (!files::leaves_headroom(file.get(), static_cast<uint64_t>(size) + line.size()) ||
+	constexpr unsigned headrooms = 2; /* so that refused requests alone cannot stop all updates */
+	if (!files::leaves_headroom(file.get(), static_cast<uint64_t>(size) + line.size(), headrooms) ||
 		files::checked(::write(file.get(), line.data(), line.size()), "write", path_) < std::ssize(line))
 		throw std::system_error(ENOSPC, std::generic_category(), "cannot write " + path_);
 }

@@ -83,9 +83,9 @@ void read_inference(Layers &layers, InferenceSettings &out)
 	out.address = address.value_or("");
 	out.token = read_service_key(reader, "inference.token");
 	std::optional<uint32_t> seconds;
-	reader.read("inference.timeout", seconds, 1, 86400);
-	if (seconds)
-		out.timeout = std::chrono::seconds(*seconds);
+	reader.read("inference.timeout", seconds, 0, 86400);
+	if (const uint32_t given = seconds.value_or(0))
+		out.timeout = std::chrono::seconds(given);
 	reader.read("inference.retries", out.retries, 0, 10);
 	reader.read("inference.batch_size", out.batch_size, 1, kLargestInferenceBatch);
 

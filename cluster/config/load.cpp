@@ -161,7 +161,10 @@ void read_audit(const Reader &reader, const std::string &storage_path, AuditSett
 		out.dir = storage_path + "/audit";
 	constexpr std::string_view kRotations[] = {"daily", "hourly"};
 	out.is_hourly = reader.word_place("audit.rotation", kRotations) == 1U;
-	reader.read("audit.max_log_files", out.max_log_files, 1);
+	std::optional<uint32_t> files;
+	reader.read("audit.max_log_files", files);
+	if (const uint32_t given = files.value_or(0))
+		out.max_log_files = given;
 	read_switch(reader, "audit.trust_forwarded_headers", out.trust_forwarded_headers);
 	read_switch(reader, "audit.log_api", out.log_api);
 }

@@ -22,7 +22,7 @@ void keep_headroom(const std::string &directory, uint64_t bytes)
 	headroom_device = found.st_dev;
 }
 
-bool leaves_headroom(int descriptor, uint64_t size)
+bool leaves_headroom(int descriptor, uint64_t size, unsigned times)
 {
 	struct stat file = {};
 	struct statvfs disk = {};
@@ -31,7 +31,7 @@ bool leaves_headroom(int descriptor, uint64_t size)
 	const auto present = static_cast<uint64_t>(file.st_size);
 	if (size <= present || fstatvfs(descriptor, &disk) < 0 || disk.f_blocks == 0)
 		return true;
-	return uint64_t{disk.f_bavail} * disk.f_frsize >= headroom_bytes + size - present;
+	return uint64_t{disk.f_bavail} * disk.f_frsize >= times * headroom_bytes + size - present;
 }
 
 } /* namespace vecext::files */

@@ -11,7 +11,7 @@ namespace vecext::files {
 /* On the file system of `directory`. Call it before any file is written. */
 void keep_headroom(const std::string &directory, uint64_t bytes);
 
-/* Whether the open file may grow to `size`. */
-bool leaves_headroom(int descriptor, uint64_t size);
+/* Whether the open file may grow to `size`, and still leave `times` the headroom. */
+bool leaves_headroom(int descriptor, uint64_t size, unsigned times = 1);
 
 } /* namespace vecext::files */

@@ -127,6 +127,9 @@ struct CollectionEditor {
 	}
 };
 
+/* More need kLevelGrowth, so a default never exceeds it. */
+constexpr size_t kMostShardsBeforeGrowth = 256;
+
 struct AliasEditor {
 	const ChangeRules &rules;
 	ClusterState &state;
@@ -191,7 +194,7 @@ struct StateEditor {
 		if (rules.in_cluster) {
 			const std::vector<model::PeerId> peers = peers_for_shards(state, rules.unreachable);
 			if (!change.request.shard_number && !(change.takes_defaults && rules.defaults.shard_number))
-				config.shard_number = std::min<size_t>(config.shard_number * peers.size(), model::kMaxShards);
+				config.shard_number = std::min<size_t>(config.shard_number * peers.size(), kMostShardsBeforeGrowth);
 			collection.shards =
 				place_shards(state, initial_shard_count(config), config.replication_factor, peers, rules.unreachable);
 			add_listeners(state, config.replication_factor, &collection.shards);
@@ -269,8 +272,7 @@ struct StateEditor {
 
 	ChangeOutcome put(CollectionMetadata collection) const
 	{
-		constexpr size_t most_below_level = 256;
-		if (rules.in_cluster && collection.shards.size() > most_below_level)
+		if (rules.in_cluster && collection.shards.size() > kMostShardsBeforeGrowth)
 			model::require_level(&state, model::kLevelGrowth, "A collection of more than 256 shards");
 		const std::string name = collection.name;
 		state.collections[name] = std::make_shared<const CollectionMetadata>(std::move(collection));
