@@ -43,6 +43,7 @@ endif()
 # Only the core runs long enough to repay the optimizer. The ordinary build checks the warnings.
 target_compile_options(vecext_core PRIVATE -O1 -w)
 get_directory_property(cluster_targets DIRECTORY ${repo}/cluster BUILDSYSTEM_TARGETS)
+list(REMOVE_ITEM cluster_targets commit) # it compiles nothing
 foreach(target ${cluster_targets} vecext_unit)
   target_compile_options(${target} PRIVATE -O0 -w)
 endforeach()

@@ -51,11 +51,12 @@ TEST_F(MetadataChanges, ShardsGoToThePeersWithTheFewest)
 	state_.peers[4].joined = false;
 	rules_.defaults.shard_number_per_node = 2;
 	EXPECT_EQ(add("members"), "2323");
-	rules_.defaults.shard_number_per_node = 1200;
-	EXPECT_THROW(add("most"), model::Error) << "older peers know only 256 shards";
+	rules_.defaults.shard_number_per_node = 200;
+	EXPECT_EQ(add("by default").size(), 256U);
+	EXPECT_THROW(add("most", model::kMaxShards), model::Error) << "older peers know only 256 shards";
 	for (auto &peer : state_.peers)
 		peer.second.level = model::kLevelGrowth;
-	EXPECT_EQ(add("most").size(), model::kMaxShards);
+	EXPECT_EQ(add("most", model::kMaxShards).size(), model::kMaxShards);
 }
 
 TEST_F(MetadataChanges, TheWriteLockNeedsItsLevelOnAllPeers)
