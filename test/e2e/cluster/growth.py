@@ -30,9 +30,14 @@ def spares(peers):
 
 def check(peers):
     """Just the voters run etcd, and every peer changes metadata and finds the points."""
+
+    def are_seated():
+        """A seat may still be moving from a peer that was away."""
+        same(len(call_etcd(voters(peers)[0], "cluster/member/list", {})["members"]), min(VOTERS, len(peers)))
+        return [peer for peer in peers if peer.etcd_pid()] == voters(peers)
+
     wait_for_agreement(peers)
-    wait_until(lambda: [peer for peer in peers if peer.etcd_pid()] == voters(peers), "etcd on the voters only")
-    same(len(call_etcd(voters(peers)[0], "cluster/member/list", {})["members"]), min(VOTERS, len(peers)))
+    wait_until(are_seated, "etcd on the voters only")
     for peer in peers:
         peer.put("/cluster/metadata/keys/k", peer.id)
         same(peers[-1].get("/cluster/metadata/keys/k"), peer.id)
