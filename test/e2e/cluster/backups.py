@@ -113,9 +113,9 @@ def back_up_with_a_slow_leader(peers, acknowledged):
         backup = pool.submit(back_up, second)
         wait_until(lambda: second.psql(SESSIONS), "the first leader to be ready")
         first.freeze(int(first.psql(SESSIONS)))
+        second.clear_log()
         last.thaw()
-        has_cut = f"{SESSIONS} AND backend_xmin IS NOT NULL AND state != 'active'"
-        wait_until(lambda: second.psql(has_cut) or "too slow" in second.log(), "the cut")
+        wait_until(lambda: ": reading" in second.log() or "too slow" in second.log(), "the cut")
         wanted = len(acknowledged) + 60
         wait_until(lambda: len(acknowledged) > wanted, "writes after the hold")
     assert "too slow" in second.log()
@@ -292,6 +292,9 @@ def the_schedule_keeps_the_newest_and_moves_to_another_peer(peers, _):
 
 def play(scene, peers, single):
     clear(peers[0], single)
+    for peer in peers:
+        for name in stored(peer):
+            peer.delete(f"/snapshots/{name}")
     scene(peers, single)
 
 
