@@ -10,10 +10,13 @@ from numpy.typing import NDArray
 Matrix: TypeAlias = NDArray[np.float32]
 Ids = Sequence[Sequence[int]]
 
+BLOCK_ROWS = 20_000
+
 
 def read_matrix(path: Path) -> Matrix:
-    rows, dimensions = np.fromfile(path, np.int32, 2)
-    return np.fromfile(path, np.float32, offset=8).reshape(rows, dimensions)
+    """Maps the file, so that the kernel can give its memory to the servers."""
+    rows, dimensions = np.fromfile(path, np.int32, 2).tolist()
+    return np.asarray(np.memmap(path, np.float32, "c", offset=8, shape=(rows, dimensions)))
 
 
 def write_matrix(path: Path, matrix: Matrix) -> None:
@@ -21,18 +24,22 @@ def write_matrix(path: Path, matrix: Matrix) -> None:
 
 
 def normalized(matrix: Matrix) -> Matrix:
-    return (matrix / np.linalg.norm(matrix, axis=1, keepdims=True)).astype(np.float32)
+    return np.asarray(matrix / np.sqrt(np.einsum("ij,ij->i", matrix, matrix))[:, None], np.float32)
 
 
 def exact_neighbours(base: Matrix, queries: Matrix, k: int, one_in: int = 1) -> Ids:
     """The k nearest by Euclidean distance, in no order, among the rows whose id is a multiple of `one_in`."""
     rows = base[::one_in]
-    lengths = (rows * rows).sum(axis=1)
-    found: list[list[int]] = []
-    for first in range(0, len(queries), 100):
-        scores = lengths - 2 * queries[first : first + 100] @ rows.T
-        found += (np.argpartition(scores, k, axis=1)[:, :k] * one_in).tolist()
-    return found
+    ids, scores = np.zeros((len(queries), k), np.int64), np.full((len(queries), k), np.inf, np.float32)
+    for first in range(0, len(rows), BLOCK_ROWS):
+        block = np.ascontiguousarray(rows[first : first + BLOCK_ROWS])
+        for query, own in enumerate((block * block).sum(axis=1) - 2 * queries @ block.T):
+            nearer = np.flatnonzero(own < scores[query].max())
+            if len(nearer):
+                merged = np.concatenate((scores[query], own[nearer]))
+                best = np.argpartition(merged, k)[:k]
+                ids[query], scores[query] = np.concatenate((ids[query], first + nearer))[best], merged[best]
+    return [(own * one_in).tolist() for own in ids]
 
 
 def recall(found: Ids, truth: Ids) -> float:
