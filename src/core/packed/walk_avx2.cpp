@@ -19,23 +19,30 @@ struct Avx2Bytes {
 	}
 };
 
-/* The products of one register's fields add up within 16 bits. */
+/* Only whole nibbles are shifted. A field within a nibble stays in place, so its products are too large by a power
+ * of two, and one shift of their sum undoes that. The products of one line add up within 16 bits. */
 struct LevelSums {
 	__m256i sums = {};
 
 	template <int kBits> void add(const uint8_t *line, const int8_t *weights)
 	{
-		for (size_t at = 0; at < kCacheLine; at += sizeof sums) {
-			__m256i words = {};
-#pragma GCC unroll 8
-			for (int field = 0; field < 8 / kBits; field++) {
-				const __m256i levels =
-					_mm256_srli_epi16(Avx2Bytes::load(line + at), field * kBits) & _mm256_set1_epi8((1 << kBits) - 1);
-				words = _mm256_add_epi16(
-					words, _mm256_maddubs_epi16(levels, Avx2Bytes::load(weights + field * kCacheLine + at)));
+		constexpr int kFields = 4 / kBits;
+		__m256i words = {};
+#pragma GCC unroll 4
+		for (int field = 0; field < kFields; field++) {
+			const __m256i mask = _mm256_set1_epi8(static_cast<char>(((1 << kBits) - 1) << field * kBits));
+			__m256i scaled = {};
+#pragma GCC unroll 4
+			for (int part = 0; part < 4; part++) {
+				const int nibble = part % 2;
+				const size_t at = part / 2 * sizeof sums;
+				const __m256i levels = _mm256_srli_epi16(Avx2Bytes::load(line + at), 4 * nibble) & mask;
+				const __m256i own = Avx2Bytes::load(weights + (nibble * kFields + field) * kCacheLine + at);
+				scaled = _mm256_add_epi16(scaled, _mm256_maddubs_epi16(levels, own));
 			}
-			sums = _mm256_add_epi32(sums, _mm256_madd_epi16(words, _mm256_set1_epi16(1)));
+			words = _mm256_add_epi16(words, _mm256_srai_epi16(scaled, field * kBits));
 		}
+		sums = _mm256_add_epi32(sums, _mm256_madd_epi16(words, _mm256_set1_epi16(1)));
 	}
 	int32_t total() const { return sum_of_lanes(Avx2Bytes::fold_32(sums)); }
 };
