@@ -97,9 +97,9 @@ MappedBytes *GraphState::largest_in_memory() noexcept
 	return largest;
 }
 
-LevelGraph::LevelGraph(const GraphState &state, int level, RecordsAhead *ahead)
+LevelGraph::LevelGraph(const GraphState &state, int level)
 	: state_(state), level_(&state.levels[level]), prefetch_bytes_(std::min(level_->stride, kPrefetchBytes)),
-	  ahead_(ahead), reads_ahead_(state.reads_ahead() && level_->records.in_file())
+	  reads_ahead_(state.reads_ahead() && level_->records.in_file())
 {
 }
 

@@ -175,26 +175,10 @@ struct GraphState {
 
 struct GraphBuilder::State : GraphState {};
 
-/* Reads records ahead for one thread, except those that it asked for lately. */
-class RecordsAhead {
-public:
-	void read(const GraphState &state, const Level &level, uint32_t id)
-	{
-		const uint8_t *record = level.record(id).bytes, *&latest = latest_[id % kRemembered];
-		if (latest != record)
-			state.read_ahead(level, id);
-		latest = record;
-	}
-
-private:
-	static constexpr uint32_t kRemembered = 2048;
-	const uint8_t *latest_[kRemembered] = {};
-};
-
 /* One level as search.h wants to see it. */
 class LevelGraph {
 public:
-	LevelGraph(const GraphState &state, int level, RecordsAhead *ahead);
+	LevelGraph(const GraphState &state, int level);
 
 	const NodeLayout &layout() const { return *level_->layout; }
 	template <class F> bool visit(uint32_t id, F f)
@@ -216,7 +200,7 @@ public:
 		prefetch_bytes(level_->record(id).bytes, prefetch_bytes_);
 	}
 	bool reads_ahead() const { return reads_ahead_; }
-	void read_ahead(uint32_t id) const { ahead_->read(state_, *level_, id); }
+	void read_ahead(uint32_t id) const { state_.read_ahead(*level_, id); }
 	void prefetch_value(const NodeHeader &header) const
 	{
 		prefetch_bytes(state_.value_apart(header), value_size(state_.options.element, state_.options.dims, nullptr));
@@ -233,7 +217,6 @@ private:
 	const GraphState &state_;
 	const Level *level_;
 	size_t prefetch_bytes_;
-	RecordsAhead *ahead_;
 	bool reads_ahead_;
 };
 

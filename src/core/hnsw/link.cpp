@@ -56,8 +56,7 @@ Linker::Linker(GraphState &state) : state_(state), beam_(beam_of(state.options, 
 size_t Linker::memory_needed(const BuildOptions &options, const NodeLayout &layout) noexcept
 {
 	const size_t ef = beam_of(options, layout);
-	const size_t searching =
-		ef * (4 * sizeof(Candidate) + 2 * 32 * sizeof(uint64_t) + 32) + 16384 + sizeof(RecordsAhead);
+	const size_t searching = ef * (4 * sizeof(Candidate) + 2 * 32 * sizeof(uint64_t) + 32) + 16384 + sizeof(AskedParts);
 	const size_t coding = (4 + size_t{CodeQuery::kMaxPlanes} / 8) * layout.padded * sizeof(float) +
 						  words_per_code(layout) * sizeof(uint64_t) * (2 * options.m + 1);
 	return searching + (layout.coded() ? coding : 0);
@@ -159,7 +158,7 @@ uint32_t Linker::place_of(uint32_t id)
 /* Leaves the nearest nodes in found_, nearest first: at least the entry. */
 void Linker::search(int level, uint32_t entry, uint32_t ef)
 {
-	LevelGraph graph(state_, level, &ahead_);
+	LevelGraph graph(state_, level);
 	found_.clear();
 	search_layer(graph, query_, search_, &entry, 1, ef,
 				 [&](uint32_t id, const NodeHeader &, float distance, const void *) {
@@ -247,7 +246,7 @@ void Linker::measure_edges(const BackEdge &edge, NodeRecord record)
 	neighbours_.clear();
 	if (state_.reads_ahead())
 		for (uint32_t j = 0; j < record.layout->slots; j++)
-			ahead_.read(state_, state_.levels[edge.level], record.ids()[j]);
+			state_.read_ahead(state_.levels[edge.level], record.ids()[j]);
 	for (uint32_t j = 0; j < record.layout->slots; j++) {
 		const uint32_t id = record.ids()[j];
 		const bool twin = edge.level == 0 && state_.is_value_of(id, owner, bytes);

@@ -75,7 +75,6 @@ private:
 	MallocArena arena_;
 	SearchQuery query_;
 	LayerSearch search_;
-	RecordsAhead ahead_;
 	ProjectedValue point_;
 	ArenaVector<Candidate> found_; /* of the search last run, then what was selected */
 	ArenaVector<uint32_t> kept_;

@@ -8,6 +8,7 @@
 #include <algorithm>
 #include <cerrno>
 #include <cstring>
+#include <iterator>
 #include <utility>
 
 #include "vecext/platform.h"
@@ -66,9 +67,15 @@ void MappedBytes::release() noexcept
 	at_ = {};
 }
 
+/* Rows that are linked together share most neighbours. A system call for each would take as long as the linking. */
 void MappedBytes::read_ahead(size_t from, size_t bytes) const noexcept
 {
-	if (in_file())
+	if (!in_file())
+		return;
+	thread_local AskedParts asked;
+	const uint64_t hash = (reinterpret_cast<uintptr_t>(at_.data + from) ^ uint64_t{bytes} << 32) * 0x9e3779b97f4a7c15;
+	const auto mark = static_cast<uint16_t>(hash >> 32);
+	if (std::exchange(asked[(hash >> 48) % std::size(asked)], mark) != mark)
 		platform::read_ahead({at_.file, from, bytes});
 }
 

@@ -22,6 +22,9 @@ namespace vecext::hnsw {
  * fresh pages. */
 long blocks_read() noexcept;
 
+/* Each thread's hashes of what it has asked MappedBytes::read_ahead() for. */
+using AskedParts = uint16_t[16384];
+
 class MappedBytes {
 public:
 	MappedBytes() = default;
@@ -41,7 +44,8 @@ public:
 	 * reason in errno, when it has none, or EINTR when interrupts ended the work; then the
 	 * data is lost. */
 	bool move_to_file(int fd, const Interrupts &interrupts) noexcept;
-	/* Asks the kernel to read a part of the file, and does not wait for it. Any thread may call it. */
+	/* Asks the kernel to read a part of the file, and does not wait for it. Any thread may call it.
+	 * A part that this thread has asked for lately is left out. */
 	void read_ahead(size_t from, size_t bytes) const noexcept;
 	/* Gives everything back. */
 	void release() noexcept;
