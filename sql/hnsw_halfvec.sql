@@ -101,6 +101,17 @@ SELECT * FROM try_layout(2000, 40);
 SELECT * FROM try_layout(16000, 10);
 RESET hnsw.ef_search;
 
+-- The default format is compact. But it merges any number of rows, and orders exactly whatever hnsw.rescore says.
+CREATE TABLE s (id int, val halfvec(96));
+CREATE INDEX s_idx ON s USING hnsw (val halfvec_l2_ops);
+INSERT INTO s SELECT i, sample_halfvec(i, 96) FROM generate_series(1, 40) i;
+SELECT hnsw_merge('s_idx');
+SELECT layout, exact, nodes, pending_rows FROM hnsw_stats('s_idx');
+SET hnsw.rescore = off;
+SELECT disagreements('<->', 96, 20);
+RESET hnsw.rescore;
+DROP TABLE s;
+
 -- A vector column indexed as halfvec.
 CREATE TABLE t (id int, val vector(3));
 INSERT INTO t VALUES (1, '[1,2,3]'), (2, '[4,5,6]');

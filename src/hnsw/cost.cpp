@@ -133,7 +133,7 @@ IndexShape shape_of(PlannerInfo *root, const IndexOptInfo *info)
 	const IndexFormat &format = meta.format;
 	const double bytes = value_bytes(root, info, format);
 	/* The default format is searched through its packed copy, which also reads one record a step. */
-	const bool coded = format.code_bits != 0 || format.rounded();
+	const bool coded = format.code_bits != 0 || format.is_default_compact();
 	return {
 		.rows = rows,
 		.pages = pages,

@@ -29,7 +29,7 @@ refill() { sql "TRUNCATE items; INSERT INTO items SELECT * FROM saved ORDER BY i
 
 # ---- the graph; rows come cluster by cluster, and every tenth repeats the one before it ----
 
-for name in coded product rounded scalar half; do
+for name in coded product rounded scalar half halves; do
 	layout $name
 	hnsw_table 0 "pending_limit = 100000"
 	sql "CREATE TABLE saved AS SELECT id, 0 AS note, seed, new_value(seed) FROM generate_series(0, 2999) id,

@@ -38,7 +38,7 @@ eventually ready searched_state "many have its rows merged and copied"
 
 # ---- it follows the index, in every layout ----
 
-variants=(product lone chunks scalar binary rounded compact "rounded:pending_limit = 0" "coded:m = 40, ef_construction = 80" "coded:pending_limit = 0"
+variants=(product lone chunks scalar binary rounded halves compact "rounded:pending_limit = 0" "coded:m = 40, ef_construction = 80" "coded:pending_limit = 0"
 	"coded:layout = compact, exact = float16")
 ! in_long_run "further layouts" || variants+=(coded apart half "coded:m = 3")
 for variant in "${variants[@]}"; do

@@ -31,7 +31,6 @@ quantized() {
 	local rows=("${most_rows[@]}")
 	[ "$2" != apart ] || rows=("${large_rows[@]}")
 	layout "$2"
-	[ "$2" != apart ] || index_options=
 	index_of "pending_limit = 100000, $4" "${rows[@]}"
 	at_least "$built" "$3" "$1: recall after the build"
 	at_least "$merged" "$3" "$1: recall after merges"

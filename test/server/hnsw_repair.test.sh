@@ -57,6 +57,7 @@ turn_over coded 2000 9
 # VACUUM builds a packed copy of these, and chooses edges by it.
 thin rounded 4000 8
 turn_over rounded 3000 5
+turn_over halves 3000 5
 
 # Sparse vectors with few edges fill all lists, so most insertions push an edge out.
 layout sparse

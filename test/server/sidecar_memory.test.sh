@@ -56,7 +56,7 @@ call PUT kinds '{"vectors": {
 while read -r vector want; do
 	is "$(layout kinds "$vector") $(placement kinds "$vector")" "$want" "the index of $vector"
 done <<'CASES'
-usual inline|float32|rabitq|2 cached
+usual compact|int16|rabitq|4 cached
 disk compact|heap|rabitq|4 cached
 cold compact|heap|rabitq|4 cold
 binary compact|heap|rabitq|2 pinned

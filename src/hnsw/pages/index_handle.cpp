@@ -99,16 +99,22 @@ LayoutOption default_layout(const FormatRequest &request)
 }
 
 /* Any option about codes or values leaves the choice to default_layout(). */
+bool is_compact_by_default(const FormatRequest &request)
+{
+	/* Shorter vectors are seldom embeddings. Codes that are relative to a neighbour suit any distribution. */
+	constexpr uint32 kFewestDims = 96;
+	const HnswOptions &options = request.options;
+	return has_estimator(request.metric, request.element) && request.dims >= kFewestDims &&
+		   options.exact == ExactOption::kAuto && options.layout == LayoutOption::kAuto &&
+		   options.quantization == QuantizationOption::kAuto && options.code_bits == kCodeBitsAuto;
+}
+
 bool rounds_values(const FormatRequest &request)
 {
-	/* Shorter vectors save less, and several of their inline records share a page. */
-	constexpr uint32 kFewestDimsByDefault = 256;
 	const HnswOptions &options = request.options;
 	const bool can_round = request.element == ElementType::kFloat32 && has_estimator(request.metric, request.element);
 	if (options.exact != ExactOption::kInt16)
-		return can_round && request.dims >= kFewestDimsByDefault && options.exact == ExactOption::kAuto &&
-			   options.layout == LayoutOption::kAuto && options.quantization == QuantizationOption::kAuto &&
-			   options.code_bits == kCodeBitsAuto;
+		return can_round && is_compact_by_default(request);
 	if (!can_round)
 		refuse_for_class("exact", "int16", "It exists for vector with L2, inner product and cosine distance.");
 	if (options.quantization == QuantizationOption::kNone || options.code_bits == 0)
@@ -263,8 +269,8 @@ IndexFormat choose_format(const HnswOptions &options, Metric metric, ElementType
 	const ElementType element = exact_element(options, column);
 	const uint32 bytes = element == ElementType::kSparse ? 0 : value_size(element, dims, nullptr);
 	const FormatRequest request = {options, metric, element, dims, bytes};
-	const bool rounded = rounds_values(request);
-	const LayoutOption layout = rounded ? LayoutOption::kCompact : resolve_layout(request);
+	const bool rounded = rounds_values(request), halves = !rounded && is_compact_by_default(request);
+	const LayoutOption layout = rounded || halves ? LayoutOption::kCompact : resolve_layout(request);
 	check_operator_class(request, layout);
 	IndexFormat format = {};
 	format.magic = kMetaMagic;
@@ -283,6 +289,8 @@ IndexFormat choose_format(const HnswOptions &options, Metric metric, ElementType
 		format.exact |= kExactRounded;
 		format.feature_flags |= kFeatureRounded;
 	}
+	if (halves)
+		format.exact |= kExactHalves;
 	if (options.exact == ExactOption::kHeap)
 		format.exact |= kExactInHeap;
 	if (layout == LayoutOption::kInline)

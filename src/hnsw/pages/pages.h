@@ -67,8 +67,9 @@ struct ValueRef {
 /* IndexFormat::exact. Narrowed: the column's elements are kFloat32, those of the
  * index's exact values, and of queries, kFloat16. In heap: nodes have no exact
  * values, the table has. Rounded: value pages hold kFloat32 values in 16 bits
- * (vecext/hnsw/rounded_value.h), or as floats where that would lose too much; their size tells which. */
-constexpr uint8 kExactNarrowed = 1, kExactInHeap = 2, kExactRounded = 4;
+ * (vecext/hnsw/rounded_value.h), or as floats where that would lose too much; their size tells which.
+ * Halves: the default format of a halfvec column. Its pages are those of any compact index. */
+constexpr uint8 kExactNarrowed = 1, kExactInHeap = 2, kExactRounded = 4, kExactHalves = 8;
 
 /* IndexFormat::feature_flags. */
 constexpr uint32 kFeatureCompact = 1, kFeatureNarrowed = 2, kFeatureRounded = 4, kKnownFeatures = 7;
@@ -89,7 +90,7 @@ struct IndexFormat {
 	uint16 slots_per_page[2]; /* node pages, upper pages */
 	uint16 slot_bits;
 	uint8 compact;          /* 1: the value in a record is the node's code */
-	uint8 exact;            /* kExactNarrowed, kExactInHeap, kExactRounded */
+	uint8 exact;            /* kExact bits */
 	uint32 value_bytes;     /* inside a record; 0: stored apart */
 	uint32 record_bytes[2]; /* as make_node_layout() computed them; checked at open */
 	uint32 pending_entry_bytes;
@@ -97,6 +98,8 @@ struct IndexFormat {
 
 	bool narrowed() const { return (exact & kExactNarrowed) != 0; }
 	bool rounded() const { return (exact & kExactRounded) != 0; }
+	/* The default format. Unlike other compact ones, it always rescores and never waits for training. */
+	bool is_default_compact() const { return (exact & (kExactRounded | kExactHalves)) != 0; }
 	bool exact_in_heap() const { return (exact & kExactInHeap) != 0; }
 	/* Whether nodes have values on value pages. */
 	bool values_apart() const { return compact ? !exact_in_heap() : value_bytes == 0; }

@@ -110,8 +110,10 @@ void prepare_examples(const IndexReader &reader, PreparedQuery &query, Datum dat
 RescoreFrom rescore_from(const IndexReader &reader)
 {
 	const IndexHandle *handle = reader.handle;
-	if (handle->format.rounded()) /* a score by examples has no bound on what rounding changes */
-		return reader.by_examples ? RescoreFrom::kTable : RescoreFrom::kIndex;
+	if (handle->format.rounded() && reader.by_examples) /* such a score has no bound on what rounding changes */
+		return RescoreFrom::kTable;
+	if (handle->format.is_default_compact())
+		return RescoreFrom::kIndex;
 	const auto rescore = searches_exactly(reader.index) ? Rescore::kOn : static_cast<Rescore>(hnsw_rescore);
 	const bool rounded = handle->format.narrowed() && rescore == Rescore::kOn;
 	if (rescore == Rescore::kOff || !(handle->compact() || rounded))

@@ -227,7 +227,7 @@ uint32 rows_to_learn_from(const MetaPage &meta)
 	if (meta.format.compact == 0)
 		return 0;
 	const bool is_rabitq = static_cast<QuantizerKind>(meta.codes.kind) == QuantizerKind::kRabitq;
-	return meta.format.rounded() && is_rabitq ? 1 : kFewestRowsToLearnFrom;
+	return meta.format.is_default_compact() && is_rabitq ? 1 : kFewestRowsToLearnFrom;
 }
 
 bool waits_for_codes(const MetaPage &meta, uint64 pending)

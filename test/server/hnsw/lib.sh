@@ -21,6 +21,7 @@ scalar   vector(96)       vector_l2_ops         <->  make_vector(seed,96)
 binary   vector(200)      vector_cosine_ops     <=>  make_vector(seed,200)
 learned  vector(96)       vector_l2_ops         <->  make_vector(seed,96)
 half     halfvec(64)      halfvec_cosine_ops    <=>  make_vector(seed,64)::halfvec
+halves   halfvec(96)      halfvec_cosine_ops    <=>  make_vector(seed,96)::halfvec
 bits     bit(256)         bit_hamming_ops       <~>  make_bits(seed,256)
 sparse   sparsevec(5000)  sparsevec_cosine_ops  <=>  make_sparse(seed,5000)
 "
@@ -31,7 +32,7 @@ layout() {
 	local line
 	index_options= column_storage=PLAIN
 	case $1 in
-	lone | apart) index_options="quantization = rabitq" ;; # inline, unless further options say otherwise
+	coded | product | lone | apart) index_options="quantization = rabitq" ;; # inline, unless further options say otherwise
 	chunks) index_options="exact = float32" column_storage=EXTERNAL ;;
 	compact) index_options="layout = compact, exact = heap" ;;
 	scalar) index_options="quantization = scalar" ;;
@@ -53,6 +54,7 @@ hnsw_prepare() {
 # where a page has no room for one.
 hnsw_table() {
 	local options=${2:-}${2:+${index_options:+, }}$index_options
+	[[ ${2:-} != *quantization* ]] || options=$2
 	sql "SET client_min_messages = warning;
 		DROP TABLE IF EXISTS items;
 		CREATE ${table_kind:-} TABLE items (id bigint PRIMARY KEY, note int NOT NULL DEFAULT 0, seed bigint NOT NULL, v $column_type)
