@@ -97,9 +97,10 @@ void keep_pace(Relation index, uint64 pending, uint64 most)
 
 /* Pending rows hold their vectors, and the file keeps that room. In an index without vectors it would be most
  * of the file, so there the default lets only a share of the graph wait. */
-uint64 most_pending(Relation index, const MetaPage &meta, uint64 limit)
+uint64 most_pending(Relation index, const MetaPage &meta)
 {
 	constexpr uint64 kNodesPerPendingRow = 16;
+	const uint64 limit = option_pending_limit(index, meta.format.pending_bits != 0);
 	if (!meta.format.exact_in_heap() || options_of(index).pending_limit != kPendingLimitAuto)
 		return limit * kHardCapFactor;
 	return Min(Max(meta.state.node_count / kNodesPerPendingRow, 2 * limit), limit * kHardCapFactor);
@@ -114,7 +115,7 @@ void merge_when_due(Relation index, const MetaPage &meta, uint64 pending, uint64
 		merge_pending(index, PG_UINT64_MAX);
 		return;
 	}
-	if (const uint64 most = most_pending(index, meta, limit); pending >= most)
+	if (const uint64 most = most_pending(index, meta); pending >= most)
 		keep_pace(index, pending, most);
 	/* Ask at the limit, and again now and then should nobody have come. */
 	const uint64 step = Max(limit / 4, UINT64CONST(1));
@@ -139,7 +140,7 @@ bool hnsw_insert(Relation index, Datum *values, bool *isnull, ItemPointer heap_t
 	if (unindexed == 0) {
 		const IndexedValue value = value_in_index(meta.format, given);
 		const RowId row = row_of(*heap_tid);
-		const int limit = option_pending_limit(index, meta.format.pending_bits != 0);
+		const int limit = pending_limit(index, meta);
 		if (limit == 0 && !waits_for_codes(meta, 0))
 			insert_into_graph(index, meta, row, value);
 		else

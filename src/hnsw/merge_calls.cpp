@@ -44,7 +44,7 @@ bool is_merge_due(Relation index)
 {
 	const MetaPage meta = read_meta(index);
 	const uint64 pending = pending_rows(index, meta.state, meta.format);
-	const int limit = option_pending_limit(index, meta.format.pending_bits != 0);
+	const int limit = pending_limit(index, meta);
 	return pending >= static_cast<uint64>(Max(limit / 2, 1)) || merges_early(index, pending);
 }
 

@@ -353,7 +353,7 @@ bool examine_record(Vacuum &vacuum, const ConstNodeRecord &record, uint32 id, Da
 void merge_meanwhile(Vacuum &vacuum)
 {
 	const MetaPage meta = read_meta(vacuum.index);
-	const int limit = option_pending_limit(vacuum.index, meta.format.pending_bits != 0);
+	const int limit = pending_limit(vacuum.index, meta);
 	/* Rows that the last merge left are tried again when there are as many others. */
 	if (vacuum.deleted_nodes >= vacuum.live_nodes ||
 		pending_rows(vacuum.index, meta.state, meta.format) <

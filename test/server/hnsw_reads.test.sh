@@ -95,6 +95,10 @@ at_most "$(sql "SELECT hnsw_pending_rows('loaded_v')")" 8400 "without a worker, 
 sql "ALTER INDEX loaded_v SET (pending_limit = 4096)"
 sql "INSERT INTO loaded SELECT v FROM large WHERE id > 99000"
 at_least "$(sql "SELECT hnsw_pending_rows('loaded_v')")" 10000 "an explicit limit lets more wait"
+# The transaction that created an index merges by itself.
+sql "CREATE TABLE few (v vector(600)); CREATE INDEX few_v ON few USING hnsw (v vector_l2_ops) WITH (exact = heap);
+	INSERT INTO few SELECT v FROM toasted; SELECT hnsw_merge('few_v')" >/dev/null
+at_most "$(sql "SELECT pg_relation_size('few_v') / (count(*) * 2400.0) FROM few")" 0.7 "a small index merges early, and stays smaller than its vectors"
 
 # ---- reads overlap ----
 

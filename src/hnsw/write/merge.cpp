@@ -2,6 +2,7 @@
  * merge.cpp: see merge.h.
  */
 #include <algorithm>
+#include <bit>
 
 #include "hnsw/write/merge.h"
 
@@ -228,6 +229,19 @@ uint32 rows_to_learn_from(const MetaPage &meta)
 		return 0;
 	const bool is_rabitq = static_cast<QuantizerKind>(meta.codes.kind) == QuantizerKind::kRabitq;
 	return meta.format.is_default_compact() && is_rabitq ? 1 : kFewestRowsToLearnFrom;
+}
+
+/* Pending rows hold their vectors, and the file keeps that room. That would be most of a small index without
+ * vectors. Codes other than RaBitQ need many rows for their training. */
+int pending_limit(Relation index, const MetaPage &meta)
+{
+	constexpr uint64 kElements = uint64{384} * 1024, kNodesPerPendingRow = 32;
+	const int limit = option_pending_limit(index, meta.format.pending_bits != 0);
+	if (!meta.format.exact_in_heap() || options_of(index).pending_limit != kPendingLimitAuto ||
+		static_cast<QuantizerKind>(meta.codes.kind) != QuantizerKind::kRabitq)
+		return limit;
+	const uint64 rows = Max(kElements / meta.format.dims, meta.state.node_count / kNodesPerPendingRow);
+	return static_cast<int>(std::clamp<uint64>(std::bit_floor(rows), kFewestRowsToLearnFrom, limit));
 }
 
 bool waits_for_codes(const MetaPage &meta, uint64 pending)

@@ -25,6 +25,9 @@ namespace vecext::hnsw {
 /* The rows that an empty graph needs for its nodes' codes; 0 if they have none. */
 uint32 rows_to_learn_from(const MetaPage &meta);
 
+/* The pending rows at which a merge is due: the option, or what its default means for this index now. */
+int pending_limit(Relation index, const MetaPage &meta);
+
 /* Whether rows stay pending although there are `pending` of them. */
 bool waits_for_codes(const MetaPage &meta, uint64 pending);
 
