@@ -120,6 +120,7 @@ class SymphonyQG:
             index = rabitqlib.SymqgIndex(base.shape[1], max_degree=32, ef_construction=200, seed=7)
             index.add(base, num_threads=0)
             index.save(str(path))
+            del index  # or a large one would be in memory twice
         self.index = rabitqlib.SymqgIndex.load(str(path))
 
     def search(self, queries: Matrix, request: Request) -> tuple[float, Ids]:
