@@ -119,6 +119,7 @@ void search_beam(IndexSearch *search, const MetaPage &meta)
 	FoundRows &found = search->found;
 	const uint32 rows = found.rows.size(), met = found.met.size();
 	progress.screens = may_screen(search);
+	progress.growth = beam_growth(meta);
 	search_from_top(search->reader, search->query, search->layer, meta.state.entry_point, search_layer_from, search);
 	const std::span<FoundRow> added = {found.rows.begin() + rows, found.rows.end()};
 	if (blur_unordered_beam(search, added))

@@ -1,6 +1,8 @@
 /*
  * scan_progress.cpp: see scan_progress.h.
  */
+#include <cmath>
+
 #include "hnsw/search/scan_progress.h"
 
 #include "hnsw/pages/opclass.h"
@@ -36,7 +38,8 @@ uint32 nodes_wanted(ScorerKind kind, uint32 ef)
 uint32 nodes_for_vector(const ScanProgress &progress)
 {
 	constexpr uint32 kNodesPerEf = 2;
-	return Max(progress.wants.ef, promised_ef(progress.wants) * kNodesPerEf);
+	const float nodes = static_cast<float>(promised_ef(progress.wants) * kNodesPerEf) * progress.growth;
+	return Max(progress.wants.ef, static_cast<uint32>(nodes));
 }
 
 } /* namespace */
@@ -44,6 +47,14 @@ uint32 nodes_for_vector(const ScanProgress &progress)
 uint32 promised_ef(const ScanWants &wants)
 {
 	return Min(wants.ef, Max(static_cast<uint32>(hnsw_ef_search), wants.rows));
+}
+
+/* Fitted with `bench/run life-SET`. */
+float beam_growth(const MetaPage &meta)
+{
+	constexpr float kFromNodes = 100000, kPerDoubling = 0.25F;
+	const float times = static_cast<float>(meta.state.node_count) / kFromNodes;
+	return meta.format.is_default_compact() && times > 1 ? 1 + kPerDoubling * std::log2(times) : 1;
 }
 
 uint32 beam_width(const PreparedQuery &query, const ScanProgress &progress, uint32 entries)

@@ -22,6 +22,7 @@ struct ScanProgress {
 	uint64 returned, returnable; /* rows; the latter before the search goes on */
 	uint64 tuples_visited;
 	uint32 widening = 1; /* of the beam on pages */
+	float growth = 1;    /* of the same beam, by beam_growth() */
 	bool screens;        /* that beam passes over far nodes (LayerSearch::screen_margin) */
 	/* Rows beyond it wait for the next round in the copy. */
 	float horizon = std::numeric_limits<float>::infinity();
@@ -32,6 +33,9 @@ struct ScanProgress {
 /* The ef whose recall in pgvector a scan is to reach. What a caller adds for a filter or for
  * probes is generous already. */
 uint32 promised_ef(const ScanWants &wants);
+
+/* A beam of one width finds less in a larger graph. For the default format, this factor makes up for that. */
+float beam_growth(const MetaPage &meta);
 
 /* The ef of the first batch. Entries take room in the beam, which one of them has anyway. */
 uint32 beam_width(const PreparedQuery &query, const ScanProgress &progress, uint32 entries);
