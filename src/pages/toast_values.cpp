@@ -12,6 +12,7 @@ extern "C" {
 #include "utils/memutils.h"
 }
 
+#include "pg/detoast.h"
 #include "pg/read_ahead.h"
 
 namespace vecext::pages {
@@ -89,6 +90,9 @@ varlena *read_value(ToastValues *values, const varatt_external &pointer)
 {
 	if (!open_for(values, pointer))
 		return nullptr;
+	if (values->chunks.ring == nullptr && values->use == ToastUse::kSearches)
+		if (varlena *value = pg::read_short_toasted(pointer))
+			return value;
 	static pg::RecentReads reads;
 	if (pointer.va_rawsize > 2 * BLCKSZ && reads.any())
 		read_values_ahead(values, {&pointer, 1});

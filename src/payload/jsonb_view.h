@@ -19,9 +19,15 @@ extern "C" {
 #include "utils/jsonb.h"
 }
 
+#include "pg/detoast.h"
 #include "vecext/filter/json.h"
 
 namespace vecext::payload {
+
+inline Jsonb *detoasted_payload(Datum datum)
+{
+	return reinterpret_cast<Jsonb *>(pg::detoast(datum));
+}
 
 class JsonbView {
 public:
@@ -32,6 +38,7 @@ public:
 	filter::JsonKind kind() const { return kind_; }
 	bool boolean() const { return boolean_; }
 	filter::JsonNumber number() const;
+	Datum numeric() const { return PointerGetDatum(data_); }
 	std::string_view text() const { return {data_, length_}; }
 	uint32_t size() const { return JsonContainerSize(container()); }
 
@@ -51,6 +58,21 @@ public:
 			offset += length;
 		}
 		return false;
+	}
+
+	template <class Visit> void for_each_member(Visit &&visit) const
+	{
+		const JsonbContainer *object = container();
+		const uint32_t count = JsonContainerSize(object);
+		const JEntry *keys = object->children, *values = keys + count;
+		const char *base = reinterpret_cast<const char *>(values + count);
+		uint32_t key_offset = 0, offset = getJsonbOffset(object, static_cast<int>(count));
+		for (uint32_t i = 0; i < count; i++) {
+			const uint32_t key_length = entry_length(keys[i], key_offset), length = entry_length(values[i], offset);
+			visit(std::string_view(base + key_offset, key_length), JsonbView(values[i], base, offset, length));
+			key_offset += key_length;
+			offset += length;
+		}
 	}
 
 private:

@@ -247,10 +247,10 @@ VECEXT_FUNCTION(vecext_payload_delete)
 
 VECEXT_FUNCTION(vecext_payload_include)
 {
-	return selected(PG_GETARG_JSONB_P(0), PG_GETARG_ARRAYTYPE_P(1), false);
+	return selected(payload::detoasted_payload(PG_GETARG_DATUM(0)), PG_GETARG_ARRAYTYPE_P(1), false);
 }
 
 VECEXT_FUNCTION(vecext_payload_exclude)
 {
-	return selected(PG_GETARG_JSONB_P(0), PG_GETARG_ARRAYTYPE_P(1), true);
+	return selected(payload::detoasted_payload(PG_GETARG_DATUM(0)), PG_GETARG_ARRAYTYPE_P(1), true);
 }

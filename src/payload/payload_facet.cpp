@@ -148,7 +148,7 @@ VECEXT_FUNCTION(vecext_payload_facet_add)
 		state = first_state(fcinfo, context);
 	if (PG_ARGISNULL(1))
 		PG_RETURN_POINTER(state);
-	const Jsonb *payload = PG_GETARG_JSONB_P(1);
+	const Jsonb *payload = payload::detoasted_payload(PG_GETARG_DATUM(1));
 	pg::raise_if_error(pg::guarded([&] {
 		state->counts.add(state->path, payload::JsonbView(payload));
 		return Status::ok();

@@ -62,7 +62,7 @@ VECEXT_FUNCTION(vecext_payload_fills_group)
 	auto *state = static_cast<FillState *>(fcinfo->flinfo->fn_extra);
 	if (state == nullptr)
 		state = first_group_state(fcinfo);
-	const Jsonb *payload = PG_GETARG_JSONB_P(0);
+	const Jsonb *payload = payload::detoasted_payload(PG_GETARG_DATUM(0));
 	const bool fills = state->slots.take(state->path, payload::JsonbView(payload));
 	PG_FREE_IF_COPY(const_cast<Jsonb *>(payload), 0);
 	PG_RETURN_BOOL(fills);

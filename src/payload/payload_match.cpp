@@ -152,7 +152,7 @@ bool matches(const filter::Condition &condition, const Jsonb *payload)
 
 Datum match(FunctionCallInfo fcinfo, const filter::Condition *condition)
 {
-	const Jsonb *payload = PG_GETARG_JSONB_P(0);
+	const Jsonb *payload = payload::detoasted_payload(PG_GETARG_DATUM(0));
 	const bool result = matches(*condition, payload);
 	PG_FREE_IF_COPY(const_cast<Jsonb *>(payload), 0);
 	PG_RETURN_BOOL(result);

@@ -33,7 +33,7 @@ struct Field {
 Field field_of(FunctionCallInfo fcinfo)
 {
 	const Arena arena = pg::context_arena(CurrentMemoryContext);
-	return {payload::JsonbView(PG_GETARG_JSONB_P(0)),
+	return {payload::JsonbView(payload::detoasted_payload(PG_GETARG_DATUM(0))),
 			pg::value_or_raise(filter::parse_path(payload::view_of(PG_GETARG_TEXT_PP(1)), arena))};
 }
 

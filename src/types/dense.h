@@ -21,6 +21,7 @@
 
 #include "pg/compat.h"
 
+#include "pg/detoast.h"
 #include "pg/error.h"
 #include "vecext/dense.h"
 #include "vecext/kernels.h"
@@ -86,7 +87,7 @@ template <class Element> DenseVector<Element> *new_dense(int dimensions)
  * in the current memory context. */
 template <class Element> const DenseVector<Element> *dense_from(Datum datum)
 {
-	const auto *vector = reinterpret_cast<const DenseVector<Element> *>(PG_DETOAST_DATUM(datum));
+	const auto *vector = reinterpret_cast<const DenseVector<Element> *>(pg::detoast(datum));
 	Assert(VARSIZE(vector) == dense_size<Element>(vector->dim));
 	return vector;
 }

@@ -29,3 +29,8 @@ CREATE OR REPLACE FUNCTION payload_first_by_value(relation regclass, filter json
 	AS 'MODULE_PATHNAME', 'vecext_payload_first_by_value' LANGUAGE C STABLE PARALLEL RESTRICTED COST 10000;
 
 COMMENT ON FUNCTION payload_first_by_value(regclass, jsonb, bigint, text, text, boolean, double precision, name) IS 'rows that pass a filter, including the first ones by the values of a field';
+
+CREATE OR REPLACE FUNCTION payload_json(payload jsonb) RETURNS text
+	AS 'MODULE_PATHNAME', 'vecext_payload_json' LANGUAGE C IMMUTABLE STRICT PARALLEL SAFE COST 2;
+
+COMMENT ON FUNCTION payload_json(jsonb) IS 'the same as a cast to text, but faster';
