@@ -66,6 +66,11 @@ void hide_outdated_indexes(PlannerInfo *root, Oid table, bool inherited, RelOptI
 
 } /* namespace */
 
+bool has_outdated_results(Node *expression)
+{
+	return calls_corrected(expression, nullptr);
+}
+
 void define_outdated_indexes()
 {
 	next_hook = get_relation_info_hook;

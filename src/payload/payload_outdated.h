@@ -8,7 +8,12 @@
  */
 #pragma once
 
+struct Node;
+
 namespace vecext::payload {
+
+/* Whether an index with this expression or predicate must not be read. */
+bool has_outdated_results(Node *expression);
 
 /* Installs the planner's hook; once, when the library is loaded. */
 void define_outdated_indexes();

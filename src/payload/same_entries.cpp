@@ -83,6 +83,20 @@ bool have_same_results(const RowChange &change, IndexInfo *index, EState *execut
 	return true;
 }
 
+/* Only for a valid index, whose predicate cannot fail on the old row. */
+bool keeps_predicate(const RowChange &change, IndexInfo *index, EState *executor)
+{
+	if (index->ii_PredicateState == nullptr)
+		index->ii_PredicateState = ExecPrepareQual(index->ii_Predicate, executor);
+	ExprContext *context = GetPerTupleExprContext(executor);
+	TupleTableSlot *former = std::exchange(context->ecxt_scantuple, change.before);
+	const bool held = ExecQual(index->ii_PredicateState, context);
+	context->ecxt_scantuple = change.after;
+	const bool holds = ExecQual(index->ii_PredicateState, context);
+	context->ecxt_scantuple = former;
+	return held == holds;
+}
+
 Jsonb *payload_in_slot(TupleTableSlot *row, AttrNumber column)
 {
 	bool is_null;
@@ -99,7 +113,8 @@ bool keeps_index_entries(const RowChange &change, const ResultRelInfo *target, E
 	if (before == nullptr || after == nullptr)
 		return false;
 	const auto keeps_entries = [&](Relation index, IndexInfo *info) {
-		if (mention_column(info->ii_Predicate, change.column))
+		if (mention_column(info->ii_Predicate, change.column) &&
+			!(index->rd_index->indisvalid && keeps_predicate(change, info, executor)))
 			return false;
 		if (std::ranges::count(std::span(info->ii_IndexAttrNumbers, info->ii_NumIndexAttrs), change.column) > 0) {
 			const PayloadIndex described = describe_index(index);

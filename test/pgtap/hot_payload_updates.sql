@@ -44,6 +44,10 @@ SELECT ok(NOT is_hot(format('CREATE INDEX other ON t %s; %s; DROP INDEX other', 
 FROM unnest(ARRAY['(payload)', 'USING gin (payload)', '(id) INCLUDE (payload)', $$((payload -> 'a'))$$, $$(id) WHERE payload ? 'a'$$,
 	'((t IS NULL))', $$(((payload -> 'title')::int)) WHERE id = 2$$]) definition;
 
+SELECT ok(is_hot(format('CREATE INDEX other ON t (id) WHERE payload ? %L; %s; DROP INDEX other', key, harmless())),
+	'heap-only with a partial index on ' || key)
+FROM unnest('{title, absent}'::text[]) key;
+
 CREATE FUNCTION move() RETURNS trigger LANGUAGE plpgsql AS $$ BEGIN NEW.payload['meta'] = '{}'; RETURN NEW; END $$;
 CREATE TRIGGER move BEFORE UPDATE ON t FOR EACH ROW EXECUTE FUNCTION move();
 SELECT ok(NOT is_hot(harmless()), 'what a trigger changes counts');

@@ -25,6 +25,9 @@ CREATE INDEX ON item USING gin (payload payload_integer_ops (path = 'stars'));
 CREATE INDEX ON item USING gin (payload payload_datetime_ops (path = 'at'));
 CREATE INDEX ON item USING gin (payload payload_integer_ops (path = 'o[].n', nested = 'o'));
 CREATE INDEX ON item USING gin (payload payload_float_ops (path = 'o[].f', nested = 'o'));
+CREATE INDEX ON item (id) WHERE payload ~@ '{"must": {"is_null": {"key": "price"}}}';
+CREATE INDEX ON item (id) WHERE payload ~@ payload_test_query('at', 'is_empty', 'true', NULL);
+CREATE INDEX ON item (id) WHERE payload ~@ '{"must": {"is_empty": {"key": "tag"}}}' AND id > 5000; -- serves no filter
 INSERT INTO item SELECT id, payload FROM source WHERE i > 9000;
 UPDATE item SET note = 1 WHERE id % 10 = 0;
 UPDATE item SET payload = usual(-id) WHERE id % 50 = 1;
@@ -38,6 +41,8 @@ CREATE TABLE filters (name, filter) AS VALUES
 	('not', '{"must_not": {"key": "tag", "match": {"value": "half0"}}}'),
 	('wide range', '{"must": [{"key": "price", "range": {"gt": 5}}, {"key": "stars", "match": {"value": 1}}]}'),
 	('empty', '{"must": {"is_empty": {"key": "tag"}}}'),
+	('null', '{"must": {"is_null": {"key": "price"}}}'),
+	('empty, not null', '{"must": {"is_empty": {"key": "at"}}, "must_not": {"is_null": {"key": "price"}}}'),
 	('unindexed', '{"should": [{"key": "plain", "match": {"value": 3}}, {"key": "tag", "match": {"value": "rare7"}}]}');
 CREATE TABLE passing AS SELECT name, item.ctid AS tid, id, payload FROM filters JOIN item ON payload_match(payload, filter);
 CREATE INDEX ON passing (name);
@@ -50,6 +55,10 @@ SELECT is(payload_count_values('item', filter, 5000, path, type, total),
 	(SELECT payload_facet(payload, path, type, 5000) FROM passing p WHERE p.name = f.name), format('facet of %s with total %s: %s', path, total, name))
 FROM filters f, unnest(ARRAY[-1, (SELECT count(payload) FROM item)]) total,
 	(VALUES ('tag', 'keyword'), ('stars', 'integer'), ('o[].n', 'integer'), ('plain', 'integer')) AS v (path, type);
+
+SELECT is(payload_count('item', query), (SELECT count(*) FROM item WHERE payload ~@ query), format('count: %s is_null %s', clause, wanted))
+FROM unnest('{must, must_not}'::text[]) clause, unnest('{true, false}'::text[]) wanted,
+	CAST(format('[{"%s": {"key": "price", "is_null": %s}}, {"price": "float"}]', clause, wanted) AS jsonb) query;
 
 SELECT is(payload_count_missing('item', path, type), (SELECT count(*) FROM item WHERE NOT payload_has_value(payload, path, type)),
 	'missing: ' || path)
@@ -103,7 +112,8 @@ BEGIN
 	FOREACH t IN ARRAY '{small, large}'::text[] LOOP
 		EXECUTE format('CREATE INDEX ON %1$s USING gin (payload payload_keyword_ops (path = tag));
 			CREATE INDEX ON %1$s USING gin (payload payload_float_ops (path = price));
-			CREATE INDEX ON %1$s USING gin (payload payload_integer_ops (path = stars))', t);
+			CREATE INDEX ON %1$s USING gin (payload payload_integer_ops (path = stars));
+			CREATE INDEX ON %1$s (id) WHERE payload ~@ %2$L', t, (SELECT filter FROM filters WHERE name = 'null'));
 	END LOOP;
 END $$;
 CREATE FUNCTION buffers(call text) RETURNS int LANGUAGE plpgsql AS $$
@@ -120,7 +130,7 @@ FROM filters, unnest(ARRAY[
 	'payload_first_by_key(%L, %L, 50, 100)', 'payload_sample(%L, %L, 200)', 'payload_count(%L, %L, false)',
 	$$payload_first_by_value(%L, %L, 50, 'price', 'float', true)$$, $$payload_first_by_value(%L, %L, 50, 'stars', 'integer')$$,
 	$$payload_count_missing(%L, 'price', 'float')$$]) call
-WHERE name IN ('all', 'half', 'none', 'not');
+WHERE name IN ('all', 'half', 'none', 'not', 'null');
 
 SELECT is(ARRAY(SELECT id FROM large WHERE ctid = ANY ((SELECT payload_first_by_value('large', filter, 20, 'stars', 'integer', true))::tid[])
 		ORDER BY payload -> 'stars' DESC, id DESC LIMIT 20),

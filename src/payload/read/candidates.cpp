@@ -9,6 +9,7 @@
 #include "payload/read/candidates.h"
 
 #include "payload/read/gin_scan.h"
+#include "payload/read/partial_index.h"
 
 namespace vecext::payload {
 
@@ -47,6 +48,7 @@ public:
 		: rows(table.blocks()), unsure(table.blocks()), scan_(table, index), blocks_(table.blocks()), budget_(budget),
 		  unseen_(unseen)
 	{
+		scan_.join_keys();
 	}
 
 	/* As vecext_payload_consistent() judges a row. False if the budget is not enough. */
@@ -209,6 +211,8 @@ struct Finder {
 	{
 		if (is_empty_list(leaf))
 			return everything().inverted();
+		if (Relation index = partial_index_for(table, leaf))
+			return of_partial_index(index, upper == leaf.wanted, budget).inverted(!leaf.wanted);
 		SignedSet all = everything();
 		for (const PayloadIndex &index : table.indexes()) {
 			if (!all.is_inverted && leaf.kind != ConditionKind::kNested)
@@ -228,6 +232,16 @@ struct Finder {
 		}
 		result.all_unsure |= all.is_inverted;
 		return {all.rows, all.is_inverted && upper};
+	}
+
+	SignedSet of_partial_index(Relation index, bool upper, double budget)
+	{
+		RowSet rows(table.blocks());
+		if (read_partial_index(table, index, budget, rows, result.unseen))
+			return {rows, false};
+		result.is_cut_short |= budget == full_budget;
+		result.all_unsure = true;
+		return everything().inverted(!upper);
 	}
 
 	void narrow_by(IndexLookup &found, bool upper, SignedSet &all)

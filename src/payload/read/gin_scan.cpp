@@ -16,6 +16,8 @@ extern "C" {
 #include "storage/predicate.h"
 }
 
+#include "pg/recent_buffers.h"
+
 namespace vecext::payload {
 
 namespace {
@@ -219,7 +221,8 @@ std::span<const Posting> GinScan::next_rows()
 		weight_ = rows.empty() ? weight_ : unread_.weight;
 		if (unread_.tree != InvalidBlockNumber || tree_leaf_ != InvalidBuffer)
 			rows = read_tree_leaf();
-		if (!pending_rows_.empty() && have_common_row({pending_rows_.begin(), pending_rows_.size()}, rows))
+		if (!joins_keys_ && !pending_rows_.empty() &&
+			have_common_row({pending_rows_.begin(), pending_rows_.size()}, rows))
 			rows = {rows.begin(), std::remove_if(rows.begin(), rows.end(), was_pending)};
 		if (!rows.empty() || tree_leaf_ == InvalidBuffer)
 			return rows;
@@ -322,10 +325,16 @@ void GinScan::read_leaf()
 	leaf_rows_.clear();
 	OffsetNumber offset = backward_ ? FirstOffsetNumber : first_not_below(page, end, from);
 	const auto is_sought = [&](OffsetNumber at) { return match(key_at(page, at)) == filter::KeyMatch::kMatch; };
-	const bool thins = one_in_ > 1 && lookup_ != nullptr && lookup_->kind == filter::LookupKey::kRange &&
-					   offset < end && is_sought(offset) && is_sought(end - 1);
+	const bool is_within_range = lookup_ != nullptr && lookup_->kind == filter::LookupKey::kRange && offset < end &&
+								 is_sought(offset) && is_sought(end - 1);
+	if (is_within_range)
+		for (Size line = 0; line < BLCKSZ; line += pg::kCacheLine) /* entries lie in the order of their insertion */
+			__builtin_prefetch(page + line);
+	while (is_within_range && joins_keys_ && offset < end)
+		offset = join_entries(page, offset, end);
 	for (; offset < end; offset++) {
-		if (thins && offset + 1 < end && leave_out(tuple_at(page, offset), tuple_at(page, offset + 1)))
+		if (is_within_range && one_in_ > 1 && offset + 1 < end &&
+			leave_out(tuple_at(page, offset), tuple_at(page, offset + 1)))
 			continue;
 		const Key key = key_at(page, offset);
 		const filter::KeyMatch found = match(key);
@@ -341,6 +350,24 @@ void GinScan::read_leaf()
 		has_more_leaves_ = offset == end && next_leaf_ != InvalidBlockNumber;
 	}
 	UnlockReleaseBuffer(buffer);
+}
+
+/* Adds one entry for the keys up to the next posting tree, and returns the offset after them. */
+OffsetNumber GinScan::join_entries(Page page, OffsetNumber first, OffsetNumber end)
+{
+	add_entry(key_at(page, first), tuple_at(page, first));
+	OffsetNumber offset = first + 1;
+	if (entries_.back().tree != InvalidBlockNumber)
+		return offset;
+	for (; offset < end && !GinIsPostingTree(tuple_at(page, offset)); offset++) {
+		IndexTuple tuple = tuple_at(page, offset);
+		const auto *list = reinterpret_cast<const GinPostingList *>(GinGetPosting(tuple));
+		if (GinGetNPosting(tuple) > 0)
+			decode(list, list->nbytes, 0, leaf_rows_);
+	}
+	entries_.back().end = leaf_rows_.size();
+	cost_ += (offset - first) * kKeyCost;
+	return offset;
 }
 
 /* The next key that is given stands for those that were left out, so it must have a list of its own. */

@@ -58,6 +58,9 @@ public:
 	void thin_out(uint32 one_in) { one_in_ = Max(one_in, 1U); }
 	double weight() const { return weight_; } /* the entries for which each of the last rows stands */
 
+	/* From now on, a key of a range may also give the rows of the next keys, in no order. A row may come twice. */
+	void join_keys() { joins_keys_ = true; }
+
 	/* With kCounts, instead of the rows, and much faster. It includes invisible rows, and may count one twice. */
 	uint64 count_entries();
 
@@ -97,6 +100,7 @@ private:
 	void foresee_leaves(Page page, OffsetNumber child);
 	Buffer descend(Key key);
 	void read_leaf();
+	OffsetNumber join_entries(Page page, OffsetNumber first, OffsetNumber end);
 	bool leave_out(IndexTuple tuple, IndexTuple next);
 	void add_entry(const Key &key, IndexTuple tuple);
 	void decode(const GinPostingList *list, uint32 bytes, Row after, ArenaVector<Posting> &rows);
@@ -116,7 +120,7 @@ private:
 	Key from_; /* a backward scan moves it */
 	const filter::LookupKey *lookup_ = nullptr;
 	double key_leaves_ahead_ = 0; /* of a lookup; rather too few */
-	bool backward_ = false, has_more_leaves_ = false;
+	bool backward_ = false, has_more_leaves_ = false, joins_keys_ = false;
 	BlockNumber next_leaf_ = InvalidBlockNumber;                     /* invalid: descend to from_ */
 	ArenaVector<PendingEntry> pending_ = new_vector<PendingEntry>(); /* a heap */
 

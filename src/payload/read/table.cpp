@@ -7,6 +7,7 @@ extern "C" {
 #include "access/heapam.h"
 #include "access/visibilitymap.h"
 #include "catalog/index.h"
+#include "catalog/pg_am_d.h"
 #include "catalog/pg_type_d.h"
 #include "storage/predicate.h"
 #include "utils/array.h"
@@ -24,6 +25,11 @@ namespace {
 bool has_all_rows(Relation index)
 {
 	return index->rd_index->indisvalid && RelationGetIndexPredicate(index) == NIL;
+}
+
+bool is_partial_btree(Relation index)
+{
+	return index->rd_rel->relam == BTREE_AM_OID && index->rd_index->indisvalid && !has_all_rows(index);
 }
 
 /* False if the index may describe newer versions of rows than the snapshot sees. */
@@ -113,7 +119,9 @@ void PayloadTable::open_indexes()
 		const PayloadIndex described = describe_index(index);
 		const bool is_key = index->rd_index->indisprimary && index->rd_index->indnkeyatts == 1;
 		const bool is_of_payload = described.path != nullptr && described.column() == column_;
-		if ((!is_key && !is_of_payload) || !has_all_rows(index) || !serves_snapshot(index))
+		if (is_partial_btree(index) && serves_snapshot(index))
+			partial_.push_back(index);
+		else if ((!is_key && !is_of_payload) || !has_all_rows(index) || !serves_snapshot(index))
 			index_close(index, NoLock);
 		else if (is_key)
 			primary_key_ = index;
@@ -129,6 +137,8 @@ void PayloadTable::close()
 			ReleaseBuffer(buffer);
 	for (const PayloadIndex &index : indexes_)
 		index_close(index.relation, NoLock);
+	for (Relation index : partial_)
+		index_close(index, NoLock);
 	if (primary_key_ != nullptr)
 		index_close(primary_key_, NoLock);
 	table_close(relation_, NoLock);
@@ -202,7 +212,8 @@ const Jsonb *PayloadTable::payload()
 	bool is_null;
 	MemoryContextReset(payload_context_);
 	MemoryContext caller = MemoryContextSwitchTo(payload_context_);
-	const Jsonb *payload = DatumGetJsonbP(pg::column_of_row(&tuple_, column_, RelationGetDescr(relation_), &is_null));
+	const Jsonb *payload =
+		detoasted_payload(pg::column_of_row(&tuple_, column_, RelationGetDescr(relation_), &is_null));
 	MemoryContextSwitchTo(caller);
 	return payload;
 }

@@ -38,6 +38,8 @@ public:
 	Relation relation() const { return relation_; }
 	Relation primary_key() const { return primary_key_; } /* null unless there is one of a single column */
 	std::span<const PayloadIndex> indexes() const { return {indexes_.begin(), indexes_.size()}; }
+	std::span<const Relation> partial_indexes() const { return {partial_.begin(), partial_.size()}; } /* B-trees */
+	AttrNumber column() const { return column_; }
 	const PayloadIndex *index_of(const Field &field) const; /* null if there is none */
 	BlockNumber blocks() const { return blocks_; }          /* later ones have no visible row */
 	bool may_have(Row row) const { return block_of(row) < blocks_ && offset_of(row) <= MaxHeapTuplesPerPage; }
@@ -96,6 +98,7 @@ private:
 	Relation relation_, primary_key_ = nullptr;
 	AttrNumber column_;
 	ArenaVector<PayloadIndex> indexes_ = new_vector<PayloadIndex>();
+	ArenaVector<Relation> partial_ = new_vector<Relation>();
 	BlockNumber blocks_ = 0;
 	Snapshot snapshot_ = GetActiveSnapshot();
 	BufferAccessStrategy ring_ = nullptr;
