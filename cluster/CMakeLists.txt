@@ -134,6 +134,8 @@ compile_cheaply(-O1 consensus resharding process replica replication http_client
 file(GLOB main_sources CONFIGURE_DEPENDS ${CMAKE_CURRENT_SOURCE_DIR}/*.cpp)
 add_executable(vecextd)
 unity_sources(vecextd vecextd ${main_sources})
+# The linker keeps the first copy of a template. These would otherwise follow config, and get its unoptimized ones.
+target_sources(vecextd PRIVATE $<TARGET_OBJECTS:model> $<TARGET_OBJECTS:tracing>)
 target_link_libraries(vecextd PRIVATE api_rest api_grpc)
 install(TARGETS vecextd RUNTIME)
 install(PROGRAMS migrate/vecext-migrate TYPE BIN)

@@ -16,7 +16,7 @@ template <class Number> void append_number(std::string &out, Number value)
 {
 	char digits[32];
 	const auto end = std::to_chars(digits, digits + sizeof(digits), value).ptr;
-	out.append(digits, end);
+	out.append(digits, static_cast<size_t>(end - digits));
 }
 
 template <class Float> void append_float(std::string &out, Float value)
@@ -27,7 +27,7 @@ template <class Float> void append_float(std::string &out, Float value)
 	}
 	const size_t start = out.size();
 	append_number(out, value);
-	if (out.find_first_of(".e", start) == std::string::npos)
+	if (out.find('.', start) == std::string::npos && out.find('e', start) == std::string::npos)
 		out.append(".0");
 }
 
