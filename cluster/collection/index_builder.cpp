@@ -140,6 +140,9 @@ void IndexBuilder::follow_change(const StoredCollection &before)
 
 void IndexBuilder::follow_scans(const State &state)
 {
+	for (const auto &table : state.shards.local())
+		for (const auto &[suffix, definition] : table->take_partial_indexes())
+			submit_partial_build(table, suffix, definition);
 	for (const shard::VectorColumn &vector : state.schema.vectors) {
 		const auto has_scanned = [&](const auto &table) { return table->take_scan(vector); };
 		if (vector.has_index || std::ranges::count_if(state.shards.local(), has_scanned) == 0 ||
@@ -150,6 +153,38 @@ void IndexBuilder::follow_scans(const State &state)
 		submit_build(vector.column, vector.name, "vector \"" + vector.name + "\"",
 					 [this, column = vector.column](Connection &) { want_scan_index(column); });
 	}
+}
+
+/* Nobody asked for this index. So it is not in the catalog, and the collection's status does not depend on it. */
+void IndexBuilder::submit_partial_build(const std::shared_ptr<shard::LocalShard> &table, const std::string &suffix,
+										const std::string &definition)
+{
+	context_.worker->submit(this, [=, this, host = host_.weak_from_this()](Connection &connection) {
+		const auto alive = host.lock();
+		if (!alive || postgres::is_disk_full())
+			return;
+		try {
+			build_partial_index(connection, *table, suffix, definition);
+		} catch (const model::Error &error) {
+			if (!build_interrupted_.exchange(false) && !is_ending())
+				spdlog::warn("collection {}: the index {}_{} could not be built, so some filters scan the table: {}",
+							 host_.state()->stored.name, table->table(), suffix, error.what());
+		}
+	});
+}
+
+void IndexBuilder::build_partial_index(Connection &connection, const shard::LocalShard &table,
+									   const std::string &suffix, const std::string &definition)
+{
+	const std::string name = index_name(host_.state()->stored.number, table, suffix);
+	if (!connection.command("SELECT to_regclass('" + in_storage(name) + "')").is_null(0, 0))
+		return;
+	const scheduling::TableTurns::Turn turn = turns_.for_build();
+	const StatePtr now = host_.state();
+	const std::string owner = suffix.substr(0, suffix.rfind('_'));
+	if (!host_.is_dropped() && find_table(now->stored, table.id(), table.stamp()) &&
+		(find_column(now->stored, owner) || find_payload_index(now->stored, owner)))
+		replace_index(connection, table, name, definition);
 }
 
 void IndexBuilder::want_scan_index(const std::string &column)

@@ -44,7 +44,8 @@ public:
 
 	/* After a change: starts a build for each index that is wanted in a new way, and sets the new placements. */
 	void follow_change(const StoredCollection &before);
-	/* Starts a build for each vector that an earlier search has scanned for lack of an index. */
+	/* Starts a build for each vector that an earlier search has scanned for lack of an index, and for each
+	 * partial index that an earlier filter could have used. */
 	void follow_scans(const State &state);
 	/* Starts the builds that a restart interrupted or that failed. */
 	void resume();
@@ -66,6 +67,10 @@ private:
 	void run_build(postgres::Connection &connection, uint64_t number, const std::string &subject,
 				   const IndexWorker::Job &build);
 	void want_scan_index(const std::string &column);
+	void submit_partial_build(const std::shared_ptr<shard::LocalShard> &table, const std::string &suffix,
+							  const std::string &definition);
+	void build_partial_index(postgres::Connection &connection, const shard::LocalShard &table,
+							 const std::string &suffix, const std::string &definition);
 	void retry_with_more_room(const std::exception &failure);
 	bool is_ending() const;
 	void build_index(postgres::Connection &connection, const std::string &suffix);

@@ -38,7 +38,7 @@ SELECT CASE WHEN pg_backend_pid() <> {} THEN set_config('application_name', '', 
 	to_regtype(home || '.point_id')::oid, to_regtype(home || '.vector')::oid,
 	to_regtype(home || '.sparsevec')::oid, to_regtype(home || '.multivec')::oid,
 	CASE current_setting('default_table_access_method') WHEN 'heap' THEN
-		to_regprocedure(home || '.payload_count(regclass, jsonb, boolean, name)')::oid END
+		to_regprocedure(home || '.payload_json(jsonb)')::oid END
 FROM (SELECT) AS always LEFT JOIN (SELECT extnamespace::regnamespace::text AS home FROM pg_extension e
 	WHERE extname IN ('vecext', 'vector') -- the name that requires the other one has no objects
 	ORDER BY EXISTS (SELECT FROM pg_depend WHERE (classid, objid, refclassid) = (e.tableoid, e.oid, e.tableoid))

@@ -8,6 +8,7 @@
 
 #include <algorithm>
 #include <bit>
+#include <utility>
 
 #include "postgres/nul_escape.h"
 #include "shard/attached/status.h"
@@ -143,13 +144,18 @@ ReadAnswer LocalShard::read(const ShardSchema &schema, const ReadRequest &reques
 	/* Updates wait for these two, and must not wait for searches. */
 	const bool is_exempt = std::holds_alternative<StatusRead>(request) || std::holds_alternative<ChangesRead>(request);
 	const scheduling::Permit permit = is_exempt ? nullptr : pool_->search_permit(deadline);
-	return std::visit([&](const auto &kind) -> ReadAnswer { return answer(schema, kind, deadline); }, request);
+	const auto serve = [&](const auto &kind) -> ReadAnswer {
+		if constexpr (requires { kind.filter; })
+			note_partial_indexes(kind.filter, schema);
+		return answer(schema, kind, deadline);
+	};
+	return std::visit(serve, request);
 }
 
 std::vector<model::Record> LocalShard::answer(const ShardSchema &schema, const Retrieval &read, Deadline deadline)
 {
 	Parameters parameters(pool_->types());
-	const PointColumns columns(schema, read.selection.payload, read.selection.vectors, &parameters);
+	const PointColumns columns(schema, read.selection.payload, read.selection.vectors, pool_->extension(), &parameters);
 	const std::string sql = "SELECT " + schema.shape.point_id() + columns.sql() + from_table(schema) + " WHERE " +
 							schema.shape.has_id(read.ids, &parameters);
 	/* The plan of a lookup from another collection would count the rows that a policy hides. */
@@ -214,6 +220,27 @@ bool LocalShard::take_scan(const VectorColumn &vector)
 	return scanned_.erase(vector.column) > 0;
 }
 
+/* Asking again covers a failed build, and a table that a recovery has replaced. */
+void LocalShard::note_partial_indexes(const SharedFilter &filter, const ShardSchema &schema)
+{
+	if (!filter || points() <= kFewPoints || schema.shape.attached || !pool_->extension().reads_indexes)
+		return;
+	for (auto &[suffix, definition] : partial_indexes(*filter, schema)) {
+		const Time now = std::chrono::steady_clock::now();
+		const std::lock_guard lock(scanned_mutex_);
+		if (now < not_wanted_until_[suffix])
+			continue;
+		not_wanted_until_[suffix] = now + std::chrono::minutes(1);
+		wanted_indexes_[suffix] = std::move(definition);
+	}
+}
+
+std::map<std::string, std::string> LocalShard::take_partial_indexes()
+{
+	const std::lock_guard lock(scanned_mutex_);
+	return std::exchange(wanted_indexes_, {});
+}
+
 template <class Search>
 std::string LocalShard::search_statement(const ShardSchema &schema, const Search &search, const SearchSql &parts,
 										 const PointColumns &columns, Parameters *parameters) const
@@ -239,7 +266,7 @@ std::vector<model::ScoredPoint> LocalShard::answer(const ShardSchema &schema, co
 	Parameters parameters(extension.types);
 	const SearchSql parts = vector.sparse ? sparse_search_sql(schema, table_, search, &parameters)
 										  : dense_search_sql(vector, search, extension, &parameters);
-	const PointColumns columns(schema, search.selection.payload, search.selection.vectors, &parameters);
+	const PointColumns columns(schema, search.selection.payload, search.selection.vectors, extension, &parameters);
 	const std::string sql = search_statement(schema, search, parts, columns, &parameters);
 	describe_search(vector, search);
 	if (!vector.has_index && extension.reads_indexes && !schema.shape.attached)
@@ -259,7 +286,8 @@ std::vector<model::ScoredPoint> LocalShard::answer(const ShardSchema &schema, co
 {
 	Parameters parameters(pool_->types());
 	const SearchSql parts = text_search_sql(schema, table_, search, &parameters);
-	const PointColumns columns(schema, search.selection.payload, search.selection.vectors, &parameters);
+	const PointColumns columns(schema, search.selection.payload, search.selection.vectors, pool_->extension(),
+							   &parameters);
 	const std::string sql = search_statement(schema, search, parts, columns, &parameters);
 	return read_scored(pool_->execute(deadline, sql, parameters), columns,
 					   [](double distance) { return static_cast<float>(-distance); });
@@ -269,7 +297,7 @@ std::vector<PointFacts> LocalShard::answer(const ShardSchema &schema, const Fact
 {
 	Parameters parameters(pool_->types());
 	const auto kind = read.payload_paths.empty() ? model::PayloadSelection::kNone : model::PayloadSelection::kInclude;
-	const PointColumns columns(schema, {kind, read.payload_paths}, {}, &parameters);
+	const PointColumns columns(schema, {kind, read.payload_paths}, {}, pool_->extension(), &parameters);
 	std::string sql = "SELECT " + schema.shape.point_id() + columns.sql();
 	for (const auto &condition : read.conditions)
 		sql += ", " + filter_sql({{*condition}, {}, {}, {}}, schema, &parameters);

@@ -30,6 +30,7 @@
 namespace vecext::shard {
 
 class PointColumns;
+struct FilterDifference;
 struct PayloadQuery;
 struct SearchSql;
 struct SplitFilter;
@@ -73,6 +74,9 @@ public:
 	/* Whether a search has read many of these vectors for lack of an index, since the last call. */
 	bool take_scan(const VectorColumn &vector);
 
+	/* The partial_indexes() of the reads since the last call. Each comes at most once a minute, built or not. */
+	std::map<std::string, std::string> take_partial_indexes();
+
 	/* Runs DDL while no update goes on. */
 	void change_table(const std::string &sql);
 
@@ -83,6 +87,9 @@ public:
 	void set_counters(uint64_t operation, uint64_t points);
 
 private:
+	/* A scan of so few takes a few milliseconds. */
+	static constexpr uint64_t kFewPoints = 10000;
+
 	/* How many points had a value in each indexed field when they were last counted. */
 	struct FieldCounts {
 		std::string sql;
@@ -116,6 +123,7 @@ private:
 	ShardStatus table_status(const ShardSchema &schema, const StatusRead &read, model::Deadline deadline);
 	std::vector<uint64_t> points_with_values(const ShardSchema &schema, const std::vector<IndexedField> &fields,
 											 model::Deadline deadline);
+	void note_partial_indexes(const SharedFilter &filter, const ShardSchema &schema);
 	void note_scan(const VectorColumn &vector, const VectorSearch &search);
 	std::vector<model::Record> page_of(const ShardSchema &schema, const ScrollPage &page, const SplitFilter &filter,
 									   model::Deadline deadline);
@@ -133,6 +141,10 @@ private:
 	std::optional<PayloadQuery> direct_query(const SharedFilter &filter, const ShardSchema &schema) const;
 	/* FROM and WHERE of matching rows, which include the chosen ones. */
 	std::string chosen_rows(const RowChoice &choice, const ShardSchema &schema, postgres::Parameters *parameters) const;
+	FilterDifference cheapest_form(const SharedFilter &filter, const ShardSchema &schema, model::Deadline deadline);
+	std::string from_surplus(const FilterDifference &filter, const ShardSchema &schema,
+							 postgres::Parameters *parameters) const;
+	std::string count_sql(const PointCount &count, const ShardSchema &schema, postgres::Parameters *parameters) const;
 	std::string from_own_counters() const;
 	std::string field_counts_sql(const ShardSchema &schema, const std::vector<IndexedField> &fields) const;
 	std::string where(const model::Filter *filter, const ShardSchema &schema, postgres::Parameters *parameters) const;
@@ -153,6 +165,8 @@ private:
 
 	std::mutex scanned_mutex_;
 	std::set<std::string> scanned_; /* columns */
+	std::map<std::string, std::string> wanted_indexes_;
+	std::map<std::string, Time> not_wanted_until_; /* by suffix */
 };
 
 } /* namespace vecext::shard */

@@ -2,10 +2,14 @@
  * local_shard_payload.cpp: the reads of a shard that need no vector: pages, samples, counts and facets.
  *
  * Generic plans cannot know how many rows a filter keeps. So the extension's functions read the payload indexes
- * and decide as they go (src/payload/read). Filters on ids or vectors are left to the planner.
+ * and decide as they go (src/payload/read). Most filters on ids or vectors are left to the planner.
  */
 #include <fmt/format.h>
 #include <simdjson.h>
+
+#include <algorithm>
+#include <bit>
+#include <tuple>
 
 #include "postgres/nul_escape.h"
 #include "shard/attached/column_filter.h"
@@ -69,21 +73,45 @@ model::FacetHit facet_hit(simdjson::dom::element hit)
 	return read;
 }
 
+std::vector<model::FacetHit> facet_hits(const Result &result, int column)
+{
+	std::vector<model::FacetHit> hits;
+	if (result.is_null(0, column))
+		return hits;
+	simdjson::dom::parser parser;
+	const simdjson::dom::array list = parser.parse(postgres::unescape_json(result.text(0, column)));
+	for (const simdjson::dom::element hit : list)
+		hits.push_back(facet_hit(hit));
+	return hits;
+}
+
+std::vector<model::FacetHit> subtract_hits(std::vector<model::FacetHit> hits, std::vector<model::FacetHit> surplus,
+										   uint64_t limit)
+{
+	using model::FacetHit;
+	if (surplus.empty())
+		return hits;
+	std::ranges::sort(surplus, {}, &FacetHit::value);
+	for (FacetHit &hit : hits)
+		for (const FacetHit &same : std::ranges::equal_range(surplus, hit.value, {}, &FacetHit::value))
+			hit.count -= same.count;
+	std::erase_if(hits, [](const FacetHit &hit) { return hit.count == 0; });
+	std::ranges::sort(hits, [](const FacetHit &a, const FacetHit &b) {
+		return std::tie(b.count, a.value) < std::tie(a.count, b.value);
+	});
+	hits.resize(std::min<uint64_t>(hits.size(), limit));
+	return hits;
+}
+
+bool is_whole_filter(const std::optional<PayloadQuery> &query)
+{
+	return query && query->excluded.empty();
+}
+
 /* The arguments `path` and `type`. */
 std::string field_sql(const std::string &path, model::PayloadFieldType type)
 {
 	return fmt::format("{}, '{}'", postgres::path_literal(path), filter::name_of(field_type(type)));
-}
-
-/* The columns of a point, with a payload that is read from TOAST only once however often it is used. */
-std::string detoasted_columns(const ShardSchema &schema)
-{
-	if (schema.shape.attached)
-		return "t.*";
-	std::string sql = "t.id, t.payload || '{}' AS payload";
-	for (const VectorColumn &vector : schema.vectors)
-		sql += ", t." + vector.column;
-	return sql;
 }
 
 /* So many matches of `rest` are likely to hold `limit` points that pass the wide conditions too. */
@@ -150,7 +178,7 @@ std::vector<model::Record> LocalShard::page_of(const ShardSchema &schema, const 
 											   const SplitFilter &filter, Deadline deadline)
 {
 	Parameters parameters(pool_->types());
-	const PointColumns columns(schema, page.selection.payload, page.selection.vectors, &parameters);
+	const PointColumns columns(schema, page.selection.payload, page.selection.vectors, pool_->extension(), &parameters);
 	const std::string start =
 		page.from && !schema.shape.attached ? parameters.add_point_id(*page.from) : "NULL::point_id";
 	const uint64_t first = matches_to_try(filter, page.limit);
@@ -174,7 +202,7 @@ std::vector<model::Record> LocalShard::page_of(const ShardSchema &schema, const 
 	const OrderField field = order_field(schema.shape, page.type, order.key);
 	const bool descending = order.direction != model::OrderDirection::kAscending;
 	Parameters parameters(pool_->types());
-	const PointColumns columns(schema, page.selection.payload, page.selection.vectors, &parameters);
+	const PointColumns columns(schema, page.selection.payload, page.selection.vectors, pool_->extension(), &parameters);
 	const std::string start = order.start_from ? std::visit(StartSql{&parameters}, *order.start_from) : "NULL";
 	const std::string arguments = fmt::format(", {}, {}, {}", field_sql(order.key, page.type), descending, start);
 	const std::string order_sql = fmt::format(" ORDER BY t.value {0}, t.id {0}", descending ? "DESC" : "ASC");
@@ -185,9 +213,9 @@ std::vector<model::Record> LocalShard::page_of(const ShardSchema &schema, const 
 		rows +=
 			fmt::format(" AND {0} IS NOT NULL AND ({1})[1] {2} ORDER BY {0} {3}, t.id {3}{4}", *column, field.values,
 						order.start_from ? from_start : "IS NOT NULL", descending ? "DESC" : "ASC", limit_sql(first));
-	rows = fmt::format(" FROM (SELECT *, unnest({}) AS value FROM (SELECT {}{} OFFSET 0) AS t) AS t{}{}{}",
-					   field.values, detoasted_columns(schema), rows,
-					   order.start_from ? " WHERE t.value " + from_start : "", order_sql, limit_sql(first));
+	rows =
+		fmt::format(" FROM (SELECT *, unnest({}) AS value FROM (SELECT t.*{} OFFSET 0) AS t) AS t{}{}{}", field.values,
+					rows, order.start_from ? " WHERE t.value " + from_start : "", order_sql, limit_sql(first));
 	rows = narrowed_rows(rows, filter, order_sql + limit_sql(page.limit), schema, &parameters);
 	const std::string sql =
 		fmt::format("SELECT {}{}, t.value FROM (SELECT *{}) AS t", schema.shape.point_id(), columns.sql(), rows);
@@ -203,7 +231,8 @@ std::vector<model::Record> LocalShard::page_of(const ShardSchema &schema, const 
 											   const SplitFilter &filter, Deadline deadline)
 {
 	Parameters parameters(pool_->types());
-	const PointColumns columns(schema, sample.selection.payload, sample.selection.vectors, &parameters);
+	const PointColumns columns(schema, sample.selection.payload, sample.selection.vectors, pool_->extension(),
+							   &parameters);
 	const uint64_t first = matches_to_try(filter, sample.limit);
 	std::string rows = chosen_rows({"payload_sample", filter.rest, first, ""}, schema, &parameters);
 	rows = narrowed_rows(rows + " ORDER BY random()" + limit_sql(first), filter, limit_sql(sample.limit), schema,
@@ -243,49 +272,86 @@ std::vector<model::Record> LocalShard::answer(const ShardSchema &schema, const S
 	return full_page(schema, sample, deadline);
 }
 
+/* Payload indexes know neither vectors nor ids. But if those rule out few points, these can be subtracted. */
+FilterDifference LocalShard::cheapest_form(const SharedFilter &filter, const ShardSchema &schema, Deadline deadline)
+{
+	if (!filter || points() <= kFewPoints)
+		return {filter};
+	FilterDifference difference = as_difference(*filter);
+	if (!difference.surplus || !is_whole_filter(direct_query(difference.whole, schema)))
+		return {filter};
+	const uint64_t many = std::bit_floor(points() / 4);
+	Parameters parameters(pool_->types());
+	const std::string sql =
+		"SELECT" + from_table(schema) + where(&*difference.surplus, schema, &parameters) + limit_sql(1, many);
+	return pool_->execute(deadline, sql, parameters).rows() == 0 ? difference : FilterDifference{filter};
+}
+
+std::string LocalShard::from_surplus(const FilterDifference &filter, const ShardSchema &schema,
+									 Parameters *parameters) const
+{
+	const std::string rows = from_table(schema) + where(&*filter.surplus, schema, parameters);
+	return " FROM (SELECT *" + rows + " OFFSET 0) AS t" + where(filter.whole.get(), schema, parameters);
+}
+
+/* No index lists the points that pass must_not, so the others are counted. */
+std::string LocalShard::count_sql(const PointCount &count, const ShardSchema &schema, Parameters *parameters) const
+{
+	const std::optional<PayloadQuery> query = count.filter ? direct_query(count.filter, schema) : std::nullopt;
+	if (!is_whole_filter(query))
+		return "SELECT count(*)" + from_table(schema) + where(count.filter.get(), schema, parameters);
+	const model::Filter &filter = *count.filter;
+	if (!count.exact || points() <= kFewPoints || !filter.must.empty() || !filter.should.empty() || filter.min_should)
+		return fmt::format("SELECT payload_count('{}', {}, {})", table_, parameters->add_jsonb(query->json),
+						   count.exact) +
+			   from_lock_on(table_);
+	const auto others = std::make_shared<model::Filter>();
+	others->should = filter.must_not;
+	return fmt::format("SELECT coalesce(max(points), 0) - ({}){}",
+					   others->should.empty() ? "0" : count_sql({others, true}, schema, parameters),
+					   from_own_counters());
+}
+
 uint64_t LocalShard::answer(const ShardSchema &schema, const PointCount &count, Deadline deadline)
 {
 	if (!count.filter && !schema.shape.attached && schema.shape.takes_sql_writes)
 		return select_number("SELECT coalesce(max(points), 0)" + from_own_counters(), deadline);
+	const FilterDifference filter = cheapest_form(count.filter, schema, deadline);
 	Parameters parameters(pool_->types());
-	const std::optional<PayloadQuery> query = count.filter ? direct_query(count.filter, schema) : std::nullopt;
-	const std::string sql =
-		query && query->excluded.empty()
-			? fmt::format("SELECT payload_count('{}', {}, {})", table_, parameters.add_jsonb(query->json),
-						  count.exact) +
-				  from_lock_on(table_)
-			: "SELECT count(*)" + from_table(schema) + where(count.filter.get(), schema, &parameters);
-	const auto points = static_cast<uint64_t>(pool_->execute(deadline, sql, parameters).integer(0, 0));
+	std::string sql = count_sql({filter.whole, count.exact || filter.surplus}, schema, &parameters);
+	if (filter.surplus)
+		sql = "SELECT (" + sql + ") - count(*)" + from_surplus(filter, schema, &parameters);
+	const uint64_t points = std::max<int64_t>(pool_->execute(deadline, sql, parameters).integer(0, 0), 0);
 	return count.exact || schema.shape.attached ? points : std::min<uint64_t>(points, points_);
 }
 
+/* Each value of the surplus may drop out of the leading ones, so as many more are counted. */
 std::vector<model::FacetHit> LocalShard::answer(const ShardSchema &schema, const FacetCount &facet, Deadline deadline)
 {
+	const FilterDifference filter = cheapest_form(facet.filter, schema, deadline);
 	Parameters parameters(pool_->types());
-	const uint64_t limit = std::min<uint64_t>(facet.limit, INT32_MAX);
+	const uint64_t limit = std::min<uint64_t>(facet.limit, INT32_MAX / 2);
 	const std::string field = field_sql(facet.key, facet.type);
-	const std::optional<PayloadQuery> query = direct_query(facet.filter, schema);
-	const std::string sql =
-		query && query->excluded.empty()
-			? fmt::format("SELECT payload_count_values('{}', {}, {}, {}, points)::text", table_,
-						  parameters.add_jsonb(query->json), limit, field) +
-				  from_own_counters()
-			: fmt::format("SELECT payload_facet({}, {}, {})::text{}{}", schema.shape.payload_for(facet.key), field,
-						  limit, from_table(schema), where(facet.filter.get(), schema, &parameters));
+	const std::optional<PayloadQuery> query = direct_query(filter.whole, schema);
+	if (!is_whole_filter(query)) {
+		const std::string sql =
+			fmt::format("SELECT payload_facet({}, {}, {})::text{}{}", schema.shape.payload_for(facet.key), field, limit,
+						from_table(schema), where(facet.filter.get(), schema, &parameters));
+		return facet_hits(pool_->execute(deadline, sql, parameters), 0);
+	}
+	const std::string surplus = filter.surplus ? fmt::format("payload_facet(t.payload, {}, {}){}", field, INT32_MAX / 2,
+															 from_surplus(filter, schema, &parameters))
+											   : "NULL::jsonb";
+	const std::string sql = fmt::format(
+		"SELECT payload_count_values('{}', {}, {} + coalesce(jsonb_array_length(hits), 0), {}, points)::text,"
+		" hits::text{}, (SELECT {}) AS surplus (hits)",
+		table_, parameters.add_jsonb(query->json), limit, field, from_own_counters(), surplus);
 	const Result result = pool_->execute(deadline, sql, parameters);
-	std::vector<model::FacetHit> hits;
-	if (result.is_null(0, 0))
-		return hits;
-	simdjson::dom::parser parser;
-	const simdjson::dom::array list = parser.parse(postgres::unescape_json(result.text(0, 0)));
-	for (const simdjson::dom::element hit : list)
-		hits.push_back(facet_hit(hit));
-	return hits;
+	return subtract_hits(facet_hits(result, 0), facet_hits(result, 1), limit);
 }
 
 std::string LocalShard::field_counts_sql(const ShardSchema &schema, const std::vector<IndexedField> &fields) const
 {
-	constexpr uint64_t kFewPoints = 10000;
 	const bool is_direct = pool_->extension().reads_indexes;
 	std::vector<std::string> counts;
 	for (const IndexedField &field : fields) {

@@ -16,6 +16,7 @@
 #include "model/stored_sharding.h"
 #include "postgres/nul_escape.h"
 #include "postgres/sql_text.h"
+#include "shard/sql/filter_sql.h"
 #include "shard/sql/vector_sql.h"
 
 namespace vecext::collection {
@@ -95,11 +96,18 @@ std::string enter_staged_sql(const StoredCollection &collection, model::ShardId 
 std::string alter_table_sql(const StoredCollection &before, const StoredCollection &after, const std::string &table)
 {
 	std::string sql;
-	for (const auto &[path, index] : before.payload_indexes)
-		if (!find_payload_index(after, index.suffix))
-			for (const auto &part : field_indexes(path, index))
-				sql += fmt::format("DROP INDEX IF EXISTS qdrant_storage.{0}_{1}, qdrant_storage.{0}_{1}{2};\n", table,
-								   part.first, kNextIndex);
+	const auto drop_index = [&](const std::string &suffix) {
+		sql += fmt::format("DROP INDEX IF EXISTS qdrant_storage.{0}_{1}, qdrant_storage.{0}_{1}{2};\n", table, suffix,
+						   kNextIndex);
+	};
+	for (const auto &[path, index] : before.payload_indexes) {
+		if (find_payload_index(after, index.suffix))
+			continue;
+		for (const auto &part : field_indexes(path, index))
+			drop_index(part.first);
+		for (const char *ending : {shard::kNullIndex, shard::kEmptyIndex})
+			drop_index(index.suffix + ending);
+	}
 	for (const StoredVector &vector : before.vectors)
 		if (!find_column(after, vector.column))
 			sql += fmt::format("ALTER TABLE qdrant_storage.{} DROP COLUMN {};\n", table, vector.column);

@@ -442,6 +442,74 @@ private:
 	size_t conditions_ = 0;
 };
 
+/* Tells the extension that the field has an index, which changes what tests mean. The
+ * parameters are left out where they do not matter: they are read for each statement. */
+std::string test_schema(const model::PayloadFieldSchema *index, const std::string &path, const std::string &test)
+{
+	if (!index)
+		return "";
+	const bool of_tokens = test == "text" || test == "text_any" || test == "phrase";
+	if (of_tokens || index->nested || index->lookup.has_value() || index->range.has_value())
+		return json_object().raw(path, schema_json(*index)).take_object();
+	return json_object()
+		.raw(path, json_of(std::string(vecext::filter::name_of(field_type(index->type)))))
+		.take_object();
+}
+
+struct PartialIndexes {
+	const ShardSchema &schema;
+	std::map<std::string, std::string> definitions{};
+
+	void add(const model::Filter &filter)
+	{
+		for (const auto *conditions : {&filter.must, &filter.should, &filter.must_not})
+			add_all(*conditions);
+		if (filter.min_should)
+			add_all(filter.min_should->conditions);
+	}
+
+	void add_all(const std::vector<model::Condition> &conditions)
+	{
+		for (const model::Condition &condition : conditions)
+			std::visit([&](const auto &kind) { this->add(kind); }, condition);
+	}
+
+	void add(const std::shared_ptr<const model::Filter> &filter) { add(*filter); }
+	void add(const model::IsNullCondition &null) { add_test(null.key, "is_null", kNullIndex); }
+	void add(const model::IsEmptyCondition &empty) { add_test(empty.key, "is_empty", kEmptyIndex); }
+	void add(const auto & /* with other indexes, or none */) {}
+
+	void add(const model::FieldCondition &field)
+	{
+		if (field.is_empty)
+			add_test(field.key, "is_empty", kEmptyIndex);
+		else if (field.is_null)
+			add_test(field.key, "is_null", kNullIndex);
+	}
+
+	void add(const model::HasVectorCondition &has_vector)
+	{
+		if (const VectorColumn *vector = schema.find(has_vector.name))
+			define(vector->column + kNullIndex, vector->column + " IS NULL");
+	}
+
+	/* The predicate is what the planner makes of the Renderer's payload_test(). */
+	void add_test(const std::string &path, const std::string &test, const char *ending)
+	{
+		const auto index = schema.payload_indexes.find(path);
+		if (index == schema.payload_indexes.end() || index->second.schema.nested)
+			return;
+		define(index->second.suffix + ending,
+			   "payload ~@ payload_test_query(" + postgres::path_literal(path) + ", '" + test + "', 'true', " +
+				   postgres::json_literal(test_schema(&index->second.schema, path, test)) + ")");
+	}
+
+	void define(const std::string &suffix, const std::string &predicate)
+	{
+		definitions[suffix] = "USING btree (id) WHERE " + predicate;
+	}
+};
+
 class Renderer {
 public:
 	Renderer(const ShardSchema &schema, postgres::Parameters *parameters) : schema_(schema), parameters_(parameters) {}
@@ -515,7 +583,7 @@ private:
 			for (const Test &test : tests) {
 				const Source source = source_of(field.key, test.name);
 				leaves.push_back(leaf(source, test.name, parameters_->add_jsonb(test.value),
-									  schema_of(index, source.path, test.name)));
+									  test_schema(index, source.path, test.name)));
 			}
 			return leaves.empty() ? "true" : join(leaves, " OR ");
 		};
@@ -559,24 +627,9 @@ private:
 		return text + ")";
 	}
 
-	/* Tells the extension that the field has an index, which changes what tests mean. The
-	 * parameters are left out where they do not matter: they are read for each statement. */
-	static std::string schema_of(const model::PayloadFieldSchema *index, const std::string &path,
-								 const std::string &test)
-	{
-		if (!index)
-			return "";
-		const bool of_tokens = test == "text" || test == "text_any" || test == "phrase";
-		if (of_tokens || index->nested || index->lookup.has_value() || index->range.has_value())
-			return json_object().raw(path, schema_json(*index)).take_object();
-		return json_object()
-			.raw(path, json_of(std::string(vecext::filter::name_of(field_type(index->type)))))
-			.take_object();
-	}
-
 	std::string path_leaf(const std::string &path, const std::string &test) const
 	{
-		const std::string schema = schema_of(schema_.payload_index(path), path, test);
+		const std::string schema = test_schema(schema_.payload_index(path), path, test);
 		return leaf(source_of(path, test), test, schema.empty() ? "" : "'true'", schema);
 	}
 
@@ -678,6 +731,31 @@ SplitFilter split_off_wide_conditions(const model::Filter &filter)
 	if (!lacking->must_not.empty())
 		split.wide.must.emplace_back(lacking);
 	return split;
+}
+
+FilterDifference as_difference(const model::Filter &filter)
+{
+	const auto whole = std::make_shared<model::Filter>();
+	whole->should = filter.should;
+	whole->min_should = filter.min_should;
+	const auto vectors = std::make_shared<model::Filter>(), lacking = std::make_shared<model::Filter>();
+	model::Filter surplus;
+	for (const model::Condition &condition : filter.must)
+		(std::holds_alternative<model::HasVectorCondition>(condition) ? vectors : whole)->must.push_back(condition);
+	for (const model::Condition &condition : filter.must_not)
+		(std::holds_alternative<model::HasIdCondition>(condition) ? surplus.should : whole->must_not)
+			.push_back(condition);
+	lacking->must_not.emplace_back(vectors);
+	if (!vectors->must.empty())
+		surplus.should.emplace_back(lacking);
+	return {whole, surplus.should.empty() ? std::nullopt : std::optional(std::move(surplus))};
+}
+
+std::map<std::string, std::string> partial_indexes(const model::Filter &filter, const ShardSchema &schema)
+{
+	PartialIndexes indexes{schema};
+	indexes.add(filter);
+	return std::move(indexes.definitions);
 }
 
 std::string filter_sql(const model::Filter &filter, const ShardSchema &schema, postgres::Parameters *parameters)

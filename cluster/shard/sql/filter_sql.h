@@ -7,6 +7,7 @@
  */
 #pragma once
 
+#include <map>
 #include <string>
 
 #include "model/filter.h"
@@ -35,6 +36,21 @@ struct SplitFilter {
 };
 
 SplitFilter split_off_wide_conditions(const model::Filter &filter);
+
+/* A filter as the points of `whole`, less those that pass `surplus`. */
+struct FilterDifference {
+	std::shared_ptr<const model::Filter> whole;
+	std::optional<model::Filter> surplus{}; /* points that lack a vector, or that has_id rules out */
+};
+
+FilterDifference as_difference(const model::Filter &filter);
+
+/* Endings of the names of partial indexes, after the name of a vector's or a field's own index. */
+inline constexpr char kNullIndex[] = "_null", kEmptyIndex[] = "_empty";
+
+/* The definitions of the partial indexes that would serve has_vector, and is_null and is_empty on indexed fields,
+ * by their suffixes. */
+std::map<std::string, std::string> partial_indexes(const model::Filter &filter, const ShardSchema &schema);
 
 /* The filter of a nested condition, as the JSON of a request. */
 std::string filter_json(const model::Filter &filter);

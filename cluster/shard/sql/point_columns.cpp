@@ -28,9 +28,9 @@ model::Vector read_column(const VectorColumn &vector, std::string_view bytes)
 } /* namespace */
 
 PointColumns::PointColumns(const ShardSchema &schema, const PayloadSelection &payload, const VectorSelection &vectors,
-						   postgres::Parameters *parameters)
+						   const postgres::Extension &extension, postgres::Parameters *parameters)
 {
-	add_payload(schema.shape, payload, parameters);
+	add_payload(schema.shape, payload, extension, parameters);
 	has_vectors_ = vectors.kind != VectorSelection::kNone;
 	for (const std::string &name : vectors.names)
 		schema.vector(name);
@@ -44,16 +44,17 @@ PointColumns::PointColumns(const ShardSchema &schema, const PayloadSelection &pa
 }
 
 void PointColumns::add_payload(const TableShape &shape, const PayloadSelection &payload,
-							   postgres::Parameters *parameters)
+							   const postgres::Extension &extension, postgres::Parameters *parameters)
 {
 	is_attached_ = shape.attached != nullptr;
 	has_payload_ = payload.kind != PayloadSelection::kNone;
-	if (payload.kind == PayloadSelection::kAll)
-		sql_ += ", " + shape.payload() + "::text";
-	else if (payload.kind == PayloadSelection::kInclude)
-		sql_ += ", payload_include(" + shape.payload() + ", " + parameters->add_texts(payload.paths) + ")::text";
-	else if (payload.kind == PayloadSelection::kExclude)
-		sql_ += ", payload_exclude(" + shape.payload() + ", " + parameters->add_texts(payload.paths) + ")::text";
+	if (!has_payload_)
+		return;
+	std::string json = shape.payload();
+	if (payload.kind != PayloadSelection::kAll)
+		json = (payload.kind == PayloadSelection::kInclude ? "payload_include(" : "payload_exclude(") + json + ", " +
+			   parameters->add_texts(payload.paths) + ")";
+	sql_ += extension.reads_indexes ? ", payload_json(" + json + ")" : ", " + json + "::text";
 }
 
 std::optional<model::Payload> PointColumns::payload(const postgres::Result &result, int row, int first) const

@@ -16,7 +16,8 @@ class PointColumns {
 public:
 	/* Throws unknown_vector. */
 	PointColumns(const ShardSchema &schema, const model::PayloadSelection &payload,
-				 const model::VectorSelection &vectors, postgres::Parameters *parameters);
+				 const model::VectorSelection &vectors, const postgres::Extension &extension,
+				 postgres::Parameters *parameters);
 
 	/* Columns of the select list, each after a comma. */
 	const std::string &sql() const { return sql_; }
@@ -29,7 +30,8 @@ public:
 	std::vector<model::Record> records(const postgres::Result &result) const;
 
 private:
-	void add_payload(const TableShape &shape, const model::PayloadSelection &payload, postgres::Parameters *parameters);
+	void add_payload(const TableShape &shape, const model::PayloadSelection &payload,
+					 const postgres::Extension &extension, postgres::Parameters *parameters);
 
 	bool has_payload_ = false, has_vectors_ = false, is_attached_ = false;
 	std::vector<const VectorColumn *> vectors_;

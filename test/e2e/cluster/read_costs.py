@@ -3,7 +3,9 @@
 # One collection grows, so plans that were made for few points are tested too.
 
 import random
+from collections import Counter
 from concurrent.futures import ThreadPoolExecutor
+from urllib.parse import quote
 
 import tap
 from peers import Cluster, wait_until
@@ -52,10 +54,15 @@ def load(node, ids):
 
 
 def buffers_of_request(node, path, body):
+    """It asks until a statement runs, because a busy machine keeps the counts of a collection's info for a while."""
+
+    def ask():
+        node.call("POST" if body else "GET", path, body)
+        total = "SELECT sum(shared_blks_hit + shared_blks_read) FROM pg_stat_statements"
+        return node.psql(f"{total} WHERE query ~ '^SELECT .*storage.c[0-9]'")
+
     node.psql("SELECT pg_stat_statements_reset()")
-    node.call("POST" if body else "GET", path, body)
-    total = "SELECT sum(shared_blks_hit + shared_blks_read) FROM pg_stat_statements"
-    return int(node.psql(f"{total} WHERE query ~ '^SELECT .*storage.c[0-9]'"))
+    return int(wait_until(ask, f"a statement for {path}"))
 
 
 def buffers(node, path, body):
@@ -117,7 +124,7 @@ def stored_indexes_get_short_pending_lists(node):
 
 def reads_follow_a_replaced_table(node):
     """A snapshot's recovery replaces a table in this way."""
-    table, count = "qdrant_storage.c1_s0", {"filter": {"must_not": HALF["must"]}}
+    table, count = "qdrant_storage.c1_s0", {"filter": {"must": [{"key": "half", "match": {"value": "0"}}]}}
     same(node.post(f"{C}/points/count", count)["count"], 15000)
     locks = f"SELECT count(*) > 0 FROM pg_locks WHERE relation = '{table}'::regclass AND"
     replacement = f"""SET statement_timeout = '60s'; LOCK {table};
@@ -145,6 +152,51 @@ def tenants_get_an_index(node):
     same([point["id"] for point in node.post(f"{path}/points/query", query)["points"]], nearest[:10])
 
 
+def gaps_get_partial_indexes(node):
+    path, ids = "/collections/gaps", range(10500)
+    name, key = "it's {a} tag", '"it\'s {a} tag"'
+    tags = {i: [f"t{i % 7}"] for i in ids} | {8: None, 9: ["t2", None], 10: []}
+    bare = {0, 7, 14, 4, 9}
+    node.put(path, {"vectors": {"v": {"size": 2, "distance": "Dot"}}, "hnsw_config": {"m": 0}})
+    points = [{"id": i, "vector": {} if i in bare else {"v": [i, 1]}, "payload": {name: tags[i]}} for i in ids]
+    node.put(f"{path}/points?wait=true", {"points": [p | {"payload": p["payload"] | payload(0)} for p in points]})
+    node.put(f"{path}/index?wait=true", {"field_name": key, "field_schema": "keyword"})
+    null, empty, vector = {"is_null": {"key": key}}, {"is_empty": {"key": key}}, {"has_vector": "v"}
+    cases = [
+        ({"must": [null]}, {8, 9}),
+        ({"must": [empty]}, {8, 10}),
+        ({"must_not": [null, empty]}, set(ids) - {8, 9, 10}),
+        ({"must_not": [vector]}, bare),
+        ({"must": [vector]}, set(ids) - bare),
+        ({"must": [vector, null]}, {8}),
+        ({"must": [vector], "must_not": [{"has_id": [0, 5, 12, 99999]}]}, set(ids) - bare - {5, 12}),
+    ]
+
+    def check_answers():
+        for where, passing in cases:
+            same(node.post(f"{path}/points/count", {"filter": where})["count"], len(passing))
+            counts = Counter(sorted(tag for i in passing for tag in tags[i] or [] if tag))
+            hits = node.post(f"{path}/facet", {"filter": where, "key": key, "limit": 2})["hits"]
+            same([(hit["value"], hit["count"]) for hit in hits], counts.most_common(2))
+            found = node.post(f"{path}/points/query", {"filter": where, "query": [-1, 0], "using": "v"})["points"]
+            same([point["id"] for point in found], sorted(passing - bare)[:10])
+
+    def built():
+        return node.psql("SELECT count(*) FROM pg_indexes WHERE indexname ~ '^c3_s0_.*_(null|empty)$'")
+
+    check_answers()
+    wait_until(lambda: built() == "3", "the partial indexes")
+    check_answers()
+    requests = [("points/query", {"filter": {"must": [null]}, "query": [1, 0], "using": "v"})]
+    for where, _ in cases:
+        requests += [("points/count", {"filter": where}), ("facet", {"filter": where, "key": key})]
+    for route, body in requests:
+        cost = buffers(node, f"{path}/{route}", body)
+        assert cost < 400, f"{route} {body} took {cost} buffers, where the table has about 1,000"
+    node.delete(f"{path}/index/{quote(key)}?wait=true")
+    same(built(), "1")
+
+
 def main():
     with Cluster(SETTINGS) as cluster:
         node = cluster.single().start()
@@ -160,6 +212,7 @@ def main():
         cluster.case("pages and counts are right, also after deletions", answers_are_right, node)
         cluster.case("a start shortens the pending lists", stored_indexes_get_short_pending_lists, node)
         cluster.case("m = 0 with payload_m gives an index, which serves exact searches", tenants_get_an_index, node)
+        cluster.case("is_null, is_empty and has_vector get partial indexes", gaps_get_partial_indexes, node)
         cluster.case("a count that waits for a lock reads the new table", reads_follow_a_replaced_table, node)
     tap.finish()
 
