@@ -30,17 +30,16 @@ struct ChunkKey {
 	bool operator==(const ChunkKey &) const = default;
 };
 
-/* All TOAST relations share two maps, so that they push out no map of a table or of a vector index. */
-template <uint32 kSize> Buffer lock_toast_page(Relation relation, BlockNumber block)
+/* All TOAST indexes share one map, so that they push out no map of a table or of a vector index. */
+Buffer lock_toast_index_page(Relation index, BlockNumber block)
 {
+	constexpr uint32 kSize = 2048;
 	static RecentBuffers::Entry entries[kSize];
 	static RecentBuffers recent = {entries, kSize - 1, 0};
-	const Buffer buffer = pin_page(relation, &recent, block);
+	const Buffer buffer = pin_page(index, &recent, block);
 	LockBuffer(buffer, BUFFER_LOCK_SHARE);
 	return buffer;
 }
-
-constexpr uint32 kIndexPagesKnown = 1 << 11, kChunkPagesKnown = 1 << 15;
 
 IndexTuple chunk_entry(Page page, OffsetNumber offset)
 {
@@ -88,7 +87,7 @@ bool find_chunks(Relation index, Oid value, std::span<ItemPointerData> chunks)
 		return false;
 	BlockNumber block = meta->btm_fastroot;
 	for (uint32 level = meta->btm_fastlevel;; level--) {
-		const Buffer buffer = lock_toast_page<kIndexPagesKnown>(index, block);
+		const Buffer buffer = lock_toast_index_page(index, block);
 		Page page = BufferGetPage(buffer);
 		const BTPageOpaqueData *kind = PageIsNew(page) ? nullptr : BTPageGetOpaque(page);
 		bool found = kind != nullptr && !P_IGNORE(kind) && kind->btpo_level == level;
@@ -138,7 +137,8 @@ bool copy_chunks(Relation toast, Oid value, std::span<ItemPointerData> chunks, s
 	bool sound = true;
 	for (uint32 i = 0; sound && i < chunks.size();) {
 		const BlockNumber block = ItemPointerGetBlockNumber(&chunks[i]);
-		const Buffer buffer = lock_toast_page<kChunkPagesKnown>(toast, block);
+		const Buffer buffer = ReadBuffer(toast, block);
+		LockBuffer(buffer, BUFFER_LOCK_SHARE);
 		for (; sound && i < chunks.size() && ItemPointerGetBlockNumber(&chunks[i]) == block; i++) {
 			const std::span<char> part = out.first(Min(out.size(), kChunkBytes));
 			sound = copy_chunk(BufferGetPage(buffer), ItemPointerGetOffsetNumber(&chunks[i]), {value, i}, part);
