@@ -22,4 +22,7 @@ void raise_if_utf8_error(const Status &status);
 std::string_view utf8_of(std::string_view value);
 std::string_view utf8_of(const text *value);
 
+/* The other way. A character that the database's encoding lacks becomes an escape of JSON. */
+const char *escaped_for_server(const char *utf8);
+
 } /* namespace vecext::types */

@@ -8,7 +8,6 @@
 
 extern "C" {
 #include "libpq/pqformat.h"
-#include "mb/pg_wchar.h"
 #include "utils/builtins.h"
 #include "utils/jsonb.h"
 }
@@ -50,10 +49,10 @@ Datum read_textquery(std::string_view json)
 	return textquery_datum(query);
 }
 
-char *write_textquery(Datum datum)
+/* A token can leave the database's encoding: the micro sign of LATIN1 is normalized to a Greek letter. */
+const char *write_textquery(Datum datum)
 {
-	char *json = TextDatumGetCString(datum);
-	return pg_any_to_server(json, static_cast<int>(strlen(json)), PG_UTF8);
+	return escaped_for_server(TextDatumGetCString(datum));
 }
 
 } /* namespace */
