@@ -22,6 +22,9 @@ Result<uint64_t> count_tokens(PageReader &reader, const Segment &segment, const 
 /* Takes ascending positions among the postings of a key, and replaces each by its document. */
 Status find_documents(PageReader &reader, const Segment &segment, uint32_t key, std::span<uint32_t> positions);
 
+/* Adds the length of each of these texts, which ascend, to its place in `lengths`. */
+Status add_lengths(PageReader &reader, const Segment &segment, std::span<const uint32_t> documents, uint32_t *lengths);
+
 Status find_rows(PageReader &reader, const Segment &segment, std::span<const uint32_t> documents, RowEntry *rows);
 
 } /* namespace vecext::postings */

@@ -78,6 +78,42 @@ struct DocumentPicker {
 	}
 };
 
+constexpr uint32_t kDigitKeys[kLengthKeys] = {0, 1, 2, 3};
+
+/* Adds one digit to the lengths of some documents. */
+struct DigitPicker {
+	List list;
+	std::span<const uint32_t> documents;
+	uint32_t *lengths;
+	size_t next = 0;
+
+	bool wants_before(uint32_t end) const { return next < documents.size() && documents[next] < end; }
+	void pick(uint8_t code) const { lengths[next] += static_cast<uint32_t>(tokens_of_codes(list, code)); }
+
+	void read(const Run &run, uint32_t first)
+	{
+		const uint16_t *const end = run.places + run.count;
+		for (; wants_before(first + end[-1] + 1); next++)
+			if (const uint16_t *place = std::lower_bound(run.places, end, documents[next] - first);
+				place != end && first + *place == documents[next])
+				pick(run.codes[place - run.places]);
+	}
+
+	void read(const ColumnSlice &slice, uint32_t first)
+	{
+		for (; wants_before(first + slice.count * kWordBits); next++) {
+			const uint32_t place = documents[next] - first, word = place / kWordBits;
+			if (documents[next] < first || !has_bit(slice.words, place))
+				continue;
+			const uint64_t earlier = slice.words[word] & ((uint64_t{1} << place % kWordBits) - 1);
+			const uint32_t rank =
+				slice.is_full ? place : score_kernels().count_bits(slice.words, word) + std::popcount(earlier);
+			if (rank < slice.codes_end - slice.codes)
+				pick(slice.codes[rank]);
+		}
+	}
+};
+
 } /* namespace */
 
 /* Whole regions, because a corrupt run can name any place. */
@@ -99,7 +135,6 @@ Status add_frequencies_without(PageReader &reader, const Segment &segment, std::
 
 Result<uint64_t> count_tokens(PageReader &reader, const Segment &segment, const uint64_t *set)
 {
-	constexpr uint32_t kDigits[kLengthKeys] = {0, 1, 2, 3};
 	Status status;
 	Source source(reader, segment, status);
 	uint64_t tokens = 0;
@@ -110,7 +145,7 @@ Result<uint64_t> count_tokens(PageReader &reader, const Segment &segment, const 
 		tokens += tokens_of_codes(list, codes);
 		return ok;
 	};
-	if (!source.check_counts() || !for_each_list_of(source, kDigits, add_digits))
+	if (!source.check_counts() || !for_each_list_of(source, kDigitKeys, add_digits))
 		return status;
 	return tokens;
 }
@@ -124,6 +159,19 @@ Status find_documents(PageReader &reader, const Segment &segment, uint32_t key, 
 	if (source.check_counts())
 		for_each_list_of(source, {&key, 1},
 						 [&](size_t, const List &list) { return for_each_piece(source, list, read, read); });
+	return status;
+}
+
+Status add_lengths(PageReader &reader, const Segment &segment, std::span<const uint32_t> documents, uint32_t *lengths)
+{
+	Status status;
+	Source source(reader, segment, status);
+	if (source.check_counts())
+		for_each_list_of(source, kDigitKeys, [&](size_t, const List &list) {
+			DigitPicker picker = {list, documents, lengths};
+			const auto read = [&](const auto &piece, uint32_t first) { picker.read(piece, first); };
+			return for_each_piece(source, list, read, read);
+		});
 	return status;
 }
 

@@ -38,7 +38,7 @@ public:
 		if (plan.dead != DeadEntries::kSampled)
 			return;
 		const Arena arena = pg::context_arena(CurrentMemoryContext);
-		pending_ = arena.allocate<ArenaVector<postings::RowEntry>>(keys_.size() + 1);
+		pending_ = arena.allocate<ArenaVector<PendingEntry>>(keys_.size() + 1);
 		for (size_t i = 0; i <= keys_.size(); i++)
 			pending_[i].init(arena, 0);
 	}
@@ -71,17 +71,18 @@ private:
 			if (!row.entry.has_elements() || (plan_.dead == DeadEntries::kTested && !plan_.table->sees(row.entry)))
 				continue;
 			totals_.documents++;
-			totals_.tokens += is_text(meta_.kind()) ? postings::length_of(row.vector) : 0;
-			note_pending(keys_.size(), row.entry);
+			const PendingEntry entry = {row.entry, is_text(meta_.kind()) ? postings::length_of(row.vector) : 0};
+			totals_.tokens += entry.length;
+			note_pending(keys_.size(), entry);
 			plan_.terms->for_each_common(row.vector, [&](uint32, uint32 term) {
 				frequencies_[term]++;
-				note_pending(term, row.entry);
+				note_pending(term, entry);
 			});
 		}
 		return reader.status();
 	}
 
-	void note_pending(size_t term, postings::RowEntry entry)
+	void note_pending(size_t term, PendingEntry entry)
 	{
 		if (pending_ != nullptr)
 			pending_[term].push_back(entry);
@@ -114,7 +115,7 @@ private:
 	}
 
 	/* The number of terms stands for all entries. */
-	Result<double> live_share(size_t term, double usual)
+	Result<LiveShare> live_share(size_t term, double usual)
 	{
 		const bool is_term = term < keys_.size();
 		EntryGroup group = {is_term ? &keys_[term] : nullptr, {}, {pending_[term].begin(), pending_[term].size()}};
@@ -125,19 +126,20 @@ private:
 
 	Status correct_by_samples()
 	{
-		const Result<double> usual = live_share(keys_.size(), 0);
+		const Result<LiveShare> usual = live_share(keys_.size(), 0);
 		if (!usual.is_ok())
 			return usual.status();
 		for (size_t term = 0; term < keys_.size(); term++) {
 			/* The sample of all entries also speaks for a term that many of them have. */
-			const bool is_known = frequencies_[term] * (usual.value() == 1 ? 4 : 1) >= totals_.documents;
-			const Result<double> share = is_known || frequencies_[term] == 0 ? usual : live_share(term, usual.value());
+			const bool is_known = frequencies_[term] * (usual.value().entries == 1 ? 4 : 1) >= totals_.documents;
+			const Result<LiveShare> share =
+				is_known || frequencies_[term] == 0 ? usual : live_share(term, usual.value().entries);
 			if (!share.is_ok())
 				return share.status();
-			scale(frequencies_[term], share.value());
+			scale(frequencies_[term], share.value().entries);
 		}
-		scale(totals_.documents, usual.value());
-		scale(totals_.tokens, usual.value());
+		scale(totals_.documents, usual.value().entries);
+		scale(totals_.tokens, usual.value().tokens);
 		return Status::ok();
 	}
 
@@ -148,7 +150,7 @@ private:
 	uint64_t *frequencies_;
 	postings::TextTotals totals_ = {};
 	uint64_t *stored_[kMaxSegments] = {};
-	ArenaVector<postings::RowEntry> *pending_ = nullptr; /* of each term, and then of all */
+	ArenaVector<PendingEntry> *pending_ = nullptr; /* of each term, and then of all */
 };
 
 double count_entries(Relation index)

@@ -27,11 +27,21 @@ private:
 	Buffer map_ = InvalidBuffer;
 };
 
+struct PendingEntry {
+	postings::RowEntry row;
+	uint32 length; /* of a text */
+};
+
 /* The entries that have a key, or all entries. */
 struct EntryGroup {
 	const uint32 *key;           /* or null */
 	uint32 stored[kMaxSegments]; /* in each segment, with removed ones */
-	std::span<const postings::RowEntry> pending;
+	std::span<const PendingEntry> pending;
+};
+
+struct LiveShare {
+	double entries;
+	double tokens; /* it differs only in the group of all texts, if the dead ones are clearly longer or shorter */
 };
 
 struct LiveSampler {
@@ -42,7 +52,7 @@ struct LiveSampler {
 
 	/* Estimates the visible share of the entries that have elements and are not removed. `usual` is the share
 	 * among all entries, or 0 if that is unknown. It is the result unless the sample contradicts it. */
-	Result<double> live_share(const EntryGroup &group, double usual) const;
+	Result<LiveShare> live_share(const EntryGroup &group, double usual) const;
 };
 
 } /* namespace vecext::inverted */
