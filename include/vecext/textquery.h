@@ -146,7 +146,8 @@ private:
 	ArenaVector<Node> nodes_;
 	ArenaVector<Leaf> tokens_, prefixes_, phrases_;
 	uint64_t text_ = 1;
-	bool is_plain_; /* each leaf is enough */
+	uint32_t found_words_ = 0, found_phrases_ = 0; /* leaves of this text */
+	bool is_plain_;                                /* each leaf is enough */
 	bool has_token_ = false, is_found_ = false;
 };
 
@@ -171,10 +172,12 @@ public:
 private:
 	void add_neighbour(std::string_view token);
 	void keep_distinct_pairs() noexcept;
+	size_t distinct_tokens() { return words_.entries().size() - inflections_; }
 
 	const filter::TextOptions *options_;
 	Arena arena_;
 	postings::WordSet words_;
+	uint32_t inflections_ = 0; /* among words_ */
 	Pairs use_of_pairs_;
 	ArenaVector<uint32_t> pairs_;
 	uint32_t previous_key_ = 0; /* 0 before the first token */

@@ -21,8 +21,12 @@ struct WebOptions {
 
 /* A prefix, or a token that may be mistyped. */
 struct OpenWord {
+	enum Kind : uint8_t { kToken, kPrefix, kExcludedPrefix };
+
+	Kind kind;
 	std::string_view typed;
-	Condition *alternatives; /* of a token; null for a prefix */
+	Condition *alternatives;           /* of the kind kAny */
+	std::string_view inflections = {}; /* as in the filter */
 	std::span<const Condition> variants = {};
 
 	/* It points to this object. */
@@ -56,6 +60,9 @@ private:
 	void add_phrase(std::string_view text, Conditions &group);
 	void add_prefix(const Item &item, Conditions &group);
 	void add_words(std::string_view text, Conditions &group);
+	void add_terms(const Conditions &tokens);
+	Condition open(OpenWord word, std::span<const Condition> alternatives);
+	void add_stems(const OpenWord &word, postings::WordSet &found);
 	Conditions cut(const filter::TextOptions &options, std::string_view text, filter::TextSide side);
 	Conditions new_list() const;
 

@@ -88,4 +88,34 @@ for phrase in 'securite nationale' 'sécurité nationale' sécurité; do
 done
 sql "INSERT INTO news VALUES (7, 'ΚΟΣΜΟΣ'), (8, 'ΚΟΣ')"
 is "$(sql "SELECT count(*) FROM news WHERE body @@ websearch_to_textquery('ΚΟΣ*', 'second')")" 2 "a Greek prefix may end with a sigma"
+
+# as_typed PARAMETERS TEXT: each beginning of each word finds the text, in pending rows and in merged segments.
+as_typed() {
+	local missed="SET enable_seqscan = off; SELECT left(word, n) FROM string_to_table('$2', ' ') word, generate_series(1, length(word)) n
+		WHERE NOT EXISTS (SELECT FROM typed WHERE body @@ websearch_to_textquery(left(word, n) || '*', 'typed_body') AND body = word)
+		UNION ALL SELECT message FROM inverted_check('typed_body')"
+	sql "SET client_min_messages = error; DROP TABLE IF EXISTS typed; CREATE TABLE typed AS SELECT 'cars' AS body;
+		CREATE INDEX typed_body ON typed USING inverted (body text_bm25_ops (parameters = '$1'));
+		INSERT INTO typed SELECT string_to_table('$2', ' ')"
+	is "$(sql "$missed" 2>&1)" "" "pending words are found while they are typed: $2"
+	sql "SELECT inverted_merge('typed_body', true)" >/dev/null
+	is "$(sql "$missed" 2>&1)" "" "and merged ones"
+}
+as_typed '{"language": "russian"}' 'Программирование книгами'
+as_typed '{"language": "german"}' 'Häusern Straßen'
+as_typed '{"language": "spanish", "ascii_folding": true, "tokenizer_version": 2}' 'organización rápidamente'
+as_typed '{"language": "english"}' 'Hunting running happiness studying dying generalizations carpets'
+found() { sql "SELECT string_agg(textquery_headline(body, q), ' ') FROM typed, websearch_to_textquery('$1', 'typed_body') q WHERE body @@ q AND body <#> q < 0"; }
+is "$(found 'hunti*')" '<b>Hunting</b>' "a prefix that is longer than the stem scores and is marked"
+is "$(found 'carp*')$(found 'huntx*')" '<b>carpets</b>' "it finds no other word that it begins with"
+is "$(found 'h* -hunti*')" '<b>happiness</b>' "and it can be excluded"
+
+sql "CREATE DATABASE latin ENCODING LATIN1 LOCALE 'C' TEMPLATE template0"
+export PGDATABASE=latin PGCLIENTENCODING=UTF8
+sql "CREATE EXTENSION vecext"
+micro="plain_textquery('µm café', '$second')"
+like "$(sql "SELECT $micro")" '"\\u03bcm": 1, "café": 1' "a query in LATIN1 escapes only what that lacks"
+is "$(sql "SELECT '5 µm'::text @@ $micro::text::textquery")" t "and is read back"
+long=$(printf 'é%.0s' {1..3000})
+like "$(sql "SELECT '{\"terms\": {\"$long\\ud83d\\ude00\": 1}}'::textquery" | sed "s/$long//")" '"\\ud83d\\ude00"' "so does a long token with an emoji"
 done_testing

@@ -64,6 +64,8 @@ struct TokenVisitor {
 	void *context;
 	/* If set, it holds the part of the text that the token comes from. Such parts can overlap. */
 	std::string_view *source = nullptr;
+	/* If set, it holds the token that a stem would be without the stemmer. It is empty for other tokens. */
+	std::string_view *unstemmed = nullptr;
 
 	bool operator()(std::string_view token, std::string_view origin) const
 	{

@@ -21,6 +21,14 @@ uint32_t token_key(std::string_view token) noexcept;
 inline constexpr size_t kWholeWordBytes = 64, kMaxSpellingBytes = kWholeWordBytes + sizeof(uint32_t);
 uint32_t key_of_spelling(std::string_view spelling) noexcept;
 
+/* An inflection is a further spelling, which leads from a word to its stem and has the stem's key. It begins with
+ * this byte, which UTF-8 lacks, and then the word. */
+inline constexpr char kInflectionMark = '\xfe';
+inline bool is_inflection(std::string_view spelling) noexcept
+{
+	return spelling.starts_with(kInflectionMark);
+}
+
 /* In packed form, each spelling follows a byte with its size. This removes the first from a string that is not
  * empty. Zero bytes are padding, and give an empty spelling. */
 inline std::string_view take_spelling(std::string_view *packed) noexcept
@@ -43,6 +51,8 @@ public:
 
 	void add(std::string_view spelling, uint64_t count);
 	void add_token(std::string_view token, uint64_t count);
+	/* True if it is new. It leaves out one that is too long, or that no unfinished word would need. */
+	bool add_inflection(std::string_view word, std::string_view stem);
 
 	/* The caller may reorder them once all are added. */
 	std::span<Entry> entries() { return {entries_.begin(), entries_.size()}; }
@@ -68,11 +78,11 @@ struct WordFilter {
 	std::string_view prefix;
 	bool (*accept)(const void *context, std::string_view token);
 	const void *context;
+	/* Empty, or kInflectionMark and the prefix. Then the stem of a word with the prefix passes too. */
+	std::string_view inflections = {};
 
-	bool passes(std::string_view spelling) const
-	{
-		return spelling.size() <= kWholeWordBytes && spelling.starts_with(prefix) && accept(context, spelling);
-	}
+	/* Counts the token of a spelling once, if it passes. */
+	void collect(std::string_view spelling, WordSet *found) const;
 };
 
 /* Adds the tokens that pass, each with its number of documents. A segment without a vocabulary has none. */

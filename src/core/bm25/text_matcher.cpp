@@ -64,6 +64,7 @@ void TextMatcher::compile(const Condition &condition, bool is_enough, Arena aren
 void TextMatcher::begin_text() noexcept
 {
 	text_++;
+	found_words_ = found_phrases_ = 0;
 	has_token_ = is_found_ = false;
 	begin_field();
 }
@@ -76,15 +77,19 @@ void TextMatcher::begin_field() noexcept
 
 void TextMatcher::add(std::string_view step)
 {
-	if (!is_found_ && !phrases_.empty())
-		for_each_token(*options_, step, filter::TextSide::kPhrase, [this](std::string_view token) {
+	const auto needs_phrases = [this] { return !is_found_ && found_phrases_ < phrases_.size(); };
+	const auto needs_words = [this] {
+		return !is_found_ && (!has_token_ || found_words_ < tokens_.size() + prefixes_.size());
+	};
+	if (needs_phrases())
+		for_each_token(*options_, step, filter::TextSide::kPhrase, [&](std::string_view token) {
 			advance_phrases(token);
-			return !is_found_;
+			return needs_phrases();
 		});
-	if (!is_found_ && !(has_token_ && tokens_.empty() && prefixes_.empty()))
-		for_each_token(*options_, step, filter::TextSide::kDocument, [this](std::string_view token) {
+	if (needs_words())
+		for_each_token(*options_, step, filter::TextSide::kDocument, [&](std::string_view token) {
 			add_word(token);
-			return !is_found_;
+			return needs_words();
 		});
 }
 
@@ -115,6 +120,8 @@ void TextMatcher::advance_phrases(std::string_view token) noexcept
 
 void TextMatcher::note(const Leaf &leaf) noexcept
 {
+	if (nodes_[leaf.node].text != text_)
+		(leaf.condition->kind == Condition::kPhrase ? found_phrases_ : found_words_)++;
 	nodes_[leaf.node].text = text_;
 	is_found_ = is_found_ || nodes_[leaf.node].is_enough;
 }

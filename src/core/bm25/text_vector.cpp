@@ -74,13 +74,17 @@ Status TextVector::add(std::string_view step, uint32_t weight)
 {
 	const bool wants_pairs = use_of_pairs_ == Pairs::kStored,
 			   in_one_pass = wants_pairs && has_only_phrase_tokens(*options_, step);
+	std::string_view unstemmed;
 	const auto add = [&](std::string_view token) {
 		if (in_one_pass)
 			add_neighbour(token);
 		words_.add_token(token, weight);
-		return words_.entries().size() <= postings::kMaxTextTerms;
+		if (!unstemmed.empty() && inflections_ < postings::kMaxTextTerms && words_.add_inflection(unstemmed, token))
+			inflections_++;
+		return distinct_tokens() <= postings::kMaxTextTerms;
 	};
-	if (!for_each_token(*options_, step, filter::TextSide::kDocument, add))
+	if (!for_each_token(*options_, step, filter::TextSide::kDocument, add,
+						options_->stemmer != nullptr ? &unstemmed : nullptr))
 		return too_many_terms();
 	if (wants_pairs && !in_one_pass)
 		for_each_token(*options_, step, filter::TextSide::kPhrase, [this](std::string_view token) {
@@ -110,9 +114,9 @@ void TextVector::keep_distinct_pairs() noexcept
 Status TextVector::finish(postings::VectorView *vector)
 {
 	const std::span<const postings::WordSet::Entry> words = words_.entries();
-	if (words.size() > postings::kMaxTextTerms)
+	if (distinct_tokens() > postings::kMaxTextTerms)
 		return too_many_terms();
-	const size_t most_pairs = std::min<size_t>(postings::kPairKeys / 2, postings::kMaxTextTerms - words.size());
+	const size_t most_pairs = std::min<size_t>(postings::kPairKeys / 2, postings::kMaxTextTerms - distinct_tokens());
 	if (pairs_.size() > most_pairs)
 		keep_distinct_pairs();
 	if (pairs_.size() > most_pairs) {
@@ -123,6 +127,8 @@ Status TextVector::finish(postings::VectorView *vector)
 	for (const uint64_t key : pairs_)
 		*end++ = key << 8;
 	for (const postings::WordSet::Entry &word : words) {
+		if (postings::is_inflection(words_.spelling(word)))
+			continue;
 		*end++ = uint64_t{postings::key_of_spelling(words_.spelling(word))} << 8 |
 				 std::min<uint64_t>(word.count, postings::kGreatestCount);
 		length = std::min<uint64_t>(length + word.count, postings::kGreatestLength);

@@ -14,7 +14,7 @@ namespace {
 
 /* Each takes a walk over a part of the vocabulary. */
 constexpr uint32_t kMostOpenWords = 32;
-/* Most tokens are cut twice: to score and to match. */
+/* A token may be cut twice: to score and to match. */
 constexpr uint32_t kMostCutTokens = 2 * kMaxQueryTerms;
 /* The prefixes of a long word take quadratic space. */
 constexpr size_t kMostCutBytes = 16 * kMaxQueryBytes;
@@ -131,10 +131,9 @@ void WebQuery::add_item(const Item &item, Conditions &group)
 	else if (item.is_excluded)
 		add_joined(Condition::kAll, cut(*tokens_, text, filter::TextSide::kQuery), group);
 	else
-		add_words(text, group);
+		return add_words(text, group);
 	if (!item.is_excluded)
-		for (const Condition &token : cut(*tokens_, text, filter::TextSide::kQueryForms))
-			typed_.push_back({token.word, 1});
+		add_terms(cut(*tokens_, text, filter::TextSide::kQueryForms));
 	else if (group.size() > before)
 		group.back() = {.kind = Condition::kNot, .first = kept_in(arena_, group.back()), .count = 1};
 }
@@ -186,24 +185,42 @@ void WebQuery::add_prefix(const Item &item, Conditions &group)
 	if (const Conditions whole = cut(*tokens_, last.source, filter::TextSide::kQuery);
 		whole.size() == 1 && !whole[0].word.starts_with(prefix))
 		any.push_back(whole[0]);
-	add_joined(Condition::kAny, any, all);
+	const bool has_stems = tokens_->stemmer != nullptr;
+	const OpenWord word = {item.is_excluded ? OpenWord::kExcludedPrefix : OpenWord::kPrefix, prefix, nullptr,
+						   has_stems ? copy_to(arena_, postings::kInflectionMark + last.token) : ""};
+	if ((has_stems || !item.is_excluded) && open_.size() < kMostOpenWords)
+		all.push_back(open(word, {any.begin(), any.size()}));
+	else
+		add_joined(Condition::kAny, any, all);
 	add_joined(Condition::kAll, all, group);
 	patterns_++;
-	if (!item.is_excluded && open_.size() < kMostOpenWords)
-		open_.push_back({prefix, nullptr});
 }
 
 void WebQuery::add_words(std::string_view text, Conditions &group)
 {
-	Conditions tokens =
-		cut(*tokens_, text, options_.all_words ? filter::TextSide::kQuery : filter::TextSide::kQueryForms);
+	Conditions tokens = cut(*tokens_, text, filter::TextSide::kQueryForms);
+	add_terms(tokens);
+	if (options_.all_words)
+		tokens = cut(*tokens_, text, filter::TextSide::kQuery);
 	for (Condition &token : tokens)
-		if (options_.typos && open_.size() < kMostOpenWords && is_typo_of(token.word, token.word)) {
-			/* Lists are copied as they grow, so choose() needs a node of its own to replace. */
-			open_.push_back({token.word, new (arena_.allocate<Condition>(1)) Condition(token)});
-			token = {.kind = Condition::kAny, .first = open_.back().alternatives, .count = 1};
-		}
+		if (options_.typos && open_.size() < kMostOpenWords && is_typo_of(token.word, token.word))
+			token = open({OpenWord::kToken, token.word, nullptr}, {kept_in(arena_, token), 1});
 	add_joined(options_.all_words ? Condition::kAll : Condition::kAny, tokens, group);
+}
+
+void WebQuery::add_terms(const Conditions &tokens)
+{
+	for (const Condition &token : tokens)
+		typed_.push_back({token.word, 1});
+}
+
+/* Lists are copied as they grow, so choose() needs a node of its own to replace. */
+Condition WebQuery::open(OpenWord word, std::span<const Condition> alternatives)
+{
+	word.alternatives = new (arena_.allocate<Condition>(1)) Condition{
+		.kind = Condition::kAny, .first = alternatives.data(), .count = static_cast<uint32_t>(alternatives.size())};
+	open_.push_back(word);
+	return {.kind = Condition::kAny, .first = word.alternatives, .count = 1};
 }
 
 WebQuery::Conditions WebQuery::cut(const filter::TextOptions &options, std::string_view text, filter::TextSide side)

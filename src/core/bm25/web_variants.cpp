@@ -79,8 +79,8 @@ bool is_typo_of(std::string_view typed, std::string_view token) noexcept
 /* People seldom mistype the first character, and trusting it spares most of the vocabulary. */
 postings::WordFilter OpenWord::filter() const
 {
-	if (alternatives == nullptr)
-		return {typed, [](const void *, std::string_view) { return true; }, this};
+	if (kind != kToken)
+		return {typed, [](const void *, std::string_view) { return true; }, this, inflections};
 	std::string_view rest = typed;
 	take_character(rest);
 	const auto accept = [](const void *word, std::string_view token) {
@@ -92,6 +92,10 @@ postings::WordFilter OpenWord::filter() const
 void WebQuery::choose(OpenWord &word, postings::WordSet &found)
 {
 	using Entry = postings::WordSet::Entry;
+	if (!word.inflections.empty())
+		add_stems(word, found);
+	if (word.kind == OpenWord::kExcludedPrefix)
+		return;
 	const std::span<Entry> all = found.entries(), best = all.first(std::min(all.size(), kMostVariants));
 	std::ranges::partial_sort(all, best.end(), [&](const Entry &a, const Entry &b) {
 		return a.count != b.count ? a.count > b.count : found.spelling(a) < found.spelling(b);
@@ -102,8 +106,21 @@ void WebQuery::choose(OpenWord &word, postings::WordSet &found)
 		if (found.spelling(entry) != word.typed)
 			variants.push_back(token_condition(copy_to(arena_, found.spelling(entry))));
 	word.variants = {variants.begin(), variants.size()};
-	if (word.alternatives != nullptr)
+	if (word.kind == OpenWord::kToken)
 		*word.alternatives = {.kind = Condition::kAny, .first = variants.begin(), .count = variants.size()};
+}
+
+/* "hunti" is on the way to "hunting", but has already passed the stem. */
+void WebQuery::add_stems(const OpenWord &word, postings::WordSet &found)
+{
+	Conditions any = new_list();
+	for (const Condition &known : word.alternatives->parts())
+		any.push_back(known);
+	for (const postings::WordSet::Entry &entry : found.entries())
+		if (const std::string_view stem = found.spelling(entry);
+			!stem.starts_with(word.typed) && stem != word.alternatives->parts().back().word)
+			any.push_back(token_condition(copy_to(arena_, stem)));
+	*word.alternatives = {.kind = Condition::kAny, .first = any.begin(), .count = any.size()};
 }
 
 void WebQuery::finish(TextQuery *query)

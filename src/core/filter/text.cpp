@@ -93,6 +93,7 @@ public:
 			to_lower(&token_);
 		if (is_stopword(token_))
 			return false;
+		keep_unstemmed();
 		if (options_.stemmer)
 			stem(options_.stemmer, &token_);
 		return visit_stem(token_);
@@ -113,6 +114,7 @@ private:
 		normalize_word(options_, &token_);
 		if (is_stopword(token_))
 			return false;
+		keep_unstemmed();
 		std::string unaccented;
 		if (options_.stemmer && options_.ascii_folding && side_ != TextSide::kQuery && !is_ascii(token_)) {
 			unaccented = token_;
@@ -123,6 +125,15 @@ private:
 		}
 		stem_and_fold(&token_);
 		return visit_stem(token_) || (!unaccented.empty() && unaccented != token_ && visit_stem(unaccented));
+	}
+
+	void keep_unstemmed()
+	{
+		if (visitor_.unstemmed == nullptr)
+			return;
+		unstemmed_ = token_;
+		if (options_.version > 1 && options_.ascii_folding)
+			fold_to_ascii(&unstemmed_);
 	}
 
 	void stem_and_fold(std::string *word) const
@@ -160,13 +171,18 @@ private:
 		const size_t length = count_characters(token);
 		if (length == 0 || length < options_.min_length || length > options_.max_length)
 			return false;
-		return visitor_.visit(visitor_.context, token);
+		if (visitor_.unstemmed == nullptr)
+			return visitor_.visit(visitor_.context, token);
+		*visitor_.unstemmed = unstemmed_;
+		const bool stops = visitor_.visit(visitor_.context, token);
+		*visitor_.unstemmed = {};
+		return stops;
 	}
 
 	const TextOptions &options_;
 	TextSide side_;
 	TokenVisitor visitor_;
-	std::string token_;
+	std::string token_, unstemmed_;
 };
 
 template <class Separates> bool split(std::string_view text, TokenPipeline *pipeline, Separates separates)

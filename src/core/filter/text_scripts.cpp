@@ -91,6 +91,15 @@ std::string_view joined(std::string_view first, std::string_view next)
 
 constexpr size_t kSyllableBytes = 3; /* of kana and Hangul */
 
+/* From U+4000 to U+9FFF, by the first bytes. Normalizing leaves these alone. */
+bool has_only_common_ideographs(std::string_view run)
+{
+	for (size_t i = 0; i < run.size(); i += kSyllableBytes)
+		if (const auto byte = static_cast<uint8_t>(run[i]); byte < 0xe4 || byte > 0xe9)
+			return false;
+	return true;
+}
+
 /* 食べる is also found as 食べた. */
 std::string_view without_inflection(std::string_view word)
 {
@@ -135,9 +144,7 @@ public:
 		/* NFKC would take a Thai vowel apart, and the dictionary would not know its words. */
 		if (writing == Writing::kUnspaced)
 			return any_dictionary_word(run, [this](std::string_view word) { return visitors_.words(word, word); });
-		normalized_ = run_ = run;
-		normalize_word({.lowercase = false}, &normalized_);
-		is_changed_ = normalized_ != run;
+		is_changed_ = !has_only_common_ideographs(run) && normalize(run);
 		const std::string_view text = is_changed_ ? normalized_ : run;
 		if (writing == Writing::kKatakana)
 			return any_dictionary_word(text, [this](std::string_view word) {
@@ -150,6 +157,14 @@ public:
 	}
 
 private:
+	/* True if that changes the run. */
+	bool normalize(std::string_view run)
+	{
+		normalized_ = run_ = run;
+		normalize_word({.lowercase = false}, &normalized_);
+		return normalized_ != run;
+	}
+
 	/* If normalizing has changed the run's length, this is the part in about the same place. */
 	std::string_view source_of(std::string_view part) const
 	{

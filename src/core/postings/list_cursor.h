@@ -69,12 +69,14 @@ public:
 		});
 	}
 
-	/* Sets a bit for each posting of the region. */
+	/* Sets a bit for each posting of the region. It stays within the words of the segment's documents. */
 	bool mark(Source &source, uint32_t region, uint64_t *words)
 	{
+		const uint32_t documents = source.segment().documents - region * kRegionDocuments;
 		if (!is_column())
-			return read_postings(source, region, [words](uint32_t place, uint8_t) {
-				words[place / kWordBits] |= uint64_t{1} << place % kWordBits;
+			return read_postings(source, region, [words, documents](uint32_t place, uint8_t) {
+				if (place < documents)
+					words[place / kWordBits] |= uint64_t{1} << place % kWordBits;
 			});
 		return read_column(source, region, [words](const ColumnSlice &slice, uint32_t first) {
 			for (size_t i = 0; i < slice.count; i++)

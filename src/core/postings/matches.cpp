@@ -34,7 +34,7 @@ public:
 	enum class Doubt { kKeep, kDrop };
 
 	MatchFinder(Arena arena, Source &source)
-		: arena_(arena), source_(&source), words_(size_t{regions_of(source.segment())} * kRegionWords)
+		: arena_(arena), source_(&source), words_(words_for(source.segment().documents))
 	{
 	}
 
@@ -74,6 +74,9 @@ private:
 		case Condition::kPhrase:
 			return !keeps(doubt) || add_all(condition.parts(), doubt, bits);
 		case Condition::kAll:
+			/* Beside a phrase nothing is certain, so the vocabulary need not confirm any token. */
+			if (std::ranges::count(condition.parts(), Condition::kPhrase, &Condition::kind) > 0 && !keeps(doubt))
+				return true;
 			return add_all(condition.parts(), doubt, bits);
 		case Condition::kNot:
 			return add_all({&condition, 1}, doubt, bits);

@@ -24,7 +24,7 @@ inline uint32_t next_bit(const uint64_t *bits, uint32_t document, uint32_t end)
 	return end;
 }
 
-/* Both cover whole regions. They may have bits for NULL and empty documents, and behind the last one. */
+/* Both cover whole words. They may have bits for NULL and empty documents, and behind the last one. */
 struct Matches {
 	uint64_t *possible = nullptr, *certain = nullptr;
 };

@@ -143,22 +143,23 @@ bool TextPass::mark_candidates(std::span<Reading> heavy_terms)
 {
 	constexpr uint32_t kFewMatches = 512;
 	const uint64_t *possible = queries_[segment_].matches().possible;
+	const uint32_t words = words_for(queries_[segment_].documents_in(region_));
 	if (possible != nullptr) {
 		possible += size_t{region_} * kRegionWords;
-		marked_ = kernels_->count_bits(possible, kRegionWords);
+		marked_ = kernels_->count_bits(possible, words);
 	}
 	std::ranges::fill(marked_words_, 0);
+	*marks_ = {};
 	if (possible != nullptr && marked_ <= kFewMatches) {
-		std::copy_n(possible, kRegionWords, marks_->words);
-		std::ranges::fill(marked_words_, UINT64_MAX);
+		std::copy_n(possible, words, marks_->words);
+		std::fill_n(marked_words_, words_for(words), UINT64_MAX);
 		return true;
 	}
-	*marks_ = {};
 	marked_ = 0;
 	for (Reading &term : heavy_terms)
 		if (!mark(term))
 			return false;
-	for (uint32_t i = 0; possible != nullptr && i < kRegionWords; i++)
+	for (uint32_t i = 0; possible != nullptr && i < words; i++)
 		marks_->words[i] &= possible[i];
 	return true;
 }
@@ -241,15 +242,16 @@ void TextPass::rank_candidates()
 template <class Use> bool TextPass::match(Reading &reading, const Use &use)
 {
 	const int shift = count_shift(reading.list);
+	uint32_t matches[kPageBytes];
 	const auto use_matches = [&](uint32_t count) {
 		for (uint32_t i = 0; i < count; i++)
-			use(candidates_[matches_[i] >> 8], (matches_[i] & 0xff) >> shift);
+			use(candidates_[matches[i] >> 8], (matches[i] & 0xff) >> shift);
 	};
 	if (!seek(reading))
 		return false;
 	if (!reading.cursor.is_column())
 		return reading.cursor.read_runs(source(), region_, [&](const Run &run) {
-			use_matches(kernels_->match_run(run, {marks_->words, ranks_}, matches_));
+			use_matches(kernels_->match_run(run, {marks_->words, ranks_}, matches));
 		});
 	return reading.cursor.read_column(source(), region_, [&](const ColumnSlice &slice, uint32_t first) {
 		/* The lengths usually fill their column. Then a code is found without reading any word. */
@@ -261,7 +263,7 @@ template <class Use> bool TextPass::match(Reading &reading, const Use &use)
 			return slice.codes + size;
 		}
 		uint32_t count = 0;
-		const uint8_t *end = kernels_->match_column(slice, {marks_->words + first, ranks_ + first}, matches_, &count);
+		const uint8_t *end = kernels_->match_column(slice, {marks_->words + first, ranks_ + first}, matches, &count);
 		use_matches(count);
 		return end;
 	});

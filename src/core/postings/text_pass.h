@@ -82,7 +82,6 @@ private:
 	uint64_t marked_ = 0;            /* there are no more marks than this */
 	uint64_t marked_words_[kRegionWords / kWordBits];
 	uint16_t ranks_[kRegionWords]; /* valid only for words with a mark */
-	uint32_t matches_[kPageBytes];
 };
 
 } /* namespace vecext::postings */

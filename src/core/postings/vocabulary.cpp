@@ -180,7 +180,7 @@ bool verify_vocabulary(Arena arena, Source &source)
 			all_known = false;
 		else if (is_mark)
 			tally->is_shared = true;
-		else
+		else if (!is_inflection(entry))
 			tally->spellings++;
 	};
 	if (!for_each_list(source, add_key) || !for_each_word(source, "", add_entry))
@@ -198,14 +198,14 @@ Status find_words(Arena arena, PageReader &reader, const Segment &segment, const
 	Status status;
 	Source source(reader, segment, status);
 	WordSet words(arena);
-	/* Until the dictionary is read, a word's count holds its key. */
-	const auto add = [&](std::string_view spelling) {
-		if (filter.passes(spelling))
-			words.add(spelling, token_key(spelling));
-	};
-	if (!segment.has_vocabulary() || !source.check_counts() || !for_each_word(source, filter.prefix, add))
+	const auto add = [&](std::string_view spelling) { filter.collect(spelling, &words); };
+	if (!segment.has_vocabulary() || !source.check_counts() || !for_each_word(source, filter.prefix, add) ||
+		(!filter.inflections.empty() && !for_each_word(source, filter.inflections, add)))
 		return status;
 	const std::span<WordSet::Entry> entries = words.entries();
+	/* Until the dictionary is read, a word's count holds its key. */
+	for (WordSet::Entry &entry : entries)
+		entry.count = token_key(words.spelling(entry));
 	std::ranges::sort(entries, {}, &WordSet::Entry::count);
 	ArenaVector<uint32_t> keys;
 	keys.init(arena, 0);

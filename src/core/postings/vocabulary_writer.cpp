@@ -19,7 +19,7 @@ void VocabularyWriter::add_spelling(std::string_view spelling)
 	Key *found = std::ranges::lower_bound(keys_, key, {}, &Key::key);
 	if (found == keys_.end() || found->key != key)
 		return;
-	found->spellings++;
+	found->spellings += is_inflection(spelling) ? 0 : 1;
 	append(spelling, 0, kNoBlock);
 }
 

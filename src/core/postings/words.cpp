@@ -30,6 +30,20 @@ uint32_t seeded_hash(std::string_view bytes)
 	return static_cast<uint32_t>(hash >> 32);
 }
 
+/* After the word come this byte, the number of bytes that the stem shares with it, and the rest of the stem. */
+constexpr char kStemMark = '\xfd';
+constexpr size_t kInflectionOverhead = 3;
+
+/* Empty if the inflection is damaged. */
+std::string_view stem_of(std::string_view inflection, char (&stem)[kWholeWordBytes])
+{
+	const size_t mark = inflection.find(kStemMark);
+	if (inflection.size() > kWholeWordBytes || mark >= inflection.size() - 1)
+		return {};
+	const size_t shared = inflection.substr(1, mark - 1).copy(stem, static_cast<uint8_t>(inflection[mark + 1]));
+	return {stem, shared + inflection.substr(mark + 2).copy(stem + shared, sizeof stem - shared)};
+}
+
 } /* namespace */
 
 /* Only the ends of a long token count, or hashing all prefixes of a word would take quadratic time. */
@@ -44,6 +58,8 @@ uint32_t token_key(std::string_view token) noexcept
 
 uint32_t key_of_spelling(std::string_view spelling) noexcept
 {
+	if (char stem[kWholeWordBytes]; is_inflection(spelling))
+		return token_key(stem_of(spelling, stem));
 	if (spelling.size() != kMaxSpellingBytes)
 		return token_key(spelling);
 	uint32_t key = 0;
@@ -88,6 +104,20 @@ void WordSet::add_token(std::string_view token, uint64_t count)
 	add({bytes, sizeof bytes}, count);
 }
 
+bool WordSet::add_inflection(std::string_view word, std::string_view stem)
+{
+	const size_t shared = std::ranges::mismatch(word, stem).in1 - word.begin(), before = entries_.size();
+	stem.remove_prefix(shared);
+	if (shared + 1 >= word.size() || word.size() + stem.size() + kInflectionOverhead > kWholeWordBytes)
+		return false;
+	char bytes[kWholeWordBytes] = {kInflectionMark};
+	char *end = std::ranges::copy(word, bytes + 1).out;
+	*end++ = kStemMark;
+	*end++ = static_cast<char>(shared);
+	add({bytes, std::ranges::copy(stem, end).out}, 0);
+	return entries_.size() > before;
+}
+
 void WordSet::keep_only_packed()
 {
 	arena_.release(entries_.begin());
@@ -108,6 +138,16 @@ void WordSet::grow()
 		while (slots_[slot] != 0)
 			slot = (slot + 1) & (size - 1);
 		slots_[slot] = i + 1;
+	}
+}
+
+void WordFilter::collect(std::string_view spelling, WordSet *found) const
+{
+	if (char bytes[kWholeWordBytes]; !inflections.empty() && spelling.starts_with(inflections)) {
+		if (const std::string_view stem = stem_of(spelling, bytes); !stem.empty() && !stem.starts_with(prefix))
+			found->add(stem, 1);
+	} else if (spelling.size() <= kWholeWordBytes && spelling.starts_with(prefix) && accept(context, spelling)) {
+		found->add(spelling, 1);
 	}
 }
 

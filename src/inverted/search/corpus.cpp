@@ -180,8 +180,7 @@ Status find_index_words(Relation index, const MetaPage &meta, const postings::Wo
 	PendingReader pending(index, meta);
 	for (PendingRow row = {}; pending.next(&row);)
 		while (!row.words.empty() && !row.entry.is_removed())
-			if (const std::string_view spelling = postings::take_spelling(&row.words); filter.passes(spelling))
-				found->add(spelling, 1);
+			filter.collect(postings::take_spelling(&row.words), found);
 	Status status = pending.status();
 	SegmentReader reader(index, meta);
 	for (const Segment &segment : meta.segments.all())
