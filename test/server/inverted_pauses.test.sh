@@ -21,6 +21,17 @@ for reader in "compare(30, 5000)" "verify()"; do
 	resume "$reader is right when the table reuses the places of its rows"
 done
 
+# The second VACUUM also replaces the segment.
+for deleted in 100 500; do
+	must -c "CREATE TABLE said WITH (vacuum_truncate = off) AS SELECT id, 'word' AS body FROM generate_series(1, 1000) id;
+		CREATE INDEX ON said USING inverted (body)" -c "VACUUM ANALYZE said" "DELETE FROM said WHERE id <= $deleted"
+	stop_at inverted_count "SELECT count(*) FROM said WHERE body @@ plain_textquery('word')"
+	must "VACUUM said"
+	resume "a count ends beside VACUUM"
+	is "$(cat "$tap_work/stopped")" $((1000 - deleted)) "without the $deleted rows whose pages have become visible meanwhile"
+	must "DROP TABLE said"
+done
+
 segment_and_pending
 must "DELETE FROM items WHERE id % 10 = 0"
 stop_at inverted_publish "$merge_all"

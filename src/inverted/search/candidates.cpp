@@ -68,8 +68,9 @@ void CandidateStream::restrict_to(Datum operand, bool hides_rows)
 {
 	if (has_bounds_ && !query_.is_null())
 		operand_ = query_.relate(operand);
+	const bm25::TextQuery *parsed = query_.text_query_if(operand);
 	if (operand_ != OverlapOperand::kAllTerms && (!hides_rows || option_sharing(index_) != Sharing::kOff))
-		condition_ = overlap_condition(index_, operand);
+		condition_ = parsed != nullptr ? overlap_condition(index_, *parsed) : overlap_condition(index_, operand);
 	if (condition_ != nullptr && query_.repeats_rows()) {
 		matches_ = new (palloc(sizeof(MatchingRows))) MatchingRows;
 		matches_->collect(index_, std::exchange(condition_, nullptr));

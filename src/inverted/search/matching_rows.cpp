@@ -8,12 +8,15 @@
 #include "inverted/search/matching_rows.h"
 
 extern "C" {
+#include "access/visibilitymap.h"
 #include "access/xact.h"
+#include "storage/predicate.h"
 }
 
 #include "inverted/pages/pending.h"
 #include "inverted/pages/segment_reader.h"
 #include "inverted/search/retry.h"
+#include "pg/injection.h"
 
 namespace vecext::inverted {
 
@@ -52,39 +55,84 @@ Status visit_segment_matches(SegmentReader &reader, const Segment &segment, cons
 	});
 }
 
-/* Calls use(row, is_certain). A row comes again for another of its entries, and after a merge. */
-template <class Use> void for_each_match(Relation index, const postings::Condition *condition, Use use)
+template <class Use> auto visitor_of_unkilled(Use &use)
 {
-	auto visit = [&use, include_killed = TransactionStartedDuringRecovery()](MatchList matches) {
+	return [&use, include_killed = TransactionStartedDuringRecovery()](MatchList matches) {
 		for (const postings::Match &match : matches)
 			if (include_killed || !match.entry.is_killed())
 				use(match.entry.row(), match.is_certain);
 	};
+}
+
+/* Calls one of the two with (row, is_certain). */
+template <class UseStored, class UsePending>
+Status read_matches(Relation index, const MetaPage &meta, const postings::Condition *condition, UseStored &use_stored,
+					UsePending &use_pending)
+{
+	auto visit_stored = visitor_of_unkilled(use_stored);
+	auto visit_pending = visitor_of_unkilled(use_pending);
+	SegmentReader reader(index, meta);
+	for (const Segment &segment : meta.segments.all())
+		if (Status status = visit_segment_matches(reader, segment, condition, visit_stored); !status.is_ok())
+			return status;
+	return visit_pending_matches(index, meta, condition, visit_pending);
+}
+
+/* Calls use(row, is_certain). A row comes again for another of its entries, and after a merge. */
+template <class Use> void for_each_match(Relation index, const postings::Condition *condition, Use use)
+{
 	MetaPage meta = read_meta(index);
-	const auto read = [&] {
-		SegmentReader reader(index, meta);
-		for (const Segment &segment : meta.segments.all())
-			if (Status status = visit_segment_matches(reader, segment, condition, visit); !status.is_ok())
-				return status;
-		return visit_pending_matches(index, meta, condition, visit);
-	};
+	const auto read = [&] { return read_matches(index, meta, condition, use, use); };
 	retry_after_merges(index, meta, read(), read);
 }
 
+/* Whether all segments of an earlier metapage are still in use, and have lost no row. */
+bool has_kept_rows(Relation index, const MetaPage &earlier)
+{
+	const MetaPage meta = read_meta(index);
+	return std::ranges::all_of(earlier.segments.all(), [&](const Segment &segment) {
+		const Segment *now = meta.segments.find(segment.number);
+		return now != nullptr && now->dead == segment.dead;
+	});
+}
+
+struct VisiblePages {
+	Relation heap;
+	Snapshot snapshot;
+	Buffer map = InvalidBuffer;
+	BlockNumber last = InvalidBlockNumber;
+	bool has_last = false;
+
+	bool has(BlockNumber block)
+	{
+		if (std::exchange(last, block) == block)
+			return has_last;
+		PAUSE_POINT("inverted_count");
+		/* The lock comes first, so a writer either meets it or has cleared the bit. */
+		if (IsolationIsSerializable())
+			PredicateLockPage(heap, block, snapshot);
+		return has_last = VM_ALL_VISIBLE(heap, block, &map);
+	}
+};
+
 } /* namespace */
+
+const postings::Condition *overlap_condition(Relation index, const bm25::TextQuery &query)
+{
+	if (!fits_query(index, query))
+		return nullptr;
+	const Arena arena = pg::context_arena(CurrentMemoryContext);
+	const bool uses_pairs = query.match != nullptr && read_meta(index).has_pairs();
+	return new (arena.allocate<postings::Condition>(1))
+		postings::Condition(uses_pairs ? bm25::with_pairs(*query.match, arena) : bm25::condition_of(query, arena));
+}
 
 const postings::Condition *overlap_condition(Relation index, Datum operand)
 {
 	using postings::Condition;
 	const Arena arena = pg::context_arena(CurrentMemoryContext);
-	if (is_text(opclass_traits(index).kind)) {
-		const bm25::TextQuery query = types::textquery_from(operand);
-		if (!fits_query(index, query))
-			return nullptr;
-		const bool uses_pairs = query.match != nullptr && read_meta(index).has_pairs();
-		return new (arena.allocate<Condition>(1))
-			Condition(uses_pairs ? bm25::with_pairs(*query.match, arena) : bm25::condition_of(query, arena));
-	}
+	if (is_text(opclass_traits(index).kind))
+		return overlap_condition(index, types::textquery_from(operand));
 	const IndexedValue value = indexed_value(operand, false);
 	if (dimensions_with(read_meta(index).dimensions, value) == kMixedDimensions)
 		return nullptr;
@@ -142,12 +190,47 @@ double matching_share(Relation index, const postings::Condition &condition)
 void MatchingRows::collect(Relation index, const postings::Condition *condition)
 {
 	rows_.init(pg::context_arena(CurrentMemoryContext), 128);
-	for_each_match(index, condition, [this](postings::Row row, bool is_certain) {
-		if (rows_.size() == postings::kMaxDocuments)
-			ereport(ERROR, (errcode(ERRCODE_PROGRAM_LIMIT_EXCEEDED),
-							errmsg("an index scan cannot have more than %u matches", rows_.size())));
-		rows_.push_back(address_of(row) << 1 | (is_certain ? 0 : kDoubt));
-	});
+	for_each_match(index, condition, [this](postings::Row row, bool is_certain) { add(row, is_certain); });
+	put_in_order();
+}
+
+/* VACUUM may remove a dead row after its entry was read, and then mark the page as visible. The metapage shows
+ * that afterwards, but only for the rows of segments. */
+uint64 MatchingRows::count_or_collect(Relation index, const postings::Condition *condition, Relation heap,
+									  Snapshot snapshot)
+{
+	rows_.init(pg::context_arena(CurrentMemoryContext), 128);
+	VisiblePages visible = {heap, snapshot};
+	uint64 counted = 0;
+	const auto keep = [this](postings::Row row, bool is_certain) { add(row, is_certain); };
+	const auto count = [&](postings::Row row, bool is_certain) {
+		if (is_certain && visible.has(row.block))
+			counted++;
+		else
+			add(row, is_certain);
+	};
+	const MetaPage meta = read_meta(index);
+	const Status status = read_matches(index, meta, condition, count, keep);
+	if (BufferIsValid(visible.map))
+		ReleaseBuffer(visible.map);
+	if (!status.is_ok() || !has_kept_rows(index, meta)) {
+		collect(index, condition);
+		return 0;
+	}
+	put_in_order();
+	return counted;
+}
+
+void MatchingRows::add(postings::Row row, bool is_certain)
+{
+	if (rows_.size() == postings::kMaxDocuments)
+		ereport(ERROR, (errcode(ERRCODE_PROGRAM_LIMIT_EXCEEDED),
+						errmsg("an index scan cannot have more than %u matches", rows_.size())));
+	rows_.push_back(address_of(row) << 1 | (is_certain ? 0 : kDoubt));
+}
+
+void MatchingRows::put_in_order()
+{
 	if (!std::ranges::is_sorted(rows_))
 		std::ranges::sort(rows_, [](uint64 a, uint64 b) {
 			CHECK_FOR_INTERRUPTS();

@@ -6,7 +6,7 @@
 #pragma once
 
 #include "inverted/pages/pages.h"
-#include "vecext/postings/condition.h"
+#include "vecext/textquery.h"
 
 extern "C" {
 #include "nodes/tidbitmap.h"
@@ -17,6 +17,7 @@ namespace vecext::inverted {
 /* Null if the index cannot tell, because it has other tokens or may have other dimensions. Below, null stands
  * for all rows, of which none is certain. */
 const postings::Condition *overlap_condition(Relation index, Datum operand);
+const postings::Condition *overlap_condition(Relation index, const bm25::TextQuery &query);
 
 /* Returns the number of entries that it added. */
 int64 add_matching_rows(Relation index, const postings::Condition *condition, TIDBitmap *bitmap);
@@ -28,6 +29,9 @@ double matching_share(Relation index, const postings::Condition &condition);
 class MatchingRows {
 public:
 	void collect(Relation index, const postings::Condition *condition);
+	/* Returns a number of matches that the visibility map vouches for, and collects only the others. No row may have
+	 * several entries. */
+	uint64 count_or_collect(Relation index, const postings::Condition *condition, Relation heap, Snapshot snapshot);
 	void intersect(const MatchingRows &other);
 
 	uint32 size() const { return rows_.size(); }
@@ -40,6 +44,9 @@ public:
 
 private:
 	static constexpr uint64 kDoubt = 1;
+
+	void add(postings::Row row, bool is_certain);
+	void put_in_order();
 
 	ArenaVector<uint64> rows_; /* address << 1, with kDoubt */
 };

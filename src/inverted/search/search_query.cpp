@@ -90,12 +90,16 @@ Comparison SearchQuery::measure(Datum value) const
 	return terms_.compare(vector.vector, traits_.similarity);
 }
 
+const bm25::TextQuery *SearchQuery::text_query_if(Datum operand) const
+{
+	return ranker_ != nullptr && datum_image_eq(operand, datum_, false, -1) ? &ranker_->query() : nullptr;
+}
+
 /* The operand may differ from the query in its weights, as it does with sparsevec_idf(). */
 OverlapOperand SearchQuery::relate(Datum operand) const
 {
-	if (ranker_ != nullptr)
-		return relate_texts(*ranker_, datum_image_eq(operand, datum_, false, -1) ? ranker_->query()
-																				 : types::textquery_from(operand));
+	if (const bm25::TextQuery *parsed = text_query_if(operand); ranker_ != nullptr)
+		return relate_texts(*ranker_, parsed != nullptr ? *parsed : types::textquery_from(operand));
 	const IndexedValue some = indexed_value(operand, false);
 	const bool is_part = some.dimensions == value_.dimensions &&
 						 std::ranges::includes(std::span(value_.vector.keys, value_.vector.count),

@@ -39,6 +39,8 @@ public:
 	 * A vector of other dimensions gets the least distance. */
 	Comparison measure(Datum value) const;
 	OverlapOperand relate(Datum operand) const;
+	/* Null unless the operand is this very textquery. It spares parsing it again. */
+	const bm25::TextQuery *text_query_if(Datum operand) const;
 
 private:
 	OpclassTraits traits_;

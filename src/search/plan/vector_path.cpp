@@ -6,6 +6,7 @@
 #include "search/plan/vector_path.h"
 
 #include "search/run/situation.h"
+#include "search/run/count_scan.h"
 #include "search/run/vector_scan.h"
 
 extern "C" {
@@ -17,6 +18,7 @@ extern "C" {
 }
 
 #include "search/plan/bitmap_path.h"
+#include "search/plan/count_path.h"
 #include "search/plan/id_conditions.h"
 #include "search/plan/late_rows.h"
 #include "search/plan/missed_rows.h"
@@ -392,6 +394,7 @@ void add_paths(PlannerInfo *root, RelOptInfo *rel, Index rti, RangeTblEntry *rte
 		return;
 	add_id_paths(root, rel);
 	add_shared_paths(root, rel);
+	add_count_paths(root, rel);
 	if (const List *indexes = usable_indexes(rel, is_approximate))
 		add_graph_paths(root, rel, indexes);
 	if (const List *indexes = usable_indexes(rel, is_exact_inverted))
@@ -409,6 +412,7 @@ void define_filtered_scan()
 							 "\"auto\" chooses by cost; the others are for tests and measurements.", &filter_strategy,
 							 kChooseStrategy, strategy_choices, PGC_USERSET, 0, nullptr, nullptr, nullptr);
 	register_vector_scan();
+	RegisterCustomScanMethods(&count_scan_methods);
 	define_late_rows();
 	define_named_queries();
 	previous_hook = set_rel_pathlist_hook;

@@ -170,7 +170,8 @@ void begin_scan(CustomScanState *node, EState *estate, int eflags)
 	state->query = ExecInitExpr(static_cast<Expr *>(linitial(plan->custom_exprs)), &node->ss.ps);
 	state->bound = ExecInitExpr(static_cast<Expr *>(lthird(plan->custom_exprs)), &node->ss.ps);
 	state->range_query = ExecInitExpr(static_cast<Expr *>(lfourth(plan->custom_exprs)), &node->ss.ps);
-	state->overlap = ExecInitExpr(static_cast<Expr *>(list_nth(plan->custom_exprs, 4)), &node->ss.ps);
+	auto *overlap = static_cast<Expr *>(list_nth(plan->custom_exprs, 4));
+	state->overlap = equal(overlap, linitial(plan->custom_exprs)) ? state->query : ExecInitExpr(overlap, &node->ss.ps);
 	state->limit = ExecInitExprList(list_copy_tail(plan->custom_exprs, 5), &node->ss.ps);
 	if (plan->custom_plans != NIL) {
 		/* A bitmap cannot be read backwards. */
@@ -275,7 +276,7 @@ void take_query(VectorScanState *state)
 	search->query.is_null = query.isnull;
 	search->query.has_overlap = state->overlap != nullptr;
 	if (search->query.has_overlap)
-		search->query.overlap = evaluate_vector(state, state->overlap);
+		search->query.overlap = state->overlap == state->query ? query : evaluate_vector(state, state->overlap);
 	search->query.estimates = state->plan.estimates;
 	search->query.spec = state->plan.spec;
 	take_limit(state);

@@ -69,7 +69,7 @@ BEGIN
 		query := operand(index);
 		test := value || CASE value WHEN 'sparse' THEN ' && ' ELSE ' @@ ' END;
 		statement := format(pick('SELECT id FROM %1$s WHERE %2$s ORDER BY id'::text, 'SELECT id, %3$s FROM %1$s WHERE %2$s ORDER BY 2, 1 LIMIT %4$s',
-				'SELECT -(%3$s) FROM %1$s WHERE %2$s ORDER BY 1 DESC LIMIT %4$s'),
+				'SELECT -(%3$s) FROM %1$s WHERE %2$s ORDER BY 1 DESC LIMIT %4$s', 'SELECT count(*) FROM %1$s WHERE %2$s HAVING count(*) > 0'),
 			pick('docs'::text, 'most'),
 			test || query || pick(''::text, '', ' AND tenant < 5', ' OR tenant = 3', ' AND ' || test || operand(index), ' OR body @@ ' || operand('docs_body')),
 			value || ' <#> ' || pick(query, query, query, operand(index)), pick(1, 10, 100, 100000));

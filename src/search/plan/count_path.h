@@ -1,0 +1,13 @@
+/*
+ * count_path.h: offers the node Match Count (run/count_scan.h).
+ */
+#pragma once
+
+#include "pg/compat.h"
+
+namespace vecext::search {
+
+/* Adds paths if the query needs no column of the table, and its only condition is @@ or &&. */
+void add_count_paths(PlannerInfo *root, RelOptInfo *rel);
+
+} /* namespace vecext::search */
