@@ -22,6 +22,13 @@ scenario_searchpage() {
 		--queries $(((QUERIES + 4) / 5))
 }
 
+## pagequeries       counts, boosts, joins and policies beside the plain top ten, at 20,000 and 200,000 rows
+scenario_pagequeries() {
+	install_requirements bench/text
+	start_server
+	PGDATABASE=bench_vecext python bench/text/page_queries.py --rounds "$ROUNDS"
+}
+
 ## multivector       50,000 multivectors, of which Qdrant gets a fifth; uses a tenth of QUERIES
 scenario_multivector() {
 	local rows=${N:-50000}

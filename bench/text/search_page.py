@@ -20,6 +20,9 @@ from bench.report.records import record, say
 
 QUERY = "websearch_to_textquery($1, 'nearest')"
 BEST = f"SELECT id FROM items WHERE v @@ {QUERY} ORDER BY v <#> {QUERY} LIMIT 10"
+FLOOR = "SELECT id FROM items WHERE $1::text IS NOT NULL LIMIT 10"
+# Like calls of a library, these searches pay for no protocol, transaction or start of a plan.
+BEST_OF_EACH = f"SELECT count(*) FROM string_to_table($1, ',') words, LATERAL ({BEST.replace('$1', 'words')}) best"
 COUNT = "SELECT count(*) FROM items WHERE v @@ websearch_to_textquery($1, 'nearest', all_words => true)"
 GIN_COUNT = "SELECT count(*) FROM lexemes WHERE words @@ $1::text::tsquery"
 IDEOGRAPHS = "[\u4e00-\u9fff]"
@@ -90,14 +93,21 @@ def compare(table: Table, engine: Engine, texts: list[str], language: str, optio
             best = min(times[name] for times in rounds)
             record(name, f"{language}, {len(texts):,} texts: CPU of {kind}", best * 1e3 / options.queries, "ms")
 
+    def race_best(kind: str, ours: list[str], theirs: list[str]) -> None:
+        peer = partial(engine.seconds, theirs)
+        race(kind, vecext=partial(seconds, BEST, ours), Tantivy=peer)
+        if kind.endswith("3-word"):
+            race(f"{kind}, in one statement", vecext=partial(seconds, BEST_OF_EACH, [",".join(ours)]), Tantivy=peer)
+
+    race("floor: ten rows without a search", vecext=partial(seconds, FLOOR, ["any"] * options.queries))
     for words in (1, 3, 5, 8):
         ours = [" ".join(query) for query in draw_words(texts, language, words, options.queries)]
-        race(f"top ten, {words}-word", vecext=partial(seconds, BEST, ours), Tantivy=partial(engine.seconds, ours))
+        race_best(f"top ten, {words}-word", ours, ours)
     for words in (2, 3):
         gap = " " if language == "en" else ""
         ours = [f'"{gap.join(query)}"' for query in draw_words(texts, language, words, options.queries)]
         theirs = [f'"{" ".join(tokens_of(query))}"' for query in ours]
-        race(f"phrase, {words}-word", vecext=partial(seconds, BEST, ours), Tantivy=partial(engine.seconds, theirs))
+        race_best(f"phrase, {words}-word", ours, theirs)
     for words in (1, 3):
         queries = draw_words(texts, language, words, options.queries)
         ours, theirs = [" ".join(f'"{word}"' for word in query) for query in queries], list(map(" & ".join, queries))
