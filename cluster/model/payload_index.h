@@ -31,6 +31,7 @@ struct Stemmer {
 
 struct TextIndexParams {
 	std::optional<Tokenizer> tokenizer;
+	std::optional<uint64_t> tokenizer_version; /* Qdrant lacks it, and has the tokens of version 1 */
 	std::optional<bool> lowercase, ascii_folding, phrase_matching;
 	std::optional<uint64_t> min_token_len, max_token_len;
 	std::optional<Stopwords> stopwords;

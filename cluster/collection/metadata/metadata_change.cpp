@@ -274,6 +274,9 @@ struct StateEditor {
 	{
 		if (rules.in_cluster && collection.shards.size() > kMostShardsBeforeGrowth)
 			model::require_level(&state, model::kLevelGrowth, "A collection of more than 256 shards");
+		for (const auto &field : collection.fields)
+			if (rules.in_cluster && field.second.schema.text.tokenizer_version)
+				model::require_level(&state, model::kLevelTokenizerVersion, "A text index with `tokenizer_version`");
 		const std::string name = collection.name;
 		state.collections[name] = std::make_shared<const CollectionMetadata>(std::move(collection));
 		return {.collection = name};

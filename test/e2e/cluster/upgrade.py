@@ -47,6 +47,12 @@ def lock_is_refused(application, old_peer):
     application.check()
 
 
+def tokenizer_is_refused(application, old_peer):
+    request = {"field_name": "news", "field_schema": {"type": "text", "tokenizer_version": 2}}
+    answer = application.peers[0].request("PUT", f"{application.collection.path}/index", request)
+    assert answer.status == 400 and str(old_peer.id) in answer.error, answer
+
+
 def rewrite_is_refused(application, old_peer):
     source, target, *_ = application.collection.roles()
     request = {"replicate_shard": {"shard_id": 0, "from_peer_id": source.id, "to_peer_id": target.id}}
@@ -104,6 +110,7 @@ def main():
             cluster.case("SQL fails for a shard that only the older peer has", views_answer, first, "too old")
             if lacks_lock:
                 cluster.case("the write lock is refused while a peer is older", lock_is_refused, app, peers[2])
+                cluster.case("so is a version of the tokenizer", tokenizer_is_refused, app, peers[2])
             cluster.case("no active replica is copied anew while a peer is older", rewrite_is_refused, app, peers[2])
             cluster.case("the last peer is upgraded", roll, app, peers[2:], new)
             cluster.case("grants and dependent views now reach all shards", views_answer, first)

@@ -1,0 +1,94 @@
+"""Text indexes on two replicas. Each peer reads its own replica, so comparing the peers compares these."""
+
+from typing import Any
+
+import tap
+from peers import Cluster, Peer, wait_until
+from replicated import Replicated
+
+POINTS = 3000  # more than an index counts exactly
+WORDS = "case7 case8 box3"
+QUERIES = (
+    {"query": {"text": WORDS}, "using": "body"},
+    {"query": {"text": WORDS, "model": "Qdrant/bm25"}, "using": "words"},
+)
+# A text, a query, and whether Qdrant's tokens find it.
+LANGUAGES = (
+    ("今天上海的天气很好", "天气", True),
+    ("请拨打 12345 热线", "12345", False),
+    ("東京で寿司を食べました", "食べる", False),
+    ("부산에서 왔다", "부산", False),
+)
+
+
+def text_index(field: str, **options: object) -> dict[str, object]:
+    return {"field_name": field, "field_schema": {"type": "text", "scoring": True} | options}
+
+
+def point(number: int) -> dict[str, object]:
+    body = "see " * (300 if number % 100 == 7 else 1 + number**2 % 23) + f"case{number % 100} box{number % 7}"
+    return {"id": number, "payload": {"body": body}, "vector": {"words": {"text": body, "model": "Qdrant/bm25"}}}
+
+
+def scores(peer: Peer, mail: Replicated) -> list[dict[int, float]]:
+    answers = (peer.post(f"{mail.path}/points/query", query | {"limit": POINTS}) for query in QUERIES)
+    return [{hit["id"]: hit["score"] for hit in answer["points"]} for answer in answers]
+
+
+def histories(peers: list[Peer]) -> None:
+    mail = Replicated(peers, "mail", sparse_vectors={"words": {"modifier": "idf"}})
+    tidy, untidy = peers
+    untidy.psql(f"ALTER TABLE {mail.table()} SET (autovacuum_enabled = off)")
+    tidy.put(f"{mail.path}/index?wait=true", text_index("body"))
+    tidy.put(f"{mail.path}/points?wait=true", {"points": list(map(point, range(POINTS)))})
+    wait_until(lambda: all(peer.get(mail.path)["status"] == "green" for peer in peers), "the indexes")
+    fresh = scores(tidy, mail)
+    assert all(len(found) > 400 for found in fresh), fresh
+    tap.same(scores(untidy, mail), fresh, "the scores of new replicas")
+
+    def is_fresh_after_vacuum(peer: Peer) -> bool:
+        peer.psql(f"VACUUM (INDEX_CLEANUP ON) {mail.table()}")
+        return [list(found.items()) for found in scores(peer, mail)] == [list(found.items()) for found in fresh]
+
+    for views in range(30):
+        change = {"payload": {"views": views}, "points": list(range(7, POINTS, 100))}
+        tidy.post(f"{mail.path}/points/payload?wait=true", change)
+    wait_until(lambda: is_fresh_after_vacuum(tidy), "the first scores on the vacuumed replica")
+    for found, wanted in zip(scores(untidy, mail), fresh, strict=True):
+        tap.same(sorted(found), sorted(wanted), "the matches among dead rows")
+        error = max(abs(found[number] / score - 1) for number, score in wanted.items())
+        assert error < 0.2, f"dead rows move a score by {error:.0%}"
+    wait_until(lambda: is_fresh_after_vacuum(untidy), "the first scores on the other replica")
+
+
+def languages(peers: list[Peer]) -> None:
+    path = Replicated(peers, "news").path
+    peers[0].put(f"{path}/index?wait=true", text_index("old", tokenizer="multilingual"))
+    peers[0].put(f"{path}/index?wait=true", text_index("new", tokenizer_version=2))
+    points = [{"id": i, "vector": {}, "payload": {"old": row[0], "new": row[0]}} for i, row in enumerate(LANGUAGES)]
+    peers[0].put(f"{path}/points?wait=true", {"points": points})
+
+    def ids(request: dict[str, Any]) -> list[int]:
+        return [hit["id"] for hit in peers[1].post(f"{path}/points/query", request)["points"]]
+
+    for number, (_, words, is_found_by_old) in enumerate(LANGUAGES):
+        for field, wanted in (("new", [number]), ("old", [number] * is_found_by_old)):
+            tap.same(ids({"query": {"text": words}, "using": field}), wanted, f"a query for {words} in {field}")
+            condition = {"key": field, "match": {"text": words}}
+            tap.same(ids({"filter": {"must": condition}}), wanted, f"a filter for {words} in {field}")
+    schema = peers[1].get(path)["payload_schema"]
+    tap.same([schema[field]["params"].get("tokenizer_version", "none") for field in ("old", "new")], ["none", 2])
+    refusal = peers[0].request("PUT", f"{path}/index", text_index("new", tokenizer_version=3))
+    tap.same((refusal.status, "tokenizer_version: value 3" in refusal.error), (422, True), refusal)
+
+
+def main() -> None:
+    with Cluster() as cluster:
+        peers = cluster.start(2)
+        cluster.case("replicas rank alike, whichever of them is vacuumed", histories, peers)
+        cluster.case("tokenizer_version finds Chinese, Japanese, Korean and numbers", languages, peers)
+    tap.finish()
+
+
+if __name__ == "__main__":
+    main()
