@@ -183,7 +183,10 @@ void Collection::store(StoredCollection next)
 		columns.lock();
 	}
 	require_alive();
-	doubting(&in_doubt_, [&] { context_.catalog->alter(before->stored, next); });
+	doubting(&in_doubt_, [&] {
+		if (!context_.network || !context_.catalog->alter_replicas(before->stored, next, context_.settings.peer_id))
+			context_.catalog->alter(before->stored, next);
+	});
 	set_state(std::move(next));
 	indexes_.follow_change(before->stored);
 }

@@ -88,10 +88,15 @@ void Reconciler::work()
 Reconciler::Jobs::iterator Reconciler::wait_for_job(std::unique_lock<std::mutex> &lock)
 {
 	while (!stopping_) {
-		auto first = jobs_.end(); /* new jobs go before repeated ones */
-		for (auto job = jobs_.begin(); job != jobs_.end(); ++job)
-			if (!job->second.is_running && (first == jobs_.end() || job->second.not_before < first->second.not_before))
+		auto first = jobs_.end(); /* of the repeated jobs, which go after new ones */
+		for (auto job = jobs_.begin(); job != jobs_.end(); ++job) {
+			if (job->second.is_running)
+				continue;
+			if (job->second.not_before == Clock::time_point())
+				return job;
+			if (first == jobs_.end() || job->second.not_before < first->second.not_before)
 				first = job;
+		}
 		if (first == jobs_.end())
 			changed_.wait(lock);
 		else if (const Clock::time_point due = first->second.not_before; due > Clock::now())

@@ -74,6 +74,10 @@ public:
 	void alter(const StoredCollection &before, const StoredCollection &after);
 	void drop(const StoredCollection &collection, const std::string &successor_script = "");
 
+	/* As alter(), at a fraction of its cost, if only leaders and the states of replicas differ. Otherwise it
+	 * returns false, and has done nothing. */
+	bool alter_replicas(const StoredCollection &before, const StoredCollection &after, model::PeerId self);
+
 	postgres::Result read(const std::string &sql);
 
 	/* A script of catalog_script.h. */
@@ -122,9 +126,17 @@ private:
 	using Work = std::function<void(postgres::Connection &)>;
 	void change(const Work &work);
 
+	/* catalog_cluster.cpp: prepared statements for the changes that are frequent on a peer */
+	std::string is_owner_sql(postgres::Parameters *parameters) const;
+	bool run_repeatable(std::vector<postgres::Statement> statements); /* whether the last returns a row */
+	bool raise_revision(model::Revision from, model::Revision to);
+
 	std::shared_ptr<postgres::Pool> pool_;
 	std::string node_id_;
 	std::string lock_limit_;
+	/* Of the last save_peers(), which one thread calls at a time. */
+	std::string saved_peers_;
+	model::Revision saved_revision_ = 0;
 	/* The last one that was stored or read. The checks of sessions share it. */
 	const std::shared_ptr<std::atomic<uint64_t>> mark_ = std::make_shared<std::atomic<uint64_t>>(0);
 	std::shared_ptr<Presence> presence_; /* behind a pooler */

@@ -1,15 +1,18 @@
 /*
  * catalog_cluster.cpp: the part of the catalog that only a peer has: its identity, the list of
- * peers, the timeline of its PostgreSQL, and the views of the cluster for psql.
+ * peers, the states of replicas, the timeline of its PostgreSQL, and the views of the cluster for psql.
  */
 #include <fmt/core.h>
 
+#include <algorithm>
 #include <mutex>
 #include <utility>
 
 #include "collection/catalog/catalog.h"
+#include "collection/catalog/catalog_script.h"
 #include "collection/catalog/catalog_views.h"
 #include "model/error.h"
+#include "model/stored_sharding.h"
 #include "postgres/sql_text.h"
 
 namespace vecext::collection {
@@ -72,6 +75,52 @@ const char *membership_of(const model::PeerMetadata &peer)
 	if (peer.leaving)
 		return "Leaving";
 	return peer.joined ? "Member" : "Joining";
+}
+
+/* The lock limit is kPeerLockLimit's. A plan that was cached for a short table would go on reading all of it. */
+constexpr char kRepeatableSettings[] =
+	"SELECT set_config('lock_timeout', '1500ms', true), set_config('enable_seqscan', 'off', true)";
+
+/* All these rows exist. ON CONFLICT finds each by its index, where the cached plan of a join might not. */
+constexpr char kAlterReplicas[] = R"(
+WITH claimed AS (UPDATE qdrant_storage.collections SET revision = {after}
+	WHERE number = {number} AND revision IN ({before}, {after}) AND {is_owner} RETURNING number),
+placed AS (INSERT INTO qdrant_storage.placement
+	SELECT number, field[1]::integer, field[2]::numeric, field[3]::bigint, field[4]
+	FROM claimed, string_to_table({shards}, E'\n') AS line, string_to_array(line, E'\t') AS field
+	ON CONFLICT (collection, shard) DO UPDATE
+	SET (leader, epoch, details) = (excluded.leader, excluded.epoch, excluded.details)),
+stated AS (INSERT INTO qdrant_storage.replicas
+	SELECT number, field[1]::integer, field[2]::numeric, field[3]
+	FROM claimed, string_to_table({replicas}, E'\n') AS line, string_to_array(line, E'\t') AS field
+	ON CONFLICT (collection, shard, peer) DO UPDATE SET state = excluded.state)
+TABLE claimed)";
+
+/* The rows of kAlterReplicas, as lines with tabs. Stored JSON has neither character. */
+struct ChangedReplicas {
+	std::string shards, replicas;
+};
+
+ChangedReplicas changed_replicas(const model::Placement &before, const model::Placement &after)
+{
+	const auto add = [](std::string *lines, const std::string &line) { *lines += (lines->empty() ? "" : "\n") + line; };
+	ChangedReplicas rows;
+	for (const auto &[id, shard] : after) {
+		if (shard != before.at(id))
+			add(&rows.shards,
+				fmt::format("{}\t{}\t{}\t{}", id, shard.leader, shard.epoch, model::to_stored_json(shard)));
+		for (const auto &[peer, state] : shard.replicas)
+			if (!before.at(id).has(peer, state))
+				add(&rows.replicas, fmt::format("{}\t{}\t{}", id, peer, model::name_of(state)));
+	}
+	return rows;
+}
+
+/* As qdrant_cluster.why_not_whole() judges it. */
+bool is_shown_by_view(const model::ShardPlacement &shard, model::PeerId self)
+{
+	return !shard.leaving.contains(self) &&
+		   (shard.has(self, model::ReplicaState::kActive) || shard.has(self, model::ReplicaState::kInitializing));
 }
 
 } /* namespace */
@@ -169,8 +218,61 @@ void Catalog::save_peers(const model::ClusterState &state)
 	for (const auto &[id, peer] : state.peers)
 		sql += fmt::format("{} ({}, {}, '{}', {})", std::exchange(lead, ","), id, quote_literal(peer.uri),
 						   membership_of(peer), quote_literal(peer.version));
-	run(sql + fmt::format("; UPDATE qdrant_storage.settings SET value['revision'] = '{}' WHERE name = 'cluster'",
-						  state.revision));
+	if (sql != saved_peers_ || !raise_revision(saved_revision_, state.revision))
+		run(sql + fmt::format("; UPDATE qdrant_storage.settings SET value['revision'] = '{}' WHERE name = 'cluster'",
+							  state.revision));
+	saved_peers_ = std::move(sql);
+	saved_revision_ = state.revision;
+}
+
+/* ---- frequent changes ---- */
+
+std::string Catalog::is_owner_sql(postgres::Parameters *parameters) const
+{
+	return "EXISTS (SELECT FROM qdrant_storage.owner WHERE node_id = " + parameters->add_text(node_id_) + ")";
+}
+
+/* They need no token of run_once(). Each names the revision that it follows, so a late one does nothing. */
+bool Catalog::run_repeatable(std::vector<postgres::Statement> statements)
+{
+	statements.insert(statements.begin(), postgres::Statement{.sql = kRepeatableSettings});
+	return pool_->run(model::kNoDeadline, [&](postgres::Connection &connection) {
+		return connection.execute_all(statements, model::kNoDeadline).rows() > 0;
+	});
+}
+
+bool Catalog::raise_revision(model::Revision from, model::Revision to)
+{
+	postgres::Statement update;
+	postgres::Parameters &values = update.parameters;
+	update.sql =
+		fmt::format("UPDATE qdrant_storage.settings SET value['revision'] = to_jsonb({}) WHERE name = 'cluster'"
+					" AND value -> 'revision' = to_jsonb({}) AND {} RETURNING 1",
+					values.add_integer(static_cast<int64_t>(to)), values.add_integer(static_cast<int64_t>(from)),
+					is_owner_sql(&values));
+	return run_repeatable({update});
+}
+
+bool Catalog::alter_replicas(const StoredCollection &before, const StoredCollection &after, model::PeerId self)
+{
+	if (!alters_only_replicas(before, after))
+		return false;
+	std::vector<postgres::Statement> statements;
+	const auto is_shown = [self](const auto &shard) { return is_shown_by_view(shard.second, self); };
+	if (!std::ranges::equal(before.placement, after.placement, {}, is_shown, is_shown))
+		if (const std::string replan = replan_script(after); !replan.empty())
+			statements.push_back({.sql = replan});
+
+	using fmt::arg;
+	const ChangedReplicas rows = changed_replicas(before.placement, after.placement);
+	postgres::Statement &update = statements.emplace_back();
+	postgres::Parameters &values = update.parameters;
+	const auto add_number = [&](uint64_t number) { return values.add_integer(static_cast<int64_t>(number)); };
+	update.sql = fmt::format(fmt::runtime(kAlterReplicas), arg("number", add_number(after.number)),
+							 arg("before", add_number(before.revision)), arg("after", add_number(after.revision)),
+							 arg("is_owner", is_owner_sql(&values)), arg("shards", values.add(rows.shards, "text")),
+							 arg("replicas", values.add(rows.replicas, "text")));
+	return run_repeatable(std::move(statements));
 }
 
 } /* namespace vecext::collection */

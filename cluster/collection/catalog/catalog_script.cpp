@@ -152,16 +152,20 @@ std::string placement_rows_sql(uint64_t collection, const model::Placement &befo
 		if (!is_in(after, shard))
 			sql += fmt::format("DELETE FROM qdrant_storage.placement WHERE collection = {} AND shard = {};\n",
 							   collection, shard.first);
+	std::string shards, replicas;
 	for (const auto &shard : after) {
 		if (is_in(before, shard))
 			continue;
 		const model::ShardPlacement &place = shard.second;
-		sql += fmt::format("INSERT INTO qdrant_storage.placement VALUES ({}, {}, {}, {}, {});\n", collection,
-						   shard.first, place.leader, place.epoch, quote_literal(model::to_stored_json(place)));
+		shards += fmt::format(",({}, {}, {}, {}, {})", collection, shard.first, place.leader, place.epoch,
+							  quote_literal(model::to_stored_json(place)));
 		for (const auto &[peer, state] : place.replicas)
-			sql += fmt::format("INSERT INTO qdrant_storage.replicas VALUES ({}, {}, {}, '{}');\n", collection,
-							   shard.first, peer, model::name_of(state));
+			replicas += fmt::format(",({}, {}, {}, '{}')", collection, shard.first, peer, model::name_of(state));
 	}
+	if (!shards.empty())
+		sql += "INSERT INTO qdrant_storage.placement VALUES " + shards.substr(1) + ";\n";
+	if (!replicas.empty())
+		sql += "INSERT INTO qdrant_storage.replicas VALUES " + replicas.substr(1) + ";\n";
 	return sql;
 }
 
@@ -323,6 +327,20 @@ std::string alter_script(const StoredCollection &before, const StoredCollection 
 			sql += rows;
 	return sql + fmt::format("UPDATE qdrant_storage.collections SET ({}) = ({}) WHERE number = {}", kChangingColumns,
 							 changing_values(after), after.number);
+}
+
+bool alters_only_replicas(const StoredCollection &before, const StoredCollection &after)
+{
+	const auto same_key = [](const auto &a, const auto &b) { return a.first == b.first; };
+	const auto same_peers = [&](const auto &a, const auto &b) {
+		return same_key(a, b) && std::ranges::equal(a.second.replicas, b.second.replicas, same_key);
+	};
+	if (after.revision <= before.revision || !std::ranges::equal(before.placement, after.placement, same_peers))
+		return false;
+	StoredCollection between = before;
+	between.placement = after.placement;
+	between.revision = after.revision;
+	return alter_script(between, after) == alter_script(between, between);
 }
 
 bool alters_tables(const StoredCollection &before, const StoredCollection &after)

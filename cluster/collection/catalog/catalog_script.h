@@ -17,6 +17,9 @@ std::string create_script(const StoredCollection &collection);
  * vectors and of new tables that are not bare; the caller builds the others. */
 std::string alter_script(const StoredCollection &before, const StoredCollection &after);
 
+/* Whether alter_script() would only raise the revision, and rewrite the rows of existing shards and replicas. */
+bool alters_only_replicas(const StoredCollection &before, const StoredCollection &after);
+
 /* Whether alter_script() locks the shards' tables. */
 bool alters_tables(const StoredCollection &before, const StoredCollection &after);
 

@@ -21,7 +21,7 @@ constexpr int kPrunedAtOnce = 20'000; /* more than a segment of retention.h has 
 std::string request_entries_sql(const ReplicaTables &tables, const RequestId &request, Parameters *parameters)
 {
 	return fmt::format("(SELECT * FROM qdrant_storage.journal WHERE request = {} OFFSET 0) AS j WHERE {}",
-					   parameters->add({request.begin(), request.end()}, "uuid"), tables.own);
+					   parameters->add({request.begin(), request.end()}, "uuid"), add_own(parameters, tables));
 }
 
 std::optional<model::PointId> optional_id_at(const Result &result, int column)
@@ -113,7 +113,7 @@ void Journal::promise(replica::Epoch epoch)
 	Statement update;
 	update.sql =
 		fmt::format("UPDATE qdrant_storage.shards SET promised = greatest(promised, {}) WHERE {} RETURNING promised",
-					add_unsigned(&update.parameters, epoch), tables_.row);
+					add_unsigned(&update.parameters, epoch), add_row(&update.parameters, tables_));
 	in_doubt_ = true;
 	status_.promised = unsigned_at(update_shard_row(std::move(update)), 0, 0);
 	in_doubt_ = false;
@@ -145,18 +145,19 @@ Journal::Transaction Journal::begin_request(uint64_t acknowledged, const Request
 	return begin_with(std::chrono::seconds(0), std::move(repeated), acknowledged);
 }
 
-/* The guard names the table of points to lock it before the shard's row, as a drop of the collection does. */
+/* It locks the table of points before the shard's row, as a drop of the collection does. */
 Journal::Transaction Journal::begin_with(std::chrono::seconds lock_timeout, Statement objection,
 										 uint64_t acknowledged) const
 {
 	Statement guard{std::move(objection.parameters)};
 	guard.sql = fmt::format(
-		"WITH claimed AS (UPDATE qdrant_storage.shards SET writes = writes + 1 WHERE {} AND writes = {} RETURNING 1),"
-		" locked AS (TABLE {}) SELECT qdrant_storage.fail('{}', 'a repeated or outdated write was refused')"
+		"WITH claimed AS (UPDATE qdrant_storage.shards SET writes = writes + 1 WHERE {} AND writes = {} RETURNING 1)"
+		" SELECT qdrant_storage.fail('{}', 'a repeated or outdated write was refused')"
 		" WHERE NOT EXISTS (TABLE claimed) OR {}",
-		tables_.row, add_unsigned(&guard.parameters, writes_), tables_.points, kStaleState, objection.sql);
+		add_row(&guard.parameters, tables_), add_unsigned(&guard.parameters, writes_), kStaleState, objection.sql);
 	Transaction transaction;
 	transaction.statements.push_back(transaction_settings(lock_timeout));
+	transaction.statements.push_back({.sql = "WITH locked AS (TABLE " + tables_.points + ") SELECT"});
 	transaction.statements.push_back(std::move(guard));
 	const std::optional<uint64_t> surplus = retention_.surplus(acknowledged);
 	if (const std::optional<Position> base = surplus ? status_.history.at(*surplus) : std::nullopt) {
@@ -249,10 +250,11 @@ Statement insert_entries(const ReplicaTables &tables, std::span<const journal::E
 	for (const std::string *list : {&missing, &resumes})
 		arrays += ", " + add_list(&insert.parameters, *list, "point_id");
 	insert.sql =
-		fmt::format("INSERT INTO qdrant_storage.journal SELECT {}, operation, epoch, request,"
+		fmt::format("INSERT INTO qdrant_storage.journal SELECT {}, {}, operation, epoch, request,"
 					" clock_timestamp() - age * interval '1 ms', weight, ({})[first : last], missing, resume"
 					" FROM unnest({}) AS u (request, operation, epoch, age, weight, first, last, missing, resume)",
-					tables.key, add_list(&insert.parameters, ids, "point_id"), arrays);
+					add_unsigned(&insert.parameters, tables.collection), add_unsigned(&insert.parameters, tables.shard),
+					add_list(&insert.parameters, ids, "point_id"), arrays);
 	return insert;
 }
 
@@ -265,7 +267,7 @@ Statement arrive_at(const ReplicaTables &tables, Position position, uint64_t poi
 		"UPDATE qdrant_storage.shards SET epoch = {1}, operation = {2} WHERE {0} RETURNING CASE"
 		" WHEN points <> {3} AND copy_from IS NULL AND NOT EXISTS (SELECT FROM qdrant_storage.backlog WHERE {0})"
 		" THEN qdrant_storage.fail('{4}', format('it counts %s points instead of %s', points, {3})) END",
-		tables.own, epoch, operation, add_unsigned(&update.parameters, points), kRowsDiverged);
+		add_own(&update.parameters, tables), epoch, operation, add_unsigned(&update.parameters, points), kRowsDiverged);
 	return update;
 }
 

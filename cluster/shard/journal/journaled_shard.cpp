@@ -339,8 +339,13 @@ std::shared_ptr<ReplicaStorage> open_journaled_shard(const std::shared_ptr<postg
 													 const model::WalConfig &wal, std::unique_ptr<ReplicaHost> host)
 {
 	const std::string own = fmt::format("collection = {} AND shard = {}", collection, shard->id());
-	const ReplicaTables tables{shard->table(), fmt::format("{}, {}", collection, shard->id()), own,
-							   fmt::format("{} AND stamp = {}", own, shard->stamp())};
+	const ReplicaTables tables{shard->table(),
+							   fmt::format("{}, {}", collection, shard->id()),
+							   own,
+							   fmt::format("{} AND stamp = {}", own, shard->stamp()),
+							   collection,
+							   shard->id(),
+							   shard->stamp()};
 	return std::make_shared<JournaledShard>(pool, tables, shard, wal, std::move(host));
 }
 

@@ -21,6 +21,7 @@ struct ReplicaTables {
 	std::string key;    /* of its rows in the catalog: "17, 0" */
 	std::string own;    /* the condition for them: "collection = 17 AND shard = 0" */
 	std::string row;    /* for its row in `shards`; false once another table has taken its place */
+	uint64_t collection = 0, shard = 0, stamp = 0;
 };
 
 /* The collection's columns as this peer has adopted them. */
@@ -57,6 +58,19 @@ inline std::string add_id(postgres::Parameters *parameters, std::string_view id)
 inline std::string add_unsigned(postgres::Parameters *parameters, uint64_t value)
 {
 	return parameters->add_integer(static_cast<int64_t>(value));
+}
+
+/* ReplicaTables::own and row with parameters. All shards can then share one prepared statement. */
+inline std::string add_own(postgres::Parameters *parameters, const ReplicaTables &tables)
+{
+	const std::string collection = add_unsigned(parameters, tables.collection);
+	return fmt::format("collection = {} AND shard = {}", collection, add_unsigned(parameters, tables.shard));
+}
+
+inline std::string add_row(postgres::Parameters *parameters, const ReplicaTables &tables)
+{
+	const std::string own = add_own(parameters, tables);
+	return own + " AND stamp = " + add_unsigned(parameters, tables.stamp);
 }
 
 inline uint64_t unsigned_at(const postgres::Result &result, int row, int column)
