@@ -139,15 +139,21 @@ class Trial:
                     self.first.get(listing)
 
     def measure_failover(self) -> None:
-        """A replica is given up only when an update needs it. So the failover ends with an update of each shard."""
+        """Updates start a failover, so it ends with one of each shard. The next round shows their own cost."""
         with self.measured("update every shard"):
             self.update_all()
         victim = self.peers[-1].kill()
         with self.measured("update every shard after a peer is killed"):
             self.update_all()
+            wait_until(self.all_adopted, "the catalogs", SLOWEST_STEP)
+        with self.measured("update every shard again without it"):
+            self.update_all()
         with self.measured("that peer starts and is repaired"):
             victim.launch().wait_ready("/livez")
             wait_until(self.all_active, "the repairs", SLOWEST_STEP)
+
+    def all_adopted(self) -> bool:
+        return not any(peer.get("/cluster")["raft_info"]["pending_operations"] for peer in self.peers[:-1])
 
     def all_active(self) -> bool:
         if self.peers[-1].request("GET", "/readyz").status != 200:

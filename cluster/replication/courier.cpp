@@ -62,6 +62,18 @@ Failure failure_from(const std::exception &error)
 			peer::bare_text(error)};
 }
 
+bool is_reachable(peer::Network &network, model::PeerId peer)
+{
+	if (network.is_silent(peer))
+		return false;
+	try {
+		network.call(peer, kHealthMethod, "", rpc::Clock::now() + network.options().silence_timeout);
+		return true;
+	} catch (const std::exception &error) {
+		return !failure_from(error).is_unreachable();
+	}
+}
+
 Outcome deliver(peer::Network &network, model::PeerId peer, const AddressedRequest &request, replica::Time since,
 				const std::atomic<bool> &cancelled)
 {

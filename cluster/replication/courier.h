@@ -21,6 +21,9 @@ using Outcome = std::variant<replica::Reply, replica::Failure>;
 /* What an error of a storage or of the network says about a replica. */
 replica::Failure failure_from(const std::exception &error);
 
+/* Asks the peer, unless it is silent already. A complaint counts as an answer. */
+bool is_reachable(peer::Network &network, model::PeerId peer);
+
 /* Waits as long as the peer and its PostgreSQL live, up to a minute, or more for a large request.
  * `since` is when the call was first wanted. */
 Outcome deliver(peer::Network &network, model::PeerId peer, const AddressedRequest &request, replica::Time since,

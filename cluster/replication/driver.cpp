@@ -88,6 +88,12 @@ void Driver::resign()
 	tell([this] { machine_.resign(); });
 }
 
+void Driver::give_up(model::PeerId peer)
+{
+	if (is_healthy())
+		tell([&] { machine_.give_up(peer); });
+}
+
 void Driver::log_changes(const model::ShardPlacement &before, const model::ShardPlacement &after) const
 {
 	if (before.replicas.empty() || before == after)

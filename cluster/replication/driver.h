@@ -40,6 +40,7 @@ public:
 	void close(const model::Error &why);
 	void retire(const model::ShardPlacement &placement); /* which lacks this table; clients get NotLeader */
 	void resign();
+	void give_up(model::PeerId peer);
 	bool is_readable() const { return is_in_sync_ && (is_alone_ || is_healthy()); }
 	std::map<model::PeerId, TransferMeter> transfers(); /* that this replica feeds */
 

@@ -16,6 +16,7 @@ using shard::ShardAddress;
 namespace {
 
 constexpr char kOlderDatabase[] = "its database is an older copy";
+constexpr unsigned kManyEvictions = 8;
 
 const model::CollectionMetadata *collection_in(const model::ClusterState &state, const std::string &name)
 {
@@ -86,6 +87,18 @@ void Replication::resign_all() const
 		entry.second->resign();
 }
 
+/* The drivers hear of it in the thread that commits proposals, so all of theirs share a transaction. */
+void Replication::give_up_if_unreachable(model::PeerId peer)
+{
+	if (is_reachable(network_, peer))
+		return;
+	scheduler_.post({Lane::kProposals}, [this, peer] {
+		const std::shared_lock lock(mutex_);
+		for (const auto &entry : drivers_)
+			entry.second->give_up(peer);
+	});
+}
+
 void Replication::end_calls()
 {
 	const std::lock_guard changing(changing_);
@@ -111,14 +124,39 @@ void Replication::see(const consensus::StatePtr &state)
 	const std::lock_guard changing(changing_);
 	if (state->revision < state_->revision)
 		return;
-	for (const auto &[name, before] : state_->collections)
-		if (const auto *now = collection_in(*state, name); now != before.get())
-			close_missing(*before, now && now->number == before->number ? now : nullptr);
+	for (const auto &[name, before] : state_->collections) {
+		const model::CollectionMetadata *now = collection_in(*state, name);
+		if (now == before.get())
+			continue;
+		const bool remains = now && now->number == before->number;
+		close_missing(*before, remains ? now : nullptr);
+		if (remains)
+			count_evictions(before->shards, now->shards);
+	}
 	for (const auto &[name, now] : state->collections)
 		if (collection_in(*state_, name) != now.get())
 			follow(*now);
+	for (auto &count : evictions_)
+		if (const model::PeerId peer = count.first; count.second >= kManyEvictions && peer != self_) {
+			count.second = 0;
+			scheduler_.post({Lane::kCalls, peer}, [this, peer] { give_up_if_unreachable(peer); });
+		}
 	const std::unique_lock lock(mutex_);
 	state_ = state;
+}
+
+void Replication::count_evictions(const model::Placement &before, const model::Placement &now)
+{
+	for (const auto &[id, shard] : now) {
+		const auto old = before.find(id);
+		if (old == before.end())
+			continue;
+		for (const auto &[peer, state] : shard.replicas)
+			if (state == ReplicaState::kDead && old->second.has(peer, ReplicaState::kActive))
+				evictions_[peer]++;
+			else if (state != ReplicaState::kDead && old->second.has(peer, ReplicaState::kDead))
+				evictions_.erase(peer);
+	}
 }
 
 void Replication::see_tables(const std::string &collection)

@@ -74,8 +74,10 @@ private:
 	std::shared_ptr<Driver> find(const shard::ShardAddress &address) const;
 	std::shared_ptr<Driver> get(const shard::ShardAddress &address) const; /* throws NotLeader or kUnavailable */
 	void resign_all() const;
+	void give_up_if_unreachable(model::PeerId peer);
 
 	/* With changing_ held. */
+	void count_evictions(const model::Placement &before, const model::Placement &now);
 	void follow(const model::CollectionMetadata &collection);
 	std::shared_ptr<Driver> open(const shard::ShardAddress &address, model::Stamp table);
 	std::shared_ptr<Driver> take_out(uint64_t collection, model::ShardId shard);
@@ -92,6 +94,8 @@ private:
 
 	std::mutex changing_;      /* keeps the placements of each driver in order */
 	OpenStorage open_storage_; /* empty before start() and after end_calls() */
+	/* Of each peer's replicas, since it was last probed or one of them came back. */
+	std::map<model::PeerId, unsigned> evictions_;
 
 	mutable std::shared_mutex mutex_; /* after changing_; writers of these two hold both */
 	consensus::StatePtr state_;

@@ -14,6 +14,9 @@ constexpr std::chrono::seconds kYoungEpoch{2};
 constexpr std::chrono::seconds kTakeoverWish{3};
 constexpr std::chrono::milliseconds kProposalPause{100}, kPleaPause{500};
 constexpr unsigned kMostDoublings = 5; /* of the pause after repairs that failed */
+constexpr std::chrono::minutes kBusyAfterUpdate{5};
+/* No update has asked for an early failover, so it must not leave a shard with a single copy. */
+constexpr uint32_t kFewestAfterEarlyFailover = 2;
 
 ReplicaState state_in(const model::ShardPlacement &placement, PeerId peer)
 {
@@ -67,6 +70,8 @@ void Machine::stored(Status status, std::optional<Change> change)
 		spent_epoch_ = known_.placement.epoch;
 		takeover_ = {spent_epoch_, Time::max(), "its database has lost commits"};
 	}
+	if (is_certain_ && status.history.last() != known_.own.history.last())
+		busy_until_ = known_.now + kBusyAfterUpdate;
 	known_.own = std::move(status);
 	is_certain_ = true;
 	if (leader_ && change && change->body)
@@ -138,11 +143,14 @@ Actions Machine::advance()
 {
 	Actions actions;
 	known_.wake_at = Time::max();
+	const std::optional<PeerId> lost = std::exchange(given_up_, std::nullopt);
 	if (prepare_storage(&actions.calls) && is_in_sync()) {
 		if (leader_)
 			leader_->advance(&actions.calls);
 		if (!is_proposing_ && (known_.placement != proposed_from_ || known_.is_due(next_proposal_)))
 			actions.proposal = leader_ ? leader_->proposal() : takeover();
+		if (lost && !is_proposing_ && !actions.proposal)
+			actions.proposal = early_failover(*lost);
 	}
 	if (actions.proposal) {
 		is_proposing_ = true;
@@ -187,6 +195,23 @@ std::optional<Proposal> Machine::takeover()
 	Proposal change{placement, placement, takeover_.reason};
 	change.to.leader = known_.self;
 	change.to.epoch++;
+	return change;
+}
+
+/* The leader evicts a follower. The first candidate evicts a leader, and takes over in the same change. */
+std::optional<Proposal> Machine::early_failover(PeerId lost) const
+{
+	const model::ShardPlacement &placement = known_.placement;
+	const std::vector<PeerId> followers = candidates();
+	if (known_.now > busy_until_ || known_.is_listener || lost == known_.self || !known_.is_active(lost) ||
+		newest_epoch_ > placement.epoch || !placement.transfers.empty() || !placement.leaving.empty() ||
+		followers.size() < std::max(kFewestAfterEarlyFailover, known_.write_consistency_factor))
+		return std::nullopt;
+	if (lost == placement.leader ? followers.front() != known_.self : role() != Role::kLeading)
+		return std::nullopt;
+	Proposal change{placement, placement, "many shards have lost peer " + std::to_string(lost)};
+	change.to.set_aside(lost, ReplicaState::kDead);
+	change.to.leader = known_.self;
 	return change;
 }
 

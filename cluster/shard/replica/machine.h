@@ -51,7 +51,11 @@ public:
 	void asked_to_take_over(Epoch epoch, const std::string &reason);
 	void resign(); /* asks a follower to take over */
 
-	/* Members are evicted only when somebody waits for them. */
+	/* Many other shards have lost this peer. If this one was updated lately, it need not wait for its next update
+	 * to do the same. The wish lapses unless the next advance() can propose it. */
+	void give_up(PeerId peer) { given_up_ = peer; }
+
+	/* Apart from that, members are evicted only when somebody waits for them. */
 	void client_came() { known_.clients++; }
 	void client_left() { known_.clients--; }
 
@@ -99,6 +103,7 @@ private:
 	std::optional<Call> plea_for_takeover();
 	std::vector<PeerId> candidates() const; /* the other members, highest id first */
 	std::optional<Proposal> takeover();
+	std::optional<Proposal> early_failover(PeerId lost) const;
 
 	Knowledge known_;
 	std::unique_ptr<Leader> leader_;
@@ -116,6 +121,8 @@ private:
 	Epoch proposed_epoch_ = 0;
 	Takeover takeover_;
 	Time next_takeover_ = Time::min();
+	std::optional<PeerId> given_up_;
+	Time busy_until_ = Time::min(); /* another update is likely */
 
 	/* A plea is a call of the kind kRecover or kTakeOver. */
 	bool is_pleading_ = false, resigns_ = false;

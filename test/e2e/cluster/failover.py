@@ -14,7 +14,7 @@ from concurrent.futures import ThreadPoolExecutor
 import sandbox
 import tap
 from peers import open_transaction, wait_for_agreement, wait_until
-from replicated import SHORT_JOURNAL, Replicated
+from replicated import SHORT_JOURNAL, Crowd, Replicated
 
 FIRST_POINTS = 300
 PATIENTLY = "wait=true&timeout=100"
@@ -114,6 +114,21 @@ def leader_is_killed(shard, leader, follower, other):
     tap.same(shard.state(leader), "Dead", "the old leader")
     shard.check_values(follower)
     leader.start()
+
+
+def peer_is_given_up(shard, leader, follower, other):
+    crowd, idle = Crowd(shard.peers), Replicated(shard.peers, "idle")
+    leader.kill()
+    crowd.update_all(other)
+    dead = f"SELECT peer_id FROM qdrant_cluster.replicas WHERE collection = '{shard}' AND state = 'Dead'"
+    wait_until(lambda: follower.psql(dead) == str(leader.id), "a failover without an update")
+    stored = follower.psql(f"SELECT leader, epoch FROM qdrant_cluster.shards WHERE collection = '{shard}'")
+    tap.same(stored, "{leader}|{epoch}".format(**shard.placements()["0"]))
+    tap.same(idle.state(leader), "Active", "the replica of a shard that nobody updates")
+    shard.write(other, [1], "second")
+    leader.start()
+    crowd.drop()
+    idle.drop()
 
 
 def leader_is_stopped(shard, leader, follower, other):
@@ -340,6 +355,7 @@ SCENES = {
     "a read at consistency=all replaces a dead leader": read_causes_takeover,
     "a frozen leader wakes, and its own operation is undone": leader_wakes_with_own_operation,
     "a leader that is cut off confirms no read and no update": isolated_leader_is_fenced,
+    "a shard in use fails over with the many others that have lost its leader": peer_is_given_up,
     "a replica returns by a difference, under load": returns_by_difference,
     "a replica returns by a full copy, under load": returns_by_full_copy,
     "a replica is killed during its repair": target_of_repair_is_killed,

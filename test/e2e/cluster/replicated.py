@@ -160,5 +160,17 @@ class Replicated:
             tap.same(peer.psql(f"SELECT * FROM hnsw_check('{index}')"), "", f"findings in {index} on {peer}")
 
 
+class Crowd(Replicated):
+    """So many shards that the cluster gives a peer up once they have lost it."""
+
+    SHARDS = 8
+
+    def __init__(self, peers):
+        super().__init__(peers, "crowd", shard_number=self.SHARDS)
+
+    def update_all(self, peer):
+        peer.post(f"{self.path}/points/delete?wait=true&timeout=100", {"filter": {}})
+
+
 def _in_sync(placement):
     return {peer for peer, state in placement["replicas"].items() if state == "Active"}

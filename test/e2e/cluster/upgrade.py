@@ -10,6 +10,7 @@ from typing import NamedTuple
 import tap
 from application import Application
 from peers import Cluster, wait_for_agreement, wait_until
+from replicated import Crowd, Replicated
 from tap import same
 
 LOCK = {"write": True, "error_message": "maintenance"}
@@ -52,6 +53,22 @@ def rewrite_is_refused(application, old_peer):
     request = {"replicate_shard": {"shard_id": 0, "from_peer_id": source.id, "to_peer_id": target.id}}
     answer = application.peers[0].request("POST", f"{application.collection.path}/cluster", request)
     assert answer.status == 400 and f"first upgrade peer {old_peer.id}" in answer.error, answer
+
+
+def peer_is_given_up(peers):
+    """The upgraded first peer leads a shard that the older last one follows."""
+    first, lost, old_peer = peers
+    crowd, quiet = Crowd(peers), Replicated(peers, "quiet", shard_number=3)
+    upsert = f"{quiet.path}/points?wait=true&timeout=100"
+    first.put(upsert, {"points": [{"id": i, "vector": {}} for i in range(30)]})
+    lost.kill()
+    crowd.update_all(old_peer)
+    wait_until(lambda: quiet.events()["evictions"] > 0, "an early failover")
+    old_peer.put(upsert, {"points": [{"id": i, "vector": {}} for i in range(60)]})
+    lost.start()
+    for collection in (crowd, quiet):
+        collection.wait_until_equal()
+        collection.drop()
 
 
 def lock_ends_the_way_back(application, old, new):
@@ -105,6 +122,7 @@ def main():
             if lacks_lock:
                 cluster.case("the write lock is refused while a peer is older", lock_is_refused, app, peers[2])
             cluster.case("no active replica is copied anew while a peer is older", rewrite_is_refused, app, peers[2])
+            cluster.case("shards fail over together beside an older peer", peer_is_given_up, peers)
             cluster.case("the last peer is upgraded", roll, app, peers[2:], new)
             cluster.case("grants and dependent views now reach all shards", views_answer, first)
             first.settings["postgres.cluster_sql"] = False

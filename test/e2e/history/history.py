@@ -14,7 +14,7 @@ from faults import Nemesis, draw_script, impossible_faults, read_script
 from moves import Operator
 from peers import REPO, wait_for_agreement, wait_until
 from protocols import Failed, Rest, content
-from replicated import SHORT_JOURNAL, Replicated
+from replicated import SHORT_JOURNAL, Crowd, Replicated
 from workload import FIRST_WRITTEN_ONCE, PRELOADED, Workload
 
 SCALE = int(os.environ.get("VECEXT_TEST_SCALE", "1"))
@@ -70,6 +70,7 @@ class Round:
         with self.workload, self.operator:
             if UPKEEP:
                 self.outlast_a_peer(nemesis)
+                self.give_up_a_peer(nemesis)
             for line in read_script(SCRIPT) if SCRIPT else draw_script(self.seed, impossible_faults(self.cluster)):
                 nemesis.run(line)
             nemesis.heal()
@@ -88,6 +89,19 @@ class Round:
         wait_until(lambda: not has_replicas(), "the healing", 300)
         nemesis.heal()
         wait_until(has_replicas, "the rebalancing", 300)
+
+    def give_up_a_peer(self, nemesis):
+        """A shard fails over between two requests, because many others have lost its leader, which runs on."""
+        triple, crowd = self.collections[0], Crowd(self.peers)
+        triple.wait_until_active()
+        lost, other, _ = triple.roles()
+        with self.workload.paused():
+            nemesis.run("sleep 2")
+            nemesis.run(f"{'freeze' if self.cluster.cannot_cut else 'isolate'} {lost}")
+            wait_until(lambda: crowd.update_all(other) or triple.state(lost) == "Dead", "the early failover")
+        nemesis.run("sleep 3")
+        nemesis.heal()
+        crowd.drop()
 
     def converge(self):
         self.operator.finish()

@@ -4,6 +4,7 @@
 # that is cut off is still read while its updates hang. Other clients add points that are written
 # only once, because the next update of a point could hide that the last one was lost.
 
+import contextlib
 import dataclasses
 import itertools
 import os
@@ -50,6 +51,7 @@ class Workload:
         self._current = [Point(each, next(self._values)) for each in collections * POINTS_PER_COLLECTION]
         self.points = list(self._current)
         self._lock, self._stopping = threading.Lock(), threading.Event()
+        self._is_paused = False
         self._epoch = time.time_ns() - time.monotonic_ns()
         clients = list(itertools.product((self._write, self._read), PROTOCOLS, peers))
         clients += itertools.product((self._write_once, self._flood), (Rest,), peers)
@@ -68,6 +70,15 @@ class Workload:
         for thread in self._threads:
             thread.join()
 
+    @contextlib.contextmanager
+    def paused(self):
+        """No request begins."""
+        self._is_paused = True
+        try:
+            yield
+        finally:
+            self._is_paused = False
+
     def _now(self):
         """Microseconds that never go back, and can be compared with the times in logs."""
         return (self._epoch + time.monotonic_ns()) // 1000
@@ -75,6 +86,8 @@ class Workload:
     def _run(self, client, act, protocol, peer):
         numbers, connection = random.Random(f"{self._seed} {client}"), protocol(peer)
         while not self._stopping.wait(numbers.expovariate(1 / MEAN_PAUSE)):
+            if self._is_paused:
+                continue
             try:
                 act(client, connection, numbers)
             except Failed:

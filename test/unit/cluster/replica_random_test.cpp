@@ -19,7 +19,7 @@ public:
 	/* Returns what went wrong, or "". */
 	std::string run()
 	{
-		constexpr int steps = 400;
+		constexpr int steps = 460;
 		const std::vector<const Choice *> lots = draw_lots();
 		try {
 			take({verb_named("peers"), {peers_, below(4) == 0 ? 2 : 1, below(4) == 0 ? peers_ : 0}});
@@ -63,6 +63,10 @@ private:
 			{verb_named("want"), &Schedule::any_leader, 0, 5},
 			{verb_named("takeover"), &Schedule::any_peer, 0, 6},
 			{verb_named("resign"), &Schedule::any_leader, 0, 1},
+			{verb_named("give-up"), &Schedule::any_two_peers, 0, 8},
+			{verb_named("hold"), &Schedule::any_leader, 0, 2},
+			{verb_named("take-cut"), &Schedule::any_leader, 6, 10},
+			{verb_named("confirm-cut"), &Schedule::any_leader, 2, 4},
 			{verb_named("step"), &Schedule::any_call, 5, 40},
 			{verb_named("call"), &Schedule::any_call, 30, 60},
 			{verb_named("refuse"), &Schedule::any_call, 0, 4},
@@ -143,6 +147,7 @@ private:
 	}
 
 	Numbers any_peer() { return {1 + below(peers_)}; }
+	Numbers any_two_peers() { return {any_peer()[0], any_peer()[0]}; }
 	Numbers any_write() { return {any_leader()[0], below(kRows), below(5) == 0 ? 0 : ++values_}; }
 	Numbers any_late_request() { return {std::max(0, static_cast<int>(world.late.size()) - 1 - below(6))}; }
 	Numbers any_pruning() { return {any_peer()[0], below(10)}; }
@@ -163,13 +168,15 @@ TEST_P(ReplicaSchedules, LoseNothing)
 {
 	const char *scale = std::getenv("VECEXT_TEST_SCALE");
 	const unsigned seeds = scale && std::string(scale) != "1" ? 1'000'000 : 10'000;
-	size_t schedules = 0, writes = 0, reads = 0, takeovers = 0, copies = 0, moves = 0;
+	size_t schedules = 0, writes = 0, reads = 0, takeovers = 0, copies = 0, moves = 0, early = 0, cuts = 0;
 	for (unsigned seed = GetParam(); seed < seeds; seed += kScheduleParts, schedules++) {
 		Schedule schedule(seed, Mistake::kNone);
 		ASSERT_EQ(schedule.run(), "") << "seed " << seed << ":\n" << schedule.script();
 		const World &world = schedule.world;
 		writes += world.safe.size();
 		reads += world.answered_reads;
+		early += world.early_failovers;
+		cuts += world.confirmed_cuts.size();
 		moves += std::ranges::any_of(world.placements,
 									 [](const auto &one) { return !one.transfers.empty() && !one.leaving.empty(); });
 		takeovers += world.placements.back().epoch - 1;
@@ -180,6 +187,8 @@ TEST_P(ReplicaSchedules, LoseNothing)
 	EXPECT_GT(takeovers, schedules);
 	EXPECT_GT(copies, schedules / 10);
 	EXPECT_GT(moves, schedules / 10);
+	EXPECT_GT(early, schedules / 10);
+	EXPECT_GT(cuts, schedules / 10);
 }
 
 INSTANTIATE_TEST_SUITE_P(Part, ReplicaSchedules, testing::Range(0U, kScheduleParts));
@@ -233,6 +242,11 @@ TEST(ReplicaMistakes, EmptyingAnActiveTargetIsFound)
 TEST(ReplicaMistakes, TrustingAnOlderDiskIsFound)
 {
 	expect_found(Mistake::kTrustedCopy);
+}
+
+TEST(ReplicaMistakes, ABackupWithoutConfirmationIsFound)
+{
+	expect_found(Mistake::kUnconfirmedCut);
 }
 
 TEST(ReplicaMistakes, ReadingWithoutConfirmationIsFound)

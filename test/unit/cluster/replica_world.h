@@ -25,9 +25,10 @@ enum class Mistake : uint8_t {
 	kForgetPromises, /* W7 */
 	kForgetBacklog,  /* W8 */
 	kUnconfirmedReads,
-	kAnyTable,      /* a table that is about to be replaced answers for its successor */
-	kEmptiedTarget, /* a transfer gives an active replica a new table */
-	kTrustedCopy,   /* a peer notices an older disk, but only warns */
+	kAnyTable,       /* a table that is about to be replaced answers for its successor */
+	kEmptiedTarget,  /* a transfer gives an active replica a new table */
+	kTrustedCopy,    /* a peer notices an older disk, but only warns */
+	kUnconfirmedCut, /* a backup does not confirm its leader after the cut */
 };
 
 class World {
@@ -36,7 +37,7 @@ public:
 		Ticket ticket;
 		Log seen;
 		size_t safe_at_start = 0;
-		bool is_read = false;
+		bool is_read = false, is_cut = false;
 	};
 
 	struct Peer {
@@ -48,6 +49,8 @@ public:
 		std::optional<Proposal> proposal, late_proposal;
 		size_t late_revision = 0;
 		std::vector<Client> clients;
+		std::optional<Epoch> held_in; /* a backup holds new updates, and has planned for this epoch */
+		std::optional<Client> cut;    /* of that backup, until it asks for the confirmation */
 		bool is_wanted = false;
 		bool is_destroyed = false;  /* with its disk, until it is removed by force */
 		bool is_older_copy = false; /* its next start notices that */
@@ -67,15 +70,22 @@ public:
 	void found(int count, int write_consistency_factor, int initializing)
 	{
 		factor_ = std::max(1, write_consistency_factor);
-		peers.resize(count + 1);
-		placements.push_back({.replicas = {}, .leader = 1});
+		model::ShardPlacement placement{.replicas = {}, .leader = 1};
 		for (int id = 1; id <= count; id++)
-			placements[0].replicas[id] =
+			placement.replicas[id] =
 				id == initializing ? model::ReplicaState::kInitializing : model::ReplicaState::kActive;
-		for (int id = 1; id <= count; id++)
-			placements[0].tables[id] = ++last_stamp_;
-		for (int id = 1; id <= count; id++)
-			start(id);
+		found(count, placement);
+	}
+
+	/* Only the peers with a replica are started. */
+	void found(size_t count, const model::ShardPlacement &placement)
+	{
+		peers.resize(count + 1);
+		placements.push_back(placement);
+		for (const auto &replica : placement.replicas)
+			placements[0].tables[replica.first] = ++last_stamp_;
+		for (const auto &replica : placement.replicas)
+			start(replica.first);
 	}
 
 	/* ---- clients ---- */
@@ -83,7 +93,7 @@ public:
 	void begin_update(PeerId id, int row, int value)
 	{
 		Peer &peer = peers.at(id);
-		if (!peer.machine || peer.unreported || !peer.machine->takes_updates())
+		if (!peer.machine || peer.unreported || peer.held_in || !peer.machine->takes_updates())
 			return;
 		const Change change = peer.disk.execute(peer.machine->placement().epoch, row, value);
 		require(numbered_.insert(change.position).second || has_lost_commits_, "a position was given twice");
@@ -109,8 +119,7 @@ public:
 	void read(PeerId id)
 	{
 		Peer &peer = peers.at(id);
-		if (!peer.machine || peer.unreported || peer.machine->role() != Role::kLeading ||
-			!peer.machine->knows_storage())
+		if (!can_confirm(peer))
 			return;
 		Ticket ticket = peer.machine->ticket_for_read(peer.machine->placement().epoch);
 		if (mistake == Mistake::kUnconfirmedReads)
@@ -134,6 +143,36 @@ public:
 		if (!peers.at(id).machine)
 			return;
 		event(*peers[id].machine);
+		advance(id);
+	}
+
+	/* ---- a backup of the cluster: steps 3 to 5 of cluster/snapshot/backup/README.md ---- */
+
+	void hold(PeerId id)
+	{
+		if (Peer &peer = peers.at(id); peer.machine && peer.machine->role() == Role::kLeading)
+			peer.held_in = peer.machine->placement().epoch;
+	}
+
+	/* It must have all that any leader has acknowledged by now. It may see an update that is still running. */
+	void take_cut(PeerId id)
+	{
+		Peer &peer = peers.at(id);
+		if (const std::optional<Epoch> epoch = std::exchange(peer.held_in, std::nullopt))
+			peer.cut = Client{.ticket = {*epoch}, .seen = peer.disk.log, .safe_at_start = safe.size(), .is_cut = true};
+	}
+
+	void confirm_cut(PeerId id)
+	{
+		Peer &peer = peers.at(id);
+		std::optional<Client> cut = can_confirm(peer) ? std::exchange(peer.cut, std::nullopt) : std::nullopt;
+		if (!cut)
+			return;
+		if (mistake == Mistake::kUnconfirmedCut)
+			return answer(*cut);
+		cut->ticket = peer.machine->ticket_for_read(cut->ticket.epoch);
+		peer.clients.push_back(*cut);
+		peer.machine->client_came();
 		advance(id);
 	}
 
@@ -193,6 +232,14 @@ public:
 		stop(id);
 		peer.disk = {};
 		start(id);
+	}
+
+	/* A peer has seen many other shards lose `lost`. It may be wrong about that peer. */
+	void give_up(PeerId id, PeerId lost)
+	{
+		const bool was_proposing = peers.at(id).proposal.has_value();
+		tell(id, [lost](Machine &machine) { machine.give_up(lost); });
+		early_failovers += !was_proposing && peers[id].proposal ? 1 : 0;
 	}
 
 	/* ---- operators ---- */
@@ -355,6 +402,8 @@ public:
 		flights.remove_if([id](const Flight &flight) { return flight.from == id; });
 		peer.unreported.reset();
 		peer.clients.clear();
+		peer.held_in.reset();
+		peer.cut.reset();
 		peer.is_wanted = false;
 		if (mistake == Mistake::kForgetBacklog)
 			peer.disk.backlog = 0;
@@ -437,7 +486,8 @@ public:
 	std::vector<Flight> late;
 	std::set<std::pair<PeerId, PeerId>> cuts;
 	Log safe; /* what clients have been told */
-	size_t answered_reads = 0;
+	size_t answered_reads = 0, early_failovers = 0;
+	std::vector<Log> confirmed_cuts;
 
 private:
 	using Flights = std::list<Flight>;
@@ -446,6 +496,12 @@ private:
 	{
 		return std::find_if(flights.begin(), flights.end(),
 							[&](const Flight &flight) { return flight.from == from && flight.call.peer == to; });
+	}
+
+	static bool can_confirm(const Peer &peer)
+	{
+		return peer.machine && !peer.unreported && peer.machine->role() == Role::kLeading &&
+			   peer.machine->knows_storage();
 	}
 
 	bool is_intact_member(PeerId id) const
@@ -531,6 +587,8 @@ private:
 		if (client.seen.size() > safe.size())
 			safe = client.seen;
 		answered_reads += client.is_read ? 1 : 0;
+		if (client.is_cut)
+			confirmed_cuts.push_back(client.seen);
 	}
 
 	std::optional<Failure> deliver(Flight *flight)
