@@ -76,6 +76,7 @@ public:
 	 * same transaction. */
 	void drop(const std::string &successor_script = "");
 	bool is_dropped() const override { return dropped_; }
+	bool is_being_saved();      /* a snapshot or backup has fixed its tables here */
 	void require_alive() const; /* throws collection_not_found */
 
 	/* On a single node: the staged tables take the place of their shards, in one transaction. Throws

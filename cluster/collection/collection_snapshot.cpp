@@ -35,6 +35,12 @@ std::atomic<bool> *Collection::exchange_snapshot_stop(std::atomic<bool> *stop)
 	return std::exchange(snapshot_stop_, stop);
 }
 
+bool Collection::is_being_saved()
+{
+	const std::lock_guard lock(snapshot_mutex_);
+	return snapshot_stop_ != nullptr;
+}
+
 void Collection::interrupt_snapshot()
 {
 	const std::lock_guard lock(snapshot_mutex_);

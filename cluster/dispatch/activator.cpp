@@ -17,7 +17,7 @@ namespace {
 
 constexpr char kActivateMethod[] = "Peers/Activate";
 constexpr size_t kMostLoneActivations = 3;
-constexpr std::chrono::milliseconds kReportPoll{20}, kReportRetry{1000};
+constexpr std::chrono::milliseconds kReportPoll{125}, kReportRetry{1000};
 constexpr std::chrono::milliseconds kWaitPerReport{125}, kWaitForReports{2000}, kWaitForLeader{5000};
 constexpr std::chrono::seconds kReportTimeout{10};
 
@@ -68,8 +68,14 @@ void Activator::work(const std::stop_token &stop)
 			arrived_.wait(lock, stop, has_news);
 		else
 			arrived_.wait_for(lock, stop, pause, has_news);
-		for (const collection::ActivateReplicas &change : std::exchange(arrivals_, {}))
-			open[change.number].by_peer[change.peer] = change;
+		for (const collection::ActivateReplicas &change : std::exchange(arrivals_, {})) {
+			Reports &reports = open[change.number];
+			const auto earlier = reports.by_peer.find(change.peer);
+			if (reports.is_handed_over && earlier != reports.by_peer.end() &&
+				earlier->second.last_stamp < change.last_stamp)
+				reports = {}; /* the leader has not heard of the newer tables */
+			reports.by_peer[change.peer] = change;
+		}
 		lock.unlock();
 		try {
 			for (auto entry = open.begin(); entry != open.end() && !stop.stop_requested();)

@@ -12,6 +12,7 @@
 #include "collection/metadata/rebalance.h"
 #include "collection/table_of_content.h"
 #include "consensus/peer_changes.h"
+#include "logging/failures.h"
 #include "peer/network.h"
 #include "progress.pb.h"
 
@@ -75,13 +76,9 @@ void Caretaker::work(const std::stop_token &stop)
 	std::mutex mutex;
 	std::condition_variable_any stopped;
 	std::unique_lock lock(mutex);
-	while (!stopped.wait_for(lock, stop, kUpkeepTick, [&] { return stop.stop_requested(); })) {
-		try {
-			step();
-		} catch (const std::exception &error) {
-			spdlog::debug("rebalance: an automatic step will be repeated: {}", error.what());
-		}
-	}
+	logging::Chore chore("rebalance: an automatic step");
+	while (!stopped.wait_for(lock, stop, kUpkeepTick, [&] { return stop.stop_requested(); }))
+		chore.attempt([this] { step(); });
 }
 
 void Caretaker::step()
@@ -166,7 +163,7 @@ void Caretaker::plan(const model::ClusterState &seen, collection::Survey survey)
 	if (missing > 0)
 		spdlog::warn(
 			"rebalance: {} replicas of peers that are away cannot be rebuilt now; each needs an active replica "
-			"that runs, and another peer with room",
+			"that runs, and another peer with room, within the placement of its shard key",
 			missing);
 	/* During a rolling restart, the loads of the running peers say little. */
 	if (toc_.upkeep().balances && replicas_on(seen, survey.silent) == missing)

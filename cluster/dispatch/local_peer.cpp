@@ -5,6 +5,8 @@
 
 #include <spdlog/spdlog.h>
 
+#include <algorithm>
+
 #include "collection/metadata/placement.h"
 #include "collection/replica_service.h"
 #include "collection/reports.h"
@@ -87,6 +89,14 @@ Reconciler::StatePtr claimed_state(const TableOfContent &toc, consensus::Store &
 	return stored;
 }
 
+bool is_saving_tables(const TableOfContent &toc)
+{
+	return std::ranges::any_of(toc.names(), [&](const std::string &name) {
+		const auto found = toc.find(name);
+		return found && found->is_being_saved();
+	});
+}
+
 std::optional<model::WriteLock> write_lock_from(const progress::Goal::WriteLock &message)
 {
 	if (!message.is_set())
@@ -121,7 +131,8 @@ LocalPeer::LocalPeer(TableOfContent &toc, consensus::Store &store, peer::Network
 	: toc_(toc), store_(store), replication_(replication),
 	  version_{network.options().version, network.options().levels.highest},
 	  revision_at_start_(store.state()->revision), jobs_(toc, store),
-	  controller_(store, network, toc.rules().transfer_method), activator_(store, network),
+	  controller_(store, network, toc.rules().transfer_method, [&toc] { return is_saving_tables(toc); }),
+	  activator_(store, network),
 	  reconciler_(claimed_state(toc, store), [this](const auto &name, const auto &state) { adopt(name, state); }),
 	  rollback_guard_(toc, store, replication), names_(toc, store, network, rollback_guard_),
 	  caretaker_(toc, store, network)
@@ -288,21 +299,27 @@ bool LocalPeer::await_tables(const progress::Goal &goal, Clock::time_point until
 		reconciler_.await_all(goal.revision(), until);
 	if (const auto found = toc_.find(goal.collection()); found && goal.retry_builds())
 		found->indexes().resume();
+	for (model::Revision next = goal.revision() + 1; goal.active_replicas() && is_initializing(goal.collection());
+		 next++)
+		if (!reconciler_.await_attempt(goal.collection(), next, until))
+			return false;
 	for (; !is_built(goal); std::this_thread::sleep_for(kBuildPollPeriod))
 		if (Clock::now() >= until)
 			return false;
 	return true;
 }
 
+bool LocalPeer::is_initializing(const std::string &name)
+{
+	const auto found = toc_.find(name);
+	return found &&
+		   collection::has_replica(found->metadata()->shards, toc_.peer_id(), model::ReplicaState::kInitializing);
+}
+
 bool LocalPeer::is_built(const progress::Goal &goal)
 {
 	const auto found = toc_.find(goal.collection());
-	if (!found)
-		return true;
-	if (goal.active_replicas() &&
-		collection::has_replica(found->metadata()->shards, toc_.peer_id(), model::ReplicaState::kInitializing))
-		return false;
-	return !goal.has_field() || !found->indexes().lacks_field_index(goal.field());
+	return !found || !goal.has_field() || !found->indexes().lacks_field_index(goal.field());
 }
 
 void LocalPeer::catch_up_relays(const std::string &name)

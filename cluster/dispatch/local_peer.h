@@ -81,6 +81,7 @@ private:
 	void adopt(const std::string &name, const model::ClusterState &state);
 	void enforce_write_lock(model::Revision revision, const std::optional<model::WriteLock> &lock);
 	bool await_tables(const progress::Goal &goal, Clock::time_point until);
+	bool is_initializing(const std::string &name);
 	bool is_built(const progress::Goal &goal);
 	std::shared_ptr<collection::Collection> collection_at(uint64_t number, const std::string &name,
 														  model::Revision revision, Clock::time_point until);

@@ -1,5 +1,5 @@
 /*
- * migration.h: points on their way between shards, by resharding or by the promotion of a tenant.
+ * migration.h: points on their way between shards, by resharding or by replicate_points.
  * cluster/resharding/README.md explains the stages.
  */
 #pragma once
@@ -12,8 +12,9 @@
 
 namespace vecext::model {
 
-enum class MigrationKind : uint8_t { kUp, kDown, kPromotion };
-inline constexpr std::string_view kMigrationKindNames[] = {"up", "down", "promotion"};
+/* The last two are replicate_points: into a Partial key, and into an active one. */
+enum class MigrationKind : uint8_t { kUp, kDown, kPromotion, kMerge };
+inline constexpr std::string_view kMigrationKindNames[] = {"up", "down", "promotion", "merge"};
 
 enum class MigrationStage : uint8_t {
 	kStarting,  /* until all peers know of it */
@@ -60,16 +61,16 @@ struct Migration {
 	MigrationKind kind = MigrationKind::kUp;
 	MigrationStage stage = MigrationStage::kStarting;
 	Stamp id = 0;
-	std::optional<ShardKey> key{}; /* that is resharded or promoted */
+	std::optional<ShardKey> key{}; /* that is resharded or gets the points */
 	ShardId shard = 0;             /* that resharding adds or removes */
 	PeerId peer = 0;               /* of that shard, at the start */
 	bool is_driven = false;        /* the cluster takes the operator's steps itself */
-	std::string filter{};          /* of a promotion, in the peers' wire format; empty for all points */
+	std::string filter{};          /* of replicate_points, in the peers' wire format; empty for all points */
 	std::map<RelayRoute, RelayState> relays{};
 	std::set<ShardId> cleaning{}; /* their leaders are to delete the points that belong elsewhere */
 	bool must_abort = false;      /* one of its shards may have lost updates, so the cursors are wrong */
 
-	bool is_resharding() const { return kind != MigrationKind::kPromotion; }
+	bool is_resharding() const { return kind == MigrationKind::kUp || kind == MigrationKind::kDown; }
 	bool has_switched() const { return stage >= MigrationStage::kSwitching && stage != MigrationStage::kAborting; }
 	bool pauses_updates() const { return stage == MigrationStage::kDraining || stage == MigrationStage::kSwitching; }
 	bool runs_relays() const { return stage >= MigrationStage::kCopying && stage <= MigrationStage::kDraining; }

@@ -102,6 +102,7 @@ ShardPlacement read_placement(element json)
 	shard.full_copies = numbers_in<PeerId>(json, "full_copies");
 	shard.leaving = numbers_in<PeerId>(json, "leaving");
 	shard.distrusted = numbers_in<PeerId>(json, "distrusted");
+	shard.homes = numbers_in<PeerId>(json, "homes");
 	shard.key = key_in(json);
 	if (const std::optional<element> transfers = optional_member(json, "transfers"))
 		shard.transfers = by_peer_from(*transfers, transfer_from);
@@ -111,6 +112,8 @@ ShardPlacement read_placement(element json)
 		shard.is_filling = flag_from(*is_filling);
 	if (const std::optional<element> routing = optional_member(json, "routing"))
 		shard.routing = number_from(*routing);
+	if (const std::optional<element> promotion = optional_member(json, "promotion"))
+		shard.promotion = number_from(*promotion);
 	return shard;
 }
 
@@ -207,6 +210,8 @@ std::string to_stored_json(const ShardPlacement &shard)
 	out.unless_empty("distrusted", numbers_json(shard.distrusted));
 	out.unless_empty("tables", by_peer_json(shard.tables, [](Stamp stamp) { return std::to_string(stamp); }));
 	add_key(shard.key, &out);
+	out.unless_empty("homes", numbers_json(shard.homes));
+	out.unless_empty("promotion", std::to_string(shard.promotion));
 	out.unless_empty("filling", shard.is_filling ? "true" : "false");
 	return out.unless_empty("routing", std::to_string(shard.routing)).take_object();
 }

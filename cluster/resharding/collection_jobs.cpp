@@ -149,8 +149,12 @@ void CollectionJobs::step_relay(model::RelayRoute route, Job &job)
 {
 	const shard::Layout &layout = state_->shards.layout();
 	PinnedShard source(*state_, route.from, stop_), target(*state_, route.to, stop_);
-	const RelayEnds ends{source, target, layout.relayed_at_source(route), layout.relayed_at_target(route),
-						 state_->stored.last_column};
+	const RelayEnds ends{source,
+						 target,
+						 layout.relayed_at_source(route),
+						 layout.relayed_at_target(route),
+						 state_->stored.last_column,
+						 migration().kind == model::MigrationKind::kMerge};
 	const auto copied = [&job] { return job.relay.cursor().value_or(model::RelayCursor()).copied; };
 	RelayProgress progress = job.progress.value_or(RelayProgress{route, Clock::now(), copied()});
 	if (!job.progress && !model::RelayState{job.relay.cursor()}.is_copied())

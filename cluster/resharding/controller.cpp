@@ -22,14 +22,25 @@ namespace {
 
 /* Its request is a revision in digits. The empty reply says that the peer's replicas know that revision. */
 constexpr char kSeenMethod[] = "Peers/Seen";
+/* Its request is empty. So is the reply, unless a backup or snapshot reads the peer's tables. */
+constexpr char kSavingMethod[] = "Peers/Saving";
 
 constexpr std::chrono::milliseconds kTendPeriod{200};
-constexpr std::chrono::seconds kWaitAtBarrier{2}, kLongestDrain{3}, kStepTimeout{3};
+constexpr std::chrono::seconds kWaitAtBarrier{2}, kLongestDrain{3}, kStepTimeout{3}, kLookAtBackup{2};
 constexpr unsigned kMostDrainDoublings = 5;
 
 bool has_leaving(const CollectionMetadata &collection)
 {
 	return std::ranges::any_of(collection.shards, [](const auto &shard) { return !shard.second.leaving.empty(); });
+}
+
+/* The move that is due or under way, if the cluster is balancing itself. */
+const model::PlannedMove *balancing_move(const model::ClusterState &state)
+{
+	const std::optional<model::Rebalance> &last = state.rebalance;
+	if (!last || last->status != model::RebalanceStatus::kRunning || last->cause != model::RebalanceCause::kBalancing)
+		return nullptr;
+	return last->done < last->moves->size() ? &last->moves->at(last->done) : nullptr;
 }
 
 bool has_duties(const model::ClusterState &state)
@@ -58,14 +69,18 @@ void log_step(const CollectionMetadata &seen, const model::Migration &before,
 
 } /* namespace */
 
-Controller::Controller(consensus::Store &store, peer::Network &network, model::TransferMethod method)
-	: store_(store), network_(network), method_(method), state_(std::make_shared<const model::ClusterState>()),
+Controller::Controller(consensus::Store &store, peer::Network &network, model::TransferMethod method,
+					   std::function<bool()> is_saving)
+	: store_(store), network_(network), method_(method), is_saving_(std::move(is_saving)),
+	  state_(std::make_shared<const model::ClusterState>()),
 	  thread_([this](const std::stop_token &stop) { work(stop); })
 {
 	network.serve(kSeenMethod, peer::Pool::kQuick, [this](std::string_view revision, const peer::Caller &) {
 		await_revision(std::stoull(std::string(revision)));
 		return std::string();
 	});
+	network.serve(kSavingMethod, peer::Pool::kQuick,
+				  [this](std::string_view, const peer::Caller &) { return std::string(is_saving_() ? "yes" : ""); });
 }
 
 void Controller::see(const consensus::StatePtr &state)
@@ -107,13 +122,14 @@ bool Controller::tend(const model::ClusterState &state)
 	}
 	if (store_.status().role != model::RaftRole::kLeader)
 		return true;
+	const model::PlannedMove *move = balancing_move(state);
 	try {
 		for (const auto &named : state.collections) {
 			if (const std::optional<model::Migration> &migration = named.second->sharding.migration)
 				tend_migration(*named.second, *migration);
 			else
 				pauses_.erase(named.second->number);
-			if (has_leaving(*named.second))
+			if (has_leaving(*named.second) && !(move && move->collection == named.first && waits_for_backup(state)))
 				drop_leaving(*named.second);
 		}
 		tend_rebalance(state);
@@ -232,12 +248,41 @@ void Controller::tend_rebalance(const model::ClusterState &seen)
 {
 	model::ClusterState next = seen;
 	std::string news = collection::advance_rebalance(&next, method_);
-	if (news.empty())
+	if (news.empty() || (balancing_move(seen) && waits_for_backup(seen)))
 		return;
 	store_.change([&](model::ClusterState *state) { news = collection::advance_rebalance(state, method_); },
 				  kStepTimeout);
 	if (!news.empty())
 		spdlog::info("rebalance: {}", news);
+}
+
+/* A backup begins again when a table is dropped under it. Healing and requested moves do not wait for it. */
+bool Controller::waits_for_backup(const model::ClusterState &state)
+{
+	if (saved_at_ && Clock::now() < *saved_at_ + kLookAtBackup)
+		return true;
+	const bool waits = is_anyone_saving(state);
+	if (waits && !saved_at_)
+		spdlog::info("rebalance: it waits for a backup or snapshot");
+	saved_at_ = waits ? std::optional(Clock::now()) : std::nullopt;
+	return waits;
+}
+
+bool Controller::is_anyone_saving(const model::ClusterState &state)
+{
+	std::vector<peer::PendingCall> calls;
+	for (const auto &peer : state.peers)
+		if (peer.first != network_.options().peer_id && !network_.is_silent(peer.first))
+			calls.push_back(network_.start_call(peer.first, kSavingMethod, "", Clock::now() + kWaitAtBarrier));
+	bool is_saving = is_saving_();
+	for (const peer::PendingCall &call : calls) {
+		try {
+			is_saving = !call->await().empty() || is_saving;
+		} catch (const model::Error &error) {
+			spdlog::debug("a peer did not tell whether it saves its tables: {}", error.what());
+		}
+	}
+	return is_saving;
 }
 
 /* Waits until the peers with replicas of these shards know the collection's revision. One that does not

@@ -22,8 +22,10 @@ class Controller {
 public:
 	using Clock = std::chrono::steady_clock;
 
-	/* Stop the store and the network before it ends. `method` is that of a rebalance's transfers. */
-	Controller(consensus::Store &store, peer::Network &network, model::TransferMethod method);
+	/* Stop the store and the network before it ends. `method` is that of a rebalance's transfers.
+	 * `is_saving` says at once whether a backup or snapshot reads this peer's tables. */
+	Controller(consensus::Store &store, peer::Network &network, model::TransferMethod method,
+			   std::function<bool()> is_saving);
 
 	/* After this peer's replicas have seen the state. Never waits. */
 	void see(const consensus::StatePtr &state);
@@ -48,13 +50,19 @@ private:
 	bool is_idle(model::PeerId peer) const;
 	bool is_overdue(const model::CollectionMetadata &seen, const model::Migration &migration);
 	void tend_rebalance(const model::ClusterState &seen);
+	bool waits_for_backup(const model::ClusterState &state);
+	bool is_anyone_saving(const model::ClusterState &state);
 	Barrier barrier(const model::CollectionMetadata &seen, const std::set<model::ShardId> &shards);
 	void await_revision(model::Revision revision);
 
 	consensus::Store &store_;
 	peer::Network &network_;
 	const model::TransferMethod method_;
-	std::map<uint64_t, Pauses> pauses_; /* by collection; only the thread uses them */
+	const std::function<bool()> is_saving_;
+
+	/* Only the thread uses these. */
+	std::map<uint64_t, Pauses> pauses_;         /* by collection */
+	std::optional<Clock::time_point> saved_at_; /* when a peer was last seen saving, unless none was since */
 
 	std::mutex mutex_;
 	std::condition_variable_any changed_;

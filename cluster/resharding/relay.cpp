@@ -58,7 +58,8 @@ Ids drop_missing(const RelayEnds &ends, std::span<const PointId> ids)
 {
 	Ids present = ids_of(among(ends.source, ids, ends.at_source, kOnlyIds)), missing;
 	std::ranges::set_difference(ids, present, std::back_inserter(missing));
-	delete_points(ends.target, ids_of(among(ends.target, missing, ends.at_target, kOnlyIds)));
+	if (!ends.keeps_target)
+		delete_points(ends.target, ids_of(among(ends.target, missing, ends.at_target, kOnlyIds)));
 	return present;
 }
 
@@ -102,7 +103,8 @@ bool Relay::bring_changes(const RelayEnds &ends, model::RelayCursor *cursor)
 		throw model::Error(model::ErrorKind::kUnavailable, "this peer has not yet added the source's newest vector");
 	if (changes.is_lost) {
 		*cursor = {changes.operation, PointId()};
-		prune_from_ = PointId();
+		if (!ends.keeps_target)
+			prune_from_ = PointId();
 	}
 	for (std::span<const PointId> rest = changes.ids; !rest.empty();)
 		bring(ends, take_front(&rest, kIdsAtOnce));

@@ -26,6 +26,7 @@ struct RelayEnds {
 	LedShard &source, &target;
 	shard::SharedFilter at_source, at_target; /* the points that move; the target's rows that came this way */
 	uint32_t last_column = 0;                 /* that the two know */
+	bool keeps_target = false;                /* it has points of its own among those, so it loses none */
 };
 
 class Relay {

@@ -274,6 +274,9 @@ struct StateEditor {
 	{
 		if (rules.in_cluster && collection.shards.size() > kMostShardsBeforeGrowth)
 			model::require_level(&state, model::kLevelGrowth, "A collection of more than 256 shards");
+		if (const auto &migration = collection.sharding.migration;
+			migration && migration->kind == model::MigrationKind::kMerge)
+			model::require_level(&state, model::kLevelMerge, "replicate_points into an active shard key");
 		const std::string name = collection.name;
 		state.collections[name] = std::make_shared<const CollectionMetadata>(std::move(collection));
 		return {.collection = name};

@@ -12,6 +12,7 @@
 #include "collection/metadata/transfers.h"
 #include "model/error.h"
 #include "shard/wire/shard_wire.h"
+#include "vecext/sip_hash.h"
 
 namespace vecext::collection {
 
@@ -108,6 +109,12 @@ model::ShardPlacement place_new_shard(const model::ClusterState &state, const mo
 	return shards.at(0);
 }
 
+uint64_t promotion_hash(ShardId source, const std::string &filter)
+{
+	const std::string request = std::to_string(source) + " " + filter;
+	return sip_hash(reinterpret_cast<const unsigned char *>(request.data()), request.size());
+}
+
 std::set<ShardId> ends_of_relays(const Migration &migration, ShardId model::RelayRoute::*end)
 {
 	std::set<ShardId> shards;
@@ -186,6 +193,7 @@ void start_resharding(const model::ClusterState &state, const model::StartReshar
 	if (request.direction == MigrationKind::kUp) {
 		const ShardId id = migration.shard = request.key ? collection->sharding.last_shard + 1 : shards.back() + 1;
 		add_shard(collection, id, place_new_shard(state, request, rules, collection->config.replication_factor));
+		collection->shards.at(id).homes = collection->shards.at(shards.front()).homes;
 		migration.peer = request.peer.value_or(collection->shards.at(id).leader);
 		return begin_migration(collection, std::move(migration), shards, {id});
 	}
@@ -203,17 +211,25 @@ void start_promotion(const model::ReplicatePoints &request, CollectionMetadata *
 	const std::vector<ShardId> targets = shards_of_known_key(*collection, request.to);
 	require_no_migration(*collection);
 	require_serving(*collection, sources.front());
-	if (!collection->shards.at(targets.front()).is_filling)
-		throw model::bad_request(
-			fmt::format("Shard key {} is active. The target of replicate_points must be created with "
-						"initial_state Partial",
-						model::quoted(request.to)));
-	Migration migration{.kind = MigrationKind::kPromotion, .key = request.to, .is_driven = true};
+	if (request.from == request.to)
+		throw model::bad_request(fmt::format("Shard key {} is both the source and the target of replicate_points",
+											 model::quoted(request.to)));
+	model::ShardPlacement &target = collection->shards.at(targets.front()); /* resharding never removes the first */
+	Migration migration{.kind = target.is_filling ? MigrationKind::kPromotion : MigrationKind::kMerge,
+						.key = request.to,
+						.is_driven = true};
 	if (const std::optional<model::Filter> &filter = request.filter)
 		migration.filter = shard::encode_stored_filter(*filter);
 	if (migration.filter.size() > kLargestPromotionFilter)
 		throw model::bad_request(fmt::format("The filter of replicate_points has {} bytes; the limit is {}",
 											 migration.filter.size(), kLargestPromotionFilter));
+	const uint64_t hash = promotion_hash(sources.front(), migration.filter);
+	if (target.is_filling)
+		target.promotion = hash;
+	else if (target.promotion == hash)
+		throw model::bad_request(fmt::format("Shard key {} is no longer Partial: this replicate_points has filled it "
+											 "already, and would now overwrite newer points",
+											 model::quoted(request.to)));
 	begin_migration(collection, std::move(migration), sources, targets);
 }
 
@@ -264,7 +280,8 @@ void abort_migration(CollectionMetadata *collection)
 								 " has switched to its new shards");
 	if (migration.stage == MigrationStage::kAborting)
 		return;
-	migration.cleaning = ends_of_relays(migration, &model::RelayRoute::to);
+	if (migration.kind != MigrationKind::kMerge)
+		migration.cleaning = ends_of_relays(migration, &model::RelayRoute::to);
 	reroute_to(collection, MigrationStage::kAborting);
 	if (migration.kind == MigrationKind::kUp)
 		end_migration(collection);

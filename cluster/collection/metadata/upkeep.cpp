@@ -110,7 +110,9 @@ private:
 
 	bool can_take(const Shard &shard, PeerId peer) const
 	{
-		return survey_.roomy.contains(peer) && !shard.placement->replicas.contains(peer);
+		const std::set<PeerId> &homes = shard.placement->homes;
+		return survey_.roomy.contains(peer) && !shard.placement->replicas.contains(peer) &&
+			   (homes.empty() || homes.contains(peer));
 	}
 
 	bool is_healthy(const Shard &shard) const

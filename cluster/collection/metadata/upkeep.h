@@ -2,7 +2,7 @@
  * upkeep.h: plans the rebalances that nobody has asked for. All functions are pure.
  *
  * A plan has only moves, so each replica stays until its replacement is active. It names a shard once,
- * and may leave work for the next plan.
+ * and may leave work for the next plan. No replica moves to a peer outside the placement of its shard key.
  */
 #pragma once
 

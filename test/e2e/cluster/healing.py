@@ -1,11 +1,12 @@
 # healing.py: what a cluster does by itself. Each case goes on from the one before.
 
 import time
+from concurrent.futures import ThreadPoolExecutor
 
 import gate
 import tap
 from moving import LONG, Points, Shards, join
-from peers import Cluster, wait_until
+from peers import Cluster, open_transaction, wait_until
 from rebalancing import PATH, counts, wait_for_end
 from replicated import call_etcd
 from tap import same
@@ -54,9 +55,20 @@ class Story:
         self.points.upsert(first, range(20))
         self.points.check()
 
+    def backup(self):
+        """The lock of an index holds the backup. That of a table would also hide its size from the planner."""
+        leader = self.shards.roles()[0]
+        blocked = "SELECT pid FROM pg_stat_activity WHERE wait_event_type = 'Lock'"
+        with ThreadPoolExecutor() as pool, open_transaction(leader, f"REINDEX INDEX {self.shards.table()}_pkey"):
+            saved = pool.submit(self.first.post, "/cluster/snapshots")
+            wait_until(lambda: leader.psql(blocked), "the blocked backup")
+            self.peers[2].start()
+            wait_until(lambda: any("it waits for a backup" in peer.log() for peer in self.peers), "a waiting plan")
+            same(counts(self.shards), [2, 2, 0])
+        assert saved.result()["size"] > 0
+
     def comeback(self):
         with self.points.load(self.peers[:2]):
-            self.peers[2].start()
             self.wait_for([2, 1, 1])
         plan = wait_for_end(self.first)
         assert plan["cause"] == "auto_rebalance" and plan["bytes_total"] > 0, plan
@@ -117,6 +129,7 @@ class Story:
 CASES = {
     "the replicas of a new shard are in different zones": Story.zones,
     "a lost replica is rebuilt, and is dropped only then": Story.healing,
+    "balancing waits for a backup": Story.backup,
     "a peer that returns gets its share again while clients work": Story.comeback,
     "etcd's alarm NOSPACE is disarmed": Story.alarm,
 }

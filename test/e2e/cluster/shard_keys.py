@@ -308,6 +308,22 @@ def abort_promotion(peers):
     refused(shards.ask("replicate_points", **PROMOTION), 400, "Partial")
 
 
+def merge(peers):
+    shards = custom(peers)
+    shards.create_key("shared", shards_number=2)
+    own = shards.create_key("acme", shards_number=2, replication_factor=1, placement=[peers[2].id])
+    guests = Points(shards, "shared", "acme")
+    strangers = Points(shards, "shared", "other", first=1000)
+    residents = Points(shards, "acme", "resident", first=1000)  # with the ids of the strangers
+    with residents.load(), strangers.load():
+        shards.do("replicate_points", **PROMOTION)
+        shards.wait_until_still()
+    rows = {i: point for shard in own for i, point in shards.rows(shard).items()}
+    same_points(rows, residents.wanted | guests.wanted, "the target's shards")
+    guests.check()
+    strangers.check()
+
+
 def target_is_removed(peers):
     tenants = Tenants(peers)
     with tenants.acme.load(peers[:2]), tenants.held():
@@ -334,6 +350,7 @@ SCENES = {
     "a tenant is promoted from two shards to three": functools.partial(promotion, 2, 3),
     "a promotion follows points that enter and leave its filter": points_change_their_tenant,
     "an aborted promotion empties its target, and can be repeated": abort_promotion,
+    "points are copied into an active key, which keeps its own": merge,
     "a promotion is aborted when its target is removed by force": target_is_removed,
 }
 

@@ -71,7 +71,7 @@ def shard_key(numbers, desk):
     others = [
         ("PUT", "/shards", {"shard_key": numbers.choice(("spare", "shared"))} | options),
         ("POST", "/shards/delete", {"shard_key": "spare"}),
-        _change("replicate_points", from_shard_key=numbers.choice(("spare", "tenant")), to_shard_key="shared"),
+        _change("replicate_points", from_shard_key=numbers.choice(("spare", "shared")), to_shard_key="shared"),
     ]
     return [*promotion[: numbers.randint(0, 2)], numbers.choice(others)]
 

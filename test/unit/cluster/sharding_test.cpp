@@ -367,6 +367,35 @@ TEST_F(Sharding, APromotionEndsWithItsTargetButKeepsItsSource)
 	EXPECT_FALSE(named("c").sharding.migration);
 }
 
+TEST_F(Sharding, AMergeNeedsNewPeersAndNeverCleansItsTarget)
+{
+	add("c", 1, 1, true);
+	ASSERT_EQ(ask(model::CreateShardKey{"a"}), "");
+	ASSERT_EQ(ask(model::CreateShardKey{"b"}), "");
+	EXPECT_TRUE(ask(model::ReplicatePoints{"a", "a"}).ends_with("the source and the target of replicate_points"));
+	EXPECT_TRUE(ask(model::ReplicatePoints{"a", "b"}).ends_with("Upgrade it first"));
+	for (auto &peer : state_.peers)
+		peer.second.level = model::kLevelMerge;
+	ASSERT_EQ(ask(model::ReplicatePoints{"a", "b"}), "");
+	edit_collection(&state_, named("c"), abort_migration);
+	edit_collection(&state_, named("c"), advance_migration);
+	EXPECT_FALSE(named("c").sharding.migration);
+}
+
+TEST_F(Upkeep, MovesKeepToThePlacementOfAKey)
+{
+	join_zones(5, 0);
+	add("c", 6, 2, true);
+	ASSERT_EQ(ask(model::CreateShardKey{.key = "k", .placement = std::vector<PeerId>{1, 2, 3}}), "");
+	activate("c");
+	EXPECT_EQ(plan_balancing(state_, survey_).size(), 0U);
+	survey_.silent = survey_.away = {1};
+	EXPECT_EQ(carry_out(plan_healing(state_, survey_)), 4U);
+	EXPECT_EQ(unevenness("c", {1, 4, 5}), 0U);
+	survey_.silent = survey_.away = {1, 2};
+	EXPECT_EQ(plan_healing(state_, survey_).size(), 0U);
+}
+
 TEST_F(Sharding, UpdatesSpreadEvenlyOverARing)
 {
 	add("c", 4, 1);
