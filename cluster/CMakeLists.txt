@@ -102,7 +102,7 @@ add_layer(snapshot snapshot collection http_client files config logging PkgConfi
 add_layer(replication replication shard replica peer model logging)
 add_layer(resharding resharding collection peer model logging)
 add_layer(inference inference http_client config tracing model simdjson::simdjson)
-add_layer(dispatch dispatch inference resharding replication consensus peer collection model)
+add_layer(dispatch dispatch inference resharding replication consensus peer collection model logging)
 add_layer(config config tracing model yaml-cpp)
 add_layer(logging logging config spdlog::spdlog)
 add_layer(telemetry telemetry tracing http_client logging ZLIB::ZLIB PkgConfig::PROMETHEUS)
