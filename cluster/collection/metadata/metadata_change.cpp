@@ -277,6 +277,9 @@ struct StateEditor {
 		for (const auto &field : collection.fields)
 			if (rules.in_cluster && field.second.schema.text.tokenizer_version)
 				model::require_level(&state, model::kLevelTokenizerVersion, "A text index with `tokenizer_version`");
+		if (const auto &migration = collection.sharding.migration;
+			migration && migration->kind == model::MigrationKind::kMerge)
+			model::require_level(&state, model::kLevelMerge, "replicate_points into an active shard key");
 		const std::string name = collection.name;
 		state.collections[name] = std::make_shared<const CollectionMetadata>(std::move(collection));
 		return {.collection = name};
