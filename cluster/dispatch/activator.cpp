@@ -8,6 +8,7 @@
 #include <algorithm>
 #include <utility>
 
+#include "peer/messages.h"
 #include "peer/network.h"
 #include "progress.pb.h"
 
@@ -43,9 +44,7 @@ Activator::Activator(consensus::Store &store, peer::Network &network)
 	: store_(store), network_(network), thread_([this](const std::stop_token &stop) { work(stop); })
 {
 	network.serve(kActivateMethod, peer::Pool::kQuick, [this](std::string_view bytes, const peer::Caller &caller) {
-		progress::Activation report;
-		if (!report.ParseFromString(std::string(bytes)))
-			throw model::internal(std::string("a peer sent a malformed request for ") + kActivateMethod);
+		const auto report = peer::parse<progress::Activation>(bytes);
 		add({caller.peer, report.name(), report.collection(), report.last_stamp()});
 		return std::string();
 	});

@@ -13,6 +13,7 @@
 #include "collection/table_of_content.h"
 #include "consensus/peer_changes.h"
 #include "peer/network.h"
+#include "peer/messages.h"
 #include "progress.pb.h"
 
 namespace vecext::dispatch {
@@ -189,9 +190,7 @@ bool Caretaker::add_sizes(const model::ClusterState &state, collection::Survey *
 	size_t answers = 0;
 	for (const auto &call : calls) {
 		try {
-			progress::Sizes answer;
-			if (!answer.ParseFromString(call.second ? call.second->await() : own_sizes()))
-				throw model::internal("the answer is malformed");
+			const auto answer = peer::parse<progress::Sizes>(call.second ? call.second->await() : own_sizes());
 			take_sizes(state, call.first, answer, &survey->sizes);
 			if (answer.has_room())
 				survey->roomy.insert(full_.extract(call.first));

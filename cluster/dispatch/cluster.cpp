@@ -8,6 +8,7 @@
 #include "collection/metadata/placement.h"
 #include "collection/table_of_content.h"
 #include "dispatch/peer_report.h"
+#include "peer/messages.h"
 #include "peer/network.h"
 #include "progress.pb.h"
 
@@ -41,10 +42,7 @@ bool changes_meaning_of_names(const MetadataChange &change)
 
 template <class Message> Message answer_of(rpc::Pending &call)
 {
-	Message message;
-	if (!message.ParseFromString(call.await()))
-		throw model::internal("a peer sent a malformed " + message.GetTypeName());
-	return message;
+	return peer::parse<Message>(call.await());
 }
 
 progress::Goal goal_of(const std::string &name, model::Revision revision)

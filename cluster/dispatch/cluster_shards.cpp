@@ -13,6 +13,7 @@
 #include "collection/table_of_content.h"
 #include "dispatch/cluster.h"
 #include "dispatch/peer_report.h"
+#include "peer/messages.h"
 #include "peer/network.h"
 #include "progress.pb.h"
 #include "replication/courier.h"
@@ -232,7 +233,7 @@ void Cluster::add_progress(const std::string &name, model::CollectionClusterInfo
 	for (const auto &call : start_calls(leaders, kTransfersMethod, name, Clock::now() + kWaitForProgress)) {
 		progress::Transfers answer;
 		try {
-			answer.ParseFromString(call.second ? call.second->await() : local_.transfers(name).SerializeAsString());
+			answer = call.second ? peer::parse<progress::Transfers>(call.second->await()) : local_.transfers(name);
 		} catch (const model::Error &error) {
 			spdlog::debug("peer {} did not tell of its transfers: {}", call.first, error.what());
 		}

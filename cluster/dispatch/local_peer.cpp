@@ -13,6 +13,7 @@
 #include "dispatch/peer_report.h"
 #include "dispatch/shard_service.h"
 #include "dispatch/transfer_comments.h"
+#include "peer/messages.h"
 #include "peer/network.h"
 #include "progress.pb.h"
 #include "replication/replication.h"
@@ -219,10 +220,7 @@ void LocalPeer::adopt(const std::string &name, const ClusterState &state)
 void LocalPeer::serve(peer::Network &network)
 {
 	network.serve(kAppliedMethod, peer::Pool::kQuick, [this](std::string_view request, const peer::Caller &) {
-		progress::Goal goal;
-		if (!goal.ParseFromArray(request.data(), static_cast<int>(request.size())))
-			throw model::internal(std::string("a peer sent a malformed request for ") + kAppliedMethod);
-		return await(goal).SerializeAsString();
+		return await(peer::parse<progress::Goal>(request)).SerializeAsString();
 	});
 	network.serve(kQuotaUsageMethod, peer::Pool::kQuick,
 				  [this](std::string_view, const peer::Caller &) { return quota_usage().SerializeAsString(); });

@@ -11,6 +11,7 @@
 
 #include "collection/table_of_content.h"
 #include "dispatch/rollback_guard.h"
+#include "peer/messages.h"
 #include "peer/network.h"
 #include "progress.pb.h"
 #include "tracing/span.h"
@@ -151,9 +152,7 @@ private:
 	void take(rpc::Pending &call)
 	{
 		try {
-			progress::Names names;
-			if (!names.ParseFromString(call.await()))
-				throw model::internal("its answer is malformed");
+			auto names = peer::parse<progress::Names>(call.await());
 			answers_++;
 			if (names.revision() > newest.revision())
 				newest = std::move(names);
@@ -270,9 +269,7 @@ void NameLease::announce(model::Revision revision, Clock::time_point until)
 
 std::string NameLease::answer(std::string_view bytes, model::PeerId caller)
 {
-	progress::NamesRequest request;
-	if (!request.ParseFromArray(bytes.data(), static_cast<int>(bytes.size())))
-		throw model::internal(std::string("a peer sent a malformed request for ") + kNamesMethod);
+	const auto request = peer::parse<progress::NamesRequest>(bytes);
 	const Clock::time_point until = Clock::now() + kWaitForAnnounced;
 	for (; request.waits() && store_.state()->revision < request.revision();
 		 std::this_thread::sleep_for(kNamesPollPeriod)) {

@@ -94,12 +94,10 @@ private:
 			if (span)
 				end_above(span, theirs);
 			return decode_outcome(std::move(outcome));
-		} catch (const model::Error &) {
-			throw;
 		} catch (const rpc::Failure &failure) {
 			throw link_->explain(failure, deadline_);
-		} catch (const std::runtime_error &malformed) {
-			throw link_->explain({rpc::Code::kInternal, malformed.what()}, deadline_);
+		} catch (const Malformed &malformed) {
+			throw link_->explain({rpc::Code::kInternal, peer::bare_text(malformed)}, deadline_);
 		}
 	}
 

@@ -23,14 +23,6 @@ constexpr char kAnswerMark = 'A', kErrorMark = 'E';
 /* Ends an outcome that is followed by Spans and by their size, as eight bytes with the lowest first. */
 constexpr char kSpansMark = 'S';
 
-template <class Message> Message parse(std::string_view bytes)
-{
-	Message message;
-	if (bytes.size() > INT32_MAX || !message.ParseFromArray(bytes.data(), static_cast<int>(bytes.size())))
-		throw std::runtime_error("malformed " + message.GetTypeName());
-	return message;
-}
-
 template <class Message> Message with_entries(const std::vector<Address> &addresses)
 {
 	Message message;
@@ -215,7 +207,7 @@ std::vector<tracing::SpanRecord> take_spans(std::string *outcome)
 	std::memcpy(&size, outcome->data() + end, sizeof(size));
 	size = le64toh(size);
 	if (size > end)
-		throw std::runtime_error("malformed answer");
+		throw Malformed("answer");
 	const auto all = parse<Spans>(std::string_view(*outcome).substr(end - size, size));
 	outcome->resize(end - size);
 	std::vector<tracing::SpanRecord> spans;
@@ -229,7 +221,7 @@ std::string decode_outcome(std::string bytes)
 {
 	const bool is_answer = bytes.ends_with(kAnswerMark);
 	if (!is_answer && !bytes.ends_with(kErrorMark))
-		throw std::runtime_error("malformed answer");
+		throw Malformed("answer");
 	bytes.pop_back();
 	if (!is_answer)
 		throw error_of(parse<HandlerError>(bytes));

@@ -1,14 +1,31 @@
 /*
  * messages.h: the transport's own messages as values and as bytes.
  *
- * The decoders throw std::runtime_error for bytes that they cannot read.
+ * The decoders throw Malformed for bytes that they cannot read. That of the book throws std::runtime_error.
  */
 #pragma once
 
+#include "model/error.h"
 #include "peer/network.h"
 #include "tracing/record.h"
 
 namespace vecext::peer {
+
+class Malformed : public model::Error {
+public:
+	explicit Malformed(const std::string &what) : Error(model::ErrorKind::kInternal, "a peer sent a malformed " + what)
+	{
+	}
+};
+
+/* Reads any protobuf message that a peer has sent. */
+template <class Message> Message parse(std::string_view bytes)
+{
+	Message message;
+	if (bytes.size() > INT32_MAX || !message.ParseFromArray(bytes.data(), static_cast<int>(bytes.size())))
+		throw Malformed(message.GetTypeName());
+	return message;
+}
 
 /* What a caller says about itself with every call. */
 struct Introduction {

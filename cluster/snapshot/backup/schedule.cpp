@@ -7,6 +7,7 @@
 
 #include "backups.pb.h"
 #include "collection/table_of_content.h"
+#include "peer/messages.h"
 #include "peer/network.h"
 
 namespace vecext::snapshot::backup {
@@ -37,11 +38,10 @@ bool has_own_collection(const collection::TableOfContent &toc)
 std::optional<pb::ScheduleStatus> schedule_of(peer::Network &network, model::PeerId peer)
 {
 	try {
-		pb::ScheduleStatus status;
-		const bool has_answered = !network.is_silent(peer) &&
-								  status.ParseFromString(network.call(
-									  peer, kScheduleMethod, "", std::chrono::steady_clock::now() + kWaitForSchedule));
-		return has_answered ? std::optional(status) : std::nullopt;
+		if (network.is_silent(peer))
+			return std::nullopt;
+		return peer::parse<pb::ScheduleStatus>(
+			network.call(peer, kScheduleMethod, "", std::chrono::steady_clock::now() + kWaitForSchedule));
 	} catch (const model::Error &) {
 		return std::nullopt;
 	}
