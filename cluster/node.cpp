@@ -191,9 +191,10 @@ std::unique_ptr<postgres::DiskGuard> guard_disk(const Settings &settings)
 	return std::make_unique<postgres::DiskGuard>(storage);
 }
 
-std::shared_ptr<scheduling::Permits> permits_for(uint32_t limit)
+std::shared_ptr<scheduling::Permits> permits_for(
+	uint32_t limit, std::chrono::nanoseconds longest_turn = std::chrono::nanoseconds::max())
 {
-	return limit > 0 ? std::make_shared<scheduling::Permits>(limit) : nullptr;
+	return limit > 0 ? std::make_shared<scheduling::Permits>(limit, longest_turn) : nullptr;
 }
 
 collection::NodeSettings node_settings(const config::StorageSettings &storage)
@@ -203,7 +204,8 @@ collection::NodeSettings node_settings(const config::StorageSettings &storage)
 	settings.search_timeout_seconds = storage.search_timeout_sec;
 	settings.most_memory = storage.most_memory;
 	settings.max_collections = storage.max_collections;
-	settings.updates = permits_for(storage.cpu.updates);
+	constexpr std::chrono::milliseconds kLongestUpdateTurn{500}; /* a longer one may be waiting for a lock */
+	settings.updates = permits_for(storage.cpu.updates, kLongestUpdateTurn);
 	settings.quota = storage.quotas;
 	settings.measure = [path = storage.storage_path] { return measured_usage(path); };
 	return settings;

@@ -137,7 +137,7 @@ private:
 	/* collection_update.cpp */
 	void check(const State &state, const model::UpdateOperation &operation, model::Deadline until);
 	void take_writes(const State &state, const std::vector<model::UpdateOperation> &operations, model::Deadline until);
-	scheduling::Permit update_permit(const model::UpdateParams &params) const;
+	scheduling::Permit update_permit(const model::UpdateParams &params);
 	void prepare(const State &state, model::UpdateOperation *operation) const;
 	model::UpdateResult apply(const State &state, model::UpdateOperation operation, const model::UpdateParams &params);
 	std::vector<shard::UpdateOutcome> update_shards(const State &state, model::UpdateOperation operation,
@@ -203,6 +203,7 @@ private:
 	std::atomic<bool> *snapshot_stop_ = nullptr; /* of the snapshot that has the turn, until it is interrupted */
 
 	RateLimiter reads_, writes_;
+	scheduling::Permits updates_{context_.settings.updates ? context_.settings.updates->count() : SIZE_MAX};
 	UsageMeter usage_{context_.settings.reports_usage};
 };
 

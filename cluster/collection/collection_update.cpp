@@ -118,13 +118,17 @@ std::vector<model::UpdateResult> Collection::update(std::vector<UpdateOperation>
 	return results;
 }
 
-scheduling::Permit Collection::update_permit(const model::UpdateParams &params) const
+/* A slow update stops counting for the node, but not for its collection. So the updates of a locked collection
+ * queue up here, and take no more of the node's permits. */
+scheduling::Permit Collection::update_permit(const model::UpdateParams &params)
 {
 	if (!context_.settings.updates)
 		return nullptr;
 	context_.pool->expect_update();
-	if (scheduling::Permit permit = context_.settings.updates->take(end_of_patience(params)))
-		return permit;
+	const auto until = end_of_patience(params);
+	if (const scheduling::Permit own = updates_.take(until))
+		if (const scheduling::Permit of_node = context_.settings.updates->take(until))
+			return std::make_shared<std::pair<scheduling::Permit, scheduling::Permit>>(own, of_node);
 	throw waited_too_long(params);
 }
 

@@ -5,6 +5,7 @@
  */
 #pragma once
 
+#include <list>
 #include <memory>
 #include <mutex>
 
@@ -17,17 +18,30 @@ using Permit = std::shared_ptr<void>; /* given back with its last copy, which it
 
 class Permits {
 public:
-	explicit Permits(size_t count) : free_(count) {}
+	using Clock = std::chrono::steady_clock;
+
+	/* A permit that is held for longer than `longest_turn` stops counting. */
+	explicit Permits(size_t count, Clock::duration longest_turn = Clock::duration::max())
+		: count_(count), longest_turn_(longest_turn)
+	{
+	}
+
+	size_t count() const { return count_; }
 
 	/* Null if the deadline comes first. */
 	[[nodiscard]] Permit take(model::Deadline deadline);
 
 private:
-	void give_back();
+	using Turns = std::list<Clock::time_point>;
 
+	bool has_free() const;
+	void give_back(Turns::iterator turn);
+
+	const size_t count_;
+	const Clock::duration longest_turn_;
 	std::mutex mutex_;
 	WaitingLine line_;
-	size_t free_;
+	Turns turns_; /* when each held permit was taken, the oldest first */
 };
 
 } /* namespace vecext::scheduling */
