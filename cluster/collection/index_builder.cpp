@@ -11,6 +11,7 @@
 #include "collection/build_room.h"
 #include "collection/catalog/catalog_script.h"
 #include "collection/catalog/index_placement.h"
+#include "collection/catalog/optimizer_options.h"
 #include "model/error.h"
 #include "postgres/disk_room.h"
 #include "postgres/sql_error.h"
@@ -134,7 +135,8 @@ void IndexBuilder::follow_change(const StoredCollection &before)
 	for (const auto &[suffix, index] : missing)
 		if (const auto old = known.find(suffix); old == known.end() || old->second.definition != index.definition)
 			submit_build(suffix, index);
-	if (!is_placed_ || needs_placing(before, host_.state()->stored))
+	const StatePtr after = host_.state();
+	if (!is_placed_ || needs_placing(before, after->stored) || !have_same_options(before, after->stored))
 		place();
 }
 
@@ -168,8 +170,10 @@ void IndexBuilder::place()
 	constexpr std::string_view kUnknownOption = "22023";
 	static std::atomic<bool> knows_of_old_library = false;
 	const std::lock_guard lock(placing_);
+	const StatePtr now = host_.state();
 	const std::string script =
-		placing_script(host_.state()->stored, context_.settings.most_memory, context_.settings.sql.is_enabled);
+		optimizer_options_script(now->stored) +
+		placing_script(now->stored, context_.settings.most_memory, context_.settings.sql.is_enabled);
 	is_placed_ = true;
 	if (script.empty())
 		return;
@@ -180,8 +184,8 @@ void IndexBuilder::place()
 		const auto *refusal = dynamic_cast<const postgres::SqlError *>(&error);
 		is_placed_ = refusal && refusal->sqlstate() == kUnknownOption;
 		if (!is_placed_)
-			spdlog::warn("collection {}: its indexes keep their placements for now: {}", host_.state()->stored.name,
-						 error.what());
+			spdlog::warn("collection {}: its indexes keep their placements, and its tables their options, for now: {}",
+						 now->stored.name, error.what());
 		else if (!knows_of_old_library.exchange(true))
 			spdlog::warn("all indexes stay cold, because the extension in PostgreSQL is older than this program");
 	}

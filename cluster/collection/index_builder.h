@@ -55,7 +55,7 @@ public:
 	void cancel() { context_.worker->cancel(this); }
 	void interrupt();
 
-	/* A failure is logged, and the next change tries again. */
+	/* Sets the indexes' placements and the tables' options. A failure is logged, and the next change tries again. */
 	void place();
 	void forget_placements() { is_placed_ = false; } /* after tables were exchanged */
 

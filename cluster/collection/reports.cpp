@@ -21,9 +21,11 @@ bool ignores_inline_storage(const model::CollectionConfig &config, const model::
 	return merged(config.hnsw, params.hnsw).inline_storage == true && !params.quantization && !config.quantization;
 }
 
-std::vector<std::string> warnings_of(const model::CollectionConfig &config)
+std::vector<std::string> warnings_of(const StoredCollection &stored)
 {
-	std::vector<std::string> warnings = ignored_optimizer_options(config.optimizers);
+	const model::CollectionConfig &config = stored.config;
+	const bool in_cluster = stored.revision > 0 || !stored.placement.empty();
+	std::vector<std::string> warnings = ignored_options(config, in_cluster);
 	for (const auto &[name, params] : config.vectors)
 		if (ignores_inline_storage(config, params))
 			warnings.push_back("The `hnsw_config.inline_storage` option for vector '" + name +
@@ -114,7 +116,7 @@ model::CollectionInfo local_info(const State &state, const IndexBuilds &builds, 
 {
 	model::CollectionInfo info;
 	info.config = state.stored.config;
-	info.warnings = warnings_of(info.config);
+	info.warnings = warnings_of(state.stored);
 	if (state.stored.attached)
 		info.attached_table = state.stored.attached->relation;
 	info.usage = usage.total();

@@ -52,6 +52,8 @@ void read_overwrite(Layers &layers, model::OptimizersOverwrite &out)
 	const std::string at = "storage.optimizers_overwrite.";
 	reader.read(at + "indexing_threshold", out.indexing_threshold);
 	reader.read(at + "indexing_threshold_kb", out.indexing_threshold);
+	reader.read(at + "deleted_threshold", out.deleted_threshold, 0.0, 1.0);
+	reader.read(at + "vacuum_min_vector_number", out.vacuum_min_vector_number);
 	if (const Value *threads = layers.find(at + "max_optimization_threads"); threads && threads->text == "auto")
 		out.max_optimization_threads = 1;
 	else

@@ -14,6 +14,7 @@ constexpr char kEtcd[] = "etcd runs the consensus";
 constexpr char kFiles[] = "PostgreSQL reads and writes the files; see postgres.settings";
 constexpr char kVacuum[] = "PostgreSQL's autovacuum removes deleted points; see postgres.settings";
 constexpr char kNoSegments[] = "a shard is one table, and has no segments";
+constexpr char kNoJournal[] = "only a cluster keeps a journal for its replicas";
 constexpr char kNoLoading[] = "the start loads no points; see storage.recovery_mode";
 constexpr char kOneBuild[] = "indexes are built one at a time; see storage.performance.optimizer_cpu_budget";
 constexpr char kOneUpdate[] = "a shard applies one update at a time; see storage.performance.update_rate_limit";
@@ -47,15 +48,13 @@ constexpr IgnoredKey kIgnoredKeys[] = {
 	{"storage.performance.optimizer_io_budget", "0", kOneBuild},
 	{"storage.performance.max_optimization_threads", "0", kOneBuild},
 	{"storage.performance.max_optimization_runtime_threads", "0", kOneBuild},
-	{"storage.optimizers.deleted_threshold", "0.2", kVacuum},
-	{"storage.optimizers.vacuum_min_vector_number", "1000", kVacuum},
 	{"storage.optimizers.default_segment_number", "0", kNoSegments},
 	{"storage.optimizers.max_segment_size", "", kNoSegments},
 	{"storage.optimizers.memmap_threshold", "0", kNoSegments},
 	{"storage.optimizers.flush_interval_sec", "5", kFiles},
-	{"storage.wal.wal_capacity_mb", "32", kFiles},
+	{"storage.wal.wal_capacity_mb", "32", kNoJournal},
 	{"storage.wal.wal_segments_ahead", "0", kFiles},
-	{"storage.wal.wal_retain_closed", "1", kFiles},
+	{"storage.wal.wal_retain_closed", "1", kNoJournal},
 	{"gpu.devices", "", kLacking},
 	{"gpu.force_half_precision", "false", kLacking},
 	{"gpu.groups_count", "512", kLacking},
@@ -89,9 +88,11 @@ const IgnoredKey *find_ignored(const std::string &key)
 }
 
 /* "" for none. */
-std::string warning_about(const std::string &key, const Value &value)
+std::string warning_about(const std::string &key, const Value &value, const Settings &settings)
 {
 	if (const IgnoredKey *known = find_ignored(key)) {
+		if (known->reason == kNoJournal && settings.cluster.enabled)
+			return "";
 		const bool is_usual =
 			value.is_unset() || (value.kind == Value::kScalar && Reader::same_word(value.text, known->usual));
 		return is_usual || !known->reason ? "" : key + " is ignored: " + known->reason;
@@ -107,13 +108,13 @@ bool has_no_effect(const std::string &key)
 	return find_ignored(key) != nullptr;
 }
 
-void warn_of_ignored(const Layers &layers, const char *const *environment, std::vector<std::string> &warnings)
+void warn_of_ignored(const Layers &layers, const char *const *environment, Loaded &loaded)
 {
 	for (const auto &entry : layers.values())
-		if (const std::string warning = warning_about(entry.first, entry.second); !warning.empty())
-			warnings.push_back(entry.second.source + ": " + warning);
+		if (const std::string warning = warning_about(entry.first, entry.second, loaded.settings); !warning.empty())
+			loaded.warnings.push_back(entry.second.source + ": " + warning);
 	if (variable_of(environment, "QDRANT_ALLOW_RECOVERY_MODE") == "true")
-		warnings.push_back(std::string("QDRANT_ALLOW_RECOVERY_MODE is ignored: ") + kNoLoading);
+		loaded.warnings.push_back(std::string("QDRANT_ALLOW_RECOVERY_MODE is ignored: ") + kNoLoading);
 }
 
 } /* namespace vecext::config */

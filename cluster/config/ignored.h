@@ -2,6 +2,7 @@
 #pragma once
 
 #include "config/layers.h"
+#include "config/load.h"
 
 namespace vecext::config {
 
@@ -9,6 +10,6 @@ namespace vecext::config {
 bool has_no_effect(const std::string &key);
 
 /* Call it after all settings were read. Qdrant's own default asks for nothing, so it gets no warning. */
-void warn_of_ignored(const Layers &layers, const char *const *environment, std::vector<std::string> &warnings);
+void warn_of_ignored(const Layers &layers, const char *const *environment, Loaded &loaded);
 
 } /* namespace vecext::config */

@@ -351,7 +351,7 @@ Loaded load(const Flags &flags, const char *const *environment)
 	read_gpu(Reader(layers), loaded);
 	read_cluster(layers, flags, environment, loaded);
 	refuse_lost_api_key(layers, loaded.settings.service);
-	warn_of_ignored(layers, environment, loaded.warnings);
+	warn_of_ignored(layers, environment, loaded);
 	return loaded;
 }
 

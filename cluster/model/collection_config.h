@@ -113,7 +113,8 @@ struct VectorParams {
 	std::optional<Memory> memory;
 	std::optional<Datatype> datatype;
 	std::optional<MultiVectorComparator> multivector;
-	bool keeps_length = false; /* in an attached table: a cosine vector is not normalized */
+	bool keeps_length = false;   /* in an attached table: a cosine vector is not normalized */
+	bool has_full_range = false; /* a turbo4 vector that is stored as float32, and not as float16 */
 
 	bool operator==(const VectorParams &) const = default;
 };
@@ -164,7 +165,8 @@ struct OptimizersConfig {
 
 /* A node's values for all its collections, in place of their own. They are not stored. */
 struct OptimizersOverwrite {
-	std::optional<uint64_t> indexing_threshold, max_optimization_threads;
+	std::optional<uint64_t> indexing_threshold, max_optimization_threads, vacuum_min_vector_number;
+	std::optional<double> deleted_threshold;
 };
 
 struct WalConfigDiff {

@@ -22,6 +22,10 @@ namespace {
 
 using simdjson::dom::element;
 
+/* A turbo4 vector with the full range is stored as turbo8 with this mark. Version 0.2.0 then gives it the same
+ * column. */
+constexpr char kTurbo4Mark[] = "is_turbo4";
+
 /* ---- writing ---- */
 
 class Writer {
@@ -107,6 +111,17 @@ public:
 		out.begin_object();
 		for (auto &[name, value] : map)
 			(*this)(name, value);
+		out.end_object();
+	}
+
+	void write(VectorParams params)
+	{
+		out.begin_object();
+		if (params.has_full_range) {
+			params.datatype = Datatype::kTurbo8;
+			(*this)(kTurbo4Mark, params.has_full_range);
+		}
+		describe(*this, params);
 		out.end_object();
 	}
 
@@ -208,6 +223,15 @@ private:
 	bool find(std::string_view name, element *found) const
 	{
 		return object_[name].get(*found) == simdjson::SUCCESS && !found->is_null();
+	}
+
+	void read(element from, VectorParams &params)
+	{
+		read<VectorParams>(from, params);
+		if (params.datatype == Datatype::kTurbo8)
+			Reader{from}(kTurbo4Mark, params.has_full_range);
+		if (params.has_full_range)
+			params.datatype = Datatype::kTurbo4;
 	}
 
 	template <class T> void read(element from, T &value)

@@ -140,6 +140,17 @@ void add_dense(const shard::VectorColumn &vector, std::string_view elements, con
 	add_narrow<uint16_t>(vector.params, halves, rows);
 }
 
+/* Between the two forms of turbo4. */
+std::string converted(std::string_view elements, Datatype from, Datatype to)
+{
+	std::vector<float> floats = floats_of(elements, from);
+	if (to == Datatype::kFloat16)
+		shard::check_turbo4_range(floats);
+	std::string result;
+	assign_elements(std::move(floats), to, &result);
+	return result;
+}
+
 void read_dense(const model::VectorParams &params, std::string_view value, std::string *elements)
 {
 	const Datatype type = element_type(params);
@@ -163,7 +174,9 @@ std::string shape_text(const model::VectorParams &params)
 void require_shape(const shard::VectorColumn &column, const std::string &found)
 {
 	const std::string wanted = column.sparse ? "sparse" : shape_text(as_written(column.params));
-	if (found != wanted)
+	model::VectorParams other_form = column.params; /* it differs only for turbo4 */
+	other_form.has_full_range = !other_form.has_full_range;
+	if (found != wanted && (column.sparse || found != shape_text(as_written(other_form))))
 		throw model::wrong_input(fmt::format("Snapshot is not compatible with the collection: vector `{}` is {} in the "
 											 "snapshot, but {} in the collection",
 											 column.name, found, wanted));
@@ -182,7 +195,8 @@ std::string row_columns(const shard::ShardSchema &schema)
 model::VectorParams as_written(model::VectorParams params)
 {
 	if (params.datatype && model::is_turbo(*params.datatype))
-		params.datatype = params.datatype == Datatype::kTurbo4 ? Datatype::kFloat16 : Datatype::kFloat32;
+		params.datatype =
+			params.datatype == Datatype::kTurbo4 && !params.has_full_range ? Datatype::kFloat16 : Datatype::kFloat32;
 	return params;
 }
 
@@ -209,11 +223,13 @@ RowReader::RowReader(const qdrant::Segment &segment, const shard::ShardSchema &s
 	for (const shard::VectorColumn &vector : schema.vectors) {
 		Column &column = columns_.emplace_back(Column{&vector});
 		const Folder storage = segment.files.folder(qdrant::vector_folder(vector.name));
-		if (segment.dense.contains(vector.name) && vector.params.multivector)
-			column.multi.emplace(storage, qdrant::shape_of(as_written(vector.params)));
-		else if (segment.dense.contains(vector.name))
-			column.dense.emplace(storage, qdrant::shape_of(as_written(vector.params)));
-		else if (std::find(segment.sparse.begin(), segment.sparse.end(), vector.name) != segment.sparse.end())
+		if (const auto written = segment.dense.find(vector.name); written != segment.dense.end()) {
+			column.type = element_type(written->second);
+			if (vector.params.multivector)
+				column.multi.emplace(storage, qdrant::shape_of(written->second));
+			else
+				column.dense.emplace(storage, qdrant::shape_of(written->second));
+		} else if (std::find(segment.sparse.begin(), segment.sparse.end(), vector.name) != segment.sparse.end())
 			column.sparse.emplace(storage);
 	}
 }
@@ -238,7 +254,9 @@ void RowReader::copy_vector(Column &column, uint32_t offset, postgres::CopyIn *r
 	const std::string_view elements = column.dense   ? column.dense->at(offset)
 									  : column.multi ? column.multi->at(offset)
 													 : "";
-	if (!elements.empty())
+	if (const Datatype own = element_type(column.vector->params); !elements.empty() && column.type != own)
+		add_dense(*column.vector, converted(elements, column.type, own), types_, rows);
+	else if (!elements.empty())
 		add_dense(*column.vector, elements, types_, rows);
 	else if (auto sparse = column.sparse ? column.sparse->at(offset) : std::nullopt)
 		rows->add(postgres::binary_sparse_vector(shard::as_sparsevec(column.vector->name, *std::move(sparse))));

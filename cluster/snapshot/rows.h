@@ -15,7 +15,7 @@ namespace vecext::snapshot {
 
 std::string row_columns(const shard::ShardSchema &schema);
 
-/* How a column's vectors are written into a segment. Ours of type turbo4 are float16, the other turbo types float32. */
+/* How a column's vectors are written into a segment. The turbo types become the floats that hold them here. */
 model::VectorParams as_written(model::VectorParams params);
 
 /* Throws unless the segment's vectors have the kinds, sizes and distances of their columns. Those
@@ -34,6 +34,7 @@ public:
 private:
 	struct Column {
 		const shard::VectorColumn *vector;
+		model::Datatype type{};                      /* of the elements in the segment */
 		std::optional<qdrant::DenseVectors> dense{}; /* all are unset if the segment lacks the vector */
 		std::optional<qdrant::MultiVectors> multi{};
 		std::optional<qdrant::SparseVectors> sparse{};

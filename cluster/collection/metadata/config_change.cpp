@@ -164,10 +164,18 @@ model::HnswConfig merged(model::HnswConfig config, const std::optional<model::Hn
 	return config;
 }
 
+/* A cosine vector is normalized, so float16 holds it. */
+model::VectorParams new_vector(model::VectorParams params)
+{
+	params.has_full_range = params.datatype == model::Datatype::kTurbo4 && params.distance != model::Distance::kCosine;
+	return params;
+}
+
 model::CollectionConfig new_config(const model::CreateCollection &request, const model::CollectionDefaults &defaults)
 {
 	model::CollectionConfig config;
-	config.vectors = request.vectors;
+	for (const auto &[name, params] : request.vectors)
+		config.vectors[name] = new_vector(params);
 	config.sparse_vectors = request.sparse_vectors;
 	config.had_sparse_vectors = request.has_sparse_vectors && request.sparse_vectors.empty();
 	for (auto &[name, params] : config.vectors)

@@ -16,4 +16,7 @@ model::CollectionConfig changed_config(model::CollectionConfig config, const mod
 
 model::HnswConfig merged(model::HnswConfig config, const std::optional<model::HnswConfigDiff> &diff);
 
+/* A request's vector, with the form in which it will be stored. */
+model::VectorParams new_vector(model::VectorParams params);
+
 } /* namespace vecext::collection */

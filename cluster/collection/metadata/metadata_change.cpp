@@ -96,7 +96,11 @@ struct CollectionEditor {
 	{
 		if (const auto *dense = std::get_if<model::VectorParams>(&request.config)) {
 			require_free_name(request.vector, collection.config.sparse_vectors);
-			return add_vector(request.vector, *dense, &collection.config.vectors);
+			auto &vectors = collection.config.vectors;
+			model::VectorParams params = new_vector(*dense);
+			if (const auto existing = vectors.find(request.vector); existing != vectors.end())
+				params.has_full_range = existing->second.has_full_range; /* the request is repeated */
+			return add_vector(request.vector, params, &vectors);
 		}
 		require_free_name(request.vector, collection.config.vectors);
 		return add_vector(request.vector, std::get<model::SparseVectorParams>(request.config),

@@ -32,7 +32,8 @@ Datatype datatype_of(const VectorParams &params)
 bool is_half(const VectorParams &params)
 {
 	const Datatype datatype = datatype_of(params);
-	return datatype == Datatype::kFloat16 || datatype == Datatype::kUint8 || datatype == Datatype::kTurbo4;
+	return datatype == Datatype::kFloat16 || datatype == Datatype::kUint8 ||
+		   (datatype == Datatype::kTurbo4 && !params.has_full_range);
 }
 
 const char *operator_of(const VectorParams &params)
@@ -228,17 +229,6 @@ bool is_halfvec(const VectorParams &params)
 	return is_half(params) && !is_wide(params) && !params.multivector;
 }
 
-/* Clamping, as for float16, would turn a vector that Qdrant keeps. */
-void check_turbo4_range(const model::DenseVector &vector)
-{
-	constexpr float kRoundsToInfinity = 65520;
-	for (const float value : vector)
-		if (std::isfinite(value) && std::abs(value) >= kRoundsToInfinity)
-			throw model::wrong_input(fmt::format("The value {} is out of range for the datatype turbo4, which holds "
-												 "-65504 to 65504. Scale the vectors, or use turbo8",
-												 value));
-}
-
 std::string hnsw_sql(const VectorColumn &vector)
 {
 	return fmt::format("USING hnsw ({} {}_{})", vector.column, is_half(vector.params) ? "halfvec" : "vector",
@@ -338,6 +328,18 @@ float score_of(const VectorParams &params, const VectorScorer &scorer, double di
 		return std::isnan(distance) ? 0 : static_cast<float>(static_cast<double>(rows_of(*query)) - distance);
 	const auto value = static_cast<float>(distance);
 	return higher_is_better(params.distance) ? 0 - value : value; /* no negative zero */
+}
+
+/* Clamping, as for float16, would turn a vector that Qdrant keeps. */
+void check_turbo4_range(const model::DenseVector &vector)
+{
+	constexpr float kRoundsToInfinity = 65520;
+	for (const float value : vector)
+		if (std::isfinite(value) && std::abs(value) >= kRoundsToInfinity)
+			throw model::wrong_input(fmt::format(
+				"The value {} is out of range for the datatype turbo4 of a vector from before version 0.3.0, "
+				"which holds -65504 to 65504. Restore a snapshot of the collection under a new name",
+				value));
 }
 
 model::DenseVector as_stored(const VectorParams &params, model::DenseVector vector)

@@ -8,6 +8,8 @@
  * | float16, turbo4  | halfvec(n)                      | vector[] | multivec(n, half) |
  * | uint8            | halfvec(n), exact to 2048       | vector[] | multivec(n, half) |
  *
+ * A turbo4 vector with VectorParams::has_full_range is stored like turbo8.
+ *
  * A vector[] holds pieces of 16,000 dimensions, has no index and is searched
  * exactly. Vectors of a cosine distance are normalized before they are written and
  * compared by inner product, except uint8. The same holds for each row of a
@@ -82,5 +84,8 @@ std::optional<std::string> index_sql(const VectorColumn &vector,
 /* Of a dense vector, or of one row of a multivector. */
 uint64_t bytes_of(const model::VectorParams &params);
 uint64_t stored_bytes_of(const model::VectorParams &params); /* in its column, without headers */
+
+/* Throws kWrongInput for a value that needs VectorParams::has_full_range. */
+void check_turbo4_range(const model::DenseVector &vector);
 
 } /* namespace vecext::shard */

@@ -119,11 +119,80 @@ def answers_tell_their_usage():
     same(telemetry["app"]["hide_jwt_dashboard"], True)
 
 
+def vector_of(path):
+    return node.get(f"{path}/points/1")["vector"]
+
+
+def copy_points(source, target):
+    file = next(node.directory.rglob(node.post(f"{source}/snapshots")["name"]))
+    return node.request("PUT", f"{target}/snapshots/recover", {"location": file.as_uri()})
+
+
+def turbo4_keeps_large_and_small_values():
+    old, turbo = "/collections/old", DOT | {"datatype": "turbo4"}
+    create({"vectors": turbo})
+    node.put(old, {"vectors": DOT | {"datatype": "float16"}})
+    node.psql("""UPDATE qdrant_storage.collections SET config = jsonb_set(config, '{vectors,"",datatype}', '"turbo4"')
+        WHERE name = 'old'""")  # as version 0.2.0 stored it
+    node.restart()
+    for vector in ([1e-9, 2e-9], [100000, 1]):
+        same((upsert([1], vector).status, vector_of(C)), (200, vector))
+    for answer in (upsert([1], [100000, 1], path=old), copy_points(C, old)):
+        assert "100000 is out of range for the datatype turbo4" in answer.error, answer
+    for source, target, vector in ((old, C, [1.5, -2]), (C, old, [3, 0.25])):
+        same((upsert([1], vector, path=source).status, copy_points(source, target).status), (200, 200))
+        same((vector_of(target), node.get(target)["config"]["params"]["vectors"]), (vector, turbo))
+    node.delete(C)
+    same((copy_points(old, C).status, upsert([1], [100000, 1]).status), (200, 200))
+    for _ in range(2):
+        node.put(f"{C}/vectors/unit?wait=true", {"dense": turbo | {"distance": "Cosine"}})
+        node.put(f"{C}/vectors/late?wait=true", {"dense": turbo})
+    same(node.psql("SELECT pg_typeof(unit), pg_typeof(late) FROM qdrant.c"), "halfvec|vector")
+    node.delete(old)
+
+
+def options():
+    """Those of the optimizers, on all tables and indexes."""
+    return node.psql("SELECT o FROM pg_class, unnest(reloptions) o WHERE o ~ 'vacuum|^pending' ORDER BY 1").split()
+
+
+def optimizer_options_reach_postgres():
+    asked = {"deleted_threshold": 0.05, "vacuum_min_vector_number": 100, "prevent_unoptimized": True}
+    create({"shard_number": 1, "optimizers_config": asked | {"indexing_threshold": 10}})
+    wanted = ["autovacuum_vacuum_scale_factor=+0.050000", "autovacuum_vacuum_threshold=+5", "pending_limit=+40"]
+    same(options(), wanted)
+    same(upsert(range(1500), [1, 1]).status, 200)
+    assert node.get(f"{C}/inspect/indexes")["replicas"][0]["indexes"][0]["pending_rows"] < 1400
+    same((copy_points(C, C).status, options()), (200, wanted))
+    node.patch(C, {"hnsw_config": {"m": 8}})
+    same((graphs(), options()), (["8"], wanted))
+    table = node.psql("SELECT table_name FROM qdrant_storage.collection_sizes WHERE name = 'c'")
+    node.psql(f"ALTER TABLE qdrant_storage.{table} SET (autovacuum_vacuum_threshold = 7)")
+    usual = {"deleted_threshold": 0.2, "vacuum_min_vector_number": 1000, "prevent_unoptimized": False}
+    node.patch(C, {"optimizers_config": usual})
+    same(options(), ["autovacuum_vacuum_threshold=7"])
+    node.patch(C, {"optimizers_config": {"deleted_threshold": 1, "vacuum_min_vector_number": 2**64 - 1}})
+    same(options(), ["autovacuum_vacuum_scale_factor=+1.000000", "autovacuum_vacuum_threshold=+2147483647"])
+
+
+def only_changed_options_get_warnings():
+    create()
+    usual = node.get(C)["config"]
+    create({"optimizers_config": usual["optimizer_config"], "wal_config": usual["wal_config"]})
+    assert "warnings" not in node.get(C)
+    ignored = {
+        "optimizers_config": ("default_segment_number", "max_segment_size", "memmap_threshold", "flush_interval_sec"),
+        "wal_config": ("wal_capacity_mb", "wal_segments_ahead", "wal_retain_closed"),
+    }
+    create({section: dict.fromkeys(names, 2) for section, names in ignored.items()})
+    named = {warning["message"].split("`")[1] for warning in node.get(C)["warnings"]}
+    same(named, {f"{section}.{name}" for section, names in ignored.items() for name in names})
+
+
 def wrong_vectors_get_precise_answers():
-    create({"vectors": DOT | {"datatype": "turbo4"}, "sparse_vectors": {}})
+    create({"sparse_vectors": {}})
     same(node.get(C)["config"]["params"]["sparse_vectors"], {})
-    assert "100000 is out of range for the datatype turbo4" in upsert([1], [100000, 1]).error
-    same(upsert([1], [65519, 1]).status, 200)
+    same(upsert([1], [1, 1]).status, 200)
     lookup = {"lookup_from": {"collection": "c", "vector": "none"}}
     for method, path, body, status, text in (
         ("PUT", "points", {"points": [{"id": 1, "vector": []}]}, 422, "must not be empty"),
@@ -140,33 +209,46 @@ def wrong_vectors_get_precise_answers():
     same(grpc_call(node, "DeleteVectorName", NAMED + ' vector_name: "none"', "Points")[0], 0)
 
 
-def waits_behind(request):
-    """A request that is stuck on a lock holds the only permit, so one for another collection times out."""
-    with ThreadPoolExecutor() as pool:
-        with open_transaction(node, "LOCK qdrant.c"):
-            stuck = pool.submit(request, C, 100)
-            wait_until(lambda: node.psql("SELECT pid FROM pg_locks WHERE NOT granted"), "the first request")
-            same(request(OTHER, 1).status, 408)
-        same((stuck.result().status, request(OTHER, 100).status), (200, 200))
+def search(path, seconds):
+    return node.request("POST", f"{path}/points/query?timeout={seconds}", {"query": [1, 1]})
 
 
-def searches_and_updates_take_turns():
+def wait_for_a_blocked_statement():
+    wait_until(lambda: node.psql("SELECT pid FROM pg_locks WHERE NOT granted"), "the first request")
+
+
+def searches_take_turns():
     create()
+    same(upsert([1], [1, 1]).status, 200)
     node.put(OTHER, {"vectors": DOT, "hnsw_config": {"m": 0}})
-    waits_behind(
-        lambda path, seconds: node.request("POST", f"{path}/points/query?timeout={seconds}", {"query": [1, 1]})
-    )
-    waits_behind(lambda path, seconds: upsert([1], [1, 1], path=path, timeout=seconds))
     with ThreadPoolExecutor(8) as pool:
+        with open_transaction(node, "LOCK qdrant.c"):
+            stuck = pool.submit(search, C, 100)
+            wait_for_a_blocked_statement()
+            same(search(OTHER, 1).status, 408)
+        same((stuck.result().status, search(OTHER, 100).status), (200, 200))
         same(set(pool.map(lambda _: len(node.post(f"{C}/points/scroll", {})["points"]), range(40))), {1})
 
 
+def a_blocked_update_holds_up_only_its_collection():
+    create()
+    same(upsert(range(20), [1, 1]).status, 200)
+    tables = node.psql("SELECT 'qdrant_storage.' || table_name FROM qdrant_storage.collection_sizes WHERE name = 'c'")
+    locked, free = (int(node.psql(f"SELECT id FROM {table} LIMIT 1")) for table in tables.split())
+    with ThreadPoolExecutor() as pool:
+        with open_transaction(node, f"LOCK {tables.split()[0]}"):
+            stuck = [pool.submit(upsert, [locked], [2, 2], timeout=100) for _ in range(2)]
+            wait_for_a_blocked_statement()
+            same(upsert([1], [1, 1], path=OTHER).status, 200)
+            same(upsert([free], [2, 2], timeout=1).status, 408)
+        same([update.result().status for update in stuck], [200, 200])
+
+
 def indexing_can_be_paused():
-    create({"optimizers_config": {"max_optimization_threads": 0, "indexing_threshold": 1, "prevent_unoptimized": True}})
+    create({"optimizers_config": {"max_optimization_threads": 0, "indexing_threshold": 1}})
     same(upsert(range(400), [1, 1]).status, 200)
     node.put(f"{C}/vectors/late?wait=true", {"dense": DOT})
     same((graphs(), node.get(C)["indexed_vectors_count"]), ([], 0))
-    assert "prevent_unoptimized` option is ignored" in node.get(C)["warnings"][0]["message"]
     same(len(node.post(f"{C}/points/query", {"query": [1, 1]})["points"]), 10)
     node.delete(f"{C}/vectors/late?wait=true")
     for threads, m, built in (("auto", 16, "16"), (0, 8, "16"), (1, 8, "8")):
@@ -191,7 +273,8 @@ def a_node_overwrites_its_collections():
     same((upsert(range(400), [1, 1]).status, node.get(C)["indexed_vectors_count"]), (200, 400))
     snapshot = node.post(f"{OTHER}/snapshots")["name"]
     overwrite = {
-        f"storage.optimizers_overwrite.{key}": 0 for key in ("indexing_threshold_kb", "max_optimization_threads")
+        f"storage.optimizers_overwrite.{key}": 0
+        for key in ("indexing_threshold_kb", "deleted_threshold", "max_optimization_threads")
     }
     node.settings, node.launcher = cluster.settings | overwrite, ["env", "QDRANT_NUM_CPUS=1"]
     node.stop().start("--collection-snapshot", f"snapshots/other/{snapshot}:copy")
@@ -202,8 +285,10 @@ def a_node_overwrites_its_collections():
     same(info["config"]["optimizer_config"]["indexing_threshold"], 1)
     same(node.get("/telemetry?details_level=1")["search_pool"]["high_cpu_threads"], 1)
     same(node.psql("SHOW max_parallel_maintenance_workers"), "0")
+    assert "autovacuum_vacuum_threshold=+0" in options()
     node.settings = cluster.settings
     node.restart()
+    same(options(), [])
     same((graphs(), node.get(C)["indexed_vectors_count"]), (["8"] * 2, 400))
     assert "is ignored" not in node.log()
 
@@ -217,8 +302,12 @@ with Cluster() as cluster:
         an_attached_table_counts_its_rows,
         a_query_pays_for_its_size,
         answers_tell_their_usage,
+        turbo4_keeps_large_and_small_values,
+        optimizer_options_reach_postgres,
+        only_changed_options_get_warnings,
         wrong_vectors_get_precise_answers,
-        searches_and_updates_take_turns,
+        searches_take_turns,
+        a_blocked_update_holds_up_only_its_collection,
         indexing_can_be_paused,
         a_build_keeps_to_its_threads,
         a_node_overwrites_its_collections,

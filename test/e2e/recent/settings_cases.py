@@ -107,7 +107,7 @@ def the_effort_chooses_ef_construct_until_that_is_set(client):
 
 def turbo_types_hold_large_values_as_the_engine_does(client):
     vector = (numpy.random.default_rng(1).normal(size=128) * 1e6).astype(numpy.float32)
-    for datatype, tolerance in {"turbo8": 2e-2, "turbo16": 1e-4}.items():
+    for datatype, tolerance in {"turbo4": 0.2, "turbo8": 2e-2, "turbo16": 1e-4}.items():
         params = models.VectorParams(size=128, distance="Dot", datatype=datatype)
         late = params.model_copy(update={"multivector_config": models.MultiVectorConfig(comparator="max_sim")})
         create(client, {"late": late})

@@ -28,7 +28,9 @@ function denseRanking(
 	};
 	const given = listOf("vector" in example ? example.vector : null);
 	const rows = (Array.isArray(given[0]) ? given : [given]).map(rowOf);
-	const single = `${jsonLiteral(rows[0])}::${["float16", "uint8", "turbo4"].includes(datatype) ? "halfvec" : "vector"}`;
+	const type = ["float16", "uint8", "turbo4"].includes(datatype) ? "halfvec" : "vector";
+	// Such a column may have either type, and a literal without a cast takes it.
+	const single = jsonLiteral(rows[0]) + (datatype === "turbo4" && !isUnit ? "" : `::${type}`);
 	const query =
 		stored ??
 		(target.kind === "multi"
