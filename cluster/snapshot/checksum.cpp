@@ -22,7 +22,7 @@ void require_digest(bool has_worked)
 
 } /* namespace */
 
-Checksum::Checksum(files::Sink *next) : state_(EVP_MD_CTX_new(), EVP_MD_CTX_free), next_(next)
+Checksum::Checksum() : state_(EVP_MD_CTX_new(), EVP_MD_CTX_free)
 {
 	require_digest(state_ && EVP_DigestInit_ex(state_.get(), EVP_sha256(), nullptr) == 1);
 }
@@ -30,8 +30,6 @@ Checksum::Checksum(files::Sink *next) : state_(EVP_MD_CTX_new(), EVP_MD_CTX_free
 void Checksum::append(std::string_view bytes)
 {
 	require_digest(EVP_DigestUpdate(state_.get(), bytes.data(), bytes.size()) == 1);
-	if (next_)
-		next_->append(bytes);
 }
 
 std::string Checksum::finish()

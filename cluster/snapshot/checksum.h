@@ -19,15 +19,13 @@ inline bool is_checksum(std::string_view text)
 
 class Checksum final : public files::Sink {
 public:
-	/* Passes all bytes on to `next`, unless that is null. */
-	explicit Checksum(files::Sink *next = nullptr);
+	Checksum();
 
 	void append(std::string_view bytes) override;
 	std::string finish();
 
 private:
 	std::unique_ptr<evp_md_ctx_st, void (*)(evp_md_ctx_st *)> state_;
-	files::Sink *const next_;
 };
 
 } /* namespace vecext::snapshot */

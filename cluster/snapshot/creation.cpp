@@ -369,7 +369,7 @@ void write_snapshot(const Context &context, collection::Collection &collection, 
 	}
 }
 
-void write_storage_snapshot(const Context &context, const std::string &stamp, Task &task, files::Sink *sink)
+void write_storage_snapshot(const Context &context, const std::string &stamp, Task &task, NewArchive *sink)
 {
 	StorageWriter archive(context, stamp, sink);
 	for (const std::string &name : context.toc->names()) {
@@ -415,13 +415,10 @@ void finish_snapshot(const Context &context, const StoredCollection &stored, con
 	ArchiveLayout(context, stored, std::nullopt).finish(placement, written, &archive);
 }
 
-/* An entry's header needs its size, so each inner snapshot is first written to a temporary file. */
 void StorageWriter::add(const std::string &collection, const std::function<void(files::Sink *)> &write)
 {
-	const std::shared_ptr<files::File> inner = files::File::temporary(context_.settings.temp_path);
-	write(inner.get());
 	files_[collection] = snapshot_name({collection}, context_.toc->peer_id(), stamp_);
-	archive_.add(files_[collection], *inner, inner->size());
+	archive_->add_entry(files_[collection], write);
 }
 
 void StorageWriter::finish(const std::map<std::string, std::string> &aliases)
@@ -433,9 +430,10 @@ void StorageWriter::finish(const std::map<std::string, std::string> &aliases)
 	for (const auto &[alias, collection] : aliases)
 		if (files_.contains(collection))
 			kept.push_back(json_string(alias) + ":" + json_string(collection));
-	archive_.add("config.json", fmt::format(R"({{"collections_mapping":{{{}}},"collections_aliases":{{{}}}}})",
-											fmt::join(mapping, ","), fmt::join(kept, ",")));
-	archive_.finish();
+	TarWriter writer(archive_);
+	writer.add("config.json", fmt::format(R"({{"collections_mapping":{{{}}},"collections_aliases":{{{}}}}})",
+										  fmt::join(mapping, ","), fmt::join(kept, ",")));
+	writer.finish();
 }
 
 } /* namespace vecext::snapshot */

@@ -10,6 +10,7 @@
 
 #include "base/files/bytes.h"
 #include "snapshot/context.h"
+#include "snapshot/new_archive.h"
 #include "snapshot/tar_writer.h"
 #include "snapshot/task.h"
 
@@ -35,7 +36,7 @@ void write_snapshot(const Context &context, collection::Collection &collection, 
 					Task &task, files::Sink *sink);
 
 /* Of all collections, one after the other, and the aliases. `stamp` is for the names of the inner snapshots. */
-void write_storage_snapshot(const Context &context, const std::string &stamp, Task &task, files::Sink *sink);
+void write_storage_snapshot(const Context &context, const std::string &stamp, Task &task, NewArchive *sink);
 
 /* ---- the single steps, which a backup spreads over peers ---- */
 
@@ -65,7 +66,7 @@ void finish_snapshot(const Context &context, const collection::StoredCollection 
 /* The archive of a whole storage. */
 class StorageWriter {
 public:
-	StorageWriter(const Context &context, std::string stamp, files::Sink *sink)
+	StorageWriter(const Context &context, std::string stamp, NewArchive *sink)
 		: context_(context), stamp_(std::move(stamp)), archive_(sink)
 	{
 	}
@@ -76,7 +77,7 @@ public:
 private:
 	const Context &context_;
 	const std::string stamp_;
-	TarWriter archive_;
+	NewArchive *const archive_;
 	std::map<std::string, std::string> files_; /* by collection */
 };
 

@@ -92,9 +92,7 @@ uint64_t points_of(const std::vector<SegmentLoad> &loads)
 
 void require_room_for(const Context &context, uint64_t points, const StoredCollection &definition)
 {
-	context.toc->quota()->check_growth();
-	if (context.has_own_postgres)
-		files::require_room(context.storage_path, least_table_bytes(points, collection::schema_of(definition)),
+	require_room_for_tables(context, least_table_bytes(points, collection::schema_of(definition)),
 							fmt::format("A table of the snapshot's {} points", points));
 }
 
@@ -172,6 +170,23 @@ void check_loadable(const Context &context, const ShardsContents &shards, const 
 					Task &task)
 {
 	require_room_for(context, points_of(plan_loads(shards, definition, task)), definition);
+}
+
+std::map<model::ShardId, uint64_t> least_shard_bytes(const ShardsContents &shards, const StoredCollection &definition,
+													 Task &task)
+{
+	const shard::ShardSchema schema = collection::schema_of(definition);
+	std::map<model::ShardId, uint64_t> bytes;
+	for (const SegmentLoad &load : plan_loads(shards, definition, task))
+		bytes[load.shard] += least_table_bytes(load.points, schema);
+	return bytes;
+}
+
+void require_room_for_tables(const Context &context, uint64_t bytes, const std::string &what)
+{
+	context.toc->quota()->check_growth();
+	if (context.has_own_postgres)
+		files::require_room(context.storage_path, bytes, what);
 }
 
 std::unique_ptr<StagedShards> load_shards(const Context &context, const ShardsContents &shards,

@@ -17,6 +17,13 @@ void check_ids(const ShardsContents &shards, const collection::StoredCollection 
 void check_loadable(const Context &context, const ShardsContents &shards,
 					const collection::StoredCollection &definition, Task &task);
 
+/* A lower bound on the size of each shard's table. Shards without points are left out. */
+std::map<model::ShardId, uint64_t> least_shard_bytes(const ShardsContents &shards,
+													 const collection::StoredCollection &definition, Task &task);
+
+/* Throws kInsufficientStorage, naming `what`, unless the quota and the disk allow so many bytes of new tables. */
+void require_room_for_tables(const Context &context, uint64_t bytes, const std::string &what);
+
 /* The segments' vectors have passed check_vectors(). Before it creates a table, this checks as
  * check_loadable() does. */
 std::unique_ptr<collection::StagedShards> load_shards(const Context &context, const ShardsContents &shards,

@@ -142,7 +142,7 @@ std::optional<Description> Snapshots::create(const Scope &scope, Wait wait)
 		return snapshot_name(own, context_.toc->peer_id(), stamp, context_.settings.storage == "s3");
 	};
 	return submit_creation(own, wait, [this, own, name_of](Task &task) {
-		return create_stored(own, task, name_of, [&](const std::string &stamp, files::Sink *sink) {
+		return create_stored(own, task, name_of, [&](const std::string &stamp, NewArchive *sink) {
 			if (own.collection.empty())
 				write_storage_snapshot(context_, stamp, task, sink);
 			else
@@ -159,7 +159,7 @@ std::optional<Description> Snapshots::back_up(Wait wait, const std::string &pref
 		return fmt::format("{}{}-{}{}", prefix, stamp, context_.toc->peer_id(), kSnapshotSuffix);
 	};
 	return submit_creation({}, wait, [this, name_of](Task &task) {
-		const auto write = [&](const std::string &stamp, files::Sink *sink) {
+		const auto write = [&](const std::string &stamp, NewArchive *sink) {
 			backup::write(*backups_, stamp, task, sink);
 		};
 		for (int attempt = 1; attempt < kBackupAttempts; attempt++) {
@@ -211,11 +211,10 @@ Description Snapshots::create_stored(const Scope &scope, Task &task, const NameO
 		if (!store().open(scope, name))
 			break;
 	}
-	const std::unique_ptr<NewSnapshot> file = store().create(scope, name, task.stop().get());
-	Checksum checksum(file.get());
-	write(stamp, &checksum);
+	NewArchive archive(store().create(scope, name, task.stop().get()), context_.settings.temp_path, task);
+	write(stamp, &archive);
 	task.begin_step("storing " + name);
-	Description description = file->commit(checksum.finish());
+	Description description = archive.commit();
 	count_created(scope.collection);
 	return description;
 }

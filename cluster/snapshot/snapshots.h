@@ -17,6 +17,8 @@
 
 namespace vecext::snapshot {
 
+class NewArchive;
+
 namespace backup {
 class Schedule;
 class Service;
@@ -76,7 +78,7 @@ public:
 
 private:
 	using NameOf = std::function<std::string(const std::string &stamp)>;
-	using Write = std::function<void(const std::string &stamp, files::Sink *)>;
+	using Write = std::function<void(const std::string &stamp, NewArchive *)>;
 
 	Store &store() const;
 	std::shared_ptr<void> place_to_wait() const;

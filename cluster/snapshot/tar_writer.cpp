@@ -34,13 +34,8 @@ void put_number(tar::Block *header, tar::Field field, uint64_t number)
 /* Qdrant's reader needs whole blocks in every piece but the last, which is the empty one at the end. */
 void TarWriter::add(const std::string &name, const files::Bytes &start, uint64_t size)
 {
-	if (name.size() > tar::kName.length) {
-		add_header("././@LongLink", tar::kLongName, name.size() + 1, name.size() + 1);
-		sink_->append(name);
-		add_zeros(tar::padded(name.size() + 1) - name.size());
-	}
 	const uint64_t stored_size = std::min(tar::padded(start.size()), size);
-	add_header(name, stored_size < size ? tar::kSparse : tar::kFile, stored_size, size);
+	sink_->append(headers(name, stored_size, size));
 	files::copy(start, sink_);
 	add_zeros(tar::padded(stored_size) - start.size());
 }
@@ -56,7 +51,21 @@ void TarWriter::finish()
 	add_zeros(2 * tar::kBlockBytes);
 }
 
-void TarWriter::add_header(const std::string &name, char type, uint64_t stored_size, uint64_t size)
+std::string TarWriter::padding_of(uint64_t size)
+{
+	std::string zeros(tar::padded(size) - size, '\0');
+	return zeros;
+}
+
+std::string TarWriter::headers(const std::string &name, uint64_t stored_size, uint64_t size) const
+{
+	std::string long_name;
+	if (const size_t length = name.size() + 1; name.size() > tar::kName.length)
+		long_name = header_block("././@LongLink", tar::kLongName, length, length) + name + '\0' + padding_of(length);
+	return long_name + header_block(name, stored_size < size ? tar::kSparse : tar::kFile, stored_size, size);
+}
+
+std::string TarWriter::header_block(const std::string &name, char type, uint64_t stored_size, uint64_t size) const
 {
 	tar::Block header{};
 	put_text(&header, tar::kName, name);
@@ -78,7 +87,7 @@ void TarWriter::add_header(const std::string &name, char type, uint64_t stored_s
 		put_number(&header, tar::kRealSize, size);
 	}
 	put_number(&header, tar::kChecksum, tar::checksum_of(header));
-	sink_->append({header.data(), header.size()});
+	return {header.data(), header.size()};
 }
 
 void TarWriter::add_zeros(uint64_t count)

@@ -91,13 +91,19 @@ void File::append(std::string_view bytes)
 		!leaves_headroom(descriptor_.get(), end))
 		throw model::Error(model::ErrorKind::kInsufficientStorage,
 						   "cannot write " + name_ + ": The disk is almost full, and the database needs the rest");
+	overwrite(size_, bytes);
+	size_ = end;
+}
+
+void File::overwrite(uint64_t offset, std::string_view bytes)
+{
 	while (!bytes.empty()) {
-		const ssize_t written = pwrite(descriptor_.get(), bytes.data(), bytes.size(), static_cast<off_t>(size_));
+		const ssize_t written = pwrite(descriptor_.get(), bytes.data(), bytes.size(), static_cast<off_t>(offset));
 		if (written < 0 && errno == EINTR)
 			continue;
 		if (written < 0)
 			throw system_failure("write", name_);
-		size_ += static_cast<uint64_t>(written);
+		offset += static_cast<uint64_t>(written);
 		bytes.remove_prefix(static_cast<size_t>(written));
 	}
 }

@@ -28,6 +28,7 @@ public:
 	uint64_t size() const override { return size_; }
 	void read(uint64_t offset, std::span<char> out) const override;
 	void append(std::string_view bytes) override;
+	void overwrite(uint64_t offset, std::string_view bytes); /* within size() */
 
 	/* The next append() overwrites from the beginning. The file keeps its pages. */
 	void rewind() { size_ = 0; }

@@ -10,7 +10,8 @@ namespace vecext::snapshot::backup {
 namespace {
 
 constexpr std::chrono::milliseconds kLongestHold{1000}, kLongestCall{1000}, kStopGlance{50};
-constexpr size_t kSentBlockBytes = 256 << 10, kWaitingBlocks = 4;
+constexpr size_t kSentBlockBytes = 1 << 20, kWaitingBlocks = 2;
+constexpr size_t kTrailerBytes = 64; /* a call appends a few bytes, which must not move the block */
 
 } /* namespace */
 
@@ -72,8 +73,13 @@ bool Part::await(pb::Stage stage)
 
 void Part::append(std::string_view bytes)
 {
-	if (unsent_.append(bytes).size() >= kSentBlockBytes)
-		send({});
+	while (!bytes.empty()) {
+		unsent_.reserve(kSentBlockBytes + kTrailerBytes);
+		const std::string_view piece = bytes.substr(0, kSentBlockBytes - unsent_.size());
+		bytes.remove_prefix(piece.size());
+		if (unsent_.append(piece).size() == kSentBlockBytes)
+			send({});
+	}
 }
 
 void Part::end_collection(pb::Reply summary)

@@ -8,6 +8,7 @@
 #include "collection/table_of_content.h"
 #include "model/names.h"
 #include "peer/network.h"
+#include "snapshot/backup/room.h"
 #include "snapshot/peer_recovery.h"
 #include "snapshot/recovery.h"
 #include "snapshot/refusals.h"
@@ -33,34 +34,40 @@ void require_success(const collection::ChangeOutcome &outcome)
 		throw model::Error(*outcome.error);
 }
 
-void check_collection(const Context &context, const std::string &name, const Entry &archive, model::ClusterState *state,
-					  Task &task)
+CollectionContents check_collection(const Context &context, const std::string &name, const Entry &archive,
+									model::ClusterState *state, Task &task)
 {
 	if (const auto problem = name.empty() ? "it is empty" : model::name_problem(name, model::kMaxCollectionName))
 		throw model::wrong_input("The name is invalid: " + *problem);
-	const CollectionContents contents = collection_contents(Folder::of_archive(archive), context.codec);
+	CollectionContents contents = collection_contents(Folder::of_archive(archive), context.codec);
 	if (contents.shards.size() != contents.shard_count())
 		throw model::wrong_input(fmt::format("This is one peer's snapshot with only {} of {} shards, and not a backup. "
 											 "Unpack it with tar, and restore each collection",
 											 contents.shards.size(), contents.shard_count()));
-	if (!context.cluster)
-		return check_recovery(context, archive, name, state, task);
-	check_on_peer(context, contents, name, state, task);
-	find_leaders(context, name, task);
+	if (context.cluster) {
+		check_on_peer(context, contents, name, state, task);
+		find_leaders(context, name, task);
+	} else
+		check_recovery(context, archive, name, state, task);
+	return contents;
 }
 
-void check_backup(const Context &context, const StorageContents &backup, Task &task)
+void check_backup(Service &service, const StorageContents &backup, Task &task)
 {
+	const Context &context = service.context();
+	RoomCheck room(service, task);
 	task.begin_step("checking the backup");
 	model::ClusterState state = newest_state(context);
 	for (const auto &[name, archive] : backup.collections) {
 		try {
-			check_collection(context, name, archive, &state, task);
+			const CollectionContents contents = check_collection(context, name, archive, &state, task);
+			room.add(contents, *state.collections.at(name));
 		} catch (const model::Error &error) {
 			throw with_context(error, "collection " + printable(name));
 		}
 	}
 	require_success(collection::apply_change(alias_changes(backup), context.toc->rules(), &state));
+	room.ask_all();
 }
 
 void restore_at_leaders(Service &service, const std::string &name, const Entry &archive, Task &task)
@@ -127,7 +134,7 @@ void restore(Service &service, const Entry &archive, Task &task)
 	const StorageContents backup = storage_contents(Folder::of_archive(archive));
 	const std::shared_ptr<void> announced = service.offer(kRestoreJob, nullptr);
 	require_no_restore(service, context.toc->peer_id());
-	check_backup(context, backup, task);
+	check_backup(service, backup, task);
 	if (!context.cluster) {
 		for (const auto &[name, inner] : backup.collections) {
 			task.set_collection(name);

@@ -3,24 +3,46 @@
  */
 #include "snapshot/backup/service.h"
 
+#include <endian.h>
+
+#include <utility>
+
 #include "collection/table_of_content.h"
+#include "peer/messages.h"
 #include "peer/network.h"
 #include "snapshot/backup/leader.h"
+#include "snapshot/loading.h"
 
 namespace vecext::snapshot::backup {
 
 namespace {
 
-constexpr const char *kMethodNames[] = {"Backups/Save", "Backups/Load", "Backups/Await",  "Backups/Hold", "Backups/Cut",
-										"Backups/Pull", "Backups/End",  "Backups/Wanted", "Backups/Read"};
+constexpr const char *kMethodNames[] = {"Backups/Save",   "Backups/Load", "Backups/Await", "Backups/Hold",
+										"Backups/Cut",    "Backups/Pull", "Backups/End",   "Backups/Room",
+										"Backups/Wanted", "Backups/Read"};
 constexpr std::chrono::seconds kWatchPeriod{2};
 
-template <class Message> Message message_from(std::string_view bytes)
+/* A reply travels as its data, its other fields, and their length. Protobuf would copy the data at both ends. */
+std::string encode_reply(pb::Reply reply)
 {
-	Message message;
-	if (!message.ParseFromArray(bytes.data(), static_cast<int>(bytes.size())))
-		throw model::internal("a peer sent a malformed " + message.GetTypeName());
-	return message;
+	std::string bytes = std::exchange(*reply.mutable_data(), {});
+	const uint32_t length = htole32(static_cast<uint32_t>(reply.ByteSizeLong()));
+	reply.AppendToString(&bytes);
+	bytes.append(reinterpret_cast<const char *>(&length), sizeof(length));
+	return bytes;
+}
+
+pb::Reply decode_reply(std::string bytes)
+{
+	uint32_t length = 0;
+	const size_t end = bytes.size() - std::min(bytes.size(), sizeof(length));
+	if (bytes.copy(reinterpret_cast<char *>(&length), sizeof(length), end) < sizeof(length) || le32toh(length) > end)
+		throw peer::Malformed("part of a backup");
+	const size_t data_bytes = end - le32toh(length);
+	auto reply = peer::parse<pb::Reply>(std::string_view(bytes).substr(data_bytes, end - data_bytes));
+	bytes.resize(data_bytes);
+	reply.set_data(std::move(bytes));
+	return reply;
 }
 
 /* The archive of a Load. Its readers have windows, so it needs no cache. */
@@ -60,8 +82,7 @@ Service::Service(const Context &context) : context_(context)
 	for (size_t i = 0; i < std::size(kMethodNames); i++)
 		context.cluster->network->serve(
 			kMethodNames[i], peer::Pool::kQuick, [this, i](std::string_view bytes, const peer::Caller &caller) {
-				return answer(static_cast<Method>(i), message_from<pb::Request>(bytes), caller.peer)
-					.SerializeAsString();
+				return encode_reply(answer(static_cast<Method>(i), peer::parse<pb::Request>(bytes), caller.peer));
 			});
 	watch_ = std::jthread([this](const std::stop_token &stop) { end_abandoned_parts(stop); });
 }
@@ -70,8 +91,8 @@ pb::Reply Service::call(model::PeerId peer, Method method, const pb::Request &re
 {
 	if (peer == context_.toc->peer_id())
 		return answer(method, request, peer);
-	return message_from<pb::Reply>(context_.cluster->network->call(peer, kMethodNames[static_cast<size_t>(method)],
-																   request.SerializeAsString(), deadline));
+	return decode_reply(context_.cluster->network->call(peer, kMethodNames[static_cast<size_t>(method)],
+														request.SerializeAsString(), deadline));
 }
 
 pb::Reply Service::answer(Method method, const pb::Request &request, model::PeerId caller)
@@ -97,6 +118,9 @@ pb::Reply Service::answer(Method method, const pb::Request &request, model::Peer
 		return part_of(request.job())->pull();
 	case Method::kEnd:
 		end(request.job());
+		break;
+	case Method::kRoom:
+		require_room_for_tables(context_, request.length(), "The restore");
 		break;
 	case Method::kWanted:
 	case Method::kRead:

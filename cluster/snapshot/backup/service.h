@@ -10,7 +10,7 @@
 namespace vecext::snapshot::backup {
 
 /* The last two go to a coordinator. */
-enum class Method : uint8_t { kSave, kLoad, kAwait, kHold, kCut, kPull, kEnd, kWanted, kRead };
+enum class Method : uint8_t { kSave, kLoad, kAwait, kHold, kCut, kPull, kEnd, kRoom, kWanted, kRead };
 
 class Service {
 public:

@@ -80,7 +80,7 @@ WrittenSegments pull_segments(Job &job, const Job::Peers &peers, Task &task, fil
 
 } /* namespace */
 
-void write(Service &service, const std::string &stamp, Task &task, files::Sink *sink)
+void write(Service &service, const std::string &stamp, Task &task, NewArchive *sink)
 {
 	const Context &context = service.context();
 	task.begin_step("preparing the leaders for a backup");

@@ -103,6 +103,8 @@ public:
 			file.write_behind();
 	}
 
+	files::File *draft() override { return &archive_.file(); }
+
 	/* A crash between the two files leaves a whole snapshot whose checksum is unknown. */
 	Description commit(const std::string &checksum) override
 	{

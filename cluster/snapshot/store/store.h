@@ -16,7 +16,7 @@
 #include <vector>
 
 #include "config/settings.h"
-#include "base/files/bytes.h"
+#include "base/files/file.h"
 #include "model/cluster_state.h"
 
 namespace vecext::snapshot {
@@ -44,6 +44,9 @@ struct StoredSnapshot {
 /* Leaves nothing behind unless it is committed. */
 class NewSnapshot : public files::Sink {
 public:
+	/* What was appended, to read and overwrite. Null if the store has sent it away. */
+	virtual files::File *draft() { return nullptr; }
+
 	/* Durable when it returns. */
 	virtual Description commit(const std::string &checksum) = 0;
 };

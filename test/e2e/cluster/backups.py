@@ -1,6 +1,7 @@
 # backups.py: backups of a whole cluster. SCENES selects cases by a part of their names.
 
 import contextlib
+import hashlib
 import io
 import json
 import os
@@ -55,8 +56,10 @@ def replicas(peer, name):
 
 
 def back_up(peer):
-    path = "/snapshots/" + peer.post(BACKUPS)["name"]
+    made = peer.post(BACKUPS)
+    path = "/snapshots/" + made["name"]
     data = download(peer, path)
+    same(hashlib.sha256(data).hexdigest(), made["checksum"])
     peer.delete(path)
     return data
 
@@ -87,7 +90,8 @@ def a_backup_moves_between_three_peers_and_one_node(peers, single):
     a, b, _ = peers
     samples.fill(a, "whole", random.Random(1), shard_number=3, replication_factor=2)
     a.put("/collections/whole/index?wait=true", {"field_name": "group", "field_schema": "integer"})
-    create(a, "empty", 0, shard_number=1)
+    create(a, "empty", 0, shard_number=1, wal_config={"wal_capacity_mb": 1})
+    assert "warnings" not in a.get("/collections/empty")
     set_alias(a, "live", "whole")
     wanted = all_points(a, "whole")
     restore(single, back_up(a))
@@ -199,10 +203,11 @@ def what_does_not_fit_changes_nothing(peers, single):
 
 
 def backups_of_all_peers_take_turns(peers, _):
-    create(peers[0], "c")
+    long = "c" * 200  # its entry needs a second header
+    create(peers[0], long)
     with ThreadPoolExecutor() as pool:
         for data in pool.map(back_up, peers):
-            inner = file_in(data, json.loads(file_in(data, "config.json"))["collections_mapping"]["c"])
+            inner = file_in(data, json.loads(file_in(data, "config.json"))["collections_mapping"][long])
             with tarfile.open(fileobj=io.BytesIO(inner)) as archive:
                 same({name[0] for name in archive.getnames() if "/segments/" in name}, {"0", "1", "2"})
 
@@ -279,7 +284,8 @@ def the_schedule_keeps_the_newest_and_moves_to_another_peer(peers, _):
     wait_until(lambda: stored(second) != earlier, "a backup of the second peer")
     same(stored(other), [])
 
-    first.settings["storage.temp_path"] = foreign  # no folder, so each backup fails
+    # No backup can begin during a resharding.
+    other.post("/collections/c/cluster?timeout=60", {"start_resharding": {"direction": "up", "peer_id": other.id}})
     kept = sorted(file.name for file in foreign.parent.glob("*.snapshot"))
     first.clear_log()
     second.stop().settings["storage.backups.interval_sec"] = None

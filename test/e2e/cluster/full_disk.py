@@ -216,6 +216,29 @@ def all_peers(cluster):
     writes_resume(first)
 
 
+def restore(cluster):
+    """The second peer has room for either collection, but not for both."""
+    cluster.settings["storage.temp_path"] = cluster.directory / "tmp"
+    first, second = two_peers(cluster, 1024, 256)
+    names, wide = ("one", "two"), {"size": 16_000, "distance": "Dot"}
+    for name in names:
+        create(first, name, shard_number=1, replication_factor=2, vectors={"wide": wide}, hnsw_config={"m": 0})
+    # The estimate counts a vector for each point, so these need not be stored.
+    points = shutil.disk_usage(second.storage).free * 3 // 4 // (4 * wide["size"])
+    for name in names:
+        first.put(f"/collections/{name}/points?wait=true", {"points": [{"id": i, "vector": {}} for i in range(points)]})
+    backup = {"location": first.post("/cluster/snapshots")["name"]}
+    for name in names:
+        first.delete(f"/collections/{name}?timeout=60")
+    answer = first.request("PUT", "/cluster/snapshots/recover", backup)
+    refused(answer)
+    assert f"peer {second.id} has no room" in answer.error, answer
+    tap.same(first.get("/collections")["collections"], [])
+    enlarge(second)
+    first.put("/cluster/snapshots/recover", backup)
+    tap.same([count(second, name) for name in names], [points] * 2)
+
+
 def transfer(cluster):
     source = on_disk(cluster.peer(), 512).start()
     create(source, "large", 60)
@@ -262,6 +285,7 @@ SCENES = {
     "a foreign file fills the disk": foreign_file,
     "a snapshot and an index build do not fit": snapshots_and_builds,
     "the disks of all peers fill": all_peers,
+    "a restore does not fit another peer": restore,
 }
 LONG_SCENES = {
     "an update by a filter does not fit": update_by_filter,

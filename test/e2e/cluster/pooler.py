@@ -169,6 +169,13 @@ def snapshot_is_restored(node):
     same(stored(node, "a"), before)
 
 
+def backup_is_restored(node):
+    before, name = stored(node, "a"), node.post("/cluster/snapshots")["name"]
+    node.put("/collections/a/points?wait=true", points("later", [1, 2, 3, 9999]))
+    node.put("/cluster/snapshots/recover", {"location": name})
+    same(stored(node, "a"), before)
+
+
 def timeout_cancels(node):
     with open_transaction(node, "LOCK qdrant_storage.c2_s0"):
         same(node.request("POST", "/collections/b/points/query?timeout=1", {"query": [1, 1]}).status, 408)
@@ -243,7 +250,16 @@ def other_pools_work(node, database):
     for pool in ("narrow", "session"):
         node.settings["postgres.url"] = f"{database.url} dbname={pool}"
         snapshot_is_restored(node.start())
+        backup_is_restored(node)
         node.stop()
+
+
+def backup_has_both_leaders(peers):
+    peers[0].put("/collections/a", {"vectors": {"size": 2, "distance": "Euclid"}, "shard_number": 2})
+    peers[0].put("/collections/a/points?wait=true", points("a", range(30)))
+    for peer in peers:
+        backup_is_restored(peer)
+    peers[0].delete("/collections/a?timeout=60")
 
 
 def replica_is_copied(peers):
@@ -278,6 +294,7 @@ def alone(cluster, database):
     cluster.case("settings reach every statement", settings_reach_every_statement, node)
     cluster.case("an index is built concurrently", indexes_are_built, node)
     cluster.case("a snapshot is made and restored", snapshot_is_restored, node)
+    cluster.case("a backup is made and restored", backup_is_restored, node)
     cluster.case("a timeout cancels its own statement", timeout_cancels, node)
     cluster.case("nothing is left in the pooler's sessions", nothing_is_left, node, database)
     cluster.case("statement mode is refused", statement_mode_is_refused, cluster, database)
@@ -291,6 +308,7 @@ def as_peer(cluster, database):
     first = cluster.peer().start()
     peers = [first, cluster.peer({"postgres.url": database.url}, first).start()]
     wait_for_agreement(peers)
+    cluster.case("a backup has the shards of both peers", backup_has_both_leaders, peers)
     cluster.case("a peer gets a replica under load", replica_is_copied, peers)
     cluster.case("a change cancels an index build", change_cancels_build, peers[1])
     cluster.case("a peer notices a failover that the pooler hides", loss_while_running, peers, database)

@@ -153,6 +153,21 @@ def wrong_settings_are_named(node, service):
         refused(node.restart().request("POST", "/collections/small/snapshots"), 500, words)
 
 
+def peers_share_their_backups(peers, service):
+    a, b = peers
+    samples.fill(a, "saved", random.Random(2), shard_number=2)
+    wanted, made = all_points(a, "saved"), a.post("/cluster/snapshots")
+    same(b.get("/snapshots"), [made])
+    a.delete("/collections/saved?timeout=60")
+    b.put("/cluster/snapshots/recover", {"location": made["name"], "checksum": made["checksum"]})
+    same_points(all_points(a, "saved"), wanted)
+
+    b.settings |= {"storage.backups.interval_sec": 2, "storage.backups.keep": 1}
+    b.restart()
+    wait_until(lambda: "deleted the old backup" in b.log() and len(b.get("/snapshots")) == 2, "a removal")
+    assert f"snapshots/{made['name']}" in service.stored()
+
+
 with Cluster() as cluster:
     moto = Service()
     single = cluster.single(moto.settings()).start()
@@ -164,4 +179,6 @@ with Cluster() as cluster:
         wrong_settings_are_named,
     ):
         cluster.case(function.__name__.replace("_", " "), function, single, moto)
+with Cluster(moto.settings()) as cluster:
+    cluster.case("peers share their backups", peers_share_their_backups, cluster.start(2), moto)
 tap.finish()
