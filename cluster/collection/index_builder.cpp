@@ -161,32 +161,54 @@ void IndexBuilder::follow_scans(const State &state)
 void IndexBuilder::submit_partial_build(const std::shared_ptr<shard::LocalShard> &table, const std::string &suffix,
 										const std::string &definition)
 {
+	const std::string key = fmt::format("{} {} {}", table->id(), table->stamp(), suffix);
+	{
+		const auto now = std::chrono::steady_clock::now();
+		const std::lock_guard lock(partial_mutex_);
+		if (now < partial_known_until_[key])
+			return;
+		partial_known_until_[key] = now + std::chrono::minutes(15);
+	}
 	context_.worker->submit(this, [=, this, host = host_.weak_from_this()](Connection &connection) {
 		const auto alive = host.lock();
-		if (!alive || postgres::is_disk_full())
-			return;
 		try {
-			build_partial_index(connection, *table, suffix, definition);
+			if (!alive || build_partial_index(connection, *table, suffix, definition))
+				return;
+		} catch (const postgres::ConnectionLost &) {
+			throw; /* the worker runs the job again */
 		} catch (const model::Error &error) {
 			if (!build_interrupted_.exchange(false) && !is_ending())
 				spdlog::warn("collection {}: the index {}_{} could not be built, so some filters scan the table: {}",
 							 host_.state()->stored.name, table->table(), suffix, error.what());
 		}
+		const std::lock_guard lock(partial_mutex_);
+		partial_known_until_.erase(key);
 	});
 }
 
-void IndexBuilder::build_partial_index(Connection &connection, const shard::LocalShard &table,
+/* False if it is left to a later read. A concurrent build waits for all older snapshots, such as that of a dump.
+ * Changes of the collection and all other builds would wait behind it. */
+bool IndexBuilder::build_partial_index(Connection &connection, const shard::LocalShard &table,
 									   const std::string &suffix, const std::string &definition)
 {
+	constexpr char kOldSnapshots[] =
+		"SELECT FROM pg_stat_activity WHERE datname = current_database() AND backend_type = 'client backend'"
+		" AND backend_xmin IS NOT NULL AND xact_start < now() - interval '5 s'";
 	const std::string name = index_name(host_.state()->stored.number, table, suffix);
 	if (!connection.command("SELECT to_regclass('" + in_storage(name) + "')").is_null(0, 0))
-		return;
-	const scheduling::TableTurns::Turn turn = turns_.for_build();
+		return true;
+	if (postgres::is_disk_full() || connection.command(kOldSnapshots).rows() > 0)
+		return false;
+	const scheduling::TableTurns::Turn turn = turns_.for_optional_build();
 	const StatePtr now = host_.state();
 	const std::string owner = suffix.substr(0, suffix.rfind('_'));
-	if (!host_.is_dropped() && find_table(now->stored, table.id(), table.stamp()) &&
-		(find_column(now->stored, owner) || find_payload_index(now->stored, owner)))
-		replace_index(connection, table, name, definition);
+	if (!turn || host_.is_dropped() || !find_table(now->stored, table.id(), table.stamp()) ||
+		(!find_column(now->stored, owner) && !find_payload_index(now->stored, owner)))
+		return false;
+	if (!connection.is_pooled()) /* the session ends with the job */
+		connection.command("SET lock_timeout = '5s'");
+	replace_index(connection, table, name, definition);
+	return true;
 }
 
 void IndexBuilder::want_scan_index(const std::string &column)

@@ -69,7 +69,7 @@ private:
 	void want_scan_index(const std::string &column);
 	void submit_partial_build(const std::shared_ptr<shard::LocalShard> &table, const std::string &suffix,
 							  const std::string &definition);
-	void build_partial_index(postgres::Connection &connection, const shard::LocalShard &table,
+	bool build_partial_index(postgres::Connection &connection, const shard::LocalShard &table,
 							 const std::string &suffix, const std::string &definition);
 	void retry_with_more_room(const std::exception &failure);
 	bool is_ending() const;
@@ -87,6 +87,8 @@ private:
 	scheduling::TableTurns &turns_;
 	IndexBuilds builds_;
 	std::atomic<bool> build_interrupted_ = false;
+	std::mutex partial_mutex_;
+	std::map<std::string, std::chrono::steady_clock::time_point> partial_known_until_; /* those built or queued */
 	std::mutex placing_;
 	std::atomic<bool> is_placed_ = false;
 };

@@ -56,6 +56,9 @@ public:
 		}
 	}
 
+	/* For a build that can be left for later. Not locked if others keep the tables for a second. */
+	[[nodiscard]] Turn for_optional_build() { return {mutex_, std::chrono::seconds(1)}; }
+
 private:
 	static constexpr auto kPause = std::chrono::milliseconds(20);
 

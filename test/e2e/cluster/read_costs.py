@@ -197,6 +197,21 @@ def gaps_get_partial_indexes(node):
     same(built(), "1")
 
 
+def an_old_snapshot_holds_up_no_change(node):
+    """The read asks for a partial index, whose build would wait for that snapshot."""
+    path, sleeper = "/collections/gaps", "FROM pg_stat_activity WHERE wait_event = 'PgSleep'"
+    node.put(f"{path}/index?wait=true", {"field_name": "first", "field_schema": "keyword"})
+    with ThreadPoolExecutor() as pool:
+        sleeping = pool.submit(node.psql, "SELECT pg_sleep(50)")
+        wait_until(lambda: node.psql(f"SELECT count(*) {sleeper}") == "1", "the old snapshot")
+        for _ in range(10):
+            same(node.post(f"{path}/points/count", {"filter": {"must": [{"is_null": {"key": "first"}}]}})["count"], 0)
+        node.put(f"{path}/index?wait=true", {"field_name": "second", "field_schema": "keyword"})
+        assert not sleeping.done()
+        node.psql(f"SELECT pg_cancel_backend(pid) {sleeper}")
+    same(node.psql("SELECT count(*) FROM pg_index WHERE NOT indisvalid"), "0")
+
+
 def main():
     with Cluster(SETTINGS) as cluster:
         node = cluster.single().start()
@@ -213,6 +228,7 @@ def main():
         cluster.case("a start shortens the pending lists", stored_indexes_get_short_pending_lists, node)
         cluster.case("m = 0 with payload_m gives an index, which serves exact searches", tenants_get_an_index, node)
         cluster.case("is_null, is_empty and has_vector get partial indexes", gaps_get_partial_indexes, node)
+        cluster.case("their builds hold up no change beside a long statement", an_old_snapshot_holds_up_no_change, node)
         cluster.case("a count that waits for a lock reads the new table", reads_follow_a_replaced_table, node)
     tap.finish()
 
