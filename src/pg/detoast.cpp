@@ -112,7 +112,7 @@ bool locate_chunks(Relation toast, Oid value, std::span<ItemPointerData> chunks)
 	const bool found = find_chunks(index, value, chunks);
 	if (found)
 		pgstat_count_index_scan(index);
-	index_close(index, NoLock);
+	index_close(index, AccessShareLock);
 	return found;
 }
 
@@ -165,7 +165,7 @@ varlena *read_short_toasted(const varatt_external &pointer)
 	Relation toast = table_open(pointer.va_toastrelid, AccessShareLock);
 	const bool found = is_heap(toast) && locate_chunks(toast, pointer.va_valueid, {chunks, count}) &&
 					   copy_chunks(toast, pointer.va_valueid, {chunks, count}, {VARDATA(value), bytes});
-	table_close(toast, NoLock);
+	table_close(toast, AccessShareLock);
 	if (!found)
 		pfree(value);
 	return found ? value : nullptr;

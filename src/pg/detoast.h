@@ -4,8 +4,6 @@
  * PostgreSQL sets up a scan for each value, which costs more than reading two chunks. Here the pages of the index
  * are read directly. They are only a hint, because each chunk names its value and its place in it. So a concurrent
  * split needs no care: whatever is unexpected is left to PostgreSQL.
- *
- * The TOAST relation and its index stay locked until the transaction ends, like their table.
  */
 #pragma once
 
