@@ -22,7 +22,7 @@ for options in "pending_limit = 20" "pending_limit = 0"; do
 	sql "DROP INDEX items_v"
 	load_begin "$seconds" 3 insert@6 update@3 touch@3 delete@5 abort@1
 	load_connected 3
-	ok "$options: CREATE INDEX CONCURRENTLY beside writers" sql "CREATE INDEX CONCURRENTLY items_v ON items USING hnsw (v $opclass) WITH ($options)"
+	ok "$options: CREATE INDEX CONCURRENTLY beside writers" sql "CREATE INDEX CONCURRENTLY items_v ON items USING hnsw (v $opclass) WITH ($options${index_options:+, $index_options})"
 	load_end "$options: no writer has an error"
 	built "$options, created concurrently"
 	load_begin "$seconds" 3 insert@6 update@3 touch@3 delete@5 abort@1

@@ -81,7 +81,7 @@ for threshold in 0 1GB; do # synced when the transaction ends, or logged then
 		sql "DROP TABLE IF EXISTS items; SELECT define_layout('$column_type', '$operator', \$\$$value\$\$)" >/dev/null 2>&1
 		sql "BEGIN; CREATE TABLE items (id bigint PRIMARY KEY, seed bigint, v $column_type);
 			INSERT INTO items SELECT seed, seed, new_value(seed) FROM generate_series(1, 200) AS seed;
-			CREATE INDEX items_v ON items USING hnsw (v $opclass) WITH (pending_limit = 30);
+			CREATE INDEX items_v ON items USING hnsw (v $opclass) WITH (pending_limit = 30${index_options:+, $index_options});
 			INSERT INTO items SELECT seed, seed, new_value(seed) FROM generate_series(201, 300) AS seed; COMMIT"
 		server_crash minimal
 		server_start minimal "${minimal[@]}" wal_skip_threshold=$threshold

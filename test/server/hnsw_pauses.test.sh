@@ -320,7 +320,7 @@ insert 2001 2010
 resume
 whole "after an insertion that stood before a new page"
 
-for build in "CREATE INDEX CONCURRENTLY items_v ON items USING hnsw (v $opclass) WITH (pending_limit = 20)" "REINDEX INDEX CONCURRENTLY items_v"; do
+for build in "CREATE INDEX CONCURRENTLY items_v ON items USING hnsw (v $opclass) WITH (pending_limit = 20${index_options:+, $index_options})" "REINDEX INDEX CONCURRENTLY items_v"; do
 	hnsw_table 300 "pending_limit = 20"
 	[[ $build = REINDEX* ]] || sql "DROP INDEX items_v"
 	stop_at "table read" "${build%% *}" "$build"
