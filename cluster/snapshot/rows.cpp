@@ -174,8 +174,11 @@ std::string shape_text(const model::VectorParams &params)
 void require_shape(const shard::VectorColumn &column, const std::string &found)
 {
 	const std::string wanted = column.sparse ? "sparse" : shape_text(as_written(column.params));
-	model::VectorParams other_form = column.params; /* it differs only for turbo4 */
-	other_form.has_full_range = !other_form.has_full_range;
+	model::VectorParams other_form = column.params;
+	if (other_form.datatype == Datatype::kTurbo8) /* it may be a turbo4 vector that version 0.2.0 has renamed */
+		other_form.datatype = Datatype::kTurbo4;
+	else
+		other_form.has_full_range = !other_form.has_full_range;
 	if (found != wanted && (column.sparse || found != shape_text(as_written(other_form))))
 		throw model::wrong_input(fmt::format("Snapshot is not compatible with the collection: vector `{}` is {} in the "
 											 "snapshot, but {} in the collection",
