@@ -5,6 +5,7 @@ Values and queries are bytes, in the binary format of their type.
 """
 
 import os
+import select
 import struct
 import time
 from collections.abc import Callable, Iterable, Sequence
@@ -57,6 +58,9 @@ class Table:
             for value in values:
                 copy.write(struct.pack(">h3i", 2, 4, self.rows, len(value)) + value)
                 self.rows += 1
+                # libpq moves its whole backlog for each piece that it sends.
+                while self.rows % 64 == 0 and self.connection.pgconn.flush():
+                    select.select([], [self.connection], [])
             copy.write(b"\xff\xff")
 
     def index(self, definition: str) -> float:
