@@ -61,6 +61,20 @@ bool list_alternatives(const Condition &condition, ArenaVector<WeightedToken> &t
 		   (condition.kind == Condition::kAny && std::ranges::all_of(condition.parts(), list));
 }
 
+using WordEntry = postings::WordSet::Entry;
+
+/* Where a stemmer strips the beginnings of words, a prefix can stand for most of the vocabulary. */
+constexpr size_t kMostStems = 1000;
+
+std::span<WordEntry> most_frequent(const postings::WordSet &words, std::span<WordEntry> among, size_t count)
+{
+	const std::span<WordEntry> best = among.first(std::min(among.size(), count));
+	std::ranges::partial_sort(among, best.end(), [&](const WordEntry &a, const WordEntry &b) {
+		return a.count != b.count ? a.count > b.count : words.spelling(a) < words.spelling(b);
+	});
+	return best;
+}
+
 } /* namespace */
 
 /* A number that differs in one digit is another number. */
@@ -91,18 +105,13 @@ postings::WordFilter OpenWord::filter() const
 
 void WebQuery::choose(OpenWord &word, postings::WordSet &found)
 {
-	using Entry = postings::WordSet::Entry;
 	if (!word.inflections.empty())
 		add_stems(word, found);
 	if (word.kind == OpenWord::kExcludedPrefix)
 		return;
-	const std::span<Entry> all = found.entries(), best = all.first(std::min(all.size(), kMostVariants));
-	std::ranges::partial_sort(all, best.end(), [&](const Entry &a, const Entry &b) {
-		return a.count != b.count ? a.count > b.count : found.spelling(a) < found.spelling(b);
-	});
 	Conditions variants = new_list();
 	variants.push_back(token_condition(word.typed));
-	for (const Entry &entry : best)
+	for (const WordEntry &entry : most_frequent(found, found.entries(), kMostVariants))
 		if (found.spelling(entry) != word.typed)
 			variants.push_back(token_condition(copy_to(arena_, found.spelling(entry))));
 	word.variants = {variants.begin(), variants.size()};
@@ -116,10 +125,12 @@ void WebQuery::add_stems(const OpenWord &word, postings::WordSet &found)
 	Conditions any = new_list();
 	for (const Condition &known : word.alternatives->parts())
 		any.push_back(known);
-	for (const postings::WordSet::Entry &entry : found.entries())
-		if (const std::string_view stem = found.spelling(entry);
-			!stem.starts_with(word.typed) && stem != word.alternatives->parts().back().word)
-			any.push_back(token_condition(copy_to(arena_, stem)));
+	const auto others = std::ranges::partition(found.entries(), [&](const WordEntry &entry) {
+		const std::string_view stem = found.spelling(entry);
+		return stem.starts_with(word.typed) || stem == word.alternatives->parts().back().word;
+	});
+	for (const WordEntry &entry : most_frequent(found, others, kMostStems))
+		any.push_back(token_condition(copy_to(arena_, found.spelling(entry))));
 	*word.alternatives = {.kind = Condition::kAny, .first = any.begin(), .count = any.size()};
 }
 

@@ -108,7 +108,7 @@ struct VisiblePages {
 		if (std::exchange(last, block) == block)
 			return has_last;
 		PAUSE_POINT("inverted_count");
-		/* The lock comes first, so a writer either meets it or has cleared the bit. */
+		/* An index-only scan takes the same lock. */
 		if (IsolationIsSerializable())
 			PredicateLockPage(heap, block, snapshot);
 		return has_last = VM_ALL_VISIBLE(heap, block, &map);
@@ -209,11 +209,18 @@ uint64 MatchingRows::count_or_collect(Relation index, const postings::Condition 
 		else
 			add(row, is_certain);
 	};
-	const MetaPage meta = read_meta(index);
-	const Status status = read_matches(index, meta, condition, count, keep);
+	constexpr int kTries = 3;
+	bool holds = false;
+	for (int i = 0; i < kTries && !holds; i++) {
+		rows_.clear();
+		counted = 0;
+		visible.last = InvalidBlockNumber;
+		const MetaPage meta = read_meta(index);
+		holds = read_matches(index, meta, condition, count, keep).is_ok() && has_kept_rows(index, meta);
+	}
 	if (BufferIsValid(visible.map))
 		ReleaseBuffer(visible.map);
-	if (!status.is_ok() || !has_kept_rows(index, meta)) {
+	if (!holds) {
 		collect(index, condition);
 		return 0;
 	}
