@@ -127,7 +127,7 @@ def main():
             cluster.case("SQL fails for a shard that only the older peer has", views_answer, first, "too old")
             if lacks_lock:
                 cluster.case("the write lock is refused while a peer is older", lock_is_refused, app, peers[2])
-                cluster.case("so is a version of the tokenizer", tokenizer_is_refused, app, peers[2])
+            cluster.case("a tokenizer's version is refused beside an older peer", tokenizer_is_refused, app, peers[2])
             cluster.case("no active replica is copied anew while a peer is older", rewrite_is_refused, app, peers[2])
             cluster.case("shards fail over together beside an older peer", peer_is_given_up, peers)
             cluster.case("the last peer is upgraded", roll, app, peers[2:], new)
