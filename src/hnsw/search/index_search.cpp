@@ -344,10 +344,11 @@ std::span<const FoundRow> found_ahead(const IndexSearch *search, uint32 most)
 {
 	if (search->progress.returned >= search->progress.returnable)
 		return {};
-	/* Of the rows that the copy proposes, nearly all are returned. */
+	/* Of the rows that the copy proposes, nearly all are returned. They are rescored together. */
+	constexpr uint32 kMostProposed = 256;
 	const ArenaVector<FoundRow> &waiting = search->rescoring.waiting;
 	if (search->query.rescore != RescoreFrom::kNothing)
-		return {waiting.begin(), search->proposals.goes_on() ? Min(waiting.size(), most) : 0};
+		return {waiting.begin(), search->proposals.goes_on() ? Min(waiting.size(), kMostProposed) : 0};
 	const uint64 known =
 		Min(search->found.sorted - search->found.next_row, search->progress.returnable - search->progress.returned);
 	return {search->found.rows.begin() + search->found.next_row, Min(known, most)};

@@ -55,7 +55,7 @@ void prepare_for_copy(IndexSearch *search, const MetaPage &meta, Datum datum, bo
 /* The first batch: pending rows, and the nearest in the copy or on pages; or everything. */
 void search_first(IndexSearch *search, const MetaPage &meta, Datum datum, bool is_null, const ScanWants &wants);
 
-/* What next_found() will give next, as far as it is known, at most `most` rows. */
+/* What next_found() will give next, as far as it is known: at most `most` rows, or a round of the copy. */
 std::span<const FoundRow> found_ahead(const IndexSearch *search, uint32 most);
 
 /* Moves on to the next row, searching as ScanWants, hnsw.max_scan_tuples and the

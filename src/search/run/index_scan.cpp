@@ -192,12 +192,14 @@ bool fetch_found(const SearchPlan &plan, const hnsw::FoundRow &found, TupleTable
 
 uint32 announce_found(const SearchPlan &plan)
 {
-	hnsw::RowId rows[kMostAnnounced];
-	uint32 count = 0;
-	for (const hnsw::FoundRow &found : hnsw::found_ahead(plan.index, kMostAnnounced))
-		rows[count++] = found.row;
-	announce_rows(plan.reader, rows, count);
-	return count;
+	const std::span<const hnsw::FoundRow> ahead = hnsw::found_ahead(plan.index, kMostAnnounced);
+	for (size_t first = 0; first < ahead.size(); first += kMostAnnounced) {
+		const auto part = ahead.subspan(first, std::min<size_t>(kMostAnnounced, ahead.size() - first));
+		hnsw::RowId rows[kMostAnnounced];
+		std::ranges::transform(part, rows, &hnsw::FoundRow::row);
+		announce_rows(plan.reader, rows, part.size());
+	}
+	return ahead.size();
 }
 
 void count_scan(const SearchPlan &plan, FilteredCounters &counters)
