@@ -52,7 +52,7 @@ uint32 promised_ef(const ScanWants &wants)
 /* Fitted with `bench/run life-SET`. */
 float beam_growth(const MetaPage &meta)
 {
-	constexpr float kFromNodes = 100000, kPerDoubling = 0.25F;
+	constexpr float kFromNodes = 100000, kPerDoubling = 0.35F;
 	const float times = static_cast<float>(meta.state.node_count) / kFromNodes;
 	return meta.format.is_default_compact() && times > 1 ? 1 + kPerDoubling * std::log2(times) : 1;
 }
