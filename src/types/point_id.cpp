@@ -7,10 +7,13 @@
  * ascending. The binary form is the value itself.
  */
 #include <algorithm>
+#include <array>
+#include <bit>
 #include <charconv>
 #include <cstring>
 #include <span>
 #include <string_view>
+#include <tuple>
 
 #include "pg/compat.h"
 
@@ -107,14 +110,26 @@ char *uuid_text(const PointId &id)
 	return text;
 }
 
+/* As memcmp() orders them, without its call. */
+int compare_ids(const PointId &a, const PointId &b)
+{
+	const auto words = [](const PointId &id) {
+		const auto halves = std::bit_cast<std::array<uint64, 2>>(id.bytes);
+		return std::tuple(id.tag, pg_ntoh64(halves[0]), pg_ntoh64(halves[1]));
+	};
+	const auto order = words(a) <=> words(b);
+	return std::is_gt(order) - std::is_lt(order);
+}
+
 int compare(FunctionCallInfo fcinfo)
 {
-	return memcmp(argument(fcinfo, 0), argument(fcinfo, 1), kBytes);
+	return compare_ids(*argument(fcinfo, 0), *argument(fcinfo, 1));
 }
 
 int compare_for_sort(Datum a, Datum b, SortSupport)
 {
-	return memcmp(DatumGetPointer(a), DatumGetPointer(b), kBytes);
+	return compare_ids(*reinterpret_cast<const PointId *>(DatumGetPointer(a)),
+					   *reinterpret_cast<const PointId *>(DatumGetPointer(b)));
 }
 
 /* ---- integers and uuid ---- */

@@ -16,7 +16,8 @@ namespace vecext::packed {
 
 class Candidates {
 public:
-	void init(Arena arena, const WalkKernels *kernels);
+	/* All later calls must name the same graph. */
+	void init(Arena arena, const Graph &graph, const WalkKernels *kernels);
 
 	/* Queues the records that were not met before. Numbers that name no record are ignored. */
 	void meet(const Graph &graph, std::span<const uint32_t> records);
@@ -33,7 +34,8 @@ public:
 	uint32_t estimated() const { return estimated_; }
 
 private:
-	static constexpr uint32_t kBlock = 32, kSlotsPerRecord = 4;
+	static constexpr uint32_t kBlock = 32, kSlotsPerRecord = 4, kWordBits = 64;
+	static constexpr uint32_t kMostRecordsForBits = 1 << 19; /* beyond that, clearing them costs more than hashing */
 	static constexpr float kTaken = std::numeric_limits<float>::infinity();
 
 	void grow(uint32_t capacity);
@@ -42,8 +44,9 @@ private:
 	const WalkKernels *kernels_ = nullptr;
 	uint32_t *records_ = nullptr;
 	float *estimates_ = nullptr;
-	float *floors_ = nullptr; /* of each block: the least of its estimates */
-	uint32_t *met_ = nullptr; /* a hash set of the records */
+	float *floors_ = nullptr;      /* of each block: the least of its estimates */
+	uint32_t *met_ = nullptr;      /* a hash set of the records, */
+	uint64_t *met_bits_ = nullptr; /* or a bit for each record of a small graph */
 	uint32_t estimated_ = 0, prefetched_ = 0, count_ = 0, capacity_ = 0, shift_ = 0;
 };
 

@@ -3,6 +3,7 @@
 
 #include <algorithm>
 #include <bit>
+#include <utility>
 
 namespace vecext::packed {
 
@@ -28,12 +29,16 @@ uint32_t &slot_in(uint32_t *set, uint32_t shift, uint32_t record)
 
 } /* namespace */
 
-void Candidates::init(Arena arena, const WalkKernels *kernels)
+void Candidates::init(Arena arena, const Graph &graph, const WalkKernels *kernels)
 {
 	constexpr uint32_t kFirstCapacity = 2048;
 	*this = {};
 	arena_ = arena;
 	kernels_ = kernels;
+	if (graph.shape.records <= kMostRecordsForBits) {
+		enlarge(arena_, met_bits_, 0, graph.shape.records / kWordBits + 1, uint64_t{0});
+		met_bits_[kNoRecord / kWordBits] = uint64_t{1} << kNoRecord % kWordBits;
+	}
 	grow(kFirstCapacity);
 }
 
@@ -42,8 +47,10 @@ void Candidates::grow(uint32_t capacity)
 	enlarge(arena_, records_, capacity_, capacity, kNoRecord);
 	enlarge(arena_, estimates_, capacity_, capacity, kTaken);
 	enlarge(arena_, floors_, capacity_ / kBlock, capacity / kBlock, kTaken);
-	enlarge(arena_, met_, 0, kSlotsPerRecord * capacity, kNoRecord);
 	capacity_ = capacity;
+	if (met_bits_ != nullptr)
+		return;
+	enlarge(arena_, met_, 0, kSlotsPerRecord * capacity, kNoRecord);
 	shift_ = std::countl_zero(kSlotsPerRecord * capacity) + 1;
 	for (const uint32_t record : std::span(records_, count_))
 		slot_in(met_, shift_, record) = record;
@@ -55,13 +62,21 @@ void Candidates::meet(const Graph &graph, std::span<const uint32_t> records)
 		grow(capacity_ * 4);
 	const uint32_t end = graph.shape.records, shift = shift_;
 	uint32_t count = count_;
-	for (const uint32_t named : records) {
-		const uint32_t record = named < end ? named : kNoRecord;
-		uint32_t &slot = slot_in(met_, shift, record);
-		records_[count] = record;
-		count += slot != record;
-		slot = record;
-	}
+	const auto add_new = [&](auto mark) {
+		for (const uint32_t named : records) {
+			const uint32_t record = named < end ? named : kNoRecord;
+			records_[count] = record;
+			count += mark(record);
+		}
+	};
+	if (met_bits_ != nullptr)
+		add_new([bits = met_bits_](uint32_t record) {
+			uint64_t &word = bits[record / kWordBits];
+			const uint64_t bit = uint64_t{1} << record % kWordBits;
+			return (std::exchange(word, word | bit) & bit) == 0;
+		});
+	else
+		add_new([&](uint32_t record) { return std::exchange(slot_in(met_, shift, record), record) != record; });
 	const size_t code_bytes = graph.heads - graph.codes;
 	for (const uint32_t record : std::span(records_ + count_, records_ + count))
 		for (size_t at = 0; at < code_bytes; at += kCacheLine)

@@ -57,7 +57,7 @@ bool Walk::begin(Arena arena, const Graph &graph, const Query *query, NodeMeasur
 	query_ = query;
 	measure_ = measure;
 	kernels_ = &walk_kernels();
-	candidates_.init(arena, kernels_);
+	candidates_.init(arena, graph, kernels_);
 	deferred_.init(arena, kUsualSteps);
 	measured_.init(arena, kUsualSteps);
 	nearest_.init(arena, kGroupSlots);

@@ -2,6 +2,7 @@
  * row_set.cpp: see row_set.h.
  */
 #include <functional>
+#include <numeric>
 
 #include "payload/read/row_set.h"
 
@@ -32,9 +33,14 @@ uint32 RowSet::find_filled(uint32 first, uint16 *filled, uint32 *planes) const
 	for (const uint32 *chunk : std::span(chunks_ + first, *planes))
 		if (chunk != nullptr)
 			combine(any, chunk, std::bit_or());
-	for (uint32 i = 0; i < kChunkBlocks; i++) {
-		filled[count] = i;
-		count += any[i] != 0;
+	constexpr uint32 kGroup = 16;
+	for (const uint32 *group = any; group != std::end(any); group += kGroup) {
+		if (std::accumulate(group, group + kGroup, 0U, std::bit_or()) == 0)
+			continue;
+		for (const uint32 &word : std::span(group, kGroup)) {
+			filled[count] = &word - any;
+			count += word != 0;
+		}
 	}
 	return count;
 }
