@@ -13,14 +13,23 @@ BEGIN
 	RETURN jsonb_path_query_first(plan, format('$.**."%s"', figure)::jsonpath);
 END $$;
 
+CREATE TABLE examples AS
+SELECT name, query FROM (SELECT array_agg(v ORDER BY id) FROM source WHERE id IN (7, 500, 1150, 1299, 1300)) AS given (e),
+LATERAL (VALUES ('best score', vecquery_best_score(e[2:4], e[5:5])), ('only negatives', vecquery_best_score('{}', e[1:2])),
+	('sum', vecquery_sum_scores(e[2:3], e[4:5])), ('discovery', vecquery_discover(e[5], e[1:2], e[3:4])),
+	('context', vecquery_context(e[1:2], e[3:4])), ('feedback', vecquery_feedback(e[5], e[1:3], '{0.1, 0.9, 0.4}', 1, 1, 1)),
+	('a zero example', vecquery_sum_scores(e[2:2], ARRAY[e[1] - e[1]]))) AS v (name, query);
+
 CREATE FUNCTION searches(opclass text, operator text, options text, has_copy bool) RETURNS SETOF text LANGUAGE plpgsql AS $$
 DECLARE
 	search text := 'SELECT id FROM spot WHERE %s ORDER BY (v ' || operator || ' (SELECT v FROM source WHERE id = %s)) %s, id LIMIT 20';
+	scored text := 'SELECT id, d FROM spot, LATERAL (SELECT v ' || operator || ' (SELECT %s) AS d) AS s WHERE %s ORDER BY d %s, id LIMIT 20';
 	copy text;
 	c record;
 BEGIN
 	CREATE TABLE spot AS SELECT * FROM source WHERE id <= 1100 UNION ALL SELECT -i, v FROM source, generate_series(1, 30) i WHERE id = 7;
 	EXECUTE format('CREATE INDEX ON spot USING hnsw (v %s) WITH (m = 4, ef_construction = 8 %s)', opclass, options);
+	CREATE INDEX ON spot (id);
 	INSERT INTO spot SELECT * FROM source WHERE id BETWEEN 1101 AND 1200 UNION ALL VALUES (2000, NULL::vector);
 	DELETE FROM spot WHERE id % 10 = 3;
 	FOREACH copy IN ARRAY '{off, on}'::text[] LOOP
@@ -31,9 +40,19 @@ BEGIN
 			RETURN NEXT results_eq(format(search, c.filter, c.query, ''), format(search, c.filter, c.query, '+ 0 * id'),
 				format('%s%s, copy %s: %s', opclass, options, copy, c.name));
 		END LOOP;
+		FOR c IN SELECT * FROM unnest('{true, id BETWEEN 900 AND 1160}'::text[]) AS filter,
+			(SELECT format('query FROM examples WHERE name = %L', name) FROM examples UNION ALL VALUES ('v FROM source WHERE id = 1300')) AS v (query)
+		LOOP
+			RETURN NEXT results_eq(format(scored, c.query, c.filter, ''), format(scored, c.query, c.filter, '+ 0 * id'),
+				format('%s%s, copy %s: distances of %s to %s', opclass, options, copy, c.filter, c.query));
+		END LOOP;
 	END LOOP;
 	IF has_copy THEN
 		RETURN NEXT cmp_ok(effort(format(search, 'true', 1300, ''), 'Distances Computed'), '<', 500, 'the copy spares most distances');
+		FOR c IN SELECT * FROM (VALUES ('true', 500), ('id BETWEEN 700 AND 1100', 150)) AS v (filter, most) LOOP
+			RETURN NEXT cmp_ok(effort(format(scored, 'query FROM examples WHERE name = ''sum''', c.filter, ''), 'Distances Computed'),
+				'<', c.most, 'also by examples, where ' || c.filter);
+		END LOOP;
 	END IF;
 	DROP TABLE spot;
 END $$;

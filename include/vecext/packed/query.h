@@ -28,6 +28,7 @@ struct Query {
 	float norm_squared, error; /* as in Head */
 	float to_distance, shift;  /* graph distance = (score + shift) * to_distance */
 	float magnitude;           /* of what exact distances are computed from, beyond q and x */
+	bool negates_bounds;       /* a RowBound is then one of the negated distance */
 
 	/* `projection` is space.project() of the value. False if the query cannot be rounded, because it is
 	 * too long or has no length. */

@@ -106,7 +106,8 @@ bool bound_record(const Graph &graph, const Query &query, uint32_t record, uint3
 	};
 	if (!read_record(shared, read))
 		return false;
-	*least = query.certain_bounds(*head, query.score(*head, product)).least;
+	const Bounds bounds = query.certain_bounds(*head, query.score(*head, product));
+	*least = query.negates_bounds ? -bounds.most : bounds.least;
 	return true;
 }
 
@@ -129,6 +130,7 @@ bool Query::prepare(Arena arena, const Graph &graph, const hnsw::CodeSpace &spac
 {
 	dims = space.padded;
 	by_product = space.metric == Metric::kInnerProduct;
+	negates_bounds = false;
 	to_distance = 1;
 	shift = 0;
 	magnitude = space.metric == Metric::kCosine ? 0.5f : 0;

@@ -76,6 +76,10 @@ ExampleSearch *make_example_search(const IndexHandle *handle, Datum vecquery, bo
 	const Size count = given.count();
 	search->query.bases = static_cast<float *>(palloc(sizeof(float) * count));
 	search->errors = static_cast<float *>(palloc(sizeof(float) * count));
+	search->norms = static_cast<float *>(palloc(sizeof(float) * count));
+	for (Size i = 0; i < count; i++)
+		search->norms[i] =
+			value_norm(kernels(), handle->element(), handle->format.dims, search->query.exact.values[i].data);
 	if (handle->has_space())
 		search->query.codes = code_queries(handle, search->query.exact);
 	if (handle->coded()) {

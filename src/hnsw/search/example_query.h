@@ -17,6 +17,7 @@ struct ExampleSearch {
 	Examples heap;     /* as values of the table are measured */
 	NodeCoder *coders; /* compact indexes: one for each example */
 	float *errors;     /* scratch, likewise */
+	float *norms;      /* of the examples, even if 0 */
 };
 
 /* Takes a vecquery apart; `exact_table`: values of the table are measured as they
@@ -32,5 +33,18 @@ SearchQuery single_query(const ExampleSearch &search, uint32 i);
 /* The graph distance below which that of a node hardly is whose code was scored
  * last; each estimate is trusted to so many standard deviations. */
 float example_bound(ExampleSearch *search, const void *code, float deviations);
+
+/* A certain lower bound of a graph distance, from its best possible distance to each example: the least one if the
+ * example attracts, and else the greatest. */
+template <class BestCase> float certain_bound(const Examples &examples, BestCase best_case)
+{
+	for (uint32 i = 0; i < examples.count(); i++) {
+		const float distance = best_case(i);
+		if (!std::isfinite(distance))
+			return -std::numeric_limits<float>::infinity();
+		examples.similarities[i] = similarity_of(examples.distance.metric(), distance);
+	}
+	return Examples::distance_of(examples.scorer.score(examples.similarities));
+}
 
 } /* namespace vecext::hnsw */

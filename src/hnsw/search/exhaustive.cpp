@@ -7,6 +7,7 @@
 #include "hnsw/search/exhaustive.h"
 
 #include "hnsw/search/collect_rows.h"
+#include "hnsw/search/copy_bounds.h"
 
 namespace vecext::hnsw {
 
@@ -40,10 +41,8 @@ public:
 	{
 		constexpr uint32 kAtOnce = 16384;
 		const SharedCopy *copy = open_copy(reader_.index, *reader_.handle, true).copy;
-		packed::Query query = {};
-		if (copy == nullptr || copy->graph.shape.lean ||
-			!query.prepare(arena_, copy->graph, reader_.handle->space, search_->query.core.value,
-						   search_->query.projection))
+		CopyBounds query;
+		if (copy == nullptr || copy->graph.shape.lean || !query.prepare(*search_, copy->graph))
 			return false;
 		const EntryRef source = copy->ref;
 		const uint32 end = copy->graph.state->highest + 1;
@@ -52,7 +51,7 @@ public:
 			CHECK_FOR_INTERRUPTS();
 			const std::span<packed::RowBound> part(bounds, Min(kAtOnce, end - first));
 			copy = find_copy(source); /* the filter may have run any code */
-			if (copy == nullptr || !packed::bound_records(copy->graph, query, first, part) || !source.is_current())
+			if (copy == nullptr || !query.of_records(copy->graph, first, part) || !source.is_current())
 				return false;
 			search_->layer.counters.estimates += part.size();
 			read_nearest(part);

@@ -55,7 +55,18 @@ pages::ToastValues *toast_values(TableValues &table)
 
 IndexDistance measure_last_value(const IndexReader &reader, const PreparedQuery &query, const Value &value)
 {
-	return index_distance(query, query.core.exact(value), value.norm, reader.graph.rounding_error());
+	const float error = reader.graph.rounding_error();
+	if (query.examples == nullptr || error == 0)
+		return index_distance(query, query.core.exact(value), value.norm, error);
+	const Examples &examples = query.examples->query.exact;
+	const Metric metric = examples.distance.metric();
+	const auto best_case = [&](uint32 i) {
+		const float distance = examples.distance(examples.values[i], value);
+		const float margin =
+			rounding_margin(metric, distance, error, metric == Metric::kCosine ? value.norm : query.examples->norms[i]);
+		return examples.attracts(i) ? distance - margin : distance + margin;
+	};
+	return {certain_bound(examples, best_case), std::numeric_limits<float>::infinity()};
 }
 
 } /* namespace */
@@ -63,6 +74,8 @@ IndexDistance measure_last_value(const IndexReader &reader, const PreparedQuery 
 /* Only a query that is too long for any index has distances beyond float. */
 IndexDistance index_distance(const PreparedQuery &query, float distance, float norm, float rounding_error)
 {
+	if (query.examples != nullptr && rounding_error > 0)
+		return {-std::numeric_limits<float>::infinity(), std::numeric_limits<float>::infinity()};
 	const Metric metric = query.core.distance.metric();
 	const float margin =
 		rounding_margin(metric, distance, rounding_error, metric == Metric::kCosine ? norm : query.norm);

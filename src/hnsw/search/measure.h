@@ -23,7 +23,8 @@ struct TableValues {
 	MemoryContext context;     /* of both */
 };
 
-/* Where the distance of a row certainly lies, by its value in the index. `doubt` is 0 unless that is rounded. */
+/* Where the distance of a row certainly lies, by its value in the index. `doubt` is 0 unless that is rounded.
+ * By examples it is then infinite. */
 struct IndexDistance {
 	float least, doubt;
 

@@ -110,7 +110,7 @@ void prepare_examples(const IndexReader &reader, PreparedQuery &query, Datum dat
 RescoreFrom rescore_from(const IndexReader &reader)
 {
 	const IndexHandle *handle = reader.handle;
-	if (handle->format.rounded() && reader.by_examples) /* such a score has no bound on what rounding changes */
+	if (handle->format.rounded() && reader.by_examples) /* rounding can make such a score jump */
 		return RescoreFrom::kTable;
 	if (handle->format.is_default_compact())
 		return RescoreFrom::kIndex;

@@ -26,7 +26,7 @@ BestRows::BestRows(const SearchPlan &plan, const ScanQuery &query, uint32 sought
 /* A later batch is compared with rows that were returned already, which takes true distances. */
 void BestRows::add(hnsw::IndexDistance distance)
 {
-	if ((distance.doubt > 0 && query_.begun) || lacks_cosine(plan_, plan_.probe, distance.least))
+	if ((distance.doubt > 0 && (query_.begun || plan_.examples)) || lacks_cosine(plan_, plan_.probe, distance.least))
 		add_from_table();
 	else
 		keep({{distance.most(), hnsw::row_of(plan_.probe->tts_tid), DistanceRank::kNumber}, distance.least});
@@ -66,7 +66,7 @@ FilteredRow BestRows::measure_probe() const
 	const DistanceRank rank = distance_of_row(plan_, query_, plan_.probe, &distance);
 	MemoryContextSwitchTo(caller);
 	ResetExprContext(plan_.filter_context);
-	return {rank == DistanceRank::kNumber ? distance : kNoHorizon, hnsw::row_of(plan_.probe->tts_tid), rank};
+	return {rank == DistanceRank::kNumber ? distance : kNoHorizon, hnsw::row_of(plan_.probe->tts_tid), rank, true};
 }
 
 void BestRows::finish(ArenaVector<FilteredRow> &rows)

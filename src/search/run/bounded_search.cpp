@@ -11,6 +11,7 @@ extern "C" {
 }
 
 #include "hnsw/copy/build.h"
+#include "hnsw/search/copy_bounds.h"
 #include "hnsw/search/cosine_query.h"
 #include "hnsw/search/exhaustive.h"
 #include "hnsw/search/lean_search.h"
@@ -65,13 +66,11 @@ template <class BoundRows> void bound_members(const MemberRows &members, Bounded
 bool bound_in_copy(hnsw::IndexSearch *index, hnsw::GraphWay way, const MemberRows &members, BoundedMember *bounded)
 {
 	const hnsw::OpenCopy open = hnsw::open_copy(index->reader.index, *index->reader.handle, true);
-	packed::Query query = {};
-	if (open.way != way ||
-		!query.prepare(hnsw::query_arena(index->reader.context), open.copy->graph, index->reader.handle->space,
-					   index->query.core.value, index->query.projection))
+	hnsw::CopyBounds query;
+	if (open.way != way || !query.prepare(*index, open.copy->graph))
 		return false;
 	bound_members(members, bounded, [&](std::span<const hnsw::RowId> rows, packed::RowBound *bounds) {
-		packed::bound_rows(open.copy->graph, query, rows, bounds);
+		query.of_rows(open.copy->graph, rows, bounds);
 		if (way == hnsw::GraphWay::kLeanCopy)
 			hnsw::bound_by_codes(index, rows, bounds);
 	});
@@ -96,8 +95,15 @@ bool bound_by_hints(hnsw::IndexSearch *index, const hnsw::MetaPage &meta, const 
 	return unknown <= count / 2;
 }
 
+/* The first members are likely to be returned, and a rounded value gives no distance to return with them. */
+bool needs_table_first(const SearchPlan &plan, const BestRows &best)
+{
+	return best.lacking() > 0 && plan.returns_distance && plan.index->reader.handle->format.rounded() &&
+		   measures_like_operator(plan) && !plan.by_cosine;
+}
+
 /* Takes the next `count` members off the heap, and asks for their memory. They then follow its end. */
-void take_members(const SearchPlan &plan, BoundedMember *heap, uint32 size, uint32 count)
+void take_members(const SearchPlan &plan, const BestRows &best, BoundedMember *heap, uint32 size, uint32 count)
 {
 	hnsw::RowId rows[kMostAnnounced];
 	uint32 nodes[kMostAnnounced], known = 0;
@@ -109,7 +115,8 @@ void take_members(const SearchPlan &plan, BoundedMember *heap, uint32 size, uint
 			nodes[known++] = member.bound.node;
 	}
 	announce_rows(plan.reader, rows, count);
-	hnsw::announce_node_pages(plan.index->reader, {nodes, known});
+	if (!needs_table_first(plan, best))
+		hnsw::announce_node_pages(plan.index->reader, {nodes, known});
 }
 
 /* The index's value needs no detoasting. */
@@ -120,7 +127,8 @@ void read_member(const SearchPlan &plan, const BoundedMember &member, FilteredCo
 		return;
 	counters.distances++;
 	hnsw::IndexDistance distance = {};
-	if (!plan.index->reader.handle->format.exact_in_heap() &&
+	const hnsw::IndexFormat &format = plan.index->reader.handle->format;
+	if (!needs_table_first(plan, best) && !format.exact_in_heap() &&
 		hnsw::distance_of_node(plan.index->reader, plan.index->query, member.bound.node, member.row, &distance))
 		best.add(distance);
 	else
@@ -159,7 +167,17 @@ bool index_has_order(const SearchPlan &plan, const ScanQuery &query, const hnsw:
 {
 	return query.spec.ordered && query.by_operator == nullptr && batch.coverage.odd_query == 0 &&
 		   !batch.coverage.huge_rows && (meta.state.unindexed & query.spec.unindexed) == 0 &&
-		   !needs_zero_vectors(plan, query, batch) && hnsw::orders_by_index_values(plan.index->reader);
+		   !needs_zero_vectors(plan, query, batch) &&
+		   (hnsw::orders_by_index_values(plan.index->reader) || hnsw::bounds_examples(plan.index->reader));
+}
+
+/* No walk by examples uses the copy, so their batches have not asked for it. */
+bool has_full_copy(const SearchPlan &plan, const ScanQuery &query, const Batch &batch)
+{
+	const hnsw::IndexReader &reader = plan.index->reader;
+	if (!hnsw::bounds_examples(reader))
+		return batch.situation.has_copy;
+	return hnsw::open_copy(reader.index, *reader.handle, query.spec.ordered).way == hnsw::GraphWay::kCopy;
 }
 
 /* The bounds of codes are only likely ones, so they must not serve where exactness was asked for. */
@@ -193,7 +211,7 @@ bool search_whole_index(const SearchPlan &plan, const ScanQuery &query, const hn
 						Batch &batch, FilteredCounters &counters)
 {
 	hnsw::IndexSearch *index = plan.index;
-	const bool in_copy = batch.situation.has_copy;
+	const bool in_copy = has_full_copy(plan, query, batch);
 	if (!query.probing.everything || !index_has_order(plan, query, meta, batch) || !(in_copy || index_pages_pay(plan)))
 		return false;
 	hnsw::prepare_for_copy(index, meta, query.value, query.is_null);
@@ -207,6 +225,8 @@ bool search_whole_index(const SearchPlan &plan, const ScanQuery &query, const hn
 	/* Only the table has the rows without a distance, which come last. */
 	if (!ended || (batch.complete && meta.state.unindexed != 0))
 		return false;
+	if (in_copy)
+		batch.way = hnsw::GraphWay::kCopy;
 	nearest.best.finish(batch.rows);
 	return true;
 }
@@ -215,9 +235,10 @@ bool search_by_bounds(const SearchPlan &plan, const ScanQuery &query, const hnsw
 					  const MemberRows &members, uint32 sought, Batch &batch, FilteredCounters &counters)
 {
 	uint32 count = members.offsets.size();
-	const bool in_copy = batch.situation.has_copy || batch.way == hnsw::GraphWay::kLeanCopy;
-	const bool by_codes = !batch.situation.has_copy && (in_copy || hints_pay(plan, query)) && trusts_codes(meta, batch);
-	if (!(batch.situation.has_copy || by_codes) || batch.coverage.odd_query != 0 || query.by_operator != nullptr ||
+	const bool has_copy = has_full_copy(plan, query, batch);
+	const bool in_copy = has_copy || batch.way == hnsw::GraphWay::kLeanCopy;
+	const bool by_codes = !has_copy && (in_copy || hints_pay(plan, query)) && trusts_codes(meta, batch);
+	if (!(has_copy || by_codes) || batch.coverage.odd_query != 0 || query.by_operator != nullptr ||
 		members.lossy_pages > 0 || count < kLeastMembersPerSought * sought || needs_zero_vectors(plan, query, batch))
 		return false;
 	hnsw::IndexSearch *index = plan.index;
@@ -243,7 +264,7 @@ bool search_by_bounds(const SearchPlan &plan, const ScanQuery &query, const hnsw
 		CHECK_FOR_INTERRUPTS();
 		if (taken == 0) {
 			taken = std::clamp(best.lacking(), 1U, std::min(count, kMostAnnounced));
-			take_members(plan, waiting, count, taken);
+			take_members(plan, best, waiting, count, taken);
 		}
 		taken--;
 		read_member(plan, waiting[--count], counters, best);

@@ -84,7 +84,7 @@ template <class Measure> void keep_exact(ExactSearch &exact, const ItemPointerDa
 		distance = kNone;
 	MemoryContextSwitchTo(caller);
 	ResetExprContext(exact.plan.filter_context);
-	add_row(exact.nearest, {distance, hnsw::row_of(tid), rank});
+	add_row(exact.nearest, {distance, hnsw::row_of(tid), rank, true});
 }
 
 void add_exact(ExactSearch &exact, ExprState *filter, TupleTableSlot *slot)

@@ -20,6 +20,7 @@ extern "C" {
 #include "search/run/exact_search.h"
 #include "search/run/index_scan.h"
 #include "search/run/returned_rows.h"
+#include "search/run/row_check.h"
 #include "search/run/situation.h"
 #include "search/run/strategy_run.h"
 #include "search/run/table_probes.h"
@@ -197,6 +198,7 @@ bool next_of_batch(const SearchPlan &plan, const ScanQuery &query, const Choice 
 			was_returned(returned, slot->tts_tid))
 			continue;
 		note_returned(returned, slot, row.rank, row.distance);
+		returned.current.is_from_table = row.is_from_table;
 		return true;
 	}
 	return false;
@@ -286,10 +288,7 @@ bool next_filtered_row(FilteredSearch *search, TupleTableSlot *slot)
 	return true;
 }
 
-/* The graph and the operators measure with the same kernels, the graph in float and,
- * for the Euclidean distance, before the root is taken. Its cosine has another form
- * than the operator's. Where rows are found by codes, those after the ones sought
- * have estimates; narrowed vectors are not the rows' own. */
+/* Where rows are found by codes, those after the ones sought have estimates. */
 bool distance_of_returned(const SearchPlan &plan, const ScanQuery &query, const ReturnedRows &returned,
 						  double *distance)
 {
@@ -298,16 +297,14 @@ bool distance_of_returned(const SearchPlan &plan, const ScanQuery &query, const 
 		return returned.current.rank == DistanceRank::kNumber;
 	}
 	const hnsw::IndexHandle *handle = plan.index->reader.handle;
-	const bool dense = handle->element() == ElementType::kFloat32 || handle->element() == ElementType::kFloat16;
-	const Metric metric = handle->metric();
-	if (!dense || metric == Metric::kCosine || plan.index->reader.by_examples || handle->format.narrowed() ||
-		plan.index->query.rescore != hnsw::RescoreFrom::kNothing || query.is_null ||
-		returned.current.rank != DistanceRank::kNumber || !std::isfinite(returned.current.distance))
+	const bool is_exact = returned.current.is_from_table || plan.index->query.rescore == hnsw::RescoreFrom::kNothing;
+	if (!measures_like_operator(plan) || !is_exact || query.is_null || returned.current.rank != DistanceRank::kNumber ||
+		!std::isfinite(returned.current.distance))
 		return false;
 	const double measured = returned.current.distance;
 	if (plan.by_cosine)
 		return !handle->compact() && hnsw::recall_cosine_distance(plan.index->query, measured, distance);
-	*distance = metric == Metric::kL2 ? std::sqrt(measured) : measured;
+	*distance = handle->metric() == Metric::kL2 ? std::sqrt(measured) : measured;
 	return true;
 }
 

@@ -52,6 +52,15 @@ inline DistanceRank rank_of_null(const ScanQuery &query)
 	return query.spec.nulls_first ? DistanceRank::kNullFirst : DistanceRank::kNull;
 }
 
+/* The graph and the operators use the same kernels, but the graph takes no root. Its cosine has another form,
+ * and narrowed vectors are not the rows' own. */
+inline bool measures_like_operator(const SearchPlan &plan)
+{
+	const hnsw::IndexHandle *handle = plan.index->reader.handle;
+	const bool dense = handle->element() == ElementType::kFloat32 || handle->element() == ElementType::kFloat16;
+	return dense && handle->metric() != Metric::kCosine && !plan.examples && !handle->format.narrowed();
+}
+
 /* False when the distance is no number. */
 inline bool measure_value(const SearchPlan &plan, const ScanQuery &query, Datum value, double *distance)
 {

@@ -55,6 +55,7 @@ struct FilteredRow {
 	double distance; /* of the graph, or of the operator (ScanQuery::by_operator) */
 	hnsw::RowId row; /* the visible version itself, not its HOT chain */
 	DistanceRank rank;
+	bool is_from_table = false; /* its distance */
 };
 
 /* The order in which rows are returned, a total one. */
@@ -71,6 +72,7 @@ inline bool is_farther(const FilteredRow &a, const FilteredRow &b)
 struct SearchPlan {
 	hnsw::IndexSearch *index;          /* null over an inverted index */
 	bool examples, by_cosine, guarded; /* see VectorScanPlan */
+	bool returns_distance;
 	Relation heap;
 	double pages; /* of the table, as the planner saw it; at least 1 */
 	Snapshot snapshot;

@@ -188,6 +188,7 @@ void begin_scan(CustomScanState *node, EState *estate, int eflags)
 	search->plan.pages = state->plan.pages;
 	search->plan.examples = state->plan.examples;
 	search->plan.by_cosine = state->plan.by_cosine;
+	search->plan.returns_distance = state->distance != nullptr;
 	search->plan.guarded = state->plan.guarded;
 	search->plan.reader = begin_row_reader(search->plan.heap);
 	search->plan.probe = table_slot_create(search->plan.heap, &estate->es_tupleTable);
