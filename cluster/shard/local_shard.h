@@ -125,12 +125,12 @@ private:
 											 model::Deadline deadline);
 	void note_partial_indexes(const SharedFilter &filter, const ShardSchema &schema);
 	void note_scan(const VectorColumn &vector, const VectorSearch &search);
-	std::vector<model::Record> page_of(const ShardSchema &schema, const ScrollPage &page, const SplitFilter &filter,
-									   model::Deadline deadline);
-	std::vector<model::Record> page_of(const ShardSchema &schema, const OrderedPage &page, const SplitFilter &filter,
-									   model::Deadline deadline);
-	std::vector<model::Record> page_of(const ShardSchema &schema, const Sample &sample, const SplitFilter &filter,
-									   model::Deadline deadline);
+	std::optional<std::vector<model::Record>> page_of(const ShardSchema &schema, const ScrollPage &page,
+													  const SplitFilter &filter, model::Deadline deadline);
+	std::optional<std::vector<model::Record>> page_of(const ShardSchema &schema, const OrderedPage &page,
+													  const SplitFilter &filter, model::Deadline deadline);
+	std::optional<std::vector<model::Record>> page_of(const ShardSchema &schema, const Sample &sample,
+													  const SplitFilter &filter, model::Deadline deadline);
 	template <class Page>
 	std::vector<model::Record> full_page(const ShardSchema &schema, const Page &page, model::Deadline deadline);
 	void record(const std::string &change, postgres::Parameters *parameters); /* with writing_ held */

@@ -120,14 +120,33 @@ uint64_t matches_to_try(const SplitFilter &filter, uint64_t limit)
 	return filter.wide.must.empty() ? limit : (limit * 3 / 2 + 20) * filter.one_in;
 }
 
-/* Of `rows`, which is a FROM clause with an order and a limit, the first that pass the wide conditions. */
-std::string narrowed_rows(const std::string &rows, const SplitFilter &filter, const std::string &order_and_limit,
+/* Of `rows`, which is a FROM clause with an order and the limit `tried`, the first that pass the wide conditions.
+ * The row at that limit passes too, and has `is_last_tried`. So a page without it is full or has all matches. */
+std::string narrowed_rows(const std::string &rows, uint64_t tried, const SplitFilter &filter, const std::string &limit,
 						  const ShardSchema &schema, Parameters *parameters)
 {
 	if (filter.wide.must.empty())
 		return rows;
-	return fmt::format(" FROM (SELECT *{}) AS t WHERE {}{}", rows, filter_sql(filter.wide, schema, parameters),
-					   order_and_limit);
+	return fmt::format(" FROM (SELECT *, row_number() OVER () = {} AS is_last_tried FROM (SELECT *{}) AS t) AS t"
+					   " WHERE is_last_tried OR {}{}",
+					   tried, rows, filter_sql(filter.wide, schema, parameters), limit);
+}
+
+/* A NULL in place of the id marks a page that is too short. The outer query turns only its rows into text. */
+std::string page_sql(const std::string &rows, const SplitFilter &filter, const ShardSchema &schema,
+					 const std::string &columns)
+{
+	const std::string id = schema.shape.point_id();
+	return fmt::format("SELECT {}{} FROM (SELECT *{}) AS t",
+					   filter.wide.must.empty() ? id : "CASE WHEN NOT is_last_tried THEN " + id + " END", columns,
+					   rows);
+}
+
+std::optional<std::vector<model::Record>> complete_page(const Result &result, const PointColumns &columns)
+{
+	if (result.rows() > 0 && result.is_null(result.rows() - 1, 0))
+		return std::nullopt;
+	return columns.records(result);
 }
 
 /* One row, for a statement that names the table only in an argument. It locks the table, so PostgreSQL looks the
@@ -172,10 +191,9 @@ std::string LocalShard::chosen_rows(const RowChoice &choice, const ShardSchema &
 		query->excluded.empty() ? "true" : "t.id <> ALL (" + parameters->add_point_ids(query->excluded) + ")");
 }
 
-/* The page among the first matches of `rest`. With wide conditions, it may be too short.
- * Here and below, the outer query turns only the rows within the limit into text. */
-std::vector<model::Record> LocalShard::page_of(const ShardSchema &schema, const ScrollPage &page,
-											   const SplitFilter &filter, Deadline deadline)
+/* The page among the first matches of `rest`. None if too few of those pass the wide conditions. */
+std::optional<std::vector<model::Record>> LocalShard::page_of(const ShardSchema &schema, const ScrollPage &page,
+															  const SplitFilter &filter, Deadline deadline)
 {
 	Parameters parameters(pool_->types());
 	const PointColumns columns(schema, page.selection.payload, page.selection.vectors, pool_->extension(), &parameters);
@@ -189,14 +207,12 @@ std::vector<model::Record> LocalShard::page_of(const ShardSchema &schema, const 
 		rows +=
 			" AND " + (schema.shape.attached ? schema.shape.has_id_from(*page.from, &parameters) : "t.id >= " + start);
 	rows += " ORDER BY t.id" + limit_sql(first);
-	rows = narrowed_rows(rows, filter, " ORDER BY t.id" + limit_sql(page.limit), schema, &parameters);
-	const std::string sql =
-		fmt::format("SELECT {}{} FROM (SELECT *{}) AS t", schema.shape.point_id(), columns.sql(), rows);
-	return columns.records(pool_->execute(deadline, sql, parameters));
+	rows = narrowed_rows(rows, first, filter, limit_sql(page.limit), schema, &parameters);
+	return complete_page(pool_->execute(deadline, page_sql(rows, filter, schema, columns.sql()), parameters), columns);
 }
 
-std::vector<model::Record> LocalShard::page_of(const ShardSchema &schema, const OrderedPage &page,
-											   const SplitFilter &filter, Deadline deadline)
+std::optional<std::vector<model::Record>> LocalShard::page_of(const ShardSchema &schema, const OrderedPage &page,
+															  const SplitFilter &filter, Deadline deadline)
 {
 	const model::OrderBy &order = page.order_by;
 	const OrderField field = order_field(schema.shape, page.type, order.key);
@@ -216,30 +232,27 @@ std::vector<model::Record> LocalShard::page_of(const ShardSchema &schema, const 
 	rows =
 		fmt::format(" FROM (SELECT *, unnest({}) AS value FROM (SELECT t.*{} OFFSET 0) AS t) AS t{}{}{}", field.values,
 					rows, order.start_from ? " WHERE t.value " + from_start : "", order_sql, limit_sql(first));
-	rows = narrowed_rows(rows, filter, order_sql + limit_sql(page.limit), schema, &parameters);
-	const std::string sql =
-		fmt::format("SELECT {}{}, t.value FROM (SELECT *{}) AS t", schema.shape.point_id(), columns.sql(), rows);
-	const Result result = pool_->execute(deadline, sql, parameters);
-	std::vector<model::Record> records = columns.records(result);
+	rows = narrowed_rows(rows, first, filter, limit_sql(page.limit), schema, &parameters);
+	const Result result =
+		pool_->execute(deadline, page_sql(rows, filter, schema, columns.sql() + ", t.value"), parameters);
+	auto records = complete_page(result, columns);
 	const int last = PQnfields(result.get()) - 1;
-	for (size_t row = 0; row < records.size(); row++)
-		records[row].order_value = order_value(result, static_cast<int>(row), last, field.is_integer);
+	for (size_t row = 0; records && row < records->size(); row++)
+		(*records)[row].order_value = order_value(result, static_cast<int>(row), last, field.is_integer);
 	return records;
 }
 
-std::vector<model::Record> LocalShard::page_of(const ShardSchema &schema, const Sample &sample,
-											   const SplitFilter &filter, Deadline deadline)
+std::optional<std::vector<model::Record>> LocalShard::page_of(const ShardSchema &schema, const Sample &sample,
+															  const SplitFilter &filter, Deadline deadline)
 {
 	Parameters parameters(pool_->types());
 	const PointColumns columns(schema, sample.selection.payload, sample.selection.vectors, pool_->extension(),
 							   &parameters);
 	const uint64_t first = matches_to_try(filter, sample.limit);
 	std::string rows = chosen_rows({"payload_sample", filter.rest, first, ""}, schema, &parameters);
-	rows = narrowed_rows(rows + " ORDER BY random()" + limit_sql(first), filter, limit_sql(sample.limit), schema,
+	rows = narrowed_rows(rows + " ORDER BY random()" + limit_sql(first), first, filter, limit_sql(sample.limit), schema,
 						 &parameters);
-	const std::string sql =
-		fmt::format("SELECT {}{} FROM (SELECT *{}) AS t", schema.shape.point_id(), columns.sql(), rows);
-	return columns.records(pool_->execute(deadline, sql, parameters));
+	return complete_page(pool_->execute(deadline, page_sql(rows, filter, schema, columns.sql()), parameters), columns);
 }
 
 /* A page that comes out short is tried again among more matches, and at last with an ordinary plan. */
@@ -250,11 +263,11 @@ std::vector<model::Record> LocalShard::full_page(const ShardSchema &schema, cons
 	SplitFilter split = page.filter ? split_off_wide_conditions(*page.filter) : SplitFilter{};
 	const bool can_split = !split.wide.must.empty() && direct_query(split.rest, schema);
 	for (uint64_t i = 0; can_split && i < kTries && page.limit < points() / split.one_in / 4; i++) {
-		if (std::vector<model::Record> found = page_of(schema, page, split, deadline); found.size() == page.limit)
-			return found;
+		if (auto found = page_of(schema, page, split, deadline))
+			return *std::move(found);
 		split.one_in *= kGrowth;
 	}
-	return page_of(schema, page, {page.filter}, deadline);
+	return page_of(schema, page, {page.filter}, deadline).value();
 }
 
 std::vector<model::Record> LocalShard::answer(const ShardSchema &schema, const ScrollPage &page, Deadline deadline)
@@ -339,13 +352,15 @@ std::vector<model::FacetHit> LocalShard::answer(const ShardSchema &schema, const
 						from_table(schema), where(facet.filter.get(), schema, &parameters));
 		return facet_hits(pool_->execute(deadline, sql, parameters), 0);
 	}
+	constexpr uint64_t kMostPointsAlwaysExact = 100000;
+	const bool exact = facet.exact || filter.surplus || points() <= kMostPointsAlwaysExact;
 	const std::string surplus = filter.surplus ? fmt::format("payload_facet(t.payload, {}, {}){}", field, INT32_MAX / 2,
 															 from_surplus(filter, schema, &parameters))
 											   : "NULL::jsonb";
 	const std::string sql = fmt::format(
-		"SELECT payload_count_values('{}', {}, {} + coalesce(jsonb_array_length(hits), 0), {}, points)::text,"
+		"SELECT payload_count_values('{}', {}, {} + coalesce(jsonb_array_length(hits), 0), {}, points, {})::text,"
 		" hits::text{}, (SELECT {}) AS surplus (hits)",
-		table_, parameters.add_jsonb(query->json), limit, field, from_own_counters(), surplus);
+		table_, parameters.add_jsonb(query->json), limit, field, exact, from_own_counters(), surplus);
 	const Result result = pool_->execute(deadline, sql, parameters);
 	return subtract_hits(facet_hits(result, 0), facet_hits(result, 1), limit);
 }

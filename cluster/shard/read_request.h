@@ -133,6 +133,7 @@ struct FacetCount {
 	model::PayloadFieldType type = model::PayloadFieldType::kKeyword; /* or integer, uuid, bool */
 	uint64_t limit = 0;
 	SharedFilter filter;
+	bool exact = true;
 };
 
 struct PointCount {

@@ -312,7 +312,8 @@ std::vector<model::FacetHit> ShardReads::facet(const model::FacetRequest &reques
 {
 	const uint64_t approximate = std::max<uint64_t>(saturating_product(request.limit, 4), 128);
 	const uint64_t limit = are_of_one_shard() ? request.limit : request.exact ? UINT64_MAX : approximate;
-	const shard::FacetCount facet{request.key, facet_type(schema_, request.key), limit, borrowed(request.filter)};
+	const shard::FacetCount facet{request.key, facet_type(schema_, request.key), limit, borrowed(request.filter),
+								  request.exact || !options_.trusts_one_replica()};
 	std::map<decltype(model::FacetHit::value), uint64_t> counts;
 	for (const auto &list : ask_all(facet))
 		for (const model::FacetHit &hit : list)

@@ -261,11 +261,13 @@ void decode_details(const pb::Read &message, FactsRead *read)
 void encode_details(const FacetCount &facet, pb::Read *message)
 {
 	encode_indexed_field({facet.key, facet.type}, message->mutable_field());
+	message->set_may_estimate(!facet.exact);
 }
 
 void decode_details(const pb::Read &message, FacetCount *facet)
 {
 	IndexedField field = decode_indexed_field(message.field());
+	facet->exact = !message.may_estimate();
 	facet->type = field.type;
 	facet->key = std::move(field.path);
 }

@@ -99,6 +99,30 @@ def pages_of_a_slice_are_complete(node):
     same(len({point["id"] for point in sample} & set(newest)), 10)
 
 
+def a_last_page_is_read_once(node):
+    rare = {"key": "at", "range": {"lt": 5}}
+    plain, sliced = ({"filter": {"must": must}, "limit": 50} for must in ([rare], [rare, SLICE["must"][1]]))
+    stays_cheap(*(buffers(node, f"{C}/points/scroll", body) for body in (plain, sliced)))
+
+
+def a_large_shard_estimates_facets(node):
+    path, size = "/collections/large", 120000
+    node.put(path, {"vectors": {}})
+    for first in range(0, size, 10000):
+        ids = range(first, first + 10000)
+        points = [{"id": i, "vector": {}, "payload": {"k": min(i % 7, 2), "pad": "x" * 150}} for i in ids]
+        node.put(f"{path}/points?wait=true", {"points": points})
+    node.put(f"{path}/index?wait=true", {"field_name": "k", "field_schema": "integer"})
+    node.post(f"{path}/points/delete?wait=true", {"points": [i for i in range(size) if i % 7 == 0 and i % 2 == 0]})
+    counts = Counter(min(i % 7, 2) for i in range(size) if i % 14).most_common()
+    exact, estimated = (node.post(f"{path}/facet", {"key": "k"} | more)["hits"] for more in ({"exact": True}, {}))
+    same([(hit["value"], hit["count"]) for hit in exact], counts)
+    same(estimated[:2], exact[:2])
+    assert 0.8 < estimated[2]["count"] / exact[2]["count"] < 1.2, estimated
+    cost = buffers(node, f"{path}/facet", {"key": "k"})
+    assert cost < 1000, f"it took {cost} buffers, where the table has about 4,000"
+
+
 def impossible_filters_read_nothing(node):
     same(node.post(f"{C}/points/count", {"filter": IMPOSSIBLE})["count"], 0)
     same(buffers(node, f"{C}/points/count", {"filter": IMPOSSIBLE}), 0)
@@ -150,6 +174,7 @@ def tenants_get_an_index(node):
     assert cost < 750, f"an exact search of 1,500 points took {cost} buffers"
     query["query"] = {"recommend": {"positive": vectors[:1], "strategy": "sum_scores"}}
     same([point["id"] for point in node.post(f"{path}/points/query", query)["points"]], nearest[:10])
+    stays_cheap(cost, buffers(node, f"{path}/points/query", query))
 
 
 def gaps_get_partial_indexes(node):
@@ -223,12 +248,14 @@ def main():
         for name in READS:
             tap.case(f"{name}: at most twice the buffers", stays_cheap, small[name], large[name])
         cluster.case("the pages of a slice are complete", pages_of_a_slice_are_complete, node)
+        cluster.case("a short last page of a slice is read once", a_last_page_is_read_once, node)
         cluster.case("an impossible min_should reads no page", impossible_filters_read_nothing, node)
         cluster.case("pages and counts are right, also after deletions", answers_are_right, node)
         cluster.case("a start shortens the pending lists", stored_indexes_get_short_pending_lists, node)
         cluster.case("m = 0 with payload_m gives an index, which serves exact searches", tenants_get_an_index, node)
         cluster.case("is_null, is_empty and has_vector get partial indexes", gaps_get_partial_indexes, node)
         cluster.case("their builds hold up no change beside a long statement", an_old_snapshot_holds_up_no_change, node)
+        cluster.case("a large shard estimates facets, unless they must be exact", a_large_shard_estimates_facets, node)
         cluster.case("a count that waits for a lock reads the new table", reads_follow_a_replaced_table, node)
     tap.finish()
 
