@@ -172,6 +172,28 @@ SELECT check_stars('with an array');
 DELETE FROM large WHERE id > 70000 OR payload -> 'stars' = '0';
 SELECT check_estimates('with dead rows');
 
+-- Thousands of values. Only the rows of the leading ones are read, unless dead rows have put the wrong ones first.
+CREATE TABLE chunk AS SELECT i AS id, jsonb_build_object('document', lot(i, 8, 6000), 'name', 'n' || i % 3000,
+	'tag', 'half' || lot(i, 1, 2), 'pad', repeat('x', 400)) AS payload FROM generate_series(1, 30000) i;
+CREATE INDEX ON chunk USING gin (payload payload_integer_ops (path = document));
+CREATE INDEX ON chunk USING gin (payload payload_keyword_ops (path = name));
+CREATE INDEX ON chunk USING gin (payload payload_keyword_ops (path = tag));
+CREATE VIEW chunk_facets AS SELECT * FROM filters, (VALUES ('document', 'integer'), ('name', 'keyword')) AS v (path, type)
+WHERE name IN ('all', 'half', 'not');
+CREATE FUNCTION check_leading(state text) RETURNS SETOF text BEGIN ATOMIC
+	SELECT is(payload_count_values('chunk', filter, 7, path, type), hits, format('leading %s %s: %s', path, state, name)) || E'\n' ||
+		ok((payload_count_values('chunk', filter, 7, path, type, exact => false) #> '{6, count}')::int / (hits #> '{6, count}')::real
+			BETWEEN 0.7 AND 1, 'an estimate finds nearly as frequent ones')
+	FROM chunk_facets, LATERAL (SELECT payload_facet(payload, path, type, 7) AS hits FROM chunk WHERE payload_match(payload, filter)) AS plain;
+END;
+SELECT check_leading('after a load');
+SELECT cmp_ok(buffers(format($$payload_count_values('chunk', %L, 7, %L, %L)$$, filter, path, type)), '<', 300,
+	format('buffers of the leading %s: %s', path, name)) FROM chunk_facets;
+UPDATE chunk SET payload = payload || '{"tag": "half0"}' WHERE id % 997 < 2;
+SELECT check_leading('with a few replaced rows');
+DELETE FROM chunk WHERE payload ->> 'name' < 'n8';
+SELECT check_leading('when the first keys are dead');
+
 SELECT throws_ok($$SELECT payload_count('source', '{}')$$, '42809', NULL, 'a view is refused');
 SELECT throws_ok($$SELECT payload_count('item', '{}', payload_column => 'note')$$, '"item" has no jsonb column "note"');
 SELECT throws_ok($$SELECT payload_sample('item', '{}', -1)$$, 'the number of rows must not be negative, but is -1');

@@ -45,8 +45,9 @@ SignedSet intersection(SignedSet a, SignedSet b)
 class IndexLookup {
 public:
 	IndexLookup(PayloadTable &table, const PayloadIndex &index, double budget, RowSet *unseen)
-		: rows(table.blocks()), unsure(table.blocks()), scan_(table, index), blocks_(table.blocks()), budget_(budget),
-		  unseen_(unseen)
+		: rows(table.blocks()), unsure(table.blocks()),
+		  scan_(table, index, unseen != nullptr ? GinScan::Gives::kRows : GinScan::Gives::kUnseenRows),
+		  blocks_(table.blocks()), budget_(budget), unseen_(unseen)
 	{
 		scan_.join_keys();
 	}

@@ -17,6 +17,8 @@ struct Candidates {
 	RowSet unseen;           /* of `rows`, only these may be invisible */
 
 	bool is_cut_short = false; /* a greater budget may give fewer candidates */
+
+	bool has(Row row) const { return rows.has(row) != is_inverted; }
 };
 
 /* A caller that fetches its rows anyway need not learn from the index which are visible. */

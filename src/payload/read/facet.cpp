@@ -25,7 +25,7 @@ public:
 
 	void add_payloads(const RowSet &rows)
 	{
-		rows.for_each([&](Row row) {
+		table_.for_each_of(rows, [&](Row row) {
 			if (!table_.fetch(row))
 				return;
 			const JsonbView payload(table_.payload());
@@ -46,9 +46,11 @@ public:
 	}
 
 	/* Needs neither rows nor the table. False, with nothing counted, unless each payload has just one entry. */
-	bool add_lengths(const PayloadIndex &index, uint64 total)
+	bool add_lengths(const PayloadIndex &index, uint64 total, uint32 limit)
 	{
-		constexpr uint64 kLeastRowsPerKey = 32; /* with fewer it saves little, and may be in vain */
+		constexpr uint64 kLeastRowsPerKey = 32;    /* with fewer it saves little, and may be in vain */
+		constexpr uint64 kMostKeysPerWanted = 200; /* with more, add_leading() is cheaper */
+		const uint64 most_keys = std::min(total / kLeastRowsPerKey, kMostKeysPerWanted * limit);
 		GinScan scan(table_, index, GinScan::Gives::kCounts);
 		scan.seek_keyless();
 		uint64 entries = scan.next_key() ? scan.count_entries() : 0;
@@ -57,7 +59,7 @@ public:
 			filter::FacetValue value = {};
 			value.count = scan.count_entries();
 			entries += value.count;
-			works = read_key(scan.key(), &value) && entries <= total && counts.size() <= total / kLeastRowsPerKey;
+			works = read_key(scan.key(), &value) && entries <= total && counts.size() <= most_keys;
 			if (works && value.count > 0)
 				change([&] { counts.add(value); });
 		}
@@ -68,14 +70,15 @@ public:
 		return false;
 	}
 
-	/* False, with nothing counted, where exact counts are needed or cost little more. */
-	bool add_estimates(const PayloadIndex &index, Matches &matches, uint32 limit)
+	/* False, with nothing counted, where that saves little. */
+	bool add_leading(const PayloadIndex &index, Matches &matches, const FacetWants &wants)
 	{
-		const std::span<const KeyCount> keys = estimate_frequent_keys(table_, index, matches, limit);
+		const std::span<const KeyCount> keys = find_frequent_keys(table_, index, matches, wants);
 		for (const KeyCount &key : keys) {
 			filter::FacetValue value = {};
 			value.count = std::llround(key.count);
-			if (!read_key(key.key, &value)) {
+			const bool may_tie_with_cut_key = key.key.bytes.size() > filter::kMaxKeyBytes / 2; /* in the wrong order */
+			if (may_tie_with_cut_key || !read_key(key.key, &value)) {
 				clear();
 				return false;
 			}
@@ -170,12 +173,6 @@ void learn_visible_rows(PayloadTable &table, const PayloadIndex &index, uint64 t
 		table.learn_visible(rows, doubtful, indexed - total);
 }
 
-double cost_of_all_keys(const PayloadIndex &index)
-{
-	constexpr double kIndexPageCost = 1000 * kPostingCost;
-	return RelationGetNumberOfBlocks(index.relation) * kIndexPageCost;
-}
-
 /* Whether a further pass over the index is cheaper than asking the table which matches are visible. */
 bool total_pays(const PayloadTable &table, const PayloadIndex &index, const Matches &matches, uint64 total)
 {
@@ -195,10 +192,10 @@ filter::FacetCounts count_values(PayloadTable &table, const filter::Condition &c
 	FacetCounter counter(table, field);
 	const PayloadIndex *index = table.index_of(field);
 	const bool is_unfiltered = condition.kind == filter::ConditionKind::kAll && condition.n_children == 0;
-	if (index != nullptr && total && is_unfiltered && counter.add_lengths(*index, *total))
+	if (index != nullptr && total && is_unfiltered && counter.add_lengths(*index, *total, wants.limit))
 		return counter.counts;
 	Matches matches(table, condition, Matches::kAll);
-	if (index != nullptr && wants.estimated && counter.add_estimates(*index, matches, *wants.estimated))
+	if (index != nullptr && counter.add_leading(*index, matches, wants))
 		return counter.counts;
 	if (index != nullptr && total && total_pays(table, *index, matches, *total))
 		learn_visible_rows(table, *index, *total);

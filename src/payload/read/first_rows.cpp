@@ -41,7 +41,8 @@ public:
 		const PayloadIndex *index = table_.index_of(order.field);
 		if (index == nullptr || matches_.candidates() <= static_cast<double>(wanted_))
 			return matches_.all();
-		GinScan scan(table_, *index);
+		GinScan scan(table_, *index, GinScan::Gives::kUnseenRows);
+		scan.narrow_to(matches_.known());
 		if (order.field.type == filter::FieldType::kDatetime)
 			for (scan.seek(filter::kOutdatedTimesLookup); scan.next_key();)
 				take_uncounted(scan);

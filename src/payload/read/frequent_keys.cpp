@@ -2,7 +2,7 @@
  * frequent_keys.cpp: see frequent_keys.h.
  *
  * One pass ranks all keys by the index alone. The table can only lower a count, so it is asked about the leading
- * key until enough keys have stayed in the lead.
+ * key until enough keys have stayed in the lead. For an estimate, both steps read only a part of the rows.
  */
 #include <cmath>
 #include <tuple>
@@ -17,52 +17,114 @@ namespace {
 
 class FrequentKeys {
 public:
-	FrequentKeys(PayloadTable &table, const PayloadIndex &index, Matches &matches)
-		: table_(table), index_(index), matches_(matches)
+	FrequentKeys(PayloadTable &table, const PayloadIndex &index, Matches &matches, const FacetWants &wants)
+		: table_(table), index_(index), matches_(matches), limit_(wants.limit),
+		  estimates_(!wants.exact && matches.candidates() >= kFewestMatches),
+		  by_lengths_(!matches.is_listed() && (estimates_ || matches.known().rows.count() == 0)),
+		  unvacuumed_(table.unvacuumed_blocks())
 	{
 	}
 
-	/* False if an estimate does not pay. */
+	/* A pass that decodes all rows must be cheaper than their payloads, and than the pages that it may spare. */
+	bool may_pay() const
+	{
+		if (estimates_ || by_lengths_)
+			return true;
+		return cost_of_all_keys(index_) <
+			   std::min(matches_.candidates() * kPayloadCost, 4 * cost_of_pages(matches_.candidates()));
+	}
+
+	/* False if the keys do not rank like their values, or if the leading ones have most of the rows. */
 	bool rank()
 	{
-		constexpr uint32 kMostKeys = 4096;
-		const bool by_lengths = !matches_.is_listed();
-		GinScan scan(table_, index_, by_lengths ? GinScan::Gives::kCounts : GinScan::Gives::kRows);
-		scan.thin_out(by_lengths ? 1 : static_cast<uint32>(matches_.candidates() / kSampledMatches));
+		GinScan scan(table_, index_, by_lengths_ ? GinScan::Gives::kCounts : GinScan::Gives::kUnseenRows);
+		if (!by_lengths_ && estimates_)
+			scan.thin_out(static_cast<uint32>(matches_.candidates() / kSampledMatches));
 		double sum = 0;
-		bool pays = true;
-		for (scan.seek_first(); pays && scan.next_key() && !filter::is_slot_key(index_.field, scan.key());) {
-			const double count = by_lengths ? static_cast<double>(scan.count_entries()) : count_candidates(scan);
-			keys_.push_back({lasting_key(scan.key()), count, false});
+		bool works = true;
+		for (scan.seek_first(); works && scan.next_key() && !filter::is_slot_key(index_.field, scan.key());) {
+			const double count = by_lengths_ ? static_cast<double>(scan.count_entries()) : count_candidates(scan);
+			offer(scan.key(), count);
 			sum += count;
-			pays = keys_.size() <= kMostKeys && !may_share_value(scan.key());
+			works = !may_share_value(scan.key());
 		}
 		scan.end();
-		std::ranges::make_heap(keys_, is_rarer);
-		return pays && sum >= kFewestMatches;
+		estimates_ &= sum >= kFewestMatches || !by_lengths_;
+		budget_ = estimates_ && limit_ < kSpareKeys ? HUGE_VAL : cost_of_all_keys(index_) + cost_of_pages(sum);
+		std::ranges::sort(keys_, is_more_frequent); /* which makes a heap too */
+		double cost = 0;
+		for (const KeyCount &key : std::span(keys_.begin(), std::min(limit_, keys_.size())))
+			cost += cost_of(key);
+		return works && 2 * cost < budget_;
 	}
 
-	std::span<const KeyCount> take_leading(uint32 limit)
+	/* None if the table lowers too many counts. */
+	std::span<const KeyCount> take_leading()
 	{
 		auto leading = new_vector<KeyCount>();
 		GinScan scan(table_, index_);
-		while (leading.size() < limit && !keys_.empty() && keys_[0].count > 0) {
+		while (leading.size() < limit_ && !keys_.empty() && is_above_dropped(keys_[0]) && budget_ > 0) {
 			std::ranges::pop_heap(keys_, is_rarer);
 			if (KeyCount &key = keys_.back(); key.is_final) {
 				leading.push_back(key);
 				keys_.pop_back();
 			} else {
+				budget_ -= cost_of(key);
 				key = {key.key, count_matches(scan, key), true};
 				std::ranges::push_heap(keys_, is_rarer);
+				if (estimates_)
+					discount_if_slow();
 			}
 		}
 		scan.end();
-		return {leading.begin(), leading.size()};
+		const bool is_complete = leading.size() == limit_ || (budget_ > 0 && dropped_.count == 0);
+		return {leading.begin(), is_complete ? leading.size() : 0};
 	}
 
-	static constexpr double kSampledMatches = 5000, kFewestMatches = 2 * kSampledMatches;
-
 private:
+	static constexpr double kSampledMatches = 5000, kFewestMatches = 2 * kSampledMatches;
+	static constexpr uint64 kSpareKeys = 1024;
+
+	static bool is_more_frequent(const KeyCount &first, const KeyCount &second) { return is_rarer(second, first); }
+	bool is_above_dropped(const KeyCount &key) const { return key.count > 0 && is_rarer(dropped_, key); }
+
+	/* Keys come in their order, so a later one loses a tie. */
+	void offer(const filter::IndexKey &key, double count)
+	{
+		if (count <= dropped_.count)
+			return;
+		keys_.push_back({lasting_key(key), count, false});
+		if (const uint64 kept = limit_ + kSpareKeys; keys_.size() > 2 * kept) {
+			std::ranges::nth_element(keys_, keys_.begin() + kept, is_more_frequent);
+			dropped_ = keys_[kept];
+			keys_.resize(kept);
+		}
+	}
+
+	/* Replaced rows can lift thousands of keys a little above the true leaders. An estimate need not try them all. */
+	void discount_if_slow()
+	{
+		constexpr uint64 kSpareTries = 16, kMostDiscounts = 3;
+		constexpr double kDiscount = 0.9;
+		const uint64 round = limit_ + kSpareTries;
+		if (++tries_ % round != 0 || tries_ > kMostDiscounts * round)
+			return;
+		dropped_.count *= kDiscount;
+		for (KeyCount &key : keys_)
+			key.count *= key.is_final ? 1 : kDiscount;
+		std::ranges::make_heap(keys_, is_rarer);
+	}
+
+	double cost_of_fetches(double rows) const { return rows * unvacuumed_ / Max(table_.blocks(), 1) * kFetchCost; }
+
+	/* Of learning which of so many rows are visible, if no page is read twice. */
+	double cost_of_pages(double rows) const { return std::min(2 * unvacuumed_ * kFetchCost, cost_of_fetches(rows)); }
+
+	double cost_of(const KeyCount &key) const
+	{
+		return 4 * kDescentCost + key.count * kPostingCost + cost_of_fetches(key.count);
+	}
+
 	static bool is_rarer(const KeyCount &a, const KeyCount &b)
 	{
 		return std::tie(a.count, b.key.bytes, b.key.integer) < std::tie(b.count, a.key.bytes, a.key.integer);
@@ -100,8 +162,9 @@ private:
 		};
 		sample_.clear();
 		scan.thin_out(static_cast<uint32>(std::min(key.count / (2 * kHitsForEstimate), kMostThinning)));
-		for (scan.seek(lookup); scan.next_key();)
-			sample_.add_key(scan, may_pass);
+		if (estimates_ && key.count >= kHitsForEstimate)
+			for (scan.seek(lookup); scan.next_key();)
+				sample_.add_key(scan, may_pass);
 		if (const auto estimate = sample_.size() >= kHitsForEstimate ? sample_.estimate(passes) : std::nullopt)
 			return std::round(*estimate);
 		double count = 0;
@@ -114,19 +177,29 @@ private:
 	PayloadTable &table_;
 	const PayloadIndex &index_;
 	Matches &matches_;
+	uint32 limit_, tries_ = 0;
+	bool estimates_, by_lengths_;
+	double unvacuumed_, budget_ = 0;                      /* pages; the cost of counting all keys instead */
+	KeyCount dropped_ = {};                               /* the most frequent key that is not in keys_ */
 	ArenaVector<KeyCount> keys_ = new_vector<KeyCount>(); /* a heap */
 	EntrySample sample_;
 };
 
 } /* namespace */
 
-std::span<const KeyCount> estimate_frequent_keys(PayloadTable &table, const PayloadIndex &index, Matches &matches,
-												 uint32 limit)
+double cost_of_all_keys(const PayloadIndex &index)
 {
-	if (!matches.is_decided_by_indexes() || matches.candidates() < FrequentKeys::kFewestMatches)
+	constexpr double kIndexPageCost = 1000 * kPostingCost;
+	return RelationGetNumberOfBlocks(index.relation) * kIndexPageCost;
+}
+
+std::span<const KeyCount> find_frequent_keys(PayloadTable &table, const PayloadIndex &index, Matches &matches,
+											 const FacetWants &wants)
+{
+	if (!matches.is_decided_by_indexes())
 		return {};
-	FrequentKeys keys(table, index, matches);
-	return keys.rank() ? keys.take_leading(limit) : std::span<const KeyCount>();
+	FrequentKeys keys(table, index, matches, wants);
+	return keys.may_pay() && keys.rank() ? keys.take_leading() : std::span<const KeyCount>();
 }
 
 } /* namespace vecext::payload */

@@ -1,9 +1,9 @@
 /*
- * frequent_keys.h: the keys of an index that most matching rows have, with estimated counts.
+ * frequent_keys.h: the keys of an index that most matching rows have, with their counts.
  */
 #pragma once
 
-#include "payload/read/matches.h"
+#include "payload/read/reads.h"
 
 namespace vecext::payload {
 
@@ -13,9 +13,11 @@ struct KeyCount {
 	bool is_final; /* if not, the count still includes rows that the table may rule out */
 };
 
-/* At most `limit` keys, in the current memory context. None where an estimate does not pay: with few matches,
- * very many keys, or a filter that indexes do not decide. */
-std::span<const KeyCount> estimate_frequent_keys(PayloadTable &table, const PayloadIndex &index, Matches &matches,
-												 uint32 limit);
+/* At most wants.limit keys, in the current memory context. None where counting all keys costs little more,
+ * or where indexes do not decide the filter. */
+std::span<const KeyCount> find_frequent_keys(PayloadTable &table, const PayloadIndex &index, Matches &matches,
+											 const FacetWants &wants);
+
+double cost_of_all_keys(const PayloadIndex &index);
 
 } /* namespace vecext::payload */

@@ -94,7 +94,8 @@ Datum facet_by_index(const PayloadIndex &index, uint32 limit)
 	PayloadTable table(oid, get_attname(oid, index.column(), false));
 	filter::Condition always = {};
 	always.kind = filter::ConditionKind::kAll;
-	return closing(table, facet_jsonb(count_values(table, always, {index.field.path, index.field.type}, {}), limit));
+	return closing(table,
+				   facet_jsonb(count_values(table, always, {index.field.path, index.field.type}, {{}, limit}), limit));
 }
 
 } /* namespace */
@@ -124,7 +125,7 @@ VECEXT_FUNCTION(vecext_payload_count_values)
 	const Field field = {read_path(PG_GETARG_TEXT_PP(3), CurrentMemoryContext), read_facet_type(PG_GETARG_TEXT_PP(4))};
 	PayloadTable table = table_argument(fcinfo);
 	const auto total = PG_GETARG_INT64(5) < 0 ? std::nullopt : std::optional<uint64>(PG_GETARG_INT64(5));
-	const FacetWants wants = {total, PG_GETARG_BOOL(6) ? std::nullopt : std::optional(limit)};
+	const FacetWants wants = {total, limit, PG_GETARG_BOOL(6)};
 	return closing(table, facet_jsonb(count_values(table, filter_argument(fcinfo), field, wants), limit));
 }
 

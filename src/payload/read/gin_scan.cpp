@@ -32,8 +32,21 @@ template <class T> int three_way(T a, T b)
 	return (a > b) - (a < b);
 }
 
+/* Most keys are short or differ early, and a call of memcmp() would cost more. */
+int compare_bytes(std::string_view a, std::string_view b)
+{
+	constexpr size_t kInline = 8;
+	for (size_t i = 0; i < kInline; i++) {
+		if (i == a.size() || i == b.size())
+			return three_way(a.size(), b.size());
+		if (a[i] != b[i])
+			return three_way<unsigned char>(a[i], b[i]);
+	}
+	return a.compare(b);
+}
+
 /* Seven bits a byte, the lowest first. */
-uint64 read_varbyte(const unsigned char *&at, const unsigned char *end)
+[[gnu::always_inline]] inline uint64 read_varbyte(const unsigned char *&at, const unsigned char *end)
 {
 	constexpr int kLastShift = 42;
 	/* Lengths vary at random, so the usual ones take no branch. */
@@ -128,7 +141,7 @@ int GinScan::compare(const Key &a, const Key &b) const
 	if (a.category != GIN_CAT_NORM_KEY || b.category != GIN_CAT_NORM_KEY)
 		return three_way(a.category, b.category);
 	if (filter::has_byte_keys(type_))
-		return a.value.bytes.compare(b.value.bytes);
+		return compare_bytes(a.value.bytes, b.value.bytes);
 	return type_ == filter::FieldType::kFloat ? three_way(a.value.number, b.value.number)
 											  : three_way(a.value.integer, b.value.integer);
 }
@@ -199,7 +212,9 @@ bool GinScan::next_key()
 	key_ = unread_.key;
 	weight_ = 1;
 	pending_rows_.clear();
+	pending_count_ = 0;
 	while (!pending_.empty() && compare(pending_[0].key, key_) == 0) {
+		pending_count_ += pending_[0].count;
 		pending_rows_.push_back(pending_[0].posting);
 		std::pop_heap(pending_.begin(), pending_.end(), pending_order());
 		pending_.pop_back();
@@ -239,9 +254,23 @@ Buffer GinScan::lock_page(BlockNumber block) const
 	return buffer;
 }
 
+/* Most repeated keys share one entry, which spares sorting them. `places` are hints into pending_, by a hash. */
+void GinScan::count_pending(const Key &key, std::span<uint32> places)
+{
+	uint32 &place = places[(std::hash<std::string_view>()(key.value.bytes) + key.value.integer) % places.size()];
+	if (place < pending_.size() && compare(pending_[place].key, key) == 0) {
+		pending_[place].count++;
+	} else {
+		place = pending_.size();
+		pending_.push_back({copy_of(key), {}});
+	}
+}
+
 void GinScan::read_pending()
 {
 	pending_.clear();
+	uint32 places[509] = {};
+	const bool is_one_key = lookup_ != nullptr && lookup_->kind == filter::LookupKey::kEqual;
 	Buffer buffer = lock_page(GIN_METAPAGE_BLKNO);
 	for (BlockNumber block = GinPageGetMeta(BufferGetPage(buffer))->head; block != InvalidBlockNumber;) {
 		UnlockReleaseBuffer(std::exchange(buffer, lock_page(block)));
@@ -249,10 +278,15 @@ void GinScan::read_pending()
 		const OffsetNumber last = PageGetMaxOffsetNumber(page);
 		for (OffsetNumber offset = FirstOffsetNumber; offset <= last; offset++) {
 			const Key key = key_at(page, offset);
-			if (match(key) != filter::KeyMatch::kMatch || in_scan_order(key, from_) < 0)
+			const int order = in_scan_order(key, from_);
+			if ((is_one_key ? order != 0 : order < 0) || match(key) != filter::KeyMatch::kMatch)
 				continue;
 			const Row row = row_at(tuple_at(page, offset)->t_tid);
-			if (table_.may_have(row))
+			if (!table_.may_have(row))
+				continue;
+			if (gives_ == Gives::kCounts)
+				count_pending(key, places);
+			else
 				pending_.push_back({copy_of(key), {row << 1 | table_.is_all_visible(block_of(row))}});
 		}
 		cost_ += last * kPostingCost;
@@ -327,7 +361,7 @@ void GinScan::read_leaf()
 	const auto is_sought = [&](OffsetNumber at) { return match(key_at(page, at)) == filter::KeyMatch::kMatch; };
 	const bool is_within_range = lookup_ != nullptr && lookup_->kind == filter::LookupKey::kRange && offset < end &&
 								 is_sought(offset) && is_sought(end - 1);
-	if (is_within_range)
+	if (is_within_range || (lookup_ == nullptr && from.category == GIN_CAT_NORM_KEY))
 		for (Size line = 0; line < BLCKSZ; line += pg::kCacheLine) /* entries lie in the order of their insertion */
 			__builtin_prefetch(page + line);
 	while (is_within_range && joins_keys_ && offset < end)
@@ -335,6 +369,9 @@ void GinScan::read_leaf()
 	for (; offset < end; offset++) {
 		if (is_within_range && one_in_ > 1 && offset + 1 < end &&
 			leave_out(tuple_at(page, offset), tuple_at(page, offset + 1)))
+			continue;
+		/* The last key stays, so that the caller can give up. */
+		if (candidates_ != nullptr && lookup_ == nullptr && offset + 1 < end && lacks_candidate(tuple_at(page, offset)))
 			continue;
 		const Key key = key_at(page, offset);
 		const filter::KeyMatch found = match(key);
@@ -380,6 +417,20 @@ bool GinScan::leave_out(IndexTuple tuple, IndexTuple next)
 	return true;
 }
 
+bool GinScan::lacks_candidate(IndexTuple tuple)
+{
+	if (GinIsPostingTree(tuple) || GinGetNPosting(tuple) == 0)
+		return false;
+	const auto *list = reinterpret_cast<const GinPostingList *>(GinGetPosting(tuple));
+	const unsigned char *at = list->bytes, *end = at + list->nbytes;
+	for (Row row = row_at(list->first); !table_.may_have(row) || !candidates_->has(row); row += read_varbyte(at, end))
+		if (at >= end) {
+			cost_ += GinGetNPosting(tuple) * kPostingCost;
+			return true;
+		}
+	return false;
+}
+
 void GinScan::add_entry(const Key &key, IndexTuple tuple)
 {
 	Entry entry = {key, leaf_rows_.size(), 0, InvalidBlockNumber};
@@ -388,7 +439,7 @@ void GinScan::add_entry(const Key &key, IndexTuple tuple)
 	leaf_keys_.resize(leaf_keys_.size() + size);
 	if (GinIsPostingTree(tuple)) {
 		entry.tree = GinGetPostingTree(tuple);
-	} else if (gives_ == Gives::kRows && GinGetNPosting(tuple) > 0) {
+	} else if (gives_ != Gives::kCounts && GinGetNPosting(tuple) > 0) {
 		const auto *list = reinterpret_cast<const GinPostingList *>(GinGetPosting(tuple));
 		decode(list, list->nbytes, 0, leaf_rows_);
 		if (left_out_ > 0)
@@ -405,11 +456,12 @@ void GinScan::decode(const GinPostingList *list, uint32 bytes, Row after, ArenaV
 {
 	if (const uint32 most = rows.size() + list->nbytes + 1; most > rows.capacity())
 		rows.reserve(2 * most);
+	const bool asks_map = gives_ == Gives::kRows;
 	Posting *out = rows.end();
 	const unsigned char *at = list->bytes, *end = at + list->nbytes, *enough = at + bytes;
 	for (Row row = row_at(list->first);; row += read_varbyte(at, end)) {
 		if (row > after && table_.may_have(row))
-			*out++ = {row << 1 | table_.is_all_visible(block_of(row))};
+			*out++ = {row << 1 | (asks_map && table_.is_all_visible(block_of(row)))};
 		if (at >= enough)
 			break;
 	}
@@ -472,7 +524,7 @@ std::span<Posting> GinScan::read_tree_leaf()
 
 uint64 GinScan::count_entries()
 {
-	uint64 count = pending_rows_.size() + unread_.end - unread_.first;
+	uint64 count = pending_count_ + unread_.end - unread_.first;
 	while (unread_.tree != InvalidBlockNumber || tree_leaf_ != InvalidBuffer)
 		visit_tree_leaf([&](const GinPostingList *list) { count += length_of_list(list); });
 	return count;

@@ -7,7 +7,7 @@
  */
 #pragma once
 
-#include "payload/read/table.h"
+#include "payload/read/candidates.h"
 
 extern "C" {
 #include "access/gin_private.h"
@@ -27,7 +27,7 @@ filter::IndexKey lasting_key(filter::IndexKey key, MemoryContext context = Curre
 
 class GinScan {
 public:
-	enum class Gives { kRows, kCounts };
+	enum class Gives { kRows, kUnseenRows /* without asking the visibility map */, kCounts };
 
 	GinScan(PayloadTable &table, const PayloadIndex &index, Gives gives = Gives::kRows);
 
@@ -61,6 +61,9 @@ public:
 	/* From now on, a key of a range may also give the rows of the next keys, in no order. A row may come twice. */
 	void join_keys() { joins_keys_ = true; }
 
+	/* From now on, it may leave out rows that are no candidates, and keys without any. Not for a range. */
+	void narrow_to(const Candidates &candidates) { candidates_ = &candidates; }
+
 	/* With kCounts, instead of the rows, and much faster. It includes invisible rows, and may count one twice. */
 	uint64 count_entries();
 
@@ -84,6 +87,7 @@ private:
 	struct PendingEntry {
 		Key key;
 		Posting posting;
+		uint32 count = 1; /* more only with kCounts */
 	};
 
 	void start(const Key &from, const filter::LookupKey *lookup, bool backward);
@@ -95,6 +99,7 @@ private:
 	auto pending_order() const;
 
 	Buffer lock_page(BlockNumber block) const;
+	void count_pending(const Key &key, std::span<uint32> places);
 	void read_pending();
 	OffsetNumber first_not_below(Page page, OffsetNumber end, const Key &key) const;
 	void foresee_leaves(Page page, OffsetNumber child);
@@ -102,6 +107,7 @@ private:
 	void read_leaf();
 	OffsetNumber join_entries(Page page, OffsetNumber first, OffsetNumber end);
 	bool leave_out(IndexTuple tuple, IndexTuple next);
+	bool lacks_candidate(IndexTuple tuple);
 	void add_entry(const Key &key, IndexTuple tuple);
 	void decode(const GinPostingList *list, uint32 bytes, Row after, ArenaVector<Posting> &rows);
 	void enter_tree(BlockNumber root);
@@ -113,6 +119,7 @@ private:
 	Relation index_;
 	filter::FieldType type_;
 	Gives gives_;
+	const Candidates *candidates_ = nullptr;
 	MemoryContext keys_context_; /* lasts until the next seek */
 	double cost_ = 0, weight_ = 1;
 	uint32 one_in_ = 1, left_out_ = 0; /* entries since the last key that was given */
@@ -133,6 +140,7 @@ private:
 	Key key_;
 	Entry unread_ = {};
 	ArenaVector<Posting> pending_rows_ = new_vector<Posting>(), tree_rows_ = new_vector<Posting>();
+	uint64 pending_count_ = 0;
 	bool gave_pending_ = false;
 	Buffer tree_leaf_ = InvalidBuffer; /* pinned */
 	Row last_of_tree_ = 0;

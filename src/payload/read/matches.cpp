@@ -98,7 +98,7 @@ RowSet Matches::all()
 	RowSet open = doubtful();
 	rows.unite(known_.rows);
 	rows.subtract(open);
-	open.for_each(add_if_passing);
+	table_.for_each_of(open, add_if_passing);
 	open.release();
 	return rows;
 }

@@ -19,10 +19,11 @@ public:
 			Visibility visibility = Visibility::kFromIndex);
 
 	/* These two ask no page. A candidate that needs no test passes if it is visible. */
-	bool may_pass(Row row) const { return known_.rows.has(row) != known_.is_inverted; }
+	bool may_pass(Row row) const { return known_.has(row); }
 	bool needs_test(Row row) const { return known_.all_unsure || known_.unsure.has(row); }
 
 	bool passes(Row row);
+	const Candidates &known() const { return known_; } /* passes() may narrow them down */
 
 	/* Infinite while the candidates are not listed. */
 	double candidates() const { return candidates_; }

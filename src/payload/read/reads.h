@@ -23,8 +23,9 @@ RowSet sample_rows(PayloadTable &table, const filter::Condition &condition, uint
 /* ---- facet.cpp ---- */
 
 struct FacetWants {
-	std::optional<uint64> total;     /* the number of visible payloads, if the caller knows it */
-	std::optional<uint32> estimated; /* if set, estimates for so many of the most frequent values are enough */
+	std::optional<uint64> total; /* the number of visible payloads, if the caller knows it */
+	uint32 limit;                /* so many of the most frequent values are enough */
+	bool exact = true;
 };
 
 /* The field's type must have facets. */

@@ -6,10 +6,6 @@
 
 #include "payload/read/row_set.h"
 
-extern "C" {
-#include "port/pg_bitutils.h"
-}
-
 namespace vecext::payload {
 
 RowSet::RowSet(BlockNumber blocks) : size_((blocks / kChunkBlocks + 1) * kPlanes)
@@ -77,10 +73,18 @@ void RowSet::subtract(const RowSet &other)
 
 uint64 RowSet::count() const
 {
+	/* Unlike std::popcount(), this becomes vector instructions on every processor. */
+	const auto add_bits = [](uint32 sum, uint32 word) {
+		word -= word >> 1 & 0x55555555;
+		word = (word & 0x33333333) + (word >> 2 & 0x33333333);
+		word = (word + (word >> 4)) & 0x0f0f0f0f;
+		word += word >> 8;
+		return sum + ((word + (word >> 16)) & 0x3f);
+	};
 	uint64 count = 0;
 	for (uint32 c = 0; c < size_; c++)
 		if (chunks_[c] != nullptr)
-			count += pg_popcount(reinterpret_cast<const char *>(chunks_[c]), kChunkBlocks * sizeof(uint32));
+			count += std::accumulate(chunks_[c], chunks_[c] + kChunkBlocks, 0U, add_bits);
 	return count;
 }
 

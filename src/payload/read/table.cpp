@@ -106,6 +106,7 @@ PayloadTable::PayloadTable(Oid table, const char *column)
 	/* An insert that this lock does not catch lies within the blocks. */
 	PredicateLockRelation(relation_, snapshot_);
 	blocks_ = RelationGetNumberOfBlocks(relation_);
+	recent_ = pg::recent_buffers(relation_);
 	visible_ = RowSet(blocks_);
 	payload_context_ = AllocSetContextCreate(CurrentMemoryContext, "payload of a row", ALLOCSET_DEFAULT_SIZES);
 	open_indexes();
@@ -132,9 +133,11 @@ void PayloadTable::open_indexes()
 
 void PayloadTable::close()
 {
-	for (const Buffer buffer : {buffer_, map_buffer_})
-		if (BufferIsValid(buffer))
-			ReleaseBuffer(buffer);
+	if (BufferIsValid(buffer_))
+		ReleaseBuffer(buffer_);
+	for (const MapPage &page : map_)
+		if (BufferIsValid(page.buffer))
+			ReleaseBuffer(page.buffer);
 	for (const PayloadIndex &index : indexes_)
 		index_close(index.relation, NoLock);
 	for (Relation index : partial_)
@@ -152,6 +155,16 @@ void PayloadTable::expect_full_scan()
 		ring_ = GetAccessStrategy(BAS_BULKREAD);
 }
 
+void PayloadTable::announce(std::span<const Row> rows) const
+{
+	for (const Row row : rows)
+		if (const Buffer buffer = pg::expected_buffer(recent_, block_of(row)); buffer > 0) {
+			Page page = BufferGetPage(buffer);
+			pg::touch_descriptor(buffer);
+			pg::touch(page + ItemIdGetOffset(PageGetItemId(page, offset_of(row))) % BLCKSZ);
+		}
+}
+
 void PayloadTable::pin(BlockNumber block)
 {
 	CHECK_FOR_INTERRUPTS();
@@ -159,20 +172,22 @@ void PayloadTable::pin(BlockNumber block)
 		return;
 	if (BufferIsValid(buffer_))
 		ReleaseBuffer(buffer_);
-	buffer_ = ReadBufferExtended(relation_, MAIN_FORKNUM, block, RBM_NORMAL, ring_);
+	if (const Buffer expected = pg::expected_buffer(recent_, block); expected > 0)
+		pg::touch(BufferGetPage(expected));
+	buffer_ = ring_ != nullptr ? ReadBufferExtended(relation_, MAIN_FORKNUM, block, RBM_NORMAL, ring_)
+							   : pg::pin_page(relation_, recent_, block);
 	block_ = block;
 }
 
 /* The bits are read in place, because a call for each row would cost more than decoding it. */
-void PayloadTable::pin_map(BlockNumber block)
+void PayloadTable::pin_map(MapPage &page, uint32 number)
 {
 	static_assert(BITS_PER_HEAPBLOCK * kBlocksPerMapByte == BITS_PER_BYTE && VISIBILITYMAP_ALL_VISIBLE == 1);
-	map_blocks_ = (BLCKSZ - MAXALIGN(SizeOfPageHeaderData)) * kBlocksPerMapByte;
-	map_first_ = block - block % map_blocks_;
 	if (!pg::snapshots_expire())
-		visibilitymap_get_status(relation_, block, &map_buffer_);
-	map_ =
-		BufferIsValid(map_buffer_) ? reinterpret_cast<uint8 *>(PageGetContents(BufferGetPage(map_buffer_))) : nullptr;
+		visibilitymap_get_status(relation_, number * kBlocksPerMapPage, &page.buffer);
+	page.number = number;
+	page.bits =
+		BufferIsValid(page.buffer) ? reinterpret_cast<uint8 *>(PageGetContents(BufferGetPage(page.buffer))) : nullptr;
 }
 
 /* Returns the last offset of the page. */
@@ -271,7 +286,7 @@ BlockNumber PayloadTable::unvacuumed_blocks() const
 Datum PayloadTable::tids_of(const RowSet &rows)
 {
 	auto tids = new_vector<ItemPointerData>();
-	rows.for_each([&](Row row) {
+	for_each_of(rows, [&](Row row) {
 		if (fetch(row))
 			tids.push_back(tuple_.t_self);
 	});

@@ -5,10 +5,13 @@
  */
 #pragma once
 
+#include <algorithm>
 #include <span>
+#include <utility>
 
 #include "payload/read/row_set.h"
 #include "payload/payload_index.h"
+#include "pg/recent_buffers.h"
 
 namespace vecext::payload {
 
@@ -49,14 +52,33 @@ public:
 	 * from that page before it sets the bit. */
 	bool is_all_visible(BlockNumber block)
 	{
-		if (unlikely(block - map_first_ >= map_blocks_))
-			pin_map(block);
-		const uint32 place = block - map_first_;
-		return map_ != nullptr && (map_[place / kBlocksPerMapByte] >> place % kBlocksPerMapByte * 2 & 1) != 0;
+		const uint32 number = block / kBlocksPerMapPage, place = block % kBlocksPerMapPage;
+		MapPage &page = map_[number % std::size(map_)];
+		if (unlikely(page.number != number))
+			pin_map(page, number);
+		return page.bits != nullptr && (page.bits[place / kBlocksPerMapByte] >> place % kBlocksPerMapByte * 2 & 1) != 0;
 	}
 
 	/* False unless a version of the row is visible and its payload is not NULL. */
 	bool fetch(Row row);
+
+	/* Visits rows that may be fetched. The waits for the memory of several overlap. */
+	template <class Visit> void for_each_of(const RowSet &rows, Visit visit)
+	{
+		Row waiting[16];
+		size_t count = 0;
+		const auto flush = [&] {
+			const std::span<const Row> next(waiting, std::exchange(count, 0));
+			announce(next);
+			std::ranges::for_each(next, visit);
+		};
+		rows.for_each([&](Row row) {
+			waiting[count++] = row;
+			if (count == std::size(waiting))
+				flush();
+		});
+		flush();
+	}
 
 	/* These are about the row that was fetched last. The payload is valid until the next call. */
 	const Jsonb *payload();
@@ -87,13 +109,21 @@ public:
 
 private:
 	static constexpr uint32 kBlocksPerMapByte = 4;
+	static constexpr uint32 kBlocksPerMapPage = (BLCKSZ - MAXALIGN(SizeOfPageHeaderData)) * kBlocksPerMapByte;
+
+	struct MapPage {
+		uint32 number = UINT32_MAX;
+		Buffer buffer = InvalidBuffer;
+		const volatile uint8 *bits = nullptr;
+	};
 
 	void open_indexes();
 	void expect_full_scan();
+	void announce(std::span<const Row> rows) const;
 	void pin(BlockNumber block);
 	OffsetNumber lock(BlockNumber block);
 	bool fetch_locked(OffsetNumber offset);
-	void pin_map(BlockNumber block);
+	void pin_map(MapPage &page, uint32 number);
 
 	Relation relation_, primary_key_ = nullptr;
 	AttrNumber column_;
@@ -103,6 +133,7 @@ private:
 	Snapshot snapshot_ = GetActiveSnapshot();
 	BufferAccessStrategy ring_ = nullptr;
 
+	pg::RecentBuffers *recent_ = nullptr;
 	Buffer buffer_ = InvalidBuffer;
 	BlockNumber block_ = InvalidBlockNumber;
 	HeapTupleData tuple_ = {};
@@ -110,9 +141,7 @@ private:
 	RowSet visible_; /* offset 0 marks the pages that were read */
 	bool knows_all_visible_ = false;
 
-	Buffer map_buffer_ = InvalidBuffer;
-	const volatile uint8 *map_ = nullptr;
-	BlockNumber map_first_ = 0, map_blocks_ = 0;
+	MapPage map_[64]; /* the rows of a range lie anywhere in the table */
 };
 
 } /* namespace vecext::payload */
