@@ -183,7 +183,7 @@ WHERE name IN ('all', 'half', 'not');
 CREATE FUNCTION check_leading(state text) RETURNS SETOF text BEGIN ATOMIC
 	SELECT is(payload_count_values('chunk', filter, 7, path, type), hits, format('leading %s %s: %s', path, state, name)) || E'\n' ||
 		ok((payload_count_values('chunk', filter, 7, path, type, exact => false) #> '{6, count}')::int / (hits #> '{6, count}')::real
-			BETWEEN 0.7 AND 1, 'an estimate finds nearly as frequent ones')
+			BETWEEN 0.89 AND 1, 'an estimate finds nearly as frequent ones')
 	FROM chunk_facets, LATERAL (SELECT payload_facet(payload, path, type, 7) AS hits FROM chunk WHERE payload_match(payload, filter)) AS plain;
 END;
 SELECT check_leading('after a load');

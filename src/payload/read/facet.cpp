@@ -107,7 +107,7 @@ private:
 	{
 		GinScan scan(table_, index);
 		for (scan.seek_first(); scan.next_key() && !filter::is_slot_key(index.field, scan.key());) {
-			if (is_no_value(scan.key()))
+			if (is_no_value(field_.type, scan.key()))
 				continue;
 			filter::FacetValue value = {};
 			uint64 count = 0;
@@ -123,14 +123,6 @@ private:
 				change([&] { counts.add(value); });
 		}
 		scan.end();
-	}
-
-	bool is_no_value(const filter::IndexKey &key) const
-	{
-		int64_t ignored;
-		if (field_.type == filter::FieldType::kInteger)
-			return filter::owner_of_key(key.integer, &ignored) == filter::KeyOwner::kFractions;
-		return field_.type == filter::FieldType::kUuid && filter::is_mark_of_spelling(key.bytes);
 	}
 
 	/* False unless the key stands for exactly one value. */

@@ -28,10 +28,9 @@ public:
 	/* A pass that decodes all rows must be cheaper than their payloads, and than the pages that it may spare. */
 	bool may_pay() const
 	{
-		if (estimates_ || by_lengths_)
-			return true;
-		return cost_of_all_keys(index_) <
-			   std::min(matches_.candidates() * kPayloadCost, 4 * cost_of_pages(matches_.candidates()));
+		const double pass = cost_of_all_keys(index_), rows = matches_.candidates();
+		return limit_ < kSpareKeys && pass < rows * kPayloadCost &&
+			   (estimates_ || by_lengths_ || (unvacuumed_ > 0 && pass < 4 * cost_of_pages(rows)));
 	}
 
 	/* False if the keys do not rank like their values, or if the leading ones have most of the rows. */
@@ -42,7 +41,11 @@ public:
 			scan.thin_out(static_cast<uint32>(matches_.candidates() / kSampledMatches));
 		double sum = 0;
 		bool works = true;
-		for (scan.seek_first(); works && scan.next_key() && !filter::is_slot_key(index_.field, scan.key());) {
+		scan.seek_first();
+		seek_cost_ = 4 * kDescentCost + scan.cost(); /* each seek reads the pending list */
+		while (works && scan.next_key() && !filter::is_slot_key(index_.field, scan.key())) {
+			if (is_no_value(index_.field.type, scan.key()))
+				continue;
 			const double count = by_lengths_ ? static_cast<double>(scan.count_entries()) : count_candidates(scan);
 			offer(scan.key(), count);
 			sum += count;
@@ -50,7 +53,7 @@ public:
 		}
 		scan.end();
 		estimates_ &= sum >= kFewestMatches || !by_lengths_;
-		budget_ = estimates_ && limit_ < kSpareKeys ? HUGE_VAL : cost_of_all_keys(index_) + cost_of_pages(sum);
+		budget_ = 2 * seek_cost_ + cost_of_all_keys(index_) + cost_of_pages(sum);
 		std::ranges::sort(keys_, is_more_frequent); /* which makes a heap too */
 		double cost = 0;
 		for (const KeyCount &key : std::span(keys_.begin(), std::min(limit_, keys_.size())))
@@ -104,10 +107,9 @@ private:
 	/* Replaced rows can lift thousands of keys a little above the true leaders. An estimate need not try them all. */
 	void discount_if_slow()
 	{
-		constexpr uint64 kSpareTries = 16, kMostDiscounts = 3;
+		constexpr uint64 kSpareTries = 16;
 		constexpr double kDiscount = 0.9;
-		const uint64 round = limit_ + kSpareTries;
-		if (++tries_ % round != 0 || tries_ > kMostDiscounts * round)
+		if (++tries_ != limit_ + kSpareTries)
 			return;
 		dropped_.count *= kDiscount;
 		for (KeyCount &key : keys_)
@@ -122,7 +124,9 @@ private:
 
 	double cost_of(const KeyCount &key) const
 	{
-		return 4 * kDescentCost + key.count * kPostingCost + cost_of_fetches(key.count);
+		constexpr double kUsualDraws = 64;
+		const double rows = estimates_ ? std::min(key.count, kUsualDraws) : key.count;
+		return seek_cost_ + rows * kPostingCost + cost_of_fetches(rows);
 	}
 
 	static bool is_rarer(const KeyCount &a, const KeyCount &b)
@@ -179,6 +183,7 @@ private:
 	Matches &matches_;
 	uint32 limit_, tries_ = 0;
 	bool estimates_, by_lengths_;
+	double seek_cost_ = 0;
 	double unvacuumed_, budget_ = 0;                      /* pages; the cost of counting all keys instead */
 	KeyCount dropped_ = {};                               /* the most frequent key that is not in keys_ */
 	ArenaVector<KeyCount> keys_ = new_vector<KeyCount>(); /* a heap */
@@ -186,6 +191,14 @@ private:
 };
 
 } /* namespace */
+
+bool is_no_value(filter::FieldType type, const filter::IndexKey &key)
+{
+	int64_t ignored = 0;
+	if (type == filter::FieldType::kInteger)
+		return filter::owner_of_key(key.integer, &ignored) == filter::KeyOwner::kFractions;
+	return type == filter::FieldType::kUuid && filter::is_mark_of_spelling(key.bytes);
+}
 
 double cost_of_all_keys(const PayloadIndex &index)
 {

@@ -18,6 +18,9 @@ struct KeyCount {
 std::span<const KeyCount> find_frequent_keys(PayloadTable &table, const PayloadIndex &index, Matches &matches,
 											 const FacetWants &wants);
 
+/* Whether facets ignore the key. */
+bool is_no_value(filter::FieldType type, const filter::IndexKey &key);
+
 double cost_of_all_keys(const PayloadIndex &index);
 
 } /* namespace vecext::payload */
