@@ -27,7 +27,8 @@ template <class Float> void append_float(std::string &out, Float value)
 	}
 	const size_t start = out.size();
 	append_number(out, value);
-	if (out.find('.', start) == std::string::npos && out.find('e', start) == std::string::npos)
+	if (value == std::trunc(value) && out.find('.', start) == std::string::npos &&
+		out.find('e', start) == std::string::npos)
 		out.append(".0");
 }
 

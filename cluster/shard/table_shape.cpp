@@ -5,6 +5,8 @@
 
 #include <fmt/format.h>
 
+#include <algorithm>
+
 #include "postgres/binary.h"
 #include "postgres/sql_text.h"
 #include "shard/attached/table.h"
@@ -51,7 +53,9 @@ std::string TableShape::id_array(std::span<const model::PointId> ids, postgres::
 
 std::string TableShape::has_id(std::span<const model::PointId> ids, postgres::Parameters *parameters) const
 {
-	return id() + " = ANY (" + id_array(ids, parameters) + ")";
+	std::vector<model::PointId> sorted(ids.begin(), ids.end());
+	std::ranges::sort(sorted); /* an index scan would sort them more slowly */
+	return id() + " = ANY (" + id_array(sorted, parameters) + ")";
 }
 
 /* All numbers come before all UUIDs. */

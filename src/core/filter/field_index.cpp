@@ -494,14 +494,14 @@ private:
 		}
 	}
 
-	/* At the finest level where a box covers at most 5 cells a side. */
+	/* At the finest level where a box covers at most 9 cells a side. */
 	void add_plain_box(const GeoBox &box)
 	{
 		if (box.bottom > box.top)
 			return;
 		int level = kGeoBits;
-		while (level > 0 && ((box.right - box.left) / 360 * std::ldexp(1.0, level) > 4 ||
-							 (box.top - box.bottom) / 180 * std::ldexp(1.0, level) > 4))
+		while (level > 0 && ((box.right - box.left) / 360 * std::ldexp(1.0, level) > 8 ||
+							 (box.top - box.bottom) / 180 * std::ldexp(1.0, level) > 8))
 			level--;
 		const int shift = kGeoBits - level;
 		const uint32_t first = keys_.size();

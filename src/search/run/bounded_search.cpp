@@ -95,11 +95,13 @@ bool bound_by_hints(hnsw::IndexSearch *index, const hnsw::MetaPage &meta, const 
 	return unknown <= count / 2;
 }
 
-/* The first members are likely to be returned, and a rounded value gives no distance to return with them. */
+/* A rounded value gives no score by examples, and no distance to return. The first members are likely results. */
 bool needs_table_first(const SearchPlan &plan, const BestRows &best)
 {
-	return best.lacking() > 0 && plan.returns_distance && plan.index->reader.handle->format.rounded() &&
-		   measures_like_operator(plan) && !plan.by_cosine;
+	if (!plan.index->reader.handle->format.rounded())
+		return false;
+	return plan.examples ||
+		   (best.lacking() > 0 && plan.returns_distance && measures_like_operator(plan) && !plan.by_cosine);
 }
 
 /* Takes the next `count` members off the heap, and asks for their memory. They then follow its end. */

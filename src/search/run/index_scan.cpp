@@ -159,6 +159,10 @@ ScanEnd scan_index(const SearchPlan &plan, const ScanQuery &query, const hnsw::M
 {
 	Scan scan = {plan, choice, batch, counters};
 	double reach = choice.sought / std::clamp(batch.expected_share, 1e-9, 1.0);
+	/* Without a bitmap the share is a guess. Further rounds cost little, but each row of a long one is tested. */
+	constexpr double kMostGuessedPerSought = 10;
+	if (batch.steering == nullptr)
+		reach = std::min(reach, kMostGuessedPerSought * choice.sought);
 	if (batch.situation.range_ends_walk)
 		reach = std::min(reach, choice.estimates.reach);
 	const hnsw::RowFilter filter = {failing_rows, gives_up, &scan,

@@ -137,7 +137,7 @@ Strategy estimated_strategy(const Situation &situation, Choice &choice, Probes &
 	const Outlook outlook = outlook_of(situation, choice);
 	if (first_strategy(situation.costs, outlook) != Strategy::kLazy)
 		look_for_more_matches(situation, choice, probes, kPart * alternative_cost(situation, choice, outlook));
-	else if (situation.has_copy) /* its first round goes as far as the estimate says */
+	else if (situation.has_copy) /* the estimate decides how many pending rows are measured */
 		look_for_more_matches(situation, choice, probes, kPart * lazy_cost(situation.costs, outlook));
 	return first_strategy(situation.costs, outlook_of(situation, choice));
 }
