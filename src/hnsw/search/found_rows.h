@@ -20,11 +20,12 @@ struct FoundRow {
 	uint32 entry; /* of the pending page, or position in the node's rows */
 
 	/* Where distances are to be made exact (PreparedQuery::rescore). */
-	float bound;              /* below which the exact distance hardly is */
-	float norm;               /* of the value */
-	ValueRef value;           /* if the index has it */
-	float rounding_error = 0; /* of a pending row's value */
-	float doubt = 0;          /* in Rescoring::ready: the true distance is up to this much greater */
+	float bound;                /* below which the exact distance hardly is */
+	float norm;                 /* of the value */
+	ValueRef value;             /* if the index has it */
+	float rounding_error = 0;   /* of a pending row's value */
+	float doubt = 0;            /* in Rescoring::ready: the true distance is up to this much greater */
+	bool is_from_table = false; /* its distance, after a near tie */
 };
 
 struct FoundRows {

@@ -154,6 +154,7 @@ bool take_ready(Rescoring &rescoring, const IndexReader &reader, TableValues &ta
 	FoundRow &row = rescoring.next = pop(rescoring.ready, farther);
 	if (is_near_tie(rescoring, progress, row)) {
 		row.doubt = 0;
+		row.is_from_table = true;
 		if (distance_in_table(reader, table, query, row.row, &row.distance))
 			push(rescoring.ready, row, farther);
 		else

@@ -222,6 +222,7 @@ bool next_of_stream(const SearchPlan &plan, Batch &batch, ReturnedRows &returned
 		return false;
 	index->progress.last_distance = found->distance;
 	note_returned(returned, slot, DistanceRank::kNumber, found->distance);
+	returned.current.is_from_table = found->is_from_table;
 	return true;
 }
 

@@ -51,7 +51,8 @@ void accept_found(const SearchPlan &plan, Batch &batch, FilteredCounters &counte
 {
 	if (!fetch_found(plan, found, plan.probe) || !passes_filter(plan, counters, plan.probe))
 		return;
-	batch.rows.push_back({found.distance, hnsw::row_of(plan.probe->tts_tid), DistanceRank::kNumber});
+	batch.rows.push_back(
+		{found.distance, hnsw::row_of(plan.probe->tts_tid), DistanceRank::kNumber, found.is_from_table});
 	if (found.node != hnsw::kNoNode)
 		remember_match(batch.sample, found.node);
 }
