@@ -191,6 +191,11 @@ SELECT cmp_ok(buffers(format($$payload_count_values('chunk', %L, 7, %L, %L)$$, f
 	format('buffers of the leading %s: %s', path, name)) FROM chunk_facets;
 UPDATE chunk SET payload = payload || '{"tag": "half0"}' WHERE id % 997 < 2;
 SELECT check_leading('with a few replaced rows');
+INSERT INTO chunk SELECT -id, payload - 'pad' FROM chunk WHERE id <= 20000;
+SELECT is(payload_count('chunk', filter), (SELECT count(*) FROM chunk WHERE payload_match(payload, filter)), 'any of 20 pending ' || path) || E'\n' ||
+	cmp_ok(buffers(format($$payload_count('chunk', %L)$$, filter)), '<', 600, 'their pending list of 50 pages is not read for each')
+FROM unnest('{document, name}'::text[]) path, LATERAL (SELECT jsonb_build_object('must', jsonb_build_object('key', path, 'match',
+	jsonb_build_object('any', jsonb_agg(payload -> path)))) AS filter FROM chunk WHERE id BETWEEN 1 AND 20) AS twenty;
 DELETE FROM chunk WHERE payload ->> 'name' < 'n8';
 SELECT check_leading('when the first keys are dead');
 

@@ -55,6 +55,7 @@ public:
 	/* As vecext_payload_consistent() judges a row. False if the budget is not enough. */
 	bool run(const filter::Lookup &lookup)
 	{
+		scan_.expect(lookup);
 		for (uint32 i = 0; i < lookup.size && is_affordable(); i++) {
 			const LookupKey &key = lookup.keys[i];
 			scan_.seek(key);

@@ -193,7 +193,12 @@ void GinScan::start(const Key &from, const filter::LookupKey *lookup, bool backw
 	next_leaf_ = InvalidBlockNumber;
 	key_leaves_ahead_ = 0;
 	entries_.clear();
-	read_pending();
+	pending_.clear();
+	if (expects_ && lookup != nullptr && has_last_key(*lookup))
+		take_expected();
+	else
+		read_pending();
+	std::make_heap(pending_.begin(), pending_.end(), pending_order());
 }
 
 bool GinScan::next_key()
@@ -266,34 +271,74 @@ void GinScan::count_pending(const Key &key, std::span<uint32> places)
 	}
 }
 
-void GinScan::read_pending()
+/* Calls visit(key, row) while the entry's page is locked. */
+template <class Visit> void GinScan::visit_pending(Visit visit)
 {
-	pending_.clear();
-	uint32 places[509] = {};
-	const bool is_one_key = lookup_ != nullptr && lookup_->kind == filter::LookupKey::kEqual;
 	Buffer buffer = lock_page(GIN_METAPAGE_BLKNO);
 	for (BlockNumber block = GinPageGetMeta(BufferGetPage(buffer))->head; block != InvalidBlockNumber;) {
 		UnlockReleaseBuffer(std::exchange(buffer, lock_page(block)));
 		Page page = BufferGetPage(buffer);
 		const OffsetNumber last = PageGetMaxOffsetNumber(page);
-		for (OffsetNumber offset = FirstOffsetNumber; offset <= last; offset++) {
-			const Key key = key_at(page, offset);
-			const int order = in_scan_order(key, from_);
-			if ((is_one_key ? order != 0 : order < 0) || match(key) != filter::KeyMatch::kMatch)
-				continue;
-			const Row row = row_at(tuple_at(page, offset)->t_tid);
-			if (!table_.may_have(row))
-				continue;
-			if (gives_ == Gives::kCounts)
-				count_pending(key, places);
-			else
-				pending_.push_back({copy_of(key), {row << 1 | table_.is_all_visible(block_of(row))}});
-		}
+		for (OffsetNumber offset = FirstOffsetNumber; offset <= last; offset++)
+			if (const Row row = row_at(tuple_at(page, offset)->t_tid); table_.may_have(row))
+				visit(key_at(page, offset), row);
 		cost_ += last * kPostingCost;
 		block = GinPageGetOpaque(page)->rightlink;
 	}
 	UnlockReleaseBuffer(buffer);
-	std::make_heap(pending_.begin(), pending_.end(), pending_order());
+}
+
+void GinScan::read_pending()
+{
+	uint32 places[509] = {};
+	const bool is_one_key = lookup_ != nullptr && lookup_->kind == filter::LookupKey::kEqual;
+	visit_pending([&](const Key &key, Row row) {
+		const int order = in_scan_order(key, from_);
+		if ((is_one_key ? order != 0 : order < 0) || match(key) != filter::KeyMatch::kMatch)
+			return;
+		if (gives_ == Gives::kCounts)
+			count_pending(key, places);
+		else
+			pending_.push_back({copy_of(key), {row << 1 | table_.is_all_visible(block_of(row))}});
+	});
+}
+
+bool GinScan::has_last_key(const filter::LookupKey &lookup) const
+{
+	return lookup.kind == filter::LookupKey::kEqual || !filter::has_byte_keys(type_);
+}
+
+void GinScan::expect(const filter::Lookup &lookup)
+{
+	struct Interval {
+		Key first, last;
+	};
+	const auto is_less = [this](const Key &a, const Key &b) { return compare(a, b) < 0; };
+	auto intervals = new_vector<Interval>();
+	for (const filter::LookupKey &sought : std::span(lookup.keys, lookup.size))
+		if (has_last_key(sought))
+			intervals.push_back({{sought.key}, {sought.kind == filter::LookupKey::kEqual ? sought.key : sought.high}});
+	expects_ = intervals.size() > 1;
+	if (!expects_)
+		return;
+	std::ranges::sort(intervals, is_less, &Interval::first);
+	for (uint32 i = 1; i < intervals.size(); i++) /* they may overlap */
+		intervals[i].last = std::max(intervals[i].last, intervals[i - 1].last, is_less);
+	visit_pending([&](const Key &key, Row row) {
+		const Interval *after = std::ranges::upper_bound(intervals, key, is_less, &Interval::first);
+		if (after != intervals.begin() && !is_less(after[-1].last, key))
+			expected_.push_back({{lasting_key(key.value)}, {row << 1 | table_.is_all_visible(block_of(row))}});
+	});
+	std::ranges::sort(expected_, is_less, &PendingEntry::key);
+}
+
+void GinScan::take_expected()
+{
+	const auto is_before = [this](const PendingEntry &entry) { return compare(entry.key, from_) < 0; };
+	const PendingEntry *entry = std::ranges::partition_point(expected_, is_before);
+	for (; entry != expected_.end() && match(entry->key) != filter::KeyMatch::kBeyond; entry++)
+		if (match(entry->key) == filter::KeyMatch::kMatch)
+			pending_.push_back(*entry);
 }
 
 /* Returns `end` if all keys before that offset are below. */

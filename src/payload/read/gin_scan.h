@@ -31,6 +31,9 @@ public:
 
 	GinScan(PayloadTable &table, const PayloadIndex &index, Gives gives = Gives::kRows);
 
+	/* Reads the pending list once for all keys of a lookup. After that, seek() takes only those. Not with kCounts. */
+	void expect(const filter::Lookup &lookup);
+
 	/* Each of these starts anew. Their arguments must outlive the scan. */
 	void seek(const filter::LookupKey &lookup) { start({lookup.key}, &lookup, false); }
 	void seek_from(const filter::IndexKey &key, bool backward) { start({key}, nullptr, backward); }
@@ -99,6 +102,9 @@ private:
 	auto pending_order() const;
 
 	Buffer lock_page(BlockNumber block) const;
+	bool has_last_key(const filter::LookupKey &lookup) const;
+	template <class Visit> void visit_pending(Visit visit);
+	void take_expected();
 	void count_pending(const Key &key, std::span<uint32> places);
 	void read_pending();
 	OffsetNumber first_not_below(Page page, OffsetNumber end, const Key &key) const;
@@ -128,8 +134,10 @@ private:
 	const filter::LookupKey *lookup_ = nullptr;
 	double key_leaves_ahead_ = 0; /* of a lookup; rather too few */
 	bool backward_ = false, has_more_leaves_ = false, joins_keys_ = false;
-	BlockNumber next_leaf_ = InvalidBlockNumber;                     /* invalid: descend to from_ */
-	ArenaVector<PendingEntry> pending_ = new_vector<PendingEntry>(); /* a heap */
+	BlockNumber next_leaf_ = InvalidBlockNumber;                      /* invalid: descend to from_ */
+	ArenaVector<PendingEntry> pending_ = new_vector<PendingEntry>();  /* a heap */
+	ArenaVector<PendingEntry> expected_ = new_vector<PendingEntry>(); /* sorted by key */
+	bool expects_ = false;
 
 	/* Of the current leaf of the entry tree. */
 	ArenaVector<Entry> entries_ = new_vector<Entry>(); /* the next one is last */

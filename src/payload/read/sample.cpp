@@ -102,6 +102,7 @@ std::optional<double> estimate_by_entries(PayloadTable &table, const filter::Con
 	constexpr uint32 kOneIn = 64;
 	const double budget = 80 * kPayloadCost * std::sqrt(RelationGetNumberOfBlocks(index.relation));
 	GinScan scan(table, index);
+	scan.expect(lookup);
 	scan.thin_out(kOneIn);
 	EntrySample sample;
 	uint64 keys = 0;
