@@ -39,8 +39,9 @@ std::string title_of(pid_t pid)
 
 /* By the names that PostgreSQL gives its processes: those of sessions, which here come
  * over Unix sockets, say so, and one that has just begun has none yet. */
-bool serves_no_session(const std::string &title)
+bool serves_no_session(pid_t pid)
 {
+	const std::string title = title_of(pid);
 	return title.starts_with("postgres: ") && title.find("[local]") == std::string::npos &&
 		   title.find("parallel worker") == std::string::npos;
 }
@@ -102,19 +103,12 @@ void Precedence::move_aside()
 {
 	const pid_t server = server_();
 	const std::set<pid_t> updating = pool_->updates().backends();
-	const std::set<pid_t> children = server > 0 ? children_of(server) : std::set<pid_t>();
-	for (std::set<pid_t> *known : {&moved_, &sessions_})
-		std::erase_if(*known, [&](pid_t process) { return !children.contains(process); });
-	for (const pid_t process : children) {
-		if (moved_.contains(process) || (sessions_.contains(process) && !updating.contains(process)))
-			continue;
-		if (const std::string title = title_of(process); updating.contains(process) || serves_no_session(title)) {
+	for (const pid_t process : server > 0 ? children_of(server) : std::set<pid_t>())
+		if (!moved_.contains(process) && (updating.contains(process) || serves_no_session(process))) {
 			scheduling::keep_on(process, aside_);
 			moved_.insert(process);
-		} else if (title.starts_with("postgres: ")) {
-			sessions_.insert(process);
 		}
-	}
+	std::erase_if(moved_, [](pid_t process) { return !title_of(process).starts_with("postgres: "); });
 }
 
 /* To the cores of this thread, which follow what the machine's operator does meanwhile. */
@@ -123,7 +117,6 @@ void Precedence::let_back()
 	for (const pid_t process : moved_)
 		scheduling::keep_on(process, scheduling::usable_cores());
 	moved_.clear();
-	sessions_.clear();
 }
 
 Precedence::StepAside::StepAside(const Precedence &precedence)

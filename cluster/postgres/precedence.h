@@ -59,7 +59,7 @@ private:
 	std::atomic<bool> searches_go_on_{false};
 	uint64_t searches_ = 0, updates_ = 0; /* so many had begun when last looked */
 	std::chrono::steady_clock::time_point last_search_{}, last_update_{};
-	std::set<pid_t> moved_, sessions_; /* their titles need not be read again */
+	std::set<pid_t> moved_;
 	std::mutex mutex_;
 	std::condition_variable ended_;
 	bool ending_ = false;
