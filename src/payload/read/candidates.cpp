@@ -19,13 +19,6 @@ using filter::Condition;
 using filter::ConditionKind;
 using filter::LookupKey;
 
-struct SignedSet {
-	RowSet rows;
-	bool is_inverted;
-
-	SignedSet inverted(bool really = true) const { return {rows, is_inverted != really}; }
-};
-
 /* Consumes both. */
 SignedSet intersection(SignedSet a, SignedSet b)
 {

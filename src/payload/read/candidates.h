@@ -8,17 +8,12 @@
 namespace vecext::payload {
 
 /* Every visible row that passes the filter is a candidate. */
-struct Candidates {
-	RowSet rows;
-	bool is_inverted = false; /* the candidates are all rows except these */
-
+struct Candidates : SignedSet {
 	RowSet unsure;           /* candidates among these may fail the filter */
 	bool all_unsure = false; /* any candidate may */
 	RowSet unseen;           /* of `rows`, only these may be invisible */
 
 	bool is_cut_short = false; /* a greater budget may give fewer candidates */
-
-	bool has(Row row) const { return rows.has(row) != is_inverted; }
 };
 
 /* A caller that fetches its rows anyway need not learn from the index which are visible. */

@@ -7,7 +7,7 @@
  */
 #pragma once
 
-#include "payload/read/candidates.h"
+#include "payload/read/table.h"
 
 extern "C" {
 #include "access/gin_private.h"
@@ -65,7 +65,7 @@ public:
 	void join_keys() { joins_keys_ = true; }
 
 	/* From now on, it may leave out rows that are no candidates, and keys without any. Not for a range. */
-	void narrow_to(const Candidates &candidates) { candidates_ = &candidates; }
+	void narrow_to(const SignedSet &candidates) { candidates_ = &candidates; }
 
 	/* With kCounts, instead of the rows, and much faster. It includes invisible rows, and may count one twice. */
 	uint64 count_entries();
@@ -125,7 +125,7 @@ private:
 	Relation index_;
 	filter::FieldType type_;
 	Gives gives_;
-	const Candidates *candidates_ = nullptr;
+	const SignedSet *candidates_ = nullptr;
 	MemoryContext keys_context_; /* lasts until the next seek */
 	double cost_ = 0, weight_ = 1;
 	uint32 one_in_ = 1, left_out_ = 0; /* entries since the last key that was given */

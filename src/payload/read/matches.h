@@ -23,7 +23,7 @@ public:
 	bool needs_test(Row row) const { return known_.all_unsure || known_.unsure.has(row); }
 
 	bool passes(Row row);
-	const Candidates &known() const { return known_; } /* passes() may narrow them down */
+	const SignedSet &known() const { return known_; } /* passes() may narrow them down */
 
 	/* Infinite while the candidates are not listed. */
 	double candidates() const { return candidates_; }

@@ -108,6 +108,15 @@ private:
 	uint32 size_ = 0;
 };
 
+/* Some rows, or all rows except these. */
+struct SignedSet {
+	RowSet rows;
+	bool is_inverted = false;
+
+	bool has(Row row) const { return rows.has(row) != is_inverted; }
+	SignedSet inverted(bool really = true) const { return {rows, is_inverted != really}; }
+};
+
 template <class T> ArenaVector<T> new_vector()
 {
 	ArenaVector<T> vector;
