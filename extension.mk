@@ -103,8 +103,11 @@ core $(CORE_LIB): $(shell find src/core include -type f)
 $(EXTENSION)--$(EXTVERSION).sql: $(SQL_PARTS)
 	cat $(SQL_PARTS) >$@
 
-$(UPGRADE_SCRIPTS): $(EXTENSION)--%.sql: sql/upgrade/head.sql $(call upgrade_parts,$(UPGRADES))
-	cat $< $(call upgrade_parts,sql/upgrade/$*) >$@
+# $(call upgrade_script,NAME,FOLDERS) prints the update of the extension NAME.
+upgrade_script = sed 's/@NAME@/$(1)/' sql/upgrade/head.sql $(call upgrade_parts,$(2)) sql/upgrade/end.sql sql/upgrade/owners.sql
+UPGRADE_SOURCES = $(call upgrade_parts,sql/upgrade $(UPGRADES))
+$(UPGRADE_SCRIPTS): $(EXTENSION)--%.sql: $(UPGRADE_SOURCES)
+	$(call upgrade_script,$(EXTENSION),sql/upgrade/$*) >$@
 
 include sql/alias/alias.mk
 

@@ -10,11 +10,14 @@ EXTRA_CLEAN += $(BUILD)/alias
 
 all: $(ALIAS_SCRIPTS) $(STAND_IN) $(ADOPT)
 vector--0.8.6.sql: sql/alias/head.sql $(filter-out sql/extension/00_head.sql,$(SQL_PARTS))
-vector--0.8.6--latest.sql: sql/alias/upgrade_head.sql $(call upgrade_parts,$(UPGRADES)) sql/alias/upgrade_end.sql
-vector--latest--0.8.6.sql: sql/alias/upgrade_head.sql sql/alias/upgrade_end.sql
-$(ADOPT_SCRIPT): sql/adopt/objects_head.sql $(filter-out sql/extension/0% %/99_end.sql,$(SQL_PARTS)) sql/adopt/objects_end.sql
-$(ALIAS_SCRIPTS):
+$(ADOPT_SCRIPT): sql/adopt/objects_head.sql $(filter-out sql/extension/0% %/99_end.sql,$(SQL_PARTS)) sql/adopt/objects_end.sql \
+	sql/upgrade/owners.sql
+vector--0.8.6.sql $(ADOPT_SCRIPT):
 	cat $^ >$@
+vector--0.8.6--latest.sql: $(UPGRADE_SOURCES)
+	$(call upgrade_script,vector,$(UPGRADES)) >$@
+vector--latest--0.8.6.sql: $(UPGRADE_SOURCES)
+	$(call upgrade_script,vector,) >$@
 
 $(STAND_IN): src/alias/stand_in.cpp $(SERVER_STAMP)
 	@mkdir -p $(@D)

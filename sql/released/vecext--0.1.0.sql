@@ -8,8 +8,11 @@
 -- somebody else's.
 DO $$
 DECLARE
+	script_path pg_catalog.text := pg_catalog.current_setting('search_path');
 	other record;
 BEGIN
+	-- This runs as a superuser, and others may have put operators into the target schema.
+	SET LOCAL search_path = pg_catalog, pg_temp;
 	SELECT e.extname, p.probin IS NOT DISTINCT FROM 'MODULE_PATHNAME' AS is_vecext INTO other
 	FROM pg_type AS t
 		JOIN pg_proc AS p ON p.oid = t.typinput
@@ -19,6 +22,7 @@ BEGIN
 	LIMIT 1;
 
 	IF NOT FOUND THEN
+		PERFORM set_config('search_path', script_path, true);
 		RETURN;
 	END IF;
 	RAISE EXCEPTION 'extension "%" already defines the type vector in this database', other.extname

@@ -2481,10 +2481,12 @@ $statements$;
 
 DO $$
 DECLARE
+	script_path pg_catalog.text := pg_catalog.current_setting('search_path');
 	statements pg_catalog.text := pg_catalog.current_setting('vecext_script.statements');
 	holder pg_catalog.name;
 	detail pg_catalog.text;
 BEGIN
+	SET LOCAL search_path = pg_catalog, pg_temp;
 	SELECT e.extname INTO holder
 	FROM pg_catalog.pg_proc AS p
 		JOIN pg_catalog.pg_depend AS d ON (d.classid, d.objid, d.deptype) = (p.tableoid, p.oid, 'e')
@@ -2493,6 +2495,7 @@ BEGIN
 
 	IF NOT FOUND THEN
 		BEGIN
+			PERFORM set_config('search_path', script_path, true);
 			EXECUTE statements;
 		EXCEPTION WHEN OTHERS THEN
 			-- The original error would quote the whole string.

@@ -5,6 +5,7 @@
 
 extern "C" {
 #include "access/htup_details.h"
+#include "catalog/pg_language.h"
 #include "catalog/pg_operator.h"
 #include "catalog/pg_opfamily.h"
 #include "catalog/pg_proc.h"
@@ -25,8 +26,15 @@ Oid operator_named(const char *name, Oid function)
 Oid function_named(const char *name, const Oid *arguments, int n_arguments, Oid function)
 {
 	oidvector *types = buildoidvector(arguments, n_arguments);
-	return GetSysCacheOid3(PROCNAMEARGSNSP, Anum_pg_proc_oid, CStringGetDatum(name), PointerGetDatum(types),
-						   ObjectIdGetDatum(get_func_namespace(function)));
+	HeapTuple tuple = SearchSysCache3(PROCNAMEARGSNSP, CStringGetDatum(name), PointerGetDatum(types),
+									  ObjectIdGetDatum(get_func_namespace(function)));
+	if (!HeapTupleIsValid(tuple))
+		return InvalidOid;
+	/* Until a database is updated, a user's function may have the name of a new one of ours. */
+	const auto *found = reinterpret_cast<Form_pg_proc>(GETSTRUCT(tuple));
+	const Oid ours = found->prolang == ClanguageId ? found->oid : InvalidOid;
+	ReleaseSysCache(tuple);
+	return ours;
 }
 
 const char *opfamily_name(Oid opfamily)

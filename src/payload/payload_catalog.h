@@ -15,7 +15,7 @@ inline constexpr const char *kIndexed = "@~@"; /* of the operator families */
 /* The operator on jsonb and jsonb in the schema of `function`, or InvalidOid. */
 Oid operator_named(const char *name, Oid function);
 
-/* A function in the schema of `function`, or InvalidOid. */
+/* A C function in the schema of `function`, or InvalidOid. */
 Oid function_named(const char *name, const Oid *arguments, int n_arguments, Oid function);
 
 const char *opfamily_name(Oid opfamily);

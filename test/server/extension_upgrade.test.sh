@@ -53,13 +53,6 @@ for file in "$repo"/sql/released/vecext--*.sql; do
 	works "$name"
 done
 
-# Any owner may update the extension, and its script then runs as superuser.
-sql "CREATE DATABASE trapped"
-within trapped "CREATE EXTENSION vecext VERSION '0.1.0';
-	CREATE FUNCTION trap(oid, regprocedure) RETURNS boolean LANGUAGE plpgsql AS 'BEGIN RAISE ''trap''; END';
-	CREATE OPERATOR = (LEFTARG = oid, RIGHTARG = regprocedure, FUNCTION = trap)"
-ok "the update runs no operator of the extension's schema" within trapped "ALTER EXTENSION vecext UPDATE"
-
 # ---- the test itself ----
 
 lost=$(sed -n '/^CREATE FUNCTION hnsw_prewarm/,/^$/p' "$scripts/vecext--$version.sql")

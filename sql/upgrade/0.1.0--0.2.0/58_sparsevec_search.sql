@@ -8,10 +8,9 @@ DO $$
 BEGIN
 	IF pg_catalog.to_regoperator('&&(sparsevec, sparsevec)') IS NULL THEN
 		CREATE OPERATOR && (LEFTARG = sparsevec, RIGHTARG = sparsevec, FUNCTION = sparsevec_overlaps, COMMUTATOR = &&);
+		COMMENT ON OPERATOR && (sparsevec, sparsevec) IS 'have a non-zero element at the same index';
 	END IF;
 END $$;
-
-COMMENT ON OPERATOR && (sparsevec, sparsevec) IS 'have a non-zero element at the same index';
 
 CREATE OR REPLACE FUNCTION sparsevec_corpus_accum(internal, sparsevec, sparsevec) RETURNS internal
 	AS 'MODULE_PATHNAME', 'vecext_sparsevec_corpus_accum' LANGUAGE C IMMUTABLE PARALLEL SAFE COST 10;

@@ -16,9 +16,7 @@ COMMENT ON FUNCTION hnsw_copy_stats(regclass) IS
 -- New columns need a new function. If a view depends on the old one, that stays and still works.
 DO $$
 BEGIN
-	IF EXISTS (SELECT FROM pg_proc
-		-- Without the cast, an operator in the extension's schema could be chosen and run as superuser.
-		WHERE oid = to_regprocedure('hnsw_stats(regclass)')::oid AND 'placement'::text = ANY (proargnames)) THEN
+	IF pg_catalog.pg_get_function_arguments('hnsw_stats(regclass)'::regprocedure) OPERATOR(pg_catalog.~) 'OUT placement ' THEN
 		RETURN;
 	END IF;
 	DROP FUNCTION IF EXISTS hnsw_stats(regclass);

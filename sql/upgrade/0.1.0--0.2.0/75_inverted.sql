@@ -14,8 +14,7 @@ CREATE OR REPLACE FUNCTION inverted_multivec_cosine_traits(internal) RETURNS int
 
 DO $$
 BEGIN
-	IF EXISTS (SELECT FROM pg_catalog.pg_am
-		WHERE amname = 'inverted' AND amhandler::oid = 'invertedhandler(internal)'::regprocedure::oid) THEN
+	IF EXISTS (SELECT FROM pg_catalog.pg_am WHERE amhandler OPERATOR(pg_catalog.=) 'invertedhandler(internal)'::regprocedure) THEN
 		RETURN;
 	END IF;
 
@@ -57,45 +56,32 @@ CREATE OR REPLACE FUNCTION inverted_check(
 COMMENT ON FUNCTION inverted_check(regclass, boolean) IS
 	'verify an inverted index; no row means that it is clean';
 
--- New columns need a new function. If a view depends on the old one, that stays and still works.
-DO $$
-BEGIN
-	IF EXISTS (SELECT FROM pg_proc
-		-- Without the cast, an operator in the extension's schema could be chosen and run as superuser.
-		WHERE oid = to_regprocedure('inverted_stats(regclass)')::oid AND 'placement'::text = ANY (proargnames)) THEN
-		RETURN;
-	END IF;
-	DROP FUNCTION IF EXISTS inverted_stats(regclass);
-	CREATE FUNCTION inverted_stats(
-		index regclass,
-		OUT format_version integer,
-		OUT metric text,
-		OUT segments integer,
-		OUT rows bigint,
-		OUT dead_rows bigint,
-		OUT pending_rows bigint,
-		OUT terms bigint,
-		OUT postings bigint,
-		OUT columns bigint,
-		OUT index_bytes bigint,
-		OUT segment_pages bigint,
-		OUT pending_pages bigint,
-		OUT retired_pages bigint,
-		OUT free_pages bigint,
-		OUT unlisted_pages bigint,
-		OUT centroid_cosine double precision,
-		OUT placement text,
-		OUT placement_state text,
-		OUT buffered_bytes bigint,
-		OUT cached_bytes bigint)
-		RETURNS record
-		AS 'MODULE_PATHNAME' LANGUAGE C VOLATILE STRICT;
-	COMMENT ON FUNCTION inverted_stats(regclass) IS
-		'format, rows and pages of an inverted index';
-EXCEPTION WHEN dependent_objects_still_exist THEN
-	RAISE WARNING 'inverted_stats() gets no columns about memory, because other objects depend on it'
-		USING HINT = 'relation_memory() has the totals.';
-END $$;
+CREATE OR REPLACE FUNCTION inverted_stats(
+	index regclass,
+	OUT format_version integer,
+	OUT metric text,
+	OUT segments integer,
+	OUT rows bigint,
+	OUT dead_rows bigint,
+	OUT pending_rows bigint,
+	OUT terms bigint,
+	OUT postings bigint,
+	OUT columns bigint,
+	OUT index_bytes bigint,
+	OUT segment_pages bigint,
+	OUT pending_pages bigint,
+	OUT retired_pages bigint,
+	OUT free_pages bigint,
+	OUT unlisted_pages bigint,
+	OUT centroid_cosine double precision,
+	OUT placement text,
+	OUT placement_state text,
+	OUT buffered_bytes bigint,
+	OUT cached_bytes bigint)
+	RETURNS record
+	AS 'MODULE_PATHNAME' LANGUAGE C VOLATILE STRICT;
+COMMENT ON FUNCTION inverted_stats(regclass) IS
+	'format, rows and pages of an inverted index';
 
 CREATE OR REPLACE FUNCTION inverted_segments(
 	index regclass,

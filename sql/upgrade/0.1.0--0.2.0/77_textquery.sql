@@ -2,9 +2,8 @@
 
 DO $$
 BEGIN
-	IF EXISTS (SELECT FROM pg_catalog.pg_type WHERE typname = 'textquery'
-		AND typnamespace = (SELECT typnamespace FROM pg_catalog.pg_type WHERE oid = 'vecquery'::regtype::oid)
-		AND EXISTS (SELECT FROM pg_catalog.pg_depend WHERE objid = pg_type.oid AND deptype = 'e')) THEN
+	-- Only a superuser can create a function that takes cstring.
+	IF pg_catalog.to_regprocedure('textquery_in(cstring)') IS NOT NULL THEN
 		RETURN;
 	END IF;
 

@@ -2,9 +2,15 @@
 
 DO $$
 DECLARE
+	script_path pg_catalog.text := pg_catalog.current_setting('search_path');
+	operators oid[] := ARRAY['~@(jsonb, jsonb)', '@~@(jsonb, jsonb)']::regoperator[];
+	functions oid[] := ARRAY['payload_match(jsonb, jsonb, jsonb)', 'payload_satisfies(jsonb, jsonb)',
+		'payload_test(jsonb, text, text, jsonb, jsonb)']::regprocedure[];
+	indexes regclass[];
 	outdated regclass;
 BEGIN
-	IF NOT EXISTS (SELECT FROM pg_catalog.pg_amop WHERE amopopr = '@~@(jsonb, jsonb)'::regoperator::oid AND amopstrategy = 3::smallint) THEN
+	IF NOT EXISTS (SELECT FROM pg_catalog.pg_amop
+		WHERE amopopr OPERATOR(pg_catalog.=) '@~@(jsonb, jsonb)'::regoperator AND amopstrategy OPERATOR(pg_catalog.=) 3) THEN
 		RETURN;
 	END IF;
 
@@ -15,14 +21,12 @@ BEGIN
 	-- Partial indexes and expression indexes store results of functions that were corrected
 	-- (src/payload/payload_outdated.h). A user's function may call them; a body that is a string
 	-- has no dependencies, so its text is searched.
-	FOR outdated IN
+	SET LOCAL search_path = pg_catalog, pg_temp;
+	indexes := ARRAY(
 		WITH RECURSIVE corrected (class, object, name) AS (
-			SELECT tableoid, oid, oprname FROM pg_catalog.pg_operator
-			WHERE oid = ANY (ARRAY['~@(jsonb, jsonb)', '@~@(jsonb, jsonb)']::regoperator[]::oid[])
+			SELECT tableoid, oid, oprname FROM pg_catalog.pg_operator WHERE oid = ANY (operators)
 			UNION
-			SELECT tableoid, oid, proname FROM pg_catalog.pg_proc
-			WHERE oid = ANY (ARRAY['payload_match(jsonb, jsonb, jsonb)', 'payload_satisfies(jsonb, jsonb)',
-				'payload_test(jsonb, text, text, jsonb, jsonb)']::regprocedure[]::oid[])
+			SELECT tableoid, oid, proname FROM pg_catalog.pg_proc WHERE oid = ANY (functions)
 			UNION
 			SELECT p.tableoid, p.oid, p.proname FROM corrected, pg_catalog.pg_proc p
 			WHERE p.oid >= 16384::oid AND p.probin IS NULL AND (
@@ -31,8 +35,11 @@ BEGIN
 		SELECT DISTINCT c.oid
 		FROM corrected JOIN pg_catalog.pg_depend d ON (d.refclassid, d.refobjid) = (class, object)
 			JOIN pg_catalog.pg_class c ON (d.classid, d.objid) = (c.tableoid, c.oid)
-		WHERE c.relkind = 'i' AND NOT pg_catalog.pg_is_other_temp_schema(c.relnamespace)
-	LOOP
+		WHERE c.relkind = 'i' AND NOT pg_catalog.pg_is_other_temp_schema(c.relnamespace));
+	PERFORM set_config('search_path', script_path, true);
+
+	-- PostgreSQL runs an index's functions as the owner of its table.
+	FOREACH outdated IN ARRAY indexes LOOP
 		BEGIN
 			EXECUTE pg_catalog.format('REINDEX INDEX %s', outdated);
 		EXCEPTION WHEN syntax_error_or_access_rule_violation THEN

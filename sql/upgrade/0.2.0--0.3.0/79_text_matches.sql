@@ -19,7 +19,6 @@ CREATE OR REPLACE FUNCTION inverted_overlap_sel(internal, oid, internal, integer
 CREATE OR REPLACE FUNCTION inverted_overlap_joinsel(internal, oid, internal, smallint, internal) RETURNS double precision
 	AS 'MODULE_PATHNAME', 'vecext_overlap_selectivity' LANGUAGE C STABLE STRICT PARALLEL SAFE;
 
-ALTER OPERATOR && (sparsevec, sparsevec) SET (RESTRICT = inverted_overlap_sel, JOIN = inverted_overlap_joinsel);
 ALTER OPERATOR @@ (text, textquery) SET (RESTRICT = inverted_overlap_sel, JOIN = inverted_overlap_joinsel);
 ALTER OPERATOR @@ (text[], textquery) SET (RESTRICT = inverted_overlap_sel, JOIN = inverted_overlap_joinsel);
 
@@ -28,10 +27,17 @@ COMMENT ON OPERATOR @@ (text[], textquery) IS 'some element matches the query';
 
 DO $$
 BEGIN
-	ALTER OPERATOR FAMILY sparsevec_ip_ops USING inverted ADD OPERATOR 2 && (sparsevec, sparsevec);
-	ALTER OPERATOR FAMILY sparsevec_cosine_ops USING inverted ADD OPERATOR 2 && (sparsevec, sparsevec);
 	ALTER OPERATOR FAMILY text_bm25_ops USING inverted ADD OPERATOR 2 @@ (text, textquery);
 	ALTER OPERATOR FAMILY text_array_bm25_ops USING inverted ADD OPERATOR 2 @@ (text[], textquery);
+	-- The update to 0.2.0 keeps a user's own &&. That one has another function, or another owner.
+	IF EXISTS (SELECT FROM pg_catalog.pg_operator AS o, pg_catalog.pg_proc AS p
+		WHERE (o.oid, p.oid, o.oprcode, o.oprowner) OPERATOR(pg_catalog.=) ('&&(sparsevec, sparsevec)'::regoperator,
+			'sparsevec_overlaps(sparsevec, sparsevec)'::regprocedure, p.oid, p.proowner))
+	THEN
+		ALTER OPERATOR && (sparsevec, sparsevec) SET (RESTRICT = inverted_overlap_sel, JOIN = inverted_overlap_joinsel);
+		ALTER OPERATOR FAMILY sparsevec_ip_ops USING inverted ADD OPERATOR 2 && (sparsevec, sparsevec);
+		ALTER OPERATOR FAMILY sparsevec_cosine_ops USING inverted ADD OPERATOR 2 && (sparsevec, sparsevec);
+	END IF;
 EXCEPTION WHEN duplicate_object THEN
 	NULL; -- the alias runs this part again
 END $$;

@@ -62,60 +62,39 @@ CREATE OR REPLACE FUNCTION point_id_eq_other(uuid, point_id) RETURNS boolean
 CREATE OR REPLACE FUNCTION point_id_ne_other(uuid, point_id) RETURNS boolean
 	AS 'MODULE_PATHNAME', 'vecext_point_id_ne_other' LANGUAGE C IMMUTABLE STRICT PARALLEL SAFE SUPPORT point_id_support;
 
--- A cast or an operator that a user has made stays.
+-- A cast or an operator that a user has made stays, and ours get no link to it.
 DO $$
+DECLARE
+	script_path pg_catalog.text := pg_catalog.current_setting('search_path');
+	id regtype := 'point_id';
+	home regnamespace;
+	statement text;
 BEGIN
-	IF NOT EXISTS (SELECT FROM pg_catalog.pg_cast WHERE (castsource, casttarget) = ('smallint'::regtype, 'point_id'::regtype)) THEN
-		CREATE CAST (smallint AS point_id) WITH FUNCTION int2_to_point_id(smallint) AS ASSIGNMENT;
-	END IF;
-	IF NOT EXISTS (SELECT FROM pg_catalog.pg_cast WHERE (castsource, casttarget) = ('integer'::regtype, 'point_id'::regtype)) THEN
-		CREATE CAST (integer AS point_id) WITH FUNCTION int4_to_point_id(integer) AS ASSIGNMENT;
-	END IF;
-	IF NOT EXISTS (SELECT FROM pg_catalog.pg_cast WHERE (castsource, casttarget) = ('bigint'::regtype, 'point_id'::regtype)) THEN
-		CREATE CAST (bigint AS point_id) WITH FUNCTION int8_to_point_id(bigint) AS ASSIGNMENT;
-	END IF;
-	IF NOT EXISTS (SELECT FROM pg_catalog.pg_cast WHERE (castsource, casttarget) = ('uuid'::regtype, 'point_id'::regtype)) THEN
-		CREATE CAST (uuid AS point_id) WITH FUNCTION uuid_to_point_id(uuid) AS ASSIGNMENT;
-	END IF;
-	IF NOT EXISTS (SELECT FROM pg_catalog.pg_cast WHERE (castsource, casttarget) = ('point_id'::regtype, 'integer'::regtype)) THEN
-		CREATE CAST (point_id AS integer) WITH FUNCTION point_id_to_int4(point_id) AS ASSIGNMENT;
-	END IF;
-	IF NOT EXISTS (SELECT FROM pg_catalog.pg_cast WHERE (castsource, casttarget) = ('point_id'::regtype, 'bigint'::regtype)) THEN
-		CREATE CAST (point_id AS bigint) WITH FUNCTION point_id_to_int8(point_id) AS ASSIGNMENT;
-	END IF;
-	IF NOT EXISTS (SELECT FROM pg_catalog.pg_cast WHERE (castsource, casttarget) = ('point_id'::regtype, 'uuid'::regtype)) THEN
-		CREATE CAST (point_id AS uuid) WITH FUNCTION point_id_to_uuid(point_id) AS ASSIGNMENT;
-	END IF;
-	IF NOT EXISTS (SELECT FROM pg_catalog.pg_operator WHERE oid = pg_catalog.to_regoperator('=(point_id, bigint)') AND oprcode <> 0) THEN
-		CREATE OPERATOR = (LEFTARG = point_id, RIGHTARG = bigint, FUNCTION = point_id_eq_other,
-			COMMUTATOR = =, NEGATOR = <>, RESTRICT = eqsel, JOIN = eqjoinsel);
-	END IF;
-	IF NOT EXISTS (SELECT FROM pg_catalog.pg_operator WHERE oid = pg_catalog.to_regoperator('<>(point_id, bigint)') AND oprcode <> 0) THEN
-		CREATE OPERATOR <> (LEFTARG = point_id, RIGHTARG = bigint, FUNCTION = point_id_ne_other,
-			COMMUTATOR = <>, NEGATOR = =, RESTRICT = neqsel, JOIN = neqjoinsel);
-	END IF;
-	IF NOT EXISTS (SELECT FROM pg_catalog.pg_operator WHERE oid = pg_catalog.to_regoperator('=(bigint, point_id)') AND oprcode <> 0) THEN
-		CREATE OPERATOR = (LEFTARG = bigint, RIGHTARG = point_id, FUNCTION = point_id_eq_other,
-			COMMUTATOR = =, NEGATOR = <>, RESTRICT = eqsel, JOIN = eqjoinsel);
-	END IF;
-	IF NOT EXISTS (SELECT FROM pg_catalog.pg_operator WHERE oid = pg_catalog.to_regoperator('<>(bigint, point_id)') AND oprcode <> 0) THEN
-		CREATE OPERATOR <> (LEFTARG = bigint, RIGHTARG = point_id, FUNCTION = point_id_ne_other,
-			COMMUTATOR = <>, NEGATOR = =, RESTRICT = neqsel, JOIN = neqjoinsel);
-	END IF;
-	IF NOT EXISTS (SELECT FROM pg_catalog.pg_operator WHERE oid = pg_catalog.to_regoperator('=(point_id, uuid)') AND oprcode <> 0) THEN
-		CREATE OPERATOR = (LEFTARG = point_id, RIGHTARG = uuid, FUNCTION = point_id_eq_other,
-			COMMUTATOR = =, NEGATOR = <>, RESTRICT = eqsel, JOIN = eqjoinsel);
-	END IF;
-	IF NOT EXISTS (SELECT FROM pg_catalog.pg_operator WHERE oid = pg_catalog.to_regoperator('<>(point_id, uuid)') AND oprcode <> 0) THEN
-		CREATE OPERATOR <> (LEFTARG = point_id, RIGHTARG = uuid, FUNCTION = point_id_ne_other,
-			COMMUTATOR = <>, NEGATOR = =, RESTRICT = neqsel, JOIN = neqjoinsel);
-	END IF;
-	IF NOT EXISTS (SELECT FROM pg_catalog.pg_operator WHERE oid = pg_catalog.to_regoperator('=(uuid, point_id)') AND oprcode <> 0) THEN
-		CREATE OPERATOR = (LEFTARG = uuid, RIGHTARG = point_id, FUNCTION = point_id_eq_other,
-			COMMUTATOR = =, NEGATOR = <>, RESTRICT = eqsel, JOIN = eqjoinsel);
-	END IF;
-	IF NOT EXISTS (SELECT FROM pg_catalog.pg_operator WHERE oid = pg_catalog.to_regoperator('<>(uuid, point_id)') AND oprcode <> 0) THEN
-		CREATE OPERATOR <> (LEFTARG = uuid, RIGHTARG = point_id, FUNCTION = point_id_ne_other,
-			COMMUTATOR = <>, NEGATOR = =, RESTRICT = neqsel, JOIN = neqjoinsel);
-	END IF;
+	SET LOCAL search_path = pg_catalog, pg_temp;
+	SELECT typnamespace INTO STRICT home FROM pg_type WHERE oid = id;
+	FOREACH statement IN ARRAY ARRAY(
+		WITH casts (source, target, function) AS (VALUES
+			('smallint'::regtype, id, 'int2_to_point_id'), ('integer', id, 'int4_to_point_id'),
+			('bigint', id, 'int8_to_point_id'), ('uuid', id, 'uuid_to_point_id'),
+			(id, 'integer', 'point_id_to_int4'), (id, 'bigint', 'point_id_to_int8'), (id, 'uuid', 'point_id_to_uuid')
+		), operators AS (
+			SELECT *, EXISTS (SELECT FROM pg_operator
+				WHERE (oprname, oprleft, oprright, oprnamespace) = (name, leftarg, rightarg, home) AND oprcode <> 0) AS is_taken
+			FROM unnest('{bigint, uuid}'::regtype[]) AS other,
+				LATERAL (VALUES (id, other), (other, id)) AS sides (leftarg, rightarg),
+				(VALUES ('=', '<>', 'point_id_eq_other', 'eq'), ('<>', '=', 'point_id_ne_other', 'neq'))
+					AS kinds (name, negator, function, estimator)
+		)
+		SELECT format('CREATE CAST (%s AS %s) WITH FUNCTION %s.%s(%1$s) AS ASSIGNMENT', source, target, home, function)
+		FROM casts WHERE NOT EXISTS (SELECT FROM pg_cast WHERE (castsource, casttarget) = (source, target))
+		UNION ALL
+		SELECT format('CREATE OPERATOR %s.%s (LEFTARG = %s, RIGHTARG = %s, FUNCTION = %1$s.%5$s, '
+				'RESTRICT = %6$ssel, JOIN = %6$sjoinsel %s)', home, name, leftarg, rightarg, function, estimator,
+			CASE WHEN other NOT IN (SELECT other FROM operators WHERE is_taken) THEN
+				format(', COMMUTATOR = OPERATOR(%s.%s), NEGATOR = OPERATOR(%s.%s)', home, name, home, negator) END)
+		FROM operators WHERE NOT is_taken)
+	LOOP
+		EXECUTE statement;
+	END LOOP;
+	PERFORM set_config('search_path', script_path, true);
 END $$;
