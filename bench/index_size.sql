@@ -9,7 +9,7 @@ BEGIN
 FOREACH d IN ARRAY ARRAY[128, 768, 1536] LOOP
  n := 4000;
  EXECUTE format('CREATE TABLE s AS SELECT i, array_agg(random()-0.5)::vector(%s) v FROM generate_series(1,%s) i, generate_series(1,%s) e GROUP BY i', d, n, d);
- FOREACH o IN ARRAY ARRAY['exact=int16','layout=inline','layout=compact','layout=compact,exact=float16','layout=compact,exact=heap','layout=plain'] LOOP
+ FOREACH o IN ARRAY ARRAY['exact=int16','layout=inline','exact=float32','layout=compact,exact=float16','layout=compact,exact=heap','layout=plain'] LOOP
   EXECUTE format('CREATE INDEX si ON s USING hnsw (v vector_l2_ops) WITH (%s)', o);
   SELECT * INTO r FROM hnsw_stats('si');
   RAISE WARNING '% %: % of the vectors, pages of nodes: % of it', d, o, round((r.index_bytes/(n*d*4.0))::numeric,2), round(((r.node_pages+r.upper_pages)*8192.0/r.index_bytes)::numeric,2);

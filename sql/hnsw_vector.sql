@@ -100,14 +100,15 @@ $$;
 
 -- Agreement in every layout: plain records, codes of 4, 2 and 1 bits, values on
 -- pages of their own, values of several pages.
-CREATE FUNCTION try_layout(dims int, rows int, exact text DEFAULT 'auto') RETURNS TABLE (op text, opclass text, code_bits int, values_in text,
+CREATE FUNCTION try_layout(dims int, rows int, options text DEFAULT 'layout = auto') RETURNS TABLE (op text, opclass text, code_bits int, values_in text,
 	built bigint, pending bigint, merged bigint, faults bigint) LANGUAGE plpgsql AS $$
 BEGIN
 	FOR op, opclass IN VALUES ('<->', 'vector_l2_ops'), ('<#>', 'vector_ip_ops'), ('<=>', 'vector_cosine_ops'),
 			('<+>', 'vector_l1_ops') LOOP
 		EXECUTE format('CREATE TABLE s (id int, val vector(%s))', dims);
 		INSERT INTO s SELECT i, sample_vector(i, dims) FROM generate_series(1, rows) i;
-		EXECUTE format('CREATE INDEX s_idx ON s USING hnsw (val %s) WITH (exact = %s)', opclass, exact);
+		EXECUTE format('CREATE INDEX s_idx ON s USING hnsw (val %s) WITH (%s)', opclass,
+			CASE op WHEN '<+>' THEN 'layout = auto' ELSE options END);
 		SELECT h.code_bits, h.values_in INTO try_layout.code_bits, try_layout.values_in FROM hnsw_stats('s_idx') h;
 		built := disagreements('s', 'val', op, dims, 20);
 		INSERT INTO s SELECT i, sample_vector(i, dims) FROM generate_series(rows + 1, rows * 3 / 2) i;
@@ -126,9 +127,9 @@ SELECT * FROM try_layout(3, 100);
 SELECT * FROM try_layout(48, 100);
 SELECT * FROM try_layout(128, 100);
 SELECT * FROM try_layout(300, 100);
-SELECT * FROM try_layout(300, 100, 'float32');
-SELECT * FROM try_layout(1000, 60, 'float32');
-SELECT * FROM try_layout(3000, 30, 'float32');
+SELECT * FROM try_layout(300, 100, 'layout = inline');
+SELECT * FROM try_layout(1000, 60, 'layout = inline');
+SELECT * FROM try_layout(3000, 30, 'exact = float32');
 SELECT * FROM try_layout(16000, 10);
 RESET hnsw.ef_search;
 

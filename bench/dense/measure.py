@@ -138,7 +138,7 @@ def main() -> None:
     if "symphonyqg" in options.peers:
         systems[SYMPHONY] = SymphonyQG(base, options.base.with_suffix(".symphonyqg"), options.reuse_peer == "yes")
     if "compact" in options.peers:
-        run.build(vars(options)["with"] + ", layout = compact", COMPACT)
+        run.build(vars(options)["with"] + ", layout = compact, exact = float32", COMPACT)
         run.curves({COPY: run.copy, PAGES: run.pages}, COMPACT)
     run.build(vars(options)["with"], "")
     run.curves(systems, "")

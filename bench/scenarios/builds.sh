@@ -43,7 +43,7 @@ quantization_variants() {
 		default|
 		plain|layout = plain
 		inline, halves|layout = inline, exact = float16
-		compact|layout = compact
+		compact|layout = compact, exact = float32
 		compact, halves|layout = compact, exact = float16
 		compact, table|layout = compact, exact = heap
 		compact, table, 8 bits|layout = compact, exact = heap, code_bits = 8

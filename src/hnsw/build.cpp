@@ -46,6 +46,7 @@ extern "C" {
 
 #include "vecext/hnsw/build.h"
 #include "vecext/threads.h"
+#include "vecext/quantizer_stored.h"
 
 namespace vecext::hnsw {
 
@@ -121,9 +122,13 @@ void fill_meta(Page page, const IndexFormat &format, const NodeCodeState &codes)
 IndexFormat format_for(Relation index, NodeCodeState *codes)
 {
 	const OpclassTraits &traits = opclass_traits(index);
+	const FormatChoice choice = pg::value_or_raise(choose_format(
+		{options_of(index).format, traits.metric, traits.element, index_dims(index), kPageRoom, sizeof(PendingEntry)}));
 	*codes = {};
 	codes->model.block = InvalidBlockNumber;
-	return choose_format(options_of(index), traits.metric, traits.element, index_dims(index), codes);
+	if (choice.format.compact)
+		store_options(choice.node_codes, *codes);
+	return choice.format;
 }
 
 void create_meta(Relation index, const IndexFormat &format, const NodeCodeState &codes, ForkNumber fork)

@@ -65,7 +65,7 @@ SET jit = off;
 SELECT searches('vector_l2_ops', '<->', '', true);
 SELECT searches('vector_l2_ops', '<->', ', layout = inline', true);
 SELECT searches('vector_ip_ops', '<#>', '', true);
-SELECT searches('vector_cosine_ops', '<=>', ', layout = compact', true);
+SELECT searches('vector_cosine_ops', '<=>', ', exact = float32', true);
 SELECT searches('vector_l1_ops', '<+>', '', false);
 SELECT searches('vector_l2_ops', '<->', ', layout = compact, exact = float16', false);
 SELECT searches('vector_l2_ops', '<->', ', layout = compact, exact = heap', false);

@@ -42,11 +42,11 @@ SELECT format('DO $$BEGIN PERFORM load(%L, %L, %s); END$$', class, options, buil
 		FROM unnest('{1, 3, 29}'::int[]) every, unnest('{f, t}'::boolean[]) by_copy, recall(%L, every, by_copy)$$, class, options, built, operator)
 FROM (VALUES
 	('l2', '<->', 'layout = auto', 2900),
-	('l2', '<->', 'code_bits = 2', 1500),
+	('l2', '<->', 'layout = inline, code_bits = 2', 1500),
 	('cosine', '<=>', 'layout = auto', 1500),
 	('ip', '<#>', 'layout = auto', 2900),
-	('l2', '<->', 'layout = compact', 1500),
-	('ip', '<#>', 'layout = compact', 2900),
+	('l2', '<->', 'exact = float32', 1500),
+	('ip', '<#>', 'exact = float32', 2900),
 	('cosine', '<=>', 'layout = compact, exact = heap', 2900)
 	) kind (class, operator, options, built) \gexec
 

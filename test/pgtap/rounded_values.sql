@@ -66,7 +66,7 @@ SELECT orders('vector_ip_ops', '<#>', '-22.4');
 SELECT orders('vector_cosine_ops', '<=>', '0.14');
 
 CREATE TABLE kin AS TABLE kin_source;
-CREATE INDEX ON kin USING hnsw (v vector_l2_ops) WITH (exact = float16);
+CREATE INDEX ON kin USING hnsw (v vector_l2_ops) WITH (layout = inline, exact = float16);
 SELECT cmp_ok(misplaced('<->', 'true', 25), '>', 50::bigint, 'an order by rounded vectors would be noticed');
 
 -- Size, and the reads of TOAST.

@@ -80,7 +80,7 @@ if in_long_run "further pairs of layout and pending_limit"; then
 	churn "inner product" product 500 "pending_limit = 100"
 	churn "a node a page" lone 300 "pending_limit = 30"
 	churn "values in chunks, classical" chunks 100 "pending_limit = 0"
-	churn "compact" coded 600 "pending_limit = 50, layout = compact"
+	churn "compact" coded 600 "pending_limit = 50, layout = compact, exact = float32"
 	churn "sparse, classical" sparse 300 "pending_limit = 0"
 fi
 is "$(grep -cE 'PANIC|TRAP|signal [0-9]+|server process .* was terminated' "$(server_log churn)")" 0 "no process died"

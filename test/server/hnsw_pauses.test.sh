@@ -117,7 +117,7 @@ whole "compact, empty, after merges beside scans"
 
 # ---- there are only rows that died, nothing to learn codes from, when one comes ----
 
-hnsw_table 0 "pending_limit = 100000, layout = compact"
+hnsw_table 0 "pending_limit = 100000, layout = compact, exact = float32"
 insert 1 600
 sql "DELETE FROM items"
 stop_at codes "compact, empty, a merge of rows that died" "VACUUM items"

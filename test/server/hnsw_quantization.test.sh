@@ -41,7 +41,7 @@ quantized() {
 }
 
 quantized "rabitq, 8 bits, L2" coded 0.97 "layout = compact, code_bits = 8"
-quantized "rabitq, 4 bits, inner product" product 0.95 "layout = compact"
+quantized "rabitq, 4 bits, inner product" product 0.95 "exact = float32, layout = compact"
 quantized "rabitq, 1 bit, cosine" apart 0.9 "layout = compact, code_bits = 1"
 quantized "rabitq, table, cosine" apart 0.95 "layout = compact, exact = heap"
 quantized "rabitq, table, L2" coded 0.95 "layout = compact, exact = heap, code_bits = 3"

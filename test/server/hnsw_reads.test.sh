@@ -20,7 +20,7 @@ toasted  EXTERNAL 600  2400 v               vector  layout = compact, exact = he
 in_heap  PLAIN    400  2800 v               vector  layout = compact, exact = heap, code_bits = 1
 computed EXTERNAL 600  1800 v::halfvec(600) halfvec layout = compact, exact = heap, code_bits = 1
 long     EXTERNAL 6000 200  v               vector  layout = compact, exact = heap, code_bits = 1
-apart    EXTERNAL 600  1800 v               vector  layout = compact
+apart    EXTERNAL 600  1800 v               vector  layout = compact, exact = float32
 inline   EXTERNAL 600  1500 v               vector  layout = inline"
 
 # searches TABLE FIRST LAST [CONDITION]: a statement that gives the nearest rows for a range of queries.

@@ -50,7 +50,7 @@ turn_over() {
 
 thin coded 4000 8
 thin plain 4000 8
-thin coded 4000 8 "layout = compact"
+thin coded 4000 8 "layout = compact, exact = float32"
 thin product 4000 8
 turn_over coded 2000 9
 

@@ -160,7 +160,7 @@ sql "DELETE FROM large WHERE id % 20 = 0"
 at_least "$(kept_after "VACUUM large")" 0.95 "nor VACUUM"
 is "$(sql "SELECT count(*) FROM hnsw_check('large_v') WHERE level = 'error'")" 0 "which leaves a sound index"
 sql "CREATE TABLE wide AS SELECT any_vector(1100)::vector(1100) AS v FROM generate_series(1, 4000);
-	CREATE INDEX wide_v ON wide USING hnsw (v vector_l2_ops) WITH (layout = compact, m = 4, ef_construction = 8)"
+	CREATE INDEX wide_v ON wide USING hnsw (v vector_l2_ops) WITH (exact = float32, m = 4, ef_construction = 8)"
 at_least "$(kept_after "SET hnsw.debug_build_copy = on; SELECT FROM wide ORDER BY v <-> (SELECT any_vector(1100)) LIMIT 1")" 0.95 \
 	"the build of a packed copy evicts no searched pages"
 sql "DROP TABLE wide"

@@ -60,7 +60,7 @@ answers "compact" 0.95 48
 answers "compact, filtered" 0.95 48 "id % 3 = 0"
 table euclid 1000 "layout = compact, exact = heap, quantization = scalar"
 answers "compact, vectors in the table" 0.95 48
-table cosine 500 "exact = float16"
+table cosine 500 "layout = inline, exact = float16"
 settings="SET hnsw.rescore = on;"
 answers "vectors rounded in the index" 0.95 256
 settings=

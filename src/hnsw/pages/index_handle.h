@@ -47,14 +47,4 @@ const IndexHandle *cached_handle(Relation index, const MetaPage &meta);
 /* A handle of one's own, in `context`. */
 const IndexHandle *copy_handle(const IndexHandle *handle, MemoryContext context);
 
-/* The format that options, operator class and dims lead to; `element` is that of
- * the column. Raises an error when no layout fits, or an option asks for what the
- * operator class does not have. *codes is set for compact formats. */
-IndexFormat choose_format(const HnswOptions &options, Metric metric, ElementType element, uint32 dims,
-						  NodeCodeState *codes);
-void layouts_of(const IndexFormat &format, NodeLayout layouts[2]);
-
-/* Bits per dimension of edges' codes, the largest with bits x dims near 256. */
-int preferred_code_bits(uint32 dims);
-
 } /* namespace vecext::hnsw */

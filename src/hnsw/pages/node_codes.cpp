@@ -14,89 +14,9 @@ extern "C" {
 
 namespace vecext::hnsw {
 
-/* ---- options ---- */
-
-namespace {
-
-/* Bits of RaBitQ codes that nodes are known by. A choice, not a measured optimum:
- * errors of estimates grow as dimensions get fewer (docs/sql/quantization.md has
- * figures), so vectors that are small anyway get more bits. */
-int default_rabitq_bits(uint32 dims)
-{
-	return dims <= 64 ? 8 : 4;
-}
-
-QuantizerKind kind_of(QuantizationOption option, Metric metric)
-{
-	switch (option) {
-	case QuantizationOption::kScalar:
-		return QuantizerKind::kScalar;
-	case QuantizationOption::kBinary:
-		return QuantizerKind::kBinary;
-	case QuantizationOption::kProduct:
-		return QuantizerKind::kProduct;
-	default:
-		/* Rotations, and so RaBitQ, keep no L1 distance. */
-		return metric == Metric::kL1 ? QuantizerKind::kScalar : QuantizerKind::kRabitq;
-	}
-}
-
-BinaryWidth width_of(BinaryEncodingOption option)
-{
-	switch (option) {
-	case BinaryEncodingOption::kOneAndHalfBits:
-		return BinaryWidth::kOneAndHalfBits;
-	case BinaryEncodingOption::kTwoBits:
-		return BinaryWidth::kTwoBits;
-	default:
-		return BinaryWidth::kOneBit;
-	}
-}
-
-BinaryQuery query_of(BinaryQueryOption option)
-{
-	switch (option) {
-	case BinaryQueryOption::kFloat:
-		return BinaryQuery::kFloat;
-	case BinaryQueryOption::kScalar4:
-		return BinaryQuery::kScalar4;
-	case BinaryQueryOption::kBinary:
-		return BinaryQuery::kBinary;
-	default:
-		return BinaryQuery::kScalar8;
-	}
-}
-
-} /* namespace */
-
-NodeCodeState choose_node_codes(const HnswOptions &options, Metric metric, uint32 dims)
-{
-	const QuantizerOptions defaults;
-	const QuantizerOptions chosen = {
-		.kind = kind_of(options.quantization, metric),
-		.metric = metric,
-		.dims = dims,
-		.quantile = options.quantile != 0 ? static_cast<float>(options.quantile) : defaults.quantile,
-		.binary_width = width_of(options.binary_encoding),
-		.binary_query = query_of(options.binary_query_encoding),
-		.compression = static_cast<uint8>(options.compression != 0 ? options.compression : defaults.compression),
-		.bits = static_cast<uint8>(options.code_bits > 0 ? options.code_bits : default_rabitq_bits(dims)),
-	};
-	pg::raise_if_error(check_quantizer_options(chosen));
-	NodeCodeState codes = {};
-	store_options(chosen, codes);
-	codes.model.block = InvalidBlockNumber;
-	return codes;
-}
-
 QuantizerOptions quantizer_options(const IndexFormat &format, const NodeCodeState &codes)
 {
 	return load_options(codes, static_cast<Metric>(format.metric), format.dims, format.rotation_seed);
-}
-
-uint32 node_code_bytes(const IndexFormat &format, const NodeCodeState &codes)
-{
-	return static_cast<uint32>(MAXALIGN(quantizer_code_bytes(quantizer_options(format, codes))));
 }
 
 /* ---- models ---- */

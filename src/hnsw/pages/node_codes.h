@@ -18,14 +18,8 @@
 
 namespace vecext::hnsw {
 
-/* What the options ask for; refuses what does not go with the metric. */
-NodeCodeState choose_node_codes(const HnswOptions &options, Metric metric, uint32 dims);
-
-/* The same as the core wants it. */
+/* The stored options of the codes, as the core wants them. */
 QuantizerOptions quantizer_options(const IndexFormat &format, const NodeCodeState &codes);
-
-/* Bytes of one code in a record: a multiple of 8. */
-uint32 node_code_bytes(const IndexFormat &format, const NodeCodeState &codes);
 
 /* The model of an index, valid until `holder` is reset or deleted. Null while the
  * index has none (centre_version 0). */

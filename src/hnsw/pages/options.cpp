@@ -253,17 +253,17 @@ static_assert(offsetof(HnswOptions, placement) == offsetof(pages::PlacedOptions,
 
 const relopt_parse_elt option_fields[] = {
 	option_field(pages::kPlacementOption, RELOPT_TYPE_ENUM, offsetof(HnswOptions, placement)),
-	option_field("m", RELOPT_TYPE_INT, offsetof(HnswOptions, m)),
-	option_field("ef_construction", RELOPT_TYPE_INT, offsetof(HnswOptions, ef_construction)),
+	option_field("m", RELOPT_TYPE_INT, offsetof(HnswOptions, format.m)),
+	option_field("ef_construction", RELOPT_TYPE_INT, offsetof(HnswOptions, format.ef_construction)),
 	option_field("pending_limit", RELOPT_TYPE_INT, offsetof(HnswOptions, pending_limit)),
-	option_field("code_bits", RELOPT_TYPE_ENUM, offsetof(HnswOptions, code_bits)),
-	option_field("layout", RELOPT_TYPE_ENUM, offsetof(HnswOptions, layout)),
-	option_field("quantization", RELOPT_TYPE_ENUM, offsetof(HnswOptions, quantization)),
-	option_field("exact", RELOPT_TYPE_ENUM, offsetof(HnswOptions, exact)),
-	option_field("quantile", RELOPT_TYPE_REAL, offsetof(HnswOptions, quantile)),
-	option_field("compression", RELOPT_TYPE_ENUM, offsetof(HnswOptions, compression)),
-	option_field("binary_encoding", RELOPT_TYPE_ENUM, offsetof(HnswOptions, binary_encoding)),
-	option_field("binary_query_encoding", RELOPT_TYPE_ENUM, offsetof(HnswOptions, binary_query_encoding)),
+	option_field("code_bits", RELOPT_TYPE_ENUM, offsetof(HnswOptions, format.code_bits)),
+	option_field("layout", RELOPT_TYPE_ENUM, offsetof(HnswOptions, format.layout)),
+	option_field("quantization", RELOPT_TYPE_ENUM, offsetof(HnswOptions, format.quantization)),
+	option_field("exact", RELOPT_TYPE_ENUM, offsetof(HnswOptions, format.exact)),
+	option_field("quantile", RELOPT_TYPE_REAL, offsetof(HnswOptions, format.quantile)),
+	option_field("compression", RELOPT_TYPE_ENUM, offsetof(HnswOptions, format.compression)),
+	option_field("binary_encoding", RELOPT_TYPE_ENUM, offsetof(HnswOptions, format.binary_encoding)),
+	option_field("binary_query_encoding", RELOPT_TYPE_ENUM, offsetof(HnswOptions, format.binary_query_encoding)),
 	option_field("copy", RELOPT_TYPE_ENUM, offsetof(HnswOptions, copy)),
 	option_field("normalized", RELOPT_TYPE_BOOL, offsetof(HnswOptions, normalized)),
 	option_field("exact_search", RELOPT_TYPE_BOOL, offsetof(HnswOptions, exact_search)),
@@ -294,7 +294,7 @@ template <class Option> const char *name_of(const relopt_enum_elt_def *choices, 
 	return choices->string_val;
 }
 
-void check_parameters(const HnswOptions &options)
+void check_parameters(const FormatOptions &options)
 {
 	if (options.quantile != 0 && options.quantization != QuantizationOption::kScalar)
 		refuse_parameter("quantile", "scalar");
@@ -308,7 +308,7 @@ void check_parameters(const HnswOptions &options)
 }
 
 /* The other kinds of codes have a size of their own. */
-void check_code_bits(const HnswOptions &options)
+void check_code_bits(const FormatOptions &options)
 {
 	if (options.code_bits == kCodeBitsAuto)
 		return;
@@ -330,7 +330,7 @@ void check_code_bits(const HnswOptions &options)
 		refuse("code_bits", bits, "layout", "inline", "Use 1, 2 or 4 bits, or layout = compact.");
 }
 
-void check_layout(const HnswOptions &options)
+void check_layout(const FormatOptions &options)
 {
 	const char *layout = name_of(layout_choices, options.layout);
 	const char *quantization = name_of(quantization_choices, options.quantization);
@@ -391,12 +391,12 @@ bytea *parse_options(Datum reloptions, bool validate, relopt_kind kind, int fiel
 	if (!validate)
 		return reinterpret_cast<bytea *>(options);
 	if (options != nullptr) {
-		if (options->ef_construction < 2 * options->m)
+		if (options->format.ef_construction < 2 * options->format.m)
 			ereport(ERROR, (errcode(ERRCODE_INVALID_PARAMETER_VALUE),
 							errmsg("ef_construction must be greater than or equal to 2 * m")));
-		check_parameters(*options);
-		check_code_bits(*options);
-		check_layout(*options);
+		check_parameters(options->format);
+		check_code_bits(options->format);
+		check_layout(options->format);
 		pages::place_at_commit(options->placement);
 	}
 	announce_reindex();
@@ -432,10 +432,7 @@ HnswOptions options_of(Relation index)
 	if (const HnswOptions *options = set_options(index))
 		return *options;
 	HnswOptions defaults = {};
-	defaults.m = kDefaultM;
-	defaults.ef_construction = kDefaultEfConstruction;
 	defaults.pending_limit = kPendingLimitAuto;
-	defaults.code_bits = kCodeBitsAuto;
 	defaults.lists = kDefaultLists;
 	return defaults;
 }

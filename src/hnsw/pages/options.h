@@ -11,53 +11,28 @@ extern "C" {
 }
 
 #include "pages/placement.h"
-#include "vecext/hnsw/node_layout.h"
+#include "vecext/hnsw/format_choice.h"
 
 namespace vecext::hnsw {
 
-constexpr int kDefaultM = 16, kMinM = 2, kMaxM = 100;
-constexpr int kDefaultEfConstruction = 64, kMinEfConstruction = 4, kMaxEfConstruction = 1000;
 constexpr int kDefaultEfSearch = 40, kMinEfSearch = 1, kMaxEfSearch = 1000;
 constexpr int kPendingLimitAuto = -1;
 constexpr int kMaxPendingLimit = 10000000;
 constexpr int kDefaultPendingLimitCoded = 4096; /* rows; what `auto` means with codes */
 constexpr int kDefaultPendingLimitPlain = 1024; /* and without */
-constexpr int kCodeBitsAuto = -1;
-constexpr int kMaxNodeCodeBits = 8;
 constexpr int kDefaultMaxScanTuples = 20000;
 constexpr int kDefaultLists = 100, kMinLists = 1, kMaxLists = 32768; /* pgvector's, for ivfflat */
 
-/* What a node's record holds (src/hnsw/README.md). */
-enum class LayoutOption : int { kAuto, kInline, kCompact, kPlain };
-
-/* How nodes are known to a search. */
-enum class QuantizationOption : int { kAuto, kNone, kScalar, kBinary, kProduct, kRabitq };
-
-/* Where exact vectors are, and in which precision. */
-enum class ExactOption : int { kAuto, kFloat32, kFloat16, kHeap, kInt16 };
-
 /* Whether the index gets a packed copy (hnsw/copy/README.md). */
 enum class CopyOption : int { kAuto, kOff, kKeep };
-
-enum class BinaryEncodingOption : int { kAuto, kOneBit, kOneAndHalfBits, kTwoBits };
-enum class BinaryQueryOption : int { kAuto, kFloat, kScalar8, kScalar4, kBinary };
 
 /* What WITH (..) says, for indexes made under the name ivfflat with lists besides
  * (see scan_wants()). */
 struct HnswOptions {
 	int32 vl_len_;
 	pages::Placement placement; /* first, as in pages::PlacedOptions */
-	int m;
-	int ef_construction;
+	FormatOptions format;
 	int pending_limit; /* rows; kPendingLimitAuto; 0: insert into the graph at once */
-	int code_bits;     /* kCodeBitsAuto, 0 .. kMaxNodeCodeBits */
-	LayoutOption layout;
-	QuantizationOption quantization;
-	ExactOption exact;
-	double quantile; /* of scalar; 0: the default */
-	int compression; /* of product; 0: the default */
-	BinaryEncodingOption binary_encoding;
-	BinaryQueryOption binary_query_encoding;
 	CopyOption copy;
 	bool normalized, exact_search;
 	int lists;

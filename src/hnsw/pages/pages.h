@@ -30,7 +30,7 @@ extern "C" {
 #include "hnsw/pages/locks.h"
 #include "pages/free_space.h"
 #include "pages/page_change.h"
-#include "vecext/hnsw/node_layout.h"
+#include "vecext/hnsw/index_format.h"
 
 namespace vecext::hnsw {
 
@@ -39,8 +39,6 @@ using pages::mapped_page;
 using pages::record_free_page;
 
 constexpr BlockNumber kMetaBlock = 0;
-constexpr uint32 kMetaMagic = 0x56454e57; /* "VENW" */
-constexpr uint32 kFormatVersion = 1;
 constexpr uint16 kPageId = 0xe4d5; /* last bytes of every page, for pg_filedump and the like */
 
 /* Blocks that a pass over the whole index asks for before it reads them. */
@@ -62,49 +60,6 @@ static_assert(sizeof(PageOpaque) == 16);
 struct ValueRef {
 	BlockNumber block;
 	OffsetNumber item;
-};
-
-/* IndexFormat::exact. Narrowed: the column's elements are kFloat32, those of the
- * index's exact values, and of queries, kFloat16. In heap: nodes have no exact
- * values, the table has. Rounded: value pages hold kFloat32 values in 16 bits
- * (vecext/hnsw/rounded_value.h), or as floats where that would lose too much; their size tells which.
- * Halves: the default format of a halfvec column. Its pages are those of any compact index. */
-constexpr uint8 kExactNarrowed = 1, kExactInHeap = 2, kExactRounded = 4, kExactHalves = 8;
-
-/* IndexFormat::feature_flags. */
-constexpr uint32 kFeatureCompact = 1, kFeatureNarrowed = 2, kFeatureRounded = 4, kKnownFeatures = 7;
-
-/* The part of the metapage that never changes after the build. */
-struct IndexFormat {
-	uint32 magic;
-	uint32 version;
-	uint32 feature_flags; /* bits that a reader must know; unknown ones refuse the index */
-	uint8 metric;         /* Metric */
-	uint8 element;        /* ElementType */
-	uint8 code_bits;      /* of edges: 0 (plain), 1, 2, 4 */
-	uint8 pending_bits;   /* of pending entries: 0, 1, 2, 4 */
-	uint32 dims;
-	uint16 m;
-	uint16 ef_construction;
-	uint16 slots[2];          /* neighbours at level 0, and above */
-	uint16 slots_per_page[2]; /* node pages, upper pages */
-	uint16 slot_bits;
-	uint8 compact;          /* 1: the value in a record is the node's code */
-	uint8 exact;            /* kExact bits */
-	uint32 value_bytes;     /* inside a record; 0: stored apart */
-	uint32 record_bytes[2]; /* as make_node_layout() computed them; checked at open */
-	uint32 pending_entry_bytes;
-	uint64 rotation_seed;
-
-	bool narrowed() const { return (exact & kExactNarrowed) != 0; }
-	bool rounded() const { return (exact & kExactRounded) != 0; }
-	/* The default format. Unlike other compact ones, it always rescores and never waits for training. */
-	bool is_default_compact() const { return (exact & (kExactRounded | kExactHalves)) != 0; }
-	bool exact_in_heap() const { return (exact & kExactInHeap) != 0; }
-	/* Whether nodes have values on value pages. */
-	bool values_apart() const { return compact ? !exact_in_heap() : value_bytes == 0; }
-	/* Whether a pending row's value has a page to itself, which becomes its node's. */
-	bool values_become_nodes() const { return slots_per_page[0] == 1 && value_bytes != 0 && !compact; }
 };
 
 /* The part that changes, under the metapage's exclusive buffer lock. */

@@ -109,16 +109,16 @@ void prepare_examples(const IndexReader &reader, PreparedQuery &query, Datum dat
 
 RescoreFrom rescore_from(const IndexReader &reader)
 {
-	const IndexHandle *handle = reader.handle;
-	if (handle->format.rounded() && reader.by_examples) /* rounding can make such a score jump */
-		return RescoreFrom::kTable;
-	if (handle->format.is_default_compact())
-		return RescoreFrom::kIndex;
+	const IndexFormat &format = reader.handle->format;
 	const auto rescore = searches_exactly(reader.index) ? Rescore::kOn : static_cast<Rescore>(hnsw_rescore);
-	const bool rounded = handle->format.narrowed() && rescore == Rescore::kOn;
-	if (rescore == Rescore::kOff || !(handle->compact() || rounded))
+	/* A user who has not asked for codes does not expect estimates. */
+	if (rescore == Rescore::kOff && (!format.is_default_compact() || options_of(reader.index).format.asks_for_codes()))
 		return RescoreFrom::kNothing;
-	return rounded || handle->format.exact_in_heap() ? RescoreFrom::kTable : RescoreFrom::kIndex;
+	if (format.rounded() && reader.by_examples) /* rounding can make such a score jump */
+		return RescoreFrom::kTable;
+	if (format.exact_in_heap() || (format.narrowed() && rescore == Rescore::kOn))
+		return RescoreFrom::kTable;
+	return format.compact ? RescoreFrom::kIndex : RescoreFrom::kNothing;
 }
 
 void prepare_distances(IndexReader &reader, PreparedQuery &query, const MetaPage &meta, Datum datum, bool is_null)

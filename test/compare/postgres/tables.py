@@ -15,6 +15,7 @@ BIT_DISTANCES = [("hamming", "<~>", "hamming_distance"), ("jaccard", "<%>", "jac
 # A graph with so few edges misses many rows. That shows wherever one is used that must not be.
 THIN = "m = 2, ef_construction = 4"
 LAYOUTS = ["", "quantization = none", "layout = compact", "layout = compact, exact = heap", "exact = float16"]
+LAYOUTS += ["layout = inline, exact = float16", "code_bits = 2"]
 
 SETTINGS = {
     "random_page_cost": ["1.1", "0.1", "40"],

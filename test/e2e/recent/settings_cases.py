@@ -147,6 +147,26 @@ def turbo_quantization_has_eight_bits(client):
     same(client.query_points(NAME, vectors[7], limit=1).points[0].id, 7)
 
 
+def every_quantization_keeps_the_default_format_at_real_sizes():
+    kinds = [
+        ({"scalar": {"type": "int8"}}, "scalar"),
+        ({"product": {"compression": "x16"}}, "product"),
+        *(({"binary": {"encoding": name}}, "binary") for name in ("one_bit", "one_and_half_bits", "two_bits")),
+        ({"turbo": {}}, "rabitq"),
+        *(({"turbo": {"bits": f"bits{bits}"}}, "rabitq") for bits in ("1", "1_5", "2", "4", "8")),
+    ]
+    sizes = (128, 384, 768, 1536, 3072)
+    for quantization, codes in kinds:
+        vectors = {str(size): models.VectorParams(size=size, distance="Cosine") for size in sizes}
+        create(rest, vectors, quantization_config=quantization, optimizers_config={"indexing_threshold": 1})
+        formats = sql(f"""
+            SELECT dims, layout, quantization, exact
+            FROM qdrant_storage.collections JOIN pg_indexes ON tablename = 'c' || number || '_s0',
+                hnsw_stats(CASE WHEN indexdef ~ 'USING hnsw' THEN schemaname || '.' || indexname END)
+            WHERE name = '{NAME}' AND dims > 0 ORDER BY dims""")
+        same(formats.split(), [f"{size}|compact|{codes}|int16" for size in sizes], str(quantization))
+
+
 def sparse_vectors_have_no_turbo_type(client):
     sparse = {"s": models.SparseVectorParams(index=models.SparseIndexParams(datatype="turbo8"))}
     raises(400, "datatype", create, client, sparse_vectors_config=sparse)
@@ -348,6 +368,7 @@ for test in (
     for api, one in {"REST": rest, "gRPC": grpc}.items():
         case(f"{api}: {test.__name__.replace('_', ' ')}", test, one)
 for test in (
+    every_quantization_keeps_the_default_format_at_real_sizes,
     a_snapshot_keeps_the_settings,
     snapshots_over_grpc_need_not_be_waited_for,
     there_is_no_shared_indexing,
