@@ -13,16 +13,17 @@ namespace vecext::postgres {
 void update_extension(const std::string &conninfo)
 {
 	Connection connection(conninfo, kNoDeadline);
-	const Result other = connection.command("SELECT installed_version, default_version FROM pg_available_extensions "
-											"WHERE name = 'vecext' AND installed_version <> default_version");
-	if (other.rows() == 0)
-		return;
-	const std::string from = other.text(0, 0), to = other.text(0, 1);
-	try {
-		connection.command("ALTER EXTENSION vecext UPDATE");
-		spdlog::info("extension vecext was updated from version {} to {}", from, to);
-	} catch (const SqlError &error) {
-		spdlog::warn("extension vecext stays at version {}, though {} is installed: {}", from, to, error.what());
+	const Result outdated =
+		connection.command("SELECT name, installed_version, default_version FROM pg_available_extensions "
+						   "WHERE name IN ('vecext', 'vecext_fdw') AND installed_version <> default_version");
+	for (int row = 0; row < outdated.rows(); row++) {
+		const std::string name = outdated.text(row, 0), from = outdated.text(row, 1), to = outdated.text(row, 2);
+		try {
+			connection.command("ALTER EXTENSION " + name + " UPDATE");
+			spdlog::info("extension {} was updated from version {} to {}", name, from, to);
+		} catch (const SqlError &error) {
+			spdlog::warn("extension {} stays at version {}, though {} is installed: {}", name, from, to, error.what());
+		}
 	}
 }
 

@@ -7,7 +7,7 @@
 
 namespace vecext::postgres {
 
-/* Updates the extension in the database, where it is there, to the version that is
+/* Updates vecext and vecext_fdw, if the database has them, to the version that is
  * installed. One that cannot be updated stays as it is, with a warning. */
 void update_extension(const std::string &conninfo);
 
