@@ -8,8 +8,6 @@
  * If the cache entry is rebuilt meanwhile, it loses these changes, and the update is an ordinary one.
  * To an index that is created later, the result is a "broken HOT chain", which PostgreSQL handles.
  */
-#include <algorithm>
-#include <span>
 #include <utility>
 
 #include "payload/hot_updates.h"
@@ -23,8 +21,6 @@ extern "C" {
 #include "utils/datum.h"
 }
 
-#include "payload/payload_index.h"
-
 namespace vecext::payload {
 
 namespace {
@@ -34,14 +30,6 @@ ExecutorStart_hook_type next_start_hook;
 ExecProcNodeMtd plain_modify_table;
 TableAmRoutine sparing_heap;
 ModifyTableState *running_update; /* the innermost */
-
-/* A toast_tuple_target that moves every long value out of the row. No user can set one so low. */
-constexpr int kBareRowBytes = 127;
-
-struct Sparing {
-	AttrNumber column = InvalidAttrNumber; /* to hide */
-	bool moves_values_out = false;
-};
 
 /* Sets change->column. False unless exactly one indexed column differs, and that is a jsonb. */
 bool find_changed_payload(Relation table, RowChange *change)
@@ -63,48 +51,20 @@ bool find_changed_payload(Relation table, RowChange *change)
 	return change->column != InvalidAttrNumber;
 }
 
-/* A statement often updates all rows of a page, and their new versions fit only without their long values.
- * Values in TOAST are slower to read. That pays where it spares the many entries of a text. */
-bool needs_bare_row(const RowChange &change, const ResultRelInfo *target)
+/* InvalidAttrNumber if the update must be an ordinary one. */
+AttrNumber column_to_hide(Relation table, ItemPointer row, TupleTableSlot *after)
 {
-	const auto is_of_text = [](Relation index) {
-		const PayloadIndex described = describe_index(index);
-		return described.path != nullptr && described.field.type == filter::FieldType::kText;
-	};
-	if (std::ranges::none_of(std::span(target->ri_IndexRelationDescs, target->ri_NumIndices), is_of_text))
-		return false;
-	const Buffer buffer = reinterpret_cast<BufferHeapTupleTableSlot *>(change.before)->buffer;
-	LockBuffer(buffer, BUFFER_LOCK_SHARE);
-	const Size room = PageGetHeapFreeSpace(BufferGetPage(buffer));
-	LockBuffer(buffer, BUFFER_LOCK_UNLOCK);
-	constexpr Size kLongRow = 768, kRoomForOthers = BLCKSZ / 10;
-	const Size length = ExecFetchSlotHeapTuple(change.after, true, nullptr)->t_len;
-	return length >= kLongRow && room >= kBareRowBytes && room < length + kRoomForOthers;
-}
-
-Sparing plan_sparing(Relation table, ItemPointer row, TupleTableSlot *after)
-{
-	Sparing sparing;
 	const ResultRelInfo *target = running_update->resultRelInfo;
 	if (target->ri_RelationDesc != table || target->ri_NumIndices == 0)
-		return sparing;
+		return InvalidAttrNumber;
 	EState *executor = running_update->ps.state;
 	MemoryContext caller = MemoryContextSwitchTo(GetPerTupleMemoryContext(executor));
 	RowChange change = {table_slot_create(table, nullptr), after, InvalidAttrNumber};
-	if (table_tuple_fetch_row_version(table, row, SnapshotAny, change.before) && find_changed_payload(table, &change) &&
-		keeps_index_entries(change, target, executor))
-		sparing = {change.column, needs_bare_row(change, target)};
+	const bool keeps_entries = table_tuple_fetch_row_version(table, row, SnapshotAny, change.before) &&
+							   find_changed_payload(table, &change) && keeps_index_entries(change, target, executor);
 	ExecDropSingleTupleTableSlot(change.before);
 	MemoryContextSwitchTo(caller);
-	return sparing;
-}
-
-/* A table without options keeps no room on its pages anyway. */
-void replace_toast_target(Relation table, int from, int to)
-{
-	auto *options = reinterpret_cast<StdRdOptions *>(table->rd_options);
-	if (options != nullptr && options->toast_tuple_target == from)
-		options->toast_tuple_target = to;
+	return keeps_entries ? change.column : InvalidAttrNumber;
 }
 
 /* The other parameters depend on PostgreSQL's version. */
@@ -112,15 +72,12 @@ template <class... Others>
 TM_Result update_sparingly(Relation table, ItemPointer row, TupleTableSlot *after, Others... others)
 {
 	const auto update = GetHeapamTableAmRoutine()->tuple_update;
-	const Sparing sparing = plan_sparing(table, row, after);
-	if (sparing.column == InvalidAttrNumber)
+	const AttrNumber hidden = column_to_hide(table, row, after);
+	if (hidden == InvalidAttrNumber)
 		return update(table, row, after, others...);
-	const int usual_target = RelationGetToastTupleTarget(table, 0);
 	volatile TM_Result result = TM_Ok;
 	Bitmapset *&blocking = pg::cached_hot_blocking_columns(table);
-	blocking = bms_del_member(blocking, sparing.column - FirstLowInvalidHeapAttributeNumber);
-	if (sparing.moves_values_out)
-		replace_toast_target(table, usual_target, kBareRowBytes);
+	blocking = bms_del_member(blocking, hidden - FirstLowInvalidHeapAttributeNumber);
 	PG_TRY();
 	{
 		result = update(table, row, after, others...);
@@ -128,7 +85,6 @@ TM_Result update_sparingly(Relation table, ItemPointer row, TupleTableSlot *afte
 	PG_FINALLY();
 	{
 		pg::forget_hot_blocking_columns(table);
-		replace_toast_target(table, kBareRowBytes, usual_target);
 	}
 	PG_END_TRY();
 	return result;

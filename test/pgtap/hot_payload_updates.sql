@@ -62,11 +62,13 @@ ALTER TABLE t ADD COLUMN ballast text, ALTER ballast SET STORAGE PLAIN;
 SELECT throws_ok(patch('{"b": 1}') || $$, ballast = repeat('x', 9000)$$, '54000', NULL, 'an update fails while the payload is hidden');
 SELECT is(hot_rows(patch('{"absent": 2}'), 't'), 0, 'the next update sees the payload again');
 
-CREATE TABLE chunk (payload jsonb, v vector(768)) WITH (fillfactor = 90);
+CREATE TABLE chunk (payload jsonb) WITH (fillfactor = 90);
 CREATE INDEX ON chunk USING gin (payload payload_text_ops (path = 'text'));
-INSERT INTO chunk SELECT jsonb_build_object('text', string_agg(md5((i * j)::text), ' ')), array_fill(i, '{768}')
-FROM generate_series(1, 60) i, generate_series(1, 40) j GROUP BY i;
-SELECT is(hot_rows($$UPDATE chunk SET payload = payload || '{"a": 1}'$$, 'chunk'), 60, 'all texts of a full page stay on it');
+INSERT INTO chunk SELECT jsonb_build_object('text', repeat(string_agg(md5((i * j)::text), ' '), 5))
+FROM generate_series(1, 60) i, generate_series(1, 15) j GROUP BY i;
+SELECT cmp_ok(hot_rows($$UPDATE chunk SET payload = payload || '{"a": 1}'$$, 'chunk'), '>', 0, 'texts stay on their page while it has room');
+-- Logical decoding omits unchanged values in TOAST.
+SELECT is(pg_relation_size(reltoastrelid), 0::bigint, 'no value moves to TOAST to make room') FROM pg_class WHERE relname = 'chunk';
 
 RESET vecext.hot_payload_updates;
 SELECT ok(NOT is_hot(harmless()), 'it is off by default');

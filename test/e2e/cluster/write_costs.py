@@ -57,6 +57,7 @@ def main():
         node = cluster.single().start()
         node.put(C, {"vectors": {"size": DIMENSIONS, "distance": "Euclid"}})
         node.put(f"{C}/index?wait=true", {"field_name": "text", "field_schema": "text"})
+        node.psql("ALTER TABLE qdrant_storage.c1_s0 SET (fillfactor = 40)")  # room for a new version of each row
         upsert(node)
         for change in (set_payload, upsert):
             cluster.case(
