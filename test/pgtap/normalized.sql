@@ -20,14 +20,14 @@ BEGIN
 	RETURN plan LIKE '%Vector Search%';
 END $$;
 
--- In `clauses`, @ stands for the distance. Rows that are equally far in single precision may swap places.
+-- In `clauses`, @ stands for the distance.
 CREATE FUNCTION is_as_sorted(clauses text) RETURNS boolean LANGUAGE plpgsql AS $$
 DECLARE
 	statement text := format('SELECT array_agg(d) FROM unit_query, LATERAL (SELECT @ AS d FROM unit %s) found', clauses);
 	search text := replace(statement, '@', '(v <=> q)');
 	same boolean;
 BEGIN
-	EXECUTE format('SELECT bool_and((a = b OR (abs(a - b) < 1e-7 AND a = ANY (sorted))) IS TRUE)
+	EXECUTE format('SELECT bool_and((a = b) IS TRUE)
 		FROM (%s) f (found), (%s) s (sorted), unnest(found, sorted) AS ranks (a, b)',
 		search, replace(statement, '@', '((v <=> q) + 0 * id)')) INTO same;
 	RETURN same AND is_searched(search);

@@ -108,7 +108,7 @@ bool recall_cosine_distance(const PreparedQuery &query, double measured, double 
 		return false;
 	bool is_known = false;
 	for (const double cosine : std::span(log.cosines, log.count)) {
-		if (static_cast<float>(-cosine) != measured)
+		if (!(std::fabs(measured + cosine) <= 2 * query.by_operator.margin))
 			continue;
 		if (is_known && *distance != 1 - cosine)
 			return false;

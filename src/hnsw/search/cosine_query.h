@@ -6,7 +6,7 @@
  * nor on the true lengths of the rows.
  *
  * A zero vector has no cosine. In the index it keeps its product, 0, from which a search estimates its neighbours.
- * In the table it has no distance. So a caller must look up the rows that come with a distance of 0.
+ * In the table it has no distance. So a caller must look up the rows that come with a distance near 0.
  */
 #pragma once
 
@@ -27,7 +27,7 @@ IndexFormat query_format(const IndexReader &reader);
 /* Changes a query whose values were made by query_format(), and have a norm. */
 void measure_by_cosine(const IndexReader &reader, PreparedQuery &query);
 
-/* The operator's result, to the last bit, for a row that this query has measured with the given distance.
+/* The operator's result, to the last bit, for a row that this query has measured in the index at about that distance.
  * It spares a read of TOAST. False if it is not known. */
 bool recall_cosine_distance(const PreparedQuery &query, double measured, double *distance);
 

@@ -85,13 +85,14 @@ private:
 		LockBuffer(buffer, BUFFER_LOCK_SHARE);
 		Page page = BufferGetPage(buffer);
 		const uint32 slots = is_page_of_kind(page, PageKind::kNode) ? format.slots_per_page[0] : 0;
+		const float reach = horizon_ + search_->query.by_operator.margin;
 		uint32 count = 0;
 		for (uint32 slot = 0; slot < slots; slot++) {
 			const uint32 node = node_id(format, block, slot);
 			const ConstNodeRecord record = reader_.graph.locate(page, node);
 			if (record.bytes == nullptr || record.header().state != NodeState::kLive)
 				continue;
-			if (format.values_apart() || search_->query.core.exact({record.value(), record.header().norm}) <= horizon_)
+			if (format.values_apart() || search_->query.core.exact({record.value(), record.header().norm}) <= reach)
 				nodes[count++] = node;
 			else
 				search_->layer.counters.nodes_visited++;

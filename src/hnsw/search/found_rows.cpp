@@ -19,7 +19,7 @@ void sort_found(ArenaVector<FoundRow> &rows)
 	auto *places = static_cast<Place *>(palloc_extended(sizeof(Place) * count, MCXT_ALLOC_HUGE));
 	auto *found = static_cast<FoundRow *>(palloc_extended(sizeof(FoundRow) * count, MCXT_ALLOC_HUGE));
 	for (uint32 i = 0; i < count; i++)
-		places[i] = {rows[i].distance, i};
+		places[i] = {static_cast<float>(rows[i].distance), i};
 	std::sort(places, places + count, [&rows](const Place &a, const Place &b) {
 		return a.distance < b.distance ||
 			   (a.distance == b.distance && row_key(rows[a.at].row) < row_key(rows[b.at].row));
@@ -101,11 +101,11 @@ void drop_graph_rows(FoundRows &found)
 	found.met.clear();
 }
 
-void drop_too_near(FoundRows &found, const ScanProgress &progress)
+void drop_too_near(FoundRows &found, double least)
 {
 	uint32 kept = 0;
 	for (const FoundRow &row : found.rows)
-		if (row.distance >= progress.last_distance)
+		if (row.distance >= least)
 			found.rows[kept++] = row;
 	found.rows.resize(kept);
 }

@@ -13,7 +13,7 @@ namespace vecext::hnsw {
 
 /* A row found, and where its index entry is (for kill_prior_tuple). */
 struct FoundRow {
-	float distance;
+	double distance; /* a float, until it is rescored */
 	RowId row;
 	uint32 node; /* kNoNode: a pending entry */
 	BlockNumber block;
@@ -62,7 +62,7 @@ void drop_duplicates(FoundRows &found);
 void drop_graph_rows(FoundRows &found);
 
 /* pgvector's: rows that come too late for strict order are left out. */
-void drop_too_near(FoundRows &found, const ScanProgress &progress);
+void drop_too_near(FoundRows &found, double least);
 
 /* Before the next batch is added. */
 void drop_returned(FoundRows &found);
@@ -70,14 +70,21 @@ void drop_returned(FoundRows &found);
 /* Puts at least the `count` nearest rows in order. Most rows that a search measures are never read. */
 void sort_nearest(FoundRows &found, const ScanProgress &progress, uint32 count);
 
-/* Null at the end of the batch, or at the horizon. */
-inline const FoundRow *next_sorted(FoundRows &found, const ScanProgress &progress)
+/* The nearest row that was not taken yet. Null at the end of the batch. */
+inline const FoundRow *peek_sorted(FoundRows &found, const ScanProgress &progress)
 {
 	if (found.next_row >= found.rows.size())
 		return nullptr;
 	if (found.next_row == found.sorted)
 		sort_nearest(found, progress, found.rows.size());
-	return found.rows[found.next_row].distance > progress.horizon ? nullptr : &found.rows[found.next_row++];
+	return &found.rows[found.next_row];
+}
+
+/* Takes that row, unless it lies beyond the horizon. */
+inline const FoundRow *next_sorted(FoundRows &found, const ScanProgress &progress)
+{
+	const FoundRow *row = peek_sorted(found, progress);
+	return row == nullptr || row->distance > progress.horizon ? nullptr : &found.rows[found.next_row++];
 }
 
 } /* namespace vecext::hnsw */

@@ -76,7 +76,11 @@ bool search_layer_from(void *state, const uint32 *entries, uint32 count)
 bool measure_in_table(void *state, const RowId &row, float *distance)
 {
 	auto *search = static_cast<IndexSearch *>(state);
-	return distance_in_table(search->reader, search->table, search->query, row, distance);
+	double measured = 0;
+	if (!distance_in_table(search->reader, search->table, search->query, row, &measured))
+		return false;
+	*distance = static_cast<float>(measured);
+	return true;
 }
 
 void prepare_codes_of_nodes(IndexSearch *search, const MetaPage &meta)
@@ -102,7 +106,8 @@ bool blur_unordered_beam(IndexSearch *search, std::span<FoundRow> rows)
 	const auto near = rows.begin() + static_cast<ptrdiff_t>(rank) - 1;
 	std::ranges::partial_sort(rows, near + 1, {}, &FoundRow::distance);
 	const float error = (near->distance - near->bound) / kNodeCodeDeviations;
-	return measure_tight_group({near->distance, search->layer.beam.threshold(), error}, &search->query.core.estimator);
+	return measure_tight_group({static_cast<float>(near->distance), search->layer.beam.threshold(), error},
+							   &search->query.core.estimator);
 }
 
 /* If most nodes in the beam have lost their rows, the nearest rows may lie far beyond it. */
@@ -208,8 +213,9 @@ void finish_batch(IndexSearch *search)
 		return;
 	}
 	if (progress.wants.iteration == IterativeScan::kStrict || search->proposals.rank > 0)
-		drop_too_near(search->found, progress);
-	sort_nearest(search->found, progress, progress.wants.rows > 0 ? progress.wants.rows : progress.wants.ef);
+		drop_too_near(search->found, progress.last_distance - search->query.by_operator.margin);
+	const uint32 rows = progress.wants.rows > 0 ? progress.wants.rows : progress.wants.ef;
+	sort_nearest(search->found, progress, rows + search->query.by_operator.decides()); /* the next one may tie */
 }
 
 void search_more(IndexSearch *search)
@@ -257,6 +263,16 @@ void complete_pending_in_time(IndexSearch *search)
 	drop_returned(search->found);
 	complete_pending(search);
 	finish_batch(search);
+}
+
+const FoundRow *next_in_batch(IndexSearch *search)
+{
+	const PreparedQuery &query = search->query;
+	if (query.rescore != RescoreFrom::kNothing)
+		return next_rescored(search->rescoring, search->reader, search->table, query, search->progress);
+	if (query.by_operator.decides())
+		return next_decided(search->rescoring, search->found, search->reader, search->table, query, search->progress);
+	return next_sorted(search->found, search->progress);
 }
 
 bool is_given_up(const ScanWants &wants)
@@ -359,11 +375,7 @@ const FoundRow *next_found(IndexSearch *search)
 	ScanProgress &progress = search->progress;
 	for (;;) {
 		complete_pending_in_time(search);
-		const FoundRow *next = nullptr;
-		if (progress.returned < progress.returnable)
-			next = search->query.rescore != RescoreFrom::kNothing
-					   ? next_rescored(search->rescoring, search->reader, search->table, search->query, progress)
-					   : next_sorted(search->found, progress);
+		const FoundRow *next = progress.returned < progress.returnable ? next_in_batch(search) : nullptr;
 		if (next != nullptr) {
 			progress.returned++;
 			return next;

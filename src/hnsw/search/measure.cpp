@@ -78,7 +78,8 @@ IndexDistance index_distance(const PreparedQuery &query, float distance, float n
 		return {-std::numeric_limits<float>::infinity(), std::numeric_limits<float>::infinity()};
 	const Metric metric = query.core.distance.metric();
 	const float margin =
-		rounding_margin(metric, distance, rounding_error, metric == Metric::kCosine ? norm : query.norm);
+		rounding_margin(metric, distance, rounding_error, metric == Metric::kCosine ? norm : query.norm) +
+		query.by_operator.margin;
 	return std::isfinite(margin) ? IndexDistance{distance - margin, 2 * margin} : IndexDistance{distance, 0};
 }
 
@@ -102,12 +103,16 @@ float distance_bound(const IndexReader &reader, const PreparedQuery &query, floa
 		return bound_of_rounded(reader, query, distance, value);
 	/* At the centre a code has no error, but its value may still be rounded. */
 	const float rounding = reader.handle->format.rounded() ? 1e-4f * std::fabs(distance) : 0;
-	return distance - rounding - kNodeCodeDeviations * query.coder.error(value, distance);
+	return distance - rounding - query.by_operator.margin - kNodeCodeDeviations * query.coder.error(value, distance);
 }
 
-bool distance_of_datum(TableValues &table, const PreparedQuery &query, Datum value, float *distance)
+bool distance_of_datum(TableValues &table, const PreparedQuery &query, Datum value, double *distance)
 {
 	const Datum plain = detoasted(toast_values(table), value);
+	if (query.by_operator.decides()) {
+		*distance = query.by_operator.of_value(plain);
+		return !std::isnan(*distance);
+	}
 	const Value exact = value_from_datum(query.heap_format, plain).value;
 	if (query.examples != nullptr) {
 		*distance = query.examples->heap(exact);
@@ -160,7 +165,7 @@ void read_exact_ahead(const IndexReader &reader, TableValues &table, const Prepa
 }
 
 bool distance_in_table(const IndexReader &reader, TableValues &table, const PreparedQuery &query, const RowId &row,
-					   float *distance)
+					   double *distance)
 {
 	Datum datum;
 	if (!pages::fetch_heap_value(heap_values(reader, table), tid_of(row), &datum))

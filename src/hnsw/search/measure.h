@@ -23,12 +23,13 @@ struct TableValues {
 	MemoryContext context;     /* of both */
 };
 
-/* Where the distance of a row certainly lies, by its value in the index. `doubt` is 0 unless that is rounded.
- * By examples it is then infinite. */
+/* Where the distance of a row certainly lies, by its value in the index. `doubt` is 0 unless that is rounded,
+ * or the operator decides. By examples, that of a rounded value is infinite. */
 struct IndexDistance {
-	float least, doubt;
+	double least;
+	float doubt;
 
-	float most() const { return least + doubt; }
+	double most() const { return least + doubt; }
 };
 
 /* From the distance, the norm and the rounding error of the index's value. */
@@ -44,7 +45,7 @@ float distance_bound(const IndexReader &reader, const PreparedQuery &query, floa
 /* The distance of a value of the table: as SQL has it if rescore is kTable, else
  * rounded as the index's values are, for distances to be comparable. False when the
  * value has no distance. */
-bool distance_of_datum(TableValues &table, const PreparedQuery &query, Datum value, float *distance);
+bool distance_of_datum(TableValues &table, const PreparedQuery &query, Datum value, double *distance);
 
 /* A node's header, and the distance of its value in the index. False unless it has rows. */
 bool measure_node(IndexReader &reader, const PreparedQuery &query, uint32 node, NodeHeader *header,
@@ -62,6 +63,6 @@ void read_exact_ahead(const IndexReader &reader, TableValues &table, const Prepa
 bool exact_distance(IndexReader &reader, TableValues &table, const PreparedQuery &query, const FoundRow &row,
 					IndexDistance *distance);
 bool distance_in_table(const IndexReader &reader, TableValues &table, const PreparedQuery &query, const RowId &row,
-					   float *distance);
+					   double *distance);
 
 } /* namespace vecext::hnsw */

@@ -83,12 +83,17 @@ void project_query(const IndexReader &reader, PreparedQuery &query)
 void prepare_vector(const IndexReader &reader, PreparedQuery &query, Datum datum, bool is_null)
 {
 	const IndexFormat format = query_format(reader);
+	if (!is_null)
+		datum = PointerGetDatum(PG_DETOAST_DATUM(datum));
 	query.core.value = is_null ? any_value(format) : value_from_datum(format, datum).value;
 	const bool has_distance =
 		!is_null && !(static_cast<Metric>(format.metric) == Metric::kCosine && !(query.core.value.norm > 0));
 	if (!has_distance)
 		query.core.value = any_value(format);
 	prepare_heap_query(reader, query, datum, has_distance);
+	const bool orders_by_codes = reader.handle->compact() && query.rescore == RescoreFrom::kNothing;
+	if (has_distance && !orders_by_codes)
+		query.by_operator = operator_distance(query.heap_format, reader.by_cosine, datum);
 	if (reader.by_cosine)
 		measure_by_cosine(reader, query);
 }
@@ -129,6 +134,7 @@ void prepare_distances(IndexReader &reader, PreparedQuery &query, const MetaPage
 	query.core.estimator = {};
 	query.core.examples = nullptr;
 	query.examples = nullptr;
+	query.by_operator = {};
 	if (reader.by_examples && !is_null)
 		prepare_examples(reader, query, datum);
 	else

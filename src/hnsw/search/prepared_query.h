@@ -6,6 +6,7 @@
 
 #include "hnsw/search/example_query.h"
 #include "hnsw/search/index_reader.h"
+#include "hnsw/search/operator_distance.h"
 
 namespace vecext::hnsw {
 
@@ -28,6 +29,7 @@ struct PreparedQuery {
 	IndexFormat heap_format;
 	Value heap_value;
 	GraphDistance heap_distance;
+	OperatorDistance by_operator; /* replaces those three if it decides */
 };
 
 /* What hnsw.rescore means for the index. */

@@ -37,12 +37,19 @@ FoundRow pop(ArenaVector<FoundRow> &heap, bool (*below)(const FoundRow &, const 
 	return row;
 }
 
+void make_ready(Rescoring &rescoring, FoundRow row, IndexDistance measured)
+{
+	row.distance = measured.least;
+	row.doubt = measured.doubt;
+	push(rescoring.ready, row, farther);
+}
+
 /* Whether the nearest row that is ready can be returned. */
 bool ready_to_return(const Rescoring &rescoring, const ScanProgress &progress)
 {
 	if (rescoring.ready.empty())
 		return false;
-	const float most = rescoring.ready[0].distance + rescoring.ready[0].doubt;
+	const double most = rescoring.ready[0].distance + rescoring.ready[0].doubt;
 	if (most > progress.horizon)
 		return false;
 	if (rescoring.waiting.empty())
@@ -111,9 +118,8 @@ bool measure_next(Rescoring &rescoring, IndexReader &reader, TableValues &table,
 		rescoring.gone++;
 		return false;
 	}
-	row.distance = *distance = measured.least;
-	row.doubt = measured.doubt;
-	push(rescoring.ready, row, farther);
+	*distance = static_cast<float>(measured.least);
+	make_ready(rescoring, row, measured);
 	return true;
 }
 
@@ -139,7 +145,7 @@ bool is_near_tie(const Rescoring &rescoring, const ScanProgress &progress, const
 }
 
 /* A caller that sorts the rows can place a late one, but not within another's interval. */
-bool comes_too_late(const Rescoring &rescoring, const ScanProgress &progress, float distance)
+bool comes_too_late(const Rescoring &rescoring, const ScanProgress &progress, double distance)
 {
 	if (progress.wants.iteration == IterativeScan::kRelaxed)
 		return false;
@@ -193,10 +199,7 @@ void begin_rescoring(Rescoring &rescoring, FoundRows &found, const IndexReader &
 				row.bound = row.distance - (row.distance - row.bound) * rescoring.deviations / kNodeCodeDeviations;
 			rescoring.waiting.push_back(row);
 		} else if (pending_exact) {
-			const IndexDistance measured = index_distance(query, row.distance, row.norm, row.rounding_error);
-			row.distance = measured.least;
-			row.doubt = measured.doubt;
-			push(rescoring.ready, row, farther);
+			make_ready(rescoring, row, index_distance(query, row.distance, row.norm, row.rounding_error));
 		} else {
 			row.bound = -std::numeric_limits<float>::infinity();
 			rescoring.waiting.push_back(row);
@@ -224,6 +227,25 @@ const FoundRow *next_rescored(Rescoring &rescoring, IndexReader &reader, TableVa
 		float distance = 0;
 		measure_next(rescoring, reader, table, query, progress, &distance);
 	}
+}
+
+const FoundRow *next_decided(Rescoring &rescoring, FoundRows &found, const IndexReader &reader, TableValues &table,
+							 const PreparedQuery &query, const ScanProgress &progress)
+{
+	const ArenaVector<FoundRow> &ready = rescoring.ready;
+	const float margin = query.by_operator.margin;
+	do {
+		CHECK_FOR_INTERRUPTS();
+		for (; const FoundRow *row = peek_sorted(found, progress); found.next_row++) {
+			const double least = row->distance - margin;
+			if (!ready.empty() && least > ready[0].distance + ready[0].doubt)
+				break;
+			make_ready(rescoring, *row, {least, 2 * margin});
+		}
+		if (!ready_to_return(rescoring, progress))
+			return nullptr;
+	} while (!take_ready(rescoring, reader, table, query, progress));
+	return &rescoring.next;
 }
 
 } /* namespace vecext::hnsw */

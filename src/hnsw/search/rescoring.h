@@ -12,13 +12,13 @@ namespace vecext::hnsw {
  * nearest by their bounds first, until no bound of those waiting lies below what
  * is ready. Both are min-heaps.
  *
- * A rounded value gives only an interval. The table is read if that overlaps another row's. Otherwise the row is
- * returned with the interval's upper end as its distance, so no row that is found later can wrongly follow it. */
+ * The index may give only an interval (IndexDistance). The table is read if that overlaps another row's. Otherwise
+ * the row gets the interval's upper end as its distance, so no row that is found later can wrongly follow it. */
 struct Rescoring {
 	ArenaVector<FoundRow> waiting;         /* by bound */
 	ArenaVector<FoundRow> ready;           /* by distance, which is exact or the lower end of an interval */
 	ArenaVector<IndexDistance> unmeasured; /* of the rows that were returned with an interval, ascending */
-	float farthest;                        /* of all rows returned, if there are any */
+	double farthest;                       /* of all rows returned, if there are any */
 	uint32 ahead;                          /* the first of `waiting` whose values were read ahead */
 	float deviations; /* if not 0, estimates are trusted to so many, instead of kNodeCodeDeviations */
 	FoundRow next;    /* returned last */
@@ -38,5 +38,9 @@ void begin_rescoring(Rescoring &rescoring, FoundRows &found, const IndexReader &
  * be nearer than what was returned comes too late for the order. */
 const FoundRow *next_rescored(Rescoring &rescoring, IndexReader &reader, TableValues &table, const PreparedQuery &query,
 							  const ScanProgress &progress);
+
+/* The same for rows that need no rescoring, but whose near ties the operator decides. They stay in `found`. */
+const FoundRow *next_decided(Rescoring &rescoring, FoundRows &found, const IndexReader &reader, TableValues &table,
+							 const PreparedQuery &query, const ScanProgress &progress);
 
 } /* namespace vecext::hnsw */

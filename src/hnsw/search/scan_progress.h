@@ -27,7 +27,7 @@ struct ScanProgress {
 	/* Rows beyond it wait for the next round in the copy. */
 	float horizon = std::numeric_limits<float>::infinity();
 	/* Of the row returned last; the caller's to set. */
-	float last_distance = -std::numeric_limits<float>::infinity();
+	double last_distance = -std::numeric_limits<double>::infinity();
 };
 
 /* The ef whose recall in pgvector a scan is to reach. What a caller adds for a filter or for

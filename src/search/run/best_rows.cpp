@@ -29,7 +29,12 @@ void BestRows::add(hnsw::IndexDistance distance)
 	if ((distance.doubt > 0 && (query_.begun || plan_.examples)) || lacks_cosine(plan_, plan_.probe, distance.least))
 		add_from_table();
 	else
-		keep({{distance.most(), hnsw::row_of(plan_.probe->tts_tid), DistanceRank::kNumber}, distance.least});
+		add(hnsw::row_of(plan_.probe->tts_tid), distance);
+}
+
+void BestRows::add(const hnsw::RowId &row, hnsw::IndexDistance distance)
+{
+	keep({{distance.most(), row, DistanceRank::kNumber}, distance.least});
 }
 
 void BestRows::add_from_table()

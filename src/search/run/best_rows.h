@@ -1,7 +1,7 @@
 /*
- * best_rows.h: the nearest rows of an exact search that measures them by the index's values.
+ * best_rows.h: the nearest rows of a search that measures them by the index's values.
  *
- * A rounded value gives only an interval. The table is read for the rows whose intervals overlap in the end.
+ * These may give only an interval. The table is read for the rows whose intervals overlap in the end.
  * The others get the upper end as their distance, as in hnsw/search/rescoring.h. Memory comes from the
  * current context.
  */
@@ -18,6 +18,8 @@ public:
 	/* These two add the row in plan.probe. */
 	void add(hnsw::IndexDistance distance);
 	void add_from_table();
+	/* For the first batch: adds a visible version of a row that has a distance. */
+	void add(const hnsw::RowId &row, hnsw::IndexDistance distance);
 
 	uint32 lacking() const { return sought_ - best_.size(); }
 	/* No row beyond this distance can be among them. */

@@ -303,8 +303,11 @@ bool distance_of_returned(const SearchPlan &plan, const ScanQuery &query, const 
 		!std::isfinite(returned.current.distance))
 		return false;
 	const double measured = returned.current.distance;
-	if (plan.by_cosine)
-		return !handle->compact() && hnsw::recall_cosine_distance(plan.index->query, measured, distance);
+	if (plan.by_cosine) {
+		*distance = 1 + measured;
+		return plan.index->query.by_operator.decides() &&
+			   (returned.current.is_from_table || hnsw::recall_cosine_distance(plan.index->query, measured, distance));
+	}
 	*distance = handle->metric() == Metric::kL2 ? std::sqrt(measured) : measured;
 	return true;
 }

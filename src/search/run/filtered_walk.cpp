@@ -10,6 +10,7 @@
 
 #include "hnsw/pages/near_copies.h"
 #include "hnsw/search/descent.h"
+#include "search/run/best_rows.h"
 #include "search/run/node_sample.h"
 #include "search/run/row_check.h"
 #include "vecext/hnsw/filtered_search.h"
@@ -49,17 +50,25 @@ bool measure(const SearchPlan &plan, const ScanQuery &query, FilteredCounters &c
 	return measured;
 }
 
+/* A later batch is compared with rows that were returned already, which takes true distances. */
+bool measures_all_rows(const Walk &walk)
+{
+	const hnsw::PreparedQuery &query = walk.plan.index->query;
+	return query.rescore != hnsw::RescoreFrom::kNothing || walk.query.by_operator != nullptr ||
+		   (walk.query.begun && query.by_operator.decides());
+}
+
 /* Keeps a row if it passes. Rows too far to be among the results, or beyond the
  * range, are not looked at. */
 bool accept_row(Walk &walk, const hnsw::RowId &row, double distance)
 {
 	if (!may_be_member(walk.batch, row))
 		return false;
-	if (distance > walk.layer.matching.threshold() || distance > walk.estimated_range ||
+	const float near_tie = 2 * walk.plan.index->query.by_operator.margin;
+	if (distance > walk.layer.matching.threshold() + near_tie || distance > walk.estimated_range ||
 		!fetch_row(walk.plan, row, walk.plan.probe) || !passes_filter(walk.plan, walk.counters, walk.plan.probe))
 		return false;
-	const bool measures = walk.plan.index->query.rescore != hnsw::RescoreFrom::kNothing ||
-						  walk.query.by_operator != nullptr || lacks_cosine(walk.plan, walk.plan.probe, distance);
+	const bool measures = measures_all_rows(walk) || lacks_cosine(walk.plan, walk.plan.probe, distance);
 	const double estimate = distance;
 	if (measures && !measure(walk.plan, walk.query, walk.counters, walk.plan.probe, &distance))
 		return false;
@@ -308,6 +317,20 @@ bool blur_unordered_matches(Walk &walk)
 									 &index->query.core.estimator);
 }
 
+void decide_near_ties(const Walk &walk)
+{
+	const hnsw::PreparedQuery &query = walk.plan.index->query;
+	ArenaVector<FilteredRow> &rows = walk.batch.rows;
+	if (!query.by_operator.decides() || measures_all_rows(walk) || !walk.query.spec.ordered || !walk.ended ||
+		rows.empty())
+		return;
+	BestRows best(walk.plan, walk.query, rows.size());
+	for (const FilteredRow &row : rows)
+		best.add(row.row, hnsw::index_distance(query, static_cast<float>(row.distance), 0, 0));
+	rows.clear();
+	best.finish(rows);
+}
+
 } /* namespace */
 
 Attempt walk_graph(const SearchPlan &plan, const ScanQuery &query, const Choice &choice, Batch &batch,
@@ -320,6 +343,7 @@ Attempt walk_graph(const SearchPlan &plan, const ScanQuery &query, const Choice 
 		walk.widening = hnsw::kTightGroupWidening;
 		walk_once(walk);
 	}
+	decide_near_ties(walk);
 	return {.ended = walk.ended,
 			.found = batch.rows.size(),
 			.met = walk.layer.counters.nodes_visited,

@@ -68,10 +68,7 @@ inline bool measure_value(const SearchPlan &plan, const ScanQuery &query, Datum 
 		*distance = DatumGetFloat8(FunctionCall2(query.by_operator, value, query.value));
 		return !std::isnan(*distance);
 	}
-	float of_graph = 0;
-	const bool measured = hnsw::distance_of_datum(plan.index->table, plan.index->query, value, &of_graph);
-	*distance = of_graph;
-	return measured;
+	return hnsw::distance_of_datum(plan.index->table, plan.index->query, value, distance);
 }
 
 /* Whether a value of the indexed column has a distance, and which, measured in the
@@ -108,11 +105,11 @@ inline DistanceRank distance_of_row(const SearchPlan &plan, const ScanQuery &que
 /* Whether the row in `slot`, which the index gave with this distance, has none (hnsw/search/cosine_query.h). */
 inline bool lacks_cosine(const SearchPlan &plan, TupleTableSlot *slot, double distance)
 {
-	if (!plan.by_cosine || distance != 0)
+	if (!plan.by_cosine || std::fabs(distance) > plan.index->query.by_operator.margin)
 		return false;
 	MemoryContext caller = MemoryContextSwitchTo(plan.filter_context->ecxt_per_tuple_memory);
 	const NullableDatum value = value_of_row(plan, slot);
-	float cosine = 0;
+	double cosine = 0;
 	const bool lacks =
 		value.isnull || !hnsw::distance_of_datum(plan.index->table, plan.index->query, value.value, &cosine);
 	MemoryContextSwitchTo(caller);
