@@ -121,3 +121,19 @@ SELECT payload_facet(payload, NULL, 'keyword', 3) FROM facets;
 SELECT payload_facet(payload, 'city', 'keyword', -1) FROM facets;
 DROP TABLE facets CASCADE;
 DROP FUNCTION city_facet_is_right, facets_are_alike;
+-- a stored generated column is read; a virtual one, which needs PostgreSQL 18, is refused
+DO $$
+BEGIN
+	CREATE TABLE computed (source jsonb, payload jsonb GENERATED ALWAYS AS (source -> 'a') STORED);
+	INSERT INTO computed VALUES ('{"a": {}}');
+	ASSERT payload_count('computed', '{}') = 1;
+	IF current_setting('server_version_num')::int >= 180000 THEN
+		EXECUTE 'ALTER TABLE computed ADD part jsonb GENERATED ALWAYS AS (source -> ''a'') VIRTUAL';
+		BEGIN
+			RAISE 'it counts % rows', payload_count('computed', '{}', payload_column => 'part');
+		EXCEPTION WHEN feature_not_supported THEN
+			ASSERT SQLERRM LIKE '%virtual column "part"%';
+		END;
+	END IF;
+	DROP TABLE computed;
+END $$;

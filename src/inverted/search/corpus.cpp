@@ -24,6 +24,7 @@ extern "C" {
 #include "inverted/pages/segment_reader.h"
 #include "inverted/search/cost.h"
 #include "inverted/search/retry.h"
+#include "pg/direct_read.h"
 
 namespace vecext::inverted {
 
@@ -106,22 +107,77 @@ void close_corpus_part(const CorpusPart &part)
 	table_close(part.heap, NoLock);
 }
 
+bool has_same_tokens(Relation parent, Relation child)
+{
+	return fits_query(child, {.terms = {}, .parameters = text_parameters(parent), .weights = field_weights(parent)});
+}
+
 /* PostgreSQL adopts a partition's index whatever the options of its operator class are. */
 void check_same_tokens(Relation parent, Relation child)
 {
-	if (!fits_query(child, {.terms = {}, .parameters = text_parameters(parent), .weights = field_weights(parent)}))
+	if (!has_same_tokens(parent, child))
 		ereport(ERROR, (errcode(ERRCODE_INVALID_OBJECT_DEFINITION),
 						errmsg("index \"%s\" has other parameters than its parent \"%s\"",
 							   RelationGetRelationName(child), RelationGetRelationName(parent)),
 						errhint("Drop the parent index and create it again.")));
 }
 
-/* Appends the part, or all that lie below it. Only these stay open. */
+/* By the rules for attaching a partition's index. */
+bool has_same_definition(const CorpusPart &parent, const CorpusPart &child)
+{
+	AttrMap *columns = make_attrmap(RelationGetNumberOfAttributes(parent.heap));
+	for (int i = 0; i < columns->maplen; i++)
+		columns->attnums[i] =
+			get_attnum(RelationGetRelid(child.heap), NameStr(TupleDescAttr(RelationGetDescr(parent.heap), i)->attname));
+	return CompareIndexInfo(BuildIndexInfo(child.index), BuildIndexInfo(parent.index), child.index->rd_indcollation,
+							parent.index->rd_indcollation, child.index->rd_opfamily, parent.index->rd_opfamily,
+							columns);
+}
+
+/* No catalog links the indexes of an inheritance tree. Null if the child has none like its parent's. */
+Relation open_child_index(const CorpusPart &parent, Relation child, CorpusKind kind)
+{
+	static Oid noticed = InvalidOid;
+	ListCell *cell;
+	foreach (cell, RelationGetIndexList(child)) {
+		Relation index = index_open(lfirst_oid(cell), AccessShareLock);
+		if (index->rd_index->indisvalid && has_same_definition(parent, {child, index}) &&
+			(kind != CorpusKind::kTexts || has_same_tokens(parent.index, index))) {
+			check_countable(index, kind);
+			return index;
+		}
+		index_close(index, NoLock);
+	}
+	if (const Oid named = RelationGetRelid(parent.index); std::exchange(noticed, named) != named)
+		ereport(NOTICE, (errmsg("the statistics of index \"%s\" leave out the child table \"%s\"",
+								RelationGetRelationName(parent.index), RelationGetRelationName(child)),
+						 errhint("Create an index with the same definition on each child table.")));
+	return nullptr;
+}
+
+/* Like a query, it skips the temporary tables of other sessions. */
+void list_with_children(const CorpusPart &parent, CorpusKind kind, ArenaVector<CorpusPart> &leaves)
+{
+	leaves.push_back(parent);
+	if (!parent.heap->rd_rel->relhassubclass)
+		return;
+	ListCell *cell;
+	foreach (cell, list_delete_first(find_all_inheritors(RelationGetRelid(parent.heap), AccessShareLock, nullptr))) {
+		CHECK_FOR_INTERRUPTS();
+		Relation child = table_open(lfirst_oid(cell), NoLock);
+		if (Relation index = RELATION_IS_OTHER_TEMP(child) ? nullptr : open_child_index(parent, child, kind))
+			leaves.push_back({child, index});
+		else
+			table_close(child, NoLock);
+	}
+}
+
+/* Appends all parts that store rows, from this one down. Only these stay open. */
 void list_leaves(const CorpusPart &part, CorpusKind kind, ArenaVector<CorpusPart> &leaves)
 {
 	check_stack_depth();
 	if (part.index->rd_rel->relkind != RELKIND_PARTITIONED_INDEX)
-		return leaves.push_back(part);
+		return list_with_children(part, kind, leaves);
 	/* Locks the partitions, so that the indexes listed next stay. */
 	find_inheritance_children(RelationGetRelid(part.heap), AccessShareLock);
 	ListCell *cell;
@@ -157,7 +213,7 @@ Sharing sharing_of(Relation index, CorpusKind kind)
 	return least;
 }
 
-/* Privileges on a partitioned table cover its partitions. */
+/* Privileges on a table cover its partitions and children. */
 CorpusPart open_permitted(Oid index, CorpusKind kind)
 {
 	const CorpusPart part = open_corpus_part(index, kind);
@@ -193,7 +249,10 @@ Status find_index_words(Relation index, const MetaPage &meta, const postings::Wo
 
 void add_corpus_frequencies(Oid index, CorpusKind kind, Snapshot snapshot, TermCensus *counts)
 {
-	with_leaves(open_permitted(index, kind), kind, [&](std::span<const CorpusPart> leaves) {
+	const CorpusPart part = open_permitted(index, kind);
+	if (may_select_indexed(part))
+		pg::report_direct_read(part.heap, columns_read_by(part.index));
+	with_leaves(part, kind, [&](std::span<const CorpusPart> leaves) {
 		for (const CorpusPart &leaf : leaves)
 			PredicateLockRelation(leaf.index, snapshot);
 		add_frequencies(leaves, snapshot, counts);

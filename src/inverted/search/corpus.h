@@ -12,7 +12,7 @@ namespace vecext::inverted {
 
 enum class CorpusKind : uint8 { kSparse, kTexts };
 
-/* As add_frequencies(), for an inverted index or for all partitions of one. The counts tell about
+/* As add_frequencies(), for an inverted index with its partitions or child tables. The counts tell about
  * the rows. So the user needs SELECT on the columns that the index reads, and row-level security
  * must not apply to them, unless the index shares its statistics. The locks
  * stay until the transaction ends. */

@@ -12,15 +12,23 @@ extern "C" {
 }
 
 #include "payload/payload_facet.h"
+#include "pg/direct_read.h"
 #include "pg/error.h"
 
 namespace vecext::payload {
 
 namespace {
 
+PayloadTable open_reported(Oid oid, const char *column)
+{
+	PayloadTable table(oid, column);
+	pg::report_direct_read(table.relation(), bms_make_singleton(table.column() - FirstLowInvalidHeapAttributeNumber));
+	return table;
+}
+
 PayloadTable table_argument(FunctionCallInfo fcinfo)
 {
-	return {PG_GETARG_OID(0), NameStr(*PG_GETARG_NAME(PG_NARGS() - 1))};
+	return open_reported(PG_GETARG_OID(0), NameStr(*PG_GETARG_NAME(PG_NARGS() - 1)));
 }
 
 const filter::Condition &filter_argument(FunctionCallInfo fcinfo)
@@ -91,7 +99,7 @@ Datum facet_by_aggregate(const PayloadIndex &index, uint32 limit, Oid function)
 Datum facet_by_index(const PayloadIndex &index, uint32 limit)
 {
 	const Oid oid = index.relation->rd_index->indrelid;
-	PayloadTable table(oid, get_attname(oid, index.column(), false));
+	PayloadTable table = open_reported(oid, get_attname(oid, index.column(), false));
 	filter::Condition always = {};
 	always.kind = filter::ConditionKind::kAll;
 	return closing(table,

@@ -103,6 +103,11 @@ PayloadTable::PayloadTable(Oid table, const char *column)
 	if (column_ <= 0 || getBaseType(get_atttype(table, column_)) != JSONBOID)
 		ereport(ERROR, errcode(ERRCODE_UNDEFINED_COLUMN),
 				errmsg("\"%s\" has no jsonb column \"%s\"", RelationGetRelationName(relation_), column));
+	if (const char kind = get_attgenerated(table, column_); kind != '\0' && kind != ATTRIBUTE_GENERATED_STORED)
+		ereport(ERROR, errcode(ERRCODE_FEATURE_NOT_SUPPORTED),
+				errmsg("this function cannot read the virtual column \"%s\" of \"%s\"", column,
+					   RelationGetRelationName(relation_)),
+				errhint("Use payload_match() in an ordinary query."));
 	/* An insert that this lock does not catch lies within the blocks. */
 	PredicateLockRelation(relation_, snapshot_);
 	blocks_ = RelationGetNumberOfBlocks(relation_);

@@ -51,6 +51,16 @@ bool can_count(PlannerInfo *root, IndexOptInfo *index)
 		   has_one_entry_per_row(index);
 }
 
+/* WHERE CURRENT OF asks a cursor's scan for its row, unless an aggregate or a subplan lies in between. Subplans are
+ * planned before their parent has relations. */
+bool may_position_cursor(const PlannerInfo *root)
+{
+	for (; root != nullptr; root = root->parent_root)
+		if (root->parse->hasAggs || root->simple_rel_array == nullptr)
+			return false;
+	return true;
+}
+
 /* It has the costs of an index-only scan. */
 Path *make_count_path(PlannerInfo *root, IndexOptInfo *index)
 {
@@ -74,7 +84,7 @@ Path *make_count_path(PlannerInfo *root, IndexOptInfo *index)
 void add_count_paths(PlannerInfo *root, RelOptInfo *rel)
 {
 	if (rel->reltarget->exprs != NIL || rel->allvisfrac == 0 || rel->lateral_relids != nullptr || !enable_indexscan ||
-		!enable_indexonlyscan || root->qual_security_level > 0 || pg::snapshots_expire())
+		!enable_indexonlyscan || root->qual_security_level > 0 || pg::snapshots_expire() || may_position_cursor(root))
 		return;
 	ListCell *cell;
 	foreach (cell, usable_indexes(rel, is_exact_inverted))

@@ -7,7 +7,8 @@
 
 namespace vecext::search {
 
-/* Adds paths if the query needs no column of the table, and its only condition is @@ or &&. */
+/* Adds paths if the query needs no column of the table, and its only condition is @@ or &&.
+ * The scan must lie below an aggregate or in a subplan. */
 void add_count_paths(PlannerInfo *root, RelOptInfo *rel);
 
 } /* namespace vecext::search */

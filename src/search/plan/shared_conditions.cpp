@@ -68,6 +68,9 @@ void add_shared_paths(PlannerInfo *root, RelOptInfo *rel)
 		return;
 	bool has_marked = false;
 	ListCell *cell;
+	/* ALTER INDEX invalidates only the index, and a plan usually depends only on its tables. */
+	foreach (cell, usable_indexes(rel, is_exact_inverted))
+		root->glob->relationOids = lappend_oid(root->glob->relationOids, lfirst_node(IndexOptInfo, cell)->indexoid);
 	foreach (cell, usable_indexes(rel, shares_matches))
 		has_marked |= trust_overlaps(root, lfirst_node(IndexOptInfo, cell),
 									 list_concat_copy(rel->baserestrictinfo, rel->joininfo));
