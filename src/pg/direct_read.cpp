@@ -8,6 +8,7 @@
 
 extern "C" {
 #include "parser/analyze.h"
+#include "parser/parse_relation.h"
 #include "tcop/tcopprot.h"
 #include "utils/builtins.h"
 #include "utils/lsyscache.h"
@@ -18,10 +19,21 @@ namespace vecext::pg {
 
 namespace {
 
-/* It skips the rewriter, because a policy of the table may call the function that reports. */
-void start_and_end(const char *sql)
+/* The open table replaces the FROM clause. A user who came through a view may not look up names in its schema. */
+Query *analyze_select(Relation table, const char *sql)
 {
-	Query *query = parse_analyze_fixedparams(linitial_node(RawStmt, pg_parse_query(sql)), sql, nullptr, 0, nullptr);
+	Node *select = linitial_node(RawStmt, pg_parse_query(sql))->stmt;
+	castNode(SelectStmt, select)->fromClause = NIL;
+	ParseState *parser = make_parsestate(nullptr);
+	ParseNamespaceItem *source = addRangeTableEntryForRelation(parser, table, AccessShareLock, nullptr, false, true);
+	addNSItemToQuery(parser, source, true, true, true);
+	return transformStmt(parser, select);
+}
+
+/* It skips the rewriter, because a policy of the table may call the function that reports. */
+void start_and_end(Relation table, const char *sql)
+{
+	Query *query = analyze_select(table, sql);
 	QueryDesc *statement = CreateQueryDesc(pg_plan_query(query, sql, 0, nullptr), sql, GetActiveSnapshot(),
 										   InvalidSnapshot, None_Receiver, nullptr, nullptr, 0);
 	ExecutorStart(statement, 0);
@@ -47,7 +59,7 @@ void report_direct_read(Relation table, const Bitmapset *columns)
 	}
 	const char *source =
 		quote_qualified_identifier(get_namespace_name(RelationGetNamespace(table)), RelationGetRelationName(table));
-	start_and_end(psprintf("SELECT %s FROM ONLY %s WHERE false", names->data, source));
+	start_and_end(table, psprintf("SELECT %s FROM ONLY %s WHERE false", names->data, source));
 	MemoryContextDelete(MemoryContextSwitchTo(caller));
 }
 

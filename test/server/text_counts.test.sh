@@ -53,6 +53,9 @@ must "CREATE ROLE visitor; GRANT SELECT ON mail TO visitor; ALTER INDEX mail_bod
 is "$(counted "$count body @@ q('see')" "SET ROLE visitor;")" 30 "a policy applies"
 is "$(audited "BEGIN; ALTER POLICY few ON mail USING (body @@ q('see')); SET ROLE visitor; SELECT q('x'); ROLLBACK")" mail \
 	"a policy may name the index of an audited table"
+is "$(audited "BEGIN; CREATE SCHEMA front; CREATE VIEW front.words AS SELECT to_textquery('see', 'mail_body');
+	GRANT USAGE ON SCHEMA front TO visitor; GRANT SELECT ON front.words TO visitor; REVOKE USAGE ON SCHEMA public FROM PUBLIC;
+	SET ROLE visitor; TABLE front.words; ROLLBACK")" mail "the reader of a view needs no access to the table's schema"
 is "$(audited "SET pgaudit.log_rows = on; SELECT q('x')")" mail "pgaudit may wait for the end of the statement"
 explained="SET ROLE visitor; EXPLAIN EXECUTE p('case7'); RESET ROLE"
 is "$(sql "SET plan_cache_mode = force_generic_plan; PREPARE p(text) AS $count body @@ plain_textquery(\$1); $explained;
