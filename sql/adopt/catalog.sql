@@ -1,5 +1,5 @@
 -- catalog.sql: the first and the last step of vecext-adopt, as temporary objects of its session.
--- Each is one transaction that locks no table of the user.
+-- Each is one transaction that blocks no read or write.
 
 CREATE TEMP VIEW installed AS
 SELECT e.oid, e.extname, e.extversion, e.extnamespace::regnamespace AS home, t.oid AS type, t.typowner, t.typstorage,
@@ -18,20 +18,10 @@ CREATE TEMP VIEW old_method AS SELECT * FROM pg_am WHERE amname IN ('pgvector_hn
 CREATE TEMP VIEW old_function AS
 SELECT * FROM pg_proc WHERE proname ^@ 'pgvector_' AND (tableoid, oid) IN (TABLE member);
 
--- Other indexes that store results of the extension's functions. vecext may round those differently.
-CREATE TEMP VIEW computed_index AS
-SELECT c.oid, c.relname, i.indrelid, i.indisvalid
-FROM pg_class AS c JOIN pg_index AS i ON i.indexrelid = c.oid
-WHERE c.relkind = 'i' AND c.relpersistence <> 't' AND NOT i.indisexclusion
-	AND ('pg_am'::regclass, c.relam) NOT IN (TABLE member)
-	AND c.oid IN (SELECT objid FROM pg_depend WHERE classid = 'pg_class'::regclass AND (refclassid, refobjid) IN (
-		SELECT * FROM member WHERE classid IN ('pg_proc'::regclass, 'pg_operator'::regclass)
-		UNION ALL
-		SELECT classid, objid FROM pg_depend WHERE classid = 'pg_proc'::regclass AND (refclassid, refobjid) IN (TABLE member)));
-
 CREATE PROCEDURE pg_temp.switch_catalog(final_name name) LANGUAGE plpgsql AS $$
 DECLARE
 	pgvector record;
+	old_objects oid[] := ARRAY(SELECT objid FROM member);
 BEGIN
 	SELECT * INTO STRICT pgvector FROM installed;
 	IF pgvector.is_vecext THEN
@@ -39,16 +29,20 @@ BEGIN
 		RETURN;
 	END IF;
 	CALL pg_temp.require_known_version();
+	CALL pg_temp.require_no_additions();
 	CALL pg_temp.set_methods_aside();
 	CALL pg_temp.require_no_dependents();
 	CALL pg_temp.retire_without_library();
 	CALL pg_temp.replace_objects();
 	CALL pg_temp.require_no_callers(pgvector.library);
+	CALL pg_temp.require_no_namesakes(old_objects);
 	CALL pg_temp.move_grants();
 	CALL pg_temp.store_uncompressed();
 	CALL pg_temp.name_extension(final_name);
-	-- REINDEX CONCURRENTLY gives an index a new OID, which strikes it from this list.
-	EXECUTE format('COMMENT ON ACCESS METHOD pgvector_ivfflat IS %L', ARRAY(SELECT oid FROM computed_index));
+	-- A hypertable's rows are in its chunks, which have their own indexes.
+	EXECUTE pg_temp.listing(ARRAY(SELECT oid FROM computed_index WHERE indrelid NOT IN (SELECT pg_temp.hypertables())));
+	PERFORM pg_temp.creation(o, '') FROM old_index AS o WHERE is_wanted; -- may refuse
+	CALL pg_temp.try_stored_results();
 END $$;
 
 CREATE PROCEDURE pg_temp.require_known_version() LANGUAGE plpgsql AS $$
@@ -63,6 +57,20 @@ BEGIN
 		WHERE e.name = 'vecext' AND source = 'pgvector' AND target = e.default_version AND path IS NOT NULL)
 	THEN
 		RAISE 'vecext 0.3.0 or later is not installed on the server';
+	END IF;
+END $$;
+
+-- The extension's owner can add objects to it. A replaced one would stay that role's, even as a C function.
+CREATE PROCEDURE pg_temp.require_no_additions() LANGUAGE plpgsql AS $$
+DECLARE
+	additions text := string_agg(pg_describe_object(classid, objid, 0), ', ')
+		FROM member JOIN pg_shdepend USING (classid, objid) JOIN pg_roles AS r ON r.oid = refobjid
+			JOIN pg_database AS d ON d.oid = dbid AND datname = current_database()
+		WHERE deptype = 'o' AND NOT rolsuper AND r.oid <> (SELECT typowner FROM installed);
+BEGIN
+	IF additions IS NOT NULL THEN
+		RAISE 'these members of pgvector belong to an ordinary role: %', additions
+			USING HINT = 'Remove added objects with ALTER EXTENSION vector DROP. Give pgvector''s own to a superuser.';
 	END IF;
 END $$;
 
@@ -126,6 +134,41 @@ DECLARE
 BEGIN
 	IF callers IS NOT NULL THEN
 		RAISE 'vecext has no replacement for these functions of pgvector''s library: %', callers;
+	END IF;
+END $$;
+
+CREATE FUNCTION pg_temp.argument_counts(f pg_proc) RETURNS int4range
+RETURN int4range(f.pronargs - f.pronargdefaults, CASE f.provariadic WHEN 0 THEN f.pronargs END, '[]');
+
+-- Whether a value may fit both types.
+CREATE FUNCTION pg_temp.are_akin(own oid, other oid) RETURNS boolean
+RETURN EXISTS (SELECT FROM pg_type AS t WHERE t.oid = other AND (own IN (other, typbasetype) OR typtype = 'p'))
+	OR EXISTS (SELECT FROM pg_cast WHERE castcontext = 'i' AND (castsource, casttarget) IN ((own, other), (other, own)));
+
+-- A new object could win where the application means its own, or make that name ambiguous.
+-- Each session chooses its search_path, so all schemas count.
+CREATE PROCEDURE pg_temp.require_no_namesakes(old_objects oid[]) LANGUAGE plpgsql AS $$
+DECLARE
+	added oid[] := ARRAY(SELECT objid FROM member EXCEPT SELECT unnest(old_objects));
+	namesakes text;
+BEGIN
+	SELECT string_agg(pg_describe_object(catalog, object, 0), ', ' ORDER BY object) INTO namesakes
+	FROM (
+		SELECT o.tableoid, o.oid, o.pronamespace FROM pg_proc AS n JOIN pg_proc AS o USING (proname)
+		WHERE n.oid = ANY (added) AND pg_temp.argument_counts(n) && pg_temp.argument_counts(o)
+			-- Only a literal fits a new type, and it has fitted pgvector's function of that name too.
+			AND NOT (n.proargtypes::oid[] && added AND proname IN (SELECT proname FROM pg_proc WHERE oid = ANY (old_objects)))
+		UNION
+		SELECT o.tableoid, o.oid, o.oprnamespace FROM pg_operator AS n JOIN pg_operator AS o USING (oprname)
+		WHERE n.oid = ANY (added) AND NOT ARRAY[n.oprleft, n.oprright] && added
+			AND pg_temp.are_akin(n.oprleft, o.oprleft) AND pg_temp.are_akin(n.oprright, o.oprright)
+		UNION
+		SELECT o.tableoid, o.oid, o.typnamespace FROM pg_type AS n JOIN pg_type AS o USING (typname)
+		WHERE n.oid = ANY (added) AND n.typelem = 0) AS o (catalog, object, schema)
+	WHERE (catalog, object) NOT IN (TABLE member) AND schema::regnamespace::text !~ '^pg_';
+	IF namesakes IS NOT NULL THEN
+		RAISE 'vecext has objects with the same names as these: %', namesakes
+			USING DETAIL = 'SQL that uses them could get vecext''s instead.', HINT = 'Rename them.';
 	END IF;
 END $$;
 

@@ -18,6 +18,8 @@ Options:
   -a, --all            adopt every database that has pgvector
   -n, --dry-run        check the database and list the work, but change nothing
       --no-rebuild     switch the types and functions, and leave the indexes to a later run
+      --blocking=WHEN  when to replace an index without CONCURRENTLY, which blocks its
+                       table: never (default), needed or always
       --name=NAME      the extension's name afterwards: vector (default) or vecext
   -V, --version        show the version
   -?, --help           show this help
@@ -33,7 +35,7 @@ TEXT
 }
 
 readonly lock='4242, 100' progress_seconds=5
-all=no dry_run=no rebuild=yes name='' ask_password=no database=''
+all=no dry_run=no rebuild=yes blocking=never name='' ask_password=no database=''
 psql=(psql -XAtqw -v SHOW_CONTEXT=never)
 
 main() {
@@ -55,7 +57,7 @@ main() {
 parse_options() {
 	while [ $# -gt 0 ]; do
 		case $1 in
-		--host=* | --port=* | --username=* | --dbname=* | --name=*) set -- "${1%%=*}" "${1#*=}" "${@:2}" ;;
+		--host=* | --port=* | --username=* | --dbname=* | --name=* | --blocking=*) set -- "${1%%=*}" "${1#*=}" "${@:2}" ;;
 		-[hpUd]?*) set -- "${1:0:2}" "${1:2}" "${@:2}" ;;
 		esac
 		case $1 in
@@ -66,7 +68,7 @@ parse_options() {
 		-W | --password) ask_password=yes ;;
 		-V | --version) echo "vecext-adopt @VERSION@" && exit ;;
 		-\? | --help) usage && exit ;;
-		-[hpUd] | --host | --port | --username | --dbname | --name)
+		-[hpUd] | --host | --port | --username | --dbname | --name | --blocking)
 			[ $# -gt 1 ] || misuse "option $1 needs a value"
 			take_value "$1" "$2"
 			shift
@@ -84,6 +86,10 @@ take_value() { # OPTION VALUE
 	--name)
 		[[ $2 =~ ^(vector|vecext)$ ]] || misuse "--name must be vector or vecext, not \"$2\""
 		name=$2
+		;;
+	--blocking)
+		[[ $2 =~ ^(never|needed|always)$ ]] || misuse "--blocking must be never, needed or always, not \"$2\""
+		blocking=$2
 		;;
 	-d | --dbname)
 		[ -z "$database" ] || misuse "\"$2\" is a second database; name one, or use --all"
@@ -159,12 +165,22 @@ take_lock() {
 # Leaves its transaction open.
 begin_switch() {
 	tell "SELECT format('found pgvector %s in schema %s', extversion, home) FROM installed WHERE NOT is_vecext;" &&
-		ask "BEGIN; SET LOCAL lock_timeout = '10s'; CALL pg_temp.switch_catalog('${name:-vector}');" ||
-		complain "nothing was changed" || return
+		ask "SELECT set_config('vecext_adopt.has_writing_trigger', pg_temp.has_writing_trigger()::text, false);" &&
+		tell "BEGIN; SET LOCAL lock_timeout = '10s'; CALL pg_temp.switch_catalog('${name:-vector}');" &&
+		check_steps || complain "nothing was changed" || return
 	tell "SELECT 'pgvector''s library cannot be loaded, so searches are exact until their index is rebuilt'
 			WHERE EXISTS (SELECT FROM old_function, old_index WHERE prosrc = 'vecext_retired_handler')
 		UNION ALL SELECT 'each standby needs vecext''s files too' WHERE EXISTS (SELECT FROM pg_stat_replication)
 		UNION ALL SELECT 'an earlier run has named the extension ' || extname FROM installed WHERE '$name' NOT IN ('', extname);"
+}
+
+# Once pgvector no longer serves the database, a run does all the steps that it can.
+check_steps() {
+	if [ $dry_run = no ]; then
+		ask "SELECT count(*) FROM old_function WHERE prosrc = 'vecext_retired_handler';" || return
+		[ "$state,$answer" = pgvector,0 ] || return 0
+	fi
+	ask "CALL pg_temp.require_no_obstacles();" && ask "CALL pg_temp.try_commands();"
 }
 
 rehearse() {
@@ -200,7 +216,7 @@ next_step() {
 	ask "SET search_path = pg_catalog, pg_temp;
 		SELECT CASE WHEN builder IS NULL THEN pg_temp.describe(s) || remaining
 				ELSE format('waiting for process %s, which builds an index on %s', builder, (s).tbl::regclass) END AS description,
-			CASE WHEN builder IS NULL THEN pg_temp.statements(s, :'user_path') ELSE '{SELECT pg_sleep(0.5)}' END AS statements
+			CASE WHEN builder IS NULL THEN pg_temp.statements(s) ELSE '{SELECT pg_sleep(0.5)}' END AS statements
 		FROM (SELECT step AS s, CASE action WHEN 'rebuild' THEN format(' (%s to go)', count(*) OVER ()) ELSE '' END AS remaining,
 				(SELECT min(pid) FROM pg_stat_progress_create_index WHERE (datname, relid) = (current_database(), tbl)) AS builder
 			FROM step ORDER BY turn, index LIMIT 1) AS first
@@ -212,7 +228,7 @@ run_step() {
 	ask "SELECT unnest(:'statements'::text[]) \\gexec" && return
 	# An invalid index may still receive writes, and fail them as it has failed its build.
 	try "SET search_path = pg_catalog, pg_temp;
-		SELECT format('DROP INDEX CONCURRENTLY %s', oid::regclass) FROM leftover \\gexec"
+		SELECT unnest(pg_temp.statements(step)) FROM step WHERE action = 'drop unfinished' \\gexec"
 	return 1
 }
 
@@ -244,8 +260,9 @@ open_session() { # OID, or nothing for DATABASE
 			\\connect -reuse-previous=on :target" || return
 	fi
 	# The owner of a database chooses its settings. Definitions of indexes must survive printing.
-	ask "SELECT pg_catalog.current_setting('search_path') AS user_path \\gset
-		SET search_path = pg_catalog, pg_temp; SET ROLE NONE; SET client_min_messages = warning; SET jit = off;
+	ask "SET ROLE NONE; SELECT pg_catalog.current_schemas(false) AS schemas \\gset
+		SET vecext_adopt.schemas = :'schemas'; SET vecext_adopt.blocking = $blocking;
+		SET search_path = pg_catalog, pg_temp; SET client_min_messages = warning; SET jit = off;
 		SET standard_conforming_strings = on; SET extra_float_digits = 3; SET DateStyle = ISO; SET quote_all_identifiers = off;
 		SET default_transaction_isolation = 'read committed'; SET default_transaction_read_only = off;
 		SET client_connection_check_interval = 500;

@@ -21,7 +21,7 @@ $(STAND_IN): src/alias/stand_in.cpp $(SERVER_STAMP)
 	$(CXX) $(CXXFLAGS) $(CPPFLAGS) -fPIC -shared -o $@ $< $(LDFLAGS) $(BE_DLLLIBS)
 
 # One file, so that it can be copied to any machine with psql.
-$(ADOPT): sql/adopt/vecext-adopt.sh sql/adopt/catalog.sql sql/adopt/indexes.sql
+$(ADOPT): sql/adopt/vecext-adopt.sh sql/adopt/catalog.sql sql/adopt/rounding.sql sql/adopt/indexes.sql
 	@mkdir -p $(@D)
 	sed -e 's/@VERSION@/$(EXTVERSION)/' $(foreach part,$(filter %.sql,$^),-e '/^@SQL@$$/r $(part)') -e '/^@SQL@$$/d' $< >$@
 	chmod 755 $@

@@ -42,6 +42,7 @@ like "$(outcome --help)" 'dry-run.*status 0' "there is help"
 like "$(outcome)" 'name a database.*status 2' "a database is required"
 like "$(outcome refused --dryrun)" 'unknown option --dryrun.*status 2' "a misspelt option is refused"
 like "$(outcome refused --name=x)" 'not "x".*status 2' "so is another name"
+like "$(outcome refused --blocking=yes)" 'not "yes".*status 2' "and another way to block"
 like "$(outcome nowhere)" '"nowhere" does not exist.*status 1' "a missing database is named"
 like "$(outcome postgres)" 'has no pgvector.status 1' "so is one without pgvector"
 like "$(outcome -Uclerk refused)" 'only a superuser.*status 1' "an ordinary user is refused"
@@ -57,11 +58,54 @@ refuses "CREATE OPERATOR FAMILY mine USING hnsw" "DROP OPERATOR FAMILY mine USIN
 refuses 'CREATE TYPE "Vector s".point_id AS ()' "DROP TYPE point_id" '"point_id" already exists'
 refuses 'CREATE FUNCTION "Vector s".l2_norm(vector) RETURNS float8 RETURN 1' "DROP FUNCTION l2_norm(vector)" 'l2_norm.* not a member'
 refuses "CREATE FUNCTION mine(vector) RETURNS int LANGUAGE C AS 'vector', 'vector_dims'" "DROP FUNCTION mine" 'library: public.mine'
+refuses 'CREATE FUNCTION mine() RETURNS int RETURN 1; ALTER FUNCTION mine OWNER TO clerk; ALTER EXTENSION vector ADD FUNCTION mine' \
+	"ALTER EXTENSION vector DROP FUNCTION mine; DROP FUNCTION mine" 'ordinary role: function public.mine'
+refuses "CREATE SCHEMA app; SET search_path = app; CREATE FUNCTION rrf_score(numeric) RETURNS int RETURN 1;
+	CREATE FUNCTION rrf_score(bigint, int DEFAULT 50) RETURNS int RETURN 1; CREATE DOMAIN point_id AS int;
+	CREATE FUNCTION rrf_score() RETURNS int RETURN 1; CREATE FUNCTION l2_distance(real[], real[]) RETURNS int RETURN 1;
+	CREATE OPERATOR ~@ (LEFTARG = int, RIGHTARG = int, FUNCTION = int4eq);
+	CREATE OPERATOR ~@ (LEFTARG = jsonb, RIGHTARG = jsonb, FUNCTION = jsonb_eq)" "SET client_min_messages = warning; DROP SCHEMA app CASCADE" \
+	'these: function app.rrf_score.numeric., function app.rrf_score.bigint,integer., type app.point_id, operator app.~@.jsonb,jsonb..DETAIL'
+refuses "CREATE INDEX mine ON items USING hnsw (v vector_l2_ops) WHERE ARRAY[d] <> '{}'" "DROP INDEX mine" 'mine has a literal of type public.embedding'
 conninfo="host='$PGHOST' dbname=refused"
 like "$(PGHOST=$tap_work outcome --dry-run "$conninfo")" \
 	'would reindex index public.items_norm.*would rebuild index public.items_v .*status 0' "a dry run lists the work"
 is_like refused original "none of this has changed anything"
 dropdb refused
+
+# ---- stored results, and steps that cannot be concurrent ----
+
+createdb -O clerk rounded && export PGDATABASE=rounded
+run_file rounded "$inputs/rounded.sql"
+output=$(outcome rounded)
+for object in 'constraint same of public.checked' 'constraint same of public.forced' 'constraint same of public.generated' \
+	'the domain in column list of public.nested' 'the partition constraint of public.equal'; do
+	like "$output" "would violate .*$object .*nothing was changed" "rows that would violate $object are found"
+done
+is "$(grep -cE 'tolerant|ran as' <<<"$output")" 0 "other constraints pass, and none runs as a superuser"
+like "$output" 'resetting of public.checked could not be checked: cannot set parameter "role"' "a constraint cannot change its role"
+sql "DROP TABLE checked, forced, nested, parted; ALTER TABLE generated DROP CONSTRAINT same"
+like "$(outcome -n rounded)" 'build of index public.unqualified.*search_path.*status 1' "a superuser's index does not search an ordinary role's schema"
+sql "ALTER FUNCTION unqualified SET search_path = public"
+like "$(outcome -n rounded)" 'event triggers writes: logging.*blocking=needed.*status 1' "a dry run finds an event trigger that writes"
+sql "ALTER EVENT TRIGGER logging DISABLE"
+like "$(outcome rounded)" 'excluding .it belongs to an exclusion.*hyper_a .it belongs to a hypertable.*nothing was changed' "so are other obstacles"
+sql "ALTER EVENT TRIGGER logging ENABLE"
+like "$(PGOPTIONS='-c test.refuse=ALTER\ INDEX' outcome -n --blocking=needed rounded)" 'not today.*status 1' "and a trigger that refuses a command"
+createdb -T rounded blocked
+for run in "needed rounded" "always blocked"; do
+	read -r when PGDATABASE <<<"$run"
+	output=$(outcome --blocking="$when" "$PGDATABASE")
+	like "$output" 'excluding on public.pairs, which blocks.*adopted.status 0' "--blocking=$when adopts it"
+	[[ $output = *'by_domain on public.pairs, which blocks'* ]] && found=always || found=needed
+	is $found "$when" "other builds block only if that was asked for"
+	is "$(sql "SELECT count(bt_index_check(i, true)) FROM unnest('{by_domain, by_array, by_operator, excluding, unqualified}'::regclass[]) AS i")" 5 \
+		"indexes on functions of any kind are sound"
+done
+sql "$(sed -n 's/.*After the adoption, run: //p' <<<"$output")"
+no_rows "SELECT d FROM generated WHERE g <> cosine_distance(a, b)" "the printed statement renews a generated column"
+no_rows "SELECT rolname FROM pg_roles WHERE rolname ~ 'adopt'" "no role is left"
+dropdb rounded && dropdb blocked
 
 # ---- beside an application and a second run ----
 
