@@ -6,6 +6,8 @@
  */
 #include "pages/index_references.h"
 
+#include <utility>
+
 #include "pg/compat.h"
 
 extern "C" {
@@ -118,36 +120,83 @@ Oid relation_of_object(Relation table, const TreeCatalog &catalog, Oid object)
 						  : InvalidOid;
 }
 
-/* Other sessions point into a relation's cached trees, so this takes the lock of CREATE OR REPLACE VIEW. */
-void exchange_in_object(const TreeCatalog &catalog, Oid object, IndexExchange exchange)
+/* The object's relation must be locked. */
+void exchange_in_object(Relation table, const TreeCatalog &catalog, Oid object, IndexExchange exchange)
 {
-	Relation table = table_open(catalog.id, RowExclusiveLock);
 	const Oid relation = relation_of_object(table, catalog, object);
-	if (OidIsValid(relation))
-		LockRelationOid(relation, AccessExclusiveLock);
 	if (HeapTuple row = catalog_row(table, catalog, object)) {
 		CatalogTupleUpdate(table, &row->t_self, with_exchanged_trees(row, RelationGetDescr(table), exchange));
 		if (OidIsValid(relation))
 			CacheInvalidateRelcacheByRelid(relation);
 		CommandCounterIncrement();
 	}
-	table_close(table, RowExclusiveLock);
 }
 
-void exchange_in_dependents(IndexExchange exchange)
+/* Calls visit(the open catalog, catalog, object). */
+template <class Visit> void for_each_dependent(Oid index, const Visit &visit)
 {
 	ScanKeyData keys[] = {oid_equals(Anum_pg_depend_refclassid, RelationRelationId),
-						  oid_equals(Anum_pg_depend_refobjid, exchange.to)};
+						  oid_equals(Anum_pg_depend_refobjid, index)};
 	Relation table = table_open(DependRelationId, AccessShareLock);
 	SysScanDesc scan = systable_beginscan(table, DependReferenceIndexId, true, nullptr, lengthof(keys), keys);
 	while (HeapTuple row = systable_getnext(scan)) {
 		const auto *dependent = reinterpret_cast<Form_pg_depend>(GETSTRUCT(row));
 		for (const TreeCatalog &catalog : kTreeCatalogs)
-			if (catalog.id == dependent->classid)
-				exchange_in_object(catalog, dependent->objid, exchange);
+			if (catalog.id == dependent->classid) {
+				Relation objects = table_open(catalog.id, RowExclusiveLock);
+				visit(objects, catalog, dependent->objid);
+				table_close(objects, RowExclusiveLock);
+			}
 	}
 	systable_endscan(scan);
 	table_close(table, AccessShareLock);
+}
+
+/* Short queries get a moment to end, or else busy views might never be free together. */
+bool lock_soon(Oid relation, int *milliseconds_left)
+{
+	while (!ConditionalLockRelationOid(relation, AccessExclusiveLock)) {
+		if (--*milliseconds_left < 0)
+			return false;
+		pg_usleep(1000);
+		CHECK_FOR_INTERRUPTS();
+	}
+	return true;
+}
+
+/* Readers take these locks in any order. So this never queues for one while it holds another. */
+void lock_together(List *relations)
+{
+	while (relations != NIL) {
+		LockRelationOid(linitial_oid(relations), AccessExclusiveLock);
+		int held = 1, milliseconds_left = 100;
+		while (held < list_length(relations) && lock_soon(list_nth_oid(relations, held), &milliseconds_left))
+			held++;
+		if (held == list_length(relations))
+			return;
+		for (int i = 0; i < held; i++)
+			UnlockRelationOid(list_nth_oid(relations, i), AccessExclusiveLock);
+		std::swap(*list_head(relations), *list_nth_cell(relations, held));
+	}
+}
+
+/* Other sessions point into a relation's cached trees, so this takes the lock of CREATE OR REPLACE VIEW. */
+void exchange_in_dependents(const List *old_indexes, const List *new_indexes)
+{
+	List *relations = NIL;
+	ListCell *from, *to;
+	foreach (to, new_indexes)
+		for_each_dependent(lfirst_oid(to), [&](Relation table, const TreeCatalog &catalog, Oid object) {
+			if (const Oid relation = relation_of_object(table, catalog, object); OidIsValid(relation))
+				relations = list_append_unique_oid(relations, relation);
+		});
+	lock_together(relations);
+	forboth(from, old_indexes, to, new_indexes)
+	{
+		for_each_dependent(lfirst_oid(to), [&](Relation table, const TreeCatalog &catalog, Oid object) {
+			exchange_in_object(table, catalog, object, {lfirst_oid(from), lfirst_oid(to)});
+		});
+	}
 }
 
 bool belongs_to_vecext(Oid catalog, Oid object)
@@ -187,6 +236,7 @@ void follow_exchanges(XactEvent event, void *)
 	}
 	if (event != XACT_EVENT_PRE_COMMIT)
 		return;
+	List *old_indexes = NIL, *new_indexes = NIL;
 	ListCell *cell;
 	foreach (cell, replacement_indexes) {
 		const Oid index = lfirst_oid(cell);
@@ -194,11 +244,18 @@ void follow_exchanges(XactEvent event, void *)
 		if (is_index && !get_index_isvalid(index))
 			continue;
 		replacement_indexes = foreach_delete_current(replacement_indexes, cell);
-		PushActiveSnapshot(GetTransactionSnapshot()); /* long trees lie in TOAST */
-		if (const Oid replaced = is_index ? replaced_index(index) : InvalidOid; OidIsValid(replaced))
-			exchange_in_dependents({replaced, index});
+		PushActiveSnapshot(GetTransactionSnapshot());
+		if (const Oid replaced = is_index ? replaced_index(index) : InvalidOid; OidIsValid(replaced)) {
+			old_indexes = lappend_oid(old_indexes, replaced);
+			new_indexes = lappend_oid(new_indexes, index);
+		}
 		PopActiveSnapshot();
 	}
+	if (new_indexes == NIL)
+		return;
+	PushActiveSnapshot(GetTransactionSnapshot()); /* long trees lie in TOAST */
+	exchange_in_dependents(old_indexes, new_indexes);
+	PopActiveSnapshot();
 }
 
 void note_replacement(ObjectAccessType access, Oid catalog, Oid id, int column, void *argument)

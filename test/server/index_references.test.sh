@@ -41,9 +41,26 @@ done
 wait "$reader"
 is "$? $failures" "0 0" "readers of a view and REINDEX do not fail each other"
 
-# pg_dump cannot put a default after an index.
-as_owner "DROP TABLE asked"
+# The transaction reads its second view while REINDEX waits for the first.
+as_owner "CREATE VIEW weights_too AS SELECT sparsevec_idf('{1:1}/9', 'tag_sparse')"
+has_lock() { sql "SELECT count(*) > 0 FROM pg_locks WHERE relation = 'app.$1'::regclass AND granted = $2"; }
+for trial in "INDEX tag_sparse "{"weights weights_too","weights_too weights"} "TABLE tag "{"weights health","health weights"}; do
+	read -r kind name first second <<<"$trial"
+	{
+		echo "BEGIN; LOCK app.$first IN ACCESS SHARE MODE;"
+		wait_until 60 prints t has_lock "$first" false && echo "SELECT count(*) FROM app.$second; COMMIT;"
+	} | psql -XAtq >"$tap_work/reader.log" 2>&1 &
+	wait_until 60 prints t has_lock "$first" true
+	errors=$(as_owner "REINDEX $kind CONCURRENTLY $name" 2>&1)
+	wait $!
+	is "$errors$(<"$tap_work/reader.log")" 1 "REINDEX $kind does not deadlock with a reader of $first and then $second"
+done
+
+# The forms that the manual gives for defaults and constraints.
+as_owner "ALTER TABLE asked ALTER q SET DEFAULT to_textquery('word', 'app.tag_body'::text),
+	ADD CHECK (to_textquery(word, 'app.tag_body'::text) IS NOT NULL) NOT VALID"
 pg_dump -Fc -f "$tap_work/dump"
 ok "a dump restores" pg_restore --exit-on-error -d restored "$tap_work/dump"
-is "$(as_owner -d restored "$reading")" "$(head -1 <<<"$before")" "and its objects work"
+is "$(as_owner -d restored "$using")" "$before" "and its objects work"
+is "$(sql -d restored "SELECT count(*) - 1 FROM app.asked")" "$(sql "SELECT count(*) FROM app.asked")" "a table with such constraints has its rows"
 done_testing
