@@ -2,6 +2,7 @@
  * paths.cpp: see paths.h.
  */
 #include <new>
+#include <utility>
 
 #include "foreign/paths.h"
 
@@ -111,26 +112,51 @@ bool id_statistics(PlannerInfo *root, RangeTblEntry *entry, AttrNumber column, V
 
 /* ---- conditions ---- */
 
-/* The order goes first, so that conditions cannot use up its room in the request. */
+/* A table tests policies first, and then the cheapest conditions. Equal ones keep their order. */
+List *in_table_order(PlannerInfo *root, const List *conditions)
+{
+	const auto rank = [root](void *condition) {
+		QualCost cost;
+		cost_qual_eval_node(&cost, static_cast<Node *>(condition), root);
+		return std::pair(castNode(RestrictInfo, condition)->security_level, cost.per_tuple);
+	};
+	List *sorted = NIL;
+	ListCell *cell;
+	foreach (cell, conditions) {
+		CHECK_FOR_INTERRUPTS();
+		int place = list_length(sorted);
+		while (place > 0 && rank(lfirst(cell)) < rank(list_nth(sorted, place - 1)))
+			place--;
+		sorted = list_insert_nth(sorted, place, lfirst(cell));
+	}
+	return sorted;
+}
+
+/* The order goes first, so that conditions cannot use up its room in the request. Conditions that cannot fail follow,
+ * and then the others. So a cast sees no row that it would not see in a table. */
 struct SplitConditions {
 	SplitConditions(PlannerInfo *root, RelOptInfo *rel, const List *conditions, Expr *order = nullptr)
 		: trees(root, rel, remote_of(rel).columns)
 	{
-		has_order = order && trees.add(order);
+		has_order = order && trees.add(order, TreeUse::kOrder, true);
 		order_bytes = trees.bytes().size();
-		ListCell *cell;
-		foreach (cell, conditions) {
-			RestrictInfo *condition = lfirst_node(RestrictInfo, cell);
-			if (condition->pseudoconstant)
-				continue;
+		const auto send = [&](RestrictInfo *condition, bool may_fail) {
 			Expr *clause = search::as_id_list(root, condition->clause);
-			if (restriction_is_securely_promotable(condition, rel) && trees.add(clause)) {
-				sent = lappend(sent, clause);
-				continue;
-			}
-			local = lappend(local, condition);
-			trees.keep_what_may_fail();
-		}
+			if (!restriction_is_securely_promotable(condition, rel) ||
+				!trees.add(clause, TreeUse::kCondition, may_fail))
+				return false;
+			sent = lappend(sent, clause);
+			return true;
+		};
+		List *rest = NIL;
+		ListCell *cell;
+		foreach (cell, conditions)
+			if (RestrictInfo *condition = lfirst_node(RestrictInfo, cell);
+				!condition->pseudoconstant && !send(condition, false))
+				rest = lappend(rest, condition);
+		foreach (cell, in_table_order(root, rest))
+			if (local || !send(lfirst_node(RestrictInfo, cell), true))
+				local = lappend(local, lfirst(cell));
 	}
 
 	TreeWriter trees;
@@ -229,9 +255,7 @@ bool suits_any_row(PlannerInfo *root, RelOptInfo *rel, Expr *order)
 	if (search::hides_rows(root))
 		return IsA(order, OpExpr) && IsA(linitial(castNode(OpExpr, order)->args), Var) &&
 			   !bms_overlap(rel->relids, pull_varnos(root, static_cast<Node *>(llast(castNode(OpExpr, order)->args))));
-	TreeWriter trial(root, rel, remote_of(rel).columns);
-	trial.keep_what_may_fail();
-	return trial.add(order);
+	return TreeWriter(root, rel, remote_of(rel).columns).add(order, TreeUse::kOrder, false);
 }
 
 /* By the rules of Vector Search, since the shards may use a graph. */
@@ -377,7 +401,7 @@ Const *request_tail(const RelOptInfo *rel, const SplitConditions &conditions, co
 	return bytes_constant(out.bytes());
 }
 
-/* The conditions keep their written order, as when the path was made. */
+/* The conditions are split as when the path was made. */
 ForeignScan *make_plan(PlannerInfo *root, RelOptInfo *planned, Oid, ForeignPath *path, List *result, List *clauses,
 					   Plan *outer)
 {

@@ -7,6 +7,7 @@ extern "C" {
 #include "access/transam.h"
 #include "catalog/pg_proc.h"
 #include "catalog/pg_type.h"
+#include "nodes/makefuncs.h"
 #include "optimizer/clauses.h"
 #include "optimizer/optimizer.h"
 #include "utils/lsyscache.h"
@@ -44,30 +45,95 @@ Oid type_of(const void *expression)
 	return exprType(static_cast<const Node *>(expression));
 }
 
+bool is_division(const char *name)
+{
+	return *name == '/' || *name == '%';
+}
+
+bool has_cast_or_division(Node *node, void *)
+{
+	return node && (IsA(node, CoerceViaIO) ||
+					(IsA(node, FuncExpr) && castNode(FuncExpr, node)->funcformat == COERCE_EXPLICIT_CAST) ||
+					(IsA(node, OpExpr) && is_division(get_opname(castNode(OpExpr, node)->opno))) ||
+					pg::walk_expression(node, has_cast_or_division, nullptr));
+}
+
+Expr *leaves_undecided(Expr *argument, rows::Node logic)
+{
+	BooleanTest *test = makeNode(BooleanTest);
+	test->arg = argument;
+	test->booltesttype = logic == rows::Node::kOr ? IS_NOT_TRUE : IS_NOT_FALSE;
+	test->location = -1;
+	return &test->xpr;
+}
+
+/* CASE WHEN guards THEN value END */
+Expr *guarded_value(Expr *value, const List *guards)
+{
+	if (!guards || IsA(value, Const))
+		return value;
+	CaseWhen *when = makeNode(CaseWhen);
+	when->expr = make_ands_explicit(list_copy(guards));
+	when->result = value;
+	CaseExpr *choice = makeNode(CaseExpr);
+	choice->casetype = type_of(value);
+	choice->casecollid = exprCollation(reinterpret_cast<Node *>(value));
+	choice->args = list_make1(when);
+	choice->defresult = &makeNullConst(choice->casetype, -1, choice->casecollid)->xpr;
+	choice->location = when->location = -1;
+	return &choice->xpr;
+}
+
 } /* namespace */
 
-bool TreeWriter::add(Expr *expression)
+template <class Write> bool TreeWriter::all_or_nothing(const Write &write)
 {
-	const int length = out_.text->len, values = list_length(values_), nodes = nodes_;
-	auto *node = reinterpret_cast<Node *>(expression);
-	if (!contain_volatile_functions(node) && !contain_subplans(node) && write(expression, 1))
+	const int length = out_.text->len, values = list_length(values_), guards = list_length(guards_), nodes = nodes_;
+	if (write())
 		return true;
 	out_.text->len = length;
 	values_ = list_truncate(values_, values);
+	guards_ = list_truncate(guards_, guards);
 	nodes_ = nodes;
 	return false;
 }
 
-bool TreeWriter::write(Expr *expression, int depth)
+bool TreeWriter::add(Expr *expression, TreeUse use, bool may_fail)
 {
-	using enum rows::Node;
+	use_ = use;
+	may_fail_ = may_fail;
+	auto *node = reinterpret_cast<Node *>(expression);
+	return !contain_volatile_functions(node) && !contain_subplans(node) &&
+		   all_or_nothing([&] { return write(expression, 1, false); });
+}
+
+bool TreeWriter::is_value(Expr *expression) const
+{
+	return !bms_overlap(rel_->relids, pull_varnos(root_, reinterpret_cast<Node *>(expression)));
+}
+
+/* Beside an id or a payload, a value stays whole, because it chooses shards and indexes. */
+bool TreeWriter::write(Expr *expression, int depth, bool is_among_numbers)
+{
 	if (depth > rows::kMaxDepth || ++nodes_ > rows::kMaxNodes || !listed_type(type_of(expression)))
 		return false;
-	if (!bms_overlap(rel_->relids, pull_varnos(root_, reinterpret_cast<Node *>(expression)))) {
-		out_.number(kValue);
-		values_ = lappend(values_, expression);
-		return true;
+	if (!is_value(expression))
+		return write_parts(expression, depth);
+	if (use_ == TreeUse::kCondition && is_among_numbers &&
+		has_cast_or_division(reinterpret_cast<Node *>(expression), nullptr)) {
+		if (!may_fail_)
+			return false;
+		if (all_or_nothing([&] { return write_parts(expression, depth); }))
+			return true;
 	}
+	out_.number(rows::Node::kValue);
+	values_ = lappend(values_, guarded_value(expression, guards_));
+	return true;
+}
+
+bool TreeWriter::write_parts(Expr *expression, int depth)
+{
+	using enum rows::Node;
 	switch (nodeTag(expression)) {
 	case T_Var:
 		if (castNode(Var, expression)->varattno <= 0)
@@ -112,15 +178,23 @@ bool TreeWriter::write(Expr *expression, int depth)
 
 bool TreeWriter::write_node(rows::Node kind, const char *name, const List *arguments, int depth)
 {
-	if (!may_fail_ && (kind == rows::Node::kCast || *name == '/' || *name == '%'))
+	if (!may_fail_ && (kind == rows::Node::kCast || is_division(name)))
 		return false;
 	out_.number(kind);
 	out_.field(name);
 	out_.number(list_length(arguments));
+	const bool has_numbers =
+		is_number_or_boolean(type_of(linitial(arguments))) && is_number_or_boolean(type_of(llast(arguments)));
+	const int outer_guards = list_length(guards_);
 	ListCell *cell;
-	foreach (cell, arguments)
-		if (!write(static_cast<Expr *>(lfirst(cell)), depth + 1))
+	foreach (cell, arguments) {
+		auto *argument = static_cast<Expr *>(lfirst(cell));
+		if (!write(argument, depth + 1, has_numbers))
 			return false;
+		if ((kind == rows::Node::kAnd || kind == rows::Node::kOr) && is_value(argument))
+			guards_ = lappend(guards_, leaves_undecided(argument, kind));
+	}
+	guards_ = list_truncate(guards_, outer_guards);
 	return true;
 }
 

@@ -36,11 +36,21 @@ bool may_use_index(const RowTree &condition)
 		   condition.contains([](const RowTree &part) { return is_payload_filter(part) || part.is_column("id"); });
 }
 
+bool is_cast_or_division(const RowTree &tree)
+{
+	return tree.kind == Node::kCast || tree.name == "/" || tree.name == "%";
+}
+
 /* An earlier condition may be meant to guard it. */
 bool may_fail(const RowTree &condition)
 {
-	return condition.contains(
-		[](const RowTree &part) { return part.kind == Node::kCast || part.name == "/" || part.name == "%"; });
+	return condition.contains(is_cast_or_division);
+}
+
+/* The planner would compute it before any guard, unless a subquery hides its values. */
+bool may_fail_in_planner(const RowTree &tree)
+{
+	return is_cast_or_division(tree) && !tree.contains([](const RowTree &part) { return part.kind == Node::kColumn; });
 }
 
 bool equals_no_id(const RowTree &tree)
@@ -99,6 +109,8 @@ struct TreeWriter {
 	std::string argument(const RowTree &tree, size_t place)
 	{
 		const RowValue *given = tree.arguments[place].value;
+		if (given && may_fail_in_planner(tree))
+			return fmt::format("(SELECT {})", value(*given));
 		if (given && given->bytes && !given->is_array && wants_constant(tree, place))
 			if (const auto text = constant_text(given->type, *given->bytes))
 				return fmt::format("{}::{}", postgres::quote_literal(*text), given->type);

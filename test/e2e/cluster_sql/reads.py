@@ -74,6 +74,46 @@ def errors_have_their_states(a, b, c):
             same(a.request(method, "/collections/docs/rows", body).status, 400, body)
 
 
+def guards_come_before_casts(a, b, c):
+    sql = Session(a)
+    sql.create("mixed", shard_number=3)
+    sql("""INSERT INTO qdrant.mixed (id, payload, vector)
+        VALUES (1, '{"m": 2.5, "n": 1}', '[1,0,0,0]'), (2, '{"m": "x", "n": 0}', '[2,0,0,0]')""")
+    sql("CREATE TEMP TABLE mixed AS TABLE qdrant.mixed; SET plan_cache_mode = force_generic_plan")
+    cast, n = "(payload ->> 'm')::numeric > 1", "(payload ->> 'n')::int"
+    sent = (
+        (f"jsonb_typeof(payload -> 'm') = 'number' AND {cast}", "", 1),
+        (f"{cast} AND payload ->> 'm' <> 'x'", "", 1),
+        (f"{n} = 1 AND 5 / {n} > 1", "", 1),
+        (f"$1 = '' OR {n} = $1::int", "", 2),
+        (f"$1 = '' OR {n} = $1::int", "1", 1),
+        ("$1 = '' OR payload @> $1::jsonb", "", 2),
+        ("$1 = '' OR id = $1::bigint", "2", 1),
+        ("id = 1 OR ($1 <> '' AND id = $1::uuid)", "", 1),
+        (f"payload ? 'absent' AND {n} = $1::int", "x", 0),
+        (f"payload ? 'n' OR {n} > 1 + 5 / length($1)", "", 2),
+    )
+    local = (
+        (f"left(payload ->> 'm', 1) = '2' AND {cast}", "", 1),
+        ("payload ->> 'm' ~ 'y' AND version = $1::int", "x", 0),
+    )
+    reads = ("SELECT count(*) FROM {}", "SELECT id FROM {} ORDER BY id")
+    reads += ("SELECT id FROM {} ORDER BY vector <#> '[1,0,0,0]' LIMIT 5",)
+    for case in sent + local:
+        condition, value, count = case
+        for read in reads:
+            answers = []
+            for table in ("mixed", "qdrant.mixed"):
+                sql("DEALLOCATE ALL; PREPARE s (text) AS " + read.format(f"{table} WHERE {condition}"))
+                answers.append(sql(f"EXECUTE s('{value}')"))
+            same(answers[1], answers[0], condition)
+            same("  Filter:" in sql.plan(f"EXECUTE s('{value}')"), case in local, condition)
+        same(len(answers[1]), count, condition)
+    sql(f"PREPARE unguarded (text) AS SELECT FROM qdrant.mixed WHERE {n} = $1::int")
+    sql.refuses("22P02", "EXECUTE unguarded('x')", '"x"')
+    a.delete("/collections/mixed")
+
+
 def cancelling_stops_the_shards(a, b, c):
     sql, holder = Session(a), Session(b)
     waiting = "SELECT count(*) FROM pg_locks WHERE NOT granted"
@@ -204,6 +244,7 @@ def shard_keys(a, b, c):
 CASES = {
     "conditions, orders, limits, counts and ids go to the shards": work_goes_to_the_shards,
     "errors of reads have their SQLSTATEs, and grants apply": errors_have_their_states,
+    "a guard protects a cast as in a table": guards_come_before_casts,
     "cancelling stops the statement on another peer": cancelling_stops_the_shards,
     "an application's database imports collections, with keys and another encoding": an_application_connects,
     "a peer with all shards keeps snapshots and row locks": a_whole_peer_reads_locally,
