@@ -1,6 +1,7 @@
 /* device.cpp: see device.h. */
 #include "device.h"
 
+#include <algorithm>
 #include <stdexcept>
 #include <string>
 #include <vector>
@@ -52,6 +53,15 @@ uint32_t memory_type(const VkPhysicalDeviceMemoryProperties &memory, uint32_t al
 	throw std::runtime_error("the device has no suitable kind of memory");
 }
 
+bool has_extension(VkPhysicalDevice physical, std::string_view name)
+{
+	uint32_t count = 0;
+	check(vkEnumerateDeviceExtensionProperties(physical, nullptr, &count, nullptr), "list extensions");
+	std::vector<VkExtensionProperties> extensions(count);
+	check(vkEnumerateDeviceExtensionProperties(physical, nullptr, &count, extensions.data()), "list extensions");
+	return std::ranges::any_of(extensions, [name](const auto &extension) { return name == extension.extensionName; });
+}
+
 } /* namespace */
 
 void check(VkResult result, const char *action)
@@ -60,7 +70,8 @@ void check(VkResult result, const char *action)
 		throw std::runtime_error(std::string("could not ") + action + ": " + reason_of(result));
 }
 
-Device::Device(VkPhysicalDevice physical, uint32_t buffers, uint32_t constant_bytes) : constant_bytes_(constant_bytes)
+Device::Device(VkPhysicalDevice physical, uint32_t buffers, uint32_t constant_bytes)
+	: physical_(physical), constant_bytes_(constant_bytes)
 {
 	const uint32_t family = compute_family(physical);
 	open(physical, family);
@@ -125,7 +136,15 @@ void Device::begin_commands()
 
 size_t Device::memory_bytes() const
 {
-	return memory_.memoryHeaps[memory_.memoryTypes[memory_type(memory_, ~0U, Buffer::kOnDevice)].heapIndex].size;
+	const uint32_t heap = memory_.memoryTypes[memory_type(memory_, ~0U, Buffer::kOnDevice)].heapIndex;
+	if (!has_extension(physical_, VK_EXT_MEMORY_BUDGET_EXTENSION_NAME))
+		return memory_.memoryHeaps[heap].size;
+	VkPhysicalDeviceMemoryBudgetPropertiesEXT budget = {
+		.sType = VK_STRUCTURE_TYPE_PHYSICAL_DEVICE_MEMORY_BUDGET_PROPERTIES_EXT};
+	VkPhysicalDeviceMemoryProperties2 memory = {.sType = VK_STRUCTURE_TYPE_PHYSICAL_DEVICE_MEMORY_PROPERTIES_2,
+												.pNext = &budget};
+	vkGetPhysicalDeviceMemoryProperties2(physical_, &memory);
+	return budget.heapBudget[heap];
 }
 
 VkPipeline Device::compile(std::span<const uint32_t> shader) const

@@ -25,7 +25,7 @@ public:
 	/* All shaders have this many storage buffers, and bytes of push constants. */
 	Device(VkPhysicalDevice physical, uint32_t buffers, uint32_t constant_bytes);
 
-	/* The size of the device's own memory. */
+	/* How much of the device's own memory this process can have now, including what it has. */
 	size_t memory_bytes() const;
 
 	VkPipeline compile(std::span<const uint32_t> shader) const;
@@ -47,6 +47,7 @@ private:
 	void create_commands(uint32_t family);
 	void begin_commands();
 
+	VkPhysicalDevice physical_;
 	const uint32_t constant_bytes_;
 	VkPhysicalDeviceMemoryProperties memory_ = {};
 	VkDevice handle_ = {};

@@ -67,9 +67,9 @@ void LeafPipeline::load(CellLayout layout, void (*read)(std::span<std::byte>))
 void LeafPipeline::require_room(size_t panel_bytes) const
 {
 	const size_t needed = panel_bytes + kInputBytes + kEntryBytes;
-	if (needed > device_.memory_bytes())
+	if (const size_t available = device_.memory_bytes(); needed > available)
 		throw std::runtime_error("the build needs " + std::to_string(needed >> 20) + " MB, but the device has " +
-								 std::to_string(device_.memory_bytes() >> 20) + " MB");
+								 std::to_string(available >> 20) + " MB available");
 }
 
 std::span<const std::byte> LeafPipeline::nearest(const Nearest &call, const Pass &pass,

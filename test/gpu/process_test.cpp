@@ -130,6 +130,14 @@ TEST_F(Gpu, CellsBeyondItsMemoryAreRefusedUnread)
 		<< process_.failure();
 }
 
+TEST_F(Gpu, MemoryOfOtherProgramsDoesNotCount)
+{
+	setenv("LD_PRELOAD", "build/gpu-unit/libbusy_device.so", 1);
+	EXPECT_FALSE(process_.load(uneven_.panels(), kIdly));
+	unsetenv("LD_PRELOAD");
+	EXPECT_TRUE(process_.failure().ends_with("but the device has 50 MB available")) << process_.failure();
+}
+
 TEST_F(Gpu, AStoppedProgramIsKilled)
 {
 	GpuProcess::Options options = on_device("stop at once");
