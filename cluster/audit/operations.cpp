@@ -5,6 +5,8 @@
 
 #include <string>
 
+#include "vecext/row_format.h"
+
 namespace vecext::audit {
 
 namespace {
@@ -78,15 +80,28 @@ constexpr NamedOperation kOperations[] = {
 	{"update_quotas", "PUT", "/quotas", ""},
 	{"update_logger_config", "POST", "/logger", ""},
 	{"get_audit_logs", "POST", "/audit/logs", ""},
+	{"sql_describe", "GET", "~/rows", ""},
+	{"sql_select", "POST", "~/rows", ""},
 };
+
+std::string_view sql_write_of(std::string_view message)
+{
+	constexpr std::string_view kNames[] = {"sql_insert", "sql_update", "sql_delete"}; /* by rows::Write */
+	rows::Reader in(message);
+	in.number(); /* the version */
+	const uint64_t kind = in.number(std::size(kNames) - 1);
+	return in.has_failed() ? "" : kNames[kind];
+}
 
 } /* namespace */
 
-std::string_view operation_of(std::string_view http_method, std::string_view pattern)
+std::string_view operation_of(std::string_view http_method, std::string_view pattern, std::string_view body)
 {
 	std::string wanted(pattern);
 	if (wanted.starts_with(kCollectionPattern))
 		wanted.replace(0, kCollectionPattern.size(), 1, '~');
+	if (http_method == "PUT" && wanted == "~/rows")
+		return sql_write_of(body);
 	for (const NamedOperation &operation : kOperations)
 		if (http_method.empty() ? operation.grpc_method == wanted
 								: operation.http_method == http_method && operation.pattern == wanted)

@@ -15,8 +15,9 @@
 
 namespace vecext::audit {
 
-inline constexpr std::string_view kFilterFields[] = {"method", "http_method", "api",        "auth_type", "subject",
-													 "remote", "collection",  "tracing_id", "result",    "error"};
+inline constexpr std::string_view kFilterFields[] = {"method",     "http_method", "api",    "auth_type",
+													 "subject",    "sql_role",    "remote", "collection",
+													 "tracing_id", "result",      "error"};
 
 struct Query {
 	int64_t from = INT64_MIN, to = INT64_MAX;   /* microseconds since 1970; `to` is excluded */

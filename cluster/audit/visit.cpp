@@ -17,6 +17,7 @@ namespace vecext::audit {
 namespace {
 
 constexpr size_t kLongestText = 1024, kLongestHeader = 256;
+constexpr size_t kMostCollections = 1000; /* one request must not fill the log */
 
 /* A client chooses these bytes, and must not be able to make its entry huge or unreadable. */
 void write_client_text(model::JsonWriter &out, std::string_view name, std::string_view value, size_t most)
@@ -46,6 +47,12 @@ std::string_view tracing_id_of(const Origin &origin)
 	return "";
 }
 
+/* Scrapes would bury all else. */
+bool is_monitoring(const Target &target)
+{
+	return target.pattern == "/metrics" || target.pattern == "/telemetry" || target.pattern == "/cluster/telemetry";
+}
+
 } /* namespace */
 
 void Visit::identify(const std::string &claims)
@@ -60,10 +67,20 @@ void Visit::identify(const std::string &claims)
 		subject_ = subject;
 }
 
-void Visit::allow(std::string_view collection) const
+void Visit::identify_login(std::string_view user)
 {
-	if (target_.pattern != "/metrics") /* scrapes would bury all else */
-		record("ok", collection, "");
+	auth_type_ = "Sql";
+	subject_ = user;
+}
+
+void Visit::allow(std::string_view collection)
+{
+	if (!log_ || is_monitoring(target_) || !allowed_.emplace(collection).second)
+		return;
+	if (allowed_.size() > kMostCollections)
+		throw model::bad_request("With the audit log, a request may name at most " + std::to_string(kMostCollections) +
+								 " collections");
+	record("ok", collection, "");
 }
 
 void Visit::deny(std::string_view collection, std::string_view reason) const
@@ -73,7 +90,7 @@ void Visit::deny(std::string_view collection, std::string_view reason) const
 
 void Visit::fail(std::string_view collection, const model::Error &error) const
 {
-	if (error.kind() == model::ErrorKind::kForbidden)
+	if (error.kind() == model::ErrorKind::kForbidden && !is_monitoring(target_))
 		deny(collection, error.what());
 }
 
@@ -81,7 +98,7 @@ void Visit::record(std::string_view result, std::string_view collection, std::st
 {
 	if (!log_)
 		return;
-	const std::string_view operation = operation_of(target_.http_method, target_.pattern);
+	const std::string_view operation = operation_of(target_.http_method, target_.pattern, target_.body);
 	model::JsonWriter out = model::json_object();
 	if (!operation.empty())
 		out.text("method", operation);
@@ -91,6 +108,7 @@ void Visit::record(std::string_view result, std::string_view collection, std::st
 	}
 	out.text("auth_type", auth_type_);
 	write_client_text(out, "subject", subject_, kLongestText);
+	write_client_text(out, "sql_role", sql_role_, kLongestHeader);
 	write_client_text(out, "remote", client_of(origin_, log_->settings()), kLongestHeader);
 	write_client_text(out, "collection", collection, kLongestText);
 	write_client_text(out, "tracing_id", tracing_id_of(origin_), kLongestHeader);

@@ -2,11 +2,12 @@
  * visit.h: one request in the audit log.
  *
  * A request is recorded when it is let in, before it does anything. So a crash hides no request.
- * If its handler then finds that it needs more access, it gets a second entry.
+ * If its handler then finds that it needs more access or another collection, it gets another entry.
  */
 #pragma once
 
 #include <array>
+#include <set>
 #include <string>
 #include <string_view>
 
@@ -19,6 +20,7 @@ class Log;
 /* Over gRPC there is no HTTP method, and both others are the method's name. */
 struct Target {
 	std::string_view http_method, pattern, path;
+	std::string_view body{}; /* only to name the operation */
 };
 
 /* Empty where unknown. */
@@ -35,7 +37,13 @@ public:
 	/* The caller has shown a token with these claims, or a key if they are empty. */
 	void identify(const std::string &claims);
 
-	void allow(std::string_view collection) const;
+	/* The embedded PostgreSQL vouches for this user. */
+	void identify_login(std::string_view user);
+
+	/* Any client can claim one, so it has its own field. */
+	void set_sql_role(std::string_view role) { sql_role_ = role; }
+
+	void allow(std::string_view collection); /* records each collection once */
 	void deny(std::string_view collection, std::string_view reason) const;
 	void fail(std::string_view collection, const model::Error &error) const; /* records only a lack of access */
 
@@ -46,7 +54,8 @@ private:
 	Target target_;
 	Origin origin_;
 	std::string_view auth_type_ = "None";
-	std::string subject_;
+	std::string subject_, sql_role_;
+	std::set<std::string> allowed_;
 };
 
 } /* namespace vecext::audit */

@@ -113,10 +113,24 @@ char *ascii_excerpt(std::string_view text)
 	return excerpt;
 }
 
+/* A session outlives the dropping of its role. Roles are shared, so a name may have another database's encoding. */
+const char *role_parameter(Oid role)
+{
+	const char *name = GetUserNameFromId(role, true);
+	if (!name)
+		return psprintf("%u", role);
+	const int encoding = GetDatabaseEncoding() == PG_SQL_ASCII ? PG_UTF8 : GetDatabaseEncoding();
+	const bool is_valid = pg_verify_mbstr(encoding, name, static_cast<int>(strlen(name)), true);
+	return percent_encoded(is_valid ? name : ascii_excerpt(name), "_");
+}
+
 Reply request_at(const Endpoint &endpoint, const char *url, const Request &request)
 {
+	const char *target =
+		psprintf("%s%s%csql_login=%s&sql_role=%s", url, request.path, strchr(request.path, '?') ? '&' : '?',
+				 role_parameter(GetSessionUserId()), role_parameter(endpoint.role));
 	HttpOutcome outcome;
-	exchange({request.method, psprintf("%s%s", url, request.path), request.body, request.is_json, !request.changes,
+	exchange({request.method, target, request.body, request.is_json, !request.changes,
 			  request.has_timeout ? endpoint.timeout + kGraceSeconds : 0, endpoint.socket, endpoint.key_header,
 			  endpoint.ca_file, endpoint.cert_file, endpoint.key_file},
 			 &outcome);

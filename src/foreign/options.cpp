@@ -163,6 +163,7 @@ Endpoint endpoint_of(Oid server, Oid user)
 	require_home(found);
 	Endpoint endpoint = server_options(found->options);
 	endpoint.server = server;
+	endpoint.role = GetOuterUserId();
 	endpoint.name = found->servername;
 	user = OidIsValid(user) ? user : GetUserId();
 	if (has_mapping(user, server) || has_mapping(InvalidOid, server))

@@ -18,7 +18,8 @@ struct Endpoint {
 	const char *name;
 	List *urls; /* of char *, without a slash at their ends; never empty */
 	const char *socket, *key_header, *ca_file, *cert_file, *key_file;
-	int timeout; /* in seconds */
+	int timeout;           /* in seconds */
+	Oid role = InvalidOid; /* that the session had set, for the audit log */
 };
 
 /* A user needs no mapping. InvalidOid stands for the current one. */

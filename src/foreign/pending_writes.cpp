@@ -225,6 +225,7 @@ const WriteTarget *write_target(Oid table, Oid user, std::string_view head)
 	foreach (cell, pending.targets) {
 		const auto *known = static_cast<const WriteTarget *>(lfirst(cell));
 		if (known->table == table && known->user == user && known->head == head &&
+			known->remote.endpoint.role == GetOuterUserId() &&
 			is_same_collection(known->remote, remote_table(table, user)))
 			return known;
 	}

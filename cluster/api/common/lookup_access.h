@@ -4,14 +4,15 @@
  */
 #pragma once
 
+#include "audit/visit.h"
 #include "auth/access.h"
 #include "model/query.h"
 
 namespace vecext::api {
 
-/* Throw model::Error (kForbidden). */
-void require_lookups(const auth::Access &access, const model::QueryRequest &request,
+/* Throw model::Error (kForbidden). The visit may be null. It records each collection that is allowed. */
+void require_lookups(const auth::Access &access, audit::Visit *visit, const model::QueryRequest &request,
 					 auth::Need need = auth::Need::kRead);
-void require_lookups(const auth::Access &access, const model::QueryGroupsRequest &request);
+void require_lookups(const auth::Access &access, audit::Visit *visit, const model::QueryGroupsRequest &request);
 
 } /* namespace vecext::api */

@@ -32,7 +32,7 @@ struct Call {
 	std::string &collection; /* written here: what the request names, if anything */
 	std::string_view affinity{};
 	const google::protobuf::Message **request = nullptr; /* written here unless it is null, once it is parsed */
-	const audit::Visit *visit = nullptr;
+	audit::Visit *visit = nullptr;
 };
 
 struct Method {

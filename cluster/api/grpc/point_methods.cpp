@@ -129,7 +129,7 @@ Method query(const DispatcherPtr &dispatcher, std::string_view name,
 	return unary<Request, Response>(
 		name, Need::kRead, [dispatcher, decode](const Call &call, const Request &request, Response &response) {
 			const model::QueryRequest query = decoded(request, decode);
-			require_lookups(call.access, query);
+			require_lookups(call.access, call.visit, query);
 			encode_found(dispatcher->query(request.collection_name(), query, read_params(call, request)),
 						 response.mutable_result());
 		});
@@ -177,7 +177,7 @@ Method query_batch(const DispatcherPtr &dispatcher, std::string_view name,
 		name, Need::kRead, [dispatcher, decode](const Call &call, const Request &request, Response &response) {
 			const model::QueryBatch batch{decoded(request, decode)};
 			for (const model::QueryRequest &query : batch.requests)
-				require_lookups(call.access, query);
+				require_lookups(call.access, call.visit, query);
 			encode_found(dispatcher->query_batch(request.collection_name(), batch, batch_params(call, request)),
 						 response.mutable_result());
 		});
@@ -190,7 +190,7 @@ Method query_groups(const DispatcherPtr &dispatcher, std::string_view name,
 	return unary<Request, Response>(
 		name, Need::kRead, [dispatcher, decode](const Call &call, const Request &request, Response &response) {
 			const model::QueryGroupsRequest groups = decoded(request, decode);
-			require_lookups(call.access, groups);
+			require_lookups(call.access, call.visit, groups);
 			encode_found(dispatcher->query_groups(request.collection_name(), groups, read_params(call, request)),
 						 response.mutable_result()->mutable_groups());
 		});

@@ -101,7 +101,7 @@ template <class Decode> auto search_route(Decode decode, Shape shape)
 {
 	return [decode, shape](Dispatcher &dispatcher, const Call &call) {
 		const model::QueryRequest request = decoded(call, decode);
-		require_lookups(call.access, request);
+		require_lookups(call.access, call.visit, request);
 		return result_of(write_hits,
 						 model::QueryOutcome{dispatcher.query(collection_of(call), request, read_params(call))}, shape);
 	};
@@ -112,7 +112,7 @@ template <class Decode> auto batch_route(Decode decode, Shape shape)
 	return [decode, shape](Dispatcher &dispatcher, const Call &call) {
 		const model::QueryBatch batch = decoded(call, decode);
 		for (const model::QueryRequest &request : batch.requests)
-			require_lookups(call.access, request);
+			require_lookups(call.access, call.visit, request);
 		JsonWriter out;
 		out.begin_array();
 		for (const auto &outcome : dispatcher.query_batch(collection_of(call), batch, read_params(call)))
@@ -132,7 +132,7 @@ template <class Decode> auto groups(Decode decode)
 {
 	return [decode](Dispatcher &dispatcher, const Call &call) {
 		const model::QueryGroupsRequest request = decoded(call, decode);
-		require_lookups(call.access, request);
+		require_lookups(call.access, call.visit, request);
 		const auto found = dispatcher.query_groups(collection_of(call), request, read_params(call));
 		const tracing::Span span("encode");
 		return result_of(write_groups, found);

@@ -97,7 +97,7 @@ Answer slow_requests(const Service &service, const Call &call)
 Answer inspect_query(const Service &service, const Call &call)
 {
 	const model::QueryRequest request = decoded(call, decode_query_request);
-	require_lookups(call.access, request, auth::Need::kReadAll);
+	require_lookups(call.access, call.visit, request, auth::Need::kReadAll);
 	if (service.dispatcher->hides_rows(collection_of(call)))
 		call.access.require(auth::Need::kManage, collection_of(call));
 	const tracing::SpanRef query = tracing::current().begin_child("query");

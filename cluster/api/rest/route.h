@@ -32,6 +32,7 @@ struct Call {
 	const auth::Access &access;
 	std::vector<std::pair<std::string_view, std::string>> path_parameters; /* decoded */
 	std::vector<std::pair<std::string, std::string>> query_parameters;     /* decoded */
+	audit::Visit *visit = nullptr;
 
 	const std::string &path(std::string_view name) const;  /* a parameter of the pattern */
 	const std::string *query(std::string_view name) const; /* nullptr when absent */

@@ -164,10 +164,20 @@ audit::Visit visit_of(audit::Log *log, const http::Request &request, const Route
 	if (!log || (route && route->need == auth::Need::kNothing))
 		return {nullptr, {}, {}};
 	return {log,
-			{http::method_name(request.method), route ? route->pattern : "", request.path},
+			{http::method_name(request.method), route ? route->pattern : "", request.path, request.body},
 			{request.remote,
 			 request.header("x-forwarded-for"),
 			 {request.header("x-request-id"), request.header("x-tracing-id"), request.header("traceparent")}}};
+}
+
+/* The wrapper appends these to a path that its user may have written, so the last ones count. */
+void identify_sql_session(const http::Request &request, bool needs_no_key, audit::Visit *visit)
+{
+	for (const auto &[name, value] : parse_query_string(request.query))
+		if (name == "sql_role")
+			visit->set_sql_role(value);
+		else if (name == "sql_login" && needs_no_key && request.remote.empty())
+			visit->identify_login(value);
 }
 
 } /* namespace */
@@ -250,6 +260,8 @@ http::Response Router::authorized(const http::Request &request, const Match &mat
 	audit::Visit visit = visit_of(audit_log_.get(), request, match.route);
 	std::string_view collection;
 	try {
+		if (audit_log_)
+			identify_sql_session(request, authenticator_->is_open(), &visit);
 		/* Who may not come in does not learn which routes there are. */
 		const auth::Need need = match.route ? match.route->need : auth::Need::kAnyAccess;
 		auth::Access access = auth::Access::full();
@@ -266,7 +278,7 @@ http::Response Router::authorized(const http::Request &request, const Match &mat
 		if (!match.route)
 			return {.status = 404};
 		const scheduling::Caller caller(access.claims());
-		const Call call{request, access, match.parameters, parse_query_string(request.query)};
+		const Call call{request, access, match.parameters, parse_query_string(request.query), &visit};
 		collection = collection_in(match.parameters);
 		if (!collection.empty())
 			tracing::current().set_text(tracing::kDbCollection, collection);

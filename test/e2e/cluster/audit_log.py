@@ -79,6 +79,43 @@ def refusals_are_recorded():
     assert not any(secret in text for secret in (KEY, "a-wrong-key", READER["api-key"]))
 
 
+def lookups_name_their_collections():
+    lookup = {"query": 1, "lookup_from": {"collection": "from"}}
+    groups = lookup | {"prefetch": lookup, "group_by": "g", "with_lookup": "with"}
+    headers = {"api-key": KEY, "x-request-id": "groups"}
+    a.request("POST", f"{C}/points/query/groups", groups, headers)
+    grpc_call(a, "QueryGroups", 'collection_name: "c" group_by: "g" with_lookup {collection: "w"}', "Points", headers)
+    same(traced("groups", "collection", "result"), [(name, "ok") for name in ("w", "c", "with", "from", "c")])
+    searches = [{"query": 1, "lookup_from": {"collection": f"c{i}"}} for i in range(1000)]
+    assert "at most 1000 collections" in a.request("POST", f"{C}/points/query/batch", {"searches": searches}).error
+
+
+def monitoring_is_recorded_only_for_strangers():
+    for path in ("/metrics", "/telemetry", "/cluster/telemetry"):
+        for key in (KEY, READER["api-key"], "a-wrong-key"):
+            a.request("GET", path, None, {"api-key": key, "x-request-id": path})
+        same(traced(path, "auth_type", "result"), [("None", "denied")])
+
+
+def sql_names_its_role_and_operation():
+    role = "é &x=1"
+    a.psql(f'CREATE ROLE "{role}" SUPERUSER')
+    for statement in (
+        "INSERT INTO qdrant.c (id) VALUES (2)",
+        "UPDATE qdrant.c SET payload = '{}'",
+        "DELETE FROM qdrant.c WHERE id = 2",
+        "SELECT qdrant_admin.get('/aliases?sql_role=other&sql_login=other')",
+    ):
+        a.psql(f'SET ROLE "{role}"; {statement}; RESET ROLE')
+    found = entries(filters={"sql_role": role, "subject": "postgres", "auth_type": "Sql"})
+    same(
+        [entry["method"] for entry in reversed(found)],
+        ["sql_insert", "sql_select", "sql_update", "sql_select", "sql_delete", "list_aliases"],
+    )
+    a.request("GET", f"{C}?sql_login=other&sql_role=other", None, {"api-key": KEY, "x-request-id": "claim"})
+    same(traced("claim", "auth_type", "subject", "sql_role"), [("ApiKey", None, "other")])
+
+
 def odd_bytes_leave_the_entry_readable():
     for sent, kept in ((b'\xff"\\', '?"\\'), (("x" + "é" * 500).encode(), "x" + "é" * 127)):
         a.request("GET", "/collections/" + "n" * 5000, None, {"x-request-id": sent})
@@ -141,6 +178,9 @@ with Cluster(SETTINGS) as cluster:
     for case in (
         both_apis_of_all_peers_are_recorded,
         refusals_are_recorded,
+        lookups_name_their_collections,
+        monitoring_is_recorded_only_for_strangers,
+        sql_names_its_role_and_operation,
         odd_bytes_leave_the_entry_readable,
         old_files_are_searched_by_time,
         requests_outlive_a_broken_directory,
