@@ -98,7 +98,7 @@ for run in "needed rounded" "always blocked"; do
 	output=$(outcome --blocking="$when" "$PGDATABASE")
 	like "$output" 'excluding on public.pairs, which blocks.*adopted.status 0' "--blocking=$when adopts it"
 	[[ $output = *'by_domain on public.pairs, which blocks'* ]] && found=always || found=needed
-	is $found "$when" "other builds block only if that was asked for"
+	is "$found" "$when" "other builds block only if that was asked for"
 	is "$(sql "SELECT count(bt_index_check(i, true)) FROM unnest('{by_domain, by_array, by_operator, excluding, unqualified}'::regclass[]) AS i")" 5 \
 		"indexes on functions of any kind are sound"
 done
