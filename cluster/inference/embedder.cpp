@@ -38,6 +38,8 @@ Embedder::Embedder(config::InferenceSettings settings) : settings_(std::move(set
 		Endpoint::Options options = options_for(listed.url, listed.api_key);
 		if (!listed.api_key.empty())
 			options.headers.push_back("Authorization: Bearer " + listed.api_key);
+		if (!listed.api_key.empty() && listed.url.find("/openai/deployments/") != std::string::npos) /* Azure */
+			options.headers.push_back("api-key: " + listed.api_key);
 		endpoints_.try_emplace(&listed, std::move(options));
 	}
 }
@@ -45,24 +47,37 @@ Embedder::Embedder(config::InferenceSettings settings) : settings_(std::move(set
 void Embedder::embed(const std::vector<Slot> &slots, Purpose purpose, model::Deadline deadline)
 {
 	std::map<model::InferenceInput, std::vector<model::Vector *>, ByContent> targets;
-	std::vector<const model::InferenceInput *> distinct;
+	std::vector<const model::InferenceInput *> missing;
 	for (const Slot &slot : slots)
 		targets[std::get<model::InferenceInput>(*slot.vector)].push_back(slot.vector);
-	for (const auto &entry : targets) {
+	for (const auto &entry : targets)
 		check(entry.first);
-		distinct.push_back(&entry.first);
-	}
-	for (Batch rest = distinct; !rest.empty();) {
-		const Batch batch = rest.first(batch_length(rest));
-		const tracing::Span span("embed", tracing::Kind::kClient);
-		span.set_text(tracing::kEmbeddingModel, batch.front()->model);
-		const Embeddings embeddings = embed_batch(batch, purpose, deadline);
-		span.set_number(tracing::kEmbeddingTokens, static_cast<int64_t>(embeddings.tokens));
-		model::RequestUsage::report_tokens(batch.front()->model, embeddings.tokens);
-		for (size_t i = 0; i < batch.size(); i++)
-			for (model::Vector *target : targets.at(*batch[i]))
-				*target = embeddings.vectors[i];
-		rest = rest.subspan(batch.size());
+	const auto fill = [&](const model::InferenceInput &input, const model::Vector &vector) {
+		for (model::Vector *target : targets.at(input))
+			*target = vector;
+	};
+	for (const auto &entry : targets)
+		if (const std::optional<model::Vector> kept = leftovers_.take(entry.first, purpose))
+			fill(entry.first, *kept);
+		else
+			missing.push_back(&entry.first);
+	try {
+		for (Batch rest = missing; !rest.empty();) {
+			const Batch batch = rest.first(batch_length(rest));
+			const tracing::Span span("embed", tracing::Kind::kClient);
+			span.set_text(tracing::kEmbeddingModel, batch.front()->model);
+			const Embeddings embeddings = embed_batch(batch, purpose, deadline);
+			span.set_number(tracing::kEmbeddingTokens, static_cast<int64_t>(embeddings.tokens));
+			model::RequestUsage::report_tokens(batch.front()->model, embeddings.tokens);
+			for (size_t i = 0; i < batch.size(); i++)
+				fill(*batch[i], embeddings.vectors[i]);
+			rest = rest.subspan(batch.size());
+		}
+	} catch (const model::Error &) {
+		for (const auto &[input, vectors] : targets)
+			if (!std::holds_alternative<model::InferenceInput>(*vectors.front()))
+				leftovers_.keep(input, purpose, *vectors.front());
+		throw;
 	}
 }
 

@@ -8,6 +8,7 @@
 
 #include "inference/endpoint.h"
 #include "inference/inputs.h"
+#include "inference/leftovers.h"
 #include "inference/protocols.h"
 
 namespace vecext::inference {
@@ -17,7 +18,7 @@ public:
 	explicit Embedder(config::InferenceSettings settings);
 
 	/* Puts a vector into each slot, or throws model::Error. All inputs are checked before the first
-	 * call, and equal ones are sent once. */
+	 * call, and equal ones are sent once. After a failure, the finished ones are kept for a repetition. */
 	void embed(const std::vector<Slot> &slots, Purpose purpose, model::Deadline deadline);
 
 	/* For good: calls fail within a second. */
@@ -32,6 +33,7 @@ private:
 	const config::InferenceSettings settings_;
 	std::atomic<bool> is_stopped_ = false;
 	std::map<const config::InferenceModel *, Endpoint> endpoints_; /* null stands for inference.address */
+	Leftovers leftovers_;
 };
 
 } /* namespace vecext::inference */

@@ -88,7 +88,8 @@ model::Error Endpoint::refusal(const http_client::Answer &answer, const std::str
 				 http_client::parse_url(options_.url).value_or(http_client::Url{}).shown(), status, complaint);
 	if (status != 429)
 		return model::internal(fmt::format("{} answered with status {}. The server's log has more", service, status));
-	model::Error error(model::ErrorKind::kRateLimited, service + " has too many requests");
+	model::Error error(model::ErrorKind::kRateLimited,
+					   service + " has too many requests. Try again later, or pass a longer `timeout`");
 	error.retry_after_seconds = std::max(1.0, static_cast<double>(http_client::retry_after(answer.head).count()));
 	return error;
 }

@@ -1,4 +1,5 @@
 # with_mock.py: texts that a service embeds. The mock speaks both protocols, and reads a text as its vector's JSON.
+import itertools
 import json
 import threading
 import time
@@ -159,7 +160,7 @@ def a_failure_writes_nothing():
     def answer(*vectors, index=0):
         return [(200, {"data": [{"index": index, "embedding": vector} for vector in vectors]})]
 
-    operations = [{"upsert": points([1, 1])}, {"upsert": points(*(text([i, 1]) for i in range(5)))}]
+    fresh = itertools.count(100)  # a repeated text would not be sent again
     for failures, status, words in [
         ([(503, "")] * 3, 500, "status 503"),
         ([(429, "", ("Retry-After", 3600))], 429, "too many requests"),
@@ -173,12 +174,32 @@ def a_failure_writes_nothing():
         (answer([1, None]), 500, "unusable answer"),
         (answer([1, 2, 3]), 400, "expected dim: 2, got 3"),
     ]:
+        operations = [{"upsert": points([1, 1])}, {"upsert": points(*(text([next(fresh), 1]) for _ in range(5)))}]
         service.planned = [embed, *failures]
         refused(node.request("POST", f"{C}/points/batch", {"operations": operations}), status, words)
         same((stored(), len(service.take_calls())), ([], 1 + len(failures)), words)
     service.planned = [None] * 9
     refused(upsert(text([1, 2])), 500, "gave no answer")
     assert "wrong key ***" in node.log() and KEY not in node.log()
+
+
+def a_repeated_request_pays_only_for_the_rest():
+    vectors = [[i, 77] for i in range(10)]
+    for _ in range(2):
+        service.planned = [embed, (429, "", ("Retry-After", 60))]
+        refused(upsert(*map(text, vectors)), 429, "longer `timeout`")
+    service.take_calls()
+    node.post(f"{C}/points/query", nearest(text(vectors[0])))
+    upsert(text(vectors[0], "m"))
+    same(len(service.take_calls()), 2, "a search and another model get their own vectors")
+    same((upsert(*map(text, vectors)).status, stored()), (200, vectors))
+    same([call.body["input"] for call in service.calls], [["passage: [8, 77]", "passage: [9, 77]"]])
+
+
+def azures_deployments_get_the_key_in_their_header():
+    same(upsert(text([1, 2], "azure"), text([1, 2])).status, 200)
+    wanted = [("/openai/deployments/d/embeddings?api-version=1", KEY), ("/v1/embeddings", None)]
+    same([(call.path, call.headers["api-key"]) for call in service.calls], wanted)
 
 
 def a_requests_timeout_ends_the_wait():
@@ -231,7 +252,7 @@ def concurrent_requests_get_their_own_vectors():
 
 
 def telemetry_names_the_models():
-    same(node.get("/telemetry")["app"]["inference_models"], ["listed"])
+    same(node.get("/telemetry")["app"]["inference_models"], ["azure", "listed"])
     report = str(node.get("/telemetry?details_level=9"))
     assert KEY not in report and service.url not in report
     node.settings |= {key: None for key in node.settings if key.startswith("inference.models")}
@@ -255,6 +276,8 @@ LISTED = {"url": service.url + "/v1/", "api_key": KEY + "\n", "model": "remote:v
 LISTED |= {"query_prefix": "query: ", "document_prefix": "passage: "}
 SECTION = {"address": service.url + "/qdrant", "token": KEY, "batch_size": 4, "retries": 2}
 SECTION |= {f"models.listed.{key}": value for key, value in LISTED.items()}
+AZURE = LISTED | {"url": service.url + "/openai/deployments/d?api-version=1"}
+SECTION |= {f"models.azure.{key}": value for key, value in AZURE.items()}
 DENSE = {"size": 2, "distance": "Dot"}
 VECTORS = {"dense": DENSE, "multi": DENSE | {"multivector_config": {"comparator": "max_sim"}}}
 
@@ -270,6 +293,8 @@ with Cluster({"service.api_key": "manager", "service.read_only_api_key": "reader
         grpc_embeds_too,
         passing_failures_are_retried,
         a_failure_writes_nothing,
+        a_repeated_request_pays_only_for_the_rest,
+        azures_deployments_get_the_key_in_their_header,
         a_lock_that_comes_meanwhile_holds,
         refused_requests_cost_no_call,
         a_client_cannot_choose_the_address,
