@@ -70,7 +70,7 @@ struct S3Role {
 struct S3Settings {
 	std::string bucket, region;
 	std::string access_key, secret_key, session_token;
-	std::string endpoint_url; /* "": Amazon's, by the region */
+	std::string endpoint_url; /* by default Amazon's for the region */
 	S3Role role;              /* kNone if a key is set */
 };
 

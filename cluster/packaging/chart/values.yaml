@@ -31,6 +31,9 @@ sqlPasswordSecret: ""
 # certificate must serve as client and server for *.RELEASE-peers.NAMESPACE.svc.
 peerTlsSecret: ""
 
+# The name of an existing ServiceAccount, such as one with a role for S3. Empty means the namespace's default.
+serviceAccountName: ""
+
 # vecextd's configuration file. The chart sets the addresses and the storage path.
 config:
   # See docs/cluster/healing.md. Both are off by default.

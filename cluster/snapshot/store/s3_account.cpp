@@ -94,8 +94,13 @@ S3Keys instance_keys(const config::S3Role &role, const std::atomic<bool> *stop)
 								 .stop = stop,
 								 .avoids_proxy = true});
 	};
-	const std::string session =
-		"X-aws-ec2-metadata-token: " + ask("PUT", "/latest/api/token", "X-aws-ec2-metadata-token-ttl-seconds: 60");
+	std::string session = "X-aws-ec2-metadata-token: ";
+	try {
+		session += ask("PUT", "/latest/api/token", "X-aws-ec2-metadata-token-ttl-seconds: 60");
+	} catch (const http_client::TimeoutError &error) {
+		throw http_client::TimeoutError(
+			model::bare_text(error) + ". A container on EC2 needs a hop limit of 2 in the instance's metadata options");
+	}
 	const std::string roles = "/latest/meta-data/iam/security-credentials/", names = ask("GET", roles, session);
 	return keys_in_json(ask("GET", roles + names.substr(0, names.find_first_of("\r\n")), session));
 }

@@ -86,8 +86,7 @@ S3Bucket::S3Bucket(S3AccountPtr account, const std::atomic<bool> *stop)
 /* The bucket stands in the path, which every service with this API understands. */
 http_client::Request S3Bucket::request_for(const char *method, const std::string &key, const std::string &query) const
 {
-	std::string endpoint =
-		settings_.endpoint_url.empty() ? "https://s3." + settings_.region + ".amazonaws.com" : settings_.endpoint_url;
+	std::string endpoint = settings_.endpoint_url;
 	endpoint.erase(endpoint.find_last_not_of('/') + 1);
 	return {.method = method,
 			.url = endpoint + encoded_key(settings_.bucket + "/" + key) + (query.empty() ? "" : "?") + query,

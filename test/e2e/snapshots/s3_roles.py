@@ -1,5 +1,6 @@
 # s3_roles.py: which keys sign the requests to S3. Every address that vecextd gets here is a mock's on loopback.
 import re
+import threading
 import time
 from urllib.parse import parse_qsl
 
@@ -57,6 +58,7 @@ def the_harness_turns_instance_roles_off():
 
 def an_instance_role_uses_a_session():
     restart(EC2_METADATA_DISABLED="false")
+    fails_with("hop limit of 2", *[(503, "")] * 5, lambda _: threading.Event().wait())  # the last attempt is reported
     calls = signs_with("a", (200, "session"), (200, "backup\n"), keys("a"))
     wanted = [("PUT", "/latest/api/token", None), ("GET", ROLES, "session"), ("GET", ROLES + "backup", "session")]
     same([(call.method, call.path, call.headers["x-aws-ec2-metadata-token"]) for call in calls], wanted)

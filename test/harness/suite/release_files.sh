@@ -53,10 +53,12 @@ if have helm; then
 	like "$plain" 'QDRANT_URI, value: "http://[$][(]POD_NAME[)].db-peers.shop.svc:6335' "each has its own address"
 	like "$plain" 'bootstrap: http://db-0.db-peers.shop.svc:6335' "and joins the first"
 	full=$(render --set peers=32,apiKeySecret=keys,peerTlsSecret=certificates,storage.className=fast,podAnnotations.team=search \
+		--set serviceAccountName=backups \
 		--set sqlPasswordSecret=sql,upgradePostgres=true,readOnlyRootFilesystem=true,podSecurityContext.runAsUser=1000650000 \
 		--set 'reinitPeers={1},env[0].name=AWS_REGION,env[0].value=eu-west-1,tolerations[0].key=search')
 	like "$full" 'QDRANT__SERVICE__API_KEY.*name: "keys"' "the API key comes from a secret"
 	like "$full" 'QDRANT_URI, value: "https:.*P2P__ENABLE_TLS.*secretName: "certificates"' "peers can use TLS"
+	like "$full" 'serviceAccountName: "backups"' "the pods can have their own account"
 	like "$full" 'team: search.*name: AWS_REGION' "annotations and variables reach the pods"
 	is "$(render -s templates/statefulset.yaml --set 'bootstrapPeer=1,reinitPeers={1}')" "$(render -s templates/statefulset.yaml)" \
 		"the values for repairs restart no pod"
