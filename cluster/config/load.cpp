@@ -328,6 +328,13 @@ void add_files(Layers &layers, const Flags &flags, const std::string &mode, std:
 	/* As Qdrant does, the name may stand without its ending. */
 	if (!layers.add_file_if_present(flags.config_path))
 		layers.add_file(flags.config_path);
+	const std::string &path = layers.files().back();
+	const auto is_its_setting = [&](const auto &entry) {
+		const bool is_empty_section = entry.second.is_unset() && entry.first.find('.') == std::string::npos;
+		return entry.second.source.starts_with(path) && !is_empty_section;
+	};
+	if (std::ranges::none_of(layers.values(), is_its_setting))
+		warnings.push_back(path + ": the file of --config-path has no settings, so it sets no API key");
 }
 
 } /* namespace */

@@ -334,6 +334,34 @@ TEST_F(Config, KeysGoBeforeRoles)
 	EXPECT_EQ(settings({container, web, "AWS_ACCESS_KEY_ID=a"}).snapshots.s3.role.kind, S3Role::kNone);
 }
 
+TEST_F(Config, EndpointsFollowTheRegionAndTheVariables)
+{
+	const auto endpoints = [this](std::vector<const char *> variables) {
+		variables.push_back("AWS_WEB_IDENTITY_TOKEN_FILE=f");
+		const S3Settings s3 = settings(std::move(variables)).snapshots.s3;
+		return s3.endpoint_url + " " + s3.role.url;
+	};
+	EXPECT_EQ(endpoints({}), "https://s3.us-east-1.amazonaws.com https://sts.us-east-1.amazonaws.com");
+	EXPECT_EQ(endpoints({"AWS_REGION=cn-north-1"}),
+			  "https://s3.cn-north-1.amazonaws.com.cn https://sts.cn-north-1.amazonaws.com.cn");
+	EXPECT_EQ(endpoints({"AWS_REGION=eusc-de-east-1"}),
+			  "https://s3.eusc-de-east-1.amazonaws.eu https://sts.eusc-de-east-1.amazonaws.eu");
+	EXPECT_EQ(endpoints({"AWS_ENDPOINT_URL=all", "AWS_ENDPOINT_URL_S3=s3"}), "s3 all");
+	EXPECT_EQ(endpoints({"AWS_ENDPOINT_URL=all", "AWS_ENDPOINT_URL_STS=sts"}), "all sts");
+}
+
+TEST_F(Config, AGivenFileWithoutSettingsGetsAWarning)
+{
+	flags_.config_path = "own";
+	for (const char *text : {"", "# api_key: k\n", "{}", "service:\n"}) {
+		write("own.yaml", text);
+		EXPECT_EQ(loaded().warnings.at(0),
+				  "own.yaml: the file of --config-path has no settings, so it sets no API key");
+	}
+	write("own.yaml", "service: {api_key: k}");
+	EXPECT_TRUE(loaded({"QDRANT__SERVICE__API_KEY=other"}).warnings.empty());
+}
+
 TEST_F(Config, AmazonsVariablesFillInTheSettingsOfS3)
 {
 	write("config/config.yaml", "storage: {storage_path: s, temp_path: null, snapshots_config: "
