@@ -12,6 +12,7 @@
 #include "collection/query/shard_calls.h"
 #include "model/error.h"
 #include "postgres/disk_room.h"
+#include "shard/attached/write_filter.h"
 #include "shard/local_shard.h"
 #include "shard/sql/vector_sql.h"
 
@@ -96,6 +97,16 @@ uint64_t last_operation(const std::vector<shard::UpdateOutcome> &outcomes, const
 	return last;
 }
 
+/* So that a refused filter does not leave a batch half done. */
+void check_attached_batch(Collection &target, const std::vector<UpdateOperation> &operations, model::Deadline until)
+{
+	target.remap();
+	target.with_tables([&](const State &now) {
+		for (const UpdateOperation &operation : operations)
+			shard::check_write_filter(*target.context().pool, now.schema.shape, operation, until);
+	});
+}
+
 } /* namespace */
 
 std::vector<model::UpdateResult> Collection::update(std::vector<UpdateOperation> operations,
@@ -105,6 +116,8 @@ std::vector<model::UpdateResult> Collection::update(std::vector<UpdateOperation>
 	const StatePtr now = settled_state();
 	for (const UpdateOperation &operation : operations)
 		check(*now, operation, end_of_patience(params));
+	if (now->stored.attached && operations.size() > 1)
+		check_attached_batch(*this, operations, end_of_patience(params));
 	take_writes(*now, operations, end_of_patience(params));
 	std::vector<model::UpdateResult> results;
 	for (UpdateOperation &operation : operations) {

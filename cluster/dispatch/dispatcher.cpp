@@ -128,6 +128,12 @@ model::StorageSizes Dispatcher::storage_sizes(const std::string &name)
 		[&](const collection::State &state) { return collection::storage_sizes(state, *found->context().pool); });
 }
 
+bool Dispatcher::is_attached(const std::string &name)
+{
+	const auto found = toc_->find(name);
+	return found && found->state()->stored.attached;
+}
+
 bool Dispatcher::hides_rows(const std::string &name)
 {
 	const auto found = toc_->find(name);

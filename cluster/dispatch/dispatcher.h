@@ -69,6 +69,7 @@ public:
 	model::Optimizations optimizations(const std::string &name);
 	model::StorageSizes storage_sizes(const std::string &name);
 
+	bool is_attached(const std::string &name); /* false for an unknown name */
 	/* Whether it is an attached view, or a table with row-level security. Its sizes then tell of others' rows. */
 	bool hides_rows(const std::string &name);
 

@@ -9,6 +9,7 @@
 
 #include "postgres/binary.h"
 #include "postgres/sql_text.h"
+#include "shard/attached/conversion.h"
 #include "shard/attached/table.h"
 
 namespace vecext::shard {
@@ -17,7 +18,10 @@ namespace {
 
 std::string key_and_value(const TableShape &shape, const AttachedColumn &column)
 {
-	return postgres::quote_literal(column.name) + ", " + shape.value(column);
+	std::string value = shape.value(column);
+	if (column.type == ColumnType::kPointId && column.name == shape.attached->id.name) /* a number stays one */
+		value = fmt::format("coalesce(pg_catalog.to_jsonb(point_uuid({0})), {0}::text::jsonb)", value);
+	return postgres::quote_literal(column.name) + ", " + value;
 }
 
 } /* namespace */
@@ -119,8 +123,8 @@ std::string TableShape::value(const AttachedColumn &column) const
 {
 	if (!is_target)
 		return "t." + column.alias;
-	const bool is_json = column.type == ColumnType::kJson && !column.is_array;
-	return "t." + postgres::quote_identifier(column.name) + (is_json ? "::jsonb" : "");
+	const std::string raw = "t." + postgres::quote_identifier(column.name);
+	return column.type == ColumnType::kJson ? json_as_jsonb(raw) : raw;
 }
 
 std::string TableShape::members() const

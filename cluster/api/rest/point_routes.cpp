@@ -8,6 +8,7 @@
 #include "api/rest/decode.h"
 #include "api/rest/encode.h"
 #include "api/rest/handler.h"
+#include "api/rest/long_numbers.h"
 #include "api/rest/parameters.h"
 #include "model/error.h"
 
@@ -19,11 +20,19 @@ using auth::Need;
 using dispatch::Dispatcher;
 using http::Method;
 
+template <class Decode> auto decoded_update(Dispatcher &dispatcher, const Call &call, Decode decode)
+{
+	auto request = decoded(call, decode);
+	if (dispatcher.is_attached(collection_of(call)))
+		refuse_long_numbers(call.request.body);
+	return request;
+}
+
 /* A handler of one kind of update. */
 template <class Decode> auto update(Decode decode)
 {
 	return [decode](Dispatcher &dispatcher, const Call &call) {
-		model::UpdateOperation operation = decoded(call, decode);
+		model::UpdateOperation operation = decoded_update(dispatcher, call, decode);
 		return result_of(write_update_result,
 						 dispatcher.update(collection_of(call), std::move(operation), update_params(call)));
 	};
@@ -31,7 +40,7 @@ template <class Decode> auto update(Decode decode)
 
 Answer update_batch(Dispatcher &dispatcher, const Call &call)
 {
-	auto operations = decoded(call, decode_update_batch);
+	auto operations = decoded_update(dispatcher, call, decode_update_batch);
 	JsonWriter out;
 	out.array(dispatcher.update_batch(collection_of(call), std::move(operations), update_params(call)),
 			  write_update_result);

@@ -108,6 +108,9 @@ struct MappingReader {
 	{
 		table.is_view = members::flag_from(description["is_view"]);
 		table.hides_rows = members::flag_from(description["hides_rows"]);
+		table.has_children = members::flag_from(description["has_children"]);
+		for (const element name : members::items_of(description["column_names"]))
+			table.column_names.insert(members::text_from(name));
 		for (const element column : members::items_of(description["columns"]))
 			add_column(column);
 		/* Last, because a column wins over a member. */
@@ -123,6 +126,7 @@ struct MappingReader {
 										   .alias = "c" + std::to_string(members::number_from(json["place"])),
 										   .sql_type = text_or_empty(json, "sql_type"),
 										   .type = known_type(base).type,
+										   .base = base,
 										   .is_array = members::flag_from(json["is_array"]),
 										   .is_nullable = members::flag_from(json["is_nullable"]),
 										   .is_generated = members::flag_from(json["is_generated"]),

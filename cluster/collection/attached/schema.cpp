@@ -52,7 +52,7 @@ BEGIN
 			SELECT * FROM chain c ORDER BY c.depth DESC LIMIT 1) t,
 		LATERAL (SELECT e.oid, CASE
 				WHEN e.typtype = 'e' OR NOT (SELECT l.collisdeterministic FROM pg_collation l WHERE l.oid = a.attcollation) THEN 'label'
-				WHEN e.typtype = 'b' THEN e.typname::text ELSE '' END AS base
+				WHEN e.typtype IN ('b', 'r', 'm') THEN e.typname::text ELSE '' END AS base
 			FROM pg_type e WHERE e.oid = (SELECT CASE o.typcategory WHEN 'A' THEN o.typelem ELSE o.oid END
 				FROM pg_type o WHERE o.oid = t.oid)) e
 	WHERE a.attrelid = relation AND a.attnum > 0 AND NOT a.attisdropped ORDER BY a.attnum;
@@ -148,6 +148,8 @@ BEGIN
 	RETURN QUERY SELECT a.number, a.name, jsonb_strip_nulls(to_jsonb(a) || jsonb_build_object(
 			'config', a.config::text, 'relation', format('%I.%I', a.schema_name, a.table_name),
 			'problem', (qdrant_storage.check_attachment(a)).problem, 'is_view', r.relkind IN ('v', 'm'), 'hides_rows', r.hides_rows,
+			'has_children', r.relkind = 'r' AND EXISTS (SELECT FROM pg_inherits WHERE inhparent = r.oid),
+			'column_names', ARRAY(SELECT attname FROM pg_attribute WHERE attrelid = r.oid AND attnum > 0 ORDER BY attnum),
 			'columns', (SELECT coalesce(jsonb_agg(c), '[]') FROM qdrant_storage.columns_of(r.oid) c WHERE c.may_select),
 			'indexes', (SELECT coalesce(jsonb_agg(i), '[]') FROM qdrant_storage.indexes_of(r.oid) i)))::text,
 		(WITH RECURSIVE parts (oid) AS (SELECT r.oid WHERE NOT r.hides_rows

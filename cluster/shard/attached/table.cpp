@@ -30,12 +30,20 @@ const AttachedColumn *AttachedTable::find_key(std::string_view name) const
 }
 
 /* The codecs have checked the path, and a quoted key has no escapes. */
+std::string_view first_key(std::string_view path)
+{
+	return path.starts_with('"') ? path.substr(1, path.find('"', 1) - 1) : path.substr(0, path.find_first_of(".["));
+}
+
+bool AttachedTable::is_id(const std::string &path) const
+{
+	return first_key(path) == id.name && place_of(path).rest.empty();
+}
+
 FieldPlace AttachedTable::place_of(const std::string &path) const
 {
-	const size_t quote = path.starts_with('"') ? 1 : 0;
-	const size_t end = std::min(path.find_first_of(quote == 1 ? "\"" : ".[", quote), path.size());
-	return {find_key(std::string_view(path).substr(quote, end - quote)),
-			path.substr(std::min(end + quote, path.size()))};
+	const std::string_view key = first_key(path);
+	return {find_key(key), path.substr(std::min(key.size() + (path.starts_with('"') ? 2 : 0), path.size()))};
 }
 
 } /* namespace vecext::shard */

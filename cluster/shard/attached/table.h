@@ -7,6 +7,7 @@
 
 #include <cstdint>
 #include <map>
+#include <set>
 #include <string>
 #include <vector>
 
@@ -48,6 +49,11 @@ constexpr bool is_time(ColumnType type)
 	return type >= ColumnType::kTimestamptz && type <= ColumnType::kDate;
 }
 
+constexpr bool may_have_members(ColumnType type)
+{
+	return type == ColumnType::kJson || type == ColumnType::kJsonb || type == ColumnType::kOther;
+}
+
 constexpr int64_t largest_integer(ColumnType type)
 {
 	return type == ColumnType::kInt2 ? INT16_MAX : type == ColumnType::kInt4 ? INT32_MAX : INT64_MAX;
@@ -58,6 +64,7 @@ struct AttachedColumn {
 	std::string alias;                    /* in TableShape::subquery() */
 	std::string sql_type;                 /* of the base type, with its modifier */
 	ColumnType type = ColumnType::kOther; /* of an array, its elements' */
+	std::string base;                     /* the name of `type`; "" for a composite, or a domain in an array */
 	bool is_array = false, is_nullable = true, is_generated = false, may_update = false;
 	uint32_t dimensions = 0; /* of a vector */
 };
@@ -68,23 +75,28 @@ struct FieldPlace {
 	std::string rest;                       /* of the path, behind the column's key: "", ".a" or "[].a" */
 };
 
+std::string_view first_key(std::string_view path);
+
 struct AttachedTable {
-	std::string relation;    /* quoted, with its schema */
-	std::string description; /* the catalog's JSON that all of this was read from */
-	size_t fingerprint = 0;  /* of the description */
-	std::string problem;     /* why it cannot be used */
-	bool is_view = false;    /* plain or materialized */
-	bool hides_rows = false; /* a plain view, or a table with row-level security */
+	std::string relation;      /* quoted, with its schema */
+	std::string description;   /* the catalog's JSON that all of this was read from */
+	size_t fingerprint = 0;    /* of the description */
+	std::string problem;       /* why it cannot be used */
+	bool is_view = false;      /* plain or materialized */
+	bool hides_rows = false;   /* a plain view, or a table with row-level security */
+	bool has_children = false; /* by INHERITS */
 
 	AttachedColumn id;
 	std::vector<AttachedColumn> vectors, keys;
 	AttachedColumn payload;                     /* without a name if there is none */
 	std::map<std::string, std::string> indexes; /* names, by a vector's column or a payload index's suffix */
+	std::set<std::string> column_names;         /* also of those that qdrant_api may not select */
 
 	bool has_payload_column() const { return !payload.name.empty(); }
 	const AttachedColumn &vector(const std::string &alias) const;
 	std::string index(const std::string &suffix) const; /* "" for none, or a partitioned one */
 	const AttachedColumn *find_key(std::string_view name) const;
+	bool is_id(const std::string &path) const;
 	FieldPlace place_of(const std::string &path) const;
 };
 

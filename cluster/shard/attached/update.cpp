@@ -10,7 +10,9 @@
 
 #include "postgres/sql_error.h"
 #include "postgres/sql_text.h"
+#include "shard/attached/conversion.h"
 #include "shard/attached/table.h"
+#include "shard/attached/write_filter.h"
 #include "shard/sql/filter_sql.h"
 #include "shard/sql/point_rows.h"
 #include "shard/sql/vector_rows.h"
@@ -26,6 +28,7 @@ using ColumnSet = std::set<const AttachedColumn *>;
 /* SQL values by the quoted names of their columns. */
 struct Assignments {
 	std::vector<std::string> names, values;
+	std::vector<const AttachedColumn *> columns;
 
 	void add(const AttachedColumn &column, std::string value)
 	{
@@ -33,23 +36,9 @@ struct Assignments {
 			return;
 		names.push_back(quote_identifier(column.name));
 		values.push_back(std::move(value));
-	}
-
-	std::string sql() const
-	{
-		std::string list;
-		for (size_t i = 0; i < names.size(); i++)
-			list += fmt::format("{}{} = {}", i == 0 ? "" : ", ", names[i], values[i]);
-		return list;
+		columns.push_back(&column);
 	}
 };
-
-/* The column's member of a JSON object, in the column's type. */
-std::string converted_member(const AttachedColumn &column, const std::string &object)
-{
-	return fmt::format("(SELECT p.* FROM jsonb_to_record({}) AS p ({} {}))", object, quote_identifier(column.name),
-					   column.sql_type);
-}
 
 bool can_hold(const AttachedColumn &column, const model::PointId &id)
 {
@@ -82,8 +71,10 @@ public:
 				given.insert(&column_of(vector.first));
 			groups[given].push_back(point);
 		}
-		/* ON CONFLICT tests its condition before the policies, and so would tell of others' rows. */
-		const bool is_plain = upsert.mode == model::UpdateMode::kUpsert && !upsert.update_filter;
+		/* ON CONFLICT tests its condition before the policies, and so would tell of others' rows. Nor does it
+		 * see the rows of child tables. */
+		const bool is_plain =
+			upsert.mode == model::UpdateMode::kUpsert && !upsert.update_filter && !table_.has_children;
 		for (const auto &group : groups) {
 			if (!is_plain && upsert.mode != model::UpdateMode::kInsertOnly)
 				replace_points(group.first, group.second, upsert.update_filter);
@@ -141,7 +132,8 @@ public:
 		Assignments set;
 		for (const auto &value : values)
 			set.add(*value.first, value.second);
-		update_payload(set, parameters_.add_texts(request.keys) + " AS paths", request.selection);
+		update_payload(set, parameters_.add_texts(request.keys) + " AS paths, NULL::jsonb AS payload",
+					   request.selection);
 	}
 
 	void operator()(const model::UpdateVectors &request)
@@ -223,7 +215,7 @@ private:
 			if (column.may_update && !given.contains(&column))
 				set->add(column, "DEFAULT");
 		if (table_.payload.may_update && !given.contains(&table_.payload))
-			set->add(table_.payload, "'{}'");
+			set->add(table_.payload, "'{}'::jsonb");
 	}
 
 	void reset_point(const ColumnSet &given, Assignments *set) const
@@ -270,13 +262,19 @@ private:
 					   const Assignments &on_conflict)
 	{
 		const std::string id = quote_identifier(table_.id.name);
-		Assignments row{{id}, {"u.id"}};
+		Assignments row{{id}, {"u.id"}, {&table_.id}};
 		const std::string rows = point_rows(given, points, payloads_sql(points, &parameters_), &row);
 		if (table_.payload.may_update && !given.contains(&table_.payload))
 			row.add(table_.payload, "'{}'::jsonb");
-		finish(fmt::format("INSERT INTO {} AS t ({}) OVERRIDING SYSTEM VALUE SELECT {} FROM {} ON CONFLICT ({}) DO {}",
-						   table_.relation, fmt::join(row.names, ", "), fmt::join(row.values, ", "), rows, id,
-						   on_conflict.names.empty() ? "NOTHING" : "UPDATE SET " + on_conflict.sql()));
+		const std::string is_new =
+			fmt::format(" WHERE NOT EXISTS (SELECT FROM {} AS t WHERE t.{} = u.id)", table_.relation, id);
+		const std::string sent = fmt::format(
+			"((SELECT pg_catalog.jsonb_object_agg(u.id::text, u.payload) FROM {}) -> t.{}::text)", rows, id);
+		finish(
+			fmt::format("INSERT INTO {} AS t ({}) OVERRIDING SYSTEM VALUE SELECT {} FROM {}{} ON CONFLICT ({}) DO {}",
+						table_.relation, fmt::join(row.names, ", "), fmt::join(row.values, ", "), rows,
+						table_.has_children ? is_new : "", id,
+						on_conflict.names.empty() ? "NOTHING" : "UPDATE SET " + set_list(on_conflict, sent)));
 	}
 
 	void replace_points(const ColumnSet &given, const std::vector<const model::Point *> &points,
@@ -324,13 +322,30 @@ private:
 		update(set, "(SELECT " + arguments + ") AS u", selected(selection));
 	}
 
+	/* `payload` is what the client has sent for the row. Below a `key`, all of it is for one column. */
+	std::string set_list(const Assignments &set, const std::string &payload) const
+	{
+		std::string list;
+		for (size_t i = 0; i < set.names.size(); i++) {
+			const AttachedColumn &column = *set.columns[i];
+			const std::string sent = &column == &table_.payload ? payload
+																: fmt::format("coalesce({0} -> {1}, {0})", payload,
+																			  postgres::quote_literal(column.name));
+			const bool is_from_json = column.dimensions == 0 && set.values[i] != "DEFAULT";
+			list += fmt::format("{}{} = {}", i == 0 ? "" : ", ", set.names[i],
+								is_from_json ? guarded_replacement(schema_.shape, column, set.values[i], sent)
+											 : set.values[i]);
+		}
+		return list;
+	}
+
 	/* With nothing to assign, FOR UPDATE still asks for the privilege. */
 	void update(const Assignments &set, const std::string &from, const std::string &condition)
 	{
 		finish(set.names.empty() ? fmt::format("SELECT FROM {} AS t, {} WHERE {} LIMIT 0 FOR UPDATE OF t",
 											   table_.relation, from, condition)
-								 : fmt::format("UPDATE {} AS t SET {} FROM {} WHERE {}", table_.relation, set.sql(),
-											   from, condition));
+								 : fmt::format("UPDATE {} AS t SET {} FROM {} WHERE {}", table_.relation,
+											   set_list(set, "u.payload"), from, condition));
 	}
 
 	void finish(std::string sql)
@@ -368,6 +383,7 @@ UpdateOutcome update_attached_table(postgres::Pool &pool, ShardSchema schema, co
 	if (schema.shape.attached->is_view)
 		throw model::wrong_input("The attached view " + schema.shape.attached->relation +
 								 " is read-only. Write its tables with SQL");
+	check_write_filter(pool, schema.shape, operation, deadline);
 	schema.shape.is_target = true;
 	TableWriter writer(schema, pool.types());
 	std::visit(writer, operation);
@@ -375,6 +391,8 @@ UpdateOutcome update_attached_table(postgres::Pool &pool, ShardSchema schema, co
 	pool.updates().run(deadline, [&](postgres::Connection &connection) {
 		try {
 			return connection.execute_all(writer.statements, deadline);
+		} catch (const postgres::SqlError &error) {
+			throw with_refusal_unwrapped(error);
 		} catch (const postgres::ConnectionLost &loss) {
 			throw model::Error(model::ErrorKind::kUnavailable,
 							   "the update may or may not have been committed: " + model::bare_text(loss));

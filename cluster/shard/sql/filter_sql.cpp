@@ -3,6 +3,8 @@
  */
 #include "shard/sql/filter_sql.h"
 
+#include <fmt/core.h>
+
 #include <algorithm>
 #include <cmath>
 #include <map>
@@ -510,6 +512,18 @@ struct PartialIndexes {
 	}
 };
 
+ShardSchema with_id_as_key(const TableShape &shape, const std::string &path)
+{
+	const auto table = std::make_shared<AttachedTable>();
+	table->id = shape.attached->id;
+	table->keys = {table->id};
+	ShardSchema schema;
+	schema.shape = {.attached = table, .is_target = shape.is_target};
+	schema.payload_indexes[path].schema.type =
+		is_integer(table->id.type) ? model::PayloadFieldType::kInteger : model::PayloadFieldType::kUuid;
+	return schema;
+}
+
 class Renderer {
 public:
 	Renderer(const ShardSchema &schema, postgres::Parameters *parameters) : schema_(schema), parameters_(parameters) {}
@@ -569,7 +583,22 @@ private:
 
 	std::string condition(const model::Condition &condition)
 	{
-		return std::visit([this](const auto &kind) { return render(kind); }, condition);
+		return std::visit([this](const auto &kind) { return render_with_id(kind); }, condition);
+	}
+
+	/* The id column of an attached table is a key for filters. A member of that name wins, as clients see only it. */
+	template <class Kind> std::string render_with_id(const Kind &kind)
+	{
+		if constexpr (requires { kind.key; }) {
+			if (const auto &table = schema_.shape.attached; table && table->is_id(kind.key)) {
+				std::string of_id = Renderer(with_id_as_key(schema_.shape, kind.key), parameters_).render(kind);
+				if (!table->has_payload_column())
+					return of_id;
+				return fmt::format("({0} ? {1} AND {2} OR NOT {0} ? {1} AND {3})", schema_.shape.members(),
+								   postgres::path_literal(table->id.name), render(kind), of_id);
+			}
+		}
+		return render(kind);
 	}
 
 	std::string render(const std::shared_ptr<const model::Filter> &filter) { return this->filter(*filter); }

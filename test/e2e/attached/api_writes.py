@@ -81,7 +81,18 @@ def rules(node, sql):
     same(sql("SELECT id, n FROM ruled ORDER BY id"), [(1, 1), (2, 2)])
 
 
+def children(node, sql):
+    sql("""CREATE TABLE parent (id int PRIMARY KEY, n int, v vector(2)); CREATE TABLE child () INHERITS (parent);
+        INSERT INTO child VALUES (1, 0), (2, 0), (3, 0)""")
+    api = attach(node, sql, "parent")
+    api.upsert(point(1, n=1), point(4, n=4))
+    api.upsert(point(2, n=2), update_mode="insert_only")
+    api.upsert(point(3, n=3), update_filter=equal("n", 9))
+    same(sql("SELECT id, n FROM parent ORDER BY id"), [(1, 1), (2, 0), (3, 0), (4, 4)])
+
+
 CASES = {
+    "an upsert finds the rows of child tables": children,
     "each update of the API assigns its columns": operations,
     "grants, constraints, triggers and locks decide": rules,
 }

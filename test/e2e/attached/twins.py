@@ -38,7 +38,7 @@ COLUMNS = {
     "rest jsonb": DOCUMENTS,
 }
 PATHS = [column.split()[0] for column in COLUMNS]
-PATHS += ["k", "n", "s", "o[].k", "doc.k", "doc.n", "doc.s", "doc[].k", "tags[0]", '"word"', "id"]
+PATHS += ["k", "n", "s", "o[].k", "doc.k", "doc.n", "doc.s", "doc[].k", "tags[0]", '"word"', "raw"]
 TABLE = f"""
     CREATE TYPE mood AS ENUM ('a', 'B'); CREATE DOMAIN amount AS bigint;
     CREATE COLLATION folding (provider = icu, locale = 'und-u-ks-level2', deterministic = false);
