@@ -3,6 +3,8 @@
  */
 #include "snapshot/origin.h"
 
+#include <spdlog/spdlog.h>
+
 #include <utility>
 
 #include "base/files/file.h"
@@ -35,9 +37,9 @@ Origin file_origin(const Context &context, const std::string &path)
 						   "Snapshot file path must be inside the snapshots directory \"" +
 							   std::filesystem::absolute(context.settings.path, error).lexically_normal().string() +
 							   "\"");
-	return [path](Task &) -> files::BytesPtr {
+	return [path](Task &) -> FetchedArchive {
 		if (std::shared_ptr<files::File> file = files::File::open(path))
-			return file;
+			return {std::move(file), path, checksum_beside(path)};
 		throw model::bad_request("Snapshot file \"" + printable(path) + "\" was removed");
 	};
 }
@@ -78,31 +80,41 @@ Origin url_origin(const Context &context, const std::string &location, const std
 	http_client::Fetch fetch{location, {}, context.certificates, nullptr, {}};
 	if (!api_key.empty())
 		fetch.secret_headers.push_back("api-key: " + api_key);
-	return [&context, fetch, shown](Task &task) { return download(context, fetch, shown, task); };
+	return [&context, fetch, shown](Task &task) { return FetchedArchive{download(context, fetch, shown, task)}; };
 }
 
-Origin stored_origin(const Context &context, const StoredSnapshot &snapshot)
+Origin stored_origin(const Context &context, const StoredSnapshot &snapshot, const std::string &name,
+					 const std::optional<std::string> &checksum)
 {
-	return [&context, snapshot](Task &task) -> files::BytesPtr {
+	return [&context, snapshot, name, checksum](Task &task) -> FetchedArchive {
 		if (!snapshot.is_remote)
-			return snapshot.bytes;
+			return {snapshot.bytes, name, checksum};
 		const std::shared_ptr<files::File> file = files::File::temporary(context.settings.temp_path);
 		files::require_room(context.settings.temp_path, snapshot.bytes->size(), "The download");
 		task.begin_step("downloading from S3", snapshot.bytes->size(), "bytes");
 		pass_on(snapshot.bytes, snapshot.block_bytes, file.get(), task);
-		return file;
+		return {file, name, checksum};
 	};
 }
 
-void verify_checksum(const files::BytesPtr &archive, std::string expected, Task &task)
+files::BytesPtr verified(const FetchedArchive &archive, const std::string &given, Task &task)
 {
-	task.begin_step("verifying the checksum", archive->size(), "bytes");
+	const std::string expected = model::lower_case(given.empty() ? archive.stored_checksum.value_or("") : given);
+	if (expected.empty()) {
+		if (!archive.stored_as.empty())
+			spdlog::warn("the snapshot {} has no checksum, so damage may go unnoticed", printable(archive.stored_as));
+		return archive.bytes;
+	}
+	task.begin_step("verifying the checksum", archive.bytes->size(), "bytes");
 	Checksum checksum;
-	pass_on(archive, kHashedBlockBytes, &checksum, task);
+	pass_on(archive.bytes, kHashedBlockBytes, &checksum, task);
 	const std::string found = checksum.finish();
-	expected = model::lower_case(expected);
-	if (found != expected)
-		throw model::wrong_input("Snapshot checksum mismatch: expected " + expected + ", got " + found);
+	if (found == expected)
+		return archive.bytes;
+	std::string problem = "Snapshot checksum mismatch: expected " + expected + ", got " + found;
+	if (given.empty())
+		problem += ". Either " + printable(archive.stored_as) + " or its .checksum file is damaged";
+	throw model::wrong_input(problem);
 }
 
 } /* namespace vecext::snapshot */

@@ -10,6 +10,7 @@
 #include "model/names.h"
 #include "snapshot/compatibility.h"
 #include "snapshot/loading.h"
+#include "snapshot/origin.h"
 #include "snapshot/refusals.h"
 
 namespace vecext::snapshot {
@@ -86,10 +87,10 @@ private:
 	StoredCollection definition_;
 };
 
-Entry file_of_flag(const std::string &path)
+Entry file_of_flag(const std::string &path, Task &task)
 {
 	if (std::shared_ptr<files::File> file = files::File::open(path))
-		return {"", std::move(file)};
+		return {"", verified({std::move(file), path, checksum_beside(path)}, "", task)};
 	throw model::wrong_input("Snapshot file " + path + " does not exist");
 }
 
@@ -176,9 +177,9 @@ void recover_at_start(const Context &context, const config::StartupSnapshots &wa
 {
 	StorageContents contents;
 	if (!wanted.storage.empty())
-		contents = storage_contents(Folder::of_archive(file_of_flag(wanted.storage)));
+		contents = storage_contents(Folder::of_archive(file_of_flag(wanted.storage, task)));
 	for (const config::StartupSnapshots::OfCollection &one : wanted.collections)
-		if (!contents.collections.emplace(one.name, file_of_flag(one.path)).second)
+		if (!contents.collections.emplace(one.name, file_of_flag(one.path, task)).second)
 			throw model::wrong_input("Two snapshots are given for collection " + one.name);
 	if (!wanted.force)
 		refuse_existing(context, contents);

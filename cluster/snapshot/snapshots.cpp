@@ -300,20 +300,17 @@ void Snapshots::recover(Recovery recovery, Wait wait)
 	const std::shared_ptr<void> place = wait == Wait::kNo || recovery.upload ? nullptr : place_to_wait();
 	Origin origin;
 	if (recovery.upload)
-		origin = [upload = std::move(recovery.upload)](Task &) { return upload; };
+		origin = [upload = std::move(recovery.upload)](Task &) { return FetchedArchive{upload}; };
 	else if (!is_snapshot_name(recovery.location))
 		origin = url_origin(context_, recovery.location, recovery.api_key);
 	else if (const std::optional<StoredSnapshot> stored = store().open(into, recovery.location))
-		origin = stored_origin(context_, *stored);
+		origin = stored_origin(context_, *stored, recovery.location, store().checksum(into, recovery.location));
 	else
 		throw snapshot_not_found(recovery.location);
 	auto work = [this, into, origin = std::move(origin), checksum = recovery.checksum,
 				 priority = recovery.priority](Task &task) {
 		task.require_wanted();
-		const Entry archive{"", origin(task)};
-		if (!checksum.empty())
-			verify_checksum(archive.bytes, checksum, task);
-		restore(archive, into, priority, task);
+		restore({"", verified(origin(task), checksum, task)}, into, priority, task);
 	};
 	std::future<void> done =
 		tasks_.submit(std::make_shared<Task>(TaskKind::kRecovery, into.collection), std::move(work));

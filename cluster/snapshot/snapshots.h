@@ -28,7 +28,7 @@ struct Recovery {
 	Scope into;                              /* the whole storage for a backup */
 	files::BytesPtr upload{};                /* or else: */
 	std::string location{};                  /* a file, http or https URL, or the name of a stored snapshot of `into` */
-	std::string checksum{};                  /* "" for none; passes is_checksum() */
+	std::string checksum{};                  /* "" for the stored one, if any; passes is_checksum() */
 	std::string api_key{};                   /* for the server of the URL */
 	Priority priority = Priority::kSnapshot; /* means nothing on a single node */
 };

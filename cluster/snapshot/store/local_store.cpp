@@ -41,13 +41,10 @@ std::optional<Description> describe_file(const std::string &directory, const std
 	struct stat status = {};
 	if (stat((directory + name).c_str(), &status) < 0 || !S_ISREG(status.st_mode))
 		return std::nullopt;
-	Description description{name,
-							std::chrono::system_clock::from_time_t(status.st_mtim.tv_sec) +
-								std::chrono::nanoseconds(status.st_mtim.tv_nsec),
-							static_cast<uint64_t>(status.st_size), std::nullopt};
-	if (const auto file = files::File::open(directory + name + std::string(kChecksumSuffix)))
-		description.checksum = checksum_in(files::text_at(*file, 0, 100));
-	return description;
+	return Description{name,
+					   std::chrono::system_clock::from_time_t(status.st_mtim.tv_sec) +
+						   std::chrono::nanoseconds(status.st_mtim.tv_nsec),
+					   static_cast<uint64_t>(status.st_size), checksum_beside(directory + name)};
 }
 
 class UnfinishedFile {
@@ -154,6 +151,11 @@ public:
 		return StoredSnapshot{file, fmt::format("{:x}-{:x}", file->size(), time), kLocalBlockBytes, false};
 	}
 
+	std::optional<std::string> checksum(const Scope &scope, const std::string &name) override
+	{
+		return checksum_beside(root_ + folder_of(scope) + name);
+	}
+
 	/* The checksum goes first, so that it cannot outlive its snapshot. */
 	bool remove(const Scope &scope, const std::string &name) override
 	{
@@ -189,6 +191,15 @@ private:
 };
 
 } /* namespace */
+
+std::optional<std::string> checksum_beside(const std::string &path)
+{
+	if (const auto file = files::File::open(path + std::string(kChecksumSuffix)))
+		return checksum_in(files::text_at(*file, 0, 100));
+	std::error_code error;
+	const std::string target = std::filesystem::canonical(path, error);
+	return error || target == path ? std::nullopt : checksum_beside(target);
+}
 
 std::unique_ptr<Store> local_store(const std::string &path, model::PeerId peer)
 {

@@ -58,6 +58,13 @@ private:
 	const S3Object object_;
 };
 
+std::optional<std::string> read_checksum(S3Bucket &bucket, const S3Object &object)
+{
+	std::string text(std::min<uint64_t>(object.size, 100), '\0');
+	bucket.read(object, 0, text);
+	return checksum_in(text);
+}
+
 /* A note is the upload's id, a newline, and its key. */
 void abort_noted_upload(const S3AccountPtr &account, const std::string &path)
 {
@@ -159,11 +166,8 @@ public:
 			if (!is_snapshot_name(entry.first))
 				continue;
 			all.push_back({entry.first, entry.second.modified, entry.second.size, std::nullopt});
-			if (const auto found = objects.find(entry.first + std::string(kChecksumSuffix)); found != objects.end()) {
-				std::string text(std::min<uint64_t>(found->second.size, 100), '\0');
-				bucket.read(found->second, 0, text);
-				all.back().checksum = checksum_in(text);
-			}
+			if (const auto found = objects.find(entry.first + std::string(kChecksumSuffix)); found != objects.end())
+				all.back().checksum = read_checksum(bucket, found->second);
 		}
 		return all;
 	}
@@ -177,6 +181,13 @@ public:
 		std::erase_if(version, [](unsigned char c) { return !std::isalnum(c) && c != '-'; });
 		return StoredSnapshot{std::make_shared<const RemoteBytes>(account_, *object, stop_),
 							  fmt::format("{:x}-{}", object->size, version), kRemoteBlockBytes, true};
+	}
+
+	std::optional<std::string> checksum(const Scope &scope, const std::string &name) override
+	{
+		S3Bucket bucket(account_, stop_.get());
+		const auto object = bucket.find(prefix_ + folder_of(scope) + name + std::string(kChecksumSuffix));
+		return object ? read_checksum(bucket, *object) : std::nullopt;
 	}
 
 	bool remove(const Scope &scope, const std::string &name) override

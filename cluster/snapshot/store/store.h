@@ -59,6 +59,7 @@ public:
 	virtual std::vector<Description> list(const Scope &scope) = 0;
 	virtual std::optional<StoredSnapshot> open(const Scope &scope, const std::string &name) = 0;
 	virtual bool remove(const Scope &scope, const std::string &name) = 0; /* false if there is none */
+	virtual std::optional<std::string> checksum(const Scope &scope, const std::string &name) = 0;
 
 	/* `stop` outlives the result. */
 	virtual std::unique_ptr<NewSnapshot> create(const Scope &scope, const std::string &name,
@@ -88,6 +89,9 @@ std::string folder_of(const Scope &scope);
 
 /* From the text of a checksum's file; unset if that has none. */
 std::optional<std::string> checksum_in(std::string_view text);
+
+/* From the checksum's file beside a local snapshot, or else beside the target of its link. */
+std::optional<std::string> checksum_beside(const std::string &path);
 
 /* Neither does any I/O. Several nodes may share a store; `peer` tells their unfinished files apart. */
 std::unique_ptr<Store> local_store(const std::string &path, model::PeerId peer);
