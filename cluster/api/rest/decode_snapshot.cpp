@@ -20,6 +20,28 @@ template <class Decode> auto decode_stored(const std::string &json, const Decode
 	return value;
 }
 
+/* Whether valid JSON has the form that jsonb prints: no exponents, and \u only for control characters. */
+bool is_as_jsonb_prints(std::string_view json)
+{
+	constexpr size_t kMostDigits = 16383; /* of a numeric's fraction */
+	bool is_in_string = false;
+	size_t digits = 0;
+	for (size_t at = 0; at < json.size(); at++) {
+		const char c = json[at];
+		if (digits > kMostDigits || (digits > 0 && (c == 'e' || c == 'E')))
+			return false;
+		digits = !is_in_string && c >= '0' && c <= '9' ? digits + 1 : 0;
+		if (c == '"') {
+			is_in_string = !is_in_string;
+		} else if (c == '\\') {
+			const std::string_view escape = json.substr(++at, 4);
+			if (escape.starts_with('u') && escape != "u000" && escape != "u001")
+				return false;
+		}
+	}
+	return true;
+}
+
 uint64_t decode_creation_time(const Node &node)
 {
 	constexpr int64_t kYear2200 = 7'258'118'400'000'000; /* the system's clock ends soon after */
@@ -139,9 +161,12 @@ snapshot::PayloadFields decode_snapshot_fields(const std::string &json)
 	});
 }
 
+/* SQL can store more digits than a double has. So the text is only checked, unless jsonb would misread it. */
 model::Payload decode_snapshot_payload(const std::string &json)
 {
-	return decode_stored(json, decode_payload);
+	return decode_stored(json, [&](const Node &root) {
+		return root.is_object() && is_as_jsonb_prints(json) ? json : decode_payload(root);
+	});
 }
 
 /* Qdrant has accepted these operations, so bounds that hold for requests, such as a least length, do not count. */
