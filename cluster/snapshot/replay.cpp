@@ -7,6 +7,9 @@
  *
  * In a storage folder, a segment may also lag because it was not flushed. There, repeated upserts add the
  * points that are missing, and later operations bring those up to date.
+ *
+ * The last flushed operation stays in the log. Its filter is not evaluated again, because any difference from
+ * Qdrant's evaluation would change a shard that is complete.
  */
 #include "snapshot/replay.h"
 
@@ -17,6 +20,7 @@
 
 #include "shard/sql/update_statement.h"
 #include "shard/sql/vector_sql.h"
+#include "snapshot/logged_filter.h"
 #include "snapshot/qdrant/update_log.h"
 #include "snapshot/refusals.h"
 
@@ -44,11 +48,19 @@ shard::ShardSchema schema_of_log(const ShardContents &shard, shard::ShardSchema 
 	return schema;
 }
 
+template <class Request> std::optional<model::Filter> *filter_in(Request &request)
+{
+	if constexpr (requires { request.update_filter; })
+		return &request.update_filter;
+	else
+		return &request.selection.filter;
+}
+
 class Replay {
 public:
 	Replay(const ShardContents &shard, const Codec &codec, const ReplayTarget &target)
 		: wal_(shard.wal), codec_(codec), target_(target), schema_(schema_of_log(shard, target.schema)),
-		  may_lack_points_(shard.may_be_half_flushed)
+		  may_lack_points_(shard.may_be_half_flushed), last_flushed_(qdrant::last_flushed_update(shard.wal))
 	{
 		std::set<uint64_t> versions;
 		for (const qdrant::Segment &segment : shard.segments)
@@ -89,7 +101,13 @@ private:
 			return;
 		shard::UpdateTarget table{target_.pool, target_.table, schema_, number};
 		table.is_repeated = number < first_new_;
-		execute(table, *operation);
+		std::optional<model::Filter> &filter =
+			*std::visit([](auto &request) { return filter_in(request); }, *operation);
+		if (filter)
+			filter = with_logged_meaning(*std::move(filter), schema_);
+		const bool is_flushed = last_flushed_ > 0 && number == last_flushed_;
+		if (!filter || !is_flushed)
+			execute(table, *operation);
 		auto *upsert = std::get_if<model::UpsertPoints>(&*operation);
 		if (may_lack_points_ && table.is_repeated && upsert && upsert->mode != model::UpdateMode::kUpdateOnly) {
 			upsert->mode = model::UpdateMode::kInsertOnly;
@@ -156,6 +174,7 @@ private:
 	const ReplayTarget &target_;
 	const shard::ShardSchema schema_;
 	const bool may_lack_points_;
+	const uint64_t last_flushed_;
 	uint64_t first_ = 0, first_new_ = 0;
 	bool knows_deletions_ = false;
 	std::map<std::string, uint64_t> deletions_; /* of vector names: the last operation of each */

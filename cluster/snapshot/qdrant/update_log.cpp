@@ -81,11 +81,16 @@ void for_each_entry(const Entry &file, const std::function<void(std::string_view
 
 } /* namespace */
 
+uint64_t last_flushed_update(const Folder &wal)
+{
+	const std::optional<Entry> state = wal.find("first-index");
+	return state ? read_json(*state, [](Json root) { return uint64_t(root["ack_index"]); }) : 0;
+}
+
 void for_each_update(const Folder &wal, uint64_t first,
 					 const std::function<void(uint64_t number, const std::string &json)> &visit)
 {
-	if (const std::optional<Entry> state = wal.find("first-index"))
-		first = std::max(first, read_json(*state, [](Json root) { return uint64_t(root["ack_index"]); }));
+	first = std::max(first, last_flushed_update(wal));
 	const std::map<uint64_t, Entry> closed = log_files(wal, "closed-");
 	uint64_t number = closed.empty() ? 0 : closed.begin()->first;
 	const auto take = [&](std::string_view cbor) {

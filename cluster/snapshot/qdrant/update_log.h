@@ -3,7 +3,7 @@
  *
  *   wal/closed-N       entries from number N on
  *   wal/open-K         further entries, by ascending K
- *   wal/first-index    {"ack_index": N}: the segments have all operations before N
+ *   wal/first-index    {"ack_index": N}: the segments have all operations before N, and were flushed during or after N
  *
  * A file is "wal", a zero byte and a u32 seed. Each entry is a u64 length, that many bytes of CBOR,
  * (4 - length) mod 8 zero bytes, and a u32 CRC-32C of these three. The CRC's register begins as the
@@ -17,6 +17,9 @@
 #include "snapshot/tar_writer.h"
 
 namespace vecext::snapshot::qdrant {
+
+/* The ack_index, or 0 without one. */
+uint64_t last_flushed_update(const Folder &wal);
 
 /* Visits the operations from number `first` on, each as JSON. The folder may be empty. */
 void for_each_update(const Folder &wal, uint64_t first,
