@@ -10,6 +10,7 @@ extern "C" {
 #include "utils/guc.h"
 }
 
+#include "foreign/exchanged_tables.h"
 #include "foreign/local_reads.h"
 #include "foreign/options.h"
 #include "foreign/paths.h"
@@ -64,6 +65,7 @@ void _PG_init(void)
 	vecext::payload::define_outdated_indexes();
 	vecext::versions::define_text_index_warnings();
 	vecext::foreign::define_local_reads();
+	vecext::foreign::define_exchanged_tables();
 	vecext::foreign::define_id_statistics();
 	vecext::pg::list_rows = vecext::payload::list_matching_rows;
 }
