@@ -26,6 +26,7 @@ struct Activity {
 	std::vector<TaskStatus> running;
 	std::map<std::string, uint64_t> created;       /* since the start, by collection */
 	std::map<std::string, int64_t> last_success{}; /* in seconds since 1970, by collection */
+	uint64_t schedule_failures = 0;                /* since the start */
 
 	uint64_t count_running(const std::string &collection, TaskKind kind) const
 	{

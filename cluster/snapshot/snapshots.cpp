@@ -43,13 +43,24 @@ model::Error snapshot_not_found(const std::string &name)
 	return model::not_found("Snapshot " + printable(name) + " not found");
 }
 
+/* Without attached tables, which no snapshot has. */
 std::map<std::string, uint64_t> collection_numbers(const collection::TableOfContent &toc)
 {
 	std::map<std::string, uint64_t> numbers;
 	for (const std::string &name : toc.names())
-		if (const auto found = toc.find(name))
+		if (const auto found = toc.find(name); found && !found->state()->stored.attached)
 			numbers[name] = found->number();
 	return numbers;
+}
+
+Description naming_attached_tables(Description backup, const collection::TableOfContent &toc)
+{
+	for (const std::string &name : toc.names())
+		if (const auto found = toc.find(name); found && found->state()->stored.attached) {
+			spdlog::warn("the backup leaves out collection {}, which is an attached table", name);
+			backup.left_out.push_back(name);
+		}
+	return backup;
 }
 
 /* A peer that is cut off would write an old replica as if it were active. */
@@ -151,26 +162,27 @@ std::optional<Description> Snapshots::create(const Scope &scope, Wait wait)
 	});
 }
 
-std::optional<Description> Snapshots::back_up(Wait wait, const std::string &prefix)
+std::optional<Description> Snapshots::back_up(Wait wait, const std::string &prefix, const std::string &tag)
 {
 	for (const auto &named : backup::newest_state(context_).collections)
 		require_no_migration(context_, named.first);
-	const auto name_of = [this, prefix](const std::string &stamp) {
-		return fmt::format("{}{}-{}{}", prefix, stamp, context_.toc->peer_id(), kSnapshotSuffix);
+	const auto name_of = [this, prefix, tag](const std::string &stamp) {
+		return fmt::format("{}{}{}-{}{}", prefix, stamp, tag, context_.toc->peer_id(), kSnapshotSuffix);
 	};
 	return submit_creation({}, wait, [this, name_of](Task &task) {
 		const auto write = [&](const std::string &stamp, NewArchive *sink) {
 			backup::write(*backups_, stamp, task, sink);
 		};
-		for (int attempt = 1; attempt < kBackupAttempts; attempt++) {
+		for (int attempt = 1;; attempt++) {
 			try {
-				return create_stored({}, task, name_of, write);
+				return naming_attached_tables(create_stored({}, task, name_of, write), *context_.toc);
 			} catch (const backup::Disturbed &error) {
+				if (attempt == kBackupAttempts)
+					throw;
 				spdlog::warn("the backup starts again: {}", error.what());
 			}
 			task.pause(std::chrono::seconds(attempt));
 		}
-		return create_stored({}, task, name_of, write);
 	});
 }
 
@@ -178,12 +190,12 @@ void Snapshots::start_schedule()
 {
 	if (context_.settings.backups.interval.count() == 0)
 		return;
-	const auto make = [this](const std::string &prefix) {
-		return back_up(Wait::kUntilDone, prefix).value_or(Description()).name;
+	const auto make = [this](const std::string &prefix, const std::string &tag) {
+		return back_up(Wait::kUntilDone, prefix, tag).value_or(Description()).name;
 	};
-	schedule_ =
-		std::make_unique<backup::Schedule>(context_, backup::Schedule::Actions{[this]() -> Store & { return store(); },
-																			   make, [this] { count_created(""); }});
+	schedule_ = std::make_unique<backup::Schedule>(
+		context_, backup::Schedule::Actions{[this]() -> Store & { return store(); }, make,
+											[this] { count_created(""); }, [this] { schedule_failures_++; }});
 }
 
 std::optional<Description> Snapshots::submit_creation(const Scope &scope, Wait wait,
@@ -367,6 +379,7 @@ Activity Snapshots::activity() const
 	std::ranges::copy(backups_->tasks().running(), std::back_inserter(now.running));
 	const std::lock_guard lock(mutex_);
 	now.created = created_;
+	now.schedule_failures = schedule_failures_;
 	for (const auto &[name, number] : collection_numbers(*context_.toc))
 		if (last_success_.contains(number))
 			now.last_success[name] = last_success_.at(number);

@@ -47,8 +47,9 @@ public:
 	explicit Snapshots(Context context);
 	~Snapshots(); /* drain the network first */
 
-	/* All collections of all peers at one moment (backup/README.md). It is stored as a full snapshot. */
-	std::optional<Description> back_up(Wait wait, const std::string &prefix = "backup-");
+	/* All collections of all peers at one moment (backup/README.md). It is stored as a full snapshot.
+	 * Its name has `prefix` before the time, and `tag` after it. */
+	std::optional<Description> back_up(Wait wait, const std::string &prefix = "backup-", const std::string &tag = "");
 	void start_schedule(); /* once; it does nothing unless the settings have one */
 
 	std::optional<Description> create(const Scope &scope, Wait wait); /* unset with Wait::kNo */
@@ -93,6 +94,7 @@ private:
 	const Context context_;
 	const std::shared_ptr<std::atomic<bool>> is_stopped_ = std::make_shared<std::atomic<bool>>(false);
 	mutable std::atomic<size_t> waiting_ = 0;
+	std::atomic<uint64_t> schedule_failures_ = 0;
 	std::unique_ptr<Store> store_;
 	std::optional<model::Error> store_problem_; /* in place of store_ */
 	std::mutex saving_;                         /* of last_success_; taken before mutex_ */

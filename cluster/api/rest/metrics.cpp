@@ -320,7 +320,12 @@ Families snapshot_families(const std::vector<CollectionFigures> &all, const snap
 		if (const auto time = activity.last_success.find(one.name); time != activity.last_success.end())
 			add(last, static_cast<double>(time->second), {{"id", one.name}});
 	return {
-		creating, recovering, created, last,
+		creating,
+		recovering,
+		created,
+		last,
+		counter("snapshot_schedule_failures_total", "failed attempts at a scheduled backup",
+				activity.schedule_failures),
 		gauge("snapshot_creation_oldest_seconds", "how long the oldest snapshot has been holding back VACUUM", oldest)};
 }
 

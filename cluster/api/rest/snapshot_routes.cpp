@@ -59,6 +59,8 @@ void write_description(JsonWriter &out, const snapshot::Description &description
 	out.unsigned_integer("size", description.size);
 	if (description.checksum)
 		out.text("checksum", *description.checksum);
+	if (!description.left_out.empty())
+		out.raw("left_out", model::json_array(description.left_out, model::json_string));
 	out.end_object();
 }
 

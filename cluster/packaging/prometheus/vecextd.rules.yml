@@ -87,6 +87,12 @@ groups:
         annotations:
           summary: "The newest snapshot of {{ $labels.id }} on {{ $labels.instance }} is older than a day."
 
+      - alert: BackupFailed
+        expr: increase(snapshot_schedule_failures_total[1h]) > 0
+        labels: {severity: warning}
+        annotations:
+          summary: "A scheduled backup failed on {{ $labels.instance }}."
+
       - alert: QuotaReached
         expr: quota_exceeded > 0
         labels: {severity: critical}

@@ -50,7 +50,8 @@ std::optional<pb::ScheduleStatus> schedule_of(peer::Network &network, model::Pee
 } /* namespace */
 
 Schedule::Schedule(const Context &context, Actions actions)
-	: context_(context), actions_(std::move(actions)), prefix_(scheduled_prefix(context))
+	: context_(context), actions_(std::move(actions)), prefix_(scheduled_prefix(context)),
+	  own_(context.storage_path, context.toc->peer_id())
 {
 	if (context.cluster)
 		context.cluster->network->serve(
@@ -83,6 +84,7 @@ void Schedule::run(const std::stop_token &stop)
 		} catch (const std::exception &error) {
 			spdlog::error("the scheduled backup failed: {}", error.what());
 			has_failed_ = true;
+			actions_.note_failure();
 			pause = kPauseAfterFailure;
 		}
 		is_running_ = false;
@@ -100,12 +102,14 @@ bool Schedule::complete(std::time_t period)
 	}
 	const std::string first = prefix_ + stamp_of(period);
 	const std::string end = prefix_ + stamp_of(period + context_.settings.backups.interval.count());
-	if (std::ranges::any_of(stored_names(), [&](const std::string &name) { return first <= name && name < end; }))
+	const auto saves_period = [&](const auto &name) { return first <= name && name < end && !own_.is_foreign(name); };
+	const std::vector<std::string> stored = stored_names();
+	if (std::ranges::any_of(stored, saves_period))
 		return true;
 	if (turn == Turn::kTheirs)
 		return false;
 	is_running_ = true;
-	remove_old(actions_.back_up(prefix_));
+	remove_old(actions_.back_up(prefix_, own_.new_tag(stored)));
 	return true;
 }
 
@@ -139,11 +143,19 @@ std::vector<std::string> Schedule::stored_names() const
 	return names;
 }
 
-/* The new one stays even if the clock was set back. */
+/* The new one stays even if the clock was set back. What is older than a foreign backup may belong to both nodes. */
 void Schedule::remove_old(const std::string &newest) const
 {
 	std::vector<std::string> others = stored_names();
 	std::erase(others, newest);
+	const auto foreign =
+		std::find_if(others.rbegin(), others.rend(), [&](const auto &name) { return own_.is_foreign(name); });
+	if (foreign != others.rend()) {
+		spdlog::warn("the backup {} comes from another copy of this node's storage, or from version 0.3.0. "
+					 "The schedule removes neither it nor older ones. Give each copy its own storage.snapshots_path",
+					 *foreign);
+		others.erase(others.begin(), foreign.base());
+	}
 	for (size_t i = 0; i + context_.settings.backups.keep <= others.size(); i++)
 		if (actions_.store().remove({}, others[i]))
 			spdlog::info("deleted the old backup {}", others[i]);

@@ -8,6 +8,7 @@
 
 #include <thread>
 
+#include "snapshot/backup/own_backups.h"
 #include "snapshot/context.h"
 #include "snapshot/store/store.h"
 
@@ -17,8 +18,9 @@ class Schedule {
 public:
 	struct Actions {
 		std::function<Store &()> store;
-		std::function<std::string(const std::string &prefix)> back_up; /* returns the name when the file is whole */
-		std::function<void()> note_backup_of_peer;
+		/* Returns the name when the file is whole. */
+		std::function<std::string(const std::string &prefix, const std::string &tag)> back_up;
+		std::function<void()> note_backup_of_peer, note_failure;
 	};
 
 	/* Starts a thread. The context outlives it. Drain the network and stop back_up() before it is destroyed. */
@@ -36,6 +38,7 @@ private:
 	const Context &context_;
 	const Actions actions_;
 	const std::string prefix_;
+	OwnBackups own_;
 	std::atomic<std::time_t> saved_period_ = 0;
 	std::atomic<bool> is_running_ = false, has_failed_ = false;
 	std::jthread thread_;

@@ -32,6 +32,7 @@ struct Description {
 	std::chrono::system_clock::time_point creation_time;
 	uint64_t size = 0;
 	std::optional<std::string> checksum;
+	std::vector<std::string> left_out{}; /* of a new backup: the collections that are attached tables */
 };
 
 struct StoredSnapshot {

@@ -161,6 +161,17 @@ tests:
           - exp_labels: {severity: warning, instance: bad, id: docs}
             exp_annotations: {summary: The newest snapshot of docs on bad is older than a day.}
 
+  - interval: 5m
+    input_series:
+      - {series: 'snapshot_schedule_failures_total{instance="bad"}', values: 1+1x20}
+      - {series: 'snapshot_schedule_failures_total{instance="recovered"}', values: 0 1x19}
+    alert_rule_test:
+      - alertname: BackupFailed
+        eval_time: 90m
+        exp_alerts:
+          - exp_labels: {severity: warning, instance: bad}
+            exp_annotations: {summary: A scheduled backup failed on bad.}
+
   - interval: 1m
     input_series:
       - {series: 'collection_dead_replicas{job="bad", instance="a"}', values: 2x10}
