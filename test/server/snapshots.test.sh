@@ -14,7 +14,7 @@ older_python_clients snapshots/engines qdrant-edge-py || skip_all "$missing"
 build_sidecar
 export PYTHONPATH=$repo/test/e2e/cluster:$repo/test/e2e/python PYTHONDONTWRITEBYTECODE=1 NO_PROXY=127.0.0.1,localhost
 export no_proxy=$NO_PROXY
-for script in ${SCRIPTS:-routes with_engine takeover bad_archives interruptions in_s3 documented ${COMPARE_QDRANT_URL:+with_server}}; do
+for script in ${SCRIPTS:-routes one_node_backups with_engine takeover bad_archives interruptions in_s3 documented ${COMPARE_QDRANT_URL:+with_server}}; do
 	begun=$SECONDS
 	adopt "$script" "$python" "$scripts/$script.py" "$client_dir"/*/
 	note "$script took $((SECONDS - begun)) s"

@@ -48,7 +48,12 @@ def vectors_of(point):
 def condition(given):
     if "has_id" in given:
         return edge.HasIdCondition(set(given["has_id"]))
-    return edge.FieldCondition(key=given["key"], match=edge.MatchValue(given["match"]["value"]))
+    if "nested" in given:
+        return edge.NestedCondition(given["nested"]["key"], condition(given["nested"]["filter"]))
+    if "match" not in given:
+        return edge.Filter(**{clause: [condition(one) for one in given[clause]] for clause in given})
+    ((kind, value),) = given["match"].items()
+    return edge.FieldCondition(key=given["key"], match=getattr(edge, "Match" + kind.title().replace("_", ""))(value))
 
 
 def update(kind, body):
@@ -60,8 +65,7 @@ def update(kind, body):
     name = "delete_points" if kind == "delete" else kind
     arguments = [body[member] for member in ("payload", "key", "keys", "vector") if member in body]
     if "filter" in body:
-        selection = edge.Filter(must=[condition(given) for given in body["filter"]["must"]])
-        return getattr(make, name + "_by_filter")(selection, *arguments)
+        return getattr(make, name + "_by_filter")(condition(body["filter"]), *arguments)
     return getattr(make, name)(body["points"], *arguments)
 
 

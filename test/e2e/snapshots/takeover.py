@@ -1,5 +1,6 @@
 # takeover.py: a start on Qdrant's storage folder. Qdrant's engine writes the shards, and is the oracle.
 import json
+import os
 import random
 import shutil
 import subprocess
@@ -16,10 +17,10 @@ from tap import same
 NAMES = ("flushed", "half-flushed", "in-the-log", "never-flushed")
 
 
-def engine(shard, steps):
+def engine(shard, steps, library=""):
     job = json.dumps({"path": str(shard), "steps": steps})
     command = [sys.executable, Path(__file__).with_name("engine.py")]
-    return json.loads(subprocess.check_output(command, input=job, text=True))
+    return json.loads(subprocess.check_output(command, input=job, text=True, env=os.environ | {"PYTHONPATH": library}))
 
 
 def copy(source, target):
@@ -118,6 +119,33 @@ def only_the_first_peer_imports(node, points):
     same(node.get("/cluster")["status"], "enabled")
 
 
+def logged_filters_select_what_they_did_in_qdrant(cluster):
+    """Engine 0.8.0 matches substrings, as servers that log filters do. The newest one stands for any other meaning."""
+    node, old = cluster.single(), next(path for path in sys.argv[1:] if Path(path).name == "0.8.0")
+    texts = ("DRAFT memo", "Final draft", "Draft beer", "REDRAFTED", "beer, Draft", ["x", "drafts"], "", 7)
+    points = [{"id": n, "vector": {}, "payload": {"t": t, "list": [{"t": t}]}} for n, t in enumerate(texts)]
+    matches = [{"text": "draft"}, {"text": ""}, {"phrase": "aft b"}, {"text_any": "eer\u2003Fin x"}, {"text_any": " "}]
+    filters = [{clause: [{"key": "t", "match": match}]} for match in matches for clause in ("should", "must_not")]
+    filters += [{"must": [{"must": [{"nested": {"key": "list", "filter": one}}]}]} for one in filters]
+    updates = [{"set_payload": {"payload": {f"f{n}": 1}, "filter": one}} for n, one in enumerate(filters)]
+    updates.append({"delete": {"filter": {"must": [{"key": "t", "match": {"text": "DRAFT"}}]}}})
+    wanted = {}
+    for name, library, is_flushed in (("unflushed", old, False), ("flushed", old, True), ("newest", "", True)):
+        top, early = node.storage / "collections" / name, cluster.directory / f"{name}-early"
+        top.mkdir(parents=True)
+        start = [{"create": samples.CONFIG}, {"upsert": {"points": points}}, {"copy_segments": str(early)}]
+        wanted[name] = engine(top / "0", start + updates, library)
+        if not is_flushed:
+            shutil.rmtree(top / "0/segments")
+            early.rename(top / "0/segments")
+        (top / "0/wal/first-index").write_text(json.dumps({"ack_index": len(updates) if is_flushed else 0}))
+        (top / "config.json").write_text(json.dumps({"params": samples.CONFIG | {"shard_number": 1}}))
+    same([[point["id"] for point in wanted[name]][:2] for name in ("flushed", "newest")], [[1, 2], [3, 5]])
+    node.start()
+    for name, kept in wanted.items():
+        samples.same_points(samples.all_points(node, name), kept)
+
+
 with Cluster() as cluster:
     single = cluster.single()
     written = write_storage(cluster.directory, single.storage)
@@ -130,4 +158,5 @@ with Cluster() as cluster:
         only_the_first_peer_imports,
     ):
         cluster.case(case.__name__.replace("_", " "), case, single, written)
+    cluster.case("logged filters keep their meaning", logged_filters_select_what_they_did_in_qdrant, cluster)
 tap.finish()
