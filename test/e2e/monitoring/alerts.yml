@@ -166,6 +166,7 @@ tests:
       - {series: 'snapshot_schedule_failures_total{instance="bad"}', values: 1+1x20}
       - {series: 'snapshot_schedule_failures_total{instance="recovered"}', values: 0 1x19}
     alert_rule_test:
+      - {alertname: BackupFailed, eval_time: 0m}
       - alertname: BackupFailed
         eval_time: 90m
         exp_alerts:
