@@ -75,4 +75,18 @@ CREATE INDEX ON marks USING hnsw (v bit_jaccard_ops);
 SELECT results_eq($$SELECT n FROM marks ORDER BY v <%> rpad(repeat('1', 6000), 12000, '0')::bit(12000) LIMIT 10$$,
 	'SELECT generate_series(5020, 5011, -1)', 'Jaccard distances of long bit strings');
 
+-- Eight equal rows share a node. Each vector is long enough for TOAST.
+CREATE TABLE copies AS SELECT id, ARRAY(SELECT sin(generate_series(1, 768)))::vector(768) AS v FROM generate_series(1, 400) id;
+CREATE INDEX ON copies USING hnsw (v vector_cosine_ops) WITH (layout = inline);
+DELETE FROM copies WHERE id IN (1, 3);
+CREATE FUNCTION reads_few_copies() RETURNS SETOF text LANGUAGE plpgsql SET vecext.enable_filtered_scan = off AS $$
+DECLARE
+	toast oid := reltoastrelid FROM pg_class WHERE oid = 'copies'::regclass;
+	before bigint := pg_stat_get_xact_blocks_fetched(toast);
+BEGIN
+	RETURN NEXT is(ARRAY(SELECT id FROM copies ORDER BY v <=> array_fill(1, '{768}')::vector LIMIT 3), '{2, 4, 5}', 'deleted copies stay hidden');
+	RETURN NEXT cmp_ok(pg_stat_get_xact_blocks_fetched(toast) - before, '<', 100::bigint, 'equal rows share a read of the table');
+END $$;
+SELECT reads_few_copies();
+
 SELECT * FROM finish();

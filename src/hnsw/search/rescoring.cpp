@@ -144,6 +144,23 @@ bool is_near_tie(const Rescoring &rescoring, const ScanProgress &progress, const
 							 (!rescoring.ready.empty() && rescoring.ready[0].distance <= row.distance + row.doubt));
 }
 
+/* If the index stores values unchanged, all rows of a node have the same one, and one read serves them all. */
+bool measure_near_tie(Rescoring &rescoring, const IndexReader &reader, TableValues &table, const PreparedQuery &query,
+					  FoundRow &row)
+{
+	const IndexFormat &format = reader.handle->format;
+	const bool is_unchanged = !format.rounded() && !format.narrowed() && !format.exact_in_heap();
+	if (is_unchanged && row.node != kNoNode && row.node == rescoring.tied_node) {
+		row.distance = rescoring.tied_distance;
+		return true;
+	}
+	if (!distance_in_table(reader, table, query, row.row, &row.distance))
+		return false;
+	rescoring.tied_node = row.node;
+	rescoring.tied_distance = row.distance;
+	return true;
+}
+
 /* A caller that sorts the rows can place a late one, but not within another's interval. */
 bool comes_too_late(const Rescoring &rescoring, const ScanProgress &progress, double distance)
 {
@@ -161,7 +178,7 @@ bool take_ready(Rescoring &rescoring, const IndexReader &reader, TableValues &ta
 	if (is_near_tie(rescoring, progress, row)) {
 		row.doubt = 0;
 		row.is_from_table = true;
-		if (distance_in_table(reader, table, query, row.row, &row.distance))
+		if (measure_near_tie(rescoring, reader, table, query, row))
 			push(rescoring.ready, row, farther);
 		else
 			rescoring.gone++;

@@ -19,6 +19,8 @@ struct Rescoring {
 	ArenaVector<FoundRow> ready;           /* by distance, which is exact or the lower end of an interval */
 	ArenaVector<IndexDistance> unmeasured; /* of the rows that were returned with an interval, ascending */
 	double farthest;                       /* of all rows returned, if there are any */
+	double tied_distance;                  /* of the last near tie that was read from the table */
+	uint32 tied_node = kNoNode;            /* of that row */
 	uint32 ahead;                          /* the first of `waiting` whose values were read ahead */
 	float deviations; /* if not 0, estimates are trusted to so many, instead of kNodeCodeDeviations */
 	FoundRow next;    /* returned last */
