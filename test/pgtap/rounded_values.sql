@@ -66,6 +66,14 @@ SELECT orders('vector_ip_ops', '<#>', '-22.4');
 SELECT orders('vector_cosine_ops', '<=>', '0.14');
 
 CREATE TABLE kin AS TABLE kin_source;
+CREATE INDEX kin_v ON kin USING hnsw (v vector_l2_ops) WITH (layout = compact, exact = int16);
+SET hnsw.ef_search = 600;
+SET hnsw.rescore = off;
+SELECT is(misplaced('<->', 'true', 25), 0::bigint, 'an index that names exact = int16 is always rescored');
+RESET hnsw.rescore;
+RESET hnsw.ef_search;
+DROP INDEX kin_v;
+
 CREATE INDEX ON kin USING hnsw (v vector_l2_ops) WITH (layout = inline, exact = float16);
 SELECT cmp_ok(misplaced('<->', 'true', 25), '>', 50::bigint, 'an order by rounded vectors would be noticed');
 

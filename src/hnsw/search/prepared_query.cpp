@@ -110,14 +110,21 @@ void prepare_examples(const IndexReader &reader, PreparedQuery &query, Datum dat
 	}
 }
 
+/* A user who has not asked for codes does not expect estimates. Naming exact = int16 promises the exact order too. */
+bool may_skip_rescoring(const IndexReader &reader)
+{
+	const FormatOptions options = options_of(reader.index).format;
+	return !reader.handle->format.is_default_compact() ||
+		   (options.asks_for_codes() && options.exact != ExactOption::kInt16);
+}
+
 } /* namespace */
 
 RescoreFrom rescore_from(const IndexReader &reader)
 {
 	const IndexFormat &format = reader.handle->format;
 	const auto rescore = searches_exactly(reader.index) ? Rescore::kOn : static_cast<Rescore>(hnsw_rescore);
-	/* A user who has not asked for codes does not expect estimates. */
-	if (rescore == Rescore::kOff && (!format.is_default_compact() || options_of(reader.index).format.asks_for_codes()))
+	if (rescore == Rescore::kOff && may_skip_rescoring(reader))
 		return RescoreFrom::kNothing;
 	if (format.rounded() && reader.by_examples) /* rounding can make such a score jump */
 		return RescoreFrom::kTable;
