@@ -9,17 +9,27 @@
 
 namespace vecext::collection {
 
+namespace {
+
+constexpr std::chrono::minutes kRecentShortage{1};
+
+} /* namespace */
+
 /* A build that loses its connection runs again. If it has crashed the server, it would do so for ever. */
+void require_no_recent_shortage()
+{
+	if (postgres::had_disk_shortage(kRecentShortage))
+		throw model::Error(model::ErrorKind::kInsufficientStorage,
+						   "The disk is almost full, so the index does not fit.");
+}
+
 void require_room_for_build(postgres::Connection &connection, const std::string &index)
 {
-	const bool had_shortage = postgres::had_disk_shortage(std::chrono::minutes(1));
-	if (!had_shortage && !postgres::is_disk_full())
+	if (!postgres::had_disk_shortage(kRecentShortage) && !postgres::is_disk_full())
 		return;
 	if (!connection.command("SELECT to_regclass(" + postgres::quote_literal(index) + ")").is_null(0, 0)) {
 		connection.command("DROP INDEX CONCURRENTLY IF EXISTS " + index);
-		if (had_shortage)
-			throw model::Error(model::ErrorKind::kInsufficientStorage,
-							   "The disk is almost full, so the index does not fit.");
+		require_no_recent_shortage();
 	}
 	postgres::require_disk_room();
 }

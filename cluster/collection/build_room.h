@@ -13,4 +13,7 @@ namespace vecext::collection {
  * it. What that build has left is dropped first. */
 void require_room_for_build(postgres::Connection &connection, const std::string &index);
 
+/* The same before another attempt at a build that leaves nothing behind. */
+void require_no_recent_shortage();
+
 } /* namespace vecext::collection */

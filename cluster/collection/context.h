@@ -42,7 +42,8 @@ struct NodeSettings {
 struct CollectionContext {
 	std::shared_ptr<postgres::Pool> pool; /* for an attached table, settings.api_pool */
 	std::shared_ptr<Catalog> catalog;
-	IndexWorker *worker = nullptr; /* of the TableOfContent, which ends it before the collections */
+	IndexWorker *worker = nullptr;          /* of the TableOfContent, which ends it before the collections */
+	IndexWorker *transfer_worker = nullptr; /* the same for bare tables, which must not wait for other builds */
 	std::shared_ptr<Quota> quota;
 	std::shared_ptr<Issues> issues;
 	std::shared_ptr<peer::Network> network;         /* null on a single node */

@@ -6,6 +6,7 @@
 #include <spdlog/spdlog.h>
 
 #include <algorithm>
+#include <utility>
 
 #include "base/scheduling/parallel.h"
 #include "collection/build_room.h"
@@ -66,13 +67,27 @@ std::string with_schemas(Connection &connection, const std::string &table, const
 }
 
 /* A collection may ask for fewer threads than the server allows, but not for more. */
-void limit_threads(Connection &connection, const model::HnswConfig &config)
+void limit_threads(Connection &connection, const StoredCollection &stored, const std::string &suffix)
 {
 	if (connection.is_pooled()) /* the setting would stay with the pooler's next client */
 		return;
+	const StoredVector *vector = find_column(stored, suffix);
+	const model::HnswConfig config = vector ? vector_column(stored.config, *vector).hnsw : stored.config.hnsw;
 	connection.command(fmt::format("SELECT set_config(name, least(reset_val::int, nullif({}, 0) - 1)::text, false)"
 								   " FROM pg_settings WHERE name = 'max_parallel_maintenance_workers'",
 								   config.max_indexing_threads));
+}
+
+/* The definitions of all that an index is made of, by their suffixes. Empty if its vector or field is gone. */
+std::map<std::string, std::string> index_parts(const StoredCollection &stored, const std::string &suffix,
+											   const std::string &definition)
+{
+	if (find_column(stored, suffix))
+		return {{suffix, definition}};
+	for (const auto &[path, index] : stored.payload_indexes)
+		if (index.suffix == suffix)
+			return field_indexes(path, index);
+	return {};
 }
 
 std::shared_ptr<shard::LocalShard> next_table(const State &state, const shard::ShardHolder::LocalShards &done)
@@ -152,7 +167,7 @@ void IndexBuilder::follow_scans(const State &state)
 			postgres::is_disk_full())
 			continue;
 		/* On the worker, since a read must not wait for a change. */
-		submit_build(vector.column, vector.name, "vector \"" + vector.name + "\"",
+		submit_build(*context_.worker, vector.column, vector.name, "vector \"" + vector.name + "\"",
 					 [this, column = vector.column](Connection &) { want_scan_index(column); });
 	}
 }
@@ -171,13 +186,16 @@ void IndexBuilder::submit_partial_build(const std::shared_ptr<shard::LocalShard>
 	}
 	context_.worker->submit(this, [=, this, host = host_.weak_from_this()](Connection &connection) {
 		const auto alive = host.lock();
+		if (!alive)
+			return;
+		const uint64_t interruptions = interruptions_;
 		try {
-			if (!alive || build_partial_index(connection, *table, suffix, definition))
+			if (build_partial_index(connection, *table, suffix, definition))
 				return;
 		} catch (const postgres::ConnectionLost &) {
 			throw; /* the worker runs the job again */
 		} catch (const model::Error &error) {
-			if (!build_interrupted_.exchange(false) && !is_ending())
+			if (interruptions == interruptions_ && !is_ending())
 				spdlog::warn("collection {}: the index {}_{} could not be built, so some filters scan the table: {}",
 							 host_.state()->stored.name, table->table(), suffix, error.what());
 		}
@@ -264,15 +282,15 @@ bool IndexBuilder::lacks_field_index(const std::string &path) const
 
 void IndexBuilder::submit_build(const std::string &suffix, const MissingIndex &index)
 {
-	submit_build(suffix, index.task, index.subject,
+	submit_build(*context_.worker, suffix, index.task, index.subject,
 				 [this, suffix](Connection &connection) { build_index(connection, suffix); });
 }
 
-void IndexBuilder::submit_build(const std::string &key, const std::string &task, const std::string &subject,
-								IndexWorker::Job build)
+void IndexBuilder::submit_build(IndexWorker &worker, const std::string &key, const std::string &task,
+								const std::string &subject, IndexWorker::Job build)
 {
 	const uint64_t number = builds_.add(key, task);
-	context_.worker->submit(
+	worker.submit(
 		this, [this, host = host_.weak_from_this(), number, subject, build = std::move(build)](Connection &connection) {
 			if (const auto alive = host.lock())
 				run_build(connection, number, subject, build);
@@ -287,7 +305,9 @@ void IndexBuilder::run_build(Connection &connection, uint64_t number, const std:
 	job.root().set_text(tracing::kSubjectKey, subject);
 	builds_.begin(number);
 	std::optional<std::string> error;
+	uint64_t interruptions = 0;
 	do {
+		interruptions = interruptions_;
 		error.reset();
 		try {
 			build(connection);
@@ -298,7 +318,7 @@ void IndexBuilder::run_build(Connection &connection, uint64_t number, const std:
 				error = failure.what();
 			retry_with_more_room(failure);
 		}
-	} while (build_interrupted_.exchange(false) && error);
+	} while (error && interruptions != interruptions_);
 	if (error)
 		spdlog::error("collection {}: the index of {} could not be built; searches use what was there before: {}", name,
 					  subject, *error);
@@ -318,9 +338,15 @@ void IndexBuilder::retry_with_more_room(const std::exception &failure)
 	});
 }
 
+void IndexBuilder::cancel()
+{
+	context_.worker->cancel(this);
+	context_.transfer_worker->cancel(this);
+}
+
 void IndexBuilder::interrupt()
 {
-	build_interrupted_ = true;
+	interruptions_++;
 	cancel();
 }
 
@@ -366,18 +392,14 @@ bool IndexBuilder::build_on(Connection &connection, const shard::LocalShard &tab
 {
 	const scheduling::TableTurns::Turn turn = turns_.for_build();
 	const StatePtr now = host_.state();
-	if (host_.is_dropped() || (!find_column(now->stored, suffix) && !find_payload_index(now->stored, suffix)))
+	const auto parts = index_parts(now->stored, suffix, definition);
+	if (host_.is_dropped() || parts.empty())
 		return false;
 	if (!find_table(now->stored, table.id(), table.stamp()))
 		return true;
-	const std::string name = index_name(now->stored.number, table, suffix);
-	const StoredVector *vector = find_column(now->stored, suffix);
-	limit_threads(connection, vector ? vector_column(now->stored.config, *vector).hnsw : now->stored.config.hnsw);
-	replace_index(connection, table, name, definition);
-	for (const auto &[path, index] : now->stored.payload_indexes)
-		if (index.suffix == suffix && index.schema.text.scoring)
-			replace_index(connection, table, name + shard::kScoringIndex,
-						  shard::scoring_index_definition(path, index.schema));
+	limit_threads(connection, now->stored, suffix);
+	for (const auto &part : parts)
+		replace_index(connection, table, index_name(now->stored.number, table, part.first), part.second);
 	return true;
 }
 
@@ -387,30 +409,57 @@ void IndexBuilder::submit_table_build(const std::shared_ptr<shard::LocalShard> &
 	const std::string name = "shard " + std::to_string(table->id()), key = fmt::format("{} {}", name, table->stamp());
 	if (const std::optional<std::string> error = builds_.error(key))
 		throw model::internal("it cannot build its indexes: " + *error);
-	if (builds_.unfinished(key) == 0)
-		submit_build(key, "indexes of " + name, name,
-					 [this, table](Connection &connection) { index_table(connection, *table); });
+	if (builds_.unfinished(key) > 0)
+		return;
+	const auto build = [this, table, has_run = false](Connection &connection) mutable {
+		if (std::exchange(has_run, true))
+			require_no_recent_shortage();
+		index_table(connection, *table);
+	};
+	submit_build(*context_.transfer_worker, key, "indexes of " + name, name, build);
 }
 
-/* The replica follows its leader meanwhile. Without statistics, its first searches would get poor plans. */
+/* Other builds pass a bare table over, so this one goes on until it has their results too. Without statistics,
+ * the replica's first searches would get poor plans. */
 void IndexBuilder::index_table(Connection &connection, const shard::LocalShard &table)
 {
 	const auto is_wanted = [&] {
-		return find_table(host_.state()->stored, table.id(), table.stamp()) && host_.state()->is_bare(table);
+		const StatePtr now = host_.state();
+		return !host_.is_dropped() && find_table(now->stored, table.id(), table.stamp()) && now->is_bare(table);
 	};
-	if (!is_wanted())
-		return;
-	for (const auto &index : table_indexes(host_.state()->stored))
-		build_on(connection, table, index.first, index.second);
-	if (const scheduling::TableTurns::Turn turn = turns_.for_build(); !host_.is_dropped() && is_wanted())
-		connection.command("ANALYZE " + table.table());
-	host_.amend([&](const State &now) {
-		StoredCollection next = now.stored;
-		for (shard::ShardState &shard : next.shards)
-			if (shard.shard == table.id() && shard.stamp == table.stamp())
-				shard.is_bare = false;
-		return next;
-	});
+	for (std::map<std::string, std::string> built; is_wanted();) {
+		const auto wanted = table_indexes(host_.state()->stored);
+		for (const auto &[suffix, definition] : wanted)
+			if (!built.contains(suffix) || built.at(suffix) != definition)
+				if (const scheduling::TableTurns::Turn turn = turns_.for_transfer(); is_wanted())
+					build_on_bare(connection, table, suffix, definition);
+		built = wanted;
+		if (const scheduling::TableTurns::Turn turn = turns_.for_transfer(); is_wanted())
+			connection.command("ANALYZE " + table.table());
+		host_.amend([&](const State &now) {
+			StoredCollection next = now.stored;
+			for (shard::ShardState &shard : next.shards)
+				if (shard.shard == table.id() && shard.stamp == table.stamp())
+					shard.is_bare = table_indexes(now.stored) != built;
+			return next;
+		});
+	}
+}
+
+/* A concurrent build would wait for every older snapshot in the database, such as that of a dump. */
+void IndexBuilder::build_on_bare(Connection &connection, const shard::LocalShard &table, const std::string &suffix,
+								 const std::string &definition)
+{
+	const StatePtr now = host_.state();
+	limit_threads(connection, now->stored, suffix);
+	for (const auto &part : index_parts(now->stored, suffix, definition)) {
+		const std::string name = index_name(now->stored.number, table, part.first);
+		connection.command("DROP INDEX IF EXISTS " + in_storage(name) + ", " + in_storage(name + kNextIndex));
+		if (part.second.empty())
+			continue;
+		postgres::require_disk_room();
+		connection.command("CREATE INDEX " + name + " ON " + table.table() + " " + part.second);
+	}
 }
 
 /* The new index takes the name of the old in one transaction. */

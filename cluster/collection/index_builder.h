@@ -3,7 +3,7 @@
  *
  * A new payload index is built at once, while the shard's updates wait, on a single node and on a
  * peer with few points. All other builds run in the background, beside updates, while searches use
- * what was there before. So do those of a table that a transfer has filled without its indexes.
+ * what was there before. A table that a transfer has filled takes no updates until it has its indexes.
  * Calls may come from any thread.
  */
 #pragma once
@@ -52,8 +52,8 @@ public:
 	/* Starts to build all indexes of a bare table. Throws the error of an earlier attempt. */
 	void submit_table_build(const std::shared_ptr<shard::LocalShard> &table);
 
-	/* Both cancel the running build's statement. After interrupt(), the build begins again. */
-	void cancel() { context_.worker->cancel(this); }
+	/* Both cancel the running builds' statements. After interrupt(), the builds begin again. */
+	void cancel();
 	void interrupt();
 
 	/* Sets the indexes' placements and the tables' options. A failure is logged, and the next change tries again. */
@@ -62,7 +62,7 @@ public:
 
 private:
 	void submit_build(const std::string &suffix, const MissingIndex &index);
-	void submit_build(const std::string &key, const std::string &task, const std::string &subject,
+	void submit_build(IndexWorker &worker, const std::string &key, const std::string &task, const std::string &subject,
 					  IndexWorker::Job build);
 	void run_build(postgres::Connection &connection, uint64_t number, const std::string &subject,
 				   const IndexWorker::Job &build);
@@ -75,6 +75,8 @@ private:
 	bool is_ending() const;
 	void build_index(postgres::Connection &connection, const std::string &suffix);
 	void index_table(postgres::Connection &connection, const shard::LocalShard &table);
+	void build_on_bare(postgres::Connection &connection, const shard::LocalShard &table, const std::string &suffix,
+					   const std::string &definition);
 	bool build_on(postgres::Connection &connection, const shard::LocalShard &table, const std::string &suffix,
 				  const std::string &definition);
 	/* With a turn for builds held. */
@@ -86,7 +88,7 @@ private:
 	const CollectionContext &context_;
 	scheduling::TableTurns &turns_;
 	IndexBuilds builds_;
-	std::atomic<bool> build_interrupted_ = false;
+	std::atomic<uint64_t> interruptions_ = 0;
 	std::mutex partial_mutex_;
 	std::map<std::string, std::chrono::steady_clock::time_point> partial_known_until_; /* those built or queued */
 	std::mutex placing_;

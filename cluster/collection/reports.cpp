@@ -80,7 +80,7 @@ void add_remote_builds(const shard::ShardStatus &status, model::CollectionInfo *
 		info->status = model::CollectionStatus::kYellow;
 }
 
-/* By the statement that builds an index now. The worker runs one at a time. */
+/* By the statements that build an index now. */
 uint64_t points_indexed_so_far(postgres::Pool &pool, uint64_t collection)
 {
 	postgres::Parameters none(pool.types());

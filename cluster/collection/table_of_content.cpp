@@ -61,6 +61,8 @@ TableOfContent::TableOfContent(std::shared_ptr<postgres::Pool> pool, NodeSetting
 	context_.replicas = std::move(replicas);
 	worker_ = std::make_unique<IndexWorker>(pool->conninfo());
 	context_.worker = worker_.get();
+	transfer_worker_ = std::make_unique<IndexWorker>(pool->conninfo());
+	context_.transfer_worker = transfer_worker_.get();
 	context_.pool = std::move(pool);
 	context_.issues = std::make_shared<Issues>();
 	context_.quota = std::make_shared<Quota>(context_.catalog->load_quota().value_or(settings.quota), settings.measure);
@@ -434,6 +436,7 @@ void TableOfContent::end_calls()
 	if (context_.settings.api_pool)
 		context_.settings.api_pool->end_calls();
 	worker_->stop();
+	transfer_worker_->stop();
 }
 
 } /* namespace vecext::collection */

@@ -113,9 +113,9 @@ private:
 	/* On a peer, an alias may have to wait for its collection. */
 	std::map<std::string, std::shared_ptr<const model::CollectionMetadata>> wanted_aliases_;
 	uint64_t next_number_ = 1;
-	/* It ends before the collections: a job that runs may hold a collection, which must not
+	/* They end before the collections: a job that runs may hold a collection, which must not
 	 * go in the worker's own thread. */
-	std::unique_ptr<IndexWorker> worker_;
+	std::unique_ptr<IndexWorker> worker_, transfer_worker_;
 	std::shared_ptr<SqlWatch> watch_; /* on a single node; it uses all of the above */
 };
 

@@ -6,6 +6,7 @@
 #include <spdlog/spdlog.h>
 
 #include <random>
+#include <thread>
 
 namespace vecext::replication {
 
@@ -16,6 +17,7 @@ using replica::Request;
 namespace {
 
 constexpr std::chrono::seconds kWaitForTurn{2};
+constexpr std::chrono::milliseconds kWaitForIndexes{500};
 
 uint64_t random_token()
 {
@@ -246,7 +248,8 @@ replica::Reply Driver::accept(const Request &request)
 	if (!turn)
 		throw model::Error(model::ErrorKind::kUnavailable, title_ + " is busy with an earlier statement");
 	try {
-		replica::Reply reply = acceptor_.answer(request);
+		replica::Reply reply = waits_for_indexes(request) ? acceptor_.answer({Request::kPromise, request.epoch})
+														  : acceptor_.answer(request);
 		reply.over_quota = storage_->over_quota();
 		reply.standing = standing_after(request, reply.status);
 		if (request.epoch > 0) /* otherwise the machine has only loaded the status */
@@ -261,13 +264,26 @@ replica::Reply Driver::accept(const Request &request)
 	}
 }
 
+/* A leader of version 0.3.0 sends rows while the build locks the table. Errors would make it end the transfer.
+ * It sends ignored rows again at once, so the answer is delayed. */
+bool Driver::waits_for_indexes(const Request &request)
+{
+	if (!has_begun_indexing_ || (request.kind != Request::kRepair && request.changes.empty()))
+		return false;
+	if (!storage_->is_indexed())
+		std::this_thread::sleep_for(kWaitForIndexes);
+	return has_begun_indexing_ = !storage_->is_indexed();
+}
+
 /* A new table is whole too, while it is still empty. So only rows from the leader start the build. */
 replica::Standing Driver::standing_after(const Request &request, const replica::Status &status)
 {
 	if (storage_->is_indexed())
 		return services_.options.is_listener ? replica::Standing::kListening : replica::Standing::kReady;
-	if (status.is_whole() && (request.kind == Request::kAppend || request.kind == Request::kRepair))
+	if (status.is_whole() && (request.kind == Request::kAppend || request.kind == Request::kRepair)) {
 		storage_->build_indexes();
+		has_begun_indexing_ = true;
+	}
 	return replica::Standing::kIndexing;
 }
 

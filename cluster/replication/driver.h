@@ -77,6 +77,7 @@ private:
 	Outcome outcome_of(replica::Call *call, replica::Time since);
 	replica::Reply accept(const replica::Request &request);
 
+	bool waits_for_indexes(const replica::Request &request);
 	replica::Standing standing_after(const replica::Request &request, const replica::Status &status);
 
 	using Statement = std::function<shard::Executed()>;
@@ -95,6 +96,7 @@ private:
 	std::timed_mutex turn_; /* for a call of the storage and its report to the machine */
 	replica::Acceptor acceptor_;
 	ReadAhead read_ahead_{*storage_};
+	bool has_begun_indexing_ = false; /* under turn_ */
 
 	std::mutex mutex_;
 	std::condition_variable changed_;

@@ -247,7 +247,11 @@ std::optional<Call> Leader::next_call(PeerId peer, Follower &follower)
 		return repair_call(peer, follower, std::move(target));
 	}
 	std::vector<Change> changes;
-	if (!has(follower, known_.last_operation())) {
+	/* A filled table takes no rows while it gets its indexes. The journal keeps what it misses. */
+	const bool is_building = follower.standing == Standing::kIndexing && !follower.is_awaited() && has(follower, 1);
+	if (is_building)
+		follower.needs_journal_after = status.history.last().operation;
+	if (!is_building && !has(follower, known_.last_operation())) {
 		/* A quota refuses changes but not patches. A refusal by a member that must stay would block deletions too. */
 		const bool needs_patch = follower.failures.last().kind == Failure::kBroken && !may_evict(follower);
 		if (has(follower, 0) && !needs_patch)

@@ -41,6 +41,30 @@ def held(shards, operation, source, target, through=None, **fields):
         yield
 
 
+@contextlib.contextmanager
+def after_builds(peer, statement):
+    """Each build that is not concurrent ends with the statement, while it has the table's lock."""
+    peer.psql(f"""
+        CREATE FUNCTION gate.built() RETURNS event_trigger LANGUAGE plpgsql AS $$
+        BEGIN
+            IF current_query() ~ '^CREATE INDEX c' THEN {statement}; END IF;
+        END $$;
+        CREATE EVENT TRIGGER built ON ddl_command_end WHEN TAG IN ('CREATE INDEX') EXECUTE FUNCTION gate.built()""")
+    yield
+    peer.psql("DROP FUNCTION gate.built CASCADE")
+
+
+@contextlib.contextmanager
+def held_build(shards, source, target):
+    """A move that stands still in its first index. It uses the gate of a shard that does not exist."""
+    wait = "WHILE (SELECT last_value FROM gate.closed) > 0 LOOP PERFORM pg_sleep(0.02); END LOOP"
+    with after_builds(target, wait), gate.closed([target], [9]):
+        shards.do("move_shard", **route(source, target))
+        gate.wait_for_row(target)
+        wait_for_comment(shards, r"transferring \([\d.]+s\) \| Building indexes")
+        yield
+
+
 def wait_for_comment(shards, pattern):
     for peer in shards.peers:
         wait_until(lambda peer=peer: re.fullmatch(pattern, shards.view(peer)["shard_transfers"][0].get("comment", "")))
@@ -92,19 +116,36 @@ def progress(peers):
 
 
 def indexes_come_last(peers):
-    shards, points, source, target, _ = one_shard(peers)
-    source.put(f"{shards.path}/index?wait=true", {"field_name": "n", "field_schema": "integer"})
-    shards.check_indexes()
+    """During the build, the indexes change, and more is written than the journal usually keeps."""
+    shards, points, source, target, _ = one_shard(peers, **SHORT_JOURNAL)
     definitions = f"SELECT pg_get_indexdef(indexrelid) FROM pg_index WHERE indrelid = '{shards.table()}'::regclass"
-    wanted = source.psql(f"{definitions} AND indisvalid ORDER BY 1")
     with points.load():
-        with open_transaction(target, "SELECT"):  # CREATE INDEX CONCURRENTLY waits for its snapshot
-            shards.do("move_shard", **route(source, target))
-            wait_for_comment(shards, r"transferring \([\d.]+s\) \| Building indexes")
-            points.wait_for_updates()
+        with held_build(shards, source, target):
+            source.put(f"{shards.path}/index?wait=true", {"field_name": "n", "field_schema": "integer"})
+            source.patch(shards.path, {"hnsw_config": {"m": 7}})
+            wait_until(lambda: re.search(r"_v\d+ ON .*\bm='7'", source.psql(definitions)), "the new graph")
+            wanted = source.psql(f"{definitions} AND indisvalid ORDER BY 1")
+            for _ in range(5):
+                points.upsert(source, range(25), os.urandom(25_000).hex())
             same(shards.states(), {source: "Active", target: "Recovery"})
         shards.wait_until_still()
         same(target.psql(f"{definitions} AND indisvalid ORDER BY 1"), wanted, "the indexes")
+    shards.check(points)
+    shards.check_indexes()
+
+
+def old_snapshot(peers):
+    """A rebuild of the same collection waits for the report. The move waits for neither."""
+    shards = Shards(peers, shard_number=2)
+    points = Points(shards)
+    source, target = (shards.roles(shard)[0] for shard in (0, 1))
+    waiting = "SELECT pid FROM pg_stat_progress_create_index WHERE phase = 'waiting for old snapshots'"
+    with points.load(), open_transaction(target, "SELECT count(*) FROM qdrant_local.c"):
+        source.patch(shards.path, {"hnsw_config": {"m": 7}})
+        rebuild = wait_until(lambda: target.psql(waiting), "the rebuild")
+        shards.do("move_shard", **route(source, target))
+        shards.wait_until_still()
+        same((shards.states(), target.psql(waiting)), (active(target), rebuild))
     shards.check(points)
     shards.check_indexes()
 
@@ -292,27 +333,19 @@ def target_is_killed(peers):
 def target_is_killed_while_indexing(peers):
     """No update makes the leader call it."""
     shards, points, source, target, _ = one_shard(peers)
-    with open_transaction(target, "SELECT"):
-        shards.do("move_shard", **route(source, target))
-        wait_for_comment(shards, ".*Building indexes")
+    with held_build(shards, source, target):
         target.kill()
-    wait_until(lambda: shards.states(through=source) == active(source), "the end of the transfer")
-    target.start()
+        wait_until(lambda: shards.states(through=source) == active(source), "the end of the transfer")
+        target.start()
     shards.check(points)
 
 
 def index_build_fails(peers):
     shards, points, source, target, _ = one_shard(peers)
-    target.psql("""
-        CREATE FUNCTION gate.refuse() RETURNS event_trigger LANGUAGE plpgsql AS $$
-        BEGIN
-            IF current_query() ~ 'CONCURRENTLY' THEN RAISE 'no index today'; END IF;
-        END $$;
-        CREATE EVENT TRIGGER refuse ON ddl_command_start WHEN TAG IN ('CREATE INDEX') EXECUTE FUNCTION gate.refuse()""")
-    shards.do("move_shard", **route(source, target))
-    shards.check(points)
+    with after_builds(target, "RAISE 'no index today'"):
+        shards.do("move_shard", **route(source, target))
+        shards.check(points)
     same((shards.states(), "no index today" in target.log()), (active(source), True))
-    target.psql("DROP FUNCTION gate.refuse CASCADE")
     shards.do("move_shard", **route(source, target))
     shards.wait_until_still()
     same(shards.states(), active(target))
@@ -500,6 +533,7 @@ SCENES = {
     },
     "every peer shows a copy's progress, and refuses a second transfer": progress,
     "snapshot builds the indexes before the target becomes active": indexes_come_last,
+    "an open transaction does not delay the indexes of a transfer": old_snapshot,
     "an existing replica is copied anew, if write_consistency_factor allows": copy_anew,
     "a rewrite repairs a damaged leader, which stays active": rewrite_in_many_steps,
     "a follower and the leader are dropped during updates": drop_replicas,
