@@ -72,8 +72,9 @@ struct ShardPlacement {
 	bool is_filling = false;       /* its key was created as Partial, and serves no requests yet */
 	Stamp routing = 0;             /* changes when requests must be routed in another way */
 	std::set<PeerId> distrusted{}; /* they are dead only because their storage may have lost commits */
-	std::set<PeerId> homes{};      /* the `placement` of its key, which automatic moves keep to; empty for any peer */
+	std::set<PeerId> homes{};      /* the `placement` of its key, which planned moves keep to; empty for any peer */
 	uint64_t promotion = 0;        /* a hash of the replicate_points that has filled it */
+	uint32_t key_replicas = 0;     /* the `replication_factor` of its key; 0 for that of the collection */
 
 	Stamp table_of(PeerId peer) const;
 	bool has(PeerId peer, ReplicaState state) const;

@@ -104,6 +104,8 @@ ShardPlacement read_placement(element json)
 	shard.distrusted = numbers_in<PeerId>(json, "distrusted");
 	shard.homes = numbers_in<PeerId>(json, "homes");
 	shard.key = key_in(json);
+	if (const std::optional<element> replicas = optional_member(json, "key_replicas"))
+		shard.key_replicas = number_from<uint32_t>(*replicas);
 	if (const std::optional<element> transfers = optional_member(json, "transfers"))
 		shard.transfers = by_peer_from(*transfers, transfer_from);
 	if (const std::optional<element> tables = optional_member(json, "tables"))
@@ -211,6 +213,7 @@ std::string to_stored_json(const ShardPlacement &shard)
 	out.unless_empty("tables", by_peer_json(shard.tables, [](Stamp stamp) { return std::to_string(stamp); }));
 	add_key(shard.key, &out);
 	out.unless_empty("homes", numbers_json(shard.homes));
+	out.unless_empty("key_replicas", std::to_string(shard.key_replicas));
 	out.unless_empty("promotion", std::to_string(shard.promotion));
 	out.unless_empty("filling", shard.is_filling ? "true" : "false");
 	return out.unless_empty("routing", std::to_string(shard.routing)).take_object();

@@ -94,7 +94,7 @@ void check_routing(const CollectionContents &contents, const model::CollectionMe
 {
 	if (contents.ring != existing.ring && depends_on_ring(contents))
 		throw incompatible("one of them places points in shards as vecext 0.1.0 did. Restore it under a new name");
-	const ShardKeys keys = shard_keys_of(existing.shards);
+	const ShardKeys keys = shard_keys_of(existing.shards, existing.config.replication_factor);
 	for (const auto &key : contents.keys) {
 		if (const auto found = keys.find(key.first); found != keys.end())
 			require_same_key(key.first, key.second, found->second);

@@ -167,7 +167,7 @@ private:
 			manifest.original_ring = {config.shard_number, {}};
 		archive->add("version.info", kCollectionFormat);
 		archive->add("config.json", context_.codec.encode_config(config));
-		archive->add(kShardKeysFile, shard_keys_json(shard_keys_of(placement)));
+		archive->add(kShardKeysFile, shard_keys_json(shard_keys_of(placement, config.replication_factor)));
 		archive->add("payload_index.json", fields_json(stored_));
 		archive->add(kManifestFile, manifest_json(manifest));
 	}

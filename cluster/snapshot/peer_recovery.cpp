@@ -7,6 +7,7 @@
 
 #include <random>
 
+#include "collection/metadata/placement.h"
 #include "collection/table_of_content.h"
 #include "shard/local_replicas.h"
 #include "snapshot/compatibility.h"
@@ -95,7 +96,7 @@ private:
 					collection::EditCollection{name_, collection::CreateFieldIndex{field.first, field.second}});
 		for (const auto &key : contents_.keys)
 			if (!existing || !existing->shards.contains(*key.second.ids.begin()))
-				changes.emplace_back(collection::ChangeShards{name_, new_key(key.first, key.second)});
+				changes.emplace_back(collection::ChangeShards{name_, new_key(state, key.first, key.second)});
 		return changes;
 	}
 
@@ -116,20 +117,38 @@ private:
 		return {name_, update};
 	}
 
-	static model::CreateShardKey new_key(const model::ShardKey &key, const KeyShards &shards)
+	static model::CreateShardKey new_key(const model::ClusterState &state, const model::ShardKey &key,
+										 const KeyShards &shards)
 	{
+		std::vector<model::PeerId> homes(shards.homes.begin(), shards.homes.end());
+		std::erase_if(homes, [&](model::PeerId peer) { return !collection::is_member(state, peer); });
 		return {.key = key,
 				.shards_number = static_cast<uint32_t>(shards.ids.size()),
+				.replication_factor = shards.replicas > 0 ? std::optional(shards.replicas) : std::nullopt,
+				.placement = homes.empty() ? std::nullopt : std::optional(homes),
 				.is_partial = shards.is_filling,
 				.ids = {shards.ids.begin(), shards.ids.end()}};
+	}
+
+	void warn_of_lost_homes(const model::CreateShardKey &created) const
+	{
+		std::set<model::PeerId> lost = contents_.keys.at(created.key).homes;
+		for (const model::PeerId peer : created.placement.value_or(std::vector<model::PeerId>()))
+			lost.erase(peer);
+		if (!lost.empty())
+			spdlog::warn("collection {}: the placement of the shard key {} names the peers [{}], which this cluster "
+						 "lacks. Its replicas go to {}",
+						 name_, printable(model::quoted(created.key)), fmt::join(lost, ", "),
+						 created.placement ? "the rest of the placement" : "any peers");
 	}
 
 	void apply_one(const collection::MetadataChange &change)
 	{
 		if (const auto *shards = std::get_if<collection::ChangeShards>(&change)) {
 			context_.cluster->change_shards(name_, shards->operation);
-			const std::vector<model::ShardId> &ids = std::get<model::CreateShardKey>(shards->operation).ids;
-			new_shards_.insert(ids.begin(), ids.end());
+			const auto &key = std::get<model::CreateShardKey>(shards->operation);
+			new_shards_.insert(key.ids.begin(), key.ids.end());
+			warn_of_lost_homes(key);
 		} else {
 			context_.cluster->apply(change);
 			is_new_collection_ = is_new_collection_ || std::holds_alternative<collection::AddCollection>(change);
@@ -194,6 +213,11 @@ public:
 		const MetadataPtr before = replace(shards);
 		for (const auto &shard : shards)
 			drop_surplus(shard.first, before->shards.at(shard.first));
+		for (const auto &shard : shards)
+			if (!collection::is_home(*context_.cluster->state(), before->shards.at(shard.first), self_))
+				spdlog::warn(
+					"{}: shard {} is now outside the placement of its key. POST /cluster/rebalance moves it back",
+					task_.subject(), shard.first);
 	}
 
 	/* The slow steps come first for all shards, so that the exchanges follow one another closely.
@@ -267,7 +291,7 @@ private:
 			for (size_t most = before.replicas.size(); most > 0; most--) {
 				const model::ShardPlacement now = placement(id);
 				const std::optional<model::PeerId> peer =
-					surplus_replica(now, before, current()->config.replication_factor);
+					surplus_replica(now, before, collection::wanted_replicas(current()->config, now));
 				if (now.leader != self_ || !peer)
 					return;
 				context_.cluster->change_shards(name_, model::DropReplica{id, *peer});

@@ -5,6 +5,8 @@
 
 #include <fmt/format.h>
 
+#include <algorithm>
+
 #include "model/collection_config.h"
 #include "snapshot/json_entry.h"
 
@@ -26,7 +28,7 @@ public:
 				add_key(std::string(one.key), one.value);
 		} else {
 			for (const Json one : simdjson::dom::array(root))
-				add_key(key_of(one["key"]), one["shard_ids"]);
+				read_settings(one, add_key(key_of(one["key"]), one["shard_ids"]));
 		}
 		return std::move(keys_);
 	}
@@ -39,7 +41,7 @@ private:
 		return uint64_t(key);
 	}
 
-	void add_key(const model::ShardKey &key, Json ids)
+	KeyShards *add_key(const model::ShardKey &key, Json ids)
 	{
 		const std::string shown = printable(model::quoted(key));
 		if (keys_.contains(key))
@@ -48,6 +50,20 @@ private:
 			keys_[key].ids.insert(new_id(id));
 		if (!keys_.contains(key))
 			throw damaged(path_, "the shard key " + shown + " has no shards");
+		return &keys_.at(key);
+	}
+
+	void read_settings(Json entry, KeyShards *key) const
+	{
+		if (has_member(entry, "replication_factor")) {
+			const uint64_t factor = entry["replication_factor"];
+			if (factor == 0 || factor > UINT32_MAX)
+				throw damaged(path_, fmt::format("a shard key cannot have the replication_factor {}", factor));
+			key->replicas = static_cast<uint32_t>(factor);
+		}
+		if (has_member(entry, "placement"))
+			for (const uint64_t peer : simdjson::dom::array(entry["placement"]))
+				key->homes.insert(peer);
 	}
 
 	model::ShardId new_id(uint64_t id)
@@ -72,14 +88,25 @@ std::string key_json(const model::ShardKey &key)
 	return name ? json_string(*name) : std::to_string(std::get<uint64_t>(key));
 }
 
+uint32_t own_factor(const model::ShardPlacement &shard, uint32_t usual)
+{
+	if (shard.key_replicas > 0)
+		return shard.key_replicas;
+	const auto count = std::ranges::count_if(shard.replicas, [&](const auto &one) { return shard.lasts(one.first); });
+	return count > usual ? static_cast<uint32_t>(count) : 0;
+}
+
 } /* namespace */
 
-ShardKeys shard_keys_of(const model::Placement &placement)
+ShardKeys shard_keys_of(const model::Placement &placement, uint32_t factor)
 {
 	ShardKeys keys;
 	for (const auto &shard : placement)
 		if (const std::optional<model::ShardKey> &key = shard.second.key) {
 			KeyShards &shards = keys[*key];
+			const uint32_t own = own_factor(shard.second, factor);
+			shards.replicas = shards.ids.empty() ? own : std::min(own, shards.replicas);
+			shards.homes = shard.second.homes;
 			shards.ids.insert(shard.first);
 			shards.is_filling = shard.second.is_filling;
 		}
@@ -100,9 +127,13 @@ std::string shard_keys_json(const ShardKeys &keys)
 {
 	std::vector<std::string> entries;
 	entries.reserve(keys.size());
-	for (const auto &key : keys)
-		entries.push_back(
-			fmt::format(R"({{"key":{},"shard_ids":[{}]}})", key_json(key.first), fmt::join(key.second.ids, ",")));
+	for (const auto &[key, shards] : keys) {
+		model::JsonWriter out = model::json_object();
+		out.raw("key", key_json(key)).raw("shard_ids", fmt::format("[{}]", fmt::join(shards.ids, ",")));
+		out.unless_empty("replication_factor", std::to_string(shards.replicas));
+		out.unless_empty("placement", fmt::format("[{}]", fmt::join(shards.homes, ",")));
+		entries.push_back(out.take_object());
+	}
 	return fmt::format("[{}]", fmt::join(entries, ","));
 }
 

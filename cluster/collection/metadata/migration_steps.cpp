@@ -96,17 +96,25 @@ std::vector<ShardId> shards_to_reshard(const CollectionMetadata &collection, con
 
 /* An outside driver adds the other replicas itself, as with Qdrant. */
 model::ShardPlacement place_new_shard(const model::ClusterState &state, const model::StartResharding &request,
-									  const ReshardingRules &rules, uint32_t factor)
+									  const ReshardingRules &rules, const CollectionMetadata &collection,
+									  ShardId sibling)
 {
+	const model::ShardPlacement &other = collection.shards.at(sibling);
 	std::vector<model::PeerId> peers = peers_for_shards(state, rules.unreachable);
-	if (const std::optional<model::PeerId> &peer = request.peer) {
-		std::erase(peers, *peer);
+	std::erase_if(peers, [&](model::PeerId peer) { return peer == request.peer || !is_home(state, other, peer); });
+	if (const std::optional<model::PeerId> &peer = request.peer)
 		peers.insert(peers.begin(), *peer);
-	}
-	model::Placement shards = place_shards(state, 1, rules.is_driven ? factor : 1, peers, rules.unreachable);
-	add_listeners(state, rules.is_driven ? factor : 1, &shards);
-	shards.at(0).key = request.key;
-	return shards.at(0);
+	if (peers.empty())
+		throw model::bad_request("No peer in the placement of the shard key takes new shards. Name one in peer_id");
+	const uint32_t factor = rules.is_driven ? wanted_replicas(collection.config, other) : 1;
+	model::Placement shards = place_shards(state, 1, factor, peers, rules.unreachable);
+	if (other.homes.empty())
+		add_listeners(state, factor, &shards);
+	model::ShardPlacement &shard = shards.at(0);
+	shard.key = other.key;
+	shard.homes = other.homes;
+	shard.key_replicas = other.key_replicas;
+	return shard;
 }
 
 uint64_t promotion_hash(ShardId source, const std::string &filter)
@@ -192,8 +200,7 @@ void start_resharding(const model::ClusterState &state, const model::StartReshar
 	Migration migration{.kind = request.direction, .key = request.key, .is_driven = rules.is_driven};
 	if (request.direction == MigrationKind::kUp) {
 		const ShardId id = migration.shard = request.key ? collection->sharding.last_shard + 1 : shards.back() + 1;
-		add_shard(collection, id, place_new_shard(state, request, rules, collection->config.replication_factor));
-		collection->shards.at(id).homes = collection->shards.at(shards.front()).homes;
+		add_shard(collection, id, place_new_shard(state, request, rules, *collection, shards.front()));
 		migration.peer = request.peer.value_or(collection->shards.at(id).leader);
 		return begin_migration(collection, std::move(migration), shards, {id});
 	}

@@ -37,6 +37,17 @@ std::vector<PeerId> peers_for_shards(const model::ClusterState &state, const std
 	return peers;
 }
 
+uint32_t wanted_replicas(const model::CollectionConfig &config, const model::ShardPlacement &shard)
+{
+	return shard.key_replicas > 0 ? shard.key_replicas : config.replication_factor;
+}
+
+bool is_home(const model::ClusterState &state, const model::ShardPlacement &shard, PeerId peer)
+{
+	return shard.homes.contains(peer) ||
+		   std::ranges::none_of(shard.homes, [&](PeerId home) { return is_member(state, home); });
+}
+
 size_t zone_mates(const model::ClusterState &state, const std::set<PeerId> &holders, PeerId peer)
 {
 	const auto zone_of = [&](PeerId id) {

@@ -17,6 +17,12 @@ uint32_t initial_shard_count(const model::CollectionConfig &config);
 std::vector<model::PeerId> peers_for_shards(const model::ClusterState &state,
 											const std::set<model::PeerId> &unreachable);
 
+/* The `replication_factor` of the shard's key, or else of the collection. */
+uint32_t wanted_replicas(const model::CollectionConfig &config, const model::ShardPlacement &shard);
+
+/* Whether the `placement` of the shard's key allows the peer. It allows all once its own peers are removed. */
+bool is_home(const model::ClusterState &state, const model::ShardPlacement &shard, model::PeerId peer);
+
 /* How many of `holders`, other than `peer`, are in its zone. */
 size_t zone_mates(const model::ClusterState &state, const std::set<model::PeerId> &holders, model::PeerId peer);
 

@@ -45,7 +45,7 @@ public:
 				if (!shard.second.contains(peer))
 					continue;
 				take(spread, shard.first, peer);
-				if (!add_replica(spread, shard.first))
+				if (!add_replica(spread, shard.first) && !add_replica(spread, shard.first, Scope::kAnyPeer))
 					throw model::bad_request(fmt::format(
 						"Peer {} cannot be drained: no other running peer lacks shard {} of collection {}. Add a "
 						"peer, or use drop_replica",
@@ -53,11 +53,22 @@ public:
 			}
 	}
 
+	void bring_home()
+	{
+		for (Spread &spread : spreads_)
+			for (const auto &shard : spread.places)
+				for (const PeerId peer : Peers(shard.second))
+					if (takers_.contains(peer) && !is_home(state_, spread.collection->shards.at(shard.first), peer) &&
+						add_replica(spread, shard.first))
+						take(spread, shard.first, peer);
+	}
+
 	void restore_replicas()
 	{
 		for (Spread &spread : spreads_)
 			for (const auto &shard : spread.places)
-				while (shard.second.size() < spread.collection->config.replication_factor)
+				while (shard.second.size() <
+					   wanted_replicas(spread.collection->config, spread.collection->shards.at(shard.first)))
 					if (!add_replica(spread, shard.first))
 						break;
 	}
@@ -68,7 +79,8 @@ public:
 			for (const auto &shard : spread.places)
 				for (const PeerId peer : Peers(shard.second)) {
 					const auto helps = [&](PeerId to) {
-						return !shard.second.contains(to) && added_zone_pairs(state_, shard.second, peer, to) < 0;
+						return can_take(spread, shard.first, to) &&
+							   added_zone_pairs(state_, shard.second, peer, to) < 0;
 					};
 					if (!takers_.contains(peer) || zone_mates(state_, shard.second, peer) == 0 ||
 						std::ranges::none_of(takers_, helps))
@@ -102,6 +114,8 @@ public:
 	}
 
 private:
+	enum class Scope : uint8_t { kPlacement, kAnyPeer };
+
 	struct Spread {
 		const CollectionMetadata *collection = nullptr;
 		std::map<ShardId, Peers> places{};
@@ -127,10 +141,16 @@ private:
 		return [this, &spread](PeerId peer) { return std::pair(spread.counts[peer], totals_[peer]); };
 	}
 
-	bool add_replica(Spread &spread, ShardId shard)
+	bool can_take(const Spread &spread, ShardId shard, PeerId peer, Scope scope = Scope::kPlacement) const
+	{
+		return !spread.places.at(shard).contains(peer) &&
+			   (scope == Scope::kAnyPeer || is_home(state_, spread.collection->shards.at(shard), peer));
+	}
+
+	bool add_replica(Spread &spread, ShardId shard, Scope scope = Scope::kPlacement)
 	{
 		Peers free = takers_;
-		std::erase_if(free, [&](PeerId peer) { return spread.places[shard].contains(peer); });
+		std::erase_if(free, [&](PeerId peer) { return !can_take(spread, shard, peer, scope); });
 		const auto rank = [&](PeerId peer) {
 			return std::pair(zone_mates(state_, spread.places[shard], peer), load_in(spread)(peer));
 		};
@@ -165,7 +185,7 @@ private:
 			return false;
 		std::optional<ShardId> chosen;
 		for (const auto &shard : spread.places) {
-			if (!shard.second.contains(from) || shard.second.contains(to) ||
+			if (!shard.second.contains(from) || !can_take(spread, shard.first, to) ||
 				added_zone_pairs(state_, shard.second, from, to) > 0)
 				continue;
 			chosen = shard.first;
@@ -282,6 +302,7 @@ model::PlannedMoves plan_rebalance(const model::ClusterState &state, const model
 	RebalancePlanner planner(state, std::move(takers));
 	for (const PeerId peer : request.drain)
 		planner.drain(peer);
+	planner.bring_home();
 	if (request.restore_replicas)
 		planner.restore_replicas();
 	planner.separate_zones();

@@ -11,7 +11,8 @@ namespace vecext::collection {
 /* Null if the shard is gone. */
 const model::ShardPlacement *placement_for(const model::ClusterState &state, const model::PlannedMove &move);
 
-/* Zones come first: a shard's replicas are spread over them. Where they leave the choice, this holds.
+/* A key's placement comes first. Only a drained replica leaves it, if it has nowhere else to go.
+ * Next, a shard's replicas are spread over the zones. Where both leave the choice, this holds.
  * Afterwards the numbers of replicas on two peers differ by at most one, in each collection and over
  * all. No replica moves twice. Unreachable peers and listeners get nothing, and keep what they have
  * unless they are drained. The moves have no sizes. Throws bad_request. */

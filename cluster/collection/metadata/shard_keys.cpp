@@ -105,6 +105,7 @@ void create_shard_key(const model::ClusterState &state, const model::CreateShard
 	for (auto &placed : shards) {
 		placed.second.key = request.key;
 		placed.second.is_filling = request.is_partial;
+		placed.second.key_replicas = request.replication_factor.value_or(0);
 		if (request.placement)
 			placed.second.homes = {request.placement->begin(), request.placement->end()};
 		add_shard(collection, request.ids.empty() ? collection->sharding.last_shard + 1 : request.ids[placed.first],

@@ -110,9 +110,8 @@ private:
 
 	bool can_take(const Shard &shard, PeerId peer) const
 	{
-		const std::set<PeerId> &homes = shard.placement->homes;
 		return survey_.roomy.contains(peer) && !shard.placement->replicas.contains(peer) &&
-			   (homes.empty() || homes.contains(peer));
+			   is_home(state_, *shard.placement, peer);
 	}
 
 	bool is_healthy(const Shard &shard) const

@@ -178,6 +178,23 @@ def psql_restores_points_keys_and_aliases_in_place(peers, single):
     b.delete(f"/snapshots/{name}")
 
 
+def keys_keep_their_replicas_and_placement(peers, _):
+    a, b, c = peers
+    create(a, "keys", 0, sharding_method="custom", shard_number=1, replication_factor=1)
+    for key, settings in (("gold", {"replication_factor": 3}), ("eu", {"shards_number": 2, "placement": [b.id]})):
+        a.put("/collections/keys/shards?timeout=60", {"shard_key": key} | settings)
+        write(a, "keys", range(5), shard_key=key)
+    data = back_up(a)
+    clear(a)
+    restore(a, data)
+    same(replicas(a, "keys"), sorted((peer.id, "Active") for peer in (a, b, b, b, c)))
+    same(a.post("/cluster/rebalance", {"dry_run": True, "restore_replicas": True})["moves"], [])
+    clear(a)
+    restore(a, data.replace(b'"placement":[%d]' % b.id, b'"placement":[%d]' % (b.id ^ 1)))
+    assert f"names the peers [{b.id ^ 1}], which this cluster lacks" in a.log()
+    same(ids_in(a, "keys", shard_key="eu"), list(range(5)))
+
+
 def what_does_not_fit_changes_nothing(peers, single):
     a = peers[0]
     create(a, "first", shard_number=1)
@@ -312,6 +329,7 @@ with Cluster({"cluster.resharding_enabled": True}) as cluster:
         a_backup_moves_between_three_peers_and_one_node,
         a_backup_has_no_write_without_the_earlier_ones,
         psql_restores_points_keys_and_aliases_in_place,
+        keys_keep_their_replicas_and_placement,
         what_does_not_fit_changes_nothing,
         backups_of_all_peers_take_turns,
         a_change_meanwhile_starts_the_backup_again,

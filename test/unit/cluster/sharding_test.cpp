@@ -396,6 +396,23 @@ TEST_F(Upkeep, MovesKeepToThePlacementOfAKey)
 	EXPECT_EQ(plan_healing(state_, survey_).size(), 0U);
 }
 
+TEST_F(Sharding, RebalancingAndReshardingKeepTheSettingsOfAKey)
+{
+	join(5);
+	add("c", 4, 3, true);
+	ASSERT_EQ(ask(model::CreateShardKey{"k", 4, 1, std::vector<PeerId>{2, 3}}), "");
+	activate("c");
+	EXPECT_EQ(rebalance({.restore_replicas = true}), 0U);
+	EXPECT_EQ(rebalance({.drain = {2}}), 2U);
+	EXPECT_EQ(unevenness("c", {1, 2, 4, 5}), 0U);
+	EXPECT_EQ(rebalance({.drain = {2, 3}}), 4U);
+	EXPECT_EQ(rebalance({}), 4U);
+	rules_.drives_resharding = true;
+	ASSERT_EQ(ask(model::StartResharding{.key = "k"}), "");
+	EXPECT_EQ(shard(5).replicas, (std::map<PeerId, ReplicaState>{{2, ReplicaState::kInitializing}}));
+	EXPECT_EQ(shard(5).key_replicas, 1U);
+}
+
 TEST_F(Sharding, UpdatesSpreadEvenlyOverARing)
 {
 	add("c", 4, 1);

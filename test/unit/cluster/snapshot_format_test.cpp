@@ -297,6 +297,14 @@ TEST(SnapshotShardKeys, KeepNumbersAndStringsApart)
 	EXPECT_EQ(rewritten_keys("{}"), "[]");
 }
 
+TEST(SnapshotShardKeys, KeepTheirSettings)
+{
+	const auto active = model::ReplicaState::kActive;
+	const model::ShardPlacement older{.replicas = {{5, active}, {6, active}}, .key = "a", .homes = {5, 6}};
+	EXPECT_EQ(rewritten_keys(shard_keys_json(shard_keys_of({{1, older}}, 1))),
+			  R"([{"key":"a","shard_ids":[1],"replication_factor":2,"placement":[5,6]}])");
+}
+
 TEST(SnapshotShardKeys, RefuseWhatNoCollectionCanHave)
 {
 	const std::pair<const char *, const char *> cases[] = {
@@ -306,6 +314,7 @@ TEST(SnapshotShardKeys, RefuseWhatNoCollectionCanHave)
 		{R"({"a": [4294967297]})", "cannot have the number 4294967297"},
 		{R"([{"key": -1, "shard_ids": [1]}])", "damaged: shard_key_mapping.json"},
 		{R"([{"key": "a"}])", "damaged: shard_key_mapping.json"},
+		{R"([{"key": 1, "shard_ids": [1], "replication_factor": 0}])", "cannot have the replication_factor 0"},
 		{"null", "damaged: shard_key_mapping.json"}};
 	for (const auto &one : cases)
 		EXPECT_PRED_FORMAT2(::testing::IsSubstring, one.second, refusal_of([&] { rewritten_keys(one.first); }));
