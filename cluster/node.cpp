@@ -415,6 +415,7 @@ void Node::start_snapshots()
 		.confirm_name = [=](const auto &name) { cluster->find_current(name, std::nullopt, std::nullopt); },
 		.catch_up = [=] { cluster->store().change([](model::ClusterState *) {}, kWaitForMajority); },
 		.hold_updates = [this](auto until) { return replication_->holds().hold(until); },
+		.unfit_peers = std::bind_front(&dispatch::Cluster::unfit_peers, cluster),
 		.network = network_.get()};
 	snapshots_ = std::make_shared<snapshot::Snapshots>(
 		snapshot::Context{.toc = toc_,

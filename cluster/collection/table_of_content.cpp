@@ -153,7 +153,7 @@ ChangeRules TableOfContent::rules() const
 			.max_collections = context_.settings.max_collections,
 			.check_growth = [quota = context_.quota] { quota->check_growth(); },
 			.in_cluster = context_.network != nullptr,
-			.unreachable = {},
+			.unfit = {},
 			.transfer_method = context_.settings.transfer_method,
 			.resharding_enabled = context_.settings.resharding_enabled,
 			.drives_resharding = context_.settings.drives_resharding};

@@ -105,7 +105,7 @@ collection::ChangeOutcome Cluster::apply(const MetadataChange &change, std::chro
 	check_beforehand(change);
 	collection::ChangeRules rules = toc_.rules();
 	if (collection::places_new_shards(change))
-		rules.unreachable = unreachable_peers();
+		rules.unfit = unfit_peers();
 	Clock::time_point until = Clock::now() + timeout;
 	const bool adds =
 		std::holds_alternative<collection::AddCollection>(change) || edit_of<collection::CreateVectorName>(change);
@@ -168,24 +168,27 @@ void Cluster::refuse_if_depended_on(const std::string &name)
 	}
 }
 
-/* The last greeting of a peer that has just started may have failed, so each suspect is asked again. */
-std::set<PeerId> Cluster::unreachable_peers()
+/* The last greeting of a peer that has just started may have failed, so each suspect is asked again. A peer that
+ * is only slow counts as fit. */
+collection::UnfitPeers Cluster::unfit_peers()
 {
-	std::set<PeerId> suspects;
+	collection::UnfitPeers unfit;
 	const model::ClusterStatus now = store_.status();
 	for (const auto &entry : now.peers)
 		if (now.send_failures.contains(entry.second))
-			suspects.insert(entry.first);
-	for (const auto &entry : start_calls(suspects, kQuotaUsageMethod, "", Clock::now() + kWaitForSuspect)) {
+			unfit.unreachable.insert(entry.first);
+	for (const auto &[peer, call] : start_calls(members(), kQuotaUsageMethod, "", Clock::now() + kWaitForSuspect)) {
 		try {
-			if (entry.second)
-				entry.second->await();
-			suspects.erase(entry.first);
+			if ((call ? answer_of<progress::QuotaUsage>(*call) : local_.quota_usage()).exceeded())
+				unfit.full.insert(peer);
+			unfit.unreachable.erase(peer);
 		} catch (const model::Error &error) {
-			spdlog::debug("peer {} gets new shards last: {}", entry.first, error.what());
+			if (error.kind() != model::ErrorKind::kTimeout)
+				unfit.unreachable.insert(peer);
+			spdlog::debug("peer {} did not tell whether it can take shards: {}", peer, error.what());
 		}
 	}
-	return suspects;
+	return unfit;
 }
 
 void Cluster::take_back(const MetadataChange &change, const model::CollectionMetadata &result,

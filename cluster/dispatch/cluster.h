@@ -51,6 +51,8 @@ public:
 	void catch_up_relays(const std::string &name, model::ShardId shard);
 	void add_progress(const std::string &name, model::CollectionClusterInfo *info);
 
+	collection::UnfitPeers unfit_peers(); /* asks all peers, for up to a second */
+
 	model::Rebalance rebalance(const model::RebalanceRequest &request, std::chrono::seconds timeout);
 	bool stop_rebalance(std::chrono::seconds timeout);
 
@@ -77,7 +79,6 @@ private:
 
 	bool is_removed() const;
 	std::set<model::PeerId> members() const;
-	std::set<model::PeerId> unreachable_peers();
 	void check_beforehand(const collection::MetadataChange &change);
 	void require_running_source(const std::string &name, const model::ShardOperation &operation);
 	void confirm_as_leader(const std::string &name, std::optional<model::ShardId> shard);

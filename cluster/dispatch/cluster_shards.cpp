@@ -244,9 +244,9 @@ void Cluster::add_progress(const std::string &name, model::CollectionClusterInfo
 model::Rebalance Cluster::rebalance(const model::RebalanceRequest &request, std::chrono::seconds timeout)
 {
 	require_membership();
-	const std::set<model::PeerId> unreachable = unreachable_peers();
+	const collection::UnfitPeers unfit = unfit_peers();
 	model::PlannedMoves moves;
-	store_.change([&](model::ClusterState *state) { moves = collection::plan_rebalance(*state, request, unreachable); },
+	store_.change([&](model::ClusterState *state) { moves = collection::plan_rebalance(*state, request, unfit); },
 				  timeout);
 	for (model::PlannedMove &move : moves)
 		add_size(toc_, &move);

@@ -44,6 +44,7 @@ struct ClusterCalls {
 	std::function<void(const std::string &collection)> confirm_name;
 	std::function<void()> catch_up; /* state() then has all earlier changes; it needs a majority */
 	std::function<std::shared_ptr<void>(model::Deadline::Time until)> hold_updates; /* replication/update_holds.h */
+	std::function<collection::UnfitPeers()> unfit_peers;
 	peer::Network *network;
 };
 

@@ -47,8 +47,19 @@ public:
 	/* The collection as apply() would leave it. Throws what apply() would, and changes only `state`. */
 	collection::StoredCollection preview(model::ClusterState *state) const
 	{
-		for (const collection::MetadataChange &change : missing(*state))
-			collection::apply_change(change, context_.toc->rules(), state);
+		const MetadataChanges changes = missing(*state);
+		collection::ChangeRules rules = context_.toc->rules();
+		if (std::ranges::any_of(changes, collection::places_new_shards))
+			rules.unfit = context_.cluster->unfit_peers();
+		const MetadataPtr before = find_metadata(*state, name_);
+		for (const collection::MetadataChange &change : changes)
+			collection::apply_change(change, rules, state);
+		for (const auto &[id, shard] : state->collections.at(name_)->shards)
+			if ((!before || !before->shards.contains(id)) && rules.unfit.unreachable.contains(shard.leader))
+				throw model::Error(
+					model::ErrorKind::kUnavailable,
+					fmt::format("no peer that may take shard {} answers. Start peer {}, or remove it from the cluster",
+								id, shard.leader));
 		collection::StoredCollection planned =
 			collection::new_collection(*find_metadata(*state, name_), context_.toc->peer_id());
 		check_collection_segments(contents_, planned);

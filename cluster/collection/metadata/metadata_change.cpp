@@ -196,11 +196,11 @@ struct StateEditor {
 		for (const auto &vector : config.sparse_vectors)
 			give_column(vector.first, &collection);
 		if (rules.in_cluster) {
-			const std::vector<model::PeerId> peers = peers_for_shards(state, rules.unreachable);
+			const std::vector<model::PeerId> peers = peers_for_shards(state, rules.unfit);
 			if (!change.request.shard_number && !(change.takes_defaults && rules.defaults.shard_number))
 				config.shard_number = std::min<size_t>(config.shard_number * peers.size(), kMostShardsBeforeGrowth);
 			collection.shards =
-				place_shards(state, initial_shard_count(config), config.replication_factor, peers, rules.unreachable);
+				place_shards(state, initial_shard_count(config), config.replication_factor, peers, rules.unfit);
 			add_listeners(state, config.replication_factor, &collection.shards);
 		}
 		collection.number = state.next_collection++;

@@ -11,7 +11,7 @@
 #include <set>
 #include <variant>
 
-#include "model/cluster_state.h"
+#include "collection/metadata/placement.h"
 #include "model/collection_info.h"
 #include "model/error.h"
 #include "model/shard_operation.h"
@@ -96,7 +96,7 @@ struct ChangeRules {
 	std::optional<uint64_t> max_collections;
 	std::function<void()> check_growth = [] {}; /* throws when the node is over its quota */
 	bool in_cluster = false;
-	std::set<model::PeerId> unreachable; /* chosen last for new shards */
+	UnfitPeers unfit; /* chosen last for new shards */
 	model::TransferMethod transfer_method = model::TransferMethod::kSnapshot;
 	bool resharding_enabled = false, drives_resharding = false;
 };

@@ -100,14 +100,18 @@ model::ShardPlacement place_new_shard(const model::ClusterState &state, const mo
 									  ShardId sibling)
 {
 	const model::ShardPlacement &other = collection.shards.at(sibling);
-	std::vector<model::PeerId> peers = peers_for_shards(state, rules.unreachable);
+	std::vector<model::PeerId> peers = peers_for_shards(state, rules.unfit);
 	std::erase_if(peers, [&](model::PeerId peer) { return peer == request.peer || !is_home(state, other, peer); });
-	if (const std::optional<model::PeerId> &peer = request.peer)
+	UnfitPeers avoided = rules.unfit;
+	if (const std::optional<model::PeerId> &peer = request.peer) {
 		peers.insert(peers.begin(), *peer);
+		avoided.unreachable.erase(*peer);
+		avoided.full.erase(*peer);
+	}
 	if (peers.empty())
 		throw model::bad_request("No peer in the placement of the shard key takes new shards. Name one in peer_id");
 	const uint32_t factor = rules.is_driven ? wanted_replicas(collection.config, other) : 1;
-	model::Placement shards = place_shards(state, 1, factor, peers, rules.unreachable);
+	model::Placement shards = place_shards(state, 1, factor, peers, avoided);
 	if (other.homes.empty())
 		add_listeners(state, factor, &shards);
 	model::ShardPlacement &shard = shards.at(0);

@@ -4,7 +4,7 @@
  */
 #pragma once
 
-#include "model/cluster_state.h"
+#include "collection/metadata/placement.h"
 #include "model/shard_operation.h"
 
 namespace vecext::collection {
@@ -13,7 +13,7 @@ namespace vecext::collection {
 
 struct ReshardingRules {
 	bool is_driven = false;
-	std::set<model::PeerId> unreachable{};
+	UnfitPeers unfit{};
 };
 
 void start_resharding(const model::ClusterState &state, const model::StartResharding &request,

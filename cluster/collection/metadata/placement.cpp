@@ -17,7 +17,7 @@ uint32_t initial_shard_count(const model::CollectionConfig &config)
 	return config.sharding_method == model::ShardingMethod::kCustom ? 0 : config.shard_number;
 }
 
-std::vector<PeerId> peers_for_shards(const model::ClusterState &state, const std::set<PeerId> &unreachable)
+std::vector<PeerId> peers_for_shards(const model::ClusterState &state, const UnfitPeers &unfit)
 {
 	std::vector<PeerId> peers;
 	for (const auto &[id, peer] : state.peers)
@@ -32,7 +32,7 @@ std::vector<PeerId> peers_for_shards(const model::ClusterState &state, const std
 				replicas[replica.first]++;
 				led[replica.first] += replica.first == shard.leader;
 			}
-	const auto rank = [&](PeerId peer) { return std::tuple(unreachable.contains(peer), replicas[peer], led[peer]); };
+	const auto rank = [&](PeerId peer) { return std::tuple(unfit.rank(peer), replicas[peer], led[peer]); };
 	std::stable_sort(peers.begin(), peers.end(), [&](PeerId a, PeerId b) { return rank(a) < rank(b); });
 	return peers;
 }
@@ -67,17 +67,17 @@ int added_zone_pairs(const model::ClusterState &state, std::set<PeerId> holders,
 }
 
 model::Placement place_shards(const model::ClusterState &state, uint32_t count, uint32_t factor,
-							  const std::vector<PeerId> &peers, const std::set<PeerId> &unreachable)
+							  const std::vector<PeerId> &peers, const UnfitPeers &unfit)
 {
 	const size_t copies = std::min<size_t>(factor, peers.size());
 	std::map<PeerId, size_t> dealt, led;
-	const auto rank = [&](PeerId peer) { return std::pair(unreachable.contains(peer), led[peer]); };
+	const auto rank = [&](PeerId peer) { return std::pair(unfit.rank(peer), led[peer]); };
 	model::Placement shards;
 	for (model::ShardId id = 0; id < count; id++) {
 		model::ShardPlacement &shard = shards[id];
 		std::set<PeerId> holders;
 		const auto turn = [&](PeerId peer) {
-			return std::tuple(holders.contains(peer), zone_mates(state, holders, peer), dealt[peer]);
+			return std::tuple(holders.contains(peer), unfit.rank(peer), zone_mates(state, holders, peer), dealt[peer]);
 		};
 		for (size_t copy = 0; copy < copies; copy++) {
 			const PeerId peer = std::ranges::min(peers, {}, turn);

@@ -9,13 +9,20 @@
 
 namespace vecext::collection {
 
+/* The peers that could not serve a new shard now. */
+struct UnfitPeers {
+	std::set<model::PeerId> unreachable{}, full{};
+
+	/* 0 for a fit peer. A full one still serves reads, so it goes before an unreachable one. */
+	int rank(model::PeerId peer) const { return unreachable.contains(peer) ? 2 : int{full.contains(peer)}; }
+};
+
 /* A collection with custom sharding begins without shards. */
 uint32_t initial_shard_count(const model::CollectionConfig &config);
 
-/* The peers that may get shards, best first: reachable ones, then those with the fewest
+/* The peers that may get shards, best first: fit ones, then those with the fewest
  * replicas, then those that lead the fewest. Throws kInternal when there is none. */
-std::vector<model::PeerId> peers_for_shards(const model::ClusterState &state,
-											const std::set<model::PeerId> &unreachable);
+std::vector<model::PeerId> peers_for_shards(const model::ClusterState &state, const UnfitPeers &unfit);
 
 /* The `replication_factor` of the shard's key, or else of the collection. */
 uint32_t wanted_replicas(const model::CollectionConfig &config, const model::ShardPlacement &shard);
@@ -31,10 +38,10 @@ int added_zone_pairs(const model::ClusterState &state, std::set<model::PeerId> h
 					 model::PeerId to);
 
 /* Deals initializing replicas to the peers in turn, `factor` for each shard but at most one for each
- * peer. A peer loses its turn to one whose zone has fewer of the shard's replicas.
- * Of a shard's reachable peers, the one that leads the fewest so far leads it. */
+ * peer. A peer loses its turn to a fitter one, and then to one whose zone has fewer of the shard's replicas.
+ * Of a shard's fittest peers, the one that leads the fewest so far leads it. */
 model::Placement place_shards(const model::ClusterState &state, uint32_t count, uint32_t factor,
-							  const std::vector<model::PeerId> &peers, const std::set<model::PeerId> &unreachable);
+							  const std::vector<model::PeerId> &peers, const UnfitPeers &unfit);
 
 /* Gives listeners the replicas of new shards that the other peers were too few for. */
 void add_listeners(const model::ClusterState &state, uint32_t factor, model::Placement *shards);

@@ -28,7 +28,8 @@ using Peers = std::set<PeerId>;
 /* Finds the final places first, so that the moves are only the difference. */
 class RebalancePlanner {
 public:
-	RebalancePlanner(const model::ClusterState &state, Peers takers) : state_(state), takers_(std::move(takers))
+	RebalancePlanner(const model::ClusterState &state, Peers takers, Peers full)
+		: state_(state), takers_(std::move(takers)), full_(std::move(full))
 	{
 		for (const auto &named : state.collections) {
 			Spread &spread = spreads_.emplace_back(Spread{named.second.get()});
@@ -47,8 +48,8 @@ public:
 				take(spread, shard.first, peer);
 				if (!add_replica(spread, shard.first) && !add_replica(spread, shard.first, Scope::kAnyPeer))
 					throw model::bad_request(fmt::format(
-						"Peer {} cannot be drained: no other running peer lacks shard {} of collection {}. Add a "
-						"peer, or use drop_replica",
+						"Peer {} cannot be drained: no other running peer lacks shard {} of collection {} and has "
+						"room. Add a peer, or use drop_replica",
 						peer, shard.first, spread.collection->name));
 			}
 	}
@@ -143,7 +144,7 @@ private:
 
 	bool can_take(const Spread &spread, ShardId shard, PeerId peer, Scope scope = Scope::kPlacement) const
 	{
-		return !spread.places.at(shard).contains(peer) &&
+		return !full_.contains(peer) && !spread.places.at(shard).contains(peer) &&
 			   (scope == Scope::kAnyPeer || is_home(state_, spread.collection->shards.at(shard), peer));
 	}
 
@@ -217,7 +218,7 @@ private:
 	}
 
 	const model::ClusterState &state_;
-	const Peers takers_;
+	const Peers takers_, full_; /* a full taker can only give */
 	std::vector<Spread> spreads_;
 	std::map<PeerId, size_t> totals_;
 };
@@ -288,18 +289,19 @@ const model::ShardPlacement *placement_for(const model::ClusterState &state, con
 }
 
 model::PlannedMoves plan_rebalance(const model::ClusterState &state, const model::RebalanceRequest &request,
-								   const Peers &unreachable)
+								   const UnfitPeers &unfit)
 {
 	refuse_while_shards_move(state);
 	for (const PeerId peer : request.drain)
 		require_peer(state, peer);
 	Peers takers;
 	for (const auto &peer : state.peers)
-		if (peer.second.takes_shards() && !request.drain.contains(peer.first) && !unreachable.contains(peer.first))
+		if (peer.second.takes_shards() && !request.drain.contains(peer.first) &&
+			!unfit.unreachable.contains(peer.first))
 			takers.insert(peer.first);
 	if (takers.empty())
 		throw model::bad_request("No running peer is left that can take a shard");
-	RebalancePlanner planner(state, std::move(takers));
+	RebalancePlanner planner(state, std::move(takers), unfit.full);
 	for (const PeerId peer : request.drain)
 		planner.drain(peer);
 	planner.bring_home();

@@ -4,7 +4,7 @@
  */
 #pragma once
 
-#include "model/cluster_state.h"
+#include "collection/metadata/placement.h"
 
 namespace vecext::collection {
 
@@ -15,9 +15,9 @@ const model::ShardPlacement *placement_for(const model::ClusterState &state, con
  * Next, a shard's replicas are spread over the zones. Where both leave the choice, this holds.
  * Afterwards the numbers of replicas on two peers differ by at most one, in each collection and over
  * all. No replica moves twice. Unreachable peers and listeners get nothing, and keep what they have
- * unless they are drained. The moves have no sizes. Throws bad_request. */
+ * unless they are drained. Full peers only give. The moves have no sizes. Throws bad_request. */
 model::PlannedMoves plan_rebalance(const model::ClusterState &state, const model::RebalanceRequest &request,
-								   const std::set<model::PeerId> &unreachable);
+								   const UnfitPeers &unfit);
 
 void refuse_second_rebalance(const model::ClusterState &state);
 

@@ -75,7 +75,7 @@ struct ShardEditor {
 	void operator()(const model::CreateShardKey &request) const
 	{
 		rules.check_growth();
-		create_shard_key(state, request, rules.unreachable, collection);
+		create_shard_key(state, request, rules.unfit, collection);
 	}
 
 	void operator()(const model::DropShardKey &request) const { drop_shard_key(request.key, collection); }
@@ -86,7 +86,7 @@ struct ShardEditor {
 		if (!rules.resharding_enabled && !rules.drives_resharding)
 			throw model::bad_request(
 				"Resharding is disabled. Set cluster.resharding_enabled or cluster.drive_resharding");
-		start_resharding(state, request, {rules.drives_resharding, rules.unreachable}, collection);
+		start_resharding(state, request, {rules.drives_resharding, rules.unfit}, collection);
 	}
 
 	void operator()(const model::FinishMigratingPoints &) const { step(MigrationStage::kCopied); }

@@ -35,10 +35,10 @@ void require_room_for(const CollectionMetadata &collection, uint64_t more_shards
 }
 
 std::vector<PeerId> peers_for_key(const model::ClusterState &state, const model::CreateShardKey &request,
-								  const std::set<PeerId> &unreachable)
+								  const UnfitPeers &unfit)
 {
 	if (!request.placement)
-		return peers_for_shards(state, unreachable);
+		return peers_for_shards(state, unfit);
 	if (request.placement->empty())
 		throw model::bad_request(
 			fmt::format("Sharding key {} placement cannot be empty. If you want to use random placement, do not "
@@ -86,8 +86,8 @@ void add_shard(CollectionMetadata *collection, ShardId id, model::ShardPlacement
 	collection->shards[id] = std::move(shard);
 }
 
-void create_shard_key(const model::ClusterState &state, const model::CreateShardKey &request,
-					  const std::set<PeerId> &unreachable, CollectionMetadata *collection)
+void create_shard_key(const model::ClusterState &state, const model::CreateShardKey &request, const UnfitPeers &unfit,
+					  CollectionMetadata *collection)
 {
 	require_custom_sharding(*collection, "created");
 	if (!shards_of_key(collection->shards, request.key).empty())
@@ -98,8 +98,7 @@ void create_shard_key(const model::ClusterState &state, const model::CreateShard
 										   : static_cast<uint32_t>(request.ids.size());
 	require_room_for(*collection, count);
 	const uint32_t factor = request.is_partial ? 1 : request.replication_factor.value_or(config.replication_factor);
-	model::Placement shards =
-		place_shards(state, count, factor, peers_for_key(state, request, unreachable), unreachable);
+	model::Placement shards = place_shards(state, count, factor, peers_for_key(state, request, unfit), unfit);
 	if (!request.placement)
 		add_listeners(state, factor, &shards);
 	for (auto &placed : shards) {

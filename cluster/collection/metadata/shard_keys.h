@@ -4,7 +4,7 @@
  */
 #pragma once
 
-#include "model/cluster_state.h"
+#include "collection/metadata/placement.h"
 #include "model/shard_operation.h"
 
 namespace vecext::collection {
@@ -19,8 +19,8 @@ std::vector<model::ShardId> shards_of_known_key(const model::CollectionMetadata 
 /* Throws beyond the limit of shards. */
 void add_shard(model::CollectionMetadata *collection, model::ShardId id, model::ShardPlacement shard);
 
-void create_shard_key(const model::ClusterState &state, const model::CreateShardKey &request,
-					  const std::set<model::PeerId> &unreachable, model::CollectionMetadata *collection);
+void create_shard_key(const model::ClusterState &state, const model::CreateShardKey &request, const UnfitPeers &unfit,
+					  model::CollectionMetadata *collection);
 void drop_shard_key(const model::ShardKey &key, model::CollectionMetadata *collection);
 
 } /* namespace vecext::collection */

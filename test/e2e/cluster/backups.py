@@ -269,6 +269,13 @@ def a_dead_peer_leaves_nothing_and_is_replaced(peers, single):
     a, b, c = peers
     create(a, "a", replication_factor=1)
     create(a, "replicated")
+    create(a, "everywhere", shard_number=1, replication_factor=3)
+    whole = back_up(a)
+    create(a, "keys", 0, sharding_method="custom", shard_number=1)
+    a.put("/collections/keys/shards?timeout=60", {"shard_key": "x", "placement": [c.id]})
+    with_key = back_up(a)
+    for name in ("keys", "everywhere"):
+        a.delete(f"/collections/{name}?timeout=60")
     with stuck_backup(c, b):
         c.kill()
         wait_until(lambda: not a.psql(SESSIONS) and not b.psql(SESSIONS), "the end of the parts")
@@ -280,6 +287,10 @@ def a_dead_peer_leaves_nothing_and_is_replaced(peers, single):
     for node in (single, b):
         restore(node, data)
         same(ids_in(node, "replicated"), list(range(30)))
+    refused(upload(a, with_key), 503, f"Start peer {c.id}")
+    same(names(a), ["replicated"])
+    restore(a, whole)
+    same([ids_in(b, name) for name in ("a", "everywhere")], [list(range(30))] * 2)
     c.start()
     same(stored(c), [])
     require_no_leftovers(c)

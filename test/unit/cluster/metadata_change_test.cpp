@@ -45,12 +45,12 @@ TEST_F(MetadataChanges, ShardsGoToThePeersWithTheFewest)
 	EXPECT_EQ(add("default"), "123");
 	EXPECT_EQ(add("four", 4), "1231");
 	EXPECT_EQ(add("one", 1), "2");
-	rules_.unreachable = {3};
+	rules_.unfit.unreachable = {3};
 	EXPECT_EQ(add("two", 2), "12");
 	state_.peers[1].leaving = true;
 	state_.peers[4].joined = false;
 	rules_.defaults.shard_number_per_node = 2;
-	EXPECT_EQ(add("members"), "2323");
+	EXPECT_EQ(add("members"), "2222");
 	rules_.defaults.shard_number_per_node = 200;
 	EXPECT_EQ(add("by default").size(), 256U);
 	EXPECT_THROW(add("most", model::kMaxShards), model::Error) << "older peers know only 256 shards";
@@ -133,7 +133,7 @@ TEST_F(MetadataChanges, ReachablePeersTakeTurnsToLead)
 	EXPECT_EQ(add("a", 1), "1");
 	EXPECT_EQ(add("b", 1), "2");
 	EXPECT_EQ(add("c", 1), "3");
-	rules_.unreachable = {1};
+	rules_.unfit.unreachable = {1};
 	EXPECT_EQ(add("d", 4), "2323");
 }
 

@@ -233,8 +233,7 @@ private:
 	void change(const collection::MetadataChange &value)
 	{
 		collection::apply_change(
-			value,
-			{.defaults = {}, .max_collections = {}, .in_cluster = true, .unreachable = {}, .drives_resharding = true},
+			value, {.defaults = {}, .max_collections = {}, .in_cluster = true, .unfit = {}, .drives_resharding = true},
 			&state_);
 		collection::apply_change(collection::ActivateReplicas{1, "c", 1, UINT64_MAX}, {}, &state_);
 		edit([](CollectionMetadata *) {});

@@ -242,6 +242,20 @@ TEST_F(Upkeep, DrainedFullAndListeningPeersGetNothing)
 	EXPECT_EQ(settle(), 6u);
 }
 
+TEST_F(Upkeep, UnfitPeersGetOnlyWhatOthersCannotTake)
+{
+	join_zones(4, 2);
+	rules_.unfit = {.unreachable = {3}, .full = {4}};
+	add("c", 4, 2);
+	EXPECT_EQ(unevenness("c", {1, 3}) + unevenness("c", {2, 4}), 8U);
+	EXPECT_TRUE(plan_rebalance(state_, {}, rules_.unfit).empty());
+	add("three", 4, 3);
+	EXPECT_EQ(unevenness("three", {1, 2, 4}), 0U);
+	EXPECT_EQ(unevenness("three", {1, 3}), 4U);
+	ASSERT_EQ(ask(model::StartResharding{.peer = 4}), "");
+	EXPECT_EQ(shard(4).leader, 4U);
+}
+
 TEST_F(Upkeep, ARunningPlanGivesWay)
 {
 	add("c", 6, 2);
