@@ -15,6 +15,8 @@
 #include "logging/failures.h"
 #include "peer/network.h"
 #include "peer/messages.h"
+#include "postgres/disk_room.h"
+#include "postgres/wal_files.h"
 #include "progress.pb.h"
 
 namespace vecext::dispatch {
@@ -27,8 +29,8 @@ namespace {
 constexpr char kSizesMethod[] = "Peers/Sizes";
 constexpr char kSizesQuery[] = R"(
 SELECT collection::bigint, shard::bigint, points::bigint,
-	coalesce(pg_table_size(to_regclass(format('qdrant_storage.c%s_s%s', collection, shard))), 0)
-FROM qdrant_storage.shards)";
+	coalesce(pg_table_size(relation), 0), coalesce(pg_indexes_size(relation), 0)
+FROM qdrant_storage.shards, to_regclass(format('qdrant_storage.c%s_s%s', collection, shard)) AS relation)";
 
 constexpr std::chrono::milliseconds kUpkeepTick{500};
 constexpr std::chrono::seconds kUpkeepTimeout{5}, kPlanPeriod{60}, kShortPlanPause{5}, kPauseAfterStop{600};
@@ -44,21 +46,53 @@ size_t replicas_on(const model::ClusterState &state, const std::set<model::PeerI
 	return count;
 }
 
+/* Null if no rebalance runs, or if all its moves are done. */
+const model::PlannedMove *due_move(const model::ClusterState &state)
+{
+	const std::optional<model::Rebalance> &last = state.rebalance;
+	return last && last->status == RebalanceStatus::kRunning && last->done < last->moves->size()
+			   ? &last->moves->at(last->done)
+			   : nullptr;
+}
+
 /* Of the active replicas the smallest counts, since a copy has no dead rows. */
 void take_sizes(const model::ClusterState &state, model::PeerId peer, const progress::Sizes &answer,
-				collection::ShardSizes *sizes)
+				collection::Survey *survey)
 {
+	if (answer.has_disk())
+		survey->rooms[peer] = {answer.disk().bytes(), answer.disk().log(), answer.disk().margin()};
+	const model::PlannedMove *move = due_move(state);
+	const model::ShardPlacement *arriving =
+		move && move->to == peer ? collection::placement_for(state, *move) : nullptr;
 	std::map<uint64_t, const model::Placement *> placements;
 	for (const auto &named : state.collections)
 		placements[named.second->number] = &named.second->shards;
 	for (const progress::Sizes::Shard &told : answer.shards()) {
 		const model::Placement *shards = placements[told.collection()];
-		if (!shards || !shards->contains(told.shard()) || !shards->at(told.shard()).is_readable(peer))
+		if (!shards || !shards->contains(told.shard()))
 			continue;
-		const auto known = sizes->try_emplace({told.collection(), told.shard()});
-		if (known.second || told.bytes() < known.first->second.bytes)
-			known.first->second = {told.bytes(), told.points()};
+		const model::ShardPlacement &shard = shards->at(told.shard());
+		const collection::ShardSize size{told.bytes(), told.points(), told.index_bytes()};
+		if (&shard == arriving)
+			survey->arrived = size.bytes;
+		if (!shard.is_readable(peer))
+			continue;
+		const auto known = survey->sizes.try_emplace({told.collection(), told.shard()});
+		if (known.second || size.bytes < known.first->second.bytes)
+			known.first->second = size;
 	}
+}
+
+progress::Sizes::Room room_on(const postgres::DiskSpace &disk, const model::QuotaConfig &quota)
+{
+	uint64_t kept_free = disk.headroom();
+	if (const std::optional<uint8_t> most = quota.max_disk_usage_percent; most && quota.enabled)
+		kept_free = std::max(kept_free, disk.total / 100 * (100 - *most));
+	progress::Sizes::Room room;
+	room.set_bytes(disk.free - std::min(disk.free, kept_free));
+	room.set_log(std::min(disk.free / 2, postgres::kMostWalMegabytes << 20));
+	room.set_margin(disk.headroom());
+	return room;
 }
 
 } /* namespace */
@@ -136,15 +170,26 @@ collection::Survey Caretaker::survey_silence(const model::ClusterState &state) c
 	return survey;
 }
 
-void Caretaker::revise(const model::ClusterState &seen, const collection::Survey &survey)
+/* It asks for sizes as each move begins, and now and then while it runs. */
+void Caretaker::revise(const model::ClusterState &seen, collection::Survey survey)
 {
-	collection::Survey known = survey;
-	std::erase_if(known.roomy, [this](model::PeerId peer) { return full_.contains(peer); });
+	const model::PlannedMove *move = due_move(seen);
+	if (!move)
+		return;
+	if (std::exchange(measured_move_, *move) != *move || Clock::now() >= next_measuring_) {
+		add_sizes(seen, &survey);
+		next_measuring_ = Clock::now() + kShortPlanPause;
+	} else {
+		survey.roomy.clear(); /* without sizes, no healing is known to fit */
+	}
 	model::ClusterState next = seen;
-	std::string news = collection::revise_rebalance(&next, known);
+	std::string news = collection::revise_rebalance(&next, survey);
+	const auto edit = [&](model::ClusterState *state) {
+		const model::PlannedMove *now = due_move(*state);
+		news = now && *now == *move ? collection::revise_rebalance(state, survey) : "";
+	};
 	if (!news.empty())
-		store_.change([&](model::ClusterState *state) { news = collection::revise_rebalance(state, known); },
-					  kUpkeepTimeout);
+		store_.change(edit, kUpkeepTimeout);
 	if (!news.empty())
 		spdlog::info("rebalance: {}", news);
 }
@@ -179,8 +224,7 @@ void Caretaker::plan(const model::ClusterState &seen, collection::Survey survey)
 bool Caretaker::add_sizes(const model::ClusterState &state, collection::Survey *survey)
 {
 	std::map<model::PeerId, peer::PendingCall> calls;
-	full_ = std::exchange(survey->roomy, {});
-	for (const model::PeerId peer : full_)
+	for (const model::PeerId peer : std::exchange(survey->roomy, {}))
 		calls[peer] = peer == toc_.peer_id()
 						  ? nullptr
 						  : network_.start_call(peer, kSizesMethod, "", Clock::now() + kUpkeepTimeout);
@@ -188,9 +232,9 @@ bool Caretaker::add_sizes(const model::ClusterState &state, collection::Survey *
 	for (const auto &call : calls) {
 		try {
 			const auto answer = peer::parse<progress::Sizes>(call.second ? call.second->await() : own_sizes());
-			take_sizes(state, call.first, answer, &survey->sizes);
+			take_sizes(state, call.first, answer, survey);
 			if (answer.has_room())
-				survey->roomy.insert(full_.extract(call.first));
+				survey->roomy.insert(call.first);
 			answers++;
 		} catch (const model::Error &error) {
 			spdlog::debug("peer {} did not tell the sizes of its shards: {}", call.first, error.what());
@@ -206,12 +250,15 @@ std::string Caretaker::own_sizes() const
 	const model::QuotaExceeded exceeded = toc_.quota()->exceeded();
 	progress::Sizes answer;
 	answer.set_has_room(!exceeded.resident_memory && !exceeded.disk_usage);
+	if (const postgres::DiskSpace disk = postgres::guarded_disk(); disk.total > 0)
+		*answer.mutable_disk() = room_on(disk, toc_.quota()->config());
 	for (int row = 0; row < rows.rows(); row++) {
 		progress::Sizes::Shard *shard = answer.add_shards();
 		shard->set_collection(rows.integer(row, 0));
 		shard->set_shard(rows.integer(row, 1));
 		shard->set_points(rows.integer(row, 2));
 		shard->set_bytes(rows.integer(row, 3));
+		shard->set_index_bytes(rows.integer(row, 4));
 	}
 	return answer.SerializeAsString();
 }

@@ -34,7 +34,7 @@ private:
 	void step();
 	void note_end(const model::ClusterState &state);
 	collection::Survey survey_silence(const model::ClusterState &state) const;
-	void revise(const model::ClusterState &seen, const collection::Survey &survey);
+	void revise(const model::ClusterState &seen, collection::Survey survey);
 	void plan(const model::ClusterState &seen, collection::Survey survey);
 	bool add_sizes(const model::ClusterState &state, collection::Survey *survey);
 	std::string own_sizes() const;
@@ -46,11 +46,11 @@ private:
 	const Clock::time_point started_ = Clock::now();
 
 	/* Only the thread uses these. */
-	Clock::time_point led_since_ = started_, paused_until_{}, next_plan_{};
+	Clock::time_point led_since_ = started_, paused_until_{}, next_plan_{}, next_measuring_{};
 	std::shared_ptr<const model::PlannedMoves> ended_; /* of the last rebalance whose end is noted */
 	unsigned failures_ = 0;                            /* of rebalances in a row */
 	collection::Survey planned_for_;                   /* without sizes */
-	std::set<model::PeerId> full_;                     /* they could take nothing at the last plan */
+	model::PlannedMove measured_move_;                 /* that was running when revise() last asked for sizes */
 	model::Revision planned_at_ = 0;                   /* the last change of a collection at that time */
 	std::jthread thread_;
 };

@@ -258,6 +258,11 @@ bool is_disk_guarded()
 	return the_guard != nullptr;
 }
 
+DiskSpace guarded_disk()
+{
+	return the_guard ? the_guard->space() : DiskSpace();
+}
+
 bool is_disk_full()
 {
 	return the_guard && the_guard->is_full();

@@ -38,6 +38,7 @@ public:
 	/* See disk_room.h. */
 	void claim(uint64_t bytes);
 	void end_claim(uint64_t bytes) { claimed_ -= bytes; }
+	DiskSpace space() const { return DiskSpace::at(storage_); }
 	bool is_full();
 	void make_room();
 	void note_shortage() { last_shortage_ = std::chrono::steady_clock::now(); }

@@ -10,6 +10,8 @@
 #include <cstdint>
 #include <functional>
 
+#include "postgres/disk_reserve.h"
+
 namespace vecext::postgres {
 
 /* Room for `bytes` of new data with their log and indexes, which others cannot claim meanwhile.
@@ -27,6 +29,7 @@ private:
 };
 
 bool is_disk_guarded();
+DiskSpace guarded_disk(); /* all 0 without a guard */
 
 /* Whether new data is refused. require_disk_room() then throws kInsufficientStorage. */
 bool is_disk_full();

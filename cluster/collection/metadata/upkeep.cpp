@@ -62,6 +62,7 @@ public:
 
 	model::PlannedMoves balance()
 	{
+		keeps_margin_ = true;
 		std::erase_if(shards_, [this](const Shard &shard) { return !is_healthy(shard); });
 		for (Shard &shard : shards_) {
 			separate(shard);
@@ -108,10 +109,21 @@ private:
 
 	bool can_move(const Shard &shard) const { return !shard.is_moving && moves_.size() < kLongestUpkeepPlan; }
 
+	/* What the peer gives away does not count, since that move may come later or fail. */
+	bool fits(const Shard &shard, PeerId peer) const
+	{
+		const auto room = survey_.rooms.find(peer);
+		if (room == survey_.rooms.end())
+			return true;
+		const uint64_t bytes = shard.size.total() + (given_.contains(peer) ? given_.at(peer) : 0);
+		return bytes + std::min(bytes, room->second.log) + (keeps_margin_ ? room->second.margin : 0) <
+			   room->second.bytes;
+	}
+
 	bool can_take(const Shard &shard, PeerId peer) const
 	{
 		return survey_.roomy.contains(peer) && !shard.placement->replicas.contains(peer) &&
-			   is_home(state_, *shard.placement, peer);
+			   is_home(state_, *shard.placement, peer) && fits(shard, peer);
 	}
 
 	bool is_healthy(const Shard &shard) const
@@ -182,6 +194,7 @@ private:
 		shard.is_moving = true;
 		count(shard, from, -1);
 		count(shard, to, 1);
+		given_[to] += shard.size.total();
 		moves_.push_back({shard.collection->name, shard.id, from, to, false, shard.size.points, shard.size.bytes});
 	}
 
@@ -203,6 +216,8 @@ private:
 	std::vector<Shard> shards_;
 	std::map<PeerId, std::vector<Shard *>> held_;
 	std::map<PeerId, int64_t> loads_;
+	std::map<PeerId, uint64_t> given_; /* bytes, by this plan */
+	bool keeps_margin_ = false;
 	std::map<std::pair<uint64_t, PeerId>, int> counts_; /* of replicas, by the collection's number */
 	model::PlannedMoves moves_;
 };
@@ -219,6 +234,20 @@ std::string drop_needless_moves(model::Rebalance *healing, const Survey &survey)
 		return "";
 	healing->moves = std::make_shared<const model::PlannedMoves>(std::move(kept));
 	return fmt::format("{} moves are no longer needed, because their peer is back", dropped);
+}
+
+/* The shard or its target may have grown since the plan. An unfinished index takes room but has no size. So
+ * indexes count only during the first half of the copy. */
+bool lacks_room(const model::CollectionMetadata &collection, const model::PlannedMove &move, const Survey &survey)
+{
+	const auto room = survey.rooms.find(move.to);
+	const auto size = survey.sizes.find({collection.number, move.shard});
+	if (room == survey.rooms.end() || size == survey.sizes.end() ||
+		collection.shards.at(move.shard).has(move.to, model::ReplicaState::kActive))
+		return false;
+	const ShardSize &whole = size->second;
+	const uint64_t indexes = survey.arrived < whole.bytes / 2 ? whole.index_bytes : 0;
+	return whole.bytes - std::min(whole.bytes, survey.arrived) + indexes >= room->second.bytes;
 }
 
 std::string give_up_rebalance(model::ClusterState *state, model::Rebalance *rebalance, const std::string &why)
@@ -251,6 +280,11 @@ std::string revise_rebalance(model::ClusterState *state, const Survey &survey)
 		return give_up_rebalance(
 			state, &*last,
 			fmt::format("all active replicas of shard {} of collection `{}` are away", move.shard, move.collection));
+	if (shard && last->cause != model::RebalanceCause::kRequest &&
+		lacks_room(*state->collections.at(move.collection), move, survey))
+		return give_up_rebalance(
+			state, &*last,
+			fmt::format("peer {} has no room for shard {} of collection `{}`", move.to, move.shard, move.collection));
 	if (last->cause == model::RebalanceCause::kBalancing && !plan_healing(*state, survey).empty())
 		return give_up_rebalance(state, &*last, "it has given way to the healing of a peer that is away");
 	return last->cause == model::RebalanceCause::kHealing ? drop_needless_moves(&*last, survey) : "";

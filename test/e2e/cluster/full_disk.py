@@ -256,6 +256,22 @@ def transfer(cluster):
     wait_until(lambda: states(source, "large") == ["Active", "Active"], "the copy")
 
 
+def balancing(cluster):
+    """An even share would take the new peer over its quota."""
+    cluster.settings["cluster.auto_rebalance"] = True
+    source = on_disk(cluster.peer(), 1200).start()
+    source.put("/quotas", {"enabled": True, "max_disk_usage_percent": 70})
+    create(source, "large", 60, shard_number=4)
+    create(source, "kept", 1, shard_number=1)
+    target = on_disk(cluster.peer(bootstrap=source), 350).start()
+    plan = wait_until(lambda: (last := source.get("/cluster/rebalance")) and last["status"] == "done" and last)
+    tap.same([move["collection"] for move in plan["moves"]], ["kept"])
+    tap.same(upsert(source, "large", 60).status, 200)
+    take_space(target, leaving=100 * MB)
+    wait_until(lambda: source.get("/quotas")["peers"][str(target.id)]["exceeded"], "the quota")
+    create(source, "later", 1)
+
+
 def etcd(cluster):
     """Its log takes 64 MB at a time."""
     peer = on_disk(cluster.peer(), 256).start()
@@ -291,6 +307,7 @@ LONG_SCENES = {
     "an update by a filter does not fit": update_by_filter,
     "a large disk takes writes until little is left": large_disk,
     "a transfer does not fit": transfer,
+    "balancing and new shards do not fill a peer": balancing,
     "etcd fills the disk": etcd,
 }
 

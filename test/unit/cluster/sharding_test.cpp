@@ -256,6 +256,29 @@ TEST_F(Upkeep, UnfitPeersGetOnlyWhatOthersCannotTake)
 	EXPECT_EQ(shard(4).leader, 4U);
 }
 
+TEST_F(Upkeep, MovesFitOnTheirTarget)
+{
+	constexpr uint64_t kMb = 1 << 20;
+	add("c", 12, 2);
+	join_zones(4, 0);
+	for (model::ShardId id = 0; id < 12; id++)
+		survey_.sizes[{1, id}] = {.bytes = 6 * kMb, .index_bytes = 4 * kMb};
+	survey_.rooms = {{2, {}}, {3, {}}, {4, {.bytes = 50 * kMb, .log = 15 * kMb, .margin = 10 * kMb}}};
+	EXPECT_EQ(plan_balancing(state_, survey_).size(), 2U);
+	survey_.away = survey_.silent = {1};
+	const model::PlannedMoves healing = plan_healing(state_, survey_);
+	ASSERT_EQ(healing.size(), 3U);
+
+	begin(healing, model::RebalanceCause::kHealing);
+	survey_.rooms[4].bytes = 2 * kMb;
+	survey_.arrived = 6 * kMb;
+	EXPECT_EQ(revise_rebalance(&state_, survey_), "") << "its unfinished index has taken the room";
+	survey_.rooms[4].bytes = 9 * kMb;
+	survey_.arrived = 0;
+	EXPECT_TRUE(revise_rebalance(&state_, survey_).starts_with("peer 4 has no room for shard"));
+	EXPECT_FALSE(shard(healing.front().shard).replicas.contains(4));
+}
+
 TEST_F(Upkeep, ARunningPlanGivesWay)
 {
 	add("c", 6, 2);
