@@ -17,6 +17,8 @@ constexpr EtcdVersion kOldestEtcd{3, 4, 0}; /* the first with learners */
 /* 3.6 reads the members from a store in which 3.5 missed promotions and removals. This version mends it. */
 constexpr EtcdVersion kMendsMembers{3, 5, 26};
 
+constexpr EtcdVersion kReadyForSeven{3, 6, 11}; /* etcd's upgrade guide demands it before 3.7 */
+
 } /* namespace */
 
 EtcdVersion EtcdVersion::found_in(std::string_view text)
@@ -61,6 +63,10 @@ std::optional<std::string> obstacle_to(EtcdVersion program, const EtcdPast &past
 		return fmt::format("it would misread the members that {} has stored; run {} or a later 3.5 on all peers first",
 						   past.last_run.is_known() ? "etcd " + past.last_run.text() : "an early etcd 3.5",
 						   kMendsMembers.text());
+	if (cluster == kReadyForSeven.series() && past.last_run < kReadyForSeven)
+		return fmt::format("it cannot follow {}; run {} or a later 3.6 on all peers first",
+						   past.last_run.is_known() ? "etcd " + past.last_run.text() : "an early etcd 3.6",
+						   kReadyForSeven.text());
 	return std::nullopt;
 }
 

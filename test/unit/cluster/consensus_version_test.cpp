@@ -33,6 +33,8 @@ TEST(EtcdVersions, OnlySafeStepsAreAllowed)
 		{"3.5.0", "3.5.26", "3.6.18", "allowed"},
 		{"3.5.0", "3.6.17", "3.6.18", "allowed"},
 		{"3.6.0", "3.6.18", "3.5.30", "cannot go back"},
+		{"3.6.0", "3.6.10", "3.7.5", "run 3.6.11"},
+		{"3.6.0", "3.6.11", "3.7.5", "allowed"},
 		{"3.6.0", "3.6.18", "4.0.0", "cannot skip"},
 	};
 	for (const auto &step : steps) {
