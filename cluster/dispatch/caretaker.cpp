@@ -27,9 +27,13 @@ using model::RebalanceStatus;
 namespace {
 
 constexpr char kSizesMethod[] = "Peers/Sizes";
+/* Measuring an index would wait for its REINDEX, so its statistics serve then. */
 constexpr char kSizesQuery[] = R"(
 SELECT collection::bigint, shard::bigint, points::bigint,
-	coalesce(pg_table_size(relation), 0), coalesce(pg_indexes_size(relation), 0)
+	coalesce(pg_table_size(relation), 0),
+	(SELECT coalesce(sum(CASE WHEN c.oid IN (SELECT l.relation FROM pg_locks l WHERE mode = 'AccessExclusiveLock')
+			THEN relpages * current_setting('block_size')::bigint ELSE pg_relation_size(c.oid) END), 0)::bigint
+		FROM pg_index JOIN pg_class c ON c.oid = indexrelid WHERE indrelid = relation)
 FROM qdrant_storage.shards, to_regclass(format('qdrant_storage.c%s_s%s', collection, shard)) AS relation)";
 
 constexpr std::chrono::milliseconds kUpkeepTick{500};

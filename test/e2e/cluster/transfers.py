@@ -140,7 +140,7 @@ def old_snapshot(peers):
     points = Points(shards)
     source, target = (shards.roles(shard)[0] for shard in (0, 1))
     waiting = "SELECT pid FROM pg_stat_progress_create_index WHERE phase = 'waiting for old snapshots'"
-    with points.load(), open_transaction(target, "SELECT count(*) FROM qdrant_local.c"):
+    with points.load(), open_transaction(target, "SELECT count(*) FROM qdrant_storage.shards"):
         source.patch(shards.path, {"hnsw_config": {"m": 7}})
         rebuild = wait_until(lambda: target.psql(waiting), "the rebuild")
         shards.do("move_shard", **route(source, target))
