@@ -3,8 +3,11 @@
  */
 #include "collection/collection.h"
 
+#include <spdlog/spdlog.h>
+
 #include "collection/attached/refusals.h"
 #include "collection/catalog/catalog_script.h"
+#include "collection/catalog/catalog_views.h"
 #include "model/error.h"
 #include "postgres/fail_fast.h"
 #include "postgres/sql_error.h"
@@ -185,10 +188,49 @@ void Collection::store(StoredCollection next)
 	require_alive();
 	doubting(&in_doubt_, [&] {
 		if (!context_.network || !context_.catalog->alter_replicas(before->stored, next, context_.settings.peer_id))
-			context_.catalog->alter(before->stored, next);
+			alter_catalog(before->stored, next);
 	});
 	set_state(std::move(next));
 	indexes_.follow_change(before->stored);
+}
+
+/* A report or a dump can hold the views for hours. A new replica must not wait for that. */
+void Collection::alter_catalog(const StoredCollection &before, const StoredCollection &after)
+{
+	try {
+		context_.catalog->alter(before, after);
+	} catch (const postgres::SqlError &error) {
+		if (error.sqlstate() != postgres::kLockNotAvailable || !can_views_wait(before, after))
+			throw;
+		context_.catalog->run(alter_script(before, after, ViewUpdate::kLater));
+		spdlog::info("collection {}: its SQL views get the new replica when their readers are done", name_);
+		renew_views_later();
+	}
+}
+
+/* New readers queue behind an attempt, so it is short. After other errors, the next start renews the views. */
+void Collection::renew_views_later()
+{
+	if (are_views_due_.exchange(true))
+		return;
+	context_.worker->submit(this, [this, weak = weak_from_this()](postgres::Connection &) {
+		std::this_thread::sleep_for(std::chrono::seconds(1));
+		const auto alive = weak.lock();
+		if (!alive)
+			return;
+		are_views_due_ = false;
+		try {
+			const std::lock_guard lock(changing_);
+			adopt_catalog();
+			if (!dropped_)
+				context_.catalog->run("SET LOCAL lock_timeout = '100ms';" + renew_views_script(state()->stored));
+		} catch (const postgres::SqlError &error) {
+			if (error.sqlstate() == postgres::kLockNotAvailable)
+				renew_views_later();
+			else
+				spdlog::warn("collection {}: its SQL views lack a new replica: {}", name_, error.what());
+		}
+	});
 }
 
 /* A peer cannot let a build finish first: other peers' requests wait for this change. */

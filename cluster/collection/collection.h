@@ -128,11 +128,13 @@ private:
 	StatePtr await_newer_state(const StatePtr &known, model::Deadline until) const; /* null at the deadline */
 	void set_state(StoredCollection stored);
 	void amend(const Amend &change) override;
+	void renew_views_later();
 
 	/* With changing_ held. */
 	void adopt_catalog();
 	void follow(const model::CollectionMetadata &wanted);
 	void store(StoredCollection next);
+	void alter_catalog(const StoredCollection &before, const StoredCollection &after);
 	scheduling::TableTurns::Turn turn_for_change();
 
 	/* collection_update.cpp */
@@ -195,7 +197,8 @@ private:
 	std::atomic<bool> in_doubt_ = false; /* whether state_ is what the catalog says */
 
 	scheduling::TableTurns turns_;
-	std::mutex changing_;                   /* held while the configuration changes */
+	std::atomic<bool> are_views_due_ = false; /* their renewal is queued */
+	std::mutex changing_;                     /* held while the configuration changes */
 	scheduling::ChangesFirstMutex columns_; /* shared by local statements of updates, exclusive to changes of columns */
 
 	IndexBuilder indexes_{*this, context_, turns_};

@@ -310,7 +310,7 @@ std::string aliases_script(const std::map<std::string, std::optional<uint64_t>> 
 	return sql;
 }
 
-std::string alter_script(const StoredCollection &before, const StoredCollection &after)
+std::string alter_script(const StoredCollection &before, const StoredCollection &after, ViewUpdate views)
 {
 	/* A view must let go of a table or a column before that is dropped. Before one is added, this takes its lock. */
 	const bool views_go_first = !have_same_columns(before, after) || drops_tables(before, after);
@@ -324,7 +324,7 @@ std::string alter_script(const StoredCollection &before, const StoredCollection 
 	std::string sql =
 		views_go_first ? views_script(before, between, {}, views_go_last ? Views::kInterim : Views::kFinal) : "";
 	sql += change_tables_sql(before, after);
-	if (views_go_last)
+	if (views_go_last && views == ViewUpdate::kNow)
 		sql += views_script(between, after);
 	if (before.placement != after.placement ||
 		before.sharding.migration.has_value() != after.sharding.migration.has_value())
@@ -335,6 +335,13 @@ std::string alter_script(const StoredCollection &before, const StoredCollection 
 			sql += rows;
 	return sql + fmt::format("UPDATE qdrant_storage.collections SET ({}) = ({}) WHERE number = {}", kChangingColumns,
 							 changing_values(after), after.number);
+}
+
+bool can_views_wait(const StoredCollection &before, const StoredCollection &after)
+{
+	return after.shards.size() > before.shards.size() && !alters_tables(before, after) &&
+		   have_same_columns(before, after) && !before.sharding.migration &&
+		   after.placement.size() == before.placement.size();
 }
 
 bool alters_only_replicas(const StoredCollection &before, const StoredCollection &after)

@@ -13,9 +13,16 @@ inline constexpr char kNextIndex[] = "_next";
 
 std::string create_script(const StoredCollection &collection);
 
+enum class ViewUpdate : uint8_t { kNow, kLater };
+
 /* Leads from any earlier form of the collection to a later one. It builds only the indexes of new
  * vectors and of new tables that are not bare; the caller builds the others. */
-std::string alter_script(const StoredCollection &before, const StoredCollection &after);
+std::string alter_script(const StoredCollection &before, const StoredCollection &after,
+						 ViewUpdate views = ViewUpdate::kNow);
+
+/* Whether the views would only gain replicas of known shards. The view in qdrant reads no local table
+ * until then, so ViewUpdate::kLater leaves its answers right. */
+bool can_views_wait(const StoredCollection &before, const StoredCollection &after);
 
 /* Whether alter_script() would only raise the revision, and rewrite the rows of existing shards and replicas. */
 bool alters_only_replicas(const StoredCollection &before, const StoredCollection &after);

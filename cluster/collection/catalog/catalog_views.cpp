@@ -372,6 +372,14 @@ std::string views_script(const StoredCollection &before, const StoredCollection 
 		   local_view(has_local_view(before), "qdrant_local");
 }
 
+std::string renew_views_script(const StoredCollection &collection)
+{
+	StoredCollection before = collection;
+	if (has_local_view(before))
+		before.shards.clear();
+	return views_script(before, collection);
+}
+
 std::string replan_script(const StoredCollection &collection)
 {
 	if (lacks_shards(without_coming_shard(collection)))
@@ -409,7 +417,11 @@ std::string outdated_views_query()
 		" ELSE is_remote OR strpos(ev_action::text, ':aliasname {} ') = 0 END"
 		" FROM pg_rewrite, LATERAL (SELECT strpos(ev_action::text, ':alias {{ALIAS :aliasname {} ') > 0) AS form "
 		"(is_remote)"
-		" WHERE ev_class = v.oid AND rulename = '_RETURN')",
+		" WHERE ev_class = v.oid AND rulename = '_RETURN')"
+		" OR v.relnamespace <> 'qdrant'::regnamespace AND EXISTS ("
+		"SELECT to_regclass(format('qdrant_storage.c%s_s%s', collection, shard))::oid FROM qdrant_storage.shards"
+		" WHERE collection = c.number EXCEPT SELECT refobjid FROM pg_rewrite r JOIN pg_depend"
+		" ON (classid, objid) = ('pg_rewrite'::regclass, r.oid) WHERE ev_class = v.oid)",
 		kSubquery, kRemoteAlias);
 }
 

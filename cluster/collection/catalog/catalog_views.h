@@ -18,6 +18,9 @@ enum class Views : uint8_t { kInterim, kFinal };
 std::string views_script(const StoredCollection &before, const StoredCollection &after, const StagedTables &staged = {},
 						 Views stage = Views::kFinal);
 
+/* The same, whichever tables the views have now. */
+std::string renew_views_script(const StoredCollection &collection);
+
 /* Makes sessions choose again between the local tables and the wrapper. It waits for no reader. */
 std::string replan_script(const StoredCollection &collection);
 
@@ -26,8 +29,8 @@ std::string drop_views_script(const StoredCollection &collection);
 /* Creates the functions that a peer's views call. */
 std::string view_check_script();
 
-/* The numbers of the collections with a view that a version before 0.3.0 has written, or that does not fit
- * the presence of qdrant_remote. */
+/* The numbers of the collections with a view that a version before 0.3.0 has written, that does not fit
+ * the presence of qdrant_remote, or that lacks a table. */
 std::string outdated_views_query();
 
 } /* namespace vecext::collection */

@@ -165,7 +165,7 @@ void Catalog::mend_views()
 	spdlog::info("replacing the SQL views of {} collections; this waits for their readers", outdated.size());
 	for (const StoredCollection &collection : load())
 		if (outdated.contains(collection.number))
-			try_to("replace the SQL views of collection " + collection.name, views_script(collection, collection));
+			try_to("replace the SQL views of collection " + collection.name, renew_views_script(collection));
 }
 
 } /* namespace vecext::collection */

@@ -135,12 +135,12 @@ def indexes_come_last(peers):
 
 
 def old_snapshot(peers):
-    """A rebuild of the same collection waits for the report. The move waits for neither."""
+    """A report holds the views, and a rebuild of the same collection waits for it. The move waits for neither."""
     shards = Shards(peers, shard_number=2)
     points = Points(shards)
     source, target = (shards.roles(shard)[0] for shard in (0, 1))
     waiting = "SELECT pid FROM pg_stat_progress_create_index WHERE phase = 'waiting for old snapshots'"
-    with points.load(), open_transaction(target, "SELECT count(*) FROM qdrant_storage.shards"):
+    with points.load(), open_transaction(target, "TABLE qdrant_local.c; TABLE qdrant.c"):
         source.patch(shards.path, {"hnsw_config": {"m": 7}})
         rebuild = wait_until(lambda: target.psql(waiting), "the rebuild")
         shards.do("move_shard", **route(source, target))
@@ -148,6 +148,18 @@ def old_snapshot(peers):
         same((shards.states(), target.psql(waiting)), (active(target), rebuild))
     shards.check(points)
     shards.check_indexes()
+    wait_until(lambda: target.psql("SELECT count(*) FROM qdrant_local.c") == str(len(points.wanted)), "the view")
+
+
+def views_after_a_crash(peers):
+    shards, points, source, target, _ = one_shard(peers)
+    count = "SELECT count(*) FROM qdrant_local.c"
+    with open_transaction(target, count):
+        shards.do("move_shard", **route(source, target))
+        shards.wait_until_still()
+        same(target.psql("SELECT count(*) FROM qdrant.c"), str(len(points.wanted)))
+        target.kill()
+    same(target.start().psql(count), str(len(points.wanted)))
 
 
 def copy_anew(peers):
@@ -534,6 +546,7 @@ SCENES = {
     "every peer shows a copy's progress, and refuses a second transfer": progress,
     "snapshot builds the indexes before the target becomes active": indexes_come_last,
     "an open transaction does not delay the indexes of a transfer": old_snapshot,
+    "a start gives the views a replica that came while they were held": views_after_a_crash,
     "an existing replica is copied anew, if write_consistency_factor allows": copy_anew,
     "a rewrite repairs a damaged leader, which stays active": rewrite_in_many_steps,
     "a follower and the leader are dropped during updates": drop_replicas,
