@@ -257,15 +257,14 @@ def transfer(cluster):
 
 
 def balancing(cluster):
-    """An even share would take the new peer over its quota."""
+    """An even share is two shards, but the new peer has room for only one."""
     cluster.settings["cluster.auto_rebalance"] = True
     source = on_disk(cluster.peer(), 1200).start()
     source.put("/quotas", {"enabled": True, "max_disk_usage_percent": 70})
     create(source, "large", 60, shard_number=4)
-    create(source, "kept", 1, shard_number=1)
     target = on_disk(cluster.peer(bootstrap=source), 350).start()
     plan = wait_until(lambda: (last := source.get("/cluster/rebalance")) and last["status"] == "done" and last)
-    tap.same([move["collection"] for move in plan["moves"]], ["kept"])
+    tap.same(plan["moves_total"], 1)
     tap.same(upsert(source, "large", 60).status, 200)
     take_space(target, leaving=100 * MB)
     wait_until(lambda: source.get("/quotas")["peers"][str(target.id)]["exceeded"], "the quota")
