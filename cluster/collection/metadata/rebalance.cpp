@@ -28,7 +28,8 @@ using Peers = std::set<PeerId>;
 /* Finds the final places first, so that the moves are only the difference. */
 class RebalancePlanner {
 public:
-	RebalancePlanner(const model::ClusterState &state, Peers takers) : state_(state), takers_(std::move(takers))
+	RebalancePlanner(const model::ClusterState &state, Peers takers, Peers full)
+		: state_(state), takers_(std::move(takers)), full_(std::move(full))
 	{
 		for (const auto &named : state.collections) {
 			Spread &spread = spreads_.emplace_back(Spread{named.second.get()});
@@ -45,19 +46,30 @@ public:
 				if (!shard.second.contains(peer))
 					continue;
 				take(spread, shard.first, peer);
-				if (!add_replica(spread, shard.first))
+				if (!add_replica(spread, shard.first) && !add_replica(spread, shard.first, Scope::kAnyPeer))
 					throw model::bad_request(fmt::format(
-						"Peer {} cannot be drained: no other running peer lacks shard {} of collection {}. Add a "
-						"peer, or use drop_replica",
+						"Peer {} cannot be drained: no other running peer lacks shard {} of collection {} and has "
+						"room. Add a peer, or use drop_replica",
 						peer, shard.first, spread.collection->name));
 			}
+	}
+
+	void bring_home()
+	{
+		for (Spread &spread : spreads_)
+			for (const auto &shard : spread.places)
+				for (const PeerId peer : Peers(shard.second))
+					if (takers_.contains(peer) && !is_home(state_, spread.collection->shards.at(shard.first), peer) &&
+						add_replica(spread, shard.first))
+						take(spread, shard.first, peer);
 	}
 
 	void restore_replicas()
 	{
 		for (Spread &spread : spreads_)
 			for (const auto &shard : spread.places)
-				while (shard.second.size() < spread.collection->config.replication_factor)
+				while (shard.second.size() <
+					   wanted_replicas(spread.collection->config, spread.collection->shards.at(shard.first)))
 					if (!add_replica(spread, shard.first))
 						break;
 	}
@@ -68,7 +80,8 @@ public:
 			for (const auto &shard : spread.places)
 				for (const PeerId peer : Peers(shard.second)) {
 					const auto helps = [&](PeerId to) {
-						return !shard.second.contains(to) && added_zone_pairs(state_, shard.second, peer, to) < 0;
+						return can_take(spread, shard.first, to) &&
+							   added_zone_pairs(state_, shard.second, peer, to) < 0;
 					};
 					if (!takers_.contains(peer) || zone_mates(state_, shard.second, peer) == 0 ||
 						std::ranges::none_of(takers_, helps))
@@ -102,6 +115,8 @@ public:
 	}
 
 private:
+	enum class Scope : uint8_t { kPlacement, kAnyPeer };
+
 	struct Spread {
 		const CollectionMetadata *collection = nullptr;
 		std::map<ShardId, Peers> places{};
@@ -127,10 +142,16 @@ private:
 		return [this, &spread](PeerId peer) { return std::pair(spread.counts[peer], totals_[peer]); };
 	}
 
-	bool add_replica(Spread &spread, ShardId shard)
+	bool can_take(const Spread &spread, ShardId shard, PeerId peer, Scope scope = Scope::kPlacement) const
+	{
+		return !full_.contains(peer) && !spread.places.at(shard).contains(peer) &&
+			   (scope == Scope::kAnyPeer || is_home(state_, spread.collection->shards.at(shard), peer));
+	}
+
+	bool add_replica(Spread &spread, ShardId shard, Scope scope = Scope::kPlacement)
 	{
 		Peers free = takers_;
-		std::erase_if(free, [&](PeerId peer) { return spread.places[shard].contains(peer); });
+		std::erase_if(free, [&](PeerId peer) { return !can_take(spread, shard, peer, scope); });
 		const auto rank = [&](PeerId peer) {
 			return std::pair(zone_mates(state_, spread.places[shard], peer), load_in(spread)(peer));
 		};
@@ -165,7 +186,7 @@ private:
 			return false;
 		std::optional<ShardId> chosen;
 		for (const auto &shard : spread.places) {
-			if (!shard.second.contains(from) || shard.second.contains(to) ||
+			if (!shard.second.contains(from) || !can_take(spread, shard.first, to) ||
 				added_zone_pairs(state_, shard.second, from, to) > 0)
 				continue;
 			chosen = shard.first;
@@ -197,7 +218,7 @@ private:
 	}
 
 	const model::ClusterState &state_;
-	const Peers takers_;
+	const Peers takers_, full_; /* a full taker can only give */
 	std::vector<Spread> spreads_;
 	std::map<PeerId, size_t> totals_;
 };
@@ -268,20 +289,22 @@ const model::ShardPlacement *placement_for(const model::ClusterState &state, con
 }
 
 model::PlannedMoves plan_rebalance(const model::ClusterState &state, const model::RebalanceRequest &request,
-								   const Peers &unreachable)
+								   const UnfitPeers &unfit)
 {
 	refuse_while_shards_move(state);
 	for (const PeerId peer : request.drain)
 		require_peer(state, peer);
 	Peers takers;
 	for (const auto &peer : state.peers)
-		if (peer.second.takes_shards() && !request.drain.contains(peer.first) && !unreachable.contains(peer.first))
+		if (peer.second.takes_shards() && !request.drain.contains(peer.first) &&
+			!unfit.unreachable.contains(peer.first))
 			takers.insert(peer.first);
 	if (takers.empty())
 		throw model::bad_request("No running peer is left that can take a shard");
-	RebalancePlanner planner(state, std::move(takers));
+	RebalancePlanner planner(state, std::move(takers), unfit.full);
 	for (const PeerId peer : request.drain)
 		planner.drain(peer);
+	planner.bring_home();
 	if (request.restore_replicas)
 		planner.restore_replicas();
 	planner.separate_zones();

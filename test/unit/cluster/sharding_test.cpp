@@ -242,6 +242,43 @@ TEST_F(Upkeep, DrainedFullAndListeningPeersGetNothing)
 	EXPECT_EQ(settle(), 6u);
 }
 
+TEST_F(Upkeep, UnfitPeersGetOnlyWhatOthersCannotTake)
+{
+	join_zones(4, 2);
+	rules_.unfit = {.unreachable = {3}, .full = {4}};
+	add("c", 4, 2);
+	EXPECT_EQ(unevenness("c", {1, 3}) + unevenness("c", {2, 4}), 8U);
+	EXPECT_TRUE(plan_rebalance(state_, {}, rules_.unfit).empty());
+	add("three", 4, 3);
+	EXPECT_EQ(unevenness("three", {1, 2, 4}), 0U);
+	EXPECT_EQ(unevenness("three", {1, 3}), 4U);
+	ASSERT_EQ(ask(model::StartResharding{.peer = 4}), "");
+	EXPECT_EQ(shard(4).leader, 4U);
+}
+
+TEST_F(Upkeep, MovesFitOnTheirTarget)
+{
+	constexpr uint64_t kMb = 1 << 20;
+	add("c", 12, 2);
+	join_zones(4, 0);
+	for (model::ShardId id = 0; id < 12; id++)
+		survey_.sizes[{1, id}] = {.bytes = 6 * kMb, .index_bytes = 4 * kMb};
+	survey_.rooms = {{2, {}}, {3, {}}, {4, {.bytes = 50 * kMb, .log = 15 * kMb, .margin = 10 * kMb}}};
+	EXPECT_EQ(plan_balancing(state_, survey_).size(), 2U);
+	survey_.away = survey_.silent = {1};
+	const model::PlannedMoves healing = plan_healing(state_, survey_);
+	ASSERT_EQ(healing.size(), 3U);
+
+	begin(healing, model::RebalanceCause::kHealing);
+	survey_.rooms[4].bytes = 2 * kMb;
+	survey_.arrived = 6 * kMb;
+	EXPECT_EQ(revise_rebalance(&state_, survey_), "") << "its unfinished index has taken the room";
+	survey_.rooms[4].bytes = 9 * kMb;
+	survey_.arrived = 0;
+	EXPECT_TRUE(revise_rebalance(&state_, survey_).starts_with("peer 4 has no room for shard"));
+	EXPECT_FALSE(shard(healing.front().shard).replicas.contains(4));
+}
+
 TEST_F(Upkeep, ARunningPlanGivesWay)
 {
 	add("c", 6, 2);
@@ -394,6 +431,23 @@ TEST_F(Upkeep, MovesKeepToThePlacementOfAKey)
 	EXPECT_EQ(unevenness("c", {1, 4, 5}), 0U);
 	survey_.silent = survey_.away = {1, 2};
 	EXPECT_EQ(plan_healing(state_, survey_).size(), 0U);
+}
+
+TEST_F(Sharding, RebalancingAndReshardingKeepTheSettingsOfAKey)
+{
+	join(5);
+	add("c", 4, 3, true);
+	ASSERT_EQ(ask(model::CreateShardKey{"k", 4, 1, std::vector<PeerId>{2, 3}}), "");
+	activate("c");
+	EXPECT_EQ(rebalance({.restore_replicas = true}), 0U);
+	EXPECT_EQ(rebalance({.drain = {2}}), 2U);
+	EXPECT_EQ(unevenness("c", {1, 2, 4, 5}), 0U);
+	EXPECT_EQ(rebalance({.drain = {2, 3}}), 4U);
+	EXPECT_EQ(rebalance({}), 4U);
+	rules_.drives_resharding = true;
+	ASSERT_EQ(ask(model::StartResharding{.key = "k"}), "");
+	EXPECT_EQ(shard(5).replicas, (std::map<PeerId, ReplicaState>{{2, ReplicaState::kInitializing}}));
+	EXPECT_EQ(shard(5).key_replicas, 1U);
 }
 
 TEST_F(Sharding, UpdatesSpreadEvenlyOverARing)
