@@ -210,7 +210,8 @@ DataDirectory::DataDirectory(const std::string &directory, const Installation &i
 		make(installation, format);
 	check_version(installation);
 	mend_mode();
-	if (socket_.size() + socket_name_.size() > kLongestSocketPath)
+	/* libpq takes a comma for the end of a host, and has no way to quote it. */
+	if (socket_.size() + socket_name_.size() > kLongestSocketPath || socket_.find(',') != std::string::npos)
 		socket_ = "/tmp/vecext-" + std::to_string(user_ ? user_->uid : getuid()) + "-" +
 				  std::to_string(std::hash<std::string>()(data_));
 	make_private(socket_);

@@ -4,7 +4,7 @@
  *     DIRECTORY/data      made by initdb: checksums, C.UTF-8, superuser postgres
  *     DIRECTORY/data.new-PID  initdb's work; renamed when it is complete
  *     DIRECTORY/socket    for its owner and root only; in /tmp when the path is too
- *                         long for a socket
+ *                         long for a socket or has a comma
  *
  * data/vecext.conf has our settings, written at each start; ALTER SYSTEM goes before
  * it, and postgresql.conf is the administrator's apart from one include line.

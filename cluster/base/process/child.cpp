@@ -9,6 +9,7 @@
 #include <pwd.h>
 #include <signal.h>
 #include <sys/prctl.h>
+#include <sys/stat.h>
 #include <sys/wait.h>
 #include <unistd.h>
 
@@ -18,6 +19,7 @@
 #include <cerrno>
 #include <charconv>
 #include <cstring>
+#include <filesystem>
 #include <stdexcept>
 #include <system_error>
 
@@ -100,6 +102,31 @@ void die_with(pid_t parent, int death_signal)
 	give_up(report, Failure::kProgram);
 }
 
+bool is_closed_to(const User &user, const std::string &folder)
+{
+	struct stat found {};
+	if (stat(folder.c_str(), &found) != 0 || !S_ISDIR(found.st_mode))
+		return false;
+	const bool is_member = found.st_gid == user.gid || std::ranges::count(user.groups, found.st_gid) > 0;
+	return (found.st_mode & (found.st_uid == user.uid ? S_IXUSR : is_member ? S_IXGRP : S_IXOTH)) == 0;
+}
+
+/* Names the folders above `path` whose modes keep the child's user out. Empty if there is none. */
+std::string access_advice(const ChildSpec &spec, const std::string &path)
+{
+	std::error_code ignored;
+	std::filesystem::path folder;
+	std::string closed;
+	for (const std::filesystem::path &part : std::filesystem::canonical(path, ignored).parent_path()) {
+		folder /= part;
+		if (spec.user && is_closed_to(*spec.user, folder))
+			closed += " " + shell_word(folder);
+	}
+	return closed.empty()
+			   ? ""
+			   : ". A folder above it is closed to that user. Choose another path, or run: chmod a+x" + closed;
+}
+
 std::string explain(const ChildSpec &spec, const Failure &failure)
 {
 	const std::string who = spec.user ? "user " + spec.user->name : "we";
@@ -109,9 +136,9 @@ std::string explain(const ChildSpec &spec, const Failure &failure)
 	case Failure::kUser:
 		return "cannot become " + who + why;
 	case Failure::kDirectory:
-		return who + " cannot enter " + spec.directory + why;
+		return who + " cannot enter " + spec.directory + why + access_advice(spec, spec.directory);
 	case Failure::kProgram:
-		return who + " cannot run " + spec.arguments.front() + why;
+		return who + " cannot run " + spec.arguments.front() + why + access_advice(spec, spec.arguments.front());
 	}
 	return why;
 }

@@ -64,6 +64,18 @@ def unreadable_configuration_stops_the_start(peer):
         assert "config/local.yaml: the file cannot be read" in refusal(peer)
 
 
+def a_closed_folder_is_named_and_an_odd_path_works(other):
+    peer = other.cluster.peer()
+    closed = peer.directory / "closed one"
+    closed.mkdir(mode=0o700)
+    peer.settings["storage.storage_path"] = closed / "a,b 'c' d=e:f#%20"
+    cure = f"chmod a+x '{closed}'"
+    assert cure in (text := refusal(peer)), text
+    subprocess.run(["sh", "-c", cure], check=True)
+    peer.start().put("/collections/c", {"vectors": {"size": 2, "distance": "Dot"}})
+    assert 'listening on Unix socket "/tmp/vecext-' in peer.stop().log()
+
+
 def over_tcp(node, password, options="", statement="SELECT 'admitted'"):
     address = f"host={node.host} port={node.settings['postgres.listen_port']} user=postgres {options}"
     command = [Path(os.environ["STAGE_BIN"], "psql"), "-XAtw", "-c", statement, address]
@@ -135,6 +147,7 @@ AS_OTHER_USERS = (
     it_starts_after_fs_group_has_changed_all_modes,
     root_uses_the_owner_and_another_user_gets_the_step,
     unreadable_configuration_stops_the_start,
+    a_closed_folder_is_named_and_an_odd_path_works,
 )
 FROM_OUTSIDE = (
     wrong_sql_settings_are_refused,
