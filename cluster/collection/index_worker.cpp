@@ -31,36 +31,31 @@ void IndexWorker::stop()
 
 void IndexWorker::submit(const void *owner, Job job)
 {
-	thread_.post([this, owner, job = std::move(job)] {
-		set_running(owner);
-		run(job);
-		set_running(nullptr);
-	});
+	thread_.post([this, owner, job = std::move(job)] { run(owner, job); });
 }
 
 void IndexWorker::cancel(const void *owner)
 {
 	const std::lock_guard lock(mutex_);
-	if (running_ == owner)
-		cancel_statement();
+	if (connection_ && running_ == owner)
+		connection_->interrupt();
 }
 
-void IndexWorker::set_running(const void *owner)
+void IndexWorker::set_running(const void *owner, Connection *connection)
 {
 	const std::lock_guard lock(mutex_);
 	running_ = owner;
+	connection_ = connection;
 }
 
-void IndexWorker::run(const Job &job)
+void IndexWorker::run(const void *owner, const Job &job)
 {
 	for (;;) {
 		try {
 			Connection connection(conninfo_, kNoDeadline, &stopping_);
-			connection.configure({{"application_name", "vecextd index builds"}});
-			{
-				const std::lock_guard lock(mutex_);
-				cancel_pooled_ = connection.is_pooled() ? connection.canceller() : nullptr;
-			}
+			connection.configure_for_long_work("vecextd index builds");
+			const std::shared_ptr<void> at_end(nullptr, [this](void *) { set_running(nullptr, nullptr); });
+			set_running(owner, &connection);
 			job(connection);
 			return;
 		} catch (const postgres::ConnectionLost &) {
@@ -70,20 +65,6 @@ void IndexWorker::run(const Job &job)
 		} catch (const std::exception &) {
 			return;
 		}
-	}
-}
-
-/* From a connection of its own; without a server there is nothing to cancel. Behind a pooler,
- * a session that we have found may serve another client a moment later. */
-void IndexWorker::cancel_statement()
-{
-	if (cancel_pooled_)
-		return cancel_pooled_();
-	try {
-		Connection connection(conninfo_, std::chrono::steady_clock::now() + kRetryPause);
-		connection.command("SELECT pg_cancel_backend(pid) FROM pg_stat_activity WHERE application_name = "
-						   "'vecextd index builds' AND datname = current_database() AND usename = current_user");
-	} catch (const std::exception &) {
 	}
 }
 

@@ -25,7 +25,7 @@ public:
 	using Job = std::function<void(postgres::Connection &)>;
 	void submit(const void *owner, Job job);
 
-	/* Cancels the statement that runs if it is of a job of this owner. */
+	/* Cancels the statement that runs if it is of a job of this owner. See Connection::interrupt(). */
 	void cancel(const void *owner);
 
 	/* For good: cancels the statement that runs; jobs that wait are dropped. */
@@ -35,17 +35,16 @@ public:
 	bool is_stopping() const { return stopping_; }
 
 private:
-	void set_running(const void *owner);
-	void run(const Job &job);
-	void cancel_statement();
+	void set_running(const void *owner, postgres::Connection *connection);
+	void run(const void *owner, const Job &job);
 
 	std::string conninfo_;
 	std::mutex mutex_;
 	std::condition_variable changed_;
-	const void *running_ = nullptr;       /* whose job runs */
-	std::function<void()> cancel_pooled_; /* set if its connection is behind a pooler */
-	std::atomic<bool> stopping_ = false;  /* changed under mutex_ */
-	scheduling::ThreadPool thread_;       /* last: it uses the others */
+	const void *running_ = nullptr;              /* whose job runs */
+	postgres::Connection *connection_ = nullptr; /* of that job */
+	std::atomic<bool> stopping_ = false;         /* changed under mutex_ */
+	scheduling::ThreadPool thread_;              /* last: it uses the others */
 };
 
 } /* namespace vecext::collection */

@@ -5,6 +5,8 @@
 
 #include <fmt/core.h>
 
+#include "postgres/conninfo.h"
+
 namespace vecext::postgres {
 
 namespace {
@@ -14,31 +16,15 @@ constexpr char kApiSession[] = R"(
 SELECT session_user, concat_ws(', ', (SELECT typnamespace::regnamespace FROM pg_type WHERE oid = {}), nullif(reset_val, ''))
 FROM pg_settings WHERE name = 'search_path')";
 
-std::string conninfo_word(std::string_view keyword, std::string_view value)
-{
-	std::string escaped;
-	for (const char c : value) {
-		if (c == '\'' || c == '\\')
-			escaped += '\\';
-		escaped += c;
-	}
-	return fmt::format("{}='{}' ", keyword, escaped);
-}
-
-/* The last word for a keyword counts. Without a database's name, libpq takes the user's. */
+/* Without a database's name, libpq takes the user's. */
 std::string as_api_role(const std::string &conninfo)
 {
-	const std::unique_ptr<PQconninfoOption, void (*)(PQconninfoOption *)> options(
-		PQconninfoParse(conninfo.c_str(), nullptr), PQconninfoFree);
-	std::string words;
-	for (const PQconninfoOption *option = options.get(); option && option->keyword; option++) {
-		const std::string_view keyword = option->keyword;
-		if (option->val && keyword == "user" && !getenv("PGDATABASE"))
-			words.insert(0, conninfo_word("dbname", option->val));
-		else if (option->val && keyword != "password")
-			words += conninfo_word(keyword, option->val);
-	}
-	return words + "user=qdrant_api";
+	ConnectionOptions options = parse_conninfo(conninfo);
+	if (options.contains("user") && !getenv("PGDATABASE"))
+		options.emplace("dbname", options["user"]);
+	options.erase("password");
+	options["user"] = "qdrant_api";
+	return to_conninfo(options);
 }
 
 /* A pooler may log in as another role than its client named, and that role may pass all policies. */

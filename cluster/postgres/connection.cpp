@@ -5,13 +5,18 @@
 #include "postgres/connection.h"
 
 #include <fmt/core.h>
+#include <netinet/in.h>
+#include <netinet/tcp.h>
 #include <poll.h>
 
 #include <algorithm>
 #include <cerrno>
+#include <thread>
 #include <utility>
 
 #include "base/scheduling/caller.h"
+#include "postgres/hosts.h"
+#include "postgres/session_wait.h"
 #include "postgres/sql_error.h"
 #include "postgres/sql_text.h"
 #include "postgres/statement_span.h"
@@ -26,7 +31,7 @@ using Clock = std::chrono::steady_clock;
 constexpr size_t kMaxStatements = 128;
 constexpr size_t kMaxStatementBytes = 512 * 1024; /* of all texts; a backend takes many times as much */
 constexpr size_t kLongestPrepared = 16 * 1024;    /* longer texts hardly come again */
-constexpr auto kCancelPatience = std::chrono::seconds(5);
+constexpr auto kCancelPatience = std::chrono::seconds(4);
 
 constexpr char kServerStart[] = "extract(epoch FROM pg_postmaster_start_time())";
 
@@ -56,6 +61,16 @@ int milliseconds_towards(Deadline deadline, bool glances)
 	return static_cast<int>(std::clamp<int64_t>(left, 0, glances ? kGlanceMilliseconds : 1'000'000'000));
 }
 
+/* Keepalives pause while data is unacknowledged, and the kernel resends it for 15 minutes. A default for
+ * tcp_user_timeout would also end a connection whose backend stops reading because it waits for a lock. */
+bool has_host_vanished(int socket)
+{
+	constexpr int kMostRetransmits = 7; /* in a row, which takes at least 25 seconds */
+	tcp_info state{};
+	socklen_t size = sizeof(state);
+	return getsockopt(socket, IPPROTO_TCP, TCP_INFO, &state, &size) == 0 && state.tcpi_retransmits >= kMostRetransmits;
+}
+
 bool is_failure(const PGresult *result)
 {
 	const ExecStatusType status = PQresultStatus(result);
@@ -68,7 +83,8 @@ Connection::Connection(const std::string &conninfo, Deadline deadline, const std
 	: connection_(nullptr, PQfinish), ending_(ending)
 {
 	const tracing::Within hidden({}); /* the pool counts this as a wait */
-	open(conninfo, deadline);
+	const SessionWait wait(conninfo);
+	try_hosts(conninfo, deadline, std::bind_front(&Connection::open, this));
 	if (const char *name = PQparameterStatus(connection_.get(), "application_name"))
 		own_name_ = name;
 	prepare_session(deadline);
@@ -76,13 +92,15 @@ Connection::Connection(const std::string &conninfo, Deadline deadline, const std
 
 void Connection::open(const std::string &conninfo, Deadline deadline)
 {
+	has_lost_server_ = false;
 	connection_.reset(PQconnectStart(conninfo.c_str()));
 	if (!connection_ || PQstatus(connection_.get()) == CONNECTION_BAD)
 		lost();
 	PostgresPollingStatusType status = PGRES_POLLING_WRITING;
 	while (status != PGRES_POLLING_OK) {
 		if (!wait_for(status == PGRES_POLLING_WRITING ? POLLOUT : POLLIN, deadline))
-			throw ConnectionLost("PostgreSQL does not answer");
+			throw ConnectionLost(fmt::format("PostgreSQL does not answer at {}, port {}", PQhost(connection_.get()),
+											 PQport(connection_.get())));
 		status = PQconnectPoll(connection_.get());
 		if (status == PGRES_POLLING_FAILED)
 			lost();
@@ -133,6 +151,19 @@ void Connection::configure(const Settings &settings, Deadline deadline)
 		command(assignments("SET", settings), deadline);
 }
 
+/* The backend looks for its client now and then. Otherwise it would go on with an index build after
+ * our death, and hold the locks that the next start needs. */
+void Connection::configure_for_long_work(const std::string &application)
+{
+	Settings settings = {{"application_name", application}, {"client_connection_check_interval", "1s"}};
+	const Result timeouts = command(
+		"SELECT name FROM pg_settings WHERE name IN ('statement_timeout', 'lock_timeout', 'transaction_timeout', "
+		"'idle_in_transaction_session_timeout', 'idle_session_timeout')");
+	for (int row = 0; row < timeouts.rows(); row++)
+		settings[timeouts.text(row, 0)] = "0";
+	configure(settings);
+}
+
 Result Connection::execute(const std::string &sql, const Parameters &parameters, Deadline deadline)
 {
 	tracing::SpanRef ended;
@@ -173,10 +204,16 @@ std::string Connection::renaming()
 	return wanted == present ? "" : "SET application_name = " + quote_literal(wanted);
 }
 
-void Connection::begin_pipeline(Deadline deadline)
+void Connection::begin_call(Deadline deadline)
 {
 	deadline_ = deadline;
 	cancelled_ = false;
+	interrupted_ = false;
+}
+
+void Connection::begin_pipeline(Deadline deadline)
+{
+	begin_call(deadline);
 	queued_ = 0;
 	preparing_.clear();
 	has_statement_ = false;
@@ -310,6 +347,7 @@ Result Connection::receive_pipeline()
 	}
 	if (Result commit = receive_sync(); !failure.get())
 		failure = std::move(commit);
+	await_cancel();
 	if (!failure.get()) {
 		has_own_transaction_ = false;
 		return last;
@@ -335,8 +373,8 @@ Result Connection::receive_sync()
 
 Result Connection::command(const std::string &sql, Deadline deadline)
 {
-	deadline_ = deadline;
-	cancelled_ = sql.empty(); /* it has nothing to cancel, and a frozen server would block the attempt */
+	begin_call(deadline);
+	cancelled_ = sql.empty(); /* it has nothing to cancel, so it ends at its deadline */
 	const CommandSpan span(sql, backend());
 	if (is_pooled_ && is_idle())
 		return pooled_command(sql);
@@ -368,6 +406,7 @@ Result Connection::receive_command()
 			lost();
 		(is_failure(result.get()) ? failure : last) = std::move(result);
 	}
+	await_cancel();
 	if (failure.get())
 		throw_error(failure.get());
 	return last;
@@ -375,8 +414,7 @@ Result Connection::receive_command()
 
 void Connection::begin_copy(const std::string &sql)
 {
-	deadline_ = kNoDeadline;
-	cancelled_ = false;
+	begin_call(kNoDeadline);
 	if (is_pooled_ && is_idle())
 		begin_own_transaction();
 	if (!PQsendQuery(connection_.get(), sql.c_str()))
@@ -495,21 +533,41 @@ Result Connection::next_result()
 void Connection::on_timeout()
 {
 	if (cancelled_) {
+		has_lost_server_ = true;
 		connection_.reset();
 		throw model::Error(model::ErrorKind::kTimeout, "PostgreSQL did not answer in time");
 	}
 	cancelled_ = true;
 	deadline_ = Deadline(Clock::now() + kCancelPatience);
-	canceller()();
+	send_cancel();
 }
 
-std::function<void()> Connection::canceller() const
+/* PQcancel() waits for the server without a limit, and nothing can interrupt it. So it runs in a thread that nobody
+ * joins. A connection has at most one such thread. */
+void Connection::send_cancel()
 {
-	return [cancel = std::shared_ptr<PGcancel>(PQgetCancel(connection_.get()), PQfreeCancel)] {
+	if (cancel_.valid() && cancel_.wait_for(std::chrono::seconds(0)) != std::future_status::ready)
+		return;
+	std::packaged_task<void()> task([key = std::shared_ptr<PGcancel>(PQgetCancel(connection_.get()), PQfreeCancel)] {
 		char message[256];
-		if (cancel)
-			PQcancel(cancel.get(), message, sizeof(message));
-	};
+		PQcancel(key.get(), message, sizeof(message));
+	});
+	cancel_ = task.get_future();
+	try {
+		std::thread(std::move(task)).detach();
+	} catch (const std::system_error &) {
+		cancel_ = {}; /* the same as a cancel that the statement has missed */
+	}
+}
+
+/* The statement has ended, perhaps by itself. A cancel that is still on its way would hit the next one. */
+void Connection::await_cancel()
+{
+	if (!cancel_.valid())
+		return;
+	const auto give_up = cancelled_ ? deadline_.time : Clock::now() + kCancelPatience;
+	if (std::exchange(cancel_, {}).wait_until(give_up) != std::future_status::ready)
+		connection_.reset();
 }
 
 /* False when the deadline is over first. */
@@ -521,16 +579,19 @@ bool Connection::wait_for(short events, Deadline deadline)
 		const int ready = poll(&socket, 1, milliseconds_towards(deadline, deadline.gone || can_end));
 		if (ready > 0)
 			return true;
-		if (ready < 0 && errno != EINTR)
+		if ((ready < 0 && errno != EINTR) || has_host_vanished(socket.fd))
 			lost();
 		if (deadline.is_over() || (can_end && *ending_))
 			return false;
+		if (interrupted_.exchange(false))
+			send_cancel();
 	}
 }
 
 void Connection::lost()
 {
-	const std::string message = connection_ ? PQerrorMessage(connection_.get()) : "out of memory";
+	const std::string message = connection_ ? PQerrorMessage(connection_.get()) : "";
+	has_lost_server_ = true;
 	connection_.reset();
 	throw ConnectionLost(message.empty() ? "the connection to PostgreSQL was lost" : message);
 }

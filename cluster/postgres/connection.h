@@ -6,7 +6,8 @@
  * long texts are not prepared. Values go and come in binary. What has to be sent
  * before the statement (a setting, its preparation) travels in the same pipeline,
  * so that a call is one round trip. A call that passes its deadline, or that nobody
- * waits for any more, is cancelled on the server and throws kTimeout. Errors are
+ * waits for any more, is cancelled on the server and throws kTimeout. If the server does not
+ * confirm the cancel, the connection is closed, so no later statement can be hit. Errors are
  * SqlError and ConnectionLost. Each call is a span of the thread's trace (statement_span.h).
  *
  * Behind a pooler, each transaction may get another session, which other clients use too. There
@@ -22,6 +23,7 @@
 #include <atomic>
 #include <chrono>
 #include <functional>
+#include <future>
 #include <list>
 #include <map>
 #include <memory>
@@ -103,6 +105,9 @@ public:
 	/* Settings for the rest of its life, also for commands. Not within a transaction. */
 	void configure(const Settings &settings, Deadline deadline = kNoDeadline);
 
+	/* Names the session, and lifts the timeouts that its role or database has. Not within a transaction. */
+	void configure_for_long_work(const std::string &application);
+
 	/* From now on, execute() and execute_all() see the claims of the thread's caller (base/scheduling/caller.h)
 	 * in the setting request.jwt.claims. They end with the transaction. */
 	void pass_claims();
@@ -114,8 +119,12 @@ public:
 	 * finds it false has no effect and throws ConnectionLost. That the server is the same is one. */
 	void guard(const std::string &condition);
 
-	/* Any thread may call the result at any time, to cancel the statement that runs then. */
-	std::function<void()> canceller() const;
+	/* Asks for a cancel of the call that is running, and returns at once. Any thread may call it. The statement
+	 * can miss the cancel, so callers repeat it. Only for a connection that has `ending`. */
+	void interrupt() { interrupted_ = true; }
+
+	/* Whether it was closed because the socket failed or the server stayed silent. */
+	bool has_lost_server() const { return has_lost_server_; }
 
 	/* False once a call has lost the connection. */
 	bool is_open() const { return connection_ && PQstatus(connection_.get()) == CONNECTION_OK; }
@@ -141,6 +150,7 @@ private:
 	void prepare_session(Deadline deadline);
 	static std::string assignments(const char *verb, const Settings &settings);
 	std::string renaming(); /* the SET that the calling thread's trace needs, or "" */
+	void begin_call(Deadline deadline);
 	void begin_pipeline(Deadline deadline);
 	void make_room(size_t bytes);
 	void queue_command(const std::string &sql);
@@ -155,6 +165,8 @@ private:
 	void flush();
 	Result next_result();
 	void on_timeout();
+	void send_cancel();
+	void await_cancel();
 	void require_wanted();
 	[[noreturn]] void throw_error(const PGresult *result);
 	[[noreturn]] void lost();
@@ -183,6 +195,7 @@ private:
 	uint64_t next_statement_ = 0;
 	const std::atomic<bool> *const ending_;
 
+	bool has_lost_server_ = false;
 	bool passes_claims_ = false;
 	bool is_pooled_ = false;
 	Settings configured_; /* only then */
@@ -191,6 +204,8 @@ private:
 	/* Of the call that is going on. */
 	Deadline deadline_ = kNoDeadline;
 	bool cancelled_ = false;
+	std::atomic<bool> interrupted_ = false;
+	std::future<void> cancel_;                                  /* ready once the server has handled it */
 	size_t queued_ = 0;                                         /* commands of the pipeline */
 	std::map<size_t, std::list<Prepared>::iterator> preparing_; /* by their commands, from 1 */
 	bool has_statement_ = false, has_own_transaction_ = false;

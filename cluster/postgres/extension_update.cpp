@@ -19,6 +19,7 @@ void update_extension(const std::string &conninfo)
 		return;
 	const std::string from = other.text(0, 0), to = other.text(0, 1);
 	try {
+		connection.configure_for_long_work("vecextd extension update");
 		connection.command("ALTER EXTENSION vecext UPDATE");
 		spdlog::info("extension vecext was updated from version {} to {}", from, to);
 	} catch (const SqlError &error) {

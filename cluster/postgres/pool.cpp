@@ -7,10 +7,12 @@
 
 #include <algorithm>
 #include <cerrno>
+#include <condition_variable>
 #include <cstdio>
 #include <thread>
 
 #include "postgres/fail_fast.h"
+#include "postgres/session_wait.h"
 #include "postgres/sql_error.h"
 #include "tracing/span.h"
 
@@ -26,6 +28,8 @@ constexpr auto kGlance = std::chrono::milliseconds(50); /* at whether a call is 
 /* A connection that has been idle for less is taken to be open: a call that finds out
  * otherwise is run again. */
 constexpr auto kSurelyOpen = std::chrono::seconds(1);
+
+constexpr auto kLongestIdleBehindPooler = std::chrono::seconds(2);
 
 /* What this thread used last, perhaps gone by now: the same thread and backend again
  * find in a core's caches what they left there. */
@@ -98,10 +102,35 @@ void Pool::drop_idle()
 	if (updates_)
 		updates_->drop_idle();
 	const std::lock_guard lock(mutex_);
+	close_idle();
+	extension_ = {};
+}
+
+void Pool::close_idle()
+{
 	for (const Member &member : idle_)
 		forget(member.backend);
 	idle_.clear();
-	extension_ = {};
+}
+
+/* Behind a pooler, idle_ is a stack. So the first one has been idle longest. */
+void Pool::release_sessions()
+{
+	const auto is_spare = [&] {
+		return idle_.size() > 1 && Clock::now() - idle_.front().used > kLongestIdleBehindPooler;
+	};
+	while (!idle_.empty() && (SessionWait::claim_overdue(settings_.conninfo) || is_spare())) {
+		forget(idle_.front().backend);
+		idle_.erase(idle_.begin());
+	}
+}
+
+void Pool::keep_releasing_sessions(const std::stop_token &stop)
+{
+	std::condition_variable_any stopped;
+	std::unique_lock lock(mutex_);
+	while (!stopped.wait_for(lock, stop, SessionWait::kOverdue, [&] { return stop.stop_requested(); }))
+		release_sessions();
 }
 
 void Pool::check_sessions(std::function<void(Connection &)> check)
@@ -319,25 +348,19 @@ Pool::Member Pool::connect(Deadline give_up)
 	member.connection = checked_connection(give_up, &ending_);
 	member.backend = member.connection->backend();
 	const std::lock_guard lock(mutex_);
+	if (member.connection->is_pooled() && !releaser_.joinable())
+		releaser_ = std::jthread([this](const std::stop_token &stop) { keep_releasing_sessions(stop); });
 	backends_.insert(member.backend);
 	if (niceness_ > 0)
 		to_lower_.push_back(member.backend);
 	return member;
 }
 
-/* The backend looks for its client now and then. Otherwise it would go on with an index build after
- * our death, and hold the locks that the next start needs. */
 std::shared_ptr<Connection> Pool::connect_for_long_work(const std::string &application, const std::atomic<bool> *stop)
 {
 	std::unique_ptr<Connection> connection =
 		checked_connection(until_patience_ends({Deadline::Time::max(), stop}), stop);
-	Connection::Settings settings = {{"application_name", application}, {"client_connection_check_interval", "1s"}};
-	const Result timeouts = connection->command(
-		"SELECT name FROM pg_settings WHERE name IN ('statement_timeout', 'lock_timeout', 'transaction_timeout', "
-		"'idle_in_transaction_session_timeout', 'idle_session_timeout')");
-	for (int row = 0; row < timeouts.rows(); row++)
-		settings[timeouts.text(row, 0)] = "0";
-	connection->configure(settings);
+	connection->configure_for_long_work(application);
 	const int niceness = updates().niceness_;
 	for (int attempt = 0; niceness > 0 && attempt < 10 && !lower_priority(connection->backend(), niceness); attempt++)
 		std::this_thread::sleep_for(kRetryPause);
@@ -368,7 +391,10 @@ void Pool::give_back(Taken taken)
 	{
 		const std::lock_guard lock(mutex_);
 		taken_--;
-		last_used = member.connection.get();
+		const bool is_pooled = releaser_.joinable();
+		last_used = is_pooled ? nullptr : member.connection.get();
+		if (member.connection && member.connection->has_lost_server())
+			close_idle(); /* each would make another call wait for the same server */
 		if (taken.seat && !seats_.is_held(*taken.seat))
 			member.core = std::nullopt;
 		if (taken.seat)
@@ -379,6 +405,8 @@ void Pool::give_back(Taken taken)
 		} else {
 			forget(member.backend);
 		}
+		if (is_pooled)
+			release_sessions();
 		line_.call_first();
 	}
 	if (!taken.stood.empty())

@@ -6,6 +6,9 @@
  * (seats.h). Updates may have connections of their own, whose backends let others go
  * first. After a crash of the server the dead connections are replaced, and a call goes
  * on trying for `patience` before it throws kUnavailable.
+ *
+ * Behind a pooler, an idle connection may hold a session that others need. So it is closed when a new connection
+ * waits (session_wait.h). All but one are also closed after a few idle seconds.
  */
 #pragma once
 
@@ -18,6 +21,7 @@
 #include <optional>
 #include <set>
 #include <string>
+#include <thread>
 #include <vector>
 
 #include "model/database_figures.h"
@@ -162,6 +166,9 @@ private:
 	void lower_priorities();
 	void forget(pid_t backend);
 	void give_back(Taken taken);
+	void close_idle();
+	void release_sessions();
+	void keep_releasing_sessions(const std::stop_token &stop);
 	void pause_after_loss(const model::Error &error, Deadline give_up);
 	void refuse_at_end() const;
 
@@ -180,6 +187,7 @@ private:
 	std::atomic<bool> ending_{false};
 	std::vector<pid_t> to_lower_; /* backends that do not have niceness_ yet */
 	Extension extension_;
+	std::jthread releaser_; /* only behind a pooler; last, because it uses the others */
 };
 
 } /* namespace vecext::postgres */

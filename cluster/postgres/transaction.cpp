@@ -36,7 +36,7 @@ void run_in_transaction(Connection &connection, const std::function<void(Connect
 	connection.command("BEGIN ISOLATION LEVEL READ COMMITTED");
 	try {
 		if (claim(connection, token)) {
-			connection.command(kForgetOldTokens);
+			connection.command(std::string(kLiftTimeLimits) + ";" + kForgetOldTokens);
 			work(connection);
 		}
 		connection.command("COMMIT");

@@ -15,9 +15,15 @@
 
 namespace vecext::postgres {
 
+/* Lets the rest of a transaction take as long as an index build needs. Older servers lack the second setting. */
+inline constexpr char kLiftTimeLimits[] =
+	"SELECT set_config(name, '0', true) FROM unnest(ARRAY['statement_timeout', 'transaction_timeout']) AS name"
+	" WHERE current_setting(name, true) <> '0'";
+
 /* Calls `work` within a transaction, and commits. What it throws rolls back, but for a
  * ConnectionLost: then the transaction has been committed, or `work` is called again. When
- * the server stays away for too long, ConnectionLost is thrown and nothing is known. */
+ * the server stays away for too long, ConnectionLost is thrown and nothing is known.
+ * The transaction has no time limit. */
 void run_once(Pool &pool, const std::function<void(Connection &)> &work);
 
 } /* namespace vecext::postgres */

@@ -7,6 +7,7 @@
 
 #include "model/error.h"
 #include "postgres/sql_error.h"
+#include "postgres/transaction.h"
 
 namespace vecext::collection {
 
@@ -222,6 +223,7 @@ void upgrade_storage(postgres::Pool &pool)
 {
 	pool.run(model::kNoDeadline, [](Connection &connection) {
 		connection.command("BEGIN; SET LOCAL client_min_messages = warning");
+		connection.command(postgres::kLiftTimeLimits);
 		int format = locked_format(connection);
 		require_current_extension(connection);
 		for (; format < kFormat; format++) {

@@ -22,6 +22,7 @@ from tap import same
 
 PROGRAM = os.environ.get("PGBOUNCER") or shutil.which("pgbouncer") or "/usr/sbin/pgbouncer"
 SESSIONS = 4
+FEW_SESSIONS = 8
 SESSION_PIDS = "SELECT pid FROM pg_stat_activity WHERE usename = 'vecextd'"
 NAMES = "abcd"
 SETUP = """
@@ -84,11 +85,13 @@ class PooledDatabase(Database):
             "[databases]",
             f"vectors = {server} pool_mode=transaction pool_size={SESSIONS}",
             f"narrow = {server} pool_mode=transaction pool_size=1",
+            f"few = {server} pool_mode=session pool_size={FEW_SESSIONS}",
             *(f"{mode} = {server} pool_mode={mode}" for mode in ("session", "statement")),
             "[pgbouncer]",
             f"unix_socket_dir = {self.home}",
             f"auth_file = {self.home}/users",
             "auth_type = trust",
+            "stats_users = vecextd",
             "server_round_robin = 1",
             "server_login_retry = 0.2",
         ]
@@ -254,6 +257,24 @@ def other_pools_work(node, database):
         node.stop()
 
 
+def burst_gives_sessions_back(node, database):
+    def clients(state=""):
+        return psql(f"{database.url} dbname=pgbouncer", "SHOW CLIENTS").count(f"|few|{state}")
+
+    node.settings |= {"postgres.url": f"{database.url} dbname=few", "postgres.pool_size": 34, "service.max_workers": 64}
+    node.start().settings["postgres.url"] = database.direct_url  # for psql
+    names = [f"burst{number}" for number in range(3)]
+    for name in names:
+        node.put(f"/collections/{name}", {"vectors": {"size": 2, "distance": "Euclid"}})
+        node.put(f"/collections/{name}/points?wait=true", points(name, [1]))
+    with ThreadPoolExecutor(15) as pool, open_transaction(node, "LOCK " + ", ".join(f"qdrant.{n}" for n in names)):
+        reads = [pool.submit(stored, node, name) for name in names * 5]
+        wait_until(lambda: clients("waiting") >= 5, "the pooler's queue")
+    same([read.result() for read in reads], [{1: name} for name in names * 5])
+    wait_until(lambda: clients() <= 3, "one connection each for requests, the watch and the presence")
+    snapshot_is_restored(node.wait_ready())
+
+
 def backup_has_both_leaders(peers):
     peers[0].put("/collections/a", {"vectors": {"size": 2, "distance": "Euclid"}, "shard_number": 2})
     peers[0].put("/collections/a/points?wait=true", points("a", range(30)))
@@ -302,6 +323,7 @@ def alone(cluster, database):
     cluster.case("the pooler and the server crash under load", restarts_lose_nothing, node, database)
     cluster.case("one that has lost the database cannot write", former_owner_is_stopped, node, rivals[0], database)
     cluster.case("a pool of one session and session mode work", other_pools_work, node, database)
+    cluster.case("a burst in session mode gives its sessions back", burst_gives_sessions_back, node, database)
 
 
 def as_peer(cluster, database):

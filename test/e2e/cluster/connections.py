@@ -1,0 +1,172 @@
+# connections.py: a single node's external PostgreSQL is silent, frozen, or has short timeouts.
+#
+# Every TCP host here is a listener of this test on loopback.
+
+import contextlib
+import ctypes
+import select
+import signal
+import socket
+import struct
+import threading
+from concurrent.futures import ThreadPoolExecutor
+
+import tap
+from commands import refusal
+from external_postgres import Database
+from peers import HOST, Cluster, open_transaction, process_tree, send_signal, wait_until
+from replicated import INDEXED
+from tap import same
+
+C = "/collections/c"
+LOCK = "LOCK qdrant_storage.c1_s0"
+WAITING = "SELECT pid FROM pg_stat_activity WHERE wait_event_type = 'Lock'"
+SO_ATTACH_FILTER, BPF_RETURN = 26, 6
+
+
+class Relay:
+    """A TCP host in front of a server's Unix socket."""
+
+    def __init__(self, server):
+        self.sockets = [socket.create_server((HOST, 0))]
+        self.port, self.target = self.sockets[0].getsockname()[1], f"{server.socket}/.s.PGSQL.5432"
+        threading.Thread(target=self._accept, daemon=True).start()
+
+    def _accept(self):
+        while True:
+            self.sockets.append(self.sockets[0].accept()[0])
+            threading.Thread(target=self._forward, args=[self.sockets[-1]], daemon=True).start()
+
+    def _forward(self, client):
+        with contextlib.suppress(OSError), client, socket.socket(socket.AF_UNIX) as server:
+            server.connect(self.target)
+            while data := (source := select.select([client, server], [], [])[0][0]).recv(65536):
+                (server if source is client else client).sendall(data)
+
+    def vanish(self):
+        """Its sockets drop every packet from now on."""
+        program = ctypes.create_string_buffer(struct.pack("HBBI", BPF_RETURN, 0, 0, 0))
+        for each in self.sockets:
+            with contextlib.suppress(OSError):  # it is closed
+                each.setsockopt(socket.SOL_SOCKET, SO_ATTACH_FILTER, struct.pack("HP", 1, ctypes.addressof(program)))
+        return self
+
+
+def postmaster(database):
+    return int((database.primary.directory / "data/postmaster.pid").read_text().split()[0])
+
+
+@contextlib.contextmanager
+def frozen(pids):
+    send_signal(pids, signal.SIGSTOP)
+    try:
+        yield
+    finally:
+        send_signal(pids, signal.SIGCONT)
+
+
+def search(node, timeout=60):
+    return node.request("POST", f"{C}/points/query?timeout={timeout}", {"query": [1, 1]}, seconds=timeout + 20).status
+
+
+def upsert(node):
+    node.put(f"{C}/points?wait=true", {"points": [{"id": 1, "vector": [1, 1]}]})
+
+
+def the_start_gets_past_silent_hosts(node, database):
+    """One takes connections and says nothing. The other drops packets. A service file names them."""
+    with socket.create_server((HOST, 0)) as mute:
+        ports = f"{mute.getsockname()[1]},{Relay(database.primary).vanish().port},5432"
+        services = node.directory / "services"
+        services.write_text(f"[db]\nhost={HOST},{HOST},{database.primary.socket}\nport={ports}\nconnect_timeout=1\n")
+        node.variables["PGSERVICEFILE"] = str(services)
+        node.settings["postgres.url"] = "postgresql://vecextd@/vectors?service=db"
+        node.start().put(C, {"vectors": {"size": 2, "distance": "Dot"}} | INDEXED)
+        upsert(node)
+        node.stop().settings["postgres.url"] = database.url
+
+
+def errors_name_the_host_or_the_option(node, database):
+    port = Relay(database.primary).vanish().port
+    for options, wanted in (
+        (f"host={HOST} port={port}", f"does not answer at {HOST}, port {port}"),
+        ("port=1,2,3", "port=1,2,3 must have one value for each host"),
+        ("sslmode=odd", 'invalid sslmode value: "odd"'),
+        ("odd=1", 'invalid connection option "odd"'),
+    ):
+        text = refusal(node, settings={"postgres.url": f"{database.url} {options}", "postgres.wait_for_server_ms": 50})
+        assert wanted in text, text
+
+
+def index_builds_outlast_statement_timeout(node, database):
+    """A payload index is built in a transaction, and a graph concurrently."""
+
+    def wait_beyond_timeout():
+        wait_until(lambda: node.psql(f"{WAITING} AND query_start < now() - interval '1.2 s'"), "the build")
+
+    node.start()
+    database.primary.set("statement_timeout", "1s")
+    try:
+        with ThreadPoolExecutor() as pool, open_transaction(node, f"SET statement_timeout = 0; {LOCK}"):
+            index = pool.submit(node.put, f"{C}/index?wait=true", {"field_name": "k", "field_schema": "keyword"})
+            wait_beyond_timeout()
+        same(index.result()["status"], "completed")
+        with open_transaction(node, "SET statement_timeout = 0"):
+            node.patch(C, {"hnsw_config": {"m": 7}})
+            wait_beyond_timeout()
+    finally:
+        database.primary.set("statement_timeout", "0")
+    wait_until(lambda: node.get(C)["status"] == "green", "the graph")
+    assert "m='7'" in node.psql("SELECT definition FROM qdrant_storage.collection_indexes WHERE is_valid")
+
+
+def a_late_cancel_finds_its_session_closed(node, database):
+    """Only the postmaster is frozen. So the cancel stays on its way, while lock_timeout ends the statement."""
+    node.settings["postgres.url"] = f"{database.url} options=-clock_timeout=5s"
+    same(search(node.restart()), 200)
+    with ThreadPoolExecutor() as pool, open_transaction(node, LOCK):
+        read = pool.submit(search, node, 4)
+        backend = wait_until(lambda: node.psql(WAITING), "the search")
+        with frozen([postmaster(database)]):
+            same(read.result(), 408)
+    wait_until(lambda: not node.psql(f"SELECT 1 FROM pg_stat_activity WHERE pid = {backend}"), "the session's end")
+    same(search(node), 200)
+
+
+def a_frozen_server_stops_neither_timeouts_nor_the_shutdown(node, database):
+    same(search(node), 200)
+    with frozen(process_tree(postmaster(database))):
+        same(search(node, 1), 408)
+        node.stop()
+
+
+def a_running_node_leaves_a_host_that_vanishes(node, database):
+    """The update has an open connection and no deadline. No timeout is configured."""
+    relay = Relay(database.primary)
+    node.settings["postgres.url"] = f"{database.url} host={HOST},{database.primary.socket} port={relay.port},5432"
+    upsert(node.start())
+    relay.vanish()
+    with ThreadPoolExecutor() as pool:
+        update = pool.submit(upsert, node)
+        wait_until(lambda: node.request("GET", "/readyz").status == 503, "the silence")
+        node.wait_ready()
+    update.result()
+    same(search(node), 200)
+
+
+SLOW = (a_late_cancel_finds_its_session_closed, a_running_node_leaves_a_host_that_vanishes)
+
+with Cluster() as cluster, Database(cluster.directory / "db") as external:
+    single = cluster.single({"postgres.wait_for_server_ms": 60_000})
+    for case in (
+        the_start_gets_past_silent_hosts,
+        errors_name_the_host_or_the_option,
+        index_builds_outlast_statement_timeout,
+        a_late_cancel_finds_its_session_closed,
+        a_frozen_server_stops_neither_timeouts_nor_the_shutdown,
+        a_running_node_leaves_a_host_that_vanishes,
+    ):
+        name = case.__name__.replace("_", " ")
+        if case not in SLOW or tap.in_long_run(name):
+            cluster.case(name, case, single, external)
+tap.finish()
