@@ -19,6 +19,7 @@ void update_extension(const std::string &conninfo)
 	for (int row = 0; row < outdated.rows(); row++) {
 		const std::string name = outdated.text(row, 0), from = outdated.text(row, 1), to = outdated.text(row, 2);
 		try {
+			connection.configure_for_long_work("vecextd extension update");
 			connection.command("ALTER EXTENSION " + name + " UPDATE");
 			spdlog::info("extension {} was updated from version {} to {}", name, from, to);
 		} catch (const SqlError &error) {
