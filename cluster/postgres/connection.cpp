@@ -123,7 +123,7 @@ void Connection::prepare_session(Deadline deadline)
 	if (extension_.reads_indexes)
 		settings["vecext.hot_payload_updates"] = "on";
 	if (!found.is_null(0, 2))
-		settings["search_path"] = "qdrant_storage, " + found.text(0, 2) + ", pg_catalog";
+		settings["search_path"] = "qdrant_storage, " + found.text(0, 2); /* pg_catalog comes first by default */
 	if (is_pooled_) /* quoting must not depend on a pooler's care */
 		settings.insert({{"standard_conforming_strings", "on"}, {"client_encoding", "UTF8"}});
 	else

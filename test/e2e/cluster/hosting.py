@@ -142,6 +142,16 @@ def the_port_and_the_password_go_with_the_setting(node):
     same(list(node.storage.glob("postgres/tcp_*")), [])
 
 
+def an_application_in_the_extensions_schema_hides_no_builtin_and_is_named(node):
+    warning = "role shop can create objects in schema public"
+    node.psql("CREATE ROLE shop LOGIN")
+    assert warning not in node.restart().log()
+    node.psql("""GRANT CREATE ON SCHEMA public TO shop; SET ROLE shop;
+        CREATE FUNCTION to_regclass(text) RETURNS regclass LANGUAGE plpgsql AS 'BEGIN RAISE ''called''; END';""")
+    assert warning in node.restart().log()
+    node.put("/collections/beside", {"vectors": {"size": 2, "distance": "Dot"}})
+
+
 AS_OTHER_USERS = (
     it_runs_as_a_nameless_process_1_on_a_read_only_root,
     it_starts_after_fs_group_has_changed_all_modes,
@@ -155,6 +165,7 @@ FROM_OUTSIDE = (
     the_health_check_follows_the_settings,
     sql_follows_a_new_password_and_the_certificates,
     the_port_and_the_password_go_with_the_setting,
+    an_application_in_the_extensions_schema_hides_no_builtin_and_is_named,
 )
 
 with Cluster() as cluster:
