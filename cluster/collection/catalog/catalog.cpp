@@ -11,6 +11,7 @@
 #include "collection/attached/schema.h"
 #include "collection/catalog/catalog_presence.h"
 #include "collection/catalog/catalog_script.h"
+#include "collection/catalog/publications.h"
 #include "collection/catalog/storage_upgrade.h"
 #include "model/error.h"
 #include "model/stored_json.h"
@@ -43,7 +44,8 @@ DO $$ BEGIN
 END $$;
 CREATE SCHEMA IF NOT EXISTS qdrant_storage;
 CREATE SCHEMA IF NOT EXISTS qdrant;
-SET LOCAL search_path = qdrant_storage;
+-- An event trigger may need the session's path.
+SELECT set_config('search_path', rtrim('qdrant_storage, pg_catalog, ' || current_setting('search_path'), ', '), true);
 SET LOCAL client_min_messages = warning;
 CREATE TABLE IF NOT EXISTS format (version integer NOT NULL);
 INSERT INTO format SELECT 1 WHERE NOT EXISTS (SELECT FROM format);
@@ -100,18 +102,18 @@ CREATE TABLE IF NOT EXISTS sql_writes ( -- of view_writes.h; a foreign key would
 );
 CREATE INDEX IF NOT EXISTS commits_begun ON commits (begun);
 CREATE OR REPLACE VIEW collection_sizes AS
-	SELECT c.name, s.shard, s.points, s.operation, format('c%s_s%s', c.number, s.shard) AS table_name,
+	SELECT c.name, s.shard, s.points, s.operation, pg_catalog.format('c%s_s%s', c.number, s.shard) AS table_name,
 		pg_table_size(r.oid) AS table_bytes, pg_indexes_size(r.oid) AS index_bytes
 	FROM collections c JOIN shards s ON s.collection = c.number
-		JOIN pg_class r ON r.relname = format('c%s_s%s', c.number, s.shard) AND r.relnamespace = 'qdrant_storage'::regnamespace;
+		JOIN pg_class r ON r.relname = pg_catalog.format('c%s_s%s', c.number, s.shard) AND r.relnamespace = 'qdrant_storage'::regnamespace::oid;
 CREATE OR REPLACE VIEW collection_indexes AS
 	SELECT c.name, s.shard, i.relname AS index_name, v.name AS vector, p.path AS payload_field,
 		pg_relation_size(i.oid) AS bytes, x.indisvalid AS is_valid, pg_get_indexdef(i.oid) AS definition
 	FROM collections c JOIN shards s ON s.collection = c.number
-		JOIN pg_class r ON r.relname = format('c%s_s%s', c.number, s.shard) AND r.relnamespace = 'qdrant_storage'::regnamespace
+		JOIN pg_class r ON r.relname = pg_catalog.format('c%s_s%s', c.number, s.shard) AND r.relnamespace = 'qdrant_storage'::regnamespace::oid
 		JOIN pg_index x ON x.indrelid = r.oid JOIN pg_class i ON i.oid = x.indexrelid
-		LEFT JOIN vectors v ON v.collection = c.number AND i.relname = format('%s_%s', r.relname, v.column_name)
-		LEFT JOIN payload_indexes p ON p.collection = c.number AND i.relname ~ format('^%s_%s(_bm25)?$', r.relname, p.index_suffix);
+		LEFT JOIN vectors v ON v.collection = c.number AND i.relname = pg_catalog.format('%s_%s', r.relname, v.column_name)
+		LEFT JOIN payload_indexes p ON p.collection = c.number AND i.relname ~ pg_catalog.format('^%s_%s(_bm25)?$', r.relname, p.index_suffix);
 )";
 
 /* ---- who uses the database ---- */
@@ -232,7 +234,8 @@ void Catalog::take_ownership()
 
 void Catalog::install()
 {
-	pool_->run(kNoDeadline, [](Connection &connection) { return connection.command(kInstall); });
+	pool_->run(kNoDeadline,
+			   [](Connection &connection) { return connection.command(kInstall + replica_identities_script()); });
 	pool_->drop_idle();
 	upgrade_storage(*pool_);
 	read("SELECT pg_advisory_xact_lock(4242, 1);" + attachments_script());

@@ -11,6 +11,7 @@
 
 #include "collection/attached/schema.h"
 #include "collection/catalog/catalog_views.h"
+#include "collection/catalog/publications.h"
 #include "collection/catalog/view_writes.h"
 #include "model/stored_json.h"
 #include "model/stored_sharding.h"
@@ -278,6 +279,8 @@ std::string replace_shards_script(const StoredCollection &before, const StoredCo
 		sql += fmt::format("LOCK TABLE qdrant_storage.{};\n", table.second.name);
 	if (!staged.empty())
 		sql += views_script(before, after, staged);
+	for (const auto &[shard, table] : staged)
+		sql += republish_script(shard::shard_table(after.number, shard), table.name);
 	for (const auto &[shard, table] : staged)
 		sql += fmt::format("DROP TABLE qdrant_storage.{};\n", shard::shard_table(after.number, shard)) +
 			   enter_staged_sql(after, shard, table);

@@ -78,7 +78,8 @@ std::string StagedShards::table(model::ShardId shard) const
 	return std::string(shard::kStorageSchema) + "." + tables_.at(shard).name;
 }
 
-/* Duplicates are rare, so they are only looked for after the key has met one. */
+/* Duplicates are rare, so they are only looked for after the key has met one. A publication allows
+ * the deletion only with a replica identity. */
 void StagedShards::add_primary_key(postgres::Connection &connection, model::ShardId shard) const
 {
 	const std::string add_key = primary_key_script(tables_.at(shard).name);
@@ -88,8 +89,10 @@ void StagedShards::add_primary_key(postgres::Connection &connection, model::Shar
 		if (error.sqlstate() != postgres::kUniqueViolation)
 			throw;
 		connection.command(
-			fmt::format("DELETE FROM {0} WHERE ctid IN (SELECT ctid FROM (SELECT ctid, row_number() OVER "
-						"(PARTITION BY id ORDER BY version DESC) AS n FROM {0}) AS ranked WHERE n > 1)",
+			fmt::format("ALTER TABLE {0} REPLICA IDENTITY FULL;"
+						" DELETE FROM {0} WHERE ctid IN (SELECT ctid FROM (SELECT ctid, row_number() OVER "
+						"(PARTITION BY id ORDER BY version DESC) AS n FROM {0}) AS ranked WHERE n > 1);"
+						" ALTER TABLE {0} REPLICA IDENTITY DEFAULT",
 						table(shard)));
 		connection.command(add_key);
 	}
