@@ -3,6 +3,7 @@
  */
 #include "collection/build_room.h"
 
+#include "collection/index_removal.h"
 #include "model/error.h"
 #include "postgres/disk_room.h"
 #include "postgres/sql_text.h"
@@ -16,7 +17,7 @@ void require_room_for_build(postgres::Connection &connection, const std::string 
 	if (!had_shortage && !postgres::is_disk_full())
 		return;
 	if (!connection.command("SELECT to_regclass(" + postgres::quote_literal(index) + ")").is_null(0, 0)) {
-		connection.command("DROP INDEX CONCURRENTLY IF EXISTS " + index);
+		drop_index(connection, index);
 		if (had_shortage)
 			throw model::Error(model::ErrorKind::kInsufficientStorage,
 							   "The disk is almost full, so the index does not fit.");

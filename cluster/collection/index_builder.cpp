@@ -12,6 +12,7 @@
 #include "collection/catalog/catalog_script.h"
 #include "collection/catalog/index_placement.h"
 #include "collection/catalog/optimizer_options.h"
+#include "collection/index_removal.h"
 #include "model/error.h"
 #include "postgres/disk_room.h"
 #include "postgres/sql_error.h"
@@ -420,16 +421,16 @@ void IndexBuilder::replace_index(Connection &connection, const shard::LocalShard
 	const std::string next = name + kNextIndex;
 	if (!definition.empty())
 		require_room_for_build(connection, in_storage(next));
-	connection.command("DROP INDEX CONCURRENTLY IF EXISTS " + in_storage(next));
+	drop_index(connection, in_storage(next));
 	if (definition.empty()) {
-		connection.command("DROP INDEX CONCURRENTLY IF EXISTS " + in_storage(name));
+		drop_index(connection, in_storage(name));
 		return;
 	}
 	try {
 		connection.command("CREATE INDEX CONCURRENTLY " + next + " ON " + shard.table() + " " +
 						   (connection.is_pooled() ? with_schemas(connection, shard.table(), definition) : definition));
-		connection.command("DROP INDEX IF EXISTS " + in_storage(name) + "; ALTER INDEX " + in_storage(next) +
-						   " RENAME TO " + name);
+		connection.command(drop_index_script(in_storage(name)) + "ALTER INDEX " + in_storage(next) + " RENAME TO " +
+						   name);
 	} catch (const postgres::SqlError &) {
 		if (!is_ending())
 			drop_unfinished_index(connection, next);
@@ -442,8 +443,7 @@ void IndexBuilder::replace_index(Connection &connection, const shard::LocalShard
 void IndexBuilder::drop_unfinished_index(Connection &connection, const std::string &index)
 {
 	try {
-		connection.command("DROP INDEX CONCURRENTLY IF EXISTS " + in_storage(index),
-						   std::chrono::steady_clock::now() + std::chrono::seconds(10));
+		drop_index(connection, in_storage(index), std::chrono::steady_clock::now() + std::chrono::seconds(10));
 	} catch (const postgres::SqlError &error) {
 		spdlog::warn("collection {}: the invalid index {} stays: {}", host_.state()->stored.name, in_storage(index),
 					 error.what());
