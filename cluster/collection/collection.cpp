@@ -205,6 +205,9 @@ scheduling::TableTurns::Turn Collection::turn_for_change()
 void Collection::drop(const std::string &successor_script)
 {
 	refuse_drop_of_table(state()->stored);
+	if (!context_.network && successor_script.empty())
+		if (const std::optional<std::string> object = context_.catalog->dependent_object(name_))
+			throw model::bad_request(*object + " depends on collection `" + name_ + "`. Drop it first");
 	dropped_ = true;
 	try {
 		const scheduling::TableTurns::Turn turn = turns_.for_change([this] {

@@ -456,6 +456,8 @@ void Connection::throw_error(const PGresult *result)
 		connection_.reset();
 		throw ConnectionLost("the server behind the pooler, or the owner of its database, has changed");
 	}
+	if (const char *dependents = PQresultErrorField(result, PG_DIAG_MESSAGE_DETAIL); dependents && sqlstate == "2BP01")
+		throw SqlError(sqlstate, text + ": " + dependents);
 	const char *hint = PQresultErrorField(result, PG_DIAG_MESSAGE_HINT);
 	throw sql_error(sqlstate, text, hint ? hint : "");
 }

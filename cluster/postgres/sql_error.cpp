@@ -22,6 +22,7 @@ constexpr Row kKinds[] = {
 	{"55P03", model::ErrorKind::kTimeout},             /* lock_not_available */
 	{"22", model::ErrorKind::kWrongInput},             /* data exceptions: values out of a type's range */
 	{"54", model::ErrorKind::kWrongInput},             /* limits of a statement or type */
+	{"2BP01", model::ErrorKind::kBadRequest},          /* dependent_objects_still_exist */
 	{"53100", model::ErrorKind::kInsufficientStorage}, /* disk_full */
 	{"", model::ErrorKind::kInternal},
 };

@@ -203,7 +203,7 @@ std::optional<std::string> Catalog::dependent_object(const std::string &name)
 		FROM pg_class v JOIN pg_depend d ON d.deptype = 'n'
 				AND (d.refclassid, d.refobjid) IN (('pg_class'::regclass, v.oid), ('pg_type'::regclass, v.reltype))
 			LEFT JOIN pg_rewrite r ON d.classid = 'pg_rewrite'::regclass AND r.oid = d.objid
-		WHERE v.relnamespace IN ('qdrant'::regnamespace, 'qdrant_local'::regnamespace, to_regnamespace('qdrant_remote'))
+		WHERE v.relnamespace IN ('qdrant'::regnamespace, to_regnamespace('qdrant_local'), to_regnamespace('qdrant_remote'))
 			AND NOT EXISTS (SELECT FROM pg_class own
 				WHERE (own.oid, own.relnamespace, own.relname) = (r.ev_class, 'qdrant'::regnamespace, v.relname))
 			AND r.ev_class IS DISTINCT FROM v.oid AND v.relname = )" +

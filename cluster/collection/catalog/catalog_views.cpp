@@ -119,7 +119,10 @@ BEGIN
 	EXECUTE dependents || triggers;
 	EXECUTE format('DROP VIEW %s', former::regclass);
 EXCEPTION WHEN dependent_objects_still_exist OR undefined_column THEN
-	RAISE dependent_objects_still_exist USING DETAIL = SQLERRM,
+	RAISE dependent_objects_still_exist USING
+		DETAIL = coalesce((SELECT string_agg(DISTINCT pg_describe_object('pg_class'::regclass, r.ev_class, 0), ', ')
+			FROM pg_rewrite r JOIN pg_depend d ON (d.classid, d.objid, d.refobjid) = ('pg_rewrite'::regclass, r.oid, former)
+			WHERE r.ev_class <> former), SQLERRM),
 		MESSAGE = format('cannot drop a column of view %s because other objects depend on it', target);
 END)sql";
 
