@@ -22,7 +22,7 @@ trap end_all EXIT
 documented() {
 	sed -n '/^## The database/,$p' "$repo/docs/operations/backup.md" |
 		awk -v block="$1" '/^```sh$/ { shown = ++n == block; next } /^```$/ { shown = 0 } shown' |
-		sed -E "/^(vecextd|sudo systemctl) /d; s|^sudo ||; s|/var/lib/vecextd/storage/postgres/socket|$socket|; s|backup.dump|$tap_work/backup.dump|"
+		sed -E "/^(vecextd|sudo systemctl) /d; s|^sudo ||; s|/var/lib/vecextd/storage/postgres/socket|$socket|; s|backup\.[a-z]+|$tap_work/&|g"
 }
 documented_runs() { PATH=$STAGE_BIN:$PATH ok "$2" bash -e -c "$(documented "$1")"; }
 

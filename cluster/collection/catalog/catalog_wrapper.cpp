@@ -58,15 +58,18 @@ constexpr char kStateViewNames[] =
 
 /* A dump leaves out the members of an extension. So that of a single node can be restored where these objects exist
  * already, or by an ordinary role. A peer's own objects depend on them. */
-constexpr char kMembership[] = R"sql(
-ALTER EXTENSION vecext_fdw {0} SERVER vecextd;
+constexpr char kServerMembership[] = "ALTER EXTENSION vecext_fdw {} SERVER vecextd";
+constexpr char kViewsMembership[] = R"sql(
 ALTER EXTENSION vecext_fdw {0} SCHEMA qdrant_cluster;
 ALTER EXTENSION vecext_fdw {0} VIEW qdrant_cluster.collections;
 ALTER EXTENSION vecext_fdw {0} VIEW qdrant_cluster.aliases;
 ALTER EXTENSION vecext_fdw {0} VIEW qdrant_cluster.snapshots;
 ALTER EXTENSION vecext_fdw {0} VIEW qdrant_cluster.transfers)sql";
 
-constexpr char kIsMember[] = R"sql(
+constexpr char kIsServerMember[] = R"sql(
+SELECT FROM pg_foreign_server s JOIN pg_depend ON (classid, objid, deptype) = (s.tableoid, s.oid, 'e') WHERE srvname = 'vecextd')sql";
+
+constexpr char kAreViewsMembers[] = R"sql(
 SELECT FROM pg_depend WHERE (classid, objid, deptype) = ('pg_namespace'::regclass, to_regnamespace('qdrant_cluster'), 'e'))sql";
 
 /* Those of collections that an older version has dropped, and all that are switched off. */
@@ -111,8 +114,11 @@ void Catalog::set_up_sql(const SqlAccess &access, bool is_peer)
 	const bool is_on = access.is_enabled && has_server();
 	if (is_on && !has("class", "qdrant_cluster.transfers"))
 		try_to("create the views of qdrant_cluster", fmt::format(kStateViews, kStateViewNames));
-	if (const bool hides = is_on && !is_peer && !access.socket.empty(); hides != (read(kIsMember).rows() > 0))
-		try_to("change the members of vecext_fdw", fmt::format(kMembership, hides ? "ADD" : "DROP"));
+	const bool hides = is_on && !is_peer && !access.socket.empty();
+	if (hides != (read(kIsServerMember).rows() > 0))
+		try_to("change the members of vecext_fdw", fmt::format(kServerMembership, hides ? "ADD" : "DROP"));
+	if (hides != (read(kAreViewsMembers).rows() > 0))
+		try_to("change the members of vecext_fdw", fmt::format(kViewsMembership, hides ? "ADD" : "DROP"));
 	if (is_peer && is_on != has("namespace", "qdrant_remote"))
 		try_to("switch the SQL views",
 			   is_on ? "CREATE SCHEMA qdrant_remote" : "ALTER SCHEMA qdrant_remote RENAME TO qdrant_remote_former");

@@ -4,6 +4,7 @@ import contextlib
 import os
 from pathlib import Path
 
+from dump_recipes import DUMP, RESTORE, RESTORE_ELSEWHERE, follow
 from external_postgres import Database, run
 from session import Session, application, fill
 from tap import same
@@ -122,18 +123,14 @@ def a_single_node(a, *_):
 
 def dumps_are_restored(node):
     """In both ways of docs/operations/backup.md."""
-    sql, dump, programs = Session(node), node.directory / "backup.dump", Path(os.environ["STAGE_BIN"])
-    run(programs / "pg_dump", "-Fc", "-f", dump, node.conninfo)
-    restore = (programs / "pg_restore", "--exit-on-error", dump, "-d")
-    sql("DROP SCHEMA qdrant, qdrant_storage CASCADE; DROP EXTENSION vecext")
-    run(*restore, node.conninfo)
-    sql = Session(node.restart())
-    same(sql("SELECT name, points FROM qdrant_cluster.collections"), [("alone", 15)])
-    sql("REVOKE USAGE ON FOREIGN SERVER vecextd FROM operator")
-    sql("CREATE DATABASE restored OWNER operator")
-    run(programs / "pg_dump", "-Fc", "-f", dump, node.conninfo)
-    run(*restore, f"{node.conninfo} dbname=restored", "--no-owner", "--role=operator")
-    same(Session(node, dbname="restored").count("alone"), 15)
+    for _ in range(2):  # a restored grant must reach the next dump
+        follow(DUMP, node)
+        follow(RESTORE, node)
+        node.restart().psql("DROP DATABASE spare")
+        same(node.psql("SET ROLE operator; SELECT name, points FROM qdrant_cluster.collections"), "alone|15")
+    node.psql("CREATE ROLE vecextd")
+    follow(RESTORE_ELSEWHERE, node)
+    same(Session(node, dbname="vectors").count("alone"), 15)
 
 
 def an_external_server(a, *_):
