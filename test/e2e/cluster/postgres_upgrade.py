@@ -13,6 +13,7 @@ from pathlib import Path
 import tap
 from commands import launch, refusal, run
 from peers import Cluster, wait_until
+from shop import SETTINGS, Shop, subscribing_server
 from tap import same
 
 OLD_BIN, NEW_BIN, BARE_BIN = os.environ["STAGE_BIN"], *sys.argv[1:]
@@ -220,6 +221,18 @@ def a_peer_counts_as_restored_only_if_it_was(cluster):
     same(first.psql("SELECT count(*) FROM qdrant_local.c"), "299")
 
 
+def an_application_in_the_database_stays_whole(cluster):
+    node = cluster.single(SETTINGS).start()
+    with subscribing_server(cluster) as server:
+        shop = Shop([node], server, 1).open()
+        shop.work()
+        assert "replication slot" in upgrade(suit_new_version(node).stop())
+        shop.branches[node.start()].disconnect()
+        shop.check()
+        shop.work()
+        shop.check()
+
+
 def a_nameless_user_upgrades_to_the_version_on_its_path(cluster):
     node = cluster.single()
     spaced = node.directory / "with a space"
@@ -240,6 +253,7 @@ with Cluster() as world:
     single = world.single()
     cases = [mistakes_are_refused, data_and_settings_arrive_after_two_crashes]
     subjects = dict.fromkeys([*cases, a_start_completes_the_last_rename, the_way_back_works], single)
+    subjects[an_application_in_the_database_stays_whole] = world
     if tap.in_long_run("failures, a crash in each step, peers and other users"):
         subjects[a_failure_tells_its_reason_and_leaves_nothing] = single
         subjects[writes_between_interrupted_attempts_are_kept] = single

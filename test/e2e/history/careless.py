@@ -13,6 +13,7 @@ from desk import DONE, Desk
 from faults import impossible_faults, read_script
 from mishaps import Mishaps, draw_script
 from peers import REPO, wait_for_agreement, wait_until
+from shop import SETTINGS, Shop, subscribing_server
 from subjects import HABITS, Subject, side_by_side
 
 SCALE = int(os.environ.get("VECEXT_TEST_SCALE", "1"))
@@ -22,7 +23,7 @@ SCRIPT = os.environ.get("CARELESS_SCRIPT")
 EVIDENCE = Path(os.environ.get("CARELESS_EVIDENCE", REPO / "build/check/cluster_careless/round"))
 IS_SHORT = not (SECONDS or SCRIPT or "SEED" in os.environ or tap.in_long_run("random scripts"))
 
-SHORT_SCRIPT = ["stop peer2; work; isolate peer2; start peer2; work; heal"]
+SHORT_SCRIPT = ["report peer1; sell peer2; stop peer2; work; isolate peer2; start peer2; work; dump peer3; heal"]
 SHORT_HABITS = ["plain", "transfers", "alias", "recreation", "backups", "backups", "evacuation"]
 ALL_HABITS = [*HABITS, "evacuation", "evacuation", "recreation", "backups"]
 
@@ -30,7 +31,8 @@ ALL_HABITS = [*HABITS, "evacuation", "evacuation", "recreation", "backups"]
 class Round:
     """Has its own collections, and leaves three peers that are well."""
 
-    def __init__(self, cluster, seed, journal):
+    def __init__(self, cluster, shop, seed, journal):
+        self.shop = shop.open()
         self.cluster, self.seed, self.desk = cluster, seed, Desk(cluster.peers, journal)
         self.desk.note(f"peers: { {peer: peer.id for peer in cluster.peers} }")
         habits = enumerate(SHORT_HABITS if IS_SHORT else ALL_HABITS)
@@ -43,6 +45,7 @@ class Round:
         if recovered:
             cases["collections end complete and writable, with equal replicas"] = self.check_end
             cases["restored snapshots have what was acknowledged before them"] = self.check_backups
+            cases["the application, its subscribers and its settings equal the model"] = self.shop.check
             cases["all collections can be deleted"] = self.clear
         results = [self.case(name, function) for name, function in cases.items()]
         print(f"# successes: {dict(sorted(self.desk.counts.items()))}", flush=True)
@@ -53,7 +56,7 @@ class Round:
 
     def suffer(self):
         side_by_side(lambda subject: wait_until(subject.write), self.subjects)
-        mishaps = Mishaps(self.cluster, self.desk, self.subjects, self.seed)
+        mishaps = Mishaps(self.cluster, self.desk, self.subjects, self.shop, self.seed)
         for line in SHORT_SCRIPT if IS_SHORT else read_script(SCRIPT) if SCRIPT else draw_script(self.seed):
             mishaps.run(line)
         mishaps.heal()
@@ -73,6 +76,8 @@ class Round:
         self.check_findings()
 
     def clear(self):
+        for name in list(self.shop.settings):
+            self.shop.drop(name)
         for collection in self.cluster.peers[0].get("/collections")["collections"]:
             self.delete(f"/collections/{collection['name']}")
         for peer in self.cluster.peers:
@@ -90,11 +95,11 @@ def start_peers(cluster):
     wait_for_agreement(cluster.peers)
 
 
-def run_rounds(cluster):
+def run_rounds(cluster, shop):
     deadline = time.monotonic() + SECONDS
     for seed in itertools.count(SEED):
         with (EVIDENCE / "requests.log").open("w") as journal:
-            passed = Round(cluster, seed, journal).run()
+            passed = Round(cluster, shop, seed, journal).run()
         for peer in cluster.peers:
             shutil.copy(peer.log_file, EVIDENCE / f"{peer}.log")
             peer.clear_log()
@@ -105,13 +110,14 @@ def run_rounds(cluster):
 
 
 def main():
-    with sandbox.SandboxCluster(sandbox.enter(), {"cluster.resharding_enabled": True}) as cluster:
+    with sandbox.SandboxCluster(sandbox.enter(), SETTINGS | {"cluster.resharding_enabled": True}) as cluster:
         EVIDENCE.mkdir(parents=True, exist_ok=True)
         tap.case("the inventory accepts legal reads and rejects the others", inventory.check_examples)
         for fault, reason in impossible_faults(cluster).items():
             tap.skip(f"the fault {fault}", reason)
         start_peers(cluster)
-        run_rounds(cluster)
+        with subscribing_server(cluster) as server:
+            run_rounds(cluster, Shop(cluster.peers, server, SEED))
     tap.finish()
 
 

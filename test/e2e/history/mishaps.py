@@ -6,6 +6,7 @@ from concurrent.futures import ThreadPoolExecutor
 
 import whims
 from desk import AT_LENGTH, DONE
+from dump_recipes import DUMP, follow
 from faults import FAULTS, LINK_FAULTS, Nemesis
 from peers import wait_for_agreement, wait_until
 from replicated import read_etcd
@@ -13,6 +14,7 @@ from subjects import Subject, side_by_side
 
 HARMS = ("empty-disk", "restore-disk", "remove", "force-out", "reinit")
 COPY_STEPS = ("copy-disk", "copy-running-disk", "marked")
+SHOP_STEPS = ("sell", "report", "dump", "restore-all")
 START_SECONDS = 15  # a peer that is cut off or harmed need not open its port
 
 
@@ -44,18 +46,23 @@ def draw_script(seed):
     )
     if harm[0].startswith("copy-running-disk") and harm[-3]:  # an obstacle may hide the replicas that know better
         harm.insert(1, f"marked {a}")
-    return ["; ".join(filter(None, steps)) for steps in ([busy, *passing, "heal"], ["write", *harm, "heal"])]
+    lines = [[either("", "restore-all"), busy, *passing, "heal"], ["write", *harm, "heal"]]
+    for steps in lines:
+        for step in ("report", "report", "sell", "sell", "sell", "dump"):
+            steps.insert(numbers.randrange(len(steps)), f"{step} peer{numbers.randint(1, 3)}")
+    return ["; ".join(filter(None, steps)) for steps in lines]
 
 
 class Mishaps(Nemesis):
     """Only one peer may come to harm between two heals. The other two must then be well, except for `reinit`."""
 
-    STEPS = (*FAULTS, *HARMS, *COPY_STEPS, "sleep", "heal", "start", "write", "work", "begin-work")
+    STEPS = (*FAULTS, *HARMS, *COPY_STEPS, *SHOP_STEPS, "sleep", "heal", "start", "write", "work", "begin-work")
 
-    def __init__(self, cluster, desk, subjects, seed):
+    def __init__(self, cluster, desk, subjects, shop, seed):
         super().__init__(cluster, [collection for subject in subjects for collection in subject.collections])
         self._desk, self._subjects, self._numbers = desk, subjects, random.Random(f"{seed} cluster")
         self._pool, self._turns = ThreadPoolExecutor(len(subjects) + 1), []
+        self._shop, self._copied_orders = shop, {}
         self._down = set()  # by the script
         self._cures = {}  # of harmed peers, which may also exit
 
@@ -63,6 +70,8 @@ class Mishaps(Nemesis):
         return self._cluster.peers
 
     def _take(self, step, arguments):
+        if step in SHOP_STEPS and self._desk.troubled.intersection(arguments):
+            return
         self._desk.note(f"STEP {step} {arguments}")
         if step in FAULTS + HARMS:
             self._desk.troubled.update(arguments)
@@ -87,6 +96,26 @@ class Mishaps(Nemesis):
     def _await_work(self):
         while self._turns:
             self._turns.pop().result()
+
+    # ---- the application in the peers' databases ----
+
+    def sell(self, peer):
+        self._shop.branches[peer].sell()
+
+    def report(self, peer):
+        self._shop.branches[peer].report()
+
+    def dump(self, peer):
+        self._await_work()  # pg_dump fails if a table is dropped before it has its lock
+        wait_until(lambda: follow(DUMP, peer) is None, "a dump")
+
+    def restore_all(self):
+        """No client writes in between, so all points must stay. The cluster must be well, without a resharding."""
+        self._await_work()
+        peer = self._desk.any_peer(self._numbers)
+        name = peer.post("/cluster/snapshots")["name"]
+        with self._shop.lost("regions"):
+            peer.put("/cluster/snapshots/recover", {"location": name})
 
     # ---- processes ----
 
@@ -114,12 +143,16 @@ class Mishaps(Nemesis):
     # ---- disks and membership ----
 
     def copy_disk(self, peer):
-        self._cluster.copy_disk(peer.stop())
+        self._copy_disk(peer.stop())
         self._launch(peer).wait_ready()
 
     def copy_running_disk(self, peer):
-        self._cluster.copy_disk(peer.freeze())
+        self._copy_disk(peer.freeze())
         peer.thaw()
+
+    def _copy_disk(self, peer):
+        self._cluster.copy_disk(peer)
+        self._copied_orders[peer] = dict(self._shop.branches[peer].orders)
 
     def marked(self, peer):
         """Waits until the cluster can tell the peer's disk from all copies so far. Only writes raise the mark."""
@@ -136,6 +169,8 @@ class Mishaps(Nemesis):
     def restore_disk(self, peer):
         self._lose_disk(peer)
         self._cluster.restore_disk(peer)
+        self._shop.branches[peer].disconnect()
+        self._shop.branches[peer].orders = dict(self._copied_orders[peer])
 
     def empty_disk(self, peer):
         self._lose_disk(peer)
@@ -193,6 +228,8 @@ class Mishaps(Nemesis):
         wait_for_agreement(self._cluster.peers)
         self._desk.troubled.clear()
         self._unlock()
+        for branch in self._shop.open().branches.values():
+            branch.check()
 
     def _unlock(self):
         wait_until(lambda: self._desk.demand(self._cluster.peers[0], "POST", "/locks", {"write": False}), "unlocking")
@@ -225,5 +262,6 @@ class Mishaps(Nemesis):
             peer.kill()
         self._expel(peer)
         self._cluster.empty_disk(peer)
+        self._shop.branches.pop(peer).disconnect()
         peer.settings["cluster.peer_id"] += 1
         self._join(peer)

@@ -1,0 +1,139 @@
+# lived_in.py: the scenes of other suites, in databases that also hold the application of shop.py.
+#
+# usage: lived_in.py [VECEXTD STAGE_BIN]    with an older build, only the upgrade from it
+#
+# After each scene, the application must equal its model. SEED fixes the order of the scenes and the application's
+# writes. SCENES=PATTERN selects scenes by name.
+
+import os
+import random
+import re
+import runpy
+import sys
+import time
+from functools import partial
+from pathlib import Path
+
+import backups
+import healing
+import lived_in_node
+import tap
+from application import Application
+from peers import Cluster, wait_for_agreement
+from shop import SETTINGS, Shop, shards_of, subscribing_server
+from tap import same
+from upgrade import Build, roll
+
+SEED = int(os.environ.get("SEED", "1"))
+# backups.py has imported another module of that name.
+TRANSFERS = runpy.run_path(str(Path(__file__).with_name("transfers.py")))["SCENES"]
+SHORT_TRANSFERS = "snapshot moves a shard during throttled"
+LONG_TRANSFERS = "throttled|copied anew|are dropped|chain|aborted|when its (target|source) is killed|is deleted"
+
+
+def others_names(peer, all_names=backups.names):
+    """The scenes neither expect the shop's collections nor delete them."""
+    return [name for name in all_names(peer) if name not in ("goods", "regions", "orders")]
+
+
+def named(functions, *arguments):
+    return {function.__name__.replace("_", " "): partial(function, *arguments) for function in functions}
+
+
+def play(scenes, *shops, is_story=False):
+    """The scenes of a story keep their order and their collections. A failure ends the run."""
+
+    def play_one(scene):
+        for shop in shops:
+            if not is_story:
+                backups.clear(shop.nodes[0])
+            shop.work()
+        scene()
+        for shop in shops:
+            shop.work()
+            shop.check()
+
+    for name in scenes if is_story else random.Random(SEED).sample(list(scenes), len(scenes)):
+        if re.search(os.environ.get("SCENES", ""), name):
+            began = time.monotonic()
+            if not shops[0].nodes[0].cluster.case(f"seed {SEED}: {name}", play_one, scenes[name]):
+                tap.finish()
+            print(f"# {time.monotonic() - began:.1f} s", flush=True)
+
+
+def a_backup_brings_back_a_collection_with_its_settings(shop):
+    def replicas():
+        return sorted((shard["key"], sorted(shard["replicas"].items())) for shard in shards_of(first, "regions"))
+
+    first, *_, last = shop.nodes
+    before, data = replicas(), backups.back_up(first)
+    with shop.lost("regions"):
+        backups.restore(last, data)
+    same(replicas(), before)
+
+
+def restart_all(peers, build):
+    roll(Application(peers, shard_number=2), peers, build)
+    for peer in peers:
+        same(peer.psql(lived_in_node.WITHOUT_IDENTITY), "")
+
+
+def run_scenes(cluster, server):
+    single = cluster.single(name="single").start()
+    alone = Shop([single], server, SEED).open()
+    play(named(lived_in_node.SCENES, single, alone), alone)
+
+    cluster.settings |= healing.SETTINGS | {"cluster.zone": "a"}
+    story = healing.Story(cluster)
+    peers, shop = story.peers, Shop(story.peers, server, SEED).open()
+    scenes = {name: partial(case, story) for name, case in healing.CASES.items() if case is not healing.Story.alarm}
+    play(scenes, shop, is_story=True)
+    for peer in peers:  # the other scenes move shards themselves
+        peer.settings |= dict.fromkeys(healing.SETTINGS)
+    play({"each peer is restarted": partial(restart_all, peers, Build(single.program, os.environ["STAGE_BIN"]))}, shop)
+
+    is_long = tap.in_long_run("more transfers and backups")
+    chosen = LONG_TRANSFERS if is_long else SHORT_TRANSFERS
+    scenes = {name: partial(scene, peers) for name, scene in TRANSFERS.items() if re.search(chosen, name)}
+    play(scenes | named([a_backup_brings_back_a_collection_with_its_settings], shop), shop)
+    if is_long:
+        among_peers = [
+            backups.psql_restores_points_keys_and_aliases_in_place,
+            backups.backups_of_all_peers_take_turns,
+            backups.a_restore_excludes_backups_and_other_restores,
+        ]
+        to_one_node = [
+            backups.a_backup_moves_between_three_peers_and_one_node,
+            backups.a_change_meanwhile_starts_the_backup_again,
+            backups.a_dead_peer_leaves_nothing_and_is_replaced,
+        ]
+        play(named(among_peers, peers, single), shop, alone)
+        shop.drop("regions")  # a single node cannot restore shard keys
+        play(named(to_one_node, peers, single), shop, alone)
+
+
+def run_upgrade(cluster, server, old):
+    single = cluster.single(name="single")
+    new, first = Build(single.program, os.environ["STAGE_BIN"]), old.install(cluster.peer()).start()
+    alone = Shop([old.install(single).start()], server, SEED).open()
+    play({"a single node is upgraded": lambda: new.install(single.stop()).start()}, alone)
+    peers = [first, *(old.install(cluster.peer(bootstrap=first)).start() for _ in range(2))]
+    wait_for_agreement(peers)
+    shop = Shop(peers, server, SEED).open()
+    # No client deletes collections meanwhile, because 0.3.0 cannot do that under a publication.
+    play({f"{peer} is upgraded": lambda peer=peer: new.install(peer.stop()).start() for peer in peers}, shop)
+    play({"each peer is restarted": partial(restart_all, peers, new)}, shop)
+
+
+def main():
+    backups.names = others_names
+    with Cluster(SETTINGS) as cluster, subscribing_server(cluster) as server:
+        if sys.argv[1:]:
+            run_upgrade(cluster, server, Build(*sys.argv[1:]))
+        else:
+            run_scenes(cluster, server)
+    tap.finish()
+
+
+if __name__ == "__main__":
+    main()
