@@ -178,6 +178,23 @@ def psql_restores_points_keys_and_aliases_in_place(peers, single):
     b.delete(f"/snapshots/{name}")
 
 
+def keys_keep_their_replicas_and_placement(peers, _):
+    a, b, c = peers
+    create(a, "keys", 0, sharding_method="custom", shard_number=1, replication_factor=1)
+    for key, settings in (("gold", {"replication_factor": 3}), ("eu", {"shards_number": 2, "placement": [b.id]})):
+        a.put("/collections/keys/shards?timeout=60", {"shard_key": key} | settings)
+        write(a, "keys", range(5), shard_key=key)
+    data = back_up(a)
+    clear(a)
+    restore(a, data)
+    same(replicas(a, "keys"), sorted((peer.id, "Active") for peer in (a, b, b, b, c)))
+    same(a.post("/cluster/rebalance", {"dry_run": True, "restore_replicas": True})["moves"], [])
+    clear(a)
+    restore(a, data.replace(b'"placement":[%d]' % b.id, b'"placement":[%d]' % (b.id ^ 1)))
+    assert f"names the peers [{b.id ^ 1}], which this cluster lacks" in a.log()
+    same(ids_in(a, "keys", shard_key="eu"), list(range(5)))
+
+
 def what_does_not_fit_changes_nothing(peers, single):
     a = peers[0]
     create(a, "first", shard_number=1)
@@ -252,6 +269,13 @@ def a_dead_peer_leaves_nothing_and_is_replaced(peers, single):
     a, b, c = peers
     create(a, "a", replication_factor=1)
     create(a, "replicated")
+    create(a, "everywhere", shard_number=1, replication_factor=3)
+    whole = back_up(a)
+    create(a, "keys", 0, sharding_method="custom", shard_number=1)
+    a.put("/collections/keys/shards?timeout=60", {"shard_key": "x", "placement": [c.id]})
+    with_key = back_up(a)
+    for name in ("keys", "everywhere"):
+        a.delete(f"/collections/{name}?timeout=60")
     with stuck_backup(c, b):
         c.kill()
         wait_until(lambda: not a.psql(SESSIONS) and not b.psql(SESSIONS), "the end of the parts")
@@ -263,6 +287,10 @@ def a_dead_peer_leaves_nothing_and_is_replaced(peers, single):
     for node in (single, b):
         restore(node, data)
         same(ids_in(node, "replicated"), list(range(30)))
+    refused(upload(a, with_key), 503, f"Start peer {c.id}")
+    same(names(a), ["replicated"])
+    restore(a, whole)
+    same([ids_in(b, name) for name in ("a", "everywhere")], [list(range(30))] * 2)
     c.start()
     same(stored(c), [])
     require_no_leftovers(c)
@@ -304,21 +332,23 @@ def play(scene, peers, single):
     scene(peers, single)
 
 
-with Cluster({"cluster.resharding_enabled": True}) as cluster:
-    apart = cluster.single(name="apart").launch()
-    three = cluster.start(3)
-    apart.wait_ready()
-    for function in (
-        a_backup_moves_between_three_peers_and_one_node,
-        a_backup_has_no_write_without_the_earlier_ones,
-        psql_restores_points_keys_and_aliases_in_place,
-        what_does_not_fit_changes_nothing,
-        backups_of_all_peers_take_turns,
-        a_change_meanwhile_starts_the_backup_again,
-        a_restore_excludes_backups_and_other_restores,
-        a_dead_peer_leaves_nothing_and_is_replaced,
-        the_schedule_keeps_the_newest_and_moves_to_another_peer,
-    ):
-        if os.environ.get("SCENES", "") in function.__name__:
-            cluster.case(function.__name__.replace("_", " "), play, function, three, apart)
-tap.finish()
+if __name__ == "__main__":
+    with Cluster({"cluster.resharding_enabled": True}) as cluster:
+        apart = cluster.single(name="apart").launch()
+        three = cluster.start(3)
+        apart.wait_ready()
+        for function in (
+            a_backup_moves_between_three_peers_and_one_node,
+            a_backup_has_no_write_without_the_earlier_ones,
+            psql_restores_points_keys_and_aliases_in_place,
+            keys_keep_their_replicas_and_placement,
+            what_does_not_fit_changes_nothing,
+            backups_of_all_peers_take_turns,
+            a_change_meanwhile_starts_the_backup_again,
+            a_restore_excludes_backups_and_other_restores,
+            a_dead_peer_leaves_nothing_and_is_replaced,
+            the_schedule_keeps_the_newest_and_moves_to_another_peer,
+        ):
+            if os.environ.get("SCENES", "") in function.__name__:
+                cluster.case(function.__name__.replace("_", " "), play, function, three, apart)
+    tap.finish()
