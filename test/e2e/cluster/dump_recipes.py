@@ -18,6 +18,12 @@ def follow(recipe, node, error=None):
     if recipe is RESTORE_ELSEWHERE:
         variables |= {"PGHOST": f"{node.storage}/postgres/socket", "PGUSER": "postgres"}
     done = subprocess.run(
-        ["bash", "-ec", script], cwd=node.directory, env=variables, check=False, capture_output=True, text=True, timeout=PATIENCE
+        ["bash", "-ec", script],
+        cwd=node.directory,
+        env=variables,
+        check=False,
+        capture_output=True,
+        text=True,
+        timeout=PATIENCE,
     )
     assert (done.returncode != 0 and error in done.stderr) if error else done.returncode == 0, done.stderr

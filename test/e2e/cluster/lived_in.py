@@ -19,7 +19,7 @@ import healing
 import lived_in_node
 import tap
 from application import Application
-from peers import Cluster, wait_for_agreement
+from peers import Cluster, wait_for_agreement, wait_until
 from shop import SETTINGS, Shop, shards_of, subscribing_server
 from tap import same
 from upgrade import Build, roll
@@ -72,10 +72,18 @@ def a_backup_brings_back_a_collection_with_its_settings(shop):
     same(replicas(), before)
 
 
-def restart_all(peers, build):
-    roll(Application(peers, shard_number=2), peers, build)
+def all_peers_restart(peers):
     for peer in peers:
-        same(peer.psql(lived_in_node.WITHOUT_IDENTITY), "")
+        peer.stop()
+    for peer in [peer.launch() for peer in peers]:
+        same(peer.wait_ready().psql(lived_in_node.WITHOUT_IDENTITY), "")
+    wait_for_agreement(peers)
+    states = "SELECT DISTINCT state FROM qdrant_cluster.replicas"
+    wait_until(lambda: all(peer.psql(states) == "Active" for peer in peers), "active replicas")
+
+
+def each_peer_restarts_while_clients_work(peers):
+    roll(Application(peers, shard_number=2), peers, Build(peers[0].program, os.environ["STAGE_BIN"]))
 
 
 def run_scenes(cluster, server):
@@ -90,9 +98,9 @@ def run_scenes(cluster, server):
     play(scenes, shop, is_story=True)
     for peer in peers:  # the other scenes move shards themselves
         peer.settings |= dict.fromkeys(healing.SETTINGS)
-    play({"each peer is restarted": partial(restart_all, peers, Build(single.program, os.environ["STAGE_BIN"]))}, shop)
+    play(named([all_peers_restart], peers), shop)
 
-    is_long = tap.in_long_run("more transfers and backups")
+    is_long = tap.in_long_run("a rolling restart, and more transfers and backups")
     chosen = LONG_TRANSFERS if is_long else SHORT_TRANSFERS
     scenes = {name: partial(scene, peers) for name, scene in TRANSFERS.items() if re.search(chosen, name)}
     play(scenes | named([a_backup_brings_back_a_collection_with_its_settings], shop), shop)
@@ -107,6 +115,7 @@ def run_scenes(cluster, server):
             backups.a_change_meanwhile_starts_the_backup_again,
             backups.a_dead_peer_leaves_nothing_and_is_replaced,
         ]
+        play(named([each_peer_restarts_while_clients_work], peers), shop)
         play(named(among_peers, peers, single), shop, alone)
         shop.drop("regions")  # a single node cannot restore shard keys
         play(named(to_one_node, peers, single), shop, alone)
@@ -122,7 +131,7 @@ def run_upgrade(cluster, server, old):
     shop = Shop(peers, server, SEED).open()
     # No client deletes collections meanwhile, because 0.3.0 cannot do that under a publication.
     play({f"{peer} is upgraded": lambda peer=peer: new.install(peer.stop()).start() for peer in peers}, shop)
-    play({"each peer is restarted": partial(restart_all, peers, new)}, shop)
+    play(named([each_peer_restarts_while_clients_work], peers), shop)
 
 
 def main():

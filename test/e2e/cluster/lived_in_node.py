@@ -1,8 +1,7 @@
 # lived_in_node.py: the scenes of lived_in.py for a single node. Each takes the node and its Shop.
 
 import contextlib
-import io
-import tarfile
+import shutil
 import uuid
 
 from backups import back_up, create, ids_in, restore, write
@@ -10,6 +9,7 @@ from dump_recipes import DUMP, RESTORE, RESTORE_ELSEWHERE, follow
 from peers import wait_until
 from shop import CONFIG, Subscriber, Transaction
 from tap import same
+from transfers import pack, snapshot_of, unpack, upload  # of ../snapshots, which backups.py puts on the path
 
 WITHOUT_IDENTITY = """
     SELECT relname FROM pg_class WHERE relnamespace = 'qdrant_storage'::regnamespace AND relkind = 'r'
@@ -48,7 +48,9 @@ def indexes_are_replaced_and_dropped_beside_an_idle_reader(node, shop):
     shop.branches[node].end_report()  # a concurrent build would wait for its snapshot
     create(node, "c", 3, shard_number=1)
     waiting = "SELECT pid FROM pg_stat_activity WHERE wait_event = 'PgSleep'"
-    graphs = "SELECT definition ~ 'm=.?20' FROM qdrant_storage.collection_indexes WHERE name = 'c' AND definition ~ 'hnsw'"
+    graphs = (
+        "SELECT definition ~ 'm=.?20' FROM qdrant_storage.collection_indexes WHERE name = 'c' AND definition ~ 'hnsw'"
+    )
     with contextlib.closing(Transaction(node, "READ COMMITTED")) as reader:
         same(reader.ask("SELECT count(*) FROM qdrant.c"), "3")
         node.patch("/collections/c", {"hnsw_config": {"m": 20}})
@@ -80,16 +82,11 @@ def the_subscriber_of_a_collection_follows_a_restore(node, shop):
 
 def a_snapshot_with_each_point_in_two_segments_is_restored(node, _):
     create(node, "c", 3, shard_number=1)
-    file = node.directory / "snapshots/c" / node.post("/collections/c/snapshots")["name"]
-    doubled, twin = file.with_name("doubled.snapshot"), str(uuid.uuid4())
-    with tarfile.open(file) as source, tarfile.open(doubled, "w", format=tarfile.GNU_FORMAT) as target:
-        for entry in filter(tarfile.TarInfo.isfile, source):
-            data = source.extractfile(entry).read()
-            target.addfile(entry, io.BytesIO(data))
-            if entry.name.startswith("0/segments/"):
-                entry.name = entry.name.replace(entry.name.split("/")[2], twin)
-                target.addfile(entry, io.BytesIO(data))
-    node.put("/collections/copy/snapshots/recover", {"location": doubled.as_uri()})
+    folder = unpack(snapshot_of(node, "c"), node.directory / "doubled")
+    for segment in list(folder.glob("0/segments/*")):
+        shutil.copytree(segment, segment.with_name(str(uuid.uuid4())))
+    same(upload(node, "copy", pack(folder)).status, 200)
+    assert "could not create unique index" in node.log()
     same(ids_in(node, "copy"), [0, 1, 2])
 
 

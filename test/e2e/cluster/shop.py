@@ -167,7 +167,10 @@ class Branch:
 
     def check(self):
         self.check_orders(self.node)
-        same({"shop", "capture", "log_start", "log_end", "log_drop", "orders"} - {*self.node.psql(OBJECTS).split()}, set())
+        same(
+            {"shop", "capture", "log_start", "log_end", "log_drop", "orders"} - {*self.node.psql(OBJECTS).split()},
+            set(),
+        )
         if not self._subscriber:
             self.node.psql("SELECT pg_drop_replication_slot(slot_name) FROM pg_replication_slots WHERE NOT active")
             self._subscriber = Subscriber(self._server, self.node, "shop", TABLES)
@@ -194,8 +197,10 @@ class Shop:
         if "goods" not in self.settings:
             self._create("goods", {"replication_factor": len(self.nodes)}, {})
         if "regions" not in self.settings and self.nodes[0].clustered:
-            eu = {"shards_number": 2, "replication_factor": 2, "placement": [node.id for node in self.nodes[:2]]}
-            self._create("regions", {"sharding_method": "custom"}, {"gold": {"replication_factor": 3}, "eu": eu})
+            keys = {"gold": {"replication_factor": 3}}
+            for key, node in zip(("eu", "us"), self.nodes[1:], strict=True):  # balancing expects equal loads on these
+                keys[key] = {"shards_number": 2, "replication_factor": 2, "placement": [self.nodes[0].id, node.id]}
+            self._create("regions", {"sharding_method": "custom"}, keys)
         return self
 
     def _create(self, name, config, keys):
@@ -267,5 +272,7 @@ def _settings_of(node, name):
         "config": info["config"],
         "fields": {field: index | {"points": None} for field, index in info["payload_schema"].items()},
         "aliases": node.get(f"/collections/{name}/aliases"),
-        "keys": sorted((shard.get("key", ""), shard.get("homes", []), shard.get("key_replicas", 0)) for shard in shards),
+        "keys": sorted(
+            (shard.get("key", ""), shard.get("homes", []), shard.get("key_replicas", 0)) for shard in shards
+        ),
     }
