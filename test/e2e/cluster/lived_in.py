@@ -96,8 +96,8 @@ def run_scenes(cluster, server):
     peers, shop = story.peers, Shop(story.peers, server, SEED).open()
     scenes = {name: partial(case, story) for name, case in healing.CASES.items() if case is not healing.Story.alarm}
     play(scenes, shop, is_story=True)
-    for peer in peers:  # the other scenes move shards themselves
-        peer.settings |= dict.fromkeys(healing.SETTINGS)
+    for peer in peers:  # the other scenes expect no automatic moves and no zones
+        peer.settings |= dict.fromkeys([*healing.SETTINGS, "cluster.zone"])
     play(named([all_peers_restart], peers), shop)
 
     is_long = tap.in_long_run("a rolling restart, and more transfers and backups")
