@@ -332,22 +332,23 @@ def play(scene, peers, single):
     scene(peers, single)
 
 
-with Cluster({"cluster.resharding_enabled": True}) as cluster:
-    apart = cluster.single(name="apart").launch()
-    three = cluster.start(3)
-    apart.wait_ready()
-    for function in (
-        a_backup_moves_between_three_peers_and_one_node,
-        a_backup_has_no_write_without_the_earlier_ones,
-        psql_restores_points_keys_and_aliases_in_place,
-        keys_keep_their_replicas_and_placement,
-        what_does_not_fit_changes_nothing,
-        backups_of_all_peers_take_turns,
-        a_change_meanwhile_starts_the_backup_again,
-        a_restore_excludes_backups_and_other_restores,
-        a_dead_peer_leaves_nothing_and_is_replaced,
-        the_schedule_keeps_the_newest_and_moves_to_another_peer,
-    ):
-        if os.environ.get("SCENES", "") in function.__name__:
-            cluster.case(function.__name__.replace("_", " "), play, function, three, apart)
-tap.finish()
+if __name__ == "__main__":
+    with Cluster({"cluster.resharding_enabled": True}) as cluster:
+        apart = cluster.single(name="apart").launch()
+        three = cluster.start(3)
+        apart.wait_ready()
+        for function in (
+            a_backup_moves_between_three_peers_and_one_node,
+            a_backup_has_no_write_without_the_earlier_ones,
+            psql_restores_points_keys_and_aliases_in_place,
+            keys_keep_their_replicas_and_placement,
+            what_does_not_fit_changes_nothing,
+            backups_of_all_peers_take_turns,
+            a_change_meanwhile_starts_the_backup_again,
+            a_restore_excludes_backups_and_other_restores,
+            a_dead_peer_leaves_nothing_and_is_replaced,
+            the_schedule_keeps_the_newest_and_moves_to_another_peer,
+        ):
+            if os.environ.get("SCENES", "") in function.__name__:
+                cluster.case(function.__name__.replace("_", " "), play, function, three, apart)
+    tap.finish()
