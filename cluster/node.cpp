@@ -19,6 +19,7 @@
 #include "api/rest/audit_route.h"
 #include "api/rest/collection_routes.h"
 #include "api/rest/dashboard_routes.h"
+#include "api/rest/json_reader.h"
 #include "api/rest/point_routes.h"
 #include "api/rest/request_trace.h"
 #include "api/rest/row_routes.h"
@@ -152,13 +153,21 @@ bool point_exists(dispatch::Dispatcher &dispatcher, const auth::ValueExists &cla
 	return dispatcher.has_point(claim.collection, filter);
 }
 
-api::http::ServerOptions http_options(const Settings &settings)
+/* A larger request would not fit into the memory even alone. */
+uint64_t largest_request(uint64_t wanted_mb)
+{
+	return std::min(wanted_mb << 20, telemetry::memory_limit_bytes() / 16);
+}
+
+api::http::ServerOptions http_options(const Settings &settings, std::shared_ptr<scheduling::RequestMemory> memory)
 {
 	api::http::ServerOptions options;
 	options.threads = worker_threads(settings);
 	if (settings.postgres.url.empty())
 		options.at_once = std::min(options.threads, cores(settings));
-	options.max_body_bytes = settings.service.max_request_size_mb << 20;
+	options.max_body_bytes = largest_request(settings.service.max_request_size_mb);
+	options.max_slow = static_cast<unsigned>(settings.service.max_slow_requests);
+	options.memory = std::move(memory);
 	options.cors = settings.service.enable_cors;
 	options.idle_timeout = settings.service.keep_alive_timeout;
 	options.header_timeout = settings.service.client_request_timeout;
@@ -438,6 +447,7 @@ void Node::start_apis()
 	authenticator_ = std::make_shared<auth::Authenticator>(
 		auth::Keys{service.api_key, service.alt_api_key, service.read_only_api_key, service.jwt_rbac},
 		[dispatcher = dispatcher_](const auth::ValueExists &claim) { return point_exists(*dispatcher, claim); });
+	request_memory_ = std::make_shared<scheduling::RequestMemory>(telemetry::memory_limit_bytes());
 	start_http();
 	if (settings_.service.grpc_port)
 		start_grpc();
@@ -532,6 +542,7 @@ void Node::open_collections(const std::string &conninfo)
 	postgres::PoolSettings settings_of_pool;
 	settings_of_pool.conninfo = conninfo;
 	settings_of_pool.size = pool_size(settings_);
+	settings_of_pool.most_kept_bytes = telemetry::memory_limit_bytes() / 32 / settings_of_pool.size;
 	settings_of_pool.searches = permits_for(settings_.storage.cpu.searches);
 	settings_of_pool.patience = settings_.postgres.wait_for_server;
 	if (postgres_) {
@@ -575,7 +586,7 @@ void Node::start_http()
 	if (settings_.storage.recovery_mode)
 		api::rest::restrict_to_recovery(routes, *settings_.storage.recovery_mode);
 
-	http_ = std::make_unique<api::http::Server>(http_options(settings_));
+	http_ = std::make_unique<api::http::Server>(http_options(settings_, request_memory_));
 	const config::ServiceSettings &settings = settings_.service;
 	const files::TlsFiles tls = tls_files(settings_);
 	if (postgres_ && settings_.postgres.cluster_sql)
@@ -620,8 +631,11 @@ void Node::start_grpc()
 	options.host = settings_.service.host;
 	options.port = *settings_.service.grpc_port;
 	options.threads = worker_threads(settings_);
-	options.at_once = http_options(settings_).at_once;
-	options.max_message_bytes = settings_.service.max_grpc_message_size_mb << 20;
+	const api::http::ServerOptions of_http = http_options(settings_, request_memory_);
+	options.at_once = of_http.at_once;
+	options.max_slow = of_http.max_slow;
+	options.memory = request_memory_;
+	options.max_message_bytes = largest_request(settings_.service.max_grpc_message_size_mb);
 	options.drain_timeout = kDrainTime;
 	options.tls = settings_.service.enable_tls ? &tls : nullptr;
 	grpc_ = std::make_unique<api::grpc::Server>(
@@ -632,13 +646,15 @@ void Node::start_grpc()
 /* Routes requests and counts them. */
 api::http::Handler Node::rest_handler(std::shared_ptr<const api::rest::Router> router) const
 {
-	return [router, requests = requests_, precedence = precedence_.get()](const api::http::Request &request) {
+	return [router, requests = requests_, precedence = precedence_.get(),
+			small_bytes = request_memory_->small_bytes](const api::http::Request &request) {
 		std::optional<postgres::Precedence::StepAside> aside;
 		if (precedence && request.body.size() >= kLargeBody && request.method == api::http::Method::kPut)
 			aside.emplace(*precedence);
 		const auto start = std::chrono::steady_clock::now();
 		api::rest::RequestTrace trace(request);
 		api::http::Response response = router->handle(request);
+		api::rest::shrink_parser(small_bytes);
 		const auto duration = std::chrono::steady_clock::now() - start;
 		if (!response.endpoint.empty())
 			requests->record({method_name(request.method), response.endpoint, response.status}, response.collection,

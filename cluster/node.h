@@ -86,6 +86,7 @@ private:
 	std::shared_ptr<const auth::Authenticator> authenticator_;
 	std::shared_ptr<audit::Log> audit_log_; /* null unless it is enabled */
 	std::shared_ptr<telemetry::RequestStatistics> requests_;
+	std::shared_ptr<scheduling::RequestMemory> request_memory_;
 	std::unique_ptr<api::http::Server> http_;
 	std::unique_ptr<api::grpc::Server> grpc_;
 };

@@ -128,6 +128,7 @@ void read_service(const Reader &reader, ServiceSettings &out)
 	for (const char *key : {"service.max_request_size_mb", "service.max_grpc_message_size_mb"})
 		reader.read(key, out.max_grpc_message_size_mb, 1, 16384);
 	reader.read("service.max_workers", out.max_workers, 0, 10000);
+	reader.read("service.max_slow_requests", out.max_slow_requests, 0, 10000);
 	reader.read("service.host", out.host);
 	reader.read("service.http_port", out.http_port);
 	reader.read("service.grpc_port", out.grpc_port);

@@ -107,6 +107,7 @@ struct ServiceSettings {
 	uint64_t max_request_size_mb = 32;
 	uint64_t max_grpc_message_size_mb = 128;
 	uint64_t max_workers = 0; /* 0: by the number of cores */
+	uint64_t max_slow_requests = 512;
 	std::string host = "0.0.0.0";
 	uint16_t http_port = 6333;
 	std::optional<uint16_t> grpc_port = 6334, metrics_port;

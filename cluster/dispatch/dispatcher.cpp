@@ -5,6 +5,7 @@
 
 #include <algorithm>
 
+#include "base/scheduling/lanes.h"
 #include "collection/inspection.h"
 #include "collection/limits/update_checks.h"
 #include "collection/replica_service.h"
@@ -52,6 +53,20 @@ NameLease::Keys shard_keys_in(const std::vector<model::UpdateOperation> &operati
 			keys.push_back(*fallback);
 	}
 	return keys;
+}
+
+/* Texts have lanes of their own, so that a slow service does not delay the collection's other requests. */
+void enter_lane(const char *kind, const std::string &name, std::optional<uint64_t> seconds,
+				model::Deadline patience = {})
+{
+	const std::chrono::seconds timeout(std::min<uint64_t>(seconds.value_or(model::kDefaultUpdateTimeout), INT32_MAX));
+	scheduling::Worker::enter_lane(kind + (" of collection `" + name + "`"),
+								   patience.not_after(std::chrono::steady_clock::now() + timeout).time);
+}
+
+void enter_lane(const char *kind, const std::string &name, const model::ReadParams &params)
+{
+	enter_lane(kind, name, params.timeout_seconds, params.patience);
 }
 
 /* Reads, counts the usage, and reports a read that took long, one that timed out, too. */
@@ -103,6 +118,7 @@ bool Dispatcher::collection_exists(const std::string &name)
 
 model::CollectionInfo Dispatcher::collection_info(const std::string &name)
 {
+	enter_lane("reports", name, std::nullopt);
 	const auto found = toc_->get(name);
 	return found->with_state([&](const collection::State &state) {
 		return collection::full_info(state, found->indexes().builds(), found->usage());
@@ -123,6 +139,7 @@ model::Optimizations Dispatcher::optimizations(const std::string &name)
 
 model::StorageSizes Dispatcher::storage_sizes(const std::string &name)
 {
+	enter_lane("reports", name, std::nullopt);
 	const auto found = toc_->get(name);
 	return found->with_state(
 		[&](const collection::State &state) { return collection::storage_sizes(state, *found->context().pool); });
@@ -169,6 +186,7 @@ std::vector<model::UpdateResult> Dispatcher::update_batch(const std::string &nam
 														  std::vector<model::UpdateOperation> operations,
 														  const model::UpdateParams &params)
 {
+	enter_lane(inference::slots_in(operations).empty() ? "updates" : "text updates", name, params.timeout_seconds);
 	const bool adds_data = std::ranges::any_of(operations, collection::adds_data);
 	if (adds_data && cluster_ && toc_->exists(name)) /* this refusal needs no other peer */
 		toc_->write_gate().require_open();
@@ -236,6 +254,7 @@ std::vector<model::QueryOutcome> Dispatcher::query_batch(const std::string &name
 std::vector<model::QueryOutcome> Dispatcher::query_texts(const std::string &name, model::QueryBatch batch,
 														 model::ReadParams params)
 {
+	enter_lane("text queries", name, params);
 	std::vector<model::QueryOutcome> outcomes =
 		embed_queries(*embedder_, *find_for_read(name, params), &batch, &params);
 	std::vector<model::QueryOutcome> answered = query_batch(name, batch, params);
@@ -250,15 +269,16 @@ std::vector<model::PointGroup> Dispatcher::query_groups(const std::string &name,
 														const model::QueryGroupsRequest &request,
 														const model::ReadParams &params)
 {
-	const auto collection = find_for_read(name, params);
 	if (inference::has_inputs(request.query)) {
+		enter_lane("text queries", name, params);
 		model::QueryBatch batch{{request.query}};
 		model::ReadParams rest = params;
-		embed_queries(*embedder_, *collection, &batch, &rest);
+		embed_queries(*embedder_, *find_for_read(name, params), &batch, &rest);
 		model::QueryGroupsRequest embedded = request;
 		embedded.query = std::move(batch.requests.front());
 		return query_groups(name, embedded, rest);
 	}
+	const auto collection = find_for_read(name, params);
 	return watched(*collection, request, [&] { return collection->query_groups(request, finder(params), params); });
 }
 
@@ -273,6 +293,7 @@ std::vector<model::ReplicaReport> Dispatcher::inspect_indexes(const std::string 
 															  const model::IndexesRequest &request,
 															  const model::ReadParams &params)
 {
+	enter_lane("reports", name, params);
 	const auto found = toc_->get(name);
 	return found->admitted(&request, params, [&](const collection::State &state) {
 		return collection::inspect_indexes(state, found->context(), ReplicaService(*found).inspector(), request,
@@ -283,6 +304,7 @@ std::vector<model::ReplicaReport> Dispatcher::inspect_indexes(const std::string 
 model::RecallReport Dispatcher::measure_recall(const std::string &name, const model::RecallRequest &request,
 											   const model::ReadParams &params)
 {
+	enter_lane("reports", name, params);
 	const auto found = toc_->get(name);
 	collection::indexed_vector(found->state()->schema, request.vector); /* before the rate limit takes tokens */
 	return found->admitted(&request, params, [&](const collection::State &state) {
@@ -307,6 +329,7 @@ std::function<std::shared_ptr<collection::Collection>(const std::string &)> Disp
 
 std::shared_ptr<Collection> Dispatcher::find_for_read(const std::string &name, const model::ReadParams &params) const
 {
+	enter_lane("reads", name, params);
 	if (cluster_ && params.consistency && params.consistency->kind == model::ReadConsistency::kAll)
 		return cluster_->find_current(name, std::nullopt, params.timeout_seconds);
 	return toc_->get(name);
@@ -322,6 +345,7 @@ bool Dispatcher::is_strict(const std::string &name)
 
 model::RowsDescription Dispatcher::describe_rows(const std::string &name)
 {
+	enter_lane("reports", name, std::nullopt);
 	return toc_->get(name)->describe_rows();
 }
 
@@ -333,6 +357,7 @@ std::string Dispatcher::read_rows(const std::string &name, const model::SharedRo
 
 void Dispatcher::write_rows(const std::string &name, const model::RowWrites &writes, const model::UpdateParams &params)
 {
+	enter_lane("updates", name, params.timeout_seconds);
 	const auto found = cluster_ ? cluster_->find_current(name, std::nullopt, params.timeout_seconds) : toc_->get(name);
 	if (writes.kind != rows::Write::kDelete)
 		toc_->write_gate().require_open();

@@ -3,6 +3,7 @@
  */
 #include "dispatch/embedding.h"
 
+#include "base/scheduling/lanes.h"
 #include "collection/limits/strict_mode.h"
 #include "shard/sql/vector_sql.h"
 
@@ -30,7 +31,12 @@ bool embed_updates(inference::Embedder &embedder, collection::Collection &target
 	require_vector_names(state->schema, slots);
 	const std::chrono::seconds timeout(
 		std::min<uint64_t>(params.timeout_seconds.value_or(model::kDefaultUpdateTimeout), INT32_MAX));
-	embedder.embed(slots, inference::Purpose::kUpdate, std::chrono::steady_clock::now() + timeout);
+	embedder.embed(slots, inference::Purpose::kUpdate,
+				   {std::chrono::steady_clock::now() + timeout, scheduling::Worker::watch_client()});
+	/* A client that has given up may since have sent a newer update. */
+	if (const std::atomic<bool> *gone = scheduling::Worker::watch_client(); gone && *gone)
+		throw model::Error(model::ErrorKind::kTimeout,
+						   "the client closed its connection while its texts were embedded");
 	for (const inference::Slot &slot : slots)
 		shard::as_stored(state->schema.vector(*slot.vector_name), *slot.vector);
 	return true;

@@ -179,6 +179,7 @@ void Connection::begin_pipeline(Deadline deadline)
 	cancelled_ = false;
 	queued_ = 0;
 	preparing_.clear();
+	sent_bytes_ = 0;
 	has_statement_ = false;
 	const bool needs_transaction = is_pooled_ && is_idle();
 	if (!PQenterPipelineMode(connection_.get()))
@@ -270,7 +271,9 @@ void Connection::send(const std::string &sql, const Parameters &parameters)
 	for (size_t i = 0; i < n; i++) {
 		values[i] = parameters.value(i).data();
 		lengths[i] = static_cast<int>(parameters.value(i).size());
+		sent_bytes_ += parameters.value(i).size();
 	}
+	most_sent_bytes_ = std::max(most_sent_bytes_, sent_bytes_);
 	const auto count = static_cast<int>(n);
 	const bool is_sent = is_pooled_ || sql.size() > kLongestPrepared
 							 ? PQsendQueryParams(connection_.get(), sql.c_str(), count, nullptr, values.data(),

@@ -126,6 +126,9 @@ public:
 	/* Also false once the server has closed an idle connection. */
 	bool is_usable();
 
+	/* The parameters of its largest call. libpq never shrinks the buffer that held them. */
+	size_t most_sent_bytes() const { return most_sent_bytes_; }
+
 	const Extension &extension() const { return extension_; }
 	const TypeOids &types() const { return extension_.types; }
 
@@ -181,6 +184,7 @@ private:
 	bool is_renamed_ = false;    /* perhaps */
 	size_t statement_bytes_ = 0; /* of their texts */
 	uint64_t next_statement_ = 0;
+	size_t sent_bytes_ = 0, most_sent_bytes_ = 0;
 	const std::atomic<bool> *const ending_;
 
 	bool passes_claims_ = false;

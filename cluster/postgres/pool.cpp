@@ -10,6 +10,7 @@
 #include <cstdio>
 #include <thread>
 
+#include "base/scheduling/lanes.h"
 #include "postgres/fail_fast.h"
 #include "postgres/sql_error.h"
 #include "tracing/span.h"
@@ -153,7 +154,7 @@ model::ConnectionCounts Pool::connection_counts()
 {
 	const model::ConnectionCounts others = updates_ ? updates_->connection_counts() : model::ConnectionCounts();
 	const std::lock_guard lock(mutex_);
-	return {others.idle + idle_.size(), others.used + taken_, others.most + settings_.size};
+	return {others.idle + idle_.size(), others.used + taken_ + spares_, others.most + settings_.size};
 }
 
 Deadline Pool::until_patience_ends(Deadline deadline) const
@@ -169,7 +170,7 @@ Pool::Taken Pool::acquire(Deadline deadline, Deadline give_up)
 	const tracing::Wait wait("connection");
 	{
 		std::unique_lock lock(mutex_);
-		taken.seat = wait_for_place(lock, deadline);
+		wait_for_place(lock, deadline, &taken);
 		taken.member = take_idle(taken.seat);
 	}
 	if (!taken.member.connection) {
@@ -225,21 +226,36 @@ void Pool::forget(pid_t backend)
 }
 
 /* Until there is a connection to be had and, where there are seats, one of them. */
-std::optional<scheduling::Seats::Seat> Pool::wait_for_place(std::unique_lock<std::mutex> &lock, Deadline deadline)
+void Pool::wait_for_place(std::unique_lock<std::mutex> &lock, Deadline deadline, Taken *taken)
 {
-	std::optional<scheduling::Seats::Seat> seat;
-	if (line_.lets_pass(Clock::now()) && take_place(&seat))
-		return seat;
+	if (line_.lets_pass(Clock::now()) && take_place(&taken->seat))
+		return;
 	scheduling::WaitingLine::Place place(&line_, Clock::now());
-	while (!place.is_first() || !take_place(&seat)) {
+	while (!place.is_first() || !take_place(&taken->seat)) {
 		refuse_at_end();
 		if (deadline.is_over())
 			timed_out();
+		if (scheduling::Permits *right = scheduling::Worker::spare_connection(); right && offers_spare()) {
+			lock.unlock();
+			scheduling::Permit spare = right->take(deadline.not_after(Clock::now() + kGlance));
+			lock.lock();
+			if (!spare || !offers_spare())
+				continue;
+			taken->spare = std::move(spare);
+			spares_++;
+			return;
+		}
 		const bool wants_seat = place.is_first() && taken_ < settings_.size;
 		const auto look_again = Clock::now() + kGlance;
 		place.wait(lock, std::min({deadline.time, look_again, wants_seat ? seats_.next_overdue() : look_again}));
 	}
-	return seat;
+}
+
+bool Pool::offers_spare() const
+{
+	constexpr size_t kMostSpares = 8;
+	return taken_ >= settings_.size && spares_ < kMostSpares &&
+		   Clock::now() - last_progress_ >= scheduling::Lanes::kSlow;
 }
 
 /* Where there are no seats, or nobody is to take one, a connection is enough. */
@@ -253,7 +269,8 @@ bool Pool::take_place(std::optional<scheduling::Seats::Seat> *seat)
 		if (!*seat)
 			return false;
 	}
-	taken_++;
+	if (taken_++ == 0)
+		last_progress_ = now;
 	return true;
 }
 
@@ -362,18 +379,28 @@ std::set<pid_t> Pool::long_workers()
 	return {long_workers_.begin(), long_workers_.end()};
 }
 
+/* The pool shrinks to its size once it moves again. */
+bool Pool::keeps(const Taken &taken) const
+{
+	const Connection *connection = taken.member.connection.get();
+	return connection && connection->is_idle() && connection->most_sent_bytes() <= settings_.most_kept_bytes &&
+		   (taken.spare || taken_ + idle_.size() < settings_.size);
+}
+
 void Pool::give_back(Taken taken)
 {
 	Member &member = taken.member;
 	{
 		const std::lock_guard lock(mutex_);
-		taken_--;
+		(taken.spare ? spares_ : taken_)--;
+		if (!taken.spare && std::uncaught_exceptions() == 0)
+			last_progress_ = Clock::now();
 		last_used = member.connection.get();
 		if (taken.seat && !seats_.is_held(*taken.seat))
 			member.core = std::nullopt;
 		if (taken.seat)
 			seats_.give_back(*taken.seat);
-		if (member.connection && member.connection->is_idle()) {
+		if (keeps(taken)) {
 			member.used = Clock::now();
 			idle_.push_back(std::move(member));
 		} else {

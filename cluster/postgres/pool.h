@@ -6,6 +6,9 @@
  * (seats.h). Updates may have connections of their own, whose backends let others go
  * first. After a crash of the server the dead connections are replaced, and a call goes
  * on trying for `patience` before it throws kUnavailable.
+ *
+ * All connections may be waiting for one table's lock. So while the pool stands still, each lane of
+ * requests (lanes.h) may use one spare connection beyond its size.
  */
 #pragma once
 
@@ -40,6 +43,7 @@ struct PoolSettings {
 	std::vector<int> cores;
 	std::function<void()> before_update;             /* expect_update(); may be empty */
 	std::shared_ptr<scheduling::Permits> searches{}; /* null: no limit */
+	size_t most_kept_bytes = SIZE_MAX; /* a connection that has sent more at once is closed, to free its buffers */
 };
 
 class Pool {
@@ -133,7 +137,8 @@ private:
 	struct Taken {
 		Member member;
 		std::optional<scheduling::Seats::Seat> seat;
-		std::vector<int> stood; /* the thread that sits, before; empty: it does not */
+		std::vector<int> stood;   /* the thread that sits, before; empty: it does not */
+		scheduling::Permit spare; /* null for one of the pool's own places */
 	};
 
 	struct Lease {
@@ -152,7 +157,9 @@ private:
 
 	Deadline until_patience_ends(Deadline deadline) const;
 	Taken acquire(Deadline deadline, Deadline give_up);
-	std::optional<scheduling::Seats::Seat> wait_for_place(std::unique_lock<std::mutex> &lock, Deadline deadline);
+	void wait_for_place(std::unique_lock<std::mutex> &lock, Deadline deadline, Taken *taken);
+	bool offers_spare() const;
+	bool keeps(const Taken &taken) const;
 	bool take_place(std::optional<scheduling::Seats::Seat> *seat);
 	Member take_idle(const std::optional<scheduling::Seats::Seat> &seat);
 	std::vector<Member>::iterator nearest_idle(const std::optional<scheduling::Seats::Seat> &seat);
@@ -175,7 +182,8 @@ private:
 	std::set<pid_t> backends_; /* of all connections */
 	std::multiset<pid_t> long_workers_;
 	std::atomic<uint64_t> calls_{0}, failovers_{0};
-	size_t taken_ = 0;
+	size_t taken_ = 0, spares_ = 0;
+	std::chrono::steady_clock::time_point last_progress_;
 	std::function<void(Connection &)> check_; /* of check_sessions() */
 	std::atomic<bool> ending_{false};
 	std::vector<pid_t> to_lower_; /* backends that do not have niceness_ yet */

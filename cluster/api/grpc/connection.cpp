@@ -23,13 +23,12 @@ namespace {
 
 using SocketStatus = http::Socket::Status;
 
-constexpr uint32_t kMaxStreams = 1024;      /* further calls wait at the client */
-constexpr uint32_t kStreamWindow = 4 << 20; /* a usual upsert needs no round trip for its window */
+constexpr uint32_t kMaxStreams = 1024; /* further calls wait at the client */
 constexpr int32_t kWholeWindow = 16 << 20;
 constexpr uint32_t kMaxFrameBytes = 1 << 20;
 constexpr size_t kMaxHeaderBytes = 16 << 10;     /* of one call */
 constexpr size_t kMaxReflectionBytes = 64 << 10; /* of requests that wait in one stream */
-constexpr size_t kMostReserved = 4 << 20;        /* on a client's word */
+constexpr size_t kMostPaused = 256;              /* messages that wait for memory; each has filled its window */
 constexpr size_t kTransferBytes = 64 << 10;      /* of one system call */
 constexpr int kReadsPerTurn = 32, kReflectionsPerTurn = 16;
 constexpr size_t kMostQueuedFrames = 16 * kMaxStreams; /* for a client that sends and never reads */
@@ -151,6 +150,15 @@ Unpacked unpack(std::string_view framed, const CallHeaders &headers, uint64_t li
 	return {*buffer};
 }
 
+uint64_t most_unpacked_bytes(const Incoming &call, uint64_t limit)
+{
+	const std::string_view message = std::string_view(call.framed).substr(kPrefixBytes);
+	if (!read_prefix(call.framed).is_compressed)
+		return message.size();
+	const std::optional<http::Coding> coding = http::coding_of(call.headers.encoding.value_or(""));
+	return coding ? http::most_plain_bytes(message, *coding, limit) : 0;
+}
+
 Outgoing packed(Outgoing outgoing, const CallHeaders &headers)
 {
 	if (outgoing.framed.size() < kLeastPackedBytes || headers.encoding != "gzip" ||
@@ -173,8 +181,11 @@ struct Connection::Stream {
 	std::shared_ptr<Incoming> call = std::make_shared<Incoming>(); /* in kHandled it is the server's; then null */
 	size_t header_bytes = 0;
 	bool has_request_ended = false;
+	scheduling::Pace pace; /* of a large message, once it is admitted */
 	Outgoing outgoing;
 	size_t sent = 0; /* of outgoing.framed */
+
+	bool is_large_message() const { return state == State::kMessage && call->claim; }
 };
 
 struct Connection::Callbacks {
@@ -215,11 +226,16 @@ struct Connection::Callbacks {
 		});
 	}
 
-	static int on_bytes(nghttp2_session *, uint8_t, int32_t id, const uint8_t *bytes, size_t size, void *connection)
+	static int on_bytes(nghttp2_session *session, uint8_t, int32_t id, const uint8_t *bytes, size_t size,
+						void *connection)
 	{
 		return guarded(connection, [&](Connection &self) {
-			if (Stream *stream = self.find(id))
+			Stream *stream = self.find(id);
+			if (stream)
 				self.take_bytes(*stream, text_of_bytes(bytes, size));
+			const bool is_paused = stream && stream->is_large_message() && !stream->pace.has_started();
+			require_memory(is_paused ? nghttp2_session_consume_connection(session, size)
+									 : nghttp2_session_consume(session, id, size));
 		});
 	}
 
@@ -303,6 +319,7 @@ struct Connection::Callbacks {
 		nghttp2_option *options = nullptr;
 		require_memory(nghttp2_option_new(&options));
 		const std::shared_ptr<void> options_owner(options, nghttp2_option_del);
+		nghttp2_option_set_no_auto_window_update(options, 1);
 		nghttp2_option_set_no_closed_streams(options, 1);
 		nghttp2_option_set_stream_reset_rate_limit(options, kResetsAtOnce, kResetsPerSecond);
 		/* gRPC's metadata may begin or end with a space. */
@@ -320,9 +337,10 @@ Connection::Connection(int descriptor, std::shared_ptr<SSL_CTX> tls, const Offer
 {
 	const int on = 1; /* idle connections stay, so only the kernel can notice a client that has vanished */
 	setsockopt(descriptor, SOL_SOCKET, SO_KEEPALIVE, &on, sizeof(on));
-	const nghttp2_settings_entry settings[] = {{NGHTTP2_SETTINGS_MAX_CONCURRENT_STREAMS, kMaxStreams},
-											   {NGHTTP2_SETTINGS_INITIAL_WINDOW_SIZE, kStreamWindow},
-											   {NGHTTP2_SETTINGS_MAX_FRAME_SIZE, kMaxFrameBytes}};
+	const nghttp2_settings_entry settings[] = {
+		{NGHTTP2_SETTINGS_MAX_CONCURRENT_STREAMS, kMaxStreams},
+		{NGHTTP2_SETTINGS_INITIAL_WINDOW_SIZE, static_cast<uint32_t>(offer.memory->small_bytes)},
+		{NGHTTP2_SETTINGS_MAX_FRAME_SIZE, kMaxFrameBytes}};
 	require_memory(nghttp2_submit_settings(session_.get(), NGHTTP2_FLAG_NONE, settings, std::size(settings)));
 	require_memory(nghttp2_session_set_local_window_size(session_.get(), NGHTTP2_FLAG_NONE, 0, kWholeWindow));
 }
@@ -423,9 +441,14 @@ bool Connection::refill()
 void Connection::end()
 {
 	is_over_ = true;
-	for (const auto &stream : streams_)
+	for (const auto &stream : streams_) {
 		if (stream.second->call)
 			stream.second->call->gone = true;
+		if (stream.second->state == Stream::State::kMessage || stream.second->state == Stream::State::kHandled) {
+			stream.second->state = Stream::State::kHandled;
+			stream.second->call.reset(); /* with its claim, which must not wait for the other handlers */
+		}
+	}
 	shutdown(descriptor(), SHUT_RDWR);
 }
 
@@ -449,6 +472,8 @@ void Connection::refuse_new_calls()
 
 void Connection::watch(Time now)
 {
+	if (expects_large_)
+		watch_large_messages(now);
 	if (now >= refuse_at_.load()) {
 		const std::lock_guard lock(mutex_);
 		refuse_new_calls();
@@ -504,6 +529,7 @@ void Connection::take_bytes(Stream &stream, std::string_view bytes)
 		return;
 	std::string &framed = stream.call->framed;
 	framed.append(bytes);
+	stream.pace.count(bytes.size());
 	if (stream.state == Stream::State::kReflection) {
 		if (framed.size() > kMaxReflectionBytes) {
 			nghttp2_submit_rst_stream(session_.get(), NGHTTP2_FLAG_NONE, stream.id, NGHTTP2_ENHANCE_YOUR_CALM);
@@ -519,8 +545,45 @@ void Connection::take_bytes(Stream &stream, std::string_view bytes)
 		respond(stream, message_too_large(offer_.max_message_bytes));
 	else if (framed.size() > kPrefixBytes + length)
 		respond(stream, {GrpcCode::kUnimplemented, "the method takes only one message"});
+	else if (kPrefixBytes + length <= offer_.memory->small_bytes)
+		framed.reserve(kPrefixBytes + length);
 	else
-		framed.reserve(kPrefixBytes + std::min(length, kMostReserved));
+		admit_message(stream);
+}
+
+/* Claims memory for a large message, and opens the window once that is granted. */
+void Connection::admit_message(Stream &stream)
+{
+	Incoming &call = *stream.call;
+	scheduling::RequestMemory &memory = *offer_.memory;
+	const uint64_t bytes = kPrefixBytes + read_prefix(call.framed).length;
+	if (call.claim ? call.claim->is_overdue(std::chrono::steady_clock::now()) : memory.bodies.waiting() >= kMostPaused)
+		return respond(stream, {GrpcCode::kUnavailable, scheduling::RequestMemory::kRefusal});
+	if (!call.claim)
+		call.claim.emplace(memory.bodies, bytes);
+	expects_large_ = true;
+	if (stream.pace.has_started() || !call.claim->is_granted())
+		return;
+	stream.pace.start();
+	call.framed.reserve(bytes);
+	const auto window = static_cast<int32_t>(std::min<uint64_t>(bytes + 2 * memory.small_bytes, INT32_MAX));
+	require_memory(nghttp2_session_set_local_window_size(session_.get(), NGHTTP2_FLAG_NONE, stream.id, window));
+}
+
+void Connection::watch_large_messages(Time now)
+{
+	const std::lock_guard lock(mutex_);
+	expects_large_ = false;
+	for (const auto &named : streams_) {
+		Stream &stream = *named.second;
+		if (!stream.is_large_message())
+			continue;
+		if (stream.pace.lags(now) && offer_.memory->bodies.waiting() > 0)
+			respond(stream, {GrpcCode::kUnavailable, scheduling::RequestMemory::kTooSlow});
+		else
+			admit_message(stream);
+	}
+	flush();
 }
 
 void Connection::end_request(Stream &stream)

@@ -6,6 +6,8 @@
  *
  * It answers by itself what needs no handler: reflection, unknown methods, messages that are
  * too large, and streams that do not carry exactly one message.
+ *
+ * A stream's window takes only a small message. It opens for a large one once there is memory for that.
  */
 #pragma once
 
@@ -22,6 +24,7 @@
 
 #include "api/error_status.h"
 #include "api/http/socket.h"
+#include "base/scheduling/request_memory.h"
 
 struct nghttp2_session;
 
@@ -32,6 +35,7 @@ struct Offer {
 	std::unordered_map<std::string_view, size_t> methods; /* by name, their places in the Router */
 	std::vector<std::string> services;
 	uint64_t max_message_bytes = 0;
+	std::shared_ptr<scheduling::RequestMemory> memory = std::make_shared<scheduling::RequestMemory>();
 };
 
 /* The headers that count. Of several with one name, the first counts. */
@@ -48,8 +52,9 @@ struct Incoming {
 	int32_t stream = 0;
 	size_t method = 0;
 	CallHeaders headers;
-	std::string remote; /* the client's IP address */
-	std::string framed; /* one message behind its prefix */
+	std::string remote;                                 /* the client's IP address */
+	std::optional<scheduling::ByteBudget::Claim> claim; /* of a large message */
+	std::string framed;                                 /* one message behind its prefix */
 	Time since, deadline = Time::max();
 	std::atomic<bool> gone = false; /* its caller */
 };
@@ -67,6 +72,7 @@ struct Unpacked {
 	Outgoing refusal{};
 };
 Unpacked unpack(std::string_view framed, const CallHeaders &headers, uint64_t limit, std::string *buffer);
+uint64_t most_unpacked_bytes(const Incoming &call, uint64_t limit);
 
 /* Compresses a success with gzip if the call uses and accepts that. Accepting alone is not enough,
  * because most clients always do, and would pay for it with each search. */
@@ -99,7 +105,8 @@ public:
 	 * watch() finds that too long (RFC 9113, 6.8). The connection ends after all that were taken. */
 	void drain();
 
-	/* Closes it if it has been silent from its start, or if it has ended. Closing makes the socket ready. */
+	/* Closes it if it has been silent from its start, or if it has ended. Closing makes the socket ready.
+ * Also admits or refuses the large messages that are on their way. */
 	void watch(Time now);
 	void close();
 
@@ -118,6 +125,8 @@ private:
 	Stream *find(int32_t id);
 	void begin_call(Stream &stream);
 	void take_bytes(Stream &stream, std::string_view bytes);
+	void admit_message(Stream &stream);
+	void watch_large_messages(Time now);
 	void end_request(Stream &stream);
 	void respond(Stream &stream, Outgoing outgoing);
 	void begin_response(Stream &stream);
@@ -135,6 +144,7 @@ private:
 	size_t written_ = 0; /* of out_ */
 	bool needs_handshake_, is_over_ = false;
 	Time last_write_;
+	std::atomic<bool> expects_large_ = false; /* messages; perhaps */
 	std::atomic<Time> close_at_;
 	std::atomic<Time> refuse_at_ = Time::max(); /* set between the two GOAWAY frames */
 };

@@ -49,9 +49,9 @@ struct Job {
 	scheduling::WaitingRoom::Place place_in_line; /* of an update that has not begun */
 };
 
-Offer offer_of(const Router &router, uint64_t max_message_bytes)
+Offer offer_of(const Router &router, const ServerOptions &options)
 {
-	Offer offer{{}, {}, std::min<uint64_t>(max_message_bytes, INT32_MAX)};
+	Offer offer{{}, {}, std::min<uint64_t>(options.max_message_bytes, INT32_MAX), options.memory};
 	std::set<std::string> services;
 	for (size_t place = 0; place < router.methods().size(); place++) {
 		const std::string_view name = router.methods()[place].name; /* "/package.Service/Method" */
@@ -132,9 +132,9 @@ void send_answer(const Job &job, Outgoing outgoing)
 class Server::Running final : http::Listener::Protocol {
 public:
 	Running(const ServerOptions &options, std::shared_ptr<const Router> router)
-		: router_(std::move(router)), offer_(offer_of(*router_, options.max_message_bytes)),
-		  drain_timeout_(options.drain_timeout), most_(options.threads - 1), room_(options.max_waiting_bytes),
-		  updates_(most_), listener_(*this, options.threads, options.at_once)
+		: router_(std::move(router)), offer_(offer_of(*router_, options)), drain_timeout_(options.drain_timeout),
+		  most_(options.threads - 1), updates_(most_),
+		  listener_(*this, options.threads, options.at_once, options.max_slow)
 	{
 		static std::once_flag once;
 		std::call_once(once, [] { google::protobuf::SetLogHandler(log_message_error); });
@@ -201,15 +201,15 @@ private:
 	bool is_probe(const Job &job) const
 	{
 		return router_->methods()[job.call->method].need == auth::Need::kNothing &&
-			   job.call->framed.size() <= kProbeBytes;
+			   job.call->framed.size() <= kProbeBytes && most_unpacked_bytes(*job.call, kProbeBytes + 1) <= kProbeBytes;
 	}
 
 	void line_up(std::unique_ptr<Job> job)
 	{
 		if (is_probe(*job))
 			return carry_out(*job);
-		if (is_update(*job)) {
-			job->place_in_line = room_.enter(job->call->framed.size() + kCallBytes);
+		if (is_update(*job) && !job->call->claim) {
+			job->place_in_line = offer_.memory->room.enter(job->call->framed.size() + kCallBytes);
 			if (!job->place_in_line)
 				return send_answer(*job, {GrpcCode::kUnavailable, scheduling::WaitingRoom::kRefusal});
 		}
@@ -228,12 +228,24 @@ private:
 		call_for_more(lock);
 		if (is_update(*job)) {
 			http::Listener::step_out();
-			for (job.reset(updates_.begin(job.release())); job; job.reset(updates_.end()))
-				carry_out(*job);
-		} else {
-			carry_out(*job);
+			return finish_event(updates_.begin(job.release()));
 		}
-		lock.lock();
+		carry_out(*job);
+		finish_event(nullptr);
+	}
+
+	void take_over(bool has_update_turn) override { finish_event(has_update_turn ? updates_.end() : nullptr); }
+
+	/* `update` has its turn, or is null. */
+	void finish_event(Job *update)
+	{
+		for (; update; update = http::Listener::is_replaced() ? nullptr : updates_.end()) {
+			http::Listener::note_update_turn();
+			carry_out(*std::unique_ptr<Job>(update));
+		}
+		if (http::Listener::is_replaced())
+			return;
+		std::unique_lock lock(mutex_);
 		running_--;
 		call_for_more(lock);
 	}
@@ -258,6 +270,13 @@ private:
 
 	Outgoing handle(const Incoming &call) const
 	{
+		scheduling::Worker::Request running([&call] { return &call.gone; });
+		std::unique_ptr<scheduling::ByteBudget::Claim> decoding;
+		try {
+			decoding = offer_.memory->await_decoding(most_unpacked_bytes(call, offer_.max_message_bytes));
+		} catch (const model::Error &error) {
+			return {grpc_code(error.kind()), error.what()};
+		}
 		std::string buffer;
 		const Unpacked request = unpack(call.framed, call.headers, offer_.max_message_bytes, &buffer);
 		if (request.refusal.code != GrpcCode::kOk)
@@ -269,6 +288,7 @@ private:
 		google::protobuf::Arena arena(options);
 		Reply reply =
 			router_->handle(call.method, metadata_of(call), {call.deadline, &call.gone}, request.message, arena);
+		running.has_succeeded = reply.code == GrpcCode::kOk;
 		return packed(outgoing_of(std::move(reply)), call.headers);
 	}
 
@@ -276,10 +296,13 @@ private:
 
 	Urgency watch(SteadyClock::time_point now) override
 	{
+		const bool was_connected = has_connections(); /* if not, all calls that wait are dropped below */
 		for (const auto &connection : all_connections())
 			on_connection(*connection, [&] { connection->watch(now); });
 		drop_calls_given_up();
-		return has_connections() || !room_.is_empty() ? Urgency::kUsual : Urgency::kIdle;
+		if (offer_.memory->bodies.waiting() > 0)
+			return Urgency::kSoon;
+		return was_connected ? Urgency::kUsual : Urgency::kIdle;
 	}
 
 	bool has_connections() override
@@ -338,7 +361,6 @@ private:
 	const size_t most_; /* handlers at a time */
 	uint16_t port_ = 0;
 	const http::Signal more_;
-	scheduling::WaitingRoom room_;
 	scheduling::UpdateTurns<Job> updates_; /* owns the jobs in its line */
 
 	std::mutex mutex_; /* never held together with a connection's */

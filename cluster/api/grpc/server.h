@@ -21,6 +21,7 @@
 
 #include "api/grpc/router.h"
 #include "base/files/tls_files.h"
+#include "base/scheduling/request_memory.h"
 
 namespace vecext::api::grpc {
 
@@ -30,9 +31,10 @@ struct ServerOptions {
 	unsigned threads = 16; /* at least 2 */
 	unsigned at_once = 0;  /* calls that do not take long; 0: as many as threads */
 	uint64_t max_message_bytes = 32ull << 20;
-	uint64_t max_waiting_bytes = 256ull << 20; /* of updates; with so many in line, more are UNAVAILABLE */
-	const files::TlsFiles *tls = nullptr;      /* copied; none: plain */
-	std::chrono::seconds drain_timeout{30};    /* for running calls at the end */
+	unsigned max_slow = 512; /* requests beside those of the workers (lanes.h) */
+	std::shared_ptr<scheduling::RequestMemory> memory = std::make_shared<scheduling::RequestMemory>();
+	const files::TlsFiles *tls = nullptr;   /* copied; none: plain */
+	std::chrono::seconds drain_timeout{30}; /* for running calls at the end */
 };
 
 class Server {

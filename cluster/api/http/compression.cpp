@@ -5,6 +5,7 @@
 
 #include <zlib.h>
 
+#include <algorithm>
 #include <array>
 #include <charconv>
 #include <stdexcept>
@@ -50,7 +51,10 @@ public:
 	Inflater(const Inflater &) = delete;
 	Inflater &operator=(const Inflater &) = delete;
 
-	Inflate run(std::string_view compressed, uint64_t limit, std::string &out)
+	uint64_t plain_bytes() const { return stream_.total_out; }
+
+	/* Appends no more than `kept` bytes. */
+	Inflate run(std::string_view compressed, uint64_t limit, uint64_t kept, std::string &out)
 	{
 		set_input(stream_, compressed);
 		std::array<char, 65536> chunk;
@@ -61,9 +65,10 @@ public:
 			if (status != Z_OK && status != Z_STREAM_END)
 				return Inflate::kCorrupt;
 			const size_t made = chunk.size() - stream_.avail_out;
-			if (out.size() + made > limit)
+			if (plain_bytes() > limit)
 				return Inflate::kTooLarge;
-			out.append(chunk.data(), made);
+			if (plain_bytes() <= kept)
+				out.append(chunk.data(), made);
 			if (status == Z_STREAM_END)
 				return stream_.avail_in == 0 ? Inflate::kDone : Inflate::kCorrupt;
 		}
@@ -80,6 +85,22 @@ bool looks_like_zlib(std::string_view text)
 		return false;
 	const unsigned first = static_cast<unsigned char>(text[0]), second = static_cast<unsigned char>(text[1]);
 	return (first & 15) == 8 && (first * 256 + second) % 31 == 0;
+}
+
+int window_for(std::string_view compressed, Coding coding)
+{
+	return coding == Coding::kGzip ? kGzipWindow : looks_like_zlib(compressed) ? kZlibWindow : kRawWindow;
+}
+
+/* gzip ends with its plain size modulo 2^32. zlib reports a wrong one as corrupt. */
+std::optional<uint64_t> stated_size(std::string_view compressed, Coding coding, uint64_t limit)
+{
+	if (coding != Coding::kGzip || limit > UINT32_MAX || compressed.size() < 4)
+		return std::nullopt;
+	uint64_t size = 0;
+	for (size_t i = 1; i <= 4; i++)
+		size = size << 8 | static_cast<unsigned char>(compressed[compressed.size() - i]);
+	return size;
 }
 
 } /* namespace */
@@ -133,10 +154,22 @@ std::string compress(std::string_view text, Coding coding)
 	return out;
 }
 
+uint64_t most_plain_bytes(std::string_view compressed, Coding coding, uint64_t limit)
+{
+	if (coding == Coding::kIdentity)
+		return compressed.size();
+	if (const std::optional<uint64_t> stated = stated_size(compressed, coding, limit))
+		return std::min(*stated, limit);
+	Inflater counter(window_for(compressed, coding));
+	std::string nothing;
+	counter.run(compressed, limit, 0, nothing);
+	return std::min(counter.plain_bytes(), limit);
+}
+
 Inflate decompress(std::string_view compressed, Coding coding, uint64_t limit, std::string &out)
 {
-	const int window = coding == Coding::kGzip ? kGzipWindow : looks_like_zlib(compressed) ? kZlibWindow : kRawWindow;
-	return Inflater(window).run(compressed, limit, out);
+	const uint64_t kept = stated_size(compressed, coding, limit).value_or(limit);
+	return Inflater(window_for(compressed, coding)).run(compressed, limit, kept, out);
 }
 
 } /* namespace vecext::api::http */

@@ -22,6 +22,9 @@ std::string compress(std::string_view text, Coding coding);
 
 enum class Inflate : uint8_t { kDone, kCorrupt, kTooLarge };
 
+/* decompress() appends no more than this. It takes no memory for the text. */
+uint64_t most_plain_bytes(std::string_view compressed, Coding coding, uint64_t limit);
+
 /* Appends the plain text to `out`; stops at `limit` bytes. */
 Inflate decompress(std::string_view compressed, Coding coding, uint64_t limit, std::string &out);
 

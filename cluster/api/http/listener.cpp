@@ -8,6 +8,8 @@
 
 #include <algorithm>
 
+#include "base/scheduling/seats.h"
+
 namespace vecext::api::http {
 
 namespace {
@@ -18,17 +20,18 @@ constexpr std::chrono::milliseconds kDrainingPause(10);
 /* Where the calling thread works, if it is a listener's worker. */
 thread_local scheduling::Gate *own_gate = nullptr;
 thread_local unsigned own_number = 0;
+thread_local bool has_update_turn = false;
 
 } /* namespace */
 
-Listener::Listener(Protocol &protocol, unsigned workers, unsigned at_once)
-	: protocol_(protocol), gate_(workers, at_once ? at_once : workers),
-	  epoll_(files::checked(epoll_create1(EPOLL_CLOEXEC), "create", "an epoll"))
+Listener::Listener(Protocol &protocol, unsigned workers, unsigned at_once, unsigned max_slow)
+	: protocol_(protocol), gate_(workers, at_once ? at_once : workers), lanes_(workers, max_slow),
+	  cores_(scheduling::usable_cores()), epoll_(files::checked(epoll_create1(EPOLL_CLOEXEC), "create", "an epoll"))
 {
 	if (!arm(EPOLL_CTL_ADD, wake_workers_.get(), {EPOLLIN, {.u64 = 0}}))
 		throw std::runtime_error("cannot wait for a server's events");
 	for (unsigned i = 0; i < workers; i++)
-		workers_.emplace_back([this, i] { work(i); });
+		workers_.post([this, i] { work(i, std::nullopt); });
 	front_ = std::thread([this] { run_front(); });
 }
 
@@ -55,8 +58,19 @@ std::span<epoll_event> Listener::take_events(std::span<epoll_event> room) const
 
 void Listener::step_out()
 {
-	if (own_gate)
+	if (own_gate && !is_replaced())
 		own_gate->step_out(own_number);
+}
+
+void Listener::note_update_turn()
+{
+	has_update_turn = true;
+}
+
+bool Listener::is_replaced()
+{
+	const scheduling::Worker *worker = scheduling::Worker::current();
+	return worker && worker->is_replaced();
 }
 
 bool Listener::drain(Clock::duration timeout)
@@ -76,18 +90,28 @@ void Listener::stop()
 	has_stopped_ = true;
 	wake_workers_.raise();
 	gate_.close();
-	for (std::thread &worker : std::exchange(workers_, {}))
-		worker.join();
+	workers_.join();
 }
 
-void Listener::work(unsigned worker)
+/* A successor goes on under the same number, in the middle of its predecessor's event. */
+void Listener::work(unsigned worker, std::optional<bool> inherited_turn)
 {
 	own_gate = &gate_;
 	own_number = worker;
-	for (epoll_event event{}; gate_.enter(worker) && await_event(&event);) {
-		gate_.begin(worker);
-		protocol_.serve(event);
+	const scheduling::Worker self(lanes_, [this, worker, turn = &has_update_turn] {
+		workers_.post([this, worker, has_turn = *turn] { work(worker, has_turn); });
+	});
+	if (inherited_turn) {
+		scheduling::keep_on(0, cores_);
+		protocol_.take_over(*inherited_turn);
+	}
+	for (epoll_event event{}; !self.is_replaced();) {
 		gate_.end(worker);
+		if (!gate_.enter(worker) || !await_event(&event))
+			return;
+		gate_.begin(worker);
+		has_update_turn = false;
+		protocol_.serve(event);
 	}
 }
 
@@ -104,8 +128,10 @@ bool Listener::await_event(epoll_event *event)
 
 void Listener::run_front()
 {
-	for (auto urgency = Protocol::Urgency::kIdle; !is_draining_; urgency = protocol_.watch(Clock::now()))
+	for (auto urgency = Protocol::Urgency::kIdle; !is_draining_; urgency = protocol_.watch(Clock::now())) {
 		attend_ports(urgency);
+		lanes_.replace_slow(Clock::now());
+	}
 	close_ports();
 	protocol_.begin_draining();
 	while (protocol_.has_connections() && Clock::now() < drain_until_) {

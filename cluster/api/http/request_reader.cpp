@@ -268,13 +268,20 @@ RequestReader::State RequestReader::state_after(std::string_view rest) const
 void RequestReader::refuse(Response response)
 {
 	parser_->is_refused = true;
-	parser_->beast->get().body() = {};
+	state_ = State::kRefused;
+	std::exchange(parser_->beast->get().body(), {}); /* an assignment would keep the text's memory */
 	refusal_ = std::move(response);
 }
 
 uint64_t RequestReader::missing() const
 {
 	return parser_->beast->content_length_remaining().value_or(0);
+}
+
+uint64_t RequestReader::known_bytes() const
+{
+	const PaddedBody::value_type &body = parser_->beast->get().body();
+	return body.file ? 0 : body.text.size() + missing();
 }
 
 bool RequestReader::expects_continue() const

@@ -44,6 +44,12 @@ public:
 	/* In kBody: how many bytes are still to come, 0 when the header does not tell. */
 	uint64_t missing() const;
 
+	/* In kBody: the memory that the body is known to need. It is 0 for an upload. */
+	uint64_t known_bytes() const;
+
+	/* Frees the body. The state becomes kRefused. */
+	void refuse(Response response);
+
 	/* In kBody: whether the client waits for "100 Continue" before it sends more. */
 	bool expects_continue() const;
 
@@ -65,7 +71,6 @@ private:
 	size_t parse(std::string_view bytes);
 	void admit_body();
 	State state_after(std::string_view bytes) const;
-	void refuse(Response response);
 
 	const uint64_t max_body_bytes_;
 	const UploadGate &upload_gate_;

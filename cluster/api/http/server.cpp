@@ -80,7 +80,7 @@ public:
 	{
 		const auto tls = endpoint.tls ? std::make_shared<TlsContext>(*endpoint.tls) : nullptr;
 		const auto welcome = [this, kept = &endpoints.emplace_back(endpoint)](int client, TlsContext::Context context) {
-			arm(sessions.add(std::make_unique<Session>(client, std::move(context), options, *kept, draining, room)),
+			arm(sessions.add(std::make_unique<Session>(client, std::move(context), options, *kept, draining)),
 				Session::Wait::kRead, EPOLL_CTL_ADD);
 		};
 		if (!endpoint.socket_file.empty())
@@ -112,12 +112,21 @@ private:
 	{
 		busy++;
 		auto *session = static_cast<Session *>(event.data.ptr);
-		session = go_on(session, Session::Turn::kNone) == Session::Wait::kTurn ? updates.begin(session) : nullptr;
-		while (session && !listener.has_stopped()) {
-			const bool has_next = go_on(session, Session::Turn::kUpdate) == Session::Wait::kTurn;
-			session = updates.end(has_next ? session : nullptr);
+		finish_event(go_on(session, Session::Turn::kNone) == Session::Wait::kTurn ? updates.begin(session) : nullptr);
+	}
+
+	void take_over(bool has_update_turn) override { finish_event(has_update_turn ? updates.end() : nullptr); }
+
+	/* `update` has its turn, or is null. */
+	void finish_event(Session *update)
+	{
+		while (update && !listener.has_stopped()) {
+			Listener::note_update_turn();
+			const bool has_next = go_on(update, Session::Turn::kUpdate) == Session::Wait::kTurn;
+			update = Listener::is_replaced() ? nullptr : updates.end(has_next ? update : nullptr);
 		}
-		busy--;
+		if (!Listener::is_replaced())
+			busy--;
 	}
 
 	/* Afterwards the session is another thread's, unless it waits for its turn. */
@@ -133,6 +142,8 @@ private:
 			for_workers.push(session);
 		else if (wait == Session::Wait::kReadiness)
 			for_readiness.push(session);
+		else if (wait == Session::Wait::kMemory)
+			for_memory.push(session);
 		else if (wait == Session::Wait::kOver)
 			sessions.destroy(session);
 		else if (wait != Session::Wait::kTurn)
@@ -178,11 +189,21 @@ private:
 		if (lacks_workers())
 			stand_in();
 		sessions.watch(now);
+		resume_bodies(now);
 		for (Session *late : updates.take_out([&](Session &session) { return session.gives_up_turn(now); }))
 			arm(late, Session::Wait::kWrite, EPOLL_CTL_MOD);
 		if (!has_connections())
 			return Urgency::kIdle;
-		return lacks_workers() ? Urgency::kSoon : Urgency::kUsual;
+		return lacks_workers() || for_memory.has_sessions() ? Urgency::kSoon : Urgency::kUsual;
+	}
+
+	void resume_bodies(Clock::time_point now)
+	{
+		std::vector<Session *> paused;
+		while (Session *session = for_memory.pop())
+			paused.push_back(session);
+		for (Session *session : paused)
+			(session->lacks_memory(now) ? for_memory : for_workers).push(session);
 	}
 
 	bool has_connections() override { return sessions.count() > 0; }
@@ -190,14 +211,13 @@ private:
 	const ServerOptions options;
 	const unsigned workers = std::max(options.threads, 1u);
 	scheduling::UpdateTurns<Session> updates{workers};
-	scheduling::WaitingRoom room{options.max_waiting_bytes};
 	std::atomic<bool> draining{false};
 	std::list<Endpoint> endpoints; /* sessions refer to them */
 	SessionList sessions;
-	SessionLine for_workers, for_readiness;
+	SessionLine for_workers, for_readiness, for_memory;
 	std::atomic<unsigned> busy{0}; /* workers */
 	std::thread readiness;
-	Listener listener{*this, workers, options.at_once}; /* last: its threads use the others */
+	Listener listener{*this, workers, options.at_once, options.max_slow}; /* last: its threads use the others */
 };
 
 Server::Server(const ServerOptions &options) : impl_(std::make_unique<Impl>(options)) {}

@@ -7,7 +7,7 @@
  * thread. Handlers may block; while all workers are busy, further requests wait, and
  * updates already while three in four are busy with updates (update_turns.h): those
  * that wait for longer than they may are answered with 408, those for which there is no
- * room in the line with 503.
+ * room in the line with 503. A large body stays in the kernel until there is memory for it.
  * One more thread accepts connections and watches deadlines. While all workers are busy, it
  * also does handshakes, reads headers and answers /livez and /healthz. /readyz may wait for
  * PostgreSQL, so it then gets a thread of its own.
@@ -27,6 +27,7 @@
 
 #include "api/http/message.h"
 #include "base/files/tls_files.h"
+#include "base/scheduling/request_memory.h"
 
 namespace vecext::api::http {
 
@@ -34,7 +35,8 @@ struct ServerOptions {
 	unsigned threads = 16; /* at least 1 */
 	unsigned at_once = 0;  /* requests that do not take long; 0: as many as threads */
 	uint64_t max_body_bytes = 32ull << 20;
-	uint64_t max_waiting_bytes = 256ull << 20; /* of updates' bodies; with so many in line, more are refused */
+	unsigned max_slow = 512; /* requests beside those of the workers (lanes.h) */
+	std::shared_ptr<scheduling::RequestMemory> memory = std::make_shared<scheduling::RequestMemory>();
 	bool cors = true;
 	size_t compress_from_bytes = 16384;         /* smaller answers are not worth it */
 	std::chrono::seconds idle_timeout{5};       /* between requests of a connection */

@@ -12,7 +12,9 @@
 #include <limits>
 #include <utility>
 
+#include "api/error_status.h"
 #include "api/http/compression.h"
+#include "api/http/listener.h"
 #include "api/http/server.h"
 
 namespace vecext::api::http {
@@ -34,17 +36,22 @@ std::array<char, kReadBytes> &read_buffer()
 	return buffer;
 }
 
-/* Puts the plain text of a compressed body into its place; a Response says why not. */
-std::optional<Response> decode_body(Request &request, uint64_t limit)
+/* Waits for memory, and puts the plain text of a compressed body into its place; a Response says why not. */
+std::optional<Response> decode_body(Request &request, const ServerOptions &options,
+									std::unique_ptr<scheduling::ByteBudget::Claim> *claim)
 {
+	const uint64_t limit = options.max_body_bytes;
 	const std::optional<Coding> coding = coding_of(request.header("content-encoding"));
 	if (!coding)
 		return refusal(415, "Unsupported content encoding: only gzip and deflate are understood");
+	const uint64_t plain_bytes = most_plain_bytes(request.body, *coding, limit);
+	*claim = options.memory->await_decoding(plain_bytes);
 	if (*coding == Coding::kIdentity)
 		return std::nullopt;
 	if (request.upload)
 		return refusal(415, "Unsupported content encoding: an upload cannot be compressed");
 	std::string plain;
+	plain.reserve(plain_bytes + kPlainPadding);
 	switch (decompress(request.body, *coding, limit, plain)) {
 	case Inflate::kDone:
 		break;
@@ -53,7 +60,6 @@ std::optional<Response> decode_body(Request &request, uint64_t limit)
 	case Inflate::kTooLarge:
 		return too_large(std::nullopt, limit);
 	}
-	plain.reserve(plain.size() + kPlainPadding);
 	request.body = std::move(plain);
 	return std::nullopt;
 }
@@ -98,10 +104,10 @@ bool is_ready(int descriptor, short events)
 } /* namespace */
 
 Session::Session(int descriptor, std::shared_ptr<SSL_CTX> tls, const ServerOptions &options, const Endpoint &endpoint,
-				 const std::atomic<bool> &draining, scheduling::WaitingRoom &room)
+				 const std::atomic<bool> &draining)
 	: options_(options), endpoint_(endpoint), draining_(draining), socket_(descriptor, std::move(tls)),
 	  reader_(options.max_body_bytes, endpoint.upload_gate, socket_.remote()),
-	  phase_(socket_.has_tls() ? Phase::kHandshake : Phase::kReading), room_(room), deadline_(kNever)
+	  phase_(socket_.has_tls() ? Phase::kHandshake : Phase::kReading), deadline_(kNever)
 {
 	set_deadline(options.header_timeout);
 	idle_ = phase_ == Phase::kReading;
@@ -187,6 +193,14 @@ Session::Next Session::read()
 		on_bytes({});
 		return std::nullopt;
 	}
+	if (reader_.state() == RequestReader::State::kBody && (is_too_slow_ || !admit_body())) {
+		if (!is_too_slow_ && !claim_->is_overdue(Clock::now()))
+			return Wait::kMemory;
+		reader_.refuse(
+			refusal(503, is_too_slow_ ? scheduling::RequestMemory::kTooSlow : scheduling::RequestMemory::kRefusal));
+		refuse();
+		return std::nullopt;
+	}
 	auto &buffer = read_buffer();
 	const Socket::Transfer got = socket_.read(buffer.data(), buffer.size());
 	if (got.status == Socket::Status::kDone)
@@ -196,6 +210,29 @@ Session::Next Session::read()
 	else
 		return before_waiting(got.status == Socket::Status::kWantsRead ? Wait::kRead : Wait::kWrite);
 	return std::nullopt;
+}
+
+/* Whether more of the body may be read. A chunked body may grow up to the limit. */
+bool Session::admit_body()
+{
+	if (pace_.has_started() || reader_.known_bytes() <= options_.memory->small_bytes)
+		return true;
+	if (!claim_)
+		claim_.emplace(options_.memory->bodies,
+					   reader_.missing() > 0 ? reader_.known_bytes() : options_.max_body_bytes);
+	if (!claim_->is_granted()) {
+		has_lacked_memory_ = true;
+		clear_deadline();
+		return false;
+	}
+	pace_.start();
+	set_deadline(options_.body_timeout);
+	return true;
+}
+
+bool Session::lacks_memory(Clock::time_point now) const
+{
+	return !claim_->is_granted() && !claim_->is_overdue(now);
 }
 
 /* Else each part of a large body would wake a worker, another one each time. */
@@ -214,6 +251,7 @@ void Session::on_bytes(std::string_view bytes)
 	/* The upload gate and a file may block. That time is not the client's. */
 	const Clock::rep deadline = deadline_.exchange(kNever);
 	idle_ = false;
+	pace_.count(bytes.size());
 	const State state = reader_.feed(bytes);
 	deadline_ = deadline;
 	if (state == State::kComplete)
@@ -253,6 +291,7 @@ void Session::become_ready_at(uint64_t count)
 /* What is no request is answered as one of HTTP/1.1 and ends the connection. */
 void Session::refuse()
 {
+	pace_.stop();
 	keep_alive_ = false;
 	version_ = 11;
 	if (waits_for_many_)
@@ -262,6 +301,7 @@ void Session::refuse()
 
 void Session::take_request()
 {
+	pace_.stop();
 	clear_deadline();
 	RequestReader::Taken taken = reader_.take();
 	continued_ = false;
@@ -276,12 +316,15 @@ void Session::take_request()
 /* A turn is for one update: the next of a pipeline needs its own. */
 Session::Next Session::handle(Turn *turn)
 {
+	if (Listener::is_replaced())
+		return Wait::kWorker;
 	place_.reset();
-	const bool is_refused = std::exchange(has_given_up_, false);
+	const bool is_refused = std::exchange(has_given_up_, false) ||
+							(std::exchange(has_lacked_memory_, false) && is_ready(descriptor(), POLLRDHUP));
 	if (*turn == Turn::kNone && !is_refused && endpoint_.update_patience)
 		if (const auto patience = endpoint_.update_patience(request_)) {
-			place_ = room_.enter(request_.body.size());
-			if (!place_) {
+			place_ = claim_ ? nullptr : options_.memory->room.enter(request_.body.size());
+			if (!claim_ && !place_) {
 				begin_answer(refusal(503, scheduling::WaitingRoom::kRefusal), std::exchange(request_, {}));
 				return std::nullopt;
 			}
@@ -310,24 +353,38 @@ bool Session::gives_up_turn(Clock::time_point now)
 	return true;
 }
 
-Response Session::answer(Request &request) const
+Response Session::answer(Request &request)
 {
 	if (options_.cors && is_preflight(request))
 		return preflight(request);
 	try {
-		if (std::optional<Response> refused = decode_body(request, options_.max_body_bytes))
+		scheduling::Worker::Request running([this] { return watch_client(); });
+		std::unique_ptr<scheduling::ByteBudget::Claim> decoding;
+		if (std::optional<Response> refused = decode_body(request, options_, &decoding))
 			return *std::move(refused);
-		return endpoint_.handler(request);
+		Response response = endpoint_.handler(request);
+		running.has_succeeded = response.status < 400;
+		return response;
+	} catch (const model::Error &error) {
+		return refusal(http_status(error.kind()), error.what());
 	} catch (const std::exception &error) {
 		spdlog::error("request {} failed: {}", request.path, error.what());
 		return refusal(500, "Service internal error");
 	}
 }
 
+const std::atomic<bool> *Session::watch_client()
+{
+	if (is_ready(descriptor(), POLLRDHUP))
+		hang_up_.has_happened = true;
+	return hang_up_.watch();
+}
+
 /* ---- answers ---- */
 
 void Session::begin_answer(Response response, const Request &request)
 {
+	claim_.reset();
 	const bool lacks_length = response.source && !response.source_length;
 	if (draining_ || (lacks_length && version_ == 10))
 		keep_alive_ = false;
@@ -426,7 +483,7 @@ Session::Next Session::take_block()
 
 Session::Next Session::end_answer()
 {
-	body_ = {};
+	std::string().swap(body_); /* an assignment would keep its memory */
 	if (!keep_alive_) {
 		begin_end();
 		return std::nullopt;
@@ -492,6 +549,9 @@ void Session::watch(Clock::time_point now)
 	if (now.time_since_epoch().count() >= deadline_ && is_silent()) {
 		expired_ = true;
 		shutdown(descriptor(), SHUT_RDWR);
+	} else if (pace_.lags(now) && options_.memory->bodies.waiting() > 0 && is_silent()) {
+		is_too_slow_ = true;
+		shutdown(descriptor(), SHUT_RD);
 	} else if (draining_ && idle_) {
 		shutdown(descriptor(), SHUT_RD);
 	}

@@ -16,8 +16,6 @@ constexpr char kFormatError[] = "Format error in JSON body: ";
 
 simdjson::dom::parser &thread_parser()
 {
-	/* Large bodies grow the buffers; they stay with the thread, at most a few
-	 * times the request size limit. */
 	thread_local simdjson::dom::parser parser;
 	return parser;
 }
@@ -43,6 +41,12 @@ std::string_view type_name(simdjson::dom::element value)
 }
 
 } /* namespace */
+
+void shrink_parser(size_t most_bytes)
+{
+	if (thread_parser().capacity() > most_bytes)
+		thread_parser() = simdjson::dom::parser();
+}
 
 Body::Body(const std::string &json)
 {

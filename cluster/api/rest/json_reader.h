@@ -28,6 +28,9 @@ namespace vecext::api::rest {
 /* Deepest nesting of a body. */
 inline constexpr size_t kMaxJsonDepth = 256;
 
+/* Frees the calling thread's parser if it has grown for a text above that size. No Body may be alive. */
+void shrink_parser(size_t most_bytes);
+
 class LiftedVectors;
 class Node;
 

@@ -9,6 +9,7 @@
 #include <future>
 
 #include "base/scheduling/caller.h"
+#include "base/scheduling/lanes.h"
 #include "base/scheduling/seats.h"
 #include "base/scheduling/thread_pool.h"
 
@@ -24,10 +25,12 @@ void run_with_pool(ThreadPool &pool, size_t helpers, const std::function<void()>
 	try {
 		while (ends.size() < helpers) {
 			const auto end = std::make_shared<std::promise<void>>();
-			pool.post([&cores, &run, end, claims = Caller::claims()] {
+			pool.post([&cores, &run, end, claims = Caller::claims(), worker = Worker::current()] {
 				const Caller caller(claims);
 				keep_on(0, cores);
+				Worker::current() = worker;
 				run();
+				Worker::current() = nullptr;
 				end->set_value();
 			});
 			ends.push_back(end->get_future());

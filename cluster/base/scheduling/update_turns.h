@@ -38,8 +38,6 @@ public:
 		return bytes_.fetch_add(bytes) < most_bytes_ ? std::move(place) : nullptr;
 	}
 
-	bool is_empty() const { return bytes_ == 0; }
-
 private:
 	const uint64_t most_bytes_;
 	std::atomic<uint64_t> bytes_ = 0;

@@ -14,7 +14,7 @@ from peers import PATIENCE, Cluster, open_transaction, wait_until
 from tap import same
 
 WORKERS, POOL = 3, 2
-SETTINGS = {"service.max_workers": WORKERS, "postgres.pool_size": POOL}
+SETTINGS = {"service.max_workers": WORKERS, "service.max_slow_requests": 0, "postgres.pool_size": POOL}
 SETTINGS |= {"storage.performance.search_timeout_sec": 10 * PATIENCE}
 PROBES = ["/livez", "/healthz", "/readyz", "/livez/?verbose"]
 POINTS = "/collections/c/points"

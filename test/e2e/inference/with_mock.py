@@ -1,5 +1,7 @@
 # with_mock.py: texts that a service embeds. The mock speaks both protocols, and reads a text as its vector's JSON.
+import contextlib
 import json
+import socket
 import threading
 import time
 from concurrent.futures import ThreadPoolExecutor
@@ -11,6 +13,7 @@ from peers import Cluster, wait_until
 from tap import same
 
 C, KEY = "/collections/c", "sk-secret"
+WORKERS = 16
 
 
 def embed(call):
@@ -230,6 +233,31 @@ def concurrent_requests_get_their_own_vectors():
     same([answer["points"][0]["score"] for answer in answers], list(range(40)))
 
 
+def a_slow_service_delays_only_its_requests():
+    release, count = threading.Event(), WORKERS + 4
+    service.planned = [lambda call: release.wait() and embed(call)] * 2 * count
+    with ThreadPoolExecutor(2 * count) as pool:
+        slow = [pool.submit(upsert, text([1, 2])) for _ in range(count)]
+        slow += [pool.submit(node.request, "POST", f"{C}/points/query", nearest(text([1, 2]))) for _ in range(count)]
+        try:
+            wait_until(lambda: len(service.calls) >= 2 * WORKERS, "the calls")
+            same((upsert([3, 4]).status, stored(), node.request("GET", "/metrics").status), (200, [[3, 4]], 200))
+            same(len(service.calls), 2 * WORKERS, "calls at a time")
+        finally:
+            release.set()
+        same({request.result().status for request in slow}, {200})
+
+
+def an_abandoned_upsert_is_not_written():
+    release = hold_next_call()
+    with contextlib.closing(node.connect()) as connection:
+        connection.request("PUT", f"{C}/points", json.dumps(points(text([1, 2]))), {"api-key": "manager"})
+        wait_until(lambda: service.calls, "the call")
+        connection.sock.shutdown(socket.SHUT_WR)  # the server sees a hang-up, and we still see the request's end
+        release.set()
+        same((connection.getresponse().status, stored()), (408, []))
+
+
 def telemetry_names_the_models():
     same(node.get("/telemetry")["app"]["inference_models"], ["listed"])
     report = str(node.get("/telemetry?details_level=9"))
@@ -259,8 +287,9 @@ DENSE = {"size": 2, "distance": "Dot"}
 VECTORS = {"dense": DENSE, "multi": DENSE | {"multivector_config": {"comparator": "max_sim"}}}
 
 with Cluster({"service.api_key": "manager", "service.read_only_api_key": "reader"}) as cluster:
-    node = cluster.single({f"inference.{key}": value for key, value in SECTION.items()}).start()
-    node.put(C, {"vectors": VECTORS, "sparse_vectors": {"sparse": {}}})
+    node = cluster.single({f"inference.{key}": value for key, value in SECTION.items()})
+    node.settings["service.max_workers"] = WORKERS
+    node.start().put(C, {"vectors": VECTORS, "sparse_vectors": {"sparse": {}}})
     for function in (
         texts_go_in_batches_over_one_connection,
         other_models_go_to_qdrants_address,
@@ -275,6 +304,8 @@ with Cluster({"service.api_key": "manager", "service.read_only_api_key": "reader
         a_client_cannot_choose_the_address,
         concurrent_requests_get_their_own_vectors,
         a_requests_timeout_ends_the_wait,
+        a_slow_service_delays_only_its_requests,
+        an_abandoned_upsert_is_not_written,
         telemetry_names_the_models,
         a_silent_attempt_is_repeated,
         without_a_service_the_error_names_the_settings,

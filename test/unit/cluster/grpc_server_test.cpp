@@ -413,7 +413,7 @@ TEST_F(GrpcServer, UpdatesLeaveAThreadToOthers)
 TEST_F(GrpcServer, UpdatesThatFindTheLineFullAreRefused)
 {
 	ServerOptions options;
-	options.max_waiting_bytes = 1; /* room for one */
+	options.memory = std::make_shared<scheduling::RequestMemory>(1 << 30, 1); /* room for one */
 	start(options);
 	pb::CreateCollection request;
 	request.set_collection_name("waits");

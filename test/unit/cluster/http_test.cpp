@@ -353,7 +353,8 @@ TEST_F(HttpBusy, FinishesRequestsWhenItStops)
 /* Of four workers, three carry out updates, here those of PUT, until they are let go. */
 class HttpUpdates : public ::testing::Test {
 protected:
-	HttpUpdates() : server_(ServerOptions{.threads = 4, .max_waiting_bytes = 1000})
+	HttpUpdates()
+		: server_(ServerOptions{.threads = 4, .memory = std::make_shared<scheduling::RequestMemory>(1 << 30, 1000)})
 	{
 		const auto handle = [this](const Request &request) {
 			if (request.method == Method::kPut) {

@@ -15,8 +15,6 @@ TEST(UpdatesRoom, TakesAnySizeUntilItIsFull)
 	EXPECT_FALSE(room.enter(1));
 	large.reset();
 	EXPECT_TRUE(room.enter(1)) << "a refused update keeps no bytes";
-	small.reset();
-	EXPECT_TRUE(room.is_empty());
 }
 
 } /* namespace vecext::scheduling */

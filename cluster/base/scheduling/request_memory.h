@@ -1,0 +1,93 @@
+/*
+ * request_memory.h: bounds the memory of the requests of all APIs together.
+ *
+ * A large request needs two claims: one before its body is received, and one before it is decoded.
+ * A slow sender holds only the first, and the holder of the second waits for no more memory.
+ * A small request needs neither.
+ */
+#pragma once
+
+#include <chrono>
+#include <condition_variable>
+
+#include "base/scheduling/update_turns.h"
+
+namespace vecext::scheduling {
+
+/* Grants bytes in order of arrival. A claim above the whole budget is granted alone. It outlives its claims. */
+class ByteBudget {
+public:
+	using Clock = std::chrono::steady_clock;
+
+	class Claim {
+	public:
+		Claim(ByteBudget &budget, uint64_t bytes); /* does not wait */
+		~Claim();
+
+		bool is_granted() const { return is_granted_; }
+		bool is_overdue(Clock::time_point now) const { return !is_granted_ && now >= until_; }
+		bool wait_for(Clock::duration longest); /* whether it is granted */
+
+	private:
+		friend class ByteBudget;
+
+		ByteBudget &budget_;
+		const uint64_t bytes_;
+		const Clock::time_point until_ = Clock::now() + kPatience;
+		std::atomic<bool> is_granted_ = false;
+	};
+
+	static constexpr std::chrono::seconds kPatience{60};
+
+	explicit ByteBudget(uint64_t most) : most_(most) {}
+
+	size_t waiting() const; /* claims */
+
+private:
+	void grant(); /* with mutex_ held */
+
+	const uint64_t most_;
+	mutable std::mutex mutex_;
+	std::condition_variable has_granted_;
+	std::deque<Claim *> line_;
+	uint64_t used_ = 0;
+};
+
+/* Notices a sender that uses its claim too slowly. One thread tells it the bytes, and any may ask. */
+class Pace {
+public:
+	using Clock = ByteBudget::Clock;
+
+	void start() { due_ = Clock::now() + kLead; }
+	void stop() { due_ = Clock::time_point::max(); }
+	bool has_started() const { return due_.load() != Clock::time_point::max(); }
+	void count(size_t bytes);
+	bool lags(Clock::time_point now) const { return now > due_.load(); }
+
+private:
+	static constexpr std::chrono::seconds kLead{5};
+
+	std::atomic<Clock::time_point> due_ = Clock::time_point::max();
+};
+
+class RequestMemory {
+public:
+	static constexpr char kRefusal[] = "Too many large requests wait for memory: try again later";
+	static constexpr char kTooSlow[] = "The request arrives too slowly while others wait for memory: try again later";
+
+	/* `limit`: the memory of the machine or container. `waiting_bytes`: of `room`; 0 follows the limit. */
+	explicit RequestMemory(uint64_t limit = 16ull << 30, uint64_t waiting_bytes = 0);
+
+	/* Waits until a body of so many plain bytes may be decoded and carried out. Returns null for a small one.
+	 * Throws model::Error if that takes too long, or if the client goes meanwhile. */
+	[[nodiscard]] std::unique_ptr<ByteBudget::Claim> await_decoding(uint64_t plain_bytes);
+
+	const uint64_t small_bytes;
+	ByteBudget bodies; /* of large requests, as they are sent */
+	WaitingRoom room;  /* of small updates */
+
+private:
+	ByteBudget decoded_;
+};
+
+} /* namespace vecext::scheduling */

@@ -1,0 +1,151 @@
+# overload.py: a node with 512 MB under many large requests, and with many requests for a locked table.
+# The node reads its limit from mock files in its own mount namespace. The test measures what it then uses.
+
+import contextlib
+import gzip
+import json
+import re
+import select
+import subprocess
+import zlib
+from concurrent.futures import ThreadPoolExecutor, wait
+from pathlib import Path
+
+import grpc
+import tap
+from grpc_call import Method, grpc_call, open_channel
+from peers import PATIENCE, Cluster, open_transaction, process_tree, wait_until
+from tap import same
+
+LIMIT_MB, WORKERS, SLOW_IN_LANE = 512, 16, 40
+MOCK_LIMIT = f"""mount -t tmpfs none /sys/fs/cgroup && mkdir /sys/fs/cgroup/memory &&
+    echo {LIMIT_MB << 20} | tee /sys/fs/cgroup/memory.max >/sys/fs/cgroup/memory/memory.limit_in_bytes && exec "$@" """
+LAUNCHER = ["unshare", "--mount", "--propagation=private", "sh", "-c", MOCK_LIMIT, "sh"]
+WRITERS = 64 if tap.in_long_run("64 writers") else 21
+UPSERT, QUERY = Method("Points", "Upsert"), Method("Points", "Query")
+POINT = {"points": [{"id": 1, "vector": [1, 2]}]}
+
+
+def used_megabytes():
+    """What the kernel cannot reclaim, in vecextd and PostgreSQL together."""
+    kilobytes = 0
+    for pid in process_tree(node.process.pid):
+        with contextlib.suppress(OSError):
+            text = Path(f"/proc/{pid}/smaps_rollup").read_text()
+            kilobytes += sum(map(int, re.findall(r"Pss_(?:Anon|Shmem): +(\d+)", text)))
+    return kilobytes >> 10
+
+
+def send(stack, method, path, body, headers=None):
+    connection = stack.enter_context(contextlib.closing(node.connect(3 * PATIENCE)))
+    connection.request(method, f"/collections/{path}", body, headers or {})
+    return connection
+
+
+def put(path, body, headers=None):
+    with contextlib.ExitStack() as stack:
+        return send(stack, "PUT", f"{path}/points?wait=true", body, headers).getresponse().status
+
+
+def upsert_over_grpc(channel, message, compression=None):
+    try:
+        channel.unary_unary(UPSERT.path)(message, compression=compression, timeout=3 * PATIENCE)
+    except grpc.RpcError as error:
+        return 503 if error.code() == grpc.StatusCode.UNAVAILABLE else error.code()
+    return 200
+
+
+def wide_message(name, count):
+    """Joined messages are one message with all their points. These ids all take two bytes."""
+    point = UPSERT.encode(f"points {{ id {{ num: 128 }} vectors {{ vector {{ data: {[0.5] * 1536} }} }} }}")
+    ids = (bytes([8, 128 | i % 128, 1 + i // 128]) for i in range(count))
+    return UPSERT.encode(f'collection_name: "{name}"') + b"".join(point.replace(b"\x08\x80\x01", i, 1) for i in ids)
+
+
+def large_upserts_fit():
+    vector = json.dumps([0.1234567] * 1536)
+    body = ('{"points": [' + ",".join(f'{{"id": {i}, "vector": {vector}}}' for i in range(1000)) + "]}").encode()
+    texts = json.dumps({"points": [{"id": i, "vector": {}, "payload": {"t": "x" * 16000}} for i in range(1000)]})
+    texts, message = texts.encode(), wide_message("wide", 2700)
+    zipped, deflated = gzip.compress(body, 1), zlib.compress(texts, 1)
+    node.put("/collections/wide", {"vectors": {"size": 1536, "distance": "Dot"}, "hnsw_config": {"m": 0}})
+    with open_channel(node.host, node.grpc_port) as channel, ThreadPoolExecutor(WRITERS) as pool:
+        ways = [
+            lambda: put("wide", body),
+            lambda: put("plain", texts),
+            lambda: put("wide", iter([body])),  # chunked
+            lambda: put("wide", zipped, {"content-encoding": "gzip"}),
+            lambda: put("plain", deflated, {"content-encoding": "deflate"}),
+            lambda: upsert_over_grpc(channel, message),
+            lambda: upsert_over_grpc(channel, message, grpc.Compression.Gzip),
+        ]
+        writes, peak = [pool.submit(ways[i % len(ways)]) for i in range(WRITERS)], 0
+        while wait(writes, 0.1).not_done:
+            peak = max(peak, used_megabytes())
+        statuses = [write.result() for write in writes]
+        print(f"# {statuses.count(200)} of {WRITERS} upserts succeeded, within {peak} MB")
+        assert set(statuses) <= {200, 503} and 16 < peak < LIMIT_MB, (statuses, peak)
+        for i, way in enumerate(ways):
+            assert 200 in statuses[i :: len(ways)] or way() == 200, i
+        same(upsert_over_grpc(channel, message * 3), grpc.StatusCode.RESOURCE_EXHAUSTED, "what cannot fit")
+    same(node.post("/collections/wide/points/count", {})["count"], 128 + 2700)
+
+
+def slow_senders_give_way():
+    with contextlib.ExitStack() as stack:
+        slow = [send(stack, "PUT", "plain/points", b"{", {"content-length": 32 << 20}) for _ in range(3)]
+        node.put("/collections/plain/points", POINT)
+        same(put("plain", json.dumps(POINT) + " " * (1 << 20)), 200)
+        refused = select.select([each.sock for each in slow], [], [], PATIENCE)[0][0].recv(1000)
+        assert b" 503 " in refused and b"arrives too slowly" in refused, refused
+
+
+def others_answer():
+    for name in ("plain", "free"):
+        node.put(f"/collections/{name}/points", POINT)
+        same(len(node.post(f"/collections/{name}/points/query", {"query": [1, 1]})["points"]), 1)
+        same(grpc_call(node, "Query", f'collection_name: "{name}"', "Points")[0], 0)
+    same(node.request("GET", "/metrics").status, 200)
+
+
+def only_its_requests_wait(name, table):
+    query = QUERY.encode(f'collection_name: "{name}" timeout: 999')
+    upsert = UPSERT.encode(
+        f'collection_name: "{name}" timeout: 999 points {{ id {{ num: 1 }} vectors {{ vector {{ data: [1, 2] }} }} }}'
+    )
+    with contextlib.ExitStack() as stack, open_channel(node.host, node.grpc_port) as channel:
+        with open_transaction(node, f"LOCK {table}"):
+            reads = [send(stack, "POST", f"{name}/points/query?timeout=999", "{}") for _ in range(SLOW_IN_LANE + 1)]
+            writes = [send(stack, "PUT", f"{name}/points?timeout=999", json.dumps(POINT)) for _ in range(WORKERS + 4)]
+            calls = [channel.unary_unary(QUERY.path).future(query) for _ in range(WORKERS + 4)]
+            calls += [channel.unary_unary(UPSERT.path).future(upsert) for _ in range(WORKERS + 4)]
+            answered = wait_until(lambda: select.select([read.sock for read in reads], [], [], 1)[0], "a refusal")
+            assert f"Too many reads of collection `{name}`" in answered[0].recv(1000).decode()
+            reads = [read for read in reads if read.sock is not answered[0]]
+            others_answer()
+            for _ in range(WORKERS):
+                reads.pop(0).close()
+            others_answer()
+        same({each.getresponse().status for each in reads + writes}, {200})
+        same({call.code() for call in calls}, {grpc.StatusCode.OK})
+
+
+with Cluster({"service.max_workers": WORKERS, "service.max_slow_requests": 4 * SLOW_IN_LANE}) as cluster:
+    node = cluster.single({"postgres.pool_size": 8})
+    if subprocess.run([*LAUNCHER, "true"], capture_output=True, check=False).returncode == 0:
+        node.launcher = LAUNCHER
+    node.start()
+    for collection in ("plain", "own"):
+        node.put(f"/collections/{collection}", {"vectors": {"size": 2, "distance": "Dot"}})
+    for attached in ("locked", "free"):
+        node.psql(f"""CREATE TABLE {attached} (id int PRIMARY KEY, v vector(2)); GRANT ALL ON {attached} TO qdrant_api;
+            SELECT qdrant_admin.attach_table('{attached}', distances => '{{"v": "Dot"}}')""")
+    for function in (large_upserts_fit, slow_senders_give_way):
+        if node.launcher:
+            cluster.case(function.__name__.replace("_", " "), function)
+        else:
+            tap.skip(function.__name__.replace("_", " "), "a mount namespace needs root")
+    wait_until(lambda: node.request("GET", "/collections/free").status == 200, "the attached tables")
+    cluster.case("a locked attached table delays only its requests", only_its_requests_wait, "locked", "locked")
+    cluster.case("so does a locked collection", only_its_requests_wait, "own", "qdrant.own")
+tap.finish()
