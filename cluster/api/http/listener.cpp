@@ -30,9 +30,15 @@ Listener::Listener(Protocol &protocol, unsigned workers, unsigned at_once, unsig
 {
 	if (!arm(EPOLL_CTL_ADD, wake_workers_.get(), {EPOLLIN, {.u64 = 0}}))
 		throw std::runtime_error("cannot wait for a server's events");
-	for (unsigned i = 0; i < workers; i++)
-		workers_.post([this, i] { work(i, std::nullopt); });
-	front_ = std::thread([this] { run_front(); });
+	try {
+		for (unsigned i = 0; i < workers; i++)
+			workers_.post([this, i] { work(i, std::nullopt); });
+		front_ = std::thread([this] { run_front(); });
+	} catch (const std::system_error &) {
+		is_draining_ = true; /* there is no thread in front to wait for */
+		stop();
+		throw;
+	}
 }
 
 uint16_t Listener::listen(std::vector<Descriptor> sockets, const std::shared_ptr<TlsContext> &tls,
