@@ -8,6 +8,7 @@
 #include "api/rest/decode.h"
 #include "api/rest/encode.h"
 #include "api/rest/handler.h"
+#include "api/rest/long_numbers.h"
 #include "api/rest/parameters.h"
 #include "model/error.h"
 
@@ -19,11 +20,19 @@ using auth::Need;
 using dispatch::Dispatcher;
 using http::Method;
 
+template <class Decode> auto decoded_update(Dispatcher &dispatcher, const Call &call, Decode decode)
+{
+	auto request = decoded(call, decode);
+	if (dispatcher.is_attached(collection_of(call)))
+		refuse_long_numbers(call.request.body);
+	return request;
+}
+
 /* A handler of one kind of update. */
 template <class Decode> auto update(Decode decode)
 {
 	return [decode](Dispatcher &dispatcher, const Call &call) {
-		model::UpdateOperation operation = decoded(call, decode);
+		model::UpdateOperation operation = decoded_update(dispatcher, call, decode);
 		return result_of(write_update_result,
 						 dispatcher.update(collection_of(call), std::move(operation), update_params(call)));
 	};
@@ -31,7 +40,7 @@ template <class Decode> auto update(Decode decode)
 
 Answer update_batch(Dispatcher &dispatcher, const Call &call)
 {
-	auto operations = decoded(call, decode_update_batch);
+	auto operations = decoded_update(dispatcher, call, decode_update_batch);
 	JsonWriter out;
 	out.array(dispatcher.update_batch(collection_of(call), std::move(operations), update_params(call)),
 			  write_update_result);
@@ -101,7 +110,7 @@ template <class Decode> auto search_route(Decode decode, Shape shape)
 {
 	return [decode, shape](Dispatcher &dispatcher, const Call &call) {
 		const model::QueryRequest request = decoded(call, decode);
-		require_lookups(call.access, request);
+		require_lookups(call.access, call.visit, request);
 		return result_of(write_hits,
 						 model::QueryOutcome{dispatcher.query(collection_of(call), request, read_params(call))}, shape);
 	};
@@ -112,7 +121,7 @@ template <class Decode> auto batch_route(Decode decode, Shape shape)
 	return [decode, shape](Dispatcher &dispatcher, const Call &call) {
 		const model::QueryBatch batch = decoded(call, decode);
 		for (const model::QueryRequest &request : batch.requests)
-			require_lookups(call.access, request);
+			require_lookups(call.access, call.visit, request);
 		JsonWriter out;
 		out.begin_array();
 		for (const auto &outcome : dispatcher.query_batch(collection_of(call), batch, read_params(call)))
@@ -132,7 +141,7 @@ template <class Decode> auto groups(Decode decode)
 {
 	return [decode](Dispatcher &dispatcher, const Call &call) {
 		const model::QueryGroupsRequest request = decoded(call, decode);
-		require_lookups(call.access, request);
+		require_lookups(call.access, call.visit, request);
 		const auto found = dispatcher.query_groups(collection_of(call), request, read_params(call));
 		const tracing::Span span("encode");
 		return result_of(write_groups, found);
