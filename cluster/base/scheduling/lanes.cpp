@@ -3,6 +3,7 @@
  */
 #include "base/scheduling/lanes.h"
 
+#include <algorithm>
 #include <system_error>
 #include <utility>
 
@@ -19,18 +20,23 @@ void Lanes::replace_slow(Clock::time_point now)
 				replace(*worker);
 }
 
+/* A request that runs cannot be refused any more. So those that wait must leave threads for it. */
 void Lanes::replace(Worker &worker)
 {
-	Lane &lane = worker.lane_->second;
-	if (worker.is_replaced_ || replaced_ >= most_replaced_ || 4 * lane.replaced >= most_replaced_)
+	if (worker.is_replaced_ || replaced_ >= most_replaced_)
 		return;
+	if (!worker.has_turn_) {
+		const auto waits_replaced = [](const Worker *other) { return other->is_replaced_ && !other->has_turn_; };
+		const auto waiting = static_cast<size_t>(std::ranges::count_if(worker.lane_->second.members, waits_replaced));
+		if (4 * waiting >= most_replaced_ || 4 * replaced_ >= 3 * most_replaced_)
+			return;
+	}
 	try {
 		worker.start_successor_();
 	} catch (const std::system_error &) {
 		return; /* the system has no thread left */
 	}
 	worker.is_replaced_ = true;
-	lane.replaced++;
 	replaced_++;
 }
 
@@ -67,7 +73,6 @@ void Worker::enter_lane(std::string name, Lanes::Clock::time_point until)
 	auto &named = *self->lanes_.lanes_.try_emplace(std::move(name)).first;
 	Lanes::Lane &lane = named.second;
 	lane.members.push_back(self);
-	lane.replaced += self->is_replaced_;
 	self->lane_ = &named;
 	self->since_ = Lanes::Clock::now();
 	if (lane.members.size() > self->lanes_.width_)
@@ -106,7 +111,6 @@ void Worker::leave_lane(bool has_succeeded)
 	Lanes::Lane &lane = named.second;
 	std::erase(lane.members, self);
 	lane.running -= std::exchange(self->has_turn_, false);
-	lane.replaced -= self->is_replaced_;
 	if (has_succeeded)
 		lane.last_success = Lanes::Clock::now();
 	lane.line.call_first();

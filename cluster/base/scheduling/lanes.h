@@ -23,7 +23,7 @@ public:
 	using Clock = std::chrono::steady_clock;
 	static constexpr auto kSlow = std::chrono::milliseconds(250);
 
-	/* One lane may have a quarter of the replaced threads. With `most_replaced` 0, there are no lanes. */
+	/* A quarter of the replaced threads may wait in one lane. With `most_replaced` 0, there are no lanes. */
 	Lanes(size_t workers, size_t most_replaced) : width_(workers), most_replaced_(most_replaced) {}
 
 	/* The server calls this several times a second. */
@@ -34,7 +34,7 @@ private:
 
 	struct Lane {
 		std::vector<Worker *> members;
-		size_t running = 0, replaced = 0;
+		size_t running = 0;
 		Clock::time_point last_success = Clock::now();
 		WaitingLine line;
 		Permits spare_connection{1};

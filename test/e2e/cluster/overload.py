@@ -17,11 +17,12 @@ from grpc_call import Method, grpc_call, open_channel
 from peers import PATIENCE, Cluster, open_transaction, process_tree, wait_until
 from tap import same
 
-LIMIT_MB, WORKERS, SLOW_IN_LANE = 512, 16, 40
+LIMIT_MB, WORKERS, MOST_SLOW = 512, 16, 160
+FULL_LANE = WORKERS + MOST_SLOW // 4
 MOCK_LIMIT = f"""mount -t tmpfs none /sys/fs/cgroup && mkdir /sys/fs/cgroup/memory &&
     echo {LIMIT_MB << 20} | tee /sys/fs/cgroup/memory.max >/sys/fs/cgroup/memory/memory.limit_in_bytes && exec "$@" """
 LAUNCHER = ["unshare", "--mount", "--propagation=private", "sh", "-c", MOCK_LIMIT, "sh"]
-WRITERS = 64 if tap.in_long_run("64 writers") else 21
+WRITERS = 64 if tap.in_long_run("64 writers") else 14
 UPSERT, QUERY = Method("Points", "Upsert"), Method("Points", "Query")
 POINT = {"points": [{"id": 1, "vector": [1, 2]}]}
 
@@ -115,7 +116,7 @@ def only_its_requests_wait(name, table):
     )
     with contextlib.ExitStack() as stack, open_channel(node.host, node.grpc_port) as channel:
         with open_transaction(node, f"LOCK {table}"):
-            reads = [send(stack, "POST", f"{name}/points/query?timeout=999", "{}") for _ in range(SLOW_IN_LANE + 1)]
+            reads = [send(stack, "POST", f"{name}/points/query?timeout=999", "{}") for _ in range(FULL_LANE + 1)]
             writes = [send(stack, "PUT", f"{name}/points?timeout=999", json.dumps(POINT)) for _ in range(WORKERS + 4)]
             calls = [channel.unary_unary(QUERY.path).future(query) for _ in range(WORKERS + 4)]
             calls += [channel.unary_unary(UPSERT.path).future(upsert) for _ in range(WORKERS + 4)]
@@ -130,7 +131,7 @@ def only_its_requests_wait(name, table):
         same({call.code() for call in calls}, {grpc.StatusCode.OK})
 
 
-with Cluster({"service.max_workers": WORKERS, "service.max_slow_requests": 4 * SLOW_IN_LANE}) as cluster:
+with Cluster({"service.max_workers": WORKERS, "service.max_slow_requests": MOST_SLOW}) as cluster:
     node = cluster.single({"postgres.pool_size": 8})
     if subprocess.run([*LAUNCHER, "true"], capture_output=True, check=False).returncode == 0:
         node.launcher = LAUNCHER
