@@ -3,6 +3,8 @@
  */
 #include "base/scheduling/request_memory.h"
 
+#include <malloc.h>
+
 #include "base/scheduling/lanes.h"
 #include "model/error.h"
 
@@ -80,6 +82,7 @@ std::unique_ptr<ByteBudget::Claim> RequestMemory::await_decoding(uint64_t plain_
 		if (deadline.is_over())
 			throw model::Error(model::ErrorKind::kUnavailable, kRefusal);
 	Worker::leave_lane(true);
+	malloc_trim(0); /* what the requests before it have freed may lie in other threads' arenas */
 	return claim;
 }
 
