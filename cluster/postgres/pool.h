@@ -9,6 +9,9 @@
  *
  * All connections may be waiting for one table's lock. So while the pool stands still, each lane of
  * requests (lanes.h) may use one spare connection beyond its size.
+ *
+ * Behind a pooler, an idle connection may hold a session that others need. So it is closed when a new connection
+ * waits (session_wait.h). All but one are also closed after a few idle seconds.
  */
 #pragma once
 
@@ -21,6 +24,7 @@
 #include <optional>
 #include <set>
 #include <string>
+#include <thread>
 #include <vector>
 
 #include "model/database_figures.h"
@@ -169,6 +173,9 @@ private:
 	void lower_priorities();
 	void forget(pid_t backend);
 	void give_back(Taken taken);
+	void close_idle();
+	void release_sessions();
+	void keep_releasing_sessions(const std::stop_token &stop);
 	void pause_after_loss(const model::Error &error, Deadline give_up);
 	void refuse_at_end() const;
 
@@ -188,6 +195,7 @@ private:
 	std::atomic<bool> ending_{false};
 	std::vector<pid_t> to_lower_; /* backends that do not have niceness_ yet */
 	Extension extension_;
+	std::jthread releaser_; /* only behind a pooler; last, because it uses the others */
 };
 
 } /* namespace vecext::postgres */

@@ -258,8 +258,8 @@ def a_slow_service_delays_only_its_requests():
     release, count = threading.Event(), WORKERS + 4
     service.planned = [lambda call: release.wait() and embed(call)] * 2 * count
     with ThreadPoolExecutor(2 * count) as pool:
-        slow = [pool.submit(upsert, text([1, 2])) for _ in range(count)]
-        slow += [pool.submit(node.request, "POST", f"{C}/points/query", nearest(text([1, 2]))) for _ in range(count)]
+        slow = [pool.submit(upsert, text([9, 7])) for _ in range(count)]
+        slow += [pool.submit(node.request, "POST", f"{C}/points/query", nearest(text([9, 7]))) for _ in range(count)]
         try:
             wait_until(lambda: len(service.calls) >= 2 * WORKERS, "the calls")
             same((upsert([3, 4]).status, stored(), node.request("GET", "/metrics").status), (200, [[3, 4]], 200))
@@ -272,7 +272,7 @@ def a_slow_service_delays_only_its_requests():
 def an_abandoned_upsert_is_not_written():
     release = hold_next_call()
     with contextlib.closing(node.connect()) as connection:
-        connection.request("PUT", f"{C}/points", json.dumps(points(text([1, 2]))), {"api-key": "manager"})
+        connection.request("PUT", f"{C}/points", json.dumps(points(text([9, 8]))), {"api-key": "manager"})
         wait_until(lambda: service.calls, "the call")
         connection.sock.shutdown(socket.SHUT_WR)  # the server sees a hang-up, and we still see the request's end
         release.set()
