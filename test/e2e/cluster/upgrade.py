@@ -112,6 +112,10 @@ def views_answer(peer, spread_error=None):
         peer.psql("UPDATE spread SET payload = '{}'")
 
 
+def count_is_whole(peer):
+    same(wait_until(lambda: peer.psql("SELECT count(*) FROM qdrant.spread")), "30")
+
+
 def main():
     with Cluster() as cluster:
         first = cluster.peer()
@@ -120,7 +124,17 @@ def main():
         peers = [old.install(first).start(), *(old.install(cluster.peer(bootstrap=first)).start() for _ in range(2))]
         wait_for_agreement(peers)
         app = Application(peers)
-        if sys.argv[1:]:
+        if sys.argv[1:] and first.psql("SELECT to_regnamespace('qdrant_remote')"):  # 0.3.0 or later
+            attach_views(peers)
+            cluster.case("two peers are upgraded", roll, app, peers[:2], new)
+            for peer in (first, peers[2]):
+                cluster.case(f"SQL on {peer} reaches both versions", count_is_whole, peer)
+            cluster.case("shards fail over together beside an older peer", peer_is_given_up, peers)
+            cluster.case("the last peer is upgraded", roll, app, peers[2:], new)
+            cluster.case("all peers go back", roll, app, peers, old)
+            cluster.case("views work in the older version", views_answer, first)
+            cluster.case("all are upgraded again, in the other order", roll, app, peers[::-1], new)
+        elif sys.argv[1:]:
             lacks_lock = first.request("GET", "/locks").status != 200
             attach_views(peers)
             cluster.case("two peers are upgraded", roll, app, peers[:2], new)
