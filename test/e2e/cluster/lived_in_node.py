@@ -6,8 +6,9 @@ import uuid
 
 from backups import back_up, create, ids_in, restore, write
 from dump_recipes import DUMP, RESTORE, RESTORE_ELSEWHERE, follow
+from external_postgres import run
 from peers import wait_until
-from shop import CONFIG, Subscriber, Transaction
+from shop import CONFIG, PSQL, Subscriber, Transaction
 from tap import same
 from transfers import pack, snapshot_of, unpack, upload  # of ../snapshots, which backups.py puts on the path
 
@@ -111,13 +112,17 @@ def a_dump_replaces_the_database_only_if_it_is_whole(node, shop):
     node.psql("DROP DATABASE spare")
 
 
-def an_ordinary_role_serves_a_dump(node, shop):
+def an_ordinary_role_serves_a_dump_and_spares_the_publications_of_others(node, shop):
     follow(DUMP, node)
     node.psql("CREATE ROLE vecextd LOGIN")
     follow(RESTORE_ELSEWHERE, node)
     other = node.cluster.single({"postgres.url": f"{node.conninfo} user=vecextd dbname=vectors"}).start()
     shop.branches[node].check_orders(other)
     shop.check_collections(other)
+    create(other, "c", 1, shard_number=1)
+    run(*PSQL, "-c", f"CREATE PUBLICATION theirs FOR TABLE {_table_of(other)}", f"{node.conninfo} dbname=vectors")
+    answer = upload(other, "c", snapshot_of(other, "c"))
+    assert answer.status == 400 and "publication theirs would lose" in answer.error, answer
     other.stop()
     node.psql("DROP DATABASE vectors (FORCE)")
     node.psql("DROP ROLE vecextd")
@@ -134,5 +139,5 @@ SCENES = [
     the_subscriber_of_a_collection_follows_a_restore,
     a_snapshot_with_each_point_in_two_segments_is_restored,
     a_dump_replaces_the_database_only_if_it_is_whole,
-    an_ordinary_role_serves_a_dump,
+    an_ordinary_role_serves_a_dump_and_spares_the_publications_of_others,
 ]
