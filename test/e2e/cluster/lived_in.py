@@ -3,7 +3,7 @@
 # usage: lived_in.py [VECEXTD STAGE_BIN]    with an older build, only the upgrade from it
 #
 # After each scene, the application must equal its model. SEED fixes the order of the scenes and the application's
-# writes. SCENES=PATTERN selects scenes by name.
+# writes. SCENES=PATTERN selects scenes by name. Those of transfers and backups also need "all peers restart".
 
 import os
 import random

@@ -62,7 +62,7 @@ class Mishaps(Nemesis):
         super().__init__(cluster, [collection for subject in subjects for collection in subject.collections])
         self._desk, self._subjects, self._numbers = desk, subjects, random.Random(f"{seed} cluster")
         self._pool, self._turns = ThreadPoolExecutor(len(subjects) + 1), []
-        self._shop, self._copied_orders = shop, {}
+        self._shop, self._copied_orders, self._has_old_disk = shop, {}, False
         self._down = set()  # by the script
         self._cures = {}  # of harmed peers, which may also exit
 
@@ -169,6 +169,7 @@ class Mishaps(Nemesis):
     def restore_disk(self, peer):
         self._lose_disk(peer)
         self._cluster.restore_disk(peer)
+        self._has_old_disk = True
         self._shop.branches[peer].disconnect()
         self._shop.branches[peer].orders = dict(self._copied_orders[peer])
 
@@ -225,11 +226,18 @@ class Mishaps(Nemesis):
             peer, cure = self._cures.popitem()
             assert peer in self._down or (peer.process.poll() or 0) >= 0, f"{peer} crashed: {peer.process.returncode}"
             cure(peer)
+        self._delete_excused()
         wait_for_agreement(self._cluster.peers)
         self._desk.troubled.clear()
         self._unlock()
         for branch in self._shop.open().branches.values():
             branch.check()
+
+    def _delete_excused(self):
+        """An older disk may lack the table of an only replica. Its peer then asks for the collection's deletion."""
+        for collection in self._collections:
+            if collection.inventory.is_void and self._has_old_disk:
+                collection.drop()
 
     def _unlock(self):
         wait_until(lambda: self._desk.demand(self._cluster.peers[0], "POST", "/locks", {"write": False}), "unlocking")
