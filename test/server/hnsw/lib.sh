@@ -54,7 +54,7 @@ hnsw_prepare() {
 # where a page has no room for one.
 hnsw_table() {
 	local options=${2:-}${2:+${index_options:+, }}$index_options
-	[[ ${2:-} != *quantization* && ! $options =~ (layout|heap).*inline$ ]] || options=$2
+	[[ ${2:-} != *quantization* && ! $options =~ (layout|heap).*,\ layout\ =\ inline$ ]] || options=$2
 	sql "SET client_min_messages = warning;
 		DROP TABLE IF EXISTS items;
 		CREATE ${table_kind:-} TABLE items (id bigint PRIMARY KEY, note int NOT NULL DEFAULT 0, seed bigint NOT NULL, v $column_type)
