@@ -3,6 +3,7 @@
  */
 #include "dispatch/shard_service.h"
 
+#include "base/scheduling/lanes.h"
 #include "collection/replica_service.h"
 #include "peer/network.h"
 #include "shard/wire/inspection_wire.h"
@@ -15,14 +16,21 @@ namespace {
 using collection::ReplicaService;
 using collection::ServedAs;
 
+void enter_peer_lane(const char *kind, const std::string &name, model::Deadline deadline)
+{
+	scheduling::Worker::enter_lane(kind + (" of collection `" + name + "`"), deadline.time);
+}
+
 std::string serve_shard_read(const CollectionAt &find, ServedAs role, std::string_view bytes,
 							 const peer::Caller &caller)
 {
 	const shard::ReadCall call = shard::decode_read_call(bytes);
 	const model::Deadline deadline = caller.deadline;
+	enter_peer_lane("reads", call.target.name, deadline);
 	const auto collection = find(call.target.collection, call.target.name, call.target.revision, deadline);
 	try {
 		const auto served = ReplicaService(*collection).read(call, role, deadline);
+		scheduling::Worker::leave_lane(true);
 		return shard::encode_read_reply(served.result, served.points);
 	} catch (const shard::NotLeader &refusal) {
 		return shard::encode_not_leader(refusal);
@@ -35,9 +43,11 @@ std::string serve_shard_update(const CollectionAt &find, std::string_view bytes,
 {
 	const shard::UpdateCall call = shard::decode_update_call(bytes);
 	const model::Deadline begin_until(caller.deadline.time - call.grace, caller.deadline.gone);
+	enter_peer_lane("updates", call.target.name, begin_until);
 	const auto collection = find(call.target.collection, call.target.name, call.target.revision, begin_until);
 	try {
 		const auto served = ReplicaService(*collection).update(call, begin_until);
+		scheduling::Worker::leave_lane(true);
 		return shard::encode_update_reply(served.result, served.points);
 	} catch (const shard::NotLeader &refusal) {
 		return shard::encode_not_leader(refusal);
@@ -50,6 +60,7 @@ std::string serve_inspection(const CollectionAt &find, std::string_view bytes, c
 {
 	const shard::InspectionCall call = shard::decode_inspection_call(bytes);
 	const model::Deadline deadline = caller.deadline;
+	enter_peer_lane("reports", call.name, deadline);
 	const auto collection = find(call.collection, call.name, call.revision, deadline);
 	return shard::encode_inspection_reply(ReplicaService(*collection).inspect(call, deadline));
 }

@@ -5,6 +5,7 @@
 
 #include <algorithm>
 
+#include "base/scheduling/lanes.h"
 #include "replication/driver.h"
 #include "shard/wire/shard_wire.h"
 
@@ -71,7 +72,12 @@ void Replication::start(OpenStorage open_storage, DatabaseWatch::Probe probe)
 	const auto serve = [this, check_health](std::string_view bytes, const peer::Caller &caller) {
 		check_health(bytes, caller);
 		const AddressedRequest call = decode_request(bytes);
-		return encode_reply(get({call.collection, call.name, call.shard})->serve(call.request, caller.peer));
+		if (call.request.is_for_acceptor())
+			scheduling::Worker::enter_lane("replicated updates of collection `" + call.name + "`",
+										   caller.deadline.time);
+		const replica::Reply reply = get({call.collection, call.name, call.shard})->serve(call.request, caller.peer);
+		scheduling::Worker::leave_lane(true);
+		return encode_reply(reply);
 	};
 	network_.serve(kAcceptorMethod, peer::Pool::kReplication, serve);
 	network_.serve(kHealthMethod, peer::Pool::kQuick, check_health);

@@ -3,7 +3,7 @@
  *
  * Every free thread asks the library for one call and then waits for any. One thread always
  * stays free. The watcher looks at all open calls every kGlance, so that the end of a call
- * wakes nobody.
+ * wakes nobody. It also lets a call that is slow in a lane give up its place in the pool.
  */
 #include "peer/rpc/server.h"
 
@@ -14,6 +14,7 @@
 #include <deque>
 #include <set>
 
+#include "base/scheduling/lanes.h"
 #include "base/scheduling/thread_pool.h"
 #include "peer/rpc/batch.h"
 #include "peer/rpc/credentials.h"
@@ -22,6 +23,8 @@
 namespace vecext::rpc {
 
 namespace {
+
+constexpr size_t kMostSlowCalls = 512; /* in each pool */
 
 /* The library says "ipv4:10.0.0.7:41234" or "ipv6:%5B::1%5D:41234". */
 std::string ip_of(grpc_call *call)
@@ -98,6 +101,7 @@ private:
 			const std::optional<std::string> request = read();
 			if (!request || gone_)
 				throw std::runtime_error("the call ended before its request was read");
+			const scheduling::Worker::Request scope([this] { return &gone_; });
 			std::string bytes = work(*request);
 			if (bytes.size() > kMaxMessageBytes)
 				throw std::runtime_error("the answer is larger than 2 GiB");
@@ -142,7 +146,7 @@ public:
 		  arrivals_(grpc_completion_queue_create_for_next(nullptr))
 	{
 		for (const unsigned limit : options.pools)
-			pools_.emplace_back().limit = std::max(1u, limit);
+			pools_.emplace_back(std::max(1u, limit));
 		listen(options);
 		watcher_ = std::jthread([this](const std::stop_token &stop) { watch(stop); });
 		const std::lock_guard lock(mutex_);
@@ -186,7 +190,11 @@ private:
 	using Call = std::shared_ptr<Incoming>;
 
 	struct Pool {
-		unsigned limit = 0, running = 0;
+		explicit Pool(unsigned places) : limit(places), lanes(places, kMostSlowCalls) {}
+
+		const unsigned limit;
+		unsigned running = 0, slow = 0; /* the slow ones run too, but have no place */
+		scheduling::Lanes lanes;        /* its mutex comes before mutex_ */
 		std::deque<Call> waiting;
 	};
 
@@ -214,9 +222,32 @@ private:
 	void serve()
 	{
 		while (Call call = next_arrival())
-			if (may_run(call))
-				for (; call; call = next_waiting(call))
-					call->run();
+			if (may_run(call) && !run_from(std::move(call)))
+				return;
+	}
+
+	/* Runs the call, and then those that wait in its pool. False if the thread has lost its place, and must end. */
+	bool run_from(Call call)
+	{
+		Pool &pool = pools_[call->pool()];
+		scheduling::Worker worker(pool.lanes, [this, &pool] { free_place(pool); });
+		for (; call; call = next_waiting(call, worker.is_replaced()))
+			call->run();
+		return !worker.is_replaced();
+	}
+
+	void free_place(Pool &pool)
+	{
+		const std::lock_guard lock(mutex_);
+		if (!pool.waiting.empty()) {
+			threads_.post([this, call = pool.waiting.front()]() mutable {
+				if (run_from(std::move(call)))
+					serve();
+			});
+			pool.waiting.pop_front();
+			pool.running++;
+		}
+		pool.slow++;
 	}
 
 	/* Null at the end. */
@@ -256,7 +287,7 @@ private:
 		if (call->pool() < closed_pools_)
 			throw Failure(Code::kAborted, "it is shutting down");
 		Pool &pool = pools_.at(call->pool());
-		const bool has_room = pool.running < pool.limit;
+		const bool has_room = pool.running - pool.slow < pool.limit;
 		if (has_room) {
 			if (free_threads_ == 1)
 				add_thread();
@@ -271,13 +302,16 @@ private:
 		return has_room;
 	}
 
-	Call next_waiting(const Call &ended)
+	Call next_waiting(const Call &ended, bool was_slow)
 	{
 		const std::lock_guard lock(mutex_);
 		watched_.erase(ended);
 		Pool &pool = pools_[ended->pool()];
-		if (pool.waiting.empty()) {
-			free_threads_++;
+		if (was_slow || pool.waiting.empty()) {
+			if (was_slow)
+				pool.slow--;
+			else
+				free_threads_++;
 			if (--pool.running == 0)
 				emptied_.notify_all();
 			return nullptr;
@@ -300,6 +334,8 @@ private:
 		const auto is_gone = [](const Call &call) { return call->is_gone(); };
 		while (wait_for_calls(stop)) {
 			std::this_thread::sleep_for(kGlance);
+			for (Pool &pool : pools_)
+				pool.lanes.replace_slow(scheduling::Lanes::Clock::now());
 			std::vector<Call> calls; /* released after the lock */
 			std::unique_lock lock(mutex_);
 			calls.assign(watched_.begin(), watched_.end());
@@ -331,7 +367,7 @@ private:
 	std::mutex mutex_;
 	std::condition_variable emptied_;
 	std::condition_variable_any news_;
-	std::vector<Pool> pools_;
+	std::deque<Pool> pools_;
 	std::set<Call> watched_;
 	size_t closed_pools_ = 0, free_threads_ = 0;
 	bool stopping_ = false, has_news_ = false;

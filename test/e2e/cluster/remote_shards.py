@@ -22,7 +22,8 @@ def points(ids, **payload):
 
 
 def table(peer):
-    return peer.psql("SELECT format('qdrant_storage.c%s_s%s', collection, shard) FROM qdrant_storage.shards")
+    shards = "qdrant_storage.shards JOIN qdrant_storage.collections ON number = collection WHERE name = 'items'"
+    return peer.psql(f"SELECT format('qdrant_storage.c%s_s%s', collection, shard) FROM {shards}")
 
 
 def ids_on(peer):
@@ -37,7 +38,7 @@ def wait_for_sessions(peer, which, count):
 @contextlib.contextmanager
 def locked(peer, mode):
     """Yields threads for requests that will wait."""
-    with ThreadPoolExecutor(8) as threads:
+    with ThreadPoolExecutor(64) as threads:
         threads.submit(peer.psql_error, f"BEGIN; LOCK {table(peer)} IN {mode} MODE; SELECT pg_sleep(100)")
         wait_for_sessions(peer, SLEEPING, 1)
         try:
@@ -55,6 +56,20 @@ def timeout_travels(a, b, c):
     with locked(c, "ACCESS EXCLUSIVE"):
         fails(a.request("POST", f"{ITEMS}/points/query?timeout=1", QUERY), 408, "Operation 'query' timed out after 1s")
         wait_for_sessions(c, WAITING, 0)
+
+
+def lock_spares_other_collections(a, b, c):
+    other = "/collections/other"
+    a.put(other, {"vectors": {"v": {"size": 2, "distance": "Dot"}}, "shard_number": 3})
+    for method, path, body in (("POST", "points/query", QUERY), ("PUT", "points?wait=true", points(range(30)))):
+        with locked(c, "ACCESS EXCLUSIVE") as threads:
+            waiting = [threads.submit(peer.call, method, f"{ITEMS}/{path}", body) for peer in (a, b) * 20]
+            wait_until(lambda: c.psql(f"SELECT pid {WAITING}"), "a statement that waits")
+            for peer in (a, b) * 10:
+                tap.same(peer.request(method, f"{other}/{path}", body, seconds=20).status, 200)
+        for request in waiting:
+            request.result()
+    a.delete(other)
 
 
 def cancellation_travels(a, b, c):
@@ -179,6 +194,7 @@ def main():
         for name, function in (
             ("a timeout ends the statement on the other peer", timeout_travels),
             ("so does a gRPC client that hangs up", cancellation_travels),
+            ("calls for a locked table leave room for other collections", lock_spares_other_collections),
             ("all shards work at the same time", peers_are_asked_first),
             ("an update that began in time is applied, and a later one is not", late_updates),
             ("a peer that waits for another can still add a column", waiting_holds_no_lock),
