@@ -5,6 +5,8 @@
 
 #include <spdlog/spdlog.h>
 
+#include <algorithm>
+
 #include "collection/attached/refusals.h"
 #include "collection/catalog/catalog_script.h"
 #include "collection/catalog/catalog_views.h"
@@ -188,24 +190,52 @@ void Collection::store(StoredCollection next)
 	require_alive();
 	doubting(&in_doubt_, [&] {
 		if (!context_.network || !context_.catalog->alter_replicas(before->stored, next, context_.settings.peer_id))
-			alter_catalog(before->stored, next);
+			alter_catalog(before->stored, &next);
 	});
 	set_state(std::move(next));
 	indexes_.follow_change(before->stored);
 }
 
-/* A report or a dump can hold the views for hours. A new replica must not wait for that. */
-void Collection::alter_catalog(const StoredCollection &before, const StoredCollection &after)
+/* A replica that comes back needs the name of its retired table. */
+void Collection::alter_catalog(const StoredCollection &before, StoredCollection *after)
 {
+	const auto comes_back = [&](const shard::ShardState &shard) {
+		return retired_.contains(shard.shard) && !find_table(before, shard.shard, shard.stamp);
+	};
 	try {
-		context_.catalog->alter(before, after);
+		if (std::ranges::any_of(after->shards, comes_back)) {
+			context_.catalog->run(renew_views_script(before));
+			retired_.clear();
+		}
+		context_.catalog->alter(before, *after);
 	} catch (const postgres::SqlError &error) {
-		if (error.sqlstate() != postgres::kLockNotAvailable || !can_views_wait(before, after))
+		if (error.sqlstate() != postgres::kLockNotAvailable || !alter_beside_readers(before, after))
 			throw;
-		context_.catalog->run(alter_script(before, after, ViewUpdate::kLater));
-		spdlog::info("collection {}: its SQL views get the new replica when their readers are done", name_);
-		renew_views_later();
 	}
+}
+
+/* A report or a dump can hold the views and tables for hours. Moves and healing must not wait for that. */
+bool Collection::alter_beside_readers(const StoredCollection &before, StoredCollection *after)
+{
+	if (!can_views_wait(before, *after))
+		return false;
+	std::vector<model::ShardId> reused;
+	for (shard::ShardState &shard : after->shards) {
+		if (!retired_.contains(shard.shard) || find_table(before, shard.shard, shard.stamp))
+			continue;
+		if (retired_.at(shard.shard) != whole_definition(*after))
+			return false;
+		shard.is_bare = false;
+		reused.push_back(shard.shard);
+	}
+	/* These come first, because the outcome of the script may stay unknown. */
+	for (const shard::ShardState &shard : before.shards)
+		if (!find_table(*after, shard.shard, shard.stamp))
+			retired_[shard.shard] = shard.is_bare || !missing_indexes(before).empty() ? "" : whole_definition(before);
+	renew_views_later();
+	context_.catalog->run(alter_beside_readers_script(before, *after, reused));
+	spdlog::info("collection {}: its SQL views follow the change of replicas when their readers are done", name_);
+	return true;
 }
 
 /* New readers queue behind an attempt, so it is short. After other errors, the next start renews the views. */
@@ -224,11 +254,12 @@ void Collection::renew_views_later()
 			adopt_catalog();
 			if (!dropped_)
 				context_.catalog->run("SET LOCAL lock_timeout = '100ms';" + renew_views_script(state()->stored));
+			retired_.clear();
 		} catch (const postgres::SqlError &error) {
 			if (error.sqlstate() == postgres::kLockNotAvailable)
 				renew_views_later();
 			else
-				spdlog::warn("collection {}: its SQL views lack a new replica: {}", name_, error.what());
+				spdlog::warn("collection {}: its SQL views do not show the present replicas: {}", name_, error.what());
 		}
 	});
 }

@@ -134,7 +134,8 @@ private:
 	void adopt_catalog();
 	void follow(const model::CollectionMetadata &wanted);
 	void store(StoredCollection next);
-	void alter_catalog(const StoredCollection &before, const StoredCollection &after);
+	void alter_catalog(const StoredCollection &before, StoredCollection *after);
+	bool alter_beside_readers(const StoredCollection &before, StoredCollection *after);
 	scheduling::TableTurns::Turn turn_for_change();
 
 	/* collection_update.cpp */
@@ -195,6 +196,8 @@ private:
 	StatePtr state_;
 	std::atomic<bool> dropped_ = false;
 	std::atomic<bool> in_doubt_ = false; /* whether state_ is what the catalog says */
+
+	std::map<model::ShardId, std::string> retired_; /* the definitions of retired tables, or ""; under changing_ */
 
 	scheduling::TableTurns turns_;
 	std::atomic<bool> are_views_due_ = false; /* their renewal is queued */

@@ -58,11 +58,16 @@ std::string create_table_sql(const StoredCollection &collection, const shard::Sh
 }
 
 /* Its journal and backlog go with its row. */
+std::string delete_shard_row_sql(const shard::ShardState &shard)
+{
+	return fmt::format("DELETE FROM qdrant_storage.shards WHERE collection = {} AND shard = {};\n", shard.collection,
+					   shard.shard);
+}
+
 std::string drop_table_sql(const shard::ShardState &shard)
 {
-	return fmt::format("DROP TABLE IF EXISTS qdrant_storage.{};\n"
-					   "DELETE FROM qdrant_storage.shards WHERE collection = {} AND shard = {};\n",
-					   shard::shard_table(shard.collection, shard.shard), shard.collection, shard.shard);
+	return fmt::format("DROP TABLE IF EXISTS qdrant_storage.{};\n", shard::shard_table(shard.collection, shard.shard)) +
+		   delete_shard_row_sql(shard);
 }
 
 /* `collection` with only those tables and columns that `other` has too. */
@@ -244,6 +249,12 @@ std::string payload_indexes_script(const StoredCollection &collection, const std
 	return sql;
 }
 
+std::string whole_definition(const StoredCollection &collection)
+{
+	return columns_script(collection, "") + vector_indexes_script(collection, "") +
+		   payload_indexes_script(collection, "");
+}
+
 std::string create_script(const StoredCollection &collection)
 {
 	return create_from_staged_script(collection, {});
@@ -313,7 +324,7 @@ std::string aliases_script(const std::map<std::string, std::optional<uint64_t>> 
 	return sql;
 }
 
-std::string alter_script(const StoredCollection &before, const StoredCollection &after, ViewUpdate views)
+std::string alter_script(const StoredCollection &before, const StoredCollection &after)
 {
 	/* A view must let go of a table or a column before that is dropped. Before one is added, this takes its lock. */
 	const bool views_go_first = !have_same_columns(before, after) || drops_tables(before, after);
@@ -327,7 +338,7 @@ std::string alter_script(const StoredCollection &before, const StoredCollection 
 	std::string sql =
 		views_go_first ? views_script(before, between, {}, views_go_last ? Views::kInterim : Views::kFinal) : "";
 	sql += change_tables_sql(before, after);
-	if (views_go_last && views == ViewUpdate::kNow)
+	if (views_go_last)
 		sql += views_script(between, after);
 	if (before.placement != after.placement ||
 		before.sharding.migration.has_value() != after.sharding.migration.has_value())
@@ -342,9 +353,34 @@ std::string alter_script(const StoredCollection &before, const StoredCollection 
 
 bool can_views_wait(const StoredCollection &before, const StoredCollection &after)
 {
-	return after.shards.size() > before.shards.size() && !alters_tables(before, after) &&
-		   have_same_columns(before, after) && !before.sharding.migration &&
-		   after.placement.size() == before.placement.size();
+	const auto same_key = [](const auto &a, const auto &b) { return a.first == b.first; };
+	const auto is_replaced = [&](const shard::ShardState &old) {
+		return std::ranges::any_of(after.shards,
+								   [&](const auto &now) { return now.shard == old.shard && now.stamp != old.stamp; });
+	};
+	return (after.shards.size() > before.shards.size() || drops_tables(before, after)) &&
+		   std::ranges::none_of(before.shards, is_replaced) && alter_table_sql(before, after, "").empty() &&
+		   !before.sharding.migration && std::ranges::equal(before.placement, after.placement, same_key);
+}
+
+std::string alter_beside_readers_script(const StoredCollection &before, const StoredCollection &after,
+										const std::vector<model::ShardId> &reused)
+{
+	std::string sql = replan_script(before);
+	for (const shard::ShardState &shard : before.shards)
+		if (!find_table(after, shard.shard, shard.stamp))
+			sql += delete_shard_row_sql(shard);
+	for (const shard::ShardState &shard : after.shards) {
+		if (find_table(before, shard.shard, shard.stamp))
+			continue;
+		sql += shard_row_sql(shard);
+		sql += std::ranges::count(reused, shard.shard) > 0
+				   ? fmt::format("DELETE FROM qdrant_storage.{};\n", shard::shard_table(after.number, shard.shard))
+				   : create_table_sql(after, shard);
+	}
+	StoredCollection between = before;
+	between.shards = after.shards;
+	return sql + alter_script(between, after);
 }
 
 bool alters_only_replicas(const StoredCollection &before, const StoredCollection &after)
@@ -372,7 +408,7 @@ std::string drop_script(const StoredCollection &collection, const std::string &s
 	for (const shard::ShardState &shard : collection.shards)
 		tables += fmt::format("DROP TABLE IF EXISTS qdrant_storage.{};\n",
 							  shard::shard_table(collection.number, shard.shard));
-	tables += drop_view_writes_script(collection.number);
+	tables += drop_retired_tables_script(collection) + drop_view_writes_script(collection.number);
 	const std::string row =
 		fmt::format("DELETE FROM qdrant_storage.collections WHERE number = {};\n", collection.number);
 	return successor_script.empty() ? drop_views_script(collection) + tables + row : row + successor_script + tables;

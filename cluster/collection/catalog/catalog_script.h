@@ -13,16 +13,21 @@ inline constexpr char kNextIndex[] = "_next";
 
 std::string create_script(const StoredCollection &collection);
 
-enum class ViewUpdate : uint8_t { kNow, kLater };
-
 /* Leads from any earlier form of the collection to a later one. It builds only the indexes of new
  * vectors and of new tables that are not bare; the caller builds the others. */
-std::string alter_script(const StoredCollection &before, const StoredCollection &after,
-						 ViewUpdate views = ViewUpdate::kNow);
+std::string alter_script(const StoredCollection &before, const StoredCollection &after);
 
-/* Whether the views would only gain replicas of known shards. The view in qdrant reads no local table
- * until then, so ViewUpdate::kLater leaves its answers right. */
+/* Whether the peer only gains or loses replicas of known shards, so that the next function may serve. */
 bool can_views_wait(const StoredCollection &before, const StoredCollection &after);
+
+/* Like alter_script(), but it waits for no reader. The views stay as they are, and the table of a lost replica stays
+ * as a retired one. renew_views_script() does the rest. The view in qdrant reads no retired table meanwhile.
+ * A new replica in `reused` gets its shard's retired table, without the rows. */
+std::string alter_beside_readers_script(const StoredCollection &before, const StoredCollection &after,
+										const std::vector<model::ShardId> &reused);
+
+/* The statements for the columns and indexes of a table, to compare them. */
+std::string whole_definition(const StoredCollection &collection);
 
 /* Whether alter_script() would only raise the revision, and rewrite the rows of existing shards and replicas. */
 bool alters_only_replicas(const StoredCollection &before, const StoredCollection &after);

@@ -40,6 +40,8 @@ BEGIN
 	ELSIF cardinality(tables) <> (SELECT count(*) FROM qdrant_storage.placement WHERE collection = wanted) OR
 		cardinality(tables) <> (SELECT count(*) FROM pg_class WHERE oid = ANY (tables::oid[]) AND relname !~ '^staged') THEN
 		reason := 'its shards have changed since the transaction''s snapshot';
+	ELSIF cardinality(tables) <> (SELECT count(*) FROM qdrant_storage.shards WHERE collection = wanted) THEN
+		reason := 'a replica has left this peer';
 	ELSE
 		SELECT format('the replica of shard %s is %s', shard, fault) INTO reason
 		FROM qdrant_storage.placement p JOIN qdrant_storage.replicas r USING (collection, shard)
@@ -148,7 +150,9 @@ DECLARE
 BEGIN
 	IF is_remote AND {is_unchanged} AND has_key = had_key AND EXISTS (SELECT FROM pg_rewrite r JOIN pg_depend d
 			ON (d.classid, d.objid, d.refobjid) = ('pg_rewrite'::regclass, r.oid, to_regclass(remote))
-			WHERE r.ev_class = to_regclass(own)) THEN
+			WHERE r.ev_class = to_regclass(own)) AND NOT EXISTS (SELECT FROM pg_rewrite r JOIN pg_depend d
+			ON (d.classid, d.objid) = ('pg_rewrite'::regclass, r.oid)
+			WHERE r.ev_class = to_regclass(own) AND d.refobjid IN (SELECT oid FROM ({retired}) AS retired)) THEN
 		RETURN;
 	END IF;
 	SET LOCAL client_min_messages = warning;
@@ -182,6 +186,17 @@ BEGIN
 			' EXECUTE FUNCTION qdrant_admin.insert_remote()', own);
 	END IF;
 END)sql";
+
+/* `numbers` is a regular expression for those of the collections. */
+std::string retired_tables_query(const std::string &numbers)
+{
+	return fmt::format(
+		"SELECT oid, relname FROM pg_class WHERE relnamespace = 'qdrant_storage'::regnamespace::oid AND relkind = 'r'"
+		" AND relname ~ '^c{0}_s[0-9]+$' AND relname::text NOT IN (SELECT pg_catalog.format('c%s_s%s', collection, "
+		"shard)"
+		" FROM qdrant_storage.shards)",
+		numbers);
+}
 
 std::vector<std::string> viewed_tables(const StoredCollection &collection, const StagedTables &staged)
 {
@@ -347,6 +362,7 @@ std::string peer_view_script(const StoredCollection &before, const StoredCollect
 	return do_block(fmt::format(
 		fmt::runtime(kPeerView), arg("name", quote_literal(view_name(after))),
 		arg("collection", quote_literal(after.name)),
+		arg("retired", retired_tables_query(std::to_string(after.number))),
 		arg("gains_key", has_key_column(after) && lacks_shards(after) && stage == Views::kFinal),
 		arg("names", view_columns(after, "{4}", KeyColumn::kIfAny)),
 		arg("labels", view_columns(after, "{3}", KeyColumn::kIfAny)),
@@ -380,7 +396,16 @@ std::string renew_views_script(const StoredCollection &collection)
 	StoredCollection before = collection;
 	if (has_local_view(before))
 		before.shards.clear();
-	return views_script(before, collection);
+	return views_script(before, collection) + drop_retired_tables_script(collection);
+}
+
+std::string drop_retired_tables_script(const StoredCollection &collection)
+{
+	if (!has_local_view(collection))
+		return "";
+	return do_block(fmt::format("DECLARE retired record; BEGIN FOR retired IN {} LOOP"
+								" EXECUTE 'DROP TABLE ' || retired.oid::regclass::text; END LOOP; END",
+								retired_tables_query(std::to_string(collection.number))));
 }
 
 std::string replan_script(const StoredCollection &collection)
@@ -424,8 +449,9 @@ std::string outdated_views_query()
 		" OR v.relnamespace <> 'qdrant'::regnamespace AND EXISTS ("
 		"SELECT to_regclass(format('qdrant_storage.c%s_s%s', collection, shard))::oid FROM qdrant_storage.shards"
 		" WHERE collection = c.number EXCEPT SELECT refobjid FROM pg_rewrite r JOIN pg_depend"
-		" ON (classid, objid) = ('pg_rewrite'::regclass, r.oid) WHERE ev_class = v.oid)",
-		kSubquery, kRemoteAlias);
+		" ON (classid, objid) = ('pg_rewrite'::regclass, r.oid) WHERE ev_class = v.oid)"
+		" UNION SELECT substring(relname::text FROM '[0-9]+')::bigint FROM ({}) AS retired",
+		kSubquery, kRemoteAlias, retired_tables_query("[0-9]+"));
 }
 
 } /* namespace vecext::collection */

@@ -18,8 +18,11 @@ enum class Views : uint8_t { kInterim, kFinal };
 std::string views_script(const StoredCollection &before, const StoredCollection &after, const StagedTables &staged = {},
 						 Views stage = Views::kFinal);
 
-/* The same, whichever tables the views have now. */
+/* The same, whichever tables the views have now. It then drops the retired tables. */
 std::string renew_views_script(const StoredCollection &collection);
+
+/* A retired table has outlived its replica, because a reader held it. No view may use it any more. */
+std::string drop_retired_tables_script(const StoredCollection &collection);
 
 /* Makes sessions choose again between the local tables and the wrapper. It waits for no reader. */
 std::string replan_script(const StoredCollection &collection);
@@ -30,7 +33,7 @@ std::string drop_views_script(const StoredCollection &collection);
 std::string view_check_script();
 
 /* The numbers of the collections with a view that a version before 0.3.0 has written, that does not fit
- * the presence of qdrant_remote, or that lacks a table. */
+ * the presence of qdrant_remote, or that lacks a table. Also those with a retired table. */
 std::string outdated_views_query();
 
 } /* namespace vecext::collection */

@@ -161,8 +161,7 @@ void Catalog::set_up_view_writes(bool is_peer)
 /* A transaction for each collection, since the locks of all may not fit the lock table. */
 void Catalog::mend_views()
 {
-	if (load_identity() &&
-		!(has("proc", "qdrant_cluster.require_whole") && has("proc", "qdrant_cluster.why_not_whole")))
+	if (load_identity())
 		run(view_check_script());
 	const postgres::Result rows = read(outdated_views_query());
 	std::set<uint64_t> outdated;

@@ -24,12 +24,6 @@ void drop_staged_table(postgres::Pool &pool, const std::string &name)
 	});
 }
 
-std::string whole_definition(const StoredCollection &collection)
-{
-	return columns_script(collection, "") + vector_indexes_script(collection, "") +
-		   payload_indexes_script(collection, "");
-}
-
 } /* namespace */
 
 model::CollectionMetadata amended(model::CollectionMetadata collection, const Amendment &amendment,

@@ -11,7 +11,7 @@ import rebalancing
 from api import NOT_FOUND, metrics, refused
 from grpc_call import grpc_call
 from moving import LONG, Points, Shards, join, play, remove_by_force, route
-from peers import open_transaction, wait_until
+from peers import open_transaction, wait_for_agreement, wait_until
 from replicated import SHORT_JOURNAL
 from tap import same
 
@@ -151,15 +151,39 @@ def old_snapshot(peers):
     wait_until(lambda: target.psql("SELECT count(*) FROM qdrant_local.c") == str(len(points.wanted)), "the view")
 
 
+def report_on_the_source(peers):
+    """The shard leaves, comes back into its old table, and leaves again."""
+    shards, points, source, target, _ = one_shard(peers)
+    table = f"SELECT to_regclass('{shards.table()}')"
+    with open_transaction(source, "TABLE qdrant_local.c; TABLE qdrant.c"):
+        for giver, taker in ((source, target), (target, source), (source, target)):
+            with points.load():
+                shards.do("move_shard", **route(giver, taker))
+                shards.wait_until_still()
+                wait_for_agreement(peers)
+                points.wait_for_updates()
+            rows = "SELECT id, payload FROM qdrant{}.c ORDER BY id"
+            same((shards.states(), source.psql(rows.format(""))), (active(taker), taker.psql(rows.format("_local"))))
+            same(source.psql("SELECT count(*) FROM qdrant.c"), str(len(points.wanted)))
+        assert source.psql(table)
+    wait_until(lambda: not source.psql(table), "the end of the old table")
+    shards.check(points)
+
+
 def views_after_a_crash(peers):
     shards, points, source, target, _ = one_shard(peers)
     count = "SELECT count(*) FROM qdrant_local.c"
-    with open_transaction(target, count):
+    with open_transaction(target, count), open_transaction(source, count):
         shards.do("move_shard", **route(source, target))
         shards.wait_until_still()
+        wait_for_agreement(peers)
         same(target.psql("SELECT count(*) FROM qdrant.c"), str(len(points.wanted)))
-        target.kill()
-    same(target.start().psql(count), str(len(points.wanted)))
+        for peer in (source, target):
+            peer.kill()
+    for peer in (source.launch(), target.launch()):
+        peer.wait_ready()
+    same((source.psql(count), target.psql(count)), ("0", str(len(points.wanted))))
+    shards.check(points)
 
 
 def copy_anew(peers):
@@ -546,7 +570,8 @@ SCENES = {
     "every peer shows a copy's progress, and refuses a second transfer": progress,
     "snapshot builds the indexes before the target becomes active": indexes_come_last,
     "an open transaction does not delay the indexes of a transfer": old_snapshot,
-    "a start gives the views a replica that came while they were held": views_after_a_crash,
+    "an open transaction on the source delays no move": report_on_the_source,
+    "a start renews the views that an open transaction has held": views_after_a_crash,
     "an existing replica is copied anew, if write_consistency_factor allows": copy_anew,
     "a rewrite repairs a damaged leader, which stays active": rewrite_in_many_steps,
     "a follower and the leader are dropped during updates": drop_replicas,
