@@ -103,7 +103,7 @@ void check_attached_batch(Collection &target, const std::vector<UpdateOperation>
 	target.remap();
 	target.with_tables([&](const State &now) {
 		for (const UpdateOperation &operation : operations)
-			shard::check_write_filter(*target.context().pool, now.schema.shape, operation, until);
+			shard::check_write_filter(*target.context().pool, now.schema, operation, until);
 	});
 }
 

@@ -383,7 +383,7 @@ UpdateOutcome update_attached_table(postgres::Pool &pool, ShardSchema schema, co
 	if (schema.shape.attached->is_view)
 		throw model::wrong_input("The attached view " + schema.shape.attached->relation +
 								 " is read-only. Write its tables with SQL");
-	check_write_filter(pool, schema.shape, operation, deadline);
+	check_write_filter(pool, schema, operation, deadline);
 	schema.shape.is_target = true;
 	TableWriter writer(schema, pool.types());
 	std::visit(writer, operation);

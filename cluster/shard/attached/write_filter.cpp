@@ -38,7 +38,7 @@ bool holds_without_value(const model::FieldCondition &field)
 /* Whether a condition can have the result that selects a row. That result is false below must_not. */
 struct Prospect {
 	bool is_possible = true;
-	std::string absent_key{}; /* which helps it to that result; "" for none */
+	std::string absence{}; /* describes the absent key that helps it to that result; "" for none */
 };
 
 /* Of a clause that holds if at least `least` of its parts do. */
@@ -49,13 +49,18 @@ Prospect joint_prospect(const std::vector<Prospect> &parts, size_t least, bool w
 	const size_t possible = std::ranges::count(parts, true, &Prospect::is_possible);
 	if (possible < (wanted ? least : parts.size() - least + 1))
 		return {false};
-	const auto helped = std::ranges::find_if(parts, [](const Prospect &part) { return !part.absent_key.empty(); });
+	const auto helped = std::ranges::find_if(parts, [](const Prospect &part) { return !part.absence.empty(); });
 	return helped == parts.end() ? Prospect() : *helped;
+}
+
+Prospect of_absent(const std::string &absence, bool absence_selects)
+{
+	return {absence_selects, absence_selects ? absence : ""};
 }
 
 struct FilterProspects {
 	postgres::Pool &pool;
-	const TableShape &shape;
+	const ShardSchema &schema;
 	model::Deadline deadline;
 	std::map<std::string, bool> members{}; /* the answers of some_row_has() */
 
@@ -81,6 +86,13 @@ struct FilterProspects {
 		return of_path(field.key, holds_without_value(field) == wanted);
 	}
 
+	Prospect of(const model::HasVectorCondition &vector, bool wanted)
+	{
+		if (schema.find(vector.name))
+			return {};
+		return of_absent("vector `" + vector.name + "` is not among the vectors", !wanted);
+	}
+
 	std::vector<Prospect> of_each(const std::vector<model::Condition> &conditions, bool wanted)
 	{
 		std::vector<Prospect> all;
@@ -92,13 +104,13 @@ struct FilterProspects {
 
 	Prospect of_path(const std::string &path, bool absence_selects)
 	{
-		return is_served(path) ? Prospect() : Prospect{absence_selects, absence_selects ? path : ""};
+		return is_served(path) ? Prospect() : of_absent("key `" + path + "` is not in the payload", absence_selects);
 	}
 
 	/* The payload column may get any member. But a column's name means that column, unless such a member exists. */
 	bool is_served(const std::string &path)
 	{
-		const AttachedTable &table = *shape.attached;
+		const AttachedTable &table = *schema.shape.attached;
 		const auto [column, rest] = table.place_of(path);
 		if (column)
 			return rest.empty() || may_have_members(column->type) || (column->is_array && rest.find('.') == rest.npos);
@@ -112,8 +124,8 @@ struct FilterProspects {
 	{
 		if (!members.contains(key)) {
 			postgres::Parameters parameters(pool.types());
-			const std::string sql = fmt::format("SELECT FROM {} AS t WHERE {} ? {} LIMIT 1", shape.subquery(),
-												shape.members(), parameters.add_text(key));
+			const std::string sql = fmt::format("SELECT FROM {} AS t WHERE {} ? {} LIMIT 1", schema.shape.subquery(),
+												schema.shape.members(), parameters.add_text(key));
 			members[key] = pool.updates().execute(deadline, sql, parameters).rows() > 0;
 		}
 		return members[key];
@@ -122,17 +134,17 @@ struct FilterProspects {
 
 } /* namespace */
 
-void check_write_filter(postgres::Pool &pool, const TableShape &shape, const model::UpdateOperation &operation,
+void check_write_filter(postgres::Pool &pool, const ShardSchema &schema, const model::UpdateOperation &operation,
 						model::Deadline deadline)
 {
 	const model::Filter *filter = std::visit([](const auto &request) { return deciding_filter(request); }, operation);
 	if (!filter)
 		return;
-	const std::string key = FilterProspects{pool, shape, deadline}.of(*filter, true).absent_key;
-	if (!key.empty())
-		throw model::wrong_input(fmt::format("The filter's key `{}` is not in the payload of {}, and its absence would "
-											 "widen this write. Check the key and the grants of qdrant_api",
-											 key, shape.attached->relation));
+	const std::string absence = FilterProspects{pool, schema, deadline}.of(*filter, true).absence;
+	if (!absence.empty())
+		throw model::wrong_input(fmt::format("The filter's {} of {}, and its absence would "
+											 "widen this write. Check the name and the grants of qdrant_api",
+											 absence, schema.shape.attached->relation));
 }
 
 } /* namespace vecext::shard */

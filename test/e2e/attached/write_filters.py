@@ -50,6 +50,7 @@ def unknown_keys(node, sql):
     conditions = [among("old", 1), among("n.old", 1), *({"key": "old"} | test for test in tests)]
     conditions += [{test: {"key": "old"}} for test in ("is_empty", "is_null")]
     conditions += [{"nested": {"key": "old", "filter": {"must_not": among("k", 1)}}}]
+    conditions += [{"has_vector": "v"}]  # the sole vector is named ""
     wide, one = {"must_not": [among("old", 1)]}, among("n", 1)
     filters = [wide, {"must": among("old", 2)} | wide, {"must": one} | wide]
     for condition in conditions:
@@ -78,6 +79,7 @@ def unknown_keys(node, sql):
     except grpc.RpcError as error:
         outcome = error.code()
     same((outcome, sql("TABLE fixed")), (grpc.StatusCode.INVALID_ARGUMENT, before))
+    api(DELETE, {"filter": {"must_not": {"has_vector": ""}}})
     api(DELETE, {"filter": {"should": [among("old", 2), one]}})
     same(api.ids(), [2, 3])
 
