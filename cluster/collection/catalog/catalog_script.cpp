@@ -87,6 +87,11 @@ std::string enter_staged_sql(const StoredCollection &collection, model::ShardId 
 	for (const std::string &suffix : suffixes)
 		sql += fmt::format("ALTER INDEX IF EXISTS qdrant_storage.{0}_{2} RENAME TO {1}_{2};\n", staged.name, table,
 						   suffix);
+	/* src/foreign/exchanged_tables.h protects only a session that has loaded the library. The planner computes this
+	 * expression for any query on the table. That loads it even if the table has no index of the extension. */
+	sql += fmt::format("CREATE STATISTICS qdrant_storage.{0}_loads_library ON (point_id_hash('0'::point_id))"
+					   " FROM qdrant_storage.{0};\n",
+					   table);
 	sql += fmt::format("DELETE FROM qdrant_storage.sql_writes WHERE collection = {} AND shard = {};\n",
 					   collection.number, shard);
 	return sql + fmt::format("UPDATE qdrant_storage.shards SET operation = greatest(operation + 1, {}), points = {}"

@@ -65,6 +65,23 @@ def an_older_transaction_never_sees_a_restored_collection_empty(node):
     node.delete("/collections/s")
 
 
+def that_needs_no_preloaded_library_and_no_index(node):
+    unloaded = {f"postgres.settings.{kind}_preload_libraries": "plpgsql" for kind in ("shared", "session")}
+    bare = node.cluster.single(unloaded | {"storage.hnsw_index.m": 0}).start()
+    create(bare, "s")
+    name = bare.post("/cluster/snapshots")["name"]
+    for is_deleted in (False, True):
+        with psycopg.connect(bare.conninfo, autocommit=True) as session:
+            session.execute("BEGIN ISOLATION LEVEL REPEATABLE READ")
+            same(session.execute("SELECT name FROM pg_settings WHERE name = 'vecext.simd'").fetchall(), [])
+            if is_deleted:
+                bare.delete("/collections/s")
+            bare.put("/cluster/snapshots/recover", {"location": name})
+            with unittest.TestCase().assertRaises(psycopg.errors.SerializationFailure):
+                session.execute("SELECT count(*) FROM qdrant.s")
+    bare.stop()
+
+
 def numbers_keep_their_digits(node):
     numbers = f"[12345678901234567.89, 1.123456789012345678, 1.50, 1e-400, {'9' * 300}.5, true]"
     node.psql(rf"""UPDATE qdrant.c SET payload = '{{"n": {numbers}, "\"1e5": "\\u1234 \u001f é"}}' """)
@@ -124,6 +141,7 @@ with Cluster() as cluster:
     for case in (
         damaged_files_change_nothing,
         an_older_transaction_never_sees_a_restored_collection_empty,
+        that_needs_no_preloaded_library_and_no_index,
         numbers_keep_their_digits,
         attached_tables_do_not_count_as_saved,
         failures_of_the_schedule_are_counted,
