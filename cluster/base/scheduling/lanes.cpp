@@ -125,8 +125,12 @@ const std::atomic<bool> *Worker::watch_client()
 
 Permits *Worker::spare_connection()
 {
+	/* Requests without a lane share two, since one of them may be a change of the locked collection. */
+	static Permits without_lane{2};
 	const Worker *self = current();
-	return self && self->lane_ ? &self->lane_->second.spare_connection : nullptr;
+	if (!self)
+		return nullptr;
+	return self->lane_ ? &self->lane_->second.spare_connection : &without_lane;
 }
 
 } /* namespace vecext::scheduling */

@@ -107,6 +107,8 @@ def others_answer():
         same(len(node.post(f"/collections/{name}/points/query", {"query": [1, 1]})["points"]), 1)
         same(grpc_call(node, "Query", f'collection_name: "{name}"', "Points")[0], 0)
     same(node.request("GET", "/metrics").status, 200)
+    node.put("/collections/new", {"vectors": {"size": 2, "distance": "Dot"}})
+    node.delete("/collections/new")
 
 
 def only_its_requests_wait(name, table):
