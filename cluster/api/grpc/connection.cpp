@@ -159,6 +159,15 @@ uint64_t most_unpacked_bytes(const Incoming &call, uint64_t limit)
 	return coding ? http::most_plain_bytes(message, *coding, limit) : 0;
 }
 
+std::string_view likely_collection(const Incoming &call)
+{
+	constexpr char kFirstFieldTag = 0x0a;
+	const std::string_view message = std::string_view(call.framed).substr(kPrefixBytes);
+	if (message.size() < 2 || message[0] != kFirstFieldTag)
+		return "";
+	return message.substr(2, static_cast<uint8_t>(message[1]));
+}
+
 Outgoing packed(Outgoing outgoing, const CallHeaders &headers)
 {
 	if (outgoing.framed.size() < kLeastPackedBytes || headers.encoding != "gzip" ||
@@ -560,7 +569,7 @@ void Connection::admit_message(Stream &stream)
 	if (call.claim ? call.claim->is_overdue(std::chrono::steady_clock::now()) : memory.bodies.waiting() >= kMostPaused)
 		return respond(stream, {GrpcCode::kUnavailable, scheduling::RequestMemory::kRefusal});
 	if (!call.claim)
-		call.claim.emplace(memory.bodies, bytes);
+		call.claim.emplace(memory.bodies, bytes, likely_collection(call));
 	expects_large_ = true;
 	if (stream.pace.has_started() || !call.claim->is_granted())
 		return;

@@ -74,6 +74,9 @@ struct Unpacked {
 Unpacked unpack(std::string_view framed, const CallHeaders &headers, uint64_t limit, std::string *buffer);
 uint64_t most_unpacked_bytes(const Incoming &call, uint64_t limit);
 
+/* A guess from the start of the message, where clients put the collection's name. It may be "" or cut. */
+std::string_view likely_collection(const Incoming &call);
+
 /* Compresses a success with gzip if the call uses and accepts that. Accepting alone is not enough,
  * because most clients always do, and would pay for it with each search. */
 Outgoing packed(Outgoing outgoing, const CallHeaders &headers);

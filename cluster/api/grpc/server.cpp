@@ -273,7 +273,8 @@ private:
 		scheduling::Worker::Request running([&call] { return &call.gone; });
 		std::unique_ptr<scheduling::ByteBudget::Claim> decoding;
 		try {
-			decoding = offer_.memory->await_decoding(most_unpacked_bytes(call, offer_.max_message_bytes));
+			decoding = offer_.memory->await_decoding(most_unpacked_bytes(call, offer_.max_message_bytes),
+													 likely_collection(call));
 		} catch (const model::Error &error) {
 			return {grpc_code(error.kind()), error.what()};
 		}

@@ -284,6 +284,12 @@ uint64_t RequestReader::known_bytes() const
 	return body.file ? 0 : body.text.size() + missing();
 }
 
+std::string_view RequestReader::target() const
+{
+	const auto target = parser_->beast->get().target();
+	return {target.data(), target.size()};
+}
+
 bool RequestReader::expects_continue() const
 {
 	return beast::iequals(parser_->beast->get()[wire::field::expect], "100-continue");

@@ -47,6 +47,9 @@ public:
 	/* In kBody: the memory that the body is known to need. It is 0 for an upload. */
 	uint64_t known_bytes() const;
 
+	/* In kBody: the path with its query, as it was sent. */
+	std::string_view target() const;
+
 	/* Frees the body. The state becomes kRefused. */
 	void refuse(Response response);
 

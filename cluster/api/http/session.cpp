@@ -36,6 +36,14 @@ std::array<char, kReadBytes> &read_buffer()
 	return buffer;
 }
 
+/* Memory is claimed before a request is routed. "" if the path names no collection. */
+std::string_view collection_in_path(std::string_view path)
+{
+	constexpr std::string_view kStart = "/collections/";
+	path = path.starts_with(kStart) ? path.substr(kStart.size()) : "";
+	return path.substr(0, path.find('/'));
+}
+
 /* Waits for memory, and puts the plain text of a compressed body into its place; a Response says why not. */
 std::optional<Response> decode_body(Request &request, const ServerOptions &options,
 									std::unique_ptr<scheduling::ByteBudget::Claim> *claim)
@@ -45,7 +53,7 @@ std::optional<Response> decode_body(Request &request, const ServerOptions &optio
 	if (!coding)
 		return refusal(415, "Unsupported content encoding: only gzip and deflate are understood");
 	const uint64_t plain_bytes = most_plain_bytes(request.body, *coding, limit);
-	*claim = options.memory->await_decoding(plain_bytes);
+	*claim = options.memory->await_decoding(plain_bytes, collection_in_path(request.path));
 	if (*coding == Coding::kIdentity)
 		return std::nullopt;
 	if (request.upload)
@@ -218,8 +226,8 @@ bool Session::admit_body()
 	if (pace_.has_started() || reader_.known_bytes() <= options_.memory->small_bytes)
 		return true;
 	if (!claim_)
-		claim_.emplace(options_.memory->bodies,
-					   reader_.missing() > 0 ? reader_.known_bytes() : options_.max_body_bytes);
+		claim_.emplace(options_.memory->bodies, reader_.missing() > 0 ? reader_.known_bytes() : options_.max_body_bytes,
+					   collection_in_path(reader_.target()));
 	if (!claim_->is_granted()) {
 		has_lacked_memory_ = true;
 		clear_deadline();

@@ -10,7 +10,8 @@
 
 namespace vecext::scheduling {
 
-ByteBudget::Claim::Claim(ByteBudget &budget, uint64_t bytes) : budget_(budget), bytes_(bytes)
+ByteBudget::Claim::Claim(ByteBudget &budget, uint64_t bytes, std::string_view collection)
+	: budget_(budget), bytes_(bytes), collection_(collection)
 {
 	const std::lock_guard lock(budget_.mutex_);
 	budget_.line_.push_back(this);
@@ -20,10 +21,12 @@ ByteBudget::Claim::Claim(ByteBudget &budget, uint64_t bytes) : budget_(budget), 
 ByteBudget::Claim::~Claim()
 {
 	const std::lock_guard lock(budget_.mutex_);
-	if (is_granted_)
-		budget_.used_ -= bytes_;
-	else
+	if (is_granted_) {
+		*share_ -= bytes_;
+		budget_.holders_.erase(budget_.holders_.find(collection_));
+	} else {
 		std::erase(budget_.line_, this);
+	}
 	budget_.grant();
 }
 
@@ -41,11 +44,21 @@ size_t ByteBudget::waiting() const
 
 void ByteBudget::grant()
 {
-	for (; !line_.empty() && (used_ == 0 || used_ + line_.front()->bytes_ <= most_); line_.pop_front()) {
-		used_ += line_.front()->bytes_;
-		line_.front()->is_granted_ = true;
-		has_granted_.notify_all();
-	}
+	for (; !line_.empty() && (used_ == 0 || used_ + line_.front()->bytes_ <= most_); line_.pop_front())
+		grant(line_.front(), &used_);
+	for (Claim *claim : line_)
+		if (used_reserve_ + claim->bytes_ <= most_ / 4 && !holders_.contains(claim->collection_))
+			grant(claim, &used_reserve_);
+	std::erase_if(line_, [](const Claim *claim) { return claim->is_granted(); });
+}
+
+void ByteBudget::grant(Claim *claim, uint64_t *share)
+{
+	holders_.insert(claim->collection_);
+	*share += claim->bytes_;
+	claim->share_ = share;
+	claim->is_granted_ = true;
+	has_granted_.notify_all();
 }
 
 /* An old lag is forgiven, because a busy server may have caused it. */
@@ -64,20 +77,23 @@ RequestMemory::RequestMemory(uint64_t limit, uint64_t waiting_bytes)
 {
 }
 
-std::unique_ptr<ByteBudget::Claim> RequestMemory::await_decoding(uint64_t plain_bytes)
+std::unique_ptr<ByteBudget::Claim> RequestMemory::await_decoding(uint64_t plain_bytes, std::string_view collection)
 {
 	/* The parser, the model, the statement and libpq each have a copy. PostgreSQL's backend has several. */
 	constexpr uint64_t kCopies = 8;
+	constexpr size_t kLines = 1000;
 	constexpr std::chrono::milliseconds kLookAtClient{100};
 	if (plain_bytes <= small_bytes)
 		return nullptr;
-	auto claim = std::make_unique<ByteBudget::Claim>(decoded_, kCopies * plain_bytes);
+	auto claim = std::make_unique<ByteBudget::Claim>(decoded_, kCopies * plain_bytes, collection);
 	if (claim->is_granted())
 		return claim;
 	claim.reset(); /* it must not be granted while the request still waits for its lane */
 	const model::Deadline deadline(ByteBudget::Clock::now() + ByteBudget::kPatience, Worker::watch_client());
-	Worker::enter_lane("large requests", deadline.time);
-	claim = std::make_unique<ByteBudget::Claim>(decoded_, kCopies * plain_bytes);
+	/* The name has not been checked yet, so it must not appear in an error. */
+	const size_t line = std::hash<std::string_view>()(collection) % kLines;
+	Worker::enter_lane("large requests in line " + std::to_string(line), deadline.time);
+	claim = std::make_unique<ByteBudget::Claim>(decoded_, kCopies * plain_bytes, collection);
 	while (!claim->wait_for(kLookAtClient))
 		if (deadline.is_over())
 			throw model::Error(model::ErrorKind::kUnavailable, kRefusal);

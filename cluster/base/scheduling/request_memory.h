@@ -9,19 +9,24 @@
 
 #include <chrono>
 #include <condition_variable>
+#include <set>
+#include <string>
 
 #include "base/scheduling/update_turns.h"
 
 namespace vecext::scheduling {
 
-/* Grants bytes in order of arrival. A claim above the whole budget is granted alone. It outlives its claims. */
+/* Grants bytes in order of arrival. A claim above the whole budget is granted alone. It outlives its claims.
+ *
+ * The requests of a locked table may hold it all. So a reserve of another quarter serves the collections that hold
+ * nothing, one claim each. */
 class ByteBudget {
 public:
 	using Clock = std::chrono::steady_clock;
 
 	class Claim {
 	public:
-		Claim(ByteBudget &budget, uint64_t bytes); /* does not wait */
+		Claim(ByteBudget &budget, uint64_t bytes, std::string_view collection); /* does not wait; "" if unknown */
 		~Claim();
 
 		bool is_granted() const { return is_granted_; }
@@ -33,6 +38,8 @@ public:
 
 		ByteBudget &budget_;
 		const uint64_t bytes_;
+		const std::string collection_;
+		uint64_t *share_ = nullptr; /* which counts its bytes */
 		const Clock::time_point until_ = Clock::now() + kPatience;
 		std::atomic<bool> is_granted_ = false;
 	};
@@ -44,13 +51,16 @@ public:
 	size_t waiting() const; /* claims */
 
 private:
-	void grant(); /* with mutex_ held */
+	/* With mutex_ held. */
+	void grant();
+	void grant(Claim *claim, uint64_t *share);
 
 	const uint64_t most_;
 	mutable std::mutex mutex_;
 	std::condition_variable has_granted_;
 	std::deque<Claim *> line_;
-	uint64_t used_ = 0;
+	std::multiset<std::string> holders_;
+	uint64_t used_ = 0, used_reserve_ = 0;
 };
 
 /* Notices a sender that uses its claim too slowly. One thread tells it the bytes, and any may ask. */
@@ -80,7 +90,7 @@ public:
 
 	/* Waits until a body of so many plain bytes may be decoded and carried out. Returns null for a small one.
 	 * Throws model::Error if that takes too long, or if the client goes meanwhile. */
-	[[nodiscard]] std::unique_ptr<ByteBudget::Claim> await_decoding(uint64_t plain_bytes);
+	[[nodiscard]] std::unique_ptr<ByteBudget::Claim> await_decoding(uint64_t plain_bytes, std::string_view collection);
 
 	const uint64_t small_bytes;
 	ByteBudget bodies; /* of large requests, as they are sent */

@@ -101,6 +101,19 @@ def slow_senders_give_way():
         assert b" 503 " in refused and b"arrives too slowly" in refused, refused
 
 
+def a_locked_table_leaves_memory_for_others():
+    body = json.dumps(POINT) + " " * (2 << 20)
+    waiting = "SELECT count(*) >= 2 FROM pg_stat_activity WHERE wait_event_type = 'Lock'"
+    with ThreadPoolExecutor(40) as pool, open_channel(node.host, node.grpc_port) as channel:
+        with open_transaction(node, "LOCK locked IN EXCLUSIVE MODE"):
+            writes = [pool.submit(put, "locked", body) for _ in range(40)]
+            wait_until(lambda: node.psql(waiting) == "t", "the upserts")
+            for _ in range(3):
+                same((put("plain", body), upsert_over_grpc(channel, wide_message("wide", 350))), (200, 200))
+            assert not any(write.done() for write in writes)
+        same({write.result() for write in writes}, {200})
+
+
 def others_answer():
     for name in ("plain", "free"):
         node.put(f"/collections/{name}/points", POINT)
@@ -143,12 +156,12 @@ with Cluster({"service.max_workers": WORKERS, "service.max_slow_requests": MOST_
     for attached in ("locked", "free"):
         node.psql(f"""CREATE TABLE {attached} (id int PRIMARY KEY, v vector(2)); GRANT ALL ON {attached} TO qdrant_api;
             SELECT qdrant_admin.attach_table('{attached}', distances => '{{"v": "Dot"}}')""")
-    for function in (large_upserts_fit, slow_senders_give_way):
+    wait_until(lambda: node.request("GET", "/collections/free").status == 200, "the attached tables")
+    for function in (large_upserts_fit, slow_senders_give_way, a_locked_table_leaves_memory_for_others):
         if node.launcher:
             cluster.case(function.__name__.replace("_", " "), function)
         else:
             tap.skip(function.__name__.replace("_", " "), "a mount namespace needs root")
-    wait_until(lambda: node.request("GET", "/collections/free").status == 200, "the attached tables")
     cluster.case("a locked attached table delays only its requests", only_its_requests_wait, "locked", "locked")
     cluster.case("so does a locked collection", only_its_requests_wait, "own", "qdrant.own")
 tap.finish()
