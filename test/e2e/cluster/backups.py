@@ -324,11 +324,15 @@ def the_schedule_keeps_the_newest_and_moves_to_another_peer(peers, _):
     same(stored(first), kept)
 
 
-def play(scene, peers, single):
-    clear(peers[0], single)
+def delete_stored(peers):
     for peer in peers:
         for name in stored(peer):
             peer.delete(f"/snapshots/{name}")
+
+
+def play(scene, peers, single):
+    clear(peers[0], single)
+    delete_stored(peers)
     scene(peers, single)
 
 

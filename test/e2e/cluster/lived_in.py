@@ -47,6 +47,7 @@ def play(scenes, *shops, is_story=False):
         for shop in shops:
             if not is_story:
                 backups.clear(shop.nodes[0])
+                backups.delete_stored(shop.nodes)
             shop.work()
         scene()
         for shop in shops:
