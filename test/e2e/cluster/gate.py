@@ -49,6 +49,27 @@ def closed(peers, shards):
         release(*peers)
 
 
+@contextlib.contextmanager
+def after_builds(peer, statement):
+    """Each build that is not concurrent ends with the statement, while it has the table's lock."""
+    peer.psql(f"""
+        CREATE FUNCTION gate.built() RETURNS event_trigger LANGUAGE plpgsql AS $$
+        BEGIN
+            IF current_query() ~ '^CREATE INDEX c' THEN {statement}; END IF;
+        END $$;
+        CREATE EVENT TRIGGER built ON ddl_command_end WHEN TAG IN ('CREATE INDEX') EXECUTE FUNCTION gate.built()""")
+    yield
+    peer.psql("DROP FUNCTION gate.built CASCADE")
+
+
+@contextlib.contextmanager
+def closed_for_builds(peer):
+    """Holds the index builds of transfers. It uses the gate of a shard that does not exist."""
+    wait = "WHILE (SELECT last_value FROM gate.closed) > 0 LOOP PERFORM pg_sleep(0.02); END LOOP"
+    with after_builds(peer, wait), closed([peer], [9]):
+        yield
+
+
 def release(*peers):
     """Opens all gates of those peers that run."""
     for peer in peers:

@@ -42,23 +42,9 @@ def held(shards, operation, source, target, through=None, **fields):
 
 
 @contextlib.contextmanager
-def after_builds(peer, statement):
-    """Each build that is not concurrent ends with the statement, while it has the table's lock."""
-    peer.psql(f"""
-        CREATE FUNCTION gate.built() RETURNS event_trigger LANGUAGE plpgsql AS $$
-        BEGIN
-            IF current_query() ~ '^CREATE INDEX c' THEN {statement}; END IF;
-        END $$;
-        CREATE EVENT TRIGGER built ON ddl_command_end WHEN TAG IN ('CREATE INDEX') EXECUTE FUNCTION gate.built()""")
-    yield
-    peer.psql("DROP FUNCTION gate.built CASCADE")
-
-
-@contextlib.contextmanager
 def held_build(shards, source, target):
-    """A move that stands still in its first index. It uses the gate of a shard that does not exist."""
-    wait = "WHILE (SELECT last_value FROM gate.closed) > 0 LOOP PERFORM pg_sleep(0.02); END LOOP"
-    with after_builds(target, wait), gate.closed([target], [9]):
+    """A move that stands still in its first index."""
+    with gate.closed_for_builds(target):
         shards.do("move_shard", **route(source, target))
         gate.wait_for_row(target)
         wait_for_comment(shards, r"transferring \([\d.]+s\) \| Building indexes")
@@ -378,7 +364,7 @@ def target_is_killed_while_indexing(peers):
 
 def index_build_fails(peers):
     shards, points, source, target, _ = one_shard(peers)
-    with after_builds(target, "RAISE 'no index today'"):
+    with gate.after_builds(target, "RAISE 'no index today'"):
         shards.do("move_shard", **route(source, target))
         shards.check(points)
     same((shards.states(), "no index today" in target.log()), (active(source), True))

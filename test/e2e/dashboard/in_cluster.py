@@ -4,12 +4,13 @@ import base64
 import hmac
 import json
 
+import gate
 import samples
 import search_scenes as searching
 import tap
 from browser import FILES, Browser
 from data_scenes import downloaded
-from peers import Cluster, open_transaction, wait_until
+from peers import Cluster, wait_until
 
 KEY, READER = "the-manager", "the-reader"
 
@@ -120,8 +121,8 @@ def transfers(browser, a, b):
     shard = next(shard["shard_id"] for shard in layout["local_shards"] if shard["shard_id"] not in on_b)
     browser.sign_in(a.url, KEY, "cluster")
     browser.sees("3 peers")
-    # An old snapshot in the target's database holds back its index build, and so the transfer.
-    with open_transaction(b, "SET TRANSACTION ISOLATION LEVEL REPEATABLE READ; SELECT 1"):
+    gate.install(b)
+    with gate.closed_for_builds(b):
         a.post(
             "/collections/products/cluster",
             {"move_shard": {"shard_id": shard, "from_peer_id": a.id, "to_peer_id": b.id}},
