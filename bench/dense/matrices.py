@@ -8,6 +8,7 @@ import numpy as np
 from numpy.typing import NDArray
 
 Matrix: TypeAlias = NDArray[np.float32]
+Integers: TypeAlias = NDArray[np.int64]
 Ids = Sequence[Sequence[int]]
 
 BLOCK_ROWS = 20_000
@@ -40,6 +41,10 @@ def exact_neighbours(base: Matrix, queries: Matrix, k: int, one_in: int = 1) -> 
                 best = np.argpartition(merged, k)[:k]
                 ids[query], scores[query] = np.concatenate((ids[query], first + nearer))[best], merged[best]
     return [(own * one_in).tolist() for own in ids]
+
+
+def exact_among(base: Matrix, queries: Matrix, ids: Integers, k: int = 10) -> Ids:
+    return [ids[list(own)].tolist() for own in exact_neighbours(base[ids], queries, min(k, len(ids)))]
 
 
 def recall(found: Ids, truth: Ids) -> float:

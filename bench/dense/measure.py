@@ -12,9 +12,10 @@ from contextlib import closing
 from pathlib import Path
 
 from arguments import OptionTypes, read_arguments
+from libraries import Core, Qdrant, SymphonyQG
 from matrices import Matrix
-from systems import ONE_INS, Core, Floor, Postgres, Qdrant, Request, SymphonyQG, encode
-from turns import RECALLS, Point, System, Turns, cost_at
+from systems import ONE_INS, Floor, Postgres, Request, System, encode
+from turns import RECALLS, Point, Turns, cost_at
 
 from bench.report.records import record, say
 

@@ -7,12 +7,10 @@ from itertools import pairwise
 from typing import NamedTuple
 
 from matrices import Ids, Matrix, exact_neighbours, recall
-from systems import Core, Floor, Postgres, Qdrant, Request, SymphonyQG
+from systems import Postgres, Request, System
 
 EFS = (10, 14, 20, 28, 40, 56, 80, 112, 160, 224, 320, 448, 640, 900)
 RECALLS = (0.95, 0.99)
-
-System = Postgres | Floor | Core | SymphonyQG | Qdrant
 
 
 class Point(NamedTuple):

@@ -16,7 +16,7 @@ from matrices import Matrix
 from searches import LIMIT, Searches, timed_searches
 from systems import encode
 
-from bench.client.table import BINARY, Table, ids_of
+from bench.harness.table import BINARY, Table, ids_of
 
 HARNESS = "test/harness/server.sh"
 

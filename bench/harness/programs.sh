@@ -24,10 +24,12 @@ build_vecextd() {
 # For the rest of the scenario, `python` has the packages of FOLDER/requirements.txt.
 install_requirements() { # FOLDER
 	local venv=build/bench-${1##*/}
+	PYTHON=${BENCH_PYTHON:-$venv/bin/python}
+	[ -z "${BENCH_PYTHON:-}" ] || return 0
 	[ -x "$venv/bin/pip" ] || python3 -m venv "$venv"
 	"$venv/bin/pip" install -q --disable-pip-version-check -r "$1/requirements.txt" >&2 ||
 		fail "the packages in $1/requirements.txt cannot be installed"
-	PYTHON=$venv/bin/python
 }
 
-python() { PYTHONPATH=.:bench/report:${PYTHONPATH:-} "$PYTHON" -B "$@"; }
+# Idle BLAS threads would spin beside a measurement.
+python() { OPENBLAS_THREAD_TIMEOUT=4 PYTHONPATH=.:bench/report:${PYTHONPATH:-} "$PYTHON" -B "$@"; }

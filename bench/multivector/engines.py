@@ -12,7 +12,7 @@ from pathlib import Path
 import qdrant_edge as edge
 from tokens import DIMENSIONS, Multivectors, Rows
 
-from bench.client.table import Table, where
+from bench.harness.table import Table, where
 
 K, BATCH = 10, 100
 ONE_INS = (10, 100)

@@ -9,6 +9,13 @@ scenario_pgvector() {
 	measure_dense beside_pgvector.py --graph "$(graph_options)" --server "$(connection_of pgvector)"
 }
 
+## join-SET          unprepared searches beside pgvector, alone and under joins that keep 95, 50 and 10 % of the rows
+## join-text384      the same on 50,000 real embeddings
+scenario_join() {
+	start_server
+	measure_dense joins.py --graph "$(graph_options)" --pgvector "$(! has_pgvector || connection_of pgvector)"
+}
+
 ## copy-SET          the packed copy beside pages, SymphonyQG and Qdrant's engine: searches, filters, a writer
 ##                     BESIDE="core symphonyqg qdrant compact"; above 100,000 rows the default is the first two
 ## copy-text384      the same on 50,000 real embeddings

@@ -11,7 +11,7 @@ import psycopg
 from passages import VOCABULARY, Vector
 from psycopg.adapt import Dumper
 
-from bench.client.table import BINARY, Table, where
+from bench.harness.table import BINARY, Table, where
 
 ONE_INS = (10, 100)
 

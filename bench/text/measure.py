@@ -13,7 +13,7 @@ import numpy as np
 from corpus import QUERY_KINDS, queries, texts
 from systems import Search, Shard, build_shard, by_bm25, by_ts_rank
 
-from bench.client.table import Table
+from bench.harness.table import Table
 from bench.report.records import record, say
 
 OURS, QDRANT, GIN = "vecext", "Qdrant", "ts_rank_cd"

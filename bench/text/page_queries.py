@@ -7,7 +7,7 @@ with the table shows that in the second size. Prints the records of bench/report
 import argparse
 import os
 
-from bench.client.table import Table
+from bench.harness.table import Table
 from bench.report.records import record
 
 BODY, SUBJECT = "to_textquery($1, 'mail_body')", "to_textquery($1, 'mail_subject')"

@@ -15,7 +15,7 @@ from pathlib import Path
 import tantivy
 from descriptions import LANGUAGES, descriptions
 
-from bench.client.table import Table
+from bench.harness.table import Table
 from bench.report.records import record, say
 
 QUERY = "websearch_to_textquery($1, 'nearest')"

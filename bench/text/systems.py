@@ -8,7 +8,7 @@ from typing import Any
 
 import qdrant_edge as edge
 
-from bench.client.table import Table
+from bench.harness.table import Table
 
 BATCH_ROWS = 5_000
 

@@ -44,6 +44,12 @@ class Table:
     def value(self, sql: str, *parameters: object) -> Any:
         return self.connection.execute(sql, parameters).fetchall()[0][0]
 
+    def explain(self, sql: str, options: str = "COSTS") -> str:
+        return "\n".join(line for (line,) in self.connection.execute(f"EXPLAIN ({options}) {sql}"))
+
+    def add_column(self, definition: str, expression: str) -> None:
+        self.run(f"ALTER TABLE items ADD {definition} GENERATED ALWAYS AS ({expression}) STORED")
+
     def create(self, value_type: str, one_ins: Sequence[int] = (), extension: str = "vecext") -> None:
         columns = "".join(f", mod{n} int GENERATED ALWAYS AS (id % {n}) STORED" for n in one_ins)
         self.run(f"CREATE EXTENSION IF NOT EXISTS {extension}")
