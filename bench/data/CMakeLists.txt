@@ -1,7 +1,7 @@
 # Vectors, files, exact search, and the program that makes data sets.
 pkg_check_modules(HDF5 IMPORTED_TARGET hdf5)
 
-add_library(vecext_bench_data STATIC attributes.cpp metric.cpp mixture.cpp exact_search.cpp files.cpp hdf5_file.cpp)
+add_library(vecext_bench_data STATIC metric.cpp mixture.cpp exact_search.cpp files.cpp hdf5_file.cpp)
 target_include_directories(vecext_bench_data PUBLIC ${CMAKE_CURRENT_SOURCE_DIR}/..)
 target_compile_options(vecext_bench_data PRIVATE ${VECEXT_WARNINGS} -ffp-contract=off)
 target_link_libraries(vecext_bench_data PUBLIC OpenMP::OpenMP_CXX)

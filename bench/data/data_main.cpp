@@ -6,6 +6,7 @@
  *            [--dims D --latent D --clusters C --decay-percent P --spread-percent P]
  *   truth    --base FILE [--base FILE ...] [--rows N] --queries FILE
  *            --metric l2|cosine|ip --output FILE.gt [--neighbours K]
+ *   convert  --base FILE --output FILE.fbin
  *   describe --base FILE | --truth FILE --metric l2|cosine
  *
  * Several --base files are one data set: the second's row 0 follows the first's
@@ -96,6 +97,13 @@ void make_truth(Options &options)
 	save_truth(output, truth);
 }
 
+void convert(Options &options)
+{
+	const std::string base = options.required_text("base"), output = options.required_text("output");
+	options.finish();
+	save_vectors(output, load_vectors(base));
+}
+
 void describe(Options &options)
 {
 	const Metric metric = parse_metric(options.text("metric", "l2"));
@@ -121,10 +129,12 @@ void run(int argc, char **argv)
 		generate(options);
 	else if (command == "truth")
 		make_truth(options);
+	else if (command == "convert")
+		convert(options);
 	else if (command == "describe")
 		describe(options);
 	else
-		throw std::runtime_error("usage: vecext-bench-data generate|truth|describe --option value ...");
+		throw std::runtime_error("usage: vecext-bench-data generate|truth|convert|describe --option value ...");
 }
 
 } /* namespace */

@@ -62,7 +62,7 @@ def search(turns: Turns, systems: dict[str, Postgres], label: str) -> None:
 
 def measure(base: Matrix, queries: Matrix, options: argparse.Namespace) -> None:
     servers = {"vecext": ""} | ({"before": options.before} if options.before else {})
-    systems = {name: Postgres(options.metric, "SET hnsw.use_copy = on", server) for name, server in servers.items()}
+    systems = {name: Postgres(options.metric, conninfo=server) for name, server in servers.items()}
     graph = f"{options.graph}, {NO_WORKER}"
     vary_build(systems["vecext"], base, graph, options.rounds)
     if options.before:

@@ -38,7 +38,7 @@ def join(reader: int) -> str:
 
 
 def load(system: Postgres, base: Matrix, extension: str, graph: str) -> None:
-    say(f"{extension}: loading and building")
+    say(f"loading and building with the extension {extension}")
     system.create(f"vector({base.shape[1]})", extension=extension)
     system.add_column("body text", "repeat(md5(id::text), 2)")
     system.copy(map(encode, base))
@@ -64,7 +64,7 @@ def measure(base: Matrix, queries: Matrix, options: argparse.Namespace) -> None:
             record(name, f"{label}: CPU per query", seconds / len(queries) * 1e6, "us")
 
     ids, literals = np.arange(len(base)), list(map(literal, queries))
-    systems = {"vecext": Postgres(options.metric, "SET hnsw.use_copy = on")}
+    systems = {"vecext": Postgres(options.metric)}
     load(systems["vecext"], base, "vecext", options.graph)
     systems["vecext"].run("SELECT hnsw_prewarm('nearest')")
     if options.pgvector:

@@ -16,7 +16,7 @@ from bench.report.records import record, say
 
 DEFAULT_EF = 40
 FILTERED_QUERIES = 200
-SETTINGS = "SET hnsw.use_copy = on; SET max_parallel_maintenance_workers = 0"
+SETTINGS = "SET max_parallel_maintenance_workers = 0"
 
 
 def build(name: str, system: Postgres, base: Matrix, options: str) -> None:

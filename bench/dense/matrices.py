@@ -20,6 +20,15 @@ def read_matrix(path: Path) -> Matrix:
     return np.asarray(np.memmap(path, np.float32, "c", offset=8, shape=(rows, dimensions)))
 
 
+def read_truth(path: Path, k: int = 10) -> Ids:
+    """Each query's k nearest rows in a .gt file of bench/data/files.h, and those that tie with the last."""
+    queries, neighbours = np.fromfile(path, np.int32, 2).tolist()
+    ids, bits = np.fromfile(path, np.int32, offset=8).reshape(2, queries, neighbours)
+    distances = bits.view(np.float32)
+    last = distances[:, [k - 1]]
+    return [own[near].tolist() for own, near in zip(ids, distances <= last + 1e-6 * abs(last), strict=True)]
+
+
 def write_matrix(path: Path, matrix: Matrix) -> None:
     path.write_bytes(np.array(matrix.shape, np.int32).tobytes() + matrix.tobytes())
 
@@ -47,5 +56,6 @@ def exact_among(base: Matrix, queries: Matrix, ids: Integers, k: int = 10) -> Id
     return [ids[list(own)].tolist() for own in exact_neighbours(base[ids], queries, min(k, len(ids)))]
 
 
-def recall(found: Ids, truth: Ids) -> float:
-    return sum(len(set(a) & set(b)) for a, b in zip(found, truth, strict=True)) / sum(map(len, truth))
+def recall(found: Ids, truth: Ids, k: int | None = None) -> float:
+    """Give k if the truth has further rows that tie with the k-th."""
+    return sum(len(set(a) & set(b)) for a, b in zip(found, truth, strict=True)) / sum(len(own[:k]) for own in truth)

@@ -38,7 +38,7 @@ def encode(vector: Matrix) -> bytes:
 
 
 class Postgres(Table):
-    def __init__(self, metric: str, settings: str, conninfo: str = "") -> None:
+    def __init__(self, metric: str, settings: str = "", conninfo: str = "") -> None:
         super().__init__(conninfo)
         self.metric = metric
         self.run(f"SET plan_cache_mode = force_generic_plan; {settings}")

@@ -16,9 +16,7 @@ use_set() { # SET [ROWS]
 
 file_of() { echo "$DATA/$SET-$1-s$SEED-$2"; } # ROWS NAME
 
-# All that the C++ clients need.
 make_data() {
-	build_programs all
 	make_vectors
 	make_truth --base "$BASE"
 }
@@ -29,14 +27,13 @@ make_vectors() {
 	elif [ "$SET" = text384 ]; then
 		python bench/dense/texts.py --base "$BASE" --queries "$QUERY_FILE" --rows "$ROWS" --query-rows "$QUERIES" --seed "$SEED" >&2
 	else
-		build_programs vecext-bench-data
 		generate "$BASE" base 0 "$ROWS"
 		generate "$QUERY_FILE" queries 0 "$QUERIES"
 	fi
 }
 
 make_truth() { # --base FILE...
-	[ -e "$TRUTH" ] || "$PROGRAMS/vecext-bench-data" truth "$@" --queries "$QUERY_FILE" --metric "$METRIC" --output "$TRUTH"
+	[ -e "$TRUTH" ] || program data truth "$@" --queries "$QUERY_FILE" --metric "$METRIC" --output "$TRUTH"
 }
 
 # Prints the name of a file with the rows that follow the set's.
@@ -46,5 +43,5 @@ more_rows() { # COUNT
 }
 
 generate() { # FILE STREAM FIRST COUNT
-	[ -e "$1" ] || "$PROGRAMS/vecext-bench-data" generate --set "$SET" --stream "$2" --first "$3" --rows "$4" --seed "$SEED" --output "$1"
+	[ -e "$1" ] || program data generate --set "$SET" --stream "$2" --first "$3" --rows "$4" --seed "$SEED" --output "$1"
 }

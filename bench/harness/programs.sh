@@ -7,6 +7,15 @@ build() { # WHAT COMMAND...
 
 build_programs() { build "the benchmarks" cmake/build.sh bench "$PROGRAMS" "$1"; } # TARGET
 
+declare -A built=()
+
+# Runs vecext-bench-NAME, which is built at its first use.
+program() { # NAME ARGUMENT...
+	[ -n "${built[$1]:-}" ] || build_programs "vecext-bench-$1"
+	built[$1]=yes
+	"$PROGRAMS/vecext-bench-$1" "${@:2}"
+}
+
 stage_extension() {
 	if [ -z "${STAGE_BIN:-}" ]; then
 		build "the extension" make all

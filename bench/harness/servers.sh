@@ -1,7 +1,7 @@
 # shellcheck shell=bash
 # servers.sh: the private PostgreSQL, and pgvector's in its chroot. Both have the same settings.
 
-server=build/bench-server
+server=$WORK/bench-server
 chroot=build/pgvector
 
 start_server() {
@@ -42,14 +42,14 @@ server_settings() {
 	memory=$(memory_mb)
 	settings=(shared_buffers="${SHARED_BUFFERS:-$((memory / 4))MB}" maintenance_work_mem="$((memory / 5))MB"
 		effective_cache_size="$((memory / 2))MB" max_wal_size=16GB checkpoint_timeout=1h
-		max_parallel_maintenance_workers="$THREADS" autovacuum=off jit=off hnsw.use_copy=off)
+		max_parallel_maintenance_workers="$THREADS" autovacuum=off jit=off)
 	[ "$PRELOAD" = no ] || settings+=(shared_preload_libraries=vecext)
 	[ "$HUGE_PAGES" = no ] || settings+=(huge_pages=on)
 	printf '%s\n' "${settings[@]}"
 }
 
 # The same settings, but for our library.
-peer_settings() { server_settings | grep -v 'preload\|use_copy' | tr '\n' ' '; }
+peer_settings() { server_settings | grep -v preload | tr '\n' ' '; }
 
 # Enough for the shared memory of every server: a quarter of the memory each, and a
 # twentieth of that for the rest.
@@ -64,7 +64,7 @@ reserve_huge_pages() {
 }
 
 # Whether its server is ours to restart.
-can_restart() { [ "$1" = vecext ] || [ "$PGVECTOR" = chroot ] || [ -z "$PGVECTOR_SERVER" ]; }
+can_restart() { [ "$1" != pgvector ] || [ "$PGVECTOR" = chroot ] || [ -z "$PGVECTOR_SERVER" ]; }
 
 # Written out for the client, which calls it between two cold queries. With the
 # settings of the time of this call.

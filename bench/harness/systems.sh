@@ -1,5 +1,6 @@
 # shellcheck shell=bash
 # systems.sh: loads, indexes and searches the current set. A SYSTEM is vecext or pgvector.
+# Searches also take the system "pages", which is vecext's index without its packed copy.
 
 has_pgvector() {
 	[[ " $PEERS " = *" pgvector "* ]] || return 1
@@ -12,7 +13,11 @@ sql_systems() {
 }
 
 connection_of() {
-	if [ "$1" = pgvector ] && [ -n "$PGVECTOR_SERVER" ]; then echo "$PGVECTOR_SERVER"; else echo "dbname=bench_$1"; fi
+	case $1 in
+	vecext) echo "dbname=bench_vecext" ;;
+	pages) echo "dbname=bench_vecext options=-chnsw.use_copy=off" ;;
+	pgvector) echo "${PGVECTOR_SERVER:-dbname=bench_pgvector}" ;;
+	esac
 }
 
 graph_options() { echo "m = $M, ef_construction = $EF_CONSTRUCTION"; }
@@ -22,41 +27,47 @@ index_options() { # SYSTEM
 }
 
 client() { # COMMAND SYSTEM OPTION...
-	"$PROGRAMS/vecext-bench-client" "$1" --connect "$(connection_of "$2")" --extension "${2#pg}" \
-		--table "$SET${TABLE_SUFFIX:-}" --metric "$METRIC" "${@:3}"
+	python bench/dense/client.py "$1" --system "$2" --server "$(connection_of "$2")" --metric "$METRIC" "${@:3}"
 }
 
 # Runs a search command with the set's queries, at each EF_SEARCH.
 curve() { "$@" --queries "$QUERY_FILE" --truth "$TRUTH" --ef-search "$EF_SEARCH" --rounds "$ROUNDS"; }
 
-declare -A indexed=()
+prepare_client() {
+	install_requirements bench/harness
+	start_server
+	make_data
+}
 
-# Loads the table and builds the index, once a run. `build_records` prints what that cost.
+sql() { psql -qXAtd "$(connection_of "$1")" -c "$2"; } # SYSTEM STATEMENT
+
+# Loads the table and builds the index, unless an earlier scenario of this run has left them.
+# `build_records` prints what that cost.
 ensure_index() { # SYSTEM
-	[ -z "${indexed[$1-$SET]:-}" ] || return 0
+	local mark="$SET, run $$"
+	prepare_client
+	[ "$(sql "$1" "SELECT obj_description(to_regclass('nearest'), 'pg_class')")" != "$mark" ] || return 0
 	{
-		load_table "$1"
-		client index "$1" --with "$(index_options "$1")"
+		client load "$1" --base "$BASE"
+		client index "$1" --options "$(index_options "$1")"
 	} >"$RESULTS/build-$SET-$1.tsv"
-	indexed[$1-$SET]=yes
+	sql "$1" "COMMENT ON INDEX nearest IS '$mark'"
 }
 
 build_records() { cat "$RESULTS/build-$SET-$1.tsv"; }
 
-# Call it when the table or its index is no longer as ensure_index left it.
-forget_index() { indexed[$1-$SET]=; }
+# Call it after a change to the table or the index of ensure_index.
+forget_index() { sql "$1" "DROP INDEX nearest"; }
 
 load_table() { # SYSTEM
-	start_server
-	make_data
-	forget_index "$1"
-	client load "$1" --base "$BASE"
+	prepare_client
+	client load "$1" --base "$BASE" >/dev/null
 }
 
 measure_hnswlib() {
 	local index=()
-	[[ " $PEERS " = *" hnswlib "* && -x $PROGRAMS/vecext-bench-hnswlib ]] || return 0
+	[[ " $PEERS " = *" hnswlib "* ]] && c++ -E -x c++ -include hnswlib/hnswlib.h /dev/null &>/dev/null || return 0
 	[ "$REUSE_PEER" = no ] || index=(--index "$(file_of "$ROWS" "m$M-efc$EF_CONSTRUCTION.hnswlib")")
-	curve "$PROGRAMS/vecext-bench-hnswlib" --base "$BASE" --metric "$METRIC" --m "$M" \
+	curve program hnswlib --base "$BASE" --metric "$METRIC" --m "$M" \
 		--ef-construction "$EF_CONSTRUCTION" --threads "$THREADS" "${index[@]}"
 }

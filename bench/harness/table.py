@@ -21,8 +21,8 @@ def where(one_in: int) -> str:
 
 
 def ids_of(result: Any) -> list[int]:
-    if result.status != psycopg.pq.ExecStatus.TUPLES_OK:
-        raise RuntimeError(f"a search failed: {result.error_message!r}")
+    if result.status not in (psycopg.pq.ExecStatus.TUPLES_OK, psycopg.pq.ExecStatus.COMMAND_OK):
+        raise RuntimeError(f"a statement failed: {result.error_message!r}")
     return [int.from_bytes(result.get_value(i, 0)) for i in range(result.ntuples)]
 
 

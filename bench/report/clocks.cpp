@@ -43,11 +43,6 @@ double thread_cpu_seconds()
 	return clock_seconds(CLOCK_THREAD_CPUTIME_ID);
 }
 
-double main_thread_cpu_seconds(int pid)
-{
-	return static_cast<double>(std::stoull(first_line(pid, "schedstat"))) * 1e-9;
-}
-
 double process_cpu_seconds(int pid)
 {
 	/* The command name, field 2, may hold spaces; it ends at the last ')'. Times

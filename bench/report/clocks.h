@@ -14,11 +14,6 @@ double wall_seconds();
 /* CPU time of the calling thread; nanosecond resolution. */
 double thread_cpu_seconds();
 
-/* CPU time of the main thread of process `pid`, from /proc/PID/schedstat:
- * nanosecond resolution, exact while the process sleeps. Throws when the process
- * is not on this machine. */
-double main_thread_cpu_seconds(int pid);
-
 /* CPU time of all threads of process `pid`, from /proc/PID/stat: resolution of a
  * clock tick, 10 ms. */
 double process_cpu_seconds(int pid);

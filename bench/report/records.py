@@ -3,8 +3,8 @@
 import sys
 
 
-def record(system: str, measure: str, value: float, unit: str = "") -> None:
-    print(f"{system}\t{measure}\t{value:.6g}\t{unit}", flush=True)
+def record(system: str, measure: str, value: float | str, unit: str = "") -> None:
+    print(system, measure, value if isinstance(value, str) else f"{value:.6g}", unit, sep="\t", flush=True)
 
 
 def say(text: str) -> None:

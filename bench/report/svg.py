@@ -1,6 +1,5 @@
-# svg.py: charts as SVG text, for bench/report/plots. Standard library only. The same
-# input gives the same bytes, so that a plot under version control changes with its
-# numbers alone. Colours follow the reader's light or dark scheme.
+# svg.py: charts as SVG text, for bench/report/plots. Standard library only.
+# Colours follow the reader's light or dark scheme.
 import math
 from dataclasses import dataclass
 from xml.sax.saxutils import escape
@@ -41,7 +40,7 @@ class Axis:
 
     def place(self, value):
         low, high = self.scale(self.low), self.scale(self.high)
-        return (self.scale(value) - low) / (high - low)
+        return (self.scale(value) - low) / (high - low) if high != low else 0.5
 
 
 @dataclass

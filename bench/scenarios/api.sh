@@ -1,23 +1,24 @@
 # shellcheck shell=bash
 # api.sh: throughput of one vecextd, over REST and gRPC.
 
-sidecar=build/bench-sidecar
+sidecar=$WORK/bench-sidecar
 http_port=7396 grpc_port=17396
 
 ## http-SET          REST: searches beside libpq, fusion, groups, upserts, retrieval and memory
 scenario_http() {
 	local count EF_SEARCH=$HTTP_EF_SEARCH
+	install_requirements bench/harness
 	start_sidecar
 	load_points http --hnsw "{\"m\":$M,\"ef_construct\":$EF_CONSTRUCTION}" --connections 1 --prepared yes
 	awk -v OFS='\t' '/^VmRSS/ { print "vecext", "memory after the load", $2 / 1024, "MB" }' "/proc/$(cat "$sidecar/pid")/status"
 	sidecar_settled
-	sidecar_psql "CREATE VIEW public.same AS SELECT id::text::int4 AS id, v1 AS v FROM qdrant_storage.c1_s0"
+	sidecar_psql "CREATE VIEW public.items AS SELECT id::text::int4 AS id, v1 AS v FROM qdrant_storage.c1_s0"
 	# Its backends get to know the index, as those of a server that has run for a while do.
 	ROUNDS=5 curve http search --connections 8 >/dev/null
 	for count in 1 2 8; do
 		# Cosine collections hold normalized vectors and order them by inner product.
-		curve "$PROGRAMS/vecext-bench-client" search --connect "$(sidecar_conninfo)" --system vecext --table same --index c1_s0_v1 \
-			--metric "${METRIC/cosine/ip}" --label "libpq, $count connections" --clients "$count" --share-cores no
+		curve client search vecext --server "$(sidecar_conninfo)" --index qdrant_storage.c1_s0_v1 \
+			--metric "${METRIC/cosine/ip}" --label "libpq, $count connections" --clients "$count" --no-share-cores
 		curve http search --connections "$count"
 		ratio "queries per second, HTTP : libpq, $count connections" {HTTP,libpq}", $count connections, ef $EF_SEARCH: queries per second"
 	done
@@ -54,8 +55,8 @@ scenario_clients() {
 	done
 }
 
-http() { "$PROGRAMS/vecext-bench-http" "$@" --port "$http_port" --system vecext; }
-grpc() { "$PROGRAMS/vecext-bench-grpc" "$@" --port "$grpc_port" --system vecext; }
+http() { program http "$@" --port "$http_port" --system vecext; }
+grpc() { program grpc "$@" --port "$grpc_port" --system vecext; }
 qdrant_client() { python bench/clients/python_client.py "$@" --port "$http_port" --grpc-port "$grpc_port"; }
 
 load_points() { # CLIENT OPTION...

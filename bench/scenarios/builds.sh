@@ -5,17 +5,19 @@
 scenario_memory() {
 	local system part megabytes
 	for system in $(sql_systems); do
-		load_table "$system" >/dev/null
+		load_table "$system"
 		measure_variant "$system" "1/1 in memory" "$(index_options "$system")"
-		megabytes=$(awk -F'\t' '$2 == "1/1 in memory: index size" { size = $3 } END { print int(size * 1.1) }' "$RECORDS")
+		megabytes=$(awk -F'\t' -v name="$system" '
+			$1 == name && $2 ~ /^1\/1 in memory: (index size|build memory)$/ && $3 > size { size = $3 }
+			END { print int(size * 1.1) }' "$RECORDS")
 		for part in 4 16; do
-			PGOPTIONS="-c maintenance_work_mem=$((megabytes / part))MB" \
+			PGOPTIONS="-c maintenance_work_mem=$((megabytes / part + 1))MB" \
 				measure_variant "$system" "1/$part in memory" "$(index_options "$system")"
 		done
 	done
 }
 
-## quantization-SET  size, recall and CPU time with each layout and kind of codes
+## quantization-SET  size, recall and CPU time with each layout and kind of codes, with the copy and on pages
 ##                     VARIANTS="default;compact, table" chooses some
 scenario_quantization() {
 	local name options
@@ -26,10 +28,11 @@ scenario_quantization() {
 		build_records pgvector
 		curve client search pgvector
 	fi
-	load_table vecext >/dev/null
+	load_table vecext
 	while IFS='|' read -r name options; do
 		[[ -z $VARIANTS || ";$VARIANTS;" = *";$name;"* ]] || continue
 		measure_variant vecext "$name" "$(graph_options)${options:+, $options}" </dev/null
+		curve client search pages </dev/null | name_after "$name"
 	done < <(quantization_variants)
 	smallest_index "$RECORDS"
 }
@@ -42,6 +45,7 @@ quantization_variants() {
 	cat <<-'END'
 		default|
 		plain|layout = plain
+		inline|layout = inline
 		inline, halves|layout = inline, exact = float16
 		compact|layout = compact, exact = float32
 		compact, halves|layout = compact, exact = float16
@@ -57,7 +61,7 @@ quantization_variants() {
 
 measure_variant() { # SYSTEM NAME OPTIONS
 	say "$1: $2"
-	client index "$1" --with "$3" | name_after "$2"
+	client index "$1" --options "$3" | name_after "$2"
 	curve client search "$1" | name_after "$2"
 }
 
@@ -65,7 +69,7 @@ measure_variant() { # SYSTEM NAME OPTIONS
 name_after() { # NAME; records on standard input
 	awk -F'\t' -v OFS='\t' -v name="$1" '
 		$2 ~ /^ef [0-9]+: / { $2 = name ", " $2; print; next }
-		$2 !~ /^(index size|build time|CPU per query at recall)/ { next }
+		$2 !~ /^(index size|size of the copy|build (time|CPU|memory)|CPU per query at recall)/ { next }
 		name == "default" { print }
 		{ $2 = name ": " $2; print }
 	'

@@ -1,5 +1,5 @@
 # shellcheck shell=bash
-# dense.sh: dense searches in turns with other systems. Of the SQL scenarios, only these use the packed copy.
+# dense.sh: dense searches in turns with other systems.
 
 ## pgvector-SET      CPU time of builds, searches, filtered searches and inserts beside pgvector
 ## pgvector-text384  the same on 50,000 real embeddings
@@ -47,7 +47,7 @@ scenario_build() {
 scenario_statements() {
 	install_requirements bench/statements
 	start_server
-	SEED=$SEED PGDATABASE=bench_vecext PGOPTIONS="-c hnsw.use_copy=on" PYTHONPATH=test/compare/postgres python bench/statements/measure.py
+	SEED=$SEED PGDATABASE=bench_vecext PYTHONPATH=test/compare/postgres python bench/statements/measure.py
 }
 
 measure_dense() { # SCRIPT OPTION...

@@ -10,7 +10,7 @@ scenario_gpu() {
 	if [[ $STAGE_BIN = *bench-stage* ]]; then
 		build vecext-gpu make install-gpu PG_CONFIG="$STAGE_BIN/pg_config"
 	fi
-	load_table vecext >/dev/null
+	load_table vecext
 	PGOPTIONS="-c vecext.gpu=${setting// /\\ }" measure_variant vecext GPU "$(index_options vecext)"
 	messages=$(grep -E 'hnsw build .* the GPU|vecext-gpu failed' "$(test/harness/server.sh where "${server:?}")/log" | tail -n 1) || true
 	device=$(sed -n 's/.*used the GPU "\(.*\)".*/\1/p' <<<"$messages")

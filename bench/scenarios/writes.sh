@@ -8,7 +8,7 @@ scenario_insert() {
 		ensure_index "$system"
 		count=$INSERT_ROWS
 		[ "$system" = vecext ] || count=$PEER_INSERT_ROWS
-		client insert "$system" --base "$(more_rows "$count")"
+		client insert "$system" --base "$(more_rows "$count")" --label insert
 		forget_index "$system"
 	done
 }
@@ -21,8 +21,8 @@ scenario_pending() {
 	# shellcheck disable=SC2034 # make_truth and curve read it
 	TRUTH=$(file_of "$ROWS-and-$PENDING_ROWS" "q$QUERIES.gt")
 	make_truth --base "$BASE" --base "$pending"
-	psql -qXd bench_vecext -c "ALTER INDEX ${SET}_hnsw SET (pending_limit = $((PENDING_ROWS * 2)))"
-	client insert vecext --base "$pending" --merge no --first-rows 0 --label fill
+	sql vecext "ALTER INDEX nearest SET (pending_limit = $((PENDING_ROWS * 2)))"
+	client insert vecext --base "$pending" --no-merge --label fill
 	curve client search vecext --label "$PENDING_ROWS rows pending"
 	client merge vecext
 	curve client search vecext --label merged
@@ -33,18 +33,14 @@ scenario_pending() {
 ## merge-SET         COPY into an indexed table until nothing is pending, beside COPY and CREATE INDEX
 scenario_merge() {
 	local layout options system first
-	start_server
-	make_data
+	prepare_client
 	for layout in default "compact, table"; do
 		options=$(index_options vecext)
 		[ "$layout" = default ] || options+=", layout = compact, exact = heap"
 		for system in vecext "CREATE INDEX"; do
-			[ "$system" = vecext ] && first=yes || first=no
-			{
-				client fill vecext --system "$system" --index-first "$first" --with "$options" --base "$BASE"
-				EF_SEARCH=10,20,40,80 ROUNDS=1 curve client search vecext --system "$system"
-			} | awk -F'\t' -v OFS='\t' -v layout="$layout" '{ $2 = layout ($2 ~ /^ef / ? ", " : ": ") $2; print }'
+			[ "$system" = vecext ] && first=--index-first || first=--no-index-first
+			client fill vecext --system "$system" --label "$layout" "$first" --options "$options" --base "$BASE"
+			EF_SEARCH=10,20,40,80 ROUNDS=1 curve client search vecext --system "$system" --label "$layout"
 		done
 	done
-	forget_index vecext
 }

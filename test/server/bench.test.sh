@@ -3,56 +3,91 @@
 # recall 1, an index nearly so, rows arrive, pages are counted, and a wrong plan or
 # a wrong option is refused. Speed is not looked at.
 . "$(dirname "$0")/../harness/tap.sh"
+. "$harness/installers.sh"
+python_client python || skip_all "numpy and psycopg: $missing"
+export BENCH_PYTHON=$client_dir/bin/python OPENBLAS_NUM_THREADS=1
 
 programs=$repo/build/bench
 data=$tap_work/data
 mkdir -p "$data"
-build() {
-	"$repo/cmake/build.sh" "$repo/bench" "$programs" vecext-bench-data &&
-		"$repo/cmake/build.sh" "$repo/bench" "$programs" vecext-bench-client
-}
-ok "the programs build" build
+ok "the programs build" "$repo/cmake/build.sh" "$repo/bench" "$programs" vecext-bench-data
 
-generate() { "$programs/vecext-bench-data" generate --set c128 --dims 32 --output "$data/$1" "${@:2}"; }
+generate() { "$programs/vecext-bench-data" generate --set c128 --output "$data/$1" "${@:2}"; }
 truth() { "$programs/vecext-bench-data" truth --queries "$data/queries.fbin" --output "$data/$1" "${@:2}"; }
 ok "data is generated" generate base.fbin --rows 3000
-ok "and queries" generate queries.fbin --stream queries --rows 100
+ok "and queries" generate queries.fbin --stream queries --rows 20
 ok "and rows to insert" generate more.fbin --first 3000 --rows 200
 ok "and ground truth" truth base.gt --base "$data/base.fbin"
 ok "for the inserted rows, too" truth all.gt --base "$data/base.fbin" --base "$data/more.fbin"
 ok "and for the cosine distance" truth cosine.gt --metric cosine --base "$data/base.fbin"
+printf '\1\0\0\0abcd' >"$data/one.fvecs"
+"$programs/vecext-bench-data" convert --base "$data/one.fvecs" --output "$data/one.fbin"
+ok "other formats are converted" cmp "$data/one.fbin" <(printf '\1\0\0\0\1\0\0\0abcd')
 
 server_start bench autovacuum=off
-client() { "$programs/vecext-bench-client" "$@" 2>"$data/stderr"; }
+client() { PYTHONPATH=$repo "$BENCH_PYTHON" -B "$repo/bench/dense/client.py" "$@" 2>"$data/stderr"; }
 search() { client search --queries "$data/queries.fbin" "$@"; }
+exact() { client exact --queries "$data/queries.fbin" "$@"; }
 measured() { awk -F'\t' -v measure="$1" '$2 == measure { print $3 }'; }
 
 ok "the table is loaded" client load --base "$data/base.fbin"
-is "$(sql "SELECT count(*), min(vector_dims(v)), max(id) FROM bench_items")" "3000|32|2999" "with all rows"
-is "$(search --exact yes --truth "$data/base.gt" | measured "recall of a sequential scan")" 1 \
+is "$(sql "SELECT count(*), min(vector_dims(v)), max(id) FROM items")" "3000|128|2999" "with all rows"
+is "$(exact --truth "$data/base.gt" | measured "recall of a sequential scan")" 1 \
 	"exact search agrees with the ground truth"
-is "$(search --exact yes --metric cosine --truth "$data/cosine.gt" | measured "recall of a sequential scan")" 1 \
+is "$(exact --metric cosine --truth "$data/cosine.gt" | measured "recall of a sequential scan")" 1 \
 	"by the cosine distance, too"
-fails "and not with another's" search --exact yes --truth "$data/cosine.gt"
-fails "a search that would not use the index is refused" search --truth "$data/base.gt"
+fails "and not with another's" exact --truth "$data/cosine.gt"
+fails "a search that would not use the index is refused" search --truth "$data/base.gt" --ef-search 40
+ok "for that reason" grep -q "does not use the index" "$data/stderr"
 
 ok "the index is built" client index
 output=$(search --truth "$data/base.gt" --ef-search 10,200 --clients 2)
 at_least "$(measured "ef 200: recall@10" <<<"$output")" 0.95 "the index finds the nearest rows"
 at_least "$(measured "ef 200: CPU per query" <<<"$output")" 1 "CPU time is measured"
-output=$(client examples --queries "$data/queries.fbin" --ef-search 200 --rounds 1 --sample 10)
+at_least "$(sql "SELECT copy_searches FROM hnsw_copy_stats('nearest')")" 20 "searches use the packed copy"
+output=$(client examples --queries "$data/queries.fbin" --ef-search 200 --rounds 1 --samples 10)
 at_least "$(measured "ef 200: best_score: recall@10" <<<"$output")" 0.9 "queries by examples are measured"
 at_least "$(measured "best_score : nearest, CPU at ef 200" <<<"$output")" 0.1 "beside nearest ones"
 output=$(client insert --base "$data/more.fbin")
-at_least "$(measured "insert: WAL per row" <<<"$output")" 100 "WAL is measured"
-is "$(sql "SELECT count(*), max(id) FROM bench_items")" "3200|3199" "rows are inserted"
-is "$(search --exact yes --truth "$data/all.gt" | measured "recall of a sequential scan")" 1 "the right ones"
+at_least "$(measured "WAL per row" <<<"$output")" 100 "WAL is measured"
+is "$(sql "SELECT count(*), max(id) FROM items")" "3200|3199" "rows are inserted"
+is "$(exact --truth "$data/all.gt" | measured "recall of a sequential scan")" 1 "the right ones"
 at_least "$(client pages --queries "$data/queries.fbin" --samples 3 | measured "page accesses per query, warm")" 5 \
 	"pages are counted"
 at_least "$(client scan --queries "$data/queries.fbin" | measured "SELECT max(id): CPU per row")" 1 "a scan is timed"
-at_least "$(client fill --table filled --base "$data/base.fbin" | measured "WAL per row")" 100 "an indexed table is filled"
-is "$(sql "SELECT rows, pending_rows FROM hnsw_stats('filled_hnsw')")" "3000|0" "until no row is pending"
+at_least "$(client fill --base "$data/base.fbin" | measured "WAL per row")" 100 "an indexed table is filled"
+is "$(sql "SELECT rows, pending_rows FROM hnsw_stats('nearest')")" "3000|0" "until no row is pending"
 fails "an unknown option is refused" client scan --queries "$data/queries.fbin" --round 5
+
+# ---- the client's scenarios, at a tiny size ----
+
+run() { # SCENARIO...
+	"$repo/bench/run" WORK="$tap_work" DATA="$data" PEERS=none SHARED_BUFFERS=32MB THREADS=0 N=1000 QUERIES=10 ROUNDS=1 \
+		EF_SEARCH=40 PAGE_SAMPLES=1 INSERT_ROWS=50 PENDING_ROWS=50 VARIANTS=default ONLY='10 %' "$@"
+}
+reports() { # SCENARIO MEASURE LEAST [SYSTEM]
+	at_least "$(grep -P "^${4:-vecext}\t" "$tap_work/bench-results/$1.tsv" | measured "$2")" "$3" "$1 reports $2"
+}
+ok "the scenarios run" run {search,filter,join}-c128
+reports search-c128 "size of the copy" 0.1
+reports search-c128 "ef 40: recall@10" 0.9 pages
+for kind in independent "near the query" "far from it"; do
+	reports filter-c128 "$kind, 10 %: recall@10" 1 "vecext, bitmap and sort"
+done
+reports join-c128 "join keeps 50 %: recall@10" 0.9
+if in_long_run "the scenarios that only combine the commands above"; then
+	ok "the other scenarios run" run {examples,pages,scarce,pending,insert,merge,memory,quantization,smallest}-c128 scan
+	reports examples-c128 "ef 200: discover: recall@10" 0.5
+	reports pages-c128 "at recall 0.95: pages read per query, cold" 5
+	reports pending-c128 "50 rows pending, ef 40: recall@10" 0.9
+	reports insert-c128 "insert: WAL per row, merged" 100
+	reports quantization-c128 "smallest index at recall 0.95: size" 0.1
+	reports scan "recall of a sequential scan" 1
+	reports scarce-c128 "shared buffers a tenth of the index: page accesses per query, warm" 5
+	reports merge-c128 "compact, table, ef 80: recall@10" 0.9
+	reports memory-c128 "1/16 in memory, ef 40: recall@10" 0.9
+	reports smallest-c128 "compact, table, ef 40: recall@10" 0.9
+fi
 
 # ---- bench/run: its help and its scenarios agree ----
 
