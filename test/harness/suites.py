@@ -1,5 +1,7 @@
-"""Reads test/suites.tsv, whose head explains the columns."""
+"""Reads test/suites.tsv, whose head explains the columns. `suites.py NAME` prints the command of a suite."""
 
+import functools
+import sys
 from collections.abc import Iterable
 from dataclasses import dataclass
 from pathlib import Path
@@ -15,21 +17,25 @@ class Suite:
     part: int | None
     needs: tuple[str, ...]
     alone: bool
+    command: str
 
 
-def scripts() -> dict[str, Path]:
+@functools.cache
+def scripts() -> dict[str, str]:
     """The script of each suite in the tree, whether the table has it or not."""
     paths = [*REPO.glob("test/harness/suite/*.sh"), *REPO.glob("test/server/*.test.sh")]
-    return {path.name.partition(".")[0]: path for path in paths}
+    return {path.name.partition(".")[0]: str(path.relative_to(REPO)) for path in paths}
 
 
 def read_row(line: str) -> Suite:
-    name, tier, seconds, part, needs = line.split()
+    name, tier, seconds, part, needs, *rest = line.split()
+    if not (command := " ".join(rest) or scripts().get(name)):
+        raise ValueError(f"{name} has neither a command nor a script")
     if tier not in ("build", "check", "more", "long"):
         raise ValueError(f"there is no tier {tier}")
     words = needs.split(",")
     builds = tuple(word for word in words if word not in ("-", "alone"))
-    return Suite(name, tier, int(seconds), None if part == "-" else int(part), builds, "alone" in words)
+    return Suite(name, tier, int(seconds), None if part == "-" else int(part), builds, "alone" in words, command)
 
 
 def read_table() -> dict[str, Suite]:
@@ -59,3 +65,7 @@ def with_prerequisites(table: dict[str, Suite], names: Iterable[str]) -> list[Su
 
 def count_parts(table: dict[str, Suite]) -> int:
     return 1 + max(suite.part or 0 for suite in table.values())
+
+
+if __name__ == "__main__":
+    print(read_table()[sys.argv[1]].command)

@@ -24,7 +24,7 @@
 # adds the slow variants of cases: see in_long_run().
 set -uo pipefail
 
-tap_script=$(basename "$0" .test.sh)
+tap_script=${tap_script:-$(basename "$0" .test.sh)}
 repo=$(cd "$(dirname "${BASH_SOURCE[0]}")/../.." && pwd)
 harness=$repo/test/harness
 tap_work=$repo/build/check/$tap_script

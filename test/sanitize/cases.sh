@@ -34,7 +34,7 @@ load_one_node() {
 	export PYTHONPATH=$repo/test/e2e/python PYTHONDONTWRITEBYTECODE=1
 	adopt walk python3 "$repo/test/e2e/schema/walk.py" "http://127.0.0.1:$port"
 	PEERS_PYTHON=${client_dir:?}/bin/python GRPC_ENABLE_FORK_SUPPORT=0 \
-		"$repo/test/e2e/cluster/run.sh" grpc_load.py $((port + 10000)) $seconds >"$tap_work/grpc.tap" 2>&1 &
+		"$repo/test/e2e/run.sh" cluster/grpc_load.py $((port + 10000)) $seconds >"$tap_work/grpc.tap" 2>&1 &
 	grpc_load=$!
 	adopt soak python3 "$repo/test/e2e/soak/soak.py" "http://127.0.0.1:$port" "$pid" $seconds "${SEED:-1}"
 	wait $grpc_load

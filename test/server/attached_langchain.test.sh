@@ -8,5 +8,4 @@
 has_tools chromium chromedriver || skip_all "$missing; run .ci/deps.sh packages-dashboard.txt"
 export no_proxy=127.0.0.1,localhost
 python_client attached || skip_all "langchain-postgres: $missing"
-export PEERS_MODULES=$e2e/cluster_sql:$e2e/dashboard
-PEERS_PYTHON=$client_dir/bin/python exec "$repo/test/e2e/cluster/run.sh" ../attached/from_langchain.py
+PEERS_PYTHON=$client_dir/bin/python exec "$repo/test/e2e/run.sh" attached/from_langchain.py

@@ -6,4 +6,4 @@
 # shellcheck source=test/harness/release_tools.sh
 . "$harness/release_tools.sh"
 hash helm docker-compose 2>/dev/null || skip_all "$missing"
-exec "$repo/test/e2e/cluster/run.sh" deployments.py
+exec "$repo/test/e2e/run.sh" cluster/deployments.py

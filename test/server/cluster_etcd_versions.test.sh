@@ -14,4 +14,4 @@ if [ -z "${NEXT_ETCD:-}" ] && in_long_run "the next series of etcd"; then
 	install "$cached_dir/root/usr/bin/etcd" "$NEXT_ETCD"
 	export NEXT_ETCD
 fi
-exec "$repo/test/e2e/cluster/run.sh" etcd_versions.py
+exec "$repo/test/e2e/run.sh" cluster/etcd_versions.py

@@ -13,4 +13,4 @@ env -C "$module" go build -buildvcs=false -o "$CHECKER" . || bail_out "the check
 python_client python || skip_all "qdrant-client: $missing"
 
 # The script forks only to run other programs, so gRPC need not prepare for forks.
-PEERS_PYTHON=$client_dir/bin/python GRPC_ENABLE_FORK_SUPPORT=0 exec "$repo/test/e2e/cluster/run.sh" ../history/history.py
+PEERS_PYTHON=$client_dir/bin/python GRPC_ENABLE_FORK_SUPPORT=0 exec "$repo/test/e2e/run.sh" history/history.py

@@ -7,6 +7,6 @@
 . "$repo/test/sanitize/cases.sh"
 
 use_sanitizer address
-adopt failover "$repo/test/e2e/cluster/run.sh" failover.py
-adopt transfers "$repo/test/e2e/cluster/run.sh" transfers.py
+adopt failover "$repo/test/e2e/run.sh" cluster/failover.py
+adopt transfers "$repo/test/e2e/run.sh" cluster/transfers.py
 done_testing

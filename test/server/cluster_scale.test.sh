@@ -12,7 +12,7 @@ measure() {
 }
 
 run_scenario() {
-	SIZES="$small $large" PATIENCE=600 "$repo/test/e2e/cluster/run.sh" ../../../bench/cluster/scale.py "$kind" >"$records"
+	SIZES="$small $large" PATIENCE=600 "$repo/test/e2e/run.sh" ../../bench/cluster/scale.py "$kind" >"$records"
 }
 
 # grows_at_most FACTOR MEASURE: from the small size to the large one.

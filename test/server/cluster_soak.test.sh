@@ -12,4 +12,4 @@ seconds=$(scaled 360)
 # Over hours, other work on the machine may stall a peer for minutes.
 export SOAK_SECONDS=${SOAK_SECONDS:-$((seconds > 1200 ? seconds : 1200))} PATIENCE=${PATIENCE:-600}
 # The script forks only to run other programs, so gRPC need not prepare for forks.
-PEERS_PYTHON=$client_dir/bin/python GRPC_ENABLE_FORK_SUPPORT=0 exec "$repo/test/e2e/cluster/run.sh" ../history/soak.py
+PEERS_PYTHON=$client_dir/bin/python GRPC_ENABLE_FORK_SUPPORT=0 exec "$repo/test/e2e/run.sh" history/soak.py

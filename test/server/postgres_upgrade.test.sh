@@ -11,5 +11,5 @@ copy=$repo/build/with/regress_18 # shared with that suite, so the two cannot run
 ok "the extension builds for PostgreSQL 18" \
 	env COPY=regress_18 OPTIMIZE="${OPTIMIZE:--O1}" "$harness/run_with" "$prefix" extension_build
 programs=$(PG_CONFIG=$prefix/bin/pg_config "$copy/test/harness/stage.sh" "$copy/build/pg")
-adopt upgrade "$repo/test/e2e/cluster/run.sh" postgres_upgrade.py "$programs" "$prefix/bin"
+adopt upgrade "$repo/test/e2e/run.sh" cluster/postgres_upgrade.py "$programs" "$prefix/bin"
 done_testing

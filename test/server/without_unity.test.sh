@@ -13,5 +13,5 @@ UNITY=no OPTIMIZE=-O0 test_in_postgresql regress
 # In this folder, the build compiles a core of its own.
 builds=$repo/build/without_unity
 ok "vecextd and the core build" make -s -C "$repo" cluster BUILD="$builds" CMAKE_FLAGS="-DVECEXT_UNITY=OFF -DVECEXT_OPTIMIZE=-O0"
-VECEXTD=$builds/cluster/vecextd adopt cluster "$repo/test/e2e/cluster/run.sh" api.py
+VECEXTD=$builds/cluster/vecextd adopt cluster "$repo/test/e2e/run.sh" cluster/api.py
 done_testing

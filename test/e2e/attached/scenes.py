@@ -1,4 +1,4 @@
-# scenes.py: all cases of the suite attached_tables, on one node.
+# scenes.py: the API serves an application's tables, and SQL writes a single node's collections.
 
 import os
 import warnings

@@ -1,7 +1,8 @@
 # api.py: the cluster's routes on three peers, first with all of them, then with one dead, then
 # without a majority. Every REST answer is also checked against test/e2e/schema.
 #
-# Nothing waits between a change and the look at it: it must hold when the call returns.
+# The peers share their metadata. Nothing waits between a change and the look at it:
+# it must hold when the call returns.
 
 import base64
 import hmac

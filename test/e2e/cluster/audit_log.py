@@ -1,4 +1,4 @@
-# audit_log.py: the audit log of two peers, over REST and gRPC.
+# audit_log.py: the audit log of two peers records who was let in and who was refused, over REST and gRPC.
 
 import base64
 import hmac

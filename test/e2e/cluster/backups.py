@@ -1,4 +1,4 @@
-# backups.py: backups of a whole cluster. SCENES selects cases by a part of their names.
+# backups.py: backups of a whole cluster at one moment, their restores and their schedule.
 
 import contextlib
 import hashlib

@@ -1,5 +1,6 @@
 # comparison.py: inspect/replicas finds what is changed in a replica's table, and nothing else.
 # The repair runs as docs/cluster/comparing-replicas.md prints it.
+# VECEXTD_BEFORE names a vecextd without the comparison, which then joins the cluster too.
 
 import contextlib
 import os

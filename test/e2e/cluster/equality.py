@@ -1,5 +1,6 @@
 # equality.py: every request goes to a single node and to one of three peers in turn, and the answers
 # must be equal. There is no tolerance: scores, the order of ties, versions and the texts of errors count.
+# SEED chooses the random cases, and VECEXT_TEST_SCALE multiplies their number.
 
 import itertools
 import json

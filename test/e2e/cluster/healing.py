@@ -1,4 +1,5 @@
-# healing.py: what a cluster does by itself. Each case goes on from the one before.
+# healing.py: a cluster replaces lost replicas, fills new peers and minds zones by itself.
+# Each case goes on from the one before.
 
 import time
 from concurrent.futures import ThreadPoolExecutor

@@ -1,4 +1,5 @@
 # inspect_indexes.py: GET .../inspect/indexes and POST .../inspect/recall, on one node and in a cluster.
+# VECEXTD_BEFORE names a vecextd without these routes, which then joins the cluster too.
 
 import base64
 import hashlib

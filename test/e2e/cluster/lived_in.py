@@ -1,4 +1,5 @@
 # lived_in.py: the scenes of other suites, in databases that also hold the application of shop.py.
+# Restarts, backups, dumps, moves, healing and an upgrade must leave it whole.
 #
 # usage: lived_in.py [VECEXTD STAGE_BIN]    with an older build, only the upgrade from it
 #

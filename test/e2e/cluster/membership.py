@@ -1,4 +1,5 @@
 # membership.py: the life of one cluster, from the first peer to five and back to one.
+# Peers join, move, lose their storage or their majority, and are removed.
 #
 # The cases build on each other. `peers` always holds the members. Each of the first three
 # has one shard of the collection "c".

@@ -1,4 +1,4 @@
-# mistakes.py: an operator's slips and an ailing peer do a running cluster no harm.
+# mistakes.py: copied and wiped storages, wrong addresses and an ailing peer do a running cluster no harm.
 #
 # Every case leaves the three peers in agreement. `spare` is a fourth process that never joins them.
 

@@ -1,4 +1,5 @@
 # old_state.py: a peer does not trust its own old state, be that an older disk or metadata that it has missed.
+# It loses no update and serves no old data.
 
 import contextlib
 import functools

@@ -1,4 +1,4 @@
-# overload.py: a node with 512 MB under many large requests, and with many requests for a locked table.
+# overload.py: many large requests fit into a node with 512 MB, and a locked table delays only its own requests.
 # The node reads its limit from mock files in its own mount namespace. The test measures what it then uses.
 
 import contextlib

@@ -6,7 +6,7 @@
 #     tap.finish()
 #
 # STAGE_BIN names the PostgreSQL to use, and VECEXTD the program (default: build/cluster/vecextd).
-# Nothing is built here; run.sh does that for test/server/cluster_*.test.sh. Settings are given
+# Nothing is built here; test/e2e/run.sh does that. Settings are given
 # by their keys in the configuration file, such as {"service.api_key": "secret"}.
 #
 # The script fails if a peer ends unexpectedly, or if its log shows a crash or a sanitizer's finding.

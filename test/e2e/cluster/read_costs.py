@@ -1,5 +1,6 @@
 # read_costs.py: the cost of a read follows its answer, before any VACUUM or ANALYZE, and right after a write.
 #
+# A read touches about as many buffers at ten times the points.
 # One collection grows, so plans that were made for few points are tested too.
 
 import random

@@ -1,5 +1,5 @@
-# snapshots.py: snapshots of peers, and their recovery in a cluster. The suite snapshots tests the format
-# and single nodes. SCENES selects cases by a part of their names.
+# snapshots.py: snapshots of peers, and their recovery in a cluster, with shard keys and through crashes.
+# The suite snapshots tests the format and single nodes.
 
 import json
 import os

@@ -1,4 +1,4 @@
-# static_content.py: /dashboard over HTTP, for each way to set service.static_content_dir.
+# static_content.py: /dashboard over HTTP, for each way to set service.static_content_dir, and what the log says.
 # test/unit/cluster/static_content_test.cpp has the lookups in a folder.
 
 import contextlib

@@ -1,4 +1,7 @@
-"""Text indexes on two replicas. Each peer reads its own replica, so comparing the peers compares these."""
+"""Replicas with different histories rank texts alike, and a text index can choose its tokens.
+
+Each peer reads its own replica, so comparing the peers compares these.
+"""
 
 from typing import Any
 

@@ -1,4 +1,4 @@
-# transfers.py: replicas are moved, copied and dropped while clients work, and peers are removed meanwhile.
+# transfers.py: replicas are moved, copied, dropped and rebalanced while clients work, and peers are removed meanwhile.
 
 import contextlib
 import functools

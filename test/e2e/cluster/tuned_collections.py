@@ -1,4 +1,5 @@
 # tuned_collections.py: the settings that Qdrant recommends for tenants, bulk loads and little memory.
+# None of them may make a search scan the table.
 #
 # The vectors lie in TOAST, so a scan of the table takes at least three buffers for each point.
 

@@ -1,7 +1,9 @@
 # upgrade.py: the peers are restarted one at a time, as docs/cluster/setup.md says, while clients work.
 #
 # usage: upgrade.py                    each peer returns as the same build
-#        upgrade.py VECEXTD STAGE_BIN  the cluster begins as that older build
+#        upgrade.py VECEXTD STAGE_BIN  the cluster begins as that older build, is upgraded, and goes back
+#
+# A request that is repeated once must never fail. In test/suites.tsv, c87227bd is 0.2.0 and e31dddcc is 0.3.0.
 
 import os
 import sys

@@ -1,4 +1,4 @@
-# write_costs.py: what changes of payloads write to the log, and how long the log stays on disk.
+# write_costs.py: vecextd writes unchanged vectors and texts only once, and gives its log's space back.
 
 import random
 

@@ -1,4 +1,5 @@
-# features.py: the suite cluster_sql. Its cases run in order on one cluster, and use earlier collections.
+# features.py: SQL reads, writes and administers the collections of a cluster.
+# The cases run in order on one cluster, and use earlier collections.
 
 import admin
 import reads

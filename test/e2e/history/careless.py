@@ -1,4 +1,5 @@
-# careless.py: an operator sends any request at any time, while peers fail and lose disks. See README.md.
+# careless.py: an operator sends any request at any time, while peers fail and lose disks.
+# No such mistake may lose data. See README.md.
 
 import itertools
 import os

@@ -1,4 +1,5 @@
-# with_mock.py: texts that a service embeds. The mock speaks both protocols, and reads a text as its vector's JSON.
+# with_mock.py: an outside service embeds texts, and its failures write nothing.
+# Its mock speaks both protocols, and reads a text as its vector's JSON.
 import contextlib
 import itertools
 import json

@@ -1,4 +1,5 @@
-# s3_roles.py: which keys sign the requests to S3. Every address that vecextd gets here is a mock's on loopback.
+# s3_roles.py: without keys for S3, vecextd fetches and renews those of a role.
+# Every address that vecextd gets here is a mock's on loopback.
 import re
 import threading
 import time
