@@ -16,6 +16,8 @@ extern "C" {
 
 namespace vecext::hnsw {
 
+bool debug_lean_copy = false;
+
 namespace {
 
 /* Replay waits for the end of a turn when it needs to lock the index. */
@@ -48,7 +50,8 @@ void request_copy(Relation index, const EntryRef &ref, int level)
 	const uint64 records = estimated_records(index, meta, *ref.entry);
 	/* A lean copy spares a compact index the pages of a node's neighbours. An inline one does not read those. */
 	const bool shrinks = ref.entry->shape.can_shrink && ref.entry->lacked_room();
-	const packed::Shape graph = shape_for(index, meta.format, records, meta.format.exact_in_heap() || shrinks);
+	const bool lean = meta.format.exact_in_heap() || shrinks || (debug_lean_copy && meta.format.compact != 0);
+	const packed::Shape graph = shape_for(index, meta.format, records, lean);
 	const CopyShape shape = {graph, RecoveryInProgress() ? graph.nodes >> meta.format.slot_bits : 0,
 							 meta.format.compact != 0 && !graph.lean};
 	const uint64 bytes = copy_bytes(shape, static_cast<uint32>(Min(records, graph.records)));

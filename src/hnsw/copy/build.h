@@ -8,6 +8,9 @@
 
 namespace vecext::hnsw {
 
+/* hnsw.debug_lean_copy. */
+extern bool debug_lean_copy;
+
 /* Whether this kind of index can have a copy. */
 bool can_have_copy(Relation index, const IndexFormat &format);
 
