@@ -2,6 +2,7 @@
 # filtered_scan.test.sh: the node Vector Search against sequential scans, on many
 # random tables, filters and queries: it returns as many rows as there are, only
 # rows that pass, in order, and nearly always the nearest; whatever its strategy.
+# Half of the cases have the default format, on pages, a lean copy or a full copy.
 . "$(dirname "$0")/../harness/tap.sh"
 
 server_start filtered fsync=off autovacuum=off jit=off
@@ -19,7 +20,7 @@ BEGIN
 	EXECUTE format('INSERT INTO %I SELECT i, p, (random() * 1000)::int, ARRAY[i %% 7, i %% 11], md5(i::text),
 		CASE WHEN i %% 50 > 0 THEN random_vector(%s, p, i) END
 		FROM (SELECT i, random() AS p FROM generate_series(1, %s) i) s', name, dims, rows * 9 / 10);
-	EXECUTE format('CREATE INDEX ON %I USING hnsw (v vector_l2_ops) %s', name, options);
+	EXECUTE format('CREATE INDEX %I ON %I USING hnsw (v vector_l2_ops) %s', name || '_v', name, options);
 	EXECUTE format('CREATE INDEX ON %I (place)', name);
 	EXECUTE format('CREATE INDEX ON %I (a)', name);
 	EXECUTE format('CREATE INDEX ON %I USING gin (b)', name);
@@ -48,24 +49,56 @@ CREATE FUNCTION random_filter() RETURNS text LANGUAGE sql VOLATILE AS \$\$
 		format('~dist~ < %s', exp(random() * 2)),
 		format('~dist~ <= %s AND a < %s', exp(random() * 2), (random() * 1000)::int),
 		format('place > %s AND -(~dist~) > -%s', random(), exp(random() * 2)),
-		'id < 0'])[1 + floor(random() * 15)::int] \$\$;
+		'id < 0', 'true', 'true', 'true', 'true'])[1 + floor(random() * 19)::int] \$\$;
 
--- Compares one query's answers. hits: of the nearest rows, how many came.
-CREATE FUNCTION compare(name text, filter text, query vector, k int,
-	OUT problem text, OUT expected int, OUT hits int, OUT strategy text) LANGUAGE plpgsql AS \$\$
+-- Fetches row by row. Another search of the same index runs while the cursor is open.
+CREATE FUNCTION read_cursor(name text, search text, OUT ids int[], OUT distances float8[]) LANGUAGE plpgsql AS \$\$
+DECLARE
+	rows refcursor; id int; distance float8;
+BEGIN
+	OPEN rows NO SCROLL FOR EXECUTE search;
+	LOOP
+		FETCH rows INTO id, distance;
+		EXIT WHEN NOT FOUND;
+		ids := ids || id;
+		distances := distances || distance;
+		IF cardinality(ids) = 3 THEN
+			EXECUTE format('SELECT FROM %I ORDER BY v <-> (SELECT v FROM %I WHERE a > 500 LIMIT 1) LIMIT 3', name, name);
+		END IF;
+	END LOOP;
+	CLOSE rows;
+END \$\$;
+
+-- A join with these drops rows, so it reads beyond the LIMIT.
+CREATE TABLE remainders AS SELECT generate_series(0, 19) AS remainder;
+ANALYZE remainders;
+CREATE FUNCTION random_join() RETURNS text LANGUAGE sql VOLATILE AS \$\$
+	SELECT format('JOIN remainders ON remainder = id %% 20 AND remainder < %s', (ARRAY[2, 10, 19])[1 + floor(random() * 3)::int]) \$\$;
+
+-- Compares one query's answers. hits: of the nearest rows, how many came. walked: the graph whose nodes were visited.
+CREATE FUNCTION compare(name text, joined text, filter text, query vector, k int, by_cursor boolean,
+	OUT problem text, OUT expected int, OUT hits int, OUT strategy text, OUT walked text, OUT beyond_limit boolean)
+	LANGUAGE plpgsql AS \$\$
 DECLARE
 	condition text := replace(filter, '~dist~', format('v <-> %L', query));
-	statement text := format('SELECT array_agg(id), array_agg(d) FROM (SELECT id, v <-> %L AS d FROM %I
-		WHERE %s ORDER BY v <-> %L LIMIT %s) s', query, name, condition, query, k);
-	true_ids int[]; true_distances float8[]; ids int[]; distances float8[]; last float8; plan text;
+	search text := format('SELECT id, v <-> %L AS d FROM %I %s WHERE %s ORDER BY d LIMIT %s', query, name, joined, condition, k);
+	statement text := format('SELECT array_agg(id), array_agg(d) FROM (%s) s', search);
+	true_ids int[]; true_distances float8[]; ids int[]; distances float8[]; last float8; plan jsonb;
 BEGIN
 	SET LOCAL enable_indexscan = off; SET LOCAL enable_bitmapscan = off; SET LOCAL enable_seqscan = on;
 	EXECUTE statement INTO true_ids, true_distances;
 	SET LOCAL enable_indexscan = on; SET LOCAL enable_seqscan = off;
 	PERFORM set_config('enable_bitmapscan', coalesce(current_setting('test.bitmaps', true), 'on'), true);
-	EXECUTE statement INTO ids, distances;
+	IF by_cursor THEN
+		SELECT * FROM read_cursor(name, search) INTO ids, distances;
+	ELSE
+		EXECUTE statement INTO ids, distances;
+	END IF;
 	EXECUTE 'EXPLAIN (ANALYZE, TIMING OFF, FORMAT JSON) ' || statement INTO plan;
-	strategy := substring(plan FROM 'Strategy.: .([eg][^\n]*)');
+	plan := jsonb_path_query_first(plan, 'strict \$.** ? (exists (@.Graph))');
+	strategy := plan->>'Strategy';
+	walked := CASE WHEN plan->'Nodes Visited' > '0' THEN plan->>'Graph' END;
+	beyond_limit := (plan->'Actual Rows')::numeric > k;
 	expected := coalesce(cardinality(true_ids), 0);
 	last := true_distances[expected];
 	hits := (SELECT count(*) FROM unnest(distances) d WHERE d <= last OR last IS NULL);
@@ -77,10 +110,10 @@ BEGIN
 		WHEN array_position(distances, NULL) IS DISTINCT FROM array_position(true_distances, NULL) THEN 'not as many without a vector'
 	END;
 	IF problem IS NULL AND expected > 0 THEN
-		EXECUTE format('SELECT CASE WHEN count(*) <> %s THEN ''a row that does not pass'' END FROM %I
-			WHERE (%s) AND id = ANY (%L)', expected, name, condition, ids) INTO problem;
+		EXECUTE format('SELECT CASE WHEN count(*) <> %s THEN ''a row that does not pass'' END FROM %I %s
+			WHERE (%s) AND id = ANY (%L)', expected, name, joined, condition, ids) INTO problem;
 	END IF;
-	problem := problem || format(': WHERE %s LIMIT %s in %s', filter, k, name);
+	problem := problem || format(': %s %s WHERE %s LIMIT %s', name, joined, filter, k);
 END \$\$;
 
 -- Rows within a range, in no order: found, and there.
@@ -94,17 +127,31 @@ BEGIN
 	EXECUTE statement INTO expected;
 END \$\$;
 
-CREATE TABLE cases (name text, problem text, expected int, hits int, strategy text);
-CREATE FUNCTION try_cases(name text, dims int, cases int) RETURNS void LANGUAGE plpgsql AS \$\$
+-- Those with a graph have the default format. share: their percentage of the cases.
+CREATE TABLE tables (name, dims, rows, options, graph, share) AS VALUES
+	('plain', 8, 3000, '', NULL, 12),
+	('coded', 32, 4000, '', NULL, 17),
+	('pending', 32, 3000, 'WITH (pending_limit = 100000)', NULL, 10),
+	('merged', 32, 3000, 'WITH (pending_limit = 0)', NULL, 10),
+	('pages', 96, 3000, 'WITH (pending_limit = 1000, copy = off)', 'pages (copy is off)', 17),
+	('lean_copy', 96, 3000, 'WITH (pending_limit = 1000)', 'lean copy', 17),
+	('full_copy', 96, 3000, 'WITH (pending_limit = 1000)', 'copy', 17);
+
+CREATE TABLE cases (name text, problem text, expected int, hits int, strategy text, walked text, beyond_limit boolean);
+CREATE FUNCTION try_cases(cases int) RETURNS void LANGUAGE plpgsql AS \$\$
+DECLARE
+	t tables;
 BEGIN
 	FOR i IN 1..cases LOOP
-		INSERT INTO cases SELECT name, c.* FROM compare(name, random_filter(), random_vector(dims, random(), i),
-			(ARRAY[1, 10, 10, 100])[1 + i % 4]) c;
+		SELECT tables.* INTO t FROM tables, generate_series(1, share) ORDER BY random() LIMIT 1;
+		INSERT INTO cases SELECT t.name, c.* FROM compare(t.name, CASE WHEN random() < 0.25 THEN random_join() END,
+			random_filter(), random_vector(t.dims, random(), i), (ARRAY[1, 10, 10, 100])[1 + i % 4], random() < 0.2) c;
 	END LOOP;
 END \$\$" >/dev/null
 
-sql "SELECT setseed(0.25); SELECT fill('plain', 8, 3000, ''); SELECT fill('coded', 32, 4000, '');
-	SELECT fill('pending', 32, 3000, 'WITH (pending_limit = 100000)'); SELECT fill('merged', 32, 3000, 'WITH (pending_limit = 0)')" >/dev/null
+sql "SELECT setseed(0.25); SELECT fill(name, dims, rows, options) FROM tables" >/dev/null
+sql "SELECT hnsw_prewarm('full_copy_v'); SET hnsw.debug_lean_copy = on; SELECT hnsw_prewarm('lean_copy_v')" >/dev/null
+default_tables="pages lean_copy full_copy"
 
 explain() { sql "SET enable_seqscan = off; EXPLAIN (COSTS OFF) $1"; }
 like "$(explain "SELECT id FROM coded WHERE a < 10 ORDER BY v <-> (SELECT v FROM coded WHERE id = 1) LIMIT 10")" \
@@ -112,16 +159,16 @@ like "$(explain "SELECT id FROM coded WHERE a < 10 ORDER BY v <-> (SELECT v FROM
 
 for setting in "hnsw.ef_search = 40" "work_mem = '64kB'" "test.bitmaps = off" "vecext.filter_strategy = steered" \
 	"vecext.filter_strategy = lazy" "vecext.filter_strategy = among"; do
-	sql "SET $setting; SELECT setseed(0.5); SELECT try_cases('plain', 8, $(scaled 100)), try_cases('coded', 32, $(scaled 150)),
-		try_cases('pending', 32, $(scaled 80)), try_cases('merged', 32, $(scaled 80))" >/dev/null || bail_out "the queries fail"
+	sql "SET $setting; SELECT setseed(0.5); SELECT try_cases($(scaled 260))" >/dev/null || bail_out "the queries fail"
 done
 # On pages whose rows are visible to all, some of them behind a redirection, and on others.
-sql "UPDATE plain SET c = c || 'x' WHERE id % 5 = 0; UPDATE coded SET c = c || 'x' WHERE id % 5 = 0" >/dev/null
-sql -c "VACUUM plain" -c "VACUUM coded" "UPDATE coded SET c = c || 'y' WHERE id % 97 = 0" >/dev/null
-sql "SELECT setseed(0.5); SELECT try_cases('plain', 8, $(scaled 60)), try_cases('coded', 32, $(scaled 60))" >/dev/null ||
-	bail_out "the queries fail"
+for name in plain coded $default_tables; do
+	sql -c "UPDATE $name SET c = c || 'x' WHERE id % 5 = 0" "VACUUM $name"
+	[ $name = plain ] || sql "UPDATE $name SET c = c || 'y' WHERE id % 97 = 0"
+done
+sql "SELECT setseed(0.4); SELECT try_cases($(scaled 200))" >/dev/null || bail_out "the queries fail"
 no_rows "SELECT problem FROM cases WHERE problem IS NOT NULL LIMIT 10" "rows are complete, pass, and come in order"
-for name in plain coded pending merged; do
+for name in plain coded pending merged $default_tables; do
 	at_least "$(sql "SELECT round(sum(hits)::numeric / sum(expected), 4) FROM cases WHERE name = '$name'")" 0.98 "recall on $name"
 done
 at_least "$(sql "SELECT count(*) FROM cases WHERE expected > 0")" "$(scaled 800)" "cases with rows"
@@ -129,10 +176,15 @@ for strategy in "exact over bitmap" "exact over table" "graph, steered by bitmap
 	"graph, among matching rows"; do
 	at_least "$(sql "SELECT count(*) FROM cases WHERE strategy LIKE '%$strategy%'")" 20 "used: $strategy"
 done
+for name in $default_tables; do
+	walks="SELECT count(*) FROM cases JOIN tables USING (name) WHERE name = '$name'"
+	at_least "$(sql "$walks AND walked = graph")" 10 "walked: $name"
+	at_least "$(sql "$walks AND starts_with(walked, graph) AND beyond_limit")" 2 "read beyond the LIMIT: $name"
+done
 
 # Bounds from one row to most of the table; by a walk even where reading the table costs less.
-sql "CREATE TABLE ranges AS SELECT name, r.* FROM unnest(ARRAY['plain', 'coded', 'pending', 'merged']) name,
-	generate_series(1, $(scaled 40)) i, compare_range(name, random_vector(CASE name WHEN 'plain' THEN 8 ELSE 32 END, random(), i),
+sql "CREATE TABLE ranges AS SELECT name, r.* FROM tables,
+	generate_series(1, share * $(scaled 3) / 2) i, compare_range(name, random_vector(dims, random(), i),
 	exp(random() * 2)) r" >/dev/null || bail_out "the queries fail"
 is "$(sql "SELECT count(*) FROM ranges WHERE NOT within <@ expected OR cardinality(within) <> (SELECT count(DISTINCT f) FROM unnest(within) f)")" 0 \
 	"only rows within the range are found, each once"
@@ -140,6 +192,18 @@ at_least "$(sql "SELECT count(*) FROM ranges WHERE cardinality(expected) BETWEEN
 at_least "$(sql "SELECT round(sum(cardinality(within))::numeric / sum(cardinality(expected)), 4) FROM ranges")" 0.98 "recall of ranges"
 at_least "$(sql "SELECT round(avg(coalesce(cardinality(within), 0)::numeric / cardinality(expected)), 4) FROM ranges WHERE expected IS NOT NULL")" 0.98 \
 	"recall of the average range"
+
+# The neighbours of some queries are deleted. Each search marks dead rows, so the next one takes another course.
+sql "SELECT setseed(0.3); TRUNCATE cases;
+	CREATE TABLE holes AS SELECT random_vector(96, i / 5.0, i) AS query FROM generate_series(1, 4) i" >/dev/null
+for name in $default_tables; do
+	sql "DELETE FROM $name WHERE id IN (SELECT id FROM holes, LATERAL (SELECT id FROM $name ORDER BY v <-> query LIMIT 200) s)"
+	sql "INSERT INTO cases SELECT '$name', c.* FROM holes, unnest(ARRAY['true', 'true', 'true', 'a <> 7', 'true'],
+		ARRAY['', '', '', '', 'JOIN remainders ON remainder = id % 40']) AS runs (filter, joined),
+		compare('$name', joined, filter, query, 10, false) c"
+	at_least "$(sql "SELECT round(avg(hits) / 10, 4) FROM cases WHERE name = '$name'")" 0.95 "recall of repeated searches after deletes: $name"
+done
+no_rows "SELECT problem FROM cases WHERE problem IS NOT NULL LIMIT 10" "their rows are complete, pass, and come in order"
 
 # A bitmap of more pages than work_mem has room for knows only the pages of some rows.
 sql "SELECT setseed(0.6);

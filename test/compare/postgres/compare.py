@@ -9,6 +9,7 @@ import argparse
 import itertools
 import math
 import random
+import re
 import statistics
 import sys
 import time
@@ -21,11 +22,14 @@ from typing import Any
 
 import psycopg
 from choices import Choices, reduced
-from judge import Leeway, Row, Verdict, judge_all, judge_nearest
+from judge import Leeway, Row, Verdict, judge_all, judge_nearest, worst
 from statements import Promise, Statement, random_statement
-from tables import Tables, random_settings, random_tables
+from tables import GRAPHS, HOLE, Tables, random_settings, random_tables
 
-STATEMENTS_PER_TABLE = 120
+STATEMENTS_PER_TABLE = 50
+# The choice "graph" of the tables of one round. Half of them have the default format.
+ROUND = [0, 0, 0, 1, 2, 3]
+LEAST_STATEMENTS = 2 * len(ROUND) * STATEMENTS_PER_TABLE
 MOST_DIFFERENCES = 5
 LEAST_MEAN_RECALL = 0.95
 # One thread builds the same graph each time.
@@ -60,13 +64,25 @@ class Database:
             self.run([*fresh, f"SET search_path = {schema}, public", *tables.script(indexed=schema == "indexed")])
         self.tables = tables
 
-    def rows(self, schema: str, steps: list[str]) -> tuple[list[Row], bool]:
-        """Also whether the index was used. What the steps change is undone."""
+    @contextmanager
+    def trial(self, schema: str) -> Iterator[None]:
+        """A transaction that is undone."""
         with self.connection.transaction(force_rollback=True):
             self.run([f"DEALLOCATE ALL; SET LOCAL search_path = {schema}, public; SET LOCAL {TIMEOUT}"])
+            yield
+
+    def rows(self, schema: str, steps: list[str]) -> tuple[list[Row], bool]:
+        """Also whether the index was used."""
+        with self.trial(schema):
             searches = self.value_of(SEARCHES)
             rows = [(a, b, "NaN" if d is not None and math.isnan(d) else d) for a, b, d in self.run(steps)]
             return rows, self.value_of(SEARCHES) > searches
+
+    def walks(self, graph: str, settings: list[str], query: str) -> bool:
+        """Whether the query visits nodes of that graph, and of no other."""
+        with self.trial("indexed"):
+            plan = "\n".join(line for (line,) in self.run([*settings, f"EXPLAIN (ANALYZE, TIMING OFF) {query}"]))
+        return f"Graph: {graph}\n" in plan and re.search("Nodes Visited: [1-9]", plan) is not None
 
 
 @dataclass(frozen=True)
@@ -75,6 +91,7 @@ class Outcome:
     script: list[str]
     verdict: Verdict
     way: str  # "index", "table" or "timeout"
+    walked: str = ""  # one of GRAPHS, if EXPLAIN has shown it
 
 
 def try_case(database: Database, choices: Choices) -> Outcome:
@@ -84,14 +101,22 @@ def try_case(database: Database, choices: Choices) -> Outcome:
     query, settings = statement.query, random_settings(choices)
     if query.promise is Promise.ORDERED and "LIMIT" not in query.sql:
         settings += choices.pick("plain scans", [[], ["vecext.enable_filtered_scan = off"]], plain=0.5)
-    steps = [*(f"SET LOCAL {setting}" for setting in settings), *statement.steps]
-    script = [*SESSION, *tables.script(indexed=True), "BEGIN", *steps, "ROLLBACK"]
+    setup = [f"SET LOCAL {setting}" for setting in settings]
+    steps = [*setup, *statement.steps]
+    # A search marks the dead rows that it meets, so the next one takes another course.
+    runs = 3 if query.promise is Promise.NEAREST and HOLE in query.sql else 1
+    script = [*SESSION, *tables.script(indexed=True), *["DEALLOCATE ALL", "BEGIN", *steps, "ROLLBACK"] * runs]
+    walked = ""
     leeway = Leeway(tables.tolerance, tables.thin, "hnsw.iterative_scan = relaxed_order" in settings)
     try:
         right, _ = database.rows("plain", [query.sql])
         got, searched = database.rows("indexed", steps)
         if query.promise is Promise.NEAREST:
-            verdict = judge_nearest(statement, got, right, database.rows("plain", [query.unlimited])[0], leeway)
+            every, _ = database.rows("plain", [query.unlimited])
+            answers = [got, *(database.rows("indexed", steps)[0] for _ in range(runs - 1))]
+            verdict = worst(judge_nearest(statement, answer, right, every, leeway) for answer in answers)
+            if searched and tables.graph and database.walks(tables.graph, setup, query.sql):
+                walked = tables.graph
         else:
             verdict = judge_all(statement, got, right, leeway)
     except psycopg.errors.QueryCanceled:
@@ -100,16 +125,17 @@ def try_case(database: Database, choices: Choices) -> Outcome:
         if database.connection.broken:
             sys.exit("Bail out! The server ended the connection:\n" + ";\n".join(script))
         return Outcome(statement, script, Verdict(f"error {error.sqlstate}: {error}"), "table")
-    return Outcome(statement, script, verdict, "index" if searched else "table")
+    return Outcome(statement, script, verdict, "index" if searched else "table", walked)
 
 
 def random_cases(seed: int) -> Iterator[Choices]:
     for number in itertools.count():
         source = random.Random(f"{seed}/{number}")
-        of_tables = Choices(source)
-        random_tables(of_tables)
-        for _ in range(STATEMENTS_PER_TABLE):
-            yield Choices(source, of_tables.made)
+        for graph in source.sample(ROUND, len(ROUND)):
+            of_tables = Choices(source, {"graph": graph})
+            random_tables(of_tables)
+            for _ in range(STATEMENTS_PER_TABLE):
+                yield Choices(source, of_tables.made)
 
 
 def show_reduced(database: Database, choices: Choices, found: Outcome) -> None:
@@ -121,17 +147,20 @@ def show_reduced(database: Database, choices: Choices, found: Outcome) -> None:
 
 
 def compare(database: Database, seed: int, seconds: float) -> list[tuple[bool, str]]:
-    """The checks of a run. A slow machine goes on until it has tried several tables."""
+    """The checks of a run. A slow machine goes on until it has tried two rounds and walked each graph."""
     counts: dict[Promise, Counter[str]] = {promise: Counter() for promise in Promise}
     recalls: dict[Promise, list[float]] = defaultdict(list)
     differences: Counter[Promise] = Counter()
+    walks: Counter[str] = Counter()
     end = time.monotonic() + seconds
     for number, choices in enumerate(random_cases(seed)):
-        if differences.total() >= MOST_DIFFERENCES or (time.monotonic() > end and number >= 5 * STATEMENTS_PER_TABLE):
+        least = LEAST_STATEMENTS * (1 if all(walks[graph] for graph in GRAPHS) else 3)
+        if differences.total() >= MOST_DIFFERENCES or (time.monotonic() > end and number >= least):
             break
         outcome = try_case(database, choices)
         promise = outcome.statement.query.promise
         counts[promise][outcome.way] += 1
+        walks[outcome.walked] += 1
         if outcome.verdict.recall is not None and outcome.way == "index":
             recalls[promise].append(outcome.verdict.recall)
         if outcome.verdict.fault:
@@ -143,6 +172,7 @@ def compare(database: Database, seed: int, seconds: float) -> list[tuple[bool, s
         *((differences[p] == 0, f"{p.value}: {differences[p]} of {counts[p].total()} differ") for p in Promise),
         *((mean >= LEAST_MEAN_RECALL, f"{p.value}: mean recall {mean:.4f}") for p, mean in means.items()),
         (ways["index"] > ways.total() / 10, f"{ways['index']} of {ways.total()} statements used the index"),
+        *((walks[graph] > 0, f"{walks[graph]} searches walked the default format's {graph}") for graph in GRAPHS),
         (ways["timeout"] < ways.total() / 50, f"{ways['timeout']} statements took too long to be compared"),
     ]
 

@@ -1,6 +1,7 @@
 """Whether the rows of a statement keep its promise, beside the rows that PostgreSQL gives alone."""
 
 from collections import Counter
+from collections.abc import Iterable
 from dataclasses import dataclass
 from itertools import pairwise
 
@@ -26,6 +27,10 @@ class Leeway:
 class Verdict:
     fault: str = ""  # its kind, then a colon and the details
     recall: float | None = None
+
+
+def worst(verdicts: Iterable[Verdict]) -> Verdict:
+    return min(verdicts, key=lambda verdict: (not verdict.fault, verdict.recall or 0))
 
 
 def extra_rows(got: list[Row], allowed: list[Row]) -> list[Row]:

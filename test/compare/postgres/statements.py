@@ -8,7 +8,7 @@ from dataclasses import dataclass, replace
 from enum import Enum
 
 from choices import Choices
-from tables import Tables
+from tables import HOLE, Tables
 
 
 class Promise(Enum):
@@ -108,6 +108,8 @@ NEAREST = [
     SORTED + " {limit} FOR UPDATE",
     ROWS + " AND {within} ORDER BY d {direction} {limit}",
     JOINED + " ORDER BY d {direction} {limit}",
+    JOINED + " AND (id / 24 + region) % 2 < 1 ORDER BY d {direction} {limit}",
+    JOINED + " AND (id / 24 + region) % 8 < 1 ORDER BY d {direction} {limit}",
     JOINED + " AND (id + region) % 40 < 1 ORDER BY d {direction}, id {limit}",
     ROWS + " AND EXISTS (SELECT FROM groups g WHERE g.grp > id % 400) ORDER BY d {direction} {limit}",
     "SELECT * FROM (" + SORTED + ") s {limit}",
@@ -219,11 +221,12 @@ def nested(choices: Choices, query: Query) -> Query:
     return query
 
 
-def random_query(choices: Choices, parts: dict[str, str]) -> Query:
+def random_query(choices: Choices, tables: Tables, parts: dict[str, str]) -> Query:
     families = [
         (ALL_IN_ORDER, Promise.ORDERED),
         (ALL_ROWS + DIRECT_WRITES, Promise.EQUAL),
         *[(WITHIN, Promise.SUBSET), (NEAREST, Promise.NEAREST)] * 2,
+        *[(NEAREST, Promise.NEAREST)] * (4 if tables.graph else 0),  # only these can use a copy
     ]
     templates, promise = choices.pick("family", families)
     template = choices.pick("template", templates)
@@ -237,7 +240,7 @@ def random_query(choices: Choices, parts: dict[str, str]) -> Query:
 
 def arguments_of(choices: Choices, tables: Tables, value_of: Callable[[str], object]) -> list[str]:
     """Values of PARAMETERS. The bound is the distance of a row, so that there are rows right on it."""
-    query = choices.pick("point", [f"sample({n})" for n in (5, 0, "NULL", *range(90010, 90030))])
+    query = choices.pick("point", [HOLE, *(f"sample({n})" for n in (5, 0, "NULL", *range(90010, 90030)))], plain=0.25)
     place = int(tables.rows * choices.pick("share within", [0.002, 0.01, 0.03, 0.1, 0.6]))
     bound = value_of(f"SELECT (SELECT v {tables.operator} {query} FROM items ORDER BY 1 OFFSET {place} LIMIT 1)")
     count = choices.pick("k", [10, 1, 3, 40, 150, 1200])
@@ -277,7 +280,7 @@ def steps_of(choices: Choices, tables: Tables, template: str, arguments: list[st
 def random_statement(choices: Choices, tables: Tables, value_of: Callable[[str], object]) -> Statement:
     """`value_of` runs a query that has one value."""
     parts = parts_of(choices, tables)
-    query = random_query(choices, parts)
+    query = random_query(choices, tables, parts)
     arguments = arguments_of(choices, tables, value_of)
     steps = steps_of(choices, tables, query.sql, arguments)
     query = replace(query, sql=with_values(query.sql, arguments), unlimited=with_values(query.unlimited, arguments))

@@ -17,6 +17,21 @@ THIN = "m = 2, ef_construction = 4"
 LAYOUTS = ["", "quantization = none", "layout = compact", "layout = compact, exact = heap", "exact = float16"]
 LAYOUTS += ["layout = inline, exact = float16", "code_bits = 2"]
 
+# Rows and dimensions. An index gets the default format from 96 dimensions on. Vectors of 520 go to TOAST.
+SIZES = [(30, 3), (500, 16), (2000, 3), (3000, 24), (5000, 16), (400, 520)]
+DEFAULT_FORMAT_SIZES = [(1000, 96), (2000, 96), (1500, 128), (400, 520)]
+
+# What searches of the default format walk, in the words of EXPLAIN.
+GRAPHS = ["pages (copy is off)", "lean copy", "copy"]
+PAGES, LEAN_COPY, _ = GRAPHS
+PREWARM = (
+    "SELECT hnsw_prewarm(c.oid) FROM pg_class c JOIN pg_am a ON a.oid = relam"
+    " WHERE amname = 'hnsw' AND relkind = 'i' AND relnamespace = current_schema::regnamespace"
+)
+
+# Some tables lose the rows around this vector.
+HOLE = "sample(90001)"
+
 SETTINGS = {
     "random_page_cost": ["1.1", "0.1", "40"],
     "seq_page_cost": ["20", "1000"],
@@ -53,6 +68,7 @@ class Tables:
     dims: int
     operator: str
     function: str
+    graph: str  # one of GRAPHS, or empty for any format
     thin: bool
     tolerance: float  # by which the index's distances may differ from the operator's
 
@@ -63,8 +79,8 @@ class Tables:
 def sample_function(choices: Choices, type_name: str, dims: int) -> str:
     """sample(0) is the vector of zeros."""
     salt = choices.pick("data", range(1000))
-    noise = f"(hashint8extended(n * 1000 + j, {salt}) % 1000) / 1000.0"
-    centre = f"(hashint8extended(n % 12 * 1000 + j, {salt} + 1) % 1000) / 1000.0"
+    noise = f"(hashint8extended(n * 1000 + j, {salt}) % 1000) / 1000::float8"
+    centre = f"(hashint8extended(n % 12 * 1000 + j, {salt} + 1) % 1000) / 1000::float8"
     element = choices.pick("shape", [noise, f"{centre} + {noise}", f"round(2 * {noise})"])
     vector = f"array_agg((sign(n) * ({element}))::real ORDER BY j)::vector"
     value = f"binary_quantize({vector})" if type_name == "bit" else f"{vector}::{type_name}"
@@ -87,8 +103,9 @@ def definition(choices: Choices, column_type: str) -> list[str]:
     return choices.pick("partitions", [[table], [f"{table} PARTITION BY HASH (id)", *parts]], plain=0.5)
 
 
-def history(choices: Choices, rows: int) -> list[str]:
+def history(choices: Choices, rows: int, operator: str) -> list[str]:
     """What happens after the index is built."""
+    neighbours = f"(array_agg(id ORDER BY v {operator} {HOLE}, id))[:{min(rows // 5, 200)}]"
     steps = {
         "index of groups": "CREATE INDEX ON items (grp)",
         "early statistics": "ANALYZE items, groups, probes",
@@ -96,6 +113,7 @@ def history(choices: Choices, rows: int) -> list[str]:
         "updates": "UPDATE items SET tag = upper(tag) WHERE id % 7 = 0",
         "deletes": "DELETE FROM items WHERE id % 5 = 4",
         "vacuum": "VACUUM items",
+        "hole": f"DELETE FROM items WHERE id IN (SELECT unnest({neighbours}) FROM items)",
         "late statistics": "ANALYZE items, groups, probes",
         "wrong statistics": "UPDATE pg_class SET reltuples = reltuples * 300 WHERE reltuples > 0"
         " AND relname ~ '^items' AND relnamespace = current_schema::regnamespace",
@@ -103,13 +121,29 @@ def history(choices: Choices, rows: int) -> list[str]:
     return [step for name, step in steps.items() if choices.pick(name, [False, True])]
 
 
+def with_copy(choices: Choices, graph: str, steps: list[str]) -> list[str]:
+    """The session builds the copy itself, so no search depends on a worker. An early copy must follow the steps."""
+    if graph in ("", PAGES):
+        return steps
+    early = choices.pick("early copy", [[], [PREWARM]])
+    return [f"SET hnsw.debug_lean_copy = {graph == LEAN_COPY}", *early, *steps, PREWARM]
+
+
 def random_tables(choices: Choices) -> Tables:
-    type_name = choices.pick("type", ["vector", "halfvec", "sparsevec", "bit"], plain=0.4)
-    metric, operator, function = choices.pick("metric", BIT_DISTANCES if type_name == "bit" else FLOAT_DISTANCES)
-    rows, dims = choices.pick("size", [(30, 3), (500, 16), (2000, 3), (3000, 24), (5000, 16), (400, 520)])
-    dims = max(dims, 32) if type_name == "bit" else dims
-    thin = choices.pick("thin graph", [False, True])
-    layout = choices.pick("layout", LAYOUTS, plain=0.4) if type_name == "vector" and metric != "l1" else ""
+    if graph := choices.pick("graph", ["", *GRAPHS]):
+        type_name = choices.pick("type", ["vector", "halfvec"], plain=0.6)
+        metric, operator, function = choices.pick("metric", [d for d in FLOAT_DISTANCES if d[0] != "l1"])
+        rows, dims = choices.pick("size", DEFAULT_FORMAT_SIZES)
+        layout = "copy = off" if graph == PAGES else ""
+        if metric == "l2":
+            choices.made["zeros"] = 0  # They lower the recall of such a graph to about 0.8.
+    else:
+        type_name = choices.pick("type", ["vector", "halfvec", "sparsevec", "bit"], plain=0.4)
+        metric, operator, function = choices.pick("metric", BIT_DISTANCES if type_name == "bit" else FLOAT_DISTANCES)
+        rows, dims = choices.pick("size", SIZES)
+        dims = max(dims, 32) if type_name == "bit" else dims
+        layout = choices.pick("layout", LAYOUTS, plain=0.4) if type_name == "vector" and metric != "l1" else ""
+    thin = choices.pick("thin graph", [False, True], plain=0.6 if graph else 0)
     options = ", ".join(filter(None, [THIN if thin else "m = 16", layout]))
     before = (
         sample_function(choices, type_name, dims),
@@ -117,12 +151,12 @@ def random_tables(choices: Choices) -> Tables:
         insertion(choices, 1, rows),
         "CREATE TABLE groups AS SELECT grp, grp % 4 AS region FROM generate_series(0, 25) grp",
         f"CREATE TABLE probes (id int, v {type_name}({dims}))",
-        "INSERT INTO probes VALUES (1, sample(3)), (2, sample(90001)), (3, sample(90002)), (4, NULL)",
+        f"INSERT INTO probes VALUES (1, sample(3)), (2, {HOLE}), (3, sample(90002)), (4, NULL)",
     )
     index = f"CREATE INDEX ON items USING hnsw (v {type_name}_{metric}_ops) WITH ({options})"
     tolerance = 2e-2 if "float16" in layout else 1e-5
-    after = tuple(history(choices, rows))
-    return Tables(before, index, after, rows, type_name, dims, operator, function, thin, tolerance)
+    after = tuple(with_copy(choices, graph, history(choices, rows, operator)))
+    return Tables(before, index, after, rows, type_name, dims, operator, function, graph, thin, tolerance)
 
 
 def random_settings(choices: Choices) -> list[str]:
