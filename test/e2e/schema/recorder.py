@@ -37,6 +37,7 @@ def check(method, path, status, content_type, text):
 
 class Handler(BaseHTTPRequestHandler):
     protocol_version = "HTTP/1.1"
+    disable_nagle_algorithm = True  # or each body waits 40 ms for the acknowledgement of its head
     target, used = None, 0.0
 
     def pass_on(self):
