@@ -67,7 +67,7 @@ test_sidecar_in_postgresql() {
 	local copy=$repo/build/with/$tap_script programs suite
 	programs=$(PG_CONFIG=$prefix/bin/pg_config "$copy/test/harness/stage.sh" "$copy/build/pg")
 	for suite in "${sidecar_suites[@]}"; do
-		adopt "$suite" env -C "$repo" -u VECEXT_TEST_LONG -u DATA_TEMPLATE STAGE_BIN="$programs" \
+		adopt "$suite" env -C "$repo" -u VECEXT_TEST_LONG STAGE_BIN="$programs" \
 			bash -c "$(python3 "$harness/suites.py" "$suite")"
 	done
 }

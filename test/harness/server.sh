@@ -7,8 +7,6 @@
 #        server.sh clone DIR FROM   base backup of the running FROM, a standby
 #        server.sh remove DIR       stop at once and delete everything
 #        server.sh finish DIR       the same, but fail if the log shows a crash
-#        server.sh template DIR     only initdb; prints a value for DATA_TEMPLATE, which new
-#                                   servers of the same STAGE_BIN then copy in a tenth of the time
 #        server.sh env DIR          prints PGHOST=... PGPORT=... PATH=... to eval
 #        server.sh where DIR        prints where the files are
 #        server.sh as DIR CMD...    runs CMD as the server's user
@@ -20,7 +18,7 @@
 set -euo pipefail
 . "$(dirname "$0")/place.sh"
 . "$(dirname "$0")/faults.sh"
-cmd=${1:?usage: server.sh start|stop|clone|remove|finish|template|env|where|as DIR}; wanted=${2:?directory}; shift 2
+cmd=${1:?usage: server.sh start|stop|clone|remove|finish|env|where|as DIR}; wanted=${2:?directory}; shift 2
 dir=$(place "$wanted")
 bin=${STAGE_BIN:-$(pg_config --bindir)}
 port=${VECEXT_TEST_PORT:-5432}
@@ -50,21 +48,8 @@ running() {
 }
 
 init() {
-	make_socket_dir
-	cd "$dir"
-	if [ -n "${DATA_TEMPLATE:-}" ] && [ "$(<"$DATA_TEMPLATE/bin")" = "$bin" ]; then
-		cp -aT "$DATA_TEMPLATE/data" "$dir/data"
-	else
-		as_server "$bin/initdb" -D "$dir/data" -U postgres -A trust --no-sync -E UTF8 --locale=C.UTF-8 --data-checksums >"$dir/initdb.log" 2>&1 ||
-			fail_with "$dir/initdb.log"
-	fi
-}
-
-template() {
-	rm -rf "$dir/data"
-	DATA_TEMPLATE='' init
-	echo "$bin" >"$dir/bin"
-	echo "$dir"
+	as_server "$bin/initdb" --pgdata="$dir/data" -U postgres -A trust --no-sync -E UTF8 --locale=C.UTF-8 --data-checksums >"$dir/initdb.log" 2>&1 ||
+		fail_with "$dir/initdb.log"
 }
 
 start() {
@@ -106,7 +91,7 @@ finish() {
 }
 
 case $cmd in
-start | stop | clone | remove | finish | template) "$cmd" "$@" ;;
+start | stop | clone | remove | finish) "$cmd" "$@" ;;
 env) echo "export PGHOST='$(socket_dir "$dir")' PGPORT=$port PGUSER=postgres PGDATABASE=postgres PATH='$bin':\"\$PATH\"" ;;
 where) echo "$dir" ;;
 as) cd "$dir"; as_server "$@" ;;

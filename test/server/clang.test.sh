@@ -6,7 +6,7 @@
 compiler=$(command -v clang++-16 || echo clang++) copy=$tap_work/tree
 has_tools "$compiler" || skip_all "$missing"
 rsync -a --delete --exclude=/.git --exclude-from="$repo/.gitignore" "$repo/" "$copy/"
-unset STAGE_BIN DATA_TEMPLATE VECEXT_TEST_LONG
+unset STAGE_BIN VECEXT_TEST_LONG
 export CXX=$compiler WERROR=yes
 builds "the extension" make -s -C "$copy"
 like "$(readelf -p .comment "$copy/vecext.so")" 'clang version' "the library is Clang's"

@@ -5,6 +5,7 @@
 . "$(dirname "$0")/../harness/place.sh"
 
 build_sidecar
+own_stage # with the real initdb
 program=${VECEXTD:-$repo/build/cluster/vecextd}
 work=$(place "$tap_work")/run
 rm -rf "$work"

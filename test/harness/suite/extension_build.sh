@@ -3,9 +3,19 @@
 STAGE_BIN=unused
 # shellcheck source=test/harness/tap.sh
 . "$(dirname "$0")/../tap.sh"
+# shellcheck source=test/harness/place.sh
+. "$harness/place.sh"
+
+cache_initdb() {
+	local initdb=$STAGE_BIN/initdb
+	rm -rf "$initdb.templates" &&
+		install -d -o "$server_user" "$initdb.templates" &&
+		install "$("${PG_CONFIG:-pg_config}" --bindir)/initdb" "$initdb.real" &&
+		install "$harness/cached_initdb.py" "$initdb"
+}
 
 builds "the extension" make -s -C "$repo" -j "${JOBS:-$(nproc)}" all
 STAGE_BIN=$("$harness/stage.sh" "$repo/build/pg") || bail_out "PostgreSQL cannot be staged"
-template=$(STAGE_BIN=$STAGE_BIN "$harness/server.sh" template "$tap_work/template") || bail_out "initdb fails"
-printf 'export STAGE_BIN=%q DATA_TEMPLATE=%q\n' "$STAGE_BIN" "$template" >>"$repo/build/check/environment"
+cache_initdb || bail_out "initdb cannot be replaced"
+printf 'export STAGE_BIN=%q\n' "$STAGE_BIN" >>"$repo/build/check/environment"
 done_testing
