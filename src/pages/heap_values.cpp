@@ -36,7 +36,9 @@ AttrNumber source_column(Relation heap, const IndexInfo *index_info)
 HeapValues *open_heap_values(Relation heap, Relation index, Snapshot snapshot)
 {
 	auto *values = static_cast<HeapValues *>(palloc0(sizeof(HeapValues)));
-	values->rows = begin_table_fetch(heap, snapshot);
+	values->rows = pg::HeapReader(heap, snapshot);
+	values->rows.use_ring_above(NBuffers);
+	values->slot = table_slot_create(heap, nullptr);
 	values->index_info = BuildIndexInfo(index);
 	values->source = source_column(heap, values->index_info);
 	values->estate = CreateExecutorState();
@@ -47,7 +49,8 @@ HeapValues *open_heap_values(Relation heap, Relation index, Snapshot snapshot)
 void close_heap_values(HeapValues *values)
 {
 	close_toast_values(values->toast);
-	end_table_fetch(values->rows);
+	ExecDropSingleTupleTableSlot(values->slot);
+	values->rows.close();
 	FreeExecutorState(values->estate);
 	pfree(values);
 }
@@ -70,36 +73,37 @@ Datum detached(HeapValues *values, Datum column)
 
 bool fetch_heap_value(HeapValues *values, ItemPointerData tid, Datum *datum)
 {
-	const TableFetch &rows = values->rows;
+	pg::HeapReader &rows = values->rows;
 	bool seen = false;
 	ResetPerTupleExprContext(values->estate);
-	if (fetch_version(rows, tid)) {
+	if (rows.fetch(tid, values->slot)) {
 		Datum columns[INDEX_MAX_KEYS];
 		bool isnull[INDEX_MAX_KEYS];
 		MemoryContext caller = MemoryContextSwitchTo(heap_value_context(values));
-		GetPerTupleExprContext(values->estate)->ecxt_scantuple = rows.slot;
-		FormIndexDatum(values->index_info, rows.slot, values->estate, columns, isnull);
+		GetPerTupleExprContext(values->estate)->ecxt_scantuple = values->slot;
+		FormIndexDatum(values->index_info, values->slot, values->estate, columns, isnull);
 		seen = !isnull[0];
 		if (seen)
 			*datum = detached(values, columns[0]);
 		MemoryContextSwitchTo(caller);
 	}
-	release_version(rows);
+	ExecClearTuple(values->slot);
+	rows.unpin();
 	if (!seen)
-		pg::check_snapshot_age(rows.table, ItemPointerGetBlockNumber(&tid), rows.snapshot);
+		pg::check_snapshot_age(rows.table(), ItemPointerGetBlockNumber(&tid), rows.snapshot());
 	return seen;
 }
 
 void read_rows_ahead(HeapValues *values, std::span<const ItemPointerData> tids)
 {
 	Assert(tids.size() <= kMostRowsAhead);
-	const TableFetch &rows = values->rows;
-	if (!rows.is_heap)
+	pg::HeapReader &rows = values->rows;
+	if (!rows.is_heap())
 		return;
 	BlockNumber blocks[kMostRowsAhead];
 	for (size_t i = 0; i < tids.size(); i++)
 		blocks[i] = ItemPointerGetBlockNumber(&tids[i]);
-	pg::read_ahead(rows.table, {blocks, tids.size()}, rows.ring);
+	pg::read_ahead(rows.table(), {blocks, tids.size()}, rows.ring());
 	/* A look at a row would take a predicate lock on it. */
 	if (values->source == 0 || IsolationIsSerializable())
 		return;
@@ -107,7 +111,7 @@ void read_rows_ahead(HeapValues *values, std::span<const ItemPointerData> tids)
 	uint32 count = 0;
 	for (const ItemPointerData &tid : tids) {
 		bool is_null = true;
-		const Datum stored = fetch_version(rows, tid) ? slot_getattr(rows.slot, values->source, &is_null) : 0;
+		const Datum stored = rows.fetch(tid, values->slot) ? slot_getattr(values->slot, values->source, &is_null) : 0;
 		if (is_null)
 			continue;
 		/* Rows with vectors of their own are read once. */
@@ -115,7 +119,8 @@ void read_rows_ahead(HeapValues *values, std::span<const ItemPointerData> tids)
 			break;
 		count++;
 	}
-	release_version(rows);
+	ExecClearTuple(values->slot);
+	rows.unpin();
 	read_values_ahead(values->toast, {pointers, count});
 }
 

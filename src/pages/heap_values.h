@@ -18,7 +18,8 @@ extern "C" {
 namespace vecext::pages {
 
 struct HeapValues {
-	TableFetch rows;
+	pg::HeapReader rows;
+	TupleTableSlot *slot;
 	IndexInfo *index_info;
 	EState *estate;
 	ToastValues *toast;

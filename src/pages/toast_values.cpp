@@ -30,7 +30,9 @@ void open_relation(ToastValues *values, Oid relid)
 	pg::fill_toast_snapshot(&values->snapshot);
 	/* A quarter is what PostgreSQL's sequential scans go by. */
 	const int most_cached = values->use == ToastUse::kOnePass ? NBuffers / 4 : NBuffers;
-	values->chunks = begin_table_fetch(values->toast, &values->snapshot, most_cached);
+	values->chunks = pg::HeapReader(values->toast, &values->snapshot);
+	values->chunks.use_ring_above(most_cached);
+	values->slot = table_slot_create(values->toast, nullptr);
 	values->scan = pg::begin_index_scan(values->toast, values->indexes[valid], &values->snapshot, 1, 0);
 	MemoryContextSwitchTo(caller);
 }
@@ -69,11 +71,11 @@ bool read_chunks(ToastValues *values, Oid value, char *out, int32 bytes)
 	int32 copied = 0, sequence = 0;
 	bool sound = true;
 	for_each_chunk(values, value, [&](const ItemPointerData &tid) {
-		if (!sound || !fetch_version(values->chunks, tid))
+		if (!sound || !values->chunks.fetch(tid, values->slot))
 			return;
 		bool no_sequence, no_data;
-		const int32 found = DatumGetInt32(slot_getattr(values->chunks.slot, kChunkSequence, &no_sequence));
-		const Pointer chunk = DatumGetPointer(slot_getattr(values->chunks.slot, kChunkData, &no_data));
+		const int32 found = DatumGetInt32(slot_getattr(values->slot, kChunkSequence, &no_sequence));
+		const Pointer chunk = DatumGetPointer(slot_getattr(values->slot, kChunkData, &no_data));
 		sound = !no_sequence && !no_data && found == sequence++ && is_plain(chunk) &&
 				static_cast<int32>(VARSIZE_ANY_EXHDR(chunk)) <= bytes - copied;
 		if (!sound)
@@ -81,7 +83,8 @@ bool read_chunks(ToastValues *values, Oid value, char *out, int32 bytes)
 		memcpy(out + copied, VARDATA_ANY(chunk), VARSIZE_ANY_EXHDR(chunk));
 		copied += VARSIZE_ANY_EXHDR(chunk);
 	});
-	release_version(values->chunks);
+	ExecClearTuple(values->slot);
+	values->chunks.unpin();
 	return sound && copied == bytes;
 }
 
@@ -90,7 +93,7 @@ varlena *read_value(ToastValues *values, const varatt_external &pointer)
 {
 	if (!open_for(values, pointer))
 		return nullptr;
-	if (values->chunks.ring == nullptr && values->use == ToastUse::kSearches)
+	if (values->chunks.ring() == nullptr && values->use == ToastUse::kSearches)
 		if (varlena *value = pg::read_short_toasted(pointer))
 			return value;
 	static pg::RecentReads reads;
@@ -118,7 +121,8 @@ void close_toast_values(ToastValues *values)
 {
 	if (values->toast != nullptr) {
 		index_endscan(values->scan);
-		end_table_fetch(values->chunks);
+		ExecDropSingleTupleTableSlot(values->slot);
+		values->chunks.close();
 		toast_close_indexes(values->indexes, values->index_count, AccessShareLock);
 		table_close(values->toast, AccessShareLock);
 	}
@@ -148,7 +152,7 @@ void read_values_ahead(ToastValues *values, std::span<const varatt_external> poi
 	BlockNumber blocks[pg::kMostReadAhead];
 	uint32 count = 0;
 	for (const varatt_external &pointer : pointers) {
-		if (count == pg::kMostReadAhead || !open_for(values, pointer) || !values->chunks.is_heap)
+		if (count == pg::kMostReadAhead || !open_for(values, pointer) || !values->chunks.is_heap())
 			break;
 		for_each_chunk(values, pointer.va_valueid, [&](const ItemPointerData &tid) {
 			const BlockNumber block = ItemPointerGetBlockNumber(&tid);
@@ -157,7 +161,7 @@ void read_values_ahead(ToastValues *values, std::span<const varatt_external> poi
 		});
 	}
 	if (count > 0)
-		pg::read_ahead(values->toast, {blocks, count}, values->chunks.ring);
+		pg::read_ahead(values->toast, {blocks, count}, values->chunks.ring());
 }
 
 } /* namespace vecext::pages */

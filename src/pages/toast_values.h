@@ -8,7 +8,7 @@
  * Only for values stored as they are (STORAGE EXTERNAL, the default of vectors). All
  * else, and whatever looks wrong, is left to PostgreSQL, whose errors are the better ones.
  *
- * A TOAST relation that is larger than shared buffers is read through a ring (table_fetch.h).
+ * A TOAST relation that is larger than shared buffers is read through a ring (pg/heap_reader.h).
  *
  * Belongs to the resource owner that is current at the first read, like a node of a
  * plan: an error may jump over it. No pin is kept between calls.
@@ -17,7 +17,7 @@
 
 #include <span>
 
-#include "pages/table_fetch.h"
+#include "pg/heap_reader.h"
 
 extern "C" {
 #include "utils/snapshot.h"
@@ -35,7 +35,8 @@ struct ToastValues {
 	Relation *indexes;
 	int index_count;
 	IndexScanDesc scan;
-	TableFetch chunks;
+	pg::HeapReader chunks;
+	TupleTableSlot *slot;
 	SnapshotData snapshot;
 };
 

@@ -191,7 +191,7 @@ bool is_all_visible(Relation heap)
 }
 
 RowVisibility::RowVisibility(Relation heap, Snapshot snapshot)
-	: rows_(pages::begin_table_fetch(heap, snapshot, INT_MAX))
+	: rows_(heap, snapshot), slot_(table_slot_create(heap, nullptr))
 {
 }
 
@@ -199,7 +199,8 @@ void RowVisibility::close()
 {
 	if (BufferIsValid(map_))
 		ReleaseBuffer(map_);
-	pages::end_table_fetch(rows_);
+	ExecDropSingleTupleTableSlot(slot_);
+	rows_.close();
 }
 
 bool RowVisibility::sees(postings::RowEntry entry)
@@ -207,8 +208,8 @@ bool RowVisibility::sees(postings::RowEntry entry)
 	CHECK_FOR_INTERRUPTS();
 	if (entry.is_removed() || (entry.is_killed() && !TransactionStartedDuringRecovery()))
 		return false;
-	return (rows_.is_heap && VM_ALL_VISIBLE(rows_.table, entry.block, &map_)) ||
-		   pages::fetch_version(rows_, tid_of(entry.row()));
+	return (rows_.is_heap() && VM_ALL_VISIBLE(rows_.table(), entry.block, &map_)) ||
+		   rows_.fetch(tid_of(entry.row()), slot_);
 }
 
 Result<LiveShare> LiveSampler::live_share(const EntryGroup &group, double usual) const

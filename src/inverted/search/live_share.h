@@ -7,7 +7,7 @@
 #pragma once
 
 #include "inverted/pages/segment_reader.h"
-#include "pages/table_fetch.h"
+#include "pg/heap_reader.h"
 
 namespace vecext::inverted {
 
@@ -23,7 +23,8 @@ public:
 	bool sees(postings::RowEntry entry);
 
 private:
-	pages::TableFetch rows_;
+	pg::HeapReader rows_;
+	TupleTableSlot *slot_;
 	Buffer map_ = InvalidBuffer;
 };
 

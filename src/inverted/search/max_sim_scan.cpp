@@ -39,7 +39,7 @@ bool MaxSimScan::next(ItemPointerData *tid)
 bool MaxSimScan::passes(postings::Row row, bool *all_dead)
 {
 	ItemPointerData tid = tid_of(row);
-	return table_index_fetch_tuple_check(values_->rows.table, &tid, values_->rows.snapshot, all_dead);
+	return table_index_fetch_tuple_check(values_->rows.table(), &tid, values_->rows.snapshot(), all_dead);
 }
 
 NullableDatum MaxSimScan::fetch(postings::Row row, ItemPointerData *tid)

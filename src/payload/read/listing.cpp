@@ -128,8 +128,13 @@ pg::Listed list_from(PayloadTable &table, const pg::RowListing &listing, QualRea
 	}
 	if (found.is_inverted)
 		return found.is_cut_short ? pg::Listed::kTooCostly : pg::Listed::kUnable;
+	BlockNumber last_unsure = InvalidBlockNumber;
 	found.rows.for_each([&](Row row) {
-		listing.add(listing.state, block_of(row), offset_of(row), found.all_unsure || found.unsure.has(row));
+		listing.result.rows.append(row);
+		if ((found.all_unsure || found.unsure.has(row)) && block_of(row) != last_unsure) {
+			last_unsure = block_of(row);
+			listing.result.recheck.append(row_at(last_unsure, 0));
+		}
 	});
 	return found.all_unsure || list_length(quals) < list_length(all) ? pg::Listed::kByPart : pg::Listed::kByWholeFilter;
 }

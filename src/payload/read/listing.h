@@ -1,12 +1,12 @@
 /*
- * listing.h: the rows of a scan's payload conditions, for pg/row_listing.h.
+ * listing.h: the rows of a scan's payload conditions, for pg/filter_rows.h.
  *
  * It uses the indexes of all conditions, where the planner often takes one. It is also several times as fast
  * as a bitmap scan of GIN, and it can give up early.
  */
 #pragma once
 
-#include "pg/row_listing.h"
+#include "pg/filter_rows.h"
 
 namespace vecext::payload {
 

@@ -4,7 +4,6 @@
 #include "payload/read/table.h"
 
 extern "C" {
-#include "access/heapam.h"
 #include "access/visibilitymap.h"
 #include "catalog/index.h"
 #include "catalog/pg_am_d.h"
@@ -53,6 +52,11 @@ bool may_select(Oid table)
 bool has_policy(Oid table)
 {
 	return check_enable_rls(table, InvalidOid, false) == RLS_ENABLED;
+}
+
+OffsetNumber last_offset_on(Page page)
+{
+	return std::min<OffsetNumber>(PageGetMaxOffsetNumber(page), MaxHeapTuplesPerPage);
 }
 
 Relation open_readable(Oid oid)
@@ -109,9 +113,8 @@ PayloadTable::PayloadTable(Oid table, const char *column)
 					   RelationGetRelationName(relation_)),
 				errhint("Use payload_match() in an ordinary query."));
 	/* An insert that this lock does not catch lies within the blocks. */
-	PredicateLockRelation(relation_, snapshot_);
+	PredicateLockRelation(relation_, heap_.snapshot());
 	blocks_ = RelationGetNumberOfBlocks(relation_);
-	recent_ = pg::recent_buffers(relation_);
 	visible_ = RowSet(blocks_);
 	payload_context_ = AllocSetContextCreate(CurrentMemoryContext, "payload of a row", ALLOCSET_DEFAULT_SIZES);
 	open_indexes();
@@ -138,8 +141,7 @@ void PayloadTable::open_indexes()
 
 void PayloadTable::close()
 {
-	if (BufferIsValid(buffer_))
-		ReleaseBuffer(buffer_);
+	heap_.close();
 	for (const MapPage &page : map_)
 		if (BufferIsValid(page.buffer))
 			ReleaseBuffer(page.buffer);
@@ -153,37 +155,6 @@ void PayloadTable::close()
 	MemoryContextDelete(payload_context_);
 }
 
-/* Like a sequential scan, it must not push everything else out of the buffers. */
-void PayloadTable::expect_full_scan()
-{
-	if (ring_ == nullptr && blocks_ > static_cast<BlockNumber>(NBuffers / 4))
-		ring_ = GetAccessStrategy(BAS_BULKREAD);
-}
-
-void PayloadTable::announce(std::span<const Row> rows) const
-{
-	for (const Row row : rows)
-		if (const Buffer buffer = pg::expected_buffer(recent_, block_of(row)); buffer > 0) {
-			Page page = BufferGetPage(buffer);
-			pg::touch_descriptor(buffer);
-			pg::touch(page + ItemIdGetOffset(PageGetItemId(page, offset_of(row))) % BLCKSZ);
-		}
-}
-
-void PayloadTable::pin(BlockNumber block)
-{
-	CHECK_FOR_INTERRUPTS();
-	if (block == block_)
-		return;
-	if (BufferIsValid(buffer_))
-		ReleaseBuffer(buffer_);
-	if (const Buffer expected = pg::expected_buffer(recent_, block); expected > 0)
-		pg::touch(BufferGetPage(expected));
-	buffer_ = ring_ != nullptr ? ReadBufferExtended(relation_, MAIN_FORKNUM, block, RBM_NORMAL, ring_)
-							   : pg::pin_page(relation_, recent_, block);
-	block_ = block;
-}
-
 /* The bits are read in place, because a call for each row would cost more than decoding it. */
 void PayloadTable::pin_map(MapPage &page, uint32 number)
 {
@@ -195,35 +166,25 @@ void PayloadTable::pin_map(MapPage &page, uint32 number)
 		BufferIsValid(page.buffer) ? reinterpret_cast<uint8 *>(PageGetContents(BufferGetPage(page.buffer))) : nullptr;
 }
 
-/* Returns the last offset of the page. */
-OffsetNumber PayloadTable::lock(BlockNumber block)
-{
-	pin(block);
-	LockBuffer(buffer_, BUFFER_LOCK_SHARE);
-	pg::check_page_age(relation_, BufferGetPage(buffer_), snapshot_);
-	const OffsetNumber last = PageGetMaxOffsetNumber(BufferGetPage(buffer_));
-	return Min(last, MaxHeapTuplesPerPage);
-}
-
 OffsetNumber PayloadTable::last_offset(BlockNumber block)
 {
-	const OffsetNumber last = lock(block);
-	LockBuffer(buffer_, BUFFER_LOCK_UNLOCK);
+	CHECK_FOR_INTERRUPTS();
+	const OffsetNumber last = last_offset_on(heap_.lock(block));
+	heap_.unlock();
 	return last;
 }
 
-bool PayloadTable::fetch_locked(OffsetNumber offset)
+inline bool PayloadTable::fetch_locked(OffsetNumber offset)
 {
-	ItemPointerData tid;
-	ItemPointerSet(&tid, block_, offset);
-	return heap_hot_search_buffer(&tid, relation_, buffer_, snapshot_, &tuple_, nullptr, true) &&
-		   !heap_attisnull(&tuple_, column_, RelationGetDescr(relation_));
+	return heap_.find(offset, &tuple_) && !heap_attisnull(&tuple_, column_, RelationGetDescr(relation_));
 }
 
 bool PayloadTable::fetch(Row row)
 {
-	const bool found = offset_of(row) <= lock(block_of(row)) && fetch_locked(offset_of(row));
-	LockBuffer(buffer_, BUFFER_LOCK_UNLOCK);
+	CHECK_FOR_INTERRUPTS();
+	heap_.lock(block_of(row));
+	const bool found = fetch_locked(offset_of(row));
+	heap_.unlock();
 	return found;
 }
 
@@ -254,14 +215,15 @@ bool PayloadTable::is_visible(Row row)
 	const BlockNumber block = block_of(row);
 	if (!knows_all_visible_ && !visible_.has(row_at(block, 0))) {
 		visible_.add(row_at(block, 0));
-		const OffsetNumber last = lock(block);
-		Page page = BufferGetPage(buffer_);
+		CHECK_FOR_INTERRUPTS();
+		Page page = heap_.lock(block);
+		const OffsetNumber last = last_offset_on(page);
 		for (OffsetNumber offset = FirstOffsetNumber; offset <= last; offset++)
 			__builtin_prefetch(page + ItemIdGetOffset(PageGetItemId(page, offset)));
 		for (OffsetNumber offset = FirstOffsetNumber; offset <= last; offset++)
 			if (fetch_locked(offset))
 				visible_.add(row_at(block, offset));
-		LockBuffer(buffer_, BUFFER_LOCK_UNLOCK);
+		heap_.unlock();
 	}
 	return visible_.has(row);
 }

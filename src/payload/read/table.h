@@ -7,13 +7,13 @@
 
 #include <algorithm>
 #include <span>
-#include <utility>
 
-#include "payload/read/row_set.h"
 #include "payload/payload_index.h"
-#include "pg/recent_buffers.h"
+#include "pg/heap_reader.h"
 
 namespace vecext::payload {
+
+using pg::block_of, pg::new_vector, pg::offset_of, pg::Row, pg::row_at, pg::RowSet, pg::SignedSet;
 
 /* Nanoseconds with all pages cached. Only their ratios matter. */
 inline constexpr double kPostingCost = 12, kKeyCost = 40, kDescentCost = 1500, kFetchCost = 400, kPayloadCost = 2500;
@@ -65,19 +65,10 @@ public:
 	/* Visits rows that may be fetched. The waits for the memory of several overlap. */
 	template <class Visit> void for_each_of(const RowSet &rows, Visit visit)
 	{
-		Row waiting[16];
-		size_t count = 0;
-		const auto flush = [&] {
-			const std::span<const Row> next(waiting, std::exchange(count, 0));
-			announce(next);
-			std::ranges::for_each(next, visit);
-		};
-		rows.for_each([&](Row row) {
-			waiting[count++] = row;
-			if (count == std::size(waiting))
-				flush();
+		rows.for_each_batch<pg::HeapReader::kPrefetchRows>([&](std::span<const Row> batch) {
+			heap_.prefetch(batch, SizeofHeapTupleHeader);
+			std::ranges::for_each(batch, visit);
 		});
-		flush();
 	}
 
 	/* These are about the row that was fetched last. The payload is valid until the next call. */
@@ -98,7 +89,7 @@ public:
 	/* Every address that may have a row. */
 	template <class Visit> void for_each(Visit visit)
 	{
-		expect_full_scan();
+		heap_.use_ring_above(NBuffers / 4); /* as a sequential scan does */
 		for (BlockNumber block = 0; block < blocks_; block++)
 			for (OffsetNumber offset = FirstOffsetNumber, last = last_offset(block); offset <= last; offset++)
 				visit(row_at(block, offset));
@@ -118,10 +109,6 @@ private:
 	};
 
 	void open_indexes();
-	void expect_full_scan();
-	void announce(std::span<const Row> rows) const;
-	void pin(BlockNumber block);
-	OffsetNumber lock(BlockNumber block);
 	bool fetch_locked(OffsetNumber offset);
 	void pin_map(MapPage &page, uint32 number);
 
@@ -130,12 +117,8 @@ private:
 	ArenaVector<PayloadIndex> indexes_ = new_vector<PayloadIndex>();
 	ArenaVector<Relation> partial_ = new_vector<Relation>();
 	BlockNumber blocks_ = 0;
-	Snapshot snapshot_ = GetActiveSnapshot();
-	BufferAccessStrategy ring_ = nullptr;
 
-	pg::RecentBuffers *recent_ = nullptr;
-	Buffer buffer_ = InvalidBuffer;
-	BlockNumber block_ = InvalidBlockNumber;
+	pg::HeapReader heap_{relation_, GetActiveSnapshot()};
 	HeapTupleData tuple_ = {};
 	MemoryContext payload_context_ = nullptr;
 	RowSet visible_; /* offset 0 marks the pages that were read */

@@ -86,7 +86,7 @@ void BestRows::finish(ArenaVector<FilteredRow> &rows)
 		CHECK_FOR_INTERRUPTS();
 		auto &[row, least] = best_[i];
 		const bool overlaps = least <= reached || (i + 1 < best_.size() && best_[i + 1].least <= row.distance);
-		if (overlaps && least < row.distance && read_version(plan_.reader, row.row, plan_.snapshot, plan_.probe))
+		if (overlaps && least < row.distance && plan_.reader->fetch_version(hnsw::tid_of(row.row), plan_.probe))
 			row = measure_probe();
 		reached = std::max(reached, row.distance);
 	}

@@ -31,7 +31,6 @@ constexpr uint64 kLeastMembersPerSought = 4;
 struct BoundedMember {
 	packed::RowBound bound;
 	hnsw::RowId row;
-	bool recheck;
 };
 
 /* Unknown members come first, in the order of the table. */
@@ -41,15 +40,12 @@ constexpr auto is_read_later = [](const BoundedMember &a, const BoundedMember &b
 	return hnsw::row_key(a.row) > hnsw::row_key(b.row);
 };
 
-template <class BoundRows> void bound_members(const MemberRows &members, BoundedMember *bounded, BoundRows bound_rows)
+template <class BoundRows>
+void bound_members(const pg::FilterRows &members, BoundedMember *bounded, BoundRows bound_rows)
 {
 	constexpr uint32 kAtOnce = 1024;
-	const uint32 count = members.offsets.size();
-	for (const MemberPage &page : members.pages)
-		for (uint32 i = page.first; i < page.first + page.count; i++)
-			bounded[i] = {{},
-						  {static_cast<uint16>(page.block >> 16), static_cast<uint16>(page.block), members.offsets[i]},
-						  page.recheck};
+	const uint32 count = members.exact_rows;
+	members.rows.for_each([next = bounded](pg::Row row) mutable { next++->row = hnsw::row_of(pg::tid_at(row)); });
 	for (uint32 first = 0; first < count; first += kAtOnce) {
 		CHECK_FOR_INTERRUPTS();
 		const uint32 size = Min(kAtOnce, count - first);
@@ -63,7 +59,7 @@ template <class BoundRows> void bound_members(const MemberRows &members, Bounded
 }
 
 /* False unless the copy is of the expected kind, and lasts. */
-bool bound_in_copy(hnsw::IndexSearch *index, hnsw::GraphWay way, const MemberRows &members, BoundedMember *bounded)
+bool bound_in_copy(hnsw::IndexSearch *index, hnsw::GraphWay way, const pg::FilterRows &members, BoundedMember *bounded)
 {
 	const hnsw::OpenCopy open = hnsw::open_copy(index->reader.index, *index->reader.handle, true);
 	hnsw::CopyBounds query;
@@ -78,7 +74,7 @@ bool bound_in_copy(hnsw::IndexSearch *index, hnsw::GraphWay way, const MemberRow
 }
 
 /* False while most members are unknown. They are read faster in the order of the table. */
-bool bound_by_hints(hnsw::IndexSearch *index, const hnsw::MetaPage &meta, const MemberRows &members,
+bool bound_by_hints(hnsw::IndexSearch *index, const hnsw::MetaPage &meta, const pg::FilterRows &members,
 					BoundedMember *bounded)
 {
 	hnsw::RowNodes *hints = hnsw::open_row_nodes(index->reader.index, hnsw::estimated_nodes(index->reader.index, meta));
@@ -88,7 +84,7 @@ bool bound_by_hints(hnsw::IndexSearch *index, const hnsw::MetaPage &meta, const 
 		hnsw::find_row_nodes(*hints, meta.format, rows, bounds);
 		hnsw::bound_by_codes(index, rows, bounds);
 	});
-	const uint32 count = members.offsets.size();
+	const uint32 count = members.exact_rows;
 	const uint32 unknown = std::count_if(bounded, bounded + count,
 										 [](const BoundedMember &member) { return std::isinf(member.bound.least); });
 	hnsw::learn_row_nodes(*hints, index->reader, unknown);
@@ -107,8 +103,8 @@ bool needs_table_first(const SearchPlan &plan, const BestRows &best)
 /* Takes the next `count` members off the heap, and asks for their memory. They then follow its end. */
 void take_members(const SearchPlan &plan, const BestRows &best, BoundedMember *heap, uint32 size, uint32 count)
 {
-	hnsw::RowId rows[kMostAnnounced];
-	uint32 nodes[kMostAnnounced], known = 0;
+	hnsw::RowId rows[kPrefetchRows];
+	uint32 nodes[kPrefetchRows], known = 0;
 	for (uint32 i = 0; i < count; i++) {
 		std::pop_heap(heap, heap + size - i, is_read_later);
 		const BoundedMember &member = heap[size - i - 1];
@@ -116,16 +112,18 @@ void take_members(const SearchPlan &plan, const BestRows &best, BoundedMember *h
 		if (member.bound.node != hnsw::kNoNode)
 			nodes[known++] = member.bound.node;
 	}
-	announce_rows(plan.reader, rows, count);
+	prefetch_rows(plan, rows, count);
 	if (!needs_table_first(plan, best))
 		hnsw::announce_node_pages(plan.index->reader, {nodes, known});
 }
 
 /* The index's value needs no detoasting. */
-void read_member(const SearchPlan &plan, const BoundedMember &member, FilteredCounters &counters, BestRows &best)
+void read_member(const SearchPlan &plan, const pg::FilterRows &members, const BoundedMember &member,
+				 FilteredCounters &counters, BestRows &best)
 {
+	const bool recheck = members.needs_recheck(pg::block_of(pg::row_at(hnsw::tid_of(member.row))));
 	if (!fetch_row(plan, member.row, plan.probe) ||
-		!passes(plan, counters, member.recheck ? plan.quals : plan.rest, plan.probe))
+		!passes(plan, counters, recheck ? plan.quals : plan.rest, plan.probe))
 		return;
 	counters.distances++;
 	hnsw::IndexDistance distance = {};
@@ -234,9 +232,9 @@ bool search_whole_index(const SearchPlan &plan, const ScanQuery &query, const hn
 }
 
 bool search_by_bounds(const SearchPlan &plan, const ScanQuery &query, const hnsw::MetaPage &meta,
-					  const MemberRows &members, uint32 sought, Batch &batch, FilteredCounters &counters)
+					  const pg::FilterRows &members, uint32 sought, Batch &batch, FilteredCounters &counters)
 {
-	uint32 count = members.offsets.size();
+	uint32 count = members.exact_rows;
 	const bool has_copy = has_full_copy(plan, query, batch);
 	const bool in_copy = has_copy || batch.way == hnsw::GraphWay::kLeanCopy;
 	const bool by_codes = !has_copy && (in_copy || hints_pay(plan, query)) && trusts_codes(meta, batch);
@@ -265,11 +263,11 @@ bool search_by_bounds(const SearchPlan &plan, const ScanQuery &query, const hnsw
 	while (count > 0 && waiting[0].bound.least <= last_bound(plan, best)) {
 		CHECK_FOR_INTERRUPTS();
 		if (taken == 0) {
-			taken = std::clamp(best.lacking(), 1U, std::min(count, kMostAnnounced));
+			taken = std::clamp(best.lacking(), 1U, std::min(count, kPrefetchRows));
 			take_members(plan, best, waiting, count, taken);
 		}
 		taken--;
-		read_member(plan, waiting[--count], counters, best);
+		read_member(plan, members, waiting[--count], counters, best);
 	}
 	batch.complete = best.has_all() && count == 0;
 	best.finish(batch.rows);

@@ -18,7 +18,7 @@ namespace vecext::search {
 /* Leaves the `sought` nearest members that pass in batch.rows, in no order, and sets batch.complete.
  * False, with nothing done, where search_exactly() must read all members instead. */
 bool search_by_bounds(const SearchPlan &plan, const ScanQuery &query, const hnsw::MetaPage &meta,
-					  const MemberRows &members, uint32 sought, Batch &batch, FilteredCounters &counters);
+					  const pg::FilterRows &members, uint32 sought, Batch &batch, FilteredCounters &counters);
 
 /* The same for all rows of the table, where a setting asks for an exact search. Without a copy, it reads
  * the index's pages if that is faster than reading the table. */

@@ -13,7 +13,7 @@ extern "C" {
 
 #include "inverted/search/matching_rows.h"
 #include "inverted/search/retry.h"
-#include "pages/table_fetch.h"
+#include "pg/heap_reader.h"
 
 namespace vecext::search {
 
@@ -24,7 +24,8 @@ struct CountScanState {
 	Relation index;      /* null under EXPLAIN without ANALYZE */
 	ExprState *operand;
 	ExprState *condition; /* null until a row is read, like `table` */
-	pages::TableFetch table;
+	pg::HeapReader table;
+	TupleTableSlot *slot;
 	uint64 fetches;
 
 	MemoryContext context; /* of the rest, until the next rescan */
@@ -72,9 +73,10 @@ void open_counted_table(CountScanState *state)
 {
 	ScanState &scan = state->css.ss;
 	MemoryContext caller = MemoryContextSwitchTo(scan.ps.state->es_query_cxt);
-	state->table = pages::begin_table_fetch(scan.ss_currentRelation, scan.ps.state->es_snapshot, INT_MAX);
-	scan.ps.scanops = state->table.slot->tts_ops; /* ExecInitCustomScan() has prepared for virtual tuples */
-	scan.ps.ps_ExprContext->ecxt_scantuple = state->table.slot;
+	state->table = pg::HeapReader(scan.ss_currentRelation, scan.ps.state->es_snapshot);
+	state->slot = table_slot_create(scan.ss_currentRelation, &scan.ps.state->es_tupleTable);
+	scan.ps.scanops = state->slot->tts_ops; /* ExecInitCustomScan() has prepared for virtual tuples */
+	scan.ps.ps_ExprContext->ecxt_scantuple = state->slot;
 	state->condition = ExecInitQual(list_make1(linitial(state->plan()->custom_exprs)), &scan.ps);
 	MemoryContextSwitchTo(caller);
 }
@@ -87,7 +89,7 @@ bool confirm_next_other(CountScanState *state)
 			open_counted_table(state);
 		const uint32 i = state->next_other++;
 		state->fetches++;
-		if (pages::fetch_version(state->table, inverted::tid_of(state->others.row(i))) &&
+		if (state->table.fetch(inverted::tid_of(state->others.row(i)), state->slot) &&
 			(state->others.is_certain(i) || ExecQualAndReset(state->condition, state->css.ss.ps.ps_ExprContext)))
 			return true;
 	}
@@ -110,9 +112,9 @@ TupleTableSlot *next_counted_row(CustomScanState *node)
 
 void end_count(CustomScanState *node)
 {
-	const CountScanState *state = CountScanState::of(node);
+	CountScanState *state = CountScanState::of(node);
 	if (state->condition != nullptr)
-		pages::end_table_fetch(state->table);
+		state->table.close();
 	if (state->index != nullptr)
 		index_close(state->index, NoLock);
 }

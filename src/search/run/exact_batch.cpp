@@ -30,7 +30,7 @@ void measure_batch(FilteredSearch *search, Strategy strategy, ExactBatch &batch)
 	query.by_operator = &batch.distance_function;
 	const double sought = std::max(query.estimates.limit, kGrowth * search->returned.keys.size());
 	const uint32 kept = rows_to_keep(static_cast<uint32>(std::min<double>(sought, kMaxSought)));
-	const MemberRows *members = strategy == Strategy::kExact ? search->bitmap.members : nullptr;
+	const pg::FilterRows *members = strategy == Strategy::kExact ? search->bitmap.members : nullptr;
 	batch.rows.clear();
 	batch.complete = search_exactly(search->plan, query, members, kept, batch.rows, search->counters);
 	std::make_heap(batch.rows.begin(), batch.rows.end(), order_of_batch(query));
@@ -49,7 +49,7 @@ RowStep next_measured_row(ExactBatch &batch, const ScanQuery &query, FilteredRow
 bool take_unless_returned(FilteredSearch *search, const FilteredRow &row, TupleTableSlot *slot)
 {
 	if (was_returned(search->returned, hnsw::tid_of(row.row)) ||
-		!read_version(search->plan.reader, row.row, search->plan.snapshot, slot))
+		!search->plan.reader->fetch_version(hnsw::tid_of(row.row), slot))
 		return false;
 	note_returned(search->returned, slot, row.rank, row.distance);
 	return true;

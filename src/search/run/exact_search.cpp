@@ -1,6 +1,6 @@
 /*
  * exact_search.cpp: see exact_search.h. A bitmap's rows are read page by page where the
- * table is a heap (member_scan.h), else one by one, and pages that it knows without
+ * table is a heap, else one by one, and pages that it knows without
  * their rows by scans of ranges of row identifiers.
  */
 #include <algorithm>
@@ -14,7 +14,6 @@ extern "C" {
 }
 
 #include "pg/read_ahead.h"
-#include "search/run/member_scan.h"
 #include "search/run/row_check.h"
 #include "search/run/strategy_choice.h"
 
@@ -59,16 +58,15 @@ void end_rows(NearestRows &nearest)
 struct ExactSearch {
 	const SearchPlan &plan;
 	const ScanQuery &query;
-	const MemberRows *members;
+	const pg::FilterRows *members;
 	FilteredCounters &counters;
 	NearestRows nearest;
-	uint32 rows_ahead = 0; /* the next members, whose vectors were read ahead */
 };
 
 /* What is to be tested on rows of a page of the bitmap. */
-ExprState *filter_of(const SearchPlan &plan, const MemberPage &page)
+ExprState *filter_of(const ExactSearch &exact, BlockNumber block)
 {
-	return page.lossy || page.recheck ? plan.quals : plan.rest;
+	return exact.members->needs_recheck(block) ? exact.plan.quals : exact.plan.rest;
 }
 
 /* Keeps a row that passes, whose distance `measure` gives. From NULL all are NULL. */
@@ -106,16 +104,6 @@ void add_exact_tuple(ExactSearch &exact, HeapTuple tuple)
 	});
 }
 
-void add_exact_page(ExactSearch &exact, const MemberPage &page)
-{
-	for (uint32 i = 0; i < page.count; i++) {
-		const hnsw::RowId row = {static_cast<uint16>(page.block >> 16), static_cast<uint16>(page.block & 0xffff),
-								 exact.members->offsets[page.first + i]};
-		if (fetch_row(exact.plan, row, exact.plan.probe))
-			add_exact(exact, filter_of(exact.plan, page), exact.plan.probe);
-	}
-}
-
 void add_exact_range(ExactSearch &exact, TableScanDesc scan)
 {
 	while (table_scan_getnextslot_tidrange(scan, ForwardScanDirection, exact.plan.probe)) {
@@ -139,65 +127,51 @@ void add_exact_lossy_page(ExactSearch &exact, TableScanDesc *scan, BlockNumber b
 	add_exact_range(exact, *scan);
 }
 
-/* Called before each member is measured. Where further conditions may reject most members, their vectors
- * would be read in vain. */
-void read_vectors_ahead(ExactSearch &exact, uint32 position, uint32 row)
+/* Returns whether it did. Where further conditions may reject most members, their vectors would be read in vain. */
+bool read_vectors_ahead(ExactSearch &exact, std::span<const pg::Row> rows)
 {
 	static pg::RecentReads reads;
-	if (exact.rows_ahead > 0) {
-		exact.rows_ahead--;
-		return;
-	}
 	const SearchPlan &plan = exact.plan;
 	if (plan.index == nullptr || plan.rest != nullptr || exact.query.is_null || !reads.any())
-		return;
+		return false;
 	ItemPointerData tids[pages::kMostRowsAhead];
-	uint32 count = 0;
-	for (; position < exact.members->pages.size() && count < pages::kMostRowsAhead; position++, row = 0) {
-		const MemberPage &page = exact.members->pages[position];
-		for (; row < page.count && count < pages::kMostRowsAhead; row++, count++)
-			ItemPointerSet(&tids[count], page.block, exact.members->offsets[page.first + row]);
-	}
+	std::ranges::transform(rows, tids, pg::tid_at);
 	plan.index->table.heap = plan.heap;
 	plan.index->table.snapshot = plan.snapshot;
-	pages::read_rows_ahead(hnsw::heap_values(plan.index->reader, plan.index->table), {tids, count});
-	exact.rows_ahead = Max(count, 1U) - 1;
+	pages::read_rows_ahead(hnsw::heap_values(plan.index->reader, plan.index->table), {tids, rows.size()});
+	return true;
 }
 
-void add_exact_heap_page(ExactSearch &exact, MemberScan *scan, uint32 position)
+void add_exact_heap_rows(ExactSearch &exact, std::span<const pg::Row> rows)
 {
-	ExprState *filter = filter_of(exact.plan, exact.members->pages[position]);
-	const bool vector_alone = filter == nullptr && exact.plan.column != 0;
-	const int count = load_member_page(scan, position);
-	for (int i = 0; i < count; i++) {
-		read_vectors_ahead(exact, position, i);
-		if (vector_alone) {
-			add_exact_tuple(exact, &scan->rows[i]);
-			continue;
-		}
-		ExecStoreBufferHeapTuple(&scan->rows[i], exact.plan.probe, scan->buffer);
-		add_exact(exact, filter, exact.plan.probe);
-	}
+	bool has_read_ahead = false;
+	exact.plan.reader->for_each_page(rows, [&](BlockNumber block, Buffer buffer, std::span<HeapTupleData> tuples) {
+		has_read_ahead = has_read_ahead || read_vectors_ahead(exact, rows);
+		ExprState *filter = filter_of(exact, block);
+		for (HeapTupleData &tuple : tuples)
+			if (filter == nullptr && exact.plan.column != 0)
+				add_exact_tuple(exact, &tuple);
+			else
+				add_exact(exact, filter, ExecStoreBufferHeapTuple(&tuple, exact.plan.probe, buffer));
+	});
+}
+
+void add_exact_row(ExactSearch &exact, pg::Row row)
+{
+	CHECK_FOR_INTERRUPTS();
+	if (exact.plan.reader->fetch(pg::tid_at(row), exact.plan.probe))
+		add_exact(exact, filter_of(exact, pg::block_of(row)), exact.plan.probe);
 }
 
 void search_members(ExactSearch &exact)
 {
-	const auto &pages = exact.members->pages;
-	MemberScan *scan = nullptr;
+	const pg::RowSet &rows = exact.members->rows;
+	if (exact.plan.reader->is_heap())
+		rows.for_each_batch<pages::kMostRowsAhead>([&](auto batch) { add_exact_heap_rows(exact, batch); });
+	else
+		rows.for_each([&](pg::Row row) { add_exact_row(exact, row); });
 	TableScanDesc lossy_scan = nullptr;
-	if (can_scan_members(exact.plan.heap))
-		scan = begin_member_scan(exact.plan.heap, exact.plan.snapshot, exact.members);
-	for (uint32 i = 0; i < pages.size(); i++) {
-		CHECK_FOR_INTERRUPTS();
-		if (scan != nullptr)
-			add_exact_heap_page(exact, scan, i);
-		if (pages[i].lossy)
-			add_exact_lossy_page(exact, &lossy_scan, pages[i].block);
-		else if (scan == nullptr)
-			add_exact_page(exact, pages[i]);
-	}
-	if (scan != nullptr)
-		end_member_scan(scan);
+	exact.members->lossy.for_each([&](pg::Row page) { add_exact_lossy_page(exact, &lossy_scan, pg::block_of(page)); });
 	if (lossy_scan != nullptr)
 		table_endscan(lossy_scan);
 }
@@ -214,7 +188,7 @@ void search_table(ExactSearch &exact)
 
 } /* namespace */
 
-bool can_read_members(Relation heap, const MemberRows &members)
+bool can_read_members(Relation heap, const pg::FilterRows &members)
 {
 	return members.lossy_pages == 0 || heap->rd_tableam->scan_set_tidrange != nullptr;
 }
@@ -225,7 +199,7 @@ uint32 rows_to_keep(uint32 sought)
 	return static_cast<uint32>(std::clamp<Size>(room, sought, kMaxSought));
 }
 
-bool search_exactly(const SearchPlan &plan, const ScanQuery &query, const MemberRows *members, uint32 kept,
+bool search_exactly(const SearchPlan &plan, const ScanQuery &query, const pg::FilterRows *members, uint32 kept,
 					ArenaVector<FilteredRow> &rows, FilteredCounters &counters)
 {
 	ExactSearch exact = {plan, query, members, counters, {.rows = rows, .kept = kept, .complete = true}};

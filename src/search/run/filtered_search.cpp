@@ -65,7 +65,7 @@ bool run_strategy(FilteredSearch *search, const hnsw::MetaPage &meta, Attempt *a
 	search->counters.strategies |= uint64{1} << static_cast<int>(choice.strategy);
 	if (!is_exact(choice.strategy))
 		return search_graph(plan, query, meta, choice, batch, search->counters, attempt);
-	const MemberRows *members = choice.strategy == Strategy::kExact ? search->bitmap.members : nullptr;
+	const pg::FilterRows *members = choice.strategy == Strategy::kExact ? search->bitmap.members : nullptr;
 	if (members != nullptr && search_by_bounds(plan, query, meta, *members, choice.sought, batch, search->counters))
 		return true;
 	if (members == nullptr && search_whole_index(plan, query, meta, choice.sought, batch, search->counters))
@@ -142,7 +142,7 @@ void search_batch(FilteredSearch *search, uint32 sought)
 	batch.left = batch.complete ? batch.rows.size() : search->choice.sought;
 	count_batch(search, meta, before);
 	ExecClearTuple(plan.probe);
-	reset_row_reader(plan.reader);
+	plan.reader->unpin();
 	MemoryContextSwitchTo(caller);
 }
 
@@ -194,7 +194,7 @@ bool next_of_batch(const SearchPlan &plan, const ScanQuery &query, const Choice 
 		const FilteredRow row = batch.rows.back();
 		batch.rows.pop_back();
 		batch.left--;
-		if ((strict && is_too_near(row, returned)) || !read_version(plan.reader, row.row, plan.snapshot, slot) ||
+		if ((strict && is_too_near(row, returned)) || !plan.reader->fetch_version(hnsw::tid_of(row.row), slot) ||
 			was_returned(returned, slot->tts_tid))
 			continue;
 		note_returned(returned, slot, row.rank, row.distance);
@@ -244,7 +244,7 @@ bool next_of_table(FilteredSearch *search, TupleTableSlot *slot)
 void end_stream(FilteredSearch *search)
 {
 	if (search->batch.streams)
-		reset_row_reader(search->plan.reader);
+		search->plan.reader->unpin();
 	count_stream(search);
 	search->batch.streams = false;
 }

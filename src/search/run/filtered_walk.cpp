@@ -97,8 +97,8 @@ uint32 accept_node(Walk &walk, const hnsw::NodeHeader &header, float distance)
  * its only one. */
 void announce_nodes(const Walk &walk, const hnsw::MetNode *nodes, uint32 count)
 {
-	static_assert(hnsw::FilteredLayerSearch::kTogether <= kMostAnnounced);
-	hnsw::RowId rows[kMostAnnounced];
+	static_assert(hnsw::FilteredLayerSearch::kTogether <= kPrefetchRows);
+	hnsw::RowId rows[kPrefetchRows];
 	uint32 announced = 0;
 	for (const hnsw::MetNode &node : std::span(nodes, count)) {
 		const bool looked_at = node.distance <= std::min(walk.layer.matching.threshold(), walk.estimated_range) &&
@@ -106,7 +106,7 @@ void announce_nodes(const Walk &walk, const hnsw::MetNode *nodes, uint32 count)
 		if (looked_at)
 			rows[announced++] = node.header.rows[0];
 	}
-	announce_rows(walk.plan.reader, rows, announced);
+	prefetch_rows(walk.plan, rows, announced);
 }
 
 bool consider_pending(void *state, const hnsw::RowId &row)

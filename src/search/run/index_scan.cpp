@@ -16,7 +16,7 @@ namespace {
 /* Nodes looked at under a filter at least: fewer than by a walk, which meets them in worse
  * order. And the most that a scan is begun for. */
 constexpr double kScanEf = 100, kMostScanEf = 1000;
-static_assert(hnsw::RowFilter::kMostRows <= kMostAnnounced);
+static_assert(hnsw::RowFilter::kMostRows <= kPrefetchRows);
 
 /* One scan; the callbacks of hnsw::RowFilter get it. */
 struct Scan {
@@ -62,7 +62,7 @@ uint32 failing_rows(void *state, const hnsw::RowId *rows, uint32 count)
 {
 	const Scan &scan = *static_cast<Scan *>(state);
 	if (scan.batch.steering == nullptr)
-		announce_rows(scan.plan.reader, rows, count);
+		prefetch_rows(scan.plan, rows, count);
 	uint32 failing = 0;
 	for (uint32 i = 0; i < count; i++) {
 		if (scan.batch.steering != nullptr) {
@@ -115,7 +115,7 @@ ScanEnd take_rows(Scan &scan)
 {
 	while (scan.batch.rows.size() < scan.choice.sought) {
 		CHECK_FOR_INTERRUPTS();
-		if (scan.taken % kMostAnnounced == 0)
+		if (scan.taken % kPrefetchRows == 0)
 			announce_found(scan.plan);
 		/* The copy rejects a round's rows before it gives those that pass, so it asks between rounds. */
 		if (scan.plan.index->proposals.rejected == 0 && matches_lie_elsewhere(scan))
@@ -188,7 +188,7 @@ void start_index_scan(const SearchPlan &plan, const ScanQuery &query, const hnsw
 bool fetch_found(const SearchPlan &plan, const hnsw::FoundRow &found, TupleTableSlot *slot)
 {
 	bool all_dead;
-	if (read_row(plan.reader, found.row, plan.snapshot, slot, &all_dead))
+	if (fetch_row(plan, found.row, slot, &all_dead))
 		return !lacks_cosine(plan, slot, found.distance);
 	if (all_dead && plan.index->reader.ignore_killed)
 		hnsw::kill_found_row(plan.index, found);
@@ -197,12 +197,12 @@ bool fetch_found(const SearchPlan &plan, const hnsw::FoundRow &found, TupleTable
 
 uint32 announce_found(const SearchPlan &plan)
 {
-	const std::span<const hnsw::FoundRow> ahead = hnsw::found_ahead(plan.index, kMostAnnounced);
-	for (size_t first = 0; first < ahead.size(); first += kMostAnnounced) {
-		const auto part = ahead.subspan(first, std::min<size_t>(kMostAnnounced, ahead.size() - first));
-		hnsw::RowId rows[kMostAnnounced];
+	const std::span<const hnsw::FoundRow> ahead = hnsw::found_ahead(plan.index, kPrefetchRows);
+	for (size_t first = 0; first < ahead.size(); first += kPrefetchRows) {
+		const auto part = ahead.subspan(first, std::min<size_t>(kPrefetchRows, ahead.size() - first));
+		hnsw::RowId rows[kPrefetchRows];
 		std::ranges::transform(part, rows, &hnsw::FoundRow::row);
-		announce_rows(plan.reader, rows, part.size());
+		prefetch_rows(plan, rows, part.size());
 	}
 	return ahead.size();
 }

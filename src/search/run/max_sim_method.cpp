@@ -38,7 +38,7 @@ struct MaxSimState final : inverted::MaxSimTable {
 
 	bool may_pass(postings::Row row) override
 	{
-		return strategy != Strategy::kSteered || has_member(*search->bitmap.members, id_of(row));
+		return strategy != Strategy::kSteered || search->bitmap.members->may_have(pg::row_at(row.block, row.offset));
 	}
 
 	bool passes(postings::Row row, bool *all_dead) override
@@ -46,7 +46,7 @@ struct MaxSimState final : inverted::MaxSimTable {
 		const SearchPlan &plan = search->plan;
 		/* A bound on the distance from another query is a filter like any other. */
 		ExprState *filter = plan.on_result != nullptr && !search->query.spec.ranged ? plan.quals : plan.filter;
-		return read_row(plan.reader, id_of(row), plan.snapshot, plan.probe, all_dead) &&
+		return fetch_row(plan, id_of(row), plan.probe, all_dead) &&
 			   vecext::search::passes(plan, search->counters, filter, plan.probe);
 	}
 
@@ -129,11 +129,8 @@ void open_max_sim_rows(FilteredSearch *search)
 	const ScanQuery &query = search->query;
 	const double wanted = max_sim_rows_wanted(query.estimates);
 	const bool is_steered = state.strategy == Strategy::kSteered;
-	if (is_steered) {
-		MemoryContext caller = MemoryContextSwitchTo(search->bitmap.context);
-		index_members(search->bitmap.members);
-		MemoryContextSwitchTo(caller);
-	}
+	if (is_steered)
+		search->bitmap.members->rows.prepare_lookups();
 	const inverted::MaxSimOptions options = {
 		.wanted = static_cast<uint64>(std::ceil(wanted)),
 		.nulls_first = (query.spec.unindexed & hnsw::kUnindexedNull) != 0,

@@ -93,12 +93,10 @@ Strategy choose_after(FilteredSearch *search, Strategy last)
 
 void steer_by_bitmap(const PlanBitmap &bitmap, postings::SearchOptions &options)
 {
-	MemoryContext caller = MemoryContextSwitchTo(bitmap.context);
-	index_members(bitmap.members);
-	MemoryContextSwitchTo(caller);
+	bitmap.members->rows.prepare_lookups();
 	options.context = bitmap.members;
 	options.accept = [](void *members, postings::Row row) {
-		return has_member(*static_cast<const MemberRows *>(members), hnsw::row_of(inverted::tid_of(row)));
+		return static_cast<const pg::FilterRows *>(members)->may_have(pg::row_at(row.block, row.offset));
 	};
 }
 

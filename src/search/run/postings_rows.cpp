@@ -37,7 +37,7 @@ void examine_candidate(FilteredSearch *search, PostingsRows &rows, const inverte
 {
 	const SearchPlan &plan = search->plan;
 	bool all_dead = false;
-	if (!read_row(plan.reader, row, plan.snapshot, plan.probe, &all_dead)) {
+	if (!fetch_row(plan, row, plan.probe, &all_dead)) {
 		if (all_dead)
 			inverted::kill_candidate(rows.index, candidate);
 		return;
@@ -66,7 +66,7 @@ bool examine_group(FilteredSearch *search, PostingsRows &rows)
 		ids[count] = hnsw::row_of(inverted::tid_of(candidates[count].row));
 	}
 	if (count > 1)
-		announce_rows(search->plan.reader, ids, count);
+		prefetch_rows(search->plan, ids, count);
 	for (uint32 i = 0; i < count; i++)
 		examine_candidate(search, rows, candidates[i], ids[i]);
 	return count > 0;

@@ -13,7 +13,7 @@
 namespace vecext::search {
 
 constexpr uint32 kCandidatesTogether = 8;
-static_assert(kCandidatesTogether <= kMostAnnounced);
+static_assert(kCandidatesTogether <= pg::HeapReader::kPrefetchRows);
 
 struct PostingsRows {
 	Relation index;

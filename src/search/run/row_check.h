@@ -8,6 +8,7 @@
  */
 #pragma once
 
+#include "pg/read_ahead.h"
 #include "search/run/search_state.h"
 
 extern "C" {
@@ -17,10 +18,24 @@ extern "C" {
 namespace vecext::search {
 
 /* Puts the version of a row that the snapshot sees into `slot`; false when there is none. */
-inline bool fetch_row(const SearchPlan &plan, const hnsw::RowId &row, TupleTableSlot *slot)
+inline bool fetch_row(const SearchPlan &plan, const hnsw::RowId &row, TupleTableSlot *slot, bool *all_dead = nullptr)
 {
-	bool all_dead;
-	return read_row(plan.reader, row, plan.snapshot, slot, &all_dead);
+	return plan.reader->fetch(hnsw::tid_of(row), slot, all_dead);
+}
+
+constexpr uint32 kPrefetchRows = pg::HeapReader::kPrefetchRows;
+
+/* Prepares fetch_row() for up to kPrefetchRows rows. */
+inline void prefetch_rows(const SearchPlan &plan, const hnsw::RowId *ids, uint32 count)
+{
+	constexpr Size kFilterBytes = 128; /* most conditions read the first columns */
+	static pg::RecentReads reads;
+	pg::Row rows[kPrefetchRows];
+	for (uint32 i = 0; i < count; i++)
+		rows[i] = pg::row_at(hnsw::tid_of(ids[i]));
+	if (count > 1 && reads.any())
+		plan.reader->read_ahead({rows, count});
+	plan.reader->prefetch({rows, count}, kFilterBytes);
 }
 
 /* `filter` is one of the plan's: quals, filter or rest. */
@@ -44,7 +59,7 @@ inline bool passes_filter(const SearchPlan &plan, FilteredCounters &counters, Tu
 /* False when the bitmap that steers the batch rules a row out. */
 inline bool may_be_member(const Batch &batch, const hnsw::RowId &row)
 {
-	return batch.steering == nullptr || has_member(*batch.steering, row);
+	return batch.steering == nullptr || batch.steering->may_have(pg::row_at(hnsw::tid_of(row)));
 }
 
 inline DistanceRank rank_of_null(const ScanQuery &query)

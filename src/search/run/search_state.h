@@ -13,9 +13,8 @@
 #include <limits>
 
 #include "hnsw/search/index_search.h"
-#include "pg/row_listing.h"
-#include "search/run/member_rows.h"
-#include "search/run/row_reader.h"
+#include "pg/filter_rows.h"
+#include "pg/heap_reader.h"
 #include "search/run/strategy_choice.h"
 
 extern "C" {
@@ -76,7 +75,7 @@ struct SearchPlan {
 	Relation heap;
 	double pages; /* of the table, as the planner saw it; at least 1 */
 	Snapshot snapshot;
-	RowReader *reader;
+	pg::HeapReader *reader;
 	TupleTableSlot *probe; /* a row whose filter is evaluated */
 	ExprState *quals;      /* the conditions on rows; null: there are none */
 	ExprState *filter;     /* those that not all rows of the index pass; null: there are none */
@@ -105,8 +104,8 @@ struct PlanBitmap {
 	ScanState *scan;
 	Relation table;
 	MemoryContext context;
-	MemberRows *members; /* null until a choice asks for them */
-	pg::Listed listed;   /* whether payload indexes gave them without `source` */
+	pg::FilterRows *members; /* null until a choice asks for them */
+	pg::Listed listed;       /* whether payload indexes gave them without `source` */
 };
 
 /* What one (re)scan asks for. */
@@ -166,8 +165,8 @@ struct Batch {
 	hnsw::GraphWay way; /* of the strategy that gave the rows */
 
 	/* Of the strategy that runs, or ran last. */
-	const MemberRows *steering; /* asked before a row is read; or null */
-	double expected_share;      /* of the nodes it meets that match */
+	const pg::FilterRows *steering; /* asked before a row is read; or null */
+	double expected_share;          /* of the nodes it meets that match */
 
 	ArenaVector<FilteredRow> rows; /* in the end a min-heap by distance */
 	uint32 left;                   /* rows that it may still return */

@@ -77,11 +77,8 @@ void begin_strategy(const SearchPlan &plan, const PlanBitmap &bitmap, Choice &ch
 	batch.rows.clear();
 	const bool steers = choice.strategy == Strategy::kSteered || choice.strategy == Strategy::kAmong;
 	batch.steering = steers ? bitmap.members : nullptr;
-	if (batch.steering != nullptr) {
-		MemoryContext caller = MemoryContextSwitchTo(bitmap.context);
-		index_members(bitmap.members);
-		MemoryContextSwitchTo(caller);
-	}
+	if (batch.steering != nullptr)
+		bitmap.members->rows.prepare_lookups();
 }
 
 bool search_graph(const SearchPlan &plan, const ScanQuery &query, const hnsw::MetaPage &meta, Choice &choice,

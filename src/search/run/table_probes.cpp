@@ -5,64 +5,39 @@
 
 #include "search/run/table_probes.h"
 
-extern "C" {
-#include "executor/executor.h"
-}
-
-#include "pg/arena.h"
-#include "search/run/btree_members.h"
 #include "search/run/node_sample.h"
+#include "search/run/plan_rows.h"
 #include "search/run/range_share.h"
 
 namespace vecext::search {
 
 namespace {
 
-MemberRows *read_bitmap_members(PlanState *source, MemoryContext context)
+/* Sets bitmap.members if fill(rows) returns true. */
+template <class Fill> void collect_members(PlanBitmap &bitmap, Fill fill)
 {
-	Node *result = MultiExecProcNode(source);
-	if (result == nullptr || !IsA(result, TIDBitmap))
-		elog(ERROR, "unrecognized result from subplan");
-	auto *rows = reinterpret_cast<TIDBitmap *>(result);
-	MemoryContext caller = MemoryContextSwitchTo(context);
-	MemberRows *members = collect_members(rows);
+	MemoryContext caller = MemoryContextSwitchTo(bitmap.context);
+	if (pg::FilterRows rows; fill(rows)) {
+		rows.finish();
+		bitmap.members = new (palloc(sizeof(rows))) pg::FilterRows(rows);
+	}
 	MemoryContextSwitchTo(caller);
-	tbm_free(rows);
-	return members;
-}
-
-void add_listed(void *state, BlockNumber block, OffsetNumber offset, bool recheck)
-{
-	MemberRows &members = *static_cast<MemberRows *>(state);
-	if (members.pages.empty() || members.pages.back().block != block)
-		members.pages.push_back({block, members.offsets.size(), 0, false, false});
-	members.pages.back().count++;
-	members.pages.back().recheck |= recheck;
-	members.offsets.push_back(offset);
 }
 
 void list_members(PlanBitmap &bitmap, double budget)
 {
-	auto *members = static_cast<MemberRows *>(MemoryContextAllocZero(bitmap.context, sizeof(MemberRows)));
-	members->pages.init(pg::context_arena(bitmap.context), 0);
-	members->offsets.init(pg::context_arena(bitmap.context), 0);
-	bitmap.listed = pg::list_rows({bitmap.scan, bitmap.source, budget, add_listed, members});
-	if (bitmap.listed >= pg::Listed::kByPart)
-		bitmap.members = members;
-	else
-		pfree(members);
+	collect_members(bitmap, [&](pg::FilterRows &rows) {
+		bitmap.listed = pg::list_rows({bitmap.scan, bitmap.source, budget, rows});
+		return bitmap.listed >= pg::Listed::kByPart;
+	});
 }
 
 } /* namespace */
 
 void fill_bitmap(PlanBitmap &bitmap, double budget)
 {
-	/* As the executor runs its nodes: what a scan keeps for its next run must last. */
-	MemoryContext caller = MemoryContextSwitchTo(bitmap.source->state->es_query_cxt);
-	bitmap.members = is_small_btree_scan(bitmap.source)
-						 ? read_btree_members(bitmap.source, bitmap.table, bitmap.context, budget)
-						 : read_bitmap_members(bitmap.source, bitmap.context);
-	MemoryContextSwitchTo(caller);
+	collect_members(bitmap,
+					[&](pg::FilterRows &rows) { return read_plan_rows(bitmap.source, bitmap.table, budget, rows); });
 }
 
 double TableProbes::make_bitmap()

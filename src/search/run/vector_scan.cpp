@@ -190,7 +190,7 @@ void begin_scan(CustomScanState *node, EState *estate, int eflags)
 	search->plan.by_cosine = state->plan.by_cosine;
 	search->plan.returns_distance = state->distance != nullptr;
 	search->plan.guarded = state->plan.guarded;
-	search->plan.reader = begin_row_reader(search->plan.heap);
+	search->plan.reader = new (palloc(sizeof(pg::HeapReader))) pg::HeapReader(search->plan.heap, estate->es_snapshot);
 	search->plan.probe = table_slot_create(search->plan.heap, &estate->es_tupleTable);
 	search->plan.filter_context = CreateExprContext(estate);
 	search->bitmap.scan = &node->ss;
@@ -362,7 +362,7 @@ void end_scan(CustomScanState *node)
 		ExecEndNode(search->bitmap.source);
 	if (search->method == nullptr)
 		return;
-	end_row_reader(search->plan.reader);
+	search->plan.reader->close();
 	search->method->end(search);
 	index_close(state_of(node)->index, NoLock);
 }
@@ -378,7 +378,7 @@ void rescan(CustomScanState *node)
 		state->search.bitmap.members = nullptr;
 		MemoryContextReset(state->search.bitmap.context);
 	}
-	reset_row_reader(state->search.plan.reader);
+	state->search.plan.reader->unpin();
 	ExecClearTuple(state->search.plan.probe);
 	ExecScanReScan(&node->ss);
 	state->query_ready = false;

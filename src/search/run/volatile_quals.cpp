@@ -47,7 +47,7 @@ bool next_passed_row(VolatileQuals *state, FilteredSearch *search, TupleTableSlo
 		return false;
 	search->returned.current = state->passed.back();
 	state->passed.pop_back();
-	if (!read_version(search->plan.reader, search->returned.current.row, search->plan.snapshot, slot))
+	if (!search->plan.reader->fetch_version(hnsw::tid_of(search->returned.current.row), slot))
 		elog(ERROR, "a visible row of \"%s\" could not be read again", RelationGetRelationName(search->plan.heap));
 	return true;
 }

@@ -1,11 +1,11 @@
 /*
- * btree_members.cpp: see btree_members.h.
+ * plan_rows.cpp: see plan_rows.h.
  */
 #include <algorithm>
 #include <array>
 #include <numeric>
 
-#include "search/run/btree_members.h"
+#include "search/run/plan_rows.h"
 
 extern "C" {
 #include "access/genam.h"
@@ -15,8 +15,6 @@ extern "C" {
 #include "miscadmin.h"
 #include "utils/rel.h"
 }
-
-#include "pg/arena.h"
 
 namespace vecext::search {
 
@@ -30,25 +28,24 @@ uint32 most_listed_rows()
 }
 
 /* A radix sort, which skips the bytes that all keys share. */
-void sort_row_keys(ArenaVector<uint64> &keys)
+void sort_row_keys(ArenaVector<pg::Row> &keys)
 {
 	if (std::is_sorted(keys.begin(), keys.end()))
 		return;
 	uint64 differing = 0;
-	for (const uint64 key : keys)
+	for (const pg::Row key : keys)
 		differing |= key ^ keys[0];
-	ArenaVector<uint64> sorted;
-	sorted.init(pg::context_arena(CurrentMemoryContext), keys.size());
+	auto sorted = pg::new_vector<pg::Row>();
 	sorted.resize(keys.size());
 	for (int shift = 0; differing >> shift != 0; shift += BITS_PER_BYTE) {
-		const auto digit = [shift](uint64 key) { return static_cast<uint8>(key >> shift); };
+		const auto digit = [shift](pg::Row key) { return static_cast<uint8>(key >> shift); };
 		if (digit(differing) == 0)
 			continue;
 		std::array<uint32, UINT8_MAX + 1> places = {};
-		for (const uint64 key : keys)
+		for (const pg::Row key : keys)
 			places[digit(key)]++;
 		std::exclusive_scan(places.begin(), places.end(), places.begin(), 0U);
-		for (const uint64 key : keys)
+		for (const pg::Row key : keys)
 			sorted[places[digit(key)]++] = key;
 		std::swap(keys, sorted);
 	}
@@ -56,24 +53,24 @@ void sort_row_keys(ArenaVector<uint64> &keys)
 }
 
 /* False if the scan has `most` rows or more. */
-bool list_rows(IndexScanDesc scan, ArenaVector<uint64> &keys, double most)
+bool list_rows(IndexScanDesc scan, ArenaVector<pg::Row> &keys, double most)
 {
 	while (keys.size() < most) {
 		CHECK_FOR_INTERRUPTS();
 		const ItemPointerData *tid = index_getnext_tid(scan, ForwardScanDirection);
 		if (tid == nullptr)
 			return true;
-		keys.push_back(member_key(*tid));
+		keys.push_back(pg::row_at(*tid));
 	}
 	return false;
 }
 
 /* Of the rows listed and the rest of the scan. Adds the number of the latter to *rows. */
-TIDBitmap *spill_rows(IndexScanDesc scan, const ArenaVector<uint64> &keys, double *rows)
+TIDBitmap *spill_rows(IndexScanDesc scan, const ArenaVector<pg::Row> &keys, double *rows)
 {
 	TIDBitmap *bitmap = tbm_create(int64{1024} * work_mem, nullptr);
-	for (const uint64 key : keys) {
-		ItemPointerData tid = member_tid(key);
+	for (const pg::Row key : keys) {
+		ItemPointerData tid = pg::tid_at(key);
 		tbm_add_tuples(bitmap, &tid, 1, false);
 	}
 	while (ItemPointerData *tid = index_getnext_tid(scan, ForwardScanDirection)) {
@@ -84,7 +81,20 @@ TIDBitmap *spill_rows(IndexScanDesc scan, const ArenaVector<uint64> &keys, doubl
 	return bitmap;
 }
 
-} /* namespace */
+/* Frees the bitmap. */
+void take_bitmap(TIDBitmap *bitmap, pg::FilterRows &result)
+{
+	pg::for_each_bitmap_page(bitmap, [&](BlockNumber block, const OffsetNumber *offsets, int count, bool recheck) {
+		CHECK_FOR_INTERRUPTS();
+		if (count < 0)
+			result.lossy.append(pg::row_at(block, 0));
+		else if (recheck)
+			result.recheck.append(pg::row_at(block, 0));
+		for (int i = 0; i < count; i++)
+			result.rows.append(pg::row_at(block, offsets[i]));
+	});
+	tbm_free(bitmap);
+}
 
 bool is_small_btree_scan(const PlanState *source)
 {
@@ -95,7 +105,7 @@ bool is_small_btree_scan(const PlanState *source)
 		   source->plan->plan_rows < most_listed_rows();
 }
 
-MemberRows *read_btree_members(PlanState *source, Relation table, MemoryContext context, double budget)
+bool read_btree_rows(PlanState *source, Relation table, double budget, pg::FilterRows &result)
 {
 	auto *node = reinterpret_cast<BitmapIndexScanState *>(source);
 	if (source->chgParam != nullptr || (node->biss_NumRuntimeKeys > 0 && !node->biss_RuntimeKeysReady))
@@ -105,8 +115,8 @@ MemberRows *read_btree_members(PlanState *source, Relation table, MemoryContext 
 	/* PostgreSQL 18 asserts that a scan has a table if, and only if, it is read row by row. */
 	IndexScanDesc scan = node->biss_ScanDesc;
 	scan->heapRelation = table;
-	ArenaVector<uint64> keys;
-	keys.init(pg::context_arena(context), 1024);
+	auto keys = pg::new_vector<pg::Row>();
+	keys.reserve(1024);
 	/* A generic plan expects 0.5 % of the rows in any range. A row's cost includes its use afterwards. */
 	constexpr double kFarMore = 8, kNanosecondsPerRow = 160;
 	const double too_many = std::max(kFarMore * source->plan->plan_rows, budget / kNanosecondsPerRow);
@@ -118,20 +128,40 @@ MemberRows *read_btree_members(PlanState *source, Relation table, MemoryContext 
 	if (source->instrument != nullptr)
 		InstrStopNode(source->instrument, rows);
 	if (gives_up) {
-		pfree(keys.begin());
 		ExecReScan(source);
-		return nullptr;
-	}
-
-	MemoryContext caller = MemoryContextSwitchTo(context);
-	if (listed)
+	} else if (listed) {
 		sort_row_keys(keys);
-	MemberRows *members = listed ? collect_members({keys.begin(), keys.size()}) : collect_members(bitmap);
-	MemoryContextSwitchTo(caller);
+		/* VACUUM may have let a new row take the place of one that the scan had met. */
+		for (const pg::Row row : std::span(keys.begin(), std::unique(keys.begin(), keys.end())))
+			result.rows.append(row);
+	} else {
+		take_bitmap(bitmap, result);
+	}
 	pfree(keys.begin());
-	if (bitmap != nullptr)
-		tbm_free(bitmap);
-	return members;
+	return !gives_up;
+}
+
+TIDBitmap *run_bitmap_plan(PlanState *source)
+{
+	Node *bitmap = MultiExecProcNode(source);
+	if (bitmap == nullptr || !IsA(bitmap, TIDBitmap))
+		elog(ERROR, "unrecognized result from subplan");
+	return reinterpret_cast<TIDBitmap *>(bitmap);
+}
+
+} /* namespace */
+
+bool read_plan_rows(PlanState *source, Relation table, double budget, pg::FilterRows &result)
+{
+	/* As the executor runs its nodes: what a scan keeps for its next run must last. */
+	MemoryContext caller = MemoryContextSwitchTo(source->state->es_query_cxt);
+	bool is_complete = true;
+	if (is_small_btree_scan(source))
+		is_complete = read_btree_rows(source, table, budget, result);
+	else
+		take_bitmap(run_bitmap_plan(source), result);
+	MemoryContextSwitchTo(caller);
+	return is_complete;
 }
 
 } /* namespace vecext::search */

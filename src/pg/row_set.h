@@ -1,17 +1,29 @@
 /*
- * row_set.h: a set of rows of a heap, as a bitmap.
+ * row_set.h: a set of rows of a table.
  *
  * Unlike a TIDBitmap, it can be asked for one row, it can be subtracted, and it never becomes lossy.
- * It takes 4 bytes for every 32 line pointers of a page, in chunks that exist only where there are members.
+ *
+ * A bitmap holds the rows of the first blocks, and a sorted list holds the later ones. Usually one of them is empty.
+ * The bitmap takes 4 bytes for every 32 line pointers of a page, in chunks that exist only where there are members.
+ * The list takes 8 bytes a row, so a few rows of a large table cost little. A list that would outgrow work_mem moves
+ * into the bitmap, unless it is too sparse to gain by that.
  */
 #pragma once
 
 #include <bit>
 #include <span>
+#include <utility>
 
 #include "pg/arena.h"
 
-namespace vecext::payload {
+namespace vecext::pg {
+
+template <class T> ArenaVector<T> new_vector()
+{
+	ArenaVector<T> vector;
+	vector.init(context_arena(CurrentMemoryContext), 0);
+	return vector;
+}
 
 /* The address that indexes have for a row, packed as in GIN's posting lists. */
 using Row = uint64;
@@ -37,13 +49,32 @@ inline OffsetNumber offset_of(Row row)
 	return row & ((1 << kOffsetBits) - 1);
 }
 
+inline ItemPointerData tid_at(Row row)
+{
+	ItemPointerData tid;
+	ItemPointerSet(&tid, block_of(row), offset_of(row));
+	return tid;
+}
+
 /* Lives in the memory context that is current when it is made. Copies share their bits. */
 class RowSet {
 public:
 	RowSet() = default;
-	/* All rows that are added or asked for must lie within so many blocks. */
-	explicit RowSet(BlockNumber blocks);
+	/* A bitmap of so many blocks. */
+	explicit RowSet(BlockNumber blocks) { cover(blocks); }
 
+	/* The row must lie behind all members. */
+	void append(Row row)
+	{
+		if (unlikely(list_.size() == list_.capacity()))
+			limit_list();
+		if (chunk_of(row) < size_)
+			add(row);
+		else
+			list_.push_back(row);
+	}
+
+	/* The row must lie within the blocks of the bitmap. */
 	void add(Row row)
 	{
 		uint32 *&chunk = chunks_[chunk_of(row)];
@@ -54,11 +85,16 @@ public:
 
 	bool has(Row row) const
 	{
+		if (unlikely(chunk_of(row) >= size_))
+			return !list_.empty() && is_listed(row);
 		const uint32 *chunk = chunks_[chunk_of(row)];
 		return chunk != nullptr && (chunk[block_of(row) % kChunkBlocks] & bit_of(row)) != 0;
 	}
 
-	/* The other set must have as many blocks. */
+	/* Makes has() faster, for a set that is asked often. */
+	void prepare_lookups();
+
+	/* Both sets must be bitmaps of the same number of blocks. */
 	void unite(const RowSet &other);
 	void intersect(const RowSet &other);
 	void subtract(const RowSet &other);
@@ -76,8 +112,25 @@ public:
 			for (const uint16 i : std::span(filled, find_filled(first, filled, &planes)))
 				for_each_of_block(first / kPlanes * kChunkBlocks + i, visit, planes);
 		}
+		for (const Row row : list_)
+			visit(row);
 	}
 
+	/* The same in spans of up to kRows. */
+	template <size_t kRows, class Visit> void for_each_batch(Visit visit) const
+	{
+		Row batch[kRows];
+		size_t count = 0;
+		for_each([&](Row row) {
+			batch[count++] = row;
+			if (count == kRows)
+				visit(std::span<const Row>(batch, std::exchange(count, 0)));
+		});
+		if (count > 0)
+			visit(std::span<const Row>(batch, count));
+	}
+
+	/* The block must lie within the bitmap. */
 	template <class Visit> void for_each_of_block(BlockNumber block, Visit &&visit, uint32 planes = kPlanes) const
 	{
 		for (uint32 plane = 0; plane < planes; plane++) {
@@ -91,8 +144,15 @@ private:
 	/* A chunk has one word for each of its blocks. A plane is 32 consecutive offsets. */
 	static constexpr uint32 kChunkBlocks = 512, kWordBits = 32, kPlanes = MaxHeapTuplesPerPage / kWordBits + 1;
 
-	static uint32 chunk_of(Row row) { return block_of(row) / kChunkBlocks * kPlanes + offset_of(row) / kWordBits; }
+	static size_t chunk_of(Row row)
+	{
+		return (row >> kOffsetBits) / kChunkBlocks * kPlanes + offset_of(row) / kWordBits;
+	}
 	static uint32 bit_of(Row row) { return uint32{1} << row % kWordBits; }
+	[[gnu::pure]] bool is_listed(Row row) const;
+	void cover(BlockNumber blocks);
+	void limit_list();
+	void move_list_if_dense(uint64 max_blocks_per_row);
 	uint32 *new_chunk() const;
 	/* Lists the blocks with members among those of chunk `first`, and counts them and their planes. */
 	uint32 find_filled(uint32 first, uint16 *filled, uint32 *planes) const;
@@ -104,8 +164,10 @@ private:
 			into[i] = with(into[i], other[i]);
 	}
 
+	MemoryContext context_ = CurrentMemoryContext;
 	uint32 **chunks_ = nullptr;
-	uint32 size_ = 0;
+	size_t size_ = 0; /* of chunks_ */
+	ArenaVector<Row> list_ = new_vector<Row>();
 };
 
 /* Some rows, or all rows except these. */
@@ -117,11 +179,4 @@ struct SignedSet {
 	SignedSet inverted(bool really = true) const { return {rows, is_inverted != really}; }
 };
 
-template <class T> ArenaVector<T> new_vector()
-{
-	ArenaVector<T> vector;
-	vector.init(pg::context_arena(CurrentMemoryContext), 0);
-	return vector;
-}
-
-} /* namespace vecext::payload */
+} /* namespace vecext::pg */

@@ -1,21 +1,54 @@
 /*
  * row_set.cpp: see row_set.h.
  */
+#include <algorithm>
 #include <functional>
 #include <numeric>
 
-#include "payload/read/row_set.h"
+#include "pg/row_set.h"
 
-namespace vecext::payload {
+namespace vecext::pg {
 
-RowSet::RowSet(BlockNumber blocks) : size_((blocks / kChunkBlocks + 1) * kPlanes)
+bool RowSet::is_listed(Row row) const
 {
-	chunks_ = static_cast<uint32 **>(palloc0(size_ * sizeof(uint32 *)));
+	return std::ranges::binary_search(list_, row);
+}
+
+void RowSet::prepare_lookups()
+{
+	move_list_if_dense(64);
+}
+
+/* The list is full, and is about to double. */
+void RowSet::limit_list()
+{
+	if (2 * sizeof(Row) * list_.size() > Size{1024} * work_mem)
+		move_list_if_dense(sizeof(Row) / sizeof(uint32));
+}
+
+void RowSet::move_list_if_dense(uint64 max_blocks_per_row)
+{
+	if (list_.empty() || block_of(list_.back()) - size_ / kPlanes * kChunkBlocks > max_blocks_per_row * list_.size())
+		return;
+	cover(block_of(list_.back()) + 1);
+	for (const Row row : list_)
+		add(row);
+	list_.clear();
+}
+
+void RowSet::cover(BlockNumber blocks)
+{
+	const size_t size = (blocks / kChunkBlocks + 1) * kPlanes;
+	auto **chunks = static_cast<uint32 **>(MemoryContextAllocZero(context_, size * sizeof(uint32 *)));
+	std::copy_n(chunks_, size_, chunks);
+	context_arena(context_).release(chunks_);
+	chunks_ = chunks;
+	size_ = size;
 }
 
 uint32 *RowSet::new_chunk() const
 {
-	return static_cast<uint32 *>(MemoryContextAllocZero(GetMemoryChunkContext(chunks_), kChunkBlocks * sizeof(uint32)));
+	return static_cast<uint32 *>(MemoryContextAllocZero(context_, kChunkBlocks * sizeof(uint32)));
 }
 
 uint32 RowSet::find_filled(uint32 first, uint16 *filled, uint32 *planes) const
@@ -43,7 +76,7 @@ uint32 RowSet::find_filled(uint32 first, uint16 *filled, uint32 *planes) const
 
 void RowSet::unite(const RowSet &other)
 {
-	for (uint32 c = 0; c < size_; c++) {
+	for (size_t c = 0; c < size_; c++) {
 		if (other.chunks_[c] == nullptr)
 			continue;
 		if (chunks_[c] == nullptr)
@@ -54,7 +87,7 @@ void RowSet::unite(const RowSet &other)
 
 void RowSet::intersect(const RowSet &other)
 {
-	for (uint32 c = 0; c < size_; c++) {
+	for (size_t c = 0; c < size_; c++) {
 		if (chunks_[c] != nullptr && other.chunks_[c] == nullptr) {
 			pfree(chunks_[c]);
 			chunks_[c] = nullptr;
@@ -66,7 +99,7 @@ void RowSet::intersect(const RowSet &other)
 
 void RowSet::subtract(const RowSet &other)
 {
-	for (uint32 c = 0; c < size_; c++)
+	for (size_t c = 0; c < size_; c++)
 		if (chunks_[c] != nullptr && other.chunks_[c] != nullptr)
 			combine(chunks_[c], other.chunks_[c], [](uint32 a, uint32 b) { return a & ~b; });
 }
@@ -81,8 +114,8 @@ uint64 RowSet::count() const
 		word += word >> 8;
 		return sum + ((word + (word >> 16)) & 0x3f);
 	};
-	uint64 count = 0;
-	for (uint32 c = 0; c < size_; c++)
+	uint64 count = list_.size();
+	for (size_t c = 0; c < size_; c++)
 		if (chunks_[c] != nullptr)
 			count += std::accumulate(chunks_[c], chunks_[c] + kChunkBlocks, 0U, add_bits);
 	return count;
@@ -90,11 +123,12 @@ uint64 RowSet::count() const
 
 void RowSet::release()
 {
-	for (uint32 c = 0; c < size_; c++)
+	for (size_t c = 0; c < size_; c++)
 		if (chunks_[c] != nullptr)
 			pfree(chunks_[c]);
-	pfree(chunks_);
+	context_arena(context_).release(chunks_);
+	context_arena(context_).release(list_.begin());
 	*this = {};
 }
 
-} /* namespace vecext::payload */
+} /* namespace vecext::pg */

@@ -1,0 +1,17 @@
+/*
+ * plan_rows.h: runs the bitmap plan below a Vector Search, and collects its rows.
+ *
+ * A TIDBitmap hashes, sorts and decodes an entry for each page. Where few rows match, that is an entry
+ * for each row, and takes longer than the search. So a small scan of one B-tree does without it.
+ */
+#pragma once
+
+#include "pg/filter_rows.h"
+
+namespace vecext::search {
+
+/* Fills an empty `result` as MultiExecProcNode() fills a bitmap, with the same figures for EXPLAIN.
+ * False if a B-tree has far more rows than planned, and too many for `budget` nanoseconds. It can then run again. */
+bool read_plan_rows(PlanState *source, Relation table, double budget, pg::FilterRows &result);
+
+} /* namespace vecext::search */
